@@ -149,6 +149,12 @@ static const struct metric *find_metric(struct shk_sv line)
 	return NULL;
 }
 
+/* In a line of health evidence, "=" separates the fault from its count. */
+static bool is_uuid(struct shk_sv text)
+{
+	return shk_name_is_uid(text) && !memchr(text.data, '=', text.len);
+}
+
 static void read_line(struct shk_dcgm *reading, struct shk_sv line)
 {
 	const struct metric *metric = find_metric(line);
@@ -164,7 +170,7 @@ static void read_line(struct shk_dcgm *reading, struct shk_sv line)
 	if (!shk_sample_read(line, &sample))
 		sample.value = SHK_UNKNOWN;
 	read_labels(sample.labels, labels);
-	if (!shk_name_is_uid(labels[UUID]) || !shk_quantity_integer(labels[GPU], &index) ||
+	if (!is_uuid(labels[UUID]) || !shk_quantity_integer(labels[GPU], &index) ||
 	    index >= SHK_DCGM_GPUS_MAX)
 		return;
 	if (labels[PROFILE].len > 0)

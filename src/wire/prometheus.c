@@ -44,6 +44,8 @@ static size_t find_brace(struct shk_sv text)
 			is_quoted = !is_quoted;
 		else if (text.data[i] == '}' && !is_quoted)
 			return i;
+		else if (text.data[i] == '{' && !is_quoted)
+			break; /* a second sample starts inside this one */
 	}
 	return text.len;
 }

@@ -304,6 +304,25 @@ static void a_higher_error_count_is_new_evidence(void **state)
 			    "GPU 0 (GPU-0): double-bit ECC errors = 3\n");
 }
 
+static void a_malformed_row_is_no_fault(void **state)
+{
+	static const char *const rows[] = {
+	    "DCGM_FI_DEV_XID_ERRORS{gpu=\"0\",UUID=\"GPU=0\"} 79\n",
+	    "DCGM_FI_DEV_XID_ERRORS{gpu=\"0\",UUID=\"GPU-0\"" ROW("GPU_TEMP", 79),
+	    "DCGM_FI_DEV_XID_ERRORS{gpu=\"0\",UUID=\"GPU-0\"," ROW("GPU_TEMP", 79),
+	    "DCGM_FI_DEV_XID_ERRORS{gpu=\"0\",UUID=\"GPU-0\",pod=" ROW("GPU_TEMP", 79),
+	    "DCGM_FI_DEV_XID_ERRORS{gpu=\"0\",UUID=\"GPU-0\",pod=\"l" ROW("GPU_TEMP", 79),
+	};
+	struct rig *rig = *state;
+
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
+		assert_string_equal(evidence_after(rig, 1, rows[i]), "");
+	assert_string_equal(
+	    evidence_after(
+		rig, 1, "DCGM_FI_DEV_XID_ERRORS{gpu=\"0\",UUID=\"GPU-0\",err_msg=\"{a=b}\"} 79\n"),
+	    "GPU 0 (GPU-0): XID 79\n");
+}
+
 static void the_suggested_profile_holds_memory_and_activity(void **state)
 {
 	static const struct {
@@ -345,6 +364,7 @@ int main(void)
 	    TEST(heat_must_last_and_clears_by_itself),
 	    TEST(a_dismissed_fault_counts_again_once_it_has_cleared),
 	    TEST(a_higher_error_count_is_new_evidence),
+	    TEST(a_malformed_row_is_no_fault),
 	    cmocka_unit_test(the_suggested_profile_holds_memory_and_activity),
 	};
 
