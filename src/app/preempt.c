@@ -114,11 +114,13 @@ static struct shk_victims tell(const struct call *call, const struct shk_victims
 	};
 }
 
-static bool clear(struct call *call, size_t number, struct shk_victims *ret_victims)
+static bool clear(struct call *call, size_t number, const bool *is_gone,
+		  struct shk_victims *ret_victims)
 {
 	const struct shk_victims *named = &call->args->nodes[number];
 	struct crowd *crowd = &call->crowds[number];
-	struct shk_site site = {.node = shk_view_node(&call->view, named->node)};
+	struct shk_site site = {.node = shk_view_node(&call->view, named->node),
+				.is_gone = is_gone};
 	struct shk_evictions evictions;
 
 	if (!site.node)
@@ -158,9 +160,8 @@ static bool was_turned_away(struct shk_service *service, const struct call *call
 	       !shk_waitlist_takes(service->waitlist, pod->uid, shk_waitlist_group(&identity));
 }
 
-/* One urgent pod must not empty node after node: filter refuses it the node where its victims are
- * about to make room, and the scheduler would go on elsewhere. */
-static bool has_only_to_wait(struct shk_service *service, const struct call *call)
+/* The pod's nominated node, if the pod fits there once the departing pods are gone. */
+static const struct shk_node *node_being_freed(struct shk_service *service, const struct call *call)
 {
 	const struct shk_pod *pod = &call->args->pod;
 	const char *name = pod->nominated_node ? pod->nominated_node
@@ -168,14 +169,42 @@ static bool has_only_to_wait(struct shk_service *service, const struct call *cal
 	const struct shk_node *node = name ? shk_view_node(&call->view, name) : NULL;
 	bool *is_gone;
 
-	if (shk_edition_owed(call->edition, pod->uid)) /* reclaim evicts for it, and ends in time */
-		return true;
-	if (!node || shk_map_find(&call->numbers, name, NULL) || !was_turned_away(service, call))
-		return false;
+	if (!node)
+		return NULL;
 	is_gone = SHK_NEW_ARRAY(call->arena, node->n_residents, bool);
 	for (size_t i = 0; i < node->n_residents; i++)
 		is_gone[i] = is_leaving(service, call, node->residents[i].alloc);
-	return shk_urgent_fits_without(call->urgent, node, is_gone);
+	return shk_urgent_fits_without(call->urgent, node, is_gone) ? node : NULL;
+}
+
+/* A pod deleted without a grace period keeps its allocation for a while. */
+static const bool *deleted_residents(const struct call *call, const struct shk_node *node)
+{
+	bool *is_gone = SHK_NEW_ARRAY(call->arena, node->n_residents, bool);
+
+	for (size_t i = 0; i < node->n_residents; i++)
+		is_gone[i] = !shk_edition_pod(call->edition, node->residents[i].alloc->uid);
+	return is_gone;
+}
+
+/* One preemptor must not empty node after node. kube-scheduler can retry it before all victims are
+ * deleted, and while filter still rejects the nominated node. Neither retry gets another node. */
+static size_t select_victims(struct shk_service *service, struct call *call,
+			     struct shk_victims *nodes)
+{
+	const struct shk_node *nominated = node_being_freed(service, call);
+	uint32_t number;
+	size_t n = 0;
+
+	if (nominated && shk_map_find(&call->numbers, nominated->base->facts->name, &number)) {
+		if (!shk_urgent_fits_without(call->urgent, nominated, NULL))
+			return clear(call, number, deleted_residents(call, nominated), nodes);
+	} else if (nominated && was_turned_away(service, call)) {
+		return 0;
+	}
+	for (size_t i = 0; i < call->args->n_nodes; i++)
+		n += clear(call, i, NULL, &nodes[n]);
+	return n;
 }
 
 static void name_all(struct shk_service *service, const struct shk_victims *nodes, size_t n)
@@ -213,7 +242,6 @@ void shk_service_preempt(struct shk_service *service, const struct shk_preempt_a
 {
 	struct shk_victims *nodes = SHK_NEW_ARRAY(arena, args->n_nodes, struct shk_victims);
 	struct call call;
-	bool has_to_wait;
 	size_t n = 0;
 
 	*ret_nodes = nodes;
@@ -223,10 +251,10 @@ void shk_service_preempt(struct shk_service *service, const struct shk_preempt_a
 		return;
 	}
 	begin(service, args, arena, &call);
-	has_to_wait = has_only_to_wait(service, &call) ||
-		      shk_clock_wall_s() < shk_edition_cooldown_end_s(call.edition, &args->pod);
-	for (size_t i = 0; i < args->n_nodes && !has_to_wait; i++)
-		n += clear(&call, i, &nodes[n]);
+	/* If the pod is owed a place, reclaim already evicts for it. */
+	if (!shk_edition_owed(call.edition, args->pod.uid) &&
+	    shk_clock_wall_s() >= shk_edition_cooldown_end_s(call.edition, &args->pod))
+		n = select_victims(service, &call, nodes);
 	name_all(service, nodes, n);
 	shk_edition_unref(call.edition);
 	*ret_n = n;

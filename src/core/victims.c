@@ -153,7 +153,8 @@ static bool can_be_freed(const struct trial *trial, uint32_t pool)
 	for (size_t i = 0; i < trial->site->node->n_residents; i++) {
 		uint32_t held = foreign_pool(trial, (uint32_t)i);
 
-		holders += held == pool || held == MANY;
+		if (!trial->site->is_gone || !trial->site->is_gone[i])
+			holders += held == pool || held == MANY;
 	}
 	for (size_t i = 0; i < trial->n; i++)
 		payers += trial->candidates[i].pays && trial->candidates[i].pool == pool;
@@ -403,7 +404,7 @@ static void end(struct trial *trial, struct shk_evictions *evictions)
 
 static void shift(struct trial *trial, const bool *is_gone, bool is_away)
 {
-	for (size_t i = 0; i < trial->site->node->n_residents; i++) {
+	for (size_t i = 0; is_gone && i < trial->site->node->n_residents; i++) {
 		if (!is_gone[i])
 			continue;
 		trial->is_away[i] = is_away;
@@ -435,8 +436,10 @@ bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 	if (!urgent->may_fit)
 		return false;
 	begin(urgent, site, &trial);
+	shift(&trial, site->is_gone, true);
 	has_room = take_named(&trial) || take_fewest(&trial);
 	end(&trial, ret_evictions);
+	shift(&trial, site->is_gone, false);
 	return has_room && ret_evictions->n > 0;
 }
 

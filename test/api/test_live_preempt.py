@@ -1,5 +1,9 @@
-"""Whom the preempt verb may name while binds are under way."""
+"""Whom the preempt verb may name while binds and evictions are under way."""
+import pytest
+
 import live
+from test_live_explain import FREELY
+from test_live_release import bound, force
 
 
 def test_a_pod_that_is_being_bound_may_have_to_go(world):
@@ -18,3 +22,41 @@ def test_a_pod_that_is_being_bound_may_have_to_go(world):
     assert [pod["UID"] for pod in answer["cards-a"]["Pods"]] == [uid]
     assert answers == [""]
     assert daemon.verdicts(urgent, ["cards-a"]) == {"cards-a": "CardsBusy"}
+
+
+def preempt(daemon, pod, candidates):
+    """The victims that the daemon allows, by node."""
+    asked = {node: {"Pods": [{"UID": uid} for uid in uids]} for node, uids in candidates.items()}
+    answer = daemon.ask("preempt", {"Pod": pod, "NodeNameToMetaVictims": asked})["NodeNameToMetaVictims"]
+    return {node: sorted(victim["UID"] for victim in victims["Pods"]) for node, victims in answer.items()}
+
+
+@pytest.mark.parametrize("seen_by_scheduler", [0, 1])
+@pytest.mark.parametrize("seen_by_daemon", [0, 1, 2])
+def test_a_retry_between_two_deletions_evicts_on_no_other_node(world, seen_by_scheduler, seen_by_daemon):
+    """kube-scheduler deletes victims asynchronously. Those without a grace period are never Terminating."""
+    daemon = world.start(documents=FREELY)
+    victims = [bound(world, daemon, f"victim-{i}", {live.GPU: 4}) for i in range(2)]
+    uids = [pod["metadata"]["uid"] for pod in victims]
+    other = {"cards-b": [bound(world, daemon, "other", node="cards-b")["metadata"]["uid"]]}
+    urgent = world.pod("urgent", {live.GPU: 8}, priority=100)
+    world.seen(daemon)
+    assert preempt(daemon, urgent, {"cards-a": uids, **other}) == {"cards-a": sorted(uids), **other}
+
+    urgent["status"]["nominatedNodeName"] = "cards-a"
+    for pod in victims[:seen_by_daemon]:
+        force(world, daemon, pod)
+    left = sorted(uids[seen_by_daemon:])
+    answer = preempt(daemon, urgent, {"cards-a": uids[seen_by_scheduler:], **other})
+    assert answer == ({"cards-a": left} if left else {})
+
+
+def test_a_nominated_node_that_lacks_only_cpu_does_not_hold_the_preemptor(world):
+    daemon = world.start(documents=FREELY)
+    force(world, daemon, bound(world, daemon, "unrelated", {live.GPU: 1}))
+    candidates = {"cards-a": [world.running("cpu", "cards-a", {"cpu": 8})["metadata"]["uid"]],
+                  "cards-b": [bound(world, daemon, "other", node="cards-b")["metadata"]["uid"]]}
+    urgent = world.pod("urgent", {live.GPU: 4}, priority=100)
+    world.seen(daemon)
+    urgent["status"]["nominatedNodeName"] = "cards-a"
+    assert preempt(daemon, urgent, candidates) == candidates

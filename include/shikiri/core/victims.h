@@ -22,6 +22,7 @@ struct shk_site {
 	size_t n;
 	bool is_named;        /* all that the scheduler named are among them, and there are some */
 	struct shk_load need; /* to be freed besides devices */
+	const bool *is_gone;  /* by resident: deleted pods to count as released; may be NULL */
 };
 
 /* What other victims must free in place of the named ones: their CPU and memory, up to requests. */
@@ -72,7 +73,8 @@ int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evicti
 /* Everybody who holds devices on the node, for who knows nothing else of the pods. */
 struct shk_site shk_site_of(const struct shk_node *node, struct shk_arena *arena);
 
-/* Whether the pod passes there once those are gone, whoever they are; is_gone: by resident. */
+/* Whether the pod passes there once those are gone, whoever they are; is_gone: by resident, or NULL
+ * for none. */
 bool shk_urgent_fits_without(struct shk_urgent *urgent, const struct shk_node *node, bool *is_gone);
 
 #endif

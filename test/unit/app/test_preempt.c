@@ -123,7 +123,7 @@ static void who_has_only_to_wait_evicts_nobody_else(void **state)
 	    {"a0", false, "n1", true, ON_N2, "n2:b2/0"}, /* v1 stays: it would wait for ever */
 	    {"a1", true, NULL, true, ON_N2, "n2:b2/0"},
 	    {"a2", true, "n1", false, ON_N2, "n2:b2/0"},
-	    {"a3", true, "n1", true, ON_N1 "," ON_N2, "n1:v1/1 n2:b2/0"},
+	    {"a3", true, "n1", true, ON_N1 "," ON_N2, "n1:v1/1"},
 	    {"a4", true, "n1", true, ON_N2, ""},
 	    {"a5", false, "gone", true, ON_N2, "n2:b2/0"},
 	};

@@ -15,6 +15,7 @@ struct scene {
 	size_t n_budgets;              /* so many of the kind */
 	const struct shk_budget *last; /* NULL: like the others */
 	struct shk_load need;
+	const bool *is_gone;
 	bool takes_back;
 };
 
@@ -90,6 +91,7 @@ static const char *clear(struct scene *scene, struct shk_urgent *urgent, bool is
 	    .n = scene->n,
 	    .is_named = is_named,
 	    .need = scene->need,
+	    .is_gone = scene->is_gone,
 	};
 	struct shk_evictions evictions;
 	const char *said = "";
@@ -350,6 +352,28 @@ static void a_foreign_soft_pool_is_emptied_whole_or_not_at_all(void **state)
 	town_close(&scene.town);
 }
 
+static void a_deleted_pod_does_not_protect_its_shared_pool(void **state)
+{
+	const bool is_gone[] = {false, true};
+	struct scene scene;
+	struct shk_pod *pod;
+
+	(void)state;
+	open_scene(&scene);
+	scene.town.policy.preempt_across_domains = true;
+	town_shared(&scene.town, "n", 1, 4);
+	town_settle(&scene.town);
+	stand(&scene, "b1", "b", SHARED, 1, 10);
+	stand(&scene, "b2", "b", SHARED, 1, 10);
+	scene.n--; /* only the allocation of b2 is left */
+	pod = urgent_pod(&scene, "a", SHARED, 1, 10);
+	assert_string_equal(clear_for(&scene, pod, "b1"), NOBODY);
+	scene.is_gone = is_gone;
+	assert_string_equal(clear_for(&scene, pod, "b1"), "b1");
+	assert_string_equal(clear_for(&scene, pod, ""), "b1");
+	town_close(&scene.town);
+}
+
 static void share_slices(struct town *town, struct town_node *node, const char *profile)
 {
 	const char *name = shk_arena_printf(&town->arena, "mig-%s", profile);
@@ -485,6 +509,7 @@ int main(void)
 	    cmocka_unit_test(so_many_budgets_of_a_namespace_are_heeded),
 	    cmocka_unit_test(as_much_cpu_and_memory_is_freed_as_is_needed),
 	    cmocka_unit_test(a_foreign_soft_pool_is_emptied_whole_or_not_at_all),
+	    cmocka_unit_test(a_deleted_pod_does_not_protect_its_shared_pool),
 	    cmocka_unit_test(who_holds_several_foreign_pools_stays),
 	    cmocka_unit_test(what_is_lent_comes_back_inside_the_guarantee_only),
 	    cmocka_unit_test(a_place_may_be_imagined_without_anybody),
