@@ -201,6 +201,8 @@ func TestClaimsOfGPUs(t *testing.T) {
 		b.Grant(namespace, "user-of-"+namespace, "all-of-claims")
 	}
 	red, blue := b.User("red"), b.User("blue")
+	// Its default role may create claims only if the DRAExtendedResource feature is on.
+	b.Grant("red", "system:kube-scheduler", "all-of-claims")
 	scheduler := b.Admin.As("system:kube-scheduler")
 	pods, group := "/api/v1/namespaces/red/pods", "/apis/resource.k8s.io/v1/namespaces/"
 	asks := func(name string) object {
