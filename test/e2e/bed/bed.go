@@ -292,5 +292,10 @@ func (b *Bed) Clear() {
 		}
 		_ = b.Admin.DeleteNow(pathOf(&pods[i]), pods[i].Metadata.UID)
 	})
-	Await(b.T, "all pods are gone", 2*Patience, func() bool { return len(b.Pods()) == 0 })
+	defer func() {
+		for _, pod := range pods {
+			b.T.Logf("pod %s is left: node %q, phase %s", pod.Key(), pod.Spec.NodeName, pod.Status.Phase)
+		}
+	}()
+	Await(b.T, "all pods are gone", 2*Patience, func() bool { pods = b.Pods(); return len(pods) == 0 })
 }

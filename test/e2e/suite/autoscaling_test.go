@@ -154,6 +154,8 @@ spec: {group: custom.metrics.k8s.io, version: v1beta1, groupPriorityMinimum: 100
 
 func startScaledDeployment(b *bed.Bed) {
 	const deployments = "/apis/apps/v1/namespaces/serving/deployments"
+	// shikiri runs as local processes here, so its own Deployments must get no pods.
+	b.Must(b.Admin.Delete("/apis/apps/v1/namespaces/shikiri-system/deployments"))
 	b.Must(b.StartControllers("deployment,replicaset,horizontalpodautoscaling"))
 	createFromYAML(b, deployments, `metadata: {name: serve}
 spec:
