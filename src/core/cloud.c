@@ -5,7 +5,7 @@
  * form of sharing. A node whose number stays unknown is inconsistent. */
 #include "gpu_labels.h"
 
-#include "cloud_table.h"
+#include "shikiri/core/cloud_table.h"
 #include "shikiri/base/str.h"
 
 #define GKE "cloud.google.com/gke-"

@@ -1,4 +1,4 @@
-#include "cloud_table.h"
+#include "shikiri/core/cloud_table.h"
 
 #include <string.h>
 
@@ -174,6 +174,8 @@ static const struct shk_cloud_gpus *find(const struct shk_cloud_gpus *rows, size
 
 const struct shk_cloud_gpus *shk_cloud_instance_type(const char *name)
 {
+	if (name && shk_str_starts(name, "ml.")) /* SageMaker HyperPod */
+		name += strlen("ml.");
 	return find(instance_types, sizeof instance_types / sizeof instance_types[0], name);
 }
 

@@ -1,4 +1,4 @@
-/* cloud_table.h - the GPUs of GKE, EKS and AKS instance types (private). Constant data. */
+/* cloud_table.h - the GPUs of GKE, EKS and AKS instance types. Constant data. */
 #ifndef SHIKIRI_CORE_CLOUD_TABLE_H
 #define SHIKIRI_CORE_CLOUD_TABLE_H
 
