@@ -1,12 +1,19 @@
 #include "shikiri/core/node_health.h"
 
+static bool is_lifecycle_taint(const char *key)
+{
+	return shk_str_starts(key, "node.kubernetes.io/") ||
+	       shk_str_ends(key, "ClusterAutoscaler") ||
+	       shk_str_starts(key, "karpenter.sh/disrupt");
+}
+
 void shk_node_make_healthy(struct shk_node_facts *facts, struct shk_arena *arena)
 {
 	struct shk_taint *taints = SHK_NEW_ARRAY(arena, facts->n_taints, struct shk_taint);
 	size_t n = 0;
 
 	for (size_t i = 0; i < facts->n_taints; i++) {
-		if (!shk_str_starts(facts->taints[i].key, "node.kubernetes.io/"))
+		if (!is_lifecycle_taint(facts->taints[i].key))
 			taints[n++] = facts->taints[i];
 	}
 	facts->taints = taints;

@@ -4,7 +4,8 @@
 
 #include "shikiri/core/view.h"
 
-/* Removes the cordon, the node conditions and their taints. The taints of its node pool stay. */
+/* Removes the cordon, the node conditions, their taints and those of a scale-down. The taints of
+ * its node pool stay. */
 void shk_node_make_healthy(struct shk_node_facts *facts, struct shk_arena *arena);
 /* How many nodes may be cordoned for GPU faults. */
 size_t shk_view_max_cordoned(const struct shk_view *view);

@@ -87,8 +87,10 @@ static void conditions_cordon_a_limited_share_of_gpu_nodes(void **state)
 static void a_healthy_copy_keeps_the_taints_of_its_pool(void **state)
 {
 	const struct shk_taint taints[] = {{"node.kubernetes.io/unreachable", "", "NoExecute"},
+					   {"ToBeDeletedByClusterAutoscaler", "1", "NoSchedule"},
+					   {"karpenter.sh/disrupted", "", "NoSchedule"},
 					   {GPU, "", "NoSchedule"}};
-	struct shk_node_facts facts = {.taints = taints, .n_taints = 2, .unschedulable = true};
+	struct shk_node_facts facts = {.taints = taints, .n_taints = 4, .unschedulable = true};
 
 	(void)state;
 	shk_node_make_healthy(&facts, &town.arena);
