@@ -86,12 +86,16 @@ static struct shk_owner top_owner(struct shk_arena *arena, const struct referenc
 			return (struct shk_owner){operators[i].kind, name, operators[i].group};
 	}
 	owner.group = custom_group(arena, controller->api_version);
-	/* A Deployment names its ReplicaSets <deployment>-<pod-template-hash>. */
-	if (strcmp(owner.kind, "ReplicaSet") == 0 && dash &&
-	    shk_str_equals(dash + 1, shk_labels_get(labels, "pod-template-hash"))) {
-		owner.kind = "Deployment";
-		owner.name = shk_arena_strndup(arena, owner.name, (size_t)(dash - owner.name));
-	}
+	/* Deployments and Argo Rollouts name their ReplicaSets <name>-<template hash>. */
+	if (strcmp(owner.kind, "ReplicaSet") != 0 || !dash)
+		return owner;
+
+	const char *parent = shk_arena_strndup(arena, owner.name, (size_t)(dash - owner.name));
+
+	if (shk_str_equals(dash + 1, shk_labels_get(labels, "pod-template-hash")))
+		return (struct shk_owner){"Deployment", parent, owner.group};
+	if (shk_str_equals(dash + 1, shk_labels_get(labels, "rollouts-pod-template-hash")))
+		return (struct shk_owner){"Rollout", parent, "argoproj.io"};
 	return owner;
 }
 
