@@ -197,7 +197,8 @@ static enum shk_status add_other(const struct spot *spot, struct expansion *x)
 				 "%s is a shikiri resource, not a manifest; pass it with --with or "
 				 "--policy (API: documents or policy)",
 				 text_quote(shk_sv(x->object.kind), quoted));
-	if (!workload_kind_is_passive(x->object.kind))
+	if (!workload_kind_is_passive(x->object.kind) ||
+	    (x->has_workflows && shk_str_ends(x->object.kind, "WorkflowTemplate")))
 		path = gpu_request_find(x->object.value, GPU_SEARCH_WIDE, x->arena);
 	if (path)
 		return expand_placeholder(spot, path, x);
@@ -348,6 +349,7 @@ static enum shk_status visit(const struct spot *spot, const json_t *value, struc
 	if (x->object.name)
 		(void)expansion_index(x, kind, x->object.name);
 	index_model_formats(x);
+	x->has_workflows |= shk_str_ends(kind, "Workflow");
 	return SHK_OK;
 }
 

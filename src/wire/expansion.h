@@ -32,6 +32,7 @@ struct expansion {
 	size_t cap_indexed;
 	size_t copied_bytes; /* of runtimes */
 	bool has_devices;    /* a template of the current object requests some */
+	bool has_workflows;  /* the input runs Argo workflows */
 
 	const struct shk_pod **pods;
 	struct shk_pod_origin *origins;

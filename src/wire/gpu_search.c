@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "shikiri/core/cloud_table.h"
 #include "shikiri/core/resource.h"
 
 #include "objects.h"
@@ -49,6 +50,24 @@ static bool names_gpu_resource(const char *text)
 	return strstr(text, SHK_RESOURCE_PREFIX "mig-") != NULL;
 }
 
+static bool mentions_gpu(const char *text)
+{
+	return text && (strstr(text, "gpu") || strstr(text, "Gpu") || strstr(text, "GPU"));
+}
+
+/* Some operators derive the request from a setting of their own. A key with a slash is a label. */
+static bool implies_request(const char *key, const json_t *value)
+{
+	int64_t amount = 0;
+
+	if (strcmp(key, "instanceType") == 0)
+		return shk_cloud_instance_type(json_string_value(value)) != NULL;
+	if (strcmp(key, "resourceProfile") == 0)
+		return mentions_gpu(json_string_value(value));
+	return mentions_gpu(key) && !strchr(key, '/') &&
+	       (json_number_value(value) > 0 || (amount_read(value, &amount) && amount > 0));
+}
+
 /* Any extended resource under limits or requests counts, because a policy can make it a GPU. */
 static bool is_request(const char *parent, const char *key, const json_t *value,
 		       enum gpu_search search)
@@ -58,7 +77,9 @@ static bool is_request(const char *parent, const char *key, const json_t *value,
 		return is_nonzero(value);
 	if (search != GPU_SEARCH_WIDE)
 		return false;
-	return (is_one_of(key, count_keys) || is_one_of(parent, count_keys)) && is_nonzero(value);
+	if (is_one_of(key, count_keys) || is_one_of(parent, count_keys))
+		return is_nonzero(value);
+	return implies_request(key, value);
 }
 
 /* The path below value with a leading dot, or "" for value itself. */

@@ -2,6 +2,7 @@
 #include "workload_kinds.h"
 
 #include "expansion.h"
+#include "objects.h"
 #include "text.h"
 #include "tree.h"
 
@@ -199,6 +200,31 @@ enum shk_status default_llm_inference_service(const struct spot *spot, json_t *o
 
 		inherit(&e, spec, find_runtime(&e, "LLMInferenceServiceConfig", name));
 	}
+	return e.status;
+}
+
+/* --- Knative --------------------------------------------------------------------------------- */
+
+/* A revision starts at the larger of its initial and minimum scale, or with the first request. */
+enum shk_status default_knative_service(const struct spot *spot, json_t *object,
+					struct expansion *expansion)
+{
+	static const char *const keys[] = {
+	    "autoscaling.knative.dev/initial-scale", "autoscaling.knative.dev/initialScale",
+	    "autoscaling.knative.dev/min-scale", "autoscaling.knative.dev/minScale"};
+	struct edit e = {spot, expansion, SHK_OK};
+	json_t *spec = member_at(object, "spec");
+	const json_t *annotations = member_at(spec, "template.metadata.annotations");
+	int64_t replicas = 1;
+
+	for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+		int64_t scale = 0;
+
+		if (amount_read(json_object_get(annotations, keys[i]), &scale) && scale > replicas)
+			replicas = scale;
+	}
+	if (json_is_object(spec))
+		check(&e, json_object_set_new(spec, "replicas", json_integer(replicas)));
 	return e.status;
 }
 

@@ -77,6 +77,11 @@ static const struct workload_kind kinds[] = {
 	 .sets = {KSERVE("predictor"), KSERVE("transformer"), KSERVE("explainer")}},
 	{"serving.kserve.io", "LLMInferenceService", .set_defaults = default_llm_inference_service,
 	 .sets = {KSERVE_LLM("spec", "main"), KSERVE_LLM("spec.prefill", "prefill")}},
+	{"serving.kubeflow.org", "InferenceService", .set_defaults = default_inference_service,
+	 .sets = {KSERVE("predictor"), KSERVE("transformer"), KSERVE("explainer")}},
+	{"serving.knative.dev", "Service", .set_defaults = default_knative_service,
+	 .sets = {REPLICAS}},
+	{"argoproj.io", "Rollout", .unsupported = "spec.workloadRef", .sets = {REPLICAS}},
 	{"batch.volcano.sh", "Job", .set_defaults = default_volcano_job, .sets = {
 		{.path = "spec.tasks", .is_repeated = true, .role_path = "name",
 		 .template = "template", .count = {{.path = "replicas"}}}}},
@@ -96,6 +101,8 @@ static const char *const passive_kinds[] = {
 
 const struct workload_kind *workload_kind_find(const char *group, const char *kind)
 {
+	if (!group && strcmp(kind, "Service") == 0) /* the core kind, not Knative's */
+		return NULL;
 	for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
 		if (strcmp(kinds[i].kind, kind) == 0 &&
 		    (!group || strcmp(kinds[i].group, group) == 0))

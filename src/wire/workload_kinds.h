@@ -55,6 +55,7 @@ bool workload_kind_is_passive(const char *kind);
 
 /* workload_defaults.c */
 workload_defaulter default_inference_service;
+workload_defaulter default_knative_service;
 workload_defaulter default_llm_inference_service;
 workload_defaulter default_train_job;
 workload_defaulter default_volcano_job;

@@ -20,6 +20,10 @@
 #define RUNTIME \
 	TRAINER("ClusterTrainingRuntime", "mlPolicy: {numNodes: 2}, template: {spec: " \
 		"{replicatedJobs: [{name: node, template: {spec: {template: " POD(4) "}}}]}}")
+#define ARGO(kind, spec) OBJECT("argoproj.io/v1alpha1", kind, spec)
+#define KNATIVE(annotations) \
+	OBJECT("serving.knative.dev/v1", "Service", \
+	       "template: {metadata: {annotations: {" annotations "}}, spec: " POD_SPEC(1) "}")
 #define UNKNOWN(spec) OBJECT("example.com/v1", "Job", spec)
 
 /* Each pod is "name=GPUs", with "?" for a placeholder and "@" for a node selector. */
@@ -76,6 +80,15 @@ static const struct {
 		"template: " POD_SPEC(4) ", worker: " POD_SPEC(3) ", baseRefs: [{name: w}]")
 	 KSERVE("LLMInferenceServiceConfig", "prefill: {template: " POD_SPEC(1) "}"),
 	 "w-main-0=4 w-main-worker-0=3 w-prefill-0=1"},
+	{OBJECT("serving.kubeflow.org/v1beta1", "InferenceService", "predictor: " POD_SPEC(1)),
+	 "w-predictor-0=1"},
+	{ARGO("Rollout", "replicas: 2, template: " POD(1)), "w-0=1 w-1=1"},
+	{ARGO("Rollout", "workloadRef: {name: d}"), "w=0?"},
+	{KNATIVE(""), "w-0=1"},
+	{KNATIVE("autoscaling.knative.dev/minScale: '0'"), "w-0=1"},
+	{KNATIVE("autoscaling.knative.dev/min-scale: '2', autoscaling.knative.dev/initial-scale: '1'"),
+	 "w-0=1 w-1=1"},
+	{"{kind: Service, metadata: {name: w}}", ""},
 
 	/* One name for two objects, and two definitions of one. */
 	{OBJECT("apps/v1", "Deployment", "template: " POD(1))
@@ -90,6 +103,12 @@ static const struct {
 	{"{kind: LLMInferenceService, spec: {}, metadata: {name: w, "
 	 "annotations: {serving.kserve.io/exp-dra-device-class: gpu.nvidia.com}}}", "w=0?"},
 	{UNKNOWN("numGPUs: 2"), "w=0?"},
+	{UNKNOWN("gpus_per_worker: 0.5"), "w=0?"},
+	{UNKNOWN("sparkConf: {spark.executor.resource.gpu.amount: '1'}"), "w=0?"},
+	{UNKNOWN("instanceType: Standard_NC96ads_A100_v4"), "w=0?"},
+	{UNKNOWN("resourceProfile: 'nvidia-gpu-h100:8'"), "w=0?"},
+	{ARGO("WorkflowTemplate", "templates: [" POD(1) "]")
+	 ARGO("Workflow", "workflowTemplateRef: {name: w}"), "w=0?"},
 	{UNKNOWN("patch: '" GPUS(1) "'"), "w=0?"},
 	{UNKNOWN("resourceClaims: [{resourceClaimTemplateName: t}]"), "w=0?"},
 	{OBJECT("ray.io/v1", "RayJob", RAY("replicas: 1")), "w=0?"},
@@ -97,6 +116,9 @@ static const struct {
 
 	/* GPUs that are named but not requested. */
 	{UNKNOWN("template: " POD(0)), ""},
+	{UNKNOWN("instanceType: m5.large, resourceProfile: 'cpu:1', gpus_per_worker: 0"), ""},
+	{UNKNOWN("gpuDashboard: main, nodeLabels: {nvidia.com/gpu.count: '8'}"), ""},
+	{ARGO("WorkflowTemplate", "templates: [" POD(1) "]"), ""},
 	{UNKNOWN("tolerations: [{key: nvidia.com/gpu}], key: nvidia.com/gpu.product"), ""},
 	{OBJECT("karpenter.sh/v1", "NodePool", "limits: {nvidia.com/gpu: 8}"), ""},
 	{"{kind: RoleList, items: [{metadata: {name: 'system:A'}}]}", ""},
