@@ -214,6 +214,21 @@ static enum cli_exit post_grant(struct cli *cli, const char *tenant, const struc
 	return exit;
 }
 
+/* The new grant is the difference to the permanent quota, so it adds to the active ones. */
+static void warn_of_other_grants(const struct shk_value *status, const char *amount,
+				 int64_t permanent, int64_t added)
+{
+	int64_t effective = stated(status, amount, permanent);
+	char sum[32];
+	char wanted[32];
+
+	if (added > 0 && effective > permanent)
+		cli_say("warning: with other grants, %s is %s, not %s; list them with \"get "
+			"grants\" and remove them with \"delete grant NAME\"",
+			amount, shk_parts_print(effective + added, sum, sizeof sum),
+			shk_parts_print(permanent + added, wanted, sizeof wanted));
+}
+
 static enum cli_exit grant(struct cli *cli, const char *tenant)
 {
 	const struct shk_value *quota = NULL;
@@ -241,7 +256,19 @@ static enum cli_exit grant(struct cli *cli, const char *tenant)
 		return CLI_CONFLICT;
 	}
 	exit = compare(cli, entry, &raise);
-	return exit == CLI_OK ? post_grant(cli, tenant, &raise) : exit;
+	if (exit == CLI_OK)
+		exit = post_grant(cli, tenant, &raise);
+	if (exit != CLI_OK)
+		return exit;
+
+	const struct shk_value *status =
+	    shk_value_get(shk_value_get(quota, "status"), cli_value(cli, "unit"));
+	int64_t guaranteed = stated(entry, "guaranteed", 0);
+
+	warn_of_other_grants(status, "guaranteed", guaranteed, raise.guaranteed);
+	warn_of_other_grants(status, "ceiling", stated(entry, "ceiling", guaranteed),
+			     raise.ceiling);
+	return CLI_OK;
 }
 
 static enum cli_exit run_quota(struct cli *cli)
