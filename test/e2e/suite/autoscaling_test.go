@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"os"
 	"os/exec"
@@ -21,8 +20,6 @@ import (
 	"shikiri.dev/e2e/kube"
 	"shikiri.dev/e2e/proc"
 )
-
-const customMetrics = "custom.metrics.k8s.io/v1beta1"
 
 // autoscalingFile decodes a file of deploy/autoscaling.
 func autoscalingFile(b *bed.Bed, name string, into any) {
@@ -68,7 +65,7 @@ func startExporter(b *bed.Bed, percent, xid *atomic.Int64) {
 // promQuery evaluates PromQL and returns the values by pod; none after an error.
 type promQuery func(expression string) map[string]float64
 
-func startPrometheus(b *bed.Bed) promQuery {
+func startPrometheus(b *bed.Bed) (string, promQuery) {
 	tools, err := exec.Command(filepath.Join(os.Getenv("SHIKIRI_SOURCE"), "test/prometheus.sh")).Output()
 	b.Must(err)
 	ports, err := proc.FreePorts(1)
@@ -84,7 +81,7 @@ func startPrometheus(b *bed.Bed) promQuery {
 		"--storage.tsdb.path=" + b.Folder + "/tsdb"}})
 	b.Must(err)
 	b.T.Cleanup(process.Kill)
-	return func(expression string) map[string]float64 {
+	return address, func(expression string) map[string]float64 {
 		response, err := http.PostForm("http://"+address+"/api/v1/query", url.Values{"query": {expression}})
 		if err != nil {
 			return nil
@@ -107,49 +104,6 @@ func startPrometheus(b *bed.Bed) promQuery {
 		}
 		return values
 	}
-}
-
-// startAdapter stands in for prometheus-adapter, and evaluates the shipped rule.
-func startAdapter(b *bed.Bed, query promQuery) {
-	var values struct {
-		Rules struct {
-			Custom [1]struct {
-				SeriesQuery, MetricsQuery string
-				Name                      struct{ As string }
-			}
-		}
-	}
-	autoscalingFile(b, "prometheus-adapter-values.yaml", &values)
-	rule := values.Rules.Custom[0]
-	series, _, _ := strings.Cut(rule.SeriesQuery, "{")
-	mux := http.NewServeMux()
-	mux.HandleFunc("/apis/"+customMetrics, func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "application/json")
-		fmt.Fprintf(w, `{"kind":"APIResourceList","apiVersion":"v1","groupVersion":%q,"resources":[
-			{"name":"pods/%s","namespaced":true,"kind":"MetricValueList","verbs":["get"]}]}`, customMetrics, rule.Name.As)
-	})
-	mux.HandleFunc("/apis/"+customMetrics+"/namespaces/serving/pods/{all}/"+rule.Name.As, func(w http.ResponseWriter, _ *http.Request) {
-		var names, items []string
-		for _, pod := range servingPods(b, "Running") {
-			names = append(names, pod.Metadata.Name)
-		}
-		fill := strings.NewReplacer("<<.Series>>", series, "<<.GroupBy>>", "pod",
-			"<<.LabelMatchers>>", fmt.Sprintf(`namespace="serving",pod=~%q`, strings.Join(names, "|")))
-		for pod, value := range query(fill.Replace(rule.MetricsQuery)) {
-			items = append(items, fmt.Sprintf(`{"describedObject":{"kind":"Pod","name":%q},"timestamp":%q,"value":"%.3f"}`,
-				pod, time.Now().Format(time.RFC3339), value))
-		}
-		w.Header().Set("Content-Type", "application/json")
-		fmt.Fprintf(w, `{"kind":"MetricValueList","apiVersion":%q,"items":[%s]}`, customMetrics, strings.Join(items, ","))
-	})
-	server := httptest.NewTLSServer(mux)
-	b.T.Cleanup(server.Close)
-	createFromYAML(b, "/api/v1/namespaces/default/services",
-		"metadata: {name: adapter}\nspec: {type: ExternalName, externalName: localhost}")
-	createFromYAML(b, "/apis/apiregistration.k8s.io/v1/apiservices", `metadata: {name: v1beta1.custom.metrics.k8s.io}
-spec: {group: custom.metrics.k8s.io, version: v1beta1, groupPriorityMinimum: 100, versionPriority: 100,
-  insecureSkipTLSVerify: true, service: {namespace: default, name: adapter, port: %d}}`, server.Listener.Addr().(*net.TCPAddr).Port)
-	bed.Await(b.T, "the adapter is available", time.Minute, func() bool { return b.Admin.Get("/apis/"+customMetrics, nil) == nil })
 }
 
 func startScaledDeployment(b *bed.Bed) {
@@ -178,15 +132,16 @@ func TestTelemetryDrivesAutoscalingAndCordons(t *testing.T) {
 		t.Skip("takes minutes; needs SHIKIRI_TEST_FULL=1")
 	}
 	const patience = 4 * time.Minute
-	b := bed.Make(t, bed.Setup{Nodes: nodes("n", 1, gpu.Whole(8)), APIServer: []string{},
+	adapter := buildAdapter(t)
+	b := bed.Make(t, bed.Setup{Nodes: nodes("n", 1, gpu.Whole(8)), APIServer: aggregationFlags(t),
 		Tenants: []bed.Tenant{{Name: "serving", Quota: map[string]bed.Limit{gpu.Card: {Ceiling: "2"}}}},
 		Policy:  map[string]map[string]any{"health": {"action": "cordon"}},
 		Args:    []string{"--dcgm-pods=kube-system/app=dcgm", "--dcgm-interval=1s", "--pod-metrics"}})
 	var percent, xid atomic.Int64
 	percent.Store(100)
 	startExporter(b, &percent, &xid)
-	query := startPrometheus(b)
-	startAdapter(b, query)
+	prometheus, query := startPrometheus(b)
+	startAdapter(b, adapter, prometheus)
 	startScaledDeployment(b)
 
 	var keda struct {
