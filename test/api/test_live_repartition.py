@@ -1,4 +1,6 @@
 """--repartition apply against the fake API server. The tests play MIG Manager."""
+import time
+
 import pytest
 
 import mig
@@ -142,3 +144,24 @@ def test_a_demoted_leader_resumes_scraping_and_the_change_when_it_leads_again(wo
         assert reach(serving(daemon), "finished")["state"] == "done" and label_and_cordon(world) == ("large", False)
         wait_metric(daemon, scraped, 1)
         daemon.stop()
+
+
+def test_a_new_leader_drains_no_pod_for_a_workload_that_was_reclaimed_as_idle(world):
+    world.api.create(mig.node("m"))
+    world.running("cheap", "m", {SMALL: 1}, ns="nlp")
+    band = "---\n{apiVersion: shikiri.dev/v1, kind: PriorityBand, metadata: {name: all}, spec: {minPriority: 0, maxIdle: 1h}}"
+    with Postgres() as server:
+        uri = server.database()
+        options = {"documents": mig.documents(drainTimeout="2s") + band,
+                   "args": ["--repartition", "apply", "--reclaim", "evict", "--ledger", uri, *LEASE]}
+        first = serving(world.daemon(**options).start())
+        second = world.daemon(**options).start()
+        # The row that an idle eviction writes. A real one follows a warning of five minutes.
+        server.sql("INSERT INTO audit (seq, ts, actor, source, verb, object) SELECT max(seq) + 100, "
+                   f"{int(time.time())}, 'test', 'test', 'reclaim-idle', 'Pod/vision-train/big' FROM audit", uri)
+        first.stop()
+        assert serving(second).passes(world.pod("big", {LARGE: 4}, priority=1), ["m"]) == []
+        assert "drainTimeout" in reach(second, "finished")["message"]
+        assert not world.api.journal.all("POST", "/eviction")
+        assert "displaces no pod until" in second.admin.get(API + "/pods/vision-train/big/explanation").json()["headline"]
+        second.stop()
