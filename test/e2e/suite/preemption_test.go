@@ -175,7 +175,7 @@ func TestPreemptKeepsThePlaceForTheBigPod(t *testing.T) {
 
 // While their victims leave, nobody else has to.
 func TestPreemptNoMoreThanIsNeeded(t *testing.T) {
-	const cards, manyNodes, urgentPods = 2, 5, 2
+	const cards, manyNodes, urgentPods = 4, 8, 3
 	for _, departure := range departures {
 		t.Run(departure.name, func(t *testing.T) {
 			b := bed.Make(t, bed.Setup{Tenants: strangers(), Nodes: nodes("n", manyNodes, gpu.Whole(cards))})
