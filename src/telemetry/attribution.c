@@ -7,6 +7,7 @@ struct totals {
 	int64_t n;
 	double activity;
 	double memory_mib;
+	double codec;
 	bool is_busy; /* or not known to be quiet */
 };
 
@@ -22,8 +23,12 @@ static void add_device(struct totals *totals, const struct shk_dcgm_device *devi
 	totals->n++;
 	totals->activity = add_known(totals->activity, activity);
 	totals->memory_mib = add_known(totals->memory_mib, device->values[SHK_DCGM_MEMORY_MIB]);
-	totals->is_busy |= activity < 0 || activity >= totals->below || device->has_bad_codec ||
-			   device->values[SHK_DCGM_CODEC] >= totals->below;
+	totals->is_busy |=
+	    activity < 0 || activity >= totals->below || device->has_bad_codec ||
+	    device->values[SHK_DCGM_CODEC] >= totals->below ||
+	    (device->instance < 0 && device->values[SHK_DCGM_UTILIZATION] >= totals->below);
+	if (device->values[SHK_DCGM_CODEC] > totals->codec)
+		totals->codec = device->values[SHK_DCGM_CODEC];
 }
 
 static bool holds(const struct shk_alloc *alloc, const struct shk_dcgm_device *device)
@@ -100,6 +105,9 @@ struct shk_attribution shk_attribute(const struct shk_dcgm *reading, const struc
 			return result;
 		}
 		result.n_devices += amount->count;
+		/* Without reliable labels, only surplus capacity reveals time slicing. */
+		is_shared |=
+		    node->base->contradiction && pool && pool->capacity > (int64_t)reading->n;
 	}
 	for (size_t i = 0; i < reading->n; i++) {
 		if (!holds(alloc, reading->devices[i]))
@@ -114,6 +122,7 @@ struct shk_attribution shk_attribute(const struct shk_dcgm *reading, const struc
 		result.activity =
 		    totals.activity < 0 ? SHK_UNKNOWN : totals.activity / (double)totals.n;
 		result.memory_mib = (int64_t)totals.memory_mib;
+		result.codec = totals.codec;
 	}
 	return result;
 }

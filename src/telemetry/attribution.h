@@ -8,6 +8,7 @@
 struct shk_attribution {
 	double activity; /* these two: SHK_UNKNOWN if a device is shared or has no value */
 	int64_t memory_mib;
+	double codec; /* the busiest encoder or decoder; 0 if unknown */
 	int64_t n_devices;
 	bool is_quiet; /* every device that the pod may use is below idle.below */
 };

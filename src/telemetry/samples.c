@@ -123,7 +123,8 @@ struct interval {
 	int64_t ms;
 };
 
-static void count(const struct interval *interval, enum shk_activity_kind kind, int64_t ms)
+static void count(const struct interval *interval, enum shk_activity_kind kind, int64_t ms,
+		  double activity)
 {
 	const struct shk_owner *owner = &interval->pod->owner;
 	const struct shk_alloc *alloc = interval->alloc;
@@ -142,8 +143,8 @@ static void count(const struct interval *interval, enum shk_activity_kind kind, 
 	(void)snprintf(workload, sizeof workload, "%s/%s", owner->kind ? owner->kind : "Pod",
 		       owner->kind ? owner->name : alloc->name);
 	shk_activity_charge(&row, &alloc->charge, ms, interval->input->now_s);
-	if (interval->after->activity > 0)
-		row.active_us = (int64_t)((double)row.gpu_us * interval->after->activity);
+	if (activity > 0)
+		row.active_us = (int64_t)((double)row.gpu_us * activity);
 	shk_activities_add(interval->input->sums, &row);
 }
 
@@ -166,7 +167,8 @@ static void track_idle(const struct interval *interval)
 			 after->quiet_ms >= input->edition->view.policy->idle.after_ms;
 	if (!before || !after->is_idle)
 		return;
-	count(interval, SHK_ACTIVITY_IDLE, before->is_idle ? interval->ms : after->quiet_ms);
+	count(interval, SHK_ACTIVITY_IDLE, before->is_idle ? interval->ms : after->quiet_ms,
+	      after->activity);
 	if (!after->exceeds_max_idle)
 		return;
 	after->warned_ms = before->warned_ms;
@@ -196,11 +198,12 @@ static void sample_pod(const struct interval *interval)
 	if (!before || before->activity < 0 || found.activity < 0)
 		return;
 	after->measured_ms = before->measured_ms + interval->ms;
-	count(interval, SHK_ACTIVITY_MEASURED, interval->ms);
+	count(interval, SHK_ACTIVITY_MEASURED, interval->ms, found.activity);
 	/* Quiet time may become idle time, so it adds only its memory peak. */
 	if (found.n_devices == 1 && found.memory_mib >= 0 &&
 	    after->measured_ms >= input->edition->view.policy->idle.after_ms)
-		count(interval, SHK_ACTIVITY_SIZED, found.is_quiet ? 0 : interval->ms);
+		count(interval, SHK_ACTIVITY_SIZED, found.is_quiet ? 0 : interval->ms,
+		      found.codec > found.activity ? found.codec : found.activity);
 }
 
 static void sample_pods(const struct shk_sample_input *input, const struct shk_node_sample *before,

@@ -218,8 +218,9 @@ void shk_dcgm_fini(struct shk_dcgm *reading)
 
 double shk_dcgm_activity(const struct shk_dcgm_device *device)
 {
-	/* Under MIG, GPU_UTIL is a false 0. */
-	if (device->values[SHK_DCGM_ENGINE] >= 0 || device->instance >= 0)
-		return device->values[SHK_DCGM_ENGINE];
-	return device->values[SHK_DCGM_UTILIZATION];
+	double engine = device->values[SHK_DCGM_ENGINE];
+	double utilization = device->values[SHK_DCGM_UTILIZATION];
+
+	/* Under MIG, GPU_UTIL is a false 0. On a whole GPU, the engine field can be stuck at 0. */
+	return engine > 0 || device->instance >= 0 || utilization < 0 ? engine : utilization;
 }

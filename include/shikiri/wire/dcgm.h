@@ -62,7 +62,7 @@ void shk_dcgm_feed(struct shk_dcgm *reading, struct shk_sv bytes);
 void shk_dcgm_end(struct shk_dcgm *reading);
 void shk_dcgm_fini(struct shk_dcgm *reading);
 
-/* Engine activity, else GPU utilization, else SHK_UNKNOWN. */
+/* Engine activity or, if that is missing or 0, GPU utilization. May be SHK_UNKNOWN. */
 double shk_dcgm_activity(const struct shk_dcgm_device *device);
 
 #endif

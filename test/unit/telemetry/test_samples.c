@@ -12,7 +12,8 @@
 #define MINUTE_MS INT64_C(60000)
 #define ROW(metric, value)                                                                         \
 	"DCGM_FI_DEV_" metric "{gpu=\"0\",UUID=\"GPU-0\",namespace=\"a\",pod=\"lab\"} " #value "\n"
-#define QUIET ROW("GPU_UTIL", 0)
+#define ENGINE(value) "DCGM_FI_PROF_GR_ENGINE_ACTIVE{gpu=\"0\",UUID=\"GPU-0\"} " #value "\n"
+#define QUIET         ROW("GPU_UTIL", 0)
 #define DOCUMENT(kind, name, spec)                                                                 \
 	"---\n{apiVersion: shikiri.dev/v1, kind: " kind ", metadata: {name: " name                 \
 	"}, spec: " spec "}\n"
@@ -118,6 +119,8 @@ static void work_or_a_gap_restarts_the_idle_period(void **state)
 	static const char *const breaks[] = {NULL,
 					     ROW("GPU_UTIL", 1),
 					     ROW("GPU_UTIL", 101),
+					     ENGINE(0) ROW("GPU_UTIL", 100),
+					     ENGINE(0.001) ROW("GPU_UTIL", 40),
 					     ROW("GPU_UTIL", NaN),
 					     ROW("GPU_TEMP", 30),
 					     QUIET ROW("DEC_UTIL", 7),
@@ -153,6 +156,16 @@ static void hours_add_up(void **state)
 	assert_int_equal(rig->sums.items[1].gpu_us, 30 * MINUTE_MS * 1000);
 	assert_int_equal(rig->sums.items[2].kind, SHK_ACTIVITY_IDLE);
 	assert_int_equal(rig->sums.items[2].gpu_us, 60 * MINUTE_MS * 1000);
+}
+
+static void video_work_counts_for_the_size_but_not_as_active_hours(void **state)
+{
+	struct rig *rig = *state;
+
+	scrape(rig, 60, QUIET ROW("ENC_UTIL", 75) ROW("FB_USED", 900));
+	assert_int_equal(rig->sums.items[0].active_us, 0);
+	assert_int_equal(rig->sums.items[1].kind, SHK_ACTIVITY_SIZED);
+	assert_int_equal(rig->sums.items[1].active_us, 30 * MINUTE_MS * 750);
 }
 
 static const char *victim(struct rig *rig)
@@ -357,6 +370,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    TEST(work_or_a_gap_restarts_the_idle_period),
 	    TEST(hours_add_up),
+	    TEST(video_work_counts_for_the_size_but_not_as_active_hours),
 	    TEST(an_idle_pod_goes_first_five_minutes_after_its_warning),
 	    TEST(a_disruption_budget_protects_an_idle_pod),
 	    TEST(a_replacement_reclaims_nothing_for_a_while),
