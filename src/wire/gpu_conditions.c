@@ -7,6 +7,8 @@
 #include "shikiri/base/names.h"
 #include "shikiri/core/gpu_health.h"
 
+#define MAX_XIDS 8
+
 /* Where the codes begin in "ErrorCode:31", "XID-31" or the kernel's "Xid (PCI:0000:3b:00): 31".
  * NULL if the text starts otherwise. */
 static const char *skip_keyword(const char *text)
@@ -21,30 +23,47 @@ static const char *skip_keyword(const char *text)
 	return text;
 }
 
-/* Whether the message names error codes, and all are XIDs that a program can raise. */
-static bool blames_application(const char *message)
+/* The error codes that a message names. */
+struct codes {
+	long xids[MAX_XIDS]; /* of hardware, each once */
+	size_t n_xids;
+	bool has_application_xid;
+	bool has_dcgm_error;
+};
+
+static void add_xid(struct codes *codes, long xid)
 {
-	bool found = false;
+	for (size_t i = 0; i < codes->n_xids; i++) {
+		if (codes->xids[i] == xid)
+			return;
+	}
+	if (shk_xid_is_from_application(xid))
+		codes->has_application_xid = true;
+	else if (codes->n_xids < MAX_XIDS)
+		codes->xids[codes->n_xids++] = xid;
+}
+
+static struct codes read_codes(const char *message)
+{
+	struct codes codes = {.n_xids = 0};
 
 	for (const char *at = message; at && *at; at++) {
 		char *end = NULL;
 
 		if (shk_str_starts(at, "DCGM_FR_") && !shk_str_starts(at, "DCGM_FR_XID"))
-			return false; /* one of DCGM's own error codes */
+			codes.has_dcgm_error = true;
 		for (const char *next = skip_keyword(at); next; next = end) {
 			long xid = strtol(next + strspn(next, " :=,-)"), &end, 10);
 
 			if (xid <= 0)
 				break;
-			if (!shk_xid_is_from_application(xid))
-				return false;
-			found = true;
+			add_xid(&codes, xid);
 		}
 	}
-	return found;
+	return codes;
 }
 
-bool gpu_condition_is_bad(const char *type, const char *status, const char *message)
+static bool reports_fault(const char *type, const char *status)
 {
 	static const struct {
 		const char *type;
@@ -64,5 +83,23 @@ bool gpu_condition_is_bad(const char *type, const char *status, const char *mess
 	for (size_t i = 0; i < sizeof known / sizeof known[0]; i++)
 		is_bad |=
 		    shk_str_equals(type, known[i].type) && shk_str_equals(status, known[i].status);
-	return is_bad && !blames_application(message);
+	return is_bad;
+}
+
+const char *gpu_condition_evidence(const char *type, const char *status, const char *message,
+				   struct shk_arena *arena)
+{
+	const char *lines = NULL;
+
+	if (!reports_fault(type, status))
+		return NULL;
+
+	const struct codes codes = read_codes(message);
+
+	if (codes.has_dcgm_error || (codes.n_xids == 0 && !codes.has_application_xid))
+		lines = shk_arena_printf(arena, "Node condition %s is %s\n", type, status);
+	for (size_t i = 0; i < codes.n_xids; i++)
+		lines = shk_arena_printf(arena, "%sNode condition %s is %s: XID %ld\n",
+					 lines ? lines : "", type, status, codes.xids[i]);
+	return lines;
 }

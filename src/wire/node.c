@@ -230,11 +230,11 @@ static const char *gpu_conditions(struct shk_arena *arena, const struct node_sta
 
 	for (size_t i = 0; i < status->n_conditions && strlen(lines) < MAX_CONDITIONS_TEXT; i++) {
 		const struct condition_draft *item = &status->conditions[i];
+		const char *evidence = gpu_condition_evidence(
+		    item->type, item->status, json_string_value(item->message), arena);
 
-		if (gpu_condition_is_bad(item->type, item->status,
-					 json_string_value(item->message)))
-			lines = shk_arena_printf(arena, "%sNode condition %s is %s\n", lines,
-						 item->type, item->status);
+		if (evidence)
+			lines = shk_arena_printf(arena, "%s%s", lines, evidence);
 	}
 	return *lines ? lines : NULL;
 }

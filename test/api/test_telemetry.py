@@ -95,6 +95,16 @@ def test_activity_is_attributed_only_where_it_is_proven(make_daemon):
         assert "vision-train,garbage,vision,whole,,,unknown," in table
 
 
+def test_a_stuck_engine_field_and_unlabelled_sharing_give_no_false_figures(make_daemon):
+    cluster = [shapes.cards("stuck"), shapes.node("sliced", {GPU: 4}, {}), shapes.node("single", {GPU: 1}, {})]
+    pages = {name: rows(0, name, PROF_GR_ENGINE_ACTIVE=0, DEV_GPU_UTIL=80) for name in ("stuck", "sliced", "single")}
+    with Exporter(pages) as exporter:
+        daemon = make_daemon(cluster + [on(name, name) for name in pages], policy=policy("idle: {after: 0s}"), args=exporter.flags())
+        wait_metric(daemon, 'shikiri_dcgm_exporters{state="up"} 3')
+        assert utilization(daemon) == {"stuck": (0.8, None, "active"), "single": (0.8, None, "active"),
+                                       "sliced": (None, None, "unknown")}
+
+
 def test_dra_gpus_are_matched_by_uuid(make_daemon):
     devices = [shapes.device(i) for i in range(2)]
     cluster = [shapes.node("dra", {}, {}), shapes.device_class(), shapes.resource_slice("dra", devices)]
@@ -232,8 +242,18 @@ def test_node_conditions_need_no_exporter(make_daemon):
     daemon = make_daemon([booted("bad", "first", *bad), booted("fine", "first", *fine)])
     eventually(lambda: len(health(daemon, "bad")[1]) == 3, "three conditions")
     assert health(daemon, "fine") == ("", [])
+    assert ["unhealthy" in ctl(daemon, "get", "node", name) for name in ("bad", "fine")] == [True, False]
     daemon.admin.put(API + "/emulate/nodes/bad", booted("bad"))
     eventually(lambda: health(daemon, "bad") == ("", []), "cleared")
+
+
+def test_a_new_xid_in_a_dismissed_condition_counts(make_daemon):
+    daemon = make_daemon([booted("a", "first", ("SysLogsXIDError", "True", "ErrorCode:119"))], policy=policy("health: {action: cordon}"))
+    eventually(lambda: health(daemon, "a")[0], "the cordon")
+    ctl(daemon, "uncordon", "a")
+    assert health(daemon, "a") == ("", [])
+    daemon.admin.put(API + "/emulate/nodes/a", booted("a", "first", ("SysLogsXIDError", "True", "ErrorCode:119;ErrorCode:31;ErrorCode:79")))
+    eventually(lambda: health(daemon, "a") == ("GpuUnhealthy", ["Node condition SysLogsXIDError is True: XID 79"]), "the new XID")
 
 
 def test_a_condition_counts_unless_a_program_can_raise_all_its_codes(make_daemon):
