@@ -394,7 +394,7 @@ const struct doctor_rule doctor_daemon_rules[] = {
     {"ExporterFailing", DOCTOR_WARNING, check_failing_exporters,
      "check dcgm-exporter on these nodes, and that NetworkPolicies let shikirid reach it"},
     {"ExporterMissing", DOCTOR_NOTE, check_missing_exporters,
-     "install dcgm-exporter or correct --dcgm-pods, to see idle and faulty GPUs"},
+     "install dcgm-exporter, or correct --dcgm-pods or the node names of --dcgm-url"},
     {"CertificateEnded", DOCTOR_ERROR, check_ended,
      "replace the certificate; shikirid reloads it without a restart"},
     {"CertificateEnding", DOCTOR_WARNING, check_ending,

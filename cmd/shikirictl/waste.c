@@ -65,7 +65,7 @@ static void print(struct cli *cli, const struct shk_value *report)
 			cli_scalar_at(cli, report, "omitted"));
 	if (!shk_value_bool(shk_value_get(report, "measured"), false))
 		cli_say("no activity was measured in this period; finding idle and oversized "
-			"workloads needs shikirid's --dcgm-pods");
+			"workloads needs shikirid's --dcgm-pods and an exporter that labels pods");
 }
 
 static enum cli_exit run(struct cli *cli)

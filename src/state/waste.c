@@ -44,8 +44,8 @@ static const char *action(const struct item *item, struct shk_arena *arena)
 		return shk_arena_printf(arena, "See what helps: shikirictl explain reason %s",
 					row->subject);
 	if (strcmp(row->subject, "InsufficientResources") == 0)
-		return "Lower the CPU and memory requests on these nodes, or move pods without "
-		       "GPUs";
+		return "Lower the CPU and memory requests on nodes with free GPUs, or move pods "
+		       "without GPUs";
 	if (*row->profile)
 		return "Change the MIG layout to the profiles that Pending pods request";
 	return "Restart small pods so that they are packed onto fewer nodes";
