@@ -152,7 +152,7 @@ static const struct metric *find_metric(struct shk_sv line)
 /* In a line of health evidence, "=" separates the fault from its count. */
 static bool is_uuid(struct shk_sv text)
 {
-	return shk_name_is_uid(text) && !memchr(text.data, '=', text.len);
+	return text.data && shk_name_is_uid(text) && !memchr(text.data, '=', text.len);
 }
 
 static void read_line(struct shk_dcgm *reading, struct shk_sv line)
