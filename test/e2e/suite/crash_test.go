@@ -41,6 +41,7 @@ func TestKilledAtEachStepOfABind(t *testing.T) {
 			b.Running(pod)
 			b.JudgeLedger()
 			b.Delete(pod)
+			b.JudgeLedger() // a deletion that shikirid misses counts as forced
 		})
 	}
 }
