@@ -70,7 +70,8 @@ def test_binds_decide_again(world):
     assert daemon.bind(big, "cards-a") == ""
     assert daemon.bind(small, "cards-a") == "CardsBusy"
     assert daemon.bind(small, "nowhere") == "NodeUnknown"
-    assert len(bindings(world)) == 1 and daemon.state(small) == ""
+    # A nudge can change the pod's resourceVersion during the bind, which is then sent again.
+    assert {sent["metadata"]["name"] for sent in bindings(world)} == {"big"} and daemon.state(small) == ""
 
 
 # --- who is it ----------------------------------------------------------------------------------
