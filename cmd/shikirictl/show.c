@@ -51,8 +51,7 @@ const char *cli_show_state(struct cli *cli, const struct shk_value *node)
 {
 	const char *state = cli_scalar_at(cli, node, "status.state");
 
-	if (shk_str_equals(state, "Ready") &&
-	    shk_value_get(shk_value_get(node, "status"), "gpuFaults"))
+	if (shk_str_equals(state, "Ready") && shk_value_path(node, "status.gpuFaults"))
 		return "ready, unhealthy";
 	for (size_t i = 0; i < sizeof states / sizeof states[0]; i++) {
 		if (shk_str_equals(state, states[i].code))
