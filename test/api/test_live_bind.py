@@ -72,6 +72,7 @@ def test_binds_decide_again(world):
     assert daemon.bind(small, "nowhere") == "NodeUnknown"
     # A nudge can change the pod's resourceVersion during the bind, which is then sent again.
     assert {sent["metadata"]["name"] for sent in bindings(world)} == {"big"} and daemon.state(small) == ""
+    assert len([request for request in world.api.journal.binds() if request.committed]) == 1
 
 
 # --- who is it ----------------------------------------------------------------------------------
