@@ -26,13 +26,28 @@ struct planner {
 	struct shk_candidate *candidates; /* these two are parallel */
 	struct mig_node **candidate_nodes;
 	struct shk_map served; /* UIDs of pods that wait for a node which the draft cannot model */
-	uint64_t *tried;       /* by group: the layouts that were tried for the current pod */
+	struct shk_map controlled; /* UIDs of assigned pods that a controller would recreate */
+	uint64_t *tried;           /* by group: the layouts that were tried for the current pod */
+};
+
+/* Compared in this order; higher is better. */
+enum merit {
+	MERIT_READY,     /* the node is empty, or draining */
+	MERIT_PEERS,     /* Pending pods of the same priority that it serves */
+	MERIT_OTHERS,    /* and those of lower priority */
+	MERIT_EVICTABLE, /* how easily the node's pods are evicted */
+	MERIT_RECREATED, /* minus the node's pods whose replacements would find no slice */
+	MERIT_STARTED,   /* the drain's target, which may be for replacements yet to be created */
+	MERIT_SAME_MODE,
+	MERIT_SLICES,
+	N_MERITS,
 };
 
 struct option {
 	struct mig_node *node; /* NULL: there is none */
 	size_t layout;
-	int64_t merits[5]; /* compared in order; higher is better */
+	int64_t merits[N_MERITS];
+	bool excludes_peer; /* a pod of the same priority needs the draining node's old layout */
 };
 
 static bool has_free(const struct shk_node *node, const struct shk_vector *wanted)
@@ -170,33 +185,65 @@ static void protect_nodes(struct planner *planner, const struct demand *demand)
 	}
 }
 
-/* Estimates by counting how many pods, from first on, the option would serve. */
-static void rate(struct planner *planner, const struct demand *first, struct option *option)
+/* Subtracts what is wanted from the first n amounts, if they cover it. */
+static bool take(struct shk_amount *left, size_t n, const struct shk_vector *wanted)
 {
-	const struct shk_vector *offered = &option->node->pool->layouts[option->layout].resources;
-	struct shk_amount *left = SHK_NEW_ARRAY(&planner->scratch, offered->n, struct shk_amount);
-	const struct shk_vector remaining = {left, offered->n};
+	if (!covers(&(struct shk_vector){left, n}, wanted))
+		return false;
+	for (size_t i = 0; i < n; i++)
+		left[i].count -= shk_vector_get(wanted, left[i].resource);
+	return true;
+}
 
-	memcpy(left, offered->items, offered->n * sizeof *left);
-	option->merits[0] =
-	    (option->node->before->n_residents == 0 ? 2 : 0) + option->node->is_draining;
+/* Estimates by counting how many pods, from first on, the option would serve. */
+static void count_served(const struct planner *planner, const struct demand *first,
+			 struct shk_amount *left, size_t n, struct option *option)
+{
+	const struct mig_node *node = option->node;
+
 	for (const struct demand *next = first; next < planner->demands + planner->n_demands;
 	     next++) {
-		if (next->is_placed || !next->may_cause_change ||
-		    !covers(&remaining, &next->request.resources) ||
-		    !suits(next, option->node->variants[option->layout]))
+		bool is_peer = next->request.priority == first->request.priority;
+
+		if (next->is_placed)
 			continue;
-		for (size_t i = 0; i < offered->n; i++)
-			left[i].count -= shk_vector_get(&next->request.resources, left[i].resource);
-		option->merits[next->request.priority == first->request.priority ? 1 : 2]++;
+		if (next->may_cause_change &&
+		    covers(&(struct shk_vector){left, n}, &next->request.resources) &&
+		    suits(next, node->variants[option->layout]))
+			option->merits[is_peer ? MERIT_PEERS : MERIT_OTHERS] +=
+			    take(left, n, &next->request.resources);
+		else if (is_peer && node->is_draining &&
+			 has_free(&node->emptied, &next->request.resources))
+			option->excludes_peer = true;
 	}
-	option->merits[3] = !shk_mig_node_changes_mode(option->node, option->layout);
-	option->merits[4] = shk_vector_get(offered, first->request.resources.items[0].resource);
+}
+
+static void rate(struct planner *planner, const struct demand *first, struct option *option)
+{
+	const struct mig_node *node = option->node;
+	const struct shk_mig_layout *layout = &node->pool->layouts[option->layout];
+	const struct shk_vector *offered = &layout->resources;
+	struct shk_amount *left = SHK_NEW_ARRAY(&planner->scratch, offered->n, struct shk_amount);
+	int64_t *merits = option->merits;
+
+	memcpy(left, offered->items, offered->n * sizeof *left);
+	merits[MERIT_READY] = (node->before->n_residents == 0 ? 2 : 0) + node->is_draining;
+	count_served(planner, first, left, offered->n, option);
+	merits[MERIT_EVICTABLE] = -(node->standing + 1);
+	for (size_t i = 0; i < node->before->n_residents; i++) {
+		const struct shk_alloc *alloc = node->before->residents[i].alloc;
+
+		if (shk_map_find(&planner->controlled, alloc->uid, NULL))
+			merits[MERIT_RECREATED] -= !take(left, offered->n, &alloc->resources);
+	}
+	merits[MERIT_STARTED] = node->is_draining && strcmp(node->record->to, layout->name) == 0;
+	merits[MERIT_SAME_MODE] = !shk_mig_node_changes_mode(node, option->layout);
+	merits[MERIT_SLICES] = shk_vector_get(offered, first->request.resources.items[0].resource);
 }
 
 static bool is_better(const struct option *a, const struct option *b)
 {
-	for (size_t i = 0; i < sizeof a->merits / sizeof a->merits[0]; i++) {
+	for (size_t i = 0; i < N_MERITS; i++) {
 		if (a->merits[i] != b->merits[i])
 			return a->merits[i] > b->merits[i];
 	}
@@ -245,11 +292,39 @@ static struct option find_option(struct planner *planner, const struct demand *d
 	return best;
 }
 
+static bool is_drained_for(const struct planner *planner, const struct demand *demand)
+{
+	const struct shk_repartitions *records = &planner->cluster.input->records;
+
+	for (size_t i = 0; i < records->n; i++) {
+		const struct shk_repartition *record = &records->items[i];
+
+		if (record->step == SHK_STEP_DRAINING && record->pods.n > 0 &&
+		    strcmp(record->pods.items[0].uid, demand->request.pod->uid) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* The replacements of drained pods would cancel the drain, even if the new layout holds them. */
+static void continue_drain(struct planner *planner, struct demand *demand)
+{
+	if (demand->is_placed || !demand->may_cause_change || !is_drained_for(planner, demand))
+		return;
+	const struct option option = find_option(planner, demand, false);
+
+	if (!option.node || !option.node->is_draining || option.excludes_peer)
+		return;
+	shk_mig_cluster_change(&planner->cluster, option.node, option.layout);
+	place(planner, demand, true);
+}
+
 static void plan_priority(struct planner *planner, struct demand *demands, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
 		place(planner, &demands[i], false);
 		place(planner, &demands[i], true);
+		continue_drain(planner, &demands[i]);
 		if (!demands[i].is_placed)
 			protect_nodes(planner, &demands[i]);
 	}
@@ -300,6 +375,8 @@ static void add_demand(struct planner *planner, const struct shk_pending_pod *pe
 	struct demand *demand = &planner->demands[planner->n_demands];
 	const struct shk_pod *pod = pending->pod;
 
+	if (pod->node_name && pod->owner.kind)
+		(void)shk_map_add(&planner->controlled, pod->uid, 0);
 	if (pod->node_name || pod->gated || pod->deleting || shk_pod_is_ended(pod))
 		return;
 	shk_claim_build(planner->cluster.input->view, pod, planner->cluster.draft.arena,
@@ -349,6 +426,7 @@ struct shk_repartitions shk_repartition_plan(const struct shk_repartition_input 
 	shk_mig_cluster_init(&planner.cluster, input, arena);
 	shk_arena_init(&planner.scratch, 0);
 	find_served(&planner, arena);
+	shk_map_init(&planner.controlled, arena, 0);
 	planner.demands = SHK_NEW_ARRAY(arena, input->n_pods, struct demand);
 	planner.candidates = SHK_NEW_ARRAY(arena, input->view->n_nodes, struct shk_candidate);
 	planner.candidate_nodes = SHK_NEW_ARRAY(arena, input->view->n_nodes, struct mig_node *);

@@ -75,6 +75,12 @@ struct shk_repartitions shk_repartitions_planned(const struct shk_service *servi
 			pods[input.n_pods++] = (struct shk_pending_pod){
 			    pod, !shk_schedulers_has(service->schedulers, pod->scheduler_name)};
 	}
+	for (size_t i = 0; i < edition->pods.n && input.n_pods > 0; i++) {
+		const struct shk_pod *pod = &((struct shk_pod_object *)all[i])->pod;
+
+		if (pod->node_name && pod->owner.kind && shk_edition_alloc(edition, pod->uid))
+			pods[input.n_pods++].pod = pod;
+	}
 	return shk_repartition_plan(&input, arena);
 }
 

@@ -22,6 +22,12 @@ def running(name, where, count=1):
     return pod(name, {SMALL: count}, "nlp", nodeName=where) | {"status": {"phase": "Running"}}
 
 
+def replica(name, where, count=1):
+    value = running(name, where, count)
+    value["metadata"]["ownerReferences"] = [{"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "rs", "controller": True}]
+    return value
+
+
 def labelled(value, key, text):
     value["metadata"]["labels"][key] = text
     return value
@@ -33,6 +39,10 @@ FAULT = {"type": "GpuMemWatch", "status": "True"}
 PLANS = {
     "empty node first": ([A, B, running("r", "a"), BIG], {}, ["b large 1"]),
     "busy node drains": ([A, running("r", "a"), BIG], {}, ["a large 1"]),
+    "replicas keep a slice": ([A, replica("r", "a"), replica("s", "a"), BIG], {}, ["a balanced 1"]),
+    "most replicas keep a slice": ([A, *(replica(f"r{i}", "a") for i in range(5)), BIG], {}, ["a balanced 1"]),
+    "a replica that fits no layout": ([A, replica("r", "a", 5), BIG], {}, ["a large 1"]),
+    "pending pods before replicas": ([A, replica("r", "a"), *(pod(f"p{i}", {LARGE: 1}) for i in range(3))], {}, ["a large 3"]),
     "no drain": ([A, running("r", "a"), BIG], {"drainTimeout": "0s"}, []),
     "fits already": ([A, node("b", "large"), BIG], {}, []),
     "fewest changes": ([A, B, node("c"), *(pod(f"p{i}", {LARGE: 1}) for i in range(5))], {}, ["a large 4", "b large 1"]),
@@ -78,6 +88,11 @@ def test_a_plan_shows_in_the_api_the_cli_and_the_explanation(make_daemon):
         assert command in ctl(*args, server=daemon.admin.url).out
     assert 'shikiri_repartitions{state="planned"} 1' in daemon.admin.get("/metrics").text
     assert mig.changes(make_daemon([A, BIG], mig.documents(), args=["--repartition", "off"])) == []
+
+
+def test_the_daemon_plans_for_replicas(make_daemon):
+    daemon = make_daemon([A, replica("r", "a"), BIG], mig.documents())
+    assert [change["to"] for change in mig.changes(daemon)] == ["balanced"]
 
 
 def test_tenants_see_only_their_pods(make_daemon, tmp_path):

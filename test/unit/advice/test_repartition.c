@@ -172,12 +172,48 @@ static void a_node_with_a_faulty_gpu_keeps_its_layout(void **state)
 	sim_fini(&sim);
 }
 
+/* One node drains for a large pod, towards a layout with three small slices beside the large one.
+ * Its pods are gone, and n of their replacements are Pending. */
+static void assert_drain_target(size_t n, const char *expected)
+{
+	static const struct sim_class large = {SIM_LARGE, .count = 1};
+	static const struct sim_class small = {SIM_SMALL, .count = 1};
+	static const struct shk_amount both[] = {{"nvidia.com/mig-1g.10gb", 3, SHK_POOL_MIG},
+						 {"nvidia.com/mig-3g.40gb", 1, SHK_POOL_MIG}};
+	struct sim sim;
+
+	sim_init(&sim, (size_t[SIM_LAYOUTS]){1}, 1);
+	sim.layouts[SIM_WHOLE] = (struct shk_mig_layout){"both", {both, 2}};
+	const struct shk_pod_ref served = {.uid = sim_create_pod(&sim, &large)->pod.uid};
+
+	sim.records.items[sim.records.n++] = (struct shk_repartition){
+	    .node = "0000", .to = "both", .pods = {&served, 1}, .step = SHK_STEP_DRAINING};
+	sim.now_s = SIM_TICK_S;
+	for (size_t i = 0; i < n; i++)
+		(void)sim_create_pod(&sim, &small);
+	const struct shk_repartition_input input = sim_input(&sim);
+	const struct shk_repartitions plans = shk_repartition_plan(&input, &sim.tick);
+
+	assert_string_equal(plans.n > 0 ? plans.items[0].to : "", expected);
+	assert_int_equal(plans.n > 0 ? plans.items[0].pods.n : 0, *expected ? n + 1 : 0);
+	sim_fini(&sim);
+}
+
+static void a_drain_goes_on_while_its_target_holds_the_replacements(void **state)
+{
+	(void)state;
+	assert_drain_target(0, "both");
+	assert_drain_target(3, "both");
+	assert_drain_target(4, "");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(each_step_reacts_to_what_it_sees),
 	    cmocka_unit_test(a_layout_that_failed_twice_waits_for_an_edit),
 	    cmocka_unit_test(a_node_with_a_faulty_gpu_keeps_its_layout),
+	    cmocka_unit_test(a_drain_goes_on_while_its_target_holds_the_replacements),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
