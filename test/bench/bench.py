@@ -13,16 +13,15 @@ import json
 import multiprocessing
 import os
 import select
-import signal
 import socket
 import statistics
-import subprocess
 import sys
 import tempfile
 import threading
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "..", "lib"))
+from daemon import Daemon
 from postgres import Postgres
 
 PRODUCT = "NVIDIA-H100-80GB-HBM3"
@@ -91,36 +90,22 @@ def write_files(folder: str, items: list, quota: dict) -> None:
         json.dump({"apiVersion": "v1", "kind": "List", "items": tenants}, file)
 
 
-class Daemon:
-    def __init__(self, folder: str, ledger: str, *flags: str):
-        binary = os.path.join(os.environ.get("SHIKIRI_BUILD", "build"), "cmd/shikirid/shikirid")
-        started = time.monotonic()
-        self.process = subprocess.Popen(
-            [binary, "--snapshot", f"{folder}/cluster.json", "--apply", f"{folder}/tenants.json",
-             "--ledger", ledger, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0",
-             "--log-level", "error", *flags], stdout=subprocess.PIPE, stdin=subprocess.DEVNULL)
-        line = self.process.stdout.readline().decode()
-        self.ready_s = time.monotonic() - started
-        urls = dict(part.split("=http://", 1) for part in line.split()[1:])
-        self.extender, self.admin = urls["extender"], urls["admin"]
+def serve(folder: str, ledger: str, *flags: str) -> Daemon:
+    """A daemon for the files of write_cluster, not yet started."""
+    return Daemon(folder, None, args=["--snapshot", f"{folder}/cluster.json", "--apply", f"{folder}/tenants.json",
+                                      "--ledger", ledger, "--log-level", "error", *flags])
 
-    def resident_mib(self) -> float:
-        with open(f"/proc/{self.process.pid}/status", encoding="ascii") as file:
-            line = next(row for row in file if row.startswith("VmRSS"))
-        return int(line.split()[1]) / 1024
 
-    def processor_s(self) -> float:
-        with open(f"/proc/{self.process.pid}/stat", encoding="ascii") as file:
-            fields = file.read().rsplit(")", 1)[1].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+def resident_mib(daemon: Daemon) -> float:
+    with open(f"/proc/{daemon.process.pid}/status", encoding="ascii") as file:
+        line = next(row for row in file if row.startswith("VmRSS"))
+    return int(line.split()[1]) / 1024
 
-    def __enter__(self):
-        return self
 
-    def __exit__(self, *_):
-        self.process.send_signal(signal.SIGTERM)
-        self.process.wait(timeout=30)
-        self.process.stdout.close()
+def processor_s(daemon: Daemon) -> float:
+    with open(f"/proc/{daemon.process.pid}/stat", encoding="ascii") as file:
+        fields = file.read().rsplit(")", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
 def timed(connection: http.client.HTTPConnection, path: str, body: bytes) -> tuple[float, bytes]:
@@ -141,8 +126,8 @@ def bench_filter(folder: str, rounds: int) -> None:
         names = write_cluster(folder, nodes, nodes, 1)
         asking = pod(1_000_000, "nvidia.com/gpu")
         body = json.dumps({"Pod": asking, "Nodes": None, "NodeNames": names}).encode()
-        with Daemon(folder, ":memory:") as daemon:
-            connection = http.client.HTTPConnection(daemon.extender, timeout=30)
+        with serve(folder, ":memory:") as daemon:
+            connection = http.client.HTTPConnection(daemon.extender.host, timeout=30)
             for verb in ("filter", "prioritize"):
                 timed(connection, f"/scheduler/v1/{verb}", body)
                 samples = []
@@ -160,8 +145,8 @@ def bench_preempt(folder: str, rounds: int) -> None:
     pods = [pod(i, "nvidia.com/gpu" if i < 800 else "cpu", names[i % 100]) for i in range(11_000)]
     write_files(folder, nodes + pods, {"gpuEquivalents": {"ceiling": "20000"}})
     victims = {name: {"Pods": [{"UID": pods[i]["metadata"]["uid"]}]} for i, name in enumerate(names)}
-    with Daemon(folder, ":memory:") as daemon:
-        connection = http.client.HTTPConnection(daemon.extender, timeout=30)
+    with serve(folder, ":memory:") as daemon:
+        connection = http.client.HTTPConnection(daemon.extender.host, timeout=30)
         for cards in (1, 4):
             asking = pod(1_000_000, "nvidia.com/gpu")
             asking["spec"]["priority"] = 1000
@@ -179,8 +164,8 @@ def bench_dry_run(folder: str) -> None:
                   "metadata": {"name": "many", "namespace": "team-1"},
                   "spec": {"replicas": 100, "template": {"spec": pod(0, "nvidia.com/gpu")["spec"]}}}
     body = json.dumps(deployment).encode()
-    with Daemon(folder, ":memory:") as daemon:
-        connection = http.client.HTTPConnection(daemon.admin, timeout=60)
+    with serve(folder, ":memory:") as daemon:
+        connection = http.client.HTTPConnection(daemon.admin.host, timeout=60)
         samples = [timed(connection, "/apis/shikiri.dev/v1/dry-runs", body)[0] for _ in range(5)]
     print(f"dry run     100 pods on 1,000 nodes  {percentiles(samples)}")
 
@@ -191,11 +176,11 @@ def bench_bind(folder: str, server: Postgres | None = None) -> None:
         names = write_cluster(folder, 1000, 0, clients * each)
         cards = names[::2]
         ledger = server.database() if server else f"{folder}/ledger-{clients}.db"
-        with Daemon(folder, ledger) as daemon:
+        with serve(folder, ledger) as daemon:
             refused = []
 
             def work(first: int) -> None:
-                connection = http.client.HTTPConnection(daemon.extender, timeout=30)
+                connection = http.client.HTTPConnection(daemon.extender.host, timeout=30)
                 for i in range(first, first + each):
                     asked = pod(1_000_000 + i, "nvidia.com/gpu")["metadata"]
                     body = json.dumps({"PodName": asked["name"], "PodNamespace": asked["namespace"],
@@ -255,20 +240,20 @@ def bench_events(folder: str, rounds: int) -> None:
     body = json.dumps({"Pod": asking, "Nodes": None, "NodeNames": names}).encode()
     for readers in (0, 500, 0, 500):
         opened, stopped = multiprocessing.Event(), threading.Event()
-        with Daemon(folder, ":memory:") as daemon:
-            following = multiprocessing.Process(target=follow, args=(daemon.admin, readers, opened))
+        with serve(folder, ":memory:") as daemon:
+            following = multiprocessing.Process(target=follow, args=(daemon.admin.host, readers, opened))
             following.start()
             opened.wait()
-            binding = threading.Thread(target=bind_steadily, args=(daemon.extender, names[::2], 0, stopped))
+            binding = threading.Thread(target=bind_steadily, args=(daemon.extender.host, names[::2], 0, stopped))
             binding.start()
-            connection = http.client.HTTPConnection(daemon.extender, timeout=30)
-            started, before_s = time.monotonic(), daemon.processor_s()
+            connection = http.client.HTTPConnection(daemon.extender.host, timeout=30)
+            started, before_s = time.monotonic(), processor_s(daemon)
             samples = [timed(connection, "/scheduler/v1/filter", body)[0] for _ in range(rounds * 10)]
-            busy = (daemon.processor_s() - before_s) / (time.monotonic() - started)
+            busy = (processor_s(daemon) - before_s) / (time.monotonic() - started)
             stopped.set()
             binding.join()
             print(f"events      {readers:>3} readers  filter {percentiles(samples)}   "
-                  f"{busy * 100:.0f} % of a processor, {daemon.resident_mib():.0f} MiB")
+                  f"{busy * 100:.0f} % of a processor, {resident_mib(daemon):.0f} MiB")
         following.join()
 
 
@@ -279,11 +264,13 @@ def bench_start(folder: str) -> None:
         if size > 64:
             print(f"start       {nodes} nodes, {pods} pods: {size:.0f} MiB is over the limit")
             continue
-        with Daemon(folder, f"{folder}/start-{nodes}.db") as daemon:
-            first = daemon.ready_s
-            resident = daemon.resident_mib()
-        with Daemon(folder, f"{folder}/start-{nodes}.db") as daemon:
-            again = daemon.ready_s
+        started = time.monotonic()
+        with serve(folder, f"{folder}/start-{nodes}.db") as daemon:
+            first = time.monotonic() - started
+            resident = resident_mib(daemon)
+        started = time.monotonic()
+        with serve(folder, f"{folder}/start-{nodes}.db") as daemon:
+            again = time.monotonic() - started
         print(f"start       {nodes:>5} nodes, {pods} pods ({size:.0f} MiB): ready in {first:.2f} s, "
               f"again {again:.2f} s, resident {resident:.0f} MiB")
 

@@ -31,12 +31,13 @@ def document(kind, name, spec):
 
 
 def start(build, folder, ledger=":memory:", *flags):
-    os.environ["SHIKIRI_BUILD"] = build
-    return bench.Daemon(folder, ledger, *flags)
+    daemon = bench.serve(folder, ledger, *flags)
+    daemon.argv[0] = f"{build}/cmd/shikirid/shikirid"
+    return daemon
 
 
 def get(daemon, path):
-    connection = http.client.HTTPConnection(daemon.admin, timeout=600)
+    connection = http.client.HTTPConnection(daemon.admin.host, timeout=600)
     connection.request("GET", API + path)
     return connection.getresponse().read()
 
@@ -48,7 +49,7 @@ def cpu_s(daemon):
 def time_verb(daemon, verb, names, rounds=500):
     """The median round trip and the daemon's mean CPU time, in milliseconds."""
     body = json.dumps({"Pod": bench.pod(1_000_000, GPU), "Nodes": None, "NodeNames": names}).encode()
-    connection = http.client.HTTPConnection(daemon.extender, timeout=30)
+    connection = http.client.HTTPConnection(daemon.extender.host, timeout=30)
     before = cpu_s(daemon)
     median = statistics.median(bench.timed(connection, f"/scheduler/v1/{verb}", body)[0] for _ in range(rounds))
     return median * 1e3, (cpu_s(daemon) - before) * 1e3 / rounds
@@ -116,7 +117,7 @@ def reload(build, folder):
 def memory(build, folder):
     bench.write_cluster(folder, 5000, 40_000, 100)
     with start(build, folder, f"{folder}/ledger.db") as daemon:
-        return f"{daemon.resident_mib():.0f} MiB resident"
+        return f"{bench.resident_mib(daemon):.0f} MiB resident"
 
 
 def verify(build, folder):
@@ -125,7 +126,7 @@ def verify(build, folder):
     ledger = f"{folder}/ledger.db"
     subprocess.run([f"{build}/test/crash/make_history", ledger, "1000000"], check=True)
     with start(build, folder, ledger) as daemon, concurrent.futures.ThreadPoolExecutor() as pool:
-        connection = http.client.HTTPConnection(daemon.extender, timeout=120)
+        connection = http.client.HTTPConnection(daemon.extender.host, timeout=120)
         report, slowest = pool.submit(get, daemon, "/ledger/verify"), 0.0
         for i in range(8000):
             meta = bench.pod(1_000_000 + i, GPU)["metadata"]

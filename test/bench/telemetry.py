@@ -42,7 +42,7 @@ def serve(names, pipe):
 
 def filter_p99_ms(daemons, names):
     body = json.dumps({"Pod": bench.pod(1_000_000, scale.GPU), "NodeNames": names}).encode()
-    samples = {http.client.HTTPConnection(daemon.extender, timeout=30): [] for daemon in daemons}
+    samples = {http.client.HTTPConnection(daemon.extender.host, timeout=30): [] for daemon in daemons}
     end = time.monotonic() + 30
     while time.monotonic() < end:
         for connection, seconds in samples.items():
@@ -56,7 +56,7 @@ def measure(daemons, names):
     before = [scale.cpu_s(daemon) for daemon in daemons]
     time.sleep(30)
     cpu = [(scale.cpu_s(daemon) - start) / 30 for daemon, start in zip(daemons, before, strict=True)]
-    memory = [daemon.resident_mib() for daemon in daemons]
+    memory = [bench.resident_mib(daemon) for daemon in daemons]
     for row in zip(("without", "with"), cpu, memory, filter_p99_ms(daemons, names), strict=True):
         print("{:<7} exporters: {:.1%} of a core, {:.0f} MiB resident, filter p99 {:.2f} ms".format(*row))
     assert {item["state"] for item in json.loads(scale.get(daemons[1], "/utilization"))["items"]} == {"active"}
@@ -69,8 +69,8 @@ def main():
         policy.write_text(json.dumps(scale.document("Policy", "bench", {"idle": {"after": "0s"}})))
         ours, theirs = multiprocessing.Pipe()
         multiprocessing.Process(target=serve, args=(names, theirs), daemon=True).start()
-        with (bench.Daemon(folder, f"{folder}/plain.db") as plain,
-              bench.Daemon(folder, f"{folder}/scraping.db", f"--policy={policy}", *ours.recv()) as scraping):
+        with (bench.serve(folder, f"{folder}/plain.db") as plain,
+              bench.serve(folder, f"{folder}/scraping.db", f"--policy={policy}", *ours.recv()) as scraping):
             measure([plain, scraping], names)
 
 

@@ -14,18 +14,22 @@ whenever it is killed, totals and rows together are what they were.
 Under test/lib/postgres.py, the ledger is in PostgreSQL.
 """
 import argparse
+import atexit
 import http.client
 import json
 import os
 import random
 import shutil
-import signal
 import sqlite3
 import subprocess
 import sys
 import tempfile
 import threading
 import time
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "lib"))
+from daemon import API, BUILD, PROGRAM, Daemon
 
 POSTGRES = os.environ.get("SHIKIRI_TEST_POSTGRES")
 PER_NODE = 8
@@ -70,49 +74,11 @@ def write_inputs(folder: str, pods: int) -> None:
         json.dump({"apiVersion": "v1", "kind": "List", "items": documents}, file)
 
 
-class Daemon:
-    def __init__(self, binary: str, folder: str):
-        self.errors = open(os.path.join(folder, "stderr.log"), "ab")
-        self.process = subprocess.Popen(
-            [binary, "--snapshot", f"{folder}/cluster.json", "--apply", f"{folder}/tenants.json",
-             "--ledger", POSTGRES or f"{folder}/ledger.db", "--listen", "127.0.0.1:0",
-             "--admin-listen", "127.0.0.1:0", "--log-level", "error"],
-            stdout=subprocess.PIPE, stderr=self.errors, stdin=subprocess.DEVNULL)
-        timer = threading.Timer(30, self.process.kill)
-        timer.start()
-        line = self.process.stdout.readline().decode()
-        timer.cancel()
-        if not line.startswith("ready "):
-            raise SystemExit(f"the daemon did not get ready: {line!r}, see {folder}/stderr.log")
-        urls = dict(part.split("=", 1) for part in line.split()[1:])
-        self.extender = urls["extender"].removeprefix("http://")
-        self.admin = urls["admin"].removeprefix("http://")
-
-    def kill(self) -> None:
-        self.process.send_signal(signal.SIGKILL)
-        self.process.wait(timeout=10)
-        self.close()
-
-    def stop(self) -> None:
-        self.process.send_signal(signal.SIGTERM)
-        code = self.process.wait(timeout=20)
-        self.close()
-        if code != 0:
-            raise SystemExit(f"stopping exited {code}")
-
-    def close(self) -> None:
-        self.process.stdout.close()
-        self.errors.close()
-
-    def get(self, path: str) -> dict:
-        connection = http.client.HTTPConnection(self.admin, timeout=20)
-        connection.request("GET", path)
-        answer = connection.getresponse()
-        body = answer.read()
-        connection.close()
-        if answer.status != 200:
-            raise SystemExit(f"GET {path}: {answer.status} {body[:300]!r}")
-        return json.loads(body)
+def get(daemon: Daemon, path: str) -> dict:
+    answer = daemon.admin.get(API + path)
+    if answer.status != 200:
+        raise SystemExit(f"GET {path}: {answer}")
+    return answer.json()
 
 
 def bind_some(address: str, jobs: list, answered: dict, refused: dict) -> None:
@@ -134,7 +100,7 @@ def bind_some(address: str, jobs: list, answered: dict, refused: dict) -> None:
 
 def check(daemon: Daemon, answered: dict, sent: dict, pods: int) -> set:
     """Compares what the daemon remembers with what was answered; gives the uids it holds."""
-    items = daemon.get("/apis/shikiri.dev/v1/allocations")["items"]
+    items = get(daemon, "/allocations")["items"]
     held = {}
     per_node: dict = {}
     for item in items:
@@ -159,10 +125,10 @@ def check(daemon: Daemon, answered: dict, sent: dict, pods: int) -> set:
     return set(held)
 
 
-def old_use(binary: str, folder: str) -> tuple[list, int]:
+def old_use(folder: str) -> tuple[list, int]:
     """What the pods of make_history used, in parts, and how many of their rows are still there."""
     if POSTGRES:
-        subprocess.run([binary, "copy-ledger", POSTGRES, f"{folder}/new.db"], check=True,
+        subprocess.run([PROGRAM, "copy-ledger", POSTGRES, f"{folder}/new.db"], check=True,
                        stdout=subprocess.DEVNULL)
         os.replace(f"{folder}/new.db", f"{folder}/copy.db")
     for suffix in ("", "-wal"):
@@ -179,7 +145,7 @@ def old_use(binary: str, folder: str) -> tuple[list, int]:
     return use, len(ends)
 
 
-def run(binary: str, cycles: int, seed: int) -> int:
+def run(cycles: int, seed: int) -> int:
     dice = random.Random(seed)
     pods = max(cycles * 12, 100)
     answered: dict = {}
@@ -187,14 +153,17 @@ def run(binary: str, cycles: int, seed: int) -> int:
     sent: dict = {}
     with tempfile.TemporaryDirectory(prefix="shikiri-crash-") as folder:
         write_inputs(folder, pods)
-        build = os.path.dirname(os.path.dirname(os.path.dirname(binary)))
-        subprocess.run([f"{build}/test/crash/make_history", POSTGRES or f"{folder}/ledger.db",
+        subprocess.run([f"{BUILD}/test/crash/make_history", POSTGRES or f"{folder}/ledger.db",
                         str(cycles * 60)], check=True)
-        use, rows = old_use(binary, folder)
+        use, rows = old_use(folder)
+        daemon = Daemon(folder, None, args=[
+            "--snapshot", f"{folder}/cluster.json", "--apply", f"{folder}/tenants.json",
+            "--ledger", POSTGRES or f"{folder}/ledger.db", "--log-level", "error"])
+        atexit.register(daemon.kill)
         next_pod = 0
         held: set = set()
         for cycle in range(cycles):
-            daemon = Daemon(binary, folder)
+            daemon.start()
             held = check(daemon, answered, sent, pods)
             jobs: list = [[] for _ in range(THREADS)]
             retry = [int(uid[4:]) for uid in sent if uid not in held and uid not in refused]
@@ -207,7 +176,7 @@ def run(binary: str, cycles: int, seed: int) -> int:
                 sent.setdefault(uid, set()).add(target)
                 jobs[dice.randrange(THREADS)].append((index, target))
             threads = [threading.Thread(target=bind_some,
-                                        args=(daemon.extender, job, answered, refused))
+                                        args=(daemon.extender.host, job, answered, refused))
                        for job in jobs]
             for thread in threads:
                 thread.start()
@@ -215,19 +184,19 @@ def run(binary: str, cycles: int, seed: int) -> int:
             daemon.kill()
             for thread in threads:
                 thread.join(timeout=20)
-            if cycle % 10 == 0 and old_use(binary, folder)[0] != use:
-                raise SystemExit(f"daily totals and rows together are {old_use(binary, folder)[0]}, "
+            if cycle % 10 == 0 and old_use(folder)[0] != use:
+                raise SystemExit(f"daily totals and rows together are {old_use(folder)[0]}, "
                                  f"and were {use}")
             if (cycle + 1) % 50 == 0:
                 print(f"# {cycle + 1} kills, {len(answered)} binds answered, {len(held)} held",
                       flush=True)
-        daemon = Daemon(binary, folder)
+        daemon.start()
         held = check(daemon, answered, sent, pods)
-        report = daemon.get("/apis/shikiri.dev/v1/ledger/verify")
+        report = get(daemon, "/ledger/verify")
         if not report["sound"]:
             raise SystemExit(f"the ledger is not sound: {report['findings']}")
         daemon.stop()
-        left, rows_left = old_use(binary, folder)
+        left, rows_left = old_use(folder)
         if left != use or rows_left == rows:
             raise SystemExit(f"old rows: {rows} became {rows_left}, and {use} became {left}")
     # Without enough work the run would prove nothing.
@@ -245,8 +214,7 @@ def main() -> int:
     parser.add_argument("--cycles", type=int, default=int(os.environ.get("SHK_CRASH_CYCLES", cycles)))
     parser.add_argument("--seed", type=int, default=1)
     arguments = parser.parse_args()
-    binary = os.path.join(os.environ.get("SHIKIRI_BUILD", "build"), "cmd/shikirid/shikirid")
-    return run(binary, arguments.cycles, arguments.seed)
+    return run(arguments.cycles, arguments.seed)
 
 
 if __name__ == "__main__":

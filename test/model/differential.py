@@ -10,90 +10,41 @@ $SHIKIRI_BUILD/cmd/shikirid/shikirid (default: build).
 import argparse
 import collections
 import copy
-import http.client
 import json
-import os
 import random
-import select
-import subprocess
 import sys
 import tempfile
 from decimal import Decimal
 from pathlib import Path
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "lib"))
+
 import model
 import nodes
 import preempt
 import scheduler
+from daemon import API as ADMIN, Daemon
 from generate import Generator
 from model import OVER_QUOTA, REJECTED, RESOLVABLE, World
 from nodes import MUTANT, UNITS
 
-TOP = Path(__file__).resolve().parents[2]
-ADMIN = "/apis/shikiri.dev/v1"
-START_SECONDS = 20
 SHOWN = 12
 
 
 # --- the daemon ---------------------------------------------------------------------------------
 
 
-class Daemon:
-    """shikirid serving a snapshot; a context manager."""
+class Client:
+    """Requests to a daemon that must succeed."""
 
-    def __init__(self, folder: Path, cluster: dict, documents: list[dict], policy: dict | None):
-        build = Path(os.environ.get("SHIKIRI_BUILD", TOP / "build"))
-        (folder / "cluster.json").write_text(json.dumps(cluster))
-        command = [build / "cmd/shikirid/shikirid", "--snapshot", folder / "cluster.json", "--ledger",
-                   ":memory:", "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0",
-                   "--log-level", "warn"]
-        if documents:
-            (folder / "documents.yaml").write_text(stream(documents))
-            command += ["--apply", folder / "documents.yaml"]
-        if policy:
-            (folder / "policy.yaml").write_text(json.dumps(policy))
-            command += ["--policy", folder / "policy.yaml"]
-        self.log = folder / "log"
-        self.process = subprocess.Popen([str(c) for c in command], stdout=subprocess.PIPE,
-                                        stderr=self.log.open("w"), stdin=subprocess.DEVNULL)
-        try:
-            self.connect()
-        except Exception:
-            self.stop()
-            raise
+    def __init__(self, daemon: Daemon):
+        self.extender, self.admin = daemon.extender, daemon.admin
 
-    def connect(self) -> None:
-        out = self.process.stdout
-        ready = select.select([out], [], [], START_SECONDS)[0] and out.readline().decode().split()
-        if not ready or ready[0] != "ready":
-            raise RuntimeError(f"not ready: {self.log.read_text()[-1500:]}")
-        address = dict(part.split("=", 1) for part in ready[1:])
-        self.extender, self.admin = (
-            http.client.HTTPConnection(address[k].removeprefix("http://"), timeout=10)
-            for k in ("extender", "admin"))
-
-    def stop(self) -> int:
-        self.process.terminate()
-        try:
-            return self.process.wait(15)
-        except subprocess.TimeoutExpired:
-            self.process.kill()
-            return self.process.wait()
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.stop()
-
-    def call(self, connection, method: str, path: str, body=None, kind="application/json"):
-        data = body.encode() if isinstance(body, str) else None if body is None else json.dumps(body).encode()
-        connection.request(method, path, data, {"Content-Type": kind} if data else {})
-        answer = connection.getresponse()
-        text = answer.read()
+    def call(self, listener, method: str, path: str, body=None, kind="application/json"):
+        answer = listener.request(method, path, body, {} if body is None else {"Content-Type": kind})
         if answer.status >= 300:
-            raise RuntimeError(f"{method} {path}: {answer.status} {text[:600]}")
-        return json.loads(text) if text else None
+            raise RuntimeError(f"{method} {path}: {answer}")
+        return answer.json() if answer.body else None
 
     def verb(self, name: str, body: dict):
         return self.call(self.extender, "POST", "/scheduler/v1/" + name, body)
@@ -151,7 +102,9 @@ class Case(scheduler.Preempting):
 
     def run(self) -> None:
         with tempfile.TemporaryDirectory(prefix="shikiri-model-") as folder:
-            with Daemon(Path(folder), self.cluster, self.documents, self.policy) as self.daemon:
+            with Daemon(folder, self.cluster["items"], stream(self.documents) or None,
+                        json.dumps(self.policy) if self.policy else None, ["--log-level", "warn"]) as daemon:
+                self.daemon = Client(daemon)
                 for step in (self.compare_start, self.ask_all, self.preempt_some, self.ask_workload,
                              self.ask_full_nodes, self.bind_some, self.preempt_some, self.hold_some,
                              self.change_nodes, self.move_namespaces, self.change_guarantees,
@@ -159,9 +112,6 @@ class Case(scheduler.Preempting):
                     self.phase = step.__name__
                     step()
                     self.compare_classes()
-                if self.daemon.process.poll() is not None:
-                    self.check("alive", None, self.daemon.process.poll(),
-                               log=self.daemon.log.read_text()[-3000:])
 
     # -- state
 
@@ -684,7 +634,7 @@ def run(seed: int, questions: int) -> Case:
         case.run()
     except Stop:
         pass
-    except (OSError, RuntimeError, KeyError, http.client.HTTPException) as problem:
+    except (OSError, RuntimeError, KeyError, AssertionError) as problem:
         case.failures.append(("broken off", f"{type(problem).__name__}: {problem}"))
     return case
 

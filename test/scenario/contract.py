@@ -3,7 +3,8 @@ reason codes, and that a dry run says what filter says."""
 import re
 from collections.abc import Iterable
 
-from daemon import Failure, read
+from client import read
+from daemon import Failure
 
 U, F = "Unresolvable", "Resolvable"
 # Code, class, what the dry run makes of it; in the order of the checks.

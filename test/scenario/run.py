@@ -17,9 +17,11 @@ from pathlib import Path  # noqa: E402
 
 import yaml  # noqa: E402
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "lib"))
+
 import cluster  # noqa: E402
 from cluster import Mistake, known  # noqa: E402
-from daemon import Daemon, Failure, program  # noqa: E402
+from daemon import PROGRAM, Daemon, Failure  # noqa: E402
 from steps import Player  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
@@ -72,12 +74,12 @@ def arguments(scenario: dict, templates: dict, folder: Path) -> list[str]:
 def play(scenario: dict, templates: dict, folder: Path) -> list[str]:
     """What was wrong, one text a finding."""
     files = arguments(scenario, templates, folder)
-    daemon = Daemon(folder, files + ["--mode", scenario.get("mode", "enforce")])
+    daemon = Daemon(folder, None, args=files + ["--mode", scenario.get("mode", "enforce")])
     if "refused" in scenario:
         return refused(scenario["refused"], daemon)
     wrong, number = [], 0
     try:
-        daemon.wait_ready()
+        daemon.start()
         player = Player(scenario, templates["documents"], templates["nodes"], daemon)
         player.same_offline(files)
         for node in scenario.get("nodes", []):
@@ -89,23 +91,26 @@ def play(scenario: dict, templates: dict, folder: Path) -> list[str]:
     except (KeyError, TypeError, AttributeError, IndexError) as error:
         wrong.append(f"step {number}: the answer hasn't the expected form: {error!r}")
     finally:
-        wrong += daemon.stop()
+        wrong += stop(daemon)
     return wrong
+
+
+def stop(daemon: Daemon, status: int = 0) -> list[str]:
+    try:
+        daemon.stop(status)
+    except Failure as error:
+        return [str(error)]
+    return []
 
 
 def refused(expect: dict, daemon: Daemon) -> list[str]:
     """A start that should fail with this status and tell why on stderr."""
     known(expect, {"status", "says"}, "refused")
-    wrong = []
-    try:
-        if (status := daemon.exit_status()) != expect["status"]:
-            wrong.append(f"expected exit status {expect['status']}, got {status}:\n{daemon.log()}")
-    except Failure as error:
-        return [str(error), *daemon.stop()]
-    wrong += [f"stderr should say {part!r}:\n{daemon.log()}"
-              for part in expect.get("says", []) if part.lower() not in daemon.log().lower()]
-    daemon.process.stdout.close()
-    return wrong
+    if daemon.spawn():
+        return ["the daemon started although it should have refused to", *stop(daemon)]
+    return stop(daemon, expect["status"]) + [
+        f"stderr should say {part!r}:\n{daemon.log()}"
+        for part in expect.get("says", []) if part.lower() not in daemon.log().lower()]
 
 
 def run(path: Path, templates: dict) -> tuple[str, list[str]]:
@@ -147,8 +152,8 @@ def main() -> int:
         if not matching(pattern):
             parser.error(f"no scenario matches {pattern}")
     paths = sorted({path for pattern in options.patterns or [""] for path in matching(pattern)})
-    if not program().is_file():
-        print(f"Bail out! no {program()}; set SHIKIRI_BUILD")
+    if not PROGRAM.is_file():
+        print(f"Bail out! no {PROGRAM}; set SHIKIRI_BUILD")
         return 1
     print(f"1..{len(paths)}", flush=True)
     failed = 0

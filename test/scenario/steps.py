@@ -7,7 +7,8 @@ import time
 import cluster
 import contract
 from cluster import Mistake, known
-from daemon import Daemon, Failure, program, read
+from client import Client, read
+from daemon import BUILD, Daemon, Failure
 
 EXTENDER_FIELDS = {"filter": {"filter", "nodes", "expect", "error", "says", "whole"},
                    "prioritize": {"prioritize", "nodes", "order"},
@@ -23,7 +24,7 @@ STEP_FIELDS = {**EXTENDER_FIELDS, "dryRun": DRY_RUN_INPUT, "emulate": {"emulate"
 
 class Player:
     def __init__(self, scenario: dict, presets: dict, templates: dict, daemon: Daemon):
-        self.presets, self.templates, self.daemon = presets, templates, daemon
+        self.presets, self.templates, self.daemon = presets, templates, Client(daemon)
         self.nodes = {n["name"]: cluster.node(n, templates) for n in scenario.get("nodes", [])}
         self.pods = {p.get("name", "probe"): cluster.pod(p) for p in scenario.get("pods", [])}
         self.advise = scenario.get("mode") == "advise"
@@ -57,7 +58,7 @@ class Player:
         body = {"manifests": [*self.pods.values(), *probes], "options": {"allReasons": True},
                 "hypotheticalNodes": [{"like": name, "count": 1} for name in self.nodes]}
         there = self.daemon.ask("POST", "/dry-runs", body)
-        here = subprocess.run([program("shikirictl"), "dry-run", *files, "-f", "-", "-o", "json"],
+        here = subprocess.run([BUILD / "cmd/shikirictl/shikirictl", "dry-run", *files, "-f", "-", "-o", "json"],
                               input=json.dumps(body), capture_output=True, text=True, check=False)
         if here.returncode:
             raise Failure(f"the offline dry run ended with {here.returncode}: {here.stderr}")
