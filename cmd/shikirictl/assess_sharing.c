@@ -5,6 +5,7 @@
 
 #include "shikiri/base/sort.h"
 #include "shikiri/core/geometry.h"
+#include "shikiri/core/given.h"
 #include "shikiri/core/request.h"
 #include "shikiri/core/selector_index.h"
 
@@ -168,12 +169,18 @@ static void put_shared_devices(struct cli_assessment *a, const struct shk_node *
 	for (size_t i = 0; i < node->base->devices.n; i++) {
 		const struct shk_device *device = node->base->devices.items[i];
 		struct users users = no_users(a, node);
+		bool is_held = false;
 
 		for (size_t j = 0; j < node->n_residents; j++) {
-			if (has_device(node->residents[j].alloc, device))
+			const struct shk_alloc *alloc = node->residents[j].alloc;
+			bool holds = has_device(alloc, device);
+
+			is_held = is_held || holds;
+			if (holds || (*device->profile == '\0' &&
+				      shk_device_is_used_by(&node->base->devices, device, alloc)))
 				add_user(&users, &node->residents[j]);
 		}
-		if (!users.spans_domains)
+		if (!is_held || !users.spans_domains)
 			continue;
 		begin_finding(a, node, device->name, "dra", &users);
 		shk_json_object_end(&a->json);

@@ -347,6 +347,7 @@ const struct shk_node *shk_gifts_apply(const struct shk_gifts *gifts, const stru
 	occupied = SHK_NEW_ARRAY(arena, claim->resources.n, struct shk_occupancy);
 	*base = *old;
 	base->devices = given_devices(gifts, arena);
+	base->devices.listed = &old->devices;
 	base->pools = pools;
 	base->n_pools = 0;
 	for (size_t i = 0; i < claim->resources.n; i++) {
@@ -390,12 +391,29 @@ const struct shk_device *shk_gifts_devices(const struct shk_node_base *base,
 	return devices;
 }
 
-/* Whether two devices are one GPU under two names, or a GPU and an on-demand MIG slice of it. */
-static bool overlaps(const struct shk_node_devices *devices, const struct shk_device *held)
+/* The ledger keeps no parent, so that of a held device comes from the node's list. */
+static bool overlaps(const struct shk_node_devices *listed, const struct shk_device *device,
+		     const struct shk_device *held)
 {
-	for (size_t i = 0; i < devices->n && *held->uuid; i++) {
-		if (strcmp(devices->items[i]->card, held->uuid) == 0 &&
-		    (*held->profile == '\0' || *devices->items[i]->profile == '\0'))
+	size_t at;
+
+	if (strcmp(device->name, held->name) == 0 && strcmp(device->pool, held->pool) == 0 &&
+	    strcmp(device->driver, held->driver) == 0)
+		return true;
+	if (*device->card == '\0')
+		return false;
+	if (strcmp(device->card, held->uuid) == 0) /* also if it is no longer listed */
+		return *held->profile == '\0' || *device->profile == '\0';
+	at = shk_offers_find(listed, held->driver, held->pool, held->name);
+	return at < listed->n && strcmp(device->card, listed->items[at]->card) == 0 &&
+	       shk_offers_overlap(device, listed->items[at]);
+}
+
+bool shk_device_is_used_by(const struct shk_node_devices *listed, const struct shk_device *device,
+			   const struct shk_alloc *alloc)
+{
+	for (size_t i = 0; i < alloc->n_devices; i++) {
+		if (overlaps(listed, device, &alloc->devices[i]))
 			return true;
 	}
 	return false;
@@ -404,12 +422,43 @@ static bool overlaps(const struct shk_node_devices *devices, const struct shk_de
 bool shk_gifts_meet(const struct shk_node_base *base, const struct shk_pool *pool,
 		    const struct shk_alloc *alloc)
 {
-	for (size_t i = 0; pool->is_given && i < alloc->n_devices; i++) {
-		if (overlaps(&base->devices, &alloc->devices[i]) ||
-		    shk_offers_find(&base->devices, alloc->devices[i].driver,
-				    alloc->devices[i].pool,
-				    alloc->devices[i].name) < base->devices.n)
+	for (size_t i = 0; pool->is_given && i < base->devices.n; i++) {
+		if (shk_device_is_used_by(base->devices.listed, base->devices.items[i], alloc))
 			return true;
 	}
 	return false;
+}
+
+static bool has_other_domain(const struct shk_node *node, const struct shk_device *device,
+			     const char *domain)
+{
+	for (size_t i = 0; i < node->n_residents; i++) {
+		const struct shk_resident *other = &node->residents[i];
+
+		if (!other->infrastructure && strcmp(other->alloc->domain, domain) != 0 &&
+		    shk_device_is_used_by(&node->base->devices, device, other->alloc))
+			return true;
+	}
+	return false;
+}
+
+size_t shk_node_device_conflicts(const struct shk_node *node)
+{
+	const struct shk_node_devices *listed = &node->base->devices;
+	size_t n = 0;
+
+	for (size_t i = 0; i < node->n_residents && listed->n > 0; i++) {
+		const struct shk_alloc *alloc = node->residents[i].alloc;
+
+		for (size_t k = 0; k < alloc->n_devices && !node->residents[i].infrastructure;
+		     k++) {
+			const struct shk_device *held = &alloc->devices[k];
+			size_t at = shk_offers_find(listed, held->driver, held->pool, held->name);
+
+			n += at < listed->n && !listed->items[at]->is_shared &&
+			     shk_offers_is_whole(listed->items[at]) &&
+			     has_other_domain(node, listed->items[at], alloc->domain);
+		}
+	}
+	return n;
 }

@@ -157,13 +157,24 @@ bool shk_device_set_has(const struct shk_device_set *taken, size_t device)
 	return taken->bits[device / 64] >> device % 64 & 1;
 }
 
+bool shk_offers_is_whole(const struct shk_device *device)
+{
+	return *device->profile == '\0' && strcmp(device->uuid, device->card) == 0;
+}
+
+/* Without counters, a MIG slice has no memory units, but is still part of its parent. */
+bool shk_offers_overlap(const struct shk_device *a, const struct shk_device *b)
+{
+	return a->units & b->units || shk_offers_is_whole(a) || shk_offers_is_whole(b);
+}
+
 /* Whoever has a device has all of its card's memory that it lies on. */
 static void add_overlapping(const struct shk_node_devices *devices, size_t device,
 			    struct shk_device_set *taken)
 {
 	for (size_t i = 0; i < devices->n; i++) {
 		if (i == device || (devices->cards[i] == devices->cards[device] &&
-				    devices->items[i]->units & devices->items[device]->units))
+				    shk_offers_overlap(devices->items[i], devices->items[device])))
 			taken->bits[i / 64] |= UINT64_C(1) << i % 64;
 	}
 }
@@ -364,6 +375,7 @@ static void stock(const struct shk_node_devices *devices, struct shk_pool *pool,
 		  struct shk_device_set *counted)
 {
 	pool->stock = (struct shk_charge){.known = {true, true, true, true}};
+	pool->overlap = pool->allocatable;
 	for (size_t i = 0; i < pool->n_devices; i++) {
 		size_t device = pool->devices[i];
 		const struct shk_weight *weight = &devices->weights[device];
@@ -372,9 +384,15 @@ static void stock(const struct shk_node_devices *devices, struct shk_pool *pool,
 		if (shk_device_set_has(counted, device))
 			continue;
 		add_overlapping(devices, device, counted);
+		pool->overlap -= pool->overlap > 0;
 		if (shk_charge_weight(weight, weight->replicas, &charge))
 			(void)shk_charge_add(&pool->stock, &charge); /* far below the top */
 	}
+}
+
+static bool has_slices(const struct shk_pool *pool)
+{
+	return pool->kind == SHK_POOL_MIG || pool->kind == SHK_POOL_SHARED_MIG;
 }
 
 static int by_resource(const void *a, const void *b)
@@ -457,7 +475,12 @@ size_t shk_offers_add(const struct shk_node_devices *devices, const struct shk_p
 		pool->allocatable = size_without(devices, pool, tainted(devices));
 		if (pool->capacity < pool->allocatable) /* a tainted device hid smaller ones */
 			pool->capacity = pool->allocatable;
-		stock(devices, pool, &counted);
+		if (!has_slices(pool))
+			stock(devices, pool, &counted);
+	}
+	for (size_t i = 0; i < n_pools; i++) { /* a GPU counts before its slices */
+		if (pools[i].devices && has_slices(&pools[i]))
+			stock(devices, &pools[i], &counted);
 	}
 	shk_sort(pools, n_pools, n_pools, sizeof *pools, by_resource);
 	return n_pools;

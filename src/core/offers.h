@@ -13,6 +13,10 @@ struct shk_device_set {
 };
 
 bool shk_device_set_has(const struct shk_device_set *set, size_t device);
+/* Whether the device is a whole GPU, not a MIG slice. */
+bool shk_offers_is_whole(const struct shk_device *device);
+/* Of two devices of one GPU: whether they share hardware. */
+bool shk_offers_overlap(const struct shk_device *a, const struct shk_device *b);
 /* Adds the device and those that overlap it, unless it allows multiple allocations. */
 void shk_offers_take(const struct shk_node_devices *devices, size_t device,
 		     struct shk_device_set *taken);

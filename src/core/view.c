@@ -7,6 +7,7 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/classes.h"
 #include "shikiri/core/decide.h"
+#include "shikiri/core/given.h"
 #include "shikiri/core/shared_claims.h"
 
 const struct shk_node *shk_view_node(const struct shk_view *view, const char *name)
@@ -84,6 +85,7 @@ struct shk_alarms shk_view_alarms(const struct shk_view *view)
 					    shk_pool_is_soft(node->base->pools[pool].kind);
 			alarms.deficit_units += shk_node_deficit(node, pool);
 		}
+		alarms.conflicts += shk_node_device_conflicts(node);
 		for (size_t resident = 0; resident < node->n_residents; resident++)
 			alarms.stranded += node->residents[resident].strands != 0;
 	}

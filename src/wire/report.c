@@ -233,10 +233,8 @@ static void put_pool(const struct shk_node *node, size_t i, struct shk_json *jso
 	shk_json_int(json, "capacity", pool->capacity);
 	shk_json_int(json, "allocatable", pool->allocatable);
 	/* A GPU that several DeviceClasses cover is in the stock of only one pool. */
-	if (pool->devices && pool->kind == SHK_POOL_CARD && pool->weight.slices > 0)
-		shk_json_int(json, "overlap",
-			     pool->allocatable - pool->stock.parts[SHK_UNIT_COMPUTE_SLICES] /
-						     SHK_PARTS / pool->weight.slices);
+	if (pool->devices && !shk_pool_is_soft(pool->kind))
+		shk_json_int(json, "overlap", pool->overlap);
 	shk_json_int(json, "used", occupancy->used);
 	shk_json_int(json, "free", shk_node_free(node, i));
 	shk_json_int(json, "usable", shk_node_in_service(node->base) ? shk_node_free(node, i) : 0);

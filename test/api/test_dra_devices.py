@@ -8,6 +8,7 @@ from harness import API
 from live import GPU
 from test_dry_run import plan
 from test_live_reclaim import in_state
+from test_recommend import offline
 
 MIG, VFIO = "mig.nvidia.com", "vfio.gpu.nvidia.com"
 BROKEN = [{"key": "gpu.nvidia.com/xid", "value": "79", "effect": "NoSchedule"}]
@@ -98,6 +99,39 @@ def test_two_trust_domains_never_get_one_gpu_under_two_names(make_daemon):
     daemon = make_daemon(cluster(a=listed_twice(0) + listed_twice(1)) + running("p", "a", "gpu-0") + [
         machine, allocated("vm", "a", ["gpu-vfio-0"], machine, a_class=VFIO)], tenants())
     assert daemon.extender.post("/scheduler/v1/bind", shapes.binding(machine, "a")).json()["Error"].startswith("TrustBoundary")
+
+
+def static_mig():
+    """A GPU beside its own two slices, without counters."""
+    gpu = shapes.device(0)
+    slices = [mig(f"m{i}", "3g.40gb") for i in range(2)]
+    for one in slices:
+        one["attributes"].update(attributes(uuid=f"MIG-{one['name']}", parentUUID=gpu["attributes"]["uuid"]["string"]))
+    return cluster(a=[*slices, gpu])
+
+
+def class_of(device):
+    return shapes.DRIVER if device == "gpu-0" else MIG
+
+
+@pytest.mark.parametrize("held, wanted, code", [("m0", "gpu-0", "CardsBusy"), ("gpu-0", "m0", "SlicesBusy"), ("m0", "m1", "")])
+def test_a_gpu_and_its_slices_are_the_same_hardware(make_daemon, held, wanted, code):
+    pod = user("q", "q", ns="blue")
+    daemon = make_daemon(static_mig() + running("p", "a", held, class_of(held)) + [
+        pod, allocated("q", "a", [wanted], pod, a_class=class_of(wanted))], tenants())
+    assert dry_run(daemon, shapes.claim("c", "blue", class_of(wanted)), user("r", "c", ns="blue"))[0]["code"] == code
+    error = daemon.extender.post("/scheduler/v1/bind", shapes.binding(pod, "a")).json()["Error"]
+    assert error.startswith("TrustBoundary") if code else error == ""
+    assert "\nshikiri_trust_conflicts 0" in daemon.admin.get("/metrics").text
+
+
+def test_a_gpu_and_its_slices_count_once_and_can_conflict(make_daemon):
+    pod = user("q", "q", ns="blue", nodeName="a")
+    items = static_mig() + running("p", "a", "m0", MIG) + [pod, allocated("q", "a", ["gpu-0"], pod)]
+    assert offline(items, "recommend", "preset", "-o", "json").json()["gpus"] == 1
+    finding, = offline(items, "assess", "-o", "json", flag="-f").json()["sharing"]
+    assert (finding["resource"], finding["pods"]) == ("gpu-0", ["blue/q", "red/p"])
+    assert "\nshikiri_trust_conflicts 1" in make_daemon(items, tenants()).admin.get("/metrics").text
 
 
 def profile(name):

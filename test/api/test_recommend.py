@@ -14,8 +14,8 @@ from test_cli import ctl
 from test_privacy import bearer, write_tokens
 
 
-def offline(items, *args):
-    return ctl(*args, "--snapshot", "-", stdin=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
+def offline(items, *args, flag="--snapshot"):
+    return ctl(*args, flag, "-", stdin=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
 
 
 def running(name, where, count=1):

@@ -45,5 +45,10 @@ const struct shk_device *shk_gifts_devices(const struct shk_node_base *base,
 /* Whether one of the pool's devices, which were given, is the allocation's already. */
 bool shk_gifts_meet(const struct shk_node_base *base, const struct shk_pool *pool,
 		    const struct shk_alloc *alloc);
+/* Whether the allocation has the device, or one that shares its hardware. listed: the node's. */
+bool shk_device_is_used_by(const struct shk_node_devices *listed, const struct shk_device *device,
+			   const struct shk_alloc *alloc);
+/* How many whole GPUs that a pod has exclusively are also used by another trust domain. */
+size_t shk_node_device_conflicts(const struct shk_node *node);
 
 #endif

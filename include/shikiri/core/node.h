@@ -47,6 +47,7 @@ struct shk_pool {
 	/* Filter reads the fields above for every node, so they share cache lines. */
 	struct shk_resource name;
 	struct shk_charge stock; /* of all that is allocatable, and counts in no pool before it */
+	int64_t overlap; /* DRA: allocatable devices whose hardware is in another pool's stock */
 };
 
 #define SHK_NODE_DEVICES_MAX 1024 /* what DRA gives out beyond that is as if it weren't there */
@@ -57,6 +58,7 @@ struct shk_node_devices {
 	const struct shk_weight *weights; /* these two are parallel to items */
 	const uint16_t *cards;            /* a number that devices of one card share */
 	size_t n;
+	const struct shk_node_devices *listed; /* if these are one pod's (given.h): the node's */
 };
 
 struct shk_node_base {
