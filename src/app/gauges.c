@@ -483,7 +483,8 @@ static void holdings(struct shk_service *service, const struct shk_edition *edit
 
 	nodes_and_pools(view, out);
 	plain(out, "shikiri_trust_conflicts",
-	      "Shared pools with pods of more than one trust domain.", (int64_t)alarms.conflicts);
+	      "Shared pools and DRA GPUs with pods of more than one trust domain.",
+	      (int64_t)alarms.conflicts);
 	plain(out, "shikiri_deficit_units", "Devices in use beyond what is allocatable.",
 	      alarms.deficit_units);
 	plain(out, "shikiri_vanished_pods", "Force-deleted pods whose GPUs are still allocated.",
