@@ -5,15 +5,11 @@ exempt.txt lists them.
 
     run_clang_tidy.py BUILD-DIR
 """
-import json
-import os
-import re
 import shutil
-import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
+import analysis
 import lint
 
 
@@ -23,17 +19,9 @@ def main() -> int:
     if not shutil.which("clang-tidy-14"):
         print("skipped: clang-tidy-14 is missing (package clang-tidy-14)")
         return lint.SKIP
-    with tempfile.TemporaryDirectory() as folder:
-        project = Path(folder, "compile_commands.json")
-        project.write_text(json.dumps(lint.product(Path(sys.argv[1]), with_tests=True)), encoding="utf-8")
-        run = subprocess.run(
-            ["run-clang-tidy-14", "-quiet", "-p", folder, f"-j{os.cpu_count()}"],
-            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True, check=False)
-    plain = re.sub(r"\x1b\[[0-9;]*m", "", run.stdout)
-    findings = sorted({line.replace(f"{lint.TOP}/", "") for line in plain.splitlines()
-                       if ": error: " in line or ": warning: " in line})
-    print("\n".join(findings) or (plain[-2000:] if run.returncode else "nothing to report"))
-    return run.returncode or bool(findings)
+    return analysis.run("clang-tidy-14", [Path(__file__), *lint.files(lint.TOP, (".clang-tidy",))],
+                        lint.product(Path(sys.argv[1]), with_tests=True),
+                        lambda database, source: ["-quiet", "-p", database.parent, source])
 
 
 if __name__ == "__main__":

@@ -3,14 +3,11 @@
 
     run_cppcheck.py BUILD-DIR
 """
-import json
-import os
 import shutil
-import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
+import analysis
 import lint
 
 OPTIONS = ["--enable=warning,style,performance,portability", "--inline-suppr", "--quiet",
@@ -29,14 +26,9 @@ def main() -> int:
     if not shutil.which("cppcheck"):
         print("skipped: cppcheck is missing (package cppcheck)")
         return lint.SKIP
-    with tempfile.TemporaryDirectory() as folder:
-        project = Path(folder, "compile_commands.json")
-        project.write_text(json.dumps(lint.product(Path(sys.argv[1]))), encoding="utf-8")
-        run = subprocess.run(
-            ["cppcheck", f"--project={project}", f"-j{os.cpu_count()}", *OPTIONS,
-             *(f"--suppress={name}" for name in NOT_FOR_US)], check=False)
-    print("nothing to report" if run.returncode == 0 else "see above", flush=True)
-    return run.returncode
+    options = [*OPTIONS, *(f"--suppress={name}" for name in NOT_FOR_US)]
+    return analysis.run("cppcheck", [Path(__file__)], lint.product(Path(sys.argv[1])),
+                        lambda database, _: [f"--project={database}", *options])
 
 
 if __name__ == "__main__":
