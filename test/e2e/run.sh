@@ -22,7 +22,7 @@ PINNED=1.36.3
 RELEASE="${SHIKIRI_E2E_KUBERNETES:-$PINNED}"
 OUT="$TOP/build-e2e/$RELEASE"
 
-export GOTOOLCHAIN=local GOFLAGS=-buildvcs=false
+export GOTOOLCHAIN=local GOFLAGS="-buildvcs=false -trimpath"
 export SHIKIRI_SOURCE="$TOP"
 export SHIKIRI_BUILD="${SHIKIRI_BUILD:-$TOP/build-release}"
 export SHIKIRI_E2E_CONTROLPLANE="$OUT/controlplane"
@@ -42,9 +42,15 @@ source_folder() {
 
 build_control_plane() {
 	local base=k8s.io/component-base/version minor=${RELEASE#1.}
+	# Go caches packages but not executables, so other checkouts would link it again.
+	local cached=${XDG_CACHE_HOME:-$HOME/.cache}/shikiri/controlplane-$RELEASE
+	mkdir -p "${cached%/*}"
+	exec 9>"$cached.lock"
+	flock 9
 	cd "$(source_folder)"
-	CGO_ENABLED=0 go build -trimpath -o "$SHIKIRI_E2E_CONTROLPLANE" -ldflags "-s -w -X $base.gitVersion=v$RELEASE \
+	CGO_ENABLED=0 go build -o "$cached" -ldflags "-s -w -X $base.gitVersion=v$RELEASE \
 		-X $base.gitMajor=${RELEASE%%.*} -X $base.gitMinor=${minor%%.*}" .
+	cp --remove-destination "$cached" "$SHIKIRI_E2E_CONTROLPLANE"
 }
 
 # Go counts packages; whoever reads the last line wants tests.
@@ -69,7 +75,9 @@ mapfile -t tools < <(go list ./... | grep -v '/suite$')
 status=0
 {
 	# The suite comes by itself, or Go would keep its words back until all is over.
-	go test -count=1 -v -timeout 2m "$@" "${tools[@]}" && go test -count=1 -v -timeout 60m "$@" ./suite
+	go test -count=1 -v -timeout 10m "$@" "${tools[@]}" || status=$?
+	go test -count=1 -v -timeout 60m "$@" ./suite || status=$?
+	exit "$status"
 } 2>&1 | tee "$OUT/test.log" || status=$?
 count "$OUT/test.log"
 exit "$status"
