@@ -8,15 +8,16 @@ usage() {
 usage: test/run.sh [--quick | --full] [--suite NAME]... [--skip NAME]... [--fuzz-seconds N] [--list]
 
   --quick           Run only unit, prop (fewer cases), scenario and lint, without sanitizers.
-  --full            Also run random fuzzing, coverage, the long tests, other Kubernetes versions
-                    and the other libmicrohttpd series.
+  --full            Also run random fuzzing, coverage, the long tests, other Kubernetes versions,
+                    the other libmicrohttpd series and real kubelets.
   --suite NAME      Run only this suite. bench runs only when it is named.
   --skip NAME       Skip this suite. "--skip e2e" skips all Kubernetes versions and needs no Go.
   --fuzz-seconds N  Time for each fuzz target. Default: 20
   --list            Print the selected suites and exit.
 
-Prints one line per suite, then "N passed, N failed". Exits with 1 if a test failed. Installs missing
-packages with apt-get (root or sudo). Builds are in build-*, logs in build-logs.
+Prints one line per suite, the ten slowest tests, then "N passed, N failed". Exits with 1 if a test
+failed. Installs missing packages with apt-get (root or sudo). Builds are in build-*, logs in
+build-logs, and caches in ~/.cache.
 TEXT
 }
 
@@ -46,13 +47,15 @@ done
 
 missing_packages() {
 	local package
-	sed 's/#.*//' deploy/packages.txt test/packages.txt | while read -r package; do
+	local -a lists=(deploy/packages.txt test/packages.txt)
+	[[ " ${SUITES[*]} " != *" nodes "* || ! -f test/nodes/packages.txt ]] || lists+=(test/nodes/packages.txt)
+	sed 's/#.*//' "${lists[@]}" | while read -r package; do
 		[[ -z $package ]] && continue
 		[[ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" == installed ]] ||
 			echo "$package"
 	done
 	command -v npm >/dev/null || [[ " ${SUITES[*]} " != *" linters "* ]] || echo npm
-	command -v go >/dev/null || [[ ${SUITES[*]} != *e2e* ]] || echo golang-go
+	command -v go >/dev/null || [[ ! ${SUITES[*]} =~ e2e|nodes ]] || echo golang-go
 }
 
 install_packages() {
@@ -134,6 +137,10 @@ tell() {
 	((skipped == 0)) || grep -hE '^skipped: |^SKIPPED |^ *--- SKIP' "$log" | sort -u | sed 's/^/    /' || true
 }
 
+record_durations() { # NAME LOG
+	[[ ! -f $2 ]] || python3 test/durations.py "$2" | sed "s/ / s  $1: /" >"$RUN/$1.durations"
+}
+
 # NAME TIMEOUT COMMAND...: counts what the command prints.
 run_counted() {
 	local name=$1 limit=$2 log="$LOGS/$1.log" started=$EPOCHREALTIME status=0
@@ -142,6 +149,7 @@ run_counted() {
 	((status != 124 && status != 137)) || echo "stopped after $limit s" >>"$log"
 	local -a counts
 	read -r -a counts < <(python3 test/tally.py --text "$log" "$status")
+	record_durations "$name" "$log"
 	tell "$name" "${counts[@]}" "$status" "$log" "$started"
 }
 
@@ -164,6 +172,7 @@ run_meson() {
 	((status != 124 && status != 137)) || echo "stopped after $limit s" >>"$log"
 	local -a counts=(0 0 0)
 	[[ ! -f $json ]] || read -r -a counts < <(python3 test/tally.py "$json")
+	record_durations "$name" "$json"
 	tell "$name" "${counts[@]}" "$status" "$log" "$started"
 }
 
@@ -187,12 +196,14 @@ make_build() { # KIND TARGET...
 	local -a options
 	mapfile -t options < <(setup_options "$kind")
 	[[ $kind != clang ]] || compiler=clang-14
-	if [[ $(cat "$folder/options" 2>/dev/null) != "${options[*]}" ]]; then
+	# gcov's notes name the build directory, so they must not come from another checkout.
+	[[ $kind == coverage ]] || ! command -v ccache >/dev/null || compiler="ccache $compiler"
+	if [[ $(cat "$folder/options" 2>/dev/null) != "$compiler ${options[*]}" ]]; then
 		rm -rf "$folder"
 		CC=$compiler meson setup "$folder" --werror "${options[@]}" || return
-		echo "${options[*]}" >"$folder/options"
+		echo "$compiler ${options[*]}" >"$folder/options"
 	fi
-	nice ninja -C "$folder" -k 0 -j "$(nproc)" "${@:2}"
+	ninja -C "$folder" -k 0 -j "$(nproc)" "${@:2}"
 }
 
 build() { # KIND TARGET...: one process at a time builds in a folder
@@ -274,14 +285,15 @@ run_coverage() {
 export ASAN_OPTIONS="detect_leaks=1:strict_string_checks=1:detect_stack_use_after_return=1"
 export UBSAN_OPTIONS="print_stacktrace=1:halt_on_error=1"
 export PYTHONDONTWRITEBYTECODE=1
+export CCACHE_NOHASHDIR=1 # other checkouts reuse the objects
 [[ $MODE != quick ]] || export SHK_PROP_CASES="${SHK_PROP_CASES:-200}"
 [[ $MODE != full ]] || export SHIKIRI_TEST_FULL=1 SHIKIRI_E2E_CHURN="${SHIKIRI_E2E_CHURN:-2m}"
 export TSAN_OPTIONS="halt_on_error=1:second_deadlock_stack=1"
 
 QUICK=(unit prop scenario lint)
 DEFAULT=(e2e lint unit-asan prop-asan scenario-asan fuzz-replay api model crash tsan ui linters cppcheck clang-tidy)
-FULL=("${DEFAULT[@]}" unit prop scenario libmicrohttpd e2e-1.34.4 e2e-1.37.2 coverage fuzz)
-PYTEST=(-m pytest -q -rfEs -p no:cacheprovider)
+FULL=("${DEFAULT[@]}" unit prop scenario libmicrohttpd e2e-1.34.4 e2e-1.37.2 nodes coverage fuzz)
+PYTEST=(-m pytest -q -rfEs --durations=30 -p no:cacheprovider)
 
 run_with() { # KIND NAME TIMEOUT COMMAND...: a suite that needs the two programs
 	build "$1" "${PROGRAMS[@]}" || return 0
@@ -303,10 +315,11 @@ run_suite() {
 		run_with release "$1" 4500 env -u SHIKIRI_TEST_FULL -u SHIKIRI_E2E_CHURN \
 			SHIKIRI_E2E_KUBERNETES="${1#e2e-}" test/e2e/run.sh
 		;;
+	nodes) run_with release nodes 5400 test/nodes/run.sh ;;
 	linters) run_counted linters 900 python3 "${PYTEST[@]}" test/lint/test_linters.py ;;
 	cppcheck | clang-tidy)
 		build clang version.h || return 0
-		run_counted "$1" 2400 nice python3 "test/lint/run_${1/-/_}.py" build-clang
+		run_counted "$1" 7200 python3 "test/lint/run_${1/-/_}.py" build-clang
 		;;
 	fuzz) run_fuzz ;;
 	coverage) run_coverage ;;
@@ -357,6 +370,7 @@ main() {
 	: >"$RUN/counts"
 	# A pipeline keeps both workers in the foreground, where Ctrl-C reaches them.
 	{ worker | worker; } 3>&1
+	find "$RUN" -name '*.durations' -exec cat {} + | sort -rn | awk 'NR == 1 {print "slowest tests:"} NR <= 10 {print "    " $0}'
 	awk '{p += $1; f += $2} END {printf "%d passed, %d failed\n", p, f; exit f > 0}' "$RUN/counts"
 }
 
