@@ -17,6 +17,7 @@ struct shk_pg {
 	PGconn *conn;
 	char *uri;
 	int timeout_ms;
+	int extra_ms; /* added to timeout_ms until the next commit */
 	struct shk_error fatal;
 	bool lock_timed_out; /* in the last sync */
 	char warning[256];   /* the server's last one */
@@ -54,6 +55,8 @@ void shk_pg_queued(struct shk_pg *pg, int is_sent);
 void shk_pg_send(struct shk_pg *pg, const char *fmt, ...) SHK_PRINTF(2, 3);
 /* Waits for everything that is queued, and returns the first error. */
 enum shk_status shk_pg_sync(struct shk_pg *pg, struct shk_error *err) SHK_MUST_CHECK;
+/* Gives each statement of the open transaction, and its commit, time to rewrite a large table. */
+void shk_pg_extend_timeouts(struct shk_pg *pg);
 /* Queues COMMIT and syncs. */
 enum shk_status shk_pg_commit(struct shk_pg *pg, struct shk_error *err) SHK_MUST_CHECK;
 

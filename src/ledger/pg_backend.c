@@ -119,6 +119,8 @@ static enum shk_status enter(struct shk_ledger *ledger, const struct shk_ledger_
 		shk_pg_send(ledger->pg, "SET idle_in_transaction_session_timeout = 0");
 	if (!status && exists)
 		status = read_version(ledger, &found->version, err);
+	if (!status && exists && found->version < ledger->schema->version)
+		shk_pg_extend_timeouts(ledger->pg);
 	if (!status)
 		status = shk_ledger_schema_run(ledger->store, ledger->schema, found->version,
 					       ledger->schema->version, err);

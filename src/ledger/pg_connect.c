@@ -14,7 +14,7 @@
 
 #define DEFAULT_TIMEOUT_MS 5000
 #define MAX_CONNECT_S      60
-#define MAX_PARAMETERS     8
+#define MAX_PARAMETERS     11
 
 struct attempt {
 	pthread_mutex_t mutex;
@@ -131,6 +131,10 @@ static PGconn *dial(const struct shk_pg *pg, const PQconninfoOption *uri, const 
 	add(attempt, "target_session_attrs", "read-write");
 	add(attempt, "fallback_application_name", "shikirid");
 	add(attempt, "tcp_user_timeout", "8000");
+	/* These end the long wait for a migration if the server vanishes. */
+	add(attempt, "keepalives_idle", "4");
+	add(attempt, "keepalives_interval", "1");
+	add(attempt, "keepalives_count", "4");
 	add(attempt, "dbname", pg->uri);
 	if (same_server) {
 		add(attempt, "host", PQhost(same_server));

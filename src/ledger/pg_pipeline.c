@@ -7,7 +7,8 @@
 
 #include "shikiri/base/clock.h"
 
-#define POLL_MS 50 /* poll does not see input that the TLS library has buffered */
+#define POLL_MS      50 /* poll does not see input that the TLS library has buffered */
+#define MIGRATION_MS (3600 * 1000)
 
 struct shk_pg_reply {
 	struct shk_pg_reply *next;
@@ -126,7 +127,8 @@ static void deliver(struct shk_pg *pg, size_t position, PGresult *result)
 enum shk_status shk_pg_sync(struct shk_pg *pg, struct shk_error *err)
 {
 	/* A large batch gets one more millisecond per statement. */
-	int64_t deadline_ms = shk_clock_boot_ms() + pg->timeout_ms + (int64_t)pg->n_queued;
+	int64_t deadline_ms =
+	    shk_clock_boot_ms() + pg->timeout_ms + pg->extra_ms + (int64_t)pg->n_queued;
 	ExecStatusType kind = PGRES_COMMAND_OK;
 	enum shk_status status = SHK_OK;
 	size_t position = 1;
@@ -158,6 +160,12 @@ enum shk_status shk_pg_sync(struct shk_pg *pg, struct shk_error *err)
 	return status;
 }
 
+void shk_pg_extend_timeouts(struct shk_pg *pg)
+{
+	pg->extra_ms = MIGRATION_MS;
+	shk_pg_send(pg, "SET LOCAL statement_timeout = %d", MIGRATION_MS);
+}
+
 /* If the wait for a synchronous standby is cancelled, COMMIT succeeds with only a warning. */
 enum shk_status shk_pg_commit(struct shk_pg *pg, struct shk_error *err)
 {
@@ -166,6 +174,7 @@ enum shk_status shk_pg_commit(struct shk_pg *pg, struct shk_error *err)
 	pg->warning[0] = '\0';
 	shk_pg_send(pg, "COMMIT");
 	status = shk_pg_sync(pg, err);
+	pg->extra_ms = 0;
 	if (status || !pg->warning[0])
 		return status;
 	shk_pg_fail(pg, pg->warning);

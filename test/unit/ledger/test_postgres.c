@@ -317,6 +317,29 @@ static void migrations_are_atomic(void **state)
 	assert_int_equal(fixture_try_open(f, &err), SHK_E_VERSION);
 }
 
+static void only_a_migration_may_exceed_the_timeouts(void **state)
+{
+	static const char *const slow[] = {"UPDATE meta SET schema = schema", NULL};
+	struct fixture *f = *state;
+	const struct shk_ledger_options options = {.path = f->uri, .timeout_ms = 1000};
+	struct shk_ledger_migration steps[32] = {0};
+	const struct shk_ledger_schema next = {steps, shk_ledger_schema.version + 1};
+
+	fixture_open(f);
+	replace(f, NULL);
+	postgres_run(f->uri, "CREATE FUNCTION nap() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN "
+			     "PERFORM pg_sleep(2.1); RETURN NEW; END$$");
+	postgres_run(f->uri, "CREATE TRIGGER nap BEFORE UPDATE ON meta FOR EACH ROW "
+			     "WHEN (OLD.schema = NEW.schema) EXECUTE FUNCTION nap()");
+	memcpy(steps, shk_ledger_schema.steps, (size_t)shk_ledger_schema.version * sizeof *steps);
+	steps[next.version - 1].sql = slow;
+	assert_ok(shk_ledger_open_schema(&options, &next, &f->ledger, &err), &err);
+	assert_int_equal(in_session(f, "SELECT current_setting('statement_timeout') = '2s'"), 1);
+	shk_pg_send(f->ledger->pg, "%s", slow[0]);
+	assert_int_equal(shk_pg_sync(f->ledger->pg, &err), SHK_E_UNAVAILABLE);
+	assert_contains(err.text, "timeout while waiting");
+}
+
 static void peek_and_sizes(void **state)
 {
 	struct fixture *f = *state;
@@ -384,6 +407,7 @@ int main(void)
 	    TEST(triggers_refuse_changes_and_verify_reads_the_server),
 	    TEST(round_trips_do_not_grow_with_the_batch),
 	    TEST(migrations_are_atomic),
+	    TEST(only_a_migration_may_exceed_the_timeouts),
 	    TEST(peek_and_sizes),
 	    TEST(no_error_shows_the_password),
 	};
