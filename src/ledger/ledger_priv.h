@@ -186,6 +186,9 @@ enum shk_status shk_ledger_path_prepare(const char *path, bool must_exist, bool 
 enum shk_status shk_ledger_path_errno(const char *path, int code, struct shk_error *err);
 enum shk_status shk_ledger_path_sync_directory(const char *path,
 					       struct shk_error *err) SHK_MUST_CHECK;
+/* PERMISSION, with the user, owners and modes, if no file can be created beside path. */
+enum shk_status shk_ledger_path_check_directory(const char *path,
+						struct shk_error *err) SHK_MUST_CHECK;
 int64_t shk_ledger_path_bytes(const char *path, const char *suffix); /* 0 where there is none */
 enum shk_status shk_ledger_path_free(const char *path, int64_t *ret_bytes,
 				     struct shk_error *err) SHK_MUST_CHECK;

@@ -163,10 +163,14 @@ struct shk_ledger *shk_ledger_new(const struct shk_ledger_options *options,
 }
 
 /* A file whose own rules refuse the next row contradicts itself. */
-static enum shk_status explain(const char *path, struct shk_error *err)
+static enum shk_status explain(const struct shk_ledger *ledger, const char *path,
+			       struct shk_error *err)
 {
 	char name[sizeof err->text];
 
+	if (err->status == SHK_E_PERMISSION && ledger->path &&
+	    shk_ledger_path_check_directory(path, err))
+		return err->status;
 	if (err->status == SHK_E_CONFLICT || err->status == SHK_E_LIMIT)
 		err->status = SHK_E_CORRUPT;
 	return shk_error_wrap(err, "%s", shk_ledger_redact(path, name, sizeof name));
@@ -182,7 +186,7 @@ static enum shk_status open_or_free(struct shk_ledger *ledger,
 		status = shk_ledger_path_prepare(ledger->path, options->must_exist,
 						 &ledger->keeps_wal, err);
 	if (status == SHK_OK && enter(ledger, options, err) != SHK_OK)
-		status = explain(options->path, err);
+		status = explain(ledger, options->path, err);
 	if (status == SHK_OK)
 		*ret_ledger = ledger;
 	else

@@ -8,6 +8,45 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+static void put_directory(struct shk_buf *out, const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	if (slash && slash != path)
+		shk_buf_add(out, path, (size_t)(slash - path));
+	else
+		shk_buf_puts(out, slash ? "/" : ".");
+}
+
+static void put_owner(struct shk_buf *out, const char *what, const char *path)
+{
+	struct stat st;
+
+	if (stat(path, &st) == 0)
+		shk_buf_printf(out, "; the %s has owner %u:%u and mode %04o", what,
+			       (unsigned)st.st_uid, (unsigned)st.st_gid, st.st_mode & 07777U);
+}
+
+static enum shk_status denied(const char *path, struct shk_error *err)
+{
+	struct shk_buf directory = {0};
+	struct shk_buf text = {0};
+	struct statvfs volume;
+
+	put_directory(&directory, path);
+	shk_buf_printf(&text, "%s: is not writable by user %u", path, (unsigned)geteuid());
+	if (statvfs(directory.data, &volume) == 0 && (volume.f_flag & ST_RDONLY)) {
+		shk_buf_puts(&text, "; the file system is read-only");
+	} else {
+		put_owner(&text, "directory", directory.data);
+		put_owner(&text, "file", path);
+	}
+	(void)shk_error_set(err, SHK_E_PERMISSION, "%s", text.data);
+	shk_buf_fini(&directory);
+	shk_buf_fini(&text);
+	return SHK_E_PERMISSION;
+}
+
 enum shk_status shk_ledger_path_errno(const char *path, int code, struct shk_error *err)
 {
 	switch (code) {
@@ -17,13 +56,24 @@ enum shk_status shk_ledger_path_errno(const char *path, int code, struct shk_err
 	case EACCES:
 	case EPERM:
 	case EROFS:
-		return shk_error_set(err, SHK_E_PERMISSION, "%s: is not writable", path);
+		return denied(path, err);
 	case ENOSPC:
 	case EDQUOT:
 		return shk_error_set(err, SHK_E_FULL, "%s: no space is left", path);
 	default:
 		return shk_error_set(err, SHK_E_IO, "%s: can't be opened (errno %d)", path, code);
 	}
+}
+
+enum shk_status shk_ledger_path_check_directory(const char *path, struct shk_error *err)
+{
+	struct shk_buf directory = {0};
+	bool is_writable;
+
+	put_directory(&directory, path);
+	is_writable = access(directory.data, W_OK) == 0;
+	shk_buf_fini(&directory);
+	return is_writable ? SHK_OK : denied(path, err);
 }
 
 int64_t shk_ledger_path_bytes(const char *path, const char *suffix)
@@ -104,16 +154,11 @@ enum shk_status shk_ledger_path_prepare(const char *path, bool must_exist, bool 
 /* A rename is durable once its directory is synced. */
 enum shk_status shk_ledger_path_sync_directory(const char *path, struct shk_error *err)
 {
-	const char *slash = strrchr(path, '/');
 	struct shk_buf name = {0};
 	int code = 0;
 	int fd;
 
-	shk_buf_puts(&name, slash == path ? "/" : ".");
-	if (slash && slash != path) {
-		shk_buf_clear(&name);
-		shk_buf_add(&name, path, (size_t)(slash - path));
-	}
+	put_directory(&name, path);
 	fd = open(name.data, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	shk_buf_fini(&name);
 	if (fd < 0)

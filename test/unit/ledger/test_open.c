@@ -86,12 +86,17 @@ static void no_permission(void **state)
 	fixture_close(f);
 	assert_int_equal(chmod(f->path, 0), 0);
 	assert_int_equal(chmod(f->dir, 0555), 0);
-	assert_int_equal(run_as_nobody(f, f->path, "is not writable"), 0);
+	assert_int_equal(run_as_nobody(f, f->path, "and mode 0000"), 0);
 	(void)snprintf(path, sizeof(path), "%s/new.db", f->dir);
-	assert_int_equal(run_as_nobody(f, path, "is not writable"), 0);
+	assert_int_equal(run_as_nobody(f, path, "is not writable by user "), 0);
+	assert_int_equal(
+	    run_as_nobody(f, path,
+			  shk_arena_printf(&f->arena, "the directory has owner %u:%u and mode 0555",
+					   (unsigned)geteuid(), (unsigned)getegid())),
+	    0);
 	assert_int_equal(chmod(f->path, 0666), 0);
 	/* The file may be written, but no log can be made beside it. */
-	assert_int_equal(run_as_nobody(f, f->path, "is not writable"), 0);
+	assert_int_equal(run_as_nobody(f, f->path, "and mode 0555; the file has"), 0);
 	assert_int_equal(chmod(f->dir, 0700), 0);
 }
 
