@@ -10,6 +10,9 @@
 #include "ledger_priv.h"
 
 #define SHK_PG_FENCED "ledger was taken over by another shikirid"
+#define SHK_PG_POOLED                                                                              \
+	"the connection goes through a transaction pooler, such as PgBouncer; connect directly, "  \
+	"or use session pooling"
 
 struct shk_pg_reply;
 

@@ -13,6 +13,7 @@
 #include "uri.h"
 
 #define DEFAULT_TIMEOUT_MS 5000
+#define SECOND_CLIENT_MS   1000
 #define MAX_CONNECT_S      60
 #define MAX_PARAMETERS     11
 
@@ -182,6 +183,50 @@ static void configure(struct shk_pg *pg)
 			"THEN 'remote_apply' ELSE 'on' END, false)");
 }
 
+static void start_session(struct shk_pg *pg, const PQconninfoOption *uri, const PGconn *same_server)
+{
+	pg->conn = dial(pg, uri, same_server);
+	if (!pg->conn)
+		shk_pg_fail(pg, "timeout while resolving the host name or connecting");
+	else if (PQstatus(pg->conn) != CONNECTION_OK || PQsetnonblocking(pg->conn, 1) != 0 ||
+		 !PQenterPipelineMode(pg->conn))
+		shk_pg_fail(pg, PQerrorMessage(pg->conn));
+	else if (PQserverVersion(pg->conn) < 140000)
+		shk_pg_fail(pg, "PostgreSQL 14 or later is required");
+}
+
+/* The server process that runs the next transaction; 0 after a failure. */
+static int64_t backend_pid(struct shk_pg *pg)
+{
+	struct shk_error ignored; /* the next sync repeats a connection's failure */
+	int64_t pid = 0;
+
+	shk_pg_send(pg, "SELECT pg_backend_pid()::bigint");
+	return shk_pg_number(pg, &pid, &ignored) ? 0 : pid;
+}
+
+/* A pooler announces a process ID of its own. In transaction mode it then moves this client to
+ * another process, or gives this client's process to the next one. In a full session pool, that
+ * client times out. */
+static bool is_transaction_pooled(struct shk_pg *pg, const PQconninfoOption *uri)
+{
+	struct shk_pg second = {.uri = pg->uri, .timeout_ms = SECOND_CLIENT_MS};
+	int64_t pid = backend_pid(pg);
+	int64_t next_pid;
+	bool is_shared;
+
+	if (pid == 0 || pid == PQbackendPID(pg->conn))
+		return false;
+	next_pid = backend_pid(pg);
+	if (next_pid != pid)
+		return next_pid != 0;
+	start_session(&second, uri, pg->conn);
+	is_shared = backend_pid(&second) == pid;
+	if (second.conn)
+		PQfinish(second.conn);
+	return is_shared;
+}
+
 enum shk_status shk_pg_connect(const struct shk_pg_options *options, struct shk_pg **ret_pg,
 			       struct shk_error *err)
 {
@@ -197,16 +242,12 @@ enum shk_status shk_pg_connect(const struct shk_pg_options *options, struct shk_
 	if (!pg || !(pg->uri = strdup(options->uri)))
 		abort();
 	pg->timeout_ms = options->timeout_ms > 0 ? options->timeout_ms : DEFAULT_TIMEOUT_MS;
-	pg->conn = dial(pg, uri, options->same_server);
+	start_session(pg, uri, options->same_server);
+	/* Before any setting, which would leak to the pool's other clients. */
+	if (is_transaction_pooled(pg, uri))
+		shk_pg_fail(pg, SHK_PG_POOLED);
 	PQconninfoFree(uri);
-	if (!pg->conn)
-		shk_pg_fail(pg, "timeout while resolving the host name or connecting");
-	else if (PQstatus(pg->conn) != CONNECTION_OK || PQsetnonblocking(pg->conn, 1) != 0 ||
-		 !PQenterPipelineMode(pg->conn))
-		shk_pg_fail(pg, PQerrorMessage(pg->conn));
-	else if (PQserverVersion(pg->conn) < 140000)
-		shk_pg_fail(pg, "PostgreSQL 14 or later is required");
-	else
+	if (pg->conn)
 		configure(pg);
 	status = shk_pg_sync(pg, err);
 	if (!status && options->schema)

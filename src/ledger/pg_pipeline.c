@@ -64,6 +64,11 @@ static enum shk_status classify(struct shk_pg *pg, const PGresult *result, struc
 	const char *message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
 
 	pg->lock_timed_out = shk_str_equals(sqlstate, "55P03");
+	/* A prepared statement exists already, or is missing: this is another client's session. */
+	if (shk_str_equals(sqlstate, "42P05") || shk_str_equals(sqlstate, "26000")) {
+		shk_pg_fail(pg, SHK_PG_POOLED);
+		return SHK_E_UNAVAILABLE;
+	}
 	if (!message)
 		message = PQresultErrorMessage(result);
 	for (size_t i = 0; sqlstate && i < sizeof codes / sizeof codes[0]; i++) {

@@ -57,6 +57,19 @@ def test_silent_and_read_only_hosts_are_skipped(server, serve, tmp_path):
     assert PASSWORD not in errors + daemon.log()
 
 
+@pytest.mark.parametrize("round_robin", [0, 1])
+def test_a_transaction_pooler_is_refused_before_any_setting_leaks(server, serve, round_robin):
+    with server.pgbouncer(server.database(), pool_mode="transaction", server_round_robin=round_robin) as uri:
+        assert "transaction pooler" in serve(uri).admin.get("/readyz").text
+        assert server.sql("SHOW enable_seqscan", uri) == "on"
+
+
+@pytest.mark.parametrize("size", [1, 5])
+def test_a_session_pooler_works(server, serve, size):
+    with server.pgbouncer(server.database(), pool_mode="session", default_pool_size=size) as uri:
+        assert get(serve(uri), "/ledger/verify")["sound"]
+
+
 def test_tls(server, serve, stranger, tmp_path):
     authority = pki.Authority(tmp_path / "pki")
     authority.sign("server", "/CN=127.0.0.1", "subjectAltName=IP:127.0.0.1")

@@ -340,6 +340,16 @@ static void only_a_migration_may_exceed_the_timeouts(void **state)
 	assert_contains(err.text, "timeout while waiting");
 }
 
+static void a_lost_prepared_statement_names_the_pooler(void **state)
+{
+	struct fixture *f = *state;
+
+	fixture_open(f);
+	in_session(f, "DEALLOCATE ALL");
+	assert_int_equal(bind_pod(f, "a"), SHK_E_UNAVAILABLE);
+	assert_contains(err.text, "transaction pooler");
+}
+
 static void peek_and_sizes(void **state)
 {
 	struct fixture *f = *state;
@@ -408,6 +418,7 @@ int main(void)
 	    TEST(round_trips_do_not_grow_with_the_batch),
 	    TEST(migrations_are_atomic),
 	    TEST(only_a_migration_may_exceed_the_timeouts),
+	    TEST(a_lost_prepared_statement_names_the_pooler),
 	    TEST(peek_and_sizes),
 	    TEST(no_error_shows_the_password),
 	};
