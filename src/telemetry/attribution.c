@@ -4,6 +4,7 @@
 
 struct totals {
 	double below;
+	uint32_t doubtful;
 	int64_t n;
 	double activity;
 	double memory_mib;
@@ -18,13 +19,14 @@ static double add_known(double sum, double value)
 
 static void add_device(struct totals *totals, const struct shk_dcgm_device *device)
 {
-	double activity = shk_dcgm_activity(device);
+	double activity =
+	    totals->doubtful & shk_dcgm_bit(device) ? SHK_UNKNOWN : shk_dcgm_activity(device);
 
 	totals->n++;
 	totals->activity = add_known(totals->activity, activity);
 	totals->memory_mib = add_known(totals->memory_mib, device->values[SHK_DCGM_MEMORY_MIB]);
 	totals->is_busy |=
-	    activity < 0 || activity >= totals->below || device->has_bad_codec ||
+	    activity < 0 || activity >= totals->below || device->has_bad_load ||
 	    device->values[SHK_DCGM_CODEC] >= totals->below ||
 	    (device->instance < 0 && device->values[SHK_DCGM_UTILIZATION] >= totals->below);
 	if (device->values[SHK_DCGM_CODEC] > totals->codec)
@@ -72,10 +74,9 @@ static bool is_in_pool(const struct shk_pool *pool, const struct shk_dcgm_device
 }
 
 /* The exporter names an arbitrary holder of a shared GPU, so only the whole pool is evidence. */
-static bool is_pool_quiet(const struct shk_dcgm *reading, const struct shk_pool *pool, double below)
+static bool is_pool_quiet(const struct shk_dcgm *reading, const struct shk_pool *pool,
+			  struct totals totals)
 {
-	struct totals totals = {.below = below};
-
 	if (!pool || !shk_pool_is_soft(pool->kind))
 		return false;
 	for (size_t i = 0; i < reading->n; i++) {
@@ -88,11 +89,12 @@ static bool is_pool_quiet(const struct shk_dcgm *reading, const struct shk_pool 
 			     : totals.n * pool->weight.replicas >= pool->capacity;
 }
 
-struct shk_attribution shk_attribute(const struct shk_dcgm *reading, const struct shk_node *node,
-				     const struct shk_alloc *alloc)
+struct shk_attribution shk_attribute(const struct shk_dcgm *reading, uint32_t doubtful,
+				     const struct shk_node *node, const struct shk_alloc *alloc)
 {
 	struct shk_attribution result = {.activity = SHK_UNKNOWN, .memory_mib = SHK_UNKNOWN};
-	struct totals totals = {.below = (double)node->base->policy->idle.below_micro / 1e6};
+	struct totals totals = {.below = (double)node->base->policy->idle.below_micro / 1e6,
+				.doubtful = doubtful};
 	bool is_shared = false;
 
 	for (size_t i = 0; i < alloc->resources.n; i++) {
@@ -101,7 +103,7 @@ struct shk_attribution shk_attribute(const struct shk_dcgm *reading, const struc
 
 		if (shk_pool_is_soft(amount->kind) || (pool && shk_pool_is_soft(pool->kind))) {
 			result.is_quiet =
-			    alloc->resources.n == 1 && is_pool_quiet(reading, pool, totals.below);
+			    alloc->resources.n == 1 && is_pool_quiet(reading, pool, totals);
 			return result;
 		}
 		result.n_devices += amount->count;

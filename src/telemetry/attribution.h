@@ -13,7 +13,8 @@ struct shk_attribution {
 	bool is_quiet; /* every device that the pod may use is below idle.below */
 };
 
-struct shk_attribution shk_attribute(const struct shk_dcgm *reading, const struct shk_node *node,
-				     const struct shk_alloc *alloc);
+/* doubtful: the GPUs whose values cannot be trusted, a bit each. */
+struct shk_attribution shk_attribute(const struct shk_dcgm *reading, uint32_t doubtful,
+				     const struct shk_node *node, const struct shk_alloc *alloc);
 
 #endif

@@ -5,11 +5,14 @@
 #include <string.h>
 
 #include "attribution.h"
+#include "profiler.h"
 #include "shikiri/telemetry/scraper.h"
 
 #define SIMULATED_UUID "GPU-simulated"
+#define DOUBTFUL_MS    INT64_C(120000)  /* four of the exporter's default collection intervals */
 #define FROZEN_MS      INT64_C(600000)  /* no powered GPU's energy counter stands still so long */
 #define SETTLED_MS     INT64_C(600000)  /* a fault that is unreported this long is gone */
+#define LATE_MS        INT64_C(5000)    /* by which a scrape may start late */
 #define WARN_AGAIN_MS  INT64_C(3600000) /* the API server keeps events for an hour */
 
 static int compare_uid(const void *uid, const void *pod)
@@ -120,6 +123,7 @@ struct interval {
 	const struct shk_pod *pod;
 	const struct shk_pod_sample *before; /* NULL after a gap */
 	struct shk_pod_sample *after;
+	uint32_t doubtful;
 	int64_t ms;
 };
 
@@ -183,7 +187,7 @@ static void sample_pod(const struct interval *interval)
 {
 	const struct shk_sample_input *input = interval->input;
 	const struct shk_attribution found =
-	    shk_attribute(input->reading, input->node, interval->alloc);
+	    shk_attribute(input->reading, interval->doubtful, input->node, interval->alloc);
 	const struct shk_pod_sample *before = interval->before;
 	struct shk_pod_sample *after = interval->after;
 
@@ -223,6 +227,7 @@ static void sample_pods(const struct shk_sample_input *input, const struct shk_n
 		    .pod = &pod->pod,
 		    .before = find_pod(before, alloc->uid),
 		    .after = &sample->pods[sample->n_pods++],
+		    .doubtful = sample->doubtful,
 		    .ms = before ? input->now_ms - before->at_ms : 0,
 		};
 
@@ -233,18 +238,38 @@ static void sample_pods(const struct shk_sample_input *input, const struct shk_n
 
 /* --- a node --- */
 
-/* An exporter that loses DCGM keeps serving its last values. */
-static void detect_freeze(const struct shk_dcgm *reading, const struct shk_node_sample *before,
-			  struct shk_node_sample *sample)
+/* How long the GPU's energy counter or power draw has stood still; 0 if it has neither. */
+static int64_t track_meter(const struct shk_dcgm_device *gpu, struct shk_node_sample *sample)
 {
-	for (size_t i = 0; i < reading->n; i++) {
-		if (reading->devices[i]->values[SHK_DCGM_ENERGY] > 0)
-			sample->energy += (int64_t)reading->devices[i]->values[SHK_DCGM_ENERGY];
+	struct shk_gpu_history *history = &sample->gpus[gpu->gpu];
+	double energy = gpu->values[SHK_DCGM_MILLIJOULES];
+	int64_t meter = (int64_t)(energy > 0 ? energy : gpu->values[SHK_DCGM_WATTS] * 1000);
+
+	if (meter <= 0)
+		return 0;
+	if (meter != history->meter) {
+		history->meter = meter;
+		history->meter_since_ms = sample->at_ms;
 	}
-	sample->energy_since_ms = before && sample->energy > 0 && before->energy == sample->energy
-				      ? before->energy_since_ms
-				      : sample->at_ms;
-	if (sample->at_ms - sample->energy_since_ms >= FROZEN_MS)
+	return sample->at_ms - history->meter_since_ms;
+}
+
+/* An exporter that loses DCGM keeps serving its last values. They become doubtful before an idle
+ * warning can lead to an eviction. Only energy proves a freeze, because power can be constant. */
+static void detect_freeze(const struct shk_dcgm *reading, struct shk_node_sample *sample)
+{
+	int64_t least_ms = -1;
+
+	for (size_t i = 0; i < reading->n; i++) {
+		const struct shk_dcgm_device *gpu = reading->devices[i];
+		int64_t still_ms = track_meter(gpu, sample);
+
+		if (still_ms >= DOUBTFUL_MS)
+			sample->doubtful |= shk_dcgm_bit(gpu);
+		if (gpu->values[SHK_DCGM_MILLIJOULES] > 0 && (least_ms < 0 || still_ms < least_ms))
+			least_ms = still_ms;
+	}
+	if (least_ms >= FROZEN_MS)
 		sample->error = "the exporter's values are frozen";
 }
 
@@ -264,13 +289,17 @@ struct shk_node_sample *shk_node_sample_new(const struct shk_node_sample *before
 	sample->boot_id = shk_arena_strdup(&sample->arena, input->node->base->facts->boot_id);
 	sample->error = shk_arena_strdup(&sample->arena, input->error);
 	sample->at_ms = input->now_ms;
-	sample->expires_ms = input->now_ms + input->interval_ms * 3 / 2 + SHK_SCRAPE_TIMEOUT_MS;
+	sample->expires_ms = input->now_ms + input->interval_ms +
+			     shk_scrape_timeout_ms(input->interval_ms) + LATE_MS;
+	if (before && shk_str_equals(before->boot_id, sample->boot_id))
+		memcpy(sample->gpus, before->gpus, sizeof sample->gpus);
 	if (!sample->error)
-		detect_freeze(input->reading, before, sample);
+		detect_freeze(input->reading, sample);
 	if (sample->error)
 		return sample;
 	if (!is_current(before, input->now_ms))
 		before = NULL;
+	sample->doubtful |= shk_profiler_stuck_gpus(input->reading, input->node->base->product);
 	sample_health(input, before, sample);
 	sample_pods(input, before, sample);
 	return sample;

@@ -125,7 +125,7 @@ static size_t receive(char *data, size_t size, size_t n, void *context)
 	return transfer->bytes > MAX_BYTES || transfer->reading.is_truncated ? 0 : size * n;
 }
 
-static void configure(struct transfer *transfer, const char *url)
+static void configure(struct transfer *transfer, const char *url, long timeout_ms)
 {
 	static const struct {
 		CURLoption option;
@@ -135,11 +135,11 @@ static void configure(struct transfer *transfer, const char *url)
 	    {CURLOPT_FOLLOWLOCATION, 0},
 	    {CURLOPT_NETRC, CURL_NETRC_IGNORED},
 	    {CURLOPT_FORBID_REUSE, 1}, /* one socket per node would exhaust the descriptors */
-	    {CURLOPT_TIMEOUT_MS, SHK_SCRAPE_TIMEOUT_MS},
 	};
 
 	for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++)
 		must(!curl_easy_setopt(transfer->easy, numbers[i].option, numbers[i].value));
+	must(!curl_easy_setopt(transfer->easy, CURLOPT_TIMEOUT_MS, timeout_ms));
 	must(!curl_easy_setopt(transfer->easy, CURLOPT_URL, url));
 	must(!curl_easy_setopt(transfer->easy, CURLOPT_PROXY, ""));
 	must(!curl_easy_setopt(transfer->easy, CURLOPT_WRITEFUNCTION, receive));
@@ -155,7 +155,7 @@ static void start_transfer(struct shk_scraper *scraper, struct target *target, i
 	transfer->easy = curl_easy_init();
 	transfer->node = shk_arena_strdup(&transfer->reading.arena, target->node);
 	transfer->is_retry = target->has_failed;
-	configure(transfer, target->url);
+	configure(transfer, target->url, (long)shk_scrape_timeout_ms(scraper->interval_ms));
 	must(curl_multi_add_handle(scraper->multi, transfer->easy) == CURLM_OK);
 	scraper->transfers[scraper->n_transfers++] = transfer;
 	scraper->n_retries += transfer->is_retry;

@@ -29,10 +29,14 @@ static const struct metric {
     {"DCGM_FI_DEV_FB_USED_BYTES", SHK_DCGM_MEMORY_MIB, MIB, MAX_MIB},
     {"DCGM_FI_DEV_GPU_TEMP", SHK_DCGM_CELSIUS, 1, 150},
     {"DCGM_FI_DEV_GPU_TEMP_CELSIUS", SHK_DCGM_CELSIUS, 1, 150},
-    {"DCGM_FI_DEV_TOTAL_ENERGY_CONSUMPTION", SHK_DCGM_ENERGY, 1, 1e14},
+    {"DCGM_FI_DEV_POWER_USAGE", SHK_DCGM_WATTS, 1, 1e4},
+    {"DCGM_FI_DEV_BOARD_POWER_WATTS", SHK_DCGM_WATTS, 1, 1e4},
+    {"DCGM_FI_DEV_TOTAL_ENERGY_CONSUMPTION", SHK_DCGM_MILLIJOULES, 1, 1e14},
+    {"DCGM_FI_DEV_GPU_ENERGY_JOULES_TOTAL", SHK_DCGM_MILLIJOULES, 1e-3, 1e14},
     {"DCGM_FI_DEV_XID_ERRORS", SHK_DCGM_XID, 1, SHK_XID_MAX},
     {"DCGM_FI_DEV_XID_ERROR", SHK_DCGM_XID, 1, SHK_XID_MAX},
     {"DCGM_EXP_XID_ERRORS_COUNT", SHK_DCGM_XID_COUNT, 1, MAX_COUNT},
+    {"DCGM_EXP_XID_ERRORS_TOTAL", SHK_DCGM_XID_COUNT, 1, MAX_COUNT},
     {"DCGM_FI_DEV_ROW_REMAP_FAILURE", SHK_DCGM_REMAP_FAILED, 1, 1},
     {"DCGM_FI_DEV_ROW_REMAP_FAILED", SHK_DCGM_REMAP_FAILED, 1, 1},
     {"DCGM_FI_DEV_ECC_DBE_VOL_TOTAL", SHK_DCGM_DOUBLE_BIT, 1, MAX_COUNT},
@@ -109,11 +113,14 @@ static void add_pod(struct shk_arena *arena, struct shk_dcgm_device *device,
 		    shk_sv_is(labels[NAMESPACE], device->pods[i].namespace_))
 			return;
 	}
-	if (device->n_pods < SHK_DCGM_PODS_MAX && shk_name_is_label(labels[NAMESPACE]) &&
-	    shk_name_is_subdomain(labels[POD]))
-		device->pods[device->n_pods++] = (struct shk_dcgm_pod){
-		    shk_arena_strndup(arena, labels[NAMESPACE].data, labels[NAMESPACE].len),
-		    shk_arena_strndup(arena, labels[POD].data, labels[POD].len)};
+	if (device->n_pods == SHK_DCGM_PODS_MAX || !shk_name_is_label(labels[NAMESPACE]) ||
+	    !shk_name_is_subdomain(labels[POD]))
+		return;
+	device->pods = shk_arena_grow(arena, device->pods, device->n_pods, &device->cap_pods,
+				      sizeof *device->pods);
+	device->pods[device->n_pods++] = (struct shk_dcgm_pod){
+	    shk_arena_strndup(arena, labels[NAMESPACE].data, labels[NAMESPACE].len),
+	    shk_arena_strndup(arena, labels[POD].data, labels[POD].len)};
 }
 
 /* Rows repeat per MIG instance, container and replica, so the largest value counts. */
@@ -123,7 +130,9 @@ static void add_value(struct shk_dcgm_device *device, const struct metric *metri
 	int64_t xid = 0;
 
 	if (!(value >= 0 && value <= metric->max)) { /* NaN too */
-		device->has_bad_codec |= metric->field == SHK_DCGM_CODEC;
+		device->has_bad_load |=
+		    metric->field == SHK_DCGM_CODEC ||
+		    (metric->field == SHK_DCGM_UTILIZATION && device->instance < 0);
 		return;
 	}
 	if (metric->field >= SHK_DCGM_XID && value > (double)(int64_t)value)

@@ -24,6 +24,12 @@ struct shk_pod_sample {
 	bool exceeds_max_idle;
 };
 
+/* What is remembered of a GPU, also across failed scrapes. */
+struct shk_gpu_history {
+	int64_t meter; /* its energy counter or, without one, its power draw */
+	int64_t meter_since_ms;
+};
+
 struct shk_node_sample {
 	struct shk_object head;
 	struct shk_arena arena;
@@ -31,9 +37,9 @@ struct shk_node_sample {
 	const char *boot_id;
 	int64_t at_ms;
 	int64_t expires_ms;
-	int64_t energy;
-	int64_t energy_since_ms;
+	struct shk_gpu_history gpus[SHK_DCGM_GPUS_MAX];
 	const char *error;           /* if set, the fields below are empty */
+	uint32_t doubtful;           /* a bit for each GPU whose values are frozen or stuck */
 	struct shk_pod_sample *pods; /* sorted by uid */
 	size_t n_pods;
 	const char *findings; /* this and is_complete: as in struct shk_gpu_findings */

@@ -6,7 +6,11 @@
 
 #include "shikiri/wire/dcgm.h"
 
-#define SHK_SCRAPE_TIMEOUT_MS 5000
+/* Two thirds of the interval, and at least the 10 s that the GPU Operator gives Prometheus. */
+static inline int64_t shk_scrape_timeout_ms(int64_t interval_ms)
+{
+	return interval_ms > 15000 ? interval_ms * 2 / 3 : 10000;
+}
 
 struct shk_scraper; /* opaque */
 

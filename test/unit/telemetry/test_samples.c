@@ -8,6 +8,7 @@
 #include "shikiri/base/clock.h"
 #include "shikiri/mirror/gpu_health.h"
 #include "shikiri/telemetry/samples.h"
+#include "shikiri/telemetry/scraper.h"
 
 #define MINUTE_MS INT64_C(60000)
 #define ROW(metric, value)                                                                         \
@@ -120,6 +121,8 @@ static void work_or_a_gap_restarts_the_idle_period(void **state)
 					     ROW("GPU_UTIL", 1),
 					     ROW("GPU_UTIL", 101),
 					     ENGINE(0) ROW("GPU_UTIL", 100),
+					     ENGINE(0) ROW("GPU_UTIL", 130),
+					     ENGINE(0) ROW("POWER_USAGE", 400),
 					     ENGINE(0.001) ROW("GPU_UTIL", 40),
 					     ROW("GPU_UTIL", NaN),
 					     ROW("GPU_TEMP", 30),
@@ -140,6 +143,86 @@ static void work_or_a_gap_restarts_the_idle_period(void **state)
 	assert_false(is_idle(rig));
 	scrape(rig, 60, QUIET ROW("TOTAL_ENERGY_CONSUMPTION", 12345));
 	assert_false(is_idle(rig));
+}
+
+/* Whether a/lab is idle after an hour in which these fields of GPU 0 and GPU 1 grow by the steps.
+ */
+static bool is_idle_with_meters(struct rig *rig, const char *field, int step_0, int step_1)
+{
+	for (int i = 0; i < 60; i++)
+		scrape(rig, 1,
+		       shk_arena_printf(&rig->arena,
+					QUIET "DCGM_FI_DEV_%s{gpu=\"0\",UUID=\"GPU-0\"} %d\n"
+					      "DCGM_FI_DEV_%s{gpu=\"1\",UUID=\"GPU-1\"} %d\n",
+					field, 30 + i * step_0, field, 30 + i * step_1));
+	return is_idle(rig);
+}
+
+static void frozen_values_are_never_idle(void **state)
+{
+	static const char *const fields[] = {"TOTAL_ENERGY_CONSUMPTION", "GPU_ENERGY_JOULES_TOTAL",
+					     "POWER_USAGE", "BOARD_POWER_WATTS"};
+	struct rig *rig = *state;
+
+	for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
+		assert_true(is_idle_with_meters(rig, fields[i], 1, 0));
+		assert_false(is_idle_with_meters(rig, fields[i], 0, 1));
+		assert_false(is_idle_with_meters(rig, fields[i], 0, 0));
+		assert_int_equal(shk_samples_node(&rig->env.idle.samples, "n1")->error != NULL,
+				 i < 2);
+	}
+}
+
+static void a_freeze_is_noticed_before_an_eviction_and_across_failures(void **state)
+{
+	static const char frozen[] = QUIET ROW("GPU_ENERGY_JOULES_TOTAL", 7);
+	struct rig *rig = *state;
+
+	assert_true(is_idle_with_meters(rig, "GPU_ENERGY_JOULES_TOTAL", 1, 1));
+	scrape(rig, 3, frozen);
+	assert_false(is_idle(rig));
+	scrape(rig, 8, NULL);
+	scrape(rig, 1, frozen);
+	assert_non_null(shk_samples_node(&rig->env.idle.samples, "n1")->error);
+}
+
+#define ON(gpu, labels, field, value)                                                              \
+	"DCGM_FI_" field "{gpu=\"" #gpu "\",UUID=\"GPU-" #gpu "\"" labels "} " #value "\n"
+#define SLICE(id) ",GPU_I_PROFILE=\"1g.10gb\",GPU_I_ID=\"" #id "\""
+#define LAB       ",namespace=\"a\",pod=\"lab\""
+#define GR        "PROF_GR_ENGINE_ACTIVE"
+
+static void a_stuck_profiler_makes_slices_unknown(void **state)
+{
+	static const struct {
+		const char *rows;
+		bool is_idle;
+	} cases[] = {
+	    {ON(0, SLICE(1), "DEV_POWER_USAGE", 364), false},
+	    {ON(0, "", "DEV_BOARD_POWER_WATTS", 364) ON(0, SLICE(2), GR, 0), false},
+	    {ON(1, "", "DEV_GPU_UTIL", 99) ON(1, "", GR, 0), false},
+	    {ON(1, SLICE(1), "DEV_POWER_USAGE", 364) ON(1, SLICE(1), GR, 0), false},
+	    {ON(0, SLICE(1), "DEV_POWER_USAGE", 62), true},
+	    {ON(0, SLICE(1), "DEV_POWER_USAGE", 364) ON(0, SLICE(2), GR, 0.9), true},
+	    {ON(1, "", "DEV_GPU_UTIL", 99) ON(1, "", GR, 0.9), true},
+	    {ON(1, "", "DEV_GPU_UTIL", 99) ON(1, "", "DEV_POWER_USAGE", 364), true},
+	};
+	struct rig *rig = *state;
+
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		scrape(rig, 31, ON(0, SLICE(1) LAB, GR, 0));
+		scrape(
+		    rig, 1,
+		    shk_arena_printf(&rig->arena, ON(0, SLICE(1) LAB, GR, 0) "%s", cases[i].rows));
+		assert_int_equal(is_idle(rig), cases[i].is_idle);
+	}
+}
+
+static void the_timeout_grows_with_the_interval(void **state)
+{
+	(void)state;
+	assert_int_equal(shk_scrape_timeout_ms(100), 10000);
+	assert_int_equal(shk_scrape_timeout_ms(30000), 20000);
 }
 
 static void hours_add_up(void **state)
@@ -369,6 +452,10 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    TEST(work_or_a_gap_restarts_the_idle_period),
+	    TEST(frozen_values_are_never_idle),
+	    TEST(a_freeze_is_noticed_before_an_eviction_and_across_failures),
+	    TEST(a_stuck_profiler_makes_slices_unknown),
+	    cmocka_unit_test(the_timeout_grows_with_the_interval),
 	    TEST(hours_add_up),
 	    TEST(video_work_counts_for_the_size_but_not_as_active_hours),
 	    TEST(an_idle_pod_goes_first_five_minutes_after_its_warning),
