@@ -1,5 +1,7 @@
 #include "shikiri/kube/object.h"
 
+#include <string.h>
+
 #include "transport.h"
 
 #define MOST_BYTES ((size_t)64 << 20) /* the pods of a node */
@@ -31,6 +33,30 @@ static struct method method_of(const struct shk_kube_object_request *request)
 	if (request->update)
 		return (struct method){"PUT", "update", "application/json", request->update};
 	return (struct method){"GET", "read", NULL, NULL};
+}
+
+/* RBAC is only one cause of a refusal, so the message of the server's Status is quoted. */
+static enum shk_status refused(const struct shk_kube_object_request *request, long http,
+			       const struct shk_buf *body, struct shk_error *err)
+{
+	enum shk_status status = http == 401 || http == 403 ? SHK_E_PERMISSION : SHK_E_UNAVAILABLE;
+	struct shk_value *reply = NULL;
+	const char *message = "";
+
+	if (body->len > 0 && !shk_value_parse((struct shk_sv){body->data, body->len},
+					      &shk_scan_document, &reply, err))
+		message = shk_value_string_at(reply, "message");
+	int len = (int)strcspn(message, "\r\n");
+
+	if (status == SHK_E_PERMISSION)
+		(void)shk_error_set(err, status, "no permission to %s the %s%s%.*s",
+				    method_of(request).verb, request->description, len ? ": " : "",
+				    len, message);
+	else
+		(void)shk_error_set(err, status, "the API server answered %ld for the %s%s%.*s",
+				    http, request->description, len ? ": " : "", len, message);
+	shk_value_free(reply);
+	return status;
 }
 
 static enum shk_status perform(const struct transport *transport,
@@ -69,14 +95,8 @@ static enum shk_status perform(const struct transport *transport,
 		return SHK_OK;
 	case 404:
 		return shk_error_set(err, SHK_E_NOT_FOUND, "there is no %s", request->description);
-	case 401:
-	case 403:
-		return shk_error_set(err, SHK_E_PERMISSION, "no RBAC permission to %s the %s",
-				     method.verb, request->description);
 	default:
-		return shk_error_set(err, SHK_E_UNAVAILABLE,
-				     "the API server answered %ld for the %s", http,
-				     request->description);
+		return refused(request, http, body, err);
 	}
 }
 

@@ -41,7 +41,8 @@ def test_one_replica_also_holds_the_lease():
     lease, endpoints = ("coordination.k8s.io", ["leases"]), ("discovery.k8s.io", ["endpointslices"])
     assert grants(objects["Role", ELECTION]) == (
         rights(*lease, ["create"]) | rights(*lease, ["get", "update"], "shikirid")
-        | rights(*endpoints, ["create"]) | rights(*endpoints, ["get", "update"], "shikiri"))
+        | rights(*endpoints, ["create"]) | rights(*endpoints, ["get", "update"], "shikiri")
+        | rights("discovery.k8s.io", ["endpointslices/restricted"], ["create"], "shikiri"))
     assert rights(*lease, ["get"], "shikirid") < grants(objects["ClusterRole", "shikiri-connect"])
 
 

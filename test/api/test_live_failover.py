@@ -293,3 +293,11 @@ def test_the_leader_repairs_its_objects_and_stops_retrying_when_replaced(world, 
     replace_holder(world, "")
     serving(daemon).assert_settled()
     assert result != [""] and len(world.api.journal.binds()) == 1
+
+
+@pytest.mark.parametrize("code", [403, 422])
+def test_a_refused_endpoint_slice_quotes_the_api_server(world, uri, code):
+    why = "endpoint address 127.0.0.1 is not allowed"
+    world.api.faults.arm("status", method="POST", path="/endpointslices$", times=None, code=code, message=why + "\nmore")
+    daemon = start(world, uri, *LEASE, *SLICE, ready=False)
+    eventually(lambda: f"EndpointSlice {NS}/shikiri: {why}\n" in daemon.admin.get("/readyz?verbose").text, "the cause")

@@ -12,6 +12,8 @@ rules:
 - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [shikirid], verbs: [get, update]}
 - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [create]}
 - {apiGroups: [discovery.k8s.io], resources: [endpointslices], resourceNames: [shikiri], verbs: [get, update]}
+# OpenShift requires this for a pod's address. Other clusters have no such subresource.
+- {apiGroups: [discovery.k8s.io], resources: [endpointslices/restricted], resourceNames: [shikiri], verbs: [create]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
