@@ -168,6 +168,12 @@ static void release(struct shk_elector *elector)
 
 	shk_leader_set_lease(elector->service->kube, 0, 0);
 	elector->client.timeout_ms = RELEASE_MS;
+	/* First, so that it cannot race with a successor. kube-scheduler would wait for its timeout
+	 * at a dead address, once for each pod. */
+	if (elector->endpoint.service &&
+	    shk_lease_withdraw(&elector->client, &elector->endpoint, &err))
+		shk_log(SHK_LOG_WARN, "cannot remove this replica from the EndpointSlice", "error",
+			err.text, NULL);
 	status = observe(elector, &err);
 	/* A Lease that an uninstall has deleted stays deleted. */
 	if (!shk_election_release(&elector->election, &lease) ||

@@ -226,20 +226,20 @@ static void encode_slice(const struct shk_lease_client *client, const struct shk
 	shk_json_object_end(&json);
 }
 
-static const char *print_managed_fields(const struct shk_value *slice, struct shk_buf *out)
+/* paths ends with NULL. */
+static const char *print_fields(const struct shk_value *slice, const char *const *paths,
+				struct shk_buf *out)
 {
-	static const char *const paths[] = {"metadata.labels", "metadata.ownerReferences",
-					    "endpoints", "ports"};
-
-	for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
-		if (shk_value_path(slice, paths[i]))
-			shk_value_print(shk_value_path(slice, paths[i]), out);
+	for (; *paths; paths++) {
+		if (shk_value_path(slice, *paths))
+			shk_value_print(shk_value_path(slice, *paths), out);
 		shk_buf_putc(out, '\n');
 	}
 	return out->data;
 }
 
-static bool is_current(const struct shk_value *slice, const char *wanted_text)
+static bool has_fields(const struct shk_value *slice, const char *wanted_text,
+		       const char *const *paths)
 {
 	struct shk_value *wanted = NULL;
 	struct shk_buf a = {0};
@@ -247,7 +247,7 @@ static bool is_current(const struct shk_value *slice, const char *wanted_text)
 	struct shk_error unused;
 	bool is_same =
 	    !shk_value_parse(shk_sv(wanted_text), &shk_scan_document, &wanted, &unused) &&
-	    strcmp(print_managed_fields(slice, &a), print_managed_fields(wanted, &b)) == 0;
+	    strcmp(print_fields(slice, paths, &a), print_fields(wanted, paths, &b)) == 0;
 
 	shk_value_free(wanted);
 	shk_buf_fini(&a);
@@ -258,6 +258,8 @@ static bool is_current(const struct shk_value *slice, const char *wanted_text)
 enum shk_status shk_lease_publish(const struct shk_lease_client *client, struct shk_kube *kube,
 				  const struct shk_endpoint *endpoint, struct shk_error *err)
 {
+	static const char *const managed[] = {"metadata.labels", "metadata.ownerReferences",
+					      "endpoints", "ports", NULL};
 	struct shk_value *slice = NULL;
 	struct shk_buf body = {0};
 	enum shk_status status =
@@ -265,11 +267,36 @@ enum shk_status shk_lease_publish(const struct shk_lease_client *client, struct 
 
 	if (status == SHK_OK || status == SHK_E_NOT_FOUND) {
 		encode_slice(client, endpoint, slice, &body);
-		if (!is_current(slice, body.data) && shk_leader_is_elected(kube))
+		if (!has_fields(slice, body.data, managed) && shk_leader_is_elected(kube))
 			status = send_request(client, &slice_kind, endpoint->service, body.data,
 					      &slice, err);
 	}
 	shk_value_free(slice);
 	shk_buf_fini(&body);
 	return status;
+}
+
+enum shk_status shk_lease_withdraw(const struct shk_lease_client *client,
+				   const struct shk_endpoint *endpoint, struct shk_error *err)
+{
+	struct shk_value *slice = NULL;
+	struct shk_buf body = {0};
+	struct shk_json json;
+	enum shk_status status =
+	    send_request(client, &slice_kind, endpoint->service, NULL, &slice, err);
+
+	encode_slice(client, endpoint, slice, &body);
+	if (!status && has_fields(slice, body.data, (const char *[]){"endpoints", "ports", NULL})) {
+		shk_buf_clear(&body);
+		shk_json_begin(&json, &body);
+		begin_copy(&json, NULL, slice, (const char *[]){"endpoints", NULL});
+		shk_json_raw(&json, "endpoints", "[]", 2);
+		shk_json_object_end(&json);
+		status =
+		    send_request(client, &slice_kind, endpoint->service, body.data, &slice, err);
+	}
+	shk_value_free(slice);
+	shk_buf_fini(&body);
+	/* It is gone, or a successor has written it. */
+	return status == SHK_E_NOT_FOUND || status == SHK_E_CONFLICT ? SHK_OK : status;
 }

@@ -301,3 +301,15 @@ def test_a_refused_endpoint_slice_quotes_the_api_server(world, uri, code):
     world.api.faults.arm("status", method="POST", path="/endpointslices$", times=None, code=code, message=why + "\nmore")
     daemon = start(world, uri, *LEASE, *SLICE, ready=False)
     eventually(lambda: f"EndpointSlice {NS}/shikiri: {why}\n" in daemon.admin.get("/readyz?verbose").text, "the cause")
+
+
+def test_a_stopping_replica_withdraws_only_its_own_address(world, uri):
+    leader = serving(start(world, uri, *LEASE, *SLICE, "--lease-duration", "1h"))
+    wait_published(world, leader)
+    start(world, uri, *LEASE, *SLICE).stop()
+    assert world.api.get("endpointslices", "shikiri", NS)["endpoints"]
+    releasing = world.api.faults.arm("hold_before", method="PUT", path="/leases/leader$")
+    with background(leader.stop):
+        assert releasing.reached.wait(30)
+        assert not world.api.get("endpointslices", "shikiri", NS)["endpoints"]
+        releasing.release()

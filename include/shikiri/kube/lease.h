@@ -34,5 +34,9 @@ struct shk_endpoint {
 enum shk_status shk_lease_publish(const struct shk_lease_client *client, struct shk_kube *kube,
 				  const struct shk_endpoint *endpoint,
 				  struct shk_error *err) SHK_MUST_CHECK;
+/* Empties the EndpointSlice if it names this endpoint, so that kube-proxy refuses connections. */
+enum shk_status shk_lease_withdraw(const struct shk_lease_client *client,
+				   const struct shk_endpoint *endpoint,
+				   struct shk_error *err) SHK_MUST_CHECK;
 
 #endif
