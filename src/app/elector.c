@@ -30,6 +30,7 @@ struct shk_elector {
 	int64_t next_ms;
 	bool was_leader;
 	bool was_healthy;
+	bool was_unrecorded;
 };
 
 static void announce(struct shk_elector *elector)
@@ -58,7 +59,17 @@ static enum shk_status observe(struct shk_elector *elector, struct shk_error *er
 	if (status && status != SHK_E_NOT_FOUND)
 		return status;
 	shk_election_observe(&elector->election, status ? NULL : &lease, shk_clock_boot_ms());
+	shk_connector_expect(elector->service->connector, elector->election.observed.ledger_id);
 	return SHK_OK;
+}
+
+/* A new ledger is recorded at once, not at the next renewal. */
+static bool has_unrecorded_ledger(const struct shk_elector *elector)
+{
+	char id[SHK_LEDGER_ID_SIZE] = "";
+
+	shk_connector_ledger_id(elector->service->connector, elector->election.term, id);
+	return id[0] && strcmp(id, elector->election.observed.ledger_id) != 0;
 }
 
 static enum shk_status run_round(struct shk_elector *elector, struct shk_error *err)
@@ -72,10 +83,13 @@ static enum shk_status run_round(struct shk_elector *elector, struct shk_error *
 	announce(elector);
 	if (!writes)
 		return status;
+	shk_connector_ledger_id(elector->service->connector, elector->election.term,
+				lease.ledger_id);
 	status = shk_lease_put(&elector->client, &lease, err);
 	if (status)
 		return status;
 	shk_election_confirm(&elector->election, &lease, now_ms, shk_clock_boot_ms());
+	shk_connector_expect(elector->service->connector, lease.ledger_id);
 	announce(elector);
 	if (!elector->endpoint.service)
 		return SHK_OK;
@@ -100,9 +114,13 @@ static int64_t look(void *context)
 	int64_t now_ms = shk_clock_boot_ms();
 	struct shk_error err;
 	bool is_healthy = shk_connector_health(elector->service->connector, &err) == SHK_OK;
+	bool is_unrecorded = has_unrecorded_ledger(elector);
+	bool has_news =
+	    (is_healthy && !elector->was_healthy) || (is_unrecorded && !elector->was_unrecorded);
 	enum shk_status status;
 
-	if (now_ms < elector->next_ms && (elector->was_healthy || !is_healthy))
+	elector->was_unrecorded = is_unrecorded;
+	if (now_ms < elector->next_ms && !has_news)
 		return now_ms;
 	elector->was_healthy = is_healthy;
 	status = run_round(elector, &err);

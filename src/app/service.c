@@ -84,7 +84,7 @@ static void start_connector(struct shk_service *service, const struct shk_boot *
 	const struct shk_connector_options options = {
 	    .uri = config->ledger,
 	    .kube = service->kube,
-	    .has_lease = config->lease != NULL,
+	    .lease = config->lease,
 	};
 
 	if (shk_ledger_is_uri(config->ledger))

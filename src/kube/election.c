@@ -59,6 +59,7 @@ bool shk_election_propose(struct shk_election *election, bool is_healthy, int64_
 	    .is_degraded = !is_healthy,
 	};
 	(void)snprintf(ret_lease->holder, sizeof ret_lease->holder, "%s", election->identity);
+	memcpy(ret_lease->ledger_id, election->observed.ledger_id, SHK_LEDGER_ID_SIZE);
 	return true;
 }
 
@@ -76,5 +77,6 @@ bool shk_election_release(struct shk_election *election, struct shk_lease *ret_l
 	election->until_ms = 0;
 	*ret_lease =
 	    (struct shk_lease){.duration_ms = 1000, .transitions = election->observed.transitions};
+	memcpy(ret_lease->ledger_id, election->observed.ledger_id, SHK_LEDGER_ID_SIZE);
 	return is_holder(election);
 }

@@ -10,6 +10,7 @@
 #include "shikiri/wire/json.h"
 
 #define LEDGER_ANNOTATION "shikiri.dev/ledger"
+#define ID_ANNOTATION     "shikiri.dev/ledger-id"
 #define SERVICE_LABEL     "kubernetes.io/service-name"
 #define MANAGER_LABEL     "endpointslice.kubernetes.io/managed-by"
 
@@ -102,15 +103,17 @@ enum shk_status shk_lease_get(struct shk_lease_client *client, struct shk_lease 
 	enum shk_status status =
 	    send_request(client, &lease_kind, client->name, NULL, &client->object, err);
 	const struct shk_value *object = client->object;
+	const struct shk_value *annotations = shk_value_path(object, "metadata.annotations");
+	const char *id = shk_value_string(shk_value_get(annotations, ID_ANNOTATION));
 
 	if (status)
 		return status;
 	*ret_lease = (struct shk_lease){
 	    .duration_ms = count_at(object, "spec.leaseDurationSeconds") * 1000,
 	    .transitions = count_at(object, "spec.leaseTransitions"),
-	    .is_degraded = shk_value_get(shk_value_path(object, "metadata.annotations"),
-					 LEDGER_ANNOTATION) != NULL,
+	    .is_degraded = shk_value_get(annotations, LEDGER_ANNOTATION) != NULL,
 	};
+	(void)snprintf(ret_lease->ledger_id, sizeof ret_lease->ledger_id, "%s", id ? id : "");
 	(void)snprintf(ret_lease->holder, sizeof ret_lease->holder, "%s",
 		       shk_value_string_at(object, "spec.holderIdentity"));
 	(void)snprintf(ret_lease->renew_time, sizeof ret_lease->renew_time, "%s",
@@ -132,7 +135,9 @@ static void encode_lease(const struct shk_lease_client *client, const struct shk
 		   (const char *[]){"name", "annotations", "managedFields", NULL});
 	shk_json_string(&json, "name", client->name);
 	begin_copy(&json, "annotations", shk_value_path(old, "metadata.annotations"),
-		   (const char *[]){LEDGER_ANNOTATION, NULL});
+		   (const char *[]){LEDGER_ANNOTATION, ID_ANNOTATION, NULL});
+	if (lease->ledger_id[0])
+		shk_json_string(&json, ID_ANNOTATION, lease->ledger_id);
 	if (lease->is_degraded)
 		shk_json_string(&json, LEDGER_ANNOTATION, "unavailable");
 	shk_json_object_end(&json);
@@ -162,6 +167,21 @@ enum shk_status shk_lease_put(struct shk_lease_client *client, struct shk_lease 
 	status = send_request(client, &lease_kind, client->name, body.data, &client->object, err);
 	shk_buf_fini(&body);
 	return status;
+}
+
+enum shk_status shk_lease_check_ledger(const char *lease, const char *recorded, const char *found,
+				       struct shk_error *err)
+{
+	int slash = (int)strcspn(lease, "/");
+
+	if (!recorded[0] || strcmp(recorded, found) == 0)
+		return SHK_OK;
+	return shk_error_set(err, found[0] ? SHK_E_CONFLICT : SHK_E_NOT_FOUND,
+			     "found %s%s, but the Lease records ledger %s; restore it, or %s with: "
+			     "kubectl -n %.*s annotate lease %s " ID_ANNOTATION "-",
+			     found[0] ? "ledger " : "no ledger", found, recorded,
+			     found[0] ? "accept this one" : "start with an empty one", slash, lease,
+			     lease + slash + 1);
 }
 
 /* --- EndpointSlice --- */

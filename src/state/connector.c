@@ -8,6 +8,7 @@
 #include "shikiri/base/log.h"
 #include "shikiri/base/metrics.h"
 #include "shikiri/kube/leader.h"
+#include "shikiri/kube/lease.h"
 #include "shikiri/ledger/peek.h"
 
 #define POLL_MS   INT64_C(50)
@@ -31,10 +32,16 @@ struct shk_connector {
 	unsigned failures;
 	int64_t opened_ms;
 	int64_t next_ms;
-	bool has_seen_ledger; /* the thread's own; needs no lock */
-	char cluster_id[64];  /* these three are of the last open ledger */
+	char recorded_id[SHK_LEDGER_ID_SIZE]; /* on the Lease */
+	bool has_new_record;
+	char cluster_id[SHK_LEDGER_ID_SIZE]; /* these three are of the last open ledger */
 	uint64_t epoch;
 	uint64_t seq;
+
+	/* The thread's own; these need no lock. */
+	char followed_id[SHK_LEDGER_ID_SIZE]; /* recorded_id, as last acted on */
+	char required_id[SHK_LEDGER_ID_SIZE]; /* that, or of a ledger opened since; "": any */
+	bool has_seen_ledger;
 };
 
 static void set_health(struct shk_connector *connector, const struct shk_error *err)
@@ -50,23 +57,41 @@ static void set_health(struct shk_connector *connector, const struct shk_error *
 static void count_failure(struct shk_connector *connector, const struct shk_error *err)
 {
 	set_health(connector, err);
-	if (++connector->failures >= ATTEMPTS && connector->options.has_lease)
+	if (++connector->failures >= ATTEMPTS && connector->options.lease)
 		connector->next_ms += YIELD_MS;
 }
 
-/* A standby that has seen the ledger must not create an empty one in its place. Other errors are
- * left to the open, which can migrate a schema that a peek cannot read. */
+/* Only a change on the Lease, which is an administrator's or another leader's, makes this daemon
+ * forget the ledger that it knows. */
+static void follow_lease(struct shk_connector *connector)
+{
+	connector->has_new_record = false;
+	memcpy(connector->followed_id, connector->recorded_id, SHK_LEDGER_ID_SIZE);
+	if (connector->recorded_id[0] &&
+	    strcmp(connector->required_id, connector->recorded_id) == 0)
+		return;
+	memcpy(connector->required_id, connector->recorded_id, SHK_LEDGER_ID_SIZE);
+	connector->has_seen_ledger = false;
+	connector->next_ms = 0;
+}
+
+/* An empty database or another ledger must not replace the known one. Other errors are left to the
+ * open. */
 static enum shk_status find_ledger(struct shk_connector *connector, struct shk_error *err)
 {
-	struct shk_ledger *ledger = NULL;
-	enum shk_status status = shk_ledger_peek_open(connector->options.uri, &ledger, err);
+	char id[SHK_LEDGER_ID_SIZE] = "";
+	enum shk_status status = shk_ledger_peek_id(connector->options.uri, id, sizeof id, err);
 
-	shk_ledger_peek_close(ledger);
+	if (status && status != SHK_E_NOT_FOUND)
+		return SHK_OK;
+	if (connector->options.lease &&
+	    shk_lease_check_ledger(connector->options.lease, connector->followed_id, id, err))
+		return err->status;
 	if (!status && !connector->has_seen_ledger) {
 		connector->has_seen_ledger = true;
 		shk_log(SHK_LOG_INFO, "ledger found", NULL);
 	}
-	return status == SHK_E_NOT_FOUND && connector->has_seen_ledger ? status : SHK_OK;
+	return connector->has_seen_ledger ? status : SHK_OK;
 }
 
 static void probe(struct shk_connector *connector)
@@ -88,6 +113,7 @@ static void remember(struct shk_connector *connector, const struct shk_ledger *l
 {
 	(void)snprintf(connector->cluster_id, sizeof connector->cluster_id, "%s",
 		       shk_ledger_cluster_id(ledger));
+	memcpy(connector->required_id, connector->cluster_id, SHK_LEDGER_ID_SIZE);
 	connector->epoch = shk_ledger_epoch(ledger);
 	connector->seq = shk_ledger_seq(ledger);
 	connector->opened_ms = shk_clock_boot_ms();
@@ -113,6 +139,15 @@ static bool report_regression(const struct shk_connector *connector,
 	return true;
 }
 
+static bool is_resumed(const struct shk_connector *connector, const struct shk_ledger *ledger)
+{
+	if (connector->epoch > 0 &&
+	    strcmp(connector->cluster_id, shk_ledger_cluster_id(ledger)) != 0)
+		return false;
+	return !report_regression(connector, ledger) &&
+	       shk_ledger_epoch(ledger) == connector->epoch + 1;
+}
+
 struct attempt {
 	struct shk_kube *kube;
 	uint64_t term;
@@ -130,18 +165,22 @@ static void open_ledger(struct shk_connector *connector, uint64_t term)
 	struct attempt attempt = {connector->options.kube, term};
 	const struct shk_ledger_options options = {
 	    .path = connector->options.uri,
-	    .must_exist = connector->has_seen_ledger,
-	    .cluster_id = connector->epoch > 0 ? connector->cluster_id : NULL,
+	    .must_exist = connector->has_seen_ledger || connector->required_id[0],
+	    .cluster_id = connector->required_id[0] ? connector->required_id : NULL,
 	    .now_s = shk_clock_wall_s(),
-	    .take_over = connector->options.has_lease,
+	    .take_over = connector->options.lease != NULL,
 	    .is_leader = is_leader,
 	    .context = &attempt,
 	};
 	struct shk_error err = {.status = SHK_OK};
+	struct shk_error mismatch;
 	struct shk_ledger *ledger = NULL;
 
 	shk_unlock(&connector->lock);
 	err.status = shk_ledger_open(&options, &ledger, &err);
+	if ((err.status == SHK_E_NOT_FOUND || err.status == SHK_E_CORRUPT) &&
+	    find_ledger(connector, &mismatch))
+		err = mismatch;
 	shk_lock(&connector->lock);
 	if (err.status) {
 		count_failure(connector, &err);
@@ -150,8 +189,7 @@ static void open_ledger(struct shk_connector *connector, uint64_t term)
 	connector->opened = (struct shk_connection){
 	    .ledger = ledger,
 	    .term = term,
-	    .is_resumed = !report_regression(connector, ledger) &&
-			  shk_ledger_epoch(ledger) == connector->epoch + 1,
+	    .is_resumed = is_resumed(connector, ledger),
 	};
 	remember(connector, ledger);
 	set_health(connector, &err);
@@ -176,13 +214,14 @@ static void *run(void *context)
 	while (!connector->is_stopping) {
 		uint64_t term = shk_leader_term(connector->options.kube);
 		bool is_due = shk_clock_boot_ms() >= connector->next_ms;
-		bool may_open =
-		    !connector->health.status || (is_due && !connector->options.has_lease);
+		bool may_open = !connector->health.status || (is_due && !connector->options.lease);
 
 		if (connector->returned)
 			close_returned(connector);
 		else if (connector->is_open)
 			shk_condition_wait(&connector->changed, &connector->lock, STABLE_MS);
+		else if (connector->has_new_record)
+			follow_lease(connector);
 		else if (term != 0 && may_open)
 			open_ledger(connector, term);
 		else if (is_due)
@@ -255,6 +294,23 @@ void shk_connector_return(struct shk_connector *connector, struct shk_ledger *le
 		count_failure(connector, failure);
 	shk_unlock(&connector->lock);
 	(void)pthread_cond_signal(&connector->changed);
+}
+
+void shk_connector_expect(struct shk_connector *connector, const char *ledger_id)
+{
+	shk_lock(&connector->lock);
+	connector->has_new_record |= strcmp(connector->recorded_id, ledger_id) != 0;
+	(void)snprintf(connector->recorded_id, sizeof connector->recorded_id, "%s", ledger_id);
+	shk_unlock(&connector->lock);
+}
+
+void shk_connector_ledger_id(struct shk_connector *connector, uint64_t term,
+			     char ledger_id[SHK_LEDGER_ID_SIZE])
+{
+	shk_lock(&connector->lock);
+	if (connector->is_open && connector->opened.term == term)
+		memcpy(ledger_id, connector->cluster_id, SHK_LEDGER_ID_SIZE);
+	shk_unlock(&connector->lock);
 }
 
 enum shk_status shk_connector_health(struct shk_connector *connector, struct shk_error *err)

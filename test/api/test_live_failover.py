@@ -18,6 +18,7 @@ LEASE = ("--lease", f"{NS}/leader")
 SLICE = ("--endpoint-slice", "shikiri", "--advertise-address", "127.0.0.1")
 SHORT = ("--lease-duration", "4s")
 DOMAIN = "{apiVersion: shikiri.dev/v1, kind: TrustDomain, metadata: {name: added}, spec: {}}"
+LEDGER_ID = "shikiri.dev/ledger-id"
 UNUSED = ("--ledger", "postgresql://127.0.0.1/never-opened")
 
 
@@ -230,7 +231,7 @@ def test_a_clean_stop_hands_everything_over(world, uri):
     assert second.admin.get(API + "/policy").json() == policy
     assert [second.known(f"/trust-domains/{name}").status for name in ("added", "from-file")] == [200, 200]
     assert lease(world)["spec"]["leaseTransitions"] == 1
-    assert {key: lease(world)["metadata"][key] for key in helm} == helm
+    assert all(helm[key].items() <= lease(world)["metadata"][key].items() for key in helm)
     second.assert_settled()
 
 
@@ -263,7 +264,7 @@ def test_a_frozen_leader_becomes_a_standby_and_can_lead_again(world, uri):
 def test_a_leader_without_its_database_yields_only_to_a_standby_with_one(world, uri, proxy):
     first = serving(start(world, proxy.route(uri), *LEASE, *SHORT))
     disconnect(proxy)
-    eventually(lambda: lease(world)["metadata"]["annotations"], "the Lease is marked")
+    eventually(lambda: "shikiri.dev/ledger" in lease(world)["metadata"]["annotations"], "the Lease is marked")
     assert_only_binds_without_gpus(world, first, "outage")
     second = serving(start(world, uri, *LEASE))
     proxy.refusing = False
@@ -306,6 +307,7 @@ def test_a_refused_endpoint_slice_quotes_the_api_server(world, uri, code):
 def test_a_stopping_replica_withdraws_only_its_own_address(world, uri):
     leader = serving(start(world, uri, *LEASE, *SLICE, "--lease-duration", "1h"))
     wait_published(world, leader)
+    recorded_id(world)
     start(world, uri, *LEASE, *SLICE).stop()
     assert world.api.get("endpointslices", "shikiri", NS)["endpoints"]
     releasing = world.api.faults.arm("hold_before", method="PUT", path="/leases/leader$")
@@ -313,3 +315,60 @@ def test_a_stopping_replica_withdraws_only_its_own_address(world, uri):
         assert releasing.reached.wait(30)
         assert not world.api.get("endpointslices", "shikiri", NS)["endpoints"]
         releasing.release()
+
+
+def recorded_id(world):
+    return eventually(lambda: lease(world)["metadata"].get("annotations", {}).get(LEDGER_ID), "the ledger is recorded")
+
+
+def remove_record(world):
+    def remove(value):
+        del value["metadata"]["annotations"][LEDGER_ID]
+    world.api.change("leases", "leader", remove, NS)
+
+
+def wait_refusal(daemon, text):
+    eventually(lambda: text in daemon.admin.get("/readyz").text, text)
+    assert f"kubectl -n {NS} annotate lease leader {LEDGER_ID}-" in daemon.admin.get("/readyz").text
+
+
+def test_a_new_process_refuses_an_empty_database_until_the_ledger_is_restored(world, server, uri):
+    first = serving(start(world, uri, *LEASE, "--lease-duration", "1h"))
+    first.apply(DOMAIN)
+    known = recorded_id(world)
+    first.stop()
+    empty = server.database()
+    second = start(world, empty, *LEASE, *SHORT, ready=False)
+    wait_refusal(second, f"found no ledger, but the Lease records ledger {known}")
+    world.api.remove("leases", "leader", NS)
+    eventually(lambda: lease(world), "the Lease is recreated")
+    assert_only_binds_without_gpus(world, second, "refused")
+    assert harness.run("copy-ledger", uri, empty)[0] == 0
+    assert serving(second).known("/trust-domains/added").status == 200 and recorded_id(world) == known
+
+
+def test_another_ledger_is_refused_until_the_record_is_removed(world, uri):
+    serving(start(world, uri)).stop()
+    world.api.create({"kind": "Lease", "metadata": {"name": "leader", "namespace": NS, "annotations": {LEDGER_ID: "x"}}})
+    daemon = start(world, uri, *LEASE, *SHORT, ready=False)
+    wait_refusal(daemon, "but the Lease records ledger x; restore it, or accept this one")
+    remove_record(world)
+    serving(daemon)
+    assert recorded_id(world) != "x"
+
+
+def test_running_replicas_start_afresh_when_the_record_is_removed(world, server, uri):
+    first = serving(start(world, uri, *LEASE, *SHORT))
+    first.apply(DOMAIN)
+    first.schedule(pod := world.pod("running"))
+    known = recorded_id(world)
+    second = start(world, uri, *LEASE, *SHORT)
+    server.sql("DROP SCHEMA public CASCADE; CREATE SCHEMA public", uri)
+    wait_refusal(first, "found no ledger")
+    remove_record(world)
+    assert recorded_id(world) != known
+    leader, standby = (first, second) if metrics(first)["shikiri_leader"] == "1" else (second, first)
+    assert serving(leader).known("/trust-domains/added").status == 404 and leader.state(pod) == "foreign"
+    leader.stop()
+    serving(standby).assert_settled()
+    assert metrics(standby)["shikiri_ledger_regressions_total"] == "0"

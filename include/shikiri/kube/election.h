@@ -12,7 +12,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define SHK_IDENTITY_SIZE 320
+#define SHK_IDENTITY_SIZE  320
+#define SHK_LEDGER_ID_SIZE 64
 
 struct shk_lease {
 	char holder[SHK_IDENTITY_SIZE]; /* "": released */
@@ -20,6 +21,7 @@ struct shk_lease {
 	int64_t duration_ms;
 	int64_t transitions;
 	bool is_degraded;
+	char ledger_id[SHK_LEDGER_ID_SIZE]; /* outlasts holders, and a deletion; "": none */
 };
 
 /* Set the first two fields and zero the rest. Times are on the boot clock. */

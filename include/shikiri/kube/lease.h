@@ -22,6 +22,11 @@ enum shk_status shk_lease_get(struct shk_lease_client *client, struct shk_lease 
 enum shk_status shk_lease_put(struct shk_lease_client *client, struct shk_lease *lease,
 			      struct shk_error *err) SHK_MUST_CHECK;
 
+/* Fails, naming the remedy, if the Lease NAMESPACE/NAME records another ledger than the one found.
+ * An ID is "" if there is none. */
+enum shk_status shk_lease_check_ledger(const char *lease, const char *recorded, const char *found,
+				       struct shk_error *err) SHK_MUST_CHECK;
+
 struct shk_endpoint {
 	const char *service; /* also the name of the EndpointSlice */
 	const char *address;

@@ -11,4 +11,8 @@ enum shk_status shk_ledger_peek_open(const char *path, struct shk_ledger **ret_l
 				     struct shk_error *err) SHK_MUST_CHECK;
 void shk_ledger_peek_close(struct shk_ledger *ledger); /* accepts NULL */
 
+/* The shk_ledger_cluster_id of the ledger at path, read in the same way. */
+enum shk_status shk_ledger_peek_id(const char *path, char *ret_id, size_t size,
+				   struct shk_error *err) SHK_MUST_CHECK;
+
 #endif

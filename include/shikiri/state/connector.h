@@ -5,6 +5,7 @@
 #ifndef SHIKIRI_STATE_CONNECTOR_H
 #define SHIKIRI_STATE_CONNECTOR_H
 
+#include "shikiri/kube/election.h"
 #include "shikiri/kube/kube.h"
 #include "shikiri/ledger/ledger.h"
 
@@ -13,7 +14,7 @@ struct shk_connector; /* opaque */
 struct shk_connector_options {
 	const char *uri;       /* borrowed */
 	struct shk_kube *kube; /* borrowed; NULL: the cluster is emulated */
-	bool has_lease;
+	const char *lease;     /* borrowed NAMESPACE/NAME, or NULL */
 };
 
 /* ledger is the one that the state thread starts with. If it is NULL, probed is the result of the
@@ -35,6 +36,13 @@ bool shk_connector_take(struct shk_connector *connector, struct shk_connection *
  * why it could not be used, or NULL. */
 void shk_connector_return(struct shk_connector *connector, struct shk_ledger *ledger, uint64_t seq,
 			  const struct shk_error *failure);
+
+/* Takes the ledger ID that the Lease records, before a term begins. Only that ledger is opened.
+ * If the ID is removed, any ledger is accepted, and an empty database gets a new one. */
+void shk_connector_expect(struct shk_connector *connector, const char *ledger_id);
+/* Overwrites ledger_id with that of the open ledger, if one was opened in this term. */
+void shk_connector_ledger_id(struct shk_connector *connector, uint64_t term,
+			     char ledger_id[SHK_LEDGER_ID_SIZE]);
 
 /* Why this daemon cannot use the database; SHK_OK if it can, or connector is NULL. Any thread. */
 enum shk_status shk_connector_health(struct shk_connector *connector, struct shk_error *err);
