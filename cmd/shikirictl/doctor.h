@@ -126,6 +126,9 @@ bool doctor_is_adviser(const struct doctor *doctor);
  * plugins have them; NULL at the end. */
 const struct shk_value *doctor_next_class(struct doctor *doctor, size_t *at);
 
+/* doctor_node_facts.c: the rule NodeFactsNeeded. */
+void doctor_check_undescribed(struct doctor *doctor);
+
 /* doctor_config.c: finds our extender in facts.config. */
 void doctor_find_extender(struct doctor *doctor);
 /* Whether a profile is the default scheduler's. */

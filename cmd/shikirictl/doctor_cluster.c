@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "shikiri/base/map.h"
-#include "shikiri/base/names.h"
 
 #include "show.h"
 
@@ -91,77 +90,6 @@ static void check_contradictions(struct doctor *doctor)
 				    cli_scalar_at(doctor->cli, node, "metadata.name"),
 				    contradiction);
 	}
-}
-
-/* A label that selects nodes of the same hardware, as "key: \"value\""; the most specific first. */
-static const char *hardware_label(struct cli *cli, const struct shk_value *node)
-{
-	static const char *const keys[] = {
-	    "cloud.google.com/gke-nodepool", "node.kubernetes.io/instance-type",
-	    "kubernetes.io/hostname", "cloud.google.com/gke-accelerator",
-	    "eks.amazonaws.com/instance-gpu-name"};
-	const struct shk_value *labels = shk_value_path(node, "metadata.labels");
-
-	for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
-		const char *value = cli_scalar(cli, shk_value_get(labels, keys[i]));
-
-		if (*value && shk_name_is_label_value(shk_sv(value)))
-			return shk_arena_printf(&cli->arena, "%s: \"%s\"", keys[i], value);
-	}
-	return "<label>: <value>";
-}
-
-/* Apply refuses the placeholders. The GPU count is left open because capacity may count replicas.
- */
-static void write_node_facts(struct cli *cli, const struct shk_value *node, size_t number,
-			     struct shk_buf *out)
-{
-	const char *product = cli_scalar_at(cli, node, "status.product");
-
-	shk_buf_printf(out,
-		       "\n---\n"
-		       "apiVersion: shikiri.dev/v1\n"
-		       "kind: NodeFacts\n"
-		       "metadata: {name: <name-%zu>}\n"
-		       "spec:\n"
-		       "  nodeSelector: {matchLabels: {%s}}\n"
-		       "  product: %s\n"
-		       "  cards: <physical GPUs per node>\n"
-		       "  memoryGiB: <GiB per GPU>\n"
-		       "  sharing: <none, time-slicing or mps>",
-		       number, hardware_label(cli, node), *product ? product : "<as in NVIDIA-L4>");
-	if (strstr(cli_show_kinds(cli, node), "mig"))
-		shk_buf_puts(out, "\n  migProfiles: {<profile>: <instances per node>}");
-}
-
-static bool is_undescribed(const struct shk_value *node)
-{
-	const struct shk_value *labels = shk_value_path(node, "metadata.labels");
-
-	return *shk_value_string_at(node, "status.contradiction") &&
-	       !shk_value_get(labels, "nvidia.com/gpu.count") && shk_value_size(labels) > 0;
-}
-
-static void check_undescribed(struct doctor *doctor)
-{
-	const struct shk_value *nodes = shk_value_get(doctor->facts.nodes, "items");
-	struct cli *cli = doctor->cli;
-	struct shk_buf documents = {0};
-	struct shk_map seen;
-
-	shk_map_init(&seen, &cli->arena, 0);
-	for (size_t i = 0; i < shk_value_size(nodes); i++) {
-		const struct shk_value *node = shk_value_at(nodes, i);
-
-		if (!is_undescribed(node) || !shk_map_add(&seen, hardware_label(cli, node), 0))
-			continue;
-		doctor_find(doctor, "the GPUs of nodes like %s are not described",
-			    cli_scalar_at(cli, node, "metadata.name"));
-		write_node_facts(cli, node, seen.n, &documents);
-	}
-	if (documents.len > 0)
-		doctor_command(doctor, shk_arena_strdup(&cli->arena, documents.data));
-	shk_buf_fini(&documents);
 }
 
 static void check_unclassified(struct doctor *doctor)
@@ -281,7 +209,7 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"LimitIneffective", DOCTOR_WARNING, check_limits,
      "correct the unit (`" CLI_NAME
      " get nodes` lists models and resources), or add the price to the policy"},
-    {"NodeFactsNeeded", DOCTOR_NOTE, check_undescribed,
+    {"NodeFactsNeeded", DOCTOR_NOTE, doctor_check_undescribed,
      "install GPU Feature Discovery, or complete these documents and pass them to `" CLI_NAME
      " apply -f`:"},
     {"BoundByOthers", DOCTOR_WARNING, check_foreign,

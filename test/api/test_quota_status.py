@@ -91,6 +91,25 @@ def test_doctor_prints_node_facts_for_an_unknown_instance_type(make_daemon):
     assert daemon.admin.get(f"{API}/nodes/n2").json()["status"]["state"] == "Ready"
 
 
+def test_doctor_selects_only_nodes_that_its_node_facts_describe(make_daemon):
+    kind, pool, host = "node.kubernetes.io/instance-type", "cloud.google.com/gke-nodepool", "kubernetes.io/hostname"
+
+    def bare(name, instance_type, gpus=2, labels=None):
+        return shapes.node(name, {GPU: gpus} if gpus else {}, {kind: instance_type, **(labels or {})})
+
+    daemon = make_daemon([
+        bare("a1", "sizes"), bare("a2", "sizes", 4),
+        bare("b1", "described"), bare("b2", "described", labels=shapes.gpu_labels("NVIDIA-L4", 2)),
+        bare("c1", "cpu", 0), bare("c2", "cpu"),
+        bare("d1", "models", labels={GPU + ".product": "Tesla-T4"}), bare("d2", "models"),
+        bare("e1", "pools"), bare("e2", "pools", labels={pool: "p"}), bare("e3", "pools", labels={pool: "p"}),
+        bare("f1", "same"), bare("f2", "same"),
+        bare("g1", "clones", labels={host: "g"}), bare("g2", "clones", 4, {host: "g"})])
+    assert re.findall("matchLabels: {(.*?)}", findings(daemon)["NodeFactsNeeded"]["fix"]) == [
+        *(f'{host}: "{name}"' for name in ("a1", "a2", "b1", "c2", "d1", "d2", "e1")), f'{pool}: "p"',
+        f'{kind}: "same"', "<a label that only g1 has>: <value>", "<a label that only g2 has>: <value>"]
+
+
 def test_label_command_names_only_namespaces_that_exist(make_daemon):
     daemon = make_daemon([shapes.cards("n1"), shapes.namespace("there")], None)
     command = "kubectl label namespace there shikiri.dev/guarded=true --overwrite"
