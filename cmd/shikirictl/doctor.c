@@ -62,8 +62,11 @@ static void add_finding(struct doctor *doctor, enum doctor_severity severity, co
 		doctor->findings = grown;
 		doctor->capacity = capacity;
 	}
-	doctor->findings[doctor->n_findings++] = (struct doctor_finding){
-	    .rule = doctor->rule, .severity = severity, .what = what, .n = 1};
+	doctor->findings[doctor->n_findings++] = (struct doctor_finding){.rule = doctor->rule,
+									 .severity = severity,
+									 .what = what,
+									 .n = 1,
+									 .fix = doctor->rule->fix};
 }
 
 void doctor_find(struct doctor *doctor, const char *fmt, ...)
@@ -86,6 +89,12 @@ void doctor_unknown(struct doctor *doctor, const char *fact)
 	else if (strstr(last->what, fact)) /* one metric, looked at for several things */
 		return;
 	add_finding(doctor, DOCTOR_UNKNOWN, fact);
+}
+
+void doctor_fix(struct doctor *doctor, const char *fix)
+{
+	assert(doctor->n_findings > 0);
+	doctor->findings[doctor->n_findings - 1].fix = fix;
 }
 
 void doctor_command(struct doctor *doctor, const char *command)
@@ -213,9 +222,9 @@ static const char *fix_of(const struct doctor *doctor, const struct doctor_findi
 		return "connect to a shikirid of this release that serves a live cluster, as a "
 		       "user who can read its admin API";
 	if (finding->command)
-		return shk_arena_printf(&doctor->cli->arena, "%s %s", finding->rule->fix,
+		return shk_arena_printf(&doctor->cli->arena, "%s %s", finding->fix,
 					finding->command);
-	return finding->rule->fix;
+	return finding->fix;
 }
 
 static void write_finding(const struct doctor *doctor, const struct doctor_finding *finding,
@@ -316,7 +325,7 @@ static void print_finding(struct doctor *doctor, size_t index)
 		       rules);
 	cli_wrap(cli, what_of(doctor, finding), 8, cli->columns);
 	if (finding->severity != DOCTOR_UNKNOWN)
-		cli_wrap(cli, shk_arena_printf(&cli->arena, "fix: %s", finding->rule->fix), 8,
+		cli_wrap(cli, shk_arena_printf(&cli->arena, "fix: %s", finding->fix), 8,
 			 cli->columns);
 	if (finding->command) /* in one line, to be pasted */
 		shk_buf_printf(&cli->out, "        %s\n", finding->command);

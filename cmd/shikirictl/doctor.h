@@ -65,6 +65,7 @@ struct doctor_finding {
 	enum doctor_severity severity; /* the rule's, or unknown */
 	const char *what;
 	size_t n;            /* things in what, and more that it leaves out */
+	const char *fix;     /* the rule's, unless it chose one for this case */
 	const char *command; /* one line to paste after the rule's fix, or NULL */
 };
 
@@ -82,6 +83,8 @@ struct doctor {
 void doctor_find(struct doctor *doctor, const char *fmt, ...) SHK_PRINTF(2, 3);
 /* It couldn't look: "fact" is what is missing. */
 void doctor_unknown(struct doctor *doctor, const char *fact);
+/* Replaces the rule's fix in the last finding. */
+void doctor_fix(struct doctor *doctor, const char *fix);
 /* What the last finding is cured by. */
 void doctor_command(struct doctor *doctor, const char *command);
 /* doctor_find with a list of names after the text: "text: a, b, c and 4 more". */

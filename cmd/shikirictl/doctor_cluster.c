@@ -54,24 +54,47 @@ static bool has_disguised_pool(const struct shk_value *node)
 	return false;
 }
 
+/* The device plugin makes no replicas here, so it has nothing to rename. */
+static bool is_plain_vgpu(const struct shk_value *node)
+{
+	const struct shk_value *labels = shk_value_path(node, "metadata.labels");
+	const char *replicas = shk_value_string(shk_value_get(labels, "nvidia.com/gpu.replicas"));
+
+	return shk_str_equals(shk_value_string(shk_value_get(labels, "nvidia.com/vgpu.present")),
+			      "true") &&
+	       (!replicas || shk_str_equals(replicas, "1"));
+}
+
 static void check_disguised(struct doctor *doctor)
 {
 	const struct shk_value *nodes = shk_value_get(doctor->facts.nodes, "items");
 	size_t n_nodes = shk_value_size(nodes);
 	const char **names = SHK_NEW_ARRAY(&doctor->cli->arena, n_nodes, const char *);
 	size_t n = 0;
+	size_t n_vgpu = 0;
 
 	if (!nodes)
 		doctor_unknown(doctor, "nodes");
 	for (size_t i = 0; i < n_nodes; i++) {
 		const struct shk_value *node = shk_value_at(nodes, i);
 
-		if (has_disguised_pool(node))
-			names[n++] = cli_scalar_at(doctor->cli, node, "metadata.name");
+		if (!has_disguised_pool(node))
+			continue;
+		names[n++] = cli_scalar_at(doctor->cli, node, "metadata.name");
+		n_vgpu += is_plain_vgpu(node);
 	}
 	if (n > 0)
 		doctor_find_names(doctor, "shared GPUs are advertised as exclusive GPUs on", names,
 				  n);
+	if (n_vgpu > 0)
+		doctor_fix(
+		    doctor,
+		    shk_arena_printf(
+			&doctor->cli->arena,
+			"on vGPU nodes, annotate pods with shikiri.dev/accept-shared=true, or set "
+			"isolation.vgpu: card in the policy to treat a vGPU as a whole GPU%s%s",
+			n_vgpu < n ? ". On the others, " : "",
+			n_vgpu < n ? doctor->rule->fix : ""));
 }
 
 static void check_contradictions(struct doctor *doctor)

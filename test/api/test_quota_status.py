@@ -110,6 +110,16 @@ def test_doctor_selects_only_nodes_that_its_node_facts_describe(make_daemon):
         f'{kind}: "same"', "<a label that only g1 has>: <value>", "<a label that only g2 has>: <value>"]
 
 
+@pytest.mark.parametrize("replicas, fixes", [
+    ([1], ["isolation.vgpu"]), ([4], ["renameByDefault"]), ([1, 4], ["isolation.vgpu", "renameByDefault"])])
+def test_fix_for_disguised_sharing_suits_vgpus(make_daemon, replicas, fixes):
+    daemon = make_daemon([
+        shapes.node(f"vm-{n}", {GPU: n}, shapes.gpu_labels("NVIDIA-A40-48Q", 1, n) | {shapes.N + "vgpu.present": "true"})
+        for n in replicas])
+    assert re.findall("isolation.vgpu|renameByDefault", findings(daemon)["SharedDisguised"]["fix"]) == fixes
+    assert "isolation.vgpu" in ctl("explain", "reason", "SharedDisguised").out
+
+
 def test_label_command_names_only_namespaces_that_exist(make_daemon):
     daemon = make_daemon([shapes.cards("n1"), shapes.namespace("there")], None)
     command = "kubectl label namespace there shikiri.dev/guarded=true --overwrite"
