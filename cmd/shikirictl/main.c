@@ -2,6 +2,7 @@
 #include <locale.h>
 #include <string.h>
 
+#include "shikiri/base/oom.h"
 #include "shikiri/base/version.h"
 
 #include "cli.h"
@@ -168,6 +169,7 @@ int main(int argc, char **argv)
 {
 	struct cli cli = {.columns = 100};
 
+	shk_oom_report("error: out of memory\n");
 	/* Only for the character set of the terminal; numbers and messages stay as they are. */
 	(void)setlocale(LC_CTYPE, ""); /* NOLINT(concurrency-mt-unsafe): one thread */
 	shk_arena_init(&cli.arena, 64u << 10);

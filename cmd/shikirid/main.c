@@ -11,6 +11,7 @@
 #include "shikiri/app/service.h"
 #include "shikiri/base/error.h"
 #include "shikiri/base/log.h"
+#include "shikiri/base/oom.h"
 #include "shikiri/base/version.h"
 #include "shikiri/http/edge.h"
 
@@ -188,6 +189,7 @@ int main(int argc, char **argv)
 	struct shk_error err;
 	int status;
 
+	shk_oom_report("shikirid: out of memory\n");
 	if (argc > 1 && strcmp(argv[1], "copy-ledger") == 0)
 		return shikirid_copy_ledger(argc - 2, argv + 2, &err) ? fail_usage(&err) : EX_OK;
 	if (shk_config_load(argc, argv, &config, &err) != SHK_OK)
