@@ -118,7 +118,9 @@ static void set_identity(CURL *easy, const struct transport *transport)
 
 	must(curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, insecure ? 0L : 1L));
 	must(curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, insecure ? 0L : 2L));
-	if (credentials_ca(credentials)) {
+	/* Without a CAINFO of NULL, libcurl parses the system's CAs for each unverified connection.
+	 */
+	if (insecure || credentials_ca(credentials)) {
 		must(curl_easy_setopt(easy, CURLOPT_CAINFO, credentials_ca(credentials)));
 		must(curl_easy_setopt(easy, CURLOPT_CAPATH, NULL));
 	}

@@ -1,5 +1,6 @@
 """The effects of policy fields and shikirid flags that no test of a feature varies."""
 import json
+from pathlib import Path
 
 import harness
 import pytest
@@ -80,6 +81,8 @@ def test_insecure_dev_allows_an_unverified_api_server(tmp_path, authority):
         daemon.argv.append("--insecure-dev")
         try:
             assert daemon.start().is_ready()
+            # Parsing the system's CAs for each connection would read about 10 MiB.
+            assert int(Path(f"/proc/{daemon.process.pid}/io").read_text().split()[1]) < 2 << 20
         finally:
             daemon.stop()
 
