@@ -263,7 +263,7 @@ run_coverage() {
 	local log="$LOGS/coverage.log" started=$EPOCHREALTIME folder wanted passed=0 failed=0 summary=""
 	build coverage build.ninja || return 0
 	find build-coverage -name '*.gcda' -delete
-	run_meson coverage-tests coverage unit/ prop/ scenario
+	SHIKIRI_TEST_FULL=1 run_meson coverage-tests coverage unit/ prop/ scenario
 	: >"$log"
 	while read -r folder wanted; do
 		[[ -n "$(find "$folder" -name '*.c' -print -quit 2>/dev/null)" ]] || continue

@@ -38,6 +38,9 @@ int fixture_teardown(void **state);
 const char *fixture_postgres(void);
 /* Long loops take a sample on PostgreSQL, unless SHIKIRI_TEST_FULL=1. */
 bool fixture_is_sampled(void);
+/* The step of a loop over fault positions: `sampled`, or 1 with SHIKIRI_TEST_FULL=1. An odd step
+ * reaches both the header and the page of WAL frames. */
+unsigned fixture_stride(unsigned sampled);
 /* What to open: f->path, or the URI of a schema with the same content. */
 const char *fixture_location(struct fixture *f);
 /* Writes the committed rows to f->path. */

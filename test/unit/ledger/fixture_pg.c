@@ -14,10 +14,20 @@ const char *fixture_postgres(void)
 	return getenv("SHIKIRI_TEST_POSTGRES"); /* NOLINT(concurrency-mt-unsafe): never set */
 }
 
-bool fixture_is_sampled(void)
+static bool is_full_run(void)
 {
 	/* NOLINTNEXTLINE(concurrency-mt-unsafe): never set */
-	return fixture_postgres() && !shk_str_equals(getenv("SHIKIRI_TEST_FULL"), "1");
+	return shk_str_equals(getenv("SHIKIRI_TEST_FULL"), "1");
+}
+
+unsigned fixture_stride(unsigned sampled)
+{
+	return is_full_run() ? 1 : sampled;
+}
+
+bool fixture_is_sampled(void)
+{
+	return fixture_postgres() && !is_full_run();
 }
 
 static struct shk_pg *connect_to(const char *uri)

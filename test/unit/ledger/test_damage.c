@@ -261,7 +261,8 @@ static void flipped_anywhere(void **state)
 	f->vfs = NULL;
 	fill(f);
 	bytes = file_read(f->path, &size);
-	for (size_t at = 0; at < size; at += at < 200 ? 1 : 211) {
+	for (size_t at = 0; at < size;
+	     at += at < 100 ? 1 : (size_t)fixture_stride(11) * (at < 200 ? 1 : 211)) {
 		unsigned char *after;
 		struct shk_error err;
 		enum shk_status status;

@@ -190,6 +190,12 @@ static bool fail_once(struct fixture *f, const char *good, const struct failure 
 	return reached;
 }
 
+/* Only reads and writes are numerous. */
+static unsigned stride_of(enum fault_op op)
+{
+	return op == FAULT_READ || op == FAULT_WRITE ? fixture_stride(7) : 1;
+}
+
 static void every_operation_of_a_batch(void **state)
 {
 	struct fixture *f = *state;
@@ -199,7 +205,7 @@ static void every_operation_of_a_batch(void **state)
 	make_base(f, good);
 	for (size_t i = 0; i < N_FAILURES; i++)
 		for (int forever = 0; forever < 2; forever++)
-			for (unsigned nth = 1; nth < 300; nth++) {
+			for (unsigned nth = 1; nth < 300; nth += stride_of(failures[i].op)) {
 				runs++;
 				if (!fail_once(f, good, &failures[i], nth, forever != 0))
 					break;
@@ -247,13 +253,15 @@ static void every_operation_of_open(void **state)
 	char good[128];
 
 	make_base(f, good);
-	for (size_t i = 0; i <= N_FAILURES; i++)
+	for (size_t i = 0; i <= N_FAILURES; i++) {
+		const struct failure *failure = i < N_FAILURES ? &failures[i] : &cannot_open;
+
 		for (int kind = 0; kind < 4; kind++)
-			for (unsigned nth = 1; nth < 300; nth++)
-				if (!fail_open(f, kind & 1 ? good : NULL,
-					       i < N_FAILURES ? &failures[i] : &cannot_open, nth,
+			for (unsigned nth = 1; nth < 300; nth += stride_of(failure->op))
+				if (!fail_open(f, kind & 1 ? good : NULL, failure, nth,
 					       (kind & 2) != 0))
 					break;
+	}
 }
 
 /* --- statements ------------------------------------------------------------------------------ */
@@ -373,10 +381,10 @@ static void interrupted_anywhere(void **state)
 	unsigned runs = 0;
 
 	(void)state;
-	for (unsigned nth = 1; interrupt_at(nth); nth += 1 + nth / 100)
+	for (unsigned nth = 1; interrupt_at(nth); nth += fixture_stride(5) * (1 + nth / 100))
 		runs++;
 	print_message("%u interruptions\n", runs);
-	assert_true(runs > 100);
+	assert_true(runs * fixture_stride(5) > 100);
 }
 
 /* --- power ------------------------------------------------------------------------------------ */
@@ -436,7 +444,7 @@ static void crashes(struct fixture *f, enum fault_op op, unsigned seeds)
 {
 	unsigned runs = 0;
 
-	for (unsigned nth = 1; nth < 1000; nth++) {
+	for (unsigned nth = 1; nth < 1000; nth += stride_of(op)) {
 		bool crashed = true;
 
 		for (unsigned seed = 0; seed < seeds; seed++) {
@@ -451,7 +459,7 @@ static void crashes(struct fixture *f, enum fault_op op, unsigned seeds)
 
 static void power_lost_at_each_sync(void **state)
 {
-	crashes(*state, FAULT_SYNC, 6);
+	crashes(*state, FAULT_SYNC, 6 / fixture_stride(2));
 }
 
 static void power_lost_at_each_write(void **state)

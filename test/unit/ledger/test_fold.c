@@ -385,7 +385,7 @@ static void crashes_at(struct fixture *f, const char *good, enum fault_op op, in
 	unsigned runs = 0;
 	bool crashed = true;
 
-	for (unsigned nth = 1; crashed; nth++)
+	for (unsigned nth = 1; crashed; nth += fixture_stride(op == FAULT_WRITE ? 11 : 3))
 		for (unsigned seed = 0; seed < 3; seed++, runs++) {
 			char log[128];
 

@@ -62,7 +62,8 @@ static void power_lost_at_each_step(void **state)
 	for (size_t i = 0; i < sizeof ops / sizeof ops[0]; i++) {
 		bool crashed = true;
 
-		for (unsigned nth = 1; crashed; nth++) {
+		for (unsigned nth = 1; crashed;
+		     nth += ops[i] == FAULT_WRITE ? fixture_stride(7) : 1) {
 			restore_legacy_file(f);
 			fault_vfs_crash_at(ops[i], nth);
 			if (fixture_try_open(f, &err) == SHK_OK)

@@ -66,7 +66,7 @@ static void written_between_slices(void **state)
 	struct shk_ledger_verify *verify;
 	const struct shk_ledger_report *report;
 	const struct shk_alloc *allocs = NULL;
-	unsigned scale = fixture_is_sampled() ? 1 : 3;
+	unsigned scale = 3 / fixture_stride(3);
 	uint64_t last;
 	bool done = false;
 	unsigned steps = 0;
@@ -226,19 +226,20 @@ static void no_step_grows_with_history(void **state)
 	shk_ledger_verify_free(verify);
 }
 
-static void forty_thousand_allocations(void **state)
+static void many_allocations(void **state)
 {
 	struct fixture *f = *state;
 	const struct shk_alloc *allocs = NULL;
 	struct shk_error err;
+	const unsigned count = 40000 / fixture_stride(8);
 	double begin;
 	size_t n = 0;
 
 	f->vfs = NULL;
 	fixture_open(f);
 	begin = seconds();
-	add_many(f, 0, 40000);
-	print_message("40k allocations: added in %.2f s, ", seconds() - begin);
+	add_many(f, 0, count);
+	print_message("%u allocations: added in %.2f s, ", count, seconds() - begin);
 	fixture_close(f);
 	begin = seconds();
 	fixture_open(f);
@@ -247,7 +248,7 @@ static void forty_thousand_allocations(void **state)
 	assert_ok(shk_ledger_allocs(f->ledger, &f->arena, &allocs, &n, &err), &err);
 	print_message("loaded in %.0f ms, file %.1f MiB\n", (seconds() - begin) * 1e3,
 		      (double)shk_ledger_file_bytes(f->ledger) / (1 << 20));
-	assert_int_equal(n, 40000);
+	assert_int_equal(n, count);
 	assert_string_equal(fixture_verify(f, 1000), ""); /* table by table, at this size */
 }
 
@@ -411,8 +412,8 @@ int main(void)
 	    TEST(copy_beside_us),
 	};
 	const struct CMUnitTest file_tests[] = {
-	    TEST(many_findings), TEST(ten_thousand_rows),          TEST(no_step_grows_with_history),
-	    TEST(commit_rate),   TEST(forty_thousand_allocations), TEST(copies_that_fail),
+	    TEST(many_findings), TEST(ten_thousand_rows), TEST(no_step_grows_with_history),
+	    TEST(commit_rate),   TEST(many_allocations),  TEST(copies_that_fail),
 	};
 
 	return RUN_TESTS(tests, file_tests);
