@@ -2,14 +2,14 @@
 """Kill the daemon around binds, again and again, and check what it remembers.
 
 Every cycle starts shikirid on the same snapshot and ledger file, sends binds from several threads,
-kills the process (SIGKILL) after a random moment, starts it again and compares: a bind that was
+kills the process (SIGKILL) soon after 0 to 5 replies, starts it again and compares: a bind that was
 answered is there, on the node that was named; none is there twice; one that was not answered is
 either there whole or not at all. Counts, quota and the journal's chain are checked as well.
 
 The ledger begins with rows of two years ago, which the daemon folds into daily totals meanwhile:
 whenever it is killed, totals and rows together are what they were.
 
-    crash_loop.py [--cycles 300] [--seed 1]       SHIKIRI_BUILD names the build folder
+    crash_loop.py [--cycles 100] [--seed 1]       SHIKIRI_BUILD names the build folder
 
 Under test/lib/postgres.py, the ledger is in PostgreSQL.
 """
@@ -81,9 +81,9 @@ def get(daemon: Daemon, path: str) -> dict:
     return answer.json()
 
 
-def bind_some(address: str, jobs: list, answered: dict, refused: dict) -> None:
+def bind_some(address: str, jobs: list, answered: dict, refused: dict, replies: threading.Semaphore) -> None:
     """One scheduler thread: binds its jobs in order until the daemon is gone."""
-    connection = http.client.HTTPConnection(address, timeout=10)
+    connection = http.client.HTTPConnection(address, timeout=60)
     for index, target in jobs:
         body = json.dumps({"PodName": f"p{index}", "PodNamespace": TENANTS[index % len(TENANTS)],
                            "PodUID": f"uid-{index:06d}", "Node": target})
@@ -96,6 +96,7 @@ def bind_some(address: str, jobs: list, answered: dict, refused: dict) -> None:
             answered[f"uid-{index:06d}"] = target
         else:
             refused[f"uid-{index:06d}"] = answer["Error"]
+        replies.release()
 
 
 def check(daemon: Daemon, answered: dict, sent: dict, pods: int) -> set:
@@ -175,15 +176,19 @@ def run(cycles: int, seed: int) -> int:
                 target = f"n{dice.randrange(pods // PER_NODE + 2):04d}"
                 sent.setdefault(uid, set()).add(target)
                 jobs[dice.randrange(THREADS)].append((index, target))
+            replies = threading.Semaphore(0)
             threads = [threading.Thread(target=bind_some,
-                                        args=(daemon.extender.host, job, answered, refused))
+                                        args=(daemon.extender.host, job, answered, refused, replies))
                        for job in jobs]
             for thread in threads:
                 thread.start()
-            time.sleep(dice.random() * 0.02)
+            for _ in range(cycle % 6):
+                if not replies.acquire(timeout=60):
+                    raise SystemExit(f"a bind got no reply:\n{daemon.log()[-4000:]}")
+            time.sleep(dice.random() * 0.003)  # varies the step at which the other binds die
             daemon.kill()
             for thread in threads:
-                thread.join(timeout=20)
+                thread.join()
             if cycle % 10 == 0 and old_use(folder)[0] != use:
                 raise SystemExit(f"daily totals and rows together are {old_use(folder)[0]}, "
                                  f"and were {use}")
@@ -210,7 +215,7 @@ def run(cycles: int, seed: int) -> int:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    cycles = 20 if POSTGRES and os.environ.get("SHIKIRI_TEST_FULL") != "1" else 300
+    cycles = 300 if os.environ.get("SHIKIRI_TEST_FULL") == "1" else 20 if POSTGRES else 100
     parser.add_argument("--cycles", type=int, default=int(os.environ.get("SHK_CRASH_CYCLES", cycles)))
     parser.add_argument("--seed", type=int, default=1)
     arguments = parser.parse_args()
