@@ -11,12 +11,13 @@ import contextlib
 import os
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
 import time
 from pathlib import Path
+
+import ports
 
 PASSWORD = "s3cret-of-the-ledger"
 # PostgreSQL refuses to run as root.
@@ -39,7 +40,8 @@ class Postgres:
         self.data = self.directory / "data"
         self.process = None
         self.databases = 0
-        self.port = 0
+        self.reservation = ports.reserve()
+        self.port = self.reservation.getsockname()[1]
 
     def __enter__(self):
         try:
@@ -51,6 +53,7 @@ class Postgres:
 
     def __exit__(self, *_):
         self.stop()
+        self.reservation.close()
         shutil.rmtree(self.directory)
 
     def _create(self):
@@ -62,8 +65,6 @@ class Postgres:
                        check=True, stdout=subprocess.DEVNULL, cwd="/", **OWNER)
         (self.data / "pg_hba.conf").write_text(
             "host all postgres 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n")
-        with socket.create_server(("127.0.0.1", 0)) as probe:
-            self.port = probe.getsockname()[1]
         with open(self.data / "postgresql.conf", "a") as conf:
             conf.writelines(f"{key} = '{value}'\n" for key, value in self.settings.items())
         self.start()

@@ -56,6 +56,7 @@ class FakeApi:
     def close(self):
         self.faults.clear()
         self.stop()
+        self._listener.reservation.close()
         assert not self.mistakes, "\n".join(self.mistakes)
 
     def __enter__(self):

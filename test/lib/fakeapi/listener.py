@@ -8,6 +8,8 @@ import time
 import traceback
 import urllib.parse
 
+import ports
+
 from . import journal, routes, wire as wires
 from .status import Refusal
 
@@ -116,14 +118,14 @@ class Listener:
 
     def __init__(self, api, port=0, context=None):
         self.api, self.context = api, context
-        self.port = port
+        self.reservation = ports.reserve(port)
+        self.port = self.reservation.getsockname()[1]
         self._socket = None
         self._connections = set()
         self._lock = threading.Lock()
 
     def open(self):
         self._socket = socket.create_server(("127.0.0.1", self.port), backlog=BACKLOG)
-        self.port = self._socket.getsockname()[1]
         threading.Thread(target=self._accept, args=(self._socket,), daemon=True).start()
 
     def _accept(self, listening):
