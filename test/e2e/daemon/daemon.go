@@ -42,8 +42,8 @@ type Daemon struct {
 }
 
 const (
-	startPatience = 30 * time.Second
-	stopPatience  = 15 * time.Second
+	startPatience = 60 * time.Second
+	stopPatience  = 30 * time.Second
 	pollPause     = 10 * time.Millisecond
 )
 

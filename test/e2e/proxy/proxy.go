@@ -22,10 +22,11 @@ type Fault struct {
 	Path   string // a part of path and query
 	Times  int    // how often; 0: until it's undone
 
-	Delay  time.Duration // before anything else happens
-	Status int           // answered instead of asking the API server
-	Refuse bool          // the connection is closed without asking it
-	Lose   bool          // it is asked in any case, and its answer thrown away with the connection
+	Until  <-chan struct{} // if set, the request is held until this is closed
+	Delay  time.Duration   // before anything else happens
+	Status int             // answered instead of asking the API server
+	Refuse bool            // the connection is closed without asking it
+	Lose   bool            // it is asked in any case, and its answer thrown away with the connection
 }
 
 // Proxy is one listener. It follows no redirects and keeps no answers.
@@ -100,6 +101,12 @@ func (p *Proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		ctx = context.WithoutCancel(ctx)
 	}
 	body, err := io.ReadAll(r.Body)
+	if fault.Until != nil {
+		select {
+		case <-fault.Until:
+		case <-ctx.Done():
+		}
+	}
 	if err != nil || !pause(ctx, fault.Delay) || fault.Refuse {
 		panic(http.ErrAbortHandler)
 	}

@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"context"
 	"crypto/tls"
 	"encoding/pem"
 	"io"
@@ -42,17 +43,23 @@ func TestFaults(t *testing.T) {
 }
 
 func TestWhatIsLateArrivesThoughNobodyWaits(t *testing.T) {
-	arrived := make(chan struct{})
-	p, client := between(t, func(http.ResponseWriter, *http.Request) { close(arrived) })
-	p.Inject(Fault{Delay: 300 * time.Millisecond, Lose: true})
-	client.Timeout = 50 * time.Millisecond
-	if _, err := client.Post(p.URL()+"/binding", "text/plain", strings.NewReader("body")); err == nil {
-		t.Error("there was an answer")
-	}
-	select {
-	case <-arrived:
-	case <-time.After(10 * time.Second):
-		t.Error("it never arrived")
+	gone, cancel := context.WithCancel(t.Context())
+	cancel()
+	for _, lose := range []bool{true, false} {
+		arrived := atomic.Bool{}
+		p, _ := between(t, func(http.ResponseWriter, *http.Request) { arrived.Store(true) })
+		p.Inject(Fault{Delay: time.Millisecond, Lose: lose})
+		func() {
+			defer func() {
+				if reason := recover(); reason != http.ErrAbortHandler {
+					t.Errorf("lose %t: the connection was not aborted: %v", lose, reason)
+				}
+			}()
+			p.ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(gone, "POST", "/binding", strings.NewReader("body")))
+		}()
+		if arrived.Load() != lose {
+			t.Errorf("lose %t: arrived %t", lose, arrived.Load())
+		}
 	}
 }
 

@@ -18,7 +18,7 @@ const afterOutage = 3 * bed.Patience
 func TestAPIServerRestartedUnderLoad(t *testing.T) {
 	b := bed.Make(t, bed.Setup{Tenants: strangers(), Nodes: nodes("n", 10, gpu.Shared(2, 4, gpu.TimeSliced))})
 	load := startLoad(b, []string{"red", "blue"}, gpu.CardShared, 40)
-	time.Sleep(time.Second)
+	load.awaitProgress()
 	b.KillAPIServer()
 	b.Must(b.StartAPIServer())
 	load.finish()

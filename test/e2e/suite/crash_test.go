@@ -59,7 +59,7 @@ func TestKilledUnderLoad(t *testing.T) {
 	b := bed.Make(t, bed.Setup{Tenants: strangers(), Nodes: nodes("n", 10, gpu.Shared(2, 4, gpu.TimeSliced))})
 	load := startLoad(b, []string{"red", "blue"}, gpu.CardShared, 40)
 	for range 3 {
-		time.Sleep(700 * time.Millisecond)
+		load.awaitProgress()
 		b.Daemon.Kill()
 		b.Must(b.Daemon.Start())
 	}

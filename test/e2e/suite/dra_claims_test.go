@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"testing"
-	"time"
 
 	"shikiri.dev/e2e/bed"
 	"shikiri.dev/e2e/gpu"
@@ -75,13 +74,15 @@ func TestASharedClaimIsChargedOnce(t *testing.T) {
 // The scheduler has allocated a claim when it asks for the bind, and leaves the device with it if the answer is
 // no. A pod that may run on one node only would keep the card from everybody.
 func TestARefusedClaimIsTakenBack(t *testing.T) {
-	const late, allocating = 3 * time.Second, "/resourceclaims/mine/status"
+	const allocating = "/resourceclaims/mine/status"
+	changed := make(chan struct{})
 	b := bed.Make(t, bed.Setup{Proxied: true, Tenants: []bed.Tenant{atMost("red", 1, bed.Equivalents), {Name: "blue"}}, Nodes: nodes("n", 1, gpu.Claimed(gpu.Whole(1)))})
-	undo := b.Proxy.Inject(proxy.Fault{Method: http.MethodPut, Path: allocating, Delay: late, Times: 1})
+	undo := b.Proxy.Inject(proxy.Fault{Method: http.MethodPut, Path: allocating, Until: changed, Times: 1})
 	b.Claim("red", "mine", bed.Devices(gpu.ClassCard, 1))
 	pod := b.Pod("red", "pinned", "", 0, bed.Claiming("mine"), on("n-0"))
 	bed.Await(t, "the claim is being allocated", bed.Patience, func() bool { return asked(b, http.MethodPut, allocating) > 0 })
 	b.Change(atMost("red", 0, bed.Equivalents))
+	close(changed)
 	b.WaitingFor(pod, "QuotaCeiling")
 	if undo() != 1 {
 		t.Error("the bind didn't come late, so this shows nothing")

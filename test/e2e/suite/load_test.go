@@ -13,6 +13,7 @@ import (
 // load is pods that come one after the other while something else happens.
 type load struct {
 	b    *bed.Bed
+	size int
 	done chan struct{}
 	mu   sync.Mutex
 	pods []*kube.Pod
@@ -22,7 +23,7 @@ const betweenPods = 50 * time.Millisecond
 
 // startLoad creates n pods of one device each, for the tenants in turn.
 func startLoad(b *bed.Bed, tenants []string, resource string, n int, options ...bed.Option) *load {
-	l := &load{b: b, done: make(chan struct{})}
+	l := &load{b: b, size: n, done: make(chan struct{})}
 	go func() {
 		defer close(l.done)
 		for i := range n {
@@ -49,6 +50,17 @@ func (l *load) create(pod *kube.Pod) {
 			return
 		}
 	}
+}
+
+// awaitProgress returns once ten more pods are created, or all of them.
+func (l *load) awaitProgress() {
+	created := func() int {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		return len(l.pods)
+	}
+	wanted := min(created()+10, l.size)
+	bed.Await(l.b.T, "the load is under way", bed.Patience, func() bool { return created() >= wanted })
 }
 
 // finish waits until all of them have run.

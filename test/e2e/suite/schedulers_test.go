@@ -74,11 +74,13 @@ func TestAStatefulPodComesBackUnderItsName(t *testing.T) {
 // The new process knows nothing of the bind under way and asks for it again.
 func TestSchedulerKilledBetweenAssumeAndBind(t *testing.T) {
 	b := bed.Make(t, bed.Setup{Tenants: strangers(), Nodes: nodes("n", 2, gpu.Whole(1))})
-	b.Proxy.Inject(proxy.Fault{Method: "POST", Path: "/binding", Delay: time.Second, Times: 1})
+	killed := make(chan struct{})
+	b.Proxy.Inject(proxy.Fault{Method: "POST", Path: "/binding", Until: killed, Times: 1})
 	pod := b.Pod("red", "caught", gpu.Card, 1)
 	bed.Await(t, "the Binding is on its way", bed.Patience, func() bool { return asked(b, "POST", "/binding") > 0 })
 	b.Scheduler.Kill()
 	b.Must(b.Scheduler.Start())
+	close(killed)
 	b.Running(pod)
 	b.Running(b.Pod("red", "next", gpu.Card, 1))
 }

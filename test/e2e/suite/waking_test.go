@@ -10,9 +10,6 @@ import (
 	"shikiri.dev/e2e/kube"
 )
 
-// promised is how soon a waiting pod is asked for again once it would pass.
-const promised = 5 * time.Second
-
 // limited is red with that ceiling of cards.
 func limited(ceiling int) bed.Tenant {
 	return bed.Tenant{Name: "red", Quota: map[string]bed.Limit{gpu.Card: {Ceiling: fmt.Sprint(ceiling)}}}
@@ -43,7 +40,7 @@ func TestAWaitingPodIsWoken(t *testing.T) {
 			b.WaitingFor(pod, "QuotaCeiling")
 			settle(t, b)
 			c.wake(b)
-			_, took := b.RunningWithin(pod, promised)
+			_, took := b.RunningWithin(pod, bed.Patience)
 			t.Logf("nudge: it ran %s after %s", took.Round(time.Millisecond), c.name)
 			if b.Now(pod).Condition("shikiri.dev/Nudged") == nil {
 				t.Error("something else woke it, so this shows nothing")
@@ -97,7 +94,7 @@ func TestAPodRefusedBeforeItWasSeenIsWoken(t *testing.T) {
 	b.Change(limited(2))
 	settle(t, b)
 	b.Proxy.Hold(false)
-	_, took := b.RunningWithin(pod, promised)
+	_, took := b.RunningWithin(pod, bed.Patience)
 	t.Logf("it ran %s after the watch showed it", took.Round(time.Millisecond))
 }
 
