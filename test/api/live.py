@@ -1,6 +1,7 @@
 """shikirid on an API server of ours, and the part that kube-scheduler plays."""
 import contextlib
 import copy
+import signal
 import threading
 import time
 
@@ -17,7 +18,7 @@ GPU = N + "gpu"
 SHARED = N + "gpu.shared"
 TERMINAL = ("Succeeded", "Failed")
 NUDGED = "shikiri.dev/Nudged"
-EVENTUALLY_S = 30
+EVENTUALLY_S = 60
 
 # For tests that wait for what comes after a bind's time; others would be unsure on a busy machine.
 QUICK = """\
@@ -38,13 +39,13 @@ PROBES, PROBE = "probes", N + "mig-1g.10gb"
 
 
 def eventually(predicate, what, timeout=EVENTUALLY_S):
-    """What predicate() returns, once it is true."""
+    """What predicate() returns, once it is true. `what` may be a function, which is called on failure."""
     end = time.monotonic() + timeout
     while True:
         found = predicate()
         if found:
             return found
-        assert time.monotonic() < end, f"{what}: not within {timeout} s"
+        assert time.monotonic() < end, f"{what() if callable(what) else what}: not within {timeout} s"
         time.sleep(0.02)
 
 
@@ -93,7 +94,7 @@ class Live(harness.Daemon):
         return self.admin.get("/readyz").status == 200
 
     def wait_ready(self):
-        eventually(self.is_ready, f"readiness; requests:\n{self.api.journal}")
+        eventually(self.is_ready, lambda: f"readiness; requests:\n{self.api.journal}\n{self.log()[-4000:]}")
 
     # --- what kube-scheduler asks ---------------------------------------------------------------
 
@@ -173,6 +174,12 @@ class Live(harness.Daemon):
         answer = self.admin.post(API + "/apply", text, "application/yaml")
         assert answer.status == 200, answer
 
+    def end_quick_policy(self):
+        """Replaces QUICK, for binds that must succeed on a busy machine."""
+        (self.directory / "policy.yaml").write_text(QUICK.replace("1s", "7s"))
+        self.process.send_signal(signal.SIGHUP)
+        eventually(lambda: '"7s"' in self.admin.get(API + "/policy").text, "the policy is reloaded")
+
     def assert_settled(self):
         """The books and the API server agree, nothing is under way, and no rule was broken."""
         def settled():
@@ -207,7 +214,8 @@ class World:
 
     def start(self, **what):
         """A daemon that is ready and knows which scheduler is its own."""
-        first = self.pod("first-asked", {PROBE: 1}, ns="kube-system")
+        # Gated, so that the daemon sends no nudge that the test did not cause.
+        first = self.pod("first-asked", {PROBE: 1}, ns="kube-system", schedulingGates=[{"name": "test"}])
         daemon = self.daemon(**what).start()
         assert daemon.passes(first, [PROBES]) == [PROBES]
         self.api.remove("pods", "first-asked", "kube-system")

@@ -465,7 +465,7 @@ def test_the_port_is_closed_when_we_are_killed(inside, tmp_path):
         assert inside.is_asked.wait(20)
         process.kill()
     inside.is_free.set()
-    end = time.monotonic() + 10
+    end = time.monotonic() + 60
     while not is_gone(home):
         assert time.monotonic() < end
         time.sleep(0.02)

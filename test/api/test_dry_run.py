@@ -218,7 +218,7 @@ def test_one_question_stays_small(large):
 
 def test_probes_are_answered_before_long_dry_runs(large):
     body = json.dumps(many(300))
-    asked = [large.admin.raw(timeout=60) for _ in range(5)]
+    asked = [large.admin.raw(timeout=300) for _ in range(5)]
     for raw in asked:
         raw.send(f"POST {API}/dry-runs HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(body)}\r\n\r\n{body}")
     assert large.admin.get("/livez").status == 200

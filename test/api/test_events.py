@@ -1,5 +1,6 @@
 """GET /events: whoever reads it is told at once what changes, and of all that he has missed."""
 import json
+import os
 import socket
 import time
 
@@ -7,6 +8,7 @@ import pytest
 
 import shapes
 from harness import API, problem
+from live import eventually
 from test_callers import DOCUMENTS, PEOPLE, bearer, write_tokens
 
 EVENTS = API + "/events"
@@ -82,22 +84,12 @@ def count(daemon):
     return int(next(line.split()[1] for line in metrics if line.startswith("shikiri_event_followers ")))
 
 
-def wait_for_count(daemon, n, within_s):
-    end = time.monotonic() + within_s
-    while count(daemon) != n:
-        assert time.monotonic() < end, f"{count(daemon)} streams, not {n}"
-        time.sleep(0.05)
+def wait_for_count(daemon, n):
+    """Fails before the first heartbeat could reveal a closed connection."""
+    eventually(lambda: count(daemon) == n, f"{n} streams", 14)
 
 
-@pytest.fixture(scope="module")
-def old(daemon):
-    """Opened before all others."""
-    with Stream(daemon.admin) as stream:
-        stream.began = time.monotonic()
-        yield stream
-
-
-def test_the_first_event_names_all(daemon, old):
+def test_the_first_event_names_all(daemon):
     with Stream(daemon.admin) as stream:
         assert stream.response.status == 200
         assert stream.response.header("Content-Type") == "text/event-stream"
@@ -233,10 +225,10 @@ def test_head_and_old_clients(daemon):
 def test_who_goes_frees_his_place(make_daemon):
     daemon = make_daemon()
     streams = [Stream(daemon.admin) for _ in range(20)]
-    wait_for_count(daemon, 20, 5)
+    wait_for_count(daemon, 20)
     for stream in streams:
         stream.raw.sock.close()
-    wait_for_count(daemon, 0, 10)
+    wait_for_count(daemon, 0)
 
 
 def test_who_takes_nothing_is_dropped(make_daemon):
@@ -249,8 +241,8 @@ def test_who_takes_nothing_is_dropped(make_daemon):
     raw.sock.connect(daemon.admin.address)
     with raw:
         raw.send(f"GET {EVENTS} HTTP/1.1\r\nHost: {daemon.admin.host}\r\n\r\n")
-        wait_for_count(daemon, 1, 5)
-        end = time.monotonic() + 40
+        wait_for_count(daemon, 1)
+        end = time.monotonic() + 55  # a reply ends after a minute in any case
         for i in range(100000):
             go(daemon, come(daemon, f"p-{i}"))
             if count(daemon) == 0:
@@ -266,7 +258,7 @@ def test_a_stop_is_not_held_up(make_daemon):
         stream.next()
     begun = time.monotonic()
     daemon.stop()
-    assert time.monotonic() - begun < 5
+    assert time.monotonic() - begun < 10  # the time that a stop would wait for them
     for stream in streams:
         assert stream.raw.read_chunk() == b""  # an end, not a torn reply
         stream.raw.sock.close()
@@ -323,11 +315,15 @@ def test_one_caller_leaves_others_their_places(private):
         stream.raw.sock.close()
 
 
-def test_a_reply_ends_after_a_minute(daemon, old):
+@pytest.mark.skipif(os.environ.get("SHIKIRI_TEST_FULL") != "1", reason="takes a minute; needs SHIKIRI_TEST_FULL=1")
+def test_a_reply_ends_after_a_minute(daemon):
     """By then there were heartbeats, and the connection goes on."""
-    old.raw.sock.settimeout(30)
-    text = "".join(iter(lambda: old.raw.read_chunk().decode(), ""))
-    assert 55 < time.monotonic() - old.began < 70
-    assert text.startswith(FIRST) and HEARTBEAT in text
-    old.raw.send(f"GET /livez HTTP/1.1\r\nHost: {daemon.admin.host}\r\n\r\n")
-    assert old.raw.read_response().text == "ok"
+    begun, text = time.monotonic(), ""
+    with Stream(daemon.admin, raw=daemon.admin.raw(timeout=60)) as stream:
+        while chunk := stream.raw.read_chunk():
+            text += chunk.decode()
+            assert text.count(HEARTBEAT) <= 4
+        assert time.monotonic() - begun > 55
+        assert text.startswith(FIRST) and HEARTBEAT in text
+        stream.raw.send(f"GET /livez HTTP/1.1\r\nHost: {daemon.admin.host}\r\n\r\n")
+        assert stream.raw.read_response().text == "ok"

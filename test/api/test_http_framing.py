@@ -179,7 +179,7 @@ def test_other_protocols(listener, data):
     """No answer but a refusal, and the connection ends."""
     with listener.raw() as raw:
         raw.send(data)
-        raw.sock.settimeout(13)
+        raw.sock.settimeout(60)
         answer = raw.read_all()
     assert not answer or answer.split(b" ")[1] in (b"400", b"404", b"405", b"505"), answer
 

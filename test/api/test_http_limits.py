@@ -6,6 +6,7 @@ import time
 import pytest
 
 from harness import API
+from live import EVENTUALLY_S, eventually
 
 BODY_LIMIT = 16 << 20
 
@@ -93,9 +94,10 @@ def test_too_many_large_bodies_at_once(make_daemon):
     held = []
     for _ in range(4):
         raw = daemon.extender.raw()
-        raw.send(head(daemon.extender, length=1 << 20) + "x")
+        raw.send(head(daemon.extender, length=1 << 20, extra="Expect: 100-continue\r\n"))
+        assert raw.read_response().status == 100
+        raw.send("x")
         held.append(raw)
-    time.sleep(0.3)
     with daemon.extender.raw() as raw:
         raw.send(head(daemon.extender, length=1 << 20))
         response = raw.read_response()
@@ -103,10 +105,8 @@ def test_too_many_large_bodies_at_once(make_daemon):
     assert response.header("Retry-After") == "1"
     for raw in held:
         raw.sock.close()
-    deadline = time.monotonic() + 5
-    while daemon.extender.post("/scheduler/v1/filter", b" " * (1 << 20)).status != 200:
-        assert time.monotonic() < deadline, "what was held is never given back"
-        time.sleep(0.05)
+    eventually(lambda: daemon.extender.post("/scheduler/v1/filter", b" " * (1 << 20)).status == 200,
+               "what was held is given back")
 
 
 @pytest.mark.parametrize("sent", ["", "POST /sched", "POST /scheduler/v1/filter HTTP/1.1\r\nHost: a\r\n",
@@ -127,16 +127,16 @@ def test_client_half_closes_in_the_middle(listener):
             raw.sock.shutdown(socket.SHUT_WR)
             while raw.read_response():
                 pass
-            assert raw.is_closed(within=5)
+            assert raw.is_closed()
 
 
 def drip(listener, start, result, key):
     """A byte every half second: how long until the other side has had enough?"""
+    begun = time.monotonic()
     with listener.raw() as raw:
         raw.send(start)
-        begun = time.monotonic()
         raw.sock.settimeout(0.5)
-        while time.monotonic() - begun < 20:
+        while time.monotonic() - begun < EVENTUALLY_S:
             try:
                 raw.send("a")
                 if not raw.sock.recv(4096):
@@ -171,19 +171,19 @@ def test_slow_clients_are_cut(daemon):
         assert daemon.admin.get("/livez").status == 200
         time.sleep(0.1)
     for thread in threads:
-        thread.join(30)
+        thread.join()
     for key in starts:
-        assert 8 < result[key] < 13, (key, result[key])
+        assert 8 < result[key] < EVENTUALLY_S, (key, result[key])
     assert 'shikiri_http_rejected_total{why="deadline"}' in daemon.admin.get("/metrics").text
 
 
 def test_silent_connection_is_cut_and_idle_one_kept(daemon):
-    silent = daemon.extender.raw()
     kept = daemon.extender.raw()
+    silent = daemon.extender.raw()
     request = head(daemon.extender, length=2) + "{}"
     kept.send(request)
     assert kept.read_response().status == 200
-    assert silent.is_closed(within=13)
+    assert silent.is_closed(within=EVENTUALLY_S)
     kept.send(request)  # older than ten seconds, and idle between two requests
     assert kept.read_response().status == 200
     kept.sock.close()

@@ -1,5 +1,6 @@
 """Who hasn't shown a certificate yet may not keep the scheduler out."""
 import contextlib
+import re
 import selectors
 import socket
 import ssl
@@ -10,6 +11,7 @@ import pytest
 
 import shapes
 from harness import Listener
+from live import eventually
 
 FILTER = "/scheduler/v1/filter"
 CROWD = [f"127.0.0.{n}" for n in range(2, 10)]
@@ -47,7 +49,7 @@ def close(connections):
 def crowd(make_daemon, authority):
     """Eight addresses that open connections as fast as they can, and a daemon."""
     daemon = start(make_daemon, authority)
-    stop = threading.Event()
+    stop, pushing = threading.Event(), set()
 
     def push(source):
         mine = []
@@ -56,15 +58,17 @@ def crowd(make_daemon, authority):
                 mine += open_silent(daemon.extender.address, source, 50)
             except OSError:
                 stop.wait(0.05)
+            if len(mine) > 200:
+                pushing.add(source)
             if len(mine) > 700:
                 close(mine[:300])
                 del mine[:300]
         close(mine)
 
-    threads = [threading.Thread(target=push, args=(source,)) for source in CROWD]
+    threads = [threading.Thread(target=push, args=(source,), daemon=True) for source in CROWD]
     for thread in threads:
         thread.start()
-    time.sleep(1)
+    eventually(lambda: len(pushing) == len(CROWD), "every address has more connections than it may")
     yield daemon
     stop.set()
     for thread in threads:
@@ -74,7 +78,7 @@ def crowd(make_daemon, authority):
 def test_the_scheduler_gets_in_through_a_crowd(crowd):
     for _ in range(5):
         fresh = Listener(crowd.extender.url, crowd.context)
-        assert fresh.request("POST", FILTER, b"{}", timeout=10).status == 200
+        assert fresh.request("POST", FILTER, b"{}").status == 200
         fresh.close()
 
 
@@ -82,12 +86,13 @@ def test_silence_is_cut_after_two_seconds(make_daemon, authority):
     """With or without the beginning of a handshake; one that is done may wait for its request."""
     daemon = start(make_daemon, authority)
     known = daemon.extender.raw()
+    begun = time.monotonic()
     silent = open_silent(daemon.extender.address, "127.0.0.2", 3)
     silent += open_silent(daemon.extender.address, "127.0.0.3", 3, b"\x16\x03\x01\x02\x00\x01")
-    time.sleep(1)
-    assert still_open(silent) == 6
-    time.sleep(2)
-    assert still_open(silent) == 0
+    eventually(lambda: still_open(silent) < 6, "the first is cut")
+    assert time.monotonic() - begun > 1.9
+    eventually(lambda: still_open(silent) == 0, "all are cut")
+    # Older than they are, so its own ten seconds would have ended first.
     known.send(f"POST {FILTER} HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n{{}}")
     assert known.read_response().status == 200
     close([*silent, known.sock])
@@ -97,9 +102,10 @@ def test_an_address_has_64_unfinished_handshakes(make_daemon, authority):
     daemon = start(make_daemon, authority)
     many = open_silent(daemon.extender.address, "127.0.0.2", 200)
     few = open_silent(daemon.extender.address, "127.0.0.3", 10)
-    time.sleep(1)
-    assert still_open(many) <= 64
-    assert still_open(few) == 10
+    eventually(lambda: still_open(many + few) == 0, "all are cut")
+    # The others are cut for their silence. unit/http/server checks the exact number.
+    surplus = re.search(r'rejected_total{why="overload"} (\d+)', daemon.admin.get("/metrics").text)
+    assert 0 < int(surplus[1]) <= 200 - 64
     close(many + few)
 
 
@@ -144,10 +150,10 @@ def test_slow_handshakes_of_a_busy_scheduler_complete(make_daemon, authority):
         tls = daemon.context.wrap_bio(incoming, outgoing, server_hostname="127.0.0.1")
         with pytest.raises(ssl.SSLWantReadError):
             tls.do_handshake()
-        sock = socket.create_connection(daemon.extender.address, 15)
+        sock = socket.create_connection(daemon.extender.address, 30)
         sock.sendall(outgoing.read())
         stalled.append((sock, tls, incoming, outgoing))
-    with socket.create_connection(daemon.extender.address, 15) as silent:
+    with socket.create_connection(daemon.extender.address, 30) as silent:
         assert silent.recv(1) == b""
     for sock, tls, incoming, outgoing in stalled:
         while not tls.version():

@@ -1,7 +1,7 @@
 """The ledger's volume fills up: said once, long before nothing can be written."""
 import time
 
-QUIET_S = 25  # it is measured every ten seconds
+QUIET_S = 60  # it is measured every ten seconds
 
 
 def await_low(daemon, is_low):

@@ -207,6 +207,7 @@ def test_too_many_requests_to_the_end(world):
     assert daemon.bind(pod, "cards-a") in ("ApiRefused", "ApiUncertain")
     world.api.faults.clear()
     daemon.wait_state(pod, "")
+    daemon.end_quick_policy()
     assert world.node_of(pod) == "" and daemon.bind(pod, "cards-b") == ""
     daemon.assert_settled()
 

@@ -120,6 +120,7 @@ def test_an_unknown_row_survives(world):
     world.api.faults.clear(fault)
     daemon.wait_state(pod, "")
     daemon.wait_ready()
+    daemon.end_quick_policy()
     daemon.schedule(pod)
     daemon.assert_settled()
 
@@ -170,7 +171,7 @@ def test_many_rows_that_cannot_be_resolved(world, fault):
     pods = [(world.aside(f"p-{i}", ns="nlp"), f"cards-{'abc'[i % 3]}") for i in range(22)]
     late = leave_open(world, daemon, pods, fault)
     daemon.start(ready=False)
-    eventually(daemon.is_ready, "ready", 15)
+    eventually(daemon.is_ready, "ready")
     assert {daemon.state(pod) for pod, _ in pods} == {"unknown"}
     last = world.aside("last", {GPU: 1})
     eventually(lambda: daemon.passes(last) == ["cards-b", "cards-c"], "there is one place left")

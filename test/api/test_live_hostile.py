@@ -121,9 +121,6 @@ def test_odd_answers_to_a_binding(world, code, data):
 
 def test_hostile_names_stay_out_of_paths(world):
     daemon = world.start()
-    world.api.wait_watching("nodes", "pods", "namespaces", "priorityclasses", "networkpolicies",
-                            "validatingadmissionpolicies", "validatingadmissionpolicybindings",
-                            "poddisruptionbudgets")
     mark = world.api.journal.last
     for name in ("../p", "a/b", "a%2fb", "a?x=y", "A", "", "a" * 300, "a b", "a\r\nX: y"):
         pod = shapes.pod("p", {GPU: 1})
@@ -131,7 +128,9 @@ def test_hostile_names_stay_out_of_paths(world):
         assert daemon.bind(pod, "cards-a") != ""
         pod = shapes.pod("p", {GPU: 1}, ns=name)
         assert daemon.bind(pod, "cards-a") != ""
-    assert {r.path for r in world.api.journal.all(after=mark)} <= {"/api/v1/namespaces/vision-train/pods/p"}
+    # Only the reflectors' lists and watches have a query.
+    assert {r.path for r in world.api.journal.all(after=mark) if not {"limit", "watch"} & set(r.query)} <= {
+        "/api/v1/namespaces/vision-train/pods/p"}
     assert world.api.journal.writes(mark) == []
 
 

@@ -80,6 +80,7 @@ def test_no_timer_frees_a_row(world):
     assert daemon.bind(pod, "cards-a") == "ApiUncertain"
     eventually(lambda: attempts.hits >= 3, "it was asked again and again")
     assert daemon.state(pod) == "unknown"
+    daemon.end_quick_policy()
     assert daemon.bind(other, "cards-b") == ""
     world.api.faults.clear()
     daemon.wait_state(pod, "")
@@ -93,6 +94,7 @@ def test_a_late_post_fails(world):
     assert daemon.bind(pod, "cards-a") == "ApiUncertain"
     daemon.wait_state(pod, "")
     other = world.pod("other", {GPU: 8})
+    daemon.end_quick_policy()
     assert daemon.bind(other, "cards-a") == ""
     posts = world.api.journal.all("POST", "/pods/p/binding")
     world.api.faults.clear(late)

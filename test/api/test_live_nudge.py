@@ -1,5 +1,5 @@
 """Waiting pods that would pass now are woken, and nobody else is."""
-import threading
+import re
 import time
 
 import pytest
@@ -8,11 +8,15 @@ import shapes
 from harness import API
 from live import GPU, QUICK, SHARED, eventually
 
-WITHIN_S = 5  # what users are promised
-
 
 def nudged(world, pod):
-    return eventually(lambda: world.condition(pod), f"{pod['metadata']['name']} is nudged", WITHIN_S)
+    return eventually(lambda: world.condition(pod), f"{pod['metadata']['name']} is nudged")
+
+
+def assert_nudged_promptly(world, pod, mark):
+    """Within five rounds of 16 nudges. The daemon runs one round a second."""
+    first = world.nudges(pod)[0].number
+    assert sum(request.number < first for request in world.api.journal.all("PATCH", "/status", mark)) < 5 * 16
 
 
 def quota(ceiling):
@@ -102,8 +106,10 @@ def test_a_lifted_fence(world, fence, lift):
         assert daemon.admin.post(f"{API}/nodes/cards-a:cordon-gpu").status == 200
     else:
         world.api.set_node("cards-a", labels={"nvidia.com/mig.config.state": "failed"})
+    eventually(lambda: daemon.verdicts(shapes.pod("probe", {GPU: 1}), ["cards-a"]) == {"cards-a": fence},
+               "it is fenced")
     pod, other = world.pod("p"), world.pod("other", {GPU: 9})
-    eventually(lambda: daemon.verdicts(pod, ["cards-a"]) == {"cards-a": fence}, "it is fenced")
+    assert daemon.verdicts(pod, ["cards-a"]) == {"cards-a": fence}
     mark = world.api.journal.last
     lift(world, daemon)
     expect_only(world, [pod], [other], mark)
@@ -212,14 +218,15 @@ def test_a_pod_made_again_is_not_touched_for_the_old_one(world):
     assert world.nudges(pod)[0].outcome == 409 and world.condition(again) is None
 
 
-def churn(world, seconds):
+def churn_until(world, predicate, what):
     """An ordinary cluster: every moment a pod starts or ends somewhere."""
-    end, number = time.monotonic() + seconds, 0
-    while time.monotonic() < end:
-        number += 1
-        world.running(f"other-{number}", "cards-a", {GPU: 1}, "kube-system")
+    def step():
+        name = f"other-{world.api.store.rv}"
+        world.running(name, "cards-a", {GPU: 1}, "kube-system")
         time.sleep(0.2)
-        world.api.kubelet.terminate("kube-system", f"other-{number}")
+        world.api.kubelet.terminate("kube-system", name)
+        return predicate()
+    eventually(step, what)
 
 
 def test_a_pod_pinned_to_a_full_node_sleeps_on(world):
@@ -244,12 +251,11 @@ def test_old_pods_leave_the_others_their_turn(world):
         world.pod(f"old-{number}", {GPU: 1}, "nlp", priority=100)
     young = world.pod("young", {GPU: 2})
     assert daemon.verdicts(young, ["cards-b"]) == {"cards-b": "QuotaCeiling"}
-    thread = threading.Thread(target=churn, args=(world, 8))
-    thread.start()
-    time.sleep(2)
+    churn_until(world, lambda: world.api.journal.all("PATCH", "/status"), "the old pods are being nudged")
     daemon.apply(quota(4))
-    nudged(world, young)
-    thread.join()
+    mark = world.api.journal.last
+    churn_until(world, lambda: world.condition(young), "the young pod is nudged")
+    assert_nudged_promptly(world, young, mark)
 
 
 def test_pods_that_never_come_take_no_room_from_others(world):
@@ -260,7 +266,9 @@ def test_pods_that_never_come_take_no_room_from_others(world):
     young = world.pod("young", {GPU: 2})
     assert daemon.verdicts(young, ["cards-b"]) == {"cards-b": "QuotaCeiling"}
     daemon.apply(quota(4))
+    mark = world.api.journal.last
     nudged(world, young)
+    assert_nudged_promptly(world, young, mark)
 
 
 def test_a_pod_that_is_woken_in_vain_is_woken_less_often(world):
@@ -268,8 +276,10 @@ def test_a_pod_that_is_woken_in_vain_is_woken_less_often(world):
     pod = world.pod("never-comes")
     world.seen(daemon)
     daemon.passes(pod)
-    churn(world, 9)
-    assert 1 <= len(world.nudges(pod)) <= 3  # after 0, 2 and 6 seconds
+    churn_until(world, lambda: len(world.nudges(pod)) >= 3, "it is nudged three times")
+    # The message ends with the daemon's clock, in milliseconds.
+    first, second, third = (int(re.search(rb"\.(\d+)\)", request.body)[1]) for request in world.nudges(pod)[:3])
+    assert second - first >= 2000 and third - second >= 4000
 
 
 def test_a_pool_that_was_held_for_nobody(world):

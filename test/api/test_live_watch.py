@@ -235,7 +235,7 @@ def test_after_an_outage_everybody_goes_on_at_once(world):
     eventually(lambda: set(daemon.verdicts(pod).values()) == {"NotReady"}, "it isn't sent into an error")
     assert not daemon.is_ready()
     world.api.start()
-    eventually(lambda: world.condition(pod), "it is woken", timeout=5)
+    eventually(lambda: world.condition(pod), "it is woken")
     daemon.schedule(pod)
 
 

@@ -106,8 +106,8 @@ class Raw:
             pass
         return self.buffer
 
-    def is_closed(self, within=3):
-        """Does the other side close (with nothing more to say)?"""
+    def is_closed(self, within=9):
+        """Does the other side close (with nothing more to say), before the daemon's 10 s deadline would?"""
         self.sock.settimeout(within)
         try:
             return not self._more()

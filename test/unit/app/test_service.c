@@ -451,7 +451,7 @@ static struct loaded loaded_now(struct rig *rig)
 /* Policy and documents are taken in one after the other, and other editions may come between. */
 static struct loaded wait_for_other(struct rig *rig, const struct loaded *old)
 {
-	for (int i = 0; i < 5000; i++) {
+	for (int i = 0; i < 60000; i++) {
 		struct loaded now = loaded_now(rig);
 
 		if (strcmp(now.policy, old->policy) != 0 || now.n_tenants != old->n_tenants)

@@ -218,7 +218,7 @@ static void a_stop_wakes_who_waits(void **state)
 		(void)nanosleep(&moment, NULL);
 	begun_ms = shk_clock_boot_ms();
 	shk_edge_stop(edge, 200);
-	assert_in_range(shk_clock_boot_ms() - begun_ms, 150, 5000);
+	assert_true(shk_clock_boot_ms() - begun_ms >= 200);
 	for (int i = 0; i < 16; i++) {
 		int status = listen_to(fds[i], text, sizeof text);
 

@@ -3,7 +3,8 @@
 
 #include "shikiri/base/clock.h"
 
-#define LONG_MS 20000
+#define LONG_MS  20000
+#define SHORT_MS 2000 /* is waited out, yet lets a busy machine send the request */
 
 #define CREATED  "HTTP/1.1 201 Created\r\nContent-Length: 2\r\n\r\n{}"
 #define NO_TOKEN "HTTP/1.1 401 Unauthorized\r\nContent-Length: 2\r\n\r\n{}"
@@ -143,16 +144,16 @@ static void test_lost_after_sending(void **state)
 	    {"HTTP/1.1 201 Created\r\nContent-Length: 100\r\n\r\n{", THEN_CLOSE, 0}};
 	static const struct server_step closed[] = {{NULL, THEN_CLOSE, 0}};
 	static const struct server_step hung[] = {{NULL, THEN_HANG, 0}};
-	static const struct server_step slow[] = {{CREATED, THEN_KEEP, 50000}};
+	static const struct server_step slow[] = {{CREATED, THEN_KEEP, 100000}};
 
 	(void)state;
 	check_bind(cut, 1, LONG_MS, SHK_KUBE_LOST, 1);
 	fixture_reset();
 	check_bind(closed, 1, LONG_MS, SHK_KUBE_LOST, 1);
 	fixture_reset();
-	check_bind(hung, 1, 200, SHK_KUBE_LOST, 1);
+	check_bind(hung, 1, SHORT_MS, SHK_KUBE_LOST, 1);
 	fixture_reset();
-	check_bind(slow, 1, 200, SHK_KUBE_LOST, 1);
+	check_bind(slow, 1, SHORT_MS, SHK_KUBE_LOST, 1);
 }
 
 /* The server drops a kept connection under the second bind: libcurl would send it again. */
@@ -182,7 +183,7 @@ static void test_refused_connection_is_unsent(void **state)
 	static const struct server_step steps[] = {{CREATED, THEN_KEEP, 0}};
 	struct server *server = server_start(steps, 1, NULL);
 	struct shk_kube_config config = {.token = "sesame"};
-	struct shk_kube_request request = fixture_bind(400);
+	struct shk_kube_request request = fixture_bind(SHORT_MS);
 	struct shk_kube *kube;
 
 	(void)state;
@@ -360,7 +361,7 @@ static void test_a_bind_that_queued_for_most_of_its_time_is_not_sent(void **stat
 	struct shk_kube_config config = {.token = "sesame"};
 	struct server *server = server_start(steps, COUNT(steps), NULL);
 	struct shk_kube *kube = fixture_start(&config, server, 1);
-	struct shk_kube_request request = fixture_bind(1000);
+	struct shk_kube_request request = fixture_bind(SHORT_MS);
 
 	(void)state;
 	assert_true(shk_kube_send(kube, &request));

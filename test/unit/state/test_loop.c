@@ -164,11 +164,17 @@ static void a_full_queue_answers_at_once(void **state)
 	rig_stop(&rig);
 }
 
+static void wait_until_ready(struct rig *rig, bool ready)
+{
+	for (int i = 0; i < 6000 && shk_loop_health(rig->loop).ledger_ok != ready; i++)
+		pause_ms(10);
+	assert_int_equal(shk_loop_health(rig->loop).ledger_ok, ready);
+}
+
 static void mends_itself_after_a_failed_commit(void **state)
 {
 	struct waited waited;
 	struct rig rig;
-	bool mended = false;
 
 	(void)state;
 	rig_start(&rig, 2);
@@ -181,24 +187,13 @@ static void mends_itself_after_a_failed_commit(void **state)
 	shk_buf_fini(&waited.answer.body);
 	assert_int_equal(used(&rig), 0);
 	assert_false(shk_loop_health(rig.loop).ledger_ok);
-	for (int i = 0; i < 100 && !mended; i++) {
-		pause_ms(50);
-		mended = shk_loop_health(rig.loop).ledger_ok;
-	}
-	assert_true(mended);
+	wait_until_ready(&rig, true);
 	submit_bind(&rig, &waited, 0);
 	assert_true(waited_for(&waited));
 	assert_string_equal(waited_text(&waited), "");
 	assert_int_equal(used(&rig), 1);
 	shk_buf_fini(&waited.answer.body);
 	rig_stop(&rig);
-}
-
-static void wait_until_ready(struct rig *rig, bool ready)
-{
-	for (int i = 0; i < 500 && shk_loop_health(rig->loop).ledger_ok != ready; i++)
-		pause_ms(10);
-	assert_int_equal(shk_loop_health(rig->loop).ledger_ok, ready);
 }
 
 /* What was answered rests on the ledger that failed, so no other may take its place. */
