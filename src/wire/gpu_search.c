@@ -38,16 +38,77 @@ static bool is_nonzero(const json_t *value)
 	return json_is_number(value) || json_string_length(value) > 0 || json_is_true(value);
 }
 
-/* "nvidia.com/gpu.product" is a label, not a resource. */
-static bool names_gpu_resource(const char *text)
+/* The length of the GPU resource name that starts text, or 0. "nvidia.com/gpu.product" is a label.
+ */
+static size_t resource_name_length(const char *text)
 {
-	for (const char *at = strstr(text, SHK_RESOURCE_GPU); at;
-	     at = strstr(at + 1, SHK_RESOURCE_GPU)) {
-		if (at[strlen(SHK_RESOURCE_GPU)] != '.' ||
-		    shk_str_starts(at, SHK_RESOURCE_GPU_SHARED))
+	size_t prefix = strlen(SHK_RESOURCE_PREFIX);
+
+	if (!shk_str_starts(text, SHK_RESOURCE_PREFIX))
+		return 0;
+
+	size_t len = prefix + strspn(text + prefix, "abcdefghijklmnopqrstuvwxyz0123456789.+-");
+	const struct shk_sv name = {text, len};
+
+	return shk_sv_is(name, SHK_RESOURCE_GPU) || shk_sv_is(name, SHK_RESOURCE_GPU_SHARED) ||
+		       shk_str_starts(text + prefix, "mig-")
+		   ? len
+		   : 0;
+}
+
+static bool is_resource_name(const json_t *value)
+{
+	const char *text = json_string_value(value);
+
+	return text && *text && text[resource_name_length(text)] == '\0';
+}
+
+/* Embedded YAML, JSON or options, such as "nvidia.com/gpu: 1". A variable counts as an amount. */
+static bool has_embedded_request(const char *text)
+{
+	static const char padding[] = " \t\"'\\";
+
+	for (const char *at = strstr(text, SHK_RESOURCE_PREFIX); at;
+	     at = strstr(at + 1, SHK_RESOURCE_PREFIX)) {
+		const char *after = at + resource_name_length(at);
+
+		after += strspn(after, padding);
+		if (*after != ':' && *after != '=')
+			continue;
+		after += 1 + strspn(after + 1, padding);
+		if (*after && strchr("123456789{$<%", *after))
 			return true;
 	}
-	return strstr(text, SHK_RESOURCE_PREFIX "mig-") != NULL;
+	return false;
+}
+
+/* {name: nvidia.com/gpu, quantity: 1} */
+static bool is_name_with_amount(const json_t *object)
+{
+	static const char *const amount_keys[] = {"amount",   "count",   "limit", "num", "number",
+						  "quantity", "request", "value", NULL};
+	bool has_name = false;
+	bool has_amount = false;
+	void *iter = NULL;
+	const char *key;
+	const json_t *member;
+	int64_t amount;
+
+	while (json_is_object(object) && object_next(object, &iter, &key, &member)) {
+		has_name = has_name || is_resource_name(member);
+		has_amount = has_amount || (is_one_of(key, amount_keys) &&
+					    amount_read(member, &amount) && amount > 0);
+	}
+	return has_name && has_amount;
+}
+
+/* Policy engines match amounts with patterns such as "?*" and ">0". */
+static bool is_pattern(const json_t *value)
+{
+	const char *text = json_string_value(value);
+
+	return text &&
+	       (strspn(text, "?*>!") > 0 || (*text == '<' && strspn(text + 1, "=0123456789") > 0));
 }
 
 static bool mentions_gpu(const char *text)
@@ -74,11 +135,11 @@ static bool is_request(const char *parent, const char *key, const json_t *value,
 {
 	if (shk_resource_is_managed(key, NULL) || is_one_of(key, claim_keys) ||
 	    (shk_resource_is_extended(key) && is_one_of(parent, resource_list_keys)))
-		return is_nonzero(value);
+		return is_nonzero(value) && !is_pattern(value);
 	if (search != GPU_SEARCH_WIDE)
 		return false;
 	if (is_one_of(key, count_keys) || is_one_of(parent, count_keys))
-		return is_nonzero(value);
+		return is_nonzero(value) && !is_resource_name(value);
 	return implies_request(key, value);
 }
 
@@ -91,9 +152,11 @@ static const char *find(const char *parent, const json_t *value, enum gpu_search
 	const json_t *member;
 
 	if (json_is_string(value))
-		return search == GPU_SEARCH_WIDE && names_gpu_resource(json_string_value(value))
+		return search == GPU_SEARCH_WIDE && has_embedded_request(json_string_value(value))
 			   ? ""
 			   : NULL;
+	if (search == GPU_SEARCH_WIDE && is_name_with_amount(value))
+		return "";
 	for (size_t i = 0; i < json_array_size(value); i++) {
 		const char *below = find(parent, json_array_get(value, i), search, arena);
 
@@ -134,6 +197,8 @@ const char *gpu_request_find(const json_t *object, enum gpu_search search, struc
 {
 	const char *path = find("", object, search, arena);
 
+	if (path && !*path)
+		return "the top level";
 	return path ? path + 1 : find_annotation(object, arena);
 }
 

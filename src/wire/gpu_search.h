@@ -6,7 +6,7 @@
 
 enum gpu_search {
 	GPU_SEARCH_RESOURCES, /* resource names with an amount, and resource claims */
-	GPU_SEARCH_WIDE,      /* also fields like "gpus: 2", and resource names inside strings */
+	GPU_SEARCH_WIDE,      /* also fields like "gpus: 2", and requests inside strings */
 };
 
 /* The dotted path of the first request, in arena; NULL if there is none. */

@@ -110,12 +110,18 @@ static const struct {
 	{ARGO("WorkflowTemplate", "templates: [" POD(1) "]")
 	 ARGO("Workflow", "workflowTemplateRef: {name: w}"), "w=0?"},
 	{UNKNOWN("patch: '" GPUS(1) "'"), "w=0?"},
+	{UNKNOWN("flags: '--limits=nvidia.com/mig-1g.10gb=2'"), "w=0?"},
+	{UNKNOWN("device: {resourceName: nvidia.com/gpu, count: 2}"), "w=0?"},
 	{UNKNOWN("resourceClaims: [{resourceClaimTemplateName: t}]"), "w=0?"},
 	{OBJECT("ray.io/v1", "RayJob", RAY("replicas: 1")), "w=0?"},
 	{OBJECT("v1", "Pod", "containers: [{resources: {nvidia.com/gpu: 1}}]"), "w=0?"},
 
 	/* GPUs that are named but not requested. */
 	{UNKNOWN("template: " POD(0)), ""},
+	{UNKNOWN("identifiers: [{identifier: nvidia.com/gpu, defaultCount: 1}]"), ""},
+	{UNKNOWN("gpu: {resourceName: nvidia.com/gpu}, taint: 'nvidia.com/gpu=present'"), ""},
+	{UNKNOWN("expr: 'requests{resource=\"nvidia.com/gpu\"} > 4', a: 'nvidia.com/gpu: 0'"), ""},
+	{UNKNOWN("pattern: {limits: {nvidia.com/gpu: '?*', nvidia.com/gpu.shared: '<=4'}}"), ""},
 	{UNKNOWN("instanceType: m5.large, resourceProfile: 'cpu:1', gpus_per_worker: 0"), ""},
 	{UNKNOWN("gpuDashboard: main, nodeLabels: {nvidia.com/gpu.count: '8'}"), ""},
 	{ARGO("WorkflowTemplate", "templates: [" POD(1) "]"), ""},
