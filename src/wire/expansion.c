@@ -20,20 +20,45 @@ void expansion_init(struct expansion *x, const char *namespace_, struct shk_aren
 	    .namespace_ = shk_arena_strdup(arena, namespace_),
 	    .pods = SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS, const struct shk_pod *),
 	    .origins = SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS, struct shk_pod_origin),
-	    .caveats = SHK_NEW_ARRAY(arena, MAX_WARNINGS + 1, const char *),
+	    .caveats = SHK_NEW_ARRAY(arena, MAX_WARNINGS + 2, const char *),
 	};
 	shk_map_init(&x->index, arena, 0);
 	shk_map_init(&x->seen, arena, 0);
 }
 
+static void add_label(struct label_list *list, const char *label)
+{
+	if (list->n++ < MAX_NAMED_SKIPPED)
+		shk_buf_printf(&list->text, "%s%s", list->n > 1 ? ", " : "", label);
+}
+
+static void finish_labels(struct expansion *x, struct label_list *list, const char *heading)
+{
+	if (list->n > MAX_NAMED_SKIPPED)
+		shk_buf_printf(&list->text, " and %zu more", list->n - MAX_NAMED_SKIPPED);
+	if (list->n > 0)
+		x->caveats[x->n_caveats++] =
+		    shk_arena_printf(x->arena, "%s: %s", heading, list->text.data);
+	shk_buf_fini(&list->text);
+}
+
+static bool has_device_pods(const struct expansion *x)
+{
+	for (size_t i = 0; i < x->n; i++) {
+		if (x->pods[i]->n_needs + x->pods[i]->n_claims > 0)
+			return true;
+	}
+	return false;
+}
+
 void expansion_finish(struct expansion *x, struct shk_dry_run_request *request)
 {
-	if (x->n_skipped > MAX_NAMED_SKIPPED)
-		shk_buf_printf(&x->skipped, " and %zu more", x->n_skipped - MAX_NAMED_SKIPPED);
-	if (x->n_skipped > 0)
-		x->caveats[x->n_caveats++] =
-		    shk_arena_printf(x->arena, "skipped (not a GPU workload): %s", x->skipped.data);
-	shk_buf_fini(&x->skipped);
+	finish_labels(x, &x->unknown,
+		      has_device_pods(x) ? "skipped (unknown kind, no GPU request found)"
+					 : SHK_CAVEAT_WARNING
+			  "no GPU pod was evaluated, but an operator may create "
+			  "some for these objects of unknown kind");
+	finish_labels(x, &x->skipped, "skipped (not a GPU workload)");
 	request->order.pods = x->pods;
 	request->order.n_pods = x->n;
 	request->order.workloads = x->workloads;
@@ -64,6 +89,30 @@ void expansion_warn(struct expansion *x, const char *fmt, ...)
 	    shk_arena_printf(x->arena, SHK_CAVEAT_WARNING "%s: %s", x->object.label,
 			     shk_arena_vprintf(x->arena, fmt, args));
 	va_end(args);
+}
+
+static void print_path(const struct spot *root, const struct spot *spot, struct shk_buf *path)
+{
+	if (spot == root)
+		return;
+	print_path(root, spot->above, path);
+	if (spot->key)
+		shk_buf_printf(path, "%s%.*s", path->len > 0 ? "." : "", 2 * LONGEST_NAME,
+			       spot->key);
+	else
+		shk_buf_printf(path, "[%zu]", spot->index);
+}
+
+const char *expansion_path(const struct expansion *x, const struct spot *spot)
+{
+	struct shk_buf path = {0};
+
+	print_path(x->object.spot, spot, &path);
+
+	const char *clipped = text_clip(x->arena, path.len > 0 ? path.data : "the top level");
+
+	shk_buf_fini(&path);
+	return clipped;
 }
 
 /* --- the index ------------------------------------------------------------------------------- */
@@ -122,7 +171,7 @@ static bool is_superseded(struct expansion *x)
 
 /* --- one object ------------------------------------------------------------------------------ */
 
-static bool is_kind(const struct manifest_object *object, const char *group, const char *kind)
+bool is_kind(const struct manifest_object *object, const char *group, const char *kind)
 {
 	return strcmp(object->kind, kind) == 0 &&
 	       (!object->group || strcmp(object->group, group) == 0);
@@ -171,6 +220,11 @@ static void warn_of_autoscaler(struct expansion *x, const char *min_path)
 
 static enum shk_status add_claim(const struct spot *spot, bool is_template, struct expansion *x)
 {
+	const char *fault = schema_check_claim(x, is_template ? "spec.spec" : "spec");
+
+	if (fault && expand_refusal(spot, fault, x))
+		return spot->err->status;
+
 	struct shk_resource_claim *claim = new_claim(x);
 	enum shk_status status =
 	    (is_template ? claim_template_read : claim_read)(spot, x->object.value, claim);
@@ -190,6 +244,7 @@ static enum shk_status add_other(const struct spot *spot, struct expansion *x)
 {
 	const struct spot kind = spot_key(spot, "kind");
 	const char *path = NULL;
+	bool is_passive = workload_kind_is_passive(x->object.kind);
 	char quoted[TEXT_QUOTED_SIZE];
 
 	if (shk_str_equals(x->object.group, "shikiri.dev"))
@@ -197,13 +252,12 @@ static enum shk_status add_other(const struct spot *spot, struct expansion *x)
 				 "%s is a shikiri resource, not a manifest; pass it with --with or "
 				 "--policy (API: documents or policy)",
 				 text_quote(shk_sv(x->object.kind), quoted));
-	if (!workload_kind_is_passive(x->object.kind) ||
-	    (x->has_workflows && shk_str_ends(x->object.kind, "WorkflowTemplate")))
+	if (!is_passive || (x->has_workflows && shk_str_ends(x->object.kind, "WorkflowTemplate")))
 		path = gpu_request_find(x->object.value, GPU_SEARCH_WIDE, x->arena);
 	if (path)
 		return expand_placeholder(spot, path, x);
-	if (x->n_skipped++ < MAX_NAMED_SKIPPED)
-		shk_buf_printf(&x->skipped, "%s%s", x->n_skipped > 1 ? ", " : "", x->object.label);
+	add_label(!is_passive && is_custom_group(x->object.group) ? &x->unknown : &x->skipped,
+		  x->object.label);
 	return SHK_OK;
 }
 
@@ -229,6 +283,7 @@ static enum shk_status add_workload(const struct spot *spot, const struct worklo
 	if (kind && member_at(x->object.value, kind->unsupported))
 		return expand_placeholder(spot, kind->unsupported, x);
 	x->has_devices = false;
+	x->object.fault = schema_check_workload(x);
 	expansion_warn_misplaced(x);
 
 	size_t first_pod = x->n;
@@ -251,9 +306,14 @@ static enum shk_status expand_object(const struct spot *spot, struct expansion *
 	const struct manifest_object *object = &x->object;
 	const struct workload_kind *kind = workload_kind_find(object->group, object->kind);
 	bool is_template = is_kind(object, "resource.k8s.io", "ResourceClaimTemplate");
+	const char *refusal = wrapper_refusal(x);
 
 	if (is_superseded(x))
 		return SHK_OK;
+	if (!refusal)
+		refusal = schema_check_version(x);
+	if (refusal)
+		return expand_refusal(spot, refusal, x);
 	if (kind || is_kind(object, "", "Pod"))
 		return add_workload(spot, kind, x);
 	if (is_template || is_kind(object, "resource.k8s.io", "ResourceClaim"))
@@ -279,7 +339,8 @@ static const char *metadata_text(const json_t *object, const char *key, struct s
 }
 
 /* Nothing is validated here: kinds have different rules for names, and most are skipped. */
-static void enter_object(struct expansion *x, const json_t *value, const char *kind)
+static void enter_object(struct expansion *x, const struct spot *spot, const json_t *value,
+			 const char *kind)
 {
 	const char *version = text_clip(x->arena, member_text(value, "apiVersion"));
 	const char *namespace_ = metadata_text(value, "namespace", x->arena);
@@ -288,6 +349,8 @@ static void enter_object(struct expansion *x, const json_t *value, const char *k
 
 	x->object = (struct manifest_object){
 	    .value = value,
+	    .spot = spot,
+	    .version = version,
 	    .kind = kind,
 	    .namespace_ = namespace_ ? namespace_ : x->namespace_,
 	    .name = name,
@@ -336,6 +399,12 @@ static enum shk_status visit(const struct spot *spot, const json_t *value, struc
 
 	if (!json_is_object(value))
 		return spot_fail(spot, "not an object");
+	if (is_kustomization(value))
+		return spot_fail(spot, "a kustomization is not a manifest; render it: kubectl "
+				       "kustomize DIR" SHK_INTO_DRY_RUN);
+	if (is_chart_metadata(value))
+		return spot_fail(spot, "a Helm chart is not a manifest; render it: helm template "
+				       "DIR" SHK_INTO_DRY_RUN);
 	if (!kind || !*kind)
 		return spot_fail(&kind_spot, "missing");
 	if (shk_str_ends(kind, "List") && !member_at(value, "spec")) {
@@ -343,7 +412,7 @@ static enum shk_status visit(const struct spot *spot, const json_t *value, struc
 		    shk_arena_strndup(x->arena, kind, strlen(kind) - strlen("List"));
 		return visit_items(spot, member_at(value, "items"), nesting, x);
 	}
-	enter_object(x, value, kind);
+	enter_object(x, spot, value, kind);
 	if (nesting.pass == PASS_EXPAND)
 		return expand_object(spot, x);
 	if (x->object.name)

@@ -11,16 +11,24 @@
 /* An object of the input. The strings are in the arena. */
 struct manifest_object {
 	const json_t *value;
-	const char *group; /* of its apiVersion; NULL if it has none */
+	const struct spot *spot;
+	const char *version; /* its apiVersion, or NULL */
+	const char *group;   /* of its apiVersion; NULL if it has none */
 	const char *kind;
 	const char *namespace_;
 	const char *name;  /* or NULL */
 	const char *label; /* "Deployment/chat" */
+	const char *fault; /* why the API server would refuse it, if it is a workload; or NULL */
 };
 
 struct indexed_object {
 	const json_t *value; /* the last object under the key */
 	size_t n_unread;     /* objects under the key that are not expanded yet */
+};
+
+struct label_list {
+	struct shk_buf text;
+	size_t n;
 };
 
 struct expansion {
@@ -55,8 +63,9 @@ struct expansion {
 	size_t cap_unevaluated;
 	const char **caveats;
 	size_t n_caveats;
-	struct shk_buf skipped; /* labels */
-	size_t n_skipped;
+	struct label_list skipped;
+	struct label_list unknown; /* skipped, although an operator may create pods for them */
+	struct shk_map field_types;
 };
 
 /* --- expansion.c: objects -------------------------------------------------------------------- */
@@ -81,6 +90,11 @@ enum shk_status expansion_read(const struct spot *spot, const json_t *value,
 size_t expansion_index(struct expansion *x, const char *kind, const char *name);
 const json_t *expansion_find(const struct expansion *x, const char *kind, const char *name);
 
+/* An object without apiVersion matches any group. */
+bool is_kind(const struct manifest_object *object, const char *group, const char *kind);
+/* The dotted path of a spot in the current object, such as "spec.containers[0].image". */
+const char *expansion_path(const struct expansion *x, const struct spot *spot);
+
 /* Adds a warning about the current object. */
 void expansion_warn(struct expansion *x, const char *fmt, ...) SHK_PRINTF(2, 3);
 
@@ -89,6 +103,8 @@ void expansion_warn(struct expansion *x, const char *fmt, ...) SHK_PRINTF(2, 3);
 enum shk_status expand_pod(const struct spot *spot, struct expansion *x);
 enum shk_status expand_workload(const struct spot *spot, const struct workload_kind *kind,
 				struct expansion *x);
+/* Adds one invalid pod for the object, with fault as the detail. */
+enum shk_status expand_refusal(const struct spot *spot, const char *fault, struct expansion *x);
 /* Adds one invalid pod for the GPUs that the object requests at path. */
 enum shk_status expand_placeholder(const struct spot *spot, const char *path, struct expansion *x);
 
@@ -104,5 +120,16 @@ void expansion_list_unevaluated(struct expansion *x, const json_t *spec);
 const char *expansion_check_resources(struct expansion *x, const json_t *spec);
 /* Warns about scheduling fields of the current object that are indented to the wrong level. */
 void expansion_warn_misplaced(struct expansion *x);
+
+/* --- expansion_schema.c: why the API server would refuse the current object, or NULL --------- */
+
+/* The apiVersion of a built-in workload. */
+const char *schema_check_version(const struct expansion *x);
+/* All of a built-in workload, and the metadata of another. */
+const char *schema_check_workload(struct expansion *x);
+/* A part of a pod, which is the value of the field name. */
+const char *schema_check_members(struct expansion *x, const struct spot *spot, const char *name,
+				 const json_t *object);
+const char *schema_check_claim(const struct expansion *x, const char *spec_path);
 
 #endif

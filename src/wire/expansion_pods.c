@@ -128,7 +128,9 @@ static enum shk_status read_pod(const struct spot *spot, const json_t *value, st
 		pod->placement = pending.placement;
 	}
 
-	const char *fault = expansion_check_resources(x, member_at(value, "spec"));
+	const char *fault = x->object.fault
+				? x->object.fault
+				: expansion_check_resources(x, member_at(value, "spec"));
 
 	if (fault)
 		invalidate(pod, fault, x->arena);
@@ -149,22 +151,28 @@ enum shk_status expand_pod(const struct spot *spot, struct expansion *x)
 	return add_pod(spot, &pod, &origin, x->object.name, x);
 }
 
-enum shk_status expand_placeholder(const struct spot *spot, const char *path, struct expansion *x)
+enum shk_status expand_refusal(const struct spot *spot, const char *fault, struct expansion *x)
 {
 	const struct shk_pod_origin origin = {.workload = x->object.label, .is_placeholder = true};
 	struct shk_pod pod = {.uid = NULL};
 	enum shk_status status =
 	    check_name(spot, x->object.value, "metadata.namespace", &text_label);
+
+	invalidate(&pod, fault, x->arena);
+	return status ? status
+		      : add_pod(spot, &pod, &origin,
+				x->object.name ? x->object.name : x->object.kind, x);
+}
+
+enum shk_status expand_placeholder(const struct spot *spot, const char *path, struct expansion *x)
+{
 	const char *fault = shk_arena_printf(
 	    x->arena,
 	    "%s requests GPUs at %s, which a dry run cannot expand to pods; check apiVersion, "
 	    "kind and this field, or dry-run an equivalent Pod or Deployment",
 	    x->object.label, path);
 
-	invalidate(&pod, fault, x->arena);
-	return status ? status
-		      : add_pod(spot, &pod, &origin,
-				x->object.name ? x->object.name : x->object.kind, x);
+	return expand_refusal(spot, fault, x);
 }
 
 /* --- pod sets -------------------------------------------------------------------------------- */
@@ -235,6 +243,9 @@ static enum shk_status read_template(const struct instance *in, const char *path
 
 	if (!json_is_object(template))
 		return spot_fail(spot, "%s", template ? "not an object" : "missing");
+	if (!x->object.fault && is_custom_group(in->kind->group))
+		x->object.fault = schema_check_members(
+		    x, spot, in->set->is_pod_spec ? "spec" : "template", template);
 
 	json_t *value = json_pack("{s{sO*sO*}sO*}", "metadata", "labels",
 				  pod_metadata(in, template, "labels", x), "annotations",
@@ -257,20 +268,26 @@ static enum shk_status expand_instance(const struct instance *in, struct expansi
 					.is_per_node = in->kind->is_per_node};
 	struct shk_pod pod = {.uid = NULL};
 	int64_t count = 1;
+	bool is_leader_only =
+	    false; /* if there are no pods, that is because a group has no workers */
 	enum shk_status status = SHK_OK;
 
 	if (!json_is_object(in->value))
 		return spot_fail(in->spot, "not an object");
 	if (set->is_optional && *path && !member_at(in->value, path))
 		return SHK_OK;
-	for (size_t i = 0; !status && i < MAX_FACTORS; i++)
+	for (size_t i = 0; !status && i < MAX_FACTORS; i++) {
+		is_leader_only = count > 0 && set->count[i].excludes_leader;
 		status = multiply(in, &set->count[i], &count);
+	}
 	if (!status)
 		status = read_template(in, path, &pod, &origin, x);
 	if (in->role)
 		base = shk_arena_printf(x->arena, "%s-%s", base,
 					text_lower(text_clip(x->arena, in->role)));
-	if (count == 0 && set->count[0].defaults_to_zero && pod.n_needs + pod.n_claims > 0)
+	if (count == 0 && x->object.fault)
+		count = 1; /* the invalid pod carries the detail */
+	if (count == 0 && !is_leader_only && pod.n_needs + pod.n_claims > 0)
 		expansion_warn(x, "%s starts with 0 replicas, so its GPUs are not counted", base);
 	for (long long i = 0; !status && i < count; i++)
 		status = add_pod(

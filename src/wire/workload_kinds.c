@@ -89,13 +89,13 @@ static const struct workload_kind kinds[] = {
 
 /* Limits, templates for other objects, and data. */
 static const char *const passive_kinds[] = {
-	"ClusterPolicy", "ClusterQueue", "ClusterRole", "ClusterServingRuntime",
-	"ClusterTrainingRuntime", "ClusterWorkflowTemplate", "Cohort", "ComputeClass",
-	"ComputeDomain", "ConfigMap", "CustomResourceDefinition", "DeviceClass", "ElasticQuota",
-	"HorizontalPodAutoscaler", "LLMInferenceServiceConfig", "LimitRange", "Node", "NodePool",
-	"PodGroup", "PodTemplate", "Profile", "PrometheusRule", "Queue", "ResourceFlavor",
-	"ResourceQuota", "ResourceSlice", "RuntimeClass", "Secret", "ServingRuntime",
-	"TrainingRuntime", "ValidatingAdmissionPolicy", "WorkflowTemplate",
+	"ClusterPolicy", "ClusterQueue", "ClusterServingRuntime", "ClusterTrainingRuntime",
+	"ClusterWorkflowTemplate", "Cohort", "ComputeClass", "ComputeDomain", "ConfigMap",
+	"CustomResourceDefinition", "ElasticQuota", "LLMInferenceServiceConfig", "LimitRange",
+	"Node", "NodePool", "PodGroup", "PodMonitor", "PodTemplate", "Profile", "PrometheusRule",
+	"Queue", "ResourceFlavor", "ResourceQuota", "ResourceSlice", "RuntimeClass", "ScaledObject",
+	"Secret", "ServiceMonitor", "ServingRuntime", "TrainingRuntime",
+	"ValidatingAdmissionPolicy", "WorkflowTemplate",
 };
 /* clang-format on */
 
@@ -118,4 +118,9 @@ bool workload_kind_is_passive(const char *kind)
 			return true;
 	}
 	return false;
+}
+
+bool is_custom_group(const char *group)
+{
+	return group && strchr(group, '.') && !shk_str_ends(group, ".k8s.io");
 }

@@ -52,6 +52,15 @@ struct workload_kind {
 const struct workload_kind *workload_kind_find(const char *group, const char *kind);
 /* Whether objects of the kind are known to create no pods, even if they name GPUs. */
 bool workload_kind_is_passive(const char *kind);
+/* Whether the API group is defined outside Kubernetes. group may be NULL. */
+bool is_custom_group(const char *group);
+
+/* workload_wrappers.c */
+
+/* If the current object stands for other manifests, says how to render them; otherwise NULL. */
+const char *wrapper_refusal(const struct expansion *x);
+bool is_kustomization(const json_t *value);
+bool is_chart_metadata(const json_t *value); /* Chart.yaml */
 
 /* workload_defaults.c */
 workload_defaulter default_inference_service;

@@ -62,7 +62,7 @@ AFFINITY = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {
 @pytest.mark.parametrize("cluster, manifest, code, detail", [
     ([node()], pod(nodeSelector={"zone": "x"}), "NodeNotSelected", "nodeSelector zone=x"),
     ([node()], pod(affinity=AFFINITY), "NodeNotSelected", "affinity on label zone"),
-    ([node()], pod(tolerations=[{"operator": "Near"}]), "NodeNotSelected", "invalid"),
+    ([node()], pod(tolerations=[{"operator": "Exists"}] * 65), "NodeNotSelected", "too long"),
     ([node()], pod(nodeName="b"), "NodeNotSelected", "nodeName is b"),
     ([node()], pod(nodeName="a", nodeSelector={"zone": "x"}), "NodeNotSelected", "zone=x"),
     ([tainted(node(), "team", value="x")], pod(), "NodeTainted", "team=x:NoSchedule"),

@@ -15,6 +15,9 @@
 #include "shikiri/core/manifest.h"
 #include "shikiri/wire/documents.h"
 
+/* Follows a command that renders manifests. */
+#define SHK_INTO_DRY_RUN " | shikirictl dry-run -f -"
+
 struct shk_dry_run_request {
 	/* Pods with uid "dry-run/<namespace>/<name>" unless the manifest has one, phase
 	 * Pending; max_nodes 50 unless stated. */
