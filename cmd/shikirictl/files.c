@@ -113,6 +113,11 @@ static int is_listed(const struct dirent *entry)
 /* Links to directories are not followed, so the recursion ends. */
 static enum cli_exit add_directory(struct cli *cli, const char *directory, struct cli_files *files)
 {
+	if (files->refuses_directory && files->refuses_directory(cli, directory)) {
+		files->n_refused++; /* its siblings are reported too */
+		return CLI_OK;
+	}
+
 	struct dirent **entries = NULL;
 	int n = scandir(directory, &entries, is_listed, alphasort);
 	enum cli_exit exit = CLI_OK;
@@ -150,7 +155,7 @@ static enum cli_exit add_path(struct cli *cli, const char *path, struct cli_file
 
 	enum cli_exit exit = add_directory(cli, path, files);
 
-	if (exit != CLI_OK || files->n > n_before)
+	if (exit != CLI_OK || files->n > n_before || files->n_refused > 0)
 		return exit;
 	cli_say("error: %s: no .yaml, .yml or .json file with content in this directory%s", path,
 		cli_has(cli, "recursive") ? "" : "; -R also reads subdirectories");
@@ -184,6 +189,8 @@ enum cli_exit cli_read_files(struct cli *cli, struct cli_files *files)
 		return cli_usage("%s needs -f FILE (or -f - for stdin)", cli->verb->name);
 	for (size_t i = 0; i < n && exit == CLI_OK; i++)
 		exit = add_paths(cli, values[i], files);
+	if (exit == CLI_OK && files->n_refused > 0)
+		return CLI_DATA;
 	if (exit != CLI_OK || files->n > 0)
 		return exit;
 	cli_say("error: %s: empty", values[0]);

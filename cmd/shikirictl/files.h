@@ -14,10 +14,13 @@ struct cli_files {
 	size_t n;
 	size_t cap;
 	size_t bytes;
+	/* Optional. Returns true, after printing why, if the directory must not be read. */
+	bool (*refuses_directory)(struct cli *cli, const char *path);
+	size_t n_refused;
 };
 
-/* Reads every -f into the zeroed files; there is at least one on success. A directory stands for
- * its .yaml, .yml and .json files in name order. Prints errors. */
+/* Reads every -f into files, which starts empty; there is at least one on success. A directory
+ * stands for its .yaml, .yml and .json files in name order. Prints errors. */
 enum cli_exit cli_read_files(struct cli *cli, struct cli_files *files);
 
 #endif

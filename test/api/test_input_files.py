@@ -2,6 +2,7 @@
 import functools
 import http.server
 import json
+import shlex
 import threading
 
 import pytest
@@ -64,6 +65,31 @@ def test_directories(dry_run, tmp_path):
     assert names(dry_run("-f", tmp_path)) == ["a-0", "b-0"]
     assert names(dry_run("-R", "-f", tmp_path)) == ["a-0", "b-0", "c-0"]
     assert names(dry_run("-f", f"{tmp_path}/b.yml,{tmp_path}/a.json")) == ["b-0", "a-0"]
+
+
+@pytest.mark.parametrize("file, text, command", [
+    ("kustomization.yaml", "resources: [a.yaml]", ["kubectl", "kustomize"]),
+    ("Kustomization", "", ["kubectl", "kustomize"]),
+    ("Chart.yaml", "{apiVersion: v2, name: a, version: 1.0.0}", ["helm", "template"]),
+])
+def test_unrendered_directories_are_refused(dry_run, tmp_path, file, text, command):
+    directories = [tmp_path / "base", tmp_path / "it's $prod"]
+    for directory in directories:
+        directory.mkdir()
+        (directory / file).write_text(text)
+        (directory / "a.yaml").write_text(yaml.safe_dump(workload()))
+
+    def commands(*arguments):
+        result = dry_run(*arguments)
+        assert (result.status, result.out) == (65, "")
+        return [shlex.split(line.partition("render it: ")[2]) for line in result.err.splitlines()]
+
+    base, prod = [[*command, str(one), "|", "shikirictl", "dry-run", "-f", "-"] for one in directories]
+    assert commands("-f", directories[1]) == [prod]
+    assert commands("-R", "-f", tmp_path) == [base, prod]
+    if text:
+        assert commands("-f", directories[0] / file) == [base]
+    assert names(dry_run("-f", directories[0] / "a.yaml")) == ["web-0"]
 
 
 def test_url(dry_run, tmp_path):
