@@ -87,6 +87,8 @@ def test_the_certificate_job_reaches_only_its_own_objects():
 @pytest.mark.parametrize("flags, tag, api", [
     ("--kube-version=v1.36.3-eks-4f2d1c9", "v1.36.3", "v1"),
     ("--kube-version=v1.36.0-gke.1200", "v1.36.0", "v1"),
+    ("--kube-version=1.34", "v1.34.0", None),
+    ("--kube-version=v1.36", "v1.36.0", "v1"),
     ("--kube-version=v1.35.1+k3s1", "v1.35.1", None),
     ("--kube-version=1.34.4 -a admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy", "v1.34.4", "v1beta1"),
     ("--set scheduler.image.tag=v1.36.1,admission.setSchedulerName=false", "v1.36.1", None),

@@ -31,8 +31,8 @@ spec:
       containers:
       - name: kube-scheduler
         # Must match the API server's minor version.
-        {{- $upstream := regexFind "[0-9]+[.][0-9]+[.][0-9]+" .Capabilities.KubeVersion.Version | print "v" }}
-        image: {{ .Values.scheduler.image.repository }}:{{ .Values.scheduler.image.tag | default $upstream }}
+        {{- $upstream := semver .Capabilities.KubeVersion.Version }}
+        image: {{ .Values.scheduler.image.repository }}:{{ .Values.scheduler.image.tag | default (printf "v%d.%d.%d" $upstream.Major $upstream.Minor $upstream.Patch) }}
         command: [kube-scheduler, --config=/etc/shikiri/config/config.yaml]
         ports:
         - name: metrics
