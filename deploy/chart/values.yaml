@@ -14,6 +14,8 @@ postgresql:
   existingSecret: ""
   # A Secret with the server's CA in ca.crt. Sets sslmode to verify-full.
   caSecret: ""
+  # false sets sslmode to verify-ca instead, for a certificate that does not name the host, as with Cloud SQL.
+  verifyHostname: true
   # With replicas 0: run a Job that copies the ledger, from-volume or to-volume.
   copy: ""
 

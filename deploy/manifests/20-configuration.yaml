@@ -27,6 +27,7 @@ data:
     - gpu-operator/app in (nvidia-dcgm-exporter,nvidia-dcgm-exporter-dra)
     - nvidia-gpu-operator/app in (nvidia-dcgm-exporter,nvidia-dcgm-exporter-dra)
     ledger: /var/lib/shikiri/ledger.db
+    ledgerIdLease: shikiri-system/shikiri-ledger
     listen: 0.0.0.0:8443
     mode: enforce
     policy: /etc/shikiri/config/policy.yaml

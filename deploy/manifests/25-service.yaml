@@ -45,3 +45,12 @@ spec:
   - name: admin
     port: 8444
     targetPort: admin
+---
+# shikirid annotates this with its ledger's ID, and so notices a lost volume.
+apiVersion: coordination.k8s.io/v1
+kind: Lease
+metadata:
+  name: shikiri-ledger
+  namespace: shikiri-system
+  labels:
+    app.kubernetes.io/part-of: shikiri

@@ -22,7 +22,7 @@ spec:
         app.kubernetes.io/name: shikirid
         app.kubernetes.io/part-of: shikiri
       annotations:
-        checksum/config: d3b87a3ccccbb420e65022a76f2de968e681081da3019d7af781b273262e9926
+        checksum/config: fc18236adec898f869ccbde0890fe246531928b2c9b72960dfde58ad0d09d502
     spec:
       serviceAccountName: shikirid
       terminationGracePeriodSeconds: 20

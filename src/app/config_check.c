@@ -135,14 +135,19 @@ static enum shk_status check_tls(const struct shk_config *config, struct shk_err
 	return check_needs(needs, sizeof needs / sizeof needs[0], err);
 }
 
+static bool is_namespaced_name(const char *text)
+{
+	const char *slash = strchr(text, '/');
+
+	return slash && shk_name_is_label((struct shk_sv){text, (size_t)(slash - text)}) &&
+	       shk_name_is_subdomain(shk_sv(slash + 1));
+}
+
 static enum shk_status check_lease_values(const struct shk_config *config, struct shk_error *err)
 {
-	const char *slash = strchr(config->lease, '/');
 	const char *address = config->advertise_address;
 
-	if (!slash ||
-	    !shk_name_is_label((struct shk_sv){config->lease, (size_t)(slash - config->lease)}) ||
-	    !shk_name_is_subdomain(shk_sv(slash + 1)))
+	if (!is_namespaced_name(config->lease))
 		return shk_error_set(err, SHK_E_CONFIG, "--lease must be NAMESPACE/NAME");
 	if (config->lease_duration_ms < 2000 || config->lease_duration_ms % 1000 != 0)
 		return shk_error_set(err, SHK_E_CONFIG,
@@ -162,7 +167,14 @@ static enum shk_status check_lease(const struct shk_config *config, struct shk_e
 	const bool lease = config->lease != NULL;
 	const bool slice = config->endpoint_slice != NULL;
 	const bool address = config->advertise_address != NULL;
+	const char *record = config->ledger_id_lease;
 	const struct need needs[] = {
+	    {"--ledger-id-lease", "a value of the form NAMESPACE/NAME", record != NULL,
+	     record && is_namespaced_name(record)},
+	    {"--ledger-id-lease", "a SQLite file as --ledger", record != NULL,
+	     !shk_ledger_is_uri(config->ledger) && strcmp(config->ledger, ":memory:") != 0},
+	    {"--ledger-id-lease", "a live cluster and --mode enforce", record != NULL,
+	     config->snapshots.n == 0 && config->mode != SHK_MODE_ADVISE},
 	    {"--lease", "a PostgreSQL ledger (--ledger postgresql://...)", lease,
 	     shk_ledger_is_uri(config->ledger)},
 	    {"--pod-name", "--lease", config->pod_name != NULL, lease},

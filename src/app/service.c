@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "boot.h"
+#include "ledger_record.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/log.h"
 #include "shikiri/base/memory.h"
@@ -103,7 +104,11 @@ static enum shk_status start_loop(struct shk_service *service, struct shk_error 
 	int64_t began_ms = shk_clock_boot_ms();
 	struct shk_edition *edition;
 	struct shk_boot boot;
-	enum shk_status status = shk_boot(service->config, &boot, err);
+	enum shk_status status =
+	    service->config->ledger_id_lease
+		? shk_ledger_record_boot(service->config, shk_feed_config(service->feed), &boot,
+					 err)
+		: shk_boot(service->config, &boot, err);
 
 	if (status)
 		return status;

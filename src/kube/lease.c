@@ -169,6 +169,29 @@ enum shk_status shk_lease_put(struct shk_lease_client *client, struct shk_lease 
 	return status;
 }
 
+enum shk_status shk_lease_record_ledger(struct shk_lease_client *client, const char *id,
+					struct shk_error *err)
+{
+	const struct shk_value *old = client->object;
+	struct shk_buf body = {0};
+	struct shk_json json;
+	enum shk_status status;
+
+	shk_json_begin(&json, &body);
+	begin_copy(&json, NULL, old, (const char *[]){"metadata", NULL});
+	begin_copy(&json, "metadata", shk_value_get(old, "metadata"),
+		   (const char *[]){"annotations", "managedFields", NULL});
+	begin_copy(&json, "annotations", shk_value_path(old, "metadata.annotations"),
+		   (const char *[]){ID_ANNOTATION, NULL});
+	shk_json_string(&json, ID_ANNOTATION, id);
+	shk_json_object_end(&json);
+	shk_json_object_end(&json);
+	shk_json_object_end(&json);
+	status = send_request(client, &lease_kind, client->name, body.data, &client->object, err);
+	shk_buf_fini(&body);
+	return status;
+}
+
 enum shk_status shk_lease_check_ledger(const char *lease, const char *recorded, const char *found,
 				       struct shk_error *err)
 {

@@ -72,6 +72,22 @@ def test_connection_settings_are_passed_only_in_the_environment():
         assert "$(PG" not in str(template)
 
 
+def test_the_host_name_check_can_be_turned_off():
+    objects = render(postgresql=DATABASE | {"caSecret": "db-ca", "verifyHostname": False})
+    assert environment(pod(objects, "shikirid"))["PGSSLMODE"]["value"] == "verify-ca"
+    reused = render(postgresql=DATABASE | {"caSecret": "db-ca", "verifyHostname": None})
+    assert environment(pod(reused, "shikirid"))["PGSSLMODE"]["value"] == "verify-full"
+
+
+@pytest.mark.parametrize("values, is_recorded", [
+    ({}, True), ({"postgresql": DATABASE}, False), ({"topology": "advise"}, False),
+    ({"daemon": {"config": {"ledger": ":memory:"}}}, False)])
+def test_only_a_sqlite_ledger_gets_a_lease_for_its_id(values, is_recorded):
+    objects = render(**values)
+    assert (("Lease", "shikiri-ledger") in objects) == is_recorded
+    assert ("ledgerIdLease" in daemon_file(objects, "config.yaml")) == is_recorded
+
+
 def test_values_reused_from_an_older_chart_mean_one_replica():
     assert render(replicas=None, postgresql=None) == render()
 
@@ -79,6 +95,7 @@ def test_values_reused_from_an_older_chart_mean_one_replica():
 @pytest.mark.parametrize("settings, message", [
     ("replicas=2", "set postgresql.existingSecret"),
     ("replicas=2,topology=advise,postgresql.existingSecret=a", "needs topology"),
+    ("postgresql.existingSecret=a,postgresql.verifyHostname=false", "needs postgresql.caSecret"),
     ("postgresql.caSecret=a", "need postgresql.existingSecret"),
     ("postgresql.existingSecret=a,postgresql.copy=to-volume", "needs replicas: 0"),
     ("postgresql.existingSecret=a,daemon.config.ledger=/a.db", "remove daemon.config.ledger"),

@@ -91,6 +91,7 @@ def assert_only_binds_without_gpus(world, daemon, name):
     ((*UNUSED, "--lease", "a/../b"), "NAMESPACE/NAME"), (SLICE, "--lease"),
     ((*UNUSED, *LEASE, *SLICE[:2]), "--advertise-address"), ((*UNUSED, *LEASE, *SLICE[:3], "localhost"), "IP address"),
     ((*UNUSED, *LEASE, "--lease-duration", "2500ms"), "whole seconds"),
+    (("--ledger-id-lease", "leader"), "NAMESPACE/NAME"), ((*UNUSED, "--ledger-id-lease", "a/b"), "SQLite"),
     ((*UNUSED, *LEASE, "--pod-name", "a_b"), "pod name"),
 ])
 def test_invalid_flags(tmp_path, args, message):
@@ -372,3 +373,27 @@ def test_running_replicas_start_afresh_when_the_record_is_removed(world, server,
     leader.stop()
     serving(standby).assert_settled()
     assert metrics(standby)["shikiri_ledger_regressions_total"] == "0"
+
+
+def test_a_lost_or_replaced_sqlite_file_stops_the_start(world, tmp_path):
+    world.api.create({"kind": "Lease", "metadata": {"name": "leader", "namespace": NS}})
+    file, saved, other = (tmp_path / name for name in ("volume.db", "saved.db", "other.db"))
+    start(world, str(other)).stop()
+    daemon = start(world, str(file), "--ledger-id-lease", f"{NS}/leader")
+    known = recorded_id(world)
+    daemon.kill()
+    daemon.start().stop()
+    file.rename(saved)
+    status, _, errors = harness.run(*daemon.argv[1:])
+    assert status == 66 and f"found no ledger, but the Lease records ledger {known}" in errors and not file.exists()
+    world.api.faults.arm("status", method="GET", path="/leases/leader$", times=2, code=500)
+    assert harness.run(*daemon.argv[1:])[0] == 69 and not file.exists()
+    saved.rename(file)
+    daemon.start().stop()
+
+    other.rename(file)
+    before = file.read_bytes()
+    assert harness.run(*daemon.argv[1:])[0] == 65 and file.read_bytes() == before
+    remove_record(world)
+    daemon.start()
+    assert recorded_id(world) != known

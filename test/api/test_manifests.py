@@ -100,7 +100,9 @@ def test_who_connects_may_do_what_shikirictl_does():
 @pytest.mark.parametrize("folder", [MANIFESTS, ADVISE], ids=["enforce", "advise"])
 def test_who_may_reach_us_is_seen_in_our_namespace(folder):
     role = one(folder, "Role", "shikirid")
-    assert grants(role) == NETWORK and role["metadata"]["namespace"] == "shikiri-system"
+    record = rights("coordination.k8s.io", ["leases"], ["get", "update"], "shikiri-ledger")
+    assert grants(role) == NETWORK | (record if folder == MANIFESTS else set())
+    assert role["metadata"]["namespace"] == "shikiri-system"
 
 
 def test_the_scheduler_has_one_lease_of_its_own():

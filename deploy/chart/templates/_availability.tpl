@@ -3,6 +3,13 @@
 {{- if and (.Values.postgresql).existingSecret (ne .Values.topology "advise") }}true{{ end }}
 {{- end }}
 
+{{/* Not empty if the ledger is a SQLite file whose ID shikirid records on a Lease. */}}
+{{- define "shikiri.ledgerIdLease" -}}
+{{- $config := .Values.daemon.config | default dict }}
+{{- $isAdvising := has "advise" (list .Values.topology $config.mode) }}
+{{- if not (or (.Values.postgresql).existingSecret $isAdvising $config.snapshot (eq (toString $config.ledger) ":memory:")) }}true{{ end }}
+{{- end }}
+
 {{/* `helm upgrade --reuse-values` omits values that the installed chart did not have. */}}
 {{- define "shikiri.replicas" -}}
 {{ hasKey .Values "replicas" | ternary .Values.replicas 1 }}
@@ -19,6 +26,9 @@
 {{- end }}
 {{- if and (or $database.caSecret $database.copy) (not $database.existingSecret) }}
 {{- fail "postgresql.caSecret and postgresql.copy need postgresql.existingSecret" }}
+{{- end }}
+{{- if and (eq (toString $database.verifyHostname) "false") (not $database.caSecret) }}
+{{- fail "postgresql.verifyHostname: false needs postgresql.caSecret" }}
 {{- end }}
 {{- if and $database.copy (gt $replicas 0) }}
 {{- fail "postgresql.copy needs replicas: 0" }}
@@ -44,7 +54,7 @@
 {{- $keys := dict "PGHOST" "host" "PGPORT" "port" "PGDATABASE" "dbname" "PGUSER" "user" "PGPASSWORD" "password" "PGSSLMODE" "sslmode" }}
 {{- if .caSecret }}
 {{- $_ := unset $keys "PGSSLMODE" }}
-- {name: PGSSLMODE, value: verify-full}
+- {name: PGSSLMODE, value: {{ .verifyHostname | toString | eq "false" | ternary "verify-ca" "verify-full" }}}
 - {name: PGSSLROOTCERT, value: /etc/shikiri/postgresql/ca.crt}
 {{- end }}
 {{- range $name, $key := $keys }}

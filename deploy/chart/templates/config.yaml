@@ -30,6 +30,9 @@ podMetrics: true
 {{- end }}
 {{- end }}
 ledger: {{ empty (.Values.postgresql).existingSecret | ternary "/var/lib/shikiri/ledger.db" "postgresql://" }}
+{{- if include "shikiri.ledgerIdLease" . }}
+ledgerIdLease: shikiri-system/shikiri-ledger
+{{- end }}
 {{- if include "shikiri.leaderElection" . }}
 lease: shikiri-system/shikirid
 endpointSlice: shikiri

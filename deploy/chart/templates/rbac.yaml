@@ -68,6 +68,12 @@ rules:
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [list, watch]
+{{- if include "shikiri.ledgerIdLease" . }}
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  resourceNames: [shikiri-ledger]
+  verbs: [get, update]
+{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

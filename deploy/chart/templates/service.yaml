@@ -28,6 +28,13 @@ spec:
     requests:
       storage: {{ .Values.storage.size }}
 {{- end }}
+{{- if include "shikiri.ledgerIdLease" . }}
+---
+# shikirid annotates this with its ledger's ID, and so notices a lost volume.
+apiVersion: coordination.k8s.io/v1
+kind: Lease
+{{ include "shikiri.metadata" "shikiri-ledger" }}
+{{- end }}
 ---
 apiVersion: v1
 kind: Service

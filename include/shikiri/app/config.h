@@ -33,7 +33,8 @@ struct shk_config {
 	bool insecure_dev;
 	bool wait_api;
 	const char *ledger;
-	const char *lease; /* NAMESPACE/NAME */
+	const char *ledger_id_lease; /* NAMESPACE/NAME */
+	const char *lease;           /* NAMESPACE/NAME */
 	int64_t lease_duration_ms;
 	const char *pod_name;
 	const char *endpoint_slice;

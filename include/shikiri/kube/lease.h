@@ -22,6 +22,9 @@ enum shk_status shk_lease_get(struct shk_lease_client *client, struct shk_lease 
 enum shk_status shk_lease_put(struct shk_lease_client *client, struct shk_lease *lease,
 			      struct shk_error *err) SHK_MUST_CHECK;
 
+/* Changes only the ledger ID of the object that was last read. */
+enum shk_status shk_lease_record_ledger(struct shk_lease_client *client, const char *id,
+					struct shk_error *err) SHK_MUST_CHECK;
 /* Fails, naming the remedy, if the Lease NAMESPACE/NAME records another ledger than the one found.
  * An ID is "" if there is none. */
 enum shk_status shk_lease_check_ledger(const char *lease, const char *recorded, const char *found,
