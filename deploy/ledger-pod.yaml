@@ -1,4 +1,4 @@
-# Mounts the ledger's volume for an hour, for kubectl cp and exec: docs/operations/backup.md.
+# Mounts the ledger's volume for an hour, to restore a backup or remove files: docs/operations/backup.md.
 apiVersion: v1
 kind: Pod
 metadata:

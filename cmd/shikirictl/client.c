@@ -1,5 +1,6 @@
 #include "client.h"
 
+#include <errno.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +14,7 @@
 
 #define DEFAULT_TIMEOUT "30s"
 #define MAX_REPLY       (64u << 20)
+#define STALLED_S       1800L /* shikirid sends nothing until its copy is complete */
 #define CONNECT_MS      5000L
 
 /* What the daemon's answers may be: the same size as a reply, lists of a large cluster. */
@@ -29,13 +31,23 @@ struct transfer {
 	char reason[CURL_ERROR_SIZE];
 	bool too_large;
 	struct cli_reply *reply;
+	FILE *download;
+	int write_errno;
 };
 
 static size_t on_data(char *data, size_t size, size_t n, void *context)
 {
 	struct transfer *transfer = context;
 	size_t len = size * n;
+	long status = 0;
 
+	(void)curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &status);
+	if (transfer->download && status == 200) {
+		size_t written = fwrite(data, 1, len, transfer->download);
+
+		transfer->write_errno = written < len ? errno : 0;
+		return written;
+	}
 	if (len > MAX_REPLY - transfer->reply->body.len) {
 		transfer->too_large = true;
 		return 0;
@@ -153,6 +165,15 @@ static enum cli_exit tell_failure(const struct cli *cli, const struct transfer *
 		cli_say("error: %s: the response is larger than %u MiB", server, MAX_REPLY >> 20);
 		return CLI_FAILURE;
 	}
+	if (transfer->write_errno) {
+		cli_say("error: cannot write the download: %s",
+			strerror(transfer->write_errno)); /* NOLINT(concurrency-mt-unsafe) */
+		return CLI_FAILURE;
+	}
+	if (code == CURLE_PARTIAL_FILE) {
+		cli_say("error: the response from %s is incomplete: %s", server, why);
+		return CLI_UNREACHABLE;
+	}
 	if (code == CURLE_OPERATION_TIMEDOUT) {
 		cli_say("error: the request to %s timed out: %s", server, why);
 		cli_say("next: increase --timeout, or check the daemon's /readyz?verbose");
@@ -191,24 +212,29 @@ static enum cli_exit perform(struct cli *cli, const struct cli_call *call,
 
 	if (exit != CLI_OK)
 		return exit;
+	if (call->download && !cli_has(cli, "timeout")) {
+		(void)curl_easy_setopt(transfer->curl, CURLOPT_TIMEOUT_MS, 0L);
+		(void)curl_easy_setopt(transfer->curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
+		(void)curl_easy_setopt(transfer->curl, CURLOPT_LOW_SPEED_TIME, STALLED_S);
+	}
 	set_common(cli, transfer);
 	set_identity(cli, transfer);
 	set_call(cli, transfer, call);
 
 	CURLcode code = curl_easy_perform(transfer->curl);
 
+	(void)curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &transfer->reply->status);
+	cli->door->has_responded |= transfer->reply->status != 0;
 	if (code != CURLE_OK)
 		return tell_failure(cli, transfer, code);
-	(void)curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &transfer->reply->status);
 	transfer->reply->leader = read_header(cli, transfer->curl, "Shikiri-Leader");
-	cli->door->has_responded = true;
 	return CLI_OK;
 }
 
 static enum cli_exit attempt(struct cli *cli, const struct cli_call *call,
 			     struct cli_reply *ret_reply)
 {
-	struct transfer transfer = {.reply = ret_reply};
+	struct transfer transfer = {.reply = ret_reply, .download = call->download};
 	enum cli_exit exit;
 
 	/* kubectl prints a line for each connection and blocks when the pipe is full. */

@@ -2,6 +2,8 @@
 #ifndef SHIKIRICTL_CLIENT_H
 #define SHIKIRICTL_CLIENT_H
 
+#include <stdio.h>
+
 #include "cli.h"
 
 #define CLI_API "/apis/shikiri.dev/v1"
@@ -12,6 +14,7 @@ struct cli_call {
 	const char *content_type; /* NULL: no body */
 	const struct shk_buf *body;
 	const char *if_match; /* NULL: whatever there is, or nothing */
+	FILE *download;       /* receives the body of a 200, of any size; or NULL */
 };
 
 struct cli_reply {

@@ -384,7 +384,7 @@ bool shk_service_ready(struct shk_service *service, struct shk_buf *out)
 	write_watches(service, out);
 	if (out && health.ledger_has_moved)
 		shk_buf_puts(out, "[i]the ledger's file was removed or replaced: save the open "
-				  "ledger with shikirictl ledger backup\n");
+				  "ledger with shikirictl ledger backup --to FILE\n");
 	if (out && health.space.is_low)
 		shk_buf_printf(
 		    out, "[i]the ledger is low on disk space: %lld MiB left, %lld days\n",

@@ -48,3 +48,23 @@ void shk_handle_ledger_backup(struct shk_exchange *x)
 	if (answer)
 		shk_service_ledger_backup(x->service, path, &caller, answer);
 }
+
+static void reply_with_copy(struct shk_exchange *x, struct shk_answer *answer)
+{
+	if (!answer || answer->status != SHK_OK) {
+		shk_reply_answer(x, answer);
+		return;
+	}
+	(void)shk_reply_text(x, 200, "application/vnd.sqlite3");
+	x->reply.file = answer->file;
+	answer->file = NULL;
+}
+
+void shk_handle_ledger_download(struct shk_exchange *x)
+{
+	struct shk_caller caller = shk_exchange_caller(x);
+	struct shk_answer *answer = shk_exchange_wait(x, reply_with_copy);
+
+	if (answer)
+		shk_service_ledger_backup(x->service, NULL, &caller, answer);
+}

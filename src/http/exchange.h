@@ -48,6 +48,7 @@ struct shk_reply {
 	bool dry_run;
 	bool close; /* the connection can't be used any further */
 	struct shk_buf body;
+	FILE *file; /* sent instead of body; closed with the exchange */
 };
 
 typedef void (*shk_finish)(struct shk_exchange *x, struct shk_answer *answer);

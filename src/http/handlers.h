@@ -79,6 +79,7 @@ void shk_handle_policy_validate(struct shk_exchange *x);
 /* admin_ledger.c */
 void shk_handle_ledger_verify(struct shk_exchange *x);
 void shk_handle_ledger_backup(struct shk_exchange *x);
+void shk_handle_ledger_download(struct shk_exchange *x);
 
 /* admin_events.c */
 void shk_handle_events(struct shk_exchange *x);

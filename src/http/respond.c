@@ -3,6 +3,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "followers.h"
 #include "router.h"
@@ -10,6 +12,8 @@
 #include "shikiri/base/clock.h"
 #include "shikiri/base/log.h"
 #include "shikiri/base/metrics.h"
+
+#define FILE_BLOCK_BYTES ((size_t)64 << 10)
 
 static void reply_released(void *context)
 {
@@ -89,10 +93,35 @@ static ssize_t go_on(void *context, uint64_t position, char *room, size_t size)
 	return (ssize_t)out->len; /* none: the connection is suspended */
 }
 
+/* A file may take any time, as long as the client keeps reading. */
+static ssize_t read_block(void *context, uint64_t position, char *block, size_t size)
+{
+	struct shk_exchange *x = context;
+	ssize_t n = pread(fileno(x->reply.file), block, size, (off_t)position);
+
+	if (n <= 0)
+		return MHD_CONTENT_READER_END_WITH_ERROR;
+	shk_conn_await(x->conn, SHK_CONN_REPLY);
+	x->reply_bytes += (size_t)n;
+	return n;
+}
+
+static struct MHD_Response *make_file_response(struct shk_exchange *x)
+{
+	struct stat info;
+
+	if (fstat(fileno(x->reply.file), &info) != 0)
+		return NULL;
+	return MHD_create_response_from_callback((uint64_t)info.st_size, FILE_BLOCK_BYTES,
+						 read_block, x, reply_released);
+}
+
 static struct MHD_Response *make_response(struct shk_exchange *x)
 {
 	struct shk_buf *body = &x->reply.body;
 
+	if (x->reply.file)
+		return make_file_response(x);
 	if (x->follower)
 		return MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, SHK_FOLLOWER_ROOM, go_on,
 							 x, reply_released);

@@ -53,6 +53,7 @@ const struct shk_response shk_responses[] = {
     {shk_handle_policy_validate, 200, {JSON}, "PolicyValidation"},
     {shk_handle_ledger_verify, 200, {JSON}, "LedgerVerification"},
     {shk_handle_ledger_backup, 200, {JSON}, "LedgerBackup"},
+    {shk_handle_ledger_download, 200, {"application/vnd.sqlite3"}, "File"},
     {shk_handle_events, 200, {"text/event-stream"}, "Text"},
     {shk_handle_usage, 200, {JSON}, "Usage"},
     {shk_handle_waste, 200, {JSON}, "Waste"},

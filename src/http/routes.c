@@ -186,6 +186,7 @@ const struct shk_route shk_routes[] = {
     READ("/ledger/verify", shk_handle_ledger_verify, NULL, LEDGER),
     WRITE("POST", "/ledger:backup", shk_handle_ledger_backup, NULL, SHK_BODY_JSON, 64 * KIB,
 	  LEDGER),
+    WRITE("POST", "/ledger:download", shk_handle_ledger_download, NULL, SHK_BODY_NONE, KIB, LEDGER),
 
     EMULATE("POST", "/emulate/pods", shk_handle_emulate_pod, SHK_BODY_JSON),
     EMULATE("DELETE", "/emulate/pods/{namespace}/{name}", shk_handle_emulate_pod_gone,

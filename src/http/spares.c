@@ -78,6 +78,8 @@ static void exchange_recycle(struct shk_exchange *x)
 	struct shk_buf body = x->body;
 	struct shk_buf reply = x->reply.body;
 
+	if (x->reply.file)
+		(void)fclose(x->reply.file); /* only read */
 	if (arena.used > LARGEST_KEPT)
 		shk_arena_fini(&arena);
 	else

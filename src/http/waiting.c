@@ -87,6 +87,8 @@ static void waiting_free(struct shk_waiting *waiting)
 	struct shk_gate *gate = waiting->gate;
 
 	shk_buf_fini(&waiting->answer.body);
+	if (waiting->answer.file)
+		(void)fclose(waiting->answer.file); /* only read */
 	free(waiting);
 	shk_gate_unref(gate);
 }

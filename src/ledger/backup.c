@@ -15,6 +15,7 @@
 #include "transfer.h"
 
 #define ROWS_PER_PAGE 4
+#define SPARE_BYTES   (INT64_C(16) << 20) /* for what the ledger writes meanwhile */
 
 struct shk_ledger_backup {
 	struct shk_ledger *ledger; /* NULL once it was closed, or the copy ended */
@@ -22,7 +23,7 @@ struct shk_ledger_backup {
 	sqlite3_backup *handle;  /* from SQLite */
 	struct shk_pg *snapshot; /* from PostgreSQL */
 	struct shk_transfer transfer;
-	struct shk_buf path;
+	struct shk_buf path; /* empty: the copy is temporary */
 	struct shk_buf part;
 	bool made; /* the part is ours to remove */
 	bool done;
@@ -46,6 +47,37 @@ static enum shk_status make_part(const char *part, struct shk_error *err)
 		    "%s: already exists; remove it if an interrupted backup left it", part);
 	if (fd < 0 || close(fd) != 0)
 		return shk_ledger_path_errno(part, errno, err);
+	return SHK_OK;
+}
+
+/* The ledger's lock protects the fixed name, so that the next copy replaces one that a crash left.
+ */
+static enum shk_status make_part_beside(struct shk_ledger *ledger, struct shk_buf *part,
+					struct shk_error *err)
+{
+	int64_t needed = shk_ledger_file_bytes(ledger) + shk_ledger_wal_bytes(ledger) + SPARE_BYTES;
+	int64_t free_bytes = 0;
+
+	shk_buf_printf(part, "%s.download.part", ledger->path);
+	(void)unlink(part->data); /* usually absent */
+	/* Binds fail on a full volume. If the file was removed, the copy is tried in any case. */
+	if (!shk_ledger_path_free(ledger->path, &free_bytes, err) && free_bytes < needed)
+		return shk_error_set(err, SHK_E_FULL,
+				     "the ledger's volume needs %lld MiB more free space",
+				     (long long)((needed - free_bytes) >> 20) + 1);
+	return make_part(part->data, err);
+}
+
+static enum shk_status make_temporary_part(struct shk_buf *part, struct shk_error *err)
+{
+	const char *directory = getenv("TMPDIR"); /* NOLINT(concurrency-mt-unsafe): never set */
+	int fd;
+
+	shk_buf_printf(part, "%s/shikiri-download-XXXXXX",
+		       directory && *directory ? directory : "/tmp");
+	fd = mkstemp(part->data);
+	if (fd < 0 || close(fd) != 0)
+		return shk_ledger_path_errno(part->data, errno, err);
 	return SHK_OK;
 }
 
@@ -109,16 +141,21 @@ enum shk_status shk_ledger_backup_new(struct shk_ledger *ledger, const char *pat
 		return status;
 	if (ledger->backup)
 		return shk_error_set(err, SHK_E_BUSY, "another backup is in progress");
-	if (exists(path))
+	if (path && exists(path))
 		return shk_error_set(err, SHK_E_CONFLICT, "%s: exists already", path);
 	backup = calloc(1, sizeof(*backup));
 	if (!backup)
 		abort();
 	backup->ledger = ledger;
 	ledger->backup = backup;
-	shk_buf_puts(&backup->path, path);
-	shk_buf_printf(&backup->part, "%s.part", path);
-	status = make_part(backup->part.data, err);
+	if (path) {
+		shk_buf_puts(&backup->path, path);
+		shk_buf_printf(&backup->part, "%s.part", path);
+		status = make_part(backup->part.data, err);
+	} else {
+		status = ledger->path ? make_part_beside(ledger, &backup->part, err)
+				      : make_temporary_part(&backup->part, err);
+	}
 	backup->made = status == SHK_OK;
 	if (status == SHK_OK)
 		status = open_part(backup, err);
@@ -154,6 +191,8 @@ static enum shk_status complete(struct shk_ledger_backup *backup, struct shk_err
 
 	if (rc != SQLITE_OK)
 		return shk_ledger_sql_error(NULL, rc, err);
+	if (!backup->path.data)
+		return SHK_OK;
 	if (exists(backup->path.data))
 		return shk_error_set(err, SHK_E_CONFLICT, "%s: exists already", backup->path.data);
 	if (rename(backup->part.data, backup->path.data) != 0)
@@ -215,6 +254,17 @@ enum shk_status shk_ledger_backup_step(struct shk_ledger_backup *backup, int pag
 	if (status == SHK_OK)
 		*ret_done = done;
 	return status;
+}
+
+enum shk_status shk_ledger_backup_read(const struct shk_ledger_backup *backup, FILE **ret_file,
+				       struct shk_error *err)
+{
+	FILE *file = fopen(backup->part.data, "rbe");
+
+	if (!file)
+		return shk_ledger_path_errno(backup->part.data, errno, err);
+	*ret_file = file;
+	return SHK_OK;
 }
 
 void shk_ledger_backup_detach(struct shk_ledger_backup *backup)

@@ -119,9 +119,12 @@ enum shk_status shk_job_backup(struct shk_job *job, struct shk_ledger *ledger, b
 		status = shk_ledger_backup_new(ledger, job->command->path, &job->backup, err);
 	if (!status)
 		status = shk_ledger_backup_step(job->backup, BACKUP_PAGES, ret_done, err);
-	if (!status && *ret_done)
-		write_backup(job->command->path, &job->command->result.body);
-	return status;
+	if (status || !*ret_done)
+		return status;
+	if (!job->command->path)
+		return shk_ledger_backup_read(job->backup, &job->command->result.file, err);
+	write_backup(job->command->path, &job->command->result.body);
+	return SHK_OK;
 }
 
 static void take_accounts(const struct shk_job *job, struct shk_usage *usage)

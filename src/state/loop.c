@@ -406,7 +406,7 @@ static void look_for_file(struct shk_loop *loop)
 	if (has_moved && !atomic_load(&loop->ledger_has_moved))
 		shk_log(SHK_LOG_ERROR,
 			"the ledger's file was removed or replaced: what is written now is lost at "
-			"the next start; save it with shikirictl ledger backup",
+			"the next start; save it with shikirictl ledger backup --to FILE",
 			"file", loop->options.ledger_path, NULL);
 	atomic_store(&loop->ledger_has_moved, has_moved);
 }

@@ -77,6 +77,7 @@ def test_unread_objects_are_shown_to_their_tenant(world, people):
 
 @pytest.mark.parametrize("method, path, verb, resource", [
     ("POST", "/nodes/cards-a:cordon-gpu", "update", "nodes"), ("POST", "/allocations/u:release", "update", "tenants"),
+    ("POST", "/ledger:download", "update", "ledgers"),
     ("POST", "/ledger:backup", "update", "ledgers"), ("POST", "/apply", "*", "*"), ("GET", "/export", "list", "*"),
     ("GET", "/tenants/vision/quota", "get", "quotas"), ("GET", "/nodes", "list", "nodes"),
     ("GET", "/policy", "list", "policies"), ("GET", "/doors", "list", "*"), ("GET", "/usage", "list", "tenants"),

@@ -70,7 +70,7 @@ def fits(document, path, method, response):
         return
     media_type = response.header("Content-Type").partition(";")[0]
     (schema,) = [one["schema"] for pattern, one in answer["content"].items() if fnmatch(media_type, pattern)]
-    body = response.json() if media_type.endswith("json") else response.text
+    body = response.json() if media_type.endswith("json") else response.body.decode(errors="replace")
     assert Schemas(document).faults(schema, body) == [], (method, path)
 
 
@@ -113,6 +113,7 @@ def test_successful_responses_are_described(make_daemon, document, tmp_path):
     call("post", API + "/dry-runs", pending)
     call("post", API + "/policy:validate", read[API + "/policy"])
     call("post", API + "/ledger:backup", {"path": str(tmp_path / "backup.db")})
+    call("post", API + "/ledger:download")
     call("put", API + "/policy", read[API + "/policy"])
     for path in ("/ui/session", API + "/grants/{grant}", API + "/emulate/pods/{namespace}/{name}"):
         call("delete", path)

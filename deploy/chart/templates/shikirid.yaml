@@ -57,6 +57,7 @@ spec:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
         {{- end }}
+        - {name: TMPDIR, value: /var/lib/shikiri}
         {{- include "shikiri.postgresqlEnv" $database | trim | nindent 8 }}
         {{- end }}
         ports:
@@ -102,7 +103,7 @@ spec:
           {{- include "shikiri.tlsVolume" (list . .Values.certificates.servingSecret) | nindent 10 }}
       - name: ledger
         {{- if $database.existingSecret }}
-        # For `shikirictl ledger backup`.
+        # Holds a backup while it is downloaded.
         emptyDir: {}
         {{- else }}
         persistentVolumeClaim:

@@ -151,7 +151,8 @@ void shk_service_emulate_node(struct shk_service *service, const char *name, str
 /* Full verification in slices between batches; body {"sound":bool,"findings":[],"rows":n,
  * "firstSeq":n,"lastSeq":n,"allocations":n}. */
 void shk_service_ledger_verify(struct shk_service *service, struct shk_answer *answer);
-/* Copy to a file on the daemon's machine; body {"path","bytes"}. */
+/* Copy to a file on the daemon's machine; body {"path","bytes"}. Without a path, the answer has the
+ * copy as its file. */
 void shk_service_ledger_backup(struct shk_service *service, const char *path,
 			       const struct shk_caller *caller, struct shk_answer *answer);
 

@@ -29,6 +29,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 
 #include "shikiri/base/arena.h"
 #include "shikiri/base/error.h"
@@ -303,13 +304,17 @@ void shk_ledger_verify_free(struct shk_ledger_verify *verify);
 /* A copy to a SQLite file, a few pages a step, outside of batches. The target must not
  * exist (CONFLICT): it is written as "<path>.part" (mode 0600) and renamed when complete and
  * synced. BUSY while another copy is under way. With SQLite, a rollback makes it begin anew;
- * with PostgreSQL, it is a snapshot as of the first step. */
+ * with PostgreSQL, it is a snapshot as of the first step. Without a path, the copy is a temporary
+ * file for _read: beside a ledger file (FULL unless it fits), and otherwise in $TMPDIR. */
 struct shk_ledger_backup; /* opaque */
 
 enum shk_status shk_ledger_backup_new(struct shk_ledger *ledger, const char *path,
 				      struct shk_ledger_backup **ret_backup,
 				      struct shk_error *err) SHK_MUST_CHECK;
 enum shk_status shk_ledger_backup_step(struct shk_ledger_backup *backup, int pages, bool *ret_done,
+				       struct shk_error *err) SHK_MUST_CHECK;
+/* Opens a complete temporary copy. The caller closes it, and may do so after _free. */
+enum shk_status shk_ledger_backup_read(const struct shk_ledger_backup *backup, FILE **ret_file,
 				       struct shk_error *err) SHK_MUST_CHECK;
 void shk_ledger_backup_free(struct shk_ledger_backup *backup); /* removes an unfinished copy */
 
