@@ -15,6 +15,7 @@
 
 #define MAX_NESTED_LISTS  4
 #define MAX_WARNING_BYTES 1024
+#define MAX_OBJECTS       ((size_t)1000000)
 
 /* Of what stands around the objects. Each has its own limits once it is read. */
 static const struct shk_scan_limits snapshot_limits = {
@@ -76,6 +77,13 @@ struct pile {
 	size_t cap;
 };
 
+/* What lets a read cost only as much as its own text, however many came before. */
+struct shk_cluster_index {
+	struct shk_map seen;
+	void *arrays[KIND_COUNT];
+	size_t caps[KIND_COUNT];
+};
+
 struct reader {
 	struct shk_arena *arena;
 	struct shk_error *err;
@@ -86,6 +94,8 @@ struct reader {
 	struct pile piles[KIND_COUNT];
 	struct shk_arena keys;
 	struct shk_map seen; /* "Pod vision/llm-0", "Pod UID ..." */
+	const struct shk_map *seen_earlier;
+	size_t n_objects;
 	const char *warning; /* in keys */
 };
 
@@ -156,6 +166,20 @@ static void *pile_push(struct pile *pile, size_t size)
 	return memset(pile->items + pile->n++ * size, 0, size);
 }
 
+static bool is_new(struct reader *r, const char *key)
+{
+	uint32_t unused;
+
+	return !shk_map_find(r->seen_earlier, key, &unused) && shk_map_add(&r->seen, key, 0);
+}
+
+static enum shk_status count_object(struct reader *r)
+{
+	if (++r->n_objects > MAX_OBJECTS)
+		return shk_error_set(r->err, SHK_E_LIMIT, "more than %zu objects", MAX_OBJECTS);
+	return SHK_OK;
+}
+
 static enum shk_status see_object(struct reader *r, enum kind kind, const char *namespace_,
 				  const char *name, const char *uid)
 {
@@ -164,12 +188,12 @@ static enum shk_status see_object(struct reader *r, enum kind kind, const char *
 	const char *key = shk_arena_printf(&r->keys, "%s %s%s%s", kind_name,
 					   namespace_ ? namespace_ : "", slash, name);
 
-	if (!shk_map_add(&r->seen, key, 0))
+	if (!is_new(r, key))
 		return shk_error_set(r->err, SHK_E_INPUT, "appears twice");
 	if (!uid)
 		return SHK_OK;
 	key = shk_arena_printf(&r->keys, "%s UID %s", kind_name, uid);
-	if (!shk_map_add(&r->seen, key, 0))
+	if (!is_new(r, key))
 		return shk_error_set(r->err, SHK_E_INPUT, "another %s has the same UID %s",
 				     kind_name, uid);
 	return SHK_OK;
@@ -399,8 +423,12 @@ static enum shk_status scan_items(struct reader *r, struct scanner *s, struct it
 		}
 
 		const char *start = s->at;
+		size_t tokens = s->tokens;
 
 		status = scan_head(r, s, NULL, &head);
+		s->tokens = tokens; /* they count as one object instead */
+		if (!status)
+			status = count_object(r);
 		items_push(ret_items, (struct item){.text = {start, (size_t)(s->at - start)},
 						    .kind = head.kind});
 	}
@@ -439,7 +467,7 @@ static enum shk_status scan_head(struct reader *r, struct scanner *s, struct ite
 	return SHK_OK;
 }
 
-static enum shk_status read_text_object(struct reader *r, struct shk_sv text, unsigned depth);
+static enum shk_status read_json(struct reader *r, struct shk_sv text, unsigned depth);
 
 static enum shk_status take_items(struct reader *r, const struct items *items, enum kind otherwise,
 				  unsigned depth)
@@ -453,7 +481,7 @@ static enum shk_status take_items(struct reader *r, const struct items *items, e
 			return shk_error_at(r->err, SHK_E_INPUT, "/items", "item %zu has no kind",
 					    i);
 		if (kind == KIND_LIST)
-			status = read_text_object(r, item->text, depth + 1);
+			status = read_json(r, item->text, depth + 1);
 		else if (kind != KIND_OTHER)
 			status = take_text(r, kind, item->text);
 		if (status)
@@ -462,30 +490,60 @@ static enum shk_status take_items(struct reader *r, const struct items *items, e
 	return SHK_OK;
 }
 
-/* A list, or one object of a kind we read. */
-static enum shk_status read_text_object(struct reader *r, struct shk_sv text, unsigned depth)
+/* The scanner's next value: a list, or one object of a kind we read. */
+static enum shk_status scan_object(struct reader *r, struct scanner *s, struct items *ret_items,
+				   struct head *ret_head)
+{
+	s->tokens = 0;
+	if (scanner_peek(s) != '{')
+		return shk_error_set(r->err, SHK_E_INPUT, "not an object");
+	return scan_head(r, s, ret_items, ret_head);
+}
+
+static enum shk_status take_scanned(struct reader *r, struct shk_sv text, struct head head,
+				    const struct items *items, unsigned depth)
+{
+	if (head.kind == KIND_ABSENT)
+		return shk_error_at(r->err, SHK_E_INPUT, "/kind", "missing");
+	if (head.kind == KIND_LIST)
+		return take_items(r, items, head.item_kind, depth);
+	return head.kind == KIND_OTHER ? SHK_OK : take_text(r, head.kind, text);
+}
+
+static enum shk_status read_yaml(struct reader *r);
+
+/* One value, or several as consecutive kubectl calls print them. */
+static enum shk_status read_json(struct reader *r, struct shk_sv text, unsigned depth)
 {
 	struct items items = {0};
-	struct head head = {0};
 	struct scanner s;
 	enum shk_status status = scanner_init(&s, text, &snapshot_limits, r->err);
 
 	if (!status && depth > MAX_NESTED_LISTS)
 		status = shk_error_set(r->err, SHK_E_LIMIT, "lists nested more than %d deep",
 				       MAX_NESTED_LISTS);
-	if (!status && scanner_peek(&s) != '{')
-		status = shk_error_set(r->err, SHK_E_INPUT, "not an object");
-	if (!status)
-		status = scan_head(r, &s, &items, &head);
-	if (!status)
-		status = scanner_end(&s);
+	for (char next = '{'; !status && next == '{';) {
+		const char *start = s.at;
+		struct head head = {0};
+
+		items.n = 0;
+		status = scan_object(r, &s, &items, &head);
+		const struct shk_sv value = {start, (size_t)(s.at - start)};
+
+		next = scanner_peek(&s);
+		if (!status && start == r->text.data && (next == '-' || next == '#')) {
+			r->n_objects = 0;
+			status = read_yaml(r); /* "---" or a comment follows the first document */
+			break;
+		}
+		if (!status && next != '{')
+			status = scanner_end(&s);
+		if (!status)
+			status = take_scanned(r, value, head, &items, depth);
+		if (!status && head.kind != KIND_LIST)
+			status = count_object(r);
+	}
 	scanner_fini(&s);
-	if (!status && head.kind == KIND_ABSENT)
-		status = shk_error_at(r->err, SHK_E_INPUT, "/kind", "missing");
-	if (!status && head.kind == KIND_LIST)
-		status = take_items(r, &items, head.item_kind, depth);
-	else if (!status && head.kind != KIND_OTHER)
-		status = take_text(r, head.kind, text);
 	free(items.items);
 	return status;
 }
@@ -511,7 +569,7 @@ static enum shk_status take_document(struct reader *r, const json_t *tree, enum 
 	if (head.kind == KIND_ABSENT)
 		return shk_error_at(r->err, SHK_E_INPUT, "/kind", "missing");
 	if (head.kind != KIND_LIST)
-		return take_tree(r, head.kind, tree);
+		return count_object(r) ? r->err->status : take_tree(r, head.kind, tree);
 	if (depth > MAX_NESTED_LISTS)
 		return shk_error_set(r->err, SHK_E_LIMIT, "lists nested more than %d deep",
 				     MAX_NESTED_LISTS);
@@ -529,77 +587,53 @@ static enum shk_status take_document(struct reader *r, const json_t *tree, enum 
 	return SHK_OK;
 }
 
-static enum shk_status read_yaml(struct reader *r, struct shk_sv text)
+static enum shk_status take_streamed(void *context, const struct tree_object *object)
 {
-	json_t *documents;
-	enum shk_status status = tree_parse_yaml(text, YAML_KUBECTL, &documents, r->err);
+	struct reader *r = context;
+	struct head list = {.kind = KIND_LIST};
 
-	if (status)
-		return status;
-	for (size_t i = 0; !status && i < json_array_size(documents); i++) {
-		if (take_document(r, json_array_get(documents, i), KIND_ABSENT, 0))
-			status =
-			    tree_add_line(r->err, text, tree_line_of(text, i, r->place.pointer));
-	}
-	json_decref(documents);
-	return status;
+	if (object->is_item)
+		list = make_head(r, object->list_kind, object->list_api_version, KIND_ABSENT);
+	if (list.kind != KIND_LIST ||
+	    !take_document(r, object->value, list.item_kind, object->is_item))
+		return SHK_OK;
+	if (object->is_item)
+		(void)shk_error_under(&r->place, "/items/%zu", object->item);
+
+	size_t line = tree_line_of(r->text, object->document, r->place.pointer);
+
+	/* A pointer cannot lead into the second of two Lists in one document. */
+	return tree_add_line(r->err, r->text, line > object->line ? line : object->line);
+}
+
+static enum shk_status read_yaml(struct reader *r)
+{
+	if (r->text.len > snapshot_limits.max_bytes)
+		return shk_error_set(r->err, SHK_E_LIMIT, "more than %zu bytes",
+				     snapshot_limits.max_bytes);
+	return tree_stream_yaml(r->text, take_streamed, r, r->err);
 }
 
 /* --- the whole ---------------------------------------------------------------------------- */
 
-static void see_earlier_devices(struct reader *r, const struct shk_cluster *cluster)
-{
-	for (size_t i = 0; i < cluster->n_device_classes; i++)
-		(void)see_object(r, KIND_DEVICE_CLASS, NULL, cluster->device_classes[i].name, NULL);
-	for (size_t i = 0; i < cluster->n_slices; i++)
-		(void)see_object(r, KIND_SLICE, NULL, cluster->slices[i].name, NULL);
-	for (size_t i = 0; i < cluster->n_claims; i++)
-		(void)see_object(r, KIND_CLAIM, cluster->claims[i].namespace_,
-				 cluster->claims[i].name, NULL);
-}
-
-/* What earlier files brought counts as seen; it was checked when it was read. */
-static void see_earlier(struct reader *r, const struct shk_cluster *cluster)
-{
-	for (size_t i = 0; i < cluster->n_pods; i++) {
-		const struct shk_pod *pod = &cluster->pods[i];
-
-		(void)see_object(r, KIND_POD, pod->namespace_, pod->name, pod->uid);
-	}
-	for (size_t i = 0; i < cluster->n_nodes; i++)
-		(void)see_object(r, KIND_NODE, NULL, cluster->nodes[i].name, cluster->nodes[i].uid);
-	for (size_t i = 0; i < cluster->n_namespaces; i++)
-		(void)see_object(r, KIND_NAMESPACE, NULL, cluster->namespaces[i].name, NULL);
-	for (size_t i = 0; i < cluster->n_priority_classes; i++)
-		(void)see_object(r, KIND_PRIORITY_CLASS, NULL, cluster->priority_classes[i].name,
-				 NULL);
-	for (size_t i = 0; i < cluster->n_resource_quotas; i++) {
-		const struct shk_resource_quota *quota = &cluster->resource_quotas[i];
-
-		(void)see_object(r, KIND_RESOURCE_QUOTA, quota->namespace_, quota->name, NULL);
-	}
-	for (size_t i = 0; i < cluster->n_budgets; i++)
-		(void)see_object(r, KIND_BUDGET, cluster->budgets[i].namespace_,
-				 cluster->budgets[i].name, NULL);
-	see_earlier_devices(r, cluster);
-}
-
 /* The earlier items and the new ones as one array. */
-static const void *joined(struct reader *r, enum kind kind, const void *earlier, size_t *n)
+static const void *joined(struct reader *r, struct shk_cluster_index *index, enum kind kind,
+			  const void *earlier, size_t *n)
 {
 	const struct pile *pile = &r->piles[kind];
 	size_t size = kind_rows[kind].size;
 
 	if (pile->n == 0)
 		return earlier;
-
-	char *items = shk_arena_array(r->arena, *n + pile->n, size);
-
-	if (*n > 0)
-		memcpy(items, earlier, *n * size);
-	memcpy(items + *n * size, pile->items, pile->n * size);
+	if (earlier != index->arrays[kind] || *n + pile->n > index->caps[kind]) {
+		index->caps[kind] = 2 * *n + pile->n;
+		index->arrays[kind] = shk_arena_array(r->arena, index->caps[kind], size);
+		if (*n > 0)
+			memcpy(index->arrays[kind], earlier, *n * size);
+	}
+	memcpy((char *)index->arrays[kind] + *n * size, pile->items, pile->n * size);
 	*n += pile->n;
-	return items;
+	return index->arrays[kind];
 }
 
 static int compare_device_classes(const void *a, const void *b)
@@ -608,45 +642,52 @@ static int compare_device_classes(const void *a, const void *b)
 		      ((const struct shk_device_class *)b)->name);
 }
 
-/* As policies have them. */
-static void sort_device_classes(struct reader *r, struct shk_cluster *cluster, const void *all)
+static struct shk_cluster_index *update_index(struct reader *r, struct shk_cluster_index *index)
 {
-	size_t n = cluster->n_device_classes;
-	struct shk_device_class *classes = SHK_NEW_ARRAY(r->arena, n, struct shk_device_class);
-
-	if (n > 0)
-		memcpy(classes, all, n * sizeof *classes);
-	shk_sort(classes, n, n, sizeof *classes, compare_device_classes);
-	cluster->device_classes = classes;
+	if (!index) {
+		index = SHK_NEW(r->arena, struct shk_cluster_index);
+		shk_map_init(&index->seen, r->arena, r->seen.n);
+	}
+	for (size_t i = 0; i < r->seen.n_slots; i++) {
+		if (r->seen.slots[i].key)
+			(void)shk_map_add(&index->seen,
+					  shk_arena_strdup(r->arena, r->seen.slots[i].key), 0);
+	}
+	return index;
 }
 
-static void join(struct reader *r, struct shk_cluster *cluster)
+static void join(struct reader *r, struct shk_cluster *c)
 {
-	cluster->warning = shk_arena_strdup(r->arena, r->warning);
-	cluster->pods = joined(r, KIND_POD, cluster->pods, &cluster->n_pods);
-	cluster->nodes = joined(r, KIND_NODE, cluster->nodes, &cluster->n_nodes);
-	cluster->namespaces =
-	    joined(r, KIND_NAMESPACE, cluster->namespaces, &cluster->n_namespaces);
-	cluster->priority_classes =
-	    joined(r, KIND_PRIORITY_CLASS, cluster->priority_classes, &cluster->n_priority_classes);
-	cluster->resource_quotas =
-	    joined(r, KIND_RESOURCE_QUOTA, cluster->resource_quotas, &cluster->n_resource_quotas);
-	cluster->budgets = joined(r, KIND_BUDGET, cluster->budgets, &cluster->n_budgets);
-	sort_device_classes(
-	    r, cluster,
-	    joined(r, KIND_DEVICE_CLASS, cluster->device_classes, &cluster->n_device_classes));
-	cluster->slices = joined(r, KIND_SLICE, cluster->slices, &cluster->n_slices);
-	cluster->claims = joined(r, KIND_CLAIM, cluster->claims, &cluster->n_claims);
+	struct shk_cluster_index *index = update_index(r, c->index);
+
+	c->index = index;
+	c->warning = shk_arena_strdup(r->arena, r->warning);
+	c->pods = joined(r, index, KIND_POD, c->pods, &c->n_pods);
+	c->nodes = joined(r, index, KIND_NODE, c->nodes, &c->n_nodes);
+	c->namespaces = joined(r, index, KIND_NAMESPACE, c->namespaces, &c->n_namespaces);
+	c->priority_classes =
+	    joined(r, index, KIND_PRIORITY_CLASS, c->priority_classes, &c->n_priority_classes);
+	c->resource_quotas =
+	    joined(r, index, KIND_RESOURCE_QUOTA, c->resource_quotas, &c->n_resource_quotas);
+	c->budgets = joined(r, index, KIND_BUDGET, c->budgets, &c->n_budgets);
+	c->device_classes =
+	    joined(r, index, KIND_DEVICE_CLASS, c->device_classes, &c->n_device_classes);
+	c->slices = joined(r, index, KIND_SLICE, c->slices, &c->n_slices);
+	c->claims = joined(r, index, KIND_CLAIM, c->claims, &c->n_claims);
+	if (r->piles[KIND_DEVICE_CLASS].n > 0) /* as policies have them */
+		shk_sort(index->arrays[KIND_DEVICE_CLASS], c->n_device_classes, c->n_device_classes,
+			 sizeof *c->device_classes, compare_device_classes);
 }
 
 static enum shk_status read_snapshot(struct reader *r, struct shk_cluster *cluster)
 {
+	static const struct shk_map nothing;
+
 	shk_arena_init(&r->keys, 0);
 	shk_map_init(&r->seen, &r->keys, 0);
-	see_earlier(r, cluster);
+	r->seen_earlier = cluster->index ? &cluster->index->seen : &nothing;
 
-	enum shk_status status =
-	    tree_is_json(r->text) ? read_text_object(r, r->text, 0) : read_yaml(r, r->text);
+	enum shk_status status = tree_is_json(r->text) ? read_json(r, r->text, 0) : read_yaml(r);
 
 	if (!status)
 		join(r, cluster);

@@ -1,8 +1,10 @@
 /* locate.c - finds the line of a JSON pointer in YAML or JSON text.
  *
- * Trees keep no positions, so the text is parsed a second time, and only after an error. */
+ * Trees keep no positions, so the text is parsed a second time, and only after an error. The same
+ * cursor finds the kind of a List ahead of its items. */
 #include "tree.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,12 +14,13 @@
 struct cursor {
 	yaml_parser_t parser;
 	yaml_event_t event; /* YAML_NO_EVENT after the end or an error */
+	bool is_too_deep;   /* libyaml's time per token grows with the depth */
 };
 
 static void advance(struct cursor *c)
 {
 	yaml_event_delete(&c->event);
-	if (!yaml_parser_parse(&c->parser, &c->event))
+	if (c->is_too_deep || !yaml_parser_parse(&c->parser, &c->event))
 		c->event = (yaml_event_t){.type = YAML_NO_EVENT};
 }
 
@@ -35,6 +38,7 @@ static void skip_node(struct cursor *c)
 		depth += c->event.type == YAML_MAPPING_START_EVENT ||
 			 c->event.type == YAML_SEQUENCE_START_EVENT;
 		depth -= at_end(c);
+		c->is_too_deep |= depth > SCANNER_MAX_DEPTH;
 		advance(c);
 	} while (depth > 0);
 }
@@ -45,18 +49,23 @@ static const char *scalar_at(const struct cursor *c)
 	return c->event.type == YAML_SCALAR_EVENT ? (const char *)c->event.data.scalar.value : NULL;
 }
 
-/* Empty documents do not count, as in tree_parse_yaml. */
-static bool find_document(struct cursor *c, size_t index)
+static bool at_null(const struct cursor *c)
 {
 	int64_t integer;
 	double real;
 
+	return scalar_at(c) &&
+	       yaml_scalar_read(shk_sv(scalar_at(c)), &integer, &real) == YAML_SCALAR_NULL;
+}
+
+/* Empty documents do not count, as in tree_parse_yaml. */
+static bool find_document(struct cursor *c, size_t index)
+{
 	for (advance(c); c->event.type != YAML_NO_EVENT; advance(c)) {
 		if (c->event.type != YAML_DOCUMENT_START_EVENT)
 			continue;
 		advance(c);
-		if (scalar_at(c) &&
-		    yaml_scalar_read(shk_sv(scalar_at(c)), &integer, &real) == YAML_SCALAR_NULL)
+		if (at_null(c))
 			continue;
 		if (index-- == 0)
 			return true;
@@ -120,6 +129,80 @@ size_t tree_line_of(struct shk_sv text, size_t document, const char *pointer)
 	yaml_event_delete(&c.event);
 	yaml_parser_delete(&c.parser);
 	return line;
+}
+
+struct yaml_lookahead {
+	struct yaml_input input;
+	struct cursor cursor;
+	size_t document;
+	struct yaml_head head;
+};
+
+struct yaml_lookahead *yaml_lookahead_new(struct shk_sv text)
+{
+	struct yaml_lookahead *ahead = calloc(1, sizeof *ahead);
+
+	if (!ahead || !yaml_parser_initialize(&ahead->cursor.parser))
+		abort();
+	ahead->input.text = text;
+	yaml_input_attach(&ahead->input, &ahead->cursor.parser);
+	return ahead;
+}
+
+void yaml_lookahead_free(struct yaml_lookahead *ahead)
+{
+	if (!ahead)
+		return;
+	yaml_event_delete(&ahead->cursor.event);
+	yaml_parser_delete(&ahead->cursor.parser);
+	free(ahead);
+}
+
+/* Moves to the first key of a later document. */
+static void enter_document(struct yaml_lookahead *ahead, size_t document)
+{
+	struct cursor *c = &ahead->cursor;
+
+	do {
+		advance(c);
+		ahead->document += c->event.type == YAML_DOCUMENT_START_EVENT;
+	} while (ahead->document < document && c->event.type != YAML_NO_EVENT);
+	advance(c);
+	advance(c);
+	ahead->head = (struct yaml_head){0};
+}
+
+/* Lists that were concatenated without "---" repeat these keys in one document, so the search stops
+ * when it has seen each once. */
+const struct yaml_head *yaml_lookahead_head(struct yaml_lookahead *ahead, size_t document)
+{
+	struct cursor *c = &ahead->cursor;
+	struct yaml_head *head = &ahead->head;
+	bool has_items = false;
+	bool has_kind = false;
+	bool has_version = false;
+
+	if (ahead->document < document)
+		enter_document(ahead, document);
+	while (!at_end(c) && !(has_items && has_kind && has_version)) {
+		const char *key = scalar_at(c);
+		bool is_kind = shk_str_equals(key, "kind");
+		bool is_version = shk_str_equals(key, "apiVersion");
+
+		has_items |= shk_str_equals(key, "items");
+		has_kind |= is_kind;
+		has_version |= is_version;
+		head->has_aliases |= c->event.type == YAML_ALIAS_EVENT || shk_str_equals(key, "<<");
+		skip_node(c);
+		if ((is_kind || is_version) && scalar_at(c) && !at_null(c))
+			(void)snprintf(is_kind ? head->kind : head->api_version, sizeof head->kind,
+				       "%s", scalar_at(c));
+		head->has_aliases |= (is_kind || is_version) && c->event.type == YAML_ALIAS_EVENT;
+		skip_node(c);
+	}
+	if (c->parser.error == YAML_MEMORY_ERROR)
+		abort(); /* a List without its kind would be dropped */
+	return head;
 }
 
 size_t tree_line_at(struct shk_sv text, size_t offset)

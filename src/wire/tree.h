@@ -44,6 +44,24 @@ extern const struct shk_scan_limits tree_manifest_limits;
 enum shk_status tree_parse_yaml(struct shk_sv text, enum yaml_dialect dialect, json_t **ret_list,
 				struct shk_error *err) SHK_MUST_CHECK;
 
+/* A document, or an item of the List that a document is. */
+struct tree_object {
+	const json_t *value;
+	size_t document; /* as for tree_line_of */
+	size_t line;     /* where an item begins, else 0 */
+	bool is_item;
+	size_t item;
+	struct shk_sv list_kind; /* these two are of an item's document; no data if it has none */
+	struct shk_sv list_api_version;
+};
+
+typedef enum shk_status tree_object_fn(void *context, const struct tree_object *object);
+
+/* Reads YAML_KUBECTL of any length, and holds one object at a time: tree_manifest_limits apply to
+ * each. A List follows its items, and is then empty. If take fails, it has filled err. */
+enum shk_status tree_stream_yaml(struct shk_sv text, tree_object_fn *take, void *context,
+				 struct shk_error *err) SHK_MUST_CHECK;
+
 /* JSON when it begins like an object or a list of JSON, else YAML. The limits are for JSON; YAML
  * has its own. A list of documents either way. */
 bool tree_is_json(struct shk_sv text);

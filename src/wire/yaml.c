@@ -16,6 +16,13 @@
 
 #define MAX_DEPTH 64
 
+/* In a stream, anchors outlive their object and aliases may refer to any earlier one. These bound
+ * the memory of the former, and keep the cost of the latter linear in the length of the text. */
+#define MAX_ANCHORED_TOKENS    ((size_t)2000000)
+#define ALIAS_TOKENS_PER_BYTE  ((size_t)8)
+#define ALIAS_BYTES_PER_BYTE   ((size_t)64)
+#define MAX_ALIAS_SCALED_BYTES ((size_t)4 << 20)
+
 /* The size of a node with its aliases expanded. Aliases share nodes, but whoever walks or prints
  * the tree pays for every use, so the limits apply to this size. */
 struct extent {
@@ -38,17 +45,31 @@ struct frame {
 	unsigned depth;      /* of its deepest value */
 };
 
+/* Where objects go that are not kept. */
+struct stream {
+	tree_object_fn *take;
+	void *context;
+	struct yaml_lookahead *ahead;
+	size_t n_documents;      /* that have ended, with the empty ones */
+	struct tree_object next; /* is_item: frames[1] is the items of a List */
+	json_t *document; /* owned; waits for its end, where a syntax error is the better message */
+	struct extent aliased; /* by all aliases */
+};
+
 struct reader {
 	yaml_parser_t parser;
 	struct shk_sv text;
 	bool is_strict; /* no anchors, merge keys, tags or duplicate keys */
 	const struct shk_scan_limits *limits;
-	struct shk_arena keys;
+	struct shk_arena keys; /* of the object being read */
 	struct shk_error *err;
-	json_t *documents;
+	json_t *documents; /* either this or stream is NULL */
+	struct stream *stream;
 	struct frame frames[MAX_DEPTH];
 	unsigned depth;
 	struct extent total;
+	struct shk_arena anchor_arena;
+	size_t anchored_tokens;
 	struct shk_map anchor_index;
 	struct anchor *anchors;
 	size_t n_anchors;
@@ -133,12 +154,16 @@ static void set_anchor(struct reader *r, const char *name, json_t *value, struct
 		return;
 	if (shk_map_find(&r->anchor_index, name, &index)) {
 		json_decref(r->anchors[index].value);
+		r->anchored_tokens -= r->anchors[index].extent.tokens;
 	} else {
-		(void)shk_map_add(&r->anchor_index, shk_arena_strdup(&r->keys, name), index);
-		r->anchors = shk_arena_grow(&r->keys, r->anchors, r->n_anchors++, &r->cap_anchors,
-					    sizeof *r->anchors);
+		r->anchored_tokens++;
+		(void)shk_map_add(&r->anchor_index, shk_arena_strdup(&r->anchor_arena, name),
+				  index);
+		r->anchors = shk_arena_grow(&r->anchor_arena, r->anchors, r->n_anchors++,
+					    &r->cap_anchors, sizeof *r->anchors);
 	}
 	r->anchors[index] = (struct anchor){json_incref(value), extent};
+	r->anchored_tokens += extent.tokens;
 }
 
 /* As in kubectl, a merge overrides the keys before it, and the first object of a list wins. */
@@ -171,6 +196,62 @@ static enum shk_status add_member(struct reader *r, struct frame *frame, json_t 
 	return SHK_OK;
 }
 
+/* Whether the next value is an item of a List that is being streamed. */
+static bool is_at_item(const struct reader *r)
+{
+	return r->stream && r->stream->next.is_item && r->depth == 2;
+}
+
+/* The object then no longer counts against the limits. */
+static enum shk_status hand_over(struct reader *r, const json_t *value)
+{
+	struct tree_object *object = &r->stream->next;
+
+	object->value = value;
+	if (!object->is_item)
+		object->line = 0;
+	enum shk_status status = r->stream->take(r->stream->context, object);
+
+	if (object->is_item)
+		object->item++;
+	else
+		object->document++;
+	r->total = object->is_item ? top(r)->start : (struct extent){0};
+	shk_arena_reset(&r->keys);
+	return status;
+}
+
+static enum shk_status end_document(struct reader *r)
+{
+	struct stream *stream = r->stream;
+	enum shk_status status = stream->document ? hand_over(r, stream->document) : SHK_OK;
+
+	json_decref(stream->document);
+	stream->document = NULL;
+	stream->next.item = 0;
+	stream->n_documents++;
+	return status;
+}
+
+/* Called for a sequence that has just been opened. */
+static void stream_if_items(struct reader *r)
+{
+	struct frame *root = &r->frames[0];
+	struct stream *stream = r->stream;
+
+	if (!stream || r->depth != 2 || !shk_str_equals(root->key, "items"))
+		return;
+	const struct yaml_head *head = yaml_lookahead_head(stream->ahead, stream->n_documents + 1);
+
+	if (root->anchor || top(r)->anchor || head->has_aliases ||
+	    (head->kind[0] && !shk_str_ends(head->kind, "List")))
+		return;
+	root->key = "items"; /* outlives r->keys */
+	stream->next.is_item = true;
+	stream->next.list_kind = shk_sv(head->kind[0] ? head->kind : NULL);
+	stream->next.list_api_version = shk_sv(head->api_version[0] ? head->api_version : NULL);
+}
+
 /* Takes value, also when it fails. NULL is the library's failed allocation. */
 static enum shk_status add(struct reader *r, json_t *value, unsigned depth, size_t line)
 {
@@ -183,7 +264,11 @@ static enum shk_status add(struct reader *r, json_t *value, unsigned depth, size
 		return SHK_OK; /* an empty document */
 	if (frame && depth > frame->depth)
 		frame->depth = depth;
-	if (frame && json_is_object(frame->container))
+	if (r->stream && !frame)
+		r->stream->document = json_incref(value);
+	else if (is_at_item(r))
+		status = hand_over(r, value);
+	else if (frame && json_is_object(frame->container))
 		status = add_member(r, frame, value, line);
 	else if (json_array_append(frame ? frame->container : r->documents, value) != 0)
 		status = tree_no_memory(r->err);
@@ -216,6 +301,8 @@ static enum shk_status open_container(struct reader *r, const yaml_event_t *even
 	    .anchor = shk_arena_strdup(&r->keys, anchor),
 	    .start = r->total,
 	};
+	if (is_list)
+		stream_if_items(r);
 	return SHK_OK;
 }
 
@@ -228,6 +315,8 @@ static enum shk_status close_container(struct reader *r, size_t line)
 	    .depth = frame->depth + 1,
 	};
 
+	if (r->stream && r->depth == 1)
+		r->stream->next.is_item = false;
 	set_anchor(r, frame->anchor, frame->container, extent);
 	return add(r, frame->container, extent.depth, line);
 }
@@ -250,6 +339,17 @@ static enum shk_status take_key(struct reader *r, struct shk_sv text, bool is_pl
 	return SHK_OK;
 }
 
+static bool stream_allows_alias(struct reader *r, const struct extent *extent)
+{
+	struct extent *aliased = &r->stream->aliased;
+	size_t len = r->text.len < MAX_ALIAS_SCALED_BYTES ? r->text.len : MAX_ALIAS_SCALED_BYTES;
+
+	aliased->tokens += extent->tokens;
+	aliased->bytes += extent->bytes;
+	return aliased->tokens <= r->limits->max_tokens + ALIAS_TOKENS_PER_BYTE * len &&
+	       aliased->bytes <= r->limits->max_bytes + ALIAS_BYTES_PER_BYTE * len;
+}
+
 static enum shk_status take_alias(struct reader *r, const char *name, size_t line)
 {
 	uint32_t index;
@@ -270,6 +370,8 @@ static enum shk_status take_alias(struct reader *r, const char *name, size_t lin
 	if (r->total.bytes > r->limits->max_bytes)
 		return fail(r, SHK_E_LIMIT, line, "aliases expand past the limit of %zu bytes",
 			    r->limits->max_bytes);
+	if (r->stream && !stream_allows_alias(r, &anchor->extent))
+		return fail(r, SHK_E_LIMIT, line, "aliases expand the file too much; use JSON");
 	if (r->depth + anchor->extent.depth > MAX_DEPTH)
 		return fail(r, SHK_E_LIMIT, line, "nested more than %d deep", MAX_DEPTH);
 	if (!expects_key(r))
@@ -384,6 +486,12 @@ static enum shk_status take_event(struct reader *r, const yaml_event_t *event)
 	if (r->total.tokens++ >= r->limits->max_tokens)
 		return shk_error_set(r->err, SHK_E_LIMIT, "more than %zu values and keys",
 				     r->limits->max_tokens);
+	if (r->stream && r->anchored_tokens > MAX_ANCHORED_TOKENS)
+		return fail(r, SHK_E_LIMIT, line,
+			    "anchors hold more than %zu values and keys; use JSON",
+			    MAX_ANCHORED_TOKENS);
+	if (is_at_item(r))
+		r->stream->next.line = line + 1;
 
 	switch (event->type) {
 	case YAML_SCALAR_EVENT:
@@ -399,10 +507,11 @@ static enum shk_status take_event(struct reader *r, const yaml_event_t *event)
 	case YAML_STREAM_END_EVENT:
 		r->is_done = true;
 		return SHK_OK;
+	case YAML_DOCUMENT_END_EVENT:
+		return r->stream ? end_document(r) : SHK_OK;
 	case YAML_NO_EVENT:
 	case YAML_STREAM_START_EVENT:
 	case YAML_DOCUMENT_START_EVENT:
-	case YAML_DOCUMENT_END_EVENT:
 		break;
 	}
 	return SHK_OK;
@@ -449,34 +558,59 @@ static enum shk_status read_stream(struct reader *r)
 	return SHK_OK;
 }
 
+static enum shk_status parse(struct reader *r)
+{
+	struct yaml_input input = {.text = r->text};
+
+	if (!yaml_parser_initialize(&r->parser))
+		return tree_no_memory(r->err);
+	yaml_input_attach(&input, &r->parser);
+	shk_arena_init(&r->keys, 0);
+	shk_arena_init(&r->anchor_arena, 0);
+	shk_map_init(&r->anchor_index, &r->anchor_arena, 0);
+
+	enum shk_status status = read_stream(r);
+
+	for (unsigned i = 0; i < r->depth; i++)
+		json_decref(r->frames[i].container);
+	for (size_t i = 0; i < r->n_anchors; i++)
+		json_decref(r->anchors[i].value);
+	shk_arena_fini(&r->keys);
+	shk_arena_fini(&r->anchor_arena);
+	yaml_parser_delete(&r->parser);
+	return status;
+}
+
 enum shk_status tree_parse_yaml(struct shk_sv text, enum yaml_dialect dialect, json_t **ret_list,
 				struct shk_error *err)
 {
-	struct yaml_input input = {.text = text};
 	struct reader r = {.text = text, .is_strict = dialect == YAML_STRICT, .err = err};
 
 	r.limits = r.is_strict ? &shk_scan_document : &tree_manifest_limits;
 	if (text.len > r.limits->max_bytes)
 		return shk_error_set(err, SHK_E_LIMIT, "more than %zu bytes of YAML",
 				     r.limits->max_bytes);
-	if (!yaml_parser_initialize(&r.parser))
-		return tree_no_memory(err);
-	yaml_input_attach(&input, &r.parser);
-	shk_arena_init(&r.keys, 0);
-	shk_map_init(&r.anchor_index, &r.keys, 0);
 	r.documents = json_array();
 
-	enum shk_status status = r.documents ? read_stream(&r) : tree_no_memory(err);
+	enum shk_status status = r.documents ? parse(&r) : tree_no_memory(err);
 
 	if (status)
 		json_decref(r.documents);
 	else
 		*ret_list = r.documents;
-	for (unsigned i = 0; i < r.depth; i++)
-		json_decref(r.frames[i].container);
-	for (size_t i = 0; i < r.n_anchors; i++)
-		json_decref(r.anchors[i].value);
-	shk_arena_fini(&r.keys);
-	yaml_parser_delete(&r.parser);
+	return status;
+}
+
+enum shk_status tree_stream_yaml(struct shk_sv text, tree_object_fn *take, void *context,
+				 struct shk_error *err)
+{
+	struct stream stream = {
+	    .take = take, .context = context, .ahead = yaml_lookahead_new(text)};
+	struct reader r = {
+	    .text = text, .limits = &tree_manifest_limits, .err = err, .stream = &stream};
+	enum shk_status status = parse(&r);
+
+	json_decref(stream.document);
+	yaml_lookahead_free(stream.ahead);
 	return status;
 }

@@ -64,18 +64,19 @@ struct shk_cluster {
 	size_t n_slices;
 	const struct shk_resource_claim *claims;
 	size_t n_claims;
-	const char *warning; /* names the kinds that the last read skipped; or NULL */
+	const char *warning;             /* names the kinds that the last read skipped; or NULL */
+	struct shk_cluster_index *index; /* private to the reader */
 };
 
-/* Reads a snapshot: a List (also PodList, NodeList, ...; nested Lists; several YAML documents) of
- * at most 256 MiB of JSON or 16 MiB of YAML. Items are decoded one by one, so that the file never
- * becomes one tree. Several calls on one cluster merge; an object that is there already
- * (kind, namespace, name) is an error, as are two pods or nodes with one uid. Pods need uid, name
- * and namespace; nodes a name. A file without nodes is fine here: the caller checks the whole.
- * JSON is what begins like a JSON object or list; all else is YAML. One object of a kind that is
- * read is fine without a List around it. An item's own kind and apiVersion decide; items of typed
- * lists need none. The pointer of an error in an item is "Pod vision/llm-0: /spec/priority", of
- * bad text "line 3 column 17". On an error cluster is as it was. */
+/* Reads a snapshot: a List (also PodList, NodeList, ...; nested Lists; several JSON values or YAML
+ * documents) of at most 256 MiB and a million objects. Items are decoded one by one, so that the
+ * file never becomes one tree. Several calls on one cluster and arena merge; an object that is
+ * there already (kind, namespace, name) is an error, as are two pods or nodes with one uid. Pods
+ * need uid, name and namespace; nodes a name. A file without nodes is fine here: the caller checks
+ * the whole. JSON is what begins like a JSON object or list; all else is YAML. One object of a kind
+ * that is read is fine without a List around it. An item's own kind and apiVersion decide; items of
+ * typed lists need none. The pointer of an error in an item is "Pod vision/llm-0: /spec/priority",
+ * of bad text "line 3 column 17". On an error cluster is as it was. */
 enum shk_status shk_cluster_read(struct shk_sv text, struct shk_arena *arena,
 				 struct shk_cluster *cluster, struct shk_error *err) SHK_MUST_CHECK;
 /* The same for ResourceQuotas alone, which may be among manifests. default_namespace is for those

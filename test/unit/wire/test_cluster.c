@@ -264,6 +264,10 @@ static void test_refusals(void **state)
 	    {"kind: List\nitems: 5\n", "/items", "not a list"},
 	    {"kind: List\nitems: [5]\n", "", "not an object"},
 	    {"a: 1\n", "/kind", "missing"},
+	    {"kind:\u00A0List\nitems: []\n", "line 2", "no-break space"},
+	    {"items:\n- " NODE("n", "u") "\n", "/kind", "missing"},
+	    {"items:\n- " NODE("n", "u") "\n- [\n", "line 4", "not valid YAML"},
+	    {LIST(NODE("n", "u")) LIST(NODE("n", "u")), "", "appears twice"},
 	    {"text\n", "", "not an object"},
 	    {"a: [\n", "line 2", "not valid YAML"},
 	};
@@ -342,6 +346,139 @@ static void test_many_items(void **state)
 	shk_buf_fini(&text);
 }
 
+/* More values than one object may have, with the kind after the items as kubectl prints it. */
+static void test_large_snapshots(void **state)
+{
+	enum { MANY = 2100 };
+	static const struct {
+		const char *before, *item, *after;
+	} forms[] = {
+	    {"apiVersion: v1\nitems:\n", "- kind: Node\n  ", "kind: List\n"},
+	    {"apiVersion: v1\nitems:\n", "- ", "kind: NodeList\n"},
+	    {"---\n---\nkind: Foo\n---\nkind: NodeList\nitems:\n", "- ", ""},
+	    {"", "---\n  kind: Node\n  ", ""},
+	};
+
+	for (size_t f = 0; f < N(forms); f++) {
+		struct scene scene = {0};
+		struct shk_buf text = {0};
+
+		shk_buf_puts(&text, forms[f].before);
+		for (size_t i = 0; i < MANY; i++) {
+			shk_buf_printf(&text, "%smetadata: {name: n%zu, x: [", forms[f].item, i);
+			repeat(&text, "0,", 200);
+			shk_buf_puts(&text, "0]}\n");
+		}
+		shk_buf_puts(&text, forms[f].after);
+		read_text(&scene, text.data);
+		assert_int_equal(scene.cluster.n_nodes, MANY);
+		assert_string_equal(scene.cluster.nodes[MANY - 1].name, "n2099");
+		shk_buf_fini(&text);
+		shk_arena_fini(&scene.arena);
+	}
+	(void)state;
+}
+
+static void test_objects_are_counted_not_their_keys(void **state)
+{
+	struct scene *scene = *state;
+	struct shk_buf text = {0};
+
+	shk_buf_puts(&text, "{\"kind\":\"FooList\",\"items\":[");
+	repeat(&text, "{},", 999999);
+	size_t len = text.len;
+
+	shk_buf_puts(&text, "{}]}");
+	read_text(scene, text.data);
+	text.len = len;
+	shk_buf_puts(&text, "{},{}]}");
+	expect_limit(scene, &text, "more than 1000000 objects");
+	shk_buf_fini(&text);
+}
+
+#define YAML_NODES(name) "apiVersion: v1\nitems:\n- metadata: {name: " name "}\nkind: NodeList\n"
+#define YAML_PODS                                                                                  \
+	"apiVersion: v1\nitems:\n- metadata: {name: p, namespace: a, uid: u}\nkind: PodList\n"
+
+static void test_concatenated_lists(void **state)
+{
+	static const char *const texts[] = {
+	    LIST(NODE("n", "1")) LIST(POD("a", "p", "u")),
+	    "\n" LIST(NODE("n", "1")) "\n" LIST("") "\r\n" POD("a", "p", "u") "\n",
+	    LIST(NODE("n", "1")) "\n---\n" YAML_PODS,
+	    YAML_NODES("\"n\"") "---\n" YAML_PODS,
+	    YAML_PODS "metadata: {}\n" YAML_NODES("\"n\""),
+	    "apiVersion: null\nitems: [" NODE("n", "1") "," POD("a", "p", "u") "]\nkind: List",
+	    "x: &k NodeList\nitems: [{metadata: {name: a}}]\nkind: *k\n---\n" YAML_PODS,
+	    "items: [{metadata: {name: a}}]\n<<: {kind: NodeList}\n---\n" YAML_PODS,
+	    "items: [" NODE("x", "2") "]\nkind: Foo\n---\n" YAML_NODES("a") YAML_PODS,
+	};
+
+	for (size_t i = 0; i < N(texts); i++) {
+		struct scene scene = {0};
+
+		read_text(&scene, texts[i]);
+		if (scene.cluster.n_nodes != 1 || scene.cluster.n_pods != 1)
+			fail_msg("%s", texts[i]);
+		shk_arena_fini(&scene.arena);
+	}
+	(void)state;
+}
+
+static void expect_yaml_limit(struct scene *scene, struct shk_buf *text, const char *words)
+{
+	assert_int_equal(
+	    shk_cluster_read(buf_sv(text), &scene->arena, &scene->cluster, &scene->err),
+	    SHK_E_LIMIT);
+	assert_non_null(strstr(scene->err.text, words));
+	shk_buf_clear(text);
+}
+
+/* Each item stays within the limits of one object. */
+static void test_aliases_are_bounded_across_items(void **state)
+{
+	struct scene *scene = *state;
+	struct shk_buf text = {0};
+
+	shk_buf_puts(&text, "kind: FooList\nitems:\n- &a {x: [0");
+	repeat(&text, ",0", 1000);
+	shk_buf_puts(&text, "]}\n");
+	repeat(&text, "- *a\n", 1000);
+	expect_yaml_limit(scene, &text, "aliases expand the file too much");
+	shk_buf_puts(&text, "kind: FooList\nitems:\n- &a {x: ");
+	repeat(&text, "x", 100000);
+	shk_buf_puts(&text, "}\n");
+	repeat(&text, "- *a\n", 1000);
+	expect_yaml_limit(scene, &text, "aliases expand the file too much");
+	shk_buf_puts(&text, "kind: FooList\npad: ");
+	repeat(&text, "x", 300000);
+	shk_buf_puts(&text, "\nitems:\n- &a {x: [0");
+	repeat(&text, ",0", 1000);
+	shk_buf_puts(&text, "]}\n");
+	for (size_t i = 0; i < 2100; i++)
+		shk_buf_printf(&text, "- &a%zu {x: *a}\n", i);
+	expect_yaml_limit(scene, &text, "anchors hold more than");
+	shk_buf_puts(&text, "items: ");
+	repeat(&text, "[", 1000000);
+	expect_yaml_limit(scene, &text, "nested more than 64 deep");
+	shk_buf_fini(&text);
+}
+
+static void test_many_files_take_linear_memory(void **state)
+{
+	enum { MANY = 2000 };
+	struct scene *scene = *state;
+	char text[64];
+
+	for (size_t i = 0; i < MANY; i++) {
+		(void)snprintf(text, sizeof text, "{kind: Node, metadata: {name: n%zu}}", i);
+		read_text(scene, text);
+	}
+	assert_int_equal(scene->cluster.n_nodes, MANY);
+	assert_string_equal(scene->cluster.nodes[0].name, "n0");
+	assert_in_range(scene->arena.used / MANY, 0, 4096);
+}
+
 /* Deep, long and many, but where nobody reads. */
 static void test_what_nobody_reads(void **state)
 {
@@ -387,6 +524,13 @@ int main(void)
 	    cmocka_unit_test(test_refusals),
 	    cmocka_unit_test_setup_teardown(test_limits, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_many_items, set_up, tear_down),
+	    cmocka_unit_test(test_large_snapshots),
+	    cmocka_unit_test_setup_teardown(test_objects_are_counted_not_their_keys, set_up,
+					    tear_down),
+	    cmocka_unit_test(test_concatenated_lists),
+	    cmocka_unit_test_setup_teardown(test_aliases_are_bounded_across_items, set_up,
+					    tear_down),
+	    cmocka_unit_test_setup_teardown(test_many_files_take_linear_memory, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_what_nobody_reads, set_up, tear_down),
 	};
 
