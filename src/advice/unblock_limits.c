@@ -154,6 +154,30 @@ static void offer_units(struct search *search, const struct shk_node *node, stru
 	}
 }
 
+/* set quota takes the new totals, and grants what they exceed the permanent quota by. */
+static const char *set_quota_command(const struct search *search, const struct shk_grant *grant)
+{
+	const struct shk_pod *pod = search->plight->claim->pod;
+	const struct shk_quota_entry *entry = search->plight->decision->identity.tenant->quota;
+	const char *guaranteed = "";
+	const char *ceiling = "";
+	char amount[32];
+
+	while (strcmp(entry->unit, grant->unit) != 0)
+		entry++;
+	if (grant->has_guaranteed)
+		guaranteed = shk_arena_printf(
+		    search->arena, " --guaranteed %s",
+		    shk_parts_exact(entry->guaranteed + grant->guaranteed, amount, sizeof amount));
+	if (!entry->unlimited)
+		ceiling = shk_arena_printf(
+		    search->arena, " --ceiling %s",
+		    shk_parts_exact(entry->ceiling + grant->ceiling, amount, sizeof amount));
+	return shk_arena_printf(
+	    search->arena, "shikirictl set quota %s --unit %s%s%s --for %dh --reason 'pod %s/%s'",
+	    grant->tenant, grant->unit, guaranteed, ceiling, DAYS * 24, pod->namespace_, pod->name);
+}
+
 void search_grants(struct search *search)
 {
 	const struct shk_plight *plight = search->plight;
@@ -175,5 +199,6 @@ void search_grants(struct search *search)
 		search_add(search, SHK_HELP_GRANT,
 			   shk_arena_printf(search->arena, "grant %s to tenant %s for a week",
 					    offer.text, plight->decision->identity.tenant->name),
-			   shk_unblock_apply(offer.items, search->arena));
+			   offer.n == 1 ? set_quota_command(search, offer.grants)
+					: shk_unblock_apply(offer.items, search->arena));
 }

@@ -68,7 +68,7 @@ def test_a_grant_raises_the_guarantee_only_if_the_pod_cannot_borrow(town, others
     here = town([node()], documents({"gpuEquivalents": {"guaranteed": 1}}, other), [pod({GPU: 2})])
     grant, = (one for one in here.explain("p")["unblockers"] if one["kind"] == "grant")
     assert f"1 GPU ({raises})" in grant["text"]
-    assert ('"guaranteed"' in grant["command"]) == bool(others)
+    assert ("--guaranteed" in grant["command"]) == bool(others)
 
 
 def test_a_request_that_counts_as_fewer_gpus_is_explained(town):

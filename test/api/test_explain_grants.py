@@ -1,0 +1,43 @@
+"""The command that `explain pod` prints for a quota lets the pod fit, and grants no more than it says."""
+import pytest
+
+import shapes
+from harness import API
+from shapes import N
+from town import band, documents, running
+
+GPU, SLICE = N + "gpu", N + "mig-1g.10gb"
+EARLIER = {"apiVersion": "shikiri.dev/v1", "kind": "Grant", "metadata": {"name": "earlier"},
+           "spec": {"tenant": "vision", "unit": "gpuEquivalents", "ceiling": "1", "until": "2999-01-01T00:00:00Z",
+                    "reason": "launch"}}
+NO_BORROWING = band("serving", 0, 10, mayBorrow=False)
+
+
+def follow_grant(town, quota, others, request):
+    here = town([shapes.cards("n1"), shapes.mixed("m1", {"1g.10gb": 7})], documents(quota, *others),
+                [running("a", {GPU: 1}, "n1"), shapes.pod("p", request)])
+    assert here.schedule("p") == []
+    command, = (way["command"] for way in here.explain("p")["unblockers"] if way["kind"] == "grant")
+    here.paste(command)
+    assert here.schedule("p") != []
+    grants = here.daemon.admin.get(f"{API}/grants").json()["items"]
+    return command, [grant["spec"].get("ceiling") or grant["spec"]["guaranteed"]
+                     for grant in grants if grant["metadata"]["name"] != "earlier"]
+
+
+@pytest.mark.parametrize("quota, others, request_, options, granted", [
+    ({"gpuEquivalents": {"ceiling": "2"}}, [], {GPU: 2}, "gpuEquivalents --ceiling 3", "1"),
+    ({"gpuEquivalents": {"ceiling": "1"}}, [EARLIER], {GPU: 3}, "gpuEquivalents --ceiling 3", "2"),
+    ({"gpuEquivalents": {"ceiling": "1.000001"}}, [], {SLICE: 1}, "gpuEquivalents --ceiling 1.143001", "0.143"),
+    ({"memoryGiB/H100": {"ceiling": "100"}}, [], {GPU: 1}, "memoryGiB/H100 --ceiling 160", "60"),
+    ({GPU: {"guaranteed": "1", "ceiling": "4"}}, [NO_BORROWING], {GPU: 1}, f"{GPU} --guaranteed 2 --ceiling 5", "1"),
+    ({GPU: {"guaranteed": "1", "ceiling": "unlimited"}}, [NO_BORROWING], {GPU: 1}, f"{GPU} --guaranteed 2", "1"),
+])
+def test_one_grant_is_a_set_quota_command(town, quota, others, request_, options, granted):
+    assert follow_grant(town, quota, others, request_) == (
+        f"shikirictl set quota vision --unit {options} --for 168h --reason 'pod vision-train/p'", [granted])
+
+
+def test_several_grants_are_applied_together(town):
+    command, granted = follow_grant(town, {GPU: {"ceiling": "1"}, "memoryGiB": {"ceiling": "80"}}, [], {GPU: 1})
+    assert command.endswith("| shikirictl apply -f -") and sorted(granted) == ["1", "80"]
