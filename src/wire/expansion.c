@@ -4,14 +4,16 @@
 #include <string.h>
 
 #include "gpu_search.h"
+#include "inference.h"
 #include "objects.h"
 #include "text.h"
 
 #define MAX_NESTED_LISTS  4
 #define MAX_QUOTAS        32 /* further ones are skipped: each key costs a pass over the pods */
 #define MAX_QUOTA_KEYS    256
-#define MAX_WARNINGS      100
 #define MAX_NAMED_SKIPPED 200
+/* Many pods may share one large runtime or inherited field, and each gets a copy. */
+#define MAX_COPIED_BYTES ((size_t)4 << 20)
 
 void expansion_init(struct expansion *x, const char *namespace_, struct shk_arena *arena)
 {
@@ -20,7 +22,8 @@ void expansion_init(struct expansion *x, const char *namespace_, struct shk_aren
 	    .namespace_ = shk_arena_strdup(arena, namespace_),
 	    .pods = SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS, const struct shk_pod *),
 	    .origins = SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS, struct shk_pod_origin),
-	    .caveats = SHK_NEW_ARRAY(arena, MAX_WARNINGS + 2, const char *),
+	    .caveats = SHK_NEW_ARRAY(arena, MAX_WARNINGS + SHK_DRY_RUN_MAX_PODS + 2, const char *),
+	    .notes = SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS, const char *),
 	};
 	shk_map_init(&x->index, arena, 0);
 	shk_map_init(&x->seen, arena, 0);
@@ -53,6 +56,8 @@ static bool has_device_pods(const struct expansion *x)
 
 void expansion_finish(struct expansion *x, struct shk_dry_run_request *request)
 {
+	for (size_t i = 0; i < x->n_notes; i++)
+		x->caveats[x->n_caveats++] = x->notes[i];
 	finish_labels(x, &x->unknown,
 		      has_device_pods(x) ? "skipped (unknown kind, no GPU request found)"
 					 : SHK_CAVEAT_WARNING
@@ -89,6 +94,22 @@ void expansion_warn(struct expansion *x, const char *fmt, ...)
 	    shk_arena_printf(x->arena, SHK_CAVEAT_WARNING "%s: %s", x->object.label,
 			     shk_arena_vprintf(x->arena, fmt, args));
 	va_end(args);
+}
+
+void expansion_note(struct expansion *x, const char *text)
+{
+	if (x->n_notes < SHK_DRY_RUN_MAX_PODS)
+		x->notes[x->n_notes++] =
+		    shk_arena_printf(x->arena, "%s: %s", x->object.label, text);
+}
+
+enum shk_status expansion_check_copies(const struct spot *spot, const char *what,
+				       const struct expansion *x)
+{
+	if (x->copied_bytes <= MAX_COPIED_BYTES)
+		return SHK_OK;
+	return shk_error_set(spot->err, SHK_E_LIMIT, "%s expand past the limit of %zu bytes", what,
+			     MAX_COPIED_BYTES);
 }
 
 static void print_path(const struct spot *root, const struct spot *spot, struct shk_buf *path)
@@ -218,19 +239,25 @@ static void warn_of_autoscaler(struct expansion *x, const char *min_path)
 		    least, placed);
 }
 
+enum shk_status expansion_add_claim(const struct spot *spot, const json_t *value, bool is_template,
+				    struct expansion *x)
+{
+	struct shk_resource_claim claim;
+
+	if ((is_template ? claim_template_read : claim_read)(spot, value, &claim))
+		return spot->err->status;
+	claim.namespace_ = x->object.namespace_;
+	*new_claim(x) = claim;
+	return SHK_OK;
+}
+
 static enum shk_status add_claim(const struct spot *spot, bool is_template, struct expansion *x)
 {
 	const char *fault = schema_check_claim(x, is_template ? "spec.spec" : "spec");
 
 	if (fault && expand_refusal(spot, fault, x))
 		return spot->err->status;
-
-	struct shk_resource_claim *claim = new_claim(x);
-	enum shk_status status =
-	    (is_template ? claim_template_read : claim_read)(spot, x->object.value, claim);
-
-	claim->namespace_ = x->object.namespace_;
-	return status;
+	return expansion_add_claim(spot, x->object.value, is_template, x);
 }
 
 static enum shk_status add_priority_class(const struct spot *spot, struct expansion *x)
@@ -254,6 +281,9 @@ static enum shk_status add_other(const struct spot *spot, struct expansion *x)
 				 text_quote(shk_sv(x->object.kind), quoted));
 	if (!is_passive || (x->has_workflows && shk_str_ends(x->object.kind, "WorkflowTemplate")))
 		path = gpu_request_find(x->object.value, GPU_SEARCH_WIDE, x->arena);
+	if (gpu_kind_find(x->object.group, x->object.kind) ||
+	    (path && !is_passive && is_custom_group(x->object.group)))
+		return infer_pods(path, x);
 	if (path)
 		return expand_placeholder(spot, path, x);
 	add_label(!is_passive && is_custom_group(x->object.group) ? &x->unknown : &x->skipped,
@@ -306,10 +336,12 @@ static enum shk_status expand_object(const struct spot *spot, struct expansion *
 	const struct manifest_object *object = &x->object;
 	const struct workload_kind *kind = workload_kind_find(object->group, object->kind);
 	bool is_template = is_kind(object, "resource.k8s.io", "ResourceClaimTemplate");
-	const char *refusal = wrapper_refusal(x);
 
 	if (is_superseded(x))
 		return SHK_OK;
+
+	const char *refusal = wrapper_refusal(x);
+
 	if (!refusal)
 		refusal = schema_check_version(x);
 	if (refusal)

@@ -8,6 +8,8 @@
 #include "fields.h"
 #include "workload_kinds.h"
 
+#define MAX_WARNINGS 100
+
 /* An object of the input. The strings are in the arena. */
 struct manifest_object {
 	const json_t *value;
@@ -38,7 +40,7 @@ struct expansion {
 	struct shk_map index;          /* "group/kind/namespace/name" into indexed */
 	struct indexed_object *indexed;
 	size_t cap_indexed;
-	size_t copied_bytes; /* of runtimes */
+	size_t copied_bytes; /* of runtimes and inherited fields */
 	bool has_devices;    /* a template of the current object requests some */
 	bool has_workflows;  /* the input runs Argo workflows */
 
@@ -63,6 +65,8 @@ struct expansion {
 	size_t cap_unevaluated;
 	const char **caveats;
 	size_t n_caveats;
+	const char **notes; /* caveats that are no warnings; at most one per pod */
+	size_t n_notes;
 	struct label_list skipped;
 	struct label_list unknown; /* skipped, although an operator may create pods for them */
 	struct shk_map field_types;
@@ -97,9 +101,21 @@ const char *expansion_path(const struct expansion *x, const struct spot *spot);
 
 /* Adds a warning about the current object. */
 void expansion_warn(struct expansion *x, const char *fmt, ...) SHK_PRINTF(2, 3);
+void expansion_note(struct expansion *x, const char *text);
+/* Fails if copied_bytes is past its limit. what names the copies. */
+enum shk_status expansion_check_copies(const struct spot *spot, const char *what,
+				       const struct expansion *x);
+/* Adds a ResourceClaim or ResourceClaimTemplate in the current object's namespace. */
+enum shk_status expansion_add_claim(const struct spot *spot, const json_t *value, bool is_template,
+				    struct expansion *x);
 
 /* --- expansion_pods.c: the pods of the current object ---------------------------------------- */
 
+/* Checks the object's name, and gives it one if it has generateName. */
+enum shk_status name_object(const struct spot *spot, struct expansion *x);
+/* Adds count pods. spec is a PodSpec with labels and annotations among its fields. */
+enum shk_status expand_pod_spec(const struct spot *spot, const json_t *spec, const char *role,
+				int64_t count, struct expansion *x);
 enum shk_status expand_pod(const struct spot *spot, struct expansion *x);
 enum shk_status expand_workload(const struct spot *spot, const struct workload_kind *kind,
 				struct expansion *x);

@@ -54,7 +54,7 @@ static enum shk_status check_name(const struct spot *spot, const json_t *object,
 }
 
 /* Gives an object with generateName a predictable name: <prefix>0, <prefix>1 and so on. */
-static enum shk_status name_object(const struct spot *spot, struct expansion *x)
+enum shk_status name_object(const struct spot *spot, struct expansion *x)
 {
 	struct manifest_object *object = &x->object;
 	const char *prefix = text_clip(
@@ -111,6 +111,7 @@ static void invalidate(struct shk_pod *pod, const char *fault, struct shk_arena 
 	*need = (struct shk_need){.resource = SHK_RESOURCE_GPU, .is_meant = true, .fault = fault};
 	pod->needs = need;
 	pod->n_needs = 1;
+	pod->n_claims = 0; /* an unknown claim would take precedence */
 }
 
 static enum shk_status read_pod(const struct spot *spot, const json_t *value, struct shk_pod *pod,
@@ -258,18 +259,46 @@ static enum shk_status read_template(const struct instance *in, const char *path
 	return status;
 }
 
+/* may_be_empty: a count of 0 deserves no warning. */
+static enum shk_status add_pods(const struct instance *in, const char *path, int64_t count,
+				bool may_be_empty, struct expansion *x)
+{
+	const char *base = x->object.name;
+	struct shk_pod_origin origin = {.workload = x->object.label,
+					.is_per_node = in->kind->is_per_node};
+	struct shk_pod pod = {.uid = NULL};
+	enum shk_status status = read_template(in, path, &pod, &origin, x);
+
+	if (in->role)
+		base = shk_arena_printf(x->arena, "%s-%s", base,
+					text_lower(text_clip(x->arena, in->role)));
+	if (count == 0 && x->object.fault)
+		count = 1; /* the invalid pod carries the detail */
+	if (count == 0 && !may_be_empty && pod.n_needs + pod.n_claims > 0)
+		expansion_warn(x, "%s starts with 0 replicas, so its GPUs are not counted", base);
+	for (long long i = 0; !status && i < count; i++)
+		status = add_pod(
+		    in->spot, &pod, &origin,
+		    origin.is_per_node ? base : shk_arena_printf(x->arena, "%s-%lld", base, i), x);
+	return status;
+}
+
+enum shk_status expand_pod_spec(const struct spot *spot, const json_t *spec, const char *role,
+				int64_t count, struct expansion *x)
+{
+	static const struct pod_set set = {.is_pod_spec = true};
+	const struct workload_kind kind = {.group = x->object.group};
+
+	return add_pods(&(struct instance){&kind, &set, spot, spec, role}, "", count, false, x);
+}
+
 static enum shk_status expand_instance(const struct instance *in, struct expansion *x)
 {
 	const struct pod_set *set = in->set;
 	const char *path =
 	    set->fallback && !member_at(in->value, set->template) ? set->fallback : set->template;
-	const char *base = x->object.name;
-	struct shk_pod_origin origin = {.workload = x->object.label,
-					.is_per_node = in->kind->is_per_node};
-	struct shk_pod pod = {.uid = NULL};
 	int64_t count = 1;
-	bool is_leader_only =
-	    false; /* if there are no pods, that is because a group has no workers */
+	bool has_leader = false;
 	enum shk_status status = SHK_OK;
 
 	if (!json_is_object(in->value))
@@ -277,23 +306,10 @@ static enum shk_status expand_instance(const struct instance *in, struct expansi
 	if (set->is_optional && *path && !member_at(in->value, path))
 		return SHK_OK;
 	for (size_t i = 0; !status && i < MAX_FACTORS; i++) {
-		is_leader_only = count > 0 && set->count[i].excludes_leader;
+		has_leader = count > 0 && set->count[i].excludes_leader;
 		status = multiply(in, &set->count[i], &count);
 	}
-	if (!status)
-		status = read_template(in, path, &pod, &origin, x);
-	if (in->role)
-		base = shk_arena_printf(x->arena, "%s-%s", base,
-					text_lower(text_clip(x->arena, in->role)));
-	if (count == 0 && x->object.fault)
-		count = 1; /* the invalid pod carries the detail */
-	if (count == 0 && !is_leader_only && pod.n_needs + pod.n_claims > 0)
-		expansion_warn(x, "%s starts with 0 replicas, so its GPUs are not counted", base);
-	for (long long i = 0; !status && i < count; i++)
-		status = add_pod(
-		    in->spot, &pod, &origin,
-		    origin.is_per_node ? base : shk_arena_printf(x->arena, "%s-%lld", base, i), x);
-	return status;
+	return status ? status : add_pods(in, path, count, has_leader, x);
 }
 
 static enum shk_status expand_repeated(const struct instance *all, struct expansion *x)

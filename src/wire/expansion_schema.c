@@ -105,6 +105,8 @@ static const struct field_type *find_field_type(struct expansion *x, const char 
 	char qualified[128];
 	uint32_t i;
 
+	if (strcmp(parent, "selector") == 0 && !shk_str_starts(name, "match"))
+		return NULL; /* a label in a ReplicationController's selector */
 	if (x->field_types.n == 0)
 		index_field_types(x);
 	if ((snprintf(qualified, sizeof qualified, "%s.%s", parent, name) < (int)sizeof qualified &&

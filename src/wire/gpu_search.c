@@ -136,11 +136,11 @@ static bool is_request(const char *parent, const char *key, const json_t *value,
 	if (shk_resource_is_managed(key, NULL) || is_one_of(key, claim_keys) ||
 	    (shk_resource_is_extended(key) && is_one_of(parent, resource_list_keys)))
 		return is_nonzero(value) && !is_pattern(value);
-	if (search != GPU_SEARCH_WIDE)
+	if (search == GPU_SEARCH_RESOURCES)
 		return false;
 	if (is_one_of(key, count_keys) || is_one_of(parent, count_keys))
 		return is_nonzero(value) && !is_resource_name(value);
-	return implies_request(key, value);
+	return search == GPU_SEARCH_WIDE && implies_request(key, value);
 }
 
 /* The path below value with a leading dot, or "" for value itself. */
@@ -152,10 +152,11 @@ static const char *find(const char *parent, const json_t *value, enum gpu_search
 	const json_t *member;
 
 	if (json_is_string(value))
-		return search == GPU_SEARCH_WIDE && has_embedded_request(json_string_value(value))
+		return search != GPU_SEARCH_RESOURCES &&
+			       has_embedded_request(json_string_value(value))
 			   ? ""
 			   : NULL;
-	if (search == GPU_SEARCH_WIDE && is_name_with_amount(value))
+	if (search != GPU_SEARCH_RESOURCES && is_name_with_amount(value))
 		return "";
 	for (size_t i = 0; i < json_array_size(value); i++) {
 		const char *below = find(parent, json_array_get(value, i), search, arena);
@@ -200,6 +201,17 @@ const char *gpu_request_find(const json_t *object, enum gpu_search search, struc
 	if (path && !*path)
 		return "the top level";
 	return path ? path + 1 : find_annotation(object, arena);
+}
+
+bool gpu_key_is_ignored(const char *key)
+{
+	return is_one_of(key, ignored_keys);
+}
+
+bool gpu_member_is_request(const char *key, const json_t *value, struct shk_arena *arena)
+{
+	return !gpu_key_is_ignored(key) && (is_request("", key, value, GPU_SEARCH_AMOUNTS) ||
+					    find(key, value, GPU_SEARCH_AMOUNTS, arena));
 }
 
 /* --- near misses ----------------------------------------------------------------------------- */

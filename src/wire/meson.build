@@ -9,7 +9,7 @@ lib_wire = static_library('wire',
   'text.c', 'tree.c', 'tune.c', 'value.c', 'watch.c', 'workload.c', 'yaml.c', 'yaml_print.c',
   'yaml_scalar.c',
   'expansion.c', 'expansion_checks.c', 'expansion_pods.c', 'gpu_search.c', 'workload_defaults.c', 'workload_kinds.c',
-  'expansion_schema.c', 'workload_wrappers.c',
+  'expansion_schema.c', 'workload_wrappers.c', 'inference.c', 'inference_counts.c', 'inference_specs.c',
   'dcgm.c', 'gpu_conditions.c', 'prometheus.c',
   'mig_config.c', 'mig_pool.c', 'repartition.c',
   include_directories: inc, dependencies: [base, core, dep_jansson, dep_yaml, dep_threads, dep_m])

@@ -6,9 +6,7 @@
 #include "text.h"
 #include "tree.h"
 
-/* Many objects may name one large runtime, and each gets a copy. */
-#define MAX_COPIED_BYTES ((size_t)4 << 20)
-#define MAX_CONTAINERS   100
+#define MAX_CONTAINERS 100
 
 /* The edits of one object. The first failure is kept, and the object is then discarded. */
 struct edit {
@@ -120,10 +118,7 @@ static const json_t *find_runtime(struct edit *e, const char *kind, const char *
 		return NULL;
 	}
 	x->copied_bytes += json_dumpb(runtime, NULL, 0, JSON_COMPACT);
-	if (x->copied_bytes > MAX_COPIED_BYTES)
-		e->status = shk_error_set(
-		    e->spot->err, SHK_E_LIMIT,
-		    "references to runtimes expand past the limit of %zu bytes", MAX_COPIED_BYTES);
+	e->status = expansion_check_copies(e->spot, "references to runtimes", x);
 	return member_at(runtime, "spec");
 }
 

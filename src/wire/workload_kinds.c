@@ -87,6 +87,14 @@ static const struct workload_kind kinds[] = {
 		 .template = "template", .count = {{.path = "replicas"}}}}},
 };
 
+static const struct gpu_kind gpu_kinds[] = {
+	{"apps.nvidia.com", "NIMPipeline", true},
+	{"apps.nvidia.com", "NIMService", false},
+	{"kaito.sh", "InferenceSet", false},
+	{"kaito.sh", "MultiRoleInference", false},
+	{"kaito.sh", "Workspace", false},
+};
+
 /* Limits, templates for other objects, and data. */
 static const char *const passive_kinds[] = {
 	"ClusterPolicy", "ClusterQueue", "ClusterServingRuntime", "ClusterTrainingRuntime",
@@ -107,6 +115,16 @@ const struct workload_kind *workload_kind_find(const char *group, const char *ki
 		if (strcmp(kinds[i].kind, kind) == 0 &&
 		    (!group || strcmp(kinds[i].group, group) == 0))
 			return &kinds[i];
+	}
+	return NULL;
+}
+
+const struct gpu_kind *gpu_kind_find(const char *group, const char *kind)
+{
+	for (size_t i = 0; i < sizeof gpu_kinds / sizeof gpu_kinds[0]; i++) {
+		if (shk_str_equals(gpu_kinds[i].group, group) &&
+		    strcmp(gpu_kinds[i].kind, kind) == 0)
+			return &gpu_kinds[i];
 	}
 	return NULL;
 }

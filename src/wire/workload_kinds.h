@@ -48,6 +48,15 @@ struct workload_kind {
 	const char *unsupported; /* a path that adds pods which the sets do not cover */
 };
 
+/* A kind whose operator gives every pod GPUs, whether or not the object says how many. */
+struct gpu_kind {
+	const char *group;
+	const char *kind;
+	bool is_opt_in; /* an item of its list runs only with "enabled: true" */
+};
+
+const struct gpu_kind *gpu_kind_find(const char *group, const char *kind); /* or NULL */
+
 /* NULL if the kind is not in the table. group NULL matches any. */
 const struct workload_kind *workload_kind_find(const char *group, const char *kind);
 /* Whether objects of the kind are known to create no pods, even if they name GPUs. */
@@ -57,8 +66,9 @@ bool is_custom_group(const char *group);
 
 /* workload_wrappers.c */
 
-/* If the current object stands for other manifests, says how to render them; otherwise NULL. */
-const char *wrapper_refusal(const struct expansion *x);
+/* If the current object stands for other manifests, says how to render them; otherwise NULL.
+ * Moves the object to the namespace that it deploys to, where the caller has permissions. */
+const char *wrapper_refusal(struct expansion *x);
 bool is_kustomization(const json_t *value);
 bool is_chart_metadata(const json_t *value); /* Chart.yaml */
 

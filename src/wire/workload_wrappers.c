@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "shikiri/base/names.h"
 #include "shikiri/base/shell.h"
 
 #include "expansion.h"
@@ -98,16 +99,30 @@ static const char *render_command(const struct wrapper *wrapper, const json_t *o
 	return command;
 }
 
-const char *wrapper_refusal(const struct expansion *x)
+static void enter_target_namespace(struct expansion *x)
+{
+	static const char *const paths[] = {"spec.targetNamespace", "spec.destination.namespace"};
+
+	for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+		const char *name = json_string_value(member_at(x->object.value, paths[i]));
+
+		if (shk_name_is_label(shk_sv(name)))
+			x->object.namespace_ = shk_arena_strdup(x->arena, name);
+	}
+}
+
+const char *wrapper_refusal(struct expansion *x)
 {
 	const struct wrapper *wrapper = find_wrapper(&x->object);
 
 	if (!wrapper)
 		return NULL;
+	enter_target_namespace(x);
 	return shk_arena_printf(
 	    x->arena,
-	    "%s stands for manifests that are not in the input; render them%s: %s" SHK_INTO_DRY_RUN,
-	    x->object.label, wrapper->command ? "" : " from its source, for example",
+	    "this %s stands for manifests that are not in the input; render them%s: "
+	    "%s" SHK_INTO_DRY_RUN,
+	    wrapper->kind, wrapper->command ? "" : " from its source, for example",
 	    wrapper->command ? render_command(wrapper, x->object.value, x->arena)
 			     : "kubectl kustomize DIR");
 }

@@ -60,6 +60,18 @@ static enum shk_status decode_operators(struct shk_arena *arena, struct shk_erro
 	    true, NULL, arena, &request, err);
 }
 
+static enum shk_status decode_inferred(struct shk_arena *arena, struct shk_error *err)
+{
+	struct shk_dry_run_request request;
+
+	return shk_dry_run_decode(
+	    shk_sv(
+		"{apiVersion: a.b/v1, kind: A, metadata: {name: a}, nodeSelectorTerms: [], roles: ["
+		"{resources: {gpu: 1}}, {instanceType: g5.xlarge}, {containers: [{name: c}]}, "
+		"{draResources: [{claimCreationSpec: {devices: [{celExpressions: [x]}]}}]}]}"),
+	    true, NULL, arena, &request, err);
+}
+
 static enum shk_status decode_pod(struct shk_arena *arena, struct shk_error *err)
 {
 	struct shk_pod pod;
@@ -147,9 +159,9 @@ static enum shk_status decode_dry_run(struct shk_arena *arena, struct shk_error 
 static void test_every_allocation_fails_once(void **state)
 {
 	static decoder *const decoders[] = {
-	    decode_value,     decode_yaml,    decode_operators,     decode_pod,     decode_node,
-	    decode_bind,      decode_cluster, decode_args,          decode_preempt, decode_policy,
-	    decode_documents, decode_dry_run, decode_configuration,
+	    decode_value,     decode_yaml,    decode_operators, decode_pod,           decode_node,
+	    decode_bind,      decode_cluster, decode_args,      decode_preempt,       decode_policy,
+	    decode_documents, decode_dry_run, decode_inferred,  decode_configuration,
 	};
 
 	(void)state;

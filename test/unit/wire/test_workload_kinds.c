@@ -105,7 +105,6 @@ static const struct {
 	{UNKNOWN("numGPUs: 2"), "w=0?"},
 	{UNKNOWN("gpus_per_worker: 0.5"), "w=0?"},
 	{UNKNOWN("sparkConf: {spark.executor.resource.gpu.amount: '1'}"), "w=0?"},
-	{UNKNOWN("instanceType: Standard_NC96ads_A100_v4"), "w=0?"},
 	{UNKNOWN("resourceProfile: 'nvidia-gpu-h100:8'"), "w=0?"},
 	{ARGO("WorkflowTemplate", "templates: [" POD(1) "]")
 	 ARGO("Workflow", "workflowTemplateRef: {name: w}"), "w=0?"},

@@ -67,6 +67,7 @@ static const struct example invalid[] = {
 	{CLAIM("v1alpha3", "deviceClassName: a"), "use resource.k8s.io/v1"},
 	{OBJECT("resource.k8s.io/v1", "ResourceClaim", "resourceClassName: a"), "spec.resourceClassName"},
 	{CLAIM("v1beta1", "deviceClassName: a") CLAIM("v1", "exactly: {deviceClassName: a}"), NULL},
+	{OBJECT("v1", "ReplicationController", "selector: {os: linux}, " TEMPLATE("")), NULL},
 	{POD("newField: {name: 1}, volumes: [{name: a, image: {reference: b}}], affinity: null"), NULL},
 	{DEPLOYMENT("", "env: [{name: a, value: null}], livenessProbe: {httpGet: {port: web}}"), NULL},
 };
