@@ -1,6 +1,9 @@
 #include "dry_report.h"
 
+#include <string.h>
+
 #include "shikiri/core/reason.h"
+#include "shikiri/wire/workload.h"
 #include "scoring.h"
 #include "show.h"
 #include "shikiri/core/manifest.h"
@@ -174,6 +177,19 @@ static void print_choice(struct cli *cli, const struct shk_value *pod)
 			 cli->columns);
 }
 
+/* A detail may end in a command, which must stay on one line to be pasted. */
+static bool print_with_command(struct cli *cli, const char *detail)
+{
+	const char *colon = strchr(detail, ':');
+
+	if (!colon || !shk_str_ends(detail, SHK_INTO_DRY_RUN))
+		return false;
+	cli_wrap(cli, shk_arena_strndup(&cli->arena, detail, (size_t)(colon + 1 - detail)), 2,
+		 cli->columns);
+	shk_buf_printf(&cli->out, "   %s\n", colon + 1);
+	return true;
+}
+
 static void print_reasons(struct cli *cli, const struct shk_value *pod)
 {
 	struct group *groups = SHK_NEW_ARRAY(&cli->arena, MOST_GROUPS, struct group);
@@ -187,6 +203,8 @@ static void print_reasons(struct cli *cli, const struct shk_value *pod)
 		unplaced = ": cannot be evaluated";
 	shk_buf_printf(&cli->out, "\n" CLI_BOLD "%s" CLI_PLAIN "%s%s\n", pod_name(cli, pod),
 		       node[0] != '\0' ? ": would be scheduled on " : unplaced, node);
+	if (print_with_command(cli, detail))
+		return;
 	if (detail[0] != '\0' && (n == 0 || fits))
 		cli_wrap(cli, detail, 2, cli->columns);
 	print_choice(cli, pod);

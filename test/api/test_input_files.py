@@ -92,6 +92,20 @@ def test_unrendered_directories_are_refused(dry_run, tmp_path, file, text, comma
     assert names(dry_run("-f", directories[0] / "a.yaml")) == ["web-0"]
 
 
+def test_the_command_for_a_wrapper_stays_on_one_line(daemon):
+    chart = {"apiVersion": "helm.cattle.io/v1", "kind": "HelmChart", "metadata": {"name": "a", "namespace": "kube-system"},
+             "spec": {"chart": "a b" * 40, "targetNamespace": "nlp"}}
+    result = ctl("dry-run", "--exit-code", "-f", "-", server=daemon.admin.url, stdin=json.dumps(chart))
+    assert result.status == 15 and "nlp/a" in result.out
+    assert f"    helm template -f VALUES a '{'a b' * 40}' | shikirictl dry-run -f -" in result.out.splitlines()
+
+
+def test_outdated_claim_field_is_invalid(plan):
+    report = plan(workload(resourceClaims=[{"name": "c", "source": {"resourceClaimTemplateName": "t"}}]))
+    assert (report["verdict"], warnings(report)) == ("Invalid", [])
+    assert "spec.template.spec.resourceClaims[0].source" in report["pods"][0]["detail"]
+
+
 def test_url(dry_run, tmp_path):
     (tmp_path / "a.yaml").write_text(yaml.safe_dump(workload()))
     handler = functools.partial(http.server.SimpleHTTPRequestHandler, directory=tmp_path)
@@ -179,6 +193,14 @@ def test_unknown_kind_with_gpus_is_invalid(plan):
     report = plan(workload(), workload(kind="Experiment"))
     assert report["verdict"] == "Invalid"
     assert "Experiment/web requests GPUs at spec.template.spec.containers[0]" in report["pods"][1]["detail"]
+
+
+def test_pods_of_an_unknown_kind_are_inferred(plan):
+    report = plan({"apiVersion": "example.com/v1", "kind": "Model", "metadata": {"name": "m", "namespace": "nlp"},
+                   "spec": {"replicas": 2, "resources": {"gpu": 1},
+                            "nodeSelector": {"kubernetes.io/hostname": "gpu-cards"}}})
+    assert [(pod["verdict"], pod["node"], pod["request"]) for pod in report["pods"]] == [("Fits", "gpu-cards", GPU)] * 2
+    assert report["caveats"][0].startswith("Model/m: inferred 2 pods from spec ")
 
 
 def test_daemon_set_has_a_pod_on_each_matching_node(plan):
