@@ -41,6 +41,12 @@ if get_option('tests')
     executable('work', 'work.c', 'replay.c', include_directories: [inc, fuzz_inc['intake']], link_with: counted,
       dependencies: [wire]), # for the rest
     args: [meson.current_source_dir() / 'corpus/intake'], suite: 'fuzz', timeout: 120)
+  counted_dry_run = static_library('counted_dry_run', files(
+      '../../src/wire/expansion_schema.c', '../../src/wire/gpu_search.c', '../../src/wire/inference.c',
+      '../../src/wire/inference_counts.c', '../../src/wire/inference_specs.c'),
+    c_args: '-fsanitize-coverage=trace-pc', include_directories: inc, dependencies: dep_jansson)
+  test('fuzz/work_dry_run',
+    executable('work_dry_run', 'work_dry_run.c', link_whole: counted_dry_run, dependencies: wire), suite: 'fuzz')
 endif
 
 if get_option('fuzz')
