@@ -109,8 +109,10 @@ const struct cli_verb cli_verb_release = {
     .name = "release",
     .arguments = "UID --reason TEXT",
     .summary = "Release the GPUs held by a force-deleted pod",
-    .more = "A force-deleted pod can still be running, so it keeps its allocation for its grace "
-	    "period. Check that its processes have stopped first: the next pod gets the same GPUs.",
+    .more =
+	"A force-deleted pod can still be running, so it keeps its allocation and closes its pool "
+	"for a while. Check that its processes have stopped first: the next pod gets the same "
+	"GPUs.",
     .examples = "release $POD_UID --reason 'node was rebooted'",
     .options = options,
     .n_options = sizeof options / sizeof options[0],

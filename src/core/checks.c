@@ -434,6 +434,18 @@ static bool busy(struct shk_case *c, struct shk_look *look, struct shk_verdict *
 	return false;
 }
 
+static bool awaits_stop(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
+{
+	for (size_t i = 0; i < c->claim->resources.n; i++) {
+		const struct shk_pool *pool = look->pools[i];
+
+		if (pool && !pool->devices &&
+		    shk_node_awaits_stop(look->node, pool_index(look, pool)))
+			return say(verdict, SHK_REASON_FORCE_DELETED_POD, pool->resource, 0, 0);
+	}
+	return false;
+}
+
 static bool held(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
 	for (size_t i = 0; i < c->claim->resources.n; i++) {
@@ -515,25 +527,11 @@ struct check {
 };
 
 static const struct check checks[] = {
-    {fenced, true},
-    {not_offered, true},
-    {devices_gone, true},
-    {inconsistent, true},
-    {unweighable, true},
-    {disguised, false},
-    {too_many_shares, false},
-    {below_floor, false},
-    {untrusted, false},
-    {squats, false},
-    {over_budget, false},
-    {over_quota, false},
-    {reserved, true},
-    {too_small, true},
-    {reclaimable, true},
-    {busy, true},
-    {held, false},
-    {promised, true},
-    {rests, true},
+    {fenced, true},      {not_offered, true}, {devices_gone, true},     {inconsistent, true},
+    {unweighable, true}, {disguised, false},  {too_many_shares, false}, {below_floor, false},
+    {untrusted, false},  {squats, false},     {over_budget, false},     {over_quota, false},
+    {reserved, true},    {too_small, true},   {reclaimable, true},      {busy, true},
+    {awaits_stop, true}, {held, false},       {promised, true},         {rests, true},
 };
 
 void shk_checks_run(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)

@@ -246,6 +246,12 @@ static const char *say_free(const struct scene *scene)
 				(long long)scene->verdict->available);
 }
 
+static const char *say_force_deleted(const struct scene *scene)
+{
+	return shk_arena_printf(scene->arena, "a force-deleted pod may still use any %s here",
+				subject_of(scene));
+}
+
 /* A reason without a function of its own is told by its row's sentence. */
 static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_NOT_READY] = say_not_ready,
@@ -278,6 +284,7 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_SLICES_BUSY] = say_free,
     [SHK_REASON_SHARES_BUSY] = say_free,
     [SHK_REASON_CARDS_BUSY] = say_free,
+    [SHK_REASON_FORCE_DELETED_POD] = say_force_deleted,
 };
 
 const char *shk_explain_verdict(const struct shk_view *view, const struct shk_question *question,

@@ -319,6 +319,7 @@ static void occupy(const struct shk_node_base *base, const struct shk_resident *
 			continue;
 		struct shk_occupancy *occupied = &pools[pool - base->pools];
 		occupied->used += count;
+		occupied->has_force_deleted |= resident->alloc->is_force_deleted;
 		if (!resident->infrastructure)
 			note_owner(occupied, resident->alloc->domain,
 				   !occupied->owner && !occupied->mixed, count);

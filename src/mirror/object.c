@@ -228,7 +228,7 @@ struct shk_linger_object *shk_linger_object_new(const struct shk_linger_object *
 
 	object->uid = shk_block_text(&block, linger->uid);
 	object->node_uid = shk_block_text(&block, linger->node_uid);
-	object->since_ms = linger->since_ms;
+	object->end_ms = linger->end_ms;
 	object->until_s = linger->until_s;
 	return object;
 }

@@ -440,6 +440,18 @@ void shk_world_classed(struct shk_world *world, const char *tenant)
 	(void)shk_index_remove(&world->next->unclassed, tenant); /* whether or not it was due */
 }
 
+static void mark_force_deleted(struct shk_world *world, const char *uid, bool is_force_deleted)
+{
+	struct shk_alloc_object *old = shk_edition_alloc(world->next, uid);
+	struct shk_alloc alloc;
+
+	if (!old || old->alloc.is_force_deleted == is_force_deleted)
+		return;
+	alloc = old->alloc;
+	alloc.is_force_deleted = is_force_deleted;
+	replace(world, old, &alloc);
+}
+
 void shk_world_linger(struct shk_world *world, const struct shk_linger_object *linger)
 {
 	struct shk_linger_object *kept = shk_linger_object_new(linger);
@@ -447,12 +459,14 @@ void shk_world_linger(struct shk_world *world, const struct shk_linger_object *l
 	world->changed = true;
 	shk_index_put(&world->next->lingers, kept->uid, &kept->head);
 	shk_object_unref(&kept->head);
+	mark_force_deleted(world, linger->uid, true);
 }
 
 void shk_world_linger_end(struct shk_world *world, const char *uid)
 {
 	if (shk_index_remove(&world->next->lingers, uid))
 		world->changed = true;
+	mark_force_deleted(world, uid, false);
 }
 
 bool shk_world_alloc_end(struct shk_world *world, const char *uid)
@@ -468,6 +482,6 @@ bool shk_world_alloc_end(struct shk_world *world, const char *uid)
 	if (edit)
 		edit_pull(edit, alloc);
 	account(world, edit, &alloc->alloc, -1);
-	shk_world_linger_end(world, uid);
+	(void)shk_index_remove(&world->next->lingers, uid); /* if it was force-deleted */
 	return shk_index_remove(&world->next->allocs, uid);
 }

@@ -53,11 +53,6 @@ void shk_live_resync(struct shk_live *live, uint64_t resync)
 	live->listed &= ~SHK_RESYNCED_KINDS;
 }
 
-int64_t shk_linger_ms(const struct shk_alloc *alloc)
-{
-	return (alloc->grace_s + 30) * 1000;
-}
-
 const char *shk_live_cause(const struct shk_live *live)
 {
 	if (!live->reconciled)

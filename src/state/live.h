@@ -16,6 +16,13 @@
 #define SHK_REST_MS    INT64_C(10000)  /* a node is left alone after kubelet refused a pod */
 #define SHK_BLAME_MS   INT64_C(600000) /* so long one tenant can't close it to others again */
 #define SHK_RESHAPE_MS INT64_C(120000) /* a changed mig.config is believed to be done */
+#define SHK_SHARING_MS                                                                             \
+	INT64_C(30000) /* for the device plugin to reload, and kubelet to report it */
+
+/* How long the processes of a force-deleted pod may run: after its grace period, and if kubelet
+ * gives it none. kubelet then sends SIGKILL after 2 s. */
+#define SHK_AFTER_GRACE_S INT64_C(30)
+#define SHK_PROMPT_STOP_S INT64_C(15)
 
 #define SHK_REVIEW_MS INT64_C(10000) /* for what the last run left open, at most */
 
@@ -62,9 +69,6 @@ void shk_live_fini(struct shk_live *live);
 bool shk_live_is_listed(const struct shk_live *live);
 /* Waits for the lists of that shk_kube_resync. */
 void shk_live_resync(struct shk_live *live, uint64_t resync);
-/* How long the place of a vanished pod is kept: its own grace, and what kubelet may need besides.
- */
-int64_t shk_linger_ms(const struct shk_alloc *alloc);
 /* Why nothing is decided yet, or NULL. */
 const char *shk_live_cause(const struct shk_live *live);
 

@@ -105,13 +105,37 @@ bool shk_version_is_older(const char *version, const char *known)
 
 /* --- pods that go ---------------------------------------------------------------------------- */
 
+/* A later deletion overwrites the grace period of an earlier one, but kubelet keeps to the first.
+ */
+static void keep_earlier_deletions(const struct shk_pod_object *before, struct shk_pod *pod)
+{
+	if (!pod->deleting)
+		return;
+	pod->stops_by_deletion = pod->stops_by_deletion && before && before->pod.stops_by_deletion;
+	if (before && before->pod.deletion_grace_s > pod->deletion_grace_s)
+		pod->deletion_grace_s = before->pod.deletion_grace_s;
+}
+
+/* How long the processes of a pod that is gone may run. last NULL: nobody saw it go. */
+static int64_t kept_s(const struct shk_step *step, const struct shk_alloc *row,
+		      const struct shk_pod *last)
+{
+	struct shk_pod pod = last ? *last : (struct shk_pod){0};
+
+	keep_earlier_deletions(shk_edition_pod(step->world.next, row->uid), &pod);
+	if (!pod.deleting || !pod.stops_by_deletion)
+		return row->grace_s + SHK_AFTER_GRACE_S;
+	return pod.deletion_grace_s > 0 ? pod.deletion_grace_s + SHK_AFTER_GRACE_S
+					: SHK_PROMPT_STOP_S;
+}
+
 static enum shk_status linger(struct shk_step *step, const struct shk_alloc *row,
-			      struct shk_error *err)
+			      const struct shk_pod *last, struct shk_error *err)
 {
 	if (shk_edition_node_index(step->world.next, row->node) < 0)
 		return shk_step_alloc_end(step, row, "deleted", err);
-	shk_step_linger(step, row);
 	shk_step_note(step, SHK_NOTE_LINGERS, row, "");
+	shk_step_linger_for(step, row, kept_s(step, row, last));
 	return SHK_OK;
 }
 
@@ -122,7 +146,7 @@ static enum shk_status release(struct shk_step *step, const struct shk_alloc *ro
 		return shk_step_alloc_end(step, row, end_cause(last), err);
 	if (last && !last->node_name && !shk_alloc_is_confirmed(row))
 		return shk_step_alloc_end(step, row, "voided", err);
-	return linger(step, row, err);
+	return linger(step, row, last, err);
 }
 
 /* last NULL: nobody saw it. */
@@ -192,6 +216,7 @@ enum shk_status shk_pod_seen(struct shk_step *step, const struct shk_pod *pod,
 	nominated =
 	    shk_arena_strdup(&step->arena, shk_edition_nomination(step->world.next, pod->uid));
 	object = shk_pod_object_new(pod);
+	keep_earlier_deletions(old, &object->pod);
 	shk_world_pod(&step->world, object);
 	shk_nomination_follow(step, pod, nominated);
 	shk_world_linger_end(&step->world, pod->uid);

@@ -236,6 +236,7 @@ static enum shk_status take_row(struct pass *pass, const struct shk_alloc *row,
 	}
 	if (status)
 		return status;
+	kept.is_force_deleted = !pod;
 	alloc = shk_alloc_object_new(&kept);
 	shk_world_alloc(pass->world, alloc);
 	shk_object_unref(&alloc->head);

@@ -204,20 +204,25 @@ enum shk_status shk_step_confirm(struct shk_step *step, const struct shk_alloc *
 	return shk_step_alloc_move(step, alloc, SHK_ALLOC_BOUND, err);
 }
 
-void shk_step_linger(struct shk_step *step, const struct shk_alloc *alloc)
+void shk_step_linger_for(struct shk_step *step, const struct shk_alloc *alloc, int64_t seconds)
 {
 	const struct shk_node_facts *node = shk_edition_node_facts(step->world.next, alloc->node);
 	struct shk_linger_object linger = {
-	    .uid = alloc->uid, .node_uid = "", .since_ms = -1, .until_s = SHK_UNTIL_READY};
+	    .uid = alloc->uid, .node_uid = "", .end_ms = -1, .until_s = SHK_UNTIL_READY};
 
 	if (node)
 		linger.node_uid = or_empty(node->uid);
 	if (node && node->ready) {
-		linger.since_ms = step->env->now_ms;
-		linger.until_s = step->env->now_s + shk_linger_ms(alloc) / 1000;
+		linger.end_ms = step->env->now_ms + seconds * 1000;
+		linger.until_s = step->env->now_s + seconds;
 	}
 	shk_world_linger(&step->world, &linger);
 	step->live->next_look_ms = 0;
+}
+
+void shk_step_linger(struct shk_step *step, const struct shk_alloc *alloc)
+{
+	shk_step_linger_for(step, alloc, alloc->grace_s + SHK_AFTER_GRACE_S);
 }
 
 enum shk_status shk_step_adopt(struct shk_step *step, struct shk_pod_object *pod,

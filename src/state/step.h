@@ -57,6 +57,8 @@ enum shk_status shk_step_confirm(struct shk_step *step, const struct shk_alloc *
 /* Nobody saw the pod end: its processes may go on for as long as it was given, counted from when
  * somebody is there to stop them. Begins anew each time. */
 void shk_step_linger(struct shk_step *step, const struct shk_alloc *alloc);
+/* The same where it is known how long its processes may run. Both replace the allocation. */
+void shk_step_linger_for(struct shk_step *step, const struct shk_alloc *alloc, int64_t seconds);
 enum shk_status shk_step_adopt(struct shk_step *step, struct shk_pod_object *pod,
 			       struct shk_error *err) SHK_MUST_CHECK;
 

@@ -11,13 +11,11 @@
 /* --- pods that linger ------------------------------------------------------------------------ */
 
 /* When the time is over that the pod was given to end; with its machine it is over at once. */
-static int64_t end_of(const struct shk_linger_object *linger, const struct shk_alloc *row,
-		      const struct shk_node_facts *node)
+static int64_t end_of(const struct shk_linger_object *linger, const struct shk_node_facts *node)
 {
 	if (!node || !shk_str_equals(linger->node_uid, node->uid ? node->uid : ""))
 		return 0;
-	return node->ready && linger->since_ms >= 0 ? linger->since_ms + shk_linger_ms(row)
-						    : INT64_MAX;
+	return node->ready && linger->end_ms >= 0 ? linger->end_ms : INT64_MAX;
 }
 
 static enum shk_status look_after(struct shk_step *step, const struct shk_linger_object *linger,
@@ -33,10 +31,10 @@ static enum shk_status look_after(struct shk_step *step, const struct shk_linger
 		return SHK_OK;
 	}
 	node = shk_edition_node_facts(step->world.next, row->alloc.node);
-	end_ms = end_of(linger, &row->alloc, node);
+	end_ms = end_of(linger, node);
 	if (end_ms <= step->env->now_ms)
 		return shk_step_alloc_end(step, &row->alloc, "deleted", err);
-	if (node->ready != (linger->since_ms >= 0))
+	if (node->ready != (linger->end_ms >= 0))
 		shk_step_linger(step, &row->alloc);
 	else if (end_ms < live->next_look_ms)
 		live->next_look_ms = end_ms;

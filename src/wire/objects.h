@@ -18,6 +18,7 @@ struct object_meta {
 	const char *uid;
 	const char *resource_version;
 	int64_t created_s;
+	int64_t generation;
 	bool deleting;
 	int64_t grace_s;       /* that its deletion gives it */
 	const char *isolation; /* these two are annotations; NULL: not stated */

@@ -15,9 +15,18 @@ struct resources_draft {
 	const json_t *limits;
 };
 
+/* A liveness or startup probe. When it fails, kubelet stops the container. */
+struct probe_draft {
+	int64_t grace_s;
+	bool is_set;
+};
+
 struct container_draft {
 	const char *name;
 	const char *restart_policy;
+	struct probe_draft liveness;
+	struct probe_draft startup;
+	bool has_post_start;
 	struct resources_draft resources;
 };
 
@@ -44,6 +53,7 @@ struct spec_draft {
 	bool has_priority;
 	const char *preemption_policy;
 	int64_t grace_s;
+	bool has_deadline;
 	const struct gate_draft *gates;
 	size_t n_gates;
 	const struct pod_claim_draft *claims;
@@ -132,7 +142,41 @@ static const struct field resources_fields[] = {
 
 static const struct shape resources_shape = {SHAPE_FIELDS(resources_fields)};
 
+static enum shk_status read_probe(const struct spot *spot, const struct field *field,
+				  const json_t *value, void *target)
+{
+	struct probe_draft *probe = field_at(field, target);
+
+	probe->is_set = true;
+	return read_object(spot, field, value, target);
+}
+
+static const struct field probe_fields[] = {
+    {.key = "terminationGracePeriodSeconds",
+     .read = read_grace,
+     .offset = offsetof(struct probe_draft, grace_s)},
+};
+
+static const struct shape probe_shape = {SHAPE_FIELDS(probe_fields)};
+
+static const struct field lifecycle_fields[] = {
+    {.key = "postStart",
+     .read = read_presence,
+     .offset = offsetof(struct container_draft, has_post_start)},
+};
+
+static const struct shape lifecycle_shape = {SHAPE_FIELDS(lifecycle_fields)};
+
 static const struct field container_fields[] = {
+    {.key = "livenessProbe",
+     .read = read_probe,
+     .offset = offsetof(struct container_draft, liveness),
+     .rule = &probe_shape},
+    {.key = "startupProbe",
+     .read = read_probe,
+     .offset = offsetof(struct container_draft, startup),
+     .rule = &probe_shape},
+    {.key = "lifecycle", .read = read_object, .rule = &lifecycle_shape},
     {.key = "name", .read = read_text, .offset = offsetof(struct container_draft, name)},
     {.key = "restartPolicy",
      .read = read_text,
@@ -201,6 +245,9 @@ static const struct field spec_fields[] = {
     {.key = "terminationGracePeriodSeconds",
      .read = read_grace,
      .offset = offsetof(struct spec_draft, grace_s)},
+    {.key = "activeDeadlineSeconds",
+     .read = read_presence,
+     .offset = offsetof(struct spec_draft, has_deadline)},
     {.key = "schedulingGates",
      .read = read_list,
      .offset = offsetof(struct spec_draft, gates),
@@ -419,12 +466,42 @@ static const char *scheduler_name(const char *name)
 	return name && strlen(name) > LONGEST_SCHEDULER ? "(too long)" : not_empty(name);
 }
 
-/* Who deletes a pod may give it more time than it asked for. */
-static int64_t longest_grace(const struct pod_draft *draft)
+static void lengthen_grace(struct shk_pod *pod, int64_t grace_s)
 {
-	int64_t given_s = draft->meta.grace_s;
+	if (grace_s > pod->grace_s)
+		pod->grace_s = grace_s;
+}
 
-	return given_s > draft->spec.grace_s ? given_s : draft->spec.grace_s;
+static void fill_container_stops(const struct container_draft *containers, size_t n,
+				 struct shk_pod *pod)
+{
+	for (size_t i = 0; i < n; i++) {
+		const struct container_draft *container = &containers[i];
+
+		lengthen_grace(pod, container->liveness.grace_s);
+		lengthen_grace(pod, container->startup.grace_s);
+		if (container->liveness.is_set || container->startup.is_set ||
+		    container->has_post_start || container->restart_policy)
+			pod->stops_by_deletion = false;
+	}
+}
+
+/* kubelet also stops containers without a deletion: for a failed probe or hook, a deadline, a new
+ * image or size, and sidecars after the main containers. The pod's status does not show that in
+ * time. The admission policy shikiri-pods has the same list. Deletion raises the generation once.
+ */
+static void fill_stops(const struct pod_draft *draft, struct shk_pod *pod)
+{
+	const struct object_meta *meta = &draft->meta;
+	const struct spec_draft *spec = &draft->spec;
+	bool was_edited = meta->generation > (meta->deleting ? 2 : 1);
+
+	pod->grace_s = spec->grace_s;
+	lengthen_grace(pod, meta->grace_s);
+	pod->deletion_grace_s = meta->grace_s;
+	pod->stops_by_deletion = !spec->has_deadline && !was_edited;
+	fill_container_stops(spec->init_containers, spec->n_init_containers, pod);
+	fill_container_stops(spec->containers, spec->n_containers, pod);
 }
 
 /* By name; NULL: none was needed, so none was made. */
@@ -488,7 +565,6 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 	    .has_volumes = has_volumes(spec),
 	    .device_claim = not_empty(draft->status.device_claim),
 	    .created_s = draft->meta.created_s,
-	    .grace_s = longest_grace(draft),
 	    .isolation = shk_level_parse(draft->meta.isolation),
 	    .accept_shared = shk_str_equals(draft->meta.accept_shared, "true"),
 	    .nominated_node = not_empty(draft->status.nominated_node),
@@ -498,6 +574,7 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 	add_up(arena, spec, pod);
 	pod->ip = pod->n_needs == 0 ? not_empty(draft->status.ip) : NULL;
 	fill_claims(arena, draft, pod);
+	fill_stops(draft, pod);
 }
 
 enum shk_status pod_read_template(const struct spot *spot, const json_t *value,

@@ -224,6 +224,8 @@ static void put_pool(const struct shk_node *node, size_t i, struct shk_json *jso
 {
 	const struct shk_pool *pool = &node->base->pools[i];
 	const struct shk_occupancy *occupancy = &node->pools[i];
+	bool is_open =
+	    shk_node_in_service(node->base) && pool->weight.known && !shk_node_awaits_stop(node, i);
 
 	shk_json_object(json, NULL);
 	shk_json_string(json, "resource", pool->resource);
@@ -237,7 +239,7 @@ static void put_pool(const struct shk_node *node, size_t i, struct shk_json *jso
 		shk_json_int(json, "overlap", pool->overlap);
 	shk_json_int(json, "used", occupancy->used);
 	shk_json_int(json, "free", shk_node_free(node, i));
-	shk_json_int(json, "usable", shk_node_in_service(node->base) ? shk_node_free(node, i) : 0);
+	shk_json_int(json, "usable", is_open ? shk_node_free(node, i) : 0);
 	shk_json_int(json, "deficit", shk_node_deficit(node, i));
 	shk_json_string(json, "owner", or_empty(occupancy->owner));
 	shk_json_bool(json, "mixed", occupancy->mixed);

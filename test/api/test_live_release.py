@@ -73,6 +73,30 @@ def test_a_forced_deletion_keeps_place_domain_and_charge(world):
     assert daemon.bind(world.pod("stranger", {SHARED: 1}, ns="nlp"), "soft") == "TrustBoundary"
 
 
+def test_a_force_deletion_closes_only_its_own_pool(world):
+    daemon = world.start()
+    pod = bound(world, daemon, resources={GPU: 1}, terminationGracePeriodSeconds=3600)
+    force(world, daemon, pod)
+    waiting = world.pod("next", ns="nlp")
+    assert daemon.verdicts(waiting)["cards-a"] == "ForceDeletedPod"
+    assert daemon.passes(waiting) == ["cards-b", "cards-c"]
+    assert daemon.admin.get(f"{API}/nodes/cards-a").json()["status"]["pools"][0]["usable"] == 0
+    assert release(daemon, pod).status == 200
+    assert daemon.bind(waiting, "cards-a") == ""
+
+
+@pytest.mark.parametrize("probes,seconds", [({}, 15), ({"livenessProbe": {"exec": {"command": ["false"]}}}, 3630)])
+def test_the_watch_shows_how_a_pod_was_stopped(world, probes, seconds):
+    daemon = world.start()
+    pod = bound(world, daemon, terminationGracePeriodSeconds=3600)
+    world.api.change("pods", "p", lambda now: now["spec"]["containers"][0].update(probes), "vision-train")
+    before = datetime.datetime.now(datetime.timezone.utc).replace(microsecond=0)
+    world.api.delete_pod("p", "vision-train", grace=0)
+    world.seen(daemon)
+    kept = datetime.datetime.fromisoformat(daemon.allocation(pod)["until"]) - datetime.timedelta(seconds=seconds)
+    assert before <= kept <= datetime.datetime.now(datetime.timezone.utc)
+
+
 def lasting(world, daemon, grace):
     """A pod on cards-a that somebody else placed, as we place none with so long a grace."""
     pod = world.running("p", "cards-a", FULL, terminationGracePeriodSeconds=grace)
@@ -125,7 +149,8 @@ def test_nobody_knows_how_long_while_the_node_is_not_ready(world):
 def test_a_forced_deletion_frees_after_its_grace(world):
     daemon = world.start()
     pod = bound(world, daemon, terminationGracePeriodSeconds=0)
-    force(world, daemon, pod)
+    world.api.delete_pod("p", "vision-train", grace=0)
+    world.seen(daemon)
     assert daemon.state(pod) != ""
     daemon.wait_state(pod, "", timeout=60)
     bound(world, daemon, "next")

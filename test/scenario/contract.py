@@ -25,7 +25,7 @@ TABLE = [
     ("BandMayNotBorrow", U, "QuotaExceeded"), ("QuotaBorrowUnavailable", U, "QuotaExceeded"),
     ("ReservedForBand", U, "NoFit"), ("NodeTooSmall", U, "NoFit"), ("ReclaimNeeded", F, "NoFit"),
     ("SlicesBusy", F, "NoFit"), ("SharesBusy", F, "NoFit"), ("CardsBusy", F, "NoFit"),
-    ("Held", U, "NoFit"),
+    ("ForceDeletedPod", U, "NoFit"), ("Held", U, "NoFit"),
 ]
 CLASS = {code: kind for code, kind, _ in TABLE}
 VERDICT = {code: verdict for code, _, verdict in TABLE}

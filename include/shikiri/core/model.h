@@ -162,7 +162,8 @@ struct shk_pod {
 	const char *device_claim; /* that the scheduler made for what its containers name */
 	const char *gate;         /* the name of the first gate; or NULL */
 	int64_t created_s;
-	int64_t grace_s;              /* its own or its deletion's, whichever is longer */
+	int64_t grace_s;              /* the longest: its own, a probe's or its deletion's */
+	int64_t deletion_grace_s;     /* the longest that one of its deletions gave */
 	const struct shk_need *needs; /* sorted by resource */
 	size_t n_needs;
 	struct shk_load load;
@@ -190,6 +191,9 @@ struct shk_pod {
 	bool is_single;      /* has one container, whose load is the pod's */
 	bool has_more_needs; /* it names more: these are the ones that are most likely GPUs */
 	bool never_preempts; /* preemptionPolicy: Never */
+	/* Only a deletion stops its containers. Otherwise kubelet may already be stopping one with
+	 * the full grace period, which no deletion shortens. */
+	bool stops_by_deletion;
 };
 
 /* How much of an extended resource the pod requests. */
@@ -309,13 +313,14 @@ struct shk_alloc {
 	enum shk_level annotation; /* what the pod asked for, cut to what its tenant may ask */
 	enum shk_pinning pinning;  /* these two are the pod's, for node scoring. Not stored */
 	struct shk_load load;
-	uint64_t seq;        /* ledger sequence of the grant */
-	int64_t since_s;     /* wall clock */
-	int64_t started_s;   /* since when it runs; while nobody says: since_s. Not stored */
-	int64_t counted_s;   /* when it was bound or adopted: usage counts from here */
-	int64_t grace_s;     /* the pod's: so long its processes may outlive it */
-	int64_t waited_s;    /* before it was bound. This and the next are told, not kept */
-	const char *held_by; /* code of the reason that held it longest; lives for ever */
+	uint64_t seq;          /* ledger sequence of the grant */
+	int64_t since_s;       /* wall clock */
+	int64_t started_s;     /* since when it runs; while nobody says: since_s. Not stored */
+	int64_t counted_s;     /* when it was bound or adopted: usage counts from here */
+	int64_t grace_s;       /* the pod's: so long its processes may outlive it */
+	int64_t waited_s;      /* before it was bound. This and the next are told, not kept */
+	const char *held_by;   /* code of the reason that held it longest; lives for ever */
+	bool is_force_deleted; /* the pod is gone, but its processes may still run. Not stored */
 };
 
 /* Instead of the time until which the place of a vanished pod is kept: that begins to count when

@@ -117,9 +117,10 @@ struct shk_resident {
 /* Who is in a pool, by its live allocations. */
 struct shk_occupancy {
 	int64_t used;
-	const char *owner;    /* domain of all its holders; NULL when empty or mixed */
-	bool mixed;           /* holders of several domains */
-	int64_t owner_shares; /* what the owner's allocations take */
+	const char *owner;      /* domain of all its holders; NULL when empty or mixed */
+	bool mixed;             /* holders of several domains */
+	bool has_force_deleted; /* one of its holders */
+	int64_t owner_shares;   /* what the owner's allocations take */
 };
 
 /* How hard a pod is to preempt: guaranteed is above borrowed, then the priority counts. */
@@ -173,6 +174,14 @@ static inline int64_t shk_node_free(const struct shk_node *node, size_t pool)
 	int64_t left = node->base->pools[pool].allocatable - node->pools[pool].used;
 
 	return left > 0 ? left : 0;
+}
+
+/* Whether a force deletion closes the pool. kubelet forgets the pod's devices at once, and may give
+ * them to the next pod. A shared pool keeps its trust domain, and DRA names its devices. */
+static inline bool shk_node_awaits_stop(const struct shk_node *node, size_t pool)
+{
+	return node->pools[pool].has_force_deleted && !node->base->pools[pool].devices &&
+	       !shk_pool_is_soft(node->base->pools[pool].kind);
 }
 
 /* used - allocatable where that is above 0: what shrank under its holders. */

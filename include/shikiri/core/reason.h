@@ -99,6 +99,8 @@ const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 	X(SLICES_BUSY, "SlicesBusy", RESOLVABLE, NO_FIT, true, "insufficient free")                \
 	X(SHARES_BUSY, "SharesBusy", RESOLVABLE, NO_FIT, true, "insufficient free")                \
 	X(CARDS_BUSY, "CardsBusy", RESOLVABLE, NO_FIT, true, "insufficient free")                  \
+	X(FORCE_DELETED_POD, "ForceDeletedPod", UNRESOLVABLE, NO_FIT, true,                        \
+	  "a force-deleted pod may still use")                                                     \
 	X(HELD, "Held", UNRESOLVABLE, NO_FIT, false, "held for another pod")                       \
 	X(REFUSED_BY_KUBELET, "Held", UNRESOLVABLE, NO_FIT, false,                                 \
 	  "the kubelet recently rejected a pod on the node")

@@ -80,7 +80,7 @@ struct shk_linger_object {
 	struct shk_object head;
 	const char *uid;
 	const char *node_uid; /* the machine that it was on; "" not known */
-	int64_t since_ms;     /* boot clock; -1: the node isn't Ready, the time hasn't begun */
+	int64_t end_ms;       /* boot clock; -1: the node isn't Ready, the time hasn't begun */
 	int64_t until_s;      /* wall clock; or SHK_UNTIL_READY */
 };
 

@@ -163,7 +163,8 @@ class FakeApi:
         return self.change("nodes", name, change)
 
     def delete_pod(self, name, namespace="default", grace=30, force=False):
-        """As DELETE does it: a pod without a node goes at once, another when its kubelet is done."""
+        """As DELETE does it: a pod without a node goes at once, another when its kubelet is done.
+        With grace 0 it is marked and then removed. With force, the watch shows only that it is gone."""
         with self.changed:
             pod = self.get("pods", name, namespace)
             assert pod is not None, f"no pod {namespace}/{name}"
@@ -174,6 +175,8 @@ class FakeApi:
                 value["metadata"].setdefault("deletionTimestamp", self.stamp())
                 value["metadata"]["deletionGracePeriodSeconds"] = grace
             marked = self.change("pods", name, mark, namespace)
+            if grace == 0:
+                return self.remove("pods", name, namespace)
             return self.kubelet.terminate(namespace, name) if self.kubelet.automatic else marked
 
     def compact(self, rv=None):

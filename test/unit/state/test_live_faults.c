@@ -226,8 +226,8 @@ static void a_rest_ends_after_a_failed_commit(void **state)
 	struct live *l = *state;
 	struct shk_error err;
 
-	live_pod(l, SHK_FACT_PUT, "p1", GPU, "n1", "Running");
-	live_pod(l, SHK_FACT_GONE, "p1", GPU, "n1", "Running"); /* lingers for 40 s */
+	live_pod(l, SHK_FACT_PUT, "p1", GPU, "n2", "Running");
+	live_pod(l, SHK_FACT_GONE, "p1", GPU, "n2", "Running"); /* lingers for 40 s */
 	live_deliver(l);
 	l->f.env.now_ms += 30000;
 	assert_null(live_bind(l, "p2", "n1"));
