@@ -17,7 +17,7 @@ static const struct shipped {
 	const char *name;
 	int revision;
 } shipped[] = {
-    {SHK_PODS_POLICY, 2},
+    {SHK_PODS_POLICY, 3},
     {NAMESPACES, 1},
     {"shikirid", 2},
 };

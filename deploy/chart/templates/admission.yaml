@@ -7,7 +7,7 @@ metadata:
   name: shikiri-pods
   labels:
     app.kubernetes.io/part-of: shikiri
-    shikiri.dev/revision: "2"
+    shikiri.dev/revision: "3"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -63,12 +63,38 @@ spec:
       variables.requests.exists(asked,
       asked.?exactly.?deviceClassName.orValue('') in variables.classes ||
       asked.?firstAvailable.orValue([]).exists(one, one.deviceClassName in variables.classes))
+  - name: containers
+    expression: "variables.pod.spec.containers + variables.pod.spec.?initContainers.orValue([])"
+  - name: podGrace
+    expression: "variables.pod.spec.?terminationGracePeriodSeconds.orValue(30)"
+  - name: longestGrace # of the pod and its probes
+    expression: >-
+      ([variables.podGrace] + variables.containers.map(c,
+      [c.?livenessProbe.?terminationGracePeriodSeconds.orValue(0),
+      c.?startupProbe.?terminationGracePeriodSeconds.orValue(0)].max())).max()
   - name: grace # of a new pod, a deletion or an eviction
     expression: >-
       request.operation == 'DELETE' ? request.?options.?gracePeriodSeconds.orValue(0) :
       variables.subresource == 'eviction' ?
       variables.pod.?deleteOptions.?gracePeriodSeconds.orValue(0) :
-      variables.isNewPod ? variables.pod.spec.?terminationGracePeriodSeconds.orValue(0) : 0
+      variables.isNewPod ? variables.longestGrace : 0
+  - name: mayDeleteAnyPod # administrators, the control plane, kubelets and cluster-wide operators
+    expression: "authorizer.group('').resource('pods').check('delete').allowed()"
+  - name: deletesLivePod
+    expression: >-
+      request.operation == 'DELETE' && variables.pod.spec.?nodeName.orValue('') != '' &&
+      !(variables.pod.?status.?phase.orValue('') in ['Succeeded', 'Failed']) && variables.mayHoldGPUs
+  - name: newGrace # of this deletion
+    expression: "request.?options.?gracePeriodSeconds.orValue(variables.podGrace)"
+  - name: earlierGrace # of an earlier deletion, or -1
+    expression: "variables.pod.metadata.?deletionGracePeriodSeconds.orValue(-1)"
+  # kubelet may be stopping a container of such a pod without a deletion. shikirid has the same list.
+  - name: stopsUnseen
+    expression: >-
+      has(variables.pod.spec.activeDeadlineSeconds) ||
+      variables.pod.metadata.?generation.orValue(1) > (variables.earlierGrace < 0 ? 1 : 2) ||
+      variables.containers.exists(c, has(c.livenessProbe) || has(c.startupProbe) ||
+      has(c.restartPolicy) || c.?lifecycle.?postStart.hasValue())
   - name: annotations
     expression: "variables.pod.metadata.?annotations.orValue({})"
   - name: annotationsBefore
@@ -97,6 +123,30 @@ spec:
       variables.grace <= variables.maxGrace ||
       (variables.subresource != 'eviction' && !variables.mayHoldGPUs)
     messageExpression: "'the grace period of GPU pods is limited to ' + string(variables.maxGrace) + ' seconds'"
+  # A force deletion closes the pod's pool while its containers may run. Tenants may cause a minute of that.
+  - expression: >-
+      !variables.deletesLivePod || variables.earlierGrace < 30 ||
+      variables.newGrace >= variables.earlierGrace || variables.mayDeleteAnyPod ||
+      variables.pod.?status.?conditions.orValue([]).exists(c,
+      c.type == 'DisruptionTarget' && c.?reason.orValue('') == 'DeletionByTaintManager')
+    message: >-
+      this GPU pod is already terminating, and kubelet does not shorten that: wait for it to end, or
+      ask a cluster administrator
+  - expression: >-
+      !variables.deletesLivePod || variables.newGrace != 0 || variables.earlierGrace == 0 ||
+      variables.longestGrace <= 30 || !variables.stopsUnseen || variables.mayDeleteAnyPod
+    message: >-
+      this GPU pod could keep running for more than 30 seconds after a force deletion: delete it with
+      --grace-period=1
+  - expression: >-
+      variables.subresource != 'eviction' ||
+      variables.pod.?deleteOptions.?gracePeriodSeconds.orValue(30) >= 30 || variables.mayDeleteAnyPod
+    message: "an eviction may not set a grace period below 30 seconds: leave it out, or delete the pod"
+  # Every deletion of such a pod is a force deletion, also its controller's.
+  - expression: >-
+      !variables.isNewPod || variables.podGrace != 0 || variables.longestGrace <= 30 ||
+      !variables.mayHoldGPUs
+    message: "a GPU pod with terminationGracePeriodSeconds: 0 may not give a probe more than 30 seconds"
   - expression: >-
       !variables.isNewPod || size(variables.names) <= 32 ||
       (size(variables.names) <= 500 && size(variables.names
