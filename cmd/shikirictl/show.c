@@ -25,6 +25,7 @@ static const struct {
     {"MigFailed", "MIG failed"},
     {"MigReconfiguring", "MIG change"},
     {"DriverUpgrading", "driver"},
+    {"SharingChanging", "sharing change"},
     {"DevicesGone", "no devices"},
     {"NodeInconsistent", "unclear"},
 };

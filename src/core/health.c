@@ -42,7 +42,28 @@ enum shk_reason shk_health_fence(const struct shk_labels *labels,
 		return SHK_REASON_MIG_RECONFIGURING;
 	if (!driver_is_settled(labels) || any_component_is(labels, "paused-for-driver-upgrade"))
 		return SHK_REASON_DRIVER_UPGRADING;
-	return SHK_FITS;
+	return context->sharing_changes ? SHK_REASON_SHARING_CHANGING : SHK_FITS;
+}
+
+/* Under mixed, gpu.count includes the GPUs in MIG mode. The labels of MIG slices are exact, so a
+ * difference there is a contradiction. */
+bool shk_health_sharing_lags(const struct shk_gpu_labels *gpu, const struct shk_pool *pools,
+			     size_t n_pools)
+{
+	int64_t replicas = gpu->replicas > 1 ? gpu->replicas : 1;
+
+	for (size_t i = 0; i < n_pools; i++) {
+		const struct shk_pool *pool = &pools[i];
+
+		if (pool->name.kind != SHK_RESOURCE_IS_GPU || pool->allocatable == 0)
+			continue;
+		if ((pool->name.shared && replicas == 1) || pool->capacity % replicas != 0 ||
+		    pool->capacity > gpu->count * replicas)
+			return true;
+		if (strcmp(gpu->strategy, "mixed") != 0 && pool->capacity < gpu->count * replicas)
+			return true;
+	}
+	return false;
 }
 
 /* --- contradictions --------------------------------------------------------------------------- */

@@ -36,6 +36,7 @@ struct shk_base_object *shk_base_object_new(struct shk_facts_object *facts,
 	    .cordoned = marks[SHK_MARK_CORDONED] != NULL,
 	    .is_auto_cordoned = marks[SHK_MARK_AUTO_CORDONED] != NULL,
 	    .reconfiguring = marks[SHK_MARK_RECONFIGURING] || marks[SHK_MARK_REPARTITIONING],
+	    .sharing_changes = marks[SHK_MARK_SHARING] != NULL,
 	};
 
 	base->facts = (struct shk_facts_object *)shk_object_ref(&facts->head);

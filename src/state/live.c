@@ -9,10 +9,11 @@
 
 /* All that is copied with one pointer. */
 static const size_t indexes[] = {
-    offsetof(struct shk_live, resting),        offsetof(struct shk_live, blamed),
-    offsetof(struct shk_live, reshaping),      offsetof(struct shk_live, missing),
-    offsetof(struct shk_live, tombstones[0]),  offsetof(struct shk_live, tombstones[1]),
-    offsetof(struct shk_live, unwritten_ends), offsetof(struct shk_live, stuck),
+    offsetof(struct shk_live, resting),         offsetof(struct shk_live, blamed),
+    offsetof(struct shk_live, reshaping),       offsetof(struct shk_live, missing),
+    offsetof(struct shk_live, tombstones[0]),   offsetof(struct shk_live, tombstones[1]),
+    offsetof(struct shk_live, unwritten_ends),  offsetof(struct shk_live, stuck),
+    offsetof(struct shk_live, sharing_changes),
 };
 
 #define N_INDEXES (sizeof indexes / sizeof indexes[0])
@@ -77,6 +78,7 @@ void shk_live_since(struct shk_index *index, const struct shk_since_object *sinc
 	kept->ms = since->ms;
 	kept->layout = since->layout;
 	kept->left = since->left;
+	kept->overlaps = since->overlaps;
 	memcpy(kept->name, name, size);
 	shk_index_put(index, kept->name, &kept->head);
 	shk_object_unref(&kept->head);

@@ -29,12 +29,14 @@
 /* The kinds that every API server has. The others may never be listed a second time. */
 #define SHK_RESYNCED_KINDS ((1U << SHK_KUBE_DEVICE_CLASSES) - 1)
 
-/* Something that began: a node that kubelet refused a pod on, or whose mig.config changed. */
+/* Something that began: a node that kubelet refused a pod on, or whose MIG layout or sharing
+ * changed. */
 struct shk_since_object {
 	struct shk_object head;
 	int64_t ms;
 	uint64_t layout; /* before the change */
 	bool left;       /* the state was seen outside of success */
+	bool overlaps;   /* a sharing change began before the last one had ended */
 	char name[];
 };
 
@@ -43,6 +45,7 @@ struct shk_live {
 	struct shk_index resting;
 	struct shk_index blamed; /* "<tenant> on <node>": closed it to everybody lately */
 	struct shk_index reshaping;
+	struct shk_index sharing_changes;
 	struct shk_index stuck;   /* "<namespace>/<claim>" whose pod was refused with its devices */
 	struct shk_index missing; /* uids that the last list of pods lacked, not looked at yet */
 	/* Uids of pods that are gone, the newest first, until the next list of pods or for longer

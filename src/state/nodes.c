@@ -70,14 +70,19 @@ static bool is_reshaped(const struct shk_since_object *change, const struct shk_
 	       !node->node.base->contradiction;
 }
 
+static bool label_differs(const struct shk_node_facts *before, const struct shk_node_facts *after,
+			  const char *key)
+{
+	return strcmp(label(before, key), label(after, key)) != 0;
+}
+
 static void note_reshape(struct shk_step *step, const struct shk_node_facts *before,
 			 const struct shk_node_facts *after)
 {
 	const struct shk_since_object change = {.ms = step->env->now_ms,
 						.layout = layout_of(before)};
 
-	if (strcmp(label(before, "nvidia.com/mig.config"), label(after, "nvidia.com/mig.config")) ==
-	    0)
+	if (!label_differs(before, after, "nvidia.com/mig.config"))
 		return;
 	shk_live_since(&step->live->reshaping, &change, after->name);
 	shk_world_mark(&step->world, SHK_MARK_RECONFIGURING, after->name, "");
@@ -99,13 +104,72 @@ static void look_at_change(struct shk_step *step, const struct shk_since_object 
 	}
 }
 
-static void end_reshapes(struct shk_step *step)
-{
-	size_t n = step->live->reshaping.n;
-	struct shk_object **all = shk_index_all(&step->live->reshaping, &step->arena);
+/* --- a changed sharing configuration --------------------------------------------------------- */
 
+/* The device plugin reloads within a second of the label that selects its configuration. kubelet
+ * reports the new resources up to 10 s later, and GPU Feature Discovery's labels come before or
+ * after that. Until then, what looks like a free GPU may be a replica of one in use. */
+
+static void note_sharing_change(struct shk_step *step, const struct shk_node_facts *before,
+				const struct shk_node_facts *after)
+{
+	struct shk_since_object change = {.ms = step->env->now_ms};
+	bool is_under_way = shk_index_get(&step->live->sharing_changes, after->name) != NULL;
+
+	if (label_differs(before, after, "nvidia.com/device-plugin.config")) {
+		change.layout = layout_of(before);
+		change.overlaps = is_under_way;
+	} else if (is_under_way || !*label(before, "nvidia.com/gpu.replicas") ||
+		   !label_differs(before, after, "nvidia.com/gpu.replicas")) {
+		return;
+	}
+	shk_live_since(&step->live->sharing_changes, &change, after->name);
+	shk_world_mark(&step->world, SHK_MARK_SHARING, after->name, "");
+}
+
+/* A new configuration need not change any resource. If the labels never catch up, the node is
+ * inconsistent or counts as shared. */
+static bool is_sharing_settled(const struct shk_since_object *change,
+			       const struct shk_node_base *base, int64_t now_ms)
+{
+	bool shows = !change->overlaps && base->offered && layout_of(base->facts) != change->layout;
+
+	if (base->sharing_lags)
+		return now_ms - change->ms >= SHK_RESHAPE_MS;
+	return shows || now_ms - change->ms >= SHK_SHARING_MS;
+}
+
+static void look_at_sharing(struct shk_step *step, const struct shk_since_object *change)
+{
+	int64_t index = shk_edition_node_index(step->world.next, change->name);
+
+	if (index >= 0 &&
+	    !is_sharing_settled(change, step->world.next->nodes[index]->base, step->env->now_ms))
+		return;
+	shk_world_mark(&step->world, SHK_MARK_SHARING, change->name, NULL);
+	(void)shk_index_remove(&step->live->sharing_changes, change->name); /* it is in it */
+}
+
+/* --- time ------------------------------------------------------------------------------------ */
+
+static void look_at_all(struct shk_step *step, const struct shk_index *changes,
+			void (*look_at)(struct shk_step *, const struct shk_since_object *))
+{
+	size_t n = changes->n;
+	struct shk_object **all;
+
+	if (n == 0)
+		return;
+	(void)shk_world_settle(&step->world);
+	all = shk_index_all(changes, &step->arena);
 	for (size_t i = 0; i < n; i++)
-		look_at_change(step, (struct shk_since_object *)all[i]);
+		look_at(step, (struct shk_since_object *)all[i]);
+}
+
+static void end_changes(struct shk_step *step)
+{
+	look_at_all(step, &step->live->reshaping, look_at_change);
+	look_at_all(step, &step->live->sharing_changes, look_at_sharing);
 }
 
 /* Forgets what began so long ago; with a mark, that goes from the node, too. */
@@ -130,10 +194,7 @@ void shk_nodes_tick(struct shk_step *step)
 {
 	end_old(step, &step->live->resting, SHK_REST_MS, true);
 	end_old(step, &step->live->blamed, SHK_BLAME_MS, false);
-	if (step->live->reshaping.n > 0) {
-		(void)shk_world_settle(&step->world);
-		end_reshapes(step);
-	}
+	end_changes(step);
 }
 
 /* --- news ------------------------------------------------------------------------------------ */
@@ -226,8 +287,10 @@ static void seen(struct shk_step *step, const struct shk_node_facts *facts,
 	if (facts->fault && !shk_str_equals(facts->fault, before ? before->facts.fault : NULL))
 		shk_step_note(step, SHK_NOTE_FAULT, &(struct shk_alloc){.node = facts->name},
 			      facts->fault);
-	if (before)
+	if (before) {
 		note_reshape(step, &before->facts, facts);
+		note_sharing_change(step, &before->facts, facts);
+	}
 	now = shk_facts_object_new(facts);
 	now->since = before && lets_in_the_same(&before->facts, facts)
 			 ? before->since
@@ -285,6 +348,5 @@ void shk_nodes_take(struct shk_step *step, const struct shk_fact *facts, size_t 
 			gone(step, &name, 1);
 	}
 	put_together(step, &arrivals);
-	if (step->live->reshaping.n > 0)
-		end_reshapes(step);
+	end_changes(step);
 }

@@ -232,7 +232,7 @@ bool shk_state_waits(const struct shk_state *state)
 	return live &&
 	       (state->bindings.n > 0 || state->current->lingers.n > 0 || live->missing.n > 0 ||
 		live->resting.n > 0 || state->current->nominations.n > 0 || live->reshaping.n > 0 ||
-		live->stuck.n > 0 || state->current->barred.n > 0 ||
+		live->sharing_changes.n > 0 || live->stuck.n > 0 || state->current->barred.n > 0 ||
 		(live->reconciled && (!live->ready || !live->reviewed)));
 }
 

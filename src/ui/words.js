@@ -57,6 +57,7 @@ const CODES = {
   MigFailed: "the last MIG change failed",
   MigReconfiguring: "MIG layout changing",
   DriverUpgrading: "driver being upgraded",
+  SharingChanging: "GPU sharing changing",
   DevicesGone: "no healthy devices",
 };
 // A code that has no words of its own here is read out: "QuotaCeiling" is "quota ceiling".

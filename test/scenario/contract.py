@@ -16,7 +16,7 @@ TABLE = [
     ("NodeNotSelected", U, "NoFit"), ("NodeTainted", U, "NoFit"), ("NodeUnschedulable", U, "NoFit"),
     ("InsufficientResources", F, "NoFit"),
     ("GpuCordoned", U, "NoFit"), ("MigFailed", U, "NoFit"), ("MigReconfiguring", U, "NoFit"),
-    ("DriverUpgrading", U, "NoFit"), ("ResourceNotOffered", U, "NoFit"),
+    ("DriverUpgrading", U, "NoFit"), ("SharingChanging", U, "NoFit"), ("ResourceNotOffered", U, "NoFit"),
     ("DevicesGone", U, "NoFit"), ("NodeInconsistent", U, "NoFit"),
     ("SharedDisguised", U, "Rejected"), ("SharesPerContainer", U, "Rejected"),
     ("IsolationFloor", U, "Rejected"), ("TrustBoundary", U, "Rejected"),

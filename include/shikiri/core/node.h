@@ -80,6 +80,7 @@ struct shk_node_base {
 	size_t n_slices;
 	struct shk_node_devices devices;
 	struct shk_weight card; /* a whole one, for what no pool can weigh */
+	bool sharing_lags;      /* capacity and labels state different numbers of replicas */
 };
 
 /* What decides besides the Node object itself. */
@@ -90,8 +91,9 @@ struct shk_node_context {
 	size_t n_slices;
 	bool cordoned;
 	bool is_auto_cordoned;
-	bool reconfiguring;  /* live mode saw mig.config change and not yet settle */
-	const char *resting; /* live mode saw kubelet refuse pods there; as in the base */
+	bool reconfiguring;   /* live mode saw mig.config change and not yet settle */
+	bool sharing_changes; /* live mode saw a sharing change begin, and not yet end */
+	const char *resting;  /* live mode saw kubelet refuse pods there; as in the base */
 	const char *gpu_faults;
 };
 

@@ -65,6 +65,8 @@ const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 	  "the node's MIG layout is being changed")                                                \
 	X(DRIVER_UPGRADING, "DriverUpgrading", UNRESOLVABLE, NO_FIT, false,                        \
 	  "the node's GPU driver is being upgraded")                                               \
+	X(SHARING_CHANGING, "SharingChanging", UNRESOLVABLE, NO_FIT, false,                        \
+	  "the node's GPU sharing is being changed")                                               \
 	X(RESOURCE_NOT_OFFERED, "ResourceNotOffered", UNRESOLVABLE, NO_FIT, true,                  \
 	  "the node does not offer")                                                               \
 	X(DEVICES_GONE, "DevicesGone", UNRESOLVABLE, NO_FIT, true, "no healthy devices of")        \

@@ -32,6 +32,7 @@ bool shk_object_is_alone(struct shk_object *object);
 enum shk_mark {
 	SHK_MARK_CORDONED,       /* an administrator */
 	SHK_MARK_RECONFIGURING,  /* mig.config changed, and the change isn't seen through yet */
+	SHK_MARK_SHARING,        /* its GPU sharing is being changed */
 	SHK_MARK_RESTING,        /* kubelet refused a pod */
 	SHK_MARK_UNHEALTHY,      /* keeps no pod off; its text is the evidence */
 	SHK_MARK_AUTO_CORDONED,  /* for unhealthy GPUs */

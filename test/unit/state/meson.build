@@ -3,7 +3,7 @@ state_fixture = static_library('test_state_fixture', 'fixture.c', 'live.c',
 
 foreach name : ['apply', 'bind', 'classes', 'edits', 'emulate', 'growth', 'live_bind', 'live_devices',
   'live_facts',
-  'live_faults', 'live_races', 'loop', 'nominations', 'queue', 'reconcile', 'space', 'spending',
+  'live_faults', 'live_nodes', 'live_races', 'loop', 'nominations', 'queue', 'reconcile', 'space', 'spending',
   'trial', 'usage']
   test('unit/state/' + name,
     executable('test_state' + '_' + name, 'test_' + name + '.c',

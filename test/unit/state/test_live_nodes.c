@@ -1,0 +1,257 @@
+/* What kubelet does behind the API server's back: force deletions and sharing changes. */
+#include "live.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "shikiri/base/str.h"
+
+#define DELETED(grace)                                                                             \
+	"\"deletionTimestamp\":\"2026-01-01T00:00:00Z\",\"deletionGracePeriodSeconds\":" #grace ","
+#define FORCED DELETED(0) "\"generation\":2,"
+
+/* A running pod of vision on n1 with a grace period of 600 s. Each part ends with a comma. */
+struct pod {
+	const char *meta;
+	const char *spec;
+	const char *container;
+};
+
+static const char *or_empty(const char *text)
+{
+	return text ? text : "";
+}
+
+static void show(struct live *l, enum shk_fact_op op, const struct pod *pod, const char *meta)
+{
+	char json[1024];
+
+	(void)snprintf(json, sizeof json,
+		       "{\"metadata\":{%s\"name\":\"p\",\"namespace\":\"v\",\"uid\":\"p\"},"
+		       "\"spec\":{%s\"nodeName\":\"n1\",\"terminationGracePeriodSeconds\":600,"
+		       "\"containers\":[{%s\"name\":\"c\",\"resources\":{\"limits\":{\"" GPU
+		       "\":\"1\"}}}]},\"status\":{\"phase\":\"Running\"}}",
+		       or_empty(meta), or_empty(pod->spec), or_empty(pod->container));
+	live_raw(l, SHK_KUBE_PODS, op, json);
+	live_deliver(l);
+}
+
+/* The API server first writes the grace period of 0, and then removes the pod. */
+static void force_delete(struct live *l, const struct pod *pod)
+{
+	show(l, SHK_FACT_PUT, pod, pod->meta ? pod->meta : FORCED);
+	show(l, SHK_FACT_GONE, pod, pod->meta ? pod->meta : FORCED);
+}
+
+static bool is_refused(struct live *l, const char *uid, const char *code)
+{
+	const char *answer;
+
+	live_pod(l, SHK_FACT_PUT, uid, GPU, NULL, NULL);
+	live_deliver(l);
+	answer = live_bind(l, uid, "n1");
+	return answer && shk_str_starts(answer, code);
+}
+
+static void assert_closed_for(struct live *l, int64_t seconds)
+{
+	live_tick(l, seconds * 1000 - 1);
+	assert_true(is_refused(l, "a1", "ForceDeletedPod"));
+	assert_true(is_refused(l, "v1", "ForceDeletedPod"));
+	live_tick(l, 1);
+	assert_string_equal(live_row(l, "p"), "");
+	assert_null(live_bind(l, "a1", "n1"));
+}
+
+static void one_force_deletion_closes_the_pool_briefly(void **state)
+{
+	const struct pod pod = {.container =
+				    "\"readinessProbe\":{},\"lifecycle\":{\"preStop\":{}},"};
+
+	show(*state, SHK_FACT_PUT, &pod, "\"generation\":1,");
+	force_delete(*state, &pod);
+	assert_closed_for(*state, 15);
+}
+
+static void a_termination_that_is_under_way_runs_to_its_end(void **state)
+{
+	const struct pod pod = {0};
+
+	show(*state, SHK_FACT_PUT, &pod, NULL);
+	show(*state, SHK_FACT_PUT, &pod, DELETED(900));
+	show(*state, SHK_FACT_PUT, &pod, DELETED(1));
+	force_delete(*state, &pod);
+	assert_closed_for(*state, 930);
+}
+
+static void a_short_deletion_is_not_lengthened(void **state)
+{
+	const struct pod pod = {0};
+
+	show(*state, SHK_FACT_PUT, &pod, NULL);
+	show(*state, SHK_FACT_PUT, &pod, DELETED(1));
+	force_delete(*state, &pod);
+	assert_closed_for(*state, 31);
+}
+
+static void kubelet_may_be_stopping_a_pod_that_nobody_deleted(void **state)
+{
+	static const struct {
+		struct pod pod;
+		int64_t seconds;
+	} cases[] = {
+	    {{.container = "\"livenessProbe\":{\"exec\":{}},"}, 630},
+	    {{.container = "\"startupProbe\":{\"terminationGracePeriodSeconds\":700},"}, 730},
+	    {{.container = "\"lifecycle\":{\"postStart\":{\"exec\":{}}},"}, 630},
+	    {{.spec = "\"activeDeadlineSeconds\":5,"}, 630},
+	    {{.spec = "\"initContainers\":[{\"name\":\"s\",\"restartPolicy\":\"Always\"}],"}, 630},
+	    {{.meta = DELETED(0) "\"generation\":3,"}, 630},
+	};
+
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		show(*state, SHK_FACT_PUT, &cases[i].pod, NULL);
+		force_delete(*state, &cases[i].pod);
+		assert_closed_for(*state, cases[i].seconds);
+		assert_int_equal(live_tear_down(state), 0);
+		assert_int_equal(live_set_up(state), 0);
+	}
+}
+
+static void a_pod_first_seen_in_termination_gets_its_grace_period(void **state)
+{
+	force_delete(*state, &(struct pod){0});
+	assert_closed_for(*state, 630);
+}
+
+/* kubelet then misses the deletion's grace period, and uses the pod's own. */
+static void a_node_that_is_not_ready_gets_the_grace_period(void **state)
+{
+	const struct pod pod = {0};
+	struct live *l = *state;
+
+	show(l, SHK_FACT_PUT, &pod, NULL);
+	force_delete(l, &pod);
+	live_raw(l, SHK_KUBE_NODES, SHK_FACT_PUT, "{\"metadata\":{\"name\":\"n1\"}}");
+	live_deliver(l);
+	live_tick(l, 60000);
+	live_node(l, "n1", "", 4);
+	live_deliver(l);
+	live_tick(l, 0);
+	assert_closed_for(l, 630);
+}
+
+static void a_restart_keeps_the_pool_closed(void **state)
+{
+	const struct pod pod = {0};
+
+	show(*state, SHK_FACT_PUT, &pod, NULL);
+	force_delete(*state, &pod);
+	live_restart(*state);
+	live_ready(*state);
+	assert_closed_for(*state, 630);
+}
+
+/* --- sharing changes ------------------------------------------------------------------------- */
+
+/* n1 has four GPUs. */
+static void put_node(struct live *l, const char *config, int replicas, int capacity)
+{
+	char json[1024];
+
+	(void)snprintf(json, sizeof json,
+		       "{\"metadata\":{\"name\":\"n1\",\"labels\":{"
+		       "\"nvidia.com/device-plugin.config\":\"%s\","
+		       "\"nvidia.com/gpu.product\":\"NVIDIA-A100-SXM4-80GB\","
+		       "\"nvidia.com/gpu.count\":\"4\",\"nvidia.com/gpu.replicas\":\"%d\"}},"
+		       "\"status\":{\"capacity\":{\"" GPU "\":\"%d\"},\"allocatable\":{\"" GPU
+		       "\":\"%d\"},\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\"}]}}",
+		       config, replicas, capacity, capacity);
+	live_raw(l, SHK_KUBE_NODES, SHK_FACT_PUT, json);
+	live_deliver(l);
+}
+
+static bool is_changing(const struct live *l)
+{
+	return shk_view_node(fixture_view(&l->f), "n1")->base->fence == SHK_REASON_SHARING_CHANGING;
+}
+
+static void a_sharing_change_closes_the_node_until_resources_and_labels_agree(void **state)
+{
+	struct live *l = *state;
+
+	put_node(l, "sliced", 1, 4);
+	assert_true(is_refused(l, "a1", "SharingChanging"));
+	put_node(l, "sliced", 1, 16);
+	live_tick(l, 60000);
+	assert_true(is_changing(l));
+	put_node(l, "sliced", 4, 16);
+	assert_false(is_changing(l));
+
+	put_node(l, "whole", 4, 16);
+	put_node(l, "whole", 1, 16);
+	assert_true(is_changing(l));
+	put_node(l, "whole", 1, 4);
+	assert_null(live_bind(l, "a1", "n1"));
+}
+
+static void the_labels_can_be_the_first_signal(void **state)
+{
+	struct live *l = *state;
+
+	put_node(l, "", 4, 4);
+	assert_true(is_changing(l));
+	put_node(l, "", 4, 16);
+	assert_false(is_changing(l));
+	put_node(l, "", 2, 8);
+	assert_false(is_changing(l));
+}
+
+static void a_sharing_change_ends_by_itself(void **state)
+{
+	struct live *l = *state;
+
+	put_node(l, "the-same", 1, 4);
+	live_tick(l, 29999);
+	assert_true(is_changing(l));
+	live_tick(l, 1);
+	assert_false(is_changing(l));
+
+	put_node(l, "never-labelled", 1, 4);
+	put_node(l, "never-labelled", 1, 16);
+	live_tick(l, 120000);
+	assert_true(is_refused(l, "a1", "SharedDisguised"));
+}
+
+static void the_end_of_one_change_does_not_end_the_next(void **state)
+{
+	struct live *l = *state;
+
+	put_node(l, "two", 1, 4);
+	put_node(l, "four", 1, 4);
+	put_node(l, "four", 2, 8);
+	assert_true(is_changing(l));
+	put_node(l, "four", 4, 16);
+	live_tick(l, 30000);
+	assert_false(is_changing(l));
+}
+
+#define TEST(test) cmocka_unit_test_setup_teardown(test, live_set_up, live_tear_down)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    TEST(one_force_deletion_closes_the_pool_briefly),
+	    TEST(a_termination_that_is_under_way_runs_to_its_end),
+	    TEST(a_short_deletion_is_not_lengthened),
+	    TEST(kubelet_may_be_stopping_a_pod_that_nobody_deleted),
+	    TEST(a_pod_first_seen_in_termination_gets_its_grace_period),
+	    TEST(a_node_that_is_not_ready_gets_the_grace_period),
+	    TEST(a_restart_keeps_the_pool_closed),
+	    TEST(a_sharing_change_closes_the_node_until_resources_and_labels_agree),
+	    TEST(the_labels_can_be_the_first_signal),
+	    TEST(a_sharing_change_ends_by_itself),
+	    TEST(the_end_of_one_change_does_not_end_the_next),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
