@@ -210,7 +210,7 @@ static void add_node(struct node_sums *sums, const struct shk_node *node)
 		struct pool_sums *kind = &sums->kinds[pool->kind];
 
 		kind->pools++;
-		kind->capacity += pool->capacity;
+		kind->capacity += pool->is_dropped ? 0 : pool->capacity;
 		kind->allocatable += pool->allocatable;
 		kind->used += node->pools[i].used;
 		kind->free_ += shk_node_free(node, i);

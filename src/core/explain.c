@@ -59,7 +59,7 @@ const char *shk_explain_offer(const struct shk_node *node, struct shk_arena *are
 	for (size_t i = 0; i < node->base->n_pools; i++) {
 		const struct shk_pool *pool = &node->base->pools[i];
 
-		if (pool->capacity <= 0)
+		if (pool->capacity <= 0 || pool->is_dropped)
 			continue;
 		list = shk_arena_printf(arena, "%s%s%s", list, *list ? ", " : "",
 					short_name(pool->resource));
@@ -149,6 +149,9 @@ static const char *say_offer(const struct scene *scene)
 
 static const char *say_gone(const struct scene *scene)
 {
+	if (pool_of(scene)->is_dropped)
+		return shk_arena_printf(scene->arena, "node now offers %s only",
+					shk_explain_offer(scene->candidate->node, scene->arena));
 	return shk_arena_printf(scene->arena, "%s: capacity %lld, allocatable 0", subject_of(scene),
 				(long long)pool_of(scene)->capacity);
 }

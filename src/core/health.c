@@ -200,7 +200,8 @@ static const char *rule_mig_count(const struct case_file *file)
 		const struct shk_pool *pool = &file->pools[i];
 		struct shk_mig_labels mig;
 
-		if (pool->name.kind != SHK_RESOURCE_IS_MIG || pool->capacity == 0)
+		if (pool->name.kind != SHK_RESOURCE_IS_MIG || pool->capacity == 0 ||
+		    pool->is_dropped)
 			continue;
 		shk_mig_labels_read(file->gpu, pool->name.profile, pool->capacity, &mig);
 		if (mig.is_disputed)
@@ -228,8 +229,15 @@ static const char *rule_gpu_count(const struct case_file *file)
 		return NULL;
 	if (gpu->count == 0)
 		return "the label nvidia.com/gpu.count is 0";
-	if (pool && strcmp(gpu->strategy, "mixed") != 0 && pool->capacity > gpu->count &&
-	    pool->capacity % gpu->count != 0)
+	if (pool && pool->may_mix_models)
+		return shk_arena_printf(file->arena,
+					"the node offers %" PRId64
+					" GPUs, but its labels count %" PRId64
+					" and no sharing; it may have several GPU models, which a "
+					"NodeFacts document with override: true can describe",
+					pool->capacity, gpu->count);
+	if (pool && !pool->is_dropped && strcmp(gpu->strategy, "mixed") != 0 &&
+	    pool->capacity > gpu->count && pool->capacity % gpu->count != 0)
 		return shk_arena_printf(file->arena,
 					"the capacity of nvidia.com/gpu is %" PRId64
 					", not a multiple of the %" PRId64

@@ -10,6 +10,8 @@
 #include "shikiri/core/charge.h"
 #include "weight.h"
 
+#define MOST_GPUS 16 /* in one machine */
+
 /* --- pools ---------------------------------------------------------------------------------- */
 
 static bool gke_shares(const struct shk_labels *labels)
@@ -22,16 +24,34 @@ static bool gke_shares(const struct shk_labels *labels)
 		clients > 1);
 }
 
-/* Any one signal makes nvidia.com/gpu a shared pool, whatever its name says. */
-static bool gpu_is_shared(const struct shk_gpu_labels *gpu, const struct shk_policy *policy,
-			  int64_t capacity)
+static bool labels_share(const struct shk_gpu_labels *gpu, const struct shk_policy *policy)
 {
 	bool vgpu = shk_str_equals(shk_labels_get(gpu->labels, "nvidia.com/vgpu.present"), "true");
 
 	return (gpu->has_replicas && gpu->replicas > 1) ||
 	       gpu->sharing == SHK_SHARING_TIME_SLICING || gpu->sharing == SHK_SHARING_MPS ||
-	       gpu->product_shared || (gpu->has_count && capacity > gpu->count) ||
-	       gke_shares(gpu->labels) || (vgpu && !policy->vgpu_is_card);
+	       gpu->product_shared || gke_shares(gpu->labels) || (vgpu && !policy->vgpu_is_card);
+}
+
+/* GPU Feature Discovery counts only one of a node's GPU models. So where its labels deny sharing, a
+ * surplus that one machine can hold may be other GPUs, or replicas whose labels are late. */
+static bool may_mix_models(const struct shk_scale *scale, const struct shk_pool *pool)
+{
+	const struct shk_gpu_labels *gpu = scale->gpu;
+	const char *stated = shk_labels_get(gpu->labels, "nvidia.com/gpu.sharing-strategy");
+
+	return !pool->name.shared && pool->allocatable > 0 && !*gpu->profile && gpu->has_count &&
+	       pool->capacity > gpu->count && pool->capacity <= MOST_GPUS &&
+	       shk_str_equals(stated, "none") && !labels_share(gpu, scale->policy);
+}
+
+/* Any one signal makes nvidia.com/gpu a shared pool, whatever its name says. */
+static bool gpu_is_shared(const struct shk_scale *scale, const struct shk_pool *pool)
+{
+	const struct shk_gpu_labels *gpu = scale->gpu;
+
+	return pool->name.shared || labels_share(gpu, scale->policy) ||
+	       (gpu->has_count && pool->capacity > gpu->count && !may_mix_models(scale, pool));
 }
 
 /* Under mixed, gpu.count counts MIG-enabled cards too, so it can't divide capacity. */
@@ -64,10 +84,11 @@ static void build_gpu_pool(const struct shk_scale *scale, struct shk_pool *pool)
 {
 	const struct shk_gpu_labels *gpu = scale->gpu;
 	bool slice = *gpu->profile != '\0';
-	bool soft = pool->name.shared || gpu_is_shared(gpu, scale->policy, pool->capacity);
+	bool soft = gpu_is_shared(scale, pool);
 	int64_t replicas = soft ? gpu_replicas(gpu, pool->capacity) : 1;
 
 	pool->kind = kind_of(slice, soft);
+	pool->may_mix_models = may_mix_models(scale, pool);
 	pool->disguised = soft && !pool->name.shared;
 	pool->sharing = soft ? soft_mode(gpu->labels, gpu->sharing) : SHK_SHARING_NONE;
 	if (!slice) {
@@ -123,6 +144,39 @@ static void build_pool(const struct shk_scale *scale, const struct shk_node_reso
 	(void)shk_charge_weight(&pool->weight, pool->allocatable, &pool->stock);
 }
 
+/* Whether the two are the plain and the .shared name of the same devices. */
+static bool are_twins(const struct shk_pool *a, const struct shk_pool *b)
+{
+	return a->name.kind == b->name.kind && a->name.shared != b->name.shared &&
+	       strcmp(a->name.profile, b->name.profile) == 0;
+}
+
+/* Whether the labels say that the node has no such devices. */
+static bool is_unlabelled(const struct shk_gpu_labels *gpu, const struct shk_pool *pool)
+{
+	struct shk_mig_labels mig;
+
+	if (pool->name.kind == SHK_RESOURCE_IS_GPU)
+		return gpu->has_replicas && gpu->replicas == 0;
+	shk_mig_labels_read(gpu, pool->name.profile, pool->capacity, &mig);
+	return pool->name.kind == SHK_RESOURCE_IS_MIG && mig.missing;
+}
+
+/* kubelet lists a name that the device plugin has dropped like one whose devices all failed: with
+ * its old capacity and nothing allocatable. */
+static void find_dropped(const struct shk_gpu_labels *gpu, struct shk_pool *pools, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		struct shk_pool *pool = &pools[i];
+
+		for (size_t k = 0; k < n && pool->allocatable == 0 && !pool->is_dropped; k++) {
+			pool->is_dropped = pools[k].allocatable > 0 &&
+					   (are_twins(pool, &pools[k]) || is_unlabelled(gpu, pool));
+		}
+		pool->disguised = pool->disguised && !pool->is_dropped;
+	}
+}
+
 /* Of what the node offers only the managed resources are pools. */
 static size_t build_pools(const struct shk_scale *scale, const struct shk_node_facts *facts,
 			  struct shk_pool *pools)
@@ -133,6 +187,7 @@ static size_t build_pools(const struct shk_scale *scale, const struct shk_node_f
 		if (shk_resource_is_managed(facts->resources[i].resource, scale->policy))
 			build_pool(scale, &facts->resources[i], &pools[n++]);
 	}
+	find_dropped(scale->gpu, pools, n);
 	return n;
 }
 

@@ -232,7 +232,7 @@ static void put_pool(const struct shk_node *node, size_t i, struct shk_json *jso
 	put_kind(node->base, pool, json);
 	shk_json_string(json, "sharing", shk_sharing_name(pool->sharing));
 	shk_json_bool(json, "disguised", pool->disguised);
-	shk_json_int(json, "capacity", pool->capacity);
+	shk_json_int(json, "capacity", pool->is_dropped ? 0 : pool->capacity);
 	shk_json_int(json, "allocatable", pool->allocatable);
 	/* A GPU that several DeviceClasses cover is in the stock of only one pool. */
 	if (pool->devices && !shk_pool_is_soft(pool->kind))

@@ -277,6 +277,7 @@ class Node:
                                  for r in ("cpu", "memory"))
         self.cordoned = False
         self.contradictions: list[str] = []
+        self.denies_sharing = self.label("gpu.sharing-strategy") == "none"
         self.apply_facts([f for f in facts if matches(f.get("nodeSelector"), self.labels)])
         self.read_product()
         self.pools = {name: self.pool(name) for name in self.capacity}
@@ -410,9 +411,13 @@ class Node:
         clients = natural(self.labels.get(gke + "max-shared-clients-per-gpu")) or 0
         devices = self.number("gpu.count")
         more = devices is not None and pool.capacity > devices and "disguise" not in MUTANT
-        disguised = (self.signals("gpu") or more or clients > 1
-                     or bool(self.labels.get(gke + "gpu-sharing-strategy"))
-                     or (self.label("vgpu.present") == "true" and self.policy.vgpu_is_shared))
+        stated = (self.signals("gpu") or clients > 1 or bool(self.labels.get(gke + "gpu-sharing-strategy"))
+                  or (self.label("vgpu.present") == "true" and self.policy.vgpu_is_shared))
+        several_models = (more and not stated and pool.resource == GPU and pool.allocatable and not self.single
+                          and pool.capacity <= 16 and self.denies_sharing)
+        if several_models:
+            self.contradictions.append("7: several models")
+        disguised = stated or (more and not several_models)
         pool.disguised = disguised and pool.resource == GPU
         soft = disguised or pool.resource == GPU_SHARED
         pool.profile = self.single
@@ -539,6 +544,13 @@ class Node:
             return "DriverUpgrading"
         return ""
 
+    def is_dropped(self, resource: str) -> bool:
+        """A name that only kubelet still lists."""
+        offered = {r for r in self.pools if self.allocatable.get(r, 0) > 0}
+        twin = resource.removesuffix(".shared") if resource.endswith(".shared") else resource + ".shared"
+        all_cut = resource == GPU and self.number("gpu.replicas") == 0
+        return resource not in offered and (twin in offered or (all_cut and bool(offered)))
+
     def contradict(self) -> None:
         say = self.contradictions.append
         offered = {r for r, n in self.allocatable.items() if n > 0}
@@ -558,12 +570,12 @@ class Node:
         for pool in self.pools.values():
             if mig := MIG_NAME.fullmatch(pool.resource):
                 described = self.described(mig[1])
-                if pool.capacity and described and pool.capacity not in (
+                if pool.capacity and described and not self.is_dropped(pool.resource) and pool.capacity not in (
                         described.get(mig[1]), sum(described.values())):
                     say(f"4: {pool.resource}")
         if devices == 0:
             say("5: no device")
         elif devices and self.strategy != "mixed" and self.capacity.get(GPU, 0) > devices:
-            if self.capacity[GPU] % devices and "count" not in MUTANT:
+            if self.capacity[GPU] % devices and not self.is_dropped(GPU) and "count" not in MUTANT:
                 say("5: no multiple")
 

@@ -38,7 +38,10 @@ struct shk_pool {
 	enum shk_pool_kind kind;
 	enum shk_sharing sharing; /* of soft pools: time-slicing (also vGPU and GKE) or mps */
 	bool disguised;
-	bool is_given; /* of devices that one pod was given (given.h): what they are is known */
+	bool may_mix_models; /* more GPUs than the labels count, which deny sharing */
+	bool is_dropped; /* the device plugin no longer offers this name; kubelet lists it for 5 min
+			  */
+	bool is_given;   /* of devices that one pod was given (given.h): what they are is known */
 	int64_t capacity;
 	int64_t allocatable;
 	struct shk_weight weight; /* DRA: of the dearest */

@@ -56,7 +56,7 @@ nodes:
   - {is: h100, name: one-ill, allocatable: {gpu: 7}, gives: {gpu: {isolation: card}}}
   - {is: h100, name: all-ill, allocatable: {gpu: 0}, gives: {gpu: {code: DevicesGone, says: "capacity 8, allocatable 0"}}}
   # A card came back, and its label is a minute late.
-  - {is: h100, name: one-back, labels: {nvidia.com/gpu.count: 7}, gives: {gpu: {code: NodeInconsistent, says: "is 8, not a multiple of the 7"}}}
+  - {is: h100, name: one-back, labels: {nvidia.com/gpu.count: 7}, gives: {gpu: {code: NodeInconsistent, says: "offers 8 GPUs, but its labels count 7"}}}
   # Feature discovery isn't there yet, or not at all.
   - {is: cpu, name: new, offers: {gpu: 8}, gives: {gpu: {code: NodeInconsistent, says: "gpu.product is missing"}}}
   - {is: cpu, name: plugin-not-there-yet, labels: {nvidia.com/gpu.present: true}, gives: {gpu: ResourceNotOffered}}

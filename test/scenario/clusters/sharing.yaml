@@ -14,7 +14,8 @@ nodes:
     labels: {nvidia.com/gpu.sharing-strategy: mps, nvidia.com/mps.capable: true}
     gives: {gpu: {code: SharedDisguised, says: "mps, 4 replicas of each", isolation: mps}}
   # Switched on, labels not yet; switched off, labels not yet.
-  - {is: a100, name: just-on, offers: {gpu: 16}, gives: {gpu: {code: SharedDisguised, isolation: shared, gpuEquivalents: "0.25"}}}
+  - {is: a100, name: just-on, offers: {gpu: 16}, gives: {gpu: NodeInconsistent}}
+  - {is: a100, name: more-than-a-machine-holds, offers: {gpu: 20}, gives: {gpu: {code: SharedDisguised, isolation: shared, gpuEquivalents: "0.2"}}}
   - {is: a100-disguised, name: just-off, offers: {gpu: 4}, gives: {gpu: {code: SharedDisguised, gpuEquivalents: "1"}}}
   # Renaming was switched on: the old name stays for a while.
   - {is: a100-shared, name: old-name-remembered, capacity: {gpu: 16}, allocatable: {gpu: 0}, gives: {gpu: DevicesGone, gpu.shared: {isolation: shared}}}

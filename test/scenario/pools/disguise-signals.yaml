@@ -5,9 +5,9 @@ nodes:
   - {is: a100, name: strategy-time-slicing, labels: {nvidia.com/gpu.sharing-strategy: time-slicing}}
   - {is: a100, name: strategy-mps, labels: {nvidia.com/gpu.sharing-strategy: mps}}
   - {is: a100, name: product-suffix, labels: {nvidia.com/gpu.product: NVIDIA-A100-SXM4-80GB-SHARED}}
-  - {is: a100, name: more-than-cards, offers: {gpu: 8}}
-  - {is: a100, name: more-than-cards-none, labels: {nvidia.com/mig.strategy: null}, offers: {gpu: 8}}
-  - {is: a100, name: more-than-cards-mixed, labels: {nvidia.com/mig.strategy: mixed}, offers: {gpu: 8}}
+  - {is: a100, name: more-than-cards, labels: {nvidia.com/gpu.sharing-strategy: null}, offers: {gpu: 8}}
+  - {is: a100, name: more-than-cards-none, labels: {nvidia.com/mig.strategy: null}, offers: {gpu: 20}}
+  - {is: a100, name: more-than-cards-mixed, labels: {nvidia.com/mig.strategy: mixed}, offers: {gpu: 20}}
   - {is: a100, name: gke-clients, labels: {cloud.google.com/gke-max-shared-clients-per-gpu: 2}}
   - {is: a100, name: gke-strategy, labels: {cloud.google.com/gke-gpu-sharing-strategy: time-sharing}}
   - {is: a100, name: vgpu, labels: {nvidia.com/vgpu.present: true}}

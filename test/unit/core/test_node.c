@@ -54,7 +54,6 @@ static void any_one_signal_unmasks_a_disguise(void **state)
 	    {"gpu.sharing-strategy", "time-slicing", SHK_SHARING_TIME_SLICING},
 	    {"gpu.sharing-strategy", "mps", SHK_SHARING_MPS},
 	    {"gpu.product", "NVIDIA-H100-80GB-HBM3-SHARED", SHK_SHARING_TIME_SLICING},
-	    {"gpu.count", "4", SHK_SHARING_TIME_SLICING},
 	    {"cloud.google.com/gke-max-shared-clients-per-gpu", "2", SHK_SHARING_TIME_SLICING},
 	    {"cloud.google.com/gke-gpu-sharing-strategy", "mps", SHK_SHARING_MPS},
 	    {"vgpu.present", "true", SHK_SHARING_TIME_SLICING},
