@@ -115,6 +115,36 @@ static void check_contradictions(struct doctor *doctor)
 	}
 }
 
+static void find_unusable(struct doctor *doctor, bool is_unhealthy)
+{
+	const struct shk_value *nodes = shk_value_get(doctor->facts.nodes, "items");
+
+	if (!nodes)
+		doctor_unknown(doctor, "nodes");
+	for (size_t i = 0; i < shk_value_size(nodes); i++) {
+		const struct shk_value *node = shk_value_at(nodes, i);
+		const struct cli_unusable unusable = cli_show_unusable(node);
+		int64_t n = is_unhealthy ? unusable.unhealthy : unusable.unknown;
+
+		if (n > 0)
+			doctor_find(doctor, "devices of node %s that %s: %lld",
+				    cli_scalar_at(doctor->cli, node, "metadata.name"),
+				    is_unhealthy ? "the device plugin does not report as healthy"
+						 : "no pod can get because their size is unknown",
+				    (long long)n);
+	}
+}
+
+static void check_unhealthy_devices(struct doctor *doctor)
+{
+	find_unusable(doctor, true);
+}
+
+static void check_unknown_profiles(struct doctor *doctor)
+{
+	find_unusable(doctor, false);
+}
+
 static void check_unclassified(struct doctor *doctor)
 {
 	const struct shk_value *nodes = shk_value_get(doctor->facts.nodes, "items");
@@ -251,7 +281,13 @@ const struct doctor_rule doctor_cluster_rules[] = {
      "resources.cards"},
     {"NodeInconsistent", DOCTOR_ERROR, check_contradictions,
      "restart GPU Feature Discovery and the device plugin on the node; without GPU Feature "
-     "Discovery, add a NodeFacts document"},
+     "Discovery, or with several GPU models, add a NodeFacts document"},
+    {"DevicesUnhealthy", DOCTOR_WARNING, check_unhealthy_devices,
+     "look for an XID in the device plugin's log on the node; repair the GPU, then restart the "
+     "plugin"},
+    {"ProfileUnknown", DOCTOR_WARNING, check_unknown_profiles,
+     "use a MIG layout without compute instances such as 1c.3g.20gb; describe a new GPU model in a "
+     "NodeFacts document"},
     {"MoreUsedThanOffered", DOCTOR_WARNING, check_deficit,
      "look for failed devices, or a layout changed under running pods"},
     {"PodsStranded", DOCTOR_WARNING, check_strands,

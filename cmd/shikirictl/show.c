@@ -48,12 +48,52 @@ bool cli_show_has_pool(const struct shk_value *pool)
 	       shk_value_int(shk_value_get(pool, "used"), 0) > 0;
 }
 
+struct cli_unusable cli_show_unusable(const struct shk_value *node)
+{
+	const struct shk_value *pools = shk_value_path(node, "status.pools");
+	const char *state = shk_value_string_at(node, "status.state");
+	struct cli_unusable unusable = {0};
+
+	if (!shk_str_equals(state, "Ready") && !shk_str_equals(state, "DevicesGone"))
+		return unusable;
+	for (size_t i = 0; i < shk_value_size(pools); i++) {
+		const struct shk_value *pool = shk_value_at(pools, i);
+		const struct shk_value *each = shk_value_get(pool, "each");
+		int64_t capacity = shk_value_int(shk_value_get(pool, "capacity"), 0);
+		int64_t allocatable = shk_value_int(shk_value_get(pool, "allocatable"), capacity);
+
+		if (shk_value_get(pool, "devices"))
+			continue;
+		if (capacity > allocatable)
+			unusable.unhealthy += capacity - allocatable;
+		if (each && shk_value_size(each) == 0)
+			unusable.unknown += allocatable;
+	}
+	return unusable;
+}
+
+static const char *show_ready(struct cli *cli, const struct shk_value *node)
+{
+	const struct cli_unusable unusable = cli_show_unusable(node);
+	const char *text = "ready";
+
+	if (unusable.unhealthy > 0)
+		text = shk_arena_printf(&cli->arena, "ready, %lld unhealthy",
+					(long long)unusable.unhealthy);
+	else if (shk_value_path(node, "status.gpuFaults"))
+		text = "ready, unhealthy";
+	if (unusable.unknown > 0)
+		text = shk_arena_printf(&cli->arena, "%s, %lld of unknown size", text,
+					(long long)unusable.unknown);
+	return text;
+}
+
 const char *cli_show_state(struct cli *cli, const struct shk_value *node)
 {
 	const char *state = cli_scalar_at(cli, node, "status.state");
 
-	if (shk_str_equals(state, "Ready") && shk_value_path(node, "status.gpuFaults"))
-		return "ready, unhealthy";
+	if (shk_str_equals(state, "Ready"))
+		return show_ready(cli, node);
 	for (size_t i = 0; i < sizeof states / sizeof states[0]; i++) {
 		if (shk_str_equals(state, states[i].code))
 			return states[i].words;

@@ -16,6 +16,13 @@ const char *cli_show_kinds(struct cli *cli, const struct shk_value *node);
 const char *cli_show_owners(struct cli *cli, const struct shk_value *node);
 /* Whether a pool has anything to show: capacity, or holders that outlived it. */
 bool cli_show_has_pool(const struct shk_value *pool);
+/* Devices of the device plugin that no pod can get. */
+struct cli_unusable {
+	int64_t unhealthy; /* in capacity, but not allocatable */
+	int64_t unknown;   /* allocatable, but of unknown size */
+};
+/* Nothing for a node that is closed for another reason. */
+struct cli_unusable cli_show_unusable(const struct shk_value *node);
 /* "gpu.shared (mps)", "gpu (disguised)", "1g.10gb". */
 const char *cli_show_pool(struct cli *cli, const struct shk_value *pool);
 /* How wide one unit of the pool is, to scale: compute slices; a share has no size of its own. */

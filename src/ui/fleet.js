@@ -60,6 +60,8 @@ function troublesOf(node) {
     status.state === "Cordoned" && { text: "cordoned" },
     status.contradiction && { text: status.contradiction },
     gone && !status.fence && { code: "DevicesGone" },
+    status.pools.some((pool) => pool.allocatable > 0 && Object.keys(pool.each).length === 0) &&
+      { text: "devices of unknown size" },
     isSilent && { text: `offers none of its ${labelled(node)} GPUs` },
     status.strands.length > 0 &&
       { text: count(status.strands.length, "stale allocation") },
