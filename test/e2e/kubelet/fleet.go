@@ -107,6 +107,13 @@ func (f *Fleet) give(m *machine, pod *kube.Pod, claims []kube.ResourceClaim) (*H
 	return holding, nil
 }
 
+// forget lets the device manager give the holding's devices to others, although they are still in use.
+func (f *Fleet) forget(holding *Holding) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	holding.Forgotten = true
+}
+
 // takeBack frees the holding's devices, once.
 func (f *Fleet) takeBack(m *machine, holding *Holding) {
 	f.mu.Lock()

@@ -18,6 +18,7 @@ type Holding struct {
 	Annotations          map[string]string
 	Node                 string
 	Devices              []gpu.Device
+	Forgotten            bool // the pod was force-deleted: its containers run, but kubelet has no record
 
 	requests map[string]int64 // in thousandths, as the kubelet charges them
 }
@@ -90,7 +91,9 @@ func (m *machine) refuse(name string, wanted int64) *refusal {
 	}
 	used := int64(0)
 	for _, holding := range m.holdings {
-		used += holding.requests[name]
+		if !holding.Forgotten {
+			used += holding.requests[name]
+		}
 	}
 	free, _ := m.free(name)
 	switch {
@@ -119,6 +122,9 @@ func (m *machine) free(resource string) (free []gpu.Device, given map[string]int
 	given = map[string]int{}
 	held := map[string]bool{}
 	for _, holding := range m.holdings {
+		if holding.Forgotten {
+			continue
+		}
 		for _, device := range holding.Devices {
 			held[device.ID()] = true
 			given[device.Unit()]++
@@ -149,6 +155,14 @@ func (m *machine) allocatable() map[string]int {
 		}
 	}
 	return counts
+}
+
+// capacities are what is offered, and the last capacity of each name that the plugin has dropped. A kubelet
+// keeps those for five minutes, which no test outlasts.
+func (m *machine) capacities(known kube.Amounts) kube.Amounts {
+	amounts := maps.Clone(known)
+	maps.Copy(amounts, m.amounts(m.offers(), nil))
+	return amounts
 }
 
 // amounts are the node status's form of GPU counts; known resources that are gone stay there as 0, as a

@@ -131,7 +131,7 @@ func (f *Fleet) publish(m *machine) error {
 		return err
 	}
 	f.mu.Lock()
-	status := kube.NodeStatus{Capacity: m.amounts(m.offers(), node.Status.Capacity),
+	status := kube.NodeStatus{Capacity: m.capacities(node.Status.Capacity),
 		Allocatable: m.amounts(m.allocatable(), node.Status.Capacity)}
 	f.mu.Unlock()
 	return f.client.MergeStatus(nodesPath+"/"+m.name, map[string]any{"status": status})

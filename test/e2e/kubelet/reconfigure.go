@@ -37,6 +37,17 @@ func (f *Fleet) Reconfigure(name, config string, between func(step string)) erro
 	return nil
 }
 
+// ChangeSharing selects another configuration of the device plugin, which reloads at once. kubelet reports the
+// resources, and GPU Feature Discovery the labels, only when the test calls the two functions.
+func (f *Fleet) ChangeSharing(name, config string, shape gpu.Shape) (report, relabel func() error, err error) {
+	f.mu.Lock()
+	m := f.machines[name]
+	m.shape, m.devices = shape, shape.Devices()
+	f.mu.Unlock()
+	return func() error { return f.publish(m) }, func() error { return f.relabel(m) },
+		f.label(name, map[string]any{"nvidia.com/device-plugin.config": config})
+}
+
 // cut changes the hardware.
 func (f *Fleet) cut(m *machine, config string) error {
 	f.mu.Lock()

@@ -15,8 +15,9 @@ type run struct {
 	fleet    *Fleet
 	machine  *machine
 	pod      *kube.Pod
-	deletion signal // somebody asked for the pod's deletion
-	gone     signal // the pod is out of the API
+	deletion signal    // somebody asked for the pod's deletion
+	gone     signal    // the pod is out of the API
+	stopsAt  time.Time // when a deletion that is under way ends the containers
 }
 
 // signal is something that happens once.
@@ -32,7 +33,10 @@ func newRun(f *Fleet, m *machine, pod *kube.Pod) *run {
 		deletion: signal{ch: make(chan struct{})}, gone: signal{ch: make(chan struct{})}}
 }
 
-const defaultGrace = 30 * time.Second
+const (
+	defaultGrace  = 30 * time.Second
+	shortestGrace = 2 * time.Second // from SIGTERM to SIGKILL
+)
 
 func (r *run) live(ctx context.Context) {
 	if !r.awaitKubelet(ctx) {
@@ -51,10 +55,11 @@ func (r *run) live(ctx context.Context) {
 	}
 	r.report(ctx, running(r.duration(Age, 0)))
 	if !r.work(ctx) {
-		// Taken out of the API by force: as soon as the kubelet hears of it, the containers get their grace
-		// period, and nobody sees them end.
+		// Force-deleted. kubelet forgets the devices as soon as it hears of that, but does not shorten a
+		// termination that is under way. Nobody sees the containers end.
 		r.awaitKubelet(ctx)
-		sleep(ctx, r.grace())
+		r.fleet.forget(holding)
+		sleep(ctx, max(time.Until(r.stopsAt), shortestGrace))
 		r.fleet.takeBack(r.machine, holding)
 		return
 	}
@@ -82,8 +87,9 @@ func (r *run) work(ctx context.Context) bool {
 	case <-ctx.Done():
 		return false
 	}
+	r.stopsAt = time.Now().Add(min(r.duration(StopTime, 0), r.grace()))
 	select {
-	case <-time.After(r.duration(StopTime, 0)):
+	case <-time.After(time.Until(r.stopsAt)):
 		return true
 	case <-r.gone.ch:
 		return false

@@ -19,6 +19,7 @@ type Row struct {
 	State     string         `json:"state"`
 	Resources map[string]int `json:"resources"`
 	Devices   []gpu.Record   `json:"devices"` // that the scheduler allocated
+	Until     string         `json:"until"`   // of a force-deleted pod
 }
 
 // Compare says what the ledger and the API server disagree about: every pod that runs or may run on a
