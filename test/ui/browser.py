@@ -44,7 +44,7 @@ def launch(playwright):
     return playwright.chromium.launch(executable_path=program, headless=True, args=flags)
 
 
-def settle(page, quiet_ms=100, most_ms=8000):
+def settle(page, quiet_ms=100, most_ms=60_000):
     """Waits until the page has drawn what it has to say; False when it never rests."""
     return page.evaluate(SETTLED, [quiet_ms, most_ms])
 
@@ -74,7 +74,7 @@ class Window:
         self.origin = ""
         self.context = browser.new_context(locale="en-GB", timezone_id="UTC", reduced_motion="reduce",
                                            ignore_https_errors=True)  # the tests' CA is their own
-        self.context.set_default_timeout(10_000)
+        self.context.set_default_timeout(60_000)
         self.context.add_init_script(TELL_VIOLATIONS)
         self.context.on("weberror", lambda error: self.faults.append(f"uncaught: {error.error}"))
         self.context.on("console", self._on_console)

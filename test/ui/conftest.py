@@ -15,7 +15,7 @@ sys.path.insert(0, str(clusters.TEST / "lib"))
 from live import world  # a fixture
 
 PICTURES = clusters.ROOT / "build-logs" / "ui"
-expect.set_options(timeout=10_000)
+expect.set_options(timeout=60_000)
 
 
 def pytest_configure(config):

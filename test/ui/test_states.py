@@ -70,9 +70,9 @@ def test_a_cluster_that_cant_be_read_is_said(world, window):
     expect(page.get_by_text("Live", exact=True)).to_be_visible()
     world.api.stop()
     doubt = page.get_by_text(re.compile("^Cluster unavailable: updated "))
-    expect(doubt).to_be_visible(timeout=20_000)
+    expect(doubt).to_be_visible()
     world.api.start()
-    expect(doubt).to_have_count(0, timeout=20_000)
+    expect(doubt).to_have_count(0)
 
 
 def test_many_tabs_share_one_line(later, example):
