@@ -103,7 +103,7 @@ choose_python() {
 
 # --- running one thing and telling of it --------------------------------------------------------
 
-# Suites run in two processes, and each appends "PASSED FAILED" to $RUN/counts.
+# Suites run in several processes, and each appends "PASSED FAILED" to $RUN/counts.
 RUN=
 
 seconds_since() {
@@ -155,7 +155,7 @@ run_counted() {
 
 # NAME KIND PREFIX...: builds and runs the meson tests with these name prefixes.
 run_meson() {
-	local name=$1 kind=$2 build="build-$2" limit=1800 log="$LOGS/$1.log" status=0
+	local name=$1 kind=$2 build="build-$2" limit=3600 log="$LOGS/$1.log" status=0
 	shift 2
 	local -a targets tests wrapper=()
 	build "$kind" build.ninja || return 0
@@ -168,7 +168,7 @@ run_meson() {
 	local json="$build/meson-logs/$name.json"
 	rm -f "$json"
 	timeout --kill-after=10 "$limit" "${wrapper[@]}" meson test -C "$build" --no-rebuild --print-errorlogs \
-		--logbase "$name" -t 10 "${tests[@]}" >"$log" 2>&1 </dev/null || status=$?
+		--logbase "$name" --num-processes "$JOBS" -t 10 "${tests[@]}" >"$log" 2>&1 </dev/null || status=$?
 	((status != 124 && status != 137)) || echo "stopped after $limit s" >>"$log"
 	local -a counts=(0 0 0)
 	[[ ! -f $json ]] || read -r -a counts < <(python3 test/tally.py "$json")
@@ -291,7 +291,8 @@ export CCACHE_NOHASHDIR=1 # other checkouts reuse the objects
 export TSAN_OPTIONS="halt_on_error=1:second_deadlock_stack=1"
 
 QUICK=(unit prop scenario lint)
-DEFAULT=(e2e lint unit-asan prop-asan scenario-asan fuzz-replay api model crash tsan ui linters cppcheck clang-tidy)
+# Longest first, so that the workers finish together.
+DEFAULT=(e2e api ui unit-asan scenario-asan prop-asan tsan model crash lint fuzz-replay linters cppcheck clang-tidy)
 FULL=("${DEFAULT[@]}" unit prop scenario libmicrohttpd e2e-1.34.4 e2e-1.37.2 nodes coverage fuzz)
 PYTEST=(-m pytest -q -rfEs --durations=30 -p no:cacheprovider)
 
@@ -306,17 +307,18 @@ run_suite() {
 	*-asan) run_meson "$1" asan "${1%-asan}" ;;
 	fuzz-replay) run_meson "$1" asan fuzz/ ;;
 	tsan) run_meson tsan tsan unit/{base,kube,mirror,state,telemetry,app,http}/ ;;
-	api) run_with asan api 2400 python3 "${PYTEST[@]}" -n "$((2 * $(nproc)))" test/api ;;
-	libmicrohttpd) run_with asan "$1" 1200 test/api/libmicrohttpd.sh -n "$((2 * $(nproc)))" ;;
-	ui) run_with release ui 1200 test/ui/python "${PYTEST[@]}" -n "$(nproc)" test/ui ;;
-	model) run_with release model 900 python3 test/model/differential.py ;;
+	# An API test waits for about two thirds of its time.
+	api) run_with asan api 4500 python3 "${PYTEST[@]}" -n "$((3 * JOBS))" test/api ;;
+	libmicrohttpd) run_with asan "$1" 3600 test/api/libmicrohttpd.sh -n "$((3 * JOBS))" ;;
+	ui) run_with release ui 3600 test/ui/python "${PYTEST[@]}" -n "$JOBS" test/ui ;;
+	model) run_with release model 3600 python3 test/model/differential.py ;;
 	e2e) run_with release e2e 4500 test/e2e/run.sh ;;
 	e2e-*) # the long tests run on the default version only
 		run_with release "$1" 4500 env -u SHIKIRI_TEST_FULL -u SHIKIRI_E2E_CHURN \
 			SHIKIRI_E2E_KUBERNETES="${1#e2e-}" test/e2e/run.sh
 		;;
 	nodes) run_with release nodes 5400 test/nodes/run.sh ;;
-	linters) run_counted linters 900 python3 "${PYTEST[@]}" test/lint/test_linters.py ;;
+	linters) run_counted linters 3600 python3 "${PYTEST[@]}" test/lint/test_linters.py ;;
 	cppcheck | clang-tidy)
 		build clang version.h || return 0
 		run_counted "$1" 7200 python3 "test/lint/run_${1/-/_}.py" build-clang
@@ -346,8 +348,13 @@ select_suites() {
 	done
 }
 
-# Takes each suite that the other worker has not taken. The end-to-end tests come first: they mostly
-# wait, while the other worker compiles and computes.
+# Three workers run suites at once, each on half of the processors: together they keep the machine
+# busy, because tests also wait. A few suites alone would leave it idle, so each gets all of it.
+jobs_per_suite() {
+	if ((${#SUITES[@]} > ${#QUICK[@]})); then echo $((($(nproc) + 1) / 2)); else nproc; fi
+}
+
+# Takes each suite that no other worker has taken.
 worker() {
 	local suite
 	for suite in "${SUITES[@]}"; do
@@ -365,11 +372,12 @@ main() {
 	install_packages
 	choose_python
 	[[ ${SUITES[*]} != *e2e* ]] || test/e2e/go.sh >/dev/null
+	JOBS=$(jobs_per_suite)
 	RUN=$(mktemp -d)
 	trap 'rm -rf "$RUN"' EXIT
 	: >"$RUN/counts"
-	# A pipeline keeps both workers in the foreground, where Ctrl-C reaches them.
-	{ worker | worker; } 3>&1
+	# A pipeline keeps the workers in the foreground, where Ctrl-C reaches them.
+	{ worker | worker | worker; } 3>&1
 	find "$RUN" -name '*.durations' -exec cat {} + | sort -rn | awk 'NR == 1 {print "slowest tests:"} NR <= 10 {print "    " $0}'
 	awk '{p += $1; f += $2} END {printf "%d passed, %d failed\n", p, f; exit f > 0}' "$RUN/counts"
 }
