@@ -207,7 +207,8 @@ static void book(struct shk_books *books, struct shk_books_tenant *tenant,
 /* One pod with absurd requests must not saturate the sum, which would then stay wrong. */
 static bool is_plausible(const struct shk_load *load)
 {
-	return load->cpu_milli < INT64_C(1) << 22 && load->memory_bytes < INT64_C(1) << 44;
+	return load->cpu_milli < INT64_C(1) << 22 && load->memory_bytes < INT64_C(1) << 44 &&
+	       load->storage_bytes < INT64_C(1) << 46;
 }
 
 static void book_demand(struct shk_books *books, const struct shk_alloc *alloc, int sign)

@@ -6,6 +6,7 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/charge.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/core/peers.h"
 #include "shikiri/core/toll.h"
 #include "shikiri/core/shared_claims.h"
 
@@ -137,6 +138,16 @@ static bool below_floor(struct shk_case *c, struct shk_look *look, struct shk_ve
 				   0);
 	}
 	return false;
+}
+
+/* Not among the first checks, so that a node without the GPUs never hides this reason. */
+static bool excluded_by_peers(struct shk_case *c, struct shk_look *look,
+			      struct shk_verdict *verdict)
+{
+	enum shk_reason reason =
+	    c->question->peers ? shk_peers_check(c->question->peers, look->node) : SHK_FITS;
+
+	return reason != SHK_FITS && say(verdict, reason, NULL, 0, 0);
 }
 
 static bool untrusted(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
@@ -527,11 +538,27 @@ struct check {
 };
 
 static const struct check checks[] = {
-    {fenced, true},      {not_offered, true}, {devices_gone, true},     {inconsistent, true},
-    {unweighable, true}, {disguised, false},  {too_many_shares, false}, {below_floor, false},
-    {untrusted, false},  {squats, false},     {over_budget, false},     {over_quota, false},
-    {reserved, true},    {too_small, true},   {reclaimable, true},      {busy, true},
-    {awaits_stop, true}, {held, false},       {promised, true},         {rests, true},
+    {fenced, true},
+    {not_offered, true},
+    {devices_gone, true},
+    {inconsistent, true},
+    {unweighable, true},
+    {disguised, false},
+    {too_many_shares, false},
+    {below_floor, false},
+    {excluded_by_peers, true},
+    {untrusted, false},
+    {squats, false},
+    {over_budget, false},
+    {over_quota, false},
+    {reserved, true},
+    {too_small, true},
+    {reclaimable, true},
+    {busy, true},
+    {awaits_stop, true},
+    {held, false},
+    {promised, true},
+    {rests, true},
 };
 
 void shk_checks_run(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)

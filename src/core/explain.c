@@ -6,6 +6,7 @@
 #include "shikiri/base/str.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/core/peers.h"
 
 /* What a sentence is made of. */
 struct scene {
@@ -111,6 +112,13 @@ static const char *say_annotation(const struct scene *scene)
 	return shk_arena_printf(
 	    scene->arena, "requests isolation level %s, which exceeds the tenant's podIsolation",
 	    shk_level_name(pod_of(scene)->isolation));
+}
+
+static const char *say_peers(const struct scene *scene)
+{
+	return scene->question->peers
+		   ? shk_peers_explain(scene->question->peers, scene->candidate->node, scene->arena)
+		   : shk_reason_row(scene->verdict->reason)->sentence;
 }
 
 static const char *say_fit(const struct scene *scene)
@@ -277,6 +285,10 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_SHARED_DISGUISED] = say_disguise,
     [SHK_REASON_SHARES_PER_CONTAINER] = say_shares,
     [SHK_REASON_ISOLATION_FLOOR] = say_floor,
+    [SHK_REASON_POD_AFFINITY] = say_peers,
+    [SHK_REASON_POD_ANTI_AFFINITY] = say_peers,
+    [SHK_REASON_TOPOLOGY_SPREAD] = say_peers,
+    [SHK_REASON_HOST_PORT_IN_USE] = say_peers,
     [SHK_REASON_TRUST_BOUNDARY] = say_trust,
     [SHK_REASON_POOL_LIMIT] = say_pool_limit,
     [SHK_REASON_BUDGET_SPENT] = say_budget,

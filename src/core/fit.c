@@ -4,6 +4,7 @@
 
 #include "shikiri/base/str.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/request.h"
 
 static const struct shk_taint cordon = {"node.kubernetes.io/unschedulable", "", "NoSchedule"};
 static const struct shk_taint not_ready = {"node.kubernetes.io/not-ready", "", "NoSchedule"};
@@ -16,20 +17,61 @@ static int64_t shortfall(int64_t requested, int64_t used, int64_t allocatable)
 	return requested > 0 && total > allocatable ? total - allocatable : 0;
 }
 
+/* For the limits that a hand-written snapshot may leave out. */
+static int64_t stated_shortfall(int64_t requested, int64_t used, int64_t allocatable)
+{
+	return allocatable == 0 ? 0 : shortfall(requested, used, allocatable > 0 ? allocatable : 0);
+}
+
 struct shk_load shk_node_lacks(const struct shk_node *node, const struct shk_load *requests)
 {
 	const struct shk_load *allocatable = &node->base->facts->load;
 
 	return (struct shk_load){
 	    shortfall(requests->cpu_milli, node->load.cpu_milli, allocatable->cpu_milli),
-	    shortfall(requests->memory_bytes, node->load.memory_bytes, allocatable->memory_bytes)};
+	    shortfall(requests->memory_bytes, node->load.memory_bytes, allocatable->memory_bytes),
+	    stated_shortfall(requests->storage_bytes, node->load.storage_bytes,
+			     allocatable->storage_bytes),
+	    stated_shortfall(requests->pods, node->load.pods, allocatable->pods)};
 }
 
 bool shk_node_has_room(const struct shk_node *node, const struct shk_load *requests)
 {
 	struct shk_load lacks = shk_node_lacks(node, requests);
 
-	return lacks.cpu_milli == 0 && lacks.memory_bytes == 0;
+	return lacks.cpu_milli == 0 && lacks.memory_bytes == 0 && lacks.storage_bytes == 0 &&
+	       lacks.pods == 0;
+}
+
+bool shk_fit_admits_without(const struct shk_pod *pod, struct shk_peers *peers,
+			    const struct shk_node *node, const struct shk_pod_list *gone)
+{
+	struct shk_node rest = *node;
+	bool is_admitted;
+
+	for (size_t i = 0; i < gone->n; i++) {
+		shk_load_add(&rest.load, &gone->items[i]->load, -1);
+		shk_peers_assume(peers, gone->items[i], node, -1);
+	}
+	is_admitted = shk_node_has_room(&rest, &pod->load) && shk_peers_admit(peers, node);
+	for (size_t i = 0; i < gone->n; i++)
+		shk_peers_assume(peers, gone->items[i], node, +1);
+	return is_admitted;
+}
+
+const char *shk_fit_unevaluated(const struct shk_view *view, const struct shk_pod *pod)
+{
+	for (size_t i = 0; i < pod->n_claims && i < SHK_CLAIMS_MAX; i++) {
+		const struct shk_resource_claim *claim = shk_pod_claim(view, pod, i);
+
+		for (size_t k = 0; claim && k < claim->n_asks; k++) {
+			if (!shk_resource_is_managed(claim->asks[k].resource, view->policy))
+				return "ResourceClaims for devices other than GPUs";
+		}
+	}
+	if (pod->has_volume_claims)
+		return "PersistentVolumeClaims";
+	return pod->has_huge_pages ? "huge pages" : NULL;
 }
 
 static const struct shk_placement *placement_of(const struct shk_pod *pod)
@@ -135,8 +177,17 @@ static const char *explain_shortfall(const struct shk_load *requests, const stru
 				     struct shk_arena *arena)
 {
 	const struct shk_load *all = &node->base->facts->load;
+	const struct shk_load lacks = shk_node_lacks(node, requests);
 
-	if (shk_node_lacks(node, requests).cpu_milli > 0)
+	if (lacks.pods > 0)
+		return shk_arena_printf(arena, "the node has reached its limit of %lld pods",
+					(long long)unused(all->pods, 0));
+	if (lacks.storage_bytes > 0)
+		return shk_arena_printf(
+		    arena, "requests %g GiB of ephemeral-storage, %g GiB free",
+		    (double)requests->storage_bytes / 0x1p30,
+		    (double)unused(all->storage_bytes, node->load.storage_bytes) / 0x1p30);
+	if (lacks.cpu_milli > 0)
 		return shk_arena_printf(
 		    arena, "requests %g of cpu, %g free", (double)requests->cpu_milli / 1000,
 		    (double)unused(all->cpu_milli, node->load.cpu_milli) / 1000);

@@ -104,6 +104,8 @@ void shk_load_add(struct shk_load *sum, const struct shk_load *load, int sign)
 {
 	sum->cpu_milli = add(sum->cpu_milli, load->cpu_milli, sign);
 	sum->memory_bytes = add(sum->memory_bytes, load->memory_bytes, sign);
+	sum->storage_bytes = add(sum->storage_bytes, load->storage_bytes, sign);
+	sum->pods = add(sum->pods, load->pods, sign);
 }
 
 int64_t shk_pod_request(const struct shk_pod *pod, const char *resource)

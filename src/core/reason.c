@@ -39,7 +39,7 @@ const struct shk_reason_row *shk_reason_row(enum shk_reason reason)
 
 bool shk_reason_is_curable(enum shk_reason reason)
 {
-	return reason >= SHK_REASON_TRUST_BOUNDARY && reason != SHK_REASON_BUDGET_SPENT &&
+	return reason >= SHK_REASON_POD_ANTI_AFFINITY && reason != SHK_REASON_BUDGET_SPENT &&
 	       reason != SHK_REASON_NODE_TOO_SMALL;
 }
 

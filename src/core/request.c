@@ -205,6 +205,7 @@ static struct shk_load load_of(const struct shk_request *request)
 {
 	struct tally cpu = {.overhead = 0};
 	struct tally memory = {.overhead = 0};
+	struct tally storage = {.overhead = 0};
 	struct shk_load load = request->load;
 
 	for (size_t i = 0; i < request->n_containers; i++) {
@@ -212,7 +213,10 @@ static struct shk_load load_of(const struct shk_request *request)
 
 		account(&cpu, container, container->load.cpu_milli);
 		account(&memory, container, container->load.memory_bytes);
+		account(&storage, container, container->load.storage_bytes);
 	}
+	load.storage_bytes = total(&storage);
+	load.pods = 1;
 	if (!request->has_cpu)
 		load.cpu_milli = total(&cpu);
 	if (!request->has_memory)

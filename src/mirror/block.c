@@ -142,3 +142,44 @@ struct shk_claim_charges shk_block_claims(struct shk_block *block,
 	}
 	return (struct shk_claim_charges){.items = items, .n = from->n};
 }
+
+static struct shk_pod_terms copy_terms(struct shk_block *block, const struct shk_pod_terms *from)
+{
+	struct shk_pod_term *items = shk_block_copy(block, from->items, from->n * sizeof *items);
+
+	for (size_t i = 0; i < from->n; i++) {
+		struct shk_pod_term term = from->items[i];
+
+		term.topology_key = shk_block_text(block, term.topology_key);
+		term.namespaces = shk_block_texts(block, term.namespaces, term.n_namespaces);
+		term.pods.requirements = shk_block_selector(block, &term.pods.requirements);
+		term.namespace_selector.requirements =
+		    shk_block_selector(block, &term.namespace_selector.requirements);
+		if (items)
+			items[i] = term;
+	}
+	return (struct shk_pod_terms){items, from->n};
+}
+
+struct shk_pod_rules *shk_block_rules(struct shk_block *block, const struct shk_pod_rules *from)
+{
+	struct shk_pod_rules *rules = shk_block_copy(block, from, sizeof *from);
+	struct shk_host_port *ports =
+	    shk_block_copy(block, from->ports, from->n_ports * sizeof *ports);
+	struct shk_pod_rules inside = *from;
+
+	for (size_t i = 0; i < from->n_ports; i++) {
+		const char *protocol = shk_block_text(block, from->ports[i].protocol);
+		const char *ip = shk_block_text(block, from->ports[i].ip);
+
+		if (ports)
+			ports[i] = (struct shk_host_port){from->ports[i].number, protocol, ip};
+	}
+	inside.ports = ports;
+	inside.affinity = copy_terms(block, &from->affinity);
+	inside.anti_affinity = copy_terms(block, &from->anti_affinity);
+	inside.spread = copy_terms(block, &from->spread);
+	if (rules)
+		*rules = inside;
+	return rules;
+}

@@ -335,6 +335,17 @@ int64_t shk_edition_until(const struct shk_edition *edition, const char *uid)
 	return linger ? linger->until_s : 0;
 }
 
+const struct shk_pod *const *shk_edition_pods(const struct shk_edition *edition,
+					      struct shk_arena *arena)
+{
+	struct shk_object **objects = shk_index_all(&edition->pods, arena);
+	const struct shk_pod **pods = SHK_NEW_ARRAY(arena, edition->pods.n, const struct shk_pod *);
+
+	for (size_t i = 0; i < edition->pods.n; i++)
+		pods[i] = &((const struct shk_pod_object *)objects[i])->pod;
+	return pods;
+}
+
 static int compare_allocs(const void *a, const void *b)
 {
 	const struct shk_alloc *x = *(const struct shk_alloc *const *)a;

@@ -299,6 +299,21 @@ static const struct shk_placement *copy_placement(struct shk_block *block,
 	return placement;
 }
 
+static const struct shk_pod_rules *copy_rules(struct shk_block *block,
+					      const struct shk_pod_rules *from)
+{
+	struct shk_pod_rules *rules;
+	const char *digest;
+
+	if (!from || block->interns)
+		return block->base ? shk_words_get_rules(from) : NULL;
+	rules = shk_block_rules(block, from);
+	digest = shk_block_text(block, from->digest);
+	if (rules)
+		rules->digest = digest;
+	return rules;
+}
+
 static void copy_pod(struct shk_block *block, const struct shk_pod *from, struct shk_pod_object *to)
 {
 	to->pod = *from;
@@ -320,6 +335,7 @@ static void copy_pod(struct shk_block *block, const struct shk_pod *from, struct
 	to->pod.owner.group = shk_block_word(block, from->owner.group);
 	to->pod.nominated_node = shk_block_text(block, from->nominated_node);
 	to->pod.placement = from->node_name ? NULL : copy_placement(block, from->placement);
+	to->pod.rules = copy_rules(block, from->rules);
 	to->pod.scheduler_says = shk_block_text(block, from->scheduler_says);
 	to->pod.claims = shk_block_texts(block, from->claims, from->n_claims);
 	to->pod.device_claim = shk_block_text(block, from->device_claim);
@@ -352,6 +368,7 @@ static void free_pod(struct shk_object *object)
 	shk_word_unref(pod->priority_class);
 	shk_word_unref(pod->owner.kind);
 	shk_word_unref(pod->owner.group);
+	shk_word_unref(pod->rules ? pod->rules->digest : NULL);
 	for (size_t i = 0; i < pod->n_needs; i++)
 		shk_word_unref(pod->needs[i].resource);
 	for (size_t i = 0; i < pod->labels.n; i++)

@@ -1,16 +1,25 @@
 #include "shikiri/mirror/words.h"
 
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
 #include "shikiri/base/lock.h"
+#include "shikiri/mirror/block.h"
 #include "shikiri/mirror/index.h"
 #include "shikiri/mirror/object.h"
 
 #define FEWEST_SWEPT ((size_t)256)
+#define RULES_AT     ((size_t)128) /* in their word, behind the digest */
 
-static struct {
+struct table {
 	pthread_mutex_t lock; /* guards all */
 	struct shk_index index;
 	size_t next_sweep; /* when there are so many */
-} words = {.lock = PTHREAD_MUTEX_INITIALIZER, .next_sweep = FEWEST_SWEPT};
+};
+
+static struct table words = {.lock = PTHREAD_MUTEX_INITIALIZER, .next_sweep = FEWEST_SWEPT};
+static struct table digests = {.lock = PTHREAD_MUTEX_INITIALIZER, .next_sweep = FEWEST_SWEPT};
 
 size_t shk_words_count(void)
 {
@@ -23,47 +32,74 @@ size_t shk_words_count(void)
 }
 
 /* Nobody but us can give a word away, so one that only the index has stays alone. */
-static void sweep(void)
+static void sweep(struct table *table)
 {
 	struct shk_object **all;
 	struct shk_arena arena;
-	size_t n = words.index.n;
+	size_t n = table->index.n;
 
 	shk_arena_init(&arena, 0);
-	all = shk_index_all(&words.index, &arena);
+	all = shk_index_all(&table->index, &arena);
 	for (size_t i = 0; i < n; i++) {
 		if (shk_object_is_alone(all[i]))
-			(void)shk_index_remove(&words.index,
+			(void)shk_index_remove(&table->index,
 					       ((struct shk_name_object *)all[i])->name);
 	}
 	shk_arena_fini(&arena);
-	words.next_sweep = words.index.n * 2;
-	if (words.next_sweep < FEWEST_SWEPT)
-		words.next_sweep = FEWEST_SWEPT;
+	table->next_sweep = table->index.n * 2;
+	if (table->next_sweep < FEWEST_SWEPT)
+		table->next_sweep = FEWEST_SWEPT;
 }
 
-static const char *intern(const char *text)
+static void free_rules(struct shk_object *object)
 {
-	struct shk_object *found = shk_index_get(&words.index, text);
+	free(object);
+}
+
+static struct shk_name_object *new_rules(const struct shk_pod_rules *rules)
+{
+	struct shk_block block = {.used = RULES_AT};
+	struct shk_name_object *word;
+	size_t size = strlen(rules->digest) + 1;
+
+	assert(sizeof *word + size <= RULES_AT);
+	(void)shk_block_rules(&block, rules);
+	word = shk_object_alloc(block.used, free_rules);
+	memcpy(word->name, rules->digest, size);
+	block = (struct shk_block){.base = (char *)word, .used = RULES_AT};
+	shk_block_rules(&block, rules)->digest = word->name;
+	return word;
+}
+
+/* rules is NULL for a plain word. */
+static struct shk_name_object *intern(struct table *table, const char *text,
+				      const struct shk_pod_rules *rules)
+{
 	struct shk_name_object *word;
 
-	if (found)
-		return ((struct shk_name_object *)shk_object_ref(found))->name;
-	if (words.index.n >= words.next_sweep)
-		sweep();
-	word = shk_name_object_new(text);
-	shk_index_put(&words.index, word->name, &word->head);
-	return word->name;
+	shk_lock(&table->lock);
+	word = (struct shk_name_object *)shk_index_get(&table->index, text);
+	if (word) {
+		(void)shk_object_ref(&word->head);
+	} else {
+		if (table->index.n >= table->next_sweep)
+			sweep(table);
+		word = rules ? new_rules(rules) : shk_name_object_new(text);
+		shk_index_put(&table->index, word->name, &word->head);
+	}
+	shk_unlock(&table->lock);
+	return word;
 }
 
 const char *shk_words_get(const char *text)
 {
-	if (!text)
-		return NULL;
-	shk_lock(&words.lock);
-	text = intern(text);
-	shk_unlock(&words.lock);
-	return text;
+	return text ? intern(&words, text, NULL)->name : NULL;
+}
+
+const struct shk_pod_rules *shk_words_get_rules(const struct shk_pod_rules *rules)
+{
+	return rules ? (const void *)((char *)intern(&digests, rules->digest, rules) + RULES_AT)
+		     : NULL;
 }
 
 void shk_word_unref(const char *word)

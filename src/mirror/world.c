@@ -235,14 +235,13 @@ const struct shk_view *shk_world_outline(struct shk_world *world, const char *no
 
 void shk_world_load(struct shk_world *world, const struct shk_pod_object *pod, int sign)
 {
-	const struct shk_load *load = &pod->pod.load;
 	struct shk_node_edit *edit;
 
-	if (!shk_pod_is_placed(&pod->pod) || (load->cpu_milli == 0 && load->memory_bytes == 0))
+	if (!shk_pod_is_placed(&pod->pod))
 		return;
 	edit = edit_named(world, pod->pod.node_name);
 	if (edit)
-		shk_load_add(&edit->load, load, sign);
+		shk_load_add(&edit->load, &pod->pod.load, sign);
 }
 
 void shk_world_nominate(struct shk_world *world, const struct shk_nomination_object *nomination)

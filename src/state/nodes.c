@@ -223,10 +223,9 @@ static bool lets_in_the_same(const struct shk_node_facts *a, const struct shk_no
 static bool is_same(const struct shk_node_facts *a, const struct shk_node_facts *b)
 {
 	return a->ready == b->ready && a->ready_unreported == b->ready_unreported &&
-	       lets_in_the_same(a, b) && a->load.cpu_milli == b->load.cpu_milli &&
-	       a->load.memory_bytes == b->load.memory_bytes && shk_str_equals(a->uid, b->uid) &&
-	       same_resources(a, b) && shk_str_equals(a->fault, b->fault) &&
-	       shk_str_equals(a->boot_id, b->boot_id) &&
+	       lets_in_the_same(a, b) && memcmp(&a->load, &b->load, sizeof a->load) == 0 &&
+	       shk_str_equals(a->uid, b->uid) && same_resources(a, b) &&
+	       shk_str_equals(a->fault, b->fault) && shk_str_equals(a->boot_id, b->boot_id) &&
 	       shk_str_equals(a->gpu_conditions, b->gpu_conditions);
 }
 

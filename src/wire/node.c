@@ -289,6 +289,15 @@ static void fill_taints(struct shk_arena *arena, const struct node_spec_draft *s
 	node->n_taints = spec->n_taints;
 }
 
+/* See struct shk_load. */
+static int64_t read_limit(const json_t *allocatable, const char *resource)
+{
+	const json_t *value = json_object_get(allocatable, resource);
+	int64_t limit = memory_read(value);
+
+	return value && limit == 0 ? -1 : limit;
+}
+
 enum shk_status node_read(const struct spot *spot, const json_t *value,
 			  struct shk_node_facts *ret_node)
 {
@@ -309,6 +318,8 @@ enum shk_status node_read(const struct spot *spot, const json_t *value,
 	    .labels = draft.meta.labels,
 	    .load.cpu_milli = cpu_read(json_object_get(draft.status.allocatable, "cpu")),
 	    .load.memory_bytes = memory_read(json_object_get(draft.status.allocatable, "memory")),
+	    .load.storage_bytes = read_limit(draft.status.allocatable, "ephemeral-storage"),
+	    .load.pods = read_limit(draft.status.allocatable, "pods"),
 	    .ready = ready && shk_str_equals(ready->status, "True"),
 	    .ready_unreported = !ready,
 	    .control_plane = control_plane(spot->arena, &draft),

@@ -65,13 +65,23 @@ extern const struct shape pod_saying_shape; /* of status */
 bool read_part(struct shk_arena *arena, const json_t *part, const struct shape *shape,
 	       void *target);
 
+#define REQUIRED_KEY  "requiredDuringSchedulingIgnoredDuringExecution"
 #define PREFERRED_KEY "preferredDuringSchedulingIgnoredDuringExecution"
 
 /* preferences.c: preferred pod affinity or anti-affinity, or ScheduleAnyway spreading. Also true if
  * these fields cannot be read. */
 bool has_inter_pod_preferences(struct shk_arena *arena, const json_t *spec);
 extern const struct shape pod_affinity_shape; /* of spec.affinity */
-extern const struct shape spread_shape;       /* of spec */
+
+/* struct shk_label_selector. */
+field_reader read_label_selector;
+/* As read_texts, but a text may occur twice. */
+field_reader read_any_texts;
+
+/* pod_rules.c: call after placement_read. */
+void pod_rules_read(struct shk_arena *arena, const json_t *value, struct shk_pod *pod);
+extern const struct shape pod_terms_shape; /* for read_later only */
+extern const struct shape ports_shape;     /* of a container */
 
 /* owner.c: call after placement_read. A pod with unreadable ownerReferences has no owner. */
 void owner_read(struct shk_arena *arena, const json_t *value, struct shk_pod *pod);

@@ -48,15 +48,12 @@ static const struct word op_words[] = {
 
 static const struct words ops = {op_words, sizeof op_words / sizeof op_words[0], "an operator"};
 
-/* Unlike read_texts: the API server lets one of them stand twice. */
-static enum shk_status read_values(const struct spot *spot, const struct field *field,
-				   const json_t *value, void *target)
+enum shk_status read_any_texts(const struct spot *spot, const struct field *field,
+			       const json_t *value, void *target)
 {
-	struct requirement_draft *draft = target;
 	size_t n = json_array_size(value);
 	const char **values = SHK_NEW_ARRAY(spot->arena, n, const char *);
 
-	(void)field;
 	if (!json_is_array(value))
 		return spot_fail(spot, "not a list");
 	for (size_t i = 0; i < n; i++) {
@@ -66,8 +63,8 @@ static enum shk_status read_values(const struct spot *spot, const struct field *
 			return spot_fail(spot, "not a list of strings");
 		values[i] = shk_arena_strdup(spot->arena, text);
 	}
-	draft->values = values;
-	draft->n_values = n;
+	memcpy(field_at(field, target), &values, sizeof values);
+	memcpy((char *)target + field->count, &n, sizeof n);
 	return SHK_OK;
 }
 
@@ -81,7 +78,11 @@ static const struct field requirement_fields[] = {
      .offset = offsetof(struct requirement_draft, op),
      .rule = &ops,
      .is_required = true},
-    {.key = "values", .read = read_values, .most = MOST},
+    {.key = "values",
+     .read = read_any_texts,
+     .offset = offsetof(struct requirement_draft, values),
+     .count = offsetof(struct requirement_draft, n_values),
+     .most = MOST},
 };
 
 static const struct shape requirement_shape = {SHAPE_FIELDS(requirement_fields)};
@@ -139,14 +140,11 @@ static const struct shape preferred_shape = {SHAPE_FIELDS(preferred_fields)};
 
 static const struct field node_affinity_fields[] = {
     {.key = PREFERRED_KEY, .read = read_later, .rule = &preferred_shape},
-    {.key = "requiredDuringSchedulingIgnoredDuringExecution",
-     .read = read_object,
-     .rule = &required_shape},
+    {.key = REQUIRED_KEY, .read = read_object, .rule = &required_shape},
 };
 
 static const struct shape node_affinity_shape = {SHAPE_FIELDS(node_affinity_fields)};
 
-/* What other pods there should or shouldn't be is the scheduler's affair alone. */
 static const struct field affinity_fields[] = {
     {.key = "nodeAffinity", .read = read_object, .rule = &node_affinity_shape},
     {.key = "podAffinity", .read = read_later, .rule = &pod_affinity_shape},
@@ -334,6 +332,44 @@ static void make_node_selector(struct shk_arena *arena, const struct shk_labels 
 	*selector = (struct shk_selector){.items = items, .n = labels->n};
 }
 
+struct selector_draft {
+	struct shk_labels labels;
+	struct requirements_draft expressions;
+};
+
+static const struct field selector_fields[] = {
+    {.key = "matchLabels", .read = read_labels, .most = MOST},
+    {.key = "matchExpressions",
+     .read = read_list,
+     .offset = offsetof(struct selector_draft, expressions.items),
+     .count = offsetof(struct selector_draft, expressions.n),
+     .most = MOST,
+     .rule = &requirement_list},
+};
+
+static const struct shape selector_shape = {SHAPE_FIELDS(selector_fields)};
+
+enum shk_status read_label_selector(const struct spot *spot, const struct field *field,
+				    const json_t *value, void *target)
+{
+	struct shk_label_selector *selector = field_at(field, target);
+	struct selector_draft draft = {.labels.n = 0};
+	struct shk_selector labels;
+	struct shk_selector expressions;
+	struct shk_requirement *all;
+
+	if (decode_object(spot, value, &selector_shape, &draft))
+		return spot->err->status;
+	if (!make_selector(spot->arena, &draft.expressions, NULL, &expressions))
+		return spot_fail(spot, "an operator has the wrong number of values");
+	make_node_selector(spot->arena, &draft.labels, &labels);
+	all = SHK_NEW_ARRAY(spot->arena, labels.n + expressions.n, struct shk_requirement);
+	for (size_t i = 0; i < labels.n + expressions.n; i++)
+		all[i] = i < labels.n ? labels.items[i] : expressions.items[i - labels.n];
+	*selector = (struct shk_label_selector){{all, labels.n + expressions.n}, true};
+	return SHK_OK;
+}
+
 /* --- out of the tree ------------------------------------------------------------------------ */
 
 bool read_part(struct shk_arena *arena, const json_t *part, const struct shape *shape, void *target)
@@ -425,7 +461,8 @@ void placement_read(struct shk_arena *arena, const json_t *value, struct shk_pod
 {
 	const struct shk_placement *placement;
 
-	(void)read_part(arena, json_object_get(value, "metadata"), &pod_labels_shape, &pod->labels);
+	pod->has_unknown_labels =
+	    !read_part(arena, json_object_get(value, "metadata"), &pod_labels_shape, &pod->labels);
 	pod->is_unready = pod->node_name && is_unready(arena, json_object_get(value, "status"));
 	if (pod->node_name && pod->n_needs + pod->n_claims == 0)
 		return;

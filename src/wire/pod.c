@@ -60,6 +60,7 @@ struct spec_draft {
 	size_t n_claims;
 	const struct volume_draft *volumes;
 	size_t n_volumes;
+	const json_t *host_network; /* for pod_rules_read */
 	const json_t *overhead;
 	struct resources_draft resources;
 	const struct container_draft *containers;
@@ -178,6 +179,7 @@ static const struct field container_fields[] = {
      .rule = &probe_shape},
     {.key = "lifecycle", .read = read_object, .rule = &lifecycle_shape},
     {.key = "name", .read = read_text, .offset = offsetof(struct container_draft, name)},
+    {.key = "ports", .read = read_later, .rule = &ports_shape},
     {.key = "restartPolicy",
      .read = read_text,
      .offset = offsetof(struct container_draft, restart_policy)},
@@ -240,7 +242,8 @@ static const struct field spec_fields[] = {
      .offset = offsetof(struct spec_draft, preemption_policy)},
     {.key = "nodeSelector", .read = read_later, .rule = &placement_shape},
     {.key = "affinity", .read = read_later, .rule = &placement_shape},
-    {.key = "topologySpreadConstraints", .read = read_later, .rule = &spread_shape},
+    {.key = "topologySpreadConstraints", .read = read_later, .rule = &pod_terms_shape},
+    {.key = "hostNetwork", .read = read_raw, .offset = offsetof(struct spec_draft, host_network)},
     {.key = "tolerations", .read = read_later, .rule = &placement_shape},
     {.key = "terminationGracePeriodSeconds",
      .read = read_grace,
@@ -380,7 +383,8 @@ static struct shk_container make_container(struct shk_arena *arena,
 	    .init = is_init,
 	    .sidecar = is_init && shk_str_equals(draft->restart_policy, "Always"),
 	    .load = {cpu_read(asked(&draft->resources, "cpu")),
-		     memory_read(asked(&draft->resources, "memory"))},
+		     memory_read(asked(&draft->resources, "memory")),
+		     memory_read(asked(&draft->resources, "ephemeral-storage")), 0},
 	};
 
 	container.n_asks =
@@ -433,10 +437,11 @@ static void add_up(struct shk_arena *arena, const struct spec_draft *spec, struc
 	const json_t *memory = pod_level_request(spec, "memory");
 	struct shk_request request = {
 	    .overhead_load = {cpu_read(json_object_get(spec->overhead, "cpu")),
-			      memory_read(json_object_get(spec->overhead, "memory"))},
+			      memory_read(json_object_get(spec->overhead, "memory")),
+			      memory_read(json_object_get(spec->overhead, "ephemeral-storage")), 0},
 	    .has_cpu = cpu != NULL,
 	    .has_memory = memory != NULL,
-	    .load = {cpu_read(cpu), memory_read(memory)},
+	    .load = {.cpu_milli = cpu_read(cpu), .memory_bytes = memory_read(memory)},
 	};
 
 	make_containers(arena, spec, &request);
@@ -446,13 +451,38 @@ static void add_up(struct shk_arena *arena, const struct spec_draft *spec, struc
 
 /* --- the whole pod ------------------------------------------------------------------------ */
 
-static bool has_volumes(const struct spec_draft *spec)
+static bool has_volume_claims(const struct spec_draft *spec)
 {
 	for (size_t i = 0; i < spec->n_volumes; i++) {
 		if (spec->volumes[i].has_claim || spec->volumes[i].is_ephemeral)
 			return true;
 	}
-	return spec->n_claims > 0;
+	return false;
+}
+
+/* The API server requires a limit for huge pages. */
+static bool limits_huge_pages(const struct resources_draft *resources)
+{
+	void *iter = NULL;
+	const char *resource;
+	const json_t *value;
+
+	while (resources->limits && object_next(resources->limits, &iter, &resource, &value)) {
+		if (shk_str_starts(resource, "hugepages-") && memory_read(value) > 0)
+			return true;
+	}
+	return false;
+}
+
+static bool has_huge_pages(const struct spec_draft *spec)
+{
+	bool found = limits_huge_pages(&spec->resources);
+
+	for (size_t i = 0; i < spec->n_containers; i++)
+		found = found || limits_huge_pages(&spec->containers[i].resources);
+	for (size_t i = 0; i < spec->n_init_containers; i++)
+		found = found || limits_huge_pages(&spec->init_containers[i].resources);
+	return found;
 }
 
 static const char *not_empty(const char *text)
@@ -562,7 +592,9 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 	    .deleting = draft->meta.deleting,
 	    .gated = spec->n_gates > 0,
 	    .gate = spec->n_gates > 0 ? not_empty(spec->gates[0].name) : NULL,
-	    .has_volumes = has_volumes(spec),
+	    .has_volumes = has_volume_claims(spec) || spec->n_claims > 0,
+	    .has_volume_claims = has_volume_claims(spec),
+	    .has_huge_pages = has_huge_pages(spec),
 	    .device_claim = not_empty(draft->status.device_claim),
 	    .created_s = draft->meta.created_s,
 	    .isolation = shk_level_parse(draft->meta.isolation),
@@ -587,6 +619,7 @@ enum shk_status pod_read_template(const struct spot *spot, const json_t *value,
 		return status;
 	fill_pod(spot->arena, &draft, ret_pod);
 	placement_read(spot->arena, value, ret_pod);
+	pod_rules_read(spot->arena, value, ret_pod);
 	owner_read(spot->arena, value, ret_pod);
 	*ret_generate_name = draft.meta.generate_name;
 	return SHK_OK;

@@ -25,7 +25,10 @@ static const struct list_rule item_list = {sizeof(struct item_draft), &item_shap
 #define LIST                                                                                       \
 	.read = read_list, .count = offsetof(struct list_draft, n), .most = MOST, .rule = &item_list
 
-static const struct field preferred_fields[] = {{.key = PREFERRED_KEY, LIST}};
+static const struct field preferred_fields[] = {
+    {.key = PREFERRED_KEY, LIST},
+    {.key = REQUIRED_KEY, .read = read_later, .rule = &pod_terms_shape},
+};
 static const struct shape preferred_shape = {SHAPE_FIELDS(preferred_fields)};
 
 static const struct field pod_affinity_fields[] = {
@@ -42,8 +45,7 @@ static const struct field pod_affinity_fields[] = {
 const struct shape pod_affinity_shape = {SHAPE_FIELDS(pod_affinity_fields)};
 
 static const struct field spread_fields[] = {{.key = "topologySpreadConstraints", LIST}};
-
-const struct shape spread_shape = {SHAPE_FIELDS(spread_fields)};
+static const struct shape spread_shape = {SHAPE_FIELDS(spread_fields)};
 
 bool has_inter_pod_preferences(struct shk_arena *arena, const json_t *spec)
 {

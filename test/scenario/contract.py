@@ -19,7 +19,8 @@ TABLE = [
     ("DriverUpgrading", U, "NoFit"), ("SharingChanging", U, "NoFit"), ("ResourceNotOffered", U, "NoFit"),
     ("DevicesGone", U, "NoFit"), ("NodeInconsistent", U, "NoFit"),
     ("SharedDisguised", U, "Rejected"), ("SharesPerContainer", U, "Rejected"),
-    ("IsolationFloor", U, "Rejected"), ("TrustBoundary", U, "Rejected"),
+    ("IsolationFloor", U, "Rejected"), ("PodAffinity", U, "NoFit"), ("PodAntiAffinity", F, "NoFit"),
+    ("TopologySpread", F, "NoFit"), ("HostPortInUse", F, "NoFit"), ("TrustBoundary", U, "Rejected"),
     ("PoolLimit", U, "Rejected"), ("BudgetSpent", U, "QuotaExceeded"),
     ("QuotaCeiling", U, "QuotaExceeded"),
     ("BandMayNotBorrow", U, "QuotaExceeded"), ("QuotaBorrowUnavailable", U, "QuotaExceeded"),
@@ -33,7 +34,8 @@ ORDER = {code: float(place) for place, (code, _, _) in enumerate(TABLE)}
 # Said of the pod it concerns every node; where nodes differ it is about the node's profile.
 ORDER["ProfileUnknown"] = ORDER["NodeInconsistent"] + 0.5
 FITS = ("Fits", "FitsByBorrowing")
-DRY_RUN_ONLY = {"NodeNotSelected", "NodeTainted", "NodeUnschedulable", "InsufficientResources"}
+DRY_RUN_ONLY = {"NodeNotSelected", "NodeTainted", "NodeUnschedulable", "InsufficientResources",
+                "PodAffinity", "PodAntiAffinity", "TopologySpread", "HostPortInUse"}
 KEYS = {"Nodes", "NodeNames", "FailedNodes", "FailedAndUnresolvableNodes", "Error"}
 NAMES = re.compile(r"(nvidia\.com|gpuEquivalents|computeSlices|memoryGiB|costPerHour)/\S+|mig-\S+|gpu\.shared")
 

@@ -19,6 +19,8 @@ struct shk_candidate {
 	const struct shk_node *node; /* NULL: not known */
 };
 
+struct shk_peers; /* peers.h */
+
 struct shk_question {
 	const struct shk_claim *claim;
 	const struct shk_candidate *candidates;
@@ -28,6 +30,7 @@ struct shk_question {
 	bool all_reasons;             /* collect every reason, not only the first */
 	bool checks_fit;              /* apply kube-scheduler's own filters first (fit.h) */
 	bool is_allocated; /* the scheduler's allocator has found DRA's devices on each candidate */
+	struct shk_peers *peers;   /* also apply its filters that depend on other pods; or NULL */
 	const char *const *barred; /* where it would be given devices with which it was refused */
 	size_t n_barred;
 	enum shk_reason barred_for;

@@ -1,9 +1,10 @@
 /* fit.h - kube-scheduler's own filters: nodeName, nodeSelector, required node affinity, taints,
- * cordons, CPU and memory. The filter verb never needs them; dry runs and advice do. Pure. */
+ * cordons, CPU, memory, ephemeral storage and pod count; peers.h has those that depend on other
+ * pods. The filter verb never needs them; dry runs, reclaim and advice do. Pure. */
 #ifndef SHIKIRI_CORE_FIT_H
 #define SHIKIRI_CORE_FIT_H
 
-#include "shikiri/core/node.h"
+#include "shikiri/core/peers.h"
 
 /* The first filter that excludes the node, or SHK_FITS. Sets the bit of every failing filter in
  * reasons, which may be NULL. A pod with a nodeName is checked as kubelet admits it. */
@@ -13,7 +14,13 @@ enum shk_reason shk_fit_check(const struct shk_pod *pod, const struct shk_node *
 const char *shk_fit_explain(const struct shk_pod *pod, const struct shk_node *node,
 			    struct shk_arena *arena);
 
-/* The CPU and memory that must be freed on the node for these requests. */
+/* Whether the pod would run on the node once these pods of it have left, GPUs aside. */
+bool shk_fit_admits_without(const struct shk_pod *pod, struct shk_peers *peers,
+			    const struct shk_node *node, const struct shk_pod_list *gone);
+/* A need of the pod that only kube-scheduler can check on a node, as a plural noun; or NULL. */
+const char *shk_fit_unevaluated(const struct shk_view *view, const struct shk_pod *pod);
+
+/* The load that must be freed on the node for these requests. */
 struct shk_load shk_node_lacks(const struct shk_node *node, const struct shk_load *requests);
 bool shk_node_has_room(const struct shk_node *node, const struct shk_load *requests);
 

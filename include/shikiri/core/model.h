@@ -14,6 +14,7 @@
 #include "shikiri/core/devices.h"
 #include "shikiri/core/labels.h"
 #include "shikiri/core/placement.h"
+#include "shikiri/core/pod_rules.h"
 
 /* The wall that one side asks for towards other trust domains; larger is stricter. */
 enum shk_level {
@@ -102,6 +103,9 @@ struct shk_charge {
 struct shk_load {
 	int64_t cpu_milli;
 	int64_t memory_bytes;
+	/* In a node's allocatable, these two are 0 if it states no limit, and -1 if it states 0. */
+	int64_t storage_bytes; /* ephemeral-storage */
+	int64_t pods;
 };
 
 /* sign is +1 or -1; sums stay at the top. */
@@ -174,7 +178,8 @@ struct shk_pod {
 	/* NULL: asks for nothing. Assigned pods have it only with devices, and not in the mirror.
 	 */
 	const struct shk_placement *placement;
-	const char *scheduler_says; /* why it has no node, cut at 300 bytes; or NULL */
+	const struct shk_pod_rules *rules; /* NULL: it has none */
+	const char *scheduler_says;        /* why it has no node, cut at 300 bytes; or NULL */
 	const char *ip; /* only of pods without extended resources, such as dcgm-exporter */
 	const char *fault;
 	/* Small fields come last, to avoid padding. */
@@ -194,6 +199,9 @@ struct shk_pod {
 	/* Only a deletion stops its containers. Otherwise kubelet may already be stopping one with
 	 * the full grace period, which no deletion shortens. */
 	bool stops_by_deletion;
+	bool has_volume_claims; /* a PersistentVolumeClaim, or a generic ephemeral volume */
+	bool has_huge_pages;
+	bool has_unknown_labels; /* they are invalid or too many, so labels is empty */
 };
 
 /* How much of an extended resource the pod requests. */

@@ -54,7 +54,7 @@ const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 	X(NODE_UNSCHEDULABLE, "NodeUnschedulable", UNRESOLVABLE, NO_FIT, false,                    \
 	  "the node is cordoned")                                                                  \
 	X(INSUFFICIENT_RESOURCES, "InsufficientResources", RESOLVABLE, NO_FIT, false,              \
-	  "the node has too little free CPU or memory")                                            \
+	  "the node lacks free CPU, memory, storage or pod slots")                                 \
 	X(GPU_CORDONED, "GpuCordoned", UNRESOLVABLE, NO_FIT, false,                                \
 	  "the node is cordoned for GPU pods")                                                     \
 	X(GPU_UNHEALTHY, "GpuUnhealthy", UNRESOLVABLE, NO_FIT, false,                              \
@@ -80,6 +80,14 @@ const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 	  "a container requests too many")                                                         \
 	X(ISOLATION_FLOOR, "IsolationFloor", UNRESOLVABLE, REJECTED, true,                         \
 	  "the pod's isolation level rules out")                                                   \
+	X(POD_AFFINITY, "PodAffinity", UNRESOLVABLE, NO_FIT, false,                                \
+	  "the pod's required pod affinity is not met")                                            \
+	X(POD_ANTI_AFFINITY, "PodAntiAffinity", RESOLVABLE, NO_FIT, false,                         \
+	  "required pod anti-affinity excludes the node")                                          \
+	X(TOPOLOGY_SPREAD, "TopologySpread", RESOLVABLE, NO_FIT, false,                            \
+	  "a topology spread constraint excludes the node")                                        \
+	X(HOST_PORT_IN_USE, "HostPortInUse", RESOLVABLE, NO_FIT, false,                            \
+	  "another pod uses one of the pod's host ports")                                          \
 	X(TRUST_BOUNDARY, "TrustBoundary", UNRESOLVABLE, REJECTED, false,                          \
 	  "would share hardware with another trust domain")                                        \
 	X(POOL_LIMIT, "PoolLimit", UNRESOLVABLE, REJECTED, true,                                   \

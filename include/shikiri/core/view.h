@@ -72,6 +72,8 @@ const struct shk_node *shk_view_imagine(const struct shk_view *view,
 					const struct shk_slice *const *slices, size_t n_slices,
 					struct shk_arena *arena);
 
+struct shk_pod_index; /* pod_index.h */
+
 /* A copy of view in arena to which nodes, pods and allocations can be added. Plans are made on it,
  * and whole clusters from files: those begin from a view that has rules and no nodes. */
 struct shk_draft {
@@ -80,6 +82,7 @@ struct shk_draft {
 	const struct shk_node **nodes;
 	struct shk_books books;
 	struct shk_map index;
+	struct shk_pod_index *pods; /* optional; the operations of draft.h keep it current */
 };
 
 void shk_draft_begin(struct shk_draft *draft, const struct shk_view *view, struct shk_arena *arena);
@@ -92,7 +95,7 @@ void shk_draft_pods(struct shk_draft *draft, const struct shk_pod *pods, size_t 
  * NULL: it is counted there already. */
 void shk_draft_alloc(struct shk_draft *draft, const struct shk_alloc *alloc,
 		     const struct shk_load *load);
-/* Takes a live allocation from both again. */
+/* Takes a live allocation from both again, but not its load. draft.h moves whole pods. */
 void shk_draft_release(struct shk_draft *draft, const struct shk_alloc *alloc);
 
 #endif

@@ -31,5 +31,7 @@ const struct shk_toleration *shk_block_tolerations(struct shk_block *block,
 						   const struct shk_toleration *from, size_t n);
 struct shk_labels shk_block_labels(struct shk_block *block, const struct shk_labels *from);
 struct shk_selector shk_block_selector(struct shk_block *block, const struct shk_selector *from);
+/* The struct comes first. The digest is left to the caller. */
+struct shk_pod_rules *shk_block_rules(struct shk_block *block, const struct shk_pod_rules *from);
 
 #endif

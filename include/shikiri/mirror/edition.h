@@ -119,6 +119,9 @@ int64_t shk_edition_until(const struct shk_edition *edition, const char *uid);
 /* PodDisruptionBudgets sorted by namespace and name, likewise: of each namespace the first 64. */
 const struct shk_budget *const *shk_edition_budgets(const struct shk_edition *edition,
 						    struct shk_arena *arena, size_t *ret_n);
+/* All pods in no order, likewise; there are edition->pods.n. */
+const struct shk_pod *const *shk_edition_pods(const struct shk_edition *edition,
+					      struct shk_arena *arena);
 /* All live allocations sorted by uid, an array in arena of pointers into the edition. */
 const struct shk_alloc *const *shk_edition_holdings(const struct shk_edition *edition,
 						    struct shk_arena *arena, size_t *ret_n);

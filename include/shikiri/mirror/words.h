@@ -8,9 +8,15 @@
 
 #include <stddef.h>
 
+#include "shikiri/core/pod_rules.h"
+
 size_t shk_words_count(void);
 /* With a reference for the caller. Both accept NULL. */
 const char *shk_words_get(const char *text);
 void shk_word_unref(const char *word);
+
+/* The copy that all pods with equal rules share. Its digest is a word, with a reference for the
+ * caller that keeps the copy alive. Accepts NULL. */
+const struct shk_pod_rules *shk_words_get_rules(const struct shk_pod_rules *rules);
 
 #endif

@@ -33,7 +33,8 @@ static struct shk_load read_load(void)
 {
 	int64_t cpu_milli = (int64_t)number();
 
-	return (struct shk_load){cpu_milli, (int64_t)number() * 1024 * 1024};
+	return (struct shk_load){.cpu_milli = cpu_milli,
+				 .memory_bytes = (int64_t)number() * 1024 * 1024};
 }
 
 /* The default policy with the workload's prices. */

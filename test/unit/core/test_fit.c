@@ -24,8 +24,8 @@ static void explains_the_first_failing_filter(void **state)
 	     .placement = {.has_terms = true, .terms = terms, .n_terms = 1}},
 	    {"required node affinity",
 	     .placement = {.has_terms = true, .terms = terms, .n_terms = 2}},
-	    {"64.5 of cpu, 64 free", .load = {64500, 0}},
-	    {"17 GiB of memory, 16 GiB free", .load = {64000, GIB(17)}},
+	    {"64.5 of cpu, 64 free", .load = {64500, 0, 0, 0}},
+	    {"17 GiB of memory, 16 GiB free", .load = {64000, GIB(17), 0, 0}},
 	};
 
 	(void)state;

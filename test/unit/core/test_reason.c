@@ -58,9 +58,11 @@ static void only_counts_can_be_cured_by_eviction(void **state)
 {
 	(void)state;
 	for (int i = SHK_UNDECIDED; i < SHK_FITS; i++) {
-		bool count = i == SHK_REASON_RECLAIM_NEEDED || i == SHK_REASON_SLICES_BUSY ||
-			     i == SHK_REASON_SHARES_BUSY || i == SHK_REASON_CARDS_BUSY ||
-			     i == SHK_REASON_INSUFFICIENT_RESOURCES;
+		bool count =
+		    i == SHK_REASON_RECLAIM_NEEDED || i == SHK_REASON_SLICES_BUSY ||
+		    i == SHK_REASON_SHARES_BUSY || i == SHK_REASON_CARDS_BUSY ||
+		    i == SHK_REASON_INSUFFICIENT_RESOURCES ||
+		    (i >= SHK_REASON_POD_ANTI_AFFINITY && i <= SHK_REASON_HOST_PORT_IN_USE);
 
 		assert_int_equal(shk_reason_row((enum shk_reason)i)->class_,
 				 count ? SHK_RESOLVABLE : SHK_UNRESOLVABLE);

@@ -234,8 +234,8 @@ static void pod_level_amounts_stand_for_the_containers(void **state)
 	town_open(&town);
 	request = request_of(&town.arena, one, 1);
 	request.has_cpu = true;
-	request.load = (struct shk_load){4000, 9000};
-	request.overhead_load = (struct shk_load){100, 10};
+	request.load = (struct shk_load){.cpu_milli = 4000, .memory_bytes = 9000};
+	request.overhead_load = (struct shk_load){.cpu_milli = 100, .memory_bytes = 10};
 	assert_int_equal(claim_of(&town, &request)->pod->load.cpu_milli, 4100);
 	assert_int_equal(town.claim.pod->load.memory_bytes, 1010);
 	request.has_cpu = false;

@@ -170,13 +170,15 @@ static void gpus_are_not_left_without_cpu_or_memory(void **state)
 
 	(void)state;
 	town_cards(&town, "full", 8);
-	town_cards(&town, "little-cpu", 8)->facts.load = (struct shk_load){32000, 999};
-	town_cards(&town, "little-memory", 8)->facts.load = (struct shk_load){999000, 32};
+	town_cards(&town, "little-cpu", 8)->facts.load =
+	    (struct shk_load){.cpu_milli = 32000, .memory_bytes = 999};
+	town_cards(&town, "little-memory", 8)->facts.load =
+	    (struct shk_load){.cpu_milli = 999000, .memory_bytes = 32};
 	town_settle(&town);
 	town_bind(&town, pod_of(GPU, 8), "full");
-	pod->load = (struct shk_load){30000, 0};
+	pod->load = (struct shk_load){.cpu_milli = 30000, .memory_bytes = 0};
 	expect_best(pod, "little-memory", "waste");
-	pod->load = (struct shk_load){0, 32};
+	pod->load = (struct shk_load){.cpu_milli = 0, .memory_bytes = 32};
 	expect_best(pod, "little-cpu", "waste");
 }
 

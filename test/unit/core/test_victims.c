@@ -288,15 +288,17 @@ static void as_much_cpu_and_memory_is_freed_as_is_needed(void **state)
 		struct shk_load need;
 		const char *named, *expected;
 	} cases[] = {
-	    {{0, 0}, "", "card"},
-	    {{1000, 0}, "", "card"},
-	    {{1001, 0}, "", "card big"},
-	    {{3000, 0}, "", "card light big"},
-	    {{3001, 0}, "", NOBODY},
-	    {{0, 1}, "", "card big"},
-	    {{0, 9}, "", NOBODY},
-	    {{0, 0}, "light guaranteed", "card light"}, /* whom it named may be there for a port */
-	    {{0, 0}, "boss", "boss card"},
+	    {{0, 0, 0, 0}, "", "card"},
+	    {{1000, 0, 0, 0}, "", "card"},
+	    {{1001, 0, 0, 0}, "", "card big"},
+	    {{3000, 0, 0, 0}, "", "card light big"},
+	    {{3001, 0, 0, 0}, "", NOBODY},
+	    {{0, 1, 0, 0}, "", "card big"},
+	    {{0, 9, 0, 0}, "", NOBODY},
+	    {{0, 0, 0, 0},
+	     "light guaranteed",
+	     "card light"}, /* whom it named may be there for a port */
+	    {{0, 0, 0, 0}, "boss", "boss card"},
 	};
 	struct scene scene;
 

@@ -1,0 +1,24 @@
+/* draft.h - places a whole pod on a draft, or removes it: its CPU, memory, pod slot, devices and
+ * charge, and its entry in the draft's pod index, if there is one. Pure. */
+#ifndef SHIKIRI_CORE_DRAFT_H
+#define SHIKIRI_CORE_DRAFT_H
+
+#include "shikiri/core/decide.h"
+#include "shikiri/core/pod_index.h"
+
+/* Places the request's pod on a candidate that a decision on the draft found feasible. Returns its
+ * allocation, which outlives the decision. */
+const struct shk_alloc *shk_draft_place(struct shk_draft *draft,
+					const struct shk_question *question,
+					const struct shk_decision *decision, size_t candidate,
+					int64_t now_s);
+/* The same without a decision. alloc is borrowed; NULL: the pod adds no devices to the draft. */
+void shk_draft_add_pod(struct shk_draft *draft, const struct shk_pod *pod, const char *node,
+		       const struct shk_alloc *alloc);
+/* The pod must be on the node. For an allocation without a pod, see shk_draft_release. */
+void shk_draft_remove_pod(struct shk_draft *draft, const struct shk_pod *pod, const char *node);
+
+/* NULL if the pod has no allocation on the node. */
+const struct shk_alloc *shk_node_alloc_of(const struct shk_node *node, const struct shk_pod *pod);
+
+#endif

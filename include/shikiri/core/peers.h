@@ -1,0 +1,38 @@
+/* peers.h - kube-scheduler's filters that depend on other pods: required pod affinity and
+ * anti-affinity, DoNotSchedule topology spreading and host ports. fit.h has the others. Pure.
+ *
+ * Like the scheduler's PreFilter, a shk_peers counts the matching pods in each topology domain once
+ * for one incoming pod. It follows later changes of its pod index. NULL means no constraints. */
+#ifndef SHIKIRI_CORE_PEERS_H
+#define SHIKIRI_CORE_PEERS_H
+
+#include "shikiri/core/pod_index.h"
+
+struct shk_peers; /* opaque */
+
+/* Borrows both. The pod must not be in the index while it is checked. */
+struct shk_peers *shk_peers_new(struct shk_pod_index *index, const struct shk_pod *pod,
+				struct shk_arena *arena);
+/* An upper bound on the work of counting for the pod, in node checks, for callers' budgets. */
+int64_t shk_peers_cost(const struct shk_pod_index *index, const struct shk_pod *pod);
+
+/* Counts a pod of the node as gone (-1), or as back (+1), without changing the index. */
+void shk_peers_assume(struct shk_peers *peers, const struct shk_pod *other,
+		      const struct shk_node *node, int sign);
+
+/* The first of these filters that is known to exclude the node, or SHK_FITS. */
+enum shk_reason shk_peers_check(struct shk_peers *peers, const struct shk_node *node);
+/* A sentence about that filter, which names no other pod or namespace; "" if there is none. */
+const char *shk_peers_explain(struct shk_peers *peers, const struct shk_node *node,
+			      struct shk_arena *arena);
+/* The stricter test before an eviction: the check passes, nothing is in doubt on the node, and it
+ * has the extended resources that the pod requests besides GPUs. */
+bool shk_peers_admit(struct shk_peers *peers, const struct shk_node *node);
+/* What cannot be evaluated on some nodes, as a noun phrase; or NULL. */
+const char *shk_peers_doubt(struct shk_peers *peers);
+
+/* Whether the pod's required affinity may depend on the other pod. */
+bool shk_pod_needs_peer(const struct shk_view *view, const struct shk_pod *pod,
+			const struct shk_pod *other);
+
+#endif

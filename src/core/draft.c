@@ -1,0 +1,77 @@
+#include "shikiri/core/draft.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "shikiri/core/given.h"
+
+static int by_uid(const void *uid, const void *resident)
+{
+	return strcmp(uid, ((const struct shk_resident *)resident)->alloc->uid);
+}
+
+const struct shk_alloc *shk_node_alloc_of(const struct shk_node *node, const struct shk_pod *pod)
+{
+	const struct shk_resident *found = NULL;
+
+	if (node->n_residents > 0)
+		found =
+		    bsearch(pod->uid, node->residents, node->n_residents, sizeof *found, by_uid);
+	return found ? found->alloc : NULL;
+}
+
+static void count_pod(struct shk_draft *draft, const struct shk_pod *pod, const char *name,
+		      int sign)
+{
+	struct shk_node *node;
+	uint32_t at;
+
+	if (!shk_map_find(draft->view.node_index, name, &at))
+		return;
+	node = SHK_NEW(draft->arena, struct shk_node);
+	*node = *draft->nodes[at];
+	shk_load_add(&node->load, &pod->load, sign);
+	draft->nodes[at] = node;
+	if (draft->pods)
+		shk_pod_index_update(draft->pods, pod, name, sign);
+}
+
+void shk_draft_add_pod(struct shk_draft *draft, const struct shk_pod *pod, const char *node,
+		       const struct shk_alloc *alloc)
+{
+	if (alloc)
+		shk_draft_alloc(draft, alloc, NULL);
+	count_pod(draft, pod, node, +1);
+}
+
+void shk_draft_remove_pod(struct shk_draft *draft, const struct shk_pod *pod, const char *node)
+{
+	const struct shk_node *found = shk_view_node(&draft->view, node);
+	const struct shk_alloc *alloc = found ? shk_node_alloc_of(found, pod) : NULL;
+
+	if (alloc)
+		shk_draft_release(draft, alloc);
+	count_pod(draft, pod, node, -1);
+}
+
+const struct shk_alloc *shk_draft_place(struct shk_draft *draft,
+					const struct shk_question *question,
+					const struct shk_decision *decision, size_t candidate,
+					int64_t now_s)
+{
+	const struct shk_node *node = question->candidates[candidate].node;
+	const struct shk_gifts devices = shk_gifts_pick(question->claim, node, draft->arena);
+	struct shk_alloc *alloc = SHK_NEW(draft->arena, struct shk_alloc);
+	struct shk_claim request = *question->claim;
+
+	if (devices.n > 0)
+		node = shk_gifts_apply(&devices, &draft->view, node, draft->arena, &request);
+	shk_alloc_make(decision, &request, node, &decision->verdicts[candidate], draft->arena,
+		       alloc);
+	alloc->tenant = shk_arena_strdup(draft->arena, alloc->tenant);
+	alloc->domain = shk_arena_strdup(draft->arena, alloc->domain);
+	alloc->state = SHK_ALLOC_RESERVED;
+	alloc->started_s = now_s;
+	shk_draft_add_pod(draft, request.pod, alloc->node, alloc);
+	return alloc;
+}

@@ -1,0 +1,489 @@
+/* The rules are those of kube-scheduler's InterPodAffinity, PodTopologySpread and NodePorts. */
+#include "shikiri/core/peers.h"
+
+#include "pod_terms.h"
+#include "shikiri/core/resource.h"
+
+#define COMPARISONS_PER_CHECK 16 /* of labels, in the time of one node check */
+#define MOST_OTHERS           8  /* extended resources besides GPUs */
+
+/* Matching pods in each domain of a topology. */
+struct counter {
+	struct shk_topology topology;
+	int32_t *counts; /* NULL until a pod matches */
+};
+
+/* One counter for each topology key that is met. */
+struct counters {
+	struct shk_map keys;
+	struct counter *items;
+	size_t cap;
+};
+
+struct spread {
+	struct counter counter;
+	bool *includes;   /* by node */
+	size_t n_domains; /* that have an included node */
+	size_t *n_having; /* by count: how many of those domains have it */
+	size_t cap_having;
+	int32_t least;
+	bool matches_self;
+};
+
+struct shk_peers {
+	struct shk_pod_index *index;
+	const struct shk_pod *pod;
+	struct shk_pod_rules rules;
+	struct shk_arena *arena;
+	const struct shk_pod_log *log; /* the changes that can matter */
+	size_t n_counted;              /* of them */
+	struct counter *affinity;      /* these three are parallel to the rules */
+	struct counter *anti_affinity;
+	struct spread *spread;
+	int64_t n_targets; /* pods that satisfy the affinity, in all domains */
+	bool is_own_target;
+	struct counters repelled; /* by the anti-affinity of other pods */
+	int32_t *port_conflicts;  /* by node; NULL without host ports */
+	int64_t *used;  /* by node, of other extended resources; NULL: none is requested */
+	size_t *others; /* those among the pod's needs */
+	size_t n_others;
+	struct counters doubts; /* unknown matches, where they affect one domain */
+	int32_t *node_doubts;   /* those that affect one node */
+	int64_t n_wide_doubts;  /* those that affect every node */
+	int64_t n_doubts;       /* all three */
+	bool is_unreadable;     /* one of the pod's own terms */
+};
+
+static uint32_t domain_of(const struct counter *counter, uint32_t node)
+{
+	return counter->topology.domains ? counter->topology.domains[node] : SHK_NO_DOMAIN;
+}
+
+static int32_t count_at(const struct counter *counter, uint32_t node)
+{
+	uint32_t domain = domain_of(counter, node);
+
+	return counter->counts && domain != SHK_NO_DOMAIN ? counter->counts[domain] : 0;
+}
+
+static bool any_at(const struct counters *counters, uint32_t node)
+{
+	for (size_t i = 0; i < counters->keys.n; i++) {
+		if (count_at(&counters->items[i], node) > 0)
+			return true;
+	}
+	return false;
+}
+
+/* Returns the change: 0 on a node that is in no domain. */
+static int add(struct shk_peers *peers, struct counter *counter,
+	       const struct shk_pod_change *change)
+{
+	uint32_t domain = domain_of(counter, change->node);
+
+	if (domain == SHK_NO_DOMAIN)
+		return 0;
+	if (!counter->counts)
+		counter->counts = SHK_NEW_ARRAY(peers->arena, counter->topology.n_domains, int32_t);
+	counter->counts[domain] += change->sign;
+	return change->sign;
+}
+
+static int add_by_key(struct shk_peers *peers, struct counters *counters, const char *key,
+		      const struct shk_pod_change *change)
+{
+	uint32_t at = (uint32_t)counters->keys.n;
+
+	if (!shk_map_find(&counters->keys, key, &at)) {
+		if (!shk_labels_get(&peers->index->view->nodes[change->node]->base->facts->labels,
+				    key))
+			return 0;
+		counters->items = shk_arena_grow(peers->arena, counters->items, at, &counters->cap,
+						 sizeof *counters->items);
+		counters->items[at] =
+		    (struct counter){.topology = shk_pod_index_topology(peers->index, key)};
+		(void)shk_map_add(&counters->keys, key, at);
+	}
+	return add(peers, &counters->items[at], change);
+}
+
+/* --- counting -------------------------------------------------------------------------------- */
+
+/* Whether the match is certain. An unknown one puts its domain in doubt, or all without a key. */
+static bool is_match(struct shk_peers *peers, enum shk_match match, const char *key,
+		     const struct shk_pod_change *change)
+{
+	if (match == SHK_MATCH_UNKNOWN && key) {
+		peers->n_doubts += add_by_key(peers, &peers->doubts, key, change);
+	} else if (match == SHK_MATCH_UNKNOWN) {
+		peers->n_wide_doubts += change->sign;
+		peers->n_doubts += change->sign;
+	}
+	return match == SHK_MATCH_YES;
+}
+
+static void count_affinity(struct shk_peers *peers, const struct shk_pod_change *change)
+{
+	const struct shk_view *view = peers->index->view;
+	const struct shk_pod_terms *theirs = &shk_pod_rules_of(change->pod)->anti_affinity;
+
+	if (peers->rules.affinity.n > 0 &&
+	    is_match(peers, shk_affinity_matches(view, peers->pod, change->pod), NULL, change)) {
+		for (size_t i = 0; i < peers->rules.affinity.n; i++)
+			peers->n_targets += add(peers, &peers->affinity[i], change);
+	}
+	for (size_t i = 0; i < peers->rules.anti_affinity.n; i++) {
+		const struct shk_pod_term *term = &peers->rules.anti_affinity.items[i];
+
+		if (is_match(peers, shk_term_matches(view, term, peers->pod, change->pod),
+			     term->topology_key, change))
+			(void)add(peers, &peers->anti_affinity[i], change);
+	}
+	for (size_t i = 0; i < theirs->n && !peers->pod->node_name; i++) {
+		const struct shk_pod_term *term = &theirs->items[i];
+
+		if (is_match(peers, shk_term_matches(view, term, change->pod, peers->pod),
+			     term->topology_key, change))
+			(void)add_by_key(peers, &peers->repelled, term->topology_key, change);
+	}
+}
+
+/* Keeps the least count of any domain current in constant time. */
+static void shift_spread(struct shk_peers *peers, struct spread *spread,
+			 const struct shk_pod_change *change)
+{
+	int32_t before = count_at(&spread->counter, change->node);
+	int32_t after = before + add(peers, &spread->counter, change);
+
+	spread->n_having = shk_arena_grow(peers->arena, spread->n_having, (size_t)after,
+					  &spread->cap_having, sizeof *spread->n_having);
+	spread->n_having[before]--;
+	spread->n_having[after]++;
+	if (after < spread->least || spread->n_having[spread->least] == 0)
+		spread->least = after;
+}
+
+/* Unlike affinity, spreading ignores terminating pods, and an empty selector counts none. */
+static void count_spread(struct shk_peers *peers, const struct shk_pod_change *change)
+{
+	for (size_t i = 0; i < peers->rules.spread.n && !change->pod->deleting; i++) {
+		const struct shk_pod_term *term = &peers->rules.spread.items[i];
+
+		if (peers->spread[i].includes[change->node] && term->pods.requirements.n > 0 &&
+		    is_match(peers,
+			     shk_term_matches(peers->index->view, term, peers->pod, change->pod),
+			     NULL, change))
+			shift_spread(peers, &peers->spread[i], change);
+	}
+}
+
+static void count(struct shk_peers *peers, const struct shk_pod_change *change)
+{
+	enum shk_match conflict = shk_host_ports_conflict(peers->pod, change->pod);
+
+	count_affinity(peers, change);
+	count_spread(peers, change);
+	if (conflict == SHK_MATCH_YES)
+		peers->port_conflicts[change->node] += change->sign;
+	if (conflict == SHK_MATCH_UNKNOWN) {
+		peers->node_doubts[change->node] += change->sign;
+		peers->n_doubts += change->sign;
+	}
+	for (size_t i = 0; i < peers->n_others; i++) {
+		const char *resource = peers->pod->needs[peers->others[i]].resource;
+
+		peers->used[change->node * peers->n_others + i] +=
+		    change->sign * shk_pod_request(change->pod, resource);
+	}
+}
+
+static void catch_up(struct shk_peers *peers)
+{
+	while (peers->n_counted < peers->log->n)
+		count(peers, &peers->log->items[peers->n_counted++]);
+}
+
+/* Returns false if nothing constrains the pod, or the node is unknown. */
+static bool locate(struct shk_peers *peers, const struct shk_node *node, uint32_t *ret_at)
+{
+	if (!peers)
+		return false;
+	catch_up(peers);
+	return (peers->log == &peers->index->log || peers->log->n > 0 || peers->is_unreadable) &&
+	       shk_map_find(peers->index->view->node_index, node->base->facts->name, ret_at);
+}
+
+void shk_peers_assume(struct shk_peers *peers, const struct shk_pod *other,
+		      const struct shk_node *node, int sign)
+{
+	struct shk_pod_change change = {.pod = other, .sign = sign};
+
+	if (locate(peers, node, &change.node))
+		count(peers, &change);
+}
+
+/* --- setting up ------------------------------------------------------------------------------ */
+
+/* Terms that cannot be read are not evaluated, and put every node in doubt. */
+static void keep_readable(struct shk_peers *peers, struct shk_pod_terms *terms)
+{
+	bool is_readable = true;
+
+	for (size_t i = 0; i < terms->n; i++)
+		is_readable = is_readable && !terms->items[i].is_unreadable;
+	peers->is_unreadable = peers->is_unreadable || !is_readable;
+	if (!is_readable || peers->pod->node_name) /* kubelet checks only host ports */
+		terms->n = 0;
+}
+
+static struct counter *new_counters(struct shk_peers *peers, const struct shk_pod_terms *terms)
+{
+	struct counter *counters = SHK_NEW_ARRAY(peers->arena, terms->n, struct counter);
+
+	for (size_t i = 0; i < terms->n; i++)
+		counters[i].topology =
+		    shk_pod_index_topology(peers->index, terms->items[i].topology_key);
+	return counters;
+}
+
+static bool has_spread_labels(const struct shk_peers *peers, uint32_t node)
+{
+	for (size_t i = 0; i < peers->rules.spread.n; i++) {
+		if (domain_of(&peers->spread[i].counter, node) == SHK_NO_DOMAIN)
+			return false;
+	}
+	return true;
+}
+
+static void find_domains(struct shk_peers *peers, const struct shk_pod_term *term,
+			 struct spread *spread)
+{
+	const struct shk_view *view = peers->index->view;
+	bool *is_found = SHK_NEW_ARRAY(peers->arena, spread->counter.topology.n_domains, bool);
+
+	spread->includes = SHK_NEW_ARRAY(peers->arena, view->n_nodes, bool);
+	for (uint32_t node = 0; node < view->n_nodes; node++) {
+		if (!has_spread_labels(peers, node) ||
+		    !shk_spread_includes(term, peers->pod, view->nodes[node]->base->facts))
+			continue;
+		spread->includes[node] = true;
+		spread->n_domains += !is_found[domain_of(&spread->counter, node)];
+		is_found[domain_of(&spread->counter, node)] = true;
+	}
+	spread->n_having =
+	    shk_arena_grow(peers->arena, NULL, 0, &spread->cap_having, sizeof *spread->n_having);
+	spread->n_having[0] = spread->n_domains;
+	spread->matches_self =
+	    shk_term_matches(view, term, peers->pod, peers->pod) == SHK_MATCH_YES;
+}
+
+static void set_up_spread(struct shk_peers *peers)
+{
+	const struct shk_pod_terms *terms = &peers->rules.spread;
+	const struct counter *counters = new_counters(peers, terms);
+
+	peers->spread = SHK_NEW_ARRAY(peers->arena, terms->n, struct spread);
+	for (size_t i = 0; i < terms->n; i++)
+		peers->spread[i].counter = counters[i];
+	for (size_t i = 0; i < terms->n; i++)
+		find_domains(peers, &terms->items[i], &peers->spread[i]);
+}
+
+static bool is_other_resource(const struct shk_view *view, const struct shk_need *need)
+{
+	return need->count > 0 && !shk_resource_is_managed(need->resource, view->policy);
+}
+
+static void set_up_nodes(struct shk_peers *peers)
+{
+	const struct shk_view *view = peers->index->view;
+	size_t n_nodes = peers->rules.n_ports > 0 ? view->n_nodes : 0;
+
+	peers->port_conflicts = SHK_NEW_ARRAY(peers->arena, n_nodes, int32_t);
+	peers->node_doubts = SHK_NEW_ARRAY(peers->arena, n_nodes, int32_t);
+	peers->others = SHK_NEW_ARRAY(peers->arena, peers->pod->n_needs, size_t);
+	for (size_t i = 0; i < peers->pod->n_needs; i++) {
+		if (!is_other_resource(view, &peers->pod->needs[i]))
+			continue;
+		if (peers->n_others < MOST_OTHERS)
+			peers->others[peers->n_others++] = i;
+		else
+			peers->is_unreadable = true;
+	}
+	peers->used = SHK_NEW_ARRAY(peers->arena, view->n_nodes * peers->n_others, int64_t);
+}
+
+struct shk_peers *shk_peers_new(struct shk_pod_index *index, const struct shk_pod *pod,
+				struct shk_arena *arena)
+{
+	struct shk_peers *peers = SHK_NEW(arena, struct shk_peers);
+
+	*peers = (struct shk_peers){
+	    .index = index, .pod = pod, .rules = *shk_pod_rules_of(pod), .arena = arena};
+	peers->is_unreadable = pod->rules && pod->has_unknown_labels;
+	keep_readable(peers, &peers->rules.affinity);
+	keep_readable(peers, &peers->rules.anti_affinity);
+	keep_readable(peers, &peers->rules.spread);
+	peers->affinity = new_counters(peers, &peers->rules.affinity);
+	peers->anti_affinity = new_counters(peers, &peers->rules.anti_affinity);
+	peers->is_own_target = shk_affinity_matches(index->view, pod, pod) != SHK_MATCH_NO;
+	shk_map_init(&peers->repelled.keys, arena, 0);
+	shk_map_init(&peers->doubts.keys, arena, 0);
+	set_up_spread(peers);
+	set_up_nodes(peers);
+	peers->log = pod->rules || peers->n_others > 0 ? &index->log : &index->anti_affinity_log;
+	return peers;
+}
+
+int64_t shk_peers_cost(const struct shk_pod_index *index, const struct shk_pod *pod)
+{
+	const struct shk_pod_rules *rules = shk_pod_rules_of(pod);
+	size_t n_terms = rules->affinity.n + rules->anti_affinity.n + rules->spread.n;
+	size_t each = rules->n_comparisons + (pod->n_needs > 1 ? pod->n_needs : 0);
+
+	return (int64_t)((index->log.n * each + index->view->n_nodes * n_terms +
+			  index->anti_affinity_log.n) /
+			 COMPARISONS_PER_CHECK);
+}
+
+/* --- the filters ----------------------------------------------------------------------------- */
+
+struct failure {
+	enum shk_reason reason;
+	const char *text;
+	const char *key; /* of the pod's own term, to follow the text; or "" */
+};
+
+static const struct failure no_failure = {SHK_FITS, "", ""};
+
+/* The first pod of a series that has affinity to itself may go to any node with the labels. */
+static struct failure check_affinity(const struct shk_peers *peers, uint32_t node)
+{
+	bool is_first = peers->n_targets == 0 && peers->is_own_target;
+
+	for (size_t i = 0; i < peers->rules.affinity.n; i++) {
+		const struct counter *counter = &peers->affinity[i];
+
+		if (domain_of(counter, node) == SHK_NO_DOMAIN)
+			return (struct failure){SHK_REASON_POD_AFFINITY,
+						"its pod affinity needs the node label ",
+						counter->topology.key};
+		if (count_at(counter, node) <= 0 && !is_first)
+			return (struct failure){SHK_REASON_POD_AFFINITY,
+						"no pod matches its pod affinity in the same ",
+						counter->topology.key};
+	}
+	return no_failure;
+}
+
+static struct failure check_anti_affinity(const struct shk_peers *peers, uint32_t node)
+{
+	for (size_t i = 0; i < peers->rules.anti_affinity.n; i++) {
+		if (count_at(&peers->anti_affinity[i], node) > 0)
+			return (struct failure){SHK_REASON_POD_ANTI_AFFINITY,
+						"its pod anti-affinity matches a pod in the same ",
+						peers->anti_affinity[i].topology.key};
+	}
+	if (any_at(&peers->repelled, node))
+		return (struct failure){SHK_REASON_POD_ANTI_AFFINITY,
+					"the pod anti-affinity of another pod excludes it", ""};
+	return no_failure;
+}
+
+static struct failure check_spread(const struct shk_peers *peers, uint32_t node)
+{
+	for (size_t i = 0; i < peers->rules.spread.n; i++) {
+		const struct shk_pod_term *term = &peers->rules.spread.items[i];
+		const struct spread *spread = &peers->spread[i];
+		int32_t least = (int64_t)spread->n_domains < term->min_domains ? 0 : spread->least;
+
+		if (domain_of(&spread->counter, node) == SHK_NO_DOMAIN)
+			return (struct failure){SHK_REASON_TOPOLOGY_SPREAD,
+						"its topology spreading needs the node label ",
+						term->topology_key};
+		if (count_at(&spread->counter, node) + spread->matches_self - least >
+		    term->max_skew)
+			return (struct failure){
+			    SHK_REASON_TOPOLOGY_SPREAD,
+			    "it would exceed the maxSkew of its spreading over ",
+			    term->topology_key};
+	}
+	return no_failure;
+}
+
+static struct failure find_failure(const struct shk_peers *peers, uint32_t node)
+{
+	struct failure failure = check_affinity(peers, node);
+
+	if (failure.reason == SHK_FITS)
+		failure = check_anti_affinity(peers, node);
+	if (failure.reason == SHK_FITS)
+		failure = check_spread(peers, node);
+	if (failure.reason == SHK_FITS && peers->rules.n_ports > 0 &&
+	    peers->port_conflicts[node] > 0)
+		return (struct failure){SHK_REASON_HOST_PORT_IN_USE,
+					"another pod uses one of its host ports", ""};
+	return failure;
+}
+
+enum shk_reason shk_peers_check(struct shk_peers *peers, const struct shk_node *node)
+{
+	uint32_t at;
+
+	return locate(peers, node, &at) ? find_failure(peers, at).reason : SHK_FITS;
+}
+
+const char *shk_peers_explain(struct shk_peers *peers, const struct shk_node *node,
+			      struct shk_arena *arena)
+{
+	uint32_t at;
+	const struct failure failure =
+	    locate(peers, node, &at) ? find_failure(peers, at) : no_failure;
+
+	return shk_arena_printf(arena, "%s%.317s", failure.text, failure.key);
+}
+
+static int64_t allocatable(const struct shk_node_facts *node, const char *resource)
+{
+	for (size_t i = 0; i < node->n_resources; i++) {
+		if (shk_str_equals(node->resources[i].resource, resource))
+			return node->resources[i].allocatable;
+	}
+	return 0;
+}
+
+bool shk_peers_admit(struct shk_peers *peers, const struct shk_node *node)
+{
+	uint32_t at;
+
+	if (!locate(peers, node, &at))
+		return true;
+	for (size_t i = 0; i < peers->n_others; i++) {
+		const struct shk_need *need = &peers->pod->needs[peers->others[i]];
+
+		if (need->count > allocatable(node->base->facts, need->resource) -
+				      peers->used[at * peers->n_others + i])
+			return false;
+	}
+	return !peers->is_unreadable && peers->n_wide_doubts == 0 && !any_at(&peers->doubts, at) &&
+	       (peers->rules.n_ports == 0 || peers->node_doubts[at] == 0) &&
+	       find_failure(peers, at).reason == SHK_FITS;
+}
+
+const char *shk_peers_doubt(struct shk_peers *peers)
+{
+	if (!peers)
+		return NULL;
+	catch_up(peers);
+	if (peers->is_unreadable)
+		return "an invalid or oversized pod affinity, anti-affinity or spread constraint";
+	return peers->n_doubts > 0 ? "an inter-pod constraint that involves an unknown Namespace "
+				     "or an oversized pod spec"
+				   : NULL;
+}
+
+bool shk_pod_needs_peer(const struct shk_view *view, const struct shk_pod *pod,
+			const struct shk_pod *other)
+{
+	return shk_affinity_matches(view, pod, other) != SHK_MATCH_NO;
+}
