@@ -37,10 +37,8 @@ static struct shk_plan_cluster plan_cluster(const struct shk_service *service,
 					    const struct shk_edition *edition,
 					    struct shk_arena *arena)
 {
-	struct shk_object **objects = shk_index_all(&edition->pods, arena);
-	const struct shk_pod **pods = SHK_NEW_ARRAY(arena, edition->pods.n, const struct shk_pod *);
 	struct shk_plan_cluster cluster = {
-	    .pods = pods,
+	    .pods = shk_edition_pods(edition, arena),
 	    .n_pods = edition->pods.n,
 	    .resource_quotas = service->resource_quotas.items,
 	    .n_resource_quotas = service->resource_quotas.n,
@@ -48,8 +46,6 @@ static struct shk_plan_cluster plan_cluster(const struct shk_service *service,
 	    .reclaim_evicts = service->reclaimer && service->config->reclaim == SHK_RECLAIM_EVICT,
 	};
 
-	for (size_t i = 0; i < cluster.n_pods; i++)
-		pods[i] = &((const struct shk_pod_object *)objects[i])->pod;
 	cluster.pdbs = shk_edition_budgets(edition, arena, &cluster.n_pdbs);
 	return cluster;
 }

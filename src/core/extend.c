@@ -12,6 +12,19 @@ struct extension {
 	struct shk_map names; /* of the added ones */
 };
 
+/* Each copy is a topology domain of its own. */
+static void set_hostname(struct shk_node_facts *facts, struct shk_arena *arena)
+{
+	struct shk_pair *labels = SHK_NEW_ARRAY(arena, facts->labels.n, struct shk_pair);
+
+	for (size_t i = 0; i < facts->labels.n; i++) {
+		labels[i] = facts->labels.items[i];
+		if (shk_str_equals(labels[i].key, "kubernetes.io/hostname"))
+			labels[i].value = facts->name;
+	}
+	facts->labels.items = labels;
+}
+
 /* Numbers that are taken are passed over, so that asking twice gives different nodes. */
 static void add_copies(struct extension *extension, const struct shk_node *like, int64_t count)
 {
@@ -29,6 +42,7 @@ static void add_copies(struct extension *extension, const struct shk_node *like,
 		*facts = *like->base->facts;
 		facts->name = name;
 		facts->uid = NULL;
+		set_hostname(facts, extension->arena);
 		shk_node_make_healthy(facts, extension->arena);
 		extension->added[extension->n++] =
 		    shk_view_imagine(extension->from, facts, like->base->slices,

@@ -5,7 +5,6 @@
 #include "plan_priv.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/explain.h"
-#include "shikiri/core/given.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/limit_check.h"
 
@@ -19,7 +18,8 @@ static const char autoscalers[] =
 static const char picked_elsewhere[] = "with DRA, kube-scheduler picks the devices: only type and "
 				       "profile selectors are evaluated here";
 
-#define MOST_LISTED ((size_t)50000) /* nodes in one plan, shared out among its pods */
+#define MOST_LISTED     ((size_t)50000)  /* nodes in one plan, shared out among its pods */
+#define MOST_PEERS_COST INT64_C(2000000) /* in one plan */
 
 /* --- nodes of one pod ------------------------------------------------------------------------ */
 
@@ -73,26 +73,16 @@ static void list_nodes(const struct planner *planner, const struct shk_question 
 
 /* --- one pod --------------------------------------------------------------------------------- */
 
-static void place(struct planner *planner, const struct shk_claim *claim,
-		  const struct shk_question *question, const struct shk_decision *decision,
-		  struct shk_plan_pod *pod)
+static void place(struct planner *planner, const struct shk_question *question,
+		  const struct shk_decision *decision, struct shk_plan_pod *pod)
 {
 	size_t index = decision->order[0];
 	const struct shk_verdict *verdict = &decision->verdicts[index];
-	const struct shk_node *node = question->candidates[index].node;
-	const struct shk_gifts gifts = shk_gifts_pick(claim, node, planner->arena);
-	struct shk_alloc *alloc = SHK_NEW(planner->arena, struct shk_alloc);
-	struct shk_claim given = *claim;
+	const struct shk_alloc *alloc =
+	    shk_draft_place(&planner->draft, question, decision, index, planner->moment.now_s);
 
-	if (gifts.n > 0) {
-		node = shk_gifts_apply(&gifts, &planner->draft.view, node, planner->arena, &given);
+	if (alloc->n_devices > 0)
 		shk_planner_caveat(planner, "%s", picked_elsewhere);
-	}
-	shk_alloc_make(decision, &given, node, verdict, planner->arena, alloc);
-	alloc->state = SHK_ALLOC_RESERVED;
-	alloc->started_s = planner->moment.now_s;
-	shk_draft_alloc(&planner->draft, alloc, NULL);
-	shk_planner_add_pod(planner, claim->pod, alloc->node);
 	pod->node = alloc->node;
 	pod->isolation = verdict->isolation;
 	pod->quota_class = verdict->quota_class;
@@ -161,7 +151,7 @@ static void preempt(struct planner *planner, const struct shk_claim *claim,
 	shk_decide(&planner->draft.view, &planner->moment, &question, planner->arena, &decision);
 	if (decision.n_feasible == 0)
 		return; /* never: the same checks have just passed */
-	place(planner, claim, &question, &decision, pod);
+	place(planner, &question, &decision, pod);
 	pod->reason = refusal->furthest;
 	pod->outcome = SHK_OUTCOME_FITS_WITH_PREEMPTION;
 }
@@ -171,16 +161,26 @@ static int64_t free_cpu(const struct shk_node *node)
 	return node->base->facts->load.cpu_milli - node->load.cpu_milli;
 }
 
+static enum shk_reason check_fit(const struct planner *planner, const struct shk_pod *pod,
+				 const struct shk_node *node)
+{
+	enum shk_reason reason = shk_fit_check(pod, node, NULL);
+
+	return reason == SHK_FITS ? shk_peers_check(planner->peers, node) : reason;
+}
+
 /* The node that passes the most of kube-scheduler's filters, then the one with the most free CPU.
  * NULL if there are no nodes. */
-static const struct shk_node *likeliest_node(const struct shk_view *view, const struct shk_pod *pod)
+static const struct shk_node *likeliest_node(const struct planner *planner,
+					     const struct shk_pod *pod)
 {
+	const struct shk_view *view = &planner->draft.view;
 	const struct shk_node *best = NULL;
 	enum shk_reason furthest = SHK_UNDECIDED;
 
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		const struct shk_node *node = view->nodes[i];
-		enum shk_reason reason = shk_fit_check(pod, node, NULL);
+		enum shk_reason reason = check_fit(planner, pod, node);
 
 		if (!best || reason > furthest ||
 		    (reason == furthest && free_cpu(node) > free_cpu(best))) {
@@ -195,27 +195,63 @@ static const struct shk_node *likeliest_node(const struct shk_view *view, const 
 static void plan_without_gpus(struct planner *planner, const struct shk_claim *claim,
 			      struct shk_plan_pod *pod)
 {
-	const struct shk_node *node = likeliest_node(&planner->draft.view, claim->pod);
+	const struct shk_node *node = likeliest_node(planner, claim->pod);
 
 	pod->reason = SHK_FITS;
 	pod->outcome = SHK_OUTCOME_FITS;
 	pod->detail = "requests no GPUs: kube-scheduler chooses the node";
 	if (!node || planner->draft.view.not_ready)
 		return;
-	pod->reason = shk_fit_check(claim->pod, node, NULL);
+	pod->reason = check_fit(planner, claim->pod, node);
 	if (pod->reason != SHK_FITS) {
-		pod->detail = shk_fit_explain(claim->pod, node, planner->arena);
+		pod->detail = pod->reason <= SHK_REASON_INSUFFICIENT_RESOURCES
+				  ? shk_fit_explain(claim->pod, node, planner->arena)
+				  : shk_peers_explain(planner->peers, node, planner->arena);
 		node = shk_planner_preempt(planner, claim, NULL, &pod->detail);
 		pod->outcome = node ? SHK_OUTCOME_FITS_WITH_PREEMPTION : SHK_OUTCOME_NO_FIT;
 	}
 	if (node)
-		shk_planner_add_pod(planner, claim->pod, node->base->facts->name);
+		shk_draft_add_pod(&planner->draft, claim->pod, node->base->facts->name, NULL);
+}
+
+/* Replicas of one template share everything that their peers depend on. */
+static bool are_replicas(const struct shk_pod *a, const struct shk_pod *b)
+{
+	return a->rules == b->rules && a->placement == b->placement && a->needs == b->needs &&
+	       a->node_name == b->node_name && a->has_unknown_labels == b->has_unknown_labels &&
+	       strcmp(a->namespace_, b->namespace_) == 0 &&
+	       shk_labels_are_same(&a->labels, &b->labels);
+}
+
+static void count_peers(struct planner *planner, const struct shk_pod *spec,
+			const struct shk_pod *admitted)
+{
+	const char *doubt;
+
+	if (!planner->peers_pod || !are_replicas(planner->peers_pod, spec)) {
+		planner->peers_cost += shk_peers_cost(planner->draft.pods, admitted);
+		planner->peers = planner->peers_cost > MOST_PEERS_COST
+				     ? NULL
+				     : shk_peers_new(planner->draft.pods, admitted, planner->arena);
+		planner->peers_pod = spec;
+	}
+	doubt = shk_peers_doubt(planner->peers);
+	if (doubt)
+		shk_planner_caveat(planner, "%s %s", doubt, not_evaluated);
+	if (!planner->peers)
+		shk_planner_caveat(planner, SHK_CAVEAT_WARNING
+				   "too many different pods: inter-pod constraints were not "
+				   "evaluated for all of them");
 }
 
 static struct shk_question question_for(struct planner *planner, const struct shk_pod *spec)
 {
+	const struct shk_claim *claim = shk_planner_admit(planner, spec);
+
+	count_peers(planner, spec, claim->pod);
 	return (struct shk_question){
-	    .claim = shk_planner_admit(planner, spec),
+	    .claim = claim,
+	    .peers = planner->peers,
 	    .candidates = all_nodes(planner),
 	    .n = planner->draft.view.n_nodes,
 	    .all_reasons = planner->order->options.all_reasons,
@@ -230,9 +266,9 @@ bool shk_planner_fits(struct planner *planner, const struct shk_pod *pod)
 	struct shk_decision decision;
 
 	if (!question.claim->managed) {
-		const struct shk_node *node = likeliest_node(view, question.claim->pod);
+		const struct shk_node *node = likeliest_node(planner, question.claim->pod);
 
-		return node && shk_fit_check(question.claim->pod, node, NULL) == SHK_FITS;
+		return node && check_fit(planner, question.claim->pod, node) == SHK_FITS;
 	}
 	shk_decide(view, &planner->moment, &question, planner->arena, &decision);
 	return decision.n_feasible > 0;
@@ -261,7 +297,7 @@ static void plan_pod(struct planner *planner, const struct shk_pod *spec, struct
 	}
 	list_nodes(planner, &question, &decision, pod);
 	if (decision.n_feasible > 0) {
-		place(planner, claim, &question, &decision, pod);
+		place(planner, &question, &decision, pod);
 		return;
 	}
 	refuse(planner, &question, &decision, pod);

@@ -1,70 +1,10 @@
-/* plan_pods.c - the pods on each node during a dry run, and the pods that manifests replace. */
+/* plan_pods.c - the running pods that the manifests of a dry run replace. */
 #include "plan_priv.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define KEY_SIZE 384 /* a namespace, a kind and a name */
-
-static void append(struct pod_list *list, const struct shk_pod *pod, struct shk_arena *arena)
-{
-	list->items = shk_arena_grow(arena, list->items, list->n, &list->cap, sizeof(void *));
-	list->items[list->n++] = pod;
-}
-
-static void add_load(struct planner *planner, size_t index, const struct shk_load *load, int sign)
-{
-	struct shk_node *node = SHK_NEW(planner->arena, struct shk_node);
-
-	*node = *planner->draft.nodes[index];
-	shk_load_add(&node->load, load, sign);
-	planner->draft.nodes[index] = node;
-}
-
-static int by_uid(const void *uid, const void *resident)
-{
-	return strcmp(uid, ((const struct shk_resident *)resident)->alloc->uid);
-}
-
-const struct shk_alloc *shk_node_alloc_of(const struct shk_node *node, const struct shk_pod *pod)
-{
-	const struct shk_resident *found = NULL;
-
-	if (node->n_residents > 0)
-		found =
-		    bsearch(pod->uid, node->residents, node->n_residents, sizeof *found, by_uid);
-	return found ? found->alloc : NULL;
-}
-
-void shk_planner_add_pod(struct planner *planner, const struct shk_pod *pod, const char *node)
-{
-	uint32_t index;
-
-	if (!shk_map_find(planner->draft.view.node_index, node, &index))
-		return;
-	append(&planner->node_pods[index], pod, planner->arena);
-	add_load(planner, index, &pod->load, +1);
-}
-
-void shk_planner_remove_pod(struct planner *planner, const struct shk_pod *pod, const char *node)
-{
-	const struct shk_alloc *alloc;
-	struct pod_list *pods;
-	uint32_t index;
-
-	if (!shk_map_find(planner->draft.view.node_index, node, &index))
-		return;
-	pods = &planner->node_pods[index];
-	for (size_t i = 0; i < pods->n; i++) {
-		if (pods->items[i] == pod)
-			pods->items[i] = pods->items[--pods->n];
-	}
-	alloc = shk_node_alloc_of(planner->draft.nodes[index], pod);
-	if (alloc)
-		shk_draft_release(&planner->draft, alloc);
-	add_load(planner, index, &pod->load, -1);
-}
 
 static const char *key_of(char *key, const char *namespace_, const char *kind, const char *name)
 {
@@ -174,7 +114,9 @@ static void remove_replaced(struct planner *planner)
 {
 	const struct shk_plan_order *order = planner->order;
 	size_t *n_running = SHK_NEW_ARRAY(planner->arena, order->n_workloads, size_t);
-	struct pod_list running = {0};
+	const struct shk_pod **running =
+	    SHK_NEW_ARRAY(planner->arena, order->cluster.n_pods, const struct shk_pod *);
+	size_t n = 0;
 	struct shk_map index;
 
 	index_workloads(planner, &index);
@@ -187,30 +129,22 @@ static void remove_replaced(struct planner *planner)
 			continue;
 		(void)shk_map_add(&planner->replaced, pod->uid, 0);
 		if (shk_pod_is_placed(pod)) {
-			append(&running, pod, planner->arena);
+			running[n++] = pod;
 			n_running[at]++;
 		}
 	}
 	drop_replaced_holds(planner);
 	for (size_t i = 0; i < order->n_workloads; i++)
 		report_replacement(planner, &order->workloads[i], n_running[i]);
-	for (size_t i = 0; i < running.n; i++)
-		shk_planner_remove_pod(planner, running.items[i], running.items[i]->node_name);
+	for (size_t i = 0; i < n; i++)
+		shk_draft_remove_pod(&planner->draft, running[i], running[i]->node_name);
 }
 
 void shk_planner_load_pods(struct planner *planner)
 {
 	const struct shk_plan_cluster *cluster = &planner->order->cluster;
-	const struct shk_view *view = &planner->draft.view;
 
-	planner->node_pods = SHK_NEW_ARRAY(planner->arena, view->n_nodes, struct pod_list);
-	for (size_t i = 0; i < cluster->n_pods; i++) {
-		const struct shk_pod *pod = cluster->pods[i];
-		uint32_t index;
-
-		if (shk_pod_is_placed(pod) &&
-		    shk_map_find(view->node_index, pod->node_name, &index))
-			append(&planner->node_pods[index], pod, planner->arena);
-	}
+	planner->draft.pods =
+	    shk_pod_index_new(&planner->draft.view, cluster->pods, cluster->n_pods, planner->arena);
 	remove_replaced(planner);
 }

@@ -25,6 +25,7 @@ struct search {
 /* kube-scheduler's count for one node, with the named pods removed. */
 struct node_count {
 	const struct shk_pod *preemptor;
+	struct shk_peers *peers;
 	struct shk_node node;
 	int64_t *used; /* parallel to the preemptor's needs */
 };
@@ -46,6 +47,7 @@ static void set_named(struct node_count *count, struct shk_occupant *occupant, b
 	occupant->is_named = is_named;
 	shk_load_add(&count->node.load, &occupant->pod->load, is_named ? -1 : +1);
 	count_devices(count, occupant->pod, is_named ? -1 : +1);
+	shk_peers_assume(count->peers, occupant->pod, &count->node, is_named ? -1 : +1);
 }
 
 static bool count_fits(const struct node_count *count)
@@ -59,7 +61,8 @@ static bool count_fits(const struct node_count *count)
 		if (pool && !pool->devices && need->count > pool->allocatable - count->used[i])
 			return false;
 	}
-	return shk_node_has_room(&count->node, &pod->load);
+	return shk_node_has_room(&count->node, &pod->load) &&
+	       shk_peers_check(count->peers, &count->node) == SHK_FITS;
 }
 
 /* kube-scheduler does not preempt for DRA devices. */
@@ -94,6 +97,7 @@ static bool name_victims(const struct search *search, struct node_count *count,
 {
 	struct ranked_pod *lower = SHK_NEW_ARRAY(search->planner->arena, n, struct ranked_pod);
 	size_t n_lower = 0;
+	bool fits;
 
 	for (size_t i = 0; i < n; i++) {
 		const struct shk_pod *pod = pods[i].pod;
@@ -106,15 +110,18 @@ static bool name_victims(const struct search *search, struct node_count *count,
 		lower[n_lower++] = (struct ranked_pod){
 		    &pods[i], priority, pod->started_s > 0 ? pod->started_s : pod->created_s};
 	}
-	if (!count_fits(count))
-		return false;
+	fits = count_fits(count);
 	shk_sort(lower, n_lower, n_lower, sizeof *lower, by_importance);
-	for (size_t i = 0; i < n_lower; i++) {
+	for (size_t i = 0; fits && i < n_lower; i++) {
 		set_named(count, lower[i].occupant, false);
 		if (!count_fits(count))
 			set_named(count, lower[i].occupant, true);
 	}
-	return true;
+	for (size_t i = 0; i < n; i++) {
+		if (pods[i].is_named)
+			shk_peers_assume(count->peers, pods[i].pod, &count->node, +1);
+	}
+	return fits;
 }
 
 /* Whether the preempt verb is called for a node that only the filter verb refused. */
@@ -131,7 +138,7 @@ static bool is_offered(const struct search *search, size_t index)
 static struct shk_occupant *list_pods(const struct search *search, size_t index,
 				      struct shk_site *ret_site)
 {
-	const struct pod_list *list = &search->planner->node_pods[index];
+	const struct shk_pod_list *list = &search->planner->draft.pods->by_node[index];
 	struct shk_occupant *pods =
 	    SHK_NEW_ARRAY(search->planner->arena, list->n, struct shk_occupant);
 	struct shk_site site = {.node = search->ask.view->nodes[index], .pods = pods};
@@ -152,7 +159,7 @@ static bool try_preemption(struct search *search, size_t index, struct shk_evict
 	const struct shk_pod *pod = search->ask.claim->pod;
 	struct shk_site site;
 	struct shk_occupant *pods = list_pods(search, index, &site);
-	struct node_count count = {pod, *site.node,
+	struct node_count count = {pod, search->ask.peers, *site.node,
 				   SHK_NEW_ARRAY(search->planner->arena, pod->n_needs, int64_t)};
 	struct shk_evictions others;
 
@@ -203,7 +210,7 @@ static void find_node(struct search *search)
 
 		if (!may_help(search, i))
 			continue;
-		planner->n_examined += 1 + planner->node_pods[i].n;
+		planner->n_examined += 1 + planner->draft.pods->by_node[i].n;
 		if (planner->n_examined > MOST_EXAMINED) {
 			shk_planner_caveat(planner, "too many pods do not fit: preemption was not "
 						    "evaluated for all of them");
@@ -250,6 +257,7 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 	    .ask = {.view = &planner->draft.view,
 		    .moment = &planner->moment,
 		    .claim = claim,
+		    .peers = planner->peers,
 		    .budgets = cluster->pdbs,
 		    .n_budgets = cluster->n_pdbs},
 	};
@@ -258,7 +266,8 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 	if (claim->pod->never_preempts || claim->pod->node_name)
 		return NULL;
 	find_node(&search);
-	if (!search.node && cluster->reclaim_evicts && claim->managed && !claim->is_choosy) {
+	if (!search.node && cluster->reclaim_evicts && claim->managed && !claim->is_choosy &&
+	    !shk_fit_unevaluated(search.ask.view, claim->pod)) {
 		search.ask.takes_back = true;
 		search.ask.only_lent =
 		    shk_priority_preempts_nothing(search.ask.view, claim->priority);
@@ -269,6 +278,6 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 	*ret_detail = describe(&search);
 	node = search.node->base->facts->name;
 	for (size_t i = 0; i < search.victims.n; i++)
-		shk_planner_remove_pod(planner, search.victims.items[i].who->pod, node);
+		shk_draft_remove_pod(&planner->draft, search.victims.items[i].who->pod, node);
 	return shk_view_node(&planner->draft.view, node);
 }

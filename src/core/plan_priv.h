@@ -2,27 +2,24 @@
 #ifndef SHIKIRI_CORE_PLAN_PRIV_H
 #define SHIKIRI_CORE_PLAN_PRIV_H
 
+#include "shikiri/core/draft.h"
 #include "shikiri/core/manifest.h"
 #include "shikiri/core/plan.h"
 #include "shikiri/core/victims.h"
-
-struct pod_list {
-	const struct shk_pod **items;
-	size_t n;
-	size_t cap;
-};
 
 struct planner {
 	const struct shk_plan_order *order;
 	const struct shk_view *start;
 	struct shk_arena *arena;
 	struct shk_draft draft;
-	struct shk_moment moment;   /* without the holds of replaced pods */
-	struct pod_list *node_pods; /* parallel to the draft's nodes */
-	struct shk_map replaced;    /* UIDs of the pods that the manifests replace */
-	size_t max_nodes;           /* listed for a pod */
-	size_t n_examined;          /* pods, in all searches for victims */
-	bool adds_tolerations;      /* the API server runs ExtendedResourceToleration */
+	struct shk_moment moment;        /* without the holds of replaced pods */
+	struct shk_peers *peers;         /* of the current pod; NULL: not evaluated */
+	const struct shk_pod *peers_pod; /* the manifest's pod that they were counted for */
+	int64_t peers_cost;              /* of all pods so far */
+	struct shk_map replaced;         /* UIDs of the pods that the manifests replace */
+	size_t max_nodes;                /* listed for a pod */
+	size_t n_examined;               /* pods, in all searches for victims */
+	bool adds_tolerations;           /* the API server runs ExtendedResourceToleration */
 	const char **caveats;
 	size_t n_caveats;
 	size_t cap_caveats;
@@ -33,12 +30,6 @@ struct planner {
 
 /* Indexes the cluster's pods, and removes those that the manifests replace from the draft. */
 void shk_planner_load_pods(struct planner *planner);
-/* Adds the pod with its CPU and memory; the caller adds its allocation. */
-void shk_planner_add_pod(struct planner *planner, const struct shk_pod *pod, const char *node);
-/* Removes the pod with its CPU, memory and allocation. */
-void shk_planner_remove_pod(struct planner *planner, const struct shk_pod *pod, const char *node);
-/* NULL if the pod has no allocation on the node. */
-const struct shk_alloc *shk_node_alloc_of(const struct shk_node *node, const struct shk_pod *pod);
 
 /* plan_preempt.c */
 

@@ -6,6 +6,7 @@
 #include "checks.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/core/charge.h"
+#include "shikiri/core/fit.h"
 #include "shikiri/core/shared_claims.h"
 
 #define NOBODY UINT32_MAX
@@ -279,6 +280,7 @@ static void move(struct trial *trial, struct candidate *candidate, bool is_away)
 		return;
 	candidate->is_away = is_away;
 	shk_load_add(&trial->freed, &who->pod->load, is_away ? +1 : -1);
+	shk_peers_assume(trial->urgent->ask->peers, who->pod, trial->site->node, is_away ? -1 : +1);
 	if (candidate->resident == NOBODY)
 		return;
 	trial->is_away[candidate->resident] = is_away;
@@ -306,7 +308,10 @@ static bool has_enough(struct trial *trial)
 	const struct shk_load *need = &trial->site->need;
 
 	return trial->freed.cpu_milli >= need->cpu_milli &&
-	       trial->freed.memory_bytes >= need->memory_bytes && passes(trial);
+	       trial->freed.memory_bytes >= need->memory_bytes &&
+	       trial->freed.storage_bytes >= need->storage_bytes &&
+	       trial->freed.pods >= need->pods &&
+	       shk_peers_admit(trial->urgent->ask->peers, trial->site->node) && passes(trial);
 }
 
 /* He, and everybody who holds the same soft pool of another domain. */
@@ -349,12 +354,31 @@ static bool take_named(struct trial *trial)
 	return passes(trial);
 }
 
+/* The pod may have affinity to a pod that could be evicted. One of those must then stay. */
+static bool spare_affinity_target(struct trial *trial)
+{
+	const struct shk_need_ask *ask = trial->urgent->ask;
+
+	for (size_t i = 0; i < trial->n; i++) {
+		struct candidate *candidate = &trial->candidates[i];
+
+		if (!candidate->is_away || candidate->stays ||
+		    !shk_pod_needs_peer(ask->view, ask->claim->pod, candidate->eviction.who->pod))
+			continue;
+		move_together(trial, candidate, false);
+		if (has_enough(trial))
+			return true;
+		move_together(trial, candidate, true);
+	}
+	return false;
+}
+
 static bool take_fewest(struct trial *trial)
 {
 	keep_whole(trial);
 	for (size_t i = 0; i < trial->n; i++)
 		move(trial, &trial->candidates[i], trial->candidates[i].pays);
-	if (!has_enough(trial))
+	if (!has_enough(trial) && !spare_affinity_target(trial))
 		return false;
 	give_back(trial, true);
 	give_back(trial, false);
@@ -500,6 +524,21 @@ struct shk_site shk_site_of(const struct shk_node *node, struct shk_arena *arena
 	return (struct shk_site){.node = node, .pods = pods, .n = node->n_residents};
 }
 
+struct shk_site shk_site_for(const struct shk_pod *pod, const struct shk_node *node,
+			     const struct shk_pod_index *index, struct shk_arena *arena)
+{
+	struct shk_occupant *pods = SHK_NEW_ARRAY(arena, node->n_residents, struct shk_occupant);
+	struct shk_site site = {
+	    .node = node, .pods = pods, .need = shk_node_lacks(node, &pod->load)};
+
+	for (size_t i = 0; i < node->n_residents; i++) {
+		pods[site.n].alloc = node->residents[i].alloc;
+		pods[site.n].pod = shk_pod_index_find(index, pods[site.n].alloc);
+		site.n += pods[site.n].pod != NULL;
+	}
+	return site;
+}
+
 struct shk_load shk_site_named_load(const struct shk_site *site, const struct shk_load *requests)
 {
 	struct shk_load load = {0};
@@ -512,6 +551,9 @@ struct shk_load shk_site_named_load(const struct shk_site *site, const struct sh
 		load.cpu_milli = requests->cpu_milli;
 	if (load.memory_bytes > requests->memory_bytes)
 		load.memory_bytes = requests->memory_bytes;
+	if (load.storage_bytes > requests->storage_bytes)
+		load.storage_bytes = requests->storage_bytes;
+	load.pods = shk_node_lacks(site->node, requests).pods;
 	return load;
 }
 

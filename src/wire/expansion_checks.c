@@ -48,14 +48,8 @@ static const struct {
 	const char *path;
 	const char *name;
 } unevaluated[] = {
-    {"affinity.podAffinity", "pod affinity"},
-    {"affinity.podAntiAffinity", "pod anti-affinity"},
-    {"topologySpreadConstraints", "topologySpreadConstraints"},
     {"volumes.persistentVolumeClaim", "the binding of PersistentVolumeClaims"},
     {"volumes.ephemeral", "the binding of PersistentVolumeClaims"},
-    {"containers.ports.hostPort", "hostPort"},
-    {"containers.resources.requests.ephemeral-storage", "ephemeral-storage"},
-    {"containers.resources.limits.ephemeral-storage", "ephemeral-storage"},
     {"containers.resources.limits.hugepages-2Mi", "hugepages-2Mi"},
     {"containers.resources.limits.hugepages-1Gi", "hugepages-1Gi"},
     {"runtimeClassName", "runtimeClassName"},

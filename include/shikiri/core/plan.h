@@ -39,7 +39,7 @@ struct shk_plan_order {
 	size_t n_resource_quotas;
 	const struct shk_workload *workloads;
 	size_t n_workloads;
-	const char *const *unevaluated; /* constraints of the pods, such as "pod affinity" */
+	const char *const *unevaluated; /* constraints of the pods, such as "schedulingGates" */
 	size_t n_unevaluated;
 	struct shk_plan_cluster cluster;
 	struct shk_plan_options options;

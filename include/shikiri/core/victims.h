@@ -5,6 +5,7 @@
 #ifndef SHIKIRI_CORE_VICTIMS_H
 #define SHIKIRI_CORE_VICTIMS_H
 
+#include "shikiri/core/peers.h"
 #include "shikiri/core/request.h"
 #include "shikiri/core/toll.h"
 
@@ -25,7 +26,7 @@ struct shk_site {
 	const bool *is_gone;  /* by resident: deleted pods to count as released; may be NULL */
 };
 
-/* What other victims must free in place of the named ones: their CPU and memory, up to requests. */
+/* What other victims must free in place of the named ones: their load, up to requests. */
 struct shk_load shk_site_named_load(const struct shk_site *site, const struct shk_load *requests);
 
 /* Whether the band of that priority has an empty `preempts` list. */
@@ -38,6 +39,7 @@ struct shk_need_ask {
 	const struct shk_claim *claim;
 	const struct shk_budget *const *budgets; /* PodDisruptionBudgets, sorted by namespace */
 	size_t n_budgets;
+	struct shk_peers *peers; /* if not NULL, the pods of each site must be in its index */
 	bool takes_back; /* what is lent, at any priority, while it stays inside its guarantee */
 	bool only_lent;  /* and nothing else, however cheap */
 };
@@ -72,6 +74,10 @@ int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evicti
 
 /* Everybody who holds devices on the node, for who knows nothing else of the pods. */
 struct shk_site shk_site_of(const struct shk_node *node, struct shk_arena *arena);
+
+/* The same with the real pods, for those that are in the index, and with what the pod lacks. */
+struct shk_site shk_site_for(const struct shk_pod *pod, const struct shk_node *node,
+			     const struct shk_pod_index *index, struct shk_arena *arena);
 
 /* Whether the pod passes there once those are gone, whoever they are; is_gone: by resident, or NULL
  * for none. */
