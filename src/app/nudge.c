@@ -5,7 +5,7 @@
 
 #include "shikiri/base/hash.h"
 #include "shikiri/base/metrics.h"
-#include "shikiri/core/decide.h"
+#include "shikiri/core/draft.h"
 
 /* --- who waits ------------------------------------------------------------------------------- */
 
@@ -17,6 +17,11 @@ struct share {
 	struct shk_draft *draft; /* NULL: as it is */
 };
 
+struct placed {
+	const struct shk_pod *pod;
+	const struct shk_alloc *alloc;
+};
+
 struct round {
 	const struct shk_edition *edition;
 	const struct shk_nudge_env *env;
@@ -26,7 +31,7 @@ struct round {
 	struct share *shares;   /* by group */
 	uint64_t *since;        /* by node: when its scheduler saw it change last */
 	struct shk_map refused; /* classes */
-	struct shk_alloc_object *placed[SHK_NUDGES_AT_ONCE]; /* references: the drafts' */
+	struct placed placed[SHK_NUDGES_AT_ONCE];
 	size_t n_placed;
 	struct shk_draft *ahead; /* the cluster with those of a higher priority in it; NULL: none */
 	size_t n_ahead;          /* of the placed ones */
@@ -192,19 +197,15 @@ static void place(struct round *round, const struct shk_waiter *waiter,
 		  const struct shk_candidate *candidates, const struct shk_decision *decision)
 {
 	struct share *share = &round->shares[waiter->group];
-	size_t best = decision->order[0];
-	struct shk_alloc_object *placed;
-	struct shk_alloc alloc;
+	const struct shk_question question = {.claim = &waiter->claim, .candidates = candidates};
 
-	shk_alloc_make(decision, &waiter->claim, candidates[best].node, &decision->verdicts[best],
-		       &round->arena, &alloc);
-	placed = shk_alloc_object_new(&alloc);
-	round->placed[round->n_placed++] = placed;
 	if (!share->draft) {
 		share->draft = SHK_NEW(&round->arena, struct shk_draft);
 		shk_draft_begin(share->draft, &round->edition->view, &round->arena);
 	}
-	shk_draft_alloc(share->draft, &placed->alloc, &waiter->pod->pod.load);
+	round->placed[round->n_placed++] = (struct placed){
+	    &waiter->pod->pod, shk_draft_place(share->draft, &question, decision,
+					       decision->order[0], round->env->moment->now_s)};
 }
 
 /* The candidates of a decision that lets the pod pass; NULL: none does. */
@@ -228,17 +229,17 @@ static const struct shk_candidate *find_place(struct round *round, const struct 
  * come. NULL: there are none. */
 static const struct shk_view *view_behind(struct round *round, const struct shk_waiter *waiter)
 {
-	static const struct shk_load nothing;
-
 	if (waiter->waiting.gave_way)
 		return NULL;
 	while (round->n_ahead < round->n_placed &&
-	       round->placed[round->n_ahead]->alloc.priority > waiter->claim.priority) {
+	       round->placed[round->n_ahead].alloc->priority > waiter->claim.priority) {
+		const struct placed *placed = &round->placed[round->n_ahead++];
+
 		if (!round->ahead) {
 			round->ahead = SHK_NEW(&round->arena, struct shk_draft);
 			shk_draft_begin(round->ahead, &round->edition->view, &round->arena);
 		}
-		shk_draft_alloc(round->ahead, &round->placed[round->n_ahead++]->alloc, &nothing);
+		shk_draft_add_pod(round->ahead, placed->pod, placed->alloc->node, placed->alloc);
 	}
 	return round->ahead ? &round->ahead->view : NULL;
 }
@@ -320,8 +321,6 @@ size_t shk_nudge_round(const struct shk_edition *edition, const struct shk_nudge
 		shk_map_init(&round.refused, &round.arena, 0);
 		look_at_all(&round);
 	}
-	while (round.n_placed > 0)
-		shk_object_unref(&round.placed[--round.n_placed]->head);
 	shk_arena_fini(&round.arena);
 	return round.n_touched + round.n_left;
 }

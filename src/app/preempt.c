@@ -20,6 +20,7 @@ struct call {
 	struct shk_claim claim;
 	struct shk_need_ask ask;
 	struct shk_urgent *urgent;
+	struct shk_pod_index *pods;
 	struct shk_map numbers; /* node -> which of those asked */
 	struct crowd *crowds;   /* parallel to the nodes asked */
 };
@@ -33,33 +34,29 @@ struct crowd {
 
 /* --- gathering ------------------------------------------------------------------------------ */
 
-static void add_occupant(struct call *call, struct crowd *crowd, const struct shk_pod_object *pod)
+static void add_occupant(struct call *call, struct crowd *crowd, const struct shk_pod *pod)
 {
 	crowd->pods =
 	    shk_arena_grow(call->arena, crowd->pods, crowd->n, &crowd->cap, sizeof *crowd->pods);
 	crowd->pods[crowd->n++] = (struct shk_occupant){
-	    .pod = &pod->pod, .alloc = shk_edition_holding(call->edition, pod->pod.uid)};
+	    .pod = pod, .alloc = shk_edition_holding(call->edition, pod->uid)};
 }
 
 /* As the API server shows them: the scheduler fails the whole call for one name that isn't there.
  */
 static void gather(struct call *call)
 {
-	const struct shk_index *pods = &call->edition->pods;
-	struct shk_object **all = shk_index_all(pods, call->arena);
-	uint32_t number;
-
 	call->crowds = SHK_NEW_ARRAY(call->arena, call->args->n_nodes, struct crowd);
 	shk_map_init(&call->numbers, call->arena, call->args->n_nodes);
-	for (size_t i = 0; i < call->args->n_nodes; i++)
-		(void)shk_map_add(&call->numbers, call->args->nodes[i].node,
-				  (uint32_t)i); /* once */
-	for (size_t i = 0; i < pods->n; i++) {
-		const struct shk_pod_object *pod = (struct shk_pod_object *)all[i];
+	for (size_t i = 0; i < call->args->n_nodes; i++) {
+		const char *name = call->args->nodes[i].node;
+		uint32_t at;
 
-		if (shk_pod_is_placed(&pod->pod) &&
-		    shk_map_find(&call->numbers, pod->pod.node_name, &number))
-			add_occupant(call, &call->crowds[number], pod);
+		if (!shk_map_add(&call->numbers, name, (uint32_t)i) ||
+		    !shk_map_find(call->view.node_index, name, &at))
+			continue;
+		for (size_t k = 0; k < call->pods->by_node[at].n; k++)
+			add_occupant(call, &call->crowds[i], call->pods->by_node[at].items[k]);
 	}
 }
 
@@ -79,8 +76,10 @@ static bool name_victims(struct call *call, const struct shk_victims *named, str
 		const struct shk_pod_object *pod = shk_edition_pod(call->edition, named->uids[i]);
 		size_t at = 0;
 
-		if (pod && is_arriving(call, pod, named->node))
-			add_occupant(call, crowd, pod);
+		if (pod && is_arriving(call, pod, named->node)) {
+			add_occupant(call, crowd, &pod->pod);
+			shk_pod_index_update(call->pods, &pod->pod, named->node, +1);
+		}
 		while (at < crowd->n && (!pod || crowd->pods[at].pod != &pod->pod))
 			at++;
 		if (at == crowd->n)
@@ -226,10 +225,13 @@ static void begin(struct shk_service *service, const struct shk_preempt_args *ar
 	call->view.not_ready = shk_leader_why_paused(service->kube, &call->view);
 	call->moment = shk_service_moment(service, call->edition, arena);
 	shk_claim_build(&call->view, &args->pod, arena, &call->claim);
+	call->pods = shk_pod_index_new(&call->view, shk_edition_pods(call->edition, arena),
+				       call->edition->pods.n, arena);
 	call->ask = (struct shk_need_ask){
 	    .view = &call->view,
 	    .moment = &call->moment,
 	    .claim = &call->claim,
+	    .peers = shk_peers_new(call->pods, &args->pod, arena),
 	};
 	call->ask.budgets = shk_edition_budgets(call->edition, arena, &call->ask.n_budgets);
 	call->urgent = shk_urgent_new(&call->ask, arena);

@@ -2,10 +2,9 @@
 
 #include <string.h>
 
-#include "shikiri/core/decide.h"
+#include "shikiri/core/draft.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/victims.h"
-#include "shikiri/core/given.h"
 #include "shikiri/mirror/cooldowns.h"
 
 #define SOON_S INT64_C(60)
@@ -25,8 +24,9 @@ struct round {
 	const struct shk_reclaim_env *env;
 	struct shk_arena arena;
 	struct shk_waiters waiters;
-	struct share *shares;   /* by group */
-	struct shk_draft draft; /* the cluster as all earlier plans would leave it */
+	struct share *shares;          /* by group */
+	struct shk_draft draft;        /* the cluster as all earlier plans would leave it */
+	struct shk_pod_list followers; /* Pending pods on the draft that have pod affinity */
 	const struct shk_budget *const *budgets;
 	size_t n_budgets;
 	struct shk_reclaim_plan *plans;
@@ -73,27 +73,66 @@ static void share_out(struct round *round)
 		};
 }
 
-static bool is_leaving(const struct round *round, const struct shk_alloc *alloc)
+/* A pod that takes long to terminate counts as running, and can be a victim like any other. */
+static bool is_leaving(const struct round *round, const struct shk_pod *pod)
 {
-	const struct shk_pod_object *pod = shk_edition_pod(round->edition, alloc->uid);
-	bool is_ending = !pod || pod->pod.deleting;
+	const struct shk_alloc *alloc = shk_edition_holding(round->edition, pod->uid);
 
-	return (is_ending && alloc->grace_s <= SOON_S) ||
-	       shk_reclaims_evicts(round->env->reclaims, alloc->uid);
+	return (pod->deleting && (alloc ? alloc->grace_s : pod->grace_s) <= SOON_S) ||
+	       (alloc && shk_reclaims_evicts(round->env->reclaims, pod->uid));
 }
 
-/* Whoever is on his way out makes room by himself. He who takes long for it is as good as there:
- * then the place is claimed like any other. */
-static void let_go(struct round *round)
+static void note_follower(struct round *round, const struct shk_pod *pod)
+{
+	struct shk_pod_list *list = &round->followers;
+
+	if (!pod->rules || pod->rules->affinity.n == 0)
+		return;
+	list->items =
+	    shk_arena_grow(&round->arena, list->items, list->n, &list->cap, sizeof(void *));
+	list->items[list->n++] = pod;
+}
+
+/* A pod that is being bound or is nominated. Its allocation or hold counts its devices already. */
+static void expect(struct round *round, const struct shk_pod *pod)
+{
+	const struct shk_alloc *alloc = shk_edition_holding(round->edition, pod->uid);
+	const char *node = alloc ? alloc->node : shk_edition_nomination(round->edition, pod->uid);
+
+	if (!node)
+		return;
+	shk_draft_add_pod(&round->draft, pod, node, NULL);
+	note_follower(round, pod);
+}
+
+static void release_force_deleted(struct round *round)
 {
 	size_t n;
 	const struct shk_alloc *const *allocs =
 	    shk_edition_holdings(round->edition, &round->arena, &n);
 
-	shk_draft_begin(&round->draft, &round->edition->view, &round->arena);
 	for (size_t i = 0; i < n; i++) {
-		if (is_leaving(round, allocs[i]))
+		if (!shk_edition_pod(round->edition, allocs[i]->uid) &&
+		    (allocs[i]->grace_s <= SOON_S ||
+		     shk_reclaims_evicts(round->env->reclaims, allocs[i]->uid)))
 			shk_draft_release(&round->draft, allocs[i]);
+	}
+}
+
+/* The cluster as it will soon be without further evictions. */
+static void begin_draft(struct round *round)
+{
+	const struct shk_pod *const *pods = shk_edition_pods(round->edition, &round->arena);
+	size_t n = round->edition->pods.n;
+
+	shk_draft_begin(&round->draft, &round->edition->view, &round->arena);
+	round->draft.pods = shk_pod_index_new(&round->draft.view, pods, n, &round->arena);
+	release_force_deleted(round);
+	for (size_t i = 0; i < n; i++) {
+		if (!pods[i]->node_name)
+			expect(round, pods[i]);
+		else if (shk_pod_is_placed(pods[i]) && is_leaving(round, pods[i]))
+			shk_draft_remove_pod(&round->draft, pods[i], pods[i]->node_name);
 	}
 }
 
@@ -103,6 +142,7 @@ struct search {
 	struct round *round;
 	const struct shk_waiter *waiter;
 	struct shk_arena arena; /* verdicts on thousands of nodes, each time */
+	struct shk_peers *peers;
 	struct shk_candidate *candidates;
 	size_t n;
 };
@@ -125,6 +165,26 @@ static void list_candidates(struct search *search)
 	}
 }
 
+/* Evicting it could keep a pod out for which others were evicted. */
+static bool is_followed(const struct round *round, const struct shk_pod *pod)
+{
+	for (size_t i = 0; i < round->followers.n; i++) {
+		if (shk_pod_needs_peer(&round->draft.view, round->followers.items[i], pod))
+			return true;
+	}
+	return false;
+}
+
+/* kube-scheduler calls filter only with nodes that pass its own checks, such as those of volumes.
+ */
+static bool was_offered(const struct search *search, const char *node)
+{
+	const struct shk_edition *edition = search->round->edition;
+
+	return shk_node_set_has(&search->waiter->waiting.nodes,
+				edition->directory->slots[shk_edition_node_index(edition, node)]);
+}
+
 /* Whom to ask for the place of each holder on the node. */
 static struct shk_site site_of(struct search *search, const struct shk_node *node)
 {
@@ -140,7 +200,7 @@ static struct shk_site site_of(struct search *search, const struct shk_node *nod
 		    shk_edition_pod(search->round->edition, alloc->uid);
 
 		/* Not one whom an earlier plan puts here. */
-		if (pod && pod->pod.node_name &&
+		if (pod && pod->pod.node_name && !is_followed(search->round, &pod->pod) &&
 		    !shk_reclaims_spares(env->reclaims, alloc->uid, env->now_ms))
 			pods[site.n++] = (struct shk_occupant){
 			    .pod = &pod->pod,
@@ -165,6 +225,7 @@ static const struct shk_node *find_place(struct search *search, const struct shk
 	    .view = &round->draft.view,
 	    .moment = round->env->moment,
 	    .claim = &search->waiter->claim,
+	    .peers = search->peers,
 	    .budgets = round->budgets,
 	    .n_budgets = round->n_budgets,
 	    .takes_back = true,
@@ -174,6 +235,7 @@ static const struct shk_node *find_place(struct search *search, const struct shk
 	struct shk_urgent *urgent = shk_urgent_new(&ask, &search->arena);
 	struct share *share = &round->shares[search->waiter->group];
 	size_t first = first_look(search, share->n_looks);
+	bool needs_offer = shk_fit_unevaluated(ask.view, ask.claim->pod) != NULL;
 	const struct shk_node *best = NULL;
 
 	for (size_t i = 0; i < search->n && share->n_looks > 0; i++) {
@@ -181,7 +243,8 @@ static const struct shk_node *find_place(struct search *search, const struct shk
 		struct shk_evictions evictions;
 		struct shk_site site;
 
-		if (!shk_reason_is_curable(decision->verdicts[at].reason))
+		if (!shk_reason_is_curable(decision->verdicts[at].reason) ||
+		    (needs_offer && !was_offered(search, search->candidates[at].name)))
 			continue;
 		share->n_looks--;
 		site = site_of(search, search->candidates[at].node);
@@ -234,22 +297,15 @@ static void place(struct round *round, const struct shk_waiter *waiter, const ch
 	struct shk_candidate candidate = {.name = node};
 	struct shk_question question = {.claim = &waiter->claim, .candidates = &candidate, .n = 1};
 	struct shk_decision decision;
-	struct shk_alloc *alloc = SHK_NEW(&round->arena, struct shk_alloc);
-	struct shk_claim given = waiter->claim;
-	struct shk_gifts gifts;
 
 	for (size_t i = 0; i < evictions->n; i++)
-		shk_draft_release(&round->draft, evictions->items[i].who->alloc);
+		shk_draft_remove_pod(&round->draft, evictions->items[i].who->pod, node);
 	candidate.node = shk_view_node(&round->draft.view, node);
 	shk_decide(&round->draft.view, round->env->moment, &question, &round->arena, &decision);
 	if (decision.n_feasible == 0)
 		return;
-	gifts = shk_gifts_pick(&given, candidate.node, &round->arena);
-	if (gifts.n > 0)
-		candidate.node = shk_gifts_apply(&gifts, &round->draft.view, candidate.node,
-						 &round->arena, &given);
-	shk_alloc_make(&decision, &given, candidate.node, decision.verdicts, &round->arena, alloc);
-	shk_draft_alloc(&round->draft, alloc, &waiter->pod->pod.load);
+	(void)shk_draft_place(&round->draft, &question, &decision, 0, round->env->moment->now_s);
+	note_follower(round, &waiter->pod->pod);
 }
 
 /* Who would pass with nobody gone has only to be bound. */
@@ -257,7 +313,8 @@ static bool passes(const struct search *search, const struct shk_decision *decis
 {
 	for (size_t i = 0; i < search->n; i++) {
 		if (decision->verdicts[i].reason == SHK_FITS &&
-		    shk_node_has_room(search->candidates[i].node, &search->waiter->pod->pod.load))
+		    shk_node_has_room(search->candidates[i].node, &search->waiter->pod->pod.load) &&
+		    shk_peers_admit(search->peers, search->candidates[i].node))
 			return true;
 	}
 	return false;
@@ -274,7 +331,9 @@ static void look_at(struct round *round, const struct shk_waiter *waiter)
 	if (waiter->claim.is_choosy) /* others would go for devices that it may not take */
 		return;
 	shk_arena_init(&search.arena, 0);
+	search.peers = shk_peers_new(round->draft.pods, &waiter->pod->pod, &search.arena);
 	list_candidates(&search);
+	question.peers = search.peers;
 	question.candidates = search.candidates;
 	question.n = search.n;
 	shk_decide(&round->draft.view, round->env->moment, &question, &search.arena, &decision);
@@ -298,7 +357,7 @@ void shk_reclaim_round(const struct shk_edition *edition, const struct shk_recla
 		round.budgets = shk_edition_budgets(edition, &round.arena, &round.n_budgets);
 		round.plans =
 		    SHK_NEW_ARRAY(&round.arena, SHK_RECLAIMS_AT_ONCE, struct shk_reclaim_plan);
-		let_go(&round);
+		begin_draft(&round);
 	}
 	for (size_t i = 0; i < round.waiters.n && round.n < SHK_RECLAIMS_AT_ONCE; i++) {
 		const struct shk_waiter *waiter = &round.waiters.items[i];
@@ -306,7 +365,8 @@ void shk_reclaim_round(const struct shk_edition *edition, const struct shk_recla
 
 		if (share->n_looks <= 0 || share->n_verdicts <= 0 || share->n_plans <= 0)
 			continue;
-		share->n_verdicts -= (int64_t)edition->view.n_nodes;
+		share->n_verdicts -= (int64_t)edition->view.n_nodes +
+				     shk_peers_cost(round.draft.pods, &waiter->pod->pod);
 		shk_waitlist_looked(env->waitlist, waiter->pod->pod.uid, SHK_LOOKER_RECLAIMER,
 				    env->round);
 		look_at(&round, waiter);
