@@ -48,6 +48,9 @@ const struct shk_node *shk_mig_cluster_variant(struct mig_cluster *cluster, stru
 
 void shk_mig_cluster_change(struct mig_cluster *cluster, struct mig_node *node, size_t layout)
 {
+	for (size_t i = 0; i < node->gpu_pods.n; i++)
+		shk_draft_remove_pod(&cluster->draft, node->gpu_pods.items[i],
+				     node->before->base->facts->name);
 	(void)shk_mig_cluster_swap(cluster, node->index,
 				   shk_mig_cluster_variant(cluster, node, layout));
 	node->target = &node->pool->layouts[layout];
@@ -139,13 +142,19 @@ static void build_emptied(struct mig_cluster *cluster, struct mig_node *node)
 	shk_node_build(cluster->draft.arena, node->before->base, cluster->draft.view.tenancy, NULL,
 		       0, &node->emptied);
 	node->emptied.load = node->before->load;
+	node->gpu_pods.items =
+	    SHK_NEW_ARRAY(cluster->draft.arena, node->before->n_residents, const struct shk_pod *);
 	node->standing = INT64_MIN;
 	for (size_t i = 0; i < node->before->n_residents; i++) {
 		const struct shk_alloc *alloc = node->before->residents[i].alloc;
 		int64_t standing =
 		    shk_standing(alloc->quota_class == SHK_CLASS_BORROWED, alloc->priority);
+		const struct shk_pod *pod = shk_pod_index_find(cluster->draft.pods, alloc);
 
-		shk_load_add(&node->emptied.load, &alloc->load, -1);
+		if (pod) {
+			node->gpu_pods.items[node->gpu_pods.n++] = pod;
+			shk_load_add(&node->emptied.load, &pod->load, -1);
+		}
 		if (cluster->input->may_evict && standing > node->standing)
 			node->standing = standing;
 	}
@@ -218,6 +227,7 @@ void shk_mig_cluster_init(struct mig_cluster *cluster, const struct shk_repartit
 {
 	const struct shk_view *view = input->view;
 	struct mig_node *nodes = SHK_NEW_ARRAY(arena, view->n_nodes, struct mig_node);
+	const struct shk_pod **pods = SHK_NEW_ARRAY(arena, input->n_pods, const struct shk_pod *);
 	uint32_t at = 0;
 
 	*cluster = (struct mig_cluster){
@@ -226,6 +236,9 @@ void shk_mig_cluster_init(struct mig_cluster *cluster, const struct shk_repartit
 	    .changed = SHK_NEW_ARRAY(arena, view->n_nodes, struct mig_node *),
 	};
 	shk_draft_begin(&cluster->draft, view, arena);
+	for (size_t i = 0; i < input->n_pods; i++)
+		pods[i] = input->pods[i].pod;
+	cluster->draft.pods = shk_pod_index_new(&cluster->draft.view, pods, input->n_pods, arena);
 	shk_map_init(&cluster->groups, arena, 0);
 	for (size_t i = 0; i < input->records.n; i++) {
 		if (shk_map_find(view->node_index, input->records.items[i].node, &at))

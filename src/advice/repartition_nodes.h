@@ -3,6 +3,7 @@
 #define SHIKIRI_ADVICE_REPARTITION_NODES_H
 
 #include "shikiri/advice/repartition.h"
+#include "shikiri/core/draft.h"
 
 struct mig_node {
 	size_t index; /* in the draft */
@@ -14,6 +15,7 @@ struct mig_node {
 	int64_t standing;                    /* of the pod that is hardest to evict */
 	uint32_t group;                      /* the same for nodes of equal pool, GPUs and layout */
 	uint64_t layouts;                    /* bit i: may take the pool's layout i */
+	struct shk_pod_list gpu_pods;        /* that a change removes */
 	struct shk_node emptied;             /* without its GPU pods */
 	const struct shk_node **variants;    /* emptied, by layout; built on demand */
 	const struct shk_mig_layout *target; /* NULL: unchanged */

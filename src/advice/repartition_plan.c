@@ -9,10 +9,12 @@
 #include "shikiri/core/decide.h"
 #include "shikiri/core/fit.h"
 
-#define FIRST_BATCH 4 /* most pods fit on one of the first nodes with free GPUs */
+#define FIRST_BATCH     4 /* most pods fit on one of the first nodes with free GPUs */
+#define MOST_PEERS_COST INT64_C(4000000) /* for the pods of one namespace */
 
 struct demand {
 	struct shk_claim request;
+	struct shk_peers *peers; /* NULL: too costly to count, so the pod causes no change */
 	bool is_placed;
 	bool may_cause_change;
 };
@@ -27,7 +29,9 @@ struct planner {
 	struct mig_node **candidate_nodes;
 	struct shk_map served; /* UIDs of pods that wait for a node which the draft cannot model */
 	struct shk_map controlled; /* UIDs of assigned pods that a controller would recreate */
-	uint64_t *tried;           /* by group: the layouts that were tried for the current pod */
+	struct shk_map namespaces;
+	int64_t *peers_costs; /* by namespace */
+	uint64_t *tried;      /* by group: the layouts that were tried for the current pod */
 };
 
 /* Compared in this order; higher is better. */
@@ -73,7 +77,17 @@ static bool covers(const struct shk_vector *offered, const struct shk_vector *wa
 
 static bool suits(const struct demand *demand, const struct shk_node *node)
 {
-	return shk_fit_check(demand->request.pod, node, NULL) == SHK_FITS;
+	return shk_fit_check(demand->request.pod, node, NULL) == SHK_FITS &&
+	       shk_peers_check(demand->peers, node) == SHK_FITS;
+}
+
+/* emptied is the node without its GPU pods, in any layout. */
+static bool suits_emptied(const struct demand *demand, const struct mig_node *node,
+			  const struct shk_node *emptied)
+{
+	return shk_fit_check(demand->request.pod, emptied, NULL) == SHK_FITS &&
+	       shk_fit_admits_without(demand->request.pod, demand->peers, node->before,
+				      &node->gpu_pods);
 }
 
 /* On the first n candidates. Valid until the next call. */
@@ -113,7 +127,9 @@ static void place_on_first(struct planner *planner, struct demand *demand, size_
 {
 	struct shk_draft *draft = &planner->cluster.draft;
 	const struct shk_decision decision = decide(planner, demand, n);
-	struct shk_alloc *alloc;
+	const struct shk_question question = {.claim = &demand->request,
+					      .candidates = planner->candidates};
+	const struct shk_alloc *alloc;
 	struct mig_node *node;
 	size_t at = 0;
 
@@ -121,13 +137,7 @@ static void place_on_first(struct planner *planner, struct demand *demand, size_
 		return;
 	while (decision.verdicts[at].reason != SHK_FITS)
 		at++;
-	alloc = SHK_NEW(draft->arena, struct shk_alloc);
-	shk_alloc_make(&decision, &demand->request, planner->candidates[at].node,
-		       &decision.verdicts[at], draft->arena, alloc);
-	alloc->domain = shk_arena_strdup(draft->arena, alloc->domain);
-	alloc->tenant = shk_arena_strdup(draft->arena, alloc->tenant);
-	alloc->state = SHK_ALLOC_RESERVED;
-	shk_draft_alloc(draft, alloc, &demand->request.pod->load);
+	alloc = shk_draft_place(draft, &question, &decision, at, planner->moment.now_s);
 	demand->is_placed = true;
 
 	node = planner->candidate_nodes[at];
@@ -174,7 +184,8 @@ static void protect_nodes(struct planner *planner, const struct demand *demand)
 		struct mig_node *node = planner->cluster.nodes[i];
 		uint64_t *group = &planner->tried[node->group];
 
-		if (!node->may_change || *group == UNUSABLE || !suits(demand, &node->emptied))
+		if (!node->may_change || *group == UNUSABLE ||
+		    !suits_emptied(demand, node, &node->emptied))
 			continue;
 		if (*group == UNTRIED)
 			*group = has_free(&node->emptied, &demand->request.resources) &&
@@ -209,7 +220,7 @@ static void count_served(const struct planner *planner, const struct demand *fir
 			continue;
 		if (next->may_cause_change &&
 		    covers(&(struct shk_vector){left, n}, &next->request.resources) &&
-		    suits(next, node->variants[option->layout]))
+		    suits_emptied(next, node, node->variants[option->layout]))
 			option->merits[is_peer ? MERIT_PEERS : MERIT_OTHERS] +=
 			    take(left, n, &next->request.resources);
 		else if (is_peer && node->is_draining &&
@@ -261,7 +272,7 @@ static bool try_layout(struct planner *planner, const struct demand *demand, str
 		return false;
 	if (covers(&node->pool->layouts[layout].resources, &demand->request.resources)) {
 		variant = shk_mig_cluster_variant(&planner->cluster, node, layout);
-		if (!suits(demand, variant))
+		if (!suits_emptied(demand, node, variant))
 			return false;
 	}
 	planner->tried[node->group] |= bit;
@@ -370,6 +381,19 @@ static void find_served(struct planner *planner, struct shk_arena *arena)
 	}
 }
 
+static struct shk_peers *count_peers(struct planner *planner, const struct shk_pod *pod)
+{
+	struct shk_draft *draft = &planner->cluster.draft;
+	uint32_t at = (uint32_t)planner->namespaces.n;
+
+	if (!shk_map_add(&planner->namespaces, pod->namespace_, at))
+		(void)shk_map_find(&planner->namespaces, pod->namespace_, &at);
+	planner->peers_costs[at] += shk_peers_cost(draft->pods, pod);
+	return planner->peers_costs[at] > MOST_PEERS_COST
+		   ? NULL
+		   : shk_peers_new(draft->pods, pod, draft->arena);
+}
+
 static void add_demand(struct planner *planner, const struct shk_pending_pod *pending)
 {
 	struct demand *demand = &planner->demands[planner->n_demands];
@@ -383,7 +407,8 @@ static void add_demand(struct planner *planner, const struct shk_pending_pod *pe
 			&demand->request);
 	if (!demand->request.managed || demand->request.resources.n == 0)
 		return;
-	demand->may_cause_change = !pending->is_foreign && !pod->nominated_node &&
+	demand->peers = count_peers(planner, pod);
+	demand->may_cause_change = demand->peers && !pending->is_foreign && !pod->nominated_node &&
 				   !shk_map_find(&planner->served, pod->uid, NULL) &&
 				   find_option(planner, demand, true).node;
 	planner->n_demands++;
@@ -430,6 +455,8 @@ struct shk_repartitions shk_repartition_plan(const struct shk_repartition_input 
 	planner.demands = SHK_NEW_ARRAY(arena, input->n_pods, struct demand);
 	planner.candidates = SHK_NEW_ARRAY(arena, input->view->n_nodes, struct shk_candidate);
 	planner.candidate_nodes = SHK_NEW_ARRAY(arena, input->view->n_nodes, struct mig_node *);
+	shk_map_init(&planner.namespaces, arena, 0);
+	planner.peers_costs = SHK_NEW_ARRAY(arena, input->n_pods, int64_t);
 	planner.tried = SHK_NEW_ARRAY(arena, planner.cluster.groups.n, uint64_t);
 	for (size_t i = 0; i < input->n_pods; i++)
 		add_demand(&planner, &input->pods[i]);

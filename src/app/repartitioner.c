@@ -8,6 +8,7 @@
 #include "shikiri/base/clock.h"
 #include "shikiri/base/failpoint.h"
 #include "shikiri/base/patrol.h"
+#include "shikiri/core/fit.h"
 #include "shikiri/core/victims.h"
 #include "shikiri/kube/leader.h"
 #include "shikiri/kube/node.h"
@@ -126,7 +127,8 @@ static bool may_preempt_all(struct round *round, const struct shk_repartition *p
 		if (!shk_toll_is_due(shk_toll_of(&preemptor, alloc)))
 			return false;
 	}
-	return !pod->never_preempts && !shk_priority_preempts_nothing(view, priority) &&
+	return !pod->never_preempts && !shk_fit_unevaluated(view, pod) &&
+	       !shk_priority_preempts_nothing(view, priority) &&
 	       preemptor.now_s >= shk_edition_cooldown_end_s(round->edition, pod);
 }
 

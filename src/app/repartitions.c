@@ -78,7 +78,7 @@ struct shk_repartitions shk_repartitions_planned(const struct shk_service *servi
 	for (size_t i = 0; i < edition->pods.n && input.n_pods > 0; i++) {
 		const struct shk_pod *pod = &((struct shk_pod_object *)all[i])->pod;
 
-		if (pod->node_name && pod->owner.kind && shk_edition_alloc(edition, pod->uid))
+		if (pod->node_name)
 			pods[input.n_pods++].pod = pod;
 	}
 	return shk_repartition_plan(&input, arena);

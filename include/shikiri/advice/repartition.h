@@ -13,7 +13,7 @@ struct shk_pending_pod {
 struct shk_repartition_input {
 	const struct shk_view *view;
 	int64_t now_s;
-	const struct shk_pending_pod *pods; /* and assigned ones, of which only the owner is read */
+	const struct shk_pending_pod *pods; /* and all assigned ones */
 	size_t n_pods;
 	struct shk_repartitions records; /* the last change of each node */
 	bool may_evict;
