@@ -520,7 +520,7 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
 static const char *say_any(const struct scene *scene)
 {
 	const struct shk_plight *plight = scene->plight;
-	const struct shk_question question = {.claim = plight->claim};
+	const struct shk_question question = {.claim = plight->claim, .peers = plight->peers};
 
 	return shk_arena_printf(scene->arena, "The pod does not fit on %s: %s", node_of(scene),
 				shk_explain_verdict(plight->view, &question, scene->candidate,

@@ -2,8 +2,10 @@
 
 /* One node, with some of its pods taken away. */
 struct trial {
+	const struct shk_plight *plight;
 	const struct shk_node *node;
-	bool *is_gone; /* these two by resident */
+	const struct shk_pod **gone_pods; /* scratch */
+	bool *is_gone;                    /* these two by resident */
 	bool *is_guaranteed;
 	size_t n_guaranteed;
 };
@@ -22,7 +24,9 @@ static struct trial begin_trial(const struct shk_plight *plight, const struct sh
 	};
 	struct shk_payee top_priority = preemptor;
 	struct trial trial = {
+	    .plight = plight,
 	    .node = node,
+	    .gone_pods = SHK_NEW_ARRAY(arena, node->n_residents, const struct shk_pod *),
 	    .is_gone = SHK_NEW_ARRAY(arena, node->n_residents, bool),
 	    .is_guaranteed = SHK_NEW_ARRAY(arena, node->n_residents, bool),
 	};
@@ -44,7 +48,21 @@ static struct trial begin_trial(const struct shk_plight *plight, const struct sh
 
 static bool fits(struct shk_urgent *urgent, const struct trial *trial)
 {
-	return shk_urgent_fits_without(urgent, trial->node, trial->is_gone);
+	const struct shk_plight *plight = trial->plight;
+	struct shk_pod_list gone = {.items = trial->gone_pods};
+
+	if (!shk_urgent_fits_without(urgent, trial->node, trial->is_gone))
+		return false;
+	for (size_t i = 0; i < trial->node->n_residents; i++) {
+		const struct shk_pod *pod =
+		    trial->is_gone[i]
+			? shk_pod_index_find(plight->pods, trial->node->residents[i].alloc)
+			: NULL;
+
+		if (pod)
+			gone.items[gone.n++] = pod;
+	}
+	return shk_fit_admits_without(plight->claim->pod, plight->peers, trial->node, &gone);
 }
 
 /* Puts back each guaranteed (or each other) pod that need not leave. */

@@ -31,7 +31,7 @@ void search_add(struct search *search, enum shk_help help, const char *text, con
 }
 
 bool search_passes(struct search *search, const struct shk_view *view,
-		   const struct shk_question *question, const char *left, struct way *ret_way)
+		   const struct shk_question *question, struct way *ret_way)
 {
 	const struct shk_load *load = &question->claim->pod->load;
 	struct shk_question fitting = *question;
@@ -47,12 +47,12 @@ bool search_passes(struct search *search, const struct shk_view *view,
 	fitting.candidates = candidates =
 	    SHK_NEW_ARRAY(&scratch, question->n, struct shk_candidate);
 	fitting.n = 0;
+	fitting.peers = search->plight->peers;
 	fitting.n_ranked = 1; /* none would be all */
 	for (size_t i = 0; i < question->n; i++) {
 		const struct shk_candidate *candidate = &question->candidates[i];
 
-		if (candidate->node && (shk_str_equals(candidate->name, left) ||
-					shk_node_has_room(candidate->node, load)))
+		if (candidate->node && shk_node_has_room(candidate->node, load))
 			candidates[fitting.n++] = *candidate;
 	}
 	shk_decide(view, search->plight->moment, &fitting, &scratch, &decision);
@@ -72,7 +72,7 @@ bool search_takes(struct search *search, const struct shk_claim *claim, struct w
 	    .n = search->plight->n,
 	};
 
-	return search_passes(search, search->plight->view, &question, NULL, ret_way);
+	return search_passes(search, search->plight->view, &question, ret_way);
 }
 
 const struct shk_verdict *shk_plight_refusal(const struct shk_plight *plight, size_t *ret_index)
@@ -150,8 +150,7 @@ static bool search_fence(struct search *search, const struct fence *fence,
 	    .claim = search->plight->claim, .candidates = &open, .n = 1};
 	struct way way;
 
-	if (!is_plain(open.name) ||
-	    !search_passes(search, search->plight->view, &question, NULL, &way))
+	if (!is_plain(open.name) || !search_passes(search, search->plight->view, &question, &way))
 		return false;
 	search_add(
 	    search, fence->help,
@@ -231,19 +230,22 @@ static void search_victims(struct search *search)
 	const struct shk_need_ask ask = {.view = plight->view,
 					 .moment = plight->moment,
 					 .claim = plight->claim,
+					 .peers = plight->peers,
 					 .takes_back = true};
 	struct shk_urgent *urgent = shk_urgent_new(&ask, search->arena);
 	struct shk_evictions best = {0};
 	const char *node = NULL;
 
+	if (shk_fit_unevaluated(plight->view, plight->claim->pod))
+		return;
 	for (size_t i = 0; i < plight->n && search->looks > 0; i++) {
 		struct shk_evictions evictions;
 		struct shk_site site;
 
 		if (!shk_reason_is_curable(plight->decision->verdicts[i].reason))
 			continue;
-		site = shk_site_of(plight->candidates[i].node, search->arena);
-		site.need = shk_node_lacks(site.node, &plight->claim->pod->load);
+		site = shk_site_for(plight->claim->pod, plight->candidates[i].node, plight->pods,
+				    search->arena);
 		search->looks -= 1 + (int64_t)site.n;
 		if (!shk_urgent_clear(urgent, &site, &evictions) || !may_name(search, &evictions) ||
 		    (node && shk_evictions_compare(&evictions, &best) >= 0))
@@ -260,7 +262,8 @@ static void search_blockers(struct search *search)
 	struct shk_evictions pods;
 	const char *node = shk_reclaim_blockers(search->plight, search->arena, &pods);
 
-	if (node && may_name(search, &pods))
+	if (node && may_name(search, &pods) &&
+	    !shk_fit_unevaluated(search->plight->view, search->plight->claim->pod))
 		evict(search, SHK_HELP_ADMIN, node, &pods);
 }
 

@@ -129,7 +129,7 @@ bool search_passes_under(struct search *search, const struct shk_documents *docu
 
 	shk_tenancy_build(search->arena, documents, old->namespaces, old->n_namespaces, &tenancy);
 	view.tenancy = &tenancy;
-	return search_passes(search, &view, &question, NULL, &way);
+	return search_passes(search, &view, &question, &way);
 }
 
 static void offer_units(struct search *search, const struct shk_node *node, struct offer *offer)

@@ -107,7 +107,7 @@ static bool passes_elsewhere(struct search *search, const struct shk_placement *
 			candidates[question.n++] =
 			    (struct shk_candidate){facts->name, view->nodes[i]};
 	}
-	return search_passes(search, view, &question, NULL, ret_way);
+	return search_passes(search, view, &question, ret_way);
 }
 
 static void search_without(struct search *search, const struct shk_placement *placement,
@@ -236,7 +236,8 @@ size_t shk_unblock_load(const struct shk_pod *pod, const char *node, const struc
 	const char *text = "";
 	const char *operations = "";
 
-	if (!pod->is_single || (lacks->cpu_milli > 0 && cpu_milli <= 0) ||
+	if (!pod->is_single || lacks->pods > 0 || lacks->storage_bytes > 0 ||
+	    (lacks->cpu_milli > 0 && cpu_milli <= 0) ||
 	    (lacks->memory_bytes > 0 && memory_mib <= 0))
 		return 0;
 	if (lacks->cpu_milli > 0) {

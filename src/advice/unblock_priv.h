@@ -20,11 +20,11 @@ struct way {
 	size_t n;         /* nodes */
 };
 
-/* Decides anew; question and view are the changed ones. Only nodes with enough CPU and memory
- * count, and the one that somebody leaves: what he takes of that isn't known. false: it is refused
+/* Decides anew; question and view are the changed ones. Only nodes that also pass kube-scheduler's
+ * resource and inter-pod filters count. false: it is refused
  * still. */
 bool search_passes(struct search *search, const struct shk_view *view,
-		   const struct shk_question *question, const char *left, struct way *ret_way);
+		   const struct shk_question *question, struct way *ret_way);
 /* The claim in place of the pod's own, on the nodes that were asked about. */
 bool search_takes(struct search *search, const struct shk_claim *claim, struct way *ret_way);
 void search_add(struct search *search, enum shk_help help, const char *text, const char *command);

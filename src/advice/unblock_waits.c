@@ -5,6 +5,7 @@
 
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/draft.h"
 
 #define MOST_WAITS    ((size_t)16) /* that are imagined gone, one by one or group by group */
 #define MOST_TOGETHER ((size_t)8)
@@ -82,6 +83,18 @@ static void collect_all(const struct search *search, struct own_pods *pods)
 	sort_pods(pods);
 }
 
+/* The drafts share the plight's peers, which must be told of each pod separately. */
+static void assume(const struct shk_plight *plight, const struct own_pods *pods, int sign)
+{
+	for (size_t i = 0; i < pods->n; i++) {
+		const struct shk_pod *pod = shk_pod_index_find(plight->pods, pods->items[i]);
+
+		if (pod)
+			shk_peers_assume(plight->peers, pod,
+					 shk_view_node(plight->view, pod->node_name), sign);
+	}
+}
+
 /* On these nodes. */
 static bool passes_without(struct search *search, const struct own_pods *gone,
 			   const struct shk_candidate *nodes, size_t n)
@@ -96,8 +109,15 @@ static bool passes_without(struct search *search, const struct own_pods *gone,
 	shk_arena_init(&scratch, 0);
 	shk_draft_begin(&draft, search->plight->view, &scratch);
 	candidates = SHK_NEW_ARRAY(&scratch, n, struct shk_candidate);
-	for (size_t i = 0; i < gone->n; i++)
-		shk_draft_release(&draft, gone->items[i]);
+	for (size_t i = 0; i < gone->n; i++) {
+		const struct shk_pod *pod =
+		    shk_pod_index_find(search->plight->pods, gone->items[i]);
+
+		if (pod)
+			shk_draft_remove_pod(&draft, pod, pod->node_name);
+		else
+			shk_draft_release(&draft, gone->items[i]);
+	}
 	for (size_t i = 0; i < n; i++) {
 		candidates[i] = nodes[i];
 		for (size_t k = 0; k < gone->n; k++) {
@@ -106,7 +126,9 @@ static bool passes_without(struct search *search, const struct own_pods *gone,
 		}
 	}
 	question.candidates = candidates;
-	passes = search_passes(search, &draft.view, &question, gone->items[0]->node, &way);
+	assume(search->plight, gone, -1);
+	passes = search_passes(search, &draft.view, &question, &way);
+	assume(search->plight, gone, +1);
 	shk_arena_fini(&scratch);
 	return passes;
 }

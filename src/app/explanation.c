@@ -165,7 +165,7 @@ static struct shk_decision decide(const struct inquiry *q, const struct shk_cand
 				  size_t n)
 {
 	struct shk_question question = {
-	    .claim = &q->claim, .candidates = candidates, .n = n, .n_ranked = 1};
+	    .claim = &q->claim, .candidates = candidates, .n = n, .n_ranked = 1, .peers = q->peers};
 	struct shk_decision decision;
 
 	shk_edition_bars(q->edition, q->pod->uid, &question);
@@ -177,7 +177,17 @@ static struct shk_decision decide(const struct inquiry *q, const struct shk_cand
 /* --- it would pass -----------------------------------------------------------------------------
  */
 
-/* The feasible node that lacks least CPU; nothing lacks where one has room. */
+static bool lacks_less(const struct shk_load *a, const struct shk_load *b)
+{
+	if (a->pods != b->pods)
+		return a->pods < b->pods;
+	if (a->storage_bytes != b->storage_bytes)
+		return a->storage_bytes < b->storage_bytes;
+	return a->cpu_milli != b->cpu_milli ? a->cpu_milli < b->cpu_milli
+					    : a->memory_bytes < b->memory_bytes;
+}
+
+/* The feasible node that lacks least; nothing lacks where one has room. */
 static const char *find_shortage(const struct inquiry *q, struct shk_load *ret_lacks)
 {
 	const char *node = NULL;
@@ -188,9 +198,7 @@ static const char *find_shortage(const struct inquiry *q, struct shk_load *ret_l
 		if (q->decision.verdicts[i].reason != SHK_FITS)
 			continue;
 		lacks = shk_node_lacks(q->candidates[i].node, &q->pod->load);
-		if (node && (lacks.cpu_milli > ret_lacks->cpu_milli ||
-			     (lacks.cpu_milli == ret_lacks->cpu_milli &&
-			      lacks.memory_bytes >= ret_lacks->memory_bytes)))
+		if (node && !lacks_less(&lacks, ret_lacks))
 			continue;
 		node = q->candidates[i].name;
 		*ret_lacks = lacks;
@@ -203,6 +211,10 @@ static const char *name_shortage(const struct inquiry *q, const char *node,
 {
 	double gib = (double)lacks->memory_bytes / (double)(INT64_C(1) << 30);
 
+	if (lacks->pods > 0 || lacks->storage_bytes > 0)
+		return shk_arena_printf(q->arena, "GPUs are free on %s, but %s", node,
+					lacks->pods > 0 ? "the node has reached its limit of pods"
+							: "ephemeral storage is insufficient");
 	if (lacks->cpu_milli > 0)
 		return shk_arena_printf(
 		    q->arena,
@@ -257,7 +269,7 @@ static void tell_free(const struct inquiry *q, struct shk_explanation *out)
 		out->headline = shk_arena_printf(
 		    q->arena, "The pod fits on %s now and is waiting for %s to retry it", place,
 		    scheduler_of(q));
-	else if (lacks.cpu_milli > 0 || lacks.memory_bytes > 0)
+	else if (lacks_less(&(struct shk_load){0}, &lacks))
 		tell_shortage(q, node, &lacks, out);
 	else if (q->pod->scheduler_says)
 		out->headline = tell_objection(q, node);
@@ -299,6 +311,8 @@ static struct shk_plight plight_of(struct inquiry *q)
 	    .view = view_of(q),
 	    .moment = &q->moment,
 	    .claim = &q->claim,
+	    .pods = q->pods,
+	    .peers = q->peers,
 	    .candidates = q->candidates,
 	    .n = q->n,
 	    .decision = &q->decision,
@@ -469,6 +483,27 @@ static void tell_refusal(struct inquiry *q, struct shk_explanation *out)
 	}
 }
 
+static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
+{
+	const char *doubt = shk_peers_doubt(q->peers);
+	const char *need = shk_fit_unevaluated(view_of(q), q->pod);
+
+	if (!shk_reason_is_curable(q->decision.furthest))
+		return;
+	if (doubt)
+		q->elsewhere[out->n_elsewhere++] =
+		    shk_arena_printf(q->arena,
+				     "shikiri cannot evaluate %s, and evicts no pod where that "
+				     "could keep this pod out",
+				     doubt);
+	else if (need)
+		q->elsewhere[out->n_elsewhere++] =
+		    shk_arena_printf(q->arena,
+				     "shikiri cannot evaluate the pod's %s, so reclaim evicts for "
+				     "it only on nodes that pass all of %s's filters",
+				     need, scheduler_of(q));
+}
+
 static void find_help(struct inquiry *q, struct shk_explanation *out)
 {
 	const struct shk_plight plight = plight_of(q);
@@ -578,8 +613,18 @@ void inquiry_open(struct inquiry *q)
 	shk_waitlist_get(q->service->waitlist, q->pod->uid, q->arena, &q->waiting);
 }
 
+struct shk_pod_index *inquiry_index_pods(const struct shk_edition *edition, struct shk_arena *arena)
+{
+	return shk_pod_index_new(&edition->view, shk_edition_pods(edition, arena), edition->pods.n,
+				 arena);
+}
+
 void inquiry_judge(struct inquiry *q, struct shk_explanation *out)
 {
+	if (!q->pods)
+		q->pods = inquiry_index_pods(q->edition, q->arena);
+	q->peers = shk_peers_new(q->pods, q->pod, q->arena);
+	q->reader->looks -= shk_peers_cost(q->pods, q->pod);
 	list_candidates(q);
 	q->decision = decide(q, q->candidates, q->n);
 	if (q->decision.n_feasible > 0)
@@ -619,7 +664,7 @@ static const struct shk_scoring *score_now(const struct inquiry *q)
 static void explain(struct inquiry *q, struct shk_explanation *out)
 {
 	inquiry_open(q);
-	q->elsewhere = SHK_NEW_ARRAY(q->arena, 3, const char *);
+	q->elsewhere = SHK_NEW_ARRAY(q->arena, 4, const char *);
 	out->priority = q->claim.priority;
 	out->since_s = q->alloc ? q->alloc->since_s : q->pod->created_s;
 	list_timeline(q, out);
@@ -634,6 +679,7 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 		out->scoring = score_now(q);
 		if (q->decision.n_feasible == 0) {
 			look_elsewhere(q, out);
+			tell_unevaluated(q, out);
 			find_help(q, out);
 		}
 	}

@@ -59,6 +59,7 @@ struct shk_explanation *shk_service_waiting(const struct shk_edition *edition,
 struct classes {
 	struct shk_arena arena;
 	struct shk_map numbers;
+	struct shk_pod_index *pods;
 	const struct shk_explanation **first; /* by number */
 };
 
@@ -108,6 +109,11 @@ static const char *class_of(const struct inquiry *q, struct classes *classes)
 	if (pod->n_claims > 0) /* selectors and other users of its claims matter too */
 		shk_buf_printf(&key, "|%s", pod->uid);
 	put_placement(&key, pod->placement);
+	shk_buf_printf(&key, "|%s", pod->rules ? pod->rules->digest : "");
+	for (size_t i = 0;
+	     i < pod->labels.n && (pod->rules || classes->pods->anti_affinity_log.n > 0); i++)
+		shk_buf_printf(&key, "|%s=%s", pod->labels.items[i].key,
+			       pod->labels.items[i].value);
 	kept = shk_arena_strdup(&classes->arena, key.data);
 	shk_buf_fini(&key);
 	return kept;
@@ -153,9 +159,11 @@ void shk_service_explain_briefly(struct shk_service *service, const struct shk_e
 				 struct shk_explanation *const *pods, size_t n)
 {
 	struct shk_moment moment = shk_service_moment(service, edition, arena);
-	struct classes classes;
+	struct classes classes = {.pods = NULL};
 
 	shk_arena_init(&classes.arena, 0);
+	if (n > 0)
+		classes.pods = inquiry_index_pods(edition, &classes.arena);
 	shk_map_init(&classes.numbers, &classes.arena, 0);
 	classes.first = SHK_NEW_ARRAY(&classes.arena, n, const struct shk_explanation *);
 	for (size_t i = 0; i < n; i++) {
@@ -164,6 +172,7 @@ void shk_service_explain_briefly(struct shk_service *service, const struct shk_e
 				    .edition = edition,
 				    .reader = reader,
 				    .arena = &scratch,
+				    .pods = classes.pods,
 				    .moment = moment};
 
 		shk_arena_init(&scratch, 0);

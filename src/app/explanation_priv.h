@@ -4,6 +4,7 @@
 
 #include "service_priv.h"
 #include "shikiri/core/decide.h"
+#include "shikiri/core/peers.h"
 
 struct inquiry {
 	struct shk_service *service;
@@ -16,6 +17,8 @@ struct inquiry {
 	const struct shk_alloc *alloc;
 	struct shk_identity identity;
 	struct shk_claim claim;
+	struct shk_pod_index *pods; /* inquiry_judge builds it, unless the caller shares one */
+	struct shk_peers *peers;
 	struct shk_waiting waiting;
 	struct shk_candidate *candidates; /* nodes that its labels, taints and the like leave it */
 	bool *was_asked;                  /* by candidate: its scheduler would take it there */
@@ -33,6 +36,8 @@ const char *pod_state(const struct shk_pod *pod); /* "Pending"; NULL is "Unknown
 
 /* service to moment, and pod, are filled; this fills the rest but for what is judged. */
 void inquiry_open(struct inquiry *q);
+struct shk_pod_index *inquiry_index_pods(const struct shk_edition *edition,
+					 struct shk_arena *arena);
 /* Code and headline where they don't depend on GPUs; else false. */
 bool inquiry_answer(const struct inquiry *q, struct shk_explanation *out);
 /* Code and headline by a decision on all nodes that are open to the pod. */

@@ -348,7 +348,23 @@ SCHEDULER = {
         "running", "change", first=lambda town: town.schedule("ours")),
 }
 
-SITUATIONS = {**QUOTA, **TENANCY, **WALLS, **REQUESTS, **NODES, **ROOM, **SCHEDULER}
+REQUIRED, HOST = "requiredDuringSchedulingIgnoredDuringExecution", "kubernetes.io/hostname"
+ANY_POD = {"labelSelector": {}, "topologyKey": HOST}
+PORT = {"initContainers": [{"restartPolicy": "Always", "ports": [{"hostPort": 80}]}]}
+
+PEERS = {name: Situation([shapes.cards("n1")], documents(), others, shapes.pod("p", {GPU: 1}, **spec), code,
+                         "The pod does not fit on n1: " + says, asked=False) for name, others, spec, code, says in [
+    ("pod affinity", [], {"affinity": {"podAffinity": {REQUIRED: [{**ANY_POD, "namespaces": ["other"]}]}}},
+     "PodAffinity", "no pod matches its pod affinity in the same " + HOST),
+    ("pod anti-affinity", [running("a", {}, "n1", ns="nlp")],
+     {"affinity": {"podAntiAffinity": {REQUIRED: [{**ANY_POD, "namespaceSelector": {}}]}}},
+     "PodAntiAffinity", "its pod anti-affinity matches a pod in the same " + HOST),
+    ("spreading", [], {"topologySpreadConstraints": [{"topologyKey": "zone", "whenUnsatisfiable": "DoNotSchedule"}]},
+     "TopologySpread", "its topology spreading needs the node label zone"),
+    ("a host port", [running("a", {}, "n1", ns="nlp", **PORT)], PORT, "HostPortInUse", "another pod uses one of its host ports"),
+]}
+
+SITUATIONS = {**PEERS, **QUOTA, **TENANCY, **WALLS, **REQUESTS, **NODES, **ROOM, **SCHEDULER}
 
 
 def planted(town, one):

@@ -21,6 +21,8 @@ struct shk_plight {
 	const struct shk_view *view;
 	const struct shk_moment *moment;
 	const struct shk_claim *claim;
+	struct shk_pod_index *pods;
+	struct shk_peers *peers;
 	const struct shk_candidate *candidates; /* nodes that are open to it */
 	size_t n;
 	const struct shk_decision *decision; /* refuses all of them */
