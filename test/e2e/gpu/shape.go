@@ -40,6 +40,7 @@ type Shape struct {
 	Replicas int  // of each device; 1 unless it is shared
 	Rename   bool // the shared resource gets the suffix .shared
 	CPUs     int
+	MaxPods  int // 0: the fake kubelet's default
 
 	Claimed  bool // DRA gives the devices out, and no device plugin
 	OnDemand bool // so it does, and makes MIG devices when somebody wants them

@@ -45,6 +45,7 @@ type Container struct {
 	Name      string    `json:"name"`
 	Image     string    `json:"image"`
 	Resources Resources `json:"resources"`
+	Ports     []any     `json:"ports,omitempty"`
 }
 
 type Taint struct {

@@ -1,6 +1,7 @@
 package kubelet
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -47,7 +48,7 @@ func newMachine(name string, shape gpu.Shape) *machine {
 	} else {
 		m.devices = shape.Devices()
 	}
-	m.capacity = map[string]int64{"cpu": int64(shape.CPUs) * 1000, "memory": 1000 << 40, "pods": podsPerNode * 1000}
+	m.capacity = map[string]int64{"cpu": int64(shape.CPUs) * 1000, "memory": 1000 << 40, "pods": int64(cmp.Or(shape.MaxPods, podsPerNode)) * 1000}
 	close(m.awake)
 	return m
 }
@@ -168,7 +169,7 @@ func (m *machine) capacities(known kube.Amounts) kube.Amounts {
 // amounts are the node status's form of GPU counts; known resources that are gone stay there as 0, as a
 // kubelet keeps them.
 func (m *machine) amounts(counts map[string]int, known kube.Amounts) kube.Amounts {
-	amounts := kube.Amounts{"cpu": strconv.Itoa(m.shape.CPUs), "memory": "1Ti", "pods": strconv.Itoa(podsPerNode)}
+	amounts := kube.Amounts{"cpu": strconv.Itoa(m.shape.CPUs), "memory": "1Ti", "pods": strconv.Itoa(cmp.Or(m.shape.MaxPods, podsPerNode))}
 	for name := range known {
 		if _, plain := amounts[name]; !plain {
 			amounts[name] = "0"

@@ -53,6 +53,7 @@ func compareDryRuns(t *testing.T, seed uint64) {
 		}
 		awaitDaemon(b)
 		pod := randomPod(chance, fmt.Sprintf("pod-%03d", i))
+		constrain(chance, pod)
 		var report struct{ Pods []prediction }
 		b.Must(b.Daemon.DryRun(pod, &report))
 		want, got := report.Pods[0], submit(b, pod)
@@ -60,9 +61,14 @@ func compareDryRuns(t *testing.T, seed uint64) {
 			t.Errorf("%s: %+v\ndry run:   %+v\nscheduler: %+v", pod.Key(), pod.Spec, want, got)
 		}
 		seen[want.Verdict]++
+		seen[want.Code]++
+		if strings.Contains(got.Detail, "Too many pods") {
+			seen["Too many pods"]++
+		}
 	}
 	t.Log(seen)
-	for _, verdict := range []string{"Fits", "FitsByBorrowing", "FitsWithPreemption", "QuotaExceeded", "NoFit"} {
+	for _, verdict := range []string{"Fits", "FitsByBorrowing", "FitsWithPreemption", "QuotaExceeded", "NoFit",
+		"PodAffinity", "PodAntiAffinity", "TopologySpread", "HostPortInUse", "Too many pods"} {
 		if seen[verdict] == 0 {
 			t.Errorf("no pod was %s, so that verdict is untested", verdict)
 		}
@@ -78,8 +84,12 @@ func mixedCluster(t *testing.T) *bed.Bed {
 	for i, shape := range []gpu.Shape{gpu.Whole(8), gpu.Whole(4), gpu.Whole(4), gpu.Whole(4), gpu.Whole(2), gpu.Whole(4),
 		gpu.Mixed(1, "all-1g.10gb")} {
 		shape.CPUs = 32 + 16*(i%3)
+		shape.MaxPods = []int{0, 3}[i%2]
 		one := node(fmt.Sprintf("n-%d", i), shape)
 		one.Labels = map[string]string{"pool": fmt.Sprint(i % 2), "rack": fmt.Sprint(i % 3)}
+		if i != 4 {
+			one.Labels["zone"] = fmt.Sprint(i / 3)
+		}
 		setup.Nodes = append(setup.Nodes, one)
 	}
 	setup.Idle = true // both start after the taints are set
@@ -125,6 +135,43 @@ func randomPod(chance *rand.Rand, name string) *kube.Pod {
 			kube.Toleration{Key: "node.kubernetes.io/unschedulable", Operator: "Exists"}))
 	}
 	return pod
+}
+
+// constrain gives the pod labels, and often constraints on the pods around it.
+func constrain(chance *rand.Rand, pod *kube.Pod) {
+	spec := &pod.Spec
+	pod.Metadata.Labels["app"], pod.Metadata.Labels["revision"] = oneOf(chance, "web", "web", "db"), oneOf(chance, "1", "2")
+	if requests := spec.Containers[0].Resources.Requests; requests["cpu"] == "0" {
+		requests["cpu"] = "1" // awaitDaemon recognizes pods by their CPU
+	}
+	if spec.Affinity == nil {
+		spec.Affinity = object{}
+	}
+	for _, kind := range []string{"podAffinity", "podAntiAffinity"} {
+		if chance.IntN(5) == 0 {
+			spec.Affinity[kind] = object{"requiredDuringSchedulingIgnoredDuringExecution": []any{randomTerm(chance,
+				object{}, object{"namespaces": []string{"red", "blue"}}, object{"namespaceSelector": object{}},
+				object{"namespaceSelector": object{"matchLabels": object{"kubernetes.io/metadata.name": "green"}}},
+				object{"matchLabelKeys": []string{"revision"}}, object{"mismatchLabelKeys": []string{"revision"}})}}
+		}
+	}
+	if chance.IntN(3) == 0 {
+		spread := randomTerm(chance, object{}, object{"minDomains": 4}, object{"nodeTaintsPolicy": "Honor"},
+			object{"nodeAffinityPolicy": "Ignore"}, object{"matchLabelKeys": []string{"revision"}})
+		spread["maxSkew"], spread["whenUnsatisfiable"] = 1, "DoNotSchedule"
+		spec.TopologySpreadConstraints = []any{spread}
+	}
+	if chance.IntN(4) == 0 {
+		spec.Containers[0].Ports = []any{object{"containerPort": 80, "hostPort": 8080, "protocol": oneOf(chance, "TCP", "TCP", "UDP")}}
+	}
+}
+
+// randomTerm adds a selector and a topology key to one of the variants.
+func randomTerm(chance *rand.Rand, variants ...object) object {
+	term := oneOf(chance, variants...)
+	term["labelSelector"] = object{"matchLabels": object{"app": oneOf(chance, "web", "web", "db")}}
+	term["topologyKey"] = oneOf(chance, "kubernetes.io/hostname", "kubernetes.io/hostname", "zone", "rack")
+	return term
 }
 
 // awaitDaemon waits until shikirid counts the allocations and the CPU of exactly the pods that exist.
