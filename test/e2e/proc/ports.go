@@ -1,35 +1,38 @@
 package proc
 
 import (
-	"errors"
-	"math/rand/v2"
-	"net"
 	"strconv"
-	"sync"
+	"syscall"
 )
 
-// A port that was handed out looks free until its server starts, and while that server restarts.
-var handedOut sync.Map
-
-// FreePorts finds different free loopback ports. They lie below those that the system gives to connections: one
-// of these could take a port before its server listens there.
+// FreePorts reserves loopback ports until this process exits. Each is held by a socket that does not listen, so the
+// kernel gives it to no other process or connection, while a server with SO_REUSEADDR can bind it at any time.
 func FreePorts(n int) ([]string, error) {
-	const first, count, tries = 16384, 16384, 1000
-	var ports []string
-	for range tries {
-		if len(ports) == n {
-			return ports, nil
-		}
-		port := strconv.Itoa(first + rand.IntN(count))
-		if _, taken := handedOut.LoadOrStore(port, true); taken {
-			continue
-		}
-		listener, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", port))
+	ports := make([]string, n)
+	for i := range ports {
+		port, err := reservePort()
 		if err != nil {
-			continue
+			return nil, err
 		}
-		defer listener.Close()
-		ports = append(ports, port)
+		ports[i] = strconv.Itoa(port)
 	}
-	return nil, errors.New("no free ports")
+	return ports, nil
+}
+
+func reservePort() (int, error) {
+	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return 0, err
+	}
+	if err := syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1); err != nil {
+		return 0, err
+	}
+	if err := syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}); err != nil {
+		return 0, err
+	}
+	address, err := syscall.Getsockname(fd)
+	if err != nil {
+		return 0, err
+	}
+	return address.(*syscall.SockaddrInet4).Port, nil
 }
