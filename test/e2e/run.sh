@@ -11,6 +11,7 @@ usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
   SHIKIRI_E2E_CHURN        duration of the churn test (30s)
   SHIKIRI_TEST_FULL        1 also runs the long tests
 
+The tests mostly wait, so they are divided between two control planes, unless flags are given.
 The last line is "N passed, N failed, N skipped". Programs and logs are in build-e2e.
 TEXT
 }
@@ -53,6 +54,24 @@ build_control_plane() {
 	cp --remove-destination "$cached" "$SHIKIRI_E2E_CONTROLPLANE"
 }
 
+# INDEX COUNT: runs every COUNT-th test of the suite, on a control plane of its own.
+run_shard() {
+	local names
+	names=$("$OUT/suite.test" -test.list '^Test' | awk -v i="$1" -v n="$2" 'NR % n == i' | paste -sd '|')
+	mkdir "$SHIKIRI_E2E_FOLDER/$1"
+	SHIKIRI_E2E_FOLDER=$SHIKIRI_E2E_FOLDER/$1 "$OUT/suite.test" -test.v -test.timeout 70m -test.run "^($names)\$"
+}
+
+# A pipeline keeps both shards in the foreground, where Ctrl-C reaches them.
+run_shards() {
+	local status=0
+	go test -c -o "$OUT/suite.test" ./suite || return
+	cd suite
+	{ run_shard 0 2 >"$OUT/shard-0.log" 2>&1 | run_shard 1 2 >&3; } 3>&1 || status=$?
+	cat "$OUT/shard-0.log"
+	return "$status"
+}
+
 # Go counts packages; whoever reads the last line wants tests.
 count() {
 	awk '/^ *--- PASS/ {p++} /^ *--- FAIL/ {f++} /^ *--- SKIP/ {s++}
@@ -76,7 +95,11 @@ status=0
 {
 	# The suite comes by itself, or Go would keep its words back until all is over.
 	go test -count=1 -v -timeout 10m "$@" "${tools[@]}" || status=$?
-	go test -count=1 -v -timeout 60m "$@" ./suite || status=$?
+	if (($#)); then
+		go test -count=1 -v -timeout 70m "$@" ./suite || status=$?
+	else
+		run_shards || status=$?
+	fi
 	exit "$status"
 } 2>&1 | tee "$OUT/test.log" || status=$?
 count "$OUT/test.log"

@@ -44,7 +44,7 @@ type ControlPlane struct {
 }
 
 const (
-	startPatience = 90 * time.Second
+	startPatience = 4 * time.Minute
 	stopPatience  = 20 * time.Second
 	pollPause     = 50 * time.Millisecond
 )
