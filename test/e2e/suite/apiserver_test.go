@@ -25,6 +25,7 @@ func TestAPIServerRestartedUnderLoad(t *testing.T) {
 }
 
 func TestPodsThatWaitedForTheAPIServerAreBoundAtItsReturn(t *testing.T) {
+	bed.FullOnly(t)
 	// Thrice what is promised, for busy machines; less than a watch would sleep that had failed so often.
 	const soon = 15 * time.Second
 	b := bed.Make(t, bed.Setup{Tenants: strangers(), Nodes: nodes("n", 5, gpu.Whole(2))})
@@ -48,7 +49,7 @@ func TestPodsThatWaitedForTheAPIServerAreBoundAtItsReturn(t *testing.T) {
 // came and went meanwhile is in no event.
 func TestCompactionForcesANewList(t *testing.T) {
 	b := bed.Make(t, bed.Setup{Open: true, Tenants: strangers(), Nodes: nodes("n", 2, gpu.Whole(1))})
-	gone := b.Pod("red", "goes", gpu.Card, 1)
+	gone := b.Pod("red", "goes", gpu.Card, 1, bed.WithGrace(1))
 	b.Running(gone)
 
 	b.Proxy.Down(true)

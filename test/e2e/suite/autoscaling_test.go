@@ -128,9 +128,7 @@ spec:
 }
 
 func TestTelemetryDrivesAutoscalingAndCordons(t *testing.T) {
-	if os.Getenv("SHIKIRI_TEST_FULL") != "1" {
-		t.Skip("takes minutes; needs SHIKIRI_TEST_FULL=1")
-	}
+	bed.FullOnly(t)
 	const patience = 4 * time.Minute
 	adapter := buildAdapter(t)
 	b := bed.Make(t, bed.Setup{Nodes: nodes("n", 1, gpu.Whole(8)), APIServer: aggregationFlags(t),

@@ -1,7 +1,6 @@
 package suite
 
 import (
-	"os"
 	"slices"
 	"syscall"
 	"testing"
@@ -24,8 +23,8 @@ func TestFailover(t *testing.T) {
 	c := newHACluster(t)
 	drill := func(name string, short bool, run func()) {
 		passed := c.Run(name, func(t *testing.T) {
-			if !short && os.Getenv("SHIKIRI_TEST_FULL") != "1" {
-				t.Skip("needs SHIKIRI_TEST_FULL=1")
+			if !short {
+				bed.FullOnly(t)
 			}
 			run()
 		})

@@ -178,6 +178,9 @@ func TestPreemptNoMoreThanIsNeeded(t *testing.T) {
 	const cards, manyNodes, urgentPods = 4, 8, 3
 	for _, departure := range departures {
 		t.Run(departure.name, func(t *testing.T) {
+			if departure.name != "slowly" {
+				bed.FullOnly(t) // TestPreemptKeepsThePlaceForTheBigPod has every departure
+			}
 			b := bed.Make(t, bed.Setup{Tenants: strangers(), Nodes: nodes("n", manyNodes, gpu.Whole(cards))})
 			var residents []*kube.Pod
 			for i := range manyNodes * cards {

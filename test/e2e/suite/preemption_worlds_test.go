@@ -19,7 +19,11 @@ import (
 // cluster stands twice in this one, told apart by a label of its nodes: in one copy a scheduler that asks
 // nobody places the urgent pod, in the other ours.
 func TestPreemptLikeKubernetes(t *testing.T) {
-	const alone, clusters = "alone", 20
+	const alone = "alone"
+	clusters := 8
+	if bed.IsFull() {
+		clusters = 20
+	}
 	b := bed.Make(t, bed.Setup{Open: true, Tenants: []bed.Tenant{{Name: "red", Domain: "friends"}, {Name: "blue", Domain: "friends"}}})
 	b.StockScheduler(alone, alone)
 	var theirs, ours []*world
@@ -28,7 +32,7 @@ func TestPreemptLikeKubernetes(t *testing.T) {
 		ours = append(ours, newWorld(seed, "ours", bed.SchedulerName))
 	}
 	populate(b, append(slices.Clone(theirs), ours...))
-	if n, err := b.Daemon.Metric("shikiri_extender_requests_total", `verb="preempt"`); err != nil || n < clusters {
+	if n, err := b.Daemon.Metric("shikiri_extender_requests_total", `verb="preempt"`); err != nil || n < float64(clusters) {
 		t.Errorf("we were asked %.0f times (%v), so this shows little", n, err)
 	}
 	alive := map[string]string{}

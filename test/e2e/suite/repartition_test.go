@@ -3,7 +3,6 @@ package suite
 import (
 	"fmt"
 	"net/http"
-	"os"
 	"strings"
 	"testing"
 
@@ -102,9 +101,7 @@ func TestRepartitionStartsAPendingPod(t *testing.T) {
 }
 
 func TestRepartitionFailures(t *testing.T) {
-	if os.Getenv("SHIKIRI_TEST_FULL") != "1" {
-		t.Skip("needs SHIKIRI_TEST_FULL=1")
-	}
+	bed.FullOnly(t)
 	t.Run("success with the wrong layout", func(t *testing.T) {
 		b := makeMigBed(t, 1, "5s")
 		b.largePod()
