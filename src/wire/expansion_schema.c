@@ -12,7 +12,7 @@
 #include "text.h"
 
 enum value_type {
-	TYPE_ANY,
+	TYPE_QUANTITY,
 	TYPE_STRING,
 	TYPE_INTEGER,
 	TYPE_BOOLEAN,
@@ -34,14 +34,14 @@ static const struct field_type {
 	const char *names;
 } field_types[] = {
     {SINGLE, TYPE_STRING,
-     "claimName completionMode concurrencyPolicy conditionType containerName devicePath dnsPolicy "
-     "driver effect fieldPath fsGroupChangePolicy fsType generateName host hostIP hostname image "
-     "imagePullPolicy ip key level localhostProfile medium mountPath mountPropagation name "
-     "namespace nodeAffinityPolicy nodeName nodeTaintsPolicy operator path podManagementPolicy "
-     "podReplacementPolicy preemptionPolicy prefix priorityClassName procMount protocol request "
-     "resource resourceClaimName resourceClaimTemplateName resourceName restartPolicy "
-     "runtimeClassName schedule schedulerName scheme secretName server serviceAccount "
-     "serviceAccountName serviceName storageClassName subPath subPathExpr subdomain "
+     "apiVersion claimName completionMode concurrencyPolicy conditionType containerName devicePath "
+     "dnsPolicy driver effect fieldPath fsGroupChangePolicy fsType generateName host hostIP "
+     "hostname image imagePullPolicy ip key level localhostProfile medium mountPath "
+     "mountPropagation name namespace nodeAffinityPolicy nodeName nodeTaintsPolicy operator path "
+     "podManagementPolicy podReplacementPolicy preemptionPolicy prefix priorityClassName procMount "
+     "protocol request resource resourceClaimName resourceClaimTemplateName resourceName "
+     "restartPolicy runtimeClassName schedule schedulerName scheme secretName server "
+     "serviceAccount serviceAccountName serviceName storageClassName subPath subPathExpr subdomain "
      "terminationMessagePath terminationMessagePolicy timeZone topologyKey type value volumeMode "
      "volumeName whenUnsatisfiable workingDir"},
     {SINGLE, TYPE_INTEGER,
@@ -56,6 +56,7 @@ static const struct field_type {
      "allowPrivilegeEscalation automountServiceAccountToken enableServiceLinks hostIPC hostNetwork "
      "hostPID hostUsers manualSelector optional paused privileged readOnly readOnlyRootFilesystem "
      "runAsNonRoot setHostnameAsFQDN shareProcessNamespace stdin stdinOnce suspend tty"},
+    {SINGLE, TYPE_QUANTITY, "divisor sizeLimit"},
     {SINGLE, TYPE_INT_OR_STRING, "maxSurge maxUnavailable port"},
     {SINGLE, TYPE_OBJECT,
      "affinity appArmorProfile capabilities configMap configMapKeyRef configMapRef csi dnsConfig "
@@ -82,7 +83,7 @@ static const struct field_type {
      "schedulingGates sources sysctls tolerations topologySpreadConstraints volumeClaimTemplates "
      "volumeDevices volumeMounts volumes"},
     {MAP, TYPE_STRING, "annotations labels matchLabels nodeSelector volumeAttributes"},
-    {MAP, TYPE_ANY, "limits overhead requests"},
+    {MAP, TYPE_QUANTITY, "limits overhead requests"},
 };
 
 static void index_field_types(struct expansion *x)
@@ -158,8 +159,8 @@ static const char *check_type(enum value_type type, const json_t *value)
 	    json_is_integer(value) || (json_is_real(value) && amount_read(value, &amount));
 
 	switch (type) {
-	case TYPE_ANY:
-		break;
+	case TYPE_QUANTITY:
+		return json_is_number(value) || json_is_string(value) ? NULL : "must be a quantity";
 	case TYPE_STRING:
 		if (json_is_number(value) || json_is_boolean(value))
 			return "must be a string; put the value in quotes";
@@ -168,7 +169,10 @@ static const char *check_type(enum value_type type, const json_t *value)
 		return is_integer ? NULL : "must be a whole number, without quotes";
 	case TYPE_BOOLEAN:
 		return json_is_boolean(value) ? NULL : "must be true or false, without quotes";
-	case TYPE_INT_OR_STRING:
+	case TYPE_INT_OR_STRING: /* the string is a percentage or the name of a port */
+		if (json_string_length(value) > 0 &&
+		    strspn(json_string_value(value), "0123456789") == json_string_length(value))
+			return "is a number, so it may not have quotes";
 		return is_integer || json_is_string(value) ? NULL
 							   : "must be a whole number or a string";
 	case TYPE_OBJECT:

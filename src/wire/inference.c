@@ -170,7 +170,7 @@ static const char *item_role(const json_t *item, const char *fallback)
 static const char *member_role(const char *key, const char *fallback)
 {
 	static const char *const parts[] = {"spec",     "Spec",   "template",
-					    "Template", "Config", "ontainer"};
+					    "Template", "Config", "Container"};
 
 	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
 		if (strstr(key, parts[i]))
