@@ -111,3 +111,11 @@ def test_what_is_no_manifest(window, example):
     expect(page.get_by_label("Manifest")).to_have_value("kind: [Pod")
     give(page, ONE)
     expect(alert).to_be_empty()
+
+
+def test_what_must_be_rendered_first(window, example):
+    page = window(example, "try", forgive="status of 4")
+    give(page, "resources: [../base]")
+    expect(page.get_by_role("alert")).to_contain_text("kubectl kustomize DIR | shikirictl dry-run -f -")
+    give(page, "{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: chat}}", "language-lab")
+    expect(page.get_by_text("argocd app manifests chat | shikirictl dry-run -f -").first).to_be_visible()
