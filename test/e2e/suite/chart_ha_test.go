@@ -24,6 +24,19 @@ type replicatedRelease struct {
 	created  int
 }
 
+const volumeLease = "/apis/coordination.k8s.io/v1/namespaces/shikiri-system/leases/shikiri-ledger"
+
+func (r *helmRelease) recordedLedger(path string) string {
+	r.t.Helper()
+	var lease struct{ Metadata kube.Meta }
+	noError(r.t, r.Admin.Get(path, &lease))
+	id := lease.Metadata.Annotations["shikiri.dev/ledger-id"]
+	if id == "" {
+		r.t.Error(path + " records no ledger")
+	}
+	return id
+}
+
 func TestChartMovesToPostgreSQLAndBack(t *testing.T) {
 	if os.Getenv("SHIKIRI_TEST_FULL") != "1" {
 		t.Skip("needs SHIKIRI_TEST_FULL=1")
@@ -34,9 +47,11 @@ func TestChartMovesToPostgreSQLAndBack(t *testing.T) {
 	r.roll("shikiri-scheduler", r.schedulerImage, "10259", "--bind-address", r.podIP)
 	r.bindAndEdit("on-sqlite")
 	claim := r.claimUID()
+	sqliteID := r.recordedLedger(volumeLease)
 
 	r.expectRefusal(withDatabase, "--set=replicas=2")
 	r.deploy("upgrade", "--set=replicas=0")
+	r.recordedLedger(volumeLease)
 	r.replicas["shikirid-1"].process.Kill() // its Pod remains, as on a failed node
 	r.deploy("upgrade", withDatabase, "--set=replicas=0,postgresql.copy=from-volume")
 	r.copyLedger()
@@ -46,10 +61,15 @@ func TestChartMovesToPostgreSQLAndBack(t *testing.T) {
 	r.deleteReplica("shikirid-1")
 	r.bindAndEdit("one-replica")
 	r.ctl("ledger", "backup", "/var/lib/shikiri/backup.db")
+	r.ctl("ledger", "backup", "--to", "/var/lib/shikiri/download.db")
+	ledgerID := r.recordedLedger(leaderLease)
 
 	r.deploy("upgrade", withDatabase, "--set=replicas=2")
 	if electedPod(r.Admin, r.service) != "shikirid-2" {
 		t.Error("the upgrade reset the Lease or the EndpointSlice")
+	}
+	if r.recordedLedger(leaderLease) != ledgerID || ledgerID != sqliteID {
+		t.Error("the upgrade or the copy changed the ledger's ID")
 	}
 	r.startReplica()
 	r.deleteReplica("shikirid-2")

@@ -101,6 +101,7 @@ func (r *helmRelease) install() {
 		r.t.Error(report)
 	}
 	r.ctl("ledger", "backup", "/var/lib/shikiri/backup.db")
+	r.ctl("ledger", "backup", "--to", "/var/lib/shikiri/download.db")
 	r.expectRestricted(r.readObjects("deploy/ledger-pod.yaml")[0]["spec"])
 }
 
@@ -187,6 +188,7 @@ func (r *helmRelease) upgrade() {
 
 func (r *helmRelease) rollback() {
 	r.helm("rollback", "shikiri", "1")
+	r.recordedLedger(volumeLease)
 	expectText(r.t, r.runJob(), leavesUnchanged)
 	r.rollOut()
 	r.awaitAdmission("other", "")
