@@ -112,8 +112,8 @@ class Postgres:
     @contextlib.contextmanager
     def pgbouncer(self, uri, **settings):
         """Runs PgBouncer in front of the server, and yields the URI that goes through it."""
-        with socket.create_server(("127.0.0.1", 0)) as probe:
-            port = probe.getsockname()[1]
+        reservation = ports.reserve()
+        port = reservation.getsockname()[1]
         users, ini = self.directory / "users", self.directory / "pgbouncer.ini"
         settings |= {"listen_addr": "127.0.0.1", "listen_port": port, "unix_socket_dir": "",
                      "auth_type": "scram-sha-256", "auth_file": users, "log_connections": 0,
@@ -121,8 +121,8 @@ class Postgres:
         users.write_text(f'"shikiri" "{PASSWORD}"\n')
         ini.write_text(f"[databases]\n* = host=127.0.0.1 port={self.port}\n[pgbouncer]\n"
                        + "".join(f"{key} = {value}\n" for key, value in settings.items()))
-        with subprocess.Popen(["/usr/sbin/pgbouncer", ini], stderr=subprocess.PIPE, text=True,
-                              cwd="/", **OWNER) as process:
+        with reservation, subprocess.Popen(["/usr/sbin/pgbouncer", ini], stderr=subprocess.PIPE,
+                                           text=True, cwd="/", **OWNER) as process:
             try:
                 if not any("process up" in line for line in process.stderr):
                     raise RuntimeError("PgBouncer did not start")
