@@ -61,14 +61,15 @@ static const char *obstacle_of(const struct shk_resource_quota *quota, const cha
 	if (is_of_class(resource))
 		return "use a gpuEquivalents limit, which counts GPUs of every DeviceClass";
 	if (!shk_resource_is_managed(resource, NULL))
-		return "not a GPU resource";
+		return "not a GPU resource that shikiri manages";
 	return quota->is_scoped ? "the quota has scopes, so it applies only to some pods" : NULL;
 }
 
 /* Keys about CPU and the like go on in Kubernetes, and are nobody's concern here. */
 static bool is_about_gpus(const char *resource)
 {
-	return shk_str_starts(resource, SHK_RESOURCE_PREFIX) || is_of_class(resource);
+	return shk_str_starts(resource, SHK_RESOURCE_PREFIX) || is_of_class(resource) ||
+	       shk_resource_resembles_gpu(resource);
 }
 
 static enum cli_exit add_limit(const struct shk_resource_quota *quota, const struct shk_pair *hard,
@@ -206,6 +207,10 @@ static enum cli_exit import_quotas(struct cli *cli)
 		exit = collect(cli, &cluster, &limits);
 	if (exit != CLI_OK)
 		return exit;
+	for (size_t i = 0; i < cluster.n_hints; i++)
+		cli_say("warning: skipped %s, which limits GPUs (%s); add its limits to the "
+			"tenants yourself",
+			cluster.hints[i].object, cluster.hints[i].where);
 	if (limits.n == 0)
 		cli_say("no ResourceQuota here limits GPUs");
 	return print(cli, &limits);

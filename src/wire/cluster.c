@@ -8,6 +8,7 @@
 #include "shikiri/base/map.h"
 #include "shikiri/base/sort.h"
 
+#include "gpu_hints_priv.h"
 #include "objects.h"
 #include "scanner.h"
 #include "text.h"
@@ -49,6 +50,7 @@ static const struct {
 	const struct shape *shape;
 	size_t size; /* of the struct */
 } kind_rows[KIND_COUNT] = {
+    [KIND_OTHER] = {.size = sizeof(struct shk_gpu_hint)}, /* its pile holds the hints */
     [KIND_LIST] = {"List", "", "v1", NULL, 0},
     [KIND_POD] = {"Pod", "PodList", "v1", &shk_pod_shape, sizeof(struct shk_pod)},
     [KIND_NODE] = {"Node", "NodeList", "v1", &shk_node_shape, sizeof(struct shk_node_facts)},
@@ -89,6 +91,7 @@ struct reader {
 	struct shk_error *err;
 	struct shk_sv text;
 	bool only_quotas;
+	enum kind hinted;              /* Pod, other, or absent for no hints */
 	const char *default_namespace; /* of ResourceQuotas that name none; or NULL */
 	struct shk_error place;        /* its pointer leads from the document to what failed */
 	struct pile piles[KIND_COUNT];
@@ -337,6 +340,15 @@ static enum shk_status name_object(struct reader *r, enum kind kind, const json_
 			      name);
 }
 
+static void add_hint(struct reader *r, const json_t *tree)
+{
+	const struct shk_gpu_hint hint =
+	    (r->hinted == KIND_POD ? gpu_hint_of_pod : gpu_hint_of_limit)(tree, r->arena);
+
+	if (hint.object)
+		memcpy(pile_push(&r->piles[KIND_OTHER], sizeof hint), &hint, sizeof hint);
+}
+
 static enum shk_status take_tree(struct reader *r, enum kind kind, const json_t *tree)
 {
 	struct spot root = spot_root(r->arena, r->err);
@@ -349,12 +361,28 @@ static enum shk_status take_tree(struct reader *r, enum kind kind, const json_t 
 
 /* --- JSON --------------------------------------------------------------------------------- */
 
-static enum shk_status take_text(struct reader *r, enum kind kind, struct shk_sv text)
+static enum shk_status take_hint(struct reader *r, struct shk_sv text)
 {
 	json_t *tree;
 	enum shk_status status =
-	    tree_parse_shape(text, &shk_scan_object, kind_rows[kind].shape, &tree, r->err);
+	    tree_parse_shape(text, &shk_scan_object,
+			     r->hinted == KIND_POD ? &gpu_hint_pod_shape : NULL, &tree, r->err);
 
+	if (status)
+		return r->hinted == KIND_POD ? status : SHK_OK; /* no quota is so large or deep */
+	add_hint(r, tree);
+	json_decref(tree);
+	return SHK_OK;
+}
+
+static enum shk_status take_text(struct reader *r, enum kind kind, struct shk_sv text)
+{
+	json_t *tree;
+	enum shk_status status = kind == r->hinted ? take_hint(r, text) : SHK_OK;
+
+	if (status || kind == KIND_OTHER)
+		return status;
+	status = tree_parse_shape(text, &shk_scan_object, kind_rows[kind].shape, &tree, r->err);
 	if (status)
 		return status;
 	status = take_tree(r, kind, tree);
@@ -482,7 +510,7 @@ static enum shk_status take_items(struct reader *r, const struct items *items, e
 					    i);
 		if (kind == KIND_LIST)
 			status = read_json(r, item->text, depth + 1);
-		else if (kind != KIND_OTHER)
+		else
 			status = take_text(r, kind, item->text);
 		if (status)
 			return status;
@@ -507,7 +535,7 @@ static enum shk_status take_scanned(struct reader *r, struct shk_sv text, struct
 		return shk_error_at(r->err, SHK_E_INPUT, "/kind", "missing");
 	if (head.kind == KIND_LIST)
 		return take_items(r, items, head.item_kind, depth);
-	return head.kind == KIND_OTHER ? SHK_OK : take_text(r, head.kind, text);
+	return take_text(r, head.kind, text);
 }
 
 static enum shk_status read_yaml(struct reader *r);
@@ -568,6 +596,8 @@ static enum shk_status take_document(struct reader *r, const json_t *tree, enum 
 		return shk_error_set(r->err, SHK_E_INPUT, "not an object");
 	if (head.kind == KIND_ABSENT)
 		return shk_error_at(r->err, SHK_E_INPUT, "/kind", "missing");
+	if (head.kind == r->hinted)
+		add_hint(r, tree);
 	if (head.kind != KIND_LIST)
 		return count_object(r) ? r->err->status : take_tree(r, head.kind, tree);
 	if (depth > MAX_NESTED_LISTS)
@@ -674,6 +704,7 @@ static void join(struct reader *r, struct shk_cluster *c)
 	    joined(r, index, KIND_DEVICE_CLASS, c->device_classes, &c->n_device_classes);
 	c->slices = joined(r, index, KIND_SLICE, c->slices, &c->n_slices);
 	c->claims = joined(r, index, KIND_CLAIM, c->claims, &c->n_claims);
+	c->hints = joined(r, index, KIND_OTHER, c->hints, &c->n_hints);
 	if (r->piles[KIND_DEVICE_CLASS].n > 0) /* as policies have them */
 		shk_sort(index->arrays[KIND_DEVICE_CLASS], c->n_device_classes, c->n_device_classes,
 			 sizeof *c->device_classes, compare_device_classes);
@@ -705,6 +736,14 @@ enum shk_status shk_cluster_read(struct shk_sv text, struct shk_arena *arena,
 	return read_snapshot(&r, cluster);
 }
 
+enum shk_status shk_cluster_read_hinted(struct shk_sv text, struct shk_arena *arena,
+					struct shk_cluster *cluster, struct shk_error *err)
+{
+	struct reader r = {.arena = arena, .err = err, .text = text, .hinted = KIND_POD};
+
+	return read_snapshot(&r, cluster);
+}
+
 enum shk_status shk_cluster_read_quotas(struct shk_sv text, const char *default_namespace,
 					struct shk_arena *arena, struct shk_cluster *cluster,
 					struct shk_error *err)
@@ -714,6 +753,7 @@ enum shk_status shk_cluster_read_quotas(struct shk_sv text, const char *default_
 	    .err = err,
 	    .text = text,
 	    .only_quotas = true,
+	    .hinted = KIND_OTHER,
 	    .default_namespace = default_namespace,
 	};
 

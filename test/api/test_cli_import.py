@@ -51,6 +51,7 @@ def test_what_kubernetes_never_enforced():
     ({"requests.nvidia.com/gpu": "8"}, {"scopeSelector": {"matchExpressions": [
         {"scopeName": "PriorityClass", "operator": "In", "values": ["high"]}]}}, "scopes"),
     ({"limits.nvidia.com/gpumem": "8000"}, {}, "not a GPU resource"),
+    ({"requests.volcano.sh/vgpu-number": "8"}, {}, "not a GPU resource"),
     ({"gpu.nvidia.com.deviceclass.resource.k8s.io/devices": "8"}, {}, "gpuEquivalents"),
     ({"requests.deviceclass.resource.kubernetes.io/gpu.nvidia.com": "8"}, {}, "gpuEquivalents"),
 ])
@@ -61,6 +62,29 @@ def test_what_cant_be_carried_over_is_named(hard, spec, why):
     left_out, nothing = result.err.splitlines()
     assert left_out.startswith(f"skipped: audio/q: {next(iter(hard))}: ") and why in left_out
     assert "limits GPUs" in nothing
+
+
+@pytest.mark.parametrize("dump", [json.dumps, yaml.safe_dump])
+def test_each_skipped_object_that_limits_gpus_is_named(dump):
+    two, hard = {"nvidia.com/gpu": 2}, {"hard": {"requests.nvidia.com/mig-1g.10gb": "2"}}
+    pod = {"containers": [{"resources": {"limits": two}}]}
+    limiting = [
+        ("ClusterResourceQuota", {"quota": hard}), ("ElasticQuota", {"max": two}), ("Queue", {"capability": two}),
+        ("Queue", {"resources": {"gpu": {"quota": 0}}}), ("LimitRange", {"limits": [{"max": two}]}),
+        ("ClusterQueue", {"resourceGroups": [{"flavors": [{"resources": [{"name": "nvidia.com/gpu"}]}]}]}),
+        ("Profile", {"resourceQuotaSpec": hard}), ("Tenant", {"resourceQuotas": {"items": [hard]}}),
+        ("NodePool", {"limits": two}), ("ResourceQuota", hard)]
+    others = [
+        ("ClusterResourceQuota", {"quota": {"hard": {"cpu": "2"}}, "selector": {"labels": {"gpu": "yes"}}}),
+        ("Deployment", {"template": {"spec": pod}}), ("NIMService", {"resources": {"limits": two}}),
+        ("LocalQueue", {"clusterQueue": "gpus"}), ("ResourceFlavor", {"nodeLabels": {"nvidia.com/gpu.present": "true"}})]
+    items = [{"apiVersion": "example.com/v1", "kind": kind, "metadata": {"name": f"o{i}"}, "spec": spec}
+             for i, (kind, spec) in enumerate(limiting + others)]
+    result = ctl("import", "resourcequotas", "-f", "-", stdin=dump(
+        {"kind": "List", "items": [*items, quota("audio", "q", {"requests.nvidia.com/gpu": "8"})]}))
+    assert quotas(result) == {"audio": {"nvidia.com/gpu": {"ceiling": 8}}}
+    assert [line.split(",")[0] for line in result.err.splitlines()] == [
+        f"warning: skipped {kind} o{i}" for i, (kind, _) in enumerate(limiting)]
 
 
 def test_other_input():

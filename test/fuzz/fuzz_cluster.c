@@ -15,7 +15,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct shk_arena arena = {0};
 	struct shk_cluster cluster = {0};
 	struct shk_error err;
-	enum shk_status status = shk_cluster_read(input(data, size), &arena, &cluster, &err);
+	enum shk_status status = shk_cluster_read_hinted(input(data, size), &arena, &cluster, &err);
 	size_t n = count(&cluster);
 
 	if (status) {
@@ -31,6 +31,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	status = shk_cluster_read(input(data, size), &arena, &cluster, &err);
 	expect((status == SHK_OK) == (n == 0));
 	expect(count(&cluster) == n);
+	cluster = (struct shk_cluster){0};
+	if (shk_cluster_read_quotas(input(data, size), "a", &arena, &cluster, &err) == SHK_OK) {
+		for (size_t i = 0; i < cluster.n_hints; i++)
+			expect(cluster.hints[i].object && cluster.hints[i].where);
+	}
 	shk_arena_fini(&arena);
 	return 0;
 }

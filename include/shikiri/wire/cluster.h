@@ -12,6 +12,7 @@
 #include "shikiri/base/error.h"
 #include "shikiri/core/doors.h"
 #include "shikiri/core/model.h"
+#include "shikiri/wire/gpu_hints.h"
 #include "shikiri/wire/value.h"
 
 /* One object as JSON text (shk_scan_object limits). "kind" may be absent, but not another one.
@@ -64,6 +65,8 @@ struct shk_cluster {
 	size_t n_slices;
 	const struct shk_resource_claim *claims;
 	size_t n_claims;
+	const struct shk_gpu_hint *hints; /* only from the readers that say so */
+	size_t n_hints;
 	const char *warning;             /* names the kinds that the last read skipped; or NULL */
 	struct shk_cluster_index *index; /* private to the reader */
 };
@@ -79,8 +82,12 @@ struct shk_cluster {
  * of bad text "line 3 column 17". On an error cluster is as it was. */
 enum shk_status shk_cluster_read(struct shk_sv text, struct shk_arena *arena,
 				 struct shk_cluster *cluster, struct shk_error *err) SHK_MUST_CHECK;
+/* The same, with hints about pods that get GPUs without requesting a resource. */
+enum shk_status shk_cluster_read_hinted(struct shk_sv text, struct shk_arena *arena,
+					struct shk_cluster *cluster,
+					struct shk_error *err) SHK_MUST_CHECK;
 /* The same for ResourceQuotas alone, which may be among manifests. default_namespace is for those
- * that name none; NULL: each has to. */
+ * that name none; NULL: each has to. Hints name the skipped objects that limit GPUs. */
 enum shk_status shk_cluster_read_quotas(struct shk_sv text, const char *default_namespace,
 					struct shk_arena *arena, struct shk_cluster *cluster,
 					struct shk_error *err) SHK_MUST_CHECK;
