@@ -45,6 +45,13 @@ static const struct section disguised = {
      {.title = "NAMESPACES"}},
 };
 
+static const struct section unassessed = {
+    "unassessed",
+    "Pods whose GPU use cannot be judged; the packing estimate leaves their nodes out",
+    {"node", "via", "namespaces"},
+    {{.title = "NODE"}, {.title = "VIA"}, {.title = "NAMESPACES"}},
+};
+
 static const struct section freed = {
     "packing.freed",
     "Nodes that tighter packing would free",
@@ -94,8 +101,12 @@ static void print_section(struct cli *cli, const struct shk_value *report,
 			    cli, shk_value_get(shk_value_at(rows, i), section->keys[j]));
 		cli_table_row(cli, &table, cells[0], cells);
 	}
+	if (!result && table.n_rows > 0)
+		result = "";
 	if (!result)
-		result = table.n_rows > 0 ? "" : " none found";
+		result = shk_value_bool(shk_value_get(report, "complete"), false)
+			     ? " none found"
+			     : " cannot tell (see the warnings)";
 	shk_buf_printf(&cli->out, "\n" CLI_BOLD "%s:" CLI_PLAIN "%s\n", section->title, result);
 	if (table.n_rows > 0)
 		cli_table_print(cli, &table);
@@ -111,6 +122,8 @@ static void print_report(struct cli *cli, const struct shk_value *report)
 		       cli_scalar_at(cli, report, "summary.namespaces"));
 	print_section(cli, report, &sharing, NULL);
 	print_section(cli, report, &disguised, NULL);
+	if (shk_value_size(shk_value_get(report, unassessed.path)) > 0)
+		print_section(cli, report, &unassessed, NULL);
 	print_section(cli, report, &freed,
 		      shk_arena_printf(&cli->arena, " %zu of %s in use (%s already idle)", n_freed,
 				       cli_scalar_at(cli, report, "packing.nodesInUse"),
@@ -133,7 +146,8 @@ static enum cli_exit read_cluster(struct cli *cli, struct shk_cluster *cluster)
 			cli_say("error: the input is a table; run kubectl get with -o json");
 			return CLI_DATA;
 		}
-		if (shk_cluster_read(files.items[i].text, &cli->arena, cluster, &err) != SHK_OK)
+		if (shk_cluster_read_hinted(files.items[i].text, &cli->arena, cluster, &err) !=
+		    SHK_OK)
 			exit = cli_fail_in(files.items[i].name, &err);
 		else if (cluster->warning)
 			cli_say("warning: %s: %s", files.items[i].name, cluster->warning);

@@ -6,11 +6,16 @@
 #include "shikiri/wire/cluster.h"
 #include "shikiri/wire/json.h"
 
+struct cli_unassessed;
+
 struct cli_assessment {
 	struct shk_cluster cluster;
 	const struct shk_view *view; /* of the cluster */
 	struct shk_arena *arena;
-	struct shk_json json; /* where the functions below write */
+	struct shk_json json;              /* where the functions below write */
+	struct cli_unassessed *unassessed; /* running pods whose use of GPUs is unknown */
+	size_t n_unassessed;
+	struct shk_map unassessed_nodes; /* their nodes, by name */
 };
 
 /* The whole report. */
@@ -19,6 +24,12 @@ void cli_assess_report(struct cli_assessment *a);
 void cli_assess_sharing(struct cli_assessment *a);
 /* Names a node whose MIG slices cannot be told from replicas; NULL if there is none. */
 const char *cli_assess_mig_warning(const struct cli_assessment *a);
+/* Fills the unassessed fields, which the next two read. */
+void cli_assess_find_unassessed(struct cli_assessment *a);
+/* The report's member "unassessed". */
+void cli_assess_unassessed(struct cli_assessment *a);
+/* NULL if all pods were assessed. */
+const char *cli_assess_unassessed_warning(const struct cli_assessment *a);
 /* A List with a Tenant for each namespace that has GPU pods and no tenant. */
 void cli_assess_tenants(struct cli_assessment *a);
 

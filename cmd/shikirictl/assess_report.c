@@ -51,8 +51,8 @@ static void put_freed_node(struct shk_json *json, const struct cli_freed_node *f
 
 static void put_packing(struct cli_assessment *a)
 {
-	const struct cli_consolidation plan =
-	    cli_consolidate(a->view, a->cluster.pods, a->cluster.n_pods, a->arena);
+	const struct cli_consolidation plan = cli_consolidate(
+	    a->view, a->cluster.pods, a->cluster.n_pods, &a->unassessed_nodes, a->arena);
 
 	shk_json_object(&a->json, "packing");
 	shk_json_int(&a->json, "nodesInUse", (int64_t)plan.n_in_use);
@@ -137,14 +137,21 @@ static const char *warn_of_labels(const struct cli_assessment *a)
 
 void cli_assess_report(struct cli_assessment *a)
 {
-	const char *warnings[] = {warn_of_missing_pods(a), warn_of_missing_nodes(a), warn_of_dra(a),
-				  warn_of_labels(a), cli_assess_mig_warning(a)};
+	cli_assess_find_unassessed(a);
+
+	const char *nodes = warn_of_missing_nodes(a);
+	const char *labels = warn_of_labels(a);
+	const char *pods = cli_assess_unassessed_warning(a);
+	const char *warnings[] = {warn_of_missing_pods(a),   nodes, warn_of_dra(a), labels,
+				  cli_assess_mig_warning(a), pods};
 
 	shk_json_object(&a->json, NULL);
 	put_summary(a);
 	cli_assess_sharing(a);
 	put_packing(a);
 	put_unavailable(a);
+	cli_assess_unassessed(a);
+	shk_json_bool(&a->json, "complete", !nodes && !labels && !pods);
 	shk_json_array(&a->json, "warnings");
 	for (size_t i = 0; i < sizeof warnings / sizeof warnings[0]; i++) {
 		if (warnings[i])

@@ -170,7 +170,8 @@ static const struct cli_move *drain(const struct packer *packer, struct bin *bin
 }
 
 struct cli_consolidation cli_consolidate(const struct shk_view *view, const struct shk_pod *pods,
-					 size_t n_pods, struct shk_arena *arena)
+					 size_t n_pods, const struct shk_map *left_out,
+					 struct shk_arena *arena)
 {
 	struct packer packer = {.view = view, .arena = arena, .pods = pods};
 	struct cli_consolidation result = {0};
@@ -180,7 +181,11 @@ struct cli_consolidation cli_consolidate(const struct shk_view *view, const stru
 		(void)shk_map_add(&packer.pod_by_uid, pods[i].uid, (uint32_t)i);
 	packer.bins = SHK_NEW_ARRAY(arena, view->n_nodes, struct bin);
 	for (size_t i = 0; i < view->n_nodes; i++) {
-		if (!shk_node_in_service(view->nodes[i]->base))
+		const struct shk_node_base *base = view->nodes[i]->base;
+		uint32_t unused;
+
+		if (!shk_node_in_service(base) ||
+		    shk_map_find(left_out, base->facts->name, &unused))
 			continue;
 		struct bin bin = make_bin(&packer, view->nodes[i]);
 

@@ -25,8 +25,10 @@ struct cli_consolidation {
 	size_t n_freed;
 };
 
-/* pods are those from which the view was built. The result lives in arena. */
+/* pods are those from which the view was built. The nodes named in left_out are neither emptied nor
+ * filled, nor counted. The result lives in arena. */
 struct cli_consolidation cli_consolidate(const struct shk_view *view, const struct shk_pod *pods,
-					 size_t n_pods, struct shk_arena *arena);
+					 size_t n_pods, const struct shk_map *left_out,
+					 struct shk_arena *arena);
 
 #endif

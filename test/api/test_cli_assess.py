@@ -88,7 +88,56 @@ def test_dra_sharing_is_reported_by_device():
     ([shapes.node("bare", {N + "gpu": 4}, {})], "undetected"),
 ])
 def test_incomplete_input_gets_a_warning(items, words):
-    assert words in " ".join(assess(shapes.cards("n"), *items)["warnings"])
+    report = assess(shapes.cards("n"), *items)
+    assert words in " ".join(report["warnings"])
+    assert report["complete"] == (words in ("no pods", "one namespace"))
+
+
+def with_env(pod, value):
+    pod["spec"]["containers"][0]["env"] = [{"name": "NVIDIA_VISIBLE_DEVICES", "value": value}]
+    return pod
+
+
+def with_labels(pod, labels):
+    pod["metadata"]["labels"] = labels
+    return pod
+
+
+UNASSESSED = {
+    **{f"annotation {key}": running("n0", "b", count=count, annotations={key: value}) for key, value, count in [
+        ("gpu-fraction", "0.5", 0), ("gpu-memory", "2000", 0), ("hami.io/vgpu-devices-allocated", "GPU-1,NVIDIA,9,0:;", 1),
+        ("ALIYUN_COM_GPU_MEM_IDX", "0", 0), ("example.com/gpus", "0.25", 0)]},
+    **{f"resource {name}": running("n0", "b", count=0, requests={name: 1}) for name in [
+        "volcano.sh/vgpu-number", N + "gpumem", "aliyun.com/gpu-mem", "tencent.com/vcuda-core", "amd.com/gpu", N + "A100"]},
+    "label runai-gpu-group": with_labels(running("n0", "b"), {"runai-gpu-group": "g"}),
+    "env NVIDIA_VISIBLE_DEVICES": with_env(running("n0", "b", count=0), "all"),
+    "ResourceClaim": running("n0", "b", count=0, resourceClaims=[{"name": "gpu", "resourceClaimName": "absent"}]),
+}
+
+
+@pytest.mark.parametrize("via", UNASSESSED)
+def test_a_pod_that_cannot_be_judged_gets_no_all_clear(via):
+    items = [shapes.cards("n0"), shapes.cards("n1"), running("n0"), running("n1", count=2), UNASSESSED[via]]
+    report = assess(*items)
+    assert [(row["node"], row["via"], row["namespaces"]) for row in report["unassessed"]] == [("n0", via, ["b"])]
+    assert (report["complete"], report["packing"]) == (False, {"nodesInUse": 1, "nodesIdle": 0, "freed": []})
+    table = ctl("assess", "-f", "-", stdin=yaml.safe_dump({"kind": "List", "items": items}))
+    assert "none found" not in table.out and via in table.out and "warning: cannot judge" in table.err
+
+
+def test_ordinary_pods_are_judged():
+    fraction = running("n", "b", count=0, annotations={"gpu-fraction": "0.5"})
+    items = [
+        shapes.cards("n"), shapes.node("cpu", {}, {}), fraction | {"status": {"phase": "Succeeded"}},
+        running("n", requests={N + "hostdev": 1, "rdma/gpu_rdma": 1, "vpc.amazonaws.com/efa": 1, "amd.com/gpu": 0}),
+        running("n", annotations={"example.com/gpus": "1", "container.apparmor.security.beta.kubernetes.io/gpu-mem": "x"}),
+        running("n", count=0, annotations={"example.com/gpu-owner": "mia"}), with_env(running("n"), "all"),
+        running("n", annotations={"runai-allocated-gpu-memory": "81920"}),
+        running("n", count=0, annotations={"runai-allocated-gpus": "0"}),
+        with_env(running("n", count=0), "void"), with_env(running("cpu", count=0), "all"),
+        with_env(running("n", "gpu-operator", count=0), "all"), owned(with_env(running("n", count=0), "all"), "DaemonSet")]
+    result = ctl("assess", "-f", "-", stdin=as_kubectl_prints(items))
+    assert (result.out.count("none found"), result.err) == (2, "")
 
 
 def test_applied_trust_domains_resolve_findings():
