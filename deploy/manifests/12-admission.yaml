@@ -110,6 +110,18 @@ spec:
       variables.pod.metadata.?generation.orValue(1) > (variables.earlierGrace < 0 ? 1 : 2) ||
       variables.containers.exists(c, has(c.livenessProbe) || has(c.startupProbe) ||
       has(c.restartPolicy) || c.?lifecycle.?postStart.hasValue())
+  # kubelet stops nothing in a pod while it waits for a postStart hook or pulls the next image.
+  - name: hooks
+    expression: "variables.containers.filter(c, c.?lifecycle.?postStart.hasValue()).map(c, c.name)"
+  - name: running
+    expression: >-
+      (variables.pod.?status.?containerStatuses.orValue([]) +
+      variables.pod.?status.?initContainerStatuses.orValue([]))
+      .filter(s, s.?state.?running.hasValue()).map(s, s.name)
+  - name: isStarting
+    expression: >-
+      !sets.contains(variables.running, variables.hooks) ||
+      (variables.pod.?status.?phase.orValue('') == 'Pending' && size(variables.pod.spec.containers) > 1)
   - name: annotations
     expression: "variables.pod.metadata.?annotations.orValue({})"
   - name: annotationsBefore
@@ -149,7 +161,8 @@ spec:
       ask a cluster administrator
   - expression: >-
       !variables.deletesLivePod || variables.newGrace != 0 || variables.earlierGrace == 0 ||
-      variables.longestGrace <= 30 || !variables.stopsUnseen || variables.mayDeleteAnyPod
+      !(variables.isStarting || (variables.longestGrace > 30 && variables.stopsUnseen)) ||
+      variables.mayDeleteAnyPod
     message: >-
       this GPU pod could keep running for more than 30 seconds after a force deletion: delete it with
       --grace-period=1
@@ -159,9 +172,11 @@ spec:
     message: "an eviction may not set a grace period below 30 seconds: leave it out, or delete the pod"
   # Every deletion of such a pod is a force deletion, also its controller's.
   - expression: >-
-      !variables.isNewPod || variables.podGrace != 0 || variables.longestGrace <= 30 ||
-      !variables.mayHoldGPUs
-    message: "a GPU pod with terminationGracePeriodSeconds: 0 may not give a probe more than 30 seconds"
+      !variables.isNewPod || variables.podGrace != 0 || !variables.mayHoldGPUs ||
+      (variables.longestGrace <= 30 && size(variables.hooks) == 0)
+    message: >-
+      a GPU pod with a postStart hook, or a probe's grace period above 30 seconds, needs
+      terminationGracePeriodSeconds of at least 1
   - expression: >-
       !variables.isNewPod || size(variables.names) <= 32 ||
       (size(variables.names) <= 500 && size(variables.names

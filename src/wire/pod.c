@@ -525,11 +525,13 @@ static void fill_stops(const struct pod_draft *draft, struct shk_pod *pod)
 	const struct object_meta *meta = &draft->meta;
 	const struct spec_draft *spec = &draft->spec;
 	bool was_edited = meta->generation > (meta->deleting ? 2 : 1);
+	/* One container runs while kubelet pulls the next one's image, and stops nothing. */
+	bool may_pull = draft->status.phase == SHK_PHASE_PENDING && spec->n_containers > 1;
 
 	pod->grace_s = spec->grace_s;
 	lengthen_grace(pod, meta->grace_s);
 	pod->deletion_grace_s = meta->grace_s;
-	pod->stops_by_deletion = !spec->has_deadline && !was_edited;
+	pod->stops_by_deletion = !spec->has_deadline && !was_edited && !may_pull;
 	fill_container_stops(spec->init_containers, spec->n_init_containers, pod);
 	fill_container_stops(spec->containers, spec->n_containers, pod);
 }

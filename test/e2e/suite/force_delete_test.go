@@ -40,7 +40,7 @@ func TestASingleForceDeletionEndsSoon(t *testing.T) {
 }
 
 func TestTenantsCannotCloseAPoolForLong(t *testing.T) {
-	b := bed.Make(t, bed.Setup{Tenants: strangers(), Nodes: nodes("n", 1, gpu.Whole(16))})
+	b := bed.Make(t, bed.Setup{Tenants: strangers(), Nodes: nodes("n", 1, gpu.Whole(24))})
 	user, one, pods := b.User("red"), limits(gpu.Card, 1), "/api/v1/namespaces/red/pods"
 	probe := object{"exec": object{"command": []string{"true"}}}
 	slowProbe := object{"exec": object{"command": []string{"true"}}, "terminationGracePeriodSeconds": 600}
@@ -71,7 +71,19 @@ func TestTenantsCannotCloseAPoolForLong(t *testing.T) {
 	b.Must(user.Try(patch, edited, "application/strategic-merge-patch+json",
 		object{"spec": object{"containers": []object{{"name": "main", "image": "train:2"}}}}))
 
+	hook := object{"postStart": object{"exec": object{"command": []string{"true"}}}}
+	hooked, started := running(30, object{"containers": with("lifecycle", hook)}), running(30, object{"containers": with("lifecycle", hook)})
+	b.Must(b.Admin.MergeStatus(hooked, object{"status": object{"containerStatuses": []object{
+		{"name": "main", "image": "train:1", "state": object{"waiting": object{"reason": "CrashLoopBackOff"}}}}}}))
+	b.Must(b.Admin.MergeStatus(started, object{"status": object{"containerStatuses": []object{
+		{"name": "main", "image": "train:1", "state": object{"running": object{}}}}}}))
+	two := object{"containers": append(with(), container("second", nil))}
+	pulling := running(30, two)
+	b.Must(b.Admin.MergeStatus(pulling, object{"status": object{"phase": "Pending"}}))
+
 	for _, a := range []attempt{
+		{"a force deletion after a hook", user, remove, started, grace(0), ""},
+		{"a force deletion with two containers", user, remove, running(30, two), grace(0), ""},
 		{"a force deletion", user, remove, running(600, object{}), grace(0), ""},
 		{"a force deletion with a probe and the default grace period", user, remove, running(30, object{"containers": with("livenessProbe", probe)}), grace(0), ""},
 		{"a short deletion with a probe", user, remove, probed, grace(1), ""},
@@ -90,6 +102,9 @@ func TestTenantsCannotCloseAPoolForLong(t *testing.T) {
 		{"a force deletion with a deadline", user, remove, running(600, object{"activeDeadlineSeconds": 900}), grace(0), guard},
 		{"a force deletion with a sidecar", user, remove, running(600, object{"initContainers": []object{container("beside", nil, "restartPolicy", "Always")}}), grace(0), guard},
 		{"a force deletion after a new image", user, remove, edited, grace(0), guard},
+		{"a force deletion during a hook", user, remove, hooked, grace(0), guard},
+		{"a force deletion during a pull", user, remove, pulling, grace(0), guard},
+		{"a hook without a grace period", user, create, pods, podWith(one, object{"terminationGracePeriodSeconds": 0, "containers": with("lifecycle", hook)}), guard},
 		{"a slow probe without a grace period", user, create, pods, podWith(one, object{"terminationGracePeriodSeconds": 0, "containers": with("livenessProbe", slowProbe)}), guard},
 	} {
 		a.try(t)

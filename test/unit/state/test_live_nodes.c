@@ -15,6 +15,7 @@ struct pod {
 	const char *meta;
 	const char *spec;
 	const char *container;
+	const char *phase; /* NULL: Running */
 };
 
 static const char *or_empty(const char *text)
@@ -30,8 +31,9 @@ static void show(struct live *l, enum shk_fact_op op, const struct pod *pod, con
 		       "{\"metadata\":{%s\"name\":\"p\",\"namespace\":\"v\",\"uid\":\"p\"},"
 		       "\"spec\":{%s\"nodeName\":\"n1\",\"terminationGracePeriodSeconds\":600,"
 		       "\"containers\":[{%s\"name\":\"c\",\"resources\":{\"limits\":{\"" GPU
-		       "\":\"1\"}}}]},\"status\":{\"phase\":\"Running\"}}",
-		       or_empty(meta), or_empty(pod->spec), or_empty(pod->container));
+		       "\":\"1\"}}}]},\"status\":{\"phase\":\"%s\"}}",
+		       or_empty(meta), or_empty(pod->spec), or_empty(pod->container),
+		       pod->phase ? pod->phase : "Running");
 	live_raw(l, SHK_KUBE_PODS, op, json);
 	live_deliver(l);
 }
@@ -105,6 +107,7 @@ static void kubelet_may_be_stopping_a_pod_that_nobody_deleted(void **state)
 	    {{.container = "\"lifecycle\":{\"postStart\":{\"exec\":{}}},"}, 630},
 	    {{.spec = "\"activeDeadlineSeconds\":5,"}, 630},
 	    {{.spec = "\"initContainers\":[{\"name\":\"s\",\"restartPolicy\":\"Always\"}],"}, 630},
+	    {{.container = "\"name\":\"first\"},{", .phase = "Pending"}, 630},
 	    {{.meta = DELETED(0) "\"generation\":3,"}, 630},
 	};
 
