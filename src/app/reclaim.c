@@ -112,8 +112,11 @@ static void release_force_deleted(struct round *round)
 	    shk_edition_holdings(round->edition, &round->arena, &n);
 
 	for (size_t i = 0; i < n; i++) {
+		int64_t until_s = shk_edition_until(round->edition, allocs[i]->uid);
+		bool ends_soon = until_s > 0 && until_s - round->env->moment->now_s <= SOON_S;
+
 		if (!shk_edition_pod(round->edition, allocs[i]->uid) &&
-		    (allocs[i]->grace_s <= SOON_S ||
+		    (ends_soon || allocs[i]->grace_s <= SOON_S ||
 		     shk_reclaims_evicts(round->env->reclaims, allocs[i]->uid)))
 			shk_draft_release(&round->draft, allocs[i]);
 	}

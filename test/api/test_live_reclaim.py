@@ -82,3 +82,12 @@ def test_disruption_budgets_are_kept(world, allowed, victim):
     plan, = in_state(daemon, "carriedOut")
     assert [one["name"] for one in plan["victims"]] == [victim]
     eventually(lambda: [pod["metadata"]["name"] for pod in lent if not world.now(pod)] == [victim], "it is gone")
+
+
+def test_nobody_is_evicted_while_a_force_deleted_pod_frees_enough(world):
+    daemon = world.start(documents=DOCUMENTS, args=EVICT)
+    lent = fill(world, daemon, terminationGracePeriodSeconds=600)
+    world.api.delete_pod("lent-0", "nlp", grace=0)
+    owed = world.pod("owed", {GPU: 4})
+    daemon.wait_state(lent[0], "", timeout=120)
+    assert daemon.passes(owed, NODES) and not world.api.journal.all("POST", "/eviction")
