@@ -1,5 +1,5 @@
 title: A start that should have failed is noticed
-planted: expected exit status 78
+planted: exit status 65, expected 78
 documents:
   - {kind: Tenant, name: alpha, namespaces: [train]}
   - {kind: Tenant, name: beta, namespaces: [train]}
