@@ -1,6 +1,5 @@
 """What the page says of itself: that it waits, that it is cut off, and who may see it."""
 import re
-import urllib.parse
 
 import pytest
 from playwright.sync_api import expect
@@ -8,6 +7,7 @@ from playwright.sync_api import expect
 import browser as browsers
 import clusters
 import harness
+import ports
 import shapes
 from shapes import N
 
@@ -15,19 +15,19 @@ from shapes import N
 @pytest.fixture
 def serve(tmp_path):
     """A daemon with a node of that name; the next one takes the place of the last."""
-    made = []
+    made, reservation = [], ports.reserve()
 
     def start(node):
-        port = urllib.parse.urlsplit(made[-1].admin.url).port if made else 0
         directory = tmp_path / node
         directory.mkdir()
         made.append(harness.Daemon(directory, [shapes.cards(node), shapes.namespace("vision-train")], args=[
-            "--admin-listen", f"127.0.0.1:{port}"]).start())
+            "--admin-listen", f"127.0.0.1:{reservation.getsockname()[1]}"]).start())
         return made[-1]
 
     yield start
     for one in made:
         one.stop()
+    reservation.close()
 
 
 @pytest.fixture

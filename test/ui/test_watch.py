@@ -2,6 +2,7 @@
 import pytest
 
 import browser as browsers
+from live import eventually
 
 FAULTS = {
     "style": ("<p style='color: red'>", "CSP: style-src-attr"),
@@ -25,6 +26,8 @@ def test_faults_are_noticed(browser, empty, tmp_path, monkeypatch, fault):
     monkeypatch.setenv("SHIKIRI_UI", str(tmp_path))
     window = browsers.Window(browser)
     window.show(empty.admin.url, "now")
+    if words:  # the window receives its events only during calls to the browser
+        eventually(lambda: window.page.evaluate("true") and any(words in found for found in window.faults), words)
     faults = window.leave()
     window.context.close()
     assert any(words in found for found in faults) if words else not faults, faults
