@@ -318,7 +318,7 @@ run_suite() {
 			SHIKIRI_E2E_KUBERNETES="${1#e2e-}" test/e2e/run.sh
 		;;
 	nodes) run_with release nodes 5400 test/nodes/run.sh ;;
-	linters) run_counted linters 3600 python3 "${PYTEST[@]}" test/lint/test_linters.py ;;
+	linters) run_counted linters 3600 python3 "${PYTEST[@]}" test/lint ;;
 	cppcheck | clang-tidy)
 		build clang version.h || return 0
 		run_counted "$1" 7200 python3 "test/lint/run_${1/-/_}.py" build-clang

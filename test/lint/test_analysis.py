@@ -1,0 +1,23 @@
+"""The cache of static analysis never hides a finding."""
+import analysis
+
+
+def test_only_a_pass_with_the_same_inputs_is_reused(tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr(analysis, "CACHE", tmp_path / "cache")
+    (tmp_path / "a.c").write_text('#include "a.h"\nint f(void) { int a[2] = {0, 1}; return a[INDEX + OFFSET]; }\n')
+    settings = tmp_path / "settings"
+
+    def analyse(index=0, offset=0, setting=""):
+        """Whether it passed, and whether the cache said so."""
+        (tmp_path / "a.h").write_text(f"#define INDEX {index}\n")
+        settings.write_text(setting)
+        analysis.digest.cache_clear()
+        command = {"directory": str(tmp_path), "file": str(tmp_path / "a.c"),
+                   "command": f"ccache cc -DOFFSET={offset} -MD -MQ a.o -MF a.o.d -o a.o -c a.c"}
+        status = analysis.run("cppcheck", [settings], [command],
+                              lambda database, _: [f"--project={database}", "--error-exitcode=1"])
+        return status == 0, "1 of them unchanged" in capsys.readouterr().out
+
+    assert [analyse(), analyse()] == [(True, False), (True, True)]
+    assert [analyse(index=2), analyse(index=2), analyse(offset=2)] == [(False, False)] * 3
+    assert analyse(setting="other") == (True, False)
