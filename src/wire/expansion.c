@@ -242,7 +242,7 @@ static void warn_of_autoscaler(struct expansion *x, const char *min_path)
 enum shk_status expansion_add_claim(const struct spot *spot, const json_t *value, bool is_template,
 				    struct expansion *x)
 {
-	struct shk_resource_claim claim;
+	struct shk_resource_claim claim = {.name = NULL};
 
 	if ((is_template ? claim_template_read : claim_read)(spot, value, &claim))
 		return spot->err->status;

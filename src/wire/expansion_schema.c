@@ -101,18 +101,18 @@ static void index_field_types(struct expansion *x)
 }
 
 static const struct field_type *find_field_type(struct expansion *x, const char *parent,
-						const char *name)
+						const char *key)
 {
 	char qualified[128];
 	uint32_t i;
 
-	if (strcmp(parent, "selector") == 0 && !shk_str_starts(name, "match"))
+	if (strcmp(parent, "selector") == 0 && !shk_str_starts(key, "match"))
 		return NULL; /* a label in a ReplicationController's selector */
 	if (x->field_types.n == 0)
 		index_field_types(x);
-	if ((snprintf(qualified, sizeof qualified, "%s.%s", parent, name) < (int)sizeof qualified &&
+	if ((snprintf(qualified, sizeof qualified, "%s.%s", parent, key) < (int)sizeof qualified &&
 	     shk_map_find(&x->field_types, qualified, &i)) ||
-	    shk_map_find(&x->field_types, name, &i))
+	    shk_map_find(&x->field_types, key, &i))
 		return &field_types[i];
 	return NULL;
 }
@@ -152,35 +152,54 @@ static const char *check_item(const char *list, const json_t *item)
 
 /* --- types ----------------------------------------------------------------------------------- */
 
-static const char *check_type(enum value_type type, const json_t *value)
+static bool is_integer(const json_t *value)
 {
 	int64_t amount;
-	bool is_integer =
-	    json_is_integer(value) || (json_is_real(value) && amount_read(value, &amount));
 
+	return json_is_integer(value) || (json_is_real(value) && amount_read(value, &amount));
+}
+
+static const char *check_string(const json_t *value)
+{
+	if (json_is_number(value) || json_is_boolean(value))
+		return "must be a string; put the value in quotes";
+	return json_is_string(value) ? NULL : "must be a string";
+}
+
+/* The string is a percentage or the name of a port. */
+static const char *check_int_or_string(const json_t *value)
+{
+	const char *text = json_string_value(value);
+
+	if (text && *text && text[strspn(text, "0123456789")] == '\0')
+		return "is a number, so it may not have quotes";
+	return text || is_integer(value) ? NULL : "must be a whole number or a string";
+}
+
+static const char *unless(bool is_valid, const char *problem)
+{
+	return is_valid ? NULL : problem;
+}
+
+static const char *check_type(enum value_type type, const json_t *value)
+{
 	switch (type) {
 	case TYPE_QUANTITY:
-		return json_is_number(value) || json_is_string(value) ? NULL : "must be a quantity";
+		return unless(json_is_number(value) || json_is_string(value), "must be a quantity");
 	case TYPE_STRING:
-		if (json_is_number(value) || json_is_boolean(value))
-			return "must be a string; put the value in quotes";
-		return json_is_string(value) ? NULL : "must be a string";
+		return check_string(value);
 	case TYPE_INTEGER:
-		return is_integer ? NULL : "must be a whole number, without quotes";
+		return unless(is_integer(value), "must be a whole number, without quotes");
 	case TYPE_BOOLEAN:
-		return json_is_boolean(value) ? NULL : "must be true or false, without quotes";
-	case TYPE_INT_OR_STRING: /* the string is a percentage or the name of a port */
-		if (json_string_length(value) > 0 &&
-		    strspn(json_string_value(value), "0123456789") == json_string_length(value))
-			return "is a number, so it may not have quotes";
-		return is_integer || json_is_string(value) ? NULL
-							   : "must be a whole number or a string";
+		return unless(json_is_boolean(value), "must be true or false, without quotes");
+	case TYPE_INT_OR_STRING:
+		return check_int_or_string(value);
 	case TYPE_OBJECT:
-		return json_is_object(value) ? NULL : "must be an object";
+		return unless(json_is_object(value), "must be an object");
 	case TYPE_REMOVED:
-		return "no longer exists in Kubernetes";
+		break;
 	}
-	return NULL;
+	return "no longer exists in Kubernetes";
 }
 
 static const char *describe(const struct expansion *x, const struct spot *spot, const char *problem)

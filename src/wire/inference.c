@@ -135,8 +135,8 @@ static enum found visit_resources(struct inference *in, struct scope *scope)
 	return found;
 }
 
-static enum found visit_machine(struct inference *in, struct scope *scope, const json_t *machine,
-				const struct spot *spot)
+static enum found visit_machine(struct inference *in, const struct scope *scope,
+				const json_t *machine, const struct spot *spot)
 {
 	const char *type = member_text(machine, "instanceType");
 	const struct shk_cloud_gpus *gpus = shk_cloud_instance_type(type);
@@ -232,8 +232,8 @@ static enum found visit_member(struct inference *in, const struct scope *scope, 
 }
 
 /* In the order of the keys, which does not depend on how the object was serialized. */
-static enum found visit_members(struct inference *in, struct scope *scope, const json_t *machine,
-				const struct spot *machine_spot)
+static enum found visit_members(struct inference *in, const struct scope *scope,
+				const json_t *machine, const struct spot *machine_spot)
 {
 	static const char *const used[] = {"count", NULL};
 	const char *const *keys;

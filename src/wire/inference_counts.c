@@ -178,7 +178,7 @@ static const char *normalize(const char *key, char out[KEY_SIZE])
 {
 	size_t n = 0;
 
-	for (size_t i = 0; key[i] && i < KEY_SIZE - 1; i++) {
+	for (size_t i = 0; i < KEY_SIZE - 1 && key[i]; i++) {
 		if (key[i] != '_' && key[i] != '-')
 			out[n++] = key[i];
 	}
