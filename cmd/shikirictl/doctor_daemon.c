@@ -253,6 +253,32 @@ static void check_unhealthy(struct doctor *doctor)
 	find_nodes(doctor, "shikiri_gpu_unhealthy", "cordoned");
 }
 
+static void check_shared_gpus(struct doctor *doctor)
+{
+	find_nodes(doctor, "shikiri_gpu_shared_across_domains", "device");
+}
+
+static void check_unallocated_gpus(struct doctor *doctor)
+{
+	find_nodes(doctor, "shikiri_gpu_active_without_pod", "device");
+}
+
+static void check_missing_gpus(struct doctor *doctor)
+{
+	const struct shk_sample *sample;
+	size_t at = 0;
+
+	while (doctor->facts.metrics &&
+	       (sample = shk_scrape_next(doctor->facts.metrics, "shikiri_gpus_missing", &at)) !=
+		   NULL) {
+		struct shk_sv node = shk_sample_label(sample, "node");
+
+		if (node.data)
+			doctor_find(doctor, "%.*s: dcgm-exporter does not list %.0f of its GPUs",
+				    (int)node.len, node.data, sample->value);
+	}
+}
+
 static void check_failing_exporters(struct doctor *doctor)
 {
 	find_nodes(doctor, "shikiri_dcgm_exporter_failing", "error");
@@ -391,6 +417,14 @@ const struct doctor_rule doctor_daemon_rules[] = {
      "compaction"},
     {"GpuUnhealthy", DOCTOR_WARNING, check_unhealthy,
      "read the evidence in `" CLI_NAME " describe node`; repair, then reboot or uncordon"},
+    {"GpuMissing", DOCTOR_WARNING, check_missing_gpus,
+     "run nvidia-smi on the node; if a GPU is gone, cordon and reboot it"},
+    {"GpuSharedAcrossDomains", DOCTOR_ERROR, check_shared_gpus,
+     "isolation is broken: cordon the node, and evict a pod that the shikirid log names for the "
+     "device"},
+    {"GpuActiveWithoutPod", DOCTOR_WARNING, check_unallocated_gpus,
+     "a process uses a device that no pod holds: cordon the node, and find it there with "
+     "nvidia-smi"},
     {"ExporterFailing", DOCTOR_WARNING, check_failing_exporters,
      "check dcgm-exporter on these nodes, and that NetworkPolicies let shikirid reach it"},
     {"ExporterMissing", DOCTOR_NOTE, check_missing_exporters,

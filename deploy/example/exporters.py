@@ -32,7 +32,7 @@ def load(name: str) -> tuple[float, float]:
 
 
 def page(node: str) -> str:
-    text = HEADER + 'DCGM_FI_DEV_GPU_TEMP{gpu="0",UUID="GPU-simulated-0"} 55\n'
+    text = HEADER + "".join(f'DCGM_FI_DEV_GPU_TEMP{{gpu="{i}",UUID="GPU-simulated-{i}"}} 55\n' for i in range(8))
     gpus = slices = 0
     for pod in allocations:
         if pod["node"] != node or pod["isolation"] in ("shared", "mps"):

@@ -81,6 +81,41 @@ static bool warn_idle(void *context, const struct shk_alloc *alloc, const struct
 	return is_sent;
 }
 
+/* Tenants may be able to read events, so only the log names pods. */
+static void announce(const struct shk_service *service, const struct shk_node_facts *node,
+		     const struct shk_anomaly *anomaly)
+{
+	static const struct {
+		const char *reason;
+		const char *text;
+	} kinds[SHK_ANOMALY_KIND_COUNT] = {
+	    [SHK_ANOMALY_SHARED] = {"GPUSharedAcrossDomains",
+				    "pods of different trust domains share a GPU or MIG slice"},
+	    [SHK_ANOMALY_UNALLOCATED] = {"GPUActiveWithoutPod",
+					 "a GPU or MIG slice is active, but no pod holds it"},
+	    [SHK_ANOMALY_MISSING] = {"GPUMissing",
+				     "dcgm-exporter lists fewer GPUs than the node has"},
+	};
+	struct shk_kube_request event = {.is_about_node = true,
+					 .namespace_ = "default",
+					 .name = node->name,
+					 .uid = node->uid,
+					 .reason = kinds[anomaly->kind].reason,
+					 .warning = true};
+	const char *device = *anomaly->device ? anomaly->device : NULL;
+	struct shk_buf text = {0};
+
+	shk_log(SHK_LOG_WARN, kinds[anomaly->kind].text, "node", node->name, "device", device,
+		"pods", anomaly->pods, NULL);
+	shk_buf_printf(&text, "%s%s%s", kinds[anomaly->kind].text, device ? ": " : "",
+		       anomaly->device);
+	event.message = text.data;
+	if (service->feed)
+		(void)shk_feed_event(service->feed,
+				     &event); /* the metric and the log say the same */
+	shk_buf_fini(&text);
+}
+
 static void take_scrape(void *context, const char *node, const struct shk_dcgm *reading,
 			const char *error)
 {
@@ -106,6 +141,11 @@ static void take_scrape(void *context, const char *node, const struct shk_dcgm *
 		if (reading && sample->error && !(before && before->error))
 			shk_log(SHK_LOG_WARN, "cannot scrape dcgm-exporter", "node", node, "error",
 				sample->error, NULL);
+		for (size_t i = 0; i < sample->anomalies.n && !sample->error; i++) {
+			if (sample->anomalies.items[i].told_ms == input.now_ms)
+				announce(monitor->service, input.node->base->facts,
+					 &sample->anomalies.items[i]);
+		}
 		shk_lock(&monitor->lock);
 		shk_index_put(&monitor->samples, sample->node, &sample->head);
 		shk_unlock(&monitor->lock);

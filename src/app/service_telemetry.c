@@ -114,6 +114,32 @@ static void write_exporters(const struct shk_view *view, const struct shk_index 
 	shk_metric_sample(out, exporters, "state=\"missing\"", missing);
 }
 
+static void write_anomalies(const struct shk_view *view, const struct shk_index *samples,
+			    enum shk_anomaly_kind kind, const char *name, const char *help,
+			    struct shk_buf *out)
+{
+	struct shk_buf labels = {0};
+
+	shk_metric_head(out, name, "gauge", help);
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_node_sample *sample =
+		    shk_samples_node(samples, view->nodes[i]->base->facts->name);
+
+		for (size_t k = 0; sample && k < sample->anomalies.n; k++) {
+			const struct shk_anomaly *anomaly = &sample->anomalies.items[k];
+
+			if (anomaly->kind != kind || !anomaly->told_ms)
+				continue;
+			shk_buf_clear(&labels);
+			shk_metric_label(&labels, "node", sample->node);
+			if (*anomaly->device)
+				shk_metric_label(&labels, "device", anomaly->device);
+			shk_metric_sample(out, name, labels.data, anomaly->count);
+		}
+	}
+	shk_buf_fini(&labels);
+}
+
 static void write_pods(const struct shk_edition *edition, const struct shk_index *samples,
 		       struct shk_arena *arena, struct shk_buf *out)
 {
@@ -146,6 +172,14 @@ void shk_service_telemetry_metrics(struct shk_service *service, const struct shk
 	shk_monitor_samples(service->monitor, &samples);
 	write_health(edition, out);
 	write_exporters(&edition->view, &samples, out);
+	write_anomalies(&edition->view, &samples, SHK_ANOMALY_SHARED,
+			"shikiri_gpu_shared_across_domains",
+			"1 for each device that pods of different trust domains hold.", out);
+	write_anomalies(&edition->view, &samples, SHK_ANOMALY_UNALLOCATED,
+			"shikiri_gpu_active_without_pod",
+			"1 for each active device that no pod holds.", out);
+	write_anomalies(&edition->view, &samples, SHK_ANOMALY_MISSING, "shikiri_gpus_missing",
+			"GPUs of a node that its dcgm-exporter does not list.", out);
 	if (service->config->pod_metrics)
 		write_pods(edition, &samples, arena, out);
 	shk_index_fini(&samples);

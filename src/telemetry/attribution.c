@@ -33,7 +33,7 @@ static void add_device(struct totals *totals, const struct shk_dcgm_device *devi
 		totals->codec = device->values[SHK_DCGM_CODEC];
 }
 
-static bool holds(const struct shk_alloc *alloc, const struct shk_dcgm_device *device)
+bool shk_attribution_holds(const struct shk_alloc *alloc, const struct shk_dcgm_device *device)
 {
 	if (device->is_partitioned)
 		return false;
@@ -55,7 +55,8 @@ static bool has_other_holder(const struct shk_node *node, const struct shk_alloc
 			     const struct shk_dcgm_device *device)
 {
 	for (size_t i = 0; i < node->n_residents; i++) {
-		if (node->residents[i].alloc != alloc && holds(node->residents[i].alloc, device))
+		if (node->residents[i].alloc != alloc &&
+		    shk_attribution_holds(node->residents[i].alloc, device))
 			return true;
 	}
 	return false;
@@ -112,7 +113,7 @@ struct shk_attribution shk_attribute(const struct shk_dcgm *reading, uint32_t do
 		    node->base->contradiction && pool && pool->capacity > (int64_t)reading->n;
 	}
 	for (size_t i = 0; i < reading->n; i++) {
-		if (!holds(alloc, reading->devices[i]))
+		if (!shk_attribution_holds(alloc, reading->devices[i]))
 			continue;
 		add_device(&totals, reading->devices[i]);
 		is_shared = is_shared || has_other_holder(node, alloc, reading->devices[i]);

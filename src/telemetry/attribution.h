@@ -13,6 +13,8 @@ struct shk_attribution {
 	bool is_quiet; /* every device that the pod may use is below idle.below */
 };
 
+/* Whether the exporter's labels or a ResourceClaim give the device to the pod. */
+bool shk_attribution_holds(const struct shk_alloc *alloc, const struct shk_dcgm_device *device);
 /* doubtful: the GPUs whose values cannot be trusted, a bit each. */
 struct shk_attribution shk_attribute(const struct shk_dcgm *reading, uint32_t doubtful,
 				     const struct shk_node *node, const struct shk_alloc *alloc);

@@ -4,16 +4,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "anomalies.h"
 #include "attribution.h"
 #include "profiler.h"
 #include "shikiri/telemetry/scraper.h"
 
 #define SIMULATED_UUID "GPU-simulated"
-#define DOUBTFUL_MS    INT64_C(120000)  /* four of the exporter's default collection intervals */
-#define FROZEN_MS      INT64_C(600000)  /* no powered GPU's energy counter stands still so long */
-#define SETTLED_MS     INT64_C(600000)  /* a fault that is unreported this long is gone */
-#define LATE_MS        INT64_C(5000)    /* by which a scrape may start late */
-#define WARN_AGAIN_MS  INT64_C(3600000) /* the API server keeps events for an hour */
+#define DOUBTFUL_MS    INT64_C(120000) /* four of the exporter's default collection intervals */
+#define FROZEN_MS      INT64_C(600000) /* no powered GPU's energy counter stands still so long */
+#define SETTLED_MS     INT64_C(600000) /* a fault that is unreported this long is gone */
+#define LATE_MS        INT64_C(5000)   /* by which a scrape may start late */
+#define OUTAGE_MS      INT64_C(300000) /* failed scrapes do not interrupt a count for this long */
 
 static int compare_uid(const void *uid, const void *pod)
 {
@@ -179,7 +180,7 @@ static void track_idle(const struct interval *interval)
 	if (!after->warned_ms && input->warn(input->context, interval->alloc, band))
 		after->warned_ms = input->now_ms;
 	else if (after->warned_ms &&
-		 (input->now_ms - after->warned_ms) % WARN_AGAIN_MS < interval->ms)
+		 (input->now_ms - after->warned_ms) % SHK_WARN_AGAIN_MS < interval->ms)
 		(void)input->warn(input->context, interval->alloc, band); /* only a reminder */
 }
 
@@ -273,6 +274,12 @@ static void detect_freeze(const struct shk_dcgm *reading, struct shk_node_sample
 		sample->error = "the exporter's values are frozen";
 }
 
+/* Whether the exporter answered recently enough for what it showed then to continue now. */
+static bool continues(const struct shk_node_sample *before, const struct shk_sample_input *input)
+{
+	return before && input->now_ms - before->answered_ms <= OUTAGE_MS + 2 * input->interval_ms;
+}
+
 static void free_sample(struct shk_object *object)
 {
 	shk_arena_fini(&((struct shk_node_sample *)object)->arena);
@@ -291,10 +298,14 @@ struct shk_node_sample *shk_node_sample_new(const struct shk_node_sample *before
 	sample->at_ms = input->now_ms;
 	sample->expires_ms = input->now_ms + input->interval_ms +
 			     shk_scrape_timeout_ms(input->interval_ms) + LATE_MS;
-	if (before && shk_str_equals(before->boot_id, sample->boot_id))
+	if (before && !shk_str_equals(before->boot_id, sample->boot_id))
+		before = NULL;
+	if (before)
 		memcpy(sample->gpus, before->gpus, sizeof sample->gpus);
 	if (!sample->error)
 		detect_freeze(input->reading, sample);
+	sample->answered_ms = sample->error && before ? before->answered_ms : input->now_ms;
+	shk_anomalies_track(input, continues(before, input) ? before : NULL, sample);
 	if (sample->error)
 		return sample;
 	if (!is_current(before, input->now_ms))

@@ -170,6 +170,45 @@ tests:
 
 - interval: 1m
   input_series:
+  - {series: 'shikiri_gpus_missing{node="gpu-01"}', values: '0x19 1x20'}
+  alert_rule_test:
+  - {alertname: ShikiriGPUMissing, eval_time: 24m, exp_alerts: []}
+  - alertname: ShikiriGPUMissing
+    eval_time: 25m
+    exp_alerts:
+    - exp_labels: {severity: warning, node: gpu-01}
+      exp_annotations:
+        summary: A node has lost a GPU
+        description: dcgm-exporter does not list 1 of the GPUs of gpu-01.
+
+- interval: 1m
+  input_series:
+  - {series: 'shikiri_gpu_shared_across_domains{node="gpu-01", device="GPU-0"}', values: '0x19 1x20'}
+  alert_rule_test:
+  - {alertname: ShikiriGPUSharedAcrossDomains, eval_time: 20m, exp_alerts: []}
+  - alertname: ShikiriGPUSharedAcrossDomains
+    eval_time: 21m
+    exp_alerts:
+    - exp_labels: {severity: critical, node: gpu-01, device: GPU-0}
+      exp_annotations:
+        summary: Two trust domains share a GPU
+        description: Pods of different trust domains hold GPU-0 on gpu-01.
+
+- interval: 1m
+  input_series:
+  - {series: 'shikiri_gpu_active_without_pod{node="gpu-01", device="GPU-0"}', values: '0x19 1x20'}
+  alert_rule_test:
+  - {alertname: ShikiriGPUActiveWithoutPod, eval_time: 21m, exp_alerts: []}
+  - alertname: ShikiriGPUActiveWithoutPod
+    eval_time: 22m
+    exp_alerts:
+    - exp_labels: {severity: warning, node: gpu-01, device: GPU-0}
+      exp_annotations:
+        summary: A GPU is active, but no pod holds it
+        description: An unknown process uses GPU-0 on gpu-01.
+
+- interval: 1m
+  input_series:
   - {series: 'shikiri_gpu_cordons_withheld', values: '0x19 1x20'}
   alert_rule_test:
   - {alertname: ShikiriCordonLimitReached, eval_time: 21m, exp_alerts: []}

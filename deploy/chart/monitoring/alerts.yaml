@@ -88,6 +88,27 @@ groups:
     annotations:
       summary: A node has an unhealthy GPU
       description: Run shikirictl describe node {{ $labels.node }} for the evidence.
+  - alert: ShikiriGPUMissing
+    expr: max by (node) (shikiri_gpus_missing) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: A node has lost a GPU
+      description: dcgm-exporter does not list {{ $value }} of the GPUs of {{ $labels.node }}.
+  - alert: ShikiriGPUSharedAcrossDomains
+    expr: max by (node, device) (shikiri_gpu_shared_across_domains) > 0
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: Two trust domains share a GPU
+      description: Pods of different trust domains hold {{ $labels.device }} on {{ $labels.node }}.
+  - alert: ShikiriGPUActiveWithoutPod
+    expr: max by (node, device) (shikiri_gpu_active_without_pod) > 0
+    for: 2m
+    labels: {severity: warning}
+    annotations:
+      summary: A GPU is active, but no pod holds it
+      description: An unknown process uses {{ $labels.device }} on {{ $labels.node }}.
   - alert: ShikiriCordonLimitReached
     expr: shikiri_gpu_cordons_withheld > 0
     for: 2m

@@ -10,6 +10,8 @@
 #include "shikiri/mirror/edition.h"
 #include "shikiri/wire/dcgm.h"
 
+#define SHK_WARN_AGAIN_MS INT64_C(3600000) /* the API server keeps events for an hour */
+
 struct shk_pod_sample {
 	const char *uid;
 	double activity; /* these three may be SHK_UNKNOWN */
@@ -30,6 +32,34 @@ struct shk_gpu_history {
 	int64_t meter_since_ms;
 };
 
+struct shk_device_history {
+	int64_t gpu;
+	int64_t instance;
+	int64_t held_until_ms; /* until then, its activity may be a pod's */
+};
+
+enum shk_anomaly_kind {
+	SHK_ANOMALY_SHARED,      /* pods of two trust domains hold one device */
+	SHK_ANOMALY_UNALLOCATED, /* a device works, and no pod holds it */
+	SHK_ANOMALY_MISSING,     /* the exporter lists fewer GPUs than the node has */
+	SHK_ANOMALY_KIND_COUNT,
+};
+
+struct shk_anomaly {
+	enum shk_anomaly_kind kind;
+	const char *device; /* "UUID" or "UUID/MIG instance ID"; "" for the node */
+	const char *pods;   /* two that share the device, or NULL. Not for tenants to see */
+	int64_t count;      /* of missing GPUs; otherwise 1 */
+	int64_t n_scrapes;  /* in a row that showed it */
+	int64_t told_ms;    /* when it was confirmed, or last due as a reminder; 0: unconfirmed */
+};
+
+struct shk_anomalies {
+	struct shk_anomaly *items;
+	size_t n;
+	size_t cap;
+};
+
 struct shk_node_sample {
 	struct shk_object head;
 	struct shk_arena arena;
@@ -37,7 +67,11 @@ struct shk_node_sample {
 	const char *boot_id;
 	int64_t at_ms;
 	int64_t expires_ms;
+	int64_t answered_ms; /* the last scrape without an error */
 	struct shk_gpu_history gpus[SHK_DCGM_GPUS_MAX];
+	struct shk_device_history *devices;
+	size_t n_devices;
+	struct shk_anomalies anomalies;
 	const char *error;           /* if set, the fields below are empty */
 	uint32_t doubtful;           /* a bit for each GPU whose values are frozen or stuck */
 	struct shk_pod_sample *pods; /* sorted by uid */

@@ -218,6 +218,106 @@ static void a_stuck_profiler_makes_slices_unknown(void **state)
 	}
 }
 
+/* The confirmed anomalies of a kind, as "device=count ". */
+static const char *anomalies(struct rig *rig, enum shk_anomaly_kind kind, int minutes,
+			     const char *text)
+{
+	const char *found = "";
+
+	scrape(rig, minutes, text);
+	const struct shk_anomalies *all =
+	    &shk_samples_node(&rig->env.idle.samples, "n1")->anomalies;
+
+	for (size_t i = 0; i < all->n; i++) {
+		if (all->items[i].kind == kind && all->items[i].told_ms)
+			found = shk_arena_printf(&rig->arena, "%s%s=%d ", found,
+						 all->items[i].device, (int)all->items[i].count);
+	}
+	return found;
+}
+
+static void add_pod(struct rig *rig, const char *phase)
+{
+	fixture_stop(&rig->f);
+	fixture_pod(&rig->f, "v", "other", "u4", GPU, 1, "\"nodeName\":\"n1\"", phase);
+	fixture_boot(&rig->f);
+}
+
+#define BUSY(gpu, labels) ON(gpu, labels, "DEV_GPU_UTIL", 90)
+#define TRAIN             ",namespace=\"a\",pod=\"train\""
+#define OTHER             ",namespace=\"v\",pod=\"other\""
+
+static void two_trust_domains_on_a_gpu_are_reported(void **state)
+{
+	static const char shared[] = BUSY(0, LAB) BUSY(0, OTHER);
+	struct rig *rig = *state;
+
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_SHARED, 9, shared), "");
+	add_pod(rig, "Running");
+	assert_string_equal(
+	    anomalies(rig, SHK_ANOMALY_SHARED, 9, BUSY(0, LAB) BUSY(0, TRAIN) BUSY(1, OTHER)), "");
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_SHARED, 2, shared), "");
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_SHARED, 1, NULL), "");
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_SHARED, 1, shared), "GPU-0=1 ");
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_SHARED, 3, NULL), "GPU-0=1 ");
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_SHARED, 9, NULL), "");
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_SHARED, 3, shared), "GPU-0=1 ");
+	scrape(rig, 60, shared);
+	assert_int_equal(shk_samples_node(&rig->env.idle.samples, "n1")->anomalies.items->told_ms,
+			 rig->env.now_ms);
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_SHARED, 1, BUSY(0, LAB)), "");
+}
+
+static void the_label_of_an_ended_pod_raises_no_alarm(void **state)
+{
+	static const char page[] = BUSY(0, LAB) BUSY(0, OTHER) BUSY(1, TRAIN) BUSY(2, OTHER);
+	struct rig *rig = *state;
+
+	add_pod(rig, "Succeeded");
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_SHARED, 9, page), "");
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_UNALLOCATED, 9, page), "");
+}
+
+static void activity_without_a_pod_is_reported_once_it_lasts(void **state)
+{
+	static const struct {
+		const char *page;
+		int minutes;
+		const char *expected;
+	} steps[] = {
+	    {BUSY(0, LAB) BUSY(1, TRAIN) BUSY(2, ""), 4, ""},
+	    {BUSY(0, LAB) BUSY(1, TRAIN) BUSY(2, ""), 1, "GPU-2=1 "},
+	    {BUSY(0, LAB) BUSY(1, TRAIN) ON(2, "", "DEV_GPU_UTIL", 0), 9, ""},
+	    {BUSY(0, "") BUSY(1, "") BUSY(2, ""), 9, ""}, /* no pod labels */
+	    {BUSY(0, LAB) BUSY(1, ""), 9, ""},            /* an unlisted pod */
+	    {BUSY(0, LAB) BUSY(0, "") BUSY(1, TRAIN) BUSY(2, OTHER), 9, ""},
+	    {BUSY(0, LAB) BUSY(1, TRAIN) BUSY(2, ""), 5, ""}, /* it was held just now */
+	    {BUSY(0, LAB) BUSY(1, TRAIN) BUSY(2, ""), 1, "GPU-2=1 "},
+	    {BUSY(0, LAB) BUSY(1, TRAIN) BUSY(2, "") ON(2, "", "DEV_POWER_USAGE", 300), 9,
+	     ""}, /* frozen */
+	    {BUSY(0, LAB) BUSY(1, TRAIN) ON(3, SLICE(7), GR, 0.5) ON(3, SLICE(8), GR, 0), 5,
+	     "GPU-3/7=1 "},
+	};
+	struct rig *rig = *state;
+
+	for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++)
+		assert_string_equal(
+		    anomalies(rig, SHK_ANOMALY_UNALLOCATED, steps[i].minutes, steps[i].page),
+		    steps[i].expected);
+}
+
+static void a_gpu_that_the_exporter_lacks_is_reported(void **state)
+{
+	static const char slices[] = ON(0, SLICE(1), GR, 0) ON(0, SLICE(2), GR, 0);
+	struct rig *rig = *state;
+
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_MISSING, 9, NULL), "");
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_MISSING, 2, slices), "");
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_MISSING, 1, slices), "=1 ");
+	assert_string_equal(anomalies(rig, SHK_ANOMALY_MISSING, 1, QUIET ON(1, SLICE(1), GR, 0)),
+			    "");
+}
+
 static void the_timeout_grows_with_the_interval(void **state)
 {
 	(void)state;
@@ -456,6 +556,10 @@ int main(void)
 	    TEST(a_freeze_is_noticed_before_an_eviction_and_across_failures),
 	    TEST(a_stuck_profiler_makes_slices_unknown),
 	    cmocka_unit_test(the_timeout_grows_with_the_interval),
+	    TEST(two_trust_domains_on_a_gpu_are_reported),
+	    TEST(the_label_of_an_ended_pod_raises_no_alarm),
+	    TEST(activity_without_a_pod_is_reported_once_it_lasts),
+	    TEST(a_gpu_that_the_exporter_lacks_is_reported),
 	    TEST(hours_add_up),
 	    TEST(video_work_counts_for_the_size_but_not_as_active_hours),
 	    TEST(an_idle_pod_goes_first_five_minutes_after_its_warning),
