@@ -235,6 +235,41 @@ static json_t *pod_metadata(const struct instance *in, const json_t *template, c
 	return own ? own : member_at(member_at(x->object.value, "metadata"), key);
 }
 
+/* Labels that controllers add to their pods, and that inter-pod constraints often select. The
+ * object's name stands in for a hash or UID, which no running pod shares either. */
+static const struct {
+	const char *kind;
+	const char *key;
+} controller_labels[] = {
+    {"Deployment", "pod-template-hash"},
+    {"StatefulSet", "controller-revision-hash"},
+    {"DaemonSet", "controller-revision-hash"},
+    {"Job", "job-name"},
+    {"Job", "batch.kubernetes.io/job-name"},
+    {"Job", "controller-uid"},
+    {"Job", "batch.kubernetes.io/controller-uid"},
+    {"CronJob", "job-name"},
+    {"CronJob", "batch.kubernetes.io/job-name"},
+    {"JobSet", "jobset.sigs.k8s.io/jobset-name"},
+    {"LeaderWorkerSet", "leaderworkerset.sigs.k8s.io/name"},
+};
+
+/* A new reference, or NULL. */
+static json_t *pod_labels(const struct instance *in, const json_t *template,
+			  const struct expansion *x)
+{
+	json_t *own = pod_metadata(in, template, "labels", x);
+	json_t *labels = own ? json_copy(own) : json_object();
+
+	for (size_t i = 0; i < sizeof controller_labels / sizeof controller_labels[0]; i++) {
+		if (shk_str_equals(x->object.kind, controller_labels[i].kind))
+			(void)json_object_set_new(
+			    labels, controller_labels[i].key,
+			    json_string(x->object.name)); /* invalid labels stay as they are */
+	}
+	return labels;
+}
+
 static enum shk_status read_template(const struct instance *in, const char *path,
 				     struct shk_pod *pod, struct shk_pod_origin *origin,
 				     struct expansion *x)
@@ -248,14 +283,18 @@ static enum shk_status read_template(const struct instance *in, const char *path
 		x->object.fault = schema_check_members(
 		    x, spot, in->set->is_pod_spec ? "spec" : "template", template);
 
-	json_t *value = json_pack("{s{sO*sO*}sO*}", "metadata", "labels",
-				  pod_metadata(in, template, "labels", x), "annotations",
-				  pod_metadata(in, template, "annotations", x), "spec",
-				  in->set->is_pod_spec ? template : member_at(template, "spec"));
+	json_t *value =
+	    json_pack("{s{so*sO*}sO*}", "metadata", "labels", pod_labels(in, template, x),
+		      "annotations", pod_metadata(in, template, "annotations", x), "spec",
+		      in->set->is_pod_spec ? template : member_at(template, "spec"));
 	enum shk_status status =
 	    value ? read_pod(spot, value, pod, origin, x) : tree_no_memory(spot->err);
 
 	json_decref(value);
+	if (!status && is_custom_group(in->kind->group) && pod->rules &&
+	    pod->rules->affinity.n + pod->rules->anti_affinity.n + pod->rules->spread.n > 0)
+		expansion_warn(x, "its inter-pod constraints are evaluated without the labels that "
+				  "its operator may add to the pods");
 	return status;
 }
 
