@@ -139,6 +139,21 @@ static bool has_own_pods(const struct search *search)
 	       search->plight->decision->identity.tenant;
 }
 
+static void put_terminating_first(const struct shk_plight *plight, struct own_pods *pods)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < pods->n; i++) {
+		const struct shk_alloc *alloc = pods->items[i];
+		const struct shk_pod *pod = shk_pod_index_find(plight->pods, alloc);
+
+		if (pod && pod->deleting) {
+			pods->items[i] = pods->items[n];
+			pods->items[n++] = alloc;
+		}
+	}
+}
+
 /* The likeliest whose end alone would do. */
 static bool find_leaver(struct search *search, enum shk_known known, bool has_others,
 			struct own_pods *ret_leaver)
@@ -151,6 +166,7 @@ static bool find_leaver(struct search *search, enum shk_known known, bool has_ot
 		return false;
 	pods.items = SHK_NEW_ARRAY(search->arena, MOST_PODS, const struct shk_alloc *);
 	collect_all(search, &pods);
+	put_terminating_first(search->plight, &pods);
 	for (size_t i = 0; i < pods.n && i < MOST_WAITS; i++) {
 		*ret_leaver = (struct own_pods){.items = &pods.items[i], .n = 1};
 		if (passes_without(search, ret_leaver, search->plight->candidates,

@@ -47,6 +47,25 @@ def test_replicas_constrain_each_other(make_daemon):
         assert report["pods"][2]["code"] == code and report["caveats"] == []
 
 
+def test_pods_have_the_labels_of_their_controller(make_daemon):
+    old = app(running("old", {}, "a"), "web")
+    old["metadata"]["labels"]["pod-template-hash"] = "abc"
+    daemon = make_daemon([shapes.cards("a"), old], documents())
+    revision = web(2, {GPU: 1}, affinity=required("podAntiAffinity", "web", matchLabelKeys=["pod-template-hash"]))
+    template = web(1, {GPU: 1}, affinity=required("podAntiAffinity", "", labelSelector={"matchLabels": {"job-name": "run"}}))["spec"]["template"]
+    job = {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "run", "namespace": MINE},
+           "spec": {"parallelism": 2, "template": template}}
+    for manifest in (revision, job):
+        assert [pod["verdict"] for pod in plan(daemon, manifest)["pods"]] == ["Fits", "NoFit"]
+
+
+def test_advice_waits_for_a_terminating_pod_first(town):
+    leaving = running("leaving", {GPU: 1}, "a", priority=5)
+    leaving["metadata"]["deletionTimestamp"] = "2099-01-01T00:00:00Z"
+    here = town([shapes.cards("a", 2), leaving, running("bystander", {GPU: 1}, "a")], documents(), [shapes.pod("p", {GPU: 1})])
+    assert "pod/leaving" in here.explain("p")["unblockers"][0]["command"]
+
+
 def test_each_hypothetical_node_is_a_host_of_its_own(make_daemon):
     request = {"manifests": [web(3, {GPU: 1}, **APART)], "hypotheticalNodes": [{"like": "a", "count": 2}]}
     report = plan(make_daemon([shapes.cards("a")], documents()), request)
