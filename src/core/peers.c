@@ -5,7 +5,8 @@
 #include "shikiri/core/resource.h"
 
 #define COMPARISONS_PER_CHECK 16 /* of labels, in the time of one node check */
-#define MOST_OTHERS           8  /* extended resources besides GPUs */
+#define TERMS_PER_CHECK       4
+#define MOST_OTHERS           8 /* extended resources besides GPUs */
 
 /* Matching pods in each domain of a topology. */
 struct counter {
@@ -255,38 +256,57 @@ static bool has_spread_labels(const struct shk_peers *peers, uint32_t node)
 	return true;
 }
 
-static void find_domains(struct shk_peers *peers, const struct shk_pod_term *term,
-			 struct spread *spread)
+/* A node counts only if it has the labels of all constraints. */
+static void include_node(struct shk_peers *peers, uint32_t node)
 {
-	const struct shk_view *view = peers->index->view;
+	if (!has_spread_labels(peers, node))
+		return;
+
+	const struct shk_node_inclusion inclusion =
+	    shk_node_inclusion(peers->pod, peers->index->view->nodes[node]->base->facts);
+
+	for (size_t i = 0; i < peers->rules.spread.n; i++) {
+		const struct shk_pod_term *term = &peers->rules.spread.items[i];
+
+		peers->spread[i].includes[node] =
+		    (inclusion.is_selected || term->ignores_node_affinity) &&
+		    (inclusion.is_tolerated || !term->honors_taints);
+	}
+}
+
+static void count_domains(const struct shk_peers *peers, struct spread *spread)
+{
 	bool *is_found = SHK_NEW_ARRAY(peers->arena, spread->counter.topology.n_domains, bool);
 
-	spread->includes = SHK_NEW_ARRAY(peers->arena, view->n_nodes, bool);
-	for (uint32_t node = 0; node < view->n_nodes; node++) {
-		if (!has_spread_labels(peers, node) ||
-		    !shk_spread_includes(term, peers->pod, view->nodes[node]->base->facts))
+	for (uint32_t node = 0; node < peers->index->view->n_nodes; node++) {
+		if (!spread->includes[node])
 			continue;
-		spread->includes[node] = true;
 		spread->n_domains += !is_found[domain_of(&spread->counter, node)];
 		is_found[domain_of(&spread->counter, node)] = true;
 	}
 	spread->n_having =
 	    shk_arena_grow(peers->arena, NULL, 0, &spread->cap_having, sizeof *spread->n_having);
 	spread->n_having[0] = spread->n_domains;
-	spread->matches_self =
-	    shk_term_matches(view, term, peers->pod, peers->pod) == SHK_MATCH_YES;
 }
 
 static void set_up_spread(struct shk_peers *peers)
 {
+	const struct shk_view *view = peers->index->view;
 	const struct shk_pod_terms *terms = &peers->rules.spread;
 	const struct counter *counters = new_counters(peers, terms);
 
 	peers->spread = SHK_NEW_ARRAY(peers->arena, terms->n, struct spread);
 	for (size_t i = 0; i < terms->n; i++)
-		peers->spread[i].counter = counters[i];
+		peers->spread[i] = (struct spread){
+		    .counter = counters[i],
+		    .includes = SHK_NEW_ARRAY(peers->arena, view->n_nodes, bool),
+		    .matches_self = shk_term_matches(view, &terms->items[i], peers->pod,
+						     peers->pod) == SHK_MATCH_YES,
+		};
+	for (uint32_t node = 0; terms->n > 0 && node < view->n_nodes; node++)
+		include_node(peers, node);
 	for (size_t i = 0; i < terms->n; i++)
-		find_domains(peers, &terms->items[i], &peers->spread[i]);
+		count_domains(peers, &peers->spread[i]);
 }
 
 static bool is_other_resource(const struct shk_view *view, const struct shk_need *need)
@@ -341,9 +361,9 @@ int64_t shk_peers_cost(const struct shk_pod_index *index, const struct shk_pod *
 	size_t n_terms = rules->affinity.n + rules->anti_affinity.n + rules->spread.n;
 	size_t each = rules->n_comparisons + (pod->n_needs > 1 ? pod->n_needs : 0);
 
-	return (int64_t)((index->log.n * each + index->view->n_nodes * n_terms +
-			  index->anti_affinity_log.n) /
-			 COMPARISONS_PER_CHECK);
+	return (int64_t)((index->log.n * each + index->anti_affinity_log.n) /
+			     COMPARISONS_PER_CHECK +
+			 index->view->n_nodes * n_terms / TERMS_PER_CHECK);
 }
 
 /* --- the filters ----------------------------------------------------------------------------- */

@@ -103,15 +103,14 @@ enum shk_match shk_host_ports_conflict(const struct shk_pod *a, const struct shk
 	return SHK_MATCH_NO;
 }
 
-bool shk_spread_includes(const struct shk_pod_term *term, const struct shk_pod *pod,
-			 const struct shk_node_facts *node)
+struct shk_node_inclusion shk_node_inclusion(const struct shk_pod *pod,
+					     const struct shk_node_facts *node)
 {
 	static const struct shk_placement unconstrained;
 	const struct shk_placement *placement = pod->placement ? pod->placement : &unconstrained;
+	bool is_tolerated = true;
 
-	for (size_t i = 0; term->honors_taints && i < node->n_taints; i++) {
-		if (shk_taint_keeps_off(&node->taints[i], placement))
-			return false;
-	}
-	return term->ignores_node_affinity || shk_placement_selects(placement, node);
+	for (size_t i = 0; is_tolerated && i < node->n_taints; i++)
+		is_tolerated = !shk_taint_keeps_off(&node->taints[i], placement);
+	return (struct shk_node_inclusion){shk_placement_selects(placement, node), is_tolerated};
 }

@@ -16,8 +16,14 @@ enum shk_match shk_term_matches(const struct shk_view *view, const struct shk_po
 enum shk_match shk_affinity_matches(const struct shk_view *view, const struct shk_pod *owner,
 				    const struct shk_pod *other);
 enum shk_match shk_host_ports_conflict(const struct shk_pod *a, const struct shk_pod *b);
-/* Whether the node's pods count for a spread constraint of the pod. */
-bool shk_spread_includes(const struct shk_pod_term *term, const struct shk_pod *pod,
-			 const struct shk_node_facts *node);
+
+/* What the node inclusion policies of a pod's spread constraints depend on. */
+struct shk_node_inclusion {
+	bool is_selected;
+	bool is_tolerated;
+};
+
+struct shk_node_inclusion shk_node_inclusion(const struct shk_pod *pod,
+					     const struct shk_node_facts *node);
 
 #endif
