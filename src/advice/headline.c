@@ -6,6 +6,7 @@
 #include "reclaim_blockers.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/explain.h"
+#include "shikiri/core/node_health.h"
 
 #define MOST_NAMES ((size_t)8) /* of resources, in one sentence */
 
@@ -126,6 +127,11 @@ static const char *say_mig_failed(const struct scene *scene)
 
 static const char *say_repartition(const struct scene *scene)
 {
+	if (shk_mig_is_stalled(&scene->candidate->node->base->facts->labels))
+		return shk_arena_printf(
+		    scene->arena,
+		    "MIG Manager left GPU components paused on %s and must be restarted",
+		    node_of(scene));
 	return shk_arena_printf(scene->arena,
 				"The GPUs of %s are being repartitioned, which takes a few minutes",
 				node_of(scene));

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "shikiri/advice/layout.h"
+#include "shikiri/core/node_health.h"
 
 /* Lets other schedulers see the cordon, and their binds in flight arrive. */
 #define CORDON_SETTLE_MS 2000
@@ -172,13 +173,19 @@ static enum shk_repartition_action revert(const struct change *change)
 	return SHK_ACTION_REVERT;
 }
 
-/* The state label may still show the first failure, so only the timeout ends the wait. */
+/* The state label may still show the first failure, so that does not end the wait. */
 static enum shk_repartition_action verify_revert(const struct change *change)
 {
 	if (!has_label(change, change->record->from))
 		return yield(change);
 	if (shk_layout_is_active(change->seen->node, &change->record->from_resources))
 		return enter(change, SHK_STEP_UNCORDONING);
+	if (change->seen->node->fence != SHK_REASON_MIG_FAILED &&
+	    shk_mig_is_stalled(&change->seen->node->facts->labels))
+		return end(
+		    change, SHK_RESULT_FAILED,
+		    "the change failed and MIG Manager left the device plugin paused; delete "
+		    "the node's pod with the label app=nvidia-mig-manager");
 	return has_lasted(change, change->record->apply_timeout_ms) ? give_up(change)
 								    : SHK_ACTION_WAIT;
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "reclaim_blockers.h"
+#include "shikiri/core/node_health.h"
 #include "shikiri/core/victims.h"
 
 #define MOST_LOOKS INT64_C(200000) /* at nodes, for one pod: some 50 ms */
@@ -117,7 +118,7 @@ static const struct fence fences[] = {
     {SHK_REASON_MIG_FAILED, /* the same label again changes nothing */
      SHK_HELP_ADMIN,
      {"restart mig-manager on ", " so that it retries the MIG configuration"},
-     {"kubectl delete pod -A -l app=nvidia-mig-manager --field-selector spec.nodeName=", ""}},
+     {SHK_RESTART_MIG_MANAGER, ""}},
     {SHK_REASON_GPU_CORDONED,
      SHK_HELP_ADMIN,
      {"uncordon ", " for GPU pods"},
@@ -142,6 +143,32 @@ static struct shk_candidate open_node(const struct shk_candidate *candidate,
 	return (struct shk_candidate){.name = candidate->name, .node = node};
 }
 
+static bool is_stalled(const struct shk_candidate *candidate, enum shk_reason reason)
+{
+	return (reason == SHK_REASON_MIG_RECONFIGURING || reason == SHK_REASON_MIG_FAILED) &&
+	       shk_mig_is_stalled(&candidate->node->base->facts->labels);
+}
+
+/* The node offers nothing while its device plugin is paused, so the pod cannot be tried on it. */
+static void search_stalled(struct search *search)
+{
+	const struct shk_plight *plight = search->plight;
+
+	for (size_t i = 0; i < plight->n; i++) {
+		const char *name = plight->candidates[i].name;
+
+		if (!is_stalled(&plight->candidates[i], plight->decision->verdicts[i].reason) ||
+		    !is_plain(name))
+			continue;
+		search_add(search, SHK_HELP_ADMIN,
+			   shk_arena_printf(
+			       search->arena,
+			       "restart mig-manager on %s, which left GPU components paused", name),
+			   shk_arena_printf(search->arena, SHK_RESTART_MIG_MANAGER "%s", name));
+		return;
+	}
+}
+
 static bool search_fence(struct search *search, const struct fence *fence,
 			 const struct shk_candidate *candidate)
 {
@@ -150,7 +177,8 @@ static bool search_fence(struct search *search, const struct fence *fence,
 	    .claim = search->plight->claim, .candidates = &open, .n = 1};
 	struct way way;
 
-	if (!is_plain(open.name) || !search_passes(search, search->plight->view, &question, &way))
+	if (!is_plain(open.name) || is_stalled(candidate, fence->reason) ||
+	    !search_passes(search, search->plight->view, &question, &way))
 		return false;
 	search_add(
 	    search, fence->help,
@@ -182,6 +210,7 @@ static void search_repartitions(struct search *search)
 
 static void search_cordons(struct search *search)
 {
+	search_stalled(search);
 	search_fences(search, SHK_HELP_ADMIN);
 }
 

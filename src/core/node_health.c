@@ -63,3 +63,19 @@ void shk_draft_gpu_conditions(struct shk_draft *draft)
 		n_left -= context.is_auto_cordoned;
 	}
 }
+
+/* MIG Manager resumes them before it reports a result. Once a change has succeeded, its process no
+ * longer does so on failure, or for a layout that is already applied. */
+bool shk_mig_is_stalled(const struct shk_labels *labels)
+{
+	const char *state = shk_labels_get(labels, "nvidia.com/mig.config.state");
+
+	if (!shk_str_equals(state, "success") && !shk_str_equals(state, "failed"))
+		return false;
+	for (size_t i = 0; i < labels->n; i++) {
+		if (shk_str_starts(labels->items[i].key, "nvidia.com/gpu.deploy.") &&
+		    shk_str_equals(labels->items[i].value, "paused-for-mig-change"))
+			return true;
+	}
+	return false;
+}

@@ -95,6 +95,18 @@ def test_the_daemon_plans_for_replicas(make_daemon):
     assert [change["to"] for change in mig.changes(daemon)] == ["balanced"]
 
 
+@pytest.mark.parametrize("state", ["success", "failed", "pending"])
+def test_a_stalled_mig_manager_has_a_remedy(make_daemon, state):
+    stalled = labelled(labelled(node("a"), mig.LABEL + ".state", state), N + "gpu.deploy.device-plugin", "paused-for-mig-change")
+    stalled["status"]["allocatable"][SMALL] = "0"
+    server = make_daemon([stalled, pod("p", {SMALL: 1})], mig.documents()).admin.url
+    remedy = "kubectl delete pod -A -l app=nvidia-mig-manager --field-selector spec.nodeName=a"
+    for args in (["explain", "pod", "vision-train/p"], ["doctor"]):
+        out = ctl(*args, server=server).out
+        assert (remedy in out) == (state != "pending")
+        assert state == "pending" or "few minutes" not in out
+
+
 def test_tenants_see_only_their_pods(make_daemon, tmp_path):
     write_tokens(tmp_path / "tokens", {"vera": [], "stranger": []})
     daemon = make_daemon([A, BIG, running("r", "a"), running("s", "a")], mig.documents(),

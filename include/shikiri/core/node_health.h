@@ -4,9 +4,16 @@
 
 #include "shikiri/core/view.h"
 
+/* A command, to which the node's name is appended. */
+#define SHK_RESTART_MIG_MANAGER                                                                    \
+	"kubectl delete pod -A -l app=nvidia-mig-manager --field-selector spec.nodeName="
+
 /* Removes the cordon, the node conditions, their taints and those of a scale-down. The taints of
  * its node pool stay. */
 void shk_node_make_healthy(struct shk_node_facts *facts, struct shk_arena *arena);
+/* Whether MIG Manager has ended a change, but left GPU Operator components paused. They resume only
+ * when it restarts. */
+bool shk_mig_is_stalled(const struct shk_labels *labels);
 /* How many nodes may be cordoned for GPU faults. */
 size_t shk_view_max_cordoned(const struct shk_view *view);
 /* Applies the health policy to node conditions, as shikirid does. Call it before adding pods. */

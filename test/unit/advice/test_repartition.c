@@ -15,6 +15,7 @@ enum condition {
 	REPORTS_FAILED = 1 << 9,
 	REPLACED = 1 << 10,
 	THEIR_CORDON = 1 << 11,
+	PAUSED = 1 << 12,
 };
 
 #define ACTS(step, label, conditions, action)                                                      \
@@ -65,6 +66,8 @@ static const struct row {
     GOES(REVERTING, "old", 0, VERIFYING_REVERT, NONE),
     ACTS(VERIFYING_REVERT, "old", REPORTS_FAILED, WAIT),
     GOES(VERIFYING_REVERT, "old", REPORTS_FAILED | LATE, UNCORDONING, FAILED),
+    ACTS(VERIFYING_REVERT, "old", REPORTS_FAILED | PAUSED, WAIT),
+    GOES(VERIFYING_REVERT, "old", PAUSED, UNCORDONING, FAILED),
     GOES(VERIFYING_REVERT, "old", 0, UNCORDONING, NONE),
     ACTS(UNCORDONING, "new", DENIED | LATE, UNCORDON),
     GOES(UNCORDONING, "new", UNCORDONED, FINISHED, NONE),
@@ -80,6 +83,9 @@ static const struct shk_node_base *build_node(struct town *town, const struct ro
 	town_label(town, node, SHK_LABEL_MIG_CONFIG, row->label);
 	town_label(town, node, SHK_LABEL_MIG_CONFIG ".state",
 		   row->conditions & REPORTS_FAILED ? "failed" : "success");
+	if (row->conditions & PAUSED)
+		town_label(town, node, "nvidia.com/gpu.deploy.device-plugin",
+			   "paused-for-mig-change");
 	node->facts.unschedulable = !(row->conditions & UNCORDONED);
 	node->facts.uid = row->conditions & REPLACED ? "other" : "uid";
 	town_settle(town);
