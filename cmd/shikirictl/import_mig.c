@@ -18,6 +18,7 @@ struct group {
 	struct shk_gpu_set gpus;
 	const char *count_label;
 	const char *name;
+	const struct shk_mig_configs *file; /* that its MIG Manager uses, or NULL */
 	struct shk_mig_layout layouts[SHK_MIG_LAYOUTS_MAX];
 	uint64_t whole_gpus[SHK_MIG_LAYOUTS_MAX];
 	size_t n_layouts;
@@ -105,9 +106,15 @@ static enum cli_exit add_layout(struct group *group, const char *name,
 				const struct shk_mig_yield *yield)
 {
 	if (group->n_layouts == SHK_MIG_LAYOUTS_MAX) {
-		cli_say("error: %s: more than %d layouts; select some with --layout", group->name,
+		/* Every model's layouts seem to fit an unknown one. */
+		bool is_error = shk_product_find(group->gpus.product) != NULL;
+
+		cli_say("%s %s: more than %d layouts; select some with --layout",
+			is_error ? "error:" : "warning: skipping", group->name,
 			SHK_MIG_LAYOUTS_MAX);
-		return CLI_DATA;
+		group->file = NULL;
+		group->n_layouts = 0;
+		return is_error ? CLI_DATA : CLI_OK;
 	}
 	for (size_t i = 0; i < group->n_layouts; i++) {
 		if (group->whole_gpus[i] != yield->whole_gpus &&
@@ -122,68 +129,164 @@ static enum cli_exit add_layout(struct group *group, const char *name,
 	return CLI_OK;
 }
 
-/* NVIDIA's file has all-PROFILE layouts for every GPU model, mostly without a filter. */
-static bool is_for_other_models(const char *name, enum shk_mig_fit fit)
+/* NVIDIA's file has all-PROFILE layouts for every GPU model, mostly without a filter. Another model
+ * can have a profile of that name, with fewer instances. */
+static bool may_be_for_other_models(const struct shk_mig_configs *file, const char *name)
 {
-	return fit == SHK_MIG_UNUSED ||
-	       (fit == SHK_MIG_NO_PROFILE && shk_str_starts(name, "all-") &&
-		isdigit((unsigned char)name[strlen("all-")]));
+	return !file->node && shk_str_starts(name, "all-") &&
+	       isdigit((unsigned char)name[strlen("all-")]);
+}
+
+static enum cli_exit report_misfit(const struct group *group, const char *name,
+				   const struct shk_mig_yield *yield, bool fits_any,
+				   bool is_required)
+{
+	bool is_foreign = may_be_for_other_models(group->file, name);
+	bool is_impossible = yield->fit == SHK_MIG_NO_PROFILE || yield->fit == SHK_MIG_TOO_LARGE;
+	bool is_error = is_required
+			    ? !fits_any || yield->fit == SHK_MIG_NEEDS_PCI_ID
+			    : !fits_any && is_impossible && !is_foreign && !group->file->node;
+
+	if (!is_required &&
+	    (yield->fit == SHK_MIG_UNUSED || (is_foreign && yield->fit == SHK_MIG_NO_PROFILE)))
+		return CLI_OK;
+	cli_say("%s layout %s on %s: %s", is_error ? "error:" : "warning: skipping", name,
+		group->gpus.product, yield->why);
+	return is_error ? CLI_DATA : CLI_OK;
 }
 
 /* One file serves a mixed fleet, so a layout is an error only if it fits no group. */
-static enum cli_exit add_config(struct cli *cli, const struct shk_mig_config *config,
-				const struct groups *groups, bool is_required)
+static enum cli_exit add_config(struct cli *cli, const struct shk_mig_configs *file,
+				const struct shk_mig_config *config, const struct groups *groups,
+				bool is_required)
 {
 	struct shk_mig_yield *yields = SHK_NEW_ARRAY(&cli->arena, groups->n, struct shk_mig_yield);
+	enum cli_exit exit = CLI_OK;
 	bool fits_any = false;
 
-	for (size_t i = 0; i < groups->n; i++) {
+	for (size_t i = 0; exit == CLI_OK && i < groups->n; i++) {
+		if (groups->items[i].file != file)
+			continue;
 		yields[i] = shk_mig_config_evaluate(config, &groups->items[i].gpus, &cli->arena);
 		if (yields[i].fit != SHK_MIG_FITS)
 			continue;
 		fits_any = true;
-		if (add_layout(&groups->items[i], config->name, &yields[i]) != CLI_OK)
-			return CLI_DATA;
+		exit = add_layout(&groups->items[i], config->name, &yields[i]);
 	}
-	for (size_t i = 0; i < groups->n; i++) {
-		enum shk_mig_fit fit = yields[i].fit;
-		bool is_error = fit == SHK_MIG_NEEDS_PCI_ID ||
-				(!fits_any && (is_required || fit != SHK_MIG_PARTIAL));
-
-		if (fit == SHK_MIG_FITS || (!is_required && is_for_other_models(config->name, fit)))
-			continue;
-		cli_say("%s layout %s on %s: %s", is_error ? "error:" : "warning: skipping",
-			config->name, groups->items[i].gpus.product, yields[i].why);
-		if (is_error)
-			return CLI_DATA;
+	for (size_t i = 0; exit == CLI_OK && i < groups->n; i++) {
+		if (groups->items[i].file == file && yields[i].fit != SHK_MIG_FITS)
+			exit = report_misfit(&groups->items[i], config->name, &yields[i], fits_any,
+					     is_required);
 	}
-	return CLI_OK;
+	return exit;
 }
 
-static enum cli_exit add_configs(struct cli *cli, const struct shk_mig_configs *configs,
+static bool is_among(const char *name, const char **names, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		if (strcmp(names[i], name) == 0)
+			return true;
+	}
+	return false;
+}
+
+static enum cli_exit add_configs(struct cli *cli, const struct shk_mig_configs *file,
 				 const struct groups *groups)
 {
 	size_t n = 0;
 	const char **names = cli_values(cli, "layout", &n);
-	bool *is_selected = SHK_NEW_ARRAY(&cli->arena, configs->n, bool);
 	enum cli_exit exit = CLI_OK;
 
-	for (size_t i = 0; i < n; i++) {
-		const struct shk_mig_config *found =
-		    bsearch(&names[i], configs->items, configs->n, sizeof *found, shk_str_compare);
-
-		if (!found)
-			return cli_usage("--layout: the file has no layout \"%s\"", names[i]);
-		is_selected[found - configs->items] = true;
+	for (size_t i = 0; exit == CLI_OK && i < file->n; i++) {
+		if (n == 0 || is_among(file->items[i].name, names, n))
+			exit =
+			    add_config(cli, file, &file->items[i], groups, n > 0 || file->n == 1);
 	}
-	for (size_t i = 0; exit == CLI_OK && i < configs->n; i++) {
-		if (n == 0 || is_selected[i])
-			exit = add_config(cli, &configs->items[i], groups,
-					  is_selected[i] || configs->n == 1);
-	}
-	if (exit != CLI_OK && n == 0 && configs->n > 1)
+	if (exit != CLI_OK && n == 0 && file->n > 1)
 		cli_say("note: --layout NAME imports only that layout, and can be repeated");
 	return exit;
+}
+
+static enum cli_exit check_selection(struct cli *cli, const struct shk_mig_files *files)
+{
+	size_t n = 0;
+	const char **names = cli_values(cli, "layout", &n);
+
+	for (size_t i = 0; i < n; i++) {
+		size_t k = 0;
+
+		while (k < files->n && !bsearch(&names[i], files->items[k].items, files->items[k].n,
+						sizeof(struct shk_mig_config), shk_str_compare))
+			k++;
+		if (k == files->n)
+			return cli_usage("--layout: the file has no layout \"%s\"", names[i]);
+	}
+	return CLI_OK;
+}
+
+/* A generated file describes one GPU model; the same names mean other slices elsewhere. */
+static void assign_node_file(const struct shk_mig_configs *file, const char *product,
+			     const struct groups *groups)
+{
+	for (struct group *group = groups->items; group < groups->items + groups->n; group++) {
+		if (strcmp(group->gpus.product, product) != 0)
+			continue;
+		if (!group->file || !group->file->node)
+			group->file = file;
+		else if (strcmp(group->file->text, file->text) != 0)
+			cli_say(
+			    "warning: %s: nodes %s and %s have different layouts; using the first",
+			    group->name, group->file->node, file->node);
+	}
+}
+
+static void assign_general_file(const struct shk_mig_configs *file, const struct groups *groups)
+{
+	const char *product = NULL;
+	bool is_mixed = false;
+
+	for (struct group *group = groups->items; group < groups->items + groups->n; group++) {
+		if (group->file)
+			continue;
+		group->file = file;
+		is_mixed = is_mixed || (product && strcmp(product, group->gpus.product) != 0);
+		product = group->gpus.product;
+	}
+	if (is_mixed && strstr(file->text, "Auto-generated MIG configuration"))
+		cli_say(
+		    "warning: MIG Manager generated this file for one GPU model; pass its whole "
+		    "ConfigMap, which names the node");
+}
+
+static void assign_files(struct cli *cli, const struct shk_mig_files *files,
+			 const struct shk_value *nodes, const struct groups *groups)
+{
+	struct shk_map by_name;
+	uint32_t at = 0;
+
+	shk_map_init(&by_name, &cli->arena, 0);
+	for (size_t i = 0; i < shk_value_size(nodes); i++)
+		(void)shk_map_add(&by_name,
+				  shk_value_string_at(shk_value_at(nodes, i), "metadata.name"),
+				  (uint32_t)i);
+	for (const struct shk_mig_configs *file = files->items; file < files->items + files->n;
+	     file++) {
+		if (!file->node)
+			assign_general_file(file, groups);
+		else if (shk_map_find(&by_name, file->node, &at))
+			assign_node_file(
+			    file, shk_value_string_at(shk_value_at(nodes, at), "status.product"),
+			    groups);
+		else
+			cli_say("warning: skipping the ConfigMap of %s, which is not a GPU node of "
+				"the cluster",
+				file->node);
+	}
+	for (size_t i = 0; i < groups->n; i++) {
+		if (!groups->items[i].file)
+			cli_say("warning: skipping %s: pass the ConfigMap of one of its nodes",
+				groups->items[i].name);
+	}
 }
 
 static void put_pool(const struct group *group, struct shk_json *json)
@@ -234,26 +337,41 @@ static enum cli_exit print_pools(struct cli *cli, const struct groups *groups)
 	return CLI_OK;
 }
 
+static enum cli_exit read_files(struct cli *cli, struct shk_mig_files *files)
+{
+	struct cli_files inputs = {0};
+	struct shk_error err = {0};
+	enum cli_exit exit = cli_read_files(cli, &inputs);
+
+	for (size_t i = 0; exit == CLI_OK && i < inputs.n; i++) {
+		struct shk_mig_files own = {0};
+
+		if (shk_mig_configs_decode(inputs.items[i].text, &cli->arena, &own, &err))
+			return cli_fail_in(inputs.items[i].name, &err);
+		if (own.has_general && files->has_general)
+			return cli_usage("import mig-config takes one file, as MIG Manager does, "
+					 "and the ConfigMaps of nodes");
+		for (size_t k = 0; k < own.n; k++)
+			shk_mig_files_add(files, &own.items[k], &cli->arena);
+	}
+	return exit == CLI_OK ? check_selection(cli, files) : exit;
+}
+
 enum cli_exit cli_import_mig_config(struct cli *cli)
 {
 	const struct shk_value *nodes = NULL;
-	struct shk_mig_configs configs;
-	struct cli_files files = {0};
+	struct shk_mig_files files = {0};
 	struct groups groups = {0};
-	struct shk_error err = {0};
-	enum cli_exit exit = cli_read_files(cli, &files);
+	enum cli_exit exit = read_files(cli, &files);
 
-	if (exit != CLI_OK)
-		return exit;
-	if (files.n != 1)
-		return cli_usage("import mig-config takes one file, as MIG Manager does");
-	if (shk_mig_configs_decode(files.items[0].text, &cli->arena, &configs, &err))
-		return cli_fail_in(files.items[0].name, &err);
 	shk_map_init(&groups.names, &cli->arena, 0);
-	exit = cli_read_nodes(cli, &nodes);
+	if (exit == CLI_OK)
+		exit = cli_read_nodes(cli, &nodes);
 	for (size_t i = 0; exit == CLI_OK && i < shk_value_size(nodes); i++)
 		exit = add_node(cli, shk_value_at(nodes, i), &groups);
-	if (exit == CLI_OK)
-		exit = add_configs(cli, &configs, &groups);
+	if (exit == CLI_OK && groups.n > 0)
+		assign_files(cli, &files, nodes, &groups);
+	for (size_t i = 0; exit == CLI_OK && i < files.n; i++)
+		exit = add_configs(cli, &files.items[i], &groups);
 	return exit == CLI_OK ? print_pools(cli, &groups) : exit;
 }

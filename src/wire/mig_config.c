@@ -162,8 +162,16 @@ static enum shk_status read_configs(const struct spot *spot, const struct field 
 	return SHK_OK;
 }
 
+void shk_mig_files_add(struct shk_mig_files *files, const struct shk_mig_configs *file,
+		       struct shk_arena *arena)
+{
+	files->items = shk_arena_grow(arena, files->items, files->n, &files->cap, sizeof *file);
+	files->items[files->n++] = *file;
+	files->has_general = files->has_general || !file->node;
+}
+
 static enum shk_status read_file(const struct spot *root, const json_t *value,
-				 struct shk_mig_configs *configs)
+				 struct shk_mig_configs configs, struct shk_mig_files *files)
 {
 	static const struct field fields[] = {
 	    {.key = "version", .read = read_ignored},
@@ -172,59 +180,67 @@ static enum shk_status read_file(const struct spot *root, const json_t *value,
 	static const struct shape shape = {SHAPE_FIELDS(fields), .is_closed = true};
 	const struct spot version = spot_key(root, "version");
 
-	if (configs->n > 0)
+	if (!configs.node && files->has_general)
 		return spot_fail(
 		    root,
 		    "more than one mig-parted configuration; pass the one that MIG Manager uses");
 	if (!shk_str_equals(member_text(value, "version"), "v1"))
 		return spot_fail(&version, "must be v1");
-	return decode_object(root, value, &shape, configs);
+	if (decode_object(root, value, &shape, &configs))
+		return root->err->status;
+	shk_mig_files_add(files, &configs, root->arena);
+	return SHK_OK;
 }
 
 static enum shk_status read_object_or_file(const struct spot *root, const json_t *value,
-					   struct shk_mig_configs *configs)
+					   struct shk_sv input, struct shk_mig_files *files)
 {
+	const json_t *labels = json_object_get(json_object_get(value, "metadata"), "labels");
 	const json_t *data = json_object_get(value, "data");
+	struct shk_mig_configs configs = {
+	    .node = shk_arena_strdup(root->arena, member_text(labels, "nvidia.com/node-name"))};
 	enum shk_status status = SHK_OK;
 	const json_t *text;
 	const char *key;
 
-	if (json_object_get(value, "mig-configs"))
-		return read_file(root, value, configs);
+	if (json_object_get(value, "mig-configs")) {
+		configs = (struct shk_mig_configs){
+		    .text = shk_arena_strndup(root->arena, input.data, input.len)};
+		return read_file(root, value, configs, files);
+	}
 	for (void *iter = NULL;
 	     !status && json_is_object(data) && object_next(data, &iter, &key, &text);) {
 		json_t *list = NULL;
 
 		if (!json_is_string(text) || !strstr(json_string_value(text), "mig-configs"))
 			continue;
-		status = tree_parse_manifests(shk_sv(json_string_value(text)), &list, root->err);
+		configs.text = shk_arena_strdup(root->arena, json_string_value(text));
+		status = tree_parse_manifests(shk_sv(configs.text), &list, root->err);
 		if (!status)
-			status = read_file(root, json_array_get(list, 0), configs);
+			status = read_file(root, json_array_get(list, 0), configs, files);
 		json_decref(list);
 	}
 	return status;
 }
 
 enum shk_status shk_mig_configs_decode(struct shk_sv text, struct shk_arena *arena,
-				       struct shk_mig_configs *ret_configs, struct shk_error *err)
+				       struct shk_mig_files *files, struct shk_error *err)
 {
 	const struct spot root = spot_root(arena, err);
-	struct shk_mig_configs configs = {0};
+	size_t n_before = files->n;
 	json_t *list = NULL;
 	enum shk_status status = tree_parse_manifests(text, &list, err);
 
 	for (size_t i = 0; !status && i < json_array_size(list); i++) {
 		const json_t *items = json_object_get(json_array_get(list, i), "items");
 
-		status = read_object_or_file(&root, json_array_get(list, i), &configs);
+		status = read_object_or_file(&root, json_array_get(list, i), text, files);
 		for (size_t k = 0; !status && k < json_array_size(items); k++)
-			status = read_object_or_file(&root, json_array_get(items, k), &configs);
+			status = read_object_or_file(&root, json_array_get(items, k), text, files);
 	}
 	json_decref(list);
-	if (!status && configs.n == 0)
-		status =
-		    spot_fail(&root, "no mig-configs: expected a mig-parted file or its ConfigMap");
-	if (!status)
-		*ret_configs = configs;
+	if (!status && files->n == n_before)
+		return spot_fail(&root,
+				 "no mig-configs: expected a mig-parted file or its ConfigMap");
 	return status;
 }

@@ -23,8 +23,8 @@ def layouts(result):
 def test_filters_and_indexes_give_each_model_its_layouts(make_daemon):
     nodes = [H100, shapes.mixed("a", {"1g.5gb": 14}, 2, "NVIDIA-A100-SXM4-40GB"), shapes.cards("t", 1, "Tesla-T4")]
     server = make_daemon(nodes).admin.url
-    config_map = {"apiVersion": "v1", "kind": "ConfigMap", "data": {"config.yaml": FILE.read_text()}}
-    result = ctl("import", "mig-config", "-f", "-", server=server, stdin=json.dumps(config_map))
+    wrapped = {"apiVersion": "v1", "kind": "ConfigMap", "data": {"config.yaml": FILE.read_text()}}
+    result = ctl("import", "mig-config", "-f", "-", server=server, stdin=json.dumps(wrapped))
     assert layouts(result) == {
         "a100-sxm4-40gb-x2": {"all-1g.5gb": {N + "mig-1g.5gb": 14}, "by-model": {N + "gpu": 2}},
         "h100-80gb-hbm3-x4": {"by-index": {LARGE: 2, SMALL: 7, N + "gpu": 2},
@@ -59,3 +59,44 @@ def test_only_one_slice_can_have_the_media_engines(tmp_path):
     (tmp_path / "f").write_text(json.dumps({"version": "v1", "mig-configs": {"media": [entry]}}))
     result = offline([shapes.mixed("a", {"1g.6gb": 4}, 1, "NVIDIA-A30")], "import", "mig-config", "-f", tmp_path / "f")
     assert result.status == 65 and "cannot hold" in result.err
+
+
+A100 = "NVIDIA-A100-SXM4-40GB"
+FLEET = [H100, shapes.mixed("a", {"1g.5gb": 14}, 2, A100), shapes.mixed("b", {"1g.5gb": 7}, 1, A100)]
+
+
+def config_map(counts, node=None):
+    configs = {f"all-{name}": [{"devices": "all", "mig-enabled": True, "mig-devices": {name: n}}] for name, n in counts.items()}
+    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"labels": {N + "node-name": node} if node else {}},
+            "data": {"config.yaml": yaml.safe_dump({"version": "v1", "mig-configs": configs})}}
+
+
+def import_maps(tmp_path, nodes, *maps):
+    (tmp_path / "f").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": maps}))
+    return offline(nodes, "import", "mig-config", "-f", tmp_path / "f")
+
+
+def test_the_config_map_of_a_node_is_only_for_its_model(tmp_path):
+    of_a100 = config_map({"1g.10gb": 4}, "a")
+    expected = {"a100-sxm4-40gb-x2": {"all-1g.10gb": {SMALL: 8}}, "a100-sxm4-40gb-x1": {"all-1g.10gb": {SMALL: 4}}}
+    result = import_maps(tmp_path, FLEET, of_a100)
+    assert layouts(result) == expected and "skipping h100" in result.err
+    expected["h100-80gb-hbm3-x4"] = {"all-1g.10gb": {SMALL: 28}}
+    for other in (config_map({"1g.10gb": 7}, "h"), config_map({"1g.10gb": 7, "1g.5gb": 7})):
+        assert layouts(import_maps(tmp_path, FLEET, of_a100, other)) == expected
+        assert layouts(import_maps(tmp_path, FLEET, other, of_a100)) == expected
+    assert "different layouts" in import_maps(tmp_path, FLEET, of_a100, config_map({"1g.5gb": 7}, "b")).err
+    result = import_maps(tmp_path, FLEET, config_map({"1g.10gb": 4}, "gone"))
+    assert (result.status, result.out) == (65, "") and "gone" in result.err
+
+
+def test_a_layout_of_another_model_is_skipped_although_its_profile_exists(tmp_path):
+    nodes = [H100, shapes.mixed("desk", {"1g.12gb": 1}, 1, "NVIDIA-RTX-PRO-5000-Blackwell")]
+    result = import_maps(tmp_path, nodes, config_map({"1g.10gb": 7, "1g.12gb": 7}))
+    assert layouts(result) == {"h100-80gb-hbm3-x4": {"all-1g.10gb": {SMALL: 28}}}
+
+
+def test_an_unknown_model_does_not_stop_the_import_of_others(tmp_path):
+    every = config_map({f"1g.{gb}gb": 1 for gb in range(21, 91)} | {"1g.10gb": 7})
+    result = import_maps(tmp_path, [H100, shapes.mixed("x", {"1g.10gb": 7}, 1, "X9")], every)
+    assert list(layouts(result)) == ["h100-80gb-hbm3-x4"] and "skipping x9-x1" in result.err

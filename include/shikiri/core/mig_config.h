@@ -28,6 +28,15 @@ struct shk_mig_config {
 struct shk_mig_configs {
 	const struct shk_mig_config *items; /* sorted by name */
 	size_t n;
+	const char *node; /* for whose GPUs MIG Manager generated the file; NULL: it is for all */
+	const char *text; /* that it was read from */
+};
+
+struct shk_mig_files {
+	struct shk_mig_configs *items;
+	size_t n;
+	size_t cap;
+	bool has_general; /* one is without a node */
 };
 
 #endif

@@ -17,15 +17,17 @@ static void reads_a_file_a_config_map_or_a_list(void **state)
 {
 	const char *rows[] = {"---\n" VALID, "---\n" CONFIG_MAP(VALID),
 			      "kind: List\nitems: [{kind: Pod}, " CONFIG_MAP(VALID) "]"};
-	struct shk_mig_configs configs;
 	struct shk_arena arena;
 	struct shk_error err;
 
 	(void)state;
 	shk_arena_init(&arena, 4096);
 	for (size_t i = 0; i < N(rows); i++) {
-		expect_ok(shk_mig_configs_decode(shk_sv(rows[i]), &arena, &configs, &err), &err,
+		struct shk_mig_files files = {0};
+
+		expect_ok(shk_mig_configs_decode(shk_sv(rows[i]), &arena, &files, &err), &err,
 			  rows[i]);
+		const struct shk_mig_configs configs = files.items[0];
 		const struct shk_mig_entry *mixed = configs.items[0].entries;
 
 		assert_int_equal(configs.n, 2);
@@ -64,7 +66,6 @@ static void rejects_invalid_files(void **state)
 	    {ENTRY(ENABLED ", device-filter: '0x2330'"), "PCI ID"},
 	    {ENTRY(ENABLED ", device-filter: '0x233010DE0'"), "PCI ID"},
 	};
-	struct shk_mig_configs configs;
 	struct shk_arena arena;
 	struct shk_error err;
 
@@ -72,8 +73,9 @@ static void rejects_invalid_files(void **state)
 	shk_arena_init(&arena, 4096);
 	for (size_t i = 0; i < N(rows); i++) {
 		const char *text = shk_arena_printf(&arena, "---\n%s", rows[i][0]);
+		struct shk_mig_files files = {0};
 
-		assert_int_equal(shk_mig_configs_decode(shk_sv(text), &arena, &configs, &err),
+		assert_int_equal(shk_mig_configs_decode(shk_sv(text), &arena, &files, &err),
 				 SHK_E_INPUT);
 		if (!strstr(err.text, rows[i][1]))
 			fail_msg("%s: %s", text, err.text);
