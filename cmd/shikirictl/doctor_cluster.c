@@ -4,6 +4,9 @@
 #include <string.h>
 
 #include "shikiri/base/map.h"
+#include "shikiri/base/names.h"
+#include "shikiri/base/sort.h"
+#include "shikiri/core/node_health.h"
 
 #include "show.h"
 
@@ -172,6 +175,46 @@ static void check_unclassified(struct doctor *doctor)
 		    n);
 }
 
+static bool has_stalled_mig_manager(struct cli *cli, const struct shk_value *node)
+{
+	const struct shk_value *labels = shk_value_path(node, "metadata.labels");
+	const char *const *keys;
+	size_t n = shk_value_keys(labels, &cli->arena, &keys);
+	struct shk_pair *pairs = SHK_NEW_ARRAY(&cli->arena, n, struct shk_pair);
+
+	for (size_t i = 0; i < n; i++)
+		pairs[i] =
+		    (struct shk_pair){keys[i], cli_scalar(cli, shk_value_get(labels, keys[i]))};
+	shk_sort(pairs, n, n, sizeof *pairs, shk_str_compare); /* a pair begins with its key */
+	return shk_mig_is_stalled(&(struct shk_labels){pairs, n});
+}
+
+static void check_mig_manager(struct doctor *doctor)
+{
+	const struct shk_value *nodes = shk_value_get(doctor->facts.nodes, "items");
+	struct cli *cli = doctor->cli;
+	struct shk_buf commands = {0};
+
+	if (!nodes)
+		doctor_unknown(doctor, "nodes");
+	for (size_t i = 0; i < shk_value_size(nodes); i++) {
+		const struct shk_value *node = shk_value_at(nodes, i);
+		const char *name = cli_scalar_at(cli, node, "metadata.name");
+
+		if (!has_stalled_mig_manager(cli, node) || !shk_name_is_subdomain(shk_sv(name)))
+			continue;
+		doctor_find(
+		    doctor,
+		    "node %s accepts no GPU pods: a MIG change left its GPU components paused",
+		    name);
+		shk_buf_printf(&commands, "%s" SHK_RESTART_MIG_MANAGER "%s",
+			       commands.len > 0 ? "; " : "", name);
+	}
+	if (commands.len > 0)
+		doctor_command(doctor, shk_arena_strdup(&cli->arena, commands.data));
+	shk_buf_fini(&commands);
+}
+
 static void check_deficit(struct doctor *doctor)
 {
 	doctor_find_sum(doctor, "devices in use beyond what their nodes offer",
@@ -288,6 +331,8 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"ProfileUnknown", DOCTOR_WARNING, check_unknown_profiles,
      "use a MIG layout without compute instances such as 1c.3g.20gb; describe a new GPU model in a "
      "NodeFacts document"},
+    {"MigManagerStalled", DOCTOR_WARNING, check_mig_manager,
+     "read MIG Manager's log for the cause, then restart it:"},
     {"MoreUsedThanOffered", DOCTOR_WARNING, check_deficit,
      "look for failed devices, or a layout changed under running pods"},
     {"PodsStranded", DOCTOR_WARNING, check_strands,
