@@ -48,6 +48,7 @@ class Product:
     numbers: dict[str, int | None] = field(default_factory=dict)
     seen: set[str] = field(default_factory=set)
     pci_ids: dict[str, str] = field(default_factory=dict)
+    usable: dict[int, int] = field(default_factory=dict)  # MiB by nominal GiB
 
 
 # --- reading ---------------------------------------------------------------------------------
@@ -86,12 +87,24 @@ def read_row(line: int, text: str) -> Profile:
                    start_list(line, starts))
 
 
+def usable_sizes(line: int, text: str) -> dict[int, int]:
+    if not re.fullmatch(r"\{\d+gb: \d+(, \d+gb: \d+)*\}", text):
+        raise Refused(line, "wanted {10gb: 9728, ...}")
+    sizes = {int(gib): int(mib) for gib, mib in re.findall(r"(\d+)gb: (\d+)", text)}
+    for gib, mib in sizes.items():
+        if not 0.8 * 1024 * gib <= mib <= 1024 * gib:
+            raise Refused(line, f"{mib} MiB is not 80 to 100 % of {gib}gb")
+    return sizes
+
+
 def read_key(product: Product, line: int, key: str, value: str) -> None:
     if key in product.seen:
         raise Refused(line, f"{key} stands twice")
     product.seen.add(key)
     if key in NUMBERS:
         product.numbers[key] = number(line, value, key)
+    elif key == "usableMiB":
+        product.usable = usable_sizes(line, value)
     elif key in ("labels", "pciIds", "profiles"):
         if value not in ("", "[]"):
             raise Refused(line, f"{key} is a list with one entry a line, or []")
@@ -224,6 +237,8 @@ def check_product(product: Product) -> None:
         check_placement(product, profile)
         check_name(product, profile)
         check_compute(product, profile)
+    for gib in product.usable.keys() - {profile.gib for profile in product.profiles}:
+        raise Refused(product.line, f"usableMiB names {gib}gb, which no profile of {product.id} has")
 
 
 def check(products: list[Product]) -> None:
@@ -249,10 +264,18 @@ def check(products: list[Product]) -> None:
 # --- writing ---------------------------------------------------------------------------------
 
 
-def c_profile(profile: Profile) -> str:
+def usable_mib(product: Product, gib: int) -> int:
+    if gib in product.usable:
+        return product.usable[gib]
+    units = {profile.gib: profile.units or 0 for profile in product.profiles}
+    held = [mib * (units[gib] // units[size]) for size, mib in product.usable.items() if units[size]]
+    return max([gib * 1024 * (90 if gib == product.numbers["memoryGiB"] else 85) // 100, *held])
+
+
+def c_profile(product: Product, profile: Profile) -> str:
     bits = sum(1 << start for start in profile.starts or [])
     return (f'\t{{"{profile.name}", {profile.compute}, {profile.units or 0}, {profile.gib}, '
-            f"{profile.max}, UINT32_C(0x{bits:x})}},")
+            f"{profile.max}, UINT32_C(0x{bits:x}), {usable_mib(product, profile.gib)}}},")
 
 
 def c_product(index: int, product: Product) -> str:
@@ -271,7 +294,7 @@ def write(products: list[Product]) -> str:
         out.append(f"static const uint32_t pci_ids_{i}[] = {{{pci_ids}0}};")
         if product.profiles:
             out.append(f"static const struct shk_profile_row profiles_{i}[] = {{")
-            out += [c_profile(profile) for profile in product.profiles] + ["};"]
+            out += [c_profile(product, profile) for profile in product.profiles] + ["};"]
         out.append("")
     out.append("const struct shk_product_row shk_products[] = {")
     out += [c_product(i, product) for i, product in enumerate(products)]

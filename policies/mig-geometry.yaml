@@ -7,6 +7,10 @@
 #   pciIds         optional: device and vendor ID by label, for mig-parted's device-filter. Sources:
 #                  modules, parted
 #   memoryGiB      nominal memory of the card
+#   usableMiB      optional: what a pod gets, by the size in a profile's name; the lowest figure in
+#                  listing and the mocks. The largest size stands for the whole GPU too. Only advice
+#                  uses it. A missing size counts as the smaller slices that it holds, but at least
+#                  as 85 % of its name, or 90 % for the whole GPU
 #   computeSlices  G, what the card's compute is divided into
 #   memoryUnits    M, what its memory is divided into for placing instances
 #   profiles       name     as in resource names: nvidia.com/mig-<name>. The driver's '+' is written '.'
@@ -37,6 +41,7 @@ products:
     pciIds:
       - NVIDIA-A30: "0x20B710DE"
     memoryGiB: 24
+    usableMiB: {6gb: 5836, 12gb: 11672, 24gb: 23344}
     computeSlices: 4
     memoryUnits: 4
     profiles:
@@ -62,6 +67,7 @@ products:
       - NVIDIA-A800-SXM4-40GB: "0x20BD10DE"
       - NVIDIA-A800-40GB-Active: "0x20F610DE"
     memoryGiB: 40
+    usableMiB: {5gb: 4864, 10gb: 9856, 20gb: 19968, 40gb: 40192}
     computeSlices: 7
     memoryUnits: 8
     profiles:
@@ -90,6 +96,7 @@ products:
       - NVIDIA-A800-80GB-PCIe: "0x20F510DE"
       - NVIDIA-A800-80GB-PCIe-LC: "0x20F510DE"
     memoryGiB: 80
+    usableMiB: {10gb: 9728, 20gb: 19968, 40gb: 40192, 80gb: 80384}
     computeSlices: 7
     memoryUnits: 8
     profiles:
@@ -110,6 +117,7 @@ products:
       - NVIDIA-H100-80GB-HBM3: "0x233010DE"
       - NVIDIA-H800: "0x232410DE"
     memoryGiB: 80
+    usableMiB: {10gb: 9984, 20gb: 19968, 40gb: 40192, 80gb: 81152}
     computeSlices: 7
     memoryUnits: 8
     profiles:
@@ -130,6 +138,7 @@ products:
       - NVIDIA-H100-PCIe: "0x233110DE"
       - NVIDIA-H800-PCIe: "0x232210DE"
     memoryGiB: 80
+    usableMiB: {10gb: 9984, 20gb: 19968, 40gb: 40192, 80gb: 81152}
     computeSlices: 7
     memoryUnits: 8
     profiles:
@@ -151,6 +160,7 @@ products:
       - NVIDIA-H100-NVL: "0x232110DE"
       - NVIDIA-H800-NVL: "0x233A10DE"
     memoryGiB: 94
+    usableMiB: {12gb: 10880, 24gb: 22016, 47gb: 47232, 94gb: 94848}
     computeSlices: 7
     memoryUnits: 8
     profiles:
@@ -172,6 +182,7 @@ products:
       - NVIDIA-GH200-120GB: "0x234210DE"
       - NVIDIA-GH200-480GB: "0x234210DE"
     memoryGiB: 96
+    usableMiB: {12gb: 11264, 24gb: 23552, 48gb: 47616, 96gb: 95232}
     computeSlices: 7
     memoryUnits: 8
     profiles:
@@ -208,6 +219,7 @@ products:
     pciIds:
       - NVIDIA-GH200-144G-HBM3e: "0x234810DE"
     memoryGiB: 144
+    usableMiB: {18gb: 17920, 36gb: 36096}
     computeSlices: 7
     memoryUnits: 8
     profiles:
@@ -264,6 +276,7 @@ products:
       - NVIDIA-H200: "0x233510DE"
       - NVIDIA-H200-NVL: "0x233B10DE"
     memoryGiB: 141
+    usableMiB: {18gb: 16384, 35gb: 33024, 71gb: 71168, 141gb: 143360}
     computeSlices: 7
     memoryUnits: 8
     profiles:
@@ -282,6 +295,7 @@ products:
     pciIds:
       - NVIDIA-B200: "0x290110DE"
     memoryGiB: 180
+    usableMiB: {23gb: 20992, 45gb: 45312, 180gb: 182784}
     computeSlices: 7
     memoryUnits: 8
     profiles:
@@ -321,6 +335,7 @@ products:
     pciIds:
       - NVIDIA-GB200: "0x294110DE"
     memoryGiB: 186
+    usableMiB: {23gb: 20480, 47gb: 46592}
     computeSlices: 7
     memoryUnits: 8
     profiles:
@@ -362,6 +377,7 @@ products:
       - NVIDIA-RTX-PRO-6000-Blackwell-Workstation-Edition: "0x2BB110DE"
       - NVIDIA-RTX-PRO-6000-Blackwell-Max-Q-Workstation-Edition: "0x2BB410DE"
     memoryGiB: 96
+    usableMiB: {24gb: 23680}
     computeSlices: 4
     memoryUnits: 12
     profiles:

@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "shikiri/advice/sharing.h"
+#include "shikiri/core/mig_pool.h"
+#include "shikiri/core/resource.h"
 #include "shikiri/wire/json.h"
 #include "verbs.h"
 
@@ -37,12 +39,31 @@ static enum cli_exit read_model(const struct cli *cli, struct shk_gpu_model *mod
 			   ? cli_usage("--gpu-memory: %s has %d GiB; name the variant in --model",
 				       model->name, model->gib)
 			   : CLI_OK;
-	model->gib = (int)gib;
+	*model = shk_gpu_model_guess(model->name, (int)gib);
 	if (model->gib == 0)
 		return cli_usage(
 		    "--model: unknown GPU \"%s\"; add --gpu-memory GIB for a model without MIG",
 		    model->name);
 	return CLI_OK;
+}
+
+static bool is_single(const struct cli *cli)
+{
+	return shk_str_equals(cli_value(cli, "mig-strategy"), "single");
+}
+
+/* Under the strategy single, nvidia.com/gpu is a slice on some nodes and a GPU on others. The key
+ * is NULL if the pod needs no selector. */
+static struct shk_pair node_selector(struct cli *cli, const struct shk_gpu_model *model,
+				     const struct shk_sharing_advice *advice)
+{
+	if (!is_single(cli) || strcmp(advice->resource, SHK_RESOURCE_GPU) != 0)
+		return (struct shk_pair){0};
+	if (!model->geometry)
+		return (struct shk_pair){"nvidia.com/mig.capable", "false"};
+	return (struct shk_pair){SHK_LABEL_MIG_CONFIG,
+				 shk_arena_printf(&cli->arena, "all-%s",
+						  advice->profile ? advice->profile : "disabled")};
 }
 
 static const char *operator_values(struct cli *cli, const struct shk_sharing_advice *advice)
@@ -54,8 +75,9 @@ static const char *operator_values(struct cli *cli, const struct shk_sharing_adv
 		    &cli->arena,
 		    "# kubectl label node NODE nvidia.com/mig.config=all-%s --overwrite\n"
 		    "mig:\n"
-		    "  strategy: mixed\n",
-		    advice->profile);
+		    "  strategy: %s\n",
+		    advice->profile,
+		    is_single(cli) ? "single" : "mixed # for single, pass --mig-strategy single");
 	if (advice->per_gpu == 1)
 		return "# The defaults offer whole GPUs.\n";
 	return shk_arena_printf(
@@ -83,12 +105,17 @@ static const char *operator_values(struct cli *cli, const struct shk_sharing_adv
 static enum cli_exit print(struct cli *cli, const struct shk_gpu_model *model,
 			   const struct shk_sharing_advice *advice)
 {
+	const struct shk_pair selector = node_selector(cli, model, advice);
 	struct shk_buf text = {0};
 	struct shk_json json;
 
 	if (!(cli->format & CLI_STRUCTURED)) {
 		shk_buf_printf(&cli->out, "Mode: %s on %s\n", advice->mode, model->name);
 		cli_wrap(cli, advice->why, 0, cli->columns);
+		if (selector.key)
+			shk_buf_printf(&cli->out,
+				       "\n# In the pod's spec:\nnodeSelector:\n  %s: \"%s\"\n",
+				       selector.key, selector.value);
 		shk_buf_printf(
 		    &cli->out,
 		    "\n# In the pod's container:\nresources:\n  limits:\n    %s: %d\n\n# GPU "
@@ -102,6 +129,11 @@ static enum cli_exit print(struct cli *cli, const struct shk_gpu_model *model,
 	shk_json_string(&json, "model", model->name);
 	shk_json_string(&json, "resource", advice->resource);
 	shk_json_int(&json, "count", advice->count);
+	if (selector.key) {
+		shk_json_object(&json, "nodeSelector");
+		shk_json_string(&json, selector.key, selector.value);
+		shk_json_object_end(&json);
+	}
 	shk_json_int(&json, "perGpu", advice->per_gpu);
 	shk_json_string(&json, "why", advice->why);
 	shk_json_string(&json, "operatorValues", operator_values(cli, advice));
@@ -116,6 +148,7 @@ enum cli_exit cli_recommend_sharing(struct cli *cli)
 	    .is_training = shk_str_equals(kind, "training"),
 	    .is_untrusted = cli_has(cli, "untrusted"),
 	    .has_slo = cli_has(cli, "slo"),
+	    .is_single_strategy = is_single(cli),
 	};
 	struct shk_gpu_model model = {0};
 	struct shk_sharing_advice advice;
@@ -123,6 +156,9 @@ enum cli_exit cli_recommend_sharing(struct cli *cli)
 	if (!workload.is_training && !shk_str_equals(kind, "inference") &&
 	    !shk_str_equals(kind, "notebook"))
 		return cli_usage("--workload must be inference, training or notebook");
+	if (cli_has(cli, "mig-strategy") && !is_single(cli) &&
+	    !shk_str_equals(cli_value(cli, "mig-strategy"), "mixed"))
+		return cli_usage("--mig-strategy must be mixed or single");
 	if (read_model(cli, &model) != CLI_OK ||
 	    read_gib(cli, "memory", &workload.memory_gib) != CLI_OK)
 		return CLI_USAGE;

@@ -8,28 +8,29 @@
 #define SEPARATORS   "-_ "
 #define MAX_REPLICAS 4
 
-/* Nominal memory of common GPUs without MIG. */
+/* Common GPUs without MIG. The MiB are totals in published nvidia-smi output, with ECC on where the
+ * GPU has it. */
 static const struct shk_gpu_model plain_models[] = {
-    {"Tesla-T4", 16, NULL},
-    {"Tesla-V100-SXM2-16GB", 16, NULL},
-    {"Tesla-V100-SXM2-32GB", 32, NULL},
-    {"Tesla-V100-PCIE-16GB", 16, NULL},
-    {"Tesla-V100-PCIE-32GB", 32, NULL},
-    {"NVIDIA-A2", 16, NULL},
-    {"NVIDIA-A10", 24, NULL},
-    {"NVIDIA-A10G", 24, NULL},
-    {"NVIDIA-A16", 16, NULL},
-    {"NVIDIA-A40", 48, NULL},
-    {"NVIDIA-L4", 24, NULL},
-    {"NVIDIA-L20", 48, NULL},
-    {"NVIDIA-L40", 48, NULL},
-    {"NVIDIA-L40S", 48, NULL},
-    {"NVIDIA-RTX-A5000", 24, NULL},
-    {"NVIDIA-RTX-A6000", 48, NULL},
-    {"NVIDIA-RTX-6000-Ada-Generation", 48, NULL},
-    {"NVIDIA-GeForce-RTX-3090", 24, NULL},
-    {"NVIDIA-GeForce-RTX-4090", 24, NULL},
-    {"NVIDIA-GeForce-RTX-5090", 32, NULL},
+    {"Tesla-T4", 16, 15360, NULL},
+    {"Tesla-V100-SXM2-16GB", 16, 16160, NULL},
+    {"Tesla-V100-SXM2-32GB", 32, 32510, NULL},
+    {"Tesla-V100-PCIE-16GB", 16, 16160, NULL},
+    {"Tesla-V100-PCIE-32GB", 32, 32510, NULL},
+    {"NVIDIA-A2", 16, 15356, NULL},
+    {"NVIDIA-A10", 24, 22731, NULL},
+    {"NVIDIA-A10G", 24, 23028, NULL},
+    {"NVIDIA-A16", 16, 15356, NULL},
+    {"NVIDIA-A40", 48, 46068, NULL},
+    {"NVIDIA-L4", 24, 23034, NULL},
+    {"NVIDIA-L20", 48, 46068, NULL},
+    {"NVIDIA-L40", 48, 46068, NULL},
+    {"NVIDIA-L40S", 48, 46068, NULL},
+    {"NVIDIA-RTX-A5000", 24, 23028, NULL},
+    {"NVIDIA-RTX-A6000", 48, 46068, NULL},
+    {"NVIDIA-RTX-6000-Ada-Generation", 48, 46068, NULL},
+    {"NVIDIA-GeForce-RTX-3090", 24, 24576, NULL},
+    {"NVIDIA-GeForce-RTX-4090", 24, 24564, NULL},
+    {"NVIDIA-GeForce-RTX-5090", 32, 32607, NULL},
 };
 
 static bool has_word(const char *text, const char *word, size_t len)
@@ -67,6 +68,23 @@ static bool matches(const char *name, const char *label, const char *id)
 	return has_any;
 }
 
+struct shk_gpu_model shk_gpu_model_guess(const char *name, int gib)
+{
+	return (struct shk_gpu_model){name, gib, gib * 1024 * 9 / 10, NULL};
+}
+
+static struct shk_gpu_model model_of(const char *label, const struct shk_product_row *row)
+{
+	struct shk_gpu_model model = shk_gpu_model_guess(label, row->gib);
+
+	model.geometry = row;
+	for (size_t i = 0; i < row->n_profiles; i++) {
+		if (row->profiles[i].gib == row->gib)
+			model.usable_mib = row->profiles[i].usable_mib;
+	}
+	return model;
+}
+
 bool shk_gpu_model_find(const char *name, struct shk_gpu_model *ret_model)
 {
 	bool is_found = false;
@@ -83,7 +101,7 @@ bool shk_gpu_model_find(const char *name, struct shk_gpu_model *ret_model)
 			if (!matches(name, *label, row->id) ||
 			    (is_found && (ret_model->gib == 80 || row->gib != 80)))
 				continue;
-			*ret_model = (struct shk_gpu_model){*label, row->gib, row};
+			*ret_model = model_of(*label, row);
 			is_found = true;
 		}
 	}
@@ -98,7 +116,7 @@ static const struct shk_profile_row *smallest_profile(const struct shk_product_r
 	for (size_t i = 0; product && i < product->n_profiles; i++) {
 		const struct shk_profile_row *row = &product->profiles[i];
 
-		if (!shk_str_ends(row->name, "gb") || row->gib < gib ||
+		if (!shk_str_ends(row->name, "gb") || row->usable_mib < gib * 1024 ||
 		    row->compute == product->compute)
 			continue;
 		if (!best || row->gib < best->gib ||
@@ -124,7 +142,9 @@ static struct shk_sharing_advice isolate(const struct shk_workload_traits *workl
 					    model->geometry ? " profile that fits" : "")};
 	return (struct shk_sharing_advice){
 	    .mode = "mig",
-	    .resource = shk_arena_printf(arena, SHK_RESOURCE_PREFIX "mig-%s", profile->name),
+	    .resource = workload->is_single_strategy
+			    ? SHK_RESOURCE_GPU
+			    : shk_arena_printf(arena, SHK_RESOURCE_PREFIX "mig-%s", profile->name),
 	    .count = 1,
 	    .per_gpu = profile->max_instances,
 	    .profile = profile->name,
@@ -139,21 +159,22 @@ struct shk_sharing_advice shk_sharing_recommend(const struct shk_workload_traits
 						struct shk_arena *arena)
 {
 	double gib = workload->memory_gib;
-	int count = (int)(gib / model->gib);
+	double usable = model->usable_mib / 1024.0;
+	int count = (int)(gib / usable);
 
-	if (2 * gib > model->gib)
+	if (2 * gib > usable)
 		return (struct shk_sharing_advice){
-		    "exclusive", SHK_RESOURCE_GPU, count + (count * model->gib < gib), 1,
+		    "exclusive", SHK_RESOURCE_GPU, count + (count * usable < gib), 1,
 		    .why = shk_arena_printf(
-			arena, "The workload needs %g GiB, %s the %d GiB of one %s.", gib,
-			gib > model->gib ? "more than" : "most of", model->gib, model->name)};
+			arena, "The workload needs %g GiB, %s the %.1f GiB that one %s provides.",
+			gib, gib > usable ? "more than" : "most of", usable, model->name)};
 	if (workload->is_untrusted || workload->has_slo)
 		return isolate(workload, model, arena);
 	return (struct shk_sharing_advice){
 	    .mode = workload->is_training ? "mps" : "time-slicing",
 	    .resource = SHK_RESOURCE_GPU_SHARED,
 	    .count = 1,
-	    .per_gpu = gib * MAX_REPLICAS > model->gib ? (int)(model->gib / gib) : MAX_REPLICAS,
+	    .per_gpu = gib * MAX_REPLICAS > usable ? (int)(usable / gib) : MAX_REPLICAS,
 	    .why = workload->is_training
 		       ? "Training keeps the GPU busy. MPS runs trusted jobs concurrently and "
 			 "limits the memory of each."

@@ -49,6 +49,9 @@ class Geometry(unittest.TestCase):
         self.assertIn("const size_t shk_n_products = 20;", source)
         self.assertEqual(source.count("UINT32_C("), 130)
 
+    def test_usable_memory_above_the_name(self) -> None:
+        self.mutate("usableMiB: {5gb", "4864", "5121", "80 to 100 %")
+
     def test_start_past_the_end(self) -> None:
         self.mutate("name: 3g.40gb", "[0, 4]", "[0, 5]", "passes the end")
 

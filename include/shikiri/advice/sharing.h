@@ -9,19 +9,23 @@
 
 struct shk_gpu_model {
 	const char *name;
-	int gib;
+	int gib;                                /* nominal */
+	int usable_mib;                         /* what a pod gets at least */
 	const struct shk_product_row *geometry; /* NULL: no MIG */
 };
 
 /* By product label or some of its words in any case, as in "a100 40gb". Of several matches, an
  * 80 GB model wins, then the first. */
 bool shk_gpu_model_find(const char *name, struct shk_gpu_model *ret_model);
+/* A model without MIG, of which only the nominal memory is known. */
+struct shk_gpu_model shk_gpu_model_guess(const char *name, int gib);
 
 struct shk_workload_traits {
 	double memory_gib; /* 0: unknown */
 	bool is_training;
 	bool is_untrusted;
 	bool has_slo;
+	bool is_single_strategy; /* the cluster offers MIG slices as nvidia.com/gpu */
 };
 
 struct shk_sharing_advice {

@@ -15,6 +15,7 @@ struct shk_profile_row {
 	int gib;           /* nominal memory, from the name */
 	int max_instances; /* on one card */
 	uint32_t starts;   /* bit i: may start at unit i; 0 where unknown */
+	int usable_mib;    /* what a pod gets at least. For advice; charges use gib */
 };
 
 struct shk_product_row {
