@@ -5,6 +5,7 @@
 
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/gpu_selector.h"
 
 #define MOST_OPTIONS ((size_t)32) /* resources that are looked at */
 #define MOST_SHOWN   ((size_t)2)  /* of those that would do */
@@ -108,6 +109,7 @@ void search_annotations(struct search *search)
 /* Something else that nodes offer. */
 struct option {
 	const char *resource;
+	struct shk_pair selector; /* where nvidia.com/gpu has several sizes; else the key is NULL */
 	int64_t distance; /* in size from what the pod asks for, soft ones behind all others */
 };
 
@@ -163,7 +165,8 @@ static int64_t asked_size(const struct search *search, const char *resource)
 }
 
 /* Whoever spreads over several cards has no use for as many slices. */
-static bool is_option(const struct search *search, const struct shk_pool *pool)
+static bool is_option(const struct search *search, const struct shk_node_base *base,
+		      const struct shk_pool *pool)
 {
 	const struct shk_amount *asked = &search->plight->claim->resources.items[0];
 	const struct shk_policy *policy = search->plight->view->policy;
@@ -171,13 +174,23 @@ static bool is_option(const struct search *search, const struct shk_pool *pool)
 	return pool->allocatable > 0 && pool->weight.known && !pool->disguised &&
 	       strcmp(pool->resource, asked->resource) != 0 && is_plain(pool->resource) &&
 	       (asked->count == 1 ||
-		shk_resource_parse(asked->resource, policy).kind == pool->name.kind);
+		shk_resource_parse(asked->resource, policy).kind ==
+		    (shk_pool_is_unnamed_mig(base, pool) ? SHK_RESOURCE_IS_MIG : pool->name.kind));
 }
 
-static bool is_listed(const struct option *options, size_t n, const char *resource)
+static int by_name(const struct option *x, const struct option *y)
+{
+	int order = strcmp(x->resource, y->resource);
+
+	return order != 0 ? order
+			  : strcmp(x->selector.key ? x->selector.value : "",
+				   y->selector.key ? y->selector.value : "");
+}
+
+static bool is_listed(const struct option *options, size_t n, const struct option *option)
 {
 	for (size_t i = 0; i < n; i++) {
-		if (strcmp(options[i].resource, resource) == 0)
+		if (by_name(&options[i], option) == 0)
 			return true;
 	}
 	return false;
@@ -189,7 +202,7 @@ static int by_distance(const void *a, const void *b)
 	const struct option *y = b;
 	int order = shk_compare(x->distance, y->distance);
 
-	return order != 0 ? order : strcmp(x->resource, y->resource);
+	return order != 0 ? order : by_name(x, y);
 }
 
 /* A name that means nothing was misspelled; else it is about the size. */
@@ -205,9 +218,37 @@ static int64_t distance_of(const struct search *search, const struct shk_pool *p
 	return shk_pool_is_soft(pool->kind) ? distance + WHOLE_CARD : distance;
 }
 
+static bool has_unnamed_mig(const struct shk_plight *plight)
+{
+	for (size_t i = 0; i < plight->n; i++) {
+		const struct shk_node *node = plight->candidates[i].node;
+		const struct shk_pool *pool =
+		    node ? shk_node_pool(node->base, SHK_RESOURCE_GPU) : NULL;
+
+		if (pool && shk_pool_is_unnamed_mig(node->base, pool))
+			return true;
+	}
+	return false;
+}
+
+/* Under the MIG strategy single, nvidia.com/gpu alone may give the pod any size. */
+static void add_selector(const struct search *search, const struct shk_node_base *base,
+			 struct option *option)
+{
+	const struct shk_resource asked =
+	    shk_resource_parse(search->plight->claim->resources.items[0].resource, base->policy);
+	const struct shk_pair selector = shk_gpu_selector(base);
+
+	if (selector.key && is_plain(selector.value))
+		option->selector = selector;
+	if (asked.kind == SHK_RESOURCE_IS_MIG && strcmp(asked.profile, base->profile) == 0)
+		option->distance = -1;
+}
+
 static size_t list_options(const struct search *search, struct option options[MOST_OPTIONS])
 {
 	int64_t asked = asked_size(search, search->plight->claim->resources.items[0].resource);
+	bool needs_selector = has_unnamed_mig(search->plight);
 	size_t n = 0;
 
 	for (size_t i = 0; i < search->plight->n; i++) {
@@ -216,13 +257,64 @@ static size_t list_options(const struct search *search, struct option options[MO
 		for (size_t p = 0; node && p < node->base->n_pools && n < MOST_OPTIONS; p++) {
 			const struct shk_pool *pool = &node->base->pools[p];
 
-			if (is_option(search, pool) && !is_listed(options, n, pool->resource))
-				options[n++] = (struct option){pool->resource,
-							       distance_of(search, pool, asked)};
+			if (!is_option(search, node->base, pool))
+				continue;
+			options[n] = (struct option){pool->resource,
+						     .distance = distance_of(search, pool, asked)};
+			if (needs_selector && strcmp(pool->resource, SHK_RESOURCE_GPU) == 0)
+				add_selector(search, node->base, &options[n]);
+			n += !is_listed(options, n, &options[n]);
 		}
 	}
 	shk_sort(options, n, n, sizeof *options, by_distance);
 	return n;
+}
+
+static bool try_option(struct search *search, const struct option *option, struct way *ret_way)
+{
+	const struct shk_plight *plight = search->plight;
+	const struct shk_claim claim =
+	    asking_for(search, option->resource, plight->claim->resources.items[0].count);
+	struct shk_question question = {.claim = &claim};
+	struct shk_candidate *selected;
+
+	if (!option->selector.key)
+		return search_takes(search, &claim, ret_way);
+	question.candidates = selected =
+	    SHK_NEW_ARRAY(search->arena, plight->n, struct shk_candidate);
+	for (size_t i = 0; i < plight->n; i++) {
+		const struct shk_node *node = plight->candidates[i].node;
+
+		if (node &&
+		    shk_str_equals(shk_labels_get(&node->base->facts->labels, option->selector.key),
+				   option->selector.value))
+			selected[question.n++] = plight->candidates[i];
+	}
+	return search_passes(search, plight->view, &question, ret_way);
+}
+
+static void suggest_option(struct search *search, const struct option *option,
+			   const struct way *way)
+{
+	const struct shk_pair *selector = &option->selector;
+	struct shk_arena *arena = search->arena;
+	struct shk_pod_edit edit = {
+	    .sed = shk_arena_printf(arena, "s#\"%s\": #\"%s\": #",
+				    search->plight->claim->resources.items[0].resource,
+				    option->resource)};
+	const char *where = "";
+
+	if (selector->key) {
+		where = shk_arena_printf(arena, ", on nodes with %s=%s", selector->key,
+					 selector->value);
+		edit.merge =
+		    shk_arena_printf(arena, "{\"spec\":{\"nodeSelector\":{\"%s\":\"%s\"}}}",
+				     selector->key, selector->value);
+	}
+	edit.text =
+	    shk_arena_printf(arena, "request %s instead%s: free now on %s%s", option->resource,
+			     where, way->node, way->n > 1 ? " and others" : "");
+	search_edit(search, &edit);
 }
 
 /* As many of the same as there are, or as a quota leaves: refusals count in units of their own. */
@@ -266,19 +358,12 @@ void search_resources(struct search *search)
 	search_fewer(search);
 	n = list_options(search, options);
 	for (size_t i = 0; i < n && n_shown < MOST_SHOWN; i++) {
-		struct shk_claim claim =
-		    asking_for(search, options[i].resource, asked->items[0].count);
 		struct way way;
 
-		if (!search_takes(search, &claim, &way))
+		if (!try_option(search, &options[i], &way))
 			continue;
 		n_shown++;
-		replace(search,
-			shk_arena_printf(search->arena, "request %s instead: free now on %s%s",
-					 options[i].resource, way.node,
-					 way.n > 1 ? " and others" : ""),
-			shk_arena_printf(search->arena, "\"%s\": ", asked->items[0].resource),
-			shk_arena_printf(search->arena, "\"%s\": ", options[i].resource));
+		suggest_option(search, &options[i], &way);
 	}
 }
 

@@ -99,19 +99,24 @@ const char *shk_unblock_spec_path(const struct shk_pod *pod)
 static const char *change_command(const struct shk_pod *pod, const struct shk_pod_edit *edit,
 				  struct shk_arena *arena)
 {
+	const char *merge =
+	    edit->merge && pod->owner.kind
+		? shk_arena_printf(arena, "{\"spec\":{\"template\":%s}}", edit->merge)
+		: edit->merge;
 	const char *command;
 
 	if (method_of(&pod->owner) == METHOD_EDIT)
 		return kubectl(pod, "edit", arena);
 	if (edit->sed)
-		return shk_arena_printf(arena, "%s -o json | sed '%s'%s",
-					kubectl(pod, "get", arena), edit->sed, replace(pod, arena));
-	if (edit->merge && pod->owner.kind)
-		return patch(pod, "merge",
-			     shk_arena_printf(arena, "{\"spec\":{\"template\":%s}}", edit->merge),
-			     arena);
-	if (edit->merge)
-		return patch(pod, "merge", edit->merge, arena);
+		return shk_arena_printf(
+		    arena, "%s -o json | sed '%s'%s%s", kubectl(pod, "get", arena), edit->sed,
+		    merge ? shk_arena_printf(
+				arena, " | kubectl patch --local -f - -o json --type=merge -p '%s'",
+				merge)
+			  : "",
+		    replace(pod, arena));
+	if (merge)
+		return patch(pod, "merge", merge, arena);
 	command = patch(pod, "json", shk_arena_printf(arena, "[%s]", edit->operations), arena);
 	if (!pod->owner.kind || !edit->add_parent)
 		return command;

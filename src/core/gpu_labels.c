@@ -5,6 +5,7 @@
 
 #include "shikiri/base/str.h"
 #include "shikiri/core/request.h"
+#include "shikiri/core/gpu_selector.h"
 
 /* A card without MIG, or one that nobody knows, counts like the common MIG card. */
 #define COMMON_COMPUTE 7
@@ -218,4 +219,25 @@ void shk_mig_labels_read(const struct shk_gpu_labels *gpu, const char *profile, 
 		}
 	}
 	*ret_mig = mig;
+}
+
+bool shk_pool_is_unnamed_mig(const struct shk_node_base *base, const struct shk_pool *pool)
+{
+	return *base->profile && !pool->devices && pool->kind == SHK_POOL_MIG &&
+	       pool->name.kind == SHK_RESOURCE_IS_GPU;
+}
+
+struct shk_pair shk_gpu_selector(const struct shk_node_base *base)
+{
+	static const char *const keys[] = {
+	    SHK_RESOURCE_GPU ".product", "cloud.google.com/gke-gpu-partition-size",
+	    "cloud.google.com/gke-nodepool", "kubernetes.io/hostname"};
+
+	for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+		const char *value = shk_labels_get(&base->facts->labels, keys[i]);
+
+		if (value && (i > 0 || strstr(value, base->profile)))
+			return (struct shk_pair){keys[i], value};
+	}
+	return (struct shk_pair){0};
 }

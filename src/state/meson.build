@@ -1,6 +1,6 @@
 lib_state = static_library('state',
   'apply.c', 'audit.c', 'bind.c', 'bindings.c', 'budgets.c', 'changes.c', 'classes.c',
-  'command.c', 'commands.c', 'conversation.c', 'devices.c', 'doors.c', 'emulate.c', 'facts.c', 'jobs.c',
+  'command.c', 'commands.c', 'conversation.c', 'devices.c', 'doors.c', 'emulate.c', 'facts.c', 'jobs.c', 'mig_offers.c',
   'live.c', 'loop.c', 'nodes.c', 'nominations.c', 'pods.c', 'policy.c', 'queue.c', 'raises.c',
   'reach.c', 'reconcile.c', 'release.c',
   'shared_claims.c', 'space.c', 'spending.c', 'start.c', 'state.c',

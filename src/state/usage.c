@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "mig_offers.h"
 #include "shikiri/base/sort.h"
 
 static const char *const key_names[] = {
@@ -190,6 +191,8 @@ void shk_usage_live(struct shk_usage *usage, const struct shk_edition *edition, 
 	const struct shk_alloc *const *allocs = shk_edition_holdings(edition, usage->arena, &n);
 
 	usage->seq = edition->view.ledger_seq;
+	if (usage->query.is_waste)
+		usage->mig_offers = shk_mig_offers_new(&edition->view, usage->arena);
 	for (size_t i = 0; i < edition->view.policy->n_prices; i++) {
 		const struct shk_named_micro *price = &edition->view.policy->prices[i];
 

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "mig_offers.h"
 #include "shikiri/base/sort.h"
 
 #define MAX_ITEMS ((size_t)1000)
@@ -28,16 +29,18 @@ static int largest_first(const void *a, const void *b)
 	return order != 0 ? order : shk_compare(left->order, right->order);
 }
 
-static const char *action(const struct item *item, struct shk_arena *arena)
+static const char *action(const struct item *item, const struct shk_usage *usage)
 {
+	struct shk_arena *arena = usage->arena;
 	const struct shk_activity *row = &item->row;
 
 	if (row->kind == SHK_ACTIVITY_IDLE)
 		return "Stop or scale down the workload, or set maxIdle on its priority band";
 	if (row->kind == SHK_ACTIVITY_SIZED)
-		return shk_arena_printf(arena,
-					"Request nvidia.com/mig-%s: memory peaked at %lld MiB",
-					item->suggested, (long long)row->peak_mib);
+		return shk_arena_printf(
+		    arena, "%s: memory peaked at %lld MiB",
+		    shk_mig_offers_advise(usage->mig_offers, row->model, item->suggested, arena),
+		    (long long)row->peak_mib);
 	if (row->kind == SHK_ACTIVITY_PENDING && strcmp(row->subject, "Fits") == 0)
 		return "shikiri accepts these pods: check their events and schedulerName";
 	if (row->kind == SHK_ACTIVITY_PENDING)
@@ -62,7 +65,8 @@ static void write_amounts(const struct shk_activity *row, struct shk_json *json)
 	shk_json_string(json, "cost", shk_activity_hours(row->cost_us, text, sizeof text));
 }
 
-static void write_item(const struct item *item, struct shk_arena *arena, struct shk_json *json)
+static void write_item(const struct item *item, const struct shk_usage *usage,
+		       struct shk_json *json)
 {
 	const struct shk_activity *row = &item->row;
 
@@ -77,7 +81,7 @@ static void write_item(const struct item *item, struct shk_arena *arena, struct 
 		shk_json_string(json, "suggestedProfile", item->suggested);
 		shk_json_int(json, "peakMemoryMiB", row->peak_mib);
 	}
-	shk_json_string(json, "action", action(item, arena));
+	shk_json_string(json, "action", action(item, usage));
 	shk_json_object_end(json);
 }
 
@@ -135,7 +139,7 @@ void shk_waste_write(const struct shk_usage *usage, struct shk_buf *out)
 	shk_json_array(&json, "items");
 	/* cppcheck-suppress knownConditionTrueFalse ; it misses that the first loop counts n */
 	for (size_t i = 0; i < shown; i++)
-		write_item(&items[i], usage->arena, &json);
+		write_item(&items[i], usage, &json);
 	shk_json_array_end(&json);
 	shk_json_int(&json, "omitted", (int64_t)(n - shown));
 	write_totals(items, n, usage->arena, &json);

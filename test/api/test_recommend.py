@@ -7,11 +7,14 @@ import yaml
 import harness
 import mig
 import shapes
+from fake_exporter import Exporter, rows
 from harness import API
+from live import eventually
 from mig import LARGE, SMALL, node
 from shapes import N, pod
 from test_cli import ctl
 from test_privacy import bearer, write_tokens
+from test_telemetry import policy
 
 
 def offline(items, *args, flag="--snapshot"):
@@ -125,10 +128,14 @@ def test_invalid_layouts_are_rejected(layouts, tmp_path):
 
 @pytest.mark.parametrize("words, expected", [
     ("training H100 --memory 70", "exclusive gpu 1"), ("inference H100 --memory 161 --slo", "exclusive gpu 3"),
-    ("inference h100 --memory 16Gi --slo", "mig mig-1g.20gb 1"), ("training A100 --memory 40 --untrusted", "mig mig-3g.40gb 1"),
+    ("inference h100 --memory 16Gi --slo", "mig mig-1g.20gb 1"), ("training A100 --memory 39 --untrusted", "mig mig-3g.40gb 1"),
     ("notebook A100-40GB --untrusted", "mig mig-1g.5gb 1"), ("inference NVIDIA-L40S --slo", "exclusive gpu 1"),
     ("training T4 --memory 7.5", "mps gpu.shared 1"), ("notebook X9 --gpu-memory 8", "time-slicing gpu.shared 1"),
     ("notebook RTX4090 --memory 13", "exclusive gpu 1"), ("notebook rtxA6000 --memory 13", "time-slicing gpu.shared 1"),
+    ("inference B200 --memory 22 --slo", "mig mig-1g.45gb 1"), ("inference B200 --memory 20.5 --slo", "mig mig-1g.23gb 1"),
+    ("inference H200 --memory 17 --slo", "mig mig-1g.35gb 1"), ("inference B300 --memory 31 --slo", "mig mig-1g.67gb 1"),
+    ("training A100 --memory 40 --untrusted", "exclusive gpu 1"), ("training H100 --memory 80", "exclusive gpu 2"),
+    ("training L4 --memory 12", "exclusive gpu 1"), ("training X9 --gpu-memory 16 --memory 15", "exclusive gpu 2"),
 ])
 def test_sharing_modes(words, expected):
     workload, model, *more = words.split()
@@ -139,7 +146,42 @@ def test_sharing_modes(words, expected):
         assert [mode["renameByDefault"] for mode in yaml.safe_load(config)["sharing"].values()] == [True]
 
 
-@pytest.mark.parametrize("words", ["--model X9", "--model NVIDIA", "--memory nan", "--memory 8Mi", "--workload web", "--apply x"])
+@pytest.mark.parametrize("memory, replicas", [(11.2, 4), (12, 3), (15, 2)])
+def test_replicas_divide_the_memory_that_the_gpu_really_has(memory, replicas):
+    advice = ctl("recommend", "sharing", "--workload", "training", "--model", "L40S", "--memory", memory, "-o", "json").json()
+    assert advice["perGpu"] == replicas
+
+
+@pytest.mark.parametrize("memory, layout", [(8, "all-1g.10gb"), (70, "all-disabled")])
+def test_under_the_single_strategy_a_selector_picks_the_size(memory, layout):
+    advice = ctl("recommend", "sharing", "--workload", "inference", "--model", "H100", "--slo", "--memory", memory,
+                 "--mig-strategy", "single", "-o", "json").json()
+    assert (advice["resource"], advice["nodeSelector"]) == (N + "gpu", {mig.LABEL: layout})
+    assert "mixed" not in advice["operatorValues"]
+
+
+def test_under_the_single_strategy_explain_selects_the_profile(make_daemon):
+    nodes = [shapes.single("small"), shapes.cards("whole", 1), shapes.single("large", "3g.40gb", 4)]
+    server = make_daemon([*nodes, BIG], mig.documents()).admin.url
+    first = ctl("explain", "pod", "vision-train/big", "-o", "json", server=server).json()["unblockers"][0]
+    assert f"on nodes with {N}gpu.product={shapes.H100}-MIG-3g.40gb: free now on large" in first["text"]
+    assert f'"nodeSelector":{{"{N}gpu.product":"{shapes.H100}-MIG-3g.40gb"}}' in first["command"]
+
+
+@pytest.mark.parametrize("others, advice", [
+    ([shapes.single("b")], f"Keep {N}gpu and select nodes with {N}gpu.product={shapes.H100}-MIG-1g.10gb:"),
+    ([], f"Have a node partitioned into 1g.10gb, keep {N}gpu"), ([B], f"Request {SMALL}:"),
+])
+def test_under_the_single_strategy_waste_names_a_request_that_works(make_daemon, others, advice):
+    page = rows(0, "nlp/r", PROF_GR_ENGINE_ACTIVE=0.09, DEV_FB_USED=2500).replace("{", '{GPU_I_PROFILE="3g.40gb",GPU_I_ID="1",')
+    cluster = [shapes.single("a", "3g.40gb", 2), *others, pod("r", {N + "gpu": 1}, "nlp", nodeName="a")]
+    with Exporter({"a": page}) as exporter:
+        daemon = make_daemon(cluster, mig.documents(), policy("idle: {after: 0s}"), exporter.flags())
+        item, = eventually(lambda: daemon.admin.get(API + "/waste").json()["items"], "an oversized pod")
+    assert item["action"].startswith(advice)
+
+
+@pytest.mark.parametrize("words", ["--mig-strategy none", "--model X9", "--model NVIDIA", "--memory nan", "--memory 8Mi", "--workload web", "--apply x"])
 def test_sharing_rejects_bad_options(words):
     result = ctl("recommend", "sharing", "--workload", "training", "--model", "T4", *words.split())
     assert result.status == 64 and words.split()[0] in result.err

@@ -204,6 +204,9 @@ REQUESTS = {
         [shapes.mixed("m1", {"1g.10gb": 4})], documents(), [], shapes.pod("p", {MIG: 1}),
         "ResourceNotOffered",
         "No eligible node offers nvidia.com/mig-3g.40gb; offered: nvidia.com/mig-1g.10gb", "change"),
+    "a profile under the strategy single": Situation(
+        [shapes.single("n1"), shapes.single("n2", "3g.40gb", 4)], documents(), [], shapes.pod("p", {MIG: 1}),
+        "ResourceNotOffered", "No eligible node offers nvidia.com/mig-3g.40gb; offered: nvidia.com/gpu", "change change"),
     "no GPUs at all": Situation(
         [shapes.node("c1", {}, {GPU + ".present": "false"})], documents(), [], shapes.pod("p", {GPU: 1}),
         "ResourceNotOffered",

@@ -49,7 +49,7 @@ struct shk_pod_edit {
 	const char *operations; /* of a JSON patch, with paths below shk_unblock_spec_path */
 	const char *add_parent; /* an operation to put first if the others fail: pods get defaults
 				   that templates lack */
-	const char *sed;        /* a script for the object as JSON */
+	const char *sed;        /* a script for the object as JSON; merge may follow it */
 };
 
 /* Advice to recreate the pod with the change, or to change the template of its owner. Returns false

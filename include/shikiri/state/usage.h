@@ -25,6 +25,8 @@ struct shk_usage_row {
 	struct shk_activity measured; /* only its amounts */
 };
 
+struct shk_mig_offers;
+
 struct shk_usage {
 	struct shk_arena *arena;
 	struct shk_usage_query query;
@@ -40,7 +42,8 @@ struct shk_usage {
 	size_t cap_unpriced;
 	struct shk_activity_scan scan; /* adds measured time to the rows, or fills waste */
 	struct shk_activities waste;
-	bool is_counted; /* nothing is added any more, and rows are sorted */
+	struct shk_mig_offers *mig_offers; /* for the waste report */
+	bool is_counted;                   /* nothing is added any more, and rows are sorted */
 	size_t n_written;
 	struct shk_json json;
 };
