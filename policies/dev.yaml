@@ -50,7 +50,7 @@ spec:
     # May another domain's shared pool be emptied for a pod that wants to enter it?
     acrossDomains: false
   # With --reclaim evict: after so many evictions in a minute the next pod has to wait; 0 is none.
-  reclaim: {perMinute: 6}
+  reclaim: {perMinute: 6, ignoreVolumes: false}
   # Does who raises a tenant's limit have to say why?
   admin: {reasonForRaises: false}
   # How long each allocation's own rows are kept, at least 744h; daily totals stay.

@@ -69,7 +69,7 @@ const char *shk_fit_unevaluated(const struct shk_view *view, const struct shk_po
 				return "ResourceClaims for devices other than GPUs";
 		}
 	}
-	if (pod->has_volume_claims)
+	if (pod->has_volume_claims && !view->policy->reclaim_ignores_volumes)
 		return "PersistentVolumeClaims";
 	return pod->has_huge_pages ? "huge pages" : NULL;
 }

@@ -268,6 +268,7 @@ static const struct field admin_fields[] = {
 
 static const struct field reclaim_fields[] = {
     {.key = "perMinute", .read = read_int, AT(reclaim_per_minute), .max = MAX_EVICTED},
+    {.key = "ignoreVolumes", .read = read_bool, AT(reclaim_ignores_volumes)},
 };
 
 /* A budget's period is a month at most, and its rows may be looked at until it ends. */
@@ -586,6 +587,8 @@ static void put_spec(const struct shk_policy *policy, struct shk_json *json)
 	shk_json_bool(json, "askedForOurRefusals", policy->preempt_for_our_refusals);
 	shk_json_object_end(json);
 	shk_json_object(json, "reclaim");
+	if (policy->reclaim_ignores_volumes) /* the default leaves the hash unchanged */
+		shk_json_bool(json, "ignoreVolumes", true);
 	shk_json_int(json, "perMinute", policy->reclaim_per_minute);
 	shk_json_object_end(json);
 	shk_json_object(json, "resources");

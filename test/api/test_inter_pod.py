@@ -5,6 +5,7 @@ import pytest
 
 import shapes
 from test_dry_run import plan
+from test_situations import policy
 from town import MINE, documents, running
 
 GPU = "nvidia.com/gpu"
@@ -96,12 +97,14 @@ def test_another_tenants_anti_affinity_stays_anonymous(town):
         assert "anti-affinity of another pod" in text and "secret" not in text and "nlp" not in text
 
 
-def test_a_volume_is_named_as_the_reason_for_no_eviction(town):
+@pytest.mark.parametrize("is_ignored", [False, True])
+def test_a_volume_is_named_as_the_reason_for_no_eviction(town, is_ignored):
     here = town([shapes.cards("a", 1)], documents(), [
-        running("low", {GPU: 1}, "a", priority=-1), shapes.pod("p", {GPU: 1}, volumes=[{"persistentVolumeClaim": {"claimName": "c"}}])])
+        running("low", {GPU: 1}, "a", priority=-1), shapes.pod("p", {GPU: 1}, volumes=[{"persistentVolumeClaim": {"claimName": "c"}}])],
+        policy(reclaim={"ignoreVolumes": is_ignored}))
     found = here.explain("p")
-    assert "cannot evaluate the pod's PersistentVolumeClaims" in json.dumps(found)
-    assert "preempt" not in [one["kind"] for one in found["unblockers"]]
+    assert ("cannot evaluate the pod's PersistentVolumeClaims" in json.dumps(found)) != is_ignored
+    assert ("preempt" in [one["kind"] for one in found["unblockers"]]) == is_ignored
 
 
 def test_the_preempt_verb_substitutes_no_victim_for_an_obstacle(make_daemon):

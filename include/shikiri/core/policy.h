@@ -86,6 +86,7 @@ struct shk_policy {
 	bool preempt_across_domains;
 	bool reason_for_raises;     /* who lets a tenant have more has to say why */
 	int64_t reclaim_per_minute; /* evictions; 0 = none */
+	bool reclaim_ignores_volumes;
 
 	int64_t ledger_keep_ms; /* journal rows, before they become daily totals */
 
