@@ -1,5 +1,5 @@
 # `meson test --suite lint` takes seconds; cppcheck and clang-tidy are run by test/run.sh.
-foreach name : ['layers', 'size', 'docs', 'links', 'format', 'tests', 'words', 'commits', 'spelling']
+foreach name : ['layers', 'size', 'docs', 'links', 'tables', 'format', 'tests', 'words', 'commits', 'spelling']
   test('lint/' + name, python, args: files('check_' + name + '.py'), suite: 'lint', timeout: 120)
 endforeach
 test('lint/core-pure', python, args: [files('check_core_pure.py'), lib_core, lib_advice], suite: 'lint')

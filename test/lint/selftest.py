@@ -20,6 +20,7 @@ import check_layers
 import check_links
 import check_size
 import check_spelling
+import check_tables
 import check_tests
 import check_words
 import lint
@@ -198,6 +199,21 @@ class Links(Planted):
     def test_page_missing_from_the_index(self) -> None:
         self.put("docs/tasks/b.md", "# B\n")
         self.found(check_links, "docs/tasks/b.md", "not listed")
+
+
+class Tables(Planted):
+    TABLE = "| a | b |\n|---|:-:|\n| `x\\|y` | |\n"
+
+    def test_valid_table_and_code_block(self) -> None:
+        self.put("README.md", self.TABLE + "\n```\n| code\n```\n\n" + self.TABLE.rstrip())
+        self.clean(check_tables)
+
+    def test_broken_table(self) -> None:
+        for rest, finding in (("\nText.\n| c | d |\n", "6: table rows without a header"),
+                              ("| `c|d` | e |\n", "4: 3 cells"), ("| c |", "4: 1 cells"), ("Text.\n", "4: no blank line")):
+            with self.subTest(rest=rest):
+                self.put("README.md", self.TABLE + rest)
+                self.found(check_tables, "README.md:" + finding)
 
 
 class Commits(Planted):
