@@ -1,10 +1,13 @@
 """The manual's commands run and print what the pages show.
 
 A `yaml NAME` block is a file. A `console` block holds commands and their output, in which whitespace is
-flexible and an ellipsis matches any text. The end-to-end suite runs tasks/manage-tenants.md.
+flexible and an ellipsis matches any text.
+A page that does not start shikirid uses the quick start's cluster.
 """
 import re
 import shlex
+import subprocess
+import time
 
 import pytest
 
@@ -15,14 +18,14 @@ DOCS = harness.ROOT / "docs"
 
 
 @pytest.fixture
-def server(tmp_path, monkeypatch):
-    """shikirid as the quick start runs it, but on free ports."""
+def daemon(page, tmp_path, monkeypatch):
+    """shikirid as the page runs it, but on free ports."""
     (tmp_path / "deploy").symlink_to(harness.ROOT / "deploy")
     monkeypatch.chdir(tmp_path)
-    (flags,) = re.findall(r"^shikirid (.*) &$", (DOCS / "quickstart.md").read_text(), re.M)
-    daemon = harness.Daemon(tmp_path, snapshot=None, args=shlex.split(flags)).start()
-    yield daemon.admin.url
-    daemon.stop()
+    text = (DOCS / page).read_text() + (DOCS / "quickstart.md").read_text()
+    flags = re.search(r"^shikirid (.*) &$", text, re.M)[1]
+    with harness.Daemon(tmp_path, snapshot=None, args=shlex.split(flags)) as started:
+        yield started
 
 
 def matches(shown, printed):
@@ -30,17 +33,38 @@ def matches(shown, printed):
     return re.fullmatch(pattern, " ".join(printed.split()))
 
 
-@pytest.mark.parametrize("page", ["quickstart.md", "concepts/quota.md", "tasks/run-gpu-workload.md",
-                                  "tasks/assess.md"])
-def test_commands_print_what_the_page_shows(page, server, tmp_path):
+def wait_for_usage(daemon):
+    """Pods are charged per second, so a report omits those that have only just started."""
+    def groups(path, key):
+        return {(row["tenant"], row[key]) for row in daemon.admin.get(harness.API + path).json()["items"]}
+
+    deadline = time.monotonic() + 60
+    while not groups("/allocations", "quotaClass") <= groups("/usage?by=tenant,class", "class"):
+        assert time.monotonic() < deadline
+        time.sleep(0.05)
+
+
+def run(command, daemon):
+    program, *args = shlex.split(command.replace("http://127.0.0.1:8443", daemon.extender.url))
+    if program == "curl":
+        return subprocess.run([program, "--noproxy", "*", *args], capture_output=True, text=True, check=True,
+                              timeout=60).stdout
+    assert program == "shikirictl"
+    if args[0] == "usage":
+        wait_for_usage(daemon)
+    result = ctl(*args, server=daemon.admin.url)
+    assert result.status == (1 if args[0] in ("diff", "doctor") else 0), (command, result)
+    return result.out
+
+
+@pytest.mark.parametrize("page", ["quickstart.md", "tutorial.md", "tasks/run-gpu-workload.md", "tasks/assess.md",
+                                  "tasks/manage-tenants.md"])
+def test_commands_print_what_the_page_shows(page, daemon, tmp_path):
     text = (DOCS / page).read_text()
     for name, content in re.findall(r"^```yaml (\S+)\n(.*?)^```", text, re.M | re.S):
         (tmp_path / name).write_text(content)
     examples = re.findall(r"^\$ (.*?)\n(.*?)(?=^\$ |^```)", text, re.M | re.S)
     assert examples
     for command, shown in examples:
-        program, *args = shlex.split(command)
-        assert program == "shikirictl"
-        result = ctl(*args, server=server)
-        assert result.status == 0, (command, result)
-        assert matches(shown, result.out), f"$ {command}\n{result.out}"
+        printed = run(command, daemon)
+        assert matches(shown, printed), f"$ {command}\n{printed}"
