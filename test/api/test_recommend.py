@@ -39,6 +39,8 @@ def labelled(value, key, text):
 A, B, BIG, WHOLE = node("a"), node("b"), pod("big", {LARGE: 1}), pod("whole", {N + "gpu": 1})
 TAINT = {"key": "k", "effect": "NoSchedule"}
 FAULT = {"type": "GpuMemWatch", "status": "True"}
+ALONE = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [
+    {"labelSelector": {}, "topologyKey": "kubernetes.io/hostname"}]}}
 PLANS = {
     "empty node first": ([A, B, running("r", "a"), BIG], {}, ["b large 1"]),
     "busy node drains": ([A, running("r", "a"), BIG], {}, ["a large 1"]),
@@ -61,6 +63,10 @@ PLANS = {
     "cordon": ([A | {"spec": {"unschedulable": True}}, BIG], {}, []),
     "unhealthy": ([A | {"status": A["status"] | {"conditions": [*A["status"]["conditions"], FAULT]}}, BIG], {}, []),
     "cpu": ([A, pod("p", {LARGE: 1, "cpu": 65})], {}, []),
+    "anti-affinity": ([A, pod("c", {}, nodeName="a"), pod("p", {LARGE: 1}, affinity=ALONE)], {}, []),
+    "anti-affinity to a pod that leaves": ([A, running("r", "a"), pod("p", {LARGE: 1}, affinity=ALONE)], {}, ["a large 1"]),
+    "anti-affinity among replicas": ([A, B, *(pod(name, {LARGE: 1}, affinity=ALONE) for name in "pq")], {},
+                                     ["a large 1", "b large 1"]),
     "gate": ([A, pod("p", {LARGE: 1}, schedulingGates=[{"name": "g"}])], {}, []),
     "outside the pool": ([labelled(node("a"), "pool", "other"), BIG], {}, []),
     "equal priority keeps it": ([A, BIG, pod("s", {SMALL: 1})], {}, []),
