@@ -253,6 +253,16 @@ static void evict(struct search *search, enum shk_help help, const char *node,
 		   command);
 }
 
+/* Deleting these again would change nothing. */
+static bool are_terminating(const struct shk_evictions *evictions)
+{
+	for (size_t i = 0; i < evictions->n; i++) {
+		if (!evictions->items[i].who->pod->deleting)
+			return false;
+	}
+	return true;
+}
+
 static void search_victims(struct search *search)
 {
 	const struct shk_plight *plight = search->plight;
@@ -282,7 +292,7 @@ static void search_victims(struct search *search)
 		node = plight->candidates[i].name;
 		best = evictions;
 	}
-	if (node)
+	if (node && !are_terminating(&best))
 		evict(search, SHK_HELP_PREEMPT, node, &best);
 }
 

@@ -67,6 +67,13 @@ def test_advice_waits_for_a_terminating_pod_first(town):
     assert "pod/leaving" in here.explain("p")["unblockers"][0]["command"]
 
 
+def test_advice_does_not_delete_a_terminating_pod(town):
+    leaving = running("leaving", {GPU: 1}, "a", priority=-1)
+    leaving["metadata"]["deletionTimestamp"] = "2099-01-01T00:00:00Z"
+    here = town([shapes.cards("a", 1), leaving], documents(), [shapes.pod("p", {GPU: 1})])
+    assert [one["kind"] for one in here.explain("p")["unblockers"]] == ["waitFor"]
+
+
 def test_each_hypothetical_node_is_a_host_of_its_own(make_daemon):
     request = {"manifests": [web(3, {GPU: 1}, **APART)], "hypotheticalNodes": [{"like": "a", "count": 2}]}
     report = plan(make_daemon([shapes.cards("a")], documents()), request)
