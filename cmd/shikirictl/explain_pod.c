@@ -60,6 +60,8 @@ static void narrate(struct cli *cli, const char *name, const struct shk_value *a
 		       cli_scalar_at(cli, answer, "state"), age[0] != '\0' ? " for " : "", age,
 		       cli_scalar_at(cli, answer, "code"));
 	cli_wrap(cli, cli_scalar_at(cli, answer, "headline"), 2, cli->columns);
+	if (*cli_scalar_at(cli, answer, "detail"))
+		cli_wrap(cli, cli_scalar_at(cli, answer, "detail"), 2, cli->columns);
 	print_help(cli, shk_value_get(answer, "unblockers"));
 	print_nodes(cli, shk_value_get(answer, "nodes"));
 	if (shk_value_get(answer, "scoring"))

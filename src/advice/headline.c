@@ -561,6 +561,20 @@ static bool is_reclaim_blocked(const struct shk_plight *plight)
 	return is_blocked;
 }
 
+const char *shk_headline_split(const char *text, struct shk_arena *arena, const char **ret_detail)
+{
+	const char *stop = strstr(text, ". ");
+	size_t len = stop ? (size_t)(stop - text) : strlen(text);
+	bool is_long = len > SHK_HEADLINE_LENGTH;
+
+	for (size_t i = 0; is_long && i < len; i++) {
+		if ((text[i] == ':' || text[i] == ';') && text[i + 1] == ' ')
+			len = i;
+	}
+	*ret_detail = text[len] ? text + len + 2 : "";
+	return shk_arena_strndup(arena, text, len);
+}
+
 const char *shk_headline(const struct shk_plight *plight, struct shk_arena *arena)
 {
 	static const struct shk_candidate nowhere = {.name = "the cluster"};
@@ -571,9 +585,9 @@ const char *shk_headline(const struct shk_plight *plight, struct shk_arena *aren
 	if (is_reclaim_blocked(plight))
 		return shk_arena_printf(
 		    arena,
-		    "The pod is within the guarantee of tenant %s, but reclaiming borrowed GPUs "
-		    "would not free enough on any node: guaranteed pods run there too, and a "
-		    "guaranteed pod is never evicted for another tenant",
+		    "Reclaim cannot free enough GPUs on any node, because guaranteed pods are "
+		    "never evicted. The pod is within the guarantee of tenant %s, but borrowed "
+		    "GPUs share their nodes with guaranteed pods",
 		    tenant_of(&scene));
 	scene.verdict = shk_plight_refusal(plight, &at);
 	if (scene.verdict)

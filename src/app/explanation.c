@@ -409,9 +409,9 @@ static void look_elsewhere(struct inquiry *q, struct shk_explanation *out)
 				shk_unblock_obstacle(q->pod, best->node->base->facts, q->arena));
 	if (has_right_nodes(q) || (!selects(q, best) && lacks_devices(q))) {
 		q->elsewhere[out->n_elsewhere++] = text;
-		text =
-		    shk_arena_printf(q->arena, "Only %zu of %zu nodes %s eligible. %s", q->n,
-				     q->n + q->n_others, q->n == 1 ? "is" : "are", out->headline);
+		text = shk_arena_printf(q->arena, "%s. Only %zu of %zu nodes %s eligible",
+					out->headline, q->n, q->n + q->n_others,
+					q->n == 1 ? "is" : "are");
 	} else if (!selects(q, best)) {
 		const char *cause = tell_selected(q);
 

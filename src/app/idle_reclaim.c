@@ -22,8 +22,9 @@ void shk_cooldown_explain(const struct shk_edition *edition, const struct shk_po
 	char text[32];
 
 	if (shk_clock_wall_s() < end_s)
-		out->headline = shk_arena_printf(
-		    arena,
-		    "%s. Its workload lost an idle pod to reclaim, so it displaces no pod until %s",
-		    out->headline, shk_time_print(end_s, text, sizeof text));
+		out->headline =
+		    shk_arena_printf(arena,
+				     "The pod displaces no pod until %s, because its workload lost "
+				     "an idle pod to reclaim. %s",
+				     shk_time_print(end_s, text, sizeof text), out->headline);
 }

@@ -17,7 +17,7 @@ struct shk_idle_pods {
 bool shk_idle_is_reclaimable(const struct shk_idle_pods *idle, const struct shk_alloc *alloc,
 			     int64_t now_ms);
 
-/* Adds a running cooldown to the headline. */
+/* Puts a running cooldown before the headline. */
 void shk_cooldown_explain(const struct shk_edition *edition, const struct shk_pod *pod,
 			  struct shk_arena *arena, struct shk_explanation *out);
 

@@ -1,5 +1,7 @@
 #include "handlers.h"
 
+#include "shikiri/advice/headline.h"
+
 #include "paging.h"
 
 /* All that wait may be looked at in one request: some 50 ms. */
@@ -58,10 +60,21 @@ static void write_since(const struct shk_explanation *explanation, struct shk_js
 		shk_json_null(json, "since");
 }
 
+static void write_headline(const struct shk_explanation *explanation, struct shk_json *json)
+{
+	struct shk_arena arena = {0};
+	const char *detail;
+
+	shk_json_string(json, "headline",
+			shk_headline_split(explanation->headline, &arena, &detail));
+	shk_json_string(json, "detail", detail);
+	shk_arena_fini(&arena);
+}
+
 static void write_explanation(const struct shk_explanation *explanation, struct shk_json *json)
 {
 	shk_json_object(json, NULL);
-	shk_json_string(json, "headline", explanation->headline);
+	write_headline(explanation, json);
 	shk_json_string(json, "code", explanation->code);
 	shk_json_string(json, "state", explanation->state);
 	write_since(explanation, json);
@@ -104,7 +117,7 @@ static void write_waiting(const struct shk_explanation *pod, struct shk_json *js
 	shk_json_string(json, "name", pod->name);
 	shk_json_string(json, "tenant", pod->tenant);
 	shk_json_string(json, "code", pod->code);
-	shk_json_string(json, "headline", pod->headline);
+	write_headline(pod, json);
 	write_since(pod, json);
 	shk_json_int(json, "priority", pod->priority);
 	shk_json_object_end(json);

@@ -55,11 +55,12 @@ const placed = (alloc) =>
     h("dt", {}, "Tenant"), h("dd", {}, link("tenants", alloc.tenant)),
     h("dt", {}, "Since"), h("dd", {}, moment(alloc.since))));
 
-function show({ headline, since: from, nodes, timeline: events, unblockers, elsewhere: others,
+function show({ headline, detail, since: from, nodes, timeline: events, unblockers, elsewhere: others,
   scoring: scores }, allocations, [namespace, name]) {
   const alloc = allocations.items.find((one) => one.name === name);
   return [
     h("p", { class: "headline" }, headline),
+    Boolean(detail) && h("p", {}, detail),
     from && !alloc && h("p", { class: "quiet" }, `Pending for ${since(from)}.`),
     alloc && placed(alloc),
     helpful(unblockers),

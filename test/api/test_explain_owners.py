@@ -73,7 +73,7 @@ def test_a_grant_raises_the_guarantee_only_if_the_pod_cannot_borrow(town, others
 
 def test_a_request_that_counts_as_fewer_gpus_is_explained(town):
     here = town([shapes.cards("a"), shapes.single("b")], documents({"gpuEquivalents": {"ceiling": 0}}), [pod({GPU: 2})])
-    assert here.explain("p")["headline"].endswith(f"That is for 2 {GPU} on b, where each is a MIG slice")
+    assert here.explain("p")["detail"].endswith(f"That is for 2 {GPU} on b, where each is a MIG slice")
 
 
 def without_devices(a_node):

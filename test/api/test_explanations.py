@@ -49,7 +49,7 @@ def sections():
 
 def bare(sentence):
     """Without numbers, the node's name and what is said of other nodes."""
-    sentence = re.sub(r"^Only .*? eligible\. ", "", sentence)
+    sentence = re.sub(r"\. Only .*? eligible$", "", sentence)
     return re.sub(r"\d+", "0", re.sub(r"\b[a-z]1\b", "gpu-01", sentence))
 
 
@@ -126,9 +126,9 @@ def test_while_the_ledger_is_away(make_daemon, volume):
             rest.write(bytes(4096))
     assert add(running("other", {GPU: 1}, "n1")) == 503
     answer = explain()
-    assert (answer["code"], answer["headline"]) == (
-        "NotReady", "No GPU pod can be scheduled now: the ledger can't be written. Running pods are not affected, "
-                    "and Pending pods are retried when shikirid is ready")
+    assert (answer["code"], answer["headline"], answer["detail"]) == (
+        "NotReady", "No GPU pod can be scheduled now: the ledger can't be written",
+        "Running pods are not affected, and Pending pods are retried when shikirid is ready")
     (folder / "rest").unlink()
     eventually(lambda: explain()["code"] != "NotReady", "there is room again")
     assert daemon.extender.post("/scheduler/v1/filter", shapes.args(pod, ["n1"])).json()["NodeNames"] == ["n1"]

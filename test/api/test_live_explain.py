@@ -7,6 +7,7 @@ from harness import API
 from live import GPU, QUICK, eventually
 from test_cli import ctl
 from test_live_release import FULL, bound, force
+from town import brief
 
 MINE = "vision-train"
 FREELY = json.dumps(shapes.tenant("vision", [MINE]))  # no quota
@@ -15,7 +16,7 @@ FREELY = json.dumps(shapes.tenant("vision", [MINE]))  # no quota
 def explain(daemon, name="p"):
     response = daemon.admin.get(f"{API}/pods/{MINE}/{name}/explanation")
     assert response.status == 200, response
-    return response.json()
+    return brief(response.json())
 
 
 def test_before_all_is_listed(world):
@@ -51,7 +52,8 @@ def test_what_the_scheduler_says_comes_by_the_watch(world):
     world.seen(daemon)
     answer = explain(daemon)
     assert answer["code"] == "NotAsked"
-    assert answer["headline"].endswith("before it calls shikiri: " + said.removesuffix(". no more"))
+    assert answer["headline"].endswith("before it calls shikiri")
+    assert answer["detail"] == said.removesuffix(". no more")
     assert answer["elsewhere"] == ["shikiri says: " + said]
 
 

@@ -175,8 +175,8 @@ WALLS = {
         [shapes.time_sliced(f"s{i}") for i in range(4)], documents(),
         [running(f"a{i}", {SHARED: 1}, f"s{i}") for i in range(3)],
         shapes.pod("p", {SHARED: 1}, nodeSelector={"kubernetes.io/hostname": "s3"}), "PoolLimit",
-        "Only 1 of 4 nodes is eligible. The pod's trust domain already uses 3 pools of nvidia.com/gpu.shared and "
-        "must fill them before it gets another", "change"),
+        "The pod's trust domain already uses 3 pools of nvidia.com/gpu.shared and "
+        "must fill them before it gets another. Only 1 of 4 nodes is eligible", "change"),
     "a pool that others enter": Situation(
         [shapes.time_sliced("s1")], documents(), [shapes.pod("other", {SHARED: 1}, ns="nlp")],
         shapes.pod("p", {SHARED: 1}), "Held", "The free GPUs on s1 are held for another pod that is about to start",
@@ -294,7 +294,7 @@ SCHEDULER = {
     "a selector that leaves one full node": Situation(
         [labelled(shapes.cards("old", 1), pool="a"), labelled(shapes.cards("new", 1), pool="b")], documents(),
         [running("other", {GPU: 1}, "old", ns="nlp")], shapes.pod("p", {GPU: 1}, nodeSelector={"pool": "a"}),
-        "CardsBusy", "Only 1 of 2 nodes is eligible. The only eligible nvidia.com/gpu is in use",
+        "CardsBusy", "The only eligible nvidia.com/gpu is in use. Only 1 of 2 nodes is eligible",
         "change"),
     "a selector that suits nobody": Situation(
         [shapes.cards("n1")], documents(), [], shapes.pod("p", {GPU: 1}, nodeSelector={"pool": "x"}),
@@ -310,7 +310,7 @@ SCHEDULER = {
     "a selector for small nodes": Situation(
         [labelled(shapes.cards("old", 1), pool="a"), labelled(shapes.cards("new", 4), pool="b")], documents(), [],
         shapes.pod("p", {GPU: 2}, nodeSelector={"pool": "a"}), "NodeTooSmall",
-        "Only 1 of 2 nodes is eligible. The pod needs 2 nvidia.com/gpu on one node, and the largest has 1",
+        "The pod needs 2 nvidia.com/gpu on one node, and the largest has 1. Only 1 of 2 nodes is eligible",
         "change change"),
     "a taint": Situation(
         [shapes.node("c1", {}, {}), tainted(shapes.cards("n1"), GPU, value="present")], documents(), [],
@@ -384,7 +384,9 @@ def test_what_is_said_and_the_first_thing_to_do(town, name):
     one = SITUATIONS[name]
     here, ns, answer = planted(town, one)
     help_ = answer["unblockers"]
-    assert (answer["headline"], answer["code"], answer["state"]) == (one.says, one.code, "Pending")
+    headline, detail = answer["headline"], answer["detail"]
+    assert one.says in ([f"{headline}{stop} {detail}" for stop in ".:;"] if detail else [headline])
+    assert (answer["code"], answer["state"]) == (one.code, "Pending")
     assert " ".join(way["kind"] for way in help_) == one.helps, help_
     assert all(way["checked"] for way in help_)
     if help_:

@@ -72,6 +72,12 @@ def has_room(node, pods):
                for column, there in zip(zip(*loads), read_load(node["status"]["allocatable"])))
 
 
+def brief(explanation):
+    """Every explanation that a test reads has one short sentence as its headline."""
+    assert len(explanation["headline"]) <= 120 and ". " not in explanation["headline"], explanation
+    return explanation
+
+
 class Town:
     """A daemon with an emulated cluster, and a shell whose kubectl and shikirictl talk to it."""
 
@@ -120,7 +126,7 @@ class Town:
     def explain(self, name, ns=MINE):
         response = self.daemon.admin.get(f"{API}/pods/{ns}/{name}/explanation")
         assert response.status == 200, response
-        return response.json()
+        return brief(response.json())
 
     def paste(self, command):
         assert "\n" not in command

@@ -26,7 +26,7 @@ struct shk_explanation {
 	const char *key;    /* "<namespace>/<name>" */
 	const char *tenant; /* as allocations have it */
 	int64_t priority;
-	const char *headline; /* the sentence that a colleague would say */
+	const char *headline; /* with its detail: see shk_headline_split */
 	const char *code;     /* of the reasons, or Fits, OtherScheduler, PodGated, NotAsked, */
 	const char *state;    /* BoundByOthers, Placed, Ended, NotReady; state: the pod's phase */
 	int64_t since_s;      /* 0: not known */

@@ -1,4 +1,4 @@
-foreach name : ['quantity', 'repartition']
+foreach name : ['headline', 'quantity', 'repartition']
   test('unit/advice/' + name,
     executable('test_advice_' + name, 'test_' + name + '.c', dependencies: [advice, town, mig_sim]),
     suite: 'unit')
