@@ -43,14 +43,13 @@ static void review_nodes(const struct shk_edition *edition, const struct shk_ind
 		const struct shk_gpu_findings seen =
 		    shk_samples_findings(samples, node, now_ms, &command->arena);
 
-		if (!*seen.lines && !*before.evidence && !*before.acknowledged)
+		if (!seen.faults && !before.evidence && !before.acknowledged)
 			continue;
 		struct shk_gpu_health after = shk_gpu_health_next(&before, &seen, &command->arena);
 		bool may_cordon = n_cordoned < limit && edition->view.nodes[i]->base->n_pools > 0;
 
 		/* A shrinking cluster lowers the limit, but must not reopen a faulty node. */
-		after.is_cordoned =
-		    *after.evidence && (before.is_cordoned ? limit > 0 : may_cordon);
+		after.is_cordoned = after.evidence && (before.is_cordoned ? limit > 0 : may_cordon);
 		n_cordoned += after.is_cordoned && !before.is_cordoned;
 		propose(command, &before, &after);
 	}

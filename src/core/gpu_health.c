@@ -2,10 +2,6 @@
 
 #include <string.h>
 
-#include "shikiri/base/str.h"
-
-#define MAX_EVIDENCE ((size_t)8192) /* bytes */
-
 bool shk_xid_is_from_application(int64_t xid)
 {
 	static const int xids[] = {8, 11, 13, 25, 31, 32, 39, 40, 41, 43, 45, 68, 69};
@@ -19,13 +15,13 @@ bool shk_xid_is_from_application(int64_t xid)
 
 struct shk_gpu_health shk_gpu_health_none(const char *node)
 {
-	return (struct shk_gpu_health){node, "", "", "", false};
+	return (struct shk_gpu_health){.node = node, .boot_id = ""};
 }
 
 bool shk_gpu_health_equals(const struct shk_gpu_health *a, const struct shk_gpu_health *b)
 {
-	return strcmp(a->evidence, b->evidence) == 0 &&
-	       strcmp(a->acknowledged, b->acknowledged) == 0 &&
+	return shk_gpu_faults_equal(a->evidence, b->evidence) &&
+	       shk_gpu_faults_equal(a->acknowledged, b->acknowledged) &&
 	       strcmp(a->boot_id, b->boot_id) == 0 && a->is_cordoned == b->is_cordoned;
 }
 
@@ -35,59 +31,55 @@ struct shk_gpu_health shk_gpu_health_copy(const struct shk_gpu_health *health,
 	return (struct shk_gpu_health){
 	    .node = shk_arena_strdup(arena, health->node),
 	    .boot_id = shk_arena_strdup(arena, health->boot_id),
-	    .evidence = shk_arena_strdup(arena, health->evidence),
-	    .acknowledged = shk_arena_strdup(arena, health->acknowledged),
+	    .evidence = shk_gpu_faults_copy(health->evidence, arena),
+	    .acknowledged = shk_gpu_faults_copy(health->acknowledged, arena),
 	    .is_cordoned = health->is_cordoned,
 	};
 }
 
-/* Includes the newline. */
-static size_t line_length(const char *line)
+/* Whether a fault that is not seen now has ended. Without a reading, heat has not. */
+static bool has_cleared(const struct shk_gpu_fault *fault, const struct shk_gpu_findings *seen)
 {
-	const char *end = strchr(line, '\n');
-
-	return end ? (size_t)(end - line) + 1 : strlen(line);
+	if (fault->kind == SHK_GPU_FAULT_HEAT)
+		return fault->gpu >= 0 && fault->gpu < 32 && (seen->cool_gpus >> fault->gpu & 1);
+	return fault->kind == SHK_GPU_FAULT_CONDITION || seen->is_complete;
 }
 
-/* The first line that starts with these bytes, or NULL. */
-static const char *find_line(const char *lines, const char *start, size_t len)
+static bool lasts_until_reboot(const struct shk_gpu_fault *fault)
 {
-	while (*lines && strncmp(lines, start, len) != 0)
-		lines += line_length(lines);
-	return *lines ? lines : NULL;
+	return fault->kind != SHK_GPU_FAULT_HEAT && fault->kind != SHK_GPU_FAULT_CONDITION;
 }
 
-static bool has_line(const char *lines, const char *line)
+static const struct shk_gpu_fault *still_acknowledged(const struct shk_gpu_fault *before,
+						      const struct shk_gpu_findings *seen,
+						      struct shk_arena *arena)
 {
-	return find_line(lines, line, line_length(line)) != NULL;
-}
+	struct shk_gpu_faults faults = {0};
 
-/* The line about the same finding, whatever its count. */
-static const char *find_finding(const char *lines, const char *line)
-{
-	const char *equals = memchr(line, '=', line_length(line));
-
-	return find_line(lines, line, equals ? (size_t)(equals - line) : line_length(line));
-}
-
-/* lines is zeroed beyond its text. */
-static void add_line(char *lines, const char *line)
-{
-	if (!has_line(lines, line) && strlen(lines) + line_length(line) < MAX_EVIDENCE)
-		memcpy(lines + strlen(lines), line, line_length(line));
-}
-
-static const char *still_acknowledged(const char *before, const struct shk_gpu_findings *seen,
-				      struct shk_arena *arena)
-{
-	char *lines = shk_arena_alloc(arena, strlen(before) + 1);
-
-	for (const char *line = before; *line; line += line_length(line)) {
-		if (has_line(seen->lines, line) ||
-		    (!seen->is_complete && shk_str_starts(line, SHK_FAULT_PREFIX)))
-			add_line(lines, line);
+	for (const struct shk_gpu_fault *fault = before; fault && fault->kind; fault++) {
+		if (shk_gpu_faults_contain(seen->faults, fault) || !has_cleared(fault, seen))
+			shk_gpu_faults_add(&faults, fault, arena);
 	}
-	return lines;
+	return faults.list;
+}
+
+static const struct shk_gpu_fault *next_evidence(const struct shk_gpu_health *health,
+						 const struct shk_gpu_findings *seen,
+						 struct shk_arena *arena)
+{
+	struct shk_gpu_faults faults = {0};
+
+	for (const struct shk_gpu_fault *fault = health->evidence; fault && fault->kind; fault++) {
+		const struct shk_gpu_fault *current = shk_gpu_faults_find(seen->faults, fault);
+
+		if (current || lasts_until_reboot(fault) || !has_cleared(fault, seen))
+			shk_gpu_faults_add(&faults, current ? current : fault, arena);
+	}
+	for (const struct shk_gpu_fault *fault = seen->faults; fault && fault->kind; fault++) {
+		if (!shk_gpu_faults_contain(health->acknowledged, fault))
+			shk_gpu_faults_add(&faults, fault, arena);
+	}
+	return faults.list;
 }
 
 struct shk_gpu_health shk_gpu_health_next(const struct shk_gpu_health *before,
@@ -95,24 +87,13 @@ struct shk_gpu_health shk_gpu_health_next(const struct shk_gpu_health *before,
 					  struct shk_arena *arena)
 {
 	struct shk_gpu_health next = *before;
-	char lines[MAX_EVIDENCE] = "";
 
 	if (seen->boot_id && *before->boot_id && strcmp(seen->boot_id, before->boot_id) != 0)
-		next.evidence = next.acknowledged = "";
+		next.evidence = next.acknowledged = NULL;
 	next.acknowledged = still_acknowledged(next.acknowledged, seen, arena);
-	for (const char *line = next.evidence; *line; line += line_length(line)) {
-		const char *current = find_finding(seen->lines, line);
-
-		if (current || shk_str_starts(line, SHK_FAULT_PREFIX))
-			add_line(lines, current ? current : line);
-	}
-	for (const char *line = seen->lines; *line; line += line_length(line)) {
-		if (!has_line(next.acknowledged, line))
-			add_line(lines, line);
-	}
-	next.evidence = shk_arena_strdup(arena, lines);
-	next.is_cordoned = before->is_cordoned && *lines;
-	if (!*lines && !*next.acknowledged)
+	next.evidence = next_evidence(&next, seen, arena);
+	next.is_cordoned = before->is_cordoned && next.evidence;
+	if (!next.evidence && !next.acknowledged)
 		next.boot_id = "";
 	else if (seen->boot_id)
 		next.boot_id = seen->boot_id;

@@ -10,6 +10,6 @@ lib_core = static_library('core',
   'demand.c', 'ranking.c', 'score.c',
   'allocator.c', 'shared_claims.c',
   geometry_c,
-  'activity.c', 'gpu_count.c', 'gpu_health.c', 'node_health.c',
+  'activity.c', 'gpu_count.c', 'gpu_fault.c', 'gpu_health.c', 'node_health.c',
   include_directories: inc)
 core = declare_dependency(link_with: lib_core, include_directories: inc, dependencies: base)

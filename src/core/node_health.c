@@ -50,7 +50,7 @@ void shk_draft_gpu_conditions(struct shk_draft *draft)
 		    .gpu_faults = before->facts->gpu_conditions,
 		};
 
-		if (!context.gpu_faults || !*context.gpu_faults)
+		if (!context.gpu_faults)
 			continue;
 		struct shk_node_base *base = SHK_NEW(draft->arena, struct shk_node_base);
 		struct shk_node *node = SHK_NEW(draft->arena, struct shk_node);

@@ -26,7 +26,13 @@
 struct shk_ledger_migration {
 	const char *const *sql; /* ends with NULL */
 	bool changes_state;     /* rows of state tables read differently afterwards */
+	/* Rewrites rows once all steps' SQL has run and the ledger is verified. May be NULL. */
+	enum shk_status (*convert)(struct shk_ledger *ledger, struct shk_error *err);
 };
+
+/* Turns the English lines in gpu_health into fields (telemetry.c). */
+enum shk_status shk_ledger_health_convert(struct shk_ledger *ledger,
+					  struct shk_error *err) SHK_MUST_CHECK;
 
 struct shk_ledger_schema {
 	const struct shk_ledger_migration *steps; /* steps[i] leads from version i to i + 1 */

@@ -78,6 +78,10 @@ static enum shk_status load_ledger(struct shk_ledger *ledger, int version, bool 
 		status = shk_ledger_legacy_rows(ledger, err);
 	if (status == SHK_OK)
 		status = shk_ledger_verify_start(ledger, recount, err);
+	for (int step = version; step < schema->version && status == SHK_OK; step++) {
+		if (schema->steps[step].convert)
+			status = schema->steps[step].convert(ledger, err);
+	}
 	if (status == SHK_OK && (is_legacy || version < schema->version))
 		status = note_migration(ledger, version, err);
 	return status;

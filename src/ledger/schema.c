@@ -204,10 +204,14 @@ static const char *const version_3[] = {
     NULL,
 };
 
+/* The tables stay. gpu_health holds faults as fields (gpu_faults.h). */
+static const char *const version_4[] = {NULL};
+
 static const struct shk_ledger_migration migrations[] = {
     {.sql = version_1, .changes_state = true},
     {.sql = version_2},
     {.sql = version_3},
+    {.sql = version_4, .convert = shk_ledger_health_convert},
 };
 
 const struct shk_ledger_schema shk_ledger_schema = {

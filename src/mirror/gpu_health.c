@@ -23,12 +23,11 @@ void shk_world_health(struct shk_world *world, const struct shk_gpu_health *heal
 	shk_arena_init(&object->arena, 256);
 	object->health = shk_gpu_health_copy(health, &object->arena);
 	health = &object->health;
-	if (*health->evidence || *health->acknowledged)
+	if (health->evidence || health->acknowledged)
 		shk_index_put(&world->next->gpu_health, health->node, &object->head);
 	else
 		(void)shk_index_remove(&world->next->gpu_health, health->node);
-	shk_world_mark(world, SHK_MARK_UNHEALTHY, health->node,
-		       *health->evidence ? health->evidence : NULL);
+	shk_world_mark(world, SHK_MARK_UNHEALTHY, health->node, health->evidence ? "" : NULL);
 	shk_world_mark(world, SHK_MARK_AUTO_CORDONED, health->node,
 		       health->is_cordoned ? "" : NULL);
 	shk_object_unref(&object->head);

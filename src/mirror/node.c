@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "shikiri/core/gpu_fault.h"
+
 /* What these need besides pools and residents, so that one block is usually enough. */
 #define BASE_BYTES ((size_t)64)
 #define NODE_BYTES ((size_t)32)
@@ -21,11 +23,10 @@ static void free_base(struct shk_object *object)
 	free(base);
 }
 
-struct shk_base_object *shk_base_object_new(struct shk_facts_object *facts,
-					    struct shk_policy_object *policy,
-					    struct shk_node_facts_object *node_facts,
-					    struct shk_slices_object *slices,
-					    const char *const marks[SHK_MARK_COUNT])
+struct shk_base_object *
+shk_base_object_new(struct shk_facts_object *facts, struct shk_policy_object *policy,
+		    struct shk_node_facts_object *node_facts, struct shk_slices_object *slices,
+		    const char *const marks[SHK_MARK_COUNT], const struct shk_gpu_fault *gpu_faults)
 {
 	struct shk_base_object *base = shk_object_alloc(sizeof *base, free_base);
 	struct shk_node_context context = {
@@ -47,7 +48,7 @@ struct shk_base_object *shk_base_object_new(struct shk_facts_object *facts,
 	shk_arena_init(&base->arena,
 		       BASE_BYTES + facts->facts.n_resources * sizeof(struct shk_pool));
 	context.resting = shk_arena_strdup(&base->arena, marks[SHK_MARK_RESTING]);
-	context.gpu_faults = shk_arena_strdup(&base->arena, marks[SHK_MARK_UNHEALTHY]);
+	context.gpu_faults = shk_gpu_faults_copy(gpu_faults, &base->arena);
 	shk_node_base_build(&base->arena, &facts->facts, &context, &base->base);
 	return base;
 }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/core/gpu_fault.h"
 #include "shikiri/core/request.h"
 #include "shikiri/mirror/block.h"
 #include "shikiri/mirror/words.h"
@@ -130,7 +131,10 @@ static void copy_facts(struct shk_block *block, const struct shk_node_facts *fro
 	to->fault = shk_block_text(block, from->fault);
 	to->control_plane = shk_block_text(block, from->control_plane);
 	to->boot_id = shk_block_text(block, from->boot_id);
-	to->gpu_conditions = shk_block_text(block, from->gpu_conditions);
+	to->gpu_conditions = from->gpu_conditions
+				 ? shk_block_copy(block, from->gpu_conditions,
+						  shk_gpu_faults_size(from->gpu_conditions))
+				 : NULL;
 	copy_labels(block, &from->labels, &to->labels);
 	copy_taints(block, from, to);
 	resources = shk_block_copy(block, from->resources, from->n_resources * sizeof *resources);

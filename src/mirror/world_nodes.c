@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "shikiri/core/selector_index.h"
+#include "shikiri/mirror/gpu_health.h"
 
 static void *must(void *memory)
 {
@@ -64,7 +65,8 @@ static struct shk_base_object *base_of(const struct shk_edition *edition,
 		marks[mark] = shk_edition_mark(edition, (enum shk_mark)mark, facts->facts.name);
 	return shk_base_object_new(
 	    facts, edition->policy, edition->documents->node_facts,
-	    (struct shk_slices_object *)shk_index_get(&edition->slices, facts->facts.name), marks);
+	    (struct shk_slices_object *)shk_index_get(&edition->slices, facts->facts.name), marks,
+	    shk_edition_health(edition, facts->facts.name).evidence);
 }
 
 static void rebase(struct shk_world *world, size_t index, struct shk_facts_object *facts)

@@ -1,7 +1,5 @@
 #include "gpu_health.h"
 
-#include <string.h>
-
 #include "shikiri/ledger/telemetry.h"
 #include "shikiri/mirror/gpu_health.h"
 
@@ -35,15 +33,13 @@ static enum shk_status store(struct shk_step *step, const struct shk_gpu_health 
 	return status;
 }
 
-static const char *one_line(struct shk_arena *arena, const char *lines)
+static const char *one_line(struct shk_arena *arena, const struct shk_gpu_fault *faults)
 {
 	const char *text = "";
 
-	for (const char *end = strchr(lines, '\n'); end; end = strchr(lines, '\n')) {
-		text = shk_arena_printf(arena, "%s%s%.*s", text, *text ? "; " : "",
-					(int)(end - lines), lines);
-		lines = end + 1;
-	}
+	for (; faults->kind; faults++)
+		text = shk_arena_printf(arena, "%s%s%s", text, *text ? "; " : "",
+					shk_gpu_fault_describe(faults, arena));
 	return text;
 }
 
@@ -56,11 +52,11 @@ static enum shk_status announce(struct shk_step *step, const struct shk_command 
 	    .verb = after->is_cordoned ? "cordon" : "uncordon",
 	    .object = shk_arena_printf(&step->arena, "Node/%s", after->node),
 	    .reason =
-		*after->evidence ? one_line(&step->arena, after->evidence) : "no GPU fault remains",
+		after->evidence ? one_line(&step->arena, after->evidence) : "no GPU fault remains",
 	};
 
-	if (node && strcmp(before->evidence, after->evidence) != 0)
-		shk_step_note(step, *after->evidence ? SHK_NOTE_UNHEALTHY : SHK_NOTE_HEALTHY,
+	if (node && !shk_gpu_faults_equal(before->evidence, after->evidence))
+		shk_step_note(step, after->evidence ? SHK_NOTE_UNHEALTHY : SHK_NOTE_HEALTHY,
 			      &(struct shk_alloc){.node = node->name, .uid = node->uid},
 			      row.reason);
 	return before->is_cordoned == after->is_cordoned ? SHK_OK
@@ -95,11 +91,11 @@ enum shk_status shk_health_acknowledge(struct shk_step *step, const char *node,
 {
 	struct shk_gpu_health health = shk_edition_health(step->world.next, node);
 
-	if (!*health.evidence)
+	if (!health.evidence)
 		return SHK_OK;
 	health.acknowledged =
-	    shk_arena_printf(&step->arena, "%s%s", health.evidence, health.acknowledged);
-	health.evidence = "";
+	    shk_gpu_faults_join(health.evidence, health.acknowledged, &step->arena);
+	health.evidence = NULL;
 	health.is_cordoned = false;
 	return store(step, &health, err);
 }

@@ -5,6 +5,7 @@
 
 #include "shikiri/base/map.h"
 #include "shikiri/base/str.h"
+#include "shikiri/core/gpu_fault.h"
 
 /* --- a changed mig.config -------------------------------------------------------------------- */
 
@@ -226,7 +227,7 @@ static bool is_same(const struct shk_node_facts *a, const struct shk_node_facts 
 	       lets_in_the_same(a, b) && memcmp(&a->load, &b->load, sizeof a->load) == 0 &&
 	       shk_str_equals(a->uid, b->uid) && same_resources(a, b) &&
 	       shk_str_equals(a->fault, b->fault) && shk_str_equals(a->boot_id, b->boot_id) &&
-	       shk_str_equals(a->gpu_conditions, b->gpu_conditions);
+	       shk_gpu_faults_equal(a->gpu_conditions, b->gpu_conditions);
 }
 
 /* Nodes that came or changed in one delivery, to be put into the world together. */

@@ -55,64 +55,97 @@ struct shk_gpu_findings shk_samples_findings(const struct shk_index *samples,
 					     struct shk_arena *arena)
 {
 	const struct shk_node_sample *sample = shk_samples_node(samples, node->name);
-	struct shk_gpu_findings seen = {.boot_id = node->boot_id,
-					.lines = node->gpu_conditions ? node->gpu_conditions : ""};
+	struct shk_gpu_findings seen = {0};
 
-	if (is_current(sample, now_ms) && shk_str_equals(sample->boot_id, node->boot_id)) {
-		seen.lines = shk_arena_printf(arena, "%s%s", sample->findings, seen.lines);
-		seen.is_complete = sample->is_complete;
-	}
+	if (is_current(sample, now_ms) && shk_str_equals(sample->boot_id, node->boot_id))
+		seen = sample->findings;
+	seen.boot_id = node->boot_id;
+	seen.faults = shk_gpu_faults_join(seen.faults, node->gpu_conditions, arena);
 	return seen;
+}
+
+/* Whether what the exporter showed then continues now, although scrapes may have failed since. */
+static bool is_recent(int64_t then_ms, const struct shk_sample_input *input)
+{
+	return input->now_ms - then_ms <= OUTAGE_MS + 2 * input->interval_ms;
 }
 
 /* --- health --- */
 
-static void write_faults(const struct shk_dcgm_device *gpu, const struct shk_health_policy *policy,
-			 struct shk_buf *out)
+static void add_fault(struct shk_gpu_faults *faults, const struct shk_dcgm_device *gpu,
+		      struct shk_gpu_fault fault, struct shk_arena *arena)
 {
-	char name[192];
+	fault.gpu = gpu->gpu;
+	(void)snprintf(fault.subject, sizeof fault.subject, "%s", gpu->uuid);
+	shk_gpu_faults_add(faults, &fault, arena);
+}
 
-	(void)snprintf(name, sizeof name, SHK_FAULT_PREFIX "%d (%s)", (int)gpu->gpu, gpu->uuid);
+static void add_hardware_faults(struct shk_gpu_faults *faults, const struct shk_dcgm_device *gpu,
+				const struct shk_health_policy *policy, struct shk_arena *arena)
+{
+	int64_t n_errors = (int64_t)gpu->values[SHK_DCGM_DOUBLE_BIT];
+
 	for (int xid = 1; xid <= SHK_XID_MAX; xid++) {
 		if (gpu->xids[xid] && policy->xids[xid])
-			shk_buf_printf(out, "%s: XID %d\n", name, xid);
+			add_fault(faults, gpu,
+				  (struct shk_gpu_fault){.kind = SHK_GPU_FAULT_XID, .code = xid},
+				  arena);
 	}
 	if (gpu->values[SHK_DCGM_REMAP_FAILED] > 0)
-		shk_buf_printf(out, "%s: row remap failed\n", name);
-	if (gpu->values[SHK_DCGM_DOUBLE_BIT] > 0)
-		shk_buf_printf(out, "%s: double-bit ECC errors = %.0f\n", name,
-			       gpu->values[SHK_DCGM_DOUBLE_BIT]);
+		add_fault(faults, gpu, (struct shk_gpu_fault){.kind = SHK_GPU_FAULT_ROW_REMAP},
+			  arena);
+	if (n_errors > 0)
+		add_fault(
+		    faults, gpu,
+		    (struct shk_gpu_fault){.kind = SHK_GPU_FAULT_DOUBLE_BIT, .count = n_errors},
+		    arena);
+}
+
+/* Whether the GPU has been hot for health.hotFor. */
+static bool track_heat(const struct shk_sample_input *input, const struct shk_dcgm_device *gpu,
+		       struct shk_node_sample *sample)
+{
+	const struct shk_health_policy *policy = &input->edition->view.policy->health;
+	struct shk_gpu_history *history = &sample->gpus[gpu->gpu];
+
+	if (gpu->values[SHK_DCGM_CELSIUS] < 0)
+		return false;
+	if (gpu->values[SHK_DCGM_CELSIUS] < (double)policy->max_celsius) {
+		sample->findings.cool_gpus |= shk_dcgm_bit(gpu);
+		history->hot_since_ms = 0;
+		return false;
+	}
+	if (!history->hot_since_ms || !is_recent(history->hot_at_ms, input))
+		history->hot_since_ms = input->now_ms;
+	history->hot_at_ms = input->now_ms;
+	return input->now_ms - history->hot_since_ms >= policy->hot_for_ms;
 }
 
 static void sample_health(const struct shk_sample_input *input,
 			  const struct shk_node_sample *before, struct shk_node_sample *sample)
 {
 	const struct shk_health_policy *policy = &input->edition->view.policy->health;
-	struct shk_buf lines = {0};
+	const struct shk_gpu_fault heat = {.kind = SHK_GPU_FAULT_HEAT, .code = policy->max_celsius};
+	struct shk_gpu_faults faults = {0};
 	bool has_xids = true;
 
 	for (size_t i = 0; i < input->reading->n; i++) {
 		const struct shk_dcgm_device *gpu = input->reading->devices[i];
-		int64_t *hot_ms = &sample->hot_since_ms[gpu->gpu];
 
 		if (gpu->instance >= 0)
 			continue;
-		write_faults(gpu, policy, &lines);
+		add_hardware_faults(&faults, gpu, policy, &sample->arena);
 		has_xids = has_xids && gpu->values[SHK_DCGM_XID] >= 0;
-		if (gpu->values[SHK_DCGM_CELSIUS] < (double)policy->max_celsius)
-			continue;
-		*hot_ms = before && before->hot_since_ms[gpu->gpu] ? before->hot_since_ms[gpu->gpu]
-								   : input->now_ms;
-		if (input->now_ms - *hot_ms >= policy->hot_for_ms)
-			shk_buf_printf(&lines, "Sustained heat on GPU %d (%s): %d C or more\n",
-				       (int)gpu->gpu, gpu->uuid, (int)policy->max_celsius);
+		if (track_heat(input, gpu, sample))
+			add_fault(&faults, gpu, heat, &sample->arena);
 	}
-	sample->findings = lines.len > 0 ? shk_arena_strdup(&sample->arena, lines.data) : "";
-	sample->findings_since_ms = before && strcmp(before->findings, sample->findings) == 0
-					? before->findings_since_ms
-					: input->now_ms;
-	sample->is_complete = has_xids || input->now_ms - sample->findings_since_ms >= SETTLED_MS;
-	shk_buf_fini(&lines);
+	sample->findings.faults = faults.list;
+	sample->findings_since_ms =
+	    before && shk_gpu_faults_equal(before->findings.faults, faults.list)
+		? before->findings_since_ms
+		: input->now_ms;
+	sample->findings.is_complete =
+	    has_xids || input->now_ms - sample->findings_since_ms >= SETTLED_MS;
 }
 
 /* --- pods --- */
@@ -274,12 +307,6 @@ static void detect_freeze(const struct shk_dcgm *reading, struct shk_node_sample
 		sample->error = "the exporter's values are frozen";
 }
 
-/* Whether the exporter answered recently enough for what it showed then to continue now. */
-static bool continues(const struct shk_node_sample *before, const struct shk_sample_input *input)
-{
-	return before && input->now_ms - before->answered_ms <= OUTAGE_MS + 2 * input->interval_ms;
-}
-
 static void free_sample(struct shk_object *object)
 {
 	shk_arena_fini(&((struct shk_node_sample *)object)->arena);
@@ -305,7 +332,8 @@ struct shk_node_sample *shk_node_sample_new(const struct shk_node_sample *before
 	if (!sample->error)
 		detect_freeze(input->reading, sample);
 	sample->answered_ms = sample->error && before ? before->answered_ms : input->now_ms;
-	shk_anomalies_track(input, continues(before, input) ? before : NULL, sample);
+	shk_anomalies_track(input, before && is_recent(before->answered_ms, input) ? before : NULL,
+			    sample);
 	if (sample->error)
 		return sample;
 	if (!is_current(before, input->now_ms))

@@ -158,7 +158,7 @@ static const struct metric *find_metric(struct shk_sv line)
 	return NULL;
 }
 
-/* In a line of health evidence, "=" separates the fault from its count. */
+/* "=" marks a node condition in the subject of a fault. */
 static bool is_uuid(struct shk_sv text)
 {
 	return text.data && shk_name_is_uid(text) && !memchr(text.data, '=', text.len);

@@ -1,5 +1,6 @@
 #include "gpu_conditions.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -29,6 +30,9 @@ struct codes {
 	size_t n_xids;
 	bool has_application_xid;
 	bool has_dcgm_error;
+	bool has_other_code;
+	bool has_absence;     /* a code that only says that some software is not running */
+	bool has_fault_words; /* how EKS's agent, which joins its messages, words a fault */
 };
 
 static void add_xid(struct codes *codes, long xid)
@@ -43,6 +47,44 @@ static void add_xid(struct codes *codes, long xid)
 		codes->xids[codes->n_xids++] = xid;
 }
 
+static bool starts_with_any(const char *text, const char *const *prefixes)
+{
+	for (; *prefixes; prefixes++) {
+		if ((*text | ' ') == (**prefixes | ' ') &&
+		    strncasecmp(text, *prefixes, strlen(*prefixes)) == 0)
+			return true;
+	}
+	return false;
+}
+
+static void read_name(struct codes *codes, const char *at)
+{
+	/* EKS's agent gives DCGM's codes as numbers; 122 is that of IMEX. */
+	static const char *const absences[] = {"DCGM_FR_IMEX_UNHEALTHY", "DCGM_CONNECTIVITY_ERROR",
+					       "system with error code 122", NULL};
+	static const char *const faults[] = {"double bit",
+					     "double-bit",
+					     "NVLink error",
+					     "page retirement",
+					     "were detected",
+					     "diagnostic failed",
+					     "Fabric Manager status",
+					     "fabric health",
+					     "fallen off",
+					     "system with error code",
+					     NULL};
+	const char *name = shk_str_starts(at, "ErrorCode:") ? at + strlen("ErrorCode:") : at;
+
+	if (starts_with_any(name, absences))
+		codes->has_absence = true;
+	else if (shk_str_starts(at, "DCGM_FR_") && !shk_str_starts(at, "DCGM_FR_XID"))
+		codes->has_dcgm_error = true;
+	else if (name != at)
+		codes->has_other_code = true;
+	else if (starts_with_any(at, faults))
+		codes->has_fault_words = true;
+}
+
 static struct codes read_codes(const char *message)
 {
 	struct codes codes = {.n_xids = 0};
@@ -50,8 +92,7 @@ static struct codes read_codes(const char *message)
 	for (const char *at = message; at && *at; at++) {
 		char *end = NULL;
 
-		if (shk_str_starts(at, "DCGM_FR_") && !shk_str_starts(at, "DCGM_FR_XID"))
-			codes.has_dcgm_error = true;
+		read_name(&codes, at);
 		for (const char *next = skip_keyword(at); next; next = end) {
 			long xid = strtol(next + strspn(next, " :=,-)"), &end, 10);
 
@@ -86,20 +127,33 @@ static bool reports_fault(const char *type, const char *status)
 	return is_bad;
 }
 
-const char *gpu_condition_evidence(const char *type, const char *status, const char *message,
-				   struct shk_arena *arena)
+/* Whether the condition is evidence apart from its hardware XIDs. */
+static bool has_other_fault(const struct codes *codes, const char *reason)
 {
-	const char *lines = NULL;
+	bool is_absence = codes->has_absence || shk_str_equals(reason, "DCGMError") ||
+			  shk_str_equals(reason, "DCGMHealthCode122");
 
-	if (!reports_fault(type, status))
-		return NULL;
+	if (codes->has_dcgm_error || codes->n_xids > 0)
+		return codes->has_dcgm_error;
+	return codes->has_fault_words ||
+	       (!codes->has_application_xid && (!is_absence || codes->has_other_code));
+}
 
-	const struct codes codes = read_codes(message);
+void gpu_condition_read(const struct gpu_condition *condition, struct shk_gpu_faults *faults,
+			struct shk_arena *arena)
+{
+	if (!reports_fault(condition->type, condition->status))
+		return;
 
-	if (codes.has_dcgm_error || (codes.n_xids == 0 && !codes.has_application_xid))
-		lines = shk_arena_printf(arena, "Node condition %s is %s\n", type, status);
-	for (size_t i = 0; i < codes.n_xids; i++)
-		lines = shk_arena_printf(arena, "%sNode condition %s is %s: XID %ld\n",
-					 lines ? lines : "", type, status, codes.xids[i]);
-	return lines;
+	const struct codes codes = read_codes(condition->message);
+	struct shk_gpu_fault fault = {.kind = SHK_GPU_FAULT_CONDITION, .gpu = -1};
+
+	(void)snprintf(fault.subject, sizeof fault.subject, "%s=%s", condition->type,
+		       condition->status);
+	if (has_other_fault(&codes, condition->reason))
+		shk_gpu_faults_add(faults, &fault, arena);
+	for (size_t i = 0; i < codes.n_xids; i++) {
+		fault.code = codes.xids[i];
+		shk_gpu_faults_add(faults, &fault, arena);
+	}
 }

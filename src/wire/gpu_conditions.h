@@ -2,11 +2,19 @@
 #ifndef SHIKIRI_WIRE_GPU_CONDITIONS_H
 #define SHIKIRI_WIRE_GPU_CONDITIONS_H
 
-#include "shikiri/base/arena.h"
+#include "shikiri/core/gpu_fault.h"
 
-/* Lines of evidence, or NULL. Each hardware XID has its own, so that an uncordon dismisses only
- * those named so far. Any string may be NULL. */
-const char *gpu_condition_evidence(const char *type, const char *status, const char *message,
-				   struct shk_arena *arena);
+/* Any string may be NULL. */
+struct gpu_condition {
+	const char *type;
+	const char *status;
+	const char *reason;
+	const char *message;
+};
+
+/* Adds its evidence. Each hardware XID is a fault of its own, so that an uncordon dismisses only
+ * those named so far. */
+void gpu_condition_read(const struct gpu_condition *condition, struct shk_gpu_faults *faults,
+			struct shk_arena *arena);
 
 #endif

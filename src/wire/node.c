@@ -8,12 +8,13 @@
 #include "gpu_conditions.h"
 #include "tree.h"
 
-#define MOST_ADDRESSES      16
-#define MAX_CONDITIONS_TEXT 1024
+#define MOST_ADDRESSES     16
+#define MAX_GPU_CONDITIONS 40
 
 struct condition_draft {
 	const char *type;
 	const char *status;
+	const json_t *reason;
 	const json_t *message;
 };
 
@@ -53,6 +54,7 @@ struct node_draft {
 static const struct field condition_fields[] = {
     {.key = "type", .read = read_text, .offset = offsetof(struct condition_draft, type)},
     {.key = "status", .read = read_text, .offset = offsetof(struct condition_draft, status)},
+    {.key = "reason", .read = read_raw, .offset = offsetof(struct condition_draft, reason)},
     {.key = "message", .read = read_raw, .offset = offsetof(struct condition_draft, message)},
 };
 
@@ -224,19 +226,20 @@ static const struct condition_draft *ready_condition(const struct node_status_dr
 	return NULL;
 }
 
-static const char *gpu_conditions(struct shk_arena *arena, const struct node_status_draft *status)
+static const struct shk_gpu_fault *gpu_conditions(struct shk_arena *arena,
+						  const struct node_status_draft *status)
 {
-	const char *lines = "";
+	struct shk_gpu_faults faults = {0};
 
-	for (size_t i = 0; i < status->n_conditions && strlen(lines) < MAX_CONDITIONS_TEXT; i++) {
+	for (size_t i = 0; i < status->n_conditions && faults.n < MAX_GPU_CONDITIONS; i++) {
 		const struct condition_draft *item = &status->conditions[i];
-		const char *evidence = gpu_condition_evidence(
-		    item->type, item->status, json_string_value(item->message), arena);
+		const struct gpu_condition condition = {item->type, item->status,
+							json_string_value(item->reason),
+							json_string_value(item->message)};
 
-		if (evidence)
-			lines = shk_arena_printf(arena, "%s%s", lines, evidence);
+		gpu_condition_read(&condition, &faults, arena);
 	}
-	return *lines ? lines : NULL;
+	return faults.list;
 }
 
 /* Of other nodes nobody asks for the addresses: NULL. */

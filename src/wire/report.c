@@ -7,6 +7,7 @@
 
 #include "shikiri/base/units.h"
 #include "shikiri/core/doors.h"
+#include "shikiri/core/gpu_fault.h"
 #include "shikiri/wire/score.h"
 #include "shikiri/core/quota.h"
 #include "shikiri/wire/documents.h"
@@ -303,16 +304,31 @@ static void put_cpu(const struct shk_node *node, struct shk_json *json)
 	shk_json_object_end(json);
 }
 
-static void put_gpu_faults(const char *lines, struct shk_json *json)
+static void put_gpu_fault(const struct shk_gpu_fault *fault, struct shk_json *json)
+{
+	shk_json_object(json, NULL);
+	shk_json_string(json, "kind", shk_gpu_fault_kind_name(fault->kind));
+	if (fault->gpu >= 0)
+		shk_json_int(json, "gpu", fault->gpu);
+	shk_json_string(json, fault->gpu >= 0 ? "uuid" : "condition", fault->subject);
+	if (fault->code)
+		shk_json_int(json, "code", fault->code);
+	if (fault->count)
+		shk_json_int(json, "count", fault->count);
+	shk_json_object_end(json);
+}
+
+static void put_gpu_faults(const struct shk_gpu_fault *faults, struct shk_json *json)
 {
 	struct shk_arena arena = {0};
 
 	shk_json_array(json, "gpuFaults");
-	for (const char *end = strchr(lines, '\n'); end; end = strchr(lines, '\n')) {
-		shk_json_string(json, NULL,
-				shk_arena_strndup(&arena, lines, (size_t)(end - lines)));
-		lines = end + 1;
-	}
+	for (const struct shk_gpu_fault *fault = faults; fault->kind; fault++)
+		shk_json_string(json, NULL, shk_gpu_fault_describe(fault, &arena));
+	shk_json_array_end(json);
+	shk_json_array(json, "gpuFaultDetails");
+	for (const struct shk_gpu_fault *fault = faults; fault->kind; fault++)
+		put_gpu_fault(fault, json);
 	shk_json_array_end(json);
 	shk_arena_fini(&arena);
 }

@@ -198,7 +198,7 @@ def test_a_request_that_no_empty_node_holds_is_not_fragmentation(make_daemon):
 def booted(name, boot_id="first", *conditions):
     node = shapes.cards(name)
     node["status"]["nodeInfo"] = {"bootID": boot_id}
-    node["status"]["conditions"] += [dict(zip(("type", "status", "message"), one, strict=False)) for one in conditions]
+    node["status"]["conditions"] += [dict(zip(("type", "status", "message", "reason"), one, strict=False)) for one in conditions]
     return node
 
 
@@ -263,6 +263,22 @@ def test_a_condition_counts_unless_a_program_can_raise_all_its_codes(make_daemon
     daemon = make_daemon([booted(name, "first", ("XIDErrors", "True", text)) for name, text in messages.items()])
     wait_metric(daemon, "shikiri_gpu_unhealthy{")
     assert [name for name in messages if health(daemon, name)[1]] == [name for name in messages if "bad" in name]
+
+
+def test_absent_software_is_no_evidence_but_hides_none(make_daemon):
+    imex = "ErrorCode:DCGM_FR_IMEX_UNHEALTHY GPU:1 IMEX daemon is not ready;"
+    lost, code = "failed to initialize DCGM: no connection", "DCGM detected issues in health check system with error code "
+    nvsentinel = {"imex": imex * 2, "imex-app": imex + "ErrorCode:31", "no-dcgm": "ErrorCode:DCGM_CONNECTIVITY_ERROR",
+                  "bad-link": imex + "ErrorCode:DCGM_FR_NVLINK_DOWN GPU:2", "bad-xid": "ErrorCode:74;" + imex,
+                  "bad-other": imex + "ErrorCode:GPU_LOST"}
+    eks = {"lost": (lost, "DCGMError"), "silent": ("", "DCGMError"), "code": (code + "122", "DCGMHealthCode122"),
+           "bad-code": (f"{code}4; {code}122", "DCGMHealthCode122"), "bad-reason": (lost, "NvidiaNVLinkError"),
+           "bad-earlier": ("detected XID-79 on the instance; " + lost, "DCGMError"),
+           "bad-words": ("detected 1 Nvidia Double Bit error(s); " + lost, "DCGMError")}
+    daemon = make_daemon([*(booted(name, "first", ("GpuNvlinkWatch", "True", text)) for name, text in nvsentinel.items()),
+                          *(booted(name, "first", ("AcceleratedHardwareReady", "False", *rest)) for name, rest in eks.items())])
+    wait_metric(daemon, "shikiri_gpu_unhealthy{")
+    assert [name for name in nvsentinel | eks if health(daemon, name)[1]] == [name for name in nvsentinel | eks if "bad" in name]
 
 
 def test_the_daemon_and_an_offline_dry_run_cordon_the_same_gpu_nodes(make_daemon, tmp_path):

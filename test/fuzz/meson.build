@@ -12,8 +12,8 @@ fuzz_inc = {
   'scan': [include_directories('../../src/wire')],
 }
 if is_variable('ledger')
-  fuzz_targets += 'ledger_file'
-  fuzz_deps += {'ledger_file': [ledger]}
+  fuzz_targets += ['gpu_faults', 'ledger_file']
+  fuzz_deps += {'gpu_faults': [ledger], 'ledger_file': [ledger]}
 endif
 
 if get_option('tests')

@@ -1,32 +1,24 @@
-/* gpu_health.h - the evidence against a node's GPUs, and when it expires. Pure.
- *
- * Each finding is a line that ends with a newline; a count follows "=". The ledger stores the
- * lines, so rewording one revokes its acknowledgment. */
+/* gpu_health.h - the evidence against a node's GPUs, and when it expires. Pure. */
 #ifndef SHIKIRI_CORE_GPU_HEALTH_H
 #define SHIKIRI_CORE_GPU_HEALTH_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
-#include "shikiri/base/arena.h"
-
-/* Starts a hardware fault, which lasts until a reboot. Other findings last while they are seen. */
-#define SHK_FAULT_PREFIX "GPU "
+#include "shikiri/core/gpu_fault.h"
 
 /* No string is NULL. */
 struct shk_gpu_health {
 	const char *node;
 	const char *boot_id;
-	const char *evidence;     /* "": healthy */
-	const char *acknowledged; /* findings that an uncordon dismissed */
+	const struct shk_gpu_fault *evidence;     /* NULL: healthy */
+	const struct shk_gpu_fault *acknowledged; /* faults that an uncordon dismissed */
 	bool is_cordoned;
 };
 
 /* What the node and its exporter show now. */
 struct shk_gpu_findings {
 	const char *boot_id; /* NULL: unknown */
-	const char *lines;
-	bool is_complete; /* a fault that is not listed is gone, not just unreported */
+	const struct shk_gpu_fault *faults;
+	bool is_complete;   /* a hardware fault that is not listed is gone, not just unreported */
+	uint32_t cool_gpus; /* a bit for each GPU with a temperature below the limit */
 };
 
 struct shk_gpu_health shk_gpu_health_none(const char *node);

@@ -240,7 +240,8 @@ struct shk_node_facts {
 	const char
 	    *control_plane; /* addresses of a node of the control plane, "10.0.0.1 fd00::1" */
 	const char *boot_id;
-	const char *gpu_conditions; /* those that report a fault, as lines (gpu_health.h) */
+	const struct shk_gpu_fault
+	    *gpu_conditions; /* the evidence in its conditions (gpu_fault.h) */
 	const char *fault;
 };
 

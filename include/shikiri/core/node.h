@@ -74,7 +74,7 @@ struct shk_node_base {
 	const char *contradiction; /* one sentence, or NULL */
 	const char *resting;       /* who keeps off: a tenant, "" everybody, NULL nobody */
 	uint64_t name_hash;
-	const char *gpu_faults; /* the evidence (gpu_health.h); NULL: healthy */
+	const struct shk_gpu_fault *gpu_faults; /* the evidence (gpu_fault.h); NULL: healthy */
 	/* Filter reads the fields above for every node, so they share cache lines. */
 	const struct shk_policy *policy;
 	const char *profile;  /* under strategy single, of each slice; "" otherwise */
@@ -97,7 +97,7 @@ struct shk_node_context {
 	bool reconfiguring;   /* live mode saw mig.config change and not yet settle */
 	bool sharing_changes; /* live mode saw a sharing change begin, and not yet end */
 	const char *resting;  /* live mode saw kubelet refuse pods there; as in the base */
-	const char *gpu_faults;
+	const struct shk_gpu_fault *gpu_faults;
 };
 
 /* facts, and what context points to, are borrowed for the base's life. */

@@ -22,7 +22,8 @@ struct shk_base_object *shk_base_object_new(struct shk_facts_object *facts,
 					    struct shk_policy_object *policy,
 					    struct shk_node_facts_object *node_facts,
 					    struct shk_slices_object *slices,
-					    const char *const marks[SHK_MARK_COUNT]);
+					    const char *const marks[SHK_MARK_COUNT],
+					    const struct shk_gpu_fault *gpu_faults);
 
 /* A node with its residents. */
 struct shk_node_object {

@@ -34,7 +34,7 @@ enum shk_mark {
 	SHK_MARK_RECONFIGURING,  /* mig.config changed, and the change isn't seen through yet */
 	SHK_MARK_SHARING,        /* its GPU sharing is being changed */
 	SHK_MARK_RESTING,        /* kubelet refused a pod */
-	SHK_MARK_UNHEALTHY,      /* keeps no pod off; its text is the evidence */
+	SHK_MARK_UNHEALTHY,      /* keeps no pod off */
 	SHK_MARK_AUTO_CORDONED,  /* for unhealthy GPUs */
 	SHK_MARK_REPARTITIONING, /* we are changing its MIG layout; the text is the stored record */
 	SHK_MARK_REPARTITIONED,  /* the record of its last change; keeps no pod off */

@@ -30,6 +30,8 @@ struct shk_pod_sample {
 struct shk_gpu_history {
 	int64_t meter; /* its energy counter or, without one, its power draw */
 	int64_t meter_since_ms;
+	int64_t hot_since_ms; /* 0: not hot */
+	int64_t hot_at_ms;    /* the latest hot reading */
 };
 
 struct shk_device_history {
@@ -76,10 +78,8 @@ struct shk_node_sample {
 	uint32_t doubtful;           /* a bit for each GPU whose values are frozen or stuck */
 	struct shk_pod_sample *pods; /* sorted by uid */
 	size_t n_pods;
-	const char *findings; /* this and is_complete: as in struct shk_gpu_findings */
-	bool is_complete;
+	struct shk_gpu_findings findings;
 	int64_t findings_since_ms;
-	int64_t hot_since_ms[SHK_DCGM_GPUS_MAX]; /* 0: not hot */
 };
 
 struct shk_sample_input {

@@ -1,6 +1,7 @@
 /* test_repartition.c - the steps of a layout change, and what failures do to later plans. */
 #include "mig_sim.h"
 #include "town.h"
+#include "shikiri/core/gpu_fault.h"
 
 enum condition {
 	UNCORDONED = 1 << 0,
@@ -170,7 +171,7 @@ static void a_node_with_a_faulty_gpu_keeps_its_layout(void **state)
 	struct shk_node node = *sim.draft.nodes[0];
 	struct shk_node_base base = *node.base;
 
-	base.gpu_faults = "GPU 0: XID 79";
+	base.gpu_faults = (const struct shk_gpu_fault[2]){{.kind = SHK_GPU_FAULT_XID, .code = 79}};
 	node.base = &base;
 	sim.draft.nodes[0] = &node;
 	assert_string_equal(shk_repartition_plan(&input, &sim.tick).items[0].node,

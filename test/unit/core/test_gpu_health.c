@@ -4,8 +4,12 @@
 #include "shikiri/core/gpu_health.h"
 #include "shikiri/core/node_health.h"
 
-#define FAULT     SHK_FAULT_PREFIX "0: XID 79\n"
-#define CONDITION "condition GpuUnhealthy\n"
+static const struct shk_gpu_fault xid[2] = {{SHK_GPU_FAULT_XID, 0, 79, 0, "GPU-0"}};
+static const struct shk_gpu_fault moved[2] = {{SHK_GPU_FAULT_XID, 1, 79, 0, "GPU-0"}};
+static const struct shk_gpu_fault heat[2] = {{SHK_GPU_FAULT_HEAT, 1, 90, 0, "GPU-1"}};
+static const struct shk_gpu_fault hotter[2] = {{SHK_GPU_FAULT_HEAT, 1, 95, 0, "GPU-1"}};
+static const struct shk_gpu_fault condition[2] = {
+    {SHK_GPU_FAULT_CONDITION, -1, 0, 0, "GPUMissing=True"}};
 
 static void faults_last_until_a_reboot(void **state)
 {
@@ -14,14 +18,21 @@ static void faults_last_until_a_reboot(void **state)
 		struct shk_gpu_findings seen;
 		struct shk_gpu_health after;
 	} rows[] = {
-	    {{"n", "", "", "", false}, {"1", FAULT, true}, {"n", "1", FAULT, "", false}},
-	    {{"n", "1", FAULT, "", true}, {"1", "", true}, {"n", "1", FAULT, "", true}},
-	    {{"n", "1", FAULT, "", true}, {"2", "", true}, {"n", "", "", "", false}},
-	    {{"n", "1", CONDITION, "", true}, {"1", "", true}, {"n", "", "", "", false}},
-	    {{"n", "1", "", FAULT, false}, {"2", FAULT, true}, {"n", "2", FAULT, "", false}},
-	    {{"n", "1", "", FAULT CONDITION, false},
-	     {"1", "", false},
-	     {"n", "1", "", FAULT, false}},
+	    {{"n", "", NULL, NULL, false}, {"1", xid, true, 0}, {"n", "1", xid, NULL, false}},
+	    {{"n", "1", xid, NULL, true}, {"1", NULL, true, 0}, {"n", "1", xid, NULL, true}},
+	    {{"n", "1", xid, NULL, true}, {"2", NULL, true, 0}, {"n", "", NULL, NULL, false}},
+	    {{"n", "1", condition, NULL, true}, {"1", NULL, true, 0}, {"n", "", NULL, NULL, false}},
+	    {{"n", "1", NULL, xid, false}, {"2", xid, true, 0}, {"n", "2", xid, NULL, false}},
+	    {{"n", "1", NULL, xid, false}, {"1", NULL, false, 0}, {"n", "1", NULL, xid, false}},
+	    {{"n", "1", NULL, xid, false}, {"1", moved, true, 0}, {"n", "1", NULL, xid, false}},
+	    {{"n", "1", NULL, condition, false},
+	     {"1", NULL, false, 0},
+	     {"n", "", NULL, NULL, false}},
+	    {{"n", "1", heat, NULL, true}, {"1", NULL, true, 1}, {"n", "1", heat, NULL, true}},
+	    {{"n", "1", heat, NULL, true}, {"1", NULL, true, 2}, {"n", "", NULL, NULL, false}},
+	    {{"n", "1", heat, NULL, true}, {"2", NULL, false, 0}, {"n", "", NULL, NULL, false}},
+	    {{"n", "1", NULL, heat, false}, {"1", NULL, true, 0}, {"n", "1", NULL, heat, false}},
+	    {{"n", "1", NULL, heat, false}, {"1", hotter, true, 0}, {"n", "1", NULL, heat, false}},
 	};
 
 	(void)state;
@@ -38,14 +49,15 @@ static void faults_last_until_a_reboot(void **state)
 	}
 }
 
-static void evidence_is_cut_between_lines(void **state)
+static void a_list_is_limited(void **state)
 {
-	const struct shk_gpu_health none = shk_gpu_health_none("n");
-	const struct shk_gpu_findings seen = {
-	    .lines = shk_arena_printf(&town.arena, FAULT "%0100000d\n", 0)};
+	struct shk_gpu_faults faults = {0};
+	struct shk_gpu_fault fault = *xid;
 
 	(void)state;
-	assert_string_equal(shk_gpu_health_next(&none, &seen, &town.arena).evidence, FAULT);
+	for (fault.code = 0; fault.code <= SHK_GPU_FAULTS_MAX; fault.code++)
+		shk_gpu_faults_add(&faults, &fault, &town.arena);
+	assert_int_equal(shk_gpu_faults_size(faults.list), (SHK_GPU_FAULTS_MAX + 1) * sizeof fault);
 }
 
 static void a_page_fault_is_an_application_error(void **state)
@@ -57,7 +69,7 @@ static void a_page_fault_is_an_application_error(void **state)
 
 static void conditions_cordon_a_limited_share_of_gpu_nodes(void **state)
 {
-	const char *conditions[] = {NULL, "", CONDITION, CONDITION, CONDITION};
+	const struct shk_gpu_fault *conditions[] = {NULL, NULL, condition, condition, condition};
 	static const struct {
 		enum shk_health_action action;
 		int64_t max_micro;
@@ -73,7 +85,7 @@ static void conditions_cordon_a_limited_share_of_gpu_nodes(void **state)
 		reset(state);
 		town.policy.health.action = rows[i].action;
 		town.policy.health.max_cordoned_micro = rows[i].max_micro;
-		town_node(&town, "cpu")->facts.gpu_conditions = CONDITION;
+		town_node(&town, "cpu")->facts.gpu_conditions = condition;
 		for (size_t k = 0; k < N(conditions); k++)
 			town_cards(&town, shk_arena_printf(&town.arena, "n%zu", k), 1)
 			    ->facts.gpu_conditions = conditions[k];
@@ -103,7 +115,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    TEST(faults_last_until_a_reboot),
-	    TEST(evidence_is_cut_between_lines),
+	    TEST(a_list_is_limited),
 	    TEST(a_page_fault_is_an_application_error),
 	    TEST(conditions_cordon_a_limited_share_of_gpu_nodes),
 	    TEST(a_healthy_copy_keeps_the_taints_of_its_pool),

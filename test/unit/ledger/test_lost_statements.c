@@ -41,8 +41,8 @@ static void expect(enum shk_status status)
 static void write_all(struct shk_ledger *ledger)
 {
 	struct shk_alloc alloc = fixture_alloc("a", 1, SHK_ALLOC_BOUND);
-	const struct shk_gpu_health health = {
-	    .node = "n", .boot_id = "", .evidence = "", .acknowledged = "x"};
+	const struct shk_gpu_fault faults[2] = {{.kind = SHK_GPU_FAULT_XID, .subject = "GPU-0"}};
+	const struct shk_gpu_health health = {.node = "n", .boot_id = "", .acknowledged = faults};
 	const struct shk_activity activity = {.tenant = "",
 					      .namespace_ = "",
 					      .model = "",

@@ -14,6 +14,7 @@ static void migrations_are_unchanged(void **state)
 	    "777f86eaf3001acef65fd661140d0303b16ff1a9b114e66c381c8f94ba41c0a6",
 	    "8051f48824b5f6825244fc6ed4b1c033af4123637ed4105a9de58793e8da89fa",
 	    "8c60f288ab3c955c81e8dd5d69c0c4671cc3001d9b5eb565afa48eb532d3ba09",
+	    "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", /* no SQL */
 	};
 
 	(void)state;
@@ -22,6 +23,7 @@ static void migrations_are_unchanged(void **state)
 		struct shk_buf text = {0};
 		char digest[SHK_SHA256_HEX];
 
+		shk_buf_puts(&text, "");
 		for (const char *const *sql = shk_ledger_schema.steps[i].sql; *sql; sql++)
 			shk_buf_puts(&text, *sql);
 		shk_sha256_hex(text.data, text.len, digest);

@@ -1,9 +1,14 @@
 /* test_telemetry.c - GPU health and activity survive a restart. */
 #include "fixture.h"
 
+#include "../../../src/ledger/gpu_faults.h"
 #include "shikiri/ledger/telemetry.h"
 
-static const struct shk_gpu_health faulty = {"n", "boot", "GPU 0: XID 79\n", "", true};
+static const struct shk_gpu_fault faults[] = {
+    {SHK_GPU_FAULT_CONDITION, -1, INT64_MAX, 0, "XIDErrors=True"},
+    {SHK_GPU_FAULT_DOUBLE_BIT, 3, 0, 2, "a):b"},
+    {0}};
+static const struct shk_gpu_health faulty = {"n", "boot", faults, faults + 1, true};
 
 static void count_faulty(void *n, const struct shk_gpu_health *health)
 {
@@ -12,7 +17,7 @@ static void count_faulty(void *n, const struct shk_gpu_health *health)
 
 static void health_is_stored_and_verified(void **state)
 {
-	const struct shk_gpu_health healthy = {"n", "", "", "", false};
+	const struct shk_gpu_health healthy = shk_gpu_health_none("n");
 	struct fixture *f = *state;
 	struct shk_error err;
 	int n = 0;
@@ -31,6 +36,27 @@ static void health_is_stored_and_verified(void **state)
 	fixture_close(f);
 	raw_tamper(f->path, "DELETE FROM gpu_health");
 	assert_int_equal(fixture_try_open(f, &err), SHK_E_CORRUPT);
+}
+
+static void faults_are_read_from_english_lines(void **state)
+{
+	static const char *const malformed[] = {
+	    "GPU 0 (GPU-0): XID 79",        "GPU 0 GPU-0: XID 79\n",
+	    "GPU 0 (): XID 79\n",           "GPU x (GPU-0): XID 79\n",
+	    "GPU 0 (GPU-0): XID 79 more\n", "Xid 0 GPU-0 79\n",
+	    "Fire 0 GPU-0 79 0\n",          "Xid 0 GPU-0 99999999999999999999 0\n"};
+	struct fixture *f = *state;
+	const struct shk_gpu_fault *list = NULL;
+
+	assert_true(shk_gpu_faults_decode_english(
+	    "Node condition XIDErrors is True: XID 9223372036854775807\n"
+	    "GPU 3 (a):b): double-bit ECC errors = 2\n",
+	    &f->arena, &list));
+	assert_true(shk_gpu_faults_equal(list, faults));
+	for (size_t i = 0; i < sizeof malformed / sizeof malformed[0]; i++) {
+		assert_false(shk_gpu_faults_decode_english(malformed[i], &f->arena, &list));
+		assert_false(shk_gpu_faults_decode(malformed[i], &f->arena, &list));
+	}
 }
 
 static void join(void *sum, const struct shk_activity *row)
@@ -83,6 +109,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    TEST(health_is_stored_and_verified),
+	    TEST(faults_are_read_from_english_lines),
 	    TEST(activity_is_summed_prorated_and_expired),
 	};
 

@@ -452,8 +452,15 @@ static void a_replacement_reclaims_nothing_for_a_while(void **state)
 
 static const char *evidence_after(struct rig *rig, int minutes, const char *text)
 {
+	const struct shk_gpu_fault *fault;
+	const char *lines = "";
+
 	scrape(rig, minutes, text);
-	return shk_edition_health(rig->f.boot.state->current, "n1").evidence;
+	fault = shk_edition_health(rig->f.boot.state->current, "n1").evidence;
+	for (; fault && fault->kind; fault++)
+		lines = shk_arena_printf(&rig->arena, "%s%s\n", lines,
+					 shk_gpu_fault_describe(fault, &rig->arena));
+	return lines;
 }
 
 static void heat_must_last_and_clears_by_itself(void **state)
@@ -465,6 +472,28 @@ static void heat_must_last_and_clears_by_itself(void **state)
 	assert_string_equal(evidence_after(rig, 1, ROW("GPU_TEMP_CELSIUS", 93)),
 			    "Sustained heat on GPU 0 (GPU-0): 90 C or more\n");
 	assert_string_equal(evidence_after(rig, 1, ROW("GPU_TEMP", 89)), "");
+}
+
+static void only_a_lower_reading_ends_heat(void **state)
+{
+	static const char heat[] = "Sustained heat on GPU 0 (GPU-0): 90 C or more\n";
+	static const char hot[] = ROW("GPU_TEMP", 97);
+	struct rig *rig = *state;
+
+	scrape(rig, 1, hot);
+	scrape(rig, 20, NULL);
+	assert_string_equal(evidence_after(rig, 6, hot), "");
+	scrape(rig, 1, NULL);
+	assert_string_equal(evidence_after(rig, 4, hot), heat);
+	assert_string_equal(evidence_after(rig, 20, NULL), heat);
+	assert_string_equal(evidence_after(rig, 20, QUIET ON(1, "", "DEV_GPU_TEMP", 30)), heat);
+	shk_index_fini(&rig->env.idle.samples); /* as in a restart */
+	assert_string_equal(evidence_after(rig, 1, hot), heat);
+	uncordon(rig);
+	scrape(rig, 1, NULL);
+	assert_string_equal(evidence_after(rig, 20, hot), "");
+	scrape(rig, 1, ROW("GPU_TEMP", 60));
+	assert_string_equal(evidence_after(rig, 11, hot), heat);
 }
 
 static void a_dismissed_fault_counts_again_once_it_has_cleared(void **state)
@@ -487,6 +516,14 @@ static void a_dismissed_fault_counts_again_once_it_has_cleared(void **state)
 	    evidence_after(rig, 1,
 			   "DCGM_EXP_XID_ERRORS_COUNT{gpu=\"0\",UUID=\"GPU-0\",xid=\"79\"} 2\n"),
 	    fault);
+}
+
+static void the_total_of_an_xid_is_evidence(void **state)
+{
+	assert_string_equal(
+	    evidence_after(*state, 1,
+			   "DCGM_EXP_XID_ERRORS_TOTAL{gpu=\"0\",UUID=\"GPU-0\",xid=\"48\"} 1\n"),
+	    "GPU 0 (GPU-0): XID 48\n");
 }
 
 static void a_higher_error_count_is_new_evidence(void **state)
@@ -567,7 +604,9 @@ int main(void)
 	    TEST(a_replacement_reclaims_nothing_for_a_while),
 	    TEST(an_abandoned_plan_evicts_nothing),
 	    TEST(heat_must_last_and_clears_by_itself),
+	    TEST(only_a_lower_reading_ends_heat),
 	    TEST(a_dismissed_fault_counts_again_once_it_has_cleared),
+	    TEST(the_total_of_an_xid_is_evidence),
 	    TEST(a_higher_error_count_is_new_evidence),
 	    TEST(a_malformed_row_is_no_fault),
 	    cmocka_unit_test(the_suggested_profile_holds_memory_and_activity),
