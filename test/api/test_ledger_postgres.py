@@ -9,7 +9,7 @@ from harness import API
 from postgres import OWNER, PASSWORD, Postgres
 from released_ledgers import cluster
 from tcp_proxy import TcpProxy
-from test_ledger_upgrade import RELEASES, get, hours, pick, unpack
+from test_ledger_upgrade import RELEASES, assert_faults_stay_dismissed, assert_whole, get, hours, pick, unpack
 
 
 @pytest.fixture(scope="module")
@@ -87,6 +87,15 @@ def test_tls(server, serve, stranger, tmp_path):
     server.configure("ssl", "off")
     assert status == 69
     assert "certificate verify failed" in errors
+
+
+def test_a_released_database_is_migrated_whole(server, serve, make_daemon, tmp_path):
+    unpack("018357f", tmp_path)
+    uri = server.database()
+    server.sql(f"\\i {tmp_path}/postgres.sql", uri)
+    assert server.sql("SELECT schema FROM meta", uri) == "3"
+    assert_whole(serve, uri, json.loads((tmp_path / "postgres.json").read_text()))
+    assert_faults_stay_dismissed(make_daemon, uri)
 
 
 @pytest.mark.parametrize("name", ["stopped.db", "killed.db"])

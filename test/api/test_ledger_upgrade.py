@@ -5,11 +5,13 @@ import shutil
 import sqlite3
 import tarfile
 
+import fake_exporter
 import harness
 import pytest
 import shapes
 from harness import API
-from released_ledgers import DAY, FIXTURES, GPU, cluster
+from live import eventually
+from released_ledgers import DAY, FAULTS, FAULTY, FIXTURES, GPU, cluster, health
 
 RELEASES = sorted(path.name.split(".")[0] for path in FIXTURES.glob("*.tar.gz"))
 
@@ -47,12 +49,9 @@ def serve(make_daemon):
     return lambda ledger: make_daemon(cluster(), None, args=["--ledger", str(ledger)])
 
 
-@pytest.mark.parametrize("name", ["stopped.db", "killed.db", "backup.db"])
-@pytest.mark.parametrize("release", RELEASES)
-def test_nothing_is_lost(serve, tmp_path, release, name):
-    served = unpack(release, tmp_path)
+def assert_whole(serve, ledger, served):
     for _ in range(2):
-        daemon = serve(tmp_path / name)
+        daemon = serve(ledger)
         assert get(daemon, "/ledger/verify")["findings"] == []
         keys = served["allocations"][0]
         assert pick(get(daemon, "/allocations")["items"], *keys) == pick(served["allocations"], *keys)
@@ -64,13 +63,54 @@ def test_nothing_is_lost(serve, tmp_path, release, name):
         assert hours(daemon, "profile")["3g.40gb"] == "1"
         assert '"name":"vision"' in daemon.admin.get(f"{API}/audit?tenant=vision").text
         assert ('"spareSoftPools": 7' in json.dumps(get(daemon, "/policy"))) == served["hasPolicy"]
+        for node, expected in served.get("health", {}).items():
+            assert health(daemon, node) == expected
         daemon.stop()
 
+
+def assert_faults_stay_dismissed(make_daemon, ledger):
+    """The exporter shows all dismissed faults again, and then one with a higher count."""
+    page = FAULTS + fake_exporter.rows(1, DEV_ECC_DBE_VOL_TOTAL=3)
+    with fake_exporter.Exporter(dict.fromkeys(FAULTY[1:], page)) as exporter:
+        daemon = make_daemon(cluster(), None, args=["--ledger", str(ledger), *exporter.flags()])
+        new = "GPU 1 (GPU-1): double-bit ECC errors = 3"
+        eventually(lambda: all(new in health(daemon, node)[1] for node in FAULTY[1:]), "the higher count")
+        assert health(daemon, "faults-dismissed")[1] == [new]
+        assert health(daemon, "faults-new")[1] == ["GPU 2 (GPU-2): XID 95", new]
+        status = get(daemon, "/nodes/faults-cordoned")["status"]
+        daemon.stop()
+    assert status["fence"] == "GpuUnhealthy"
+    assert sorted(status["gpuFaultDetails"], key=lambda fault: (fault["kind"], fault.get("code", 0))) == [
+        {"kind": "DoubleBitError", "gpu": 1, "uuid": "GPU-1", "count": 2},
+        {"kind": "Heat", "gpu": 1, "uuid": "GPU-1", "code": 90},
+        {"kind": "NodeCondition", "condition": "AcceleratedHardwareReady=False"},
+        {"kind": "NodeCondition", "condition": "XIDErrors=True", "code": 48},
+        {"kind": "RowRemapFailure", "gpu": 0, "uuid": "GPU-0"},
+        {"kind": "Xid", "gpu": 0, "uuid": "GPU-0", "code": 79}]
+
+
+@pytest.mark.parametrize("name", ["stopped.db", "killed.db", "backup.db"])
+@pytest.mark.parametrize("release", RELEASES)
+def test_nothing_is_lost(serve, tmp_path, release, name):
+    assert_whole(serve, tmp_path / name, unpack(release, tmp_path))
     unpack(release, tmp_path / "original")
     for query in ("SELECT * FROM journal", "SELECT seq, ts, actor, verb, object, before, after FROM audit",
                   "SELECT * FROM policy_revisions"):
         before = rows(tmp_path / "original" / name, query)
         assert before and rows(tmp_path / name, query)[:len(before)] == before
+
+
+def test_faults_become_fields(make_daemon, tmp_path):
+    unpack("018357f", tmp_path)
+    assert_faults_stay_dismissed(make_daemon, tmp_path / "killed.db")
+
+
+def test_the_migration_does_not_launder_an_edited_fault(tmp_path):
+    unpack("018357f", tmp_path)
+    with contextlib.closing(sqlite3.connect(tmp_path / "stopped.db")) as database, database:
+        database.execute("UPDATE gpu_health SET evidence = replace(evidence, 'XID 79', 'XID 74')")
+    status, _, errors = harness.run(*harness.Daemon(tmp_path, cluster(), args=["--ledger", tmp_path / "stopped.db"]).argv[1:])
+    assert status == 65, errors
 
 
 def test_migrated_allocations_equal_new_ones(serve, tmp_path):
