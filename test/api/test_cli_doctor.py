@@ -486,6 +486,6 @@ def test_every_finding_has_its_row():
     told = dict(re.findall(r"^\| (\w+) \| (error|warning|note) \|", page, re.M))
     rows = {}
     for path in (harness.ROOT / "cmd" / "shikirictl").glob("doctor_*.c"):
-        rows.update(re.findall(r'\{"(\w+)", DOCTOR_(\w+), check_', path.read_text()))
+        rows.update(re.findall(r'\{"(\w+)", DOCTOR_(\w+), (?:doctor_)?check_', path.read_text()))
     assert len(rows) > 30
     assert told == {rule: severity.lower() for rule, severity in rows.items()}
