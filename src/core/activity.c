@@ -108,7 +108,7 @@ const char *shk_activity_right_size(const struct shk_activity *row, double *ret_
 
 		/* Variants such as 1g.10gb.me differ in their media engines. */
 		if (shk_str_ends(profile->name, "gb") && profile->compute >= slices * MARGIN &&
-		    profile->gib * 1024.0 >= (double)row->peak_mib * MARGIN &&
+		    profile->usable_mib >= (double)row->peak_mib * MARGIN &&
 		    gpu_share(product, profile) < (best ? gpu_share(product, best) : held))
 			best = profile;
 	}

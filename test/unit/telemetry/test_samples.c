@@ -564,7 +564,7 @@ static void the_suggested_profile_holds_memory_and_activity(void **state)
 		int64_t percent;
 		const char *expected;
 	} cases[] = {
-	    {"", 8533, 5, "1g.10gb"},  {"", 8534, 5, "1g.20gb"}, {"", 100, 30, "3g.40gb"},
+	    {"", 8320, 5, "1g.10gb"},  {"", 8321, 5, "1g.20gb"}, {"", 100, 30, "3g.40gb"},
 	    {"", 100, 90, NULL},       {"", 40000, 5, NULL},     {"3g.40gb", 100, 20, "1g.10gb"},
 	    {"1g.10gb", 100, 5, NULL}, {"9g.1gb", 100, 5, NULL},
 	};
