@@ -4,6 +4,7 @@
 
 Needs libfaketime (Debian: faketime), so that the history spans hours and lies in the past.
 """
+import atexit
 import json
 import os
 import pathlib
@@ -64,7 +65,9 @@ def start(folder, ledger, time, args=()):
     library = next(pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"))
     os.environ.update(LD_PRELOAD=str(library), FAKETIME=f"{DAY} {time}", DONT_FAKE_MONOTONIC="1", TZ="UTC",
                       FAKETIME_FORCE_MONOTONIC_FIX="0")
-    return harness.Daemon(folder, cluster(), args=["--ledger", str(ledger), *args]).start()
+    daemon = harness.Daemon(folder, cluster(), args=["--ledger", str(ledger), *args])
+    atexit.register(daemon.kill)
+    return daemon.start()
 
 
 def accepted(response):
