@@ -216,7 +216,7 @@ static enum shk_status hand_over(struct reader *r, const json_t *value)
 		object->item++;
 	else
 		object->document++;
-	r->total = object->is_item ? top(r)->start : (struct extent){0};
+	r->total = object->is_item ? r->frames[1].start : (struct extent){0};
 	shk_arena_reset(&r->keys);
 	return status;
 }
@@ -243,7 +243,7 @@ static void stream_if_items(struct reader *r)
 		return;
 	const struct yaml_head *head = yaml_lookahead_head(stream->ahead, stream->n_documents + 1);
 
-	if (root->anchor || top(r)->anchor || head->has_aliases ||
+	if (root->anchor || r->frames[1].anchor || head->has_aliases ||
 	    (head->kind[0] && !shk_str_ends(head->kind, "List")))
 		return;
 	root->key = "items"; /* outlives r->keys */
