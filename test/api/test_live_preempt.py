@@ -53,7 +53,9 @@ def test_a_retry_between_two_deletions_evicts_on_no_other_node(world, seen_by_sc
 
 def test_a_nominated_node_that_lacks_only_cpu_does_not_hold_the_preemptor(world):
     daemon = world.start(documents=FREELY)
-    force(world, daemon, bound(world, daemon, "unrelated", {live.GPU: 1}))
+    bound(world, daemon, "unrelated", {live.GPU: 1})
+    world.api.kubelet.automatic = False
+    world.api.delete_pod("unrelated", "vision-train")
     candidates = {"cards-a": [world.running("cpu", "cards-a", {"cpu": 8})["metadata"]["uid"]],
                   "cards-b": [bound(world, daemon, "other", node="cards-b")["metadata"]["uid"]]}
     urgent = world.pod("urgent", {live.GPU: 4}, priority=100)
