@@ -63,20 +63,21 @@ static const struct shk_gpu_fault *still_acknowledged(const struct shk_gpu_fault
 	return faults.list;
 }
 
-static const struct shk_gpu_fault *next_evidence(const struct shk_gpu_health *health,
+static const struct shk_gpu_fault *next_evidence(const struct shk_gpu_fault *before,
+						 const struct shk_gpu_fault *acknowledged,
 						 const struct shk_gpu_findings *seen,
 						 struct shk_arena *arena)
 {
 	struct shk_gpu_faults faults = {0};
 
-	for (const struct shk_gpu_fault *fault = health->evidence; fault && fault->kind; fault++) {
+	for (const struct shk_gpu_fault *fault = before; fault && fault->kind; fault++) {
 		const struct shk_gpu_fault *current = shk_gpu_faults_find(seen->faults, fault);
 
 		if (current || lasts_until_reboot(fault) || !has_cleared(fault, seen))
 			shk_gpu_faults_add(&faults, current ? current : fault, arena);
 	}
 	for (const struct shk_gpu_fault *fault = seen->faults; fault && fault->kind; fault++) {
-		if (!shk_gpu_faults_contain(health->acknowledged, fault))
+		if (!shk_gpu_faults_contain(acknowledged, fault))
 			shk_gpu_faults_add(&faults, fault, arena);
 	}
 	return faults.list;
@@ -91,7 +92,7 @@ struct shk_gpu_health shk_gpu_health_next(const struct shk_gpu_health *before,
 	if (seen->boot_id && *before->boot_id && strcmp(seen->boot_id, before->boot_id) != 0)
 		next.evidence = next.acknowledged = NULL;
 	next.acknowledged = still_acknowledged(next.acknowledged, seen, arena);
-	next.evidence = next_evidence(&next, seen, arena);
+	next.evidence = next_evidence(next.evidence, next.acknowledged, seen, arena);
 	next.is_cordoned = before->is_cordoned && next.evidence;
 	if (!next.evidence && !next.acknowledged)
 		next.boot_id = "";

@@ -20,7 +20,7 @@ static double add_known(double sum, double value)
 static void add_device(struct totals *totals, const struct shk_dcgm_device *device)
 {
 	double activity =
-	    totals->doubtful & shk_dcgm_bit(device) ? SHK_UNKNOWN : shk_dcgm_activity(device);
+	    (totals->doubtful & shk_dcgm_bit(device)) ? SHK_UNKNOWN : shk_dcgm_activity(device);
 
 	totals->n++;
 	totals->activity = add_known(totals->activity, activity);
