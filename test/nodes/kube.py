@@ -71,10 +71,10 @@ def is_ready(obj):
     return condition(obj, "Ready").get("status") == "True"
 
 
-def until(predicate, what, detail=str):
+def until(predicate, what, detail=str, interval_s=0.25):
     """Returns the predicate's first true result. detail() adds to the message of a timeout."""
     deadline = time.monotonic() + PATIENCE_S
     while not (result := predicate()):
         assert time.monotonic() < deadline, f"timed out waiting for {what}. {detail()}"
-        time.sleep(0.25)
+        time.sleep(interval_s)
     return result

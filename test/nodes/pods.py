@@ -24,14 +24,16 @@ def container(name="main", resource="gpu", count=1, script=POLITE, **more):
 class Pod:
     def __init__(self, tenant, node, resource="gpu", count=1, script=POLITE, grace=30, **spec):
         self.tenant, self.node = tenant, node
-        spec = {"schedulerName": "shikiri-scheduler", "nodeSelector": {"kubernetes.io/hostname": node.name},
-                "tolerations": [{"key": "nvidia.com/gpu", "operator": "Exists"}], "automountServiceAccountToken": False,
-                "terminationGracePeriodSeconds": grace, "containers": [container("main", resource, count, script)],
-                **spec}
-        metadata = call("POST", f"/api/v1/namespaces/{tenant}/pods",
-                        {"metadata": {"generateName": f"{tenant}-"}, "spec": spec})["metadata"]
-        self.name, self.uid = metadata["name"], metadata["uid"]
-        self.path = f"/api/v1/namespaces/{tenant}/pods/{self.name}"
+        self.spec = {"schedulerName": "shikiri-scheduler", "nodeSelector": {"kubernetes.io/hostname": node.name},
+                     "tolerations": [{"key": "nvidia.com/gpu", "operator": "Exists"}],
+                     "automountServiceAccountToken": False, "terminationGracePeriodSeconds": grace,
+                     "containers": [container("main", resource, count, script)], **spec}
+        self.create()
+
+    def create(self):
+        pods = f"/api/v1/namespaces/{self.tenant}/pods"
+        metadata = call("POST", pods, {"metadata": {"generateName": f"{self.tenant}-"}, "spec": self.spec})["metadata"]
+        self.name, self.uid, self.path = metadata["name"], metadata["uid"], f"{pods}/{metadata['name']}"
 
     def __repr__(self):
         return self.name
@@ -63,12 +65,19 @@ class Pod:
         return until(verdict, f"a verdict on {self}")
 
     def await_rejection(self, reason):
-        """Earlier rejections for other reasons, such as NotReady, do not count."""
+        """Waits out passing reasons, such as NotReady or SharingChanging.
+
+        kube-scheduler would keep such a message for five minutes, so the pod is created anew.
+        """
         def rejected():
             verdict = self.await_verdict()
             assert verdict != "bound", f"{self} was bound despite {reason}"
+            if reason not in verdict:
+                print(f"{self}: {verdict}")
+                self.delete()
+                self.create()
             return reason in verdict
-        until(rejected, f"{reason} for {self}", self.status)
+        until(rejected, reason, interval_s=2)
 
     def await_exit(self):
         until(lambda: not self.uuids(), f"the processes of {self} to exit")

@@ -48,13 +48,14 @@ class Pool:
         """Also replaces the pods that kubelet rejected while it or the plugin restarted."""
         self.shikiri.release_exited()
         phases = {pod["metadata"]["uid"]: pod["status"]["phase"] for pod in tenant_pods()}
-        for pod in [pod for pod in self.pods if phases[pod.uid] == "Failed"]:
-            self.pods.remove(pod)
-            self.pods.append(Pod(pod.tenant, self.node, self.resource))
+        for pod in self.pods:
+            if phases[pod.uid] == "Failed":
+                pod.create()
         return [pod for pod in self.pods if phases.get(pod.uid) == "Running"]
 
     def await_running(self):
-        return until(self.running, f"a pod on {self.resource}", lambda: [pod.status() for pod in self.pods])
+        return until(self.running, f"a pod on {self.resource}", lambda: [pod.status() for pod in self.pods],
+                     interval_s=1)
 
     def turn_over(self, deletion):
         """Ends the running pods of the longest-serving tenant, and submits pods of the other two."""

@@ -38,12 +38,13 @@ class Contenders:
     """Two pods of blue. Like a controller, it replaces those that kubelet rejects."""
 
     def __init__(self, red, resource="gpu"):
-        self.red, self.resource = red, resource
+        self.red = red
         self.pods = [Pod("blue", red.node, resource) for _ in range(2)]
 
     def running(self):
-        self.pods = [Pod("blue", pod.node, self.resource) if pod.phase() in ("Failed", "Gone") else pod
-                     for pod in self.pods]
+        for pod in self.pods:
+            if pod.phase() in ("Failed", "Gone"):
+                pod.create()
         return all(pod.uuids() for pod in self.pods)
 
     def assert_take_over(self, release=None):
@@ -191,15 +192,17 @@ def test_kubelet_restart_during_termination(shikiri, node, forced):
 
 
 def test_force_while_kubelet_is_stopped(shikiri, node):
-    """The node stays Ready for most of a minute, and nothing stops the process."""
-    red = stubborn(node)
+    """kubelet kills the process only some seconds after the node is Ready again.
+
+    shikiri cannot protect a pod that is force-deleted before the node becomes NotReady.
+    """
+    red = stubborn(node, grace=1)
     with node.kubelet_stopped():
+        until(lambda: not is_ready(node.get()), "the node to become NotReady")
         red.delete(grace=0)
         blue = Contenders(red)
-        until(lambda: not is_ready(node.get()) or "bound" in (pod.await_verdict() for pod in blue.pods),
-              "shikiri to bind blue, or the node to become NotReady")
         assert red.uuids()
-    blue.assert_take_over(shikiri)
+    blue.assert_take_over()
 
 
 @pytest.mark.parametrize("collected", [False, True], ids=["forced-before", "garbage-collected"])

@@ -50,12 +50,13 @@ def test_failover(replicated, spare):
             call("DELETE", f"/api/v1/namespaces/{NAMESPACE}/pods/{leader}")
         else:
             processes.send([pid], fault)
-        blue = Pod("blue", spare, "gpu.shared")
+        early = Pod("red", spare, "gpu.shared")
         until(lambda old=old: holder() not in ("", old), f"a new leader after {fault}")
+        for red in (early, Pod("red", spare, "gpu.shared")):
+            assert red.await_running().uuids() == uuids
+            red.delete()
+        blue = Pod("blue", spare, "gpu.shared")
         blue.await_rejection("TrustBoundary")
         blue.delete()
-        red = Pod("red", spare, "gpu.shared").await_running()
-        assert red.uuids() == uuids
-        red.delete()
         processes.send([pid], signal.SIGCONT)
     ctl("ledger", "verify")
