@@ -99,6 +99,8 @@ static void expect(struct round *round, const struct shk_pod *pod)
 	const struct shk_alloc *alloc = shk_edition_holding(round->edition, pod->uid);
 	const char *node = alloc ? alloc->node : shk_edition_nomination(round->edition, pod->uid);
 
+	if (!node && !pod->deleting && !shk_pod_is_ended(pod))
+		node = pod->nominated_node; /* the edition follows only GPU pods */
 	if (!node)
 		return;
 	shk_draft_add_pod(&round->draft, pod, node, NULL);

@@ -69,7 +69,13 @@ struct spec_draft {
 	size_t n_init_containers;
 };
 
+struct container_status_draft {
+	struct resources_draft resources;
+};
+
 struct status_draft {
+	const struct container_status_draft *containers;
+	size_t n_containers;
 	const char *ip;
 	enum shk_phase phase;
 	const char *reason;
@@ -293,7 +299,24 @@ static const struct field device_claim_fields[] = {
 
 static const struct shape device_claim_shape = {SHAPE_FIELDS(device_claim_fields)};
 
+static const struct field container_status_fields[] = {
+    {.key = "resources",
+     .read = read_object,
+     .offset = offsetof(struct container_status_draft, resources),
+     .rule = &resources_shape},
+};
+
+static const struct shape container_status_shape = {SHAPE_FIELDS(container_status_fields),
+						    .items = ITEMS_FILLED};
+static const struct list_rule container_status_list = {sizeof(struct container_status_draft),
+						       &container_status_shape};
+
 static const struct field status_fields[] = {
+    {.key = "containerStatuses",
+     .read = read_list,
+     .offset = offsetof(struct status_draft, containers),
+     .count = offsetof(struct status_draft, n_containers),
+     .rule = &container_status_list},
     {.key = "resourceClaimStatuses",
      .read = read_list,
      .offset = offsetof(struct status_draft, claims),
@@ -485,6 +508,25 @@ static bool has_huge_pages(const struct spec_draft *spec)
 	return found;
 }
 
+/* kube-scheduler counts a container that shrinks in place at its old size until kubelet is done. */
+static void keep_actual_size(const struct status_draft *status, struct shk_load *load)
+{
+	struct shk_load actual = {0};
+
+	for (size_t i = 0; i < status->n_containers; i++) {
+		const json_t *requests = status->containers[i].resources.requests;
+		const struct shk_load one = {
+		    .cpu_milli = cpu_read(json_object_get(requests, "cpu")),
+		    .memory_bytes = memory_read(json_object_get(requests, "memory"))};
+
+		shk_load_add(&actual, &one, +1);
+	}
+	if (actual.cpu_milli > load->cpu_milli)
+		load->cpu_milli = actual.cpu_milli;
+	if (actual.memory_bytes > load->memory_bytes)
+		load->memory_bytes = actual.memory_bytes;
+}
+
 static const char *not_empty(const char *text)
 {
 	return text && text[0] ? text : NULL;
@@ -606,6 +648,8 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 	    .never_preempts = shk_str_equals(spec->preemption_policy, "Never"),
 	};
 	add_up(arena, spec, pod);
+	if (pod->node_name)
+		keep_actual_size(&draft->status, &pod->load);
 	pod->ip = pod->n_needs == 0 ? not_empty(draft->status.ip) : NULL;
 	fill_claims(arena, draft, pod);
 	fill_stops(draft, pod);

@@ -41,6 +41,21 @@ static const struct {
     {"",
      {POD("a1", ON("n1", ONE ",'cpu':8")), POD("c1", ON("n1", "'cpu':6"), .metadata = GOING),
       POD("v1", ON("", ONE ",'cpu':8"))}},
+    /* One that terminates slowly is the cheapest victim. */
+    {"v1<-b1",
+     {POD("a1", ON("n1", ONE)),
+      POD("b1", ON("n1", ONE), .spec = "'priority':1,'terminationGracePeriodSeconds':600,",
+	  .metadata = GOING),
+      POD("v1", ON("", ONE))}},
+    /* CPU that is promised to a nominated pod, or not yet freed by a resize. */
+    {"",
+     {BORROWERS, POD("c1", ON("", "'cpu':12"), .status = "'nominatedNodeName':'n1'"),
+      POD("v1", ON("", ONE ",'cpu':8"))}},
+    {"",
+     {BORROWERS,
+      POD("c1", ON("n1", "'cpu':1"),
+	  .status = "'containerStatuses':[{'resources':{'requests':{'cpu':'12'}}}]"),
+      POD("v1", ON("", ONE ",'cpu':8"))}},
     /* The node allows four pods. */
     {"v1<-a1",
      {POD("a1", ON("n1", ONE)), POD("c1", ON("n1", "")), POD("c2", ON("n1", "")),
