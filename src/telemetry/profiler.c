@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#define NOISE 0.001 /* an engine field below this reads as 0 */
+
 /* Estimates of a little more than each model draws while a process holds it without working. */
 static double working_watts(const char *product)
 {
@@ -28,7 +30,7 @@ static uint32_t find_silent(const struct shk_dcgm *reading)
 
 		if (device->values[SHK_DCGM_ENGINE] >= 0)
 			profiled |= shk_dcgm_bit(device);
-		if (device->values[SHK_DCGM_ENGINE] > 0)
+		if (device->values[SHK_DCGM_ENGINE] >= NOISE)
 			active |= shk_dcgm_bit(device);
 	}
 	return profiled & ~active;

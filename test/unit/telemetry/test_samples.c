@@ -201,6 +201,7 @@ static void a_stuck_profiler_makes_slices_unknown(void **state)
 	    {ON(0, SLICE(1), "DEV_POWER_USAGE", 364), false},
 	    {ON(0, "", "DEV_BOARD_POWER_WATTS", 364) ON(0, SLICE(2), GR, 0), false},
 	    {ON(1, "", "DEV_GPU_UTIL", 99) ON(1, "", GR, 0), false},
+	    {ON(1, "", "DEV_GPU_UTIL", 99) ON(1, "", GR, 0.000012), false},
 	    {ON(1, SLICE(1), "DEV_POWER_USAGE", 364) ON(1, SLICE(1), GR, 0), false},
 	    {ON(0, SLICE(1), "DEV_POWER_USAGE", 62), true},
 	    {ON(0, SLICE(1), "DEV_POWER_USAGE", 364) ON(0, SLICE(2), GR, 0.9), true},
