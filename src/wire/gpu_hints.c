@@ -53,6 +53,7 @@ static const struct field container_fields[] = {{.key = "env", .read = read_raw}
 static const struct shape container_shape = {SHAPE_FIELDS(container_fields)};
 static const struct list_rule container_list = {0, &container_shape};
 static const struct field spec_fields[] = {
+    {.key = "volumes", .read = read_raw},
     {.key = "containers", .read = read_list, .rule = &container_list},
 };
 static const struct shape spec_shape = {SHAPE_FIELDS(spec_fields)};
@@ -68,7 +69,7 @@ static bool is_gpu_key(const char *key)
 {
 	if (shk_str_starts(key, "runai-"))
 		return shk_str_equals(key, "runai-gpu");
-	return mentions(key, WORDS("gpu", "cuda")) &&
+	return mentions(key, WORDS("gpu", "cuda", "vram")) &&
 	       !mentions(key, WORDS("kubernetes.io/", "k8s.io/", "checksum", "datadoghq.com/"));
 }
 
@@ -79,12 +80,14 @@ static bool names_part_of_gpu(const char *key, const char *value)
 
 	return value && *value && is_gpu_key(key) &&
 	       mentions(slash ? slash : key,
-			WORDS("vgpu", "frac", "portion", "mem", "core", "share", "slice"));
+			WORDS("vgpu", "frac", "portion", "mem", "core", "share", "slice", "vram"));
 }
 
-/* An amount, an index or a UUID. */
+/* An amount, an index, a UUID or a CDI device. */
 static bool names_some_gpu(const char *key, const char *value)
 {
+	if (shk_str_starts(key, "cdi.k8s.io/"))
+		return mentions(value, WORDS("/gpu="));
 	return value && is_gpu_key(key) &&
 	       (strspn(value, ".0123456789") > 0 || shk_str_starts(value, "GPU-") ||
 		shk_str_starts(value, "MIG-"));
@@ -132,6 +135,20 @@ static bool sets_visible_devices(const json_t *container)
 	return false;
 }
 
+static bool mounts_device_file(const json_t *pod)
+{
+	const json_t *volumes = json_object_get(json_object_get(pod, "spec"), "volumes");
+
+	for (size_t i = 0; i < json_array_size(volumes); i++) {
+		const char *path =
+		    member_text(json_object_get(json_array_get(volumes, i), "hostPath"), "path");
+
+		if (path && shk_str_starts(path, "/dev/nvidia"))
+			return true;
+	}
+	return false;
+}
+
 struct shk_gpu_hint gpu_hint_of_pod(const json_t *pod, struct shk_arena *arena)
 {
 	const json_t *metadata = json_object_get(pod, "metadata");
@@ -148,6 +165,8 @@ struct shk_gpu_hint gpu_hint_of_pod(const json_t *pod, struct shk_arena *arena)
 		if (sets_visible_devices(json_array_get(containers, i)))
 			hint.where = "env NVIDIA_VISIBLE_DEVICES";
 	}
+	if (!hint.where && mounts_device_file(pod))
+		hint.where = "hostPath /dev/nvidia*";
 	if (hint.where)
 		hint.object = shk_arena_strdup(arena, member_text(metadata, "uid"));
 	return hint;

@@ -106,7 +106,9 @@ def with_labels(pod, labels):
 UNASSESSED = {
     **{f"annotation {key}": running("n0", "b", count=count, annotations={key: value}) for key, value, count in [
         ("gpu-fraction", "0.5", 0), ("gpu-memory", "2000", 0), ("hami.io/vgpu-devices-allocated", "GPU-1,NVIDIA,9,0:;", 1),
-        ("ALIYUN_COM_GPU_MEM_IDX", "0", 0), ("example.com/gpus", "0.25", 0)]},
+        ("ALIYUN_COM_GPU_MEM_IDX", "0", 0), ("example.com/gpus", "0.25", 0),
+        ("tensor-fusion.ai/vram-request", "4Gi", 0), ("cdi.k8s.io/devices", "nvidia.com/gpu=0", 0)]},
+    "hostPath /dev/nvidia*": running("n0", "b", count=0, volumes=[{"name": "d", "hostPath": {"path": "/dev/nvidia0"}}]),
     **{f"resource {name}": running("n0", "b", count=0, requests={name: 1}) for name in [
         "volcano.sh/vgpu-number", N + "gpumem", "aliyun.com/gpu-mem", "tencent.com/vcuda-core", "amd.com/gpu", N + "A100"]},
     "label runai-gpu-group": with_labels(running("n0", "b"), {"runai-gpu-group": "g"}),
