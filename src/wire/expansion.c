@@ -64,6 +64,8 @@ void expansion_finish(struct expansion *x, struct shk_dry_run_request *request)
 			  "no GPU pod was evaluated, but an operator may create "
 			  "some for these objects of unknown kind");
 	finish_labels(x, &x->skipped, "skipped (not a GPU workload)");
+	if (!x->object.value)
+		x->caveats[x->n_caveats++] = SHK_CAVEAT_WARNING "the input has no objects";
 	request->order.pods = x->pods;
 	request->order.n_pods = x->n;
 	request->order.workloads = x->workloads;

@@ -302,6 +302,8 @@ static enum found visit_object(struct inference *in, struct scope *scope)
 	if (json_is_object(json_array_get(member_at(scope->value, "containers"), 0)))
 		return visit_template(in, scope);
 
+	scope_inherit_overlays(scope, false);
+
 	enum found found = visit_members(in, scope, machine, machine_spot);
 
 	if (found == FOUND_NOTHING && !in->doubt && !in->status &&

@@ -37,6 +37,7 @@ static const char *const count_suffixes[] = {"clustersize",
 					     "pods",
 					     "replica",
 					     "replicas",
+					     "runners",
 					     "shards",
 					     "workers",
 					     "worldsize",
@@ -112,6 +113,14 @@ static bool is_counted(const json_t *object, const char *key)
 	       (strcmp(key, machine_count_key(object)) == 0 && member_at(object, "instanceType"));
 }
 
+/* The replicas of a role or a Job multiply those above them. Others, and those of Seldon's
+ * componentSpecs, may override them instead. */
+static bool is_multiplier(const struct scope *scope, const char *key)
+{
+	return strcmp(key, "parallelism") == 0 ||
+	       (is_role_list(scope->key) && !shk_str_equals(scope->key, "componentSpecs"));
+}
+
 static void count_replicas(struct scope *scope)
 {
 	const json_t *object = scope->value;
@@ -127,6 +136,8 @@ static void count_replicas(struct scope *scope)
 			 strcmp(key, "parallelism") == 0 ? "completions" : "maxReplicas", &most);
 	if (!read_count(scope, scope->spot, object, "podGroupSize", &group_size))
 		(void)read_count(scope, scope->spot, object, "numOfHosts", &group_size);
+	if (scope->count > 1 && replicas > 1 && !is_multiplier(scope, key))
+		scope->doubt = spot_new_key(scope->spot, key);
 	if (most > 0 && replicas > most)
 		replicas = most;
 	multiply(scope, replicas > least ? replicas : least);

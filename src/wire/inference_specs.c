@@ -71,6 +71,20 @@ void scope_inherit(struct scope *scope, const json_t *object)
 	}
 }
 
+void scope_inherit_overlays(struct scope *scope, bool with_containers)
+{
+	for (size_t i = 0; i < sizeof overlay_keys / sizeof overlay_keys[0]; i++) {
+		const json_t *overlay = member_at(scope->value, overlay_keys[i]);
+
+		if (!with_containers &&
+		    (member_at(overlay, "containers") || member_at(overlay, "spec.containers")))
+			continue;
+		scope_inherit(scope, overlay);
+		scope_inherit(scope, member_at(overlay, "metadata"));
+		scope_inherit(scope, member_at(overlay, "spec"));
+	}
+}
+
 void scope_select_nodes(struct scope *scope, json_t *node_selector)
 {
 	for (size_t i = 0; node_selector && i < N_POD_FIELDS; i++) {
@@ -333,13 +347,7 @@ json_t *spec_from_resources(struct scope *scope, struct expansion *x)
 	json_t *resources =
 	    member_at(json_array_get(member_at(spec, "containers"), 0), "resources");
 
-	for (size_t i = 0; i < sizeof overlay_keys / sizeof overlay_keys[0]; i++) {
-		const json_t *overlay = member_at(scope->value, overlay_keys[i]);
-
-		scope_inherit(scope, overlay);
-		scope_inherit(scope, member_at(overlay, "metadata"));
-		scope_inherit(scope, member_at(overlay, "spec"));
-	}
+	scope_inherit_overlays(scope, true);
 	if (!spec || !copy_resources(scope, resources) || !add_claims(scope, spec, x)) {
 		json_decref(spec);
 		return NULL;

@@ -176,6 +176,9 @@ enum shk_status default_inference_service(const struct spot *spot, json_t *objec
 	if (!runtime)
 		runtime = select_runtime(
 		    expansion, json_string_value(member_at(predictor, "model.modelFormat.name")));
+	if (!runtime && member_at(predictor, "model") && !member_at(predictor, "model.resources"))
+		expansion_warn(expansion, "its model has no resources, and the ServingRuntime that "
+					  "KServe selects may add GPUs");
 	add_model_container(&e, predictor);
 	add_model_container(&e, member_at(object, "spec.explainer"));
 	inherit(&e, predictor, find_runtime(&e, "ServingRuntime", runtime));

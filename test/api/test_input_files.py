@@ -230,3 +230,11 @@ def test_default_scheduler_bypasses_a_second_scheduler(tmp_path):
     text = yaml.safe_dump_all([workload("a"), workload("b", schedulerName="shikiri-scheduler")])
     [warning] = warnings(ctl("dry-run", "--snapshot", tmp_path / "cluster", "-f", "-", "-o", "json", stdin=text).json())
     assert "Deployment/a" in warning and "set schedulerName: shikiri-scheduler" in warning
+
+
+def test_input_that_evaluates_no_gpu_is_not_passed_in_silence(daemon):
+    service = {"apiVersion": "serving.kserve.io/v1beta1", "kind": "InferenceService",
+               "metadata": {"name": "llm", "namespace": "nlp"},
+               "spec": {"predictor": {"model": {"modelFormat": {"name": "vLLM"}}}}}
+    for text, warning in (("---\n# Source: chart\n", "the input has no objects"), (json.dumps(service), "may add GPUs")):
+        assert warning in ctl("dry-run", "-f", "-", stdin=text, server=daemon.admin.url).out

@@ -41,6 +41,7 @@ static const struct example inferred[] = {
 	{SPEC("multiNode: false, scale: {enabled: false, minReplicas: 2}, " GPUS(1)), "w-0=1"},
 	{SPEC("a: {enabled: false, " GPUS(1) "}, b: {" GPUS(2) "}"), "w-b-0=2"},
 	{SPEC("replicas: 0, " GPUS(1)), ""},
+	{SPEC("replicas: 1, daemon: {" GPUS(1) "}, template: {spec: {nodeSelector: {a: b}}}"), "w-daemon-0=1@"},
 	{SPEC("resources: {claims: [{name: a}]}, podSpec: {resourceClaims: [{resourceClaimName: a}]}"), "w-0=0+"},
 	{KIND("DeploymentConfig", "replicas: 1, " POD(1)), "w-0=1"},
 	{NIM("NIMPipeline", "services: [{name: a, enabled: true, spec: {" GPUS(1) "}}, {name: b, spec: {" GPUS(1) "}}]"),
@@ -64,6 +65,9 @@ static const struct example refused[] = {
 	{SPEC("cliques: [{" POD(1) "}], scalingGroups: [{replicas: 2}]"), "but spec.scalingGroups"},
 	{SPEC("job: {parallelism: 4}, manager: {" POD(1) "}"), "but spec.job"},
 	{SPEC("count: 2, labelSelector: {}, " POD(1)), "but spec.count"},
+	{SPEC("minRunners: 4, " POD(1)), "but spec.minRunners"},
+	{SPEC("replicas: 6, base: {replicas: 2, " POD(1) "}"), "but spec.base.replicas"},
+	{SPEC("replicas: 3, componentSpecs: [{replicas: 3, " POD(1) "}]"), "but spec.componentSpecs[0].replicas"},
 	{SPEC("replicas: many, " POD(1)), "but spec.replicas"},
 	{SPEC("replicas: -1, " POD(1)), "but spec.replicas"},
 	{SPEC("steps: [{" POD(1) "}]"), "but spec.steps"},
@@ -194,7 +198,7 @@ static void test_nested_replicas_do_not_overflow(void **state)
 
 	(void)state;
 	shk_buf_puts(&text, OPEN);
-	repeat(&text, "replicas: 65536, a: {", 50);
+	repeat(&text, "replicas: 65536, roles: {", 50);
 	shk_buf_puts(&text, GPUS(1));
 	repeat(&text, "}", 51);
 	expect_limit(&text, "more than 1000 pods");
