@@ -92,10 +92,11 @@ spec:
   - name: stopsUnseen
     expression: >-
       has(variables.pod.spec.activeDeadlineSeconds) ||
+      (variables.pod.?status.?phase.orValue('') == 'Pending' && size(variables.pod.spec.containers) > 1) ||
       variables.pod.metadata.?generation.orValue(1) > (variables.earlierGrace < 0 ? 1 : 2) ||
       variables.containers.exists(c, has(c.livenessProbe) || has(c.startupProbe) ||
       has(c.restartPolicy) || c.?lifecycle.?postStart.hasValue())
-  # kubelet stops nothing in a pod while it waits for a postStart hook or pulls the next image.
+  # kubelet stops nothing in a pod while it waits for a postStart hook.
   - name: hooks
     expression: "variables.containers.filter(c, c.?lifecycle.?postStart.hasValue()).map(c, c.name)"
   - name: running
@@ -103,10 +104,8 @@ spec:
       (variables.pod.?status.?containerStatuses.orValue([]) +
       variables.pod.?status.?initContainerStatuses.orValue([]))
       .filter(s, s.?state.?running.hasValue()).map(s, s.name)
-  - name: isStarting
-    expression: >-
-      !sets.contains(variables.running, variables.hooks) ||
-      (variables.pod.?status.?phase.orValue('') == 'Pending' && size(variables.pod.spec.containers) > 1)
+  - name: awaitsHook
+    expression: "!sets.contains(variables.running, variables.hooks)"
   - name: annotations
     expression: "variables.pod.metadata.?annotations.orValue({})"
   - name: annotationsBefore
@@ -135,7 +134,7 @@ spec:
       variables.grace <= variables.maxGrace ||
       (variables.subresource != 'eviction' && !variables.mayHoldGPUs)
     messageExpression: "'the grace period of GPU pods is limited to ' + string(variables.maxGrace) + ' seconds'"
-  # A force deletion closes the pod's pool while its containers may run. Tenants may cause a minute of that.
+  # A force deletion closes the pod's pool while its containers may run. A tenant's may take a minute.
   - expression: >-
       !variables.deletesLivePod || variables.earlierGrace < 30 ||
       variables.newGrace >= variables.earlierGrace || variables.mayDeleteAnyPod ||
@@ -146,15 +145,17 @@ spec:
       ask a cluster administrator
   - expression: >-
       !variables.deletesLivePod || variables.newGrace != 0 || variables.earlierGrace == 0 ||
-      !(variables.isStarting || (variables.longestGrace > 30 && variables.stopsUnseen)) ||
+      !(variables.awaitsHook || (variables.longestGrace > 30 && variables.stopsUnseen)) ||
       variables.mayDeleteAnyPod
     message: >-
       this GPU pod could keep running for more than 30 seconds after a force deletion: delete it with
-      --grace-period=1
+      --grace-period=1 and wait for it to end, or ask a cluster administrator
   - expression: >-
       variables.subresource != 'eviction' ||
       variables.pod.?deleteOptions.?gracePeriodSeconds.orValue(30) >= 30 || variables.mayDeleteAnyPod
-    message: "an eviction may not set a grace period below 30 seconds: leave it out, or delete the pod"
+    message: >-
+      an eviction may not set a grace period below 30 seconds, as that could cut a GPU pod's termination
+      short: leave it out, or delete the pod
   # Every deletion of such a pod is a force deletion, also its controller's.
   - expression: >-
       !variables.isNewPod || variables.podGrace != 0 || !variables.mayHoldGPUs ||

@@ -78,7 +78,7 @@ func TestTenantsCannotCloseAPoolForLong(t *testing.T) {
 	b.Must(b.Admin.MergeStatus(started, object{"status": object{"containerStatuses": []object{
 		{"name": "main", "image": "train:1", "state": object{"running": object{}}}}}}))
 	two := object{"containers": append(with(), container("second", nil))}
-	pulling := running(30, two)
+	pulling := running(600, two)
 	b.Must(b.Admin.MergeStatus(pulling, object{"status": object{"phase": "Pending"}}))
 
 	for _, a := range []attempt{
