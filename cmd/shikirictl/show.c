@@ -72,6 +72,22 @@ struct cli_unusable cli_show_unusable(const struct shk_value *node)
 	return unusable;
 }
 
+/* On a ready node, nothing else makes free devices of a known size unusable. */
+static bool awaits_stop(const struct shk_value *node)
+{
+	const struct shk_value *pools = shk_value_path(node, "status.pools");
+
+	for (size_t i = 0; i < shk_value_size(pools); i++) {
+		const struct shk_value *pool = shk_value_at(pools, i);
+		int64_t n_free = shk_value_int(shk_value_get(pool, "free"), 0);
+
+		if (shk_value_int(shk_value_get(pool, "usable"), n_free) < n_free &&
+		    shk_value_size(shk_value_get(pool, "each")) > 0)
+			return true;
+	}
+	return false;
+}
+
 static const char *show_ready(struct cli *cli, const struct shk_value *node)
 {
 	const struct cli_unusable unusable = cli_show_unusable(node);
@@ -82,6 +98,8 @@ static const char *show_ready(struct cli *cli, const struct shk_value *node)
 					(long long)unusable.unhealthy);
 	else if (shk_value_path(node, "status.gpuFaults"))
 		text = "ready, unhealthy";
+	if (awaits_stop(node))
+		text = shk_arena_printf(&cli->arena, "%s, closed by a force deletion", text);
 	if (unusable.unknown > 0)
 		text = shk_arena_printf(&cli->arena, "%s, %lld of unknown size", text,
 					(long long)unusable.unknown);

@@ -81,14 +81,18 @@ static void keep_hold(struct shk_service *service, const struct shk_inquiry *cal
 static void tell_waiting(struct shk_service *service, const struct shk_inquiry *call,
 			 const char *uid)
 {
-	enum shk_reason reason = call->decision.furthest;
+	const struct shk_decision *decision = &call->decision;
+	enum shk_reason reason = decision->furthest;
+	const char *subject = decision->furthest_index < decision->n
+				  ? decision->verdicts[decision->furthest_index].subject
+				  : NULL;
 	char text[SHK_REASON_TEXT_SIZE];
 	const struct shk_kube_request event = {
 	    .namespace_ = call->args->pod.namespace_,
 	    .name = call->args->pod.name,
 	    .uid = uid,
 	    .reason = "GPUWaiting",
-	    .message = shk_reason_text(reason, NULL, text),
+	    .message = shk_reason_text(reason, subject, text),
 	    .warning = true,
 	};
 
