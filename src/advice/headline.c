@@ -239,6 +239,10 @@ static const char *say_contradiction(const struct scene *scene)
 
 static const char *say_unweighable(const struct scene *scene)
 {
+	if (strstr(scene->candidate->node->base->profile, "c."))
+		return shk_arena_printf(
+		    scene->arena, "Node %s has MIG compute instances: use a layout without them",
+		    node_of(scene));
 	return shk_arena_printf(
 	    scene->arena, "The size of %s on %s is unknown: add a NodeFacts document for %s",
 	    subject_of(scene), node_of(scene), scene->candidate->node->base->product);

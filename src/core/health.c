@@ -233,8 +233,10 @@ static const char *rule_gpu_count(const struct case_file *file)
 		return shk_arena_printf(file->arena,
 					"the node offers %" PRId64
 					" GPUs, but its labels count %" PRId64
-					" and no sharing; it may have several GPU models, which a "
-					"NodeFacts document with override: true can describe",
+					" and no sharing; it may have stale sharing labels, or "
+					"several GPU models, which a "
+					"NodeFacts document with override: true and the physical "
+					"number of cards can describe",
 					pool->capacity, gpu->count);
 	if (pool && !pool->is_dropped && strcmp(gpu->strategy, "mixed") != 0 &&
 	    pool->capacity > gpu->count && pool->capacity % gpu->count != 0)

@@ -14,7 +14,10 @@ def states_and_findings(daemon):
 
 def test_unhealthy_devices_and_compute_instances_are_shown(make_daemon):
     xid = shapes.node("xid", {N + "gpu": 2}, shapes.gpu_labels(A100, 2), allocatable={N + "gpu": 1})
-    rows, findings = states_and_findings(make_daemon([xid, shapes.single("split", "1c.3g.40gb", 6)]))
+    split = shapes.single("split", "1c.3g.40gb", 6)
+    rows, findings = states_and_findings(make_daemon([xid, split]))
+    waiting = make_daemon([split, shapes.pod("p", {N + "gpu": 1})])
+    assert "compute instances" in ctl("explain", "pod", "vision-train/p", server=waiting.admin.url).out
     assert rows["xid"]["STATE"] == "ready, 1 unhealthy"
     assert (rows["split"]["STATE"], rows["split"]["POOLS free/all"]) == ("ready, 6 of unknown size", "gpu 0/6")
     assert "node xid" in dict(findings)["DevicesUnhealthy"] and "node split" in dict(findings)["ProfileUnknown"]

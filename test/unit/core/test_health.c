@@ -85,9 +85,9 @@ static void labels_that_contradict_resources_are_found(void **state)
 	    {"gpu.replicas", NULL, WITHOUT(GPU, "gpu.replicas")},
 	    {"gpu.count", "0", "the label nvidia.com/gpu.count is 0"},
 	    {"gpu.count", "3",
-	     "the node offers 8 GPUs, but its labels count 3 and no sharing; it may have several "
-	     "GPU "
-	     "models, which a NodeFacts document with override: true can describe"},
+	     "the node offers 8 GPUs, but its labels count 3 and no sharing; it may have stale "
+	     "sharing labels, or several GPU models, which a NodeFacts document with override: "
+	     "true and the physical number of cards can describe"},
 	    {"gpu.count", "9", ""}, /* a lost card */
 	};
 
