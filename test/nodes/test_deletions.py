@@ -178,7 +178,9 @@ def test_force_during_an_image_pull(shikiri, node):
         red.await_event("Pulling")
         assert red.uuids()
         assert_editor_cannot_force(red)
-        Contenders(red).assert_take_over()
+        blue = Contenders(red)
+        until(lambda: any(pod.uuids() for pod in blue.pods), "blue to get the other GPU")
+    blue.assert_take_over()
 
 
 @pytest.mark.parametrize("forced", [False, True], ids=["terminating", "forced"])

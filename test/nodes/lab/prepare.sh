@@ -123,10 +123,12 @@ nvidia_image() {
 }
 
 released_shikiri() {
-	git -C "$top" cat-file -e $RELEASED || { echo "the nodes suite needs the commit $RELEASED; run: git fetch --unshallow" >&2 && exit 69; }
+	git -C "$top" cat-file -e $RELEASED ||
+		{ echo "the nodes suite needs the commit $RELEASED; run: git fetch --unshallow" >&2 && exit 69; }
 	rm -rf released
-	mkdir released "$work/released"
-	git -C "$top" archive $RELEASED | tar -C "$work/released" -x
+	mkdir released
+	git clone --quiet --shared --no-checkout "$top" "$work/released"
+	git -C "$work/released" checkout --quiet --detach $RELEASED
 	meson setup "$work/released"{/build,} -Doptimization=0 -Ddebug=false -Dtests=false >/dev/null
 	ninja --quiet -C "$work/released/build" cmd/shikirid/shikirid cmd/shikirictl/shikirictl
 	"$work/released/deploy/image/build.sh" released/shikiri.tar --build "$work/released/build"
