@@ -36,6 +36,7 @@ finish() {
 	echo "$((total > failed ? total - failed : 0)) passed, $((status && !failed ? 1 : failed)) failed"
 }
 trap finish EXIT
+trap 'exit 130' INT TERM
 
 missing=$(missing_prerequisites | sed 's/^/the nodes suite needs /')
 [[ -z $missing ]] || { echo "$missing" >&2 && exit 69; }

@@ -171,9 +171,9 @@ def test_force_during_a_post_start_hook(shikiri, node):
 
 
 def test_force_during_an_image_pull(shikiri, node):
-    """kubelet signals nothing until the second container's pull ends."""
+    """kubelet signals nothing until the second container's pull ends. Admission protects only a long grace period."""
     with node.silent_registry() as registry:
-        red = Pod("red", node, grace=1,
+        red = Pod("red", node, grace=LONG_GRACE_S,
                   containers=[container(script=STUBBORN), container("second", count=0, image=f"{registry}/shell:1")])
         red.await_event("Pulling")
         assert red.uuids()
