@@ -445,11 +445,16 @@ static bool busy(struct shk_case *c, struct shk_look *look, struct shk_verdict *
 	return false;
 }
 
+/* A Node that was deleted and has returned rests for its former pods, whose tenant is unknown. */
 static bool awaits_stop(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
+	const char *whom = look->node->base->resting;
+
 	for (size_t i = 0; i < c->claim->resources.n; i++) {
 		const struct shk_pool *pool = look->pools[i];
 
+		if (pool && whom && strcmp(whom, SHK_TENANT_UNKNOWN) == 0)
+			return say(verdict, SHK_REASON_FORCE_DELETED_POD, pool->resource, 0, 0);
 		if (pool && !pool->devices &&
 		    shk_node_awaits_stop(look->node, pool_index(look, pool)))
 			return say(verdict, SHK_REASON_FORCE_DELETED_POD, pool->resource, 0, 0);

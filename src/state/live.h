@@ -46,6 +46,7 @@ struct shk_live {
 	struct shk_index blamed; /* "<tenant> on <node>": closed it to everybody lately */
 	struct shk_index reshaping;
 	struct shk_index sharing_changes;
+	struct shk_index deleted_nodes; /* that had GPU pods, and are not back in service */
 	struct shk_index stuck;   /* "<namespace>/<claim>" whose pod was refused with its devices */
 	struct shk_index missing; /* uids that the last list of pods lacked, not looked at yet */
 	/* Uids of pods that are gone, the newest first, until the next list of pods or for longer

@@ -151,6 +151,39 @@ static void look_at_sharing(struct shk_step *step, const struct shk_since_object
 	(void)shk_index_remove(&step->live->sharing_changes, change->name); /* it is in it */
 }
 
+/* --- a deleted Node that returns ------------------------------------------------------------- */
+
+/* Its pods' allocations end, but their processes run until kubelet restarts to register the Node
+ * again, and for some seconds more. The mark stands for those pods, whose tenant is forgotten. */
+static void note_deletion(struct shk_step *step, const char *name)
+{
+	const struct shk_node *node = shk_view_node(shk_world_settle(&step->world), name);
+
+	if (!node || node->n_residents == 0)
+		return;
+	(void)shk_index_remove(&step->live->resting, name); /* if it was there */
+	shk_live_since(&step->live->deleted_nodes,
+		       &(struct shk_since_object){.ms = step->env->now_ms}, name);
+	shk_world_mark(&step->world, SHK_MARK_RESTING, name, SHK_TENANT_UNKNOWN);
+}
+
+static void look_at_return(struct shk_step *step, const struct shk_since_object *deletion)
+{
+	const struct shk_view *view = &step->world.next->view;
+	const struct shk_node *node = shk_view_node(view, deletion->name);
+	int64_t now_ms = step->env->now_ms;
+	const struct shk_since_object rest = {.ms =
+						  now_ms + SHK_AFTER_GRACE_S * 1000 - SHK_REST_MS};
+
+	if (now_ms - deletion->ms > view->policy->max_grace_ms + SHK_AFTER_GRACE_S * 1000)
+		shk_world_mark(&step->world, SHK_MARK_RESTING, deletion->name, NULL);
+	else if (node && shk_node_in_service(node->base))
+		shk_live_since(&step->live->resting, &rest, deletion->name);
+	else
+		return;
+	(void)shk_index_remove(&step->live->deleted_nodes, deletion->name); /* it is in it */
+}
+
 /* --- time ------------------------------------------------------------------------------------ */
 
 static void look_at_all(struct shk_step *step, const struct shk_index *changes,
@@ -171,6 +204,7 @@ static void end_changes(struct shk_step *step)
 {
 	look_at_all(step, &step->live->reshaping, look_at_change);
 	look_at_all(step, &step->live->sharing_changes, look_at_sharing);
+	look_at_all(step, &step->live->deleted_nodes, look_at_return);
 }
 
 /* Forgets what began so long ago; with a mark, that goes from the node, too. */
@@ -295,6 +329,8 @@ static void seen(struct shk_step *step, const struct shk_node_facts *facts,
 	now->since = before && lets_in_the_same(&before->facts, facts)
 			 ? before->since
 			 : step->world.next->loosened + 1;
+	if (before && !shk_str_equals(before->facts.uid, facts->uid))
+		note_deletion(step, facts->name);
 	arrive(arrivals, facts->name, now);
 }
 
@@ -303,9 +339,12 @@ static void gone(struct shk_step *step, const char *const *names, size_t n)
 	if (n == 0)
 		return;
 	step->live->next_look_ms = 0;
+	for (size_t i = 0; i < n; i++)
+		note_deletion(step, names[i]);
 	shk_world_nodes_gone(&step->world, names, n);
 	for (size_t i = 0; i < n; i++) {
-		if (shk_edition_mark(step->world.next, SHK_MARK_RESTING, names[i]))
+		if (shk_edition_mark(step->world.next, SHK_MARK_RESTING, names[i]) &&
+		    !shk_index_get(&step->live->deleted_nodes, names[i]))
 			shk_world_mark(&step->world, SHK_MARK_RESTING, names[i], NULL);
 		if (shk_edition_mark(step->world.next, SHK_MARK_RECONFIGURING, names[i]))
 			shk_world_mark(&step->world, SHK_MARK_RECONFIGURING, names[i], NULL);

@@ -154,6 +154,22 @@ static void a_restart_keeps_the_pool_closed(void **state)
 	assert_closed_for(*state, 630);
 }
 
+static void a_deleted_node_stays_closed_until_kubelet_has_cleaned_up(void **state)
+{
+	const struct pod pod = {0};
+	struct live *l = *state;
+
+	show(l, SHK_FACT_PUT, &pod, DELETED(600));
+	force_delete(l, &pod);
+	live_raw(l, SHK_KUBE_NODES, SHK_FACT_GONE, "{\"metadata\":{\"name\":\"n1\"}}");
+	live_deliver(l);
+	live_tick(l, 100000);
+	assert_string_equal(live_row(l, "p"), "");
+	live_node(l, "n1", "", 4);
+	live_deliver(l);
+	assert_closed_for(l, 30);
+}
+
 /* --- sharing changes ------------------------------------------------------------------------- */
 
 /* n1 has four GPUs. */
@@ -250,6 +266,7 @@ int main(void)
 	    TEST(a_pod_first_seen_in_termination_gets_its_grace_period),
 	    TEST(a_node_that_is_not_ready_gets_the_grace_period),
 	    TEST(a_restart_keeps_the_pool_closed),
+	    TEST(a_deleted_node_stays_closed_until_kubelet_has_cleaned_up),
 	    TEST(a_sharing_change_closes_the_node_until_resources_and_labels_agree),
 	    TEST(the_labels_can_be_the_first_signal),
 	    TEST(a_sharing_change_ends_by_itself),
