@@ -148,6 +148,7 @@ struct search {
 	const struct shk_waiter *waiter;
 	struct shk_arena arena; /* verdicts on thousands of nodes, each time */
 	struct shk_peers *peers;
+	bool only_terminating; /* may be victims */
 	struct shk_candidate *candidates;
 	size_t n;
 };
@@ -205,7 +206,8 @@ static struct shk_site site_of(struct search *search, const struct shk_node *nod
 		    shk_edition_pod(search->round->edition, alloc->uid);
 
 		/* Not one whom an earlier plan puts here. */
-		if (pod && pod->pod.node_name && !is_followed(search->round, &pod->pod) &&
+		if (pod && pod->pod.node_name && (pod->pod.deleting || !search->only_terminating) &&
+		    !is_followed(search->round, &pod->pod) &&
 		    !shk_reclaims_spares(env->reclaims, alloc->uid, env->now_ms))
 			pods[site.n++] = (struct shk_occupant){
 			    .pod = &pod->pod,
@@ -251,8 +253,10 @@ static const struct shk_node *find_place(struct search *search, const struct shk
 		if (!shk_reason_is_curable(decision->verdicts[at].reason) ||
 		    (needs_offer && !was_offered(search, search->candidates[at].name)))
 			continue;
-		share->n_looks--;
 		site = site_of(search, search->candidates[at].node);
+		if (site.n == 0 && search->only_terminating)
+			continue;
+		share->n_looks--;
 		if (!shk_urgent_clear(urgent, &site, &evictions) || evictions.n_protected > 0 ||
 		    (best && shk_evictions_compare(&evictions, ret_evictions) >= 0))
 			continue;
@@ -260,6 +264,19 @@ static const struct shk_node *find_place(struct search *search, const struct shk
 		*ret_evictions = evictions;
 	}
 	return best;
+}
+
+/* Waiting for pods that terminate slowly costs no running pod. */
+static const struct shk_node *find_cheapest(struct search *search,
+					    const struct shk_decision *decision,
+					    struct shk_evictions *ret_evictions)
+{
+	const struct shk_node *node;
+
+	search->only_terminating = true;
+	node = find_place(search, decision, ret_evictions);
+	search->only_terminating = false;
+	return node ? node : find_place(search, decision, ret_evictions);
 }
 
 /* --- a plan ----------------------------------------------------------------------------------- */
@@ -342,7 +359,7 @@ static void look_at(struct round *round, const struct shk_waiter *waiter)
 	question.candidates = search.candidates;
 	question.n = search.n;
 	shk_decide(&round->draft.view, round->env->moment, &question, &search.arena, &decision);
-	node = passes(&search, &decision) ? NULL : find_place(&search, &decision, &evictions);
+	node = passes(&search, &decision) ? NULL : find_cheapest(&search, &decision, &evictions);
 	if (node) {
 		round->shares[waiter->group].n_plans--;
 		note_plan(round, waiter, node, &evictions);

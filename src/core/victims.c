@@ -95,16 +95,13 @@ static int64_t start_of(const struct shk_pod *pod)
 	return pod->started_s > 0 ? pod->started_s : pod->created_s;
 }
 
-/* As kube-scheduler ranks them: of higher priority, then running for longer. Idle pods come after
- * those, and terminating pods last. */
+/* As kube-scheduler ranks them: of higher priority, then running for longer. Idle pods are last. */
 static int by_importance(const void *a, const void *b)
 {
 	const struct shk_eviction *x = &((const struct candidate *)a)->eviction;
 	const struct shk_eviction *y = &((const struct candidate *)b)->eviction;
 	int order = shk_compare(y->priority, x->priority);
 
-	if (x->who->pod->deleting != y->who->pod->deleting)
-		return x->who->pod->deleting ? 1 : -1;
 	if (x->who->is_idle != y->who->is_idle)
 		return x->who->is_idle ? 1 : -1;
 	if (order == 0)
@@ -488,11 +485,6 @@ static int64_t sum_priorities(const struct shk_evictions *evictions)
 	return sum;
 }
 
-static bool are_all_terminating(const struct shk_evictions *evictions)
-{
-	return evictions->n == 0 || evictions->items[0].who->pod->deleting;
-}
-
 static bool are_all_idle(const struct shk_evictions *evictions)
 {
 	return evictions->n == 0 || evictions->items[0].toll == SHK_TOLL_IDLE;
@@ -502,8 +494,6 @@ int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evicti
 {
 	int order = shk_compare((int64_t)a->n_protected, (int64_t)b->n_protected);
 
-	if (order == 0)
-		order = are_all_terminating(b) - are_all_terminating(a);
 	if (order == 0)
 		order = are_all_idle(b) - are_all_idle(a);
 	if (order == 0)
