@@ -235,6 +235,10 @@ class Case(scheduler.Preempting):
         self.compare_plan(pod, answer["pods"][0], expected)
 
     def compare_plan(self, pod: dict, told: dict, expected: dict) -> None:
+        if any(isinstance(amount, (bool, list, dict)) for container in pod["spec"]["containers"]
+               for amount in container.get("resources", {}).get("limits", {}).values()):
+            self.check("dry run whole", "Invalid", told["verdict"], pod=pod)  # the API server would refuse it
+            return
         expected = scheduler.filter_first(self.world, pod, expected)
         got = {n["name"]: n for n in told["nodes"]}
         is_invalid = any(v.code == "InvalidRequest" for v in expected.values())

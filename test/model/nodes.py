@@ -275,6 +275,7 @@ class Node:
                             if policy.manages(k)}
         self.cpu, self.memory = (quantity((status.get("allocatable") or {}).get(r, 0))
                                  for r in ("cpu", "memory"))
+        self.offered = set(status.get("allocatable") or {})
         self.cordoned = False
         self.contradictions: list[str] = []
         self.denies_sharing = self.label("gpu.sharing-strategy") == "none"

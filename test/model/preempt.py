@@ -72,8 +72,16 @@ class Place:
             freed(away, r) >= min(freed(self.named, r), native_of(self.pod["spec"], r))
             for r in ("cpu", "memory"))
 
+    def lacks_other_device(self) -> bool:
+        """The pod asks for an extended resource that is no GPU, and that the node does not have."""
+        spec, node = self.pod["spec"], self.world.nodes[self.node]
+        return any("/" in name and not self.world.policy.manages(name) and name not in node.offered
+                   and str(amount) != "0"
+                   for container in spec["containers"] + spec.get("initContainers", [])
+                   for name, amount in container.get("resources", {}).get("limits", {}).items())
+
     def works(self, away: set[str]) -> bool:
-        return self.frees_enough(away) and self.passes(away)
+        return self.frees_enough(away) and self.passes(away) and not self.lacks_other_device()
 
     # -- our own set
 
