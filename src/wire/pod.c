@@ -60,7 +60,8 @@ struct spec_draft {
 	size_t n_claims;
 	const struct volume_draft *volumes;
 	size_t n_volumes;
-	const json_t *host_network; /* for pod_rules_read */
+	/* cppcheck-suppress unusedStructMember ; keeps the field in the tree, for pod_rules_read */
+	const json_t *host_network;
 	const json_t *overhead;
 	struct resources_draft resources;
 	const struct container_draft *containers;
