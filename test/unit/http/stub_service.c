@@ -295,12 +295,6 @@ void shk_service_explain_briefly(struct shk_service *service, const struct shk_e
 	(void)n;
 }
 
-const char *shk_help_name(enum shk_help help)
-{
-	(void)help;
-	return "";
-}
-
 const char *shk_reclaim_state_name(enum shk_reclaim_state state)
 {
 	(void)state;
