@@ -46,8 +46,7 @@ static void test_failed_allocation_is_reported(void **state)
 
 	(void)state;
 #ifdef __SANITIZE_THREAD__
-	print_message("skipped: TSan overwrites errno before it calls a signal handler\n");
-	skip();
+	skip(); /* TSan overwrites errno before it calls a signal handler */
 #endif
 	assert_true(WIFEXITED(status) && WEXITSTATUS(status) == EX_OSERR);
 	assert_string_equal(said, "out of memory\n");
