@@ -223,12 +223,11 @@ static size_t first_look(const struct search *search, int64_t n_looks)
 	return (size_t)n_looks >= search->n ? 0 : search->round->env->round * STRIDE % search->n;
 }
 
-/* The node where it costs least, or NULL. */
-static const struct shk_node *find_place(struct search *search, const struct shk_decision *decision,
-					 struct shk_evictions *ret_evictions)
+static struct shk_need_ask need_of(const struct search *search)
 {
-	struct round *round = search->round;
-	const struct shk_need_ask ask = {
+	const struct round *round = search->round;
+
+	return (struct shk_need_ask){
 	    .view = &round->draft.view,
 	    .moment = round->env->moment,
 	    .claim = &search->waiter->claim,
@@ -239,8 +238,15 @@ static const struct shk_node *find_place(struct search *search, const struct shk
 	    .only_lent =
 		shk_priority_preempts_nothing(&round->draft.view, search->waiter->claim.priority),
 	};
+}
+
+/* The node where it costs least, or NULL. */
+static const struct shk_node *find_place(struct search *search, const struct shk_decision *decision,
+					 struct shk_evictions *ret_evictions)
+{
+	const struct shk_need_ask ask = need_of(search);
 	struct shk_urgent *urgent = shk_urgent_new(&ask, &search->arena);
-	struct share *share = &round->shares[search->waiter->group];
+	struct share *share = &search->round->shares[search->waiter->group];
 	size_t first = first_look(search, share->n_looks);
 	bool needs_offer = shk_fit_unevaluated(ask.view, ask.claim->pod) != NULL;
 	const struct shk_node *best = NULL;
