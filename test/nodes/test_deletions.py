@@ -137,14 +137,17 @@ def test_failed_pod_with_a_slow_sidecar(shikiri, node, end, forced):
 
 
 def test_force_while_a_probe_stops_the_container(shikiri, node):
-    """The probe's grace period applies, not the pod's."""
+    """The probe's grace period applies, not the pod's.
+
+    Nobody releases the GPU: kubelet starts the container once more before it handles the deletion.
+    """
     probe = {"exec": {"command": ["sh", "-c", "! test -e /tmp/fail"]}, "periodSeconds": 2, "timeoutSeconds": 60,
              "failureThreshold": 1, "terminationGracePeriodSeconds": LONG_GRACE_S + 10}
     red = stubborn(node, grace=1, livenessProbe=probe)
     red.fail()
     red.await_killing()
     red.delete(grace=0)
-    Contenders(red).assert_take_over(shikiri)
+    Contenders(red).assert_take_over()
 
 
 def test_force_after_an_image_change(shikiri, node):
@@ -152,7 +155,7 @@ def test_force_after_an_image_change(shikiri, node):
     run("kubectl", "-n", red.tenant, "set", "image", f"pod/{red.name}", "main=lab.invalid/shell:2")
     red.await_killing()
     red.delete(grace=0)
-    Contenders(red).assert_take_over(shikiri)
+    Contenders(red).assert_take_over()
 
 
 def assert_editor_cannot_force(red):
