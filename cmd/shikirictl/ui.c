@@ -40,7 +40,7 @@ static bool is_trusted(const struct cli_door *door)
 		(void)curl_easy_setopt(curl, CURLOPT_PROXY, "");
 	code = curl_easy_perform(curl);
 	curl_easy_cleanup(curl);
-	return code != CURLE_PEER_FAILED_VERIFICATION;
+	return code == CURLE_OK;
 }
 
 static void tell_certificate(struct cli *cli)

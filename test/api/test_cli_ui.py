@@ -103,9 +103,8 @@ def test_the_forwarded_port_stays_open(serve, tmp_path):
                           stderr=subprocess.PIPE, text=True) as process:
         try:
             address = process.stdout.readline().strip()
-            told = [process.stderr.readline() for _ in range(3)]
-            assert follow(daemon, address) == "lea"
-            assert "Ctrl-C" in told[2] and process.poll() is None
+            assert any("Ctrl-C" in line for line in iter(process.stderr.readline, ""))
+            assert follow(daemon, address) == "lea" and process.poll() is None
             subprocess.run(["kill", (tmp_path / "pid").read_text().strip()], check=True)
             assert "Reconnecting" in process.stderr.readline() and "Ctrl-C" in process.stderr.readline()
             assert home.kubectl_was_asked()[-1].endswith(f" {daemon.admin.address[1]}:8444")
