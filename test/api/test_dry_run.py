@@ -226,9 +226,12 @@ def test_probes_are_answered_before_long_dry_runs(large):
     for raw in asked[2:]:  # their turn comes when they are gone
         raw.sock.close()
     assert [raw.read_response().status for raw in asked[:2]] == [200, 200]
-    for raw in asked[:2]:
+    body = json.dumps(many(1))  # it may wait behind a dry run whose caller is gone
+    last = large.admin.raw(timeout=300)
+    last.send(f"POST {API}/dry-runs HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(body)}\r\n\r\n{body}")
+    assert last.read_response().json()["verdict"] == "Fits"
+    for raw in [*asked[:2], last]:
         raw.sock.close()
-    assert plan(large, many(1))["verdict"] == "Fits"
 
 
 def test_users_take_turns(make_daemon, tmp_path):
