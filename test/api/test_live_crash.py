@@ -35,9 +35,12 @@ def test_before_the_work_of_the_api_server(world):
 def test_between_work_and_answer(world):
     daemon = world.start()
     pod = world.aside("p")
+    world.api.wait_watching()
+    deaf = world.deaf()  # or the watch confirms the bind
     held = world.api.faults.arm("hold_after", path="/binding$")
     crash_during(daemon, world, pod, held)
     held.release()
+    world.api.faults.clear(deaf)
     daemon.start()
     assert (daemon.state(pod), daemon.used()) == ("bound", "1")
     assert daemon.bind(pod, "cards-a") == "" and daemon.bind(pod, "cards-b") == "AlreadyBound"
