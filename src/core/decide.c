@@ -289,6 +289,12 @@ static const struct shk_candidate *fetch_candidate(const struct shk_question *qu
 	return at;
 }
 
+static void withhold(enum shk_reason reason, struct shk_verdict *verdict)
+{
+	if (verdict->reason == SHK_FITS)
+		*verdict = (struct shk_verdict){.reason = reason, .reasons = UINT64_C(1) << reason};
+}
+
 static void judge_all(struct shk_case *c, struct shk_ranking *ranking,
 		      struct shk_decision *decision)
 {
@@ -312,6 +318,8 @@ static void judge_all(struct shk_case *c, struct shk_ranking *ranking,
 			verdict->reason = pod_wide;
 			verdict->subject = pod_subject(c, pod_wide);
 		}
+		if (!live && question->is_withheld && question->is_withheld[i])
+			withhold(question->withheld_for, verdict);
 		if (verdict->reason == SHK_FITS)
 			shk_ranking_add(ranking, live ? NULL : &look, i);
 	}

@@ -27,6 +27,7 @@ TABLE = [
     ("ReservedForBand", U, "NoFit"), ("NodeTooSmall", U, "NoFit"), ("ReclaimNeeded", F, "NoFit"),
     ("SlicesBusy", F, "NoFit"), ("SharesBusy", F, "NoFit"), ("CardsBusy", F, "NoFit"),
     ("ForceDeletedPod", U, "NoFit"), ("Held", U, "NoFit"),
+    ("GroupIncomplete", U, "NoFit"), ("GroupDoesNotFit", U, "NoFit"), ("Queued", U, "NoFit"),
 ]
 CLASS = {code: kind for code, kind, _ in TABLE}
 VERDICT = {code: verdict for code, _, verdict in TABLE}

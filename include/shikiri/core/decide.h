@@ -34,6 +34,9 @@ struct shk_question {
 	const char *const *barred; /* where it would be given devices with which it was refused */
 	size_t n_barred;
 	enum shk_reason barred_for;
+	/* By candidate: the queue rejects it, if all checks pass. NULL: it rejects none. */
+	const bool *is_withheld;
+	enum shk_reason withheld_for;
 };
 
 struct shk_verdict {

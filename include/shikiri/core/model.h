@@ -150,6 +150,16 @@ struct shk_owner {
 	const char *group; /* the API group of a custom resource, else NULL */
 };
 
+/* A pod's declaration that it starts together with others of its namespace (pod_group.h). */
+struct shk_pod_group {
+	const char *key;      /* equal for all members, and for no other pod of the namespace */
+	const char *name;     /* for users */
+	const char *topology; /* a node label whose value all members share; or NULL */
+	const char *fault;    /* why the declaration is invalid, in a sentence; or NULL */
+	int64_t size;         /* 0: the PodGroup of that name states it */
+	bool is_by_controller;
+};
+
 struct shk_pod {
 	const char *uid;
 	const char *namespace_;
@@ -179,6 +189,7 @@ struct shk_pod {
 	 */
 	const struct shk_placement *placement;
 	const struct shk_pod_rules *rules; /* NULL: it has none */
+	const struct shk_pod_group *group; /* NULL: it declares none */
 	const char *scheduler_says;        /* why it has no node, cut at 300 bytes; or NULL */
 	const char *ip; /* only of pods without extended resources, such as dcgm-exporter */
 	const char *fault;

@@ -41,6 +41,14 @@ struct shk_health_policy {
 	int64_t max_cordoned_micro; /* of the GPU nodes */
 };
 
+struct shk_queue_policy {
+	bool is_off;
+	int64_t half_life_ms; /* of a tenant's recent borrowing; 0: it is not counted */
+	int64_t reserve_after_ms;
+	int64_t max_reserved_micro; /* of the GPUs */
+	int64_t group_timeout_ms;
+};
+
 struct shk_policy {
 	const char *name;
 	char hash[72]; /* "sha256:<64 hex>" of its canonical JSON */
@@ -86,6 +94,7 @@ struct shk_policy {
 	bool preempt_across_domains;
 	bool reason_for_raises;     /* who lets a tenant have more has to say why */
 	int64_t reclaim_per_minute; /* evictions; 0 = none */
+	int64_t reclaim_after_ms;   /* how long a Pending pod waits before any eviction for it */
 	bool reclaim_ignores_volumes;
 
 	int64_t ledger_keep_ms; /* journal rows, before they become daily totals */
@@ -96,6 +105,7 @@ struct shk_policy {
 	int64_t bind_timeout_ms;
 	int64_t max_grace_ms; /* longest terminationGracePeriodSeconds of a pod with GPUs */
 
+	struct shk_queue_policy queue;
 	struct shk_idle_policy idle;
 	struct shk_health_policy health;
 };

@@ -113,7 +113,13 @@ const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 	  "a force-deleted pod may still use")                                                     \
 	X(HELD, "Held", UNRESOLVABLE, NO_FIT, false, "held for another pod")                       \
 	X(REFUSED_BY_KUBELET, "Held", UNRESOLVABLE, NO_FIT, false,                                 \
-	  "the kubelet recently rejected a pod on the node")
+	  "the kubelet recently rejected a pod on the node")                                       \
+	X(GROUP_INCOMPLETE, "GroupIncomplete", UNRESOLVABLE, NO_FIT, false,                        \
+	  "some members of the pod's group do not exist yet")                                      \
+	X(GROUP_DOES_NOT_FIT, "GroupDoesNotFit", UNRESOLVABLE, NO_FIT, false,                      \
+	  "the pod's group does not fit as a whole")                                               \
+	X(QUEUED, "Queued", UNRESOLVABLE, NO_FIT, false,                                           \
+	  "set aside for a pod that is ahead in the queue")
 
 enum shk_reason {
 	SHK_UNDECIDED = 0, /* nobody wrote a verdict: reads as a refusal */

@@ -61,6 +61,7 @@ struct shk_tenant {
 	bool has_max_priority;
 	int64_t max_priority;
 	bool suspended;
+	int64_t weight_micro;                /* in fair sharing; 0: not stated, which counts as 1 */
 	struct shk_people admins;            /* who leads it, and */
 	struct shk_people members;           /* who may look at it */
 	const struct shk_quota_entry *quota; /* sorted by unit */

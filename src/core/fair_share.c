@@ -1,0 +1,28 @@
+#include "shikiri/core/fair_share.h"
+
+#include "shikiri/base/units.h"
+
+static bool has_guarantee(const struct shk_tenant *tenant)
+{
+	for (size_t i = 0; tenant && i < tenant->n_quota; i++) {
+		if (tenant->quota[i].has_guaranteed)
+			return true;
+	}
+	return false;
+}
+
+struct shk_fair_share shk_fair_share_of(const struct shk_view *view, const char *tenant,
+					int64_t now_s)
+{
+	const struct shk_tenant *document = shk_tenancy_tenant(view->tenancy, tenant);
+	const struct shk_account account =
+	    shk_books_get(view->books, tenant, shk_unit_names[SHK_UNIT_GPU_EQUIVALENTS]);
+	int64_t parts = has_guarantee(document) ? account.borrowed : account.used;
+
+	(void)now_s;
+	return (struct shk_fair_share){
+	    .borrowed = (double)parts / (double)SHK_PARTS,
+	    .weight =
+		document && document->weight_micro > 0 ? (double)document->weight_micro / 1e6 : 1,
+	};
+}
