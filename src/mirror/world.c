@@ -287,8 +287,12 @@ void shk_world_pod(struct shk_world *world, struct shk_pod_object *pod)
 	shk_index_put(&world->next->pod_names, pod->key, &pod->head);
 	shk_index_put(&world->next->pods, pod->pod.uid, &pod->head);
 	follow_nomination(world, pod);
-	if (pod->pod.node_name)
-		shk_world_bar_end(world, pod->pod.uid);
+	if (!pod->pod.node_name) {
+		shk_index_put(&world->next->unassigned, pod->pod.uid, &pod->head);
+		return;
+	}
+	(void)shk_index_remove(&world->next->unassigned, pod->pod.uid);
+	shk_world_bar_end(world, pod->pod.uid);
 }
 
 void shk_world_pod_gone(struct shk_world *world, struct shk_pod_object *pod)
@@ -298,6 +302,7 @@ void shk_world_pod_gone(struct shk_world *world, struct shk_pod_object *pod)
 	shk_world_load(world, pod, -1);
 	(void)shk_index_remove(&world->next->pod_names, pod->key);
 	(void)shk_index_remove(&world->next->pods, pod->pod.uid);
+	(void)shk_index_remove(&world->next->unassigned, pod->pod.uid);
 	shk_world_nomination_end(world, pod->pod.uid);
 	shk_world_bar_end(world, pod->pod.uid);
 	shk_object_unref(&pod->head);

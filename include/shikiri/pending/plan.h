@@ -1,0 +1,130 @@
+/* plan.h - the queue: the order of the Pending pods, whose turn it is, and which nodes are
+ * reserved.
+ *
+ * A plan is immutable and reference-counted. Making one is pure: the time is an argument, and the
+ * previous plan is the only memory. Times in milliseconds are of the boot clock. */
+#ifndef SHIKIRI_PENDING_PLAN_H
+#define SHIKIRI_PENDING_PLAN_H
+
+#include "shikiri/core/decide.h"
+#include "shikiri/pending/list.h"
+
+#define SHK_TURN_MS INT64_C(2000) /* from a nudge until the turn can lapse */
+
+enum shk_entry_state {
+	SHK_ENTRY_UNFIT = 0,  /* no node would take it, whichever pods ended */
+	SHK_ENTRY_INCOMPLETE, /* a group that lacks members */
+	SHK_ENTRY_INVALID,    /* a group whose members disagree about its size or topology */
+	SHK_ENTRY_BLOCKED,    /* it lacks room or quota after the entries ahead */
+	SHK_ENTRY_BACKOFF,    /* its last turn lapsed; filter still serves it at its place */
+	SHK_ENTRY_TURN,
+};
+
+/* Why other entries come first. */
+enum shk_behind {
+	SHK_BEHIND_NOTHING = 0,
+	SHK_BEHIND_GUARANTEE,
+	SHK_BEHIND_PRIORITY,
+	SHK_BEHIND_FAIR_SHARE,
+	SHK_BEHIND_AGE,
+	SHK_BEHIND_RESERVATION,
+};
+
+/* Capacity that is set aside for one pod. */
+struct shk_place {
+	const struct shk_pod *pod;
+	const struct shk_alloc *alloc; /* what it would get, and on which node */
+};
+
+struct shk_entry;
+
+/* A candidate: a Pending GPU pod of one of our schedulers, without a scheduling gate. */
+struct shk_member {
+	const struct shk_pod *pod;
+	const struct shk_claim *claim;
+	const struct shk_entry *entry;
+	const struct shk_alloc *turn; /* NULL unless its entry has a turn */
+	bool needs_nudge;
+};
+
+struct shk_reservation {
+	const struct shk_place *places; /* one for each member */
+	size_t n;                       /* 0: the entry reserves nothing */
+	const char *const *nodes;       /* each once */
+	size_t n_nodes;
+	int64_t parts;      /* GPU-equivalents that the entry requests */
+	int64_t idle_parts; /* of these, how many are free already */
+};
+
+/* A single candidate, or the Pending members that a pod group needs in order to start. */
+struct shk_entry {
+	const struct shk_member *members;
+	size_t n_members;
+	const char *tenant;
+	const struct shk_pod_group *group; /* NULL: a single pod */
+	int64_t n_started;                 /* members of the group that have an allocation */
+	int64_t priority;                  /* the lowest of its members */
+	int64_t since_s;                   /* when its youngest member was created */
+	enum shk_entry_state state;
+	enum shk_behind behind;
+	uint32_t position; /* from 1 */
+	bool is_entitled;  /* within its tenant's guarantee, counting the entries ahead */
+	bool is_stalled;   /* a group that has been partly bound for queue.groupTimeout */
+	struct shk_reservation reservation;
+};
+
+struct shk_plan_state; /* private */
+
+struct shk_pending_plan {
+	struct shk_object head;
+	const struct shk_edition *edition;      /* a reference; the plan borrows from it */
+	const struct shk_entry *const *entries; /* by position */
+	size_t n_entries;
+	int64_t made_ms;
+	int64_t next_ms;  /* when time alone may change the plan */
+	int64_t n_lapsed; /* turns that lapsed since the previous plan */
+	int64_t work;     /* what making it cost, in node checks */
+	struct shk_plan_state *state;
+};
+
+/* What is known of a pod's scheduling attempts. 0: it has not happened. */
+struct shk_attempts {
+	int64_t nudged_ms;   /* the latest nudge */
+	int64_t rejected_ms; /* when filter last rejected every node */
+	bool was_queued;     /* and it did so because of the queue */
+};
+
+struct shk_pending_input {
+	const struct shk_edition *edition;
+	const struct shk_moment *moment; /* with holds sorted by uid */
+	int64_t now_ms;
+	const struct shk_pending_plan *previous; /* NULL after a restart or failover */
+	const char *const *schedulers;           /* ours; none: every scheduler counts */
+	size_t n_schedulers;
+	int64_t filtered_ms; /* the latest filter call for any pod */
+	bool may_evict;      /* --reclaim evict */
+	/* NULL: no scheduler places these pods, so no pod is nudged and no turn lapses. */
+	struct shk_attempts (*attempts)(void *context, const char *uid);
+	void *context;
+};
+
+struct shk_pending_plan *shk_pending_plan_new(const struct shk_pending_input *input);
+const struct shk_pending_plan *shk_pending_plan_ref(const struct shk_pending_plan *plan);
+void shk_pending_plan_unref(const struct shk_pending_plan *plan); /* accepts NULL */
+
+/* NULL if the pod was no candidate when the plan was made. */
+const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan, const char *uid);
+
+/* Sets is_withheld and withheld_for of a filter question about the edition, which may be newer than
+ * the plan. A GPU that was freed in between is withheld if any entry was waiting for one. */
+void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_edition *edition,
+			  const struct shk_moment *moment, struct shk_arena *arena,
+			  struct shk_question *question);
+
+/* Adds to a draft of the edition the turns and reservations that are ahead of the entry. entry
+ * NULL: a pod that is not in the plan, which comes last. The draft borrows from the plan. */
+void shk_pending_set_aside(const struct shk_pending_plan *plan, const struct shk_edition *edition,
+			   const struct shk_moment *moment, const struct shk_entry *entry,
+			   struct shk_draft *draft);
+
+#endif
