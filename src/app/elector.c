@@ -175,7 +175,8 @@ void shk_elector_start(struct shk_elector *elector, uint16_t extender_port, uint
 		return;
 	elector->endpoint.extender_port = extender_port;
 	elector->endpoint.admin_port = admin_port;
-	elector->patrol = shk_patrol_new(elector->service->news, PAUSE_MS, look, elector);
+	elector->patrol =
+	    shk_patrol_new("elector", elector->service->news, PAUSE_MS, look, elector);
 }
 
 static void release(struct shk_elector *elector)

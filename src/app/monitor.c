@@ -276,8 +276,8 @@ struct shk_monitor *shk_monitor_new(struct shk_service *service)
 	reset(monitor, shk_clock_boot_ms());
 	if (monitor->exporters.n > 0)
 		monitor->scraper = shk_scraper_new(service->config->dcgm_interval_ms);
-	monitor->patrol =
-	    shk_patrol_new(service->news, monitor->scraper ? 0 : REVIEW_MS, tick, monitor);
+	monitor->patrol = shk_patrol_new("monitor", service->news, monitor->scraper ? 0 : REVIEW_MS,
+					 tick, monitor);
 	return monitor;
 }
 

@@ -174,7 +174,7 @@ struct shk_nudger *shk_nudger_new(const struct shk_nudger_options *options)
 	nudger->options = *options;
 	nudger->repeat_ms = ROUND_EVERY_MS;
 	nudger->seen = UINT64_MAX; /* so that becoming ready is a change */
-	nudger->patrol = shk_patrol_new(options->news, PAUSE_MS, look, nudger);
+	nudger->patrol = shk_patrol_new("nudger", options->news, PAUSE_MS, look, nudger);
 	return nudger;
 }
 

@@ -232,7 +232,7 @@ struct shk_reclaimer *shk_reclaimer_new(const struct shk_reclaimer_options *opti
 	if (!reclaimer)
 		abort();
 	reclaimer->options = *options;
-	reclaimer->patrol = shk_patrol_new(options->news, PAUSE_MS, look, reclaimer);
+	reclaimer->patrol = shk_patrol_new("reclaimer", options->news, PAUSE_MS, look, reclaimer);
 	return reclaimer;
 }
 

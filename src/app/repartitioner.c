@@ -333,7 +333,8 @@ struct shk_repartitioner *shk_repartitioner_new(struct shk_service *service)
 	if (!repartitioner)
 		abort();
 	repartitioner->service = service;
-	repartitioner->patrol = shk_patrol_new(service->news, PAUSE_MS, look, repartitioner);
+	repartitioner->patrol =
+	    shk_patrol_new("repartitioner", service->news, PAUSE_MS, look, repartitioner);
 	return repartitioner;
 }
 

@@ -6,8 +6,10 @@
 
 #include "shikiri/base/clock.h"
 #include "shikiri/base/lock.h"
+#include "shikiri/base/thread.h"
 
 struct shk_patrol {
+	const char *name;
 	struct shk_news *news;
 	int pause_ms;
 	int64_t (*look)(void *context);
@@ -48,6 +50,7 @@ static void *patrol_main(void *context)
 	struct shk_patrol *patrol = context;
 	uint64_t last;
 
+	shk_thread_set_name(patrol->name);
 	while (goes_on(patrol, &last)) {
 		int64_t next_ms = patrol->look(patrol->context);
 
@@ -57,13 +60,14 @@ static void *patrol_main(void *context)
 	return NULL;
 }
 
-struct shk_patrol *shk_patrol_new(struct shk_news *news, int pause_ms,
+struct shk_patrol *shk_patrol_new(const char *name, struct shk_news *news, int pause_ms,
 				  int64_t (*look)(void *context), void *context)
 {
 	struct shk_patrol *patrol = calloc(1, sizeof *patrol);
 
 	if (!patrol)
 		abort();
+	patrol->name = name;
 	patrol->news = news;
 	patrol->pause_ms = pause_ms;
 	patrol->look = look;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "shikiri/base/lock.h"
+#include "shikiri/base/thread.h"
 #include "shikiri/wire/report.h"
 #include "shikiri/wire/workload.h"
 
@@ -86,6 +87,7 @@ static void *work(void *context)
 	struct shk_dry_runs *runs = context;
 	struct run *run;
 
+	shk_thread_set_name("dry-runs");
 	while ((run = take(runs)) != NULL) {
 		run->answer->status = calculate(runs->service, run, &run->answer->error);
 		finish(runs, run);

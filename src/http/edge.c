@@ -357,7 +357,8 @@ enum shk_status shk_edge_start(const struct shk_config *config, struct shk_servi
 		edge_free(edge);
 		return status;
 	}
-	edge->sweeper = shk_patrol_new(shk_service_news(service), SWEEP_MS, sweep, edge);
+	edge->sweeper =
+	    shk_patrol_new("http-sweeper", shk_service_news(service), SWEEP_MS, sweep, edge);
 	shk_service_listening(service, bound_port(edge->extender->options.fd),
 			      bound_port(edge->admin->options.fd));
 	*ret_edge = edge;

@@ -104,7 +104,8 @@ struct shk_followers *shk_followers_new(struct shk_news *news, size_t most)
 		abort();
 	followers->news = news;
 	followers->most = most;
-	followers->patrol = shk_patrol_new(news, GATHER_MS, wake_followers, followers);
+	followers->patrol =
+	    shk_patrol_new("http-events", news, GATHER_MS, wake_followers, followers);
 	return followers;
 }
 

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "shikiri/base/clock.h"
+#include "shikiri/base/thread.h"
 
 #include "client.h"
 
@@ -176,6 +177,7 @@ static void *run(void *context)
 {
 	struct shk_kube *kube = context;
 
+	shk_thread_set_name("kube");
 	while (!atomic_load(&kube->is_stopping))
 		turn(kube);
 	exchanges_fini(&kube->client);

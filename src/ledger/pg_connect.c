@@ -10,6 +10,7 @@
 #include <time.h>
 
 #include "shikiri/base/lock.h"
+#include "shikiri/base/thread.h"
 #include "uri.h"
 
 #define DEFAULT_TIMEOUT_MS 5000
@@ -49,9 +50,11 @@ static void attempt_free(struct attempt *attempt)
 static void *attempt_run(void *context)
 {
 	struct attempt *attempt = context;
-	PGconn *conn = PQconnectdbParams(attempt->keys, attempt->values, 1);
+	PGconn *conn;
 	bool is_abandoned;
 
+	shk_thread_set_name("pg-connect");
+	conn = PQconnectdbParams(attempt->keys, attempt->values, 1);
 	if (!conn)
 		abort(); /* out of memory */
 	shk_lock(&attempt->mutex);

@@ -7,6 +7,7 @@
 #include "shikiri/base/lock.h"
 #include "shikiri/base/log.h"
 #include "shikiri/base/metrics.h"
+#include "shikiri/base/thread.h"
 #include "shikiri/kube/leader.h"
 #include "shikiri/kube/lease.h"
 #include "shikiri/ledger/peek.h"
@@ -210,6 +211,7 @@ static void *run(void *context)
 {
 	struct shk_connector *connector = context;
 
+	shk_thread_set_name("connector");
 	shk_lock(&connector->lock);
 	while (!connector->is_stopping) {
 		uint64_t term = shk_leader_term(connector->options.kube);

@@ -15,6 +15,7 @@
 #include "shikiri/base/log.h"
 #include "shikiri/base/memory.h"
 #include "shikiri/base/metrics.h"
+#include "shikiri/base/thread.h"
 #include "shikiri/base/uuid.h"
 
 #define TICK_MS          INT64_C(1000)
@@ -605,6 +606,7 @@ static void *loop_main(void *context)
 	struct shk_command *batch[SHK_BATCH_MAX];
 	bool over = false;
 
+	shk_thread_set_name("state");
 	while (!over) {
 		size_t n = shk_queue_take(loop->options.queue, batch, SHK_BATCH_MAX, wait_for(loop),
 					  &over);

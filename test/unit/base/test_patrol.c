@@ -37,7 +37,7 @@ static void wait_for_looks(struct watch *watch, int n)
 static void sleeps_until_there_is_news(void **state)
 {
 	struct watch watch = {.news = shk_news_new()};
-	struct shk_patrol *patrol = shk_patrol_new(watch.news, 0, look, &watch);
+	struct shk_patrol *patrol = shk_patrol_new("test", watch.news, 0, look, &watch);
 
 	(void)state;
 	wait_for_looks(&watch, 1);
@@ -51,7 +51,7 @@ static void sleeps_until_there_is_news(void **state)
 static void lets_news_gather_while_it_rests(void **state)
 {
 	struct watch watch = {.news = shk_news_new()};
-	struct shk_patrol *patrol = shk_patrol_new(watch.news, LONG_MS, look, &watch);
+	struct shk_patrol *patrol = shk_patrol_new("test", watch.news, LONG_MS, look, &watch);
 
 	(void)state;
 	wait_for_looks(&watch, 1);
