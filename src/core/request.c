@@ -492,6 +492,8 @@ static void check_limits(struct shk_claim *claim, const struct shk_policy *polic
 		refuse(claim, "the pod names too many resources");
 	if (pod->isolation == SHK_LEVEL_INVALID)
 		refuse(claim, "annotation shikiri.dev/isolation is not mig, card or node");
+	if (pod->group && pod->group->fault)
+		refuse(claim, pod->group->fault);
 	if (pod->grace_s * 1000 > policy->max_grace_ms)
 		refuse(claim,
 		       shk_arena_printf(

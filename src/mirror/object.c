@@ -318,6 +318,24 @@ static const struct shk_pod_rules *copy_rules(struct shk_block *block,
 	return rules;
 }
 
+static const struct shk_pod_group *copy_group(struct shk_block *block,
+					      const struct shk_pod_group *from)
+{
+	if (!from)
+		return NULL;
+
+	struct shk_pod_group *group = shk_block_copy(block, from, sizeof *from);
+	struct shk_pod_group inside = *from;
+
+	inside.key = shk_block_text(block, from->key);
+	inside.name = shk_block_text(block, from->name);
+	inside.topology = shk_block_text(block, from->topology);
+	inside.fault = shk_block_text(block, from->fault);
+	if (group)
+		*group = inside;
+	return group;
+}
+
 static void copy_pod(struct shk_block *block, const struct shk_pod *from, struct shk_pod_object *to)
 {
 	to->pod = *from;
@@ -340,6 +358,7 @@ static void copy_pod(struct shk_block *block, const struct shk_pod *from, struct
 	to->pod.nominated_node = shk_block_text(block, from->nominated_node);
 	to->pod.placement = from->node_name ? NULL : copy_placement(block, from->placement);
 	to->pod.rules = copy_rules(block, from->rules);
+	to->pod.group = copy_group(block, from->group);
 	to->pod.scheduler_says = shk_block_text(block, from->scheduler_says);
 	to->pod.claims = shk_block_texts(block, from->claims, from->n_claims);
 	to->pod.device_claim = shk_block_text(block, from->device_claim);

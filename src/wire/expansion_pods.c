@@ -117,8 +117,9 @@ static void invalidate(struct shk_pod *pod, const char *fault, struct shk_arena 
 static enum shk_status read_pod(const struct spot *spot, const json_t *value, struct shk_pod *pod,
 				struct shk_pod_origin *origin, struct expansion *x)
 {
-	const char *generate_name;
-	enum shk_status status = pod_read_template(spot, value, pod, &generate_name);
+	const struct controller workload = {x->object.kind, x->object.name, NULL};
+	enum shk_status status =
+	    pod_read_template(spot, value, value == x->object.value ? NULL : &workload, pod);
 
 	if (status)
 		return status;

@@ -75,6 +75,19 @@ static const struct field annotation_fields[] = {
     {.key = "shikiri.dev/accept-shared",
      .read = read_text,
      .offset = offsetof(struct object_meta, accept_shared)},
+    {.key = GROUP_SIZE_KEY, .read = read_raw, .offset = offsetof(struct object_meta, group.size)},
+    {.key = GROUP_TOPOLOGY_KEY,
+     .read = read_raw,
+     .offset = offsetof(struct object_meta, group.topology)},
+    {.key = KUEUE_NAME_KEY,
+     .read = read_raw,
+     .offset = offsetof(struct object_meta, group.kueue_name)},
+    {.key = KUEUE_SIZE_KEY,
+     .read = read_raw,
+     .offset = offsetof(struct object_meta, group.kueue_size)},
+    {.key = KUEUE_FAST_KEY,
+     .read = read_raw,
+     .offset = offsetof(struct object_meta, group.kueue_fast)},
 };
 
 static const struct shape annotations_shape = {SHAPE_FIELDS(annotation_fields)};

@@ -10,6 +10,28 @@
 
 #include "fields.h"
 
+#define GROUP_SIZE_KEY     "shikiri.dev/pod-group-size"
+#define GROUP_TOPOLOGY_KEY "shikiri.dev/pod-group-topology"
+#define KUEUE_NAME_KEY     "kueue.x-k8s.io/pod-group-name"
+#define KUEUE_SIZE_KEY     "kueue.x-k8s.io/pod-group-total-count"
+#define KUEUE_FAST_KEY     "kueue.x-k8s.io/pod-group-fast-admission"
+
+/* Borrowed from the tree; NULL where absent. */
+struct group_annotations {
+	const json_t *size;
+	const json_t *topology;
+	const json_t *kueue_name;
+	const json_t *kueue_size;
+	const json_t *kueue_fast;
+};
+
+/* The object that created a pod: the ReplicaSet, not its Deployment. */
+struct controller {
+	const char *kind; /* NULL: there is none */
+	const char *name;
+	const char *uid; /* or NULL */
+};
+
 /* metadata, of any object. */
 struct object_meta {
 	const char *name;
@@ -23,6 +45,7 @@ struct object_meta {
 	int64_t grace_s;       /* that its deletion gives it */
 	const char *isolation; /* these two are annotations; NULL: not stated */
 	const char *accept_shared;
+	struct group_annotations group;
 	struct shk_labels labels;
 };
 
@@ -51,9 +74,10 @@ field_reader read_grace;
 field_reader read_members;
 
 enum shk_status pod_read(const struct spot *spot, const json_t *value, struct shk_pod *ret_pod);
-/* The same for the spec and the metadata of a workload's template. */
+/* The same for the spec and the metadata of a workload's template. controller NULL: the one in
+ * ownerReferences. */
 enum shk_status pod_read_template(const struct spot *spot, const json_t *value,
-				  struct shk_pod *ret_pod, const char **ret_generate_name);
+				  const struct controller *controller, struct shk_pod *ret_pod);
 /* placement.c: the labels of a pod, what it asks of its node and what its scheduler says of it, out
  * of the tree that the rest was read from. Its owner may write more than we read, or what no
  * scheduler reads; that must not hide what the pod holds, so there is no error. */
@@ -84,8 +108,17 @@ extern const struct shape pod_terms_shape; /* for read_later only */
 extern const struct shape ports_shape;     /* of a container */
 
 /* owner.c: call after placement_read. A pod with unreadable ownerReferences has no owner. */
-void owner_read(struct shk_arena *arena, const json_t *value, struct shk_pod *pod);
+struct controller owner_read(struct shk_arena *arena, const json_t *value, struct shk_pod *pod);
 extern const struct shape pod_owner_shape; /* of metadata */
+
+struct group_draft {
+	struct group_annotations annotations;
+	const char *native_name; /* spec.schedulingGroup.podGroupName, or NULL */
+	struct controller controller;
+};
+
+/* pod_group.c: call after placement_read. */
+void pod_group_read(struct shk_arena *arena, const struct group_draft *draft, struct shk_pod *pod);
 
 /* What the scheduler always sends. */
 enum shk_status pod_require_identity(const struct spot *spot, const struct shk_pod *pod);

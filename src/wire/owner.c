@@ -11,6 +11,7 @@
 struct reference_draft {
 	struct shk_owner owner;
 	const char *api_version;
+	const char *uid;
 	bool is_controller;
 };
 
@@ -32,6 +33,7 @@ static const struct field reference_fields[] = {
      .offset = offsetof(struct reference_draft, owner.name),
      .rule = &text_subdomain,
      .is_required = true},
+    {.key = "uid", .read = read_text, .offset = offsetof(struct reference_draft, uid)},
     {.key = "controller",
      .read = read_bool,
      .offset = offsetof(struct reference_draft, is_controller)},
@@ -99,20 +101,27 @@ static struct shk_owner top_owner(struct shk_arena *arena, const struct referenc
 	return owner;
 }
 
-void owner_read(struct shk_arena *arena, const json_t *value, struct shk_pod *pod)
+struct controller owner_read(struct shk_arena *arena, const json_t *value, struct shk_pod *pod)
 {
 	const json_t *metadata = json_object_get(value, "metadata");
 	struct references_draft references = {.items = NULL};
+	struct controller controller = {.kind = NULL};
 	struct shk_error unused;
 	struct spot root = spot_root(arena, &unused);
 
 	if (!json_is_object(metadata) ||
 	    decode_object(&root, metadata, &pod_owner_shape, &references))
-		return;
+		return controller;
 	for (size_t i = 0; i < references.n; i++) {
 		const struct reference_draft *reference = &references.items[i];
 
-		if (reference->is_controller && strlen(reference->owner.kind) <= LONGEST_KIND)
-			pod->owner = top_owner(arena, reference, &pod->labels);
+		if (!reference->is_controller || strlen(reference->owner.kind) > LONGEST_KIND)
+			continue;
+		pod->owner = top_owner(arena, reference, &pod->labels);
+		controller =
+		    (struct controller){reference->owner.kind, reference->owner.name, NULL};
+		if (reference->uid && shk_name_is_uid(shk_sv(reference->uid)))
+			controller.uid = reference->uid;
 	}
+	return controller;
 }

@@ -52,6 +52,7 @@ struct spec_draft {
 	int64_t priority;
 	bool has_priority;
 	const char *preemption_policy;
+	const char *pod_group;
 	int64_t grace_s;
 	bool has_deadline;
 	const struct gate_draft *gates;
@@ -231,6 +232,12 @@ static const struct field gate_fields[] = {
 static const struct shape gate_shape = {SHAPE_FIELDS(gate_fields)};
 static const struct list_rule gate_list = {sizeof(struct gate_draft), &gate_shape};
 
+static const struct field scheduling_group_fields[] = {
+    {.key = "podGroupName", .read = read_text, .offset = offsetof(struct spec_draft, pod_group)},
+};
+
+static const struct shape scheduling_group_shape = {SHAPE_FIELDS(scheduling_group_fields)};
+
 static const struct field spec_fields[] = {
     {.key = "nodeName", .read = read_text, .offset = offsetof(struct spec_draft, node_name)},
     {.key = "schedulerName",
@@ -247,6 +254,7 @@ static const struct field spec_fields[] = {
     {.key = "preemptionPolicy",
      .read = read_text,
      .offset = offsetof(struct spec_draft, preemption_policy)},
+    {.key = "schedulingGroup", .read = read_object, .rule = &scheduling_group_shape},
     {.key = "nodeSelector", .read = read_later, .rule = &placement_shape},
     {.key = "affinity", .read = read_later, .rule = &placement_shape},
     {.key = "topologySpreadConstraints", .read = read_later, .rule = &pod_terms_shape},
@@ -657,7 +665,7 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 }
 
 enum shk_status pod_read_template(const struct spot *spot, const json_t *value,
-				  struct shk_pod *ret_pod, const char **ret_generate_name)
+				  const struct controller *controller, struct shk_pod *ret_pod)
 {
 	struct pod_draft draft = {.spec.grace_s = DEFAULT_GRACE_S};
 	enum shk_status status = decode_object(spot, value, &shk_pod_shape, &draft);
@@ -667,16 +675,18 @@ enum shk_status pod_read_template(const struct spot *spot, const json_t *value,
 	fill_pod(spot->arena, &draft, ret_pod);
 	placement_read(spot->arena, value, ret_pod);
 	pod_rules_read(spot->arena, value, ret_pod);
-	owner_read(spot->arena, value, ret_pod);
-	*ret_generate_name = draft.meta.generate_name;
+
+	const struct controller owner = owner_read(spot->arena, value, ret_pod);
+	const struct group_draft group = {draft.meta.group, not_empty(draft.spec.pod_group),
+					  controller ? *controller : owner};
+
+	pod_group_read(spot->arena, &group, ret_pod);
 	return SHK_OK;
 }
 
 enum shk_status pod_read(const struct spot *spot, const json_t *value, struct shk_pod *ret_pod)
 {
-	const char *generate_name; /* for templates only */
-
-	return pod_read_template(spot, value, ret_pod, &generate_name);
+	return pod_read_template(spot, value, NULL, ret_pod);
 }
 
 enum shk_status pod_require_identity(const struct spot *spot, const struct shk_pod *pod)

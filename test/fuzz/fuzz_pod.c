@@ -1,6 +1,7 @@
 /* fuzz_pod.c - any bytes as a Pod; and what a reader of answers leaves of it says the same. */
 #include "fuzz.h"
 
+#include "shikiri/core/pod_group.h"
 #include "shikiri/core/request.h"
 #include "shikiri/wire/cluster.h"
 #include "shikiri/wire/watch.h"
@@ -43,6 +44,17 @@ static void expect_same_needs(const struct shk_pod *a, const struct shk_pod *b)
 		       shk_str_equals(a->needs[i].fault, b->needs[i].fault));
 }
 
+static void expect_same_group(const struct shk_pod_group *a, const struct shk_pod_group *b)
+{
+	expect(!a == !b);
+	if (!a)
+		return;
+	expect(a->fault || a->key[0] != '\0');
+	expect(a->size >= 0 && a->size <= SHK_GROUP_SIZE_MAX && a->size == b->size);
+	expect(strcmp(a->key, b->key) == 0 && strcmp(a->name, b->name) == 0);
+	expect(shk_str_equals(a->topology, b->topology) && shk_str_equals(a->fault, b->fault));
+}
+
 static void expect_same_pod(const struct shk_pod *a, const struct shk_pod *b)
 {
 	expect(shk_str_equals(a->uid, b->uid) && shk_str_equals(a->name, b->name));
@@ -51,6 +63,7 @@ static void expect_same_pod(const struct shk_pod *a, const struct shk_pod *b)
 	expect(a->isolation == b->isolation && a->accept_shared == b->accept_shared);
 	expect(a->has_volumes == b->has_volumes && a->gated == b->gated);
 	expect_same_needs(a, b);
+	expect_same_group(a->group, b->group);
 	expect_same_placement(a, b);
 }
 

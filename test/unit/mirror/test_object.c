@@ -9,7 +9,8 @@
 
 static const char text[] =
     "{\"metadata\":{\"name\":\"p\",\"namespace\":\"v\",\"uid\":\"u\",\"labels\":{\"app\":\"llm\"}},"
-    "\"spec\":{\"nodeSelector\":{\"pool\":\"a100\"},\"tolerations\":[{\"key\":\"gpu\"}],"
+    "\"spec\":{\"schedulingGroup\":{\"podGroupName\":\"g\"},"
+    "\"nodeSelector\":{\"pool\":\"a100\"},\"tolerations\":[{\"key\":\"gpu\"}],"
     "\"affinity\":{\"nodeAffinity\":{\"requiredDuringSchedulingIgnoredDuringExecution\":{"
     "\"nodeSelectorTerms\":[{\"matchExpressions\":[{\"key\":\"rack\",\"operator\":\"In\","
     "\"values\":[\"r1\",\"r2\"]}],\"matchFields\":[{\"key\":\"metadata.name\","
@@ -58,6 +59,9 @@ static void a_bound_pod_asks_for_no_node(void **state)
 	struct shk_pod_object *waiting = copy_of_text();
 	struct shk_pod_object *bound = shk_pod_object_bound(waiting, "n2");
 
+	assert_ptr_not_equal(bound->pod.group->key, waiting->pod.group->key);
+	assert_string_equal(bound->pod.group->key, "native/g");
+	assert_string_equal(bound->pod.group->name, "g");
 	(void)state;
 	assert_string_equal(bound->pod.node_name, "n2");
 	assert_null(bound->pod.nominated_node);
