@@ -25,6 +25,7 @@ type Tenant struct {
 	Domain    string // of trust; empty: one of its own
 	Isolation string // mig, card or node; empty: mig
 	Quota     map[string]Limit
+	Weight    string // in the queue; empty: 1
 }
 
 func (t Tenant) document() map[string]any {
@@ -34,6 +35,9 @@ func (t Tenant) document() map[string]any {
 	}
 	if t.Isolation != "" {
 		spec["isolation"] = t.Isolation
+	}
+	if t.Weight != "" {
+		spec["weight"] = t.Weight
 	}
 	if t.Quota != nil {
 		spec["quota"] = t.Quota

@@ -144,6 +144,9 @@ func (c *ControlPlane) StartControllers(names string) error {
 	return awaitOK(c.controllers, "https://127.0.0.1:"+ports[0]+"/healthz")
 }
 
+// StopControllers stops the controllers that were started last.
+func (c *ControlPlane) StopControllers() { c.controllers.Stop(stopPatience) }
+
 // KillAPIServer ends it without a word.
 func (c *ControlPlane) KillAPIServer() { c.apiserver.Kill() }
 

@@ -74,6 +74,8 @@ type PodSpec struct {
 	InitContainers                []Container       `json:"initContainers,omitempty"`
 	Containers                    []Container       `json:"containers"`
 	ResourceClaims                []PodClaim        `json:"resourceClaims,omitempty"`
+	Volumes                       []any             `json:"volumes,omitempty"`
+	SchedulingGroup               map[string]any    `json:"schedulingGroup,omitempty"`
 }
 
 type PodStatus struct {
