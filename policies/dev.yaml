@@ -50,7 +50,14 @@ spec:
     # May another domain's shared pool be emptied for a pod that wants to enter it?
     acrossDomains: false
   # With --reclaim evict: after so many evictions in a minute the next pod has to wait; 0 is none.
-  reclaim: {perMinute: 6, ignoreVolumes: false}
+  # after is how long a Pending pod first waits for pods to end by themselves.
+  reclaim: {perMinute: 6, ignoreVolumes: false, after: 0s}
+  queue:
+    mode: enforce                 # enforce | off
+    halfLife: 24h                 # of a tenant's recent borrowing; 0s counts only the present
+    reserveAfter: 6h              # wait before a pod beyond its guarantee may reserve nodes
+    maxReserved: "0.25"           # of the GPUs, but always one pod or group
+    groupTimeout: 5m              # a partly bound pod group then counts as stalled
   # Does who raises a tenant's limit have to say why?
   admin: {reasonForRaises: false}
   # How long each allocation's own rows are kept, at least 744h; daily totals stay.

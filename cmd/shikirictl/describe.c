@@ -317,6 +317,7 @@ static enum cli_exit describe_tenant(struct cli *cli, const char *name)
 	line(cli, "Isolation", cli_scalar_at(cli, tenant, "spec.isolation"));
 	line(cli, "Pod isolation", cli_scalar_at(cli, tenant, "spec.podIsolation"));
 	line(cli, "Max priority", cli_scalar_at(cli, tenant, "spec.maxPriority"));
+	line(cli, "Weight", cli_scalar_at(cli, tenant, "spec.weight"));
 	if (shk_value_bool(shk_value_path(tenant, "spec.suspended"), false))
 		line(cli, "Suspended", CLI_BAD "yes: no new GPU pods" CLI_PLAIN);
 	print_budget(cli, tenant);

@@ -20,6 +20,7 @@ static const struct cli_option options[] = {
     {"gpu-hours", 0, "AMOUNT", "Set the budget's GPU hours per period, or none"},
     {"cost", 0, "AMOUNT", "Set the budget's cost per period, or none"},
     {"period", 0, "month|week", "Set the budget's period. Default for a new budget: month"},
+    {"weight", 0, "NUMBER", "Set the tenant's weight in fair sharing, such as 3 or 0.5"},
     {"add-user", 0, "USER", "Add a user to the members or admins (repeatable)"},
     {"add-group", 0, "GROUP", "Add a group (repeatable)"},
     {"remove-user", 0, "USER", "Remove a user (repeatable)"},
@@ -290,10 +291,8 @@ static const struct {
 	const char *what;
 	enum cli_exit (*run)(struct cli *cli);
 } settings[] = {
-    {"quota", run_quota},
-    {"budget", cli_set_budget},
-    {"members", cli_set_people},
-    {"admins", cli_set_people},
+    {"quota", run_quota},       {"budget", cli_set_budget}, {"members", cli_set_people},
+    {"admins", cli_set_people}, {"tenant", cli_set_weight},
 };
 
 static enum cli_exit run(struct cli *cli)
@@ -304,19 +303,20 @@ static enum cli_exit run(struct cli *cli)
 	}
 	return cli_usage("expected a command such as `" CLI_NAME
 			 " set quota vision --unit gpuEquivalents --ceiling 20`, or set budget, "
-			 "members or admins");
+			 "members, admins or tenant");
 }
 
 const struct cli_verb cli_verb_set = {
     .name = "set",
-    .arguments = "quota TENANT --unit UNIT ... | budget|members|admins TENANT ...",
-    .summary = "Set a tenant's quota, budget, members or admins",
+    .arguments = "quota TENANT --unit UNIT ... | budget|members|admins|tenant TENANT ...",
+    .summary = "Set a tenant's quota, budget, members, admins or weight",
     .more = "With --for or --until, set quota creates a Grant for the difference, which expires "
 	    "automatically. Values that you do not specify are unchanged.",
     .examples = "set quota vision --unit gpuEquivalents --guaranteed 4 --ceiling 8\n"
 		"set quota vision --unit gpuEquivalents --ceiling 12 --for 8h --reason demo\n"
 		"set budget vision --gpu-hours 5000\n"
-		"set members vision --add-group vision-team",
+		"set members vision --add-group vision-team\n"
+		"set tenant vision --weight 3",
     .options = options,
     .n_options = sizeof options / sizeof options[0],
     .formats = CLI_TABLE | CLI_NAMES | CLI_STRUCTURED,

@@ -83,6 +83,22 @@ enum cli_exit cli_set_budget(struct cli *cli)
 	return change_field(cli, "budget", write_budget);
 }
 
+/* --- weight ----------------------------------------------------------------------------------- */
+
+static void write_weight(struct cli *cli, const struct shk_value *now, const char *field,
+			 struct shk_json *json)
+{
+	(void)now; /* the new value does not depend on it */
+	shk_json_string(json, field, cli_value(cli, "weight"));
+}
+
+enum cli_exit cli_set_weight(struct cli *cli)
+{
+	if (!cli_has(cli, "weight"))
+		return cli_usage("set tenant needs --weight, as in --weight 3");
+	return change_field(cli, "weight", write_weight);
+}
+
 /* --- people ----------------------------------------------------------------------------------- */
 
 static bool is_among(const char *name, const char *const *names, size_t n)

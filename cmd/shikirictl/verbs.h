@@ -51,6 +51,7 @@ enum cli_exit cli_recommend_sharing(struct cli *cli);
 /* set_tenant.c: the other things that set sets. */
 enum cli_exit cli_set_budget(struct cli *cli);
 enum cli_exit cli_set_people(struct cli *cli);
+enum cli_exit cli_set_weight(struct cli *cli);
 
 /* watch.c: shows it once, or with --watch until something fails. */
 enum cli_exit cli_watch(struct cli *cli, enum cli_exit (*show)(struct cli *cli));

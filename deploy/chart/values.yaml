@@ -34,6 +34,7 @@ imagePullSecrets: []
 tenants: {}
 #  research:
 #    namespaces: [research-train, research-notebooks]
+#    weight: 2
 #    quota:
 #      gpuEquivalents: {guaranteed: 8, ceiling: 12, lendable: 4}
 

@@ -11,6 +11,11 @@ static bool has_guarantee(const struct shk_tenant *tenant)
 	return false;
 }
 
+int64_t shk_fair_share_weight_micro(const struct shk_tenant *tenant)
+{
+	return tenant && tenant->weight_micro > 0 ? tenant->weight_micro : 1000000;
+}
+
 struct shk_fair_share shk_fair_share_of(const struct shk_view *view, const char *tenant,
 					int64_t now_s)
 {
@@ -22,7 +27,6 @@ struct shk_fair_share shk_fair_share_of(const struct shk_view *view, const char 
 	(void)now_s;
 	return (struct shk_fair_share){
 	    .borrowed = (double)parts / (double)SHK_PARTS,
-	    .weight =
-		document && document->weight_micro > 0 ? (double)document->weight_micro / 1e6 : 1,
+	    .weight = (double)shk_fair_share_weight_micro(document) / 1e6,
 	};
 }

@@ -1,6 +1,7 @@
 /* raises.c - changes that let somebody have more than before: a policy may want to know why. */
 #include "shikiri/state/changes.h"
 
+#include "shikiri/core/fair_share.h"
 #include "shikiri/mirror/documents.h"
 
 static bool is_more(const struct shk_quota_entry *before, const struct shk_quota_entry *after)
@@ -51,7 +52,9 @@ static bool raises(const struct shk_change *change, const struct shk_documents_o
 		return false;
 	before = shk_documents_object_find(current, change->kind, change->name);
 	return has_more_quota(&before->tenant, &change->document->tenant) ||
-	       has_more_budget(&before->tenant.budget, &change->document->tenant.budget);
+	       has_more_budget(&before->tenant.budget, &change->document->tenant.budget) ||
+	       shk_fair_share_weight_micro(&change->document->tenant) >
+		   shk_fair_share_weight_micro(&before->tenant);
 }
 
 const char *shk_changes_raised(const struct shk_changes *changes,

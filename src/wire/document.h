@@ -46,6 +46,8 @@ extern const struct shape tenant_spec_shape; /* target: struct shk_tenant */
 enum shk_status tenant_finish(const struct spot *spec, struct shk_tenant *tenant);
 
 void put_texts(const char *const *texts, size_t n, struct shk_json *json, const char *key);
+/* Millionths, as a decimal in a string. */
+void put_micro(int64_t micro, struct shk_json *json, const char *key);
 
 /* The documents of a struct shk_rules. */
 field_reader read_document_list;

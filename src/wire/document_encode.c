@@ -173,6 +173,8 @@ void shk_tenant_spec_encode(const struct shk_tenant *tenant, struct shk_json *js
 		shk_json_bool(json, "suspended", true);
 	if (tenant->domain_stated)
 		shk_json_string(json, "trustDomain", tenant->domain);
+	if (tenant->weight_micro > 0)
+		put_micro(tenant->weight_micro, json, "weight");
 }
 
 static void put_band_spec(const struct shk_band *band, struct shk_json *json)

@@ -269,6 +269,33 @@ static const struct field admin_fields[] = {
 static const struct field reclaim_fields[] = {
     {.key = "perMinute", .read = read_int, AT(reclaim_per_minute), .max = MAX_EVICTED},
     {.key = "ignoreVolumes", .read = read_bool, AT(reclaim_ignores_volumes)},
+    {.key = "after", .read = read_duration, AT(reclaim_after_ms), .max = LONGEST_MS},
+};
+
+static const struct choice enforce_off = {"enforce", "off"};
+
+/* YAML reads an unquoted off as false. */
+static enum shk_status read_queue_mode(const struct spot *spot, const struct field *field,
+				       const json_t *value, void *target)
+{
+	*(bool *)field_at(field, target) = true;
+	return json_is_false(value) ? SHK_OK : read_choice(spot, field, value, target);
+}
+
+static const struct field queue_fields[] = {
+    {.key = "mode", .read = read_queue_mode, AT(queue.is_off), .rule = &enforce_off},
+    {.key = "halfLife", .read = read_duration, AT(queue.half_life_ms), .max = LONGEST_MS},
+    {.key = "reserveAfter",
+     .read = read_duration,
+     AT(queue.reserve_after_ms),
+     .min = 1000,
+     .max = 366 * DAY_MS},
+    {.key = "maxReserved", .read = read_fraction, AT(queue.max_reserved_micro)},
+    {.key = "groupTimeout",
+     .read = read_duration,
+     AT(queue.group_timeout_ms),
+     .min = 1000,
+     .max = LONGEST_MS},
 };
 
 /* A budget's period is a month at most, and its rows may be looked at until it ends. */
@@ -330,6 +357,7 @@ static const struct shape units_shape = {SHAPE_FIELDS(units_fields), .is_closed 
 static const struct shape packing_shape = {SHAPE_FIELDS(packing_fields), .is_closed = true};
 static const struct shape preemption_shape = {SHAPE_FIELDS(preemption_fields), .is_closed = true};
 static const struct shape reclaim_shape = {SHAPE_FIELDS(reclaim_fields), .is_closed = true};
+static const struct shape queue_shape = {SHAPE_FIELDS(queue_fields), .is_closed = true};
 static const struct shape ledger_shape = {SHAPE_FIELDS(ledger_fields), .is_closed = true};
 static const struct shape holds_shape = {SHAPE_FIELDS(holds_fields), .is_closed = true};
 static const struct shape limits_shape = {SHAPE_FIELDS(limits_fields), .is_closed = true};
@@ -343,6 +371,7 @@ static const struct field spec_fields[] = {
     {.key = "packing", .read = read_object, .rule = &packing_shape},
     {.key = "preemption", .read = read_object, .rule = &preemption_shape},
     {.key = "reclaim", .read = read_object, .rule = &reclaim_shape},
+    {.key = "queue", .read = read_object, .rule = &queue_shape},
     {.key = "admin", .read = read_object, .rule = &admin_shape},
     {.key = "ledger", .read = read_object, .rule = &ledger_shape},
     {.key = "holds", .read = read_object, .rule = &holds_shape},
@@ -428,7 +457,7 @@ enum shk_status shk_policy_decode(struct shk_sv text, struct shk_arena *arena,
 
 /* --- encoding: keys in byte order ----------------------------------------------------------- */
 
-static void put_micro(int64_t micro, struct shk_json *json, const char *key)
+void put_micro(int64_t micro, struct shk_json *json, const char *key)
 {
 	char text[NUMBER_SIZE];
 	int len =
@@ -553,6 +582,24 @@ static void put_idle(const struct shk_idle_policy *idle, const struct shk_idle_p
 	shk_json_object_end(json);
 }
 
+/* Left out at its defaults, so that stored policies keep their hash. */
+static void put_queue(const struct shk_queue_policy *queue, const struct shk_queue_policy *defaults,
+		      struct shk_json *json)
+{
+	if (queue->is_off == defaults->is_off && queue->half_life_ms == defaults->half_life_ms &&
+	    queue->reserve_after_ms == defaults->reserve_after_ms &&
+	    queue->max_reserved_micro == defaults->max_reserved_micro &&
+	    queue->group_timeout_ms == defaults->group_timeout_ms)
+		return;
+	shk_json_object(json, "queue");
+	put_duration(queue->group_timeout_ms, json, "groupTimeout");
+	put_duration(queue->half_life_ms, json, "halfLife");
+	put_micro(queue->max_reserved_micro, json, "maxReserved");
+	shk_json_string(json, "mode", chosen(&enforce_off, queue->is_off));
+	put_duration(queue->reserve_after_ms, json, "reserveAfter");
+	shk_json_object_end(json);
+}
+
 static void put_spec(const struct shk_policy *policy, struct shk_json *json)
 {
 	struct shk_policy defaults;
@@ -586,7 +633,10 @@ static void put_spec(const struct shk_policy *policy, struct shk_json *json)
 	shk_json_bool(json, "acrossDomains", policy->preempt_across_domains);
 	shk_json_bool(json, "askedForOurRefusals", policy->preempt_for_our_refusals);
 	shk_json_object_end(json);
+	put_queue(&policy->queue, &defaults.queue, json);
 	shk_json_object(json, "reclaim");
+	if (policy->reclaim_after_ms != defaults.reclaim_after_ms)
+		put_duration(policy->reclaim_after_ms, json, "after");
 	if (policy->reclaim_ignores_volumes) /* the default leaves the hash unchanged */
 		shk_json_bool(json, "ignoreVolumes", true);
 	shk_json_int(json, "perMinute", policy->reclaim_per_minute);

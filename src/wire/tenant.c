@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "shikiri/base/names.h"
+#include "shikiri/base/units.h"
 
 /* --- selectors ---------------------------------------------------------------------------- */
 
@@ -222,6 +223,19 @@ static enum shk_status read_max_priority(const struct spot *spot, const struct f
 	return read_int(spot, field, value, target);
 }
 
+#define MAX_WEIGHT_MICRO (INT64_C(1000000) * 1000000)
+
+static enum shk_status read_weight(const struct spot *spot, const struct field *field,
+				   const json_t *value, void *target)
+{
+	int64_t *micro = field_at(field, target);
+
+	if (!shk_decimal_micro(shk_sv(scalar_text(spot->arena, value)), micro) || *micro == 0 ||
+	    *micro > MAX_WEIGHT_MICRO)
+		return spot_fail(spot, "not a decimal from 0.000001 to 1000000, such as 3 or 0.5");
+	return SHK_OK;
+}
+
 static const struct word period_words[] = {
     {"month", SHK_CALENDAR_MONTH},
     {"week", SHK_CALENDAR_WEEK},
@@ -298,6 +312,7 @@ static const struct field tenant_fields[] = {
      .min = INT32_MIN,
      .max = INT32_MAX},
     {.key = "suspended", .read = read_bool, .offset = offsetof(struct shk_tenant, suspended)},
+    {.key = "weight", .read = read_weight, .offset = offsetof(struct shk_tenant, weight_micro)},
     {.key = "admins",
      .read = read_object,
      .offset = offsetof(struct shk_tenant, admins),

@@ -140,6 +140,19 @@ def test_a_quota_ends_when_people_say(server, until, end):
     assert not end or done.json()["spec"]["until"] == end
 
 
+def test_set_weight(server):
+    before = spec(server, "/tenants/vision")
+    assert "weight" not in before
+    done = ctl("set", "tenant", "vision", "--weight", "2.50", server=server)
+    assert (done.status, done.out) == (0, "tenant/vision weight updated\n"), done
+    assert spec(server, "/tenants/vision") == {**before, "weight": "2.5"}
+    described = ctl("describe", "tenant", "vision", server=server).out
+    assert ["Weight", "2.5"] in [line.split() for line in described.splitlines()], described
+    refused = ctl("set", "tenant", "vision", "--weight", "0", server=server)
+    assert refused.status == 65 and "from 0.000001 to 1000000" in refused.err, refused
+    assert ctl("set", "tenant", "vision", server=server).status == 64
+
+
 def test_set_budget(server):
     before = spec(server, "/tenants/vision")
     done = ctl("set", "budget", "vision", "--gpu-hours", "5000", "--reason", "a lean month", server=server)

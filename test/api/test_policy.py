@@ -61,6 +61,8 @@ def test_survives_a_restart(make_daemon, tmp_path):
     ({"quota": {"gpuEquivalents": {"guaranteed": 1, "ceiling": 4}}}, False),
     ({"quota": {"memoryGiB": {"ceiling": 80}}}, False),
     ({"budget": {"gpuHours": "9", "period": "month"}}, False),
+    ({"weight": "1.5"}, True),
+    ({"weight": 1}, False),
     ({"displayName": "Robots"}, False),
 ])
 def test_who_raises_a_limit_says_why(make_daemon, spec, raises):

@@ -12,6 +12,9 @@ struct shk_fair_share {
 	double weight;
 };
 
+/* In millionths. tenant NULL: it has no document. */
+int64_t shk_fair_share_weight_micro(const struct shk_tenant *tenant);
+
 /* The tenant need not have a document. */
 struct shk_fair_share shk_fair_share_of(const struct shk_view *view, const char *tenant,
 					int64_t now_s);

@@ -198,6 +198,8 @@ static void some_edits_only_tune(void **state)
 	    {"{\"spec\":{\"quota\":{\"gpuEquivalents\":null}}}", false},
 	    {"{\"spec\":{\"quota\":{\"memoryGiB\":{\"guaranteed\":\"1\"}}}}", false},
 	    {"{\"spec\":{\"quota\":null}}", false},
+	    {"{\"spec\":{\"weight\":\"2\"}}", false},
+	    {"{\"spec\":{\"weight\":\"0.5\"}}", false},
 	    {"{\"spec\":{\"namespaces\":[\"a\",\"b\",\"c\"]}}", false},
 	    {"{\"spec\":{\"admins\":{\"users\":[\"ann\"]}}}", false},
 	    {"{\"spec\":{\"trustDomain\":\"others\"}}", false},

@@ -162,6 +162,42 @@ static void test_encoding_decodes_to_itself(void **state)
 	shk_buf_fini(&second);
 }
 
+static void test_queue_settings_survive_encoding(void **state)
+{
+	struct scene *scene = *state;
+	const struct shk_queue_policy *queue = &scene->policy.queue;
+
+	decode(scene,
+	       POLICY("  reclaim: {after: 1h}\n"
+		      "  queue: {mode: off, halfLife: 0s, reserveAfter: 2h, maxReserved: 0.5,\n"
+		      "    groupTimeout: 1s}\n"));
+
+	struct shk_buf text = encode(&scene->policy);
+
+	decode(scene, text.data);
+	shk_buf_fini(&text);
+	assert_true(queue->is_off);
+	assert_int_equal(queue->half_life_ms, 0);
+	assert_int_equal(queue->reserve_after_ms, 7200000);
+	assert_int_equal(queue->max_reserved_micro, 500000);
+	assert_int_equal(queue->group_timeout_ms, 1000);
+	assert_int_equal(scene->policy.reclaim_after_ms, 3600000);
+}
+
+/* Stored policies keep their hash. */
+static void test_default_queue_settings_are_not_encoded(void **state)
+{
+	struct scene *scene = *state;
+
+	decode(scene, POLICY("  reclaim: {after: 0s}\n  queue: {mode: enforce, halfLife: 24h}\n"));
+
+	struct shk_buf text = encode(&scene->policy);
+
+	assert_null(strstr(text.data, "queue"));
+	assert_null(strstr(text.data, "after"));
+	shk_buf_fini(&text);
+}
+
 static void test_any_change_changes_the_hash(void **state)
 {
 	static const char *const cases[] = {
@@ -175,6 +211,12 @@ static void test_any_change_changes_the_hash(void **state)
 	    "  packing: {quantumMilli: 41}\n",
 	    "  preemption: {acrossDomains: true}\n",
 	    "  reclaim: {perMinute: 0}\n",
+	    "  reclaim: {after: 1s}\n",
+	    "  queue: {mode: off}\n",
+	    "  queue: {halfLife: 0s}\n",
+	    "  queue: {reserveAfter: 1h}\n",
+	    "  queue: {maxReserved: 0}\n",
+	    "  queue: {groupTimeout: 1m}\n",
 	    "  holds: {ttl: 31s}\n",
 	    "  limits: {bindTimeout: 5s}\n",
 	    "  limits: {maxGrace: 2h}\n",
@@ -258,6 +300,11 @@ static void test_bad_policies(void **state)
 	    {POLICY("  reclaim: {perMinute: -1}\n"), "/spec/reclaim/perMinute", "not in 0..10000"},
 	    {POLICY("  reclaim: {perMinute: 10001}\n"), "/spec/reclaim/perMinute",
 	     "not in 0..10000"},
+	    {POLICY("  queue: {mode: true}\n"), "/spec/queue/mode", "neither enforce nor off"},
+	    {POLICY("  queue: {halfLife: 169h}\n"), "/spec/queue/halfLife", "not in 0s..168h"},
+	    {POLICY("  queue: {reserveAfter: 0s}\n"), "/spec/queue/reserveAfter", "not in 1s.."},
+	    {POLICY("  queue: {maxReserved: 2}\n"), "/spec/queue/maxReserved", "from 0 to 1"},
+	    {POLICY("  queue: {groupTimeout: 0s}\n"), "/spec/queue/groupTimeout", "not in 1s.."},
 	    {POLICY("  holds: {ttl: 30}\n"), "/spec/holds/ttl", "not a duration"},
 	    {POLICY("  holds: {ttl: 169h}\n"), "/spec/holds/ttl", "not in 0s..168h"},
 	    {POLICY("  ledger: {keep: 743h}\n"), "/spec/ledger/keep", "not in 744h..876000h"},
@@ -340,6 +387,10 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(test_other_shipped_policies, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_everything_can_be_said, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_encoding_decodes_to_itself, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(test_queue_settings_survive_encoding, set_up,
+					    tear_down),
+	    cmocka_unit_test_setup_teardown(test_default_queue_settings_are_not_encoded, set_up,
+					    tear_down),
 	    cmocka_unit_test_setup_teardown(test_any_change_changes_the_hash, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_bad_policies, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_daemon_configuration, set_up, tear_down),
