@@ -5,6 +5,7 @@
 #include "shikiri/base/lock.h"
 #include "shikiri/base/metrics.h"
 #include "shikiri/core/request.h"
+#include "shikiri/pending/limiter.h"
 
 #define MOST_PLANS   ((size_t)1024) /* past ones make room for new ones */
 #define MINUTE_MS    INT64_C(60000)
@@ -50,6 +51,7 @@ struct shk_reclaims {
 	pthread_mutex_t lock; /* guards all */
 	struct item *items[MOST_PLANS];
 	size_t n;
+	struct shk_limiter limiter; /* also counts the evictions of MIG drains */
 	uint64_t last_id;
 	int64_t stepped_ms; /* 0: never */
 };
@@ -206,21 +208,40 @@ void shk_reclaims_plan(struct shk_reclaims *reclaims, const struct shk_reclaim_p
 	shk_unlock(&reclaims->lock);
 }
 
-/* Evictions that are on their way count as done. tenant NULL: for anybody. */
+static int64_t count_coming(const struct item *item)
+{
+	bool is_coming = item->phase >= PHASE_ASKING && item->phase <= PHASE_EVICTING;
+	int64_t n = 0;
+
+	for (size_t i = 0; i < item->plan.n_victims && is_coming; i++)
+		n += item->progress[i].evicted_ms == 0;
+	return n;
+}
+
+static bool is_allowed(const struct shk_reclaims *reclaims, int64_t per_minute, int64_t now_ms)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < reclaims->n; i++)
+		n += count_coming(reclaims->items[i]);
+	return shk_limiter_allows(&reclaims->limiter, per_minute, n, now_ms);
+}
+
+/* Evictions that are on their way count as done. */
 static int64_t count_recent(const struct shk_reclaims *reclaims, const char *tenant, int64_t now_ms)
 {
 	int64_t n = 0;
 
 	for (size_t i = 0; i < reclaims->n; i++) {
 		const struct item *item = reclaims->items[i];
-		bool is_coming = item->phase >= PHASE_ASKING && item->phase <= PHASE_EVICTING;
 
-		if (tenant && strcmp(item->plan.tenant, tenant) != 0)
+		if (strcmp(item->plan.tenant, tenant) != 0)
 			continue;
+		n += count_coming(item);
 		for (size_t k = 0; k < item->plan.n_victims; k++) {
 			int64_t evicted_ms = item->progress[k].evicted_ms;
 
-			n += evicted_ms == 0 ? is_coming : now_ms - evicted_ms < MINUTE_MS;
+			n += evicted_ms != 0 && now_ms - evicted_ms < MINUTE_MS;
 		}
 	}
 	return n;
@@ -281,12 +302,25 @@ void shk_reclaims_begin(struct shk_reclaims *reclaims, int64_t per_minute, int64
 	struct item *item;
 
 	shk_lock(&reclaims->lock);
-	while (count_recent(reclaims, NULL, now_ms) < per_minute &&
+	while (is_allowed(reclaims, per_minute, now_ms) &&
 	       (item = next_planned(reclaims, now_ms))) {
 		item->phase = PHASE_ASKING;
 		item->phase_ms = now_ms;
 	}
 	shk_unlock(&reclaims->lock);
+}
+
+bool shk_reclaims_take_evictions(struct shk_reclaims *reclaims, int64_t n, int64_t per_minute,
+				 int64_t now_ms)
+{
+	bool is_taken;
+
+	shk_lock(&reclaims->lock);
+	is_taken = is_allowed(reclaims, per_minute, now_ms);
+	if (is_taken)
+		shk_limiter_add(&reclaims->limiter, n, now_ms);
+	shk_unlock(&reclaims->lock);
+	return is_taken;
 }
 
 /* --- questions ------------------------------------------------------------------------------ */
@@ -696,8 +730,8 @@ static void count(enum shk_kube_outcome outcome, bool is_accepted)
 										  : FAILED);
 }
 
-static void answer(struct item *item, struct progress *progress, enum shk_kube_outcome outcome,
-		   int64_t now_ms)
+static void answer(struct shk_reclaims *reclaims, const struct item *item,
+		   struct progress *progress, enum shk_kube_outcome outcome, int64_t now_ms)
 {
 	progress->id = 0;
 	progress->is_accepted = outcome == SHK_KUBE_OK || outcome == SHK_KUBE_NOT_FOUND;
@@ -706,8 +740,10 @@ static void answer(struct item *item, struct progress *progress, enum shk_kube_o
 	if (item->phase < PHASE_EVICTING && outcome != SHK_KUBE_REFUSED)
 		return;
 	count(outcome, progress->is_accepted);
-	if (progress->is_accepted)
-		progress->evicted_ms = now_ms;
+	if (!progress->is_accepted)
+		return;
+	progress->evicted_ms = now_ms;
+	shk_limiter_add(&reclaims->limiter, 1, now_ms);
 }
 
 void shk_reclaims_answered(struct shk_reclaims *reclaims, uint64_t id,
@@ -719,7 +755,7 @@ void shk_reclaims_answered(struct shk_reclaims *reclaims, uint64_t id,
 
 		for (size_t k = 0; k < item->plan.n_victims; k++) {
 			if (item->progress[k].id == id)
-				answer(item, &item->progress[k], outcome, now_ms);
+				answer(reclaims, item, &item->progress[k], outcome, now_ms);
 		}
 	}
 	shk_unlock(&reclaims->lock);

@@ -32,6 +32,10 @@ void shk_reclaims_plan(struct shk_reclaims *reclaims, const struct shk_reclaim_p
 /* Carries plans out, each whole, as long as the evictions of the last minute are fewer than that:
  * in their order, but by turns of the tenants. A tenant for which pods went in vain rests first. */
 void shk_reclaims_begin(struct shk_reclaims *reclaims, int64_t per_minute, int64_t now_ms);
+/* Counts n evictions of a MIG drain against the same limit. false: the limit is reached, and
+ * nothing was counted. With n 0 it only checks. */
+bool shk_reclaims_take_evictions(struct shk_reclaims *reclaims, int64_t n, int64_t per_minute,
+				 int64_t now_ms);
 
 /* Something is carried out for the pod, or the node is out for it. */
 bool shk_reclaims_bars(struct shk_reclaims *reclaims, const char *uid, const char *node,

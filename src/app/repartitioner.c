@@ -17,7 +17,8 @@
 
 #define PAUSE_MS       100
 #define ROUND_EVERY_MS 1000
-#define RESERVED_S     60 /* new slices wait so long for the pods that caused the change */
+#define RETRY_MS       10000 /* between two attempts to evict */
+#define RESERVED_S     60    /* new slices wait so long for the pods that caused the change */
 
 /* Only the patrol's thread uses the times, which are of the boot clock. */
 struct shk_repartitioner {
@@ -154,19 +155,30 @@ static bool evict_all(struct round *round, const struct shk_repartition *plan, b
 	return true;
 }
 
+static bool take_evictions(const struct round *round, size_t n)
+{
+	return shk_reclaims_take_evictions(round->service->reclaims, (int64_t)n,
+					   round->edition->view.policy->reclaim_per_minute,
+					   shk_clock_boot_ms());
+}
+
 static void preempt(struct round *round, const struct shk_repartition *plan)
 {
-	int64_t per_minute = round->edition->view.policy->reclaim_per_minute;
-	int64_t n = 1;
+	size_t n = 0;
 
-	if (round->service->config->reclaim != SHK_RECLAIM_EVICT || per_minute == 0 ||
-	    shk_clock_boot_ms() < round->owner->next_eviction_ms || !may_preempt_all(round, plan))
+	if (round->service->config->reclaim != SHK_RECLAIM_EVICT ||
+	    shk_clock_boot_ms() < round->owner->next_eviction_ms || !take_evictions(round, 0) ||
+	    !may_preempt_all(round, plan))
 		return;
-	if (evict_all(round, plan, true)) {
-		(void)evict_all(round, plan, false); /* a refusal is logged and retried */
-		n = (int64_t)plan->blockers.n;
+	for (size_t i = 0; i < plan->blockers.n; i++) {
+		const struct shk_pod_object *pod =
+		    shk_edition_pod(round->edition, plan->blockers.items[i].uid);
+
+		n += pod && !pod->pod.deleting;
 	}
-	round->owner->next_eviction_ms = shk_clock_boot_ms() + n * 60000 / per_minute;
+	if (evict_all(round, plan, true) && take_evictions(round, n))
+		(void)evict_all(round, plan, false); /* a refusal is logged and retried */
+	round->owner->next_eviction_ms = shk_clock_boot_ms() + RETRY_MS;
 }
 
 /* A list that cannot be read is an error, never an empty node. */

@@ -6,7 +6,7 @@ import pytest
 import mig
 from fake_exporter import Exporter, rows
 from harness import API
-from live import eventually, rights
+from live import GPU, eventually, rights
 from mig import LABEL, LARGE, SMALL
 from postgres import Postgres
 from test_live_failover import LEASE, SHORT, replace_holder, serving, wait_metric
@@ -165,3 +165,21 @@ def test_a_new_leader_drains_no_pod_for_a_workload_that_was_reclaimed_as_idle(wo
         assert not world.api.journal.all("POST", "/eviction")
         assert "displaces no pod until" in second.admin.get(API + "/pods/vision-train/big/explanation").json()["headline"]
         second.stop()
+
+
+def test_a_drain_shares_the_eviction_limit_with_reclaim(world):
+    """reclaim.perMinute is 6, and reclaim has just evicted 8 pods."""
+    for i in range(8):
+        world.running(f"cheap-{i}", "cards-a", {GPU: 1}, ns="nlp")
+    for node in ("cards-b", "cards-c"):
+        world.running(node, node, {GPU: 8}, ns="nlp", priority=9)
+    daemon = start(world, "--reclaim", "evict", drainTimeout="2s")
+    stays = world.running("stays", "m", {SMALL: 1}, ns="nlp")
+    daemon.wait_state(stays, "foreign")
+    urgent = world.pod("urgent", {GPU: 8}, priority=1)
+    eventually(lambda: daemon.passes(urgent, ["cards-a"]), "reclaim has freed the node")
+    assert daemon.bind_error(urgent, "cards-a") == ""
+    daemon.apply(mig.documents(drainTimeout="2s").replace("guaranteed: '8'", "guaranteed: '9'"))
+    world.pod("big", {LARGE: 1}, priority=1)
+    eventually(lambda: [change for change in mig.changes(daemon) if change["step"] not in ("planned", "draining")], "the drain ends")
+    assert world.now(stays) and "drainTimeout" in reach(daemon, "finished")["message"]

@@ -1,0 +1,6 @@
+foreach name : ['limiter']
+  test('unit/pending/' + name,
+    executable('test_pending' + '_' + name, 'test_' + name + '.c',
+      include_directories: test_inc, link_with: state_fixture, dependencies: [app, dep_cmocka]),
+    suite: 'unit')
+endforeach
