@@ -140,7 +140,8 @@ static void move_accounts(const struct move *move, const struct shk_books_tenant
 static bool has_spent(const struct shk_books_tenant *tenant)
 {
 	return !shk_meter_is_still(&tenant->spent.meters[SHK_SPENDING_GPU_HOURS]) ||
-	       !shk_meter_is_still(&tenant->spent.meters[SHK_SPENDING_COST]);
+	       !shk_meter_is_still(&tenant->spent.meters[SHK_SPENDING_COST]) ||
+	       tenant->spent.borrowing.average > 0;
 }
 
 void shk_books_copy(struct shk_books *ret_copy, struct shk_arena *arena,

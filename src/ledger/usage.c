@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/ledger/uses.h"
+
 enum phase { PHASE_USES, PHASE_TOTALS, PHASE_NAMES, PHASE_DONE };
 
 struct shk_ledger_usage {
@@ -17,6 +19,8 @@ struct shk_ledger_usage {
 	struct shk_ledger_account *accounts; /* by id, of which 0 is none */
 	size_t n_accounts;
 	size_t cap_accounts;
+	shk_ledger_use_visitor *visit; /* NULL: uses are added up */
+	void *context;
 };
 
 struct shk_ledger_usage *shk_ledger_usage_new(struct shk_ledger *ledger,
@@ -68,6 +72,22 @@ static struct shk_ledger_account *open_account(struct shk_ledger_usage *usage, i
 	return &usage->accounts[id];
 }
 
+static void visit_use(const struct shk_ledger_usage *usage,
+		      const struct shk_ledger_account *account, struct shk_period period,
+		      int64_t parts)
+{
+	const struct shk_ledger_use use = {
+	    .tenant = account->tenant,
+	    .is_borrowed =
+		shk_str_equals(account->quota_class, shk_quota_class_name(SHK_CLASS_BORROWED)),
+	    .period = period,
+	    .parts = parts,
+	};
+
+	if (!account->held_by) /* such rows count waiting pods */
+		usage->visit(usage->context, &use);
+}
+
 static void see_use(struct shk_ledger_usage *usage, struct shk_stmt *row)
 {
 	int64_t to_s = shk_column_int(row, 0);
@@ -81,6 +101,11 @@ static void see_use(struct shk_ledger_usage *usage, struct shk_stmt *row)
 	if (seq > usage->seq || seconds == 0)
 		return;
 	account = open_account(usage, shk_column_int(row, 3));
+	if (usage->visit) {
+		visit_use(usage, account, (struct shk_period){from_s, to_s},
+			  shk_column_int(row, 4 + SHK_UNIT_GPU_EQUIVALENTS));
+		return;
+	}
 	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
 		shk_hours_add(&account->used[unit], shk_column_int(row, 4 + unit), seconds);
 }
@@ -177,5 +202,35 @@ enum shk_status shk_ledger_usage_step(struct shk_ledger_usage *usage, size_t max
 		status = step(usage, &max_rows, err);
 	if (status == SHK_OK)
 		*ret_done = usage->phase == PHASE_DONE;
+	return status;
+}
+
+static enum shk_status run_phase(struct shk_ledger_usage *usage, enum phase phase, int64_t after,
+				 struct shk_error *err)
+{
+	enum shk_status status = shk_ledger_readable(usage->ledger, err);
+	size_t budget = SIZE_MAX;
+
+	usage->phase = phase;
+	usage->after[0] = shk_sql_int(after);
+	while (status == SHK_OK && usage->phase == phase)
+		status = step(usage, &budget, err);
+	return status;
+}
+
+enum shk_status shk_ledger_uses_visit(struct shk_ledger *ledger, int64_t since_s,
+				      shk_ledger_use_visitor *visit, void *context,
+				      struct shk_error *err)
+{
+	const struct shk_period period = {since_s, INT64_MAX};
+	struct shk_ledger_usage *usage =
+	    shk_ledger_usage_new(ledger, &period, shk_ledger_seq(ledger));
+	enum shk_status status = run_phase(usage, PHASE_NAMES, 0, err);
+
+	usage->visit = visit;
+	usage->context = context;
+	if (status == SHK_OK)
+		status = run_phase(usage, PHASE_USES, since_s, err);
+	shk_ledger_usage_free(usage);
 	return status;
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "shikiri/core/decide.h"
+#include "shikiri/core/fair_share.h"
 
 static void *must(void *memory)
 {
@@ -87,7 +88,7 @@ struct shk_edition *shk_world_publish(struct shk_world *world, uint64_t ledger_s
 {
 	struct shk_edition *edition;
 
-	(void)shk_world_settle(world);
+	shk_borrowing_record(&world->next->books, shk_world_settle(world), world->now_s);
 	claim_places(world->next);
 	edition = shk_edition_ref(world->next);
 	edition->view.version++;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "borrowing.h"
 #include "classes.h"
 #include "cooldowns.h"
 #include "gpu_health.h"
@@ -412,6 +413,8 @@ enum shk_status shk_reconcile_allocs(struct shk_world *world, const struct shk_e
 		shk_ledger_rollback(env->ledger);
 	else
 		status = shk_spending_load(world, env, err);
+	if (!status)
+		status = shk_borrowing_load(world, env, err);
 	if (!status)
 		world->next->is_known = true;
 	shk_arena_fini(&pass.scratch);

@@ -21,11 +21,21 @@ struct shk_account {
 	int64_t borrowed; /* of these, class borrowed */
 };
 
+/* The decaying time average of what a tenant borrows (fair_share.h), in parts of GPU-equivalents.
+ * Zeroed, it has borrowed nothing. */
+struct shk_borrowing {
+	double average; /* as of at_s */
+	int64_t parts;  /* borrowed since then */
+	int64_t at_s;
+	int64_t half_life_ms;
+};
+
 /* What a tenant has used up of a budget, whether or not it has one. */
 struct shk_spent {
 	struct shk_meter meters[SHK_SPENDING_COUNT];
 	int64_t told;        /* hundredths of which the audit was told */
 	int64_t told_from_s; /* in the period that began then */
+	struct shk_borrowing borrowing;
 };
 
 /* A tenant, with an account for each unit and product that its allocations name. */

@@ -12,7 +12,8 @@ struct shk_fair_share {
 	double weight;
 };
 
-/* In millionths. tenant NULL: it has no document. */
+/* tenant NULL: it has no document. */
+bool shk_fair_share_has_guarantee(const struct shk_tenant *tenant);
 int64_t shk_fair_share_weight_micro(const struct shk_tenant *tenant);
 
 /* The tenant need not have a document. */
@@ -23,5 +24,15 @@ static inline double shk_fair_share_value(const struct shk_fair_share *share)
 {
 	return (share->borrowed + share->recent) / share->weight;
 }
+
+/* Borrowing that is older than this no longer counts. */
+int64_t shk_borrowing_horizon_s(const struct shk_policy *policy);
+/* Notes what each tenant borrows from now on. books are the view's. Every edition calls it as it is
+ * published. Drafts do not, so they keep the history of their view. */
+void shk_borrowing_record(struct shk_books *books, const struct shk_view *view, int64_t now_s);
+/* Rebuilds a history as of now_s: start from a zeroed one, and add each past period in any order.
+ * queue.halfLife must be above 0. */
+void shk_borrowing_add(struct shk_borrowing *borrowing, const struct shk_policy *policy,
+		       int64_t parts, struct shk_period period, int64_t now_s);
 
 #endif

@@ -1,0 +1,166 @@
+#include "borrowing.h"
+
+#include <string.h>
+
+#include "shikiri/core/fair_share.h"
+#include "shikiri/ledger/uses.h"
+#include "shikiri/wire/documents.h"
+
+#define AUDIT_SLICE ((size_t)256)
+
+/* A tenant without a guarantee borrows all that it uses, but the ledger classes that as guaranteed.
+ * The audit log tells when a tenant gained or lost its guarantee. */
+struct era {
+	int64_t from_s; /* it lasts until the later one */
+	bool has_guarantee;
+	struct era *later;
+};
+
+struct rebuild {
+	struct shk_books *books;
+	const struct shk_view *view;
+	struct shk_period period; /* that still counts */
+	struct shk_arena arena;
+	struct shk_map index; /* tenant -> position in first_eras */
+	struct era **first_eras;
+	size_t cap;
+};
+
+/* The tenant's earliest known era. Valid until the next call. */
+static struct era **first_era(struct rebuild *rebuild, const char *tenant)
+{
+	uint32_t at = (uint32_t)rebuild->index.n;
+	struct era *era;
+
+	if (shk_map_find(&rebuild->index, tenant, &at))
+		return &rebuild->first_eras[at];
+	era = SHK_NEW(&rebuild->arena, struct era);
+	era->from_s = rebuild->period.from_s;
+	era->has_guarantee =
+	    shk_fair_share_has_guarantee(shk_tenancy_tenant(rebuild->view->tenancy, tenant));
+	rebuild->first_eras = shk_arena_grow(&rebuild->arena, rebuild->first_eras, at,
+					     &rebuild->cap, sizeof(struct era *));
+	rebuild->first_eras[at] = era;
+	(void)shk_map_add(&rebuild->index, shk_arena_strdup(&rebuild->arena, tenant), at); /* new */
+	return &rebuild->first_eras[at];
+}
+
+/* document NULL: the tenant did not exist. */
+static bool states_guarantee(const char *document, struct shk_arena *scratch)
+{
+	const struct shk_document *decoded = NULL;
+	struct shk_error err;
+	size_t n = 0;
+
+	return document && !shk_documents_decode(shk_sv(document), scratch, &decoded, &n, &err) &&
+	       n == 1 && decoded->kind == SHK_DOCUMENT_TENANT &&
+	       shk_fair_share_has_guarantee(&decoded->tenant);
+}
+
+/* Rows come newest first. */
+static void undo_change(struct rebuild *rebuild, const struct shk_ledger_audit_row *change,
+			struct shk_arena *scratch)
+{
+	static const char prefix[] = "Tenant/";
+	const struct shk_ledger_audit *row = &change->row;
+	struct era **first;
+	struct era *earlier;
+	bool had_guarantee;
+
+	if (!shk_str_starts(row->object, prefix) ||
+	    (strcmp(row->verb, "apply") != 0 && strcmp(row->verb, "delete") != 0))
+		return;
+	first = first_era(rebuild, row->object + strlen(prefix));
+	had_guarantee = states_guarantee(row->before, scratch);
+	if (had_guarantee == (*first)->has_guarantee)
+		return;
+	earlier = SHK_NEW(&rebuild->arena, struct era);
+	*earlier = (struct era){rebuild->period.from_s, had_guarantee, *first};
+	(*first)->from_s = change->ts;
+	*first = earlier;
+}
+
+static enum shk_status read_eras(struct rebuild *rebuild, struct shk_ledger *ledger,
+				 struct shk_error *err)
+{
+	struct shk_ledger_slice slice = {.max = AUDIT_SLICE};
+	struct shk_arena scratch = {0};
+	enum shk_status status = SHK_OK;
+	size_t n_recent = AUDIT_SLICE;
+
+	while (!status && n_recent == AUDIT_SLICE) {
+		const struct shk_ledger_audit_row *rows = NULL;
+		size_t n = 0;
+
+		shk_arena_reset(&scratch);
+		status = shk_ledger_audits(ledger, slice, &scratch, &rows, &n, err);
+		for (n_recent = 0; n_recent < n && rows[n_recent].ts > rebuild->period.from_s;
+		     n_recent++) {
+			undo_change(rebuild, &rows[n_recent], &scratch);
+			slice.seq = rows[n_recent].seq;
+		}
+	}
+	shk_arena_fini(&scratch);
+	return status;
+}
+
+static void add_use(void *context, const struct shk_ledger_use *use)
+{
+	struct rebuild *rebuild = context;
+
+	for (const struct era *era = *first_era(rebuild, use->tenant); era; era = era->later) {
+		int64_t end_s = era->later ? era->later->from_s : rebuild->period.to_s;
+		const struct shk_period overlap = {
+		    use->period.from_s > era->from_s ? use->period.from_s : era->from_s,
+		    use->period.to_s < end_s ? use->period.to_s : end_s};
+
+		if (overlap.from_s < overlap.to_s && (use->is_borrowed || !era->has_guarantee))
+			shk_borrowing_add(
+			    &shk_books_spending(rebuild->books, use->tenant)->borrowing,
+			    rebuild->view->policy, use->parts, overlap, rebuild->period.to_s);
+	}
+}
+
+static void add_live_uses(struct rebuild *rebuild, const struct shk_edition *edition)
+{
+	struct shk_object **all = shk_index_all(&edition->allocs, &rebuild->arena);
+
+	for (size_t i = 0; i < edition->allocs.n; i++) {
+		const struct shk_alloc *alloc = &((struct shk_alloc_object *)all[i])->alloc;
+		const struct shk_ledger_use use = {
+		    .tenant = alloc->tenant,
+		    .is_borrowed = alloc->quota_class == SHK_CLASS_BORROWED,
+		    .period = {alloc->counted_s, rebuild->period.to_s},
+		    .parts = alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS],
+		};
+
+		if (alloc->charge.known[SHK_UNIT_GPU_EQUIVALENTS])
+			add_use(rebuild, &use);
+	}
+}
+
+enum shk_status shk_borrowing_load(struct shk_world *world, const struct shk_env *env,
+				   struct shk_error *err)
+{
+	const struct shk_view *view = shk_world_settle(world);
+	struct rebuild rebuild = {
+	    .books = &world->next->books,
+	    .view = view,
+	    .period = {env->now_s - shk_borrowing_horizon_s(view->policy), env->now_s},
+	};
+	enum shk_status status;
+
+	for (size_t i = 0; i < rebuild.books->n_tenants; i++)
+		rebuild.books->tenants[i].spent.borrowing = (struct shk_borrowing){.at_s = 0};
+	if (view->policy->queue.half_life_ms == 0)
+		return SHK_OK;
+	shk_map_init(&rebuild.index, &rebuild.arena, 0);
+	status = read_eras(&rebuild, env->ledger, err);
+	if (!status)
+		status = shk_ledger_uses_visit(env->ledger, rebuild.period.from_s, add_use,
+					       &rebuild, err);
+	if (!status)
+		add_live_uses(&rebuild, world->next);
+	shk_arena_fini(&rebuild.arena);
+	return status;
+}
