@@ -9,6 +9,7 @@ usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
   SHIKIRI_BUILD            build folder of meson, set up with -Dfailpoints=true (build-release)
   SHIKIRI_E2E_KUBERNETES   release to run with (1.36.3); 1.34.4 and 1.37.2 are known to work
   SHIKIRI_E2E_CHURN        duration of the churn test (30s)
+  SHIKIRI_E2E_PODS         backlog of the benchmark TestAThousandPods (1000)
   SHIKIRI_TEST_FULL        1 also runs the long tests
 
 The tests mostly wait, so they are divided between two control planes, unless flags are given.

@@ -3,10 +3,16 @@
 package suite
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
-	"maps"
+	"log"
+	"net"
+	"net/http"
+	"os"
 	"slices"
+	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -17,36 +23,118 @@ import (
 	"shikiri.dev/e2e/proc"
 )
 
-const (
-	manyPods  = 1000
-	manyNodes = 500
-)
+// manyPods is the size of the backlog. There is a node for every two pods.
+var manyPods = func() int {
+	n, err := strconv.Atoi(cmp.Or(os.Getenv("SHIKIRI_E2E_PODS"), "1000"))
+	if err != nil || n < 1 {
+		log.Fatal("SHIKIRI_E2E_PODS must be a positive number")
+	}
+	return n
+}()
 
-// TestAThousandPods schedules a backlog with shikiri, with the same scheduler configuration without the extender
-// ("alone"), and with kube-scheduler's defaults ("stock"). The order of rounds is symmetric, so drift cancels out.
+// contender is one way to schedule the backlog.
+type contender struct {
+	name      string
+	config    map[string]any // of kube-scheduler; nil: its defaults
+	queueMode string         // empty: shikirid does not run
+
+	took time.Duration
+	cpu  map[string]time.Duration // by process
+}
+
+// TestAThousandPods schedules a backlog twice with each contender. The order of rounds is symmetric, so drift
+// cancels out.
 func TestAThousandPods(t *testing.T) {
 	b := bed.Make(t, bed.Setup{Direct: true, Open: true, Idle: true, Tenants: strangers(),
-		Nodes: nodes("n", manyNodes, gpu.Whole(2)), Policy: map[string]map[string]any{"packing": {"narrow": true}}})
+		Nodes: nodes("n", (manyPods+1)/2, gpu.Whole(2))})
+	contenders := makeContenders(b)
+	backward := slices.Clone(contenders)
+	slices.Reverse(backward)
+	for round, c := range slices.Concat(contenders, backward) {
+		c.runRound(b, round)
+	}
+	t.Logf("%-15s %7s %9s   CPU ms per pod: %9s %10s %6s %8s", "", "pods/s", "queue on", "scheduler", "API server", "etcd", "extender")
+	for _, c := range contenders {
+		pods := float64(2 * manyPods)
+		ms := func(name string) float64 { return c.cpu[name].Seconds() * 1000 / pods }
+		t.Logf("%-15s %7.0f %7.2f x %17s %9.2f %10.2f %6.2f %8.2f", c.name, pods/c.took.Seconds(),
+			c.took.Seconds()/contenders[0].took.Seconds(), "", ms("scheduler"), ms("apiserver"), ms("etcd"), ms("shikirid")+ms(emptyExtender))
+	}
+}
+
+func makeContenders(b *bed.Bed) []*contender {
+	b.RewritePolicy(throughputPolicy("enforce"))
 	b.Must(b.Daemon.Start())
-	configs := map[string]map[string]any{"shikiri": b.SchedulerConfig("second"), "alone": b.SchedulerConfig("second")}
-	delete(configs["alone"], "extenders")
-	total := map[string]time.Duration{}
-	for round, name := range []string{"shikiri", "alone", "stock", "stock", "alone", "shikiri"} {
-		if name != "shikiri" && b.Daemon.Alive() {
-			b.Must(b.Daemon.Stop())
-		} else if name == "shikiri" && !b.Daemon.Alive() {
-			b.Must(b.Daemon.Start())
-		}
-		createBacklog(b, round)
-		before, after := scheduleBacklog(b, configs[name])
-		took := after.at.Sub(before.at)
-		total[name] += took
-		t.Logf("%-7s %4.0f pods/s; CPU ms per pod:%s", name, manyPods/took.Seconds(), cpuPerPod(before, after))
-		b.Clear()
+	ours, empty, none := b.SchedulerConfig("second"), b.SchedulerConfig("second"), b.SchedulerConfig("second")
+	empty["extenders"] = []any{object{"urlPrefix": startEmptyExtender(b), "filterVerb": "filter", "nodeCacheCapable": true}}
+	delete(none, "extenders")
+	return []*contender{{name: "queue on", config: ours, queueMode: "enforce"}, {name: "queue off", config: ours, queueMode: "off"},
+		{name: "empty extender", config: empty}, {name: "no extender", config: none}, {name: "defaults"}}
+}
+
+func throughputPolicy(queueMode string) map[string]map[string]any {
+	return map[string]map[string]any{"packing": {"narrow": true}, "queue": {"mode": queueMode}}
+}
+
+func (c *contender) runRound(b *bed.Bed, round int) {
+	b.Must(b.Daemon.Stop())
+	if c.queueMode != "" {
+		b.RewritePolicy(throughputPolicy(c.queueMode))
+		b.Must(b.Daemon.Start())
 	}
-	for _, name := range []string{"alone", "stock"} {
-		t.Logf("shikiri reaches %.2f x the pods/s of %q", total[name].Seconds()/total["shikiri"].Seconds(), name)
+	createBacklog(b, round)
+	before, after := scheduleBacklog(b, c.config)
+	took := after.at.Sub(before.at)
+	b.T.Logf("%-15s %4.0f pods/s", c.name, float64(manyPods)/took.Seconds())
+	c.took += took
+	if c.cpu == nil {
+		c.cpu = map[string]time.Duration{}
 	}
+	for name, used := range after.cpu {
+		c.cpu[name] += used - before.cpu[name]
+	}
+	b.Clear()
+	if c.queueMode != "" {
+		b.JudgeLedger() // a deletion that shikirid misses counts as forced
+	}
+}
+
+const (
+	emptyExtender        = "empty-extender"
+	emptyExtenderAddress = "SHIKIRI_E2E_EMPTY_EXTENDER"
+)
+
+// startEmptyExtender runs this program again as the extender, so that its CPU time is counted apart.
+func startEmptyExtender(b *bed.Bed) (url string) {
+	ports, err := proc.FreePorts(1)
+	b.Must(err)
+	address := "127.0.0.1:" + ports[0]
+	process, err := proc.Start(proc.Spec{Name: emptyExtender, Folder: b.Folder, Argv: os.Args[:1],
+		Env: []string{emptyExtenderAddress + "=" + address}})
+	b.Must(err)
+	b.T.Cleanup(process.Kill)
+	bed.Await(b.T, "the empty extender listens", bed.Patience, func() bool {
+		connection, err := net.Dial("tcp", address)
+		return err == nil && connection.Close() == nil
+	})
+	return "http://" + address
+}
+
+func init() {
+	if address := os.Getenv(emptyExtenderAddress); address != "" {
+		log.Fatal(http.ListenAndServe(address, http.HandlerFunc(passFirstNode)))
+	}
+}
+
+// passFirstNode is the cheapest filter verb. kube-scheduler does not score a single node.
+func passFirstNode(w http.ResponseWriter, r *http.Request) {
+	var nodes struct{ NodeNames []string }
+	if json.NewDecoder(r.Body).Decode(&nodes) != nil || len(nodes.NodeNames) == 0 {
+		http.Error(w, "no node names", http.StatusBadRequest)
+		return
+	}
+	nodes.NodeNames = nodes.NodeNames[:1]
+	_ = json.NewEncoder(w).Encode(nodes)
 }
 
 func createBacklog(b *bed.Bed, round int) {
@@ -63,13 +151,6 @@ type cpuSample struct {
 }
 
 func sampleCPU() cpuSample { return cpuSample{time.Now(), proc.CPUTimes()} }
-
-func cpuPerPod(before, after cpuSample) (text string) {
-	for _, name := range slices.Sorted(maps.Keys(after.cpu)) {
-		text += fmt.Sprintf("  %s %.2f", name, (after.cpu[name]-before.cpu[name]).Seconds()*1000/manyPods)
-	}
-	return text
-}
 
 // scheduleBacklog runs a scheduler, a stock one if config is nil. It measures from the scheduler's
 // readiness or its first binding, whichever is seen first, to its last binding.
