@@ -4,9 +4,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "service_priv.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/lock.h"
+#include "shikiri/base/log.h"
 #include "shikiri/base/metrics.h"
 #include "shikiri/base/names.h"
 #include "shikiri/base/patrol.h"
@@ -17,7 +17,7 @@
 #define RELEASE_MS 2000
 
 struct shk_elector {
-	struct shk_service *service;
+	struct shk_elector_options options;
 	struct shk_arena arena;
 	struct shk_patrol *patrol;
 	pthread_mutex_t lock;
@@ -35,20 +35,20 @@ struct shk_elector {
 
 static void announce(struct shk_elector *elector)
 {
-	struct shk_service *service = elector->service;
+	const struct shk_elector_options *options = &elector->options;
 	bool is_leader;
 
-	shk_leader_set_lease(service->kube, elector->election.term, elector->election.until_ms);
-	is_leader = shk_leader_is_elected(service->kube);
+	shk_leader_set_lease(options->kube, elector->election.term, elector->election.until_ms);
+	is_leader = shk_leader_is_elected(options->kube);
 	if (is_leader == elector->was_leader)
 		return;
 	elector->was_leader = is_leader;
 	if (is_leader)
 		shk_metric_count(SHK_C_LEADER_ACQUISITIONS, 0);
 	shk_log(is_leader ? SHK_LOG_INFO : SHK_LOG_WARN,
-		is_leader ? "became leader" : "lost leadership", "lease", service->config->lease,
+		is_leader ? "became leader" : "lost leadership", "lease", options->config->lease,
 		"identity", elector->election.identity, NULL);
-	shk_news_tell(service->news, SHK_TOPIC_ALL);
+	shk_news_tell(options->news, SHK_TOPIC_ALL);
 }
 
 static enum shk_status observe(struct shk_elector *elector, struct shk_error *err)
@@ -59,7 +59,7 @@ static enum shk_status observe(struct shk_elector *elector, struct shk_error *er
 	if (status && status != SHK_E_NOT_FOUND)
 		return status;
 	shk_election_observe(&elector->election, status ? NULL : &lease, shk_clock_boot_ms());
-	shk_connector_expect(elector->service->connector, elector->election.observed.ledger_id);
+	shk_connector_expect(elector->options.connector, elector->election.observed.ledger_id);
 	return SHK_OK;
 }
 
@@ -68,7 +68,7 @@ static bool has_unrecorded_ledger(const struct shk_elector *elector)
 {
 	char id[SHK_LEDGER_ID_SIZE] = "";
 
-	shk_connector_ledger_id(elector->service->connector, elector->election.term, id);
+	shk_connector_ledger_id(elector->options.connector, elector->election.term, id);
 	return id[0] && strcmp(id, elector->election.observed.ledger_id) != 0;
 }
 
@@ -83,17 +83,17 @@ static enum shk_status run_round(struct shk_elector *elector, struct shk_error *
 	announce(elector);
 	if (!writes)
 		return status;
-	shk_connector_ledger_id(elector->service->connector, elector->election.term,
+	shk_connector_ledger_id(elector->options.connector, elector->election.term,
 				lease.ledger_id);
 	status = shk_lease_put(&elector->client, &lease, err);
 	if (status)
 		return status;
 	shk_election_confirm(&elector->election, &lease, now_ms, shk_clock_boot_ms());
-	shk_connector_expect(elector->service->connector, lease.ledger_id);
+	shk_connector_expect(elector->options.connector, lease.ledger_id);
 	announce(elector);
 	if (!elector->endpoint.service)
 		return SHK_OK;
-	return shk_lease_publish(&elector->client, elector->service->kube, &elector->endpoint, err);
+	return shk_lease_publish(&elector->client, elector->options.kube, &elector->endpoint, err);
 }
 
 static void report(struct shk_elector *elector, const struct shk_error *err)
@@ -113,7 +113,7 @@ static int64_t look(void *context)
 	int64_t retry_ms = shk_election_retry_ms(&elector->election);
 	int64_t now_ms = shk_clock_boot_ms();
 	struct shk_error err;
-	bool is_healthy = shk_connector_health(elector->service->connector, &err) == SHK_OK;
+	bool is_healthy = shk_connector_health(elector->options.connector, &err) == SHK_OK;
 	bool is_unrecorded = has_unrecorded_ledger(elector);
 	bool has_news =
 	    (is_healthy && !elector->was_healthy) || (is_unrecorded && !elector->was_unrecorded);
@@ -132,9 +132,9 @@ static int64_t look(void *context)
 	return now_ms;
 }
 
-struct shk_elector *shk_elector_new(struct shk_service *service)
+struct shk_elector *shk_elector_new(const struct shk_elector_options *options)
 {
-	const struct shk_config *config = service->config;
+	const struct shk_config *config = options->config;
 	struct shk_elector *elector;
 	char host[256] = "shikirid";
 	char uuid[37];
@@ -148,7 +148,7 @@ struct shk_elector *shk_elector_new(struct shk_service *service)
 	(void)gethostname(host, sizeof host - 1);
 	shk_uuid(uuid);
 	slash = strcspn(config->lease, "/");
-	elector->service = service;
+	elector->options = *options;
 	elector->endpoint = (struct shk_endpoint){
 	    .service = config->endpoint_slice,
 	    .address = config->advertise_address,
@@ -159,7 +159,7 @@ struct shk_elector *shk_elector_new(struct shk_service *service)
 	    .duration_ms = config->lease_duration_ms,
 	};
 	elector->client = (struct shk_lease_client){
-	    .config = shk_feed_config(service->feed),
+	    .config = shk_feed_config(options->feed),
 	    .namespace_ = shk_arena_strndup(&elector->arena, config->lease, slash),
 	    .name = config->lease + slash + 1,
 	    .timeout_ms = (long)(config->lease_duration_ms / 3),
@@ -175,8 +175,7 @@ void shk_elector_start(struct shk_elector *elector, uint16_t extender_port, uint
 		return;
 	elector->endpoint.extender_port = extender_port;
 	elector->endpoint.admin_port = admin_port;
-	elector->patrol =
-	    shk_patrol_new("elector", elector->service->news, PAUSE_MS, look, elector);
+	elector->patrol = shk_patrol_new("elector", elector->options.news, PAUSE_MS, look, elector);
 }
 
 static void release(struct shk_elector *elector)
@@ -185,7 +184,7 @@ static void release(struct shk_elector *elector)
 	struct shk_error err;
 	enum shk_status status;
 
-	shk_leader_set_lease(elector->service->kube, 0, 0);
+	shk_leader_set_lease(elector->options.kube, 0, 0);
 	elector->client.timeout_ms = RELEASE_MS;
 	/* First, so that it cannot race with a successor. kube-scheduler would wait for its timeout
 	 * at a dead address, once for each pod. */
@@ -231,13 +230,12 @@ struct shk_elector_status shk_elector_status(struct shk_elector *elector)
 	return status;
 }
 
-const char *shk_service_other_leader(struct shk_service *service, struct shk_arena *arena)
+const char *shk_elector_other_leader(struct shk_elector *elector, struct shk_arena *arena)
 {
-	const struct shk_elector_status status = shk_elector_status(service->elector);
+	const struct shk_elector_status status = shk_elector_status(elector);
 	const struct shk_sv pod = {status.holder, strcspn(status.holder, "_")};
 
-	if (!service->elector || !shk_name_is_subdomain(pod) ||
-	    shk_sv_is(pod, service->elector->endpoint.pod))
+	if (!elector || !shk_name_is_subdomain(pod) || shk_sv_is(pod, elector->endpoint.pod))
 		return NULL;
 	return shk_arena_strndup(arena, pod.data, pod.len);
 }

@@ -2,7 +2,6 @@
 
 #include "health_review.h"
 #include "idle_reclaim.h"
-#include "service_priv.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/lock.h"
 #include "shikiri/base/log.h"
@@ -25,7 +24,7 @@ struct batch {
 };
 
 struct shk_monitor {
-	struct shk_service *service;
+	struct shk_monitor_options options;
 	struct shk_patrol *patrol;
 	pthread_mutex_t lock;
 	struct shk_index samples; /* changed only by the thread, under the lock */
@@ -54,7 +53,7 @@ enum shk_status shk_monitor_exporters(const struct shk_config *config,
 
 static bool warn_idle(void *context, const struct shk_alloc *alloc, const struct shk_band *band)
 {
-	const struct shk_service *service = context;
+	const struct shk_monitor_options *options = context;
 	struct shk_kube_request event = {.namespace_ = alloc->namespace_,
 					 .name = alloc->name,
 					 .uid = alloc->uid,
@@ -64,7 +63,7 @@ static bool warn_idle(void *context, const struct shk_alloc *alloc, const struct
 	char limit[32];
 	bool is_sent;
 
-	if (service->config->reclaim != SHK_RECLAIM_EVICT)
+	if (options->config->reclaim != SHK_RECLAIM_EVICT)
 		return false;
 	shk_buf_printf(
 	    &text,
@@ -73,7 +72,7 @@ static bool warn_idle(void *context, const struct shk_alloc *alloc, const struct
 	    shk_duration_print(band->max_idle_ms, limit, sizeof limit), band->name,
 	    SHK_IDLE_WARNING_MS / 60000);
 	event.message = text.data;
-	is_sent = !service->feed || shk_feed_event(service->feed, &event);
+	is_sent = !options->feed || shk_feed_event(options->feed, &event);
 	if (is_sent)
 		shk_log(SHK_LOG_INFO, "pod exceeds maxIdle", "namespace", alloc->namespace_, "pod",
 			alloc->name, NULL);
@@ -82,7 +81,7 @@ static bool warn_idle(void *context, const struct shk_alloc *alloc, const struct
 }
 
 /* Tenants may be able to read events, so only the log names pods. */
-static void announce(const struct shk_service *service, const struct shk_node_facts *node,
+static void announce(const struct shk_monitor_options *options, const struct shk_node_facts *node,
 		     const struct shk_anomaly *anomaly)
 {
 	static const struct {
@@ -110,8 +109,8 @@ static void announce(const struct shk_service *service, const struct shk_node_fa
 	shk_buf_printf(&text, "%s%s%s", kinds[anomaly->kind].text, device ? ": " : "",
 		       anomaly->device);
 	event.message = text.data;
-	if (service->feed)
-		(void)shk_feed_event(service->feed,
+	if (options->feed)
+		(void)shk_feed_event(options->feed,
 				     &event); /* the metric and the log say the same */
 	shk_buf_fini(&text);
 }
@@ -120,7 +119,7 @@ static void take_scrape(void *context, const char *node, const struct shk_dcgm *
 			const char *error)
 {
 	struct shk_monitor *monitor = context;
-	struct shk_edition *edition = shk_loop_edition(monitor->service->loop);
+	struct shk_edition *edition = shk_loop_edition(monitor->options.loop);
 	const struct shk_node_sample *before = shk_samples_node(&monitor->samples, node);
 	const struct shk_sample_input input = {
 	    .edition = edition,
@@ -129,10 +128,10 @@ static void take_scrape(void *context, const char *node, const struct shk_dcgm *
 	    .error = error,
 	    .now_ms = shk_clock_boot_ms(),
 	    .now_s = shk_clock_wall_s(),
-	    .interval_ms = monitor->service->config->dcgm_interval_ms,
+	    .interval_ms = monitor->options.config->dcgm_interval_ms,
 	    .sums = &monitor->batches[monitor->filling].sums,
 	    .warn = warn_idle,
-	    .context = monitor->service,
+	    .context = &monitor->options,
 	};
 
 	if (input.node) {
@@ -143,7 +142,7 @@ static void take_scrape(void *context, const char *node, const struct shk_dcgm *
 				sample->error, NULL);
 		for (size_t i = 0; i < sample->anomalies.n && !sample->error; i++) {
 			if (sample->anomalies.items[i].told_ms == input.now_ms)
-				announce(monitor->service, input.node->base->facts,
+				announce(&monitor->options, input.node->base->facts,
 					 &sample->anomalies.items[i]);
 		}
 		shk_lock(&monitor->lock);
@@ -190,7 +189,7 @@ static void flush(struct shk_monitor *monitor, struct shk_activities *sums, size
 	for (size_t i = 0; i < n; i++)
 		rows[i] = shk_activity_copy(&sums->items[--sums->n], &command->arena);
 	command->activity = (struct shk_activity_input){rows, n};
-	shk_loop_submit(monitor->service->loop, command);
+	shk_loop_submit(monitor->options.loop, command);
 }
 
 static void close_interval(struct shk_monitor *monitor, const struct shk_edition *edition,
@@ -199,7 +198,7 @@ static void close_interval(struct shk_monitor *monitor, const struct shk_edition
 	const struct shk_moment moment = {.now_s = shk_clock_wall_s()};
 	struct batch *flushed = &monitor->batches[1 - monitor->filling];
 
-	if (ms <= 2 * monitor->service->config->dcgm_interval_ms + REVIEW_MS) /* else a gap */
+	if (ms <= 2 * monitor->options.config->dcgm_interval_ms + REVIEW_MS) /* else a gap */
 		shk_unused_gpus_count(edition, &moment, ms,
 				      &monitor->batches[monitor->filling].sums);
 	if (flushed->sums.n > 0)
@@ -211,8 +210,7 @@ static void close_interval(struct shk_monitor *monitor, const struct shk_edition
 
 static void run_due(struct shk_monitor *monitor, const struct shk_edition *edition, int64_t now_ms)
 {
-	bool is_closing =
-	    now_ms - monitor->counted_ms >= monitor->service->config->dcgm_interval_ms;
+	bool is_closing = now_ms - monitor->counted_ms >= monitor->options.config->dcgm_interval_ms;
 
 	if (monitor->scraper && (is_closing || now_ms - monitor->discovered_ms >= DISCOVER_MS)) {
 		discover(monitor, edition);
@@ -222,7 +220,7 @@ static void run_due(struct shk_monitor *monitor, const struct shk_edition *editi
 		struct shk_command *command = shk_health_review(edition, &monitor->samples, now_ms);
 
 		if (command)
-			shk_loop_submit(monitor->service->loop, command);
+			shk_loop_submit(monitor->options.loop, command);
 		monitor->reviewed_ms = now_ms;
 	}
 	if (is_closing) {
@@ -251,12 +249,12 @@ static void reset(struct shk_monitor *monitor, int64_t now_ms)
 static int64_t tick(void *context)
 {
 	struct shk_monitor *monitor = context;
-	struct shk_edition *edition = shk_loop_edition(monitor->service->loop);
+	struct shk_edition *edition = shk_loop_edition(monitor->options.loop);
 	int64_t now_ms = shk_clock_boot_ms();
 
 	if (!edition->is_known)
 		reset(monitor, now_ms);
-	if (!shk_leader_why_paused(monitor->service->kube, &edition->view))
+	if (!shk_leader_why_paused(monitor->options.kube, &edition->view))
 		run_due(monitor, edition, now_ms);
 	shk_edition_unref(edition);
 	if (monitor->scraper)
@@ -264,19 +262,19 @@ static int64_t tick(void *context)
 	return now_ms;
 }
 
-struct shk_monitor *shk_monitor_new(struct shk_service *service)
+struct shk_monitor *shk_monitor_new(const struct shk_monitor_options *options)
 {
 	struct shk_monitor *monitor = calloc(1, sizeof *monitor);
 	struct shk_error err;
 
 	if (!monitor || pthread_mutex_init(&monitor->lock, NULL) != 0 ||
-	    shk_monitor_exporters(service->config, &monitor->exporters, &err))
+	    shk_monitor_exporters(options->config, &monitor->exporters, &err))
 		abort();
-	monitor->service = service;
+	monitor->options = *options;
 	reset(monitor, shk_clock_boot_ms());
 	if (monitor->exporters.n > 0)
-		monitor->scraper = shk_scraper_new(service->config->dcgm_interval_ms);
-	monitor->patrol = shk_patrol_new("monitor", service->news, monitor->scraper ? 0 : REVIEW_MS,
+		monitor->scraper = shk_scraper_new(options->config->dcgm_interval_ms);
+	monitor->patrol = shk_patrol_new("monitor", options->news, monitor->scraper ? 0 : REVIEW_MS,
 					 tick, monitor);
 	return monitor;
 }

@@ -4,7 +4,9 @@
 #ifndef SHIKIRI_APP_MONITOR_H
 #define SHIKIRI_APP_MONITOR_H
 
+#include "feed.h"
 #include "shikiri/app/service.h"
+#include "shikiri/state/loop.h"
 #include "shikiri/telemetry/exporters.h"
 
 #define SHK_NO_EXPORTER "no exporter" /* the error in such a GPU node's sample */
@@ -16,8 +18,16 @@ enum shk_status shk_monitor_exporters(const struct shk_config *config,
 				      struct shk_exporters *exporters,
 				      struct shk_error *err) SHK_MUST_CHECK;
 
-/* The service's configuration must be valid, and its state thread must outlive the monitor. */
-struct shk_monitor *shk_monitor_new(struct shk_service *service);
+/* All are borrowed, and must outlive the monitor. */
+struct shk_monitor_options {
+	const struct shk_config *config; /* valid */
+	struct shk_news *news;
+	struct shk_loop *loop;
+	struct shk_feed *feed; /* NULL: the cluster is emulated */
+	struct shk_kube *kube; /* likewise */
+};
+
+struct shk_monitor *shk_monitor_new(const struct shk_monitor_options *options);
 void shk_monitor_free(struct shk_monitor *monitor); /* accepts NULL */
 /* A snapshot (telemetry/samples.h), to be released with shk_index_fini. Any thread. */
 void shk_monitor_samples(struct shk_monitor *monitor, struct shk_index *ret_samples);

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "call.h"
-#include "service_priv.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/failpoint.h"
+#include "shikiri/base/log.h"
 #include "shikiri/base/patrol.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/victims.h"
@@ -22,7 +22,7 @@
 
 /* Only the patrol's thread uses the times, which are of the boot clock. */
 struct shk_repartitioner {
-	struct shk_service *service;
+	struct shk_repartitioner_options options;
 	struct shk_patrol *patrol;
 	int64_t next_round_ms;
 	int64_t next_eviction_ms;
@@ -31,8 +31,8 @@ struct shk_repartitioner {
 /* A round stores at most one step, so the next decision always sees it in the edition. */
 struct round {
 	struct shk_repartitioner *owner;
-	struct shk_service *service;
-	const struct shk_edition *edition;
+	const struct shk_repartitioner_options *options;
+	struct shk_edition *edition;
 	struct shk_arena arena;
 	struct shk_repartitions records;
 	struct shk_repartitions plans;
@@ -65,7 +65,7 @@ static bool write_record(struct round *round, const char *node,
 	    .is_running = record && record->step != SHK_STEP_FINISHED,
 	    .body = record ? shk_repartition_encode(record, &command->arena) : NULL,
 	};
-	shk_loop_submit(round->service->loop, command);
+	shk_loop_submit(round->options->loop, command);
 	return finish_call(&call, node);
 }
 
@@ -96,7 +96,7 @@ static void reserve_slices(struct round *round, const struct shk_repartition *re
 		struct shk_command *command;
 
 		if (!pod || pod->pod.node_name || shk_edition_alloc(round->edition, uid) ||
-		    shk_reclaims_is_under_way(round->service->reclaims, uid) ||
+		    shk_reclaims_is_under_way(round->options->reclaims, uid) ||
 		    is_reserved ==
 			shk_str_equals(shk_edition_owed(round->edition, uid), record->node))
 			continue;
@@ -104,7 +104,7 @@ static void reserve_slices(struct round *round, const struct shk_repartition *re
 		command->owe.uid = shk_arena_strdup(&command->arena, uid);
 		command->owe.node =
 		    is_reserved ? shk_arena_strdup(&command->arena, record->node) : NULL;
-		shk_loop_submit(round->service->loop, command);
+		shk_loop_submit(round->options->loop, command);
 	}
 }
 
@@ -133,23 +133,35 @@ static bool may_preempt_all(struct round *round, const struct shk_repartition *p
 	       preemptor.now_s >= shk_edition_cooldown_end_s(round->edition, pod);
 }
 
+static bool evict(struct round *round, const struct shk_alloc *alloc, const char *node,
+		  bool is_dry_run)
+{
+	const struct shk_repartitioner_options *options = round->options;
+	const char *reason = shk_arena_printf(
+	    &round->arena, "the MIG layout of %s changes for a higher-priority pod", node);
+	struct shk_command *command;
+	struct shk_sync_call call;
+
+	shk_sync_call_begin(&call, SHK_SOURCE_REPARTITION, reason);
+	command = shk_command_new(SHK_COMMAND_EVICT, &call.caller, &call.answer);
+	command->release = (struct shk_release_input){
+	    .uid = shk_arena_strdup(&command->arena, alloc->uid),
+	    .reason = shk_arena_strdup(&command->arena, reason),
+	    .dry_run = is_dry_run,
+	};
+	shk_evicter_begin(options->evicter, options->loop, options->feed, alloc, command);
+	return finish_call(&call, node);
+}
+
 /* Stops at the first refusal. */
 static bool evict_all(struct round *round, const struct shk_repartition *plan, bool is_dry_run)
 {
-	const char *reason = shk_arena_printf(
-	    &round->arena, "the MIG layout of %s changes for a higher-priority pod", plan->node);
-
 	for (size_t i = 0; i < plan->blockers.n; i++) {
-		const struct shk_pod_object *pod =
-		    shk_edition_pod(round->edition, plan->blockers.items[i].uid);
-		struct shk_sync_call call;
+		const char *uid = plan->blockers.items[i].uid;
+		const struct shk_pod_object *pod = shk_edition_pod(round->edition, uid);
 
-		if (!pod || pod->pod.deleting)
-			continue;
-		shk_sync_call_begin(&call, SHK_SOURCE_REPARTITION, reason);
-		shk_service_evict(round->service, pod->pod.uid, reason, is_dry_run, &call.caller,
-				  &call.answer);
-		if (!finish_call(&call, plan->node))
+		if (pod && !pod->pod.deleting &&
+		    !evict(round, shk_edition_holding(round->edition, uid), plan->node, is_dry_run))
 			return false;
 	}
 	return true;
@@ -157,7 +169,7 @@ static bool evict_all(struct round *round, const struct shk_repartition *plan, b
 
 static bool take_evictions(const struct round *round, size_t n)
 {
-	return shk_reclaims_take_evictions(round->service->reclaims, (int64_t)n,
+	return shk_reclaims_take_evictions(round->options->reclaims, (int64_t)n,
 					   round->edition->view.policy->reclaim_per_minute,
 					   shk_clock_boot_ms());
 }
@@ -166,7 +178,7 @@ static void preempt(struct round *round, const struct shk_repartition *plan)
 {
 	size_t n = 0;
 
-	if (round->service->config->reclaim != SHK_RECLAIM_EVICT ||
+	if (round->options->config->reclaim != SHK_RECLAIM_EVICT ||
 	    shk_clock_boot_ms() < round->owner->next_eviction_ms || !take_evictions(round, 0) ||
 	    !may_preempt_all(round, plan))
 		return;
@@ -187,7 +199,7 @@ static bool list_pods(struct round *round, const char *node,
 {
 	struct shk_cluster cluster = {0};
 	struct shk_error err = {0};
-	enum shk_status status = shk_kube_node_pods(shk_feed_config(round->service->feed), node,
+	enum shk_status status = shk_kube_node_pods(shk_feed_config(round->options->feed), node,
 						    &round->arena, &cluster, &err);
 
 	for (size_t i = 0; i < cluster.n_pods; i++) {
@@ -219,7 +231,7 @@ static bool observe(struct round *round, const struct shk_repartition *record,
 		seen->node = node ? node->base : NULL;
 		return true;
 	}
-	status = shk_kube_node_get(shk_feed_config(round->service->feed), record->node,
+	status = shk_kube_node_get(shk_feed_config(round->options->feed), record->node,
 				   &round->arena, facts, &seen->has_foreign_cordon, &err);
 	if (status == SHK_E_PERMISSION && node) {
 		/* Without the role, no patch is in flight and the watch is enough. */
@@ -244,7 +256,7 @@ static void patch(struct round *round, const struct shk_repartition *record,
 	if (sets_label && (!list_pods(round, record->node, seen) || seen->has_gpu_pods))
 		return;
 	status =
-	    shk_feed_patch_node(round->service->feed, seen->node->facts,
+	    shk_feed_patch_node(round->options->feed, seen->node->facts,
 				action != SHK_ACTION_UNCORDON, sets_label ? &label : NULL, &err);
 	seen->is_denied = status == SHK_E_PERMISSION;
 	if (!check(status, record->node, &err))
@@ -276,18 +288,19 @@ static bool advance(struct round *round, struct shk_repartition record)
 /* Without --repartition apply, it plans only to spare requests a slow plan. */
 static void plan_round(struct round *round)
 {
-	struct shk_service *service = round->service;
-	bool applies = service->config->repartition == SHK_REPARTITION_APPLY;
+	const struct shk_repartitioner_options *options = round->options;
+	bool applies = options->config->repartition == SHK_REPARTITION_APPLY;
 	struct shk_repartitions plans;
 	int64_t ms;
 
 	round->records = shk_repartitions_stored(round->edition, &round->arena);
-	if (!applies && !shk_repartitions_are_slow(&service->repartitions))
+	if (!applies && !shk_repartitions_are_slow(options->cache))
 		return;
 	ms = shk_clock_boot_ms();
-	plans = shk_repartitions_planned(service, round->edition, &round->records, &round->arena);
+	plans = shk_repartitions_planned(options->config, options->schedulers, round->edition,
+					 &round->records, &round->arena);
 	ms = shk_clock_boot_ms() - ms;
-	shk_repartitions_publish(&service->repartitions, round->edition, &plans, ms);
+	shk_repartitions_publish(options->cache, round->edition, &plans, ms);
 	round->owner->next_round_ms += ms * SHK_PLANNING_PAUSE;
 	if (applies)
 		round->plans = plans;
@@ -298,7 +311,7 @@ static void run_round(struct round *round)
 	const struct shk_repartition *next;
 
 	plan_round(round);
-	if (!round->service->feed || round->service->config->mode == SHK_MODE_ADVISE)
+	if (!round->options->feed || round->options->config->mode == SHK_MODE_ADVISE)
 		return;
 	for (size_t i = 0; i < round->records.n; i++) {
 		const struct shk_repartition *record = &round->records.items[i];
@@ -321,32 +334,32 @@ static void run_round(struct round *round)
 static int64_t look(void *context)
 {
 	struct shk_repartitioner *owner = context;
-	struct round round = {.owner = owner, .service = owner->service};
+	struct round round = {.owner = owner, .options = &owner->options};
 
 	if (shk_clock_boot_ms() < owner->next_round_ms)
 		return owner->next_round_ms;
 	owner->next_round_ms = shk_clock_boot_ms() + ROUND_EVERY_MS;
-	round.edition = shk_service_edition(round.service);
-	if (!shk_leader_why_paused(round.service->kube, &round.edition->view))
+	round.edition = shk_loop_edition(round.options->loop);
+	if (!shk_leader_why_paused(round.options->kube, &round.edition->view))
 		run_round(&round);
 	shk_arena_fini(&round.arena);
-	shk_service_edition_done(round.service, round.edition);
+	shk_edition_unref(round.edition);
 	return owner->next_round_ms;
 }
 
-struct shk_repartitioner *shk_repartitioner_new(struct shk_service *service)
+struct shk_repartitioner *shk_repartitioner_new(const struct shk_repartitioner_options *options)
 {
 	struct shk_repartitioner *repartitioner;
 
-	if (!service->feed && service->config->repartition == SHK_REPARTITION_APPLY)
+	if (!options->feed && options->config->repartition == SHK_REPARTITION_APPLY)
 		shk_log(SHK_LOG_WARN,
 			"a snapshot has no MIG Manager, so layout changes are only planned", NULL);
 	repartitioner = calloc(1, sizeof *repartitioner);
 	if (!repartitioner)
 		abort();
-	repartitioner->service = service;
+	repartitioner->options = *options;
 	repartitioner->patrol =
-	    shk_patrol_new("repartitioner", service->news, PAUSE_MS, look, repartitioner);
+	    shk_patrol_new("repartitioner", options->news, PAUSE_MS, look, repartitioner);
 	return repartitioner;
 }
 

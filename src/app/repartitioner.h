@@ -5,11 +5,25 @@
 #ifndef SHIKIRI_APP_REPARTITIONER_H
 #define SHIKIRI_APP_REPARTITIONER_H
 
-struct shk_service;
+#include "evicter.h"
+#include "repartitions.h"
+
 struct shk_repartitioner; /* opaque */
 
+struct shk_repartitioner_options {
+	const struct shk_config *config; /* borrowed, all of them */
+	struct shk_news *news;
+	struct shk_loop *loop;
+	struct shk_feed *feed; /* NULL: the cluster is emulated */
+	struct shk_kube *kube; /* likewise */
+	struct shk_schedulers *schedulers;
+	struct shk_evicter *evicter;
+	struct shk_reclaims *reclaims;
+	struct shk_repartition_cache *cache;
+};
+
 /* Free it before the feed and the state thread stop. */
-struct shk_repartitioner *shk_repartitioner_new(struct shk_service *service);
+struct shk_repartitioner *shk_repartitioner_new(const struct shk_repartitioner_options *options);
 void shk_repartitioner_free(struct shk_repartitioner *repartitioner); /* accepts NULL */
 
 #endif

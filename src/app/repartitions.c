@@ -13,23 +13,17 @@
 #define SLOW_MS    50
 #define CURRENT_MS 1000 /* plans also depend on the time */
 
-static void append_decoded(struct shk_repartitions *list, const char *text, struct shk_arena *arena)
-{
-	struct shk_error err = {0};
-
-	if (shk_repartition_decode(shk_sv(text), arena, &list->items[list->n], &err) == SHK_OK)
-		list->n++;
-	else
-		shk_log(SHK_LOG_ERROR, "cannot read a MIG layout change", "error", err.text, NULL);
-}
-
 static void append_marks(struct shk_repartitions *list, const struct shk_index *marks,
 			 struct shk_arena *arena)
 {
 	struct shk_object **all = shk_index_all(marks, arena);
 
-	for (size_t i = 0; i < marks->n; i++)
-		append_decoded(list, ((struct shk_mark_object *)all[i])->whom, arena);
+	for (size_t i = 0; i < marks->n; i++) {
+		const struct shk_repartition *change = ((struct shk_mark_object *)all[i])->change;
+
+		if (change)
+			list->items[list->n++] = *change;
+	}
 }
 
 struct shk_repartitions shk_repartitions_stored(const struct shk_edition *edition,
@@ -46,12 +40,13 @@ struct shk_repartitions shk_repartitions_stored(const struct shk_edition *editio
 	return list;
 }
 
-struct shk_repartitions shk_repartitions_planned(const struct shk_service *service,
+struct shk_repartitions shk_repartitions_planned(const struct shk_config *config,
+						 struct shk_schedulers *schedulers,
 						 const struct shk_edition *edition,
 						 const struct shk_repartitions *records,
 						 struct shk_arena *arena)
 {
-	if (service->config->repartition == SHK_REPARTITION_OFF ||
+	if (config->repartition == SHK_REPARTITION_OFF ||
 	    edition->view.tenancy->documents->n_mig_pools == 0)
 		return (struct shk_repartitions){0};
 
@@ -63,7 +58,7 @@ struct shk_repartitions shk_repartitions_planned(const struct shk_service *servi
 	    .now_s = shk_clock_wall_s(),
 	    .pods = pods,
 	    .records = *records,
-	    .may_evict = service->config->reclaim == SHK_RECLAIM_EVICT,
+	    .may_evict = config->reclaim == SHK_RECLAIM_EVICT,
 	};
 
 	for (size_t i = 0; i < edition->pods.n; i++) {
@@ -73,7 +68,7 @@ struct shk_repartitions shk_repartitions_planned(const struct shk_service *servi
 		if (shk_pod_object_waits(object, &edition->view) &&
 		    !shk_edition_alloc(edition, pod->uid))
 			pods[input.n_pods++] = (struct shk_pending_pod){
-			    pod, !shk_schedulers_has(service->schedulers, pod->scheduler_name)};
+			    pod, !shk_schedulers_has(schedulers, pod->scheduler_name)};
 	}
 	for (size_t i = 0; i < edition->pods.n && input.n_pods > 0; i++) {
 		const struct shk_pod *pod = &((struct shk_pod_object *)all[i])->pod;
@@ -99,20 +94,14 @@ static bool is_listed(const struct shk_repartition *record, const struct shk_vie
 	       shk_clock_wall_s() - record->since_s < LISTED_S;
 }
 
-static void fill_cache(struct shk_repartition_cache *cache, const struct shk_edition *edition,
-		       const struct shk_repartitions *plans, int64_t took_ms)
+/* The stored changes with their latest plans, then the planned ones. Borrows from both. */
+static struct shk_repartitions merge(const struct shk_edition *edition,
+				     const struct shk_repartitions *plans, struct shk_arena *arena)
 {
-	struct shk_arena scratch = {0};
-	const struct shk_repartitions records = shk_repartitions_stored(edition, &scratch);
+	const struct shk_repartitions records = shk_repartitions_stored(edition, arena);
+	struct shk_repartitions list = {
+	    .items = SHK_NEW_ARRAY(arena, records.n + plans->n, struct shk_repartition)};
 
-	cache->version = edition->view.version;
-	cache->is_slow = took_ms > SLOW_MS;
-	cache->expires_ms = shk_clock_boot_ms() + CURRENT_MS;
-	if (cache->is_slow) /* outlasts the repartitioner's pause and its next plan */
-		cache->expires_ms += CURRENT_MS + 2 * took_ms * SHK_PLANNING_PAUSE;
-	shk_arena_fini(&cache->arena);
-	cache->items = SHK_NEW_ARRAY(&cache->arena, records.n + plans->n, const char *);
-	cache->n = 0;
 	for (size_t i = 0; i < records.n; i++) {
 		struct shk_repartition *record = &records.items[i];
 		const struct shk_repartition *plan = shk_repartition_find(plans, record->node);
@@ -123,14 +112,24 @@ static void fill_cache(struct shk_repartition_cache *cache, const struct shk_edi
 			record->blockers = plan->blockers;
 		}
 		if (is_listed(record, &edition->view))
-			cache->items[cache->n++] = shk_repartition_encode(record, &cache->arena);
+			list.items[list.n++] = *record;
 	}
 	for (size_t i = 0; i < plans->n; i++) {
 		if (plans->items[i].step == SHK_STEP_PLANNED)
-			cache->items[cache->n++] =
-			    shk_repartition_encode(&plans->items[i], &cache->arena);
+			list.items[list.n++] = plans->items[i];
 	}
-	shk_arena_fini(&scratch);
+	return list;
+}
+
+static struct shk_repartitions copy_list(const struct shk_repartitions *from,
+					 struct shk_arena *arena)
+{
+	struct shk_repartitions list = {SHK_NEW_ARRAY(arena, from->n, struct shk_repartition),
+					from->n};
+
+	for (size_t i = 0; i < from->n; i++)
+		list.items[i] = shk_repartition_copy(&from->items[i], arena);
+	return list;
 }
 
 bool shk_repartitions_are_slow(struct shk_repartition_cache *cache)
@@ -147,42 +146,62 @@ void shk_repartitions_publish(struct shk_repartition_cache *cache,
 			      const struct shk_edition *edition,
 			      const struct shk_repartitions *plans, int64_t took_ms)
 {
+	struct shk_arena scratch = {0};
+	const struct shk_repartitions list = merge(edition, plans, &scratch);
+
 	shk_lock(&cache->lock);
-	fill_cache(cache, edition, plans, took_ms);
+	cache->version = edition->view.version;
+	cache->is_slow = took_ms > SLOW_MS;
+	cache->expires_ms = shk_clock_boot_ms() + CURRENT_MS;
+	if (cache->is_slow) /* outlasts the repartitioner's pause and its next plan */
+		cache->expires_ms += CURRENT_MS + 2 * took_ms * SHK_PLANNING_PAUSE;
+	shk_arena_fini(&cache->arena);
+	cache->list = copy_list(&list, &cache->arena);
 	shk_unlock(&cache->lock);
+	shk_arena_fini(&scratch);
 }
 
-static void refresh(struct shk_service *service)
+/* false: the cached list is too old. */
+static bool read_cache(struct shk_repartition_cache *cache, const struct shk_edition *edition,
+		       struct shk_arena *arena, struct shk_repartitions *ret_list)
 {
-	struct shk_repartition_cache *cache = &service->repartitions;
-	const struct shk_edition *edition = shk_service_edition(service);
+	bool is_current;
+
+	shk_lock(&cache->lock);
+	is_current = shk_clock_boot_ms() < cache->expires_ms &&
+		     (cache->is_slow || cache->version == edition->view.version);
+	if (is_current)
+		*ret_list = copy_list(&cache->list, arena);
+	shk_unlock(&cache->lock);
+	return is_current;
+}
+
+static struct shk_repartitions refresh(struct shk_service *service,
+				       const struct shk_edition *edition, struct shk_arena *arena)
+{
 	int64_t start_ms = shk_clock_boot_ms();
+	struct shk_arena scratch = {0};
+	const struct shk_repartitions records = shk_repartitions_stored(edition, &scratch);
+	const struct shk_repartitions plans = shk_repartitions_planned(
+	    service->config, service->schedulers, edition, &records, &scratch);
+	struct shk_repartitions list = merge(edition, &plans, &scratch);
 
-	if (start_ms >= cache->expires_ms ||
-	    (!cache->is_slow && cache->version != edition->view.version)) {
-		struct shk_arena scratch = {0};
-		const struct shk_repartitions records = shk_repartitions_stored(edition, &scratch);
-		const struct shk_repartitions plans =
-		    shk_repartitions_planned(service, edition, &records, &scratch);
-
-		fill_cache(cache, edition, &plans, shk_clock_boot_ms() - start_ms);
-		shk_arena_fini(&scratch);
-	}
-	shk_service_edition_done(service, edition);
+	shk_repartitions_publish(&service->repartitions, edition, &plans,
+				 shk_clock_boot_ms() - start_ms);
+	list = copy_list(&list, arena);
+	shk_arena_fini(&scratch);
+	return list;
 }
 
 struct shk_repartitions shk_service_repartitions(struct shk_service *service,
 						 struct shk_arena *arena)
 {
-	struct shk_repartition_cache *cache = &service->repartitions;
-	struct shk_repartitions list = {0};
+	const struct shk_edition *edition = shk_service_edition(service);
+	struct shk_repartitions list;
 
-	shk_lock(&cache->lock);
-	refresh(service);
-	list.items = SHK_NEW_ARRAY(arena, cache->n, struct shk_repartition);
-	for (size_t i = 0; i < cache->n; i++)
-		append_decoded(&list, cache->items[i], arena);
-	shk_unlock(&cache->lock);
+	if (!read_cache(&service->repartitions, edition, arena, &list))
+		list = refresh(service, edition, arena);
+	shk_service_edition_done(service, edition);
 	return list;
 }
 

@@ -4,6 +4,7 @@
 
 #include <pthread.h>
 
+#include "schedulers.h"
 #include "shikiri/advice/repartition.h"
 #include "shikiri/app/service.h"
 
@@ -13,21 +14,22 @@
 /* The list that requests read. lock guards the rest.
  *
  * While planning is fast, the first request for an edition plans. Once it is slow, requests accept
- * an older edition's list, and the repartitioner's thread renews it. */
+ * an older edition's list, and the repartitioner's thread renews it. Planning never holds the lock.
+ */
 struct shk_repartition_cache {
 	pthread_mutex_t lock;
 	struct shk_arena arena;
-	const char **items; /* encoded */
-	size_t n;
+	struct shk_repartitions list;
 	uint64_t version; /* of the edition */
 	bool is_slow;
 	int64_t expires_ms; /* boot clock */
 };
 
-/* Both results are in arena, and plans borrow from the edition. */
+/* Both results are in arena, and borrow from the edition. */
 struct shk_repartitions shk_repartitions_stored(const struct shk_edition *edition,
 						struct shk_arena *arena);
-struct shk_repartitions shk_repartitions_planned(const struct shk_service *service,
+struct shk_repartitions shk_repartitions_planned(const struct shk_config *config,
+						 struct shk_schedulers *schedulers,
 						 const struct shk_edition *edition,
 						 const struct shk_repartitions *records,
 						 struct shk_arena *arena);

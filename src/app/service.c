@@ -183,6 +183,49 @@ static void start_reclaimer(struct shk_service *service)
 		service->reclaimer = shk_reclaimer_new(&options);
 }
 
+static void start_elector(struct shk_service *service)
+{
+	const struct shk_elector_options options = {
+	    .config = service->config,
+	    .news = service->news,
+	    .feed = service->feed,
+	    .kube = service->kube,
+	    .connector = service->connector,
+	};
+
+	service->elector = shk_elector_new(&options);
+}
+
+static void start_monitor(struct shk_service *service)
+{
+	const struct shk_monitor_options options = {
+	    .config = service->config,
+	    .news = service->news,
+	    .loop = service->loop,
+	    .feed = service->feed,
+	    .kube = service->kube,
+	};
+
+	service->monitor = shk_monitor_new(&options);
+}
+
+static void start_repartitioner(struct shk_service *service)
+{
+	const struct shk_repartitioner_options options = {
+	    .config = service->config,
+	    .news = service->news,
+	    .loop = service->loop,
+	    .feed = service->feed,
+	    .kube = service->kube,
+	    .schedulers = service->schedulers,
+	    .evicter = service->evicter,
+	    .reclaims = service->reclaims,
+	    .cache = &service->repartitions,
+	};
+
+	service->repartitioner = shk_repartitioner_new(&options);
+}
+
 enum shk_status shk_service_start(const struct shk_config *config, struct shk_service **ret_service,
 				  struct shk_error *err)
 {
@@ -197,11 +240,11 @@ enum shk_status shk_service_start(const struct shk_config *config, struct shk_se
 		shk_service_stop(service);
 		return status;
 	}
-	service->elector = shk_elector_new(service);
-	service->monitor = shk_monitor_new(service);
+	start_elector(service);
+	start_monitor(service);
 	start_nudger(service);
 	start_reclaimer(service);
-	service->repartitioner = shk_repartitioner_new(service);
+	start_repartitioner(service);
 	*ret_service = service;
 	return SHK_OK;
 }
@@ -214,6 +257,11 @@ void shk_service_listening(struct shk_service *service, uint16_t extender_port, 
 bool shk_service_is_standby(const struct shk_service *service)
 {
 	return !shk_leader_is_elected(service->kube);
+}
+
+const char *shk_service_other_leader(struct shk_service *service, struct shk_arena *arena)
+{
+	return shk_elector_other_leader(service->elector, arena);
 }
 
 void shk_service_stop(struct shk_service *service)

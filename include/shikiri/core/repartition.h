@@ -2,6 +2,7 @@
 #ifndef SHIKIRI_CORE_REPARTITION_H
 #define SHIKIRI_CORE_REPARTITION_H
 
+#include "shikiri/base/arena.h"
 #include "shikiri/core/mig_pool.h"
 
 /* Each step is stored before it acts, so a restart repeats it. */
@@ -58,5 +59,9 @@ struct shk_repartitions {
 	struct shk_repartition *items;
 	size_t n;
 };
+
+/* The copy borrows nothing. */
+struct shk_repartition shk_repartition_copy(const struct shk_repartition *from,
+					    struct shk_arena *arena);
 
 #endif

@@ -13,7 +13,8 @@
 #include "shikiri/core/model.h"
 #include "shikiri/core/policy.h"
 
-struct shk_view; /* core/view.h */
+struct shk_repartition; /* core/repartition.h */
+struct shk_view;        /* core/view.h */
 
 struct shk_object {
 	_Atomic uint32_t refs;
@@ -36,8 +37,8 @@ enum shk_mark {
 	SHK_MARK_RESTING,        /* kubelet refused a pod */
 	SHK_MARK_UNHEALTHY,      /* keeps no pod off */
 	SHK_MARK_AUTO_CORDONED,  /* for unhealthy GPUs */
-	SHK_MARK_REPARTITIONING, /* we are changing its MIG layout; the text is the stored record */
-	SHK_MARK_REPARTITIONED,  /* the record of its last change; keeps no pod off */
+	SHK_MARK_REPARTITIONING, /* we are changing its MIG layout */
+	SHK_MARK_REPARTITIONED,  /* its last layout change is over; keeps no pod off */
 	SHK_MARK_COUNT,
 };
 
@@ -46,6 +47,7 @@ struct shk_mark_object {
 	struct shk_object head;
 	const char *node;
 	const char *whom;
+	const struct shk_repartition *change; /* of the two MIG layout marks; else NULL */
 };
 
 struct shk_mark_object *shk_mark_object_new(const char *node, const char *whom);

@@ -94,7 +94,13 @@ static void requests_read_a_slow_plan_that_the_thread_renews(void **state)
 	shk_service_edition_done(service, edition);
 	service->repartitions.version--;
 	assert_int_equal(shk_service_repartitions(service, &arena).n, 1);
-	service->repartitioner = shk_repartitioner_new(service);
+	service->repartitioner = shk_repartitioner_new(&(struct shk_repartitioner_options){
+	    .config = service->config,
+	    .news = service->news,
+	    .loop = service->loop,
+	    .schedulers = service->schedulers,
+	    .cache = &service->repartitions,
+	});
 	for (int i = 0; shk_service_repartitions(service, &arena).n > 0; i++) {
 		assert_true(i < 6000);
 		(void)nanosleep(&(struct timespec){.tv_nsec = 10000000}, NULL);
