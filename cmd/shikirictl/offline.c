@@ -297,6 +297,8 @@ static void build(struct world *world)
 	const struct shk_slice **slices = sort_slices(world);
 
 	shk_view_add_claims(&rules, cluster->claims, cluster->n_claims, world->arena);
+	shk_view_add_native_groups(&rules, cluster->native_groups, cluster->n_native_groups,
+				   world->arena);
 	world->policy.device_classes = cluster->device_classes;
 	world->policy.n_device_classes = cluster->n_device_classes;
 	shk_tenancy_build(world->arena, &world->documents, cluster->namespaces,

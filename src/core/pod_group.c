@@ -1,9 +1,104 @@
 #include "shikiri/core/pod_group.h"
 
+#include <stdio.h>
+
+#include "shikiri/core/request.h"
+
+#define KEY_SIZE 384 /* a namespace and a name */
+
+int64_t shk_native_group_size(const struct shk_native_group *group)
+{
+	return group->fault ? SHK_GROUP_SIZE_MAX + 1 : group->min_count;
+}
+
+struct native_list {
+	struct shk_map sizes; /* by "namespace/name" */
+	struct shk_group_source rest;
+};
+
+static int64_t min_count_in(const struct shk_group_source *source, const struct shk_pod *pod)
+{
+	return source->min_count ? source->min_count(source->context, pod) : 0;
+}
+
+static int64_t find_listed(const void *context, const struct shk_pod *pod)
+{
+	const struct native_list *list = context;
+	char key[KEY_SIZE];
+	uint32_t size;
+
+	(void)snprintf(key, sizeof key, "%s/%s", pod->namespace_, pod->group->name);
+	if (shk_map_find(&list->sizes, key, &size))
+		return size;
+	return list->rest.min_count ? min_count_in(&list->rest, pod) : SHK_GROUP_SIZE_UNKNOWN;
+}
+
+void shk_view_add_native_groups(struct shk_view *view, const struct shk_native_group *groups,
+				size_t n, struct shk_arena *arena)
+{
+	if (n == 0)
+		return;
+
+	struct native_list *list = SHK_NEW(arena, struct native_list);
+
+	list->rest = view->groups;
+	shk_map_init(&list->sizes, arena, n);
+	for (size_t i = 0; i < n; i++)
+		(void)shk_map_add(
+		    &list->sizes,
+		    shk_arena_printf(arena, "%s/%s", groups[i].namespace_, groups[i].name),
+		    (uint32_t)shk_native_group_size(&groups[i]));
+	view->groups = (struct shk_group_source){.min_count = find_listed, .context = list};
+}
+
+static int64_t stated_size(const struct shk_view *view, const struct shk_pod *pod)
+{
+	return pod->group->size > 0 ? pod->group->size : min_count_in(&view->groups, pod);
+}
+
+static bool is_too_large(int64_t size)
+{
+	return size > SHK_GROUP_SIZE_MAX && size != SHK_GROUP_SIZE_UNKNOWN;
+}
+
+const char *shk_pod_group_fault(const struct shk_view *view, const struct shk_pod *pod)
+{
+	if (!pod->group)
+		return NULL;
+	if (pod->group->fault)
+		return pod->group->fault;
+	return is_too_large(stated_size(view, pod))
+		   ? "the pod's PodGroup cannot be read, or its minCount is above 1024"
+		   : NULL;
+}
+
+static bool counts_cpu_members(const struct shk_pod_group *group)
+{
+	return shk_str_starts(group->key, SHK_GROUP_KEY_NATIVE) ||
+	       shk_str_starts(group->key, SHK_GROUP_KEY_KUEUE);
+}
+
+bool shk_pod_is_cpu_member(const struct shk_view *view, const struct shk_pod *pod)
+{
+	return pod->group && !pod->group->fault && counts_cpu_members(pod->group) &&
+	       !pod->deleting && pod->phase != SHK_PHASE_FAILED && !shk_pod_is_managed(pod, view);
+}
+
+int64_t shk_pod_group_declared_size(const struct shk_view *view, const struct shk_pod *pod)
+{
+	int64_t size = pod->group && !pod->group->fault ? stated_size(view, pod) : 0;
+
+	return is_too_large(size) ? 0 : size;
+}
+
 int64_t shk_pod_group_size(const struct shk_view *view, const struct shk_pod *pod)
 {
-	(void)view;
-	if (!pod->group || pod->group->fault)
-		return 0;
-	return pod->group->size > 0 ? pod->group->size : SHK_GROUP_SIZE_UNKNOWN;
+	const struct shk_group_source *source = &view->groups;
+	int64_t size = shk_pod_group_declared_size(view, pod);
+
+	if (size == 0 || size == SHK_GROUP_SIZE_UNKNOWN || !source->n_cpu_members ||
+	    !counts_cpu_members(pod->group))
+		return size;
+	size -= source->n_cpu_members(source->context, pod);
+	return size > 1 ? size : 1;
 }

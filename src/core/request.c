@@ -5,6 +5,7 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/base/str.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/pod_group.h"
 #include "shikiri/core/resource.h"
 #include "shikiri/core/shared_claims.h"
 
@@ -492,8 +493,6 @@ static void check_limits(struct shk_claim *claim, const struct shk_policy *polic
 		refuse(claim, "the pod names too many resources");
 	if (pod->isolation == SHK_LEVEL_INVALID)
 		refuse(claim, "annotation shikiri.dev/isolation is not mig, card or node");
-	if (pod->group && pod->group->fault)
-		refuse(claim, pod->group->fault);
 	if (pod->grace_s * 1000 > policy->max_grace_ms)
 		refuse(claim,
 		       shk_arena_printf(
@@ -552,6 +551,7 @@ void shk_claim_build(const struct shk_view *view, const struct shk_pod *pod,
 
 	take_resources(&claim, view, arena);
 	check_limits(&claim, view->policy, arena);
+	refuse(&claim, shk_pod_group_fault(view, pod));
 	if (!claim.managed)
 		claim.invalid_detail = NULL; /* zero devices may be spelled in any way */
 	claim.valid = !claim.invalid_detail;

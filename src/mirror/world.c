@@ -6,6 +6,7 @@
 
 #include "shikiri/core/decide.h"
 #include "shikiri/core/fair_share.h"
+#include "shikiri/mirror/pod_groups.h"
 
 static void *must(void *memory)
 {
@@ -287,6 +288,7 @@ void shk_world_pod(struct shk_world *world, struct shk_pod_object *pod)
 	shk_world_load(world, pod, +1);
 	shk_index_put(&world->next->pod_names, pod->key, &pod->head);
 	shk_index_put(&world->next->pods, pod->pod.uid, &pod->head);
+	shk_world_group_member(world, pod->pod.uid, pod);
 	follow_nomination(world, pod);
 	if (!pod->pod.node_name) {
 		shk_index_put(&world->next->unassigned, pod->pod.uid, &pod->head);
@@ -301,6 +303,7 @@ void shk_world_pod_gone(struct shk_world *world, struct shk_pod_object *pod)
 	(void)shk_object_ref(&pod->head); /* its strings are the keys */
 	world->changed = true;
 	shk_world_load(world, pod, -1);
+	shk_world_group_member(world, pod->pod.uid, NULL);
 	(void)shk_index_remove(&world->next->pod_names, pod->key);
 	(void)shk_index_remove(&world->next->pods, pod->pod.uid);
 	(void)shk_index_remove(&world->next->unassigned, pod->pod.uid);

@@ -1,3 +1,4 @@
+#include "shikiri/mirror/pod_groups.h"
 #include "shikiri/state/start.h"
 
 #include <stdlib.h>
@@ -173,6 +174,14 @@ static void load_budgets(struct shk_world *world, const struct shk_cluster *clus
 	}
 }
 
+/* A snapshot without any PodGroup was probably taken without that kind. */
+static void load_pod_groups(struct shk_world *world, const struct shk_cluster *cluster)
+{
+	for (size_t i = 0; i < cluster->n_native_groups; i++)
+		shk_world_native_group(world, &cluster->native_groups[i]);
+	shk_world_native_groups_hidden(world, cluster->n_native_groups == 0);
+}
+
 /* Without a cluster nothing is decided until the API server has told what there is. */
 static enum shk_status load_cluster(struct shk_state *state, const struct shk_env *env,
 				    const struct shk_cluster *cluster,
@@ -189,12 +198,14 @@ static enum shk_status load_cluster(struct shk_state *state, const struct shk_en
 		load_devices(&world, cluster);
 		load_pods(&world, cluster);
 		load_budgets(&world, cluster);
+		load_pod_groups(&world, cluster);
 		(void)shk_world_settle(&world);
 		if (env->ledger)
 			status = shk_reconcile_allocs(&world, env, NULL, report, err);
 	} else {
 		shk_world_not_ready(&world, shk_live_cause(state->live));
 		world.next->is_live = true;
+		shk_world_native_groups_hidden(&world, true); /* they are not watched */
 	}
 	if (!status) {
 		state->current = shk_world_publish(&world, seq_of(env));

@@ -36,6 +36,7 @@ enum kind {
 	KIND_PRIORITY_CLASS,
 	KIND_RESOURCE_QUOTA,
 	KIND_BUDGET,
+	KIND_NATIVE_GROUP,
 	KIND_DEVICE_CLASS,
 	KIND_SLICE,
 	KIND_CLAIM,
@@ -62,6 +63,8 @@ static const struct {
 			     sizeof(struct shk_resource_quota)},
     [KIND_BUDGET] = {"PodDisruptionBudget", "PodDisruptionBudgetList", "policy/v1",
 		     &shk_budget_shape, sizeof(struct shk_budget)},
+    [KIND_NATIVE_GROUP] = {"PodGroup", "PodGroupList", "scheduling.k8s.io/v1beta1",
+			   &shk_native_group_shape, sizeof(struct shk_native_group)},
     [KIND_DEVICE_CLASS] = {"DeviceClass", "DeviceClassList", "resource.k8s.io/v1",
 			   &shk_device_class_shape, sizeof(struct shk_device_class)},
     [KIND_SLICE] = {"ResourceSlice", "ResourceSliceList", "resource.k8s.io/v1", &shk_slice_shape,
@@ -129,6 +132,12 @@ static void note_skipped(struct reader *r, struct shk_sv kind, struct shk_sv api
 		r->warning = shk_arena_printf(&r->keys, "%s, %s", r->warning, quoted);
 }
 
+static bool is_version_of(unsigned kind, struct shk_sv api_version)
+{
+	return shk_sv_is(api_version, kind_rows[kind].api_version) ||
+	       (kind == KIND_NATIVE_GROUP && shk_sv_is(api_version, "scheduling.k8s.io/v1alpha2"));
+}
+
 static struct head make_head(struct reader *r, struct shk_sv kind, struct shk_sv api_version,
 			     enum kind otherwise)
 {
@@ -137,7 +146,7 @@ static struct head make_head(struct reader *r, struct shk_sv kind, struct shk_sv
 	if (!kind.data)
 		return (struct head){.kind = otherwise};
 	for (unsigned i = KIND_LIST; i < KIND_COUNT; i++) {
-		if (api_version.data && !shk_sv_is(api_version, kind_rows[i].api_version))
+		if (api_version.data && !is_version_of(i, api_version))
 			continue;
 		if (shk_sv_is(kind, kind_rows[i].name))
 			head.kind = (enum kind)i;
@@ -260,6 +269,18 @@ static enum shk_status add_budget(struct reader *r, const struct spot *spot, con
 	return status ? status : see_object(r, KIND_BUDGET, item->namespace_, item->name, NULL);
 }
 
+static enum shk_status add_native_group(struct reader *r, const struct spot *spot,
+					const json_t *tree)
+{
+	struct shk_native_group *item = pile_push(&r->piles[KIND_NATIVE_GROUP], sizeof *item);
+	enum shk_status status = native_group_read(spot, tree, item);
+
+	if (!status)
+		status = object_require(spot, "namespace", item->namespace_);
+	return status ? status
+		      : see_object(r, KIND_NATIVE_GROUP, item->namespace_, item->name, NULL);
+}
+
 static enum shk_status add_device_class(struct reader *r, const struct spot *spot,
 					const json_t *tree)
 {
@@ -305,6 +326,8 @@ static enum shk_status add_object(struct reader *r, enum kind kind, const struct
 		return add_resource_quota(r, spot, tree);
 	case KIND_BUDGET:
 		return add_budget(r, spot, tree);
+	case KIND_NATIVE_GROUP:
+		return add_native_group(r, spot, tree);
 	case KIND_DEVICE_CLASS:
 		return add_device_class(r, spot, tree);
 	case KIND_SLICE:
@@ -700,6 +723,8 @@ static void join(struct reader *r, struct shk_cluster *c)
 	c->resource_quotas =
 	    joined(r, index, KIND_RESOURCE_QUOTA, c->resource_quotas, &c->n_resource_quotas);
 	c->budgets = joined(r, index, KIND_BUDGET, c->budgets, &c->n_budgets);
+	c->native_groups =
+	    joined(r, index, KIND_NATIVE_GROUP, c->native_groups, &c->n_native_groups);
 	c->device_classes =
 	    joined(r, index, KIND_DEVICE_CLASS, c->device_classes, &c->n_device_classes);
 	c->slices = joined(r, index, KIND_SLICE, c->slices, &c->n_slices);

@@ -131,6 +131,9 @@ enum shk_status priority_class_read(const struct spot *spot, const json_t *value
 				    struct shk_priority_class *ret_class);
 enum shk_status budget_read(const struct spot *spot, const json_t *value,
 			    struct shk_budget *ret_budget);
+/* Its namespace may be NULL. */
+enum shk_status native_group_read(const struct spot *spot, const json_t *value,
+				  struct shk_native_group *ret_group);
 enum shk_status device_class_read(const struct spot *spot, const json_t *value,
 				  struct shk_device_class *ret_class);
 enum shk_status slice_read(const struct spot *spot, const json_t *value,

@@ -13,6 +13,14 @@
 #include "shikiri/core/policy.h"
 #include "shikiri/core/tenancy.h"
 
+/* What the cluster says about a pod's group (pod_group.h). Zeroed: PodGroups cannot be seen, and
+ * their pods are in no group. */
+struct shk_group_source {
+	int64_t (*min_count)(const void *context, const struct shk_pod *pod);
+	int64_t (*n_cpu_members)(const void *context, const struct shk_pod *pod); /* may be NULL */
+	const void *context;
+};
+
 struct shk_view {
 	uint64_t version;
 	uint64_t ledger_seq;
@@ -27,6 +35,7 @@ struct shk_view {
 	const struct shk_priority_class *priority_classes;
 	size_t n_priority_classes;
 	struct shk_claims claims; /* ResourceClaims; zeroed: there are none */
+	struct shk_group_source groups;
 };
 
 /* What changes faster than the view: the time and who is on the way in. */

@@ -30,6 +30,14 @@ struct shk_directory {
 	uint64_t changed; /* as a node's */
 };
 
+/* See pod_groups.h. */
+struct shk_edition_groups {
+	struct shk_index min_counts;  /* namespace/name of a PodGroup -> its size */
+	struct shk_index cpu_members; /* uid -> pod object, for shk_pod_is_cpu_member */
+	struct shk_index cpu_counts;  /* namespace/key of a group -> how many of those it has */
+	bool are_hidden;              /* PodGroups are not served, or not readable */
+};
+
 struct shk_edition {
 	struct shk_view view; /* what the core looks at */
 	struct shk_object head;
@@ -61,6 +69,7 @@ struct shk_edition {
 	struct shk_index barred;                /* uid of a pod -> bar object */
 	struct shk_index gpu_health;            /* node name -> health object */
 	struct shk_index cooldowns;             /* by workload; see cooldowns.h */
+	struct shk_edition_groups groups;
 	struct shk_documents_object *documents;
 	struct shk_policy_object *policy;
 	struct shk_doors_object *doors; /* NULL while the cluster has said nothing of them */

@@ -12,6 +12,7 @@
 #include "shikiri/base/error.h"
 #include "shikiri/core/doors.h"
 #include "shikiri/core/model.h"
+#include "shikiri/core/pod_group.h"
 #include "shikiri/wire/gpu_hints.h"
 #include "shikiri/wire/value.h"
 
@@ -32,6 +33,9 @@ enum shk_status shk_priority_class_decode(struct shk_sv text, struct shk_arena *
 enum shk_status shk_budget_decode(struct shk_sv text, struct shk_arena *arena,
 				  struct shk_budget *ret_budget,
 				  struct shk_error *err) SHK_MUST_CHECK;
+enum shk_status shk_native_group_decode(struct shk_sv text, struct shk_arena *arena,
+					struct shk_native_group *ret_group,
+					struct shk_error *err) SHK_MUST_CHECK;
 /* Of resource.k8s.io/v1. */
 enum shk_status shk_device_class_decode(struct shk_sv text, struct shk_arena *arena,
 					struct shk_device_class *ret,
@@ -59,6 +63,8 @@ struct shk_cluster {
 	size_t n_resource_quotas;
 	const struct shk_budget *budgets;
 	size_t n_budgets;
+	const struct shk_native_group *native_groups;
+	size_t n_native_groups;
 	const struct shk_device_class *device_classes;
 	size_t n_device_classes;
 	const struct shk_slice *slices;

@@ -29,6 +29,7 @@ extern const struct shape shk_namespace_shape;
 extern const struct shape shk_priority_class_shape;
 extern const struct shape shk_door_shape;
 extern const struct shape shk_budget_shape;
+extern const struct shape shk_native_group_shape;
 extern const struct shape shk_device_class_shape;
 extern const struct shape shk_slice_shape;
 extern const struct shape shk_claim_shape;

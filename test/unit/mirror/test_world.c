@@ -6,6 +6,7 @@
 #include "shikiri/base/news.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/decide.h"
+#include "shikiri/mirror/pod_groups.h"
 
 #define N(array) (sizeof(array) / sizeof(array)[0])
 
@@ -322,6 +323,36 @@ static void nodes_keep_the_number_of_their_last_change(void **state)
 	shk_edition_unref(before);
 }
 
+static void a_group_s_size_follows_its_pod_group_and_members(void **state)
+{
+	struct fixture *f = *state;
+	const struct shk_pod_group group = {.key = SHK_GROUP_KEY_NATIVE "g", .name = "g"};
+	const struct shk_native_group gang = {.namespace_ = "v", .name = "g", .min_count = 3};
+	const struct shk_pod pod = {.uid = "c", .namespace_ = "v", .name = "c", .group = &group};
+	struct shk_pod_object *launcher = shk_pod_object_new(&pod);
+	struct shk_world world;
+
+	shk_world_begin(&world, f->boot.state->current);
+	assert_int_equal(shk_pod_group_size(&world.next->view, &pod), 0);
+	shk_world_native_groups_hidden(&world, false);
+	assert_int_equal(shk_pod_group_size(&world.next->view, &pod), SHK_GROUP_SIZE_UNKNOWN);
+	shk_world_native_group(&world, &gang);
+	shk_world_pod(&world, launcher);
+	shk_world_pod(&world, launcher);
+	assert_true(world.loosened);
+	publish(f, &world);
+	assert_int_equal(shk_pod_group_size(fixture_view(f), &pod), 2);
+
+	shk_world_begin(&world, f->boot.state->current);
+	shk_world_pod_gone(&world, launcher);
+	assert_int_equal(shk_pod_group_size(&world.next->view, &pod), 3);
+	shk_world_native_group_gone(&world, &gang);
+	assert_int_equal(shk_pod_group_size(&world.next->view, &pod), SHK_GROUP_SIZE_UNKNOWN);
+	assert_int_equal(shk_pod_group_size(fixture_view(f), &pod), 2);
+	shk_world_drop(&world);
+	shk_object_unref(&launcher->head);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -339,6 +370,8 @@ int main(void)
 					    tear_down),
 	    cmocka_unit_test_setup_teardown(places_are_kept_on_nodes_as_they_are, set_up,
 					    tear_down),
+	    cmocka_unit_test_setup_teardown(a_group_s_size_follows_its_pod_group_and_members,
+					    set_up, tear_down),
 	};
 
 	return cmocka_run_group_tests_name("world", tests, NULL, NULL);

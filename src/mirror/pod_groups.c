@@ -1,0 +1,172 @@
+#include "shikiri/mirror/pod_groups.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define KEY_SIZE 384 /* a namespace and a group's key */
+
+/* A number for one group. */
+struct group_object {
+	struct shk_object head;
+	int64_t n;
+	char key[];
+};
+
+static void free_group(struct shk_object *object)
+{
+	free(object);
+}
+
+static void put(struct shk_index *index, const char *key, int64_t n)
+{
+	size_t size = strlen(key) + 1;
+	struct group_object *object = shk_object_alloc(sizeof *object + size, free_group);
+
+	object->n = n;
+	memcpy(object->key, key, size);
+	shk_index_put(index, object->key, &object->head);
+	shk_object_unref(&object->head);
+}
+
+static int64_t get(const struct shk_index *index, const char *key, int64_t otherwise)
+{
+	const struct group_object *object = (struct group_object *)shk_index_get(index, key);
+
+	return object ? object->n : otherwise;
+}
+
+static const char *key_of(char *key, const char *namespace_, const char *name)
+{
+	(void)snprintf(key, KEY_SIZE, "%s/%s", namespace_, name);
+	return key;
+}
+
+/* A group that was incomplete may be complete now. */
+static void note_change(struct shk_world *world)
+{
+	world->changed = true;
+	world->loosened = true;
+}
+
+/* --- PodGroups ------------------------------------------------------------------------------- */
+
+void shk_world_native_group(struct shk_world *world, const struct shk_native_group *group)
+{
+	struct shk_index *index = &world->next->groups.min_counts;
+	char key[KEY_SIZE];
+
+	key_of(key, group->namespace_, group->name);
+	if (get(index, key, SHK_GROUP_SIZE_UNKNOWN) == shk_native_group_size(group))
+		return;
+	put(index, key, shk_native_group_size(group));
+	note_change(world);
+}
+
+void shk_world_native_group_gone(struct shk_world *world, const struct shk_native_group *group)
+{
+	char key[KEY_SIZE];
+
+	if (shk_index_remove(&world->next->groups.min_counts,
+			     key_of(key, group->namespace_, group->name)))
+		note_change(world);
+}
+
+void shk_world_native_groups_keep(struct shk_world *world, const char *const *keys, size_t n,
+				  struct shk_arena *arena)
+{
+	struct shk_index *index = &world->next->groups.min_counts;
+	size_t n_known = index->n;
+	struct shk_object **all = shk_index_all(index, arena);
+
+	for (size_t i = 0; i < n_known; i++) {
+		const char *key = ((struct group_object *)all[i])->key;
+
+		if (n > 0 && bsearch(&key, keys, n, sizeof *keys, shk_str_compare))
+			continue;
+		(void)shk_index_remove(index, shk_arena_strdup(arena, key));
+		note_change(world);
+	}
+}
+
+void shk_world_native_groups_hidden(struct shk_world *world, bool are_hidden)
+{
+	if (world->next->groups.are_hidden == are_hidden)
+		return;
+	world->next->groups.are_hidden = are_hidden;
+	note_change(world);
+}
+
+/* --- members without GPUs -------------------------------------------------------------------- */
+
+static void count_member(struct shk_world *world, const struct shk_pod *pod, int sign)
+{
+	struct shk_index *counts = &world->next->groups.cpu_counts;
+	char key[KEY_SIZE];
+	int64_t n = get(counts, key_of(key, pod->namespace_, pod->group->key), 0) + sign;
+
+	if (n > 0)
+		put(counts, key, n);
+	else
+		(void)shk_index_remove(counts, key);
+	note_change(world);
+}
+
+void shk_world_group_member(struct shk_world *world, const char *uid, struct shk_pod_object *pod)
+{
+	struct shk_index *members = &world->next->groups.cpu_members;
+	const struct shk_pod_object *old =
+	    members->n > 0 ? (struct shk_pod_object *)shk_index_get(members, uid) : NULL;
+	bool counts = pod && shk_pod_is_cpu_member(&world->next->view, &pod->pod);
+
+	if (!old || !counts || strcmp(old->pod.group->key, pod->pod.group->key) != 0) {
+		if (old)
+			count_member(world, &old->pod, -1);
+		if (counts)
+			count_member(world, &pod->pod, +1);
+	}
+	if (counts)
+		shk_index_put(members, pod->pod.uid, &pod->head);
+	else if (old)
+		(void)shk_index_remove(members, uid);
+}
+
+/* --- in the edition -------------------------------------------------------------------------- */
+
+static int64_t find_min_count(const void *context, const struct shk_pod *pod)
+{
+	const struct shk_edition_groups *groups = context;
+	char key[KEY_SIZE];
+
+	return get(&groups->min_counts, key_of(key, pod->namespace_, pod->group->name),
+		   groups->are_hidden ? 0 : SHK_GROUP_SIZE_UNKNOWN);
+}
+
+static int64_t count_cpu_members(const void *context, const struct shk_pod *pod)
+{
+	const struct shk_edition_groups *groups = context;
+	char key[KEY_SIZE];
+
+	return get(&groups->cpu_counts, key_of(key, pod->namespace_, pod->group->key), 0);
+}
+
+struct shk_group_source shk_edition_groups_source(const struct shk_edition_groups *groups)
+{
+	return (struct shk_group_source){find_min_count, count_cpu_members, groups};
+}
+
+void shk_edition_groups_copy(struct shk_edition_groups *ret_copy,
+			     const struct shk_edition_groups *from)
+{
+	ret_copy->are_hidden = from->are_hidden;
+	shk_index_copy(&ret_copy->min_counts, &from->min_counts);
+	shk_index_copy(&ret_copy->cpu_members, &from->cpu_members);
+	shk_index_copy(&ret_copy->cpu_counts, &from->cpu_counts);
+}
+
+void shk_edition_groups_fini(struct shk_edition_groups *groups)
+{
+	shk_index_fini(&groups->min_counts);
+	shk_index_fini(&groups->cpu_members);
+	shk_index_fini(&groups->cpu_counts);
+}

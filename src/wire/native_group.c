@@ -1,0 +1,79 @@
+/* native_group.c - Kubernetes' PodGroup. v1alpha2 and v1beta1 agree in the fields read here. */
+#include "objects.h"
+
+struct native_draft {
+	struct object_meta meta;
+	int64_t min_count;
+};
+
+static const struct field gang_fields[] = {
+    {.key = "minCount",
+     .read = read_int,
+     .offset = offsetof(struct native_draft, min_count),
+     .min = 1,
+     .max = INT32_MAX,
+     .is_required = true},
+};
+
+static const struct shape gang_shape = {SHAPE_FIELDS(gang_fields)};
+
+static const struct field policy_fields[] = {
+    {.key = "gang", .read = read_object, .rule = &gang_shape},
+};
+
+static const struct shape policy_shape = {SHAPE_FIELDS(policy_fields)};
+
+static const struct field spec_fields[] = {
+    {.key = "schedulingPolicy", .read = read_object, .rule = &policy_shape},
+};
+
+static const struct shape spec_shape = {SHAPE_FIELDS(spec_fields)};
+
+static const struct field group_fields[] = {
+    {.key = "kind", .read = read_ignored}, /* object_parse looks at it */
+    {.key = "metadata",
+     .read = read_object,
+     .offset = offsetof(struct native_draft, meta),
+     .rule = &object_meta_shape},
+    {.key = "spec", .read = read_object, .rule = &spec_shape},
+};
+
+const struct shape shk_native_group_shape = {SHAPE_FIELDS(group_fields)};
+
+enum shk_status native_group_read(const struct spot *spot, const json_t *value,
+				  struct shk_native_group *ret_group)
+{
+	struct native_draft draft = {.min_count = 0};
+	enum shk_status status = decode_object(spot, value, &shk_native_group_shape, &draft);
+
+	if (!status)
+		status = object_require(spot, "name", draft.meta.name);
+	if (!status)
+		*ret_group = (struct shk_native_group){
+		    .namespace_ = draft.meta.namespace_,
+		    .name = draft.meta.name,
+		    .resource_version = draft.meta.resource_version,
+		    .min_count = draft.min_count,
+		};
+	return status;
+}
+
+enum shk_status shk_native_group_decode(struct shk_sv text, struct shk_arena *arena,
+					struct shk_native_group *ret_group, struct shk_error *err)
+{
+	struct spot root = spot_root(arena, err);
+	struct shk_native_group group = {.name = NULL};
+	json_t *tree;
+	enum shk_status status =
+	    object_parse(&root, text, "PodGroup", &shk_native_group_shape, &tree);
+
+	if (status)
+		return status;
+	status = native_group_read(&root, tree, &group);
+	json_decref(tree);
+	if (!status)
+		status = object_require(&root, "namespace", group.namespace_);
+	if (!status)
+		*ret_group = group;
+	return status;
+}
