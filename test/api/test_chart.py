@@ -72,6 +72,13 @@ def test_an_empty_tenants_key_means_no_tenants():
     assert render(tenants=None) == render()
 
 
+def test_the_scheduler_does_not_enable_group_preemption():
+    """It bypasses extenders, and its feature gates are off by default."""
+    container, = pod(render(), "shikiri-scheduler")["spec"]["containers"]
+    assert container["command"][0] == "kube-scheduler"
+    assert "feature-gates" not in json.dumps(container)
+
+
 def test_rendering_is_deterministic():
     assert helm("template").stdout == helm("template").stdout != ""
 
