@@ -142,6 +142,9 @@ static struct standing *stand(struct cli *cli, const struct shk_value *tenants,
 		const struct standing key = {.name = shk_value_string_at(pod, "tenant")};
 		struct standing *standing = bsearch(&key, all, n, sizeof *all, compare_names);
 
+		/* As in shikiri_pending_pods: no scheduler tries to place a gated pod. */
+		if (shk_str_equals(shk_value_string_at(pod, "code"), "PodGated"))
+			continue;
 		if (!standing) {
 			standing = &all[n];
 			standing->name = key.name;

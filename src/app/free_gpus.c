@@ -1,6 +1,7 @@
 #include "free_gpus.h"
 
 #include "shikiri/core/request.h"
+#include "shikiri/pending/list.h"
 
 #define MAX_NODE_CHECKS 200000
 
@@ -47,7 +48,7 @@ static bool is_covered(struct search *search, const struct shk_claim *claim)
 int64_t shk_free_gpus_count_pending(const struct shk_edition *edition, struct shk_arena *arena)
 {
 	const struct shk_view *view = &edition->view;
-	struct shk_object **pods = shk_index_all(&edition->pods, arena);
+	const struct shk_pending_list pending = shk_pending_list(edition, arena);
 	struct search search = {.nodes =
 				    SHK_NEW_ARRAY(arena, view->n_nodes, const struct shk_node *)};
 	int64_t count = 0;
@@ -56,13 +57,10 @@ int64_t shk_free_gpus_count_pending(const struct shk_edition *edition, struct sh
 		if (shk_node_in_service(view->nodes[i]->base) && has_free_device(view->nodes[i]))
 			search.nodes[search.n_nodes++] = view->nodes[i];
 	}
-	for (size_t i = 0; i < edition->pods.n && search.n_checks < MAX_NODE_CHECKS; i++) {
-		const struct shk_pod_object *pod = (struct shk_pod_object *)pods[i];
+	for (size_t i = 0; i < pending.n_ungated && search.n_checks < MAX_NODE_CHECKS; i++) {
 		struct shk_claim claim;
 
-		if (!shk_pod_object_waits(pod, view))
-			continue;
-		shk_claim_build(view, &pod->pod, arena, &claim);
+		shk_claim_build(view, &pending.items[i]->pod, arena, &claim);
 		count += is_covered(&search, &claim);
 	}
 	return count;

@@ -2,6 +2,7 @@
 
 #include "shikiri/core/charge.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/pending/list.h"
 
 #define MAX_VERDICTS ((size_t)200000) /* per call; further Pending pods are not counted */
 
@@ -151,19 +152,18 @@ void shk_unused_gpus_count(const struct shk_edition *edition, const struct shk_m
 {
 	struct survey survey = {.view = &edition->view, .moment = moment, .ms = ms, .sums = sums};
 	struct shk_arena arena = {0};
-	struct shk_object **pods = shk_index_all(&edition->pods, &arena);
+	const struct shk_pending_list pending = shk_pending_list(edition, &arena);
 	size_t n_verdicts = 0;
 
 	survey.nodes = SHK_NEW_ARRAY(&arena, edition->view.n_nodes, struct shk_candidate);
 	survey.unusable = SHK_NEW_ARRAY(&arena, edition->view.n_nodes, enum shk_reason *);
 	for (size_t i = 0; i < edition->view.n_nodes; i++)
 		add_node(&survey, edition->view.nodes[i], &arena);
-	for (size_t i = 0; i < edition->pods.n && survey.n > 0 && n_verdicts < MAX_VERDICTS; i++) {
-		const struct shk_pod_object *pod = (const struct shk_pod_object *)pods[i];
+	for (size_t i = 0; i < pending.n_ungated && survey.n > 0 && n_verdicts < MAX_VERDICTS;
+	     i++) {
+		const struct shk_pod_object *pod = pending.items[i];
 
-		if (!shk_pod_object_waits(pod, survey.view) ||
-		    shk_edition_alloc(edition, pod->pod.uid) ||
-		    pod->pod.created_s > moment->now_s - ms / 1000)
+		if (pod->pod.created_s > moment->now_s - ms / 1000)
 			continue;
 		count_pod(&survey, &pod->pod);
 		n_verdicts += survey.n + 100; /* a decision also has a fixed cost */
