@@ -21,6 +21,7 @@ struct call {
 	struct shk_need_ask ask;
 	struct shk_urgent *urgent;
 	struct shk_pod_index *pods;
+	size_t fewest_grouped;  /* of the nodes cleared so far */
 	struct shk_map numbers; /* node -> which of those asked */
 	struct crowd *crowds;   /* parallel to the nodes asked */
 };
@@ -113,8 +114,10 @@ static struct shk_victims tell(const struct call *call, const struct shk_victims
 	};
 }
 
-static bool clear(struct call *call, size_t number, const bool *is_gone,
-		  struct shk_victims *ret_victims)
+/* Adds the node to the first n, and returns the new count. kube-scheduler knows nothing of groups,
+ * so it gets only the nodes that cost the fewest members of groups. */
+static size_t clear(struct call *call, size_t number, const bool *is_gone,
+		    struct shk_victims *nodes, size_t n)
 {
 	const struct shk_victims *named = &call->args->nodes[number];
 	struct crowd *crowd = &call->crowds[number];
@@ -122,16 +125,21 @@ static bool clear(struct call *call, size_t number, const bool *is_gone,
 				.is_gone = is_gone};
 	struct shk_evictions evictions;
 
-	if (!site.node)
-		return false;
+	if (!site.node ||
+	    !shk_running_group_is_whole_with(call->ask.groups, &call->args->pod, site.node))
+		return n;
 	site.is_named = name_victims(call, named, crowd);
 	site.pods = crowd->pods;
 	site.n = crowd->n;
 	site.need = shk_site_named_load(&site, &call->args->pod.load);
-	if (!shk_urgent_clear(call->urgent, &site, &evictions))
-		return false;
-	*ret_victims = tell(call, named, &evictions);
-	return true;
+	if (!shk_urgent_clear(call->urgent, &site, &evictions) ||
+	    evictions.n_grouped > call->fewest_grouped)
+		return n;
+	if (evictions.n_grouped < call->fewest_grouped)
+		n = 0;
+	call->fewest_grouped = evictions.n_grouped;
+	nodes[n] = tell(call, named, &evictions);
+	return n + 1;
 }
 
 /* --- a place that is being freed already ---------------------------------------------------- */
@@ -197,12 +205,12 @@ static size_t select_victims(struct shk_service *service, struct call *call,
 
 	if (nominated && shk_map_find(&call->numbers, nominated->base->facts->name, &number)) {
 		if (!shk_urgent_fits_without(call->urgent, nominated, NULL))
-			return clear(call, number, deleted_residents(call, nominated), nodes);
+			return clear(call, number, deleted_residents(call, nominated), nodes, 0);
 	} else if (nominated && was_turned_away(service, call)) {
 		return 0;
 	}
 	for (size_t i = 0; i < call->args->n_nodes; i++)
-		n += clear(call, i, NULL, &nodes[n]);
+		n = clear(call, i, NULL, nodes, n);
 	return n;
 }
 
@@ -219,7 +227,7 @@ static void name_all(struct shk_service *service, const struct shk_victims *node
 static void begin(struct shk_service *service, const struct shk_preempt_args *args,
 		  struct shk_arena *arena, struct call *call)
 {
-	*call = (struct call){.args = args, .arena = arena};
+	*call = (struct call){.args = args, .arena = arena, .fewest_grouped = SIZE_MAX};
 	call->edition = shk_loop_edition(service->loop);
 	call->view = call->edition->view;
 	call->view.not_ready = shk_leader_why_paused(service->kube, &call->view);
@@ -232,6 +240,7 @@ static void begin(struct shk_service *service, const struct shk_preempt_args *ar
 	    .moment = &call->moment,
 	    .claim = &call->claim,
 	    .peers = shk_peers_new(call->pods, &args->pod, arena),
+	    .groups = shk_running_groups_new(call->pods, arena),
 	};
 	call->ask.budgets = shk_edition_budgets(call->edition, arena, &call->ask.n_budgets);
 	call->urgent = shk_urgent_new(&call->ask, arena);

@@ -7,8 +7,9 @@
 #include "shikiri/core/victims.h"
 #include "shikiri/mirror/cooldowns.h"
 
-#define SOON_S INT64_C(60)
-#define STRIDE 7919 /* a prime, so that turns of several pods meet all nodes */
+#define SOON_S           INT64_C(60)
+#define MEMBERS_PER_LOOK 4    /* checking so many members of a victim's group costs one look */
+#define STRIDE           7919 /* a prime, so that turns of several pods meet all nodes */
 
 /* --- a round ---------------------------------------------------------------------------------- */
 
@@ -27,6 +28,7 @@ struct round {
 	struct share *shares;          /* by group */
 	struct shk_draft draft;        /* the cluster as all earlier plans would leave it */
 	struct shk_pod_list followers; /* Pending pods on the draft that have pod affinity */
+	const struct shk_running_groups *groups;
 	const struct shk_budget *const *budgets;
 	size_t n_budgets;
 	struct shk_reclaim_plan *plans;
@@ -37,9 +39,11 @@ struct round {
 static bool is_owed(void *context, const struct shk_pod *pod, const struct shk_waiting *waiting)
 {
 	const struct round *round = context;
+	int64_t after_ms = round->edition->view.policy->reclaim_after_ms;
 
 	(void)waiting;
 	return !pod->never_preempts &&
+	       (after_ms == 0 || round->env->moment->now_s - pod->created_s >= after_ms / 1000) &&
 	       round->env->moment->now_s >= shk_edition_cooldown_end_s(round->edition, pod) &&
 	       !shk_edition_nomination(round->edition, pod->uid) &&
 	       !shk_reclaims_is_under_way(round->env->reclaims, pod->uid);
@@ -139,6 +143,7 @@ static void begin_draft(struct round *round)
 		else if (shk_pod_is_placed(pods[i]) && is_leaving(round, pods[i]))
 			shk_draft_remove_pod(&round->draft, pods[i], pods[i]->node_name);
 	}
+	round->groups = shk_running_groups_new(round->draft.pods, &round->arena);
 }
 
 /* --- one pod ---------------------------------------------------------------------------------- */
@@ -165,6 +170,7 @@ static void list_candidates(struct search *search)
 		const struct shk_node_facts *facts = view->nodes[i]->base->facts;
 
 		if (shk_placement_suits(pod->placement, facts) &&
+		    shk_running_group_is_whole_with(search->round->groups, pod, view->nodes[i]) &&
 		    !shk_reclaims_bars(env->reclaims, pod->uid, facts->name, env->now_ms))
 			search->candidates[search->n++] =
 			    (struct shk_candidate){facts->name, view->nodes[i]};
@@ -191,6 +197,28 @@ static bool was_offered(const struct search *search, const char *node)
 				edition->directory->slots[shk_edition_node_index(edition, node)]);
 }
 
+static bool may_evict(const struct search *search, const struct shk_pod *pod)
+{
+	const struct shk_reclaim_env *env = search->round->env;
+
+	return pod->node_name && (pod->deleting || !search->only_terminating) &&
+	       !is_followed(search->round, pod) &&
+	       (pod->deleting || !shk_pods_share_group(pod, &search->waiter->pod->pod)) &&
+	       !shk_reclaims_spares(env->reclaims, pod->uid, env->now_ms);
+}
+
+/* Accepts NULL. Charges the tenant's share for the work. */
+static bool may_evict_group(const struct search *search, const struct shk_running_group *group)
+{
+	for (size_t i = 0; group && i < group->n; i++) {
+		if (i % MEMBERS_PER_LOOK == MEMBERS_PER_LOOK - 1)
+			search->round->shares[search->waiter->group].n_looks--;
+		if (!may_evict(search, group->members[i].pod))
+			return false;
+	}
+	return true;
+}
+
 /* Whom to ask for the place of each holder on the node. */
 static struct shk_site site_of(struct search *search, const struct shk_node *node)
 {
@@ -204,15 +232,16 @@ static struct shk_site site_of(struct search *search, const struct shk_node *nod
 		const struct shk_alloc *alloc = node->residents[i].alloc;
 		const struct shk_pod_object *pod =
 		    shk_edition_pod(search->round->edition, alloc->uid);
+		const struct shk_running_group *group =
+		    pod ? shk_running_group_of(search->round->groups, &pod->pod) : NULL;
 
 		/* Not one whom an earlier plan puts here. */
-		if (pod && pod->pod.node_name && (pod->pod.deleting || !search->only_terminating) &&
-		    !is_followed(search->round, &pod->pod) &&
-		    !shk_reclaims_spares(env->reclaims, alloc->uid, env->now_ms))
+		if (pod && may_evict(search, &pod->pod) && may_evict_group(search, group))
 			pods[site.n++] = (struct shk_occupant){
 			    .pod = &pod->pod,
 			    .alloc = alloc,
-			    .is_idle = shk_idle_is_reclaimable(&env->idle, alloc, env->now_ms)};
+			    .is_idle =
+				!group && shk_idle_is_reclaimable(&env->idle, alloc, env->now_ms)};
 	}
 	return site;
 }
@@ -232,6 +261,7 @@ static struct shk_need_ask need_of(const struct search *search)
 	    .moment = round->env->moment,
 	    .claim = &search->waiter->claim,
 	    .peers = search->peers,
+	    .groups = round->groups,
 	    .budgets = round->budgets,
 	    .n_budgets = round->n_budgets,
 	    .takes_back = true,
@@ -287,47 +317,84 @@ static const struct shk_node *find_cheapest(struct search *search,
 
 /* --- a plan ----------------------------------------------------------------------------------- */
 
+struct victims {
+	struct shk_reclaim_victim *items;
+	size_t n;
+	struct shk_map uids;
+};
+
+/* Takes the pod off the draft, unless it is a victim already. */
+static void add_victim(struct round *round, struct victims *victims,
+		       const struct shk_running_member *victim, enum shk_toll why)
+{
+	const struct shk_alloc *alloc = victim->alloc;
+
+	if (!shk_map_add(&victims->uids, alloc->uid, 0))
+		return;
+	victims->items[victims->n++] = (struct shk_reclaim_victim){
+	    .uid = alloc->uid,
+	    .namespace_ = alloc->namespace_,
+	    .name = alloc->name,
+	    .tenant = alloc->tenant,
+	    .why = why,
+	    .grace_s = alloc->grace_s,
+	    .is_grouped = shk_running_group_of(round->groups, victim->pod) != NULL,
+	};
+	shk_draft_remove_pod(&round->draft, victim->pod, alloc->node);
+}
+
+/* The victims on the node, then the other members of their groups. */
+static struct victims remove_victims(struct round *round, const struct shk_evictions *evictions,
+				     int64_t priority)
+{
+	struct victims victims = {.items = SHK_NEW_ARRAY(&round->arena,
+							 evictions->n + evictions->n_grouped,
+							 struct shk_reclaim_victim)};
+
+	shk_map_init(&victims.uids, &round->arena, 0);
+	for (size_t i = 0; i < evictions->n; i++) {
+		const struct shk_occupant *who = evictions->items[i].who;
+
+		add_victim(round, &victims, &(struct shk_running_member){who->pod, who->alloc},
+			   evictions->items[i].toll);
+	}
+	for (size_t i = 0; i < evictions->n; i++) {
+		const struct shk_running_group *group = evictions->items[i].group;
+
+		for (size_t k = 0; group && k < group->n; k++)
+			add_victim(round, &victims, &group->members[k],
+				   group->members[k].alloc->priority < priority
+				       ? SHK_TOLL_CHEAPER
+				       : SHK_TOLL_BORROWED);
+	}
+	return victims;
+}
+
 static void note_plan(struct round *round, const struct shk_waiter *waiter,
 		      const struct shk_node *node, const struct shk_evictions *evictions)
 {
 	const struct shk_pod *pod = &waiter->pod->pod;
-	struct shk_reclaim_victim *victims =
-	    SHK_NEW_ARRAY(&round->arena, evictions->n, struct shk_reclaim_victim);
+	const struct victims victims = remove_victims(round, evictions, waiter->claim.priority);
 
-	for (size_t i = 0; i < evictions->n; i++) {
-		const struct shk_alloc *alloc = evictions->items[i].who->alloc;
-
-		victims[i] = (struct shk_reclaim_victim){
-		    .uid = alloc->uid,
-		    .namespace_ = alloc->namespace_,
-		    .name = alloc->name,
-		    .tenant = alloc->tenant,
-		    .why = evictions->items[i].toll,
-		    .grace_s = alloc->grace_s,
-		};
-	}
 	round->plans[round->n++] = (struct shk_reclaim_plan){
 	    .uid = pod->uid,
 	    .namespace_ = pod->namespace_,
 	    .name = pod->name,
 	    .tenant = waiter->group_name,
 	    .node = node->base->facts->name,
-	    .victims = victims,
-	    .n_victims = evictions->n,
+	    .victims = victims.items,
+	    .n_victims = victims.n,
 	    .since_s = round->env->moment->now_s,
 	};
 }
 
 /* Later pods see the place taken. */
-static void place(struct round *round, const struct shk_waiter *waiter, const char *node,
-		  const struct shk_evictions *evictions)
+static void place(struct round *round, const struct shk_waiter *waiter, const char *node)
 {
 	struct shk_candidate candidate = {.name = node};
 	struct shk_question question = {.claim = &waiter->claim, .candidates = &candidate, .n = 1};
 	struct shk_decision decision;
 
-	for (size_t i = 0; i < evictions->n; i++)
-		shk_draft_remove_pod(&round->draft, evictions->items[i].who->pod, node);
 	candidate.node = shk_view_node(&round->draft.view, node);
 	shk_decide(&round->draft.view, round->env->moment, &question, &round->arena, &decision);
 	if (decision.n_feasible == 0)
@@ -358,6 +425,8 @@ static void look_at(struct round *round, const struct shk_waiter *waiter)
 
 	if (waiter->claim.is_choosy) /* others would go for devices that it may not take */
 		return;
+	if (!shk_running_group_is_whole_with(round->groups, &waiter->pod->pod, NULL))
+		return;
 	shk_arena_init(&search.arena, 0);
 	search.peers = shk_peers_new(round->draft.pods, &waiter->pod->pod, &search.arena);
 	list_candidates(&search);
@@ -369,7 +438,7 @@ static void look_at(struct round *round, const struct shk_waiter *waiter)
 	if (node) {
 		round->shares[waiter->group].n_plans--;
 		note_plan(round, waiter, node, &evictions);
-		place(round, waiter, node->base->facts->name, &evictions);
+		place(round, waiter, node->base->facts->name);
 	}
 	shk_arena_fini(&search.arena);
 }

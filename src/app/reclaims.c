@@ -100,6 +100,18 @@ void shk_reclaims_free(struct shk_reclaims *reclaims)
 	free(reclaims);
 }
 
+static struct shk_reclaim_victim copy_victim(const struct shk_reclaim_victim *from,
+					     struct shk_arena *arena)
+{
+	struct shk_reclaim_victim victim = *from;
+
+	victim.uid = shk_arena_strdup(arena, from->uid);
+	victim.namespace_ = shk_arena_strdup(arena, from->namespace_);
+	victim.name = shk_arena_strdup(arena, from->name);
+	victim.tenant = shk_arena_strdup(arena, from->tenant);
+	return victim;
+}
+
 static struct shk_reclaim_plan copy_plan(const struct shk_reclaim_plan *from,
 					 struct shk_arena *arena)
 {
@@ -113,13 +125,8 @@ static struct shk_reclaim_plan copy_plan(const struct shk_reclaim_plan *from,
 	plan.tenant = shk_arena_strdup(arena, from->tenant);
 	plan.node = shk_arena_strdup(arena, from->node);
 	plan.victims = victims;
-	for (size_t i = 0; i < from->n_victims; i++) {
-		victims[i] = from->victims[i];
-		victims[i].uid = shk_arena_strdup(arena, victims[i].uid);
-		victims[i].namespace_ = shk_arena_strdup(arena, victims[i].namespace_);
-		victims[i].name = shk_arena_strdup(arena, victims[i].name);
-		victims[i].tenant = shk_arena_strdup(arena, victims[i].tenant);
-	}
+	for (size_t i = 0; i < from->n_victims; i++)
+		victims[i] = copy_victim(&from->victims[i], arena);
 	return plan;
 }
 
@@ -467,7 +474,9 @@ static struct shk_reclaim_act *act(struct turn *turn, enum shk_reclaim_act_kind 
 	struct shk_reclaim_plan *plan = SHK_NEW(turn->arena, struct shk_reclaim_plan);
 	struct shk_reclaim_act *added;
 
-	*plan = copy_plan(&item->plan, turn->arena);
+	*plan = item->plan;
+	plan->n_victims = 0; /* an act needs at most one of a large group */
+	*plan = copy_plan(plan, turn->arena);
 	turn->acts =
 	    shk_arena_grow(turn->arena, turn->acts, turn->n, &turn->cap, sizeof *turn->acts);
 	added = &turn->acts[turn->n++];
@@ -479,8 +488,10 @@ static struct shk_reclaim_act *act_on(struct turn *turn, enum shk_reclaim_act_ki
 				      const struct item *item, size_t victim)
 {
 	struct shk_reclaim_act *added = act(turn, kind, item);
+	struct shk_reclaim_victim *copy = SHK_NEW(turn->arena, struct shk_reclaim_victim);
 
-	added->victim = &added->plan->victims[victim];
+	*copy = copy_victim(&item->plan.victims[victim], turn->arena);
+	added->victim = copy;
 	return added;
 }
 
@@ -631,9 +642,19 @@ static void enter(struct turn *turn, struct item *item, enum phase next)
 	item->phase_ms = turn->now_ms;
 }
 
+/* A group that has lost a member is evicted whole, whatever became of the Pending pod. */
+static bool has_broken_group(const struct item *item)
+{
+	for (size_t i = 0; i < item->plan.n_victims && item->phase == PHASE_EVICTING; i++) {
+		if (item->plan.victims[i].is_grouped && item->progress[i].evicted_ms != 0)
+			return true;
+	}
+	return false;
+}
+
 static void step(struct turn *turn, struct item *item)
 {
-	enum phase next = look_at_pod(turn, item);
+	enum phase next = has_broken_group(item) ? item->phase : look_at_pod(turn, item);
 
 	if (next == item->phase)
 		next = phases[item->phase].run(turn, item);

@@ -56,7 +56,7 @@ enum shk_reclaim_act_kind {
 
 struct shk_reclaim_act {
 	enum shk_reclaim_act_kind kind;
-	const struct shk_reclaim_plan *plan;
+	const struct shk_reclaim_plan *plan;     /* without its victims */
 	const struct shk_reclaim_victim *victim; /* NULL for the last two */
 	uint64_t id;                             /* of the question; the answer names it */
 };

@@ -108,7 +108,67 @@ static void reserve_slices(struct round *round, const struct shk_repartition *re
 	}
 }
 
-static bool may_preempt_all(struct round *round, const struct shk_repartition *plan)
+/* The pods that a drain evicts. */
+struct victims {
+	const struct shk_alloc **items;
+	size_t n;
+	size_t cap;
+	struct shk_map uids;
+};
+
+static void add_victim(struct round *round, struct victims *victims, const struct shk_alloc *alloc)
+{
+	if (!shk_map_add(&victims->uids, alloc->uid, 0))
+		return;
+	victims->items = shk_arena_grow(&round->arena, victims->items, victims->n, &victims->cap,
+					sizeof(void *));
+	victims->items[victims->n++] = alloc;
+}
+
+/* Members on other nodes come first, so that a retry after a refusal still finds their group.
+ * false: a PodDisruptionBudget forbids evicting a whole group. */
+static bool list_victims(struct round *round, const struct shk_repartition *plan,
+			 const struct shk_running_groups *groups, struct victims *victims)
+{
+	size_t n_budgets;
+	const struct shk_budget *const *budgets =
+	    shk_edition_budgets(round->edition, &round->arena, &n_budgets);
+
+	shk_map_init(&victims->uids, &round->arena, 0);
+	for (size_t i = 0; i < plan->blockers.n; i++) {
+		const struct shk_pod_object *pod =
+		    shk_edition_pod(round->edition, plan->blockers.items[i].uid);
+		const struct shk_running_group *group =
+		    pod ? shk_running_group_of(groups, &pod->pod) : NULL;
+
+		if (group &&
+		    shk_running_group_is_protected(group, budgets, n_budgets, &round->arena))
+			return false;
+		for (size_t k = 0; group && k < group->n; k++) {
+			if (strcmp(group->members[k].alloc->node, plan->node) != 0)
+				add_victim(round, victims, group->members[k].alloc);
+		}
+	}
+	for (size_t i = 0; i < plan->blockers.n; i++)
+		add_victim(round, victims,
+			   shk_edition_holding(round->edition, plan->blockers.items[i].uid));
+	return true;
+}
+
+static bool may_preempt(const struct round *round, const struct shk_pod *pod)
+{
+	const struct shk_view *view = &round->edition->view;
+	int64_t after_ms = view->policy->reclaim_after_ms;
+	int64_t now_s = shk_clock_wall_s();
+
+	return !pod->never_preempts && !shk_fit_unevaluated(view, pod) &&
+	       !shk_priority_preempts_nothing(view, shk_pod_priority(pod, view)) &&
+	       (after_ms == 0 || now_s - pod->created_s >= after_ms / 1000) &&
+	       now_s >= shk_edition_cooldown_end_s(round->edition, pod);
+}
+
+static bool may_preempt_all(struct round *round, const struct shk_repartition *plan,
+			    struct victims *victims)
 {
 	const struct shk_view *view = &round->edition->view;
 	const struct shk_pod *pod = &shk_edition_pod(round->edition, plan->pods.items[0].uid)->pod;
@@ -120,17 +180,20 @@ static bool may_preempt_all(struct round *round, const struct shk_repartition *p
 	    .priority = priority,
 	    .band = shk_tenancy_band(view->tenancy, priority),
 	};
+	const struct shk_running_groups *groups = shk_running_groups_new(
+	    shk_pod_index_new(view, shk_edition_pods(round->edition, &round->arena),
+			      round->edition->pods.n, &round->arena),
+	    &round->arena);
 
-	for (size_t i = 0; i < plan->blockers.n; i++) {
-		const struct shk_alloc *alloc =
-		    shk_edition_holding(round->edition, plan->blockers.items[i].uid);
-
-		if (!shk_toll_is_due(shk_toll_of(&preemptor, alloc)))
+	if (!may_preempt(round, pod) ||
+	    !shk_running_group_is_whole_with(groups, pod, shk_view_node(view, plan->node)) ||
+	    !list_victims(round, plan, groups, victims))
+		return false;
+	for (size_t i = 0; i < victims->n; i++) {
+		if (!shk_toll_is_due(shk_toll_of(&preemptor, victims->items[i])))
 			return false;
 	}
-	return !pod->never_preempts && !shk_fit_unevaluated(view, pod) &&
-	       !shk_priority_preempts_nothing(view, priority) &&
-	       preemptor.now_s >= shk_edition_cooldown_end_s(round->edition, pod);
+	return true;
 }
 
 static bool evict(struct round *round, const struct shk_alloc *alloc, const char *node,
@@ -153,15 +216,26 @@ static bool evict(struct round *round, const struct shk_alloc *alloc, const char
 	return finish_call(&call, node);
 }
 
-/* Stops at the first refusal. */
-static bool evict_all(struct round *round, const struct shk_repartition *plan, bool is_dry_run)
+static void drop_terminating(const struct round *round, struct victims *victims)
 {
-	for (size_t i = 0; i < plan->blockers.n; i++) {
-		const char *uid = plan->blockers.items[i].uid;
-		const struct shk_pod_object *pod = shk_edition_pod(round->edition, uid);
+	size_t n = 0;
 
-		if (pod && !pod->pod.deleting &&
-		    !evict(round, shk_edition_holding(round->edition, uid), plan->node, is_dry_run))
+	for (size_t i = 0; i < victims->n; i++) {
+		const struct shk_pod_object *pod =
+		    shk_edition_pod(round->edition, victims->items[i]->uid);
+
+		if (pod && !pod->pod.deleting)
+			victims->items[n++] = victims->items[i];
+	}
+	victims->n = n;
+}
+
+/* Stops at the first refusal. */
+static bool evict_all(struct round *round, const struct victims *victims, const char *node,
+		      bool is_dry_run)
+{
+	for (size_t i = 0; i < victims->n; i++) {
+		if (!evict(round, victims->items[i], node, is_dry_run))
 			return false;
 	}
 	return true;
@@ -176,20 +250,15 @@ static bool take_evictions(const struct round *round, size_t n)
 
 static void preempt(struct round *round, const struct shk_repartition *plan)
 {
-	size_t n = 0;
+	struct victims victims = {0};
 
 	if (round->options->config->reclaim != SHK_RECLAIM_EVICT ||
 	    shk_clock_boot_ms() < round->owner->next_eviction_ms || !take_evictions(round, 0) ||
-	    !may_preempt_all(round, plan))
+	    !may_preempt_all(round, plan, &victims))
 		return;
-	for (size_t i = 0; i < plan->blockers.n; i++) {
-		const struct shk_pod_object *pod =
-		    shk_edition_pod(round->edition, plan->blockers.items[i].uid);
-
-		n += pod && !pod->pod.deleting;
-	}
-	if (evict_all(round, plan, true) && take_evictions(round, n))
-		(void)evict_all(round, plan, false); /* a refusal is logged and retried */
+	drop_terminating(round, &victims);
+	if (evict_all(round, &victims, plan->node, true) && take_evictions(round, victims.n))
+		(void)evict_all(round, &victims, plan->node, false); /* logged and retried */
 	round->owner->next_eviction_ms = shk_clock_boot_ms() + RETRY_MS;
 }
 

@@ -90,12 +90,18 @@ static uint32_t find_resident(const struct shk_node *node, const char *uid)
 	return found ? (uint32_t)(found - node->residents) : NOBODY;
 }
 
+static int64_t group_size(const struct shk_eviction *eviction)
+{
+	return eviction->group ? (int64_t)eviction->group->n : 0;
+}
+
 static int64_t start_of(const struct shk_pod *pod)
 {
 	return pod->started_s > 0 ? pod->started_s : pod->created_s;
 }
 
-/* As kube-scheduler ranks them: of higher priority, then running for longer. Idle pods are last. */
+/* As kube-scheduler ranks them: of higher priority, then running for longer. Idle pods are last,
+ * and the members of larger groups first. */
 static int by_importance(const void *a, const void *b)
 {
 	const struct shk_eviction *x = &((const struct candidate *)a)->eviction;
@@ -104,6 +110,8 @@ static int by_importance(const void *a, const void *b)
 
 	if (x->who->is_idle != y->who->is_idle)
 		return x->who->is_idle ? 1 : -1;
+	if (group_size(x) != group_size(y))
+		return shk_compare(group_size(y), group_size(x));
 	if (order == 0)
 		order = shk_compare(start_of(x->who->pod), start_of(y->who->pod));
 	return order != 0 ? order : strcmp(x->who->pod->uid, y->who->pod->uid);
@@ -175,6 +183,15 @@ static void keep_whole(struct trial *trial)
 	}
 }
 
+static bool is_group_eligible(const struct shk_payee *payee, const struct shk_running_group *group)
+{
+	for (size_t i = 0; group && i < group->n; i++) {
+		if (!shk_toll_is_due(shk_toll_of(payee, group->members[i].alloc)))
+			return false;
+	}
+	return true;
+}
+
 /* Those without devices are the scheduler's affair: any that it names, and all that are cheaper. */
 static void judge(const struct trial *trial, const struct shk_payee *payee,
 		  const struct shk_occupant *who, struct candidate *candidate)
@@ -197,6 +214,11 @@ static void judge(const struct trial *trial, const struct shk_payee *payee,
 	candidate->pays = candidate->resident != NOBODY && candidate->pool != MANY &&
 			  !is_kept(trial, candidate->pool) &&
 			  shk_toll_is_due(candidate->eviction.toll);
+	candidate->eviction.group = shk_running_group_of(trial->urgent->ask->groups, who->pod);
+	/* kube-scheduler preempts on one node only, so there a group must not shield its members.
+	 */
+	if (candidate->pays && trial->urgent->ask->takes_back)
+		candidate->pays = is_group_eligible(payee, candidate->eviction.group);
 }
 
 static bool is_inside(struct shk_urgent *urgent, const struct shk_node *node)
@@ -229,9 +251,8 @@ static size_t first_budget(const struct shk_need_ask *ask, const char *namespace
 /* Each pod uses up one disruption of every budget that covers it. The Eviction API, by which places
  * are taken back, evicts nobody whom several cover. Unlike preemption, it ignores budgets for
  * Pending and terminating pods, and may ignore them for pods that are not Ready. */
-static bool spend(const struct shk_urgent *urgent, const struct shk_pod *pod)
+static bool spend(const struct shk_need_ask *ask, int64_t *spent, const struct shk_pod *pod)
 {
-	const struct shk_need_ask *ask = urgent->ask;
 	bool is_protected = false;
 	size_t covers = 0;
 	size_t first = first_budget(ask, pod->namespace_);
@@ -248,10 +269,53 @@ static bool spend(const struct shk_urgent *urgent, const struct shk_pod *pod)
 		covers++;
 		if (ask->takes_back && pod->is_unready && budget->allows_unready)
 			continue;
-		is_protected = is_protected || urgent->spent[i] >= budget->allowed;
-		urgent->spent[i]++;
+		is_protected = is_protected || spent[i] >= budget->allowed;
+		spent[i]++;
 	}
 	return is_protected || (ask->takes_back && covers > 1);
+}
+
+static bool spend_group(const struct shk_need_ask *ask, int64_t *spent,
+			const struct shk_running_group *group)
+{
+	bool is_protected = false;
+
+	for (size_t i = 0; i < group->n; i++)
+		is_protected = spend(ask, spent, group->members[i].pod) || is_protected;
+	return is_protected;
+}
+
+bool shk_running_group_is_protected(const struct shk_running_group *group,
+				    const struct shk_budget *const *budgets, size_t n_budgets,
+				    struct shk_arena *arena)
+{
+	const struct shk_need_ask ask = {
+	    .budgets = budgets, .n_budgets = n_budgets, .takes_back = true};
+
+	return spend_group(&ask, SHK_NEW_ARRAY(arena, n_budgets, int64_t), group);
+}
+
+/* The first candidate of the same group that may be evicted. */
+static const struct candidate *first_of_group(const struct trial *trial,
+					      const struct candidate *member)
+{
+	const struct candidate *first = trial->candidates;
+
+	while (first != member && !(first->pays && first->eviction.group == member->eviction.group))
+		first++;
+	return first;
+}
+
+static bool spend_for(const struct trial *trial, const struct candidate *candidate)
+{
+	const struct shk_urgent *urgent = trial->urgent;
+	const struct candidate *first;
+
+	if (!candidate->eviction.group || !urgent->ask->takes_back)
+		return spend(urgent->ask, urgent->spent, candidate->eviction.who->pod);
+	first = first_of_group(trial, candidate);
+	return first == candidate ? spend_group(urgent->ask, urgent->spent, first->eviction.group)
+				  : first->eviction.is_protected;
 }
 
 static void spend_budgets(struct trial *trial)
@@ -265,8 +329,7 @@ static void spend_budgets(struct trial *trial)
 		struct candidate *candidate = &trial->candidates[i];
 
 		if (candidate->pays)
-			candidate->eviction.is_protected =
-			    spend(urgent, candidate->eviction.who->pod);
+			candidate->eviction.is_protected = spend_for(trial, candidate);
 	}
 }
 
@@ -314,13 +377,18 @@ static bool has_enough(struct trial *trial)
 	       shk_peers_admit(trial->urgent->ask->peers, trial->site->node) && passes(trial);
 }
 
-/* He, and everybody who holds the same soft pool of another domain. */
+/* The pod, the rest of its group, and all that hold the same shared pool of another domain. */
 static void move_together(struct trial *trial, struct candidate *candidate, bool is_away)
 {
+	const struct shk_running_group *group = candidate->eviction.group;
+
 	move(trial, candidate, is_away);
-	for (size_t i = 0; candidate->pool < MANY && i < trial->n; i++) {
-		if (trial->candidates[i].pool == candidate->pool && trial->candidates[i].pays)
-			move(trial, &trial->candidates[i], is_away);
+	for (size_t i = 0; (candidate->pool < MANY || group) && i < trial->n; i++) {
+		struct candidate *other = &trial->candidates[i];
+
+		if (other->pays && ((candidate->pool < MANY && other->pool == candidate->pool) ||
+				    (group && other->eviction.group == group)))
+			move(trial, other, is_away);
 	}
 }
 
@@ -340,13 +408,14 @@ static void give_back(struct trial *trial, bool is_protected)
 
 /* --- the two ways ----------------------------------------------------------------------------- */
 
-/* What the scheduler named, if each of them may be made to pay. */
+/* What the scheduler named, if each of them may be made to pay and is in no group. */
 static bool take_named(struct trial *trial)
 {
 	if (!trial->site->is_named)
 		return false;
 	for (size_t i = 0; i < trial->n; i++) {
-		if (trial->candidates[i].eviction.who->is_named && !trial->candidates[i].pays)
+		if (trial->candidates[i].eviction.who->is_named &&
+		    (!trial->candidates[i].pays || trial->candidates[i].eviction.group))
 			return false;
 	}
 	for (size_t i = 0; i < trial->n; i++)
@@ -408,6 +477,15 @@ static void begin(struct shk_urgent *urgent, const struct shk_site *site, struct
 	spend_budgets(trial);
 }
 
+static bool has_group(const struct shk_evictions *evictions, const struct shk_running_group *group)
+{
+	for (size_t i = 0; i < evictions->n; i++) {
+		if (evictions->items[i].group == group)
+			return true;
+	}
+	return false;
+}
+
 /* Everybody is back afterwards. */
 static void end(struct trial *trial, struct shk_evictions *evictions)
 {
@@ -420,6 +498,8 @@ static void end(struct trial *trial, struct shk_evictions *evictions)
 
 		if (!candidate->is_away)
 			continue;
+		if (candidate->eviction.group && !has_group(evictions, candidate->eviction.group))
+			evictions->n_grouped += candidate->eviction.group->n;
 		items[evictions->n++] = candidate->eviction;
 		evictions->n_protected += candidate->eviction.is_protected;
 		move(trial, candidate, false);
@@ -496,6 +576,8 @@ int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evicti
 
 	if (order == 0)
 		order = are_all_idle(b) - are_all_idle(a);
+	if (order == 0)
+		order = shk_compare((int64_t)a->n_grouped, (int64_t)b->n_grouped);
 	if (order == 0)
 		order = shk_compare(top_priority(a), top_priority(b));
 	if (order == 0)

@@ -23,6 +23,7 @@ struct shk_reclaim_victim {
 	const char *tenant;
 	enum shk_toll why;
 	int64_t grace_s; /* so long it may take to end */
+	bool is_grouped; /* the rest of its group is among the victims */
 };
 
 struct shk_reclaim_plan {

@@ -7,6 +7,7 @@
 
 #include "shikiri/core/peers.h"
 #include "shikiri/core/request.h"
+#include "shikiri/core/running_groups.h"
 #include "shikiri/core/toll.h"
 
 /* Somebody on the node, as the API server shows him. */
@@ -40,6 +41,7 @@ struct shk_need_ask {
 	const struct shk_budget *const *budgets; /* PodDisruptionBudgets, sorted by namespace */
 	size_t n_budgets;
 	struct shk_peers *peers; /* if not NULL, the pods of each site must be in its index */
+	const struct shk_running_groups *groups; /* NULL: every victim is a single pod */
 	bool takes_back; /* what is lent, at any priority, while it stays inside its guarantee */
 	bool only_lent;  /* and nothing else, however cheap */
 };
@@ -54,20 +56,27 @@ bool shk_urgent_may_fit(const struct shk_urgent *urgent);
 struct shk_eviction {
 	const struct shk_occupant *who;
 	int64_t priority;
-	enum shk_toll toll; /* UNKNOWN for who holds no devices */
-	bool is_protected;  /* by a PodDisruptionBudget that allows no more */
+	enum shk_toll toll;                    /* UNKNOWN for who holds no devices */
+	bool is_protected;                     /* by a PodDisruptionBudget that allows no more */
+	const struct shk_running_group *group; /* or NULL; it may have members on other nodes */
 };
 
 struct shk_evictions {
 	const struct shk_eviction *items; /* the most important first */
 	size_t n;
 	size_t n_protected;
+	size_t n_grouped; /* members of the victims' groups, on all nodes */
 };
 
 /* false: no set of pods makes room there, or the pod passes with nobody gone. What the scheduler
  * named is taken unchanged where that will do. In the arena of urgent. */
 bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 		      struct shk_evictions *ret_evictions);
+
+/* Whether the budgets forbid evicting all members. The Eviction API checks one pod at a time. */
+bool shk_running_group_is_protected(const struct shk_running_group *group,
+				    const struct shk_budget *const *budgets, size_t n_budgets,
+				    struct shk_arena *arena);
 
 /* Which of two is the lesser evil, as kube-scheduler chooses: below 0 for a. */
 int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evictions *b);

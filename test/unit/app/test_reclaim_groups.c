@@ -1,0 +1,97 @@
+/* test_reclaim_groups.c - reclaim with pod groups, and reclaim.after. */
+#include "reclaim_rig.h"
+
+static void add_member(struct rig *rig, const char *namespace_, const char *name, int size,
+		       const char *spec)
+{
+	fixture_raw(&rig->f,
+		    shk_arena_printf(
+			&rig->arena,
+			"{\"kind\":\"Pod\",\"metadata\":{\"name\":\"%s\",\"namespace\":\"%s\","
+			"\"uid\":\"%s\","
+			"\"labels\":{\"shikiri.dev/pod-group\":\"g\"},"
+			"\"annotations\":{\"shikiri.dev/pod-group-size\":\"%d\"}},\"spec\":{%s%s"
+			"\"containers\":[{\"name\":\"c\",\"resources\":{\"limits\":{\"" GPU
+			"\":\"1\"}}}]},"
+			"\"status\":{\"phase\":\"%s\"}}",
+			name, namespace_, name, size, spec, *spec ? "," : "",
+			*spec ? "Running" : "Pending"));
+}
+
+static void a_group_is_evicted_last_and_whole(void **state)
+{
+	static const struct {
+		bool has_single;
+		int disruptions;
+		int pending_size; /* of the Pending pod's group */
+		const char *stubborn;
+		const char *expected;
+		size_t n_evicted;
+	} cases[] = {
+	    {true, 9, 1, NULL, "v1<-single@n3 carriedOut", 1},
+	    {false, 2, 1, NULL, "v1<-g1,g2@n1 carriedOut", 2},
+	    {false, 1, 1, NULL, "", 0},
+	    {false, 2, 1, "g2", "v1<-g1,g2@n1 planned", 0},
+	    {true, 9, 2, NULL, "", 0},
+	};
+
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		struct rig *rig = *state;
+		struct fixture *f = &rig->f;
+
+		fixture_cards(f, "n1", 1);
+		fixture_cards(f, "n2", 1);
+		add_member(rig, "a", "g1", 2, ON("n1"));
+		add_member(rig, "a", "g2", 2, ON("n2"));
+		add_member(rig, "v", "v1", cases[i].pending_size, "");
+		if (cases[i].has_single) {
+			fixture_cards(f, "n3", 1);
+			fixture_pod(f, "a", "single", "single", GPU, 1,
+				    ON("n3") ",\"priority\":100", "Running");
+		}
+		fixture_raw(f, shk_arena_printf(
+				   &rig->arena,
+				   "{\"kind\":\"PodDisruptionBudget\",\"metadata\":{\"name\":\"b\","
+				   "\"namespace\":\"a\"},\"spec\":{\"selector\":{}},"
+				   "\"status\":{\"disruptionsAllowed\":%d}}",
+				   cases[i].disruptions));
+		fixture_apply_file(f, "d.yaml", TENANTS);
+		fixture_boot(f);
+		rig->stubborn = cases[i].stubborn;
+		begin(rig);
+		go_on(rig, 5);
+		assert_string_equal(tell(rig), cases[i].expected);
+		assert_int_equal(rig->n_evicted, cases[i].n_evicted);
+		(void)tear_down(state);
+		(void)set_up(state);
+	}
+}
+
+static void no_plan_is_made_before_reclaim_after(void **state)
+{
+	struct rig *rig = *state;
+
+	rig->f.config.policy =
+	    fixture_file(&rig->f, "p.yaml",
+			 "{apiVersion: shikiri.dev/v1, kind: Policy, metadata: {name: p}, "
+			 "spec: {reclaim: {after: 10m}}}");
+	boot_lent(rig, "");
+	rig->f.env.now_s = shk_edition_pod(rig->f.boot.state->current, "u3")->pod.created_s + 599;
+	plan(rig);
+	assert_string_equal(tell(rig), "");
+	rig->f.env.now_s++;
+	plan(rig);
+	assert_string_equal(tell(rig), "v1<-a1@n1 planned");
+}
+
+int main(void)
+{
+#define T(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+	const struct CMUnitTest tests[] = {
+	    T(a_group_is_evicted_last_and_whole),
+	    T(no_plan_is_made_before_reclaim_after),
+	};
+#undef T
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
