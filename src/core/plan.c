@@ -256,6 +256,8 @@ static struct shk_question question_for(struct planner *planner, const struct sh
 	    .n = planner->draft.view.n_nodes,
 	    .all_reasons = planner->order->options.all_reasons,
 	    .checks_fit = true,
+	    .is_withheld = planner->is_outside,
+	    .withheld_for = SHK_REASON_GROUP_DOES_NOT_FIT,
 	};
 }
 
@@ -274,23 +276,40 @@ bool shk_planner_fits(struct planner *planner, const struct shk_pod *pod)
 	return decision.n_feasible > 0;
 }
 
-static void plan_pod(struct planner *planner, const struct shk_pod *spec, struct shk_plan_pod *pod)
+static struct shk_plan_pod blank_row(const struct shk_claim *claim,
+				     const struct shk_identity *identity)
+{
+	return (struct shk_plan_pod){
+	    .namespace_ = claim->pod->namespace_,
+	    .name = claim->pod->name,
+	    .tenant = identity->tenant_name,
+	    .domain = identity->domain,
+	    .priority = claim->priority,
+	    .request = claim->resources,
+	    .node = "",
+	    .detail = "",
+	};
+}
+
+void shk_planner_describe_pod(struct planner *planner, const struct shk_pod *spec,
+			      struct shk_plan_pod *pod)
+{
+	const struct shk_question question = {.claim = shk_planner_admit(planner, spec)};
+	struct shk_decision decision;
+
+	shk_decide(&planner->draft.view, &planner->moment, &question, planner->arena, &decision);
+	*pod = blank_row(question.claim, &decision.identity);
+}
+
+void shk_planner_plan_pod(struct planner *planner, const struct shk_pod *spec,
+			  struct shk_plan_pod *pod)
 {
 	const struct shk_question question = question_for(planner, spec);
 	const struct shk_claim *claim = question.claim;
 	struct shk_decision decision;
 
 	shk_decide(&planner->draft.view, &planner->moment, &question, planner->arena, &decision);
-	*pod = (struct shk_plan_pod){
-	    .namespace_ = spec->namespace_,
-	    .name = spec->name,
-	    .tenant = decision.identity.tenant_name,
-	    .domain = decision.identity.domain,
-	    .priority = claim->priority,
-	    .request = claim->resources,
-	    .node = "",
-	    .detail = "",
-	};
+	*pod = blank_row(claim, &decision.identity);
 	if (!claim->managed && claim->valid) {
 		plan_without_gpus(planner, claim, pod);
 		return;
@@ -530,8 +549,11 @@ void shk_plan_run(const struct shk_view *view, const struct shk_moment *moment,
 		shk_view_add_claims(&planner.draft.view, order->claims, order->n_claims, arena);
 	shk_map_init(&planner.caveat_set, arena, 0);
 	shk_planner_load_pods(&planner);
+	shk_planner_load_groups(&planner, rows);
 	for (size_t i = 0; i < n_pods; i++) {
-		plan_pod(&planner, order->pods[i], &rows[i]);
+		shk_planner_plan_group(&planner, i);
+		if (!rows[i].name)
+			shk_planner_plan_pod(&planner, order->pods[i], &rows[i]);
 		if (rows[i].outcome > plan.outcome)
 			plan.outcome = rows[i].outcome;
 	}

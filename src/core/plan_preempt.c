@@ -208,7 +208,7 @@ static void find_node(struct search *search)
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		struct shk_evictions victims;
 
-		if (!may_help(search, i))
+		if (!may_help(search, i) || (planner->is_outside && planner->is_outside[i]))
 			continue;
 		planner->n_examined += 1 + planner->draft.pods->by_node[i].n;
 		if (planner->n_examined > MOST_EXAMINED) {
@@ -246,6 +246,14 @@ static const char *describe(const struct search *search)
 	return text;
 }
 
+static void evict(struct planner *planner, const struct shk_occupant *victim, const char *node)
+{
+	planner->evicted = shk_arena_grow(planner->arena, planner->evicted, planner->n_evicted,
+					  &planner->cap_evicted, sizeof(void *));
+	planner->evicted[planner->n_evicted++] = victim->alloc;
+	shk_draft_remove_pod(&planner->draft, victim->pod, node);
+}
+
 const struct shk_node *shk_planner_preempt(struct planner *planner, const struct shk_claim *claim,
 					   const struct shk_verdict *verdicts,
 					   const char **ret_detail)
@@ -263,9 +271,11 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 	};
 	const char *node;
 
-	if (claim->pod->never_preempts || claim->pod->node_name)
+	if (claim->pod->never_preempts || claim->pod->node_name ||
+	    planner->evictions == EVICT_NOBODY)
 		return NULL;
-	find_node(&search);
+	if (planner->evictions == EVICT_BY_ANY)
+		find_node(&search);
 	if (!search.node && cluster->reclaim_evicts && claim->managed && !claim->is_choosy &&
 	    !shk_fit_unevaluated(search.ask.view, claim->pod)) {
 		search.ask.takes_back = true;
@@ -278,6 +288,6 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 	*ret_detail = describe(&search);
 	node = search.node->base->facts->name;
 	for (size_t i = 0; i < search.victims.n; i++)
-		shk_draft_remove_pod(&planner->draft, search.victims.items[i].who->pod, node);
+		evict(planner, search.victims.items[i].who, node);
 	return shk_view_node(&planner->draft.view, node);
 }

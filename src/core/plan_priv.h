@@ -7,6 +7,15 @@
 #include "shikiri/core/plan.h"
 #include "shikiri/core/victims.h"
 
+/* How room may be made for the current pod. */
+enum plan_evictions {
+	EVICT_BY_ANY = 0,
+	EVICT_BY_RECLAIM, /* kube-scheduler's preemption evicts nobody for a group */
+	EVICT_NOBODY,
+};
+
+struct plan_group; /* plan_groups.c */
+
 struct planner {
 	const struct shk_plan_order *order;
 	const struct shk_view *start;
@@ -24,6 +33,15 @@ struct planner {
 	size_t n_caveats;
 	size_t cap_caveats;
 	struct shk_map caveat_set;
+
+	struct plan_group *groups;  /* each at the index of its first pod in the order */
+	struct shk_map group_index; /* "namespace/key" into groups */
+	const bool *is_outside;     /* by node: not in the group's topology domain; or NULL */
+	int64_t domain_work;
+	enum plan_evictions evictions;
+	const struct shk_alloc **evicted; /* of each victim so far; NULL for one without GPUs */
+	size_t n_evicted;
+	size_t cap_evicted;
 };
 
 /* plan_pods.c: which pods run on which node. */
@@ -49,8 +67,22 @@ const struct shk_claim *shk_planner_admit(struct planner *planner, const struct 
 /* Adds a caveat for each ResourceQuota that the pods would exceed. */
 void shk_planner_check_resource_quotas(struct planner *planner);
 
+/* plan_groups.c */
+
+/* Call after shk_planner_load_pods. rows is parallel to the order's pods. */
+void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows);
+/* If the pod at that index is the first of a group, fills the rows of the members that must start
+ * together. */
+void shk_planner_plan_group(struct planner *planner, size_t index);
+
 /* plan.c */
 
+/* Places the pod if it fits, and fills its row. */
+void shk_planner_plan_pod(struct planner *planner, const struct shk_pod *spec,
+			  struct shk_plan_pod *pod);
+/* Fills the row without a verdict. */
+void shk_planner_describe_pod(struct planner *planner, const struct shk_pod *spec,
+			      struct shk_plan_pod *pod);
 /* Adds a caveat unless the plan has it already. */
 void shk_planner_caveat(struct planner *planner, const char *format, ...) SHK_PRINTF(2, 3);
 /* Whether the pod fits in the draft as it is, without preemption. */

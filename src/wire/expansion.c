@@ -72,6 +72,8 @@ void expansion_finish(struct expansion *x, struct shk_dry_run_request *request)
 	request->order.n_workloads = x->n_workloads;
 	request->order.unevaluated = x->unevaluated;
 	request->order.n_unevaluated = x->n_unevaluated;
+	request->order.native_groups = x->groups;
+	request->order.n_native_groups = x->n_groups;
 	request->order.claims = x->claims;
 	request->order.n_claims = x->n_claims;
 	request->order.resource_quotas = x->quotas;
@@ -269,6 +271,18 @@ static enum shk_status add_priority_class(const struct spot *spot, struct expans
 	return priority_class_read(spot, x->object.value, &x->classes[x->n_classes++]);
 }
 
+static enum shk_status add_native_group(const struct spot *spot, struct expansion *x)
+{
+	struct shk_native_group group;
+
+	if (native_group_read(spot, x->object.value, &group))
+		return spot->err->status;
+	group.namespace_ = x->object.namespace_;
+	x->groups = shk_arena_grow(x->arena, x->groups, x->n_groups, &x->cap_groups, sizeof group);
+	x->groups[x->n_groups++] = group;
+	return SHK_OK;
+}
+
 static enum shk_status add_other(const struct spot *spot, struct expansion *x)
 {
 	const struct spot kind = spot_key(spot, "kind");
@@ -354,6 +368,8 @@ static enum shk_status expand_object(const struct spot *spot, struct expansion *
 		return add_claim(spot, is_template, x);
 	if (is_kind(object, "scheduling.k8s.io", "PriorityClass"))
 		return add_priority_class(spot, x);
+	if (is_kind(object, "scheduling.k8s.io", "PodGroup") && object->name)
+		return add_native_group(spot, x);
 	if (is_kind(object, "", "ResourceQuota") && object->name)
 		return add_resource_quota(spot, x);
 	if (is_kind(object, "autoscaling", "HorizontalPodAutoscaler"))

@@ -57,6 +57,9 @@ struct expansion {
 	struct shk_resource_quota *quotas;
 	size_t n_quotas;
 	size_t cap_quotas;
+	struct shk_native_group *groups;
+	size_t n_groups;
+	size_t cap_groups;
 	struct shk_workload *workloads;
 	size_t n_workloads;
 	size_t cap_workloads;

@@ -299,6 +299,31 @@ static enum shk_status read_template(const struct instance *in, const char *path
 	return status;
 }
 
+/* The pods of a JobSet belong to its Jobs, and the workers of a LeaderWorkerSet to one StatefulSet
+ * for each replica. Other kinds control all their pods themselves. */
+static enum shk_status set_controller(const struct instance *in, const char *base, int64_t index,
+				      int64_t count, struct shk_pod *pod, struct expansion *x)
+{
+	bool is_job_set = shk_str_equals(x->object.kind, "JobSet");
+	int64_t replicas = 1;
+
+	if (!pod->group || !pod->group->is_by_controller ||
+	    (!is_job_set && !shk_str_equals(x->object.kind, "LeaderWorkerSet")))
+		return SHK_OK;
+	if ((is_job_set || in->set->count[1].excludes_leader) &&
+	    read_number(in, "replicas", &replicas))
+		return in->spot->err->status;
+
+	struct shk_pod_group *group = SHK_NEW(x->arena, struct shk_pod_group);
+
+	*group = *pod->group;
+	group->name = shk_arena_printf(x->arena, "%s/%s-%lld", x->object.kind, base,
+				       (long long)(index * replicas / count));
+	group->key = shk_arena_printf(x->arena, "controller/%s", group->name);
+	pod->group = group;
+	return SHK_OK;
+}
+
 /* may_be_empty: a count of 0 deserves no warning. */
 static enum shk_status add_pods(const struct instance *in, const char *path, int64_t count,
 				bool may_be_empty, struct expansion *x)
@@ -316,10 +341,14 @@ static enum shk_status add_pods(const struct instance *in, const char *path, int
 		count = 1; /* the invalid pod carries the detail */
 	if (count == 0 && !may_be_empty && pod.n_needs + pod.n_claims > 0)
 		expansion_warn(x, "%s starts with 0 replicas, so its GPUs are not counted", base);
-	for (long long i = 0; !status && i < count; i++)
-		status = add_pod(
-		    in->spot, &pod, &origin,
-		    origin.is_per_node ? base : shk_arena_printf(x->arena, "%s-%lld", base, i), x);
+	for (long long i = 0; !status && i < count; i++) {
+		const char *name =
+		    origin.is_per_node ? base : shk_arena_printf(x->arena, "%s-%lld", base, i);
+
+		status = set_controller(in, base, i, count, &pod, x);
+		if (!status)
+			status = add_pod(in->spot, &pod, &origin, name, x);
+	}
 	return status;
 }
 

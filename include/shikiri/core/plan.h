@@ -3,6 +3,7 @@
 #define SHIKIRI_CORE_PLAN_H
 
 #include "shikiri/core/decide.h"
+#include "shikiri/core/pod_group.h"
 
 struct shk_plan_options {
 	size_t max_nodes; /* nodes listed per pod; feasible ones first */
@@ -37,6 +38,8 @@ struct shk_plan_order {
 	size_t n_claims;
 	const struct shk_resource_quota *resource_quotas; /* likewise */
 	size_t n_resource_quotas;
+	const struct shk_native_group *native_groups; /* likewise */
+	size_t n_native_groups;
 	const struct shk_workload *workloads;
 	size_t n_workloads;
 	const char *const *unevaluated; /* constraints of the pods, such as "schedulingGates" */

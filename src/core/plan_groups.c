@@ -1,0 +1,304 @@
+/* plan_groups.c - pod groups in a dry run: all members are placed, or none. */
+#include "plan_priv.h"
+
+#include <string.h>
+
+#include "shikiri/core/pod_group.h"
+
+#define MOST_DOMAIN_WORK INT64_C(1000000) /* node checks in one plan, in search of domains */
+#define PLACEMENT_WORK   INT64_C(50)      /* what placing a pod and removing it costs in those */
+
+struct member {
+	const struct shk_pod *pod;
+	struct shk_plan_pod *row; /* for a Pending pod of the cluster, one that is not reported */
+};
+
+struct plan_group {
+	const struct shk_pod *first;
+	struct member *members; /* the manifests' come first */
+	size_t n;
+	size_t cap;
+	int64_t size; /* as declared */
+	int64_t n_running;
+	int64_t n_succeeded;
+	int64_t n_without_gpus;
+	const char *running_on; /* the node of a running member, or NULL */
+	bool disagrees;
+};
+
+/* --- members --------------------------------------------------------------------------------- */
+
+static const char *key_of(const struct planner *planner, const struct shk_pod *pod)
+{
+	return shk_arena_printf(planner->arena, "%s/%s", pod->namespace_, pod->group->key);
+}
+
+static bool is_member(const struct planner *planner, const struct shk_pod *pod)
+{
+	return shk_pod_group_declared_size(&planner->draft.view, pod) > 0 &&
+	       shk_pod_is_managed(pod, &planner->draft.view);
+}
+
+/* NULL unless a GPU pod of the manifests is in the pod's group. */
+static struct plan_group *find_group(const struct planner *planner, const struct shk_pod *pod)
+{
+	uint32_t at;
+
+	return pod->group && !pod->group->fault &&
+		       shk_map_find(&planner->group_index, key_of(planner, pod), &at)
+		   ? &planner->groups[at]
+		   : NULL;
+}
+
+static void add_member(const struct planner *planner, struct plan_group *group,
+		       struct member member)
+{
+	const struct shk_pod *pod = member.pod;
+
+	if (shk_pod_group_declared_size(&planner->draft.view, pod) != group->size ||
+	    !shk_str_equals(pod->group->topology, group->first->group->topology))
+		group->disagrees = true;
+	group->members =
+	    shk_arena_grow(planner->arena, group->members, group->n, &group->cap, sizeof member);
+	group->members[group->n++] = member;
+}
+
+static void count_cluster_pod(const struct planner *planner, const struct shk_pod *pod)
+{
+	struct plan_group *group = find_group(planner, pod);
+
+	if (!group || pod->deleting || shk_map_find(&planner->replaced, pod->uid, NULL))
+		return;
+	if (!is_member(planner, pod)) {
+		group->n_without_gpus += shk_pod_is_cpu_member(&planner->draft.view, pod);
+	} else if (shk_pod_is_ended(pod)) {
+		group->n_succeeded += pod->phase == SHK_PHASE_SUCCEEDED;
+	} else if (pod->node_name) {
+		group->n_running++;
+		group->running_on = pod->node_name;
+	} else if (!pod->gated) {
+		add_member(planner, group,
+			   (struct member){pod, SHK_NEW(planner->arena, struct shk_plan_pod)});
+	}
+}
+
+static void count_other_pod(struct planner *planner, const struct shk_pod *pod)
+{
+	const struct shk_view *view = &planner->draft.view;
+	struct plan_group *group = find_group(planner, pod);
+
+	if (group)
+		group->n_without_gpus += shk_pod_is_cpu_member(view, pod);
+	if (pod->group && !shk_pod_group_fault(view, pod) &&
+	    shk_pod_group_declared_size(view, pod) == 0)
+		shk_planner_caveat(
+		    planner,
+		    "PodGroup %s/%s is unknown or no gang, so its pods are placed one by one",
+		    pod->namespace_, pod->group->name);
+}
+
+void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
+{
+	const struct shk_plan_order *order = planner->order;
+	struct shk_map *index = &planner->group_index;
+
+	shk_view_add_native_groups(&planner->draft.view, order->native_groups,
+				   order->n_native_groups, planner->arena);
+	shk_map_init(index, planner->arena, 0);
+	planner->groups = SHK_NEW_ARRAY(planner->arena, order->n_pods, struct plan_group);
+	for (size_t i = 0; i < order->n_pods; i++) {
+		const struct shk_pod *pod = order->pods[i];
+
+		if (!is_member(planner, pod))
+			continue;
+		if (shk_map_add(index, key_of(planner, pod), (uint32_t)i))
+			planner->groups[i] = (struct plan_group){
+			    .first = pod,
+			    .size = shk_pod_group_declared_size(&planner->draft.view, pod)};
+		add_member(planner, find_group(planner, pod), (struct member){pod, &rows[i]});
+	}
+	for (size_t i = 0; i < order->n_pods; i++)
+		count_other_pod(planner, order->pods[i]);
+	for (size_t i = 0; index->n > 0 && i < order->cluster.n_pods; i++)
+		count_cluster_pod(planner, order->cluster.pods[i]);
+}
+
+/* --- trials ---------------------------------------------------------------------------------- */
+
+/* Undoes all placements and evictions since the pod index had that many changes. */
+static void roll_back(struct planner *planner, size_t n_changes)
+{
+	struct shk_draft *draft = &planner->draft;
+
+	for (size_t i = draft->pods->log.n; i-- > n_changes;) {
+		const struct shk_pod_change change = draft->pods->log.items[i];
+		const char *node = draft->nodes[change.node]->base->facts->name;
+
+		planner->domain_work += PLACEMENT_WORK;
+		if (change.sign > 0)
+			shk_draft_remove_pod(draft, change.pod, node);
+		else
+			shk_draft_add_pod(draft, change.pod, node,
+					  planner->evicted[--planner->n_evicted]);
+	}
+}
+
+/* Returns how many members fit before the first that does not. */
+static size_t place_members(struct planner *planner, const struct plan_group *group)
+{
+	for (size_t i = 0; i < group->n; i++) {
+		shk_planner_plan_pod(planner, group->members[i].pod, group->members[i].row);
+		if (group->members[i].row->outcome > SHK_OUTCOME_FITS_WITH_PREEMPTION)
+			return i;
+	}
+	return group->n;
+}
+
+static bool fits_in_domain(struct planner *planner, const struct plan_group *group,
+			   const struct shk_topology *topology, uint32_t domain)
+{
+	size_t n_nodes = planner->draft.view.n_nodes;
+	size_t n_changes = planner->draft.pods->log.n;
+	bool *is_outside = SHK_NEW_ARRAY(planner->arena, n_nodes, bool);
+	size_t n_placed;
+
+	for (size_t i = 0; i < n_nodes; i++)
+		is_outside[i] = topology->domains[i] != domain;
+	planner->is_outside = is_outside;
+	n_placed = place_members(planner, group);
+	planner->is_outside = NULL;
+	if (n_placed == group->n)
+		return true;
+	planner->domain_work += (int64_t)((n_placed + 1) * n_nodes);
+	roll_back(planner, n_changes);
+	return false;
+}
+
+/* Running members decide the domain. */
+static bool fits_in_any_domain(struct planner *planner, const struct plan_group *group)
+{
+	const struct shk_topology topology =
+	    shk_pod_index_topology(planner->draft.pods, group->first->group->topology);
+	uint32_t node;
+
+	if (!topology.domains)
+		return false;
+	if (group->running_on &&
+	    shk_map_find(planner->draft.view.node_index, group->running_on, &node))
+		return topology.domains[node] != SHK_NO_DOMAIN &&
+		       fits_in_domain(planner, group, &topology, topology.domains[node]);
+	for (uint32_t domain = 0; domain < topology.n_domains; domain++) {
+		if (fits_in_domain(planner, group, &topology, domain))
+			return true;
+		if (planner->domain_work > MOST_DOMAIN_WORK) {
+			shk_planner_caveat(planner, SHK_CAVEAT_WARNING
+					   "too many topology domains: not all were tried");
+			break;
+		}
+	}
+	return false;
+}
+
+/* A domain with room is better than one where reclaim must evict. */
+static bool fits_topology(struct planner *planner, const struct plan_group *group)
+{
+	planner->evictions = EVICT_NOBODY;
+	if (fits_in_any_domain(planner, group))
+		return true;
+	planner->evictions = EVICT_BY_RECLAIM;
+	return planner->order->cluster.reclaim_evicts && fits_in_any_domain(planner, group);
+}
+
+/* --- the verdict ----------------------------------------------------------------------------- */
+
+static void reject(struct planner *planner, const struct plan_group *group, enum shk_reason reason,
+		   enum shk_outcome outcome, const char *detail)
+{
+	for (size_t i = 0; i < group->n; i++) {
+		struct shk_plan_pod *row = group->members[i].row;
+
+		shk_planner_describe_pod(planner, group->members[i].pod, row);
+		row->reason = reason;
+		row->outcome = outcome;
+		row->detail = detail;
+	}
+}
+
+/* Where room or quota is not the problem, the member's own reason is the more useful one. */
+static void reject_for_member(struct planner *planner, const struct plan_group *group, size_t index)
+{
+	const struct shk_plan_pod row = *group->members[index].row;
+	bool lacks_room =
+	    !planner->draft.view.not_ready &&
+	    (row.outcome == SHK_OUTCOME_NO_FIT || row.outcome == SHK_OUTCOME_QUOTA_EXCEEDED);
+
+	reject(planner, group, lacks_room ? SHK_REASON_GROUP_DOES_NOT_FIT : row.reason, row.outcome,
+	       shk_arena_printf(
+		   planner->arena, "only %zu of %zu pods of group %s fit; %s gets %s%s%s", index,
+		   group->n, group->first->group->name, row.name, shk_reason_row(row.reason)->code,
+		   row.detail[0] ? ": " : "", row.detail));
+}
+
+static void place_group(struct planner *planner, const struct plan_group *group)
+{
+	const struct shk_pod_group *declared = group->first->group;
+	size_t n_changes = planner->draft.pods->log.n;
+	size_t n_placed = place_members(planner, group);
+
+	if (n_placed == group->n && !declared->topology)
+		return;
+	roll_back(planner, n_changes);
+	if (n_placed < group->n)
+		reject_for_member(planner, group, n_placed);
+	else if (!fits_topology(planner, group))
+		reject(planner, group, SHK_REASON_GROUP_DOES_NOT_FIT, SHK_OUTCOME_NO_FIT,
+		       shk_arena_printf(
+			   planner->arena,
+			   "the pods of group %s do not fit on nodes with one value of %s",
+			   declared->name, declared->topology));
+}
+
+/* How many Pending members must start together. */
+static int64_t count_needed(const struct plan_group *group)
+{
+	bool counts_succeeded = group->n_running > 0 || group->first->group->is_by_controller;
+
+	return group->size - group->n_without_gpus - group->n_running -
+	       (counts_succeeded ? group->n_succeeded : 0);
+}
+
+static const char *describe_incomplete(const struct planner *planner,
+				       const struct plan_group *group)
+{
+	const char *name = group->first->group->name;
+
+	if (group->size == SHK_GROUP_SIZE_UNKNOWN)
+		return shk_arena_printf(
+		    planner->arena, "PodGroup %s does not exist; add it to the manifests", name);
+	return shk_arena_printf(planner->arena, "group %s has the size %lld, and lacks %lld", name,
+				(long long)group->size,
+				(long long)(count_needed(group) - (int64_t)group->n));
+}
+
+void shk_planner_plan_group(struct planner *planner, size_t index)
+{
+	struct plan_group *group = &planner->groups[index];
+	int64_t needed = group->first ? count_needed(group) : 0;
+
+	if (needed <= 0)
+		return;
+	if (group->disagrees) {
+		reject(planner, group, SHK_REASON_INVALID_REQUEST, SHK_OUTCOME_INVALID,
+		       shk_arena_printf(planner->arena,
+					"the pods of group %s disagree about its size or topology",
+					group->first->group->name));
+	} else if (needed > (int64_t)group->n) {
+		reject(planner, group, SHK_REASON_GROUP_INCOMPLETE, SHK_OUTCOME_NO_FIT,
+		       describe_incomplete(planner, group));
+	} else {
+		group->n = (size_t)needed; /* the others are single pods */
+		planner->evictions = EVICT_BY_RECLAIM;
+		place_group(planner, group);
+		planner->evictions = EVICT_BY_ANY;
+	}
+}

@@ -1,0 +1,102 @@
+"""A dry run gives a pod group one verdict, offline and through the API."""
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+
+import shapes
+import test_dry_run_decisions as decisions
+from test_dry_run_decisions import CEILING, CLASSES, GPU, node
+
+Json = dict[str, Any]
+Predict = Callable[..., Json]
+GROUP = "shikiri.dev/pod-group"
+predict = decisions.predict
+
+
+def job(n: int, size: str, gpus: int = 2, topology: str = "", **spec: Any) -> Json:
+    annotations = {f"{GROUP}-size": size} | ({f"{GROUP}-topology": topology} if topology else {})
+    container = {"name": "c", "image": "i", "resources": {"limits": {GPU: gpus}}}
+    template = {"metadata": {"annotations": annotations},
+                "spec": {"restartPolicy": "Never", "containers": [container], **spec}}
+    return {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "train", "namespace": "vision-train"},
+            "spec": {"parallelism": n, "completions": n, "template": template}}
+
+
+def member(name: str, size: int, **spec: Any) -> Json:
+    pod: Json = shapes.pod(name, {GPU: 2}, **spec)
+    pod["metadata"] |= {"labels": {GROUP: "g"}, "annotations": {f"{GROUP}-size": str(size)}}
+    return pod
+
+
+def pod_group(policy: Json, version: str = "v1beta1") -> Json:
+    return {"apiVersion": f"scheduling.k8s.io/{version}", "kind": "PodGroup",
+            "metadata": {"name": "g", "namespace": "vision-train"}, "spec": {"schedulingPolicy": policy}}
+
+
+def native(name: str, resources: Json) -> Json:
+    pod: Json = shapes.pod(name, resources, schedulingGroup={"podGroupName": "g"})
+    return pod
+
+
+def items(*objects: Json) -> Json:
+    return {"apiVersion": "v1", "kind": "List", "items": list(objects)}
+
+
+def zoned(name: str, zone: str) -> Json:
+    value: Json = node(name)
+    value["metadata"]["labels"]["zone"] = zone
+    return value
+
+
+def codes(report: Json) -> list[str]:
+    return ["Fits" if pod["node"] else pod["code"] for pod in report["pods"]]
+
+
+@pytest.mark.parametrize("n,size,expected", [
+    (2, "2", ["Fits"] * 2), (3, "3", ["GroupDoesNotFit"] * 3), (2, "3", ["GroupIncomplete"] * 2),
+    (3, "2", ["Fits", "Fits", "CardsBusy"]), (1, "many", ["InvalidRequest"])])
+def test_a_job_with_the_annotation_alone(predict: Predict, n: int, size: str, expected: list[str]) -> None:
+    assert codes(predict([node()], job(n, size))) == expected
+
+
+def test_a_group_over_its_ceiling_leaves_the_quota_to_others(predict: Predict) -> None:
+    report = predict([node("a"), node("b")], items(job(3, "3"), shapes.pod("p", {GPU: 4})), CEILING)
+    assert codes(report) == ["GroupDoesNotFit"] * 3 + ["Fits"] and report["verdict"] == "QuotaExceeded"
+    assert "only 2 of 3 pods of group Job/train fit" in report["pods"][0]["detail"]
+
+
+def test_topology(predict: Predict) -> None:
+    cluster = [zoned("a", "x"), zoned("b", "y"), zoned("c", "y"), node("d")]
+    assert {pod["node"] for pod in predict(cluster, job(2, "2", 4, "zone"))["pods"]} == {"b", "c"}
+    report = predict(cluster, job(3, "3", 4, "zone"))
+    assert codes(report) == ["GroupDoesNotFit"] * 3 and "one value of zone" in report["pods"][0]["detail"]
+
+
+def test_a_running_member_counts(predict: Predict) -> None:
+    assert codes(predict([node(), member("old", 2, nodeName="a")], member("new", 2))) == ["Fits"]
+
+
+def test_sizes_that_disagree(predict: Predict) -> None:
+    assert codes(predict([node()], items(member("a", 2), member("b", 1)))) == ["InvalidRequest"] * 2
+
+
+def test_nobody_is_preempted_for_a_member(predict: Predict) -> None:
+    cluster = [node(), *CLASSES, shapes.pod("low", {GPU: 4}, nodeName="a")]
+    assert codes(predict(cluster, job(2, "2", priorityClassName="high"))) == ["GroupDoesNotFit"] * 2
+
+
+def test_each_job_of_a_job_set_is_a_group(predict: Predict) -> None:
+    jobs = {"name": "w", "replicas": 2, "template": {"spec": job(3, "3", 1)["spec"]}}
+    job_set = {**job(1, "1"), "apiVersion": "jobset.x-k8s.io/v1alpha2", "kind": "JobSet",
+               "spec": {"replicatedJobs": [jobs]}}
+    assert codes(predict([node()], job_set)) == ["Fits"] * 3 + ["GroupDoesNotFit"] * 3
+
+
+@pytest.mark.parametrize("policy,expected", [
+    ({"gang": {"minCount": 3}}, ["GroupDoesNotFit"] * 2), ({"gang": {"minCount": 4}}, ["GroupIncomplete"] * 2),
+    ({"gang": {"minCount": 1025}}, ["InvalidRequest"] * 2), ({"basic": {}}, ["Fits", "CardsBusy"])])
+def test_a_native_group_counts_its_member_without_gpus(predict: Predict, policy: Json, expected: list[str]) -> None:
+    pods = [native("a", {GPU: 4}), native("b", {GPU: 4}), native("launcher", {"cpu": "1"})]
+    assert codes(predict([node()], items(pod_group(policy), *pods)))[:2] == expected
+    assert codes(predict([node(), pod_group(policy, "v1alpha2")], items(*pods)))[:2] == expected
