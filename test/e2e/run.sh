@@ -10,7 +10,7 @@ usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
   SHIKIRI_E2E_KUBERNETES   release to run with (1.36.3); 1.34.4 and 1.37.2 are known to work
   SHIKIRI_E2E_CHURN        duration of the churn test (30s)
   SHIKIRI_E2E_PODS         backlog of the benchmark TestAThousandPods (1000)
-  SHIKIRI_TEST_FULL        1 also runs the long tests
+  SHIKIRI_TEST_FULL        1 also runs the long tests, and builds Kueue for one of them
 
 The tests mostly wait, so they are divided between two control planes, unless flags are given.
 The last line is "N passed, N failed, N skipped". Programs and logs are in build-e2e.
@@ -21,6 +21,7 @@ TEXT
 
 TOP="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)"
 PINNED=1.36.3
+KUEUE=v0.17.8
 RELEASE="${SHIKIRI_E2E_KUBERNETES:-$PINNED}"
 OUT="$TOP/build-e2e/$RELEASE"
 
@@ -55,6 +56,14 @@ build_control_plane() {
 	cp --remove-destination "$cached" "$SHIKIRI_E2E_CONTROLPLANE"
 }
 
+build_kueue() {
+	local bin=${XDG_CACHE_HOME:-$HOME/.cache}/shikiri/kueue-$KUEUE
+	echo "building Kueue $KUEUE"
+	GOBIN=$bin CGO_ENABLED=0 go install "sigs.k8s.io/kueue/cmd/kueue@$KUEUE"
+	SHIKIRI_E2E_KUEUE_SOURCE=$(go env GOMODCACHE)/sigs.k8s.io/kueue@$KUEUE
+	export SHIKIRI_E2E_KUEUE=$bin/kueue SHIKIRI_E2E_KUEUE_SOURCE
+}
+
 # INDEX COUNT: runs every COUNT-th test of the suite, on a control plane of its own.
 run_shard() {
 	local names
@@ -86,6 +95,7 @@ rm -rf "$SHIKIRI_E2E_FOLDER"
 mkdir -p "$SHIKIRI_E2E_FOLDER"
 echo "building the control plane of Kubernetes $RELEASE; the first time takes about ten minutes"
 (build_control_plane)
+[[ ${SHIKIRI_TEST_FULL:-} != 1 ]] || build_kueue
 
 cd "$TOP/test/e2e"
 unformatted=$(gofmt -l .)
