@@ -4,16 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/pending/list.h"
+
 static int by_pod(const void *a, const void *b)
 {
 	return strcmp(((const struct shk_explanation *)a)->key,
 		      ((const struct shk_explanation *)b)->key);
-}
-
-static bool waits(const struct shk_edition *edition, const struct shk_pod *pod)
-{
-	return !pod->node_name && !pod->deleting && !shk_pod_is_ended(pod) &&
-	       shk_pod_is_managed(pod, &edition->view) && !shk_edition_alloc(edition, pod->uid);
 }
 
 struct shk_explanation *shk_service_waiting(const struct shk_edition *edition,
@@ -21,20 +17,16 @@ struct shk_explanation *shk_service_waiting(const struct shk_edition *edition,
 					    struct shk_arena *arena, size_t *ret_n)
 {
 	const struct shk_view *view = &edition->view;
-	struct shk_object **pods = shk_index_all(&edition->pods, arena);
-	struct shk_explanation *found =
-	    SHK_NEW_ARRAY(arena, edition->pods.n, struct shk_explanation);
+	const struct shk_pending_list pending = shk_pending_list(edition, arena);
+	struct shk_explanation *found = SHK_NEW_ARRAY(arena, pending.n, struct shk_explanation);
 	size_t n = 0;
 
-	for (size_t i = 0; i < edition->pods.n; i++) {
-		const struct shk_pod_object *object = (struct shk_pod_object *)pods[i];
+	for (size_t i = 0; i < pending.n; i++) {
+		const struct shk_pod_object *object = pending.items[i];
 		const struct shk_pod *pod = &object->pod;
-		struct shk_identity identity;
+		const struct shk_identity identity = shk_tenancy_identify(
+		    view->tenancy, view->policy, pod->namespace_, pod->uid, arena);
 
-		if (!waits(edition, pod))
-			continue;
-		identity = shk_tenancy_identify(view->tenancy, view->policy, pod->namespace_,
-						pod->uid, arena);
 		if (reader_sees(reader, edition, identity.tenant_name))
 			found[n++] = (struct shk_explanation){
 			    .namespace_ = pod->namespace_,
