@@ -2,14 +2,58 @@
 
 #include <string.h>
 
+#include "shikiri/base/sort.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/core/pod_group.h"
 #include "shikiri/core/victims.h"
 #include "shikiri/mirror/cooldowns.h"
 
 #define SOON_S           INT64_C(60)
 #define MEMBERS_PER_LOOK 4    /* checking so many members of a victim's group costs one look */
 #define STRIDE           7919 /* a prime, so that turns of several pods meet all nodes */
+
+const char *shk_reclaim_state_name(enum shk_reclaim_state state)
+{
+	static const char *const names[SHK_RECLAIM_STATE_COUNT] = {
+	    [SHK_RECLAIM_PLANNED] = "planned",
+	    [SHK_RECLAIM_CARRIED_OUT] = "carriedOut",
+	    [SHK_RECLAIM_PLACED] = "placed",
+	    [SHK_RECLAIM_FAILED] = "failed",
+	};
+
+	return names[state];
+}
+
+struct shk_reclaim_victim shk_reclaim_victim_copy(const struct shk_reclaim_victim *from,
+						  struct shk_arena *arena)
+{
+	struct shk_reclaim_victim victim = *from;
+
+	victim.uid = shk_arena_strdup(arena, from->uid);
+	victim.namespace_ = shk_arena_strdup(arena, from->namespace_);
+	victim.name = shk_arena_strdup(arena, from->name);
+	victim.tenant = shk_arena_strdup(arena, from->tenant);
+	return victim;
+}
+
+struct shk_reclaim_plan shk_reclaim_plan_copy(const struct shk_reclaim_plan *from,
+					      struct shk_arena *arena)
+{
+	struct shk_reclaim_victim *victims =
+	    SHK_NEW_ARRAY(arena, from->n_victims, struct shk_reclaim_victim);
+	struct shk_reclaim_plan plan = *from;
+
+	plan.uid = shk_arena_strdup(arena, from->uid);
+	plan.namespace_ = shk_arena_strdup(arena, from->namespace_);
+	plan.name = shk_arena_strdup(arena, from->name);
+	plan.tenant = shk_arena_strdup(arena, from->tenant);
+	plan.node = shk_arena_strdup(arena, from->node);
+	plan.victims = victims;
+	for (size_t i = 0; i < from->n_victims; i++)
+		victims[i] = shk_reclaim_victim_copy(&from->victims[i], arena);
+	return plan;
+}
 
 /* --- a round ---------------------------------------------------------------------------------- */
 
@@ -29,6 +73,7 @@ struct round {
 	struct shk_draft draft;        /* the cluster as all earlier plans would leave it */
 	struct shk_pod_list followers; /* Pending pods on the draft that have pod affinity */
 	const struct shk_running_groups *groups;
+	struct shk_map closed; /* pod groups that get no further plan in this round */
 	const struct shk_budget *const *budgets;
 	size_t n_budgets;
 	struct shk_reclaim_plan *plans;
@@ -36,17 +81,35 @@ struct round {
 };
 
 /* A pod for which somebody is evicted already has only to wait. */
-static bool is_owed(void *context, const struct shk_pod *pod, const struct shk_waiting *waiting)
+static bool may_reclaim(const struct round *round, const struct shk_pod *pod)
 {
-	const struct round *round = context;
 	int64_t after_ms = round->edition->view.policy->reclaim_after_ms;
 
-	(void)waiting;
 	return !pod->never_preempts &&
 	       (after_ms == 0 || round->env->moment->now_s - pod->created_s >= after_ms / 1000) &&
 	       round->env->moment->now_s >= shk_edition_cooldown_end_s(round->edition, pod) &&
 	       !shk_edition_nomination(round->edition, pod->uid) &&
 	       !shk_reclaims_is_under_way(round->env->reclaims, pod->uid);
+}
+
+/* false: the pod's group was closed already. */
+static bool close_group(struct round *round, const struct shk_pod *pod)
+{
+	return shk_map_add(
+	    &round->closed,
+	    shk_arena_printf(&round->arena, "%s/%s", pod->namespace_, pod->group->key), 0);
+}
+
+static bool is_owed(void *context, const struct shk_pod *pod, const struct shk_waiting *waiting)
+{
+	struct round *round = context;
+
+	(void)waiting;
+	if (may_reclaim(round, pod))
+		return true;
+	if (shk_pod_group_size(&round->edition->view, pod) > 1)
+		(void)close_group(round, pod);
+	return false;
 }
 
 static void find_waiters(struct round *round)
@@ -153,6 +216,9 @@ struct search {
 	const struct shk_waiter *waiter;
 	struct shk_arena arena; /* verdicts on thousands of nodes, each time */
 	struct shk_peers *peers;
+	const uint32_t *domains; /* by node; NULL: every node will do */
+	uint32_t domain;
+	bool is_in_set;
 	bool only_terminating; /* may be victims */
 	struct shk_candidate *candidates;
 	size_t n;
@@ -170,7 +236,9 @@ static void list_candidates(struct search *search)
 		const struct shk_node_facts *facts = view->nodes[i]->base->facts;
 
 		if (shk_placement_suits(pod->placement, facts) &&
-		    shk_running_group_is_whole_with(search->round->groups, pod, view->nodes[i]) &&
+		    (!search->domains || search->domains[i] == search->domain) &&
+		    (search->is_in_set ||
+		     shk_running_group_is_whole_with(search->round->groups, pod, view->nodes[i])) &&
 		    !shk_reclaims_bars(env->reclaims, pod->uid, facts->name, env->now_ms))
 			search->candidates[search->n++] =
 			    (struct shk_candidate){facts->name, view->nodes[i]};
@@ -388,8 +456,9 @@ static void note_plan(struct round *round, const struct shk_waiter *waiter,
 	};
 }
 
-/* Later pods see the place taken. */
-static void place(struct round *round, const struct shk_waiter *waiter, const char *node)
+/* Later pods see the place taken. NULL: the pod does not fit. */
+static const struct shk_alloc *place(struct round *round, const struct shk_waiter *waiter,
+				     const char *node)
 {
 	struct shk_candidate candidate = {.name = node};
 	struct shk_question question = {.claim = &waiter->claim, .candidates = &candidate, .n = 1};
@@ -398,35 +467,38 @@ static void place(struct round *round, const struct shk_waiter *waiter, const ch
 	candidate.node = shk_view_node(&round->draft.view, node);
 	shk_decide(&round->draft.view, round->env->moment, &question, &round->arena, &decision);
 	if (decision.n_feasible == 0)
-		return;
-	(void)shk_draft_place(&round->draft, &question, &decision, 0, round->env->moment->now_s);
+		return NULL;
 	note_follower(round, &waiter->pod->pod);
+	return shk_draft_place(&round->draft, &question, &decision, 0, round->env->moment->now_s);
 }
 
-/* Who would pass with nobody gone has only to be bound. */
-static bool passes(const struct search *search, const struct shk_decision *decision)
+/* A node that takes the pod with nobody gone, or NULL. */
+static const struct shk_node *find_free(const struct search *search,
+					const struct shk_decision *decision)
 {
 	for (size_t i = 0; i < search->n; i++) {
 		if (decision->verdicts[i].reason == SHK_FITS &&
 		    shk_node_has_room(search->candidates[i].node, &search->waiter->pod->pod.load) &&
 		    shk_peers_admit(search->peers, search->candidates[i].node))
-			return true;
+			return search->candidates[i].node;
 	}
-	return false;
+	return NULL;
 }
 
-static void look_at(struct round *round, const struct shk_waiter *waiter)
+/* Adds a plan if one helps. In a set, a pod that fits already gets one without victims. Returns the
+ * pod's allocation on the draft, or NULL. */
+static const struct shk_alloc *plan_pod(struct search search)
 {
-	struct search search = {.round = round, .waiter = waiter};
+	struct round *round = search.round;
+	const struct shk_waiter *waiter = search.waiter;
 	struct shk_question question = {.claim = &waiter->claim, .n_ranked = 1};
-	struct shk_evictions evictions;
+	struct shk_evictions evictions = {0};
+	const struct shk_alloc *alloc = NULL;
 	struct shk_decision decision;
 	const struct shk_node *node;
 
 	if (waiter->claim.is_choosy) /* others would go for devices that it may not take */
-		return;
-	if (!shk_running_group_is_whole_with(round->groups, &waiter->pod->pod, NULL))
-		return;
+		return NULL;
 	shk_arena_init(&search.arena, 0);
 	search.peers = shk_peers_new(round->draft.pods, &waiter->pod->pod, &search.arena);
 	list_candidates(&search);
@@ -434,13 +506,210 @@ static void look_at(struct round *round, const struct shk_waiter *waiter)
 	question.candidates = search.candidates;
 	question.n = search.n;
 	shk_decide(&round->draft.view, round->env->moment, &question, &search.arena, &decision);
-	node = passes(&search, &decision) ? NULL : find_cheapest(&search, &decision, &evictions);
-	if (node) {
-		round->shares[waiter->group].n_plans--;
+	node = find_free(&search, &decision);
+	if (!node)
+		node = find_cheapest(&search, &decision, &evictions);
+	if (node && (evictions.n > 0 || search.is_in_set)) {
 		note_plan(round, waiter, node, &evictions);
-		place(round, waiter, node->base->facts->name);
+		alloc = place(round, waiter, node->base->facts->name);
 	}
 	shk_arena_fini(&search.arena);
+	return alloc;
+}
+
+/* --- a pod group ------------------------------------------------------------------------------ */
+
+/* The Pending members that a group needs, which get a plan each or none. */
+struct set {
+	struct round *round;
+	struct shk_waiter *members;
+	size_t n;
+	struct shk_topology topology; /* without a label: no domains */
+	size_t first_plan;
+	size_t n_followers;
+	size_t n_placed;
+	bool borrows;
+};
+
+static int by_age(const void *a, const void *b)
+{
+	return shk_pod_compare_age(&((const struct shk_waiter *)a)->pod->pod,
+				   &((const struct shk_waiter *)b)->pod->pod);
+}
+
+/* false: members are missing or disagree, or the round has no room for their plans. */
+static bool gather_members(struct set *set, const struct shk_pod *pod)
+{
+	struct round *round = set->round;
+	int64_t size = shk_pod_group_size(&round->edition->view, pod);
+	int64_t n_needed = size - (int64_t)shk_running_group_find(round->groups, pod)->n;
+	size_t cap = 0;
+
+	if (n_needed > (int64_t)(SHK_RECLAIMS_AT_ONCE - round->n))
+		return false;
+	for (size_t i = 0; i < round->waiters.n; i++) {
+		const struct shk_pod *other = &round->waiters.items[i].pod->pod;
+
+		if (!shk_pods_share_group(pod, other))
+			continue;
+		if (shk_pod_group_size(&round->edition->view, other) != size ||
+		    (other->group->topology != pod->group->topology &&
+		     !shk_str_equals(other->group->topology, pod->group->topology)))
+			return false;
+		set->members =
+		    shk_arena_grow(&round->arena, set->members, set->n, &cap, sizeof *set->members);
+		set->members[set->n++] = round->waiters.items[i];
+	}
+	if (!set->members || (int64_t)set->n < n_needed)
+		return false;
+	shk_sort(set->members, set->n, set->n, sizeof *set->members, by_age);
+	set->n = (size_t)n_needed;
+	return true;
+}
+
+/* Drops the set's plans, and restores the draft. */
+static void undo(struct set *set)
+{
+	struct round *round = set->round;
+
+	while (round->n > set->first_plan) {
+		const struct shk_reclaim_plan *plan = &round->plans[--round->n];
+
+		if (round->n - set->first_plan < set->n_placed)
+			shk_draft_remove_pod(&round->draft,
+					     &shk_edition_pod(round->edition, plan->uid)->pod,
+					     plan->node);
+		for (size_t i = 0; i < plan->n_victims; i++) {
+			const struct shk_alloc *alloc =
+			    shk_edition_holding(round->edition, plan->victims[i].uid);
+
+			shk_draft_add_pod(&round->draft,
+					  &shk_edition_pod(round->edition, alloc->uid)->pod,
+					  alloc->node, alloc);
+		}
+	}
+	round->followers.n = set->n_followers;
+	set->n_placed = 0;
+	set->borrows = false;
+}
+
+/* SIZE_MAX if they may not all be evicted. A group that exceeds its guarantee evicts only
+ * lower-priority pods, or its victims would preempt it in turn. */
+static size_t count_victims(const struct set *set)
+{
+	struct round *round = set->round;
+	struct shk_running_group all = {0};
+
+	for (size_t i = set->first_plan; i < round->n; i++) {
+		for (size_t k = 0; k < round->plans[i].n_victims; k++) {
+			const struct shk_pod *pod =
+			    &shk_edition_pod(round->edition, round->plans[i].victims[k].uid)->pod;
+
+			if (set->borrows && shk_pod_priority(pod, &round->edition->view) >=
+						set->members[i - set->first_plan].claim.priority)
+				return SIZE_MAX;
+			all.members = shk_arena_grow(&round->arena, all.members, all.n, &all.cap,
+						     sizeof *all.members);
+			all.members[all.n++].pod = pod;
+		}
+	}
+	return shk_running_group_is_protected(&all, round->budgets, round->n_budgets, &round->arena)
+		   ? SIZE_MAX
+		   : all.n;
+}
+
+/* Returns the number of victims, or SIZE_MAX if the group does not fit. The members divide the
+ * tenant's remaining looks. */
+static size_t plan_members(struct set *set, uint32_t domain)
+{
+	struct round *round = set->round;
+	struct share *share = &round->shares[set->members->group];
+
+	for (; set->n_placed < set->n; set->n_placed++) {
+		const struct shk_waiter *member = &set->members[set->n_placed];
+		int64_t n_kept =
+		    share->n_looks - share->n_looks / (int64_t)(set->n - set->n_placed);
+		const struct shk_alloc *alloc;
+
+		share->n_verdicts -= (int64_t)round->draft.view.n_nodes +
+				     shk_peers_cost(round->draft.pods, &member->pod->pod);
+		share->n_looks -= n_kept;
+		alloc = plan_pod((struct search){.round = round,
+						 .waiter = member,
+						 .domains = set->topology.domains,
+						 .domain = domain,
+						 .is_in_set = true});
+		share->n_looks += n_kept;
+		if (!alloc)
+			return SIZE_MAX;
+		set->borrows = set->borrows || alloc->quota_class == SHK_CLASS_BORROWED;
+	}
+	return count_victims(set);
+}
+
+/* The value of the topology label that costs the fewest victims, or SHK_NO_DOMAIN. */
+static uint32_t choose_domain(struct set *set, const struct shk_pod *pod)
+{
+	struct round *round = set->round;
+	const struct shk_running_group *started = shk_running_group_find(round->groups, pod);
+	struct share *share = &round->shares[set->members->group];
+	int64_t n_looks = share->n_looks;
+	uint32_t best = SHK_NO_DOMAIN;
+	size_t fewest = SIZE_MAX;
+
+	set->topology = shk_pod_index_topology(round->draft.pods, pod->group->topology);
+	if (!set->topology.domains)
+		return SHK_NO_DOMAIN;
+	if (started->n > 0)
+		return set->topology
+		    .domains[shk_edition_node_index(round->edition, started->members->alloc->node)];
+	for (size_t i = 0; i < set->topology.n_domains && share->n_verdicts > 0; i++) {
+		uint32_t domain =
+		    (uint32_t)((i + round->env->round * STRIDE) % set->topology.n_domains);
+		size_t n = plan_members(set, domain);
+
+		undo(set);
+		if (n < fewest || (n == fewest && n != SIZE_MAX && domain < best)) {
+			fewest = n;
+			best = domain;
+		}
+	}
+	if (best != SHK_NO_DOMAIN && share->n_looks < n_looks / 2)
+		share->n_looks = n_looks / 2; /* to plan in that domain again */
+	return best;
+}
+
+static void plan_group(struct round *round, const struct shk_waiter *waiter)
+{
+	const struct shk_pod *pod = &waiter->pod->pod;
+	struct set set = {
+	    .round = round, .first_plan = round->n, .n_followers = round->followers.n};
+	uint32_t domain;
+	size_t n_victims;
+
+	round->shares[waiter->group].n_verdicts -= (int64_t)round->waiters.n;
+	if (!gather_members(&set, pod))
+		return;
+	domain = pod->group->topology ? choose_domain(&set, pod) : 0;
+	if (domain == SHK_NO_DOMAIN)
+		return;
+	n_victims = plan_members(&set, domain);
+	if (n_victims == 0 || n_victims == SIZE_MAX)
+		undo(&set);
+	for (size_t i = set.first_plan; i < round->n; i++)
+		round->plans[i].set = round->env->round * SHK_RECLAIMS_AT_ONCE + set.first_plan + 1;
+}
+
+static void look_at(struct round *round, const struct shk_waiter *waiter)
+{
+	const struct shk_pod *pod = &waiter->pod->pod;
+	size_t n_before = round->n;
+
+	if (shk_running_group_is_whole_with(round->groups, pod, NULL))
+		(void)plan_pod((struct search){.round = round, .waiter = waiter});
+	else if (close_group(round, pod))
+		plan_group(round, waiter);
+	round->shares[waiter->group].n_plans -= (int64_t)(round->n - n_before);
 }
 
 void shk_reclaim_round(const struct shk_edition *edition, const struct shk_reclaim_env *env)
@@ -448,6 +717,7 @@ void shk_reclaim_round(const struct shk_edition *edition, const struct shk_recla
 	struct round round = {.edition = edition, .env = env};
 
 	shk_arena_init(&round.arena, 0);
+	shk_map_init(&round.closed, &round.arena, 0);
 	find_waiters(&round);
 	share_out(&round);
 	if (round.waiters.n > 0) {

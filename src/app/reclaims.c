@@ -43,8 +43,9 @@ struct item {
 	struct shk_reclaim_plan plan;
 	struct progress *progress; /* parallel to the victims */
 	enum phase phase;
-	int64_t phase_ms; /* since when */
-	bool is_barred;   /* the node is out for the pod */
+	enum phase ready_for; /* once the rest of its set is ready too */
+	int64_t phase_ms;     /* since when */
+	bool is_barred;       /* the node is out for the pod */
 };
 
 struct shk_reclaims {
@@ -55,18 +56,6 @@ struct shk_reclaims {
 	uint64_t last_id;
 	int64_t stepped_ms; /* 0: never */
 };
-
-const char *shk_reclaim_state_name(enum shk_reclaim_state state)
-{
-	static const char *const names[SHK_RECLAIM_STATE_COUNT] = {
-	    [SHK_RECLAIM_PLANNED] = "planned",
-	    [SHK_RECLAIM_CARRIED_OUT] = "carriedOut",
-	    [SHK_RECLAIM_PLACED] = "placed",
-	    [SHK_RECLAIM_FAILED] = "failed",
-	};
-
-	return names[state];
-}
 
 static bool is_under_way(const struct item *item)
 {
@@ -100,36 +89,6 @@ void shk_reclaims_free(struct shk_reclaims *reclaims)
 	free(reclaims);
 }
 
-static struct shk_reclaim_victim copy_victim(const struct shk_reclaim_victim *from,
-					     struct shk_arena *arena)
-{
-	struct shk_reclaim_victim victim = *from;
-
-	victim.uid = shk_arena_strdup(arena, from->uid);
-	victim.namespace_ = shk_arena_strdup(arena, from->namespace_);
-	victim.name = shk_arena_strdup(arena, from->name);
-	victim.tenant = shk_arena_strdup(arena, from->tenant);
-	return victim;
-}
-
-static struct shk_reclaim_plan copy_plan(const struct shk_reclaim_plan *from,
-					 struct shk_arena *arena)
-{
-	struct shk_reclaim_victim *victims =
-	    SHK_NEW_ARRAY(arena, from->n_victims, struct shk_reclaim_victim);
-	struct shk_reclaim_plan plan = *from;
-
-	plan.uid = shk_arena_strdup(arena, from->uid);
-	plan.namespace_ = shk_arena_strdup(arena, from->namespace_);
-	plan.name = shk_arena_strdup(arena, from->name);
-	plan.tenant = shk_arena_strdup(arena, from->tenant);
-	plan.node = shk_arena_strdup(arena, from->node);
-	plan.victims = victims;
-	for (size_t i = 0; i < from->n_victims; i++)
-		victims[i] = copy_victim(&from->victims[i], arena);
-	return plan;
-}
-
 static struct item *item_new(const struct shk_reclaim_plan *plan)
 {
 	struct item *item = calloc(1, sizeof *item);
@@ -137,7 +96,7 @@ static struct item *item_new(const struct shk_reclaim_plan *plan)
 	if (!item)
 		abort();
 	shk_arena_init(&item->arena, 512);
-	item->plan = copy_plan(plan, &item->arena);
+	item->plan = shk_reclaim_plan_copy(plan, &item->arena);
 	item->progress = SHK_NEW_ARRAY(&item->arena, plan->n_victims, struct progress);
 	return item;
 }
@@ -195,6 +154,7 @@ void shk_reclaims_plan(struct shk_reclaims *reclaims, const struct shk_reclaim_p
 		       size_t n, int64_t now_ms)
 {
 	struct item *fresh[SHK_RECLAIMS_AT_ONCE];
+	bool has_room;
 
 	if (n > SHK_RECLAIMS_AT_ONCE)
 		n = SHK_RECLAIMS_AT_ONCE;
@@ -206,8 +166,9 @@ void shk_reclaims_plan(struct shk_reclaims *reclaims, const struct shk_reclaim_p
 	sweep(reclaims, MOST_PLANS, now_ms, is_over);
 	if (reclaims->n + n > MOST_PLANS)
 		sweep(reclaims, reclaims->n + n - MOST_PLANS, now_ms, makes_room);
+	has_room = reclaims->n + n <= MOST_PLANS;
 	for (size_t i = 0; i < n; i++) {
-		if (reclaims->n < MOST_PLANS)
+		if (reclaims->n < MOST_PLANS && (has_room || plans[i].set == 0))
 			reclaims->items[reclaims->n++] = fresh[i];
 		else
 			item_free(fresh[i]);
@@ -304,6 +265,11 @@ static struct item *next_planned(const struct shk_reclaims *reclaims, int64_t no
 	return next;
 }
 
+static bool is_in_set(const struct item *item, const struct item *other)
+{
+	return item == other || (item->plan.set != 0 && item->plan.set == other->plan.set);
+}
+
 void shk_reclaims_begin(struct shk_reclaims *reclaims, int64_t per_minute, int64_t now_ms)
 {
 	struct item *item;
@@ -311,8 +277,12 @@ void shk_reclaims_begin(struct shk_reclaims *reclaims, int64_t per_minute, int64
 	shk_lock(&reclaims->lock);
 	while (is_allowed(reclaims, per_minute, now_ms) &&
 	       (item = next_planned(reclaims, now_ms))) {
-		item->phase = PHASE_ASKING;
-		item->phase_ms = now_ms;
+		for (size_t i = 0; i < reclaims->n; i++) {
+			if (!is_in_set(item, reclaims->items[i]))
+				continue;
+			reclaims->items[i]->phase = PHASE_ASKING;
+			reclaims->items[i]->phase_ms = now_ms;
+		}
 	}
 	shk_unlock(&reclaims->lock);
 }
@@ -427,7 +397,7 @@ const struct shk_reclaim_plan *shk_reclaims_list(struct shk_reclaims *reclaims,
 	shk_lock(&reclaims->lock);
 	plans = SHK_NEW_ARRAY(arena, reclaims->n, struct shk_reclaim_plan);
 	for (size_t i = 0; i < reclaims->n; i++) {
-		plans[i] = copy_plan(&reclaims->items[i]->plan, arena);
+		plans[i] = shk_reclaim_plan_copy(&reclaims->items[i]->plan, arena);
 		plans[i].state = states[reclaims->items[i]->phase];
 	}
 	*ret_n = reclaims->n;
@@ -476,7 +446,7 @@ static struct shk_reclaim_act *act(struct turn *turn, enum shk_reclaim_act_kind 
 
 	*plan = item->plan;
 	plan->n_victims = 0; /* an act needs at most one of a large group */
-	*plan = copy_plan(plan, turn->arena);
+	*plan = shk_reclaim_plan_copy(plan, turn->arena);
 	turn->acts =
 	    shk_arena_grow(turn->arena, turn->acts, turn->n, &turn->cap, sizeof *turn->acts);
 	added = &turn->acts[turn->n++];
@@ -490,7 +460,7 @@ static struct shk_reclaim_act *act_on(struct turn *turn, enum shk_reclaim_act_ki
 	struct shk_reclaim_act *added = act(turn, kind, item);
 	struct shk_reclaim_victim *copy = SHK_NEW(turn->arena, struct shk_reclaim_victim);
 
-	*copy = copy_victim(&item->plan.victims[victim], turn->arena);
+	*copy = shk_reclaim_victim_copy(&item->plan.victims[victim], turn->arena);
 	added->victim = copy;
 	return added;
 }
@@ -528,10 +498,7 @@ static void ask_anew(struct item *item)
 
 static enum phase asking(struct turn *turn, struct item *item)
 {
-	if (!ask_all(turn, item, SHK_ACT_TRY))
-		return PHASE_ASKING;
-	(void)act(turn, SHK_ACT_CLAIM, item);
-	return PHASE_CLAIMING;
+	return ask_all(turn, item, SHK_ACT_TRY) ? PHASE_CLAIMING : PHASE_ASKING;
 }
 
 static bool has_claim(const struct turn *turn, const struct item *item)
@@ -638,6 +605,8 @@ static void enter(struct turn *turn, struct item *item, enum phase next)
 		return;
 	if (item->phase == PHASE_ASKING)
 		ask_anew(item); /* who was only tried isn't evicted by a late answer */
+	if (next == PHASE_CLAIMING)
+		(void)act(turn, SHK_ACT_CLAIM, item);
 	item->phase = next;
 	item->phase_ms = turn->now_ms;
 }
@@ -652,12 +621,36 @@ static bool has_broken_group(const struct item *item)
 	return false;
 }
 
+/* How far all plans of the set may go: FAILED if one has failed. */
+static enum phase set_limit(const struct shk_reclaims *reclaims, const struct item *item)
+{
+	enum phase limit = PHASE_PLACED;
+
+	for (size_t i = 0; i < reclaims->n && item->plan.set != 0; i++) {
+		const struct item *other = reclaims->items[i];
+
+		if (!is_in_set(item, other) || other->phase == PHASE_PLACED)
+			continue;
+		if (other->phase == PHASE_FAILED)
+			return PHASE_FAILED;
+		if (other->ready_for < limit)
+			limit = other->ready_for;
+	}
+	return limit;
+}
+
 static void step(struct turn *turn, struct item *item)
 {
 	enum phase next = has_broken_group(item) ? item->phase : look_at_pod(turn, item);
 
+	if (next == item->phase && next < PHASE_FREE && !has_broken_group(item) &&
+	    set_limit(turn->reclaims, item) == PHASE_FAILED)
+		next = PHASE_FAILED;
 	if (next == item->phase)
 		next = phases[item->phase].run(turn, item);
+	item->ready_for = next;
+	if (next > item->phase && next < PHASE_PLACED && set_limit(turn->reclaims, item) < next)
+		return; /* the plan that lags has its own timeout */
 	if (next == item->phase && turn->now_ms - item->phase_ms >= most_ms(item)) {
 		item->is_barred = phases[item->phase].bars;
 		next = PHASE_FAILED;

@@ -92,6 +92,15 @@ const struct shk_running_group *shk_running_group_of(const struct shk_running_gr
 		   : NULL;
 }
 
+const struct shk_running_group *shk_running_group_find(const struct shk_running_groups *groups,
+						       const struct shk_pod *pod)
+{
+	static const struct shk_running_group none;
+	uint32_t at;
+
+	return shk_map_find(&groups->by_key, key_of(groups, pod), &at) ? &groups->items[at] : &none;
+}
+
 static const char *label_of(const struct shk_node *node, const char *key)
 {
 	return node ? shk_labels_get(&node->base->facts->labels, key) : NULL;
@@ -103,13 +112,10 @@ bool shk_running_group_is_whole_with(const struct shk_running_groups *groups,
 	int64_t size = shk_pod_group_size(groups->view, pod);
 	const struct shk_running_group *group;
 	const char *value;
-	uint32_t at;
 
 	if (size <= 1)
 		return true;
-	if (!shk_map_find(&groups->by_key, key_of(groups, pod), &at))
-		return false;
-	group = &groups->items[at];
+	group = shk_running_group_find(groups, pod);
 	if ((int64_t)group->n + 1 != size || !node || !pod->group->topology)
 		return (int64_t)group->n + 1 >= size;
 	value = label_of(shk_view_node(groups->view, group->members[0].alloc->node),

@@ -63,3 +63,20 @@ def test_a_drain_evicts_a_group_whole_or_not_at_all(world, priority, is_evicted)
     world.pod("big", {mig.LARGE: 1}, priority=1)
     repartition.reach(daemon, "verifying" if is_evicted else "finished")
     assert [world.now(pod) is None for pod in group] == [is_evicted] * 2
+
+
+def test_reclaim_frees_one_topology_domain_for_a_whole_group(world):
+    for node, zone in {"cards-a": "x", "cards-b": "y", "cards-c": "y"}.items():
+        world.api.change("nodes", node, lambda value, zone=zone: value["metadata"]["labels"].update(zone=zone))
+    world.running("cheapest", "cards-a", {GPU: 4}, ns="nlp")
+    world.running("stays", "cards-a", {GPU: 4}, ns="kube-system")
+    victims = [world.running(node, node, {GPU: 8}, ns="nlp", priority=5) for node in ("cards-b", "cards-c")]
+    for i in range(2):
+        member(world, f"g{i}", 2, {GPU: 3}, "vision-train")
+        world.api.change("pods", f"g{i}", lambda value: value["metadata"]["annotations"].update(
+            {"shikiri.dev/pod-group-topology": "zone"}), "vision-train")
+    daemon = world.start(documents=DOCUMENTS, args=EVICT)
+    eventually(lambda: len(in_state(daemon, "carriedOut")) == 2, "both plans are carried out")
+    eventually(lambda: not all(map(world.now, victims)), "a victim is gone")
+    plans = in_state(daemon, "carriedOut")
+    assert [victim["name"] for plan in plans for victim in plan["victims"]] == [plans[0]["node"]] == [plans[1]["node"]]

@@ -36,6 +36,12 @@ struct shk_reclaim_plan {
 	size_t n_victims;
 	int64_t since_s; /* wall clock */
 	enum shk_reclaim_state state;
+	uint64_t set; /* equal for the plans of one pod group, which advance together; 0: alone */
 };
+
+struct shk_reclaim_victim shk_reclaim_victim_copy(const struct shk_reclaim_victim *from,
+						  struct shk_arena *arena);
+struct shk_reclaim_plan shk_reclaim_plan_copy(const struct shk_reclaim_plan *from,
+					      struct shk_arena *arena);
 
 #endif

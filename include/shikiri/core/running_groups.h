@@ -24,6 +24,9 @@ struct shk_running_groups *shk_running_groups_new(const struct shk_pod_index *in
 /* NULL if the pod runs alone or is beyond its group's size, or if groups is NULL. */
 const struct shk_running_group *shk_running_group_of(const struct shk_running_groups *groups,
 						     const struct shk_pod *pod);
+/* The running members of the group that the pod declares, possibly none. */
+const struct shk_running_group *shk_running_group_find(const struct shk_running_groups *groups,
+						       const struct shk_pod *pod);
 /* Whether a Pending pod's group would be whole with that pod on the node, with one value of its
  * topology label. node NULL: on some node. True for a pod that is in no group. */
 bool shk_running_group_is_whole_with(const struct shk_running_groups *groups,

@@ -67,6 +67,45 @@ static void a_group_is_evicted_last_and_whole(void **state)
 	}
 }
 
+static void a_pending_group_gets_all_plans_or_none(void **state)
+{
+	static const struct {
+		const char *second; /* the namespace of the pod on n2 */
+		const char *stubborn;
+		const char *expected;
+		size_t n_evicted;
+	} cases[] = {
+	    {"a", NULL, "v1<-a1@n1 carriedOut; v2<-a2@n2 carriedOut", 2},
+	    {NULL, NULL, "v1<-@n2 carriedOut; v2<-a1@n1 carriedOut", 1},
+	    {"a", "a2", "v1<-a1@n1 planned; v2<-a2@n2 planned", 0},
+	    {"v", NULL, "", 0},
+	};
+
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		struct rig *rig = *state;
+		struct fixture *f = &rig->f;
+
+		fixture_cards(f, "n1", 1);
+		fixture_cards(f, "n2", 1);
+		fixture_pod(f, "a", "a1", "a1", GPU, 1, ON("n1"), "Running");
+		if (cases[i].second)
+			fixture_pod(f, cases[i].second, "a2", "a2", GPU, 1, ON("n2"), "Running");
+		add_member(rig, "v", "v1", 2, "");
+		add_member(rig, "v", "v2", 2, "");
+		fixture_apply_file(f, "d.yaml", TENANTS);
+		fixture_boot(f);
+		rig->stubborn = cases[i].stubborn;
+		begin(rig);
+		go_on(rig, 10);
+		assert_string_equal(tell(rig), cases[i].expected);
+		go_on(rig, 70); /* the members never come */
+		assert_int_equal(rig->n_evicted, cases[i].n_evicted);
+		assert_int_equal(f->boot.state->current->n_claims, 0);
+		(void)tear_down(state);
+		(void)set_up(state);
+	}
+}
+
 static void no_plan_is_made_before_reclaim_after(void **state)
 {
 	struct rig *rig = *state;
@@ -89,6 +128,7 @@ int main(void)
 #define T(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 	    T(a_group_is_evicted_last_and_whole),
+	    T(a_pending_group_gets_all_plans_or_none),
 	    T(no_plan_is_made_before_reclaim_after),
 	};
 #undef T
