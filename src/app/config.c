@@ -73,6 +73,8 @@ static const struct setting settings[] = {
      "Enforce decisions, or only record them (advise: pass every node, bind nothing)"},
     {"--reclaim", "reclaim", SETTING_RECLAIM, AT(reclaim), "report", "off|report|evict",
      "Reclaim borrowed GPUs: off, report (plan only) or evict"},
+    {"--quota-gate", "quotaGate", SETTING_SWITCH, AT(quota_gate), NULL, NULL,
+     "Remove the scheduling gate shikiri.dev/quota from pods that their tenant's limits allow"},
     {"--dcgm-pods", "dcgmPods", SETTING_TEXTS, AT(dcgm_pods), NULL, "NAMESPACE/SELECTOR",
      "Scrape these dcgm-exporter pods; append :PORT unless 9400 (repeatable)"},
     {"--dcgm-url", "dcgmUrl", SETTING_TEXTS, AT(dcgm_urls), NULL, "NODE=URL",

@@ -90,6 +90,10 @@ static enum shk_status check_advise_mode(const struct shk_config *config, struct
 		return shk_error_set(err, SHK_E_CONFIG,
 				     "--reclaim evict: --mode advise never evicts pods; use "
 				     "--reclaim report, or --mode enforce");
+	if (config->quota_gate && (config->mode == SHK_MODE_ADVISE || config->snapshots.n > 0))
+		return shk_error_set(
+		    err, SHK_E_CONFIG,
+		    "--quota-gate patches pods, so it needs --mode enforce and a live cluster");
 	if (config->mode == SHK_MODE_ADVISE && config->repartition == SHK_REPARTITION_APPLY)
 		return shk_error_set(err, SHK_E_CONFIG,
 				     "--repartition apply: --mode advise never changes nodes; use "

@@ -96,6 +96,11 @@ static void take_reply(void *context, const struct shk_kube_reply *reply)
 			     "pod, its devices stay allocated");
 		return;
 	}
+	if (shk_kube_is_for_gate(reply->verb)) { /* likewise */
+		tell_refused(feed, reply, now_ms,
+			     "the API server refuses to remove the quota gate");
+		return;
+	}
 	if (reply->verb == SHK_KUBE_REVIEW) {
 		shk_reviews_answered(feed->readers.reviews, reply, shk_clock_boot_ms());
 		return;

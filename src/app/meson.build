@@ -8,7 +8,7 @@ lib_app = static_library('app',
   'waiting_holds.c', 'waiting_past.c',
   'edition.c', 'elector.c', 'free_gpus.c', 'ledger_record.c',
   'call.c', 'health_review.c', 'idle_reclaim.c', 'monitor.c', 'service_telemetry.c',
-  'repartitioner.c', 'repartitions.c',
+  'ungater.c', 'repartitioner.c', 'repartitions.c',
   include_directories: inc, dependencies: [base, core, advice, wire, ledger, kube, mirror, pending, state, telemetry, dep_threads])
 app = declare_dependency(link_with: lib_app, include_directories: inc,
   dependencies: [base, core, advice, wire, ledger, kube, mirror, pending, state, telemetry, dep_threads])

@@ -209,6 +209,18 @@ static void start_monitor(struct shk_service *service)
 	service->monitor = shk_monitor_new(&options);
 }
 
+static void start_ungater(struct shk_service *service)
+{
+	const struct shk_ungater_options options = {
+	    .news = service->news,
+	    .loop = service->loop,
+	    .feed = service->feed,
+	};
+
+	if (service->config->quota_gate)
+		service->ungater = shk_ungater_new(&options);
+}
+
 static void start_repartitioner(struct shk_service *service)
 {
 	const struct shk_repartitioner_options options = {
@@ -245,6 +257,7 @@ enum shk_status shk_service_start(const struct shk_config *config, struct shk_se
 	start_nudger(service);
 	start_reclaimer(service);
 	start_repartitioner(service);
+	start_ungater(service);
 	*ret_service = service;
 	return SHK_OK;
 }
@@ -268,6 +281,7 @@ void shk_service_stop(struct shk_service *service)
 {
 	if (!service)
 		return;
+	shk_ungater_free(service->ungater);
 	shk_repartitioner_free(service->repartitioner);
 	shk_reclaimer_free(service->reclaimer);
 	shk_nudger_free(service->nudger);

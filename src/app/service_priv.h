@@ -22,6 +22,7 @@
 #include "shikiri/base/news.h"
 #include "shikiri/mirror/edition.h"
 #include "shikiri/state/loop.h"
+#include "ungater.h"
 #include "waiting.h"
 
 /* Verbs that show whether a scheduler really asks us. */
@@ -45,6 +46,7 @@ struct shk_service {
 	struct shk_client_ca *client_ca;         /* NULL: the cluster isn't asked for one */
 	struct shk_nudger *nudger;               /* NULL: nobody may be touched */
 	struct shk_reclaimer *reclaimer;         /* NULL: nothing is taken back, nor planned */
+	struct shk_ungater *ungater;             /* NULL without --quota-gate */
 	struct shk_repartitioner *repartitioner; /* or NULL */
 	struct shk_connector *connector;         /* NULL: the ledger is a file */
 	struct shk_elector *elector;             /* NULL: there is no Lease */

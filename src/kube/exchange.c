@@ -366,7 +366,12 @@ static bool has_slot(const struct client *client, enum shk_kube_verb verb)
 		return client->n_binds < client->most_binds;
 	if (verb == SHK_KUBE_REVIEW)
 		return client->n_reviews < MOST_REVIEWS;
-	return client->n_others < MOST_OTHERS;
+	return client->n_others < (shk_kube_is_for_gate(verb) ? MOST_OTHERS / 4 : MOST_OTHERS);
+}
+
+static bool is_paced(enum shk_kube_verb verb)
+{
+	return !shk_kube_is_bind(verb) && !shk_kube_is_for_gate(verb);
 }
 
 static int64_t ready_ms(const struct client *client, enum shk_kube_verb verb)
@@ -376,7 +381,7 @@ static int64_t ready_ms(const struct client *client, enum shk_kube_verb verb)
 
 	if (verb == SHK_KUBE_REVIEW)
 		turn_ms = pace_ready_ms(&client->review_pace, PACE_REVIEWS_A_SECOND);
-	else if (!shk_kube_is_bind(verb))
+	else if (is_paced(verb))
 		turn_ms = pace_ready_ms(&client->pace, PACE_A_SECOND);
 	return back_ms > turn_ms ? back_ms : turn_ms;
 }
@@ -387,16 +392,16 @@ static bool may_go(struct client *client, enum shk_kube_verb verb, int64_t now_m
 		return false;
 	if (verb == SHK_KUBE_REVIEW)
 		return pace_take(&client->review_pace, PACE_REVIEWS_A_SECOND, now_ms);
-	return shk_kube_is_bind(verb) || pace_take(&client->pace, PACE_A_SECOND, now_ms);
+	return !is_paced(verb) || pace_take(&client->pace, PACE_A_SECOND, now_ms);
 }
 
 /* The lane whose turn it is, and that a slot is free for. */
 static bool next_lane(struct client *client, enum shk_kube_verb *ret_verb)
 {
 	/* Those without a known verb are only refused. */
-	static const enum shk_kube_verb order[] = {SHK_KUBE_NOTHING,   SHK_KUBE_BIND,
-						   SHK_KUBE_GET_POD,   SHK_KUBE_EVICT,
-						   SHK_KUBE_TOUCH_POD, SHK_KUBE_EVENT};
+	static const enum shk_kube_verb order[] = {
+	    SHK_KUBE_NOTHING, SHK_KUBE_BIND,      SHK_KUBE_UNGATE, SHK_KUBE_GET_POD,
+	    SHK_KUBE_EVICT,   SHK_KUBE_TOUCH_POD, SHK_KUBE_EVENT};
 
 	for (size_t i = 0; i < sizeof order / sizeof order[0]; i++) {
 		if (!has_slot(client, order[i]) || !queue_has(&client->queue, order[i]))

@@ -25,6 +25,8 @@ struct method {
 
 static struct method method_of(const struct shk_kube_object_request *request)
 {
+	if (request->deletes)
+		return (struct method){"DELETE", "delete", "application/json", "{}"};
 	if (request->merge_patch)
 		return (struct method){"PATCH", "patch", "application/merge-patch+json",
 				       request->merge_patch};

@@ -3,6 +3,7 @@
 #define MOST         4096
 #define MOST_EVENTS  512
 #define MOST_REVIEWS 512
+#define MOST_UNGATES 256
 
 #define LANES (sizeof((struct queue *)0)->lanes / sizeof(struct lane))
 
@@ -16,6 +17,8 @@ static size_t *count_of(struct queue *queue, size_t lane)
 {
 	if (lane == SHK_KUBE_REVIEW)
 		return &queue->n_reviews;
+	if (lane == SHK_KUBE_UNGATE)
+		return &queue->n_ungates;
 	return lane == SHK_KUBE_EVENT ? &queue->n_events : &queue->n;
 }
 
@@ -23,6 +26,8 @@ static size_t room_of(size_t lane)
 {
 	if (lane == SHK_KUBE_REVIEW)
 		return MOST_REVIEWS;
+	if (lane == SHK_KUBE_UNGATE)
+		return MOST_UNGATES;
 	return lane == SHK_KUBE_EVENT ? MOST_EVENTS : MOST;
 }
 
@@ -53,6 +58,8 @@ static enum shk_kube_verb lane_verb(const struct shk_kube_request *ask)
 
 	if (shk_kube_is_bind(ask->verb))
 		return SHK_KUBE_BIND;
+	if (shk_kube_is_for_gate(ask->verb))
+		return SHK_KUBE_UNGATE;
 	if (ask->verb == SHK_KUBE_FREE_CLAIM)
 		return SHK_KUBE_TOUCH_POD;
 	return decides ? SHK_KUBE_GET_POD : ask->verb;

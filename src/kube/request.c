@@ -110,7 +110,7 @@ const char *request_fault(const struct shk_kube_request *ask)
 			   : "not sent: invalid resourceVersion";
 	if (!shk_name_is_uid(shk_sv(ask->uid)))
 		return "not sent: the pod's uid is missing or invalid";
-	if (ask->verb == SHK_KUBE_EVICT)
+	if (ask->verb == SHK_KUBE_EVICT || ask->verb == SHK_KUBE_UNGATE)
 		return NULL;
 	if (ask->verb != SHK_KUBE_BIND)
 		return has_reason(ask) ? NULL : "not sent: it lacks a reason and a message";
@@ -194,6 +194,24 @@ static void write_touch(const struct shk_kube_request *ask, int64_t wall_s, stru
 	shk_json_string(json, "reason", ask->reason);
 	shk_json_string(json, "message", ask->message);
 	shk_json_time(json, "lastTransitionTime", wall_s);
+	shk_json_object_end(json);
+	shk_json_array_end(json);
+	shk_json_object_end(json);
+	shk_json_object_end(json);
+}
+
+/* Gates merge by name, so the pod's other gates stay. */
+static void write_ungate(const struct shk_kube_request *ask, struct shk_json *json)
+{
+	shk_json_object(json, NULL);
+	shk_json_object(json, "metadata");
+	shk_json_string(json, "uid", ask->uid);
+	shk_json_object_end(json);
+	shk_json_object(json, "spec");
+	shk_json_array(json, "schedulingGates");
+	shk_json_object(json, NULL);
+	shk_json_string(json, "$patch", "delete");
+	shk_json_string(json, "name", SHK_QUOTA_GATE);
 	shk_json_object_end(json);
 	shk_json_array_end(json);
 	shk_json_object_end(json);
@@ -296,6 +314,12 @@ void message_build(const struct shk_kube_request *ask, const char *instance, int
 					   message.body};
 		write_eviction(ask, &json);
 		break;
+	case SHK_KUBE_UNGATE:
+		message = (struct message){"PATCH", message.path,
+					   "application/strategic-merge-patch+json", message.body};
+		write_ungate(ask, &json);
+		break;
+	case SHK_KUBE_MARK_POD:
 	case SHK_KUBE_TOUCH_POD:
 		message = (struct message){"PATCH", pod_path(ask, "/status", arena),
 					   "application/strategic-merge-patch+json", message.body};

@@ -1,4 +1,5 @@
 lib_pending = static_library('pending',
+  'gate.c', 'gate_text.c', 'least_charge.c',
   'limiter.c',
   'list.c',
   include_directories: inc, dependencies: [base, core, mirror])

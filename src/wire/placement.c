@@ -187,6 +187,7 @@ const struct shape placement_shape = {SHAPE_FIELDS(placement_fields)};
 struct condition_draft {
 	const char *type;
 	const char *status;
+	const char *reason;
 	const char *message;
 };
 
@@ -198,6 +199,7 @@ struct saying_draft {
 static const struct field condition_fields[] = {
     {.key = "type", .read = read_text, .offset = offsetof(struct condition_draft, type)},
     {.key = "status", .read = read_text, .offset = offsetof(struct condition_draft, status)},
+    {.key = "reason", .read = read_text, .offset = offsetof(struct condition_draft, reason)},
     {.key = "message", .read = read_text, .offset = offsetof(struct condition_draft, message)},
 };
 
@@ -457,6 +459,19 @@ static bool is_unready(struct shk_arena *arena, const json_t *status)
 	return true;
 }
 
+static bool is_marked_within_quota(struct shk_arena *arena, const json_t *status)
+{
+	struct saying_draft draft = {.conditions = NULL};
+
+	if (!read_part(arena, status, &pod_saying_shape, &draft))
+		return false;
+	for (size_t i = 0; i < draft.n_conditions; i++) {
+		if (shk_str_equals(draft.conditions[i].type, "shikiri.dev/Nudged"))
+			return shk_str_equals(draft.conditions[i].reason, SHK_WITHIN_QUOTA);
+	}
+	return false;
+}
+
 void placement_read(struct shk_arena *arena, const json_t *value, struct shk_pod *pod)
 {
 	const struct shk_placement *placement;
@@ -464,6 +479,8 @@ void placement_read(struct shk_arena *arena, const json_t *value, struct shk_pod
 	pod->has_unknown_labels =
 	    !read_part(arena, json_object_get(value, "metadata"), &pod_labels_shape, &pod->labels);
 	pod->is_unready = pod->node_name && is_unready(arena, json_object_get(value, "status"));
+	pod->is_ungating =
+	    pod->has_quota_gate && is_marked_within_quota(arena, json_object_get(value, "status"));
 	if (pod->node_name && pod->n_needs + pod->n_claims == 0)
 		return;
 	placement = make_placement(arena, json_object_get(value, "spec"));

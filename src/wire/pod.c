@@ -625,6 +625,18 @@ static void fill_claims(struct shk_arena *arena, const struct pod_draft *draft, 
 	pod->has_more_needs = pod->has_more_needs || spec->n_claims > SHK_CLAIMS_KEPT;
 }
 
+static void fill_gates(const struct spec_draft *spec, struct shk_pod *pod)
+{
+	for (size_t i = 0; i < spec->n_gates; i++) {
+		if (shk_str_equals(spec->gates[i].name, SHK_QUOTA_GATE))
+			pod->has_quota_gate = true;
+		else if (!pod->gate)
+			pod->gate = not_empty(spec->gates[i].name);
+	}
+	if (pod->has_quota_gate && !pod->gate)
+		pod->gate = SHK_QUOTA_GATE;
+}
+
 static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, struct shk_pod *pod)
 {
 	const struct spec_draft *spec = &draft->spec;
@@ -644,7 +656,6 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 	    .blames_devices = draft->status.blames_devices,
 	    .deleting = draft->meta.deleting,
 	    .gated = spec->n_gates > 0,
-	    .gate = spec->n_gates > 0 ? not_empty(spec->gates[0].name) : NULL,
 	    .has_volumes = has_volume_claims(spec) || spec->n_claims > 0,
 	    .has_volume_claims = has_volume_claims(spec),
 	    .has_huge_pages = has_huge_pages(spec),
@@ -661,6 +672,7 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 		keep_actual_size(&draft->status, &pod->load);
 	pod->ip = pod->n_needs == 0 ? not_empty(draft->status.ip) : NULL;
 	fill_claims(arena, draft, pod);
+	fill_gates(spec, pod);
 	fill_stops(draft, pod);
 }
 

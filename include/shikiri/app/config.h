@@ -48,6 +48,7 @@ struct shk_config {
 	struct shk_texts dcgm_urls;
 	int64_t dcgm_interval_ms;
 	bool pod_metrics;
+	bool quota_gate;
 	const char *listen;
 	const char *admin_listen;
 	const char *tls_cert, *tls_key, *client_ca;

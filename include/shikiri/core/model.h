@@ -160,6 +160,10 @@ struct shk_pod_group {
 	bool is_by_controller;
 };
 
+#define SHK_QUOTA_GATE "shikiri.dev/quota"
+/* The reason of a pod's condition shikiri.dev/Nudged, set before that gate is removed. */
+#define SHK_WITHIN_QUOTA "WithinQuota"
+
 struct shk_pod {
 	const char *uid;
 	const char *namespace_;
@@ -174,7 +178,7 @@ struct shk_pod {
 	const char *const *claims;
 	size_t n_claims;
 	const char *device_claim; /* that the scheduler made for what its containers name */
-	const char *gate;         /* the name of the first gate; or NULL */
+	const char *gate;         /* the first gate, SHK_QUOTA_GATE counting last; or NULL */
 	int64_t created_s;
 	int64_t grace_s;              /* the longest: its own, a probe's or its deletion's */
 	int64_t deletion_grace_s;     /* the longest that one of its deletions gave */
@@ -212,6 +216,8 @@ struct shk_pod {
 	bool stops_by_deletion;
 	bool has_volume_claims; /* a PersistentVolumeClaim, or a generic ephemeral volume */
 	bool has_huge_pages;
+	bool has_quota_gate;
+	bool is_ungating;        /* has that gate, and is marked SHK_WITHIN_QUOTA */
 	bool has_unknown_labels; /* they are invalid or too many, so labels is empty */
 };
 

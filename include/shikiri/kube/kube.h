@@ -104,6 +104,8 @@ enum shk_kube_verb {
 	SHK_KUBE_EVICT,        /* POST pods/eviction with uid as precondition */
 	SHK_KUBE_TOUCH_POD, /* PATCH pods/status: the condition shikiri.dev/Nudged; uid is one too
 			     */
+	SHK_KUBE_MARK_POD,  /* the same for the quota gate, in the lane of UNGATE */
+	SHK_KUBE_UNGATE,    /* PATCH pods: removes SHK_QUOTA_GATE; not limited per second */
 	SHK_KUBE_REVIEW,    /* POST a question about a person; so many a second of their own */
 	SHK_KUBE_EVENT,     /* POST an event about the pod */
 };
@@ -175,6 +177,11 @@ struct shk_kube_options {
 bool shk_kube_reads(enum shk_kube_verb verb);
 /* Whether it is a Binding, or what is read for one. */
 bool shk_kube_is_bind(enum shk_kube_verb verb);
+
+static inline bool shk_kube_is_for_gate(enum shk_kube_verb verb)
+{
+	return verb == SHK_KUBE_MARK_POD || verb == SHK_KUBE_UNGATE;
+}
 
 struct shk_kube; /* opaque */
 

@@ -12,6 +12,7 @@ struct shk_kube_object_request {
 	const char *merge_patch;
 	const char *create; /* path is the collection */
 	const char *update;
+	bool deletes; /* a DELETE instead */
 	const char *user_agent;
 	long timeout_ms;
 };

@@ -9,7 +9,8 @@ MODIFIED = "the object has been modified; please apply your changes to the lates
 STRATEGIC = "application/strategic-merge-patch+json"
 MERGE = "application/merge-patch+json"
 # Lists of a pod's status that a strategic merge joins by a key instead of replacing them.
-MERGE_KEYS = {"conditions": "type", "podIPs": "ip", "hostIPs": "ip", "containerStatuses": None}
+MERGE_KEYS = {"conditions": "type", "podIPs": "ip", "hostIPs": "ip", "containerStatuses": None,
+              "schedulingGates": "name"}
 EVENT_LIMITS = {"reason": 128, "action": 128, "note": 1024, "reportingInstance": 128,
                 "reportingController": 128}
 
@@ -139,6 +140,13 @@ def patch_status(store, key, content_type, patch):
             if field in patch.get("metadata", {}):
                 pod["metadata"][field] = merged(pod["metadata"].get(field, {}), patch["metadata"][field],
                                                 content_type.startswith(STRATEGIC))
+        return store.put("pods", pod)
+
+
+def patch_spec(store, key, content_type, patch):
+    with store.changed:
+        pod = patched(store, "pods", key, content_type, patch)
+        pod["spec"] = merged(pod["spec"], patch.get("spec", {}), content_type.startswith(STRATEGIC))
         return store.put("pods", pod)
 
 

@@ -86,6 +86,12 @@ def pod_status(api, request, target, plan, wire):
     return 200, [with_type("pods", to_bytes(pod))]
 
 
+def pod_spec(api, request, target, plan, wire):
+    pod = pods.patch_spec(api.store, target.key, request.headers.get("content-type", ""), request.value)
+    request.committed = True
+    return 200, [with_type("pods", to_bytes(pod))]
+
+
 def claim_status(api, request, target, plan, wire):
     claim = claims.patch_status(api.store, target.key, request.headers.get("content-type", ""), request.value,
                                 lambda: api.may("patch", "resourceclaims/binding"))
@@ -132,7 +138,7 @@ def update(api, request, target, plan, wire):
 # (method, resource or "" for any, names an object, subresource)
 ROUTES = {("GET", "", False, ""): collection, ("GET", "", True, ""): single,
           ("POST", "pods", True, "binding"): binding, ("PATCH", "pods", True, "status"): pod_status,
-          ("POST", "pods", True, "eviction"): eviction,
+          ("POST", "pods", True, "eviction"): eviction, ("PATCH", "pods", True, ""): pod_spec,
           ("PATCH", "nodes", True, ""): node_patch,
           ("PATCH", "resourceclaims", True, "status"): claim_status,
           ("POST", "leases", False, ""): create, ("PUT", "leases", True, ""): update,

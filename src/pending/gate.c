@@ -1,0 +1,429 @@
+#include "shikiri/pending/gate.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "least_charge.h"
+#include "shikiri/base/sort.h"
+#include "shikiri/base/units.h"
+#include "shikiri/core/pod_group.h"
+#include "shikiri/core/toll.h"
+
+struct waiter {
+	const struct shk_pod *pod;
+	struct shk_identity identity;
+	struct shk_claim claim;
+	struct group *group;        /* or NULL */
+	struct waiter *next_member; /* in queue order */
+	bool is_ungated;
+	bool completes_group; /* some of its members are ungated or run */
+	bool is_judged;
+};
+
+struct group {
+	int64_t n_started; /* members that are ungated or have an allocation */
+	struct waiter *first;
+};
+
+/* One run of the decision. */
+struct round {
+	const struct shk_edition *edition;
+	const struct shk_view *view;
+	int64_t now_s;
+	struct shk_arena *arena;
+	struct waiter *waiters;
+	size_t n;
+	struct least_charges charges;
+	struct shk_map tenants; /* name -> index into first_alloc */
+	uint32_t *first_alloc;  /* lists of allocations by tenant: an index + 1, or 0 */
+	uint32_t *next_alloc;
+	struct shk_object **allocs;
+	struct shk_map payers; /* key of a ResourceClaim -> index into paid_by */
+	uint32_t *paid_by;     /* the number of an entry */
+	size_t cap_paid_by;
+	bool *is_admitted; /* by the number of an entry */
+	uint32_t entry;    /* the current one */
+	struct shk_gate_verdicts verdicts;
+};
+
+/* One tenant's ceilings. The arrays are parallel to limits.items. */
+struct account {
+	const struct shk_identity *identity;
+	struct shk_limits limits;
+	int64_t *asked;       /* by the current entry */
+	int64_t *preemptible; /* by a pod of this priority: */
+	int64_t priority;
+	bool has_preemptible;
+};
+
+/* --- the pods --------------------------------------------------------------------------------- */
+
+static bool waits(const struct shk_edition *edition, const struct shk_pod *pod)
+{
+	return !pod->deleting && !shk_pod_is_ended(pod) && !shk_edition_alloc(edition, pod->uid) &&
+	       (pod->has_quota_gate || (!pod->gated && shk_pod_is_managed(pod, &edition->view)));
+}
+
+/* Not shk_pending_list: admission also gates pods whose ResourceClaims turn out to have no GPUs. */
+static void find_waiters(struct round *round, const struct shk_index *released)
+{
+	const struct shk_index *pods = &round->edition->unassigned;
+	struct shk_object **all = shk_index_all(pods, round->arena);
+
+	round->waiters = SHK_NEW_ARRAY(round->arena, pods->n, struct waiter);
+	for (size_t i = 0; i < pods->n; i++) {
+		const struct shk_pod *pod = &((const struct shk_pod_object *)all[i])->pod;
+
+		if (!waits(round->edition, pod))
+			continue;
+
+		struct waiter *waiter = &round->waiters[round->n++];
+
+		waiter->pod = pod;
+		waiter->is_ungated = !pod->has_quota_gate || pod->is_ungating ||
+				     (released && shk_index_get(released, pod->uid));
+		waiter->identity = shk_tenancy_identify(round->view->tenancy, round->view->policy,
+							pod->namespace_, pod->uid, round->arena);
+		shk_claim_build(round->view, pod, round->arena, &waiter->claim);
+	}
+}
+
+/* Another gate may hold a pod for long, so the pod uses no quota until only ours is left. */
+static enum shk_gated_by own_obstacle(const struct round *round, const struct waiter *waiter)
+{
+	if (!shk_str_equals(waiter->pod->gate, SHK_QUOTA_GATE))
+		return SHK_GATED_BY_OTHER_GATE;
+	for (size_t i = 0; i < waiter->pod->n_claims; i++) {
+		if (!shk_pod_claim(round->view, waiter->pod, i))
+			return SHK_GATED_BY_CLAIM;
+	}
+	return SHK_GATED_BY_NOTHING;
+}
+
+static struct group *group_of(struct round *round, struct shk_map *index, struct group *groups,
+			      const struct shk_pod *pod)
+{
+	uint32_t at = (uint32_t)index->n;
+
+	if (shk_pod_group_size(round->view, pod) == 0)
+		return NULL;
+
+	const char *key = shk_arena_printf(round->arena, "%s/%s", pod->namespace_, pod->group->key);
+
+	if (!shk_map_add(index, key, at))
+		(void)shk_map_find(index, key, &at); /* is there */
+	return &groups[at];
+}
+
+static void find_groups(struct round *round)
+{
+	size_t n_allocs = round->edition->allocs.n;
+	struct group *groups = SHK_NEW_ARRAY(round->arena, round->n + n_allocs, struct group);
+	struct shk_map index;
+
+	shk_map_init(&index, round->arena, 0);
+	for (size_t i = 0; i < round->n; i++) {
+		struct waiter *waiter = &round->waiters[i];
+
+		if (waiter->claim.managed)
+			waiter->group = group_of(round, &index, groups, waiter->pod);
+		if (waiter->group && waiter->is_ungated)
+			waiter->group->n_started++;
+	}
+	for (size_t i = 0; i < n_allocs && index.n > 0; i++) {
+		const char *uid = ((struct shk_alloc_object *)round->allocs[i])->alloc.uid;
+		const struct shk_pod_object *pod = shk_edition_pod(round->edition, uid);
+		struct group *group =
+		    pod && !pod->pod.deleting ? group_of(round, &index, groups, &pod->pod) : NULL;
+
+		if (group)
+			group->n_started++;
+	}
+}
+
+/* How many more members the pod's group needs. At most 0: the pod is an entry of its own. */
+static int64_t members_needed(const struct round *round, const struct waiter *waiter)
+{
+	return waiter->group
+		   ? shk_pod_group_size(round->view, waiter->pod) - waiter->group->n_started
+		   : 0;
+}
+
+/* Ungated pods are counted first. The rest of a partly ungated group comes next. */
+static int stage(const struct waiter *waiter)
+{
+	if (waiter->is_ungated)
+		return 0;
+	return waiter->completes_group ? 1 : 2;
+}
+
+static int by_turn(const void *a, const void *b)
+{
+	const struct waiter *x = a;
+	const struct waiter *y = b;
+	int order = strcmp(x->identity.tenant_name, y->identity.tenant_name);
+
+	if (order == 0)
+		order = stage(x) - stage(y);
+	if (order == 0)
+		order = shk_compare(y->claim.priority, x->claim.priority);
+	return order != 0 ? order : shk_pod_compare_age(x->pod, y->pod);
+}
+
+static void sort_waiters(struct round *round)
+{
+	for (size_t i = 0; i < round->n; i++) {
+		struct waiter *waiter = &round->waiters[i];
+
+		waiter->completes_group =
+		    members_needed(round, waiter) > 0 && waiter->group->n_started > 0;
+	}
+	qsort(round->waiters, round->n, sizeof *round->waiters, by_turn);
+	for (size_t i = round->n; i-- > 0;) {
+		struct waiter *waiter = &round->waiters[i];
+
+		if (waiter->group && !waiter->is_ungated && !own_obstacle(round, waiter)) {
+			waiter->next_member = waiter->group->first;
+			waiter->group->first = waiter;
+		}
+	}
+}
+
+/* --- ceilings --------------------------------------------------------------------------------- */
+
+static void index_allocs(struct round *round)
+{
+	size_t n = round->edition->allocs.n;
+
+	round->allocs = shk_index_all(&round->edition->allocs, round->arena);
+	round->first_alloc = SHK_NEW_ARRAY(round->arena, n, uint32_t);
+	round->next_alloc = SHK_NEW_ARRAY(round->arena, n, uint32_t);
+	shk_map_init(&round->tenants, round->arena, 0);
+	for (size_t i = 0; i < n; i++) {
+		const char *tenant = ((struct shk_alloc_object *)round->allocs[i])->alloc.tenant;
+		uint32_t at = (uint32_t)round->tenants.n;
+
+		if (!shk_map_add(&round->tenants, tenant, at))
+			(void)shk_map_find(&round->tenants, tenant, &at); /* is there */
+		round->next_alloc[i] = round->first_alloc[at];
+		round->first_alloc[at] = (uint32_t)i + 1;
+	}
+}
+
+static void add_take(const struct shk_limits *limits, const struct shk_alloc *alloc, int64_t *sums)
+{
+	for (size_t i = 0; i < limits->n; i++) {
+		int64_t parts = shk_measure_take(&limits->items[i].measure, alloc);
+
+		sums[i] = shk_add_saturated(sums[i], parts > 0 ? parts : 0);
+	}
+}
+
+static void count_preemptible(const struct round *round, struct account *account, int64_t priority)
+{
+	const struct shk_payee payee = {.view = round->view,
+					.now_s = round->now_s,
+					.tenant = account->identity->tenant,
+					.priority = priority,
+					.band = shk_tenancy_band(round->view->tenancy, priority)};
+	uint32_t at = 0;
+
+	if (account->has_preemptible && account->priority == priority)
+		return;
+	account->has_preemptible = true;
+	account->priority = priority;
+	memset(account->preemptible, 0, account->limits.n * sizeof *account->preemptible);
+	if (!shk_map_find(&round->tenants, account->identity->tenant_name, &at))
+		return;
+	for (at = round->first_alloc[at]; at > 0; at = round->next_alloc[at - 1]) {
+		const struct shk_alloc *alloc =
+		    &((struct shk_alloc_object *)round->allocs[at - 1])->alloc;
+
+		if (shk_toll_is_due(shk_toll_of(&payee, alloc)))
+			add_take(&account->limits, alloc, account->preemptible);
+	}
+}
+
+/* The first admitted entry that names a shared ResourceClaim pays for it, once. */
+static bool pays_for(void *context, const char *key)
+{
+	struct round *round = context;
+	uint32_t at = (uint32_t)round->payers.n;
+
+	if (shk_map_add(&round->payers, key, at))
+		round->paid_by = shk_arena_grow(round->arena, round->paid_by, at,
+						&round->cap_paid_by, sizeof *round->paid_by);
+	else if (shk_map_find(&round->payers, key, &at) &&
+		 (round->paid_by[at] == round->entry || round->is_admitted[round->paid_by[at]]))
+		return false;
+	round->paid_by[at] = round->entry;
+	return true;
+}
+
+static void ask(struct round *round, struct account *account, const struct waiter *waiter)
+{
+	if (account->limits.n == 0)
+		return;
+
+	const struct shk_alloc alloc =
+	    least_charge(&round->charges, &waiter->claim, pays_for, round);
+
+	add_take(&account->limits, &alloc, account->asked);
+}
+
+static void close_entry(struct round *round, struct account *account, bool is_admitted)
+{
+	for (size_t i = 0; i < account->limits.n; i++) {
+		struct shk_limit *limit = &account->limits.items[i];
+
+		if (is_admitted)
+			limit->used = shk_add_saturated(limit->used, account->asked[i]);
+		account->asked[i] = 0;
+	}
+	round->is_admitted[round->entry++] = is_admitted;
+}
+
+static struct shk_gate_verdict check_ceilings(const struct round *round, struct account *account,
+					      int64_t priority, bool may_preempt)
+{
+	for (size_t i = 0; i < account->limits.n; i++) {
+		const struct shk_limit *limit = &account->limits.items[i];
+		int64_t asked = account->asked[i];
+		int64_t excess = shk_add_saturated(limit->used, asked) - limit->ceiling;
+
+		if (limit->unlimited || asked == 0 || excess <= 0)
+			continue;
+		if (may_preempt)
+			count_preemptible(round, account, priority);
+		if (!may_preempt || excess > account->preemptible[i])
+			return (struct shk_gate_verdict){.by = SHK_GATED_BY_CEILING,
+							 .unit = limit->unit,
+							 .ceiling = limit->ceiling,
+							 .used = limit->used,
+							 .asked = asked};
+	}
+	return (struct shk_gate_verdict){.by = SHK_GATED_BY_NOTHING};
+}
+
+/* --- verdicts --------------------------------------------------------------------------------- */
+
+static struct shk_gate_verdict check_tenant(const struct round *round,
+					    const struct shk_identity *identity)
+{
+	if (identity->reason == SHK_REASON_TENANT_SUSPENDED)
+		return (struct shk_gate_verdict){.by = SHK_GATED_BY_SUSPENSION};
+	for (int i = 0; identity->tenant && i < SHK_SPENDING_COUNT; i++) {
+		if (shk_books_spent(round->view->books, identity->tenant, (enum shk_spending)i,
+				    round->now_s) >= 100)
+			return (struct shk_gate_verdict){.by = SHK_GATED_BY_BUDGET,
+							 .unit = shk_spending_names[i]};
+	}
+	return (struct shk_gate_verdict){.by = SHK_GATED_BY_NOTHING};
+}
+
+static void record(struct round *round, struct waiter *waiter, struct shk_gate_verdict verdict)
+{
+	verdict.pod = waiter->pod;
+	verdict.tenant = waiter->identity.tenant_name;
+	waiter->is_judged = true;
+	(void)shk_map_add(&round->verdicts.by_uid, waiter->pod->uid, (uint32_t)round->verdicts.n);
+	round->verdicts.items[round->verdicts.n++] = verdict;
+}
+
+/* Judges a single pod, or the members that its group needs. Further members stay gated with their
+ * group, and are single pods once it is ungated. */
+static void judge_entry(struct round *round, struct account *account, struct waiter *first)
+{
+	int64_t needed = members_needed(round, first);
+	struct shk_gate_verdict verdict = check_tenant(round, &first->identity);
+	int64_t priority = first->claim.priority;
+	bool may_preempt = true;
+	struct waiter *end = first;
+	int64_t n = 0;
+
+	for (; end && (n == 0 || n < needed); end = end->next_member, n++) {
+		ask(round, account, end);
+		priority = end->claim.priority;
+		may_preempt = may_preempt && !end->pod->never_preempts;
+	}
+	if (!verdict.by && n < needed)
+		verdict.by = SHK_GATED_BY_GROUP;
+	if (!verdict.by)
+		verdict = check_ceilings(round, account, priority, may_preempt);
+	close_entry(round, account, !verdict.by);
+	if (needed > 0 && verdict.by)
+		end = NULL;
+	else if (needed > 0)
+		first->group->n_started += n;
+	for (struct waiter *member = first; member != end; member = member->next_member)
+		record(round, member, verdict);
+}
+
+static void judge(struct round *round, struct account *account, struct waiter *waiter)
+{
+	if (waiter->is_ungated) {
+		ask(round, account, waiter);
+		close_entry(round, account, true);
+		return;
+	}
+
+	enum shk_gated_by by =
+	    waiter->claim.managed ? own_obstacle(round, waiter) : SHK_GATED_BY_NOTHING;
+
+	if (by || !waiter->claim.managed)
+		record(round, waiter, (struct shk_gate_verdict){.by = by});
+	else if (!waiter->is_judged)
+		judge_entry(round, account, waiter);
+}
+
+static struct account open_account(const struct round *round, const struct shk_identity *identity)
+{
+	struct account account = {.identity = identity};
+
+	shk_limits_build_own(round->view, &(struct shk_moment){.now_s = round->now_s},
+			     &(struct shk_asker){.tenant = identity->tenant}, round->arena,
+			     &account.limits);
+	account.asked = SHK_NEW_ARRAY(round->arena, account.limits.n, int64_t);
+	account.preemptible = SHK_NEW_ARRAY(round->arena, account.limits.n, int64_t);
+	return account;
+}
+
+static bool has_gated_pods(const struct shk_edition *edition, struct shk_arena *arena)
+{
+	struct shk_object **all = shk_index_all(&edition->unassigned, arena);
+
+	for (size_t i = 0; i < edition->unassigned.n; i++) {
+		if (((const struct shk_pod_object *)all[i])->pod.has_quota_gate)
+			return true;
+	}
+	return false;
+}
+
+struct shk_gate_verdicts shk_gate_decide(const struct shk_edition *edition, int64_t now_s,
+					 const struct shk_index *released, struct shk_arena *arena)
+{
+	struct round round = {
+	    .edition = edition, .view = &edition->view, .now_s = now_s, .arena = arena};
+	struct account account = {.identity = NULL};
+
+	shk_map_init(&round.verdicts.by_uid, arena, 0);
+	if (!has_gated_pods(edition, arena))
+		return round.verdicts;
+	find_waiters(&round, released);
+	index_allocs(&round);
+	find_groups(&round);
+	sort_waiters(&round);
+	least_charges_init(&round.charges, round.view, arena);
+	shk_map_init(&round.payers, arena, 0);
+	round.is_admitted = SHK_NEW_ARRAY(arena, round.n, bool);
+	round.verdicts.items = SHK_NEW_ARRAY(arena, round.n, struct shk_gate_verdict);
+	for (size_t i = 0; i < round.n; i++) {
+		struct waiter *waiter = &round.waiters[i];
+
+		if (!account.identity ||
+		    strcmp(account.identity->tenant_name, waiter->identity.tenant_name) != 0)
+			account = open_account(&round, &waiter->identity);
+		judge(&round, &account, waiter);
+	}
+	return round.verdicts;
+}

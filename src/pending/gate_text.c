@@ -1,0 +1,53 @@
+/* gate_text.c - the sentences of the quota gate's verdicts. */
+#include "shikiri/pending/gate.h"
+
+#include "shikiri/base/units.h"
+
+static const char *tell_ceiling(const struct shk_gate_verdict *verdict, struct shk_arena *arena)
+{
+	char text[3][32];
+
+	return shk_arena_printf(
+	    arena,
+	    "tenant %s has a ceiling of %s %s, its running and ungated pods use %s, and %s needs "
+	    "%s",
+	    verdict->tenant, shk_parts_print(verdict->ceiling, text[0], sizeof text[0]),
+	    verdict->unit, shk_parts_print(verdict->used, text[1], sizeof text[1]),
+	    verdict->pod->group ? "the pod or its group" : "the pod",
+	    shk_parts_print(verdict->asked, text[2], sizeof text[2]));
+}
+
+static const char *tell_cause(const struct shk_gate_verdict *verdict, struct shk_arena *arena)
+{
+	switch (verdict->by) {
+	case SHK_GATED_BY_NOTHING:
+		return "its tenant's limits allow it, and shikirid removes the gate if it runs "
+		       "with "
+		       "--quota-gate";
+	case SHK_GATED_BY_CLAIM:
+		return "one of its ResourceClaims does not exist yet";
+	case SHK_GATED_BY_GROUP:
+		return "its pod group is incomplete, or some members have another gate";
+	case SHK_GATED_BY_SUSPENSION:
+		return shk_arena_printf(arena, "tenant %s is suspended", verdict->tenant);
+	case SHK_GATED_BY_BUDGET:
+		return shk_arena_printf(arena, "tenant %s has spent its %s budget", verdict->tenant,
+					verdict->unit);
+	case SHK_GATED_BY_CEILING:
+		return tell_ceiling(verdict, arena);
+	case SHK_GATED_BY_OTHER_GATE:
+		break;
+	}
+	return NULL;
+}
+
+const char *shk_gate_explain(const struct shk_gate_verdicts *verdicts, const char *uid,
+			     struct shk_arena *arena)
+{
+	uint32_t at = 0;
+	const char *cause = shk_map_find(&verdicts->by_uid, uid, &at)
+				? tell_cause(&verdicts->items[at], arena)
+				: NULL;
+
+	return cause ? shk_arena_printf(arena, "The quota gate holds the pod: %s", cause) : NULL;
+}

@@ -1,0 +1,187 @@
+#include "least_charge.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "shikiri/base/units.h"
+
+#define KEY_SIZE 512
+#define MICRO    INT64_C(1000000)
+
+static void lower(struct shk_charge *least, const struct shk_charge *charge)
+{
+	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++) {
+		if (charge->known[unit] &&
+		    (!least->known[unit] || charge->parts[unit] < least->parts[unit])) {
+			least->known[unit] = true;
+			least->parts[unit] = charge->parts[unit];
+		}
+	}
+}
+
+static bool find(const struct least_charges *charges, const char *resource, const char *model,
+		 uint32_t *ret_at)
+{
+	char key[KEY_SIZE];
+
+	(void)snprintf(key, sizeof key, "%s %s", resource, model);
+	return shk_map_find(&charges->index, key, ret_at);
+}
+
+static void add_offer(struct least_charges *charges, const char *resource, const char *model,
+		      const struct shk_charge *charge)
+{
+	uint32_t at = (uint32_t)charges->index.n;
+
+	if (find(charges, resource, model, &at)) {
+		lower(&charges->items[at], charge);
+		return;
+	}
+	charges->items = shk_arena_grow(charges->arena, charges->items, at, &charges->cap,
+					sizeof *charges->items);
+	charges->items[at] = *charge;
+	(void)shk_map_add(&charges->index,
+			  shk_arena_printf(charges->arena, "%s %s", resource, model), at);
+}
+
+static void add_pool(struct least_charges *charges, const struct shk_node_base *base,
+		     const struct shk_pool *pool)
+{
+	struct shk_charge least = {.known = {false}};
+	struct shk_charge charge;
+
+	if (pool->capacity <= 0 || !pool->weight.known ||
+	    !shk_charge_weight(&pool->weight, 1, &least))
+		return;
+	for (size_t i = 0; i < pool->n_devices; i++) {
+		if (shk_charge_weight(&base->devices.weights[pool->devices[i]], 1, &charge))
+			lower(&least, &charge);
+	}
+	add_offer(charges, pool->resource, "", &least);
+	add_offer(charges, pool->resource, base->product, &least);
+}
+
+void least_charges_init(struct least_charges *charges, const struct shk_view *view,
+			struct shk_arena *arena)
+{
+	*charges = (struct least_charges){.view = view, .arena = arena};
+	shk_map_init(&charges->index, arena, 0);
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_node_base *base = view->nodes[i]->base;
+
+		for (size_t p = 0; p < base->n_pools; p++)
+			add_pool(charges, base, &base->pools[p]);
+	}
+}
+
+/* For a resource that no node offers. A slice is at least a seventh of a GPU, whichever way the
+ * policy charges it, or an eighth by memory. The size of a replica is unknown. */
+static struct shk_charge charge_by_name(const struct shk_policy *policy, const char *resource)
+{
+	const struct shk_resource name = shk_resource_parse(resource, policy);
+	bool is_slice = name.kind == SHK_RESOURCE_IS_MIG;
+	bool is_whole = name.kind == SHK_RESOURCE_IS_GPU || name.kind == SHK_RESOURCE_IS_CARD;
+	struct shk_charge charge = {.known = {false}};
+	struct shk_weight weight = {
+	    .known = (is_slice || is_whole) && !name.shared,
+	    .share_num = is_slice ? name.compute : 1,
+	    .share_den = is_slice ? 7 + (policy->mig_charge == SHK_MIG_CHARGE_MEMORY) : 1,
+	    .slices = is_slice ? name.compute : 0,
+	    .gib = is_slice ? name.gib : 0,
+	    .replicas = 1,
+	    .factor_micro = MICRO,
+	    .price_micro = -1,
+	};
+
+	for (size_t i = 0; i < policy->n_model_factors; i++) {
+		if (policy->model_factors[i].micro < weight.factor_micro)
+			weight.factor_micro = policy->model_factors[i].micro;
+	}
+	(void)shk_charge_weight(&weight, 1, &charge); /* unknown if it overflows */
+	return charge;
+}
+
+static size_t add_fixed_labels(const struct shk_selector *selector, struct shk_pair *pairs,
+			       size_t n)
+{
+	for (size_t i = 0; i < selector->n; i++) {
+		const struct shk_requirement *item = &selector->items[i];
+
+		if (item->op == SHK_SELECTOR_IN && item->n_values == 1)
+			pairs[n++] = (struct shk_pair){item->key, item->values[0]};
+	}
+	return n;
+}
+
+static int by_key(const void *a, const void *b)
+{
+	return strcmp(((const struct shk_pair *)a)->key, ((const struct shk_pair *)b)->key);
+}
+
+/* A node with only the labels that the pod's selectors fix; NULL if there are none. */
+static const struct shk_node_base *selected_node(const struct least_charges *charges,
+						 const struct shk_placement *placement)
+{
+	static const struct shk_selector none = {.n = 0};
+
+	if (!placement)
+		return NULL;
+
+	const struct shk_selector *term =
+	    placement->n_terms == 1 ? &placement->terms[0].labels : &none;
+	struct shk_pair *pairs =
+	    SHK_NEW_ARRAY(charges->arena, placement->selector.n + term->n, struct shk_pair);
+	size_t n = add_fixed_labels(term, pairs, add_fixed_labels(&placement->selector, pairs, 0));
+
+	if (n == 0)
+		return NULL;
+	qsort(pairs, n, sizeof *pairs, by_key);
+
+	struct shk_node_facts *facts = SHK_NEW(charges->arena, struct shk_node_facts);
+
+	*facts = (struct shk_node_facts){.name = "", .labels = {pairs, n}};
+	return shk_view_imagine(charges->view, facts, NULL, 0, charges->arena)->base;
+}
+
+static void add_amount(const struct least_charges *charges, const struct shk_amount *amount,
+		       struct shk_alloc *alloc)
+{
+	uint32_t at = 0;
+	const struct shk_charge one = find(charges, amount->resource, alloc->model, &at)
+					  ? charges->items[at]
+					  : charge_by_name(charges->view->policy, amount->resource);
+
+	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++) {
+		int64_t parts = INT64_MAX;
+
+		(void)shk_muldiv(one.known[unit] ? one.parts[unit] : 0, amount->count, 1, 1,
+				 &parts);
+		alloc->charge.parts[unit] = shk_add_saturated(alloc->charge.parts[unit], parts);
+	}
+}
+
+struct shk_alloc least_charge(const struct least_charges *charges, const struct shk_claim *claim,
+			      bool (*pays_for)(void *context, const char *key), void *context)
+{
+	const struct shk_node_base *base = selected_node(charges, claim->pod->placement);
+	struct shk_amount *items =
+	    SHK_NEW_ARRAY(charges->arena, claim->resources.n, struct shk_amount);
+	struct shk_alloc alloc = {.model = base ? base->product : "",
+				  .resources = {items, claim->resources.n},
+				  .charge.known = {true, true, true, true}};
+
+	for (size_t i = 0; i < claim->resources.n; i++) {
+		items[i] = claim->resources.items[i];
+		for (size_t r = 0; r < claim->n_requests; r++) {
+			const struct shk_device_request *request = &claim->requests[r];
+
+			if (strcmp(request->resource, items[i].resource) == 0 &&
+			    (request->n_asks > 1 || request->from->n_users > 0 ||
+			     (*request->key && !pays_for(context, request->key))))
+				items[i].count -= request->count > 0 ? request->count : 1;
+		}
+		add_amount(charges, &items[i], &alloc);
+	}
+	return alloc;
+}

@@ -1,0 +1,23 @@
+/* least_charge.h - the least that a Pending pod can be charged, before its node is known. Pure. */
+#ifndef SHIKIRI_PENDING_LEAST_CHARGE_H
+#define SHIKIRI_PENDING_LEAST_CHARGE_H
+
+#include "shikiri/core/request.h"
+
+/* The lowest charge for one unit of each resource, on any GPU model and on each. */
+struct least_charges {
+	const struct shk_view *view;
+	struct shk_arena *arena;
+	struct shk_map index; /* "RESOURCE MODEL" -> index into items */
+	struct shk_charge *items;
+	size_t cap;
+};
+
+void least_charges_init(struct least_charges *charges, const struct shk_view *view,
+			struct shk_arena *arena);
+/* An allocation for shk_measure_take. Its model is "" unless the pod's selectors fix it. Devices of
+ * a ResourceClaim that other pods may share count only if pays_for returns true for its key. */
+struct shk_alloc least_charge(const struct least_charges *charges, const struct shk_claim *claim,
+			      bool (*pays_for)(void *context, const char *key), void *context);
+
+#endif

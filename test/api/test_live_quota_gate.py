@@ -1,0 +1,81 @@
+"""--quota-gate removes the gate from the pods that their tenant's limits allow, and from no others."""
+import shapes
+from live import GPU, NODES, Live, World, eventually
+from test_live_nudge import quota
+
+GATE = {"name": "shikiri.dev/quota"}
+
+
+def start(world: World, ceiling: int) -> Live:
+    return world.daemon(documents=quota(ceiling), args=["--quota-gate"]).start()
+
+
+def ungated(world: World) -> set[str]:
+    return {pod["metadata"]["name"] for pod in world.api.objects("pods")
+            if pod["metadata"]["namespace"] == "vision-train" and GATE not in pod["spec"].get("schedulingGates", [])}
+
+
+def expect(world: World, names: set[str]) -> None:
+    """Exactly these are ungated, also after a round that has ungated a newer pod of another tenant."""
+    eventually(lambda: ungated(world) >= names, lambda: f"{names}, not {ungated(world)}")
+    later = world.pod(f"later-{world.api.store.rv}", ns="nlp", schedulingGates=[GATE])
+    eventually(lambda: not world.now(later)["spec"]["schedulingGates"], "another tenant's pod is ungated")
+    assert ungated(world) == names
+
+
+def test_the_ceiling_holds_without_nodes_and_higher_priority_goes_first(world: World) -> None:
+    for node in NODES:
+        world.api.remove("nodes", node)
+    for i in range(50):
+        world.pod(f"p{i}", schedulingGates=[GATE], priority=i)
+    daemon = start(world, 8)
+    expect(world, {f"p{i}" for i in range(42, 50)})
+    daemon.restart()
+    world.api.remove("pods", "p49", "vision-train")
+    expect(world, {f"p{i}" for i in range(41, 49)})
+
+
+def test_a_patch_in_flight_counts_after_a_crash(world: World) -> None:
+    held = world.api.faults.arm("hold_before", method="PATCH", path="/pods/first$", times=None)
+    daemon = start(world, 1)
+    world.pod("first", schedulingGates=[GATE])
+    eventually(held.reached.is_set, "the patch is sent")
+    daemon.kill()
+    world.pod("urgent", schedulingGates=[GATE], priority=9)
+    daemon.start()
+    expect(world, set())
+    world.api.faults.clear(held)
+    expect(world, {"first"})
+
+
+def test_a_pod_with_another_gate_uses_no_quota(world: World) -> None:
+    world.pod("queued", schedulingGates=[{"name": "kueue.x-k8s.io/admission"}, GATE], priority=9)
+    world.pod("ready", schedulingGates=[GATE])
+    world.pod("no-gpu", {}, schedulingGates=[GATE])
+    start(world, 1)
+    expect(world, {"ready", "no-gpu"})
+
+
+def test_a_pod_that_could_preempt_is_ungated(world: World) -> None:
+    world.running("low", "cards-a", {GPU: 2}, priority=1)
+    world.pod("never", schedulingGates=[GATE], priority=9, preemptionPolicy="Never")
+    world.pod("high", schedulingGates=[GATE], priority=5)
+    world.pod("equal", schedulingGates=[GATE], priority=1)
+    start(world, 2)
+    expect(world, {"low", "high"})
+
+
+def test_a_group_is_ungated_whole(world: World) -> None:
+    def add_member(name: str) -> None:
+        pod = shapes.pod(name, {GPU: 1}, "vision-train", schedulingGates=[GATE])
+        pod["metadata"].update(labels={"shikiri.dev/pod-group": "g"}, annotations={"shikiri.dev/pod-group-size": "3"})
+        world.api.create(pod)
+
+    add_member("a")
+    add_member("b")
+    daemon = start(world, 2)
+    expect(world, set())
+    add_member("c")
+    expect(world, set())
+    daemon.apply(quota(3))
+    expect(world, {"a", "b", "c"})
