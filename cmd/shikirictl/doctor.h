@@ -43,6 +43,7 @@ struct doctor_facts {
 	bool is_older; /* a daemon that knows of no doors: nothing is said of them */
 	const struct shk_value *devices;  /* DeviceClasses and GPUClusters, if there can be any */
 	const char *sliced;               /* nodes that have ResourceSlices of GPUs: "n1 n2" */
+	bool serves_pod_groups;           /* the API server does */
 	const struct shk_value *config;   /* KubeSchedulerConfiguration */
 	const struct shk_value *extender; /* ours in it; NULL when there is none, or several */
 	size_t n_ours;                    /* extenders that lead to us */

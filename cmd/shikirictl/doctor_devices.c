@@ -190,6 +190,15 @@ static void check_labels(struct doctor *doctor)
 	doctor_command(doctor, taking_off(doctor, names, n));
 }
 
+/* A scheduler's feature gates cannot be read, but the API is served only with GenericWorkload. */
+static void check_group_preemption(struct doctor *doctor)
+{
+	if (doctor->facts.serves_pod_groups)
+		doctor_find(doctor,
+			    "the API server serves PodGroups; kube-scheduler's group preemption "
+			    "does not call shikiri and can evict guaranteed pods");
+}
+
 const struct doctor_rule doctor_devices_rules[] = {
     {"ClassesMapped", DOCTOR_NOTE, check_classes,
      "none if DRA should allocate these GPUs; otherwise remove extendedResourceName from the "
@@ -200,5 +209,8 @@ const struct doctor_rule doctor_devices_rules[] = {
      "set extendedResourceName: nvidia.com/gpu on a DeviceClass so that pods requesting it get "
      "these GPUs; the operator's class does not set it"},
     {"LabelsLeft", DOCTOR_WARNING, check_labels, "remove the stale labels:"},
+    {"GroupPreemption", DOCTOR_WARNING, check_group_preemption,
+     "turn off the feature gate WorkloadAwarePreemption (1.36) or GenericWorkload (1.37) in every "
+     "kube-scheduler, and declare groups with the annotation shikiri.dev/pod-group-size"},
 };
 const size_t doctor_n_devices_rules = sizeof doctor_devices_rules / sizeof doctor_devices_rules[0];

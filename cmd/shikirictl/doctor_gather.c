@@ -104,9 +104,8 @@ static const char *ask_cluster(struct cli *cli, const char *verb, const char *wh
 }
 
 /* A kind that isn't served can't be asked for, not even for none of it. */
-static const char *served_kinds(struct cli *cli)
+static const char *served_kinds(const char *served)
 {
-	const char *served = ask_cluster(cli, "api-resources", "--output=name", NULL);
 	bool has_classes = served && strstr(served, CLASSES);
 	bool has_clusters = served && strstr(served, CLUSTERS);
 
@@ -119,13 +118,16 @@ static const char *served_kinds(struct cli *cli)
 static void gather_devices(struct doctor *doctor)
 {
 	struct cli *cli = doctor->cli;
+	const char *served = NULL;
 	const char *kinds = NULL;
 	const char *text = NULL;
 	struct shk_value *devices = NULL;
 	struct shk_error err;
 
 	if (cli_has(cli, "context") || cli->door->config.server)
-		kinds = served_kinds(cli);
+		served = ask_cluster(cli, "api-resources", "--output=name", NULL);
+	doctor->facts.serves_pod_groups = served && strstr(served, "podgroups.scheduling.k8s.io");
+	kinds = served_kinds(served);
 	if (kinds)
 		text = ask_cluster(cli, "get", kinds, "--output=json");
 	if (text && strstr(kinds, CLASSES))

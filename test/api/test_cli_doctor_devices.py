@@ -21,6 +21,7 @@ class Kubectl:
     def __init__(self, folder):
         self.folder, self.objects, self.sliced = folder, [], []
         self.kinds = list(SERVED.values())
+        self.others = ["pods"]
         (folder / "kubectl").write_text(f"""#!/bin/sh
             echo "$@" >> {folder}/log
             [ "$1" = --context=here ] || exit 1
@@ -29,7 +30,7 @@ class Kubectl:
         (folder / "kubectl").chmod(0o755)
 
     def answer(self):
-        resources = ["pods", *self.kinds, *([SLICES] if SERVED["DeviceClass"] in self.kinds else [])]
+        resources = [*self.others, *self.kinds, *([SLICES] if SERVED["DeviceClass"] in self.kinds else [])]
         (self.folder / "api-resources --output=name").write_text("".join(f"{name}\n" for name in resources))
         (self.folder / f"get {','.join(self.kinds)}").write_text(json.dumps({"kind": "List", "items": self.objects}))
         (self.folder / f"get {SLICES}").write_text(" ".join(["List", *self.sliced]))
@@ -113,6 +114,13 @@ def test_labels_that_a_device_plugin_left(stub, kubectl):
     left = found["LabelsLeft"]
     assert left["severity"] == "warning" and left["what"].endswith("labels on old, older")
     assert "kubectl label node old older nvidia.com/gpu.count- " in left["fix"]
+
+
+def test_native_pod_groups_may_bring_group_preemption(stub, kubectl):
+    kubectl.others.append("podgroups.scheduling.volcano.sh")
+    assert kubectl.doctor(stub.url)[0] == {}
+    kubectl.others.append("podgroups.scheduling.k8s.io")
+    assert kubectl.doctor(stub.url)[0]["GroupPreemption"]["severity"] == "warning"
 
 
 def test_kubectl_that_may_not_look(stub, kubectl):
