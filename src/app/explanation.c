@@ -90,10 +90,20 @@ static const char *tell_no_gpu(const struct inquiry *q)
 	return q->claim.managed ? NULL : "The pod requests no GPU, so shikiri does not manage it";
 }
 
+static const char *tell_quota_gate(const struct inquiry *q)
+{
+	const struct shk_gate_verdicts verdicts =
+	    q->gate ? *q->gate : shk_gate_decide(q->edition, q->moment.now_s, NULL, q->arena);
+
+	return shk_gate_explain(&verdicts, q->pod->uid, q->arena);
+}
+
 static const char *tell_gates(const struct inquiry *q)
 {
-	if (!q->pod->gated)
-		return NULL;
+	const char *limit = q->pod->has_quota_gate ? tell_quota_gate(q) : NULL;
+
+	if (limit || !q->pod->gated)
+		return limit;
 	return shk_arena_printf(q->arena,
 				"The pod has the scheduling gate %s and will not be scheduled "
 				"until the gate is removed",

@@ -151,6 +151,7 @@ void shk_service_explain_briefly(struct shk_service *service, const struct shk_e
 				 struct shk_explanation *const *pods, size_t n)
 {
 	struct shk_moment moment = shk_service_moment(service, edition, arena);
+	const struct shk_gate_verdicts gate = shk_gate_decide(edition, moment.now_s, NULL, arena);
 	struct classes classes = {.pods = NULL};
 
 	shk_arena_init(&classes.arena, 0);
@@ -165,6 +166,7 @@ void shk_service_explain_briefly(struct shk_service *service, const struct shk_e
 				    .reader = reader,
 				    .arena = &scratch,
 				    .pods = classes.pods,
+				    .gate = &gate,
 				    .moment = moment};
 
 		shk_arena_init(&scratch, 0);

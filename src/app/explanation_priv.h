@@ -5,6 +5,7 @@
 #include "service_priv.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/core/peers.h"
+#include "shikiri/pending/gate.h"
 
 struct inquiry {
 	struct shk_service *service;
@@ -18,6 +19,7 @@ struct inquiry {
 	struct shk_identity identity;
 	struct shk_claim claim;
 	struct shk_pod_index *pods; /* inquiry_judge builds it, unless the caller shares one */
+	const struct shk_gate_verdicts *gate; /* NULL unless the caller shares them */
 	struct shk_peers *peers;
 	struct shk_waiting waiting;
 	struct shk_candidate *candidates; /* nodes that its labels, taints and the like leave it */

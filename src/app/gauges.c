@@ -330,6 +330,18 @@ static void pending_pods(const struct shk_edition *edition, struct shk_arena *ar
 		       counts[i]);
 }
 
+static void gated_pods(const struct shk_edition *edition, struct shk_arena *arena,
+		       struct shk_buf *out)
+{
+	struct shk_object **all = shk_index_all(&edition->unassigned, arena);
+	int64_t n = 0;
+
+	for (size_t i = 0; i < edition->unassigned.n; i++)
+		n += ((struct shk_pod_object *)all[i])->pod.has_quota_gate;
+	plain(out, "shikiri_quota_gated_pods", "Pods with the scheduling gate shikiri.dev/quota.",
+	      n);
+}
+
 /* --- who else is there ------------------------------------------------------------------------ */
 
 /* GPU pods that we have no say in: bound by somebody else, or waiting for a scheduler that never
@@ -495,6 +507,7 @@ static void holdings(struct shk_service *service, const struct shk_edition *edit
 	quota_used(view, out);
 	allocation_states(edition, arena, out);
 	pending_pods(edition, arena, out);
+	gated_pods(edition, arena, out);
 	plain(out, "shikiri_pods_pending_with_free_gpus",
 	      "Pending pods whose eligible nodes together have enough free GPUs for them.",
 	      shk_free_gpus_count_pending(edition, arena));

@@ -1,5 +1,6 @@
 """--quota-gate removes the gate from the pods that their tenant's limits allow, and from no others."""
 import shapes
+from harness import API
 from live import GPU, NODES, Live, World, eventually
 from test_live_nudge import quota
 
@@ -30,6 +31,9 @@ def test_the_ceiling_holds_without_nodes_and_higher_priority_goes_first(world: W
         world.pod(f"p{i}", schedulingGates=[GATE], priority=i)
     daemon = start(world, 8)
     expect(world, {f"p{i}" for i in range(42, 50)})
+    for path in ("/waiting", "/pods/vision-train/p0/explanation"):
+        assert "tenant vision has a ceiling of 8 gpuEquivalents" in daemon.admin.get(API + path).text
+    eventually(lambda: "shikiri_quota_gated_pods 42\n" in daemon.admin.get("/metrics").text, "the gauge")
     daemon.restart()
     world.api.remove("pods", "p49", "vision-train")
     expect(world, {f"p{i}" for i in range(41, 49)})
