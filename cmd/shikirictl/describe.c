@@ -157,6 +157,8 @@ static enum cli_exit describe_node(struct cli *cli, const char *name)
 				      fence));
 	if (shk_value_bool(shk_value_path(node, "status.unschedulable"), false))
 		line(cli, "", "spec.unschedulable is set; `kubectl uncordon` clears it");
+	if (shk_value_path(node, "status.nodePool"))
+		line(cli, "Node pool", cli_scalar_at(cli, node, "status.nodePool"));
 	line(cli, "Contradiction", cli_scalar_at(cli, node, "status.contradiction"));
 	for (size_t i = 0; i < shk_value_size(faults); i++)
 		line(cli, i == 0 ? "Unhealthy" : "", cli_scalar(cli, shk_value_at(faults, i)));

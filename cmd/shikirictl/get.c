@@ -8,7 +8,7 @@
 #define N(array)  (sizeof(array) / sizeof(array)[0])
 #define LISTINGS                                                                                   \
 	"nodes, tenants, quotas, trust-domains, priority-bands, grants, node-facts, mig-pools, "   \
-	"allocations, "                                                                            \
+	"node-pools, allocations, "                                                                \
 	"waiting or decisions"
 
 static const struct cli_option options[] = {
@@ -299,6 +299,26 @@ static void add_mig_pool(struct cli *cli, struct cli_table *table, const struct 
 	cli_table_row(cli, table, cells[0], cells);
 }
 
+static const struct cli_column node_pool_columns[] = {
+    {.title = "NAME"},
+    {.title = "TENANTS"},
+};
+
+static void add_node_pool(struct cli *cli, struct cli_table *table, const struct shk_value *pool)
+{
+	const struct shk_value *tenants = shk_value_path(pool, "spec.tenants");
+	const char *cells[] = {name_of(cli, pool), "<all>"};
+	struct shk_buf names = {0};
+
+	for (size_t i = 0; i < shk_value_size(tenants); i++)
+		shk_buf_printf(&names, "%s%s", i > 0 ? "," : "",
+			       cli_scalar(cli, shk_value_at(tenants, i)));
+	if (names.len > 0)
+		cells[1] = shk_arena_strdup(&cli->arena, names.data);
+	shk_buf_fini(&names);
+	cli_table_row(cli, table, cells[0], cells);
+}
+
 /* --- allocations ----------------------------------------------------------------------------- */
 
 static const struct cli_column allocation_columns[] = {
@@ -445,6 +465,8 @@ static const struct listing listings[] = {
      N(facts_columns), add_facts},
     {"mig-pools", "mig-pool", CLI_API "/mig-pools", CLI_API "/mig-pools/", "", mig_pool_columns,
      N(mig_pool_columns), add_mig_pool},
+    {"node-pools", "node-pool", CLI_API "/node-pools", CLI_API "/node-pools/", "",
+     node_pool_columns, N(node_pool_columns), add_node_pool},
     {"allocations", "allocation", CLI_API "/allocations", CLI_API "/allocations/", "",
      allocation_columns, N(allocation_columns), add_allocation},
     {"waiting", "pod", CLI_API "/waiting", NULL, NULL, waiting_columns, N(waiting_columns),

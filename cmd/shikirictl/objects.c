@@ -2,13 +2,13 @@
 
 #include <strings.h>
 
+#include "shikiri/core/document_kinds.h"
+
 static const struct cli_kind kinds[] = {
-    {"tenant", "Tenant", "tenants"},
-    {"trust-domain", "TrustDomain", "trust-domains"},
-    {"priority-band", "PriorityBand", "priority-bands"},
-    {"grant", "Grant", "grants"},
-    {"node-facts", "NodeFacts", "node-facts"},
-    {"mig-pool", "MigPool", "mig-pools"},
+#define X(symbol, kind, table, schema, type, member, list, singular, plural, ...)                  \
+	{singular, kind, plural},
+    SHK_DOCUMENT_KINDS(X)
+#undef X
 };
 
 #define N_KINDS (sizeof kinds / sizeof kinds[0])
@@ -27,7 +27,7 @@ const struct cli_kind *cli_kind_find(const char *word)
 	nearest = shk_str_nearest(word, names, N_KINDS);
 	(void)cli_usage("\"%s\" is not a document kind%s%s", word,
 			nearest ? "; did you mean " : ": tenant, trust-domain, priority-band, ",
-			nearest ? nearest : "grant, node-facts or mig-pool");
+			nearest ? nearest : "grant, node-facts, mig-pool or node-pool");
 	return NULL;
 }
 

@@ -10,7 +10,7 @@
 #define N(array) (sizeof(array) / sizeof(array)[0])
 
 static const struct cli_option options[] = {
-    {"by", 0, "KEYS", "Group by tenant (default), namespace, model, profile and/or class"},
+    {"by", 0, "KEYS", "Group by tenant (default), namespace, model, profile, class or nodePool"},
     {"from", 0, "TIME", "Start date or time, inclusive. Default: the start of this month"},
     {"to", 0, "TIME", "End date or time, exclusive. Default: now"},
     {"month", 0, "MONTH", "Report one calendar month, such as 2026-12"},
@@ -26,6 +26,7 @@ static const struct {
     {"model", {.title = "MODEL"}},
     {"profile", {.title = "PROFILE"}},
     {"class", {.title = "CLASS"}},
+    {"nodePool", {.title = "NODE POOL"}},
     {"gpuEquivalentHours", {.title = "GPU HOURS", .right = true}},
     {"memoryGiBHours", {.title = "GIB HOURS", .right = true}},
     {"cost", {.title = "COST", .right = true}},
@@ -35,7 +36,7 @@ static const struct {
     {"activeGpuHours", {.title = "ACTIVE", .right = true}},
 };
 
-#define N_KEYS      5
+#define N_KEYS      6
 #define N_TELEMETRY 2 /* the last columns, shown only if something was measured */
 
 /* --month as a period. */

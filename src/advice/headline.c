@@ -223,6 +223,16 @@ static const char *say_not_offered(const struct scene *scene)
 				subject_of(scene), offers);
 }
 
+/* Never names the pool: it may be named after another tenant. */
+static const char *say_node_pool(const struct scene *scene)
+{
+	return shk_arena_printf(
+	    scene->arena,
+	    "Node %s is in a node pool that tenant %s may not use. Select "
+	    "other nodes, or ask an administrator to add the tenant to the pool",
+	    node_of(scene), tenant_of(scene));
+}
+
 static const char *say_gone(const struct scene *scene)
 {
 	return shk_arena_printf(scene->arena,
@@ -504,6 +514,7 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_MIG_RECONFIGURING] = say_repartition,
     [SHK_REASON_DRIVER_UPGRADING] = say_upgrade,
     [SHK_REASON_RESOURCE_NOT_OFFERED] = say_not_offered,
+    [SHK_REASON_NODE_POOL_NOT_ALLOWED] = say_node_pool,
     [SHK_REASON_DEVICES_GONE] = say_gone,
     [SHK_REASON_NODE_INCONSISTENT] = say_contradiction,
     [SHK_REASON_PROFILE_UNKNOWN] = say_unweighable,

@@ -30,9 +30,11 @@ const char *shk_quantity(const char *unit, int64_t parts, struct shk_arena *aren
 	char amount[32];
 
 	return shk_arena_printf(
-	    arena, "%s %s%s%s%.*s", shk_parts_print(parts, amount, sizeof amount), wording->before,
-	    measure.model, *measure.model ? " " : "",
-	    noun ? (int)strlen(noun) : (int)measure.name.len, noun ? noun : measure.name.data);
+	    arena, "%s %s%.*s%s%.*s%s%s", shk_parts_print(parts, amount, sizeof amount),
+	    wording->before, (int)measure.model.len, measure.model.data,
+	    measure.model.len > 0 ? " " : "", noun ? (int)strlen(noun) : (int)measure.name.len,
+	    noun ? noun : measure.name.data, measure.pool ? " in node pool " : "",
+	    measure.pool ? measure.pool : "");
 }
 
 const char *shk_quantity_excess(const char *unit)

@@ -21,8 +21,9 @@ struct shortfall {
 
 /* So much of the unit is lacking; what the quota rules make of it is tried. */
 static struct shortfall lacking(const struct shk_limits *limits, const struct shk_limit *limit,
-				int64_t asked)
+				const struct shk_alloc *alloc)
 {
+	int64_t asked = shk_measure_take(&limit->measure, alloc);
 	int64_t over = limit->unlimited ? 0 : limit->used + asked - limit->ceiling;
 	int64_t past = 0;
 
@@ -30,7 +31,7 @@ static struct shortfall lacking(const struct shk_limits *limits, const struct sh
 		return (struct shortfall){0};
 	if (limit->has_guaranteed && !limits->may_borrow)
 		past = limit->ahead + asked - limit->guaranteed;
-	else if (limit->has_guaranteed && asked > limit->room)
+	else if (limit->has_guaranteed && asked > shk_limit_room(limit, alloc))
 		past = limit->used + asked - limit->guaranteed;
 	return (struct shortfall){past > over ? past : over, past > 0};
 }
@@ -146,8 +147,7 @@ static void offer_units(struct search *search, const struct shk_node *node, stru
 	offer->grants = SHK_NEW_ARRAY(search->arena, limits.n, struct shk_grant);
 	for (size_t i = 0; i < limits.n; i++) {
 		const struct shk_limit *limit = &limits.items[i];
-		struct shortfall shortfall =
-		    lacking(&limits, limit, shk_measure_take(&limit->measure, &alloc));
+		struct shortfall shortfall = lacking(&limits, limit, &alloc);
 
 		if (shortfall.parts > 0 && is_plain(limit->unit))
 			offer_unit(search, limit, shortfall, offer);

@@ -141,7 +141,7 @@ static void quota_used(const struct shk_view *view, struct shk_buf *out)
 		for (size_t i = 0; i < books->n_names; i++)
 			unit_used(books, name, books->names[i], out);
 		for (size_t i = 0; tenant && i < tenant->n_quota; i++) {
-			if (*shk_measure_read(tenant->quota[i].unit).model)
+			if (shk_unit_is_narrowed(tenant->quota[i].unit))
 				unit_used(books, name, tenant->quota[i].unit, out);
 		}
 	}

@@ -18,6 +18,7 @@ static void copy_hold(struct shk_block *block, const struct shk_hold *from, stru
 	to->tenant = shk_block_text(block, from->tenant);
 	to->domain = shk_block_text(block, from->domain);
 	to->model = shk_block_text(block, from->model);
+	to->node_pool = shk_block_text(block, from->node_pool);
 	to->node = shk_block_text(block, from->node);
 	to->pool_resource = shk_block_text(block, from->pool_resource);
 	to->resources = shk_block_vector(block, &from->resources);
@@ -216,6 +217,7 @@ void waitlist_copy_hold(const struct held *held, struct shk_arena *arena, struct
 	hold.tenant = moved(hold.tenant, held, block);
 	hold.domain = moved(hold.domain, held, block);
 	hold.model = moved(hold.model, held, block);
+	hold.node_pool = moved(hold.node_pool, held, block);
 	hold.node = moved(hold.node, held, block);
 	hold.pool_resource = moved(hold.pool_resource, held, block);
 	hold.resources.items = items;

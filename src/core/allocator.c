@@ -129,6 +129,7 @@ void shk_estimate_on(struct shk_estimate *estimate, const struct shk_node *node)
 
 	estimate->node = node;
 	estimate->alloc.model = node->base->product;
+	estimate->alloc.node_pool = shk_node_pool_name(node->base);
 	if (claim->n_requests > 0)
 		memcpy(estimate->amounts, estimate->named,
 		       claim->resources.n * sizeof *estimate->named);

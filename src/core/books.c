@@ -46,7 +46,9 @@ static bool is_before(const struct shk_account *a, const struct shk_account *b)
 {
 	if (a->unit != b->unit)
 		return a->unit < b->unit;
-	return a->model != b->model ? a->model < b->model : a->priority < b->priority;
+	if (a->model != b->model)
+		return a->model < b->model;
+	return a->pool != b->pool ? a->pool < b->pool : a->priority < b->priority;
 }
 
 /* Where such an account stands, or would have to. */
@@ -133,6 +135,7 @@ static void move_accounts(const struct move *move, const struct shk_books_tenant
 			continue;
 		account.unit = move_name(move, account.unit);
 		account.model = move_name(move, account.model);
+		account.pool = move_name(move, account.pool);
 		*open_account(move->copy->arena, copy, account) = account;
 	}
 }
@@ -152,6 +155,7 @@ void shk_books_copy(struct shk_books *ret_copy, struct shk_arena *arena,
 
 	begin_books(&copy, arena, from->n_names, from->n_tenants);
 	move_accounts(&move, &from->stock, &copy.stock);
+	move_accounts(&move, &from->vacant, &copy.vacant);
 	move_accounts(&move, &from->by_pinning, &copy.by_pinning);
 	copy.load = from->load;
 	for (size_t i = 0; i < from->n_tenants; i++) {
@@ -191,6 +195,8 @@ static void book(struct shk_books *books, struct shk_books_tenant *tenant,
 		 const struct shk_alloc *alloc, int sign)
 {
 	struct shk_account like = {.model = open_name(books, alloc->model ? alloc->model : ""),
+				   .pool =
+				       alloc->node_pool ? open_name(books, alloc->node_pool) : 0,
 				   .priority = alloc->priority};
 
 	for (size_t i = 0; i < SHK_UNIT_COUNT + alloc->resources.n; i++) {
@@ -290,24 +296,34 @@ void shk_books_node(struct shk_books *books, const struct shk_node_base *base, i
 	for (size_t i = 0; i < base->n_pools; i++) {
 		const struct shk_pool *pool = &base->pools[i];
 		const struct shk_amount all = {pool->resource, pool->allocatable, pool->kind};
-		const struct shk_alloc alloc = {
-		    .model = base->product, .resources = {&all, 1}, .charge = pool->stock};
+		const struct shk_alloc alloc = {.model = base->product,
+						.node_pool = shk_node_pool_name(base),
+						.resources = {&all, 1},
+						.charge = pool->stock};
 
-		if (pool->kind != SHK_POOL_UNKNOWN)
-			book(books, &books->stock, &alloc, sign);
+		if (pool->kind == SHK_POOL_UNKNOWN)
+			continue;
+		book(books, &books->stock, &alloc, sign);
+		if (base->node_pool)
+			book(books, &books->vacant, &alloc, sign);
 	}
 }
 
 void shk_books_resident(struct shk_books *books, const struct shk_node_base *base,
 			const struct shk_alloc *alloc, int sign)
 {
-	const struct shk_alloc capacity = {.model = alloc->model,
-					   .resources = alloc->resources,
-					   .claims = alloc->claims,
-					   .charge = alloc->charge};
+	struct shk_alloc capacity = {.model = alloc->model,
+				     .node_pool = alloc->node_pool,
+				     .resources = alloc->resources,
+				     .claims = alloc->claims,
+				     .charge = alloc->charge};
 
-	if (!shk_node_in_service(base))
+	if (!shk_node_in_service(base)) {
 		book(books, &books->stock, &capacity, sign);
+	} else if (base->node_pool) {
+		capacity.node_pool = base->node_pool->name;
+		book(books, &books->vacant, &capacity, -sign);
+	}
 }
 
 /* --- sums ------------------------------------------------------------------------------------- */
@@ -330,6 +346,36 @@ const struct shk_account *shk_books_accounts(const struct shk_books *books,
 	return &tenant->accounts[from];
 }
 
+const char *shk_books_pool(const struct shk_books *books, const struct shk_account *account)
+{
+	return account->pool ? books->names[account->pool] : NULL;
+}
+
+bool shk_books_covers(const struct shk_books *books, const struct shk_measure *measure,
+		      const struct shk_account *account)
+{
+	return shk_measure_covers(measure, books->names[account->model]) &&
+	       (!measure->pool || shk_str_equals(measure->pool, shk_books_pool(books, account)));
+}
+
+int64_t shk_books_closed(const struct shk_books *books, const struct shk_documents *documents,
+			 const char *tenant, const struct shk_measure *measure)
+{
+	size_t n;
+	const struct shk_account *accounts = shk_books_accounts(books, &books->vacant, measure, &n);
+	int64_t sum = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_node_pool *pool =
+		    shk_node_pool_find(documents, shk_books_pool(books, &accounts[i]));
+
+		if (accounts[i].used > 0 && shk_books_covers(books, measure, &accounts[i]) &&
+		    !shk_node_pool_admits(pool, tenant))
+			sum = shk_add_saturated(sum, accounts[i].used);
+	}
+	return sum;
+}
+
 struct shk_account shk_books_sum(const struct shk_books *books,
 				 const struct shk_books_tenant *tenant,
 				 const struct shk_measure *measure)
@@ -339,7 +385,7 @@ struct shk_account shk_books_sum(const struct shk_books *books,
 	const struct shk_account *accounts = shk_books_accounts(books, tenant, measure, &n);
 
 	for (size_t i = 0; i < n; i++) {
-		if (!shk_measure_covers(measure, books->names[accounts[i].model]))
+		if (!shk_books_covers(books, measure, &accounts[i]))
 			continue;
 		sum.used = shk_add_saturated(sum.used, accounts[i].used);
 		sum.borrowed = shk_add_saturated(sum.borrowed, accounts[i].borrowed);

@@ -79,16 +79,20 @@ bool shk_charge_vector(const struct shk_node_base *base, const struct shk_vector
 
 struct shk_measure shk_measure_read(const char *unit)
 {
-	struct shk_measure measure = {.name = {unit, strcspn(unit, "/")}};
+	struct shk_measure measure = {.name = {unit, strcspn(unit, "/@")}};
+	const char *rest;
 
 	while (measure.unit < SHK_UNIT_COUNT &&
 	       !shk_sv_is(measure.name, shk_unit_names[measure.unit]))
 		measure.unit++;
 	/* The name of a resource has a slash of its own. */
-	if (measure.unit == SHK_UNIT_COUNT && unit[measure.name.len] != '\0')
-		measure.name.len += 1 + strcspn(unit + measure.name.len + 1, "/");
-	measure.model = unit + measure.name.len;
-	measure.model += *measure.model == '/';
+	if (measure.unit == SHK_UNIT_COUNT && unit[measure.name.len] == '/')
+		measure.name.len += 1 + strcspn(unit + measure.name.len + 1, "/@");
+	rest = unit + measure.name.len;
+	rest += *rest == '/';
+	measure.model = (struct shk_sv){rest, *rest ? strcspn(rest, "@") : 0};
+	if (rest[measure.model.len] == '@')
+		measure.pool = rest + measure.model.len + 1;
 	return measure;
 }
 
@@ -98,25 +102,36 @@ static int lower(char c)
 }
 
 /* The rest of text if it starts with prefix in any letter case, else NULL. */
-static const char *after_prefix(const char *text, const char *prefix)
+static const char *after_prefix(const char *text, struct shk_sv prefix)
 {
-	for (; *prefix; text++, prefix++) {
-		if (lower(*text) != lower(*prefix))
+	for (size_t i = 0; i < prefix.len; i++) {
+		if (lower(text[i]) != lower(prefix.data[i]))
 			return NULL;
 	}
-	return text;
+	return text + prefix.len;
+}
+
+bool shk_measure_is_like(const struct shk_measure *a, const struct shk_measure *b)
+{
+	return shk_sv_equals(a->name, b->name) && a->model.len == b->model.len &&
+	       after_prefix(a->model.data, b->model);
+}
+
+bool shk_unit_is_narrowed(const char *unit)
+{
+	return unit[shk_measure_read(unit).name.len] != '\0';
 }
 
 bool shk_unit_equals(const char *a, const char *b)
 {
-	const char *rest = after_prefix(a, b);
+	const char *rest = after_prefix(a, shk_sv(b));
 
 	return rest && *rest == '\0' && strncmp(a, b, shk_measure_read(a).name.len) == 0;
 }
 
 bool shk_measure_covers(const struct shk_measure *measure, const char *product)
 {
-	if (*measure->model == '\0')
+	if (measure->model.len == 0)
 		return true;
 	for (const char *at = product; *at; at++) {
 		const char *rest =
@@ -140,7 +155,8 @@ int64_t shk_measure_take(const struct shk_measure *measure, const struct shk_all
 {
 	const struct shk_charge *charge = &alloc->charge;
 
-	if (!shk_measure_covers(measure, alloc->model))
+	if (!shk_measure_covers(measure, alloc->model) ||
+	    (measure->pool && !shk_str_equals(measure->pool, alloc->node_pool)))
 		return 0;
 	if (measure->unit < SHK_UNIT_COUNT)
 		return charge->known[measure->unit] ? charge->parts[measure->unit] : -1;

@@ -56,6 +56,14 @@ static bool not_offered(struct shk_case *c, struct shk_look *look, struct shk_ve
 	return false;
 }
 
+static bool not_in_pool(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
+{
+	const struct shk_node_pool *pool = look->node->base->node_pool;
+
+	return pool && !shk_node_pool_admits(pool, c->identity->tenant_name) &&
+	       say(verdict, SHK_REASON_NODE_POOL_NOT_ALLOWED, NULL, 0, 0);
+}
+
 static bool devices_gone(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
 	for (size_t i = 0; i < c->claim->resources.n; i++) {
@@ -543,27 +551,17 @@ struct check {
 };
 
 static const struct check checks[] = {
-    {fenced, true},
-    {not_offered, true},
-    {devices_gone, true},
-    {inconsistent, true},
-    {unweighable, true},
-    {disguised, false},
-    {too_many_shares, false},
-    {below_floor, false},
-    {excluded_by_peers, true},
-    {untrusted, false},
-    {squats, false},
-    {over_budget, false},
-    {over_quota, false},
-    {reserved, true},
-    {too_small, true},
-    {reclaimable, true},
-    {busy, true},
-    {awaits_stop, true},
-    {held, false},
-    {promised, true},
-    {rests, true},
+    {fenced, true},       {not_offered, true},
+    {not_in_pool, false}, {devices_gone, true},
+    {inconsistent, true}, {unweighable, true},
+    {disguised, false},   {too_many_shares, false},
+    {below_floor, false}, {excluded_by_peers, true},
+    {untrusted, false},   {squats, false},
+    {over_budget, false}, {over_quota, false},
+    {reserved, true},     {too_small, true},
+    {reclaimable, true},  {busy, true},
+    {awaits_stop, true},  {held, false},
+    {promised, true},     {rests, true},
 };
 
 void shk_checks_run(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)

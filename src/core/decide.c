@@ -456,6 +456,7 @@ static void describe(const struct shk_node_base *base, struct shk_arena *arena,
 					 arena);
 	}
 	alloc->model = base->product;
+	alloc->node_pool = shk_node_pool_name(base);
 	alloc->profile = profile ? profile : "";
 }
 
@@ -524,6 +525,7 @@ struct shk_hold shk_hold_make(const struct shk_claim *claim, const struct shk_id
 	    .domain = identity->domain,
 	    .priority = claim->priority,
 	    .model = node->base->product,
+	    .node_pool = shk_node_pool_name(node->base),
 	    .node = node->base->facts->name,
 	};
 

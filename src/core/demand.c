@@ -29,7 +29,8 @@ static struct model_usage *usage_by_model(const struct shk_books *books, enum sh
 	const struct shk_account *stock = shk_books_accounts(books, &books->stock, &slices, &n);
 
 	for (size_t i = 0; i < n; i++)
-		usage[stock[i].model].capacity = stock[i].used;
+		usage[stock[i].model].capacity =
+		    shk_add_saturated(usage[stock[i].model].capacity, stock[i].used);
 	for (size_t i = 0; i < books->by_pinning.n_accounts; i++) {
 		const struct shk_account *account = &books->by_pinning.accounts[i];
 		struct model_usage *model = &usage[account->model];

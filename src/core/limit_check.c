@@ -124,7 +124,7 @@ static void check_unit(struct shk_limit_check *check, const char *tenant, const 
 
 void shk_limit_check_tenant(struct shk_limit_check *check, const struct shk_tenant *tenant)
 {
-	const struct shk_measure any_model = {.model = ""};
+	const struct shk_measure any_model = {.pool = NULL};
 
 	for (size_t i = 0; i < tenant->n_quota; i++)
 		check_unit(check, tenant->name, tenant->quota[i].unit);

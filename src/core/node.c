@@ -222,6 +222,12 @@ void shk_node_base_build(struct shk_arena *arena, const struct shk_node_facts *f
 	if (devices.n > 0 && !offered_kinds(pools, n_pools))
 		shk_offers_describe(&devices, &gpu);
 	n_pools = shk_offers_add(&devices, context->policy, arena, pools, n_pools);
+	struct shk_node_pool_match match =
+	    shk_node_pool_match(context->documents, &facts->labels, arena);
+
+	/* Tenants read this, so it does not name the pools. */
+	if (match.second && n_pools > 0 && !contradiction)
+		contradiction = "more than one NodePool selects this node";
 	*ret_base = (struct shk_node_base){
 	    .facts = facts,
 	    .policy = context->policy,
@@ -239,6 +245,7 @@ void shk_node_base_build(struct shk_arena *arena, const struct shk_node_facts *f
 	    .fence = shk_health_fence(&facts->labels, context),
 	    .contradiction = contradiction,
 	    .resting = context->resting,
+	    .node_pool = match.second ? NULL : match.first,
 	    .gpu_faults =
 		context->policy->health.action == SHK_HEALTH_OFF ? NULL : context->gpu_faults,
 	    .name_hash = shk_str_hash(facts->name),

@@ -185,6 +185,11 @@ void shk_documents_index(struct shk_documents *documents, struct shk_arena *aren
 	for (size_t i = 0; i < n; i++)
 		selectors[i] = documents->node_facts[i].node_selector;
 	documents->node_selectors = shk_selector_index_build(selectors, n, arena);
+	n = documents->n_node_pools;
+	selectors = SHK_NEW_ARRAY(arena, n, struct shk_selector);
+	for (size_t i = 0; i < n; i++)
+		selectors[i] = documents->node_pools[i].node_selector;
+	documents->pool_selectors = shk_selector_index_build(selectors, n, arena);
 }
 
 /* Fills gpu->told, or gpu->disagreement. */

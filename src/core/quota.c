@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "pool_room.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/request.h"
 #include "shikiri/core/shared_claims.h"
@@ -19,7 +20,8 @@ static void book_holds(struct shk_books *books, const struct shk_moment *moment,
 					  .resources = hold->resources,
 					  .charge = hold->charge,
 					  .claims = hold->claims,
-					  .model = hold->model};
+					  .model = hold->model,
+					  .node_pool = hold->node_pool};
 
 		if (!own_uid || strcmp(hold->uid, own_uid) != 0)
 			shk_books_alloc(books, &alloc, +1);
@@ -92,7 +94,7 @@ static int64_t ahead_in(const struct shk_limits *limits, const struct shk_books 
 
 	for (size_t i = 0; i < n; i++) {
 		if (is_ahead(limits, accounts[i].priority) &&
-		    shk_measure_covers(measure, books->names[accounts[i].model]))
+		    shk_books_covers(books, measure, &accounts[i]))
 			sum = shk_add_saturated(sum, accounts[i].used);
 	}
 	return sum;
@@ -207,9 +209,18 @@ void shk_limits_build(const struct shk_view *view, const struct shk_moment *mome
 	for (size_t i = 0; i < ret_limits->n; i++) {
 		struct shk_limit *limit = &ret_limits->items[i];
 
-		if (limit->has_guaranteed)
-			limit->room = room_of(ret_limits, limit, kept_in_all(ret_limits, limit));
+		if (!limit->has_guaranteed)
+			continue;
+		limit->pools = shk_pool_room_new(ret_limits, &limit->measure, arena);
+		limit->room = limit->pools
+				  ? shk_pool_room_of(limit->pools, &limit->measure)
+				  : room_of(ret_limits, limit, kept_in_all(ret_limits, limit));
 	}
+}
+
+int64_t shk_limit_room(const struct shk_limit *limit, const struct shk_alloc *alloc)
+{
+	return limit->pools ? shk_pool_room_in(limit->pools, alloc->node_pool) : limit->room;
 }
 
 /* What the tenant of the allocation keeps from the asker's room. */
@@ -221,7 +232,7 @@ static void give_room(struct shk_limits *limits, const char *tenant, int sign)
 		struct shk_limit *limit = &limits->items[i];
 		bool is_own = is_asker(limits, tenant);
 
-		if (!limit->has_guaranteed)
+		if (!limit->has_guaranteed || limit->pools)
 			continue;
 		limit->room += sign * (is_own ? used_by(limits, tenant, limit)
 					      : kept_by(limits, document, tenant, limit));
@@ -239,7 +250,7 @@ static void shift_capacity(struct shk_limits *limits, const struct shk_alloc *al
 		struct shk_limit *limit = &limits->items[i];
 		int64_t parts = shk_measure_take(&limit->measure, alloc);
 
-		if (limit->has_guaranteed && parts > 0)
+		if (limit->has_guaranteed && !limit->pools && parts > 0)
 			limit->room += sign * parts;
 	}
 }
@@ -252,8 +263,11 @@ void shk_limits_shift(struct shk_limits *limits, const struct shk_alloc *alloc, 
 	shk_books_alloc(&limits->others, alloc, sign);
 	give_room(limits, alloc->tenant, -1);
 	shift_capacity(limits, alloc, sign);
-	for (size_t i = 0; i < limits->n; i++)
+	for (size_t i = 0; i < limits->n; i++) {
 		count_own(limits, &limits->items[i]);
+		if (limits->items[i].pools)
+			shk_pool_room_shift(limits->items[i].pools, alloc, sign);
+	}
 }
 
 /* --- all tenants ------------------------------------------------------------------------------ */
@@ -261,6 +275,7 @@ void shk_limits_shift(struct shk_limits *limits, const struct shk_alloc *alloc, 
 struct shk_unit_total {
 	int64_t used;
 	int64_t kept;
+	struct shk_pool_room *pools;
 };
 
 struct shk_quota_totals *shk_quota_totals_new(const struct shk_view *view,
@@ -291,7 +306,9 @@ static struct shk_unit_total total_of(struct shk_quota_totals *totals,
 	(void)shk_map_add(&totals->units, limit->unit, at);
 	totals->items =
 	    shk_arena_grow(totals->arena, totals->items, at, &totals->cap, sizeof *totals->items);
-	totals->items[at] = (struct shk_unit_total){used, kept_in_all(&totals->common, limit)};
+	totals->items[at] = (struct shk_unit_total){
+	    used, kept_in_all(&totals->common, limit),
+	    shk_pool_room_new(&totals->common, &limit->measure, totals->arena)};
 	return totals->items[at];
 }
 
@@ -311,11 +328,19 @@ const struct shk_limit *shk_quota_totals_limits(struct shk_quota_totals *totals,
 	add_limits(&limits, totals->arena);
 	for (size_t i = 0; i < limits.n; i++) {
 		struct shk_limit *limit = &limits.items[i];
-		int64_t own = kept_by(&limits, stored, tenant->name, limit);
+		struct shk_unit_total total;
 
-		if (limit->has_guaranteed)
-			limit->room =
-			    room_of(&limits, limit, without(total_of(totals, limit).kept, own));
+		if (!limit->has_guaranteed)
+			continue;
+		total = total_of(totals, limit);
+		if (total.pools) {
+			shk_pool_room_ask(total.pools, tenant->name);
+			limit->room = shk_pool_room_of(total.pools, &limit->measure);
+			continue;
+		}
+		limit->room =
+		    room_of(&limits, limit,
+			    without(total.kept, kept_by(&limits, stored, tenant->name, limit)));
 	}
 	return limits.items;
 }
@@ -372,15 +397,18 @@ static bool check_ceilings(const struct shk_limits *limits, const struct shk_all
 /* Rules 1 to 3 for one unit that has a guarantee; SHK_FITS with class borrowed or guaranteed. Whom
  * the pod pushes out of the guarantee borrows from then on, so there has to be room for that. */
 static struct shk_quota_verdict check_guarantee(const struct shk_limits *limits,
-						const struct shk_limit *limit, int64_t asked)
+						const struct shk_limit *limit,
+						const struct shk_alloc *alloc, int64_t asked)
 {
 	bool is_inside = is_within(limit->ahead, asked, limit->guaranteed);
 
 	if (!is_inside && !limits->may_borrow)
 		return refuse(SHK_REASON_BAND_MAY_NOT_BORROW, limit, asked,
 			      limit->guaranteed - limit->ahead);
-	if (!is_within(limit->used, asked, limit->guaranteed) && asked > limit->room)
-		return refuse(SHK_REASON_QUOTA_BORROW_UNAVAILABLE, limit, asked, limit->room);
+	if (!is_within(limit->used, asked, limit->guaranteed) &&
+	    asked > shk_limit_room(limit, alloc))
+		return refuse(SHK_REASON_QUOTA_BORROW_UNAVAILABLE, limit, asked,
+			      shk_limit_room(limit, alloc));
 	return (struct shk_quota_verdict){.reason = SHK_FITS,
 					  .quota_class = is_inside ? SHK_CLASS_GUARANTEED
 								   : SHK_CLASS_BORROWED};
@@ -401,7 +429,7 @@ struct shk_quota_verdict shk_quota_check(const struct shk_limits *limits,
 
 		if (asked == 0)
 			continue;
-		struct shk_quota_verdict one = check_guarantee(limits, limit, asked);
+		struct shk_quota_verdict one = check_guarantee(limits, limit, alloc, asked);
 		if (one.reason != SHK_FITS)
 			return one;
 		if (one.quota_class == SHK_CLASS_BORROWED)

@@ -110,6 +110,16 @@ static int64_t price(const struct site *site)
 	return (micro >= 0 ? micro : site->scorer->demand.top_price_micro) / 1000;
 }
 
+/* A pod that fills its tenant's own pool leaves the other nodes to those who have no choice. */
+static int64_t node_pool(const struct site *site)
+{
+	const struct shk_node_pool *pool = site->node->base->node_pool;
+
+	if (!pool || pool->n_tenants == 0)
+		return 0;
+	return site->scorer->c->identity->infrastructure ? 1 : -1;
+}
+
 /* --- packing --------------------------------------------------------------------------------- */
 
 /* How many of `slices` an amount of CPU or memory serves, if `all` slices request `requested`. */
@@ -236,6 +246,7 @@ static const struct {
 			    "the size of its shared pool suits the trust domain better"},
     [SHK_TERM_SCARCITY] = {scarcity, "modelScarcity", "its GPU model is less scarce"},
     [SHK_TERM_PRICE] = {price, "price", "its GPU model is cheaper"},
+    [SHK_TERM_NODE_POOL] = {node_pool, "nodePool", "its node pool is restricted to the tenant"},
     [SHK_TERM_WASTE] = {waste, "waste",
 			"it strands fewer GPUs, or keeps a larger or empty node free"},
     [SHK_TERM_EMPTY_NODE] = {empty_node, "emptyNode", "it already runs GPU pods"},

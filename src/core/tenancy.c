@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "pool_flow.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/str.h"
 #include "shikiri/core/charge.h"
@@ -74,6 +75,7 @@ void shk_tenancy_build(struct shk_arena *arena, const struct shk_documents *docu
 				  (uint32_t)i);
 	for (size_t i = 0; i < n_namespaces; i++)
 		(void)shk_map_add(&tenancy->namespace_by_name, namespaces[i].name, (uint32_t)i);
+	tenancy->pool_graph = shk_pool_graph_build(tenancy, arena);
 	/* Chains of numbers from 1 on, so that 0 ends them; the last is nobody's. */
 	tenancy->first_grant = SHK_NEW_ARRAY(arena, documents->n_tenants + 1, uint32_t);
 	tenancy->next_grant = SHK_NEW_ARRAY(arena, documents->n_grants, uint32_t);

@@ -68,7 +68,7 @@ static bool read_keys(struct shk_exchange *x, bool ret_by[SHK_USAGE_KEY_COUNT])
 		if (!take_key((struct shk_sv){at, len}, ret_by)) {
 			shk_reply_problem(x, SHK_PROBLEM_BAD_REQUEST,
 					  "by must be a comma-separated list of tenant, namespace, "
-					  "model, profile and class");
+					  "model, profile, class and nodePool");
 			return false;
 		}
 		at = at[len] ? at + len + 1 : NULL;

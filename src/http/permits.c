@@ -4,6 +4,7 @@
 
 #include "callers.h"
 #include "router.h"
+#include "shikiri/core/document_kinds.h"
 
 #define GROUP          "shikiri.dev"
 #define MOST_QUESTIONS 32 /* for one request */
@@ -92,30 +93,28 @@ static const struct {
 	const char *pattern;
 	const char *resource;
 	const char *name; /* parameter */
-} resources[] = {
-    {"/tenants/{tenant}/quota", "quotas", "tenant"},
-    {"/tenants", "tenants", "tenant"},
-    {"/quotas", "quotas", NULL},
-    {"/grants", "grants", "grant"},
-    {"/trust-domains", "trustdomains", "domain"},
-    {"/priority-bands", "prioritybands", "band"},
-    {"/namespaces", "tenants", NULL},
-    {"/pods", "tenants", NULL},
-    {"/waiting", "tenants", NULL},
-    {"/allocations", "tenants", NULL},
-    {"/reclaims", "tenants", NULL},
-    {"/repartitions", "tenants", NULL},
-    {"/usage", "tenants", NULL},
-    {"/waste", "tenants", NULL},
-    {"/utilization", "tenants", NULL},
-    {"/unread-objects", "tenants", NULL},
-    {"/dry-runs", "tenants", NULL},
-    {"/decisions", "tenants", NULL},
-    {"/nodes", "nodes", "node"},
-    {"/node-facts", "nodes", NULL},
-    {"/mig-pools", "nodes", NULL},
-    {"/policy", "policies", NULL},
-    {"/ledger", "ledgers", NULL},
+} resources[] = {{"/tenants/{tenant}/quota", "quotas", "tenant"},
+		 {"/quotas", "quotas", NULL},
+		 {"/namespaces", "tenants", NULL},
+		 {"/pods", "tenants", NULL},
+		 {"/waiting", "tenants", NULL},
+		 {"/allocations", "tenants", NULL},
+		 {"/reclaims", "tenants", NULL},
+		 {"/repartitions", "tenants", NULL},
+		 {"/usage", "tenants", NULL},
+		 {"/waste", "tenants", NULL},
+		 {"/utilization", "tenants", NULL},
+		 {"/unread-objects", "tenants", NULL},
+		 {"/dry-runs", "tenants", NULL},
+		 {"/decisions", "tenants", NULL},
+		 {"/nodes", "nodes", "node"},
+		 {"/policy", "policies", NULL},
+		 {"/ledger", "ledgers", NULL},
+#define X(symbol, kind, table, schema, type, member, list, singular, plural, parameter, resource,  \
+	  is_named, ...)                                                                           \
+	{"/" plural, resource, (is_named) ? (parameter) : NULL},
+		 SHK_DOCUMENT_KINDS(X)
+#undef X
 };
 
 static bool writes(const struct shk_route *route)

@@ -1,6 +1,7 @@
 #include "router.h"
 
 #include "handlers.h"
+#include "shikiri/core/document_kinds.h"
 
 #define API SHK_API
 
@@ -121,13 +122,13 @@ const struct shk_route shk_routes[] = {
     SIGN("PUT", "/ui/links/{id}", shk_handle_link_renewal, KNOWN),
     PAGE("/ui/{file}", shk_handle_page_file),
 
-    DOCUMENTS("/tenants", "tenant", "Tenant", CLUSTER, KNOWN, TUNER),
-    DOCUMENTS("/trust-domains", "domain", "TrustDomain", LEDGER, READER, ADMIN),
-    DOCUMENTS("/priority-bands", "band", "PriorityBand", LEDGER, READER, ADMIN),
-    DOCUMENTS("/grants", "grant", "Grant", LEDGER, KNOWN, ADMIN),
-    DOCUMENTS("/node-facts", "facts", "NodeFacts", LEDGER, READER, ADMIN),
-    DOCUMENTS("/mig-pools", "pool", "MigPool", LEDGER, READER, ADMIN),
-    LIST("/quotas", "Quota", CLUSTER, KNOWN),
+#define X(symbol, kind, table, schema, type, member, list, singular, plural, parameter, resource,  \
+	  is_named, source, reader, editor)                                                        \
+	DOCUMENTS("/" plural, parameter, kind, source, reader, editor),
+    SHK_DOCUMENT_KINDS(X)
+#undef X
+
+	LIST("/quotas", "Quota", CLUSTER, KNOWN),
     SHOW("/tenants/{tenant}/quota", "Quota", CLUSTER, KNOWN),
     EDIT("PUT", "/tenants/{tenant}/quota", shk_handle_object_replace, SHK_BODY_DOCUMENT, "Quota",
 	 TUNER),

@@ -78,9 +78,20 @@ static struct shk_labels see_labels(struct shk_exchange *x, const struct shk_lab
 	return (struct shk_labels){.items = items, .n = n};
 }
 
+/* A pool may be named after its tenant. */
+static bool sees_node_pool(const struct shk_exchange *x, const struct shk_node_pool *pool)
+{
+	for (size_t i = 0; i < x->rights.n_tenants; i++) {
+		if (shk_node_pool_admits(pool, x->rights.tenants[i].tenant))
+			return true;
+	}
+	return false;
+}
+
 const struct shk_node *shk_sight_node(struct shk_exchange *x, const struct shk_view *view,
 				      const struct shk_node *node)
 {
+	static const struct shk_node_pool hidden_pool = {.name = SHK_SIGHT_OTHERS};
 	struct shk_node_facts *facts;
 	struct shk_node_base *base;
 	struct shk_node *seen;
@@ -90,9 +101,12 @@ const struct shk_node *shk_sight_node(struct shk_exchange *x, const struct shk_v
 	facts = SHK_NEW(&x->arena, struct shk_node_facts);
 	*facts = *node->base->facts;
 	facts->labels = see_labels(x, &facts->labels);
+	facts->n_taints = 0; /* they may name a tenant too */
 	base = SHK_NEW(&x->arena, struct shk_node_base);
 	*base = *node->base;
 	base->facts = facts;
+	if (base->node_pool && !sees_node_pool(x, base->node_pool))
+		base->node_pool = &hidden_pool;
 	seen = SHK_NEW(&x->arena, struct shk_node);
 	*seen = *node;
 	seen->base = base;

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "shikiri/base/sort.h"
 #include "shikiri/base/uuid.h"
 
 enum { COL_NAME, COL_UID, COL_VERSION, COL_CREATED, COL_BODY };
@@ -14,12 +15,9 @@ struct document_kind {
 };
 
 static const struct document_kind kinds[] = {
-    {SHK_STATE_DOMAINS, SHK_SQL_DOMAIN_PUT, SHK_SQL_DOMAIN_DELETE},
-    {SHK_STATE_TENANTS, SHK_SQL_TENANT_PUT, SHK_SQL_TENANT_DELETE},
-    {SHK_STATE_BANDS, SHK_SQL_BAND_PUT, SHK_SQL_BAND_DELETE},
-    {SHK_STATE_NODE_FACTS, SHK_SQL_NODE_FACTS_PUT, SHK_SQL_NODE_FACTS_DELETE},
-    {SHK_STATE_GRANTS, SHK_SQL_GRANT_PUT, SHK_SQL_GRANT_DELETE},
-    {SHK_STATE_MIG_POOLS, SHK_SQL_MIG_POOL_PUT, SHK_SQL_MIG_POOL_DELETE},
+#define X(symbol, ...) {SHK_STATE_##symbol, SHK_SQL_##symbol##_PUT, SHK_SQL_##symbol##_DELETE},
+    SHK_DOCUMENT_KINDS(X)
+#undef X
 };
 
 #define N_KINDS (sizeof(kinds) / sizeof(kinds[0]))
@@ -251,7 +249,7 @@ enum shk_status shk_ledger_document_put(struct shk_ledger *ledger, const char *k
 
 	if (status == SHK_OK && !found)
 		return unknown_kind(kind, err);
-	if (status == SHK_OK && (found->table == SHK_STATE_TENANTS) != (tenant != NULL))
+	if (status == SHK_OK && (found->table == SHK_STATE_TENANT) != (tenant != NULL))
 		status = shk_error_set(err, SHK_E_INPUT, "a Tenant, and only that, is put decoded");
 	if (status == SHK_OK)
 		status = shk_ledger_document_get(ledger, kind, name, &ledger->batch, &old, err);
@@ -286,7 +284,7 @@ enum shk_status shk_ledger_document_delete(struct shk_ledger *ledger, const char
 		return status;
 	if (!there)
 		return shk_error_set(err, SHK_E_NOT_FOUND, "there is no %s %s", kind, name);
-	if (found->table == SHK_STATE_TENANTS) {
+	if (found->table == SHK_STATE_TENANT) {
 		derived_forget(ledger, name);
 		status = derived_drop(ledger, name, err);
 	}
@@ -332,21 +330,30 @@ static enum shk_status list_kind(struct shk_ledger *ledger, enum shk_state_table
 	return status;
 }
 
+static int by_kind_and_name(const void *a, const void *b)
+{
+	const struct shk_ledger_document *x = a;
+	const struct shk_ledger_document *y = b;
+	int order = strcmp(x->kind, y->kind);
+
+	return order != 0 ? order : strcmp(x->name, y->name);
+}
+
 enum shk_status shk_ledger_documents(struct shk_ledger *ledger, struct shk_arena *arena,
 				     const struct shk_ledger_document **ret_documents,
 				     size_t *ret_n, struct shk_error *err)
 {
-	/* By kind, as strings sort. */
-	static const enum shk_state_table order[] = {SHK_STATE_GRANTS,     SHK_STATE_MIG_POOLS,
-						     SHK_STATE_NODE_FACTS, SHK_STATE_BANDS,
-						     SHK_STATE_TENANTS,    SHK_STATE_DOMAINS};
 	struct listing list = {.arena = arena};
 	enum shk_status status = shk_ledger_readable(ledger, err);
 
-	for (size_t i = 0; status == SHK_OK && i < sizeof(order) / sizeof(order[0]); i++)
-		status = list_kind(ledger, order[i], &list, err);
+	for (size_t i = 0; status == SHK_OK && i < N_KINDS; i++) {
+		/* A peek at an older schema prepares only the tables that it has. */
+		if (ledger->stmts[shk_ledger_state_tables[kinds[i].table].scan].driver)
+			status = list_kind(ledger, kinds[i].table, &list, err);
+	}
 	if (status != SHK_OK)
 		return status;
+	shk_sort(list.items, list.n, list.n, sizeof *list.items, by_kind_and_name);
 	*ret_documents = list.items;
 	*ret_n = list.n;
 	return SHK_OK;

@@ -303,17 +303,14 @@ void shk_ledger_json_member(struct shk_buf *out, const char *key, const char *te
 /* --- state.c ------------------------------------------------------------------------------ */
 
 enum shk_state_table {
-	SHK_STATE_DOMAINS,
-	SHK_STATE_TENANTS,
-	SHK_STATE_BANDS,
-	SHK_STATE_NODE_FACTS,
-	SHK_STATE_GRANTS,
-	SHK_STATE_NAMESPACES,
+#define X(symbol, ...) SHK_STATE_##symbol,
+	SHK_DOCUMENT_KINDS(X)
+#undef X
+	    SHK_STATE_NAMESPACES,
 	SHK_STATE_QUOTAS,
 	SHK_STATE_APPLIED,
 	SHK_STATE_CORDONS,
 	SHK_STATE_GPU_HEALTH,
-	SHK_STATE_MIG_POOLS,
 	SHK_STATE_REPARTITIONS,
 	SHK_STATE_FOLDED,
 	SHK_STATE_ALLOCATIONS,

@@ -27,14 +27,15 @@ static const char live_allocations[] =
     "SELECT pod_uid, namespace, name, tenant, domain, node, '', '',"
     " replace(resources, ',', ':unknown,') || ':unknown', '', " SHK_COLUMNS_PARTS ", priority,"
     " state, quota_class, isolation, annotation, seq, since_s,"
-    " (SELECT ts FROM journal WHERE journal.seq = old_allocations.seq), grace_s, NULL"
+    " (SELECT ts FROM journal WHERE journal.seq = old_allocations.seq), grace_s, NULL, NULL"
     " FROM old_allocations ORDER BY seq";
 
 static const char ended_allocations[] =
     "SELECT a.object, a.body ->> 'namespace', '', a.body ->> 'tenant', '', '', '', '',"
     " replace(a.body ->> 'resources', ',', ':unknown,') || ':unknown', '',"
     " a.body ->> '$.parts[0]', a.body ->> '$.parts[1]', a.body ->> '$.parts[2]',"
-    " a.body ->> '$.parts[3]', 0, 'bound', a.body ->> 'class', NULL, NULL, a.seq, 0, a.ts, 0, e.ts"
+    " a.body ->> '$.parts[3]', 0, 'bound', a.body ->> 'class', NULL, NULL, a.seq, 0, a.ts, 0, e.ts,"
+    " NULL"
     " FROM old_ends CROSS JOIN journal a ON a.seq = add_seq"
     " CROSS JOIN journal e ON e.seq = end_seq WHERE e.body ->> 'cause' <> 'voided'";
 
@@ -101,7 +102,7 @@ static enum shk_status subtract_row(void *context, struct shk_stmt *row, struct 
 static enum shk_status convert_row(void *context, struct shk_stmt *row, struct shk_error *err)
 {
 	struct shk_ledger *ledger = context;
-	int end = shk_column_count(row) - 1;
+	int end = shk_column_count(row) - 2;
 	struct shk_alloc alloc;
 	enum shk_status status;
 

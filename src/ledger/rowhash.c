@@ -79,12 +79,24 @@ void shk_ledger_row_columns(struct shk_buf *row, struct shk_stmt *stmt, int n)
 	}
 }
 
+/* An allocation without a pool hashes as it did before schema 5 added that last column. */
+static int hashed_columns(const char *table, struct shk_stmt *stmt)
+{
+	enum { COL_NODE_POOL = 24 };
+	int n = shk_column_count(stmt);
+
+	if (n == COL_NODE_POOL + 1 && strcmp(table, "allocations") == 0 &&
+	    shk_column_type(stmt, COL_NODE_POOL) == SHK_SQL_NULL)
+		return COL_NODE_POOL;
+	return n;
+}
+
 void shk_ledger_row_hash(struct shk_buf *scratch, const char *table, struct shk_stmt *stmt,
 			 uint8_t ret_digest[SHK_SHA256_SIZE])
 {
 	shk_buf_clear(scratch);
 	shk_ledger_row_text(scratch, table);
-	shk_ledger_row_columns(scratch, stmt, shk_column_count(stmt));
+	shk_ledger_row_columns(scratch, stmt, hashed_columns(table, stmt));
 	shk_sha256(scratch->data, scratch->len, NULL, 0, ret_digest);
 }
 

@@ -207,11 +207,21 @@ static const char *const version_3[] = {
 /* The tables stay. gpu_health holds faults as fields (gpu_faults.h). */
 static const char *const version_4[] = {NULL};
 
+/* Existing rows keep their hashes: see shk_ledger_row_hash. */
+static const char *const version_5[] = {
+    DOCUMENT_TABLE("node_pools"),
+    "ALTER TABLE allocations ADD COLUMN node_pool TEXT CHECK (length(node_pool) > 0)",
+    "CREATE TRIGGER allocations_pool_fixed BEFORE UPDATE OF node_pool ON allocations "
+    "BEGIN SELECT RAISE(ABORT, 'only state and class of an allocation change'); END",
+    NULL,
+};
+
 static const struct shk_ledger_migration migrations[] = {
     {.sql = version_1, .changes_state = true},
     {.sql = version_2},
     {.sql = version_3},
     {.sql = version_4, .convert = shk_ledger_health_convert},
+    {.sql = version_5},
 };
 
 const struct shk_ledger_schema shk_ledger_schema = {

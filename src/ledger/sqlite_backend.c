@@ -308,20 +308,6 @@ static enum shk_status connect_read_only(const char *path, sqlite3 **db, struct 
 	    *db, "PRAGMA locking_mode = EXCLUSIVE; PRAGMA trusted_schema = OFF", err);
 }
 
-/* A ledger from before schema 3 reads as having no MigPools. The file is not changed. */
-static enum shk_status add_missing_tables(sqlite3 *db, struct shk_error *err)
-{
-	int64_t version = 0;
-	enum shk_status status = shk_ledger_sql_number(db, "PRAGMA user_version", &version, err);
-
-	if (status || version >= 3)
-		return status;
-	return shk_ledger_sql_exec(
-	    db,
-	    "PRAGMA temp_store = MEMORY; CREATE TEMP TABLE mig_pools (" SHK_COLUMNS_DOCUMENT ")",
-	    err);
-}
-
 static enum shk_status peek(struct shk_ledger *ledger, const char *path, struct shk_error *err)
 {
 	enum shk_status status;
@@ -331,7 +317,7 @@ static enum shk_status peek(struct shk_ledger *ledger, const char *path, struct 
 	ledger->keeps_wal = true;
 	status = connect_read_only(path, &ledger->db, err);
 	ledger->store = (struct shk_db){&shk_sqlite_driver, ledger->db};
-	return status ? status : add_missing_tables(ledger->db, err);
+	return status;
 }
 
 static enum shk_status count_pages(struct shk_ledger *ledger, int64_t *ret_all, int64_t *ret_free,

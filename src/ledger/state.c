@@ -10,12 +10,10 @@
 	}
 
 const struct shk_ledger_state_table shk_ledger_state_tables[SHK_STATE_COUNT] = {
-    [SHK_STATE_DOMAINS] = DOCUMENT("trust_domains", "TrustDomain", DOMAIN),
-    [SHK_STATE_TENANTS] = DOCUMENT("tenants", "Tenant", TENANT),
-    [SHK_STATE_BANDS] = DOCUMENT("bands", "PriorityBand", BAND),
-    [SHK_STATE_NODE_FACTS] = DOCUMENT("node_facts", "NodeFacts", NODE_FACTS),
-    [SHK_STATE_GRANTS] = DOCUMENT("grants", "Grant", GRANT),
-    [SHK_STATE_NAMESPACES] = DOCUMENT("namespaces", NULL, NAMESPACE),
+#define X(symbol, kind, table, ...) [SHK_STATE_##symbol] = DOCUMENT(table, kind, symbol),
+    SHK_DOCUMENT_KINDS(X)
+#undef X
+	[SHK_STATE_NAMESPACES] = DOCUMENT("namespaces", NULL, NAMESPACE),
     [SHK_STATE_QUOTAS] = {.name = "quotas",
 			  .get = SHK_SQL_QUOTA_GET,
 			  .scan = SHK_SQL_QUOTA_SCAN,
@@ -26,7 +24,6 @@ const struct shk_ledger_state_table shk_ledger_state_tables[SHK_STATE_COUNT] = {
 			   .n_keys = 3},
     [SHK_STATE_CORDONS] = DOCUMENT("cordons", NULL, CORDON),
     [SHK_STATE_GPU_HEALTH] = DOCUMENT("gpu_health", NULL, HEALTH),
-    [SHK_STATE_MIG_POOLS] = DOCUMENT("mig_pools", "MigPool", MIG_POOL),
     [SHK_STATE_REPARTITIONS] = DOCUMENT("repartitions", NULL, REPARTITION),
     [SHK_STATE_FOLDED] = DOCUMENT("folded", NULL, FOLDED),
     [SHK_STATE_ALLOCATIONS] = DOCUMENT("allocations", NULL, ALLOC),

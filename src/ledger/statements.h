@@ -8,11 +8,14 @@
 #ifndef SHIKIRI_LEDGER_STATEMENTS_H
 #define SHIKIRI_LEDGER_STATEMENTS_H
 
+#include "shikiri/core/document_kinds.h"
+
 #define SHK_COLUMNS_JOURNAL "seq, cluster_id, epoch, ts, kind, object, body, state_hash, prev, hash"
 #define SHK_COLUMNS_ALLOC                                                                          \
 	"pod_uid, namespace, name, tenant, domain, node, model, profile, resources, devices, "     \
 	"gpu_equivalents, compute_slices, memory_gib, cost_per_hour, priority, state, "            \
-	"quota_class, isolation, annotation, seq, since_s, counted_s, grace_s, told_seq"
+	"quota_class, isolation, annotation, seq, since_s, counted_s, grace_s, told_seq, "         \
+	"node_pool"
 #define SHK_COLUMNS_TOTAL                                                                          \
 	"id, day, tenant, namespace, model, profile, class, gpu_equivalents, "                     \
 	"gpu_equivalents_rest, compute_slices, compute_slices_rest, memory_gib, "                  \
@@ -25,6 +28,8 @@
 #define SHK_AUDIT_TENANT                                                                           \
 	"CASE WHEN ?1 GLOB 'Tenant/*' THEN substr(?1, 8)"                                          \
 	" WHEN ?1 GLOB 'Grant/*' AND json_valid(?2) THEN ?2 ->> '$.spec.tenant' END"
+/* The class of an account ends with its node pool, if it has one: "borrowed@lab". */
+#define SHK_AT_POOL          " || coalesce('@' || (?2 ->> 'nodePool'), '')"
 #define SHK_MAX_SUM          "4611686018427387904" /* 2^62 */
 #define SHK_COLUMNS_DOCUMENT "name, uid, resource_version, created_s, body"
 #define SHK_COLUMNS_HEALTH   "node, boot_id, evidence, acknowledged, cordoned"
@@ -33,8 +38,8 @@
 	SHK_KEYS_ACTIVITY ", from_s, to_s, gpu_us, active_us, cost_us, peak_mib"
 #define SHK_COLUMNS_QUOTA "tenant, unit, has_guaranteed, guaranteed, ceiling, unlimited, lendable"
 
-/* A document table: four statements in this order. */
-#define SHK_SQL_DOCUMENT(X, ID, table)                                                             \
+/* A document table: four statements, for the macro X that is in scope. */
+#define SHK_SQL_DOCUMENT(ID, kind, table, ...)                                                     \
 	X(ID##_GET, "SELECT " SHK_COLUMNS_DOCUMENT " FROM " table " WHERE name = ?1")              \
 	X(ID##_SCAN,                                                                               \
 	  "SELECT " SHK_COLUMNS_DOCUMENT " FROM " table " WHERE name > ?1 ORDER BY name LIMIT ?2") \
@@ -71,16 +76,17 @@
 		       " coalesce(?2 ->> 'from', ?2 ->> 'counted'),"                               \
 		       " ?2 ->> 'tenant', ?2 ->> 'namespace',"                                     \
 		       " ?2 ->> 'model', ?2 ->> 'profile',"                                        \
-		       " coalesce(?2 ->> 'was', ?2 ->> 'class'),"                                  \
+		       " coalesce(?2 ->> 'was', ?2 ->> 'class')" SHK_AT_POOL ","                   \
 		       " ?2 ->> '$.parts[0]', ?2 ->> '$.parts[1]', ?2 ->> '$.parts[2]',"           \
 		       " ?2 ->> '$.parts[3]'"                                                      \
 		       " WHERE CASE WHEN json_valid(?2)"                                           \
 		       " THEN ?2 ->> 'cause' <> 'voided'"                                          \
 		       " AND ?2 ->> 'tenant' IS NOT NULL END")                                     \
-	X(WAIT_GET, "SELECT ?1, ?1 - 1, ?2 ->> 'tenant', ?2 ->> 'namespace', ?2 ->> 'model',"      \
-		    " ?2 ->> 'profile', (?2 ->> 'class') || ' ' || (?2 ->> 'heldBy'),"             \
-		    " (?2 ->> 'waited') * 5354228880, NULL, NULL, NULL"                            \
-		    " WHERE CASE WHEN json_valid(?2) THEN ?2 ->> 'waited' > 0 END")                \
+	X(WAIT_GET,                                                                                \
+	  "SELECT ?1, ?1 - 1, ?2 ->> 'tenant', ?2 ->> 'namespace', ?2 ->> 'model',"                \
+	  " ?2 ->> 'profile', (?2 ->> 'class')" SHK_AT_POOL " || ' ' || (?2 ->> 'heldBy'),"        \
+	  " (?2 ->> 'waited') * 5354228880, NULL, NULL, NULL"                                      \
+	  " WHERE CASE WHEN json_valid(?2) THEN ?2 ->> 'waited' > 0 END")                          \
 	X(TOTAL_GET, "SELECT " SHK_COLUMNS_TOTAL " FROM totals WHERE day = ?1 AND tenant = ?2"     \
 		     " AND namespace = ?3 AND model = ?4 AND profile = ?5 AND class = ?6")         \
 	X(TOTAL_ADD, "INSERT INTO totals(" SHK_COLUMNS_TOTAL ")"                                   \
@@ -115,17 +121,13 @@
 		      " FROM allocations WHERE pod_uid > ?1 ORDER BY pod_uid LIMIT ?2")            \
 	X(ALLOC_ADD, "INSERT INTO allocations(" SHK_COLUMNS_ALLOC ") VALUES (?1, ?2, ?3, ?4, ?5, " \
 		     "?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, "     \
-		     "?21, ?22, ?23, ?24)")                                                        \
+		     "?21, ?22, ?23, ?24, ?25)")                                                   \
 	X(ALLOC_MOVE, "UPDATE allocations SET state = ?2 WHERE pod_uid = ?1")                      \
 	X(ALLOC_CLASS, "UPDATE allocations SET quota_class = ?2, counted_s = ?3, told_seq = ?4"    \
 		       " WHERE pod_uid = ?1")                                                      \
 	X(ALLOC_END, "DELETE FROM allocations WHERE pod_uid = ?1")                                 \
 	X(ALLOC_COUNT, "SELECT count(*) FROM allocations")                                         \
-	SHK_SQL_DOCUMENT(X, DOMAIN, "trust_domains")                                               \
-	SHK_SQL_DOCUMENT(X, TENANT, "tenants")                                                     \
-	SHK_SQL_DOCUMENT(X, BAND, "bands")                                                         \
-	SHK_SQL_DOCUMENT(X, NODE_FACTS, "node_facts")                                              \
-	SHK_SQL_DOCUMENT(X, GRANT, "grants")                                                       \
+	SHK_DOCUMENT_KINDS(SHK_SQL_DOCUMENT)                                                       \
 	X(NAMESPACE_GET, "SELECT namespace, tenant FROM namespaces WHERE namespace = ?1")          \
 	X(NAMESPACE_SCAN, "SELECT namespace, tenant FROM namespaces"                               \
 			  " WHERE namespace > ?1 ORDER BY namespace LIMIT ?2")                     \
@@ -156,7 +158,6 @@
 	X(HEALTH_ADD,                                                                              \
 	  "INSERT INTO gpu_health(" SHK_COLUMNS_HEALTH ") VALUES (?1, ?2, ?3, ?4, ?5)")            \
 	X(HEALTH_DROP, "DELETE FROM gpu_health WHERE node = ?1")                                   \
-	SHK_SQL_DOCUMENT(X, MIG_POOL, "mig_pools")                                                 \
 	X(REPARTITION_GET, "SELECT node, running, body FROM repartitions WHERE node = ?1")         \
 	X(REPARTITION_SCAN,                                                                        \
 	  "SELECT node, running, body FROM repartitions WHERE node > ?1 ORDER BY node LIMIT ?2")   \

@@ -132,12 +132,23 @@ static const char *column_copy(struct shk_ledger_usage *usage, struct shk_stmt *
 	return shk_arena_strdup(&usage->arena, shk_ledger_sql_column(row, column));
 }
 
+/* Ends text at the separator, and returns what follows it; NULL without one. */
+static const char *cut_at(char *text, char separator)
+{
+	char *at = strchr(text, separator);
+
+	if (!at)
+		return NULL;
+	*at = '\0';
+	return at + 1;
+}
+
+/* The class reads "CLASS[@POOL][ REASON]". */
 static void see_name(struct shk_ledger_usage *usage, struct shk_stmt *row)
 {
 	int64_t id = shk_column_int(row, 0);
 	struct shk_ledger_account *account = open_account(usage, id);
-	const char *class_ = column_copy(usage, row, 5);
-	const char *space = strchr(class_, ' ');
+	char *class_ = shk_arena_strdup(&usage->arena, shk_ledger_sql_column(row, 5));
 
 	usage->after[0] = shk_sql_int(id);
 	account->tenant = column_copy(usage, row, 1);
@@ -145,10 +156,8 @@ static void see_name(struct shk_ledger_usage *usage, struct shk_stmt *row)
 	account->model = column_copy(usage, row, 3);
 	account->profile = column_copy(usage, row, 4);
 	account->quota_class = class_;
-	if (!space)
-		return;
-	account->quota_class = shk_arena_strndup(&usage->arena, class_, (size_t)(space - class_));
-	account->held_by = space + 1;
+	account->held_by = cut_at(class_, ' ');
+	account->node_pool = cut_at(class_, '@');
 }
 
 /* --- steps ------------------------------------------------------------------------------------ */

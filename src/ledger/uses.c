@@ -14,6 +14,15 @@ static struct shk_sql_value parts_value(const struct shk_charge *charge, enum sh
 	return charge->known[unit] ? shk_sql_int(charge->parts[unit]) : shk_sql_text(NULL);
 }
 
+/* As SHK_AT_POOL makes it from a journal row. */
+static const char *class_of(struct shk_ledger *ledger, const struct shk_alloc *alloc)
+{
+	const char *name = shk_quota_class_name(alloc->quota_class);
+
+	return alloc->node_pool ? shk_arena_printf(&ledger->batch, "%s@%s", name, alloc->node_pool)
+				: name;
+}
+
 /* For that period, by the newest journal row. */
 static enum shk_status add(struct shk_ledger *ledger, const struct shk_alloc *alloc,
 			   const char *class_, struct shk_period period,
@@ -50,7 +59,7 @@ enum shk_status shk_ledger_use_add(struct shk_ledger *ledger, const struct shk_a
 enum shk_status shk_ledger_use_add_until(struct shk_ledger *ledger, const struct shk_alloc *alloc,
 					 int64_t to_s, struct shk_error *err)
 {
-	return add(ledger, alloc, shk_quota_class_name(alloc->quota_class),
+	return add(ledger, alloc, class_of(ledger, alloc),
 		   (struct shk_period){alloc->counted_s, to_s}, &alloc->charge, err);
 }
 
@@ -61,8 +70,8 @@ enum shk_status shk_ledger_wait_add(struct shk_ledger *ledger, const struct shk_
 	    .parts = {[SHK_UNIT_GPU_EQUIVALENTS] = alloc->waited_s * SHK_PARTS},
 	    .known = {[SHK_UNIT_GPU_EQUIVALENTS] = true},
 	};
-	const char *class_ = shk_arena_printf(
-	    &ledger->batch, "%s %s", shk_quota_class_name(alloc->quota_class), alloc->held_by);
+	const char *class_ =
+	    shk_arena_printf(&ledger->batch, "%s %s", class_of(ledger, alloc), alloc->held_by);
 
 	return add(ledger, alloc, class_, (struct shk_period){ledger->now_s - 1, ledger->now_s},
 		   &waited, err);

@@ -220,6 +220,13 @@ static void free_node_facts(struct shk_object *object)
 	free(facts);
 }
 
+/* The two kinds are neighbours in a sorted list. */
+static bool describes_nodes(const struct shk_document_object *object)
+{
+	return object->document.kind == SHK_DOCUMENT_NODE_FACTS ||
+	       object->document.kind == SHK_DOCUMENT_NODE_POOL;
+}
+
 /* old: what was in force before, or NULL. */
 static struct shk_node_facts_object *node_facts_of(const struct shk_documents_object *documents,
 						   struct shk_node_facts_object *old)
@@ -228,11 +235,9 @@ static struct shk_node_facts_object *node_facts_of(const struct shk_documents_ob
 	struct shk_node_facts_object *facts;
 	size_t n = 0;
 
-	while (first < documents->items + documents->n &&
-	       (*first)->document.kind != SHK_DOCUMENT_NODE_FACTS)
+	while (first < documents->items + documents->n && !describes_nodes(*first))
 		first++;
-	while (first + n < documents->items + documents->n &&
-	       first[n]->document.kind == SHK_DOCUMENT_NODE_FACTS)
+	while (first + n < documents->items + documents->n && describes_nodes(first[n]))
 		n++;
 	if (old && old->n == n && (n == 0 || memcmp(old->items, first, n * sizeof(void *)) == 0))
 		return (struct shk_node_facts_object *)shk_object_ref(&old->head);

@@ -190,6 +190,7 @@ static void copy_alloc(struct shk_block *block, const struct shk_alloc *from, st
 	to->domain = shk_block_word(block, from->domain);
 	to->node = shk_block_word(block, from->node);
 	to->model = shk_block_word(block, from->model);
+	to->node_pool = shk_block_word(block, from->node_pool);
 	to->profile = shk_block_word(block, from->profile);
 	to->devices = copy_devices(block, from);
 	to->claims = shk_block_claims(block, &from->claims);
@@ -205,6 +206,7 @@ static void free_alloc(struct shk_object *object)
 	shk_word_unref(alloc->domain);
 	shk_word_unref(alloc->node);
 	shk_word_unref(alloc->model);
+	shk_word_unref(alloc->node_pool);
 	shk_word_unref(alloc->profile);
 	for (size_t i = 0; i < alloc->resources.n; i++)
 		shk_word_unref(alloc->resources.items[i].resource);

@@ -180,7 +180,9 @@ static void judge_told(struct shk_world *world, const struct shk_node_facts_obje
 	news = shk_node_facts_object_news(before, edition->documents->node_facts, &scratch, &n);
 	selectors = SHK_NEW_ARRAY(&scratch, n, struct shk_selector);
 	for (size_t i = 0; i < n; i++)
-		selectors[i] = news[i]->node_facts.node_selector;
+		selectors[i] = news[i]->kind == SHK_DOCUMENT_NODE_POOL
+				   ? news[i]->node_pool.node_selector
+				   : news[i]->node_facts.node_selector;
 	changed = shk_selector_index_build(selectors, n, &scratch);
 	for (size_t i = 0; i < edition->directory->n; i++) {
 		struct shk_facts_object *facts = shk_edition_node(edition, i)->base->facts;

@@ -1,5 +1,6 @@
 #include "shikiri/state/usage.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "mig_offers.h"
@@ -126,9 +127,12 @@ static void note_unpriced(struct shk_usage *usage, const struct shk_ledger_accou
 void shk_usage_add(struct shk_usage *usage, const struct shk_ledger_account *account)
 {
 	const char *const keys[SHK_USAGE_KEY_COUNT] = {
-	    [SHK_USAGE_TENANT] = account->tenant,     [SHK_USAGE_NAMESPACE] = account->namespace_,
-	    [SHK_USAGE_MODEL] = account->model,       [SHK_USAGE_PROFILE] = account->profile,
+	    [SHK_USAGE_TENANT] = account->tenant,
+	    [SHK_USAGE_NAMESPACE] = account->namespace_,
+	    [SHK_USAGE_MODEL] = account->model,
+	    [SHK_USAGE_PROFILE] = account->profile,
 	    [SHK_USAGE_CLASS] = account->quota_class,
+	    [SHK_USAGE_NODE_POOL] = account->node_pool ? account->node_pool : "",
 	};
 	const struct shk_hours nothing = {0, 0};
 	bool is_empty = true;
@@ -146,16 +150,20 @@ void shk_usage_add(struct shk_usage *usage, const struct shk_ledger_account *acc
 
 static void add_activity(void *context, const struct shk_activity *activity)
 {
+	const char *pool = strchr(activity->subject, '@');
+	char quota_class[16];
 	const char *const keys[SHK_USAGE_KEY_COUNT] = {
 	    [SHK_USAGE_TENANT] = activity->tenant, [SHK_USAGE_NAMESPACE] = activity->namespace_,
 	    [SHK_USAGE_MODEL] = activity->model,   [SHK_USAGE_PROFILE] = activity->profile,
-	    [SHK_USAGE_CLASS] = activity->subject,
+	    [SHK_USAGE_CLASS] = quota_class,       [SHK_USAGE_NODE_POOL] = pool ? pool + 1 : "",
 	};
 	struct shk_usage *usage = context;
 
 	if (!is_asked_for(&usage->query, activity->tenant, activity->namespace_))
 		return;
 	if (activity->kind == SHK_ACTIVITY_MEASURED) {
+		(void)snprintf(quota_class, sizeof quota_class, "%.*s",
+			       (int)strcspn(activity->subject, "@"), activity->subject);
 		shk_activity_join(&open_row(usage, keys)->measured, activity);
 		shk_activity_join(&usage->total.measured, activity);
 	} else if (usage->query.is_waste) {
@@ -171,6 +179,7 @@ static void add_alloc(struct shk_usage *usage, const struct shk_alloc *alloc, in
 	    .namespace_ = alloc->namespace_,
 	    .model = alloc->model,
 	    .profile = alloc->profile,
+	    .node_pool = alloc->node_pool,
 	    .quota_class = shk_quota_class_name(alloc->quota_class),
 	};
 

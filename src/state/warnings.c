@@ -157,6 +157,40 @@ static void warn_of_doors(struct shk_changes *changes, const struct shk_view *vi
 	add_warning(changes, &text, arena);
 }
 
+/* --- node pools ------------------------------------------------------------------------------- */
+
+static bool moves_pools(const struct shk_changes *changes)
+{
+	for (size_t i = 0; i < changes->n; i++) {
+		if (changes->items[i].kind == SHK_DOCUMENT_NODE_POOL &&
+		    changes->items[i].operation != SHK_CHANGE_NONE)
+			return true;
+	}
+	return false;
+}
+
+static void warn_of_overlap(struct shk_changes *changes, const struct shk_view *view,
+			    struct shk_arena *arena)
+{
+	struct shk_buf text = {0};
+	size_t n = 0;
+
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_node_base *base = view->nodes[i]->base;
+		struct shk_node_pool_match match =
+		    shk_node_pool_match(&changes->after, &base->facts->labels, arena);
+
+		if (match.second && base->n_pools > 0 && n++ == 0)
+			shk_buf_printf(&text, "NodePools %s and %s both select node %s",
+				       match.first->name, match.second->name, base->facts->name);
+	}
+	if (n == 0)
+		return;
+	shk_buf_printf(&text, "; overlapping pools close %zu node%s as NodeInconsistent", n,
+		       n == 1 ? "" : "s");
+	add_warning(changes, &text, arena);
+}
+
 /* --- guarantees ------------------------------------------------------------------------------- */
 
 /* One unit over all tenants, counted once for all who have changed. */
@@ -167,6 +201,7 @@ struct unit_sum {
 };
 
 struct unit_sums {
+	bool are_pools_new;
 	struct shk_map index;
 	struct unit_sum *items;
 	size_t n;
@@ -240,9 +275,17 @@ static void check_guarantee(struct shk_changes *changes, const struct shk_books 
 			    struct unit_sums *sums, const struct shk_tenant *tenant,
 			    const struct shk_quota_entry *entry, struct shk_arena *arena)
 {
+	bool are_pools_new = sums->are_pools_new;
 	struct unit_sum *sum = sum_of(sums, changes, books, entry->unit, arena);
 	int64_t capacity = shk_books_capacity(books, entry->unit);
 	int64_t others = sum->used - shk_books_get(books, tenant->name, entry->unit).used;
+	const struct shk_measure measure = shk_measure_read(entry->unit);
+
+	if (!are_pools_new)
+		others += shk_books_closed(books, &changes->after, tenant->name, &measure);
+	else if (measure.pool)
+		return; /* the counters know only the old pools */
+
 	int64_t available = capacity > others ? capacity - others : 0;
 
 	if (entry->guaranteed > available)
@@ -256,7 +299,7 @@ static void check_guarantee(struct shk_changes *changes, const struct shk_books 
 static void warn_of_guarantees(struct shk_changes *changes, const struct shk_books *books,
 			       struct shk_arena *arena)
 {
-	struct unit_sums sums = {.n = 0};
+	struct unit_sums sums = {.are_pools_new = moves_pools(changes)};
 
 	shk_map_init(&sums.index, arena, 0);
 	for (size_t i = 0; i < changes->n; i++) {
@@ -346,6 +389,8 @@ void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edi
 		narrow(changes, edition->documents, arena);
 	warn_of_missing(changes, edition->view.tenancy, arena);
 	warn_of_doors(changes, &edition->view, arena);
+	if (moves_pools(changes))
+		warn_of_overlap(changes, &edition->view, arena);
 	if (moves_tenants(changes))
 		warn_of_limits(changes, &edition->view, arena);
 	if (!edition->is_known || !moves_tenants(changes))

@@ -166,20 +166,24 @@ static void count(const struct interval *interval, enum shk_activity_kind kind, 
 {
 	const struct shk_owner *owner = &interval->pod->owner;
 	const struct shk_alloc *alloc = interval->alloc;
-	char workload[320];
+	char subject[320];
 	struct shk_activity row = {
 	    .kind = kind,
 	    .tenant = alloc->tenant,
 	    .namespace_ = alloc->namespace_,
 	    .model = alloc->model,
 	    .profile = alloc->profile,
-	    .subject =
-		kind == SHK_ACTIVITY_MEASURED ? shk_quota_class_name(alloc->quota_class) : workload,
+	    .subject = subject,
 	    .peak_mib = interval->after->peak_mib,
 	};
 
-	(void)snprintf(workload, sizeof workload, "%s/%s", owner->kind ? owner->kind : "Pod",
-		       owner->kind ? owner->name : alloc->name);
+	if (kind == SHK_ACTIVITY_MEASURED)
+		(void)snprintf(
+		    subject, sizeof subject, "%s%s%s", shk_quota_class_name(alloc->quota_class),
+		    alloc->node_pool ? "@" : "", alloc->node_pool ? alloc->node_pool : "");
+	else
+		(void)snprintf(subject, sizeof subject, "%s/%s", owner->kind ? owner->kind : "Pod",
+			       owner->kind ? owner->name : alloc->name);
 	shk_activity_charge(&row, &alloc->charge, ms, interval->input->now_s);
 	if (activity > 0)
 		row.active_us = (int64_t)((double)row.gpu_us * activity);

@@ -35,6 +35,7 @@ const GROUPS = {
   model: ["model", (node) => model(node.product)],
   domain: ["trust domain", (node) => domainsOn(node).join(" and ") || "Unused"],
   state: ["state", stateOf],
+  pool: ["node pool", (node) => node.nodePool || "No pool"],
 };
 
 const textOf = (node) => node.text ??= [

@@ -84,6 +84,7 @@ function nodeOf(node, held) {
     cards: inCards(pools, "capacity"),
     open: inCards(pools, "open"),
     held,
+    nodePool: node.status.nodePool,
     hasGpus: labelled(node) > 0 || Boolean(node.status.contradiction),
   };
 }

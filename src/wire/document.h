@@ -41,9 +41,24 @@ enum shk_status check_unit(const struct spot *spot, const char *unit);
 /* struct shk_quota_entry *, and count; sorted by unit. */
 field_reader read_quota;
 
-extern const struct shape tenant_spec_shape; /* target: struct shk_tenant */
-/* What can be said only when everything is read; name and labels are set. */
-enum shk_status tenant_finish(const struct spot *spec, struct shk_tenant *tenant);
+/* The spec of one kind. All of it is about the kind's struct, which begins with its name. */
+struct spec {
+	struct shape shape;
+	const void *defaults; /* NULL: zeros */
+	/* Checks and completes it once all fields are read. May be NULL. */
+	enum shk_status (*finish)(const struct spot *spot, void *target);
+};
+
+#define X(symbol, kind, table, schema, type, member, ...) extern const struct spec member##_spec;
+SHK_DOCUMENT_KINDS(X)
+#undef X
+
+const struct spec *spec_of(enum shk_document_kind kind);
+
+/* For fields whose reader is built on another: these write as that one's fields are written. */
+field_writer write_text, write_selector;
+/* struct shk_vector, as an object of counts. */
+field_writer write_counts;
 
 void put_texts(const char *const *texts, size_t n, struct shk_json *json, const char *key);
 /* Millionths, as a decimal in a string. */

@@ -138,8 +138,8 @@ struct warnings {
 
 static void warn(struct warnings *warnings, const char *text)
 {
-	if (warnings->n == warnings->cap)
-		return; /* sized for the worst case by the caller */
+	warnings->items = shk_arena_grow(warnings->arena, warnings->items, warnings->n,
+					 &warnings->cap, sizeof *warnings->items);
 	warnings->items[warnings->n++] = text;
 }
 
@@ -204,6 +204,34 @@ static void warn_about_tenant(struct warnings *warnings, const struct shk_docume
 						tenant->name));
 }
 
+static void warn_about_pool_units(struct warnings *warnings, const struct shk_documents *documents,
+				  const struct shk_tenant *tenant)
+{
+	for (size_t i = 0; i < tenant->n_quota; i++) {
+		const char *unit = tenant->quota[i].unit;
+		const char *name = shk_measure_read(unit).pool;
+		const struct shk_node_pool *pool = shk_node_pool_find(documents, name);
+
+		if (name && (!pool || !shk_node_pool_admits(pool, tenant->name)))
+			warn(warnings,
+			     shk_arena_printf(warnings->arena, "Tenant/%s: %s limits nothing: %s",
+					      tenant->name, unit,
+					      pool ? "the NodePool does not list the tenant"
+						   : "there is no such NodePool"));
+	}
+}
+
+static void warn_about_pool(struct warnings *warnings, const struct shk_documents *documents,
+			    const struct shk_node_pool *pool)
+{
+	for (size_t i = 0; i < pool->n_tenants; i++) {
+		if (!find_tenant(documents, pool->tenants[i]))
+			warn(warnings, shk_arena_printf(warnings->arena,
+							"NodePool/%s: tenant %s does not exist",
+							pool->name, pool->tenants[i]));
+	}
+}
+
 static void warn_about_grant(struct warnings *warnings, const struct shk_documents *documents,
 			     const struct shk_grant *grant)
 {
@@ -227,13 +255,14 @@ static void warn_about_facts(struct warnings *warnings, const struct shk_node_fa
 size_t shk_documents_warnings(const struct shk_documents *documents, struct shk_arena *arena,
 			      const char *const **ret_warnings)
 {
-	struct warnings warnings = {.arena = arena,
-				    .cap = documents->n_tenants * 4 + documents->n_grants +
-					   documents->n_node_facts};
+	struct warnings warnings = {.arena = arena};
 
-	warnings.items = SHK_NEW_ARRAY(arena, warnings.cap, const char *);
-	for (size_t i = 0; i < documents->n_tenants; i++)
+	for (size_t i = 0; i < documents->n_tenants; i++) {
 		warn_about_tenant(&warnings, documents, &documents->tenants[i]);
+		warn_about_pool_units(&warnings, documents, &documents->tenants[i]);
+	}
+	for (size_t i = 0; i < documents->n_node_pools; i++)
+		warn_about_pool(&warnings, documents, &documents->node_pools[i]);
 	for (size_t i = 0; i < documents->n_grants; i++)
 		warn_about_grant(&warnings, documents, &documents->grants[i]);
 	for (size_t i = 0; i < documents->n_node_facts; i++)

@@ -2,6 +2,7 @@
  * is the canonical form that hashes and comparisons are made of. */
 #include "document.h"
 
+#include <assert.h>
 #include <string.h>
 
 #include "mig_pool.h"
@@ -100,12 +101,6 @@ static void put_selector(const struct shk_selector *selector, struct shk_json *j
 
 /* --- specs -------------------------------------------------------------------------------- */
 
-static void put_level(enum shk_level level, struct shk_json *json, const char *key)
-{
-	if (level != SHK_LEVEL_NONE)
-		shk_json_string(json, key, shk_level_name(level));
-}
-
 void shk_quota_encode(const struct shk_tenant *tenant, struct shk_json *json)
 {
 	for (size_t i = 0; i < tenant->n_quota; i++) {
@@ -124,160 +119,175 @@ void shk_quota_encode(const struct shk_tenant *tenant, struct shk_json *json)
 	}
 }
 
-static void put_people(const struct shk_people *people, struct shk_json *json, const char *key)
+static const void *value_at(const void *source, size_t offset)
 {
-	if (people->n_groups + people->n_users == 0)
+	return (const char *)source + offset;
+}
+
+static bool is_left_out(const struct field *field, const void *source, const void *defaults,
+			size_t size)
+{
+	return !field->is_required && !field->writes_default &&
+	       memcmp(value_at(source, field->offset), value_at(defaults, field->offset), size) ==
+		   0;
+}
+
+void write_text(const struct field *field, const void *source, const void *defaults,
+		struct shk_json *json)
+{
+	const char *const *text = value_at(source, field->offset);
+
+	if (!is_left_out(field, source, defaults, sizeof *text))
+		shk_json_string(json, field->key, *text);
+}
+
+static void write_texts(const struct field *field, const void *source, const void *defaults,
+			struct shk_json *json)
+{
+	const char *const *const *texts = value_at(source, field->offset);
+	const size_t *n = value_at(source, field->count);
+
+	(void)defaults;
+	if (*n > 0)
+		put_texts(*texts, *n, json, field->key);
+}
+
+static void write_int(const struct field *field, const void *source, const void *defaults,
+		      struct shk_json *json)
+{
+	const int64_t *number = value_at(source, field->offset);
+
+	if (!is_left_out(field, source, defaults, sizeof *number))
+		shk_json_int(json, field->key, *number);
+}
+
+static void write_bool(const struct field *field, const void *source, const void *defaults,
+		       struct shk_json *json)
+{
+	const bool *flag = value_at(source, field->offset);
+
+	if (!is_left_out(field, source, defaults, sizeof *flag))
+		shk_json_bool(json, field->key, *flag);
+}
+
+static void write_duration(const struct field *field, const void *source, const void *defaults,
+			   struct shk_json *json)
+{
+	const int64_t *ms = value_at(source, field->offset);
+	char text[32];
+
+	if (!is_left_out(field, source, defaults, sizeof *ms))
+		shk_json_string(json, field->key, shk_duration_print(*ms, text, sizeof text));
+}
+
+static void write_word(const struct field *field, const void *source, const void *defaults,
+		       struct shk_json *json)
+{
+	const struct words *words = field->rule;
+	const unsigned *value = value_at(source, field->offset);
+
+	(void)defaults;
+	for (size_t i = 0; i < words->n; i++) {
+		if (words->items[i].value == *value)
+			shk_json_string(json, field->key, words->items[i].text);
+	}
+}
+
+static void write_level(const struct field *field, const void *source, const void *defaults,
+			struct shk_json *json)
+{
+	const enum shk_level *level = value_at(source, field->offset);
+
+	if (!is_left_out(field, source, defaults, sizeof *level))
+		shk_json_string(json, field->key, shk_level_name(*level));
+}
+
+void write_selector(const struct field *field, const void *source, const void *defaults,
+		    struct shk_json *json)
+{
+	const struct shk_selector *selector = value_at(source, field->offset);
+
+	(void)defaults;
+	if (selector->n > 0)
+		put_selector(selector, json, field->key);
+}
+
+void write_counts(const struct field *field, const void *source, const void *defaults,
+		  struct shk_json *json)
+{
+	const struct shk_vector *counts = value_at(source, field->offset);
+
+	(void)defaults;
+	if (counts->n > 0)
+		put_layout_resources(counts, json, field->key);
+}
+
+static void write_quota(const struct field *field, const void *source, const void *defaults,
+			struct shk_json *json)
+{
+	const struct shk_tenant *tenant = source;
+
+	(void)defaults;
+	if (tenant->n_quota == 0)
 		return;
-	shk_json_object(json, key);
-	if (people->n_groups > 0)
-		put_texts(people->groups, people->n_groups, json, "groups");
-	if (people->n_users > 0)
-		put_texts(people->users, people->n_users, json, "users");
+	shk_json_object(json, field->key);
+	shk_quota_encode(tenant, json);
 	shk_json_object_end(json);
 }
 
-static void put_budget(const struct shk_allowance *budget, struct shk_json *json)
+static field_writer *writer_of(const struct field *field)
 {
-	if (budget->period == SHK_CALENDAR_NONE)
-		return;
-	shk_json_object(json, "budget");
-	if (budget->has_limit[SHK_SPENDING_COST])
-		shk_json_parts_exact(json, "cost", budget->limit[SHK_SPENDING_COST]);
-	if (budget->has_limit[SHK_SPENDING_GPU_HOURS])
-		shk_json_parts_exact(json, "gpuHours", budget->limit[SHK_SPENDING_GPU_HOURS]);
-	shk_json_string(json, "period", shk_calendar_name(budget->period));
-	shk_json_object_end(json);
+	static const struct {
+		field_reader *read;
+		field_writer *write;
+	} pairs[] = {
+	    {read_text, write_text},   {read_texts, write_texts},       {read_int, write_int},
+	    {read_bool, write_bool},   {read_duration, write_duration}, {read_word, write_word},
+	    {read_level, write_level}, {read_selector, write_selector}, {read_quota, write_quota},
+	};
+	field_writer *write = field->write;
+
+	for (size_t i = 0; !write && i < sizeof pairs / sizeof pairs[0]; i++)
+		write = pairs[i].read == field->read ? pairs[i].write : NULL;
+	assert(write);
+	return write;
+}
+
+/* The field whose key comes next in byte order, or NULL. Tables are in the order of their errors.
+ */
+static const struct field *field_after(const struct shape *shape, const char *key)
+{
+	const struct field *next = NULL;
+
+	for (size_t i = 0; i < shape->n; i++) {
+		const struct field *field = &shape->fields[i];
+
+		if (strcmp(field->key, key) > 0 && (!next || strcmp(field->key, next->key) < 0))
+			next = field;
+	}
+	return next;
+}
+
+static void put_spec(const struct spec *spec, const void *source, struct shk_json *json)
+{
+	static const struct shk_document zeros;
+	const void *defaults = spec->defaults ? spec->defaults : &zeros;
+
+	for (const struct field *field = field_after(&spec->shape, ""); field;
+	     field = field_after(&spec->shape, field->key))
+		writer_of(field)(field, source, defaults, json);
 }
 
 void shk_tenant_spec_encode(const struct shk_tenant *tenant, struct shk_json *json)
 {
-	put_people(&tenant->admins, json, "admins");
-	put_budget(&tenant->budget, json);
-	if (tenant->display_name)
-		shk_json_string(json, "displayName", tenant->display_name);
-	put_level(tenant->isolation, json, "isolation");
-	if (tenant->has_max_priority)
-		shk_json_int(json, "maxPriority", tenant->max_priority);
-	put_people(&tenant->members, json, "members");
-	if (tenant->has_selector)
-		put_selector(&tenant->namespace_selector, json, "namespaceSelector");
-	if (tenant->n_namespaces > 0)
-		put_texts(tenant->namespaces, tenant->n_namespaces, json, "namespaces");
-	put_level(tenant->pod_isolation, json, "podIsolation");
-	if (tenant->n_quota > 0) {
-		shk_json_object(json, "quota");
-		shk_quota_encode(tenant, json);
-		shk_json_object_end(json);
-	}
-	if (tenant->suspended)
-		shk_json_bool(json, "suspended", true);
-	if (tenant->domain_stated)
-		shk_json_string(json, "trustDomain", tenant->domain);
-	if (tenant->weight_micro > 0)
-		put_micro(tenant->weight_micro, json, "weight");
-}
-
-static void put_band_spec(const struct shk_band *band, struct shk_json *json)
-{
-	char text[32];
-
-	if (band->max_idle_ms > 0)
-		shk_json_string(json, "maxIdle",
-				shk_duration_print(band->max_idle_ms, text, sizeof text));
-	if (band->max_priority != INT32_MAX)
-		shk_json_int(json, "maxPriority", band->max_priority);
-	if (band->max_runtime_ms > 0)
-		shk_json_string(json, "maxRuntime",
-				shk_duration_print(band->max_runtime_ms, text, sizeof text));
-	if (!band->may_borrow)
-		shk_json_bool(json, "mayBorrow", false);
-	if (band->min_priority != INT32_MIN)
-		shk_json_int(json, "minPriority", band->min_priority);
-	if (band->min_runtime_ms > 0)
-		shk_json_string(json, "minRuntime",
-				shk_duration_print(band->min_runtime_ms, text, sizeof text));
-	if (band->lists_preempts)
-		put_texts(band->preempts, band->n_preempts, json, "preempts");
-	if (!band->reclaimable)
-		shk_json_bool(json, "reclaimable", false);
-}
-
-static void put_stated(int64_t number, struct shk_json *json, const char *key)
-{
-	if (number != 0)
-		shk_json_int(json, key, number);
-}
-
-static void put_mig_profiles(const struct shk_vector *profiles, struct shk_json *json)
-{
-	if (profiles->n == 0)
-		return;
-	shk_json_object(json, "migProfiles");
-	for (size_t i = 0; i < profiles->n; i++)
-		shk_json_int(json, profiles->items[i].resource, profiles->items[i].count);
-	shk_json_object_end(json);
-}
-
-/* Only what was said: a default isn't the same, as it never contradicts a label. */
-static void put_node_facts_spec(const struct shk_node_facts_doc *facts, struct shk_json *json)
-{
-	put_stated(facts->cards, json, "cards");
-	put_stated(facts->compute_slices, json, "computeSlices");
-	put_stated(facts->memory_gib, json, "memoryGiB");
-	put_stated(facts->memory_slices, json, "memorySlices");
-	if (facts->mig_profile)
-		shk_json_string(json, "migProfile", facts->mig_profile);
-	put_mig_profiles(&facts->mig_profiles, json);
-	put_selector(&facts->node_selector, json, "nodeSelector");
-	if (facts->overrides)
-		shk_json_bool(json, "override", true);
-	if (facts->product)
-		shk_json_string(json, "product", facts->product);
-	put_stated(facts->replicas, json, "replicas");
-	if (facts->sharing != SHK_SHARING_UNKNOWN)
-		shk_json_string(json, "sharing", shk_sharing_name(facts->sharing));
-}
-
-static void put_grant_spec(const struct shk_grant *grant, struct shk_json *json)
-{
-	if (!grant->has_guaranteed || grant->ceiling != grant->guaranteed)
-		shk_json_parts_exact(json, "ceiling", grant->ceiling);
-	if (grant->has_guaranteed)
-		shk_json_parts_exact(json, "guaranteed", grant->guaranteed);
-	shk_json_string(json, "reason", grant->reason);
-	shk_json_string(json, "tenant", grant->tenant);
-	shk_json_string(json, "unit", grant->unit);
-	shk_json_time(json, "until", grant->until_s);
+	put_spec(&tenant_spec, tenant, json);
 }
 
 /* --- documents ---------------------------------------------------------------------------- */
 
 void shk_document_spec_encode(const struct shk_document *document, struct shk_json *json)
 {
-	switch (document->kind) {
-	case SHK_DOCUMENT_TRUST_DOMAIN:
-		put_level(document->domain.isolation, json, "isolation");
-		break;
-	case SHK_DOCUMENT_TENANT:
-		shk_tenant_spec_encode(&document->tenant, json);
-		break;
-	case SHK_DOCUMENT_PRIORITY_BAND:
-		put_band_spec(&document->band, json);
-		break;
-	case SHK_DOCUMENT_NODE_FACTS:
-		put_node_facts_spec(&document->node_facts, json);
-		break;
-	case SHK_DOCUMENT_GRANT:
-		put_grant_spec(&document->grant, json);
-		break;
-	case SHK_DOCUMENT_MIG_POOL:
-		put_mig_pool_spec(&document->mig_pool, json);
-		put_selector(&document->mig_pool.node_selector, json, "nodeSelector");
-		break;
-	case SHK_DOCUMENT_UNKNOWN:
-	case SHK_DOCUMENT_KIND_COUNT:
-		break;
-	}
+	put_spec(spec_of(document->kind), &document->tenant, json); /* all kinds begin there */
 }
 
 void shk_document_encode(const struct shk_document *document, struct shk_json *json)

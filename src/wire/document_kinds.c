@@ -8,7 +8,6 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/resource.h"
 
-#include "mig_pool.h"
 #include "text.h"
 
 /* --- parts that several kinds have --------------------------------------------------------- */
@@ -77,7 +76,7 @@ static const struct field domain_fields[] = {
      .offset = offsetof(struct shk_trust_domain, isolation)},
 };
 
-static const struct shape domain_shape = {SHAPE_FIELDS(domain_fields), .is_closed = true};
+const struct spec domain_spec = {.shape = {SHAPE_FIELDS(domain_fields), .is_closed = true}};
 
 /* An empty list says something else than none: nobody. */
 static enum shk_status read_preempts(const struct spot *spot, const struct field *field,
@@ -87,6 +86,16 @@ static enum shk_status read_preempts(const struct spot *spot, const struct field
 
 	band->lists_preempts = true;
 	return read_texts(spot, field, value, target);
+}
+
+static void write_preempts(const struct field *field, const void *source, const void *defaults,
+			   struct shk_json *json)
+{
+	const struct shk_band *band = source;
+
+	(void)defaults;
+	if (band->lists_preempts)
+		put_texts(band->preempts, band->n_preempts, json, field->key);
 }
 
 static const struct field band_fields[] = {
@@ -116,21 +125,28 @@ static const struct field band_fields[] = {
      .max = INT64_MAX},
     {.key = "preempts",
      .read = read_preempts,
+     .write = write_preempts,
      .offset = offsetof(struct shk_band, preempts),
      .count = offsetof(struct shk_band, n_preempts),
      .rule = &text_label},
 };
 
-static const struct shape band_shape = {SHAPE_FIELDS(band_fields), .is_closed = true};
-
-static enum shk_status band_finish(const struct spot *spec, struct shk_band *band)
+static enum shk_status finish_band(const struct spot *spec, void *target)
 {
+	const struct shk_band *band = target;
 	struct spot min_priority = spot_key(spec, "minPriority");
 
 	if (band->min_priority > band->max_priority)
 		return spot_fail(&min_priority, "above maxPriority");
 	return SHK_OK;
 }
+
+static const struct shk_band band_defaults = {
+    .min_priority = INT32_MIN, .max_priority = INT32_MAX, .may_borrow = true, .reclaimable = true};
+
+const struct spec band_spec = {.shape = {SHAPE_FIELDS(band_fields), .is_closed = true},
+			       .defaults = &band_defaults,
+			       .finish = finish_band};
 
 /* In resource spelling. */
 static enum shk_status read_profile(const struct spot *spot, const char *text,
@@ -229,9 +245,11 @@ static const struct field node_facts_fields[] = {
      .rule = &sharings},
     {.key = "migProfile",
      .read = read_mig_profile,
+     .write = write_text,
      .offset = offsetof(struct shk_node_facts_doc, mig_profile)},
     {.key = "migProfiles",
      .read = read_mig_profiles,
+     .write = write_counts,
      .offset = offsetof(struct shk_node_facts_doc, mig_profiles)},
     {.key = "memoryGiB",
      .read = read_int,
@@ -253,10 +271,9 @@ static const struct field node_facts_fields[] = {
      .offset = offsetof(struct shk_node_facts_doc, overrides)},
 };
 
-static const struct shape node_facts_shape = {SHAPE_FIELDS(node_facts_fields), .is_closed = true};
-
-static enum shk_status node_facts_finish(const struct spot *spec, struct shk_node_facts_doc *facts)
+static enum shk_status finish_node_facts(const struct spot *spec, void *target)
 {
+	const struct shk_node_facts_doc *facts = target;
 	struct spot replicas = spot_key(spec, "replicas");
 	struct spot profiles = spot_key(spec, "migProfiles");
 
@@ -269,14 +286,8 @@ static enum shk_status node_facts_finish(const struct spot *spec, struct shk_nod
 	return SHK_OK;
 }
 
-struct grant_draft {
-	const char *tenant;
-	const char *unit;
-	struct amount guaranteed;
-	struct amount ceiling;
-	int64_t until_s;
-	const char *reason;
-};
+const struct spec node_facts_spec = {.shape = {SHAPE_FIELDS(node_facts_fields), .is_closed = true},
+				     .finish = finish_node_facts};
 
 static bool is_not_empty(struct shk_sv text)
 {
@@ -303,53 +314,162 @@ static enum shk_status read_unit(const struct spot *spot, const struct field *fi
 	return status ? status : check_unit(spot, json_string_value(value));
 }
 
+static enum shk_status read_grant_parts(const struct spot *spot, const struct field *field,
+					const json_t *value, void *target)
+{
+	struct amount amount = {0};
+	enum shk_status status = read_parts(spot, &(struct field){0}, value, &amount);
+
+	*(int64_t *)field_at(field, target) = amount.parts;
+	return status;
+}
+
+static void write_guaranteed(const struct field *field, const void *source, const void *defaults,
+			     struct shk_json *json)
+{
+	const struct shk_grant *grant = source;
+
+	(void)defaults;
+	if (grant->has_guaranteed)
+		shk_json_parts_exact(json, field->key, grant->guaranteed);
+}
+
+static void write_ceiling(const struct field *field, const void *source, const void *defaults,
+			  struct shk_json *json)
+{
+	const struct shk_grant *grant = source;
+
+	(void)defaults;
+	if (!grant->has_guaranteed || grant->ceiling != grant->guaranteed)
+		shk_json_parts_exact(json, field->key, grant->ceiling);
+}
+
+static void write_until(const struct field *field, const void *source, const void *defaults,
+			struct shk_json *json)
+{
+	const struct shk_grant *grant = source;
+
+	(void)defaults;
+	shk_json_time(json, field->key, grant->until_s);
+}
+
 static const struct field grant_fields[] = {
     {.key = "tenant",
      .read = read_text,
-     .offset = offsetof(struct grant_draft, tenant),
+     .offset = offsetof(struct shk_grant, tenant),
      .rule = &text_label,
      .is_required = true},
     {.key = "unit",
      .read = read_unit,
-     .offset = offsetof(struct grant_draft, unit),
+     .write = write_text,
+     .offset = offsetof(struct shk_grant, unit),
      .is_required = true},
-    {.key = "guaranteed", .read = read_parts, .offset = offsetof(struct grant_draft, guaranteed)},
-    {.key = "ceiling", .read = read_parts, .offset = offsetof(struct grant_draft, ceiling)},
+    {.key = "guaranteed",
+     .read = read_grant_parts,
+     .write = write_guaranteed,
+     .offset = offsetof(struct shk_grant, guaranteed)},
+    {.key = "ceiling",
+     .read = read_grant_parts,
+     .write = write_ceiling,
+     .offset = offsetof(struct shk_grant, ceiling)},
     {.key = "until",
      .read = read_until,
-     .offset = offsetof(struct grant_draft, until_s),
+     .write = write_until,
+     .offset = offsetof(struct shk_grant, until_s),
      .is_required = true},
     {.key = "reason",
      .read = read_text,
-     .offset = offsetof(struct grant_draft, reason),
+     .offset = offsetof(struct shk_grant, reason),
      .rule = &not_empty,
      .is_required = true},
 };
 
-static const struct shape grant_shape = {SHAPE_FIELDS(grant_fields), .is_closed = true};
+/* No amount is negative, so -1 marks one that was not stated. */
+static const struct shk_grant grant_defaults = {.guaranteed = -1, .ceiling = -1};
+
+static enum shk_status finish_grant(const struct spot *spec, void *target)
+{
+	struct shk_grant *grant = target;
+
+	grant->has_guaranteed = grant->guaranteed >= 0;
+	if (grant->ceiling < 0)
+		grant->ceiling = grant->guaranteed;
+	if (!grant->has_guaranteed)
+		grant->guaranteed = 0;
+	return grant->ceiling < 0 ? spot_fail(spec, "neither guaranteed nor ceiling") : SHK_OK;
+}
+
+const struct spec grant_spec = {.shape = {SHAPE_FIELDS(grant_fields), .is_closed = true},
+				.defaults = &grant_defaults,
+				.finish = finish_grant};
+
+/* --- NodePool ----------------------------------------------------------------------------- */
+
+static const struct field node_pool_fields[] = {
+    {.key = "nodeSelector",
+     .read = read_selector,
+     .offset = offsetof(struct shk_node_pool, node_selector),
+     .is_required = true},
+    {.key = "tenants",
+     .read = read_texts,
+     .offset = offsetof(struct shk_node_pool, tenants),
+     .count = offsetof(struct shk_node_pool, n_tenants),
+     .rule = &text_label},
+};
+
+/* An empty list could mean nobody or everybody, so it is refused. */
+static enum shk_status finish_node_pool(const struct spot *spec, void *target)
+{
+	struct shk_node_pool *pool = target;
+	struct spot tenants = spot_key(spec, "tenants");
+	const char **sorted;
+
+	if (!pool->tenants)
+		return SHK_OK;
+	if (pool->n_tenants == 0)
+		return spot_fail(&tenants, "empty: leave it out to admit every tenant");
+	sorted = SHK_NEW_ARRAY(spec->arena, pool->n_tenants, const char *);
+	memcpy(sorted, pool->tenants, pool->n_tenants * sizeof *sorted);
+	qsort(sorted, pool->n_tenants, sizeof *sorted, shk_str_compare);
+	pool->tenants = sorted;
+	return SHK_OK;
+}
+
+const struct spec node_pool_spec = {.shape = {SHAPE_FIELDS(node_pool_fields), .is_closed = true},
+				    .finish = finish_node_pool};
 
 /* --- one document ------------------------------------------------------------------------- */
 
 static const struct word kind_words[] = {
-    {"TrustDomain", SHK_DOCUMENT_TRUST_DOMAIN},
-    {"Tenant", SHK_DOCUMENT_TENANT},
-    {"PriorityBand", SHK_DOCUMENT_PRIORITY_BAND},
-    {"NodeFacts", SHK_DOCUMENT_NODE_FACTS},
-    {"Grant", SHK_DOCUMENT_GRANT},
-    {"MigPool", SHK_DOCUMENT_MIG_POOL},
+#define X(symbol, kind, ...) {kind, SHK_DOCUMENT_##symbol},
+    SHK_DOCUMENT_KINDS(X)
+#undef X
 };
 
 static const struct words kinds = {
     kind_words, sizeof kind_words / sizeof kind_words[0],
-    "TrustDomain, Tenant, PriorityBand, NodeFacts, Grant or MigPool"};
+    "TrustDomain, Tenant, PriorityBand, NodeFacts, Grant, MigPool or NodePool"};
+
+static const struct {
+	const struct spec *spec;
+	size_t size;
+	size_t labels; /* offset */
+} structs[SHK_DOCUMENT_KIND_COUNT] = {
+#define X(symbol, kind, table, schema, type, member, ...)                                          \
+	[SHK_DOCUMENT_##                                                                           \
+	    symbol] = {&member##_spec, sizeof(struct type), offsetof(struct type, labels)},
+    SHK_DOCUMENT_KINDS(X)
+#undef X
+};
+
+const struct spec *spec_of(enum shk_document_kind kind)
+{
+	return structs[kind].spec;
+}
 
 const char *shk_document_kind_name(enum shk_document_kind kind)
 {
-	for (size_t i = 0; i < kinds.n; i++) {
-		if (kind_words[i].value == kind)
-			return kind_words[i].text;
-	}
-	return "";
+	return kind > 0 && kind < SHK_DOCUMENT_KIND_COUNT ? kind_words[kind - 1].text : "";
 }
 
 struct document_draft {
@@ -379,97 +499,21 @@ static const struct field document_fields[] = {
 
 static const struct shape document_shape = {SHAPE_FIELDS(document_fields), .is_closed = true};
 
-static enum shk_status decode_tenant(const struct spot *spec, const struct document_draft *draft,
-				     struct shk_tenant *tenant)
-{
-	*tenant = (struct shk_tenant){.name = draft->meta.name, .labels = draft->meta.labels};
-
-	enum shk_status status = decode_object(spec, draft->spec, &tenant_spec_shape, tenant);
-
-	return status ? status : tenant_finish(spec, tenant);
-}
-
-static enum shk_status decode_domain(const struct spot *spec, const struct document_draft *draft,
-				     struct shk_trust_domain *domain)
-{
-	*domain = (struct shk_trust_domain){.name = draft->meta.name, .labels = draft->meta.labels};
-	return decode_object(spec, draft->spec, &domain_shape, domain);
-}
-
-static enum shk_status decode_band(const struct spot *spec, const struct document_draft *draft,
-				   struct shk_band *band)
-{
-	*band = (struct shk_band){
-	    .name = draft->meta.name,
-	    .labels = draft->meta.labels,
-	    .min_priority = INT32_MIN,
-	    .max_priority = INT32_MAX,
-	    .may_borrow = true,
-	    .reclaimable = true,
-	};
-
-	enum shk_status status = decode_object(spec, draft->spec, &band_shape, band);
-
-	return status ? status : band_finish(spec, band);
-}
-
-static enum shk_status decode_node_facts(const struct spot *spec,
-					 const struct document_draft *draft,
-					 struct shk_node_facts_doc *facts)
-{
-	*facts =
-	    (struct shk_node_facts_doc){.name = draft->meta.name, .labels = draft->meta.labels};
-
-	enum shk_status status = decode_object(spec, draft->spec, &node_facts_shape, facts);
-
-	return status ? status : node_facts_finish(spec, facts);
-}
-
-static enum shk_status decode_grant(const struct spot *spec, const struct document_draft *draft,
-				    struct shk_grant *grant)
-{
-	struct grant_draft read = {0};
-	enum shk_status status = decode_object(spec, draft->spec, &grant_shape, &read);
-
-	if (status)
-		return status;
-	if (!read.guaranteed.is_stated && !read.ceiling.is_stated)
-		return spot_fail(spec, "neither guaranteed nor ceiling");
-	*grant = (struct shk_grant){
-	    .name = draft->meta.name,
-	    .labels = draft->meta.labels,
-	    .tenant = read.tenant,
-	    .unit = read.unit,
-	    .has_guaranteed = read.guaranteed.is_stated,
-	    .guaranteed = read.guaranteed.parts,
-	    .ceiling = read.ceiling.is_stated ? read.ceiling.parts : read.guaranteed.parts,
-	    .until_s = read.until_s,
-	    .reason = read.reason,
-	};
-	return SHK_OK;
-}
-
-static enum shk_status decode_spec(const struct spot *spec, const struct document_draft *draft,
+static enum shk_status decode_spec(const struct spot *spot, const struct document_draft *draft,
 				   struct shk_document *document)
 {
-	switch (draft->kind) {
-	case SHK_DOCUMENT_TRUST_DOMAIN:
-		return decode_domain(spec, draft, &document->domain);
-	case SHK_DOCUMENT_TENANT:
-		return decode_tenant(spec, draft, &document->tenant);
-	case SHK_DOCUMENT_PRIORITY_BAND:
-		return decode_band(spec, draft, &document->band);
-	case SHK_DOCUMENT_NODE_FACTS:
-		return decode_node_facts(spec, draft, &document->node_facts);
-	case SHK_DOCUMENT_GRANT:
-		return decode_grant(spec, draft, &document->grant);
-	case SHK_DOCUMENT_MIG_POOL:
-		return decode_mig_pool(spec, draft->spec, &draft->meta, &document->mig_pool);
-	case SHK_DOCUMENT_UNKNOWN:
-	case SHK_DOCUMENT_KIND_COUNT:
-		break;
-	}
-	return spot_fail(spec, "of no kind");
+	const struct spec *spec = spec_of(draft->kind);
+	char *target = (char *)document + offsetof(struct shk_document, tenant); /* as every kind */
+	enum shk_status status;
+
+	memset(target, 0, structs[draft->kind].size);
+	if (spec->defaults)
+		memcpy(target, spec->defaults, structs[draft->kind].size);
+	memcpy(target, &draft->meta.name, sizeof draft->meta.name);
+	memcpy(target + structs[draft->kind].labels, &draft->meta.labels,
+	       sizeof draft->meta.labels);
+	status = decode_object(spot, draft->spec, &spec->shape, target);
+	return status || !spec->finish ? status : spec->finish(spot, target);
 }
 
 /* NodeFacts are named like nodes, everything else like namespaces. */

@@ -15,18 +15,11 @@ static const struct part {
 	size_t labels;
 	size_t meta;
 } parts[SHK_DOCUMENT_KIND_COUNT] = {
-    [SHK_DOCUMENT_TRUST_DOMAIN] = {offsetof(struct shk_document, domain.labels),
-				   offsetof(struct shk_document, domain.meta)},
-    [SHK_DOCUMENT_TENANT] = {offsetof(struct shk_document, tenant.labels),
-			     offsetof(struct shk_document, tenant.meta)},
-    [SHK_DOCUMENT_PRIORITY_BAND] = {offsetof(struct shk_document, band.labels),
-				    offsetof(struct shk_document, band.meta)},
-    [SHK_DOCUMENT_NODE_FACTS] = {offsetof(struct shk_document, node_facts.labels),
-				 offsetof(struct shk_document, node_facts.meta)},
-    [SHK_DOCUMENT_GRANT] = {offsetof(struct shk_document, grant.labels),
-			    offsetof(struct shk_document, grant.meta)},
-    [SHK_DOCUMENT_MIG_POOL] = {offsetof(struct shk_document, mig_pool.labels),
-			       offsetof(struct shk_document, mig_pool.meta)},
+#define X(symbol, kind, table, schema, type, member, ...)                                          \
+	[SHK_DOCUMENT_##symbol] = {offsetof(struct shk_document, member.labels),                   \
+				   offsetof(struct shk_document, member.meta)},
+    SHK_DOCUMENT_KINDS(X)
+#undef X
 };
 
 /* UNKNOWN has no parts: no decoder makes such a document. */
@@ -236,17 +229,10 @@ void shk_documents_collect(const struct shk_document *documents, size_t n, struc
 {
 	struct shk_documents *all = ret_documents;
 
-	all->domains = documents_of(documents, n, SHK_DOCUMENT_TRUST_DOMAIN, sizeof *all->domains,
-				    arena, &all->n_domains);
-	all->tenants = documents_of(documents, n, SHK_DOCUMENT_TENANT, sizeof *all->tenants, arena,
-				    &all->n_tenants);
-	all->bands = documents_of(documents, n, SHK_DOCUMENT_PRIORITY_BAND, sizeof *all->bands,
-				  arena, &all->n_bands);
-	all->node_facts = documents_of(documents, n, SHK_DOCUMENT_NODE_FACTS,
-				       sizeof *all->node_facts, arena, &all->n_node_facts);
-	all->grants = documents_of(documents, n, SHK_DOCUMENT_GRANT, sizeof *all->grants, arena,
-				   &all->n_grants);
-	all->mig_pools = documents_of(documents, n, SHK_DOCUMENT_MIG_POOL, sizeof *all->mig_pools,
-				      arena, &all->n_mig_pools);
+#define X(symbol, kind, table, schema, type, member, list, ...)                                    \
+	all->list = documents_of(documents, n, SHK_DOCUMENT_##symbol, sizeof *all->list, arena,    \
+				 &all->n_##list);
+	SHK_DOCUMENT_KINDS(X)
+#undef X
 	shk_documents_index(all, arena);
 }

@@ -40,6 +40,12 @@ struct field;
 typedef enum shk_status field_reader(const struct spot *spot, const struct field *field,
 				     const json_t *value, void *target);
 
+struct shk_json;
+
+/* Writes the field of source, or nothing. defaults is such a struct with nothing stated. */
+typedef void field_writer(const struct field *field, const void *source, const void *defaults,
+			  struct shk_json *json);
+
 struct field {
 	const char *key;
 	field_reader *read;
@@ -50,6 +56,8 @@ struct field {
 	int64_t min;      /* read_int */
 	int64_t max;
 	bool is_required;
+	bool writes_default; /* documents only; else a default value is left out */
+	field_writer *write; /* documents only; NULL: the one that goes with the reader */
 };
 
 struct shape {

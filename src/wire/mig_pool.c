@@ -72,14 +72,37 @@ static enum shk_status read_layouts(const struct spot *spot, const struct field 
 	return SHK_OK;
 }
 
+static void write_layouts(const struct field *field, const void *source, const void *defaults,
+			  struct shk_json *json)
+{
+	const struct shk_mig_pool *pool = source;
+
+	(void)defaults;
+	shk_json_object(json, field->key);
+	for (size_t i = 0; i < pool->n_layouts; i++)
+		put_layout_resources(&pool->layouts[i].resources, json, pool->layouts[i].name);
+	shk_json_object_end(json);
+}
+
 static const struct field fields[] = {
     {.key = "nodeSelector",
      .read = read_selector,
      .offset = AT(node_selector),
      .is_required = true},
-    {.key = "layouts", .read = read_layouts, .most = SHK_MIG_LAYOUTS_MAX, .is_required = true},
-    {.key = "allowModeChange", .read = read_bool, .offset = AT(allows_mode_change)},
-    {.key = "minDwell", .read = read_duration, .offset = AT(min_dwell_ms), .max = INT64_MAX},
+    {.key = "layouts",
+     .read = read_layouts,
+     .write = write_layouts,
+     .most = SHK_MIG_LAYOUTS_MAX,
+     .is_required = true},
+    {.key = "allowModeChange",
+     .writes_default = true,
+     .read = read_bool,
+     .offset = AT(allows_mode_change)},
+    {.key = "minDwell",
+     .writes_default = true,
+     .read = read_duration,
+     .offset = AT(min_dwell_ms),
+     .max = INT64_MAX},
     {.key = "drainTimeout",
      .read = read_duration,
      .offset = AT(drain_timeout_ms),
@@ -91,20 +114,14 @@ static const struct field fields[] = {
      .max = INT64_C(86400000)},
 };
 
-enum shk_status decode_mig_pool(const struct spot *spot, const json_t *spec,
-				const struct document_meta *meta, struct shk_mig_pool *pool)
-{
-	static const struct shape shape = {SHAPE_FIELDS(fields), .is_closed = true};
+static const struct shk_mig_pool pool_defaults = {
+    .min_dwell_ms = SHK_MIG_MIN_DWELL_MS,
+    .drain_timeout_ms = SHK_MIG_DRAIN_TIMEOUT_MS,
+    .apply_timeout_ms = SHK_MIG_APPLY_TIMEOUT_MS,
+};
 
-	*pool = (struct shk_mig_pool){
-	    .name = meta->name,
-	    .labels = meta->labels,
-	    .min_dwell_ms = SHK_MIG_MIN_DWELL_MS,
-	    .drain_timeout_ms = SHK_MIG_DRAIN_TIMEOUT_MS,
-	    .apply_timeout_ms = SHK_MIG_APPLY_TIMEOUT_MS,
-	};
-	return decode_object(spot, spec, &shape, pool);
-}
+const struct spec mig_pool_spec = {.shape = {SHAPE_FIELDS(fields), .is_closed = true},
+				   .defaults = &pool_defaults};
 
 void put_layout_resources(const struct shk_vector *resources, struct shk_json *json,
 			  const char *key)
@@ -113,23 +130,4 @@ void put_layout_resources(const struct shk_vector *resources, struct shk_json *j
 	for (size_t i = 0; i < resources->n; i++)
 		shk_json_int(json, resources->items[i].resource, resources->items[i].count);
 	shk_json_object_end(json);
-}
-
-void put_mig_pool_spec(const struct shk_mig_pool *pool, struct shk_json *json)
-{
-	char text[32];
-
-	shk_json_bool(json, "allowModeChange", pool->allows_mode_change);
-	if (pool->apply_timeout_ms != SHK_MIG_APPLY_TIMEOUT_MS)
-		shk_json_string(json, "applyTimeout",
-				shk_duration_print(pool->apply_timeout_ms, text, sizeof text));
-	if (pool->drain_timeout_ms != SHK_MIG_DRAIN_TIMEOUT_MS)
-		shk_json_string(json, "drainTimeout",
-				shk_duration_print(pool->drain_timeout_ms, text, sizeof text));
-	shk_json_object(json, "layouts");
-	for (size_t i = 0; i < pool->n_layouts; i++)
-		put_layout_resources(&pool->layouts[i].resources, json, pool->layouts[i].name);
-	shk_json_object_end(json);
-	shk_json_string(json, "minDwell",
-			shk_duration_print(pool->min_dwell_ms, text, sizeof text));
 }

@@ -52,9 +52,13 @@ enum shk_status check_unit(const struct spot *spot, const char *unit)
 
 	if (measure.unit == SHK_UNIT_COUNT)
 		status = check_resource(spot, name);
-	if (status || unit[measure.name.len] == '\0')
+	if (status)
 		return status;
-	if (*measure.model == '\0' || !shk_name_is_label_value(shk_sv(measure.model)))
+	if (measure.pool && !shk_name_is_label(shk_sv(measure.pool)))
+		return spot_fail(
+		    spot, "expected a NodePool's name after the @, as in gpuEquivalents/H100@lab");
+	if (unit[measure.name.len] == '/' &&
+	    (measure.model.len == 0 || !shk_name_is_label_value(measure.model)))
 		return spot_fail(
 		    spot, "expected a GPU model after the last slash, as in gpuEquivalents/H100");
 	return SHK_OK;

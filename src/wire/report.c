@@ -333,6 +333,26 @@ static void put_gpu_faults(const struct shk_gpu_fault *faults, struct shk_json *
 	shk_arena_fini(&arena);
 }
 
+/* Those that keep pods away, as kubectl prints them. */
+static void put_taints(const struct shk_node_facts *facts, struct shk_json *json)
+{
+	char text[400];
+
+	if (facts->n_taints == 0)
+		return;
+	shk_json_array(json, "taints");
+	for (size_t i = 0; i < facts->n_taints; i++) {
+		const struct shk_taint *taint = &facts->taints[i];
+
+		(void)snprintf(text, sizeof text, "%s%s%s:%s", taint->key,
+			       *or_empty(taint->value) ? "=" : "", or_empty(taint->value),
+			       taint->effect);
+		if (!shk_str_equals(taint->effect, "PreferNoSchedule"))
+			shk_json_string(json, NULL, text);
+	}
+	shk_json_array_end(json);
+}
+
 static void put_node_status(const struct shk_node *node, struct shk_json *json)
 {
 	const struct shk_node_base *base = node->base;
@@ -347,6 +367,9 @@ static void put_node_status(const struct shk_node *node, struct shk_json *json)
 		shk_json_string(json, "controlPlane", base->facts->control_plane);
 	shk_json_string(json, "fence", reason_code(base->fence));
 	shk_json_string(json, "contradiction", or_empty(base->contradiction));
+	put_taints(base->facts, json);
+	if (base->node_pool)
+		shk_json_string(json, "nodePool", base->node_pool->name);
 	if (base->gpu_faults)
 		put_gpu_faults(base->gpu_faults, json);
 	put_weight(&base->card, json, "card");
@@ -405,12 +428,15 @@ static struct standing stand(struct shk_quota_totals *totals, const struct shk_t
 {
 	int64_t capacity = shk_books_capacity(totals->common.view->books, limit->unit);
 	int64_t others = shk_quota_totals_others(totals, tenant->name, limit);
+	const struct shk_view *view = totals->common.view;
+	int64_t closed =
+	    shk_books_closed(view->books, view->tenancy->documents, tenant->name, &limit->measure);
 
 	return (struct standing){
 	    .limit = limit,
 	    .capacity = capacity,
 	    .lent = at_least_zero(smaller(limit->lendable, limit->guaranteed - limit->used)),
-	    .deliverable = smaller(limit->guaranteed, at_least_zero(capacity - others)),
+	    .deliverable = smaller(limit->guaranteed, at_least_zero(capacity - closed - others)),
 	    .over_ceiling = !limit->unlimited && limit->used > limit->ceiling,
 	};
 }
@@ -505,7 +531,7 @@ static void put_use(const struct shk_view *view, const struct shk_tenant *tenant
 		const char *unit = tenant->quota[i].unit;
 		struct shk_account account = shk_books_get(books, tenant->name, unit);
 
-		if (*shk_measure_read(unit).model)
+		if (shk_unit_is_narrowed(unit))
 			shk_json_parts(json, unit, only_borrowed ? account.borrowed : account.used);
 	}
 	shk_json_object_end(json);
@@ -703,6 +729,8 @@ void shk_report_allocation(const struct shk_alloc *alloc, int64_t until_s, struc
 	shk_json_string(json, "tenant", or_empty(alloc->tenant));
 	shk_json_string(json, "trustDomain", or_empty(alloc->domain));
 	shk_json_string(json, "node", or_empty(alloc->node));
+	if (alloc->node_pool)
+		shk_json_string(json, "nodePool", alloc->node_pool);
 	put_vector(&alloc->resources, json, "resources");
 	put_waived(alloc, json);
 	put_charge(&alloc->charge, json, "charge");

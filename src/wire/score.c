@@ -22,8 +22,10 @@ static void put_term(const struct shk_node_score *score, enum shk_term term, str
 void shk_score_terms_encode(const struct shk_node_score *score, struct shk_json *json)
 {
 	shk_json_array(json, "terms");
-	for (int term = 0; term < SHK_TERM_COUNT; term++)
-		put_term(score, (enum shk_term)term, json);
+	for (int term = 0; term < SHK_TERM_COUNT; term++) {
+		if (term != SHK_TERM_NODE_POOL || score->terms[term] != 0)
+			put_term(score, (enum shk_term)term, json);
+	}
 	shk_json_array_end(json);
 }
 

@@ -284,13 +284,80 @@ static enum shk_status read_budget(const struct spot *spot, const struct field *
 	return status;
 }
 
+static void write_budget(const struct field *field, const void *source, const void *defaults,
+			 struct shk_json *json)
+{
+	const struct shk_allowance *budget = &((const struct shk_tenant *)source)->budget;
+
+	(void)defaults;
+	if (budget->period == SHK_CALENDAR_NONE)
+		return;
+	shk_json_object(json, field->key);
+	if (budget->has_limit[SHK_SPENDING_COST])
+		shk_json_parts_exact(json, "cost", budget->limit[SHK_SPENDING_COST]);
+	if (budget->has_limit[SHK_SPENDING_GPU_HOURS])
+		shk_json_parts_exact(json, "gpuHours", budget->limit[SHK_SPENDING_GPU_HOURS]);
+	shk_json_string(json, "period", shk_calendar_name(budget->period));
+	shk_json_object_end(json);
+}
+
+static void write_people(const struct field *field, const void *source, const void *defaults,
+			 struct shk_json *json)
+{
+	const struct shk_people *people = (const void *)((const char *)source + field->offset);
+
+	(void)defaults;
+	if (people->n_groups + people->n_users == 0)
+		return;
+	shk_json_object(json, field->key);
+	if (people->n_groups > 0)
+		put_texts(people->groups, people->n_groups, json, "groups");
+	if (people->n_users > 0)
+		put_texts(people->users, people->n_users, json, "users");
+	shk_json_object_end(json);
+}
+
+static void write_domain(const struct field *field, const void *source, const void *defaults,
+			 struct shk_json *json)
+{
+	const struct shk_tenant *tenant = source;
+
+	(void)defaults;
+	if (tenant->domain_stated)
+		shk_json_string(json, field->key, tenant->domain);
+}
+
+static void write_max_priority(const struct field *field, const void *source, const void *defaults,
+			       struct shk_json *json)
+{
+	const struct shk_tenant *tenant = source;
+
+	(void)defaults;
+	if (tenant->has_max_priority)
+		shk_json_int(json, field->key, tenant->max_priority);
+}
+
+static void write_weight(const struct field *field, const void *source, const void *defaults,
+			 struct shk_json *json)
+{
+	const struct shk_tenant *tenant = source;
+
+	(void)defaults;
+	if (tenant->weight_micro > 0)
+		put_micro(tenant->weight_micro, json, field->key);
+}
+
 static const struct field tenant_fields[] = {
-    {.key = "budget", .read = read_budget, .offset = offsetof(struct shk_tenant, budget)},
+    {.key = "budget",
+     .write = write_budget,
+     .read = read_budget,
+     .offset = offsetof(struct shk_tenant, budget)},
     {.key = "displayName",
      .read = read_text,
      .offset = offsetof(struct shk_tenant, display_name),
      .rule = &display_name},
     {.key = "trustDomain",
+     .write = write_domain,
      .read = read_text,
      .offset = offsetof(struct shk_tenant, domain),
      .rule = &text_label},
@@ -300,6 +367,7 @@ static const struct field tenant_fields[] = {
      .count = offsetof(struct shk_tenant, n_namespaces),
      .rule = &text_label},
     {.key = "namespaceSelector",
+     .write = write_selector,
      .read = read_tenant_selector,
      .offset = offsetof(struct shk_tenant, namespace_selector)},
     {.key = "isolation", .read = read_level, .offset = offsetof(struct shk_tenant, isolation)},
@@ -307,30 +375,39 @@ static const struct field tenant_fields[] = {
      .read = read_level,
      .offset = offsetof(struct shk_tenant, pod_isolation)},
     {.key = "maxPriority",
+     .write = write_max_priority,
      .read = read_max_priority,
      .offset = offsetof(struct shk_tenant, max_priority),
      .min = INT32_MIN,
      .max = INT32_MAX},
     {.key = "suspended", .read = read_bool, .offset = offsetof(struct shk_tenant, suspended)},
-    {.key = "weight", .read = read_weight, .offset = offsetof(struct shk_tenant, weight_micro)},
+    {.key = "weight",
+     .write = write_weight,
+     .read = read_weight,
+     .offset = offsetof(struct shk_tenant, weight_micro)},
     {.key = "admins",
+     .write = write_people,
      .read = read_object,
      .offset = offsetof(struct shk_tenant, admins),
      .rule = &people_shape},
     {.key = "members",
+     .write = write_people,
      .read = read_object,
      .offset = offsetof(struct shk_tenant, members),
      .rule = &people_shape},
     {.key = "quota", .read = read_quota},
 };
 
-const struct shape tenant_spec_shape = {SHAPE_FIELDS(tenant_fields), .is_closed = true};
-
-enum shk_status tenant_finish(const struct spot *spec, struct shk_tenant *tenant)
+static enum shk_status finish_tenant(const struct spot *spec, void *target)
 {
+	struct shk_tenant *tenant = target;
+
 	(void)spec; /* nothing in a tenant contradicts itself */
 	tenant->domain_stated = tenant->domain != NULL;
 	if (!tenant->domain)
 		tenant->domain = tenant->name;
 	return SHK_OK;
 }
+
+const struct spec tenant_spec = {.shape = {SHAPE_FIELDS(tenant_fields), .is_closed = true},
+				 .finish = finish_tenant};

@@ -23,6 +23,11 @@ metadata: {name: demo}
 spec: {tenant: vision, unit: gpuEquivalents, guaranteed: 1, ceiling: 2, until: "2036-12-24T18:00:00Z", reason: demo}
 ---
 apiVersion: shikiri.dev/v1
+kind: NodePool
+metadata: {name: lab}
+spec: {nodeSelector: {matchLabels: {pool: a}}, tenants: [vision]}
+---
+apiVersion: shikiri.dev/v1
 kind: MigPool
 metadata: {name: lab}
 spec: {nodeSelector: {matchLabels: {pool: a}}, layouts: {whole: {nvidia.com/gpu: 8}}, drainTimeout: 1m, applyTimeout: 1m}
@@ -77,7 +82,7 @@ def fits(document, path, method, response):
 def described(document, method):
     """The paths of documents that have this method."""
     return [path for path, operations in document["paths"].items() if method in operations
-            and re.match(API + "/(tenants|quotas|trust-domains|priority-bands|grants|node-facts|mig-pools)", path)]
+            and re.match(API + "/(tenants|quotas|trust-domains|priority-bands|grants|node-facts|mig-pools|node-pools)", path)]
 
 
 def test_every_reference_resolves(document):
@@ -140,7 +145,8 @@ def test_edits(lab, document):
         if not name.endswith("}"):
             continue
         item = lab.admin.get(lists).json()["items"][0]["metadata"]["name"]
-        response = lab.admin.patch(f"{lists}/{item}", CHANGES[name[:-1]], {"If-Match": "*"})
+        change = {"spec": {"tenants": ["vision"]}} if lists.endswith("node-pools") else CHANGES[name[:-1]]
+        response = lab.admin.patch(f"{lists}/{item}", change, {"If-Match": "*"})
         assert response.status == 200, response
         fits(document, path, "patch", response)
 

@@ -214,6 +214,8 @@ static void gather_documents(struct town *town)
 	    .n_bands = town->n_bands,
 	    .node_facts = town->node_facts,
 	    .n_node_facts = town->n_node_facts,
+	    .node_pools = town->node_pools,
+	    .n_node_pools = town->n_node_pools,
 	    .grants = town->grants,
 	    .n_grants = town->n_grants,
 	};

@@ -63,6 +63,8 @@ struct town {
 	size_t n_grants;
 	struct shk_node_facts_doc node_facts[TOWN_FEW];
 	size_t n_node_facts;
+	struct shk_node_pool node_pools[TOWN_FEW]; /* sorted by name */
+	size_t n_node_pools;
 	struct shk_namespace namespaces[TOWN_FEW];
 	size_t n_namespaces;
 	struct shk_hold holds[TOWN_FEW];

@@ -200,6 +200,13 @@ def object_routes(source: str) -> list[tuple[str, str]]:
     return found
 
 
+def document_routes(root: Path) -> str:
+    """The rows that routes.c expands from the table of kinds."""
+    table = code(root, "include/shikiri/core/document_kinds.h") or ""
+    rows = [re.findall(r'"([^"]*)"', row) for row in re.findall(r'X\([A-Z_]+,([^)]*)\)', table)]
+    return "".join(f'\nDOCUMENTS("/{texts[3]}", "{texts[4]}"' for texts in rows)
+
+
 def told_routes(text: str) -> dict[str, str]:
     """`GET, PUT /a` is a row for each of the methods."""
     rows = re.findall(r"^\| `([A-Z, ]+) (/\S*)` \|(.*)", text, re.M)
@@ -211,7 +218,7 @@ def routes(root: Path) -> list[str]:
     if source is None:
         return []
     found = [(f"{METHODS.get(kind, method)} {path}", query)
-             for kind, method, path, query in ROUTE.findall(source)] + object_routes(source)
+             for kind, method, path, query in ROUTE.findall(source)] + object_routes(source + document_routes(root))
     rows = told_routes(page(root, "api.md"))
     findings = compare("api.md", "route", [r[0] for r in found], rows)
     for route, query in found:

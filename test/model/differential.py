@@ -301,7 +301,8 @@ class Case(scheduler.Preempting):
         for name in hosts:
             node = self.world.nodes[name]
             kinds = [node.pools[r].kind for r in vector]
-            alike.setdefault((expected[name].quota_class, node.product, *kinds), []).append(name)
+            is_restricted = "tenants" in self.world.tenancy.node_pools.get(node.node_pool, {})
+            alike.setdefault((expected[name].quota_class, node.product, is_restricted, *kinds), []).append(name)
         for names in () if self.spread else alike.values():
             self.check_order(pod, names)
         return hosts
@@ -369,7 +370,7 @@ class Case(scheduler.Preempting):
         liar["metadata"]["labels"]["nvidia.com/mig.config.state"] = "failed"
         for pod in self.random.sample(self.asked, min(2, len(self.asked))):
             expected = self.world.decide(pod, [original["metadata"]["name"]])
-            self.world.nodes["template"] = nodes.Node(template, self.world.tenancy.facts, self.world.policy)
+            self.world.nodes["template"] = self.world.read_node(template)
             expected |= self.world.decide(pod, ["template"])
             del self.world.nodes["template"]
             answer = self.daemon.verb("filter", {"Pod": pod, "Nodes": {"items": [template, liar]}})

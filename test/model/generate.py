@@ -41,6 +41,7 @@ class Generator:
         self.resources = sorted({r for n in self.nodes for r in n["status"]["capacity"]
                                  if "/" in r}) or ["nvidia.com/gpu"]
         self.make_grants()
+        self.make_node_pools()
         crowd = self.pick((1, 3, 3, 8))
         for _ in range(self.random.randrange(0, crowd * len(self.nodes) + 2)):
             self.make_bound()
@@ -243,6 +244,26 @@ class Generator:
                            "metadata": {"name": name, "uid": f"uid-{name}", "labels": self.labels,
                                         "creationTimestamp": "2025-01-01T00:00:00Z"},
                            "spec": {}, "status": {"capacity": amounts[0], "allocatable": amounts[1]}})
+
+    def make_node_pools(self) -> None:
+        """In two of five clusters. Its own generator leaves the rest of a seed's cluster as it is."""
+        dice = random.Random(f"pools {self.seed}")
+        tenants = {d["metadata"]["name"]: d["spec"] for d in self.documents if d["kind"] == "Tenant"}
+        if dice.random() >= 0.4 or not tenants:
+            return
+        names = ["lab", "prod", "spare"][:dice.randint(1, 3)]
+        members: dict[str, list[str]] = {name: ["no-such-node"] for name in names}
+        for node in self.nodes:
+            for name in dice.sample(names, min(len(names), dice.choices((0, 1, 2), (6, 13, 1))[0])):
+                members[name].append(node["metadata"]["name"])
+        for name, hosts in members.items():
+            selector = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": hosts}]}
+            listed = dice.sample(sorted(tenants), dice.randint(0, len(tenants)))
+            self.document("NodePool", name, {"nodeSelector": selector} | ({"tenants": listed} if listed else {}))
+        for spec in tenants.values():
+            for unit, entry in list(spec.get("quota", {}).items()):
+                if dice.random() < 0.4:
+                    spec["quota"][f"{unit}@{dice.choice(names)}"] = dict(entry)
 
     def another_node(self, name: str) -> dict:
         """What the node may look like later: made anew by the same rules."""

@@ -6,6 +6,7 @@ exact: fractions until the end, then whole parts, PARTS to one. Whom a place may
 Left out: the packing key, the reserve for bands, live mode.
 """
 import copy
+import itertools
 import time
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -24,7 +25,7 @@ ROWS = (
     ("NodeNotSelected",), ("InsufficientResources",),  # dry runs only
     ("GpuCordoned",),
     ("MigFailed",), ("MigReconfiguring",), ("DriverUpgrading",), ("ResourceNotOffered",),
-    ("DevicesGone",), ("NodeInconsistent",), ("ProfileUnknown",), ("SharedDisguised",),
+    ("NodePoolNotAllowed",), ("DevicesGone",), ("NodeInconsistent",), ("ProfileUnknown",), ("SharedDisguised",),
     ("SharesPerContainer",), ("IsolationFloor",), ("TrustBoundary",), ("PoolLimit",),
     ("QuotaCeiling",), ("BandMayNotBorrow",), ("QuotaBorrowUnavailable",), ("NodeTooSmall",),
     ("ReclaimNeeded",), ("SlicesBusy", "SharesBusy", "CardsBusy"), ("Held",),
@@ -69,6 +70,7 @@ class Tenancy:
         self.tenants = by_kind.get("Tenant", {})
         self.domains = by_kind.get("TrustDomain", {})
         self.bands = by_kind.get("PriorityBand", {})
+        self.node_pools = by_kind.get("NodePool", {})
         self.facts = list(by_kind.get("NodeFacts", {}).values())
         self.namespaces, self.policy = namespaces, policy
         self.quotas = {name: {unit: limit_of(entry) for unit, entry in spec.get("quota", {}).items()}
@@ -97,6 +99,9 @@ class Tenancy:
         if self.policy.allows_unmapped:
             return Owner("default", "default", f"namespace {namespace}")
         return Owner("nobody", None, f"pod {uid}", "TenantUnknown")
+
+    def admits(self, pool: str | None, tenant: str | None) -> bool:
+        return pool is None or (pool in self.node_pools and tenant in self.node_pools[pool].get("tenants", [tenant]))
 
     def pod_limit(self, owner: Owner) -> str:
         """How far the owner's pods may tighten their isolation."""
@@ -227,10 +232,20 @@ class World:
     def set_documents(self, documents: list[dict]) -> None:
         self.documents = documents
         self.tenancy = Tenancy(documents, self.namespaces, self.policy, self.now)
-        self.nodes = {n["metadata"]["name"]: Node(n, self.tenancy.facts, self.policy)
+        self.nodes = {n["metadata"]["name"]: self.read_node(n)
                       for n in self.items["Node"]}
         self.capacities: dict[str, int] | None = None
         self.classify()
+
+    def read_node(self, item: dict) -> Node:
+        node = Node(item, self.tenancy.facts, self.policy)
+        names = [name for name, spec in self.tenancy.node_pools.items()
+                 if matches(spec["nodeSelector"], item["metadata"].get("labels") or {})]
+        if len(names) == 1:
+            node.node_pool = names[0]
+        elif names and node.pools:
+            node.contradictions.append("overlap")
+        return node
 
     def draft(self, gone: set[str] | frozenset = frozenset()) -> "World":
         """The same without these pods, to try things out. The rows stay shared, and so do their classes."""
@@ -242,7 +257,7 @@ class World:
         name = item["metadata"]["name"]
         self.items["Node"] = [item if n["metadata"]["name"] == name else n for n in self.items["Node"]]
         cordoned = self.nodes[name].cordoned
-        self.nodes[name] = Node(item, self.tenancy.facts, self.policy)
+        self.nodes[name] = self.read_node(item)
         self.nodes[name].cordoned = cordoned
         self.capacities = None
 
@@ -386,7 +401,10 @@ class World:
 
     def over_ceiling(self, a: Asking, node: Node, charge: dict[str, int]) -> bool:
         for unit, limit in self.limits(a.owner).items():
-            plain, _, model = unit.partition("/")
+            name, _, pool = unit.partition("@")
+            plain, _, model = name.partition("/")
+            if pool and pool != node.node_pool:
+                continue
             if plain in UNITS and (not model or model in models(node.product)) and any(
                     plain not in (node.pools[r].weight or {}) for r in a.request.vector):
                 return True
@@ -397,8 +415,41 @@ class World:
                     return True
         return False
 
-    def room_of(self, tenant: str | None, unit: str, uid: str) -> int:
+    def vacant(self, unit: str, uid: str) -> dict[str | None, int]:
+        """By the pool that the nodes are in now."""
+        free = dict.fromkeys([None, *self.tenancy.node_pools], 0)
+        for node in self.nodes.values():
+            if node.in_service():
+                free[node.node_pool] += sum(node.charge({p.resource: p.allocatable}).get(unit, 0)
+                                            for p in node.pools.values())
+                free[node.node_pool] -= sum(row.charge.get(unit, 0) for row in self.residents(node.name))
+        for row, _ in self.holds.values():
+            pool = next((p for p in free if f"{unit}@{p}" in row.charge), None)
+            free[pool] -= row.charge.get(unit, 0) if row.uid != uid else 0
+        return {pool: max(0, amount) for pool, amount in free.items()}
+
+    def room_in(self, tenant: str | None, unit: str, uid: str, pools: set) -> int:
+        """What the tenant can take in these pools while no unlent guarantee gets less."""
+        free = self.vacant(unit, uid)
+        needs = []
+        for other, quota in sorted(self.tenancy.quotas.items()):
+            unused = {u: max(0, limit.guaranteed - limit.lendable - self.used(other, u, uid))
+                      for u, limit in quota.items() if limit.guaranteed is not None and other != tenant}
+            reach = {p for p in free if self.tenancy.admits(p, other)}
+            kept = {p: min(free[p], unused.get(f"{unit}@{p}", 0)) for p in reach}
+            free |= {p: free[p] - kept[p] for p in reach}
+            needs.append((reach, max(0, unused.get(unit, 0) - sum(kept.values()))))
+        # Hall's theorem: what can be served is the cheapest cut, over all sets of pools.
+        cuts = [(set(cut), sum(free[p] for p in cut) + sum(n for reach, n in needs if not reach <= set(cut)))
+                for size in range(len(free) + 1) for cut in itertools.combinations(free, size)]
+        return min(n for cut, n in cuts if pools <= cut) - min(n for _, n in cuts)
+
+    def room_of(self, tenant: str | None, unit: str, uid: str, node: Node | None = None) -> int:
         """What the tenant can still get when the others take what is theirs; uid's hold aside."""
+        if self.tenancy.node_pools:
+            name, _, pool = unit.partition("@")
+            pools = [node.node_pool] if node else [pool] if pool else [None, *self.tenancy.node_pools]
+            return self.room_in(tenant, name, uid, {p for p in pools if self.tenancy.admits(p, tenant)})
         promised = 0
         for other in {None, "default", "_infrastructure", *self.tenancy.tenants} - {tenant}:
             use = self.used(other, unit, uid)
@@ -422,7 +473,7 @@ class World:
         if is_over and not self.tenancy.may_borrow(a.priority):
             return "BandMayNotBorrow", ""
         if (is_over or "pushed-out" not in MUTANT) and any(
-                charge[unit] > self.room_of(a.owner.tenant, unit, a.uid) for unit in over):
+                charge[unit] > self.room_of(a.owner.tenant, unit, a.uid, node) for unit in over):
             return "QuotaBorrowUnavailable", ""
         return "", "borrowed" if is_over else "guaranteed"
 
@@ -539,6 +590,8 @@ class World:
         vector = a.request.vector
         if any(r not in node.pools or not node.pools[r].capacity for r in vector):
             return refusal(name, "ResourceNotOffered")
+        if a.owner.kind != "infrastructure" and not self.tenancy.admits(node.node_pool, a.owner.tenant):
+            return refusal(name, "NodePoolNotAllowed")
         pools = [node.pools[r] for r in vector]
         if any(p.allocatable == 0 for p in pools):
             return refusal(name, "DevicesGone")

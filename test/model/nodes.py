@@ -224,8 +224,9 @@ def seconds(duration: str) -> Fraction:
 
 
 def matches(selector: dict | None, labels: dict) -> bool:
-    wanted = (selector or {}).get("matchLabels", {})
-    return bool(wanted) and all(labels.get(k) == v for k, v in wanted.items())
+    wanted = [(key, [value]) for key, value in (selector or {}).get("matchLabels", {}).items()]
+    wanted += [(e["key"], e["values"]) for e in (selector or {}).get("matchExpressions", [])]  # only In
+    return bool(wanted) and all(labels.get(key) in values for key, values in wanted)
 
 
 def strictest(*levels: str) -> str:
@@ -277,6 +278,7 @@ class Node:
                                  for r in ("cpu", "memory"))
         self.offered = set(status.get("allocatable") or {})
         self.cordoned = False
+        self.node_pool: str | None = None
         self.contradictions: list[str] = []
         self.denies_sharing = self.label("gpu.sharing-strategy") == "none"
         self.apply_facts([f for f in facts if matches(f.get("nodeSelector"), self.labels)])
@@ -519,7 +521,8 @@ class Node:
             total[resource] = amount * PARTS
             for unit, weight in ((pool and pool.weight) or card).items():
                 total[unit] = total.get(unit, 0) + parts(amount * weight)
-        return total | {f"{unit}/{model}": n for model in models(self.product) for unit, n in total.items()}
+        total |= {f"{unit}/{model}": n for model in models(self.product) for unit, n in total.items()}
+        return total | {f"{unit}@{self.node_pool}": n for unit, n in total.items() if self.node_pool}
 
     # -- fences and contradictions
 

@@ -17,7 +17,7 @@ TABLE = [
     ("InsufficientResources", F, "NoFit"),
     ("GpuCordoned", U, "NoFit"), ("MigFailed", U, "NoFit"), ("MigReconfiguring", U, "NoFit"),
     ("DriverUpgrading", U, "NoFit"), ("SharingChanging", U, "NoFit"), ("ResourceNotOffered", U, "NoFit"),
-    ("DevicesGone", U, "NoFit"), ("NodeInconsistent", U, "NoFit"),
+    ("NodePoolNotAllowed", U, "NoFit"), ("DevicesGone", U, "NoFit"), ("NodeInconsistent", U, "NoFit"),
     ("SharedDisguised", U, "Rejected"), ("SharesPerContainer", U, "Rejected"),
     ("IsolationFloor", U, "Rejected"), ("PodAffinity", U, "NoFit"), ("PodAntiAffinity", F, "NoFit"),
     ("TopologySpread", F, "NoFit"), ("HostPortInUse", F, "NoFit"), ("TrustBoundary", U, "Rejected"),

@@ -16,6 +16,7 @@
 struct shk_account {
 	uint32_t unit;  /* the number of its name, */
 	uint32_t model; /* and of the product's */
+	uint32_t pool;  /* and of the node pool's; 0: none */
 	int64_t priority;
 	int64_t used;     /* all classes */
 	int64_t borrowed; /* of these, class borrowed */
@@ -42,7 +43,7 @@ struct shk_spent {
 struct shk_books_tenant {
 	const char *name;
 	int64_t n_allocs;             /* live ones */
-	struct shk_account *accounts; /* by unit, then product, then priority */
+	struct shk_account *accounts; /* by unit, then product, pool and priority */
 	size_t n_accounts;
 	size_t cap_accounts;
 	struct shk_spent spent;
@@ -57,6 +58,9 @@ struct shk_books {
 	/* Compute slices of all allocations, with their enum shk_pinning in place of the priority.
 	 */
 	struct shk_books_tenant by_pinning;
+	/* Free capacity of the nodes in service, by the pool that each is in now. An allocation may
+	 * have been bound in another. Nodes outside every pool are left out. */
+	struct shk_books_tenant vacant;
 	struct shk_load load; /* of all allocations */
 	struct shk_books_tenant *tenants;
 	size_t n_tenants;
@@ -94,6 +98,14 @@ const struct shk_books_tenant *shk_books_tenant(const struct shk_books *books, c
 const struct shk_account *shk_books_accounts(const struct shk_books *books,
 					     const struct shk_books_tenant *tenant,
 					     const struct shk_measure *measure, size_t *ret_n);
+/* NULL: none. */
+const char *shk_books_pool(const struct shk_books *books, const struct shk_account *account);
+/* Whether the account's product and pool count. */
+bool shk_books_covers(const struct shk_books *books, const struct shk_measure *measure,
+		      const struct shk_account *account);
+/* Free capacity that the measure covers, in pools that do not admit the tenant. */
+int64_t shk_books_closed(const struct shk_books *books, const struct shk_documents *documents,
+			 const char *tenant, const struct shk_measure *measure);
 /* Those that it covers, together; whose they are means nothing. */
 struct shk_account shk_books_sum(const struct shk_books *books,
 				 const struct shk_books_tenant *tenant,

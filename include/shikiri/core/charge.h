@@ -22,15 +22,20 @@ bool shk_charge_vector(const struct shk_node_base *base, const struct shk_vector
 		       struct shk_charge *ret_charge);
 
 /* What a limit counts. Every unit may be narrowed to cards of one model, as in gpuEquivalents/H100
- * or nvidia.com/gpu/H100. */
+ * or nvidia.com/gpu/H100, and then to one node pool, as in gpuEquivalents@lab. */
 struct shk_measure {
-	enum shk_unit unit; /* SHK_UNIT_COUNT: a resource */
-	struct shk_sv name; /* of unit or resource, without the model */
-	const char *model;  /* "": all */
+	enum shk_unit unit;  /* SHK_UNIT_COUNT: a resource */
+	struct shk_sv name;  /* of unit or resource, without the model */
+	struct shk_sv model; /* empty: all */
+	const char *pool;    /* NULL: all nodes */
 };
 
 /* Points into the unit's name. */
 struct shk_measure shk_measure_read(const char *unit);
+/* Whether the two differ at most in their pool. */
+bool shk_measure_is_like(const struct shk_measure *a, const struct shk_measure *b);
+/* Whether it names a model or a pool. */
+bool shk_unit_is_narrowed(const char *unit);
 /* Whether two units count the same: their models may differ in letter case. */
 bool shk_unit_equals(const char *a, const char *b);
 /* Whether cards of the product count: the model's words stand in its name in a row, so that H100 is

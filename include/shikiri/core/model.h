@@ -325,8 +325,9 @@ struct shk_alloc {
 	const char *tenant;
 	const char *domain; /* "" for infrastructure: nobody's */
 	const char *node;
-	const char *model;   /* the product of its cards; "" where nobody says */
-	const char *profile; /* of its MIG slices, several kinds joined by '+'; "" for cards */
+	const char *model;     /* the product of its cards; "" where nobody says */
+	const char *profile;   /* of its MIG slices, several kinds joined by '+'; "" for cards */
+	const char *node_pool; /* the NodePool that it was bound in; or NULL */
 	const struct shk_device *devices; /* that DRA gave it */
 	size_t n_devices;
 	struct shk_claim_charges claims; /* parallel to devices, or empty */
@@ -367,6 +368,7 @@ struct shk_hold {
 	struct shk_charge charge;
 	struct shk_claim_charges claims;
 	const char *model;         /* the product of its cards */
+	const char *node_pool;     /* as in an allocation */
 	const char *node;          /* where it will be; NULL: nobody knows yet */
 	const char *pool_resource; /* the soft pool there that it marks; NULL: none */
 	bool is_claim;             /* what it asks for is kept for it there, against pods of */

@@ -74,6 +74,7 @@ struct shk_node_base {
 	const char *contradiction; /* one sentence, or NULL */
 	const char *resting;       /* who keeps off: a tenant, "" everybody, NULL nobody */
 	uint64_t name_hash;
+	const struct shk_node_pool *node_pool;  /* NULL: none, or several (a contradiction) */
 	const struct shk_gpu_fault *gpu_faults; /* the evidence (gpu_fault.h); NULL: healthy */
 	/* Filter reads the fields above for every node, so they share cache lines. */
 	const struct shk_policy *policy;
@@ -86,10 +87,15 @@ struct shk_node_base {
 	bool sharing_lags;      /* capacity and labels state different numbers of replicas */
 };
 
+static inline const char *shk_node_pool_name(const struct shk_node_base *base)
+{
+	return base->node_pool ? base->node_pool->name : NULL;
+}
+
 /* What decides besides the Node object itself. */
 struct shk_node_context {
 	const struct shk_policy *policy;
-	const struct shk_documents *documents; /* NodeFacts; may be NULL */
+	const struct shk_documents *documents; /* NodeFacts and NodePools; may be NULL */
 	const struct shk_slice *const *slices; /* the node's ResourceSlices */
 	size_t n_slices;
 	bool cordoned;

@@ -24,7 +24,13 @@ struct shk_limit {
 	int64_t ahead;    /* of that: by pods that stand on the guarantee before the asker */
 	int64_t borrowed; /* live allocations of class borrowed, where there is a guarantee */
 	int64_t room;     /* what may still be borrowed; computed where there is a guarantee */
+	/* With NodePools, room depends on the pool (shk_limit_room), and the field above is the
+	 * total before any shift. NULL without them. */
+	struct shk_pool_room *pools;
 };
+
+/* What may still be borrowed in the allocation's node pool. */
+int64_t shk_limit_room(const struct shk_limit *limit, const struct shk_alloc *alloc);
 
 /* For whom limits are prepared. */
 struct shk_asker {

@@ -69,6 +69,8 @@ const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 	  "the node's GPU sharing is being changed")                                               \
 	X(RESOURCE_NOT_OFFERED, "ResourceNotOffered", UNRESOLVABLE, NO_FIT, true,                  \
 	  "the node does not offer")                                                               \
+	X(NODE_POOL_NOT_ALLOWED, "NodePoolNotAllowed", UNRESOLVABLE, NO_FIT, false,                \
+	  "the node's pool is restricted to other tenants")                                        \
 	X(DEVICES_GONE, "DevicesGone", UNRESOLVABLE, NO_FIT, true, "no healthy devices of")        \
 	X(NODE_INCONSISTENT, "NodeInconsistent", UNRESOLVABLE, NO_FIT, false,                      \
 	  "the node's GPU labels and resources contradict each other")                             \

@@ -14,6 +14,7 @@
 #include "shikiri/base/meter.h"
 #include "shikiri/core/mig_pool.h"
 #include "shikiri/core/model.h"
+#include "shikiri/core/node_pool.h"
 #include "shikiri/core/policy.h"
 #include "shikiri/core/reason.h"
 
@@ -153,10 +154,13 @@ struct shk_documents {
 	size_t n_grants;
 	const struct shk_mig_pool *mig_pools;
 	size_t n_mig_pools;
+	const struct shk_node_pool *node_pools;
+	size_t n_node_pools;
+	const struct shk_selector_index *pool_selectors; /* of node_pools */
 	const struct shk_selector_index *node_selectors; /* of node_facts */
 };
 
-/* Sets node_selectors, once the lists are filled. */
+/* Sets the selector indexes, once the lists are filled. */
 void shk_documents_index(struct shk_documents *documents, struct shk_arena *arena);
 
 /* Documents and namespaces prepared for look-ups. Borrowed input must outlive it. */
@@ -166,8 +170,9 @@ struct shk_tenancy {
 	struct shk_map tenant_by_namespace; /* exact names */
 	struct shk_map domain_by_name;
 	struct shk_map namespace_by_name;
-	uint32_t *first_grant; /* of each tenant */
-	uint32_t *next_grant;  /* after each grant, of the same tenant */
+	uint32_t *first_grant;                   /* of each tenant */
+	uint32_t *next_grant;                    /* after each grant, of the same tenant */
+	const struct shk_pool_graph *pool_graph; /* NULL without NodePools */
 	const struct shk_namespace *namespaces;
 	size_t n_namespaces;
 };

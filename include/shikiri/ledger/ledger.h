@@ -255,7 +255,8 @@ struct shk_ledger_account {
 	const char *model;
 	const char *profile;
 	const char *quota_class;
-	const char *held_by; /* code of a reason: the first unit counts pods that waited for it */
+	const char *node_pool; /* NULL: none */
+	const char *held_by;   /* code of a reason: the first unit counts pods that waited for it */
 	struct shk_hours used[SHK_UNIT_COUNT];
 };
 

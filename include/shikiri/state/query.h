@@ -13,7 +13,8 @@
 	X(NAMESPACE, "namespace")                                                                  \
 	X(MODEL, "model")                                                                          \
 	X(PROFILE, "profile")                                                                      \
-	X(CLASS, "class")
+	X(CLASS, "class")                                                                          \
+	X(NODE_POOL, "nodePool")
 
 enum shk_usage_key {
 #define X(symbol, name) SHK_USAGE_##symbol,

@@ -11,6 +11,7 @@
 
 #include "shikiri/base/arena.h"
 #include "shikiri/base/error.h"
+#include "shikiri/core/document_kinds.h"
 #include "shikiri/core/policy.h"
 #include "shikiri/core/tenancy.h"
 #include "shikiri/wire/json.h"
@@ -18,13 +19,10 @@
 
 enum shk_document_kind {
 	SHK_DOCUMENT_UNKNOWN = 0,
-	SHK_DOCUMENT_TRUST_DOMAIN,
-	SHK_DOCUMENT_TENANT,
-	SHK_DOCUMENT_PRIORITY_BAND,
-	SHK_DOCUMENT_NODE_FACTS,
-	SHK_DOCUMENT_GRANT,
-	SHK_DOCUMENT_MIG_POOL,
-	SHK_DOCUMENT_KIND_COUNT,
+#define X(symbol, ...) SHK_DOCUMENT_##symbol,
+	SHK_DOCUMENT_KINDS(X)
+#undef X
+	    SHK_DOCUMENT_KIND_COUNT,
 };
 
 const char *shk_document_kind_name(enum shk_document_kind kind); /* "TrustDomain" */
@@ -34,12 +32,9 @@ struct shk_document {
 	const char *name;
 	const char *canonical; /* compact JSON with sorted keys, as shk_document_encode writes it */
 	union {
-		struct shk_trust_domain domain;
-		struct shk_tenant tenant;
-		struct shk_band band;
-		struct shk_node_facts_doc node_facts;
-		struct shk_grant grant;
-		struct shk_mig_pool mig_pool;
+#define X(symbol, kind, table, schema, type, member, ...) struct type member;
+		SHK_DOCUMENT_KINDS(X)
+#undef X
 	};
 };
 

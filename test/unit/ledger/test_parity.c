@@ -38,6 +38,7 @@ static enum shk_status change(struct shk_ledger *ledger, int64_t now_s)
 					      .peak_mib = now_s % 97};
 
 	alloc.tenant = any_name();
+	alloc.node_pool = draw(2) ? "lab" : NULL;
 	alloc.counted_s = now_s;
 	alloc.waited_s = draw(3);
 	alloc.held_by = "OverQuota";

@@ -60,6 +60,9 @@ static const struct {
     {"Grant", "'guaranteed':'4'," GRANT, GRANT ",'ceiling':4,'guaranteed':4"},
     {"Grant", "'ceiling':'6.5','guaranteed':'4'," GRANT, NULL},
 
+    {"NodePool", SELECTOR, NULL},
+    {"NodePool", SELECTOR ",'tenants':['a','b']", "'tenants':['b','a']," SELECTOR},
+
     {"MigPool", "'allowModeChange':false," LAYOUT ",'minDwell':'30m'," SELECTOR,
      SELECTOR "," LAYOUT ",'applyTimeout':'15m','drainTimeout':'30m'"},
     {"MigPool",
