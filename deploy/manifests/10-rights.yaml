@@ -15,7 +15,7 @@ rules:
   resources: [nodes, namespaces]
   verbs: [list, watch]
 - apiGroups: [scheduling.k8s.io]
-  resources: [priorityclasses]
+  resources: [priorityclasses, podgroups]
   verbs: [list, watch]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]

@@ -20,6 +20,7 @@ const char *shk_kube_kind_name(enum shk_kube_kind kind)
 	    [SHK_KUBE_POLICY_BINDINGS] = "validatingadmissionpolicybindings",
 	    [SHK_KUBE_NETWORK_POLICIES] = "networkpolicies",
 	    [SHK_KUBE_BUDGETS] = "poddisruptionbudgets",
+	    [SHK_KUBE_POD_GROUPS] = "podgroups",
 	};
 
 	assert(kind < SHK_KUBE_KIND_COUNT);

@@ -114,6 +114,20 @@ static enum shk_status decode_budget(struct shk_sv text, struct shk_facts *facts
 	return SHK_OK;
 }
 
+static enum shk_status decode_native_group(struct shk_sv text, struct shk_facts *facts,
+					   struct shk_fact *fact, struct intake_object *object,
+					   struct shk_error *err)
+{
+	struct shk_native_group *group = &fact->native_group;
+	enum shk_status status = shk_native_group_decode(text, &facts->arena, group, err);
+
+	if (status)
+		return status;
+	object->key = full_key(group->namespace_, group->name, &facts->arena);
+	object->version = group->resource_version;
+	return SHK_OK;
+}
+
 static enum shk_status decode_device_class(struct shk_sv text, struct shk_facts *facts,
 					   struct shk_fact *fact, struct intake_object *object,
 					   struct shk_error *err)
@@ -181,6 +195,8 @@ static const struct kind_row rows[SHK_KUBE_KIND_COUNT] = {
     [SHK_KUBE_NETWORK_POLICIES] = {"NetworkPolicy", DOOR},
     [SHK_KUBE_BUDGETS] = {"PodDisruptionBudget", &shk_budget_shape, decode_budget,
 			  offsetof(struct shk_fact, budget.fault)},
+    [SHK_KUBE_POD_GROUPS] = {"PodGroup", &shk_native_group_shape, decode_native_group,
+			     offsetof(struct shk_fact, native_group.fault)},
     [SHK_KUBE_DEVICE_CLASSES] = {"DeviceClass", &shk_device_class_shape, decode_device_class,
 				 offsetof(struct shk_fact, device_class.fault)},
     [SHK_KUBE_SLICES] = {"ResourceSlice", &shk_slice_shape, decode_slice,
@@ -251,6 +267,10 @@ static void fill_blind(const struct shk_object_id *id, struct shk_arena *arena,
 						   .resource_version = id->resource_version,
 						   .selects_all = true};
 		return;
+	case SHK_KUBE_POD_GROUPS:
+		fact->native_group =
+		    (struct shk_native_group){.namespace_ = id->namespace_, .name = id->name};
+		return;
 	case SHK_KUBE_DEVICE_CLASSES: /* it may give out anything */
 		fact->device_class = (struct shk_device_class){
 		    .name = id->name,
@@ -277,7 +297,7 @@ static bool is_other(enum shk_kube_kind kind, const struct shk_object_id *id)
 
 static bool has_full_key(enum shk_kube_kind kind)
 {
-	return kind == SHK_KUBE_BUDGETS || kind == SHK_KUBE_CLAIMS;
+	return kind == SHK_KUBE_BUDGETS || kind == SHK_KUBE_CLAIMS || kind == SHK_KUBE_POD_GROUPS;
 }
 
 static bool is_known(enum shk_kube_kind kind, const struct shk_object_id *id)

@@ -23,7 +23,11 @@ static const char *const paths[SHK_KUBE_KIND_COUNT] = {
     [SHK_KUBE_NETWORK_POLICIES] =
 	"/apis/networking.k8s.io/v1/namespaces/shikiri-system/networkpolicies" OURS,
     [SHK_KUBE_BUDGETS] = "/apis/policy/v1/poddisruptionbudgets",
+    [SHK_KUBE_POD_GROUPS] = "/apis/scheduling.k8s.io/v1beta1/podgroups",
 };
+
+/* Kubernetes 1.36 has only this version, and 1.37 has dropped it. */
+#define OLDER_POD_GROUPS "/apis/scheduling.k8s.io/v1alpha2/podgroups"
 
 static bool is_unreserved(char c)
 {
@@ -91,7 +95,8 @@ static void put_watch_query(struct reflector *reflector)
 void reflector_make_path(struct reflector *reflector)
 {
 	shk_buf_clear(&reflector->path);
-	shk_buf_puts(&reflector->path, paths[reflector->kind]);
+	shk_buf_puts(&reflector->path,
+		     reflector->uses_older_api ? OLDER_POD_GROUPS : paths[reflector->kind]);
 	if (reflector->step == STEP_LIST)
 		put_list_query(reflector);
 	else

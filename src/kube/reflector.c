@@ -233,6 +233,29 @@ static void be_absent(struct reflector *reflector, int64_t now_ms, struct shk_fa
 	note_news(reflector, now_ms);
 }
 
+/* After 404 the other API version is tried at once. Absence always empties the list: with a stale
+ * one, the pods of every new PodGroup would wait for it for ever. */
+static void lack_pod_groups(struct reflector *reflector, int64_t now_ms, struct shk_facts *facts)
+{
+	bool is_forbidden = reflector->http_status == 403;
+
+	relist(reflector, FROM_NEWEST);
+	reflector->uses_older_api = !is_forbidden && !reflector->uses_older_api;
+	reflector->lacks_other_api = !is_forbidden && !reflector->lacks_other_api;
+	reflector->due_ms = now_ms;
+	if (reflector->lacks_other_api)
+		return;
+	if (!reflector->is_absent)
+		reflector_add_listed(reflector, "", facts);
+	reflector->is_absent = true;
+	reflector->due_ms = now_ms + ABSENCE_MS;
+	note_news(reflector, now_ms);
+	if (is_forbidden)
+		(void)snprintf(
+		    reflector->error, sizeof reflector->error,
+		    "answered with 403, so the pods of a PodGroup are queued one by one");
+}
+
 /* An answer with another status than 2xx; its body is a Status, if it is of the API server and
  * not of something in between. A server that fails as a whole says nothing about our version. */
 static void refused(struct reflector *reflector, int64_t now_ms, struct shk_facts *facts)
@@ -245,6 +268,11 @@ static void refused(struct reflector *reflector, int64_t now_ms, struct shk_fact
 	int code = reflector->http_status;
 	char why[256];
 
+	if (reflector->kind == SHK_KUBE_POD_GROUPS && (code == 403 || code == 404)) {
+		lack_pod_groups(reflector, now_ms, facts);
+		shk_arena_fini(&arena);
+		return;
+	}
 	if (is_absence(reflector)) {
 		be_absent(reflector, now_ms, facts);
 		shk_arena_fini(&arena);
@@ -268,6 +296,7 @@ static void list_is_complete(struct reflector *reflector, const struct shk_list_
 	reflector_forget_list(reflector);
 	reflector->n_lists++;
 	reflector->is_absent = false;
+	reflector->lacks_other_api = false;
 	note_news(reflector, now_ms);
 	reflector->step = STEP_WATCH;
 	reflector->from = FROM_KNOWN;

@@ -67,6 +67,10 @@ struct reflector {
 	struct shk_watch_reader *watch;
 	struct shk_facts *facts; /* borrowed while feeding */
 
+	/* PodGroups only */
+	bool uses_older_api;
+	bool lacks_other_api; /* the other version returned 404 just before */
+
 	/* for health */
 	uint64_t n_lists;
 	bool is_absent; /* the server has no such kind, or doesn't show it */

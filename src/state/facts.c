@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/mirror/pod_groups.h"
+
 /* --- pods ------------------------------------------------------------------------------------ */
 
 static enum shk_status pods_listed(struct shk_step *step, const struct shk_listed *listed,
@@ -204,6 +206,26 @@ static enum shk_status take_budgets(struct shk_step *step, const struct shk_fact
 	return SHK_OK;
 }
 
+static enum shk_status take_pod_groups(struct shk_step *step, const struct shk_fact *facts,
+				       size_t n, struct shk_error *err)
+{
+	(void)err;
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_listed *listed = &facts[i].listed;
+
+		if (facts[i].op == SHK_FACT_LISTED) {
+			shk_world_native_groups_keep(&step->world, listed->keys, listed->n,
+						     &step->arena);
+			shk_world_native_groups_hidden(&step->world, listed->version[0] == '\0');
+		} else if (facts[i].op == SHK_FACT_GONE) {
+			shk_world_native_group_gone(&step->world, &facts[i].native_group);
+		} else {
+			shk_world_native_group(&step->world, &facts[i].native_group);
+		}
+	}
+	return SHK_OK;
+}
+
 static enum shk_status take_pods(struct shk_step *step, const struct shk_fact *facts, size_t n,
 				 struct shk_error *err)
 {
@@ -229,6 +251,7 @@ static taker *const takers[SHK_KUBE_KIND_COUNT] = {
     [SHK_KUBE_POLICY_BINDINGS] = take_doors,
     [SHK_KUBE_NETWORK_POLICIES] = take_doors,
     [SHK_KUBE_BUDGETS] = take_budgets,
+    [SHK_KUBE_POD_GROUPS] = take_pod_groups,
 };
 
 /* Facts of one sort that follow each other are taken together. */

@@ -205,7 +205,6 @@ static enum shk_status load_cluster(struct shk_state *state, const struct shk_en
 	} else {
 		shk_world_not_ready(&world, shk_live_cause(state->live));
 		world.next->is_live = true;
-		shk_world_native_groups_hidden(&world, true); /* they are not watched */
 	}
 	if (!status) {
 		state->current = shk_world_publish(&world, seq_of(env));

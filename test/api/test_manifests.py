@@ -40,7 +40,7 @@ def rights(group, resources, verbs, name=None):
 
 
 LOOKING = (rights("", ["pods"], ["get", "list", "watch"]) | rights("", ["nodes", "namespaces"], ["list", "watch"])
-           | rights("scheduling.k8s.io", ["priorityclasses"], ["list", "watch"])
+           | rights("scheduling.k8s.io", ["priorityclasses", "podgroups"], ["list", "watch"])
            | rights("policy", ["poddisruptionbudgets"], ["list", "watch"])
            | rights("admissionregistration.k8s.io",
                     ["validatingadmissionpolicies", "validatingadmissionpolicybindings"], ["list", "watch"])

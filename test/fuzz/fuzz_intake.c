@@ -32,6 +32,10 @@ static void check_fact(const struct shk_fact *fact, const struct intake_object *
 	case SHK_KUBE_BUDGETS:
 		expect(fact->budget.name && strchr(object->key, '/'));
 		return;
+	case SHK_KUBE_POD_GROUPS:
+		expect(fact->native_group.name && fact->native_group.namespace_);
+		expect(fact->native_group.min_count >= 0 && strchr(object->key, '/'));
+		return;
 	case SHK_KUBE_DEVICE_CLASSES:
 		expect(fact->device_class.name == object->key && fact->device_class.resource);
 		return;

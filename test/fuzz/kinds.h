@@ -17,7 +17,8 @@ static inline enum shk_kube_kind kind_of(uint8_t byte)
 								      SHK_KUBE_BUDGETS,
 								      SHK_KUBE_DEVICE_CLASSES,
 								      SHK_KUBE_SLICES,
-								      SHK_KUBE_CLAIMS};
+								      SHK_KUBE_CLAIMS,
+								      SHK_KUBE_POD_GROUPS};
 
 	return kinds[byte % SHK_KUBE_KIND_COUNT];
 }

@@ -16,6 +16,7 @@
 #include "shikiri/base/str.h"
 #include "shikiri/core/doors.h"
 #include "shikiri/core/model.h"
+#include "shikiri/core/pod_group.h"
 #include "shikiri/kube/config.h"
 
 enum shk_kube_kind {
@@ -33,6 +34,7 @@ enum shk_kube_kind {
 	SHK_KUBE_POLICY_BINDINGS,
 	SHK_KUBE_NETWORK_POLICIES,
 	SHK_KUBE_BUDGETS,
+	SHK_KUBE_POD_GROUPS, /* may be absent too */
 	SHK_KUBE_KIND_COUNT,
 };
 
@@ -65,6 +67,7 @@ struct shk_fact {
 		struct shk_priority_class priority_class;
 		struct shk_door door;
 		struct shk_budget budget;
+		struct shk_native_group native_group;
 		struct shk_device_class device_class;
 		struct shk_slice slice;
 		struct shk_resource_claim claim;

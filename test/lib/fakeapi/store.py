@@ -16,6 +16,7 @@ KINDS = {k.resource: k for k in (
     Kind("namespaces", "", "v1", "Namespace", False),
     Kind("configmaps", "", "v1", "ConfigMap", True),
     Kind("priorityclasses", "scheduling.k8s.io", "v1", "PriorityClass", False),
+    Kind("podgroups", "scheduling.k8s.io", "v1beta1", "PodGroup", True),
     Kind("validatingadmissionpolicies", "admissionregistration.k8s.io", "v1", "ValidatingAdmissionPolicy", False),
     Kind("validatingadmissionpolicybindings", "admissionregistration.k8s.io", "v1",
          "ValidatingAdmissionPolicyBinding", False),

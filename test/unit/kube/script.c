@@ -68,6 +68,11 @@ static void put_object(struct shk_buf *out, const struct shk_fact *fact)
 		shk_buf_printf(out, "%s/%s%s", fact->budget.namespace_, fact->budget.name,
 			       mark(fact->budget.fault));
 		break;
+	case SHK_KUBE_POD_GROUPS:
+		shk_buf_printf(out, "%s/%s=%lld%s", fact->native_group.namespace_,
+			       fact->native_group.name, (long long)fact->native_group.min_count,
+			       mark(fact->native_group.fault));
+		break;
 	case SHK_KUBE_DEVICE_CLASSES:
 		shk_buf_printf(out, "%s=%s", fact->device_class.name, fact->device_class.resource);
 		break;

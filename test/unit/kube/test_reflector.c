@@ -686,6 +686,48 @@ static void test_small_kinds(void **state)
 	expect_script(SHK_KUBE_PRIORITY_CLASSES, classes);
 }
 
+#define BETA_GROUPS  "/apis/scheduling.k8s.io/v1beta1/podgroups?limit=500"
+#define ALPHA_GROUPS "/apis/scheduling.k8s.io/v1alpha2/podgroups?limit=500"
+#define GROUP(name, policy)                                                                        \
+	"{\"metadata\":{\"name\":\"" name                                                          \
+	"\",\"namespace\":\"v\"},\"spec\":{\"schedulingPolicy\":" policy "}}"
+
+static void test_pod_groups_of_either_version_or_none(void **state)
+{
+	static const struct step steps[] = {
+	    {ASK, 0, BETA_GROUPS "&resourceVersion=0"},
+	    {HEAD, 404, NULL},
+	    {END, 0, NULL},
+	    {ASK, 0, ALPHA_GROUPS},
+	    {HEAD, 200, NULL},
+	    {FEED, 0,
+	     LIST("1", GROUP("a", "{\"gang\":{\"minCount\":4}}") "," GROUP(
+			   "b", "{\"basic\":{}}") "," GROUP("c", "{\"gang\":{}}"))},
+	    {END, 0, NULL},
+	    {FACTS, 0, "put v/a=4; put v/b=0; put v/c=0!; listed v/a v/b v/c"},
+	    {ASK, 0,
+	     "/apis/scheduling.k8s.io/v1alpha2/"
+	     "podgroups?watch=1&allowWatchBookmarks=true&resourceVersion=1&timeoutSeconds=*"},
+	    {HEAD, 404, NULL},
+	    {END, 0, NULL},
+	    {ASK, 0, BETA_GROUPS},
+	    {HEAD, 404, NULL},
+	    {END, 0, NULL},
+	    {FACTS, 0, "listed"},
+	    {ERROR, 0, NULL},
+	    {NOT_DUE, 29000, NULL},
+	    {ASK, 1000, ALPHA_GROUPS},
+	    {HEAD, 403, NULL},
+	    {END, 0, NULL},
+	    {ERROR, 0, "403"},
+	    {NOT_DUE, 29000, NULL},
+	    {DONE, 0, NULL},
+	};
+
+	(void)state;
+	expect_script(SHK_KUBE_POD_GROUPS, steps);
+}
+
 static void test_health_forgets_failures(void **state)
 {
 	static const struct step steps[] = {
@@ -724,6 +766,7 @@ int main(void)
 	    cmocka_unit_test(test_nameless_items_spoil_a_list),
 	    cmocka_unit_test(test_pods),
 	    cmocka_unit_test(test_small_kinds),
+	    cmocka_unit_test(test_pod_groups_of_either_version_or_none),
 	    cmocka_unit_test(test_health_forgets_failures),
 	};
 
