@@ -174,11 +174,13 @@ static const struct cli_column tenant_columns[] = {
     {.title = "SINCE", .wide = true},
     {.title = "FOR"},
     {.title = "POD", .wide = true},
+    {.title = "WEIGHT", .right = true, .wide = true},
+    {.title = "SHARE", .right = true},
 };
 
 static const char *const tenant_keys[N(tenant_columns)] = {
-    "tenant",   "state", "gpuEquivalents", "guaranteed", "ceiling", NULL,
-    "#waiting", NULL,    "since",          "code",       "pod",
+    "tenant", "state", "gpuEquivalents", "guaranteed", "ceiling", NULL,    "#waiting",
+    NULL,     "since", "code",           "pod",        "weight",  "share",
 };
 
 static void add_standing(struct cli *cli, struct cli_table *table, const struct standing *standing)
@@ -187,6 +189,7 @@ static void add_standing(struct cli *cli, struct cli_table *table, const struct 
 	    shk_value_path(standing->tenant, "status.used.gpuEquivalents");
 	const struct shk_value *quota =
 	    shk_value_path(standing->tenant, "status.limits.gpuEquivalents");
+	const struct shk_value *fair = shk_value_path(standing->tenant, "status.fairShare");
 	const struct shk_value *pod = standing->oldest;
 	const char *cells[] = {
 	    standing->name,
@@ -203,6 +206,10 @@ static void add_standing(struct cli *cli, struct cli_table *table, const struct 
 	    pod ? shk_arena_printf(&cli->arena, "%s/%s", cli_scalar_at(cli, pod, "namespace"),
 				   cli_scalar_at(cli, pod, "name"))
 		: "",
+	    cli_scalar_at(cli, fair, "weight"),
+	    fair ? shk_arena_printf(&cli->arena, "%.2f",
+				    cli_show_number(shk_value_get(fair, "share")))
+		 : "",
 	};
 
 	cli_table_row(cli, table, cells[0], cells);

@@ -89,6 +89,7 @@ const MOST_BARS = 6;
 function card(tenant, quota, colours) {
   const { name } = tenant.metadata;
   const { budget, ...limits } = quota?.status ?? {};
+  const { fairShare } = tenant.status;
   const colour = colours.get(name);
   const bars = Object.entries(quota?.spec ?? {})
     .map(([what, limit]) => bar(what, limit, limits[what] ?? limit, name));
@@ -99,6 +100,8 @@ function card(tenant, quota, colours) {
       tenant.spec.suspended && h("span", { class: "trouble" }, "suspended")),
     h("p", { class: "quiet" }, `Trust domain ${tenant.spec.trustDomain ?? name} · ` +
       `${count(tenant.status.allocations, "pod")} with GPUs`),
+    fairShare && h("p", { class: "quiet" },
+      `Weight ${fairShare.weight} · share ${precise(fairShare.share)} (the smallest goes first)`),
     bars.length === 0 && h("p", {}, "No quota: limited only by cluster capacity."),
     bars.slice(0, MOST_BARS),
     bars.length > MOST_BARS && h("details", {},

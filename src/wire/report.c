@@ -7,6 +7,7 @@
 
 #include "shikiri/base/units.h"
 #include "shikiri/core/doors.h"
+#include "shikiri/core/fair_share.h"
 #include "shikiri/core/gpu_fault.h"
 #include "shikiri/wire/score.h"
 #include "shikiri/core/quota.h"
@@ -609,6 +610,28 @@ static void put_budget(const struct shk_view *view, const struct shk_moment *mom
 	shk_json_object_end(json);
 }
 
+static void put_decimal(double value, struct shk_json *json, const char *key)
+{
+	char text[48];
+	int len = snprintf(text, sizeof text, "%.6f", value);
+
+	while (text[len - 1] == '0')
+		text[--len] = '\0';
+	if (text[len - 1] == '.')
+		text[--len] = '\0';
+	shk_json_string(json, key, text);
+}
+
+static void put_fair_share(const struct shk_fair_share share, struct shk_json *json)
+{
+	shk_json_object(json, "fairShare");
+	put_decimal(share.weight, json, "weight");
+	put_decimal(share.borrowed, json, "borrowed");
+	put_decimal(share.recent, json, "recent");
+	put_decimal(shk_fair_share_value(&share), json, "share");
+	shk_json_object_end(json);
+}
+
 static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_tenant *tenant,
 			      struct shk_json *json)
 {
@@ -627,6 +650,7 @@ static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_
 	put_standings(standings, n, offsetof(struct standing, deliverable), json, "deliverable");
 	shk_json_bool(json, "overCeiling", over_ceiling);
 	shk_json_int(json, "allocations", count_allocations(view->books, tenant->name));
+	put_fair_share(shk_fair_share_of(view, tenant->name, totals->moment->now_s), json);
 	put_budget(view, totals->moment, tenant, json);
 }
 

@@ -489,7 +489,7 @@ def test_usage(server):
 
 def test_top(server):
     lines = ctl("top", server=server).lines()
-    assert lines[0].split() == ["TENANT", "STATE", "GPUS", "WAITING", "LONGEST", "FOR"]
+    assert lines[0].split() == ["TENANT", "STATE", "GPUS", "WAITING", "LONGEST", "FOR", "SHARE"]
     assert max(map(len, lines)) <= 80
     waiting = ctl("get", "waiting", "-o", "json", server=server).json()["items"]
     rows = ctl("top", "tenants", "-o", "csv", server=server).rows()

@@ -1,8 +1,12 @@
 """What top, the API and the metrics report about the queue's tenants."""
 import json
 
+import pytest
+
 import shapes
-from live import GPU
+from harness import API
+from live import GPU, eventually
+from postgres import Postgres
 from test_telemetry import ctl
 
 TENANT = """\
@@ -22,3 +26,30 @@ def test_a_gated_pod_is_pending_neither_in_top_nor_in_the_metric(make_daemon):
     assert "shikiri_pending_pods{" not in daemon.admin.get("/metrics").text
     row = top(daemon)["vision"]
     assert (row["state"], row["waiting"]) == ("", 0)
+
+
+def fair_share(daemon):
+    status = daemon.admin.get(API + "/tenants/vision").json()["status"]
+    return {key: float(value) for key, value in status["fairShare"].items()}
+
+
+@pytest.fixture(params=["sqlite", "postgres"])
+def ledger(request, tmp_path):
+    if request.param == "sqlite":
+        yield ["--ledger", str(tmp_path / "ledger.db")]
+        return
+    with Postgres() as server:
+        yield ["--ledger", server.database()]
+
+
+def test_recent_borrowing_survives_a_restart(make_daemon, ledger):
+    daemon = make_daemon([shapes.cards("a"), shapes.pod("large", {GPU: 8}, nodeName="a")], TENANT, args=ledger)
+    row = top(daemon)["vision"]
+    assert row["weight"] == "0.5" and float(row["share"]) == pytest.approx(16, abs=0.1)
+    eventually(lambda: fair_share(daemon)["recent"] > 0, "a second of borrowing")
+    assert daemon.admin.delete(API + "/emulate/pods/vision-train/large").status < 300
+    before = fair_share(daemon)
+    daemon.stop()
+    after = fair_share(make_daemon([shapes.cards("a")], TENANT, args=ledger))
+    assert before["borrowed"] == after["borrowed"] == 0
+    assert after["recent"] == pytest.approx(before["recent"], abs=2e-6) and after["recent"] > 0
