@@ -11,6 +11,7 @@
 #include "shikiri/base/version.h"
 #include "shikiri/core/limit_check.h"
 #include "shikiri/core/quota.h"
+#include "shikiri/pending/list.h"
 #include "shikiri/wire/repartition.h"
 
 #define N_KINDS (SHK_POOL_SHARED_MIG + 1)
@@ -303,20 +304,18 @@ static void repartitions(struct shk_service *service, struct shk_arena *arena, s
 static void pending_pods(const struct shk_edition *edition, struct shk_arena *arena,
 			 struct shk_buf *out)
 {
-	struct shk_object **all = shk_index_all(&edition->pods, arena);
+	const struct shk_pending_list pending = shk_pending_list(edition, arena);
 	const struct shk_view *view = &edition->view;
-	int64_t *counts = SHK_NEW_ARRAY(arena, edition->pods.n, int64_t);
-	const char **tenants = SHK_NEW_ARRAY(arena, edition->pods.n, const char *);
+	int64_t *counts = SHK_NEW_ARRAY(arena, pending.n_ungated, int64_t);
+	const char **tenants = SHK_NEW_ARRAY(arena, pending.n_ungated, const char *);
 	struct shk_map map;
 
 	shk_map_init(&map, arena, 0);
-	for (size_t i = 0; i < edition->pods.n; i++) {
-		const struct shk_pod_object *pod = (struct shk_pod_object *)all[i];
+	for (size_t i = 0; i < pending.n_ungated; i++) {
+		const struct shk_pod_object *pod = pending.items[i];
 		struct shk_identity identity;
 		uint32_t at = (uint32_t)map.n;
 
-		if (!shk_pod_object_waits(pod, view))
-			continue;
 		identity = shk_tenancy_identify(view->tenancy, view->policy, pod->pod.namespace_,
 						pod->pod.uid, arena);
 		if (shk_map_add(&map, identity.tenant_name, at))
@@ -350,18 +349,15 @@ static void bypass_pods(struct shk_service *service, const struct shk_edition *e
 			struct shk_arena *arena, struct shk_buf *out)
 {
 	struct shk_object **allocs = shk_index_all(&edition->allocs, arena);
-	struct shk_object **pods = shk_index_all(&edition->pods, arena);
+	const struct shk_pending_list pending = shk_pending_list(edition, arena);
 	int64_t foreign = 0;
 	int64_t others = 0;
 
 	for (size_t i = 0; i < edition->allocs.n; i++)
 		foreign += ((struct shk_alloc_object *)allocs[i])->alloc.state == SHK_ALLOC_FOREIGN;
-	for (size_t i = 0; service->feed && i < edition->pods.n; i++) {
-		const struct shk_pod_object *pod = (struct shk_pod_object *)pods[i];
-
-		others += shk_pod_object_waits(pod, &edition->view) &&
-			  !shk_schedulers_has(service->schedulers, pod->pod.scheduler_name);
-	}
+	for (size_t i = 0; service->feed && i < pending.n_ungated; i++)
+		others +=
+		    !shk_schedulers_has(service->schedulers, pending.items[i]->pod.scheduler_name);
 	gauge(out, "shikiri_bypass_pods", "GPU pods that bypass shikiri, by kind.");
 	sample(out, "shikiri_bypass_pods", (struct labels){{"kind"}, {"foreign"}}, foreign);
 	sample(out, "shikiri_bypass_pods", (struct labels){{"kind"}, {"other_scheduler"}}, others);
