@@ -168,6 +168,7 @@ struct shk_alloc least_charge(const struct least_charges *charges, const struct 
 	struct shk_amount *items =
 	    SHK_NEW_ARRAY(charges->arena, claim->resources.n, struct shk_amount);
 	struct shk_alloc alloc = {.model = base ? base->product : "",
+				  .node_pool = base ? shk_node_pool_name(base) : NULL,
 				  .resources = {items, claim->resources.n},
 				  .charge.known = {true, true, true, true}};
 

@@ -1,4 +1,7 @@
 """--quota-gate removes the gate from the pods that their tenant's limits allow, and from no others."""
+import pytest
+import yaml
+
 import shapes
 from harness import API
 from live import GPU, NODES, Live, World, eventually
@@ -83,3 +86,19 @@ def test_a_group_is_ungated_whole(world: World) -> None:
     expect(world, set())
     daemon.apply(quota(3))
     expect(world, {"a", "b", "c"})
+
+
+@pytest.mark.parametrize("unit, selector", [("gpuEquivalents/H100", {"nvidia.com/gpu.product": "NVIDIA-H100"}),
+                                            ("gpuEquivalents@lab", {"example.com/owner": "lab"})])
+def test_a_narrow_ceiling_holds_only_pods_that_select_it(world: World, unit: str, selector: dict[str, str]) -> None:
+    documents = [
+        {"kind": "NodePool", "metadata": {"name": "lab"},
+         "spec": {"nodeSelector": {"matchLabels": {"example.com/owner": "lab"}}}},
+        {"kind": "Tenant", "metadata": {"name": "vision"},
+         "spec": {"namespaces": ["vision-train"], "quota": {unit: {"ceiling": "1"}}}}]
+    world.pod("first", schedulingGates=[GATE], nodeSelector=selector, priority=1)
+    world.pod("second", schedulingGates=[GATE], nodeSelector=selector)
+    world.pod("anywhere", schedulingGates=[GATE])
+    world.daemon(documents=yaml.safe_dump_all({"apiVersion": "shikiri.dev/v1"} | item for item in documents),
+                 args=["--quota-gate"]).start()
+    expect(world, {"first", "anywhere"})
