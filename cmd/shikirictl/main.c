@@ -44,6 +44,7 @@ static const struct cli_verb *const verbs[] = {
     &cli_verb_ledger,
     &cli_verb_scheduler_config,
     &cli_verb_certs,
+    &cli_verb_ungate,
     &cli_verb_doctor,
     &cli_verb_whoami,
     &cli_verb_probe,

@@ -37,6 +37,7 @@ extern const struct cli_verb cli_verb_suspend;
 extern const struct cli_verb cli_verb_top;
 extern const struct cli_verb cli_verb_ui;
 extern const struct cli_verb cli_verb_uncordon;
+extern const struct cli_verb cli_verb_ungate;
 extern const struct cli_verb cli_verb_usage;
 extern const struct cli_verb cli_verb_waste;
 extern const struct cli_verb cli_verb_version;

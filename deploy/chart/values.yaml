@@ -60,6 +60,10 @@ reclaim: report
 # to cordon and relabel nodes. Needs a MigPool (docs/concepts/elastic-mig.md).
 repartition: report
 
+# Keep GPU pods beyond their tenant's limits behind a scheduling gate, so that autoscalers add no nodes
+# for them. Needs MutatingAdmissionPolicy (docs/operations/quota-gate.md).
+quotaGate: false
+
 # Policy defaults and priority bands by cluster size: small, medium, large or xlarge
 # (docs/tasks/choose-sharing.md). `shikirictl recommend preset` picks one.
 preset: ""

@@ -8,14 +8,19 @@
 {{ mustToDate "2006Z07" "1970Z" | mustDateModify . | unixEpoch }}
 {{- end }}
 
-{{/* The apiVersion of the MutatingAdmissionPolicy, or nothing if it is not installed. */}}
+{{/* The apiVersion of the policy that sets the scheduler name, or nothing if it is not installed. */}}
 {{- define "shikiri.mutatingPolicyVersion" -}}
 {{- if and (eq .Values.topology "second") .Values.admission.setSchedulerName -}}
+{{ include "shikiri.mutatingApi" . }}
+{{- end }}
+{{- end }}
+
+{{/* The apiVersion of MutatingAdmissionPolicy, or nothing if the cluster has none. */}}
+{{- define "shikiri.mutatingApi" -}}
 {{- if semverCompare ">=1.36.0-0" .Capabilities.KubeVersion.Version -}}
 admissionregistration.k8s.io/v1
 {{- else if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy" -}}
 admissionregistration.k8s.io/v1beta1
-{{- end }}
 {{- end }}
 {{- end }}
 

@@ -18,6 +18,8 @@ var plurals = map[string]struct {
 	"PriorityClass": {"priorityclasses", false}, "PodDisruptionBudget": {"poddisruptionbudgets", true},
 	"NetworkPolicy": {"networkpolicies", true}, "DeviceClass": {"deviceclasses", false},
 	"ResourceClaim": {"resourceclaims", true}, "ResourceClaimTemplate": {"resourceclaimtemplates", true},
+	"MutatingAdmissionPolicy":          {"mutatingadmissionpolicies", false},
+	"MutatingAdmissionPolicyBinding":   {"mutatingadmissionpolicybindings", false},
 	"ValidatingAdmissionPolicy":        {"validatingadmissionpolicies", false},
 	"ValidatingAdmissionPolicyBinding": {"validatingadmissionpolicybindings", false},
 }
