@@ -132,6 +132,8 @@ const struct shk_value *doctor_next_class(struct doctor *doctor, size_t *at);
 
 /* doctor_node_facts.c: the rule NodeFactsNeeded. */
 void doctor_check_undescribed(struct doctor *doctor);
+/* doctor_node_pools.c: the rule NodePoolNeeded. */
+void doctor_check_unpooled(struct doctor *doctor);
 
 /* doctor_config.c: finds our extender in facts.config. */
 void doctor_find_extender(struct doctor *doctor);

@@ -305,6 +305,9 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"LimitIneffective", DOCTOR_WARNING, check_limits,
      "correct the unit (`" CLI_NAME
      " get nodes` lists models and resources), or add the price to the policy"},
+    {"NodePoolNeeded", DOCTOR_NOTE, doctor_check_unpooled,
+     "if only some tenants may use them, complete these documents and pass them to `" CLI_NAME
+     " apply -f`:"},
     {"NodeFactsNeeded", DOCTOR_NOTE, doctor_check_undescribed,
      "install GPU Feature Discovery, or complete these documents and pass them to `" CLI_NAME
      " apply -f`:"},

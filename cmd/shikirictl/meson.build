@@ -6,7 +6,7 @@ reasons_c = custom_target('reasons.c',
   command: [python, '@INPUT0@', '@INPUT1@', '@OUTPUT@'])
 shikirictl = executable('shikirictl',
   'assess.c', 'assess_report.c', 'assess_sharing.c', 'assess_tenants.c', 'consolidate.c',
-  'assess_unassessed.c', 'doctor_node_facts.c',
+  'assess_unassessed.c', 'doctor_node_facts.c', 'doctor_node_pools.c',
   'apply.c', 'audit.c', 'certificate.c', 'certs.c', 'certs_cluster.c', 'change.c', 'client.c', 'complete.c',
   'completion.c', 'context.c', 'cordon.c', 'describe.c', 'diff.c', 'difference.c', 'doctor.c',
   'doctor_cluster.c', 'doctor_config.c', 'doctor_daemon.c', 'doctor_devices.c', 'doctor_doors.c',

@@ -38,7 +38,7 @@ tenants: {}
 #    quota:
 #      gpuEquivalents: {guaranteed: 8, ceiling: 12, lendable: 4}
 
-# Other complete documents: TrustDomain, PriorityBand, NodeFacts, Grant or MigPool.
+# Other complete documents: TrustDomain, PriorityBand, NodeFacts, Grant, MigPool or NodePool.
 documents: []
 
 # The Policy spec (docs/reference/policy.md). Omitted fields have shikirid's defaults, except that

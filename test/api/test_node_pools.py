@@ -65,3 +65,14 @@ def test_a_pool_and_its_guarantee_apply_together_without_a_false_warning(make_da
     pool(tenants=[]), document("NodePool", "lab")])
 def test_malformed_documents_are_refused(daemon, wrong):
     assert apply(daemon, wrong).status in (400, 422)
+
+
+def test_doctor_drafts_a_pool_for_tainted_nodes(make_daemon):
+    def findings() -> dict:
+        return {one["id"]: one for one in cli(daemon, "doctor", "-o", "json").json()["findings"]}
+
+    daemon = make_daemon(nodes(), stream(tenant("a", {})))
+    draft = findings()["NodePoolNeeded"]["fix"].split("\n", 1)[1]
+    draft = draft.replace("<name-1>", "lab").replace("<tenants that may use them>", "a")
+    assert daemon.admin.post(f"{API}/apply", draft, "application/yaml").status == 200
+    assert "NodePoolNeeded" not in findings()
