@@ -103,7 +103,8 @@ struct shk_pending_input {
 	size_t n_schedulers;
 	int64_t filtered_ms; /* the latest filter call for any pod */
 	bool may_evict;      /* --reclaim evict */
-	/* NULL: no scheduler places these pods, so no pod is nudged and no turn lapses. */
+	/* NULL: no scheduler places these pods, so none is nudged or `Queued`, and no turn lapses.
+	 */
 	struct shk_attempts (*attempts)(void *context, const char *uid);
 	void *context;
 };
@@ -120,6 +121,16 @@ const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan,
 void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_edition *edition,
 			  const struct shk_moment *moment, struct shk_arena *arena,
 			  struct shk_question *question);
+
+/* Whether a newer plan might change the decision, which was made with this plan's withheld nodes.
+ */
+bool shk_pending_is_doubtful(const struct shk_pending_plan *plan, const struct shk_edition *edition,
+			     const struct shk_question *question,
+			     const struct shk_decision *decision);
+
+/* Appends a key that is equal for pods that every check treats alike. with_labels: also if other
+ * pods have anti-affinity. */
+void shk_pending_class_key(const struct shk_claim *claim, bool with_labels, struct shk_buf *key);
 
 /* Adds to a draft of the edition the turns and reservations that are ahead of the entry. entry
  * NULL: a pod that is not in the plan, which comes last. The draft borrows from the plan. */

@@ -1,0 +1,215 @@
+/* classes.c - groups pods that every check treats alike, and searches the nodes once for each. */
+#include "planning.h"
+
+#include <string.h>
+
+#include "shikiri/core/allocator.h"
+#include "shikiri/core/peers.h"
+
+#define DECISION_WORK 32 /* the fixed cost of a decision, in node checks */
+
+/* --- finding a pod's class -------------------------------------------------------------------- */
+
+static void put_selector(struct shk_buf *key, const struct shk_selector *selector)
+{
+	for (size_t i = 0; i < selector->n; i++) {
+		const struct shk_requirement *item = &selector->items[i];
+
+		shk_buf_printf(key, "|%s %d", item->key, (int)item->op);
+		for (size_t value = 0; value < item->n_values; value++)
+			shk_buf_printf(key, " %s", item->values[value]);
+	}
+	shk_buf_putc(key, ';');
+}
+
+static void put_placement(struct shk_buf *key, const struct shk_placement *placement)
+{
+	shk_buf_printf(key, "|%d %d", placement->has_terms, placement->is_unclear);
+	put_selector(key, &placement->selector);
+	for (size_t i = 0; i < placement->n_terms; i++) {
+		put_selector(key, &placement->terms[i].labels);
+		put_selector(key, &placement->terms[i].fields);
+	}
+	for (size_t i = 0; i < placement->n_tolerations; i++) {
+		const struct shk_toleration *item = &placement->tolerations[i];
+
+		shk_buf_printf(key, "|%s %s %s %d", item->key ? item->key : "", item->value,
+			       item->effect ? item->effect : "", item->any_value);
+	}
+}
+
+void shk_pending_class_key(const struct shk_claim *claim, bool with_labels, struct shk_buf *key)
+{
+	const struct shk_pod *pod = claim->pod;
+
+	shk_buf_printf(key, "%s %lld %d %d %lld %lld %lld %s", pod->namespace_,
+		       (long long)claim->priority, (int)pod->isolation, pod->accept_shared,
+		       (long long)pod->load.cpu_milli, (long long)pod->load.memory_bytes,
+		       (long long)pod->load.storage_bytes,
+		       claim->valid ? "" : claim->invalid_detail);
+	for (size_t i = 0; i < claim->resources.n; i++)
+		shk_buf_printf(key, "|%s %lld %lld", claim->resources.items[i].resource,
+			       (long long)claim->resources.items[i].count,
+			       (long long)claim->terms[i].in_container);
+	if (pod->n_claims > 0) /* the selectors and the other users of its claims matter too */
+		shk_buf_printf(key, "|%s", pod->uid);
+	if (pod->placement)
+		put_placement(key, pod->placement);
+	if (pod->rules)
+		shk_buf_printf(key, "|%s", pod->rules->digest);
+	for (size_t i = 0; i < pod->labels.n && (pod->rules || with_labels); i++)
+		shk_buf_printf(key, "|%s=%s", pod->labels.items[i].key, pod->labels.items[i].value);
+}
+
+struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim)
+{
+	const struct shk_edition *edition = p->input->edition;
+	const char *uid = claim->pod->uid;
+	uint32_t at = (uint32_t)p->class_by_key.n;
+	struct shk_buf key = {0};
+
+	shk_pending_class_key(claim, false, &key);
+	if (shk_edition_bar(edition, uid) || shk_edition_nomination(edition, uid))
+		shk_buf_printf(&key, "|%s", uid);
+	if (!shk_map_find(&p->class_by_key, key.data, &at)) {
+		(void)shk_map_add(&p->class_by_key, shk_arena_strdup(&p->arena, key.data), at);
+		p->class_list =
+		    shk_arena_grow(&p->arena, p->class_list, at, &p->cap_classes, sizeof(void *));
+		p->class_list[at] = SHK_NEW(&p->arena, struct pod_class);
+		p->class_list[at]->number = at;
+	}
+	shk_buf_fini(&key);
+	p->plan->work += DECISION_WORK;
+	return p->class_list[at];
+}
+
+/* --- deciding --------------------------------------------------------------------------------- */
+
+/* The index of all pods is built only for a plan that has a pod with such rules. */
+static struct shk_peers *peers_of(struct planning *p, const struct shk_member *member)
+{
+	struct pod_class *class_ = class_of(p, member);
+
+	if (member->pod->rules && !class_->peers) {
+		class_->peers = shk_peers_new(p->draft.pods, member->pod, &p->arena);
+		p->plan->work += shk_peers_cost(p->draft.pods, member->pod);
+	}
+	return class_->peers;
+}
+
+struct shk_decision shk_class_decide(struct planning *p, const struct shk_view *view,
+				     const struct shk_member *member, const uint32_t *nodes,
+				     size_t n, struct shk_question *ret_question)
+{
+	struct shk_candidate *candidates;
+	struct shk_decision decision;
+
+	shk_arena_reset(&p->scratch);
+	candidates = SHK_NEW_ARRAY(&p->scratch, n, struct shk_candidate);
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_node *node = view->nodes[nodes ? nodes[i] : i];
+
+		candidates[i] = (struct shk_candidate){node->base->facts->name, node};
+	}
+	*ret_question = (struct shk_question){
+	    .claim = member->claim,
+	    .candidates = candidates,
+	    .n = n,
+	    .checks_fit = true,
+	    .peers = view == &p->draft.view ? peers_of(p, member) : NULL,
+	};
+	shk_edition_bars(p->input->edition, member->pod->uid, ret_question);
+	shk_decide(view, &p->moment, ret_question, &p->scratch, &decision);
+	p->plan->work += DECISION_WORK + (int64_t)n;
+	return decision;
+}
+
+/* --- the first search ------------------------------------------------------------------------- */
+
+bool shk_reason_is_lack_of_room(enum shk_reason reason)
+{
+	return reason == SHK_REASON_INSUFFICIENT_RESOURCES ||
+	       (shk_reason_is_curable(reason) && reason != SHK_REASON_QUOTA_CEILING &&
+		reason != SHK_REASON_BAND_MAY_NOT_BORROW);
+}
+
+/* The CPU and quota checks come before those of the node's size, and so can hide them. */
+bool shk_node_could_hold(const struct shk_node *node, const struct shk_claim *claim)
+{
+	const struct shk_load *all = &node->base->facts->load;
+
+	for (size_t i = 0; i < claim->resources.n && !claim->has_choice; i++) {
+		const struct shk_amount *ask = &claim->resources.items[i];
+		const struct shk_pool *pool = shk_node_pool(node->base, ask->resource);
+
+		if (!pool || pool->allocatable < ask->count)
+			return false;
+	}
+	return claim->pod->load.cpu_milli <= all->cpu_milli &&
+	       claim->pod->load.memory_bytes <= all->memory_bytes;
+}
+
+static bool costs_same(const struct shk_alloc *a, const struct shk_alloc *b)
+{
+	return strcmp(a->model, b->model) == 0 &&
+	       strcmp(a->node_pool ? a->node_pool : "", b->node_pool ? b->node_pool : "") == 0 &&
+	       memcmp(a->charge.parts, b->charge.parts, sizeof a->charge.parts) == 0;
+}
+
+static void add_cost(struct planning *p, struct pod_class *class_, struct shk_estimate *estimate,
+		     const struct shk_node *node)
+{
+	struct shk_alloc *cost;
+
+	shk_estimate_on(estimate, node);
+	if (!shk_estimate_price(estimate))
+		return;
+	for (size_t i = class_->n_costs; i-- > 0;) {
+		if (costs_same(&class_->costs[i], &estimate->alloc))
+			return;
+	}
+	class_->costs = shk_arena_grow(&p->arena, class_->costs, class_->n_costs,
+				       &class_->cap_costs, sizeof *class_->costs);
+	cost = &class_->costs[class_->n_costs++];
+	(void)shk_estimate_cost(estimate->claim, node, &p->arena, cost);
+	cost->node = node->base->facts->name;
+	cost->priority = estimate->claim->priority;
+}
+
+/* Nodes that were reserved come last, so that an entry ahead takes them only if it must. */
+static void rank_nodes(struct planning *p, struct pod_class *class_,
+		       const struct shk_decision *decision)
+{
+	class_->nodes = SHK_NEW_ARRAY(&p->arena, decision->n_feasible, uint32_t);
+	class_->n_nodes = 0;
+	class_->first = 0;
+	for (int is_reserved = 0; is_reserved < 2; is_reserved++) {
+		for (size_t i = 0; i < decision->n_feasible; i++) {
+			if (p->was_reserved[decision->order[i]] == is_reserved)
+				class_->nodes[class_->n_nodes++] = decision->order[i];
+		}
+	}
+}
+
+void shk_class_examine(struct planning *p, const struct shk_member *member,
+		       struct pod_class *class_)
+{
+	const struct shk_view *view = &p->draft.view;
+	struct shk_question question;
+	const struct shk_decision decision =
+	    shk_class_decide(p, view, member, NULL, view->n_nodes, &question);
+	struct shk_estimate estimate = shk_estimate_new(member->claim, &p->scratch);
+
+	rank_nodes(p, class_, &decision);
+	for (size_t i = 0; i < view->n_nodes && !class_->is_examined; i++) {
+		enum shk_reason reason = decision.verdicts[i].reason;
+
+		if (reason != SHK_FITS &&
+		    !((shk_reason_is_curable(reason) || shk_reason_is_lack_of_room(reason)) &&
+		      shk_node_could_hold(view->nodes[i], member->claim)))
+			continue;
+		class_->lacks_room |= reason == SHK_FITS || shk_reason_is_lack_of_room(reason);
+		add_cost(p, class_, &estimate, view->nodes[i]);
+	}
+	class_->is_examined = true;
+}

@@ -1,0 +1,328 @@
+/* entries.c - turns the candidates into entries: single pods and pod groups, listed by tenant. */
+#include "planning.h"
+
+#include <string.h>
+
+#include "shikiri/base/sort.h"
+#include "shikiri/base/units.h"
+#include "shikiri/core/pod_group.h"
+
+struct candidate {
+	const struct shk_pod *pod;
+	const char *group_key; /* with the namespace; NULL: in no group */
+	struct shk_claim *claim;
+	struct pod_class *class_;
+};
+
+/* The members of a group that are no longer Pending. */
+struct started {
+	int64_t n_running;
+	int64_t n_succeeded;
+	int64_t since_s;
+	const struct shk_node *node; /* of one of them */
+};
+
+struct gathering {
+	struct planning *p;
+	struct candidate *candidates;
+	size_t n;
+	struct shk_map groups; /* key -> index into started */
+	struct started *started;
+};
+
+struct tenant *shk_entries_tenant(struct planning *p, const char *name)
+{
+	struct shk_plan_state *state = p->state;
+	uint32_t at = (uint32_t)state->n_tenants;
+	struct tenant *tenant;
+
+	if (shk_map_find(&state->tenant_by_name, name, &at))
+		return state->tenants[at];
+	tenant = SHK_NEW(&state->arena, struct tenant);
+	tenant->name = shk_arena_strdup(&state->arena, name);
+	tenant->share = shk_fair_share_of(p->view, name, p->moment.now_s);
+	state->tenants = shk_arena_grow(&state->arena, state->tenants, state->n_tenants,
+					&state->cap_tenants, sizeof(void *));
+	state->tenants[state->n_tenants++] = tenant;
+	(void)shk_map_add(&state->tenant_by_name, tenant->name, at);
+	return tenant;
+}
+
+/* --- candidates ------------------------------------------------------------------------------- */
+
+static bool is_ours(const struct shk_pending_input *input, const struct shk_pod *pod)
+{
+	for (size_t i = 0; pod->scheduler_name && i < input->n_schedulers; i++) {
+		if (strcmp(input->schedulers[i], pod->scheduler_name) == 0)
+			return true;
+	}
+	return input->n_schedulers == 0;
+}
+
+static const char *group_key(struct planning *p, const struct shk_pod *pod)
+{
+	if (!pod->group || shk_pod_group_size(p->view, pod) <= 1)
+		return NULL;
+	return shk_arena_printf(&p->arena, "%s/%s", pod->namespace_, pod->group->key);
+}
+
+static int by_age(const struct shk_pod *a, const struct shk_pod *b)
+{
+	int order = shk_compare(a->created_s, b->created_s);
+
+	return order != 0 ? order : strcmp(a->name, b->name);
+}
+
+/* Single pods compare as equal: their tenant's list is sorted later. */
+static int by_group(const void *a, const void *b)
+{
+	const struct candidate *x = a;
+	const struct candidate *y = b;
+	int order;
+
+	if (!x->group_key || !y->group_key)
+		return (x->group_key != NULL) - (y->group_key != NULL);
+	order = strcmp(x->group_key, y->group_key);
+	return order != 0 ? order : by_age(x->pod, y->pod);
+}
+
+static void list_candidates(struct gathering *g)
+{
+	struct planning *p = g->p;
+	const struct shk_pending_list list = shk_pending_list(p->input->edition, &p->arena);
+
+	g->candidates = SHK_NEW_ARRAY(&p->arena, list.n_ungated, struct candidate);
+	for (size_t i = 0; i < list.n_ungated; i++) {
+		struct candidate one = {.pod = &list.items[i]->pod};
+
+		if (!is_ours(p->input, one.pod))
+			continue;
+		one.claim = SHK_NEW(&p->state->arena, struct shk_claim);
+		shk_claim_build(p->view, one.pod, &p->state->arena, one.claim);
+		one.class_ = shk_class_find(p, one.claim);
+		one.group_key = group_key(p, one.pod);
+		if (one.group_key)
+			(void)shk_map_add(&g->groups, one.group_key, (uint32_t)g->groups.n);
+		g->candidates[g->n++] = one;
+	}
+	if (g->groups.n > 0)
+		shk_sort(g->candidates, g->n, g->n, sizeof *g->candidates, by_group);
+}
+
+static void count_member(struct gathering *g, const struct shk_pod *pod, struct started *started)
+{
+	const struct shk_alloc *alloc = shk_edition_holding(g->p->input->edition, pod->uid);
+
+	if (pod->phase == SHK_PHASE_SUCCEEDED)
+		started->n_succeeded += shk_pod_is_managed(pod, g->p->view);
+	if (!alloc || pod->deleting || shk_pod_is_ended(pod))
+		return;
+	if (started->n_running++ > 0 && alloc->since_s >= started->since_s)
+		return;
+	started->since_s = alloc->since_s;
+	started->node = shk_view_node(g->p->view, alloc->node);
+}
+
+static void count_started(struct gathering *g)
+{
+	const struct shk_edition *edition = g->p->input->edition;
+	const struct shk_pod *const *pods = shk_edition_pods(edition, &g->p->arena);
+
+	g->started = SHK_NEW_ARRAY(&g->p->arena, g->groups.n, struct started);
+	for (size_t i = 0; i < edition->pods.n; i++) {
+		const char *key = group_key(g->p, pods[i]);
+		uint32_t at;
+
+		if (key && shk_map_find(&g->groups, key, &at))
+			count_member(g, pods[i], &g->started[at]);
+	}
+	g->p->plan->work += (int64_t)edition->pods.n;
+}
+
+/* --- entries ---------------------------------------------------------------------------------- */
+
+static void inherit(struct planning *p, struct entry *entry)
+{
+	struct entry_history *history = &entry->history;
+	const char **stuck;
+
+	for (size_t i = 0; p->input->previous && !entry->previous && i < entry->pub.n_members;
+	     i++) {
+		const struct shk_member *old =
+		    shk_pending_member(p->input->previous, entry->members[i].pod->uid);
+
+		/* A single pod that joins a group passes no turn on to it. */
+		if (old && !old->entry->group == !entry->pub.group)
+			entry->previous = entry_of(old);
+	}
+	if (!entry->previous)
+		return;
+	*history = entry->previous->history;
+	stuck = SHK_NEW_ARRAY(&p->state->arena, history->n_stuck, const char *);
+	for (size_t i = 0; i < history->n_stuck; i++)
+		stuck[i] = shk_arena_strdup(&p->state->arena, history->stuck[i]);
+	history->stuck = stuck;
+}
+
+static void add_member(struct planning *p, struct entry *entry, const struct candidate *candidate)
+{
+	struct shk_plan_state *state = p->state;
+	size_t at = state->n_members++;
+
+	state->members[at] = (struct shk_member){
+	    .pod = candidate->pod, .claim = candidate->claim, .entry = &entry->pub};
+	p->classes[at] = candidate->class_;
+	(void)shk_map_add(&state->member_by_uid, candidate->pod->uid, (uint32_t)at);
+	if (candidate->claim->priority < entry->pub.priority)
+		entry->pub.priority = candidate->claim->priority;
+	if (candidate->pod->created_s > entry->pub.since_s)
+		entry->pub.since_s = candidate->pod->created_s;
+}
+
+static struct entry *add_entry(struct planning *p, const struct candidate *candidates, size_t n,
+			       const struct shk_pod_group *group)
+{
+	struct shk_plan_state *state = p->state;
+	struct entry *entry = &state->entries[state->n_entries++];
+	const struct shk_pod *pod = candidates[0].pod;
+	const struct shk_identity identity = shk_tenancy_identify(
+	    p->view->tenancy, p->view->policy, pod->namespace_, pod->uid, &p->arena);
+	struct tenant *tenant = shk_entries_tenant(p, identity.tenant_name);
+
+	entry->members = &state->members[state->n_members];
+	entry->tenant = tenant;
+	entry->pub = (struct shk_entry){.members = entry->members,
+					.n_members = n,
+					.tenant = tenant->name,
+					.group = group,
+					.priority = INT64_MAX};
+	for (size_t i = 0; i < n; i++)
+		add_member(p, entry, &candidates[i]);
+	inherit(p, entry);
+	tenant->entries =
+	    shk_arena_grow(&state->arena, tenant->entries, tenant->n, &tenant->cap, sizeof(void *));
+	tenant->entries[tenant->n++] = entry;
+	return entry;
+}
+
+/* --- groups ----------------------------------------------------------------------------------- */
+
+static bool agree(const struct shk_view *view, const struct shk_pod *a, const struct shk_pod *b)
+{
+	const char *x = a->group->topology;
+	const char *y = b->group->topology;
+
+	return shk_pod_group_size(view, a) == shk_pod_group_size(view, b) &&
+	       strcmp(x ? x : "", y ? y : "") == 0;
+}
+
+static int64_t count_devices(const struct shk_claim *claim)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < claim->resources.n; i++)
+		n = shk_add_saturated(n, claim->resources.items[i].count);
+	return n;
+}
+
+/* Large members are placed first, and members of one class together. */
+static int by_size(const void *a, const void *b)
+{
+	const struct candidate *x = a;
+	const struct candidate *y = b;
+	int order = shk_compare(count_devices(y->claim), count_devices(x->claim));
+
+	if (order == 0)
+		order = shk_compare(x->class_->number, y->class_->number);
+	return order != 0 ? order : by_age(x->pod, y->pod);
+}
+
+/* A name may be used again, so its Succeeded pods count only while another member runs. */
+static int64_t count_missing(const struct shk_view *view, const struct shk_pod *pod,
+			     const struct started *started)
+{
+	bool is_same_run = started->n_running > 0 || pod->group->is_by_controller;
+
+	return shk_pod_group_size(view, pod) - started->n_running -
+	       (is_same_run ? started->n_succeeded : 0);
+}
+
+static void add_group_entry(struct planning *p, struct candidate *members, size_t n,
+			    const struct started *started, enum shk_entry_state state)
+{
+	struct entry *entry;
+
+	shk_sort(members, n, n, sizeof *members, by_size);
+	entry = add_entry(p, members, n, members[0].pod->group);
+	entry->pub.state = state;
+	entry->pub.n_started = started->n_running;
+	entry->is_settled = state != SHK_ENTRY_UNFIT;
+	entry->started_s = started->since_s;
+	if (started->node)
+		entry->domain = shk_entry_domain(&entry->pub, started->node);
+}
+
+/* Returns how many of the pods, the oldest, the group takes. The others are single entries. */
+static size_t add_group(struct gathering *g, struct candidate *pods, size_t n)
+{
+	enum shk_entry_state state = SHK_ENTRY_UNFIT;
+	uint32_t at = 0;
+	int64_t missing;
+
+	(void)shk_map_find(&g->groups, pods[0].group_key, &at);
+	missing = count_missing(g->p->view, pods[0].pod, &g->started[at]);
+	if (missing <= 0)
+		return 0;
+	if (missing > (int64_t)n)
+		state = SHK_ENTRY_INCOMPLETE;
+	for (size_t i = 1; i < n; i++) {
+		if (!agree(g->p->view, pods[0].pod, pods[i].pod))
+			state = SHK_ENTRY_INVALID;
+	}
+	if (state == SHK_ENTRY_UNFIT)
+		n = (size_t)missing;
+	add_group_entry(g->p, pods, n, &g->started[at], state);
+	return n;
+}
+
+static void add_entries(struct gathering *g)
+{
+	for (size_t from = 0, to; from < g->n; from = to) {
+		const char *key = g->candidates[from].group_key;
+
+		to = from + 1;
+		while (key && to < g->n && strcmp(key, g->candidates[to].group_key) == 0)
+			to++;
+		if (key)
+			from += add_group(g, &g->candidates[from], to - from);
+		for (; from < to; from++)
+			(void)add_entry(g->p, &g->candidates[from], 1, NULL);
+	}
+}
+
+static int by_order(const void *a, const void *b)
+{
+	return shk_entry_compare(&(*(struct entry *const *)a)->pub,
+				 &(*(struct entry *const *)b)->pub);
+}
+
+void shk_entries_gather(struct planning *p)
+{
+	struct shk_plan_state *state = p->state;
+	struct gathering g = {.p = p};
+
+	shk_map_init(&g.groups, &p->arena, 0);
+	list_candidates(&g);
+	if (g.groups.n > 0)
+		count_started(&g);
+	state->members = SHK_NEW_ARRAY(&state->arena, g.n, struct shk_member);
+	state->entries = SHK_NEW_ARRAY(&state->arena, g.n, struct entry);
+	p->classes = SHK_NEW_ARRAY(&p->arena, g.n, struct pod_class *);
+	shk_map_init(&state->member_by_uid, &state->arena, g.n);
+	add_entries(&g);
+	for (size_t i = 0; i < state->n_tenants; i++) {
+		struct tenant *tenant = state->tenants[i];
+
+		shk_sort(tenant->entries, tenant->n, tenant->n, sizeof(void *), by_order);
+	}
+}

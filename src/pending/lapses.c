@@ -1,0 +1,214 @@
+/* lapses.c - the life of a turn: its pods are nudged, and it lapses if they do not come.
+ *
+ * kube-scheduler may refuse a pod for a reason that shikiri cannot see. The pod then backs off.
+ * Each lapse that kept others waiting also adds to a debt of its tenant, which time pays off. While
+ * the debt is high, the tenant's turns take only what no other tenant wants. */
+#include "planning.h"
+
+#define QUIET_MS       INT64_C(500)   /* without a filter call: the scheduler has nothing to try */
+#define BUSY_MS        INT64_C(2000)  /* with one: it may not have reached a new pod yet */
+#define LONGEST_MS     INT64_C(15000) /* of a turn, however busy the scheduler is */
+#define UNTRIED_MS     INT64_C(5000)  /* a new pod is left to the scheduler for so long */
+#define BACKOFF_MS     INT64_C(4000)  /* doubles with each lapse, */
+#define MOST_DOUBLINGS 6              /* so often */
+#define FIRST_DEBT_MS  INT64_C(30000) /* for an entry's first lapse, */
+#define LATER_DEBT_MS  INT64_C(10000) /* and for each later one */
+#define HIGH_DEBT_MS   INT64_C(45000)
+#define MOST_DEBT_MS   INT64_C(120000)
+#define RESERVED_TURNS 3 /* an entry that has drained nodes gets so many in a row */
+
+static int64_t later(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+static struct shk_attempts attempts_of(const struct planning *p, const struct shk_member *member)
+{
+	return p->input->attempts(p->input->context, member->pod->uid);
+}
+
+bool shk_entry_backs_off(const struct planning *p, const struct entry *entry)
+{
+	return p->input->now_ms < entry->history.backoff_ms;
+}
+
+bool shk_tenant_backs_off(const struct planning *p, const struct tenant *tenant)
+{
+	return tenant->debt_ms - p->input->now_ms > HIGH_DEBT_MS;
+}
+
+/* --- turns that have lapsed ------------------------------------------------------------------- */
+
+static void charge(const struct planning *p, struct tenant *tenant, int64_t debt_ms)
+{
+	int64_t now_ms = p->input->now_ms;
+
+	tenant->debt_ms = later(tenant->debt_ms, now_ms) + debt_ms;
+	if (tenant->debt_ms > now_ms + MOST_DEBT_MS)
+		tenant->debt_ms = now_ms + MOST_DEBT_MS;
+}
+
+static bool has_lapsed(const struct planning *p, const struct entry *entry)
+{
+	int64_t nudged_ms = entry->history.nudged_ms;
+	int64_t now_ms = p->input->now_ms;
+
+	if (nudged_ms == 0 || now_ms - nudged_ms < SHK_TURN_MS)
+		return false;
+	if (entry->pub.group ? entry->is_partial : entry->history.held_ms > 0)
+		return false;
+	return now_ms - p->input->filtered_ms >= QUIET_MS || now_ms - nudged_ms >= LONGEST_MS ||
+	       attempts_of(p, &entry->members[0]).rejected_ms > nudged_ms;
+}
+
+static void lapse(struct planning *p, struct entry *entry)
+{
+	struct entry_history *history = &entry->history;
+	int64_t doublings = history->n_lapses < MOST_DOUBLINGS ? history->n_lapses : MOST_DOUBLINGS;
+	int64_t now_ms = p->input->now_ms;
+
+	p->plan->n_lapsed++;
+	if (entry->previous->force == FORCE_ON_ALL)
+		charge(p, entry->tenant, history->n_lapses == 0 ? FIRST_DEBT_MS : LATER_DEBT_MS);
+	history->turn_ms = history->nudged_ms = 0;
+	history->lapsed_ms = now_ms;
+	if (++history->n_lapses < RESERVED_TURNS && history->had_reservation)
+		return;
+	history->backoff_ms = now_ms + (BACKOFF_MS << doublings);
+	if (history->had_reservation) {
+		history->paused_ms = now_ms + p->view->policy->queue.reserve_after_ms;
+		history->n_stuck = 0;
+	}
+	history->had_reservation = false;
+}
+
+/* The scheduler has since offered nodes, and shikiri itself rejected them. */
+static bool was_tried_again(const struct planning *p, const struct entry *entry)
+{
+	const struct shk_attempts attempts = attempts_of(p, &entry->members[0]);
+
+	return !attempts.was_queued && attempts.rejected_ms > entry->history.lapsed_ms;
+}
+
+/* Otherwise a tenant could keep a GPU idle by replacing its pods before their turns lapse. */
+static void charge_deleted(struct planning *p, const struct shk_plan_state *previous)
+{
+	for (size_t i = 0; i < previous->n_asides; i++) {
+		const struct entry *old = previous->asides[i].entry;
+		const char *uid = old->members[0].pod->uid;
+		const struct shk_pod_object *pod = shk_edition_pod(p->input->edition, uid);
+
+		if (old->force == FORCE_ON_ALL && old->history.held_ms == 0 &&
+		    previous->has_blocked && !shk_edition_alloc(p->input->edition, uid) &&
+		    (!pod || (pod->pod.deleting && !pod->pod.node_name)))
+			charge(p, shk_entries_tenant(p, old->tenant->name), LATER_DEBT_MS);
+	}
+}
+
+void shk_lapses_count(struct planning *p)
+{
+	const struct shk_pending_plan *previous = p->input->previous;
+
+	if (!previous || !p->state->has_scheduler)
+		return;
+	for (size_t i = 0; i < previous->state->n_tenants; i++) {
+		const struct tenant *old = previous->state->tenants[i];
+
+		if (old->debt_ms > p->input->now_ms)
+			shk_entries_tenant(p, old->name)->debt_ms = old->debt_ms;
+	}
+	charge_deleted(p, previous->state);
+	for (size_t i = 0; i < p->state->n_entries; i++) {
+		struct entry *entry = &p->state->entries[i];
+
+		if (has_lapsed(p, entry))
+			lapse(p, entry);
+		else if (shk_entry_backs_off(p, entry) && was_tried_again(p, entry))
+			entry->history.backoff_ms = 0;
+	}
+}
+
+/* --- turns that go on ------------------------------------------------------------------------- */
+
+/* A nudge of a pod in the scheduler's active queue costs a write, and can conflict with its
+ * Binding.
+ */
+static int64_t first_nudge_ms(const struct planning *p, const struct entry *entry,
+			      const struct shk_member *member, const struct shk_attempts *attempts)
+{
+	int64_t overdue_ms = entry->history.turn_ms + UNTRIED_MS;
+	bool is_new = (p->moment.now_s - member->pod->created_s) * 1000 < UNTRIED_MS;
+	int64_t quiet_ms = p->input->filtered_ms > 0 ? p->input->filtered_ms + BUSY_MS : 0;
+
+	if (attempts->rejected_ms > 0 || attempts->nudged_ms > 0 || member->pod->scheduler_says)
+		return 0;
+	if (entry->force == FORCE_ON_ALL && p->state->has_blocked && quiet_ms > overdue_ms)
+		return overdue_ms;
+	return later(quiet_ms, is_new ? overdue_ms : 0);
+}
+
+/* Returns when the member was last nudged in this turn; 0: it was not. */
+static int64_t schedule_nudge(struct planning *p, const struct entry *entry,
+			      struct shk_member *member)
+{
+	const struct shk_attempts attempts = attempts_of(p, member);
+	const struct entry_history *history = &entry->history;
+	int64_t now_ms = p->input->now_ms;
+	bool was_nudged = attempts.nudged_ms >= history->turn_ms;
+	int64_t due_ms = INT64_MAX;
+
+	if (!was_nudged)
+		due_ms = first_nudge_ms(p, entry, member, &attempts);
+	else if (entry->is_partial) /* this turn does not lapse */
+		due_ms = attempts.nudged_ms + 2 * SHK_TURN_MS;
+	else if (attempts.rejected_ms > attempts.nudged_ms &&
+		 (history->nudged_ms == 0 || now_ms - history->nudged_ms < SHK_TURN_MS / 2))
+		due_ms = attempts.nudged_ms + QUIET_MS; /* the attempt met an outdated view */
+	member->needs_nudge = now_ms >= due_ms;
+	shk_plan_expire_at(p, member->needs_nudge ? now_ms + QUIET_MS : due_ms);
+	return was_nudged ? attempts.nudged_ms : 0;
+}
+
+static void schedule_turn(struct planning *p, struct entry *entry)
+{
+	struct entry_history *history = &entry->history;
+	bool are_all_nudged = true;
+	int64_t last_ms = 0;
+
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		struct shk_member *member = &entry->members[i];
+		const struct shk_hold *hold = shk_moment_hold(p->input->moment, member->pod->uid);
+		int64_t nudged_ms =
+		    hold && !hold->is_claim ? history->held_ms : schedule_nudge(p, entry, member);
+
+		are_all_nudged = are_all_nudged && nudged_ms > 0;
+		last_ms = later(last_ms, nudged_ms);
+	}
+	if (!entry->pub.group && history->held_ms > 0) {
+		history->turn_ms = history->nudged_ms = 0; /* the next turn follows the hold */
+		shk_plan_expire_at(p, history->held_ms + SHK_TURN_MS);
+		return;
+	}
+	if (history->nudged_ms == 0 && are_all_nudged)
+		history->nudged_ms = last_ms;
+	if (history->nudged_ms > 0)
+		shk_plan_expire_at(
+		    p, later(history->nudged_ms + SHK_TURN_MS, p->input->now_ms + QUIET_MS / 2));
+}
+
+void shk_lapses_schedule(struct planning *p)
+{
+	for (size_t i = 0; i < p->state->n_entries && p->state->has_scheduler; i++) {
+		struct entry *entry = &p->state->entries[i];
+
+		shk_plan_expire_at(p, entry->history.backoff_ms);
+		shk_plan_expire_at(p, entry->tenant->debt_ms - HIGH_DEBT_MS);
+		if (entry->pub.state != SHK_ENTRY_TURN) {
+			entry->history.turn_ms = entry->history.nudged_ms = 0;
+			continue;
+		}
+		if (entry->history.turn_ms == 0)
+			entry->history.turn_ms = p->input->now_ms;
+		schedule_turn(p, entry);
+	}
+}

@@ -1,0 +1,167 @@
+#include "shikiri/pending/plan.h"
+
+#include <stdlib.h>
+
+#include "planning.h"
+
+/* Grants end, budgets renew and recent borrowing decays without a change to the cluster. */
+#define LONGEST_MS INT64_C(5000)
+
+static void free_plan(struct shk_object *object)
+{
+	struct shk_pending_plan *plan = (struct shk_pending_plan *)object;
+
+	shk_edition_unref(plan->edition->self);
+	shk_arena_fini(&plan->state->arena);
+	free(plan);
+}
+
+const struct shk_pending_plan *shk_pending_plan_ref(const struct shk_pending_plan *plan)
+{
+	(void)shk_object_ref(plan->state->head);
+	return plan;
+}
+
+void shk_pending_plan_unref(const struct shk_pending_plan *plan)
+{
+	if (plan)
+		shk_object_unref(plan->state->head);
+}
+
+const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan, const char *uid)
+{
+	uint32_t at;
+
+	return shk_map_find(&plan->state->member_by_uid, uid, &at) ? &plan->state->members[at]
+								   : NULL;
+}
+
+void shk_plan_add_aside(struct planning *p, const struct entry *entry, bool is_reservation)
+{
+	struct shk_plan_state *state = p->state;
+
+	state->asides = shk_arena_grow(&state->arena, state->asides, state->n_asides,
+				       &state->cap_asides, sizeof *state->asides);
+	state->asides[state->n_asides++] = (struct aside){entry, is_reservation};
+	state->n_reservations += is_reservation;
+}
+
+void shk_plan_expire_at(struct planning *p, int64_t at_ms)
+{
+	if (at_ms > p->input->now_ms && at_ms < p->plan->next_ms)
+		p->plan->next_ms = at_ms;
+}
+
+/* --- entries that keep a place ---------------------------------------------------------------- */
+
+/* Only a group that started from a turn goes first; labelling a running pod earns nothing. After a
+ * restart, members that are older than the first bind stand for that. */
+static bool is_partly_bound(struct planning *p, struct entry *entry)
+{
+	int64_t left_ms =
+	    p->view->policy->queue.group_timeout_ms - (p->moment.now_s - entry->started_s) * 1000;
+	bool is_same_start = entry->pub.n_started > 0 && entry->pub.since_s <= entry->started_s;
+
+	if (is_same_start && (!p->input->previous || p->input->previous->edition->view.not_ready))
+		entry->history.had_turn = true;
+	if (entry->pub.n_started == 0)
+		return false;
+	/* A replacement for a member has its own time. */
+	if (!is_same_start && !entry->history.had_turn)
+		left_ms += (entry->pub.since_s - entry->started_s) * 1000;
+	entry->pub.is_stalled = left_ms <= 0;
+	shk_plan_expire_at(p, p->input->now_ms + left_ms);
+	return entry->history.had_turn && !entry->pub.is_stalled;
+}
+
+static void find_kept_place(struct planning *p, struct entry *entry)
+{
+	struct entry_history *history = &entry->history;
+	bool is_nominated = false;
+	bool is_held = false;
+
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		const struct shk_hold *hold =
+		    shk_moment_hold(p->input->moment, entry->members[i].pod->uid);
+
+		is_nominated |= hold && hold->is_claim;
+		is_held |= hold && !hold->is_claim;
+	}
+	if (!is_held || history->held_ms == 0)
+		history->held_ms = is_held ? p->input->now_ms : 0;
+	entry->is_exempt =
+	    shk_policy_is_infrastructure(p->view->policy, entry->members[0].pod->namespace_);
+	entry->is_partial = is_partly_bound(p, entry);
+	entry->is_first = entry->is_partial || entry->is_exempt || is_nominated || is_held;
+}
+
+/* --- making a plan ---------------------------------------------------------------------------- */
+
+static bool has_pod_rules(const struct shk_plan_state *state)
+{
+	for (size_t i = 0; i < state->n_members; i++) {
+		if (state->members[i].pod->rules)
+			return true;
+	}
+	return false;
+}
+
+static void begin_draft(struct planning *p)
+{
+	const struct shk_edition *edition = p->input->edition;
+
+	shk_draft_begin(&p->draft, p->view, &p->state->arena);
+	p->nominations = SHK_NEW_ARRAY(&p->arena, p->input->moment->n_holds, struct shk_hold);
+	p->moment.holds = p->nominations;
+	shk_place_count_nominations(p, NULL);
+	if (!has_pod_rules(p->state))
+		return;
+	p->draft.pods = shk_pod_index_new(&p->draft.view, shk_edition_pods(edition, &p->arena),
+					  edition->pods.n, &p->arena);
+	p->plan->work += (int64_t)edition->pods.n;
+}
+
+static void make(struct planning *p)
+{
+	shk_map_init(&p->class_by_key, &p->arena, 0);
+	shk_map_init(&p->state->tenant_by_name, &p->state->arena, 0);
+	shk_entries_gather(p);
+	for (size_t i = 0; i < p->state->n_entries; i++)
+		find_kept_place(p, &p->state->entries[i]);
+	shk_lapses_count(p);
+	if (p->state->n_entries == 0)
+		return;
+	shk_plan_expire_at(p, p->input->now_ms + LONGEST_MS);
+	begin_draft(p);
+	shk_reserve_begin(p);
+	shk_turns_give(p);
+	shk_lapses_schedule(p);
+	shk_order_number(p);
+}
+
+struct shk_pending_plan *shk_pending_plan_new(const struct shk_pending_input *input)
+{
+	struct shk_pending_plan *plan =
+	    shk_object_alloc(sizeof *plan + sizeof *plan->state, free_plan);
+	struct planning p = {
+	    .input = input,
+	    .view = &input->edition->view,
+	    .plan = plan,
+	    .state = (struct shk_plan_state *)(plan + 1),
+	    .moment = {.now_s = input->moment->now_s},
+	};
+
+	plan->edition = shk_edition_ref(input->edition->self);
+	plan->state = p.state;
+	plan->made_ms = input->now_ms;
+	plan->next_ms = INT64_MAX;
+	p.state->head = &plan->head;
+	p.state->has_scheduler = input->attempts != NULL;
+	shk_arena_init(&p.state->arena, 0);
+	shk_arena_init(&p.arena, 0);
+	shk_arena_init(&p.scratch, 0);
+	make(&p);
+	shk_arena_fini(&p.scratch);
+	shk_arena_fini(&p.arena);
+	return plan;
+}

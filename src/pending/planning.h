@@ -1,0 +1,224 @@
+/* planning.h - a plan's private parts, and the steps that make one. */
+#ifndef SHIKIRI_PENDING_PLANNING_H
+#define SHIKIRI_PENDING_PLANNING_H
+
+#include "shikiri/core/draft.h"
+#include "shikiri/core/fair_share.h"
+#include "shikiri/pending/plan.h"
+
+/* What an entry takes over from the previous plan. 0: it has not happened. */
+struct entry_history {
+	int64_t turn_ms;   /* when its current turn began */
+	int64_t nudged_ms; /* when all members had been nudged in that turn */
+	int64_t held_ms;   /* since when it has a hold */
+	int64_t lapsed_ms;
+	int64_t backoff_ms; /* until then it gets no turn */
+	int64_t n_lapses;
+	int64_t gained_ms;        /* when its reservation began, or last gained a GPU */
+	int64_t paused_ms;        /* until then it does not reserve the nodes in `stuck` */
+	const char *const *stuck; /* none while paused: it reserves no node at all */
+	size_t n_stuck;
+	bool had_turn;
+	bool had_reservation;
+};
+
+/* Who must respect a turn. */
+enum turn_force {
+	FORCE_NONE = 0,
+	FORCE_ON_BLOCKED, /* the pod would fit elsewhere too, so only blocked entries must */
+	FORCE_ON_ALL,
+};
+
+struct tenant;
+
+struct entry {
+	struct shk_entry pub;
+	struct shk_member *members;
+	struct tenant *tenant;
+	const struct entry *previous; /* valid only while the plan is made */
+	struct entry_history history;
+	const char *domain; /* the value of the topology label, once a member is bound */
+	int64_t started_s;  /* when the first of the running members was bound */
+	int64_t parts;      /* GPU-equivalents; an estimate until it has a turn */
+	double share;       /* of its tenant, at its position */
+	size_t n_ahead;     /* of the plan's asides */
+	enum turn_force force;
+	bool is_exempt;   /* an infrastructure pod */
+	bool is_partial;  /* a group that started from a turn, and has not stalled */
+	bool is_first;    /* one of these two, or it has a hold or a nomination */
+	bool is_settled;  /* no later pass looks at it */
+	bool is_budgeted; /* the tenant's budget has been asked, */
+	bool is_skipped;  /* and had no room for it in this plan */
+};
+
+struct tenant {
+	const char *name;
+	struct entry **entries; /* by priority, then age */
+	size_t n;
+	size_t cap;
+	struct shk_fair_share share;
+	int64_t debt_ms; /* lapses move this time into the future */
+	int64_t resume;  /* where the next plan continues a search that exceeded the budget */
+	bool has_blocked;
+
+	/* Valid only while the plan is made. */
+	size_t next;              /* of the entries, in the current pass */
+	struct shk_limits limits; /* with the entitled entries so far */
+	int64_t spent;            /* of its budget */
+	int n_reserve_attempts;
+	bool has_guarantee;
+	bool has_reserved;
+};
+
+/* A turn or a reservation. */
+struct aside {
+	const struct entry *entry;
+	bool is_reservation;
+};
+
+struct shk_plan_state {
+	struct shk_object *head; /* of the plan */
+	struct shk_arena arena;
+	struct shk_member *members;
+	size_t n_members;
+	struct shk_map member_by_uid;
+	struct entry *entries;
+	size_t n_entries;
+	const struct shk_entry **by_position;
+	struct tenant **tenants;
+	size_t n_tenants;
+	size_t cap_tenants;
+	struct shk_map tenant_by_name;
+	struct aside *asides; /* in the order in which they were given */
+	size_t n_asides;
+	size_t cap_asides;
+	size_t n_firm_turns;
+	size_t n_reservations;
+	bool has_scheduler;
+	bool has_blocked;
+};
+
+/* Pods that every check treats alike, so that one search serves them all. */
+struct pod_class {
+	uint32_t number;
+	bool is_examined;
+	bool lacks_room; /* and not only quota of its own */
+	uint32_t *nodes; /* feasible when it was examined, best first */
+	size_t n_nodes;
+	size_t first;            /* the nodes before this one have filled up since */
+	struct shk_alloc *costs; /* each different charge on a node that could take it */
+	size_t n_costs;
+	size_t cap_costs;
+	struct shk_peers *peers;
+	enum turn_force force; /* of its turns; FORCE_NONE until that is known */
+	bool is_behind_known;
+	bool is_behind_reservation;
+};
+
+struct planning {
+	const struct shk_pending_input *input;
+	const struct shk_view *view;
+	struct shk_pending_plan *plan;
+	struct shk_plan_state *state;
+	struct shk_arena arena;   /* until the plan is made */
+	struct shk_arena scratch; /* of one decision */
+	struct shk_draft draft;
+	struct shk_moment moment; /* only the nominations of pods that are not on the draft */
+	struct shk_hold *nominations;
+	struct pod_class **classes; /* parallel to the members */
+	struct shk_map class_by_key;
+	struct pod_class **class_list;
+	size_t cap_classes;
+	const struct entry **reserved_by; /* by node, in this plan */
+	bool *was_reserved;               /* by node, in the previous plan */
+	const struct entry **holders; /* the entitled entries that reserved in the previous plan */
+	size_t n_holders;
+	int64_t reserved_parts;
+	bool has_reserving_borrower;
+};
+
+static inline const struct entry *entry_of(const struct shk_member *member)
+{
+	return (const struct entry *)member->entry;
+}
+
+static inline struct pod_class *class_of(const struct planning *p, const struct shk_member *member)
+{
+	return p->classes[member - p->state->members];
+}
+
+/* --- entries.c --- */
+
+/* Fills in the members, the entries and the tenants. */
+void shk_entries_gather(struct planning *p);
+struct tenant *shk_entries_tenant(struct planning *p, const char *name);
+
+/* --- order.c --- */
+
+/* Within one tenant: below 0 if a comes first. */
+int shk_entry_compare(const struct shk_entry *a, const struct shk_entry *b);
+/* Visits the selected entries by priority, fair share and age. visit may change the share of the
+ * entry's tenant. */
+void shk_order_visit(struct planning *p, bool (*selects)(const struct entry *entry),
+		     void (*visit)(struct planning *p, struct entry *entry));
+/* Sets the position of each entry, and why it is behind. */
+void shk_order_number(struct planning *p);
+
+/* --- classes.c --- */
+
+struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim);
+/* Decides for the member's class on these nodes of the view; NULL: on all. In p->scratch. */
+struct shk_decision shk_class_decide(struct planning *p, const struct shk_view *view,
+				     const struct shk_member *member, const uint32_t *nodes,
+				     size_t n, struct shk_question *ret_question);
+void shk_class_examine(struct planning *p, const struct shk_member *member,
+		       struct pod_class *class_);
+/* Whether other tenants' pods, by ending, could cure that refusal. */
+bool shk_reason_is_lack_of_room(enum shk_reason reason);
+/* Whether the node is large enough for the pod. */
+bool shk_node_could_hold(const struct shk_node *node, const struct shk_claim *claim);
+
+/* --- place.c --- */
+
+void shk_place_count_nominations(struct planning *p, const struct entry *entry);
+/* Examines the classes of its members. */
+void shk_entry_examine(struct planning *p, const struct entry *entry);
+/* The pod's hold or nomination, or NULL. */
+const struct shk_hold *shk_moment_hold(const struct shk_moment *moment, const char *uid);
+/* Places all members on the draft and sets their turn, or places none. only_kept: each on the node
+ * of its hold or nomination. */
+bool shk_entry_place(struct planning *p, struct entry *entry, bool only_kept);
+void shk_entry_unplace(struct planning *p, struct entry *entry);
+/* Whether one more pod like the member would fit on the draft. */
+bool shk_member_has_slack(struct planning *p, const struct shk_member *member);
+/* The node's value of the group's topology label, or NULL. */
+const char *shk_entry_domain(const struct shk_entry *entry, const struct shk_node *node);
+
+/* --- turns.c --- */
+
+void shk_turns_give(struct planning *p);
+
+/* --- lapses.c --- */
+
+/* Ends the turns that were not used, and charges their tenants. */
+void shk_lapses_count(struct planning *p);
+bool shk_entry_backs_off(const struct planning *p, const struct entry *entry);
+bool shk_tenant_backs_off(const struct planning *p, const struct tenant *tenant);
+/* Once the turns are given: who needs a nudge, and when a turn can lapse. */
+void shk_lapses_schedule(struct planning *p);
+
+/* --- reserve.c --- */
+
+void shk_reserve_begin(struct planning *p);
+/* Reserves nodes for a blocked entry, if it may. It becomes unfit if no nodes could hold it. */
+void shk_reserve_for(struct planning *p, struct entry *entry);
+/* Takes the place's capacity on its node, but charges no quota. */
+void shk_reserve_apply(struct shk_draft *draft, const struct shk_place *place);
+
+/* --- plan.c --- */
+
+void shk_plan_add_aside(struct planning *p, const struct entry *entry, bool is_reservation);
+/* The plan is to be made again at that time, if it is in the future. */
+void shk_plan_expire_at(struct planning *p, int64_t at_ms);
+
+#endif

@@ -1,0 +1,411 @@
+/* reserve.c - reserves the nodes that are closest to holding a blocked entry.
+ *
+ * The entry is placed on a copy of the draft from which running pods are removed as needed. These
+ * places then overcommit their nodes on the draft, so that later entries find no room there. */
+#include "planning.h"
+
+#include <string.h>
+
+#include "shikiri/base/sort.h"
+#include "shikiri/base/units.h"
+#include "shikiri/core/toll.h"
+
+#define MOST_ATTEMPTS 3  /* of one tenant in one plan, for entries that no nodes could hold */
+#define MOST_DOMAINS  16 /* that are tried for a group with a topology */
+
+/* How far a node is from holding one member. Smaller is better, field by field. */
+struct site {
+	int64_t needs_service; /* a pod would have to end that is meant to run for ever */
+	int64_t missing;       /* devices that must be freed, and that reclaim cannot take */
+	int64_t is_new;        /* the entry did not reserve it before */
+	int64_t oldest_s;      /* a pod that has run for long tends to run on for long */
+	int64_t node;
+};
+
+struct search {
+	struct planning *p;
+	struct entry *entry;
+	bool *is_own;   /* by node: the entry reserved it in the previous plan */
+	bool *is_stuck; /* by node: its reservation gained nothing there */
+	bool has_left_out;
+	struct shk_draft draft;
+	struct shk_place *places;
+};
+
+/* --- choosing nodes --------------------------------------------------------------------------- */
+
+static bool is_service(const struct planning *p, const struct shk_alloc *alloc)
+{
+	static const char *const kinds[] = {"Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"};
+	const struct shk_pod_object *object = shk_edition_pod(p->input->edition, alloc->uid);
+	const char *kind = object && !object->pod.deleting ? object->pod.owner.kind : NULL;
+
+	for (size_t i = 0; kind && i < sizeof kinds / sizeof kinds[0]; i++) {
+		if (strcmp(kind, kinds[i]) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool is_reclaimable(const struct search *search, const struct shk_alloc *alloc)
+{
+	const struct planning *p = search->p;
+	const struct shk_entry *entry = &search->entry->pub;
+	const struct shk_payee payee = {
+	    .view = p->view,
+	    .now_s = p->moment.now_s,
+	    .tenant = shk_tenancy_tenant(p->view->tenancy, entry->tenant),
+	    .priority = entry->priority,
+	    .band = shk_tenancy_band(p->view->tenancy, entry->priority),
+	    .takes_back = entry->is_entitled,
+	};
+
+	return p->input->may_evict && shk_toll_is_due(shk_toll_of(&payee, alloc));
+}
+
+/* A shared pool of another trust domain has to become empty. */
+static void measure_pool(const struct search *search, const struct shk_node *node,
+			 const struct shk_amount *ask, bool needs_all, struct site *site)
+{
+	const struct shk_pool *pool = shk_node_pool(node->base, ask->resource);
+	int64_t room = pool && !needs_all ? pool->allocatable - ask->count : 0;
+	int64_t staying = 0;
+	int64_t services = 0;
+
+	for (size_t i = 0; i < node->n_residents; i++) {
+		const struct shk_alloc *alloc = node->residents[i].alloc;
+		int64_t count = shk_vector_get(&alloc->resources, ask->resource);
+		int64_t age_s = search->p->moment.now_s - alloc->started_s;
+
+		if (count == 0 || is_reclaimable(search, alloc))
+			continue;
+		staying += count;
+		services += is_service(search->p, alloc) ? count : 0;
+		site->oldest_s = age_s > site->oldest_s ? age_s : site->oldest_s;
+	}
+	site->missing += staying > room ? staying - room : 0;
+	site->needs_service |= services > room;
+}
+
+static int by_distance(const void *a, const void *b)
+{
+	const struct site *x = a;
+	const struct site *y = b;
+	int order = shk_compare(x->needs_service, y->needs_service);
+
+	if (order == 0)
+		order = shk_compare(x->missing, y->missing);
+	if (order == 0)
+		order = shk_compare(x->is_new, y->is_new);
+	if (order == 0)
+		order = shk_compare(x->oldest_s, y->oldest_s);
+	return order != 0 ? order : shk_compare(x->node, y->node);
+}
+
+static bool is_available(struct search *search, size_t node)
+{
+	const struct planning *p = search->p;
+	bool is_taken = p->reserved_by[node] || search->is_stuck[node];
+
+	search->has_left_out |= is_taken;
+	return !is_taken;
+}
+
+/* The nodes on which the member lacks only room, closest first. */
+static struct site *list_sites(struct search *search, const struct shk_member *member,
+			       size_t *ret_n)
+{
+	struct planning *p = search->p;
+	const struct shk_view *view = &p->draft.view;
+	const struct shk_vector *asks = &member->claim->resources;
+	struct site *sites = SHK_NEW_ARRAY(&p->arena, view->n_nodes, struct site);
+	struct shk_question question;
+	const struct shk_decision decision =
+	    shk_class_decide(p, view, member, NULL, view->n_nodes, &question);
+	size_t n = 0;
+
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		enum shk_reason reason = decision.verdicts[i].reason;
+
+		if ((reason != SHK_FITS && !shk_reason_is_lack_of_room(reason)) ||
+		    !shk_node_could_hold(view->nodes[i], member->claim) || !is_available(search, i))
+			continue;
+		sites[n] = (struct site){.is_new = !search->is_own[i], .node = (int64_t)i};
+		for (size_t k = 0; k < asks->n; k++)
+			measure_pool(search, view->nodes[i], &asks->items[k],
+				     reason == SHK_REASON_TRUST_BOUNDARY, &sites[n]);
+		n++;
+	}
+	shk_sort(sites, n, n, sizeof *sites, by_distance);
+	*ret_n = n;
+	return sites;
+}
+
+/* --- placing the members ---------------------------------------------------------------------- */
+
+/* Removes the youngest pod that is not one of the entry's. false: there is none. */
+static bool remove_one(struct search *search, uint32_t index)
+{
+	const struct shk_node *node = search->draft.view.nodes[index];
+	const struct shk_alloc *youngest = NULL;
+
+	for (size_t i = 0; i < node->n_residents; i++) {
+		const struct shk_alloc *alloc = node->residents[i].alloc;
+		const struct shk_member *member = shk_pending_member(search->p->plan, alloc->uid);
+
+		if ((!member || entry_of(member) != search->entry) &&
+		    (!youngest || alloc->started_s > youngest->started_s))
+			youngest = alloc;
+	}
+	if (youngest)
+		shk_draft_remove_pod(
+		    &search->draft, &(struct shk_pod){.uid = youngest->uid, .load = youngest->load},
+		    youngest->node);
+	return youngest != NULL;
+}
+
+static const struct shk_alloc *place_on(struct search *search, const struct shk_member *member,
+					uint32_t node)
+{
+	struct shk_question question;
+	struct shk_decision decision;
+
+	do {
+		decision =
+		    shk_class_decide(search->p, &search->draft.view, member, &node, 1, &question);
+		if (decision.n_feasible > 0)
+			return shk_draft_place(&search->draft, &question, &decision, 0,
+					       search->p->moment.now_s);
+	} while (shk_reason_is_lack_of_room(decision.furthest) && remove_one(search, node));
+	return NULL;
+}
+
+static bool is_in_domain(const struct search *search, uint32_t node, const char *domain)
+{
+	const char *value = shk_entry_domain(&search->entry->pub, search->p->view->nodes[node]);
+
+	return !domain || (value && strcmp(value, domain) == 0);
+}
+
+/* Members with the same requests share one list of nodes, and fill each node in turn. */
+static bool place_all(struct search *search, const struct site *first_sites, size_t n_first,
+		      const char *domain)
+{
+	const struct entry *entry = search->entry;
+	const struct site *sites = first_sites;
+	size_t n = n_first;
+	size_t at = 0;
+
+	shk_draft_begin(&search->draft, &search->p->draft.view, &search->p->state->arena);
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		const struct shk_member *member = &entry->members[i];
+		const struct shk_alloc *alloc = NULL;
+
+		if (i > 0 && class_of(search->p, member) != class_of(search->p, member - 1)) {
+			sites = list_sites(search, member, &n);
+			at = 0;
+		}
+		while (at < n && !alloc) {
+			if (is_in_domain(search, (uint32_t)sites[at].node, domain))
+				alloc = place_on(search, member, (uint32_t)sites[at].node);
+			at += !alloc;
+		}
+		if (!alloc)
+			return false;
+		search->places[i] = (struct shk_place){member->pod, alloc};
+	}
+	return true;
+}
+
+/* A group stays in the domain that it reserved before. */
+static bool find_places(struct search *search)
+{
+	const struct entry *entry = search->entry;
+	struct shk_map tried;
+	size_t n;
+	const struct site *sites = list_sites(search, &entry->members[0], &n);
+
+	if (entry->domain || !entry->pub.group || !entry->pub.group->topology)
+		return place_all(search, sites, n, entry->domain);
+	shk_map_init(&tried, &search->p->arena, 0);
+	for (size_t i = 0; i < 2 * n && tried.n < MOST_DOMAINS; i++) {
+		const struct site *site = &sites[i % n];
+		const char *domain =
+		    shk_entry_domain(&entry->pub, search->p->view->nodes[site->node]);
+
+		if (domain && (i >= n || !site->is_new) && shk_map_add(&tried, domain, 0) &&
+		    place_all(search, sites, n, domain))
+			return true;
+	}
+	search->has_left_out |= tried.n == MOST_DOMAINS;
+	return false;
+}
+
+/* --- the reservation -------------------------------------------------------------------------- */
+
+void shk_reserve_apply(struct shk_draft *draft, const struct shk_place *place)
+{
+	shk_draft_alloc(draft, place->alloc, &place->pod->load);
+	shk_books_alloc(&draft->books, place->alloc, -1);
+}
+
+static int64_t idle_parts(const struct shk_node *node, const struct shk_alloc *alloc)
+{
+	int64_t parts = alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS];
+	int64_t asked = 0;
+	int64_t idle = 0;
+
+	for (size_t i = 0; i < alloc->resources.n; i++) {
+		const struct shk_amount *ask = &alloc->resources.items[i];
+		const struct shk_pool *pool = shk_node_pool(node->base, ask->resource);
+		int64_t n_free = pool ? shk_node_free(node, (size_t)(pool - node->base->pools)) : 0;
+
+		asked += ask->count;
+		idle += n_free < ask->count ? n_free : ask->count;
+	}
+	return asked > 0 && shk_muldiv(parts, idle, 1, asked, &parts) ? parts : 0;
+}
+
+static void commit(struct search *search)
+{
+	struct planning *p = search->p;
+	struct entry *entry = search->entry;
+	struct shk_reservation *reservation = &entry->pub.reservation;
+	const char **nodes = SHK_NEW_ARRAY(&p->state->arena, entry->pub.n_members, const char *);
+
+	*reservation = (struct shk_reservation){
+	    .places = search->places, .n = entry->pub.n_members, .nodes = nodes};
+	for (size_t i = 0; i < reservation->n; i++) {
+		const struct shk_alloc *alloc = search->places[i].alloc;
+		uint32_t at = 0;
+
+		(void)shk_map_find(p->view->node_index, alloc->node, &at);
+		if (!p->reserved_by[at])
+			nodes[reservation->n_nodes++] = alloc->node;
+		p->reserved_by[at] = entry;
+		reservation->parts += alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS];
+		reservation->idle_parts += idle_parts(p->draft.view.nodes[at], alloc);
+		shk_reserve_apply(&p->draft, &search->places[i]);
+	}
+	if (!entry->history.had_reservation || entry->history.gained_ms == 0 ||
+	    reservation->idle_parts > entry->previous->pub.reservation.idle_parts)
+		entry->history.gained_ms = p->input->now_ms;
+	p->reserved_parts += reservation->parts;
+	p->has_reserving_borrower |= !entry->pub.is_entitled && !entry->is_partial;
+	entry->tenant->has_reserved |= entry->pub.is_entitled;
+	shk_plan_add_aside(p, entry, true);
+}
+
+static bool *mark_nodes(struct planning *p, const char *const *names, size_t n, bool *marks)
+{
+	uint32_t at;
+
+	if (!marks)
+		marks = SHK_NEW_ARRAY(&p->arena, p->view->n_nodes, bool);
+	for (size_t i = 0; i < n; i++) {
+		if (shk_map_find(p->view->node_index, names[i], &at))
+			marks[at] = true;
+	}
+	return marks;
+}
+
+static const struct shk_reservation *previous_of(const struct entry *entry)
+{
+	static const struct shk_reservation none;
+
+	return entry->previous ? &entry->previous->pub.reservation : &none;
+}
+
+/* A reservation that gains nothing leaves its nodes for as long again. */
+static void move_if_stuck(struct planning *p, struct entry *entry)
+{
+	const struct shk_reservation *before = previous_of(entry);
+	struct entry_history *history = &entry->history;
+	int64_t after_ms = p->view->policy->queue.reserve_after_ms;
+	const char **stuck;
+
+	if (p->input->now_ms >= history->paused_ms)
+		history->n_stuck = 0;
+	if (before->n == 0 || p->input->now_ms - history->gained_ms < after_ms)
+		return;
+	stuck = SHK_NEW_ARRAY(&p->state->arena, before->n_nodes, const char *);
+	for (size_t i = 0; i < before->n_nodes; i++)
+		stuck[i] = shk_arena_strdup(&p->state->arena, before->nodes[i]);
+	history->stuck = stuck;
+	history->n_stuck = before->n_nodes;
+	history->paused_ms = p->input->now_ms + after_ms;
+	history->gained_ms = 0;
+}
+
+static bool has_right(const struct planning *p, const struct entry *entry)
+{
+	const struct shk_queue_policy *policy = &p->view->policy->queue;
+	const struct entry_history *history = &entry->history;
+
+	if (entry->is_partial)
+		return true;
+	if (policy->is_off || entry->pub.is_stalled || shk_entry_backs_off(p, entry) ||
+	    (p->input->now_ms < history->paused_ms && history->n_stuck == 0) ||
+	    shk_edition_nomination(p->input->edition, entry->members[0].pod->uid))
+		return false;
+	if (entry->pub.is_entitled)
+		return !entry->tenant->has_reserved;
+	return !p->has_reserving_borrower &&
+	       (p->moment.now_s - entry->pub.since_s) * 1000 >= policy->reserve_after_ms;
+}
+
+/* Entitled entries that reserved before and have not been reached yet keep their part. */
+static bool is_within_limit(const struct planning *p, const struct entry *entry)
+{
+	int64_t others = p->reserved_parts;
+	int64_t limit = 0;
+
+	for (size_t i = 0; i < p->n_holders; i++) {
+		const struct entry *holder = p->holders[i];
+
+		if (holder != entry && holder->tenant != entry->tenant && !holder->is_settled &&
+		    holder->pub.reservation.n == 0)
+			others += previous_of(holder)->parts;
+	}
+	(void)shk_muldiv(
+	    shk_books_capacity(p->view->books, shk_unit_names[SHK_UNIT_GPU_EQUIVALENTS]),
+	    p->view->policy->queue.max_reserved_micro, 1, 1000000, &limit);
+	return entry->is_partial || others == 0 || shk_add_saturated(others, entry->parts) <= limit;
+}
+
+void shk_reserve_for(struct planning *p, struct entry *entry)
+{
+	const struct shk_reservation *before = previous_of(entry);
+	struct search search = {.p = p, .entry = entry};
+
+	move_if_stuck(p, entry);
+	if (!class_of(p, &entry->members[0])->lacks_room ||
+	    entry->tenant->n_reserve_attempts >= MOST_ATTEMPTS || !has_right(p, entry) ||
+	    !is_within_limit(p, entry))
+		return;
+	search.is_own = mark_nodes(p, before->nodes, before->n_nodes, NULL);
+	search.is_stuck = mark_nodes(p, entry->history.stuck, entry->history.n_stuck, NULL);
+	search.places = SHK_NEW_ARRAY(&p->state->arena, entry->pub.n_members, struct shk_place);
+	if (find_places(&search)) {
+		commit(&search);
+		return;
+	}
+	entry->tenant->n_reserve_attempts++;
+	if (!search.has_left_out && entry->pub.is_entitled)
+		entry->pub.state = SHK_ENTRY_UNFIT;
+}
+
+void shk_reserve_begin(struct planning *p)
+{
+	p->reserved_by = SHK_NEW_ARRAY(&p->arena, p->view->n_nodes, const struct entry *);
+	p->was_reserved = mark_nodes(p, NULL, 0, NULL);
+	p->holders = SHK_NEW_ARRAY(&p->arena, p->state->n_entries, const struct entry *);
+	for (size_t i = 0; i < p->state->n_entries; i++) {
+		const struct entry *entry = &p->state->entries[i];
+		const struct shk_reservation *before = previous_of(entry);
+
+		(void)mark_nodes(p, before->nodes, before->n_nodes, p->was_reserved);
+		if (before->n > 0 && entry->previous->pub.is_entitled)
+			p->holders[p->n_holders++] = entry;
+	}
+}

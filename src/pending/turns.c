@@ -1,0 +1,319 @@
+/* turns.c - gives the turns, in passes: entries that keep a place, entitled ones, borrowers, and
+ * last the tenants whose turns keep lapsing. */
+#include "planning.h"
+
+#include "shikiri/base/units.h"
+#include "shikiri/core/peers.h"
+
+#define SEARCH_BUDGET                                                                              \
+	INT64_C(2000000) /* node checks in one plan, shared equally by the tenants                 \
+			  */
+#define RESUME_MS INT64_C(100)
+
+/* --- bounded work ----------------------------------------------------------------------------- */
+
+static int64_t search_cost(const struct planning *p, const struct entry *entry)
+{
+	int64_t n_nodes = (int64_t)p->view->n_nodes;
+	int64_t cost = entry->pub.group && entry->pub.group->topology ? 4 * n_nodes : 0;
+
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		const struct shk_member *member = &entry->members[i];
+		const struct pod_class *class_ = class_of(p, member);
+
+		if (member->pod->rules)
+			cost += n_nodes + shk_peers_cost(p->draft.pods, member->pod);
+		else if (!class_->is_examined && (i == 0 || class_ != class_of(p, member - 1)))
+			cost += n_nodes;
+	}
+	return cost;
+}
+
+static int64_t half_budget(const struct planning *p)
+{
+	return SEARCH_BUDGET / 2 / (int64_t)p->state->n_tenants + 1;
+}
+
+/* Half of a tenant's budget goes to its first entries. The other half moves on from plan to plan,
+ * so that thousands of different pods that do not fit hide no pod that does. */
+static bool is_skipped(struct planning *p, struct entry *entry)
+{
+	struct tenant *tenant = entry->tenant;
+	int64_t half = half_budget(p);
+	int64_t cost = entry->is_budgeted ? 0 : search_cost(p, entry);
+	int64_t at = tenant->spent - half;
+
+	entry->is_budgeted = true;
+	tenant->spent += cost;
+	if (cost == 0 || at < 0 || (at >= tenant->resume && at < tenant->resume + half) ||
+	    entry->history.turn_ms > 0 || entry->history.had_reservation)
+		return entry->is_skipped;
+	entry->is_skipped = true;
+	entry->pub.state = SHK_ENTRY_BLOCKED;
+	return true;
+}
+
+static void move_search_on(struct planning *p, struct tenant *tenant)
+{
+	tenant->resume += half_budget(p);
+	if (tenant->resume >= tenant->spent - half_budget(p))
+		tenant->resume = 0;
+	else
+		shk_plan_expire_at(p, p->input->now_ms + RESUME_MS);
+}
+
+/* --- guarantees ------------------------------------------------------------------------------- */
+
+static const struct shk_alloc *cost_inside(const struct tenant *tenant,
+					   const struct pod_class *class_)
+{
+	for (size_t i = 0; i < class_->n_costs; i++) {
+		if (shk_quota_is_inside(&tenant->limits, &class_->costs[i]))
+			return &class_->costs[i];
+	}
+	return NULL;
+}
+
+static void count_charge(struct tenant *tenant, const struct shk_alloc *alloc, int sign)
+{
+	struct shk_alloc charge = *alloc;
+
+	charge.tenant = tenant->name;
+	shk_limits_shift(&tenant->limits, &charge, sign);
+}
+
+/* Whether the members fit in what is left of the guarantee: with the charges of their turns, or
+ * else on any node. With `keeps` they then use it up. */
+static bool fits_guarantee(struct planning *p, const struct entry *entry, bool keeps)
+{
+	struct tenant *tenant = entry->tenant;
+	const struct shk_alloc **costs =
+	    SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, const struct shk_alloc *);
+	size_t n = 0;
+
+	for (; n < entry->pub.n_members; n++) {
+		const struct shk_member *member = &entry->members[n];
+
+		costs[n] = member->turn ? member->turn : cost_inside(tenant, class_of(p, member));
+		if (!costs[n] || !shk_quota_is_inside(&tenant->limits, costs[n]))
+			break;
+		count_charge(tenant, costs[n], +1);
+	}
+	for (size_t i = 0; i < n && (!keeps || n < entry->pub.n_members); i++)
+		count_charge(tenant, costs[i], -1);
+	return n == entry->pub.n_members;
+}
+
+/* While an entry waits under a reservation, its tenant's later pods may start in the gaps. They
+ * must not take its right to the guarantee. */
+static bool stays_entitled(const struct planning *p, const struct entry *entry)
+{
+	return entry->previous && entry->previous->pub.is_entitled &&
+	       entry->history.had_reservation &&
+	       p->input->previous->edition->documents == p->input->edition->documents;
+}
+
+/* --- one entry -------------------------------------------------------------------------------- */
+
+static void weigh(const struct planning *p, struct entry *entry)
+{
+	entry->parts = 0;
+	entry->pub.state = SHK_ENTRY_BLOCKED;
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		const struct shk_member *member = &entry->members[i];
+		const struct shk_alloc *cost =
+		    member->turn ? member->turn : class_of(p, member)->costs;
+
+		if (cost)
+			entry->parts = shk_add_saturated(
+			    entry->parts, cost->charge.parts[SHK_UNIT_GPU_EQUIVALENTS]);
+		else
+			entry->pub.state = SHK_ENTRY_UNFIT;
+	}
+}
+
+/* The entry is on the draft. */
+static void give_turn(struct planning *p, struct entry *entry, enum turn_force force)
+{
+	weigh(p, entry);
+	entry->pub.state = SHK_ENTRY_TURN;
+	entry->history.had_turn = true;
+	entry->force = force;
+	entry->is_settled = true;
+	entry->tenant->share =
+	    shk_fair_share_of(&p->draft.view, entry->tenant->name, p->moment.now_s);
+	shk_plan_add_aside(p, entry, false);
+}
+
+/* The entry is on the draft. One that backs off keeps its rank, but keeps nobody waiting. */
+static void offer_turn(struct planning *p, struct entry *entry)
+{
+	if (!shk_entry_backs_off(p, entry) &&
+	    (!shk_tenant_backs_off(p, entry->tenant) || entry->history.had_reservation)) {
+		give_turn(p, entry, FORCE_ON_ALL);
+		return;
+	}
+	weigh(p, entry);
+	shk_entry_unplace(p, entry);
+	entry->pub.state = SHK_ENTRY_BACKOFF;
+	entry->is_settled = true;
+}
+
+static void block(struct planning *p, struct entry *entry)
+{
+	weigh(p, entry);
+	if (entry->pub.state == SHK_ENTRY_BLOCKED)
+		shk_reserve_for(p, entry);
+}
+
+/* --- the passes ------------------------------------------------------------------------------- */
+
+static bool is_open(const struct entry *entry)
+{
+	return !entry->is_settled;
+}
+
+static bool keeps_place(const struct entry *entry)
+{
+	return is_open(entry) && entry->is_first;
+}
+
+/* kube-scheduler counts the GPUs of a pod that has passed filter. If it is still not bound after a
+ * turn's time, the scheduler may have given up on it, and filter no longer protects its place. */
+static void serve_first(struct planning *p, struct entry *entry)
+{
+	int64_t held_ms = entry->history.held_ms;
+	bool is_late =
+	    !entry->pub.group && held_ms > 0 && p->input->now_ms - held_ms >= SHK_TURN_MS;
+	bool only_kept = !entry->is_exempt && held_ms == 0 && !entry->is_partial;
+
+	entry->n_ahead = p->state->n_asides;
+	entry->is_first = (!shk_entry_backs_off(p, entry) || (held_ms > 0 && !entry->pub.group) ||
+			   entry->is_partial) &&
+			  shk_entry_place(p, entry, only_kept);
+	if (entry->is_first) {
+		entry->pub.is_entitled = fits_guarantee(p, entry, true);
+		give_turn(p, entry, is_late ? FORCE_NONE : FORCE_ON_ALL);
+	} else if (entry->is_partial) {
+		entry->is_first = entry->is_settled = true;
+		block(p, entry);
+	}
+}
+
+static bool may_be_entitled(const struct entry *entry)
+{
+	return is_open(entry) && entry->tenant->has_guarantee;
+}
+
+static void serve_entitled(struct planning *p, struct entry *entry)
+{
+	bool stays = stays_entitled(p, entry);
+
+	if (is_skipped(p, entry))
+		return;
+	shk_entry_examine(p, entry);
+	if (!stays && !fits_guarantee(p, entry, false))
+		return;
+	entry->pub.is_entitled = true;
+	entry->n_ahead = p->state->n_asides;
+	entry->is_settled = !shk_entry_place(p, entry, false);
+	if (!entry->is_settled && (fits_guarantee(p, entry, true) || stays)) {
+		offer_turn(p, entry);
+		return;
+	}
+	/* If it fits outside the guarantee, such as on another GPU model, it may borrow later. */
+	shk_entry_unplace(p, entry);
+	block(p, entry);
+	entry->pub.is_entitled = entry->pub.state == SHK_ENTRY_BLOCKED;
+	if (entry->pub.is_entitled)
+		(void)fits_guarantee(p, entry, true);
+}
+
+static bool had_reservation(const struct entry *entry)
+{
+	return is_open(entry) && !entry->pub.is_entitled && entry->history.had_reservation;
+}
+
+static void serve_borrower(struct planning *p, struct entry *entry)
+{
+	if (!entry->pub.is_entitled)
+		entry->n_ahead = p->state->n_asides;
+	entry->is_settled = true;
+	if (is_skipped(p, entry))
+		return;
+	if (shk_entry_place(p, entry, false)) {
+		entry->n_ahead = p->state->n_asides;
+		offer_turn(p, entry);
+	} else if (!entry->pub.is_entitled) {
+		block(p, entry);
+	}
+}
+
+static bool backs_off(const struct entry *entry)
+{
+	return entry->pub.state == SHK_ENTRY_BACKOFF;
+}
+
+static void serve_last(struct planning *p, struct entry *entry)
+{
+	if (shk_entry_backs_off(p, entry) || !shk_entry_place(p, entry, false))
+		return;
+	if (entry->pub.group)
+		entry->n_ahead = p->state->n_asides;
+	give_turn(p, entry, FORCE_NONE);
+}
+
+/* --- before and after ------------------------------------------------------------------------- */
+
+static void open_tenant(struct planning *p, struct tenant *tenant)
+{
+	const struct shk_pending_plan *previous = p->input->previous;
+	const struct shk_asker asker = {shk_tenancy_tenant(p->view->tenancy, tenant->name), 0,
+					NULL};
+	uint32_t at;
+
+	shk_limits_build_own(p->view, &(struct shk_moment){.now_s = p->moment.now_s}, &asker,
+			     &p->arena, &tenant->limits);
+	for (size_t i = 0; i < tenant->limits.n; i++)
+		tenant->has_guarantee |= tenant->limits.items[i].has_guaranteed;
+	if (previous && shk_map_find(&previous->state->tenant_by_name, tenant->name, &at))
+		tenant->resume = previous->state->tenants[at]->resume;
+}
+
+/* With room for one more such pod, a turn can move, and need not narrow another pod's choice. */
+static void relax(struct planning *p, struct entry *entry)
+{
+	struct pod_class *class_ = class_of(p, &entry->members[0]);
+
+	if (entry->force != FORCE_ON_ALL || entry->pub.group)
+		return;
+	if (class_->force == FORCE_NONE)
+		class_->force =
+		    shk_member_has_slack(p, &entry->members[0]) ? FORCE_ON_BLOCKED : FORCE_ON_ALL;
+	entry->force = class_->force;
+}
+
+void shk_turns_give(struct planning *p)
+{
+	struct shk_plan_state *state = p->state;
+
+	for (size_t i = 0; i < state->n_tenants; i++)
+		open_tenant(p, state->tenants[i]);
+	shk_order_visit(p, keeps_place, serve_first);
+	shk_order_visit(p, may_be_entitled, serve_entitled);
+	shk_order_visit(p, had_reservation, serve_borrower);
+	shk_order_visit(p, is_open, serve_borrower);
+	shk_order_visit(p, backs_off, serve_last);
+	for (size_t i = 0; i < state->n_entries; i++) {
+		struct entry *entry = &state->entries[i];
+
+		relax(p, entry);
+		state->n_firm_turns += entry->force == FORCE_ON_ALL;
+		if (entry->pub.state == SHK_ENTRY_BLOCKED)
+			state->has_blocked = entry->tenant->has_blocked = true;
+		if (entry->pub.state != SHK_ENTRY_TURN)
+			entry->history.had_reservation = entry->pub.reservation.n > 0;
+	}
+	for (size_t i = 0; i < state->n_tenants; i++)
+		move_search_on(p, state->tenants[i]);
+}

@@ -1,0 +1,395 @@
+/* withhold.c - what a plan means for one filter call: the nodes on which the pod would take
+ * something from a turn or a reservation that is ahead of it. */
+#include "planning.h"
+
+#include <string.h>
+
+#include "shikiri/core/pod_group.h"
+
+/* Beyond this, a node with any place on it is withheld, so that a call's cost stays bounded. */
+#define MOST_PLACES ((size_t)256)
+
+struct places {
+	struct shk_place *items;
+	bool *is_reserved;
+	size_t n;
+};
+
+struct call {
+	const struct shk_plan_state *state;
+	const struct shk_edition *edition;
+	const struct shk_moment *moment;
+	const struct shk_member *member; /* these two are NULL if the plan lacks the pod */
+	const struct entry *entry;
+	struct shk_arena *arena;
+	struct shk_question *question;
+	bool *is_withheld;
+};
+
+/* --- what is ahead ---------------------------------------------------------------------------- */
+
+static bool has_turn(const struct call *call)
+{
+	return call->member && call->member->turn;
+}
+
+/* A pod that was bound to another node may have taken a later turn's place. Its own place then
+ * stays set aside, for that turn, against pods that have none. */
+static bool is_unused(const struct call *call, const struct shk_place *place)
+{
+	const struct shk_alloc *bound = shk_edition_holding(call->edition, place->pod->uid);
+	const struct shk_pod_object *pod = shk_edition_pod(call->edition, place->pod->uid);
+
+	if (bound)
+		return call->question && !has_turn(call) &&
+		       strcmp(bound->node, place->alloc->node) != 0;
+	return pod && !pod->pod.deleting && !pod->pod.node_name &&
+	       shk_view_node(&call->edition->view, place->alloc->node);
+}
+
+static bool binds(const struct call *call, const struct aside *aside)
+{
+	const struct entry *owner = aside->entry;
+	bool is_strict = !call->question || (call->entry && !has_turn(call));
+
+	if (owner == call->entry)
+		return !aside->is_reservation && call->question;
+	if (call->edition->view.policy->queue.is_off && !owner->pub.group)
+		return false;
+	return aside->is_reservation || owner->force == FORCE_ON_ALL ||
+	       (owner->force == FORCE_ON_BLOCKED && is_strict);
+}
+
+static void add_places(const struct call *call, const struct aside *aside, struct places *places)
+{
+	const struct shk_entry *owner = &aside->entry->pub;
+
+	for (size_t i = 0; i < owner->n_members; i++) {
+		const struct shk_member *member = &owner->members[i];
+		const struct shk_place place = aside->is_reservation
+						   ? owner->reservation.places[i]
+						   : (struct shk_place){member->pod, member->turn};
+
+		if (member == call->member || !is_unused(call, &place))
+			continue;
+		places->is_reserved[places->n] = aside->is_reservation;
+		places->items[places->n++] = place;
+	}
+}
+
+/* A group's own turn follows the asides that are ahead of it, and holds its other members. */
+static struct places list_places(const struct call *call)
+{
+	const struct shk_plan_state *state = call->state;
+	size_t n = call->entry ? call->entry->n_ahead : state->n_asides;
+	struct places places = {0};
+	size_t most = 0;
+
+	n += has_turn(call) && call->entry->pub.group;
+	for (size_t i = 0; i < n; i++)
+		most += binds(call, &state->asides[i]) ? state->asides[i].entry->pub.n_members : 0;
+	places.items = SHK_NEW_ARRAY(call->arena, most, struct shk_place);
+	places.is_reserved = SHK_NEW_ARRAY(call->arena, most, bool);
+	for (size_t i = 0; i < n && most > 0; i++) {
+		if (binds(call, &state->asides[i]))
+			add_places(call, &state->asides[i], &places);
+	}
+	return places;
+}
+
+static void apply(const struct places *places, size_t i, struct shk_draft *draft)
+{
+	const struct shk_place *place = &places->items[i];
+
+	if (places->is_reserved[i])
+		shk_reserve_apply(draft, place);
+	else
+		shk_draft_add_pod(draft, place->pod, place->alloc->node, place->alloc);
+}
+
+void shk_pending_set_aside(const struct shk_pending_plan *plan, const struct shk_edition *edition,
+			   const struct shk_moment *moment, const struct shk_entry *entry,
+			   struct shk_draft *draft)
+{
+	const struct call call = {.state = plan->state,
+				  .edition = edition,
+				  .entry = (const struct entry *)entry,
+				  .arena = draft->arena};
+	const struct places places = list_places(&call);
+
+	for (size_t i = 0; i < places.n; i++) {
+		if (!shk_moment_hold(moment, places.items[i].pod->uid))
+			apply(&places, i, draft);
+	}
+}
+
+/* --- withholding nodes ------------------------------------------------------------------------ */
+
+static void withhold(struct call *call, size_t candidate)
+{
+	if (!call->is_withheld)
+		call->is_withheld = SHK_NEW_ARRAY(call->arena, call->question->n, bool);
+	call->is_withheld[candidate] = true;
+}
+
+static void withhold_all(struct call *call)
+{
+	for (size_t i = 0; i < call->question->n; i++)
+		withhold(call, i);
+}
+
+/* The holds of the pods that have no turn on the draft. */
+static struct shk_moment other_holds(const struct call *call, const struct shk_map *placed)
+{
+	struct shk_hold *holds = SHK_NEW_ARRAY(call->arena, call->moment->n_holds, struct shk_hold);
+	struct shk_moment moment = {.now_s = call->moment->now_s, .holds = holds};
+
+	for (size_t i = 0; i < call->moment->n_holds; i++) {
+		if (!shk_map_find(placed, call->moment->holds[i].uid, NULL))
+			holds[moment.n_holds++] = call->moment->holds[i];
+	}
+	return moment;
+}
+
+static struct shk_decision decide_behind(const struct call *call, const struct places *places)
+{
+	struct shk_candidate *candidates =
+	    SHK_NEW_ARRAY(call->arena, call->question->n, struct shk_candidate);
+	const struct shk_question question = {.claim = call->question->claim,
+					      .candidates = candidates,
+					      .n = call->question->n,
+					      .n_ranked = 1,
+					      .checks_fit = true};
+	struct shk_decision decision;
+	struct shk_moment moment;
+	struct shk_draft draft;
+	struct shk_map placed;
+
+	shk_draft_begin(&draft, &call->edition->view, call->arena);
+	shk_map_init(&placed, call->arena, places->n);
+	for (size_t i = 0; i < places->n; i++) {
+		apply(places, i, &draft);
+		if (!places->is_reserved[i])
+			(void)shk_map_add(&placed, places->items[i].pod->uid, 0);
+	}
+	for (size_t i = 0; i < question.n; i++) {
+		candidates[i].name = call->question->candidates[i].name;
+		candidates[i].node = shk_view_node(&draft.view, candidates[i].name);
+	}
+	moment = other_holds(call, &placed);
+	shk_decide(&draft.view, &moment, &question, call->arena, &decision);
+	return decision;
+}
+
+static bool is_cluster_wide(enum shk_reason reason)
+{
+	return shk_reason_row(reason)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED ||
+	       reason == SHK_REASON_POOL_LIMIT || reason == SHK_REASON_RESERVED_FOR_BAND;
+}
+
+/* kube-scheduler knows better whether a pod fits, so a node without a place is withheld only for
+ * limits that the places use up. */
+static void withhold_taken(struct call *call)
+{
+	const struct places places = list_places(call);
+	struct shk_decision decision = {.n = 0};
+	struct shk_map taken;
+
+	if (places.n == 0)
+		return;
+	shk_map_init(&taken, call->arena, places.n);
+	for (size_t i = 0; i < places.n; i++)
+		(void)shk_map_add(&taken, places.items[i].alloc->node, 0);
+	if (places.n <= MOST_PLACES)
+		decision = decide_behind(call, &places);
+	else if (call->entry && call->entry->pub.state == SHK_ENTRY_BLOCKED)
+		withhold_all(call);
+	for (size_t i = 0; i < call->question->n; i++) {
+		enum shk_reason reason = decision.n ? decision.verdicts[i].reason : SHK_UNDECIDED;
+
+		if (shk_map_find(&taken, call->question->candidates[i].name, NULL)
+			? reason != SHK_FITS
+			: is_cluster_wide(reason))
+			withhold(call, i);
+	}
+}
+
+static bool has_gained(const struct shk_node *now, const struct shk_node *before)
+{
+	if (!before || now->base->n_pools != before->base->n_pools ||
+	    now->base->fence != before->base->fence)
+		return true;
+	for (size_t i = 0; i < now->base->n_pools && now != before; i++) {
+		if (shk_node_free(now, i) > shk_node_free(before, i))
+			return true;
+	}
+	return false;
+}
+
+/* Until the next plan says whose it is, nobody gets what was freed since this one. */
+static void withhold_freed(struct call *call, const struct shk_view *planned)
+{
+	const struct shk_view *view = &call->edition->view;
+	const struct shk_pod *pod = call->question->claim->pod;
+	const struct shk_identity identity = shk_tenancy_identify(
+	    view->tenancy, view->policy, pod->namespace_, pod->uid, call->arena);
+	uint32_t at;
+
+	if (call->entry ? call->entry->pub.state == SHK_ENTRY_BLOCKED
+			: shk_map_find(&call->state->tenant_by_name, identity.tenant_name, &at) &&
+			      call->state->tenants[at]->has_blocked)
+		withhold_all(call);
+	for (size_t i = 0; i < call->question->n; i++) {
+		const struct shk_candidate *candidate = &call->question->candidates[i];
+
+		if (candidate->node &&
+		    has_gained(candidate->node, shk_view_node(planned, candidate->name)))
+			withhold(call, i);
+	}
+}
+
+static int64_t find_candidate(const struct call *call, const char *node)
+{
+	for (size_t i = 0; node && i < call->question->n; i++) {
+		if (strcmp(call->question->candidates[i].name, node) == 0)
+			return (int64_t)i;
+	}
+	return -1;
+}
+
+/* Packing would prefer a half-drained node. A pod ahead of its reservation may take it, but not
+ * while its own turn is on offer. */
+static void withhold_reserved(struct call *call)
+{
+	struct shk_map reserved;
+
+	if (call->state->n_reservations == 0 || find_candidate(call, call->member->turn->node) < 0)
+		return;
+	shk_map_init(&reserved, call->arena, 0);
+	for (size_t i = call->entry->n_ahead; i < call->state->n_asides; i++) {
+		const struct shk_reservation *one = &call->state->asides[i].entry->pub.reservation;
+
+		for (size_t k = 0; k < one->n_nodes; k++)
+			(void)shk_map_add(&reserved, one->nodes[k], 0);
+	}
+	for (size_t i = 0; i < call->question->n; i++) {
+		if (shk_map_find(&reserved, call->question->candidates[i].name, NULL))
+			withhold(call, i);
+	}
+}
+
+static void release(struct call *call, const char *node)
+{
+	int64_t at = call->is_withheld ? find_candidate(call, node) : -1;
+
+	if (at >= 0)
+		call->is_withheld[at] = false;
+}
+
+static void withhold_for_others(struct call *call, const struct shk_pending_plan *plan)
+{
+	const struct shk_view *view = &call->edition->view;
+
+	withhold_taken(call);
+	if (!view->policy->queue.is_off && call->state->has_blocked &&
+	    plan->edition->loosened != call->edition->loosened)
+		withhold_freed(call, &plan->edition->view);
+	if (has_turn(call)) {
+		withhold_reserved(call);
+		release(call, call->member->turn->node);
+	}
+	release(call, shk_edition_nomination(call->edition, call->question->claim->pod->uid));
+}
+
+/* --- groups ----------------------------------------------------------------------------------- */
+
+/* A member that is bound, or has passed filter, counts for more than the plan. */
+static const char *domain_of(const struct call *call)
+{
+	const struct shk_entry *entry = &call->entry->pub;
+	const char *node = call->member->turn->node;
+
+	for (size_t i = 0; i < entry->n_members; i++) {
+		const char *uid = entry->members[i].pod->uid;
+		const struct shk_alloc *alloc = shk_edition_holding(call->edition, uid);
+		const struct shk_hold *hold = shk_moment_hold(call->moment, uid);
+
+		if (alloc)
+			node = alloc->node;
+		else if (hold && hold->node && !hold->is_claim &&
+			 &entry->members[i] != call->member)
+			node = hold->node;
+	}
+	return shk_entry_domain(entry, shk_view_node(&call->edition->view, node));
+}
+
+static void withhold_other_domains(struct call *call)
+{
+	const char *domain = domain_of(call);
+
+	for (size_t i = 0; i < call->question->n; i++) {
+		const char *value =
+		    shk_entry_domain(&call->entry->pub, call->question->candidates[i].node);
+
+		if (!domain || !value || strcmp(value, domain) != 0)
+			withhold(call, i);
+	}
+}
+
+/* SHK_FITS if the pod is in no group, or its group has a turn. */
+static enum shk_reason judge_group(const struct call *call)
+{
+	if (!call->entry)
+		return shk_pod_group_size(&call->edition->view, call->question->claim->pod) > 1
+			   ? SHK_REASON_GROUP_INCOMPLETE
+			   : SHK_FITS;
+	if (!call->entry->pub.group || has_turn(call))
+		return SHK_FITS;
+	if (call->entry->pub.state == SHK_ENTRY_INVALID)
+		return SHK_REASON_INVALID_REQUEST;
+	return call->entry->pub.state == SHK_ENTRY_INCOMPLETE ? SHK_REASON_GROUP_INCOMPLETE
+							      : SHK_REASON_GROUP_DOES_NOT_FIT;
+}
+
+void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_edition *edition,
+			  const struct shk_moment *moment, struct shk_arena *arena,
+			  struct shk_question *question)
+{
+	const struct shk_pod *pod = question->claim->pod;
+	const struct shk_member *member = shk_pending_member(plan, pod->uid);
+	struct call call = {.state = plan->state,
+			    .edition = edition,
+			    .moment = moment,
+			    .member = member,
+			    .entry = member ? entry_of(member) : NULL,
+			    .arena = arena,
+			    .question = question};
+	enum shk_reason reason = judge_group(&call);
+
+	if (reason != SHK_FITS)
+		withhold_all(&call);
+	else if (call.state->has_scheduler &&
+		 !shk_policy_is_infrastructure(edition->view.policy, pod->namespace_))
+		withhold_for_others(&call, plan);
+	if (has_turn(&call) && member->entry->group && member->entry->group->topology)
+		withhold_other_domains(&call);
+	if (reason == SHK_FITS)
+		reason =
+		    call.state->has_scheduler ? SHK_REASON_QUEUED : SHK_REASON_GROUP_DOES_NOT_FIT;
+	question->is_withheld = call.is_withheld;
+	question->withheld_for = reason;
+}
+
+bool shk_pending_is_doubtful(const struct shk_pending_plan *plan, const struct shk_edition *edition,
+			     const struct shk_question *question,
+			     const struct shk_decision *decision)
+{
+	const struct shk_member *member = shk_pending_member(plan, question->claim->pod->uid);
+
+	if (decision->n_feasible > 0)
+		return plan->state->n_firm_turns > 0 && !(member && member->turn);
+	return question->is_withheld && decision->furthest == question->withheld_for &&
+	       (!member || member->turn || member->entry->group ||
+		plan->edition->loosened != edition->loosened ||
+		plan->edition->unassigned.n > edition->unassigned.n);
+}
