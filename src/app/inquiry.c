@@ -67,6 +67,40 @@ void shk_inquiry_claim(struct shk_inquiry *call)
 		call->claim.managed = true;
 }
 
+static int64_t slot_of(const struct shk_inquiry *call, size_t candidate)
+{
+	int64_t at = shk_edition_node_index(call->edition, call->candidates[candidate].name);
+
+	return at < 0 ? -1 : (int64_t)call->edition->directory->slots[at];
+}
+
+static void ask_queue(struct shk_inquiry *call)
+{
+	const struct shk_question *question = &call->question;
+
+	shk_pending_withhold(call->plan, call->edition, &call->moment, call->arena,
+			     &call->question);
+	call->withheld_for = question->withheld_for;
+	call->withheld = shk_node_set_new(
+	    call->arena, question->is_withheld ? call->edition->directory->n_slots : 0);
+	for (size_t i = 0; question->is_withheld && i < question->n; i++) {
+		int64_t slot = question->is_withheld[i] ? slot_of(call, i) : -1;
+
+		if (slot >= 0)
+			shk_node_set_add(&call->withheld, (uint32_t)slot);
+	}
+}
+
+static void withhold_again(struct shk_inquiry *call)
+{
+	bool *is_withheld = SHK_NEW_ARRAY(call->arena, call->question.n, bool);
+
+	for (size_t i = 0; i < call->question.n; i++)
+		is_withheld[i] = shk_node_set_has(&call->withheld, (uint32_t)slot_of(call, i));
+	call->question.is_withheld = is_withheld;
+	call->question.withheld_for = call->withheld_for;
+}
+
 void shk_inquiry_decide(struct shk_inquiry *call)
 {
 	find_candidates(call);
@@ -79,6 +113,10 @@ void shk_inquiry_decide(struct shk_inquiry *call)
 	    .is_allocated = call->edition->is_live,
 	};
 	shk_edition_bars(call->edition, call->args->pod.uid, &call->question);
+	if (call->plan)
+		ask_queue(call);
+	else if (call->withheld.n_words > 0)
+		withhold_again(call);
 	shk_decide(&call->view, &call->moment, &call->question, call->arena, &call->decision);
 }
 

@@ -17,6 +17,9 @@ struct shk_inquiry {
 	struct shk_view view;              /* the edition's, unless it isn't to be decided by */
 	struct shk_moment moment;
 	bool is_first; /* the pod is known as Pending, and has not been filtered before */
+	const struct shk_pending_plan *plan; /* NULL: the queue is not asked, */
+	struct shk_node_set withheld; /* and what it withholds is given; otherwise filled in */
+	enum shk_reason withheld_for;
 
 	struct shk_claim claim;
 	struct shk_candidate *candidates;

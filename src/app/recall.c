@@ -54,6 +54,9 @@ static void keep_nodes(struct shk_recalled *recalled, const struct shk_inquiry *
 	const char **others = SHK_NEW_ARRAY(arena, n_others, const char *);
 
 	recalled->nodes = shk_node_set_copy(&call->nodes, arena);
+	if (call->withheld.n_words > 0)
+		recalled->withheld = shk_node_set_copy(&call->withheld, arena);
+	recalled->withheld_for = call->withheld_for;
 	recalled->others = others;
 	for (size_t i = 0; recalled->n_others < n_others; i++) {
 		if (!call->candidates[i].node)

@@ -24,6 +24,8 @@ struct shk_recalled {
 	const char *not_ready; /* as a view has it */
 	bool is_first;         /* as the inquiry had it */
 	struct shk_node_set nodes;
+	struct shk_node_set withheld; /* by the queue */
+	enum shk_reason withheld_for;
 	const char *const *others; /* names that weren't known, sorted */
 	size_t n_others;
 	struct shk_recalled *older; /* while some are dropped together */

@@ -44,6 +44,8 @@ static void ask_again(struct shk_service *service, const struct shk_recalled *re
 	    .args = args, .arena = arena, .edition = edition, .view = edition->view};
 	call->view.not_ready = recalled->not_ready;
 	call->is_first = recalled->is_first;
+	call->withheld = recalled->withheld;
+	call->withheld_for = recalled->withheld_for;
 	call->moment =
 	    shk_waitlist_moment_again(service->waitlist, edition, &recalled->instant, arena);
 	shk_inquiry_claim(call);

@@ -7,13 +7,12 @@
 #include "shikiri/base/clock.h"
 #include "shikiri/base/lock.h"
 
-#define BUSY_MS    2000
 #define MOST_NAMES 64
 #define NAME_SIZE  254 /* of a DNS subdomain, terminated */
 
 struct shk_schedulers {
-	pthread_mutex_t lock;  /* guards all */
-	int64_t busy_until_ms; /* boot clock */
+	pthread_mutex_t lock; /* guards all */
+	int64_t called_ms;    /* boot clock */
 	size_t n;
 	char names[MOST_NAMES][NAME_SIZE];
 };
@@ -49,7 +48,7 @@ void shk_schedulers_learn(struct shk_schedulers *schedulers, const char *name)
 	if (!name || strlen(name) >= NAME_SIZE)
 		return;
 	shk_lock(&schedulers->lock);
-	schedulers->busy_until_ms = shk_clock_boot_ms() + BUSY_MS;
+	schedulers->called_ms = shk_clock_boot_ms();
 	if (!knows(schedulers, name) && schedulers->n < MOST_NAMES)
 		(void)snprintf(schedulers->names[schedulers->n++], NAME_SIZE, "%s", name);
 	shk_unlock(&schedulers->lock);
@@ -89,12 +88,12 @@ bool shk_schedulers_has(struct shk_schedulers *schedulers, const char *name)
 	return has;
 }
 
-bool shk_schedulers_are_busy(struct shk_schedulers *schedulers)
+int64_t shk_schedulers_called_ms(struct shk_schedulers *schedulers)
 {
-	bool are_busy;
+	int64_t called_ms;
 
 	shk_lock(&schedulers->lock);
-	are_busy = shk_clock_boot_ms() < schedulers->busy_until_ms;
+	called_ms = schedulers->called_ms;
 	shk_unlock(&schedulers->lock);
-	return are_busy;
+	return called_ms;
 }

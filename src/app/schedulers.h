@@ -4,6 +4,7 @@
 #define SHIKIRI_APP_SCHEDULERS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "shikiri/base/arena.h"
 
@@ -13,8 +14,8 @@ struct shk_schedulers *shk_schedulers_new(void);
 void shk_schedulers_free(struct shk_schedulers *schedulers); /* accepts NULL */
 
 void shk_schedulers_learn(struct shk_schedulers *schedulers, const char *name);
-/* Whether _learn, which every filter request calls, ran within the last two seconds. */
-bool shk_schedulers_are_busy(struct shk_schedulers *schedulers);
+/* When _learn, which every filter request calls, last ran, on the boot clock; 0: never. */
+int64_t shk_schedulers_called_ms(struct shk_schedulers *schedulers);
 /* While none is known, after a restart, everybody's pods are. */
 bool shk_schedulers_has(struct shk_schedulers *schedulers, const char *name);
 /* The one that was met first, in arena; NULL: none is known. */

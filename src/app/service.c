@@ -150,20 +150,19 @@ static enum shk_status wait_for_api(const struct shk_service *service, struct sh
 	return SHK_OK;
 }
 
-static void start_nudger(struct shk_service *service)
+static void start_planner(struct shk_service *service)
 {
-	const struct shk_nudger_options options = {
+	const struct shk_planner_options options = {
 	    .news = service->news,
 	    .loop = service->loop,
-	    .feed = service->feed,
 	    .kube = service->kube,
-	    .has_standbys = service->config->lease != NULL,
+	    .feed = service->config->mode == SHK_MODE_ADVISE ? NULL : service->feed,
 	    .schedulers = service->schedulers,
 	    .waitlist = service->waitlist,
+	    .may_evict = service->config->reclaim == SHK_RECLAIM_EVICT,
 	};
 
-	if (service->feed && service->config->mode != SHK_MODE_ADVISE)
-		service->nudger = shk_nudger_new(&options);
+	service->planner = shk_planner_new(&options);
 }
 
 static void start_reclaimer(struct shk_service *service)
@@ -253,8 +252,8 @@ enum shk_status shk_service_start(const struct shk_config *config, struct shk_se
 		return status;
 	}
 	start_elector(service);
+	start_planner(service);
 	start_monitor(service);
-	start_nudger(service);
 	start_reclaimer(service);
 	start_repartitioner(service);
 	start_ungater(service);
@@ -284,8 +283,8 @@ void shk_service_stop(struct shk_service *service)
 	shk_ungater_free(service->ungater);
 	shk_repartitioner_free(service->repartitioner);
 	shk_reclaimer_free(service->reclaimer);
-	shk_nudger_free(service->nudger);
 	shk_monitor_free(service->monitor);
+	shk_planner_free(service->planner);
 	shk_feed_stop(service->feed);
 	shk_loop_free(service->loop);
 	shk_elector_free(service->elector);
@@ -380,6 +379,12 @@ struct shk_moment shk_service_moment(struct shk_service *service, const struct s
 				     struct shk_arena *arena)
 {
 	return shk_waitlist_moment(service->waitlist, edition, shk_clock_boot_ms(), arena);
+}
+
+const struct shk_pending_plan *shk_service_plan(struct shk_service *service,
+						const struct shk_edition *edition)
+{
+	return shk_planner_current(service->planner, edition);
 }
 
 const struct shk_reclaim_plan *shk_service_reclaims(struct shk_service *service,

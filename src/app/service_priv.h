@@ -11,7 +11,7 @@
 #include "evicter.h"
 #include "feed.h"
 #include "monitor.h"
-#include "nudge.h"
+#include "planner.h"
 #include "recall.h"
 #include "reclaim.h"
 #include "repartitioner.h"
@@ -41,10 +41,10 @@ struct shk_service {
 	struct shk_reviews *reviews;
 	struct shk_evicter *evicter;
 	struct shk_monitor *monitor;
-	struct shk_feed *feed;                   /* NULL: the cluster is emulated */
-	struct shk_kube *kube;                   /* borrowed from it */
-	struct shk_client_ca *client_ca;         /* NULL: the cluster isn't asked for one */
-	struct shk_nudger *nudger;               /* NULL: nobody may be touched */
+	struct shk_feed *feed;           /* NULL: the cluster is emulated */
+	struct shk_kube *kube;           /* borrowed from it */
+	struct shk_client_ca *client_ca; /* NULL: the cluster isn't asked for one */
+	struct shk_planner *planner;
 	struct shk_reclaimer *reclaimer;         /* NULL: nothing is taken back, nor planned */
 	struct shk_ungater *ungater;             /* NULL without --quota-gate */
 	struct shk_repartitioner *repartitioner; /* or NULL */
@@ -55,6 +55,10 @@ struct shk_service {
 	int64_t started_s;
 	_Atomic int64_t last_call_s[SHK_CALL_COUNT]; /* wall clock; 0: none yet */
 };
+
+/* As shk_planner_current. */
+const struct shk_pending_plan *shk_service_plan(struct shk_service *service,
+						const struct shk_edition *edition);
 
 /* Part of shk_service_metrics. */
 void shk_service_telemetry_metrics(struct shk_service *service, const struct shk_edition *edition,

@@ -5,6 +5,7 @@
 
 #include "inquiry.h"
 #include "shikiri/base/clock.h"
+#include "shikiri/core/pod_group.h"
 #include "shikiri/state/causes.h"
 
 static void begin(struct shk_service *service, const struct shk_extender_args *args,
@@ -28,6 +29,28 @@ static struct shk_instant decide(struct shk_service *service, struct shk_inquiry
 }
 
 /* --- filter --------------------------------------------------------------------------------- */
+
+/* Where the answer depends on the plan being current, a new one is made if that is cheap. */
+static struct shk_instant decide_in_turn(struct shk_service *service, struct shk_inquiry *call)
+{
+	struct shk_instant instant;
+
+	if (service->config->mode == SHK_MODE_ADVISE || call->view.not_ready)
+		return decide(service, call);
+	call->plan = shk_planner_latest(service->planner, call->edition);
+	instant = decide(service, call);
+	if (shk_pending_is_doubtful(call->plan, call->edition, &call->question, &call->decision)) {
+		const struct shk_pending_plan *old = call->plan;
+
+		call->plan = shk_planner_renew(service->planner, call->edition);
+		if (call->plan != old)
+			instant = decide(service, call);
+		shk_pending_plan_unref(old);
+	}
+	shk_pending_plan_unref(call->plan);
+	call->plan = NULL;
+	return instant;
+}
 
 /* The pod as the cluster has it, when it is the one that the request speaks of. */
 static const struct shk_pod_object *known_pod(const struct shk_inquiry *call)
@@ -53,10 +76,20 @@ static void end_if_over(struct shk_service *service, const char *uid)
 	shk_edition_unref(edition);
 }
 
+/* kube-scheduler may undo a native gang without telling extenders. A group's turn protects its
+ * members, so their holds need not outlast it. */
+static int64_t hold_ttl_ms(const struct shk_view *view, const struct shk_pod *pod)
+{
+	int64_t ttl_ms = view->policy->hold_ttl_ms;
+
+	if (pod->has_volumes)
+		return view->policy->hold_ttl_volumes_ms;
+	return shk_pod_group_size(view, pod) > 1 && ttl_ms > SHK_TURN_MS ? SHK_TURN_MS : ttl_ms;
+}
+
 static void keep_hold(struct shk_service *service, const struct shk_inquiry *call,
 		      const struct shk_pod_object *pod)
 {
-	const struct shk_policy *policy = call->view.policy;
 	int64_t now_ms = shk_clock_boot_ms();
 	struct shk_hold hold;
 
@@ -71,10 +104,10 @@ static void keep_hold(struct shk_service *service, const struct shk_inquiry *cal
 	/* kube-scheduler picks the node, and a wrong guess would count toward PoolLimit. */
 	if (call->decision.is_tiered && call->decision.n_feasible > 1)
 		hold.pool_resource = NULL;
-	(void)shk_waitlist_hold(
-	    service->waitlist, &hold, shk_waitlist_group(&call->decision.identity),
-	    pod->pod.has_volumes ? policy->hold_ttl_volumes_ms : policy->hold_ttl_ms,
-	    now_ms); /* without one the pod may still be bound */
+	(void)shk_waitlist_hold(service->waitlist, &hold,
+				shk_waitlist_group(&call->decision.identity),
+				hold_ttl_ms(&call->view, &pod->pod),
+				now_ms); /* without one the pod may still be bound */
 }
 
 /* One event for each change of the reason that came furthest. */
@@ -135,17 +168,11 @@ static void remember(struct shk_service *service, const struct shk_inquiry *call
 
 	shk_decisions_count(service->decisions, SHK_DECIDED_FILTER, reason);
 	/* Dry runs, autoscalers and curl leave nothing behind but a name that means nothing. */
-	if (!pod) {
-		if (call->decision.n_feasible == 0) {
-			shk_waitlist_unseen(service->waitlist, call->args->pod.uid);
-			shk_news_tell(service->news, 0); /* it may have come meanwhile */
-		}
+	if (!pod)
 		return;
-	}
-	shk_schedulers_learn(service->schedulers, pod->pod.scheduler_name);
 	shk_waitlist_asked(service->waitlist, pod->pod.uid,
-			   shk_waitlist_group(&call->decision.identity), call->edition->loosened,
-			   &call->nodes, call->decision.n_feasible == 0);
+			   shk_waitlist_group(&call->decision.identity), &call->nodes, reason,
+			   shk_clock_boot_ms());
 	note_nominated(service, call, pod->pod.uid);
 	is_new = shk_waitlist_said(service->waitlist, pod->pod.uid, reason,
 				   shk_inquiry_subject(call), shk_clock_wall_s());
@@ -183,7 +210,9 @@ void shk_service_filter(struct shk_service *service, const struct shk_extender_a
 		shk_service_edition_done(service, call.edition);
 		return;
 	}
-	instant = decide(service, &call);
+	if (known_pod(&call))
+		shk_schedulers_learn(service->schedulers, known_pod(&call)->pod.scheduler_name);
+	instant = decide_in_turn(service, &call);
 	call.is_first = is_first_attempt(service, &call);
 	if (service->config->mode == SHK_MODE_ADVISE)
 		shk_inquiry_pass_all(&call, ret_result);

@@ -106,13 +106,14 @@ static struct group *group_of(struct shk_waitlist *list, const char *group_name)
 	return group;
 }
 
-struct entry *waitlist_open(struct shk_waitlist *list, const char *uid, const char *group_name)
+static struct entry *open_within(struct shk_waitlist *list, const char *uid, const char *group_name,
+				 size_t most)
 {
 	struct entry *entry = waitlist_find(list, uid);
 	struct group *group = entry ? entry->group : group_of(list, group_name);
 	size_t size = strlen(uid) + 1;
 
-	if (entry || group->n >= MOST_PODS)
+	if (entry || group->n >= most)
 		return entry;
 	entry = shk_object_alloc(sizeof *entry + size, free_entry);
 	entry->group = (struct group *)shk_object_ref(&group->head);
@@ -121,6 +122,11 @@ struct entry *waitlist_open(struct shk_waitlist *list, const char *uid, const ch
 	shk_index_put(&list->pods, entry->uid, &entry->head);
 	shk_object_unref(&entry->head);
 	return entry;
+}
+
+struct entry *waitlist_open(struct shk_waitlist *list, const char *uid, const char *group_name)
+{
+	return open_within(list, uid, group_name, MOST_PODS);
 }
 
 void shk_waitlist_end(struct shk_waitlist *list, const char *uid)
@@ -156,7 +162,7 @@ static void keep_set(struct shk_node_set *kept, const struct shk_node_set *set)
 }
 
 void shk_waitlist_asked(struct shk_waitlist *list, const char *uid, const char *group_name,
-			uint64_t change, const struct shk_node_set *nodes, bool is_refused)
+			const struct shk_node_set *nodes, enum shk_reason reason, int64_t now_ms)
 {
 	struct entry *entry;
 
@@ -164,11 +170,10 @@ void shk_waitlist_asked(struct shk_waitlist *list, const char *uid, const char *
 	entry = waitlist_open(list, uid, group_name);
 	if (entry) {
 		entry->waiting.was_asked_about = true;
-		entry->waiting.change = change;
 		keep_set(&entry->waiting.nodes, nodes);
-		if (is_refused) {
-			entry->waiting.n_nudges = 0;
-			entry->waiting.nudged_change = 0;
+		if (reason != SHK_FITS) {
+			entry->waiting.attempts.rejected_ms = now_ms;
+			entry->waiting.attempts.was_queued = reason >= SHK_REASON_GROUP_INCOMPLETE;
 		}
 	}
 	shk_unlock(&list->lock);
@@ -396,91 +401,26 @@ void shk_waitlist_looked(struct shk_waitlist *list, const char *uid, enum shk_lo
 }
 
 void shk_waitlist_nudged(struct shk_waitlist *list, const char *uid, const char *group_name,
-			 uint64_t change, int64_t now_ms)
+			 int64_t now_ms)
 {
 	struct entry *entry;
 
 	shk_lock(&list->lock);
-	entry = waitlist_open(list, uid, group_name);
-	if (entry) {
-		struct shk_waiting *waiting = &entry->waiting;
-
-		if (!waiting->was_asked_about)
-			waiting->change = change;
-		waiting->was_asked_about = true;
-		waiting->n_nudges++;
-		waiting->nudged_change = change;
-		waiting->nudged_ms = now_ms;
-		waiting->gave_way = false;
-	}
+	entry = open_within(list, uid, group_name, SIZE_MAX);
+	entry->waiting.was_asked_about = true;
+	entry->waiting.attempts.nudged_ms = now_ms;
 	shk_unlock(&list->lock);
 }
 
-void shk_waitlist_gave_way(struct shk_waitlist *list, const char *uid, const char *group_name)
+struct shk_attempts shk_waitlist_attempts(struct shk_waitlist *list, const char *uid)
 {
-	struct entry *entry;
+	struct shk_attempts attempts = {0};
+	const struct entry *entry;
 
 	shk_lock(&list->lock);
-	entry = waitlist_open(list, uid, group_name);
+	entry = waitlist_find(list, uid);
 	if (entry)
-		entry->waiting.gave_way = true;
+		attempts = entry->waiting.attempts;
 	shk_unlock(&list->lock);
-}
-
-void shk_waitlist_reconsider(struct shk_waitlist *list)
-{
-	struct shk_arena arena;
-	struct shk_object **all;
-
-	shk_arena_init(&arena, 0);
-	shk_lock(&list->lock);
-	all = shk_index_all(&list->pods, &arena);
-	for (size_t i = 0; i < list->pods.n; i++) {
-		struct shk_waiting *waiting = &((struct entry *)all[i])->waiting;
-
-		waiting->nudged_change = 0;
-		/* No filter call followed its nudge, so every node is a candidate again. */
-		if (waiting->nodes.n_words == 0)
-			waiting->change = 0;
-	}
-	shk_unlock(&list->lock);
-	shk_arena_fini(&arena);
-}
-
-/* --- pods that no watch has shown yet --- */
-
-static bool is_unseen(const struct shk_waitlist *list, const char *uid)
-{
-	for (size_t i = 0; i < MOST_UNSEEN; i++) {
-		if (strcmp(list->unseen[i], uid) == 0)
-			return true;
-	}
-	return false;
-}
-
-void shk_waitlist_unseen(struct shk_waitlist *list, const char *uid)
-{
-	if (strlen(uid) >= UID_SIZE)
-		return;
-	shk_lock(&list->lock);
-	if (!is_unseen(list, uid)) {
-		(void)snprintf(list->unseen[list->next_unseen], UID_SIZE, "%s", uid);
-		list->next_unseen = (list->next_unseen + 1) % MOST_UNSEEN;
-	}
-	shk_unlock(&list->lock);
-}
-
-bool shk_waitlist_saw(struct shk_waitlist *list, const struct shk_edition *edition)
-{
-	bool saw = false;
-
-	shk_lock(&list->lock);
-	for (size_t i = 0; i < MOST_UNSEEN; i++) {
-		if (list->unseen[i][0] == '\0' || !shk_edition_pod(edition, list->unseen[i]))
-			continue;
-		list->unseen[i][0] = '\0';
-		saw = true;
-	}
-	shk_unlock(&list->lock);
-	return saw;
+	return attempts;
 }

@@ -14,7 +14,7 @@
 #include "shikiri/base/arena.h"
 #include "shikiri/core/model.h"
 #include "shikiri/core/reason.h"
-#include "shikiri/mirror/edition.h"
+#include "shikiri/pending/plan.h"
 
 struct shk_waitlist; /* opaque */
 
@@ -30,17 +30,13 @@ struct shk_node_set shk_node_set_copy(const struct shk_node_set *set, struct shk
 bool shk_node_set_has(const struct shk_node_set *set, uint32_t slot);
 
 /* Who looks at waiting pods in rounds. */
-enum shk_looker { SHK_LOOKER_NUDGER, SHK_LOOKER_RECLAIMER, SHK_LOOKER_COUNT };
+enum shk_looker { SHK_LOOKER_RECLAIMER, SHK_LOOKER_COUNT };
 
 /* One pod, as of a moment. */
 struct shk_waiting {
-	bool was_asked_about; /* by its scheduler, or nudged; else any node may be news to it */
-	uint64_t change;      /* when that was, as editions count: younger nodes are news */
+	bool was_asked_about;      /* by its scheduler, or nudged */
 	struct shk_node_set nodes; /* which the scheduler would take */
-	unsigned n_nudges;         /* in vain: since our filter last refused the pod */
-	uint64_t nudged_change;    /* what the last one was for; 0: none */
-	int64_t nudged_ms;
-	bool gave_way;                     /* since then, to more urgent ones: once is enough */
+	struct shk_attempts attempts;
 	uint64_t looked[SHK_LOOKER_COUNT]; /* the round in which each judged it last; 0: none */
 };
 
@@ -51,9 +47,9 @@ void shk_waitlist_free(struct shk_waitlist *list); /* accepts NULL */
  * the same domain. */
 const char *shk_waitlist_group(const struct shk_identity *identity);
 
-/* Its scheduler wanted to know about these nodes. */
+/* Its scheduler wanted to know about these nodes. reason: the furthest, or SHK_FITS. */
 void shk_waitlist_asked(struct shk_waitlist *list, const char *uid, const char *group_name,
-			uint64_t change, const struct shk_node_set *nodes, bool is_refused);
+			const struct shk_node_set *nodes, enum shk_reason reason, int64_t now_ms);
 /* true: the reason is news to the pod. That of before isn't within a minute: two that take turns
  * would be told without end. */
 bool shk_waitlist_tells(struct shk_waitlist *list, const char *uid, enum shk_reason reason,
@@ -128,18 +124,8 @@ struct shk_moment shk_waitlist_moment_again(struct shk_waitlist *list,
 					    struct shk_arena *arena);
 /* Nobody will ask for an instant before that change. Until somebody says so, all are remembered. */
 void shk_waitlist_forget(struct shk_waitlist *list, uint64_t change);
-/* How many ended without a bind so far: what they kept from others is free. ret_next_ms: when time
- * ends another one, as far as is known now. */
-uint64_t shk_waitlist_given_up(struct shk_waitlist *list, int64_t now_ms, int64_t *ret_next_ms);
-
-/* --- pods that no watch has shown yet ----------------------------------------------------------
- *
- * The scheduler may see a pod before we do. If it is refused then, and nothing changes afterwards,
- * nobody would ask again; so once such a pod comes, the waiting pods are looked at. */
-
-void shk_waitlist_unseen(struct shk_waitlist *list, const char *uid);
-/* true: some have come since. Each is told of once. */
-bool shk_waitlist_saw(struct shk_waitlist *list, const struct shk_edition *edition);
+/* When time ends the next one; INT64_MAX: there is none. */
+int64_t shk_waitlist_next_end_ms(struct shk_waitlist *list, int64_t now_ms);
 
 /* --- places that are being freed ---------------------------------------------------------------
  *
@@ -163,10 +149,9 @@ void shk_waitlist_get(struct shk_waitlist *list, const char *uid, struct shk_are
 bool shk_waitlist_takes(struct shk_waitlist *list, const char *uid, const char *group_name);
 void shk_waitlist_looked(struct shk_waitlist *list, const char *uid, enum shk_looker looker,
 			 uint64_t round);
+/* Recorded even if its group has no room, so that the nudge is not repeated. */
 void shk_waitlist_nudged(struct shk_waitlist *list, const char *uid, const char *group_name,
-			 uint64_t change, int64_t now_ms);
-void shk_waitlist_gave_way(struct shk_waitlist *list, const char *uid, const char *group_name);
-/* Everybody may be nudged again, for the change that they were nudged for, too. */
-void shk_waitlist_reconsider(struct shk_waitlist *list);
+			 int64_t now_ms);
+struct shk_attempts shk_waitlist_attempts(struct shk_waitlist *list, const char *uid);
 
 #endif

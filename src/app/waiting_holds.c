@@ -190,10 +190,8 @@ void shk_waitlist_refused(struct shk_waitlist *list, const char *uid, int64_t no
 
 	shk_lock(&list->lock);
 	entry = waitlist_find(list, uid);
-	if (entry && entry->held && now_ms < entry->held->ends_ms) {
+	if (entry && entry->held && now_ms < entry->held->ends_ms)
 		waitlist_unhold(list, entry);
-		list->n_given_up++;
-	}
 	shk_unlock(&list->lock);
 }
 
@@ -333,26 +331,17 @@ struct shk_moment shk_waitlist_moment_again(struct shk_waitlist *list,
 	return with_claims(moment, edition, arena);
 }
 
-uint64_t shk_waitlist_given_up(struct shk_waitlist *list, int64_t now_ms, int64_t *ret_next_ms)
+int64_t shk_waitlist_next_end_ms(struct shk_waitlist *list, int64_t now_ms)
 {
 	int64_t next_ms = INT64_MAX;
-	uint64_t n;
 
 	shk_lock(&list->lock);
 	for (size_t i = 0; i < list->n_held; i++) {
-		struct held *held = list->held[i]->held;
+		int64_t ends_ms = list->held[i]->held->ends_ms;
 
-		if (held->is_given_up)
-			continue;
-		if (now_ms < held->ends_ms) {
-			next_ms = held->ends_ms < next_ms ? held->ends_ms : next_ms;
-			continue;
-		}
-		held->is_given_up = true;
-		list->n_given_up++;
+		if (now_ms < ends_ms && ends_ms < next_ms)
+			next_ms = ends_ms;
 	}
-	n = list->n_given_up;
 	shk_unlock(&list->lock);
-	*ret_next_ms = next_ms;
-	return n;
+	return next_ms;
 }

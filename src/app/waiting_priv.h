@@ -7,9 +7,7 @@
 #include "shikiri/mirror/index.h"
 #include "waiting.h"
 
-#define MOST_UNSEEN ((size_t)512) /* the oldest are forgotten first */
-#define UID_SIZE    129
-#define MOST_NAMED  ((size_t)4096)
+#define MOST_NAMED ((size_t)4096)
 
 /* Who has pods in it: a tenant, or a domain of nobody's. */
 struct group {
@@ -26,7 +24,6 @@ struct held {
 	uint64_t since;    /* changes of holds: from this one on, */
 	uint64_t until;    /* and up to that one; 0: it is there */
 	struct held *next; /* that went after it */
-	bool is_given_up;  /* it has lapsed, and was counted */
 	size_t size;       /* of what hangs on the hold, which follows this */
 	struct shk_hold hold;
 };
@@ -54,12 +51,9 @@ struct shk_waitlist {
 	size_t n_held;
 	size_t cap_held;
 	int64_t next_end_ms; /* no hold is forgotten before */
-	uint64_t n_given_up;
-	uint64_t n_changes; /* of holds */
-	struct held *past;  /* those that have gone, the first to go first */
+	uint64_t n_changes;  /* of holds */
+	struct held *past;   /* those that have gone, the first to go first */
 	struct held *past_last;
-	char unseen[MOST_UNSEEN][UID_SIZE]; /* refused before a watch showed them; "": free */
-	size_t next_unseen;
 	struct {
 		uint64_t hash; /* of the uid */
 		int64_t ms;

@@ -42,6 +42,8 @@
 	  "Reservations rolled back because the Binding failed.", NULL, NULL)                      \
 	X(NUDGES, "shikiri_nudges_total",                                                          \
 	  "Pending pods nudged so that their scheduler retries them.", NULL, NULL)                 \
+	X(LAPSED_TURNS, "shikiri_queue_lapsed_turns_total",                                        \
+	  "Turns that lapsed because the scheduler did not place the pod.", NULL, NULL)            \
 	X(RECLAIM_EVICTIONS, "shikiri_reclaim_evictions_total",                                    \
 	  "Evictions requested to reclaim borrowed GPUs, by outcome.", "outcome",                  \
 	  "accepted|protected|failed")

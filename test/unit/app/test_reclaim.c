@@ -417,7 +417,7 @@ static void a_flood_of_pods_that_no_node_suits_ends_a_round(void **state)
 			    "");
 	}
 	boot_lent(rig, "");
-	shk_waitlist_asked(rig->waitlist, "u3", "vision", 0, &none, true);
+	shk_waitlist_asked(rig->waitlist, "u3", "vision", &none, SHK_REASON_CARDS_BUSY, 1);
 	plan(rig);
 	shk_waitlist_get(rig->waitlist, "u3", &rig->arena, &last);
 	assert_int_equal(last.looked[SHK_LOOKER_RECLAIMER], 0);

@@ -170,7 +170,8 @@ static const char *plan(const struct sketch *pods, size_t n_pods, bool is_offere
 	    .now_s = f.env.now_s + 3600, .holds = edition->claims, .n_holds = edition->n_claims};
 	shk_node_set_add(&offered, edition->directory->slots[0]);
 	if (is_offered)
-		shk_waitlist_asked(env.waitlist, "v1", "vision", 0, &offered, true);
+		shk_waitlist_asked(env.waitlist, "v1", "vision", &offered, SHK_REASON_CARDS_BUSY,
+				   1);
 	shk_reclaim_round(edition, &env);
 	plans = shk_reclaims_list(env.reclaims, arena, &n);
 	for (size_t i = 0; i < n; i++) {

@@ -13,7 +13,7 @@ static void ask(struct shk_waitlist *list, const char *uid, const char *tenant)
 {
 	const struct shk_node_set none = {0};
 
-	shk_waitlist_asked(list, uid, tenant, 1, &none, true);
+	shk_waitlist_asked(list, uid, tenant, &none, SHK_REASON_CARDS_BUSY, 1);
 }
 
 static void a_pod_hears_of_changes_only(void **state)
@@ -118,15 +118,14 @@ static void the_last_question_counts(void **state)
 	shk_arena_init(&arena, 0);
 	nodes = shk_node_set_new(&arena, 70);
 	shk_node_set_add(&nodes, 69);
-	shk_waitlist_asked(list, "u", "a", 5, &nodes, true);
+	shk_waitlist_asked(list, "u", "a", &nodes, SHK_FITS, 5);
 	waiting = look_up(list, "u", &arena);
 	assert_true(waiting.was_asked_about);
-	assert_int_equal(waiting.change, 5);
 	assert_true(shk_node_set_has(&waiting.nodes, 69));
 	assert_false(shk_node_set_has(&waiting.nodes, 68));
 	assert_false(shk_node_set_has(&waiting.nodes, 1000));
 	nodes = shk_node_set_new(&arena, 3);
-	shk_waitlist_asked(list, "u", "a", 6, &nodes, true);
+	shk_waitlist_asked(list, "u", "a", &nodes, SHK_FITS, 6);
 	waiting = look_up(list, "u", &arena);
 	assert_false(shk_node_set_has(&waiting.nodes, 69));
 	assert_false(look_up(list, "other", &arena).was_asked_about);
@@ -134,24 +133,22 @@ static void the_last_question_counts(void **state)
 	shk_waitlist_free(list);
 }
 
-static void nudges_in_vain_are_counted_until_a_refusal(void **state)
+static void nudges_and_rejections_are_recorded(void **state)
 {
 	const struct shk_node_set none = {0};
 	struct shk_waitlist *list = shk_waitlist_new();
-	struct shk_arena arena;
 
 	(void)state;
-	shk_arena_init(&arena, 0);
-	shk_waitlist_nudged(list, "u", "a", 7, 1000);
-	shk_waitlist_asked(list, "u", "a", 8, &none, false); /* it passed, and still waits */
-	shk_waitlist_nudged(list, "u", "a", 9, 2000);
-	assert_int_equal(look_up(list, "u", &arena).n_nudges, 2);
-	assert_int_equal(look_up(list, "u", &arena).nudged_change, 9);
-	shk_waitlist_reconsider(list);
-	assert_int_equal(look_up(list, "u", &arena).nudged_change, 0);
-	ask(list, "u", "a");
-	assert_int_equal(look_up(list, "u", &arena).n_nudges, 0);
-	shk_arena_fini(&arena);
+	shk_waitlist_nudged(list, "u", "a", 1000);
+	shk_waitlist_asked(list, "u", "a", &none, SHK_FITS, 1100);
+	assert_int_equal(shk_waitlist_attempts(list, "u").nudged_ms, 1000);
+	assert_int_equal(shk_waitlist_attempts(list, "u").rejected_ms, 0);
+	shk_waitlist_asked(list, "u", "a", &none, SHK_REASON_QUEUED, 1200);
+	assert_true(shk_waitlist_attempts(list, "u").was_queued);
+	shk_waitlist_asked(list, "u", "a", &none, SHK_REASON_CARDS_BUSY, 1300);
+	assert_int_equal(shk_waitlist_attempts(list, "u").rejected_ms, 1300);
+	assert_false(shk_waitlist_attempts(list, "u").was_queued);
+	assert_int_equal(shk_waitlist_attempts(list, "other").nudged_ms, 0);
 	shk_waitlist_free(list);
 }
 
@@ -266,7 +263,7 @@ int main(void)
 	    cmocka_unit_test(a_tenant_fills_its_own_room_only),
 	    cmocka_unit_test(a_tenant_has_its_turn_of_news_only),
 	    cmocka_unit_test(the_last_question_counts),
-	    cmocka_unit_test(nudges_in_vain_are_counted_until_a_refusal),
+	    cmocka_unit_test(nudges_and_rejections_are_recorded),
 	    cmocka_unit_test(the_latest_changes_are_remembered),
 	    cmocka_unit_test(what_refused_a_pod_longest_held_it),
 	    cmocka_unit_test(everybody_is_ours_until_somebody_calls),

@@ -1,0 +1,93 @@
+#include "nudges.h"
+
+#include <stdio.h>
+
+#include "shikiri/base/clock.h"
+#include "shikiri/base/metrics.h"
+
+#define BATCH    16
+#define BATCH_MS INT64_C(200) /* from one full batch to the next */
+
+/* false: the API client takes no more requests now. */
+static bool nudge(struct shk_nudges *nudges, const struct shk_pending_plan *plan,
+		  const struct shk_member *member, int64_t now_ms)
+{
+	const struct shk_pod *pod = member->pod;
+	char message[96];
+	const struct shk_kube_request request = {
+	    .verb = SHK_KUBE_TOUCH_POD,
+	    .namespace_ = pod->namespace_,
+	    .name = pod->name,
+	    .uid = pod->uid,
+	    .reason = "MayPass",
+	    .message = message,
+	    .deadline_ms = now_ms + 5000,
+	};
+	struct shk_edition *edition;
+
+	(void)snprintf(message, sizeof message, "the pod may fit now: retry scheduling (%llu.%lld)",
+		       (unsigned long long)plan->edition->loosened, (long long)now_ms);
+	if (!shk_feed_send(nudges->feed, &request))
+		return false;
+	shk_waitlist_nudged(nudges->waitlist, pod->uid, member->entry->tenant, now_ms);
+	shk_metric_count(SHK_C_NUDGES, 0);
+	edition = shk_loop_edition(nudges->loop);
+	/* If the pod has left the queue since the plan, nothing else would remove its record. */
+	if (!shk_index_get(&edition->unassigned, pod->uid))
+		shk_waitlist_end(nudges->waitlist, pod->uid);
+	shk_edition_unref(edition);
+	return true;
+}
+
+static void tell_stalled(struct shk_nudges *nudges, const struct shk_entry *entry)
+{
+	const struct shk_pod *pod = entry->members[0].pod;
+	const struct shk_member *old =
+	    nudges->told ? shk_pending_member(nudges->told, pod->uid) : NULL;
+	const struct shk_kube_request event = {
+	    .namespace_ = pod->namespace_,
+	    .name = pod->name,
+	    .uid = pod->uid,
+	    .reason = "PodGroupStalled",
+	    .message = "only some members of the pod's group were bound within queue.groupTimeout",
+	    .warning = true,
+	};
+
+	if (!old || !old->entry->is_stalled)
+		(void)shk_feed_event(nudges->feed, &event); /* a full queue drops events first */
+}
+
+int64_t shk_nudges_send(struct shk_nudges *nudges, const struct shk_pending_plan *plan)
+{
+	int64_t now_ms = shk_clock_boot_ms();
+	int left = now_ms >= nudges->next_ms ? BATCH : 0;
+	bool has_rest = false;
+	int n_sent = 0;
+
+	for (size_t i = 0; i < plan->n_entries; i++) {
+		const struct shk_entry *entry = plan->entries[i];
+
+		if (entry->is_stalled)
+			tell_stalled(nudges, entry);
+		for (const struct shk_member *member = entry->members;
+		     member < entry->members + entry->n_members && !has_rest; member++) {
+			if (!member->needs_nudge ||
+			    shk_waitlist_attempts(nudges->waitlist, member->pod->uid).nudged_ms >=
+				plan->made_ms)
+				continue;
+			has_rest = n_sent == left || !nudge(nudges, plan, member, now_ms);
+			n_sent += !has_rest;
+		}
+	}
+	if (n_sent > 0)
+		nudges->next_ms = now_ms + BATCH_MS * n_sent / BATCH;
+	shk_pending_plan_unref(nudges->told);
+	nudges->told = shk_pending_plan_ref(plan);
+	return has_rest || n_sent > 0 ? nudges->next_ms : INT64_MAX;
+}
+
+void shk_nudges_fini(struct shk_nudges *nudges)
+{
+	shk_pending_plan_unref(nudges->told);
+	nudges->told = NULL;
+}
