@@ -108,14 +108,16 @@ void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
 	planner->groups = SHK_NEW_ARRAY(planner->arena, order->n_pods, struct plan_group);
 	for (size_t i = 0; i < order->n_pods; i++) {
 		const struct shk_pod *pod = order->pods[i];
+		uint32_t at = (uint32_t)i;
 
 		if (!is_member(planner, pod))
 			continue;
-		if (shk_map_add(index, key_of(planner, pod), (uint32_t)i))
-			planner->groups[i] = (struct plan_group){
+		if (!shk_map_find(index, key_of(planner, pod), &at) &&
+		    shk_map_add(index, key_of(planner, pod), at))
+			planner->groups[at] = (struct plan_group){
 			    .first = pod,
 			    .size = shk_pod_group_declared_size(&planner->draft.view, pod)};
-		add_member(planner, find_group(planner, pod), (struct member){pod, &rows[i]});
+		add_member(planner, &planner->groups[at], (struct member){pod, &rows[i]});
 	}
 	for (size_t i = 0; i < order->n_pods; i++)
 		count_other_pod(planner, order->pods[i]);
