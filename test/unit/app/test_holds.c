@@ -58,17 +58,13 @@ static void lives_for_its_time_and_no_longer(void **state)
 static void tells_when_the_next_one_ends(void **state)
 {
 	struct shk_waitlist *list = shk_waitlist_new();
-	int64_t next_ms;
 
 	(void)state;
 	assert_true(put(list, "u1", 5));
 	assert_true(put(list, "u2", 1));
-	assert_int_equal(shk_waitlist_given_up(list, 5, &next_ms), 0);
-	assert_int_equal(next_ms, TTL + 1);
-	assert_int_equal(shk_waitlist_given_up(list, TTL + 1, &next_ms), 1);
-	assert_int_equal(next_ms, TTL + 5);
-	assert_int_equal(shk_waitlist_given_up(list, TTL + 5, &next_ms), 2);
-	assert_int_equal(next_ms, INT64_MAX);
+	assert_int_equal(shk_waitlist_next_end_ms(list, 5), TTL + 1);
+	assert_int_equal(shk_waitlist_next_end_ms(list, TTL + 1), TTL + 5);
+	assert_int_equal(shk_waitlist_next_end_ms(list, TTL + 5), INT64_MAX);
 	shk_waitlist_free(list);
 }
 

@@ -1,0 +1,289 @@
+/* The queue on two nodes of four GPUs. Pods whose name begins with `a` are of the tenant audio,
+ * which has no guarantee; the others are of vision, which is guaranteed four GPUs and lends them.
+ */
+#include "../state/live.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "shikiri/pending/plan.h"
+
+#define TENANT(name, spec)                                                                         \
+	"apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: " name "}\nspec: " spec "\n"
+#define LENDER                                                                                     \
+	TENANT("vision", "{namespaces: [v], quota: {gpuEquivalents: {guaranteed: \"4\", "          \
+			 "ceiling: \"8\", lendable: \"4\"}}}")
+#define GROUP(size)                                                                                \
+	",\"labels\":{\"shikiri.dev/pod-group\":\"g\"},"                                           \
+	"\"annotations\":{\"shikiri.dev/pod-group-size\":\"" size "\"}"
+#define HOUR_MS INT64_C(3600000)
+
+static struct live *live;
+static const struct shk_pending_plan *plan;
+static int64_t now_ms;
+static int64_t nudged_ms; /* of every pod */
+static const char *scheduler;
+
+static int set_up(void **state)
+{
+	int status = live_set_up(state);
+
+	live = *state;
+	plan = NULL;
+	scheduler = NULL;
+	now_ms = 1000000;
+	nudged_ms = 0;
+	fixture_apply(&live->f, LENDER, false, false);
+	return status;
+}
+
+static int tear_down(void **state)
+{
+	shk_pending_plan_unref(plan);
+	return live_tear_down(state);
+}
+
+static void put(const char *name, int gpus, const char *node, const char *phase, const char *meta)
+{
+	char json[1024];
+
+	(void)snprintf(json, sizeof json,
+		       "{\"metadata\":{\"name\":\"%s\",\"namespace\":\"%s\",\"uid\":\"%s\"%s},"
+		       "\"spec\":{\"schedulerName\":\"s\",\"nodeName\":\"%s\",\"containers\":[{"
+		       "\"resources\":{\"limits\":{\"nvidia.com/gpu\":\"%d\"}}}]},"
+		       "\"status\":{\"phase\":\"%s\"}}",
+		       name, name[0] == 'a' ? "a" : "v", name, meta, node, gpus, phase);
+	live_raw(live, SHK_KUBE_PODS, SHK_FACT_PUT, json);
+	live_deliver(live);
+}
+
+static void pend(const char *name, int gpus)
+{
+	put(name, gpus, "", "Pending", "");
+}
+
+static void run(const char *name, int gpus, const char *node)
+{
+	put(name, gpus, node, "Running", "");
+}
+
+static struct shk_attempts attempts(void *context, const char *uid)
+{
+	(void)context;
+	(void)uid;
+	return (struct shk_attempts){.nudged_ms = nudged_ms, .rejected_ms = 1};
+}
+
+static void replan(int64_t after_ms)
+{
+	const struct shk_moment moment = {.now_s = live->f.env.now_s};
+	const struct shk_pending_input input = {.edition = live->f.boot.state->current,
+						.moment = &moment,
+						.now_ms = now_ms += after_ms,
+						.previous = plan,
+						.schedulers = &scheduler,
+						.n_schedulers = scheduler != NULL,
+						.attempts = attempts};
+
+	plan = shk_pending_plan_new(&input);
+	shk_pending_plan_unref(input.previous);
+}
+
+static const struct shk_entry *entry(const char *name)
+{
+	const struct shk_member *member = shk_pending_member(plan, name);
+
+	if (!member)
+		abort();
+	return member->entry;
+}
+
+/* Filter's code, on the current edition and the latest plan; "" if the pod passes. */
+static const char *filter(const char *name, const char *node)
+{
+	const struct shk_edition *edition = live->f.boot.state->current;
+	const struct shk_moment moment = {.now_s = live->f.env.now_s};
+	const struct shk_candidate candidate = {node, shk_view_node(&edition->view, node)};
+	struct shk_claim claim;
+	struct shk_question question = {.claim = &claim, .candidates = &candidate, .n = 1};
+	struct shk_arena arena = {0};
+	struct shk_decision decision;
+	const char *code;
+
+	shk_claim_build(&edition->view, &shk_edition_pod(edition, name)->pod, &arena, &claim);
+	shk_pending_withhold(plan, edition, &moment, &arena, &question);
+	shk_decide(&edition->view, &moment, &question, &arena, &decision);
+	code = shk_reason_row(decision.verdicts[0].reason)->code;
+	shk_arena_fini(&arena);
+	return code;
+}
+
+static void with_room_for_everybody_nothing_is_withheld(void **state)
+{
+	(void)state;
+	pend("a1", 3);
+	pend("a2", 1);
+	pend("v1", 1);
+	replan(0);
+	assert_string_equal(filter("a2", "n1"), "");
+	assert_string_equal(filter("a2", "n2"), "");
+	assert_true(entry("v1")->members[0].needs_nudge);
+}
+
+static void a_freed_gpu_is_the_lenders_from_the_first_moment(void **state)
+{
+	(void)state;
+	run("a-1", 4, "n1");
+	run("a-2", 3, "n2");
+	run("a-3", 1, "n2");
+	pend("a1", 1);
+	pend("v1", 1);
+	replan(0);
+	assert_int_equal(entry("a1")->behind, SHK_BEHIND_GUARANTEE);
+	put("a-3", 1, "n2", "Succeeded", "");
+	assert_string_equal(filter("a1", "n2"), "Queued");
+	replan(0);
+	assert_string_equal(filter("a1", "n2"), "Queued");
+	assert_string_equal(filter("v1", "n2"), "");
+}
+
+static void borrowers_share_by_weight(void **state)
+{
+	int n_turns[2] = {0, 0};
+	char name[16];
+
+	(void)state;
+	fixture_apply(&live->f, TENANT("vision", "{namespaces: [v], weight: \"3\"}"), false, false);
+	for (int i = 0; i < 30; i++) {
+		(void)snprintf(name, sizeof name, "%c%d", i < 20 ? 'a' : 'v', i);
+		pend(name, 1);
+	}
+	replan(0);
+	for (size_t i = 0; i < plan->n_entries; i++)
+		n_turns[plan->entries[i]->tenant[0] == 'v'] +=
+		    plan->entries[i]->members[0].turn != NULL;
+	assert_int_equal(n_turns[0], 2);
+	assert_int_equal(n_turns[1], 6);
+}
+
+static void a_reservation_takes_the_closest_node_and_moves_if_stuck(void **state)
+{
+	(void)state;
+	run("a-1", 3, "n1");
+	run("a-2", 2, "n2");
+	pend("v1", 4);
+	pend("a1", 2);
+	replan(0);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n2");
+	assert_int_equal(entry("v1")->reservation.idle_parts * 2, entry("v1")->reservation.parts);
+	assert_string_equal(filter("a1", "n2"), "Queued");
+	assert_int_equal(entry("a1")->behind, SHK_BEHIND_RESERVATION);
+	replan(5 * HOUR_MS);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n2");
+	replan(HOUR_MS);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n1");
+	assert_string_equal(filter("a1", "n2"), "");
+}
+
+static void a_lapsed_turn_goes_to_the_next_pod_and_keeps_its_rank(void **state)
+{
+	(void)state;
+	run("a-1", 4, "n1");
+	pend("v1", 4);
+	pend("a1", 4);
+	replan(0);
+	nudged_ms = now_ms;
+	replan(SHK_TURN_MS - 1);
+	assert_string_equal(filter("a1", "n2"), "Queued");
+	replan(1);
+	assert_int_equal(plan->n_lapsed, 1);
+	assert_int_equal(entry("v1")->state, SHK_ENTRY_BACKOFF);
+	assert_true(entry("a1")->members[0].needs_nudge);
+	assert_string_equal(filter("a1", "n2"), "");
+	assert_string_equal(filter("v1", "n2"), "");
+}
+
+static void a_group_passes_whole_or_not_at_all(void **state)
+{
+	(void)state;
+	run("a-1", 1, "n1");
+	put("a1", 4, "", "Pending", GROUP("2"));
+	replan(0);
+	assert_string_equal(filter("a1", "n2"), "GroupIncomplete");
+	put("a2", 4, "", "Pending", GROUP("3"));
+	replan(0);
+	assert_string_equal(filter("a1", "n2"), "InvalidRequest");
+	put("a2", 4, "", "Pending", GROUP("2"));
+	replan(0);
+	assert_string_equal(filter("a1", "n2"), "GroupDoesNotFit");
+	put("a-1", 1, "n1", "Succeeded", "");
+	replan(0);
+	assert_string_equal(filter("a1", entry("a1")->members[0].turn->node), "");
+	assert_string_equal(filter("a1", entry("a1")->members[1].turn->node), "Queued");
+}
+
+static void a_partly_bound_group_goes_first_after_a_restart(void **state)
+{
+	(void)state;
+	put("a1", 4, "n1", "Running", GROUP("2"));
+	put("a2", 4, "", "Pending", GROUP("2"));
+	pend("v1", 4);
+	replan(0);
+	assert_string_equal(filter("v1", "n2"), "Queued");
+	assert_string_equal(filter("a2", "n2"), "");
+	live->f.env.now_s += 300;
+	replan(300000);
+	assert_true(entry("a2")->is_stalled);
+	assert_string_equal(filter("v1", "n2"), "");
+}
+
+static void a_node_pool_has_its_own_queue(void **state)
+{
+	(void)state;
+	live_node(live, "n2", "\"owner\":\"lab\"", 4);
+	fixture_apply(&live->f,
+		      "apiVersion: shikiri.dev/v1\nkind: NodePool\nmetadata: {name: lab}\n"
+		      "spec: {nodeSelector: {matchLabels: {owner: lab}}}\n---\n" TENANT(
+			  "vision", "{namespaces: [v], quota: {gpuEquivalents@lab: {guaranteed: "
+				    "\"4\", lendable: \"4\"}}}"),
+		      false, false);
+	run("a-1", 4, "n1");
+	run("a-2", 1, "n2");
+	pend("a1", 1);
+	pend("v1", 4);
+	replan(0);
+	assert_true(entry("v1")->is_entitled);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n2");
+	assert_string_equal(filter("a1", "n2"), "Queued");
+}
+
+static void pods_of_other_schedulers_are_no_candidates(void **state)
+{
+	(void)state;
+	pend("v1", 1);
+	scheduler = "another";
+	replan(0);
+	assert_int_equal(plan->n_entries, 0);
+	scheduler = "s";
+	replan(0);
+	assert_int_equal(entry("v1")->position, 1);
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    TEST(with_room_for_everybody_nothing_is_withheld),
+	    TEST(a_freed_gpu_is_the_lenders_from_the_first_moment),
+	    TEST(borrowers_share_by_weight),
+	    TEST(a_reservation_takes_the_closest_node_and_moves_if_stuck),
+	    TEST(a_lapsed_turn_goes_to_the_next_pod_and_keeps_its_rank),
+	    TEST(a_group_passes_whole_or_not_at_all),
+	    TEST(a_partly_bound_group_goes_first_after_a_restart),
+	    TEST(a_node_pool_has_its_own_queue),
+	    TEST(pods_of_other_schedulers_are_no_candidates),
+	};
+
+	return cmocka_run_group_tests_name("pending plan", tests, NULL, NULL);
+}
