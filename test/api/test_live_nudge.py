@@ -14,7 +14,7 @@ def nudged(world, pod):
 
 
 def assert_nudged_promptly(world, pod, mark):
-    """Within five rounds of 16 nudges. The daemon runs one round a second."""
+    """After fewer than 80 nudges of other pods."""
     first = world.nudges(pod)[0].number
     assert sum(request.number < first for request in world.api.journal.all("PATCH", "/status", mark)) < 5 * 16
 
@@ -230,16 +230,18 @@ def churn_until(world, predicate, what):
 
 
 def test_a_pod_pinned_to_a_full_node_sleeps_on(world):
-    """Its scheduler asks about that node alone; what happens on others is nothing to it."""
+    """What happens on nodes that it does not select is nothing to it."""
+    world.api.set_node("cards-a", labels={"pool": "mine"})
     daemon = world.start()
     _, *holders = fill(world, daemon, "cards-a", "cards-b", "cards-c")
-    pinned, other = world.pod("pinned", {GPU: 8}), world.pod("other", {GPU: 8})
-    world.seen(daemon)  # or nobody knows what was asked
+    pinned = world.pod("pinned", {GPU: 8}, nodeSelector={"pool": "mine"})
+    other = world.pod("other", {GPU: 8})
+    world.seen(daemon)
     assert daemon.passes(pinned, ["cards-a"]) == daemon.passes(other) == []
     mark = world.api.journal.last
     world.api.delete_pod(holders[0]["metadata"]["name"], "nlp")
     expect_only(world, [other], [pinned], mark)
-    world.api.set_node("cards-c", labels={"pool": "more"})  # now its selector may match
+    world.api.set_node("cards-c", labels={"pool": "mine"})
     world.api.delete_pod(holders[1]["metadata"]["name"], "nlp")
     nudged(world, pinned)
 
