@@ -17,7 +17,7 @@
 #define QUIET_PASSES 5 /* API servers add the gate for a moment after the policy is deleted */
 
 static const struct cli_option options[] = {
-    {"after", 0, "PATH", "Wait until the object at this API path, which adds the gate, is gone"},
+    {"after", 0, "PATH", "Wait until the gate's policy, at this API path, is gone"},
 };
 
 /* ret_object NULL: the response is not needed. Reports all errors but NOT_FOUND. */

@@ -287,7 +287,7 @@ def test_a_pod_that_is_woken_in_vain_is_woken_less_often(world):
 def test_a_pool_that_was_held_for_nobody(world):
     """A pod of another domain passed filter, marked the pool and never came: no change of the cluster tells."""
     daemon = world.start(policy=QUICK.replace("limits: {bindTimeout: 1s}", "holds: {ttl: 2s}"))
-    first, pod = world.pod("first", {SHARED: 1}, ns="nlp"), world.pod("p", {SHARED: 1})
+    first, pod = world.pod("first", {SHARED: 1}), world.pod("p", {SHARED: 1}, ns="nlp")
     world.seen(daemon)
     assert daemon.passes(first, ["soft"]) == ["soft"]
     assert daemon.verdicts(pod, ["soft"]) == {"soft": "Held"}
