@@ -304,10 +304,11 @@ void shk_planner_describe_pod(struct planner *planner, const struct shk_pod *spe
 void shk_planner_plan_pod(struct planner *planner, const struct shk_pod *spec,
 			  struct shk_plan_pod *pod)
 {
-	const struct shk_question question = question_for(planner, spec);
+	struct shk_question question = question_for(planner, spec);
 	const struct shk_claim *claim = question.claim;
 	struct shk_decision decision;
 
+	shk_planner_withhold_queued(planner, &question);
 	shk_decide(&planner->draft.view, &planner->moment, &question, planner->arena, &decision);
 	*pod = blank_row(claim, &decision.identity);
 	if (!claim->managed && claim->valid) {

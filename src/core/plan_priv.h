@@ -28,6 +28,7 @@ struct planner {
 	struct shk_map replaced;         /* UIDs of the pods that the manifests replace */
 	size_t max_nodes;                /* listed for a pod */
 	size_t n_examined;               /* pods, in all searches for victims */
+	int64_t queue_work;              /* Pending pods considered so far */
 	bool adds_tolerations;           /* the API server runs ExtendedResourceToleration */
 	const char **caveats;
 	size_t n_caveats;
@@ -56,6 +57,12 @@ void shk_planner_load_pods(struct planner *planner);
 const struct shk_node *shk_planner_preempt(struct planner *planner, const struct shk_claim *claim,
 					   const struct shk_verdict *verdicts,
 					   const char **ret_detail);
+
+/* plan_queue.c */
+
+/* Withholds the nodes on which the pod fits only by taking from a turn or a reservation. The
+ * question's candidates are all nodes of the draft. */
+void shk_planner_withhold_queued(struct planner *planner, struct shk_question *question);
 
 /* plan_admission.c: what the API server does when a pod is created. */
 

@@ -19,6 +19,16 @@ struct shk_workload {
 	const struct shk_pod *surge_pod; /* must run before an old pod is deleted; or NULL */
 };
 
+/* The turns and reservations of a live cluster. */
+struct shk_plan_queue {
+	/* Adds to the draft those that are ahead of the manifests' pods, and returns how many
+	 * Pending pods it considered. replaced has the UIDs of the pods that the manifests replace.
+	 * NULL: nothing is ahead. */
+	int64_t (*set_aside)(const void *context, const struct shk_moment *moment,
+			     const struct shk_map *replaced, struct shk_draft *draft);
+	const void *context;
+};
+
 /* What a dry run needs from the cluster besides the view. */
 struct shk_plan_cluster {
 	const struct shk_pod *const *pods;
@@ -29,6 +39,7 @@ struct shk_plan_cluster {
 	size_t n_resource_quotas;
 	bool resource_quotas_unknown;
 	bool reclaim_evicts;
+	struct shk_plan_queue queue;
 };
 
 struct shk_plan_order {

@@ -1,0 +1,57 @@
+/* plan_queue.c - the nodes that the queue withholds from a pod of a dry run. */
+#include "plan_priv.h"
+
+#define MOST_QUEUE_WORK INT64_C(500000) /* Pending pods considered in one plan */
+
+/* kube-scheduler asks nobody about a pod with nodeName. */
+static bool waits_in_queue(const struct planner *planner, const struct shk_claim *claim)
+{
+	return planner->order->cluster.queue.set_aside && claim->managed && claim->valid &&
+	       !claim->pod->node_name &&
+	       !shk_policy_is_infrastructure(planner->draft.view.policy, claim->pod->namespace_);
+}
+
+static const bool *find_withheld(const struct planner *planner, const struct shk_question *question,
+				 const struct shk_draft *behind)
+{
+	struct shk_candidate *candidates =
+	    SHK_NEW_ARRAY(behind->arena, question->n, struct shk_candidate);
+	bool *is_withheld = SHK_NEW_ARRAY(planner->arena, question->n, bool);
+	const struct shk_question later = {.claim = question->claim,
+					   .candidates = candidates,
+					   .n = question->n,
+					   .n_ranked = 1,
+					   .checks_fit = true};
+	struct shk_decision decision;
+
+	for (size_t i = 0; i < question->n; i++)
+		candidates[i] = (struct shk_candidate){.name = question->candidates[i].name,
+						       .node = behind->nodes[i]};
+	shk_decide(&behind->view, &planner->moment, &later, behind->arena, &decision);
+	for (size_t i = 0; i < question->n; i++)
+		is_withheld[i] = decision.verdicts[i].reason != SHK_FITS ||
+				 (question->is_withheld && question->is_withheld[i]);
+	return is_withheld;
+}
+
+void shk_planner_withhold_queued(struct planner *planner, struct shk_question *question)
+{
+	const struct shk_plan_queue *queue = &planner->order->cluster.queue;
+	struct shk_arena scratch = {0};
+	struct shk_draft behind;
+
+	if (!waits_in_queue(planner, question->claim))
+		return;
+	if (planner->queue_work > MOST_QUEUE_WORK) {
+		shk_planner_caveat(planner, SHK_CAVEAT_WARNING
+				   "too many pods: the queue was not evaluated for all of them");
+		return;
+	}
+	shk_draft_begin(&behind, &planner->draft.view, &scratch);
+	planner->queue_work +=
+	    queue->set_aside(queue->context, &planner->moment, &planner->replaced, &behind);
+	question->is_withheld = find_withheld(planner, question, &behind);
+	if (!planner->is_outside)
+		question->withheld_for = SHK_REASON_QUEUED;
+	shk_arena_fini(&scratch);
+}
