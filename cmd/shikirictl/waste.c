@@ -87,8 +87,9 @@ const struct cli_verb cli_verb_waste = {
     .name = "waste",
     .arguments = "",
     .summary = "Report wasted GPU hours and their cost, with an action for each",
-    .more = "The kinds are idle allocations, oversized requests, fragmented free GPUs, and Pending "
-	    "pods beside free capacity. The last two overlap, so do not add them.",
+    .more = "The kinds are idle allocations, oversized requests, fragmented free GPUs, Pending "
+	    "pods beside free capacity, and free GPUs under a reservation. The last three overlap, "
+	    "so do not add them.",
     .examples = "waste --month 2026-12 -o csv",
     .options = options,
     .n_options = sizeof options / sizeof options[0],

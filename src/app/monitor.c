@@ -197,10 +197,13 @@ static void close_interval(struct shk_monitor *monitor, const struct shk_edition
 {
 	const struct shk_moment moment = {.now_s = shk_clock_wall_s()};
 	struct batch *flushed = &monitor->batches[1 - monitor->filling];
+	const struct shk_pending_plan *plan =
+	    shk_planner_current(monitor->options.planner, edition);
 
 	if (ms <= 2 * monitor->options.config->dcgm_interval_ms + REVIEW_MS) /* else a gap */
-		shk_unused_gpus_count(edition, &moment, ms,
+		shk_unused_gpus_count(edition, plan, &moment, ms,
 				      &monitor->batches[monitor->filling].sums);
+	shk_pending_plan_unref(plan);
 	if (flushed->sums.n > 0)
 		return;
 	shk_arena_fini(&flushed->arena);

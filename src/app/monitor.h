@@ -5,6 +5,7 @@
 #define SHIKIRI_APP_MONITOR_H
 
 #include "feed.h"
+#include "planner.h"
 #include "shikiri/app/service.h"
 #include "shikiri/state/loop.h"
 #include "shikiri/telemetry/exporters.h"
@@ -23,6 +24,7 @@ struct shk_monitor_options {
 	const struct shk_config *config; /* valid */
 	struct shk_news *news;
 	struct shk_loop *loop;
+	struct shk_planner *planner;
 	struct shk_feed *feed; /* NULL: the cluster is emulated */
 	struct shk_kube *kube; /* likewise */
 };

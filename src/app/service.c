@@ -201,6 +201,7 @@ static void start_monitor(struct shk_service *service)
 	    .config = service->config,
 	    .news = service->news,
 	    .loop = service->loop,
+	    .planner = service->planner,
 	    .feed = service->feed,
 	    .kube = service->kube,
 	};

@@ -12,6 +12,7 @@ static const char *const kind_names[SHK_ACTIVITY_KIND_COUNT] = {
     [SHK_ACTIVITY_SIZED] = "oversized",
     [SHK_ACTIVITY_FRAGMENTED] = "fragmented",
     [SHK_ACTIVITY_PENDING] = "pending",
+    [SHK_ACTIVITY_RESERVED] = "reserved",
 };
 
 struct item {
@@ -36,6 +37,9 @@ static const char *action(const struct item *item, const struct shk_usage *usage
 
 	if (row->kind == SHK_ACTIVITY_IDLE)
 		return "Stop or scale down the workload, or set maxIdle on its priority band";
+	if (row->kind == SHK_ACTIVITY_RESERVED)
+		return "Submit smaller pods, reclaim with --reclaim evict, or lower "
+		       "queue.maxReserved";
 	if (row->kind == SHK_ACTIVITY_SIZED)
 		return shk_arena_printf(
 		    arena, "%s: memory peaked at %lld MiB",

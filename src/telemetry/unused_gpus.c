@@ -147,8 +147,38 @@ static void count_unusable(const struct survey *survey, size_t at)
 	}
 }
 
-void shk_unused_gpus_count(const struct shk_edition *edition, const struct shk_moment *moment,
-			   int64_t ms, struct shk_activities *sums)
+/* The row belongs to the tenant that reserves, and names nobody else. */
+static void count_reservation(const struct survey *survey, const struct shk_entry *entry)
+{
+	const struct shk_reservation *reservation = &entry->reservation;
+
+	for (size_t i = 0; i < reservation->n && reservation->idle_parts > 0; i++) {
+		const struct shk_place *place = &reservation->places[i];
+		double idle = (double)reservation->idle_parts / (double)reservation->parts;
+		struct shk_activity row = {.kind = SHK_ACTIVITY_RESERVED,
+					   .tenant = entry->tenant,
+					   .namespace_ = place->pod->namespace_,
+					   .model = place->alloc->model ? place->alloc->model : "",
+					   .profile = "",
+					   .subject = shk_reason_row(SHK_REASON_QUEUED)->code};
+
+		shk_activity_charge(&row, &place->alloc->charge, survey->ms, survey->moment->now_s);
+		row.gpu_us = (int64_t)((double)row.gpu_us * idle);
+		row.cost_us = (int64_t)((double)row.cost_us * idle);
+		shk_activities_add(survey->sums, &row);
+	}
+}
+
+/* The free GPUs that such a pod would take count as reserved. */
+static bool is_behind_reservation(const struct shk_pending_plan *plan, const struct shk_pod *pod)
+{
+	const struct shk_member *member = shk_pending_member(plan, pod->uid);
+
+	return member && member->entry->behind == SHK_BEHIND_RESERVATION;
+}
+
+void shk_unused_gpus_count(const struct shk_edition *edition, const struct shk_pending_plan *plan,
+			   const struct shk_moment *moment, int64_t ms, struct shk_activities *sums)
 {
 	struct survey survey = {.view = &edition->view, .moment = moment, .ms = ms, .sums = sums};
 	struct shk_arena arena = {0};
@@ -163,13 +193,16 @@ void shk_unused_gpus_count(const struct shk_edition *edition, const struct shk_m
 	     i++) {
 		const struct shk_pod_object *pod = pending.items[i];
 
-		if (pod->pod.created_s > moment->now_s - ms / 1000)
+		if (pod->pod.created_s > moment->now_s - ms / 1000 ||
+		    is_behind_reservation(plan, &pod->pod))
 			continue;
 		count_pod(&survey, &pod->pod);
 		n_verdicts += survey.n + 100; /* a decision also has a fixed cost */
 	}
 	for (size_t i = 0; i < survey.n; i++)
 		count_unusable(&survey, i);
+	for (size_t i = 0; i < plan->n_entries; i++)
+		count_reservation(&survey, plan->entries[i]);
 	shk_arena_fini(&survey.scratch);
 	shk_arena_fini(&arena);
 }

@@ -12,7 +12,8 @@ export const title = "Waste";
 
 const MAX_ROWS = 100;
 /** @type {Record<string, string>} */
-const KINDS = { idle: "Idle", oversized: "Oversized", fragmented: "Fragmented", pending: "Pending" };
+const KINDS = { idle: "Idle", oversized: "Oversized", fragmented: "Fragmented", pending: "Pending",
+  reserved: "Reserved" };
 
 /** @param {string} text */
 const number = (text) => (Number(text) < 1 ? precise : amount)(Number(text));
@@ -33,13 +34,14 @@ function byTenant(totals) {
 /** @param {Item} item */
 function subject(item) {
   if (item.kind === "fragmented") return `free ${model(item.model)} ${item.profile}`;
+  if (item.kind === "reserved") return `${item.namespace}: free ${model(item.model)}`;
   return `${item.namespace}: ${item.kind === "pending" ? code(item.subject) : item.subject}`;
 }
 
 /** @param {{from: string, measured: boolean, items: Item[], totals: Item[]}} report */
 const show = ({ from, measured, items, totals }) => [
   h("p", { class: "quiet" }, `Since ${moment(from)}. `, measured
-    ? "Fragmented and Pending hours can describe the same free GPUs."
+    ? "Fragmented, Pending and reserved hours can describe the same free GPUs."
     : "No GPU activity was measured. Finding idle and oversized workloads needs dcgm-exporter."),
   items.length === 0 ? h("p", {}, "No waste was recorded.") : [
     h("section", {}, h("h2", {}, "GPU hours (and cost) by tenant"), byTenant(totals)),

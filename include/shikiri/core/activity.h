@@ -13,6 +13,7 @@ enum shk_activity_kind {
 	SHK_ACTIVITY_SIZED = 2,    /* working on one device, so possibly oversized: the workload */
 	SHK_ACTIVITY_FRAGMENTED = 3, /* free but unusable, and no tenant's: a reason code */
 	SHK_ACTIVITY_PENDING = 4,    /* requested while enough was free: a reason code */
+	SHK_ACTIVITY_RESERVED = 5,   /* free under the tenant's reservation: "Queued" */
 	SHK_ACTIVITY_KIND_COUNT,
 };
 
