@@ -388,6 +388,12 @@ static void check_plain(struct doctor *doctor)
 		    "the extender listener uses plain HTTP: any process on its host can bind pods");
 }
 
+static void check_stalled_groups(struct doctor *doctor)
+{
+	doctor_find_sum(doctor, "pod groups that are only partly bound",
+			"shikiri_pod_groups_stalled", NULL, NULL);
+}
+
 const struct doctor_rule doctor_daemon_rules[] = {
     {"NotReady", DOCTOR_ERROR, check_ready,
      "check the shikirid log; GPU pods stay Pending until it is ready"},
@@ -415,6 +421,9 @@ const struct doctor_rule doctor_daemon_rules[] = {
     {"WatchRelisting", DOCTOR_WARNING, check_relists,
      "check for a proxy that closes long-lived connections to the API server, or frequent etcd "
      "compaction"},
+    {"PodGroupStalled", DOCTOR_WARNING, check_stalled_groups,
+     "`" CLI_NAME " get waiting` shows why the other members are Pending; fix that, or delete the "
+     "group to free its GPUs"},
     {"GpuUnhealthy", DOCTOR_WARNING, check_unhealthy,
      "read the evidence in `" CLI_NAME " describe node`; repair, then reboot or uncordon"},
     {"GpuMissing", DOCTOR_WARNING, check_missing_gpus,

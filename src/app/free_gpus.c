@@ -45,7 +45,8 @@ static bool is_covered(struct search *search, const struct shk_claim *claim)
 	return claim->resources.n > 0;
 }
 
-int64_t shk_free_gpus_count_pending(const struct shk_edition *edition, struct shk_arena *arena)
+int64_t shk_free_gpus_count_pending(const struct shk_edition *edition,
+				    const struct shk_pending_plan *plan, struct shk_arena *arena)
 {
 	const struct shk_view *view = &edition->view;
 	const struct shk_pending_list pending = shk_pending_list(edition, arena);
@@ -58,8 +59,12 @@ int64_t shk_free_gpus_count_pending(const struct shk_edition *edition, struct sh
 			search.nodes[search.n_nodes++] = view->nodes[i];
 	}
 	for (size_t i = 0; i < pending.n_ungated && search.n_checks < MAX_NODE_CHECKS; i++) {
+		const struct shk_member *member =
+		    shk_pending_member(plan, pending.items[i]->pod.uid);
 		struct shk_claim claim;
 
+		if (member && member->entry->behind == SHK_BEHIND_RESERVATION)
+			continue;
 		shk_claim_build(view, &pending.items[i]->pod, arena, &claim);
 		count += is_covered(&search, &claim);
 	}

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "free_gpus.h"
+#include "queue_gauges.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/metrics.h"
 #include "shikiri/base/version.h"
@@ -488,6 +489,7 @@ static void holdings(struct shk_service *service, const struct shk_edition *edit
 {
 	const struct shk_view *view = &edition->view;
 	struct shk_alarms alarms = shk_view_alarms(view);
+	const struct shk_pending_plan *plan = shk_service_plan(service, edition);
 
 	nodes_and_pools(view, out);
 	plain(out, "shikiri_trust_conflicts",
@@ -506,9 +508,11 @@ static void holdings(struct shk_service *service, const struct shk_edition *edit
 	gated_pods(edition, arena, out);
 	plain(out, "shikiri_pods_pending_with_free_gpus",
 	      "Pending pods whose eligible nodes together have enough free GPUs for them.",
-	      shk_free_gpus_count_pending(edition, arena));
+	      shk_free_gpus_count_pending(edition, plan, arena));
 	bypass_pods(service, edition, arena, out);
 	unread_objects(edition, arena, out);
+	shk_queue_gauges_render(plan, shk_clock_wall_s(), arena, out);
+	shk_pending_plan_unref(plan);
 }
 
 /* Only the leader exports these, so that sums over replicas count them once. */

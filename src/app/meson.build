@@ -6,7 +6,7 @@ lib_app = static_library('app',
   'service_commands.c', 'service_doors.c', 'service_read.c', 'service_sink.c',
   'verbs.c', 'waiters.c', 'waiting.c',
   'waiting_holds.c', 'waiting_past.c',
-  'edition.c', 'elector.c', 'free_gpus.c', 'ledger_record.c',
+  'edition.c', 'elector.c', 'free_gpus.c', 'queue_gauges.c', 'ledger_record.c',
   'call.c', 'health_review.c', 'idle_reclaim.c', 'monitor.c', 'service_telemetry.c',
   'ungater.c', 'repartitioner.c', 'repartitions.c',
   include_directories: inc, dependencies: [base, core, advice, wire, ledger, kube, mirror, pending, state, telemetry, dep_threads])

@@ -264,3 +264,18 @@ tests:
   - {alertname: ShikiriNoLeader, eval_time: 20m, exp_alerts: []}
   promql_expr_test:
   - {expr: ALERTS, eval_time: 20m, exp_samples: []}
+
+- interval: 1m
+  input_series:
+  - {series: 'shikiri_queue_wait_seconds{tenant="vision", class="guaranteed"}', values: '0+60x70 0x10'}
+  - {series: 'shikiri_queue_wait_seconds{tenant="nlp", class="borrowed"}', values: '0+60x80'}
+  alert_rule_test:
+  - {alertname: ShikiriGuaranteedPodWaiting, eval_time: 65m, exp_alerts: []}
+  - alertname: ShikiriGuaranteedPodWaiting
+    eval_time: 67m
+    exp_alerts:
+    - exp_labels: {severity: warning, tenant: vision}
+      exp_annotations:
+        summary: A pod within its tenant's guarantee is still Pending
+        description: A guaranteed pod of tenant vision has waited for over an hour.
+  - {alertname: ShikiriGuaranteedPodWaiting, eval_time: 72m, exp_alerts: []}

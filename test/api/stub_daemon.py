@@ -55,6 +55,7 @@ class Facts:
             "shikiri_bypass_pods": {'kind="foreign"': 0, 'kind="other_scheduler"': 0},
             "shikiri_trust_conflicts": {"": 0},
             "shikiri_deficit_units": {"": 0},
+            "shikiri_pod_groups_stalled": {"": 0},
             "shikiri_vanished_pods": {"": 0},
             "shikiri_stranded_pods": {"": 0},
         }

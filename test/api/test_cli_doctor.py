@@ -182,6 +182,7 @@ def test_what_all_requests_meet_is_said_once(stub, facts):
      "NodeInconsistent", "error", "gpu-9 accepts no GPU pods: gpu.replicas is 0"),
     (unread, "ObjectUnread", "warning", "pods nlp/long: longer than 1 MiB"),
     (metric("shikiri_deficit_units", "", 2), "MoreUsedThanOffered", "warning", "nodes offer: 2"),
+    (metric("shikiri_pod_groups_stalled", "", 2), "PodGroupStalled", "warning", "only partly bound: 2"),
     (metric("shikiri_vanished_pods", "", 1), "PodsVanished", "warning", "still hold allocations: 1"),
     (metric("shikiri_stranded_pods", "", 4), "PodsStranded", "warning", "changed while they ran: 4"),
     (attribute("quotas", [stub_daemon.quota("vision", over=True)]),

@@ -53,3 +53,29 @@ def test_recent_borrowing_survives_a_restart(make_daemon, ledger):
     after = fair_share(make_daemon([shapes.cards("a")], TENANT, args=ledger))
     assert before["borrowed"] == after["borrowed"] == 0
     assert after["recent"] == pytest.approx(before["recent"], abs=2e-6) and after["recent"] > 0
+
+
+def reserving_cluster():
+    """vision waits for four GPUs on a node that has two free."""
+    return [shapes.cards("a", 4), shapes.pod("running", {GPU: 2}, ns="nlp", nodeName="a"), shapes.pod("large", {GPU: 4})]
+
+
+def test_a_reservation_and_its_wait_are_in_the_metrics(make_daemon):
+    text = make_daemon(reserving_cluster(), TENANT).admin.get("/metrics").text
+    samples = dict(line.rsplit(" ", 1) for line in text.splitlines() if not line.startswith("#"))
+    assert float(samples['shikiri_queue_reserved_gpus{state="idle"}']) == 2
+    assert float(samples['shikiri_queue_reserved_gpus{state="used"}']) == 2
+    assert int(samples['shikiri_queue_wait_seconds{tenant="vision",class="guaranteed"}']) > 0
+    assert samples['shikiri_queue_wait_seconds{tenant="vision",class="borrowed"}'] == "0"
+    assert samples["shikiri_pod_groups_stalled"] == "0"
+
+
+def test_free_gpus_under_a_reservation_are_waste(make_daemon):
+    daemon = make_daemon(reserving_cluster(), TENANT, args=["--dcgm-interval", "1s"])
+
+    def reserved():
+        return [item for item in daemon.admin.get(API + "/waste").json()["items"] if item["kind"] == "reserved"]
+    eventually(reserved, "a reserved item")
+    assert [(item["tenant"], item["namespace"], item["model"]) for item in reserved()] == [
+        ("vision", "vision-train", shapes.H100)]
+    assert "reserved" in ctl(daemon, "waste")

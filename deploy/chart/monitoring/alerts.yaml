@@ -81,6 +81,13 @@ groups:
     annotations:
       summary: Pods are Pending although GPUs are free
       description: Enough GPUs are free for {{ $value }} of the Pending pods.
+  - alert: ShikiriGuaranteedPodWaiting
+    expr: max by (tenant) (shikiri_queue_wait_seconds{class="guaranteed"}) > 3600
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: A pod within its tenant's guarantee is still Pending
+      description: A guaranteed pod of tenant {{ $labels.tenant }} has waited for over an hour.
   - alert: ShikiriGPUUnhealthy
     expr: max by (node) (shikiri_gpu_unhealthy) > 0
     for: 1m

@@ -1,0 +1,48 @@
+"""What dry runs, events and doctor report about the queue of a live cluster."""
+import pytest
+
+import live
+import shapes
+from live import GPU
+from test_cli import ctl
+from test_dry_run import plan
+from test_dry_run_groups import GROUP, codes
+
+POLICY = "apiVersion: shikiri.dev/v1\nkind: Policy\nmetadata: {name: queue}\nspec: {queue: {%s}}\n"
+ON_A = {"kubernetes.io/hostname": "cards-a"}
+
+
+def reserve_cards_a(world: live.World) -> None:
+    """vision waits for all eight GPUs of a node that has six free."""
+    world.running("running", "cards-a", {GPU: 2}, ns="nlp")
+    world.pod("large", {GPU: 8}, nodeSelector=ON_A)
+
+
+def test_a_dry_run_sees_a_reservation(world: live.World) -> None:
+    reserve_cards_a(world)
+    daemon = world.start()
+    small = shapes.pod("small", {GPU: 1}, ns="nlp", nodeSelector=ON_A)
+    live.eventually(lambda: codes(plan(daemon, small)) == ["Queued"], "the node is reserved")
+    assert plan(daemon, small)["verdict"] == "NoFit"
+    assert plan(daemon, shapes.pod("anywhere", {GPU: 1}, ns="nlp"))["pods"][0]["node"] in ("cards-b", "cards-c")
+    # A smaller version of the pod that reserves is not behind its own reservation.
+    assert codes(plan(daemon, shapes.pod("large", {GPU: 6}, nodeSelector=ON_A))) == ["Fits"]
+
+
+@pytest.mark.parametrize("mode,args", [("off", []), ("enforce", ["--mode", "advise"])])
+def test_a_dry_run_ignores_a_queue_that_rejects_nothing(world: live.World, mode: str, args: list[str]) -> None:
+    reserve_cards_a(world)
+    daemon = world.start(policy=POLICY % f'mode: "{mode}"', args=args)
+    assert codes(plan(daemon, shapes.pod("small", {GPU: 1}, ns="nlp", nodeSelector=ON_A))) == ["Fits"]
+
+
+def test_a_stalled_group_gets_an_event_a_metric_and_a_finding(world: live.World) -> None:
+    for name, spec in (("bound", {"nodeName": "cards-a"}), ("left", {"nodeSelector": ON_A})):
+        pod = shapes.pod(name, {GPU: 6}, schedulerName="shikiri", **spec)
+        pod["metadata"] |= {"labels": {GROUP: "g"}, "annotations": {f"{GROUP}-size": "2"}}
+        left = world.api.create(pod)
+    daemon = world.start(policy=POLICY % "groupTimeout: 1s")
+    live.eventually(lambda: world.events(left, "PodGroupStalled"), "the event")
+    assert "shikiri_pod_groups_stalled 1" in daemon.admin.get("/metrics").text.splitlines()
+    report = ctl("doctor", "-o", "json", server=daemon.admin.url).json()
+    assert "PodGroupStalled" in [finding["id"] for finding in report["findings"]]
