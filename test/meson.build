@@ -3,6 +3,9 @@ dep_cmocka = dependency('cmocka', required: false)
 test_inc = include_directories('lib')
 mig_sim = declare_dependency(include_directories: test_inc, dependencies: [advice, wire, dep_m],
   link_with: static_library('mig_sim', 'lib/mig_sim.c', dependencies: [advice, wire], build_by_default: false))
+queue_sim = declare_dependency(include_directories: test_inc, dependencies: [pending, state],
+  link_with: static_library('queue_sim', 'lib/queue_sim.c', 'lib/queue_sim_scheduler.c',
+    dependencies: [pending, state], build_by_default: false))
 suites = ['scenario', 'model', 'api', 'crash', 'fuzz', 'bench', 'lint']
 
 if not dep_cmocka.found()

@@ -24,3 +24,6 @@ foreach name : ['elastic', 'presets']
   benchmark(name, executable('bench_' + name, 'mig' / name + '.c', dependencies: mig_sim),
     workdir: meson.project_source_root(), timeout: 900)
 endforeach
+benchmark('queue', executable('bench_queue', 'bench_queue.c', dependencies: queue_sim), timeout: 600)
+# Takes the directory of a trace that is not in this repository: see docs/benchmarks.md.
+executable('bench_trace', 'bench_trace.c', dependencies: queue_sim)

@@ -7,3 +7,6 @@ foreach name : ['core', 'node_pools', 'preempt', 'switch']
 endforeach
 test('prop/repartition', executable('prop_repartition', 'prop_repartition.c', dependencies: [town, mig_sim]),
   suite: 'prop', timeout: 300)
+test('prop/queue',
+  executable('prop_queue', 'prop_queue.c', dependencies: [town, queue_sim], link_with: lib_random),
+  suite: 'prop', timeout: 300)

@@ -1,0 +1,158 @@
+/* bench_queue.c - what a plan costs as the cluster and the queue grow, and what it adds to filter.
+ * Times are CPU time of the thread, the least of several runs. Exits with 1 if ten times the pods
+ * and nodes cost more than MAX_GROWTH times as much. */
+#include "queue_sim.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "shikiri/base/clock.h"
+
+#define TENANTS       10
+#define NODE_GPUS     8
+#define PODS_PER_NODE 10
+#define RUNS          9
+#define FILTER_CALLS  16 /* for pods from the front to the back of the queue */
+#define MAX_GROWTH    13
+
+struct cost {
+	double plan_ms;
+	double withhold_ms; /* for one filter call */
+	double stale_ms;    /* the same after a pod has ended, before the next plan */
+};
+
+static double least(double so_far_ms, int64_t from_us, int n_calls)
+{
+	double ms = (double)(shk_clock_thread_us() - from_us) / 1000 / n_calls;
+
+	return so_far_ms > 0 && so_far_ms < ms ? so_far_ms : ms;
+}
+
+/* With pods of 2 GPUs, of half of the tenants: these borrow, and the others are entitled. */
+static void fill(struct qsim *sim)
+{
+	for (size_t i = 0; i < sim->n_nodes * NODE_GPUS / 2; i++) {
+		const struct qsim_request request = {
+		    .tenant = i % (TENANTS / 2), .devices = 2, .n_pods = 1};
+		struct qsim_job *job = qsim_submit(sim, &request);
+
+		job->pods->node = &sim->nodes[i % sim->n_nodes];
+		if (!qsim_bind(sim, job->pods, job->pods->node))
+			abort();
+	}
+}
+
+static void open_cluster(struct qsim *sim, size_t n_nodes, bool is_full)
+{
+	static const int64_t sizes[] = {1, 1, 1, 1, 2, 4, 8};
+	struct qsim_tenant tenants[TENANTS] = {0};
+
+	for (size_t i = 0; i < TENANTS; i++)
+		tenants[i].guaranteed = tenants[i].lendable =
+		    (int64_t)n_nodes * NODE_GPUS / TENANTS;
+	qsim_init(sim, NULL, tenants, TENANTS);
+	qsim_add_nodes(sim, n_nodes, QSIM_WHOLE, NODE_GPUS);
+	if (is_full)
+		fill(sim);
+	for (size_t i = 0, n_pods = 0; n_pods < n_nodes * PODS_PER_NODE; i++) {
+		const struct qsim_request request = {
+		    .tenant = i % TENANTS, .devices = sizes[i % 7], .n_pods = i % 47 == 46 ? 4 : 1};
+
+		(void)qsim_submit(sim, &request);
+		n_pods += request.n_pods;
+	}
+	qsim_publish(sim);
+}
+
+static struct shk_attempts no_attempts(void *context, const char *uid)
+{
+	(void)context;
+	(void)uid;
+	return (struct shk_attempts){0};
+}
+
+static double time_plan(struct qsim *sim, double so_far_ms)
+{
+	const struct shk_moment moment = {.now_s = qsim_wall_s(sim)};
+	const struct shk_pending_input input = {
+	    .edition = sim->edition, .moment = &moment, .now_ms = sim->now_ms, .attempts = no_attempts};
+	int64_t from_us;
+
+	shk_pending_plan_unref(sim->plan);
+	from_us = shk_clock_thread_us();
+	sim->plan = shk_pending_plan_new(&input);
+	return least(so_far_ms, from_us, 1);
+}
+
+static void withhold(struct qsim *sim, const struct shk_entry *entry,
+		     const struct shk_candidate *candidates)
+{
+	const struct shk_moment moment = {.now_s = qsim_wall_s(sim)};
+	struct shk_question question = {
+	    .claim = entry->members->claim, .candidates = candidates, .n = sim->n_nodes};
+
+	shk_arena_reset(&sim->scratch);
+	shk_pending_withhold(sim->plan, sim->edition, &moment, &sim->scratch, &question);
+}
+
+static double time_withhold(struct qsim *sim)
+{
+	struct shk_candidate *candidates =
+	    SHK_NEW_ARRAY(&sim->arena, sim->n_nodes, struct shk_candidate);
+	double ms = 0;
+
+	for (size_t i = 0; i < sim->n_nodes; i++)
+		candidates[i] = (struct shk_candidate){sim->nodes[i].name, sim->edition->nodes[i]};
+	for (int run = 0; run < RUNS; run++) {
+		int64_t from_us = shk_clock_thread_us();
+
+		for (size_t i = 0; i < FILTER_CALLS; i++)
+			withhold(sim, sim->plan->entries[i * sim->plan->n_entries / FILTER_CALLS],
+				 candidates);
+		ms = least(ms, from_us, FILTER_CALLS);
+	}
+	return ms;
+}
+
+static void time_filter(struct qsim *sim, struct cost *cost)
+{
+	struct qsim_pod *first = sim->pods.items[0];
+
+	cost->withhold_ms = time_withhold(sim);
+	qsim_end(sim, first->job);
+	qsim_publish(sim);
+	cost->stale_ms = time_withhold(sim);
+}
+
+/* The two sizes take turns, so that other work on the machine disturbs both alike. */
+static bool compare(const char *name, bool is_full)
+{
+	struct cost costs[2] = {0};
+	struct qsim sims[2];
+	double growth;
+
+	open_cluster(&sims[0], 100, is_full);
+	open_cluster(&sims[1], 1000, is_full);
+	for (int run = 0; run < 2 * RUNS; run++)
+		costs[run % 2].plan_ms = time_plan(&sims[run % 2], costs[run % 2].plan_ms);
+	time_filter(&sims[1], &costs[1]);
+	growth = costs[1].plan_ms / costs[0].plan_ms;
+	printf("| %s | %.1f ms | %.1f ms | %.1f | %.2f ms | %.2f ms |\n", name, costs[0].plan_ms,
+	       costs[1].plan_ms, growth, costs[1].withhold_ms, costs[1].stale_ms);
+	qsim_fini(&sims[0]);
+	qsim_fini(&sims[1]);
+	return growth <= MAX_GROWTH;
+}
+
+int main(void)
+{
+	bool is_linear;
+
+	printf("| Cluster | Plan: 1,000 pods, 100 nodes | 10,000 pods, 1,000 nodes | Ratio | "
+	       "Added to filter | With a stale plan |\n|---|---|---|---|---|---|\n");
+	is_linear = compare("Empty", false);
+	is_linear &= compare("Full", true);
+	if (!is_linear)
+		printf("MISSED: a ratio of at most %d\n", MAX_GROWTH);
+	return !is_linear;
+}

@@ -1,0 +1,320 @@
+#include "queue_sim.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../../src/state/classes.h"
+
+#define EPOCH_S INT64_C(1790000000)
+
+const int64_t qsim_devices_per_gpu[QSIM_KINDS] = {1, 7, 4};
+static const char *const resources[QSIM_KINDS] = {"nvidia.com/gpu", "nvidia.com/mig-1g.10gb",
+						  "nvidia.com/gpu.shared"};
+
+int64_t qsim_pick(struct qsim *sim, int64_t n)
+{
+	return rand_r(&sim->seed) % n;
+}
+
+bool qsim_chance(struct qsim *sim, int percent)
+{
+	return percent > 0 && qsim_pick(sim, 100) < percent;
+}
+
+int64_t qsim_wall_s(const struct qsim *sim)
+{
+	return EPOCH_S + sim->now_ms / 1000;
+}
+
+void qsim_list_add(struct qsim *sim, struct qsim_list *list, void *item)
+{
+	list->items = shk_arena_grow(&sim->arena, list->items, list->n, &list->cap, sizeof(void *));
+	list->items[list->n++] = item;
+}
+
+void qsim_list_remove(struct qsim_list *list, const void *item)
+{
+	for (size_t i = list->n; i-- > 0;) {
+		if (list->items[i] == item) {
+			list->items[i] = list->items[--list->n];
+			return;
+		}
+	}
+}
+
+/* --- editions ------------------------------------------------------------------------------- */
+
+static struct shk_world *world_of(struct qsim *sim)
+{
+	if (!sim->world.next)
+		shk_world_begin(&sim->world, sim->edition);
+	sim->world.now_s = qsim_wall_s(sim);
+	return &sim->world;
+}
+
+void qsim_publish(struct qsim *sim)
+{
+	const struct shk_class_change *changes;
+	struct shk_arena arena;
+	size_t n;
+
+	if (!sim->world.next)
+		return;
+	shk_arena_init(&arena, 0);
+	(void)shk_world_settle(world_of(sim));
+	n = shk_classes_changes(&sim->world, qsim_wall_s(sim), sim->world.next->allocs.n + 1,
+				&arena, &changes);
+	for (size_t i = 0; i < n; i++)
+		shk_world_alloc_class(&sim->world, changes[i].uid, changes[i].quota_class);
+	shk_arena_fini(&arena);
+	shk_edition_unref(sim->edition);
+	sim->edition = shk_world_publish(&sim->world, 0);
+	sim->needs_plan = true;
+}
+
+static struct shk_ledger_document describe_tenant(struct qsim *sim, size_t i)
+{
+	const struct qsim_tenant *tenant = &sim->tenants[i];
+	const char *name = shk_arena_printf(&sim->arena, "t%zu", i);
+	const char *ceiling = shk_arena_printf(&sim->arena, "%d", (int)tenant->ceiling);
+	const char *body = shk_arena_printf(
+	    &sim->arena,
+	    "apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: %s}\n"
+	    "spec: {namespaces: [%s], trustDomain: d%d, weight: %d,\n"
+	    "  quota: {gpuEquivalents: {guaranteed: %d, lendable: %d, ceiling: %s}}}\n",
+	    name, name, tenant->domain, tenant->weight > 0 ? (int)tenant->weight : 1,
+	    (int)tenant->guaranteed, (int)tenant->lendable,
+	    tenant->ceiling > 0 ? ceiling : "unlimited");
+
+	return (struct shk_ledger_document){.kind = "Tenant", .name = name, .body = body};
+}
+
+static struct shk_documents_object *make_documents(struct qsim *sim)
+{
+	struct shk_cluster_object *cluster = shk_cluster_object_new(NULL, 0, NULL, 0);
+	struct shk_documents_object *none = shk_documents_object_new(cluster);
+	struct shk_ledger_document rows[QSIM_TENANTS_MAX] = {0};
+	struct shk_documents_object *documents;
+	struct shk_error err;
+
+	for (size_t i = 0; i < sim->n_tenants; i++)
+		rows[i] = describe_tenant(sim, i);
+	if (shk_documents_object_edit(none, rows, sim->n_tenants, &documents, &err))
+		abort();
+	shk_object_unref(&none->head);
+	shk_object_unref(&cluster->head);
+	return documents;
+}
+
+void qsim_init(struct qsim *sim, const struct shk_policy *policy, const struct qsim_tenant *tenants,
+	       size_t n_tenants)
+{
+	struct shk_policy_object *rules = shk_policy_object_new(policy);
+	struct shk_documents_object *documents;
+
+	assert(n_tenants <= QSIM_TENANTS_MAX);
+	*sim = (struct qsim){.now_ms = 1000, .n_tenants = n_tenants};
+	shk_arena_init(&sim->arena, 0);
+	shk_arena_init(&sim->scratch, 0);
+	shk_arena_init(&sim->holds, 0);
+	memcpy(sim->tenants, tenants, n_tenants * sizeof *tenants);
+	documents = make_documents(sim);
+	shk_world_begin_empty(&sim->world, rules, documents);
+	shk_world_not_ready(&sim->world, NULL);
+	sim->world.next->is_known = true;
+	shk_object_unref(&documents->head);
+	shk_object_unref(&rules->head);
+	qsim_publish(sim);
+}
+
+void qsim_fini(struct qsim *sim)
+{
+	shk_pending_plan_unref(sim->plan);
+	shk_world_drop(&sim->world);
+	shk_edition_unref(sim->edition);
+	shk_arena_fini(&sim->holds);
+	shk_arena_fini(&sim->scratch);
+	shk_arena_fini(&sim->arena);
+}
+
+/* --- nodes ---------------------------------------------------------------------------------- */
+
+static struct shk_facts_object *describe_node(struct qsim *sim, const struct qsim_node *node,
+					      int64_t gpus)
+{
+	static const char *const replicas[QSIM_KINDS] = {"1", "0", "4"};
+	const struct shk_pair labels[] = {
+	    {"nvidia.com/gpu.count", shk_arena_printf(&sim->arena, "%d", (int)gpus)},
+	    {"nvidia.com/gpu.memory", "81559"},
+	    {"nvidia.com/gpu.product", "NVIDIA-H100-80GB-HBM3"},
+	    {"nvidia.com/gpu.replicas", replicas[node->kind]},
+	    {"nvidia.com/gpu.sharing-strategy",
+	     node->kind == QSIM_SHARED ? "time-slicing" : "none"},
+	    /* Only MIG nodes have the rest. */
+	    {"nvidia.com/mig-1g.10gb.count",
+	     shk_arena_printf(&sim->arena, "%d", (int)node->devices)},
+	    {"nvidia.com/mig-1g.10gb.replicas", "1"},
+	    {"nvidia.com/mig-1g.10gb.sharing-strategy", "none"},
+	    {"nvidia.com/mig.config.state", "success"},
+	    {"nvidia.com/mig.strategy", "mixed"},
+	};
+	const struct shk_node_resource offer = {resources[node->kind], node->devices,
+						node->devices};
+
+	return shk_facts_object_new(&(struct shk_node_facts){
+	    .name = node->name,
+	    .uid = node->name,
+	    .labels = {labels, node->kind == QSIM_MIG ? sizeof labels / sizeof *labels : 5},
+	    .resources = &offer,
+	    .n_resources = 1,
+	    .load.cpu_milli = 128000,
+	    .ready = true,
+	});
+}
+
+void qsim_add_nodes(struct qsim *sim, size_t n, enum qsim_kind kind, int64_t gpus)
+{
+	struct shk_facts_object **facts = SHK_NEW_ARRAY(&sim->arena, n, struct shk_facts_object *);
+
+	for (size_t i = 0; i < n; i++) {
+		sim->nodes = shk_arena_grow(&sim->arena, sim->nodes, sim->n_nodes, &sim->cap_nodes,
+					    sizeof *sim->nodes);
+		sim->nodes[sim->n_nodes] = (struct qsim_node){
+		    .name = shk_arena_printf(&sim->arena, "n%05zu", sim->n_nodes),
+		    .kind = kind,
+		    .devices = gpus * qsim_devices_per_gpu[kind]};
+		facts[i] = describe_node(sim, &sim->nodes[sim->n_nodes++], gpus);
+	}
+	shk_world_nodes(world_of(sim), facts, n);
+	for (size_t i = 0; i < n; i++)
+		shk_object_unref(&facts[i]->head);
+	qsim_publish(sim);
+}
+
+/* --- pods ----------------------------------------------------------------------------------- */
+
+struct qsim_pod *qsim_pod(const struct qsim *sim, const char *uid)
+{
+	return sim->pods.items[strtoul(uid + 1, NULL, 10)];
+}
+
+static void put_pod(struct qsim *sim, struct shk_pod_object *object)
+{
+	shk_world_pod(world_of(sim), object);
+	shk_object_unref(&object->head);
+}
+
+static struct shk_pod describe_pods(struct qsim *sim, const struct qsim_request *request)
+{
+	struct shk_need *need = SHK_NEW(&sim->arena, struct shk_need);
+	struct shk_pod_group *group = NULL;
+
+	*need = (struct shk_need){.resource = resources[request->kind],
+				  .count = request->devices,
+				  .in_container = request->devices,
+				  .is_meant = true};
+	if (request->n_pods > 1 && sim->fault != QSIM_FAULT_NO_GROUPS) {
+		group = SHK_NEW(&sim->arena, struct shk_pod_group);
+		group->key = group->name = shk_arena_printf(&sim->arena, "g%zu", sim->pods.n);
+		group->size = (int64_t)request->n_pods;
+	}
+	return (struct shk_pod){
+	    .namespace_ = shk_arena_printf(&sim->arena, "t%zu", request->tenant),
+	    .scheduler_name = "default-scheduler",
+	    .priority = request->priority,
+	    .has_priority = true,
+	    .created_s = qsim_wall_s(sim),
+	    .needs = need,
+	    .n_needs = 1,
+	    .load.cpu_milli = 1000,
+	    .group = group,
+	    .phase = SHK_PHASE_PENDING,
+	    .accept_shared = request->kind == QSIM_SHARED,
+	};
+}
+
+struct qsim_job *qsim_submit(struct qsim *sim, const struct qsim_request *request)
+{
+	struct qsim_job *job = SHK_NEW(&sim->arena, struct qsim_job);
+	const struct shk_pod template = describe_pods(sim, request);
+
+	*job =
+	    (struct qsim_job){.request = *request,
+			      .pods = SHK_NEW_ARRAY(&sim->arena, request->n_pods, struct qsim_pod),
+			      .submitted_ms = sim->now_ms};
+	for (size_t i = 0; i < request->n_pods; i++) {
+		struct qsim_pod *pod = &job->pods[i];
+
+		*pod = (struct qsim_pod){.pod = template, .job = job, .is_active = true};
+		pod->pod.uid = pod->pod.name = shk_arena_printf(&sim->arena, "p%07zu", sim->pods.n);
+		qsim_list_add(sim, &sim->pods, pod);
+		qsim_list_add(sim, &sim->pending, pod);
+		put_pod(sim, shk_pod_object_new(&pod->pod));
+	}
+	return job;
+}
+
+void qsim_end(struct qsim *sim, struct qsim_job *job)
+{
+	struct shk_world *world = world_of(sim);
+
+	for (size_t i = 0; i < job->request.n_pods; i++) {
+		struct qsim_pod *pod = &job->pods[i];
+
+		if (!pod->is_bound)
+			qsim_list_remove(pod->node ? &sim->binding : &sim->pending, pod);
+		if (pod->node)
+			pod->node->used -= job->request.devices;
+		(void)shk_world_alloc_end(world, pod->pod.uid); /* if it has one */
+		shk_world_pod_gone(world, shk_edition_pod(world->next, pod->pod.uid));
+	}
+	qsim_list_remove(&sim->running, job);
+	job->has_ended = true;
+	sim->retries_all = true;
+	if (sim->on_end)
+		sim->on_end(sim, job);
+}
+
+static bool allocate(struct qsim *sim, const struct qsim_pod *pod, const char *node)
+{
+	const struct shk_view *view = shk_world_settle(world_of(sim));
+	const struct shk_moment moment = {.now_s = qsim_wall_s(sim)};
+	const struct shk_candidate candidate = {node, shk_view_node(view, node)};
+	struct shk_claim claim;
+	const struct shk_question question = {.claim = &claim, .candidates = &candidate, .n = 1};
+	struct shk_alloc_object *object;
+	struct shk_decision decision;
+	struct shk_alloc alloc;
+
+	shk_claim_build(view, &pod->pod, &sim->scratch, &claim);
+	shk_decide(view, &moment, &question, &sim->scratch, &decision);
+	if (decision.n_feasible == 0 && sim->fault != QSIM_FAULT_NO_CHECKS)
+		return false;
+	shk_alloc_make(&decision, &claim, candidate.node, decision.verdicts, &sim->scratch, &alloc);
+	alloc.state = SHK_ALLOC_BOUND;
+	alloc.seq = view->version;
+	alloc.since_s = alloc.started_s = alloc.counted_s = moment.now_s;
+	object = shk_alloc_object_new(&alloc);
+	shk_world_alloc(&sim->world, object);
+	shk_object_unref(&object->head);
+	return true;
+}
+
+bool qsim_bind(struct qsim *sim, struct qsim_pod *pod, struct qsim_node *node)
+{
+	struct qsim_job *job = pod->job;
+
+	if (!allocate(sim, pod, node->name))
+		return false;
+	put_pod(sim,
+		shk_pod_object_bound(shk_edition_pod(sim->world.next, pod->pod.uid), node->name));
+	pod->is_bound = true;
+	if (++job->n_bound == job->request.n_pods) {
+		job->started_ms = sim->now_ms;
+		qsim_list_add(sim, &sim->running, job);
+	}
+	if (sim->on_bind)
+		sim->on_bind(sim, pod);
+	return true;
+}
