@@ -24,6 +24,7 @@ struct call {
 	struct shk_arena *arena;
 	struct shk_question *question;
 	bool *is_withheld;
+	bool is_turn_offered; /* the node of the pod's turn is a candidate */
 };
 
 /* --- what is ahead ---------------------------------------------------------------------------- */
@@ -77,21 +78,58 @@ static void add_places(const struct call *call, const struct aside *aside, struc
 	}
 }
 
-/* A group's own turn follows the asides that are ahead of it, and holds its other members. */
+static int64_t find_candidate(const struct call *call, const char *node)
+{
+	for (size_t i = 0; node && i < call->question->n; i++) {
+		if (strcmp(call->question->candidates[i].name, node) == 0)
+			return (int64_t)i;
+	}
+	return -1;
+}
+
+static bool has_begun(const struct call *call, const struct shk_entry *group)
+{
+	for (size_t i = 0; i < group->n_members; i++) {
+		const char *uid = group->members[i].pod->uid;
+
+		if (shk_edition_holding(call->edition, uid) || shk_moment_hold(call->moment, uid))
+			return true;
+	}
+	return false;
+}
+
+/* Taking a place from a group whose members are being bound would leave it partial. So a pod ahead
+ * of the group may take one only if it has no other, and the group has not begun. */
+static bool binds_from_behind(const struct call *call, const struct aside *aside)
+{
+	const struct shk_entry *owner = &aside->entry->pub;
+
+	return call->question && owner->group && !aside->is_reservation &&
+	       (call->is_turn_offered || has_begun(call, owner));
+}
+
+static bool is_respected(const struct call *call, size_t at)
+{
+	const struct aside *aside = &call->state->asides[at];
+
+	if (!call->entry || at < call->entry->n_ahead || aside->entry == call->entry)
+		return binds(call, aside);
+	return binds_from_behind(call, aside) && binds(call, aside);
+}
+
+/* A group's own turn holds its other members. */
 static struct places list_places(const struct call *call)
 {
 	const struct shk_plan_state *state = call->state;
-	size_t n = call->entry ? call->entry->n_ahead : state->n_asides;
 	struct places places = {0};
 	size_t most = 0;
 
-	n += has_turn(call) && call->entry->pub.group;
-	for (size_t i = 0; i < n; i++)
-		most += binds(call, &state->asides[i]) ? state->asides[i].entry->pub.n_members : 0;
+	for (size_t i = 0; i < state->n_asides; i++)
+		most += is_respected(call, i) ? state->asides[i].entry->pub.n_members : 0;
 	places.items = SHK_NEW_ARRAY(call->arena, most, struct shk_place);
 	places.is_reserved = SHK_NEW_ARRAY(call->arena, most, bool);
-	for (size_t i = 0; i < n && most > 0; i++) {
-		if (binds(call, &state->asides[i]))
+	for (size_t i = 0; i < state->n_asides && most > 0; i++) {
+		if (is_respected(call, i))
 			add_places(call, &state->asides[i], &places);
 	}
 	return places;
@@ -248,22 +286,13 @@ static void withhold_freed(struct call *call, const struct shk_view *planned)
 	}
 }
 
-static int64_t find_candidate(const struct call *call, const char *node)
-{
-	for (size_t i = 0; node && i < call->question->n; i++) {
-		if (strcmp(call->question->candidates[i].name, node) == 0)
-			return (int64_t)i;
-	}
-	return -1;
-}
-
 /* Packing would prefer a half-drained node. A pod ahead of its reservation may take it, but not
  * while its own turn is on offer. */
 static void withhold_reserved(struct call *call)
 {
 	struct shk_map reserved;
 
-	if (call->state->n_reservations == 0 || find_candidate(call, call->member->turn->node) < 0)
+	if (call->state->n_reservations == 0 || !call->is_turn_offered)
 		return;
 	shk_map_init(&reserved, call->arena, 0);
 	for (size_t i = call->entry->n_ahead; i < call->state->n_asides; i++) {
@@ -290,6 +319,8 @@ static void withhold_for_others(struct call *call, const struct shk_pending_plan
 {
 	const struct shk_view *view = &call->edition->view;
 
+	call->is_turn_offered =
+	    has_turn(call) && find_candidate(call, call->member->turn->node) >= 0;
 	withhold_taken(call);
 	if (!view->policy->queue.is_off && call->state->has_blocked &&
 	    plan->edition->loosened != call->edition->loosened)
