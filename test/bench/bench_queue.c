@@ -74,8 +74,10 @@ static struct shk_attempts no_attempts(void *context, const char *uid)
 static double time_plan(struct qsim *sim, double so_far_ms)
 {
 	const struct shk_moment moment = {.now_s = qsim_wall_s(sim)};
-	const struct shk_pending_input input = {
-	    .edition = sim->edition, .moment = &moment, .now_ms = sim->now_ms, .attempts = no_attempts};
+	const struct shk_pending_input input = {.edition = sim->edition,
+						.moment = &moment,
+						.now_ms = sim->now_ms,
+						.attempts = no_attempts};
 	int64_t from_us;
 
 	shk_pending_plan_unref(sim->plan);

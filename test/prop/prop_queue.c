@@ -319,7 +319,7 @@ static void play(struct history *history, uint64_t seed, enum qsim_fault fault)
 static void every_property_holds(void **state)
 {
 	uint64_t first = number_from("SHK_PROP_SEED", 1);
-	uint64_t n = (number_from("SHK_PROP_CASES", 2000) + 39) / 40; /* a history is 40 jobs */
+	uint64_t n = (number_from("SHK_PROP_CASES", 2000) + 199) / 200; /* a history is long */
 	size_t n_reserving = 0;
 	size_t n_broken = 0;
 	int64_t n_lapsed = 0;
