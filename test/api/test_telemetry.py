@@ -162,14 +162,14 @@ def test_waste_and_hours_are_private_and_survive_a_restart(make_daemon, tmp_path
     scaled = policy(f"idle: {{after: 0s}}, units: {{modelFactors: {{{shapes.H100}: 1000}}}}")
     with Exporter({"a": page}) as exporter:
         daemon = make_daemon(cluster, documents, scaled, [*ledger, *exporter.flags()])
-        eventually(lambda: len(get(daemon, "/waste")["items"]) == 4, "four kinds")
+        eventually(lambda: len(get(daemon, "/waste")["items"]) == 5, "five kinds")
         daemon.stop()
     daemon = make_daemon(cluster, documents, scaled, ledger)
     report = get(daemon, "/waste")
     assert not Schemas(daemon.admin.get("/openapi.json").json()).faults({"$ref": "#/components/schemas/Waste"}, report)
     assert {item["kind"]: (item["tenant"], item["subject"]) for item in report["items"]} == {
         "idle": ("nlp", "Pod/lab"), "oversized": ("vision", "Pod/small"),
-        "fragmented": ("", "CardsBusy"), "pending": ("vision", "CardsBusy")}
+        "fragmented": ("", "CardsBusy"), "pending": ("vision", "CardsBusy"), "reserved": ("vision", "Queued")}
     assert "Request nvidia.com/mig-1g.10gb" in ctl(daemon, "waste") and "MEASURED" in ctl(daemon, "usage")
     for verb in ("waste", "usage"):
         assert {item["tenant"] for item in json.loads(ctl(daemon, verb, "-n", "nlp", "-o", "json"))["items"]} == {"nlp"}
