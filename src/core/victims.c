@@ -192,6 +192,19 @@ static bool is_group_eligible(const struct shk_payee *payee, const struct shk_ru
 	return true;
 }
 
+/* Waiting cures only minRuntime. */
+static bool has_shielding_member(const struct shk_payee *payee,
+				 const struct shk_running_group *group)
+{
+	for (size_t i = 0; i < group->n; i++) {
+		enum shk_toll toll = shk_toll_of(payee, group->members[i].alloc);
+
+		if (!shk_toll_is_due(toll) && toll != SHK_TOLL_YOUNG)
+			return true;
+	}
+	return false;
+}
+
 /* Those without devices are the scheduler's affair: any that it names, and all that are cheaper. */
 static void judge(const struct trial *trial, const struct shk_payee *payee,
 		  const struct shk_occupant *who, struct candidate *candidate)
@@ -215,6 +228,10 @@ static void judge(const struct trial *trial, const struct shk_payee *payee,
 			  !is_kept(trial, candidate->pool) &&
 			  shk_toll_is_due(candidate->eviction.toll);
 	candidate->eviction.group = shk_running_group_of(trial->urgent->ask->groups, who->pod);
+	if (trial->urgent->ask->splits_groups && candidate->eviction.group &&
+	    candidate->eviction.toll == SHK_TOLL_BORROWED &&
+	    has_shielding_member(payee, candidate->eviction.group))
+		candidate->eviction.group = NULL;
 	/* kube-scheduler preempts on one node only, so there a group must not shield its members.
 	 */
 	if (candidate->pays && trial->urgent->ask->takes_back)

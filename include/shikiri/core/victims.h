@@ -44,6 +44,8 @@ struct shk_need_ask {
 	const struct shk_running_groups *groups; /* NULL: every victim is a single pod */
 	bool takes_back; /* what is lent, at any priority, while it stays inside its guarantee */
 	bool only_lent;  /* and nothing else, however cheap */
+	/* The borrowed members of a group that can never be evicted whole count as single pods. */
+	bool splits_groups;
 };
 
 struct shk_urgent; /* opaque */

@@ -477,18 +477,18 @@ static void the_lesser_evil_is_the_schedulers(void **state)
 	static const struct shk_pod young = {.started_s = 20};
 	static const struct shk_pod old = {.created_s = 10};
 	static const struct shk_occupant who[] = {{.pod = &young}, {.pod = &old}};
-	static const struct shk_eviction dear[] = {{&who[0], 9, SHK_TOLL_CHEAPER, false}};
-	static const struct shk_eviction cheap[] = {{&who[1], 5, SHK_TOLL_CHEAPER, false},
-						    {&who[1], -7, SHK_TOLL_CHEAPER, false}};
-	static const struct shk_eviction late[] = {{&who[0], 5, SHK_TOLL_CHEAPER, false}};
+	static const struct shk_eviction dear[] = {{&who[0], 9, SHK_TOLL_CHEAPER, false, NULL}};
+	static const struct shk_eviction cheap[] = {{&who[1], 5, SHK_TOLL_CHEAPER, false, NULL},
+						    {&who[1], -7, SHK_TOLL_CHEAPER, false, NULL}};
+	static const struct shk_eviction late[] = {{&who[0], 5, SHK_TOLL_CHEAPER, false, NULL}};
 	static const struct {
 		struct shk_evictions lesser, greater;
 	} cases[] = {
-	    {{dear, 1, 0}, {cheap, 1, 1}},  /* protected ones */
-	    {{cheap, 2, 0}, {dear, 1, 0}},  /* the dearest */
-	    {{cheap, 1, 0}, {cheap, 2, 0}}, /* all together */
-	    {{late, 1, 0}, {cheap, 1, 0}},  /* who has run for longer */
-	    {{NULL, 0, 0}, {cheap, 1, 0}},
+	    {{dear, 1, 0, 0}, {cheap, 1, 1, 0}},  /* protected ones */
+	    {{cheap, 2, 0, 0}, {dear, 1, 0, 0}},  /* the dearest */
+	    {{cheap, 1, 0, 0}, {cheap, 2, 0, 0}}, /* all together */
+	    {{late, 1, 0, 0}, {cheap, 1, 0, 0}},  /* who has run for longer */
+	    {{NULL, 0, 0, 0}, {cheap, 1, 0, 0}},
 	};
 
 	(void)state;
