@@ -15,6 +15,7 @@
 struct demand {
 	struct shk_claim request;
 	struct shk_peers *peers; /* NULL: too costly to count, so the pod causes no change */
+	uint32_t position;
 	bool is_placed;
 	bool may_cause_change;
 };
@@ -23,7 +24,7 @@ struct planner {
 	struct mig_cluster cluster;
 	struct shk_moment moment; /* without holds: their pods are among the demands */
 	struct shk_arena scratch; /* of one decision */
-	struct demand *demands;   /* by priority, then age */
+	struct demand *demands;   /* by priority, position in the queue, and age */
 	size_t n_demands;
 	struct shk_candidate *candidates; /* these two are parallel */
 	struct mig_node **candidate_nodes;
@@ -356,11 +357,13 @@ static void plan_priority(struct planner *planner, struct demand *demands, size_
 
 static int by_importance(const void *a, const void *b)
 {
-	const struct shk_claim *x = &((const struct demand *)a)->request;
-	const struct shk_claim *y = &((const struct demand *)b)->request;
+	const struct demand *x = a;
+	const struct demand *y = b;
+	int order = shk_compare(y->request.priority, x->request.priority);
 
-	return x->priority != y->priority ? shk_compare(y->priority, x->priority)
-					  : shk_pod_compare_age(x->pod, y->pod);
+	if (order == 0)
+		order = shk_compare(x->position, y->position);
+	return order != 0 ? order : shk_pod_compare_age(x->request.pod, y->request.pod);
 }
 
 /* MIG Manager stops GPU Feature Discovery during a change, so the node can lose its labels. */
@@ -407,6 +410,7 @@ static void add_demand(struct planner *planner, const struct shk_pending_pod *pe
 			&demand->request);
 	if (!demand->request.managed || demand->request.resources.n == 0)
 		return;
+	demand->position = pending->position;
 	demand->peers = count_peers(planner, pod);
 	demand->may_cause_change = demand->peers && !pending->is_foreign && !pod->nominated_node &&
 				   !shk_map_find(&planner->served, pod->uid, NULL) &&

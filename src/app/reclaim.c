@@ -1,8 +1,8 @@
 #include "reclaim.h"
 
+#include <stdlib.h>
 #include <string.h>
 
-#include "shikiri/base/sort.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/pod_group.h"
@@ -10,50 +10,9 @@
 #include "shikiri/mirror/cooldowns.h"
 
 #define SOON_S           INT64_C(60)
+#define NEW_S            INT64_C(5) /* kube-scheduler may not have tried a younger pod yet */
 #define MEMBERS_PER_LOOK 4    /* checking so many members of a victim's group costs one look */
 #define STRIDE           7919 /* a prime, so that turns of several pods meet all nodes */
-
-const char *shk_reclaim_state_name(enum shk_reclaim_state state)
-{
-	static const char *const names[SHK_RECLAIM_STATE_COUNT] = {
-	    [SHK_RECLAIM_PLANNED] = "planned",
-	    [SHK_RECLAIM_CARRIED_OUT] = "carriedOut",
-	    [SHK_RECLAIM_PLACED] = "placed",
-	    [SHK_RECLAIM_FAILED] = "failed",
-	};
-
-	return names[state];
-}
-
-struct shk_reclaim_victim shk_reclaim_victim_copy(const struct shk_reclaim_victim *from,
-						  struct shk_arena *arena)
-{
-	struct shk_reclaim_victim victim = *from;
-
-	victim.uid = shk_arena_strdup(arena, from->uid);
-	victim.namespace_ = shk_arena_strdup(arena, from->namespace_);
-	victim.name = shk_arena_strdup(arena, from->name);
-	victim.tenant = shk_arena_strdup(arena, from->tenant);
-	return victim;
-}
-
-struct shk_reclaim_plan shk_reclaim_plan_copy(const struct shk_reclaim_plan *from,
-					      struct shk_arena *arena)
-{
-	struct shk_reclaim_victim *victims =
-	    SHK_NEW_ARRAY(arena, from->n_victims, struct shk_reclaim_victim);
-	struct shk_reclaim_plan plan = *from;
-
-	plan.uid = shk_arena_strdup(arena, from->uid);
-	plan.namespace_ = shk_arena_strdup(arena, from->namespace_);
-	plan.name = shk_arena_strdup(arena, from->name);
-	plan.tenant = shk_arena_strdup(arena, from->tenant);
-	plan.node = shk_arena_strdup(arena, from->node);
-	plan.victims = victims;
-	for (size_t i = 0; i < from->n_victims; i++)
-		victims[i] = shk_reclaim_victim_copy(&from->victims[i], arena);
-	return plan;
-}
 
 /* --- a round ---------------------------------------------------------------------------------- */
 
@@ -62,18 +21,29 @@ struct share {
 	int64_t n_looks;    /* nodes searched for victims */
 	int64_t n_verdicts; /* on nodes as they are */
 	int64_t n_plans;
+	size_t n_entries; /* for which pods may be evicted */
+	size_t n_seen;    /* of these */
+	const char *tenant;
+};
+
+/* A member of an entry, as the round's edition has it. */
+struct waiter {
+	const struct shk_pod *pod;
+	struct share *share;
+	struct shk_claim claim;
+	struct shk_waiting waiting;
 };
 
 struct round {
 	const struct shk_edition *edition;
 	const struct shk_reclaim_env *env;
 	struct shk_arena arena;
-	struct shk_waiters waiters;
-	struct share *shares;          /* by group */
+	struct shk_map tenants; /* name -> index into shares */
+	struct share *shares;
+	struct share **share_of;       /* by entry; NULL: no pod is evicted for it */
 	struct shk_draft draft;        /* the cluster as all earlier plans would leave it */
 	struct shk_pod_list followers; /* Pending pods on the draft that have pod affinity */
 	const struct shk_running_groups *groups;
-	struct shk_map closed; /* pod groups that get no further plan in this round */
 	const struct shk_budget *const *budgets;
 	size_t n_budgets;
 	struct shk_reclaim_plan *plans;
@@ -92,52 +62,90 @@ static bool may_reclaim(const struct round *round, const struct shk_pod *pod)
 	       !shk_reclaims_is_under_way(round->env->reclaims, pod->uid);
 }
 
-/* false: the pod's group was closed already. */
-static bool close_group(struct round *round, const struct shk_pod *pod)
+/* NULL if the pod has stopped waiting since the queue was planned. */
+static const struct shk_pod *find_pending(const struct round *round, const char *uid)
 {
-	return shk_map_add(
-	    &round->closed,
-	    shk_arena_printf(&round->arena, "%s/%s", pod->namespace_, pod->group->key), 0);
+	const struct shk_pod_object *object = shk_edition_pod(round->edition, uid);
+
+	return object && shk_pod_object_waits(object, &round->edition->view) &&
+		       !shk_edition_alloc(round->edition, uid)
+		   ? &object->pod
+		   : NULL;
 }
 
-static bool is_owed(void *context, const struct shk_pod *pod, const struct shk_waiting *waiting)
+static bool is_new(struct round *round, const struct shk_pod *pod)
 {
-	struct round *round = context;
+	int64_t age_s = round->env->moment->now_s - pod->created_s;
+	struct shk_waiting waiting;
 
-	(void)waiting;
-	if (may_reclaim(round, pod))
-		return true;
-	if (shk_pod_group_size(&round->edition->view, pod) > 1)
-		(void)close_group(round, pod);
-	return false;
+	if (age_s < 0 || age_s >= NEW_S)
+		return false;
+	shk_waitlist_get(round->env->waitlist, pod->uid, &round->arena, &waiting);
+	return !waiting.was_asked_about;
 }
 
-static void find_waiters(struct round *round)
+static bool may_get_plan(struct round *round, const struct shk_entry *entry)
 {
-	const struct shk_waiters_ask ask = {
-	    .edition = round->edition,
-	    .waitlist = round->env->waitlist,
-	    .schedulers = round->env->schedulers,
-	    .looker = SHK_LOOKER_RECLAIMER,
-	    .now_s = round->env->moment->now_s,
-	    .takes = is_owed,
-	    .context = round,
-	};
+	if (entry->state == SHK_ENTRY_INCOMPLETE || entry->state == SHK_ENTRY_INVALID)
+		return false;
+	for (size_t i = 0; i < entry->n_members; i++) {
+		const struct shk_pod *pod = find_pending(round, entry->members[i].pod->uid);
 
-	shk_waiters_find(&ask, &round->arena, &round->waiters);
+		if (!pod || is_new(round, pod) || !may_reclaim(round, pod))
+			return false;
+	}
+	return true;
+}
+
+/* NULL if the pod belongs to no tenant. */
+static struct share *join_share(struct round *round, const struct shk_pod *pod)
+{
+	const struct shk_view *view = &round->edition->view;
+	const struct shk_identity identity = shk_tenancy_identify(
+	    view->tenancy, view->policy, pod->namespace_, pod->uid, &round->arena);
+	const char *tenant = shk_waitlist_group(&identity);
+	uint32_t at = (uint32_t)round->tenants.n;
+
+	if (identity.reason != SHK_FITS)
+		return NULL;
+	if (!shk_map_add(&round->tenants, tenant, at))
+		(void)shk_map_find(&round->tenants, tenant, &at);
+	round->shares[at].tenant = tenant;
+	round->shares[at].n_entries++;
+	return &round->shares[at];
+}
+
+static void add_half(const struct round *round, struct share *share)
+{
+	share->n_looks += (int64_t)(SHK_RECLAIM_LOOKS / 2 / round->tenants.n);
+	share->n_verdicts += (int64_t)(SHK_RECLAIM_VERDICTS / 2 / round->tenants.n);
 }
 
 static void share_out(struct round *round)
 {
-	size_t n = round->waiters.n_groups;
+	const struct shk_pending_plan *queue = round->env->queue;
 
-	round->shares = SHK_NEW_ARRAY(&round->arena, n, struct share);
-	for (size_t i = 0; i < n; i++)
-		round->shares[i] = (struct share){
-		    .n_looks = (int64_t)(SHK_RECLAIM_LOOKS / n),
-		    .n_verdicts = (int64_t)(SHK_RECLAIM_VERDICTS / n),
-		    .n_plans = n < SHK_RECLAIMS_AT_ONCE ? (int64_t)(SHK_RECLAIMS_AT_ONCE / n) : 1,
-		};
+	shk_map_init(&round->tenants, &round->arena, 0);
+	round->shares = SHK_NEW_ARRAY(&round->arena, queue->n_entries, struct share);
+	round->share_of = SHK_NEW_ARRAY(&round->arena, queue->n_entries, struct share *);
+	for (size_t i = 0; i < queue->n_entries; i++) {
+		if (may_get_plan(round, queue->entries[i]))
+			round->share_of[i] = join_share(round, queue->entries[i]->members->pod);
+	}
+	for (size_t i = 0, n = round->tenants.n; i < n; i++) {
+		round->shares[i].n_plans =
+		    n < SHK_RECLAIMS_AT_ONCE ? (int64_t)(SHK_RECLAIMS_AT_ONCE / n) : 1;
+		add_half(round, &round->shares[i]);
+	}
+}
+
+/* Half of a share goes to the tenant's first entries. The other half starts at another entry in
+ * each round, so that entries without a plan cannot hide those behind them for ever. */
+static bool has_share_left(const struct round *round, struct share *share)
+{
+	if (share->n_seen++ == round->env->round * STRIDE % share->n_entries)
+		add_half(round, share);
+	return share->n_looks > 0 && share->n_verdicts > 0 && share->n_plans > 0;
 }
 
 /* A pod that takes long to terminate counts as running, and can be a victim like any other. */
@@ -213,13 +221,15 @@ static void begin_draft(struct round *round)
 
 struct search {
 	struct round *round;
-	const struct shk_waiter *waiter;
+	const struct waiter *waiter;
 	struct shk_arena arena; /* verdicts on thousands of nodes, each time */
 	struct shk_peers *peers;
 	const uint32_t *domains; /* by node; NULL: every node will do */
 	uint32_t domain;
 	bool is_in_set;
 	bool only_terminating; /* may be victims */
+	bool has_met_group;    /* among the possible victims */
+	bool splits_groups;
 	struct shk_candidate *candidates;
 	size_t n;
 };
@@ -228,7 +238,7 @@ struct search {
 static void list_candidates(struct search *search)
 {
 	const struct shk_view *view = &search->round->draft.view;
-	const struct shk_pod *pod = &search->waiter->pod->pod;
+	const struct shk_pod *pod = search->waiter->pod;
 	const struct shk_reclaim_env *env = search->round->env;
 
 	search->candidates = SHK_NEW_ARRAY(&search->arena, view->n_nodes, struct shk_candidate);
@@ -237,8 +247,6 @@ static void list_candidates(struct search *search)
 
 		if (shk_placement_suits(pod->placement, facts) &&
 		    (!search->domains || search->domains[i] == search->domain) &&
-		    (search->is_in_set ||
-		     shk_running_group_is_whole_with(search->round->groups, pod, view->nodes[i])) &&
 		    !shk_reclaims_bars(env->reclaims, pod->uid, facts->name, env->now_ms))
 			search->candidates[search->n++] =
 			    (struct shk_candidate){facts->name, view->nodes[i]};
@@ -271,7 +279,7 @@ static bool may_evict(const struct search *search, const struct shk_pod *pod)
 
 	return pod->node_name && (pod->deleting || !search->only_terminating) &&
 	       !is_followed(search->round, pod) &&
-	       (pod->deleting || !shk_pods_share_group(pod, &search->waiter->pod->pod)) &&
+	       (pod->deleting || !shk_pods_share_group(pod, search->waiter->pod)) &&
 	       !shk_reclaims_spares(env->reclaims, pod->uid, env->now_ms);
 }
 
@@ -280,7 +288,7 @@ static bool may_evict_group(const struct search *search, const struct shk_runnin
 {
 	for (size_t i = 0; group && i < group->n; i++) {
 		if (i % MEMBERS_PER_LOOK == MEMBERS_PER_LOOK - 1)
-			search->round->shares[search->waiter->group].n_looks--;
+			search->waiter->share->n_looks--;
 		if (!may_evict(search, group->members[i].pod))
 			return false;
 	}
@@ -295,7 +303,7 @@ static struct shk_site site_of(struct search *search, const struct shk_node *nod
 	struct shk_site site = {.node = node, .pods = pods};
 	const struct shk_reclaim_env *env = search->round->env;
 
-	site.need = shk_node_lacks(node, &search->waiter->pod->pod.load);
+	site.need = shk_node_lacks(node, &search->waiter->pod->load);
 	for (size_t i = 0; i < node->n_residents; i++) {
 		const struct shk_alloc *alloc = node->residents[i].alloc;
 		const struct shk_pod_object *pod =
@@ -303,6 +311,7 @@ static struct shk_site site_of(struct search *search, const struct shk_node *nod
 		const struct shk_running_group *group =
 		    pod ? shk_running_group_of(search->round->groups, &pod->pod) : NULL;
 
+		search->has_met_group |= group != NULL;
 		/* Not one whom an earlier plan puts here. */
 		if (pod && may_evict(search, &pod->pod) && may_evict_group(search, group))
 			pods[site.n++] = (struct shk_occupant){
@@ -333,6 +342,7 @@ static struct shk_need_ask need_of(const struct search *search)
 	    .budgets = round->budgets,
 	    .n_budgets = round->n_budgets,
 	    .takes_back = true,
+	    .splits_groups = search->splits_groups,
 	    .only_lent =
 		shk_priority_preempts_nothing(&round->draft.view, search->waiter->claim.priority),
 	};
@@ -344,7 +354,7 @@ static const struct shk_node *find_place(struct search *search, const struct shk
 {
 	const struct shk_need_ask ask = need_of(search);
 	struct shk_urgent *urgent = shk_urgent_new(&ask, &search->arena);
-	struct share *share = &search->round->shares[search->waiter->group];
+	struct share *share = search->waiter->share;
 	size_t first = first_look(search, share->n_looks);
 	bool needs_offer = shk_fit_unevaluated(ask.view, ask.claim->pod) != NULL;
 	const struct shk_node *best = NULL;
@@ -370,7 +380,8 @@ static const struct shk_node *find_place(struct search *search, const struct shk
 	return best;
 }
 
-/* Waiting for pods that terminate slowly costs no running pod. */
+/* Waiting for pods that terminate slowly costs no running pod. Evicting part of a group is
+ * the last resort. */
 static const struct shk_node *find_cheapest(struct search *search,
 					    const struct shk_decision *decision,
 					    struct shk_evictions *ret_evictions)
@@ -380,7 +391,10 @@ static const struct shk_node *find_cheapest(struct search *search,
 	search->only_terminating = true;
 	node = find_place(search, decision, ret_evictions);
 	search->only_terminating = false;
-	return node ? node : find_place(search, decision, ret_evictions);
+	if (!node)
+		node = find_place(search, decision, ret_evictions);
+	search->splits_groups = !node && search->has_met_group;
+	return search->splits_groups ? find_place(search, decision, ret_evictions) : node;
 }
 
 /* --- a plan ----------------------------------------------------------------------------------- */
@@ -438,17 +452,17 @@ static struct victims remove_victims(struct round *round, const struct shk_evict
 	return victims;
 }
 
-static void note_plan(struct round *round, const struct shk_waiter *waiter,
-		      const struct shk_node *node, const struct shk_evictions *evictions)
+static void note_plan(struct round *round, const struct waiter *waiter, const struct shk_node *node,
+		      const struct shk_evictions *evictions)
 {
-	const struct shk_pod *pod = &waiter->pod->pod;
+	const struct shk_pod *pod = waiter->pod;
 	const struct victims victims = remove_victims(round, evictions, waiter->claim.priority);
 
 	round->plans[round->n++] = (struct shk_reclaim_plan){
 	    .uid = pod->uid,
 	    .namespace_ = pod->namespace_,
 	    .name = pod->name,
-	    .tenant = waiter->group_name,
+	    .tenant = waiter->share->tenant,
 	    .node = node->base->facts->name,
 	    .victims = victims.items,
 	    .n_victims = victims.n,
@@ -457,7 +471,7 @@ static void note_plan(struct round *round, const struct shk_waiter *waiter,
 }
 
 /* Later pods see the place taken. NULL: the pod does not fit. */
-static const struct shk_alloc *place(struct round *round, const struct shk_waiter *waiter,
+static const struct shk_alloc *place(struct round *round, const struct waiter *waiter,
 				     const char *node)
 {
 	struct shk_candidate candidate = {.name = node};
@@ -468,7 +482,7 @@ static const struct shk_alloc *place(struct round *round, const struct shk_waite
 	shk_decide(&round->draft.view, round->env->moment, &question, &round->arena, &decision);
 	if (decision.n_feasible == 0)
 		return NULL;
-	note_follower(round, &waiter->pod->pod);
+	note_follower(round, waiter->pod);
 	return shk_draft_place(&round->draft, &question, &decision, 0, round->env->moment->now_s);
 }
 
@@ -478,7 +492,7 @@ static const struct shk_node *find_free(const struct search *search,
 {
 	for (size_t i = 0; i < search->n; i++) {
 		if (decision->verdicts[i].reason == SHK_FITS &&
-		    shk_node_has_room(search->candidates[i].node, &search->waiter->pod->pod.load) &&
+		    shk_node_has_room(search->candidates[i].node, &search->waiter->pod->load) &&
 		    shk_peers_admit(search->peers, search->candidates[i].node))
 			return search->candidates[i].node;
 	}
@@ -490,7 +504,7 @@ static const struct shk_node *find_free(const struct search *search,
 static const struct shk_alloc *plan_pod(struct search search)
 {
 	struct round *round = search.round;
-	const struct shk_waiter *waiter = search.waiter;
+	const struct waiter *waiter = search.waiter;
 	struct shk_question question = {.claim = &waiter->claim, .n_ranked = 1};
 	struct shk_evictions evictions = {0};
 	const struct shk_alloc *alloc = NULL;
@@ -500,7 +514,7 @@ static const struct shk_alloc *plan_pod(struct search search)
 	if (waiter->claim.is_choosy) /* others would go for devices that it may not take */
 		return NULL;
 	shk_arena_init(&search.arena, 0);
-	search.peers = shk_peers_new(round->draft.pods, &waiter->pod->pod, &search.arena);
+	search.peers = shk_peers_new(round->draft.pods, waiter->pod, &search.arena);
 	list_candidates(&search);
 	question.peers = search.peers;
 	question.candidates = search.candidates;
@@ -522,7 +536,7 @@ static const struct shk_alloc *plan_pod(struct search search)
 /* The Pending members that a group needs, which get a plan each or none. */
 struct set {
 	struct round *round;
-	struct shk_waiter *members;
+	struct waiter *members;
 	size_t n;
 	struct shk_topology topology; /* without a label: no domains */
 	size_t first_plan;
@@ -530,42 +544,6 @@ struct set {
 	size_t n_placed;
 	bool borrows;
 };
-
-static int by_age(const void *a, const void *b)
-{
-	return shk_pod_compare_age(&((const struct shk_waiter *)a)->pod->pod,
-				   &((const struct shk_waiter *)b)->pod->pod);
-}
-
-/* false: members are missing or disagree, or the round has no room for their plans. */
-static bool gather_members(struct set *set, const struct shk_pod *pod)
-{
-	struct round *round = set->round;
-	int64_t size = shk_pod_group_size(&round->edition->view, pod);
-	int64_t n_needed = size - (int64_t)shk_running_group_find(round->groups, pod)->n;
-	size_t cap = 0;
-
-	if (n_needed > (int64_t)(SHK_RECLAIMS_AT_ONCE - round->n))
-		return false;
-	for (size_t i = 0; i < round->waiters.n; i++) {
-		const struct shk_pod *other = &round->waiters.items[i].pod->pod;
-
-		if (!shk_pods_share_group(pod, other))
-			continue;
-		if (shk_pod_group_size(&round->edition->view, other) != size ||
-		    (other->group->topology != pod->group->topology &&
-		     !shk_str_equals(other->group->topology, pod->group->topology)))
-			return false;
-		set->members =
-		    shk_arena_grow(&round->arena, set->members, set->n, &cap, sizeof *set->members);
-		set->members[set->n++] = round->waiters.items[i];
-	}
-	if (!set->members || (int64_t)set->n < n_needed)
-		return false;
-	shk_sort(set->members, set->n, set->n, sizeof *set->members, by_age);
-	set->n = (size_t)n_needed;
-	return true;
-}
 
 /* Drops the set's plans, and restores the draft. */
 static void undo(struct set *set)
@@ -623,16 +601,16 @@ static size_t count_victims(const struct set *set)
 static size_t plan_members(struct set *set, uint32_t domain)
 {
 	struct round *round = set->round;
-	struct share *share = &round->shares[set->members->group];
+	struct share *share = set->members->share;
 
 	for (; set->n_placed < set->n; set->n_placed++) {
-		const struct shk_waiter *member = &set->members[set->n_placed];
+		const struct waiter *member = &set->members[set->n_placed];
 		int64_t n_kept =
 		    share->n_looks - share->n_looks / (int64_t)(set->n - set->n_placed);
 		const struct shk_alloc *alloc;
 
 		share->n_verdicts -= (int64_t)round->draft.view.n_nodes +
-				     shk_peers_cost(round->draft.pods, &member->pod->pod);
+				     shk_peers_cost(round->draft.pods, member->pod);
 		share->n_looks -= n_kept;
 		alloc = plan_pod((struct search){.round = round,
 						 .waiter = member,
@@ -652,7 +630,7 @@ static uint32_t choose_domain(struct set *set, const struct shk_pod *pod)
 {
 	struct round *round = set->round;
 	const struct shk_running_group *started = shk_running_group_find(round->groups, pod);
-	struct share *share = &round->shares[set->members->group];
+	struct share *share = set->members->share;
 	int64_t n_looks = share->n_looks;
 	uint32_t best = SHK_NO_DOMAIN;
 	size_t fewest = SIZE_MAX;
@@ -679,16 +657,19 @@ static uint32_t choose_domain(struct set *set, const struct shk_pod *pod)
 	return best;
 }
 
-static void plan_group(struct round *round, const struct shk_waiter *waiter)
+static void plan_group(struct round *round, const struct shk_entry *entry, struct waiter *members)
 {
-	const struct shk_pod *pod = &waiter->pod->pod;
-	struct set set = {
-	    .round = round, .first_plan = round->n, .n_followers = round->followers.n};
+	const struct shk_pod *pod = members->pod;
+	struct set set = {.round = round,
+			  .members = members,
+			  .n = entry->n_members,
+			  .first_plan = round->n,
+			  .n_followers = round->followers.n};
 	uint32_t domain;
 	size_t n_victims;
 
-	round->shares[waiter->group].n_verdicts -= (int64_t)round->waiters.n;
-	if (!gather_members(&set, pod))
+	if (!pod->group || set.n > SHK_RECLAIMS_AT_ONCE - round->n ||
+	    (int64_t)shk_running_group_find(round->groups, pod)->n < entry->n_started)
 		return;
 	domain = pod->group->topology ? choose_domain(&set, pod) : 0;
 	if (domain == SHK_NO_DOMAIN)
@@ -700,16 +681,99 @@ static void plan_group(struct round *round, const struct shk_waiter *waiter)
 		round->plans[i].set = round->env->round * SHK_RECLAIMS_AT_ONCE + set.first_plan + 1;
 }
 
-static void look_at(struct round *round, const struct shk_waiter *waiter)
+/* --- the queue -------------------------------------------------------------------------------- */
+
+/* The queue can give a turn on a node where a running pod's anti-affinity keeps the pod out. */
+static bool has_usable_turn(struct round *round, const struct shk_entry *entry, struct share *share)
 {
-	const struct shk_pod *pod = &waiter->pod->pod;
+	bool is_usable = entry->state == SHK_ENTRY_TURN;
+
+	for (size_t i = 0; i < entry->n_members && is_usable; i++) {
+		const struct shk_member *member = &entry->members[i];
+		const struct shk_node *node = shk_view_node(&round->draft.view, member->turn->node);
+		struct shk_arena arena = {0};
+
+		if (!node || member->pod->rules) /* the queue has checked a pod with rules */
+			continue;
+		share->n_verdicts -= shk_peers_cost(round->draft.pods, member->pod);
+		is_usable =
+		    shk_peers_admit(shk_peers_new(round->draft.pods, member->pod, &arena), node);
+		shk_arena_fini(&arena);
+	}
+	return is_usable;
+}
+
+/* false: the entry got no plan. */
+static bool plan_entry(struct round *round, const struct shk_entry *entry, struct share *share)
+{
+	struct waiter *members = SHK_NEW_ARRAY(&round->arena, entry->n_members, struct waiter);
 	size_t n_before = round->n;
 
-	if (shk_running_group_is_whole_with(round->groups, pod, NULL))
-		(void)plan_pod((struct search){.round = round, .waiter = waiter});
-	else if (close_group(round, pod))
-		plan_group(round, waiter);
-	round->shares[waiter->group].n_plans -= (int64_t)(round->n - n_before);
+	for (size_t i = 0; i < entry->n_members; i++) {
+		const struct shk_pod *pod =
+		    &shk_edition_pod(round->edition, entry->members[i].pod->uid)->pod;
+
+		members[i] = (struct waiter){.pod = pod, .share = share};
+		shk_claim_build(&round->edition->view, pod, &round->arena, &members[i].claim);
+		shk_waitlist_get(round->env->waitlist, pod->uid, &round->arena,
+				 &members[i].waiting);
+	}
+	share->n_verdicts -=
+	    (int64_t)round->edition->view.n_nodes + shk_peers_cost(round->draft.pods, members->pod);
+	if (entry->group)
+		plan_group(round, entry, members);
+	else
+		(void)plan_pod((struct search){.round = round, .waiter = members});
+	share->n_plans -= (int64_t)(round->n - n_before);
+	return round->n > n_before;
+}
+
+static int by_uid(const void *uid, const void *hold)
+{
+	return strcmp(uid, ((const struct shk_hold *)hold)->uid);
+}
+
+/* The moment counts the devices of a pod that has a hold or a nomination. */
+static bool is_held(const struct shk_moment *moment, const char *uid)
+{
+	return moment->n_holds > 0 &&
+	       bsearch(uid, moment->holds, moment->n_holds, sizeof *moment->holds, by_uid);
+}
+
+/* Later entries must leave the entry its turn or reservation. A reservation charges no quota. */
+static void set_aside(struct round *round, const struct shk_entry *entry)
+{
+	for (size_t i = 0; i < entry->n_members; i++) {
+		const struct shk_member *member = &entry->members[i];
+		const struct shk_alloc *alloc =
+		    entry->reservation.n > 0 ? entry->reservation.places[i].alloc : member->turn;
+		const struct shk_pod *pod = alloc ? find_pending(round, member->pod->uid) : NULL;
+
+		if (!pod || is_held(round->env->moment, pod->uid) ||
+		    !shk_view_node(&round->draft.view, alloc->node))
+			continue;
+		if (alloc == member->turn) {
+			shk_draft_add_pod(&round->draft, pod, alloc->node, alloc);
+			note_follower(round, pod);
+		} else {
+			shk_draft_alloc(&round->draft, alloc, &pod->load);
+			shk_books_alloc(&round->draft.books, alloc, -1);
+		}
+	}
+}
+
+static void walk_queue(struct round *round)
+{
+	const struct shk_pending_plan *queue = round->env->queue;
+
+	for (size_t i = 0; i < queue->n_entries && round->n < SHK_RECLAIMS_AT_ONCE; i++) {
+		struct share *share = round->share_of[i];
+
+		if (!share || !has_share_left(round, share) ||
+		    has_usable_turn(round, queue->entries[i], share) ||
+		    !plan_entry(round, queue->entries[i], share))
+			set_aside(round, queue->entries[i]);
+	}
 }
 
 void shk_reclaim_round(const struct shk_edition *edition, const struct shk_reclaim_env *env)
@@ -717,26 +781,13 @@ void shk_reclaim_round(const struct shk_edition *edition, const struct shk_recla
 	struct round round = {.edition = edition, .env = env};
 
 	shk_arena_init(&round.arena, 0);
-	shk_map_init(&round.closed, &round.arena, 0);
-	find_waiters(&round);
 	share_out(&round);
-	if (round.waiters.n > 0) {
+	if (round.tenants.n > 0) {
 		round.budgets = shk_edition_budgets(edition, &round.arena, &round.n_budgets);
 		round.plans =
 		    SHK_NEW_ARRAY(&round.arena, SHK_RECLAIMS_AT_ONCE, struct shk_reclaim_plan);
 		begin_draft(&round);
-	}
-	for (size_t i = 0; i < round.waiters.n && round.n < SHK_RECLAIMS_AT_ONCE; i++) {
-		const struct shk_waiter *waiter = &round.waiters.items[i];
-		struct share *share = &round.shares[waiter->group];
-
-		if (share->n_looks <= 0 || share->n_verdicts <= 0 || share->n_plans <= 0)
-			continue;
-		share->n_verdicts -= (int64_t)edition->view.n_nodes +
-				     shk_peers_cost(round.draft.pods, &waiter->pod->pod);
-		shk_waitlist_looked(env->waitlist, waiter->pod->pod.uid, SHK_LOOKER_RECLAIMER,
-				    env->round);
-		look_at(&round, waiter);
+		walk_queue(&round);
 	}
 	shk_reclaims_plan(env->reclaims, round.plans, round.n, env->now_ms);
 	shk_arena_fini(&round.arena);

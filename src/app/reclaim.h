@@ -10,16 +10,16 @@
 #include "feed.h"
 #include "idle_reclaim.h"
 #include "monitor.h"
+#include "planner.h"
 #include "reclaims.h"
 #include "shikiri/state/loop.h"
-#include "waiters.h"
 
 #define SHK_RECLAIM_LOOKS    ((size_t)10000)   /* nodes searched for victims in a round */
 #define SHK_RECLAIM_VERDICTS ((size_t)1000000) /* on nodes as they are, likewise */
 
 struct shk_reclaim_env {
-	struct shk_waitlist *waitlist; /* borrowed, all of them */
-	struct shk_schedulers *schedulers;
+	struct shk_waitlist *waitlist;        /* borrowed, all of them */
+	const struct shk_pending_plan *queue; /* may be of an older edition */
 	struct shk_reclaims *reclaims;
 	const struct shk_moment *moment;
 	struct shk_idle_pods idle;
@@ -40,7 +40,7 @@ struct shk_reclaimer_options {
 	struct shk_loop *loop;
 	struct shk_monitor *monitor;
 	struct shk_feed *feed; /* NULL: the cluster is emulated */
-	struct shk_schedulers *schedulers;
+	struct shk_planner *planner;
 	struct shk_waitlist *waitlist;
 	struct shk_reclaims *reclaims;
 };

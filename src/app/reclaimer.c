@@ -124,7 +124,7 @@ static void run_round(struct shk_reclaimer *reclaimer, const struct shk_edition 
 	struct shk_moment moment;
 	struct shk_reclaim_env env = {
 	    .waitlist = options->waitlist,
-	    .schedulers = options->schedulers,
+	    .queue = shk_planner_current(options->planner, edition),
 	    .reclaims = options->reclaims,
 	    .moment = &moment,
 	    .idle.only_reports = options->config->reclaim != SHK_RECLAIM_EVICT,
@@ -137,6 +137,7 @@ static void run_round(struct shk_reclaimer *reclaimer, const struct shk_edition 
 	moment = shk_waitlist_moment(options->waitlist, edition, now_ms, &arena);
 	shk_monitor_samples(options->monitor, &env.idle.samples);
 	shk_reclaim_round(edition, &env);
+	shk_pending_plan_unref(env.queue);
 	shk_index_fini(&env.idle.samples);
 	shk_arena_fini(&arena);
 	if (options->config->reclaim == SHK_RECLAIM_EVICT &&

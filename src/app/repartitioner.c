@@ -366,8 +366,8 @@ static void plan_round(struct round *round)
 	if (!applies && !shk_repartitions_are_slow(options->cache))
 		return;
 	ms = shk_clock_boot_ms();
-	plans = shk_repartitions_planned(options->config, options->schedulers, round->edition,
-					 &round->records, &round->arena);
+	plans = shk_repartitions_planned(options->config, options->schedulers, options->planner,
+					 round->edition, &round->records, &round->arena);
 	ms = shk_clock_boot_ms() - ms;
 	shk_repartitions_publish(options->cache, round->edition, &plans, ms);
 	round->owner->next_round_ms += ms * SHK_PLANNING_PAUSE;

@@ -17,6 +17,7 @@ struct shk_repartitioner_options {
 	struct shk_feed *feed; /* NULL: the cluster is emulated */
 	struct shk_kube *kube; /* likewise */
 	struct shk_schedulers *schedulers;
+	struct shk_planner *planner;
 	struct shk_evicter *evicter;
 	struct shk_reclaims *reclaims;
 	struct shk_repartition_cache *cache;

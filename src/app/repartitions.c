@@ -40,11 +40,31 @@ struct shk_repartitions shk_repartitions_stored(const struct shk_edition *editio
 	return list;
 }
 
-struct shk_repartitions shk_repartitions_planned(const struct shk_config *config,
-						 struct shk_schedulers *schedulers,
-						 const struct shk_edition *edition,
-						 const struct shk_repartitions *records,
-						 struct shk_arena *arena)
+/* Returns their number. A pod that is newer than the queue's plan comes last. */
+static size_t list_pending(struct shk_schedulers *schedulers, struct shk_planner *planner,
+			   const struct shk_edition *edition, struct shk_arena *arena,
+			   struct shk_pending_pod *pods)
+{
+	const struct shk_pending_plan *queue = shk_planner_current(planner, edition);
+	const struct shk_pending_list list = shk_pending_list(edition, arena);
+
+	for (size_t i = 0; i < list.n_ungated; i++) {
+		const struct shk_pod *pod = &list.items[i]->pod;
+		const struct shk_member *member = shk_pending_member(queue, pod->uid);
+
+		pods[i] = (struct shk_pending_pod){
+		    .pod = pod, .is_foreign = !shk_schedulers_has(schedulers, pod->scheduler_name)};
+		if (!pods[i].is_foreign)
+			pods[i].position = member ? member->entry->position : UINT32_MAX;
+	}
+	shk_pending_plan_unref(queue);
+	return list.n_ungated;
+}
+
+struct shk_repartitions
+shk_repartitions_planned(const struct shk_config *config, struct shk_schedulers *schedulers,
+			 struct shk_planner *planner, const struct shk_edition *edition,
+			 const struct shk_repartitions *records, struct shk_arena *arena)
 {
 	if (config->repartition == SHK_REPARTITION_OFF ||
 	    edition->view.tenancy->documents->n_mig_pools == 0)
@@ -61,15 +81,7 @@ struct shk_repartitions shk_repartitions_planned(const struct shk_config *config
 	    .may_evict = config->reclaim == SHK_RECLAIM_EVICT,
 	};
 
-	for (size_t i = 0; i < edition->pods.n; i++) {
-		const struct shk_pod_object *object = (struct shk_pod_object *)all[i];
-		const struct shk_pod *pod = &object->pod;
-
-		if (shk_pod_object_waits(object, &edition->view) &&
-		    !shk_edition_alloc(edition, pod->uid))
-			pods[input.n_pods++] = (struct shk_pending_pod){
-			    pod, !shk_schedulers_has(schedulers, pod->scheduler_name)};
-	}
+	input.n_pods = list_pending(schedulers, planner, edition, arena, pods);
 	for (size_t i = 0; i < edition->pods.n && input.n_pods > 0; i++) {
 		const struct shk_pod *pod = &((struct shk_pod_object *)all[i])->pod;
 
@@ -183,7 +195,7 @@ static struct shk_repartitions refresh(struct shk_service *service,
 	struct shk_arena scratch = {0};
 	const struct shk_repartitions records = shk_repartitions_stored(edition, &scratch);
 	const struct shk_repartitions plans = shk_repartitions_planned(
-	    service->config, service->schedulers, edition, &records, &scratch);
+	    service->config, service->schedulers, service->planner, edition, &records, &scratch);
 	struct shk_repartitions list = merge(edition, &plans, &scratch);
 
 	shk_repartitions_publish(&service->repartitions, edition, &plans,

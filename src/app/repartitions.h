@@ -4,7 +4,7 @@
 
 #include <pthread.h>
 
-#include "schedulers.h"
+#include "planner.h"
 #include "shikiri/advice/repartition.h"
 #include "shikiri/app/service.h"
 
@@ -28,11 +28,10 @@ struct shk_repartition_cache {
 /* Both results are in arena, and borrow from the edition. */
 struct shk_repartitions shk_repartitions_stored(const struct shk_edition *edition,
 						struct shk_arena *arena);
-struct shk_repartitions shk_repartitions_planned(const struct shk_config *config,
-						 struct shk_schedulers *schedulers,
-						 const struct shk_edition *edition,
-						 const struct shk_repartitions *records,
-						 struct shk_arena *arena);
+struct shk_repartitions
+shk_repartitions_planned(const struct shk_config *config, struct shk_schedulers *schedulers,
+			 struct shk_planner *planner, const struct shk_edition *edition,
+			 const struct shk_repartitions *records, struct shk_arena *arena);
 
 bool shk_repartitions_are_slow(struct shk_repartition_cache *cache);
 /* Copies plans, which took took_ms to make, into the cache. */

@@ -388,18 +388,6 @@ bool shk_waitlist_takes(struct shk_waitlist *list, const char *uid, const char *
 	return takes;
 }
 
-void shk_waitlist_looked(struct shk_waitlist *list, const char *uid, enum shk_looker looker,
-			 uint64_t round)
-{
-	struct entry *entry;
-
-	shk_lock(&list->lock);
-	entry = waitlist_find(list, uid);
-	if (entry)
-		entry->waiting.looked[looker] = round;
-	shk_unlock(&list->lock);
-}
-
 void shk_waitlist_nudged(struct shk_waitlist *list, const char *uid, const char *group_name,
 			 int64_t now_ms)
 {

@@ -29,15 +29,11 @@ void shk_node_set_add(struct shk_node_set *set, uint32_t slot);
 struct shk_node_set shk_node_set_copy(const struct shk_node_set *set, struct shk_arena *arena);
 bool shk_node_set_has(const struct shk_node_set *set, uint32_t slot);
 
-/* Who looks at waiting pods in rounds. */
-enum shk_looker { SHK_LOOKER_RECLAIMER, SHK_LOOKER_COUNT };
-
 /* One pod, as of a moment. */
 struct shk_waiting {
 	bool was_asked_about;      /* by its scheduler, or nudged */
 	struct shk_node_set nodes; /* which the scheduler would take */
 	struct shk_attempts attempts;
-	uint64_t looked[SHK_LOOKER_COUNT]; /* the round in which each judged it last; 0: none */
 };
 
 struct shk_waitlist *shk_waitlist_new(void);
@@ -147,8 +143,6 @@ void shk_waitlist_get(struct shk_waitlist *list, const char *uid, struct shk_are
 		      struct shk_waiting *ret_waiting);
 /* Whether something can be kept of the pod: its group may have too many. */
 bool shk_waitlist_takes(struct shk_waitlist *list, const char *uid, const char *group_name);
-void shk_waitlist_looked(struct shk_waitlist *list, const char *uid, enum shk_looker looker,
-			 uint64_t round);
 /* Recorded even if its group has no room, so that the nudge is not repeated. */
 void shk_waitlist_nudged(struct shk_waitlist *list, const char *uid, const char *group_name,
 			 int64_t now_ms);

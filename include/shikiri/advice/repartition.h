@@ -7,7 +7,8 @@
 
 struct shk_pending_pod {
 	const struct shk_pod *pod;
-	bool is_foreign; /* of another scheduler: keeps capacity, but causes no change */
+	bool is_foreign;   /* of another scheduler: keeps capacity, but causes no change */
+	uint32_t position; /* in the queue, which orders pods of one priority; 0: none */
 };
 
 struct shk_repartition_input {

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../../../src/app/reclaim.h"
+#include "reclaim_round.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/wire/cluster.h"
 
@@ -25,7 +25,6 @@ struct rig {
 	struct fixture f;
 	struct shk_arena arena;
 	struct shk_waitlist *waitlist;
-	struct shk_schedulers *schedulers;
 	struct shk_reclaims *reclaims;
 	int64_t now_ms;
 	uint64_t round;
@@ -46,7 +45,6 @@ static int set_up(void **state)
 	fixture_init(&rig.f);
 	shk_arena_init(&rig.arena, 0);
 	rig.waitlist = shk_waitlist_new();
-	rig.schedulers = shk_schedulers_new();
 	rig.reclaims = shk_reclaims_new();
 	*state = &rig;
 	return 0;
@@ -57,7 +55,6 @@ static int tear_down(void **state)
 	struct rig *rig = *state;
 
 	shk_reclaims_free(rig->reclaims);
-	shk_schedulers_free(rig->schedulers);
 	shk_waitlist_free(rig->waitlist);
 	shk_arena_fini(&rig->arena);
 	fixture_fini(&rig->f);
@@ -72,13 +69,12 @@ static void plan(struct rig *rig)
 	const struct shk_moment moment = {
 	    .now_s = rig->f.env.now_s, .holds = edition->claims, .n_holds = edition->n_claims};
 	const struct shk_reclaim_env env = {.waitlist = rig->waitlist,
-					    .schedulers = rig->schedulers,
 					    .reclaims = rig->reclaims,
 					    .moment = &moment,
 					    .round = ++rig->round,
 					    .now_ms = rig->now_ms};
 
-	shk_reclaim_round(edition, &env);
+	reclaim_round(edition, env);
 }
 
 static void owe(struct rig *rig, const struct shk_reclaim_plan *plan_, const char *node)

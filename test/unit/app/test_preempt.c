@@ -152,8 +152,8 @@ static void a_crowd_hides_nobody_who_has_only_to_wait(void **state)
 
 	while (shk_waitlist_takes(rig->service->waitlist, "a0", "all"))
 		shk_waitlist_asked(rig->service->waitlist,
-				   shk_arena_printf(&rig->arena, "c%zu", n++), "all", 0, &none,
-				   true);
+				   shk_arena_printf(&rig->arena, "c%zu", n++), "all", &none,
+				   SHK_REASON_CARDS_BUSY, 1);
 	assert_string_equal(preempt(rig, pod_text(rig, "a0", NULL), ON_N1), "n1:v1/1");
 	filter(rig, pod);
 	assert_string_equal(preempt(rig, pod, ON_N2), "");

@@ -326,6 +326,10 @@ static void whose_place_is_no_longer_lent_stays(void **state)
 
 /* --- in a crowd --- */
 
+#define SAFE                                                                                       \
+	"apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: safe}\n"                       \
+	"spec: {namespaces: [s], quota: {gpuEquivalents: {guaranteed: \"1000\"}}}\n"
+
 /* Cards of one node each, of which only the last is lent. */
 static void boot_crowd(struct rig *rig, size_t n_nodes, size_t n_tenants)
 {
@@ -333,10 +337,7 @@ static void boot_crowd(struct rig *rig, size_t n_nodes, size_t n_tenants)
 	struct shk_buf documents = {0};
 	char name[24];
 
-	shk_buf_puts(&documents,
-		     "apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: safe}\n"
-		     "spec: {namespaces: [s], quota: {gpuEquivalents: "
-		     "{guaranteed: \"1000\"}}}\n---\n" TENANTS);
+	shk_buf_puts(&documents, SAFE "---\n" TENANTS);
 	for (size_t i = 0; i < n_nodes; i++) {
 		const char *node = shk_arena_printf(&rig->arena, "n%04zu", i);
 
@@ -400,27 +401,77 @@ static void tenants_take_turns(void **state)
 	assert_non_null(shk_edition_nomination(rig->f.boot.state->current, "quiet"));
 }
 
-/* They are looked at in parts, whatever their number. */
-static void a_flood_of_pods_that_no_node_suits_ends_a_round(void **state)
+/* Guaranteed pods fill the nodes that the pods ahead of v1 select. */
+static void a_flood_ends_a_round_but_hides_no_pod_for_ever(void **state)
 {
-	const struct shk_node_set none = {0};
 	struct rig *rig = *state;
-	struct shk_waiting last;
+	struct fixture *f = &rig->f;
 
-	fixture_cards(&rig->f, "n2", 1);
-	for (size_t i = 0; i < 100; i++)
-		fixture_cards(&rig->f, shk_arena_printf(&rig->arena, "m%zu", i), 1);
-	for (size_t i = 0; i < SHK_RECLAIM_VERDICTS / 100; i++) {
+	for (size_t i = 0; i < 100; i++) {
+		const char *node = shk_arena_printf(&rig->arena, "m%zu", i);
+
+		fixture_cards(f, node, 1);
+		fixture_pod(f, "s", node, node, GPU, 1,
+			    shk_arena_printf(&rig->arena, "\"nodeName\":\"%s\"", node), "Running");
+	}
+	for (size_t i = 0; i < 2 * SHK_RECLAIM_LOOKS / 100; i++) {
 		const char *name = shk_arena_printf(&rig->arena, "f%zu", i);
 
-		fixture_pod(&rig->f, "v", name, name, GPU, 1, "\"nodeSelector\":{\"no\":\"where\"}",
+		fixture_pod(f, "v", name, name, GPU, 1,
+			    "\"priority\":10,\"nodeSelector\":{\"nvidia.com/gpu.count\":\"1\"}",
 			    "");
 	}
+	fixture_apply_file(f, "safe.yaml", SAFE);
 	boot_lent(rig, "");
-	shk_waitlist_asked(rig->waitlist, "u3", "vision", &none, SHK_REASON_CARDS_BUSY, 1);
 	plan(rig);
-	shk_waitlist_get(rig->waitlist, "u3", &rig->arena, &last);
-	assert_int_equal(last.looked[SHK_LOOKER_RECLAIMER], 0);
+	assert_string_equal(tell(rig), "");
+	for (int i = 0; i < 10 && *tell(rig) == '\0'; i++)
+		plan(rig);
+	assert_string_equal(tell(rig), "v1<-a1@n1 planned");
+}
+
+/* --- with the queue --- */
+
+/* The one free GPU is v1's, so v2 cannot count on it. */
+static void a_turn_needs_no_victim_and_takes_its_gpu(void **state)
+{
+	struct rig *rig = *state;
+
+	fixture_cards(&rig->f, "n2", 1);
+	fixture_pod(&rig->f, "v", "v2", "u4", GPU, 1, "", "");
+	boot_lent(rig, "");
+	plan(rig);
+	assert_string_equal(tell(rig), "v2<-a1@n1 planned");
+}
+
+/* big reserves n1, where one GPU is free and one is borrowed. */
+static void a_reservation_binds_only_the_entries_behind_it(void **state)
+{
+	static const struct {
+		const char *spec; /* of big */
+		const char *expected;
+	} cases[] = {
+	    {"\"priority\":10", "big<-a1@n1 planned; small<-a2@n2 planned"},
+	    {"\"priority\":10,\"preemptionPolicy\":\"Never\"", "small<-a2@n2 planned"},
+	};
+
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		struct rig *rig = *state;
+		struct fixture *f = &rig->f;
+
+		fixture_cards(f, "n1", 2);
+		fixture_cards(f, "n2", 1);
+		fixture_pod(f, "a", "a1", "a1", GPU, 1, ON("n1"), "Running");
+		fixture_pod(f, "a", "a2", "a2", GPU, 1, ON("n2"), "Running");
+		fixture_pod(f, "v", "big", "big", GPU, 2, cases[i].spec, "");
+		fixture_pod(f, "s", "small", "small", GPU, 1, "", "");
+		fixture_apply_file(f, "d.yaml", SAFE "---\n" TENANTS);
+		fixture_boot(f);
+		plan(rig);
+		assert_string_equal(tell(rig), cases[i].expected);
+		(void)tear_down(state);
+		(void)set_up(state);
+	}
 }
 
 /* --- a history -------------------------------------------------------------------------------- */
@@ -584,7 +635,9 @@ int main(void)
 	    T(who_took_back_in_vain_waits),
 	    T(the_last_node_is_searched_too),
 	    T(tenants_take_turns),
-	    T(a_flood_of_pods_that_no_node_suits_ends_a_round),
+	    T(a_flood_ends_a_round_but_hides_no_pod_for_ever),
+	    T(a_turn_needs_no_victim_and_takes_its_gpu),
+	    T(a_reservation_binds_only_the_entries_behind_it),
 	    T(an_outage_speaks_against_no_node),
 	    T(a_place_is_given_back_in_the_end),
 	    T(a_late_answer_is_about_what_was_asked),

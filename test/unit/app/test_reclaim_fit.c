@@ -1,7 +1,7 @@
 /* test_reclaim_fit.c - reclaim evicts only the pods whose eviction lets the Pending pod run. */
 #include "../state/fixture.h"
 
-#include "../../../src/app/reclaim.h"
+#include "reclaim_round.h"
 #include "pod_text.h"
 
 #define N(array) (sizeof(array) / sizeof(array)[0])
@@ -153,7 +153,6 @@ static const char *plan(const struct sketch *pods, size_t n_pods, bool is_offere
 	static struct fixture f;
 	struct shk_moment moment = {0};
 	const struct shk_reclaim_env env = {.waitlist = shk_waitlist_new(),
-					    .schedulers = shk_schedulers_new(),
 					    .reclaims = shk_reclaims_new(),
 					    .moment = &moment,
 					    .round = 1,
@@ -172,7 +171,7 @@ static const char *plan(const struct sketch *pods, size_t n_pods, bool is_offere
 	if (is_offered)
 		shk_waitlist_asked(env.waitlist, "v1", "vision", &offered, SHK_REASON_CARDS_BUSY,
 				   1);
-	shk_reclaim_round(edition, &env);
+	reclaim_round(edition, env);
 	plans = shk_reclaims_list(env.reclaims, arena, &n);
 	for (size_t i = 0; i < n; i++) {
 		for (size_t k = 0; k < plans[i].n_victims; k++)
@@ -180,7 +179,6 @@ static const char *plan(const struct sketch *pods, size_t n_pods, bool is_offere
 						plans[i].victims[k].name);
 	}
 	shk_reclaims_free(env.reclaims);
-	shk_schedulers_free(env.schedulers);
 	shk_waitlist_free(env.waitlist);
 	fixture_fini(&f);
 	return text;

@@ -67,6 +67,38 @@ static void a_group_is_evicted_last_and_whole(void **state)
 	}
 }
 
+/* g1 is within the guarantee of its tenant, and g2 borrows. */
+static void a_guaranteed_member_shields_no_borrowed_member(void **state)
+{
+	for (int has_single = 0; has_single <= 1; has_single++) {
+		struct rig *rig = *state;
+		struct fixture *f = &rig->f;
+
+		fixture_cards(f, "n1", 1);
+		fixture_cards(f, "n2", 1);
+		add_member(rig, "b", "g1", 2, ON("n1"));
+		add_member(rig, "b", "g2", 2, ON("n2"));
+		fixture_pod(f, "v", "v1", "v1", GPU, 1, "", "");
+		if (has_single) {
+			fixture_cards(f, "n3", 1);
+			fixture_pod(f, "a", "single", "single", GPU, 1,
+				    ON("n3") ",\"priority\":100", "Running");
+		}
+		fixture_apply_file(
+		    f, "d.yaml",
+		    TENANTS
+		    "---\napiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: bio}\n"
+		    "spec: {namespaces: [b], quota: {gpuEquivalents: {guaranteed: \"1\"}}}\n");
+		fixture_boot(f);
+		begin(rig);
+		go_on(rig, 5);
+		assert_string_equal(tell(rig), has_single ? "v1<-single@n3 carriedOut"
+							  : "v1<-g2@n2 carriedOut");
+		(void)tear_down(state);
+		(void)set_up(state);
+	}
+}
+
 static void a_pending_group_gets_all_plans_or_none(void **state)
 {
 	static const struct {
@@ -128,6 +160,7 @@ int main(void)
 #define T(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 	    T(a_group_is_evicted_last_and_whole),
+	    T(a_guaranteed_member_shields_no_borrowed_member),
 	    T(a_pending_group_gets_all_plans_or_none),
 	    T(no_plan_is_made_before_reclaim_after),
 	};

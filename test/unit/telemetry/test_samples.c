@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "../../../src/app/health_review.h"
-#include "../../../src/app/reclaim.h"
+#include "../app/reclaim_round.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/mirror/gpu_health.h"
 #include "shikiri/telemetry/samples.h"
@@ -33,9 +33,7 @@ static int set_up(void **state)
 {
 	static struct rig rig;
 
-	rig = (struct rig){.env = {.waitlist = shk_waitlist_new(),
-				   .schedulers = shk_schedulers_new(),
-				   .reclaims = shk_reclaims_new()}};
+	rig = (struct rig){.env = {.waitlist = shk_waitlist_new(), .reclaims = shk_reclaims_new()}};
 	shk_activities_init(&rig.sums, &rig.arena);
 	fixture_init(&rig.f);
 	fixture_cards(&rig.f, "n1", 2);
@@ -58,7 +56,6 @@ static int tear_down(void **state)
 
 	shk_index_fini(&rig->env.idle.samples);
 	shk_reclaims_free(rig->env.reclaims);
-	shk_schedulers_free(rig->env.schedulers);
 	shk_waitlist_free(rig->env.waitlist);
 	shk_arena_fini(&rig->arena);
 	fixture_fini(&rig->f);
@@ -360,7 +357,7 @@ static const char *victim(struct rig *rig)
 	size_t n;
 
 	env.moment = &moment;
-	shk_reclaim_round(rig->f.boot.state->current, &env);
+	reclaim_round(rig->f.boot.state->current, env);
 	plans = shk_reclaims_list(env.reclaims, &rig->arena, &n);
 	return n > 0 ? plans->victims->name : "";
 }
