@@ -416,9 +416,13 @@ bool shk_pending_is_doubtful(const struct shk_pending_plan *plan, const struct s
 			     const struct shk_decision *decision)
 {
 	const struct shk_member *member = shk_pending_member(plan, question->claim->pod->uid);
+	bool has_new_pods = edition->unassigned.n > plan->edition->unassigned.n;
+	bool has_firm_turns = plan->state->n_firm_turns > 0;
 
+	if (decision->n_feasible > 0 && member && member->turn)
+		return has_firm_turns && has_new_pods;
 	if (decision->n_feasible > 0)
-		return plan->state->n_firm_turns > 0 && !(member && member->turn);
+		return has_firm_turns || (has_new_pods && edition->unassigned.n > 1);
 	return question->is_withheld && decision->furthest == question->withheld_for &&
 	       (!member || member->turn || member->entry->group ||
 		plan->edition->loosened != edition->loosened ||

@@ -298,7 +298,6 @@ def test_a_pod_that_only_its_finalizers_keep_holds_nothing(world):
     daemon = world.start()
     for name, node in (("fills", "cards-a"), ("uses", "cards-b")):
         assert daemon.bind(world.pod(name, {GPU: 8 if name == "fills" else 4}), node) == ""
-    others = world.pod("borrows", {GPU: 1}), world.pod("shares", {SHARED: 1})
     volumes = [{"name": "v", "persistentVolumeClaim": {"claimName": "c"}}]
     for number, amounts in enumerate(({GPU: 8}, {GPU: 8}, {SHARED: 1})):
         gone = world.pod(f"gone-{number}", amounts, "nlp", volumes=volumes)
@@ -308,4 +307,5 @@ def test_a_pod_that_only_its_finalizers_keep_holds_nothing(world):
             deletionTimestamp=world.api.stamp(), finalizers=["example.com/never"]), "nlp")
         world.seen(daemon)
         daemon.verdicts(gone)
+    others = world.pod("borrows", {GPU: 1}), world.pod("shares", {SHARED: 1})
     assert [daemon.passes(pod, ["cards-c", "soft"]) for pod in others] == [["cards-c"], ["soft"]]
