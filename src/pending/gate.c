@@ -22,7 +22,10 @@ struct waiter {
 
 struct group {
 	int64_t n_started; /* members that are ungated or have an allocation */
-	struct waiter *first;
+	int64_t n_succeeded;
+	bool is_running;
+	struct waiter *first; /* of the members that have no verdict */
+	int64_t n_waiting;    /* how many of those have come up in the order */
 };
 
 /* One run of the decision. */
@@ -100,53 +103,69 @@ static enum shk_gated_by own_obstacle(const struct round *round, const struct wa
 	return SHK_GATED_BY_NOTHING;
 }
 
-static struct group *group_of(struct round *round, struct shk_map *index, struct group *groups,
-			      const struct shk_pod *pod)
+/* NULL: the pod is in no group. */
+static const char *group_key(const struct round *round, const struct shk_pod *pod)
 {
-	uint32_t at = (uint32_t)index->n;
-
 	if (shk_pod_group_size(round->view, pod) == 0)
 		return NULL;
+	return shk_arena_printf(round->arena, "%s/%s", pod->namespace_, pod->group->key);
+}
 
-	const char *key = shk_arena_printf(round->arena, "%s/%s", pod->namespace_, pod->group->key);
+static void count_bound_members(const struct round *round, const struct shk_map *index,
+				struct group *groups)
+{
+	const struct shk_pod *const *pods = shk_edition_pods(round->edition, round->arena);
 
-	if (!shk_map_add(index, key, at))
-		(void)shk_map_find(index, key, &at); /* is there */
-	return &groups[at];
+	for (size_t i = 0; i < round->edition->pods.n; i++) {
+		const char *key = group_key(round, pods[i]);
+		uint32_t at = 0;
+
+		if (!key || !shk_map_find(index, key, &at))
+			continue;
+		if (pods[i]->phase == SHK_PHASE_SUCCEEDED) {
+			groups[at].n_succeeded += shk_pod_is_managed(pods[i], round->view);
+		} else if (!pods[i]->deleting && shk_edition_alloc(round->edition, pods[i]->uid)) {
+			groups[at].n_started++;
+			groups[at].is_running = true;
+		}
+	}
 }
 
 static void find_groups(struct round *round)
 {
-	size_t n_allocs = round->edition->allocs.n;
-	struct group *groups = SHK_NEW_ARRAY(round->arena, round->n + n_allocs, struct group);
+	struct group *groups = SHK_NEW_ARRAY(round->arena, round->n, struct group);
 	struct shk_map index;
 
 	shk_map_init(&index, round->arena, 0);
 	for (size_t i = 0; i < round->n; i++) {
 		struct waiter *waiter = &round->waiters[i];
+		const char *key = waiter->claim.managed ? group_key(round, waiter->pod) : NULL;
+		uint32_t at = (uint32_t)index.n;
 
-		if (waiter->claim.managed)
-			waiter->group = group_of(round, &index, groups, waiter->pod);
-		if (waiter->group && waiter->is_ungated)
-			waiter->group->n_started++;
+		if (!key)
+			continue;
+		if (!shk_map_add(&index, key, at))
+			(void)shk_map_find(&index, key, &at); /* is there */
+		waiter->group = &groups[at];
+		waiter->group->n_started += waiter->is_ungated;
 	}
-	for (size_t i = 0; i < n_allocs && index.n > 0; i++) {
-		const char *uid = ((struct shk_alloc_object *)round->allocs[i])->alloc.uid;
-		const struct shk_pod_object *pod = shk_edition_pod(round->edition, uid);
-		struct group *group =
-		    pod && !pod->pod.deleting ? group_of(round, &index, groups, &pod->pod) : NULL;
-
-		if (group)
-			group->n_started++;
-	}
+	if (index.n > 0)
+		count_bound_members(round, &index, groups);
 }
 
-/* How many more members the pod's group needs. At most 0: the pod is an entry of its own. */
+/* How many more members the pod's group needs. At most 0: the pod is an entry of its own.
+ * Succeeded members count as they do in the queue. */
 static int64_t members_needed(const struct round *round, const struct waiter *waiter)
 {
-	return waiter->group
-		   ? shk_pod_group_size(round->view, waiter->pod) - waiter->group->n_started
-		   : 0;
+	const struct group *group = waiter->group;
+
+	if (!group)
+		return 0;
+
+	bool is_same_run = group->is_running || waiter->pod->group->is_by_controller;
+
+	return shk_pod_group_size(round->view, waiter->pod) - group->n_started -
+	       (is_same_run ? group->n_succeeded : 0);
 }
 
 /* Ungated pods are counted first. The rest of a partly ungated group comes next. */
@@ -167,7 +186,11 @@ static int by_turn(const void *a, const void *b)
 		order = stage(x) - stage(y);
 	if (order == 0)
 		order = shk_compare(y->claim.priority, x->claim.priority);
-	return order != 0 ? order : shk_pod_compare_age(x->pod, y->pod);
+	if (order == 0)
+		order = shk_compare(x->pod->created_s, y->pod->created_s);
+	if (order == 0)
+		order = strcmp(x->pod->name, y->pod->name);
+	return order != 0 ? order : strcmp(x->pod->namespace_, y->pod->namespace_);
 }
 
 static void sort_waiters(struct round *round)
@@ -359,6 +382,18 @@ static void judge_entry(struct round *round, struct account *account, struct wai
 		record(round, member, verdict);
 }
 
+/* As in the queue, a group stands where the last of the members that it needs would stand. */
+static void judge_member(struct round *round, struct account *account, struct waiter *member)
+{
+	struct group *group = member->group;
+
+	if (++group->n_waiting < members_needed(round, group->first) && member->next_member)
+		return;
+	judge_entry(round, account, group->first);
+	group->first = member->next_member;
+	group->n_waiting = 0;
+}
+
 static void judge(struct round *round, struct account *account, struct waiter *waiter)
 {
 	if (waiter->is_ungated) {
@@ -372,8 +407,10 @@ static void judge(struct round *round, struct account *account, struct waiter *w
 
 	if (by || !waiter->claim.managed)
 		record(round, waiter, (struct shk_gate_verdict){.by = by});
-	else if (!waiter->is_judged)
+	else if (!waiter->group)
 		judge_entry(round, account, waiter);
+	else if (!waiter->is_judged)
+		judge_member(round, account, waiter);
 }
 
 static struct account open_account(const struct round *round, const struct shk_identity *identity)
