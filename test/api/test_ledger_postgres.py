@@ -96,6 +96,14 @@ def test_a_released_database_is_migrated_whole(server, serve, make_daemon, tmp_p
     assert server.sql("SELECT schema FROM meta", uri) == "3"
     assert_whole(serve, uri, json.loads((tmp_path / "postgres.json").read_text()))
     assert_faults_stay_dismissed(make_daemon, uri)
+    assert int(server.sql("SELECT schema FROM meta", uri)) >= 5
+    assert server.sql("SELECT count(*) FROM allocations WHERE node_pool IS NOT NULL", uri) == "0"
+    daemon = serve(uri)
+    pool = {"apiVersion": "shikiri.dev/v1", "kind": "NodePool", "metadata": {"name": "lab"},
+            "spec": {"nodeSelector": {"matchLabels": {"owner": "lab"}}}}
+    assert daemon.admin.post(API + "/apply", pool).status == 200
+    daemon.stop()
+    assert get(serve(uri), "/node-pools/lab")["spec"] == pool["spec"]
 
 
 @pytest.mark.parametrize("name", ["stopped.db", "killed.db"])

@@ -5,6 +5,9 @@ import yaml
 import shapes
 from harness import API
 from live import GPU, NODES, Live, World, eventually
+from postgres import Postgres
+from test_cli import ctl
+from test_live_failover import LEASE, SHORT, serving
 from test_live_nudge import quota
 
 GATE = {"name": "shikiri.dev/quota"}
@@ -36,6 +39,8 @@ def test_the_ceiling_holds_without_nodes_and_higher_priority_goes_first(world: W
     expect(world, {f"p{i}" for i in range(42, 50)})
     for path in ("/waiting", "/pods/vision-train/p0/explanation"):
         assert "tenant vision has a ceiling of 8 gpuEquivalents" in daemon.admin.get(API + path).text
+    for command in (("get", "waiting"), ("explain", "pod", "vision-train/p0")):
+        assert "ceiling of 8 gpuEquivalents" in " ".join(ctl(*command, server=daemon.admin.url).out.split())
     eventually(lambda: "shikiri_quota_gated_pods 42\n" in daemon.admin.get("/metrics").text, "the gauge")
     daemon.restart()
     world.api.remove("pods", "p49", "vision-train")
@@ -53,6 +58,33 @@ def test_a_patch_in_flight_counts_after_a_crash(world: World) -> None:
     expect(world, set())
     world.api.faults.clear(held)
     expect(world, {"first"})
+
+
+def test_the_ceiling_holds_across_a_failover(world: World) -> None:
+    """The leader dies with a patch in flight, and pods of a higher priority arrive before the standby leads."""
+    held = world.api.faults.arm("hold_before", method="PATCH", path="/pods/p7$", times=None)
+    with Postgres() as server:
+        args = ["--quota-gate", "--ledger", server.database(), *LEASE]
+        first = serving(world.daemon(documents=quota(8), args=[*args, *SHORT]).start())
+        second = world.daemon(documents=quota(8), args=args).start()
+        for i in range(8):
+            world.pod(f"p{i}", schedulingGates=[GATE])
+        eventually(held.reached.is_set, "the last patch is sent")
+        expect(world, {f"p{i}" for i in range(7)})
+        first.kill()
+        for i in range(8, 50):
+            world.pod(f"p{i}", schedulingGates=[GATE], priority=i)
+        serving(second)
+        expect(world, {f"p{i}" for i in range(7)})
+        world.api.faults.clear(held)
+        expect(world, {f"p{i}" for i in range(8)})
+
+        first.start()
+        second.stop()
+        world.api.remove("pods", "p0", "vision-train")
+        serving(first)
+        expect(world, {"p49", *(f"p{i}" for i in range(1, 8))})
+        first.stop()
 
 
 def test_a_pod_with_another_gate_uses_no_quota(world: World) -> None:

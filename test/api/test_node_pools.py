@@ -1,9 +1,13 @@
 """NodePools: access, quota, borrowing, storage, warnings and the CLI."""
 import json
+from collections.abc import Iterator
 
 import pytest
 import shapes
 from harness import API
+from live import World
+from postgres import Postgres
+from test_callers import bearer, write_tokens
 from test_cli import ctl
 from town import labelled, tainted
 
@@ -76,3 +80,57 @@ def test_doctor_drafts_a_pool_for_tainted_nodes(make_daemon):
     draft = draft.replace("<name-1>", "lab").replace("<tenants that may use them>", "a")
     assert daemon.admin.post(f"{API}/apply", draft, "application/yaml").status == 200
     assert "NodePoolNeeded" not in findings()
+
+
+@pytest.fixture(params=["SQLite", "PostgreSQL"])
+def ledger_flags(request) -> Iterator[list[str]]:
+    if request.param == "SQLite":
+        yield []
+        return
+    with Postgres() as server:
+        yield ["--ledger", server.database()]
+
+
+def test_an_allocation_keeps_its_pool_across_a_restart(ledger_flags: list[str], world: World) -> None:
+    world.api.create_all([*nodes(), shapes.namespace("a")])
+    daemon = world.daemon(documents=stream(tenant("a", {"gpuEquivalents@lab": {"ceiling": 2}})),
+                          args=ledger_flags).start()
+    daemon.apply(stream(pool()))
+    inside, outside = world.aside("inside", {GPU: 2}, ns="a"), world.aside("outside", ns="a")
+    assert [daemon.bind(inside, "owned"), daemon.bind(outside, "general")] == ["", ""]
+    daemon.stop()
+    world.api.change("nodes", "owned", lambda node: node["metadata"]["labels"].update(owner="nobody"))
+    world.api.change("nodes", "general", lambda node: node["metadata"]["labels"].update(owner="lab"))
+    daemon.start()
+    assert [daemon.allocation(pod).get("nodePool") for pod in (inside, outside)] == ["lab", None]
+    assert daemon.used("a", "gpuEquivalents@lab") == "2"
+    assert "lab" in cli(daemon, "usage", "--by", "nodePool", "--from", "2020-01-01").out
+    assert daemon.passes(world.aside("next", ns="a"), ["general", "owned"]) == ["owned"]
+    daemon.assert_settled()
+
+
+def test_pools_show_a_tenant_no_other_tenants_name(make_daemon, tmp_path):
+    """One pool is named after the tenant that owns it. The other is shared with that tenant."""
+    write_tokens(tmp_path / "tokens", {"admin": ["shikiri:admins"], "lead": ["leads"]})
+    waiting = shapes.pod("mine", {GPU: 1}, "a", nodeSelector={"owner": "lab"})
+    daemon = make_daemon(
+        [labelled(shapes.cards("owned"), owner="lab"), labelled(shapes.cards("both"), owner="both"),
+         shapes.namespace("a"), waiting],
+        stream(document("Tenant", "a", namespaces=["a"], admins={"groups": ["leads"]}), tenant("canary", {}),
+               pool("canary-pool", tenants=["canary"]),
+               document("NodePool", "shared", nodeSelector={"matchLabels": {"owner": "both"}}, tenants=["a", "canary"])),
+        args=["--auth", "token", "--token-file", str(tmp_path / "tokens")])
+
+    def read(user: str) -> dict[str, str]:
+        return {path: daemon.admin.request("GET", API + path, headers=bearer(user)).text for path in (
+            "/node-pools", "/node-pools/shared", "/export", "/nodes", "/nodes/owned", "/nodes/both", "/waiting",
+            "/pods/a/mine/explanation", "/decisions", "/tenants/a/quota", "/audit", "/usage?from=2020-01-01&by=nodePool")}
+
+    filtered = daemon.extender.post("/scheduler/v1/filter", shapes.args(waiting, ["owned"])).text
+    assert "NodePoolNotAllowed" in filtered and "canary" not in filtered
+    seen = read("lead")
+    assert "NodePoolNotAllowed" in seen["/pods/a/mine/explanation"]
+    assert json.loads(seen["/nodes/both"])["status"]["nodePool"] == "shared"
+    assert {path: text for path, text in seen.items() if "canary" in text} == {}
+    assert {path for path, text in read("admin").items() if "canary" in text} >= {
+        "/node-pools", "/node-pools/shared", "/export", "/nodes", "/nodes/owned"}

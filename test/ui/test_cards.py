@@ -4,6 +4,8 @@ import re
 import pytest
 from playwright.sync_api import expect
 
+import harness
+import shapes
 import sight
 from browser import WALL, settle
 from clusters import told
@@ -146,6 +148,23 @@ def test_groups(window, example):
         assert groups(page) == wanted
     page.reload()
     assert groups(page) == GROUPS["state"]
+
+
+@pytest.fixture
+def pooled(tmp_path):
+    nodes = [shapes.cards(name) for name in ("general", "lab-1", "lab-2")]
+    for node in nodes[1:]:
+        node["metadata"]["labels"]["owner"] = "lab"
+    daemon = harness.Daemon(tmp_path, nodes, "apiVersion: shikiri.dev/v1\nkind: NodePool\nmetadata: {name: lab}\n"
+                                             "spec: {nodeSelector: {matchLabels: {owner: lab}}}\n").start()
+    yield daemon
+    daemon.stop()
+
+
+def test_groups_by_node_pool(pooled, window):
+    page = window(pooled, "cards")
+    page.get_by_role("combobox", name="by", exact=True).select_option("node pool")
+    assert groups(page) == {"lab": 2, "No pool": 1}
 
 
 # --- many nodes ---------------------------------------------------------------------------------
