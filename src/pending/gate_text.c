@@ -49,5 +49,6 @@ const char *shk_gate_explain(const struct shk_gate_verdicts *verdicts, const cha
 				? tell_cause(&verdicts->items[at], arena)
 				: NULL;
 
-	return cause ? shk_arena_printf(arena, "The quota gate holds the pod: %s", cause) : NULL;
+	return cause ? shk_arena_printf(arena, "The quota gate holds the pod because %s", cause)
+		     : NULL;
 }

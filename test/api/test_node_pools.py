@@ -5,11 +5,11 @@ from collections.abc import Iterator
 import pytest
 import shapes
 from harness import API
-from live import World
+from live import World, eventually
 from postgres import Postgres
 from test_callers import bearer, write_tokens
 from test_cli import ctl
-from town import labelled, tainted
+from town import labelled, listed, tainted
 
 GPU = shapes.N + "gpu"
 
@@ -82,6 +82,16 @@ def test_doctor_drafts_a_pool_for_tainted_nodes(make_daemon):
     assert "NodePoolNeeded" not in findings()
 
 
+@pytest.mark.parametrize("allowed, quota, code", [
+    ("a", {}, "Fits"), ("b", {}, "NodePoolNotAllowed"), ("a", {"gpuEquivalents@lab": {"ceiling": 1}}, "QuotaExceeded")])
+def test_a_dry_run_sees_pools(tmp_path, allowed: str, quota: dict, code: str) -> None:
+    (tmp_path / "cluster.json").write_text(listed(labelled(shapes.cards("owned"), owner="lab"), shapes.namespace("a")))
+    (tmp_path / "documents.yaml").write_text(stream(pool(tenants=[allowed]), tenant("a", quota), tenant("b", {})))
+    report = ctl("dry-run", "--snapshot", tmp_path / "cluster.json", "--apply", tmp_path / "documents.yaml",
+                 "-f", "-", "-o", "json", stdin=json.dumps(shapes.pod("p", {GPU: 2}, "a", priority=None))).out
+    assert code in json.dumps(json.loads(report)["pods"])
+
+
 @pytest.fixture(params=["SQLite", "PostgreSQL"])
 def ledger_flags(request) -> Iterator[list[str]]:
     if request.param == "SQLite":
@@ -104,7 +114,7 @@ def test_an_allocation_keeps_its_pool_across_a_restart(ledger_flags: list[str], 
     daemon.start()
     assert [daemon.allocation(pod).get("nodePool") for pod in (inside, outside)] == ["lab", None]
     assert daemon.used("a", "gpuEquivalents@lab") == "2"
-    assert "lab" in cli(daemon, "usage", "--by", "nodePool", "--from", "2020-01-01").out
+    eventually(lambda: "lab" in cli(daemon, "usage", "--by", "nodePool", "--from", "2020-01-01").out, "usage in lab")
     assert daemon.passes(world.aside("next", ns="a"), ["general", "owned"]) == ["owned"]
     daemon.assert_settled()
 
