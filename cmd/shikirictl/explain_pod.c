@@ -26,6 +26,24 @@ static void print_help(struct cli *cli, const struct shk_value *help)
 	}
 }
 
+static void print_queue(struct cli *cli, const struct shk_value *answer)
+{
+	const char *position = cli_scalar_at(cli, answer, "position");
+	const char *group = cli_scalar_at(cli, answer, "group");
+	const char *message = cli_scalar_at(cli, answer, "queueMessage");
+	const char *reserved = cli_show_list(cli, shk_value_get(answer, "reservedNodes"), ", ");
+
+	if (!*position)
+		return;
+	shk_buf_printf(&cli->out, "\n" CLI_BOLD "Queue" CLI_PLAIN "  position %s%s%s\n", position,
+		       *group ? ", group " : "", group);
+	if (*message && strcmp(message, cli_scalar_at(cli, answer, "headline")) != 0)
+		cli_wrap(cli, message, 2, cli->columns);
+	if (*reserved)
+		cli_wrap(cli, shk_arena_printf(&cli->arena, "Reserved nodes: %s", reserved), 2,
+			 cli->columns);
+}
+
 static void print_nodes(struct cli *cli, const struct shk_value *nodes)
 {
 	const char *const *codes;
@@ -62,6 +80,7 @@ static void narrate(struct cli *cli, const char *name, const struct shk_value *a
 	cli_wrap(cli, cli_scalar_at(cli, answer, "headline"), 2, cli->columns);
 	if (*cli_scalar_at(cli, answer, "detail"))
 		cli_wrap(cli, cli_scalar_at(cli, answer, "detail"), 2, cli->columns);
+	print_queue(cli, answer);
 	print_help(cli, shk_value_get(answer, "unblockers"));
 	print_nodes(cli, shk_value_get(answer, "nodes"));
 	if (shk_value_get(answer, "scoring"))

@@ -1,4 +1,5 @@
 #include "objects.h"
+#include "shikiri/base/sort.h"
 #include "show.h"
 #include "style.h"
 #include "table.h"
@@ -386,23 +387,48 @@ static void add_allocation(struct cli *cli, struct cli_table *table, const struc
 /* --- pods that wait -------------------------------------------------------------------------- */
 
 static const struct cli_column waiting_columns[] = {
-    {.title = "NAMESPACE"}, {.title = "NAME"},
-    {.title = "TENANT"},    {.title = "PRIORITY", .wide = true, .right = true},
-    {.title = "CODE"},      {.title = "AGE", .right = true},
+    {.title = "NAMESPACE"},
+    {.title = "NAME"},
+    {.title = "TENANT"},
+    {.title = "PRIORITY", .wide = true, .right = true},
+    {.title = "CODE"},
+    {.title = "AGE", .right = true},
+    {.title = "POSITION", .right = true},
+    {.title = "BEHIND"},
+    {.title = "GROUP", .wide = true},
+    {.title = "RESERVED", .wide = true},
     {.title = "WHY"},
 };
 
 static void add_waiting(struct cli *cli, struct cli_table *table, const struct shk_value *pod)
 {
 	const char *cells[] = {
-	    cli_scalar_at(cli, pod, "namespace"), cli_scalar_at(cli, pod, "name"),
-	    cli_scalar_at(cli, pod, "tenant"),    cli_scalar_at(cli, pod, "priority"),
-	    cli_scalar_at(cli, pod, "code"),      cli_show_age(cli, shk_value_get(pod, "since")),
+	    cli_scalar_at(cli, pod, "namespace"),
+	    cli_scalar_at(cli, pod, "name"),
+	    cli_scalar_at(cli, pod, "tenant"),
+	    cli_scalar_at(cli, pod, "priority"),
+	    cli_scalar_at(cli, pod, "code"),
+	    cli_show_age(cli, shk_value_get(pod, "since")),
+	    cli_scalar_at(cli, pod, "position"),
+	    cli_scalar_at(cli, pod, "behind"),
+	    cli_scalar_at(cli, pod, "group"),
+	    cli_show_list(cli, shk_value_get(pod, "reservedNodes"), ","),
 	    cli_scalar_at(cli, pod, "headline"),
 	};
 
 	cli_table_row(cli, table, shk_arena_printf(&cli->arena, "%s/%s", cells[0], cells[1]),
 		      cells);
+}
+
+/* Pods outside the queue come last. The members of a group share a position. */
+static int by_position(const void *a, const void *b)
+{
+	const struct shk_value *x = *(const struct shk_value *const *)a;
+	const struct shk_value *y = *(const struct shk_value *const *)b;
+	int order = shk_compare(shk_value_int(shk_value_get(x, "position"), INT64_MAX),
+				shk_value_int(shk_value_get(y, "position"), INT64_MAX));
+
+	return order != 0 ? order : cli_show_compare_names(a, b);
 }
 
 /* --- decisions ------------------------------------------------------------------------------- */
@@ -536,17 +562,19 @@ static const char *narrow_path(struct cli *cli, const char *path)
 	return shk_arena_strndup(&cli->arena, query, shk_sv(query).len - 1);
 }
 
-/* Everything comes by name, but allocations, which come by uid. */
+/* The API's order, except for allocations (by name) and Pending pods (by position). */
 static void add_all(struct cli *cli, const struct listing *listing, struct cli_table *table,
 		    const struct shk_value *answer)
 {
 	size_t n = 0;
 	const struct shk_value **sorted = cli_show_by_name(cli, answer, &n);
 	const struct shk_value *items = shk_value_get(answer, "items");
-	bool by_uid = listing->add == add_allocation;
+	bool is_sorted = listing->add == add_allocation || listing->add == add_waiting;
 
+	if (listing->add == add_waiting)
+		shk_sort(sorted, n, n, sizeof(const struct shk_value *), by_position);
 	for (size_t i = 0; i < n; i++)
-		listing->add(cli, table, by_uid ? sorted[i] : shk_value_at(items, i));
+		listing->add(cli, table, is_sorted ? sorted[i] : shk_value_at(items, i));
 }
 
 static enum cli_exit print(struct cli *cli, const struct listing *listing,

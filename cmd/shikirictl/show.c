@@ -244,7 +244,7 @@ const char *cli_show_resources(struct cli *cli, const struct shk_value *resource
 	return text;
 }
 
-static int compare_by_name(const void *a, const void *b)
+int cli_show_compare_names(const void *a, const void *b)
 {
 	const struct shk_value *x = *(const struct shk_value *const *)a;
 	const struct shk_value *y = *(const struct shk_value *const *)b;
@@ -265,7 +265,7 @@ const struct shk_value **cli_show_by_name(struct cli *cli, const struct shk_valu
 
 	for (size_t i = 0; i < n; i++)
 		sorted[i] = shk_value_at(items, i);
-	qsort(sorted, n, sizeof(const struct shk_value *), compare_by_name);
+	qsort(sorted, n, sizeof(const struct shk_value *), cli_show_compare_names);
 	*ret_n = n;
 	return sorted;
 }

@@ -31,6 +31,8 @@ size_t cli_show_cells(struct cli *cli, const struct shk_value *node, const struc
 const char *cli_show_list(struct cli *cli, const struct shk_value *list, const char *separator);
 /* "1 mig-1g.10gb, 2 gpu" of {"nvidia.com/mig-1g.10gb":1,...} */
 const char *cli_show_resources(struct cli *cli, const struct shk_value *resources);
+/* For sorting pointers to items by namespace and name. */
+int cli_show_compare_names(const void *a, const void *b);
 /* The items of a list of allocations by namespace and name; n pointers in the arena. */
 const struct shk_value **cli_show_by_name(struct cli *cli, const struct shk_value *list,
 					  size_t *ret_n);

@@ -171,14 +171,23 @@ static void list_candidates(struct inquiry *q)
 	}
 }
 
-static struct shk_decision decide(const struct inquiry *q, const struct shk_candidate *candidates,
-				  size_t n)
+static struct shk_question question_of(const struct inquiry *q,
+				       const struct shk_candidate *candidates, size_t n)
 {
 	struct shk_question question = {
 	    .claim = &q->claim, .candidates = candidates, .n = n, .n_ranked = 1, .peers = q->peers};
-	struct shk_decision decision;
 
 	shk_edition_bars(q->edition, q->pod->uid, &question);
+	return question;
+}
+
+static struct shk_decision decide(const struct inquiry *q, const struct shk_candidate *candidates,
+				  size_t n)
+{
+	struct shk_question question = question_of(q, candidates, n);
+	struct shk_decision decision;
+
+	inquiry_withhold(q, &question);
 	q->reader->looks -= (int64_t)(n + q->moment.n_holds);
 	shk_decide(view_of(q), &q->moment, &question, q->arena, &decision);
 	return decision;
@@ -308,7 +317,9 @@ static enum shk_known knows(void *context, const struct shk_alloc *alloc)
 	const struct inquiry *q = context;
 	const struct shk_pod_object *holder = shk_edition_pod(q->edition, alloc->uid);
 
-	if (!reader_sees(q->reader, q->edition, alloc->tenant))
+	/* A turn or a reservation has an allocation only on a draft. */
+	if (!reader_sees(q->reader, q->edition, alloc->tenant) ||
+	    shk_pending_member(q->plan, alloc->uid))
 		return SHK_KNOWN_NOT;
 	if (!holder)
 		return SHK_KNOWN_VANISHED;
@@ -476,7 +487,9 @@ static void tell_refusal(struct inquiry *q, struct shk_explanation *out)
 	const struct shk_plight plight = plight_of(q);
 
 	out->code = shk_reason_row(q->decision.furthest)->code;
-	out->headline = shk_headline(&plight, q->arena);
+	out->headline = inquiry_is_withheld(q, q->decision.furthest)
+			    ? inquiry_withheld_headline(q, q->decision.furthest)
+			    : shk_headline(&plight, q->arena);
 	if (shk_reason_row(q->decision.furthest)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED)
 		out->headline = tell_size(q, out->headline);
 	tell_nomination(q, out);
@@ -514,13 +527,36 @@ static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
 				     need, scheduler_of(q));
 }
 
+/* A fix must not count on capacity that is set aside for another pod. */
+static struct shk_plight plight_after_turns(struct inquiry *q)
+{
+	struct shk_candidate *candidates = SHK_NEW_ARRAY(q->arena, q->n, struct shk_candidate);
+	struct shk_decision *decision = SHK_NEW(q->arena, struct shk_decision);
+	const struct shk_question question = question_of(q, candidates, q->n);
+	struct shk_plight plight = plight_of(q);
+
+	plight.view = inquiry_view_after_turns(q);
+	for (size_t i = 0; i < q->n; i++) {
+		candidates[i].name = q->candidates[i].name;
+		candidates[i].node = shk_view_node(plight.view, candidates[i].name);
+	}
+	shk_decide(plight.view, &q->moment, &question, q->arena, decision);
+	plight.candidates = candidates;
+	plight.decision = decision;
+	return plight;
+}
+
 static void find_help(struct inquiry *q, struct shk_explanation *out)
 {
-	const struct shk_plight plight = plight_of(q);
+	const struct shk_plight plight = plight_after_turns(q);
 	struct shk_unblocker *found = SHK_NEW_ARRAY(q->arena, SHK_UNBLOCKERS, struct shk_unblocker);
+	const char *caveat = inquiry_advice_caveat(q);
 
-	out->n_unblockers = shk_unblock(&plight, q->arena, found);
+	if (plight.decision->n_feasible == 0)
+		out->n_unblockers = shk_unblock(&plight, q->arena, found);
 	out->unblockers = found;
+	if (caveat && out->n_unblockers > 0)
+		q->elsewhere[out->n_elsewhere++] = caveat;
 	shk_cooldown_explain(q->edition, q->pod, q->arena, out);
 	if (view_of(q)->tenancy->documents->n_mig_pools > 0)
 		shk_repartitions_explain(q->service, q->pod->uid, q->arena, out);
@@ -588,6 +624,9 @@ static void quote_scheduler(struct inquiry *q, struct shk_explanation *out)
 	if (q->service->config->mode == SHK_MODE_ADVISE)
 		q->elsewhere[out->n_elsewhere++] =
 		    "shikirid runs in advise mode and does not block pods";
+	else if (q->member && view_of(q)->policy->queue.is_off)
+		q->elsewhere[out->n_elsewhere++] =
+		    "queue.mode is off, so kube-scheduler does not follow the queue's order";
 	if (q->pod->scheduler_says)
 		q->elsewhere[out->n_elsewhere++] = shk_arena_printf(
 		    q->arena, "%s says: %s", scheduler_of(q), q->pod->scheduler_says);
@@ -619,6 +658,7 @@ void inquiry_open(struct inquiry *q)
 	const struct shk_view *view = view_of(q);
 
 	q->alloc = shk_edition_holding(q->edition, q->pod->uid);
+	q->member = q->alloc ? NULL : shk_pending_member(q->plan, q->pod->uid);
 	shk_claim_build(view, q->pod, q->arena, &q->claim);
 	shk_waitlist_get(q->service->waitlist, q->pod->uid, q->arena, &q->waiting);
 }
@@ -673,8 +713,10 @@ static const struct shk_scoring *score_now(const struct inquiry *q)
 
 static void explain(struct inquiry *q, struct shk_explanation *out)
 {
+	q->plan = shk_service_plan(q->service, q->edition);
 	inquiry_open(q);
-	q->elsewhere = SHK_NEW_ARRAY(q->arena, 4, const char *);
+	q->elsewhere = SHK_NEW_ARRAY(q->arena, 5, const char *);
+	out->queue = inquiry_queue_status(q, false, q->arena);
 	out->priority = q->claim.priority;
 	out->since_s = q->alloc ? q->alloc->since_s : q->pod->created_s;
 	list_timeline(q, out);
@@ -694,6 +736,7 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 		}
 	}
 	quote_scheduler(q, out);
+	shk_pending_plan_unref(q->plan);
 }
 
 bool shk_service_explain(struct shk_service *service, const struct shk_edition *edition,

@@ -4,8 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "shikiri/pending/list.h"
-
 static int by_pod(const void *a, const void *b)
 {
 	return strcmp(((const struct shk_explanation *)a)->key,
@@ -53,6 +51,7 @@ struct classes {
 	struct shk_map numbers;
 	struct shk_pod_index *pods;
 	const struct shk_explanation **first; /* by number */
+	enum shk_reason *reasons;             /* by number */
 };
 
 static void put_selector(struct shk_buf *key, const struct shk_selector *selector)
@@ -126,24 +125,58 @@ static void repeat(const struct inquiry *q, struct shk_explanation *out)
 	out->headline = last.text;
 }
 
+/* The pods of a class that pass the checks are withheld alike if their entries are in the same
+ * state. NULL: the answer may depend on the pod's position. */
+static const char *queue_class_of(const struct inquiry *q, const char *class_,
+				  struct classes *classes)
+{
+	const struct shk_entry *entry = q->member ? q->member->entry : NULL;
+	const struct shk_load *load = &q->pod->load;
+
+	if (!entry || entry->state == SHK_ENTRY_TURN || entry->state == SHK_ENTRY_BACKOFF)
+		return NULL;
+	return shk_arena_printf(&classes->arena, "%d %d %d %lld %lld %lld|%s", (int)entry->state,
+				entry->group != NULL, entry->is_stalled, (long long)load->cpu_milli,
+				(long long)load->memory_bytes, (long long)load->storage_bytes,
+				class_);
+}
+
+static bool copy_verdict(const struct inquiry *q, const struct classes *classes, const char *class_,
+			 struct shk_explanation *out)
+{
+	uint32_t number;
+
+	if (!class_ || !shk_map_find(&classes->numbers, class_, &number))
+		return false;
+	out->code = classes->first[number]->code;
+	out->headline = inquiry_is_withheld(q, classes->reasons[number])
+			    ? inquiry_withheld_headline(q, classes->reasons[number])
+			    : classes->first[number]->headline;
+	return true;
+}
+
 static void judge(struct inquiry *q, struct classes *classes, struct shk_explanation *out)
 {
 	const char *class_ = class_of(q, classes);
+	const char *queue_class = queue_class_of(q, class_, classes);
 	uint32_t number = (uint32_t)classes->numbers.n;
 
-	if (shk_map_find(&classes->numbers, class_, &number)) {
-		out->code = classes->first[number]->code;
-		out->headline = classes->first[number]->headline;
+	if (copy_verdict(q, classes, class_, out) || copy_verdict(q, classes, queue_class, out))
 		return;
-	}
 	if (q->reader->looks <= 0) {
 		repeat(q, out);
 		return;
 	}
 	inquiry_judge(q, out);
 	/* Who isn't refused waits for reasons of his own. */
-	if (q->decision.n_feasible == 0 && shk_map_add(&classes->numbers, class_, number))
+	if (q->decision.n_feasible > 0)
+		return;
+	if (inquiry_is_withheld(q, q->decision.furthest))
+		class_ = queue_class;
+	if (class_ && shk_map_add(&classes->numbers, class_, number)) {
 		classes->first[number] = out;
+		classes->reasons[number] = q->decision.furthest;
+	}
 }
 
 void shk_service_explain_briefly(struct shk_service *service, const struct shk_edition *edition,
@@ -152,6 +185,7 @@ void shk_service_explain_briefly(struct shk_service *service, const struct shk_e
 {
 	struct shk_moment moment = shk_service_moment(service, edition, arena);
 	const struct shk_gate_verdicts gate = shk_gate_decide(edition, moment.now_s, NULL, arena);
+	const struct shk_pending_plan *plan = shk_service_plan(service, edition);
 	struct classes classes = {.pods = NULL};
 
 	shk_arena_init(&classes.arena, 0);
@@ -159,6 +193,7 @@ void shk_service_explain_briefly(struct shk_service *service, const struct shk_e
 		classes.pods = inquiry_index_pods(edition, &classes.arena);
 	shk_map_init(&classes.numbers, &classes.arena, 0);
 	classes.first = SHK_NEW_ARRAY(&classes.arena, n, const struct shk_explanation *);
+	classes.reasons = SHK_NEW_ARRAY(&classes.arena, n, enum shk_reason);
 	for (size_t i = 0; i < n; i++) {
 		struct shk_arena scratch; /* verdicts on thousands of nodes, each time */
 		struct inquiry q = {.service = service,
@@ -167,7 +202,8 @@ void shk_service_explain_briefly(struct shk_service *service, const struct shk_e
 				    .arena = &scratch,
 				    .pods = classes.pods,
 				    .gate = &gate,
-				    .moment = moment};
+				    .moment = moment,
+				    .plan = plan};
 
 		shk_arena_init(&scratch, 0);
 		q.pod = &shk_edition_pod_named(edition, pods[i]->namespace_, pods[i]->name)->pod;
@@ -175,7 +211,9 @@ void shk_service_explain_briefly(struct shk_service *service, const struct shk_e
 		if (!inquiry_answer(&q, pods[i]))
 			judge(&q, &classes, pods[i]);
 		pods[i]->headline = shk_arena_strdup(arena, pods[i]->headline);
+		pods[i]->queue = inquiry_queue_status(&q, true, arena);
 		shk_arena_fini(&scratch);
 	}
 	shk_arena_fini(&classes.arena);
+	shk_pending_plan_unref(plan);
 }

@@ -6,6 +6,7 @@
 #include "shikiri/core/decide.h"
 #include "shikiri/core/peers.h"
 #include "shikiri/pending/gate.h"
+#include "shikiri/pending/plan.h"
 
 struct inquiry {
 	struct shk_service *service;
@@ -14,8 +15,10 @@ struct inquiry {
 	struct shk_arena *arena;
 	const char *unknown; /* why nothing can be said of the cluster, or NULL */
 	struct shk_moment moment;
+	const struct shk_pending_plan *plan;
 	const struct shk_pod *pod; /* NULL: none is known by that name */
 	const struct shk_alloc *alloc;
+	const struct shk_member *member; /* NULL: the pod is not in the queue */
 	struct shk_identity identity;
 	struct shk_claim claim;
 	struct shk_pod_index *pods; /* inquiry_judge builds it, unless the caller shares one */
@@ -36,7 +39,7 @@ bool reader_sees(const struct shk_reader *reader, const struct shk_edition *edit
 		 const char *tenant);
 const char *pod_state(const struct shk_pod *pod); /* "Pending"; NULL is "Unknown" */
 
-/* service to moment, and pod, are filled; this fills the rest but for what is judged. */
+/* service to plan, and pod, are filled; this fills the rest but for what is judged. */
 void inquiry_open(struct inquiry *q);
 struct shk_pod_index *inquiry_index_pods(const struct shk_edition *edition,
 					 struct shk_arena *arena);
@@ -45,5 +48,20 @@ bool inquiry_answer(const struct inquiry *q, struct shk_explanation *out);
 /* Code and headline by a decision on all nodes that are open to the pod. */
 void inquiry_judge(struct inquiry *q, struct shk_explanation *out);
 struct shk_verdict_then inquiry_recall(const struct inquiry *q, const struct shk_saying *saying);
+
+/* explanation_queue.c */
+
+/* Makes the question reject what filter rejects because of the queue or the pod's group. */
+void inquiry_withhold(const struct inquiry *q, struct shk_question *question);
+/* Whether the reason is such a rejection, and not that of a check. */
+bool inquiry_is_withheld(const struct inquiry *q, enum shk_reason reason);
+const char *inquiry_withheld_headline(const struct inquiry *q, enum shk_reason reason);
+/* The view with the turns and reservations that are ahead of the pod, if filter enforces them. */
+const struct shk_view *inquiry_view_after_turns(const struct inquiry *q);
+/* What a simulation of this pod alone cannot promise, or NULL. */
+const char *inquiry_advice_caveat(const struct inquiry *q);
+/* In arena, or borrowed from the edition: it outlives the plan. */
+struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in_list,
+					     struct shk_arena *arena);
 
 #endif

@@ -71,6 +71,29 @@ static void write_headline(const struct shk_explanation *explanation, struct shk
 	shk_arena_fini(&arena);
 }
 
+static void write_text_or_null(struct shk_json *json, const char *key, const char *text)
+{
+	if (text)
+		shk_json_string(json, key, text);
+	else
+		shk_json_null(json, key);
+}
+
+static void write_queue(const struct shk_queue_status *queue, struct shk_json *json)
+{
+	if (queue->position > 0)
+		shk_json_int(json, "position", queue->position);
+	else
+		shk_json_null(json, "position");
+	write_text_or_null(json, "group", queue->group);
+	write_text_or_null(json, "behind", queue->behind);
+	shk_json_string(json, "queueMessage", queue->message ? queue->message : "");
+	shk_json_array(json, "reservedNodes");
+	for (size_t i = 0; i < queue->n_reserved_nodes; i++)
+		shk_json_string(json, NULL, queue->reserved_nodes[i]);
+	shk_json_array_end(json);
+}
+
 static void write_explanation(const struct shk_explanation *explanation, struct shk_json *json)
 {
 	shk_json_object(json, NULL);
@@ -78,6 +101,7 @@ static void write_explanation(const struct shk_explanation *explanation, struct 
 	shk_json_string(json, "code", explanation->code);
 	shk_json_string(json, "state", explanation->state);
 	write_since(explanation, json);
+	write_queue(&explanation->queue, json);
 	write_nodes(explanation, json);
 	shk_scoring_encode(explanation->scoring, json);
 	write_timeline(explanation, json);
@@ -120,6 +144,7 @@ static void write_waiting(const struct shk_explanation *pod, struct shk_json *js
 	write_headline(pod, json);
 	write_since(pod, json);
 	shk_json_int(json, "priority", pod->priority);
+	write_queue(&pod->queue, json);
 	shk_json_object_end(json);
 }
 

@@ -66,7 +66,8 @@ def test_every_reason_is_planted():
     """But for those that need a live cluster, and a node that only the scheduler knows."""
     codes = {code for code, example in sections() if not example.startswith(code + ": ")}
     assert codes - {one.code for one in SITUATIONS.values()} == {
-        "NotReady", "NodeUnknown", "Fits", "Placed", "Ended", "BoundByOthers", "ForceDeletedPod", "SharingChanging"}
+        "NotReady", "NodeUnknown", "Fits", "Placed", "Ended", "BoundByOthers", "ForceDeletedPod", "SharingChanging",
+        "Queued"}
 
 
 def test_nodes_that_are_closed_to_it(town):

@@ -10,7 +10,7 @@ import pytest
 import shapes
 from live import eventually
 from shapes import N
-from town import (MINE, band, cordoned, documents, labelled, listed, priority_class, running, tainted)
+from town import (MINE, band, cordoned, documents, labelled, listed, member, priority_class, running, tainted)
 
 GPU, SHARED, MIG = N + "gpu", N + "gpu.shared", N + "mig-3g.40gb"
 
@@ -367,7 +367,19 @@ PEERS = {name: Situation([shapes.cards("n1")], documents(), others, shapes.pod("
     ("a host port", [running("a", {}, "n1", ns="nlp", **PORT)], PORT, "HostPortInUse", "another pod uses one of its host ports"),
 ]}
 
-SITUATIONS = {**PEERS, **QUOTA, **TENANCY, **WALLS, **REQUESTS, **NODES, **ROOM, **SCHEDULER}
+GROUPS = {
+    "a group that lacks a member": Situation(
+        [shapes.cards("n1")], documents(), [member("a", 4), member("b", 4)], member("p", 4),
+        "GroupIncomplete", "Group train has 3 of 4 members"),
+    "a group that is too large": Situation(
+        [shapes.cards("n1", 2)], documents(), [member("a", 3), member("b", 3)], member("p", 3),
+        "GroupDoesNotFit", "Group train does not fit as a whole. It needs GPUs and quota for 3 pods at once"),
+    "a group with two sizes": Situation(
+        [shapes.cards("n1")], documents(), [member("a", 3)], member("p", 2),
+        "InvalidRequest", "The members of group train disagree about its size or topology"),
+}
+
+SITUATIONS = {**GROUPS, **PEERS, **QUOTA, **TENANCY, **WALLS, **REQUESTS, **NODES, **ROOM, **SCHEDULER}
 
 
 def planted(town, one):

@@ -43,6 +43,12 @@ def running(name, resources, node, **spec):
     return shapes.pod(name, resources, nodeName=node, **spec)
 
 
+def member(name, size, gpus=1, group="train", **spec):
+    pod = shapes.pod(name, {N + "gpu": gpus}, annotations={"shikiri.dev/pod-group-size": str(size)}, **spec)
+    pod["metadata"]["labels"] = {"shikiri.dev/pod-group": group}
+    return pod
+
+
 def tainted(node, key, effect="NoSchedule", value=""):
     node["spec"].setdefault("taints", []).append({"key": key, "value": value, "effect": effect})
     return node

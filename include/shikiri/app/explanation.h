@@ -20,6 +20,16 @@ struct shk_verdict_then {
 	const char *text;
 };
 
+/* A Pending pod's place in the queue. */
+struct shk_queue_status {
+	uint32_t position;   /* from 1, across the cluster; 0: it is not in the queue */
+	const char *group;   /* NULL: it declares none */
+	const char *behind;  /* why other pods come first, as the API names it; or NULL */
+	const char *message; /* that and the state of its group and reservation; may be NULL */
+	const char *const *reserved_nodes;
+	size_t n_reserved_nodes;
+};
+
 struct shk_explanation {
 	const char *namespace_;
 	const char *name;
@@ -30,6 +40,7 @@ struct shk_explanation {
 	const char *code;     /* of the reasons, or Fits, OtherScheduler, PodGated, NotAsked, */
 	const char *state;    /* BoundByOthers, Placed, Ended, NotReady; state: the pod's phase */
 	int64_t since_s;      /* 0: not known */
+	struct shk_queue_status queue;
 	const struct shk_code_count *nodes;
 	size_t n_nodes;
 	const struct shk_verdict_then *timeline; /* the oldest first */

@@ -1,0 +1,229 @@
+/* explanation_queue.c - what the queue adds to an explanation: the pod's position, why other pods
+ * come first, and the state of its group. No sentence names another tenant or its pods. */
+#include "explanation_priv.h"
+
+#include "shikiri/base/units.h"
+#include "shikiri/core/pod_group.h"
+
+/* A list repeats a group's nodes for each member, which is quadratic in the group's size. */
+#define MOST_LISTED_NODES ((size_t)16)
+
+static const struct {
+	const char *name;
+	const char *sentence;
+} causes[] = {
+    [SHK_BEHIND_NOTHING] = {NULL, NULL},
+    [SHK_BEHIND_GUARANTEE] = {"guarantee", "Pods within their tenant's guarantee come first"},
+    [SHK_BEHIND_PRIORITY] = {"priority", "Pods of higher priority come first"},
+    [SHK_BEHIND_FAIR_SHARE] = {"fairShare", "Tenants that have borrowed less for their weight "
+					    "come first (fair share)"},
+    [SHK_BEHIND_AGE] = {"age", "Older pods come first"},
+    [SHK_BEHIND_RESERVATION] = {"reservation",
+				"The free GPUs are under a reservation for a pod that is ahead"},
+};
+
+static const struct shk_entry *entry_of(const struct inquiry *q)
+{
+	return q->member->entry;
+}
+
+/* --- the decision ----------------------------------------------------------------------------- */
+
+static bool is_enforced(const struct inquiry *q)
+{
+	return q->service->feed && q->service->config->mode != SHK_MODE_ADVISE &&
+	       !q->edition->view.policy->queue.is_off;
+}
+
+void inquiry_withhold(const struct inquiry *q, struct shk_question *question)
+{
+	shk_pending_withhold(q->plan, q->edition, &q->moment, q->arena, question);
+	if (question->withheld_for == SHK_REASON_QUEUED && !is_enforced(q))
+		question->is_withheld = NULL;
+	if (q->member)
+		q->reader->looks -= entry_of(q)->position;
+}
+
+bool inquiry_is_withheld(const struct inquiry *q, enum shk_reason reason)
+{
+	return reason == SHK_REASON_QUEUED || reason == SHK_REASON_GROUP_INCOMPLETE ||
+	       reason == SHK_REASON_GROUP_DOES_NOT_FIT ||
+	       (reason == SHK_REASON_INVALID_REQUEST && q->claim.valid);
+}
+
+const struct shk_view *inquiry_view_after_turns(const struct inquiry *q)
+{
+	struct shk_draft *draft;
+
+	if (!is_enforced(q))
+		return &q->edition->view;
+	draft = SHK_NEW(q->arena, struct shk_draft);
+	shk_draft_begin(draft, &q->edition->view, q->arena);
+	shk_pending_set_aside(q->plan, q->edition, &q->moment, q->member ? entry_of(q) : NULL,
+			      draft);
+	return &draft->view;
+}
+
+/* --- groups ----------------------------------------------------------------------------------- */
+
+static const char *tell_incomplete(const struct inquiry *q)
+{
+	int64_t size = shk_pod_group_size(&q->edition->view, q->pod);
+
+	if (size == SHK_GROUP_SIZE_UNKNOWN)
+		return shk_arena_printf(q->arena,
+					"The size of group %s is unknown: shikirid has "
+					"not seen its PodGroup",
+					q->pod->group->name);
+	if (!q->member)
+		return shk_arena_printf(q->arena, "The members of group %s are still being counted",
+					q->pod->group->name);
+	return shk_arena_printf(q->arena, "Group %s has %lld of %lld members", q->pod->group->name,
+				(long long)entry_of(q)->n_members + entry_of(q)->n_started,
+				(long long)size);
+}
+
+static const char *tell_disagreement(const struct inquiry *q)
+{
+	return shk_arena_printf(q->arena,
+				"The members of group %s disagree about its size or topology",
+				q->pod->group->name);
+}
+
+static const char *tell_misfit(const struct inquiry *q)
+{
+	const struct shk_pod_group *group = q->pod->group;
+	const char *text =
+	    shk_arena_printf(q->arena, "Group %s does not fit as a whole", group->name);
+
+	if (q->member)
+		text = shk_arena_printf(q->arena, "%s. It needs GPUs and quota for %zu %s at once",
+					text, entry_of(q)->n_members,
+					entry_of(q)->n_members == 1 ? "more pod" : "pods");
+	if (q->member && group->topology)
+		text = shk_arena_printf(q->arena, "%s, on nodes with the same %s", text,
+					group->topology);
+	return text;
+}
+
+const char *inquiry_withheld_headline(const struct inquiry *q, enum shk_reason reason)
+{
+	if (reason == SHK_REASON_QUEUED || !q->pod->group)
+		return "The pod would fit, but the capacity is set aside for a pod that is ahead "
+		       "in the queue";
+	if (reason == SHK_REASON_GROUP_INCOMPLETE)
+		return tell_incomplete(q);
+	return reason == SHK_REASON_GROUP_DOES_NOT_FIT ? tell_misfit(q) : tell_disagreement(q);
+}
+
+/* --- the pod's place -------------------------------------------------------------------------- */
+
+static const char *tell_state(const struct inquiry *q)
+{
+	const struct shk_entry *entry = entry_of(q);
+
+	switch (entry->state) {
+	case SHK_ENTRY_INCOMPLETE:
+		return q->pod->group ? tell_incomplete(q) : NULL;
+	case SHK_ENTRY_INVALID:
+		return q->pod->group ? tell_disagreement(q) : NULL;
+	case SHK_ENTRY_BLOCKED:
+		return causes[entry->behind].sentence;
+	case SHK_ENTRY_BACKOFF:
+		return "Its turn lapsed, because the scheduler did not place it. It gets another "
+		       "after a backoff";
+	case SHK_ENTRY_TURN:
+		return entry->group ? "It is the group's turn" : "It is the pod's turn";
+	case SHK_ENTRY_UNFIT:
+		break;
+	}
+	return NULL;
+}
+
+static const char *tell_stall(const struct inquiry *q)
+{
+	const struct shk_entry *entry = entry_of(q);
+
+	if (!entry->is_stalled)
+		return NULL;
+	return shk_arena_printf(q->arena,
+				"The group is stalled: only %lld of %lld members were bound within "
+				"queue.groupTimeout, so the others lost their places",
+				(long long)entry->n_started,
+				(long long)shk_pod_group_size(&q->edition->view, q->pod));
+}
+
+static const char *tell_reservation(const struct inquiry *q)
+{
+	const struct shk_reservation *reservation = &entry_of(q)->reservation;
+	char idle[32];
+	char all[32];
+
+	if (reservation->n == 0)
+		return NULL;
+	return shk_arena_printf(q->arena, "Its reservation has %s of %s GPUs so far",
+				shk_parts_print(reservation->idle_parts, idle, sizeof idle),
+				shk_parts_print(reservation->parts, all, sizeof all));
+}
+
+static const char *tell_queue(const struct inquiry *q, struct shk_arena *arena)
+{
+	const char *const sentences[] = {tell_stall(q), tell_state(q), tell_reservation(q)};
+	const char *text = "";
+
+	for (size_t i = 0; i < sizeof sentences / sizeof sentences[0]; i++) {
+		if (sentences[i])
+			text = shk_arena_printf(arena, "%s%s%s", text, *text ? ". " : "",
+						sentences[i]);
+	}
+	return text;
+}
+
+static void list_reserved_nodes(const struct inquiry *q, bool is_in_list, struct shk_arena *arena,
+				struct shk_queue_status *out)
+{
+	const struct shk_entry *entry = entry_of(q);
+	const char *const *nodes = entry->reservation.nodes;
+	size_t n = entry->reservation.n > 0 ? entry->reservation.n_nodes : 0;
+	const char **copies;
+
+	if (is_in_list && n > MOST_LISTED_NODES) {
+		nodes = &entry->reservation.places[q->member - entry->members].alloc->node;
+		n = 1;
+	}
+	copies = SHK_NEW_ARRAY(arena, n, const char *);
+	for (size_t i = 0; i < n; i++)
+		copies[i] = shk_arena_strdup(arena, nodes[i]);
+	out->reserved_nodes = copies;
+	out->n_reserved_nodes = n;
+}
+
+struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in_list,
+					     struct shk_arena *arena)
+{
+	const struct shk_pod_group *group = q->pod->group;
+	struct shk_queue_status status = {.group = group && *group->name ? group->name : NULL};
+
+	if (!q->member)
+		return status;
+	status.position = entry_of(q)->position;
+	if (entry_of(q)->state == SHK_ENTRY_BACKOFF)
+		status.behind = "lapsedTurn";
+	else if (entry_of(q)->state == SHK_ENTRY_BLOCKED)
+		status.behind = causes[entry_of(q)->behind].name;
+	status.message = tell_queue(q, arena);
+	list_reserved_nodes(q, is_in_list, arena, &status);
+	return status;
+}
+
+const char *inquiry_advice_caveat(const struct inquiry *q)
+{
+	if (!q->member)
+		return NULL;
+	if (entry_of(q)->n_members > 1 || entry_of(q)->state == SHK_ENTRY_INCOMPLETE)
+		return "The fixes were checked for this pod alone, but its group starts only as a "
+		       "whole";
+	if (is_enforced(q) && entry_of(q)->behind != SHK_BEHIND_NOTHING)
+		return "Freed GPUs go first to the pods that are ahead in the queue";
+	return NULL;
+}
