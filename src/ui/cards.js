@@ -66,9 +66,10 @@ const poolRow = (pool, { colours, samples }) =>
     drawPool(pool, colours, samples),
     h("b", { class: "left", "aria-hidden": "true" }, pool.closed + pool.out > 0 ? "–" : amount(pool.open)));
 
-const details = (node, { me, samples }) =>
+const details = (node, { me, samples, reserved }) =>
   h("div", { class: "details" },
     node.faults?.map((fault) => h("p", { class: "trouble" }, fault)),
+    reserved.has(node.name) && h("p", {}, "Reserved for ", podLink(reserved.get(node.name))),
     node.held.length === 0 ? h("p", {}, "No GPU pods on this node.")
       : table(`Pods on ${node.name}`, ["Pod", "Tenant", "Resources", "Isolation", "Quota", "Since",
         ...(samples.size > 0 ? ["Activity"] : [])],
@@ -89,6 +90,7 @@ function tile(node, context, alike = 1) {
         onclick: () => turn({ node: isOpen ? "" : node.name }) }, node.name),
       alike > 1 && h("button", { type: "button", class: "alike",
         onclick: () => { unfolded.add(context.look); turn({}); } }, `and ${alike - 1} identical`),
+      context.reserved.has(node.name) && h("span", { class: "quiet" }, "reserved"),
       idle > 0 && h("span", { class: "quiet" }, `${idle} idle`),
       node.troubles.map((trouble) =>
         h("span", { class: "trouble" }, trouble.text ?? code(trouble.code)))),
@@ -102,7 +104,7 @@ const isFolded = ({ key, nodes }, params) =>
   nodes.length >= FEWEST_ALIKE && !unfolded.has(key) && !nodes.some((node) => node.name === params.node);
 
 function tiles(nodes, context) {
-  const all = context.folds ? fold(nodes, context.samples)
+  const all = context.folds ? fold(nodes, context.samples, context.reserved)
     : nodes.map((node) => ({ key: node.name, nodes: [node] }));
   return all.flatMap((alike) => (isFolded(alike, context.params)
     ? [() => tile(alike.nodes[0], { ...context, look: alike.key }, alike.nodes.length)]
@@ -155,13 +157,17 @@ const tools = ({ params, turn }) =>
     h("button", { type: "button", "aria-pressed": String(params.as === "list"),
       onclick: () => turn({ as: params.as === "list" ? "" : "list" }) }, "List view"));
 
+// A Pending pod for each reserved node. The view does not wait for this list.
+const useReserved = () =>
+  new Map(use("/waiting").data?.items.flatMap((pod) => pod.reservedNodes.map((name) => [name, pod])));
+
 function show(nodes, allocations, tenants, context) {
   const colours = palette(tenants.items, allocations.items);
   const all = fleet(nodes.items, allocations.items);
   const found = search(all, context.params.find);
   const [, keyOf] = GROUPS[context.params.by] ?? GROUPS.model;
   const samples = useSamples();
-  const inner = { ...context, colours, samples, folds: all.length >= FOLD_FROM };
+  const inner = { ...context, colours, samples, reserved: useReserved(), folds: all.length >= FOLD_FROM };
   const groups = [...groupBy(found, keyOf)].sort(([a], [b]) => compare(a, b));
   if (all.length === 0) return h("p", {}, "No node advertises GPUs.");
   return [

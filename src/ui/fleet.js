@@ -160,8 +160,9 @@ const lookOf = (node) => node.look ??= JSON.stringify([
       .map(([tenant, holders]) => [tenant, holders.reduce((sum, holder) => sum + holder.n, 0)])]),
 ]);
 
-// [{key, nodes}]: alike ones in one row, where there are several. Measured nodes are never alike.
-export function fold(nodes, samples) {
-  const keyOf = (node) => (node.held.some((alloc) => samples?.has(alloc.uid)) ? node.name : lookOf(node));
+// [{key, nodes}]: alike ones in one row, where there are several. Measured or reserved nodes are never alike.
+export function fold(nodes, samples, reserved) {
+  const isUnique = (node) => reserved?.has(node.name) || node.held.some((alloc) => samples?.has(alloc.uid));
+  const keyOf = (node) => (isUnique(node) ? node.name : lookOf(node));
   return [...groupBy(nodes, keyOf)].map(([look, alike]) => ({ key: look, nodes: alike }));
 }

@@ -3,7 +3,7 @@
 import { h } from "./dom.js";
 import { compare, fleet, groupBy } from "./fleet.js";
 import { question } from "./question.js";
-import { command, firstOf, known, link, podLink, table } from "./parts.js";
+import { command, firstOf, known, nodeLink, podLink, queueNotes, table } from "./parts.js";
 import { use } from "./store.js";
 import { amount, code, count, model, since } from "./words.js";
 
@@ -34,8 +34,7 @@ const freeTable = (rows) =>
   table("Free GPUs", ["Model", "Size", "#Free", "#Total", "#Most on one node"], rows.map((row) => ({
     key: row.key,
     cells: [model(row.product), row.size, h("b", {}, amount(row.open)), amount(row.all),
-      row.open > 0 ? [`${amount(row.most.pool.open)} `,
-        link(`cards?node=${encodeURIComponent(row.most.node.name)}`, row.most.node.name)] : "–"],
+      row.open > 0 ? [`${amount(row.most.pool.open)} `, nodeLink(row.most.node.name)] : "–"],
   })));
 
 // --- what needs somebody --------------------------------------------------------------------------
@@ -64,7 +63,7 @@ const MOST_NAMED = 4;
 const troubleList = (all) =>
   h("ul", { class: "troubles" }, all.map(({ key, text, nodes = [] }) =>
     h("li", { key },
-      firstOf(nodes, MOST_NAMED, (name) => link(`cards?node=${encodeURIComponent(name)}`, name)),
+      firstOf(nodes, MOST_NAMED, nodeLink),
       nodes.length > 0 && ": ", text)));
 
 // --- who waits ------------------------------------------------------------------------------------
@@ -74,16 +73,20 @@ const MOST_SHOWN = 100;
 const more = (n) => n > MOST_SHOWN && h("p", { class: "quiet" }, `and ${amount(n - MOST_SHOWN)} more`);
 
 const waits = (pod) =>
-  h("div", { key: `${pod.namespace}/${pod.name}`, class: "who" }, podLink(pod),
+  h("div", { key: `${pod.namespace}/${pod.name}`, class: "who" },
+    h("span", {}, pod.position !== null && `${amount(pod.position)}. `, podLink(pod)),
     h("span", { class: "quiet" }, pod.since ? `for ${since(pod.since)}` : ""));
 
-// Those of one tenant that wait for the same have one sentence.
+const byPosition = (a, b) => compare(a.position ?? Infinity, b.position ?? Infinity);
+
+// In queue order. Pods of one tenant that wait for the same reason are listed with the first of them.
 function queue(items) {
-  const groups = [...groupBy(items, ({ tenant, headline }) => `${tenant} ${headline}`)];
+  const groups = [...groupBy([...items].sort(byPosition),
+    (pod) => `${pod.tenant} ${pod.headline} ${pod.queueMessage}`)];
   return [h("ol", { class: "queue" },
     groups.slice(0, MOST_SHOWN)
       .map(([key, [first, ...others]]) =>
-        h("li", { key }, waits(first), h("p", {}, first.headline),
+        h("li", { key }, waits(first), h("p", {}, first.headline), queueNotes(first),
           others.length > 0 && h("details", {}, h("summary", {}, `and ${count(others.length, "more pod")}`),
             others.slice(0, MOST_SHOWN).map(waits), more(others.length))))), more(groups.length)];
 }

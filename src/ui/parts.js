@@ -5,6 +5,8 @@ import { amount, moment, since } from "./words.js";
 
 export const link = (address, ...children) => h("a", { href: `#${address}` }, children);
 
+export const nodeLink = (name) => link(`cards?node=${encodeURIComponent(name)}`, name);
+
 export const podLink = ({ namespace, name }) =>
   link(`pod/${namespace}/${name}`, h("span", { class: "quiet" }, `${namespace}/`), name);
 
@@ -65,6 +67,12 @@ export const age = (time) => h("time", { datetime: time, title: moment(time) }, 
 export const firstOf = (items, most, show) => [
   items.slice(0, most).map((item, i) => [i > 0 && ", ", show(item)]),
   items.length > most && ` and ${amount(items.length - most)} more`,
+];
+
+// Why other pods come first, and what is reserved for this one.
+export const queueNotes = ({ headline, queueMessage, reservedNodes }) => [
+  queueMessage !== "" && queueMessage !== headline && h("p", { class: "quiet" }, queueMessage),
+  reservedNodes.length > 0 && h("p", { class: "quiet" }, "Reserved: ", firstOf(reservedNodes, 4, nodeLink)),
 ];
 
 // A choice that stands in the address, of a table whose rows are texts or begin with one.

@@ -2,10 +2,10 @@
 
 import { activityText, useSamples } from "./activity.js";
 import { h } from "./dom.js";
-import { command, known, link } from "./parts.js";
+import { command, known, link, nodeLink, queueNotes } from "./parts.js";
 import { scoring } from "./scoring.js";
 import { use } from "./store.js";
-import { code, count, moment, precise, resource, since, unit, wall } from "./words.js";
+import { amount, code, count, moment, precise, resource, since, unit, wall } from "./words.js";
 
 export const title = "Pod";
 export const titleOf = ([namespace, name]) => `${namespace}/${name}`;
@@ -42,7 +42,7 @@ const elsewhere = (texts) =>
 
 const placed = (alloc) =>
   h("section", {}, h("h2", {}, "Allocation"), h("dl", {},
-    h("dt", {}, "Node"), h("dd", {}, link(`cards?node=${encodeURIComponent(alloc.node)}`, alloc.node)),
+    h("dt", {}, "Node"), h("dd", {}, nodeLink(alloc.node)),
     Object.entries(alloc.resources).map(([name, n]) =>
       [h("dt", { key: name }, resource(name)), h("dd", {}, n)]),
     Object.entries(alloc.charge).map(([name, part]) =>
@@ -55,14 +55,21 @@ const placed = (alloc) =>
     h("dt", {}, "Tenant"), h("dd", {}, link("tenants", alloc.tenant)),
     h("dt", {}, "Since"), h("dd", {}, moment(alloc.since))));
 
-function show({ headline, detail, since: from, nodes, timeline: events, unblockers, elsewhere: others,
-  scoring: scores }, allocations, [namespace, name]) {
+const queued = (pod) =>
+  pod.position !== null && h("section", {}, h("h2", {}, "Queue"),
+    h("p", {}, `Position ${amount(pod.position)}`, pod.group !== null && `, with its group ${pod.group}`),
+    queueNotes(pod));
+
+function show(explanation, allocations, [namespace, name]) {
+  const { headline, detail, since: from, nodes, timeline: events, unblockers, elsewhere: others,
+    scoring: scores } = explanation;
   const alloc = allocations.items.find((one) => one.name === name);
   return [
     h("p", { class: "headline" }, headline),
     Boolean(detail) && h("p", {}, detail),
     from && !alloc && h("p", { class: "quiet" }, `Pending for ${since(from)}.`),
     alloc && placed(alloc),
+    queued(explanation),
     helpful(unblockers),
     scoring(scores),
     h("div", { class: "columns" }, spread(nodes), h("div", {}, timeline(events), elsewhere(others))),
