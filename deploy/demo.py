@@ -5,6 +5,8 @@ told in words. Called by demo.sh; standard library only.
 Exit status 0 when every decision was the one that expected.json announces, else 1."""
 
 import argparse
+import copy
+import datetime
 import http.client
 import json
 import os
@@ -12,6 +14,7 @@ import subprocess
 import sys
 import textwrap
 import urllib.parse
+import uuid
 
 WIDTH = 100
 NAMES = 3  # nodes named per reason
@@ -229,13 +232,21 @@ class Control:
         return json.loads(self._run("-o", "json", *args, stdout=subprocess.PIPE).stdout)
 
 
-def tenant_of(control, namespace):
+def call_admin(control: Control, path: str, body: dict = None) -> dict:
     parts = urllib.parse.urlsplit(control.admin)
     connection = http.client.HTTPConnection(parts.hostname, parts.port, timeout=10)
-    connection.request("GET", f"/apis/shikiri.dev/v1/namespaces/{namespace}/tenant")
-    answer = json.loads(connection.getresponse().read())
+    connection.request("POST" if body else "GET", f"/apis/shikiri.dev/v1{path}", body and go_json(body),
+                       {"Content-Type": "application/json"} if body else {})
+    response = connection.getresponse()
+    answer = json.loads(response.read())
     connection.close()
+    if response.status >= 300:
+        raise RuntimeError(f"{path}: status {response.status}")
     return answer
+
+
+def tenant_of(control, namespace):
+    return call_admin(control, f"/namespaces/{namespace}/tenant")
 
 
 def check_books(control, plan):
@@ -252,12 +263,57 @@ def check_books(control, plan):
     return faults
 
 
+# --- the queue -------------------------------------------------------------------------------
+
+
+def new_pod(template: dict, row: dict) -> dict:
+    """A Pending pod like the template, with the name, request and group of a row of expected.json."""
+    pod = copy.deepcopy(template)
+    namespace, name = row["pod"].split("/")
+    now = datetime.datetime.now(datetime.timezone.utc)
+    pod["metadata"] = {"namespace": namespace, "name": name, "uid": str(uuid.uuid4()),
+                       "creationTimestamp": now.strftime("%Y-%m-%dT%H:%M:%SZ"), **row.get("metadata", {})}
+    pod["spec"]["nodeSelector"] = row.get("nodeSelector", {})
+    pod["spec"]["containers"][0]["resources"] = {"requests": row["requests"], "limits": row["requests"]}
+    return pod
+
+
+def check_queue(control: Control, rows: list) -> list:
+    """Differences between GET /waiting and the rows, which are in queue order."""
+    items = {f"{pod['namespace']}/{pod['name']}": pod for pod in control.ask("get", "waiting")["items"]}
+    rows = [row for row in rows if "waits" in row]
+    faults = [f"{row['pod']}: expected {key} {value}" for row in rows for key, value in row["waits"].items()
+              if items.get(row["pod"], {}).get(key) != value]
+    positions = [items.get(row["pod"], {}).get("position") or 0 for row in rows]
+    return faults if positions == sorted(positions) else [*faults, f"the queue's order is {positions}"]
+
+
+def play_queue(control: Control, extender: Extender, cluster: Cluster, scene: dict) -> list:
+    """Adds pods that have to wait, and shows why. Returns what differs from the scene."""
+    template = next(pod for pod in cluster.pending if key_of(pod) == scene["template"])
+    for row in sorted(scene["pods"], key=lambda row: row["arrives"]):
+        pod = new_pod(template, row)
+        call_admin(control, "/emulate/pods", pod)
+        if "waits" not in row:
+            decide(extender, cluster, pod)
+    say(scene["story"])
+    for row in scene["pods"]:
+        if "because" in row:
+            namespace, name = row["pod"].split("/")
+            answer = call_admin(control, f"/pods/{namespace}/{name}/explanation")
+            print(f"\n{paint('bold', row['pod'])}  position {answer['position']}, {answer['code']}")
+            say(answer["queueMessage"] + "".join(f", on {node}" for node in answer["reservedNodes"]), 4)
+            tell_why(row["because"], "")
+    return check_queue(control, scene["pods"])
+
+
 def play(args):
     cluster = Cluster(args.snapshot)
     control = Control(args.ctl, args.admin)
     extender = Extender(args.extender)
     with open(args.expected, encoding="utf-8") as stream:
-        plan = json.load(stream)["pods"]
+        script = json.load(stream)
+    plan = script["pods"]
     announced = {row["pod"]: row for row in plan}
 
     headline("The cluster")
@@ -286,12 +342,14 @@ def play(args):
     headline("GPU map")
     control.show("map")
     faults += check_books(control, plan)
+    headline("The queue")
+    faults += play_queue(control, extender, cluster, script["queue"])
     headline("Result")
     for fault in faults:
         say(f"{NO} {fault}", 0, "bad")
     if not faults:
         say(f"{YES} {len(plan)} of {len(plan)} decisions as expected in "
-            "deploy/example/README.md; the ledger agrees.", 0, "good")
+            "deploy/example/README.md; ledger and queue agree.", 0, "good")
     return 1 if faults else 0
 
 

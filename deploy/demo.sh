@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Build shikiri, start it on the simulated cluster in deploy/example and schedule ten pods.
+# Build shikiri, start it on the simulated cluster in deploy/example, schedule ten pods and show the queue.
 #
 #   deploy/demo.sh           Run the demo, then stop shikirid and clean up
 #   deploy/demo.sh --keep    Leave shikirid running afterwards, with simulated dcgm-exporters
@@ -148,6 +148,7 @@ say_next() {
 		echo "  $admin/ui/        # the dashboard"
 		echo "  export SHIKIRI_SERVER=$admin"
 		echo "  $ctl dry-run -f $shown/example/workloads/sweep-job.yaml"
+		echo "  $ctl get waiting -o wide"
 		echo "  $ctl describe node gpu-l40s-01"
 		echo "  $ctl top pods        # simulated exporters: all GPU activity is invented"
 		echo "  $ctl waste"

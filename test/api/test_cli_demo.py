@@ -45,6 +45,8 @@ def test_demo_decides_as_announced(tmp_path):
     status, out, err = play(daemon)
     assert (status, err) == (0, ""), out
     assert "10 of 10 decisions as expected" in out
+    assert "Its reservation has 2 of 3 GPUs so far, on gpu-h200-02" in out
+    assert "Group eval has 2 of 3 members" in out
     assert max(len(line) for line in out.splitlines()) <= 100
     daemon.stop()
 
@@ -52,6 +54,7 @@ def test_demo_decides_as_announced(tmp_path):
 def test_demo_fails_when_something_is_other_than_announced(tmp_path):
     plan = json.loads((EXAMPLE / "expected.json").read_text())
     plan["pods"][2]["node"] = "gpu-l40s-02"
+    plan["queue"]["pods"][2]["waits"]["behind"] = "age"
     other = tmp_path / "expected.json"
     other.write_text(json.dumps(plan))
     daemon = example_daemon(tmp_path)
@@ -59,6 +62,7 @@ def test_demo_fails_when_something_is_other_than_announced(tmp_path):
     daemon.stop()
     assert status == 1
     assert "expected: bound to gpu-l40s-02" in out
+    assert "language-train/probe: expected behind age" in out
 
 
 def test_readme_lists_the_pending_pods_as_expected():
