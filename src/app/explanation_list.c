@@ -54,57 +54,13 @@ struct classes {
 	enum shk_reason *reasons;             /* by number */
 };
 
-static void put_selector(struct shk_buf *key, const struct shk_selector *selector)
-{
-	for (size_t i = 0; i < selector->n; i++) {
-		const struct shk_requirement *item = &selector->items[i];
-
-		shk_buf_printf(key, "|%s %d", item->key, (int)item->op);
-		for (size_t value = 0; value < item->n_values; value++)
-			shk_buf_printf(key, " %s", item->values[value]);
-	}
-	shk_buf_putc(key, ';');
-}
-
-static void put_placement(struct shk_buf *key, const struct shk_placement *placement)
-{
-	if (!placement)
-		return;
-	put_selector(key, &placement->selector);
-	for (size_t i = 0; i < placement->n_terms; i++) {
-		put_selector(key, &placement->terms[i].labels);
-		put_selector(key, &placement->terms[i].fields);
-	}
-	for (size_t i = 0; i < placement->n_tolerations; i++) {
-		const struct shk_toleration *item = &placement->tolerations[i];
-
-		shk_buf_printf(key, "|%s %s %s %d", item->key ? item->key : "", item->value,
-			       item->effect ? item->effect : "", item->any_value);
-	}
-}
-
 /* All that a refusal depends on; in the arena of classes. */
 static const char *class_of(const struct inquiry *q, struct classes *classes)
 {
-	const struct shk_pod *pod = q->pod;
 	struct shk_buf key = {0};
 	const char *kept;
 
-	shk_buf_printf(&key, "%s %lld %d %d %s", pod->namespace_, (long long)q->claim.priority,
-		       (int)pod->isolation, pod->accept_shared,
-		       q->claim.valid ? "" : q->claim.invalid_detail);
-	for (size_t i = 0; i < q->claim.resources.n; i++)
-		shk_buf_printf(&key, "|%s %lld %lld", q->claim.resources.items[i].resource,
-			       (long long)q->claim.resources.items[i].count,
-			       (long long)q->claim.terms[i].in_container);
-	if (pod->n_claims > 0) /* selectors and other users of its claims matter too */
-		shk_buf_printf(&key, "|%s", pod->uid);
-	put_placement(&key, pod->placement);
-	shk_buf_printf(&key, "|%s", pod->rules ? pod->rules->digest : "");
-	for (size_t i = 0;
-	     i < pod->labels.n && (pod->rules || classes->pods->anti_affinity_log.n > 0); i++)
-		shk_buf_printf(&key, "|%s=%s", pod->labels.items[i].key,
-			       pod->labels.items[i].value);
+	shk_pending_class_key(&q->claim, classes->pods->anti_affinity_log.n > 0, &key);
 	kept = shk_arena_strdup(&classes->arena, key.data);
 	shk_buf_fini(&key);
 	return kept;
@@ -131,14 +87,11 @@ static const char *queue_class_of(const struct inquiry *q, const char *class_,
 				  struct classes *classes)
 {
 	const struct shk_entry *entry = q->member ? q->member->entry : NULL;
-	const struct shk_load *load = &q->pod->load;
 
 	if (!entry || entry->state == SHK_ENTRY_TURN || entry->state == SHK_ENTRY_BACKOFF)
 		return NULL;
-	return shk_arena_printf(&classes->arena, "%d %d %d %lld %lld %lld|%s", (int)entry->state,
-				entry->group != NULL, entry->is_stalled, (long long)load->cpu_milli,
-				(long long)load->memory_bytes, (long long)load->storage_bytes,
-				class_);
+	return shk_arena_printf(&classes->arena, "%d %d %d|%s", (int)entry->state,
+				entry->group != NULL, entry->is_stalled, class_);
 }
 
 static bool copy_verdict(const struct inquiry *q, const struct classes *classes, const char *class_,

@@ -31,15 +31,12 @@ static const struct shk_entry *entry_of(const struct inquiry *q)
 
 static bool is_enforced(const struct inquiry *q)
 {
-	return q->service->feed && q->service->config->mode != SHK_MODE_ADVISE &&
-	       !q->edition->view.policy->queue.is_off;
+	return q->service->feed && q->service->config->mode != SHK_MODE_ADVISE;
 }
 
 void inquiry_withhold(const struct inquiry *q, struct shk_question *question)
 {
 	shk_pending_withhold(q->plan, q->edition, &q->moment, q->arena, question);
-	if (question->withheld_for == SHK_REASON_QUEUED && !is_enforced(q))
-		question->is_withheld = NULL;
 	if (q->member)
 		q->reader->looks -= entry_of(q)->position;
 }
@@ -223,7 +220,8 @@ const char *inquiry_advice_caveat(const struct inquiry *q)
 	if (entry_of(q)->n_members > 1 || entry_of(q)->state == SHK_ENTRY_INCOMPLETE)
 		return "The fixes were checked for this pod alone, but its group starts only as a "
 		       "whole";
-	if (is_enforced(q) && entry_of(q)->behind != SHK_BEHIND_NOTHING)
+	if (is_enforced(q) && !q->edition->view.policy->queue.is_off &&
+	    entry_of(q)->behind != SHK_BEHIND_NOTHING)
 		return "Freed GPUs go first to the pods that are ahead in the queue";
 	return NULL;
 }
