@@ -219,7 +219,14 @@ REQUESTS = {
         "The pod needs 8 nvidia.com/gpu on one node, and the largest has 4", "change"),
 }
 
+LAB = {"apiVersion": "shikiri.dev/v1", "kind": "NodePool", "metadata": {"name": "lab"},
+       "spec": {"nodeSelector": {"matchLabels": {"owner": "lab"}}, "tenants": ["nlp"]}}
+
 NODES = {
+    "another tenant's node pool": Situation(
+        [labelled(shapes.cards("n1"), owner="lab")], documents(None, LAB), [], shapes.pod("p", {GPU: 1}),
+        "NodePoolNotAllowed", "Node n1 is in a node pool that tenant vision may not use. Select other nodes, or ask an "
+        "administrator to add the tenant to the pool"),
     "a cordon": Situation(
         [shapes.cards("n1")], documents(), [], shapes.pod("p", {GPU: 1}), "GpuCordoned",
         "Node n1 is cordoned for GPU pods, and no other node fits", "admin",
