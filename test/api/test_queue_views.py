@@ -1,4 +1,5 @@
 """What GET /waiting, explanations and shikirictl say about the queue."""
+import datetime
 import json
 import re
 
@@ -32,9 +33,10 @@ def planned(daemon, n):
     return eventually(get, f"{n} pods are in the queue")
 
 
-def created(minute, pod):
-    pod["metadata"]["creationTimestamp"] = f"2026-01-01T00:{minute:02}:00Z"
-    return pod
+def aged(minutes, pod):
+    """Too young to reserve a node beyond its guarantee."""
+    created = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(minutes=minutes)
+    return {**pod, "metadata": {**pod["metadata"], "creationTimestamp": created.strftime("%Y-%m-%dT%H:%M:%SZ")}}
 
 
 def policy(**queue):
@@ -42,21 +44,20 @@ def policy(**queue):
                        "spec": {"queue": queue}})
 
 
-NEVER = policy(reserveAfter="87600h")  # the pods' fixed ages earn no reservation
-
-# Tenants, then pods. The last pod is behind the first, for the one free GPU.
+# Tenants, then pods. The second pod is younger, and is behind the first for the one free GPU.
 CAUSES = {
     "guarantee": (documents(GUARANTEED), [shapes.pod("z", {GPU: 1}), shapes.pod("a", {GPU: 1}, "nlp", priority=9)]),
     "priority": (documents(), [shapes.pod("z", {GPU: 1}, priority=9), shapes.pod("a", {GPU: 1}, "nlp")]),
     "fairShare": (documents(), [shapes.pod("z", {GPU: 1}), shapes.pod("a", {GPU: 1}, "nlp")]),
-    "age": (documents(), [created(1, shapes.pod("z", {GPU: 1}, "nlp")), created(2, shapes.pod("a", {GPU: 1}, "nlp"))]),
+    "age": (documents(), [shapes.pod("z", {GPU: 1}, "nlp"), shapes.pod("a", {GPU: 1}, "nlp")]),
     "reservation": (documents(GUARANTEED), [shapes.pod("z", {GPU: 8}), shapes.pod("a", {GPU: 1}, "nlp")]),
 }
 
 
 def crowded(make_daemon, cause, *more):
-    tenants, pods = CAUSES[cause]
-    return make_daemon([shapes.cards("n1"), running("busy", {GPU: 7}, "n1", ns="nlp"), *pods, *more], tenants, NEVER)
+    tenants, (first, second) = CAUSES[cause]
+    pods = [aged(2, first), aged(1, second), *more]
+    return make_daemon([shapes.cards("n1"), running("busy", {GPU: 7}, "n1", ns="nlp"), *pods], tenants)
 
 
 @pytest.mark.parametrize("cause", CAUSES)
@@ -107,7 +108,7 @@ def test_each_group_has_its_own_count(make_daemon):
     items = planned(make_daemon([shapes.cards("n1"), *pods], documents()), len(pods))
     assert {name: (item["group"], item["queueMessage"]) for name, item in items.items()} == {
         "a0": ("a", "Group a has 2 of 4 members"), "a1": ("a", "Group a has 2 of 4 members"),
-        "b0": ("b", "Group b has 1 of 3 members"), "c0": ("c", "It is the group's turn"),
+        "b0": ("b", "Group b has 1 of 3 members"), "c0": ("c", "It is the pod's turn"),
         "single": (None, "It is the pod's turn")}
     assert [name for name, item in items.items() if item["headline"] == item["queueMessage"]] == ["a0", "a1", "b0"]
     assert [name for name, item in items.items() if item["code"] == "GroupIncomplete"] == ["a0", "a1", "b0"]
@@ -150,22 +151,22 @@ def test_an_explanation_gives_the_code_of_filter(world):
 @pytest.mark.parametrize("what", [{"args": ("--mode", "advise")}, {"policy": policy(mode="off")}], ids=["advise", "off"])
 def test_an_order_that_is_not_enforced_queues_no_pod(world, what):
     daemon, (pod,) = behind_a_reservation(world, **what)
+    assert waiting(daemon)["small-0"]["position"] == 2  # before filter, whose hold would put the pod first
     assert daemon.passes(pod, ["cards-a"]) == ["cards-a"]
     answer = explain(daemon, "small-0", "nlp")
-    assert (answer["code"], answer["position"]) == ("Fits", 2)
+    assert answer["code"] == "Fits"
     assert re.search("advise mode|queue.mode is off", answer["elsewhere"][0])
 
 
 def test_a_lapsed_turn(world):
     daemon = world.start()
-    pod = world.pod("p")
+    world.pod("p")
 
     def has_lapsed():
         item = waiting(daemon).get("p", {})
         return item.get("behind") == "lapsedTurn" and item
 
-    eventually(lambda: daemon.passes(pod), "the pod passes")
-    assert "Its turn lapsed" in eventually(has_lapsed, "the pod is never bound, so its turn lapses")["queueMessage"]
+    assert "Its turn lapsed" in eventually(has_lapsed, "no scheduler tries the pod, so its turn lapses")["queueMessage"]
 
 
 def test_a_stalled_group(world):
