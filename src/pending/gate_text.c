@@ -9,7 +9,7 @@ static const char *tell_ceiling(const struct shk_gate_verdict *verdict, struct s
 
 	return shk_arena_printf(
 	    arena,
-	    "tenant %s has a ceiling of %s %s, its running and ungated pods use %s, and %s needs "
+	    "tenant %s has a ceiling of %s %s. Its running and ungated pods use %s, and %s needs "
 	    "%s",
 	    verdict->tenant, shk_parts_print(verdict->ceiling, text[0], sizeof text[0]),
 	    verdict->unit, shk_parts_print(verdict->used, text[1], sizeof text[1]),
@@ -21,9 +21,8 @@ static const char *tell_cause(const struct shk_gate_verdict *verdict, struct shk
 {
 	switch (verdict->by) {
 	case SHK_GATED_BY_NOTHING:
-		return "its tenant's limits allow it, and shikirid removes the gate if it runs "
-		       "with "
-		       "--quota-gate";
+		return "shikirid has not ungated it yet. The tenant's limits allow the pod, so "
+		       "check that shikirid runs with --quota-gate";
 	case SHK_GATED_BY_CLAIM:
 		return "one of its ResourceClaims does not exist yet";
 	case SHK_GATED_BY_GROUP:

@@ -121,7 +121,7 @@ static void the_ceiling_is_filled_in_queue_order(void **state)
 	PUT('d');
 	PUT('e', .priority = 1, .spec = "\"preemptionPolicy\":\"Never\",");
 	assert_string_equal(allowed(), "ebc");
-	assert_gated('a', "ceiling of 4 gpuEquivalents, its running and ungated pods use 2, and "
+	assert_gated('a', "ceiling of 4 gpuEquivalents. Its running and ungated pods use 2, and "
 			  "the pod needs 3");
 }
 
