@@ -5,7 +5,8 @@
  * the debt is high, the tenant's turns take only what no other tenant wants. */
 #include "planning.h"
 
-#define QUIET_MS       INT64_C(500)   /* without a filter call: the scheduler has nothing to try */
+#define RETRY_MS       INT64_C(500)   /* between two nudges in one turn */
+#define QUIET_MS       INT64_C(1500)  /* without a filter call: the scheduler has nothing to try */
 #define BUSY_MS        INT64_C(2000)  /* with one: it may not have reached a new pod yet */
 #define LONGEST_MS     INT64_C(15000) /* of a turn, however busy the scheduler is */
 #define UNTRIED_MS     INT64_C(5000)  /* a new pod is left to the scheduler for so long */
@@ -163,9 +164,9 @@ static int64_t schedule_nudge(struct planning *p, const struct entry *entry,
 		due_ms = attempts.nudged_ms + 2 * SHK_TURN_MS;
 	else if (attempts.rejected_ms > attempts.nudged_ms &&
 		 (history->nudged_ms == 0 || now_ms - history->nudged_ms < SHK_TURN_MS / 2))
-		due_ms = attempts.nudged_ms + QUIET_MS; /* the attempt met an outdated view */
+		due_ms = attempts.nudged_ms + RETRY_MS; /* the attempt met an outdated view */
 	member->needs_nudge = now_ms >= due_ms;
-	shk_plan_expire_at(p, member->needs_nudge ? now_ms + QUIET_MS : due_ms);
+	shk_plan_expire_at(p, member->needs_nudge ? now_ms + RETRY_MS : due_ms);
 	return was_nudged ? attempts.nudged_ms : 0;
 }
 
@@ -193,7 +194,7 @@ static void schedule_turn(struct planning *p, struct entry *entry)
 		history->nudged_ms = last_ms;
 	if (history->nudged_ms > 0)
 		shk_plan_expire_at(
-		    p, later(history->nudged_ms + SHK_TURN_MS, p->input->now_ms + QUIET_MS / 2));
+		    p, later(history->nudged_ms + SHK_TURN_MS, p->input->now_ms + RETRY_MS / 2));
 }
 
 void shk_lapses_schedule(struct planning *p)
