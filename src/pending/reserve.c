@@ -10,12 +10,14 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/toll.h"
 
-#define MOST_ATTEMPTS 3  /* of one tenant in one plan, for entries that no nodes could hold */
-#define MOST_DOMAINS  16 /* that are tried for a group with a topology */
+#define MOST_ATTEMPTS 3   /* of one tenant in one plan, for entries that no nodes could hold */
+#define MOST_DOMAINS  16  /* that are tried for a group with a topology */
+#define LEAST_LIFE_S  600 /* that a running pod is assumed to have left */
 
 /* How far a node is from holding one member. Smaller is better, field by field. */
 struct site {
 	int64_t needs_service; /* a pod would have to end that is meant to run for ever */
+	int64_t drain_s;       /* how long its pods may run on in all; 0 for an entitled entry */
 	int64_t missing;       /* devices that must be freed, and that reclaim cannot take */
 	int64_t is_new;        /* the entry did not reserve it before */
 	int64_t oldest_s;      /* a pod that has run for long tends to run on for long */
@@ -80,11 +82,22 @@ static void measure_pool(const struct search *search, const struct shk_node *nod
 		if (count == 0 || is_reclaimable(search, alloc))
 			continue;
 		staying += count;
+		site->drain_s += age_s + LEAST_LIFE_S;
 		services += is_service(search->p, alloc) ? count : 0;
 		site->oldest_s = age_s > site->oldest_s ? age_s : site->oldest_s;
 	}
 	site->missing += staying > room ? staying - room : 0;
 	site->needs_service |= services > room;
+}
+
+/* A borrower idles GPUs that are not its own, so it takes the node that should drain soonest. It
+ * leaves a node only for one that is twice as good. */
+static void weigh_drain(const struct search *search, struct site *site)
+{
+	if (search->entry->pub.is_entitled || site->missing == 0)
+		site->drain_s = 0;
+	else if (site->is_new)
+		site->drain_s *= 2;
 }
 
 static int by_distance(const void *a, const void *b)
@@ -93,6 +106,8 @@ static int by_distance(const void *a, const void *b)
 	const struct site *y = b;
 	int order = shk_compare(x->needs_service, y->needs_service);
 
+	if (order == 0)
+		order = shk_compare(x->drain_s, y->drain_s);
 	if (order == 0)
 		order = shk_compare(x->missing, y->missing);
 	if (order == 0)
@@ -134,7 +149,7 @@ static struct site *list_sites(struct search *search, const struct shk_member *m
 		for (size_t k = 0; k < asks->n; k++)
 			measure_pool(search, view->nodes[i], &asks->items[k],
 				     reason == SHK_REASON_TRUST_BOUNDARY, &sites[n]);
-		n++;
+		weigh_drain(search, &sites[n++]);
 	}
 	shk_sort(sites, n, n, sizeof *sites, by_distance);
 	*ret_n = n;
