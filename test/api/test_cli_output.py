@@ -74,8 +74,9 @@ RUNS = {
     "usage": [([], 0)],
     "waste": [([], 0)],
     "audit": [([], 0)],
+    "ungate": [([], 64)],
 }
-ONE_FORM = {"probe", "completion", "ui"}
+ONE_FORM = {"probe", "completion", "ui", "ungate"}
 
 
 @pytest.fixture(scope="module")
