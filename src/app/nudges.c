@@ -6,7 +6,7 @@
 #include "shikiri/base/metrics.h"
 
 #define BATCH    16
-#define BATCH_MS INT64_C(200) /* from one full batch to the next */
+#define BATCH_MS INT64_C(800) /* from one full batch to the next: the rate of the API client */
 
 /* false: the API client takes no more requests now. */
 static bool nudge(struct shk_nudges *nudges, const struct shk_pending_plan *plan,
