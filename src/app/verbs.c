@@ -199,6 +199,7 @@ static bool is_first_attempt(struct shk_service *service, const struct shk_inqui
 void shk_service_filter(struct shk_service *service, const struct shk_extender_args *args,
 			struct shk_arena *arena, struct shk_filter_result *ret_result)
 {
+	const struct shk_pod_object *pod;
 	struct shk_inquiry call;
 	struct shk_instant instant;
 
@@ -210,8 +211,9 @@ void shk_service_filter(struct shk_service *service, const struct shk_extender_a
 		shk_service_edition_done(service, call.edition);
 		return;
 	}
-	if (known_pod(&call))
-		shk_schedulers_learn(service->schedulers, known_pod(&call)->pod.scheduler_name);
+	pod = known_pod(&call);
+	if (pod)
+		shk_schedulers_learn(service->schedulers, pod->pod.scheduler_name);
 	instant = decide_in_turn(service, &call);
 	call.is_first = is_first_attempt(service, &call);
 	if (service->config->mode == SHK_MODE_ADVISE)

@@ -395,8 +395,10 @@ void shk_waitlist_nudged(struct shk_waitlist *list, const char *uid, const char 
 
 	shk_lock(&list->lock);
 	entry = open_within(list, uid, group_name, SIZE_MAX);
-	entry->waiting.was_asked_about = true;
-	entry->waiting.attempts.nudged_ms = now_ms;
+	if (entry) {
+		entry->waiting.was_asked_about = true;
+		entry->waiting.attempts.nudged_ms = now_ms;
+	}
 	shk_unlock(&list->lock);
 }
 
