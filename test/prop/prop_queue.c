@@ -30,6 +30,7 @@ static const char *const property_names[PROPERTIES] = {
 struct watch {
 	int64_t idle_ms;    /* for how long on end the job's pod has had a free place */
 	int64_t partial_ms; /* for how long the group has been partly bound */
+	bool is_excused;    /* its turn may count on GPUs whose hold was lost in a restart */
 };
 
 struct history {
@@ -40,6 +41,7 @@ struct history {
 	unsigned broken; /* bit 1 << property */
 	int64_t first_broken_ms;
 	bool has_reserved;
+	bool has_lost_holds; /* and their binds may still be in flight */
 };
 
 static void require(struct qsim *sim, bool holds, enum property property)
@@ -165,6 +167,14 @@ static bool is_owed(const struct qsim *sim, const struct qsim_pod *pod)
 		   sim->tenants[request->tenant].guaranteed * GPU_PARTS;
 }
 
+static void excuse(struct history *history, const struct qsim_job *job)
+{
+	history->has_lost_holds &= history->sim.binding.n > 0;
+	for (size_t i = 0; i < history->n_jobs; i++)
+		history->watches[i].is_excused |=
+		    history->has_lost_holds && history->jobs[i] == job;
+}
+
 /* A pod that takes whole GPUs for a tenant beyond its guarantee, and was not entitled when the plan
  * was made, must leave each entitled pod some place. A started group keeps its own. */
 static void check_pass(struct qsim *sim, const struct qsim_pod *pod, const struct qsim_node *node)
@@ -173,6 +183,7 @@ static void check_pass(struct qsim *sim, const struct qsim_pod *pod, const struc
 	const struct qsim_request *request = &pod->job->request;
 	struct qsim_node after = *node;
 
+	excuse(sim->context, pod->job);
 	if (node->kind != QSIM_WHOLE || request->n_pods > 1 || sim->binding.n > 0 ||
 	    (member && member->entry->is_entitled) ||
 	    usage_of(sim, request->tenant, PLACED) + parts_of(request) <=
@@ -214,7 +225,7 @@ static void check_rest(struct qsim *sim, int64_t for_ms)
 		    !is_reserved && could_start(sim, job) ? watch->idle_ms + for_ms : 0;
 		watch->partial_ms += job->n_bound > 0 ? for_ms : 0;
 		require(sim, watch->idle_ms <= PATIENCE_MS, NO_IDLE_GPU);
-		require(sim, watch->partial_ms <= PATIENCE_MS, WHOLE_GROUPS);
+		require(sim, watch->partial_ms <= PATIENCE_MS || watch->is_excused, WHOLE_GROUPS);
 	}
 }
 
@@ -276,8 +287,10 @@ static void submit_all(struct history *history, struct dice *dice)
 
 		history->jobs[history->n_jobs++] = qsim_submit(sim, &request);
 		qsim_run(sim, sim->now_ms + pick(dice, chance(dice, 50) ? 30 : 5 * QSIM_MINUTE_MS));
-		if (chance(dice, 5))
+		if (chance(dice, 5)) {
+			history->has_lost_holds = sim->binding.n > 0;
 			qsim_restart(sim);
+		}
 	}
 }
 
