@@ -402,7 +402,7 @@ void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_
 	else if (call.state->has_scheduler &&
 		 !shk_policy_is_infrastructure(edition->view.policy, pod->namespace_))
 		withhold_for_others(&call, plan);
-	if (has_turn(&call) && member->entry->group && member->entry->group->topology)
+	if (member && member->turn && member->entry->group && member->entry->group->topology)
 		withhold_other_domains(&call);
 	if (reason == SHK_FITS)
 		reason =
