@@ -103,6 +103,8 @@ static void check_disguised(struct doctor *doctor)
 static void check_contradictions(struct doctor *doctor)
 {
 	const struct shk_value *nodes = shk_value_get(doctor->facts.nodes, "items");
+	bool has_overlap = false;
+	bool has_other = false;
 
 	if (!nodes)
 		doctor_unknown(doctor, "nodes");
@@ -111,11 +113,22 @@ static void check_contradictions(struct doctor *doctor)
 		const char *contradiction =
 		    cli_scalar_at(doctor->cli, node, "status.contradiction");
 
-		if (contradiction[0] != '\0')
-			doctor_find(doctor, "node %s accepts no GPU pods: %s",
-				    cli_scalar_at(doctor->cli, node, "metadata.name"),
-				    contradiction);
+		if (contradiction[0] == '\0')
+			continue;
+		doctor_find(doctor, "node %s accepts no GPU pods: %s",
+			    cli_scalar_at(doctor->cli, node, "metadata.name"), contradiction);
+		if (strstr(contradiction, "more than one NodePool"))
+			has_overlap = true;
+		else
+			has_other = true;
 	}
+	if (has_overlap)
+		doctor_fix(doctor,
+			   shk_arena_printf(&doctor->cli->arena,
+					    "change the NodePools' nodeSelectors or the node's "
+					    "labels, so that only one pool selects the node%s%s",
+					    has_other ? ". For the other causes, " : "",
+					    has_other ? doctor->rule->fix : ""));
 }
 
 static void find_unusable(struct doctor *doctor, bool is_unhealthy)

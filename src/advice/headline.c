@@ -242,9 +242,17 @@ static const char *say_gone(const struct scene *scene)
 
 static const char *say_contradiction(const struct scene *scene)
 {
+	const char *contradiction = scene->candidate->node->base->contradiction;
+
+	if (strstr(contradiction, "more than one NodePool"))
+		return shk_arena_printf(
+		    scene->arena,
+		    "Node %s is closed, because more than one NodePool selects it. Ask an "
+		    "administrator to change the pools' nodeSelectors or the node's labels",
+		    node_of(scene));
 	return shk_arena_printf(scene->arena,
 				"The GPU labels and resources of %s are inconsistent: %s",
-				node_of(scene), scene->candidate->node->base->contradiction);
+				node_of(scene), contradiction);
 }
 
 static const char *say_unweighable(const struct scene *scene)

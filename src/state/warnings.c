@@ -250,8 +250,9 @@ static void warn_of_overcommit(struct shk_changes *changes, const char *unit, in
 	char sum[32];
 	char all[32];
 
-	shk_buf_printf(&text, "the guarantees in %s add up to %s, and the cluster has %s", unit,
+	shk_buf_printf(&text, "the guarantees in %s add up to %s, and the %s has %s", unit,
 		       shk_parts_print(guaranteed, sum, sizeof sum),
+		       shk_measure_read(unit).pool ? "pool" : "cluster",
 		       shk_parts_print(capacity, all, sizeof all));
 	add_warning(changes, &text, arena);
 }

@@ -54,6 +54,20 @@ def test_apply_warns_of_missing_names_and_overlap(make_daemon):
     assert daemon.admin.get(f"{API}/nodes/owned").json()["status"]["nodePool"] == "lab"
 
 
+def test_doctor_and_explain_name_an_overlap_and_its_fix(make_daemon):
+    daemon = make_daemon([nodes()[1], shapes.pod("p", {GPU: 1}, "a", tolerations=[{"operator": "Exists"}])],
+                         stream(pool(), pool("second"), tenant("a", {})))
+    for command in (["doctor"], ["explain", "pod", "a/p"]):
+        out = " ".join(cli(daemon, *command).out.split())
+        assert "more than one NodePool selects" in out and "nodeSelectors" in out
+        assert "restart GPU Feature Discovery" not in out and "GPU labels" not in out
+
+
+def test_a_warning_gives_the_capacity_of_the_pool(make_daemon):
+    answer = apply(make_daemon(nodes(), stream(pool())), tenant("a", {"gpuEquivalents@lab": {"guaranteed": 9}}))
+    assert "the guarantees in gpuEquivalents@lab add up to 9, and the pool has 8" in answer.json()["warnings"]
+
+
 def test_a_pool_and_its_guarantee_apply_together_without_a_false_warning(make_daemon):
     daemon = make_daemon(nodes(), stream(tenant("a", {})))
     answer = apply(daemon, pool(tenants=["a"]), tenant("a", {"gpuEquivalents@lab": {"guaranteed": 8}}))
