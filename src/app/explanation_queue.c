@@ -4,6 +4,7 @@
 
 #include "shikiri/base/units.h"
 #include "shikiri/core/pod_group.h"
+#include "shikiri/core/quota.h"
 
 /* A list repeats a group's nodes for each member, which is quadratic in the group's size. */
 #define MOST_LISTED_NODES ((size_t)16)
@@ -87,12 +88,98 @@ static const char *tell_disagreement(const struct inquiry *q)
 				q->pod->group->name);
 }
 
+/* Members that request at least what this pod does. Those with ResourceClaims may share devices. */
+static int64_t count_like_members(const struct inquiry *q)
+{
+	const struct shk_vector *own = &q->member->claim->resources;
+	int64_t n = 0;
+
+	for (size_t i = 0; i < entry_of(q)->n_members; i++) {
+		const struct shk_claim *claim = entry_of(q)->members[i].claim;
+		bool counts = claim->n_requests == 0 && !claim->has_devices;
+
+		for (size_t k = 0; counts && k < own->n; k++)
+			counts = shk_vector_get(&claim->resources, own->items[k].resource) >=
+				 own->items[k].count;
+		n += counts;
+	}
+	return n;
+}
+
+/* What n such pods use of the unit on the node that charges least; 0 if that is within bound. */
+static int64_t need_above(const struct inquiry *q, int64_t n, const char *unit, int64_t bound)
+{
+	const struct shk_view *view = &q->edition->view;
+	const struct shk_measure measure = shk_measure_read(unit);
+	struct shk_alloc alloc = {.model = "", .resources = q->member->claim->resources};
+	int64_t least = INT64_MAX;
+
+	for (size_t i = 0; i < view->n_nodes && least > bound; i++) {
+		int64_t parts;
+
+		if (!shk_charge_vector(view->nodes[i]->base, &alloc.resources, &alloc.charge))
+			continue;
+		parts = shk_measure_take(&measure, &alloc);
+		if (parts >= 0 && shk_muldiv(parts, n, 1, 1, &parts) && parts < least)
+			least = parts;
+	}
+	return least > bound && least < INT64_MAX ? least : 0;
+}
+
+static const char *tell_over_ceiling(const struct inquiry *q, int64_t n, struct shk_arena *arena)
+{
+	const struct shk_view *view = &q->edition->view;
+	const struct shk_tenant *tenant =
+	    shk_tenancy_identify(view->tenancy, view->policy, q->pod->namespace_, q->pod->uid,
+				 q->arena)
+		.tenant;
+	char text[2][32];
+
+	for (size_t i = 0; tenant && i < tenant->n_quota; i++) {
+		const struct shk_limit limit =
+		    shk_limit_stated(view, tenant, &tenant->quota[i], q->moment.now_s);
+		bool always_applies = !limit.unlimited && !shk_unit_is_narrowed(limit.unit);
+		int64_t need = always_applies ? need_above(q, n, limit.unit, limit.ceiling) : 0;
+
+		if (need > 0)
+			return shk_arena_printf(
+			    arena,
+			    "Group %s needs at least %s %s, but the ceiling of tenant %s is %s",
+			    entry_of(q)->group->name,
+			    shk_parts_print(need, text[0], sizeof text[0]), limit.unit,
+			    tenant->name, shk_parts_print(limit.ceiling, text[1], sizeof text[1]));
+	}
+	return NULL;
+}
+
+/* Why the group would not start even if every other pod ended, or NULL. */
+static const char *tell_oversize(const struct inquiry *q, struct shk_arena *arena)
+{
+	char text[2][32];
+
+	if (!q->member || !entry_of(q)->group || entry_of(q)->state != SHK_ENTRY_BLOCKED)
+		return NULL;
+	int64_t n = count_like_members(q);
+	int64_t capacity = shk_books_capacity(q->edition->view.books, "gpuEquivalents");
+	int64_t need = need_above(q, n, "gpuEquivalents", capacity);
+
+	if (need == 0)
+		return tell_over_ceiling(q, n, arena);
+	return shk_arena_printf(arena, "Group %s needs at least %s GPUs, but the cluster has %s",
+				entry_of(q)->group->name,
+				shk_parts_print(need, text[0], sizeof text[0]),
+				shk_parts_print(capacity, text[1], sizeof text[1]));
+}
+
 static const char *tell_misfit(const struct inquiry *q)
 {
 	const struct shk_pod_group *group = q->pod->group;
+	const char *oversize = tell_oversize(q, q->arena);
 	const char *text =
 	    shk_arena_printf(q->arena, "Group %s does not fit as a whole", group->name);
 
+	if (oversize)
+		return oversize;
 	if (q->member)
 		text = shk_arena_printf(q->arena, "%s. It needs GPUs and quota for %zu %s at once",
 					text, entry_of(q)->n_members,
@@ -200,15 +287,16 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 {
 	const struct shk_pod_group *group = q->pod->group;
 	struct shk_queue_status status = {.group = group && *group->name ? group->name : NULL};
+	const char *oversize = tell_oversize(q, arena);
 
 	if (!q->member)
 		return status;
 	status.position = entry_of(q)->position;
 	if (entry_of(q)->state == SHK_ENTRY_BACKOFF)
 		status.behind = "lapsedTurn";
-	else if (entry_of(q)->state == SHK_ENTRY_BLOCKED)
+	else if (entry_of(q)->state == SHK_ENTRY_BLOCKED && !oversize)
 		status.behind = causes[entry_of(q)->behind].name;
-	status.message = tell_queue(q, arena);
+	status.message = oversize && !entry_of(q)->is_stalled ? oversize : tell_queue(q, arena);
 	list_reserved_nodes(q, is_in_list, arena, &status);
 	return status;
 }

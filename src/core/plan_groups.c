@@ -277,9 +277,9 @@ static const char *describe_incomplete(const struct planner *planner,
 	if (group->size == SHK_GROUP_SIZE_UNKNOWN)
 		return shk_arena_printf(
 		    planner->arena, "PodGroup %s does not exist; add it to the manifests", name);
-	return shk_arena_printf(planner->arena, "group %s has the size %lld, and lacks %lld", name,
-				(long long)group->size,
-				(long long)(count_needed(group) - (int64_t)group->n));
+	return shk_arena_printf(planner->arena, "group %s has %lld of %lld members", name,
+				(long long)(group->size - count_needed(group) + (int64_t)group->n),
+				(long long)group->size);
 }
 
 void shk_planner_plan_group(struct planner *planner, size_t index)

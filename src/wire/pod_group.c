@@ -56,8 +56,8 @@ static void read_by_controller(struct shk_arena *arena, const struct controller 
 			       struct shk_pod_group *group)
 {
 	if (!controller->kind) {
-		group->fault = "annotation " GROUP_SIZE_KEY " needs the label " NAME_LABEL
-			       " on a pod without a controller";
+		group->fault =
+		    GROUP_SIZE_KEY " needs the label " NAME_LABEL " on a pod without a controller";
 		return;
 	}
 	group->name = shk_arena_printf(arena, "%s/%s", controller->kind, controller->name);

@@ -60,6 +60,10 @@ def test_a_job_with_the_annotation_alone(predict: Predict, n: int, size: str, ex
     assert codes(predict([node()], job(n, size))) == expected
 
 
+def test_an_incomplete_group_is_counted(predict: Predict) -> None:
+    assert "group Job/train has 2 of 4 members" in predict([node()], job(2, "4"))["pods"][0]["detail"]
+
+
 def test_a_group_over_its_ceiling_leaves_the_quota_to_others(predict: Predict) -> None:
     report = predict([node("a"), node("b")], items(job(3, "3"), shapes.pod("p", {GPU: 4})), CEILING)
     assert codes(report) == ["GroupDoesNotFit"] * 3 + ["Fits"] and report["verdict"] == "QuotaExceeded"

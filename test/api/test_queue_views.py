@@ -115,6 +115,22 @@ def test_each_group_has_its_own_count(make_daemon):
     assert items["a0"]["position"] == items["a1"]["position"]
 
 
+@pytest.mark.parametrize("gpus,ceiling,cause", [
+    (4, 64, "Group train needs at least 12 GPUs, but the cluster has 8"),
+    (1, 2, "Group train needs at least 3 gpuEquivalents, but the ceiling of tenant vision is 2")])
+def test_a_group_that_can_never_start_is_not_behind_other_pods(make_daemon, gpus, ceiling, cause):
+    pods = [shapes.pod("ahead", {GPU: 1}, "nlp", priority=9), *(member(f"m{i}", 3, gpus) for i in range(3))]
+    daemon = make_daemon([shapes.cards("n1"), *pods], documents({"gpuEquivalents": {"ceiling": ceiling}}))
+    for item in (planned(daemon, 4)["m0"], explain(daemon, "m0")):
+        assert [item[key] for key in ("code", "headline", "queueMessage", "behind")] == [
+            "GroupDoesNotFit", cause, cause, None]
+
+
+def test_a_size_annotation_alone_is_named_in_the_list(make_daemon):
+    pod = shapes.pod("p", {GPU: 1}, annotations={"shikiri.dev/pod-group-size": "2"})
+    assert "needs the label" in planned(make_daemon([shapes.cards("n1"), pod], documents()), 1)["p"]["headline"]
+
+
 def test_a_list_does_not_repeat_the_nodes_of_a_large_group(make_daemon):
     names = [f"n{i:02}" for i in range(17)]
     daemon = make_daemon([*(shapes.cards(name, 1) for name in names), running("busy", {GPU: 1}, "n00", ns="nlp"),

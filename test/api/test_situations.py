@@ -380,6 +380,10 @@ GROUPS = {
         "GroupIncomplete", "Group train has 3 of 4 members"),
     "a group that is too large": Situation(
         [shapes.cards("n1", 2)], documents(), [member("a", 3), member("b", 3)], member("p", 3),
+        "GroupDoesNotFit", "Group train needs at least 3 GPUs, but the cluster has 2"),
+    "a group that has to wait": Situation(
+        [shapes.cards("n1", 3), running("busy", {N + "gpu": 1}, "n1", ns="nlp")], documents(),
+        [member("a", 3), member("b", 3)], member("p", 3),
         "GroupDoesNotFit", "Group train does not fit as a whole. It needs GPUs and quota for 3 pods at once"),
     "a group with two sizes": Situation(
         [shapes.cards("n1")], documents(), [member("a", 3)], member("p", 2),
