@@ -36,6 +36,7 @@ func TestFailover(t *testing.T) {
 	for _, step := range steps {
 		drill("killed at "+step.name, step.name == "bind-sent", func() { c.killAt(step.name, step.held) })
 	}
+	drill("queue order", false, c.keepQueueOrder)
 	drill("frozen", false, c.freeze)
 	drill("frozen in a transaction", false, c.freezeInTransaction)
 	drill("cut off from the API server", false, func() { c.partition(c.leader().api) })
