@@ -45,7 +45,7 @@ void qsim_list_remove(struct qsim_list *list, const void *item)
 
 /* --- editions ------------------------------------------------------------------------------- */
 
-static struct shk_world *world_of(struct qsim *sim)
+struct shk_world *qsim_world(struct qsim *sim)
 {
 	if (!sim->world.next)
 		shk_world_begin(&sim->world, sim->edition);
@@ -62,7 +62,7 @@ void qsim_publish(struct qsim *sim)
 	if (!sim->world.next)
 		return;
 	shk_arena_init(&arena, 0);
-	(void)shk_world_settle(world_of(sim));
+	(void)shk_world_settle(qsim_world(sim));
 	n = shk_classes_changes(&sim->world, qsim_wall_s(sim), sim->world.next->allocs.n + 1,
 				&arena, &changes);
 	for (size_t i = 0; i < n; i++)
@@ -186,7 +186,7 @@ void qsim_add_nodes(struct qsim *sim, size_t n, enum qsim_kind kind, int64_t gpu
 		    .devices = gpus * qsim_devices_per_gpu[kind]};
 		facts[i] = describe_node(sim, &sim->nodes[sim->n_nodes++], gpus);
 	}
-	shk_world_nodes(world_of(sim), facts, n);
+	shk_world_nodes(qsim_world(sim), facts, n);
 	for (size_t i = 0; i < n; i++)
 		shk_object_unref(&facts[i]->head);
 	qsim_publish(sim);
@@ -201,7 +201,7 @@ struct qsim_pod *qsim_pod(const struct qsim *sim, const char *uid)
 
 static void put_pod(struct qsim *sim, struct shk_pod_object *object)
 {
-	shk_world_pod(world_of(sim), object);
+	shk_world_pod(qsim_world(sim), object);
 	shk_object_unref(&object->head);
 }
 
@@ -257,7 +257,7 @@ struct qsim_job *qsim_submit(struct qsim *sim, const struct qsim_request *reques
 
 void qsim_end(struct qsim *sim, struct qsim_job *job)
 {
-	struct shk_world *world = world_of(sim);
+	struct shk_world *world = qsim_world(sim);
 
 	for (size_t i = 0; i < job->request.n_pods; i++) {
 		struct qsim_pod *pod = &job->pods[i];
@@ -278,7 +278,7 @@ void qsim_end(struct qsim *sim, struct qsim_job *job)
 
 static bool allocate(struct qsim *sim, const struct qsim_pod *pod, const char *node)
 {
-	const struct shk_view *view = shk_world_settle(world_of(sim));
+	const struct shk_view *view = shk_world_settle(qsim_world(sim));
 	const struct shk_moment moment = {.now_s = qsim_wall_s(sim)};
 	const struct shk_candidate candidate = {node, shk_view_node(view, node)};
 	struct shk_claim claim;

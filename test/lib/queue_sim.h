@@ -144,6 +144,8 @@ void qsim_end(struct qsim *sim, struct qsim_job *job);
 struct qsim_pod *qsim_pod(const struct qsim *sim, const char *uid);
 /* Decides again on the latest state, as bind does. false: it was refused. */
 bool qsim_bind(struct qsim *sim, struct qsim_pod *pod, struct qsim_node *node);
+/* For changes that the next edition will have. */
+struct shk_world *qsim_world(struct qsim *sim);
 void qsim_publish(struct qsim *sim);
 
 /* --- the planner and kube-scheduler (queue_sim_scheduler.c) --- */

@@ -10,3 +10,6 @@ test('prop/repartition', executable('prop_repartition', 'prop_repartition.c', de
 test('prop/queue',
   executable('prop_queue', 'prop_queue.c', dependencies: [town, queue_sim], link_with: lib_random),
   suite: 'prop', timeout: 300)
+test('prop/reclaim',
+  executable('prop_reclaim', 'prop_reclaim.c', dependencies: [town, queue_sim, app], link_with: lib_random),
+  suite: 'prop', timeout: 300)
