@@ -33,6 +33,14 @@ bool shk_entry_backs_off(const struct planning *p, const struct entry *entry)
 	return p->input->now_ms < entry->history.backoff_ms;
 }
 
+/* kube-scheduler 1.37 retries a native gang only when its own backoff ends, whatever the nudges.
+ * Filter passes no group without a turn, so the attempts could miss every turn. */
+bool shk_entry_is_awaited(const struct planning *p, const struct entry *entry)
+{
+	return shk_entry_backs_off(p, entry) && entry->history.was_absent && entry->pub.group &&
+	       entry->pub.group->size == 0;
+}
+
 bool shk_tenant_backs_off(const struct planning *p, const struct tenant *tenant)
 {
 	return tenant->debt_ms - p->input->now_ms > HIGH_DEBT_MS;
@@ -73,6 +81,7 @@ static void lapse(struct planning *p, struct entry *entry)
 		charge(p, entry->tenant, history->n_lapses == 0 ? FIRST_DEBT_MS : LATER_DEBT_MS);
 	history->turn_ms = history->nudged_ms = 0;
 	history->lapsed_ms = now_ms;
+	history->was_absent = history->held_ms == 0;
 	if (++history->n_lapses < RESERVED_TURNS && history->had_reservation)
 		return;
 	history->backoff_ms = now_ms + (BACKOFF_MS << doublings);
@@ -125,6 +134,9 @@ void shk_lapses_count(struct planning *p)
 		if (has_lapsed(p, entry))
 			lapse(p, entry);
 		else if (shk_entry_backs_off(p, entry) && was_tried_again(p, entry))
+			entry->history.backoff_ms = 0;
+		if (shk_entry_is_awaited(p, entry) &&
+		    (entry->history.held_ms > 0 || entry->is_partial))
 			entry->history.backoff_ms = 0;
 	}
 }
@@ -204,7 +216,7 @@ void shk_lapses_schedule(struct planning *p)
 
 		shk_plan_expire_at(p, entry->history.backoff_ms);
 		shk_plan_expire_at(p, entry->tenant->debt_ms - HIGH_DEBT_MS);
-		if (entry->pub.state != SHK_ENTRY_TURN) {
+		if (entry->pub.state != SHK_ENTRY_TURN || shk_entry_is_awaited(p, entry)) {
 			entry->history.turn_ms = entry->history.nudged_ms = 0;
 			continue;
 		}

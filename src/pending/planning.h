@@ -19,6 +19,7 @@ struct entry_history {
 	const char *const *stuck; /* none while paused: it reserves no node at all */
 	size_t n_stuck;
 	bool had_turn;
+	bool was_absent; /* no member passed filter in the turn that lapsed */
 	bool had_reservation;
 };
 
@@ -203,6 +204,8 @@ void shk_turns_give(struct planning *p);
 /* Ends the turns that were not used, and charges their tenants. */
 void shk_lapses_count(struct planning *p);
 bool shk_entry_backs_off(const struct planning *p, const struct entry *entry);
+/* Whether it backs off, but may still start if kube-scheduler tries it. */
+bool shk_entry_is_awaited(const struct planning *p, const struct entry *entry);
 bool shk_tenant_backs_off(const struct planning *p, const struct tenant *tenant);
 /* Once the turns are given: who needs a nudge, and when a turn can lapse. */
 void shk_lapses_schedule(struct planning *p);

@@ -256,7 +256,8 @@ static bool backs_off(const struct entry *entry)
 
 static void serve_last(struct planning *p, struct entry *entry)
 {
-	if (shk_entry_backs_off(p, entry) || !shk_entry_place(p, entry, false))
+	if ((shk_entry_backs_off(p, entry) && !shk_entry_is_awaited(p, entry)) ||
+	    !shk_entry_place(p, entry, false))
 		return;
 	if (entry->pub.group)
 		entry->n_ahead = p->state->n_asides;
