@@ -60,7 +60,7 @@ def test_who_waits_for_the_same_shares_a_sentence(window, large):
     pods = told(large, "/waiting")
     links = page.get_by_role("link", name="waiting-", include_hidden=True)
     assert links.count() == len(pods) == 40
-    sentences = {(pod["tenant"], pod["headline"]) for pod in pods}
+    sentences = {(pod["tenant"], pod["headline"], pod["queueMessage"]) for pod in pods}
     assert page.get_by_role("listitem").filter(has=links).count() == len(sentences) < 10
 
 
