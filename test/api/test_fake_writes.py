@@ -222,7 +222,7 @@ def test_a_status_patch_leaves_the_spec_alone(api, client):
 
 def test_patches_of_other_kinds_are_refused(client):
     assert client.patch(POD + "/status", {}, "application/apply-patch+yaml")[0] == 415
-    assert client.patch(POD, {})[0] == 404
+    assert client.patch(POD + "/binding", {})[0] == 404
     assert client.patch("/api/v1/namespaces/team/pods/none/status", {})[0] == 404
 
 

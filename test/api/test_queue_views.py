@@ -35,7 +35,7 @@ def planned(daemon, n):
 
 def aged(minutes, pod):
     """Too young to reserve a node beyond its guarantee."""
-    created = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(minutes=minutes)
+    created = datetime.datetime.now(datetime.UTC) - datetime.timedelta(minutes=minutes)
     return {**pod, "metadata": {**pod["metadata"], "creationTimestamp": created.strftime("%Y-%m-%dT%H:%M:%SZ")}}
 
 

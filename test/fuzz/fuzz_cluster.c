@@ -7,7 +7,8 @@ static size_t count(const struct shk_cluster *cluster)
 {
 	return cluster->n_pods + cluster->n_nodes + cluster->n_namespaces +
 	       cluster->n_priority_classes + cluster->n_resource_quotas + cluster->n_budgets +
-	       cluster->n_device_classes + cluster->n_slices + cluster->n_claims;
+	       cluster->n_device_classes + cluster->n_slices + cluster->n_claims +
+	       cluster->n_native_groups;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
