@@ -122,7 +122,11 @@ func killBetweenBinds(b *bed.Bed, step string) {
 func restartBesideRival(b *bed.Bed) podSet {
 	b.Must(b.Apply(object{"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass",
 		"metadata": object{"name": patientClass}, "value": 5, "preemptionPolicy": "Never"}, false))
-	rival := submitPods(b, "blue", "rival", 4, gpus(4, func(pod *kube.Pod) { pod.Spec.PriorityClassName = patientClass }))
+	patient := gpus(4, func(pod *kube.Pod) { pod.Spec.PriorityClassName = patientClass })
+	bed.Await(b.T, "admission knows the PriorityClass", bed.Patience, func() bool {
+		return b.Admin.Create("/api/v1/namespaces/blue/pods?dryRun=All", patient.pod("blue", "probe"), nil) == nil
+	})
+	rival := submitPods(b, "blue", "rival", 4, patient)
 	b.Must(b.Daemon.Start())
 	return rival
 }
