@@ -273,13 +273,14 @@ static const char *describe_incomplete(const struct planner *planner,
 				       const struct plan_group *group)
 {
 	const char *name = group->first->group->name;
+	int64_t n_present;
 
 	if (group->size == SHK_GROUP_SIZE_UNKNOWN)
 		return shk_arena_printf(
 		    planner->arena, "PodGroup %s does not exist; add it to the manifests", name);
+	n_present = group->size - count_needed(group) + (int64_t)group->n;
 	return shk_arena_printf(planner->arena, "group %s has %lld of %lld members", name,
-				(long long)(group->size - count_needed(group) + (int64_t)group->n),
-				(long long)group->size);
+				(long long)n_present, (long long)group->size);
 }
 
 void shk_planner_plan_group(struct planner *planner, size_t index)

@@ -92,6 +92,13 @@ static const char *pod_fault(const struct shk_kube_request *ask)
 	return NULL;
 }
 
+static const char *claim_fault(const struct shk_kube_request *ask)
+{
+	return ask->resource_version && is_version(ask->resource_version)
+		   ? NULL
+		   : "not sent: invalid resourceVersion";
+}
+
 const char *request_fault(const struct shk_kube_request *ask)
 {
 	const char *fault;
@@ -105,9 +112,7 @@ const char *request_fault(const struct shk_kube_request *ask)
 	if (fault || shk_kube_reads(ask->verb))
 		return fault;
 	if (ask->verb == SHK_KUBE_FREE_CLAIM || ask->verb == SHK_KUBE_FORGET_CLAIM)
-		return ask->resource_version && is_version(ask->resource_version)
-			   ? NULL
-			   : "not sent: invalid resourceVersion";
+		return claim_fault(ask);
 	if (!shk_name_is_uid(shk_sv(ask->uid)))
 		return "not sent: the pod's uid is missing or invalid";
 	if (ask->verb == SHK_KUBE_EVICT || ask->verb == SHK_KUBE_UNGATE)

@@ -2,7 +2,6 @@
  * Exits with 1 if the queue misses a target, and with 2 if the trace cannot be read. */
 #include "queue_sim.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -80,7 +79,7 @@ static bool read_cluster(struct trace *trace, const char *directory, int64_t ten
 	char line[256];
 
 	if (!file) {
-		fprintf(stderr, "cannot open %s: %s\n", path, strerror(errno));
+		perror(path);
 		return false;
 	}
 	for (int number = 1; is_valid && fgets(line, sizeof line, file); number++) {
@@ -95,7 +94,7 @@ static bool read_cluster(struct trace *trace, const char *directory, int64_t ten
 		    shk_arena_grow(&trace->arena, trace->rows, trace->n, &trace->cap, sizeof row);
 		trace->rows[trace->n++] = row;
 	}
-	fclose(file);
+	(void)fclose(file);
 	return is_valid;
 }
 
@@ -234,7 +233,7 @@ static void print_result(const char *name, const struct result *result)
 	printf("| %s | %.2f | %.1f | %.1f | %.2f |\n", name, mean_h(&result->all),
 	       60 * mean_h(&result->entitled_large), result->entitled.longest_h,
 	       result->work_gpu_h > 0 ? 100 * result->idle_gpu_h / result->work_gpu_h : 0);
-	fflush(stdout);
+	(void)fflush(stdout);
 }
 
 static void print_tenants(const char *name, const struct result *result)

@@ -112,7 +112,7 @@ static void perform(struct rig *rig, const struct shk_reclaim_act *act)
 		owe(rig, act->plan, act->plan->node);
 	if (act->kind == SHK_ACT_YIELD)
 		owe(rig, act->plan, NULL);
-	if (act->kind == SHK_ACT_EVICT && is_done)
+	if (act->kind == SHK_ACT_EVICT && act->victim && is_done)
 		delete_pod(rig, act->victim->namespace_, act->victim->name);
 	if (act->id > 0)
 		shk_reclaims_answered(rig->reclaims, act->id, says, rig->now_ms);
