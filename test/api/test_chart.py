@@ -198,6 +198,21 @@ def test_the_daemon_loads_tenants_documents_and_every_policy_field(tmp_path):
     assert set(loaded) == set(tenants) and tenants["no"].items() <= loaded["no"].items()
 
 
+def test_a_node_pool_and_its_quota_come_through_the_values(tmp_path):
+    spec = {"nodeSelector": {"matchLabels": {"example.com/owner": "lab"}}, "tenants": ["vision"]}
+    pool = {"apiVersion": "shikiri.dev/v1", "kind": "NodePool", "metadata": {"name": "lab"}, "spec": spec}
+    quota = {"gpuEquivalents@lab": {"ceiling": "8"}, "gpuEquivalents/H100@lab": {"ceiling": "4"}}
+    daemon = start_daemon(render(tenants={"vision": {"namespaces": ["vision"], "quota": quota}}, documents=[pool]), tmp_path)
+    try:
+        loaded_pool, tenant = (ctl("get", *words, "-o", "json", server=daemon.admin.url).json()["spec"]
+                               for words in (("node-pool", "lab"), ("tenant", "vision")))
+    finally:
+        daemon.stop()
+    assert loaded_pool == spec
+    assert {unit: limit["ceiling"] for unit, limit in tenant["quota"].items()} == {
+        "gpuEquivalents@lab": "8", "gpuEquivalents/H100@lab": "4"}
+
+
 def test_the_schema_has_every_tenant_field():
     tenant = json.loads((CHART / "values.schema.json").read_text())["properties"]["tenants"]["additionalProperties"]
     api = json.loads((harness.ROOT / "src/http/schemas.json").read_text())["TenantSpec"]

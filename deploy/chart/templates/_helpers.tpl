@@ -8,7 +8,7 @@
 {{- end }}
 {{- range $name, $spec := .Values.tenants }}
 {{- range $unit, $_ := ($spec).quota }}
-{{- if not (regexMatch "^(gpuEquivalents|computeSlices|memoryGiB|costPerHour)$|/" $unit) }}
+{{- if not (regexMatch "^(gpuEquivalents|computeSlices|memoryGiB|costPerHour)($|@)|/" $unit) }}
 {{- fail (printf "tenants.%s.quota.%s is not a quota unit: use gpuEquivalents, computeSlices, memoryGiB, costPerHour or a resource name" $name $unit) }}
 {{- end }}
 {{- end }}
