@@ -75,6 +75,7 @@ type PodSpec struct {
 	Containers                    []Container       `json:"containers"`
 	ResourceClaims                []PodClaim        `json:"resourceClaims,omitempty"`
 	Volumes                       []any             `json:"volumes,omitempty"`
+	SchedulingGates               []any             `json:"schedulingGates,omitempty"`
 	SchedulingGroup               map[string]any    `json:"schedulingGroup,omitempty"`
 }
 

@@ -43,9 +43,10 @@ type haCluster struct {
 	usage                     *oracle.Usage
 }
 
-func newHACluster(t *testing.T) *haCluster {
+func newHACluster(t *testing.T, setup bed.Setup) *haCluster {
 	c := &haCluster{owner: t, usage: oracle.NewUsage()}
-	c.Bed = bed.Make(t, bed.Setup{Idle: true, Tenants: drillTenants, Nodes: drillNodes, Watcher: c.usage})
+	setup.Idle, setup.Watcher = true, c.usage
+	c.Bed = bed.Make(t, setup)
 	c.grantLeaderElection()
 	c.database, c.standbyDatabase = postgres.New(t, c.Folder), postgres.New(t, c.Folder)
 	c.database.StartPrimary(t, c.CA)

@@ -20,7 +20,7 @@ const (
 
 // The drills share one ledger and use the default Lease duration. They log how long binding paused.
 func TestFailover(t *testing.T) {
-	c := newHACluster(t)
+	c := newHACluster(t, bed.Setup{Tenants: drillTenants, Nodes: drillNodes})
 	drill := func(name string, short bool, run func()) {
 		passed := c.Run(name, func(t *testing.T) {
 			if !short {

@@ -48,10 +48,20 @@ func awaitUnschedulable(b *bed.Bed, pod *kube.Pod) {
 	})
 }
 
-// makeGatedBed has no nodes, and the chart's quota gate.
+// gatedSetup has no nodes, and one tenant with that ceiling.
+func gatedSetup(ceiling string) bed.Setup {
+	return bed.Setup{Args: []string{"--quota-gate"},
+		Tenants: []bed.Tenant{{Name: "gated", Quota: map[string]bed.Limit{bed.Equivalents: {Ceiling: ceiling}}}}}
+}
+
 func makeGatedBed(t *testing.T, ceiling string) *bed.Bed {
-	b := bed.Make(t, bed.Setup{Args: []string{"--quota-gate"},
-		Tenants: []bed.Tenant{{Name: "gated", Quota: map[string]bed.Limit{bed.Equivalents: {Ceiling: ceiling}}}}})
+	b := bed.Make(t, gatedSetup(ceiling))
+	installQuotaGate(t, b)
+	return b
+}
+
+// installQuotaGate applies the chart's admission policies and roles for this test.
+func installQuotaGate(t *testing.T, b *bed.Bed) {
 	skipWithoutMutation(t, b.Admin)
 	objects, err := b.Documents([]byte(outputOf(t, outputOf(t, inSource("test/tool.sh"), "helm"),
 		"template", inSource("deploy/chart"), "--namespace=shikiri-system", "--kube-version=1.36.3",
@@ -60,7 +70,6 @@ func makeGatedBed(t *testing.T, ceiling string) *bed.Bed {
 	t.Cleanup(func() { awaitQuotaGate(t, b.Admin, "gated", false) })
 	b.ApplyForTest(objects)
 	awaitQuotaGate(t, b.Admin, "gated", true)
-	return b
 }
 
 func TestQuotaGate(t *testing.T) {
