@@ -277,6 +277,16 @@ int64_t shk_books_spent(const struct shk_books *books, const struct shk_tenant *
 	return shk_hours_percent(&used, &limit);
 }
 
+const char *shk_books_spent_budget(const struct shk_books *books, const struct shk_tenant *tenant,
+				   int64_t now_s)
+{
+	for (int i = 0; tenant && i < SHK_SPENDING_COUNT; i++) {
+		if (shk_books_spent(books, tenant, (enum shk_spending)i, now_s) >= 100)
+			return shk_spending_names[i];
+	}
+	return NULL;
+}
+
 const char *shk_books_overflow(const struct shk_books *books, const struct shk_alloc *alloc)
 {
 	for (size_t i = 0; i < SHK_UNIT_COUNT + alloc->resources.n; i++) {

@@ -58,18 +58,6 @@ static enum shk_level wall_of(const struct shk_identity *identity, enum shk_leve
 	return stated > identity->level ? stated : identity->level;
 }
 
-static const char *spent_budget(const struct shk_case *c)
-{
-	const struct shk_tenant *tenant = c->identity->tenant;
-
-	for (int i = 0; tenant && i < SHK_SPENDING_COUNT; i++) {
-		if (shk_books_spent(c->view->books, tenant, (enum shk_spending)i,
-				    c->moment->now_s) >= 100)
-			return shk_spending_names[i];
-	}
-	return NULL;
-}
-
 void shk_case_open(struct shk_case *c, struct shk_identity *identity)
 {
 	const struct shk_pod *pod = c->claim->pod;
@@ -81,7 +69,7 @@ void shk_case_open(struct shk_case *c, struct shk_identity *identity)
 	if (!c->question->is_allocated)
 		c->claims_node = shk_claims_node(c->view, c->claim, c->arena);
 	c->cards_total = -1;
-	c->spent = spent_budget(c);
+	c->spent = shk_books_spent_budget(c->view->books, identity->tenant, c->moment->now_s);
 	c->party = (struct shk_party){
 	    .domain = identity->domain,
 	    .level = wall_of(identity, stated_level(pod)),

@@ -19,8 +19,7 @@ struct plan_group {
 	size_t n;
 	size_t cap;
 	int64_t size; /* as declared */
-	int64_t n_running;
-	int64_t n_succeeded;
+	struct shk_group_tally tally;
 	int64_t n_without_gpus;
 	const char *running_on; /* the node of a running member, or NULL */
 	bool disagrees;
@@ -28,14 +27,9 @@ struct plan_group {
 
 /* --- members --------------------------------------------------------------------------------- */
 
-static const char *key_of(const struct planner *planner, const struct shk_pod *pod)
-{
-	return shk_arena_printf(planner->arena, "%s/%s", pod->namespace_, pod->group->key);
-}
-
 static bool is_member(const struct planner *planner, const struct shk_pod *pod)
 {
-	return shk_pod_group_declared_size(&planner->draft.view, pod) > 0 &&
+	return shk_pod_group_declared_size(&planner->draft.view, pod) > 1 &&
 	       shk_pod_is_managed(pod, &planner->draft.view);
 }
 
@@ -44,10 +38,10 @@ static struct plan_group *find_group(const struct planner *planner, const struct
 {
 	uint32_t at;
 
-	return pod->group && !pod->group->fault &&
-		       shk_map_find(&planner->group_index, key_of(planner, pod), &at)
-		   ? &planner->groups[at]
-		   : NULL;
+	if (!pod->group || pod->group->fault ||
+	    !shk_map_find(&planner->group_index, shk_pod_group_key(pod, planner->arena), &at))
+		return NULL;
+	return &planner->groups[at];
 }
 
 static void add_member(const struct planner *planner, struct plan_group *group,
@@ -65,21 +59,18 @@ static void add_member(const struct planner *planner, struct plan_group *group,
 
 static void count_cluster_pod(const struct planner *planner, const struct shk_pod *pod)
 {
+	const struct shk_view *view = &planner->draft.view;
 	struct plan_group *group = find_group(planner, pod);
 
-	if (!group || pod->deleting || shk_map_find(&planner->replaced, pod->uid, NULL))
+	if (!group || shk_map_find(&planner->replaced, pod->uid, NULL))
 		return;
-	if (!is_member(planner, pod)) {
-		group->n_without_gpus += shk_pod_is_cpu_member(&planner->draft.view, pod);
-	} else if (shk_pod_is_ended(pod)) {
-		group->n_succeeded += pod->phase == SHK_PHASE_SUCCEEDED;
-	} else if (pod->node_name) {
-		group->n_running++;
+	if (!is_member(planner, pod))
+		group->n_without_gpus += shk_pod_is_cpu_member(view, pod);
+	else if (shk_group_tally_add(&group->tally, view, pod, pod->node_name != NULL))
 		group->running_on = pod->node_name;
-	} else if (!pod->gated) {
+	else if (!pod->deleting && !shk_pod_is_ended(pod) && !pod->gated)
 		add_member(planner, group,
 			   (struct member){pod, SHK_NEW(planner->arena, struct shk_plan_pod)});
-	}
 }
 
 static void count_other_pod(struct planner *planner, const struct shk_pod *pod)
@@ -112,8 +103,10 @@ void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
 
 		if (!is_member(planner, pod))
 			continue;
-		if (!shk_map_find(index, key_of(planner, pod), &at) &&
-		    shk_map_add(index, key_of(planner, pod), at))
+
+		const char *key = shk_pod_group_key(pod, planner->arena);
+
+		if (!shk_map_find(index, key, &at) && shk_map_add(index, key, at))
 			planner->groups[at] = (struct plan_group){
 			    .first = pod,
 			    .size = shk_pod_group_declared_size(&planner->draft.view, pod)};
@@ -260,13 +253,10 @@ static void place_group(struct planner *planner, const struct plan_group *group)
 			   declared->name, declared->topology));
 }
 
-/* How many Pending members must start together. */
 static int64_t count_needed(const struct plan_group *group)
 {
-	bool counts_succeeded = group->n_running > 0 || group->first->group->is_by_controller;
-
-	return group->size - group->n_without_gpus - group->n_running -
-	       (counts_succeeded ? group->n_succeeded : 0);
+	return shk_group_count_missing(group->first->group, group->size - group->n_without_gpus,
+				       &group->tally);
 }
 
 static const char *describe_incomplete(const struct planner *planner,

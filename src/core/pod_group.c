@@ -102,3 +102,36 @@ int64_t shk_pod_group_size(const struct shk_view *view, const struct shk_pod *po
 	size -= source->n_cpu_members(source->context, pod);
 	return size > 1 ? size : 1;
 }
+
+const char *shk_pod_group_key(const struct shk_pod *pod, struct shk_arena *arena)
+{
+	return shk_arena_printf(arena, "%s/%s", pod->namespace_, pod->group->key);
+}
+
+const char *shk_pod_gang_key(const struct shk_view *view, const struct shk_pod *pod,
+			     struct shk_arena *arena)
+{
+	return pod->group && shk_pod_group_size(view, pod) > 1 ? shk_pod_group_key(pod, arena)
+							       : NULL;
+}
+
+bool shk_group_tally_add(struct shk_group_tally *tally, const struct shk_view *view,
+			 const struct shk_pod *pod, bool is_bound)
+{
+	bool is_running = is_bound && !pod->deleting && !shk_pod_is_ended(pod);
+
+	tally->n_running += is_running;
+	tally->n_succeeded += pod->phase == SHK_PHASE_SUCCEEDED && shk_pod_is_managed(pod, view);
+	return is_running;
+}
+
+int64_t shk_group_count_missing(const struct shk_pod_group *group, int64_t size,
+				const struct shk_group_tally *tally)
+{
+	/* A name may be used again, so its Succeeded pods count only while another member runs. */
+	bool is_same_run = tally->n_running > 0 || group->is_by_controller;
+
+	if (size <= 1)
+		return 0;
+	return size - tally->n_running - (is_same_run ? tally->n_succeeded : 0);
+}

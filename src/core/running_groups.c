@@ -15,22 +15,17 @@ struct shk_running_groups {
 	size_t cap;
 };
 
-static const char *key_of(const struct shk_running_groups *groups, const struct shk_pod *pod)
-{
-	return shk_arena_printf(groups->arena, "%s/%s", pod->namespace_, pod->group->key);
-}
-
 static void add_pod(struct shk_running_groups *groups, const struct shk_pod *pod,
 		    const struct shk_node *node)
 {
 	const struct shk_alloc *alloc = pod->group ? shk_node_alloc_of(node, pod) : NULL;
 	uint32_t at = (uint32_t)groups->by_key.n;
 	struct shk_running_group *group;
-	const char *key;
+	const char *key =
+	    alloc && !pod->deleting ? shk_pod_gang_key(groups->view, pod, groups->arena) : NULL;
 
-	if (!alloc || pod->deleting || shk_pod_group_size(groups->view, pod) <= 1)
+	if (!key)
 		return;
-	key = key_of(groups, pod);
 	if (!shk_map_find(&groups->by_key, key, &at)) {
 		groups->items = shk_arena_grow(groups->arena, groups->items, at, &groups->cap,
 					       sizeof *groups->items);
@@ -96,9 +91,10 @@ const struct shk_running_group *shk_running_group_find(const struct shk_running_
 						       const struct shk_pod *pod)
 {
 	static const struct shk_running_group none;
+	const char *key = shk_pod_group_key(pod, groups->arena);
 	uint32_t at;
 
-	return shk_map_find(&groups->by_key, key_of(groups, pod), &at) ? &groups->items[at] : &none;
+	return shk_map_find(&groups->by_key, key, &at) ? &groups->items[at] : &none;
 }
 
 static const char *label_of(const struct shk_node *node, const char *key)

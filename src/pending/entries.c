@@ -14,12 +14,10 @@ struct candidate {
 	struct pod_class *class_;
 };
 
-/* The members of a group that are no longer Pending. */
 struct started {
-	int64_t n_running;
-	int64_t n_succeeded;
-	int64_t since_s;
-	const struct shk_node *node; /* of one of them */
+	struct shk_group_tally tally;
+	int64_t since_s;             /* of the member that has run longest */
+	const struct shk_node *node; /* likewise */
 };
 
 struct gathering {
@@ -59,13 +57,6 @@ static bool is_ours(const struct shk_pending_input *input, const struct shk_pod 
 	return input->n_schedulers == 0;
 }
 
-static const char *group_key(struct planning *p, const struct shk_pod *pod)
-{
-	if (!pod->group || shk_pod_group_size(p->view, pod) <= 1)
-		return NULL;
-	return shk_arena_printf(&p->arena, "%s/%s", pod->namespace_, pod->group->key);
-}
-
 static int by_age(const struct shk_pod *a, const struct shk_pod *b)
 {
 	int order = shk_compare(a->created_s, b->created_s);
@@ -100,7 +91,7 @@ static void list_candidates(struct gathering *g)
 		one.claim = SHK_NEW(&p->state->arena, struct shk_claim);
 		shk_claim_build(p->view, one.pod, &p->state->arena, one.claim);
 		one.class_ = shk_class_find(p, one.claim);
-		one.group_key = group_key(p, one.pod);
+		one.group_key = shk_pod_gang_key(p->view, one.pod, &p->arena);
 		if (one.group_key)
 			(void)shk_map_add(&g->groups, one.group_key, (uint32_t)g->groups.n);
 		g->candidates[g->n++] = one;
@@ -113,11 +104,9 @@ static void count_member(struct gathering *g, const struct shk_pod *pod, struct 
 {
 	const struct shk_alloc *alloc = shk_edition_holding(g->p->input->edition, pod->uid);
 
-	if (pod->phase == SHK_PHASE_SUCCEEDED)
-		started->n_succeeded += shk_pod_is_managed(pod, g->p->view);
-	if (!alloc || pod->deleting || shk_pod_is_ended(pod))
+	if (!shk_group_tally_add(&started->tally, g->p->view, pod, alloc != NULL) || !alloc)
 		return;
-	if (started->n_running++ > 0 && alloc->since_s >= started->since_s)
+	if (started->tally.n_running > 1 && alloc->since_s >= started->since_s)
 		return;
 	started->since_s = alloc->since_s;
 	started->node = shk_view_node(g->p->view, alloc->node);
@@ -130,7 +119,7 @@ static void count_started(struct gathering *g)
 
 	g->started = SHK_NEW_ARRAY(&g->p->arena, g->groups.n, struct started);
 	for (size_t i = 0; i < edition->pods.n; i++) {
-		const char *key = group_key(g->p, pods[i]);
+		const char *key = shk_pod_gang_key(g->p->view, pods[i], &g->p->arena);
 		uint32_t at;
 
 		if (key && shk_map_find(&g->groups, key, &at))
@@ -237,16 +226,6 @@ static int by_size(const void *a, const void *b)
 	return order != 0 ? order : by_age(x->pod, y->pod);
 }
 
-/* A name may be used again, so its Succeeded pods count only while another member runs. */
-static int64_t count_missing(const struct shk_view *view, const struct shk_pod *pod,
-			     const struct started *started)
-{
-	bool is_same_run = started->n_running > 0 || pod->group->is_by_controller;
-
-	return shk_pod_group_size(view, pod) - started->n_running -
-	       (is_same_run ? started->n_succeeded : 0);
-}
-
 static void add_group_entry(struct planning *p, struct candidate *members, size_t n,
 			    const struct started *started, enum shk_entry_state state)
 {
@@ -255,7 +234,7 @@ static void add_group_entry(struct planning *p, struct candidate *members, size_
 	shk_sort(members, n, n, sizeof *members, by_size);
 	entry = add_entry(p, members, n, members[0].pod->group);
 	entry->pub.state = state;
-	entry->pub.n_started = started->n_running;
+	entry->pub.n_started = started->tally.n_running;
 	entry->is_settled = state != SHK_ENTRY_UNFIT;
 	entry->started_s = started->since_s;
 	if (started->node)
@@ -265,12 +244,13 @@ static void add_group_entry(struct planning *p, struct candidate *members, size_
 /* Returns how many of the pods, the oldest, the group takes. The others are single entries. */
 static size_t add_group(struct gathering *g, struct candidate *pods, size_t n)
 {
+	int64_t size = shk_pod_group_size(g->p->view, pods[0].pod);
 	enum shk_entry_state state = SHK_ENTRY_UNFIT;
 	uint32_t at = 0;
 	int64_t missing;
 
 	(void)shk_map_find(&g->groups, pods[0].group_key, &at);
-	missing = count_missing(g->p->view, pods[0].pod, &g->started[at]);
+	missing = shk_group_count_missing(pods[0].pod->group, size, &g->started[at].tally);
 	if (missing <= 0)
 		return 0;
 	if (missing > (int64_t)n)

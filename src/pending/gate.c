@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "least_charge.h"
-#include "shikiri/base/sort.h"
+#include "rank.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/pod_group.h"
 #include "shikiri/core/toll.h"
@@ -21,9 +21,8 @@ struct waiter {
 };
 
 struct group {
-	int64_t n_started; /* members that are ungated or have an allocation */
-	int64_t n_succeeded;
-	bool is_running;
+	struct shk_group_tally tally;
+	int64_t n_ungated;    /* of its Pending members */
 	struct waiter *first; /* of the members that have no verdict */
 	int64_t n_waiting;    /* how many of those have come up in the order */
 };
@@ -68,14 +67,12 @@ static bool waits(const struct shk_edition *edition, const struct shk_pod *pod)
 }
 
 /* Not shk_pending_list: admission also gates pods whose ResourceClaims turn out to have no GPUs. */
-static void find_waiters(struct round *round, const struct shk_index *released)
+static void find_waiters(struct round *round, struct shk_object *const *unassigned, size_t n,
+			 const struct shk_index *released)
 {
-	const struct shk_index *pods = &round->edition->unassigned;
-	struct shk_object **all = shk_index_all(pods, round->arena);
-
-	round->waiters = SHK_NEW_ARRAY(round->arena, pods->n, struct waiter);
-	for (size_t i = 0; i < pods->n; i++) {
-		const struct shk_pod *pod = &((const struct shk_pod_object *)all[i])->pod;
+	round->waiters = SHK_NEW_ARRAY(round->arena, n, struct waiter);
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_pod *pod = &((const struct shk_pod_object *)unassigned[i])->pod;
 
 		if (!waits(round->edition, pod))
 			continue;
@@ -103,31 +100,21 @@ static enum shk_gated_by own_obstacle(const struct round *round, const struct wa
 	return SHK_GATED_BY_NOTHING;
 }
 
-/* NULL: the pod is in no group. */
-static const char *group_key(const struct round *round, const struct shk_pod *pod)
-{
-	if (shk_pod_group_size(round->view, pod) == 0)
-		return NULL;
-	return shk_arena_printf(round->arena, "%s/%s", pod->namespace_, pod->group->key);
-}
-
 static void count_bound_members(const struct round *round, const struct shk_map *index,
 				struct group *groups)
 {
 	const struct shk_pod *const *pods = shk_edition_pods(round->edition, round->arena);
 
 	for (size_t i = 0; i < round->edition->pods.n; i++) {
-		const char *key = group_key(round, pods[i]);
+		const char *key = shk_pod_gang_key(round->view, pods[i], round->arena);
 		uint32_t at = 0;
 
 		if (!key || !shk_map_find(index, key, &at))
 			continue;
-		if (pods[i]->phase == SHK_PHASE_SUCCEEDED) {
-			groups[at].n_succeeded += shk_pod_is_managed(pods[i], round->view);
-		} else if (!pods[i]->deleting && shk_edition_alloc(round->edition, pods[i]->uid)) {
-			groups[at].n_started++;
-			groups[at].is_running = true;
-		}
+
+		bool is_bound = shk_edition_alloc(round->edition, pods[i]->uid) != NULL;
+
+		(void)shk_group_tally_add(&groups[at].tally, round->view, pods[i], is_bound);
 	}
 }
 
@@ -139,7 +126,9 @@ static void find_groups(struct round *round)
 	shk_map_init(&index, round->arena, 0);
 	for (size_t i = 0; i < round->n; i++) {
 		struct waiter *waiter = &round->waiters[i];
-		const char *key = waiter->claim.managed ? group_key(round, waiter->pod) : NULL;
+		const char *key = waiter->claim.managed
+				      ? shk_pod_gang_key(round->view, waiter->pod, round->arena)
+				      : NULL;
 		uint32_t at = (uint32_t)index.n;
 
 		if (!key)
@@ -147,14 +136,13 @@ static void find_groups(struct round *round)
 		if (!shk_map_add(&index, key, at))
 			(void)shk_map_find(&index, key, &at); /* is there */
 		waiter->group = &groups[at];
-		waiter->group->n_started += waiter->is_ungated;
+		waiter->group->n_ungated += waiter->is_ungated;
 	}
 	if (index.n > 0)
 		count_bound_members(round, &index, groups);
 }
 
-/* How many more members the pod's group needs. At most 0: the pod is an entry of its own.
- * Succeeded members count as they do in the queue. */
+/* How many more members the pod's group needs. At most 0: the pod is an entry of its own. */
 static int64_t members_needed(const struct round *round, const struct waiter *waiter)
 {
 	const struct group *group = waiter->group;
@@ -162,10 +150,9 @@ static int64_t members_needed(const struct round *round, const struct waiter *wa
 	if (!group)
 		return 0;
 
-	bool is_same_run = group->is_running || waiter->pod->group->is_by_controller;
+	int64_t size = shk_pod_group_size(round->view, waiter->pod);
 
-	return shk_pod_group_size(round->view, waiter->pod) - group->n_started -
-	       (is_same_run ? group->n_succeeded : 0);
+	return shk_group_count_missing(waiter->pod->group, size, &group->tally) - group->n_ungated;
 }
 
 /* Ungated pods are counted first. The rest of a partly ungated group comes next. */
@@ -176,6 +163,11 @@ static int stage(const struct waiter *waiter)
 	return waiter->completes_group ? 1 : 2;
 }
 
+static struct rank rank_of(const struct waiter *waiter)
+{
+	return (struct rank){waiter->claim.priority, waiter->pod->created_s, waiter->pod};
+}
+
 static int by_turn(const void *a, const void *b)
 {
 	const struct waiter *x = a;
@@ -184,13 +176,7 @@ static int by_turn(const void *a, const void *b)
 
 	if (order == 0)
 		order = stage(x) - stage(y);
-	if (order == 0)
-		order = shk_compare(y->claim.priority, x->claim.priority);
-	if (order == 0)
-		order = shk_compare(x->pod->created_s, y->pod->created_s);
-	if (order == 0)
-		order = strcmp(x->pod->name, y->pod->name);
-	return order != 0 ? order : strcmp(x->pod->namespace_, y->pod->namespace_);
+	return order != 0 ? order : compare_ranks(rank_of(x), rank_of(y));
 }
 
 static void sort_waiters(struct round *round)
@@ -199,7 +185,8 @@ static void sort_waiters(struct round *round)
 		struct waiter *waiter = &round->waiters[i];
 
 		waiter->completes_group =
-		    members_needed(round, waiter) > 0 && waiter->group->n_started > 0;
+		    members_needed(round, waiter) > 0 &&
+		    waiter->group->n_ungated + waiter->group->tally.n_running > 0;
 	}
 	qsort(round->waiters, round->n, sizeof *round->waiters, by_turn);
 	for (size_t i = round->n; i-- > 0;) {
@@ -335,13 +322,12 @@ static struct shk_gate_verdict check_tenant(const struct round *round,
 {
 	if (identity->reason == SHK_REASON_TENANT_SUSPENDED)
 		return (struct shk_gate_verdict){.by = SHK_GATED_BY_SUSPENSION};
-	for (int i = 0; identity->tenant && i < SHK_SPENDING_COUNT; i++) {
-		if (shk_books_spent(round->view->books, identity->tenant, (enum shk_spending)i,
-				    round->now_s) >= 100)
-			return (struct shk_gate_verdict){.by = SHK_GATED_BY_BUDGET,
-							 .unit = shk_spending_names[i]};
-	}
-	return (struct shk_gate_verdict){.by = SHK_GATED_BY_NOTHING};
+
+	const char *spent =
+	    shk_books_spent_budget(round->view->books, identity->tenant, round->now_s);
+
+	return (struct shk_gate_verdict){.by = spent ? SHK_GATED_BY_BUDGET : SHK_GATED_BY_NOTHING,
+					 .unit = spent};
 }
 
 static void record(struct round *round, struct waiter *waiter, struct shk_gate_verdict verdict)
@@ -377,7 +363,7 @@ static void judge_entry(struct round *round, struct account *account, struct wai
 	if (needed > 0 && verdict.by)
 		end = NULL;
 	else if (needed > 0)
-		first->group->n_started += n;
+		first->group->n_ungated += n;
 	for (struct waiter *member = first; member != end; member = member->next_member)
 		record(round, member, verdict);
 }
@@ -425,12 +411,10 @@ static struct account open_account(const struct round *round, const struct shk_i
 	return account;
 }
 
-static bool has_gated_pods(const struct shk_edition *edition, struct shk_arena *arena)
+static bool has_gated_pods(struct shk_object *const *pods, size_t n)
 {
-	struct shk_object **all = shk_index_all(&edition->unassigned, arena);
-
-	for (size_t i = 0; i < edition->unassigned.n; i++) {
-		if (((const struct shk_pod_object *)all[i])->pod.has_quota_gate)
+	for (size_t i = 0; i < n; i++) {
+		if (((const struct shk_pod_object *)pods[i])->pod.has_quota_gate)
 			return true;
 	}
 	return false;
@@ -442,11 +426,12 @@ struct shk_gate_verdicts shk_gate_decide(const struct shk_edition *edition, int6
 	struct round round = {
 	    .edition = edition, .view = &edition->view, .now_s = now_s, .arena = arena};
 	struct account account = {.identity = NULL};
+	struct shk_object **unassigned = shk_index_all(&edition->unassigned, arena);
 
 	shk_map_init(&round.verdicts.by_uid, arena, 0);
-	if (!has_gated_pods(edition, arena))
+	if (!has_gated_pods(unassigned, edition->unassigned.n))
 		return round.verdicts;
-	find_waiters(&round, released);
+	find_waiters(&round, unassigned, edition->unassigned.n, released);
 	index_allocs(&round);
 	find_groups(&round);
 	sort_waiters(&round);

@@ -3,20 +3,14 @@
 
 #include <string.h>
 
+#include "rank.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 
 int shk_entry_compare(const struct shk_entry *a, const struct shk_entry *b)
 {
-	const struct shk_pod *x = a->members[0].pod;
-	const struct shk_pod *y = b->members[0].pod;
-	int order = shk_compare(b->priority, a->priority);
-
-	if (order == 0)
-		order = shk_compare(a->since_s, b->since_s);
-	if (order == 0)
-		order = strcmp(x->name, y->name);
-	return order != 0 ? order : strcmp(x->namespace_, y->namespace_);
+	return compare_ranks((struct rank){a->priority, a->since_s, a->members[0].pod},
+			     (struct rank){b->priority, b->since_s, b->members[0].pod});
 }
 
 /* --- merging the tenants' lists --------------------------------------------------------------- */

@@ -60,6 +60,11 @@ def test_a_job_with_the_annotation_alone(predict: Predict, n: int, size: str, ex
     assert codes(predict([node()], job(n, size))) == expected
 
 
+def test_a_group_of_one_is_a_single_pod_as_in_the_queue(predict: Predict) -> None:
+    assert codes(predict([node()], job(1, "1", topology="zone"))) == ["Fits"]
+    assert codes(predict([node()], job(1, "1", gpus=64))) == ["NodeTooSmall"]
+
+
 def test_an_incomplete_group_is_counted(predict: Predict) -> None:
     assert "group Job/train has 2 of 4 members" in predict([node()], job(2, "4"))["pods"][0]["detail"]
 
@@ -82,7 +87,7 @@ def test_a_running_member_counts(predict: Predict) -> None:
 
 
 def test_sizes_that_disagree(predict: Predict) -> None:
-    assert codes(predict([node()], items(member("a", 2), member("b", 1)))) == ["InvalidRequest"] * 2
+    assert codes(predict([node()], items(member("a", 2), member("b", 3)))) == ["InvalidRequest"] * 2
 
 
 def test_nobody_is_preempted_for_a_member(predict: Predict) -> None:

@@ -88,6 +88,9 @@ struct shk_spent *shk_books_spending(struct shk_books *books, const char *tenant
 /* How much of its budget of that time a tenant has used up, in hundredths; -1: it has none. */
 int64_t shk_books_spent(const struct shk_books *books, const struct shk_tenant *tenant,
 			enum shk_spending what, int64_t now_s);
+/* The name of a budget that the tenant (may be NULL) has used up, or NULL. */
+const char *shk_books_spent_budget(const struct shk_books *books, const struct shk_tenant *tenant,
+				   int64_t now_s);
 /* The unit of which the tenant would use more than can be counted; NULL when there is none. Asked
  * before an allocation is made: a sum that stays at the top is wrong from then on. */
 const char *shk_books_overflow(const struct shk_books *books, const struct shk_alloc *alloc);

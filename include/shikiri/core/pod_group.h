@@ -36,5 +36,24 @@ int64_t shk_pod_group_declared_size(const struct shk_view *view, const struct sh
 /* How many GPU pods the pod's group needs. 0: the pod is in no group, or its declaration is
  * invalid. */
 int64_t shk_pod_group_size(const struct shk_view *view, const struct shk_pod *pod);
+/* The same for all members of the pod's group, and for no other pod. The pod must declare one. */
+const char *shk_pod_group_key(const struct shk_pod *pod, struct shk_arena *arena);
+/* That key, or NULL if the pod can start alone: a group of one is a single pod. */
+const char *shk_pod_gang_key(const struct shk_view *view, const struct shk_pod *pod,
+			     struct shk_arena *arena);
+
+/* The members of a group that are no longer Pending. */
+struct shk_group_tally {
+	int64_t n_running;
+	int64_t n_succeeded;
+};
+
+/* Counts a pod of the group. Returns whether it is a running member. */
+bool shk_group_tally_add(struct shk_group_tally *tally, const struct shk_view *view,
+			 const struct shk_pod *pod, bool is_bound);
+/* How many Pending members must start together in a group that needs `size` GPU pods. At most 0:
+ * its Pending pods are single pods. */
+int64_t shk_group_count_missing(const struct shk_pod_group *group, int64_t size,
+				const struct shk_group_tally *tally);
 
 #endif

@@ -233,6 +233,15 @@ static void a_group_is_ungated_whole(void **state)
 	assert_string_equal(allowed(), "abcd");
 }
 
+static void groups_of_one_are_single_pods(void **state)
+{
+	(void)state;
+	apply(GPUS("2"));
+	PUT('a', .meta = GROUP("1"), .count = 3);
+	PUT('b', .meta = GROUP("1"));
+	assert_string_equal(allowed(), "b");
+}
+
 static void a_partly_ungated_group_goes_first(void **state)
 {
 	(void)state;
@@ -287,6 +296,7 @@ int main(void)
 	    TEST(each_victim_lets_one_preemptor_pass),
 	    TEST(a_pool_ceiling_holds_pods_that_can_only_run_there),
 	    TEST(a_group_is_ungated_whole),
+	    TEST(groups_of_one_are_single_pods),
 	    TEST(a_partly_ungated_group_goes_first),
 	    TEST(a_group_has_the_priority_of_its_lowest_member),
 	    TEST(a_succeeded_member_counts_while_another_runs),
