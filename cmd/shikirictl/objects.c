@@ -11,6 +11,10 @@ static const struct cli_kind kinds[] = {
 #undef X
 };
 
+#define X(symbol, kind, table, schema, type, member, list, singular, ...) ", " singular
+static const char kind_names[] = SHK_DOCUMENT_KINDS(X); /* begins with a separator */
+#undef X
+
 #define N_KINDS (sizeof kinds / sizeof kinds[0])
 
 const struct cli_kind *cli_kind_find(const char *word)
@@ -25,9 +29,11 @@ const struct cli_kind *cli_kind_find(const char *word)
 		names[i] = kinds[i].name;
 	}
 	nearest = shk_str_nearest(word, names, N_KINDS);
-	(void)cli_usage("\"%s\" is not a document kind%s%s", word,
-			nearest ? "; did you mean " : ": tenant, trust-domain, priority-band, ",
-			nearest ? nearest : "grant, node-facts, mig-pool or node-pool");
+	if (nearest)
+		(void)cli_usage("\"%s\" is not a document kind; did you mean %s", word, nearest);
+	else
+		(void)cli_usage("\"%s\" is not a document kind; the kinds are %s", word,
+				&kind_names[2]);
 	return NULL;
 }
 

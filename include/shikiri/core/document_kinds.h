@@ -2,6 +2,10 @@
 #ifndef SHIKIRI_CORE_DOCUMENT_KINDS_H
 #define SHIKIRI_CORE_DOCUMENT_KINDS_H
 
+/* The structs of the kinds that tenancy.h does not define. */
+#include "shikiri/core/mig_pool.h"
+#include "shikiri/core/node_pool.h"
+
 /* X(symbol, kind, table, schema,   the ledger's table, and the schema version that adds it
  *   type, member, list,            its struct, and its place in shk_document and shk_documents
  *   singular, plural, parameter,   for the CLI and in the route /PLURAL/{PARAMETER}

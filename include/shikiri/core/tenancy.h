@@ -12,9 +12,8 @@
 #include "shikiri/base/arena.h"
 #include "shikiri/base/map.h"
 #include "shikiri/base/meter.h"
-#include "shikiri/core/mig_pool.h"
+#include "shikiri/core/document_kinds.h"
 #include "shikiri/core/model.h"
-#include "shikiri/core/node_pool.h"
 #include "shikiri/core/policy.h"
 #include "shikiri/core/reason.h"
 
@@ -140,22 +139,13 @@ struct shk_grant {
 	struct shk_object_meta meta;
 };
 
-/* All documents in force, each list sorted by name. */
+/* All documents in force: for each kind a list sorted by name, such as tenants and n_tenants. */
 struct shk_documents {
-	const struct shk_trust_domain *domains;
-	size_t n_domains;
-	const struct shk_tenant *tenants;
-	size_t n_tenants;
-	const struct shk_band *bands;
-	size_t n_bands;
-	const struct shk_node_facts_doc *node_facts;
-	size_t n_node_facts;
-	const struct shk_grant *grants;
-	size_t n_grants;
-	const struct shk_mig_pool *mig_pools;
-	size_t n_mig_pools;
-	const struct shk_node_pool *node_pools;
-	size_t n_node_pools;
+#define X(symbol, kind, table, schema, type, member, list, ...)                                    \
+	const struct type *list;                                                                   \
+	size_t n_##list;
+	SHK_DOCUMENT_KINDS(X)
+#undef X
 	const struct shk_selector_index *pool_selectors; /* of node_pools */
 	const struct shk_selector_index *node_selectors; /* of node_facts */
 };
