@@ -127,7 +127,9 @@ static const char *warn_of_dra(const struct cli_assessment *a)
 static const char *warn_of_labels(const struct cli_assessment *a)
 {
 	for (size_t i = 0; i < a->view->n_nodes; i++) {
-		if (a->view->nodes[i]->base->contradiction)
+		const char *contradiction = a->view->nodes[i]->base->contradiction;
+
+		if (contradiction && !shk_str_equals(contradiction, SHK_NODE_POOLS_OVERLAP))
 			return "sharing can go undetected on nodes with missing or inconsistent "
 			       "GPU labels; run GPU Feature Discovery, or pass NodeFacts with "
 			       "--apply";

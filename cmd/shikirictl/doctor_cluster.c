@@ -6,6 +6,7 @@
 #include "shikiri/base/map.h"
 #include "shikiri/base/names.h"
 #include "shikiri/base/sort.h"
+#include "shikiri/core/node.h"
 #include "shikiri/core/node_health.h"
 
 #include "show.h"
@@ -117,7 +118,7 @@ static void check_contradictions(struct doctor *doctor)
 			continue;
 		doctor_find(doctor, "node %s accepts no GPU pods: %s",
 			    cli_scalar_at(doctor->cli, node, "metadata.name"), contradiction);
-		if (strstr(contradiction, "more than one NodePool"))
+		if (strcmp(contradiction, SHK_NODE_POOLS_OVERLAP) == 0)
 			has_overlap = true;
 		else
 			has_other = true;

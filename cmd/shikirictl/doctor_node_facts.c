@@ -5,6 +5,7 @@
 
 #include "shikiri/base/map.h"
 #include "shikiri/base/names.h"
+#include "shikiri/core/node.h"
 
 #include "show.h"
 
@@ -27,8 +28,9 @@ struct survey {
 static bool is_undescribed(const struct shk_value *node)
 {
 	const struct shk_value *labels = shk_value_path(node, "metadata.labels");
+	const char *contradiction = shk_value_string_at(node, "status.contradiction");
 
-	return *shk_value_string_at(node, "status.contradiction") &&
+	return *contradiction && strcmp(contradiction, SHK_NODE_POOLS_OVERLAP) != 0 &&
 	       !shk_value_get(labels, "nvidia.com/gpu.count") && shk_value_size(labels) > 0;
 }
 

@@ -242,17 +242,18 @@ static const char *say_gone(const struct scene *scene)
 
 static const char *say_contradiction(const struct scene *scene)
 {
-	const char *contradiction = scene->candidate->node->base->contradiction;
-
-	if (strstr(contradiction, "more than one NodePool"))
-		return shk_arena_printf(
-		    scene->arena,
-		    "Node %s is closed, because more than one NodePool selects it. Ask an "
-		    "administrator to change the pools' nodeSelectors or the node's labels",
-		    node_of(scene));
 	return shk_arena_printf(scene->arena,
 				"The GPU labels and resources of %s are inconsistent: %s",
-				node_of(scene), contradiction);
+				node_of(scene), scene->candidate->node->base->contradiction);
+}
+
+static const char *say_overlap(const struct scene *scene)
+{
+	return shk_arena_printf(
+	    scene->arena,
+	    "Node %s is closed, because more than one NodePool selects it. Ask an "
+	    "administrator to change the pools' nodeSelectors or the node's labels",
+	    node_of(scene));
 }
 
 static const char *say_unweighable(const struct scene *scene)
@@ -525,6 +526,7 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_NODE_POOL_NOT_ALLOWED] = say_node_pool,
     [SHK_REASON_DEVICES_GONE] = say_gone,
     [SHK_REASON_NODE_INCONSISTENT] = say_contradiction,
+    [SHK_REASON_NODE_POOLS_OVERLAP] = say_overlap,
     [SHK_REASON_PROFILE_UNKNOWN] = say_unweighable,
     [SHK_REASON_SHARED_DISGUISED] = say_disguise,
     [SHK_REASON_SHARES_PER_CONTAINER] = say_shares,

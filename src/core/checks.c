@@ -81,6 +81,8 @@ static bool inconsistent(struct shk_case *c, struct shk_look *look, struct shk_v
 	(void)c;
 	if (!look->node->base->contradiction)
 		return false;
+	if (strcmp(look->node->base->contradiction, SHK_NODE_POOLS_OVERLAP) == 0)
+		return say(verdict, SHK_REASON_NODE_POOLS_OVERLAP, NULL, 0, 0);
 	return say(verdict, SHK_REASON_NODE_INCONSISTENT, NULL, 0, 0);
 }
 

@@ -281,6 +281,7 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_RESOURCE_NOT_OFFERED] = say_offer,
     [SHK_REASON_DEVICES_GONE] = say_gone,
     [SHK_REASON_NODE_INCONSISTENT] = say_contradiction,
+    [SHK_REASON_NODE_POOLS_OVERLAP] = say_contradiction,
     [SHK_REASON_PROFILE_UNKNOWN] = say_unweighable,
     [SHK_REASON_SHARED_DISGUISED] = say_disguise,
     [SHK_REASON_SHARES_PER_CONTAINER] = say_shares,

@@ -225,9 +225,8 @@ void shk_node_base_build(struct shk_arena *arena, const struct shk_node_facts *f
 	struct shk_node_pool_match match =
 	    shk_node_pool_match(context->documents, &facts->labels, arena);
 
-	/* Tenants read this, so it does not name the pools. */
 	if (match.second && n_pools > 0 && !contradiction)
-		contradiction = "more than one NodePool selects this node";
+		contradiction = SHK_NODE_POOLS_OVERLAP;
 	*ret_base = (struct shk_node_base){
 	    .facts = facts,
 	    .policy = context->policy,

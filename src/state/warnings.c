@@ -258,17 +258,16 @@ static void warn_of_overcommit(struct shk_changes *changes, const char *unit, in
 }
 
 static void warn_of_guarantee(struct shk_changes *changes, const struct shk_tenant *tenant,
-			      const struct shk_quota_entry *entry, int64_t available,
-			      struct shk_arena *arena)
+			      const struct shk_quota_entry *entry, const char *source,
+			      int64_t available, struct shk_arena *arena)
 {
 	struct shk_buf text = {0};
 	char promised[32];
 	char real[32];
 
-	shk_buf_printf(&text,
-		       "Tenant/%s: %s %s are guaranteed, but the cluster can deliver only %s now",
+	shk_buf_printf(&text, "Tenant/%s: %s %s are guaranteed, but %s can deliver only %s now",
 		       tenant->name, shk_parts_print(entry->guaranteed, promised, sizeof promised),
-		       entry->unit, shk_parts_print(available, real, sizeof real));
+		       entry->unit, source, shk_parts_print(available, real, sizeof real));
 	add_warning(changes, &text, arena);
 }
 
@@ -282,15 +281,18 @@ static void check_guarantee(struct shk_changes *changes, const struct shk_books 
 	int64_t others = sum->used - shk_books_get(books, tenant->name, entry->unit).used;
 	const struct shk_measure measure = shk_measure_read(entry->unit);
 
-	if (!are_pools_new)
-		others += shk_books_closed(books, &changes->after, tenant->name, &measure);
-	else if (measure.pool)
+	if (are_pools_new && measure.pool)
 		return; /* the counters know only the old pools */
 
-	int64_t available = capacity > others ? capacity - others : 0;
+	int64_t closed =
+	    are_pools_new ? 0 : shk_books_closed(books, &changes->after, tenant->name, &measure);
+	int64_t available = capacity > others + closed ? capacity - others - closed : 0;
+	const char *source = measure.pool ? "the pool" : "the cluster";
 
+	if (closed > 0)
+		source = "the nodes that NodePools leave to the tenant";
 	if (entry->guaranteed > available)
-		warn_of_guarantee(changes, tenant, entry, available, arena);
+		warn_of_guarantee(changes, tenant, entry, source, available, arena);
 	if (sum->guaranteed > capacity && !sum->is_told) {
 		warn_of_overcommit(changes, entry->unit, sum->guaranteed, capacity, arena);
 		sum->is_told = true;

@@ -63,9 +63,22 @@ def test_doctor_and_explain_name_an_overlap_and_its_fix(make_daemon):
         assert "restart GPU Feature Discovery" not in out and "GPU labels" not in out
 
 
+def test_the_scheduler_is_told_of_an_overlap(make_daemon):
+    daemon = make_daemon([nodes()[1], shapes.namespace("a")], stream(pool(), pool("second"), tenant("a", {})))
+    answer = daemon.extender.post("/scheduler/v1/filter", shapes.args(shapes.pod("p", {GPU: 1}, "a"), ["owned"]))
+    assert "NodeInconsistent: more than one NodePool selects the node" in answer.text
+
+
 def test_a_warning_gives_the_capacity_of_the_pool(make_daemon):
     answer = apply(make_daemon(nodes(), stream(pool())), tenant("a", {"gpuEquivalents@lab": {"guaranteed": 9}}))
     assert "the guarantees in gpuEquivalents@lab add up to 9, and the pool has 8" in answer.json()["warnings"]
+    assert "Tenant/a: 9 gpuEquivalents@lab are guaranteed, but the pool can deliver only 8 now" in answer.json()["warnings"]
+
+
+def test_a_warning_names_pools_that_keep_a_tenant_from_its_guarantee(make_daemon):
+    daemon = make_daemon(nodes(), stream(pool(tenants=["b"]), tenant("b", {})))
+    assert apply(daemon, tenant("a", {"gpuEquivalents": {"guaranteed": 9}})).json()["warnings"][-1] == (
+        "Tenant/a: 9 gpuEquivalents are guaranteed, but the nodes that NodePools leave to the tenant can deliver only 8 now")
 
 
 def test_a_pool_and_its_guarantee_apply_together_without_a_false_warning(make_daemon):

@@ -64,6 +64,9 @@ struct shk_node_devices {
 	const struct shk_node_devices *listed; /* if these are one pod's (given.h): the node's */
 };
 
+/* The contradiction of such a node. Tenants read it, so it does not name the pools. */
+#define SHK_NODE_POOLS_OVERLAP "more than one NodePool selects this node"
+
 struct shk_node_base {
 	const struct shk_node_facts *facts;
 	const char *product;          /* the card, without -SHARED and -MIG-; "" unknown */

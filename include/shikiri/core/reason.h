@@ -29,8 +29,8 @@ enum shk_outcome {
 const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 
 /* X(symbol, code, class, outcome, subject allowed, sentence). What a code means and what helps is
- * in docs/reference/reasons.md alone. ProfileUnknown and Held mean two things each in the contract;
- * the second is a row of its own with the same code. */
+ * in docs/reference/reasons.md alone. ProfileUnknown, NodeInconsistent and Held mean two things
+ * each in the contract; the second is a row of its own with the same code. */
 #define SHK_REASONS(X)                                                                             \
 	X(NOT_READY, "NotReady", UNRESOLVABLE, NO_FIT, true, "can't decide now:")                  \
 	X(INVALID_REQUEST, "InvalidRequest", UNRESOLVABLE, INVALID, false,                         \
@@ -74,6 +74,8 @@ const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 	X(DEVICES_GONE, "DevicesGone", UNRESOLVABLE, NO_FIT, true, "no healthy devices of")        \
 	X(NODE_INCONSISTENT, "NodeInconsistent", UNRESOLVABLE, NO_FIT, false,                      \
 	  "the node's GPU labels and resources contradict each other")                             \
+	X(NODE_POOLS_OVERLAP, "NodeInconsistent", UNRESOLVABLE, NO_FIT, false,                     \
+	  "more than one NodePool selects the node")                                               \
 	X(PROFILE_UNKNOWN, "ProfileUnknown", UNRESOLVABLE, REJECTED, true,                         \
 	  "cannot determine the size of")                                                          \
 	X(SHARED_DISGUISED, "SharedDisguised", UNRESOLVABLE, REJECTED, true,                       \
