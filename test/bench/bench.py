@@ -96,9 +96,9 @@ def serve(folder: str, ledger: str, *flags: str) -> Daemon:
                                       "--ledger", ledger, "--log-level", "error", *flags])
 
 
-def resident_mib(daemon: Daemon) -> float:
+def resident_mib(daemon: Daemon, field: str = "VmRSS") -> float:
     with open(f"/proc/{daemon.process.pid}/status", encoding="ascii") as file:
-        line = next(row for row in file if row.startswith("VmRSS"))
+        line = next(row for row in file if row.startswith(field))
     return int(line.split()[1]) / 1024
 
 
