@@ -114,12 +114,6 @@ func ShippedSetting(t testing.TB, key string) any {
 	return nil
 }
 
-// RewritePolicy replaces Setup.Policy from shikirid's next start on.
-func (b *Bed) RewritePolicy(policy map[string]map[string]any) {
-	b.Setup.Policy = policy
-	b.Daemon.Policy = b.writePolicy()
-}
-
 // writePolicy changes keys of the shipped policy; "" when there is nothing to change.
 func (b *Bed) writePolicy() string {
 	if b.Setup.Policy == nil {

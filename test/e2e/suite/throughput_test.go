@@ -11,6 +11,8 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"sync"
@@ -24,78 +26,120 @@ import (
 )
 
 // manyPods is the size of the backlog. There is a node for every two pods.
-var manyPods = func() int {
-	n, err := strconv.Atoi(cmp.Or(os.Getenv("SHIKIRI_E2E_PODS"), "1000"))
+var manyPods = positiveSetting("SHIKIRI_E2E_PODS", "1000")
+
+func positiveSetting(name, fallback string) int {
+	n, err := strconv.Atoi(cmp.Or(os.Getenv(name), fallback))
 	if err != nil || n < 1 {
-		log.Fatal("SHIKIRI_E2E_PODS must be a positive number")
+		log.Fatalf("%s must be a positive number", name)
 	}
 	return n
-}()
+}
 
 // contender is one way to schedule the backlog.
 type contender struct {
-	name      string
-	config    map[string]any // of kube-scheduler; nil: its defaults
-	queueMode string         // empty: shikirid does not run
+	name     string
+	config   map[string]any // of kube-scheduler; nil: its defaults
+	shikirid string         // the program; empty: none runs
+	queue    object         // that section of its policy; nil: the default
 
-	took time.Duration
-	cpu  map[string]time.Duration // by process
+	rates []float64            // pods per second, by round
+	cpuMS map[string][]float64 // per pod, by process and round
 }
 
-// TestAThousandPods schedules a backlog twice with each contender. The order of rounds is symmetric, so drift
-// cancels out.
+// TestAThousandPods schedules a backlog with each contender in each round. Every other round runs them backward,
+// so drift cancels out.
 func TestAThousandPods(t *testing.T) {
 	b := bed.Make(t, bed.Setup{Direct: true, Open: true, Idle: true, Tenants: strangers(),
 		Nodes: nodes("n", (manyPods+1)/2, gpu.Whole(2))})
-	contenders := makeContenders(b)
-	backward := slices.Clone(contenders)
-	slices.Reverse(backward)
-	for round, c := range slices.Concat(contenders, backward) {
-		c.runRound(b, round)
+	contenders := selectContenders(b)
+	order := slices.Clone(contenders)
+	for round := range positiveSetting("SHIKIRI_E2E_ROUNDS", "2") {
+		for i, c := range order {
+			c.run(b, round*len(order)+i)
+		}
+		slices.Reverse(order)
 	}
-	t.Logf("%-15s %7s %9s   CPU ms per pod: %9s %10s %6s %8s", "", "pods/s", "queue on", "scheduler", "API server", "etcd", "extender")
+	t.Logf("%-15s %7s %11s   CPU ms per pod: %9s %10s %6s %8s", "medians", "pods/s", "range", "scheduler", "API server", "etcd", "extender")
 	for _, c := range contenders {
-		pods := float64(2 * manyPods)
-		ms := func(name string) float64 { return c.cpu[name].Seconds() * 1000 / pods }
-		t.Logf("%-15s %7.0f %7.2f x %17s %9.2f %10.2f %6.2f %8.2f", c.name, pods/c.took.Seconds(),
-			c.took.Seconds()/contenders[0].took.Seconds(), "", ms("scheduler"), ms("apiserver"), ms("etcd"), ms("shikirid")+ms(emptyExtender))
+		ms := func(name string) float64 { return median(c.cpuMS[name]) }
+		t.Logf("%-15s %7.0f %4.0f to %3.0f %17s %9.2f %10.2f %6.2f %8.2f", c.name, median(c.rates), slices.Min(c.rates),
+			slices.Max(c.rates), "", ms("scheduler"), ms("apiserver"), ms("etcd"), ms("shikirid")+ms(emptyExtender))
 	}
+}
+
+// median is 0 without values.
+func median(values []float64) float64 {
+	if len(values) == 0 {
+		return 0
+	}
+	sorted := slices.Sorted(slices.Values(values))
+	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
 }
 
 func makeContenders(b *bed.Bed) []*contender {
-	b.RewritePolicy(throughputPolicy("enforce"))
-	b.Must(b.Daemon.Start())
+	program := bed.Program("shikirid")
+	startShikirid(b, program, nil, "config") // the scheduler's configuration depends on the policy
 	ours, empty, none := b.SchedulerConfig("second"), b.SchedulerConfig("second"), b.SchedulerConfig("second")
 	empty["extenders"] = []any{object{"urlPrefix": startEmptyExtender(b), "filterVerb": "filter", "nodeCacheCapable": true}}
 	delete(none, "extenders")
-	return []*contender{{name: "queue on", config: ours, queueMode: "enforce"}, {name: "queue off", config: ours, queueMode: "off"},
-		{name: "empty extender", config: empty}, {name: "no extender", config: none}, {name: "defaults"}}
-}
-
-func throughputPolicy(queueMode string) map[string]map[string]any {
-	return map[string]map[string]any{"packing": {"narrow": true}, "queue": {"mode": queueMode}}
-}
-
-func (c *contender) runRound(b *bed.Bed, round int) {
-	b.Must(b.Daemon.Stop())
-	if c.queueMode != "" {
-		b.RewritePolicy(throughputPolicy(c.queueMode))
-		b.Must(b.Daemon.Start())
+	contenders := []*contender{
+		{name: "queue on", config: ours, shikirid: program},
+		{name: "queue off", config: ours, shikirid: program, queue: object{"mode": "off"}},
+		{name: "empty extender", config: empty},
 	}
-	createBacklog(b, round)
-	before, after := scheduleBacklog(b, c.config)
-	took := after.at.Sub(before.at)
-	b.T.Logf("%-15s %4.0f pods/s", c.name, float64(manyPods)/took.Seconds())
-	c.took += took
-	if c.cpu == nil {
-		c.cpu = map[string]time.Duration{}
+	if build := os.Getenv("SHIKIRI_E2E_BASELINE"); build != "" {
+		contenders = append(contenders, &contender{name: "baseline", config: ours, shikirid: filepath.Join(build, "cmd/shikirid/shikirid")})
+	}
+	return append(contenders, &contender{name: "no extender", config: none}, &contender{name: "defaults"})
+}
+
+func selectContenders(b *bed.Bed) []*contender {
+	rows, err := regexp.Compile(os.Getenv("SHIKIRI_E2E_ROWS"))
+	b.Must(err)
+	contenders := slices.DeleteFunc(makeContenders(b), func(c *contender) bool { return !rows.MatchString(c.name) })
+	if len(contenders) == 0 {
+		b.T.Fatalf("SHIKIRI_E2E_ROWS=%s matches no row", rows)
+	}
+	return contenders
+}
+
+// startShikirid uses a new ledger, and a policy with only the keys that it changes, so an older build can read both.
+func startShikirid(b *bed.Bed, program string, queue object, name string) {
+	spec := object{"packing": object{"narrow": true}}
+	if queue != nil {
+		spec["queue"] = queue
+	}
+	policy, err := json.Marshal(object{"apiVersion": "shikiri.dev/v1", "kind": "Policy", "metadata": object{"name": "throughput"}, "spec": spec})
+	b.Must(err)
+	b.Daemon.Binary = program
+	b.Daemon.Ledger = filepath.Join(b.Folder, "ledger-"+name+".db")
+	b.Daemon.Policy = filepath.Join(b.Folder, "policy.json")
+	b.Must(os.WriteFile(b.Daemon.Policy, policy, 0o600))
+	b.Must(b.Daemon.Start())
+}
+
+func (c *contender) run(b *bed.Bed, number int) {
+	b.Must(b.Daemon.Stop())
+	if c.shikirid != "" {
+		startShikirid(b, c.shikirid, c.queue, strconv.Itoa(number))
+	}
+	createBacklog(b, number)
+	c.record(scheduleBacklog(b, c.config))
+	b.T.Logf("%-15s %4.0f pods/s", c.name, c.rates[len(c.rates)-1])
+	b.Clear()
+	if c.shikirid != "" {
+		b.JudgeLedger()
+	}
+}
+
+func (c *contender) record(before, after cpuSample) {
+	c.rates = append(c.rates, float64(manyPods)/after.at.Sub(before.at).Seconds())
+	if c.cpuMS == nil {
+		c.cpuMS = map[string][]float64{}
 	}
 	for name, used := range after.cpu {
-		c.cpu[name] += used - before.cpu[name]
-	}
-	b.Clear()
-	if c.queueMode != "" {
-		b.JudgeLedger() // a deletion that shikirid misses counts as forced
+		c.cpuMS[name] = append(c.cpuMS[name], (used-before.cpu[name]).Seconds()*1000/float64(manyPods))
 	}
 }
 
@@ -137,10 +181,10 @@ func passFirstNode(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(nodes)
 }
 
-func createBacklog(b *bed.Bed, round int) {
+func createBacklog(b *bed.Bed, number int) {
 	var pods []*kube.Pod
 	for i := range manyPods {
-		pods = append(pods, bed.NewPod([]string{"red", "blue"}[i%2], fmt.Sprintf("pod-%d-%d", round, i), gpu.Card, 1))
+		pods = append(pods, bed.NewPod([]string{"red", "blue"}[i%2], fmt.Sprintf("pod-%d-%d", number, i), gpu.Card, 1))
 	}
 	b.CreateAll(pods)
 }
