@@ -326,9 +326,6 @@ static void seen(struct shk_step *step, const struct shk_node_facts *facts,
 		note_sharing_change(step, &before->facts, facts);
 	}
 	now = shk_facts_object_new(facts);
-	now->since = before && lets_in_the_same(&before->facts, facts)
-			 ? before->since
-			 : step->world.next->loosened + 1;
 	if (before && !shk_str_equals(before->facts.uid, facts->uid))
 		note_deletion(step, facts->name);
 	arrive(arrivals, facts->name, now);

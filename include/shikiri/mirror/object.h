@@ -63,7 +63,6 @@ struct shk_name_object *shk_name_object_new(const char *name);
 /* A Node object as it came, in one block; labels are shared words. */
 struct shk_facts_object {
 	struct shk_object head;
-	uint64_t since; /* which pods may come changed last then, as editions count; 0: not known */
 	struct shk_node_facts facts;
 };
 
