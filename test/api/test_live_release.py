@@ -340,7 +340,8 @@ def test_a_binding_that_nobody_can_tell_of_is_released(world):
         answer = release(daemon, pod)
         assert answer.status == 409 and "not known yet" in answer.json()["detail"]
     eventually(lambda: release(daemon, pod).status == 200, "it is given up")
-    assert daemon.state(pod) == "" and daemon.passes(world.aside("next", FULL), ["cards-a"])
+    # Filtering a known pod would make `aside` one of our schedulers, and give p a turn on that node.
+    assert daemon.state(pod) == "" and daemon.passes(shapes.pod("next", FULL), ["cards-a"])
     late.release()
     daemon.wait_state(pod, "foreign")
     daemon.assert_settled()
