@@ -21,6 +21,7 @@
 #define TICK_MS          INT64_C(1000)
 #define LIVE_TICK_MS     INT64_C(50) /* while something ends by time */
 #define QUIET_MS         INT64_C(20) /* after a batch: then there is time for idle work */
+#define GATHER_MS        INT64_C(20) /* how long a confirmation may wait for the next bind */
 #define MEND_EVERY_MS    INT64_C(1000)
 #define HEARTBEAT_MAX_MS INT64_C(10000)
 #define SPENDING_MS      INT64_C(10000) /* between looks at budgets */
@@ -40,6 +41,7 @@ struct shk_loop {
 	struct shk_loop_options options;
 	struct shk_jobs jobs;
 	bool quiet; /* idle work is done */
+	bool expects_bind;
 	int64_t next_mend_ms;
 	int64_t next_tick_ms;
 	int64_t next_fold_ms;
@@ -600,6 +602,32 @@ static void work_aside(struct shk_loop *loop)
 	note_health(loop);
 }
 
+static size_t count_binds(struct shk_command *const *batch, size_t n)
+{
+	size_t n_binds = 0;
+
+	for (size_t i = 0; i < n; i++)
+		n_binds += batch[i]->kind == SHK_COMMAND_BIND;
+	return n_binds;
+}
+
+/* A bind that overlaps another comes from a scheduler that does not wait for the responses, so the
+ * next bind is probably near. Its transaction can then carry the confirmations of earlier ones. */
+static size_t take_batch(struct shk_loop *loop, struct shk_command **batch, bool *ret_over)
+{
+	struct shk_queue *queue = loop->options.queue;
+	size_t n_binds;
+	size_t n;
+
+	if (loop->expects_bind && loop->jobs.n == 0)
+		shk_queue_gather(queue, GATHER_MS);
+	n = shk_queue_take(queue, batch, SHK_BATCH_MAX, wait_for(loop), ret_over);
+	n_binds = count_binds(batch, n);
+	loop->expects_bind = loop->state->live && n < SHK_BATCH_MAX && n_binds > 0 &&
+			     n_binds + loop->state->bindings.n > 1;
+	return n;
+}
+
 static void *loop_main(void *context)
 {
 	struct shk_loop *loop = context;
@@ -608,8 +636,7 @@ static void *loop_main(void *context)
 
 	shk_thread_set_name("state");
 	while (!over) {
-		size_t n = shk_queue_take(loop->options.queue, batch, SHK_BATCH_MAX, wait_for(loop),
-					  &over);
+		size_t n = take_batch(loop, batch, &over);
 
 		follow_connector(loop);
 		n = set_jobs_aside(loop, batch, n);

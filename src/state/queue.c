@@ -53,6 +53,38 @@ void shk_queue_fini(struct shk_queue *queue)
 	(void)pthread_mutex_destroy(&queue->lock);
 }
 
+static bool stays_on_node(const struct shk_fact *fact)
+{
+	return fact->kind == SHK_KUBE_PODS && fact->op == SHK_FACT_PUT && fact->pod.node_name &&
+	       !fact->pod.deleting && !shk_pod_is_ended(&fact->pod);
+}
+
+static bool is_confirmation(const struct shk_command *command)
+{
+	if (command->kind == SHK_COMMAND_REPLY)
+		return command->reply.verb == SHK_KUBE_BIND &&
+		       command->reply.outcome == SHK_KUBE_OK;
+	if (command->kind != SHK_COMMAND_FACTS || !command->facts)
+		return false;
+	for (size_t i = 0; i < command->facts->n; i++) {
+		if (!stays_on_node(&command->facts->items[i]))
+			return false;
+	}
+	return true;
+}
+
+/* Signals after unlocking, or the taker would wake only to wait for the lock. */
+static void announce_and_unlock(struct shk_queue *queue, const struct shk_command *command)
+{
+	bool wakes;
+
+	queue->has_urgent = queue->has_urgent || !is_confirmation(command);
+	wakes = queue->has_urgent || !queue->is_gathering;
+	shk_unlock(&queue->lock);
+	if (wakes)
+		(void)pthread_cond_signal(&queue->filled); /* can't fail on a valid one */
+}
+
 enum shk_queue_result shk_queue_put(struct shk_queue *queue, struct shk_command *command)
 {
 	size_t max = command->kind == SHK_COMMAND_FACTS ? SHK_QUEUE_FACTS : SHK_QUEUE_MAX;
@@ -63,12 +95,13 @@ enum shk_queue_result shk_queue_put(struct shk_queue *queue, struct shk_command 
 		result = SHK_QUEUE_IS_STOPPING;
 	else if (queue->n >= max)
 		result = SHK_QUEUE_IS_FULL;
-	if (result == SHK_QUEUE_TAKEN) {
-		queue->ring[(queue->first + queue->n) % SHK_QUEUE_MAX] = command;
-		queue->n++;
-		(void)pthread_cond_signal(&queue->filled); /* can't fail on a valid one */
+	if (result != SHK_QUEUE_TAKEN) {
+		shk_unlock(&queue->lock);
+		return result;
 	}
-	shk_unlock(&queue->lock);
+	queue->ring[(queue->first + queue->n) % SHK_QUEUE_MAX] = command;
+	queue->n++;
+	announce_and_unlock(queue, command);
 	return result;
 }
 
@@ -78,8 +111,7 @@ void shk_queue_reply(struct shk_queue *queue, struct shk_command *command)
 	command->next = NULL;
 	*queue->replies_end = command;
 	queue->replies_end = &command->next;
-	(void)pthread_cond_signal(&queue->filled); /* can't fail on a valid one */
-	shk_unlock(&queue->lock);
+	announce_and_unlock(queue, command);
 }
 
 void shk_queue_stop(struct shk_queue *queue)
@@ -105,6 +137,19 @@ static struct timespec deadline_after(int64_t ms)
 	return at;
 }
 
+void shk_queue_gather(struct shk_queue *queue, int64_t wait_ms)
+{
+	struct timespec deadline = deadline_after(wait_ms);
+	int waited = 0;
+
+	shk_lock(&queue->lock);
+	queue->is_gathering = true;
+	while (!queue->has_urgent && !queue->is_stopping && waited != ETIMEDOUT)
+		waited = pthread_cond_timedwait(&queue->filled, &queue->lock, &deadline);
+	queue->is_gathering = false;
+	shk_unlock(&queue->lock);
+}
+
 size_t shk_queue_take(struct shk_queue *queue, struct shk_command **batch, size_t max,
 		      int64_t wait_ms, bool *ret_over)
 {
@@ -123,6 +168,7 @@ size_t shk_queue_take(struct shk_queue *queue, struct shk_command **batch, size_
 			break;
 		batch[n] = command;
 	}
+	queue->has_urgent = queue->has_urgent && (queue->n > 0 || queue->replies);
 	*ret_over = queue->is_stopping && n == 0;
 	shk_unlock(&queue->lock);
 	return n;

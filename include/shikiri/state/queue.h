@@ -22,6 +22,8 @@ struct shk_queue {
 	struct shk_command *replies; /* linked by next, oldest first */
 	struct shk_command **replies_end;
 	bool is_stopping;
+	bool has_urgent;   /* a command that is no confirmation, since the queue was last empty */
+	bool is_gathering; /* the taker is in shk_queue_gather */
 };
 
 enum shk_queue_result { SHK_QUEUE_TAKEN = 0, SHK_QUEUE_IS_FULL, SHK_QUEUE_IS_STOPPING };
@@ -36,6 +38,11 @@ enum shk_queue_result shk_queue_put(struct shk_queue *queue,
 void shk_queue_reply(struct shk_queue *queue, struct shk_command *command);
 /* No further commands; those that wait are still taken. */
 void shk_queue_stop(struct shk_queue *queue);
+
+/* Waits at most wait_ms while only confirmations are queued, so that they share the next command's
+ * transaction. A confirmation is an accepted Binding, or a watch event of a pod that stays on its
+ * node. */
+void shk_queue_gather(struct shk_queue *queue, int64_t wait_ms);
 
 /* At most max commands, replies first; waits at most wait_ms for the first. *ret_over: none are
  * left and none will come. */

@@ -92,12 +92,81 @@ static void an_empty_queue_is_waited_for_and_no_longer(void **state)
 	assert_false(over);
 }
 
+static void put_pod(enum shk_fact_op op, struct shk_pod pod)
+{
+	struct shk_command *one = command(SHK_COMMAND_FACTS);
+
+	one->facts = shk_facts_new();
+	shk_facts_add(one->facts, SHK_KUBE_PODS, op)->pod = pod;
+	assert_int_equal(shk_queue_put(&queue, one), SHK_QUEUE_TAKEN);
+}
+
+static void put_reply(enum shk_kube_verb verb, enum shk_kube_outcome outcome)
+{
+	struct shk_command *one = command(SHK_COMMAND_REPLY);
+
+	one->reply = (struct shk_kube_reply){.verb = verb, .outcome = outcome};
+	shk_queue_reply(&queue, one);
+}
+
+static size_t take_all(void)
+{
+	struct shk_command *batch[4];
+	bool over;
+	size_t n = shk_queue_take(&queue, batch, 4, 0, &over);
+
+	for (size_t i = 0; i < n; i++)
+		shk_command_free(batch[i]);
+	return n;
+}
+
+/* Gathering would take a day if nothing in the queue were urgent. */
+static void assert_urgent(size_t n_queued)
+{
+	assert_true(queue.has_urgent);
+	shk_queue_gather(&queue, INT64_C(86400000));
+	assert_int_equal(take_all(), n_queued);
+	assert_false(queue.has_urgent);
+}
+
+static void confirmations_wait_for_the_next_bind(void **state)
+{
+	(void)state;
+	put_reply(SHK_KUBE_BIND, SHK_KUBE_OK);
+	put_pod(SHK_FACT_PUT, (struct shk_pod){.node_name = "n", .phase = SHK_PHASE_RUNNING});
+	assert_false(queue.has_urgent);
+	shk_queue_gather(&queue, 1); /* but no longer than they are told to */
+	assert_int_equal(shk_queue_put(&queue, command(SHK_COMMAND_BIND)), SHK_QUEUE_TAKEN);
+	assert_urgent(3);
+}
+
+static void what_changes_a_decision_does_not_wait(void **state)
+{
+	(void)state;
+	put_pod(SHK_FACT_PUT, (struct shk_pod){.phase = SHK_PHASE_PENDING});
+	assert_urgent(1);
+	put_pod(SHK_FACT_PUT, (struct shk_pod){.node_name = "n", .phase = SHK_PHASE_SUCCEEDED});
+	assert_urgent(1);
+	put_pod(SHK_FACT_PUT, (struct shk_pod){.node_name = "n", .deleting = true});
+	assert_urgent(1);
+	put_pod(SHK_FACT_GONE, (struct shk_pod){.node_name = "n"});
+	assert_urgent(1);
+	put_reply(SHK_KUBE_BIND, SHK_KUBE_CONFLICT);
+	assert_urgent(1);
+	put_reply(SHK_KUBE_GET_POD, SHK_KUBE_OK);
+	assert_urgent(1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test_setup_teardown(facts_leave_room_for_callers, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(what_waits_is_taken_before_the_end, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(an_empty_queue_is_waited_for_and_no_longer, set_up,
+					    tear_down),
+	    cmocka_unit_test_setup_teardown(confirmations_wait_for_the_next_bind, set_up,
+					    tear_down),
+	    cmocka_unit_test_setup_teardown(what_changes_a_decision_does_not_wait, set_up,
 					    tear_down),
 	};
 
