@@ -91,6 +91,25 @@ static void ask_queue(struct shk_inquiry *call)
 	}
 }
 
+/* The decision sees the other nodes as unknown, which spares their checks. No answer shows that. */
+static void withhold_others(struct shk_inquiry *call)
+{
+	struct shk_candidate *candidates =
+	    SHK_NEW_ARRAY(call->arena, call->question.n, struct shk_candidate);
+	int64_t at = shk_edition_node_index(call->edition, call->only_node);
+	const struct shk_node *node = at >= 0 ? call->view.nodes[at] : NULL;
+
+	for (size_t i = 0; i < call->question.n; i++) {
+		candidates[i].name = call->candidates[i].name;
+		candidates[i].node = call->candidates[i].node == node ? node : NULL;
+	}
+	call->question.candidates = candidates;
+	call->withheld_for = SHK_REASON_QUEUED;
+	call->withheld = shk_node_set_copy(&call->nodes, call->arena);
+	if (node)
+		shk_node_set_remove(&call->withheld, call->edition->directory->slots[at]);
+}
+
 static void withhold_again(struct shk_inquiry *call)
 {
 	bool *is_withheld = SHK_NEW_ARRAY(call->arena, call->question.n, bool);
@@ -113,7 +132,9 @@ void shk_inquiry_decide(struct shk_inquiry *call)
 	    .is_allocated = call->edition->is_live,
 	};
 	shk_edition_bars(call->edition, call->args->pod.uid, &call->question);
-	if (call->plan)
+	if (call->only_node)
+		withhold_others(call);
+	else if (call->plan)
 		ask_queue(call);
 	else if (call->withheld.n_words > 0)
 		withhold_again(call);
@@ -235,17 +256,21 @@ static void list_nodes(const struct shk_inquiry *call, struct shk_filter_result 
 	result->refused = refused;
 }
 
-/* kube-scheduler skips scoring when one node is left, so the pod must have nothing for it to score.
- * A retry gets every node, in case a later plugin or extender rejected the best one. */
-static bool is_narrowed(const struct shk_inquiry *call)
+/* kube-scheduler does not score a single node, so the pod must have nothing for it to score. */
+bool shk_inquiry_may_narrow(const struct shk_inquiry *call)
 {
 	const struct shk_pod *pod = call->claim.pod;
 	const struct shk_placement *placement = pod->placement;
 
 	if (placement && (placement->n_preferred > 0 || placement->has_other_preferences))
 		return false;
-	return call->view.policy->narrow && call->is_first && call->decision.n_feasible > 0 &&
-	       !pod->has_volumes && pod->n_claims == 0;
+	return call->view.policy->narrow && !pod->has_volumes && pod->n_claims == 0;
+}
+
+/* A retry gets every node, in case a later plugin or extender rejected the best one. */
+static bool is_narrowed(const struct shk_inquiry *call)
+{
+	return call->is_first && call->decision.n_feasible > 0 && shk_inquiry_may_narrow(call);
 }
 
 void shk_inquiry_answer(const struct shk_inquiry *call, struct shk_filter_result *result)

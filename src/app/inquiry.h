@@ -20,6 +20,8 @@ struct shk_inquiry {
 	const struct shk_pending_plan *plan; /* NULL: the queue is not asked, */
 	struct shk_node_set withheld; /* and what it withholds is given; otherwise filled in */
 	enum shk_reason withheld_for;
+	const char
+	    *only_node; /* with a plan: withhold all nodes but this one; NULL: ask the queue */
 
 	struct shk_claim claim;
 	struct shk_candidate *candidates;
@@ -34,6 +36,8 @@ void shk_inquiry_decide(struct shk_inquiry *call);
 /* What the refusal that came furthest is about, or NULL. */
 const char *shk_inquiry_subject(const struct shk_inquiry *call);
 
+/* Whether the policy and the pod allow an answer with only the best node. */
+bool shk_inquiry_may_narrow(const struct shk_inquiry *call);
 /* Sorted as the answer needs it; everything in the arena or borrowed. */
 void shk_inquiry_answer(const struct shk_inquiry *call, struct shk_filter_result *result);
 /* Whatever was decided. */

@@ -13,7 +13,7 @@
 #define CHEAP_WORK INT64_C(50000) /* node checks, or a few milliseconds */
 /* The thread rests so many times as long as it has planned: */
 #define REST_IF_BLOCKED 4 /* a freed GPU is idle until the next plan */
-#define REST_OTHERWISE  40
+#define REST_OTHERWISE  100
 #define LONGEST_REST_MS INT64_C(1000)
 
 struct shk_planner {
@@ -154,31 +154,28 @@ static void learn_schedulers(struct shk_planner *planner, const struct shk_editi
 	shk_arena_fini(&arena);
 }
 
-static bool has_blocked(const struct shk_pending_plan *plan)
-{
-	for (size_t i = 0; i < plan->n_entries; i++) {
-		if (plan->entries[i]->state == SHK_ENTRY_BLOCKED)
-			return true;
-	}
-	return false;
-}
-
 static int64_t earlier(int64_t a, int64_t b)
 {
 	return a < b ? a : b;
+}
+
+static int64_t rest_after_ms(const struct shk_pending_plan *plan, int64_t worked_us)
+{
+	if (shk_pending_has_blocked(plan))
+		return worked_us * REST_IF_BLOCKED / 1000;
+	return earlier(worked_us * REST_OTHERWISE / 1000, LONGEST_REST_MS);
 }
 
 /* Returns when to run again. */
 static int64_t run_round(struct shk_planner *planner, const struct shk_edition *edition,
 			 int64_t now_ms)
 {
+	int64_t began_us = shk_clock_thread_us();
 	const struct shk_pending_plan *plan = replan(planner, edition, take(planner));
-	int64_t took_ms = shk_clock_boot_ms() - now_ms;
 	int64_t next_ms;
 
-	planner->rest_ms = now_ms + took_ms +
-			   (has_blocked(plan) ? took_ms * REST_IF_BLOCKED
-					      : earlier(took_ms * REST_OTHERWISE, LONGEST_REST_MS));
+	planner->rest_ms =
+	    shk_clock_boot_ms() + rest_after_ms(plan, shk_clock_thread_us() - began_us);
 	shk_pending_plan_unref(plan);
 	plan = take(planner);
 	next_ms =

@@ -30,28 +30,6 @@ static struct shk_instant decide(struct shk_service *service, struct shk_inquiry
 
 /* --- filter --------------------------------------------------------------------------------- */
 
-/* Where the answer depends on the plan being current, a new one is made if that is cheap. */
-static struct shk_instant decide_in_turn(struct shk_service *service, struct shk_inquiry *call)
-{
-	struct shk_instant instant;
-
-	if (service->config->mode == SHK_MODE_ADVISE || call->view.not_ready)
-		return decide(service, call);
-	call->plan = shk_planner_latest(service->planner, call->edition);
-	instant = decide(service, call);
-	if (shk_pending_is_doubtful(call->plan, call->edition, &call->question, &call->decision)) {
-		const struct shk_pending_plan *old = call->plan;
-
-		call->plan = shk_planner_renew(service->planner, call->edition);
-		if (call->plan != old)
-			instant = decide(service, call);
-		shk_pending_plan_unref(old);
-	}
-	shk_pending_plan_unref(call->plan);
-	call->plan = NULL;
-	return instant;
-}
-
 /* The pod as the cluster has it, when it is the one that the request speaks of. */
 static const struct shk_pod_object *known_pod(const struct shk_inquiry *call)
 {
@@ -62,6 +40,57 @@ static const struct shk_pod_object *known_pod(const struct shk_inquiry *call)
 	    strcmp(pod->pod.namespace_, asked->namespace_) != 0)
 		return NULL;
 	return pod;
+}
+
+/* False if the waiting list is full, because the retry could not be recognized. */
+static bool is_first_attempt(struct shk_service *service, const struct shk_inquiry *call)
+{
+	const struct shk_pod_object *pod = known_pod(call);
+	struct shk_saying sayings[SHK_SAYINGS];
+
+	return pod && shk_pod_object_waits(pod, &call->view) &&
+	       shk_waitlist_sayings(service->waitlist, pod->pod.uid, sayings) == 0 &&
+	       shk_waitlist_takes(service->waitlist, pod->pod.uid,
+				  shk_waitlist_group(&call->decision.identity));
+}
+
+/* If the answer has one node and the pod's turn takes the last room, the plan has already chosen
+ * that node. Trying it alone avoids the turns ahead, whose number grows with the backlog. */
+static struct shk_instant decide_by_plan(struct shk_service *service, struct shk_inquiry *call)
+{
+	struct shk_instant instant;
+
+	if (shk_inquiry_may_narrow(call))
+		call->only_node = shk_pending_last_room(call->plan, call->edition, call->claim.pod);
+	instant = decide(service, call);
+	if (!call->only_node)
+		return instant;
+	call->only_node = NULL;
+	if (call->decision.n_feasible > 0 && is_first_attempt(service, call))
+		return instant;
+	return decide(service, call);
+}
+
+/* Where the answer depends on the plan being current, a new one is made if that is cheap. */
+static struct shk_instant decide_in_turn(struct shk_service *service, struct shk_inquiry *call)
+{
+	struct shk_instant instant;
+
+	if (service->config->mode == SHK_MODE_ADVISE || call->view.not_ready)
+		return decide(service, call);
+	call->plan = shk_planner_latest(service->planner, call->edition);
+	instant = decide_by_plan(service, call);
+	if (shk_pending_is_doubtful(call->plan, call->edition, &call->question, &call->decision)) {
+		const struct shk_pending_plan *old = call->plan;
+
+		call->plan = shk_planner_renew(service->planner, call->edition);
+		if (call->plan != old)
+			instant = decide_by_plan(service, call);
+		shk_pending_plan_unref(old);
+	}
+	shk_pending_plan_unref(call->plan);
+	call->plan = NULL;
+	return instant;
 }
 
 /* The pod may have been bound, or have gone, since our view was published: what was kept of it then
@@ -182,18 +211,6 @@ static void remember(struct shk_service *service, const struct shk_inquiry *call
 	end_if_over(service, pod->pod.uid);
 	if (is_new)
 		shk_news_tell(service->news, SHK_TOPIC_WAITING);
-}
-
-/* False if the waiting list is full, because the retry could not be recognized. */
-static bool is_first_attempt(struct shk_service *service, const struct shk_inquiry *call)
-{
-	const struct shk_pod_object *pod = known_pod(call);
-	struct shk_saying sayings[SHK_SAYINGS];
-
-	return pod && shk_pod_object_waits(pod, &call->view) &&
-	       shk_waitlist_sayings(service->waitlist, pod->pod.uid, sayings) == 0 &&
-	       shk_waitlist_takes(service->waitlist, pod->pod.uid,
-				  shk_waitlist_group(&call->decision.identity));
 }
 
 void shk_service_filter(struct shk_service *service, const struct shk_extender_args *args,

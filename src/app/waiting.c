@@ -29,6 +29,12 @@ void shk_node_set_add(struct shk_node_set *set, uint32_t slot)
 		set->words[slot / 64] |= UINT64_C(1) << slot % 64;
 }
 
+void shk_node_set_remove(struct shk_node_set *set, uint32_t slot)
+{
+	if (slot / 64 < set->n_words)
+		set->words[slot / 64] &= ~(UINT64_C(1) << slot % 64);
+}
+
 struct shk_node_set shk_node_set_copy(const struct shk_node_set *set, struct shk_arena *arena)
 {
 	struct shk_node_set copy = shk_node_set_new(arena, set->n_words * 64);

@@ -36,6 +36,11 @@ const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan,
 								   : NULL;
 }
 
+bool shk_pending_has_blocked(const struct shk_pending_plan *plan)
+{
+	return plan->state->has_blocked;
+}
+
 void shk_plan_add_aside(struct planning *p, const struct entry *entry, bool is_reservation)
 {
 	struct shk_plan_state *state = p->state;

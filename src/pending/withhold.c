@@ -225,6 +225,13 @@ static bool is_cluster_wide(enum shk_reason reason)
 	       reason == SHK_REASON_POOL_LIMIT || reason == SHK_REASON_RESERVED_FOR_BAND;
 }
 
+/* With room for everybody, this saves a pass over all turns. */
+static bool has_nothing_ahead(const struct call *call)
+{
+	return has_turn(call) && !call->entry->pub.group && call->state->n_firm_turns == 0 &&
+	       call->state->n_reservations == 0;
+}
+
 /* kube-scheduler knows better whether a pod fits, so a node without a place is withheld only for
  * limits that the places use up. */
 static void withhold_taken(struct call *call)
@@ -321,7 +328,8 @@ static void withhold_for_others(struct call *call, const struct shk_pending_plan
 
 	call->is_turn_offered =
 	    has_turn(call) && find_candidate(call, call->member->turn->node) >= 0;
-	withhold_taken(call);
+	if (!has_nothing_ahead(call))
+		withhold_taken(call);
 	if (!view->policy->queue.is_off && call->state->has_blocked &&
 	    plan->edition->loosened != call->edition->loosened)
 		withhold_freed(call, &plan->edition->view);
@@ -409,6 +417,18 @@ void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_
 		    call.state->has_scheduler ? SHK_REASON_QUEUED : SHK_REASON_GROUP_DOES_NOT_FIT;
 	question->is_withheld = call.is_withheld;
 	question->withheld_for = reason;
+}
+
+const char *shk_pending_last_room(const struct shk_pending_plan *plan,
+				  const struct shk_edition *edition, const struct shk_pod *pod)
+{
+	const struct shk_member *member = shk_pending_member(plan, pod->uid);
+
+	if (!member || !member->turn || member->entry->group || !plan->state->has_scheduler ||
+	    edition->view.policy->queue.is_off || pod->nominated_node ||
+	    shk_edition_nomination(edition, pod->uid))
+		return NULL;
+	return entry_of(member)->force == FORCE_ON_ALL ? member->turn->node : NULL;
 }
 
 bool shk_pending_is_doubtful(const struct shk_pending_plan *plan, const struct shk_edition *edition,

@@ -116,11 +116,19 @@ void shk_pending_plan_unref(const struct shk_pending_plan *plan); /* accepts NUL
 /* NULL if the pod was no candidate when the plan was made. */
 const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan, const char *uid);
 
+/* Whether any entry is SHK_ENTRY_BLOCKED. */
+bool shk_pending_has_blocked(const struct shk_pending_plan *plan);
+
 /* Sets is_withheld and withheld_for of a filter question about the edition, which may be newer than
  * the plan. A GPU that was freed in between is withheld if any entry was waiting for one. */
 void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_edition *edition,
 			  const struct shk_moment *moment, struct shk_arena *arena,
 			  struct shk_question *question);
+
+/* The node of a single pod's turn, if that turn takes the last room for such a pod; otherwise NULL.
+ * shk_pending_withhold never withholds this node, and any other would cost a later pod its turn. */
+const char *shk_pending_last_room(const struct shk_pending_plan *plan,
+				  const struct shk_edition *edition, const struct shk_pod *pod);
 
 /* Whether a newer plan might change the decision, which was made with this plan's withheld nodes.
  */
