@@ -21,7 +21,7 @@
 #define TICK_MS          INT64_C(1000)
 #define LIVE_TICK_MS     INT64_C(50) /* while something ends by time */
 #define QUIET_MS         INT64_C(20) /* after a batch: then there is time for idle work */
-#define GATHER_MS        INT64_C(20) /* how long a confirmation may wait for the next bind */
+#define GATHER_MS        INT64_C(20) /* how long a command may wait to share a transaction */
 #define MEND_EVERY_MS    INT64_C(1000)
 #define HEARTBEAT_MAX_MS INT64_C(10000)
 #define SPENDING_MS      INT64_C(10000) /* between looks at budgets */
@@ -29,6 +29,9 @@
 #define FOLD_LOOK_MS     INT64_C(600000)
 #define PING_MS          INT64_C(1000)
 #define SPACE_MS         INT64_C(10000)
+
+/* As many as the API client posts at a time. The next Binding would have to queue anyway. */
+#define MANY_BINDINGS ((size_t)32)
 
 struct shk_loop {
 	pthread_t thread;
@@ -612,15 +615,18 @@ static size_t count_binds(struct shk_command *const *batch, size_t n)
 }
 
 /* A bind that overlaps another comes from a scheduler that does not wait for the responses, so the
- * next bind is probably near. Its transaction can then carry the confirmations of earlier ones. */
+ * next bind is probably near. Its transaction can then carry the confirmations of earlier ones.
+ * Binds themselves wait only while the API server is behind. */
 static size_t take_batch(struct shk_loop *loop, struct shk_command **batch, bool *ret_over)
 {
 	struct shk_queue *queue = loop->options.queue;
+	bool is_behind = loop->state->bindings.n >= MANY_BINDINGS;
 	size_t n_binds;
 	size_t n;
 
 	if (loop->expects_bind && loop->jobs.n == 0)
-		shk_queue_gather(queue, GATHER_MS);
+		shk_queue_gather(queue, is_behind ? SHK_URGENCY_OTHER : SHK_URGENCY_BIND,
+				 GATHER_MS);
 	n = shk_queue_take(queue, batch, SHK_BATCH_MAX, wait_for(loop), ret_over);
 	n_binds = count_binds(batch, n);
 	loop->expects_bind = loop->state->live && n < SHK_BATCH_MAX && n_binds > 0 &&

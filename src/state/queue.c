@@ -73,13 +73,21 @@ static bool is_confirmation(const struct shk_command *command)
 	return true;
 }
 
+static enum shk_urgency urgency_of(const struct shk_command *command)
+{
+	if (command->kind == SHK_COMMAND_BIND)
+		return SHK_URGENCY_BIND;
+	return is_confirmation(command) ? SHK_URGENCY_CONFIRMATION : SHK_URGENCY_OTHER;
+}
+
 /* Signals after unlocking, or the taker would wake only to wait for the lock. */
 static void announce_and_unlock(struct shk_queue *queue, const struct shk_command *command)
 {
-	bool wakes;
+	enum shk_urgency urgency = urgency_of(command);
+	bool wakes = urgency >= queue->awaited;
 
-	queue->has_urgent = queue->has_urgent || !is_confirmation(command);
-	wakes = queue->has_urgent || !queue->is_gathering;
+	if (urgency > queue->urgency)
+		queue->urgency = urgency;
 	shk_unlock(&queue->lock);
 	if (wakes)
 		(void)pthread_cond_signal(&queue->filled); /* can't fail on a valid one */
@@ -137,16 +145,16 @@ static struct timespec deadline_after(int64_t ms)
 	return at;
 }
 
-void shk_queue_gather(struct shk_queue *queue, int64_t wait_ms)
+void shk_queue_gather(struct shk_queue *queue, enum shk_urgency awaited, int64_t wait_ms)
 {
 	struct timespec deadline = deadline_after(wait_ms);
 	int waited = 0;
 
 	shk_lock(&queue->lock);
-	queue->is_gathering = true;
-	while (!queue->has_urgent && !queue->is_stopping && waited != ETIMEDOUT)
+	queue->awaited = awaited;
+	while (queue->urgency < awaited && !queue->is_stopping && waited != ETIMEDOUT)
 		waited = pthread_cond_timedwait(&queue->filled, &queue->lock, &deadline);
-	queue->is_gathering = false;
+	queue->awaited = SHK_URGENCY_CONFIRMATION;
 	shk_unlock(&queue->lock);
 }
 
@@ -168,7 +176,8 @@ size_t shk_queue_take(struct shk_queue *queue, struct shk_command **batch, size_
 			break;
 		batch[n] = command;
 	}
-	queue->has_urgent = queue->has_urgent && (queue->n > 0 || queue->replies);
+	if (queue->n == 0 && !queue->replies)
+		queue->urgency = SHK_URGENCY_CONFIRMATION;
 	*ret_over = queue->is_stopping && n == 0;
 	shk_unlock(&queue->lock);
 	return n;

@@ -13,6 +13,13 @@
 #define SHK_QUEUE_MAX   ((size_t)1024)
 #define SHK_QUEUE_FACTS (SHK_QUEUE_MAX / 4 * 3) /* beyond it facts have to wait */
 
+enum shk_urgency {
+	/* An accepted Binding, or a watch event of a pod that stays on its node. */
+	SHK_URGENCY_CONFIRMATION = 0,
+	SHK_URGENCY_BIND,
+	SHK_URGENCY_OTHER,
+};
+
 struct shk_queue {
 	pthread_mutex_t lock; /* guards all */
 	pthread_cond_t filled;
@@ -22,8 +29,8 @@ struct shk_queue {
 	struct shk_command *replies; /* linked by next, oldest first */
 	struct shk_command **replies_end;
 	bool is_stopping;
-	bool has_urgent;   /* a command that is no confirmation, since the queue was last empty */
-	bool is_gathering; /* the taker is in shk_queue_gather */
+	enum shk_urgency urgency; /* the highest since the queue was last empty */
+	enum shk_urgency awaited; /* a lower one does not wake the taker */
 };
 
 enum shk_queue_result { SHK_QUEUE_TAKEN = 0, SHK_QUEUE_IS_FULL, SHK_QUEUE_IS_STOPPING };
@@ -39,10 +46,9 @@ void shk_queue_reply(struct shk_queue *queue, struct shk_command *command);
 /* No further commands; those that wait are still taken. */
 void shk_queue_stop(struct shk_queue *queue);
 
-/* Waits at most wait_ms while only confirmations are queued, so that they share the next command's
- * transaction. A confirmation is an accepted Binding, or a watch event of a pod that stays on its
- * node. */
-void shk_queue_gather(struct shk_queue *queue, int64_t wait_ms);
+/* Waits at most wait_ms for a command of at least that urgency, so that the less urgent ones share
+ * its transaction. */
+void shk_queue_gather(struct shk_queue *queue, enum shk_urgency awaited, int64_t wait_ms);
 
 /* At most max commands, replies first; waits at most wait_ms for the first. *ret_over: none are
  * left and none will come. */

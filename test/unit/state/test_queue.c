@@ -120,13 +120,13 @@ static size_t take_all(void)
 	return n;
 }
 
-/* Gathering would take a day if nothing in the queue were urgent. */
-static void assert_urgent(size_t n_queued)
+/* Gathering would take a day if nothing in the queue were that urgent. */
+static void assert_gathered(enum shk_urgency urgency, size_t n_queued)
 {
-	assert_true(queue.has_urgent);
-	shk_queue_gather(&queue, INT64_C(86400000));
+	assert_int_equal(queue.urgency, urgency);
+	shk_queue_gather(&queue, urgency, INT64_C(86400000));
 	assert_int_equal(take_all(), n_queued);
-	assert_false(queue.has_urgent);
+	assert_int_equal(queue.urgency, SHK_URGENCY_CONFIRMATION);
 }
 
 static void confirmations_wait_for_the_next_bind(void **state)
@@ -134,27 +134,28 @@ static void confirmations_wait_for_the_next_bind(void **state)
 	(void)state;
 	put_reply(SHK_KUBE_BIND, SHK_KUBE_OK);
 	put_pod(SHK_FACT_PUT, (struct shk_pod){.node_name = "n", .phase = SHK_PHASE_RUNNING});
-	assert_false(queue.has_urgent);
-	shk_queue_gather(&queue, 1); /* but no longer than they are told to */
+	assert_int_equal(queue.urgency, SHK_URGENCY_CONFIRMATION);
+	shk_queue_gather(&queue, SHK_URGENCY_BIND, 1); /* ends by time */
 	assert_int_equal(shk_queue_put(&queue, command(SHK_COMMAND_BIND)), SHK_QUEUE_TAKEN);
-	assert_urgent(3);
+	shk_queue_gather(&queue, SHK_URGENCY_OTHER, 1);
+	assert_gathered(SHK_URGENCY_BIND, 3);
 }
 
 static void what_changes_a_decision_does_not_wait(void **state)
 {
 	(void)state;
 	put_pod(SHK_FACT_PUT, (struct shk_pod){.phase = SHK_PHASE_PENDING});
-	assert_urgent(1);
+	assert_gathered(SHK_URGENCY_OTHER, 1);
 	put_pod(SHK_FACT_PUT, (struct shk_pod){.node_name = "n", .phase = SHK_PHASE_SUCCEEDED});
-	assert_urgent(1);
+	assert_gathered(SHK_URGENCY_OTHER, 1);
 	put_pod(SHK_FACT_PUT, (struct shk_pod){.node_name = "n", .deleting = true});
-	assert_urgent(1);
+	assert_gathered(SHK_URGENCY_OTHER, 1);
 	put_pod(SHK_FACT_GONE, (struct shk_pod){.node_name = "n"});
-	assert_urgent(1);
+	assert_gathered(SHK_URGENCY_OTHER, 1);
 	put_reply(SHK_KUBE_BIND, SHK_KUBE_CONFLICT);
-	assert_urgent(1);
+	assert_gathered(SHK_URGENCY_OTHER, 1);
 	put_reply(SHK_KUBE_GET_POD, SHK_KUBE_OK);
-	assert_urgent(1);
+	assert_gathered(SHK_URGENCY_OTHER, 1);
 }
 
 int main(void)
