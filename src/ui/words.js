@@ -45,6 +45,8 @@ const UNITS = {
   costPerHour: "cost per hour",
 };
 export function unit(name) {
+  const [plain, pool] = name.split("@");
+  if (pool) return `${unit(plain)} in node pool ${pool}`;
   const [what, card] = name.split(/\/(?=[^/]*$)/);
   const isOfModel = UNITS[what] || what.includes("/"); // nvidia.com/gpu/L40S
   return isOfModel && card ? `${unit(what)} on ${card}` : UNITS[name] ?? resource(name);

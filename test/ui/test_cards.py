@@ -1,4 +1,5 @@
 """Cards: what each node's GPUs are cut into, and whose each piece is."""
+import json
 import re
 
 import pytest
@@ -150,13 +151,17 @@ def test_groups(window, example):
     assert groups(page) == GROUPS["state"]
 
 
+POOL_QUOTA = {"gpuEquivalents@lab": {"ceiling": "8"}, "gpuEquivalents/H100@lab": {"ceiling": "4"}}
+
+
 @pytest.fixture
 def pooled(tmp_path):
     nodes = [shapes.cards(name) for name in ("general", "lab-1", "lab-2")]
     for node in nodes[1:]:
         node["metadata"]["labels"]["owner"] = "lab"
     daemon = harness.Daemon(tmp_path, nodes, "apiVersion: shikiri.dev/v1\nkind: NodePool\nmetadata: {name: lab}\n"
-                                             "spec: {nodeSelector: {matchLabels: {owner: lab}}}\n").start()
+                                             "spec: {nodeSelector: {matchLabels: {owner: lab}}}\n---\n"
+                                             + json.dumps(shapes.tenant("vision", ["vision"], POOL_QUOTA))).start()
     yield daemon
     daemon.stop()
 
@@ -165,6 +170,12 @@ def test_groups_by_node_pool(pooled, window):
     page = window(pooled, "cards")
     page.get_by_role("combobox", name="by", exact=True).select_option("node pool")
     assert groups(page) == {"lab": 2, "No pool": 1}
+
+
+def test_units_name_their_node_pool(pooled, window):
+    page = window(pooled, "tenants")
+    for name in ("GPUs in node pool lab", "GPUs on H100 in node pool lab"):
+        expect(page.get_by_role("heading", name=name, exact=True)).to_be_visible()
 
 
 # --- many nodes ---------------------------------------------------------------------------------
