@@ -169,26 +169,51 @@ static bool moves_pools(const struct shk_changes *changes)
 	return false;
 }
 
-static void warn_of_overlap(struct shk_changes *changes, const struct shk_view *view,
-			    struct shk_arena *arena)
+/* A mistyped selector leaves the intended nodes open to every tenant. */
+static void warn_of_empty_pools(struct shk_changes *changes, const struct shk_map *selecting,
+				struct shk_arena *arena)
+{
+	for (size_t i = 0; i < changes->n; i++) {
+		const struct shk_change *change = &changes->items[i];
+		struct shk_buf text = {0};
+
+		if (change->kind != SHK_DOCUMENT_NODE_POOL || !change->document ||
+		    change->operation == SHK_CHANGE_NONE ||
+		    shk_map_find(selecting, change->name, NULL))
+			continue;
+		shk_buf_printf(&text, "NodePool/%s: its nodeSelector selects no GPU node now",
+			       change->name);
+		add_warning(changes, &text, arena);
+	}
+}
+
+static void warn_of_selectors(struct shk_changes *changes, const struct shk_edition *edition,
+			      struct shk_arena *arena)
 {
 	struct shk_buf text = {0};
+	struct shk_map selecting; /* the pools that have a GPU node */
 	size_t n = 0;
 
-	for (size_t i = 0; i < view->n_nodes; i++) {
-		const struct shk_node_base *base = view->nodes[i]->base;
+	shk_map_init(&selecting, arena, 0);
+	for (size_t i = 0; i < edition->view.n_nodes; i++) {
+		const struct shk_node_base *base = edition->view.nodes[i]->base;
 		struct shk_node_pool_match match =
 		    shk_node_pool_match(&changes->after, &base->facts->labels, arena);
 
-		if (match.second && base->n_pools > 0 && n++ == 0)
+		if (!match.first || base->n_pools == 0)
+			continue;
+		(void)shk_map_add(&selecting, match.first->name, 0);
+		if (match.second && n++ == 0)
 			shk_buf_printf(&text, "NodePools %s and %s both select node %s",
 				       match.first->name, match.second->name, base->facts->name);
 	}
-	if (n == 0)
-		return;
-	shk_buf_printf(&text, "; overlapping pools close %zu node%s as NodeInconsistent", n,
-		       n == 1 ? "" : "s");
-	add_warning(changes, &text, arena);
+	if (n > 0) {
+		shk_buf_printf(&text, "; overlapping pools close %zu node%s as NodeInconsistent", n,
+			       n == 1 ? "" : "s");
+		add_warning(changes, &text, arena);
+	} else if (edition->is_known) {
+		warn_of_empty_pools(changes, &selecting, arena);
+	}
 }
 
 /* --- guarantees ------------------------------------------------------------------------------- */
@@ -393,7 +418,7 @@ void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edi
 	warn_of_missing(changes, edition->view.tenancy, arena);
 	warn_of_doors(changes, &edition->view, arena);
 	if (moves_pools(changes))
-		warn_of_overlap(changes, &edition->view, arena);
+		warn_of_selectors(changes, edition, arena);
 	if (moves_tenants(changes))
 		warn_of_limits(changes, &edition->view, arena);
 	if (!edition->is_known || !moves_tenants(changes))

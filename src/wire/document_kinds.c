@@ -414,7 +414,8 @@ static const struct field node_pool_fields[] = {
      .read = read_texts,
      .offset = offsetof(struct shk_node_pool, tenants),
      .count = offsetof(struct shk_node_pool, n_tenants),
-     .rule = &text_label},
+     .rule = &text_label,
+     .refuses_null = true},
 };
 
 /* An empty list could mean nobody or everybody, so it is refused. */

@@ -223,6 +223,8 @@ static enum shk_status read_field(const struct spot *spot, const json_t *object,
 		return spot_fail(&child, "more than %zu items", field->most);
 	if (value && !json_is_null(value))
 		return field->read(&child, field, value, target);
+	if (value && field->refuses_null)
+		return spot_fail(&child, "has no value: give one, or leave the key out");
 	return field->is_required ? spot_fail(&child, "missing") : SHK_OK;
 }
 

@@ -54,6 +54,22 @@ def test_apply_warns_of_missing_names_and_overlap(make_daemon):
     assert daemon.admin.get(f"{API}/nodes/owned").json()["status"]["nodePool"] == "lab"
 
 
+def test_apply_warns_of_a_pool_that_selects_no_gpu_node(make_daemon):
+    daemon = make_daemon(nodes(), stream(tenant("a", {})))
+    typo = document("NodePool", "typo", nodeSelector={"matchLabels": {"owner": "Lab"}})
+    assert [text for text in apply(daemon, pool(), typo).json()["warnings"] if "selects" in text] == [
+        "NodePool/typo: its nodeSelector selects no GPU node now"]
+    assert not [text for text in apply(daemon, pool(tenants=["a"]), typo).json()["warnings"] if "selects" in text]
+
+
+def test_set_quota_takes_a_pool(make_daemon):
+    daemon = make_daemon(nodes(), stream(pool(), tenant("a", {})))
+    for lasting in (["--ceiling", "2"], ["--ceiling", "5", "--for", "1h", "--reason", "demo"]):
+        assert cli(daemon, "set", "quota", "a", "--unit", "gpuEquivalents@lab", *lasting).status == 0
+        limits = daemon.admin.get(f"{API}/tenants/a").json()["status"]["limits"]
+        assert str(limits["gpuEquivalents@lab"]["ceiling"]) == lasting[1]
+
+
 def test_doctor_and_explain_name_an_overlap_and_its_fix(make_daemon):
     daemon = make_daemon([nodes()[1], shapes.pod("p", {GPU: 1}, "a", tolerations=[{"operator": "Exists"}])],
                          stream(pool(), pool("second"), tenant("a", {})))
@@ -93,7 +109,7 @@ def test_a_pool_and_its_guarantee_apply_together_without_a_false_warning(make_da
     *(tenant("a", {unit: {"ceiling": 1}}) for unit in (
         "gpuEquivalents@", "gpuEquivalents@Lab", "gpuEquivalents@lab/H100", "gpuEquivalents/@lab",
         "gpuEquivalents@a@b", "@lab")),
-    pool(tenants=[]), document("NodePool", "lab")])
+    pool(tenants=[]), pool(tenants=None), document("NodePool", "lab")])
 def test_malformed_documents_are_refused(daemon, wrong):
     assert apply(daemon, wrong).status in (400, 422)
 
