@@ -10,6 +10,22 @@
 
 /* --- finding a pod's class -------------------------------------------------------------------- */
 
+static void put_text(struct shk_buf *key, const char *text)
+{
+	shk_buf_puts(key, text ? text : "");
+	shk_buf_putc(key, '|');
+}
+
+/* Lowest digit first: a key is only compared, and printf would take a tenth of a plan's time. */
+static void put_number(struct shk_buf *key, int64_t number)
+{
+	char digits[sizeof number * 2 + 1] = "";
+
+	for (uint64_t rest = (uint64_t)number, i = 0; rest > 0; rest /= 16)
+		digits[i++] = "0123456789abcdef"[rest % 16];
+	put_text(key, digits);
+}
+
 static void put_selector(struct shk_buf *key, const struct shk_selector *selector)
 {
 	for (size_t i = 0; i < selector->n; i++) {
@@ -42,15 +58,19 @@ void shk_pending_class_key(const struct shk_claim *claim, bool with_labels, stru
 {
 	const struct shk_pod *pod = claim->pod;
 
-	shk_buf_printf(key, "%s %lld %d %d %lld %lld %lld %s", pod->namespace_,
-		       (long long)claim->priority, (int)pod->isolation, pod->accept_shared,
-		       (long long)pod->load.cpu_milli, (long long)pod->load.memory_bytes,
-		       (long long)pod->load.storage_bytes,
-		       claim->valid ? "" : claim->invalid_detail);
-	for (size_t i = 0; i < claim->resources.n; i++)
-		shk_buf_printf(key, "|%s %lld %lld", claim->resources.items[i].resource,
-			       (long long)claim->resources.items[i].count,
-			       (long long)claim->terms[i].in_container);
+	put_text(key, pod->namespace_);
+	put_number(key, claim->priority);
+	put_number(key, pod->isolation);
+	put_number(key, pod->accept_shared);
+	put_number(key, pod->load.cpu_milli);
+	put_number(key, pod->load.memory_bytes);
+	put_number(key, pod->load.storage_bytes);
+	put_text(key, claim->valid ? "" : claim->invalid_detail);
+	for (size_t i = 0; i < claim->resources.n; i++) {
+		put_text(key, claim->resources.items[i].resource);
+		put_number(key, claim->resources.items[i].count);
+		put_number(key, claim->terms[i].in_container);
+	}
 	if (pod->n_claims > 0) /* the selectors and the other users of its claims matter too */
 		shk_buf_printf(key, "|%s", pod->uid);
 	if (pod->placement)
