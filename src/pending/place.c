@@ -76,7 +76,9 @@ static size_t choose(const struct planning *p, const uint32_t *window,
 		     const struct shk_decision *decision)
 {
 	for (size_t i = 0; i < decision->n_feasible; i++) {
-		if (!p->was_reserved[window[decision->order[i]]])
+		uint32_t node = window[decision->order[i]];
+
+		if (!p->was_reserved[node] && !p->reserved_by[node])
 			return decision->order[i];
 	}
 	return decision->order[0];

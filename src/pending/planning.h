@@ -14,6 +14,7 @@ struct entry_history {
 	int64_t lapsed_ms;
 	int64_t backoff_ms; /* until then it gets no turn */
 	int64_t n_lapses;
+	int64_t firm_ms;          /* from then on its reservation does not yield */
 	int64_t gained_ms;        /* when its reservation began, or last gained a GPU */
 	int64_t paused_ms;        /* until then it does not reserve the nodes in `stuck` */
 	const char *const *stuck; /* none while paused: it reserves no node at all */
@@ -95,6 +96,7 @@ struct shk_plan_state {
 	size_t cap_asides;
 	size_t n_firm_turns;
 	size_t n_reservations;
+	int64_t borrowers_ms; /* before this time no further borrower reserves */
 	bool has_scheduler;
 	bool has_blocked;
 };
@@ -134,8 +136,10 @@ struct planning {
 	bool *was_reserved;               /* by node, in the previous plan */
 	const struct entry **holders; /* the entitled entries that reserved in the previous plan */
 	size_t n_holders;
+	struct entry **yielding; /* their reservations are not on the draft yet */
+	size_t n_yielding;
 	int64_t reserved_parts;
-	bool has_reserving_borrower;
+	bool has_reserving; /* an entry that is no partly bound group */
 };
 
 static inline const struct entry *entry_of(const struct shk_member *member)
@@ -215,6 +219,9 @@ void shk_lapses_schedule(struct planning *p);
 void shk_reserve_begin(struct planning *p);
 /* Reserves nodes for a blocked entry, if it may. It becomes unfit if no nodes could hold it. */
 void shk_reserve_for(struct planning *p, struct entry *entry);
+/* At first, an entitled entry's reservation yields: entitled entries of its priority may still
+ * start there. This closes such reservations to the entries that follow. */
+void shk_reserve_close(struct planning *p);
 /* Takes the place's capacity on its node, but charges no quota. */
 void shk_reserve_apply(struct shk_draft *draft, const struct shk_place *place);
 

@@ -90,8 +90,7 @@ static void measure_pool(const struct search *search, const struct shk_node *nod
 	site->needs_service |= services > room;
 }
 
-/* A borrower idles GPUs that are not its own, so it takes the node that should drain soonest. It
- * leaves a node only for one that is twice as good. */
+/* A borrower takes the node that should drain soonest, and leaves it only for one twice as good. */
 static void weigh_drain(const struct search *search, struct site *site)
 {
 	if (search->entry->pub.is_entitled || site->missing == 0)
@@ -281,6 +280,41 @@ static int64_t idle_parts(const struct shk_node *node, const struct shk_alloc *a
 	return asked > 0 && shk_muldiv(parts, idle, 1, asked, &parts) ? parts : 0;
 }
 
+static uint32_t node_of(const struct planning *p, const struct shk_place *place)
+{
+	uint32_t at = 0;
+
+	(void)shk_map_find(p->view->node_index, place->alloc->node, &at);
+	return at;
+}
+
+static void put_on_draft(struct planning *p, struct entry *entry)
+{
+	struct shk_reservation *reservation = &entry->pub.reservation;
+
+	for (size_t i = 0; i < reservation->n; i++) {
+		const struct shk_place *place = &reservation->places[i];
+
+		reservation->idle_parts +=
+		    idle_parts(p->draft.view.nodes[node_of(p, place)], place->alloc);
+		shk_reserve_apply(&p->draft, place);
+	}
+	if (!entry->history.had_reservation || entry->history.gained_ms == 0 ||
+	    reservation->idle_parts > entry->previous->pub.reservation.idle_parts)
+		entry->history.gained_ms = p->input->now_ms;
+	if (!entry->pub.is_entitled && !entry->is_partial && reservation->idle_parts > 0)
+		p->state->borrowers_ms = p->input->now_ms + p->view->policy->queue.reserve_after_ms;
+	shk_plan_add_aside(p, entry, true);
+}
+
+void shk_reserve_close(struct planning *p)
+{
+	for (size_t i = 0; i < p->n_yielding; i++)
+		put_on_draft(p, p->yielding[i]);
+	p->n_yielding = 0;
+}
+
+/* Other guarantees are as good as this one, so they wait for it only after it has waited long. */
 static void commit(struct search *search)
 {
 	struct planning *p = search->p;
@@ -292,23 +326,22 @@ static void commit(struct search *search)
 	    .places = search->places, .n = entry->pub.n_members, .nodes = nodes};
 	for (size_t i = 0; i < reservation->n; i++) {
 		const struct shk_alloc *alloc = search->places[i].alloc;
-		uint32_t at = 0;
+		uint32_t at = node_of(p, &search->places[i]);
 
-		(void)shk_map_find(p->view->node_index, alloc->node, &at);
 		if (!p->reserved_by[at])
 			nodes[reservation->n_nodes++] = alloc->node;
 		p->reserved_by[at] = entry;
 		reservation->parts += alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS];
-		reservation->idle_parts += idle_parts(p->draft.view.nodes[at], alloc);
-		shk_reserve_apply(&p->draft, &search->places[i]);
 	}
-	if (!entry->history.had_reservation || entry->history.gained_ms == 0 ||
-	    reservation->idle_parts > entry->previous->pub.reservation.idle_parts)
-		entry->history.gained_ms = p->input->now_ms;
 	p->reserved_parts += reservation->parts;
-	p->has_reserving_borrower |= !entry->pub.is_entitled && !entry->is_partial;
 	entry->tenant->has_reserved |= entry->pub.is_entitled;
-	shk_plan_add_aside(p, entry, true);
+	p->has_reserving |= !entry->is_partial;
+	if (entry->pub.is_entitled && entry->history.firm_ms == 0)
+		entry->history.firm_ms = p->input->now_ms + p->view->policy->queue.reserve_after_ms;
+	if (entry->pub.is_entitled && p->input->now_ms < entry->history.firm_ms)
+		p->yielding[p->n_yielding++] = entry;
+	else
+		put_on_draft(p, entry);
 }
 
 static bool *mark_nodes(struct planning *p, const char *const *names, size_t n, bool *marks)
@@ -352,6 +385,8 @@ static void move_if_stuck(struct planning *p, struct entry *entry)
 	history->gained_ms = 0;
 }
 
+/* A borrower idles GPUs that are not its own. So it reserves only while nobody else does, and not
+ * soon after another borrower has kept GPUs idle. */
 static bool has_right(const struct planning *p, const struct entry *entry)
 {
 	const struct shk_queue_policy *policy = &p->view->policy->queue;
@@ -365,8 +400,9 @@ static bool has_right(const struct planning *p, const struct entry *entry)
 		return false;
 	if (entry->pub.is_entitled)
 		return !entry->tenant->has_reserved;
-	return !p->has_reserving_borrower &&
-	       (p->moment.now_s - entry->pub.since_s) * 1000 >= policy->reserve_after_ms;
+	return !p->has_reserving &&
+	       (p->moment.now_s - entry->pub.since_s) * 1000 >= policy->reserve_after_ms &&
+	       (history->had_reservation || p->input->now_ms >= p->state->borrowers_ms);
 }
 
 /* Entitled entries that reserved before and have not been reached yet keep their part. */
@@ -414,6 +450,9 @@ void shk_reserve_begin(struct planning *p)
 {
 	p->reserved_by = SHK_NEW_ARRAY(&p->arena, p->view->n_nodes, const struct entry *);
 	p->was_reserved = mark_nodes(p, NULL, 0, NULL);
+	if (p->input->previous)
+		p->state->borrowers_ms = p->input->previous->state->borrowers_ms;
+	p->yielding = SHK_NEW_ARRAY(&p->arena, p->state->n_tenants, struct entry *);
 	p->holders = SHK_NEW_ARRAY(&p->arena, p->state->n_entries, const struct entry *);
 	for (size_t i = 0; i < p->state->n_entries; i++) {
 		const struct entry *entry = &p->state->entries[i];

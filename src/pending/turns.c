@@ -5,10 +5,9 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/peers.h"
 
-#define SEARCH_BUDGET                                                                              \
-	INT64_C(2000000) /* node checks in one plan, shared equally by the tenants                 \
-			  */
-#define RESUME_MS INT64_C(100)
+/* Node checks in one plan, shared equally by the tenants. */
+#define SEARCH_BUDGET INT64_C(2000000)
+#define RESUME_MS     INT64_C(100)
 
 /* --- bounded work ----------------------------------------------------------------------------- */
 
@@ -209,6 +208,8 @@ static void serve_entitled(struct planning *p, struct entry *entry)
 {
 	bool stays = stays_entitled(p, entry);
 
+	if (p->n_yielding > 0 && entry->pub.priority < p->yielding[0]->pub.priority)
+		shk_reserve_close(p);
 	if (is_skipped(p, entry))
 		return;
 	shk_entry_examine(p, entry);
@@ -275,8 +276,7 @@ static void open_tenant(struct planning *p, struct tenant *tenant)
 
 	shk_limits_build_own(p->view, &(struct shk_moment){.now_s = p->moment.now_s}, &asker,
 			     &p->arena, &tenant->limits);
-	for (size_t i = 0; i < tenant->limits.n; i++)
-		tenant->has_guarantee |= tenant->limits.items[i].has_guaranteed;
+	tenant->has_guarantee = shk_fair_share_has_guarantee(asker.tenant);
 	if (previous && shk_map_find(&previous->state->tenant_by_name, tenant->name, &at))
 		tenant->resume = previous->state->tenants[at]->resume;
 }
@@ -302,6 +302,7 @@ void shk_turns_give(struct planning *p)
 		open_tenant(p, state->tenants[i]);
 	shk_order_visit(p, keeps_place, serve_first);
 	shk_order_visit(p, may_be_entitled, serve_entitled);
+	shk_reserve_close(p);
 	shk_order_visit(p, had_reservation, serve_borrower);
 	shk_order_visit(p, is_open, serve_borrower);
 	shk_order_visit(p, backs_off, serve_last);

@@ -198,6 +198,60 @@ static void a_borrower_reserves_the_node_that_should_drain_soonest(void **state)
 	assert_string_equal(entry("a1")->reservation.nodes[0], "n1");
 }
 
+/* Both tenants are within their guarantee, and 0v is first by its name. */
+static void a_reservation_yields_to_other_guarantees_for_a_while(void **state)
+{
+	(void)state;
+	fixture_apply(
+	    &live->f,
+	    TENANT("audio", "{namespaces: [a], quota: {gpuEquivalents: {guaranteed: \"6\"}}}"),
+	    false, false);
+	run("a-1", 4, "n1");
+	run("a-2", 1, "n2");
+	pend("0v", 4);
+	replan(0);
+	pend("a1", 1);
+	replan(HOUR_MS);
+	assert_int_equal(entry("0v")->position, 1);
+	assert_string_equal(entry("0v")->reservation.nodes[0], "n2");
+	assert_string_equal(filter("a1", "n2"), "");
+	put("a1", 1, "n2", "Succeeded", "");
+	replan(4 * HOUR_MS);
+	pend("a2", 1);
+	replan(HOUR_MS);
+	assert_string_equal(filter("a2", "n2"), "Queued");
+}
+
+static void a_borrower_reserves_only_while_nobody_else_does(void **state)
+{
+	(void)state;
+	run("a-1", 3, "n1");
+	run("a-2", 3, "n2");
+	pend("a1", 4);
+	pend("v1", 4);
+	live->f.env.now_s += 7 * HOUR_MS / 1000;
+	replan(0);
+	assert_int_equal(entry("v1")->reservation.n, 1);
+	assert_int_equal(entry("a1")->reservation.n, 0);
+}
+
+static void borrowers_pause_after_one_has_kept_gpus_idle(void **state)
+{
+	(void)state;
+	run("a-1", 3, "n1");
+	run("a-2", 3, "n2");
+	pend("a1", 4);
+	pend("a2", 4);
+	live->f.env.now_s += 7 * HOUR_MS / 1000;
+	replan(0);
+	assert_int_equal(entry("a1")->reservation.n, 1);
+	put("a1", 4, "", "Failed", "");
+	replan(6 * HOUR_MS - 1);
+	assert_int_equal(entry("a2")->reservation.n, 0);
+	replan(1);
+	assert_int_equal(entry("a2")->reservation.n, 1);
+}
+
 static void a_lapsed_turn_goes_to_the_next_pod_and_keeps_its_rank(void **state)
 {
 	(void)state;
@@ -292,6 +346,9 @@ int main(void)
 	    TEST(borrowers_share_by_weight),
 	    TEST(a_reservation_takes_the_closest_node_and_moves_if_stuck),
 	    TEST(a_borrower_reserves_the_node_that_should_drain_soonest),
+	    TEST(a_reservation_yields_to_other_guarantees_for_a_while),
+	    TEST(a_borrower_reserves_only_while_nobody_else_does),
+	    TEST(borrowers_pause_after_one_has_kept_gpus_idle),
 	    TEST(a_lapsed_turn_goes_to_the_next_pod_and_keeps_its_rank),
 	    TEST(a_group_passes_whole_or_not_at_all),
 	    TEST(a_partly_bound_group_goes_first_after_a_restart),
