@@ -1,8 +1,10 @@
 /* entries.c - turns the candidates into entries: single pods and pod groups, listed by tenant. */
 #include "planning.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "rank.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/pod_group.h"
@@ -12,6 +14,7 @@ struct candidate {
 	const char *group_key; /* with the namespace; NULL: in no group */
 	struct shk_claim *claim;
 	struct pod_class *class_;
+	struct tenant *tenant;
 };
 
 struct started {
@@ -20,10 +23,23 @@ struct started {
 	const struct shk_node *node; /* likewise */
 };
 
+/* An entry, before it has its place in memory. */
+struct outline {
+	uint32_t tenant;
+	enum shk_entry_state state;
+	struct rank rank;
+	const struct candidate *members;
+	size_t n;
+	const struct started *started; /* NULL: a single pod */
+};
+
 struct gathering {
 	struct planning *p;
-	struct candidate *candidates;
+	struct candidate *candidates; /* the members of groups come first */
 	size_t n;
+	size_t n_in_groups;
+	struct outline *outlines;
+	size_t n_outlines;
 	struct shk_map groups; /* key -> index into started */
 	struct started *started;
 };
@@ -38,6 +54,7 @@ struct tenant *shk_entries_tenant(struct planning *p, const char *name)
 		return state->tenants[at];
 	tenant = SHK_NEW(&state->arena, struct tenant);
 	tenant->name = shk_arena_strdup(&state->arena, name);
+	tenant->number = at;
 	tenant->share = shk_fair_share_of(p->view, name, p->moment.now_s);
 	state->tenants = shk_arena_grow(&state->arena, state->tenants, state->n_tenants,
 					&state->cap_tenants, sizeof(void *));
@@ -64,17 +81,33 @@ static int by_age(const struct shk_pod *a, const struct shk_pod *b)
 	return order != 0 ? order : strcmp(a->name, b->name);
 }
 
-/* Single pods compare as equal: their tenant's list is sorted later. */
 static int by_group(const void *a, const void *b)
 {
 	const struct candidate *x = a;
 	const struct candidate *y = b;
-	int order;
+	int order = strcmp(x->group_key, y->group_key);
 
-	if (!x->group_key || !y->group_key)
-		return (x->group_key != NULL) - (y->group_key != NULL);
-	order = strcmp(x->group_key, y->group_key);
 	return order != 0 ? order : by_age(x->pod, y->pod);
+}
+
+static void add_candidate(struct gathering *g, const struct shk_pod *pod)
+{
+	struct planning *p = g->p;
+	const struct shk_identity identity = shk_tenancy_identify(
+	    p->view->tenancy, p->view->policy, pod->namespace_, pod->uid, &p->arena);
+	struct candidate one = {.pod = pod,
+				.group_key = shk_pod_gang_key(p->view, pod, &p->arena),
+				.claim = SHK_NEW(&p->state->arena, struct shk_claim),
+				.tenant = shk_entries_tenant(p, identity.tenant_name)};
+
+	shk_claim_build(p->view, pod, &p->state->arena, one.claim);
+	one.class_ = shk_class_find(p, one.claim);
+	g->candidates[g->n++] = one;
+	if (!one.group_key)
+		return;
+	(void)shk_map_add(&g->groups, one.group_key, (uint32_t)g->groups.n);
+	g->candidates[g->n - 1] = g->candidates[g->n_in_groups];
+	g->candidates[g->n_in_groups++] = one;
 }
 
 static void list_candidates(struct gathering *g)
@@ -84,20 +117,10 @@ static void list_candidates(struct gathering *g)
 
 	g->candidates = SHK_NEW_ARRAY(&p->arena, list.n_ungated, struct candidate);
 	for (size_t i = 0; i < list.n_ungated; i++) {
-		struct candidate one = {.pod = &list.items[i]->pod};
-
-		if (!is_ours(p->input, one.pod))
-			continue;
-		one.claim = SHK_NEW(&p->state->arena, struct shk_claim);
-		shk_claim_build(p->view, one.pod, &p->state->arena, one.claim);
-		one.class_ = shk_class_find(p, one.claim);
-		one.group_key = shk_pod_gang_key(p->view, one.pod, &p->arena);
-		if (one.group_key)
-			(void)shk_map_add(&g->groups, one.group_key, (uint32_t)g->groups.n);
-		g->candidates[g->n++] = one;
+		if (is_ours(p->input, &list.items[i]->pod))
+			add_candidate(g, &list.items[i]->pod);
 	}
-	if (g->groups.n > 0)
-		shk_sort(g->candidates, g->n, g->n, sizeof *g->candidates, by_group);
+	shk_sort(g->candidates, g->n_in_groups, g->n_in_groups, sizeof *g->candidates, by_group);
 }
 
 static void count_member(struct gathering *g, const struct shk_pod *pod, struct started *started)
@@ -126,6 +149,95 @@ static void count_started(struct gathering *g)
 			count_member(g, pods[i], &g->started[at]);
 	}
 	g->p->plan->work += (int64_t)edition->pods.n;
+}
+
+/* --- groups ----------------------------------------------------------------------------------- */
+
+static bool agree(const struct shk_view *view, const struct shk_pod *a, const struct shk_pod *b)
+{
+	const char *x = a->group->topology;
+	const char *y = b->group->topology;
+
+	return shk_pod_group_size(view, a) == shk_pod_group_size(view, b) &&
+	       strcmp(x ? x : "", y ? y : "") == 0;
+}
+
+static int64_t count_devices(const struct shk_claim *claim)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < claim->resources.n; i++)
+		n = shk_add_saturated(n, claim->resources.items[i].count);
+	return n;
+}
+
+/* Large members are placed first, and members of one class together. */
+static int by_size(const void *a, const void *b)
+{
+	const struct candidate *x = a;
+	const struct candidate *y = b;
+	int order = shk_compare(count_devices(y->claim), count_devices(x->claim));
+
+	if (order == 0)
+		order = shk_compare(x->class_->number, y->class_->number);
+	return order != 0 ? order : by_age(x->pod, y->pod);
+}
+
+/* A group has the priority of its lowest member, and the age of its youngest. */
+static void add_outline(struct gathering *g, struct outline outline)
+{
+	outline.tenant = outline.members->tenant->number;
+	outline.rank = (struct rank){.priority = INT64_MAX, .pod = outline.members->pod};
+	for (size_t i = 0; i < outline.n; i++) {
+		const struct candidate *member = &outline.members[i];
+
+		if (member->claim->priority < outline.rank.priority)
+			outline.rank.priority = member->claim->priority;
+		if (member->pod->created_s > outline.rank.since_s)
+			outline.rank.since_s = member->pod->created_s;
+	}
+	g->outlines[g->n_outlines++] = outline;
+}
+
+/* Returns how many of the pods, the oldest, the group takes. The others are single entries. */
+static size_t add_group(struct gathering *g, struct candidate *pods, size_t n)
+{
+	int64_t size = shk_pod_group_size(g->p->view, pods[0].pod);
+	enum shk_entry_state state = SHK_ENTRY_UNFIT;
+	uint32_t at = 0;
+	int64_t missing;
+
+	(void)shk_map_find(&g->groups, pods[0].group_key, &at);
+	missing = shk_group_count_missing(pods[0].pod->group, size, &g->started[at].tally);
+	if (missing <= 0)
+		return 0;
+	if (missing > (int64_t)n)
+		state = SHK_ENTRY_INCOMPLETE;
+	for (size_t i = 1; i < n; i++) {
+		if (!agree(g->p->view, pods[0].pod, pods[i].pod))
+			state = SHK_ENTRY_INVALID;
+	}
+	if (state == SHK_ENTRY_UNFIT)
+		n = (size_t)missing;
+	shk_sort(pods, n, n, sizeof *pods, by_size);
+	add_outline(g, (struct outline){
+			   .state = state, .members = pods, .n = n, .started = &g->started[at]});
+	return n;
+}
+
+static void add_outlines(struct gathering *g)
+{
+	for (size_t from = 0, to; from < g->n; from = to) {
+		const char *key = g->candidates[from].group_key;
+
+		to = from + 1;
+		while (key && to < g->n_in_groups && strcmp(key, g->candidates[to].group_key) == 0)
+			to++;
+		if (key)
+			from += add_group(g, &g->candidates[from], to - from);
+		for (; from < to; from++)
+			add_outline(g, (struct outline){.members = &g->candidates[from], .n = 1});
+	}
 }
 
 /* --- entries ---------------------------------------------------------------------------------- */
@@ -162,130 +274,52 @@ static void add_member(struct planning *p, struct entry *entry, const struct can
 	    .pod = candidate->pod, .claim = candidate->claim, .entry = &entry->pub};
 	p->classes[at] = candidate->class_;
 	(void)shk_map_add(&state->member_by_uid, candidate->pod->uid, (uint32_t)at);
-	if (candidate->claim->priority < entry->pub.priority)
-		entry->pub.priority = candidate->claim->priority;
-	if (candidate->pod->created_s > entry->pub.since_s)
-		entry->pub.since_s = candidate->pod->created_s;
 }
 
-static struct entry *add_entry(struct planning *p, const struct candidate *candidates, size_t n,
-			       const struct shk_pod_group *group)
+static void note_started(struct entry *entry, const struct outline *outline)
+{
+	const struct started *started = outline->started;
+
+	entry->pub.group = outline->members->pod->group;
+	entry->pub.state = outline->state;
+	entry->pub.n_started = started->tally.n_running;
+	entry->is_settled = outline->state != SHK_ENTRY_UNFIT;
+	entry->started_s = started->since_s;
+	entry->domain = shk_entry_domain(&entry->pub, started->node);
+}
+
+static void add_entry(struct planning *p, const struct outline *outline)
 {
 	struct shk_plan_state *state = p->state;
 	struct entry *entry = &state->entries[state->n_entries++];
-	const struct shk_pod *pod = candidates[0].pod;
-	const struct shk_identity identity = shk_tenancy_identify(
-	    p->view->tenancy, p->view->policy, pod->namespace_, pod->uid, &p->arena);
-	struct tenant *tenant = shk_entries_tenant(p, identity.tenant_name);
+	struct tenant *tenant = state->tenants[outline->tenant];
 
 	entry->members = &state->members[state->n_members];
 	entry->tenant = tenant;
 	entry->pub = (struct shk_entry){.members = entry->members,
-					.n_members = n,
+					.n_members = outline->n,
 					.tenant = tenant->name,
-					.group = group,
-					.priority = INT64_MAX};
-	for (size_t i = 0; i < n; i++)
-		add_member(p, entry, &candidates[i]);
+					.priority = outline->rank.priority,
+					.since_s = outline->rank.since_s};
+	if (outline->started)
+		note_started(entry, outline);
+	for (size_t i = 0; i < outline->n; i++)
+		add_member(p, entry, &outline->members[i]);
 	inherit(p, entry);
-	tenant->entries =
-	    shk_arena_grow(&state->arena, tenant->entries, tenant->n, &tenant->cap, sizeof(void *));
-	tenant->entries[tenant->n++] = entry;
-	return entry;
+	if (tenant->n++ == 0)
+		tenant->entries = entry;
 }
 
-/* --- groups ----------------------------------------------------------------------------------- */
-
-static bool agree(const struct shk_view *view, const struct shk_pod *a, const struct shk_pod *b)
+static int by_tenant_and_rank(const void *a, const void *b)
 {
-	const char *x = a->group->topology;
-	const char *y = b->group->topology;
+	const struct outline *x = a;
+	const struct outline *y = b;
 
-	return shk_pod_group_size(view, a) == shk_pod_group_size(view, b) &&
-	       strcmp(x ? x : "", y ? y : "") == 0;
+	return x->tenant != y->tenant ? shk_compare(x->tenant, y->tenant)
+				      : compare_ranks(x->rank, y->rank);
 }
 
-static int64_t count_devices(const struct shk_claim *claim)
-{
-	int64_t n = 0;
-
-	for (size_t i = 0; i < claim->resources.n; i++)
-		n = shk_add_saturated(n, claim->resources.items[i].count);
-	return n;
-}
-
-/* Large members are placed first, and members of one class together. */
-static int by_size(const void *a, const void *b)
-{
-	const struct candidate *x = a;
-	const struct candidate *y = b;
-	int order = shk_compare(count_devices(y->claim), count_devices(x->claim));
-
-	if (order == 0)
-		order = shk_compare(x->class_->number, y->class_->number);
-	return order != 0 ? order : by_age(x->pod, y->pod);
-}
-
-static void add_group_entry(struct planning *p, struct candidate *members, size_t n,
-			    const struct started *started, enum shk_entry_state state)
-{
-	struct entry *entry;
-
-	shk_sort(members, n, n, sizeof *members, by_size);
-	entry = add_entry(p, members, n, members[0].pod->group);
-	entry->pub.state = state;
-	entry->pub.n_started = started->tally.n_running;
-	entry->is_settled = state != SHK_ENTRY_UNFIT;
-	entry->started_s = started->since_s;
-	if (started->node)
-		entry->domain = shk_entry_domain(&entry->pub, started->node);
-}
-
-/* Returns how many of the pods, the oldest, the group takes. The others are single entries. */
-static size_t add_group(struct gathering *g, struct candidate *pods, size_t n)
-{
-	int64_t size = shk_pod_group_size(g->p->view, pods[0].pod);
-	enum shk_entry_state state = SHK_ENTRY_UNFIT;
-	uint32_t at = 0;
-	int64_t missing;
-
-	(void)shk_map_find(&g->groups, pods[0].group_key, &at);
-	missing = shk_group_count_missing(pods[0].pod->group, size, &g->started[at].tally);
-	if (missing <= 0)
-		return 0;
-	if (missing > (int64_t)n)
-		state = SHK_ENTRY_INCOMPLETE;
-	for (size_t i = 1; i < n; i++) {
-		if (!agree(g->p->view, pods[0].pod, pods[i].pod))
-			state = SHK_ENTRY_INVALID;
-	}
-	if (state == SHK_ENTRY_UNFIT)
-		n = (size_t)missing;
-	add_group_entry(g->p, pods, n, &g->started[at], state);
-	return n;
-}
-
-static void add_entries(struct gathering *g)
-{
-	for (size_t from = 0, to; from < g->n; from = to) {
-		const char *key = g->candidates[from].group_key;
-
-		to = from + 1;
-		while (key && to < g->n && strcmp(key, g->candidates[to].group_key) == 0)
-			to++;
-		if (key)
-			from += add_group(g, &g->candidates[from], to - from);
-		for (; from < to; from++)
-			(void)add_entry(g->p, &g->candidates[from], 1, NULL);
-	}
-}
-
-static int by_order(const void *a, const void *b)
-{
-	return shk_entry_compare(&(*(struct entry *const *)a)->pub,
-				 &(*(struct entry *const *)b)->pub);
-}
-
+/* The entries lie in memory in the order in which each pass visits them. */
 void shk_entries_gather(struct planning *p)
 {
 	struct shk_plan_state *state = p->state;
@@ -295,14 +329,13 @@ void shk_entries_gather(struct planning *p)
 	list_candidates(&g);
 	if (g.groups.n > 0)
 		count_started(&g);
+	g.outlines = SHK_NEW_ARRAY(&p->arena, g.n, struct outline);
+	add_outlines(&g);
+	qsort(g.outlines, g.n_outlines, sizeof *g.outlines, by_tenant_and_rank);
 	state->members = SHK_NEW_ARRAY(&state->arena, g.n, struct shk_member);
-	state->entries = SHK_NEW_ARRAY(&state->arena, g.n, struct entry);
+	state->entries = SHK_NEW_ARRAY(&state->arena, g.n_outlines, struct entry);
 	p->classes = SHK_NEW_ARRAY(&p->arena, g.n, struct pod_class *);
 	shk_map_init(&state->member_by_uid, &state->arena, g.n);
-	add_entries(&g);
-	for (size_t i = 0; i < state->n_tenants; i++) {
-		struct tenant *tenant = state->tenants[i];
-
-		shk_sort(tenant->entries, tenant->n, tenant->n, sizeof(void *), by_order);
-	}
+	for (size_t i = 0; i < g.n_outlines; i++)
+		add_entry(p, &g.outlines[i]);
 }

@@ -7,24 +7,23 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 
-int shk_entry_compare(const struct shk_entry *a, const struct shk_entry *b)
-{
-	return compare_ranks((struct rank){a->priority, a->since_s, a->members[0].pod},
-			     (struct rank){b->priority, b->since_s, b->members[0].pod});
-}
-
 /* --- merging the tenants' lists --------------------------------------------------------------- */
+
+static struct rank rank_of(const struct shk_entry *entry)
+{
+	return (struct rank){entry->priority, entry->since_s, entry->members[0].pod};
+}
 
 static bool goes_first(const struct tenant *a, const struct tenant *b)
 {
-	const struct shk_entry *x = &a->entries[a->next]->pub;
-	const struct shk_entry *y = &b->entries[b->next]->pub;
+	const struct shk_entry *x = &a->entries[a->next].pub;
+	const struct shk_entry *y = &b->entries[b->next].pub;
 	double share_a = shk_fair_share_value(&a->share);
 	double share_b = shk_fair_share_value(&b->share);
 
 	if (x->priority == y->priority && (share_a < share_b || share_a > share_b))
 		return share_a < share_b;
-	return shk_entry_compare(x, y) < 0;
+	return compare_ranks(rank_of(x), rank_of(y)) < 0;
 }
 
 static void sift_down(struct tenant **heap, size_t n, size_t at)
@@ -43,7 +42,7 @@ static void sift_down(struct tenant **heap, size_t n, size_t at)
 /* false: the tenant has no selected entry left. */
 static bool advance(struct tenant *tenant, bool (*selects)(const struct entry *entry))
 {
-	while (tenant->next < tenant->n && !selects(tenant->entries[tenant->next]))
+	while (tenant->next < tenant->n && !selects(&tenant->entries[tenant->next]))
 		tenant->next++;
 	return tenant->next < tenant->n;
 }
@@ -62,7 +61,7 @@ void shk_order_visit(struct planning *p, bool (*selects)(const struct entry *ent
 	for (size_t i = n / 2; i-- > 0;)
 		sift_down(heap, n, i);
 	while (n > 0) {
-		visit(p, heap[0]->entries[heap[0]->next++]);
+		visit(p, &heap[0]->entries[heap[0]->next++]);
 		if (!advance(heap[0], selects))
 			heap[0] = heap[--n];
 		sift_down(heap, n, 0);

@@ -55,9 +55,9 @@ struct entry {
 
 struct tenant {
 	const char *name;
-	struct entry **entries; /* by priority, then age */
+	uint32_t number;
+	struct entry *entries; /* by priority, then age */
 	size_t n;
-	size_t cap;
 	struct shk_fair_share share;
 	int64_t debt_ms; /* lapses move this time into the future */
 	int64_t resume;  /* where the next plan continues a search that exceeded the budget */
@@ -160,8 +160,6 @@ struct tenant *shk_entries_tenant(struct planning *p, const char *name);
 
 /* --- order.c --- */
 
-/* Within one tenant: below 0 if a comes first. */
-int shk_entry_compare(const struct shk_entry *a, const struct shk_entry *b);
 /* Visits the selected entries by priority, fair share and age. visit may change the share of the
  * entry's tenant. */
 void shk_order_visit(struct planning *p, bool (*selects)(const struct entry *entry),
