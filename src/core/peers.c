@@ -507,3 +507,15 @@ bool shk_pod_needs_peer(const struct shk_view *view, const struct shk_pod *pod,
 {
 	return shk_affinity_matches(view, pod, other) != SHK_MATCH_NO;
 }
+
+bool shk_pod_repels(const struct shk_view *view, const struct shk_pod *pod,
+		    const struct shk_pod *other)
+{
+	const struct shk_pod_terms *terms = &shk_pod_rules_of(pod)->anti_affinity;
+
+	for (size_t i = 0; i < terms->n; i++) {
+		if (shk_term_matches(view, &terms->items[i], pod, other) != SHK_MATCH_NO)
+			return true;
+	}
+	return false;
+}

@@ -81,14 +81,16 @@ void shk_pending_class_key(const struct shk_claim *claim, bool with_labels, stru
 		shk_buf_printf(key, "|%s=%s", pod->labels.items[i].key, pod->labels.items[i].value);
 }
 
-struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim)
+struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim,
+				 bool is_repelled)
 {
 	const struct shk_edition *edition = p->input->edition;
 	const char *uid = claim->pod->uid;
 	uint32_t at = (uint32_t)p->class_by_key.n;
 	struct shk_buf key = {0};
 
-	shk_pending_class_key(claim, false, &key);
+	put_number(&key, is_repelled);
+	shk_pending_class_key(claim, is_repelled, &key);
 	if (shk_edition_bar(edition, uid) || shk_edition_nomination(edition, uid))
 		shk_buf_printf(&key, "|%s", uid);
 	if (!shk_map_find(&p->class_by_key, key.data, &at)) {
@@ -96,7 +98,12 @@ struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *cla
 		p->class_list =
 		    shk_arena_grow(&p->arena, p->class_list, at, &p->cap_classes, sizeof(void *));
 		p->class_list[at] = SHK_NEW(&p->arena, struct pod_class);
-		p->class_list[at]->number = at;
+		*p->class_list[at] =
+		    (struct pod_class){.number = at,
+				       .is_exempt = shk_policy_is_infrastructure(
+					   p->view->policy, claim->pod->namespace_),
+				       .has_peers = claim->pod->rules || is_repelled};
+		p->has_peers |= p->class_list[at]->has_peers;
 	}
 	shk_buf_fini(&key);
 	p->plan->work += DECISION_WORK;
@@ -105,12 +112,11 @@ struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *cla
 
 /* --- deciding --------------------------------------------------------------------------------- */
 
-/* The index of all pods is built only for a plan that has a pod with such rules. */
 static struct shk_peers *peers_of(struct planning *p, const struct shk_member *member)
 {
 	struct pod_class *class_ = class_of(p, member);
 
-	if (member->pod->rules && !class_->peers) {
+	if (class_->has_peers && !class_->peers) {
 		class_->peers = shk_peers_new(p->draft.pods, member->pod, &p->arena);
 		p->plan->work += shk_peers_cost(p->draft.pods, member->pod);
 	}
@@ -135,6 +141,7 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_view *
 	    .claim = member->claim,
 	    .candidates = candidates,
 	    .n = n,
+	    .n_ranked = nodes && !p->avoids_nodes ? 1 : 0,
 	    .checks_fit = true,
 	    .peers = view == &p->draft.view ? peers_of(p, member) : NULL,
 	};

@@ -7,6 +7,7 @@
 #include "rank.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/peers.h"
 #include "shikiri/core/pod_group.h"
 
 struct candidate {
@@ -101,7 +102,7 @@ static void add_candidate(struct gathering *g, const struct shk_pod *pod)
 				.tenant = shk_entries_tenant(p, identity.tenant_name)};
 
 	shk_claim_build(p->view, pod, &p->state->arena, one.claim);
-	one.class_ = shk_class_find(p, one.claim);
+	one.class_ = shk_class_find(p, one.claim, false);
 	g->candidates[g->n++] = one;
 	if (!one.group_key)
 		return;
@@ -135,11 +136,32 @@ static void count_member(struct gathering *g, const struct shk_pod *pod, struct 
 	started->node = shk_view_node(g->p->view, alloc->node);
 }
 
-static void count_started(struct gathering *g)
+/* A single pod that a running pod's anti-affinity excludes only misses its turn, but a group would
+ * start in part. Pods with the same rules and namespace repel the same members. */
+static void mark_repelled(struct gathering *g, const struct shk_pod *pod, struct shk_map *seen)
+{
+	struct planning *p = g->p;
+
+	if (!pod->rules || pod->rules->anti_affinity.n == 0 || !shk_pod_is_placed(pod) ||
+	    !shk_map_add(
+		seen, shk_arena_printf(&p->arena, "%s/%s", pod->namespace_, pod->rules->digest), 0))
+		return;
+	for (size_t i = 0; i < g->n_in_groups; i++) {
+		struct candidate *member = &g->candidates[i];
+
+		if (!member->class_->has_peers && shk_pod_repels(p->view, pod, member->pod))
+			member->class_ = shk_class_find(p, member->claim, true);
+	}
+	p->plan->work += (int64_t)g->n_in_groups;
+}
+
+static void scan_pods(struct gathering *g)
 {
 	const struct shk_edition *edition = g->p->input->edition;
 	const struct shk_pod *const *pods = shk_edition_pods(edition, &g->p->arena);
+	struct shk_map repellers;
 
+	shk_map_init(&repellers, &g->p->arena, 0);
 	g->started = SHK_NEW_ARRAY(&g->p->arena, g->groups.n, struct started);
 	for (size_t i = 0; i < edition->pods.n; i++) {
 		const char *key = shk_pod_gang_key(g->p->view, pods[i], &g->p->arena);
@@ -147,6 +169,7 @@ static void count_started(struct gathering *g)
 
 		if (key && shk_map_find(&g->groups, key, &at))
 			count_member(g, pods[i], &g->started[at]);
+		mark_repelled(g, pods[i], &repellers);
 	}
 	g->p->plan->work += (int64_t)edition->pods.n;
 }
@@ -328,7 +351,7 @@ void shk_entries_gather(struct planning *p)
 	shk_map_init(&g.groups, &p->arena, 0);
 	list_candidates(&g);
 	if (g.groups.n > 0)
-		count_started(&g);
+		scan_pods(&g);
 	g.outlines = SHK_NEW_ARRAY(&p->arena, g.n, struct outline);
 	add_outlines(&g);
 	qsort(g.outlines, g.n_outlines, sizeof *g.outlines, by_tenant_and_rank);

@@ -85,7 +85,7 @@ static void find_kept_place(struct planning *p, struct entry *entry)
 	bool is_nominated = false;
 	bool is_held = false;
 
-	for (size_t i = 0; i < entry->pub.n_members; i++) {
+	for (size_t i = 0; i < entry->pub.n_members && p->input->moment->n_holds > 0; i++) {
 		const struct shk_hold *hold =
 		    shk_moment_hold(p->input->moment, entry->members[i].pod->uid);
 
@@ -94,22 +94,12 @@ static void find_kept_place(struct planning *p, struct entry *entry)
 	}
 	if (!is_held || history->held_ms == 0)
 		history->held_ms = is_held ? p->input->now_ms : 0;
-	entry->is_exempt =
-	    shk_policy_is_infrastructure(p->view->policy, entry->members[0].pod->namespace_);
+	entry->is_exempt = class_of(p, entry->members)->is_exempt;
 	entry->is_partial = is_partly_bound(p, entry);
 	entry->is_first = entry->is_partial || entry->is_exempt || is_nominated || is_held;
 }
 
 /* --- making a plan ---------------------------------------------------------------------------- */
-
-static bool has_pod_rules(const struct shk_plan_state *state)
-{
-	for (size_t i = 0; i < state->n_members; i++) {
-		if (state->members[i].pod->rules)
-			return true;
-	}
-	return false;
-}
 
 static void begin_draft(struct planning *p)
 {
@@ -119,7 +109,7 @@ static void begin_draft(struct planning *p)
 	p->nominations = SHK_NEW_ARRAY(&p->arena, p->input->moment->n_holds, struct shk_hold);
 	p->moment.holds = p->nominations;
 	shk_place_count_nominations(p, NULL);
-	if (!has_pod_rules(p->state))
+	if (!p->has_peers)
 		return;
 	p->draft.pods = shk_pod_index_new(&p->draft.view, shk_edition_pods(edition, &p->arena),
 					  edition->pods.n, &p->arena);

@@ -104,6 +104,8 @@ struct shk_plan_state {
 /* Pods that every check treats alike, so that one search serves them all. */
 struct pod_class {
 	uint32_t number;
+	bool is_exempt; /* in an infrastructure namespace */
+	bool has_peers; /* other pods matter, by its rules or by their anti-affinity */
 	bool is_examined;
 	bool lacks_room; /* and not only quota of its own */
 	uint32_t *nodes; /* feasible when it was examined, best first */
@@ -132,8 +134,10 @@ struct planning {
 	struct shk_map class_by_key;
 	struct pod_class **class_list;
 	size_t cap_classes;
+	bool has_peers;                   /* any class */
 	const struct entry **reserved_by; /* by node, in this plan */
 	bool *was_reserved;               /* by node, in the previous plan */
+	bool avoids_nodes;                /* either of these two has a node */
 	const struct entry **holders; /* the entitled entries that reserved in the previous plan */
 	size_t n_holders;
 	struct entry **yielding; /* their reservations are not on the draft yet */
@@ -169,8 +173,10 @@ void shk_order_number(struct planning *p);
 
 /* --- classes.c --- */
 
-struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim);
-/* Decides for the member's class on these nodes of the view; NULL: on all. In p->scratch. */
+struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim,
+				 bool is_repelled);
+/* Decides for the member's class on these nodes of the view; NULL: on all. In p->scratch. Of given
+ * nodes, only the best is ranked unless the plan avoids nodes. */
 struct shk_decision shk_class_decide(struct planning *p, const struct shk_view *view,
 				     const struct shk_member *member, const uint32_t *nodes,
 				     size_t n, struct shk_question *ret_question);

@@ -8,6 +8,7 @@
 
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/peers.h"
 #include "shikiri/core/toll.h"
 
 #define MOST_ATTEMPTS 3   /* of one tenant in one plan, for entries that no nodes could hold */
@@ -125,7 +126,14 @@ static bool is_available(struct search *search, size_t node)
 	return !is_taken;
 }
 
-/* The nodes on which the member lacks only room, closest first. */
+static bool is_about_peers(enum shk_reason reason)
+{
+	return reason == SHK_REASON_POD_ANTI_AFFINITY || reason == SHK_REASON_TOPOLOGY_SPREAD ||
+	       reason == SHK_REASON_HOST_PORT_IN_USE;
+}
+
+/* The nodes on which the member lacks only room, closest first. A pod that keeps it away may be
+ * none of the node's GPU pods, so such a node comes last. */
 static struct site *list_sites(struct search *search, const struct shk_member *member,
 			       size_t *ret_n)
 {
@@ -142,9 +150,12 @@ static struct site *list_sites(struct search *search, const struct shk_member *m
 		enum shk_reason reason = decision.verdicts[i].reason;
 
 		if ((reason != SHK_FITS && !shk_reason_is_lack_of_room(reason)) ||
+		    (is_about_peers(reason) && view->nodes[i]->n_residents == 0) ||
 		    !shk_node_could_hold(view->nodes[i], member->claim) || !is_available(search, i))
 			continue;
-		sites[n] = (struct site){.is_new = !search->is_own[i], .node = (int64_t)i};
+		sites[n] = (struct site){.needs_service = is_about_peers(reason),
+					 .is_new = !search->is_own[i],
+					 .node = (int64_t)i};
 		for (size_t k = 0; k < asks->n; k++)
 			measure_pool(search, view->nodes[i], &asks->items[k],
 				     reason == SHK_REASON_TRUST_BOUNDARY, &sites[n]);
@@ -201,6 +212,17 @@ static bool is_in_domain(const struct search *search, uint32_t node, const char 
 	return !domain || (value && strcmp(value, domain) == 0);
 }
 
+/* Whether the member before this one is on the node, and anti-affinity keeps them apart. */
+static bool must_leave(const struct search *search, size_t i, uint32_t node)
+{
+	const struct shk_view *view = search->p->view;
+	const struct shk_pod *pod = search->entry->members[i].pod;
+	const struct shk_place *last = i > 0 ? &search->places[i - 1] : NULL;
+
+	return last && shk_view_node(view, last->alloc->node) == view->nodes[node] &&
+	       shk_pod_repels(view, pod, last->pod);
+}
+
 /* Members with the same requests share one list of nodes, and fill each node in turn. */
 static bool place_all(struct search *search, const struct site *first_sites, size_t n_first,
 		      const char *domain)
@@ -220,8 +242,10 @@ static bool place_all(struct search *search, const struct site *first_sites, siz
 			at = 0;
 		}
 		while (at < n && !alloc) {
-			if (is_in_domain(search, (uint32_t)sites[at].node, domain))
-				alloc = place_on(search, member, (uint32_t)sites[at].node);
+			uint32_t node = (uint32_t)sites[at].node;
+
+			if (is_in_domain(search, node, domain) && !must_leave(search, i, node))
+				alloc = place_on(search, member, node);
 			at += !alloc;
 		}
 		if (!alloc)
@@ -333,6 +357,7 @@ static void commit(struct search *search)
 		p->reserved_by[at] = entry;
 		reservation->parts += alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS];
 	}
+	p->avoids_nodes = true;
 	p->reserved_parts += reservation->parts;
 	entry->tenant->has_reserved |= entry->pub.is_entitled;
 	p->has_reserving |= !entry->is_partial;
@@ -459,6 +484,7 @@ void shk_reserve_begin(struct planning *p)
 		const struct shk_reservation *before = previous_of(entry);
 
 		(void)mark_nodes(p, before->nodes, before->n_nodes, p->was_reserved);
+		p->avoids_nodes |= before->n > 0;
 		if (before->n > 0 && entry->previous->pub.is_entitled)
 			p->holders[p->n_holders++] = entry;
 	}

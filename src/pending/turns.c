@@ -20,7 +20,7 @@ static int64_t search_cost(const struct planning *p, const struct entry *entry)
 		const struct shk_member *member = &entry->members[i];
 		const struct pod_class *class_ = class_of(p, member);
 
-		if (member->pod->rules)
+		if (class_->has_peers)
 			cost += n_nodes + shk_peers_cost(p->draft.pods, member->pod);
 		else if (!class_->is_examined && (i == 0 || class_ != class_of(p, member - 1)))
 			cost += n_nodes;

@@ -34,5 +34,8 @@ const char *shk_peers_doubt(struct shk_peers *peers);
 /* Whether the pod's required affinity may depend on the other pod. */
 bool shk_pod_needs_peer(const struct shk_view *view, const struct shk_pod *pod,
 			const struct shk_pod *other);
+/* Whether the pod's required anti-affinity may keep the other pod away. */
+bool shk_pod_repels(const struct shk_view *view, const struct shk_pod *pod,
+		    const struct shk_pod *other);
 
 #endif

@@ -1,6 +1,6 @@
 /* The queue on two nodes of four GPUs. Pods whose name begins with `a` are of the tenant audio,
  * which has no guarantee; the others are of vision, which is guaranteed four GPUs and lends them.
- */
+ * They have no creation time, so each has waited long enough to reserve as a borrower. */
 #include "../state/live.h"
 
 #include <stdio.h>
@@ -16,6 +16,10 @@
 #define GROUP(size)                                                                                \
 	",\"labels\":{\"shikiri.dev/pod-group\":\"g\"},"                                           \
 	"\"annotations\":{\"shikiri.dev/pod-group-size\":\"" size "\"}"
+#define AWAY_FROM_GROUP                                                                            \
+	"\"affinity\":{\"podAntiAffinity\":{\"requiredDuringSchedulingIgnoredDuringExecution\":[{" \
+	"\"topologyKey\":\"zone\",\"labelSelector\":{\"matchLabels\":{"                            \
+	"\"shikiri.dev/pod-group\":\"g\"}}}]}},"
 #define HOUR_MS INT64_C(3600000)
 
 static struct live *live;
@@ -43,18 +47,24 @@ static int tear_down(void **state)
 	return live_tear_down(state);
 }
 
-static void put(const char *name, int gpus, const char *node, const char *phase, const char *meta)
+static void put_with(const char *name, int gpus, const char *node, const char *phase,
+		     const char *meta, const char *spec)
 {
 	char json[1024];
 
 	(void)snprintf(json, sizeof json,
 		       "{\"metadata\":{\"name\":\"%s\",\"namespace\":\"%s\",\"uid\":\"%s\"%s},"
-		       "\"spec\":{\"schedulerName\":\"s\",\"nodeName\":\"%s\",\"containers\":[{"
+		       "\"spec\":{%s\"schedulerName\":\"s\",\"nodeName\":\"%s\",\"containers\":[{"
 		       "\"resources\":{\"limits\":{\"nvidia.com/gpu\":\"%d\"}}}]},"
 		       "\"status\":{\"phase\":\"%s\"}}",
-		       name, name[0] == 'a' ? "a" : "v", name, meta, node, gpus, phase);
+		       name, name[0] == 'a' ? "a" : "v", name, meta, spec, node, gpus, phase);
 	live_raw(live, SHK_KUBE_PODS, SHK_FACT_PUT, json);
 	live_deliver(live);
+}
+
+static void put(const char *name, int gpus, const char *node, const char *phase, const char *meta)
+{
+	put_with(name, gpus, node, phase, meta, "");
 }
 
 static void pend(const char *name, int gpus)
@@ -229,7 +239,6 @@ static void a_borrower_reserves_only_while_nobody_else_does(void **state)
 	run("a-2", 3, "n2");
 	pend("a1", 4);
 	pend("v1", 4);
-	live->f.env.now_s += 7 * HOUR_MS / 1000;
 	replan(0);
 	assert_int_equal(entry("v1")->reservation.n, 1);
 	assert_int_equal(entry("a1")->reservation.n, 0);
@@ -242,7 +251,6 @@ static void borrowers_pause_after_one_has_kept_gpus_idle(void **state)
 	run("a-2", 3, "n2");
 	pend("a1", 4);
 	pend("a2", 4);
-	live->f.env.now_s += 7 * HOUR_MS / 1000;
 	replan(0);
 	assert_int_equal(entry("a1")->reservation.n, 1);
 	put("a1", 4, "", "Failed", "");
@@ -287,6 +295,36 @@ static void a_group_passes_whole_or_not_at_all(void **state)
 	replan(0);
 	assert_string_equal(filter("a1", entry("a1")->members[0].turn->node), "");
 	assert_string_equal(filter("a1", entry("a1")->members[1].turn->node), "Queued");
+}
+
+/* kube-scheduler would bind one member, and refuse the other. */
+static void a_group_gets_no_turn_beside_a_pod_that_repels_it(void **state)
+{
+	(void)state;
+	live_node(live, "n1", "\"zone\":\"z1\"", 4);
+	put_with("a-db", 0, "n1", "Running", "", AWAY_FROM_GROUP);
+	put("a1", 4, "", "Pending", GROUP("2"));
+	put("a2", 4, "", "Pending", GROUP("2"));
+	replan(0);
+	assert_string_equal(filter("a1", "n2"), "GroupDoesNotFit");
+	assert_string_equal(filter("a2", "n2"), "GroupDoesNotFit");
+	put("v1", 4, "", "Pending", GROUP("2"));
+	put("v2", 4, "", "Pending", GROUP("2"));
+	replan(0);
+	assert_int_equal(entry("v1")->state, SHK_ENTRY_TURN);
+}
+
+static void members_that_repel_each_other_reserve_a_node_each(void **state)
+{
+	(void)state;
+	live_node(live, "n1", "\"zone\":\"z1\"", 4);
+	live_node(live, "n2", "\"zone\":\"z2\"", 4);
+	run("a-1", 4, "n1");
+	run("a-2", 4, "n2");
+	put_with("v1", 2, "", "Pending", GROUP("2"), AWAY_FROM_GROUP);
+	put_with("v2", 2, "", "Pending", GROUP("2"), AWAY_FROM_GROUP);
+	replan(0);
+	assert_int_equal(entry("v1")->reservation.n_nodes, 2);
 }
 
 static void a_partly_bound_group_goes_first_after_a_restart(void **state)
@@ -351,6 +389,8 @@ int main(void)
 	    TEST(borrowers_pause_after_one_has_kept_gpus_idle),
 	    TEST(a_lapsed_turn_goes_to_the_next_pod_and_keeps_its_rank),
 	    TEST(a_group_passes_whole_or_not_at_all),
+	    TEST(a_group_gets_no_turn_beside_a_pod_that_repels_it),
+	    TEST(members_that_repel_each_other_reserve_a_node_each),
 	    TEST(a_partly_bound_group_goes_first_after_a_restart),
 	    TEST(a_node_pool_has_its_own_queue),
 	    TEST(pods_of_other_schedulers_are_no_candidates),
