@@ -218,6 +218,15 @@ bool shk_tenant_backs_off(const struct planning *p, const struct tenant *tenant)
 /* Once the turns are given: who needs a nudge, and when a turn can lapse. */
 void shk_lapses_schedule(struct planning *p);
 
+/* --- sites.c --- */
+
+/* Marks the named nodes in an array by node. With marks NULL it makes one. */
+bool *shk_sites_mark(struct planning *p, const char *const *names, size_t n, bool *marks);
+/* A place for each member, or NULL. ret_has_left_out: a node was not tried that might serve later.
+ */
+struct shk_place *shk_sites_find(struct planning *p, struct entry *entry,
+				 const struct shk_reservation *before, bool *ret_has_left_out);
+
 /* --- reserve.c --- */
 
 void shk_reserve_begin(struct planning *p);
