@@ -13,7 +13,7 @@
 #define NODE_GPUS 8
 #define PERIOD_S  (INT64_C(30) * 24 * 3600)
 #define STEP_S    30 /* submission times and durations are rounded up to this */
-#define SEEDS     3  /* of the random retry order */
+#define SEEDS     10 /* of the random retry order */
 
 static const int clusters[TENANTS] = {1, 2, 3, 5, 6, 8, 9, 10};
 static const int64_t guarantees[2][TENANTS] = {{64, 96, 64, 16, 128, 96, 40, 16},
@@ -228,11 +228,12 @@ static void run(const struct trace *trace, const struct replay *replay, struct r
 
 /* --- the report ----------------------------------------------------------------------------- */
 
-static void print_result(const char *name, const struct result *result)
+static void print_result(const char *name, const struct result *result, const char *longest_by_seed)
 {
-	printf("| %s | %.2f | %.1f | %.1f | %.2f |\n", name, mean_h(&result->all),
+	printf("| %s | %.2f | %.1f | %.1f | %.2f |%s |\n", name, mean_h(&result->all),
 	       60 * mean_h(&result->entitled_large), result->entitled.longest_h,
-	       result->work_gpu_h > 0 ? 100 * result->idle_gpu_h / result->work_gpu_h : 0);
+	       result->work_gpu_h > 0 ? 100 * result->idle_gpu_h / result->work_gpu_h : 0,
+	       longest_by_seed);
 	(void)fflush(stdout);
 }
 
@@ -249,14 +250,17 @@ static struct result run_shared(const struct trace *trace, int period, bool has_
 {
 	struct result result = {0};
 	double longest_h = 0;
+	struct shk_buf each = {0};
 
 	for (unsigned seed = 1; seed <= SEEDS; seed++) {
 		result.entitled.longest_h = 0;
 		run(trace, &(struct replay){period, has_queue, -1, seed}, &result);
 		longest_h += result.entitled.longest_h / SEEDS;
+		shk_buf_printf(&each, " %.1f", result.entitled.longest_h);
 	}
 	result.entitled.longest_h = longest_h;
-	print_result(has_queue ? "Queue on" : "Queue off", &result);
+	print_result(has_queue ? "Queue on" : "Queue off", &result, each.data);
+	shk_buf_fini(&each);
 	return result;
 }
 
@@ -287,13 +291,14 @@ static bool report_period(const struct trace *trace, int period)
 	struct result on;
 
 	printf("\n| Days %d to %d | All jobs: mean wait, h | Entitled, 8 or more GPUs: mean, min | "
-	       "Entitled: longest, h | Idle under reservations, %% |\n|---|---|---|---|---|\n",
+	       "Entitled: longest, h | Idle under reservations, %% | Longest by seed, h |\n"
+	       "|---|---|---|---|---|---|\n",
 	       30 * period, 30 * period + 30);
 	off = run_shared(trace, period, false);
 	on = run_shared(trace, period, true);
 	for (int i = 0; i < TENANTS; i++)
 		run(trace, &(struct replay){period, false, i, 1}, &alone);
-	print_result("Private clusters", &alone);
+	print_result("Private clusters", &alone, "");
 	printf("\n| Mean wait by tenant, h |");
 	for (size_t i = 0; i < TENANTS; i++)
 		printf(" %d |", clusters[i]);
