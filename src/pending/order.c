@@ -85,6 +85,11 @@ static bool is_entitled(const struct entry *entry)
 	return can_start(entry) && entry->pub.is_entitled;
 }
 
+static bool had_reservation(const struct entry *entry)
+{
+	return can_start(entry) && entry->previous && entry->previous->pub.reservation.n > 0;
+}
+
 static bool is_left(const struct entry *entry)
 {
 	return entry->pub.position == 0;
@@ -186,6 +191,7 @@ void shk_order_number(struct planning *p)
 		    shk_fair_share_of(p->view, state->tenants[i]->name, p->moment.now_s);
 	shk_order_visit(p, is_first, number);
 	shk_order_visit(p, is_entitled, number);
+	shk_order_visit(p, had_reservation, number);
 	shk_order_visit(p, can_start, number);
 	shk_order_visit(p, is_left, number);
 	explain(p);

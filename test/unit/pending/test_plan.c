@@ -260,6 +260,20 @@ static void borrowers_pause_after_one_has_kept_gpus_idle(void **state)
 	assert_int_equal(entry("a2")->reservation.n, 1);
 }
 
+static void a_borrower_with_a_reservation_is_shown_ahead(void **state)
+{
+	(void)state;
+	fixture_apply(&live->f, TENANT("vision", "{namespaces: [v]}"), false, false);
+	run("a-1", 4, "n1");
+	run("a-2", 3, "n2");
+	pend("a1", 4);
+	replan(0);
+	pend("v1", 1);
+	replan(0);
+	assert_string_equal(filter("v1", "n2"), "Queued");
+	assert_int_equal(entry("a1")->position, 1);
+}
+
 static void a_lapsed_turn_goes_to_the_next_pod_and_keeps_its_rank(void **state)
 {
 	(void)state;
@@ -387,6 +401,7 @@ int main(void)
 	    TEST(a_reservation_yields_to_other_guarantees_for_a_while),
 	    TEST(a_borrower_reserves_only_while_nobody_else_does),
 	    TEST(borrowers_pause_after_one_has_kept_gpus_idle),
+	    TEST(a_borrower_with_a_reservation_is_shown_ahead),
 	    TEST(a_lapsed_turn_goes_to_the_next_pod_and_keeps_its_rank),
 	    TEST(a_group_passes_whole_or_not_at_all),
 	    TEST(a_group_gets_no_turn_beside_a_pod_that_repels_it),
