@@ -190,7 +190,7 @@ static void prepare(struct mig_cluster *cluster, struct mig_node *node)
 	build_emptied(cluster, node);
 	node->variants =
 	    SHK_NEW_ARRAY(cluster->draft.arena, node->pool->n_layouts, const struct shk_node *);
-	node->may_change = is_supported(node->before->base) &&
+	node->may_change = !node->is_kept && is_supported(node->before->base) &&
 			   has_dwelled(node, cluster->input->now_s) &&
 			   (node->before->n_residents == 0 || node->pool->drain_timeout_ms > 0);
 	if (node->may_change)
@@ -236,8 +236,13 @@ void shk_mig_cluster_init(struct mig_cluster *cluster, const struct shk_repartit
 	    .changed = SHK_NEW_ARRAY(arena, view->n_nodes, struct mig_node *),
 	};
 	shk_draft_begin(&cluster->draft, view, arena);
-	for (size_t i = 0; i < input->n_pods; i++)
+	for (size_t i = 0; i < input->n_pods; i++) {
+		const char *kept = input->pods[i].kept_node;
+
 		pods[i] = input->pods[i].pod;
+		if (kept && shk_map_find(view->node_index, kept, &at))
+			nodes[at].is_kept = true;
+	}
 	cluster->draft.pods = shk_pod_index_new(&cluster->draft.view, pods, input->n_pods, arena);
 	shk_map_init(&cluster->groups, arena, 0);
 	for (size_t i = 0; i < input->records.n; i++) {

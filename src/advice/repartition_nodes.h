@@ -11,6 +11,7 @@ struct mig_node {
 	const struct shk_mig_pool *pool;      /* or NULL */
 	const struct shk_repartition *record; /* or NULL */
 	bool is_draining;
+	bool is_kept; /* by the queue, for a guaranteed pod */
 	bool may_change;
 	int64_t standing;                    /* of the pod that is hardest to evict */
 	uint32_t group;                      /* the same for nodes of equal pool, GPUs and layout */

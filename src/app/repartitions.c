@@ -40,6 +40,16 @@ struct shk_repartitions shk_repartitions_stored(const struct shk_edition *editio
 	return list;
 }
 
+static const char *kept_node(const struct shk_member *member, struct shk_arena *arena)
+{
+	const struct shk_entry *entry = member->entry;
+	const struct shk_alloc *place =
+	    entry->reservation.n > 0 ? entry->reservation.places[member - entry->members].alloc
+				     : member->turn;
+
+	return entry->is_entitled && place ? shk_arena_strdup(arena, place->node) : NULL;
+}
+
 /* Returns their number. A pod that is newer than the queue's plan comes last. */
 static size_t list_pending(struct shk_schedulers *schedulers, struct shk_planner *planner,
 			   const struct shk_edition *edition, struct shk_arena *arena,
@@ -54,6 +64,8 @@ static size_t list_pending(struct shk_schedulers *schedulers, struct shk_planner
 
 		pods[i] = (struct shk_pending_pod){
 		    .pod = pod, .is_foreign = !shk_schedulers_has(schedulers, pod->scheduler_name)};
+		if (member && !edition->view.policy->queue.is_off)
+			pods[i].kept_node = kept_node(member, arena);
 		if (!pods[i].is_foreign)
 			pods[i].position = member ? member->entry->position : UINT32_MAX;
 	}

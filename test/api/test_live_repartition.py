@@ -86,6 +86,20 @@ def test_a_drain_expires_without_evicting(world, reclaim, priority):
     assert not world.api.journal.all("POST", "/eviction") and not world.api.journal.all("PATCH", "/nodes/m")
 
 
+def test_a_node_that_a_guaranteed_pod_has_reserved_keeps_its_layout(world):
+    daemon = start(world)
+    daemon.wait_state(world.running("stays", "m", {SMALL: 1}, ns="nlp"), "foreign")
+    world.pod("owner", {SMALL: 14})
+    world.pod("urgent", {LARGE: 1}, ns="nlp", priority=5)
+
+    def waiting():
+        return [pod.get("reservedNodes") for pod in daemon.admin.get(API + "/waiting").json()["items"] if pod.get("position")]
+    eventually(lambda: len(waiting()) == 2 and ["m"] in waiting(), "the reservation")
+    assert mig.changes(daemon) == []
+    world.api.delete_pod("owner", "vision-train", force=True)
+    reach(daemon, "draining")
+
+
 def test_missing_permissions_reopen_the_node(world):
     daemon = start(world)
     world.api.allow = rights()

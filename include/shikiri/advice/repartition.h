@@ -7,8 +7,9 @@
 
 struct shk_pending_pod {
 	const struct shk_pod *pod;
-	bool is_foreign;   /* of another scheduler: keeps capacity, but causes no change */
-	uint32_t position; /* in the queue, which orders pods of one priority; 0: none */
+	bool is_foreign;       /* of another scheduler: keeps capacity, but causes no change */
+	uint32_t position;     /* in the queue, which orders pods of one priority; 0: none */
+	const char *kept_node; /* set aside for it within its guarantee, and not to be changed */
 };
 
 struct shk_repartition_input {
