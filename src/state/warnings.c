@@ -5,6 +5,7 @@
 
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/fair_share.h"
 #include "shikiri/core/limit_check.h"
 #include "shikiri/wire/report.h"
 
@@ -221,6 +222,7 @@ static void warn_of_selectors(struct shk_changes *changes, const struct shk_edit
 /* One unit over all tenants, counted once for all who have changed. */
 struct unit_sum {
 	int64_t guaranteed;
+	int64_t unlent;
 	int64_t used;
 	bool is_told;
 };
@@ -243,9 +245,13 @@ static struct unit_sum count(const struct shk_changes *changes, const struct shk
 		const struct shk_tenant *tenant = &after->tenants[i];
 
 		for (size_t k = 0; k < tenant->n_quota; k++) {
-			if (shk_unit_equals(tenant->quota[k].unit, unit))
-				sum.guaranteed =
-				    shk_add_saturated(sum.guaranteed, tenant->quota[k].guaranteed);
+			const struct shk_quota_entry *entry = &tenant->quota[k];
+
+			if (!shk_unit_equals(entry->unit, unit))
+				continue;
+			sum.guaranteed = shk_add_saturated(sum.guaranteed, entry->guaranteed);
+			sum.unlent =
+			    shk_add_saturated(sum.unlent, entry->guaranteed - entry->lendable);
 		}
 	}
 	for (size_t i = 0; i < books->n_tenants; i++)
@@ -324,6 +330,25 @@ static void check_guarantee(struct shk_changes *changes, const struct shk_books 
 	}
 }
 
+/* A ceiling without a guarantee is a plain cap, to which the borrowing rule does not apply. */
+static void check_plain_cap(struct shk_changes *changes, const struct shk_books *books,
+			    struct unit_sums *sums, const struct shk_tenant *tenant,
+			    const struct shk_quota_entry *entry, struct shk_arena *arena)
+{
+	int64_t unlent = sum_of(sums, changes, books, entry->unit, arena)->unlent;
+	int64_t capacity = shk_books_capacity(books, entry->unit);
+	int64_t ceiling = entry->unlimited ? INT64_MAX : entry->ceiling;
+	struct shk_buf text = {0};
+
+	if (unlent <= 0 || capacity == 0 || ceiling == 0 || ceiling <= capacity - unlent)
+		return;
+	shk_buf_printf(&text,
+		       "Tenant/%s: with only a ceiling in %s, it can fill other tenants' unused "
+		       "guarantees; add guaranteed: 0 to prevent that",
+		       tenant->name, entry->unit);
+	add_warning(changes, &text, arena);
+}
+
 static void warn_of_guarantees(struct shk_changes *changes, const struct shk_books *books,
 			       struct shk_arena *arena)
 {
@@ -336,6 +361,9 @@ static void warn_of_guarantees(struct shk_changes *changes, const struct shk_boo
 		for (size_t k = 0; tenant && k < tenant->n_quota; k++) {
 			if (tenant->quota[k].guaranteed > 0)
 				check_guarantee(changes, books, &sums, tenant, &tenant->quota[k],
+						arena);
+			else if (!shk_fair_share_has_guarantee(tenant))
+				check_plain_cap(changes, books, &sums, tenant, &tenant->quota[k],
 						arena);
 		}
 	}
