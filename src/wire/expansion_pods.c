@@ -271,6 +271,16 @@ static json_t *pod_labels(const struct instance *in, const json_t *template,
 	return labels;
 }
 
+static void warn_of_misplaced_size(const struct instance *in, const json_t *template,
+				   struct expansion *x)
+{
+	if (json_object_get(member_at(x->object.value, "metadata.annotations"), GROUP_SIZE_KEY) ||
+	    json_object_get(pod_metadata(in, template, "labels", x), GROUP_SIZE_KEY))
+		expansion_warn(x, GROUP_SIZE_KEY
+			       " declares a group only as an annotation of the pods, so "
+			       "they are placed one by one");
+}
+
 static enum shk_status read_template(const struct instance *in, const char *path,
 				     struct shk_pod *pod, struct shk_pod_origin *origin,
 				     struct expansion *x)
@@ -292,6 +302,8 @@ static enum shk_status read_template(const struct instance *in, const char *path
 	    value ? read_pod(spot, value, pod, origin, x) : tree_no_memory(spot->err);
 
 	json_decref(value);
+	if (!status && !pod->group)
+		warn_of_misplaced_size(in, template, x);
 	if (!status && is_custom_group(in->kind->group) && pod->rules &&
 	    pod->rules->affinity.n + pod->rules->anti_affinity.n + pod->rules->spread.n > 0)
 		expansion_warn(x, "its inter-pod constraints are evaluated without the labels that "

@@ -109,3 +109,14 @@ def test_a_native_group_counts_its_member_without_gpus(predict: Predict, policy:
     pods = [native("a", {GPU: 4}), native("b", {GPU: 4}), native("launcher", {"cpu": "1"})]
     assert codes(predict([node()], items(pod_group(policy), *pods)))[:2] == expected
     assert codes(predict([node(), pod_group(policy, "v1alpha2")], items(*pods)))[:2] == expected
+
+
+@pytest.mark.parametrize("place", ["on the Job", "as a label", "rightly"])
+def test_a_misplaced_size_gets_a_warning(predict: Predict, place: str) -> None:
+    value = job(2, "2")
+    metadata = value["spec"]["template"]["metadata"]
+    if place == "on the Job":
+        value["metadata"]["annotations"] = metadata.pop("annotations")
+    elif place == "as a label":
+        metadata["labels"] = metadata.pop("annotations")
+    assert ("only as an annotation" in predict([node()], value)["caveats"]) == (place != "rightly")
