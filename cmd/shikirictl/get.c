@@ -303,12 +303,36 @@ static void add_mig_pool(struct cli *cli, struct cli_table *table, const struct 
 static const struct cli_column node_pool_columns[] = {
     {.title = "NAME"},
     {.title = "TENANTS"},
+    {.title = "SELECTOR"},
 };
+
+/* Expressions are shown as JSON. */
+static const char *selector_text(struct cli *cli, const struct shk_value *selector)
+{
+	const struct shk_value *labels = shk_value_get(selector, "matchLabels");
+	const struct shk_value *expressions = shk_value_get(selector, "matchExpressions");
+	const char *const *keys;
+	size_t n = shk_value_keys(labels, &cli->arena, &keys);
+	struct shk_buf text = {0};
+	const char *copy;
+
+	for (size_t i = 0; i < n; i++)
+		shk_buf_printf(&text, "%s%s=%s", i > 0 ? "," : "", keys[i],
+			       cli_scalar(cli, shk_value_get(labels, keys[i])));
+	if (shk_value_size(expressions) > 0) {
+		shk_buf_puts(&text, n > 0 ? "," : "");
+		shk_value_print(expressions, &text);
+	}
+	copy = shk_arena_strdup(&cli->arena, text.len > 0 ? text.data : "<all>");
+	shk_buf_fini(&text);
+	return copy;
+}
 
 static void add_node_pool(struct cli *cli, struct cli_table *table, const struct shk_value *pool)
 {
 	const struct shk_value *tenants = shk_value_path(pool, "spec.tenants");
-	const char *cells[] = {name_of(cli, pool), "<all>"};
+	const char *cells[] = {name_of(cli, pool), "<all>",
+			       selector_text(cli, shk_value_path(pool, "spec.nodeSelector"))};
 	struct shk_buf names = {0};
 
 	for (size_t i = 0; i < shk_value_size(tenants); i++)

@@ -101,7 +101,7 @@ def test_a_pool_and_its_guarantee_apply_together_without_a_false_warning(make_da
     daemon = make_daemon(nodes(), stream(tenant("a", {})))
     answer = apply(daemon, pool(tenants=["a"]), tenant("a", {"gpuEquivalents@lab": {"guaranteed": 8}}))
     assert not [text for text in answer.json()["warnings"] if "@lab" in text]
-    assert "lab" in cli(daemon, "get", "node-pools").out
+    assert cli(daemon, "get", "node-pools").out.splitlines()[1].split() == ["lab", "a", "owner=lab"]
     assert "kind: NodePool" in cli(daemon, "export").out
 
 
