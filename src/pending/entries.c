@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "rank.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/peers.h"
@@ -16,6 +15,7 @@ struct candidate {
 	struct shk_claim *claim;
 	struct pod_class *class_;
 	struct tenant *tenant;
+	struct rank rank;
 };
 
 struct started {
@@ -102,6 +102,7 @@ static void add_candidate(struct gathering *g, const struct shk_pod *pod)
 				.tenant = shk_entries_tenant(p, identity.tenant_name)};
 
 	shk_claim_build(p->view, pod, &p->state->arena, one.claim);
+	one.rank = rank_of_claim(one.claim);
 	one.class_ = shk_class_find(p, one.claim, false);
 	g->candidates[g->n++] = one;
 	if (!one.group_key)
@@ -210,14 +211,14 @@ static int by_size(const void *a, const void *b)
 static void add_outline(struct gathering *g, struct outline outline)
 {
 	outline.tenant = outline.members->tenant->number;
-	outline.rank = (struct rank){.priority = INT64_MAX, .pod = outline.members->pod};
-	for (size_t i = 0; i < outline.n; i++) {
-		const struct candidate *member = &outline.members[i];
+	outline.rank = outline.members->rank;
+	for (size_t i = 1; i < outline.n; i++) {
+		const struct rank *rank = &outline.members[i].rank;
 
-		if (member->claim->priority < outline.rank.priority)
-			outline.rank.priority = member->claim->priority;
-		if (member->pod->created_s > outline.rank.since_s)
-			outline.rank.since_s = member->pod->created_s;
+		if (rank->priority < outline.rank.priority)
+			outline.rank.priority = rank->priority;
+		if (rank->since_s > outline.rank.since_s)
+			outline.rank.since_s = rank->since_s;
 	}
 	g->outlines[g->n_outlines++] = outline;
 }
@@ -318,6 +319,7 @@ static void add_entry(struct planning *p, const struct outline *outline)
 	struct tenant *tenant = state->tenants[outline->tenant];
 
 	entry->members = &state->members[state->n_members];
+	entry->rank = outline->rank;
 	entry->tenant = tenant;
 	entry->pub = (struct shk_entry){.members = entry->members,
 					.n_members = outline->n,

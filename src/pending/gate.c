@@ -163,11 +163,6 @@ static int stage(const struct waiter *waiter)
 	return waiter->completes_group ? 1 : 2;
 }
 
-static struct rank rank_of(const struct waiter *waiter)
-{
-	return (struct rank){waiter->claim.priority, waiter->pod->created_s, waiter->pod};
-}
-
 static int by_turn(const void *a, const void *b)
 {
 	const struct waiter *x = a;
@@ -176,7 +171,8 @@ static int by_turn(const void *a, const void *b)
 
 	if (order == 0)
 		order = stage(x) - stage(y);
-	return order != 0 ? order : compare_ranks(rank_of(x), rank_of(y));
+	return order != 0 ? order
+			  : compare_ranks(rank_of_claim(&x->claim), rank_of_claim(&y->claim));
 }
 
 static void sort_waiters(struct round *round)

@@ -3,27 +3,21 @@
 
 #include <string.h>
 
-#include "rank.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 
 /* --- merging the tenants' lists --------------------------------------------------------------- */
 
-static struct rank rank_of(const struct shk_entry *entry)
-{
-	return (struct rank){entry->priority, entry->since_s, entry->members[0].pod};
-}
-
 static bool goes_first(const struct tenant *a, const struct tenant *b)
 {
-	const struct shk_entry *x = &a->entries[a->next].pub;
-	const struct shk_entry *y = &b->entries[b->next].pub;
+	const struct rank *x = &a->entries[a->next].rank;
+	const struct rank *y = &b->entries[b->next].rank;
 	double share_a = shk_fair_share_value(&a->share);
 	double share_b = shk_fair_share_value(&b->share);
 
 	if (x->priority == y->priority && (share_a < share_b || share_a > share_b))
 		return share_a < share_b;
-	return compare_ranks(rank_of(x), rank_of(y)) < 0;
+	return compare_ranks(*x, *y) < 0;
 }
 
 static void sift_down(struct tenant **heap, size_t n, size_t at)

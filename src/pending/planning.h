@@ -2,6 +2,7 @@
 #ifndef SHIKIRI_PENDING_PLANNING_H
 #define SHIKIRI_PENDING_PLANNING_H
 
+#include "rank.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fair_share.h"
 #include "shikiri/pending/plan.h"
@@ -35,6 +36,7 @@ struct tenant;
 
 struct entry {
 	struct shk_entry pub;
+	struct rank rank;
 	struct shk_member *members;
 	struct tenant *tenant;
 	const struct entry *previous; /* valid only while the plan is made */

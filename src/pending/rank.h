@@ -5,13 +5,21 @@
 #include <string.h>
 
 #include "shikiri/base/sort.h"
-#include "shikiri/core/model.h"
+#include "shikiri/core/request.h"
 
 struct rank {
 	int64_t priority;
 	int64_t since_s;
-	const struct shk_pod *pod; /* its name breaks ties */
+	const char *name; /* these two break ties */
+	const char *namespace_;
 };
+
+static inline struct rank rank_of_claim(const struct shk_claim *claim)
+{
+	const struct shk_pod *pod = claim->pod;
+
+	return (struct rank){claim->priority, pod->created_s, pod->name, pod->namespace_};
+}
 
 /* Below 0 if a comes first. */
 static inline int compare_ranks(struct rank a, struct rank b)
@@ -21,8 +29,8 @@ static inline int compare_ranks(struct rank a, struct rank b)
 	if (order == 0)
 		order = shk_compare(a.since_s, b.since_s);
 	if (order == 0)
-		order = strcmp(a.pod->name, b.pod->name);
-	return order != 0 ? order : strcmp(a.pod->namespace_, b.pod->namespace_);
+		order = strcmp(a.name, b.name);
+	return order != 0 ? order : strcmp(a.namespace_, b.namespace_);
 }
 
 #endif
