@@ -423,7 +423,8 @@ static bool reclaimable(struct shk_case *c, struct shk_look *look, struct shk_ve
 {
 	bool full = false;
 
-	if (!look->has_quota || look->quota.reason != SHK_FITS || !look->is_inside)
+	if (c->question->ignores_reclaim || !look->has_quota || look->quota.reason != SHK_FITS ||
+	    !look->is_inside)
 		return false;
 	for (size_t i = 0; i < c->claim->resources.n; i++) {
 		if (!is_full(c, look, i))

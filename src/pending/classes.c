@@ -143,6 +143,7 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_view *
 	    .n = n,
 	    .n_ranked = nodes && !p->avoids_nodes ? 1 : 0,
 	    .checks_fit = true,
+	    .ignores_reclaim = true,
 	    .peers = view == &p->draft.view ? peers_of(p, member) : NULL,
 	};
 	shk_edition_bars(p->input->edition, member->pod->uid, ret_question);
