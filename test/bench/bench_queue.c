@@ -1,8 +1,9 @@
 /* bench_queue.c - what a plan costs as the cluster and the queue grow, and what it adds to filter.
- * Times are CPU time of the thread, the least of several runs. Exits with 1 if ten times the pods
- * and nodes cost more than MAX_GROWTH times as much. */
+ * Times are CPU time of the thread. Exits with 1 if ten times the pods and nodes cost more than
+ * MAX_GROWTH times as much. */
 #include "queue_sim.h"
 
+#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -11,12 +12,18 @@
 #define TENANTS       10
 #define NODE_GPUS     8
 #define PODS_PER_NODE 10
+#define ARRIVAL_MS    100 /* between two jobs */
 #define RUNS          9
+#define PAIRS         31
 #define FILTER_CALLS  16 /* for pods from the front to the back of the queue */
 #define MAX_GROWTH    13
 
+struct pair {
+	double small_ms;
+	double large_ms;
+};
+
 struct cost {
-	double plan_ms;
 	double withhold_ms; /* for one filter call */
 	double stale_ms;    /* the same after a pod has ended, before the next plan */
 };
@@ -60,6 +67,7 @@ static void open_cluster(struct qsim *sim, size_t n_nodes, bool is_full)
 
 		(void)qsim_submit(sim, &request);
 		n_pods += request.n_pods;
+		sim->now_ms += ARRIVAL_MS;
 	}
 	qsim_publish(sim);
 }
@@ -71,7 +79,7 @@ static struct shk_attempts no_attempts(void *context, const char *uid)
 	return (struct shk_attempts){0};
 }
 
-static double time_plan(struct qsim *sim, double so_far_ms)
+static double time_plan(struct qsim *sim)
 {
 	const struct shk_moment moment = {.now_s = qsim_wall_s(sim)};
 	const struct shk_pending_input input = {.edition = sim->edition,
@@ -83,7 +91,7 @@ static double time_plan(struct qsim *sim, double so_far_ms)
 	shk_pending_plan_unref(sim->plan);
 	from_us = shk_clock_thread_us();
 	sim->plan = shk_pending_plan_new(&input);
-	return least(so_far_ms, from_us, 1);
+	return least(0, from_us, 1);
 }
 
 static void withhold(struct qsim *sim, const struct shk_entry *entry,
@@ -126,21 +134,35 @@ static void time_filter(struct qsim *sim, struct cost *cost)
 	cost->stale_ms = time_withhold(sim);
 }
 
-/* The two sizes take turns, so that other work on the machine disturbs both alike. */
+static int by_growth(const void *a, const void *b)
+{
+	const struct pair *x = a;
+	const struct pair *y = b;
+	double difference = x->large_ms / x->small_ms - y->large_ms / y->small_ms;
+
+	return (difference > 0) - (difference < 0);
+}
+
+/* The machine's speed drifts, so the sizes are timed in pairs, and the median ratio counts. */
 static bool compare(const char *name, bool is_full)
 {
-	struct cost costs[2] = {0};
+	struct pair pairs[PAIRS];
+	const struct pair *median = &pairs[PAIRS / 2];
 	struct qsim sims[2];
+	struct cost cost;
 	double growth;
 
 	open_cluster(&sims[0], 100, is_full);
 	open_cluster(&sims[1], 1000, is_full);
-	for (int run = 0; run < 2 * RUNS; run++)
-		costs[run % 2].plan_ms = time_plan(&sims[run % 2], costs[run % 2].plan_ms);
-	time_filter(&sims[1], &costs[1]);
-	growth = costs[1].plan_ms / costs[0].plan_ms;
-	printf("| %s | %.1f ms | %.1f ms | %.1f | %.2f ms | %.2f ms |\n", name, costs[0].plan_ms,
-	       costs[1].plan_ms, growth, costs[1].withhold_ms, costs[1].stale_ms);
+	for (size_t i = 0; i < PAIRS; i++) {
+		pairs[i].small_ms = time_plan(&sims[0]);
+		pairs[i].large_ms = time_plan(&sims[1]);
+	}
+	qsort(pairs, PAIRS, sizeof *pairs, by_growth);
+	time_filter(&sims[1], &cost);
+	growth = median->large_ms / median->small_ms;
+	printf("| %s | %.1f ms | %.1f ms | %.1f | %.2f ms | %.2f ms |\n", name, median->small_ms,
+	       median->large_ms, growth, cost.withhold_ms, cost.stale_ms);
 	qsim_fini(&sims[0]);
 	qsim_fini(&sims[1]);
 	return growth <= MAX_GROWTH;
@@ -150,6 +172,9 @@ int main(void)
 {
 	bool is_linear;
 
+	/* As in shikirid, a large plan reuses the memory of the one before. */
+	(void)mallopt(M_MMAP_THRESHOLD, 32 << 20);
+	(void)mallopt(M_TRIM_THRESHOLD, 64 << 20);
 	printf("| Cluster | Plan: 1,000 pods, 100 nodes | 10,000 pods, 1,000 nodes | Ratio | "
 	       "Added to filter | With a stale plan |\n|---|---|---|---|---|---|\n");
 	is_linear = compare("Empty", false);
