@@ -104,7 +104,10 @@ func mixedCluster(t *testing.T) *bed.Bed {
 	b.Must(b.Apply(map[string]any{"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass",
 		"metadata": map[string]any{"name": patientClass}, "value": 5, "preemptionPolicy": "Never"}, false))
 	b.Must(b.Daemon.Start())
-	b.StartScheduler("scheduler", "second", bed.SchedulerName)
+	// The simulated victims vanish at once. While kube-scheduler is still deleting another one, it drops that event,
+	// and a preemptor that needed only the first victim's host port would wait for five minutes.
+	b.Schedule("scheduler", b.SchedulerConfig("second", "--scheduler-name", bed.SchedulerName),
+		"--feature-gates=SchedulerAsyncPreemption=false")
 	return b
 }
 
