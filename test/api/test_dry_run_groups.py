@@ -120,3 +120,50 @@ def test_a_misplaced_size_gets_a_warning(predict: Predict, place: str) -> None:
     elif place == "as a label":
         metadata["labels"] = metadata.pop("annotations")
     assert ("only as an annotation" in predict([node()], value)["caveats"]) == (place != "rightly")
+
+
+def test_a_running_member_decides_the_domain(predict: Predict) -> None:
+    def zonal(name: str, **spec: Any) -> Json:
+        pod = member(name, 2, **spec)
+        pod["metadata"]["annotations"][f"{GROUP}-topology"] = "zone"
+        return pod
+    cluster = [zoned("a", "x"), zoned("b", "y"), node("c")]
+    full = shapes.pod("other", {GPU: 2}, nodeName="b")
+    assert predict([*cluster, zonal("old", nodeName="b")], zonal("new"))["pods"][0]["node"] == "b"
+    assert codes(predict([*cluster, zonal("old", nodeName="b"), full], zonal("new"))) == ["GroupDoesNotFit"]
+    assert codes(predict([*cluster, zonal("old", nodeName="c")], zonal("new"))) == ["GroupDoesNotFit"]
+    assert codes(predict(cluster, items(zonal("a"), member("b", 2)))) == ["InvalidRequest"] * 2
+
+
+def test_a_topology_label_that_no_node_has(predict: Predict) -> None:
+    assert codes(predict([node()], job(2, "2", topology="zone"))) == ["GroupDoesNotFit"] * 2
+
+
+@pytest.mark.parametrize("metadata,spec,phase,expected", [
+    ({}, {}, "Pending", "Fits"),
+    ({}, {"schedulingGates": [{"name": "example.com/wait"}]}, "Pending", "GroupIncomplete"),
+    ({"deletionTimestamp": "2026-01-01T00:00:00Z"}, {}, "Pending", "GroupIncomplete"),
+    ({"deletionTimestamp": "2026-01-01T00:00:00Z"}, {"nodeName": "a"}, "Running", "GroupIncomplete"),
+    ({}, {"nodeName": "a"}, "Failed", "GroupIncomplete"),
+    ({}, {"nodeName": "a"}, "Succeeded", "GroupIncomplete")])
+def test_which_members_in_the_cluster_count(predict: Predict, metadata: Json, spec: Json, phase: str, expected: str) -> None:
+    old = member("old", 2, **spec) | {"status": {"phase": phase}}
+    old["metadata"] |= metadata
+    assert codes(predict([node(), old], member("new", 2))) == [expected]
+
+
+def test_a_replaced_member_counts_once(predict: Predict) -> None:
+    assert codes(predict([node(), member("same", 2, nodeName="a")], member("same", 2))) == ["GroupIncomplete"]
+
+
+@pytest.mark.parametrize("phase,expected", [("Running", "Fits"), ("Failed", "GroupIncomplete")])
+def test_a_launcher_in_the_cluster_counts_until_it_fails(predict: Predict, phase: str, expected: str) -> None:
+    launcher = native("launcher", {"cpu": "1"}) | {"status": {"phase": phase}}
+    launcher["spec"]["nodeName"] = "a"
+    cluster = [node(), pod_group({"gang": {"minCount": 3}}), launcher]
+    assert codes(predict(cluster, items(native("a", {GPU: 2}), native("b", {GPU: 2})))) == [expected] * 2
+
+
+def test_a_member_that_is_rejected_keeps_its_own_reason(predict: Predict) -> None:
+    manifest = job(2, "2", priorityClassName="missing")
+    assert "GroupDoesNotFit" not in codes(predict([node(), *CLASSES], manifest))

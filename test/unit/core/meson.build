@@ -7,8 +7,8 @@ foreach name : ['books', 'classes', 'decide', 'devices', 'shared_claims',
               'geometry', 'health', 'manifest', 'model', 'node', 'node_facts',
               'placement', 'plan', 'policy', 'quota', 'reason', 'request', 'resource', 'tenancy',
               'score', 'selector_index', 'toll', 'trust', 'victims', 'weight',
-              'accounting', 'allocator', 'fit', 'gpu_count', 'gpu_health', 'plan_admission', 'plan_pods',
-              'plan_preempt', 'warnings']
+              'accounting', 'allocator', 'fit', 'gpu_count', 'gpu_health', 'gpu_selector', 'plan_admission',
+              'plan_pods', 'plan_preempt', 'pod_group', 'warnings']
   test('unit/core/' + name,
     executable('test_core_' + name, 'test_' + name + '.c', dependencies: town),
     suite: 'unit')

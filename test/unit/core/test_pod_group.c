@@ -1,0 +1,112 @@
+/* test_pod_group.c - the size that a pod's group needs, by each kind of declaration. */
+#include "fixture.h"
+
+#include "shikiri/core/pod_group.h"
+#include "shikiri/core/running_groups.h"
+
+static const struct shk_pod_group native = {.key = SHK_GROUP_KEY_NATIVE "g", .name = "g"};
+static const struct shk_pod_group kueue = {.key = SHK_GROUP_KEY_KUEUE "g", .name = "g", .size = 4};
+static const struct shk_pod_group own = {.key = "label/g", .name = "g", .size = 4};
+
+static int64_t size_of(const struct shk_view *view, const struct shk_pod_group *group)
+{
+	return shk_pod_group_size(view, &(struct shk_pod){.namespace_ = "a", .group = group});
+}
+
+static int64_t six(const void *context, const struct shk_pod *pod)
+{
+	(void)context;
+	(void)pod;
+	return 6;
+}
+
+static int64_t count_in_context(const void *context, const struct shk_pod *pod)
+{
+	(void)pod;
+	return *(const int64_t *)context;
+}
+
+static void members_without_gpus_count_only_where_the_size_includes_them(void **state)
+{
+	int64_t n_without_gpus = 1;
+	const struct shk_view view = {.groups = {six, count_in_context, &n_without_gpus}};
+
+	(void)state;
+	assert_int_equal(size_of(&view, &native), 5);
+	assert_int_equal(size_of(&view, &kueue), 3);
+	assert_int_equal(size_of(&view, &own), 4);
+	n_without_gpus = 9;
+	assert_int_equal(size_of(&view, &native), 1);
+}
+
+static void listed_pod_groups_come_before_the_clusters(void **state)
+{
+	const struct shk_native_group other = {.namespace_ = "b", .name = "g", .min_count = 2};
+	const struct shk_native_group same = {.namespace_ = "a", .name = "g", .min_count = 3};
+	struct shk_view cluster = {.groups = {.min_count = six}};
+	struct shk_view offline = {0};
+
+	(void)state;
+	assert_int_equal(size_of(&offline, &native), 0);
+	shk_view_add_native_groups(&offline, &other, 1, &town.arena);
+	assert_int_equal(size_of(&offline, &native), SHK_GROUP_SIZE_UNKNOWN);
+	shk_view_add_native_groups(&cluster, &other, 1, &town.arena);
+	assert_int_equal(size_of(&cluster, &native), 6);
+	shk_view_add_native_groups(&cluster, &same, 1, &town.arena);
+	assert_int_equal(size_of(&cluster, &native), 3);
+}
+
+static void an_unreadable_pod_group_is_a_fault(void **state)
+{
+	const struct shk_native_group broken = {.namespace_ = "a", .name = "g", .fault = "bad"};
+	const struct shk_pod pod = {.namespace_ = "a", .group = &native};
+	struct shk_view view = {0};
+
+	(void)state;
+	shk_view_add_native_groups(&view, &broken, 1, &town.arena);
+	assert_non_null(shk_pod_group_fault(&view, &pod));
+	assert_int_equal(shk_pod_group_size(&view, &pod), 0);
+}
+
+static void succeeded_members_count_only_in_the_same_run(void **state)
+{
+	const struct shk_pod_group job = {.is_by_controller = true};
+	const struct shk_group_tally ended = {.n_succeeded = 2};
+	const struct shk_group_tally running = {.n_running = 1, .n_succeeded = 2};
+
+	(void)state;
+	assert_int_equal(shk_group_count_missing(&own, 4, &ended), 4);
+	assert_int_equal(shk_group_count_missing(&own, 4, &running), 1);
+	assert_int_equal(shk_group_count_missing(&job, 4, &ended), 2);
+	assert_int_equal(shk_group_count_missing(&own, 1, &ended), 0);
+}
+
+static void members_share_a_valid_declaration_and_a_namespace(void **state)
+{
+	const struct shk_pod_group invalid = {.key = own.key, .fault = "bad"};
+	const struct shk_pod member = {.namespace_ = "a", .group = &own};
+	const struct shk_pod others[] = {{.namespace_ = "a"},
+					 {.namespace_ = "a", .group = &invalid},
+					 {.namespace_ = "a", .group = &kueue},
+					 {.namespace_ = "b", .group = &own}};
+
+	(void)state;
+	assert_true(shk_pods_share_group(&member, &member));
+	for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+		assert_false(shk_pods_share_group(&member, &others[i]));
+		assert_false(shk_pods_share_group(&others[i], &member));
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    TEST(members_without_gpus_count_only_where_the_size_includes_them),
+	    TEST(listed_pod_groups_come_before_the_clusters),
+	    TEST(an_unreadable_pod_group_is_a_fault),
+	    TEST(succeeded_members_count_only_in_the_same_run),
+	    TEST(members_share_a_valid_declaration_and_a_namespace),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
