@@ -259,11 +259,19 @@ gate() {
 		--exclude-branches-by-pattern '.*\bassert\(.*' --fail-under-branch "$2" build-coverage
 }
 
+# These API tests stand in for unit tests: they are the only ones of some pure code, such as groups in dry runs.
+COVERAGE_API=(test/api/test_{dry_run,dry_run_decisions,dry_run_groups,node_pools,queue_views,telemetry,inter_pod}.py
+	test/api/test_{dra_devices,unusable_devices,shared_claims,explanations,situations,cli_assess,breaches,scoring}.py
+	test/api/test_{recommend,cli_doctor_devices,disruption_budgets,explain_owners,fair_share}.py
+	test/api/test_live_{group_victims,pod_groups,queue_reports,devices,reclaim,preempt,quota_gate,explain}.py
+	test/api/test_live_{unknown,repartition}.py)
+
 run_coverage() {
 	local log="$LOGS/coverage.log" started=$EPOCHREALTIME folder wanted passed=0 failed=0 summary=""
 	build coverage build.ninja || return 0
 	find build-coverage -name '*.gcda' -delete
 	SHIKIRI_TEST_FULL=1 run_meson coverage-tests coverage unit/ prop/ scenario
+	run_with coverage coverage-api 3600 python3 "${PYTEST[@]}" -n "$((3 * JOBS))" "${COVERAGE_API[@]}"
 	: >"$log"
 	while read -r folder wanted; do
 		[[ -n "$(find "$folder" -name '*.c' -print -quit 2>/dev/null)" ]] || continue
