@@ -51,9 +51,12 @@ static void sink(const struct heap *heap, size_t i)
 void shk_sort(void *items, size_t n, size_t n_first, size_t size,
 	      int (*compare)(const void *a, const void *b))
 {
+	assert(size % sizeof(uint64_t) == 0);
+	if (n == 0) /* items may be NULL */
+		return;
+
 	struct heap heap = {(char *)items + n * size, n, size, compare};
 
-	assert(size % sizeof(uint64_t) == 0);
 	for (size_t i = n / 2; i > 0; i--)
 		sink(&heap, i - 1);
 	for (size_t taken = 0; taken < n_first && heap.n > 1; taken++) {
