@@ -172,9 +172,11 @@ int main(void)
 {
 	bool is_linear;
 
-	/* As in shikirid, a large plan reuses the memory of the one before. */
+	/* As in shikirid, a large plan reuses the memory of the one before. There is one thread.
+	 * NOLINTBEGIN(concurrency-mt-unsafe) */
 	(void)mallopt(M_MMAP_THRESHOLD, 32 << 20);
 	(void)mallopt(M_TRIM_THRESHOLD, 64 << 20);
+	/* NOLINTEND(concurrency-mt-unsafe) */
 	printf("| Cluster | Plan: 1,000 pods, 100 nodes | 10,000 pods, 1,000 nodes | Ratio | "
 	       "Added to filter | With a stale plan |\n|---|---|---|---|---|---|\n");
 	is_linear = compare("Empty", false);
