@@ -745,8 +745,7 @@ static void set_aside(struct round *round, const struct shk_entry *entry)
 {
 	for (size_t i = 0; i < entry->n_members; i++) {
 		const struct shk_member *member = &entry->members[i];
-		const struct shk_alloc *alloc =
-		    entry->reservation.n > 0 ? entry->reservation.places[i].alloc : member->turn;
+		const struct shk_alloc *alloc = shk_member_place(member);
 		const struct shk_pod *pod = alloc ? find_pending(round, member->pod->uid) : NULL;
 
 		if (!pod || is_held(round->env->moment, pod->uid) ||

@@ -42,12 +42,9 @@ struct shk_repartitions shk_repartitions_stored(const struct shk_edition *editio
 
 static const char *kept_node(const struct shk_member *member, struct shk_arena *arena)
 {
-	const struct shk_entry *entry = member->entry;
-	const struct shk_alloc *place =
-	    entry->reservation.n > 0 ? entry->reservation.places[member - entry->members].alloc
-				     : member->turn;
+	const struct shk_alloc *place = shk_member_place(member);
 
-	return entry->is_entitled && place ? shk_arena_strdup(arena, place->node) : NULL;
+	return member->entry->is_entitled && place ? shk_arena_strdup(arena, place->node) : NULL;
 }
 
 /* Returns their number. A pod that is newer than the queue's plan comes last. */

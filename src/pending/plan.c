@@ -36,6 +36,14 @@ const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan,
 								   : NULL;
 }
 
+const struct shk_alloc *shk_member_place(const struct shk_member *member)
+{
+	const struct shk_entry *entry = member->entry;
+
+	return entry->reservation.n > 0 ? entry->reservation.places[member - entry->members].alloc
+					: member->turn;
+}
+
 bool shk_pending_has_blocked(const struct shk_pending_plan *plan)
 {
 	return plan->state->has_blocked;

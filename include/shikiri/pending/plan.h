@@ -116,6 +116,9 @@ void shk_pending_plan_unref(const struct shk_pending_plan *plan); /* accepts NUL
 /* NULL if the pod was no candidate when the plan was made. */
 const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan, const char *uid);
 
+/* What its turn or its reservation sets aside for the member, or NULL. */
+const struct shk_alloc *shk_member_place(const struct shk_member *member);
+
 /* Whether any entry is SHK_ENTRY_BLOCKED. */
 bool shk_pending_has_blocked(const struct shk_pending_plan *plan);
 
