@@ -102,9 +102,9 @@ static void find_kept_place(struct planning *p, struct entry *entry)
 	}
 	if (!is_held || history->held_ms == 0)
 		history->held_ms = is_held ? p->input->now_ms : 0;
-	entry->is_exempt = class_of(p, entry->members)->is_exempt;
 	entry->is_partial = is_partly_bound(p, entry);
-	entry->is_first = entry->is_partial || entry->is_exempt || is_nominated || is_held;
+	entry->is_first =
+	    entry->is_partial || class_of(p, entry->members)->is_exempt || is_nominated || is_held;
 }
 
 /* --- making a plan ---------------------------------------------------------------------------- */

@@ -47,10 +47,9 @@ struct entry {
 	double share;       /* of its tenant, at its position */
 	size_t n_ahead;     /* of the plan's asides */
 	enum turn_force force;
-	bool is_exempt;   /* an infrastructure pod */
-	bool is_partial;  /* a group that started from a turn, and has not stalled */
-	bool is_first;    /* one of these two, or it has a hold or a nomination */
-	bool is_settled;  /* no later pass looks at it */
+	bool is_partial; /* a group that started from a turn, and has not stalled */
+	bool is_first;   /* such a group, an infrastructure pod, or it has a hold or a nomination */
+	bool is_settled; /* no later pass looks at it */
 	bool is_budgeted; /* the tenant's budget has been asked, */
 	bool is_skipped;  /* and had no room for it in this plan */
 };

@@ -184,7 +184,8 @@ static void serve_first(struct planning *p, struct entry *entry)
 	int64_t held_ms = entry->history.held_ms;
 	bool is_late =
 	    !entry->pub.group && held_ms > 0 && p->input->now_ms - held_ms >= SHK_TURN_MS;
-	bool only_kept = !entry->is_exempt && held_ms == 0 && !entry->is_partial;
+	bool only_kept =
+	    !class_of(p, entry->members)->is_exempt && held_ms == 0 && !entry->is_partial;
 
 	entry->n_ahead = p->state->n_asides;
 	entry->is_first = (!shk_entry_backs_off(p, entry) || (held_ms > 0 && !entry->pub.group) ||
