@@ -9,7 +9,7 @@ import re
 import sys
 from pathlib import Path
 
-SECTION = re.compile(r"^## (\w+)\n\n(?:Class [^\n]*\n\n)?(.*?)(?=^##? |\Z)", re.M | re.S)
+SECTION = re.compile(r"^## (\w+)\n\n(.*?)(?=^##? |\Z)", re.M | re.S)
 PARTS = re.compile(r"(.+?)\n\n```\n(.+?)\n```\n\nWhat helps: (.+?)\n\nWhat it isn't: (.+?)\n+", re.S)
 
 

@@ -14,7 +14,6 @@ from pathlib import Path
 
 import lint
 
-STRING = r'"(?:\\.|[^"\\])*"'
 REFERENCE = "docs/reference"
 
 
@@ -28,11 +27,6 @@ def code(root: Path, name: str) -> str | None:
 def page(root: Path, name: str) -> str:
     path = root / REFERENCE / name
     return lint.text(path) if path.is_file() else ""
-
-
-def joined(literals: str) -> str:
-    """The text of adjacent string literals."""
-    return "".join(s[1:-1] for s in re.findall(STRING, literals)).replace('\\"', '"')
 
 
 def compare(page_name: str, what: str, coded: Iterable[str], told: Iterable[str]) -> list[str]:
@@ -50,7 +44,7 @@ def compare(page_name: str, what: str, coded: Iterable[str], told: Iterable[str]
 OUTCOMES = {"REJECTED": "Rejected", "NO_FIT": "NoFit", "QUOTA_EXCEEDED": "QuotaExceeded",
             "INVALID": "Invalid"}
 CLASSES = {"UNRESOLVABLE": "U", "RESOLVABLE": "F"}
-REASON = re.compile(rf'X\(\w+,\s*"(\w+)",\s*(\w+),\s*(\w+),\s*(?:true|false),\s*((?:{STRING}\s*)+)\)')
+REASON = re.compile(r'X\(\w+,\s*"(\w+)",\s*(\w+),\s*(\w+),\s*(?:true|false),')
 BIND_PART = "# Bind errors"
 EXPLANATION_PART = "# Explain-only codes"
 
@@ -59,17 +53,16 @@ def reasons(root: Path) -> list[str]:
     source = code(root, "include/shikiri/core/reason.h")
     if source is None:
         return []
-    rows = [(c, CLASSES.get(k, k), OUTCOMES.get(o, o), joined(s))
-            for c, k, o, s in REASON.findall(source)]
+    rows = [(c, CLASSES.get(k, k), OUTCOMES.get(o, o)) for c, k, o in REASON.findall(source)]
     text = page(root, "reasons.md").split(BIND_PART)[0]
-    sections = dict(re.findall(r"^## (\w+)\n(.*?)(?=^## |\Z)", text, re.M | re.S))
+    sections = re.findall(r"^## (\w+)$", text, re.M)
     findings = compare("reasons.md", "reason code", [row[0] for row in rows], sections)
-    for name, kind, outcome, sentence in rows:
-        for wanted in (f"Class {kind},", f"dry run {outcome},", f"`{name}: {sentence}`"):
-            if name in sections and wanted not in sections[name]:
-                findings.append(f"{REFERENCE}/reasons.md: {name} lacks '{wanted}'")
+    told = [f"{name} ({outcome}, class {kind})"
+            for outcome, kind, names in re.findall(r"^\| `(\w+)` \| ([UF]) \| (.*)", text, re.M)
+            for name in re.findall(r"`(\w+)`", names)]
+    findings += compare("reasons.md", "verdict of", [f"{c} ({o}, class {k})" for c, k, o in rows], told)
     order = [name for name in dict.fromkeys(row[0] for row in rows) if name in sections]
-    if not findings and list(sections) != order:
+    if not findings and sections != order:
         findings.append(f"{REFERENCE}/reasons.md: sections are not in the order of the checks")
     return findings
 

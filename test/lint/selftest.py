@@ -265,11 +265,12 @@ class Docs(Planted):
 
     def test_reason_of_another_class(self) -> None:
         self.edit("include/shikiri/core/reason.h", '"CardsBusy", RESOLVABLE', '"CardsBusy", UNRESOLVABLE')
-        self.new("CardsBusy lacks 'Class U,'")
+        self.new("CardsBusy (NoFit, class U) is missing")
 
-    def test_reason_with_another_text(self) -> None:
-        self.edit("include/shikiri/core/reason.h", '"the tenant is suspended"', '"tenant is suspended"')
-        self.new("TenantSuspended: tenant is suspended")
+    def test_reason_with_another_verdict(self) -> None:
+        self.edit("include/shikiri/core/reason.h", '"PoolLimit", UNRESOLVABLE, REJECTED',
+                  '"PoolLimit", UNRESOLVABLE, NO_FIT')
+        self.new("PoolLimit (NoFit, class U) is missing", "PoolLimit (Rejected, class U) is not in the code")
 
     def test_reason_without_a_part(self) -> None:
         self.edit("docs/reference/reasons.md", "What it isn't: A full cluster.", "It is no full cluster.")
