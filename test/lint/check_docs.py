@@ -173,14 +173,14 @@ ROUTE = re.compile(r'^\s*(VERB|PROBE|PAGE|SIGN|READ|OWN|STREAM|ASK|WRITE|EMULATE
                    r'(?:,\s*(?:"([^"]*)"|NULL))?', re.M)
 METHODS = {"VERB": "POST", "PROBE": "GET", "PAGE": "GET", "READ": "GET", "OWN": "GET", "STREAM": "GET", "ASK": "POST"}
 # Rows whose parameters follow from what they are.
-OBJECTS = re.compile(r'^\s*(LIST|SHOW|EDIT|DOCUMENTS)\((?:"([A-Z]+)",\s*)?"(/[^"]+)"(?:,\s*"(\w+)")?', re.M)
+OBJECTS = re.compile(r'^\s*(LIST|SHOW|EDIT|DOCUMENTS)\((?:"([A-Z]+)",\s*)?"(/[^"]+)"', re.M)
 OF_LIST, OF_EDIT = "limit|continue|labelSelector", "dryRun|reason"
 
 
 def object_routes(source: str) -> list[tuple[str, str]]:
     found = []
-    for kind, method, path, name in OBJECTS.findall(source):
-        one = f"{path}/{{{name}}}" if kind == "DOCUMENTS" else path
+    for kind, method, path in OBJECTS.findall(source):
+        one = path + "/{name}" if kind == "DOCUMENTS" else path
         if kind in ("LIST", "DOCUMENTS"):
             found.append((f"GET {path}", OF_LIST))
         if kind == "SHOW" or kind == "DOCUMENTS":
@@ -197,13 +197,15 @@ def document_routes(root: Path) -> str:
     """The rows that routes.c expands from the table of kinds."""
     table = code(root, "include/shikiri/core/document_kinds.h") or ""
     rows = [re.findall(r'"([^"]*)"', row) for row in re.findall(r'X\([A-Z_]+,([^)]*)\)', table)]
-    return "".join(f'\nDOCUMENTS("/{texts[3]}", "{texts[4]}"' for texts in rows)
+    return "".join(f'\nDOCUMENTS("/{texts[3]}"' for texts in rows)
 
 
 def told_routes(text: str) -> dict[str, str]:
-    """`GET, PUT /a` is a row for each of the methods."""
+    """`GET, PUT /COLLECTION` is a row for each of the methods and each of the collections."""
     rows = re.findall(r"^\| `([A-Z, ]+) (/\S*)` \|(.*)", text, re.M)
-    return {f"{method} {path}": told for methods, path, told in rows for method in methods.split(", ")}
+    collections = re.findall(r"`(/[\w-]+)`", text.partition("are in the collections")[2].partition("\n\n")[0])
+    return {f"{method} {path.replace('/COLLECTION', collection)}": told for methods, path, told in rows
+            for method in methods.split(", ") for collection in collections}
 
 
 def routes(root: Path) -> list[str]:
@@ -236,7 +238,8 @@ def command_line(root: Path) -> list[str]:
     options = {"--" + name for s in sources for name in re.findall(option, s)}
     text = page(root, "cli.md")
     told_verbs = re.findall(r"^### ([a-z-]+)$", text, re.M)
-    told_options = re.findall(r"^\| `(--[a-z-]+)[^`]*`", text, re.M)
+    synopses = re.findall(rf"`(?:{'|'.join(verbs)}) [^`]*`", text)
+    told_options = re.findall(r"^\| `(--[a-z-]+)", text, re.M) + re.findall(r"--[a-z-]+", " ".join(synopses))
     return (compare("cli.md", "verb", verbs, told_verbs)
             + compare("cli.md", "option", options, told_options))
 
