@@ -103,10 +103,11 @@ def configuration(root: Path) -> list[str]:
         return []
     rows = re.findall(r'\{"(--[a-z-]+)",\s*(?:"(\w+)"|NULL),\s*SETTING_\w+', source)
     table = page(root, "configuration.md").partition("## Flags and keys")[2].partition("\n## ")[0]
-    told = re.findall(r"^\| `(--[a-z-]+)[^`]*` \| (?:`(\w+)`)? ?\|", table, re.M)
-    findings = compare("configuration.md", "flag", [r[0] for r in rows], [t[0] for t in told])
-    keys = {r[1] for r in rows if r[1]}
-    return findings + compare("configuration.md", "key", keys, {t[1] for t in told if t[1]})
+    told = re.findall(r"^\| `(--[a-z-]+)", table, re.M)
+    # The page derives the keys from the flags, except for its last four.
+    keys = [re.sub(r"-(\w)", lambda part: part[1].upper(), flag[2:]) for flag in told[:-4]]
+    return (compare("configuration.md", "flag", [r[0] for r in rows], told)
+            + compare("configuration.md", "key", [r[1] for r in rows if r[1]], keys))
 
 
 def policy_keys(root: Path) -> list[str]:
@@ -138,6 +139,8 @@ def policy_keys(root: Path) -> list[str]:
 
 ENVELOPE = {"apiVersion", "kind", "metadata", "spec", "status", "items", "name", "labels", "uid",
             "resourceVersion", "creationTimestamp", "annotations"}
+# Parts of selectors and subjects, which have no row of their own.
+NESTED = {"matchLabels", "matchExpressions", "key", "operator", "values", "users", "groups"}
 
 
 def document_fields(root: Path) -> list[str]:
@@ -148,8 +151,9 @@ def document_fields(root: Path) -> list[str]:
     if not sources:
         return []
     keys = {key for s in sources for key in re.findall(r'\{\s*\.key = "(\w+)"', s)}
-    told = set(re.findall(r"^\| `(\w+)` \|", page(root, "resources.md"), re.M))
-    return compare("resources.md", "field", keys - ENVELOPE, told)
+    text = page(root, "resources.md")
+    told = set(re.findall(r"`(\w+)`", " ".join(re.findall(r"^\| (`.*?`) \|", text, re.M))))
+    return compare("resources.md", "field", keys - ENVELOPE, told | {key for key in NESTED if f"`{key}`" in text})
 
 
 # --- metrics, routes -------------------------------------------------------------------------
@@ -162,7 +166,7 @@ def metrics(root: Path) -> list[str]:
     for path in lint.files(root, (".c", ".h"), ("src", "include/shikiri")):
         for name in set(re.findall(r'"((?:shikiri|process)_[a-z0-9_]+)"', lint.text(path))):
             homes.setdefault(name, []).append(str(path.relative_to(root)))
-    told = re.findall(r"^\| `((?:shikiri|process)_[a-z0-9_]+)` \|", page(root, "metrics.md"), re.M)
+    told = re.findall(r"^\| `((?:shikiri|process)_[a-z0-9_]+)(?:\{[\w,]+\})?` \|", page(root, "metrics.md"), re.M)
     # Prometheus refuses a page on which a metric stands twice.
     twice = [f"{places[0]}: {name} is written by {places[1]} too"
              for name, places in sorted(homes.items()) if len(places) > 1]
