@@ -484,7 +484,8 @@ def test_what_cannot_be_read(stub, tmp_path, args, status, word):
 
 def test_every_finding_has_its_row():
     page = (harness.ROOT / "docs" / "reference" / "cli.md").read_text()
-    told = dict(re.findall(r"^\| (\w+) \| (error|warning|note) \|", page, re.M))
+    tables = re.findall(r"^\| (Error|Warning|Note) \| Condition \|\n((?:\|.*\n)+)", page, re.M)
+    told = {finding: severity.lower() for severity, table in tables for finding in re.findall(r"^\| (\w+) \|", table, re.M)}
     rows = {}
     for path in (harness.ROOT / "cmd" / "shikirictl").glob("doctor_*.c"):
         rows.update(re.findall(r'\{"(\w+)", DOCTOR_(\w+), (?:doctor_)?check_', path.read_text()))

@@ -243,7 +243,7 @@ def command_line(root: Path) -> list[str]:
     text = page(root, "cli.md")
     told_verbs = re.findall(r"^### ([a-z-]+)$", text, re.M)
     synopses = re.findall(rf"`(?:{'|'.join(verbs)}) [^`]*`", text)
-    told_options = re.findall(r"^\| `(--[a-z-]+)", text, re.M) + re.findall(r"--[a-z-]+", " ".join(synopses))
+    told_options = re.findall(r"--[a-z-]+", " ".join(synopses + re.findall(r"^\| (`--.*?) \| ", text, re.M)))
     return (compare("cli.md", "verb", verbs, told_verbs)
             + compare("cli.md", "option", options, told_options))
 
