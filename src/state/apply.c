@@ -238,7 +238,7 @@ enum shk_status shk_apply_run(struct shk_step *step, struct shk_command *command
 		command->result.error = refused;
 		return SHK_OK;
 	}
-	shk_changes_warn(&changes, edition, &step->arena);
+	shk_changes_warn(&changes, edition, step->env->now_s, &step->arena);
 	if (!input->dry_run && changes.n_real > 0) {
 		if (shk_step_is_blocked(step, command) || lacks_reason(edition, command, &changes))
 			return SHK_OK;
@@ -278,7 +278,7 @@ static enum shk_status set_documents(struct shk_step *step, struct shk_command *
 		return SHK_OK;
 	}
 	set_conflict(&step->world, NULL);
-	shk_changes_warn(&changes, edition, &step->arena);
+	shk_changes_warn(&changes, edition, step->env->now_s, &step->arena);
 	if (news.n > 0)
 		status = put_in_force(step, command, &news, &changes, err);
 	if (!status)

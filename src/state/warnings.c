@@ -7,6 +7,7 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/limit_check.h"
+#include "shikiri/core/quota.h"
 #include "shikiri/wire/report.h"
 
 /* The tenant that comes or changes; NULL for other changes. */
@@ -16,6 +17,18 @@ static const struct shk_tenant *new_tenant(const struct shk_change *change)
 		       change->operation != SHK_CHANGE_NONE;
 
 	return is_news ? &change->document->tenant : NULL;
+}
+
+/* The grant that comes or changes, if it raises a guarantee; otherwise NULL. */
+static const struct shk_grant *new_guarantee_grant(const struct shk_change *change, int64_t now_s)
+{
+	if (change->kind != SHK_DOCUMENT_GRANT || !change->document ||
+	    change->operation == SHK_CHANGE_NONE)
+		return NULL;
+
+	const struct shk_grant *grant = &change->document->grant;
+
+	return grant->guaranteed > 0 && grant->until_s > now_s ? grant : NULL;
 }
 
 static bool is_selected(const struct shk_changes *changes, const struct shk_namespace *namespace_)
@@ -228,6 +241,8 @@ struct unit_sum {
 };
 
 struct unit_sums {
+	const struct shk_view *after; /* with the new documents */
+	int64_t now_s;
 	bool are_pools_new;
 	struct shk_map index;
 	struct unit_sum *items;
@@ -235,10 +250,19 @@ struct unit_sums {
 	size_t cap;
 };
 
-static struct unit_sum count(const struct shk_changes *changes, const struct shk_books *books,
+/* Most tenants have no grant, and then the unit need not be parsed. */
+static int64_t guarantee_with_grants(const struct unit_sums *sums, const struct shk_tenant *tenant,
+				     const struct shk_quota_entry *entry)
+{
+	if (!shk_tenancy_grant(sums->after->tenancy, tenant->name, NULL))
+		return entry->guaranteed;
+	return shk_limit_stated(sums->after, tenant, entry, sums->now_s).guaranteed;
+}
+
+static struct unit_sum count(const struct unit_sums *sums, const struct shk_books *books,
 			     const char *unit)
 {
-	const struct shk_documents *after = &changes->after;
+	const struct shk_documents *after = sums->after->tenancy->documents;
 	struct unit_sum sum = {0};
 
 	for (size_t i = 0; i < after->n_tenants; i++) {
@@ -249,9 +273,11 @@ static struct unit_sum count(const struct shk_changes *changes, const struct shk
 
 			if (!shk_unit_equals(entry->unit, unit))
 				continue;
-			sum.guaranteed = shk_add_saturated(sum.guaranteed, entry->guaranteed);
-			sum.unlent =
-			    shk_add_saturated(sum.unlent, entry->guaranteed - entry->lendable);
+
+			int64_t guaranteed = guarantee_with_grants(sums, tenant, entry);
+
+			sum.guaranteed = shk_add_saturated(sum.guaranteed, guaranteed);
+			sum.unlent = shk_add_saturated(sum.unlent, guaranteed - entry->lendable);
 		}
 	}
 	for (size_t i = 0; i < books->n_tenants; i++)
@@ -260,9 +286,8 @@ static struct unit_sum count(const struct shk_changes *changes, const struct shk
 	return sum;
 }
 
-static struct unit_sum *sum_of(struct unit_sums *sums, const struct shk_changes *changes,
-			       const struct shk_books *books, const char *unit,
-			       struct shk_arena *arena)
+static struct unit_sum *sum_of(struct unit_sums *sums, const struct shk_books *books,
+			       const char *unit, struct shk_arena *arena)
 {
 	uint32_t at;
 
@@ -270,21 +295,26 @@ static struct unit_sum *sum_of(struct unit_sums *sums, const struct shk_changes 
 		return &sums->items[at];
 	sums->items = shk_arena_grow(arena, sums->items, sums->n, &sums->cap, sizeof *sums->items);
 	(void)shk_map_add(&sums->index, unit, (uint32_t)sums->n);
-	sums->items[sums->n] = count(changes, books, unit);
+	sums->items[sums->n] = count(sums, books, unit);
 	return &sums->items[sums->n++];
 }
 
-static void warn_of_overcommit(struct shk_changes *changes, const char *unit, int64_t guaranteed,
-			       int64_t capacity, struct shk_arena *arena)
+static void check_overcommit(struct shk_changes *changes, const struct shk_books *books,
+			     struct unit_sums *sums, const char *unit, struct shk_arena *arena)
 {
+	struct unit_sum *sum = sum_of(sums, books, unit, arena);
+	int64_t capacity = shk_books_capacity(books, unit);
+	bool is_pool = shk_measure_read(unit).pool;
 	struct shk_buf text = {0};
-	char sum[32];
+	char promised[32];
 	char all[32];
 
+	if (sum->guaranteed <= capacity || sum->is_told || (is_pool && sums->are_pools_new))
+		return;
+	sum->is_told = true;
 	shk_buf_printf(&text, "the guarantees in %s add up to %s, and the %s has %s", unit,
-		       shk_parts_print(guaranteed, sum, sizeof sum),
-		       shk_measure_read(unit).pool ? "pool" : "cluster",
-		       shk_parts_print(capacity, all, sizeof all));
+		       shk_parts_print(sum->guaranteed, promised, sizeof promised),
+		       is_pool ? "pool" : "cluster", shk_parts_print(capacity, all, sizeof all));
 	add_warning(changes, &text, arena);
 }
 
@@ -307,7 +337,7 @@ static void check_guarantee(struct shk_changes *changes, const struct shk_books 
 			    const struct shk_quota_entry *entry, struct shk_arena *arena)
 {
 	bool are_pools_new = sums->are_pools_new;
-	struct unit_sum *sum = sum_of(sums, changes, books, entry->unit, arena);
+	struct unit_sum *sum = sum_of(sums, books, entry->unit, arena);
 	int64_t capacity = shk_books_capacity(books, entry->unit);
 	int64_t others = sum->used - shk_books_get(books, tenant->name, entry->unit).used;
 	const struct shk_measure measure = shk_measure_read(entry->unit);
@@ -324,10 +354,7 @@ static void check_guarantee(struct shk_changes *changes, const struct shk_books 
 		source = "the nodes that NodePools leave to the tenant";
 	if (entry->guaranteed > available)
 		warn_of_guarantee(changes, tenant, entry, source, available, arena);
-	if (sum->guaranteed > capacity && !sum->is_told) {
-		warn_of_overcommit(changes, entry->unit, sum->guaranteed, capacity, arena);
-		sum->is_told = true;
-	}
+	check_overcommit(changes, books, sums, entry->unit, arena);
 }
 
 /* A ceiling without a guarantee is a plain cap, to which the borrowing rule does not apply. */
@@ -335,7 +362,7 @@ static void check_plain_cap(struct shk_changes *changes, const struct shk_books 
 			    struct unit_sums *sums, const struct shk_tenant *tenant,
 			    const struct shk_quota_entry *entry, struct shk_arena *arena)
 {
-	int64_t unlent = sum_of(sums, changes, books, entry->unit, arena)->unlent;
+	int64_t unlent = sum_of(sums, books, entry->unit, arena)->unlent;
 	int64_t capacity = shk_books_capacity(books, entry->unit);
 	int64_t ceiling = entry->unlimited ? INT64_MAX : entry->ceiling;
 	struct shk_buf text = {0};
@@ -350,14 +377,18 @@ static void check_plain_cap(struct shk_changes *changes, const struct shk_books 
 }
 
 static void warn_of_guarantees(struct shk_changes *changes, const struct shk_books *books,
-			       struct shk_arena *arena)
+			       const struct shk_view *after, int64_t now_s, struct shk_arena *arena)
 {
-	struct unit_sums sums = {.are_pools_new = moves_pools(changes)};
+	struct unit_sums sums = {
+	    .after = after, .now_s = now_s, .are_pools_new = moves_pools(changes)};
 
 	shk_map_init(&sums.index, arena, 0);
 	for (size_t i = 0; i < changes->n; i++) {
 		const struct shk_tenant *tenant = new_tenant(&changes->items[i]);
+		const struct shk_grant *grant = new_guarantee_grant(&changes->items[i], now_s);
 
+		if (grant)
+			check_overcommit(changes, books, &sums, grant->unit, arena);
 		for (size_t k = 0; tenant && k < tenant->n_quota; k++) {
 			if (tenant->quota[k].guaranteed > 0)
 				check_guarantee(changes, books, &sums, tenant, &tenant->quota[k],
@@ -367,6 +398,15 @@ static void warn_of_guarantees(struct shk_changes *changes, const struct shk_boo
 						arena);
 		}
 	}
+}
+
+static bool grants_guarantees(const struct shk_changes *changes, int64_t now_s)
+{
+	for (size_t i = 0; i < changes->n; i++) {
+		if (new_guarantee_grant(&changes->items[i], now_s))
+			return true;
+	}
+	return false;
 }
 
 /* --- pods of nobody --------------------------------------------------------------------------- */
@@ -410,21 +450,19 @@ static bool is_nobodys(const struct shk_tenancy *tenancy, const struct shk_polic
 
 /* Their next pods are refused. Who edits one tenant hears of those that this leaves alone. */
 static void warn_of_strays(struct shk_changes *changes, const struct shk_edition *edition,
-			   struct shk_arena *arena)
+			   const struct shk_tenancy *after, struct shk_arena *arena)
 {
 	const struct shk_tenancy *before = edition->view.tenancy;
 	const struct shk_policy *policy = edition->view.policy;
-	struct shk_tenancy after;
 	struct shk_buf text = {0};
 	size_t n_strays = 0;
 	size_t n;
 	const char **names = namespaces_in_use(edition, arena, &n);
 
-	shk_tenancy_build(arena, &changes->after, before->namespaces, before->n_namespaces, &after);
 	for (size_t i = 0; i < n; i++) {
 		const char *name = names[i];
 
-		if (!is_nobodys(&after, policy, name, arena) ||
+		if (!is_nobodys(after, policy, name, arena) ||
 		    (changes->target && is_nobodys(before, policy, name, arena)))
 			continue;
 		names[n_strays++] = name;
@@ -438,9 +476,13 @@ static void warn_of_strays(struct shk_changes *changes, const struct shk_edition
 		add_warning(changes, &text, arena);
 }
 
-void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edition,
+void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edition, int64_t now_s,
 		      struct shk_arena *arena)
 {
+	const struct shk_tenancy *before = edition->view.tenancy;
+	struct shk_view after = edition->view;
+	struct shk_tenancy tenancy;
+
 	if (changes->target)
 		narrow(changes, edition->documents, arena);
 	warn_of_missing(changes, edition->view.tenancy, arena);
@@ -449,8 +491,12 @@ void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edi
 		warn_of_selectors(changes, edition, arena);
 	if (moves_tenants(changes))
 		warn_of_limits(changes, &edition->view, arena);
-	if (!edition->is_known || !moves_tenants(changes))
+	if (!edition->is_known || !(moves_tenants(changes) || grants_guarantees(changes, now_s)))
 		return;
-	warn_of_guarantees(changes, &edition->books, arena);
-	warn_of_strays(changes, edition, arena);
+	shk_tenancy_build(arena, &changes->after, before->namespaces, before->n_namespaces,
+			  &tenancy);
+	after.tenancy = &tenancy;
+	warn_of_guarantees(changes, &edition->books, &after, now_s, arena);
+	if (moves_tenants(changes))
+		warn_of_strays(changes, edition, &tenancy, arena);
 }

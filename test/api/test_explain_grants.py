@@ -1,10 +1,13 @@
 """The command that `explain pod` prints for a quota lets the pod fit, and grants no more than it says."""
+import re
+
 import pytest
 
 import shapes
 from harness import API
 from shapes import N
-from town import band, documents, running
+from test_cli import ctl
+from town import band, documents, listed, running
 
 GPU, SLICE = N + "gpu", N + "mig-1g.10gb"
 EARLIER = {"apiVersion": "shikiri.dev/v1", "kind": "Grant", "metadata": {"name": "earlier"},
@@ -41,3 +44,22 @@ def test_one_grant_is_a_set_quota_command(town, quota, others, request_, options
 def test_several_grants_are_applied_together(town):
     command, granted = follow_grant(town, {GPU: {"ceiling": "1"}, "memoryGiB": {"ceiling": "80"}}, [], {GPU: 1})
     assert command.endswith("| shikirictl apply -f -") and sorted(granted) == ["1", "80"]
+
+
+def test_a_grant_that_overcommits_the_guarantees_warns(make_daemon):
+    tenants = [shapes.tenant(name, [name], quota={"gpuEquivalents": {"guaranteed": "3", "ceiling": "8"}})
+               for name in ("vision", "speech")]
+    expired = {**EARLIER, "spec": {**EARLIER["spec"], "guaranteed": "1", "until": "2020-01-01T00:00:00Z"}}
+    daemon = make_daemon([shapes.cards("n1", 8)], listed(*tenants, expired))
+
+    def overcommit(tenant, *options):
+        result = ctl("set", "quota", tenant, "--unit", "gpuEquivalents", *options, server=daemon.admin.url)
+        assert result.status == 0, result
+        return re.findall(r"add up to (\d+), and the cluster has 8", result.err)
+
+    week = ("--for", "168h", "--reason", "deadline")
+    assert overcommit("vision", "--guaranteed", "5", "--ceiling", "10", *week) == []
+    assert overcommit("speech", "--guaranteed", "4", "--ceiling", "9", *week, "--dry-run") == ["9"]
+    assert overcommit("speech", "--guaranteed", "4") == ["9"]
+    assert overcommit("speech", "--ceiling", "9", "--for", "1h", "--reason", "demo") == []
+    assert overcommit("speech", "--guaranteed", "6", "--ceiling", "10", *week) == ["11"]

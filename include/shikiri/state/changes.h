@@ -48,10 +48,10 @@ enum shk_status shk_changes_build(const struct shk_documents_object *current,
 const char *shk_changes_raised(const struct shk_changes *changes,
 			       const struct shk_documents_object *current);
 
-/* Adds what the cluster has to say about tenants that come, change or go. An edit of one document
- * loses the warnings that were due before, unless they are about that document: its author isn't
- * told of all others. */
-void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edition,
+/* Adds what the cluster has to say about tenants and grants that come, change or go. An edit of one
+ * document loses the warnings that were due before, unless they are about that document: its author
+ * isn't told of all others. */
+void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edition, int64_t now_s,
 		      struct shk_arena *arena);
 
 /* The answer of POST /apply. */
