@@ -5,10 +5,14 @@
 #include "show.h"
 #include "style.h"
 
-static const char *term_field(struct cli *cli, const struct shk_value *node, size_t i,
-			      const char *key)
+/* A node omits nodePool if it is 0. */
+static const char *term_value(struct cli *cli, const struct shk_value *terms, const char *name)
 {
-	return cli_scalar_at(cli, shk_value_at(shk_value_get(node, "terms"), i), key);
+	for (size_t i = 0; i < shk_value_size(terms); i++) {
+		if (strcmp(cli_scalar_at(cli, shk_value_at(terms, i), "name"), name) == 0)
+			return cli_scalar_at(cli, shk_value_at(terms, i), "value");
+	}
+	return "0";
 }
 
 void cli_print_scoring(struct cli *cli, const struct shk_value *scoring)
@@ -25,10 +29,16 @@ void cli_print_scoring(struct cli *cli, const struct shk_value *scoring)
 		     cli_scalar_at(cli, second, "name"), cli_scalar_at(cli, decided, "text")),
 		 2, cli->columns);
 	shk_buf_printf(&cli->out, "    %-22s %7s %7s\n", "TERM (LOWER WINS)", "FIRST", "SECOND");
-	for (size_t i = 0; i < shk_value_size(shk_value_get(first, "terms")); i++) {
-		const char *name = term_field(cli, first, i, "name");
-		const char *a = term_field(cli, first, i, "value");
-		const char *b = term_field(cli, second, i, "value");
+
+	const struct shk_value *of_first = shk_value_get(first, "terms");
+	const struct shk_value *of_second = shk_value_get(second, "terms");
+	const struct shk_value *all =
+	    shk_value_size(of_first) < shk_value_size(of_second) ? of_second : of_first;
+
+	for (size_t i = 0; i < shk_value_size(all); i++) {
+		const char *name = cli_scalar_at(cli, shk_value_at(all, i), "name");
+		const char *a = term_value(cli, of_first, name);
+		const char *b = term_value(cli, of_second, name);
 		bool decides = strcmp(name, cli_scalar_at(cli, decided, "term")) == 0;
 
 		if (decides || cli->format == CLI_WIDE || strcmp(a, b) != 0)

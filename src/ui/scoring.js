@@ -8,8 +8,10 @@ import { table } from "./parts.js";
 /** @param {{decidedBy?: {term: string, text: string}, nodes?: ScoredNode[]}} scores */
 export function scoring({ decidedBy, nodes: [first, second] = [] } = {}) {
   if (!decidedBy || !first || !second) return false;
-  const rows = first.terms.flatMap(({ name, value }, i) => {
-    const other = second.terms[i]?.value;
+  const rows = (first.terms.length < second.terms.length ? second : first).terms.flatMap(({ name }) => {
+    // A node omits nodePool if it is 0.
+    const [value, other] = [first, second].map(
+      (node) => node.terms.find((term) => term.name === name)?.value ?? "0");
     const label = name === decidedBy.term ? h("b", {}, `${name} (decides)`) : name;
     return value === other ? [] : [{ key: name, cells: [label, value, other] }];
   });

@@ -7,6 +7,8 @@ import shapes
 from harness import API
 from test_cli import ctl
 from test_decisions import ask, decisions, replay
+from test_node_pools import pool
+from town import labelled, listed
 
 GPU = "nvidia.com/gpu"
 TENANT = json.dumps(shapes.tenant("vision", ["vision-train"]))
@@ -123,3 +125,15 @@ def test_dry_run_and_explain_show_the_deciding_term(make_daemon):
     for done in outputs:
         assert "a100 ranks above h100: its GPU model is cheaper" in done.out
         assert "price 3500 4500 decides" in " ".join(done.out.split())
+
+
+@pytest.mark.parametrize("general, rows", [
+    (shapes.H100, ["nodePool -1 0 decides", "waste 6 6"]),
+    (shapes.A100, ["nodePool 0 -1", "waste 6 6"]),
+])
+def test_terms_are_paired_when_only_one_node_has_a_node_pool(make_daemon, general, rows):
+    daemon = make_daemon([shapes.cards("general", product=general), labelled(shapes.cards("owned"), owner="lab")],
+                         listed(json.loads(TENANT), pool(tenants=["vision"])))
+    ask(daemon, create(daemon, "p"), ["general", "owned"])
+    printed = ctl("explain", "pod", "vision-train/p", "-o", "wide", server=daemon.admin.url).out
+    assert set(rows) <= {" ".join(line.split()) for line in printed.splitlines()}, printed

@@ -6,10 +6,13 @@ import pytest
 from playwright.sync_api import expect
 
 import clusters
+import harness
 import shapes
 import sight
 from shapes import N
 from test_cli import ctl
+from test_node_pools import pool
+from town import labelled, listed
 
 WORKLOADS = clusters.EXAMPLE / "workloads"
 
@@ -70,6 +73,25 @@ def test_the_deciding_term_is_shown(window, example):
     decided = dry_run(example, ONE)["pods"][0]["decidedBy"]
     expect(page.get_by_text(decided["text"])).to_be_visible()
     assert sight.table(page, "Score terms")[0][0] == f"{decided['term']} (decides)"
+
+
+@pytest.fixture
+def pooled(tmp_path, general):
+    """One H100 node in the tenant's node pool, and one node of the model `general` outside it."""
+    nodes = [shapes.cards("general", product=general), labelled(shapes.cards("owned"), owner="lab")]
+    documents = listed(shapes.tenant("vision", ["vision-train"]), pool(tenants=["vision"]))
+    with harness.Daemon(tmp_path, nodes, documents) as daemon:
+        yield daemon
+
+
+@pytest.mark.parametrize("general, row", [(shapes.H100, ["nodePool (decides)", "-1", "0"]),
+                                          (shapes.A100, ["nodePool", "0", "-1"])])
+def test_terms_are_paired_when_only_one_node_has_a_node_pool(pooled, window, row):
+    page = window(pooled, "try")
+    give(page, json.dumps(shapes.pod("p", {N + "gpu": 1})))
+    expect(page.get_by_role("region", name="Score terms")).to_be_visible()
+    rows = sight.table(page, "Score terms")
+    assert row in rows and "waste" not in [name for name, *_ in rows]
 
 
 def test_quota_afterwards(window, example):
