@@ -417,7 +417,12 @@ static enum shk_status read_setting(const struct shk_setting *entry, struct shk_
 	if (seen[setting - settings] && !is_list(setting))
 		return shk_error_set(err, SHK_E_CONFIG, "%s takes one value", entry->key);
 	seen[setting - settings] = true;
-	if (set_value(config, setting, entry->value, err))
+
+	/* YAML reads an unquoted off as false. */
+	bool is_off = (setting->type == SETTING_RECLAIM || setting->type == SETTING_REPARTITION) &&
+		      strcmp(entry->value, "false") == 0;
+
+	if (set_value(config, setting, is_off ? "off" : entry->value, err))
 		err->status = SHK_E_CONFIG;
 	else
 		return SHK_OK;

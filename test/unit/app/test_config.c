@@ -289,6 +289,19 @@ static void flags_win_over_the_file(void **state)
 	shk_config_fini(&config);
 }
 
+static void off_needs_no_quotes(void **state)
+{
+	struct shk_config config;
+	struct shk_error err = {0};
+
+	(void)state;
+	if (load_file(HEAD "reclaim: off\nrepartition: off\n", "", &config, &err))
+		fail_msg("%s", err.text);
+	assert_int_equal(config.reclaim, SHK_RECLAIM_OFF);
+	assert_int_equal(config.repartition, SHK_REPARTITION_OFF);
+	shk_config_fini(&config);
+}
+
 static void names_what_is_wrong_in_the_file(void **state)
 {
 	static const struct {
@@ -355,6 +368,7 @@ int main(void)
 	    cmocka_unit_test(accepts_what_is_guarded),
 	    cmocka_unit_test(reads_addresses),
 	    cmocka_unit_test(flags_win_over_the_file),
+	    cmocka_unit_test(off_needs_no_quotes),
 	    cmocka_unit_test(names_what_is_wrong_in_the_file),
 	    cmocka_unit_test(a_missing_file_is_missing),
 	    cmocka_unit_test(help_lists_every_flag),
