@@ -93,6 +93,12 @@ static const char *first_sentence(struct cli *cli, const char *text)
 	return end ? shk_arena_strndup(&cli->arena, text, (size_t)(end - text)) : text;
 }
 
+static const char *message_of(struct cli *cli, const struct shk_reason_row *row)
+{
+	return shk_arena_printf(&cli->arena, "%s%s", row->sentence,
+				row->has_subject ? " <resource or unit>" : "");
+}
+
 /* only NULL: all of them. */
 static enum cli_exit list_reasons(struct cli *cli, const struct cli_reason *only)
 {
@@ -110,7 +116,8 @@ static enum cli_exit list_reasons(struct cli *cli, const struct cli_reason *only
 		const struct shk_reason_row *row = row_of(reason);
 		const char *cells[] = {reason->code, row ? class_word(row->class_) : "",
 				       row ? shk_outcome_name(row->outcome) : "",
-				       row ? row->sentence : first_sentence(cli, reason->meaning)};
+				       row ? message_of(cli, row)
+					   : first_sentence(cli, reason->meaning)};
 
 		if (!only || only == reason)
 			cli_table_row(cli, &table, reason->code, cells);
@@ -137,8 +144,7 @@ static void narrate(struct cli *cli, const struct cli_reason *reason)
 	if (!row)
 		return;
 	narrate_part(cli, "Scheduler message",
-		     shk_arena_printf(&cli->arena, "%s: %s%s", row->code, row->sentence,
-				      row->has_subject ? " <resource or unit>" : ""));
+		     shk_arena_printf(&cli->arena, "%s: %s", row->code, message_of(cli, row)));
 	cli_wrap(cli,
 		 row->class_ == SHK_RESOLVABLE
 		     ? "Preempting lower-priority pods could make the pod fit (FailedNodes)."

@@ -151,6 +151,12 @@ def test_policy_check_of_the_shipped_ones(tmp_path):
         assert ctl("policy", "check", whole).out.splitlines()[1] == result.out.splitlines()[1]
 
 
+def test_the_list_of_codes_shows_where_a_subject_follows():
+    sentences = {r["CODE"]: r["SENTENCE"] for r in ctl("explain", "reason", "-o", "csv").rows()}
+    assert sentences["CardsBusy"] == "insufficient free <resource or unit>"
+    assert sentences["TenantSuspended"] == "the tenant is suspended"
+
+
 def test_explain_every_code():
     codes = [r["CODE"] for r in ctl("explain", "reason", "-o", "csv").rows()]
     assert len(codes) == len(set(codes)) > 20
