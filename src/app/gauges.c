@@ -157,9 +157,9 @@ static void budgets(const struct shk_view *view, int64_t now_s, bool is_forecast
 	    is_forecast ? "shikiri_budget_forecast_percent" : "shikiri_budget_spent_percent";
 
 	gauge(out, name,
-	      is_forecast ? "Projected fraction of the budget used by the end of the period, at "
+	      is_forecast ? "Projected percentage of the budget used by the end of the period, at "
 			    "the current rate."
-			  : "Fraction of a tenant's monthly or weekly budget that is used.");
+			  : "Percentage of a tenant's monthly or weekly budget that is used.");
 	for (size_t i = 0; i < documents->n_tenants; i++) {
 		const struct shk_tenant *tenant = &documents->tenants[i];
 		int64_t at_s = is_forecast && tenant->budget.period != SHK_CALENDAR_NONE
