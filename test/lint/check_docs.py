@@ -207,9 +207,9 @@ def document_routes(root: Path) -> str:
 def told_routes(text: str) -> dict[str, str]:
     """`GET, PUT /COLLECTION` is a row for each of the methods and each of the collections."""
     rows = re.findall(r"^\| `([A-Z, ]+) (/\S*)` \|(.*)", text, re.M)
-    collections = re.findall(r"`(/[\w-]+)`", text.partition("are in the collections")[2].partition("\n\n")[0])
+    collections = re.findall(r"`(/[\w-]+)`", "".join(re.findall(r"the\s+collections\s(.*?)\n\n", text, re.S)))
     return {f"{method} {path.replace('/COLLECTION', collection)}": told for methods, path, told in rows
-            for method in methods.split(", ") for collection in collections}
+            for method in methods.split(", ") for collection in collections or ["/COLLECTION"]}
 
 
 def routes(root: Path) -> list[str]:
