@@ -98,6 +98,19 @@ def test_values_that_cannot_work_are_rejected(values, words):
     assert words in helm("template", **values).stderr
 
 
+def test_metrics_have_the_documented_types_and_labels(make_daemon):
+    page = (harness.ROOT / "docs" / "reference" / "metrics.md").read_text()
+    documented = {name: set(re.findall(r"\w+", labels)) for name, labels in re.findall(r"^\| `(\w+)(.*?)`", page, re.M)}
+    text = make_daemon([shapes.cards("n1"), shapes.pod("p", {GPU: 1})], TENANT).admin.get("/metrics").text
+    types = dict(re.findall(r"^# TYPE (\w+) (\w+)$", text, re.M))
+    assert len(types) > 50
+    for name, kind in types.items():
+        assert kind == ("counter" if name.endswith("_total") else
+                        "histogram" if name.endswith("_duration_seconds") else "gauge"), name
+        for labels in re.findall(rf"^{name}(?:_count)?(\{{.*\}})? ", text, re.M):
+            assert set(re.findall(r'(\w+)="', labels)) == documented[name], name
+
+
 def test_pending_pods_count_if_their_nodes_together_have_enough_free_gpus(make_daemon):
     daemon = make_daemon([
         shapes.cards("a"), shapes.cards("b"), shapes.cards("cordoned") | {"spec": {"unschedulable": True}},
