@@ -65,7 +65,7 @@ def test_unread_objects_are_shown_to_their_tenant(world, people):
     daemon = world.start(args=KUBE)
     for namespace in ("nlp", "vision-train"):
         world.pod("odd", ns=namespace)
-        world.api.change("pods", "odd", lambda pod: pod["metadata"].update(annotations={"a": "<" * 1_500_000}), namespace)
+        world.api.change("pods", "odd", lambda pod: pod["metadata"].update(annotations={"a": "x" * 1_100_000}), namespace)
     world.api.change("nodes", "cards-a", lambda node: node["status"]["allocatable"].update({GPU: "many"}))
 
     def unread(user):
