@@ -15,6 +15,25 @@ static const char *term_value(struct cli *cli, const struct shk_value *terms, co
 	return "0";
 }
 
+static void print_terms(struct cli *cli, const struct shk_value *first,
+			const struct shk_value *second, const char *deciding)
+{
+	const struct shk_value *all =
+	    shk_value_size(first) < shk_value_size(second) ? second : first;
+
+	shk_buf_printf(&cli->out, "    %-22s %7s %7s\n", "TERM (LOWER WINS)", "FIRST", "SECOND");
+	for (size_t i = 0; i < shk_value_size(all); i++) {
+		const char *name = cli_scalar_at(cli, shk_value_at(all, i), "name");
+		const char *a = term_value(cli, first, name);
+		const char *b = term_value(cli, second, name);
+		bool decides = strcmp(name, deciding) == 0;
+
+		if (decides || cli->format == CLI_WIDE || strcmp(a, b) != 0)
+			shk_buf_printf(&cli->out, "    %-22s %7s %7s%s\n", name, a, b,
+				       decides ? "  decides" : "");
+	}
+}
+
 void cli_print_scoring(struct cli *cli, const struct shk_value *scoring)
 {
 	const struct shk_value *decided = shk_value_get(scoring, "decidedBy");
@@ -28,21 +47,6 @@ void cli_print_scoring(struct cli *cli, const struct shk_value *scoring)
 		     &cli->arena, "%s ranks above %s: %s", cli_scalar_at(cli, first, "name"),
 		     cli_scalar_at(cli, second, "name"), cli_scalar_at(cli, decided, "text")),
 		 2, cli->columns);
-	shk_buf_printf(&cli->out, "    %-22s %7s %7s\n", "TERM (LOWER WINS)", "FIRST", "SECOND");
-
-	const struct shk_value *of_first = shk_value_get(first, "terms");
-	const struct shk_value *of_second = shk_value_get(second, "terms");
-	const struct shk_value *all =
-	    shk_value_size(of_first) < shk_value_size(of_second) ? of_second : of_first;
-
-	for (size_t i = 0; i < shk_value_size(all); i++) {
-		const char *name = cli_scalar_at(cli, shk_value_at(all, i), "name");
-		const char *a = term_value(cli, of_first, name);
-		const char *b = term_value(cli, of_second, name);
-		bool decides = strcmp(name, cli_scalar_at(cli, decided, "term")) == 0;
-
-		if (decides || cli->format == CLI_WIDE || strcmp(a, b) != 0)
-			shk_buf_printf(&cli->out, "    %-22s %7s %7s%s\n", name, a, b,
-				       decides ? "  decides" : "");
-	}
+	print_terms(cli, shk_value_get(first, "terms"), shk_value_get(second, "terms"),
+		    cli_scalar_at(cli, decided, "term"));
 }
