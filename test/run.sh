@@ -320,9 +320,10 @@ run_suite() {
 	libmicrohttpd) run_with asan "$1" 3600 test/api/libmicrohttpd.sh -n "$((3 * JOBS))" ;;
 	ui) run_with release ui 3600 test/ui/python "${PYTEST[@]}" -n "$JOBS" test/ui ;;
 	model) run_with release model 3600 python3 test/model/differential.py ;;
-	e2e) run_with release e2e 4500 test/e2e/run.sh ;;
+	# Go stops the tests after 70 minutes. The rest is for building a control plane on a busy machine.
+	e2e) run_with release e2e 7200 test/e2e/run.sh ;;
 	e2e-*) # the long tests run on the default version only
-		run_with release "$1" 4500 env -u SHIKIRI_TEST_FULL -u SHIKIRI_E2E_CHURN \
+		run_with release "$1" 7200 env -u SHIKIRI_TEST_FULL -u SHIKIRI_E2E_CHURN \
 			SHIKIRI_E2E_KUBERNETES="${1#e2e-}" test/e2e/run.sh
 		;;
 	nodes) run_with release nodes 5400 test/nodes/run.sh ;;
