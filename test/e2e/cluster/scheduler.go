@@ -3,6 +3,7 @@ package cluster
 import (
 	"encoding/json"
 	"os"
+	"syscall"
 
 	"shikiri.dev/e2e/proc"
 )
@@ -61,3 +62,10 @@ func (s *Scheduler) Kill() { s.process.Kill() }
 
 // Stop ends it in order.
 func (s *Scheduler) Stop() { s.process.Stop(stopPatience) }
+
+// Hold keeps the scheduler stopped while do runs.
+func (s *Scheduler) Hold(do func()) {
+	s.process.Signal(syscall.SIGSTOP)
+	defer s.process.Signal(syscall.SIGCONT)
+	do()
+}

@@ -39,7 +39,15 @@ func (z zoned) expect(resource string, option bed.Option, good func(hosts, zones
 		pods = append(pods, bed.NewPod(strangers()[i%2].Name, fmt.Sprint("replica-", i), resource, 1,
 			bed.Labelled(bed.App, "web"), option))
 	}
-	z.CreateAll(pods)
+	// A pod that shikirid has not seen gets no hold, so later pods could not be packed beside it.
+	z.Scheduler.Hold(func() {
+		z.CreateAll(pods)
+		bed.Await(z.T, "shikirid sees the pods", bed.Patience, func() bool {
+			var waiting struct{ Items []object }
+			z.Must(z.Daemon.Get("/waiting", &waiting))
+			return len(waiting.Items) == len(pods)
+		})
+	})
 	created := z.Pods()
 	for _, tenant := range strangers() {
 		hosts, zones := map[string]int{}, map[string]int{}
