@@ -139,8 +139,6 @@ def policy_keys(root: Path) -> list[str]:
 
 ENVELOPE = {"apiVersion", "kind", "metadata", "spec", "status", "items", "name", "labels", "uid",
             "resourceVersion", "creationTimestamp", "annotations"}
-# Parts of selectors and subjects, which have no row of their own.
-NESTED = {"matchLabels", "matchExpressions", "key", "operator", "values", "users", "groups"}
 
 
 def document_fields(root: Path) -> list[str]:
@@ -151,9 +149,8 @@ def document_fields(root: Path) -> list[str]:
     if not sources:
         return []
     keys = {key for s in sources for key in re.findall(r'\{\s*\.key = "(\w+)"', s)}
-    text = page(root, "resources.md")
-    told = set(re.findall(r"`(\w+)`", " ".join(re.findall(r"^\| (`.*?`) \|", text, re.M))))
-    return compare("resources.md", "field", keys - ENVELOPE, told | {key for key in NESTED if f"`{key}`" in text})
+    first_cells = re.findall(r"^\| (`.*?`) \|", page(root, "resources.md"), re.M)
+    return compare("resources.md", "field", keys - ENVELOPE, re.findall(r"`(\w+)`", " ".join(first_cells)))
 
 
 # --- metrics, routes -------------------------------------------------------------------------

@@ -297,6 +297,10 @@ class Docs(Planted):
         self.edit("docs/reference/resources.md", "| `suspended` |", "| `paused` |")
         self.new("field suspended is missing", "field paused is not in the code")
 
+    def test_field_that_only_a_sentence_names(self) -> None:
+        self.edit("docs/reference/resources.md", "| `users`, `groups` |", "| `groups` | Beside `users`.")
+        self.new("field users is missing")
+
     def test_metric(self) -> None:
         self.edit("docs/reference/metrics.md", "`shikiri_ledger_commands_total` |", "commands |")
         self.new("metric shikiri_ledger_commands_total is missing")
