@@ -63,8 +63,8 @@ func (s *Scheduler) Kill() { s.process.Kill() }
 // Stop ends it in order.
 func (s *Scheduler) Stop() { s.process.Stop(stopPatience) }
 
-// Hold keeps the scheduler stopped while do runs.
-func (s *Scheduler) Hold(do func()) {
+// Freeze keeps the scheduler stopped while do runs.
+func (s *Scheduler) Freeze(do func()) {
 	s.process.Signal(syscall.SIGSTOP)
 	defer s.process.Signal(syscall.SIGCONT)
 	do()

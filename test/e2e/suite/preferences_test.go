@@ -40,7 +40,7 @@ func (z zoned) expect(resource string, option bed.Option, good func(hosts, zones
 			bed.Labelled(bed.App, "web"), option))
 	}
 	// A pod that shikirid has not seen gets no hold, so later pods could not be packed beside it.
-	z.Scheduler.Hold(func() {
+	z.Scheduler.Freeze(func() {
 		z.CreateAll(pods)
 		bed.Await(z.T, "shikirid sees the pods", bed.Patience, func() bool {
 			var waiting struct{ Items []object }
