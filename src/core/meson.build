@@ -1,6 +1,6 @@
 lib_core = static_library('core',
   'books.c', 'charge.c', 'checks.c', 'classes.c', 'decide.c', 'doors.c', 'explain.c',
-  'extend.c', 'fit.c', 'geometry.c', 'given.c', 'gpu_labels.c', 'health.c', 'labels.c', 'manifest.c', 'model.c', 'node.c',
+  'extend.c', 'fit.c', 'geometry.c', 'given.c', 'gpu_labels.c', 'health.c', 'labels.c', 'leaving.c', 'manifest.c', 'model.c', 'node.c',
   'node_facts.c', 'offers.c', 'placement.c', 'plan.c',
   'plan_admission.c', 'plan_groups.c', 'plan_pods.c', 'plan_preempt.c', 'plan_queue.c',
   'policy.c', 'quota.c', 'reason.c',

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "shikiri/base/news.h"
+#include "shikiri/core/leaving.h"
 #include "shikiri/mirror/pod_groups.h"
 
 #define KEY_SIZE     512          /* no namespace and name are longer */
@@ -340,6 +341,29 @@ int64_t shk_edition_until(const struct shk_edition *edition, const char *uid)
 	const struct shk_linger_object *linger = shk_edition_linger(edition, uid);
 
 	return linger ? linger->until_s : 0;
+}
+
+int64_t shk_edition_leaves_at_s(const struct shk_edition *edition, const char *uid, int64_t now_s)
+{
+	const struct shk_pod_object *pod = shk_edition_pod(edition, uid);
+
+	if (pod && !pod->pod.deleting)
+		return 0;
+
+	const struct shk_alloc *alloc = shk_edition_holding(edition, uid);
+	const char *name = pod ? pod->pod.node_name : NULL;
+	int64_t until_s = shk_edition_until(edition, uid);
+
+	if (alloc)
+		name = alloc->node;
+
+	const struct shk_node_facts *node = name ? shk_edition_node_facts(edition, name) : NULL;
+
+	if (pod)
+		return shk_pod_leaves_at_s(&pod->pod, node, now_s);
+	if (!node || !node->ready || until_s <= 0)
+		return 0;
+	return until_s > now_s ? until_s : now_s;
 }
 
 const struct shk_pod *const *shk_edition_pods(const struct shk_edition *edition,

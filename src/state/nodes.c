@@ -326,6 +326,10 @@ static void seen(struct shk_step *step, const struct shk_node_facts *facts,
 		note_sharing_change(step, &before->facts, facts);
 	}
 	now = shk_facts_object_new(facts);
+	/* The condition's time restarts when it turns from False to Unknown. */
+	if (before && before->facts.not_ready_since_s > 0 && !facts->ready &&
+	    shk_str_equals(before->facts.uid, facts->uid))
+		now->facts.not_ready_since_s = before->facts.not_ready_since_s;
 	if (before && !shk_str_equals(before->facts.uid, facts->uid))
 		note_deletion(step, facts->name);
 	arrive(arrivals, facts->name, now);

@@ -10,14 +10,7 @@ enum place {
 	PLACE_FREE,
 };
 
-static bool is_leaving(const struct shk_edition *edition, const struct shk_alloc *alloc)
-{
-	const struct shk_pod_object *pod = shk_edition_pod(edition, alloc->uid);
-
-	return !pod || pod->pod.deleting;
-}
-
-static int64_t leaving(const struct shk_edition *edition, const struct shk_node *node,
+static int64_t leaving(const struct shk_step *step, const struct shk_node *node,
 		       const char *resource)
 {
 	int64_t sum = 0;
@@ -25,7 +18,7 @@ static int64_t leaving(const struct shk_edition *edition, const struct shk_node 
 	for (size_t i = 0; i < node->n_residents; i++) {
 		const struct shk_alloc *alloc = node->residents[i].alloc;
 
-		if (is_leaving(edition, alloc))
+		if (shk_edition_leaves_at_s(step->world.next, alloc->uid, step->env->now_s) > 0)
 			sum += shk_vector_get(&alloc->resources, resource);
 	}
 	return sum;
@@ -45,7 +38,7 @@ static enum place look_at(struct shk_step *step, const struct shk_pod *pod, cons
 
 		if (left >= need->count || !shk_resource_is_managed(need->resource, view->policy))
 			continue;
-		if (left + leaving(step->world.next, node, need->resource) < need->count)
+		if (left + leaving(step, node, need->resource) < need->count)
 			return PLACE_LOST;
 		place = PLACE_LEAVING;
 	}

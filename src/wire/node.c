@@ -16,6 +16,7 @@ struct condition_draft {
 	const char *status;
 	const json_t *reason;
 	const json_t *message;
+	const json_t *since;
 };
 
 struct taint_draft {
@@ -56,6 +57,9 @@ static const struct field condition_fields[] = {
     {.key = "status", .read = read_text, .offset = offsetof(struct condition_draft, status)},
     {.key = "reason", .read = read_raw, .offset = offsetof(struct condition_draft, reason)},
     {.key = "message", .read = read_raw, .offset = offsetof(struct condition_draft, message)},
+    {.key = "lastTransitionTime",
+     .read = read_raw,
+     .offset = offsetof(struct condition_draft, since)},
 };
 
 static const struct shape condition_shape = {SHAPE_FIELDS(condition_fields)};
@@ -330,6 +334,8 @@ enum shk_status node_read(const struct spot *spot, const json_t *value,
 	    .gpu_conditions = gpu_conditions(spot->arena, &draft.status),
 	    .unschedulable = draft.spec.unschedulable,
 	};
+	if (ready && !ret_node->ready)
+		ret_node->not_ready_since_s = time_or_zero(ready->since);
 	fill_taints(spot->arena, &draft.spec, ret_node);
 	return read_resources(spot, &draft.status, ret_node);
 }

@@ -24,6 +24,15 @@ enum shk_status read_time(const struct spot *spot, const struct field *field, co
 	return SHK_OK;
 }
 
+int64_t time_or_zero(const json_t *value)
+{
+	int64_t seconds = 0;
+
+	return json_is_string(value) && shk_time_parse(shk_sv(json_string_value(value)), &seconds)
+		   ? seconds
+		   : 0;
+}
+
 enum shk_status read_members(const struct spot *spot, const struct field *field,
 			     const json_t *value, void *target)
 {
@@ -51,11 +60,12 @@ enum shk_status read_grace(const struct spot *spot, const struct field *field, c
 static enum shk_status read_deletion(const struct spot *spot, const struct field *field,
 				     const json_t *value, void *target)
 {
-	bool *deleting = field_at(field, target);
+	struct object_meta *meta = target;
 
 	if (!json_is_string(value))
 		return spot_fail(spot, "not a string");
-	*deleting = true;
+	*(bool *)field_at(field, target) = true;
+	meta->deletion_due_s = time_or_zero(value);
 	return SHK_OK;
 }
 

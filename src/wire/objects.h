@@ -42,6 +42,7 @@ struct object_meta {
 	int64_t created_s;
 	int64_t generation;
 	bool deleting;
+	int64_t deletion_due_s;
 	int64_t grace_s;       /* that its deletion gives it */
 	const char *isolation; /* these two are annotations; NULL: not stated */
 	const char *accept_shared;
@@ -53,6 +54,9 @@ extern const struct shape object_meta_shape;
 extern const struct shape pod_meta_shape; /* labels are read later */
 extern const struct shape claim_template_shape;
 extern const struct shape resource_quota_shape; /* those of the others are in watch.h */
+
+/* For a time without which the object is still usable. value may be NULL. */
+int64_t time_or_zero(const json_t *value);
 
 /* One object, of that kind where it states one. */
 enum shk_status object_parse(const struct spot *root, struct shk_sv text, const char *kind,

@@ -655,6 +655,7 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 	    .phase_reason = not_empty(draft->status.reason),
 	    .blames_devices = draft->status.blames_devices,
 	    .deleting = draft->meta.deleting,
+	    .deletion_due_s = draft->meta.deletion_due_s,
 	    .gated = spec->n_gates > 0,
 	    .has_volumes = has_volume_claims(spec) || spec->n_claims > 0,
 	    .has_volume_claims = has_volume_claims(spec),

@@ -182,6 +182,7 @@ struct shk_pod {
 	int64_t created_s;
 	int64_t grace_s;              /* the longest: its own, a probe's or its deletion's */
 	int64_t deletion_grace_s;     /* the longest that one of its deletions gave */
+	int64_t deletion_due_s;       /* deletionTimestamp; 0: it has none that can be read */
 	const struct shk_need *needs; /* sorted by resource */
 	size_t n_needs;
 	struct shk_load load;
@@ -249,6 +250,7 @@ struct shk_node_facts {
 	size_t n_resources;
 	struct shk_load load; /* allocatable */
 	int64_t created_s;
+	int64_t not_ready_since_s; /* 0: it is Ready, or does not say since when it is not */
 	bool ready;
 	bool ready_unreported; /* no Ready condition at all, as in a hand-written snapshot */
 	bool unschedulable;    /* spec.unschedulable: the scheduler's matter, shown only */

@@ -126,6 +126,9 @@ const struct shk_node_facts *shk_edition_node_facts(const struct shk_edition *ed
 const struct shk_alloc *shk_edition_holding(const struct shk_edition *edition, const char *uid);
 /* Until when the place of that pod is kept, which has vanished; 0: it is there; SHK_UNTIL_READY. */
 int64_t shk_edition_until(const struct shk_edition *edition, const char *uid);
+/* When the pod, or the allocation of a force-deleted pod, is expected to be gone, and not before
+ * now_s. 0: it is not leaving (core/leaving.h). */
+int64_t shk_edition_leaves_at_s(const struct shk_edition *edition, const char *uid, int64_t now_s);
 /* PodDisruptionBudgets sorted by namespace and name, likewise: of each namespace the first 64. */
 const struct shk_budget *const *shk_edition_budgets(const struct shk_edition *edition,
 						    struct shk_arena *arena, size_t *ret_n);

@@ -172,7 +172,9 @@ class FakeApi:
                 return self.remove("pods", name, namespace)
 
             def mark(value):
-                value["metadata"].setdefault("deletionTimestamp", self.stamp())
+                # shikirid compares this time with its clock, so it cannot be a counted stamp.
+                due = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(seconds=grace)
+                value["metadata"].setdefault("deletionTimestamp", due.strftime("%Y-%m-%dT%H:%M:%SZ"))
                 value["metadata"]["deletionGracePeriodSeconds"] = grace
             marked = self.change("pods", name, mark, namespace)
             if grace == 0:

@@ -24,9 +24,10 @@ static void see(struct live *l, const char *uid, const char *metadata, const cha
 	live_deliver(l);
 }
 
+/* Its deletion is due 30 s after the fixture's time. */
 static void leave(struct live *l, const char *uid, const char *node)
 {
-	see(l, uid, ",\"deletionTimestamp\":\"2026-01-01T00:00:00Z\"", node, NULL);
+	see(l, uid, ",\"deletionTimestamp\":\"2027-01-15T08:00:30Z\"", node, NULL);
 }
 
 /* The node where something is kept for the only pod that has a claim; "" when nobody has one. */
@@ -93,6 +94,60 @@ static void it_ends_when_somebody_else_has_the_place(void **state)
 	assert_string_equal(kept_on(l), "");
 }
 
+static int64_t leaves_in_s(const struct live *l, const char *uid)
+{
+	int64_t now_s = l->f.env.now_s;
+	int64_t at_s = shk_edition_leaves_at_s(l->f.boot.state->current, uid, now_s);
+
+	return at_s > 0 ? at_s - now_s : -1;
+}
+
+static void lose_node(struct live *l)
+{
+	live_raw(l, SHK_KUBE_NODES, SHK_FACT_PUT,
+		 "{\"metadata\":{\"name\":\"n1\"},\"status\":{\"conditions\":[{\"type\":\"Ready\","
+		 "\"status\":\"Unknown\",\"lastTransitionTime\":\"2027-01-15T08:00:00Z\"}]}}");
+	live_deliver(l);
+}
+
+static void it_ends_when_the_deletion_of_the_victim_is_overdue(void **state)
+{
+	struct live *l = *state;
+
+	see(l, "victim", "", "n1", NULL);
+	assert_int_equal(leaves_in_s(l, "victim"), -1);
+	see(l, "urgent", "", NULL, "n1");
+	leave(l, "victim", "n1");
+	see(l, "urgent", "", NULL, NULL);
+	assert_int_equal(leaves_in_s(l, "victim"), 30);
+	l->f.env.now_s += 89;
+	live_tick(l, 0);
+	assert_int_equal(leaves_in_s(l, "victim"), 0);
+	assert_string_equal(kept_on(l), "n1");
+	l->f.env.now_s += 1;
+	live_tick(l, 0);
+	assert_int_equal(leaves_in_s(l, "victim"), -1);
+	assert_string_equal(kept_on(l), "");
+}
+
+static void no_pod_leaves_a_node_that_is_not_ready(void **state)
+{
+	struct live *l = *state;
+
+	leave(l, "victim", "n1");
+	see(l, "forced", "", "n1", NULL);
+	live_pod(l, SHK_FACT_GONE, "forced", GPU, "n1", "Running");
+	live_deliver(l);
+	assert_int_equal(leaves_in_s(l, "victim"), 30);
+	assert_int_equal(leaves_in_s(l, "forced"), 60);
+	lose_node(l);
+	assert_int_equal(shk_edition_node_facts(l->f.boot.state->current, "n1")->not_ready_since_s,
+			 l->f.env.now_s);
+	assert_int_equal(leaves_in_s(l, "victim"), -1);
+	assert_int_equal(leaves_in_s(l, "forced"), -1);
+	assert_int_equal(leaves_in_s(l, "unknown"), -1);
+}
+
 static void owe(struct live *l, const char *uid, const char *node)
 {
 	struct shk_command *command = shk_command_new(SHK_COMMAND_OWE, NULL, NULL);
@@ -126,6 +181,10 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(
 		a_cleared_one_stays_until_a_minute_after_the_place_is_free, live_set_up,
 		live_tear_down),
+	    cmocka_unit_test_setup_teardown(it_ends_when_the_deletion_of_the_victim_is_overdue,
+					    live_set_up, live_tear_down),
+	    cmocka_unit_test_setup_teardown(no_pod_leaves_a_node_that_is_not_ready, live_set_up,
+					    live_tear_down),
 	    cmocka_unit_test_setup_teardown(the_scheduler_has_the_last_word, live_set_up,
 					    live_tear_down),
 	    cmocka_unit_test_setup_teardown(it_ends_when_somebody_else_has_the_place, live_set_up,
