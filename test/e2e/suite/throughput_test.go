@@ -54,7 +54,7 @@ func TestAThousandPods(t *testing.T) {
 		Nodes: nodes("n", (manyPods+1)/2, gpu.Whole(2))})
 	contenders := selectContenders(b)
 	order := slices.Clone(contenders)
-	for round := range positiveSetting("SHIKIRI_E2E_ROUNDS", "2") {
+	for round := range positiveSetting("SHIKIRI_E2E_ROUNDS", "9") {
 		for i, c := range order {
 			c.run(b, round*len(order)+i)
 		}
