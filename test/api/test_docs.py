@@ -15,6 +15,7 @@ import harness
 from test_cli import ctl
 
 DOCS = harness.ROOT / "docs"
+PAGES = sorted(str(path.relative_to(DOCS)) for path in DOCS.rglob("*.md") if "\n```console\n" in path.read_text())
 
 
 @pytest.fixture
@@ -57,8 +58,7 @@ def run(command, daemon):
     return result.out
 
 
-@pytest.mark.parametrize("page", ["quickstart.md", "tutorial.md", "tasks/run-gpu-workload.md", "tasks/assess.md",
-                                  "tasks/manage-tenants.md"])
+@pytest.mark.parametrize("page", PAGES)
 def test_commands_print_what_the_page_shows(page, daemon, tmp_path):
     text = (DOCS / page).read_text()
     for name, content in re.findall(r"^```yaml (\S+)\n(.*?)^```", text, re.M | re.S):
