@@ -12,7 +12,7 @@ if not dep_cmocka.found()
   warning('cmocka is missing (libcmocka-dev): unit and property tests are not built')
 elif get_option('tests')
   suites = ['prop'] + suites
-  foreach module : ['base', 'core', 'advice', 'wire', 'ledger', 'kube', 'state', 'mirror', 'pending', 'telemetry', 'app', 'http']
+  foreach module : ['base', 'core', 'advice', 'wire', 'ledger', 'kube', 'state', 'mirror', 'pending', 'dryrun', 'telemetry', 'app', 'http']
     subdir('unit' / module)
   endforeach
 endif

@@ -251,11 +251,14 @@ run_fuzz() {
 	tell fuzz "$(grep -c '^ok ' "$log")" "$(grep -c '^not ok ' "$log")" 0 0 "$log" "$started"
 }
 
+# The pure files of dryrun count as core, and its other files as wire.
+declare -A GATED_WITH=([src/core]='src/dryrun/(plan|manifest)' [src/wire]='src/dryrun/(?!plan|manifest)')
+
 # FOLDER PERCENT: branches covered by all tests of the coverage build. Asserts don't count: their
 # other branch is a programmer's mistake.
 gate() {
 	echo "branches of $1, wanted $2 %:"
-	gcovr --root . --filter "$1/" --branches --exclude-unreachable-branches \
+	gcovr --root . --filter "$1/" --filter "${GATED_WITH[$1]:-$1/}" --branches --exclude-unreachable-branches \
 		--exclude-branches-by-pattern '.*\bassert\(.*' --fail-under-branch "$2" build-coverage
 }
 

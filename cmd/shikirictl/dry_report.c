@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "shikiri/core/reason.h"
-#include "shikiri/wire/workload.h"
+#include "shikiri/dryrun/workload.h"
 #include "scoring.h"
 #include "show.h"
-#include "shikiri/core/manifest.h"
+#include "shikiri/dryrun/manifest.h"
 #include "style.h"
 #include "table.h"
 

@@ -2,7 +2,7 @@
 #include <sys/stat.h>
 
 #include "shikiri/base/shell.h"
-#include "shikiri/wire/workload.h"
+#include "shikiri/dryrun/workload.h"
 
 #include "client.h"
 #include "dry_report.h"

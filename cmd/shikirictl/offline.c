@@ -8,11 +8,12 @@
 #include "shikiri/base/clock.h"
 #include "shikiri/core/limit_check.h"
 #include "shikiri/core/node_health.h"
-#include "shikiri/core/plan.h"
+#include "shikiri/dryrun/plan.h"
+#include "shikiri/dryrun/report.h"
+#include "shikiri/dryrun/workload.h"
 #include "shikiri/wire/documents.h"
 #include "shikiri/wire/repartition.h"
 #include "shikiri/wire/report.h"
-#include "shikiri/wire/workload.h"
 
 /* Everything that a view looks at, built once and never changed. */
 struct world {

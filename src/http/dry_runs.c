@@ -6,8 +6,8 @@
 
 #include "shikiri/base/lock.h"
 #include "shikiri/base/thread.h"
-#include "shikiri/wire/report.h"
-#include "shikiri/wire/workload.h"
+#include "shikiri/dryrun/report.h"
+#include "shikiri/dryrun/workload.h"
 
 /* Has all that it needs: the exchange may be gone when its turn comes. */
 struct run {

@@ -2,7 +2,7 @@
 #include "fuzz.h"
 
 #include "shikiri/base/encoding.h"
-#include "shikiri/wire/workload.h"
+#include "shikiri/dryrun/workload.h"
 
 static void decode(struct shk_sv text, bool yaml_allowed)
 {

@@ -5,7 +5,7 @@ fuzz_targets = [
   'node', 'pod', 'policy', 'preempt', 'review', 'scan', 'scrape', 'selector', 'value_yaml', 'watch_event', 'workload',
   'mig_config', 'repartition',
 ]
-fuzz_deps = {'intake': [kube], 'kubeconfig': [kube], 'mig_config': [advice]}
+fuzz_deps = {'intake': [kube], 'kubeconfig': [kube], 'mig_config': [advice], 'workload': [dryrun]}
 fuzz_inc = {
   'intake': [include_directories('../../src/kube')],
   'kubeconfig': [include_directories('../../src/kube')],
@@ -42,17 +42,17 @@ if get_option('tests')
       dependencies: [wire]), # for the rest
     args: [meson.current_source_dir() / 'corpus/intake'], suite: 'fuzz', timeout: 120)
   counted_dry_run = static_library('counted_dry_run', files(
-      '../../src/wire/expansion_schema.c', '../../src/wire/gpu_search.c', '../../src/wire/inference.c',
-      '../../src/wire/inference_counts.c', '../../src/wire/inference_specs.c'),
-    c_args: '-fsanitize-coverage=trace-pc', include_directories: inc, dependencies: dep_jansson)
+      '../../src/dryrun/expansion_schema.c', '../../src/dryrun/gpu_search.c', '../../src/dryrun/inference.c',
+      '../../src/dryrun/inference_counts.c', '../../src/dryrun/inference_specs.c'),
+    c_args: '-fsanitize-coverage=trace-pc', include_directories: dryrun_inc, dependencies: dep_jansson)
   test('fuzz/work_dry_run',
-    executable('work_dry_run', 'work_dry_run.c', link_whole: counted_dry_run, dependencies: wire), suite: 'fuzz')
+    executable('work_dry_run', 'work_dry_run.c', link_whole: counted_dry_run, dependencies: dryrun), suite: 'fuzz')
 endif
 
 if get_option('fuzz')
   fuzz_args = ['-fsanitize=fuzzer,address,undefined', '-fno-sanitize-recover=undefined',
                '-U_FORTIFY_SOURCE']
-  fuzz_modules = ['base', 'core', 'advice', 'wire', 'kube']
+  fuzz_modules = ['base', 'core', 'advice', 'wire', 'dryrun', 'kube']
   if is_variable('ledger')
     fuzz_modules += 'ledger'
   endif
@@ -65,7 +65,7 @@ print(*(f for m in sys.argv[2:] for f in sorted(glob.glob(f"{root}/src/{m}/*.c")
   lib_fuzz = static_library('fuzz_code', fuzz_sources, geometry_c, version_h,
     c_args: ['-fsanitize=fuzzer-no-link,address,undefined', '-fno-sanitize-recover=undefined',
              '-U_FORTIFY_SOURCE'],
-    include_directories: inc,
+    include_directories: dryrun_inc,
     dependencies: [dep_nettle, dep_jansson, dep_yaml, dep_sqlite, dep_pq, dep_curl, dep_threads, dep_m],
     build_by_default: true)
   foreach target : fuzz_targets

@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "shikiri/wire/workload.h"
+#include "shikiri/dryrun/workload.h"
 
 #define N_ITEMS 500
 #define DEPTH   25

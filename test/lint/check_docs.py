@@ -143,7 +143,7 @@ ENVELOPE = {"apiVersion", "kind", "metadata", "spec", "status", "items", "name",
 
 def document_fields(root: Path) -> list[str]:
     """Fields that the decoders of documents have in their tables."""
-    others = ("policy.c", "configuration.c", "doors.c", "budget.c", "workload.c")
+    others = ("policy.c", "configuration.c", "doors.c", "budget.c")
     sources = [lint.text(p) for p in lint.files(root, (".c",), ("src/wire",))
                if '#include "document.h"' in lint.text(p) and p.name not in others]
     if not sources:

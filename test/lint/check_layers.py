@@ -63,6 +63,8 @@ def judge(layers: Layers, root: Path, path: Path, mark: str, header: str) -> str
                 return f"{module} may not look into {owner} ({reached}{through})"
     elif mark == '"':
         generated = header == "version.h"
+        if header in layers.sees[module] and (root / "src" / header).is_file():
+            return None
         if "/" in header or not (generated or (root / path.parent / header).is_file()):
             return f"reaches out of its folder ({header})"
     elif header in layers.guarded() - layers.libraries[module]:

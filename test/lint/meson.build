@@ -2,6 +2,6 @@
 foreach name : ['layers', 'size', 'docs', 'links', 'tables', 'format', 'tests', 'words', 'commits', 'spelling']
   test('lint/' + name, python, args: files('check_' + name + '.py'), suite: 'lint', timeout: 120)
 endforeach
-test('lint/core-pure', python, args: [files('check_core_pure.py'), lib_core, lib_advice], suite: 'lint')
+test('lint/core-pure', python, args: [files('check_core_pure.py'), lib_core, lib_advice, lib_dryrun_pure], suite: 'lint')
 test('lint/geometry', python, args: files('check_geometry.py'), suite: 'lint', timeout: 120)
 test('lint/selftest', python, args: files('selftest.py'), suite: 'lint', timeout: 120)

@@ -83,6 +83,12 @@ class Layers(Planted):
         self.put("src/core/fit.c", '#include "../wire/private.h"\n')
         self.found(check_layers, "src/core/fit.c:1:", "out of its folder")
 
+    def test_private_header_of_another_module(self) -> None:
+        self.put("src/wire/json.c", '#include "core/own.h"\n')
+        self.found(check_layers, "src/wire/json.c:1:", "out of its folder")
+        self.put("src/layers.txt", "base\ncore base\nwire base core core/own.h\n")
+        self.clean(check_layers)
+
     def test_cycle_in_the_table(self) -> None:
         self.put("src/layers.txt", "base\ncore base wire\nwire base core <jansson.h>\n")
         self.found(check_layers, "layers.txt:2:", "core names wire")

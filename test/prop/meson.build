@@ -2,7 +2,7 @@ lib_random = static_library('random_town', 'random_town.c', dependencies: town)
 
 foreach name : ['core', 'node_pools', 'preempt', 'switch']
   test('prop/' + name,
-    executable('prop_' + name, 'prop_' + name + '.c', dependencies: town, link_with: lib_random),
+    executable('prop_' + name, 'prop_' + name + '.c', dependencies: [town, dryrun], link_with: lib_random),
     suite: 'prop', timeout: 300)
 endforeach
 test('prop/repartition', executable('prop_repartition', 'prop_repartition.c', dependencies: [town, mig_sim]),

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "shikiri/core/plan.h"
 #include "shikiri/core/trust.h"
+#include "shikiri/dryrun/plan.h"
 
 #define PODS 14
 

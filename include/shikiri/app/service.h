@@ -11,14 +11,14 @@
 #include "shikiri/app/recall.h"
 #include "shikiri/app/reclaim.h"
 #include "shikiri/base/news.h"
-#include "shikiri/core/plan.h"
 #include "shikiri/core/repartition.h"
+#include "shikiri/dryrun/plan.h"
+#include "shikiri/dryrun/workload.h"
 #include "shikiri/state/answer.h"
 #include "shikiri/state/query.h"
 #include "shikiri/wire/documents.h"
 #include "shikiri/wire/extender.h"
 #include "shikiri/wire/review.h"
-#include "shikiri/wire/workload.h"
 
 struct shk_service; /* opaque */
 

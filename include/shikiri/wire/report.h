@@ -1,23 +1,12 @@
-/* report.h - answers as JSON: the dry run, nodes, tenants, quotas, allocations.
+/* report.h - answers as JSON: nodes, tenants, quotas, allocations.
  * The daemon's admin API and the offline CLI write the same bytes. */
 #ifndef SHIKIRI_WIRE_REPORT_H
 #define SHIKIRI_WIRE_REPORT_H
 
-#include "shikiri/core/plan.h"
+#include "shikiri/core/quota.h"
 #include "shikiri/core/view.h"
 #include "shikiri/wire/documents.h"
 #include "shikiri/wire/json.h"
-
-struct shk_report_basis {
-	uint64_t ledger_seq;
-	const char *policy_hash;
-	int64_t inventory_age_ms;
-};
-
-/* verdict, summary, basis, pods with their nodes, quota, caveats. With all_reasons a refused node
- * also has "codes", everything that speaks against it in the order of the checks. */
-void shk_report_plan(const struct shk_plan *plan, const struct shk_report_basis *basis,
-		     struct shk_buf *out);
 
 /* One object of GET /nodes: metadata, spec {}, status with product, strategy, pools (resource,
  * kind, sharing, disguised, capacity, allocatable, used, free, deficit, owner, mixed), fence,

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "shikiri/core/plan.h"
+#include "shikiri/dryrun/plan.h"
 
 #define N(array)   (sizeof(array) / sizeof((array)[0]))
 #define H100       "NVIDIA-H100-80GB-HBM3"

@@ -4,12 +4,11 @@ town = declare_dependency(link_with: lib_town, include_directories: test_inc,
   dependencies: [core, dep_cmocka])
 
 foreach name : ['books', 'classes', 'decide', 'devices', 'shared_claims',
-              'geometry', 'health', 'manifest', 'model', 'node', 'node_facts',
-              'placement', 'plan', 'policy', 'quota', 'reason', 'request', 'resource', 'tenancy',
+              'geometry', 'health', 'model', 'node', 'node_facts',
+              'placement', 'policy', 'quota', 'reason', 'request', 'resource', 'tenancy',
               'score', 'selector_index', 'toll', 'trust', 'victims', 'weight',
-              'accounting', 'allocator', 'fit', 'gpu_count', 'gpu_health', 'gpu_selector', 'plan_admission',
-              'plan_pods', 'plan_preempt', 'pod_group', 'warnings']
+              'accounting', 'allocator', 'fit', 'gpu_count', 'gpu_health', 'gpu_selector', 'pod_group']
   test('unit/core/' + name,
-    executable('test_core_' + name, 'test_' + name + '.c', dependencies: town),
+    executable('test_core_' + name, 'test_' + name + '.c', dependencies: [town, dryrun]),
     suite: 'unit')
 endforeach

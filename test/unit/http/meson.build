@@ -1,6 +1,6 @@
 # The edge alone, on a service that the tests steer.
 http_alone = declare_dependency(link_with: lib_http, include_directories: inc,
-  dependencies: [advice, wire, core, base, dep_mhd, dep_gnutls, dep_threads])
+  dependencies: [dryrun, advice, wire, core, base, dep_mhd, dep_gnutls, dep_threads])
 lib_stub = static_library('http_stub_service', 'stub_service.c', include_directories: inc,
   dependencies: [wire, core, base, dep_threads])
 

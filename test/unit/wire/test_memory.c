@@ -4,11 +4,11 @@
 
 #include <jansson.h>
 
+#include "shikiri/dryrun/workload.h"
 #include "shikiri/wire/cluster.h"
 #include "shikiri/wire/documents.h"
 #include "shikiri/wire/extender.h"
 #include "shikiri/wire/value.h"
-#include "shikiri/wire/workload.h"
 
 static size_t allocations;
 static size_t failing; /* this one returns NULL; 0: none */

@@ -2,7 +2,8 @@
 
 #include "town.h"
 
-#include "shikiri/core/plan.h"
+#include "shikiri/dryrun/plan.h"
+#include "shikiri/dryrun/report.h"
 #include "shikiri/wire/report.h"
 #include "shikiri/wire/value.h"
 

@@ -1,7 +1,7 @@
 /* test_workload_kinds.c - the pods that each kind of workload expands to. */
 #include "wire.h"
 
-#include "shikiri/wire/workload.h"
+#include "shikiri/dryrun/workload.h"
 
 /* clang-format off */
 #define GPUS(n)     "{limits: {nvidia.com/gpu: " #n "}}"

@@ -1,9 +1,9 @@
-/* inference.h - the pods of an unknown kind, inferred from its structure. Private to wire.
+/* inference.h - the pods of an unknown kind, inferred from its structure. Private to dryrun.
  *
  * A pod is a pod spec, an object that holds resources, or a VM size. The replicas on its path
  * multiply. Anything else that may change the number of pods or GPUs makes the object invalid. */
-#ifndef SHIKIRI_WIRE_INFERENCE_H
-#define SHIKIRI_WIRE_INFERENCE_H
+#ifndef SHIKIRI_DRYRUN_INFERENCE_H
+#define SHIKIRI_DRYRUN_INFERENCE_H
 
 #include "expansion.h"
 

@@ -1,7 +1,7 @@
 /* test_inference.c - the pods that are inferred from the structure of an unknown kind. */
 #include "wire.h"
 
-#include "shikiri/wire/workload.h"
+#include "shikiri/dryrun/workload.h"
 
 /* clang-format off */
 #define GPUS(n) "resources: {limits: {nvidia.com/gpu: " #n "}}"

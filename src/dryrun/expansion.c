@@ -5,8 +5,8 @@
 
 #include "gpu_search.h"
 #include "inference.h"
-#include "objects.h"
-#include "text.h"
+#include "wire/objects.h"
+#include "wire/text.h"
 
 #define MAX_NESTED_LISTS  4
 #define MAX_QUOTAS        32 /* further ones are skipped: each key costs a pass over the pods */

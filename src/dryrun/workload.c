@@ -1,10 +1,10 @@
-#include "shikiri/wire/workload.h"
+#include "shikiri/dryrun/workload.h"
 
 #include "shikiri/base/names.h"
 
-#include "document.h"
 #include "expansion.h"
-#include "tree.h"
+#include "wire/document.h"
+#include "wire/tree.h"
 
 #define DEFAULT_MAX_NODES 50
 #define MOST_MAX_NODES    100000

@@ -1,11 +1,11 @@
 /* plan_priv.h - the state of a dry run, shared by the plan*.c files. */
-#ifndef SHIKIRI_CORE_PLAN_PRIV_H
-#define SHIKIRI_CORE_PLAN_PRIV_H
+#ifndef SHIKIRI_DRYRUN_PLAN_PRIV_H
+#define SHIKIRI_DRYRUN_PLAN_PRIV_H
 
 #include "shikiri/core/draft.h"
-#include "shikiri/core/manifest.h"
-#include "shikiri/core/plan.h"
 #include "shikiri/core/victims.h"
+#include "shikiri/dryrun/manifest.h"
+#include "shikiri/dryrun/plan.h"
 
 /* How room may be made for the current pod. */
 enum plan_evictions {

@@ -1,4 +1,4 @@
-#include "shikiri/core/manifest.h"
+#include "shikiri/dryrun/manifest.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* plan.h - several pods in order, each seeing the earlier ones placed: the dry run. Pure. */
-#ifndef SHIKIRI_CORE_PLAN_H
-#define SHIKIRI_CORE_PLAN_H
+#ifndef SHIKIRI_DRYRUN_PLAN_H
+#define SHIKIRI_DRYRUN_PLAN_H
 
 #include "shikiri/core/decide.h"
 #include "shikiri/core/pod_group.h"

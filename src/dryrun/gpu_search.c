@@ -5,8 +5,8 @@
 #include "shikiri/core/cloud_table.h"
 #include "shikiri/core/resource.h"
 
-#include "objects.h"
-#include "text.h"
+#include "wire/objects.h"
+#include "wire/text.h"
 
 /* Fields that name GPU resources or labels without requesting anything. */
 static const char *const ignored_keys[] = {

@@ -7,12 +7,12 @@
  *
  * A Pod is evaluated as if it were new: its phase and deletion are dropped. It keeps its uid,
  * so that a Pending pod isn't refused for its own hold. */
-#ifndef SHIKIRI_WIRE_WORKLOAD_H
-#define SHIKIRI_WIRE_WORKLOAD_H
+#ifndef SHIKIRI_DRYRUN_WORKLOAD_H
+#define SHIKIRI_DRYRUN_WORKLOAD_H
 
 #include "shikiri/base/arena.h"
 #include "shikiri/base/error.h"
-#include "shikiri/core/manifest.h"
+#include "shikiri/dryrun/manifest.h"
 #include "shikiri/wire/documents.h"
 
 /* Follows a command that renders manifests. */

@@ -2,9 +2,9 @@
 #include "workload_kinds.h"
 
 #include "expansion.h"
-#include "objects.h"
-#include "text.h"
-#include "tree.h"
+#include "wire/objects.h"
+#include "wire/text.h"
+#include "wire/tree.h"
 
 #define MAX_CONTAINERS 100
 

@@ -1,8 +1,8 @@
-/* gpu_search.h - finds GPU requests that are misplaced or misspelled. Private to wire. */
-#ifndef SHIKIRI_WIRE_GPU_SEARCH_H
-#define SHIKIRI_WIRE_GPU_SEARCH_H
+/* gpu_search.h - finds GPU requests that are misplaced or misspelled. Private to dryrun. */
+#ifndef SHIKIRI_DRYRUN_GPU_SEARCH_H
+#define SHIKIRI_DRYRUN_GPU_SEARCH_H
 
-#include "fields.h"
+#include "wire/fields.h"
 
 enum gpu_search {
 	GPU_SEARCH_RESOURCES, /* resource names with an amount, and resource claims */

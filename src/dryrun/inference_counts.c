@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "gpu_search.h"
-#include "objects.h"
-#include "text.h"
+#include "wire/objects.h"
+#include "wire/text.h"
 
 /* Objects of these kinds describe pods for others to create, or one pod per node or trial. */
 static const char *const uncountable_kinds[] = {

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "shikiri/core/manifest.h"
+#include "shikiri/dryrun/manifest.h"
 
 struct scene {
 	struct town town;

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "shikiri/core/plan.h"
+#include "shikiri/dryrun/plan.h"
 
 static const struct shk_plan_options all = {.max_nodes = 50};
 

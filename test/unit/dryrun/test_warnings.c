@@ -2,7 +2,7 @@
 #include "fixture.h"
 
 #include "shikiri/core/limit_check.h"
-#include "shikiri/core/manifest.h"
+#include "shikiri/dryrun/manifest.h"
 
 static struct shk_manifest resolve(const struct shk_pod *pod, const struct shk_pod_origin *origin,
 				   size_t n_pods)

@@ -5,9 +5,9 @@
 #include "shikiri/core/resource.h"
 
 #include "gpu_search.h"
-#include "objects.h"
-#include "text.h"
-#include "tree.h"
+#include "wire/objects.h"
+#include "wire/text.h"
+#include "wire/tree.h"
 
 /* --- paths ----------------------------------------------------------------------------------- */
 

@@ -1,6 +1,6 @@
 #include "wire.h"
 
-#include "shikiri/wire/workload.h"
+#include "shikiri/dryrun/workload.h"
 
 #define TEMPLATE                                                                                   \
 	"template: {spec: {containers: [{name: c, resources: {limits: {nvidia.com/gpu: 1}}}]}}"

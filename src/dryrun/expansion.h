@@ -1,12 +1,12 @@
-/* expansion.h - turns the objects of a dry run into pods. Private to wire. */
-#ifndef SHIKIRI_WIRE_EXPANSION_H
-#define SHIKIRI_WIRE_EXPANSION_H
+/* expansion.h - turns the objects of a dry run into pods. Private to dryrun. */
+#ifndef SHIKIRI_DRYRUN_EXPANSION_H
+#define SHIKIRI_DRYRUN_EXPANSION_H
 
 #include "shikiri/base/map.h"
-#include "shikiri/wire/workload.h"
+#include "shikiri/dryrun/workload.h"
 
-#include "fields.h"
 #include "workload_kinds.h"
+#include "wire/fields.h"
 
 #define MAX_WARNINGS 100
 

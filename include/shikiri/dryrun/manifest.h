@@ -1,8 +1,8 @@
 /* manifest.h - the parts of a dry run's input that need the cluster or the policy. Pure. */
-#ifndef SHIKIRI_CORE_MANIFEST_H
-#define SHIKIRI_CORE_MANIFEST_H
+#ifndef SHIKIRI_DRYRUN_MANIFEST_H
+#define SHIKIRI_DRYRUN_MANIFEST_H
 
-#include "shikiri/core/plan.h"
+#include "shikiri/dryrun/plan.h"
 
 #define SHK_DRY_RUN_MAX_PODS 1000
 #define SHK_SECOND_SCHEDULER "shikiri-scheduler"

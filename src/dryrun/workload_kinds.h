@@ -1,10 +1,10 @@
-/* workload_kinds.h - where each kind of workload keeps its pod templates. Private to wire.
+/* workload_kinds.h - where each kind of workload keeps its pod templates. Private to dryrun.
  *
  * A path is keys joined by dots; "" is the value itself. */
-#ifndef SHIKIRI_WIRE_WORKLOAD_KINDS_H
-#define SHIKIRI_WIRE_WORKLOAD_KINDS_H
+#ifndef SHIKIRI_DRYRUN_WORKLOAD_KINDS_H
+#define SHIKIRI_DRYRUN_WORKLOAD_KINDS_H
 
-#include "fields.h"
+#include "wire/fields.h"
 
 #define MAX_POD_SETS 4
 #define MAX_FACTORS  2

@@ -8,7 +8,7 @@
 
 #include "shikiri/base/units.h"
 
-#include "text.h"
+#include "wire/text.h"
 
 /* A Deployment's maxUnavailable is 25% by default; percentages round down. */
 static bool keeps_all_available(const json_t *strategy, size_t replicas)

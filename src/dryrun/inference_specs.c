@@ -6,8 +6,8 @@
 #include "shikiri/core/resource.h"
 
 #include "gpu_search.h"
-#include "objects.h"
-#include "text.h"
+#include "wire/objects.h"
+#include "wire/text.h"
 
 #define GPU_DEVICE_CLASS "gpu.nvidia.com"
 

@@ -1,7 +1,7 @@
 /* test_workload_refusals.c - manifests that a dry run must not pass without a word. */
 #include "wire.h"
 
-#include "shikiri/wire/workload.h"
+#include "shikiri/dryrun/workload.h"
 
 /* clang-format off */
 #define OBJECT(version, kind, spec) \

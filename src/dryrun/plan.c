@@ -1,4 +1,4 @@
-#include "shikiri/core/plan.h"
+#include "shikiri/dryrun/plan.h"
 
 #include <string.h>
 

@@ -8,8 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "objects.h"
-#include "text.h"
+#include "wire/objects.h"
+#include "wire/text.h"
 
 enum value_type {
 	TYPE_QUANTITY,
