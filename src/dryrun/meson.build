@@ -10,4 +10,4 @@ lib_dryrun = static_library('dryrun',
   'workload.c', 'workload_defaults.c', 'workload_kinds.c', 'workload_wrappers.c',
   include_directories: dryrun_inc, dependencies: [base, core, wire])
 dryrun = declare_dependency(link_with: [lib_dryrun, lib_dryrun_pure], include_directories: inc,
-  dependencies: [base, core, wire])
+  dependencies: [base, core, wire, mirror, pending])

@@ -52,7 +52,7 @@ endif
 if get_option('fuzz')
   fuzz_args = ['-fsanitize=fuzzer,address,undefined', '-fno-sanitize-recover=undefined',
                '-U_FORTIFY_SOURCE']
-  fuzz_modules = ['base', 'core', 'advice', 'wire', 'dryrun', 'kube']
+  fuzz_modules = ['base', 'core', 'advice', 'wire', 'mirror', 'pending', 'dryrun', 'kube']
   if is_variable('ledger')
     fuzz_modules += 'ledger'
   endif

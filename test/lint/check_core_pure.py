@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """The decision core links to nothing impure: no I/O, clock, randomness, locks, heap, environment.
 
-    check_core_pure.py LIBCORE.A...
+    check_core_pure.py [--heap] LIBCORE.A...
 
 Looks at what the object code needs from outside, so a call behind a macro is seen too. Works on
-builds with sanitizers and coverage.
+builds with sanitizers and coverage. --heap allows the heap, and nothing else.
 """
 import re
 import subprocess
@@ -18,6 +18,7 @@ COMPILER = (r"__(?:mem|str|v?snprintf)\w*_chk|__stack_chk_fail|_GLOBAL_OFFSET_TA
 ALLOWED = re.compile(rf"shk_\w+|{MEMORY}|{STRINGS}|{OTHER}|{COMPILER}")
 # Of base, what allocates for itself, waits, logs or looks at the world.
 IMPURE = re.compile(r"shk_(?:clock|log|metric|buf|file|sleep|thread)\w*")
+HEAP = re.compile(r"[cm]alloc|realloc|free|qsort|shk_buf_\w+")
 
 
 def needs(archive: str) -> set[str]:
@@ -25,14 +26,16 @@ def needs(archive: str) -> set[str]:
     return set(re.findall(r"^ +[Uw] (\S+)", out, re.M)) - set(re.findall(r"^\w+ [A-Z] (\S+)", out, re.M))
 
 
-def check_archive(archive: str) -> list[str]:
+def check_archive(archive: str, allows_heap: bool = False) -> list[str]:
     return [f"{archive}: the core needs {symbol}" for symbol in sorted(needs(archive))
-            if not ALLOWED.fullmatch(symbol) or IMPURE.fullmatch(symbol)]
+            if (not ALLOWED.fullmatch(symbol) or IMPURE.fullmatch(symbol))
+            and not (allows_heap and HEAP.fullmatch(symbol))]
 
 
 if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit("usage: check_core_pure.py LIBCORE.A...")
-    found = [finding for archive in sys.argv[1:] for finding in check_archive(archive)]
+    archives = [argument for argument in sys.argv[1:] if argument != "--heap"]
+    if not archives:
+        sys.exit("usage: check_core_pure.py [--heap] LIBCORE.A...")
+    found = [finding for archive in archives for finding in check_archive(archive, "--heap" in sys.argv)]
     print("\n".join(found) or "the core is pure")
     sys.exit(bool(found))

@@ -118,6 +118,8 @@ class CorePure(Planted):
                 "void *f(void *a)\n{ shk_log(); qsort(a, 9, 8, g); return malloc(9); }\n")
         findings = check_core_pure.check_archive(self.archive(code))
         self.assertEqual([f.rsplit(" ", 1)[1] for f in findings], ["g", "malloc", "qsort", "shk_log"])
+        findings = check_core_pure.check_archive(self.archive(code), allows_heap=True)
+        self.assertEqual([f.rsplit(" ", 1)[1] for f in findings], ["g", "shk_log"])
 
 
 class Size(Planted):

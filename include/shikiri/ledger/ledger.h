@@ -34,6 +34,7 @@
 #include "shikiri/base/arena.h"
 #include "shikiri/base/error.h"
 #include "shikiri/base/hours.h"
+#include "shikiri/core/ledger_document.h"
 #include "shikiri/core/model.h"
 #include "shikiri/core/tenancy.h"
 
@@ -115,17 +116,6 @@ enum shk_status shk_ledger_allocs(struct shk_ledger *ledger, struct shk_arena *a
 				  struct shk_error *err) SHK_MUST_CHECK;
 
 /* --- documents ---------------------------------------------------------------------------- */
-
-/* One document as stored. body is its canonical JSON; kind its Kubernetes kind. Derived tables
- * (namespaces: one tenant each; quotas) are kept beside it as a second wall and for readers. */
-struct shk_ledger_document {
-	const char *kind;
-	const char *name;
-	const char *body;
-	const char *uid;           /* made with the document */
-	uint64_t resource_version; /* journal sequence of its last change */
-	int64_t created_s;
-};
 
 /* tenant: for kind Tenant its decoded form, for the derived tables; else NULL. uid, version and
  * creation time are kept or made by the ledger. The body that is there already is no change.

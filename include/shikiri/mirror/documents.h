@@ -4,9 +4,9 @@
 #define SHIKIRI_MIRROR_DOCUMENTS_H
 
 #include "shikiri/core/doors.h"
+#include "shikiri/core/ledger_document.h"
 #include "shikiri/core/policy.h"
 #include "shikiri/core/tenancy.h"
-#include "shikiri/ledger/ledger.h"
 #include "shikiri/mirror/object.h"
 #include "shikiri/wire/documents.h"
 
