@@ -78,7 +78,7 @@ static bool covers(const struct shk_vector *offered, const struct shk_vector *wa
 
 static bool suits(const struct demand *demand, const struct shk_node *node)
 {
-	return shk_fit_check(demand->request.pod, node, NULL) == SHK_FITS &&
+	return shk_fit_check(&demand->request, node, NULL) == SHK_FITS &&
 	       shk_peers_check(demand->peers, node) == SHK_FITS;
 }
 
@@ -86,7 +86,7 @@ static bool suits(const struct demand *demand, const struct shk_node *node)
 static bool suits_emptied(const struct demand *demand, const struct mig_node *node,
 			  const struct shk_node *emptied)
 {
-	return shk_fit_check(demand->request.pod, emptied, NULL) == SHK_FITS &&
+	return shk_fit_check(&demand->request, emptied, NULL) == SHK_FITS &&
 	       shk_fit_admits_without(demand->request.pod, demand->peers, node->before,
 				      &node->gpu_pods);
 }

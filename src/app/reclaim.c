@@ -364,7 +364,8 @@ static const struct shk_node *find_place(struct search *search, const struct shk
 		struct shk_evictions evictions;
 		struct shk_site site;
 
-		if (!shk_reason_is_curable(decision->verdicts[at].reason) ||
+		if ((!shk_reason_is_curable(decision->verdicts[at].reason) &&
+		     decision->verdicts[at].reason != SHK_REASON_INSUFFICIENT_RESOURCES) ||
 		    (needs_offer && !was_offered(search, search->candidates[at].name)))
 			continue;
 		site = site_of(search, search->candidates[at].node);

@@ -570,7 +570,7 @@ static const struct check checks[] = {
 void shk_checks_run(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
 	verdict->reason = c->question->checks_fit
-			      ? shk_fit_check(c->claim->pod, look->node, &verdict->reasons)
+			      ? shk_fit_check(c->claim, look->node, &verdict->reasons)
 			      : SHK_FITS;
 	if (verdict->reason != SHK_FITS && !c->question->all_reasons)
 		return;

@@ -123,7 +123,10 @@ static const char *say_peers(const struct scene *scene)
 
 static const char *say_fit(const struct scene *scene)
 {
-	return shk_fit_explain(pod_of(scene), scene->candidate->node, scene->arena);
+	const char *text =
+	    shk_fit_explain(scene->question->claim, scene->candidate->node, scene->arena);
+
+	return *text ? text : say_peers(scene); /* which count the other extended resources */
 }
 
 static const char *say_mig_state(const struct scene *scene)
@@ -272,8 +275,10 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_MISCONFIGURED] = say_matches,
     [SHK_REASON_PRIORITY_NOT_ALLOWED] = say_priority,
     [SHK_REASON_ISOLATION_NOT_ALLOWED] = say_annotation,
+    [SHK_REASON_VOLUME_NOT_READY] = say_fit,
     [SHK_REASON_NODE_NOT_SELECTED] = say_fit,
     [SHK_REASON_NODE_TAINTED] = say_fit,
+    [SHK_REASON_VOLUME_NODE_CONFLICT] = say_fit,
     [SHK_REASON_INSUFFICIENT_RESOURCES] = say_fit,
     [SHK_REASON_MIG_FAILED] = say_mig_state,
     [SHK_REASON_MIG_RECONFIGURING] = say_mig_state,
@@ -286,6 +291,8 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_SHARED_DISGUISED] = say_disguise,
     [SHK_REASON_SHARES_PER_CONTAINER] = say_shares,
     [SHK_REASON_ISOLATION_FLOOR] = say_floor,
+    [SHK_REASON_NOT_ALLOCATABLE] = say_peers,
+    [SHK_REASON_VOLUME_IN_USE] = say_peers,
     [SHK_REASON_POD_AFFINITY] = say_peers,
     [SHK_REASON_POD_ANTI_AFFINITY] = say_peers,
     [SHK_REASON_TOPOLOGY_SPREAD] = say_peers,

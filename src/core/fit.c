@@ -4,7 +4,6 @@
 
 #include "shikiri/base/str.h"
 #include "shikiri/base/units.h"
-#include "shikiri/core/request.h"
 
 static const struct shk_taint cordon = {"node.kubernetes.io/unschedulable", "", "NoSchedule"};
 static const struct shk_taint not_ready = {"node.kubernetes.io/not-ready", "", "NoSchedule"};
@@ -69,8 +68,11 @@ const char *shk_fit_unevaluated(const struct shk_view *view, const struct shk_po
 				return "ResourceClaims for devices other than GPUs";
 		}
 	}
-	if (pod->has_volume_claims && !view->policy->reclaim_ignores_volumes)
+	if (!view->policy->reclaim_ignores_volumes &&
+	    (pod->volumes ? shk_pod_has_unknown_volume(view, pod) : pod->has_volume_claims))
 		return "PersistentVolumeClaims";
+	if (shk_pod_unlisted_resource(view, pod))
+		return "extended resources that no node lists";
 	return pod->has_huge_pages ? "huge pages" : NULL;
 }
 
@@ -109,18 +111,21 @@ static const struct shk_taint *untolerated(const struct shk_pod *pod,
 	return NULL;
 }
 
-enum shk_reason shk_fit_check(const struct shk_pod *pod, const struct shk_node *node,
+enum shk_reason shk_fit_check(const struct shk_claim *claim, const struct shk_node *node,
 			      uint64_t *reasons)
 {
+	const struct shk_pod *pod = claim->pod;
 	const struct shk_node_facts *facts = node->base->facts;
 	const struct {
 		bool fails;
 		enum shk_reason reason;
 	} filters[] = {
+	    {claim->volumes.unready_claim != NULL, SHK_REASON_VOLUME_NOT_READY},
 	    {names_another_node(pod, facts) || !shk_placement_selects(placement_of(pod), facts),
 	     SHK_REASON_NODE_NOT_SELECTED},
 	    {untolerated(pod, facts) != NULL, SHK_REASON_NODE_TAINTED},
 	    {facts->unschedulable && repels(&cordon, pod), SHK_REASON_NODE_UNSCHEDULABLE},
+	    {shk_volume_conflict(&claim->volumes, facts) != NULL, SHK_REASON_VOLUME_NODE_CONFLICT},
 	    {!shk_node_has_room(node, &pod->load), SHK_REASON_INSUFFICIENT_RESOURCES},
 	};
 	enum shk_reason first = SHK_FITS;
@@ -134,6 +139,13 @@ enum shk_reason shk_fit_check(const struct shk_pod *pod, const struct shk_node *
 			*reasons |= UINT64_C(1) << filters[i].reason;
 	}
 	return first;
+}
+
+bool shk_fit_is_eligible(const struct shk_claim *claim, const struct shk_node *node)
+{
+	enum shk_reason reason = shk_fit_check(claim, node, NULL);
+
+	return reason == SHK_FITS || reason == SHK_REASON_INSUFFICIENT_RESOURCES;
 }
 
 static const struct shk_requirement *first_unmet(const struct shk_selector *selector,
@@ -197,12 +209,21 @@ static const char *explain_shortfall(const struct shk_load *requests, const stru
 				    0x1p30);
 }
 
-const char *shk_fit_explain(const struct shk_pod *pod, const struct shk_node *node,
+const char *shk_fit_explain(const struct shk_claim *claim, const struct shk_node *node,
 			    struct shk_arena *arena)
 {
-	enum shk_reason reason = shk_fit_check(pod, node, NULL);
+	const struct shk_pod *pod = claim->pod;
+	enum shk_reason reason = shk_fit_check(claim, node, NULL);
 	const struct shk_taint *taint = untolerated(pod, node->base->facts);
 
+	if (reason == SHK_REASON_VOLUME_NOT_READY)
+		return shk_arena_printf(arena, "PersistentVolumeClaim %.317s %s",
+					claim->volumes.unready_claim, claim->volumes.unready_state);
+	if (reason == SHK_REASON_VOLUME_NODE_CONFLICT)
+		return shk_arena_printf(
+		    arena,
+		    "the volume of PersistentVolumeClaim %.317s is not available on the node",
+		    shk_volume_conflict(&claim->volumes, node->base->facts));
 	if (reason == SHK_REASON_NODE_NOT_SELECTED)
 		return explain_selection(pod, node->base->facts, arena);
 	if (taint)

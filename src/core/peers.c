@@ -1,4 +1,5 @@
-/* The rules are those of kube-scheduler's InterPodAffinity, PodTopologySpread and NodePorts. */
+/* The rules are those of kube-scheduler's InterPodAffinity, PodTopologySpread, NodePorts,
+ * VolumeRestrictions and NodeResourcesFit. */
 #include "shikiri/core/peers.h"
 
 #include "pod_terms.h"
@@ -48,6 +49,9 @@ struct shk_peers {
 	int64_t *used;  /* by node, of other extended resources; NULL: none is requested */
 	size_t *others; /* those among the pod's needs */
 	size_t n_others;
+	const char *const *exclusive; /* the pod's ReadWriteOncePod claims */
+	size_t n_exclusive;
+	int32_t *n_users;       /* parallel to them */
 	struct counters doubts; /* unknown matches, where they affect one domain */
 	int32_t *node_doubts;   /* those that affect one node */
 	int64_t n_wide_doubts;  /* those that affect every node */
@@ -178,12 +182,22 @@ static void count_spread(struct shk_peers *peers, const struct shk_pod_change *c
 	}
 }
 
+static void count_volume_users(struct shk_peers *peers, const struct shk_pod_change *change)
+{
+	for (size_t i = 0; i < peers->n_exclusive; i++) {
+		if (shk_str_equals(change->pod->namespace_, peers->pod->namespace_) &&
+		    shk_pod_mounts(change->pod, peers->exclusive[i]))
+			peers->n_users[i] += change->sign;
+	}
+}
+
 static void count(struct shk_peers *peers, const struct shk_pod_change *change)
 {
 	enum shk_match conflict = shk_host_ports_conflict(peers->pod, change->pod);
 
 	count_affinity(peers, change);
 	count_spread(peers, change);
+	count_volume_users(peers, change);
 	if (conflict == SHK_MATCH_YES)
 		peers->port_conflicts[change->node] += change->sign;
 	if (conflict == SHK_MATCH_UNKNOWN) {
@@ -314,6 +328,63 @@ static bool is_other_resource(const struct shk_view *view, const struct shk_need
 	return need->count > 0 && !shk_resource_is_managed(need->resource, view->policy);
 }
 
+static int64_t allocatable(const struct shk_node_facts *node, const char *resource)
+{
+	for (size_t i = 0; i < node->n_resources; i++) {
+		if (shk_str_equals(node->resources[i].resource, resource))
+			return node->resources[i].allocatable;
+	}
+	return 0;
+}
+
+static bool is_unlisted(const struct shk_view *view, const char *resource)
+{
+	if (shk_resource_is_huge_pages(resource))
+		return false;
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		if (allocatable(view->nodes[i]->base->facts, resource) > 0)
+			return false;
+	}
+	return true;
+}
+
+static size_t count_other_resources(const struct shk_view *view, const struct shk_pod *pod)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < pod->n_needs; i++)
+		n += is_other_resource(view, &pod->needs[i]);
+	return n;
+}
+
+const char *shk_pod_unlisted_resource(const struct shk_view *view, const struct shk_pod *pod)
+{
+	for (size_t i = 0, n = 0; i < pod->n_needs && n < MOST_OTHERS; i++) {
+		if (!is_other_resource(view, &pod->needs[i]))
+			continue;
+		if (is_unlisted(view, pod->needs[i].resource))
+			return pod->needs[i].resource;
+		n++;
+	}
+	return NULL;
+}
+
+bool shk_pod_has_peers(const struct shk_view *view, const struct shk_pod *pod)
+{
+	return pod->rules || count_other_resources(view, pod) > 0 ||
+	       shk_pod_has_exclusive_volume(view, pod);
+}
+
+static void set_up_volumes(struct shk_peers *peers)
+{
+	const struct shk_volume_needs needs =
+	    shk_volume_needs(peers->index->view, peers->pod, peers->arena);
+
+	peers->exclusive = needs.exclusive;
+	peers->n_exclusive = needs.n_exclusive;
+	peers->n_users = SHK_NEW_ARRAY(peers->arena, needs.n_exclusive, int32_t);
+}
+
 static void set_up_nodes(struct shk_peers *peers)
 {
 	const struct shk_view *view = peers->index->view;
@@ -322,13 +393,13 @@ static void set_up_nodes(struct shk_peers *peers)
 	peers->port_conflicts = SHK_NEW_ARRAY(peers->arena, n_nodes, int32_t);
 	peers->node_doubts = SHK_NEW_ARRAY(peers->arena, n_nodes, int32_t);
 	peers->others = SHK_NEW_ARRAY(peers->arena, peers->pod->n_needs, size_t);
-	for (size_t i = 0; i < peers->pod->n_needs; i++) {
+	for (size_t i = 0, n = 0; i < peers->pod->n_needs; i++) {
 		if (!is_other_resource(view, &peers->pod->needs[i]))
 			continue;
-		if (peers->n_others < MOST_OTHERS)
-			peers->others[peers->n_others++] = i;
-		else
+		if (++n > MOST_OTHERS)
 			peers->is_unreadable = true;
+		else if (!is_unlisted(view, peers->pod->needs[i].resource))
+			peers->others[peers->n_others++] = i;
 	}
 	peers->used = SHK_NEW_ARRAY(peers->arena, view->n_nodes * peers->n_others, int64_t);
 }
@@ -351,15 +422,19 @@ struct shk_peers *shk_peers_new(struct shk_pod_index *index, const struct shk_po
 	shk_map_init(&peers->doubts.keys, arena, 0);
 	set_up_spread(peers);
 	set_up_nodes(peers);
-	peers->log = pod->rules || peers->n_others > 0 ? &index->log : &index->anti_affinity_log;
+	set_up_volumes(peers);
+	peers->log = shk_pod_has_peers(index->view, pod) ? &index->log : &index->anti_affinity_log;
 	return peers;
 }
 
 int64_t shk_peers_cost(const struct shk_pod_index *index, const struct shk_pod *pod)
 {
 	const struct shk_pod_rules *rules = shk_pod_rules_of(pod);
-	size_t n_terms = rules->affinity.n + rules->anti_affinity.n + rules->spread.n;
-	size_t each = rules->n_comparisons + (pod->n_needs > 1 ? pod->n_needs : 0);
+	size_t n_others = count_other_resources(index->view, pod);
+	size_t n_terms = rules->affinity.n + rules->anti_affinity.n + rules->spread.n +
+			 (n_others < MOST_OTHERS ? n_others : MOST_OTHERS);
+	size_t n_volumes = shk_pod_has_exclusive_volume(index->view, pod) ? pod->volumes->n : 0;
+	size_t each = rules->n_comparisons + (pod->n_needs > 1 ? pod->n_needs : 0) + n_volumes;
 
 	return (int64_t)((index->log.n * each + index->anti_affinity_log.n) /
 			     COMPARISONS_PER_CHECK +
@@ -371,7 +446,7 @@ int64_t shk_peers_cost(const struct shk_pod_index *index, const struct shk_pod *
 struct failure {
 	enum shk_reason reason;
 	const char *text;
-	const char *key; /* of the pod's own term, to follow the text; or "" */
+	const char *key; /* the pod's own label key, resource or claim, to follow the text; or "" */
 };
 
 static const struct failure no_failure = {SHK_FITS, "", ""};
@@ -431,10 +506,47 @@ static struct failure check_spread(const struct shk_peers *peers, uint32_t node)
 	return no_failure;
 }
 
+/* With other pods, or on the empty node. */
+static struct failure check_resources(const struct shk_peers *peers, uint32_t node, bool is_empty)
+{
+	const struct shk_node_facts *facts = peers->index->view->nodes[node]->base->facts;
+
+	for (size_t i = 0; i < peers->n_others; i++) {
+		const struct shk_need *need = &peers->pod->needs[peers->others[i]];
+		int64_t used = is_empty ? 0 : peers->used[node * peers->n_others + i];
+
+		if (need->count <= allocatable(facts, need->resource) - used)
+			continue;
+		if (is_empty)
+			return (struct failure){SHK_REASON_NOT_ALLOCATABLE,
+						"its request exceeds the node's allocatable ",
+						need->resource};
+		return (struct failure){SHK_REASON_INSUFFICIENT_RESOURCES,
+					"other pods leave too little ", need->resource};
+	}
+	return no_failure;
+}
+
+static struct failure check_volumes(const struct shk_peers *peers)
+{
+	for (size_t i = 0; i < peers->n_exclusive; i++) {
+		if (peers->n_users[i] > 0)
+			return (struct failure){SHK_REASON_VOLUME_IN_USE,
+						"another pod uses its ReadWriteOncePod claim ",
+						peers->exclusive[i]};
+	}
+	return no_failure;
+}
+
+/* The causes that no drain of the node removes come first. */
 static struct failure find_failure(const struct shk_peers *peers, uint32_t node)
 {
-	struct failure failure = check_affinity(peers, node);
+	struct failure failure = check_resources(peers, node, true);
 
+	if (failure.reason == SHK_FITS)
+		failure = check_volumes(peers);
+	if (failure.reason == SHK_FITS)
+		failure = check_affinity(peers, node);
 	if (failure.reason == SHK_FITS)
 		failure = check_anti_affinity(peers, node);
 	if (failure.reason == SHK_FITS)
@@ -443,7 +555,7 @@ static struct failure find_failure(const struct shk_peers *peers, uint32_t node)
 	    peers->port_conflicts[node] > 0)
 		return (struct failure){SHK_REASON_HOST_PORT_IN_USE,
 					"another pod uses one of its host ports", ""};
-	return failure;
+	return failure.reason == SHK_FITS ? check_resources(peers, node, false) : failure;
 }
 
 enum shk_reason shk_peers_check(struct shk_peers *peers, const struct shk_node *node)
@@ -463,28 +575,12 @@ const char *shk_peers_explain(struct shk_peers *peers, const struct shk_node *no
 	return shk_arena_printf(arena, "%s%.317s", failure.text, failure.key);
 }
 
-static int64_t allocatable(const struct shk_node_facts *node, const char *resource)
-{
-	for (size_t i = 0; i < node->n_resources; i++) {
-		if (shk_str_equals(node->resources[i].resource, resource))
-			return node->resources[i].allocatable;
-	}
-	return 0;
-}
-
 bool shk_peers_admit(struct shk_peers *peers, const struct shk_node *node)
 {
 	uint32_t at;
 
 	if (!locate(peers, node, &at))
 		return true;
-	for (size_t i = 0; i < peers->n_others; i++) {
-		const struct shk_need *need = &peers->pod->needs[peers->others[i]];
-
-		if (need->count > allocatable(node->base->facts, need->resource) -
-				      peers->used[at * peers->n_others + i])
-			return false;
-	}
 	return !peers->is_unreadable && peers->n_wide_doubts == 0 && !any_at(&peers->doubts, at) &&
 	       (peers->rules.n_ports == 0 || peers->node_doubts[at] == 0) &&
 	       find_failure(peers, at).reason == SHK_FITS;

@@ -57,17 +57,24 @@ static bool term_holds(const struct shk_node_term *term, const struct shk_node_f
 	       (term->fields.n == 0 || shk_selector_matches(&term->fields, &fields));
 }
 
+bool shk_node_terms_match(const struct shk_node_term *terms, size_t n,
+			  const struct shk_node_facts *node)
+{
+	for (size_t i = 0; i < n; i++) {
+		if (term_holds(&terms[i], node))
+			return true;
+	}
+	return false;
+}
+
 bool shk_placement_selects(const struct shk_placement *placement, const struct shk_node_facts *node)
 {
 	if (placement->is_unclear)
 		return false;
 	if (placement->selector.n > 0 && !shk_selector_matches(&placement->selector, &node->labels))
 		return false;
-	for (size_t i = 0; i < placement->n_terms; i++) {
-		if (term_holds(&placement->terms[i], node))
-			return true;
-	}
-	return !placement->has_terms;
+	return !placement->has_terms ||
+	       shk_node_terms_match(placement->terms, placement->n_terms, node);
 }
 
 bool shk_placement_suits(const struct shk_placement *placement, const struct shk_node_facts *node)

@@ -546,6 +546,7 @@ void shk_claim_build(const struct shk_view *view, const struct shk_pod *pod,
 	struct shk_claim claim = {
 	    .pod = pod,
 	    .managed = shk_pod_is_managed(pod, view),
+	    .volumes = shk_volume_needs(view, pod, arena),
 	    .priority = shk_pod_priority(pod, view),
 	};
 

@@ -78,6 +78,11 @@ bool shk_resource_is_extended(const char *name)
 	       (!strstr(name, "kubernetes.io/") || shk_str_starts(name, SHK_CLASS_PREFIX));
 }
 
+bool shk_resource_is_huge_pages(const char *name)
+{
+	return shk_str_starts(name, "hugepages-") && !strchr(name, '/');
+}
+
 bool shk_resource_is_of_plugin(const char *name)
 {
 	return shk_resource_is_extended(name) && !shk_str_starts(name, SHK_CLASS_PREFIX);

@@ -113,7 +113,7 @@ static void refuse(const struct planner *planner, const struct shk_question *que
 /* A node without GPUs passes more checks than a tainted or full GPU node, but it is the GPU node
  * that the user needs to hear about. */
 static void name_excluded_node(const struct planner *planner, const struct shk_decision *decision,
-			       const struct shk_pod *spec, struct shk_plan_pod *pod)
+			       const struct shk_claim *claim, struct shk_plan_pod *pod)
 {
 	const char *resource = decision->verdicts[decision->furthest_index].subject;
 	const struct shk_node *best = NULL;
@@ -133,7 +133,7 @@ static void name_excluded_node(const struct planner *planner, const struct shk_d
 	if (best)
 		pod->detail = shk_arena_printf(
 		    planner->arena, "only excluded nodes offer %s; %s: %s", resource,
-		    best->base->facts->name, shk_fit_explain(spec, best, planner->arena));
+		    best->base->facts->name, shk_fit_explain(claim, best, planner->arena));
 }
 
 /* What the pod would be refused for now stays its code. */
@@ -161,10 +161,10 @@ static int64_t free_cpu(const struct shk_node *node)
 	return node->base->facts->load.cpu_milli - node->load.cpu_milli;
 }
 
-static enum shk_reason check_fit(const struct planner *planner, const struct shk_pod *pod,
+static enum shk_reason check_fit(const struct planner *planner, const struct shk_claim *claim,
 				 const struct shk_node *node)
 {
-	enum shk_reason reason = shk_fit_check(pod, node, NULL);
+	enum shk_reason reason = shk_fit_check(claim, node, NULL);
 
 	return reason == SHK_FITS ? shk_peers_check(planner->peers, node) : reason;
 }
@@ -172,7 +172,7 @@ static enum shk_reason check_fit(const struct planner *planner, const struct shk
 /* The node that passes the most of kube-scheduler's filters, then the one with the most free CPU.
  * NULL if there are no nodes. */
 static const struct shk_node *likeliest_node(const struct planner *planner,
-					     const struct shk_pod *pod)
+					     const struct shk_claim *claim)
 {
 	const struct shk_view *view = &planner->draft.view;
 	const struct shk_node *best = NULL;
@@ -180,7 +180,7 @@ static const struct shk_node *likeliest_node(const struct planner *planner,
 
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		const struct shk_node *node = view->nodes[i];
-		enum shk_reason reason = check_fit(planner, pod, node);
+		enum shk_reason reason = check_fit(planner, claim, node);
 
 		if (!best || reason > furthest ||
 		    (reason == furthest && free_cpu(node) > free_cpu(best))) {
@@ -195,17 +195,17 @@ static const struct shk_node *likeliest_node(const struct planner *planner,
 static void plan_without_gpus(struct planner *planner, const struct shk_claim *claim,
 			      struct shk_plan_pod *pod)
 {
-	const struct shk_node *node = likeliest_node(planner, claim->pod);
+	const struct shk_node *node = likeliest_node(planner, claim);
 
 	pod->reason = SHK_FITS;
 	pod->outcome = SHK_OUTCOME_FITS;
 	pod->detail = "requests no GPUs: kube-scheduler chooses the node";
 	if (!node || planner->draft.view.not_ready)
 		return;
-	pod->reason = check_fit(planner, claim->pod, node);
+	pod->reason = check_fit(planner, claim, node);
 	if (pod->reason != SHK_FITS) {
-		pod->detail = pod->reason <= SHK_REASON_INSUFFICIENT_RESOURCES
-				  ? shk_fit_explain(claim->pod, node, planner->arena)
+		pod->detail = shk_fit_check(claim, node, NULL) != SHK_FITS
+				  ? shk_fit_explain(claim, node, planner->arena)
 				  : shk_peers_explain(planner->peers, node, planner->arena);
 		node = shk_planner_preempt(planner, claim, NULL, &pod->detail);
 		pod->outcome = node ? SHK_OUTCOME_FITS_WITH_PREEMPTION : SHK_OUTCOME_NO_FIT;
@@ -268,9 +268,9 @@ bool shk_planner_fits(struct planner *planner, const struct shk_pod *pod)
 	struct shk_decision decision;
 
 	if (!question.claim->managed) {
-		const struct shk_node *node = likeliest_node(planner, question.claim->pod);
+		const struct shk_node *node = likeliest_node(planner, question.claim);
 
-		return node && check_fit(planner, question.claim->pod, node) == SHK_FITS;
+		return node && check_fit(planner, question.claim, node) == SHK_FITS;
 	}
 	shk_decide(view, &planner->moment, &question, planner->arena, &decision);
 	return decision.n_feasible > 0;
@@ -322,7 +322,7 @@ void shk_planner_plan_pod(struct planner *planner, const struct shk_pod *spec,
 	}
 	refuse(planner, &question, &decision, pod);
 	if (pod->reason == SHK_REASON_RESOURCE_NOT_OFFERED)
-		name_excluded_node(planner, &decision, claim->pod, pod);
+		name_excluded_node(planner, &decision, claim, pod);
 	preempt(planner, claim, &decision, pod);
 }
 
@@ -494,17 +494,13 @@ static void list_unevaluated(struct planner *planner)
 		shk_planner_caveat(planner, "%s %s", order->unevaluated[i], not_evaluated);
 	for (size_t i = 0; i < order->n_pods; i++) {
 		const struct shk_pod *pod = order->pods[i];
+		const char *unlisted = shk_pod_unlisted_resource(&planner->draft.view, pod);
 
 		if (pod->node_name)
 			shk_planner_caveat(planner, "%s", bypasses_scheduler);
 		check_claims(planner, pod);
-		for (size_t k = 0; k < pod->n_needs; k++) {
-			const char *resource = pod->needs[k].resource;
-
-			if (pod->needs[k].count > 0 &&
-			    !shk_resource_is_managed(resource, planner->draft.view.policy))
-				shk_planner_caveat(planner, "%.317s %s", resource, not_evaluated);
-		}
+		if (unlisted)
+			shk_planner_caveat(planner, "%.317s %s", unlisted, not_evaluated);
 	}
 }
 

@@ -13,13 +13,15 @@ TABLE = [
     ("TenantUnknown", U, "Rejected"), ("TenantSuspended", U, "Rejected"),
     ("Misconfigured", U, "Rejected"), ("PriorityNotAllowed", U, "Rejected"),
     ("IsolationNotAllowed", U, "Rejected"), ("NodeUnknown", U, "NoFit"),
+    ("VolumeNotReady", U, "NoFit"),
     ("NodeNotSelected", U, "NoFit"), ("NodeTainted", U, "NoFit"), ("NodeUnschedulable", U, "NoFit"),
-    ("InsufficientResources", F, "NoFit"),
+    ("VolumeNodeConflict", U, "NoFit"), ("InsufficientResources", F, "NoFit"),
     ("GpuCordoned", U, "NoFit"), ("MigFailed", U, "NoFit"), ("MigReconfiguring", U, "NoFit"),
     ("DriverUpgrading", U, "NoFit"), ("SharingChanging", U, "NoFit"), ("ResourceNotOffered", U, "NoFit"),
     ("NodePoolNotAllowed", U, "NoFit"), ("DevicesGone", U, "NoFit"), ("NodeInconsistent", U, "NoFit"),
     ("SharedDisguised", U, "Rejected"), ("SharesPerContainer", U, "Rejected"),
-    ("IsolationFloor", U, "Rejected"), ("PodAffinity", U, "NoFit"), ("PodAntiAffinity", F, "NoFit"),
+    ("IsolationFloor", U, "Rejected"), ("NotAllocatable", U, "NoFit"), ("VolumeInUse", U, "NoFit"),
+    ("PodAffinity", U, "NoFit"), ("PodAntiAffinity", F, "NoFit"),
     ("TopologySpread", F, "NoFit"), ("HostPortInUse", F, "NoFit"), ("TrustBoundary", U, "Rejected"),
     ("PoolLimit", U, "Rejected"), ("BudgetSpent", U, "QuotaExceeded"),
     ("QuotaCeiling", U, "QuotaExceeded"),
@@ -36,6 +38,7 @@ ORDER = {code: float(place) for place, (code, _, _) in enumerate(TABLE)}
 ORDER["ProfileUnknown"] = ORDER["NodeInconsistent"] + 0.5
 FITS = ("Fits", "FitsByBorrowing")
 DRY_RUN_ONLY = {"NodeNotSelected", "NodeTainted", "NodeUnschedulable", "InsufficientResources",
+                "VolumeNotReady", "VolumeNodeConflict", "NotAllocatable", "VolumeInUse",
                 "PodAffinity", "PodAntiAffinity", "TopologySpread", "HostPortInUse"}
 KEYS = {"Nodes", "NodeNames", "FailedNodes", "FailedAndUnresolvableNodes", "Error"}
 NAMES = re.compile(r"(nvidia\.com|gpuEquivalents|computeSlices|memoryGiB|costPerHour)/\S+|mig-\S+|gpu\.shared")

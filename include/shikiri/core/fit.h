@@ -1,17 +1,20 @@
 /* fit.h - kube-scheduler's own filters: nodeName, nodeSelector, required node affinity, taints,
- * cordons, CPU, memory, ephemeral storage and pod count; peers.h has those that depend on other
- * pods. The filter verb never needs them; dry runs, reclaim and advice do. Pure. */
+ * cordons, volumes, CPU, memory, ephemeral storage and pod count; peers.h has those that depend on
+ * other pods. The filter verb never needs them; dry runs, reclaim and advice do. Pure. */
 #ifndef SHIKIRI_CORE_FIT_H
 #define SHIKIRI_CORE_FIT_H
 
 #include "shikiri/core/peers.h"
+#include "shikiri/core/request.h"
 
 /* The first filter that excludes the node, or SHK_FITS. Sets the bit of every failing filter in
  * reasons, which may be NULL. A pod with a nodeName is checked as kubelet admits it. */
-enum shk_reason shk_fit_check(const struct shk_pod *pod, const struct shk_node *node,
+enum shk_reason shk_fit_check(const struct shk_claim *claim, const struct shk_node *node,
 			      uint64_t *reasons);
+/* Whether the node passes these filters, or lacks only room. */
+bool shk_fit_is_eligible(const struct shk_claim *claim, const struct shk_node *node);
 /* A sentence about the first filter that excludes the node; "" if none does. */
-const char *shk_fit_explain(const struct shk_pod *pod, const struct shk_node *node,
+const char *shk_fit_explain(const struct shk_claim *claim, const struct shk_node *node,
 			    struct shk_arena *arena);
 
 /* Whether the pod would run on the node once these pods of it have left, GPUs aside. */

@@ -164,6 +164,8 @@ struct shk_pod_group {
 /* The reason of a pod's condition shikiri.dev/Nudged, set before that gate is removed. */
 #define SHK_WITHIN_QUOTA "WithinQuota"
 
+struct shk_pod_volumes; /* volumes.h */
+
 struct shk_pod {
 	const char *uid;
 	const char *namespace_;
@@ -193,9 +195,10 @@ struct shk_pod {
 	/* NULL: asks for nothing. Assigned pods have it only with devices, and not in the mirror.
 	 */
 	const struct shk_placement *placement;
-	const struct shk_pod_rules *rules; /* NULL: it has none */
-	const struct shk_pod_group *group; /* NULL: it declares none */
-	const char *scheduler_says;        /* why it has no node, cut at 300 bytes; or NULL */
+	const struct shk_pod_rules *rules;     /* NULL: it has none */
+	const struct shk_pod_group *group;     /* NULL: it declares none */
+	const struct shk_pod_volumes *volumes; /* NULL: it has no PersistentVolumeClaim */
+	const char *scheduler_says;            /* why it has no node, cut at 300 bytes; or NULL */
 	const char *ip; /* only of pods without extended resources, such as dcgm-exporter */
 	const char *fault;
 	/* Small fields come last, to avoid padding. */

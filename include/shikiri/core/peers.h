@@ -1,5 +1,6 @@
 /* peers.h - kube-scheduler's filters that depend on other pods: required pod affinity and
- * anti-affinity, DoNotSchedule topology spreading and host ports. fit.h has the others. Pure.
+ * anti-affinity, DoNotSchedule topology spreading, host ports, ReadWriteOncePod claims, huge pages
+ * and extended resources besides GPUs. fit.h has the others. Pure.
  *
  * Like the scheduler's PreFilter, a shk_peers counts the matching pods in each topology domain once
  * for one incoming pod. It follows later changes of its pod index. NULL means no constraints. */
@@ -9,6 +10,12 @@
 #include "shikiri/core/pod_index.h"
 
 struct shk_peers; /* opaque */
+
+/* Whether the pod's own spec has such a constraint. Other pods' anti-affinity may still apply. */
+bool shk_pod_has_peers(const struct shk_view *view, const struct shk_pod *pod);
+/* An extended resource of the pod that no node lists, or NULL. DRA may provide it, so it excludes
+ * no node. */
+const char *shk_pod_unlisted_resource(const struct shk_view *view, const struct shk_pod *pod);
 
 /* Borrows both. The pod must not be in the index while it is checked. */
 struct shk_peers *shk_peers_new(struct shk_pod_index *index, const struct shk_pod *pod,
@@ -25,8 +32,7 @@ enum shk_reason shk_peers_check(struct shk_peers *peers, const struct shk_node *
 /* A sentence about that filter, which names no other pod or namespace; "" if there is none. */
 const char *shk_peers_explain(struct shk_peers *peers, const struct shk_node *node,
 			      struct shk_arena *arena);
-/* The stricter test before an eviction: the check passes, nothing is in doubt on the node, and it
- * has the extended resources that the pod requests besides GPUs. */
+/* The stricter test before an eviction: the check passes, and nothing is in doubt on the node. */
 bool shk_peers_admit(struct shk_peers *peers, const struct shk_node *node);
 /* What cannot be evaluated on some nodes, as a noun phrase; or NULL. */
 const char *shk_peers_doubt(struct shk_peers *peers);

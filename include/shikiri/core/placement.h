@@ -58,6 +58,9 @@ bool shk_placement_suits(const struct shk_placement *placement, const struct shk
 bool shk_placement_selects(const struct shk_placement *placement,
 			   const struct shk_node_facts *node);
 bool shk_taint_keeps_off(const struct shk_taint *taint, const struct shk_placement *placement);
+/* Whether one of the terms holds. */
+bool shk_node_terms_match(const struct shk_node_term *terms, size_t n,
+			  const struct shk_node_facts *node);
 bool shk_taints_are_same(const struct shk_node_facts *a, const struct shk_node_facts *b);
 
 /* placement may be NULL in these three. */

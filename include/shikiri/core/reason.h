@@ -47,12 +47,16 @@ const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 	X(ISOLATION_NOT_ALLOWED, "IsolationNotAllowed", UNRESOLVABLE, REJECTED, false,             \
 	  "the isolation annotation exceeds the tenant's podIsolation")                            \
 	X(NODE_UNKNOWN, "NodeUnknown", UNRESOLVABLE, NO_FIT, false, "the node is not known")       \
+	X(VOLUME_NOT_READY, "VolumeNotReady", UNRESOLVABLE, NO_FIT, false,                         \
+	  "a PersistentVolumeClaim of the pod is not usable yet")                                  \
 	X(NODE_NOT_SELECTED, "NodeNotSelected", UNRESOLVABLE, NO_FIT, false,                       \
 	  "the pod does not select the node")                                                      \
 	X(NODE_TAINTED, "NodeTainted", UNRESOLVABLE, NO_FIT, false,                                \
 	  "the pod does not tolerate a taint of the node")                                         \
 	X(NODE_UNSCHEDULABLE, "NodeUnschedulable", UNRESOLVABLE, NO_FIT, false,                    \
 	  "the node is cordoned")                                                                  \
+	X(VOLUME_NODE_CONFLICT, "VolumeNodeConflict", UNRESOLVABLE, NO_FIT, false,                 \
+	  "a volume of the pod is not available on the node")                                      \
 	X(INSUFFICIENT_RESOURCES, "InsufficientResources", RESOLVABLE, NO_FIT, false,              \
 	  "the node lacks free CPU, memory, storage or pod slots")                                 \
 	X(GPU_CORDONED, "GpuCordoned", UNRESOLVABLE, NO_FIT, false,                                \
@@ -84,6 +88,10 @@ const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 	  "a container requests too many")                                                         \
 	X(ISOLATION_FLOOR, "IsolationFloor", UNRESOLVABLE, REJECTED, true,                         \
 	  "the pod's isolation level rules out")                                                   \
+	X(NOT_ALLOCATABLE, "NotAllocatable", UNRESOLVABLE, NO_FIT, false,                          \
+	  "the node has too little of an extended resource or huge pages")                         \
+	X(VOLUME_IN_USE, "VolumeInUse", UNRESOLVABLE, NO_FIT, false,                               \
+	  "another pod uses a ReadWriteOncePod claim of the pod")                                  \
 	X(POD_AFFINITY, "PodAffinity", UNRESOLVABLE, NO_FIT, false,                                \
 	  "the pod's required pod affinity is not met")                                            \
 	X(POD_ANTI_AFFINITY, "PodAntiAffinity", RESOLVABLE, NO_FIT, false,                         \

@@ -87,6 +87,7 @@ struct shk_claim {
 	const struct shk_device_request *requests; /* until it has devices */
 	size_t n_requests;
 	struct shk_claim_charges allocated; /* from then on: one for each device */
+	struct shk_volume_needs volumes;
 	int64_t priority;
 };
 
@@ -102,10 +103,12 @@ struct shk_basket shk_basket_new(size_t most, struct shk_arena *arena);
 /* Its terms, until the next one. */
 struct shk_terms *shk_basket_put(struct shk_basket *basket, const char *resource, int64_t count);
 
-/* Uses the view's policy, priority classes and ResourceClaims. claim borrows pod; its arrays live
- * in arena. */
+/* Uses the view's policy, priority classes, ResourceClaims and storage. claim borrows pod; its
+ * arrays live in arena. */
 void shk_claim_build(const struct shk_view *view, const struct shk_pod *pod,
 		     struct shk_arena *arena, struct shk_claim *ret_claim);
+/* Appends text that is equal for pods of a namespace whose volumes allow the same nodes. */
+void shk_pod_volumes_key(const struct shk_claim *claim, struct shk_buf *key);
 
 /* The pod's i-th ResourceClaim, or NULL; behind its own stands the one that the scheduler made for
  * what its containers name. */

@@ -36,6 +36,8 @@ struct shk_resource {
  * DeviceClass.
  */
 bool shk_resource_is_extended(const char *name);
+/* Such as hugepages-2Mi. Its amounts are counted in pages. */
+bool shk_resource_is_huge_pages(const char *name);
 /* Whether a DeviceClass goes by that name, of GPUs or not. */
 bool shk_resource_names_class(const char *name, const struct shk_policy *policy);
 /* The first only: what a scheduler's managedResources may list. */

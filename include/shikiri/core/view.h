@@ -12,6 +12,7 @@
 #include "shikiri/core/node.h"
 #include "shikiri/core/policy.h"
 #include "shikiri/core/tenancy.h"
+#include "shikiri/core/volumes.h"
 
 /* What the cluster says about a pod's group (pod_group.h). Zeroed: PodGroups cannot be seen, and
  * their pods are in no group. */
@@ -36,6 +37,7 @@ struct shk_view {
 	size_t n_priority_classes;
 	struct shk_claims claims; /* ResourceClaims; zeroed: there are none */
 	struct shk_group_source groups;
+	struct shk_storage_source storage;
 };
 
 /* What changes faster than the view: the time and who is on the way in. */

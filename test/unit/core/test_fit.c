@@ -35,7 +35,8 @@ static void explains_the_first_failing_filter(void **state)
 		const struct shk_pod pod = {.placement = &rows[i].placement,
 					    .load = rows[i].load,
 					    .node_name = rows[i].node_name};
-		const char *text = shk_fit_explain(&pod, town_find(&town, "n"), &town.arena);
+		const struct shk_claim claim = {.pod = &pod};
+		const char *text = shk_fit_explain(&claim, town_find(&town, "n"), &town.arena);
 
 		expect_text(&text, 1, rows[i].words);
 	}
@@ -65,6 +66,7 @@ static void node_name_skips_all_but_no_execute_taints(void **state)
 	for (size_t i = 0; i < N(rows); i++) {
 		reset(state);
 		const struct shk_pod pod = {.node_name = rows[i].node_name};
+		const struct shk_claim claim = {.pod = &pod};
 		struct shk_node_facts *facts = &town_cards(&town, "n", 8)->facts;
 
 		facts->taints = &rows[i].taint;
@@ -72,8 +74,10 @@ static void node_name_skips_all_but_no_execute_taints(void **state)
 		facts->unschedulable = rows[i].is_cordoned;
 		facts->ready = rows[i].is_ready;
 		town_settle(&town);
-		assert_int_equal(shk_fit_check(&pod, town_find(&town, "n"), NULL), rows[i].reason);
-		assert_int_equal(*shk_fit_explain(&pod, town_find(&town, "n"), &town.arena) == '\0',
+		assert_int_equal(shk_fit_check(&claim, town_find(&town, "n"), NULL),
+				 rows[i].reason);
+		assert_int_equal(*shk_fit_explain(&claim, town_find(&town, "n"), &town.arena) ==
+				     '\0',
 				 rows[i].reason == SHK_FITS);
 	}
 }
@@ -81,12 +85,13 @@ static void node_name_skips_all_but_no_execute_taints(void **state)
 static void reports_every_failing_filter(void **state)
 {
 	const struct shk_pod pod = {.node_name = "other", .load.cpu_milli = 65000};
+	const struct shk_claim claim = {.pod = &pod};
 	uint64_t reasons = 0;
 
 	(void)state;
 	town_cards(&town, "n", 8);
 	town_settle(&town);
-	assert_int_equal(shk_fit_check(&pod, town_find(&town, "n"), &reasons),
+	assert_int_equal(shk_fit_check(&claim, town_find(&town, "n"), &reasons),
 			 SHK_REASON_NODE_NOT_SELECTED);
 	assert_int_equal(reasons, UINT64_C(1) << SHK_REASON_NODE_NOT_SELECTED |
 				      UINT64_C(1) << SHK_REASON_INSUFFICIENT_RESOURCES);
