@@ -15,6 +15,8 @@ import harness
 from test_cli import ctl
 
 DOCS = harness.ROOT / "docs"
+# Plans are made in the background, so these may not show the previous command's effect at once.
+READS_A_PLAN = re.compile(r"shikirictl (get waiting|explain pod|top)\b|curl .*/reclaims$")
 PAGES = sorted(str(path.relative_to(DOCS)) for path in DOCS.rglob("*.md") if "\n```console\n" in path.read_text())
 
 
@@ -46,7 +48,8 @@ def wait_for_usage(daemon):
 
 
 def run(command, daemon):
-    program, *args = shlex.split(command.replace("http://127.0.0.1:8443", daemon.extender.url))
+    command = command.replace("http://127.0.0.1:8443", daemon.extender.url)
+    program, *args = shlex.split(command.replace("http://127.0.0.1:8444", daemon.admin.url))
     if program == "curl":
         return subprocess.run([program, "--noproxy", "*", *args], capture_output=True, text=True, check=True,
                               timeout=60).stdout
@@ -67,4 +70,8 @@ def test_commands_print_what_the_page_shows(page, daemon, tmp_path):
     assert examples
     for command, shown in examples:
         printed = run(command, daemon)
+        deadline = time.monotonic() + 60
+        while READS_A_PLAN.match(command) and not matches(shown, printed) and time.monotonic() < deadline:
+            time.sleep(0.05)
+            printed = run(command, daemon)
         assert matches(shown, printed), f"$ {command}\n{printed}"
