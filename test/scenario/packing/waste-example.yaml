@@ -1,4 +1,4 @@
-title: The example of waste in docs/concepts/scoring.md
+title: The example of waste in src/README.md
 documents: strangers
 nodes:
   - {is: h100, name: a-small, labels: {nvidia.com/gpu.count: 2}, offers: {gpu: 2}}
