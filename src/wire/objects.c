@@ -98,6 +98,9 @@ static const struct field annotation_fields[] = {
     {.key = KUEUE_FAST_KEY,
      .read = read_raw,
      .offset = offsetof(struct object_meta, group.kueue_fast)},
+    {.key = KUEUE_SERVING_KEY,
+     .read = read_raw,
+     .offset = offsetof(struct object_meta, group.kueue_serving)},
 };
 
 static const struct shape annotations_shape = {SHAPE_FIELDS(annotation_fields)};

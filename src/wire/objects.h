@@ -15,6 +15,7 @@
 #define KUEUE_NAME_KEY     "kueue.x-k8s.io/pod-group-name"
 #define KUEUE_SIZE_KEY     "kueue.x-k8s.io/pod-group-total-count"
 #define KUEUE_FAST_KEY     "kueue.x-k8s.io/pod-group-fast-admission"
+#define KUEUE_SERVING_KEY  "kueue.x-k8s.io/pod-group-serving"
 
 /* Borrowed from the tree; NULL where absent. */
 struct group_annotations {
@@ -23,6 +24,7 @@ struct group_annotations {
 	const json_t *kueue_name;
 	const json_t *kueue_size;
 	const json_t *kueue_fast;
+	const json_t *kueue_serving;
 };
 
 /* The object that created a pod: the ReplicaSet, not its Deployment. */

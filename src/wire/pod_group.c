@@ -101,12 +101,13 @@ static const char *kueue_name(const struct group_annotations *annotations,
 	return name[0] != '\0' ? name : shk_labels_get(&pod->labels, KUEUE_NAME_KEY);
 }
 
-/* With fast admission, as for a StatefulSet, each pod may be created only once the previous one
- * runs. Such a group would never be complete. */
+/* The pods of a StatefulSet (fast admission) or a LeaderWorkerSet (serving) may be created only
+ * once an earlier one runs. Such a group would never be complete. */
 static bool is_kueue_group(const struct group_annotations *annotations, const struct shk_pod *pod)
 {
 	return (annotations->kueue_size || kueue_name(annotations, pod)) &&
-	       strcmp(text_of(annotations->kueue_fast), "true") != 0;
+	       strcmp(text_of(annotations->kueue_fast), "true") != 0 &&
+	       strcmp(text_of(annotations->kueue_serving), "true") != 0;
 }
 
 static void read_kueue(struct shk_arena *arena, const struct group_annotations *annotations,

@@ -11,6 +11,7 @@
 #define KUEUE(name)   "'kueue.x-k8s.io/pod-group-name':'" name "'"
 #define COUNT(n)      "'kueue.x-k8s.io/pod-group-total-count':'" n "'"
 #define FAST          "'kueue.x-k8s.io/pod-group-fast-admission':'true'"
+#define SERVING(word) "'kueue.x-k8s.io/pod-group-serving':'" word "'"
 #define NATIVE(name)  "'schedulingGroup':{'podGroupName':'" name "'},"
 #define JOB(uid)      "{'kind':'Job','name':'a','uid':'" uid "','controller':true}"
 
@@ -61,6 +62,8 @@ static void reads_each_declaration(void **state)
 	    {KUEUE("a"), COUNT("3"), "", "", "kueue/a a 3 -"},
 	    {KUEUE("a"), KUEUE("b") "," COUNT("3"), "", "", "kueue/b b 3 -"},
 	    {KUEUE("a"), COUNT("3") "," FAST, "", "", "none"},
+	    {KUEUE("a"), COUNT("3") "," SERVING("true"), "", "", "none"},
+	    {KUEUE("a"), COUNT("3") "," SERVING("false"), "", "", "kueue/a a 3 -"},
 	    {"", TOPOLOGY("zone"), "", NATIVE("a"), "native/a a 0 zone"},
 	    {KUEUE("k"), COUNT("3"), "", NATIVE("a"), "native/a a 0 -"},
 	    {LABEL("b"), SIZE("2"), "", NATIVE("a"), "label/b b 2 -"},
