@@ -8,6 +8,7 @@
 #include "shikiri/base/clock.h"
 #include "shikiri/core/victims.h"
 #include "shikiri/mirror/cooldowns.h"
+#include "shikiri/mirror/pod_groups.h"
 #include "shikiri/state/causes.h"
 
 /* One call. */
@@ -19,6 +20,7 @@ struct call {
 	struct shk_moment moment;
 	struct shk_claim claim;
 	struct shk_need_ask ask;
+	struct shk_group_census *census; /* NULL for a pod in no group */
 	struct shk_urgent *urgent;
 	struct shk_pod_index *pods;
 	size_t fewest_grouped;  /* of the nodes cleared so far */
@@ -126,7 +128,7 @@ static size_t clear(struct call *call, size_t number, const bool *is_gone,
 	struct shk_evictions evictions;
 
 	if (!site.node ||
-	    !shk_running_group_is_whole_with(call->ask.groups, &call->args->pod, site.node))
+	    (call->census && !shk_group_is_whole_with(call->census, &call->args->pod, site.node)))
 		return n;
 	site.is_named = name_victims(call, named, crowd);
 	site.pods = crowd->pods;
@@ -235,6 +237,7 @@ static void begin(struct shk_service *service, const struct shk_preempt_args *ar
 	shk_claim_build(&call->view, &args->pod, arena, &call->claim);
 	call->pods = shk_pod_index_new(&call->view, shk_edition_pods(call->edition, arena),
 				       call->edition->pods.n, arena);
+	call->census = args->pod.group ? shk_edition_group_census(call->edition, arena) : NULL;
 	call->ask = (struct shk_need_ask){
 	    .view = &call->view,
 	    .moment = &call->moment,

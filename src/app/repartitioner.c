@@ -13,6 +13,7 @@
 #include "shikiri/kube/leader.h"
 #include "shikiri/kube/node.h"
 #include "shikiri/mirror/cooldowns.h"
+#include "shikiri/mirror/pod_groups.h"
 #include "shikiri/wire/repartition.h"
 
 #define PAUSE_MS       100
@@ -186,7 +187,8 @@ static bool may_preempt_all(struct round *round, const struct shk_repartition *p
 	    &round->arena);
 
 	if (!may_preempt(round, pod) ||
-	    !shk_running_group_is_whole_with(groups, pod, shk_view_node(view, plan->node)) ||
+	    !shk_group_is_whole_with(shk_edition_group_census(round->edition, &round->arena), pod,
+				     shk_view_node(view, plan->node)) ||
 	    !list_victims(round, plan, groups, victims))
 		return false;
 	for (size_t i = 0; i < victims->n; i++) {

@@ -33,6 +33,13 @@ static int64_t find_listed(const void *context, const struct shk_pod *pod)
 	return list->rest.min_count ? min_count_in(&list->rest, pod) : SHK_GROUP_SIZE_UNKNOWN;
 }
 
+static int64_t count_deleted_in_rest(const void *context, const struct shk_pod *pod)
+{
+	const struct shk_group_source *rest = &((const struct native_list *)context)->rest;
+
+	return rest->n_deleted_successes ? rest->n_deleted_successes(rest->context, pod) : 0;
+}
+
 void shk_view_add_native_groups(struct shk_view *view, const struct shk_native_group *groups,
 				size_t n, struct shk_arena *arena)
 {
@@ -48,7 +55,9 @@ void shk_view_add_native_groups(struct shk_view *view, const struct shk_native_g
 		    &list->sizes,
 		    shk_arena_printf(arena, "%s/%s", groups[i].namespace_, groups[i].name),
 		    (uint32_t)shk_native_group_size(&groups[i]));
-	view->groups = (struct shk_group_source){.min_count = find_listed, .context = list};
+	view->groups = (struct shk_group_source){.min_count = find_listed,
+						 .context = list,
+						 .n_deleted_successes = count_deleted_in_rest};
 }
 
 static int64_t stated_size(const struct shk_view *view, const struct shk_pod *pod)
@@ -113,25 +122,4 @@ const char *shk_pod_gang_key(const struct shk_view *view, const struct shk_pod *
 {
 	return pod->group && shk_pod_group_size(view, pod) > 1 ? shk_pod_group_key(pod, arena)
 							       : NULL;
-}
-
-bool shk_group_tally_add(struct shk_group_tally *tally, const struct shk_view *view,
-			 const struct shk_pod *pod, bool is_bound)
-{
-	bool is_running = is_bound && !pod->deleting && !shk_pod_is_ended(pod);
-
-	tally->n_running += is_running;
-	tally->n_succeeded += pod->phase == SHK_PHASE_SUCCEEDED && shk_pod_is_managed(pod, view);
-	return is_running;
-}
-
-int64_t shk_group_count_missing(const struct shk_pod_group *group, int64_t size,
-				const struct shk_group_tally *tally)
-{
-	/* A name may be used again, so its Succeeded pods count only while another member runs. */
-	bool is_same_run = tally->n_running > 0 || group->is_by_controller;
-
-	if (size <= 1)
-		return 0;
-	return size - tally->n_running - (is_same_run ? tally->n_succeeded : 0);
 }

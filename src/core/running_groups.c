@@ -97,28 +97,6 @@ const struct shk_running_group *shk_running_group_find(const struct shk_running_
 	return shk_map_find(&groups->by_key, key, &at) ? &groups->items[at] : &none;
 }
 
-static const char *label_of(const struct shk_node *node, const char *key)
-{
-	return node ? shk_labels_get(&node->base->facts->labels, key) : NULL;
-}
-
-bool shk_running_group_is_whole_with(const struct shk_running_groups *groups,
-				     const struct shk_pod *pod, const struct shk_node *node)
-{
-	int64_t size = shk_pod_group_size(groups->view, pod);
-	const struct shk_running_group *group;
-	const char *value;
-
-	if (size <= 1)
-		return true;
-	group = shk_running_group_find(groups, pod);
-	if ((int64_t)group->n + 1 != size || !node || !pod->group->topology)
-		return (int64_t)group->n + 1 >= size;
-	value = label_of(shk_view_node(groups->view, group->members[0].alloc->node),
-			 pod->group->topology);
-	return value && shk_str_equals(label_of(node, pod->group->topology), value);
-}
-
 bool shk_pods_share_group(const struct shk_pod *a, const struct shk_pod *b)
 {
 	return a->group && b->group && !a->group->fault && !b->group->fault &&

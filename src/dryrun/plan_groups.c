@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "shikiri/core/group_census.h"
 #include "shikiri/core/pod_group.h"
 
 #define MOST_DOMAIN_WORK INT64_C(1000000) /* node checks in one plan, in search of domains */
@@ -18,8 +19,8 @@ struct plan_group {
 	struct member *members; /* the manifests' come first */
 	size_t n;
 	size_t cap;
-	int64_t size; /* as declared */
-	struct shk_group_tally tally;
+	int64_t size;                    /* as declared */
+	struct shk_group_census *census; /* shared by all groups */
 	int64_t n_without_gpus;
 	const char *running_on; /* the node of a running member, or NULL */
 	bool disagrees;
@@ -64,11 +65,16 @@ static void count_cluster_pod(const struct planner *planner, const struct shk_po
 
 	if (!group || shk_map_find(&planner->replaced, pod->uid, NULL))
 		return;
-	if (!is_member(planner, pod))
+	if (!is_member(planner, pod)) {
 		group->n_without_gpus += shk_pod_is_cpu_member(view, pod);
-	else if (shk_group_tally_add(&group->tally, view, pod, pod->node_name != NULL))
+		return;
+	}
+	shk_group_census_add(group->census, pod, pod->node_name != NULL);
+	if (pod->deleting || shk_pod_is_ended(pod))
+		return;
+	if (pod->node_name)
 		group->running_on = pod->node_name;
-	else if (!pod->deleting && !shk_pod_is_ended(pod) && !pod->gated)
+	else if (!pod->gated)
 		add_member(planner, group,
 			   (struct member){pod, SHK_NEW(planner->arena, struct shk_plan_pod)});
 }
@@ -92,6 +98,8 @@ void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
 {
 	const struct shk_plan_order *order = planner->order;
 	struct shk_map *index = &planner->group_index;
+	struct shk_group_census *census =
+	    shk_group_census_new(&planner->draft.view, planner->arena);
 
 	shk_view_add_native_groups(&planner->draft.view, order->native_groups,
 				   order->n_native_groups, planner->arena);
@@ -109,7 +117,9 @@ void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
 		if (!shk_map_find(index, key, &at) && shk_map_add(index, key, at))
 			planner->groups[at] = (struct plan_group){
 			    .first = pod,
+			    .census = census,
 			    .size = shk_pod_group_declared_size(&planner->draft.view, pod)};
+		shk_group_census_add(census, pod, false);
 		add_member(planner, &planner->groups[at], (struct member){pod, &rows[i]});
 	}
 	for (size_t i = 0; i < order->n_pods; i++)
@@ -255,8 +265,9 @@ static void place_group(struct planner *planner, const struct plan_group *group)
 
 static int64_t count_needed(const struct plan_group *group)
 {
-	return shk_group_count_missing(group->first->group, group->size - group->n_without_gpus,
-				       &group->tally);
+	return shk_group_census_count(group->census, group->first,
+				      group->size - group->n_without_gpus, (int64_t)group->n)
+	    .n_missing;
 }
 
 static const char *describe_incomplete(const struct planner *planner,

@@ -331,6 +331,7 @@ static const struct shk_pod_group *copy_group(struct shk_block *block,
 
 	inside.key = shk_block_text(block, from->key);
 	inside.name = shk_block_text(block, from->name);
+	inside.controller = shk_block_text(block, from->controller);
 	inside.topology = shk_block_text(block, from->topology);
 	inside.fault = shk_block_text(block, from->fault);
 	if (group)

@@ -4,12 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define KEY_SIZE 384 /* a namespace and a group's key */
+#define KEY_SIZE    704            /* a namespace, a group's key and a controller */
+#define SWEEP_EVERY ((size_t)1024) /* new controllers with deleted Succeeded members */
 
 /* A number for one group. */
 struct group_object {
 	struct shk_object head;
 	int64_t n;
+	bool is_orphan; /* of successes: the last sweep found no pod of the controller */
 	char key[];
 };
 
@@ -18,7 +20,7 @@ static void free_group(struct shk_object *object)
 	free(object);
 }
 
-static void put(struct shk_index *index, const char *key, int64_t n)
+static struct group_object *put(struct shk_index *index, const char *key, int64_t n)
 {
 	size_t size = strlen(key) + 1;
 	struct group_object *object = shk_object_alloc(sizeof *object + size, free_group);
@@ -27,6 +29,7 @@ static void put(struct shk_index *index, const char *key, int64_t n)
 	memcpy(object->key, key, size);
 	shk_index_put(index, object->key, &object->head);
 	shk_object_unref(&object->head);
+	return object;
 }
 
 static int64_t get(const struct shk_index *index, const char *key, int64_t otherwise)
@@ -112,7 +115,7 @@ static void count_member(struct shk_world *world, const struct shk_pod *pod, int
 	note_change(world);
 }
 
-void shk_world_group_member(struct shk_world *world, const char *uid, struct shk_pod_object *pod)
+static void follow_cpu_member(struct shk_world *world, const char *uid, struct shk_pod_object *pod)
 {
 	struct shk_index *members = &world->next->groups.cpu_members;
 	const struct shk_pod_object *old =
@@ -129,6 +132,80 @@ void shk_world_group_member(struct shk_world *world, const char *uid, struct shk
 		shk_index_put(members, pod->pod.uid, &pod->head);
 	else if (old)
 		(void)shk_index_remove(members, uid);
+}
+
+/* --- Succeeded members that were deleted ----------------------------------------------------- */
+
+static const char *controller_key_of(char *key, const struct shk_pod *pod)
+{
+	(void)snprintf(key, KEY_SIZE, "%s/%s/%s", pod->namespace_, pod->group->key,
+		       pod->group->controller);
+	return key;
+}
+
+/* Forgets a controller that has had no pod in two sweeps. One sweep is not enough, because a Job
+ * has no pod while it waits to retry one. */
+static void sweep_successes(struct shk_edition *edition, struct shk_arena *arena)
+{
+	struct shk_index *index = &edition->groups.successes;
+	const struct shk_pod *const *pods = shk_edition_pods(edition, arena);
+	struct shk_object **all = shk_index_all(index, arena);
+	struct shk_index kept = {0};
+	char key[KEY_SIZE];
+
+	for (size_t i = 0; i < index->n; i++) {
+		const struct group_object *object = (struct group_object *)all[i];
+
+		if (!object->is_orphan)
+			put(&kept, object->key, object->n)->is_orphan = true;
+	}
+	for (size_t i = 0; i < edition->pods.n; i++) {
+		bool has_controller = pods[i]->group && pods[i]->group->controller;
+		int64_t n = has_controller ? get(index, controller_key_of(key, pods[i]), 0) : 0;
+
+		if (n > 0)
+			put(&kept, key, n);
+	}
+	shk_index_fini(index);
+	*index = kept;
+	edition->groups.n_successes_swept = kept.n;
+}
+
+static void remember_success(struct shk_edition *edition, const struct shk_pod *pod)
+{
+	struct shk_edition_groups *groups = &edition->groups;
+	struct shk_arena arena = {0};
+	char key[KEY_SIZE];
+
+	if (!shk_pod_is_succeeded_member(&edition->view, pod) || !pod->group->controller ||
+	    pod->has_joined_late)
+		return;
+	controller_key_of(key, pod);
+	put(&groups->successes, key, get(&groups->successes, key, 0) + 1);
+	if (groups->successes.n >= groups->n_successes_swept + SWEEP_EVERY)
+		sweep_successes(edition, &arena);
+	shk_arena_fini(&arena);
+}
+
+/* --- changes of a pod ------------------------------------------------------------------------ */
+
+static bool joins_late(const struct shk_edition *edition, const struct shk_pod *old,
+		       const struct shk_pod_group *group)
+{
+	if (!group || (!old->node_name && !shk_edition_alloc(edition, old->uid)))
+		return false;
+	return old->has_joined_late || !old->group || old->group->fault ||
+	       old->group->size != group->size || strcmp(old->group->key, group->key) != 0;
+}
+
+void shk_world_group_member(struct shk_world *world, const struct shk_pod_object *old,
+			    struct shk_pod_object *pod)
+{
+	if (!pod)
+		remember_success(world->next, &old->pod);
+	else if (old && old != pod)
+		pod->pod.has_joined_late = joins_late(world->next, &old->pod, pod->pod.group);
+	follow_cpu_member(world, pod ? pod->pod.uid : old->pod.uid, pod);
 }
 
 /* --- in the edition -------------------------------------------------------------------------- */
@@ -150,15 +227,41 @@ static int64_t count_cpu_members(const void *context, const struct shk_pod *pod)
 	return get(&groups->cpu_counts, key_of(key, pod->namespace_, pod->group->key), 0);
 }
 
+static int64_t count_deleted_successes(const void *context, const struct shk_pod *pod)
+{
+	const struct shk_edition_groups *groups = context;
+	char key[KEY_SIZE];
+
+	return get(&groups->successes, controller_key_of(key, pod), 0);
+}
+
+struct shk_group_census *shk_edition_group_census(const struct shk_edition *edition,
+						  struct shk_arena *arena)
+{
+	struct shk_group_census *census = shk_group_census_new(&edition->view, arena);
+	const struct shk_pod *const *pods = shk_edition_pods(edition, arena);
+
+	for (size_t i = 0; i < edition->pods.n; i++) {
+		if (pods[i]->group)
+			shk_group_census_add(census, pods[i],
+					     pods[i]->node_name ||
+						 shk_edition_alloc(edition, pods[i]->uid));
+	}
+	return census;
+}
+
 struct shk_group_source shk_edition_groups_source(const struct shk_edition_groups *groups)
 {
-	return (struct shk_group_source){find_min_count, count_cpu_members, groups};
+	return (struct shk_group_source){find_min_count, count_cpu_members, groups,
+					 count_deleted_successes};
 }
 
 void shk_edition_groups_copy(struct shk_edition_groups *ret_copy,
 			     const struct shk_edition_groups *from)
 {
 	ret_copy->are_hidden = from->are_hidden;
+	ret_copy->n_successes_swept = from->n_successes_swept;
+	shk_index_copy(&ret_copy->successes, &from->successes);
 	shk_index_copy(&ret_copy->min_counts, &from->min_counts);
 	shk_index_copy(&ret_copy->cpu_members, &from->cpu_members);
 	shk_index_copy(&ret_copy->cpu_counts, &from->cpu_counts);
@@ -169,4 +272,5 @@ void shk_edition_groups_fini(struct shk_edition_groups *groups)
 	shk_index_fini(&groups->min_counts);
 	shk_index_fini(&groups->cpu_members);
 	shk_index_fini(&groups->cpu_counts);
+	shk_index_fini(&groups->successes);
 }

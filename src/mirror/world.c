@@ -286,9 +286,9 @@ void shk_world_pod(struct shk_world *world, struct shk_pod_object *pod)
 	if (old)
 		shk_world_load(world, old, -1);
 	shk_world_load(world, pod, +1);
+	shk_world_group_member(world, old, pod);
 	shk_index_put(&world->next->pod_names, pod->key, &pod->head);
 	shk_index_put(&world->next->pods, pod->pod.uid, &pod->head);
-	shk_world_group_member(world, pod->pod.uid, pod);
 	follow_nomination(world, pod);
 	if (!pod->pod.node_name) {
 		shk_index_put(&world->next->unassigned, pod->pod.uid, &pod->head);
@@ -303,7 +303,7 @@ void shk_world_pod_gone(struct shk_world *world, struct shk_pod_object *pod)
 	(void)shk_object_ref(&pod->head); /* its strings are the keys */
 	world->changed = true;
 	shk_world_load(world, pod, -1);
-	shk_world_group_member(world, pod->pod.uid, NULL);
+	shk_world_group_member(world, pod, NULL);
 	(void)shk_index_remove(&world->next->pod_names, pod->key);
 	(void)shk_index_remove(&world->next->pods, pod->pod.uid);
 	(void)shk_index_remove(&world->next->unassigned, pod->pod.uid);

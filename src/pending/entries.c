@@ -7,7 +7,7 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/peers.h"
-#include "shikiri/core/pod_group.h"
+#include "shikiri/mirror/pod_groups.h"
 
 struct candidate {
 	const struct shk_pod *pod;
@@ -18,12 +18,6 @@ struct candidate {
 	struct rank rank;
 };
 
-struct started {
-	struct shk_group_tally tally;
-	int64_t since_s;             /* of the member that has run longest */
-	const struct shk_node *node; /* likewise */
-};
-
 /* An entry, before it has its place in memory. */
 struct outline {
 	uint32_t tenant;
@@ -31,7 +25,7 @@ struct outline {
 	struct rank rank;
 	const struct candidate *members;
 	size_t n;
-	const struct started *started; /* NULL: a single pod */
+	struct shk_group_count count; /* n_missing 0: a single pod */
 };
 
 struct gathering {
@@ -41,8 +35,7 @@ struct gathering {
 	size_t n_in_groups;
 	struct outline *outlines;
 	size_t n_outlines;
-	struct shk_map groups; /* key -> index into started */
-	struct started *started;
+	struct shk_group_census *census;
 };
 
 struct tenant *shk_entries_tenant(struct planning *p, const char *name)
@@ -107,7 +100,6 @@ static void add_candidate(struct gathering *g, const struct shk_pod *pod)
 	g->candidates[g->n++] = one;
 	if (!one.group_key)
 		return;
-	(void)shk_map_add(&g->groups, one.group_key, (uint32_t)g->groups.n);
 	g->candidates[g->n - 1] = g->candidates[g->n_in_groups];
 	g->candidates[g->n_in_groups++] = one;
 }
@@ -123,18 +115,6 @@ static void list_candidates(struct gathering *g)
 			add_candidate(g, &list.items[i]->pod);
 	}
 	shk_sort(g->candidates, g->n_in_groups, g->n_in_groups, sizeof *g->candidates, by_group);
-}
-
-static void count_member(struct gathering *g, const struct shk_pod *pod, struct started *started)
-{
-	const struct shk_alloc *alloc = shk_edition_holding(g->p->input->edition, pod->uid);
-
-	if (!shk_group_tally_add(&started->tally, g->p->view, pod, alloc != NULL) || !alloc)
-		return;
-	if (started->tally.n_running > 1 && alloc->since_s >= started->since_s)
-		return;
-	started->since_s = alloc->since_s;
-	started->node = shk_view_node(g->p->view, alloc->node);
 }
 
 /* A single pod that a running pod's anti-affinity excludes only misses its turn, but a group would
@@ -163,15 +143,9 @@ static void scan_pods(struct gathering *g)
 	struct shk_map repellers;
 
 	shk_map_init(&repellers, &g->p->arena, 0);
-	g->started = SHK_NEW_ARRAY(&g->p->arena, g->groups.n, struct started);
-	for (size_t i = 0; i < edition->pods.n; i++) {
-		const char *key = shk_pod_gang_key(g->p->view, pods[i], &g->p->arena);
-		uint32_t at;
-
-		if (key && shk_map_find(&g->groups, key, &at))
-			count_member(g, pods[i], &g->started[at]);
+	g->census = shk_edition_group_census(edition, &g->p->arena);
+	for (size_t i = 0; i < edition->pods.n; i++)
 		mark_repelled(g, pods[i], &repellers);
-	}
 	g->p->plan->work += (int64_t)edition->pods.n;
 }
 
@@ -228,11 +202,10 @@ static size_t add_group(struct gathering *g, struct candidate *pods, size_t n)
 {
 	int64_t size = shk_pod_group_size(g->p->view, pods[0].pod);
 	enum shk_entry_state state = SHK_ENTRY_UNFIT;
-	uint32_t at = 0;
-	int64_t missing;
+	const struct shk_group_count count =
+	    shk_group_census_count(g->census, pods[0].pod, size, (int64_t)n);
+	int64_t missing = count.n_missing;
 
-	(void)shk_map_find(&g->groups, pods[0].group_key, &at);
-	missing = shk_group_count_missing(pods[0].pod->group, size, &g->started[at].tally);
 	if (missing <= 0)
 		return 0;
 	if (missing > (int64_t)n)
@@ -244,8 +217,7 @@ static size_t add_group(struct gathering *g, struct candidate *pods, size_t n)
 	if (state == SHK_ENTRY_UNFIT)
 		n = (size_t)missing;
 	shk_sort(pods, n, n, sizeof *pods, by_size);
-	add_outline(g, (struct outline){
-			   .state = state, .members = pods, .n = n, .started = &g->started[at]});
+	add_outline(g, (struct outline){.state = state, .members = pods, .n = n, .count = count});
 	return n;
 }
 
@@ -300,16 +272,26 @@ static void add_member(struct planning *p, struct entry *entry, const struct can
 	(void)shk_map_add(&state->member_by_uid, candidate->pod->uid, (uint32_t)at);
 }
 
-static void note_started(struct entry *entry, const struct outline *outline)
+static void note_started(const struct planning *p, struct entry *entry,
+			 const struct outline *outline)
 {
-	const struct started *started = outline->started;
+	const struct shk_alloc *first = NULL; /* of the member that has run longest */
 
+	for (int64_t i = 0; i < outline->count.n_running; i++) {
+		const struct shk_alloc *alloc =
+		    shk_edition_holding(p->input->edition, outline->count.running[i]->uid);
+
+		if (alloc && (!first || alloc->since_s < first->since_s))
+			first = alloc;
+	}
 	entry->pub.group = outline->members->pod->group;
 	entry->pub.state = outline->state;
-	entry->pub.n_started = started->tally.n_running;
+	entry->pub.n_started = outline->count.n_running;
+	entry->pub.has_started = outline->count.has_started;
 	entry->is_settled = outline->state != SHK_ENTRY_UNFIT;
-	entry->started_s = started->since_s;
-	entry->domain = shk_entry_domain(&entry->pub, started->node);
+	entry->started_s = first ? first->since_s : 0;
+	entry->domain =
+	    shk_entry_domain(&entry->pub, first ? shk_view_node(p->view, first->node) : NULL);
 }
 
 static void add_entry(struct planning *p, const struct outline *outline)
@@ -326,8 +308,8 @@ static void add_entry(struct planning *p, const struct outline *outline)
 					.tenant = tenant->name,
 					.priority = outline->rank.priority,
 					.since_s = outline->rank.since_s};
-	if (outline->started)
-		note_started(entry, outline);
+	if (outline->count.n_missing > 0)
+		note_started(p, entry, outline);
 	for (size_t i = 0; i < outline->n; i++)
 		add_member(p, entry, &outline->members[i]);
 	inherit(p, entry);
@@ -350,9 +332,8 @@ void shk_entries_gather(struct planning *p)
 	struct shk_plan_state *state = p->state;
 	struct gathering g = {.p = p};
 
-	shk_map_init(&g.groups, &p->arena, 0);
 	list_candidates(&g);
-	if (g.groups.n > 0)
+	if (g.n_in_groups > 0)
 		scan_pods(&g);
 	g.outlines = SHK_NEW_ARRAY(&p->arena, g.n, struct outline);
 	add_outlines(&g);

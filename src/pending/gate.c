@@ -6,8 +6,8 @@
 #include "least_charge.h"
 #include "rank.h"
 #include "shikiri/base/units.h"
-#include "shikiri/core/pod_group.h"
 #include "shikiri/core/toll.h"
+#include "shikiri/mirror/pod_groups.h"
 
 struct waiter {
 	const struct shk_pod *pod;
@@ -16,13 +16,13 @@ struct waiter {
 	struct group *group;        /* or NULL */
 	struct waiter *next_member; /* in queue order */
 	bool is_ungated;
-	bool completes_group; /* some of its members are ungated or run */
+	bool completes_group; /* some of its members are ungated, or it has started */
 	bool is_judged;
 };
 
 struct group {
-	struct shk_group_tally tally;
-	int64_t n_ungated;    /* of its Pending members */
+	int64_t n_pending;    /* its Pending members that are ungated or wait only for our gate */
+	int64_t n_ungated;    /* of those */
 	struct waiter *first; /* of the members that have no verdict */
 	int64_t n_waiting;    /* how many of those have come up in the order */
 };
@@ -35,6 +35,7 @@ struct round {
 	struct shk_arena *arena;
 	struct waiter *waiters;
 	size_t n;
+	struct shk_group_census *census;
 	struct least_charges charges;
 	struct shk_map tenants; /* name -> index into first_alloc */
 	uint32_t *first_alloc;  /* lists of allocations by tenant: an index + 1, or 0 */
@@ -100,24 +101,6 @@ static enum shk_gated_by own_obstacle(const struct round *round, const struct wa
 	return SHK_GATED_BY_NOTHING;
 }
 
-static void count_bound_members(const struct round *round, const struct shk_map *index,
-				struct group *groups)
-{
-	const struct shk_pod *const *pods = shk_edition_pods(round->edition, round->arena);
-
-	for (size_t i = 0; i < round->edition->pods.n; i++) {
-		const char *key = shk_pod_gang_key(round->view, pods[i], round->arena);
-		uint32_t at = 0;
-
-		if (!key || !shk_map_find(index, key, &at))
-			continue;
-
-		bool is_bound = shk_edition_alloc(round->edition, pods[i]->uid) != NULL;
-
-		(void)shk_group_tally_add(&groups[at].tally, round->view, pods[i], is_bound);
-	}
-}
-
 static void find_groups(struct round *round)
 {
 	struct group *groups = SHK_NEW_ARRAY(round->arena, round->n, struct group);
@@ -137,22 +120,23 @@ static void find_groups(struct round *round)
 			(void)shk_map_find(&index, key, &at); /* is there */
 		waiter->group = &groups[at];
 		waiter->group->n_ungated += waiter->is_ungated;
+		waiter->group->n_pending += waiter->is_ungated || !own_obstacle(round, waiter);
 	}
 	if (index.n > 0)
-		count_bound_members(round, &index, groups);
+		round->census = shk_edition_group_census(round->edition, round->arena);
+}
+
+static struct shk_group_count count_group(const struct round *round, const struct waiter *waiter)
+{
+	return shk_group_census_count(round->census, waiter->pod,
+				      shk_pod_group_size(round->view, waiter->pod),
+				      waiter->group->n_pending);
 }
 
 /* How many more members the pod's group needs. At most 0: the pod is an entry of its own. */
 static int64_t members_needed(const struct round *round, const struct waiter *waiter)
 {
-	const struct group *group = waiter->group;
-
-	if (!group)
-		return 0;
-
-	int64_t size = shk_pod_group_size(round->view, waiter->pod);
-
-	return shk_group_count_missing(waiter->pod->group, size, &group->tally) - group->n_ungated;
+	return waiter->group ? count_group(round, waiter).n_missing - waiter->group->n_ungated : 0;
 }
 
 /* Ungated pods are counted first. The rest of a partly ungated group comes next. */
@@ -182,7 +166,7 @@ static void sort_waiters(struct round *round)
 
 		waiter->completes_group =
 		    members_needed(round, waiter) > 0 &&
-		    waiter->group->n_ungated + waiter->group->tally.n_running > 0;
+		    (waiter->group->n_ungated > 0 || count_group(round, waiter).has_started);
 	}
 	qsort(round->waiters, round->n, sizeof *round->waiters, by_turn);
 	for (size_t i = round->n; i-- > 0;) {

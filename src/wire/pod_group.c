@@ -52,6 +52,16 @@ static void read_by_label(struct shk_arena *arena, const char *name, struct shk_
 		group->fault = "label " NAME_LABEL " must be a non-empty label value";
 }
 
+/* Only a manifest or a hand-written snapshot lacks the UID. */
+static const char *identify(struct shk_arena *arena, const struct controller *controller)
+{
+	if (!controller->kind)
+		return NULL;
+	return controller->uid
+		   ? shk_arena_strdup(arena, controller->uid)
+		   : shk_arena_printf(arena, "%s/%s", controller->kind, controller->name);
+}
+
 static void read_by_controller(struct shk_arena *arena, const struct controller *controller,
 			       struct shk_pod_group *group)
 {
@@ -61,9 +71,7 @@ static void read_by_controller(struct shk_arena *arena, const struct controller 
 		return;
 	}
 	group->name = shk_arena_printf(arena, "%s/%s", controller->kind, controller->name);
-	/* Only a hand-written snapshot lacks the UID. */
-	group->key = shk_arena_printf(arena, "controller/%s",
-				      controller->uid ? controller->uid : group->name);
+	group->key = shk_arena_printf(arena, "controller/%s", identify(arena, controller));
 	group->is_by_controller = true;
 }
 
@@ -151,5 +159,6 @@ void pod_group_read(struct shk_arena *arena, const struct group_draft *draft, st
 	struct shk_pod_group *copy = SHK_NEW(arena, struct shk_pod_group);
 
 	*copy = group;
+	copy->controller = identify(arena, &draft->controller);
 	pod->group = copy;
 }

@@ -152,11 +152,12 @@ struct shk_owner {
 
 /* A pod's declaration that it starts together with others of its namespace (pod_group.h). */
 struct shk_pod_group {
-	const char *key;      /* equal for all members, and for no other pod of the namespace */
-	const char *name;     /* for users */
-	const char *topology; /* a node label whose value all members share; or NULL */
-	const char *fault;    /* why the declaration is invalid, in a sentence; or NULL */
-	int64_t size;         /* 0: the PodGroup of that name states it */
+	const char *key;        /* equal for all members, and for no other pod of the namespace */
+	const char *name;       /* for users */
+	const char *topology;   /* a node label whose value all members share; or NULL */
+	const char *fault;      /* why the declaration is invalid, in a sentence; or NULL */
+	const char *controller; /* identifies the pod's controller; NULL: it has none */
+	int64_t size;           /* 0: the PodGroup of that name states it */
 	bool is_by_controller;
 };
 
@@ -220,6 +221,7 @@ struct shk_pod {
 	bool stops_by_deletion;
 	bool has_volume_claims; /* a PersistentVolumeClaim, or a generic ephemeral volume */
 	bool has_huge_pages;
+	bool has_joined_late; /* it declared its group only after it was bound. Not stored */
 	bool has_quota_gate;
 	bool is_ungating;        /* has that gate, and is marked SHK_WITHIN_QUOTA */
 	bool has_unknown_labels; /* they are invalid or too many, so labels is empty */

@@ -42,18 +42,4 @@ const char *shk_pod_group_key(const struct shk_pod *pod, struct shk_arena *arena
 const char *shk_pod_gang_key(const struct shk_view *view, const struct shk_pod *pod,
 			     struct shk_arena *arena);
 
-/* The members of a group that are no longer Pending. */
-struct shk_group_tally {
-	int64_t n_running;
-	int64_t n_succeeded;
-};
-
-/* Counts a pod of the group. Returns whether it is a running member. */
-bool shk_group_tally_add(struct shk_group_tally *tally, const struct shk_view *view,
-			 const struct shk_pod *pod, bool is_bound);
-/* How many Pending members must start together in a group that needs `size` GPU pods. At most 0:
- * its Pending pods are single pods. */
-int64_t shk_group_count_missing(const struct shk_pod_group *group, int64_t size,
-				const struct shk_group_tally *tally);
-
 #endif

@@ -27,10 +27,6 @@ const struct shk_running_group *shk_running_group_of(const struct shk_running_gr
 /* The running members of the group that the pod declares, possibly none. */
 const struct shk_running_group *shk_running_group_find(const struct shk_running_groups *groups,
 						       const struct shk_pod *pod);
-/* Whether a Pending pod's group would be whole with that pod on the node, with one value of its
- * topology label. node NULL: on some node. True for a pod that is in no group. */
-bool shk_running_group_is_whole_with(const struct shk_running_groups *groups,
-				     const struct shk_pod *pod, const struct shk_node *node);
 
 /* Whether both declare the same group. */
 bool shk_pods_share_group(const struct shk_pod *a, const struct shk_pod *b);

@@ -20,6 +20,8 @@ struct shk_group_source {
 	int64_t (*min_count)(const void *context, const struct shk_pod *pod);
 	int64_t (*n_cpu_members)(const void *context, const struct shk_pod *pod); /* may be NULL */
 	const void *context;
+	/* Succeeded members of the pod's controller that no longer exist. May be NULL. */
+	int64_t (*n_deleted_successes)(const void *context, const struct shk_pod *pod);
 };
 
 struct shk_view {

@@ -1,7 +1,8 @@
-/* pod_groups.h - what an edition keeps for the sizes of pod groups. */
+/* pod_groups.h - what an edition keeps for counting the members of pod groups. */
 #ifndef SHIKIRI_MIRROR_POD_GROUPS_H
 #define SHIKIRI_MIRROR_POD_GROUPS_H
 
+#include "shikiri/core/group_census.h"
 #include "shikiri/core/pod_group.h"
 #include "shikiri/mirror/world.h"
 
@@ -13,8 +14,13 @@ void shk_world_native_groups_keep(struct shk_world *world, const char *const *ke
 				  struct shk_arena *arena);
 void shk_world_native_groups_hidden(struct shk_world *world, bool are_hidden);
 
-/* For world.c: the pod with that UID is new or has changed. pod NULL: it is gone. */
-void shk_world_group_member(struct shk_world *world, const char *uid, struct shk_pod_object *pod);
+/* Of all the edition's pods. Borrows the edition. */
+struct shk_group_census *shk_edition_group_census(const struct shk_edition *edition,
+						  struct shk_arena *arena);
+
+/* For world.c, before it replaces old with pod. old NULL: the pod is new. pod NULL: it is gone. */
+void shk_world_group_member(struct shk_world *world, const struct shk_pod_object *old,
+			    struct shk_pod_object *pod);
 
 /* For edition.c. The source borrows groups. */
 struct shk_group_source shk_edition_groups_source(const struct shk_edition_groups *groups);

@@ -69,6 +69,7 @@ struct shk_entry {
 	enum shk_behind behind;
 	uint32_t position; /* from 1 */
 	bool is_entitled;  /* within its tenant's guarantee, counting the entries ahead */
+	bool has_started;  /* a pod that was bound as a member of the group runs or has succeeded */
 	bool is_stalled;   /* a group that has been partly bound for queue.groupTimeout */
 	struct shk_reservation reservation;
 };

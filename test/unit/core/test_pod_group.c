@@ -29,7 +29,7 @@ static int64_t count_in_context(const void *context, const struct shk_pod *pod)
 static void members_without_gpus_count_only_where_the_size_includes_them(void **state)
 {
 	int64_t n_without_gpus = 1;
-	const struct shk_view view = {.groups = {six, count_in_context, &n_without_gpus}};
+	const struct shk_view view = {.groups = {six, count_in_context, &n_without_gpus, NULL}};
 
 	(void)state;
 	assert_int_equal(size_of(&view, &native), 5);
@@ -68,19 +68,6 @@ static void an_unreadable_pod_group_is_a_fault(void **state)
 	assert_int_equal(shk_pod_group_size(&view, &pod), 0);
 }
 
-static void succeeded_members_count_only_in_the_same_run(void **state)
-{
-	const struct shk_pod_group job = {.is_by_controller = true};
-	const struct shk_group_tally ended = {.n_succeeded = 2};
-	const struct shk_group_tally running = {.n_running = 1, .n_succeeded = 2};
-
-	(void)state;
-	assert_int_equal(shk_group_count_missing(&own, 4, &ended), 4);
-	assert_int_equal(shk_group_count_missing(&own, 4, &running), 1);
-	assert_int_equal(shk_group_count_missing(&job, 4, &ended), 2);
-	assert_int_equal(shk_group_count_missing(&own, 1, &ended), 0);
-}
-
 static void members_share_a_valid_declaration_and_a_namespace(void **state)
 {
 	const struct shk_pod_group invalid = {.key = own.key, .fault = "bad"};
@@ -104,7 +91,6 @@ int main(void)
 	    TEST(members_without_gpus_count_only_where_the_size_includes_them),
 	    TEST(listed_pod_groups_come_before_the_clusters),
 	    TEST(an_unreadable_pod_group_is_a_fault),
-	    TEST(succeeded_members_count_only_in_the_same_run),
 	    TEST(members_share_a_valid_declaration_and_a_namespace),
 	};
 
