@@ -300,6 +300,10 @@ static void build(struct world *world)
 	shk_view_add_claims(&rules, cluster->claims, cluster->n_claims, world->arena);
 	shk_view_add_native_groups(&rules, cluster->native_groups, cluster->n_native_groups,
 				   world->arena);
+	shk_view_add_storage(&rules, cluster->storage, cluster->n_storage, world->arena);
+	for (enum shk_storage_kind kind = 0; kind < SHK_STORAGE_KINDS; kind++)
+		rules.storage.is_listed[kind] =
+		    shk_snapshot_lists(cluster->storage, cluster->n_storage, kind);
 	world->policy.device_classes = cluster->device_classes;
 	world->policy.n_device_classes = cluster->n_device_classes;
 	shk_tenancy_build(world->arena, &world->documents, cluster->namespaces,

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "shikiri/base/clock.h"
+#include "shikiri/mirror/storage.h"
 #include "shikiri/state/causes.h"
 #include "shikiri/state/trial.h"
 #include "shikiri/wire/json.h"
@@ -177,6 +178,7 @@ struct unread_list {
 	struct shk_arena *arena;
 	struct shk_unread *items;
 	size_t n;
+	size_t cap;
 };
 
 static void add_unread(struct unread_list *list, enum shk_kube_kind kind, const char *key,
@@ -184,14 +186,17 @@ static void add_unread(struct unread_list *list, enum shk_kube_kind kind, const 
 {
 	const char *resource = shk_kube_kind_name(kind);
 
-	if (fault)
-		list->items[list->n++] = (struct shk_unread){
-		    .key = shk_arena_printf(list->arena, "%s/%s", resource, key),
-		    .resource = resource,
-		    .namespace_ = namespace_,
-		    .name = name,
-		    .fault = fault,
-		};
+	if (!fault)
+		return;
+	list->items =
+	    shk_arena_grow(list->arena, list->items, list->n, &list->cap, sizeof *list->items);
+	list->items[list->n++] = (struct shk_unread){
+	    .key = shk_arena_printf(list->arena, "%s/%s", resource, key),
+	    .resource = resource,
+	    .namespace_ = namespace_,
+	    .name = name,
+	    .fault = fault,
+	};
 }
 
 static int compare_unread(const void *a, const void *b)
@@ -226,6 +231,21 @@ static void add_unread_budgets(struct unread_list *list, const struct shk_editio
 	}
 }
 
+static void add_unread_storage(struct unread_list *list, const struct shk_edition *edition,
+			       enum shk_kube_kind kind)
+{
+	const struct shk_index *index = &edition->storage.objects[shk_kube_storage_kind(kind)];
+	struct shk_object **all = shk_index_all(index, list->arena);
+
+	for (size_t i = 0; i < index->n; i++) {
+		const struct shk_storage_object *object = (struct shk_storage_object *)all[i];
+		const struct shk_storage *storage = &object->storage;
+
+		add_unread(list, kind, object->key, storage->fault,
+			   storage->namespace_ ? storage->namespace_ : "", storage->name);
+	}
+}
+
 static void add_unread_others(struct unread_list *list, const struct shk_edition *edition)
 {
 	const struct shk_cluster_object *cluster = edition->documents->cluster;
@@ -253,15 +273,15 @@ static void add_unread_others(struct unread_list *list, const struct shk_edition
 const struct shk_unread *shk_service_unread(const struct shk_edition *edition,
 					    struct shk_arena *arena, size_t *ret_n)
 {
-	const struct shk_cluster_object *cluster = edition->documents->cluster;
-	size_t most = edition->pods.n + edition->view.n_nodes + cluster->n_namespaces +
-		      cluster->n_classes + edition->budgets.n;
-	struct unread_list list = {arena, SHK_NEW_ARRAY(arena, most, struct shk_unread), 0};
+	struct unread_list list = {.arena = arena};
 
 	add_unread_pods(&list, edition);
 	add_unread_budgets(&list, edition);
 	add_unread_others(&list, edition);
-	qsort(list.items, list.n, sizeof *list.items, compare_unread);
+	for (enum shk_kube_kind kind = SHK_KUBE_VOLUME_CLAIMS; shk_kube_is_storage(kind); kind++)
+		add_unread_storage(&list, edition, kind);
+	if (list.n > 0)
+		qsort(list.items, list.n, sizeof *list.items, compare_unread);
 	*ret_n = list.n;
 	return list.items;
 }

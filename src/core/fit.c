@@ -68,12 +68,11 @@ const char *shk_fit_unevaluated(const struct shk_view *view, const struct shk_po
 				return "ResourceClaims for devices other than GPUs";
 		}
 	}
-	if (!view->policy->reclaim_ignores_volumes &&
-	    (pod->volumes ? shk_pod_has_unknown_volume(view, pod) : pod->has_volume_claims))
+	if (!view->policy->reclaim_ignores_volumes && shk_pod_has_unknown_volume(view, pod))
 		return "PersistentVolumeClaims";
 	if (shk_pod_unlisted_resource(view, pod))
 		return "extended resources that no node lists";
-	return pod->has_huge_pages ? "huge pages" : NULL;
+	return NULL;
 }
 
 static const struct shk_placement *placement_of(const struct shk_pod *pod)

@@ -4,10 +4,38 @@
 #include <string.h>
 
 #include "shikiri/base/sort.h"
-#include "shikiri/core/request.h"
+#include "shikiri/core/view.h"
 
 #define NAME_SIZE      ((size_t)512) /* of a pod's name and a volume's, joined */
 #define NO_PROVISIONER "kubernetes.io/no-provisioner"
+
+const char *shk_storage_kind_name(enum shk_storage_kind kind)
+{
+	static const char *const names[SHK_STORAGE_KINDS] = {
+	    "PersistentVolumeClaim", "PersistentVolume", "StorageClass", "CSIDriver"};
+
+	return names[kind];
+}
+
+const struct shk_storage *shk_storage_default(const struct shk_storage *best,
+					      const struct shk_storage *other)
+{
+	if (!other->is_default)
+		return best;
+	if (best && best->created_s == other->created_s)
+		return strcmp(best->name, other->name) < 0 ? best : other;
+	return best && best->created_s > other->created_s ? best : other;
+}
+
+bool shk_snapshot_lists(const struct shk_storage *items, size_t n, enum shk_storage_kind kind)
+{
+	for (size_t i = 0; i < n; i++) {
+		if (items[i].kind == kind ||
+		    (kind == SHK_STORAGE_DRIVER && items[i].kind == SHK_STORAGE_CLASS))
+			return true;
+	}
+	return false;
+}
 
 uint32_t shk_storage_owner(const char *uid)
 {
@@ -32,6 +60,11 @@ static const struct shk_storage *find(const struct shk_storage_source *source,
 	return source->find ? source->find(source->context, kind, namespace_, name) : NULL;
 }
 
+static bool is_unknown(const struct shk_storage *object)
+{
+	return object->is_unknown || object->fault;
+}
+
 static struct reduction absent(const struct shk_storage_source *source, enum shk_storage_kind kind,
 			       const char *state)
 {
@@ -46,9 +79,10 @@ static struct reduction reduce_bound(const struct shk_storage_source *source,
 	if (!volume)
 		return absent(source, SHK_STORAGE_VOLUME,
 			      "refers to a PersistentVolume that does not exist");
+	if (is_unknown(volume))
+		return unknown;
 	/* kube-scheduler's VolumeZone skips ephemeral volumes. */
-	return (struct reduction){.nodes = {volume->nodes, is_ephemeral ? NULL : volume->zones},
-				  .is_unknown = volume->is_unknown};
+	return (struct reduction){.nodes = {volume->nodes, is_ephemeral ? NULL : volume->zones}};
 }
 
 /* Without a provisioner, only a free PersistentVolume can serve the claim, and we match none. */
@@ -60,7 +94,7 @@ static bool provisions_anywhere(const struct shk_storage_source *source,
 	if (!class_->target || strcmp(class_->target, NO_PROVISIONER) == 0)
 		return false;
 	driver = find(source, SHK_STORAGE_DRIVER, NULL, class_->target);
-	return driver ? !driver->is_unknown : source->is_listed[SHK_STORAGE_DRIVER];
+	return driver ? !is_unknown(driver) : source->is_listed[SHK_STORAGE_DRIVER];
 }
 
 static struct reduction reduce_unbound(const struct shk_storage_source *source,
@@ -70,7 +104,7 @@ static struct reduction reduce_unbound(const struct shk_storage_source *source,
 	const struct shk_storage *class_ =
 	    has_class ? find(source, SHK_STORAGE_CLASS, NULL, claim->target) : NULL;
 
-	if (class_ && class_->is_unknown)
+	if (class_ && is_unknown(class_))
 		return unknown;
 	if (!class_ || !class_->waits_for_consumer) {
 		if (claim->is_planned) /* it is bound before the pod is scheduled, to any volume */
@@ -118,7 +152,7 @@ static struct reduction reduce(const struct shk_view *view, const struct shk_pod
 		claim = volume->planned;
 	if (!claim)
 		return absent(source, SHK_STORAGE_CLAIM, "does not exist");
-	if (claim->is_unknown)
+	if (is_unknown(claim))
 		return unknown;
 	if (claim->is_deleting || claim->is_lost)
 		return (struct reduction){.unready_state = claim->is_lost ? "has lost its volume"
@@ -256,35 +290,20 @@ const char *shk_volume_conflict(const struct shk_volume_needs *needs,
 	return NULL;
 }
 
-void shk_pod_volumes_key(const struct shk_claim *claim, struct shk_buf *key)
-{
-	const struct shk_volume_needs *needs = &claim->volumes;
-
-	for (size_t i = 0; i < needs->n_constraints; i++) {
-		shk_buf_puts(key, "|nodes ");
-		shk_buf_puts(key, needs->constraints[i].nodes->digest);
-	}
-	for (size_t i = 0; i < needs->n_exclusive; i++)
-		shk_buf_printf(key, "|exclusive %s", needs->exclusive[i]);
-	if (needs->unready_claim)
-		shk_buf_puts(key, "|unready");
-	if (needs->is_unknown)
-		shk_buf_puts(key, "|unknown");
-}
-
 /* --- objects from files ----------------------------------------------------------------------- */
 
 struct added {
 	struct shk_storage_source before;
 	const struct shk_storage *items;
 	struct shk_map index; /* by storage_key */
+	const struct shk_storage *default_class;
 };
 
 static const char *storage_key(enum shk_storage_kind kind, const char *namespace_, const char *name,
 			       char key[2 * NAME_SIZE])
 {
 	(void)snprintf(key, 2 * NAME_SIZE, "%d/%.253s/%.511s", (int)kind,
-		       namespace_ ? namespace_ : "", name ? name : "");
+		       namespace_ ? namespace_ : "", name);
 	return key;
 }
 
@@ -296,6 +315,8 @@ static const struct shk_storage *find_added(const void *context, enum shk_storag
 	char key[2 * NAME_SIZE];
 	uint32_t at;
 
+	if (!name)
+		return found ? found : added->default_class;
 	if (found || !shk_map_find(&added->index, storage_key(kind, namespace_, name, key), &at))
 		return found;
 	return &added->items[at];
@@ -314,10 +335,7 @@ void shk_view_add_storage(struct shk_view *view, const struct shk_storage *items
 
 		(void)storage_key(item->kind, item->namespace_, item->name, key);
 		(void)shk_map_add(&added->index, shk_arena_strdup(arena, key), i);
-		if (item->is_default)
-			(void)shk_map_add(
-			    &added->index,
-			    shk_arena_strdup(arena, storage_key(item->kind, NULL, NULL, key)), i);
+		added->default_class = shk_storage_default(added->default_class, item);
 	}
 	view->storage.find = find_added;
 	view->storage.context = added;

@@ -74,6 +74,8 @@ void expansion_finish(struct expansion *x, struct shk_dry_run_request *request)
 	request->order.n_unevaluated = x->n_unevaluated;
 	request->order.native_groups = x->groups;
 	request->order.n_native_groups = x->n_groups;
+	request->order.storage = x->storage;
+	request->order.n_storage = x->n_storage;
 	request->order.claims = x->claims;
 	request->order.n_claims = x->n_claims;
 	request->order.resource_quotas = x->quotas;
@@ -283,6 +285,29 @@ static enum shk_status add_native_group(const struct spot *spot, struct expansio
 	return SHK_OK;
 }
 
+/* Returns whether the current object is one. */
+static bool add_storage(struct expansion *x)
+{
+	enum shk_storage_kind kind = 0;
+	struct shk_storage *item;
+
+	while (kind < SHK_STORAGE_KINDS &&
+	       !is_kind(&x->object, kind < SHK_STORAGE_CLASS ? "" : "storage.k8s.io",
+			shk_storage_kind_name(kind)))
+		kind++;
+	if (kind == SHK_STORAGE_KINDS || !x->object.name)
+		return false;
+	x->storage =
+	    shk_arena_grow(x->arena, x->storage, x->n_storage, &x->cap_storage, sizeof *item);
+	item = &x->storage[x->n_storage++];
+	*item = storage_read(x->arena, x->object.value, kind, true);
+	item->name = x->object.name;
+	item->namespace_ = kind == SHK_STORAGE_CLAIM ? x->object.namespace_ : NULL;
+	if (item->fault)
+		expansion_warn(x, "cannot be read: %s", item->fault);
+	return true;
+}
+
 static enum shk_status add_other(const struct spot *spot, struct expansion *x)
 {
 	const struct spot kind = spot_key(spot, "kind");
@@ -372,6 +397,8 @@ static enum shk_status expand_object(const struct spot *spot, struct expansion *
 		return add_native_group(spot, x);
 	if (is_kind(object, "", "ResourceQuota") && object->name)
 		return add_resource_quota(spot, x);
+	if (add_storage(x))
+		return SHK_OK;
 	if (is_kind(object, "autoscaling", "HorizontalPodAutoscaler"))
 		warn_of_autoscaler(x, "spec.minReplicas");
 	if (is_kind(object, "keda.sh", "ScaledObject"))

@@ -60,6 +60,9 @@ struct expansion {
 	struct shk_native_group *groups;
 	size_t n_groups;
 	size_t cap_groups;
+	struct shk_storage *storage;
+	size_t n_storage;
+	size_t cap_storage;
 	struct shk_workload *workloads;
 	size_t n_workloads;
 	size_t cap_workloads;

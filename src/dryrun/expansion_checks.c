@@ -48,10 +48,6 @@ static const struct {
 	const char *path;
 	const char *name;
 } unevaluated[] = {
-    {"volumes.persistentVolumeClaim", "the binding of PersistentVolumeClaims"},
-    {"volumes.ephemeral", "the binding of PersistentVolumeClaims"},
-    {"containers.resources.limits.hugepages-2Mi", "hugepages-2Mi"},
-    {"containers.resources.limits.hugepages-1Gi", "hugepages-1Gi"},
     {"runtimeClassName", "runtimeClassName"},
     {"schedulingGates", "schedulingGates"},
 };

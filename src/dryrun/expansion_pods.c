@@ -136,6 +136,11 @@ static enum shk_status read_pod(const struct spot *spot, const json_t *value, st
 
 	if (fault)
 		invalidate(pod, fault, x->arena);
+	pod->volumes =
+	    pod_volumes_plan(x->arena, member_at(value, "spec"),
+			     is_kind(&x->object, "apps", "StatefulSet")
+				 ? member_at(x->object.value, "spec.volumeClaimTemplates")
+				 : NULL);
 	expansion_list_unevaluated(x, member_at(value, "spec"));
 	origin->n_gpu_names =
 	    gpu_names_list(member_at(value, "spec"), x->arena, &origin->gpu_names);

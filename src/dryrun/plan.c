@@ -218,7 +218,8 @@ static void plan_without_gpus(struct planner *planner, const struct shk_claim *c
 static bool are_replicas(const struct shk_pod *a, const struct shk_pod *b)
 {
 	return a->rules == b->rules && a->placement == b->placement && a->needs == b->needs &&
-	       a->node_name == b->node_name && a->has_unknown_labels == b->has_unknown_labels &&
+	       a->volumes == b->volumes && a->node_name == b->node_name &&
+	       a->has_unknown_labels == b->has_unknown_labels &&
 	       strcmp(a->namespace_, b->namespace_) == 0 &&
 	       shk_labels_are_same(&a->labels, &b->labels);
 }
@@ -228,7 +229,8 @@ static void count_peers(struct planner *planner, const struct shk_pod *spec,
 {
 	const char *doubt;
 
-	if (!planner->peers_pod || !are_replicas(planner->peers_pod, spec)) {
+	if (!planner->peers_pod || !are_replicas(planner->peers_pod, spec) ||
+	    shk_pod_has_exclusive_volume(&planner->draft.view, spec)) {
 		planner->peers_cost += shk_peers_cost(planner->draft.pods, admitted);
 		planner->peers = planner->peers_cost > MOST_PEERS_COST
 				     ? NULL
@@ -499,6 +501,9 @@ static void list_unevaluated(struct planner *planner)
 		if (pod->node_name)
 			shk_planner_caveat(planner, "%s", bypasses_scheduler);
 		check_claims(planner, pod);
+		if (shk_pod_has_unknown_volume(&planner->draft.view, pod))
+			shk_planner_caveat(planner, "the binding of PersistentVolumeClaims %s",
+					   not_evaluated);
 		if (unlisted)
 			shk_planner_caveat(planner, "%.317s %s", unlisted, not_evaluated);
 	}
@@ -544,6 +549,8 @@ void shk_plan_run(const struct shk_view *view, const struct shk_moment *moment,
 	shk_draft_begin(&planner.draft, view, arena);
 	if (order->n_claims > 0)
 		shk_view_add_claims(&planner.draft.view, order->claims, order->n_claims, arena);
+	if (order->n_storage > 0)
+		shk_view_add_storage(&planner.draft.view, order->storage, order->n_storage, arena);
 	shk_map_init(&planner.caveat_set, arena, 0);
 	shk_planner_load_pods(&planner);
 	shk_planner_load_groups(&planner, rows);

@@ -53,9 +53,13 @@ static void add_tolerations(struct shk_pod *pod, struct shk_arena *arena)
 	all = SHK_NEW_ARRAY(arena, placement->n_tolerations + pod->n_needs, struct shk_toleration);
 	for (size_t i = 0; i < placement->n_tolerations; i++)
 		all[i] = placement->tolerations[i];
-	for (size_t i = 0; i < pod->n_needs; i++)
-		all[placement->n_tolerations++] = (struct shk_toleration){
-		    .key = pod->needs[i].resource, .effect = "NoSchedule", .any_value = true};
+	for (size_t i = 0; i < pod->n_needs; i++) {
+		if (!shk_resource_is_huge_pages(pod->needs[i].resource))
+			all[placement->n_tolerations++] =
+			    (struct shk_toleration){.key = pod->needs[i].resource,
+						    .effect = "NoSchedule",
+						    .any_value = true};
+	}
 	placement->tolerations = all;
 	pod->placement = placement;
 }

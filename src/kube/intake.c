@@ -170,6 +170,21 @@ static enum shk_status decode_claim(struct shk_sv text, struct shk_facts *facts,
 	return SHK_OK;
 }
 
+static enum shk_status decode_storage(struct shk_sv text, struct shk_facts *facts,
+				      struct shk_fact *fact, struct intake_object *object,
+				      struct shk_error *err)
+{
+	struct shk_storage *storage = &fact->storage;
+
+	if (shk_storage_decode(text, shk_kube_storage_kind(fact->kind), &facts->arena, storage,
+			       &object->version, err))
+		return err->status;
+	object->key = storage->namespace_
+			  ? full_key(storage->namespace_, storage->name, &facts->arena)
+			  : storage->name;
+	return SHK_OK;
+}
+
 struct kind_row {
 	const char *name;
 	const struct shape *shape;
@@ -179,7 +194,8 @@ struct kind_row {
 	size_t fault; /* where in the fact */
 };
 
-#define DOOR &shk_door_shape, decode_door, offsetof(struct shk_fact, door.fault)
+#define DOOR    &shk_door_shape, decode_door, offsetof(struct shk_fact, door.fault)
+#define STORAGE &shk_storage_shape, decode_storage, offsetof(struct shk_fact, storage.fault)
 
 static const struct kind_row rows[SHK_KUBE_KIND_COUNT] = {
     [SHK_KUBE_NODES] = {"Node", &shk_node_shape, decode_node,
@@ -203,6 +219,10 @@ static const struct kind_row rows[SHK_KUBE_KIND_COUNT] = {
 			 offsetof(struct shk_fact, slice.fault)},
     [SHK_KUBE_CLAIMS] = {"ResourceClaim", &shk_claim_shape, decode_claim,
 			 offsetof(struct shk_fact, claim.fault)},
+    [SHK_KUBE_VOLUME_CLAIMS] = {"PersistentVolumeClaim", STORAGE},
+    [SHK_KUBE_VOLUMES] = {"PersistentVolume", STORAGE},
+    [SHK_KUBE_STORAGE_CLASSES] = {"StorageClass", STORAGE},
+    [SHK_KUBE_CSI_DRIVERS] = {"CSIDriver", STORAGE},
 };
 
 const struct shape *intake_shape(enum shk_kube_kind kind)
@@ -285,6 +305,15 @@ static void fill_blind(const struct shk_object_id *id, struct shk_arena *arena,
 							  .name = id->name,
 							  .resource_version = id->resource_version};
 		return;
+	case SHK_KUBE_VOLUME_CLAIMS:
+	case SHK_KUBE_VOLUMES:
+	case SHK_KUBE_STORAGE_CLASSES:
+	case SHK_KUBE_CSI_DRIVERS:
+		fact->storage = (struct shk_storage){
+		    .name = id->name,
+		    .namespace_ = fact->kind == SHK_KUBE_VOLUME_CLAIMS ? id->namespace_ : NULL,
+		    .kind = (uint8_t)shk_kube_storage_kind(fact->kind)};
+		return;
 	case SHK_KUBE_KIND_COUNT:
 		break;
 	}
@@ -297,7 +326,8 @@ static bool is_other(enum shk_kube_kind kind, const struct shk_object_id *id)
 
 static bool has_full_key(enum shk_kube_kind kind)
 {
-	return kind == SHK_KUBE_BUDGETS || kind == SHK_KUBE_CLAIMS || kind == SHK_KUBE_POD_GROUPS;
+	return kind == SHK_KUBE_BUDGETS || kind == SHK_KUBE_CLAIMS || kind == SHK_KUBE_POD_GROUPS ||
+	       kind == SHK_KUBE_VOLUME_CLAIMS;
 }
 
 static bool is_known(enum shk_kube_kind kind, const struct shk_object_id *id)

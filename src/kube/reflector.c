@@ -338,8 +338,24 @@ static void watch_ended(struct reflector *reflector, int64_t now_ms)
 	reflector->due_ms = is_short ? reflector->began_ms + SHORTEST_WATCH_MS : now_ms;
 }
 
-void reflector_ended(struct reflector *reflector, const char *failure, int64_t now_ms,
-		     struct shk_facts *facts)
+/* With a stale list, every new claim would seem not to exist. An empty one without a version makes
+ * the claims unknown instead. */
+static void withdraw_stale_storage(struct reflector *reflector, int64_t now_ms,
+				   struct shk_facts *facts)
+{
+	bool is_stale =
+	    reflector->http_status == 403 || now_ms - reflector->news_ms > reflector->most_age_ms;
+
+	if (!shk_kube_is_storage(reflector->kind) || reflector->n_lists == 0 ||
+	    reflector->is_absent || !reflector->error[0] || reflector->token.len > 0 || !is_stale)
+		return;
+	relist(reflector, FROM_NEWEST);
+	reflector_add_listed(reflector, "", facts);
+	reflector->is_absent = true;
+}
+
+static void end_transfer(struct reflector *reflector, const char *failure, int64_t now_ms,
+			 struct shk_facts *facts)
 {
 	bool is_silent = now_ms >= reflector_silence_ms(reflector);
 
@@ -360,6 +376,13 @@ void reflector_ended(struct reflector *reflector, const char *failure, int64_t n
 		list_ended(reflector, now_ms, facts);
 	else
 		watch_ended(reflector, now_ms);
+}
+
+void reflector_ended(struct reflector *reflector, const char *failure, int64_t now_ms,
+		     struct shk_facts *facts)
+{
+	end_transfer(reflector, failure, now_ms, facts);
+	withdraw_stale_storage(reflector, now_ms, facts);
 }
 
 /* --- how it is going ------------------------------------------------------------------------ */

@@ -90,6 +90,21 @@ struct shk_selector shk_block_selector(struct shk_block *block, const struct shk
 	return (struct shk_selector){.items = items, .n = from->n};
 }
 
+const struct shk_node_term *shk_block_node_terms(struct shk_block *block,
+						 const struct shk_node_term *from, size_t n)
+{
+	struct shk_node_term *terms = shk_block_copy(block, from, n * sizeof *terms);
+
+	for (size_t i = 0; i < n; i++) {
+		struct shk_selector labels = shk_block_selector(block, &from[i].labels);
+		struct shk_selector fields = shk_block_selector(block, &from[i].fields);
+
+		if (terms)
+			terms[i] = (struct shk_node_term){labels, fields, from[i].weight};
+	}
+	return terms;
+}
+
 const char *shk_block_key(struct shk_block *block, const char *namespace_, const char **name)
 {
 	size_t namespace_len = strlen(namespace_);

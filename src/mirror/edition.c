@@ -7,6 +7,7 @@
 #include "shikiri/base/news.h"
 #include "shikiri/core/leaving.h"
 #include "shikiri/mirror/pod_groups.h"
+#include "shikiri/mirror/storage.h"
 
 #define KEY_SIZE     512          /* no namespace and name are longer */
 #define MOST_BUDGETS ((size_t)64) /* of a namespace: each of its pods is held against them */
@@ -33,6 +34,7 @@ static void free_edition(struct shk_object *object)
 	shk_index_fini(&edition->gpu_health);
 	shk_index_fini(&edition->cooldowns);
 	shk_edition_groups_fini(&edition->groups);
+	shk_edition_storage_fini(&edition->storage);
 	for (int mark = 0; mark < SHK_MARK_COUNT; mark++)
 		shk_index_fini(&edition->marks[mark]);
 	shk_object_unref(&edition->documents->head);
@@ -120,6 +122,7 @@ struct shk_edition *shk_edition_next(const struct shk_edition *from)
 	shk_index_copy(&edition->gpu_health, &from->gpu_health);
 	shk_index_copy(&edition->cooldowns, &from->cooldowns);
 	shk_edition_groups_copy(&edition->groups, &from->groups);
+	shk_edition_storage_copy(&edition->storage, &from->storage);
 	for (int mark = 0; mark < SHK_MARK_COUNT; mark++)
 		shk_index_copy(&edition->marks[mark], &from->marks[mark]);
 	shk_books_copy(&edition->books, &edition->arena, &from->books);
@@ -167,6 +170,7 @@ unsigned shk_edition_news(const struct shk_edition *before, const struct shk_edi
 		topics |= SHK_TOPIC_ALLOCATIONS;
 	if (before->pods.root != after->pods.root ||
 	    before->groups.min_counts.root != after->groups.min_counts.root ||
+	    before->storage.version != after->storage.version ||
 	    before->nominations.root != after->nominations.root)
 		topics |= SHK_TOPIC_WAITING;
 	if (before->documents != after->documents)
@@ -226,6 +230,7 @@ void shk_edition_show(struct shk_edition *edition)
 	view->n_priority_classes = edition->documents->cluster->n_classes;
 	view->claims = (struct shk_claims){.find = find_claim, .context = edition};
 	view->groups = shk_edition_groups_source(&edition->groups);
+	view->storage = shk_edition_storage_source(&edition->storage);
 }
 
 struct shk_pod_object *shk_edition_pod(const struct shk_edition *edition, const char *uid)

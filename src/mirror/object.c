@@ -272,21 +272,6 @@ static const struct shk_need *copy_needs(struct shk_block *block, const struct s
 	return needs;
 }
 
-static const struct shk_node_term *copy_terms(struct shk_block *block,
-					      const struct shk_node_term *from, size_t n)
-{
-	struct shk_node_term *terms = shk_block_copy(block, from, n * sizeof *terms);
-
-	for (size_t i = 0; i < n; i++) {
-		struct shk_selector labels = shk_block_selector(block, &from[i].labels);
-		struct shk_selector fields = shk_block_selector(block, &from[i].fields);
-
-		if (terms)
-			terms[i] = (struct shk_node_term){labels, fields, from[i].weight};
-	}
-	return terms;
-}
-
 static const struct shk_placement *copy_placement(struct shk_block *block,
 						  const struct shk_placement *from)
 {
@@ -297,8 +282,8 @@ static const struct shk_placement *copy_placement(struct shk_block *block,
 		return NULL;
 	inside = *from;
 	inside.selector = shk_block_selector(block, &from->selector);
-	inside.terms = copy_terms(block, from->terms, from->n_terms);
-	inside.preferred = copy_terms(block, from->preferred, from->n_preferred);
+	inside.terms = shk_block_node_terms(block, from->terms, from->n_terms);
+	inside.preferred = shk_block_node_terms(block, from->preferred, from->n_preferred);
 	inside.tolerations = shk_block_tolerations(block, from->tolerations, from->n_tolerations);
 	if (placement)
 		*placement = inside;
@@ -339,6 +324,27 @@ static const struct shk_pod_group *copy_group(struct shk_block *block,
 	return group;
 }
 
+/* Without the planned claims, which only the pods of a dry run have. */
+static const struct shk_pod_volumes *copy_volumes(struct shk_block *block,
+						  const struct shk_pod_volumes *from)
+{
+	if (!from)
+		return NULL;
+
+	struct shk_pod_volumes *volumes = shk_block_copy(block, from, sizeof *from);
+	struct shk_pod_volume *items = shk_block_copy(block, from->items, from->n * sizeof *items);
+
+	for (size_t i = 0; i < from->n; i++) {
+		const char *name = shk_block_text(block, from->items[i].name);
+
+		if (items)
+			items[i] = (struct shk_pod_volume){name, from->items[i].naming, NULL};
+	}
+	if (volumes)
+		volumes->items = items;
+	return volumes;
+}
+
 static void copy_pod(struct shk_block *block, const struct shk_pod *from, struct shk_pod_object *to)
 {
 	to->pod = *from;
@@ -362,6 +368,7 @@ static void copy_pod(struct shk_block *block, const struct shk_pod *from, struct
 	to->pod.placement = from->node_name ? NULL : copy_placement(block, from->placement);
 	to->pod.rules = copy_rules(block, from->rules);
 	to->pod.group = copy_group(block, from->group);
+	to->pod.volumes = copy_volumes(block, from->volumes);
 	to->pod.scheduler_says = shk_block_text(block, from->scheduler_says);
 	to->pod.claims = shk_block_texts(block, from->claims, from->n_claims);
 	to->pod.device_claim = shk_block_text(block, from->device_claim);

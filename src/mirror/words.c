@@ -10,7 +10,7 @@
 #include "shikiri/mirror/object.h"
 
 #define FEWEST_SWEPT ((size_t)256)
-#define RULES_AT     ((size_t)128) /* in their word, behind the digest */
+#define VALUE_AT     ((size_t)128) /* in its word, behind the digest */
 
 struct table {
 	pthread_mutex_t lock; /* guards all */
@@ -20,6 +20,7 @@ struct table {
 
 static struct table words = {.lock = PTHREAD_MUTEX_INITIALIZER, .next_sweep = FEWEST_SWEPT};
 static struct table digests = {.lock = PTHREAD_MUTEX_INITIALIZER, .next_sweep = FEWEST_SWEPT};
+static struct table node_terms = {.lock = PTHREAD_MUTEX_INITIALIZER, .next_sweep = FEWEST_SWEPT};
 
 size_t shk_words_count(void)
 {
@@ -51,29 +52,49 @@ static void sweep(struct table *table)
 		table->next_sweep = FEWEST_SWEPT;
 }
 
-static void free_rules(struct shk_object *object)
+static void free_value(struct shk_object *object)
 {
 	free(object);
 }
 
-static struct shk_name_object *new_rules(const struct shk_pod_rules *rules)
-{
-	struct shk_block block = {.used = RULES_AT};
-	struct shk_name_object *word;
-	size_t size = strlen(rules->digest) + 1;
+/* Copies a value to the start of the block, with digest as its digest. */
+typedef void copier(struct shk_block *block, const void *value, const char *digest);
 
-	assert(sizeof *word + size <= RULES_AT);
-	(void)shk_block_rules(&block, rules);
-	word = shk_object_alloc(block.used, free_rules);
-	memcpy(word->name, rules->digest, size);
-	block = (struct shk_block){.base = (char *)word, .used = RULES_AT};
-	shk_block_rules(&block, rules)->digest = word->name;
+static void copy_rules(struct shk_block *block, const void *value, const char *digest)
+{
+	struct shk_pod_rules *rules = shk_block_rules(block, value);
+
+	if (rules)
+		rules->digest = digest;
+}
+
+static void copy_terms(struct shk_block *block, const void *value, const char *digest)
+{
+	const struct shk_node_terms *from = value;
+	struct shk_node_terms *terms = shk_block_copy(block, from, sizeof *from);
+	const struct shk_node_term *items = shk_block_node_terms(block, from->items, from->n);
+
+	if (terms)
+		*terms = (struct shk_node_terms){items, from->n, digest};
+}
+
+static struct shk_name_object *new_value(const char *digest, copier *copy, const void *value)
+{
+	struct shk_block block = {.used = VALUE_AT};
+	struct shk_name_object *word;
+	size_t size = strlen(digest) + 1;
+
+	assert(sizeof *word + size <= VALUE_AT);
+	copy(&block, value, NULL);
+	word = shk_object_alloc(block.used, free_value);
+	memcpy(word->name, digest, size);
+	copy(&(struct shk_block){.base = (char *)word, .used = VALUE_AT}, value, word->name);
 	return word;
 }
 
-/* rules is NULL for a plain word. */
-static struct shk_name_object *intern(struct table *table, const char *text,
-				      const struct shk_pod_rules *rules)
+/* copy is NULL for a plain word. */
+static struct shk_name_object *intern(struct table *table, const char *text, copier *copy,
+				      const void *value)
 {
 	struct shk_name_object *word;
 
@@ -84,7 +105,7 @@ static struct shk_name_object *intern(struct table *table, const char *text,
 	} else {
 		if (table->index.n >= table->next_sweep)
 			sweep(table);
-		word = rules ? new_rules(rules) : shk_name_object_new(text);
+		word = copy ? new_value(text, copy, value) : shk_name_object_new(text);
 		shk_index_put(&table->index, word->name, &word->head);
 	}
 	shk_unlock(&table->lock);
@@ -93,13 +114,22 @@ static struct shk_name_object *intern(struct table *table, const char *text,
 
 const char *shk_words_get(const char *text)
 {
-	return text ? intern(&words, text, NULL)->name : NULL;
+	return text ? intern(&words, text, NULL, NULL)->name : NULL;
+}
+
+static const void *value_of(const struct shk_name_object *word)
+{
+	return (const char *)word + VALUE_AT;
 }
 
 const struct shk_pod_rules *shk_words_get_rules(const struct shk_pod_rules *rules)
 {
-	return rules ? (const void *)((char *)intern(&digests, rules->digest, rules) + RULES_AT)
-		     : NULL;
+	return rules ? value_of(intern(&digests, rules->digest, copy_rules, rules)) : NULL;
+}
+
+const struct shk_node_terms *shk_words_get_terms(const struct shk_node_terms *terms)
+{
+	return terms ? value_of(intern(&node_terms, terms->digest, copy_terms, terms)) : NULL;
 }
 
 void shk_word_unref(const char *word)

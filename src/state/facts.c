@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "shikiri/mirror/pod_groups.h"
+#include "shikiri/mirror/storage.h"
 
 /* --- pods ------------------------------------------------------------------------------------ */
 
@@ -226,6 +227,36 @@ static enum shk_status take_pod_groups(struct shk_step *step, const struct shk_f
 	return SHK_OK;
 }
 
+static void put_storage(struct shk_step *step, const struct shk_storage *object)
+{
+	if (shk_world_storage(&step->world, object) && object->fault)
+		shk_step_note(
+		    step, SHK_NOTE_FAULT, &(struct shk_alloc){.namespace_ = object->namespace_},
+		    shk_arena_printf(&step->arena, "%s %s: %s", shk_storage_kind_name(object->kind),
+				     object->name, object->fault));
+}
+
+static enum shk_status take_storage(struct shk_step *step, const struct shk_fact *facts, size_t n,
+				    struct shk_error *err)
+{
+	(void)err;
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_listed *listed = &facts[i].listed;
+		enum shk_storage_kind kind = shk_kube_storage_kind(facts[i].kind);
+
+		if (facts[i].op == SHK_FACT_LISTED) {
+			shk_world_storage_keep(&step->world, kind, listed->keys, listed->n,
+					       &step->arena);
+			shk_world_storage_listed(&step->world, kind, listed->version[0] != '\0');
+		} else if (facts[i].op == SHK_FACT_GONE) {
+			shk_world_storage_gone(&step->world, &facts[i].storage);
+		} else {
+			put_storage(step, &facts[i].storage);
+		}
+	}
+	return SHK_OK;
+}
+
 static enum shk_status take_pods(struct shk_step *step, const struct shk_fact *facts, size_t n,
 				 struct shk_error *err)
 {
@@ -252,6 +283,10 @@ static taker *const takers[SHK_KUBE_KIND_COUNT] = {
     [SHK_KUBE_NETWORK_POLICIES] = take_doors,
     [SHK_KUBE_BUDGETS] = take_budgets,
     [SHK_KUBE_POD_GROUPS] = take_pod_groups,
+    [SHK_KUBE_VOLUME_CLAIMS] = take_storage,
+    [SHK_KUBE_VOLUMES] = take_storage,
+    [SHK_KUBE_STORAGE_CLASSES] = take_storage,
+    [SHK_KUBE_CSI_DRIVERS] = take_storage,
 };
 
 /* Facts of one sort that follow each other are taken together. */

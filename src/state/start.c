@@ -1,4 +1,5 @@
 #include "shikiri/mirror/pod_groups.h"
+#include "shikiri/mirror/storage.h"
 #include "shikiri/state/start.h"
 
 #include <stdlib.h>
@@ -182,6 +183,15 @@ static void load_pod_groups(struct shk_world *world, const struct shk_cluster *c
 	shk_world_native_groups_hidden(world, cluster->n_native_groups == 0);
 }
 
+static void load_storage(struct shk_world *world, const struct shk_cluster *cluster)
+{
+	for (size_t i = 0; i < cluster->n_storage; i++)
+		(void)shk_world_storage(world, &cluster->storage[i]);
+	for (enum shk_storage_kind kind = 0; kind < SHK_STORAGE_KINDS; kind++)
+		shk_world_storage_listed(
+		    world, kind, shk_snapshot_lists(cluster->storage, cluster->n_storage, kind));
+}
+
 /* Without a cluster nothing is decided until the API server has told what there is. */
 static enum shk_status load_cluster(struct shk_state *state, const struct shk_env *env,
 				    const struct shk_cluster *cluster,
@@ -199,6 +209,7 @@ static enum shk_status load_cluster(struct shk_state *state, const struct shk_en
 		load_pods(&world, cluster);
 		load_budgets(&world, cluster);
 		load_pod_groups(&world, cluster);
+		load_storage(&world, cluster);
 		(void)shk_world_settle(&world);
 		if (env->ledger)
 			status = shk_reconcile_allocs(&world, env, NULL, report, err);

@@ -41,7 +41,8 @@ enum kind {
 	KIND_SLICE,
 	KIND_CLAIM,
 	KIND_CLAIM_TEMPLATE, /* kept among the claims */
-	KIND_COUNT,
+	KIND_STORAGE,        /* one for each shk_storage_kind, all kept in this pile */
+	KIND_COUNT = KIND_STORAGE + SHK_STORAGE_KINDS,
 };
 
 static const struct {
@@ -73,6 +74,11 @@ static const struct {
 		    sizeof(struct shk_resource_claim)},
     [KIND_CLAIM_TEMPLATE] = {"ResourceClaimTemplate", "ResourceClaimTemplateList",
 			     "resource.k8s.io/v1", &claim_template_shape, 0},
+    [KIND_STORAGE] = {"PersistentVolumeClaim", "PersistentVolumeClaimList", "v1",
+		      &shk_storage_shape, sizeof(struct shk_storage)},
+    {"PersistentVolume", "PersistentVolumeList", "v1", &shk_storage_shape, 0},
+    {"StorageClass", "StorageClassList", "storage.k8s.io/v1", &shk_storage_shape, 0},
+    {"CSIDriver", "CSIDriverList", "storage.k8s.io/v1", &shk_storage_shape, 0},
 };
 
 /* Structs of one kind, on the heap until all are there. */
@@ -310,38 +316,41 @@ static enum shk_status add_claim(struct reader *r, enum kind kind, const struct 
 	return status ? status : see_object(r, KIND_CLAIM, item->namespace_, item->name, NULL);
 }
 
+/* No storage object fails a snapshot. As with kubectl, a claim's namespace is "default" if unset.
+ */
+static enum shk_status add_storage(struct reader *r, struct shk_storage item)
+{
+	const char *namespace_ = item.namespace_ ? item.namespace_ : "default";
+
+	item.namespace_ = item.kind == SHK_STORAGE_CLAIM ? namespace_ : NULL;
+	if (item.name &&
+	    is_new(r, shk_arena_printf(&r->keys, "%d %s/%s", item.kind, namespace_, item.name)))
+		memcpy(pile_push(&r->piles[KIND_STORAGE], sizeof item), &item, sizeof item);
+	return SHK_OK;
+}
+
+typedef enum shk_status adder(struct reader *r, const struct spot *spot, const json_t *tree);
+
+static adder *const adders[KIND_STORAGE] = {
+    [KIND_POD] = add_pod,
+    [KIND_NODE] = add_node,
+    [KIND_NAMESPACE] = add_namespace,
+    [KIND_PRIORITY_CLASS] = add_priority_class,
+    [KIND_RESOURCE_QUOTA] = add_resource_quota,
+    [KIND_BUDGET] = add_budget,
+    [KIND_NATIVE_GROUP] = add_native_group,
+    [KIND_DEVICE_CLASS] = add_device_class,
+    [KIND_SLICE] = add_slice,
+};
+
 static enum shk_status add_object(struct reader *r, enum kind kind, const struct spot *spot,
 				  const json_t *tree)
 {
-	switch (kind) {
-	case KIND_POD:
-		return add_pod(r, spot, tree);
-	case KIND_NODE:
-		return add_node(r, spot, tree);
-	case KIND_NAMESPACE:
-		return add_namespace(r, spot, tree);
-	case KIND_PRIORITY_CLASS:
-		return add_priority_class(r, spot, tree);
-	case KIND_RESOURCE_QUOTA:
-		return add_resource_quota(r, spot, tree);
-	case KIND_BUDGET:
-		return add_budget(r, spot, tree);
-	case KIND_NATIVE_GROUP:
-		return add_native_group(r, spot, tree);
-	case KIND_DEVICE_CLASS:
-		return add_device_class(r, spot, tree);
-	case KIND_SLICE:
-		return add_slice(r, spot, tree);
-	case KIND_CLAIM:
-	case KIND_CLAIM_TEMPLATE:
+	if (kind == KIND_CLAIM || kind == KIND_CLAIM_TEMPLATE)
 		return add_claim(r, kind, spot, tree);
-	case KIND_ABSENT:
-	case KIND_OTHER:
-	case KIND_LIST:
-	case KIND_COUNT:
-		break;
-	}
-	return SHK_OK;
+	if (kind >= KIND_STORAGE)
+		return add_storage(r, storage_read(r->arena, tree, kind - KIND_STORAGE, false));
+	return adders[kind] ? adders[kind](r, spot, tree) : SHK_OK;
 }
 
 /* "Pod vision/llm-0: /spec/priority: ...", with what the object says its name is. */
@@ -406,6 +415,8 @@ static enum shk_status take_text(struct reader *r, enum kind kind, struct shk_sv
 	if (status || kind == KIND_OTHER)
 		return status;
 	status = tree_parse_shape(text, &shk_scan_object, kind_rows[kind].shape, &tree, r->err);
+	if (status && kind >= KIND_STORAGE)
+		return add_storage(r, storage_read_oversized(r->arena, text, kind - KIND_STORAGE));
 	if (status)
 		return status;
 	status = take_tree(r, kind, tree);
@@ -601,18 +612,11 @@ static enum shk_status read_json(struct reader *r, struct shk_sv text, unsigned 
 
 /* --- YAML --------------------------------------------------------------------------------- */
 
-static struct shk_sv member_sv(const json_t *object, const char *key)
-{
-	const char *text = member_text(object, key);
-
-	return shk_sv(text);
-}
-
 static enum shk_status take_document(struct reader *r, const json_t *tree, enum kind otherwise,
 				     unsigned depth)
 {
-	struct head head =
-	    make_head(r, member_sv(tree, "kind"), member_sv(tree, "apiVersion"), otherwise);
+	struct head head = make_head(r, shk_sv(member_text(tree, "kind")),
+				     shk_sv(member_text(tree, "apiVersion")), otherwise);
 	const json_t *items = json_object_get(tree, "items");
 
 	if (!json_is_object(tree))
@@ -729,6 +733,7 @@ static void join(struct reader *r, struct shk_cluster *c)
 	    joined(r, index, KIND_DEVICE_CLASS, c->device_classes, &c->n_device_classes);
 	c->slices = joined(r, index, KIND_SLICE, c->slices, &c->n_slices);
 	c->claims = joined(r, index, KIND_CLAIM, c->claims, &c->n_claims);
+	c->storage = joined(r, index, KIND_STORAGE, c->storage, &c->n_storage);
 	c->hints = joined(r, index, KIND_OTHER, c->hints, &c->n_hints);
 	if (r->piles[KIND_DEVICE_CLASS].n > 0) /* as policies have them */
 		shk_sort(index->arrays[KIND_DEVICE_CLASS], c->n_device_classes, c->n_device_classes,

@@ -56,6 +56,7 @@ struct field {
 	int64_t min;      /* read_int */
 	int64_t max;
 	bool is_required;
+	bool fills_no_item;  /* for ITEMS_FILLED: an item with only this field does not matter */
 	bool refuses_null;   /* where leaving the key out allows more than any value does */
 	bool writes_default; /* documents only; else a default value is left out */
 	field_writer *write; /* documents only; NULL: the one that goes with the reader */

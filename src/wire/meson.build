@@ -8,6 +8,7 @@ lib_wire = static_library('wire',
   'review.c', 'scan.c', 'scanner.c', 'score.c', 'selector.c', 'sift.c', 'sort.c', 'split.c', 'tenant.c',
   'text.c', 'tree.c', 'tune.c', 'value.c', 'watch.c', 'yaml.c', 'yaml_print.c',
   'yaml_scalar.c', 'pod_rules.c', 'pod_group.c', 'native_group.c',
+  'pod_volumes.c', 'storage.c',
   'dcgm.c', 'gpu_conditions.c', 'prometheus.c',
   'mig_config.c', 'mig_pool.c', 'repartition.c',
   include_directories: inc, dependencies: [base, core, dep_jansson, dep_yaml, dep_threads, dep_m])

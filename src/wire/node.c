@@ -154,11 +154,11 @@ static enum shk_status add_resources(const struct spot *spot, const json_t *amou
 
 	while (amounts && object_next(amounts, &iter, &resource, &value)) {
 		struct spot here = spot_key(spot, resource);
-		int64_t amount;
+		int64_t amount = is_capacity ? 0 : huge_pages_read(resource, value);
 
-		if (!shk_resource_is_extended(resource))
+		if (amount <= 0 && !shk_resource_is_extended(resource))
 			continue;
-		if (!amount_read(value, &amount)) {
+		if (amount <= 0 && !amount_read(value, &amount)) {
 			if (!shk_resource_is_managed(resource, NULL))
 				continue;
 			return spot_fail(&here, "not a whole number of 0..2147483648");

@@ -3,9 +3,11 @@
 #include "tree.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "shikiri/base/names.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/resource.h"
 
 #define LONGEST_GRACE_S INT64_C(1000000000)
 #define LARGEST_AMOUNT  (INT64_C(1) << 31)
@@ -235,4 +237,18 @@ int64_t memory_read(const json_t *value)
 	if (bytes >= LARGEST_BYTES)
 		return INT64_MAX;
 	return bytes > 0 ? (int64_t)ceil(bytes) : 0;
+}
+
+int64_t huge_pages_read(const char *resource, const json_t *value)
+{
+	int64_t size = 0;
+	int64_t bytes;
+	int64_t pages;
+
+	if (!shk_resource_is_huge_pages(resource) ||
+	    !shk_quantity_whole(shk_sv(strchr(resource, '-') + 1), &size) || size <= 0)
+		return 0;
+	bytes = memory_read(value);
+	pages = bytes / size + (bytes % size > 0);
+	return pages < LARGEST_AMOUNT ? pages : LARGEST_AMOUNT;
 }

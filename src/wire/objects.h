@@ -72,6 +72,8 @@ bool amount_read(const json_t *value, int64_t *ret_amount);
 int64_t cpu_read(const json_t *value);
 /* Bytes, likewise. */
 int64_t memory_read(const json_t *value);
+/* Pages of a resource such as hugepages-2Mi, rounded up, at most 2^31; 0 for any other. */
+int64_t huge_pages_read(const char *resource, const json_t *value);
 /* RFC 3339 into int64_t seconds. */
 field_reader read_time;
 /* Seconds, cut to 0..10^9. */
@@ -125,6 +127,22 @@ struct group_draft {
 
 /* pod_group.c: call after placement_read. */
 void pod_group_read(struct shk_arena *arena, const struct group_draft *draft, struct shk_pod *pod);
+
+/* pod_volumes.c: NULL for a pod without claims. _plan is for dry runs: it adds the claims that the
+ * ephemeral volumes and a StatefulSet's volumeClaimTemplates (a list, or NULL) would create. */
+const struct shk_pod_volumes *pod_volumes_read(struct shk_arena *arena, const json_t *spec);
+const struct shk_pod_volumes *pod_volumes_plan(struct shk_arena *arena, const json_t *spec,
+					       const json_t *claim_templates);
+extern const struct list_rule pod_volume_list; /* keeps in the tree what they read */
+/* storage.c: a malformed object gets a fault. Its name and namespace may be NULL. */
+struct shk_storage storage_read(struct shk_arena *arena, const json_t *value,
+				enum shk_storage_kind kind, bool is_planned);
+/* The same for JSON text that is too large or too deep for a tree. */
+struct shk_storage storage_read_oversized(struct shk_arena *arena, struct shk_sv text,
+					  enum shk_storage_kind kind);
+/* placement.c: fills the terms from a NodeSelector, which may be absent. false: it is malformed. */
+bool required_terms_read(struct shk_arena *arena, const json_t *required,
+			 struct shk_placement *placement);
 
 /* What the scheduler always sends. */
 enum shk_status pod_require_identity(const struct spot *spot, const struct shk_pod *pod);

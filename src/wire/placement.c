@@ -382,6 +382,15 @@ bool read_part(struct shk_arena *arena, const json_t *part, const struct shape *
 	return !part || json_is_null(part) || decode_object(&root, part, shape, target) == SHK_OK;
 }
 
+bool required_terms_read(struct shk_arena *arena, const json_t *required,
+			 struct shk_placement *placement)
+{
+	struct placement_draft draft = {.terms = NULL};
+
+	return read_part(arena, required, &required_shape, &draft) &&
+	       make_terms(arena, &draft, placement);
+}
+
 /* Returns whether the pod has any. Preferences that we cannot read are left to kube-scheduler. */
 static bool read_preferences(struct shk_arena *arena, const json_t *spec,
 			     struct shk_placement *placement)

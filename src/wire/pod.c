@@ -40,11 +40,6 @@ struct pod_claim_draft {
 	const char *template;
 };
 
-struct volume_draft {
-	bool has_claim;
-	bool is_ephemeral;
-};
-
 struct spec_draft {
 	const char *node_name;
 	const char *scheduler_name;
@@ -59,7 +54,9 @@ struct spec_draft {
 	size_t n_gates;
 	const struct pod_claim_draft *claims;
 	size_t n_claims;
-	const struct volume_draft *volumes;
+	/* cppcheck-suppress unusedStructMember ; these two keep the list in the tree */
+	const void *volumes;
+	/* cppcheck-suppress unusedStructMember */
 	size_t n_volumes;
 	/* cppcheck-suppress unusedStructMember ; keeps the field in the tree, for pod_rules_read */
 	const json_t *host_network;
@@ -200,18 +197,6 @@ static const struct field container_fields[] = {
 static const struct shape container_shape = {SHAPE_FIELDS(container_fields)};
 static const struct list_rule container_list = {sizeof(struct container_draft), &container_shape};
 
-static const struct field volume_fields[] = {
-    {.key = "persistentVolumeClaim",
-     .read = read_presence,
-     .offset = offsetof(struct volume_draft, has_claim)},
-    {.key = "ephemeral",
-     .read = read_presence,
-     .offset = offsetof(struct volume_draft, is_ephemeral)},
-};
-
-static const struct shape volume_shape = {SHAPE_FIELDS(volume_fields), .items = ITEMS_FILLED};
-static const struct list_rule volume_list = {sizeof(struct volume_draft), &volume_shape};
-
 static const struct field pod_claim_fields[] = {
     {.key = "name", .read = read_text, .offset = offsetof(struct pod_claim_draft, name)},
     {.key = "resourceClaimName",
@@ -280,7 +265,7 @@ static const struct field spec_fields[] = {
      .read = read_list,
      .offset = offsetof(struct spec_draft, volumes),
      .count = offsetof(struct spec_draft, n_volumes),
-     .rule = &volume_list},
+     .rule = &pod_volume_list},
     {.key = "overhead", .read = read_members, .offset = offsetof(struct spec_draft, overhead)},
     {.key = "resources",
      .read = read_object,
@@ -365,10 +350,20 @@ const struct shape shk_pod_shape = {SHAPE_FIELDS(pod_fields)};
 
 /* --- what containers ask for --------------------------------------------------------------- */
 
+static bool is_counted(const char *resource)
+{
+	return shk_resource_is_extended(resource) || shk_resource_is_huge_pages(resource);
+}
+
 static struct shk_ask make_ask(const char *resource, const json_t *request, const json_t *limit)
 {
 	struct shk_ask ask = {.resource = resource, .has_request = request, .has_limit = limit};
 
+	if (shk_resource_is_huge_pages(resource)) {
+		ask.has_request = ask.has_limit = true;
+		ask.request = ask.limit = huge_pages_read(resource, request ? request : limit);
+		return ask;
+	}
 	if (request)
 		ask.malformed = !amount_read(request, &ask.request);
 	if (limit)
@@ -388,12 +383,12 @@ static size_t make_asks(struct shk_arena *arena, const json_t *requests, const j
 	size_t n = 0;
 
 	while (requests && object_next(requests, &iter, &resource, &value)) {
-		if (shk_resource_is_extended(resource))
+		if (is_counted(resource))
 			asks[n++] = make_ask(resource, value, json_object_get(limits, resource));
 	}
 	iter = NULL;
 	while (limits && object_next(limits, &iter, &resource, &value)) {
-		if (shk_resource_is_extended(resource) && !json_object_get(requests, resource))
+		if (is_counted(resource) && !json_object_get(requests, resource))
 			asks[n++] = make_ask(resource, NULL, value);
 	}
 	*ret_asks = asks;
@@ -424,21 +419,36 @@ static struct shk_container make_container(struct shk_arena *arena,
 	return container;
 }
 
+/* Pod-level huge pages are at least the containers' sum, so they count like a first init container.
+ */
+static size_t add_pod_level_pages(struct shk_arena *arena, const struct resources_draft *resources,
+				  struct shk_container *ret_container)
+{
+	const struct shk_ask *all;
+	size_t n_all = make_asks(arena, resources->requests, resources->limits, &all);
+	struct shk_ask *pages = SHK_NEW_ARRAY(arena, n_all, struct shk_ask);
+	size_t n = 0;
+
+	for (size_t i = 0; i < n_all; i++) {
+		if (shk_resource_is_huge_pages(all[i].resource))
+			pages[n++] = all[i];
+	}
+	*ret_container =
+	    (struct shk_container){.name = "", .init = true, .asks = pages, .n_asks = n};
+	return n > 0;
+}
+
 static void make_containers(struct shk_arena *arena, const struct spec_draft *spec,
 			    struct shk_request *request)
 {
-	size_t n = spec->n_init_containers + spec->n_containers;
-	struct shk_container *containers = SHK_NEW_ARRAY(arena, n, struct shk_container);
+	struct shk_container *containers = SHK_NEW_ARRAY(
+	    arena, 1 + spec->n_init_containers + spec->n_containers, struct shk_container);
+	size_t n = add_pod_level_pages(arena, &spec->resources, containers);
 
-	for (size_t i = 0; i < n; i++) {
-		bool is_init = i < spec->n_init_containers;
-
-		containers[i] =
-		    make_container(arena,
-				   is_init ? &spec->init_containers[i]
-					   : &spec->containers[i - spec->n_init_containers],
-				   is_init);
-	}
+	for (size_t i = 0; i < spec->n_init_containers; i++)
+		containers[n++] = make_container(arena, &spec->init_containers[i], true);
+	for (size_t i = 0; i < spec->n_containers; i++)
+		containers[n++] = make_container(arena, &spec->containers[i], false);
 	request->containers = containers;
 	request->n_containers = n;
 }
@@ -482,40 +492,6 @@ static void add_up(struct shk_arena *arena, const struct spec_draft *spec, struc
 }
 
 /* --- the whole pod ------------------------------------------------------------------------ */
-
-static bool has_volume_claims(const struct spec_draft *spec)
-{
-	for (size_t i = 0; i < spec->n_volumes; i++) {
-		if (spec->volumes[i].has_claim || spec->volumes[i].is_ephemeral)
-			return true;
-	}
-	return false;
-}
-
-/* The API server requires a limit for huge pages. */
-static bool limits_huge_pages(const struct resources_draft *resources)
-{
-	void *iter = NULL;
-	const char *resource;
-	const json_t *value;
-
-	while (resources->limits && object_next(resources->limits, &iter, &resource, &value)) {
-		if (shk_str_starts(resource, "hugepages-") && memory_read(value) > 0)
-			return true;
-	}
-	return false;
-}
-
-static bool has_huge_pages(const struct spec_draft *spec)
-{
-	bool found = limits_huge_pages(&spec->resources);
-
-	for (size_t i = 0; i < spec->n_containers; i++)
-		found = found || limits_huge_pages(&spec->containers[i].resources);
-	for (size_t i = 0; i < spec->n_init_containers; i++)
-		found = found || limits_huge_pages(&spec->init_containers[i].resources);
-	return found;
-}
 
 /* kube-scheduler counts a container that shrinks in place at its old size until kubelet is done. */
 static void keep_actual_size(const struct status_draft *status, struct shk_load *load)
@@ -657,9 +633,6 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 	    .deleting = draft->meta.deleting,
 	    .deletion_due_s = draft->meta.deletion_due_s,
 	    .gated = spec->n_gates > 0,
-	    .has_volumes = has_volume_claims(spec) || spec->n_claims > 0,
-	    .has_volume_claims = has_volume_claims(spec),
-	    .has_huge_pages = has_huge_pages(spec),
 	    .device_claim = not_empty(draft->status.device_claim),
 	    .created_s = draft->meta.created_s,
 	    .isolation = shk_level_parse(draft->meta.isolation),
@@ -686,6 +659,8 @@ enum shk_status pod_read_template(const struct spot *spot, const json_t *value,
 	if (status)
 		return status;
 	fill_pod(spot->arena, &draft, ret_pod);
+	ret_pod->volumes = pod_volumes_read(spot->arena, json_object_get(value, "spec"));
+	ret_pod->has_volumes = ret_pod->volumes || draft.spec.n_claims > 0;
 	placement_read(spot->arena, value, ret_pod);
 	pod_rules_read(spot->arena, value, ret_pod);
 

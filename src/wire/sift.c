@@ -128,6 +128,8 @@ static void begin_item(struct sift *s, size_t at)
 static void enter(struct sift *s)
 {
 	assert(s->n_levels < SIFT_MOST_LEVELS); /* shapes have an end */
+	s->worth.start = s->text.len;
+	s->worth.is_filled = false;
 	shk_buf_putc(&s->text, s->worth.is_list ? '[' : '{');
 	s->levels[s->n_levels++] = s->worth;
 	s->place = s->worth.is_list ? PLACE_FIRST_ITEM : PLACE_FIRST_KEY;
@@ -135,11 +137,11 @@ static void enter(struct sift *s)
 		begin_item(s, s->text.len);
 }
 
-/* An item "{}" where only those with a known member matter. */
+/* Whether the item that was just left has no member that makes it matter. */
 static bool is_hollow(const struct sift *s)
 {
 	return s->n_levels > 0 && innermost(s)->is_list &&
-	       innermost(s)->shape->items == ITEMS_FILLED && s->text.data[s->text.len - 2] == '{';
+	       innermost(s)->shape->items == ITEMS_FILLED && !s->levels[s->n_levels].is_filled;
 }
 
 static enum sift_result leave(struct sift *s, char closing)
@@ -152,7 +154,7 @@ static enum sift_result leave(struct sift *s, char closing)
 	s->n_levels--;
 	if (!is_hollow(s))
 		return end_value(s, true);
-	cut(s, s->text.len - 2);
+	cut(s, s->levels[s->n_levels].start);
 	return end_value(s, false);
 }
 
@@ -185,6 +187,8 @@ static void end_key(struct sift *s)
 	s->worth = (struct sift_worth){.is_kept = memchr(key.data, '\\', key.len) != NULL};
 	if (field)
 		s->worth = worth_of(field);
+	s->levels[s->n_levels - 1].is_filled |=
+	    s->worth.is_kept && !(field && field->fills_no_item);
 	if (s->worth.is_kept)
 		shk_buf_putc(&s->text, ':');
 	else

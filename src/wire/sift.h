@@ -23,6 +23,8 @@ enum sift_result {
 
 /* What becomes of a value. */
 struct sift_worth {
+	size_t start;   /* of an open container: where it begins in the text, */
+	bool is_filled; /* and whether it has a member that matters */
 	bool is_kept;
 	bool is_list;
 	const struct shape *shape; /* of the object, or of the list's items; NULL: kept as it is */

@@ -29,6 +29,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		expect(cluster.pods[i].name && cluster.pods[i].namespace_ && cluster.pods[i].uid);
 	for (size_t i = 0; i < cluster.n_nodes; i++)
 		expect(cluster.nodes[i].name != NULL);
+	for (size_t i = 0; i < cluster.n_storage; i++)
+		expect(cluster.storage[i].name && (cluster.storage[i].kind == SHK_STORAGE_CLAIM) ==
+						      (cluster.storage[i].namespace_ != NULL));
 	status = shk_cluster_read(input(data, size), &arena, &cluster, &err);
 	expect((status == SHK_OK) == (n == 0));
 	expect(count(&cluster) == n);

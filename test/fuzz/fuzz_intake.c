@@ -5,6 +5,24 @@
 #include "kinds.h"
 #include "shikiri/core/request.h"
 
+static void check_storage(const struct shk_storage *object, const char *key)
+{
+	static const struct shk_pair zone = {"topology.kubernetes.io/zone", "a"};
+	const struct shk_node_facts node = {.name = "n", .labels = {&zone, 1}};
+	const struct shk_node_terms *const all[] = {object->nodes, object->zones};
+
+	expect(shk_str_ends(key, object->name));
+	expect((object->kind == SHK_STORAGE_CLAIM) == (object->namespace_ != NULL));
+	expect(!object->is_bound || object->target);
+	for (size_t i = 0; i < 2; i++) {
+		if (!all[i])
+			continue;
+		expect(strlen(all[i]->digest) == 64);
+		expect(all[i]->n > 0 || !shk_node_terms_match(all[i]->items, 0, &node));
+		(void)shk_node_terms_match(all[i]->items, all[i]->n, &node);
+	}
+}
+
 static void check_fact(const struct shk_fact *fact, const struct intake_object *object)
 {
 	const struct shk_pod *pod = &fact->pod;
@@ -44,6 +62,12 @@ static void check_fact(const struct shk_fact *fact, const struct intake_object *
 		return;
 	case SHK_KUBE_CLAIMS:
 		expect(fact->claim.name && strchr(object->key, '/'));
+		return;
+	case SHK_KUBE_VOLUME_CLAIMS:
+	case SHK_KUBE_VOLUMES:
+	case SHK_KUBE_STORAGE_CLASSES:
+	case SHK_KUBE_CSI_DRIVERS:
+		check_storage(&fact->storage, object->key);
 		return;
 	case SHK_KUBE_KIND_COUNT:
 		break;

@@ -18,7 +18,11 @@ static inline enum shk_kube_kind kind_of(uint8_t byte)
 								      SHK_KUBE_DEVICE_CLASSES,
 								      SHK_KUBE_SLICES,
 								      SHK_KUBE_CLAIMS,
-								      SHK_KUBE_POD_GROUPS};
+								      SHK_KUBE_POD_GROUPS,
+								      SHK_KUBE_VOLUME_CLAIMS,
+								      SHK_KUBE_VOLUMES,
+								      SHK_KUBE_STORAGE_CLASSES,
+								      SHK_KUBE_CSI_DRIVERS};
 
 	return kinds[byte % SHK_KUBE_KIND_COUNT];
 }

@@ -133,8 +133,8 @@ enum shk_phase {
 
 enum shk_phase shk_phase_parse(const char *text);
 
-/* What a pod takes of one extended resource, its containers taken together (request.h). Whether the
- * resource is ours to judge is the policy's word. */
+/* What a pod takes of one extended resource or of huge pages, its containers taken together
+ * (request.h). Whether the resource is ours to judge is the policy's word. */
 struct shk_need {
 	const char *resource;
 	int64_t count;        /* 0 where only the fault is worth knowing */
@@ -219,8 +219,6 @@ struct shk_pod {
 	/* Only a deletion stops its containers. Otherwise kubelet may already be stopping one with
 	 * the full grace period, which no deletion shortens. */
 	bool stops_by_deletion;
-	bool has_volume_claims; /* a PersistentVolumeClaim, or a generic ephemeral volume */
-	bool has_huge_pages;
 	bool has_joined_late; /* it declared its group only after it was bound. Not stored */
 	bool has_quota_gate;
 	bool is_ungating;        /* has that gate, and is marked SHK_WITHIN_QUOTA */
@@ -239,8 +237,8 @@ int shk_pod_compare_age(const struct shk_pod *a, const struct shk_pod *b);
 /* --- nodes ------------------------------------------------------------------------------ */
 
 struct shk_node_resource {
-	const char *resource; /* an extended one */
-	int64_t capacity;
+	const char *resource; /* an extended one, or huge pages */
+	int64_t capacity;     /* 0 for huge pages, which are no devices */
 	int64_t allocatable;
 };
 

@@ -38,9 +38,13 @@ struct shk_storage {
 	 * an unbound claim. NULL: every node. */
 	const struct shk_node_terms *nodes;
 	const struct shk_node_terms *zones; /* from a volume's zone and region labels; or NULL */
-	uint32_t owner;                     /* shk_storage_owner of a claim's controller; or 0 */
-	uint8_t kind;                       /* enum shk_storage_kind */
-	/* Malformed or oversized, an in-tree volume, or a driver that tracks storage capacity. */
+	const char *fault; /* it is malformed or oversized, so its pods' claims are unknown */
+	union {
+		uint32_t owner;     /* shk_storage_owner of a claim's controller; or 0 */
+		uint32_t created_s; /* of a class */
+	};
+	uint8_t kind; /* enum shk_storage_kind */
+	/* An in-tree volume, or a driver that tracks storage capacity. */
 	bool is_unknown : 1;
 	bool is_bound : 1;
 	bool is_lost : 1;
@@ -52,6 +56,13 @@ struct shk_storage {
 	bool waits_for_consumer : 1; /* a class with WaitForFirstConsumer */
 };
 
+const char *shk_storage_kind_name(enum shk_storage_kind kind); /* "PersistentVolumeClaim" */
+/* The better default class of two: the newer one, as the API server chooses. best may be NULL. */
+const struct shk_storage *shk_storage_default(const struct shk_storage *best,
+					      const struct shk_storage *other);
+/* Whether a snapshot with these objects lists all of the kind. One without any was probably taken
+ * without that kind, but many clusters have StorageClasses and no CSIDriver. */
+bool shk_snapshot_lists(const struct shk_storage *items, size_t n, enum shk_storage_kind kind);
 /* A nonzero hash of a pod's UID. */
 uint32_t shk_storage_owner(const char *uid);
 

@@ -51,6 +51,8 @@ struct shk_plan_order {
 	size_t n_resource_quotas;
 	const struct shk_native_group *native_groups; /* likewise */
 	size_t n_native_groups;
+	const struct shk_storage *storage; /* unless the view has an object of the same name */
+	size_t n_storage;
 	const struct shk_workload *workloads;
 	size_t n_workloads;
 	const char *const *unevaluated; /* constraints of the pods, such as "schedulingGates" */

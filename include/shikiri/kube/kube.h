@@ -17,6 +17,7 @@
 #include "shikiri/core/doors.h"
 #include "shikiri/core/model.h"
 #include "shikiri/core/pod_group.h"
+#include "shikiri/core/volumes.h"
 #include "shikiri/kube/config.h"
 
 enum shk_kube_kind {
@@ -35,10 +36,25 @@ enum shk_kube_kind {
 	SHK_KUBE_NETWORK_POLICIES,
 	SHK_KUBE_BUDGETS,
 	SHK_KUBE_POD_GROUPS, /* may be absent too */
+	/* In the order of enum shk_storage_kind. */
+	SHK_KUBE_VOLUME_CLAIMS,
+	SHK_KUBE_VOLUMES,
+	SHK_KUBE_STORAGE_CLASSES,
+	SHK_KUBE_CSI_DRIVERS,
 	SHK_KUBE_KIND_COUNT,
 };
 
 const char *shk_kube_kind_name(enum shk_kube_kind kind); /* "nodes", as in a path */
+
+static inline bool shk_kube_is_storage(enum shk_kube_kind kind)
+{
+	return kind >= SHK_KUBE_VOLUME_CLAIMS && kind <= SHK_KUBE_CSI_DRIVERS;
+}
+
+static inline enum shk_storage_kind shk_kube_storage_kind(enum shk_kube_kind kind)
+{
+	return (enum shk_storage_kind)(kind - SHK_KUBE_VOLUME_CLAIMS);
+}
 
 /* --- facts ---------------------------------------------------------------------------------- */
 
@@ -71,6 +87,7 @@ struct shk_fact {
 		struct shk_device_class device_class;
 		struct shk_slice slice;
 		struct shk_resource_claim claim;
+		struct shk_storage storage;
 		struct shk_listed listed;
 	};
 };

@@ -27,6 +27,8 @@ const char *shk_block_key(struct shk_block *block, const char *namespace_, const
 struct shk_vector shk_block_vector(struct shk_block *block, const struct shk_vector *from);
 struct shk_claim_charges shk_block_claims(struct shk_block *block,
 					  const struct shk_claim_charges *from);
+const struct shk_node_term *shk_block_node_terms(struct shk_block *block,
+						 const struct shk_node_term *from, size_t n);
 const struct shk_toleration *shk_block_tolerations(struct shk_block *block,
 						   const struct shk_toleration *from, size_t n);
 struct shk_labels shk_block_labels(struct shk_block *block, const struct shk_labels *from);

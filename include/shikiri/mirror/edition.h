@@ -40,6 +40,13 @@ struct shk_edition_groups {
 	bool are_hidden;            /* PodGroups are not served, or not readable */
 };
 
+/* See storage.h. */
+struct shk_edition_storage {
+	struct shk_index objects[SHK_STORAGE_KINDS]; /* key -> storage object */
+	bool is_listed[SHK_STORAGE_KINDS];
+	uint64_t version; /* grows with each change */
+};
+
 struct shk_edition {
 	struct shk_view view; /* what the core looks at */
 	struct shk_object head;
@@ -72,6 +79,7 @@ struct shk_edition {
 	struct shk_index gpu_health;            /* node name -> health object */
 	struct shk_index cooldowns;             /* by workload; see cooldowns.h */
 	struct shk_edition_groups groups;
+	struct shk_edition_storage storage;
 	struct shk_documents_object *documents;
 	struct shk_policy_object *policy;
 	struct shk_doors_object *doors; /* NULL while the cluster has said nothing of them */

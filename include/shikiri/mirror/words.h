@@ -9,6 +9,7 @@
 #include <stddef.h>
 
 #include "shikiri/core/pod_rules.h"
+#include "shikiri/core/volumes.h"
 
 size_t shk_words_count(void);
 /* With a reference for the caller. Both accept NULL. */
@@ -18,5 +19,7 @@ void shk_word_unref(const char *word);
 /* The copy that all pods with equal rules share. Its digest is a word, with a reference for the
  * caller that keeps the copy alive. Accepts NULL. */
 const struct shk_pod_rules *shk_words_get_rules(const struct shk_pod_rules *rules);
+/* The same for the node selector terms of volumes. */
+const struct shk_node_terms *shk_words_get_terms(const struct shk_node_terms *terms);
 
 #endif

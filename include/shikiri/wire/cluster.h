@@ -13,6 +13,7 @@
 #include "shikiri/core/doors.h"
 #include "shikiri/core/model.h"
 #include "shikiri/core/pod_group.h"
+#include "shikiri/core/volumes.h"
 #include "shikiri/wire/gpu_hints.h"
 #include "shikiri/wire/value.h"
 
@@ -36,6 +37,10 @@ enum shk_status shk_budget_decode(struct shk_sv text, struct shk_arena *arena,
 enum shk_status shk_native_group_decode(struct shk_sv text, struct shk_arena *arena,
 					struct shk_native_group *ret_group,
 					struct shk_error *err) SHK_MUST_CHECK;
+/* ret_version gets its resourceVersion, or NULL. */
+enum shk_status shk_storage_decode(struct shk_sv text, enum shk_storage_kind kind,
+				   struct shk_arena *arena, struct shk_storage *ret_object,
+				   const char **ret_version, struct shk_error *err) SHK_MUST_CHECK;
 /* Of resource.k8s.io/v1. */
 enum shk_status shk_device_class_decode(struct shk_sv text, struct shk_arena *arena,
 					struct shk_device_class *ret,
@@ -71,6 +76,9 @@ struct shk_cluster {
 	size_t n_slices;
 	const struct shk_resource_claim *claims;
 	size_t n_claims;
+	const struct shk_storage
+	    *storage; /* a malformed one has a fault; of equal names the first stays */
+	size_t n_storage;
 	const struct shk_gpu_hint *hints; /* only from the readers that say so */
 	size_t n_hints;
 	const char *warning;             /* names the kinds that the last read skipped; or NULL */

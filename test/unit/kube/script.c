@@ -83,6 +83,12 @@ static void put_object(struct shk_buf *out, const struct shk_fact *fact)
 		shk_buf_printf(out, "%s/%s%s", fact->claim.namespace_, fact->claim.name,
 			       mark(fact->claim.fault));
 		break;
+	case SHK_KUBE_VOLUME_CLAIMS:
+	case SHK_KUBE_VOLUMES:
+	case SHK_KUBE_STORAGE_CLASSES:
+	case SHK_KUBE_CSI_DRIVERS:
+		shk_buf_printf(out, "%s%s", fact->storage.name, mark(fact->storage.fault));
+		break;
 	case SHK_KUBE_KIND_COUNT:
 		fail();
 	}
