@@ -304,7 +304,7 @@ export TSAN_OPTIONS="halt_on_error=1:second_deadlock_stack=1"
 QUICK=(unit prop scenario lint)
 # Longest first, so that the workers finish together.
 DEFAULT=(e2e api ui unit-asan scenario-asan prop-asan tsan model crash lint fuzz-replay linters cppcheck clang-tidy)
-FULL=(nodes "${DEFAULT[@]}" coverage libmicrohttpd e2e-1.34.4 e2e-1.37.2 fuzz unit prop scenario)
+FULL=(sim nodes "${DEFAULT[@]}" coverage libmicrohttpd e2e-1.34.4 e2e-1.37.2 fuzz unit prop scenario)
 PYTEST=(-m pytest -q -rfEs --durations=30 -p no:cacheprovider)
 
 run_with() { # KIND NAME TIMEOUT COMMAND...: a suite that needs the two programs
@@ -329,6 +329,7 @@ run_suite() {
 		run_with release "$1" 7200 env -u SHIKIRI_TEST_FULL -u SHIKIRI_E2E_CHURN \
 			SHIKIRI_E2E_KUBERNETES="${1#e2e-}" test/e2e/run.sh
 		;;
+	sim) if build release test/sim/sim; then run_counted sim 21600 build-release/test/sim/sim; fi ;;
 	nodes) run_with release nodes 5400 test/nodes/run.sh ;;
 	linters) run_counted linters 3600 python3 "${PYTEST[@]}" test/lint ;;
 	cppcheck | clang-tidy)

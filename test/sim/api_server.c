@@ -1,0 +1,365 @@
+/* api_server.c - the API server, in the place of kube/kube.c.
+ *
+ * Lists and watches go through the daemon's own reflectors, so it gets every kind that it watches
+ * and no other. */
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "client.h"
+#include "request.h"
+#include "shikiri/base/clock.h"
+#include "shikiri/wire/cluster.h"
+#include "world.h"
+
+#define MAX_REQUESTS 256
+
+struct watch {
+	struct reflector *reflector;
+	struct shk_buf events; /* not delivered yet */
+	int due_ms;
+	int delayed_ms; /* until then */
+};
+
+struct shk_kube {
+	struct client client;
+	struct watch watches[SHK_KUBE_KIND_COUNT];
+	struct request *requests[MAX_REQUESTS];
+	int n_requests;
+	int requests_ms;
+	bool is_listed;
+	bool is_stopped;
+};
+
+static struct shk_kube *connection; /* NULL: the daemon is down */
+static struct shk_buf text;
+
+static int latency_ms(int most_ms)
+{
+	return 1 + (int)(scene_hash(world.scene->seed, -2, world.now_ms) % (unsigned)most_ms);
+}
+
+/* --- what the daemon calls -------------------------------------------------------------------- */
+
+enum shk_status shk_kube_start(const struct shk_kube_options *how, struct shk_kube **ret_kube,
+			       struct shk_error *err)
+{
+	(void)err;
+	connection = calloc(1, sizeof *connection);
+	if (!connection)
+		abort();
+	connection->client.sink = how->sink;
+	connection->client.most_age_ms = REFLECTOR_MOST_AGE_MS;
+	connection->client.leads_until_ms = INT64_MAX;
+	connection->client.term = connection->client.ledger_term = 1;
+	*ret_kube = connection;
+	return SHK_OK;
+}
+
+void shk_kube_stop(struct shk_kube *kube)
+{
+	kube->is_stopped = true;
+	for (int i = 0; i < kube->n_requests; i++) {
+		const struct shk_kube_request *ask = &kube->requests[i]->ask;
+		const struct shk_kube_reply reply = {.id = ask->id,
+						     .verb = ask->verb,
+						     .outcome = SHK_KUBE_LOST,
+						     .message = "stopping"};
+
+		kube->client.sink.done(kube->client.sink.context, &reply);
+		request_free(kube->requests[i]);
+	}
+	kube->n_requests = 0;
+}
+
+void shk_kube_free(struct shk_kube *kube)
+{
+	for (int kind = 0; kind < SHK_KUBE_KIND_COUNT; kind++) {
+		reflector_free(kube->watches[kind].reflector);
+		shk_buf_fini(&kube->watches[kind].events);
+	}
+	free(kube);
+	connection = NULL;
+}
+
+struct client *client_of(struct shk_kube *kube)
+{
+	return &kube->client;
+}
+
+bool shk_kube_send(struct shk_kube *kube, const struct shk_kube_request *request)
+{
+	if (kube->is_stopped || kube->n_requests == MAX_REQUESTS)
+		return false;
+	if (kube->n_requests == 0)
+		kube->requests_ms = world.now_ms + latency_ms(8);
+	kube->requests[kube->n_requests++] = request_copy(request);
+	return true;
+}
+
+void shk_kube_health(struct shk_kube *kube, struct shk_kube_health *ret_health)
+{
+	ret_health->away_ms = 0;
+	ret_health->failures = 0;
+	ret_health->error[0] = '\0';
+	for (int kind = 0; kind < SHK_KUBE_KIND_COUNT; kind++) {
+		struct shk_kube_kind_health *health = &ret_health->kinds[kind];
+
+		health->is_absent = false;
+		health->listed = kube->is_listed;
+		health->age_ms = 0;
+		health->relists = 0;
+		health->error[0] = '\0';
+	}
+}
+
+void shk_kube_limit_age(struct shk_kube *kube, int64_t age_ms)
+{
+	kube->client.most_age_ms = age_ms;
+}
+
+void shk_kube_list_again(struct shk_kube *kube, enum shk_kube_kind kind)
+{
+	reflector_free(kube->watches[kind].reflector);
+	kube->watches[kind].reflector = NULL;
+	kube->watches[kind].due_ms = 0;
+}
+
+uint64_t shk_kube_resync(struct shk_kube *kube)
+{
+	for (int kind = 0; kind < SHK_KUBE_KIND_COUNT; kind++)
+		shk_kube_list_again(kube, kind);
+	return ++kube->client.resync;
+}
+
+/* --- lists and watches ------------------------------------------------------------------------ */
+
+static struct watch *find_watch(const char *resource)
+{
+	for (int kind = 0; connection && kind < SHK_KUBE_KIND_COUNT; kind++) {
+		if (strcmp(shk_kube_kind_name(kind), resource) == 0)
+			return &connection->watches[kind];
+	}
+	return NULL;
+}
+
+struct shk_buf *api_begin_event(const char *type)
+{
+	world.version++;
+	shk_buf_clear(&text);
+	put(&text, "{'type':'%s','object':", type);
+	return &text;
+}
+
+void api_end_event(const char *resource)
+{
+	struct watch *watch = find_watch(resource);
+
+	if (!watch || !watch->reflector)
+		return;
+	if (watch->events.len == 0)
+		watch->due_ms = world.now_ms + latency_ms(20);
+	shk_buf_add(&watch->events, text.data, text.len);
+	shk_buf_puts(&watch->events, "}\n");
+}
+
+void api_delay_watch(const char *resource, int until_ms)
+{
+	struct watch *watch = find_watch(resource);
+
+	if (watch)
+		watch->delayed_ms = later(watch->delayed_ms, until_ms);
+}
+
+static void begin_response(struct reflector *reflector)
+{
+	const char *path;
+	int64_t at_ms;
+	bool is_due = reflector_due(reflector, shk_clock_boot_ms(), &path, &at_ms);
+
+	assert(is_due);
+	reflector_head(reflector, 200, -1, shk_clock_boot_ms());
+}
+
+static void feed(struct reflector *reflector, const struct shk_buf *bytes, struct shk_facts *facts)
+{
+	struct shk_error err;
+	enum shk_status status = reflector_feed(reflector, (struct shk_sv){bytes->data, bytes->len},
+						shk_clock_boot_ms(), facts, &err);
+
+	assert(!status && reflector_unread(reflector) == 0);
+}
+
+static void list(enum shk_kube_kind kind, struct watch *watch, struct shk_facts *facts)
+{
+	watch->reflector = reflector_new(kind, 0, shk_clock_boot_ms());
+	shk_buf_clear(&text);
+	put(&text, "{'metadata':{'resourceVersion':'%d'},'items':[", world.version);
+	write_all(&text, shk_kube_kind_name(kind));
+	put(&text, "]}");
+	begin_response(watch->reflector);
+	feed(watch->reflector, &text, facts);
+	reflector_ended(watch->reflector, NULL, shk_clock_boot_ms(), facts);
+	begin_response(watch->reflector);
+}
+
+static int watch_due_ms(const struct watch *watch)
+{
+	if (!watch->reflector)
+		return world.now_ms;
+	return watch->events.len ? later(watch->due_ms, watch->delayed_ms) : NEVER;
+}
+
+static void deliver(enum shk_kube_kind kind, struct watch *watch)
+{
+	const struct shk_kube_sink *sink = &connection->client.sink;
+	struct shk_facts *facts = shk_facts_new();
+	bool is_taken;
+
+	if (watch->reflector)
+		feed(watch->reflector, &watch->events, facts);
+	else
+		list(kind, watch, facts);
+	shk_buf_clear(&watch->events);
+	facts->resync = connection->client.resync;
+	is_taken = sink->facts(sink->context, facts);
+	assert(is_taken);
+	world.active_ms = world.now_ms;
+}
+
+/* --- requests --------------------------------------------------------------------------------- */
+
+static enum shk_kube_outcome bind_pod(struct pod *pod, const struct shk_kube_request *ask)
+{
+	bool is_lost = world.now_ms < world.loses_responses_ms;
+
+	if (pod->node != NO_NODE ||
+	    (ask->resource_version && strtol(ask->resource_version, NULL, 10) != pod->version))
+		return SHK_KUBE_CONFLICT;
+	if (is_lost && latency_ms(2) == 1)
+		return SHK_KUBE_LOST;
+	shk_buf_clear(&text);
+	for (size_t i = 0; i < ask->annotations.n; i++)
+		put(&text, "'%s':'%s',", ask->annotations.items[i].key,
+		    ask->annotations.items[i].value);
+	assert(text.len < sizeof pod->annotations);
+	memcpy(pod->annotations, text.data, text.len + 1);
+	check_bind(pod, node_by_name(ask->node));
+	pod_bind(pod, node_by_name(ask->node));
+	return is_lost ? SHK_KUBE_LOST : SHK_KUBE_OK;
+}
+
+static enum shk_kube_outcome evict_pod(struct pod *pod, const struct shk_kube_request *ask)
+{
+	if (pod->spec->refuses_eviction || (pod->spec->has_budget && is_running(pod))) {
+		trace("eviction of %s is refused", pod->name);
+		note_refused_eviction();
+		return pod->spec->has_budget ? SHK_KUBE_PROTECTED : SHK_KUBE_REFUSED;
+	}
+	if (ask->is_dry_run || pod->deleted_ms)
+		return SHK_KUBE_OK;
+	check_eviction(pod);
+	pod_delete(pod, "EvictionByEvictionAPI");
+	return SHK_KUBE_OK;
+}
+
+static void patch_pod(struct pod *pod, const struct shk_kube_request *ask)
+{
+	if (ask->verb == SHK_KUBE_UNGATE) {
+		trace("ungate %s", pod->name);
+		pod->is_gated = false;
+	} else {
+		trace("nudge %s: %s", pod->name, ask->reason);
+		(void)snprintf(pod->nudge_reason, sizeof pod->nudge_reason, "%s", ask->reason);
+		(void)snprintf(pod->nudge_message, sizeof pod->nudge_message, "%s", ask->message);
+		remove_quotes(pod->nudge_message);
+		pod->nudged_ms = world.now_ms;
+	}
+	count_call(pod);
+	pod_publish(pod);
+	scheduler_pod_updated(pod);
+}
+
+static struct pod *find_pod(const struct shk_kube_request *ask)
+{
+	FOR_PODS(pod) {
+		if (!pod->is_removed && strcmp(pod->name, ask->name) == 0)
+			return pod;
+	}
+	return NULL;
+}
+
+static enum shk_kube_outcome perform(struct pod *pod, const struct shk_kube_request *ask)
+{
+	if (!pod)
+		return SHK_KUBE_NOT_FOUND;
+	if (shk_kube_reads(ask->verb))
+		return SHK_KUBE_OK;
+	if (strcmp(ask->uid, pod->uid) != 0)
+		return SHK_KUBE_CONFLICT;
+	if (ask->verb == SHK_KUBE_BIND)
+		return bind_pod(pod, ask);
+	if (ask->verb == SHK_KUBE_EVICT)
+		return evict_pod(pod, ask);
+	if (ask->verb != SHK_KUBE_EVENT)
+		patch_pod(pod, ask);
+	else if (strcmp(ask->reason, "PodGroupStalled") == 0)
+		check_stall(pod);
+	return SHK_KUBE_OK;
+}
+
+static void answer(const struct shk_kube_request *ask)
+{
+	static const int statuses[SHK_KUBE_UNSENT + 1] = {[SHK_KUBE_OK] = 200,
+							  [SHK_KUBE_CONFLICT] = 409,
+							  [SHK_KUBE_NOT_FOUND] = 404,
+							  [SHK_KUBE_PROTECTED] = 429,
+							  [SHK_KUBE_REFUSED] = 403};
+	struct pod *pod = find_pod(ask);
+	struct shk_kube_reply reply = {
+	    .id = ask->id, .verb = ask->verb, .outcome = perform(pod, ask), .message = ""};
+	struct shk_arena arena = {0};
+	struct shk_pod decoded;
+	struct shk_error err;
+
+	reply.http_status = statuses[reply.outcome];
+	if (reply.outcome == SHK_KUBE_OK &&
+	    (shk_kube_reads(ask->verb) || ask->verb == SHK_KUBE_TOUCH_POD)) {
+		shk_buf_clear(&text);
+		write_pod(&text, pod);
+		if (shk_pod_decode((struct shk_sv){text.data, text.len}, &arena, &decoded, &err))
+			abort();
+		reply.pod = &decoded;
+	}
+	connection->client.sink.done(connection->client.sink.context, &reply);
+	shk_arena_fini(&arena);
+	world.active_ms = world.now_ms;
+}
+
+void api_step(void)
+{
+	if (!connection)
+		return;
+	for (int kind = 0; kind < SHK_KUBE_KIND_COUNT; kind++) {
+		if (watch_due_ms(&connection->watches[kind]) <= world.now_ms)
+			deliver(kind, &connection->watches[kind]);
+	}
+	connection->is_listed = true;
+	if (connection->requests_ms > world.now_ms)
+		return;
+	for (int i = 0; i < connection->n_requests; i++) {
+		answer(&connection->requests[i]->ask);
+		request_free(connection->requests[i]);
+	}
+	connection->n_requests = 0;
+}
+
+int api_next_ms(void)
+{
+	int next_ms = connection && connection->n_requests ? connection->requests_ms : NEVER;
+
+	for (int kind = 0; connection && kind < SHK_KUBE_KIND_COUNT; kind++)
+		next_ms = earlier(next_ms, watch_due_ms(&connection->watches[kind]));
+	return next_ms;
+}

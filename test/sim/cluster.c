@@ -1,0 +1,448 @@
+/* cluster.c - the controllers, the kubelets, and what goes wrong. */
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon.h"
+
+#define TOLERATION_MS (40 * SECOND)
+
+/* --- pods ------------------------------------------------------------------------------------- */
+
+struct pod *pod_by_id(int id)
+{
+	FOR_PODS(pod) {
+		if (pod->id == id && !pod->is_removed)
+			return pod;
+	}
+	return NULL;
+}
+
+struct pod *pod_by_uid(const char *uid)
+{
+	return pod_by_id((int)strtol(uid + strlen("uid-"), NULL, 10));
+}
+
+static void send_pod(struct pod *pod, const char *type)
+{
+	struct shk_buf *out = api_begin_event(type);
+
+	pod->version = world.version;
+	write_pod(out, pod);
+	api_end_event("pods");
+}
+
+void pod_publish(struct pod *pod)
+{
+	send_pod(pod, "MODIFIED");
+}
+
+static void create_pod(int workload, int index)
+{
+	const struct workload_spec *spec = &world.scene->workloads[workload];
+	bool is_gated = world.scene->has_gate && spec->resource != NO_GPU;
+	struct pod *pod = world.pods;
+
+	while (pod->id)
+		pod++;
+	world.n_slots = later(world.n_slots, (int)(pod - world.pods) + 1);
+	assert(world.n_slots < MAX_PODS);
+	*pod = (struct pod){
+	    .id = ++world.last_id,
+	    .workload = workload,
+	    .index = index,
+	    .spec = spec,
+	    .amount = index == 0 && spec->first_amount ? spec->first_amount : spec->amount,
+	    .selector = index == 0 && spec->first_selector ? spec->first_selector : spec->selector,
+	    .node = NO_NODE,
+	    .nominated = NO_NODE,
+	    .assumed = NO_NODE,
+	    .created_ms = world.now_ms,
+	    .is_gated = is_gated,
+	    .was_gated = is_gated,
+	    .due_ms = NEVER,
+	    .attempt_ms = NEVER,
+	};
+	if (spec->controller == STATEFUL_SET || spec->controller == BARE_PODS)
+		(void)snprintf(pod->name, sizeof pod->name, "w%d-%d", workload, index);
+	else
+		(void)snprintf(pod->name, sizeof pod->name, "w%d-%d-%d", workload, index, pod->id);
+	(void)snprintf(pod->uid, sizeof pod->uid, "uid-%d", pod->id);
+	(void)snprintf(pod->namespace_, sizeof pod->namespace_, "t%d", spec->tenant);
+	trace("create %s", pod->name);
+	send_pod(pod, "ADDED");
+	scheduler_pod_updated(pod);
+	note_change();
+}
+
+static void replace(const struct pod *pod)
+{
+	struct workload *workload = &world.workloads[pod->workload];
+
+	if (!workload->is_deleted && pod->spec->controller != BARE_PODS)
+		workload->create_ms[pod->index] =
+		    world.now_ms + 30 +
+		    (int)(scene_hash(world.scene->seed, -3, world.now_ms) % 1000);
+}
+
+static void remove_object(struct pod *pod)
+{
+	send_pod(pod, "DELETED");
+	world.tenants[pod->spec->tenant].freed_ms = world.now_ms;
+	if (pod->spec->controller == STATEFUL_SET)
+		replace(pod);
+	if (!pod->is_removed)
+		pod->id = 0;
+	scheduler_cluster_changed();
+	note_change();
+}
+
+static void bind_claim(const struct pod *pod)
+{
+	bool *is_bound = &world.workloads[pod->workload].is_claim_bound[pod->index];
+
+	if (pod->spec->volume != EACH_UNBOUND || *is_bound)
+		return;
+	*is_bound = true;
+	write_volume(api_begin_event("MODIFIED"), pod->workload, pod->index);
+	api_end_event("persistentvolumes");
+	write_claim(api_begin_event("MODIFIED"), pod->workload, pod->index);
+	api_end_event("persistentvolumeclaims");
+}
+
+void pod_bind(struct pod *pod, int node)
+{
+	const struct workload_spec *spec = pod->spec;
+
+	trace("bind %s to n%d", pod->name, node);
+	pod->node = node;
+	pod->nominated = pod->assumed = NO_NODE;
+	pod->phase = RUNNING;
+	pod->bound_ms = world.now_ms;
+	pod->attempt_ms = NEVER;
+	if (spec->duration_s)
+		pod->due_ms =
+		    world.now_ms + (spec->duration_s + pod->index * spec->skew_s) * SECOND;
+	bind_claim(pod);
+	pod_publish(pod);
+	note_change();
+	if (spec->resource == NO_GPU)
+		disturb(0);
+}
+
+void pod_delete(struct pod *pod, const char *disruption)
+{
+	if (pod->deleted_ms)
+		return;
+	trace("delete %s%s%s", pod->name, disruption ? ": " : "", disruption ? disruption : "");
+	if (pod->phase <= RUNNING && pod->spec->controller != STATEFUL_SET)
+		replace(pod);
+	world.workloads[pod->workload].hit_ms = world.now_ms;
+	if (pod->phase != RUNNING) {
+		remove_object(pod);
+		return;
+	}
+	pod->deleted_ms = world.now_ms;
+	pod->disruption = disruption;
+	pod->due_ms = pod->spec->hangs ? NEVER : world.now_ms + pod->spec->grace_s * SECOND + 300;
+	pod_publish(pod);
+	note_change();
+}
+
+/* The longest that shikiri may keep the allocation of a force-deleted pod. */
+static void linger(struct pod *pod)
+{
+	pod->due_ms = world.now_ms + (pod->spec->grace_s + 40) * SECOND;
+	disturb(pod->due_ms - world.now_ms);
+}
+
+static void force_delete(struct pod *pod)
+{
+	pod_delete(pod, NULL);
+	if (!pod->id)
+		return;
+	pod->is_removed = true;
+	linger(pod);
+	remove_object(pod);
+}
+
+static void succeed(struct pod *pod)
+{
+	struct workload *workload = &world.workloads[pod->workload];
+
+	trace("%s has succeeded", pod->name);
+	if (workload->n_succeeded++ == 0)
+		workload->succeeded_ms = world.now_ms;
+	workload->succeeded_on |= bit(pod->node);
+	world.tenants[pod->spec->tenant].freed_ms = world.now_ms;
+	pod->phase = SUCCEEDED;
+	pod->due_ms = pod->spec->is_collected ? world.now_ms + 3 * SECOND : NEVER;
+	if (pod->spec->controller != STREAM) {
+		pod_publish(pod);
+		scheduler_cluster_changed();
+		note_change();
+		return;
+	}
+	if (world.now_ms < STREAMS_MS || world.is_waiting_for_stream)
+		replace(pod);
+	remove_object(pod);
+}
+
+/* A lost node's kubelet reports nothing. */
+static int pod_due_ms(const struct pod *pod)
+{
+	return pod->node != NO_NODE && world.nodes[pod->node].lost_ms ? NEVER : pod->due_ms;
+}
+
+static void advance_pod(struct pod *pod)
+{
+	if (pod->is_removed) {
+		pod->id = 0;
+		note_change();
+	} else if (is_running(pod)) {
+		succeed(pod);
+	} else {
+		trace("%s is gone", pod->name);
+		pod->phase = pod->phase == RUNNING ? FAILED : pod->phase;
+		remove_object(pod);
+	}
+}
+
+/* --- faults ----------------------------------------------------------------------------------- */
+
+static void publish_node(int node)
+{
+	struct shk_buf *out = api_begin_event("MODIFIED");
+
+	world.nodes[node].version = world.version;
+	write_node(out, node);
+	api_end_event("nodes");
+	scheduler_cluster_changed();
+}
+
+static void empty_node(int node, bool is_drain)
+{
+	FOR_PODS(pod) {
+		if (pod->node == node && is_running(pod) && !(is_drain && pod->spec->has_budget))
+			pod_delete(pod,
+				   is_drain ? "EvictionByEvictionAPI" : "DeletionByTaintManager");
+	}
+	disturb(0);
+}
+
+static void linger_again(void)
+{
+	FOR_PODS(pod) {
+		if (pod->is_removed)
+			linger(pod);
+	}
+}
+
+static void change_node(const struct fault_spec *fault, bool begins)
+{
+	struct node *node = &world.nodes[fault->target];
+
+	if (!world.scene->nodes[fault->target].exists)
+		return;
+	if (fault->kind != LOSE_NODE) {
+		node->is_cordoned = begins;
+	} else if (begins && !node->lost_ms) {
+		node->lost_ms = world.now_ms;
+		node->evict_ms = world.now_ms + TOLERATION_MS;
+	} else if (!begins && node->lost_ms) {
+		node->lost_ms = node->evict_ms = 0;
+		node->ready_ms = world.now_ms;
+		linger_again();
+	}
+	publish_node(fault->target);
+	if (fault->kind == DRAIN && begins)
+		empty_node(fault->target, true);
+}
+
+static void delete_pods(const struct fault_spec *fault)
+{
+	struct workload *workload = &world.workloads[fault->target];
+
+	if (fault->kind == DELETE_WORKLOAD) {
+		workload->is_deleted = true;
+		memset(workload->create_ms, 0, sizeof workload->create_ms);
+	}
+	FOR_PODS(pod) {
+		if (pod->workload != fault->target || pod->is_removed ||
+		    (pod->index != fault->amount && fault->kind != DELETE_WORKLOAD))
+			continue;
+		if (fault->kind == FORCE_DELETE)
+			force_delete(pod);
+		else
+			pod_delete(pod, NULL);
+	}
+}
+
+static void change_quota(const struct fault_spec *fault, bool begins)
+{
+	struct tenant *tenant = &world.tenants[fault->target];
+	int end_ms = (fault->at_s + fault->for_s) * SECOND;
+
+	if (!tenant->limits[0].exists || !tenant->limits[0].has_guarantee)
+		return;
+	if (fault->kind == EDIT_QUOTA) {
+		tenant->limits[0].guaranteed = fault->amount;
+	} else if (begins && fault->for_s && fault->amount) {
+		tenant->granted = fault->amount;
+		tenant->grant_end_ms = end_ms;
+	} else if (end_ms == tenant->grant_end_ms) {
+		tenant->granted = 0;
+	}
+	if (begins)
+		daemon_apply_documents();
+}
+
+static void restart(const struct fault_spec *fault, bool begins)
+{
+	daemon_stop();
+	if (!begins || !fault->for_s)
+		daemon_start();
+	world.restarted_ms = world.now_ms;
+	linger_again();
+	disturb(((begins ? fault->for_s : 0) + 12) * SECOND);
+}
+
+static void inject(const struct fault_spec *fault, bool begins)
+{
+	int for_ms = begins ? fault->for_s * SECOND : 0;
+
+	if (options.traces) {
+		printf("%8.3f  fault %s:", world.now_ms / 1000.0, begins ? "begins" : "ends");
+		scene_print_fault(fault);
+	}
+	note_change();
+	disturb(0);
+	if (fault->kind <= FORCE_DELETE) {
+		delete_pods(fault);
+	} else if (fault->kind <= LOSE_NODE) {
+		change_node(fault, begins);
+	} else if (fault->kind <= GRANT) {
+		change_quota(fault, begins);
+	} else if (fault->kind == RESTART) {
+		restart(fault, begins);
+	} else if (fault->kind == LOSE_RESPONSES) {
+		world.loses_responses_ms = later(world.loses_responses_ms, world.now_ms + for_ms);
+		disturb(for_ms + 12 * SECOND);
+	} else {
+		api_delay_watch(fault->kind == LATE_PODS ? "pods" : "nodes", world.now_ms + for_ms);
+		disturb(for_ms);
+	}
+}
+
+/* When the fault next begins or ends. */
+static int fault_due_ms(const struct fault_spec *fault)
+{
+	int begin_ms = fault->at_s * SECOND;
+	int end_ms = begin_ms + fault->for_s * SECOND;
+
+	if (!fault->exists || end_ms <= world.scene_ms)
+		return NEVER;
+	return begin_ms > world.scene_ms ? begin_ms : end_ms;
+}
+
+/* --- steps ------------------------------------------------------------------------------------ */
+
+void cluster_begin(void)
+{
+	const struct scene *scene = world.scene;
+
+	for (int i = 0; i < MAX_TENANTS; i++)
+		memcpy(world.tenants[i].limits, scene->tenants[i].limits,
+		       sizeof world.tenants[i].limits);
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		const struct workload_spec *spec = &scene->workloads[i];
+		int first_ms = (spec->arrival_s + 1) * SECOND + 50 * i;
+		int gap_ms = (int)(scene_hash(scene->seed, -4, i) % 40);
+
+		for (int k = 0; spec->exists && k < spec->replicas; k++)
+			world.workloads[i].create_ms[k] = first_ms + k * gap_ms;
+	}
+}
+
+void cluster_step(void)
+{
+	for (int i = 0; i < MAX_FAULTS; i++) {
+		const struct fault_spec *fault = &world.scene->faults[i];
+
+		if (fault_due_ms(fault) <= world.now_ms)
+			inject(fault, fault->at_s * SECOND > world.scene_ms);
+	}
+	world.scene_ms = world.now_ms;
+	for (int node = 0; node < MAX_NODES; node++) {
+		if (world.nodes[node].evict_ms == world.now_ms) {
+			world.nodes[node].evict_ms = 0;
+			empty_node(node, false);
+		}
+	}
+	FOR_PODS(pod) {
+		if (pod_due_ms(pod) <= world.now_ms)
+			advance_pod(pod);
+	}
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		for (int k = 0; k < world.scene->workloads[i].replicas; k++) {
+			if (world.workloads[i].create_ms[k] != world.now_ms)
+				continue;
+			world.workloads[i].create_ms[k] = 0;
+			create_pod(i, k);
+		}
+	}
+}
+
+int cluster_next_ms(void)
+{
+	int next_ms = NEVER;
+
+	for (int i = 0; i < MAX_FAULTS; i++)
+		next_ms = earlier(next_ms, fault_due_ms(&world.scene->faults[i]));
+	for (int node = 0; node < MAX_NODES; node++) {
+		if (world.nodes[node].evict_ms)
+			next_ms = earlier(next_ms, world.nodes[node].evict_ms);
+	}
+	FOR_PODS(pod)
+		next_ms = earlier(next_ms, pod_due_ms(pod));
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		for (int k = 0; k < world.scene->workloads[i].replicas; k++) {
+			if (world.workloads[i].create_ms[k])
+				next_ms = earlier(next_ms, world.workloads[i].create_ms[k]);
+		}
+	}
+	return next_ms;
+}
+
+bool cluster_has_more_pods(void)
+{
+	bool has_more = false;
+
+	for (int i = 0; i < MAX_FAULTS; i++)
+		has_more = has_more || fault_due_ms(&world.scene->faults[i]) != NEVER;
+	for (int node = 0; node < MAX_NODES; node++)
+		has_more = has_more || world.nodes[node].evict_ms;
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		for (int k = 0; k < MAX_REPLICAS; k++)
+			has_more = has_more || world.workloads[i].create_ms[k];
+	}
+	FOR_PODS(pod)
+		has_more = has_more || (pod->deleted_ms && pod_due_ms(pod) != NEVER);
+	return has_more;
+}
+
+/* Nothing more will happen by itself, nor change its meaning with time. */
+bool cluster_is_settled(void)
+{
+	FOR_PODS(pod) {
+		int lost_ms = pod->node == NO_NODE ? 0 : world.nodes[pod->node].lost_ms;
+		int overdue_ms = pod->deleted_ms + pod->spec->grace_s * SECOND + OVERDUE_AFTER;
+
+		if (pod->deleted_ms &&
+		    world.now_ms <
+			later(overdue_ms, lost_ms ? lost_ms + NODE_LOST_AFTER : 0) + 30 * SECOND)
+			return false;
+	}
+	return cluster_next_ms() == NEVER;
+}

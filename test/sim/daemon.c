@@ -1,0 +1,379 @@
+#include "daemon.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "shikiri/app/service.h"
+#include "shikiri/base/file.h"
+#include "shikiri/kube/config.h"
+#include "shikiri/ledger/ledger.h"
+#include "wrap.h"
+
+struct bind {
+	struct shk_answer answer;
+	int pod_id; /* 0: the slot is free */
+};
+
+static const struct shk_caller caller = {
+    .actor = "sim", .source = "", .request_id = "", .reason = "test", .how = "none"};
+
+static struct shk_config config;
+static struct shk_service *service;
+static struct shk_ledger *ledger;
+static struct bind binds[MAX_PODS];
+static struct shk_buf text;
+static struct shk_arena arena; /* of the last call */
+
+static void must(enum shk_status status, const struct shk_error *err)
+{
+	if (!status)
+		return;
+	(void)fprintf(stderr, "sim: %s: %s\n", err->pointer, err->text);
+	abort();
+}
+
+/* --- files ------------------------------------------------------------------------------------ */
+
+WRAP(enum shk_status, shk_file_read, const char *path, size_t max_bytes, struct shk_buf *out,
+     struct shk_error *err)
+{
+	if (strcmp(path, "policy") != 0)
+		return REAL(shk_file_read)(path, max_bytes, out, err);
+	write_policy(out);
+	return SHK_OK;
+}
+
+WRAP(enum shk_status, shk_kube_config_load, const struct shk_kube_source *source,
+     struct shk_kube_config *ret_config, struct shk_error *err)
+{
+	(void)source;
+	(void)err;
+	memset(ret_config, 0, sizeof *ret_config);
+	return SHK_OK;
+}
+
+void daemon_open_ledger(void)
+{
+	const struct shk_ledger_options how = {.path = ":memory:", .now_s = EPOCH_S};
+	struct shk_error err;
+
+	must(shk_ledger_open(&how, &ledger, &err), &err);
+}
+
+WRAP(enum shk_status, shk_ledger_open, const struct shk_ledger_options *how,
+     struct shk_ledger **ret_ledger, struct shk_error *err)
+{
+	if (!ledger)
+		return REAL(shk_ledger_open)(how, ret_ledger, err);
+	*ret_ledger = ledger;
+	return SHK_OK;
+}
+
+WRAP(void, shk_ledger_close, struct shk_ledger *closed, int64_t now_s)
+{
+	(void)closed;
+	(void)now_s;
+}
+
+/* With an authorizer, every scene would compile the ledger's statements again. */
+WRAP(int, sqlite3_set_authorizer, void *database, void *authorize, void *context)
+{
+	(void)database;
+	(void)authorize;
+	(void)context;
+	return 0;
+}
+
+/* --- start and stop --------------------------------------------------------------------------- */
+
+static void load_config(void)
+{
+	char line[256];
+	char *argv[16];
+	char *rest;
+	int argc = 0;
+	struct shk_error err;
+
+	(void)snprintf(line, sizeof line,
+		       "shikirid --ledger :memory: --policy policy --auth none --reclaim %s "
+		       "--repartition %s%s",
+		       world.scene->evicts ? "evict" : "off",
+		       world.scene->has_mig_pool ? "report" : "off",
+		       world.scene->has_gate ? " --quota-gate" : "");
+	for (char *word = strtok_r(line, " ", &rest); word; word = strtok_r(NULL, " ", &rest))
+		argv[argc++] = word;
+	must(shk_config_load(argc, argv, &config, &err), &err);
+}
+
+void daemon_start(void)
+{
+	struct shk_error err;
+
+	if (service)
+		return;
+	load_config();
+	must(shk_service_start(&config, &service, &err), &err);
+	daemon_apply_documents();
+}
+
+void daemon_stop(void)
+{
+	if (service) {
+		shk_service_stop(service);
+		service = NULL;
+		shk_config_fini(&config);
+	}
+	for (int i = 0; i < MAX_PODS; i++) {
+		if (binds[i].pod_id)
+			scheduler_bind_ended(pod_by_id(binds[i].pod_id), "connection reset");
+		binds[i].pod_id = 0;
+	}
+}
+
+bool daemon_is_up(void)
+{
+	return service != NULL;
+}
+
+static struct shk_sv begin_call(void)
+{
+	shk_arena_fini(&arena);
+	shk_arena_init(&arena, 0);
+	return (struct shk_sv){text.data, text.len};
+}
+
+static void applied(struct shk_answer *answer)
+{
+	must(answer->status, &answer->error);
+	shk_buf_fini(&answer->body);
+}
+
+void daemon_apply_documents(void)
+{
+	static struct shk_answer answer;
+
+	if (!service)
+		return;
+	answer = (struct shk_answer){.done = applied};
+	shk_buf_clear(&text);
+	write_documents(&text);
+	shk_service_apply(service, begin_call(), false, false, &caller, &answer);
+	threads_step();
+}
+
+/* --- the extender's verbs --------------------------------------------------------------------- */
+
+static void begin_request(const struct pod *pod)
+{
+	world.active_ms = world.now_ms;
+	shk_buf_clear(&text);
+	put(&text, "{'Pod':");
+	write_pod(&text, pod);
+}
+
+static void decode_args(const struct pod *pod, unsigned nodes, struct shk_extender_args *args)
+{
+	struct shk_error err;
+
+	begin_request(pod);
+	put(&text, ",'NodeNames':[");
+	for (int node = 0; node < MAX_NODES; node++) {
+		if (nodes & bit(node))
+			put(&text, "'n%d'%s", node, nodes >> node > 1 ? "," : "]}");
+	}
+	must(shk_extender_args_decode(begin_call(), &arena, args, &err), &err);
+}
+
+unsigned daemon_filter(const struct pod *pod, unsigned nodes, const char **reasons)
+{
+	struct shk_extender_args args;
+	struct shk_filter_result result;
+	unsigned passed = 0;
+
+	decode_args(pod, nodes, &args);
+	shk_service_filter(service, &args, &arena, &result);
+	for (size_t i = 0; i < result.n_passed; i++)
+		passed |= bit(node_by_name(args.names[result.passed[i]]));
+	for (size_t i = 0; i < result.n_refused; i++)
+		reasons[node_by_name(result.refused[i].name)] = result.refused[i].text;
+	return passed;
+}
+
+void daemon_prioritize(const struct pod *pod, unsigned nodes, int *scores)
+{
+	struct shk_extender_args args;
+	const struct shk_host_score *hosts;
+	size_t n;
+
+	decode_args(pod, nodes, &args);
+	shk_service_prioritize(service, &args, &arena, &hosts, &n);
+	for (size_t i = 0; i < n; i++)
+		scores[node_by_name(hosts[i].host)] = hosts[i].score;
+}
+
+static void put_candidates(const struct candidate *by_node)
+{
+	const char *comma = "";
+
+	put(&text, ",'NodeNameToMetaVictims':{");
+	for (int node = 0; node < MAX_NODES; node++) {
+		const struct candidate *candidate = &by_node[node];
+
+		if (candidate->n == 0)
+			continue;
+		put(&text, "%s'n%d':{'NumPDBViolations':%d,'Pods':[", comma, node,
+		    candidate->n_protected);
+		for (int i = 0; i < candidate->n; i++)
+			put(&text, "{'UID':'%s'}%s", candidate->victims[i]->uid,
+			    i + 1 < candidate->n ? "," : "]}");
+		comma = ",";
+	}
+	put(&text, "}}");
+}
+
+/* A victim that kube-scheduler does not know fails the whole call. */
+void daemon_preempt(const struct pod *pod, struct candidate *by_node)
+{
+	struct shk_preempt_args args;
+	const struct shk_victims *nodes;
+	struct shk_error err;
+	bool is_valid = true;
+	size_t n;
+
+	begin_request(pod);
+	put_candidates(by_node);
+	must(shk_preempt_args_decode(begin_call(), &arena, &args, &err), &err);
+	shk_service_preempt(service, &args, &arena, &nodes, &n);
+	memset(by_node, 0, MAX_NODES * sizeof *by_node);
+	for (size_t i = 0; i < n; i++) {
+		struct candidate *candidate = &by_node[node_by_name(nodes[i].node)];
+
+		candidate->n_protected = (int)nodes[i].pdb_violations;
+		for (size_t k = 0; k < nodes[i].n_uids; k++) {
+			struct pod *victim = pod_by_uid(nodes[i].uids[k]);
+
+			is_valid = is_valid && victim && victim->phase <= RUNNING;
+			candidate->victims[candidate->n++] = victim;
+		}
+	}
+	if (!is_valid)
+		memset(by_node, 0, MAX_NODES * sizeof *by_node);
+}
+
+static void bound(struct shk_answer *answer)
+{
+	struct bind *bind = answer->context;
+
+	scheduler_bind_ended(pod_by_id(bind->pod_id), answer->body.len ? answer->body.data : NULL);
+	shk_buf_fini(&answer->body);
+	bind->pod_id = 0;
+}
+
+void daemon_bind(const struct pod *pod, int node)
+{
+	const struct shk_bind_args args = {.name = pod->name,
+					   .namespace_ = pod->namespace_,
+					   .uid = pod->uid,
+					   .node = node_name(node)};
+	struct bind *bind = binds;
+
+	while (bind->pod_id)
+		bind++;
+	*bind = (struct bind){.answer = {.done = bound, .context = bind}, .pod_id = pod->id};
+	shk_service_bind(service, &args, &caller, &bind->answer);
+}
+
+/* --- what users see --------------------------------------------------------------------------- */
+
+static bool sees_all(const void *context, const char *tenant)
+{
+	(void)context;
+	(void)tenant;
+	return true;
+}
+
+static void note_explanation(struct pod *pod, const struct shk_explanation *explanation)
+{
+	const struct shk_queue_status *queue = &explanation->queue;
+	unsigned reserved = 0;
+
+	for (size_t i = 0; i < queue->n_reserved_nodes; i++)
+		reserved |= bit(node_by_name(queue->reserved_nodes[i]));
+	if (reserved != pod->reserved || strcmp(pod->code, explanation->code) != 0)
+		trace("explain %s: %s, position %u, reserves 0x%x: %s %s", pod->name,
+		      explanation->code, queue->position, reserved, explanation->headline,
+		      queue->message ? queue->message : "");
+	if (reserved != pod->reserved)
+		pod->reserved_ms = world.now_ms;
+	pod->reserved = reserved;
+	(void)snprintf(pod->code, sizeof pod->code, "%s", explanation->code);
+}
+
+void daemon_explain(void)
+{
+	struct shk_reader reader = {.sees = sees_all, .looks = INT_MAX};
+	const struct shk_edition *edition = shk_service_edition(service);
+	struct shk_explanation *explanations[MAX_PODS];
+	struct shk_explanation *all;
+	size_t n;
+
+	(void)begin_call();
+	all = shk_service_waiting(edition, &reader, &arena, &n);
+	assert(n <= MAX_PODS);
+	for (size_t i = 0; i < n; i++)
+		explanations[i] = &all[i];
+	shk_service_explain_briefly(service, edition, &reader, &arena, explanations, n);
+	for (size_t i = 0; i < n; i++) {
+		FOR_PODS(pod) {
+			if (is_waiting(pod) && strcmp(pod->name, all[i].name) == 0)
+				note_explanation(pod, &all[i]);
+		}
+	}
+	shk_service_edition_done(service, edition);
+}
+
+int daemon_reclaims(struct reclaim *reclaims, int most)
+{
+	const struct shk_reclaim_plan *plans;
+	size_t n_plans;
+	int n = 0;
+
+	(void)begin_call();
+	plans = shk_service_reclaims(service, &arena, &n_plans);
+	for (const struct shk_reclaim_plan *plan = plans; plan < plans + n_plans && n < most;
+	     plan++) {
+		struct reclaim *reclaim = &reclaims[n];
+
+		reclaim->pod = pod_by_uid(plan->uid);
+		if (plan->state != SHK_RECLAIM_CARRIED_OUT || !reclaim->pod)
+			continue;
+		reclaim->node = node_by_name(plan->node);
+		reclaim->evicts.n = 0;
+		for (size_t i = 0; i < plan->n_victims; i++) {
+			struct pod *victim = pod_by_uid(plan->victims[i].uid);
+
+			if (victim)
+				reclaim->evicts.victims[reclaim->evicts.n++] = victim;
+		}
+		n++;
+	}
+	return n;
+}
+
+void daemon_repartitions(bool is_served[MAX_PODS])
+{
+	struct shk_repartitions changes;
+
+	(void)begin_call();
+	changes = shk_service_repartitions(service, &arena);
+	for (size_t i = 0; i < changes.n; i++) {
+		for (size_t k = 0; k < changes.items[i].pods.n; k++) {
+			const struct pod *pod = pod_by_uid(changes.items[i].pods.items[k].uid);
+
+			if (pod)
+				is_served[pod - world.pods] = true;
+		}
+	}
+}

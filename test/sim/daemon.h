@@ -1,0 +1,41 @@
+/* daemon.h - shikirid, through the interface that its HTTP handlers use. */
+#ifndef SHIKIRI_TEST_SIM_DAEMON_H
+#define SHIKIRI_TEST_SIM_DAEMON_H
+
+#include "world.h"
+
+/* A node on which a pod could preempt, and its victims there. */
+struct candidate {
+	struct pod *victims[NODE_CPUS];
+	int n;
+	int n_protected; /* by a PodDisruptionBudget */
+};
+
+/* A plan of reclaim that is being carried out. */
+struct reclaim {
+	struct pod *pod;
+	int node;
+	struct candidate evicts;
+};
+
+/* Once, for all scenes. It is in memory, and stays open while the daemon is down. */
+void daemon_open_ledger(void);
+void daemon_start(void);
+void daemon_stop(void);
+bool daemon_is_up(void);
+void daemon_apply_documents(void);
+
+/* Return the nodes that pass. reasons gets the text for each other one, until the next call. */
+unsigned daemon_filter(const struct pod *pod, unsigned nodes, const char **reasons);
+void daemon_prioritize(const struct pod *pod, unsigned nodes, int *scores);
+void daemon_preempt(const struct pod *pod, struct candidate *by_node);
+/* Ends in scheduler_bind_ended. */
+void daemon_bind(const struct pod *pod, int node);
+
+/* Sets code and reserved of the Pending pods. */
+void daemon_explain(void);
+int daemon_reclaims(struct reclaim *reclaims, int most);
+/* Whether a planned MIG layout change is for the pod. */
+void daemon_repartitions(bool is_served[MAX_PODS]);
+
+#endif

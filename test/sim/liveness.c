@@ -1,0 +1,430 @@
+/* liveness.c - what must not last. README.md lists what each property excuses.
+ *
+ * The oracles look at the world every few seconds. Each has a timer that runs while its condition
+ * holds, and that a fault restarts. */
+#include <string.h>
+
+#include "daemon.h"
+#include "rules.h"
+
+#define SOON_MS      (35 * SECOND)
+#define RETRIED_MS   (400 * SECOND) /* kube-scheduler's flush, or the longest backoff of a turn */
+#define RECLAIMED_MS (75 * SECOND)
+#define OUTWAITED_MS (900 * SECOND)
+#define MAX_RECLAIMS 16
+
+/* One look at the world. */
+struct sample {
+	struct layout layout; /* the nodes of nominations and reclaim plans are open */
+	struct entry entries[MAX_PODS];
+	unsigned promised[MAX_PODS]; /* to each entry, by a nomination or a reclaim plan */
+	unsigned earned[MAX_PODS];   /* the part of its reservation that others have to respect */
+	bool is_possible[MAX_PODS];  /* it could start in an empty cluster */
+	int n;
+	bool has_opaque;
+};
+
+static struct sample sample;
+
+/* Whether the condition has now held for so long. */
+static bool lasts(int *since_ms, bool holds, int for_ms)
+{
+	if (!holds) {
+		*since_ms = 0;
+		return false;
+	}
+	if (!*since_ms || *since_ms <= world.disturbed_ms)
+		*since_ms = world.now_ms;
+	world.has_open_timer = true;
+	return world.now_ms - *since_ms > for_ms;
+}
+
+static bool is_own_member(const struct entry *entry, const struct pod *pod)
+{
+	return is_grouped(entry->spec) && pod->workload == entry->workload && !pod->deleted_ms;
+}
+
+/* --- reservations ----------------------------------------------------------------------------- */
+
+static bool fits_without(const struct entry *entry, unsigned nodes, int how)
+{
+	struct layout layout;
+
+	layout_copy(&layout, &sample.layout);
+	layout.closed = 0;
+	for (int i = layout.n - 1; i >= 0; i--) {
+		if (nodes & bit(layout.items[i].node) && !is_own_member(entry, layout.items[i].pod))
+			layout_remove(&layout, i);
+	}
+	return entry->is_complete && entry_fits(&layout, entry, how | VISIBLY);
+}
+
+static bool may_reserve(const struct entry *entry)
+{
+	static const struct layout empty;
+
+	if (entry->has_started ||
+	    world.now_ms + 2 * SECOND > entry->pods[0]->created_ms + RESERVE_AFTER)
+		return true;
+	for (int node = 0; node < MAX_NODES; node++) {
+		for (int i = 0; i < entry->n && entry->reserved & bit(node); i++) {
+			if (may_be_covered(&empty, entry->pods[i], node))
+				return true;
+		}
+	}
+	return false;
+}
+
+static void note_reclaims(void)
+{
+	static struct reclaim reclaims[MAX_RECLAIMS];
+	int n = world.scene->evicts ? daemon_reclaims(reclaims, MAX_RECLAIMS) : 0;
+
+	for (int i = 0; i < sample.n; i++) {
+		const struct entry *entry = &sample.entries[i];
+
+		sample.promised[i] = 0;
+		for (int k = 0; k < entry->n; k++) {
+			sample.promised[i] |= bit(entry->pods[k]->nominated);
+			for (int at = 0; at < n; at++)
+				sample.promised[i] |=
+				    reclaims[at].pod == entry->pods[k] ? bit(reclaims[at].node) : 0;
+		}
+	}
+}
+
+static void take_sample(void)
+{
+	daemon_explain();
+	layout_now(&sample.layout, true);
+	sample.n = list_entries(sample.entries);
+	sample.has_opaque = false;
+	note_reclaims();
+	for (int i = 0; i < sample.n; i++) {
+		const struct entry *entry = &sample.entries[i];
+
+		sample.has_opaque = sample.has_opaque || entry->is_opaque;
+		sample.is_possible[i] = fits_without(entry, ~0U, 0);
+		sample.earned[i] = 0;
+		if (entry->reserved && sample.is_possible[i] && may_reserve(entry) &&
+		    fits_without(entry, entry->reserved | sample.promised[i], NO_QUOTA))
+			sample.earned[i] = entry->reserved;
+	}
+}
+
+/* The nodes that other entries may keep from this one. */
+static unsigned find_taken(int at, bool counts_futile)
+{
+	unsigned nodes = 0;
+
+	for (int i = 0; i < sample.n; i++) {
+		if (i != at)
+			nodes |= sample.promised[i] |
+				 (counts_futile ? sample.entries[i].reserved : sample.earned[i]);
+	}
+	return nodes;
+}
+
+static bool fits_outside(const struct layout *from, const struct entry *entry, unsigned nodes,
+			 int how)
+{
+	struct layout layout;
+
+	layout_copy(&layout, from);
+	layout.closed |= nodes;
+	return entry_fits(&layout, entry, how | SURELY);
+}
+
+/* --- the tenant's own quota ------------------------------------------------------------------- */
+
+static int most_charge(const struct entry *entry, int limit)
+{
+	const struct limit_spec *spec = &world.tenants[entry->spec->tenant].limits[limit];
+	int sum = 0;
+
+	for (int i = 0; i < entry->n; i++) {
+		int most = 0;
+
+		for (int node = 0; node < MAX_NODES; node++)
+			most = later(most, limit_charge(spec, entry->pods[i], node));
+		sum += most;
+	}
+	return sum;
+}
+
+/* Whether the tenant's other entries, which lack room or quota now, may need its quota. */
+static bool shares_quota(int at)
+{
+	const struct entry *entry = &sample.entries[at];
+	int tenant = entry->spec->tenant;
+
+	for (int k = 0; k < MAX_LIMITS; k++) {
+		int guarantee = limit_guarantee(tenant, k);
+		int wanted = 0;
+
+		for (int i = 0; i < sample.n; i++) {
+			const struct entry *other = &sample.entries[i];
+
+			if (i != at && other->spec->tenant == tenant && sample.is_possible[i] &&
+			    !fits_outside(&sample.layout, other, find_taken(i, false), 0))
+				wanted += most_charge(other, k);
+		}
+		if (wanted > 0 &&
+		    limit_usage(&sample.layout, tenant, k) + wanted + most_charge(entry, k) >
+			(guarantee > 0 ? guarantee : limit_ceiling(tenant, k)))
+			return true;
+	}
+	return false;
+}
+
+/* --- nothing waits that could start ----------------------------------------------------------- */
+
+static void check_idle(int at)
+{
+	const struct entry *entry = &sample.entries[at];
+	bool could_start = entry->is_complete &&
+			   fits_outside(&sample.layout, entry, find_taken(at, false), 0) &&
+			   !shares_quota(at);
+	const char *kind = entry->pods[0]->is_gated ? "needless-gate" : "needless-wait";
+
+	if (!lasts(&entry->timers->could_start, could_start,
+		   sample.has_opaque ? RETRIED_MS : SOON_MS))
+		return;
+	if (!fits_outside(&sample.layout, entry, find_taken(at, true), 0))
+		kind = "futile-reservation";
+	violate(kind, entry->pods[0], "could have started since %d s",
+		entry->timers->could_start / SECOND);
+}
+
+/* In a cluster in which nothing changes, a reservation has to let others in from time to time. */
+static void check_reservation(int at)
+{
+	const struct entry *entry = &sample.entries[at];
+	int *since_ms = &entry->timers->blocks_others;
+	bool blocks = false;
+
+	for (int i = 0; i < sample.n && sample.earned[at] && !entry->has_started; i++) {
+		const struct entry *other = &sample.entries[i];
+
+		blocks = blocks || (i != at && other->is_complete && !other->is_opaque &&
+				    fits_outside(&sample.layout, other, 0, 0) &&
+				    !fits_outside(&sample.layout, other, sample.earned[at], 0));
+	}
+	if (*since_ms && *since_ms < later(world.changed_ms, entry->reserved_ms))
+		*since_ms = 0;
+	if (lasts(since_ms, blocks, RESERVE_AFTER + SOON_MS))
+		violate("endless-reservation", entry->pods[0], "has kept others waiting since %d s",
+			*since_ms / SECOND);
+}
+
+/* --- a guaranteed entry starts ---------------------------------------------------------------- */
+
+static bool fills_guarantee_before(const struct pod *a, const struct pod *b)
+{
+	if (a->spec->priority != b->spec->priority)
+		return a->spec->priority > b->spec->priority;
+	return a->bound_ms + SECOND < b->bound_ms;
+}
+
+/* The pods that come before it fill the guarantee exactly. */
+static bool is_surely_borrowed(const struct pod *pod)
+{
+	int tenant = pod->spec->tenant;
+	const struct limit_spec *limits = world.tenants[tenant].limits;
+	int before = 0;
+
+	if (limits[1].exists || limit_guarantee(tenant, 0) < 0 ||
+	    !limit_charge(limits, pod, pod->node))
+		return false;
+	FOR_PODS(other) {
+		if (other->spec->tenant == tenant && is_running(other) &&
+		    fills_guarantee_before(other, pod))
+			before += limit_charge(limits, other, other->node);
+	}
+	return limit_guarantee(tenant, 0) == 0 ||
+	       (before == limit_guarantee(tenant, 0) && !is_grouped(pod->spec));
+}
+
+static bool is_evictable(const struct pod *pod)
+{
+	return is_running(pod) && pod->spec->resource != NO_GPU && !pod->spec->has_budget;
+}
+
+static bool may_be_reclaimed(const struct entry *entry, const struct pod *pod)
+{
+	return is_evictable(pod) && !pod->spec->hangs && !pod->spec->refuses_eviction &&
+	       pod->spec->tenant != entry->spec->tenant && is_surely_borrowed(pod);
+}
+
+static bool may_be_preempted(const struct entry *entry, const struct pod *pod)
+{
+	return is_evictable(pod) && !pod->spec->hangs &&
+	       pod->spec->priority < entry->spec->priority &&
+	       (pod->spec->tenant == entry->spec->tenant || is_surely_borrowed(pod));
+}
+
+static bool ends_by_itself(const struct entry *entry, const struct pod *pod)
+{
+	(void)entry;
+	return pod->due_ms != NEVER && pod->node != NO_NODE && !world.nodes[pod->node].lost_ms;
+}
+
+static bool fits_after(int at, bool (*leaves)(const struct entry *entry, const struct pod *pod),
+		       int how)
+{
+	const struct entry *entry = &sample.entries[at];
+	struct layout layout;
+	bool has_victim = false;
+
+	layout_copy(&layout, &sample.layout);
+	for (int i = 0; i < layout.n; i++) {
+		layout.items[i].is_victim = leaves(entry, layout.items[i].pod);
+		has_victim = has_victim || layout.items[i].is_victim;
+	}
+	return has_victim && fits_outside(&layout, entry, find_taken(at, false), how);
+}
+
+/* No entry of its tenant that could be ahead of it waits. */
+static bool is_first_of_tenant(int at)
+{
+	const struct entry *entry = &sample.entries[at];
+
+	for (int i = 0; i < sample.n; i++) {
+		const struct entry *other = &sample.entries[i];
+
+		if (i != at && other->spec->tenant == entry->spec->tenant &&
+		    sample.is_possible[i] &&
+		    (other->spec->priority > entry->spec->priority || other->has_started ||
+		     other->reserved || sample.promised[i] ||
+		     other->created_ms / SECOND <= entry->created_ms / SECOND))
+			return false;
+	}
+	return true;
+}
+
+/* Victims that refuse or hang, and pods that will soon be gone, are reasons to take longer. */
+static int reclaim_bound_ms(const struct entry *entry)
+{
+	int bound_ms =
+	    RECLAIMED_MS + world.tenants[entry->spec->tenant].n_failed_plans * 60 * SECOND;
+
+	FOR_PODS(pod) {
+		if (pod->deleted_ms && !pod_is_overdue(pod) && !world.nodes[pod->node].lost_ms)
+			entry->timers->could_reclaim = 0;
+		if (pod->spec->refuses_eviction || (pod->spec->hangs && pod->disruption))
+			bound_ms = OUTWAITED_MS;
+	}
+	return sample.has_opaque ? OUTWAITED_MS : bound_ms;
+}
+
+static void check_starvation(int at)
+{
+	const struct entry *entry = &sample.entries[at];
+	const struct pod *pod = entry->pods[0];
+	struct timers *timers = entry->timers;
+	bool is_owed = sample.is_possible[at] && !entry->is_opaque && !sample.promised[at] &&
+		       is_first_of_tenant(at) && !fits_outside(&sample.layout, entry, 0, 0);
+	bool could_reclaim = is_owed && world.scene->evicts && !pod->was_served &&
+			     fits_after(at, may_be_reclaimed, COVERED);
+	bool could_preempt = is_owed && entry->n == 1 && entry->spec->priority > 0 &&
+			     !pod->is_gated && !find_taken(at, true) &&
+			     fits_after(at, may_be_preempted, 0) &&
+			     fits_outside(&sample.layout, entry, 0, ONLY_QUOTA);
+	bool could_outwait = sample.is_possible[at] && !entry->is_opaque &&
+			     is_first_of_tenant(at) && fits_after(at, ends_by_itself, COVERED);
+
+	if (lasts(&timers->could_reclaim, could_reclaim,
+		  could_reclaim ? reclaim_bound_ms(entry) : 0))
+		violate("not-reclaimed", pod, "could have reclaimed since %d s",
+			timers->could_reclaim / SECOND);
+	if (lasts(&timers->could_preempt, could_preempt, RETRIED_MS))
+		violate("not-preempted", pod, "could have preempted since %d s",
+			timers->could_preempt / SECOND);
+	if (lasts(&timers->could_outwait, could_outwait, OUTWAITED_MS))
+		violate("starved", pod, "has been passed since %d s",
+			timers->could_outwait / SECOND);
+	world.is_waiting_for_stream =
+	    world.is_waiting_for_stream || (could_outwait && entry->created_ms < STREAMS_MS);
+}
+
+/* A pod that may be ahead of a waiting entry has started, so that entry's wait begins again. */
+void liveness_note_bind(const struct pod *pod, bool is_covered)
+{
+	FOR_PODS(other) {
+		bool is_own = other->spec->tenant == pod->spec->tenant;
+
+		if (other->spec->priority + is_own > pod->spec->priority || !(is_covered || is_own))
+			continue;
+		other->timers.could_outwait = other->timers.could_reclaim = 0;
+		world.workloads[other->workload].timers.could_outwait = 0;
+		world.workloads[other->workload].timers.could_reclaim = 0;
+	}
+}
+
+/* --- explanations and quiet ------------------------------------------------------------------- */
+
+static void check_explanations(void)
+{
+	bool is_served[MAX_PODS] = {0};
+
+	if (world.scene->has_mig_pool)
+		daemon_repartitions(is_served);
+	for (int i = 0; i < sample.n; i++) {
+		const struct entry *entry = &sample.entries[i];
+
+		for (int k = 0; k < entry->n; k++) {
+			struct pod *pod = entry->pods[k];
+
+			if (lasts(&pod->fits_ms, strcmp(pod->code, "Fits") == 0,
+				  entry->is_opaque ? RETRIED_MS : 2 * SOON_MS))
+				violate("false-fits", pod, "is said to fit since %d s",
+					pod->fits_ms / SECOND);
+			if (lasts(&pod->repartition_ms,
+				  is_served[pod - world.pods] && !entry->is_complete &&
+				      !entry->has_started,
+				  SOON_MS))
+				violate("futile-repartition", pod, "is in an incomplete group");
+		}
+	}
+}
+
+void count_call(struct pod *pod)
+{
+	int quiet_ms = world.now_ms - later(world.changed_ms, world.disturbed_ms);
+
+	if (quiet_ms > 0 && ++pod->n_calls > 40 + quiet_ms / (15 * SECOND))
+		violate("restless", pod, "was nudged or filtered %d times in %d s without a change",
+			pod->n_calls, quiet_ms / SECOND);
+}
+
+static void forget_started_groups(void)
+{
+	bool waits[MAX_WORKLOADS] = {0};
+
+	FOR_PODS(pod)
+		waits[pod->workload] = waits[pod->workload] || is_waiting(pod);
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		if (!waits[i])
+			world.workloads[i].timers = (struct timers){0};
+	}
+}
+
+void liveness_step(void)
+{
+	if (world.now_ms < world.sample_ms)
+		return;
+	world.sample_ms =
+	    world.now_ms + earlier(later(world.now_ms - world.changed_ms, 6 * SECOND), 15 * SECOND);
+	world.has_open_timer = world.is_waiting_for_stream = false;
+	forget_started_groups();
+	check_debts();
+	if (!daemon_is_up() || list_entries(sample.entries) == 0)
+		return;
+	take_sample();
+	for (int i = 0; i < sample.n; i++) {
+		check_idle(i);
+		check_reservation(i);
+		check_starvation(i);
+	}
+	check_explanations();
+}

@@ -1,0 +1,218 @@
+/* main.c - runs seeds, and shrinks and prints those that fail. */
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "daemon.h"
+#include "shikiri/base/log.h"
+
+#define DEFAULT_SEEDS 3000
+#define FULL_FACTOR   100
+#define MAX_CLASSES   128
+#define MAX_EXAMPLES  8
+
+static const char usage[] =
+    "usage: sim [--first N] [--seeds N] [--seed N] [--summary] [--trace] [--whole]\n"
+    "           [--only KINDS] [--skip KINDS] [--examples N]\n"
+    "\n"
+    "  --first N     The first seed. Default: 1\n"
+    "  --seeds N     How many seeds to run\n"
+    "  --seed N      Run only this seed\n"
+    "  --summary     Count the failures by kind, and shrink none\n"
+    "  --trace       Print the events of each scene that is shown\n"
+    "  --whole       Show scenes as they were generated, without shrinking\n"
+    "  --only KINDS  Check only these kinds of violation, separated by commas\n"
+    "  --skip KINDS  Check all but these\n"
+    "  --examples N  How many scenes to show for each kind and reason code. Default: 1\n";
+
+struct run {
+	int first;
+	int n_seeds;
+	int n_examples;
+	bool is_summary;
+	bool shows_events;
+	bool is_whole;
+};
+
+/* Failures with the same kind and reason code. */
+struct class
+{
+	struct verdict verdict;
+	int n;
+	int seeds[MAX_EXAMPLES];
+};
+
+static struct verdict *shared; /* with child processes */
+static struct class classes[MAX_CLASSES];
+static int n_classes;
+
+static void share_memory(void)
+{
+	int zero = open("/dev/zero", O_RDWR);
+
+	shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED, zero, 0);
+	if (shared == MAP_FAILED || close(zero) != 0)
+		abort();
+}
+
+/* In a child process: it starts with an empty ledger, and a crash is a failure like any other. */
+static struct verdict run_scene(const struct scene *scene)
+{
+	pid_t child;
+	int status;
+
+	(void)fflush(stdout);
+	child = fork();
+	if (child == 0) {
+		*shared = world_run(scene);
+		_exit(0);
+	}
+	if (child < 0 || waitpid(child, &status, 0) != child)
+		abort();
+	return status == 0 ? *shared
+			   : (struct verdict){.kind = "crash", .text = "the process died"};
+}
+
+static bool is_alike(const struct verdict *a, const struct verdict *b)
+{
+	return strcmp(a->kind, b->kind) == 0 && strcmp(a->code, b->code) == 0;
+}
+
+static bool fails_alike(const struct scene *scene, void *context)
+{
+	const struct verdict verdict = run_scene(scene);
+
+	return is_alike(&verdict, context);
+}
+
+static void show(const struct run *run, int seed, struct verdict verdict)
+{
+	struct scene scene;
+
+	scene_generate(seed, &scene);
+	if (verdict.kind[0] && !run->is_whole)
+		scene_shrink(&scene, fails_alike, &verdict);
+	printf("seed %d:\n", seed);
+	scene_print(&scene);
+	options.traces = run->shows_events;
+	verdict = run_scene(&scene);
+	options.traces = false;
+	if (verdict.kind[0])
+		printf("  FAILED %s at %d s: %s [%s]\n  replay: sim --seed %d --only %s --trace\n",
+		       verdict.kind, verdict.at_ms / SECOND, verdict.text, verdict.code, seed,
+		       verdict.kind);
+}
+
+/* Returns how many such failures there are now. */
+static int count_failure(int seed, const struct verdict *verdict)
+{
+	struct class *class = classes;
+
+	while (class < classes + n_classes && !is_alike(&class->verdict, verdict))
+		class ++;
+	if (class == classes + MAX_CLASSES)
+		class --;
+	if (class == classes + n_classes)
+		classes[n_classes++].verdict = *verdict;
+	if (class->n < MAX_EXAMPLES)
+		class->seeds[class->n] = seed;
+	return ++class->n;
+}
+
+static int compare_classes(const void *a, const void *b)
+{
+	const struct verdict *x = &((const struct class *)a)->verdict;
+	const struct verdict *y = &((const struct class *)b)->verdict;
+	int order = strcmp(x->kind, y->kind);
+
+	return order ? order : strcmp(x->code, y->code);
+}
+
+static void print_classes(void)
+{
+	qsort(classes, (size_t)n_classes, sizeof *classes, compare_classes);
+	for (const struct class *class = classes; class < classes + n_classes; class ++) {
+		printf("%6d  %-22s %-23s seeds", class->n, class->verdict.kind,
+		       class->verdict.code);
+		for (int i = 0; i < class->n && i < MAX_EXAMPLES; i++)
+			printf(" %d", class->seeds[i]);
+		printf("\n");
+	}
+}
+
+static int run_seeds(const struct run *run)
+{
+	int n_failed = 0;
+
+	for (int seed = run->first; seed < run->first + run->n_seeds; seed++) {
+		struct scene scene;
+		struct verdict verdict;
+		bool is_shown = run->shows_events && run->n_seeds == 1;
+
+		scene_generate(seed, &scene);
+		verdict = run_scene(&scene);
+		if (verdict.kind[0]) {
+			n_failed++;
+			is_shown = count_failure(seed, &verdict) <= run->n_examples;
+		}
+		if (is_shown && !run->is_summary)
+			show(run, seed, verdict);
+	}
+	print_classes();
+	printf("%d passed, %d failed\n", run->n_seeds - n_failed, n_failed);
+	return n_failed > 0;
+}
+
+static bool parse_number(const char *text, int *ret_number)
+{
+	char *end;
+	long number = strtol(text, &end, 10);
+
+	*ret_number = (int)number;
+	return end != text && !*end && number > 0 && number < INT_MAX / 2;
+}
+
+static bool parse_option(const char *name, const char *value, struct run *run)
+{
+	if (strcmp(name, "--only") == 0 || strcmp(name, "--skip") == 0) {
+		*(strcmp(name, "--only") == 0 ? &options.only : &options.skipped) = value;
+		return true;
+	}
+	if (strcmp(name, "--seed") == 0)
+		run->n_seeds = 1;
+	if (strcmp(name, "--seed") == 0 || strcmp(name, "--first") == 0)
+		return parse_number(value, &run->first);
+	if (strcmp(name, "--seeds") == 0)
+		return parse_number(value, &run->n_seeds);
+	return strcmp(name, "--examples") == 0 && parse_number(value, &run->n_examples);
+}
+
+int main(int argc, char **argv)
+{
+	struct run run = {.first = 1, .n_seeds = DEFAULT_SEEDS, .n_examples = 1};
+
+	if (shk_str_equals(getenv("SHIKIRI_TEST_FULL"), "1"))
+		run.n_seeds *= FULL_FACTOR;
+	for (int i = 1; i < argc; i++) {
+		if (strcmp(argv[i], "--summary") == 0) {
+			run.is_summary = true;
+		} else if (strcmp(argv[i], "--trace") == 0) {
+			run.shows_events = true;
+		} else if (strcmp(argv[i], "--whole") == 0) {
+			run.is_whole = true;
+		} else if (i + 1 < argc && parse_option(argv[i], argv[i + 1], &run)) {
+			i++;
+		} else {
+			(void)fputs(usage, stderr);
+			return 64;
+		}
+	}
+	shk_log_setup(SHK_LOG_ERROR, false);
+	share_memory();
+	daemon_open_ledger();
+	return run_seeds(&run);
+}

@@ -1,0 +1,16 @@
+# threads.c and api_server.c define all functions of the files that they replace, so the linker
+# leaves those out. These it redirects.
+wrapped = []
+foreach name : ['malloc_trim', 'prctl', 'pthread_create', 'pthread_join', 'sem_wait', 'shk_file_read',
+                'shk_kube_config_load', 'shk_ledger_close', 'shk_ledger_open', 'shk_queue_gather',
+                'shk_queue_take', 'sqlite3_set_authorizer']
+  wrapped += '-Wl,--wrap=' + name
+endforeach
+
+test('sim',
+  executable('sim',
+    'api_server.c', 'cluster.c', 'daemon.c', 'liveness.c', 'main.c', 'objects.c', 'rules.c', 'safety.c',
+    'scene.c', 'scene_fields.c', 'scheduler.c', 'threads.c', 'world.c',
+    include_directories: include_directories('../../src/kube'),
+    dependencies: app, link_args: wrapped),
+  suite: 'sim', timeout: 0)

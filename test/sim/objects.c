@@ -1,0 +1,518 @@
+/* objects.c - the world's objects as an API server would send them, and shikiri's documents. */
+#include "rules.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#define ZONE_KEY "topology.kubernetes.io/zone"
+#define HOST_KEY "kubernetes.io/hostname"
+
+static const char *const resources[] = {"nvidia.com/gpu", "nvidia.com/mig-1g.10gb",
+					"nvidia.com/mig-3g.40gb", "nvidia.com/gpu.shared"};
+static const char *const products[] = {
+    [MODEL_H100] = "NVIDIA-H100-80GB-HBM3",
+    [MODEL_A100] = "NVIDIA-A100-SXM4-80GB",
+    [MODEL_L40S] = "NVIDIA-L40S",
+};
+static const char *const topology_keys[] = {[BY_ZONE] = ZONE_KEY, [BY_HOST] = HOST_KEY};
+
+void put(struct shk_buf *out, const char *format, ...)
+{
+	size_t start = out->len;
+	char text[2048];
+	va_list arguments;
+
+	va_start(arguments, format);
+	(void)vsnprintf(text, sizeof text, format, arguments);
+	va_end(arguments);
+	shk_buf_puts(out, text);
+	for (char *at = strchr(out->data + start, '\''); at; at = strchr(at + 1, '\''))
+		*at = '"';
+}
+
+void remove_quotes(char *text)
+{
+	for (char *at = strpbrk(text, "\"'\\"); at; at = strpbrk(at, "\"'\\"))
+		*at = ' ';
+}
+
+/* A scene lasts less than a day. */
+static void put_time(struct shk_buf *out, const char *key, int at_ms)
+{
+	int s = at_ms / SECOND;
+
+	put(out, "'%s':'2026-01-01T%02d:%02d:%02dZ'", key, s / 3600, s / 60 % 60, s % 60);
+}
+
+static void drop_comma(struct shk_buf *out)
+{
+	if (out->data[out->len - 1] == ',')
+		out->data[--out->len] = '\0';
+}
+
+const char *node_name(int node)
+{
+	static const char *const names[MAX_NODES] = {"n0", "n1", "n2", "n3", "n4"};
+
+	return names[node];
+}
+
+int node_by_name(const char *name)
+{
+	return name[1] - '0';
+}
+
+/* --- pods ------------------------------------------------------------------------------------- */
+
+static void put_metadata(struct shk_buf *out, const struct pod *pod)
+{
+	static const char *const owners[] = {[JOB] = "batch/v1','kind':'Job",
+					     [DEPLOYMENT] = "apps/v1','kind':'ReplicaSet",
+					     [STATEFUL_SET] = "apps/v1','kind':'StatefulSet",
+					     [STREAM] = "batch/v1','kind':'Job"};
+	const struct workload_spec *spec = pod->spec;
+
+	put(out,
+	    "'metadata':{'name':'%s','namespace':'%s','uid':'%s','resourceVersion':'%d',"
+	    "'generation':%d,'labels':{'app':'w%d'",
+	    pod->name, pod->namespace_, pod->uid, pod->version,
+	    1 + (pod->was_gated && !pod->is_gated) + (pod->deleted_ms > 0), pod->workload);
+	if (is_grouped(spec) && (spec->grouping == BY_LABEL || spec->controller == BARE_PODS))
+		put(out, ",'shikiri.dev/pod-group':'w%d'", pod->workload);
+	put(out, "},'annotations':{%s", pod->annotations);
+	if (is_grouped(spec))
+		put(out, "'shikiri.dev/pod-group-size':'%d',",
+		    spec->replicas + spec->absent_members);
+	if (is_grouped(spec) && spec->topology)
+		put(out, "'shikiri.dev/pod-group-topology':'%s'", topology_keys[spec->topology]);
+	drop_comma(out);
+	put(out, "},");
+	if (spec->controller != BARE_PODS)
+		put(out,
+		    "'ownerReferences':[{'apiVersion':'%s','name':'w%d','uid':'owner-%d',"
+		    "'controller':true}],",
+		    owners[spec->controller], pod->workload, pod->workload);
+	if (pod->deleted_ms) {
+		int grace_s = pod->is_removed ? 0 : spec->grace_s + 1;
+
+		put_time(out, "deletionTimestamp", pod->deleted_ms + grace_s * SECOND);
+		put(out, ",'deletionGracePeriodSeconds':%d,", grace_s);
+	}
+	put_time(out, "creationTimestamp", pod->created_ms);
+	put(out, "}");
+}
+
+static int claim_index(const struct workload_spec *spec, int index)
+{
+	return spec->volume < EACH_ZONAL ? 0 : index;
+}
+
+static void put_placement(struct shk_buf *out, const struct pod *pod)
+{
+	const struct workload_spec *spec = pod->spec;
+
+	if (pod->selector == ON_H100 || pod->selector == ON_A100)
+		put(out, "'nodeSelector':{'nvidia.com/gpu.product':'%s'},",
+		    products[pod->selector == ON_H100 ? MODEL_H100 : MODEL_A100]);
+	else if (pod->selector)
+		put(out, "'nodeSelector':{'" ZONE_KEY "':'%c'},", 'a' + pod->selector - IN_ZONE_A);
+	if (spec->anti_affinity)
+		put(out,
+		    "'affinity':{'podAntiAffinity':{'"
+		    "requiredDuringSchedulingIgnoredDuringExecution':"
+		    "[{'topologyKey':'%s','namespaces':['t0','t1','t2','t3'],"
+		    "'labelSelector':{'matchLabels':{'app':'w%d'}}}]}},",
+		    topology_keys[spec->anti_affinity], pod->workload + spec->avoids_next);
+	if (spec->volume)
+		put(out,
+		    "'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'w%d-%d'}}],",
+		    pod->workload, claim_index(spec, pod->index));
+	if (pod->is_gated)
+		put(out, "'schedulingGates':[{'name':'shikiri.dev/quota'}],");
+	if (pod->node != NO_NODE)
+		put(out, "'nodeName':'%s',", node_name(pod->node));
+}
+
+static void put_resources(struct shk_buf *out, const struct pod *pod, int cpus)
+{
+	char devices[96] = "";
+
+	if (pod->spec->resource != NO_GPU)
+		(void)snprintf(devices, sizeof devices, ",'%s':'%d'",
+			       resources[pod->spec->resource], pod->amount);
+	put(out, "'resources':{'limits':{'cpu':'%d'%s%s},'requests':{'cpu':'%d'%s%s}}", cpus,
+	    devices, pod->spec->rdma ? ",'rdma/ib':'1'" : "", cpus, devices,
+	    pod->spec->rdma ? ",'rdma/ib':'1'" : "");
+}
+
+static bool is_resizing(const struct pod *pod)
+{
+	return pod->spec->has_refused_resize && pod->phase == RUNNING;
+}
+
+static void put_condition(struct shk_buf *out, const char *type, const char *status,
+			  const char *reason, const char *message, int since_ms)
+{
+	put(out, "{'type':'%s','status':'%s','reason':'%s','message':'%s',", type, status, reason,
+	    message);
+	put_time(out, "lastTransitionTime", since_ms);
+	put(out, "},");
+}
+
+static void put_status(struct shk_buf *out, const struct pod *pod)
+{
+	static const char *const phases[] = {"Pending", "Running", "Succeeded", "Failed"};
+
+	put(out, "'status':{'phase':'%s','conditions':[", phases[pod->phase]);
+	if (pod->node != NO_NODE)
+		put_condition(out, "PodScheduled", "True", "", "", pod->bound_ms);
+	else if (pod->unschedulable_ms)
+		put_condition(out, "PodScheduled", "False",
+			      shk_str_starts(pod->scheduler_message, "0/") ? "Unschedulable"
+									   : "SchedulerError",
+			      pod->scheduler_message, pod->unschedulable_ms);
+	else if (pod->was_gated)
+		put_condition(out, "PodScheduled", "False", "SchedulingGated",
+			      "Scheduling is blocked due to non-empty scheduling gates",
+			      pod->created_ms);
+	if (pod->nudged_ms)
+		put_condition(out, "shikiri.dev/Nudged", "True", pod->nudge_reason,
+			      pod->nudge_message, pod->nudged_ms);
+	if (pod->disruption)
+		put_condition(out, "DisruptionTarget", "True", pod->disruption, "",
+			      pod->deleted_ms);
+	if (is_resizing(pod))
+		put_condition(out, "PodResizePending", "True", "Infeasible", "", pod->bound_ms);
+	if (pod->phase == RUNNING)
+		put_condition(out, "Ready", world.nodes[pod->node].lost_ms ? "False" : "True", "",
+			      "", pod->bound_ms);
+	drop_comma(out);
+	put(out, "]");
+	if (pod->nominated != NO_NODE)
+		put(out, ",'nominatedNodeName':'%s'", node_name(pod->nominated));
+	if (is_resizing(pod)) {
+		put(out, ",'containerStatuses':[{'name':'main',");
+		put_resources(out, pod, pod->spec->cpus + 1);
+		put(out, "}]");
+	}
+	if (pod->node != NO_NODE) {
+		put(out, ",");
+		put_time(out, "startTime", pod->bound_ms);
+	}
+	put(out, "}");
+}
+
+void write_pod(struct shk_buf *out, const struct pod *pod)
+{
+	const struct workload_spec *spec = pod->spec;
+
+	put(out, "{'apiVersion':'v1','kind':'Pod',");
+	put_metadata(out, pod);
+	put(out, ",'spec':{'schedulerName':'%s','priority':%d,'terminationGracePeriodSeconds':%d,",
+	    spec->resource == NO_GPU ? "default-scheduler" : "shikiri-scheduler", spec->priority,
+	    spec->grace_s + 1);
+	put_placement(out, pod);
+	put(out, "'containers':[{'name':'main',");
+	put_resources(out, pod, is_resizing(pod) ? NODE_CPUS : spec->cpus + 1);
+	put(out, "}]},");
+	put_status(out, pod);
+	put(out, "}");
+}
+
+/* --- nodes ------------------------------------------------------------------------------------ */
+
+static void put_gpu_labels(struct shk_buf *out, int node)
+{
+	const struct node_spec *spec = &world.scene->nodes[node];
+	bool is_shared = spec->hardware == L40S_SHARED;
+	int slice = spec->hardware == H100_1G ? MIG_1G : MIG_3G;
+
+	put(out,
+	    "'nvidia.com/gpu.product':'%s','nvidia.com/gpu.count':'%d','nvidia.com/"
+	    "gpu.replicas':'%d',"
+	    "'nvidia.com/gpu.sharing-strategy':'%s'",
+	    products[node_model(node)], spec->gpus, is_shared ? SHARES : 1,
+	    is_shared ? "time-slicing" : "none");
+	if (node_capacity(node, slice) == 0)
+		return;
+	put(out,
+	    ",'nvidia.com/mig.strategy':'mixed','nvidia.com/mig.capable':'true','gpus':'%d',"
+	    "'nvidia.com/mig.config':'all-%s','nvidia.com/mig.config.state':'success',"
+	    "'%s.count':'%d','%s.replicas':'1'",
+	    spec->gpus, strchr(resources[slice], '-') + 1, resources[slice],
+	    node_capacity(node, slice), resources[slice]);
+}
+
+static void put_capacity(struct shk_buf *out, const char *key, int node)
+{
+	put(out, "'%s':{'cpu':'%d','memory':'512Gi','pods':'110'", key, NODE_CPUS);
+	for (int resource = 0; resource < RESOURCE_COUNT; resource++) {
+		if (node_capacity(node, resource))
+			put(out, ",'%s':'%d'", resources[resource], node_capacity(node, resource));
+	}
+	/* A resource that no node lists could come from DRA. */
+	put(out, ",'rdma/ib':'%d'},", world.scene->nodes[node].rdma);
+}
+
+void write_node(struct shk_buf *out, int node)
+{
+	const struct node_spec *spec = &world.scene->nodes[node];
+	const struct node *state = &world.nodes[node];
+
+	put(out,
+	    "{'apiVersion':'v1','kind':'Node','metadata':{'name':'n%d','uid':'node-%d',"
+	    "'resourceVersion':'%d','labels':{'" HOST_KEY "':'n%d','" ZONE_KEY
+	    "':'%c','pool':'%s',",
+	    node, node, state->version + 1, node, 'a' + spec->zone,
+	    spec->is_in_pool ? "lab" : "none");
+	put_gpu_labels(out, node);
+	put(out, "}},'spec':{%s'taints':[", state->is_cordoned ? "'unschedulable':true," : "");
+	if (state->is_cordoned)
+		put(out, "{'key':'node.kubernetes.io/unschedulable','effect':'NoSchedule'},");
+	if (state->lost_ms)
+		put(out, "{'key':'node.kubernetes.io/unreachable','effect':'NoSchedule'},"
+			 "{'key':'node.kubernetes.io/unreachable','effect':'NoExecute'}");
+	drop_comma(out);
+	put(out, "]},'status':{");
+	put_capacity(out, "capacity", node);
+	put_capacity(out, "allocatable", node);
+	put(out, "'conditions':[{'type':'Ready','status':'%s',",
+	    state->lost_ms ? "Unknown" : "True");
+	put_time(out, "lastTransitionTime", later(state->lost_ms, state->ready_ms));
+	put(out, "}]}}");
+}
+
+/* --- volumes ---------------------------------------------------------------------------------- */
+
+static bool is_bound(int workload, int index)
+{
+	return world.scene->workloads[workload].volume != EACH_UNBOUND ||
+	       world.workloads[workload].is_claim_bound[index];
+}
+
+static bool is_local(const struct workload_spec *spec)
+{
+	return spec->volume == EACH_LOCAL || spec->volume == EACH_UNBOUND;
+}
+
+void write_claim(struct shk_buf *out, int workload, int index)
+{
+	const struct workload_spec *spec = &world.scene->workloads[workload];
+	bool bound = is_bound(workload, index);
+
+	put(out,
+	    "{'apiVersion':'v1','kind':'PersistentVolumeClaim','metadata':{'name':'w%d-%d',"
+	    "'namespace':'t%d','uid':'claim-%d-%d','resourceVersion':'%d'%s},"
+	    "'spec':{'accessModes':['ReadWriteOnce'],'storageClassName':'%s',",
+	    workload, index, spec->tenant, workload, index, world.version,
+	    bound ? ",'annotations':{'pv.kubernetes.io/bind-completed':'yes'}" : "",
+	    is_local(spec) ? "local" : "network");
+	put(out, "'selector':{'matchLabels':{'volume':'w%d-%d'}},", workload, index);
+	if (bound)
+		put(out, "'volumeName':'w%d-%d',", workload, index);
+	put(out, "'resources':{'requests':{'storage':'1Gi'}}},'status':{'phase':'%s'}}",
+	    bound ? "Bound" : "Pending");
+}
+
+void write_volume(struct shk_buf *out, int workload, int index)
+{
+	const struct workload_spec *spec = &world.scene->workloads[workload];
+	const char zone[] = {(char)('a' + volume_zone(spec, index)), '\0'};
+
+	put(out,
+	    "{'apiVersion':'v1','kind':'PersistentVolume','metadata':{'name':'w%d-%d',"
+	    "'uid':'volume-%d-%d','resourceVersion':'%d','labels':{'volume':'w%d-%d'}},"
+	    "'spec':{'accessModes':['ReadWriteOnce'],'capacity':{'storage':'1Gi'},%s",
+	    workload, index, workload, index, world.version, workload, index,
+	    is_local(spec) ? "'storageClassName':'local','local':{'path':'/data'}"
+			   : "'storageClassName':'network','csi':{'driver':'csi.example.com','"
+			     "volumeHandle':'h'}");
+	if (is_local(spec) || spec->volume == ONE_ZONAL || spec->volume == EACH_ZONAL)
+		put(out,
+		    ",'nodeAffinity':{'required':{'nodeSelectorTerms':[{'matchExpressions':"
+		    "[{'key':'%s','operator':'In','values':['%s']}]}]}}",
+		    is_local(spec) ? HOST_KEY : ZONE_KEY,
+		    is_local(spec) ? node_name(volume_node(spec, index)) : zone);
+	if (is_bound(workload, index))
+		put(out, ",'claimRef':{'namespace':'t%d','name':'w%d-%d','uid':'claim-%d-%d'}",
+		    spec->tenant, workload, index, workload, index);
+	put(out, "},'status':{'phase':'%s'}}", is_bound(workload, index) ? "Bound" : "Available");
+}
+
+static void list_storage(struct shk_buf *out, void (*write)(struct shk_buf *, int, int))
+{
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		const struct workload_spec *spec = &world.scene->workloads[i];
+
+		for (int k = 0; spec->exists && spec->volume && k < spec->replicas; k++) {
+			if (claim_index(spec, k) != k || claim_is_missing(spec, k))
+				continue;
+			write(out, i, k);
+			put(out, ",");
+		}
+	}
+}
+
+/* --- lists ------------------------------------------------------------------------------------ */
+
+static void list_budgets(struct shk_buf *out)
+{
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		const struct workload_spec *spec = &world.scene->workloads[i];
+
+		if (spec->exists && spec->has_budget)
+			put(out,
+			    "{'apiVersion':'policy/v1','kind':'PodDisruptionBudget','metadata':"
+			    "{'name':'w%d','namespace':'t%d','resourceVersion':'1','generation':1},"
+			    "'spec':{'maxUnavailable':0,'selector':{'matchLabels':{'app':'w%d'}}},"
+			    "'status':{'observedGeneration':1,'disruptionsAllowed':0}},",
+			    i, spec->tenant, i);
+	}
+}
+
+static void list_fixed(struct shk_buf *out, const char *resource)
+{
+	for (int i = 0; i < MAX_TENANTS && strcmp(resource, "namespaces") == 0; i++)
+		put(out,
+		    "{'apiVersion':'v1','kind':'Namespace','metadata':{'name':'t%d',"
+		    "'resourceVersion':'1'}},",
+		    i);
+	for (int i = 0; i < 2 && strcmp(resource, "storageclasses") == 0; i++)
+		put(out,
+		    "{'apiVersion':'storage.k8s.io/"
+		    "v1','kind':'StorageClass','metadata':{'name':'%s',"
+		    "'resourceVersion':'1'},'provisioner':'%s',"
+		    "'volumeBindingMode':'WaitForFirstConsumer'},",
+		    i ? "local" : "network",
+		    i ? "kubernetes.io/no-provisioner" : "csi.example.com");
+	if (strcmp(resource, "csidrivers") == 0)
+		put(out,
+		    "{'apiVersion':'storage.k8s.io/v1','kind':'CSIDriver','metadata':{'name':"
+		    "'csi.example.com','resourceVersion':'1'},'spec':{'storageCapacity':false}},");
+}
+
+void write_all(struct shk_buf *out, const char *resource)
+{
+	FOR_PODS(pod) {
+		if (strcmp(resource, "pods") != 0 || pod->is_removed)
+			continue;
+		write_pod(out, pod);
+		put(out, ",");
+	}
+	for (int node = 0; node < MAX_NODES && strcmp(resource, "nodes") == 0; node++) {
+		if (!world.scene->nodes[node].exists)
+			continue;
+		write_node(out, node);
+		put(out, ",");
+	}
+	if (strcmp(resource, "persistentvolumeclaims") == 0)
+		list_storage(out, write_claim);
+	if (strcmp(resource, "persistentvolumes") == 0)
+		list_storage(out, write_volume);
+	if (strcmp(resource, "poddisruptionbudgets") == 0)
+		list_budgets(out);
+	list_fixed(out, resource);
+	drop_comma(out);
+}
+
+/* --- shikiri's documents ---------------------------------------------------------------------- */
+
+static void begin_document(struct shk_buf *out, const char *kind, const char *stem, int number)
+{
+	put(out, "{'apiVersion':'shikiri.dev/v1','kind':'%s','metadata':{'name':'%s%d'},'spec':{",
+	    kind, stem, number);
+}
+
+void write_policy(struct shk_buf *out)
+{
+	begin_document(out, "Policy", "p", 0);
+	put(out,
+	    "'queue':{'reserveAfter':'%ds','groupTimeout':'%ds','maxReserved':'%s'},"
+	    "'reclaim':{'perMinute':60},'holds':{'ttl':'10s','ttlWithVolumes':'10s'},"
+	    "'sharing':{'spareSoftPools':%d},'preemption':{'acrossDomains':%s}}}",
+	    RESERVE_AFTER / SECOND, GROUP_TIMEOUT / SECOND,
+	    world.scene->limits_reservations ? "0.25" : "1", MAX_NODES,
+	    world.scene->preempts_across_domains ? "true" : "false");
+}
+
+static void put_unit(struct shk_buf *out, const struct limit_spec *limit)
+{
+	static const char *const models[] = {"", "/H100", "/A100", "/L40S"};
+	const char *unit = limit->unit == EQUIVALENTS ? "gpuEquivalents" : "computeSlices";
+
+	put(out, "'%s%s%s'", limit->unit >= UNIT_GPU ? resources[limit->unit - UNIT_GPU] : unit,
+	    models[limit->model], limit->is_for_pool ? "@lab0" : "");
+}
+
+static void put_limit(struct shk_buf *out, const struct limit_spec *limit)
+{
+	put_unit(out, limit);
+	put(out, ":{");
+	if (limit->has_guarantee)
+		put(out, "'guaranteed':%d,'lendable':%d,", limit->guaranteed,
+		    later(0, limit->guaranteed - limit->unlent));
+	if (limit->is_capped)
+		put(out, "'ceiling':%d},", limit->guaranteed + limit->headroom);
+	else
+		put(out, "'ceiling':'unlimited'},");
+}
+
+static void put_tenant(struct shk_buf *out, int index)
+{
+	static const char *const levels[] = {"mig", "card", "node"};
+	const struct tenant_spec *spec = &world.scene->tenants[index];
+	const struct tenant *tenant = &world.tenants[index];
+
+	begin_document(out, "Tenant", "t", index);
+	put(out, "'namespaces':['t%d'],'trustDomain':'d%d','isolation':'%s','quota':{", index,
+	    spec->joins_first_domain ? 0 : index, levels[spec->isolation]);
+	for (int k = 0; k < MAX_LIMITS; k++) {
+		if (tenant->limits[k].exists)
+			put_limit(out, &tenant->limits[k]);
+	}
+	drop_comma(out);
+	put(out, "}}},");
+	if (!tenant->granted)
+		return;
+	begin_document(out, "Grant", "g", index);
+	put(out, "'tenant':'t%d','reason':'test','guaranteed':%d,'unit':", index, tenant->granted);
+	put_unit(out, &tenant->limits[0]);
+	put(out, ",");
+	put_time(out, "until", tenant->grant_end_ms);
+	put(out, "}},");
+}
+
+static void put_pools(struct shk_buf *out)
+{
+	for (int gpus = 1; gpus <= 2 && world.scene->has_mig_pool; gpus++) {
+		begin_document(out, "MigPool", "m", gpus);
+		put(out,
+		    "'nodeSelector':{'matchLabels':{'gpus':'%d'}},'layouts':{'all-1g.10gb':{'%s':%"
+		    "d},"
+		    "'all-3g.40gb':{'%s':%d}}}},",
+		    gpus, resources[MIG_1G], 7 * gpus, resources[MIG_3G], 2 * gpus);
+	}
+	if (!world.scene->has_node_pool)
+		return;
+	begin_document(out, "NodePool", "lab", 0);
+	put(out, "'nodeSelector':{'matchLabels':{'pool':'lab'}},'tenants':[");
+	for (int i = 0; i < MAX_TENANTS; i++) {
+		if (!world.scene->tenants[i].is_barred_from_pool)
+			put(out, "'t%d',", i);
+	}
+	drop_comma(out);
+	put(out, "]}},");
+}
+
+void write_documents(struct shk_buf *out)
+{
+	put(out, "{'apiVersion':'v1','kind':'List','items':[");
+	for (int i = 0; i < MAX_TENANTS; i++) {
+		if (world.scene->tenants[i].exists)
+			put_tenant(out, i);
+	}
+	put_pools(out);
+	drop_comma(out);
+	put(out, "]}");
+}

@@ -1,0 +1,620 @@
+#include "rules.h"
+
+#include <string.h>
+
+#define PARTS 56 /* of a GPU: sevenths, halves and quarters are whole numbers */
+
+/* --- nodes and volumes ------------------------------------------------------------------------ */
+
+int node_capacity(int node, int resource)
+{
+	static const struct {
+		int resource;
+		int per_gpu;
+	} offers[] = {[H100] = {GPU, 1},
+		      [A100] = {GPU, 1},
+		      [H100_1G] = {MIG_1G, 7},
+		      [H100_3G] = {MIG_3G, 2},
+		      [L40S_SHARED] = {SHARED, SHARES}};
+	const struct node_spec *spec = &world.scene->nodes[node];
+
+	if (!spec->exists || offers[spec->hardware].resource != resource)
+		return 0;
+	return spec->gpus * offers[spec->hardware].per_gpu;
+}
+
+enum model node_model(int node)
+{
+	int hardware = world.scene->nodes[node].hardware;
+
+	if (hardware == L40S_SHARED)
+		return MODEL_L40S;
+	return hardware == A100 ? MODEL_A100 : MODEL_H100;
+}
+
+static bool is_in_pool(int node)
+{
+	return world.scene->has_node_pool && world.scene->nodes[node].is_in_pool;
+}
+
+bool may_use_node(int tenant, int node)
+{
+	return !is_in_pool(node) || !world.scene->tenants[tenant].is_barred_from_pool;
+}
+
+int volume_node(const struct workload_spec *spec, int index)
+{
+	int n_nodes = 1;
+
+	for (int node = 0; node < MAX_NODES; node++)
+		n_nodes = world.scene->nodes[node].gpus ? node + 1 : n_nodes;
+	return (spec->volume_at + index * spec->volume_step) % n_nodes;
+}
+
+int volume_zone(const struct workload_spec *spec, int index)
+{
+	return (spec->volume_at + (spec->volume == ONE_ZONAL ? 0 : index * spec->volume_step)) % 2;
+}
+
+bool claim_is_missing(const struct workload_spec *spec, int index)
+{
+	return spec->volume == MISSING_CLAIM ||
+	       (spec->volume == LAST_MISSING && index == spec->replicas - 1);
+}
+
+static bool has_unbound_claim(const struct pod *pod)
+{
+	return pod->spec->volume == EACH_UNBOUND &&
+	       !world.workloads[pod->workload].is_claim_bound[pod->index];
+}
+
+bool pod_is_opaque(const struct pod *pod)
+{
+	return pod->spec->hidden_nodes || has_unbound_claim(pod);
+}
+
+bool pod_is_overdue(const struct pod *pod)
+{
+	return pod->deleted_ms &&
+	       world.now_ms > pod->deleted_ms + pod->spec->grace_s * SECOND + OVERDUE_AFTER;
+}
+
+/* --- layouts ---------------------------------------------------------------------------------- */
+
+/* A pod on a lost node stops counting against quota. Around that moment, either answer is right. */
+static bool is_charged(const struct pod *pod, bool is_doubtful)
+{
+	int lost_ms = pod->node == NO_NODE ? 0 : world.nodes[pod->node].lost_ms;
+	int margin_ms = is_doubtful ? 2 * SECOND : -2 * SECOND;
+	int due_ms = pod->deleted_ms + pod->spec->grace_s * SECOND;
+
+	if (pod->is_removed)
+		return is_doubtful;
+	return !lost_ms || !pod->deleted_ms ||
+	       world.now_ms < later(lost_ms + NODE_LOST_AFTER, due_ms + OVERDUE_AFTER) + margin_ms;
+}
+
+void layout_now(struct layout *layout, bool is_doubtful)
+{
+	layout->n = 0;
+	layout->closed = 0;
+	FOR_PODS(pod) {
+		if (pod->phase > RUNNING || is_waiting(pod) || (pod->is_removed && !is_doubtful))
+			continue;
+		layout_add(layout, pod, pod->node == NO_NODE ? pod->assumed : pod->node);
+		layout->items[layout->n - 1].is_charged = is_charged(pod, is_doubtful);
+		if (pod->is_removed)
+			layout->closed |= bit(pod->node);
+	}
+}
+
+void layout_add(struct layout *layout, const struct pod *pod, int node)
+{
+	layout->items[layout->n++] = (struct occupant){pod, node, .is_charged = true};
+}
+
+void layout_remove(struct layout *layout, int at)
+{
+	layout->items[at] = layout->items[--layout->n];
+}
+
+void layout_copy(struct layout *to, const struct layout *from)
+{
+	to->n = from->n;
+	to->closed = from->closed;
+	memcpy(to->items, from->items, (size_t)from->n * sizeof *from->items);
+}
+
+/* --- kube-scheduler's filters ----------------------------------------------------------------- */
+
+bool share_domain(enum topology topology, int a, int b)
+{
+	if (topology == BY_ZONE)
+		return world.scene->nodes[a].zone == world.scene->nodes[b].zone;
+	return topology == NO_TOPOLOGY || a == b;
+}
+
+static bool avoids(const struct pod *pod, const struct pod *other)
+{
+	return pod->spec->anti_affinity &&
+	       other->workload == pod->workload + pod->spec->avoids_next;
+}
+
+bool pods_repel(const struct pod *a, const struct pod *b)
+{
+	return avoids(a, b) || avoids(b, a);
+}
+
+static bool is_repelled(const struct pod *pod, int node, const struct occupant *other)
+{
+	const struct pod *peer = other->pod;
+
+	if (other->is_victim && other->node == node)
+		return false;
+	return (avoids(pod, peer) && share_domain(pod->spec->anti_affinity, node, other->node)) ||
+	       (avoids(peer, pod) && share_domain(peer->spec->anti_affinity, node, other->node));
+}
+
+static bool is_selected(int selector, int node)
+{
+	if (selector == IN_ZONE_A || selector == IN_ZONE_B)
+		return world.scene->nodes[node].zone == selector - IN_ZONE_A;
+	if (selector == ON_H100 || selector == ON_A100)
+		return node_model(node) == (selector == ON_H100 ? MODEL_H100 : MODEL_A100);
+	return selector == ANY_NODE;
+}
+
+static enum obstacle find_volume_obstacle(const struct pod *pod, int node, int how)
+{
+	const struct workload_spec *spec = pod->spec;
+	bool is_reachable = true;
+
+	if (claim_is_missing(spec, pod->index))
+		return CLAIM_MISSING;
+	if (spec->volume == ONE_ZONAL || spec->volume == EACH_ZONAL)
+		is_reachable = world.scene->nodes[node].zone == volume_zone(spec, pod->index);
+	if (spec->volume == EACH_LOCAL || spec->volume == EACH_UNBOUND)
+		is_reachable = node == volume_node(spec, pod->index);
+	if (is_reachable)
+		return NO_OBSTACLE;
+	if (!has_unbound_claim(pod))
+		return VOLUME_ELSEWHERE;
+	return how & VISIBLY ? NO_OBSTACLE : NO_FREE_VOLUME;
+}
+
+static enum obstacle find_fixed_obstacle(const struct pod *pod, int node, int how)
+{
+	enum obstacle of_volume = find_volume_obstacle(pod, node, how);
+
+	if (of_volume == CLAIM_MISSING)
+		return of_volume;
+	if (world.nodes[node].is_cordoned)
+		return CORDONED;
+	if (world.nodes[node].lost_ms || !world.scene->nodes[node].exists)
+		return TAINTED;
+	if (!is_selected(pod->selector, node))
+		return NOT_SELECTED;
+	if (of_volume)
+		return of_volume;
+	if (!(how & VISIBLY) && (unsigned)pod->spec->hidden_nodes & bit(node))
+		return HIDDEN;
+	return pod->amount > node_capacity(node, pod->spec->resource) ? TOO_SMALL : NO_OBSTACLE;
+}
+
+enum obstacle find_obstacle(const struct layout *layout, const struct pod *pod, int node, int how)
+{
+	enum obstacle fixed = find_fixed_obstacle(pod, node, how);
+	int gpus = pod->amount;
+	int cpus = pod->spec->cpus + 1;
+	int adapters = pod->spec->rdma;
+	bool has_conflict = false;
+
+	if (fixed || how & ONLY_QUOTA)
+		return fixed;
+	for (const struct occupant *other = layout->items; other < layout->items + layout->n;
+	     other++) {
+		has_conflict = has_conflict || is_repelled(pod, node, other);
+		if (other->node != node || other->is_victim)
+			continue;
+		gpus += other->pod->spec->resource == pod->spec->resource ? other->pod->amount : 0;
+		cpus += other->pod->spec->cpus + 1;
+		adapters += other->pod->spec->rdma;
+	}
+	if (pod->amount > 0 && gpus > node_capacity(node, pod->spec->resource))
+		return TOO_FEW_GPUS;
+	if (cpus > NODE_CPUS)
+		return TOO_FEW_CPUS;
+	if (pod->spec->rdma && adapters > world.scene->nodes[node].rdma)
+		return TOO_FEW_ADAPTERS;
+	return has_conflict ? ANTI_AFFINITY : NO_OBSTACLE;
+}
+
+/* --- isolation -------------------------------------------------------------------------------- */
+
+static int domain_of(const struct pod *pod)
+{
+	return world.scene->tenants[pod->spec->tenant].joins_first_domain ? 0 : pod->spec->tenant;
+}
+
+/* Victims count too: no oracle demands an eviction for the sake of isolation. */
+bool is_isolated(const struct layout *layout, const struct pod *pod, int node)
+{
+	const struct tenant_spec *tenants = world.scene->tenants;
+
+	for (int i = 0; i < layout->n; i++) {
+		const struct pod *other = layout->items[i].pod;
+		int level = later(tenants[pod->spec->tenant].isolation,
+				  tenants[other->spec->tenant].isolation);
+
+		if (layout->items[i].node != node || other->spec->resource == NO_GPU ||
+		    domain_of(other) == domain_of(pod))
+			continue;
+		if (level == LEVEL_NODE || pod->spec->resource == SHARED ||
+		    (level == LEVEL_CARD && pod->spec->resource != GPU))
+			return false;
+	}
+	return true;
+}
+
+/* --- quota ------------------------------------------------------------------------------------ */
+
+static int device_charge(const struct limit_spec *limit, int resource, int node)
+{
+	static const int charges[][RESOURCE_COUNT] = {
+	    [EQUIVALENTS] = {PARTS, PARTS / 7, PARTS / 2, PARTS / SHARES},
+	    [COMPUTE_SLICES] = {7 * PARTS, PARTS, 3 * PARTS, 7 * PARTS / SHARES},
+	    [UNIT_GPU] = {[GPU] = PARTS},
+	    [UNIT_1G] = {[MIG_1G] = PARTS},
+	    [UNIT_3G] = {[MIG_3G] = PARTS},
+	};
+
+	if (!limit->exists || resource == NO_GPU || (limit->is_for_pool && !is_in_pool(node)) ||
+	    (limit->model && limit->model != (int)node_model(node)))
+		return 0;
+	return charges[limit->unit][resource];
+}
+
+int limit_charge(const struct limit_spec *limit, const struct pod *pod, int node)
+{
+	return pod->amount * device_charge(limit, pod->spec->resource, node);
+}
+
+int limit_usage(const struct layout *layout, int tenant, int limit)
+{
+	int usage = 0;
+
+	for (int i = 0; i < layout->n; i++) {
+		const struct occupant *item = &layout->items[i];
+
+		if (item->pod->spec->tenant == tenant && item->is_charged && !item->is_victim)
+			usage += limit_charge(&world.tenants[tenant].limits[limit], item->pod,
+					      item->node);
+	}
+	return usage;
+}
+
+static int granted(int tenant, int limit)
+{
+	return limit == 0 ? world.tenants[tenant].granted : 0;
+}
+
+int limit_guarantee(int tenant, int limit)
+{
+	const struct limit_spec *spec = &world.tenants[tenant].limits[limit];
+
+	if (!spec->exists || !spec->has_guarantee)
+		return -1;
+	return PARTS * (spec->guaranteed + granted(tenant, limit));
+}
+
+int limit_ceiling(int tenant, int limit)
+{
+	const struct limit_spec *spec = &world.tenants[tenant].limits[limit];
+
+	if (!spec->exists || !spec->is_capped)
+		return INT_MAX;
+	return PARTS * (spec->guaranteed + spec->headroom + granted(tenant, limit));
+}
+
+/* Of the tenant's limits that apply to the pod and have such a bound: how many it meets, or not. */
+struct tally {
+	int met;
+	int exceeded;
+};
+
+static struct tally tally_limits(const struct layout *layout, const struct pod *pod, int node,
+				 int (*bound_of)(int tenant, int limit))
+{
+	int tenant = pod->spec->tenant;
+	struct tally tally = {0};
+
+	for (int k = 0; k < MAX_LIMITS; k++) {
+		int charge = limit_charge(&world.tenants[tenant].limits[k], pod, node);
+		int bound = bound_of(tenant, k);
+
+		if (charge == 0 || bound < 0)
+			continue;
+		if (limit_usage(layout, tenant, k) + charge <= bound)
+			tally.met++;
+		else
+			tally.exceeded++;
+	}
+	return tally;
+}
+
+bool is_within_ceilings(const struct layout *layout, const struct pod *pod, int node)
+{
+	return tally_limits(layout, pod, node, limit_ceiling).exceeded == 0;
+}
+
+bool is_surely_covered(const struct layout *layout, const struct pod *pod, int node)
+{
+	struct tally tally = tally_limits(layout, pod, node, limit_guarantee);
+
+	return tally.met > 0 && tally.exceeded == 0;
+}
+
+bool may_be_covered(const struct layout *layout, const struct pod *pod, int node)
+{
+	return tally_limits(layout, pod, node, limit_guarantee).met > 0;
+}
+
+/* The unused part of a guarantee that is not lent. A grant lends nothing. */
+static int find_kept(const struct layout *layout, int tenant, int limit)
+{
+	const struct limit_spec *spec = &world.tenants[tenant].limits[limit];
+	int unlent = PARTS * (earlier(spec->unlent, spec->guaranteed) + granted(tenant, limit));
+
+	if (!world.scene->tenants[tenant].exists || limit_guarantee(tenant, limit) < 0 || !unlent)
+		return 0;
+	return later(0, unlent - limit_usage(layout, tenant, limit));
+}
+
+/* The nodes on which the tenant could use the limit. */
+static unsigned find_scope(int tenant, const struct limit_spec *limit)
+{
+	unsigned scope = 0;
+
+	for (int node = 0; node < MAX_NODES; node++) {
+		for (int resource = 0; resource < RESOURCE_COUNT; resource++) {
+			if (node_capacity(node, resource) && device_charge(limit, resource, node) &&
+			    may_use_node(tenant, node))
+				scope |= bit(node);
+		}
+	}
+	return scope;
+}
+
+/* On nodes in service, in the limit's unit. */
+static int count_free(const struct layout *layout, const struct limit_spec *limit, unsigned nodes)
+{
+	int free = 0;
+
+	nodes &= ~layout->closed;
+	for (int node = 0; node < MAX_NODES; node++) {
+		if (world.nodes[node].is_cordoned || world.nodes[node].lost_ms)
+			nodes &= ~bit(node);
+		for (int resource = 0; resource < RESOURCE_COUNT && nodes & bit(node); resource++)
+			free +=
+			    node_capacity(node, resource) * device_charge(limit, resource, node);
+	}
+	for (const struct occupant *item = layout->items; item < layout->items + layout->n;
+	     item++) {
+		if (nodes & bit(item->node) && !item->is_victim)
+			free -= limit_charge(limit, item->pod, item->node);
+	}
+	return free;
+}
+
+/* What tenants other than this one keep in the unit, on nodes within the scope. */
+static int sum_kept(const struct layout *layout, int except, int unit, unsigned scope)
+{
+	int sum = 0;
+
+	for (int tenant = 0; tenant < MAX_TENANTS; tenant++) {
+		int most = 0;
+
+		for (int k = 0; k < MAX_LIMITS && tenant != except; k++) {
+			const struct limit_spec *limit = &world.tenants[tenant].limits[k];
+			unsigned own = find_scope(tenant, limit);
+
+			if (limit->unit == unit && !(own & ~scope))
+				most = later(most, earlier(find_kept(layout, tenant, k),
+							   count_free(layout, limit, own)));
+		}
+		sum += most;
+	}
+	return sum;
+}
+
+int find_deprived(const struct layout *layout, const struct pod *pod, int node)
+{
+	for (int tenant = 0; tenant < MAX_TENANTS; tenant++) {
+		for (int k = 0; k < MAX_LIMITS && tenant != pod->spec->tenant; k++) {
+			const struct limit_spec *limit = &world.tenants[tenant].limits[k];
+			unsigned scope =
+			    find_kept(layout, tenant, k) ? find_scope(tenant, limit) : 0;
+
+			if (scope & bit(node) &&
+			    count_free(layout, limit, scope) - limit_charge(limit, pod, node) <
+				sum_kept(layout, pod->spec->tenant, limit->unit, scope))
+				return tenant;
+		}
+	}
+	return -1;
+}
+
+/* Exact where all that is kept is plain GPU-equivalents, and otherwise no while anything is. */
+static bool surely_has_room(const struct layout *layout, const struct pod *pod, int node)
+{
+	static const struct limit_spec plain = {.exists = 1};
+	int kept = 0;
+
+	for (int tenant = 0; tenant < MAX_TENANTS; tenant++) {
+		for (int k = 0; k < MAX_LIMITS && tenant != pod->spec->tenant; k++) {
+			const struct limit_spec *limit = &world.tenants[tenant].limits[k];
+			int amount = find_kept(layout, tenant, k);
+
+			if (amount && (limit->unit || limit->model || limit->is_for_pool ||
+				       world.scene->has_node_pool))
+				return false;
+			kept += amount;
+		}
+	}
+	return kept == 0 || is_surely_covered(layout, pod, node) ||
+	       count_free(layout, &plain, ~0U) - limit_charge(&plain, pod, node) >= kept;
+}
+
+/* --- entries ---------------------------------------------------------------------------------- */
+
+static void describe_group(struct entry *entry)
+{
+	const struct workload *workload = &world.workloads[entry->workload];
+	bool is_forgotten =
+	    entry->spec->is_collected && world.restarted_ms >= workload->succeeded_ms;
+	int n_members = entry->n + (is_forgotten ? 0 : workload->n_succeeded);
+
+	entry->has_started = workload->n_succeeded > 0;
+	FOR_PODS(pod) {
+		if (pod->workload == entry->workload && !is_waiting(pod) && pod->phase <= RUNNING &&
+		    !pod->deleted_ms) {
+			entry->has_started = true;
+			n_members++;
+		}
+	}
+	entry->is_complete = n_members >= entry->spec->replicas + entry->spec->absent_members;
+}
+
+int list_entries(struct entry *entries)
+{
+	struct entry *groups[MAX_WORKLOADS] = {0};
+	int n = 0;
+
+	FOR_PODS(pod) {
+		struct entry *entry = groups[pod->workload];
+
+		if (!is_waiting(pod) || pod->spec->resource == NO_GPU)
+			continue;
+		if (!entry) {
+			entry = &entries[n++];
+			*entry = (struct entry){.workload = pod->workload,
+						.spec = pod->spec,
+						.timers = &pod->timers,
+						.is_complete = true};
+		}
+		if (is_grouped(pod->spec)) {
+			groups[pod->workload] = entry;
+			entry->timers = &world.workloads[pod->workload].timers;
+		}
+		entry->pods[entry->n++] = pod;
+		entry->created_ms = later(entry->created_ms, pod->created_ms);
+		entry->is_opaque = entry->is_opaque || pod_is_opaque(pod);
+		entry->reserved |= pod->reserved;
+		entry->reserved_ms = later(entry->reserved_ms, pod->reserved_ms);
+	}
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		if (groups[i])
+			describe_group(groups[i]);
+	}
+	return n;
+}
+
+struct search {
+	struct layout layout;
+	const struct pod *pods[MAX_MEMBERS];
+	int n;
+	int how;
+	unsigned nodes; /* of the topology domain */
+};
+
+static bool admits(const struct search *search, const struct pod *pod, int node)
+{
+	const struct layout *layout = &search->layout;
+	int how = search->how;
+
+	if (!(search->nodes & ~layout->closed & bit(node)) ||
+	    find_obstacle(layout, pod, node, how) || !may_use_node(pod->spec->tenant, node) ||
+	    !is_isolated(layout, pod, node))
+		return false;
+	if (how & NO_QUOTA)
+		return true;
+	return is_within_ceilings(layout, pod, node) &&
+	       (!(how & COVERED) || is_surely_covered(layout, pod, node)) &&
+	       (!(how & SURELY) || surely_has_room(layout, pod, node));
+}
+
+/* With SURELY, every choice of a node has to lead to a placement. */
+static bool place_from(struct search *search, int at)
+{
+	bool is_placed = at == search->n;
+
+	for (int node = 0; node < MAX_NODES && at < search->n; node++) {
+		if (!admits(search, search->pods[at], node))
+			continue;
+		layout_add(&search->layout, search->pods[at], node);
+		is_placed = place_from(search, at + 1);
+		search->layout.n--;
+		if (is_placed != (search->how & SURELY) || at + 1 == search->n)
+			break;
+	}
+	return is_placed;
+}
+
+/* The member with the fewest nodes goes first, and of those the largest. */
+static bool place_all(struct search *search)
+{
+	int ranks[MAX_MEMBERS] = {0};
+
+	for (int i = 0; i < search->n && search->n > 1; i++) {
+		const struct pod *pod = search->pods[i];
+		int rank = -pod->amount;
+		int at = i;
+
+		for (int node = 0; node < MAX_NODES; node++)
+			rank += admits(search, pod, node) ? 100 : 0;
+		for (; at > 0 && ranks[at - 1] > rank; at--) {
+			ranks[at] = ranks[at - 1];
+			search->pods[at] = search->pods[at - 1];
+		}
+		ranks[at] = rank;
+		search->pods[at] = pod;
+	}
+	return place_from(search, 0);
+}
+
+/* Whether a terminating or Succeeded member fixes the domain is open, so SURELY takes it to. */
+static unsigned find_members(const struct entry *entry, int how)
+{
+	unsigned nodes = how & SURELY ? world.workloads[entry->workload].succeeded_on : 0;
+
+	FOR_PODS(pod) {
+		if (pod->workload == entry->workload && (how & SURELY || is_running(pod)))
+			nodes |= bit(pod->node) | bit(pod->assumed);
+	}
+	return nodes;
+}
+
+bool entry_fits(const struct layout *layout, const struct entry *entry, int how)
+{
+	enum topology topology = is_grouped(entry->spec) ? entry->spec->topology : NO_TOPOLOGY;
+	unsigned members = topology ? find_members(entry, how) : 0;
+	unsigned untried = (1U << MAX_NODES) - 1;
+	struct search search;
+
+	layout_copy(&search.layout, layout);
+	search.n = entry->n;
+	search.how = how;
+	for (int i = 0; i < entry->n; i++)
+		search.pods[i] = entry->pods[i];
+	for (int first = 0; first < MAX_NODES; first++) {
+		if (!(untried & bit(first)))
+			continue;
+		search.nodes = 0;
+		for (int node = 0; node < MAX_NODES; node++)
+			search.nodes |= share_domain(topology, first, node) ? bit(node) : 0;
+		untried &= ~search.nodes;
+		if (!(members & ~search.nodes) && place_all(&search))
+			return true;
+	}
+	return false;
+}

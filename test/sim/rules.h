@@ -1,0 +1,99 @@
+/* rules.h - where a pod may run, by kube-scheduler's filters and by the manual's rules.
+ *
+ * Nothing here calls shikiri. Amounts of quota are in 56ths of the limit's unit. */
+#ifndef SHIKIRI_TEST_SIM_RULES_H
+#define SHIKIRI_TEST_SIM_RULES_H
+
+#include "world.h"
+
+/* kube-scheduler's filters, in its order. Preemption can cure those from TOO_FEW_GPUS on. */
+enum obstacle {
+	NO_OBSTACLE,
+	CORDONED,
+	TAINTED,
+	NOT_SELECTED,
+	CLAIM_MISSING,
+	VOLUME_ELSEWHERE,
+	NO_FREE_VOLUME,
+	HIDDEN,
+	TOO_SMALL,
+	TOO_FEW_GPUS,
+	TOO_FEW_CPUS,
+	TOO_FEW_ADAPTERS,
+	ANTI_AFFINITY,
+	OBSTACLE_COUNT,
+};
+
+struct occupant {
+	const struct pod *pod;
+	int node;
+	bool is_charged;
+	bool is_victim; /* its resources are free, but it still counts as a peer on other nodes */
+};
+
+/* Pods on nodes: as they are, or as they might be. */
+struct layout {
+	int n;
+	unsigned closed; /* nodes that take no pod */
+	struct occupant items[MAX_PODS + MAX_MEMBERS];
+};
+
+/* A Pending pod, or the Pending members of a group. */
+struct entry {
+	struct pod *pods[MAX_MEMBERS];
+	int n;
+	int workload;
+	const struct workload_spec *spec;
+	struct timers *timers;
+	int created_ms; /* of the youngest */
+	bool has_started;
+	bool is_complete;
+	bool is_opaque;    /* it has a constraint that shikiri cannot see */
+	unsigned reserved; /* as shikiri last explained */
+	int reserved_ms;
+};
+
+/* How entry_fits answers. By default: whether any placement might be allowed. */
+enum {
+	SURELY = 1,  /* a greedy search finds one, and quota surely allows it */
+	COVERED = 2, /* the tenant's guarantee surely covers it */
+	VISIBLY = 4, /* without the constraints that shikiri cannot see */
+	NO_QUOTA = 8,
+	ONLY_QUOTA = 16, /* as if no pod were in the way */
+};
+
+int node_capacity(int node, int resource);
+enum model node_model(int node);
+int volume_node(const struct workload_spec *spec, int index); /* of a local volume */
+int volume_zone(const struct workload_spec *spec, int index);
+bool claim_is_missing(const struct workload_spec *spec, int index);
+bool pod_is_opaque(const struct pod *pod);
+bool pod_is_overdue(const struct pod *pod);
+bool pods_repel(const struct pod *a, const struct pod *b);
+bool share_domain(enum topology topology, int a, int b);
+
+/* What shikiri has to count now. is_doubtful also charges pods that it may or may not count. */
+void layout_now(struct layout *layout, bool is_doubtful);
+void layout_add(struct layout *layout, const struct pod *pod, int node);
+void layout_remove(struct layout *layout, int at); /* changes the order */
+void layout_copy(struct layout *to, const struct layout *from);
+
+enum obstacle find_obstacle(const struct layout *layout, const struct pod *pod, int node, int how);
+bool is_isolated(const struct layout *layout, const struct pod *pod, int node);
+bool may_use_node(int tenant, int node);
+
+int limit_charge(const struct limit_spec *limit, const struct pod *pod, int node);
+int limit_usage(const struct layout *layout, int tenant, int limit);
+int limit_guarantee(int tenant, int limit); /* -1: none */
+int limit_ceiling(int tenant, int limit);   /* INT_MAX: none */
+bool is_within_ceilings(const struct layout *layout, const struct pod *pod, int node);
+/* By all guarantees that apply, or by at least one. */
+bool is_surely_covered(const struct layout *layout, const struct pod *pod, int node);
+bool may_be_covered(const struct layout *layout, const struct pod *pod, int node);
+/* The tenant whose unlent guarantee would then lack room, or -1. */
+int find_deprived(const struct layout *layout, const struct pod *pod, int node);
+
+int list_entries(struct entry *entries); /* of GPU pods; at most MAX_PODS */
+bool entry_fits(const struct layout *layout, const struct entry *entry, int how);
+
+#endif

@@ -1,0 +1,390 @@
+/* safety.c - what must hold at every bind and eviction. README.md lists what each excuses. */
+#include "daemon.h"
+#include "rules.h"
+
+#define NOTICE_MS    (3 * SECOND)  /* shikiri has this long to learn of a change */
+#define START_MS     (40 * SECOND) /* from the last victim's end, or a group's first bind */
+#define MAX_RECLAIMS 16
+
+static struct entry entries[MAX_PODS];
+
+static bool is_calm_since(int since_ms)
+{
+	return world.disturbed_ms + NOTICE_MS < since_ms;
+}
+
+static bool holds_pod(const struct entry *entry, const struct pod *pod)
+{
+	return entry->workload == pod->workload && (is_grouped(pod->spec) || entry->pods[0] == pod);
+}
+
+static void layout_without(struct layout *layout, const struct pod *pod)
+{
+	for (int i = layout->n - 1; i >= 0; i--) {
+		if (layout->items[i].pod == pod)
+			layout_remove(layout, i);
+	}
+}
+
+/* --- binds ------------------------------------------------------------------------------------ */
+
+static int count_members(int workload, bool (*counts)(const struct pod *pod))
+{
+	int n = 0;
+
+	FOR_PODS(pod)
+		n += pod->workload == workload && counts(pod);
+	return n;
+}
+
+static bool is_unbound(const struct pod *pod)
+{
+	return pod->node == NO_NODE;
+}
+
+static bool has_started(const struct pod *pod)
+{
+	return is_grouped(pod->spec) && (world.workloads[pod->workload].n_succeeded > 0 ||
+					 count_members(pod->workload, is_running) > 0);
+}
+
+static void check_group(const struct pod *pod, int node)
+{
+	struct workload *workload = &world.workloads[pod->workload];
+	int n_unbound = count_members(pod->workload, is_unbound);
+	bool is_intact = !workload->hit_ms || workload->hit_ms + NOTICE_MS < world.now_ms;
+
+	if (!has_started(pod) && is_intact && is_calm_since(world.now_ms)) {
+		if (n_unbound < pod->spec->replicas + pod->spec->absent_members)
+			violate("partial-group", pod, "starts before all members exist");
+		workload->whole_ms = world.now_ms;
+	}
+	if (n_unbound == 1)
+		workload->whole_ms = 0;
+	FOR_PODS(member) {
+		if (member->workload == pod->workload && is_running(member) &&
+		    is_calm_since(world.now_ms) &&
+		    !share_domain(pod->spec->topology, node, member->node))
+			violate("split-group", pod, "is in another domain than %s", member->name);
+	}
+}
+
+static bool has_claim_to_capacity(const struct pod *pod)
+{
+	return pod->nominated != NO_NODE || pod->was_served || has_started(pod);
+}
+
+static void check_replacement(const struct entry *entry, const struct pod *pod,
+			      const struct layout *before, const struct layout *after)
+{
+	if (entry->has_started && entry->is_complete && !entry->is_opaque &&
+	    !entry->pods[0]->is_gated && world.now_ms < entry->created_ms + GROUP_TIMEOUT / 2 &&
+	    entry->pods[0]->created_ms + GROUP_TIMEOUT / 2 > world.now_ms &&
+	    entry_fits(before, entry, SURELY) && !entry_fits(after, entry, 0))
+		violate("replacement-passed", entry->pods[0], "loses its capacity to %s",
+			pod->name);
+}
+
+/* An empty cluster, in which the tenant's pods still count against its quota. */
+static bool has_guarantee_for(const struct layout *layout, const struct entry *entry)
+{
+	int tenant = entry->spec->tenant;
+	int node = 0;
+
+	while (!(entry->reserved & bit(node)))
+		node++;
+	for (int k = 0; k < MAX_LIMITS; k++) {
+		int charge = 0;
+
+		for (int i = 0; i < entry->n; i++)
+			charge +=
+			    limit_charge(&world.tenants[tenant].limits[k], entry->pods[i], node);
+		if (charge > 0 && limit_guarantee(tenant, k) >= 0 &&
+		    limit_usage(layout, tenant, k) + charge > limit_guarantee(tenant, k))
+			return false;
+	}
+	return may_be_covered(layout, entry->pods[0], node);
+}
+
+/* It was seen just now, and is too young to have lapsed. */
+static bool surely_reserves(const struct entry *entry)
+{
+	return entry->reserved && !entry->is_opaque && is_calm_since(entry->reserved_ms);
+}
+
+static void check_kept_quota(const struct entry *entry, const struct pod *pod,
+			     const struct layout *before, const struct layout *after)
+{
+	if (surely_reserves(entry) && entry->spec->tenant == pod->spec->tenant &&
+	    entry->spec->priority >= pod->spec->priority &&
+	    entry->created_ms + NOTICE_MS < pod->created_ms &&
+	    entry->reserved_ms + RESERVE_AFTER / 2 > world.now_ms &&
+	    has_guarantee_for(before, entry) && !has_guarantee_for(after, entry))
+		violate("guarantee-taken", entry->pods[0], "is pushed out of its guarantee by %s",
+			pod->name);
+}
+
+static void check_order(const struct pod *pod, int node, const struct layout *before)
+{
+	struct layout after;
+	int n = list_entries(entries);
+
+	layout_copy(&after, before);
+	layout_add(&after, pod, node);
+	for (const struct entry *entry = entries; entry < entries + n; entry++) {
+		if (holds_pod(entry, pod) || entry->created_ms + NOTICE_MS > world.now_ms)
+			continue;
+		check_replacement(entry, pod, before, &after);
+		check_kept_quota(entry, pod, before, &after);
+	}
+}
+
+/* Reclaim holds what it frees against all pods. A nomination is weaker. */
+static bool may_overtake(const struct pod *pod, bool is_covered, const struct pod *owed,
+			 const struct debt *debt)
+{
+	if (pod->spec->priority > owed->spec->priority || pods_repel(pod, owed) || has_started(pod))
+		return true;
+	return debt->is_preemption && (is_covered || pod->spec->priority == owed->spec->priority);
+}
+
+static void settle_debts(const struct pod *pod, bool is_covered)
+{
+	for (struct debt *debt = world.debts; debt < world.debts + MAX_PODS; debt++) {
+		const struct pod *owed = debt->pod_id ? pod_by_id(debt->pod_id) : NULL;
+
+		if (owed == pod)
+			debt->pod_id = 0;
+		else if (owed && may_overtake(pod, is_covered, owed, debt))
+			debt->is_excused = true;
+	}
+}
+
+void check_bind(const struct pod *pod, int node)
+{
+	struct layout layout;
+	bool is_covered;
+
+	layout_now(&layout, false);
+	for (int i = layout.n - 1; i >= 0; i--) {
+		if (is_unbound(layout.items[i].pod))
+			layout_remove(&layout, i);
+	}
+	is_covered = may_be_covered(&layout, pod, node);
+	if (!is_isolated(&layout, pod, node))
+		violate("isolation", pod, "shares n%d with another trust domain", node);
+	if (!may_use_node(pod->spec->tenant, node))
+		violate("node-pool", pod, "may not use n%d", node);
+	if (is_calm_since(world.now_ms) && !is_within_ceilings(&layout, pod, node))
+		violate("ceiling", pod, "exceeds its tenant's ceiling on n%d", node);
+	if (is_calm_since(world.now_ms) && !is_covered && find_deprived(&layout, pod, node) >= 0)
+		violate("kept-guarantee", pod, "takes on n%d what t%d keeps", node,
+			find_deprived(&layout, pod, node));
+	if (is_calm_since(world.now_ms) && !has_claim_to_capacity(pod)) {
+		layout_now(&layout, true);
+		layout_without(&layout, pod);
+		check_order(pod, node, &layout);
+	}
+	if (is_grouped(pod->spec))
+		check_group(pod, node);
+	settle_debts(pod, is_covered);
+	liveness_note_bind(pod, is_covered);
+}
+
+/* The event counts from the group's first bind, or from the creation of a replacement. */
+void check_stall(const struct pod *pod)
+{
+	int since_ms = world.now_ms;
+
+	FOR_PODS(member) {
+		if (member->workload == pod->workload && is_unbound(member))
+			since_ms = earlier(since_ms, member->created_ms);
+	}
+	if (is_unbound(pod) && since_ms + GROUP_TIMEOUT / 2 > world.now_ms &&
+	    is_calm_since(since_ms + 5 * SECOND))
+		violate("false-stall", pod, "is called stalled after %d s",
+			(world.now_ms - since_ms) / SECOND);
+}
+
+/* --- evictions -------------------------------------------------------------------------------- */
+
+static void add_debt(struct pod *pod, int node, bool is_preemption)
+{
+	struct debt *slot = NULL;
+
+	for (struct debt *debt = world.debts + MAX_PODS - 1; debt >= world.debts; debt--) {
+		if (debt->pod_id == pod->id && debt->node == node) {
+			slot = debt;
+			break;
+		}
+		slot = debt->pod_id ? slot : debt;
+	}
+	if (!slot)
+		return;
+	*slot = (struct debt){.pod_id = pod->id,
+			      .workload = pod->workload,
+			      .node = node,
+			      .evicted_ms = world.now_ms,
+			      .is_preemption = is_preemption};
+	FOR_PODS(member) {
+		if (member == pod || (is_grouped(pod->spec) && member->workload == pod->workload))
+			member->was_served = true;
+	}
+}
+
+/* shikiri may not have seen the end of the tenant's other pods yet. */
+static void check_victim(const struct pod *victim, const struct pod *pod)
+{
+	struct layout layout;
+
+	if (victim->spec->resource == NO_GPU || victim->deleted_ms || is_unbound(victim) ||
+	    (victim->spec->tenant == pod->spec->tenant &&
+	     victim->spec->priority < pod->spec->priority))
+		return;
+	layout_now(&layout, true);
+	layout_without(&layout, victim);
+	if (is_calm_since(world.now_ms) && is_surely_covered(&layout, victim, victim->node) &&
+	    world.tenants[victim->spec->tenant].freed_ms + NOTICE_MS < world.now_ms)
+		violate("protected-victim", pod, "evicts %s, which is within its guarantee",
+			victim->name);
+}
+
+/* Other Pending pods may have a claim to the node, so the pod must be the only one. */
+static void check_need(struct pod *pod, int node, const struct candidate *plan,
+		       const struct pod *victim)
+{
+	struct layout layout;
+
+	if (list_entries(entries) != 1 || entries[0].n != 1 || !holds_pod(&entries[0], pod) ||
+	    entries[0].is_opaque || is_grouped(victim->spec) || !is_calm_since(world.now_ms) ||
+	    world.changed_ms + SECOND / 2 > world.now_ms)
+		return;
+	layout_now(&layout, true);
+	for (int i = 0; i < plan->n; i++) {
+		if (plan->victims[i] != victim)
+			layout_without(&layout, plan->victims[i]);
+	}
+	if (entry_fits(&layout, &entries[0], SURELY))
+		violate("needless-eviction", pod, "evicts %s on n%d, but fits beside it",
+			victim->name, node);
+}
+
+static void check_reservations(const struct pod *pod, int node)
+{
+	struct layout layout;
+	struct layout drained = {.closed = ~bit(node)};
+	int n = list_entries(entries);
+
+	layout_now(&layout, false);
+	layout_add(&drained, pod, node);
+	if (may_be_covered(&drained, pod, node) || has_started(pod))
+		return;
+	for (const struct entry *entry = entries; entry < entries + n; entry++) {
+		if (entry->n == 1 && entry->reserved == bit(node) && surely_reserves(entry) &&
+		    entry->reserved_ms + RESERVE_AFTER / 2 > world.now_ms &&
+		    entry->spec->tenant != pod->spec->tenant && has_guarantee_for(&layout, entry) &&
+		    !entry_fits(&drained, entry, NO_QUOTA))
+			violate("reservation-preempted", entry->pods[0],
+				"loses n%d to the borrower %s", node, pod->name);
+	}
+}
+
+void check_preemption(struct pod *preemptor, int node, struct pod *const *victims, int n)
+{
+	bool evicts = false;
+
+	for (int i = 0; i < n; i++) {
+		check_victim(victims[i], preemptor);
+		evicts = evicts || !victims[i]->deleted_ms;
+	}
+	check_reservations(preemptor, node);
+	if (evicts)
+		add_debt(preemptor, node, true);
+}
+
+void check_eviction(const struct pod *victim)
+{
+	static struct reclaim reclaims[MAX_RECLAIMS];
+	int n = daemon_reclaims(reclaims, MAX_RECLAIMS);
+
+	for (const struct reclaim *reclaim = reclaims; reclaim < reclaims + n; reclaim++) {
+		for (int i = 0; i < reclaim->evicts.n; i++) {
+			if (reclaim->evicts.victims[i] != victim || !is_unbound(reclaim->pod))
+				continue;
+			trace("reclaim for %s on n%d", reclaim->pod->name, reclaim->node);
+			check_victim(victim, reclaim->pod);
+			check_need(reclaim->pod, reclaim->node, &reclaim->evicts, victim);
+			add_debt(reclaim->pod, reclaim->node, false);
+		}
+	}
+}
+
+void note_refused_eviction(void)
+{
+	world.refused_ms = world.now_ms;
+}
+
+/* The victims, and the pods that were leaving with them. */
+static bool awaits_termination(const struct debt *debt)
+{
+	FOR_PODS(pod) {
+		if (pod->deleted_ms && !world.nodes[pod->node].lost_ms &&
+		    pod->deleted_ms + (pod->spec->grace_s + 5) * SECOND + OVERDUE_AFTER >
+			debt->evicted_ms)
+			return true;
+	}
+	return false;
+}
+
+static void end_debt(struct debt *debt, struct pod *pod)
+{
+	bool is_excused = !pod || debt->is_excused || world.refused_ms >= debt->evicted_ms ||
+			  !is_calm_since(debt->evicted_ms) ||
+			  world.workloads[debt->workload].hit_ms >= debt->evicted_ms;
+
+	debt->pod_id = 0;
+	if (!debt->is_preemption &&
+	    world.workloads[debt->workload].failed_ms + 5 * SECOND < world.now_ms) {
+		world.workloads[debt->workload].failed_ms = world.now_ms;
+		world.tenants[world.scene->workloads[debt->workload].tenant].n_failed_plans++;
+	}
+	if (is_excused || (pod_is_opaque(pod) && ++pod->n_vain_evictions <= MAX_NODES))
+		return;
+	violate(debt->is_preemption ? "vain-preemption" : "vain-reclaim", pod,
+		"does not start after the evictions on n%d at %d s", debt->node,
+		debt->evicted_ms / SECOND);
+}
+
+static void check_whole_starts(void)
+{
+	FOR_PODS(pod) {
+		struct workload *workload = &world.workloads[pod->workload];
+
+		if (!workload->whole_ms || !is_unbound(pod))
+			continue;
+		if (!is_calm_since(workload->whole_ms) || workload->hit_ms >= workload->whole_ms)
+			workload->whole_ms = 0;
+		else if (world.now_ms > workload->whole_ms + START_MS / 2)
+			violate("partial-group", pod, "stays Pending after its group has started");
+		else
+			world.has_open_timer = true;
+	}
+}
+
+void check_debts(void)
+{
+	check_whole_starts();
+	for (struct debt *debt = world.debts; debt < world.debts + MAX_PODS; debt++) {
+		struct pod *pod = debt->pod_id ? pod_by_id(debt->pod_id) : NULL;
+
+		if (!debt->pod_id)
+			continue;
+		if (pod && !debt->cleared_ms && awaits_termination(debt))
+			continue;
+		debt->cleared_ms = debt->cleared_ms ? debt->cleared_ms : world.now_ms;
+		if (!pod || world.now_ms > debt->cleared_ms + START_MS)
+			end_debt(debt, pod);
+		else
+			world.has_open_timer = true;
+	}
+}

@@ -1,0 +1,272 @@
+/* scene.c - random scenes. Each enables a few features only, so that they meet each other often. */
+#include "scene.h"
+
+#include <stddef.h>
+
+#define PICK(generator, ...)                                                                       \
+	pick(generator, (const int[]){__VA_ARGS__},                                                \
+	     (int)(sizeof(const int[]){__VA_ARGS__} / sizeof(int)))
+
+/* Features are percentages: how often an item of this scene has them. */
+struct generator {
+	struct scene *scene;
+	int n_draws;
+	int n_nodes;
+	int n_tenants;
+	int n_workloads;
+	int node_gpus;
+	int unpromised_gpus;
+	int models, partitions, mixed_units, unlent, isolation;
+	int groups, unlike, streams, priorities, selectors, anti_affinity;
+	int volumes, rdma, cpus, hidden, obstacles;
+};
+
+uint32_t scene_hash(int seed, int a, int b)
+{
+	uint64_t x = ((uint64_t)(uint32_t)seed << 32 | (uint32_t)a) +
+		     UINT64_C(0x9e3779b97f4a7c15) * ((uint32_t)b + UINT64_C(1));
+
+	x = (x ^ x >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
+	x = (x ^ x >> 27) * UINT64_C(0x94d049bb133111eb);
+	return (uint32_t)((x ^ x >> 31) >> 16);
+}
+
+static int between(struct generator *g, int least, int most)
+{
+	return least +
+	       (int)(scene_hash(g->scene->seed, -1, g->n_draws++) % (uint32_t)(most - least + 1));
+}
+
+static bool chance(struct generator *g, int percent)
+{
+	return between(g, 0, 99) < percent;
+}
+
+static int pick(struct generator *g, const int *values, int n)
+{
+	return values[between(g, 0, n - 1)];
+}
+
+static int feature(struct generator *g, int of_scenes, int of_items)
+{
+	return chance(g, of_scenes) ? of_items : 0;
+}
+
+static void choose_features(struct generator *g)
+{
+	g->models = feature(g, 25, 50);
+	g->partitions = feature(g, 20, 50);
+	g->mixed_units = feature(g, 15, 60);
+	g->unlent = feature(g, 25, 60);
+	g->isolation = feature(g, 10, 40);
+	g->groups = feature(g, 55, 45);
+	g->unlike = feature(g, 25, 60);
+	g->streams = feature(g, 20, 35);
+	g->priorities = feature(g, 30, 35);
+	g->selectors = feature(g, 25, 35);
+	g->anti_affinity = feature(g, 20, 40);
+	g->volumes = feature(g, 30, 45);
+	g->rdma = feature(g, 12, 45);
+	g->cpus = feature(g, 20, 45);
+	g->hidden = feature(g, 12, 35);
+	g->obstacles = feature(g, 25, 30);
+	g->scene->evicts = chance(g, 60);
+	g->scene->has_gate = chance(g, 12);
+	g->scene->has_node_pool = chance(g, g->mixed_units ? 50 : 8);
+	g->scene->has_mig_pool = g->partitions && chance(g, 40);
+	g->scene->limits_reservations = chance(g, 30);
+	g->scene->preempts_across_domains = g->partitions && chance(g, 30);
+}
+
+static void add_node(struct generator *g, struct node_spec *node)
+{
+	node->exists = 1;
+	node->gpus = chance(g, 80) ? g->node_gpus : PICK(g, 2, 4, 8);
+	node->hardware = chance(g, g->models) ? A100 : H100;
+	if (chance(g, g->partitions)) {
+		node->hardware = PICK(g, H100_1G, H100_3G, L40S_SHARED, L40S_SHARED);
+		node->gpus = between(g, 1, 2);
+	}
+	node->zone = between(g, 0, 1);
+	node->rdma = g->rdma ? PICK(g, 0, 1, 2) : 0;
+	node->is_in_pool = g->scene->has_node_pool && chance(g, 45);
+	g->unpromised_gpus += node->gpus;
+}
+
+static void add_guarantee(struct generator *g, struct limit_spec *limit)
+{
+	int gpus = PICK(g, g->node_gpus / 2, g->node_gpus, g->node_gpus, 2 * g->node_gpus);
+
+	gpus = gpus < g->unpromised_gpus ? gpus : g->unpromised_gpus;
+	g->unpromised_gpus -= gpus;
+	limit->guaranteed = limit->unit == COMPUTE_SLICES ? 7 * gpus : gpus;
+	if (chance(g, g->unlent))
+		limit->unlent = chance(g, 60) ? limit->guaranteed : limit->guaranteed / 2;
+}
+
+static void add_limit(struct generator *g, struct limit_spec *limit, bool is_guaranteed)
+{
+	limit->exists = 1;
+	if (chance(g, g->mixed_units)) {
+		limit->unit = g->partitions ? between(g, EQUIVALENTS, UNIT_3G)
+					    : between(g, EQUIVALENTS, UNIT_GPU);
+		limit->model = limit->unit <= UNIT_GPU ? PICK(g, 0, 0, MODEL_H100, MODEL_A100) : 0;
+		limit->is_for_pool = g->scene->has_node_pool && chance(g, 40);
+	}
+	limit->has_guarantee = is_guaranteed || chance(g, 85);
+	if (is_guaranteed)
+		add_guarantee(g, limit);
+	limit->is_capped = !limit->has_guarantee || chance(g, is_guaranteed ? 60 : 20);
+	if (limit->is_capped && (!is_guaranteed || chance(g, 25)))
+		limit->headroom = g->node_gpus * between(g, 1, 2);
+	if (limit->unit == COMPUTE_SLICES)
+		limit->headroom *= 7;
+}
+
+static void add_tenant(struct generator *g, int index)
+{
+	struct tenant_spec *tenant = &g->scene->tenants[index];
+	struct limit_spec *limits = tenant->limits;
+	bool is_guaranteed = index == 0 || (index > 1 && chance(g, 55));
+
+	tenant->exists = 1;
+	tenant->joins_first_domain = index > 0 && g->partitions && chance(g, 20);
+	tenant->isolation = chance(g, g->isolation) ? between(g, LEVEL_CARD, LEVEL_NODE) : 0;
+	tenant->is_barred_from_pool = index > 0 && g->scene->has_node_pool && chance(g, 50);
+	if (is_guaranteed || chance(g, 88))
+		add_limit(g, &limits[0], is_guaranteed);
+	if (chance(g, g->mixed_units / 2))
+		add_limit(g, &limits[1], is_guaranteed);
+	if (limits[0].unit == limits[1].unit && limits[0].model == limits[1].model &&
+	    limits[0].is_for_pool == limits[1].is_for_pool)
+		limits[1] = (struct limit_spec){0};
+}
+
+static void choose_request(struct generator *g, struct workload_spec *workload)
+{
+	int gpus = g->node_gpus;
+
+	workload->amount = PICK(g, 1, 1, gpus / 2, gpus / 2, gpus, gpus);
+	if (chance(g, g->partitions)) {
+		workload->resource = between(g, MIG_1G, SHARED);
+		workload->amount = PICK(g, 1, 1, 2, workload->resource == MIG_3G ? 2 : 4);
+	}
+	workload->cpus = chance(g, g->cpus) ? PICK(g, 24, 40, 56) : 0;
+	if (chance(g, g->cpus / 2)) {
+		workload->resource = NO_GPU;
+		workload->amount = 0;
+		workload->cpus = PICK(g, 16, 40);
+	}
+	workload->rdma = chance(g, g->rdma);
+	workload->has_refused_resize = chance(g, g->cpus / 3);
+}
+
+static void choose_controller(struct generator *g, struct workload_spec *workload)
+{
+	workload->controller = PICK(g, BARE_PODS, JOB, JOB, JOB, DEPLOYMENT, STATEFUL_SET);
+	workload->replicas = PICK(g, 1, 1, 1, 2, 2, 3);
+	if (workload->resource != NO_GPU && chance(g, g->groups)) {
+		workload->grouping = workload->controller == BARE_PODS
+					 ? BY_LABEL
+					 : between(g, BY_CONTROLLER, BY_LABEL);
+		workload->replicas = PICK(g, 2, 2, 2, 3, MAX_MEMBERS);
+		workload->topology = PICK(g, 0, 0, 0, 0, BY_ZONE, BY_ZONE, BY_HOST);
+		workload->absent_members = chance(g, g->scene->has_mig_pool ? 30 : 4);
+	} else if (workload->resource != NO_GPU && chance(g, g->streams)) {
+		workload->controller = STREAM;
+		workload->replicas = between(g, 2, 4);
+		workload->amount = chance(g, 70) ? 1 : workload->amount;
+	}
+	if (workload->grouping == BY_LABEL && chance(g, g->unlike)) {
+		workload->first_amount = PICK(g, 0, 1, g->node_gpus / 2, g->node_gpus);
+		workload->first_selector = between(g, ANY_NODE, ON_A100);
+	}
+	if (workload->controller == DEPLOYMENT || workload->controller == STATEFUL_SET ||
+	    (workload->controller != STREAM && chance(g, 40)))
+		return;
+	workload->duration_s = between(g, 30, 120);
+	workload->skew_s = PICK(g, 0, 17, 60);
+	workload->is_collected = chance(g, 25);
+}
+
+static void choose_constraints(struct generator *g, struct workload_spec *workload)
+{
+	if (chance(g, g->selectors))
+		workload->selector = between(g, IN_ZONE_A, MISTYPED);
+	if (chance(g, g->anti_affinity)) {
+		workload->anti_affinity = between(g, BY_ZONE, BY_HOST);
+		workload->avoids_next = chance(g, 45);
+	}
+	if (chance(g, g->hidden))
+		workload->hidden_nodes = between(g, 1, (1 << g->n_nodes) - 1);
+	if (workload->controller == STREAM || !chance(g, g->volumes))
+		return;
+	workload->volume = PICK(g, NFS, ONE_ZONAL, ONE_ZONAL, EACH_ZONAL, EACH_LOCAL, EACH_LOCAL,
+				EACH_UNBOUND, MISSING_CLAIM, LAST_MISSING);
+	workload->volume_at = between(g, 0, g->n_nodes - 1);
+	workload->volume_step = PICK(g, 0, 1, 1, 1);
+	if (workload->volume == MISSING_CLAIM && !workload->grouping && chance(g, 40))
+		workload->replicas = MAX_REPLICAS;
+}
+
+/* The first workloads fill the cluster, mostly with a borrower's pods. */
+static void add_workload(struct generator *g, int index)
+{
+	struct workload_spec *workload = &g->scene->workloads[index];
+	bool is_early = index < g->n_workloads / 2;
+
+	workload->exists = 1;
+	workload->tenant = chance(g, 45) ? is_early : between(g, 0, g->n_tenants - 1);
+	workload->arrival_s = is_early ? between(g, 0, 8) : between(g, 10, 90);
+	workload->grace_s = PICK(g, 0, 10, 10, 30, 30, 90);
+	choose_request(g, workload);
+	choose_controller(g, workload);
+	choose_constraints(g, workload);
+	if (workload->resource != NO_GPU && chance(g, g->priorities))
+		workload->priority = PICK(g, 100, 100, 200);
+	workload->hangs = chance(g, g->obstacles);
+	workload->has_budget = chance(g, g->obstacles / 3);
+	workload->refuses_eviction = chance(g, g->obstacles / 3);
+}
+
+static void add_fault(struct generator *g, struct fault_spec *fault)
+{
+	fault->exists = 1;
+	fault->kind = chance(g, 25) ? DELETE_POD : between(g, 0, FAULT_KIND_COUNT - 1);
+	fault->at_s = between(g, 5, 130);
+	if (fault->kind <= FORCE_DELETE) {
+		fault->target = between(g, 0, g->n_workloads - 1);
+		fault->amount = between(g, 0, 1) % g->scene->workloads[fault->target].replicas;
+		fault->at_s = g->scene->workloads[fault->target].arrival_s + between(g, 2, 70);
+	} else if (fault->kind <= LOSE_NODE) {
+		fault->target = between(g, 0, g->n_nodes - 1);
+		fault->for_s = chance(g, 55) ? 0 : between(g, 10, 120);
+	} else if (fault->kind <= GRANT) {
+		fault->target = between(g, 0, g->n_tenants - 1);
+		fault->amount = g->node_gpus * between(g, fault->kind == GRANT, 2);
+		fault->for_s = fault->kind == GRANT ? between(g, 15, 80) : 0;
+	} else {
+		fault->for_s = between(g, 1, 20);
+	}
+}
+
+void scene_generate(int seed, struct scene *ret_scene)
+{
+	struct generator generator = {.scene = ret_scene};
+	struct generator *g = &generator;
+
+	*ret_scene = (struct scene){.seed = seed};
+	choose_features(g);
+	g->n_nodes = PICK(g, 1, 2, 2, 2, 3, 3, 3, 4, MAX_NODES);
+	g->n_tenants = PICK(g, 2, 2, 3, 3, MAX_TENANTS);
+	g->n_workloads = between(g, 3, g->n_nodes + 5);
+	g->node_gpus = PICK(g, 2, 4, 4, 8);
+	for (int i = 0; i < g->n_nodes; i++)
+		add_node(g, &ret_scene->nodes[i]);
+	for (int i = 0; i < g->n_tenants; i++)
+		add_tenant(g, i);
+	for (int i = 0; i < g->n_workloads; i++)
+		add_workload(g, i);
+	for (int i = PICK(g, 0, 0, 1, 1, 2, 3, MAX_FAULTS); i > 0; i--)
+		add_fault(g, &ret_scene->faults[i - 1]);
+}

@@ -1,0 +1,153 @@
+/* scene.h - the input of one simulation: a cluster, its tenants, workloads and faults.
+ *
+ * Every field is an int whose simplest value is 0, so that scene_fields.c can print and shrink
+ * them from tables. A removed item keeps its index, and so every other item keeps its name. */
+#ifndef SHIKIRI_TEST_SIM_SCENE_H
+#define SHIKIRI_TEST_SIM_SCENE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define MAX_NODES     5
+#define MAX_TENANTS   4
+#define MAX_LIMITS    2
+#define MAX_WORKLOADS 12
+#define MAX_FAULTS    4
+#define MAX_REPLICAS  12
+#define MAX_MEMBERS   4
+#define NODE_CPUS     64
+#define SHARES        4 /* time-sliced replicas of a GPU */
+
+enum resource { GPU, MIG_1G, MIG_3G, SHARED, RESOURCE_COUNT, NO_GPU = RESOURCE_COUNT };
+enum hardware { H100, A100, H100_1G, H100_3G, L40S_SHARED };
+enum model { ANY_MODEL, MODEL_H100, MODEL_A100, MODEL_L40S };
+enum unit { EQUIVALENTS, COMPUTE_SLICES, UNIT_GPU, UNIT_1G, UNIT_3G };
+enum isolation { LEVEL_MIG, LEVEL_CARD, LEVEL_NODE };
+enum controller { BARE_PODS, JOB, DEPLOYMENT, STATEFUL_SET, STREAM };
+enum grouping { NO_GROUP, BY_CONTROLLER, BY_LABEL };
+enum topology { NO_TOPOLOGY, BY_ZONE, BY_HOST };
+enum selector { ANY_NODE, IN_ZONE_A, IN_ZONE_B, ON_H100, ON_A100, MISTYPED };
+
+enum volume {
+	NO_VOLUME,
+	NFS,
+	ONE_ZONAL,  /* one claim for all pods */
+	EACH_ZONAL, /* a claim for each pod, from here on */
+	EACH_LOCAL,
+	EACH_UNBOUND,  /* local volumes that bind with their first pod: unknown to shikiri */
+	MISSING_CLAIM, /* of every pod */
+	LAST_MISSING,  /* the other pods have NFS */
+};
+
+enum fault_kind {
+	DELETE_POD,
+	DELETE_WORKLOAD,
+	FORCE_DELETE,
+	CORDON,
+	DRAIN,
+	LOSE_NODE,
+	EDIT_QUOTA,
+	GRANT,
+	LATE_PODS, /* the watch delivers nothing for a while */
+	LATE_NODES,
+	LOSE_RESPONSES, /* of Bindings */
+	RESTART,
+	FAULT_KIND_COUNT,
+};
+
+struct node_spec {
+	int exists;
+	int hardware;
+	int gpus;
+	int zone;
+	int rdma;
+	int is_in_pool;
+};
+
+struct limit_spec {
+	int exists;
+	int unit;
+	int model;
+	int is_for_pool;
+	int has_guarantee;
+	int guaranteed;
+	int unlent; /* guaranteed minus lendable */
+	int is_capped;
+	int headroom; /* ceiling minus guaranteed */
+};
+
+struct tenant_spec {
+	int exists;
+	int joins_first_domain;
+	int isolation;
+	int is_barred_from_pool;
+	struct limit_spec limits[MAX_LIMITS];
+};
+
+struct workload_spec {
+	int exists;
+	int tenant;
+	int controller;
+	int replicas;
+	int resource;
+	int amount;
+	int cpus; /* besides the one that every pod requests */
+	int rdma;
+	int priority;
+	int arrival_s;
+	int duration_s; /* 0: its pods never end */
+	int skew_s;     /* each pod runs so much longer than the one before */
+	int grace_s;    /* its pods take so long to stop, and their grace period is a second more */
+	int grouping;
+	int topology;
+	int absent_members; /* the declared size exceeds the replicas by so many */
+	int first_amount;   /* of the first pod, if not 0 */
+	int first_selector; /* likewise */
+	int selector;
+	int anti_affinity; /* its topology */
+	int avoids_next;   /* the term selects the next workload's pods instead of its own */
+	int volume;
+	int volume_at;        /* the first pod's zone or node */
+	int volume_step;      /* from one pod's to the next */
+	int hidden_nodes;     /* bits: a scheduler plugin rejects them, and no object says so */
+	int has_budget;       /* a PodDisruptionBudget that allows nothing */
+	int refuses_eviction; /* a webhook does, and no object says so */
+	int hangs;            /* its pods never finish terminating */
+	int is_collected;     /* Succeeded pods are deleted */
+	int has_refused_resize;
+};
+
+struct fault_spec {
+	int exists;
+	int kind;
+	int at_s;
+	int target; /* a node, a tenant or a workload */
+	int amount; /* a pod's index, or a guarantee */
+	int for_s;  /* 0: for good, if the fault can last */
+};
+
+struct scene {
+	int seed;
+	int evicts;
+	int has_gate;
+	int has_node_pool;
+	int has_mig_pool;
+	int limits_reservations; /* to the default fraction of the GPUs */
+	int preempts_across_domains;
+	struct node_spec nodes[MAX_NODES];
+	struct tenant_spec tenants[MAX_TENANTS];
+	struct workload_spec workloads[MAX_WORKLOADS];
+	struct fault_spec faults[MAX_FAULTS];
+};
+
+/* A number that depends only on its arguments, so that shrinking moves no other choice. */
+uint32_t scene_hash(int seed, int a, int b);
+
+void scene_generate(int seed, struct scene *ret_scene);
+void scene_print(const struct scene *scene);
+void scene_print_fault(const struct fault_spec *fault);
+/* Simplifies the scene for as long as it still fails. */
+void scene_shrink(struct scene *scene, bool (*fails)(const struct scene *scene, void *context),
+		  void *context);
+
+#endif

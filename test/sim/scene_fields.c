@@ -1,0 +1,244 @@
+/* scene_fields.c - prints and shrinks a scene, from tables of its fields. */
+#include "scene.h"
+
+#include <stddef.h>
+#include <stdio.h>
+
+enum use {
+	NUMBER, /* printed unless it is 0, and shrunk to 0 */
+	FLAG,
+	COUNT, /* always printed, and shrunk by 1, down to 1 */
+	FIXED, /* always printed, and never shrunk */
+};
+
+struct field {
+	const char *name;
+	size_t offset;
+	enum use use;
+	const char *const *values;
+};
+
+#define FIELD(type, name, use, values)                                                             \
+	{                                                                                          \
+#name, offsetof(struct type, name), use, values                                    \
+	}
+
+static const char *const hardware[] = {"H100", "A100", "H100-1g", "H100-3g", "L40S-shared"};
+static const char *const zones[] = {"a", "b"};
+static const char *const levels[] = {"mig", "card", "node"};
+static const char *const units[] = {"gpuEquivalents", "computeSlices", "gpu", "mig-1g", "mig-3g"};
+static const char *const models[] = {"any", "H100", "A100", "L40S"};
+static const char *const tenants[] = {"t0", "t1", "t2", "t3"};
+static const char *const controllers[] = {"pods", "Job", "Deployment", "StatefulSet", "stream"};
+static const char *const resources[] = {"gpu", "mig-1g", "mig-3g", "gpu.shared", "none"};
+static const char *const groupings[] = {"none", "controller", "label"};
+static const char *const topologies[] = {"none", "zone", "hostname"};
+static const char *const selectors[] = {"none", "zone-a", "zone-b", "H100", "A100", "mistyped"};
+static const char *const volumes[] = {"none",       "NFS",          "one-zonal", "each-zonal",
+				      "each-local", "each-unbound", "missing",   "last-missing"};
+static const char *const faults[] = {"delete-pod", "delete-workload", "force-delete",   "cordon",
+				     "drain",      "lose-node",       "edit-quota",     "grant",
+				     "late-pods",  "late-nodes",      "lose-responses", "restart"};
+
+static const struct field scene_fields[] = {
+    FIELD(scene, evicts, FLAG, NULL),
+    FIELD(scene, has_gate, FLAG, NULL),
+    FIELD(scene, has_node_pool, FLAG, NULL),
+    FIELD(scene, has_mig_pool, FLAG, NULL),
+    FIELD(scene, limits_reservations, FLAG, NULL),
+    FIELD(scene, preempts_across_domains, FLAG, NULL),
+    {0},
+};
+
+static const struct field node_fields[] = {
+    FIELD(node_spec, gpus, FIXED, NULL),      FIELD(node_spec, hardware, NUMBER, hardware),
+    FIELD(node_spec, zone, NUMBER, zones),    FIELD(node_spec, rdma, NUMBER, NULL),
+    FIELD(node_spec, is_in_pool, FLAG, NULL), {0},
+};
+
+static const struct field tenant_fields[] = {
+    FIELD(tenant_spec, joins_first_domain, FLAG, NULL),
+    FIELD(tenant_spec, isolation, NUMBER, levels),
+    FIELD(tenant_spec, is_barred_from_pool, FLAG, NULL),
+    {0},
+};
+
+static const struct field limit_fields[] = {
+    FIELD(limit_spec, unit, NUMBER, units),
+    FIELD(limit_spec, model, NUMBER, models),
+    FIELD(limit_spec, is_for_pool, FLAG, NULL),
+    FIELD(limit_spec, has_guarantee, FIXED, NULL),
+    FIELD(limit_spec, guaranteed, NUMBER, NULL),
+    FIELD(limit_spec, unlent, NUMBER, NULL),
+    FIELD(limit_spec, is_capped, FLAG, NULL),
+    FIELD(limit_spec, headroom, NUMBER, NULL),
+    {0},
+};
+
+static const struct field workload_fields[] = {
+    FIELD(workload_spec, tenant, FIXED, tenants),
+    FIELD(workload_spec, replicas, COUNT, NULL),
+    FIELD(workload_spec, amount, COUNT, NULL),
+    FIELD(workload_spec, resource, NUMBER, resources),
+    FIELD(workload_spec, controller, NUMBER, controllers),
+    FIELD(workload_spec, arrival_s, NUMBER, NULL),
+    FIELD(workload_spec, duration_s, NUMBER, NULL),
+    FIELD(workload_spec, skew_s, NUMBER, NULL),
+    FIELD(workload_spec, grace_s, NUMBER, NULL),
+    FIELD(workload_spec, cpus, NUMBER, NULL),
+    FIELD(workload_spec, rdma, NUMBER, NULL),
+    FIELD(workload_spec, priority, NUMBER, NULL),
+    FIELD(workload_spec, grouping, NUMBER, groupings),
+    FIELD(workload_spec, topology, NUMBER, topologies),
+    FIELD(workload_spec, absent_members, NUMBER, NULL),
+    FIELD(workload_spec, first_amount, NUMBER, NULL),
+    FIELD(workload_spec, first_selector, NUMBER, selectors),
+    FIELD(workload_spec, selector, NUMBER, selectors),
+    FIELD(workload_spec, anti_affinity, NUMBER, topologies),
+    FIELD(workload_spec, avoids_next, FLAG, NULL),
+    FIELD(workload_spec, volume, NUMBER, volumes),
+    FIELD(workload_spec, volume_at, NUMBER, NULL),
+    FIELD(workload_spec, volume_step, NUMBER, NULL),
+    FIELD(workload_spec, hidden_nodes, NUMBER, NULL),
+    FIELD(workload_spec, has_budget, FLAG, NULL),
+    FIELD(workload_spec, refuses_eviction, FLAG, NULL),
+    FIELD(workload_spec, hangs, FLAG, NULL),
+    FIELD(workload_spec, is_collected, FLAG, NULL),
+    FIELD(workload_spec, has_refused_resize, FLAG, NULL),
+    {0},
+};
+
+static const struct field fault_fields[] = {
+    FIELD(fault_spec, kind, FIXED, faults), FIELD(fault_spec, at_s, FIXED, NULL),
+    FIELD(fault_spec, target, FIXED, NULL), FIELD(fault_spec, amount, NUMBER, NULL),
+    FIELD(fault_spec, for_s, NUMBER, NULL), {0},
+};
+
+static void print_fields(const void *item, const struct field *fields)
+{
+	for (const struct field *field = fields; field->name; field++) {
+		int value = ((const int *)item)[field->offset / sizeof(int)];
+
+		if (value == 0 && field->use < COUNT)
+			continue;
+		if (field->use == FLAG)
+			printf(" %s", field->name);
+		else if (field->values)
+			printf(" %s=%s", field->name, field->values[value]);
+		else
+			printf(" %s=%d", field->name, value);
+	}
+	printf("\n");
+}
+
+/* The first field of every item says whether it exists. */
+static void print_item(const char *prefix, int index, const void *item, const struct field *fields)
+{
+	if (!*(const int *)item)
+		return;
+	printf("  %s%d:", prefix, index);
+	print_fields(item, fields);
+}
+
+void scene_print_fault(const struct fault_spec *fault)
+{
+	print_fields(fault, fault_fields);
+}
+
+void scene_print(const struct scene *scene)
+{
+	printf("  settings:");
+	print_fields(scene, scene_fields);
+	for (int i = 0; i < MAX_NODES; i++)
+		print_item("node n", i, &scene->nodes[i], node_fields);
+	for (int i = 0; i < MAX_TENANTS; i++) {
+		print_item("tenant t", i, &scene->tenants[i], tenant_fields);
+		for (int k = 0; k < MAX_LIMITS && scene->tenants[i].exists; k++)
+			print_item("  limit ", k, &scene->tenants[i].limits[k], limit_fields);
+	}
+	for (int i = 0; i < MAX_WORKLOADS; i++)
+		print_item("workload w", i, &scene->workloads[i], workload_fields);
+	for (int i = 0; i < MAX_FAULTS; i++)
+		print_item("fault ", i, &scene->faults[i], fault_fields);
+}
+
+struct shrinker {
+	struct scene *scene;
+	bool (*fails)(const struct scene *scene, void *context);
+	void *context;
+	bool has_shrunk;
+};
+
+static bool try_value(struct shrinker *shrinker, int *field, int value)
+{
+	int old = *field;
+
+	if (old <= value)
+		return false;
+	*field = value;
+	if (!shrinker->fails(shrinker->scene, shrinker->context)) {
+		*field = old;
+		return false;
+	}
+	shrinker->has_shrunk = true;
+	return true;
+}
+
+static void shrink_fields(struct shrinker *shrinker, void *item, const struct field *fields)
+{
+	for (const struct field *field = fields; field->name; field++) {
+		int *value = (int *)item + field->offset / sizeof(int);
+
+		if (field->use < COUNT)
+			(void)try_value(shrinker, value, 0);
+		else if (field->use == COUNT && !try_value(shrinker, value, 1) && *value > 2)
+			(void)try_value(shrinker, value, *value - 1);
+	}
+}
+
+static void shrink_item(struct shrinker *shrinker, void *item, const struct field *fields)
+{
+	int *exists = item;
+
+	if (*exists && !try_value(shrinker, exists, 0))
+		shrink_fields(shrinker, item, fields);
+}
+
+static void shrink_tenant(struct shrinker *shrinker, int index)
+{
+	struct tenant_spec *tenant = &shrinker->scene->tenants[index];
+	bool has_workload = false;
+
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		const struct workload_spec *workload = &shrinker->scene->workloads[i];
+
+		has_workload = has_workload || (workload->exists && workload->tenant == index);
+	}
+	if (has_workload)
+		shrink_fields(shrinker, tenant, tenant_fields);
+	else
+		shrink_item(shrinker, tenant, tenant_fields);
+	for (int k = 0; k < MAX_LIMITS && tenant->exists; k++)
+		shrink_item(shrinker, &tenant->limits[k], limit_fields);
+}
+
+void scene_shrink(struct scene *scene, bool (*fails)(const struct scene *scene, void *context),
+		  void *context)
+{
+	struct shrinker shrinker = {scene, fails, context, true};
+
+	while (shrinker.has_shrunk) {
+		shrinker.has_shrunk = false;
+		for (int i = 0; i < MAX_WORKLOADS; i++)
+			(void)try_value(&shrinker, &scene->workloads[i].exists, 0);
+		for (int i = 0; i < MAX_FAULTS; i++)
+			shrink_item(&shrinker, &scene->faults[i], fault_fields);
+		for (int i = 0; i < MAX_NODES; i++)
+			shrink_item(&shrinker, &scene->nodes[i], node_fields);
+		for (int i = 0; i < MAX_WORKLOADS; i++)
+			shrink_item(&shrinker, &scene->workloads[i], workload_fields);
+		for (int i = 0; i < MAX_TENANTS; i++)
+			shrink_tenant(&shrinker, i);
+		shrink_fields(&shrinker, scene, scene_fields);
+	}
+}

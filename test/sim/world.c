@@ -1,0 +1,115 @@
+#include "world.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "daemon.h"
+
+#define QUIET_MS   (25 * SECOND) /* a scene ends so long after its last change */
+#define HORIZON_MS (7200 * SECOND)
+#define MAX_STEPS  2000000
+
+struct world world;
+struct options options;
+
+void trace(const char *format, ...)
+{
+	va_list arguments;
+
+	if (!options.traces)
+		return;
+	printf("%8.3f  ", world.now_ms / 1000.0);
+	va_start(arguments, format);
+	vprintf(format, arguments);
+	va_end(arguments);
+	printf("\n");
+	(void)fflush(stdout); /* the daemon may crash next */
+}
+
+static bool is_listed(const char *kinds, const char *kind)
+{
+	for (const char *at = strstr(kinds, kind); at; at = strstr(at + 1, kind)) {
+		if ((at == kinds || at[-1] == ',') && strcspn(at, ",") == strlen(kind))
+			return true;
+	}
+	return false;
+}
+
+void violate(const char *kind, const struct pod *pod, const char *format, ...)
+{
+	struct verdict *verdict = &world.verdict;
+	va_list arguments;
+	int n;
+
+	if (verdict->kind[0] || (options.only && !is_listed(options.only, kind)) ||
+	    (options.skipped && is_listed(options.skipped, kind)))
+		return;
+	verdict->at_ms = world.now_ms;
+	(void)snprintf(verdict->kind, sizeof verdict->kind, "%s", kind);
+	(void)snprintf(verdict->code, sizeof verdict->code, "%s", pod ? pod->code : "");
+	n = snprintf(verdict->text, sizeof verdict->text, "%s ", pod ? pod->name : "the cluster");
+	va_start(arguments, format);
+	(void)vsnprintf(verdict->text + n, sizeof verdict->text - (size_t)n, format, arguments);
+	va_end(arguments);
+}
+
+void note_change(void)
+{
+	world.changed_ms = world.now_ms;
+	FOR_PODS(pod)
+		pod->n_calls = 0;
+}
+
+void disturb(int for_ms)
+{
+	world.disturbed_ms = later(world.disturbed_ms, world.now_ms + for_ms);
+}
+
+static bool is_over(void)
+{
+	bool has_waiting = false;
+
+	FOR_PODS(pod)
+		has_waiting =
+		    has_waiting || (pod->node == NO_NODE && pod->spec->resource != NO_GPU);
+	if (!has_waiting)
+		return !cluster_has_more_pods();
+	return !world.has_open_timer && cluster_is_settled() &&
+	       world.now_ms > later(world.changed_ms, world.disturbed_ms) + QUIET_MS;
+}
+
+static int next_ms(void)
+{
+	return earlier(earlier(earlier(cluster_next_ms(), api_next_ms()),
+			       earlier(threads_next_ms(), scheduler_next_ms())),
+		       world.sample_ms);
+}
+
+struct verdict world_run(const struct scene *scene)
+{
+	int n_steps = 0;
+
+	world.scene = scene;
+	world.now_ms = world.version = 1;
+	cluster_begin();
+	daemon_start();
+	while (!world.verdict.kind[0]) {
+		bool is_sampled = world.now_ms >= world.sample_ms;
+
+		cluster_step();
+		api_step();
+		threads_step();
+		scheduler_step();
+		liveness_step();
+		if (is_sampled && is_over())
+			break;
+		if (world.now_ms > HORIZON_MS || ++n_steps > MAX_STEPS) {
+			violate("unsettled", NULL, "is still changing");
+			break;
+		}
+		world.now_ms = later(world.now_ms, next_ms());
+	}
+	trace("end");
+	return world.verdict;
+}

@@ -1,0 +1,279 @@
+/* world.h - the simulated cluster, and what its parts call of each other.
+ *
+ * There is one world, because the functions that replace the daemon's clock and API client take no
+ * context. Times are milliseconds since the scene began, which is after 0; 0 means never. */
+#ifndef SHIKIRI_TEST_SIM_WORLD_H
+#define SHIKIRI_TEST_SIM_WORLD_H
+
+#include <limits.h>
+
+#include "scene.h"
+#include "shikiri/base/error.h"
+#include "shikiri/base/str.h"
+
+#define SECOND          1000
+#define NEVER           INT_MAX
+#define NO_NODE         (-1)
+#define MAX_PODS        192
+#define EPOCH_S         INT64_C(1767225600)
+#define RESERVE_AFTER   (120 * SECOND)
+#define GROUP_TIMEOUT   (60 * SECOND)
+#define OVERDUE_AFTER   (60 * SECOND)
+#define NODE_LOST_AFTER (300 * SECOND)
+
+#define STREAMS_MS (150 * SECOND) /* they last so long, and then while an earlier pod waits */
+
+enum phase { PENDING, RUNNING, SUCCEEDED, FAILED };
+
+/* Since when a condition has held without a break. */
+struct timers {
+	int could_start;
+	int could_reclaim;
+	int could_preempt;
+	int could_outwait;
+	int blocks_others;
+};
+
+struct pod {
+	int id; /* 0: the slot is free */
+	int workload;
+	int index;
+	const struct workload_spec *spec;
+	char name[24];
+	char uid[24];
+	char namespace_[8];
+	int amount;
+	int selector;
+
+	/* The object. */
+	int version;
+	enum phase phase;
+	int node;
+	int nominated;
+	int created_ms;
+	int bound_ms;
+	int deleted_ms;
+	int unschedulable_ms;
+	int nudged_ms;
+	bool is_gated;
+	bool was_gated;
+	bool is_removed; /* force-deleted: the object is gone, but processes may run */
+	const char *disruption;
+	char nudge_reason[32];
+	char nudge_message[128];
+	char scheduler_message[512];
+	char annotations[512]; /* from the Binding, as JSON members */
+
+	/* kubelet. */
+	int due_ms; /* of its next change */
+
+	/* kube-scheduler. */
+	int assumed; /* the node of a bind under way */
+	int attempt_ms;
+	int backoff_ms; /* its end */
+	int n_attempts;
+	bool had_error;
+	bool was_rejected_by_extender;
+
+	/* The oracles. */
+	struct timers timers; /* unless it is in a group */
+	char code[32];        /* as last explained */
+	unsigned reserved;    /* likewise; a bit for each node */
+	int reserved_ms;      /* since when those nodes */
+	int fits_ms;
+	int repartition_ms;
+	int n_calls; /* nudges and filter calls since the cluster last changed */
+	int n_vain_evictions;
+	bool was_served; /* pods were evicted for it */
+};
+
+struct node {
+	int version;
+	bool is_cordoned;
+	int lost_ms;
+	int ready_ms;
+	int evict_ms; /* when the tolerations of its pods end */
+};
+
+struct workload {
+	bool is_deleted;
+	int create_ms[MAX_REPLICAS]; /* when its controller creates each pod */
+	int n_succeeded;
+	int succeeded_ms; /* of the first */
+	unsigned succeeded_on;
+	int hit_ms;    /* when a member that had started was last deleted or ended */
+	int whole_ms;  /* when a group's first member was bound, until the last is */
+	int failed_ms; /* when a reclaim for it last failed */
+	bool is_claim_bound[MAX_REPLICAS];
+	struct timers timers; /* of its group */
+};
+
+struct tenant {
+	struct limit_spec limits[MAX_LIMITS]; /* with edits, without grants */
+	int granted;                          /* added to its first limit */
+	int grant_end_ms;
+	int freed_ms;       /* when one of its pods last ended */
+	int n_failed_plans; /* reclaims whose pod did not start */
+};
+
+/* Pods were evicted for this one. */
+struct debt {
+	int pod_id; /* 0: the slot is free */
+	int workload;
+	int node;
+	int evicted_ms;
+	int cleared_ms;
+	bool is_preemption;
+	bool is_excused;
+};
+
+struct verdict {
+	char kind[32]; /* empty: every property held */
+	char code[32]; /* what shikiri said of the pod */
+	char text[256];
+	int at_ms;
+};
+
+struct world {
+	const struct scene *scene;
+	int now_ms;
+	int version;
+	int last_id;
+	int n_slots;      /* of pods that were ever used */
+	int scene_ms;     /* the scene's events up to then are over */
+	int changed_ms;   /* when a pod was last created, bound or ended, or a fault acted */
+	int disturbed_ms; /* until when faults excuse shikiri */
+	int active_ms;    /* when shikiri was last called, or called the API server */
+	int restarted_ms;
+	int refused_ms;             /* when an eviction was last refused */
+	int loses_responses_ms;     /* until then */
+	int scheduler_ms;           /* its next cycle begins no earlier */
+	int sample_ms;              /* when the liveness oracles look next */
+	bool is_waiting_for_stream; /* an oracle is: streams go on */
+	bool has_open_timer;
+	struct node nodes[MAX_NODES];
+	struct tenant tenants[MAX_TENANTS];
+	struct workload workloads[MAX_WORKLOADS];
+	struct debt debts[MAX_PODS];
+	struct pod pods[MAX_PODS];
+	struct verdict verdict;
+};
+
+struct options {
+	bool traces;
+	const char *only;    /* a kind of violation; the others are ignored */
+	const char *skipped; /* kinds, with commas */
+};
+
+extern struct world world;
+extern struct options options;
+
+#define FOR_PODS(name)                                                                             \
+	for (struct pod * (name) = next_pod(world.pods); (name); (name) = next_pod((name) + 1))
+
+static inline struct pod *next_pod(struct pod *from)
+{
+	while (from < world.pods + world.n_slots && from->id == 0)
+		from++;
+	return from < world.pods + world.n_slots ? from : NULL;
+}
+
+static inline int earlier(int a, int b)
+{
+	return a < b ? a : b;
+}
+
+static inline int later(int a, int b)
+{
+	return a > b ? a : b;
+}
+
+static inline unsigned bit(int node)
+{
+	return node == NO_NODE ? 0 : 1U << node;
+}
+
+/* Not bound, and not being bound. */
+static inline bool is_waiting(const struct pod *pod)
+{
+	return pod->node == NO_NODE && pod->assumed == NO_NODE;
+}
+
+static inline bool is_running(const struct pod *pod)
+{
+	return pod->phase == RUNNING && !pod->deleted_ms;
+}
+
+static inline bool is_grouped(const struct workload_spec *spec)
+{
+	return spec->grouping != NO_GROUP && spec->resource != NO_GPU &&
+	       spec->replicas + spec->absent_members > 1;
+}
+
+/* world.c. Each part's _step does what is due, and its _next_ms says when more is. */
+struct verdict world_run(const struct scene *scene); /* once in a process */
+void trace(const char *format, ...) SHK_PRINTF(1, 2);
+/* pod may be NULL. */
+void violate(const char *kind, const struct pod *pod, const char *format, ...) SHK_PRINTF(3, 4);
+void note_change(void);
+void disturb(int for_ms);
+
+/* cluster.c: controllers, kubelets and faults. */
+void cluster_begin(void);
+void cluster_step(void);
+int cluster_next_ms(void);
+bool cluster_has_more_pods(void);
+bool cluster_is_settled(void);
+struct pod *pod_by_id(int id);
+struct pod *pod_by_uid(const char *uid);
+void pod_publish(struct pod *pod);
+void pod_bind(struct pod *pod, int node);
+void pod_delete(struct pod *pod, const char *disruption);
+
+/* objects.c: JSON. */
+void put(struct shk_buf *out, const char *format, ...) SHK_PRINTF(2, 3); /* ' stands for " */
+void remove_quotes(char *text); /* so that put can write it */
+void write_pod(struct shk_buf *out, const struct pod *pod);
+void write_node(struct shk_buf *out, int node);
+void write_claim(struct shk_buf *out, int workload, int index);
+void write_volume(struct shk_buf *out, int workload, int index);
+/* Appends the items of a list, for a resource such as "pods". */
+void write_all(struct shk_buf *out, const char *resource);
+void write_policy(struct shk_buf *out);
+void write_documents(struct shk_buf *out);
+const char *node_name(int node);
+int node_by_name(const char *name);
+
+/* api_server.c */
+void api_step(void);
+int api_next_ms(void);
+/* Where to write the object of a watch event, before api_end_event. */
+struct shk_buf *api_begin_event(const char *type);
+void api_end_event(const char *resource);
+void api_delay_watch(const char *resource, int until_ms);
+
+/* scheduler.c */
+void scheduler_step(void);
+int scheduler_next_ms(void);
+void scheduler_pod_updated(struct pod *pod);
+void scheduler_cluster_changed(void);
+void scheduler_bind_ended(struct pod *pod, const char *error);
+
+/* threads.c: the daemon's clock and threads. */
+void threads_step(void);
+int threads_next_ms(void);
+
+/* safety.c */
+void check_bind(const struct pod *pod, int node);
+void check_preemption(struct pod *preemptor, int node, struct pod *const *victims, int n);
+void check_eviction(const struct pod *victim);
+void check_stall(const struct pod *pod);
+void note_refused_eviction(void);
+void check_debts(void);
+
+/* liveness.c */
+void liveness_step(void);
+void liveness_note_bind(const struct pod *pod, bool is_covered);
+void count_call(struct pod *pod);
+
+#endif
