@@ -17,7 +17,7 @@ static enum shk_status check_file(const struct shk_config *config, const struct 
 
 	if (status && status != SHK_E_NOT_FOUND)
 		return SHK_OK; /* the open reports it */
-	if (status && read->status && read->status != SHK_E_NOT_FOUND)
+	if (status && read->status)
 		return shk_error_set(
 		    err, read->status,
 		    "%s: found no ledger, and cannot tell whether there was one: %s",
@@ -36,6 +36,9 @@ static enum shk_status boot_and_record(const struct shk_config *config,
 	const char *id;
 
 	api.status = shk_lease_get(client, &lease, &api);
+	/* Argo CD does not create the chart's Leases. */
+	if (api.status == SHK_E_NOT_FOUND)
+		api.status = SHK_OK;
 	if (check_file(config, &api, lease.ledger_id, err) || shk_boot(config, ret_boot, err))
 		return err->status;
 	id = shk_ledger_cluster_id(ret_boot->ledger);

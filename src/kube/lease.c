@@ -11,6 +11,7 @@
 
 #define LEDGER_ANNOTATION "shikiri.dev/ledger"
 #define ID_ANNOTATION     "shikiri.dev/ledger-id"
+#define EMPTY_LEASE       "{\"apiVersion\":\"coordination.k8s.io/v1\",\"kind\":\"Lease\"}"
 #define SERVICE_LABEL     "kubernetes.io/service-name"
 #define MANAGER_LABEL     "endpointslice.kubernetes.io/managed-by"
 
@@ -172,15 +173,22 @@ enum shk_status shk_lease_put(struct shk_lease_client *client, struct shk_lease 
 enum shk_status shk_lease_record_ledger(struct shk_lease_client *client, const char *id,
 					struct shk_error *err)
 {
-	const struct shk_value *old = client->object;
 	struct shk_buf body = {0};
 	struct shk_json json;
 	enum shk_status status;
 
+	/* An update also creates a Lease, and only then can RBAC limit the creation to one name. */
+	if (!client->object &&
+	    shk_value_parse(shk_sv(EMPTY_LEASE), &shk_scan_document, &client->object, err))
+		return err->status;
+
+	const struct shk_value *old = client->object;
+
 	shk_json_begin(&json, &body);
 	begin_copy(&json, NULL, old, (const char *[]){"metadata", NULL});
 	begin_copy(&json, "metadata", shk_value_get(old, "metadata"),
-		   (const char *[]){"annotations", "managedFields", NULL});
+		   (const char *[]){"name", "annotations", "managedFields", NULL});
+	shk_json_string(&json, "name", client->name);
 	begin_copy(&json, "annotations", shk_value_path(old, "metadata.annotations"),
 		   (const char *[]){ID_ANNOTATION, NULL});
 	shk_json_string(&json, ID_ANNOTATION, id);

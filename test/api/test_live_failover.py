@@ -375,8 +375,10 @@ def test_running_replicas_start_afresh_when_the_record_is_removed(world, server,
     assert metrics(standby)["shikiri_ledger_regressions_total"] == "0"
 
 
-def test_a_lost_or_replaced_sqlite_file_stops_the_start(world, tmp_path):
-    world.api.create({"kind": "Lease", "metadata": {"name": "leader", "namespace": NS}})
+@pytest.mark.parametrize("has_lease", [True, False], ids=["helm", "argo-cd-skips-leases"])
+def test_a_lost_or_replaced_sqlite_file_stops_the_start(world, tmp_path, has_lease):
+    if has_lease:
+        world.api.create({"kind": "Lease", "metadata": {"name": "leader", "namespace": NS}})
     file, saved, other = (tmp_path / name for name in ("volume.db", "saved.db", "other.db"))
     start(world, str(other)).stop()
     daemon = start(world, str(file), "--ledger-id-lease", f"{NS}/leader")

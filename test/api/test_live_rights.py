@@ -17,7 +17,7 @@ CLAIMS = {("get", "resourceclaims"), ("patch", "resourceclaims/status"), ("patch
 def test_the_manifests_give_what_they_say():
     assert READS < SHIPPED and {verb for verb, _ in READS} == {"get", "list", "watch"}
     assert SHIPPED - READS == {("create", "pods/binding"), ("patch", "pods/status"), ("create", "events"),
-                               ("get", "leases"), ("update", "leases"), *CLAIMS - READS}
+                               ("get", "leases"), ("create", "leases"), ("update", "leases"), *CLAIMS - READS}
 
 
 def live_through_it_all(world, daemon):
@@ -36,7 +36,6 @@ def live_through_it_all(world, daemon):
 
 def test_the_shipped_rights_are_enough_and_all_are_used(world):
     world.api.tokens, world.api.allow = {"t": "shikiri"}, SHIPPED
-    world.api.create({"kind": "Lease", "metadata": {"name": "shikiri-ledger", "namespace": "shikiri-system"}})
     daemon = world.start(user={"token": "t"}, args=["--ledger-id-lease", "shikiri-system/shikiri-ledger"])
     unseen = world.deaf()
     assert daemon.bind_error(world.pod("unseen"), "cards-b") == ""  # it has to be read

@@ -102,7 +102,7 @@ def test_who_connects_may_do_what_shikirictl_does():
 @pytest.mark.parametrize("folder", [MANIFESTS, ADVISE], ids=["enforce", "advise"])
 def test_who_may_reach_us_is_seen_in_our_namespace(folder):
     role = one(folder, "Role", "shikirid")
-    record = rights("coordination.k8s.io", ["leases"], ["get", "update"], "shikiri-ledger")
+    record = rights("coordination.k8s.io", ["leases"], ["get", "create", "update"], "shikiri-ledger")
     assert grants(role) == NETWORK | (record if folder == MANIFESTS else set())
     assert role["metadata"]["namespace"] == "shikiri-system"
 

@@ -78,7 +78,7 @@ rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   resourceNames: [shikiri-ledger]
-  verbs: [get, update]
+  verbs: [get, create, update]
 {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

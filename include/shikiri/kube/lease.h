@@ -22,7 +22,7 @@ enum shk_status shk_lease_get(struct shk_lease_client *client, struct shk_lease 
 enum shk_status shk_lease_put(struct shk_lease_client *client, struct shk_lease *lease,
 			      struct shk_error *err) SHK_MUST_CHECK;
 
-/* Changes only the ledger ID of the object that was last read. */
+/* Changes only the ledger ID of the object that was last read, or creates one. */
 enum shk_status shk_lease_record_ledger(struct shk_lease_client *client, const char *id,
 					struct shk_error *err) SHK_MUST_CHECK;
 /* Fails, naming the remedy, if the Lease NAMESPACE/NAME records another ledger than the one found.

@@ -126,9 +126,13 @@ def create(api, request, target, plan, wire):
 def update(api, request, target, plan, wire):
     with api.store.changed:
         old = api.store.record(target.resource, target.key)
+        if old is None and target.resource == "leases" and "uid" not in request.value["metadata"]:
+            # An update creates a Lease, unless it names one that was deleted.
+            api.authorize(request.user, "create", target)
+            return create(api, request, target, plan, wire)
         if old is None:
             raise not_found(target.resource, target.name)
-        if request.value["metadata"]["resourceVersion"] != str(old.rv):
+        if request.value["metadata"].get("resourceVersion") != str(old.rv):
             raise conflict(target.resource, target.name, "the object has been modified")
         value = api.store.put(target.resource, request.value)
     request.committed = True
