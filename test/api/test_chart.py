@@ -11,6 +11,7 @@ from test_cli import SNAPSHOT, ctl
 from test_manifests import MANIFESTS, grants, rights, variables
 
 CHART = harness.ROOT / "deploy" / "chart"
+ADMISSION = "admissionregistration.k8s.io"
 MUTATION = ("MutatingAdmissionPolicy", "shikiri-scheduler-name")
 BINDING = ("ValidatingAdmissionPolicyBinding", "shikiri-pods")
 
@@ -98,6 +99,10 @@ def test_the_certificate_job_reaches_only_its_own_objects():
     ("--kube-version=v1.36", "v1.36.0", "v1"),
     ("--kube-version=v1.35.1+k3s1", "v1.35.1", None),
     ("--kube-version=1.34.4 -a admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy", "v1.34.4", "v1beta1"),
+    # Servers with --emulated-version=1.35, and one that serves the kind. Each reports its binary's version.
+    (f"-a {ADMISSION}/v1/ValidatingAdmissionPolicy", "v1.36.3", None),
+    (f"-a {ADMISSION}/v1/ValidatingAdmissionPolicy -a {ADMISSION}/v1beta1/MutatingAdmissionPolicy", "v1.36.3", "v1beta1"),
+    (f"-a {ADMISSION}/v1/ValidatingAdmissionPolicy -a {ADMISSION}/v1/MutatingAdmissionPolicy", "v1.36.3", "v1"),
     ("--set scheduler.image.tag=v1.36.1,admission.setSchedulerName=false", "v1.36.1", None),
 ])
 def test_scheduler_image_and_mutation_follow_the_cluster(flags, tag, api):

@@ -15,11 +15,15 @@
 {{- end }}
 {{- end }}
 
-{{/* The apiVersion of MutatingAdmissionPolicy, or nothing if the cluster has none. */}}
+{{/* The apiVersion of MutatingAdmissionPolicy, or nothing if the cluster has none. A server that
+emulates an older release reports its own version, so the version counts only if Helm knows no kinds. */}}
 {{- define "shikiri.mutatingApi" -}}
-{{- if semverCompare ">=1.36.0-0" .Capabilities.KubeVersion.Version -}}
+{{- $served := .Capabilities.APIVersions }}
+{{- $knowsKinds := $served.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy" }}
+{{- if or ($served.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy")
+  (and (not $knowsKinds) (semverCompare ">=1.36.0-0" .Capabilities.KubeVersion.Version)) -}}
 admissionregistration.k8s.io/v1
-{{- else if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy" -}}
+{{- else if $served.Has "admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy" -}}
 admissionregistration.k8s.io/v1beta1
 {{- end }}
 {{- end }}
