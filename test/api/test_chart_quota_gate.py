@@ -11,6 +11,14 @@ def test_the_chart_turns_the_gate_on() -> None:
         "shikiri-quota-gate", "shikirid-quota-gate", "shikiri-ungate"}
 
 
+def test_argo_cd_prunes_nothing_that_helm_keeps() -> None:
+    annotations = {key: o["metadata"].get("annotations", {}) for key, o in render(quotaGate=True).items()}
+    kept = {key for key, values in annotations.items() if values.get("helm.sh/resource-policy") == "keep"}
+    assert ("Deployment", "shikiri-ungate") in kept
+    assert {key for key, values in annotations.items()
+            if "Prune=false" in values.get("argocd.argoproj.io/sync-options", "").split(",")} == kept
+
+
 @pytest.mark.parametrize("flag, message", [("--kube-version=1.34.4", "needs MutatingAdmissionPolicy"),
                                            ("--set=topology=advise", "needs topology")])
 def test_the_chart_says_why_it_cannot_add_the_gate(flag: str, message: str) -> None:

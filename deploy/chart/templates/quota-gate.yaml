@@ -6,7 +6,8 @@
 {{- end }}
 {{- if hasKey (.Values.daemon.config | default dict) "quotaGate" }}{{ fail "remove daemon.config.quotaGate: quotaGate sets it" }}{{ end }}
 {{- $labels := "labels: {app.kubernetes.io/part-of: shikiri}" }}
-{{- $keep := "annotations: {helm.sh/resource-policy: keep}" }}
+{{- $argo := "argocd.argoproj.io/sync-options: Prune=false, argocd.argoproj.io/compare-options: IgnoreExtraneous" }}
+{{- $keep := printf "annotations: {helm.sh/resource-policy: keep, %s}" $argo }}
 apiVersion: {{ $version }}
 kind: MutatingAdmissionPolicy
 metadata: {name: shikiri-quota-gate, {{ $labels }}}
@@ -81,7 +82,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: shikirid
 subjects:
 - {kind: ServiceAccount, name: shikirid, namespace: shikiri-system}
 ---
-# Helm keeps the objects below, so that they can remove the gates after the ones above are gone.
+# Helm and Argo CD keep the objects below, so that they can remove the gates after the ones above are gone.
 # A hook cannot: a rollback runs only the hooks of the revision that it returns to.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
