@@ -332,7 +332,8 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"TrustConflict", DOCTOR_ERROR, check_conflicts,
      "delete or move the pods of all trust domains but one (`" CLI_NAME " map` shows them)"},
     {"SharedDisguised", DOCTOR_WARNING, check_disguised,
-     "set renameByDefault: true in the device plugin's sharing configuration; GKE's plugin cannot "
+     "set renameByDefault: true in the device plugin's sharing configuration, and "
+     "NVIDIA_RESOURCE_NAMES=nvidia.com/gpu.shared in dcgm-exporter; GKE's plugin cannot "
      "rename, so there annotate pods with shikiri.dev/accept-shared=true"},
     {"ObjectUnread", DOCTOR_WARNING, check_unread,
      "fix or delete the object; it may get no GPU, but other workloads are not affected"},

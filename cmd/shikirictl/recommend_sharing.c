@@ -83,6 +83,8 @@ static const char *operator_values(struct cli *cli, const struct shk_sharing_adv
 	return shk_arena_printf(
 	    &cli->arena,
 	    "# kubectl label node NODE nvidia.com/device-plugin.config=%s --overwrite\n"
+	    "# dcgm-exporter needs NVIDIA_RESOURCE_NAMES=nvidia.com/gpu.shared to name these "
+	    "pods.\n"
 	    "devicePlugin:\n"
 	    "  config:\n"
 	    "    create: true\n"

@@ -150,6 +150,7 @@ def test_sharing_modes(words, expected):
     if "shared" in expected:
         config = yaml.safe_load(advice["operatorValues"])["devicePlugin"]["config"]["data"][advice["mode"]]
         assert [mode["renameByDefault"] for mode in yaml.safe_load(config)["sharing"].values()] == [True]
+        assert f"NVIDIA_RESOURCE_NAMES={advice['resource']}" in advice["operatorValues"]
 
 
 @pytest.mark.parametrize("memory, replicas", [(11.2, 4), (12, 3), (15, 2)])
