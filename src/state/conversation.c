@@ -65,11 +65,13 @@ static const char *device_names(struct shk_arena *arena, const struct shk_alloc 
 	return text;
 }
 
-/* What the pod is told of its place; sorted by key. */
-static struct shk_labels annotations(struct shk_step *step, const struct shk_alloc *alloc)
+/* What the pod is told of its place; sorted by key. It replaces all that a pod from a backup
+ * brings along. */
+static struct shk_labels annotations(struct shk_step *step, const struct shk_pod *pod,
+				     const struct shk_alloc *alloc)
 {
 	struct shk_arena *arena = &step->effects->arena;
-	struct shk_pair *pairs = SHK_NEW_ARRAY(arena, 5, struct shk_pair);
+	struct shk_pair *pairs = SHK_NEW_ARRAY(arena, 6, struct shk_pair);
 	size_t n = 0;
 	struct shk_buf text = {0};
 
@@ -82,8 +84,10 @@ static struct shk_labels annotations(struct shk_step *step, const struct shk_all
 			       (long long)alloc->resources.items[i].count);
 	pairs[n++] =
 	    (struct shk_pair){"shikiri.dev/allocation", shk_arena_strdup(arena, text.data)};
-	if (alloc->n_devices > 0)
+	if (alloc->n_devices > 0 || pod->names_devices)
 		pairs[n++] = (struct shk_pair){"shikiri.dev/devices", device_names(arena, alloc)};
+	pairs[n++] = (struct shk_pair){"shikiri.dev/generation",
+				       shk_arena_printf(arena, "%lld", (long long)pod->generation)};
 	pairs[n++] = (struct shk_pair){"shikiri.dev/isolation-class",
 				       shk_isolation_class_name(alloc->isolation)};
 	pairs[n++] =
@@ -111,7 +115,7 @@ static void post(struct shk_step *step, const struct shk_bind_ask *ask,
 		op->request.resource_version =
 		    shk_arena_strdup(&step->effects->arena, pod->pod.resource_version);
 	if (alloc)
-		op->request.annotations = annotations(step, alloc);
+		op->request.annotations = annotations(step, &pod->pod, alloc);
 }
 
 /* The row, and the POST once it is durable. */

@@ -48,6 +48,8 @@ struct object_meta {
 	int64_t grace_s;       /* that its deletion gives it */
 	const char *isolation; /* these two are annotations; NULL: not stated */
 	const char *accept_shared;
+	const json_t *bound_generation; /* two annotations of a Binding, or NULL */
+	const json_t *devices;
 	struct group_annotations group;
 	struct shk_labels labels;
 };

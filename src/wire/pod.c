@@ -1,5 +1,6 @@
 #include "objects.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "shikiri/core/request.h"
@@ -543,22 +544,33 @@ static void fill_container_stops(const struct container_draft *containers, size_
 	}
 }
 
+/* Whether the spec changed after the bind. Earlier changes, such as the removal of a scheduling
+ * gate, raise the generation too, so the Binding records it. Deletion raises it once more. */
+static bool was_edited(const struct object_meta *meta)
+{
+	char generation[24];
+
+	if (meta->generation <= (meta->deleting ? 2 : 1))
+		return false;
+	(void)snprintf(generation, sizeof generation, "%lld",
+		       (long long)meta->generation - (meta->deleting ? 1 : 0));
+	return !shk_str_equals(json_string_value(meta->bound_generation), generation);
+}
+
 /* kubelet also stops containers without a deletion: for a failed probe or hook, a deadline, a new
  * image or size, and sidecars after the main containers. The pod's status does not show that in
- * time. The admission policy shikiri-pods has the same list. Deletion raises the generation once.
- */
+ * time. The admission policy shikiri-pods has the same list. */
 static void fill_stops(const struct pod_draft *draft, struct shk_pod *pod)
 {
 	const struct object_meta *meta = &draft->meta;
 	const struct spec_draft *spec = &draft->spec;
-	bool was_edited = meta->generation > (meta->deleting ? 2 : 1);
 	/* One container runs while kubelet pulls the next one's image, and stops nothing. */
 	bool may_pull = draft->status.phase == SHK_PHASE_PENDING && spec->n_containers > 1;
 
 	pod->grace_s = spec->grace_s;
 	lengthen_grace(pod, meta->grace_s);
 	pod->deletion_grace_s = meta->grace_s;
-	pod->stops_by_deletion = !spec->has_deadline && !was_edited && !may_pull;
+	pod->stops_by_deletion = !spec->has_deadline && !was_edited(meta) && !may_pull;
 	fill_container_stops(spec->init_containers, spec->n_init_containers, pod);
 	fill_container_stops(spec->containers, spec->n_containers, pod);
 }
@@ -635,6 +647,8 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 	    .gated = spec->n_gates > 0,
 	    .device_claim = not_empty(draft->status.device_claim),
 	    .created_s = draft->meta.created_s,
+	    .generation = draft->meta.generation > 1 ? draft->meta.generation : 1,
+	    .names_devices = draft->meta.devices != NULL,
 	    .isolation = shk_level_parse(draft->meta.isolation),
 	    .accept_shared = shk_str_equals(draft->meta.accept_shared, "true"),
 	    .nominated_node = not_empty(draft->status.nominated_node),

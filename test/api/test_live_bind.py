@@ -16,6 +16,18 @@ def bindings(world):
 # --- the good case ------------------------------------------------------------------------------
 
 
+def test_the_binding_replaces_the_annotations_of_a_restored_pod(world):
+    daemon = world.start()
+    keys = ("allocation", "devices", "generation", "isolation-class", "quota-class", "tenant")
+    pod = shapes.pod("p", {GPU: 1}, annotations={f"shikiri.dev/{key}": "old" for key in keys})
+    pod["metadata"]["generation"] = 3
+    pod = world.api.create(pod)
+    assert daemon.bind_error(pod, "cards-b") == ""
+    annotations = world.now(pod)["metadata"]["annotations"]
+    assert "old" not in annotations.values()
+    assert (annotations["shikiri.dev/devices"], annotations["shikiri.dev/generation"]) == ("", "3")
+
+
 def test_one_write_says_it_all(world):
     daemon = world.start()
     pod = world.aside("p", {GPU: 2})
@@ -26,7 +38,7 @@ def test_one_write_says_it_all(world):
     assert (meta["name"], meta["uid"]) == ("p", pod["metadata"]["uid"])
     assert meta["resourceVersion"] == pod["metadata"]["resourceVersion"]
     assert set(meta["annotations"]) == {f"shikiri.dev/{name}" for name in (
-        "allocation", "isolation-class", "quota-class", "tenant")}
+        "allocation", "generation", "isolation-class", "quota-class", "tenant")}
     record = daemon.allocation(pod)
     said = ALLOCATION.match(meta["annotations"]["shikiri.dev/allocation"])
     assert said and (int(said[2]), said[3], said[4]) == (record["seq"], "cards-b", "2")

@@ -193,6 +193,7 @@ struct shk_pod {
 	struct shk_owner owner;
 	const char *nominated_node; /* where somebody was evicted for it; NULL: nowhere */
 	int64_t started_s;          /* since when kubelet has it; 0: it hasn't */
+	int64_t generation;         /* counts the versions of its spec; at least 1 */
 	/* NULL: asks for nothing. Assigned pods have it only with devices, and not in the mirror.
 	 */
 	const struct shk_placement *placement;
@@ -221,6 +222,7 @@ struct shk_pod {
 	bool stops_by_deletion;
 	bool has_joined_late; /* it declared its group only after it was bound. Not stored */
 	bool has_quota_gate;
+	bool names_devices;      /* has the annotation shikiri.dev/devices */
 	bool is_ungating;        /* has that gate, and is marked SHK_WITHIN_QUOTA */
 	bool has_unknown_labels; /* they are invalid or too many, so labels is empty */
 };

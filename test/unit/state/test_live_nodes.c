@@ -10,6 +10,8 @@
 	"\"deletionTimestamp\":\"2026-01-01T00:00:00Z\",\"deletionGracePeriodSeconds\":" #grace ","
 #define FORCED DELETED(0) "\"generation\":2,"
 
+#define BOUND_AT(generation) "\"annotations\":{\"shikiri.dev/generation\":\"" generation "\"},"
+
 /* A running pod of vision on n1 with a grace period of 600 s. Each part ends with a comma. */
 struct pod {
 	const char *meta;
@@ -75,6 +77,15 @@ static void one_force_deletion_closes_the_pool_briefly(void **state)
 	assert_closed_for(*state, 15);
 }
 
+static void an_edit_before_the_bind_stops_no_container(void **state)
+{
+	const struct pod pod = {.meta = DELETED(0) BOUND_AT("2") "\"generation\":3,"};
+
+	show(*state, SHK_FACT_PUT, &pod, BOUND_AT("2") "\"generation\":2,");
+	force_delete(*state, &pod);
+	assert_closed_for(*state, 15);
+}
+
 static void a_termination_that_is_under_way_runs_to_its_end(void **state)
 {
 	const struct pod pod = {0};
@@ -109,6 +120,9 @@ static void kubelet_may_be_stopping_a_pod_that_nobody_deleted(void **state)
 	    {{.spec = "\"initContainers\":[{\"name\":\"s\",\"restartPolicy\":\"Always\"}],"}, 630},
 	    {{.container = "\"name\":\"first\"},{", .phase = "Pending"}, 630},
 	    {{.meta = DELETED(0) "\"generation\":3,"}, 630},
+	    {{.meta = DELETED(0) BOUND_AT("2") "\"generation\":4,"}, 630},
+	    {{.meta = DELETED(0) BOUND_AT("9") "\"generation\":4,"}, 630},
+	    {{.meta = DELETED(0) BOUND_AT("x") "\"generation\":4,"}, 630},
 	};
 
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -260,6 +274,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    TEST(one_force_deletion_closes_the_pool_briefly),
+	    TEST(an_edit_before_the_bind_stops_no_container),
 	    TEST(a_termination_that_is_under_way_runs_to_its_end),
 	    TEST(a_short_deletion_is_not_lengthened),
 	    TEST(kubelet_may_be_stopping_a_pod_that_nobody_deleted),
