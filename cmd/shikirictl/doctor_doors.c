@@ -17,9 +17,9 @@ static const struct shipped {
 	const char *name;
 	int revision;
 } shipped[] = {
-    {SHK_PODS_POLICY, 3},
+    {SHK_PODS_POLICY, 4},
     {NAMESPACES, 1},
-    {"shikirid", 2},
+    {"shikirid", 3},
 };
 
 #define N_SHIPPED (sizeof shipped / sizeof shipped[0])

@@ -7,7 +7,7 @@ metadata:
   name: shikiri-pods
   labels:
     app.kubernetes.io/part-of: shikiri
-    shikiri.dev/revision: "3"
+    shikiri.dev/revision: "4"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -87,12 +87,6 @@ spec:
       ([variables.podGrace] + variables.containers.map(c,
       [c.?livenessProbe.?terminationGracePeriodSeconds.orValue(0),
       c.?startupProbe.?terminationGracePeriodSeconds.orValue(0)].max())).max()
-  - name: grace # of a new pod, a deletion or an eviction
-    expression: >-
-      request.operation == 'DELETE' ? request.?options.?gracePeriodSeconds.orValue(0) :
-      variables.subresource == 'eviction' ?
-      variables.pod.?deleteOptions.?gracePeriodSeconds.orValue(0) :
-      variables.isNewPod ? variables.longestGrace : 0
   - name: mayDeleteAnyPod # administrators, the control plane, kubelets and cluster-wide operators
     expression: "authorizer.group('').resource('pods').check('delete').allowed()"
   - name: deletesLivePod
@@ -103,24 +97,31 @@ spec:
     expression: "request.?options.?gracePeriodSeconds.orValue(variables.podGrace)"
   - name: earlierGrace # of an earlier deletion, or -1
     expression: "variables.pod.metadata.?deletionGracePeriodSeconds.orValue(-1)"
-  # kubelet may be stopping a container of such a pod without a deletion. shikirid has the same list.
+  # kubelet stops no container of a pod while it pulls an image or runs a postStart hook for it.
+  # Only in these pods can that happen beside a running container. The status does not show when.
+  - name: mayBlock
+    expression: >-
+      size(variables.pod.spec.containers) > 1 ||
+      variables.pod.spec.?initContainers.orValue([]).exists(c, c.?restartPolicy.orValue('') == 'Always') ||
+      size(variables.pod.spec.?ephemeralContainers.orValue([])) > 0 ||
+      variables.containers.exists(c, c.?lifecycle.?postStart.hasValue()) ||
+      variables.pod.spec.?volumes.orValue([]).exists(v, has(v.image))
+  - name: generation # without the one that a deletion adds
+    expression: "variables.pod.metadata.?generation.orValue(1) - (variables.earlierGrace < 0 ? 0 : 1)"
+  # kubelet may be stopping a container of such a pod without a deletion. With mayBlock, this
+  # covers shikirid's list.
   - name: stopsUnseen
     expression: >-
       has(variables.pod.spec.activeDeadlineSeconds) ||
-      (variables.pod.?status.?phase.orValue('') == 'Pending' && size(variables.pod.spec.containers) > 1) ||
-      variables.pod.metadata.?generation.orValue(1) > (variables.earlierGrace < 0 ? 1 : 2) ||
-      variables.containers.exists(c, has(c.livenessProbe) || has(c.startupProbe) ||
-      has(c.restartPolicy) || c.?lifecycle.?postStart.hasValue())
-  # kubelet stops nothing in a pod while it waits for a postStart hook.
-  - name: hooks
-    expression: "variables.containers.filter(c, c.?lifecycle.?postStart.hasValue()).map(c, c.name)"
-  - name: running
+      (variables.generation > 1 &&
+      string(variables.generation) != variables.pod.metadata.?annotations[?'shikiri.dev/generation'].orValue('')) ||
+      variables.containers.exists(c, has(c.livenessProbe) || has(c.startupProbe) || has(c.restartPolicy))
+  - name: isUnreachable # or its node has another NoExecute taint
     expression: >-
-      (variables.pod.?status.?containerStatuses.orValue([]) +
-      variables.pod.?status.?initContainerStatuses.orValue([]))
-      .filter(s, s.?state.?running.hasValue()).map(s, s.name)
-  - name: awaitsHook
-    expression: "!sets.contains(variables.running, variables.hooks)"
+      variables.pod.?status.?conditions.orValue([]).exists(c,
+      c.type == 'DisruptionTarget' && c.?reason.orValue('') == 'DeletionByTaintManager')
+  - name: target # for kubectl
+    expression: "'pod ' + variables.pod.metadata.name + ' -n ' + request.namespace"
   - name: annotations
     expression: "variables.pod.metadata.?annotations.orValue({})"
   - name: annotationsBefore
@@ -144,52 +145,70 @@ spec:
     message: >-
       request GPUs as extended resources such as nvidia.com/gpu: the default scheduler does not call
       shikiri for DeviceClasses and ResourceClaims
-  # An Eviction does not include its pod.
+  - expression: "!variables.isNewPod || variables.longestGrace <= variables.maxGrace || !variables.mayHoldGPUs"
+    messageExpression: >-
+      'the grace period of GPU pods and their probes is limited: set terminationGracePeriodSeconds to at most ' +
+      string(variables.maxGrace)
+  # The API server gives a deletion without a grace period that of the pod, which may be older than the limit.
   - expression: >-
-      variables.grace <= variables.maxGrace ||
-      (variables.subresource != 'eviction' && !variables.mayHoldGPUs)
-    messageExpression: "'the grace period of GPU pods is limited to ' + string(variables.maxGrace) + ' seconds'"
+      request.operation != 'DELETE' || variables.newGrace <= variables.maxGrace ||
+      variables.newGrace <= variables.podGrace || !variables.mayHoldGPUs
+    messageExpression: >-
+      'the grace period of GPU pods is limited to ' + string(variables.maxGrace) +
+      ' seconds. Run: kubectl delete ' + variables.target
   # A force deletion closes the pod's pool while its containers may run. A tenant's may take a minute.
   - expression: >-
       !variables.deletesLivePod || variables.earlierGrace < 30 ||
-      variables.newGrace >= variables.earlierGrace || variables.mayDeleteAnyPod ||
-      variables.pod.?status.?conditions.orValue([]).exists(c,
-      c.type == 'DisruptionTarget' && c.?reason.orValue('') == 'DeletionByTaintManager')
-    message: >-
-      this GPU pod is already terminating, and kubelet does not shorten that: wait for it to end, or
-      ask a cluster administrator
+      variables.newGrace >= variables.earlierGrace || variables.isUnreachable || variables.mayDeleteAnyPod
+    messageExpression: >-
+      'this GPU pod is already terminating, and kubelet does not shorten that. Run: kubectl wait ' +
+      variables.target + ' --for=delete --timeout=-1s'
   - expression: >-
       !variables.deletesLivePod || variables.newGrace != 0 || variables.earlierGrace == 0 ||
-      !(variables.awaitsHook || (variables.longestGrace > 30 && variables.stopsUnseen)) ||
-      variables.mayDeleteAnyPod
-    message: >-
-      this GPU pod could keep running for more than 30 seconds after a force deletion: delete it with
-      --grace-period=1 and wait for it to end, or ask a cluster administrator
+      !(variables.mayBlock || (variables.longestGrace > 30 && variables.stopsUnseen)) ||
+      variables.isUnreachable || variables.mayDeleteAnyPod
+    messageExpression: >-
+      'this GPU pod could keep using its GPUs after a force deletion, because ' + (variables.mayBlock ?
+      'it has several containers, a postStart hook or an image volume' :
+      'kubelet may be stopping it with a grace period above 30 seconds') + '. Run: ' + (variables.earlierGrace < 0 ?
+      'kubectl delete ' + variables.target + ' --now' : 'kubectl wait ' + variables.target + ' --for=delete --timeout=-1s')
+  # An Eviction does not include its pod, and any grace period in it could shorten an earlier one.
+  # Whoever drains nodes can evict in every namespace.
   - expression: >-
-      variables.subresource != 'eviction' ||
-      variables.pod.?deleteOptions.?gracePeriodSeconds.orValue(30) >= 30 || variables.mayDeleteAnyPod
-    message: >-
-      an eviction may not set a grace period below 30 seconds, as that could cut a GPU pod's termination
-      short: leave it out, or delete the pod
+      variables.subresource != 'eviction' || !variables.pod.?deleteOptions.?gracePeriodSeconds.hasValue() ||
+      authorizer.group('').resource('pods').subresource('eviction').check('create').allowed() ||
+      variables.mayDeleteAnyPod
+    messageExpression: >-
+      'an Eviction with a grace period needs cluster-wide permission to evict pods. Leave the period out, ' +
+      'or run: kubectl delete ' + variables.target + ' --grace-period=' +
+      string(variables.pod.deleteOptions.gracePeriodSeconds)
   # Every deletion of such a pod is a force deletion, also its controller's.
   - expression: >-
       !variables.isNewPod || variables.podGrace != 0 || !variables.mayHoldGPUs ||
-      (variables.longestGrace <= 30 && size(variables.hooks) == 0)
+      (variables.longestGrace <= 30 && !variables.mayBlock)
     message: >-
-      a GPU pod with a postStart hook, or a probe's grace period above 30 seconds, needs
-      terminationGracePeriodSeconds of at least 1
+      a GPU pod with several containers, a postStart hook, an image volume or a probe's grace period
+      above 30 seconds needs terminationGracePeriodSeconds of at least 1
+  - expression: >-
+      variables.subresource != 'ephemeralcontainers' || variables.podGrace != 0 || !variables.mayHoldGPUs ||
+      !variables.mayBlock
+    messageExpression: >-
+      'a GPU pod with terminationGracePeriodSeconds: 0 cannot have ephemeral containers. Run: kubectl exec -it ' +
+      variables.pod.metadata.name + ' -n ' + request.namespace + ' -- sh'
   - expression: >-
       !variables.isNewPod || size(variables.names) <= 32 ||
       (size(variables.names) <= 500 && size(variables.names
       .transformList(i, name, variables.names.indexOf(name) == i, name)) <= 32)
     message: "a pod may name at most 32 GPU resources"
+  # A pod from a backup still has these annotations. Its Binding replaces them.
   - expression: >-
-      variables.isShikirid || ['shikiri.dev/allocation', 'shikiri.dev/devices',
+      variables.isShikirid || (variables.isNewPod && variables.pod.spec.?nodeName.orValue('') == '') ||
+      ['shikiri.dev/allocation', 'shikiri.dev/devices', 'shikiri.dev/generation',
       'shikiri.dev/isolation-class', 'shikiri.dev/quota-class', 'shikiri.dev/tenant'].all(key,
       variables.annotations[?key] == variables.annotationsBefore[?key])
     message: >-
-      only shikirid writes shikiri.dev/allocation, devices, isolation-class, quota-class and tenant:
-      do not set or change these annotations
+      only shikirid writes shikiri.dev/allocation, devices, generation, isolation-class, quota-class and
+      tenant: do not set or change these annotations
   # A Binding does not include its pod either. Schedulers can bind in every namespace.
   - expression: >-
       (variables.subresource != 'binding' && request.resource.resource != 'bindings') ||
@@ -243,7 +262,7 @@ metadata:
   name: shikirid
   labels:
     app.kubernetes.io/part-of: shikiri
-    shikiri.dev/revision: "2"
+    shikiri.dev/revision: "3"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -270,6 +289,14 @@ spec:
     expression: "dyn(object.metadata)"
   - name: metadataBefore
     expression: "dyn(oldObject.metadata)"
+  # A mutating policy may label or annotate a pod in any update. Rejecting that would leave the pod gated.
+  - name: mutatedKeys
+    expression: >-
+      request.resource.resource == 'pods' &&
+      dyn(oldObject.spec).?schedulingGates.orValue([]).exists(gate, gate.name == 'shikiri.dev/quota') ?
+      ['labels', 'annotations'].filter(field, [oldObject, object].all(pod,
+      dyn(pod.metadata)[?field].orValue({}).all(key, !key.startsWith('shikiri.dev/') ||
+      dyn(oldObject.metadata)[?field][?key] == dyn(object.metadata)[?field][?key]))) : []
   validations:
   - expression: >-
       variables.isClaim || variables.status.all(key, key == 'conditions' ||
@@ -283,7 +310,7 @@ spec:
     message: "shikirid may only deallocate a ResourceClaim"
   - expression: >-
       ['labels', 'annotations', 'finalizers', 'ownerReferences'].all(key,
-      variables.metadata[?key] == variables.metadataBefore[?key])
+      variables.metadata[?key] == variables.metadataBefore[?key] || key in variables.mutatedKeys)
     message: "shikirid may not change object metadata"
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -62,3 +62,15 @@ admissionregistration.k8s.io/v1beta1
       size(variables.pod.spec.?resourceClaims.orValue([])) > 0 ||
       variables.limits.matches(' (' + variables.managed + ')=[1-9]')
 {{- end }}
+
+{{/* Defines the CEL variable mutatedKeys: the metadata that may change in shikiri's updates of a pod. */}}
+{{- define "shikiri.mutatedKeysVariable" }}
+  # A mutating policy may label or annotate a pod in any update. Rejecting that would leave the pod gated.
+  - name: mutatedKeys
+    expression: >-
+      request.resource.resource == 'pods' &&
+      dyn(oldObject.spec).?schedulingGates.orValue([]).exists(gate, gate.name == 'shikiri.dev/quota') ?
+      ['labels', 'annotations'].filter(field, [oldObject, object].all(pod,
+      dyn(pod.metadata)[?field].orValue({}).all(key, !key.startsWith('shikiri.dev/') ||
+      dyn(oldObject.metadata)[?field][?key] == dyn(object.metadata)[?field][?key]))) : []
+{{- end }}

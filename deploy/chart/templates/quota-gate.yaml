@@ -102,12 +102,13 @@ spec:
     expression: "[dyn(oldObject.spec), dyn(object.spec)]"
   - name: metadata
     expression: "[dyn(oldObject.metadata), dyn(object.metadata)]"
+  {{- include "shikiri.mutatedKeysVariable" . }}
   validations:
   - expression: >-
       variables.specs.all(spec, spec.all(key, key == 'schedulingGates' ||
       variables.specs[0][?key] == variables.specs[1][?key])) &&
       variables.metadata.all(metadata, metadata.all(key, key in ['managedFields', 'generation'] ||
-      variables.metadata[0][?key] == variables.metadata[1][?key])) &&
+      variables.metadata[0][?key] == variables.metadata[1][?key] || key in variables.mutatedKeys)) &&
       object.spec.?schedulingGates.orValue([]).map(gate, gate.name) ==
       oldObject.spec.?schedulingGates.orValue([]).map(gate, gate.name).filter(name, name != 'shikiri.dev/quota')
     message: "shikiri may only remove the scheduling gate shikiri.dev/quota"

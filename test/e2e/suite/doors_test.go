@@ -269,7 +269,7 @@ func TestPodsThatAreThere(t *testing.T) {
 		return object{"apiVersion": "v1", "kind": "Binding", "target": object{"kind": "Node", "name": "n"},
 			"metadata": object{"name": pod, "annotations": annotations}}
 	}
-	eviction := func(grace int) object {
+	eviction := func(grace any) object {
 		return object{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": object{"name": "old"},
 			"deleteOptions": object{"gracePeriodSeconds": grace}}
 	}
@@ -283,7 +283,7 @@ func TestPodsThatAreThere(t *testing.T) {
 		{"a kubelet's status", b.Admin.As("system:node:n", "system:nodes", "system:masters"), patch, old + "/status", object{"status": object{"phase": "Running"}}, ""},
 		{"the end", user, remove, old, nil, ""},
 		{"a quick end", user, remove, old, object{"gracePeriodSeconds": 0}, ""},
-		{"an eviction", user, create, old + "/eviction", eviction(30), ""},
+		{"an eviction", user, create, old + "/eviction", eviction(nil), ""},
 		{"a day to end for a pod without GPUs", user, remove, plain, object{"gracePeriodSeconds": 86400}, ""},
 		{"a scheduler's Binding", scheduler, create, plain + "/binding", binding("plain", nil), ""},
 
@@ -295,6 +295,8 @@ func TestPodsThatAreThere(t *testing.T) {
 		{"an administrator's made-up class", b.Admin, patch, plain, says("shikiri.dev/isolation-class", "card"), guard},
 		{"a day to end", user, remove, old, object{"gracePeriodSeconds": 86400}, guard},
 		{"a day to end, by eviction", user, create, old + "/eviction", eviction(86400), guard},
+		{"a new pod on a node that says what we say", user, create, "/api/v1/namespaces/red/pods",
+			merged(podWith(nil, object{"nodeName": "n"}), says("shikiri.dev/tenant", "blue")), guard},
 		{"a Binding of his own", user, create, old + "/binding", binding("old", nil), guard},
 		{"a Binding by the other path", user, create, "/api/v1/namespaces/red/bindings", binding("old", nil), guard},
 		{"a scheduler's Binding that says what we say", scheduler, create, plain + "/binding", binding("plain", object{"shikiri.dev/tenant": "blue"}), guard},

@@ -1,7 +1,9 @@
 package suite
 
 import (
+	"encoding/json"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -72,18 +74,20 @@ func TestTenantsCannotCloseAPoolForLong(t *testing.T) {
 		object{"spec": object{"containers": []object{{"name": "main", "image": "train:2"}}}}))
 
 	hook := object{"postStart": object{"exec": object{"command": []string{"true"}}}}
-	hooked, started := running(30, object{"containers": with("lifecycle", hook)}), running(30, object{"containers": with("lifecycle", hook)})
-	b.Must(b.Admin.MergeStatus(hooked, object{"status": object{"containerStatuses": []object{
-		{"name": "main", "image": "train:1", "state": object{"waiting": object{"reason": "CrashLoopBackOff"}}}}}}))
-	b.Must(b.Admin.MergeStatus(started, object{"status": object{"containerStatuses": []object{
-		{"name": "main", "image": "train:1", "state": object{"running": object{}}}}}}))
 	two := object{"containers": append(with(), container("second", nil))}
-	pulling := running(600, two)
-	b.Must(b.Admin.MergeStatus(pulling, object{"status": object{"phase": "Pending"}}))
+	sidecar := object{"initContainers": []object{container("beside", nil, "restartPolicy", "Always")}}
+	debug := object{"spec": object{"ephemeralContainers": []object{container("debug", nil)}}}
+	debugged, ending := running(30, object{}), running(30, two)
+	b.Must(b.Admin.Try(patch, debugged+"/ephemeralcontainers", strategicPatch, debug))
+	b.Must(user.Try(remove, ending, "application/json", grace(1)))
+	noGrace := func(spec object) object {
+		return podWith(one, merged(spec, object{"terminationGracePeriodSeconds": 0}))
+	}
 
 	for _, a := range []attempt{
-		{"a force deletion after a hook", user, remove, started, grace(0), ""},
-		{"a force deletion with two containers", user, remove, running(30, two), grace(0), ""},
+		{"a force deletion with an init container", user, remove, running(30, object{"initContainers": []object{container("first", nil)}}), grace(0), ""},
+		{"a short deletion with two containers", user, remove, running(30, two), grace(1), ""},
+		{"one container without a grace period", user, create, pods, noGrace(nil), ""},
 		{"a force deletion", user, remove, running(600, object{}), grace(0), ""},
 		{"a force deletion with a probe and the default grace period", user, remove, running(30, object{"containers": with("livenessProbe", probe)}), grace(0), ""},
 		{"a short deletion with a probe", user, remove, probed, grace(1), ""},
@@ -97,18 +101,57 @@ func TestTenantsCannotCloseAPoolForLong(t *testing.T) {
 		{"a force deletion during termination", user, remove, slow, grace(0), guard},
 		{"a shorter grace period during termination", user, remove, slow, grace(1), guard},
 		{"the same by eviction", user, create, slow + "/eviction", eviction(grace(0)), guard},
+		// Once the shorter period has passed, the API server stores 1 s, which would allow a force deletion.
+		{"an eviction with 30 s during termination", user, create, slow + "/eviction", eviction(grace(30)), guard},
 		{"a force deletion with a probe", user, remove, probed, grace(0), guard},
 		{"a force deletion with a slow probe", user, remove, running(30, object{"containers": with("startupProbe", slowProbe)}), grace(0), guard},
 		{"a force deletion with a deadline", user, remove, running(600, object{"activeDeadlineSeconds": 900}), grace(0), guard},
-		{"a force deletion with a sidecar", user, remove, running(600, object{"initContainers": []object{container("beside", nil, "restartPolicy", "Always")}}), grace(0), guard},
+		{"a force deletion with a sidecar", user, remove, running(30, sidecar), grace(0), guard},
 		{"a force deletion after a new image", user, remove, edited, grace(0), guard},
-		{"a force deletion during a hook", user, remove, hooked, grace(0), guard},
-		{"a force deletion during a pull", user, remove, pulling, grace(0), guard},
+		{"a force deletion with a hook", user, remove, running(30, object{"containers": with("lifecycle", hook)}), grace(0), guard},
+		{"a force deletion with two containers", user, remove, running(30, two), grace(0), guard},
+		{"the same after a short deletion", user, remove, ending, grace(0), guard},
+		{"a force deletion with an ephemeral container", user, remove, debugged, grace(0), guard},
+		{"two containers without a grace period", user, create, pods, noGrace(two), guard},
 		{"a hook without a grace period", user, create, pods, podWith(one, object{"terminationGracePeriodSeconds": 0, "containers": with("lifecycle", hook)}), guard},
 		{"a slow probe without a grace period", user, create, pods, podWith(one, object{"terminationGracePeriodSeconds": 0, "containers": with("livenessProbe", slowProbe)}), guard},
 	} {
 		a.try(t)
 	}
+	// Before Kubernetes 1.35, the API server drops image volumes by default.
+	volume := object{"volumes": []object{{"name": "model", "image": object{"reference": "model:1"}}}}
+	withVolume, stored := running(30, volume), json.RawMessage{}
+	b.Must(b.Admin.Get(withVolume, &stored))
+	stops := ""
+	if strings.Contains(string(stored), "model:1") {
+		stops = guard
+	}
+	attempt{"a force deletion with an image volume", user, remove, withVolume, grace(0), stops}.try(t)
+	attempt{"an image volume without a grace period", user, create, pods, noGrace(volume), stops}.try(t)
+	b.Must(b.Fleet.Remove("n-0"))
+}
+
+// Removing a scheduling gate raises the pod's generation, but kubelet never sees the earlier spec.
+func TestAPodThatWasGatedIsNotEdited(t *testing.T) {
+	b := bed.Make(t, bed.Setup{Tenants: strangers(), Nodes: nodes("n", 1, gpu.Whole(2))})
+	user := b.User("red")
+	start := func(name string) *kube.Pod {
+		pod, created := podWith(limits(gpu.Card, 1), object{"terminationGracePeriodSeconds": 3600,
+			"schedulingGates": []object{{"name": "example.com/later"}}}), &kube.Pod{}
+		// The Binding must replace the generation that an edit will reach.
+		pod["metadata"] = object{"name": name, "annotations": object{"e2e.shikiri.dev/stop-time": "1h", "shikiri.dev/generation": "3"}}
+		b.Must(user.Create("/api/v1/namespaces/red/pods", pod, created))
+		b.Must(user.Merge(pathOfPod(created), object{"spec": object{"schedulingGates": nil}}))
+		b.Running(created)
+		return created
+	}
+	unchanged, edited := start("unchanged"), pathOfPod(start("edited"))
+	b.Must(user.Try(patch, edited, strategicPatch, object{"spec": object{"containers": []object{{"name": "main", "image": "train:2"}}}}))
+	attempt{"a force deletion after a new image", user, remove, edited, object{"gracePeriodSeconds": 0}, guard}.try(t)
+	attempt{"hiding the new image", user, patch, edited, object{"metadata": object{"annotations": object{"shikiri.dev/generation": "3"}}}, guard}.try(t)
+
+	b.Must(user.DeleteNow(pathOfPod(unchanged), unchanged.Metadata.UID))
+	b.Running(b.Pod("blue", "other", gpu.Card, 1))
 	b.Must(b.Fleet.Remove("n-0"))
 }
 

@@ -60,16 +60,55 @@ func makeGatedBed(t *testing.T, ceiling string) *bed.Bed {
 	return b
 }
 
-// installQuotaGate applies the chart's admission policies and roles for this test.
-func installQuotaGate(t *testing.T, b *bed.Bed) {
-	skipWithoutMutation(t, b.Admin)
-	objects, err := b.Documents([]byte(outputOf(t, outputOf(t, inSource("test/tool.sh"), "helm"),
+func renderQuotaGate(b *bed.Bed) []object {
+	objects, err := b.Documents([]byte(outputOf(b.T, outputOf(b.T, inSource("test/tool.sh"), "helm"),
 		"template", inSource("deploy/chart"), "--namespace=shikiri-system", "--kube-version=1.36.3",
 		"--set=image.repository=shikiri,quotaGate=true", "--show-only=templates/quota-gate.yaml")))
 	b.Must(err)
+	return objects
+}
+
+// installQuotaGate applies the chart's admission policies and roles for this test.
+func installQuotaGate(t *testing.T, b *bed.Bed) {
+	skipWithoutMutation(t, b.Admin)
 	t.Cleanup(func() { awaitQuotaGate(t, b.Admin, "gated", false) })
-	b.ApplyForTest(objects)
+	b.ApplyForTest(renderQuotaGate(b))
 	awaitQuotaGate(t, b.Admin, "gated", true)
+}
+
+const labellingPolicy = `
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata: {name: label-pods}
+spec:
+  failurePolicy: Fail
+  reinvocationPolicy: Never
+  matchConstraints:
+    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: gated}}
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods, pods/status]}]
+  mutations:
+  - patchType: ApplyConfiguration
+    applyConfiguration: {expression: "Object{metadata: Object.metadata{labels: {'team': 'red'}}}"}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata: {name: label-pods}
+spec: {policyName: label-pods}
+`
+
+// labelUpdatedPods installs a mutating policy, and returns once it applies to the pod at that path.
+func labelUpdatedPods(b *bed.Bed, path string) {
+	objects, err := b.Documents([]byte(labellingPolicy))
+	b.Must(err)
+	labels := func(wanted bool) {
+		bed.Await(b.T, fmt.Sprint("updates are labelled: ", wanted), bed.Patience, func() bool {
+			// Only the policy turns this invalid value into a valid one.
+			return wanted == (b.Admin.Merge(path+"?dryRun=All", object{"metadata": object{"labels": object{"team": "?"}}}) == nil)
+		})
+	}
+	b.T.Cleanup(func() { labels(false) })
+	b.ApplyForTest(objects)
+	labels(true)
 }
 
 func TestQuotaGate(t *testing.T) {
@@ -93,14 +132,18 @@ func TestQuotaGate(t *testing.T) {
 	b.Daemon.Kill()
 	b.Must(b.Daemon.Start())
 	bed.Await(t, "eight pods are ungated", bed.Patience, func() bool { return hasEightUngated(50) })
+	labelUpdatedPods(b, pods+"/p49")
 	b.Delete(first)
 	bed.Await(t, "the next pod is ungated", bed.Patience, func() bool { return hasEightUngated(49) })
 
-	shikirid := b.Admin.As("system:serviceaccount:shikiri-system:shikirid", "system:authenticated")
+	shikirid := b.Admin.As(daemonUser, "system:authenticated")
+	attempt{"a label of an ungated pod", shikirid, patch, pods + "/p01/status", object{"metadata": object{"labels": object{"a": "b"}}}, "shikirid"}.try(t)
 	for name, patch := range map[string]object{
 		"deadline": {"spec": object{"activeDeadlineSeconds": 1, "schedulingGates": nil}},
 		"selector": {"spec": object{"nodeSelector": object{"a": "b"}, "schedulingGates": nil}},
-		"label":    {"metadata": object{"labels": object{"a": "b"}}, "spec": object{"schedulingGates": nil}},
+		"group":    {"metadata": object{"labels": object{"shikiri.dev/pod-group": "b"}}, "spec": object{"schedulingGates": nil}},
+		"tenant":   {"metadata": object{"annotations": object{"shikiri.dev/tenant": "b"}}, "spec": object{"schedulingGates": nil}},
+		"cleanup":  {"metadata": object{"finalizers": []string{"a.b/c"}}, "spec": object{"schedulingGates": nil}},
 	} {
 		bed.Await(t, "shikirid cannot change the "+name, bed.Patience, func() bool {
 			err := shikirid.Merge(pods+"/p49?dryRun=All", patch)
