@@ -32,6 +32,12 @@ class Watcher:
         self.stopping.set()
         self.thread.join()
 
+    def take_breaches(self):
+        """Stops watching, for a test that expects a breach."""
+        self.__exit__()
+        breaches, self.breaches = self.breaches, set()
+        return breaches
+
     def watch(self):
         try:
             while not self.stopping.wait(INTERVAL_S):

@@ -2,8 +2,12 @@
 
 Red holds one of two GPUs and ignores SIGTERM. Blue asks for both while red ends. The watcher judges.
 """
+import contextlib
+import re
+
 import pytest
 
+import processes
 from kube import ApiError, call, is_ready, run, until
 from nodes import a100
 from pods import EDITOR, STUBBORN, Pod, container
@@ -158,10 +162,22 @@ def test_force_after_an_image_change(shikiri, node):
     Contenders(red).assert_take_over()
 
 
-def assert_editor_cannot_force(red):
-    with pytest.raises(ApiError, match="shikiri"):
+def force_as_editor(red):
+    """If admission rejects the force deletion, runs the command that it suggests, and returns True."""
+    try:
         red.delete(grace=0, user=EDITOR)
-    red.delete(grace=1, user=EDITOR)
+    except ApiError as error:
+        run(*re.search("kubectl delete .*--now", str(error))[0].split(), "--wait=false", f"--as={EDITOR}")
+        return True
+    return False
+
+
+def contend_while_blocked(red):
+    """Returns once blue has a GPU, although red still runs. kubelet must not have forgotten red's."""
+    blue = Contenders(red)
+    until(lambda: any(pod.uuids() for pod in blue.pods), "blue to get a GPU")
+    assert red.uuids()
+    return blue
 
 
 def test_force_during_a_post_start_hook(shikiri, node):
@@ -169,21 +185,80 @@ def test_force_during_a_post_start_hook(shikiri, node):
     hook = {"postStart": {"exec": {"command": ["sleep", "45"]}}}
     red = Pod("red", node, grace=1, containers=[container(script=STUBBORN, lifecycle=hook)])
     until(red.uuids, "red's process")
-    assert_editor_cannot_force(red)
+    assert force_as_editor(red)
     Contenders(red).assert_take_over()
 
 
-def test_force_during_an_image_pull(shikiri, node):
-    """kubelet signals nothing until the second container's pull ends. Admission protects only a long grace period."""
-    with node.silent_registry() as registry:
-        red = Pod("red", node, grace=LONG_GRACE_S,
-                  containers=[container(script=STUBBORN), container("second", count=0, image=f"{registry}/shell:1")])
-        red.await_event("Pulling")
-        assert red.uuids()
-        assert_editor_cannot_force(red)
-        blue = Contenders(red)
-        until(lambda: any(pod.uuids() for pod in blue.pods), "blue to get the other GPU")
+def test_force_during_a_hook_after_a_restart(shikiri, node):
+    """The status says that the container runs, while kubelet restarts it and waits for its hook."""
+    restarted = "test -e /state/started"
+    hook = {"postStart": {"exec": {"command": ["sh", "-c", f"! {restarted} || exec sleep 1000; touch /state/started"]}}}
+    probe = {"exec": {"command": ["sh", "-c", "! test -e /tmp/fail"]}, "periodSeconds": 2, "timeoutSeconds": 60,
+             "failureThreshold": 1}
+    main = container(script=STUBBORN, lifecycle=hook, livenessProbe=probe,
+                     volumeMounts=[{"name": "state", "mountPath": "/state"}])
+    red = Pod("red", node, grace=1, containers=[main], volumes=[{"name": "state", "emptyDir": {}}]).await_running()
+    red.fail()
+    until(lambda: processes.pids_with("cmdline", "sleep", "1000"), "the second hook")
+    was_rejected = force_as_editor(red)
+    blue = contend_while_blocked(red)
+    red.kill()
     blue.assert_take_over()
+    assert was_rejected
+
+
+def pull_second_container(node, image):
+    return Pod("red", node, grace=1, containers=[container(script=STUBBORN), container("second", count=0, image=image)])
+
+
+def pull_new_sidecar_image(node, image):
+    red = Pod("red", node, grace=1, containers=[container(script=STUBBORN)],
+              initContainers=[container("sidecar", count=0, restartPolicy="Always")]).await_running()
+    run("kubectl", "-n", red.tenant, "set", "image", f"pod/{red.name}", f"sidecar={image}")
+    return red
+
+
+def pull_ephemeral_container(node, image):
+    red = stubborn(node, grace=1)
+    call("PATCH", f"{red.path}/ephemeralcontainers", {"spec": {"ephemeralContainers": [{"name": "debug", "image": image}]}})
+    return red
+
+
+@contextlib.contextmanager
+def blocked_by_a_pull(node, pull):
+    """Yields a pod whose process runs. kubelet signals nothing in it until the registry closes."""
+    with node.silent_registry() as registry:
+        red = pull(node, f"{registry}/shell:1")
+        red.await_event("Pulling")
+        yield red
+
+
+@pytest.mark.parametrize("pull", [pull_second_container, pull_new_sidecar_image, pull_ephemeral_container])
+def test_force_during_an_image_pull(shikiri, node, pull):
+    with blocked_by_a_pull(node, pull) as red:
+        was_rejected = force_as_editor(red)
+        blue = contend_while_blocked(red)
+    blue.assert_take_over()
+    assert was_rejected
+
+
+def test_administrators_force_during_an_image_pull_breaks_isolation(shikiri, node, watcher):
+    """Admission exempts administrators, so this shows what it prevents for tenants."""
+    with blocked_by_a_pull(node, pull_ephemeral_container) as red:
+        red.delete(grace=0)
+        contend_while_blocked(red)
+        assert any(red.name in breach for breach in watcher.take_breaches())
+
+
+def test_force_during_the_only_containers_pull(shikiri, node):
+    """kubelet stops the container before it pulls its new image, so admission allows this."""
+    red = stubborn(node, grace=1)
+    with node.silent_registry() as registry:
+        run("kubectl", "-n", red.tenant, "set", "image", f"pod/{red.name}", f"main={registry}/shell:1")
+        red.await_event("Pulling")
+        assert not red.uuids()
+        assert not force_as_editor(red)
+        Contenders(red).assert_take_over(shikiri)
 
 
 @pytest.mark.parametrize("forced", [False, True], ids=["terminating", "forced"])
