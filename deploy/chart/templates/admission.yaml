@@ -93,18 +93,23 @@ spec:
       variables.pod.spec.?volumes.orValue([]).exists(v, has(v.image))
   - name: generation # without the one that a deletion adds
     expression: "variables.pod.metadata.?generation.orValue(1) - (variables.earlierGrace < 0 ? 0 : 1)"
+  - name: wasEdited # after its bind
+    expression: >-
+      variables.generation > 1 &&
+      string(variables.generation) != variables.pod.metadata.?annotations[?'shikiri.dev/generation'].orValue('')
   # kubelet may be stopping a container of such a pod without a deletion. With mayBlock, this
   # covers shikirid's list.
   - name: stopsUnseen
     expression: >-
-      has(variables.pod.spec.activeDeadlineSeconds) ||
-      (variables.generation > 1 &&
-      string(variables.generation) != variables.pod.metadata.?annotations[?'shikiri.dev/generation'].orValue('')) ||
+      has(variables.pod.spec.activeDeadlineSeconds) || variables.wasEdited ||
       variables.containers.exists(c, has(c.livenessProbe) || has(c.startupProbe) || has(c.restartPolicy))
-  - name: isUnreachable # or its node has another NoExecute taint
+  # A tenant can also cause this condition on a healthy node, by tolerating its NoExecute taint for a while.
+  - name: isUnreachable
     expression: >-
       variables.pod.?status.?conditions.orValue([]).exists(c,
-      c.type == 'DisruptionTarget' && c.?reason.orValue('') == 'DeletionByTaintManager')
+      c.type == 'DisruptionTarget' && c.?reason.orValue('') == 'DeletionByTaintManager') &&
+      !variables.wasEdited && variables.pod.spec.?tolerations.orValue([]).all(t, !has(t.tolerationSeconds) ||
+      t.?key.orValue('') in ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'])
   - name: target # for kubectl
     expression: "'pod ' + variables.pod.metadata.name + ' -n ' + request.namespace"
   - name: annotations

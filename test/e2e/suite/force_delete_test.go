@@ -66,9 +66,21 @@ func TestTenantsCannotCloseAPoolForLong(t *testing.T) {
 	eviction := func(options object) object {
 		return object{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": object{"name": "p-1"}, "deleteOptions": options}
 	}
-	slow, unreachable := terminating(600), terminating(600)
-	b.Must(b.Admin.MergeStatus(unreachable, object{"status": object{"conditions": []object{
-		{"type": "DisruptionTarget", "status": "True", "reason": "DeletionByTaintManager"}}}}))
+	evictedByTaint := func(key string) string {
+		path := running(600, object{"initContainers": []object{container("beside", nil, "restartPolicy", "Always")},
+			"tolerations": []object{{"key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 60}}})
+		b.Must(b.Admin.MergeStatus(path, object{"status": object{"conditions": []object{
+			{"type": "DisruptionTarget", "status": "True", "reason": "DeletionByTaintManager"}}}}))
+		b.Must(b.Admin.Delete(path))
+		return path
+	}
+	slow, unreachable, hidden := terminating(600), evictedByTaint("node.kubernetes.io/unreachable"), evictedByTaint(gpu.Card)
+	var stored struct {
+		Spec struct{ Tolerations []object }
+	}
+	b.Must(user.Get(hidden, &stored))
+	delete(stored.Spec.Tolerations[0], "tolerationSeconds")
+	b.Must(user.Merge(hidden, object{"spec": object{"tolerations": stored.Spec.Tolerations}}))
 	probed, edited := running(600, object{"containers": with("livenessProbe", probe)}), running(600, object{})
 	b.Must(user.Try(patch, edited, "application/strategic-merge-patch+json",
 		object{"spec": object{"containers": []object{{"name": "main", "image": "train:2"}}}}))
@@ -99,6 +111,8 @@ func TestTenantsCannotCloseAPoolForLong(t *testing.T) {
 		{"an eviction", user, create, slow + "/eviction", eviction(object{}), ""},
 
 		{"a force deletion during termination", user, remove, slow, grace(0), guard},
+		{"a force deletion after the pod's own toleration ended", user, remove, evictedByTaint(gpu.Card), grace(0), guard},
+		{"the same after that toleration was edited", user, remove, hidden, grace(0), guard},
 		{"a shorter grace period during termination", user, remove, slow, grace(1), guard},
 		{"the same by eviction", user, create, slow + "/eviction", eviction(grace(0)), guard},
 		// Once the shorter period has passed, the API server stores 1 s, which would allow a force deletion.
@@ -120,10 +134,10 @@ func TestTenantsCannotCloseAPoolForLong(t *testing.T) {
 	}
 	// Before Kubernetes 1.35, the API server drops image volumes by default.
 	volume := object{"volumes": []object{{"name": "model", "image": object{"reference": "model:1"}}}}
-	withVolume, stored := running(30, volume), json.RawMessage{}
-	b.Must(b.Admin.Get(withVolume, &stored))
+	withVolume, text := running(30, volume), json.RawMessage{}
+	b.Must(b.Admin.Get(withVolume, &text))
 	stops := ""
-	if strings.Contains(string(stored), "model:1") {
+	if strings.Contains(string(text), "model:1") {
 		stops = guard
 	}
 	attempt{"a force deletion with an image volume", user, remove, withVolume, grace(0), stops}.try(t)
