@@ -14,7 +14,7 @@
 #ifndef SHIKIRI_APP_RECLAIMS_H
 #define SHIKIRI_APP_RECLAIMS_H
 
-#include "shikiri/app/reclaim.h"
+#include "shikiri/core/reclaim_plan.h"
 #include "shikiri/kube/kube.h"
 #include "shikiri/mirror/edition.h"
 

@@ -14,21 +14,10 @@
 #include "shikiri/base/arena.h"
 #include "shikiri/core/model.h"
 #include "shikiri/core/reason.h"
+#include "shikiri/mirror/node_set.h"
 #include "shikiri/pending/plan.h"
 
 struct shk_waitlist; /* opaque */
-
-/* Nodes, a bit for the slot of each (edition.h). */
-struct shk_node_set {
-	uint64_t *words;
-	size_t n_words;
-};
-
-struct shk_node_set shk_node_set_new(struct shk_arena *arena, size_t n_slots);
-void shk_node_set_add(struct shk_node_set *set, uint32_t slot);
-void shk_node_set_remove(struct shk_node_set *set, uint32_t slot);
-struct shk_node_set shk_node_set_copy(const struct shk_node_set *set, struct shk_arena *arena);
-bool shk_node_set_has(const struct shk_node_set *set, uint32_t slot);
 
 /* One pod, as of a moment. */
 struct shk_waiting {

@@ -9,7 +9,7 @@
 #include "shikiri/app/edition.h"
 #include "shikiri/app/explanation.h"
 #include "shikiri/app/recall.h"
-#include "shikiri/app/reclaim.h"
+#include "shikiri/core/reclaim_plan.h"
 #include "shikiri/base/news.h"
 #include "shikiri/core/repartition.h"
 #include "shikiri/dryrun/plan.h"

@@ -1,5 +1,5 @@
 /* reclaim_plan.c - names the states of a reclaim plan, and copies one. */
-#include "shikiri/app/reclaim.h"
+#include "shikiri/core/reclaim_plan.h"
 
 const char *shk_reclaim_state_name(enum shk_reclaim_state state)
 {

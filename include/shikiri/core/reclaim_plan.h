@@ -1,7 +1,6 @@
-/* reclaim.h - a place that is taken back for a pod which is owed it: who has to go, and how far
- * that is. */
-#ifndef SHIKIRI_APP_RECLAIM_PLAN_H
-#define SHIKIRI_APP_RECLAIM_PLAN_H
+/* reclaim_plan.h - a node that is freed for a Pending pod, its victims, and the progress. */
+#ifndef SHIKIRI_CORE_RECLAIM_PLAN_H
+#define SHIKIRI_CORE_RECLAIM_PLAN_H
 
 #include "shikiri/core/toll.h"
 
