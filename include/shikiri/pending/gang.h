@@ -1,0 +1,55 @@
+/* gang.h - the one search for nodes that hold all members of a pod group. Pure.
+ *
+ * Turns, reservations, reclaim and dry runs differ in how they make room for one pod. This search
+ * decides in which topology domain and in which order the members are placed. It is greedy: if a
+ * member finds no node, it starts again with that member's pod set first. */
+#ifndef SHIKIRI_PENDING_GANG_H
+#define SHIKIRI_PENDING_GANG_H
+
+#include "shikiri/core/request.h"
+
+#define SHK_GANG_DOMAINS ((size_t)64) /* that are large enough, and are tried at most */
+
+/* Indices of a view's nodes, best first. Those before `first` have been used up. */
+struct shk_node_list {
+	uint32_t *items;
+	size_t n;
+	size_t first;
+};
+
+/* Consecutive members that every check treats alike. */
+struct shk_pod_set {
+	const struct shk_claim *claim; /* of any of them */
+	size_t first;
+	size_t n;
+	struct shk_node_list nodes;
+};
+
+struct shk_gang {
+	const struct shk_view *view;
+	const struct shk_pod_set *sets; /* at least one */
+	size_t n_sets;
+	const char *topology; /* the label whose value the nodes must share; or NULL */
+	const char *domain;   /* that value, if another member has settled it; or NULL */
+	bool removes_pods;    /* place may use more than is free */
+	/* Places the member on one of the nodes. The next member of the set gets the same list. */
+	bool (*place)(void *context, size_t member, struct shk_node_list *nodes);
+	void (*undo)(void *context); /* every place so far */
+	/* Of a whole placement; negative rejects it. NULL: the first one that is found will do. */
+	int64_t (*cost)(void *context);
+	void *context;
+};
+
+enum shk_gang_result {
+	SHK_GANG_NO_FIT = 0,
+	SHK_GANG_GAVE_UP, /* further domains were not tried */
+	SHK_GANG_PLACED,
+};
+
+/* Unless it returns SHK_GANG_PLACED, everything has been undone. */
+enum shk_gang_result shk_gang_place(const struct shk_gang *gang, struct shk_arena *arena);
+
+/* The number of devices that the pod requests. Larger members are placed first. */
+int64_t shk_gang_member_size(const struct shk_claim *claim);
+
+#endif
