@@ -64,30 +64,48 @@ static struct shk_attempts attempts_of(void *waitlist, const char *uid)
 	return shk_waitlist_attempts(waitlist, uid);
 }
 
+static struct shk_node_set offered_to(void *waitlist, const char *uid, struct shk_arena *arena)
+{
+	struct shk_waiting waiting;
+
+	shk_waitlist_get(waitlist, uid, arena, &waiting);
+	return waiting.nodes;
+}
+
+struct shk_pending_input shk_planner_input(struct shk_planner *planner,
+					   const struct shk_edition *edition,
+					   const struct shk_pending_plan *previous,
+					   struct shk_arena *arena)
+{
+	const struct shk_planner_options *options = &planner->options;
+	struct shk_moment *moment = SHK_NEW(arena, struct shk_moment);
+	struct shk_pending_input input = {
+	    .edition = edition,
+	    .moment = moment,
+	    .now_ms = shk_clock_boot_ms(),
+	    .previous = previous,
+	    .filtered_ms = shk_schedulers_called_ms(options->schedulers),
+	    .may_evict = options->may_evict,
+	    .attempts = options->feed ? attempts_of : NULL,
+	    .offered = offered_to,
+	    .context = options->waitlist,
+	};
+
+	*moment = shk_waitlist_moment(options->waitlist, edition, input.now_ms, arena);
+	input.n_schedulers = shk_schedulers_list(options->schedulers, arena, &input.schedulers);
+	return input;
+}
+
 /* Takes the reference to previous. */
 static const struct shk_pending_plan *replan(struct shk_planner *planner,
 					     const struct shk_edition *edition,
 					     const struct shk_pending_plan *previous)
 {
-	const struct shk_planner_options *options = &planner->options;
 	struct shk_arena arena = {0};
-	int64_t now_ms = shk_clock_boot_ms();
-	const struct shk_moment moment =
-	    shk_waitlist_moment(options->waitlist, edition, now_ms, &arena);
-	struct shk_pending_input input = {
-	    .edition = edition,
-	    .moment = &moment,
-	    .now_ms = now_ms,
-	    .previous = previous,
-	    .filtered_ms = shk_schedulers_called_ms(options->schedulers),
-	    .may_evict = options->may_evict,
-	    .attempts = options->feed ? attempts_of : NULL,
-	    .context = options->waitlist,
-	};
-	const struct shk_pending_plan *plan;
+	const struct shk_pending_input input =
+	    shk_planner_input(planner, edition, previous, &arena);
+	const struct shk_pending_plan *plan = shk_pending_plan_new(&input);
 
-	input.n_schedulers = shk_schedulers_list(options->schedulers, &arena, &input.schedulers);
-	plan = shk_pending_plan_new(&input);
 	publish(planner, previous, plan);
 	shk_pending_plan_unref(previous);
 	shk_arena_fini(&arena);

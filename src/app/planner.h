@@ -27,6 +27,12 @@ struct shk_planner_options {
 struct shk_planner *shk_planner_new(const struct shk_planner_options *options);
 void shk_planner_free(struct shk_planner *planner); /* accepts NULL */
 
+/* What the plan that follows `previous` would be made from now. */
+struct shk_pending_input shk_planner_input(struct shk_planner *planner,
+					   const struct shk_edition *edition,
+					   const struct shk_pending_plan *previous,
+					   struct shk_arena *arena);
+
 /* The next three return a reference, never NULL. */
 
 /* The latest plan, which may be of another edition. */

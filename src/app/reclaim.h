@@ -14,21 +14,15 @@
 #include "reclaims.h"
 #include "shikiri/state/loop.h"
 
-#define SHK_RECLAIM_LOOKS    ((size_t)10000)   /* nodes searched for victims in a round */
-#define SHK_RECLAIM_VERDICTS ((size_t)1000000) /* on nodes as they are, likewise */
-
 struct shk_reclaim_env {
-	struct shk_waitlist *waitlist;        /* borrowed, all of them */
-	const struct shk_pending_plan *queue; /* may be of an older edition */
-	struct shk_reclaims *reclaims;
-	const struct shk_moment *moment;
+	struct shk_reclaims *reclaims; /* borrowed */
 	struct shk_idle_pods idle;
 	uint64_t round; /* 1, 2, ... */
 	int64_t now_ms;
 };
 
-/* Plans what would be taken back now. */
-void shk_reclaim_round(const struct shk_edition *edition, const struct shk_reclaim_env *env);
+/* Lets the queue plan that input with evictions, and hands them to env.reclaims. */
+void shk_reclaim_round(struct shk_pending_input input, struct shk_reclaim_env env);
 
 /* --- the thread that does it ----------------------------------------------------------------- */
 
@@ -41,7 +35,6 @@ struct shk_reclaimer_options {
 	struct shk_monitor *monitor;
 	struct shk_feed *feed; /* NULL: the cluster is emulated */
 	struct shk_planner *planner;
-	struct shk_waitlist *waitlist;
 	struct shk_reclaims *reclaims;
 };
 

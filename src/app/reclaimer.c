@@ -121,12 +121,9 @@ static void run_round(struct shk_reclaimer *reclaimer, const struct shk_edition 
 		      int64_t now_ms)
 {
 	const struct shk_reclaimer_options *options = &reclaimer->options;
-	struct shk_moment moment;
+	const struct shk_pending_plan *latest = shk_planner_latest(options->planner, edition);
 	struct shk_reclaim_env env = {
-	    .waitlist = options->waitlist,
-	    .queue = shk_planner_current(options->planner, edition),
 	    .reclaims = options->reclaims,
-	    .moment = &moment,
 	    .idle.only_reports = options->config->reclaim != SHK_RECLAIM_EVICT,
 	    .round = ++reclaimer->round,
 	    .now_ms = now_ms,
@@ -134,10 +131,9 @@ static void run_round(struct shk_reclaimer *reclaimer, const struct shk_edition 
 	struct shk_arena arena;
 
 	shk_arena_init(&arena, 0);
-	moment = shk_waitlist_moment(options->waitlist, edition, now_ms, &arena);
 	shk_monitor_samples(options->monitor, &env.idle.samples);
-	shk_reclaim_round(edition, &env);
-	shk_pending_plan_unref(env.queue);
+	shk_reclaim_round(shk_planner_input(options->planner, edition, latest, &arena), env);
+	shk_pending_plan_unref(latest);
 	shk_index_fini(&env.idle.samples);
 	shk_arena_fini(&arena);
 	if (options->config->reclaim == SHK_RECLAIM_EVICT &&

@@ -16,9 +16,7 @@
 
 #include "shikiri/core/reclaim_plan.h"
 #include "shikiri/kube/kube.h"
-#include "shikiri/mirror/edition.h"
-
-#define SHK_RECLAIMS_AT_ONCE ((size_t)64) /* planned ones */
+#include "shikiri/pending/plan.h"
 
 struct shk_reclaims; /* opaque */
 

@@ -173,7 +173,6 @@ static void start_reclaimer(struct shk_service *service)
 	    .loop = service->loop,
 	    .feed = service->feed,
 	    .planner = service->planner,
-	    .waitlist = service->waitlist,
 	    .reclaims = service->reclaims,
 	    .monitor = service->monitor,
 	};

@@ -475,7 +475,8 @@ static void begin(struct shk_urgent *urgent, const struct shk_site *site, struct
 {
 	const struct shk_node *node = site->node;
 	struct shk_payee payee =
-	    shk_case_payee(&urgent->c, urgent->ask->takes_back && is_inside(urgent, node));
+	    shk_case_payee(&urgent->c, urgent->ask->takes_back && !urgent->ask->is_borrower &&
+					   is_inside(urgent, node));
 
 	if (urgent->ask->only_lent)
 		payee.priority = INT64_MIN;

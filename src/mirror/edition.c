@@ -26,6 +26,7 @@ static void free_edition(struct shk_object *object)
 	shk_index_fini(&edition->pods);
 	shk_index_fini(&edition->pod_names);
 	shk_index_fini(&edition->unassigned);
+	shk_index_fini(&edition->repelling);
 	shk_index_fini(&edition->nominations);
 	shk_index_fini(&edition->budgets);
 	shk_index_fini(&edition->resource_claims);
@@ -114,6 +115,7 @@ struct shk_edition *shk_edition_next(const struct shk_edition *from)
 	shk_index_copy(&edition->pods, &from->pods);
 	shk_index_copy(&edition->pod_names, &from->pod_names);
 	shk_index_copy(&edition->unassigned, &from->unassigned);
+	shk_index_copy(&edition->repelling, &from->repelling);
 	shk_index_copy(&edition->nominations, &from->nominations);
 	shk_index_copy(&edition->budgets, &from->budgets);
 	shk_index_copy(&edition->resource_claims, &from->resource_claims);

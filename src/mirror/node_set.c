@@ -34,3 +34,12 @@ bool shk_node_set_has(const struct shk_node_set *set, uint32_t slot)
 {
 	return slot / 64 < set->n_words && (set->words[slot / 64] >> slot % 64 & 1);
 }
+
+size_t shk_node_set_count(const struct shk_node_set *set)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < set->n_words; i++)
+		n += (size_t)__builtin_popcountll(set->words[i]);
+	return n;
+}

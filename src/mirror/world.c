@@ -290,6 +290,10 @@ void shk_world_pod(struct shk_world *world, struct shk_pod_object *pod)
 	shk_index_put(&world->next->pod_names, pod->key, &pod->head);
 	shk_index_put(&world->next->pods, pod->pod.uid, &pod->head);
 	follow_nomination(world, pod);
+	if (pod->pod.rules && pod->pod.rules->anti_affinity.n > 0)
+		shk_index_put(&world->next->repelling, pod->pod.uid, &pod->head);
+	else if (old && old->pod.rules)
+		(void)shk_index_remove(&world->next->repelling, pod->pod.uid);
 	if (!pod->pod.node_name) {
 		shk_index_put(&world->next->unassigned, pod->pod.uid, &pod->head);
 		return;
@@ -307,6 +311,7 @@ void shk_world_pod_gone(struct shk_world *world, struct shk_pod_object *pod)
 	(void)shk_index_remove(&world->next->pod_names, pod->key);
 	(void)shk_index_remove(&world->next->pods, pod->pod.uid);
 	(void)shk_index_remove(&world->next->unassigned, pod->pod.uid);
+	(void)shk_index_remove(&world->next->repelling, pod->pod.uid);
 	shk_world_nomination_end(world, pod->pod.uid);
 	shk_world_bar_end(world, pod->pod.uid);
 	shk_object_unref(&pod->head);

@@ -7,6 +7,8 @@
 #include "shikiri/core/peers.h"
 
 #define DECISION_WORK 32 /* the fixed cost of a decision, in node checks */
+/* Beyond these, kube-scheduler alone finds out that a pod is repelled. */
+#define MOST_REPELLER_CHECKS INT64_C(1000000)
 
 /* --- finding a pod's class -------------------------------------------------------------------- */
 
@@ -71,6 +73,11 @@ void shk_pending_class_key(const struct shk_claim *claim, bool with_labels, stru
 		put_number(key, claim->resources.items[i].count);
 		put_number(key, claim->terms[i].in_container);
 	}
+	for (size_t i = 0; i < pod->n_needs && pod->n_needs > claim->resources.n; i++) {
+		put_text(key, pod->needs[i].resource);
+		put_number(key, pod->needs[i].count);
+	}
+	shk_pod_volumes_key(claim, key);
 	if (pod->n_claims > 0) /* the selectors and the other users of its claims matter too */
 		shk_buf_printf(key, "|%s", pod->uid);
 	if (pod->placement)
@@ -81,52 +88,99 @@ void shk_pending_class_key(const struct shk_claim *claim, bool with_labels, stru
 		shk_buf_printf(key, "|%s=%s", pod->labels.items[i].key, pod->labels.items[i].value);
 }
 
-struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim,
-				 bool is_repelled)
+void shk_classes_begin(struct planning *p)
 {
 	const struct shk_edition *edition = p->input->edition;
-	const char *uid = claim->pod->uid;
-	uint32_t at = (uint32_t)p->class_by_key.n;
-	struct shk_buf key = {0};
+	size_t n = edition->unassigned.n > 0 ? edition->repelling.n : 0;
+	struct shk_object **all = n > 0 ? shk_index_all(&edition->repelling, &p->arena) : NULL;
+	struct shk_map seen;
 
-	put_number(&key, is_repelled);
-	shk_pending_class_key(claim, is_repelled, &key);
-	if (shk_edition_bar(edition, uid) || shk_edition_nomination(edition, uid))
-		shk_buf_printf(&key, "|%s", uid);
-	if (!shk_map_find(&p->class_by_key, key.data, &at)) {
-		(void)shk_map_add(&p->class_by_key, shk_arena_strdup(&p->arena, key.data), at);
+	shk_map_init(&p->class_by_key, &p->arena, 0);
+	shk_map_init(&seen, &p->arena, 0);
+	p->repellers.items = SHK_NEW_ARRAY(&p->arena, n, const struct shk_pod *);
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_pod *pod = &((struct shk_pod_object *)all[i])->pod;
+
+		if (!shk_pod_is_ended(pod) &&
+		    shk_map_add(
+			&seen,
+			shk_arena_printf(&p->arena, "%s/%s", pod->namespace_, pod->rules->digest),
+			0))
+			p->repellers.items[p->repellers.n++] = pod;
+	}
+	p->plan->work += (int64_t)n;
+}
+
+static bool is_repelled(struct planning *p, const struct shk_pod *pod)
+{
+	for (size_t i = 0; i < p->repellers.n && p->n_repeller_checks < MOST_REPELLER_CHECKS; i++) {
+		p->n_repeller_checks++;
+		p->plan->work++;
+		if (shk_pod_repels(p->view, p->repellers.items[i], pod))
+			return true;
+	}
+	return false;
+}
+
+/* A new class is a copy of the template. Frees the key. */
+static struct pod_class *find_or_add(struct planning *p, struct shk_buf *key,
+				     const struct pod_class *template)
+{
+	uint32_t at = (uint32_t)p->class_by_key.n;
+
+	if (!shk_map_find(&p->class_by_key, key->data, &at)) {
+		(void)shk_map_add(&p->class_by_key, shk_arena_strdup(&p->arena, key->data), at);
 		p->class_list =
 		    shk_arena_grow(&p->arena, p->class_list, at, &p->cap_classes, sizeof(void *));
 		p->class_list[at] = SHK_NEW(&p->arena, struct pod_class);
-		*p->class_list[at] =
-		    (struct pod_class){.number = at,
-				       .is_exempt = shk_policy_is_infrastructure(
-					   p->view->policy, claim->pod->namespace_),
-				       .has_peers = claim->pod->rules || is_repelled};
-		p->has_peers |= p->class_list[at]->has_peers;
+		*p->class_list[at] = *template;
+		p->class_list[at]->number = at;
+		p->has_peers |= template->has_peers;
 	}
-	shk_buf_fini(&key);
+	shk_buf_fini(key);
 	p->plan->work += DECISION_WORK;
 	return p->class_list[at];
 }
 
-/* --- deciding --------------------------------------------------------------------------------- */
-
-static struct shk_peers *peers_of(struct planning *p, const struct shk_member *member)
+struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim)
 {
-	struct pod_class *class_ = class_of(p, member);
+	const struct shk_edition *edition = p->input->edition;
+	const struct shk_pod *pod = claim->pod;
+	bool with_labels = is_repelled(p, pod);
+	const struct pod_class template = {
+	    .is_exempt = shk_policy_is_infrastructure(p->view->policy, pod->namespace_),
+	    .has_peers = with_labels || shk_pod_has_peers(p->view, pod)};
+	struct shk_buf key = {0};
 
-	if (class_->has_peers && !class_->peers) {
-		class_->peers = shk_peers_new(p->draft.pods, member->pod, &p->arena);
-		p->plan->work += shk_peers_cost(p->draft.pods, member->pod);
-	}
-	return class_->peers;
+	put_number(&key, with_labels);
+	shk_pending_class_key(claim, with_labels, &key);
+	if (shk_edition_bar(edition, pod->uid) || shk_edition_nomination(edition, pod->uid))
+		shk_buf_printf(&key, "|%s", pod->uid);
+	return find_or_add(p, &key, &template);
 }
 
-struct shk_decision shk_class_decide(struct planning *p, const struct shk_view *view,
+/* --- deciding --------------------------------------------------------------------------------- */
+
+/* An eviction must also be sure of pods that might repel the member, so the forecast always looks.
+ */
+static struct shk_peers *peers_of(struct planning *p, const struct shk_draft *draft,
+				  const struct shk_member *member)
+{
+	struct pod_class *class_ = class_of(p, member);
+	struct shk_peers **peers = draft == &p->draft ? &class_->peers : &class_->forecast_peers;
+
+	if (!*peers && (class_->has_peers || draft != &p->draft)) {
+		*peers = shk_peers_new(draft->pods, member->pod, &p->arena);
+		p->plan->work += shk_peers_cost(draft->pods, member->pod);
+	}
+	return *peers;
+}
+
+struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft *draft,
 				     const struct shk_member *member, const uint32_t *nodes,
 				     size_t n, struct shk_question *ret_question)
 {
+	const struct shk_view *view = draft ? &draft->view : p->view;
 	struct shk_candidate *candidates;
 	struct shk_decision decision;
 
@@ -144,7 +198,7 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_view *
 	    .n_ranked = nodes && !p->avoids_nodes ? 1 : 0,
 	    .checks_fit = true,
 	    .ignores_reclaim = true,
-	    .peers = view == &p->draft.view ? peers_of(p, member) : NULL,
+	    .peers = draft ? peers_of(p, draft, member) : NULL,
 	};
 	shk_edition_bars(p->input->edition, member->pod->uid, ret_question);
 	shk_decide(view, &p->moment, ret_question, &p->scratch, &decision);
@@ -208,13 +262,14 @@ static void add_cost(struct planning *p, struct pod_class *class_, struct shk_es
 static void rank_nodes(struct planning *p, struct pod_class *class_,
 		       const struct shk_decision *decision)
 {
-	class_->nodes = SHK_NEW_ARRAY(&p->arena, decision->n_feasible, uint32_t);
-	class_->n_nodes = 0;
-	class_->first = 0;
+	struct shk_node_list *nodes = &class_->nodes;
+
+	*nodes = (struct shk_node_list){
+	    .items = SHK_NEW_ARRAY(&p->arena, decision->n_feasible, uint32_t)};
 	for (int is_reserved = 0; is_reserved < 2; is_reserved++) {
 		for (size_t i = 0; i < decision->n_feasible; i++) {
 			if (p->was_reserved[decision->order[i]] == is_reserved)
-				class_->nodes[class_->n_nodes++] = decision->order[i];
+				nodes->items[nodes->n++] = decision->order[i];
 		}
 	}
 }
@@ -225,7 +280,7 @@ void shk_class_examine(struct planning *p, const struct shk_member *member,
 	const struct shk_view *view = &p->draft.view;
 	struct shk_question question;
 	const struct shk_decision decision =
-	    shk_class_decide(p, view, member, NULL, view->n_nodes, &question);
+	    shk_class_decide(p, &p->draft, member, NULL, view->n_nodes, &question);
 	struct shk_estimate estimate = shk_estimate_new(member->claim, &p->scratch);
 
 	rank_nodes(p, class_, &decision);

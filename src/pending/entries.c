@@ -5,8 +5,6 @@
 #include <string.h>
 
 #include "shikiri/base/sort.h"
-#include "shikiri/base/units.h"
-#include "shikiri/core/peers.h"
 #include "shikiri/mirror/pod_groups.h"
 
 struct candidate {
@@ -96,7 +94,7 @@ static void add_candidate(struct gathering *g, const struct shk_pod *pod)
 
 	shk_claim_build(p->view, pod, &p->state->arena, one.claim);
 	one.rank = rank_of_claim(one.claim);
-	one.class_ = shk_class_find(p, one.claim, false);
+	one.class_ = shk_class_find(p, one.claim);
 	g->candidates[g->n++] = one;
 	if (!one.group_key)
 		return;
@@ -117,38 +115,6 @@ static void list_candidates(struct gathering *g)
 	shk_sort(g->candidates, g->n_in_groups, g->n_in_groups, sizeof *g->candidates, by_group);
 }
 
-/* A single pod that a running pod's anti-affinity excludes only misses its turn, but a group would
- * start in part. Pods with the same rules and namespace repel the same members. */
-static void mark_repelled(struct gathering *g, const struct shk_pod *pod, struct shk_map *seen)
-{
-	struct planning *p = g->p;
-
-	if (!pod->rules || pod->rules->anti_affinity.n == 0 || !shk_pod_is_placed(pod) ||
-	    !shk_map_add(
-		seen, shk_arena_printf(&p->arena, "%s/%s", pod->namespace_, pod->rules->digest), 0))
-		return;
-	for (size_t i = 0; i < g->n_in_groups; i++) {
-		struct candidate *member = &g->candidates[i];
-
-		if (!member->class_->has_peers && shk_pod_repels(p->view, pod, member->pod))
-			member->class_ = shk_class_find(p, member->claim, true);
-	}
-	p->plan->work += (int64_t)g->n_in_groups;
-}
-
-static void scan_pods(struct gathering *g)
-{
-	const struct shk_edition *edition = g->p->input->edition;
-	const struct shk_pod *const *pods = shk_edition_pods(edition, &g->p->arena);
-	struct shk_map repellers;
-
-	shk_map_init(&repellers, &g->p->arena, 0);
-	g->census = shk_edition_group_census(edition, &g->p->arena);
-	for (size_t i = 0; i < edition->pods.n; i++)
-		mark_repelled(g, pods[i], &repellers);
-	g->p->plan->work += (int64_t)edition->pods.n;
-}
-
 /* --- groups ----------------------------------------------------------------------------------- */
 
 static bool agree(const struct shk_view *view, const struct shk_pod *a, const struct shk_pod *b)
@@ -160,21 +126,12 @@ static bool agree(const struct shk_view *view, const struct shk_pod *a, const st
 	       strcmp(x ? x : "", y ? y : "") == 0;
 }
 
-static int64_t count_devices(const struct shk_claim *claim)
-{
-	int64_t n = 0;
-
-	for (size_t i = 0; i < claim->resources.n; i++)
-		n = shk_add_saturated(n, claim->resources.items[i].count);
-	return n;
-}
-
 /* Large members are placed first, and members of one class together. */
 static int by_size(const void *a, const void *b)
 {
 	const struct candidate *x = a;
 	const struct candidate *y = b;
-	int order = shk_compare(count_devices(y->claim), count_devices(x->claim));
+	int order = shk_compare(shk_gang_member_size(y->claim), shk_gang_member_size(x->claim));
 
 	if (order == 0)
 		order = shk_compare(x->class_->number, y->class_->number);
@@ -333,8 +290,10 @@ void shk_entries_gather(struct planning *p)
 	struct gathering g = {.p = p};
 
 	list_candidates(&g);
-	if (g.n_in_groups > 0)
-		scan_pods(&g);
+	if (g.n_in_groups > 0) {
+		g.census = shk_edition_group_census(p->input->edition, &p->arena);
+		p->plan->work += (int64_t)p->input->edition->pods.n;
+	}
 	g.outlines = SHK_NEW_ARRAY(&p->arena, g.n, struct outline);
 	add_outlines(&g);
 	qsort(g.outlines, g.n_outlines, sizeof *g.outlines, by_tenant_and_rank);

@@ -112,8 +112,8 @@ static bool is_behind_reservation(struct planning *p, const struct entry *entry,
 		return false;
 	if (!class_->is_behind_known)
 		class_->is_behind_reservation =
-		    shk_class_decide(p, p->view, &entry->members[0], nodes, n, &question)
-			.n_feasible > 0;
+		    shk_class_decide(p, NULL, &entry->members[0], nodes, n, &question).n_feasible >
+		    0;
 	class_->is_behind_known = true;
 	return class_->is_behind_reservation;
 }

@@ -55,10 +55,10 @@ static bool is_nominated(const struct planning *p, const struct entry *entry)
 
 /* --- one pod ---------------------------------------------------------------------------------- */
 
-/* Moves the rejected nodes of the window before class_->first, and keeps the others in order. */
-static void drop_rejected(struct pod_class *class_, const struct shk_decision *decision)
+/* Moves the rejected nodes of the window before nodes->first, and keeps the others in order. */
+static void drop_rejected(struct shk_node_list *nodes, const struct shk_decision *decision)
 {
-	uint32_t *window = &class_->nodes[class_->first];
+	uint32_t *window = &nodes->items[nodes->first];
 	size_t kept = decision->n;
 
 	for (size_t i = decision->n; i-- > 0;) {
@@ -69,7 +69,7 @@ static void drop_rejected(struct pod_class *class_, const struct shk_decision *d
 		window[i] = window[--kept];
 		window[kept] = node;
 	}
-	class_->first += kept;
+	nodes->first += kept;
 }
 
 static size_t choose(const struct planning *p, const uint32_t *window,
@@ -86,19 +86,19 @@ static size_t choose(const struct planning *p, const uint32_t *window,
 
 /* With ret_alloc NULL it only looks. */
 static bool place_on_best(struct planning *p, const struct shk_member *member,
-			  struct pod_class *class_, const struct shk_alloc **ret_alloc)
+			  struct shk_node_list *nodes, const struct shk_alloc **ret_alloc)
 {
-	for (size_t width = WINDOW; class_->first < class_->n_nodes; width *= 4) {
-		const uint32_t *window = &class_->nodes[class_->first];
-		size_t left = class_->n_nodes - class_->first;
+	for (size_t width = WINDOW; nodes->first < nodes->n; width *= 4) {
+		const uint32_t *window = &nodes->items[nodes->first];
+		size_t left = nodes->n - nodes->first;
 		struct shk_question question;
 		const struct shk_decision decision = shk_class_decide(
-		    p, &p->draft.view, member, window, left < width ? left : width, &question);
+		    p, &p->draft, member, window, left < width ? left : width, &question);
 
 		if (decision.n_feasible > 0 && ret_alloc)
 			*ret_alloc = shk_draft_place(&p->draft, &question, &decision,
 						     choose(p, window, &decision), p->moment.now_s);
-		drop_rejected(class_, &decision);
+		drop_rejected(nodes, &decision);
 		if (decision.n_feasible > 0)
 			return true;
 	}
@@ -122,7 +122,7 @@ static void place_on_kept_node(struct planning *p, struct shk_member *member)
 
 	if (!find_kept_node(p, member, &node))
 		return;
-	decision = shk_class_decide(p, &p->draft.view, member, &node, 1, &question);
+	decision = shk_class_decide(p, &p->draft, member, &node, 1, &question);
 	if (decision.n_feasible > 0)
 		member->turn = shk_draft_place(&p->draft, &question, &decision, 0, p->moment.now_s);
 }
@@ -133,99 +133,120 @@ bool shk_member_has_slack(struct planning *p, const struct shk_member *member)
 
 	if (!class_->is_examined)
 		shk_class_examine(p, member, class_);
-	return !member->pod->rules && place_on_best(p, member, class_, NULL);
+	return !member->pod->rules && place_on_best(p, member, &class_->nodes, NULL);
 }
 
 /* --- an entry --------------------------------------------------------------------------------- */
 
-static void keep_domain(struct planning *p, const struct entry *entry, const char *domain,
-			struct pod_class *class_)
+enum shk_gang_result
+shk_entry_search(struct planning *p, const struct entry *entry, struct shk_gang gang,
+		 struct shk_node_list (*list)(void *context, const struct shk_member *member))
 {
-	uint32_t *nodes = SHK_NEW_ARRAY(&p->arena, class_->n_nodes - class_->first, uint32_t);
-	size_t n = 0;
+	struct shk_pod_set *sets =
+	    SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, struct shk_pod_set);
 
-	for (size_t i = class_->first; i < class_->n_nodes; i++) {
-		const char *value = shk_entry_domain(&entry->pub, p->view->nodes[class_->nodes[i]]);
-
-		if (value && strcmp(value, domain) == 0)
-			nodes[n++] = class_->nodes[i];
-	}
-	p->plan->work += (int64_t)(class_->n_nodes - class_->first);
-	class_->nodes = nodes;
-	class_->n_nodes = n;
-	class_->first = 0;
-}
-
-/* Works on copies of the classes, because a node that the group's own members fill is free again
- * if the group does not fit. With rules on other pods, a node can also become feasible. */
-static bool place_members(struct planning *p, struct entry *entry, const char *domain)
-{
-	const struct pod_class *original = NULL;
-	struct pod_class copy = {0};
-
+	gang.sets = sets;
+	gang.topology = entry->pub.group ? entry->pub.group->topology : NULL;
+	gang.domain = entry->domain;
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
-		struct shk_member *member = &entry->members[i];
+		const struct shk_member *member = &entry->members[i];
 
+		if (member->turn && !gang.domain)
+			gang.domain = shk_entry_domain(&entry->pub,
+						       shk_view_node(p->view, member->turn->node));
 		if (member->turn)
 			continue;
-		if (original != class_of(p, member) || member->pod->rules) {
-			original = class_of(p, member);
-			copy = *original;
-			if (member->pod->rules)
-				shk_class_examine(p, member, &copy);
-			if (domain)
-				keep_domain(p, entry, domain, &copy);
-		}
-		if (!place_on_best(p, member, &copy, &member->turn))
-			return false;
+		if (i == 0 || member[-1].turn || class_of(p, member) != class_of(p, member - 1))
+			sets[gang.n_sets++] =
+			    (struct shk_pod_set){.claim = member->claim,
+						 .first = i,
+						 .nodes = list(gang.context, member)};
+		sets[gang.n_sets - 1].n++;
 	}
+	p->plan->work += gang.topology ? (int64_t)(gang.n_sets * p->view->n_nodes) : 0;
+	return gang.n_sets > 0 ? shk_gang_place(&gang, &p->arena) : SHK_GANG_PLACED;
+}
+
+struct trial {
+	struct planning *p;
+	struct entry *entry;
+	struct shk_member **placed;
+	size_t n_placed;
+};
+
+/* The group works on a copy of the list, because a node that its own members fill is free again if
+ * it does not fit. With rules on other pods, any node can become feasible. */
+static struct shk_node_list list_free(void *context, const struct shk_member *member)
+{
+	struct planning *p = ((struct trial *)context)->p;
+	struct pod_class *class_ = class_of(p, member);
+	struct shk_node_list all = {0};
+	bool *is_listed;
+
+	if (!member->pod->rules) {
+		(void)place_on_best(p, member, &class_->nodes, NULL); /* drops the full nodes */
+		return class_->nodes;
+	}
+	shk_class_examine(p, member, class_);
+	all.items = SHK_NEW_ARRAY(&p->arena, p->view->n_nodes, uint32_t);
+	is_listed = SHK_NEW_ARRAY(&p->arena, p->view->n_nodes, bool);
+	for (; all.n < class_->nodes.n; all.n++) {
+		all.items[all.n] = class_->nodes.items[all.n];
+		is_listed[all.items[all.n]] = true;
+	}
+	for (uint32_t i = 0; i < p->view->n_nodes && member->entry->group; i++) {
+		if (!is_listed[i])
+			all.items[all.n++] = i;
+	}
+	return all;
+}
+
+static bool place_member(void *context, size_t index, struct shk_node_list *nodes)
+{
+	struct trial *trial = context;
+	struct shk_member *member = &trial->entry->members[index];
+	struct shk_node_list copy = *nodes;
+
+	if (!place_on_best(trial->p, member, member->pod->rules ? &copy : nodes, &member->turn))
+		return false;
+	trial->placed[trial->n_placed++] = member;
 	return true;
+}
+
+static void unplace_member(struct planning *p, struct shk_member *member)
+{
+	if (member->turn)
+		shk_draft_remove_pod(&p->draft, member->pod, member->turn->node);
+	member->turn = NULL;
+}
+
+static void undo_members(void *context)
+{
+	struct trial *trial = context;
+
+	while (trial->n_placed > 0)
+		unplace_member(trial->p, trial->placed[--trial->n_placed]);
+}
+
+static bool place_rest(struct planning *p, struct entry *entry)
+{
+	struct shk_member *first = &entry->members[0];
+	struct trial trial = {.p = p, .entry = entry};
+	const struct shk_gang gang = {
+	    .view = &p->draft.view, .place = place_member, .undo = undo_members, .context = &trial};
+
+	if (!entry->pub.group && !first->pod->rules)
+		return place_on_best(p, first, &class_of(p, first)->nodes, &first->turn);
+	trial.placed = SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, struct shk_member *);
+	return shk_entry_search(p, entry, gang, list_free) == SHK_GANG_PLACED;
 }
 
 void shk_entry_unplace(struct planning *p, struct entry *entry)
 {
-	for (size_t i = 0; i < entry->pub.n_members; i++) {
-		struct shk_member *member = &entry->members[i];
-
-		if (member->turn)
-			shk_draft_remove_pod(&p->draft, member->pod, member->turn->node);
-		member->turn = NULL;
-	}
+	for (size_t i = 0; i < entry->pub.n_members; i++)
+		unplace_member(p, &entry->members[i]);
 	if (is_nominated(p, entry))
 		shk_place_count_nominations(p, NULL);
-}
-
-/* Tries the domains in the order of their best node. */
-static bool place_in_any_domain(struct planning *p, struct entry *entry)
-{
-	const struct pod_class *class_ = class_of(p, &entry->members[0]);
-	struct shk_map tried;
-
-	shk_map_init(&tried, &p->arena, 0);
-	for (size_t i = class_->first; i < class_->n_nodes; i++) {
-		const char *domain =
-		    shk_entry_domain(&entry->pub, p->view->nodes[class_->nodes[i]]);
-
-		if (!domain || !shk_map_add(&tried, domain, 0))
-			continue;
-		if (place_members(p, entry, domain))
-			return true;
-		shk_entry_unplace(p, entry);
-	}
-	return false;
-}
-
-static bool place_rest(struct planning *p, struct entry *entry, const char *domain)
-{
-	struct shk_member *first = &entry->members[0];
-
-	/* This drops the nodes that have filled up for good, before the group works on a copy. */
-	if (!first->turn && !first->pod->rules &&
-	    !place_on_best(p, first, class_of(p, first), entry->pub.group ? NULL : &first->turn))
-		return false;
-	if (entry->pub.group && entry->pub.group->topology && !domain)
-		return place_in_any_domain(p, entry);
-	return place_members(p, entry, domain);
 }
 
 void shk_entry_examine(struct planning *p, const struct entry *entry)
@@ -240,7 +261,6 @@ void shk_entry_examine(struct planning *p, const struct entry *entry)
 
 bool shk_entry_place(struct planning *p, struct entry *entry, bool only_kept)
 {
-	const char *domain = entry->domain;
 	bool is_placed = true;
 
 	if (is_nominated(p, entry))
@@ -252,11 +272,8 @@ bool shk_entry_place(struct planning *p, struct entry *entry, bool only_kept)
 
 		place_on_kept_node(p, member);
 		is_placed = is_placed && member->turn;
-		if (member->turn && !domain)
-			domain = shk_entry_domain(&entry->pub,
-						  shk_view_node(p->view, member->turn->node));
 	}
-	if (is_placed || (!only_kept && place_rest(p, entry, domain)))
+	if (is_placed || (!only_kept && place_rest(p, entry)))
 		return true;
 	shk_entry_unplace(p, entry);
 	return false;

@@ -126,7 +126,7 @@ static void begin_draft(struct planning *p)
 
 static void make(struct planning *p)
 {
-	shk_map_init(&p->class_by_key, &p->arena, 0);
+	shk_classes_begin(p);
 	shk_map_init(&p->state->tenant_by_name, &p->state->arena, 0);
 	shk_entries_gather(p);
 	for (size_t i = 0; i < p->state->n_entries; i++)

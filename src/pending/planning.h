@@ -5,7 +5,11 @@
 #include "rank.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fair_share.h"
+#include "shikiri/core/running_groups.h"
+#include "shikiri/pending/gang.h"
 #include "shikiri/pending/plan.h"
+
+#define CHANGE_WORK 16 /* of adding a pod to a draft or removing it, in node checks */
 
 /* What an entry takes over from the previous plan. 0: it has not happened. */
 struct entry_history {
@@ -68,6 +72,8 @@ struct tenant {
 	size_t next;              /* of the entries, in the current pass */
 	struct shk_limits limits; /* with the entitled entries so far */
 	int64_t spent;            /* of its budget */
+	int64_t n_looks[2];       /* for victims: of its first entries, and of those in rotation */
+	size_t n_reclaims;
 	int n_reserve_attempts;
 	bool has_guarantee;
 	bool has_reserved;
@@ -98,6 +104,7 @@ struct shk_plan_state {
 	size_t n_firm_turns;
 	size_t n_reservations;
 	int64_t borrowers_ms; /* before this time no further borrower reserves */
+	struct shk_reclaim_plan *reclaims;
 	bool has_scheduler;
 	bool has_blocked;
 };
@@ -108,17 +115,29 @@ struct pod_class {
 	bool is_exempt; /* in an infrastructure namespace */
 	bool has_peers; /* other pods matter, by its rules or by their anti-affinity */
 	bool is_examined;
-	bool lacks_room; /* and not only quota of its own */
-	uint32_t *nodes; /* feasible when it was examined, best first */
-	size_t n_nodes;
-	size_t first;            /* the nodes before this one have filled up since */
-	struct shk_alloc *costs; /* each different charge on a node that could take it */
+	bool lacks_room;            /* and not only quota of its own */
+	struct shk_node_list nodes; /* feasible when it was examined, and not found full since */
+	struct shk_alloc *costs;    /* each different charge on a node that could take it */
 	size_t n_costs;
 	size_t cap_costs;
-	struct shk_peers *peers;
-	enum turn_force force; /* of its turns; FORCE_NONE until that is known */
+	struct shk_peers *peers;          /* on the draft, */
+	struct shk_peers *forecast_peers; /* and on the forecast */
+	enum turn_force force;            /* of its turns; FORCE_NONE until that is known */
+	bool has_no_victims;              /* reclaim has found none for a single pod */
 	bool is_behind_known;
 	bool is_behind_reservation;
+};
+
+struct forecast {
+	struct shk_draft draft;
+	size_t n_asides;               /* of the plan, that are on it */
+	struct shk_pod_list followers; /* Pending pods on it that have pod affinity */
+	struct change *changes;        /* of the current search */
+	size_t n_changes;
+	size_t cap_changes;
+	const struct shk_running_groups *groups; /* these three for reclaim, once it asks */
+	const struct shk_budget *const *budgets;
+	size_t n_budgets;
 };
 
 struct planning {
@@ -129,12 +148,15 @@ struct planning {
 	struct shk_arena arena;   /* until the plan is made */
 	struct shk_arena scratch; /* of one decision */
 	struct shk_draft draft;
-	struct shk_moment moment; /* only the nominations of pods that are not on the draft */
+	struct forecast *forecast; /* NULL until an entry is blocked */
+	struct shk_moment moment;  /* only the nominations of pods that are not on the draft */
 	struct shk_hold *nominations;
 	struct pod_class **classes; /* parallel to the members */
 	struct shk_map class_by_key;
 	struct pod_class **class_list;
 	size_t cap_classes;
+	struct shk_pod_list repellers; /* one pod for each anti-affinity of each namespace */
+	int64_t n_repeller_checks;
 	bool has_peers;                   /* any class */
 	const struct entry **reserved_by; /* by node, in this plan */
 	bool *was_reserved;               /* by node, in the previous plan */
@@ -174,11 +196,12 @@ void shk_order_number(struct planning *p);
 
 /* --- classes.c --- */
 
-struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim,
-				 bool is_repelled);
-/* Decides for the member's class on these nodes of the view; NULL: on all. In p->scratch. Of given
- * nodes, only the best is ranked unless the plan avoids nodes. */
-struct shk_decision shk_class_decide(struct planning *p, const struct shk_view *view,
+/* Before the first class is found. */
+void shk_classes_begin(struct planning *p);
+struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim);
+/* Decides for the member's class on these nodes of the draft; NULL: on all. In p->scratch. Of given
+ * nodes, only the best is ranked unless the plan avoids nodes. draft NULL: the cluster as it is. */
+struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft *draft,
 				     const struct shk_member *member, const uint32_t *nodes,
 				     size_t n, struct shk_question *ret_question);
 void shk_class_examine(struct planning *p, const struct shk_member *member,
@@ -199,6 +222,11 @@ const struct shk_hold *shk_moment_hold(const struct shk_moment *moment, const ch
  * of its hold or nomination. */
 bool shk_entry_place(struct planning *p, struct entry *entry, bool only_kept);
 void shk_entry_unplace(struct planning *p, struct entry *entry);
+/* Completes the gang with the entry's members that have no turn, and searches. list gives the nodes
+ * for a member, and for those like it. */
+enum shk_gang_result
+shk_entry_search(struct planning *p, const struct entry *entry, struct shk_gang gang,
+		 struct shk_node_list (*list)(void *context, const struct shk_member *member));
 /* Whether one more pod like the member would fit on the draft. */
 bool shk_member_has_slack(struct planning *p, const struct shk_member *member);
 /* The node's value of the group's topology label, or NULL. */
@@ -219,14 +247,35 @@ bool shk_tenant_backs_off(const struct planning *p, const struct tenant *tenant)
 /* Once the turns are given: who needs a nudge, and when a turn can lapse. */
 void shk_lapses_schedule(struct planning *p);
 
+/* --- forecast.c --- */
+
+/* Adds what has been set aside since the last call. Earlier changes can no longer be undone. */
+struct forecast *shk_forecast_update(struct planning *p);
+void shk_forecast_remove(struct planning *p, const struct shk_pod *pod, const char *node);
+/* NULL if the member does not pass every check there. */
+const struct shk_alloc *shk_forecast_place(struct planning *p, const struct shk_member *member,
+					   uint32_t node);
+/* Keeps only the first n_changes. */
+void shk_forecast_undo(struct planning *p, size_t n_changes);
+
 /* --- sites.c --- */
+
+struct sites {
+	struct shk_place *places; /* one for each member; NULL: none were found */
+	bool needs_service;       /* a pod would have to end that is meant to run for ever */
+	bool has_left_out;        /* a node or pod was left alone that might serve later */
+};
 
 /* Marks the named nodes in an array by node. With marks NULL it makes one. */
 bool *shk_sites_mark(struct planning *p, const char *const *names, size_t n, bool *marks);
-/* A place for each member, or NULL. ret_has_left_out: a node was not tried that might serve later.
- */
-struct shk_place *shk_sites_find(struct planning *p, struct entry *entry,
-				 const struct shk_reservation *before, bool *ret_has_left_out);
+struct sites shk_sites_find(struct planning *p, const struct entry *entry,
+			    const struct shk_reservation *before);
+
+/* --- reclaim.c --- */
+
+/* Finds victims for a blocked entry, if the input asks for that and it may evict. true: it has its
+ * places on the forecast, possibly with no victim but pods that are leaving anyway. */
+bool shk_reclaim_for(struct planning *p, struct entry *entry);
 
 /* --- reserve.c --- */
 

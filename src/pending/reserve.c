@@ -163,21 +163,20 @@ static bool is_within_limit(const struct planning *p, const struct entry *entry)
 
 void shk_reserve_for(struct planning *p, struct entry *entry)
 {
-	const struct shk_place *places;
-	bool has_left_out;
+	struct sites sites;
 
 	move_if_stuck(p, entry);
 	if (!class_of(p, &entry->members[0])->lacks_room ||
 	    entry->tenant->n_reserve_attempts >= MOST_ATTEMPTS || !has_right(p, entry) ||
 	    !is_within_limit(p, entry))
 		return;
-	places = shk_sites_find(p, entry, previous_of(entry), &has_left_out);
-	if (places) {
-		commit(p, entry, places);
+	sites = shk_sites_find(p, entry, previous_of(entry));
+	if (sites.places) {
+		commit(p, entry, sites.places);
 		return;
 	}
 	entry->tenant->n_reserve_attempts++;
-	if (!has_left_out && entry->pub.is_entitled)
+	if (!sites.has_left_out && entry->pub.is_entitled)
 		entry->pub.state = SHK_ENTRY_UNFIT;
 }
 

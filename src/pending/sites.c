@@ -1,15 +1,16 @@
 /* sites.c - finds the nodes that are closest to holding a blocked entry.
  *
- * The entry is placed on a copy of the draft from which running pods are removed as needed. */
+ * The entry is placed on the forecast, from which the pods that may end are removed as needed. */
 #include "planning.h"
 
 #include <string.h>
 
 #include "shikiri/base/sort.h"
 #include "shikiri/core/peers.h"
+#include "shikiri/core/running_groups.h"
 #include "shikiri/core/toll.h"
 
-#define MOST_DOMAINS 16  /* that are tried for a group with a topology */
+#define MOST_MISSES  64  /* nodes that were emptied in vain, in one search */
 #define LEAST_LIFE_S 600 /* that a running pod is assumed to have left */
 
 /* How far a node is from holding one member. Smaller is better, field by field. */
@@ -24,28 +25,19 @@ struct site {
 
 struct search {
 	struct planning *p;
-	struct entry *entry;
+	const struct entry *entry;
 	bool *is_own;   /* by node: the entry reserved it in the previous plan */
 	bool *is_stuck; /* by node: its reservation gained nothing there */
-	bool has_left_out;
-	struct shk_draft draft;
-	struct shk_place *places;
+	bool has_met_service;
+	int n_misses;
+	size_t n_changes; /* of the forecast, before the search */
+	struct sites found;
 };
 
-/* --- choosing nodes --------------------------------------------------------------------------- */
+/* What a reservation can expect of a pod that is in its way. */
+enum outlook { OUTLOOK_ENDS, OUTLOOK_SERVICE, OUTLOOK_STAYS };
 
-static bool is_service(const struct planning *p, const struct shk_alloc *alloc)
-{
-	static const char *const kinds[] = {"Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"};
-	const struct shk_pod_object *object = shk_edition_pod(p->input->edition, alloc->uid);
-	const char *kind = object && !object->pod.deleting ? object->pod.owner.kind : NULL;
-
-	for (size_t i = 0; kind && i < sizeof kinds / sizeof kinds[0]; i++) {
-		if (strcmp(kind, kinds[i]) == 0)
-			return true;
-	}
-	return false;
-}
+/* --- pods that are in the way ----------------------------------------------------------------- */
 
 static bool is_reclaimable(const struct search *search, const struct shk_alloc *alloc)
 {
@@ -60,8 +52,29 @@ static bool is_reclaimable(const struct search *search, const struct shk_alloc *
 	    .takes_back = entry->is_entitled,
 	};
 
-	return p->input->may_evict && shk_toll_is_due(shk_toll_of(&payee, alloc));
+	return p->input->may_evict && !entry->members->pod->never_preempts &&
+	       shk_toll_is_due(shk_toll_of(&payee, alloc));
 }
+
+/* A pod that is still on the forecast although it is being deleted is stuck. A service may be
+ * scaled down or rolled, but an entry does not wait for one of its own namespace. */
+static enum outlook outlook_of(const struct search *search, const struct shk_pod *pod)
+{
+	static const char *const services[] = {"Deployment", "ReplicaSet", "StatefulSet"};
+	const struct shk_pod *own = search->entry->members->pod;
+
+	if (pod->deleting || shk_pods_share_group(pod, own) ||
+	    shk_str_equals(pod->owner.kind, "DaemonSet"))
+		return OUTLOOK_STAYS;
+	for (size_t i = 0; i < sizeof services / sizeof services[0]; i++) {
+		if (shk_str_equals(pod->owner.kind, services[i]))
+			return strcmp(pod->namespace_, own->namespace_) == 0 ? OUTLOOK_STAYS
+									     : OUTLOOK_SERVICE;
+	}
+	return OUTLOOK_ENDS;
+}
+
+/* --- choosing nodes --------------------------------------------------------------------------- */
 
 /* A shared pool of another trust domain has to become empty. */
 static void measure_pool(const struct search *search, const struct shk_node *node,
@@ -76,12 +89,14 @@ static void measure_pool(const struct search *search, const struct shk_node *nod
 		const struct shk_alloc *alloc = node->residents[i].alloc;
 		int64_t count = shk_vector_get(&alloc->resources, ask->resource);
 		int64_t age_s = search->p->moment.now_s - alloc->started_s;
+		const struct shk_pod_object *pod;
 
 		if (count == 0 || is_reclaimable(search, alloc))
 			continue;
+		pod = shk_edition_pod(search->p->input->edition, alloc->uid);
 		staying += count;
 		site->drain_s += age_s + LEAST_LIFE_S;
-		services += is_service(search->p, alloc) ? count : 0;
+		services += !pod || outlook_of(search, &pod->pod) != OUTLOOK_ENDS ? count : 0;
 		site->oldest_s = age_s > site->oldest_s ? age_s : site->oldest_s;
 	}
 	site->missing += staying > room ? staying - room : 0;
@@ -119,7 +134,7 @@ static bool is_available(struct search *search, size_t node)
 	const struct planning *p = search->p;
 	bool is_taken = p->reserved_by[node] || search->is_stuck[node];
 
-	search->has_left_out |= is_taken;
+	search->found.has_left_out |= is_taken;
 	return !is_taken;
 }
 
@@ -131,149 +146,119 @@ static bool is_about_peers(enum shk_reason reason)
 
 /* The nodes on which the member lacks only room, closest first. A pod that keeps it away may be
  * none of the node's GPU pods, so such a node comes last. */
-static struct site *list_sites(struct search *search, const struct shk_member *member,
-			       size_t *ret_n)
+static struct shk_node_list list_sites(void *context, const struct shk_member *member)
 {
+	struct search *search = context;
 	struct planning *p = search->p;
-	const struct shk_view *view = &p->draft.view;
+	const struct shk_view *view = &p->forecast->draft.view;
 	const struct shk_vector *asks = &member->claim->resources;
-	struct site *sites = SHK_NEW_ARRAY(&p->arena, view->n_nodes, struct site);
 	struct shk_question question;
 	const struct shk_decision decision =
-	    shk_class_decide(p, view, member, NULL, view->n_nodes, &question);
-	size_t n = 0;
+	    shk_class_decide(p, &p->forecast->draft, member, NULL, view->n_nodes, &question);
+	struct site *sites = SHK_NEW_ARRAY(&p->scratch, view->n_nodes, struct site);
+	struct shk_node_list nodes = {0};
 
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		enum shk_reason reason = decision.verdicts[i].reason;
+		struct site *site = &sites[nodes.n];
 
+		if (reason == SHK_REASON_INSUFFICIENT_RESOURCES) /* which hides the later checks */
+			reason = shk_peers_check(question.peers, view->nodes[i]);
 		if ((reason != SHK_FITS && !shk_reason_is_lack_of_room(reason)) ||
-		    (is_about_peers(reason) && view->nodes[i]->n_residents == 0) ||
 		    !shk_node_could_hold(view->nodes[i], member->claim) || !is_available(search, i))
 			continue;
-		sites[n] = (struct site){.needs_service = is_about_peers(reason),
-					 .is_new = !search->is_own[i],
-					 .node = (int64_t)i};
+		*site = (struct site){.needs_service = is_about_peers(reason),
+				      .is_new = !search->is_own[i],
+				      .node = (int64_t)i};
 		for (size_t k = 0; k < asks->n; k++)
 			measure_pool(search, view->nodes[i], &asks->items[k],
-				     reason == SHK_REASON_TRUST_BOUNDARY, &sites[n]);
-		weigh_drain(search, &sites[n++]);
+				     reason == SHK_REASON_TRUST_BOUNDARY, site);
+		weigh_drain(search, site);
+		nodes.n++;
 	}
-	shk_sort(sites, n, n, sizeof *sites, by_distance);
-	*ret_n = n;
-	return sites;
+	shk_sort(sites, nodes.n, nodes.n, sizeof *sites, by_distance);
+	nodes.items = SHK_NEW_ARRAY(&p->arena, nodes.n, uint32_t);
+	for (size_t i = 0; i < nodes.n; i++)
+		nodes.items[i] = (uint32_t)sites[i].node;
+	return nodes;
 }
 
 /* --- placing the members ---------------------------------------------------------------------- */
 
-/* Removes the youngest pod that is not one of the entry's. false: there is none. */
-static bool remove_one(struct search *search, uint32_t index)
+/* Removes the pods that may end, with or without GPUs. Returns whether there were any. */
+static bool drain(struct search *search, const struct shk_member *member, uint32_t index)
 {
-	const struct shk_node *node = search->draft.view.nodes[index];
-	const struct shk_alloc *youngest = NULL;
+	struct planning *p = search->p;
+	const struct shk_draft *draft = &p->forecast->draft;
+	const struct shk_pod_list *pods = &draft->pods->by_node[index];
+	size_t n_before = pods->n;
 
-	for (size_t i = 0; i < node->n_residents; i++) {
-		const struct shk_alloc *alloc = node->residents[i].alloc;
-		const struct shk_member *member = shk_pending_member(search->p->plan, alloc->uid);
+	for (size_t i = pods->n; i-- > 0;) {
+		const struct shk_pod *pod = pods->items[i];
+		const struct shk_alloc *alloc = shk_node_alloc_of(draft->nodes[index], pod);
+		const struct shk_member *pending = shk_pending_member(p->plan, pod->uid);
+		enum outlook outlook = outlook_of(search, pod);
 
-		if ((!member || entry_of(member) != search->entry) &&
-		    (!youngest || alloc->started_s > youngest->started_s))
-			youngest = alloc;
+		if ((pending && entry_of(pending) == search->entry) ||
+		    shk_pod_needs_peer(p->view, member->pod, pod))
+			continue;
+		if (outlook != OUTLOOK_ENDS && alloc && !pod->deleting &&
+		    !shk_pods_share_group(pod, member->pod) && is_reclaimable(search, alloc))
+			outlook = OUTLOOK_ENDS;
+		search->has_met_service |= outlook == OUTLOOK_SERVICE;
+		if (outlook <= (search->found.needs_service ? OUTLOOK_SERVICE : OUTLOOK_ENDS))
+			shk_forecast_remove(p, pod, draft->nodes[index]->base->facts->name);
+		else
+			search->found.has_left_out = true;
 	}
-	if (youngest)
-		shk_draft_remove_pod(
-		    &search->draft, &(struct shk_pod){.uid = youngest->uid, .load = youngest->load},
-		    youngest->node);
-	return youngest != NULL;
+	return pods->n < n_before;
 }
 
-static const struct shk_alloc *place_on(struct search *search, const struct shk_member *member,
-					uint32_t node)
+/* Members that are alike fill each node in turn. */
+static bool place_member(void *context, size_t index, struct shk_node_list *nodes)
 {
-	struct shk_question question;
-	struct shk_decision decision;
+	struct search *search = context;
+	struct planning *p = search->p;
+	const struct shk_member *member = &search->entry->members[index];
 
-	do {
-		decision =
-		    shk_class_decide(search->p, &search->draft.view, member, &node, 1, &question);
-		if (decision.n_feasible > 0)
-			return shk_draft_place(&search->draft, &question, &decision, 0,
-					       search->p->moment.now_s);
-	} while (shk_reason_is_lack_of_room(decision.furthest) && remove_one(search, node));
-	return NULL;
-}
+	for (; nodes->first < nodes->n && search->n_misses < MOST_MISSES; nodes->first++) {
+		uint32_t node = nodes->items[nodes->first];
+		size_t n_changes = p->forecast->n_changes;
+		const struct shk_alloc *alloc = shk_forecast_place(p, member, node);
 
-static bool is_in_domain(const struct search *search, uint32_t node, const char *domain)
-{
-	const char *value = shk_entry_domain(&search->entry->pub, search->p->view->nodes[node]);
-
-	return !domain || (value && strcmp(value, domain) == 0);
-}
-
-/* Whether the member before this one is on the node, and anti-affinity keeps them apart. */
-static bool must_leave(const struct search *search, size_t i, uint32_t node)
-{
-	const struct shk_view *view = search->p->view;
-	const struct shk_pod *pod = search->entry->members[i].pod;
-	const struct shk_place *last = i > 0 ? &search->places[i - 1] : NULL;
-
-	return last && shk_view_node(view, last->alloc->node) == view->nodes[node] &&
-	       shk_pod_repels(view, pod, last->pod);
-}
-
-/* Members with the same requests share one list of nodes, and fill each node in turn. */
-static bool place_all(struct search *search, const struct site *first_sites, size_t n_first,
-		      const char *domain)
-{
-	const struct entry *entry = search->entry;
-	const struct site *sites = first_sites;
-	size_t n = n_first;
-	size_t at = 0;
-
-	shk_draft_begin(&search->draft, &search->p->draft.view, &search->p->state->arena);
-	for (size_t i = 0; i < entry->pub.n_members; i++) {
-		const struct shk_member *member = &entry->members[i];
-		const struct shk_alloc *alloc = NULL;
-
-		if (i > 0 && class_of(search->p, member) != class_of(search->p, member - 1)) {
-			sites = list_sites(search, member, &n);
-			at = 0;
+		if (!alloc && drain(search, member, node)) {
+			alloc = shk_forecast_place(p, member, node);
+			search->n_misses += !alloc;
 		}
-		while (at < n && !alloc) {
-			uint32_t node = (uint32_t)sites[at].node;
-
-			if (is_in_domain(search, node, domain) && !must_leave(search, i, node))
-				alloc = place_on(search, member, node);
-			at += !alloc;
-		}
-		if (!alloc)
-			return false;
-		search->places[i] = (struct shk_place){member->pod, alloc};
+		search->found.places[index] = (struct shk_place){member->pod, alloc};
+		if (alloc)
+			return true;
+		shk_forecast_undo(p, n_changes);
 	}
-	return true;
+	return false;
 }
 
-/* A group stays in the domain that it reserved before. */
+static void undo_members(void *context)
+{
+	const struct search *search = context;
+
+	shk_forecast_undo(search->p, search->n_changes);
+}
+
 static bool find_places(struct search *search)
 {
-	const struct entry *entry = search->entry;
-	struct shk_map tried;
-	size_t n;
-	const struct site *sites = list_sites(search, &entry->members[0], &n);
+	const struct shk_gang gang = {.view = &search->p->forecast->draft.view,
+				      .removes_pods = true,
+				      .place = place_member,
+				      .undo = undo_members,
+				      .context = search};
+	enum shk_gang_result result;
 
-	if (entry->domain || !entry->pub.group || !entry->pub.group->topology)
-		return place_all(search, sites, n, entry->domain);
-	shk_map_init(&tried, &search->p->arena, 0);
-	for (size_t i = 0; i < 2 * n && tried.n < MOST_DOMAINS; i++) {
-		const struct site *site = &sites[i % n];
-		const char *domain =
-		    shk_entry_domain(&entry->pub, search->p->view->nodes[site->node]);
-
-		if (domain && (i >= n || !site->is_new) && shk_map_add(&tried, domain, 0) &&
-		    place_all(search, sites, n, domain))
-			return true;
-	}
-	search->has_left_out |= tried.n == MOST_DOMAINS;
-	return false;
+	search->n_misses = 0;
+	result = shk_entry_search(search->p, search->entry, gang, list_sites);
+	undo_members(search);
+	search->found.has_left_out |= result == SHK_GANG_GAVE_UP || search->n_misses > 0;
+	return result == SHK_GANG_PLACED;
 }
 
 bool *shk_sites_mark(struct planning *p, const char *const *names, size_t n, bool *marks)
@@ -289,18 +274,22 @@ bool *shk_sites_mark(struct planning *p, const char *const *names, size_t n, boo
 	return marks;
 }
 
-struct shk_place *shk_sites_find(struct planning *p, struct entry *entry,
-				 const struct shk_reservation *before, bool *ret_has_left_out)
+struct sites shk_sites_find(struct planning *p, const struct entry *entry,
+			    const struct shk_reservation *before)
 {
 	struct search search = {
 	    .p = p,
 	    .entry = entry,
 	    .is_own = shk_sites_mark(p, before->nodes, before->n_nodes, NULL),
 	    .is_stuck = shk_sites_mark(p, entry->history.stuck, entry->history.n_stuck, NULL),
-	    .places = SHK_NEW_ARRAY(&p->state->arena, entry->pub.n_members, struct shk_place),
+	    .n_changes = shk_forecast_update(p)->n_changes,
+	    .found.places = SHK_NEW_ARRAY(&p->state->arena, entry->pub.n_members, struct shk_place),
 	};
-	bool is_found = find_places(&search);
 
-	*ret_has_left_out = search.has_left_out;
-	return is_found ? search.places : NULL;
+	if (find_places(&search))
+		return search.found;
+	search.found.needs_service = true;
+	if (!search.has_met_service || !find_places(&search))
+		search.found.places = NULL;
+	return search.found;
 }

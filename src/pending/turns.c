@@ -20,10 +20,12 @@ static int64_t search_cost(const struct planning *p, const struct entry *entry)
 		const struct shk_member *member = &entry->members[i];
 		const struct pod_class *class_ = class_of(p, member);
 
-		if (class_->has_peers)
+		if (member->pod->rules)
 			cost += n_nodes + shk_peers_cost(p->draft.pods, member->pod);
 		else if (!class_->is_examined && (i == 0 || class_ != class_of(p, member - 1)))
-			cost += n_nodes;
+			cost +=
+			    n_nodes +
+			    (class_->has_peers ? shk_peers_cost(p->draft.pods, member->pod) : 0);
 	}
 	return cost;
 }
@@ -158,11 +160,17 @@ static void offer_turn(struct planning *p, struct entry *entry)
 	entry->is_settled = true;
 }
 
-static void block(struct planning *p, struct entry *entry)
+/* Returns whether reclaim or a reservation is making room. An entry that is not settled may still
+ * get a turn, so nobody is evicted for it. */
+static bool block(struct planning *p, struct entry *entry)
 {
 	weigh(p, entry);
-	if (entry->pub.state == SHK_ENTRY_BLOCKED)
-		shk_reserve_for(p, entry);
+	if (entry->pub.state != SHK_ENTRY_BLOCKED)
+		return false;
+	if (entry->is_settled && shk_reclaim_for(p, entry))
+		return true;
+	shk_reserve_for(p, entry);
+	return entry->pub.reservation.n > 0;
 }
 
 /* --- the passes ------------------------------------------------------------------------------- */
@@ -196,7 +204,9 @@ static void serve_first(struct planning *p, struct entry *entry)
 		give_turn(p, entry, is_late ? FORCE_NONE : FORCE_ON_ALL);
 	} else if (entry->is_partial) {
 		entry->is_first = entry->is_settled = true;
-		block(p, entry);
+		shk_entry_examine(p, entry);
+		entry->pub.is_entitled = fits_guarantee(p, entry, true);
+		(void)block(p, entry);
 	}
 }
 
@@ -208,6 +218,7 @@ static bool may_be_entitled(const struct entry *entry)
 static void serve_entitled(struct planning *p, struct entry *entry)
 {
 	bool stays = stays_entitled(p, entry);
+	bool gets_room;
 
 	if (p->n_yielding > 0 && entry->pub.priority < p->yielding[0]->pub.priority)
 		shk_reserve_close(p);
@@ -225,9 +236,10 @@ static void serve_entitled(struct planning *p, struct entry *entry)
 	}
 	/* If it fits outside the guarantee, such as on another GPU model, it may borrow later. */
 	shk_entry_unplace(p, entry);
-	block(p, entry);
+	gets_room = block(p, entry);
 	entry->pub.is_entitled = entry->pub.state == SHK_ENTRY_BLOCKED;
-	if (entry->pub.is_entitled)
+	/* An entry that reclaim cannot help must not keep it from helping the next. */
+	if (entry->pub.is_entitled && (gets_room || !p->input->reclaim))
 		(void)fits_guarantee(p, entry, true);
 }
 
@@ -247,7 +259,7 @@ static void serve_borrower(struct planning *p, struct entry *entry)
 		entry->n_ahead = p->state->n_asides;
 		offer_turn(p, entry);
 	} else if (!entry->pub.is_entitled) {
-		block(p, entry);
+		(void)block(p, entry);
 	}
 }
 

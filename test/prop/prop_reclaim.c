@@ -14,7 +14,6 @@
 
 struct history {
 	struct qsim sim;
-	struct shk_waitlist *waitlist;
 	struct shk_reclaims *reclaims;
 	uint64_t round;
 	int64_t changed_ms; /* the last arrival or eviction */
@@ -33,14 +32,15 @@ static void plan_round(struct history *history)
 {
 	struct qsim *sim = &history->sim;
 	const struct shk_moment moment = qsim_moment(sim);
-	const struct shk_reclaim_env env = {.waitlist = history->waitlist,
-					    .queue = sim->plan,
-					    .reclaims = history->reclaims,
-					    .moment = &moment,
-					    .round = ++history->round,
-					    .now_ms = sim->now_ms};
+	const struct shk_pending_input input = {.edition = sim->edition,
+						.moment = &moment,
+						.now_ms = sim->now_ms,
+						.previous = sim->plan,
+						.may_evict = true};
 
-	shk_reclaim_round(sim->edition, &env);
+	shk_reclaim_round(input, (struct shk_reclaim_env){.reclaims = history->reclaims,
+							  .round = ++history->round,
+							  .now_ms = sim->now_ms});
 	shk_reclaims_begin(history->reclaims, PER_MINUTE, sim->now_ms);
 }
 
@@ -153,8 +153,7 @@ static void submit_all(struct history *history, struct dice *dice, struct counts
 static bool evictions_stop(uint64_t seed, bool escalates, struct counts *counts)
 {
 	struct dice dice = {seed * UINT64_C(0x9E3779B97F4A7C15) + 1};
-	struct history history = {
-	    .waitlist = shk_waitlist_new(), .reclaims = shk_reclaims_new(), .escalates = escalates};
+	struct history history = {.reclaims = shk_reclaims_new(), .escalates = escalates};
 	struct qsim *sim = &history.sim;
 	int64_t until_ms;
 	bool is_quiet = false;
@@ -166,7 +165,6 @@ static bool evictions_stop(uint64_t seed, bool escalates, struct counts *counts)
 		is_quiet = sim->now_ms - history.changed_ms >= QUIET_MS;
 	}
 	shk_reclaims_free(history.reclaims);
-	shk_waitlist_free(history.waitlist);
 	qsim_fini(sim);
 	return is_quiet;
 }

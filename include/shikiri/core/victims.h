@@ -42,8 +42,9 @@ struct shk_need_ask {
 	size_t n_budgets;
 	struct shk_peers *peers; /* if not NULL, the pods of each site must be in its index */
 	const struct shk_running_groups *groups; /* NULL: every victim is a single pod */
-	bool takes_back; /* what is lent, at any priority, while it stays inside its guarantee */
-	bool only_lent;  /* and nothing else, however cheap */
+	bool takes_back;  /* what is lent, at any priority, while it stays inside its guarantee */
+	bool is_borrower; /* the queue counts it beyond its guarantee, whatever it uses now */
+	bool only_lent;   /* and nothing else, however cheap */
 	/* The borrowed members of a group that can never be evicted whole count as single pods. */
 	bool splits_groups;
 };

@@ -68,6 +68,7 @@ struct shk_edition {
 	struct shk_index pods;         /* uid -> pod object */
 	struct shk_index pod_names;    /* namespace/name -> pod object */
 	struct shk_index unassigned;   /* uid -> pod object, of those without a node */
+	struct shk_index repelling;    /* uid -> pod object, of those with pod anti-affinity */
 	struct shk_index nominations;  /* uid -> nomination object */
 	const struct shk_hold *claims; /* of them, sorted by uid; made when it is published */
 	size_t n_claims;

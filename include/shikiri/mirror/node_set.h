@@ -19,5 +19,6 @@ void shk_node_set_add(struct shk_node_set *set, uint32_t slot);
 void shk_node_set_remove(struct shk_node_set *set, uint32_t slot);
 struct shk_node_set shk_node_set_copy(const struct shk_node_set *set, struct shk_arena *arena);
 bool shk_node_set_has(const struct shk_node_set *set, uint32_t slot);
+size_t shk_node_set_count(const struct shk_node_set *set);
 
 #endif

@@ -7,9 +7,13 @@
 #define SHIKIRI_PENDING_PLAN_H
 
 #include "shikiri/core/decide.h"
+#include "shikiri/core/reclaim_plan.h"
+#include "shikiri/mirror/node_set.h"
 #include "shikiri/pending/list.h"
 
-#define SHK_TURN_MS INT64_C(2000) /* from a nudge until the turn can lapse */
+#define SHK_TURN_MS          INT64_C(2000)  /* from a nudge until the turn can lapse */
+#define SHK_RECLAIMS_AT_ONCE ((size_t)64)   /* in one plan */
+#define SHK_RECLAIM_LOOKS    INT64_C(10000) /* nodes that one plan searches for victims */
 
 enum shk_entry_state {
 	SHK_ENTRY_UNFIT = 0,  /* no node would take it, whichever pods ended */
@@ -81,6 +85,8 @@ struct shk_pending_plan {
 	const struct shk_edition *edition;      /* a reference; the plan borrows from it */
 	const struct shk_entry *const *entries; /* by position */
 	size_t n_entries;
+	const struct shk_reclaim_plan *reclaims; /* in queue order; see shk_reclaim_input */
+	size_t n_reclaims;
 	int64_t made_ms;
 	int64_t next_ms;  /* when time alone may change the plan */
 	int64_t n_lapsed; /* turns that lapsed since the previous plan */
@@ -95,6 +101,19 @@ struct shk_attempts {
 	bool was_queued;     /* and it did so because of the queue */
 };
 
+/* With this, a blocked entry gets victims instead of a reservation where it may evict. Such a plan
+ * counts on those evictions, so it is for reclaim to carry out, and not for filter. */
+struct shk_reclaim_input {
+	uint64_t round; /* 1, 2, ...: a search that is cut short starts elsewhere each time */
+	bool (*is_served)(void *context, const char *uid); /* pods are being evicted for it */
+	bool (*is_victim)(void *context, const char *uid); /* it is being evicted */
+	bool (*is_spared)(void *context, const char *uid); /* its eviction was refused */
+	/* The node was freed for the pod in vain. */
+	bool (*is_barred)(void *context, const char *uid, const char *node);
+	bool (*is_idle)(void *context, const struct shk_alloc *alloc); /* for its band's maxIdle */
+	void *context;
+};
+
 struct shk_pending_input {
 	const struct shk_edition *edition;
 	const struct shk_moment *moment; /* with holds sorted by uid */
@@ -107,7 +126,10 @@ struct shk_pending_input {
 	/* NULL: no scheduler places these pods, so none is nudged or `Queued`, and no turn lapses.
 	 */
 	struct shk_attempts (*attempts)(void *context, const char *uid);
+	/* The nodes that kube-scheduler last sent to filter for the pod. May be NULL. */
+	struct shk_node_set (*offered)(void *context, const char *uid, struct shk_arena *arena);
 	void *context;
+	const struct shk_reclaim_input *reclaim; /* or NULL */
 };
 
 struct shk_pending_plan *shk_pending_plan_new(const struct shk_pending_input *input);

@@ -65,16 +65,10 @@ static int tear_down(void **state)
 
 static void plan(struct rig *rig)
 {
-	const struct shk_edition *edition = rig->f.boot.state->current;
-	const struct shk_moment moment = {
-	    .now_s = rig->f.env.now_s, .holds = edition->claims, .n_holds = edition->n_claims};
-	const struct shk_reclaim_env env = {.waitlist = rig->waitlist,
-					    .reclaims = rig->reclaims,
-					    .moment = &moment,
-					    .round = ++rig->round,
-					    .now_ms = rig->now_ms};
+	const struct shk_reclaim_env env = {
+	    .reclaims = rig->reclaims, .round = ++rig->round, .now_ms = rig->now_ms};
 
-	reclaim_round(edition, env);
+	reclaim_round(rig->f.boot.state->current, rig->f.env.now_s, rig->waitlist, env);
 }
 
 static void owe(struct rig *rig, const struct shk_reclaim_plan *plan_, const char *node)

@@ -1,17 +1,30 @@
-/* reclaim_round.h - one round of reclaim, with the queue planned as the daemon plans it. */
+/* reclaim_round.h - one round of reclaim on a cluster without a scheduler. */
 #ifndef SHIKIRI_TEST_RECLAIM_ROUND_H
 #define SHIKIRI_TEST_RECLAIM_ROUND_H
 
 #include "../../../src/app/reclaim.h"
 
-static void reclaim_round(const struct shk_edition *edition, struct shk_reclaim_env env)
+static struct shk_node_set offered_to(void *waitlist, const char *uid, struct shk_arena *arena)
 {
-	const struct shk_pending_input input = {
-	    .edition = edition, .moment = env.moment, .now_ms = env.now_ms, .may_evict = true};
+	struct shk_waiting waiting;
 
-	env.queue = shk_pending_plan_new(&input);
-	shk_reclaim_round(edition, &env);
-	shk_pending_plan_unref(env.queue);
+	shk_waitlist_get(waitlist, uid, arena, &waiting);
+	return waiting.nodes;
+}
+
+static void reclaim_round(const struct shk_edition *edition, int64_t now_s,
+			  struct shk_waitlist *waitlist, struct shk_reclaim_env env)
+{
+	const struct shk_moment moment = {
+	    .now_s = now_s, .holds = edition->claims, .n_holds = edition->n_claims};
+
+	shk_reclaim_round((struct shk_pending_input){.edition = edition,
+						     .moment = &moment,
+						     .now_ms = env.now_ms,
+						     .may_evict = true,
+						     .offered = offered_to,
+						     .context = waitlist},
+			  env);
 }
 
 #endif

@@ -81,37 +81,21 @@ static void who_has_all_that_is_owed_takes_nothing_back(void **state)
 	}
 }
 
-/* Else he would shield all others for as long as he takes, and his next pod after him. */
-static void who_leaves_slowly_is_still_there(void **state)
+/* vision's ceiling is two GPUs. With its stuck pod, filter would reject v1 on the freed node. */
+static void nobody_is_evicted_for_quota_that_a_stuck_pod_keeps(void **state)
 {
-	static const struct {
-		int grace_s;
-		const char *expected;
-	} cases[] = {{60, ""}, {61, "v1<-slow@n1 planned"}};
+	struct rig *rig = *state;
+	struct fixture *f = &rig->f;
 
-	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-		struct rig *rig = *state;
-		struct fixture *f = &rig->f;
-
-		fixture_cards(f, "n1", 1);
-		fixture_raw(
-		    f, shk_arena_printf(
-			   &rig->arena,
-			   "{\"kind\":\"Pod\",\"metadata\":{\"name\":\"slow\",\"namespace\":\"a\","
-			   "\"uid\":\"u1\",\"deletionTimestamp\":\"2026-01-01T00:00:00Z\","
-			   "\"deletionGracePeriodSeconds\":%d},\"spec\":{" ON(
-			       "n1") ","
-				     "\"containers\":[{\"name\":\"c\",\"resources\":{\"limits\":{"
-				     "\"" GPU "\":\"1\"}}}]},\"status\":{\"phase\":\"Running\"}}",
-			   cases[i].grace_s));
-		fixture_pod(f, "v", "v1", "u3", GPU, 1, "", "");
-		fixture_apply_file(f, "d.yaml", TENANTS);
-		fixture_boot(f);
-		plan(rig);
-		assert_string_equal(tell(rig), cases[i].expected);
-		(void)tear_down(state);
-		(void)set_up(state);
-	}
+	fixture_cards(f, "n2", 2);
+	fixture_raw(f, "{\"kind\":\"Pod\",\"metadata\":{\"name\":\"stuck\",\"namespace\":\"v\","
+		       "\"uid\":\"stuck\",\"deletionTimestamp\":\"2020-01-01T00:00:00Z\","
+		       "\"deletionGracePeriodSeconds\":30},\"spec\":{\"nodeName\":\"n2\","
+		       "\"containers\":[{\"name\":\"c\",\"resources\":{\"limits\":{"
+		       "\"nvidia.com/gpu\":\"2\"}}}]},\"status\":{\"phase\":\"Running\"}}");
+	boot_lent(rig, "");
+	plan(rig);
+	assert_string_equal(tell(rig), "");
 }
 
 static void a_guarantee_is_taken_from_nobody(void **state)
@@ -401,7 +385,7 @@ static void tenants_take_turns(void **state)
 	assert_non_null(shk_edition_nomination(rig->f.boot.state->current, "quiet"));
 }
 
-/* Guaranteed pods fill the nodes that the pods ahead of v1 select. */
+/* Guaranteed pods fill the nodes that the pods ahead of v1 select. No two of those are alike. */
 static void a_flood_ends_a_round_but_hides_no_pod_for_ever(void **state)
 {
 	struct rig *rig = *state;
@@ -417,9 +401,13 @@ static void a_flood_ends_a_round_but_hides_no_pod_for_ever(void **state)
 	for (size_t i = 0; i < 2 * SHK_RECLAIM_LOOKS / 100; i++) {
 		const char *name = shk_arena_printf(&rig->arena, "f%zu", i);
 
-		fixture_pod(f, "v", name, name, GPU, 1,
-			    "\"priority\":10,\"nodeSelector\":{\"nvidia.com/gpu.count\":\"1\"}",
-			    "");
+		fixture_pod(
+		    f, "v", name, name, GPU, 1,
+		    shk_arena_printf(
+			&rig->arena,
+			"\"priority\":%zu,\"nodeSelector\":{\"nvidia.com/gpu.count\":\"1\"}",
+			10 + i),
+		    "");
 	}
 	fixture_apply_file(f, "safe.yaml", SAFE);
 	boot_lent(rig, "");
@@ -625,7 +613,7 @@ int main(void)
 	    T(what_is_lent_comes_back),
 	    T(who_is_owed_nothing_gets_no_plan),
 	    T(who_has_all_that_is_owed_takes_nothing_back),
-	    T(who_leaves_slowly_is_still_there),
+	    T(nobody_is_evicted_for_quota_that_a_stuck_pod_keeps),
 	    T(a_guarantee_is_taken_from_nobody),
 	    T(the_place_is_kept_until_the_pod_had_its_time),
 	    T(a_refusal_is_asked_about_for_a_minute),

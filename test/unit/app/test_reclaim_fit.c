@@ -8,6 +8,7 @@
 #define ONE      "'nvidia.com/gpu':1"
 #define RDMA     ONE ",'rdma/ib':1"
 #define GOING    "'deletionTimestamp':'2099-01-01T00:00:00Z',"
+#define STUCK    "'deletionTimestamp':'2020-01-01T00:00:00Z',"
 #define ALL      "'namespaceSelector':{},"
 #define PVC      "'volumes':[{'persistentVolumeClaim':{'claimName':'c'}}],"
 
@@ -41,12 +42,16 @@ static const struct {
     {"",
      {POD("a1", ON("n1", ONE ",'cpu':8")), POD("c1", ON("n1", "'cpu':6"), .metadata = GOING),
       POD("v1", ON("", ONE ",'cpu':8"))}},
-    /* One that terminates slowly is the cheapest victim. */
-    {"v1<-b1",
+    /* One that terminates slowly is awaited too. */
+    {"",
      {POD("a1", ON("n1", ONE)),
       POD("b1", ON("n1", ONE), .spec = "'priority':1,'terminationGracePeriodSeconds':600,",
 	  .metadata = GOING),
       POD("v1", ON("", ONE))}},
+    /* One that should have been gone long ago is neither awaited nor a victim. */
+    {"v1<-a1",
+     {POD("a1", ON("n1", ONE), .spec = "'priority':1,"),
+      POD("b1", ON("n1", ONE), .metadata = STUCK), POD("v1", ON("", ONE))}},
     /* CPU that is promised to a nominated pod, or not yet freed by a resize. */
     {"",
      {BORROWERS, POD("c1", ON("", "'cpu':12"), .status = "'nominatedNodeName':'n1'"),
@@ -151,12 +156,9 @@ static const char *plan(const struct sketch *pods, size_t n_pods, bool is_offere
 			struct shk_arena *arena)
 {
 	static struct fixture f;
-	struct shk_moment moment = {0};
-	const struct shk_reclaim_env env = {.waitlist = shk_waitlist_new(),
-					    .reclaims = shk_reclaims_new(),
-					    .moment = &moment,
-					    .round = 1,
-					    .now_ms = 1000000};
+	struct shk_waitlist *waitlist = shk_waitlist_new();
+	const struct shk_reclaim_env env = {
+	    .reclaims = shk_reclaims_new(), .round = 1, .now_ms = 1000000};
 	struct shk_node_set offered = shk_node_set_new(arena, 2);
 	const struct shk_edition *edition;
 	const struct shk_reclaim_plan *plans;
@@ -165,13 +167,10 @@ static const char *plan(const struct sketch *pods, size_t n_pods, bool is_offere
 
 	boot(&f, pods, n_pods, arena);
 	edition = f.boot.state->current;
-	moment = (struct shk_moment){
-	    .now_s = f.env.now_s + 3600, .holds = edition->claims, .n_holds = edition->n_claims};
 	shk_node_set_add(&offered, edition->directory->slots[0]);
 	if (is_offered)
-		shk_waitlist_asked(env.waitlist, "v1", "vision", &offered, SHK_REASON_CARDS_BUSY,
-				   1);
-	reclaim_round(edition, env);
+		shk_waitlist_asked(waitlist, "v1", "vision", &offered, SHK_REASON_CARDS_BUSY, 1);
+	reclaim_round(edition, f.env.now_s + 3600, waitlist, env);
 	plans = shk_reclaims_list(env.reclaims, arena, &n);
 	for (size_t i = 0; i < n; i++) {
 		for (size_t k = 0; k < plans[i].n_victims; k++)
@@ -179,7 +178,7 @@ static const char *plan(const struct sketch *pods, size_t n_pods, bool is_offere
 						plans[i].victims[k].name);
 	}
 	shk_reclaims_free(env.reclaims);
-	shk_waitlist_free(env.waitlist);
+	shk_waitlist_free(waitlist);
 	fixture_fini(&f);
 	return text;
 }

@@ -20,6 +20,9 @@
 	"\"affinity\":{\"podAntiAffinity\":{\"requiredDuringSchedulingIgnoredDuringExecution\":[{" \
 	"\"topologyKey\":\"zone\",\"labelSelector\":{\"matchLabels\":{"                            \
 	"\"shikiri.dev/pod-group\":\"g\"}}}]}},"
+#define SERVICE                                                                                    \
+	",\"ownerReferences\":[{\"apiVersion\":\"apps/v1\",\"kind\":\"StatefulSet\","              \
+	"\"name\":\"s\",\"uid\":\"s\",\"controller\":true}]"
 #define HOUR_MS INT64_C(3600000)
 
 static struct live *live;
@@ -316,7 +319,7 @@ static void a_group_gets_no_turn_beside_a_pod_that_repels_it(void **state)
 {
 	(void)state;
 	live_node(live, "n1", "\"zone\":\"z1\"", 4);
-	put_with("a-db", 0, "n1", "Running", "", AWAY_FROM_GROUP);
+	put_with("a-db", 0, "n1", "Running", SERVICE, AWAY_FROM_GROUP);
 	put("a1", 4, "", "Pending", GROUP("2"));
 	put("a2", 4, "", "Pending", GROUP("2"));
 	replan(0);

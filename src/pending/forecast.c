@@ -1,0 +1,170 @@
+/* forecast.c - the cluster as it will be without further evictions: the leaving pods are gone, and
+ * the turns and reservations so far are in place. Reservations and reclaim search this one draft.
+ */
+#include "planning.h"
+
+struct change {
+	const struct shk_pod *pod;
+	const struct shk_alloc *alloc; /* NULL: the pod has no GPUs there */
+	const char *node;
+	bool is_added;
+};
+
+static bool has_affinity(const struct shk_pod *pod)
+{
+	return pod->rules && pod->rules->affinity.n > 0;
+}
+
+static void note_arrival(struct planning *p, const struct shk_pod *pod)
+{
+	struct shk_pod_list *list = &p->forecast->followers;
+
+	if (!has_affinity(pod))
+		return;
+	list->items = shk_arena_grow(&p->arena, list->items, list->n, &list->cap, sizeof(void *));
+	list->items[list->n++] = pod;
+}
+
+/* --- making it -------------------------------------------------------------------------------- */
+
+static bool is_leaving(const struct planning *p, const char *uid)
+{
+	const struct shk_reclaim_input *reclaim = p->input->reclaim;
+
+	return shk_edition_leaves_at_s(p->input->edition, uid, p->moment.now_s) > 0 ||
+	       (reclaim && reclaim->is_victim(reclaim->context, uid));
+}
+
+/* A pod that is being bound or is nominated. Its allocation or hold counts its devices already. */
+static void expect(struct planning *p, const struct shk_pod *pod)
+{
+	const struct shk_edition *edition = p->input->edition;
+	const struct shk_alloc *alloc = shk_edition_holding(edition, pod->uid);
+	const char *node = alloc ? alloc->node : shk_edition_nomination(edition, pod->uid);
+	const struct shk_member *member;
+
+	if (!node && !pod->deleting && !shk_pod_is_ended(pod))
+		node = pod->nominated_node; /* the edition follows only GPU pods */
+	member = node ? shk_pending_member(p->plan, pod->uid) : NULL;
+	if (!node || (member && member->turn))
+		return;
+	shk_draft_add_pod(&p->forecast->draft, pod, node, NULL);
+	note_arrival(p, pod);
+}
+
+static void release_force_deleted(struct planning *p)
+{
+	for (size_t i = 0; i < p->view->n_nodes && p->input->edition->lingers.n > 0; i++) {
+		for (size_t k = 0; k < p->view->nodes[i]->n_residents; k++) {
+			const struct shk_alloc *alloc = p->view->nodes[i]->residents[k].alloc;
+
+			if (!shk_edition_pod(p->input->edition, alloc->uid) &&
+			    is_leaving(p, alloc->uid))
+				shk_draft_release(&p->forecast->draft, alloc);
+		}
+	}
+}
+
+static void begin(struct planning *p)
+{
+	const struct shk_pod *const *pods = shk_edition_pods(p->input->edition, &p->arena);
+	size_t n = p->input->edition->pods.n;
+	struct shk_draft *draft;
+
+	p->forecast = SHK_NEW(&p->arena, struct forecast);
+	draft = &p->forecast->draft;
+	shk_draft_begin(draft, p->view, &p->state->arena);
+	draft->pods = shk_pod_index_new(&draft->view, pods, n, &p->arena);
+	release_force_deleted(p);
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_pod *pod = pods[i];
+
+		if (!pod->node_name)
+			expect(p, pod);
+		else if ((pod->deleting || p->input->reclaim) && shk_pod_is_placed(pod) &&
+			 is_leaving(p, pod->uid))
+			shk_draft_remove_pod(draft, pod, pod->node_name);
+	}
+	p->plan->work += (int64_t)n;
+}
+
+static void add_aside(struct planning *p, const struct aside *aside)
+{
+	const struct shk_entry *entry = &aside->entry->pub;
+
+	for (size_t i = 0; i < entry->n_members; i++) {
+		const struct shk_member *member = &entry->members[i];
+
+		if (aside->is_reservation) {
+			shk_reserve_apply(&p->forecast->draft, &entry->reservation.places[i]);
+			continue;
+		}
+		shk_draft_add_pod(&p->forecast->draft, member->pod, member->turn->node,
+				  member->turn);
+		note_arrival(p, member->pod);
+	}
+}
+
+struct forecast *shk_forecast_update(struct planning *p)
+{
+	if (!p->forecast)
+		begin(p);
+	while (p->forecast->n_asides < p->state->n_asides)
+		add_aside(p, &p->state->asides[p->forecast->n_asides++]);
+	p->forecast->n_changes = 0;
+	return p->forecast;
+}
+
+/* --- trials ----------------------------------------------------------------------------------- */
+
+static void note_change(struct planning *p, struct change change)
+{
+	struct forecast *forecast = p->forecast;
+
+	forecast->changes = shk_arena_grow(&p->arena, forecast->changes, forecast->n_changes,
+					   &forecast->cap_changes, sizeof change);
+	forecast->changes[forecast->n_changes++] = change;
+	p->plan->work += CHANGE_WORK;
+}
+
+void shk_forecast_remove(struct planning *p, const struct shk_pod *pod, const char *node)
+{
+	struct shk_draft *draft = &p->forecast->draft;
+	const struct shk_node *found = shk_view_node(&draft->view, node);
+
+	note_change(p, (struct change){pod, shk_node_alloc_of(found, pod), node, false});
+	shk_draft_remove_pod(draft, pod, node);
+}
+
+const struct shk_alloc *shk_forecast_place(struct planning *p, const struct shk_member *member,
+					   uint32_t node)
+{
+	struct shk_question question;
+	const struct shk_decision decision =
+	    shk_class_decide(p, &p->forecast->draft, member, &node, 1, &question);
+	const struct shk_alloc *alloc;
+
+	if (decision.n_feasible == 0)
+		return NULL;
+	alloc = shk_draft_place(&p->forecast->draft, &question, &decision, 0, p->moment.now_s);
+	note_change(p, (struct change){member->pod, alloc, alloc->node, true});
+	note_arrival(p, member->pod);
+	return alloc;
+}
+
+void shk_forecast_undo(struct planning *p, size_t n_changes)
+{
+	struct forecast *forecast = p->forecast;
+
+	while (forecast->n_changes > n_changes) {
+		const struct change *change = &forecast->changes[--forecast->n_changes];
+
+		if (!change->is_added) {
+			shk_draft_add_pod(&forecast->draft, change->pod, change->node,
+					  change->alloc);
+			continue;
+		}
+		shk_draft_remove_pod(&forecast->draft, change->pod, change->node);
+		forecast->followers.n -= has_affinity(change->pod);
+	}
+}
