@@ -176,6 +176,20 @@ static struct shk_peers *peers_of(struct planning *p, const struct shk_draft *dr
 	return *peers;
 }
 
+/* By candidate, or NULL. */
+static const bool *find_withheld(struct planning *p, const struct shk_view *view,
+				 const struct shk_member *member,
+				 const struct shk_question *question)
+{
+	const struct entry *keeper = entry_of(member)->keeper;
+	bool *is_withheld = keeper ? SHK_NEW_ARRAY(&p->scratch, question->n, bool) : NULL;
+
+	if (keeper)
+		class_of(p, member)->meets_kept_quota |= shk_kept_quota_withhold(
+		    keeper, view, p->moment.now_s, question, &p->scratch, is_withheld);
+	return is_withheld;
+}
+
 struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft *draft,
 				     const struct shk_member *member, const uint32_t *nodes,
 				     size_t n, struct shk_question *ret_question)
@@ -198,8 +212,10 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft 
 	    .n_ranked = nodes && !p->avoids_nodes ? 1 : 0,
 	    .checks_fit = true,
 	    .ignores_reclaim = true,
+	    .withheld_for = SHK_REASON_QUEUED,
 	    .peers = draft ? peers_of(p, draft, member) : NULL,
 	};
+	ret_question->is_withheld = find_withheld(p, view, member, ret_question);
 	shk_edition_bars(p->input->edition, member->pod->uid, ret_question);
 	shk_decide(view, &p->moment, ret_question, &p->scratch, &decision);
 	p->plan->work += DECISION_WORK + (int64_t)n;
@@ -250,10 +266,10 @@ static void add_cost(struct planning *p, struct pod_class *class_, struct shk_es
 		if (costs_same(&class_->costs[i], &estimate->alloc))
 			return;
 	}
-	class_->costs = shk_arena_grow(&p->arena, class_->costs, class_->n_costs,
+	class_->costs = shk_arena_grow(&p->state->arena, class_->costs, class_->n_costs,
 				       &class_->cap_costs, sizeof *class_->costs);
 	cost = &class_->costs[class_->n_costs++];
-	(void)shk_estimate_cost(estimate->claim, node, &p->arena, cost);
+	(void)shk_estimate_cost(estimate->claim, node, &p->state->arena, cost);
 	cost->node = node->base->facts->name;
 	cost->priority = estimate->claim->priority;
 }

@@ -45,11 +45,13 @@ struct entry {
 	struct tenant *tenant;
 	const struct entry *previous; /* valid only while the plan is made */
 	struct entry_history history;
-	const char *domain; /* the value of the topology label, once a member is bound */
-	int64_t started_s;  /* when the first of the running members was bound */
-	int64_t parts;      /* GPU-equivalents; an estimate until it has a turn */
-	double share;       /* of its tenant, at its position */
-	size_t n_ahead;     /* of the plan's asides */
+	const char *domain;         /* the value of the topology label, once a member is bound */
+	int64_t started_s;          /* when the first of the running members was bound */
+	int64_t parts;              /* GPU-equivalents; an estimate until it has a turn */
+	double share;               /* of its tenant, at its position */
+	size_t n_ahead;             /* of the plan's asides */
+	const struct entry *keeper; /* of its tenant, and ahead: it keeps quota from this entry */
+	const struct shk_alloc **kept; /* by member: the charges that this entry would keep */
 	enum turn_force force;
 	bool is_partial; /* a group that started from a turn, and has not stalled */
 	bool is_first;   /* such a group, an infrastructure pod, or it has a hold or a nomination */
@@ -66,6 +68,7 @@ struct tenant {
 	struct shk_fair_share share;
 	int64_t debt_ms; /* lapses move this time into the future */
 	int64_t resume;  /* where the next plan continues a search that exceeded the budget */
+	const struct entry *keeper; /* its one entry that keeps quota, or NULL */
 	bool has_blocked;
 
 	/* Valid only while the plan is made. */
@@ -75,6 +78,7 @@ struct tenant {
 	int64_t n_looks[2];       /* for victims: of its first entries, and of those in rotation */
 	size_t n_reclaims;
 	int n_reserve_attempts;
+	int n_keep_attempts;
 	bool has_guarantee;
 	bool has_reserved;
 };
@@ -123,7 +127,8 @@ struct pod_class {
 	struct shk_peers *peers;          /* on the draft, */
 	struct shk_peers *forecast_peers; /* and on the forecast */
 	enum turn_force force;            /* of its turns; FORCE_NONE until that is known */
-	bool has_no_victims;              /* reclaim has found none for a single pod */
+	bool meets_kept_quota;
+	bool has_no_victims; /* reclaim has found none for a single pod */
 	bool is_behind_known;
 	bool is_behind_reservation;
 };
@@ -177,6 +182,11 @@ static inline const struct entry *entry_of(const struct shk_member *member)
 static inline struct pod_class *class_of(const struct planning *p, const struct shk_member *member)
 {
 	return p->classes[member - p->state->members];
+}
+
+static inline bool shk_is_withheld(const struct shk_question *question, size_t candidate)
+{
+	return question->is_withheld && question->is_withheld[candidate];
 }
 
 /* --- entries.c --- */
@@ -271,6 +281,24 @@ bool *shk_sites_mark(struct planning *p, const char *const *names, size_t n, boo
 struct sites shk_sites_find(struct planning *p, const struct entry *entry,
 			    const struct shk_reservation *before);
 
+/* The same, had all of the tenant's pods ended that may end. */
+struct sites shk_sites_find_with_quota(struct planning *p, const struct entry *entry);
+
+/* --- kept_quota.c --- */
+
+/* The entry keeps the quota of these places, unless another of its tenant keeps some already.
+ * places NULL: of any node. */
+void shk_kept_quota_claim(struct planning *p, struct entry *entry, const struct shk_place *places);
+/* For an entry beyond its guarantee, before its tenant's later entries are served. It keeps quota
+ * if it has waited long and lacks only quota under the ceiling, or did so for its reservation. */
+void shk_kept_quota_claim_early(struct planning *p, struct entry *entry);
+/* The entry that keeps quota from this one now, or NULL. */
+const struct entry *shk_kept_quota_keeper(const struct entry *entry);
+/* Marks the candidates on which the pod would take what the keeper keeps. false: there is none. */
+bool shk_kept_quota_withhold(const struct entry *keeper, const struct shk_view *view, int64_t now_s,
+			     const struct shk_question *question, struct shk_arena *arena,
+			     bool *is_withheld);
+
 /* --- reclaim.c --- */
 
 /* Finds victims for a blocked entry, if the input asks for that and it may evict. true: it has its
@@ -280,6 +308,8 @@ bool shk_reclaim_for(struct planning *p, struct entry *entry);
 /* --- reserve.c --- */
 
 void shk_reserve_begin(struct planning *p);
+/* For queue.reserveAfter. */
+bool shk_entry_has_waited(const struct planning *p, const struct entry *entry);
 /* Reserves nodes for a blocked entry, if it may. It becomes unfit if no nodes could hold it. */
 void shk_reserve_for(struct planning *p, struct entry *entry);
 /* At first, an entitled entry's reservation yields: entitled entries of its priority may still

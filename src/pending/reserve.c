@@ -122,6 +122,12 @@ static void move_if_stuck(struct planning *p, struct entry *entry)
 	history->gained_ms = 0;
 }
 
+bool shk_entry_has_waited(const struct planning *p, const struct entry *entry)
+{
+	return (p->moment.now_s - entry->pub.since_s) * 1000 >=
+	       p->view->policy->queue.reserve_after_ms;
+}
+
 /* A borrower idles GPUs that are not its own. So it reserves only while nobody else does, and not
  * soon after another borrower has kept GPUs idle. */
 static bool has_right(const struct planning *p, const struct entry *entry)
@@ -132,13 +138,11 @@ static bool has_right(const struct planning *p, const struct entry *entry)
 	if (entry->is_partial)
 		return true;
 	if (policy->is_off || entry->pub.is_stalled || shk_entry_backs_off(p, entry) ||
-	    (p->input->now_ms < history->paused_ms && history->n_stuck == 0) ||
-	    shk_edition_nomination(p->input->edition, entry->members[0].pod->uid))
+	    (p->input->now_ms < history->paused_ms && history->n_stuck == 0))
 		return false;
 	if (entry->pub.is_entitled)
 		return !entry->tenant->has_reserved;
-	return !p->has_reserving &&
-	       (p->moment.now_s - entry->pub.since_s) * 1000 >= policy->reserve_after_ms &&
+	return !p->has_reserving && shk_entry_has_waited(p, entry) &&
 	       (history->had_reservation || p->input->now_ms >= p->state->borrowers_ms);
 }
 
@@ -166,6 +170,10 @@ void shk_reserve_for(struct planning *p, struct entry *entry)
 	struct sites sites;
 
 	move_if_stuck(p, entry);
+	if (shk_edition_nomination(p->input->edition, entry->members[0].pod->uid)) {
+		shk_kept_quota_claim(p, entry, NULL); /* its nomination keeps its node */
+		return;
+	}
 	if (!class_of(p, &entry->members[0])->lacks_room ||
 	    entry->tenant->n_reserve_attempts >= MOST_ATTEMPTS || !has_right(p, entry) ||
 	    !is_within_limit(p, entry))
@@ -173,6 +181,8 @@ void shk_reserve_for(struct planning *p, struct entry *entry)
 	sites = shk_sites_find(p, entry, previous_of(entry));
 	if (sites.places) {
 		commit(p, entry, sites.places);
+		if (!sites.needs_service) /* which may never end */
+			shk_kept_quota_claim(p, entry, sites.places);
 		return;
 	}
 	entry->tenant->n_reserve_attempts++;

@@ -58,10 +58,10 @@ static bool is_reclaimable(const struct search *search, const struct shk_alloc *
 
 /* A pod that is still on the forecast although it is being deleted is stuck. A service may be
  * scaled down or rolled, but an entry does not wait for one of its own namespace. */
-static enum outlook outlook_of(const struct search *search, const struct shk_pod *pod)
+static enum outlook outlook_of(const struct entry *entry, const struct shk_pod *pod)
 {
 	static const char *const services[] = {"Deployment", "ReplicaSet", "StatefulSet"};
-	const struct shk_pod *own = search->entry->members->pod;
+	const struct shk_pod *own = entry->members->pod;
 
 	if (pod->deleting || shk_pods_share_group(pod, own) ||
 	    shk_str_equals(pod->owner.kind, "DaemonSet"))
@@ -96,7 +96,8 @@ static void measure_pool(const struct search *search, const struct shk_node *nod
 		pod = shk_edition_pod(search->p->input->edition, alloc->uid);
 		staying += count;
 		site->drain_s += age_s + LEAST_LIFE_S;
-		services += !pod || outlook_of(search, &pod->pod) != OUTLOOK_ENDS ? count : 0;
+		services +=
+		    !pod || outlook_of(search->entry, &pod->pod) != OUTLOOK_ENDS ? count : 0;
 		site->oldest_s = age_s > site->oldest_s ? age_s : site->oldest_s;
 	}
 	site->missing += staying > room ? staying - room : 0;
@@ -164,7 +165,9 @@ static struct shk_node_list list_sites(void *context, const struct shk_member *m
 
 		if (reason == SHK_REASON_INSUFFICIENT_RESOURCES) /* which hides the later checks */
 			reason = shk_peers_check(question.peers, view->nodes[i]);
+		search->found.has_left_out |= shk_is_withheld(&question, i);
 		if ((reason != SHK_FITS && !shk_reason_is_lack_of_room(reason)) ||
+		    shk_is_withheld(&question, i) ||
 		    !shk_node_could_hold(view->nodes[i], member->claim) || !is_available(search, i))
 			continue;
 		*site = (struct site){.needs_service = is_about_peers(reason),
@@ -197,7 +200,7 @@ static bool drain(struct search *search, const struct shk_member *member, uint32
 		const struct shk_pod *pod = pods->items[i];
 		const struct shk_alloc *alloc = shk_node_alloc_of(draft->nodes[index], pod);
 		const struct shk_member *pending = shk_pending_member(p->plan, pod->uid);
-		enum outlook outlook = outlook_of(search, pod);
+		enum outlook outlook = outlook_of(search->entry, pod);
 
 		if ((pending && entry_of(pending) == search->entry) ||
 		    shk_pod_needs_peer(p->view, member->pod, pod))
@@ -274,15 +277,15 @@ bool *shk_sites_mark(struct planning *p, const char *const *names, size_t n, boo
 	return marks;
 }
 
-struct sites shk_sites_find(struct planning *p, const struct entry *entry,
-			    const struct shk_reservation *before)
+static struct sites search_sites(struct planning *p, const struct entry *entry,
+				 const struct shk_reservation *before)
 {
 	struct search search = {
 	    .p = p,
 	    .entry = entry,
 	    .is_own = shk_sites_mark(p, before->nodes, before->n_nodes, NULL),
 	    .is_stuck = shk_sites_mark(p, entry->history.stuck, entry->history.n_stuck, NULL),
-	    .n_changes = shk_forecast_update(p)->n_changes,
+	    .n_changes = p->forecast->n_changes,
 	    .found.places = SHK_NEW_ARRAY(&p->state->arena, entry->pub.n_members, struct shk_place),
 	};
 
@@ -292,4 +295,31 @@ struct sites shk_sites_find(struct planning *p, const struct entry *entry,
 	if (!search.has_met_service || !find_places(&search))
 		search.found.places = NULL;
 	return search.found;
+}
+
+struct sites shk_sites_find(struct planning *p, const struct entry *entry,
+			    const struct shk_reservation *before)
+{
+	(void)shk_forecast_update(p);
+	return search_sites(p, entry, before);
+}
+
+struct sites shk_sites_find_with_quota(struct planning *p, const struct entry *entry)
+{
+	const struct shk_draft *draft = &shk_forecast_update(p)->draft;
+	struct sites sites;
+
+	for (size_t i = 0; i < draft->view.n_nodes; i++) {
+		for (size_t k = draft->pods->by_node[i].n; k-- > 0;) {
+			const struct shk_pod *pod = draft->pods->by_node[i].items[k];
+			const struct shk_alloc *alloc = shk_node_alloc_of(draft->nodes[i], pod);
+
+			if (alloc && strcmp(alloc->tenant, entry->pub.tenant) == 0 &&
+			    outlook_of(entry, pod) == OUTLOOK_ENDS)
+				shk_forecast_remove(p, pod, alloc->node);
+		}
+	}
+	sites = search_sites(p, entry, &(struct shk_reservation){0});
+	shk_forecast_undo(p, 0);
+	return sites;
 }

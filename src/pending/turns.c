@@ -105,16 +105,14 @@ static bool fits_guarantee(struct planning *p, const struct entry *entry, bool k
 	return n == entry->pub.n_members;
 }
 
-/* While an entry waits under a reservation, its tenant's later pods may start in the gaps. They
- * must not take its right to the guarantee. */
-static bool stays_entitled(const struct planning *p, const struct entry *entry)
-{
-	return entry->previous && entry->previous->pub.is_entitled &&
-	       entry->history.had_reservation &&
-	       p->input->previous->edition->documents == p->input->edition->documents;
-}
-
 /* --- one entry -------------------------------------------------------------------------------- */
+
+/* What has been set aside so far is ahead of the entry. */
+static void line_up(const struct planning *p, struct entry *entry)
+{
+	entry->n_ahead = p->state->n_asides;
+	entry->keeper = shk_kept_quota_keeper(entry);
+}
 
 static void weigh(const struct planning *p, struct entry *entry)
 {
@@ -139,6 +137,8 @@ static void give_turn(struct planning *p, struct entry *entry, enum turn_force f
 	weigh(p, entry);
 	entry->pub.state = SHK_ENTRY_TURN;
 	entry->history.had_turn = true;
+	if (entry->tenant->keeper == entry)
+		entry->tenant->keeper = NULL; /* the draft has its charge now */
 	entry->force = force;
 	entry->is_settled = true;
 	entry->tenant->share =
@@ -217,7 +217,6 @@ static bool may_be_entitled(const struct entry *entry)
 
 static void serve_entitled(struct planning *p, struct entry *entry)
 {
-	bool stays = stays_entitled(p, entry);
 	bool gets_room;
 
 	if (p->n_yielding > 0 && entry->pub.priority < p->yielding[0]->pub.priority)
@@ -225,12 +224,14 @@ static void serve_entitled(struct planning *p, struct entry *entry)
 	if (is_skipped(p, entry))
 		return;
 	shk_entry_examine(p, entry);
-	if (!stays && !fits_guarantee(p, entry, false))
+	if (!fits_guarantee(p, entry, false)) {
+		shk_kept_quota_claim_early(p, entry);
 		return;
+	}
 	entry->pub.is_entitled = true;
-	entry->n_ahead = p->state->n_asides;
+	line_up(p, entry);
 	entry->is_settled = !shk_entry_place(p, entry, false);
-	if (!entry->is_settled && (fits_guarantee(p, entry, true) || stays)) {
+	if (!entry->is_settled && fits_guarantee(p, entry, true)) {
 		offer_turn(p, entry);
 		return;
 	}
@@ -251,15 +252,15 @@ static bool had_reservation(const struct entry *entry)
 static void serve_borrower(struct planning *p, struct entry *entry)
 {
 	if (!entry->pub.is_entitled)
-		entry->n_ahead = p->state->n_asides;
+		line_up(p, entry);
 	entry->is_settled = true;
 	if (is_skipped(p, entry))
 		return;
 	if (shk_entry_place(p, entry, false)) {
-		entry->n_ahead = p->state->n_asides;
+		line_up(p, entry);
 		offer_turn(p, entry);
-	} else if (!entry->pub.is_entitled) {
-		(void)block(p, entry);
+	} else if (!entry->pub.is_entitled && !block(p, entry)) {
+		shk_kept_quota_claim_early(p, entry);
 	}
 }
 

@@ -163,11 +163,30 @@ void shk_pending_set_aside(const struct shk_pending_plan *plan, const struct shk
 
 /* --- withholding nodes ------------------------------------------------------------------------ */
 
-static void withhold(struct call *call, size_t candidate)
+static bool *withheld_nodes(struct call *call)
 {
 	if (!call->is_withheld)
 		call->is_withheld = SHK_NEW_ARRAY(call->arena, call->question->n, bool);
-	call->is_withheld[candidate] = true;
+	return call->is_withheld;
+}
+
+static void withhold(struct call *call, size_t candidate)
+{
+	withheld_nodes(call)[candidate] = true;
+}
+
+/* NULL if the plan has no entry of the pod's tenant. */
+static const struct tenant *tenant_of(const struct call *call)
+{
+	const struct shk_view *view = &call->edition->view;
+	const struct shk_pod *pod = call->question->claim->pod;
+	const struct shk_identity identity = shk_tenancy_identify(
+	    view->tenancy, view->policy, pod->namespace_, pod->uid, call->arena);
+	uint32_t at;
+
+	return shk_map_find(&call->state->tenant_by_name, identity.tenant_name, &at)
+		   ? call->state->tenants[at]
+		   : NULL;
 }
 
 static void withhold_all(struct call *call)
@@ -189,11 +208,37 @@ static struct shk_moment other_holds(const struct call *call, const struct shk_m
 	return moment;
 }
 
-static struct shk_decision decide_behind(const struct call *call, const struct places *places)
+/* The entry that keeps quota from the pod, unless it has stopped waiting since the plan. */
+static const struct entry *keeper_of(const struct call *call)
+{
+	const struct tenant *tenant = call->entry ? NULL : tenant_of(call);
+	const struct entry *keeper = call->entry ? call->entry->keeper
+				     : tenant    ? tenant->keeper
+						 : NULL;
+	const char *uid = keeper ? keeper->members->pod->uid : NULL;
+
+	return uid && shk_index_get(&call->edition->unassigned, uid) &&
+		       !shk_edition_holding(call->edition, uid)
+		   ? keeper
+		   : NULL;
+}
+
+static void withhold_kept_quota(struct call *call, const struct shk_view *view)
+{
+	const struct entry *keeper = keeper_of(call);
+
+	if (keeper)
+		(void)shk_kept_quota_withhold(keeper, view, call->moment->now_s, call->question,
+					      call->arena, withheld_nodes(call));
+}
+
+/* A stale view of the volumes must reject no node that kube-scheduler has offered. */
+static struct shk_decision decide_behind(struct call *call, const struct places *places)
 {
 	struct shk_candidate *candidates =
 	    SHK_NEW_ARRAY(call->arena, call->question->n, struct shk_candidate);
-	const struct shk_question question = {.claim = call->question->claim,
+	struct shk_claim claim = *call->question->claim;
+	const struct shk_question question = {.claim = &claim,
 					      .candidates = candidates,
 					      .n = call->question->n,
 					      .n_ranked = 1,
@@ -203,6 +248,7 @@ static struct shk_decision decide_behind(const struct call *call, const struct p
 	struct shk_draft draft;
 	struct shk_map placed;
 
+	claim.volumes = (struct shk_volume_needs){0};
 	shk_draft_begin(&draft, &call->edition->view, call->arena);
 	shk_map_init(&placed, call->arena, places->n);
 	for (size_t i = 0; i < places->n; i++) {
@@ -214,6 +260,7 @@ static struct shk_decision decide_behind(const struct call *call, const struct p
 		candidates[i].name = call->question->candidates[i].name;
 		candidates[i].node = shk_view_node(&draft.view, candidates[i].name);
 	}
+	withhold_kept_quota(call, &draft.view);
 	moment = other_holds(call, &placed);
 	shk_decide(&draft.view, &moment, &question, call->arena, &decision);
 	return decision;
@@ -274,15 +321,10 @@ static bool has_gained(const struct shk_node *now, const struct shk_node *before
 /* Until the next plan says whose it is, nobody gets what was freed since this one. */
 static void withhold_freed(struct call *call, const struct shk_view *planned)
 {
-	const struct shk_view *view = &call->edition->view;
-	const struct shk_pod *pod = call->question->claim->pod;
-	const struct shk_identity identity = shk_tenancy_identify(
-	    view->tenancy, view->policy, pod->namespace_, pod->uid, call->arena);
-	uint32_t at;
+	const struct tenant *tenant = call->entry ? NULL : tenant_of(call);
 
 	if (call->entry ? call->entry->pub.state == SHK_ENTRY_BLOCKED
-			: shk_map_find(&call->state->tenant_by_name, identity.tenant_name, &at) &&
-			      call->state->tenants[at]->has_blocked)
+			: tenant && tenant->has_blocked)
 		withhold_all(call);
 	for (size_t i = 0; i < call->question->n; i++) {
 		const struct shk_candidate *candidate = &call->question->candidates[i];
@@ -328,6 +370,7 @@ static void withhold_for_others(struct call *call, const struct shk_pending_plan
 
 	call->is_turn_offered =
 	    has_turn(call) && find_candidate(call, call->member->turn->node) >= 0;
+	withhold_kept_quota(call, view);
 	if (!has_nothing_ahead(call))
 		withhold_taken(call);
 	if (!view->policy->queue.is_off && call->state->has_blocked &&

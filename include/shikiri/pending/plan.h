@@ -32,6 +32,7 @@ enum shk_behind {
 	SHK_BEHIND_FAIR_SHARE,
 	SHK_BEHIND_AGE,
 	SHK_BEHIND_RESERVATION,
+	SHK_BEHIND_KEPT_QUOTA,
 };
 
 /* Capacity that is set aside for one pod. */

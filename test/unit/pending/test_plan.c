@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "shikiri/base/units.h"
 #include "shikiri/pending/plan.h"
 
 #define TENANT(name, spec)                                                                         \
@@ -23,6 +24,7 @@
 #define SERVICE                                                                                    \
 	",\"ownerReferences\":[{\"apiVersion\":\"apps/v1\",\"kind\":\"StatefulSet\","              \
 	"\"name\":\"s\",\"uid\":\"s\",\"controller\":true}]"
+#define CPUS(n) "\"overhead\":{\"cpu\":\"" n "\"},"
 #define HOUR_MS INT64_C(3600000)
 
 static struct live *live;
@@ -391,6 +393,131 @@ static void pods_of_other_schedulers_are_no_candidates(void **state)
 	assert_int_equal(entry("v1")->position, 1);
 }
 
+/* --- a place in the queue is kept --- */
+
+static void a_reservation_keeps_the_guarantee_from_later_pods_of_its_tenant(void **state)
+{
+	(void)state;
+	run("a-1", 2, "n1");
+	run("a-2", 3, "n2");
+	pend("v1", 4);
+	replan(0);
+	pend("v2", 1);
+	assert_string_equal(filter("v2", "n2"), "Queued");
+	pend("a1", 1);
+	replan(0);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n1");
+	assert_int_equal(entry("v2")->behind, SHK_BEHIND_KEPT_QUOTA);
+	assert_string_equal(filter("v2", "n2"), "Queued");
+	assert_string_equal(filter("a1", "n2"), "");
+}
+
+static void a_reservation_that_waits_for_a_service_keeps_no_quota(void **state)
+{
+	(void)state;
+	put("a-1", 2, "n1", "Running", SERVICE);
+	put("a-2", 3, "n2", "Running", SERVICE);
+	pend("v1", 4);
+	pend("v2", 1);
+	replan(0);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n1");
+	assert_string_equal(filter("v2", "n2"), "");
+}
+
+static void quota_under_the_ceiling_is_kept_if_ending_pods_can_free_it(void **state)
+{
+	(void)state;
+	fixture_apply(
+	    &live->f,
+	    TENANT("vision", "{namespaces: [v], quota: {gpuEquivalents: {guaranteed: 4}}}"), false,
+	    false);
+	run("v-1", 1, "n1");
+	pend("v1", 4);
+	pend("v2", 1);
+	replan(0);
+	assert_string_equal(filter("v2", "n1"), "Queued");
+	assert_int_equal(entry("v1")->reservation.n, 0);
+	put("v-1", 1, "n1", "Running", SERVICE);
+	replan(0);
+	assert_string_equal(filter("v2", "n1"), "");
+}
+
+static void an_entry_loses_its_reservation_with_its_grant(void **state)
+{
+	char grant[256];
+	char until[32];
+
+	(void)state;
+	fixture_apply(
+	    &live->f,
+	    TENANT("vision", "{namespaces: [v], quota: {gpuEquivalents: {guaranteed: 0}}}"), false,
+	    false);
+	(void)snprintf(
+	    grant, sizeof grant,
+	    "{apiVersion: shikiri.dev/v1, kind: Grant, metadata: {name: g}, spec: {tenant: "
+	    "vision, unit: gpuEquivalents, guaranteed: 4, reason: r, until: '%s'}}",
+	    shk_time_print(live->f.env.now_s + 60, until, sizeof until));
+	fixture_apply(&live->f, grant, false, false);
+	run("a-1", 2, "n1");
+	run("a-2", 3, "n2");
+	pend("v1", 4);
+	replan(0);
+	assert_true(entry("v1")->is_entitled);
+	live->f.env.now_s += 61;
+	replan(61000);
+	assert_false(entry("v1")->is_entitled);
+}
+
+/* --- what is in the way --- */
+
+static void a_pod_without_gpus_can_be_awaited(void **state)
+{
+	(void)state;
+	put_with("a-etl", 0, "n1", "Running", "", CPUS("60"));
+	put_with("a-db", 0, "n2", "Running", SERVICE, CPUS("60"));
+	put_with("v1", 4, "", "Pending", "", CPUS("60"));
+	replan(0);
+	assert_int_equal(entry("v1")->state, SHK_ENTRY_BLOCKED);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n1");
+}
+
+static void a_spare_replica_reserves_no_node_in_the_zone_of_the_first(void **state)
+{
+	(void)state;
+	live_node(live, "n1", "\"zone\":\"z\"", 4);
+	live_node(live, "n2", "\"zone\":\"z\"", 4);
+	put_with("v-1", 2, "n1", "Running", GROUP("1") SERVICE, AWAY_FROM_GROUP);
+	run("a-1", 2, "n2");
+	put_with("v1", 2, "", "Pending", GROUP("1") SERVICE, AWAY_FROM_GROUP);
+	replan(0);
+	assert_int_equal(entry("v1")->reservation.n, 0);
+}
+
+static void a_repelled_pod_reserves_a_node_that_it_may_use(void **state)
+{
+	(void)state;
+	live_node(live, "n1", "\"zone\":\"z1\"", 4);
+	live_node(live, "n2", "\"zone\":\"z2\"", 4);
+	put_with("v-db", 0, "n1", "Running", SERVICE, AWAY_FROM_GROUP);
+	run("a-1", 2, "n2");
+	put("v1", 4, "", "Pending", GROUP("1"));
+	replan(0);
+	assert_int_equal(entry("v1")->reservation.n, 1);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n2");
+}
+
+static void the_member_with_the_fewest_nodes_gets_one(void **state)
+{
+	(void)state;
+	live_node(live, "n1", "\"zone\":\"z1\"", 4);
+	live_node(live, "n2", "\"zone\":\"z2\"", 8);
+	put("a1", 4, "", "Pending", GROUP("2"));
+	put_with("a2", 1, "", "Pending", GROUP("2"), "\"nodeSelector\":{\"zone\":\"z1\"},");
+	replan(0);
+	assert_int_equal(entry("a1")->state, SHK_ENTRY_TURN);
+	assert_string_equal(shk_pending_member(plan, "a1")->turn->node, "n2");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -412,6 +539,14 @@ int main(void)
 	    TEST(a_partly_bound_group_goes_first_after_a_restart),
 	    TEST(a_node_pool_has_its_own_queue),
 	    TEST(pods_of_other_schedulers_are_no_candidates),
+	    TEST(a_reservation_keeps_the_guarantee_from_later_pods_of_its_tenant),
+	    TEST(a_reservation_that_waits_for_a_service_keeps_no_quota),
+	    TEST(quota_under_the_ceiling_is_kept_if_ending_pods_can_free_it),
+	    TEST(an_entry_loses_its_reservation_with_its_grant),
+	    TEST(a_pod_without_gpus_can_be_awaited),
+	    TEST(a_spare_replica_reserves_no_node_in_the_zone_of_the_first),
+	    TEST(a_repelled_pod_reserves_a_node_that_it_may_use),
+	    TEST(the_member_with_the_fewest_nodes_gets_one),
 	};
 
 	return cmocka_run_group_tests_name("pending plan", tests, NULL, NULL);

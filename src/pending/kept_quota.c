@@ -1,0 +1,132 @@
+/* kept_quota.c - a waiting entry keeps its tenant's quota from the tenant's later pods.
+ *
+ * Otherwise a trickle of small pods would push a large entry out of the guarantee, or over the
+ * ceiling, for ever. The books are not charged, because that would stop other tenants' borrowing.
+ */
+#include "planning.h"
+
+#include "shikiri/base/units.h"
+#include "shikiri/core/allocator.h"
+
+#define MOST_ATTEMPTS 3 /* of one tenant in one plan, for entries that no freed quota would start  \
+			 */
+
+/* The tenant's limits, and what each leaves beside the entry. INT64_MAX: it keeps none of it. */
+struct leftover {
+	struct shk_limits limits;
+	int64_t *parts;
+	bool is_exceeded;
+};
+
+static struct leftover count_leftover(const struct entry *entry, const struct shk_view *view,
+				      int64_t now_s, struct shk_arena *arena)
+{
+	const struct shk_asker asker = {.tenant =
+					    shk_tenancy_tenant(view->tenancy, entry->pub.tenant)};
+	struct leftover left = {0};
+
+	shk_limits_build_own(view, &(struct shk_moment){.now_s = now_s}, &asker, arena,
+			     &left.limits);
+	left.parts = SHK_NEW_ARRAY(arena, left.limits.n, int64_t);
+	for (size_t i = 0; i < left.limits.n; i++) {
+		const struct shk_limit *limit = &left.limits.items[i];
+		bool by_guarantee = entry->pub.is_entitled && limit->has_guaranteed;
+		int64_t kept = 0;
+
+		for (size_t k = 0; k < entry->pub.n_members; k++) {
+			int64_t parts = shk_measure_take(&limit->measure, entry->kept[k]);
+
+			kept = shk_add_saturated(kept, parts > 0 ? parts : 0);
+		}
+		left.parts[i] = kept == 0 || (!by_guarantee && limit->unlimited)
+				    ? INT64_MAX
+				    : (by_guarantee ? limit->guaranteed : limit->ceiling) -
+					  shk_add_saturated(limit->used, kept);
+		left.is_exceeded |= left.parts[i] < 0;
+	}
+	return left;
+}
+
+static bool takes_too_much(const struct leftover *left, const struct shk_alloc *alloc)
+{
+	for (size_t i = 0; i < left->limits.n; i++) {
+		int64_t parts = shk_measure_take(&left->limits.items[i].measure, alloc);
+
+		if (parts > 0 && parts > left->parts[i])
+			return true;
+	}
+	return false;
+}
+
+bool shk_kept_quota_withhold(const struct entry *keeper, const struct shk_view *view, int64_t now_s,
+			     const struct shk_question *question, struct shk_arena *arena,
+			     bool *is_withheld)
+{
+	const struct leftover left = count_leftover(keeper, view, now_s, arena);
+	struct shk_estimate estimate = shk_estimate_new(question->claim, arena);
+	bool has_withheld = false;
+
+	for (size_t i = 0; i < question->n; i++) {
+		if (!question->candidates[i].node)
+			continue;
+		shk_estimate_on(&estimate, question->candidates[i].node);
+		if (shk_estimate_price(&estimate) && takes_too_much(&left, &estimate.alloc))
+			has_withheld = is_withheld[i] = true;
+	}
+	return has_withheld;
+}
+
+/* --- who keeps quota -------------------------------------------------------------------------- */
+
+/* Without places, by its first charge on any node. false: no node could hold some member. */
+static bool note_charges(struct planning *p, struct entry *entry, const struct shk_place *places)
+{
+	entry->kept =
+	    SHK_NEW_ARRAY(&p->state->arena, entry->pub.n_members, const struct shk_alloc *);
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		entry->kept[i] = places ? places[i].alloc : class_of(p, &entry->members[i])->costs;
+		if (!entry->kept[i])
+			return false;
+	}
+	return true;
+}
+
+void shk_kept_quota_claim(struct planning *p, struct entry *entry, const struct shk_place *places)
+{
+	if (!entry->tenant->keeper && !p->view->policy->queue.is_off &&
+	    note_charges(p, entry, places))
+		entry->tenant->keeper = entry;
+}
+
+void shk_kept_quota_claim_early(struct planning *p, struct entry *entry)
+{
+	const struct entry *previous = entry->previous;
+	struct tenant *tenant = entry->tenant;
+	struct sites sites;
+
+	if (tenant->keeper || entry->kept || tenant->n_keep_attempts >= MOST_ATTEMPTS ||
+	    !shk_entry_has_waited(p, entry) || shk_entry_backs_off(p, entry))
+		return;
+	if (previous && previous->tenant->keeper == previous && previous->pub.reservation.n > 0) {
+		shk_kept_quota_claim(p, entry, NULL);
+		return;
+	}
+	shk_arena_reset(&p->scratch);
+	if (!note_charges(p, entry, NULL) ||
+	    !count_leftover(entry, &p->draft.view, p->moment.now_s, &p->scratch).is_exceeded)
+		return;
+	sites = shk_sites_find_with_quota(p, entry);
+	if (sites.places && !sites.needs_service)
+		shk_kept_quota_claim(p, entry, sites.places);
+	else
+		tenant->n_keep_attempts++;
+}
+
+/* An entry that keeps quota under the ceiling binds only the entries that rank behind it. */
+const struct entry *shk_kept_quota_keeper(const struct entry *entry)
+{
+	const struct entry *keeper = entry->tenant->keeper;
+
+	return keeper && keeper != entry && (keeper->pub.is_entitled || keeper < entry) ? keeper
+											: NULL;
+}
