@@ -234,7 +234,7 @@ static const char *tell_stall(const struct inquiry *q)
 		return NULL;
 	return shk_arena_printf(q->arena,
 				"The group is stalled: only %lld of %lld members were bound within "
-				"queue.groupTimeout, so the others lost their places",
+				"queue.groupTimeout, so the others no longer go first",
 				(long long)entry->n_started,
 				(long long)shk_pod_group_size(&q->edition->view, q->pod));
 }

@@ -67,24 +67,19 @@ void shk_plan_expire_at(struct planning *p, int64_t at_ms)
 
 /* --- entries that keep a place ---------------------------------------------------------------- */
 
-/* Only a group that started from a turn goes first; labelling a running pod earns nothing. After a
- * restart, members that are older than the first bind stand for that. */
+/* A group that has started lacks its members since its first bind, or since they were created. */
 static bool is_partly_bound(struct planning *p, struct entry *entry)
 {
+	int64_t since_s =
+	    entry->pub.since_s > entry->started_s ? entry->pub.since_s : entry->started_s;
 	int64_t left_ms =
-	    p->view->policy->queue.group_timeout_ms - (p->moment.now_s - entry->started_s) * 1000;
-	bool is_same_start = entry->pub.n_started > 0 && entry->pub.since_s <= entry->started_s;
+	    p->view->policy->queue.group_timeout_ms - (p->moment.now_s - since_s) * 1000;
 
-	if (is_same_start && (!p->input->previous || p->input->previous->edition->view.not_ready))
-		entry->history.had_turn = true;
-	if (entry->pub.n_started == 0)
+	if (!entry->pub.has_started)
 		return false;
-	/* A replacement for a member has its own time. */
-	if (!is_same_start && !entry->history.had_turn)
-		left_ms += (entry->pub.since_s - entry->started_s) * 1000;
 	entry->pub.is_stalled = left_ms <= 0;
 	shk_plan_expire_at(p, p->input->now_ms + left_ms);
-	return entry->history.had_turn && !entry->pub.is_stalled;
+	return !entry->pub.is_stalled;
 }
 
 static void find_kept_place(struct planning *p, struct entry *entry)

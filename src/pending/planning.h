@@ -24,7 +24,6 @@ struct entry_history {
 	int64_t paused_ms;        /* until then it does not reserve the nodes in `stuck` */
 	const char *const *stuck; /* none while paused: it reserves no node at all */
 	size_t n_stuck;
-	bool had_turn;
 	bool was_absent; /* no member passed filter in the turn that lapsed */
 	bool had_reservation;
 };
@@ -53,7 +52,7 @@ struct entry {
 	const struct entry *keeper; /* of its tenant, and ahead: it keeps quota from this entry */
 	const struct shk_alloc **kept; /* by member: the charges that this entry would keep */
 	enum turn_force force;
-	bool is_partial; /* a group that started from a turn, and has not stalled */
+	bool is_partial; /* a group that has started, and has not stalled */
 	bool is_first;   /* such a group, an infrastructure pod, or it has a hold or a nomination */
 	bool is_settled; /* no later pass looks at it */
 	bool is_budgeted; /* the tenant's budget has been asked, */

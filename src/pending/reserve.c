@@ -53,7 +53,7 @@ static void put_on_draft(struct planning *p, struct entry *entry)
 	if (!entry->history.had_reservation || entry->history.gained_ms == 0 ||
 	    reservation->idle_parts > entry->previous->pub.reservation.idle_parts)
 		entry->history.gained_ms = p->input->now_ms;
-	if (!entry->pub.is_entitled && !entry->is_partial && reservation->idle_parts > 0)
+	if (!entry->pub.is_entitled && !entry->pub.has_started && reservation->idle_parts > 0)
 		p->state->borrowers_ms = p->input->now_ms + p->view->policy->queue.reserve_after_ms;
 	shk_plan_add_aside(p, entry, true);
 }
@@ -84,11 +84,12 @@ static void commit(struct planning *p, struct entry *entry, const struct shk_pla
 	}
 	p->avoids_nodes = true;
 	p->reserved_parts += reservation->parts;
-	entry->tenant->has_reserved |= entry->pub.is_entitled;
+	entry->tenant->has_reserved |= entry->pub.is_entitled && !entry->is_partial;
 	p->has_reserving |= !entry->is_partial;
 	if (entry->pub.is_entitled && entry->history.firm_ms == 0)
 		entry->history.firm_ms = p->input->now_ms + p->view->policy->queue.reserve_after_ms;
-	if (entry->pub.is_entitled && p->input->now_ms < entry->history.firm_ms)
+	if (entry->pub.is_entitled && !entry->pub.has_started &&
+	    p->input->now_ms < entry->history.firm_ms)
 		p->yielding[p->n_yielding++] = entry;
 	else
 		put_on_draft(p, entry);
@@ -137,9 +138,11 @@ static bool has_right(const struct planning *p, const struct entry *entry)
 
 	if (entry->is_partial)
 		return true;
-	if (policy->is_off || entry->pub.is_stalled || shk_entry_backs_off(p, entry) ||
+	if (policy->is_off || shk_entry_backs_off(p, entry) ||
 	    (p->input->now_ms < history->paused_ms && history->n_stuck == 0))
 		return false;
+	if (entry->pub.has_started) /* its other members idle meanwhile */
+		return true;
 	if (entry->pub.is_entitled)
 		return !entry->tenant->has_reserved;
 	return !p->has_reserving && shk_entry_has_waited(p, entry) &&

@@ -136,7 +136,6 @@ static void give_turn(struct planning *p, struct entry *entry, enum turn_force f
 {
 	weigh(p, entry);
 	entry->pub.state = SHK_ENTRY_TURN;
-	entry->history.had_turn = true;
 	if (entry->tenant->keeper == entry)
 		entry->tenant->keeper = NULL; /* the draft has its charge now */
 	entry->force = force;

@@ -32,6 +32,7 @@ static const struct shk_pending_plan *plan;
 static int64_t now_ms;
 static int64_t nudged_ms; /* of every pod */
 static const char *scheduler;
+static struct shk_arena texts;
 
 static int set_up(void **state)
 {
@@ -49,6 +50,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
 	shk_pending_plan_unref(plan);
+	shk_arena_fini(&texts);
 	return live_tear_down(state);
 }
 
@@ -468,6 +470,35 @@ static void an_entry_loses_its_reservation_with_its_grant(void **state)
 	assert_false(entry("v1")->is_entitled);
 }
 
+/* The member was drained after an hour. 0v is first by its name, and within its guarantee. */
+static void a_replacement_goes_first_and_then_keeps_its_reservation(void **state)
+{
+	char created[128];
+	char when[32];
+
+	(void)state;
+	put("a1", 4, "n1", "Running", GROUP("2"));
+	run("v-1", 1, "n2");
+	replan(0);
+	live->f.env.now_s += 3600;
+	(void)snprintf(created, sizeof created, ",\"creationTimestamp\":\"%s\"",
+		       shk_time_print(live->f.env.now_s, when, sizeof when));
+	put("a2", 4, "", "Pending", shk_arena_printf(&texts, "%s%s", GROUP("2"), created));
+	pend("0v", 1);
+	for (int i = 0; i < 2; i++) {
+		replan(1000);
+		assert_false(entry("a2")->is_stalled);
+		assert_string_equal(filter("0v", "n2"), "Queued");
+	}
+	live->f.env.now_s += 300;
+	put("a3", 1, "", "Pending", created);
+	replan(300000);
+	assert_true(entry("a2")->is_stalled);
+	assert_string_equal(entry("a2")->reservation.nodes[0], "n2");
+	assert_string_equal(filter("0v", "n2"), "");
+	assert_string_equal(filter("a3", "n2"), "Queued");
+}
+
 /* --- what is in the way --- */
 
 static void a_pod_without_gpus_can_be_awaited(void **state)
@@ -543,6 +574,7 @@ int main(void)
 	    TEST(a_reservation_that_waits_for_a_service_keeps_no_quota),
 	    TEST(quota_under_the_ceiling_is_kept_if_ending_pods_can_free_it),
 	    TEST(an_entry_loses_its_reservation_with_its_grant),
+	    TEST(a_replacement_goes_first_and_then_keeps_its_reservation),
 	    TEST(a_pod_without_gpus_can_be_awaited),
 	    TEST(a_spare_replica_reserves_no_node_in_the_zone_of_the_first),
 	    TEST(a_repelled_pod_reserves_a_node_that_it_may_use),
