@@ -230,6 +230,7 @@ static bool has_turn(const struct shk_reclaims *reclaims, const char *tenant, in
 {
 	int64_t last_ms = INT64_MIN;
 	int64_t in_vain = 0;
+	uint64_t set = 0; /* the plans of one group are neighbours, and fail once */
 
 	for (size_t i = 0; i < reclaims->n; i++) {
 		const struct item *item = reclaims->items[i];
@@ -237,7 +238,8 @@ static bool has_turn(const struct shk_reclaims *reclaims, const char *tenant, in
 		if (item->phase != PHASE_FAILED || strcmp(item->plan.tenant, tenant) != 0 ||
 		    !cost_somebody(item))
 			continue;
-		in_vain++;
+		in_vain += item->plan.set == 0 || item->plan.set != set;
+		set = item->plan.set;
 		if (item->phase_ms > last_ms)
 			last_ms = item->phase_ms;
 	}

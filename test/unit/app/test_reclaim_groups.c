@@ -138,6 +138,36 @@ static void a_pending_group_gets_all_plans_or_none(void **state)
 	}
 }
 
+static void a_cancelled_group_is_one_failure(void **state)
+{
+	struct rig *rig = *state;
+	struct fixture *f = &rig->f;
+
+	fixture_cards(f, "n1", 3);
+	fixture_pod(f, "a", "a1", "a1", GPU, 1, ON("n1"), "Running");
+	fixture_pod(f, "a", "a2", "a2", GPU, 1, ON("n1"), "Running");
+	fixture_pod(f, "a", "a3", "a3", GPU, 1, ON("n1"), "Running");
+	add_member(rig, "v", "v1", 2, "");
+	add_member(rig, "v", "v2", 2, "");
+	fixture_pod(f, "v", "v3", "v3", GPU, 3, "", "");
+	fixture_apply_file(
+	    f, "d.yaml",
+	    "{apiVersion: shikiri.dev/v1, kind: Tenant, metadata: {name: vision}, spec: "
+	    "{namespaces: [v], quota: {gpuEquivalents: {guaranteed: 3}}}}\n---\n"
+	    "{apiVersion: shikiri.dev/v1, kind: Tenant, metadata: {name: audio}, spec: "
+	    "{namespaces: [a], quota: {gpuEquivalents: {guaranteed: 0}}}}\n");
+	fixture_boot(f);
+	begin(rig);
+	go_on(rig, 10);
+	assert_int_equal(rig->n_evicted, 2);
+	delete_pod(rig, "v", "v1");
+	delete_pod(rig, "v", "v2");
+	go_on(rig, 61);
+	begin(rig);
+	go_on(rig, 5);
+	assert_int_equal(rig->n_evicted, 3);
+}
+
 static void no_plan_is_made_before_reclaim_after(void **state)
 {
 	struct rig *rig = *state;
@@ -162,6 +192,7 @@ int main(void)
 	    T(a_group_is_evicted_last_and_whole),
 	    T(a_guaranteed_member_shields_no_borrowed_member),
 	    T(a_pending_group_gets_all_plans_or_none),
+	    T(a_cancelled_group_is_one_failure),
 	    T(no_plan_is_made_before_reclaim_after),
 	};
 #undef T
