@@ -214,11 +214,19 @@ static const char *tell_state(const struct inquiry *q)
 	case SHK_ENTRY_INVALID:
 		return q->pod->group ? tell_disagreement(q) : NULL;
 	case SHK_ENTRY_BLOCKED:
-		return causes[entry->behind].sentence;
+		return entry->is_refused ? "Its turn lapsed, because the scheduler did not offer "
+					   "it the nodes that have room. It waits for other nodes"
+					 : causes[entry->behind].sentence;
 	case SHK_ENTRY_BACKOFF:
-		return "Its turn lapsed, because the scheduler did not place it. It gets another "
-		       "after a backoff";
+		return entry->has_lapsed ? "Its turn lapsed, because the scheduler did not place "
+					   "it. It gets another "
+					   "after a backoff"
+					 : "Turns of the tenant's other pods have lapsed, so it "
+					   "gets only GPUs that no other tenant wants";
 	case SHK_ENTRY_TURN:
+		if (entry->awaits_offers)
+			return "It is the group's turn. It starts once the scheduler has offered "
+			       "each member its node";
 		return entry->group ? "It is the group's turn" : "It is the pod's turn";
 	case SHK_ENTRY_UNFIT:
 		break;
@@ -294,7 +302,8 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 	if (!q->member)
 		return status;
 	status.position = entry_of(q)->position;
-	if (entry_of(q)->state == SHK_ENTRY_BACKOFF)
+	if (entry_of(q)->state == SHK_ENTRY_BACKOFF ||
+	    (entry_of(q)->state == SHK_ENTRY_BLOCKED && entry_of(q)->is_refused))
 		status.behind = "lapsedTurn";
 	else if (entry_of(q)->state == SHK_ENTRY_BLOCKED && !oversize)
 		status.behind = causes[entry_of(q)->behind].name;

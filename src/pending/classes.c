@@ -159,6 +159,22 @@ struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *cla
 	return find_or_add(p, &key, &template);
 }
 
+struct pod_class *shk_class_restrict(struct planning *p, const struct pod_class *class_,
+				     struct shk_node_set usable, struct shk_node_set refused)
+{
+	struct pod_class template = *class_;
+	struct shk_buf key = {0};
+
+	template.usable = usable;
+	template.refused = refused;
+	shk_buf_printf(&key, "restricted %u|", class_->number);
+	for (size_t i = 0; i < usable.n_words; i++)
+		put_number(&key, (int64_t)usable.words[i]);
+	for (size_t i = 0; i < refused.n_words; i++)
+		put_number(&key, (int64_t)refused.words[i]);
+	return find_or_add(p, &key, &template);
+}
+
 /* --- deciding --------------------------------------------------------------------------------- */
 
 /* An eviction must also be sure of pods that might repel the member, so the forecast always looks.
@@ -177,16 +193,27 @@ static struct shk_peers *peers_of(struct planning *p, const struct shk_draft *dr
 }
 
 /* By candidate, or NULL. */
-static const bool *find_withheld(struct planning *p, const struct shk_view *view,
-				 const struct shk_member *member,
+static const bool *find_withheld(struct planning *p, const struct shk_draft *draft,
+				 const struct shk_member *member, const uint32_t *nodes,
 				 const struct shk_question *question)
 {
 	const struct entry *keeper = entry_of(member)->keeper;
-	bool *is_withheld = keeper ? SHK_NEW_ARRAY(&p->scratch, question->n, bool) : NULL;
+	struct pod_class *class_ = class_of(p, member);
+	bool is_restricted = class_->refused.n_words > 0;
+	bool *is_withheld;
 
+	if (!draft || (!keeper && !is_restricted))
+		return NULL;
+	is_withheld = SHK_NEW_ARRAY(&p->scratch, question->n, bool);
+	for (size_t i = 0; i < question->n && is_restricted; i++) {
+		uint32_t slot = p->input->edition->directory->slots[nodes ? nodes[i] : i];
+
+		is_withheld[i] = draft == &p->draft ? !shk_node_set_has(&class_->usable, slot)
+						    : shk_node_set_has(&class_->refused, slot);
+	}
 	if (keeper)
-		class_of(p, member)->meets_kept_quota |= shk_kept_quota_withhold(
-		    keeper, view, p->moment.now_s, question, &p->scratch, is_withheld);
+		class_->meets_kept_quota |= shk_kept_quota_withhold(
+		    keeper, &draft->view, p->moment.now_s, question, &p->scratch, is_withheld);
 	return is_withheld;
 }
 
@@ -215,7 +242,7 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft 
 	    .withheld_for = SHK_REASON_QUEUED,
 	    .peers = draft ? peers_of(p, draft, member) : NULL,
 	};
-	ret_question->is_withheld = find_withheld(p, view, member, ret_question);
+	ret_question->is_withheld = find_withheld(p, draft, member, nodes, ret_question);
 	shk_edition_bars(p->input->edition, member->pod->uid, ret_question);
 	shk_decide(view, &p->moment, ret_question, &p->scratch, &decision);
 	p->plan->work += DECISION_WORK + (int64_t)n;

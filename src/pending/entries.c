@@ -299,6 +299,7 @@ void shk_entries_gather(struct planning *p)
 	qsort(g.outlines, g.n_outlines, sizeof *g.outlines, by_tenant_and_rank);
 	state->members = SHK_NEW_ARRAY(&state->arena, g.n, struct shk_member);
 	state->entries = SHK_NEW_ARRAY(&state->arena, g.n_outlines, struct entry);
+	state->sightings = SHK_NEW_ARRAY(&state->arena, g.n, struct sightings *);
 	p->classes = SHK_NEW_ARRAY(&p->arena, g.n, struct pod_class *);
 	shk_map_init(&state->member_by_uid, &state->arena, g.n);
 	for (size_t i = 0; i < g.n_outlines; i++)

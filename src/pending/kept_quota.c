@@ -8,8 +8,9 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/allocator.h"
 
-#define MOST_ATTEMPTS 3 /* of one tenant in one plan, for entries that no freed quota would start  \
-			 */
+#define MOST_ATTEMPTS                                                                              \
+	3 /* of one tenant in one plan, for entries that no freed quota would start                \
+	   */
 
 /* The tenant's limits, and what each leaves beside the entry. INT64_MAX: it keeps none of it. */
 struct leftover {
@@ -105,7 +106,8 @@ void shk_kept_quota_claim_early(struct planning *p, struct entry *entry)
 	struct sites sites;
 
 	if (tenant->keeper || entry->kept || tenant->n_keep_attempts >= MOST_ATTEMPTS ||
-	    !shk_entry_has_waited(p, entry) || shk_entry_backs_off(p, entry))
+	    !shk_entry_has_waited(p, entry) || shk_entry_backs_off(p, entry) ||
+	    entry->pub.is_refused)
 		return;
 	if (previous && previous->tenant->keeper == previous && previous->pub.reservation.n > 0) {
 		shk_kept_quota_claim(p, entry, NULL);

@@ -1,6 +1,7 @@
 /* lapses.c - the life of a turn: its pods are nudged, and it lapses if they do not come.
  *
- * kube-scheduler may refuse a pod for a reason that shikiri cannot see. The pod then backs off.
+ * kube-scheduler may refuse a pod for a reason that shikiri cannot see. The pod then avoids the
+ * nodes that it was not offered, or backs off if there are none.
  * Each lapse that kept others waiting also adds to a debt of its tenant, which time pays off. While
  * the debt is high, the tenant's turns take only what no other tenant wants. */
 #include "planning.h"
@@ -62,20 +63,24 @@ static bool has_lapsed(const struct planning *p, const struct entry *entry)
 	int64_t nudged_ms = entry->history.nudged_ms;
 	int64_t now_ms = p->input->now_ms;
 
-	if (nudged_ms == 0 || now_ms - nudged_ms < SHK_TURN_MS)
+	if (nudged_ms == 0 || now_ms - nudged_ms < SHK_TURN_MS ||
+	    (!entry->pub.group && entry->history.held_ms > 0))
 		return false;
-	if (entry->pub.group ? entry->is_partial : entry->history.held_ms > 0)
-		return false;
-	return now_ms - p->input->filtered_ms >= QUIET_MS || now_ms - nudged_ms >= LONGEST_MS ||
+	return (now_ms - p->input->filtered_ms >= QUIET_MS && !entry->is_partial) ||
+	       now_ms - nudged_ms >= LONGEST_MS ||
 	       attempts_of(p, &entry->members[0]).rejected_ms > nudged_ms;
 }
 
+/* A partly bound group loses its turn only for nodes that it was not offered. */
 static void lapse(struct planning *p, struct entry *entry)
 {
 	struct entry_history *history = &entry->history;
 	int64_t doublings = history->n_lapses < MOST_DOUBLINGS ? history->n_lapses : MOST_DOUBLINGS;
 	int64_t now_ms = p->input->now_ms;
+	bool is_refused = shk_refusals_record(p, entry);
 
+	if (entry->is_partial && !is_refused)
+		return;
 	p->plan->n_lapsed++;
 	if (entry->previous->force == FORCE_ON_ALL)
 		charge(p, entry->tenant, history->n_lapses == 0 ? FIRST_DEBT_MS : LATER_DEBT_MS);
@@ -84,7 +89,8 @@ static void lapse(struct planning *p, struct entry *entry)
 	history->was_absent = history->held_ms == 0;
 	if (++history->n_lapses < RESERVED_TURNS && history->had_reservation)
 		return;
-	history->backoff_ms = now_ms + (BACKOFF_MS << doublings);
+	if (!is_refused)
+		history->backoff_ms = now_ms + (BACKOFF_MS << doublings);
 	if (history->had_reservation) {
 		history->paused_ms = now_ms + p->view->policy->queue.reserve_after_ms;
 		history->n_stuck = 0;
@@ -115,7 +121,7 @@ static void charge_deleted(struct planning *p, const struct shk_plan_state *prev
 	}
 }
 
-void shk_lapses_count(struct planning *p)
+void shk_lapses_inherit_debts(struct planning *p)
 {
 	const struct shk_pending_plan *previous = p->input->previous;
 
@@ -128,9 +134,17 @@ void shk_lapses_count(struct planning *p)
 			shk_entries_tenant(p, old->name)->debt_ms = old->debt_ms;
 	}
 	charge_deleted(p, previous->state);
-	for (size_t i = 0; i < p->state->n_entries; i++) {
+}
+
+void shk_lapses_count(struct planning *p)
+{
+	for (size_t i = 0; i < p->state->n_entries && p->state->has_scheduler; i++) {
 		struct entry *entry = &p->state->entries[i];
 
+		/* Filter has rejected the members so far, so their turn begins again. */
+		if (entry->previous && entry->previous->pub.awaits_offers &&
+		    !shk_refusals_await_offers(p, entry))
+			entry->history.turn_ms = entry->history.nudged_ms = 0;
 		if (has_lapsed(p, entry))
 			lapse(p, entry);
 		else if (shk_entry_backs_off(p, entry) && was_tried_again(p, entry))
@@ -138,6 +152,7 @@ void shk_lapses_count(struct planning *p)
 		if (shk_entry_is_awaited(p, entry) &&
 		    (entry->history.held_ms > 0 || entry->is_partial))
 			entry->history.backoff_ms = 0;
+		entry->pub.has_lapsed = entry->history.n_lapses > 0;
 	}
 }
 
@@ -172,7 +187,7 @@ static int64_t schedule_nudge(struct planning *p, const struct entry *entry,
 
 	if (!was_nudged)
 		due_ms = first_nudge_ms(p, entry, member, &attempts);
-	else if (entry->is_partial) /* this turn does not lapse */
+	else if (entry->is_partial) /* this turn rarely lapses */
 		due_ms = attempts.nudged_ms + 2 * SHK_TURN_MS;
 	else if (attempts.rejected_ms > attempts.nudged_ms &&
 		 (history->nudged_ms == 0 || now_ms - history->nudged_ms < SHK_TURN_MS / 2))
@@ -216,6 +231,10 @@ void shk_lapses_schedule(struct planning *p)
 
 		shk_plan_expire_at(p, entry->history.backoff_ms);
 		shk_plan_expire_at(p, entry->tenant->debt_ms - HIGH_DEBT_MS);
+		entry->pub.awaits_offers =
+		    entry->pub.state == SHK_ENTRY_TURN && shk_refusals_await_offers(p, entry);
+		if (entry->pub.awaits_offers) /* a filter call is no news for the planner */
+			shk_plan_expire_at(p, p->input->now_ms + RETRY_MS / 2);
 		if (entry->pub.state != SHK_ENTRY_TURN || shk_entry_is_awaited(p, entry)) {
 			entry->history.turn_ms = entry->history.nudged_ms = 0;
 			continue;

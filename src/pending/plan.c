@@ -126,11 +126,14 @@ static void make(struct planning *p)
 	shk_entries_gather(p);
 	for (size_t i = 0; i < p->state->n_entries; i++)
 		find_kept_place(p, &p->state->entries[i]);
-	shk_lapses_count(p);
+	shk_lapses_inherit_debts(p);
 	if (p->state->n_entries == 0)
 		return;
 	shk_plan_expire_at(p, p->input->now_ms + LONGEST_MS);
 	begin_draft(p);
+	shk_refusals_inherit(p);
+	shk_lapses_count(p);
+	shk_refusals_apply(p);
 	shk_reserve_begin(p);
 	shk_turns_give(p);
 	shk_lapses_schedule(p);
@@ -155,6 +158,7 @@ struct shk_pending_plan *shk_pending_plan_new(const struct shk_pending_input *in
 	plan->next_ms = INT64_MAX;
 	p.state->head = &plan->head;
 	p.state->has_scheduler = input->attempts != NULL;
+	p.state->has_offers = input->offered != NULL;
 	shk_arena_init(&p.state->arena, 0);
 	shk_arena_init(&p.arena, 0);
 	shk_arena_init(&p.scratch, 0);

@@ -54,6 +54,7 @@ struct entry {
 	enum turn_force force;
 	bool is_partial; /* a group that has started, and has not stalled */
 	bool is_first;   /* such a group, an infrastructure pod, or it has a hold or a nomination */
+	bool was_queued; /* it backs off with its tenant, although kube-scheduler would place it */
 	bool is_settled; /* no later pass looks at it */
 	bool is_budgeted; /* the tenant's budget has been asked, */
 	bool is_skipped;  /* and had no room for it in this plan */
@@ -88,12 +89,23 @@ struct aside {
 	bool is_reservation;
 };
 
+/* What kube-scheduler has shown of one member. */
+struct sightings {
+	struct shk_node_set offered; /* in its latest attempt that reached filter */
+	struct shk_node_set refused; /* they had room when a turn lapsed, and were not offered */
+	uint32_t class_number;
+	bool is_sample; /* the offered nodes may not be all that it can use */
+	bool was_tried;
+	bool is_unevaluated;
+};
+
 struct shk_plan_state {
 	struct shk_object *head; /* of the plan */
 	struct shk_arena arena;
 	struct shk_member *members;
 	size_t n_members;
 	struct shk_map member_by_uid;
+	struct sightings **sightings; /* by member; NULL where none were needed */
 	struct entry *entries;
 	size_t n_entries;
 	const struct shk_entry **by_position;
@@ -109,14 +121,17 @@ struct shk_plan_state {
 	int64_t borrowers_ms; /* before this time no further borrower reserves */
 	struct shk_reclaim_plan *reclaims;
 	bool has_scheduler;
+	bool has_offers;
 	bool has_blocked;
 };
 
 /* Pods that every check treats alike, so that one search serves them all. */
 struct pod_class {
 	uint32_t number;
-	bool is_exempt; /* in an infrastructure namespace */
-	bool has_peers; /* other pods matter, by its rules or by their anti-affinity */
+	bool is_exempt;              /* in an infrastructure namespace */
+	bool has_peers;              /* other pods matter, by its rules or by their anti-affinity */
+	struct shk_node_set refused; /* for a reservation. Usually empty; otherwise */
+	struct shk_node_set usable;  /* only these for a turn */
 	bool is_examined;
 	bool lacks_room;            /* and not only quota of its own */
 	struct shk_node_list nodes; /* feasible when it was examined, and not found full since */
@@ -208,6 +223,8 @@ void shk_order_number(struct planning *p);
 /* Before the first class is found. */
 void shk_classes_begin(struct planning *p);
 struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim);
+struct pod_class *shk_class_restrict(struct planning *p, const struct pod_class *class_,
+				     struct shk_node_set usable, struct shk_node_set refused);
 /* Decides for the member's class on these nodes of the draft; NULL: on all. In p->scratch. Of given
  * nodes, only the best is ranked unless the plan avoids nodes. draft NULL: the cluster as it is. */
 struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft *draft,
@@ -247,6 +264,7 @@ void shk_turns_give(struct planning *p);
 
 /* --- lapses.c --- */
 
+void shk_lapses_inherit_debts(struct planning *p);
 /* Ends the turns that were not used, and charges their tenants. */
 void shk_lapses_count(struct planning *p);
 bool shk_entry_backs_off(const struct planning *p, const struct entry *entry);
@@ -255,6 +273,26 @@ bool shk_entry_is_awaited(const struct planning *p, const struct entry *entry);
 bool shk_tenant_backs_off(const struct planning *p, const struct tenant *tenant);
 /* Once the turns are given: who needs a nudge, and when a turn can lapse. */
 void shk_lapses_schedule(struct planning *p);
+
+/* --- refusals.c --- */
+
+const struct shk_node_set *shk_refusals_offered(struct planning *p,
+						const struct shk_member *member);
+/* These three in this order, before anything is on the draft. */
+void shk_refusals_inherit(struct planning *p);
+/* The entry's turn has lapsed. Returns whether that is because a node was not offered. */
+bool shk_refusals_record(struct planning *p, const struct entry *entry);
+/* Gives each member with refused nodes a class that avoids them. */
+void shk_refusals_apply(struct planning *p);
+/* For the group's turn, or else its turn in the previous plan. Every group with a turn needs this
+ * call before the next two. */
+bool shk_refusals_await_offers(struct planning *p, const struct entry *entry);
+/* Whether the member may be the first of its group to pass filter. */
+bool shk_refusals_allow_start(const struct shk_pending_plan *plan, const struct shk_member *member,
+			      const struct shk_question *question, struct shk_arena *arena);
+/* Whether the member may take the other's place, because the other could take its own. */
+bool shk_refusals_allow_swap(const struct shk_pending_plan *plan, const struct shk_member *member,
+			     const struct shk_member *other);
 
 /* --- forecast.c --- */
 

@@ -37,13 +37,6 @@ static size_t looks_per_member(const struct search *search)
 	return (size_t)half_budget(search->p) / search->entry->pub.n_members + LEAST_LOOKS;
 }
 
-static struct shk_node_set offered_to(const struct planning *p, const struct shk_member *member,
-				      struct shk_arena *arena)
-{
-	return p->input->offered ? p->input->offered(p->input->context, member->pod->uid, arena)
-				 : (struct shk_node_set){0};
-}
-
 /* --- possible victims ------------------------------------------------------------------------- */
 
 /* Evicting it could keep a pod out for which others were evicted. */
@@ -115,8 +108,9 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 	struct shk_question question;
 	const struct shk_decision decision =
 	    shk_class_decide(p, &search->forecast->draft, member, NULL, n, &question);
-	const struct shk_node_set offered = offered_to(p, member, &p->scratch);
-	bool needs_offer = shk_fit_unevaluated(p->view, member->pod) != NULL;
+	const struct shk_node_set *offered = shk_refusals_offered(p, member);
+	bool needs_offer =
+	    search->entry->pub.is_refused || shk_fit_unevaluated(p->view, member->pod);
 	struct shk_node_list nodes = {.items = SHK_NEW_ARRAY(&p->arena, n, uint32_t)};
 	size_t first = n > looks_per_member(search) ? search->input->round * STRIDE % n : 0;
 
@@ -132,7 +126,7 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 		if ((!shk_reason_is_curable(reason) && !shk_reason_is_lack_of_room(reason)) ||
 		    shk_is_withheld(&question, at) ||
 		    (needs_offer &&
-		     !shk_node_set_has(&offered, p->input->edition->directory->slots[at])))
+		     !shk_node_set_has(offered, p->input->edition->directory->slots[at])))
 			continue;
 		if (search->input->is_barred(search->input->context, member->pod->uid,
 					     question.candidates[at].name))
@@ -335,7 +329,7 @@ static bool may_reclaim(struct planning *p, const struct shk_member *member)
 	int64_t after_s = p->view->policy->reclaim_after_ms / 1000;
 	int64_t age_s = p->moment.now_s - pod->created_s;
 
-	if (age_s >= 0 && age_s < NEW_S && offered_to(p, member, &p->arena).n_words == 0)
+	if (age_s >= 0 && age_s < NEW_S && shk_refusals_offered(p, member)->n_words == 0)
 		return false;
 	return !pod->never_preempts && !member->claim->is_choosy &&
 	       (after_s == 0 || age_s >= after_s) &&

@@ -184,7 +184,7 @@ void shk_reserve_for(struct planning *p, struct entry *entry)
 	sites = shk_sites_find(p, entry, previous_of(entry));
 	if (sites.places) {
 		commit(p, entry, sites.places);
-		if (!sites.needs_service) /* which may never end */
+		if (!sites.needs_service && !entry->pub.is_refused) /* or it may never start */
 			shk_kept_quota_claim(p, entry, sites.places);
 		return;
 	}

@@ -156,6 +156,9 @@ static void offer_turn(struct planning *p, struct entry *entry)
 	weigh(p, entry);
 	shk_entry_unplace(p, entry);
 	entry->pub.state = SHK_ENTRY_BACKOFF;
+	entry->was_queued =
+	    p->state->has_scheduler && !entry->pub.has_lapsed &&
+	    p->input->attempts(p->input->context, entry->members->pod->uid).was_queued;
 	entry->is_settled = true;
 }
 
@@ -238,8 +241,8 @@ static void serve_entitled(struct planning *p, struct entry *entry)
 	shk_entry_unplace(p, entry);
 	gets_room = block(p, entry);
 	entry->pub.is_entitled = entry->pub.state == SHK_ENTRY_BLOCKED;
-	/* An entry that reclaim cannot help must not keep it from helping the next. */
-	if (entry->pub.is_entitled && (gets_room || !p->input->reclaim))
+	/* An entry that may never start must not cost the next its rank, or its reclaim. */
+	if (entry->pub.is_entitled && !entry->pub.is_refused && (gets_room || !p->input->reclaim))
 		(void)fits_guarantee(p, entry, true);
 }
 
@@ -266,6 +269,11 @@ static void serve_borrower(struct planning *p, struct entry *entry)
 static bool backs_off(const struct entry *entry)
 {
 	return entry->pub.state == SHK_ENTRY_BACKOFF;
+}
+
+static bool backs_off_with_tenant(const struct entry *entry)
+{
+	return backs_off(entry) && entry->was_queued;
 }
 
 static void serve_last(struct planning *p, struct entry *entry)
@@ -318,6 +326,7 @@ void shk_turns_give(struct planning *p)
 	shk_reserve_close(p);
 	shk_order_visit(p, had_reservation, serve_borrower);
 	shk_order_visit(p, is_open, serve_borrower);
+	shk_order_visit(p, backs_off_with_tenant, serve_last);
 	shk_order_visit(p, backs_off, serve_last);
 	for (size_t i = 0; i < state->n_entries; i++) {
 		struct entry *entry = &state->entries[i];

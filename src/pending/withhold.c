@@ -16,6 +16,7 @@ struct places {
 };
 
 struct call {
+	const struct shk_pending_plan *plan;
 	const struct shk_plan_state *state;
 	const struct shk_edition *edition;
 	const struct shk_moment *moment;
@@ -87,12 +88,22 @@ static int64_t find_candidate(const struct call *call, const char *node)
 	return -1;
 }
 
-static bool has_begun(const struct call *call, const struct shk_entry *group)
+/* A nomination is a hold too, but its pod has yet to pass filter. */
+static bool has_passed(const struct call *call, const struct shk_member *member)
+{
+	const struct shk_hold *hold = shk_moment_hold(call->moment, member->pod->uid);
+
+	return (hold && !hold->is_claim) || shk_edition_holding(call->edition, member->pod->uid);
+}
+
+/* With `by_nomination`, a nominated member counts too. */
+static bool has_begun(const struct call *call, const struct shk_entry *group, bool by_nomination)
 {
 	for (size_t i = 0; i < group->n_members; i++) {
-		const char *uid = group->members[i].pod->uid;
+		const struct shk_member *member = &group->members[i];
 
-		if (shk_edition_holding(call->edition, uid) || shk_moment_hold(call->moment, uid))
+		if (has_passed(call, member) ||
+		    (by_nomination && shk_moment_hold(call->moment, member->pod->uid)))
 			return true;
 	}
 	return false;
@@ -105,7 +116,7 @@ static bool binds_from_behind(const struct call *call, const struct aside *aside
 	const struct shk_entry *owner = &aside->entry->pub;
 
 	return call->question && owner->group && !aside->is_reservation &&
-	       (call->is_turn_offered || has_begun(call, owner));
+	       (call->is_turn_offered || has_begun(call, owner, true));
 }
 
 static bool is_respected(const struct call *call, size_t at)
@@ -364,8 +375,30 @@ static void release(struct call *call, const char *node)
 		call->is_withheld[at] = false;
 }
 
-static void withhold_for_others(struct call *call, const struct shk_pending_plan *plan)
+/* A member that was not offered its own node may trade places with one like it. */
+static void release_like_members(struct call *call)
 {
+	const struct shk_entry *entry = &call->entry->pub;
+	struct shk_map nodes;
+
+	if (!entry->group || call->is_turn_offered || !call->is_withheld)
+		return;
+	shk_map_init(&nodes, call->arena, entry->n_members);
+	for (size_t i = 0; i < entry->n_members; i++) {
+		const struct shk_member *other = &entry->members[i];
+
+		if (other != call->member && !has_passed(call, other) &&
+		    shk_refusals_allow_swap(call->plan, call->member, other))
+			(void)shk_map_add(&nodes, other->turn->node, 0);
+	}
+	for (size_t i = 0; i < call->question->n; i++)
+		call->is_withheld[i] &=
+		    !shk_map_find(&nodes, call->question->candidates[i].name, NULL);
+}
+
+static void withhold_for_others(struct call *call)
+{
+	const struct shk_pending_plan *plan = call->plan;
 	const struct shk_view *view = &call->edition->view;
 
 	call->is_turn_offered =
@@ -379,6 +412,7 @@ static void withhold_for_others(struct call *call, const struct shk_pending_plan
 	if (has_turn(call)) {
 		withhold_reserved(call);
 		release(call, call->member->turn->node);
+		release_like_members(call);
 	}
 	release(call, shk_edition_nomination(call->edition, call->question->claim->pod->uid));
 }
@@ -418,15 +452,21 @@ static void withhold_other_domains(struct call *call)
 	}
 }
 
-/* SHK_FITS if the pod is in no group, or its group has a turn. */
+/* SHK_FITS if the pod is in no group, or its group may start. */
 static enum shk_reason judge_group(const struct call *call)
 {
 	if (!call->entry)
 		return shk_pod_group_size(&call->edition->view, call->question->claim->pod) > 1
 			   ? SHK_REASON_GROUP_INCOMPLETE
 			   : SHK_FITS;
-	if (!call->entry->pub.group || has_turn(call))
+	if (!call->entry->pub.group)
 		return SHK_FITS;
+	if (has_turn(call))
+		return has_begun(call, &call->entry->pub, false) ||
+			       shk_refusals_allow_start(call->plan, call->member, call->question,
+							call->arena)
+			   ? SHK_FITS
+			   : SHK_REASON_GROUP_DOES_NOT_FIT;
 	if (call->entry->pub.state == SHK_ENTRY_INVALID)
 		return SHK_REASON_INVALID_REQUEST;
 	return call->entry->pub.state == SHK_ENTRY_INCOMPLETE ? SHK_REASON_GROUP_INCOMPLETE
@@ -439,7 +479,8 @@ void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_
 {
 	const struct shk_pod *pod = question->claim->pod;
 	const struct shk_member *member = shk_pending_member(plan, pod->uid);
-	struct call call = {.state = plan->state,
+	struct call call = {.plan = plan,
+			    .state = plan->state,
 			    .edition = edition,
 			    .moment = moment,
 			    .member = member,
@@ -452,7 +493,7 @@ void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_
 		withhold_all(&call);
 	else if (call.state->has_scheduler &&
 		 !shk_policy_is_infrastructure(edition->view.policy, pod->namespace_))
-		withhold_for_others(&call, plan);
+		withhold_for_others(&call);
 	if (member && member->turn && member->entry->group && member->entry->group->topology)
 		withhold_other_domains(&call);
 	if (reason == SHK_FITS)

@@ -75,7 +75,11 @@ struct shk_entry {
 	uint32_t position; /* from 1 */
 	bool is_entitled;  /* within its tenant's guarantee, counting the entries ahead */
 	bool has_started;  /* a pod that was bound as a member of the group runs or has succeeded */
-	bool is_stalled;   /* a group that has been partly bound for queue.groupTimeout */
+	bool is_refused;   /* kube-scheduler did not offer it nodes that have room */
+	bool has_lapsed;   /* a turn of its own, and not only of its tenant */
+	bool awaits_offers; /* a group with a turn, whose members have not all been offered their
+			       nodes */
+	bool is_stalled;    /* a group that has been partly bound for queue.groupTimeout */
 	struct shk_reservation reservation;
 };
 

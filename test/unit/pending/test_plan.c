@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "shikiri/base/units.h"
 #include "shikiri/pending/plan.h"
@@ -24,6 +25,9 @@
 #define SERVICE                                                                                    \
 	",\"ownerReferences\":[{\"apiVersion\":\"apps/v1\",\"kind\":\"StatefulSet\","              \
 	"\"name\":\"s\",\"uid\":\"s\",\"controller\":true}]"
+#define ZONAL_GROUP                                                                                \
+	",\"labels\":{\"shikiri.dev/pod-group\":\"g\"},\"annotations\":{"                          \
+	"\"shikiri.dev/pod-group-size\":\"2\",\"shikiri.dev/pod-group-topology\":\"zone\"}"
 #define CPUS(n) "\"overhead\":{\"cpu\":\"" n "\"},"
 #define HOUR_MS INT64_C(3600000)
 
@@ -33,6 +37,11 @@ static int64_t now_ms;
 static int64_t nudged_ms; /* of every pod */
 static const char *scheduler;
 static struct shk_arena texts;
+static struct {
+	const char *name;
+	const char *nodes;
+} offers[8];
+static size_t n_offers;
 
 static int set_up(void **state)
 {
@@ -43,6 +52,7 @@ static int set_up(void **state)
 	scheduler = NULL;
 	now_ms = 1000000;
 	nudged_ms = 0;
+	n_offers = 0;
 	fixture_apply(&live->f, LENDER, false, false);
 	return status;
 }
@@ -91,6 +101,31 @@ static struct shk_attempts attempts(void *context, const char *uid)
 	return (struct shk_attempts){.nudged_ms = nudged_ms, .rejected_ms = 1};
 }
 
+/* The pod's latest attempt reached filter with these nodes. */
+static void offer(const char *name, const char *nodes)
+{
+	offers[n_offers].name = name;
+	offers[n_offers++].nodes = nodes;
+}
+
+static struct shk_node_set offered(void *context, const char *uid, struct shk_arena *arena)
+{
+	const struct shk_directory *directory = live->f.boot.state->current->directory;
+	struct shk_node_set set = {0};
+
+	(void)context;
+	for (size_t i = 0; i < n_offers; i++) {
+		if (strcmp(offers[i].name, uid) != 0)
+			continue;
+		set = shk_node_set_new(arena, directory->n_slots);
+		for (size_t k = 0; k < directory->n; k++) {
+			if (strstr(offers[i].nodes, directory->names[k]))
+				shk_node_set_add(&set, directory->slots[k]);
+		}
+	}
+	return set;
+}
+
 static void replan(int64_t after_ms)
 {
 	const struct shk_moment moment = {.now_s = live->f.env.now_s};
@@ -100,7 +135,8 @@ static void replan(int64_t after_ms)
 						.previous = plan,
 						.schedulers = &scheduler,
 						.n_schedulers = scheduler != NULL,
-						.attempts = attempts};
+						.attempts = attempts,
+						.offered = n_offers > 0 ? offered : NULL};
 
 	plan = shk_pending_plan_new(&input);
 	shk_pending_plan_unref(input.previous);
@@ -549,6 +585,103 @@ static void the_member_with_the_fewest_nodes_gets_one(void **state)
 	assert_string_equal(shk_pending_member(plan, "a1")->turn->node, "n2");
 }
 
+/* --- kube-scheduler has the last word --- */
+
+static const char *turn(const char *name)
+{
+	const struct shk_alloc *alloc = shk_pending_member(plan, name)->turn;
+
+	return alloc ? alloc->node : "";
+}
+
+static void let_turn_lapse(void)
+{
+	nudged_ms = now_ms;
+	replan(1);
+	replan(SHK_TURN_MS);
+	assert_int_equal(plan->n_lapsed, 1);
+}
+
+static void a_pod_reserves_elsewhere_if_the_free_node_is_not_offered(void **state)
+{
+	(void)state;
+	run("a-1", 2, "n2");
+	pend("v1", 4);
+	pend("a1", 4);
+	offer("v1", "");
+	replan(0);
+	assert_string_equal(turn("v1"), "n1");
+	let_turn_lapse();
+	assert_string_equal(turn("a1"), "n1");
+	put("a1", 4, "", "Failed", "");
+	replan(HOUR_MS);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n2");
+	offer("v1", "n1");
+	replan(1);
+	assert_string_equal(turn("v1"), "n1");
+}
+
+static void a_group_moves_to_the_domain_that_was_offered(void **state)
+{
+	(void)state;
+	live_node(live, "n1", "\"zone\":\"z1\"", 4);
+	live_node(live, "n2", "\"zone\":\"z2\"", 4);
+	put("v1", 1, "", "Pending", ZONAL_GROUP);
+	put("v2", 1, "", "Pending", ZONAL_GROUP);
+	offer("v1", "n2");
+	offer("v2", "n2");
+	replan(0);
+	assert_string_equal(turn("v1"), "n1");
+	let_turn_lapse();
+	assert_string_equal(filter("v1", "n2"), "");
+}
+
+static void a_group_starts_only_when_each_member_was_offered_its_node(void **state)
+{
+	(void)state;
+	put("a1", 4, "", "Pending", GROUP("2"));
+	put("a2", 4, "", "Pending", GROUP("2"));
+	offer("a1", "n1 n2");
+	replan(0);
+	assert_string_equal(filter("a1", "n1"), "GroupDoesNotFit"); /* a2 would not get n2 either */
+	offer("a2", "n1");
+	replan(1);
+	assert_true(entry("a1")->awaits_offers);
+	assert_string_equal(filter("a1", "n1"), "GroupDoesNotFit");
+	nudged_ms = now_ms;
+	offer("a2", "n1 n2");
+	replan(1);
+	assert_true(entry("a1")->members[0].needs_nudge);
+	assert_string_equal(filter("a1", "n1"), "");
+}
+
+static void a_group_with_too_few_offered_nodes_frees_them(void **state)
+{
+	(void)state;
+	put("a1", 4, "", "Pending", GROUP("2"));
+	put("a2", 4, "", "Pending", GROUP("2"));
+	offer("a1", "n1");
+	offer("a2", "n1");
+	replan(0);
+	assert_string_equal(filter("a1", "n1"), "GroupDoesNotFit");
+	let_turn_lapse();
+	pend("a3", 1);
+	replan(1);
+	assert_string_equal(filter("a1", "n1"), "GroupDoesNotFit");
+	assert_string_equal(filter("a3", "n2"), "");
+}
+
+static void members_that_are_alike_trade_places(void **state)
+{
+	(void)state;
+	put("a1", 4, "", "Pending", GROUP("2"));
+	put("a2", 4, "", "Pending", GROUP("2"));
+	offer("a2", "n1 n2");
+	replan(0);
+	assert_string_equal(turn("a1"), "n1");
+	assert_string_equal(filter("a1", "n2"), "");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -575,6 +708,11 @@ int main(void)
 	    TEST(quota_under_the_ceiling_is_kept_if_ending_pods_can_free_it),
 	    TEST(an_entry_loses_its_reservation_with_its_grant),
 	    TEST(a_replacement_goes_first_and_then_keeps_its_reservation),
+	    TEST(a_pod_reserves_elsewhere_if_the_free_node_is_not_offered),
+	    TEST(a_group_moves_to_the_domain_that_was_offered),
+	    TEST(a_group_starts_only_when_each_member_was_offered_its_node),
+	    TEST(a_group_with_too_few_offered_nodes_frees_them),
+	    TEST(members_that_are_alike_trade_places),
 	    TEST(a_pod_without_gpus_can_be_awaited),
 	    TEST(a_spare_replica_reserves_no_node_in_the_zone_of_the_first),
 	    TEST(a_repelled_pod_reserves_a_node_that_it_may_use),
