@@ -153,8 +153,9 @@ static bool is_leaving(struct shk_service *service, const struct call *call,
 {
 	const struct shk_pod_object *pod = shk_edition_pod(call->edition, alloc->uid);
 
-	return !pod || pod->pod.deleting ||
-	       shk_waitlist_was_named(service->waitlist, alloc->uid, shk_clock_boot_ms());
+	if (!pod || pod->pod.deleting)
+		return shk_edition_leaves_at_s(call->edition, alloc->uid, call->moment.now_s) > 0;
+	return shk_waitlist_was_named(service->waitlist, alloc->uid, shk_clock_boot_ms());
 }
 
 /* By filter, in this attempt. Of a pod that can't be remembered, as its tenant has too many that
@@ -196,12 +197,36 @@ static const bool *deleted_residents(const struct call *call, const struct shk_n
 	return is_gone;
 }
 
+/* Parallel to the nodes asked. The queue has no say about a pod without GPUs. */
+static const bool *find_protected(struct shk_service *service, const struct call *call)
+{
+	size_t n = call->args->n_nodes;
+	struct shk_candidate *candidates = SHK_NEW_ARRAY(call->arena, n, struct shk_candidate);
+	const struct shk_question question = {
+	    .claim = &call->claim, .candidates = candidates, .n = n};
+	const struct shk_pending_plan *plan;
+	const bool *is_protected;
+
+	if (!call->claim.managed || call->view.not_ready)
+		return SHK_NEW_ARRAY(call->arena, n, bool);
+	for (size_t i = 0; i < n; i++) {
+		candidates[i].name = call->args->nodes[i].node;
+		candidates[i].node = shk_view_node(&call->view, candidates[i].name);
+	}
+	plan = shk_service_plan(service, call->edition);
+	is_protected =
+	    shk_pending_protect(plan, call->edition, &call->moment, question, call->arena);
+	shk_pending_plan_unref(plan);
+	return is_protected;
+}
+
 /* One preemptor must not empty node after node. kube-scheduler can retry it before all victims are
  * deleted, and while filter still rejects the nominated node. Neither retry gets another node. */
 static size_t select_victims(struct shk_service *service, struct call *call,
 			     struct shk_victims *nodes)
 {
 	const struct shk_node *nominated = node_being_freed(service, call);
+	const bool *is_protected;
 	uint32_t number;
 	size_t n = 0;
 
@@ -211,8 +236,11 @@ static size_t select_victims(struct shk_service *service, struct call *call,
 	} else if (nominated && was_turned_away(service, call)) {
 		return 0;
 	}
-	for (size_t i = 0; i < call->args->n_nodes; i++)
-		n = clear(call, i, NULL, nodes, n);
+	is_protected = find_protected(service, call);
+	for (size_t i = 0; i < call->args->n_nodes; i++) {
+		if (!is_protected[i])
+			n = clear(call, i, NULL, nodes, n);
+	}
 	return n;
 }
 

@@ -473,26 +473,41 @@ static enum shk_reason judge_group(const struct call *call)
 							      : SHK_REASON_GROUP_DOES_NOT_FIT;
 }
 
+static struct call open_call(const struct shk_pending_plan *plan, const struct shk_edition *edition,
+			     const struct shk_moment *moment, struct shk_arena *arena,
+			     struct shk_question *question)
+{
+	const struct shk_member *member = shk_pending_member(plan, question->claim->pod->uid);
+
+	return (struct call){.plan = plan,
+			     .state = plan->state,
+			     .edition = edition,
+			     .moment = moment,
+			     .member = member,
+			     .entry = member ? entry_of(member) : NULL,
+			     .arena = arena,
+			     .question = question};
+}
+
+/* Whether the pod has to respect the entries ahead. */
+static bool is_subject(const struct call *call)
+{
+	return call->state->has_scheduler &&
+	       !shk_policy_is_infrastructure(call->edition->view.policy,
+					     call->question->claim->pod->namespace_);
+}
+
 void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_edition *edition,
 			  const struct shk_moment *moment, struct shk_arena *arena,
 			  struct shk_question *question)
 {
-	const struct shk_pod *pod = question->claim->pod;
-	const struct shk_member *member = shk_pending_member(plan, pod->uid);
-	struct call call = {.plan = plan,
-			    .state = plan->state,
-			    .edition = edition,
-			    .moment = moment,
-			    .member = member,
-			    .entry = member ? entry_of(member) : NULL,
-			    .arena = arena,
-			    .question = question};
+	struct call call = open_call(plan, edition, moment, arena, question);
+	const struct shk_member *member = call.member;
 	enum shk_reason reason = judge_group(&call);
 
 	if (reason != SHK_FITS)
 		withhold_all(&call);
-	else if (call.state->has_scheduler &&
-		 !shk_policy_is_infrastructure(edition->view.policy, pod->namespace_))
+	else if (is_subject(&call))
 		withhold_for_others(&call);
 	if (member && member->turn && member->entry->group && member->entry->group->topology)
 		withhold_other_domains(&call);
@@ -501,6 +516,30 @@ void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_
 		    call.state->has_scheduler ? SHK_REASON_QUEUED : SHK_REASON_GROUP_DOES_NOT_FIT;
 	question->is_withheld = call.is_withheld;
 	question->withheld_for = reason;
+}
+
+const bool *shk_pending_protect(const struct shk_pending_plan *plan,
+				const struct shk_edition *edition, const struct shk_moment *moment,
+				struct shk_question question, struct shk_arena *arena)
+{
+	struct call call = open_call(plan, edition, moment, arena, &question);
+	struct places places;
+	struct shk_map taken;
+
+	if (!is_subject(&call))
+		return withheld_nodes(&call);
+	places = list_places(&call);
+	shk_map_init(&taken, arena, places.n);
+	for (size_t i = 0; i < places.n; i++) {
+		if (!shk_pods_share_group(places.items[i].pod, question.claim->pod))
+			(void)shk_map_add(&taken, places.items[i].alloc->node, 0);
+	}
+	for (size_t i = 0; i < question.n; i++) {
+		if (shk_map_find(&taken, question.candidates[i].name, NULL))
+			withhold(&call, i);
+	}
+	withhold_kept_quota(&call, &edition->view);
+	return withheld_nodes(&call);
 }
 
 const char *shk_pending_last_room(const struct shk_pending_plan *plan,

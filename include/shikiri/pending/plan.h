@@ -156,6 +156,12 @@ void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_
 			  const struct shk_moment *moment, struct shk_arena *arena,
 			  struct shk_question *question);
 
+/* By candidate: preempting there would take from a turn, a reservation or kept quota that is ahead.
+ */
+const bool *shk_pending_protect(const struct shk_pending_plan *plan,
+				const struct shk_edition *edition, const struct shk_moment *moment,
+				struct shk_question question, struct shk_arena *arena);
+
 /* The node of a single pod's turn, if that turn takes the last room for such a pod; otherwise NULL.
  * shk_pending_withhold never withholds this node, and any other would cost a later pod its turn. */
 const char *shk_pending_last_room(const struct shk_pending_plan *plan,

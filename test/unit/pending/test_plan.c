@@ -535,6 +535,27 @@ static void a_replacement_goes_first_and_then_keeps_its_reservation(void **state
 	assert_string_equal(filter("a3", "n2"), "Queued");
 }
 
+static void preemption_leaves_a_reservation_that_is_ahead_alone(void **state)
+{
+	const struct shk_moment moment = {.now_s = live->f.env.now_s};
+	struct shk_candidate nodes[] = {{"n1", NULL}, {"n2", NULL}};
+	struct shk_question question = {.candidates = nodes, .n = 2};
+	const bool *is_protected;
+
+	(void)state;
+	run("a-1", 1, "n1");
+	run("a-2", 4, "n2");
+	pend("v1", 4);
+	put_with("a1", 4, "", "Pending", "", "\"priority\":100,");
+	replan(0);
+	question.claim = shk_pending_member(plan, "a1")->claim;
+	is_protected = shk_pending_protect(plan, plan->edition, &moment, question, &texts);
+	assert_true(is_protected[0]);
+	assert_false(is_protected[1]);
+	question.claim = shk_pending_member(plan, "v1")->claim;
+	assert_false(shk_pending_protect(plan, plan->edition, &moment, question, &texts)[0]);
+}
+
 /* --- what is in the way --- */
 
 static void a_pod_without_gpus_can_be_awaited(void **state)
@@ -713,6 +734,7 @@ int main(void)
 	    TEST(a_group_starts_only_when_each_member_was_offered_its_node),
 	    TEST(a_group_with_too_few_offered_nodes_frees_them),
 	    TEST(members_that_are_alike_trade_places),
+	    TEST(preemption_leaves_a_reservation_that_is_ahead_alone),
 	    TEST(a_pod_without_gpus_can_be_awaited),
 	    TEST(a_spare_replica_reserves_no_node_in_the_zone_of_the_first),
 	    TEST(a_repelled_pod_reserves_a_node_that_it_may_use),
