@@ -214,8 +214,7 @@ static void plan_without_gpus(struct planner *planner, const struct shk_claim *c
 		shk_draft_add_pod(&planner->draft, claim->pod, node->base->facts->name, NULL);
 }
 
-/* Replicas of one template share everything that their peers depend on. */
-static bool are_replicas(const struct shk_pod *a, const struct shk_pod *b)
+bool shk_pods_are_replicas(const struct shk_pod *a, const struct shk_pod *b)
 {
 	return a->rules == b->rules && a->placement == b->placement && a->needs == b->needs &&
 	       a->volumes == b->volumes && a->node_name == b->node_name &&
@@ -229,7 +228,7 @@ static void count_peers(struct planner *planner, const struct shk_pod *spec,
 {
 	const char *doubt;
 
-	if (!planner->peers_pod || !are_replicas(planner->peers_pod, spec) ||
+	if (!planner->peers_pod || !shk_pods_are_replicas(planner->peers_pod, spec) ||
 	    shk_pod_has_exclusive_volume(&planner->draft.view, spec)) {
 		planner->peers_cost += shk_peers_cost(planner->draft.pods, admitted);
 		planner->peers = planner->peers_cost > MOST_PEERS_COST

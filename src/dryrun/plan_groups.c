@@ -3,15 +3,18 @@
 
 #include <string.h>
 
+#include "shikiri/base/sort.h"
+#include "shikiri/pending/gang.h"
 #include "shikiri/core/group_census.h"
 #include "shikiri/core/pod_group.h"
 
 #define MOST_DOMAIN_WORK INT64_C(1000000) /* node checks in one plan, in search of domains */
-#define PLACEMENT_WORK   INT64_C(50)      /* what placing a pod and removing it costs in those */
 
 struct member {
 	const struct shk_pod *pod;
 	struct shk_plan_pod *row; /* for a Pending pod of the cluster, one that is not reported */
+	const struct shk_claim *claim;
+	int64_t number; /* in the group, before it is sorted */
 };
 
 struct plan_group {
@@ -76,7 +79,8 @@ static void count_cluster_pod(const struct planner *planner, const struct shk_po
 		group->running_on = pod->node_name;
 	else if (!pod->gated)
 		add_member(planner, group,
-			   (struct member){pod, SHK_NEW(planner->arena, struct shk_plan_pod)});
+			   (struct member){.pod = pod,
+					   .row = SHK_NEW(planner->arena, struct shk_plan_pod)});
 }
 
 static void count_other_pod(struct planner *planner, const struct shk_pod *pod)
@@ -120,7 +124,8 @@ void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
 			    .census = census,
 			    .size = shk_pod_group_declared_size(&planner->draft.view, pod)};
 		shk_group_census_add(census, pod, false);
-		add_member(planner, &planner->groups[at], (struct member){pod, &rows[i]});
+		add_member(planner, &planner->groups[at],
+			   (struct member){.pod = pod, .row = &rows[i]});
 	}
 	for (size_t i = 0; i < order->n_pods; i++)
 		count_other_pod(planner, order->pods[i]);
@@ -130,88 +135,127 @@ void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
 
 /* --- trials ---------------------------------------------------------------------------------- */
 
-/* Undoes all placements and evictions since the pod index had that many changes. */
-static void roll_back(struct planner *planner, size_t n_changes)
+struct trial {
+	struct planner *planner;
+	struct plan_group *group;
+	struct shk_gang gang;
+	size_t n_changes; /* of the pod index, before the group */
+	size_t n_placed;
+	size_t most_placed;          /* before a member did not fit, */
+	struct shk_plan_pod refused; /* and that member */
+};
+
+/* Undoes all placements and evictions. */
+static void roll_back(void *context)
 {
+	struct trial *trial = context;
+	struct planner *planner = trial->planner;
 	struct shk_draft *draft = &planner->draft;
 
-	for (size_t i = draft->pods->log.n; i-- > n_changes;) {
+	for (size_t i = draft->pods->log.n; i-- > trial->n_changes;) {
 		const struct shk_pod_change change = draft->pods->log.items[i];
 		const char *node = draft->nodes[change.node]->base->facts->name;
 
-		planner->domain_work += PLACEMENT_WORK;
 		if (change.sign > 0)
 			shk_draft_remove_pod(draft, change.pod, node);
 		else
 			shk_draft_add_pod(draft, change.pod, node,
 					  planner->evicted[--planner->n_evicted]);
 	}
+	trial->n_changes = draft->pods->log.n;
+	planner->domain_work += (int64_t)((trial->n_placed + 1) * draft->view.n_nodes);
+	trial->n_placed = 0;
 }
 
-/* Returns how many members fit before the first that does not. */
-static size_t place_members(struct planner *planner, const struct plan_group *group)
+static bool place_member(void *context, size_t index, struct shk_node_list *nodes)
 {
-	for (size_t i = 0; i < group->n; i++) {
-		shk_planner_plan_pod(planner, group->members[i].pod, group->members[i].row);
-		if (group->members[i].row->outcome > SHK_OUTCOME_FITS_WITH_PREEMPTION)
-			return i;
-	}
-	return group->n;
-}
+	struct trial *trial = context;
+	struct planner *planner = trial->planner;
+	const struct member *member = &trial->group->members[index];
+	size_t n = trial->gang.topology ? planner->draft.view.n_nodes : 0;
+	bool *is_outside = n > 0 ? SHK_NEW_ARRAY(planner->arena, n, bool) : NULL;
 
-static bool fits_in_domain(struct planner *planner, const struct plan_group *group,
-			   const struct shk_topology *topology, uint32_t domain)
-{
-	size_t n_nodes = planner->draft.view.n_nodes;
-	size_t n_changes = planner->draft.pods->log.n;
-	bool *is_outside = SHK_NEW_ARRAY(planner->arena, n_nodes, bool);
-	size_t n_placed;
-
-	for (size_t i = 0; i < n_nodes; i++)
-		is_outside[i] = topology->domains[i] != domain;
-	planner->is_outside = is_outside;
-	n_placed = place_members(planner, group);
-	planner->is_outside = NULL;
-	if (n_placed == group->n)
-		return true;
-	planner->domain_work += (int64_t)((n_placed + 1) * n_nodes);
-	roll_back(planner, n_changes);
-	return false;
-}
-
-/* Running members decide the domain. */
-static bool fits_in_any_domain(struct planner *planner, const struct plan_group *group)
-{
-	const struct shk_topology topology =
-	    shk_pod_index_topology(planner->draft.pods, group->first->group->topology);
-	uint32_t node;
-
-	if (!topology.domains)
+	if (planner->domain_work > MOST_DOMAIN_WORK && trial->refused.name)
 		return false;
-	if (group->running_on &&
-	    shk_map_find(planner->draft.view.node_index, group->running_on, &node))
-		return topology.domains[node] != SHK_NO_DOMAIN &&
-		       fits_in_domain(planner, group, &topology, topology.domains[node]);
-	for (uint32_t domain = 0; domain < topology.n_domains; domain++) {
-		if (fits_in_domain(planner, group, &topology, domain))
-			return true;
-		if (planner->domain_work > MOST_DOMAIN_WORK) {
-			shk_planner_caveat(planner, SHK_CAVEAT_WARNING
-					   "too many topology domains: not all were tried");
-			break;
-		}
+	for (size_t i = 0; i < n; i++)
+		is_outside[i] = true;
+	for (size_t i = nodes->first; is_outside && i < nodes->n; i++)
+		is_outside[nodes->items[i]] = false;
+	planner->is_outside = is_outside;
+	shk_planner_plan_pod(planner, member->pod, member->row);
+	planner->is_outside = NULL;
+	if (member->row->outcome <= SHK_OUTCOME_FITS_WITH_PREEMPTION) {
+		trial->n_placed++;
+		return true;
+	}
+	if (!trial->refused.name) {
+		trial->most_placed = trial->n_placed;
+		trial->refused = *member->row;
 	}
 	return false;
 }
 
-/* A domain with room is better than one where reclaim must evict. */
-static bool fits_topology(struct planner *planner, const struct plan_group *group)
+static int by_size(const void *a, const void *b)
 {
-	planner->evictions = EVICT_NOBODY;
-	if (fits_in_any_domain(planner, group))
-		return true;
-	planner->evictions = EVICT_BY_RECLAIM;
-	return planner->order->cluster.reclaim_evicts && fits_in_any_domain(planner, group);
+	const struct member *x = a;
+	const struct member *y = b;
+	int order = shk_compare(shk_gang_member_size(y->claim), shk_gang_member_size(x->claim));
+
+	return order != 0 ? order : shk_compare(x->number, y->number);
+}
+
+/* Each pod set may try every node. */
+static void form_sets(struct trial *trial)
+{
+	struct planner *planner = trial->planner;
+	struct member *members = trial->group->members;
+	size_t n = trial->group->n;
+	struct shk_pod_set *sets = SHK_NEW_ARRAY(planner->arena, n, struct shk_pod_set);
+	struct shk_node_list all = {
+	    .items = SHK_NEW_ARRAY(planner->arena, planner->draft.view.n_nodes, uint32_t)};
+
+	for (; all.n < planner->draft.view.n_nodes; all.n++)
+		all.items[all.n] = (uint32_t)all.n;
+	for (size_t i = 0; i < n; i++) {
+		members[i].claim = shk_planner_admit(planner, members[i].pod);
+		members[i].number = (int64_t)i;
+	}
+	shk_sort(members, n, n, sizeof *members, by_size);
+	for (size_t i = 0; i < n; i++) {
+		if (i == 0 || !shk_pods_are_replicas(members[i - 1].pod, members[i].pod))
+			sets[trial->gang.n_sets++] = (struct shk_pod_set){
+			    .claim = members[i].claim, .first = i, .nodes = all};
+		sets[trial->gang.n_sets - 1].n++;
+	}
+	trial->gang.sets = sets;
+}
+
+/* A domain with room is better than one where reclaim must evict. Running members decide it. */
+static bool fits_topology(struct trial *trial)
+{
+	struct planner *planner = trial->planner;
+	const struct plan_group *group = trial->group;
+	const struct shk_node *node =
+	    group->running_on ? shk_view_node(&planner->draft.view, group->running_on) : NULL;
+	enum shk_gang_result result = SHK_GANG_NO_FIT;
+
+	trial->gang.topology = group->first->group->topology;
+	if (node)
+		trial->gang.domain =
+		    shk_labels_get(&node->base->facts->labels, trial->gang.topology);
+	if (node && !trial->gang.domain)
+		return false;
+	for (int evicts = 0; evicts <= planner->order->cluster.reclaim_evicts; evicts++) {
+		planner->evictions = evicts ? EVICT_BY_RECLAIM : EVICT_NOBODY;
+		trial->gang.removes_pods = evicts;
+		result = shk_gang_place(&trial->gang, planner->arena);
+		if (result == SHK_GANG_PLACED)
+			return true;
+	}
+	if (result == SHK_GANG_GAVE_UP || planner->domain_work > MOST_DOMAIN_WORK)
+		shk_planner_caveat(planner, SHK_CAVEAT_WARNING
+				   "too many topology domains: not all were tried");
+	return false;
 }
 
 /* --- the verdict ----------------------------------------------------------------------------- */
@@ -230,32 +274,41 @@ static void reject(struct planner *planner, const struct plan_group *group, enum
 }
 
 /* Where room or quota is not the problem, the member's own reason is the more useful one. */
-static void reject_for_member(struct planner *planner, const struct plan_group *group, size_t index)
+static void reject_for_member(struct planner *planner, const struct plan_group *group,
+			      const struct trial *trial)
 {
-	const struct shk_plan_pod row = *group->members[index].row;
+	const struct shk_plan_pod row = trial->refused;
 	bool lacks_room =
 	    !planner->draft.view.not_ready &&
 	    (row.outcome == SHK_OUTCOME_NO_FIT || row.outcome == SHK_OUTCOME_QUOTA_EXCEEDED);
 
 	reject(planner, group, lacks_room ? SHK_REASON_GROUP_DOES_NOT_FIT : row.reason, row.outcome,
 	       shk_arena_printf(
-		   planner->arena, "only %zu of %zu pods of group %s fit; %s gets %s%s%s", index,
-		   group->n, group->first->group->name, row.name, shk_reason_row(row.reason)->code,
-		   row.detail[0] ? ": " : "", row.detail));
+		   planner->arena, "only %zu of %zu pods of group %s fit; %s gets %s%s%s",
+		   trial->most_placed, group->n, group->first->group->name, row.name,
+		   shk_reason_row(row.reason)->code, row.detail[0] ? ": " : "", row.detail));
 }
 
-static void place_group(struct planner *planner, const struct plan_group *group)
+static void place_group(struct planner *planner, struct plan_group *group)
 {
 	const struct shk_pod_group *declared = group->first->group;
-	size_t n_changes = planner->draft.pods->log.n;
-	size_t n_placed = place_members(planner, group);
+	struct trial trial = {.planner = planner,
+			      .group = group,
+			      .gang = {.view = &planner->draft.view,
+				       .place = place_member,
+				       .undo = roll_back,
+				       .context = &trial},
+			      .n_changes = planner->draft.pods->log.n};
 
-	if (n_placed == group->n && !declared->topology)
+	form_sets(&trial);
+	if (shk_gang_place(&trial.gang, planner->arena) != SHK_GANG_PLACED) {
+		reject_for_member(planner, group, &trial);
 		return;
-	roll_back(planner, n_changes);
-	if (n_placed < group->n)
-		reject_for_member(planner, group, n_placed);
-	else if (!fits_topology(planner, group))
+	}
+	if (!declared->topology)
+		return;
+	roll_back(&trial);
+	if (!fits_topology(&trial))
 		reject(planner, group, SHK_REASON_GROUP_DOES_NOT_FIT, SHK_OUTCOME_NO_FIT,
 		       shk_arena_printf(
 			   planner->arena,

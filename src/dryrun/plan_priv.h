@@ -84,6 +84,8 @@ void shk_planner_plan_group(struct planner *planner, size_t index);
 
 /* plan.c */
 
+/* Replicas of one template share everything that their peers depend on. */
+bool shk_pods_are_replicas(const struct shk_pod *a, const struct shk_pod *b);
 /* Places the pod if it fits, and fills its row. */
 void shk_planner_plan_pod(struct planner *planner, const struct shk_pod *spec,
 			  struct shk_plan_pod *pod);

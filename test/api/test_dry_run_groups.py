@@ -167,3 +167,11 @@ def test_a_launcher_in_the_cluster_counts_until_it_fails(predict: Predict, phase
 def test_a_member_that_is_rejected_keeps_its_own_reason(predict: Predict) -> None:
     manifest = job(2, "2", priorityClassName="missing")
     assert "GroupDoesNotFit" not in codes(predict([node(), *CLASSES], manifest))
+
+
+def test_the_member_with_the_fewest_nodes_gets_one(predict: Predict) -> None:
+    anywhere, pinned = member("anywhere", 2), member("pinned", 2, nodeSelector={"zone": "x"})
+    anywhere["spec"]["containers"][0]["resources"]["limits"] = {GPU: 4}
+    anywhere["spec"]["containers"][0]["resources"].pop("requests", None)
+    report = predict([zoned("a", "x"), zoned("b", "y")], items(anywhere, pinned))
+    assert [pod["node"] for pod in report["pods"]] == ["b", "a"]
