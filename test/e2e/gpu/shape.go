@@ -16,6 +16,9 @@ const (
 	migPrefix  = "nvidia.com/mig-"
 )
 
+// RDMA is the extended resource of a node's network adapters.
+const RDMA = "rdma/ib"
+
 // Slice is the resource name of a MIG profile under strategy mixed.
 func Slice(profile string) string { return migPrefix + profile }
 
@@ -41,6 +44,7 @@ type Shape struct {
 	Rename   bool // the shared resource gets the suffix .shared
 	CPUs     int
 	MaxPods  int // 0: the fake kubelet's default
+	NICs     int // offered as RDMA
 
 	Claimed  bool // DRA gives the devices out, and no device plugin
 	OnDemand bool // so it does, and makes MIG devices when somebody wants them

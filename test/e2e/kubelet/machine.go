@@ -49,6 +49,7 @@ func newMachine(name string, shape gpu.Shape) *machine {
 		m.devices = shape.Devices()
 	}
 	m.capacity = map[string]int64{"cpu": int64(shape.CPUs) * 1000, "memory": 1000 << 40, "pods": int64(cmp.Or(shape.MaxPods, podsPerNode)) * 1000}
+	m.capacity[gpu.RDMA] = int64(shape.NICs) * 1000
 	close(m.awake)
 	return m
 }
@@ -170,6 +171,9 @@ func (m *machine) capacities(known kube.Amounts) kube.Amounts {
 // kubelet keeps them.
 func (m *machine) amounts(counts map[string]int, known kube.Amounts) kube.Amounts {
 	amounts := kube.Amounts{"cpu": strconv.Itoa(m.shape.CPUs), "memory": "1Ti", "pods": strconv.Itoa(cmp.Or(m.shape.MaxPods, podsPerNode))}
+	if m.shape.NICs > 0 {
+		amounts[gpu.RDMA] = strconv.Itoa(m.shape.NICs)
+	}
 	for name := range known {
 		if _, plain := amounts[name]; !plain {
 			amounts[name] = "0"

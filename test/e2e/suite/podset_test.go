@@ -69,6 +69,15 @@ func (s podSet) expectBound(n int) {
 	}
 }
 
+// expectUntouched checks that n pods are bound and not terminating.
+func (s podSet) expectUntouched(n int) {
+	s.b.T.Helper()
+	left := slices.DeleteFunc(s.bound(), func(pod kube.Pod) bool { return pod.Metadata.DeletionTimestamp != nil })
+	if len(left) != n {
+		s.b.T.Fatalf("%s has %d pods that were not evicted, want %d", s, len(left), n)
+	}
+}
+
 // awaitRejection waits until kube-scheduler has rejected every Pending pod, with these words in the reason.
 func (s podSet) awaitRejection(words string) {
 	s.b.T.Helper()

@@ -103,9 +103,7 @@ func unplaceablePodsLapse(b *bed.Bed) {
 	const capacity, mostRounds = 16, 3
 	bed.FullOnly(b.T)
 	filler := runPods(b, "filler", "filler", 2, gpus(8, bed.WithPriority(dear)))
-	stuck := submitPods(b, "red", "stuck", 100, gpus(1, bed.WithPriority(cheap), func(pod *kube.Pod) {
-		pod.Spec.Volumes = []any{object{"name": "data", "persistentVolumeClaim": object{"claimName": "missing"}}}
-	}))
+	stuck := submitPods(b, "red", "stuck", 100, gpus(1, bed.WithPriority(cheap), mounting("missing")))
 	other := submitPods(b, "blue", "other", capacity, gpus(1))
 	stuck.awaitRejection("not found")
 	other.awaitRejection("")
