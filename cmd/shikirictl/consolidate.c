@@ -9,6 +9,7 @@
 
 struct workload {
 	const struct shk_pod *pod;
+	const struct shk_claim *replacement;
 	const struct shk_resident *resident;
 	int64_t size; /* GPU-equivalents, in parts */
 };
@@ -54,6 +55,19 @@ static int least_used_first(const void *a, const void *b)
 	return strcmp(x->node->base->facts->name, y->node->base->facts->name);
 }
 
+/* The request of the Pending pod that would take the place of this one. */
+static const struct shk_claim *replacement_of(const struct packer *packer,
+					      const struct shk_pod *pod)
+{
+	struct shk_pod *pending = SHK_NEW(packer->arena, struct shk_pod);
+	struct shk_claim *claim = SHK_NEW(packer->arena, struct shk_claim);
+
+	*pending = *pod;
+	pending->node_name = NULL;
+	shk_claim_build(packer->view, pending, packer->arena, claim);
+	return claim;
+}
+
 /* As in a drain, DaemonSet pods and terminating pods need no other node. */
 static struct bin make_bin(const struct packer *packer, const struct shk_node *node)
 {
@@ -70,7 +84,11 @@ static struct bin make_bin(const struct packer *packer, const struct shk_node *n
 
 		if (pod->deleting || shk_str_equals(pod->owner.kind, "DaemonSet"))
 			continue;
-		bin.workloads[bin.n_workloads++] = (struct workload){pod, resident, size};
+		bin.workloads[bin.n_workloads++] =
+		    (struct workload){.pod = pod,
+				      .replacement = replacement_of(packer, pod),
+				      .resident = resident,
+				      .size = size};
 		bin.used = shk_add_saturated(bin.used, size);
 	}
 	for (size_t i = 0; i < node->base->n_pools; i++)
@@ -119,8 +137,7 @@ static struct bin *find_target(const struct packer *packer, const struct bin *fr
 
 		if (bin != from && !bin->is_freed &&
 		    has_gpus_for(bin->node, workload->resident, from->node->base) &&
-		    shk_node_has_room(bin->node, &pod->load) &&
-		    shk_placement_suits(pod->placement, bin->node->base->facts))
+		    shk_fit_check(workload->replacement, bin->node, NULL) == SHK_FITS)
 			return bin;
 	}
 	return NULL;

@@ -102,15 +102,6 @@ static const char *say_annotation(const struct scene *scene)
 	    shk_level_name(pod_of(scene)->isolation), tenant_of(scene));
 }
 
-static const char *say_unready_volume(const struct scene *scene)
-{
-	const struct shk_volume_needs *volumes = &scene->plight->claim->volumes;
-
-	return shk_arena_printf(scene->arena,
-				"The pod cannot be scheduled yet: PersistentVolumeClaim %.317s %s",
-				volumes->unready_claim, volumes->unready_state);
-}
-
 /* --- its nodes ---------------------------------------------------------------------------------
  */
 
@@ -526,7 +517,6 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_MISCONFIGURED] = say_contested,
     [SHK_REASON_PRIORITY_NOT_ALLOWED] = say_priority,
     [SHK_REASON_ISOLATION_NOT_ALLOWED] = say_annotation,
-    [SHK_REASON_VOLUME_NOT_READY] = say_unready_volume,
     [SHK_REASON_GPU_CORDONED] = say_cordoned,
     [SHK_REASON_GPU_UNHEALTHY] = say_unhealthy,
     [SHK_REASON_MIG_FAILED] = say_mig_failed,

@@ -41,6 +41,16 @@ static struct shk_placement tolerating_all(const struct shk_pod *pod)
 	return loose;
 }
 
+static bool is_eligible_with(const struct shk_claim *claim, const struct shk_placement *placement,
+			     const struct shk_node *node)
+{
+	struct shk_pod pod = *claim->pod;
+	const struct shk_claim changed = {.pod = &pod, .volumes = claim->volumes};
+
+	pod.placement = placement;
+	return shk_fit_is_eligible(&changed, node);
+}
+
 /* --- why ---------------------------------------------------------------------------------------
  */
 
@@ -66,27 +76,33 @@ static bool is_of_cluster(const struct shk_taint *taint)
 	return shk_str_starts(taint->key, "node.kubernetes.io/");
 }
 
-const char *shk_unblock_obstacle(const struct shk_pod *pod, const struct shk_node_facts *node,
+const char *shk_unblock_obstacle(const struct shk_claim *claim, const struct shk_node *node,
 				 struct shk_arena *arena)
 {
-	struct shk_placement no_selector = without_selector(pod);
-	struct shk_placement no_affinity = without_affinity(pod);
-	struct shk_placement tolerant = tolerating_all(pod);
-	size_t taint = find_taint(pod, node, 0);
+	const struct shk_node_facts *facts = node->base->facts;
+	struct shk_placement no_selector = without_selector(claim->pod);
+	struct shk_placement no_affinity = without_affinity(claim->pod);
+	struct shk_placement tolerant = tolerating_all(claim->pod);
+	size_t taint = find_taint(claim->pod, facts, 0);
+	const char *volume = shk_volume_explain(&claim->volumes, facts, arena);
 
-	if (shk_placement_suits(&no_selector, node))
+	if (volume)
+		return volume;
+	if (is_eligible_with(claim, &no_selector, node))
 		return "its nodeSelector rules that out";
-	if (shk_placement_suits(&no_affinity, node))
+	if (is_eligible_with(claim, &no_affinity, node))
 		return "its node affinity rules that out";
-	if (!shk_placement_suits(&tolerant, node))
+	if (!is_eligible_with(claim, &tolerant, node))
 		return "its nodeSelector, affinity and tolerations rule that out";
-	if (node->unschedulable || taint == node->n_taints)
+	if (facts->unschedulable)
 		return "the node is cordoned";
+	if (taint == facts->n_taints)
+		return "the node is not Ready";
 	return shk_arena_printf(arena,
-				is_of_cluster(&node->taints[taint])
+				is_of_cluster(&facts->taints[taint])
 				    ? "the node is unhealthy and has the taint %s"
 				    : "it does not tolerate the taint %s",
-				name_taint(&node->taints[taint], arena));
+				name_taint(&facts->taints[taint], arena));
 }
 
 /* --- what would help ---------------------------------------------------------------------------
@@ -101,11 +117,11 @@ static bool passes_elsewhere(struct search *search, const struct shk_placement *
 	struct shk_question question = {.claim = search->plight->claim, .candidates = candidates};
 
 	for (size_t i = 0; i < view->n_nodes; i++) {
-		const struct shk_node_facts *facts = view->nodes[i]->base->facts;
+		const struct shk_node *node = view->nodes[i];
 
-		if (shk_placement_suits(placement, facts))
+		if (is_eligible_with(question.claim, placement, node))
 			candidates[question.n++] =
-			    (struct shk_candidate){facts->name, view->nodes[i]};
+			    (struct shk_candidate){node->base->facts->name, node};
 	}
 	return search_passes(search, view, &question, ret_way);
 }

@@ -125,13 +125,23 @@ static const char *tell_scheduler(const struct inquiry *q)
 				scheduler_of(q));
 }
 
+static const char *tell_unready_volume(const struct inquiry *q)
+{
+	return shk_volume_explain(&q->claim.volumes, NULL, q->arena);
+}
+
 static const struct {
 	const char *code;
 	answer_fn tell;
 } answers[] = {
     {"NotReady", tell_unknown}, /* first: the others need the pod */
-    {"Ended", tell_end},        {"BoundByOthers", tell_foreign}, {"Placed", tell_place},
-    {"NotAsked", tell_no_gpu},  {"PodGated", tell_gates},        {"OtherScheduler", tell_scheduler},
+    {"Ended", tell_end},
+    {"BoundByOthers", tell_foreign},
+    {"Placed", tell_place},
+    {"NotAsked", tell_no_gpu},
+    {"PodGated", tell_gates},
+    {"OtherScheduler", tell_scheduler},
+    {"VolumeNotReady", tell_unready_volume},
 };
 
 bool inquiry_answer(const struct inquiry *q, struct shk_explanation *out)
@@ -148,9 +158,11 @@ bool inquiry_answer(const struct inquiry *q, struct shk_explanation *out)
 /* --- which nodes are open to it ----------------------------------------------------------------
  */
 
+/* Where we cannot read the pod's placement, the scheduler's last offer stands in for it. */
 static void list_candidates(struct inquiry *q)
 {
 	const struct shk_view *view = view_of(q);
+	bool is_unclear = q->pod->placement && q->pod->placement->is_unclear;
 
 	q->candidates = SHK_NEW_ARRAY(q->arena, view->n_nodes, struct shk_candidate);
 	q->was_asked = SHK_NEW_ARRAY(q->arena, view->n_nodes, bool);
@@ -161,8 +173,8 @@ static void list_candidates(struct inquiry *q)
 		bool was_asked =
 		    shk_node_set_has(&q->waiting.nodes, q->edition->directory->slots[i]);
 
-		/* A scheduler counts, too: it doesn't ask about full nodes. */
-		if (was_asked || shk_placement_suits(q->pod->placement, facts)) {
+		if (shk_fit_is_eligible(&q->claim, view->nodes[i]) ||
+		    (is_unclear && was_asked && facts->ready && !facts->unschedulable)) {
 			q->was_asked[q->n] = was_asked;
 			q->candidates[q->n++] = candidate;
 		} else {
@@ -249,7 +261,8 @@ static const char *name_shortage(const struct inquiry *q, const char *node,
 static const char *find_place(const struct inquiry *q)
 {
 	for (size_t i = 0; i < q->n; i++) {
-		if (q->was_asked[i] && q->decision.verdicts[i].reason == SHK_FITS)
+		if (q->was_asked[i] && q->decision.verdicts[i].reason == SHK_FITS &&
+		    shk_node_has_room(q->candidates[i].node, &q->pod->load))
 			return q->candidates[i].name;
 	}
 	return NULL;
@@ -355,10 +368,30 @@ static bool lacks_devices(struct inquiry *q)
 	return shk_plight_node_without_devices(&plight) != NULL;
 }
 
+/* By its node selection and its volumes. */
 static bool selects(const struct inquiry *q, const struct shk_candidate *candidate)
 {
-	return !q->pod->placement ||
-	       shk_placement_selects(q->pod->placement, candidate->node->base->facts);
+	const struct shk_node_facts *node = candidate->node->base->facts;
+
+	return (!q->pod->placement || shk_placement_selects(q->pod->placement, node)) &&
+	       !shk_volume_conflict(&q->claim.volumes, node);
+}
+
+/* A claim that excludes a node which is otherwise eligible, if the pod selects no node at all. */
+static const char *find_excluding_claim(const struct inquiry *q)
+{
+	const char *claim = NULL;
+
+	for (size_t i = 0; i < q->n_others; i++) {
+		const struct shk_node *node = q->others[i].node;
+
+		if (selects(q, &q->others[i]))
+			return NULL;
+		if (!claim &&
+		    shk_fit_check(&q->claim, node, NULL) == SHK_REASON_VOLUME_NODE_CONFLICT)
+			claim = shk_volume_conflict(&q->claim.volumes, node->base->facts);
+	}
+	return claim;
 }
 
 /* Why the first GPU node that the pod selects is not eligible; NULL if it selects none. */
@@ -370,7 +403,7 @@ static const char *tell_selected(const struct inquiry *q)
 		if (selects(q, &q->others[i]) && !shk_str_equals(shk_node_state(base), "NoGpus"))
 			return shk_arena_printf(
 			    q->arena, "The pod selects %s, but %s", base->facts->name,
-			    shk_unblock_obstacle(q->pod, base->facts, q->arena));
+			    shk_unblock_obstacle(&q->claim, q->others[i].node, q->arena));
 	}
 	return NULL;
 }
@@ -427,7 +460,7 @@ static void look_elsewhere(struct inquiry *q, struct shk_explanation *out)
 	best = find_closest(q, &decision, &n_alike);
 	text = shk_arena_printf(q->arena, "The pod would fit on %s%s, but %s", best->name,
 				n_alike > 1 ? " and others" : "",
-				shk_unblock_obstacle(q->pod, best->node->base->facts, q->arena));
+				shk_unblock_obstacle(&q->claim, best->node, q->arena));
 	if (has_right_nodes(q) || (!selects(q, best) && lacks_devices(q))) {
 		q->elsewhere[out->n_elsewhere++] = text;
 		text = shk_arena_printf(q->arena, "%s. Only %zu of %zu nodes %s eligible",
@@ -482,6 +515,23 @@ static void tell_nomination(const struct inquiry *q, struct shk_explanation *out
 						 node);
 }
 
+static void tell_no_node(const struct inquiry *q, struct shk_explanation *out)
+{
+	const struct shk_requirement *label = find_unknown_label(q);
+	const char *claim = find_excluding_claim(q);
+
+	out->code = claim ? shk_reason_row(SHK_REASON_VOLUME_NODE_CONFLICT)->code : "NotAsked";
+	out->headline = "No node matches the pod's nodeSelector, affinity and tolerations";
+	if (claim)
+		out->headline = shk_arena_printf(
+		    q->arena, "No eligible node can mount PersistentVolumeClaim %.317s", claim);
+	if (label)
+		out->headline = shk_arena_printf(
+		    q->arena,
+		    "No node has the label %.317s=%.63s, which the pod's nodeSelector requires",
+		    label->key, label->values[0]);
+}
+
 static void tell_refusal(struct inquiry *q, struct shk_explanation *out)
 {
 	const struct shk_plight plight = plight_of(q);
@@ -493,17 +543,8 @@ static void tell_refusal(struct inquiry *q, struct shk_explanation *out)
 	if (shk_reason_row(q->decision.furthest)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED)
 		out->headline = tell_size(q, out->headline);
 	tell_nomination(q, out);
-	if (q->n == 0 && q->decision.furthest == SHK_REASON_NODE_UNKNOWN) {
-		const struct shk_requirement *label = find_unknown_label(q);
-
-		out->code = "NotAsked";
-		out->headline = "No node matches the pod's nodeSelector, affinity and tolerations";
-		if (label)
-			out->headline = shk_arena_printf(q->arena,
-							 "No node has the label %.317s=%.63s, "
-							 "which the pod's nodeSelector requires",
-							 label->key, label->values[0]);
-	}
+	if (q->n == 0 && q->decision.furthest == SHK_REASON_NODE_UNKNOWN)
+		tell_no_node(q, out);
 }
 
 static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
@@ -590,8 +631,14 @@ static void count_nodes(const struct inquiry *q, struct shk_explanation *out)
 		count_code(out, counts, reason == SHK_FITS ? "Fits" : shk_reason_row(reason)->code,
 			   1);
 	}
-	if (q->n_others > 0)
-		count_code(out, counts, "NotAsked", (int64_t)q->n_others);
+	for (size_t i = 0; i < q->n_others; i++) {
+		enum shk_reason reason = shk_fit_check(&q->claim, q->others[i].node, NULL);
+
+		count_code(out, counts,
+			   reason == SHK_REASON_VOLUME_NODE_CONFLICT ? shk_reason_row(reason)->code
+								     : "NotAsked",
+			   1);
+	}
 	out->nodes = counts;
 }
 

@@ -61,6 +61,7 @@ static const char *class_of(const struct inquiry *q, struct classes *classes)
 	const char *kept;
 
 	shk_pending_class_key(&q->claim, classes->pods->anti_affinity_log.n > 0, &key);
+	shk_pod_volumes_key(&q->claim, &key);
 	kept = shk_arena_strdup(&classes->arena, key.data);
 	shk_buf_fini(&key);
 	return kept;
@@ -75,7 +76,7 @@ static void repeat(const struct inquiry *q, struct shk_explanation *out)
 					.text = "Too many pods are Pending to explain them all; "
 						"run shikirictl explain pod for this one"};
 
-	if (n > 0)
+	if (n > 0 && sayings[n - 1].reason != SHK_FITS) /* which may no longer be so */
 		last = inquiry_recall(q, &sayings[n - 1]);
 	out->code = last.code;
 	out->headline = last.text;
@@ -121,8 +122,8 @@ static void judge(struct inquiry *q, struct classes *classes, struct shk_explana
 		return;
 	}
 	inquiry_judge(q, out);
-	/* Who isn't refused waits for reasons of his own. */
-	if (q->decision.n_feasible > 0)
+	/* A pod that is not refused waits for reasons of its own, and a claim's name is its own. */
+	if (q->decision.n_feasible > 0 || (q->n == 0 && q->claim.volumes.n_constraints > 0))
 		return;
 	if (inquiry_is_withheld(q, q->decision.furthest))
 		class_ = queue_class;

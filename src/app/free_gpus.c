@@ -1,6 +1,6 @@
 #include "free_gpus.h"
 
-#include "shikiri/core/request.h"
+#include "shikiri/core/fit.h"
 #include "shikiri/pending/list.h"
 
 #define MAX_NODE_CHECKS 200000
@@ -20,7 +20,7 @@ static bool has_free_device(const struct shk_node *node)
 	return false;
 }
 
-static bool is_free(struct search *search, const struct shk_pod *pod,
+static bool is_free(struct search *search, const struct shk_claim *claim,
 		    const struct shk_amount *amount)
 {
 	int64_t missing = amount->count;
@@ -30,7 +30,7 @@ static bool is_free(struct search *search, const struct shk_pod *pod,
 		const struct shk_pool *pool = shk_node_pool(node->base, amount->resource);
 
 		search->n_checks++;
-		if (pool && shk_placement_suits(pod->placement, node->base->facts))
+		if (pool && shk_fit_is_eligible(claim, node))
 			missing -= shk_node_free(node, (size_t)(pool - node->base->pools));
 	}
 	return missing <= 0;
@@ -39,7 +39,7 @@ static bool is_free(struct search *search, const struct shk_pod *pod,
 static bool is_covered(struct search *search, const struct shk_claim *claim)
 {
 	for (size_t i = 0; i < claim->resources.n; i++) {
-		if (!is_free(search, claim->pod, &claim->resources.items[i]))
+		if (!is_free(search, claim, &claim->resources.items[i]))
 			return false;
 	}
 	return claim->resources.n > 0;

@@ -157,7 +157,18 @@ static bool excluded_by_peers(struct shk_case *c, struct shk_look *look,
 	enum shk_reason reason =
 	    c->question->peers ? shk_peers_check(c->question->peers, look->node) : SHK_FITS;
 
-	return reason != SHK_FITS && say(verdict, reason, NULL, 0, 0);
+	return reason != SHK_FITS && reason != SHK_REASON_INSUFFICIENT_RESOURCES &&
+	       say(verdict, reason, NULL, 0, 0);
+}
+
+/* Pods take RDMA devices together with GPUs, so an earlier check would hide quota and busy GPUs. */
+static bool lacks_other_resources(struct shk_case *c, struct shk_look *look,
+				  struct shk_verdict *verdict)
+{
+	return c->question->peers &&
+	       shk_peers_check(c->question->peers, look->node) ==
+		   SHK_REASON_INSUFFICIENT_RESOURCES &&
+	       say(verdict, SHK_REASON_INSUFFICIENT_RESOURCES, NULL, 0, 0);
 }
 
 static bool untrusted(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
@@ -554,17 +565,29 @@ struct check {
 };
 
 static const struct check checks[] = {
-    {fenced, true},       {not_offered, true},
-    {not_in_pool, false}, {devices_gone, true},
-    {inconsistent, true}, {unweighable, true},
-    {disguised, false},   {too_many_shares, false},
-    {below_floor, false}, {excluded_by_peers, true},
-    {untrusted, false},   {squats, false},
-    {over_budget, false}, {over_quota, false},
-    {reserved, true},     {too_small, true},
-    {reclaimable, true},  {busy, true},
-    {awaits_stop, true},  {held, false},
-    {promised, true},     {rests, true},
+    {fenced, true},
+    {not_offered, true},
+    {not_in_pool, false},
+    {devices_gone, true},
+    {inconsistent, true},
+    {unweighable, true},
+    {disguised, false},
+    {too_many_shares, false},
+    {below_floor, false},
+    {excluded_by_peers, true},
+    {untrusted, false},
+    {squats, false},
+    {over_budget, false},
+    {over_quota, false},
+    {reserved, true},
+    {too_small, true},
+    {reclaimable, true},
+    {busy, true},
+    {lacks_other_resources, true},
+    {awaits_stop, true},
+    {held, false},
+    {promised, true},
+    {rests, true},
 };
 
 void shk_checks_run(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)

@@ -327,7 +327,7 @@ static bool is_large_enough(const struct shk_node *node, const struct shk_vector
 
 /* The order of checks, except that a quota refusal on a node that could hold the pod ranks just
  * above NodeTooSmall: the quota is then what keeps the pod from running. A lack of other
- * extended resources ranks where it is checked, among the inter-pod filters. */
+ * extended resources ranks where it is checked, just after busy GPUs. */
 static int progress(const struct shk_question *question, const struct shk_decision *decision,
 		    size_t i)
 {
@@ -339,7 +339,7 @@ static int progress(const struct shk_question *question, const struct shk_decisi
 		return SHK_REASON_NODE_TOO_SMALL * SHK_REASON_COUNT + (int)reason;
 	if (reason == SHK_REASON_INSUFFICIENT_RESOURCES && node &&
 	    shk_node_has_room(node, &question->claim->pod->load))
-		return SHK_REASON_HOST_PORT_IN_USE * SHK_REASON_COUNT + (int)reason;
+		return SHK_REASON_CARDS_BUSY * SHK_REASON_COUNT + (int)reason;
 	return (int)reason * SHK_REASON_COUNT;
 }
 

@@ -215,14 +215,8 @@ const char *shk_fit_explain(const struct shk_claim *claim, const struct shk_node
 	enum shk_reason reason = shk_fit_check(claim, node, NULL);
 	const struct shk_taint *taint = untolerated(pod, node->base->facts);
 
-	if (reason == SHK_REASON_VOLUME_NOT_READY)
-		return shk_arena_printf(arena, "PersistentVolumeClaim %.317s %s",
-					claim->volumes.unready_claim, claim->volumes.unready_state);
-	if (reason == SHK_REASON_VOLUME_NODE_CONFLICT)
-		return shk_arena_printf(
-		    arena,
-		    "the volume of PersistentVolumeClaim %.317s is not available on the node",
-		    shk_volume_conflict(&claim->volumes, node->base->facts));
+	if (reason == SHK_REASON_VOLUME_NOT_READY || reason == SHK_REASON_VOLUME_NODE_CONFLICT)
+		return shk_volume_explain(&claim->volumes, node->base->facts, arena);
 	if (reason == SHK_REASON_NODE_NOT_SELECTED)
 		return explain_selection(pod, node->base->facts, arena);
 	if (taint)

@@ -39,6 +39,8 @@ const struct shk_reason_row *shk_reason_row(enum shk_reason reason)
 
 bool shk_reason_is_curable(enum shk_reason reason)
 {
+	if (reason == SHK_REASON_INSUFFICIENT_RESOURCES)
+		return true;
 	return reason >= SHK_REASON_POD_ANTI_AFFINITY && reason != SHK_REASON_BUDGET_SPENT &&
 	       reason != SHK_REASON_NODE_TOO_SMALL;
 }

@@ -290,6 +290,20 @@ const char *shk_volume_conflict(const struct shk_volume_needs *needs,
 	return NULL;
 }
 
+const char *shk_volume_explain(const struct shk_volume_needs *needs,
+			       const struct shk_node_facts *node, struct shk_arena *arena)
+{
+	const char *claim = node ? shk_volume_conflict(needs, node) : NULL;
+
+	if (needs->unready_claim)
+		return shk_arena_printf(arena, "PersistentVolumeClaim %s %s", needs->unready_claim,
+					needs->unready_state);
+	if (!claim)
+		return NULL;
+	return shk_arena_printf(
+	    arena, "the volume of PersistentVolumeClaim %s is not available on the node", claim);
+}
+
 /* --- objects from files ----------------------------------------------------------------------- */
 
 struct added {

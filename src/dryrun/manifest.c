@@ -1,3 +1,4 @@
+#include "shikiri/core/fit.h"
 #include "shikiri/dryrun/manifest.h"
 
 #include <string.h>
@@ -195,11 +196,13 @@ static void add_daemon_pods(struct warnings *w, const struct shk_view *view, con
 	const struct shk_placement placement = daemon_placement(template, w->arena);
 	size_t first = pods->n;
 	struct shk_pod pod = *template;
+	const struct shk_claim claim = {.pod = &pod}; /* the controller ignores volumes */
 
+	pod.placement = &placement;
 	for (size_t i = 0; i < view->n_nodes && pods->n <= SHK_DRY_RUN_MAX_PODS; i++) {
 		const struct shk_node_facts *node = view->nodes[i]->base->facts;
 
-		if (!shk_placement_suits(&placement, node))
+		if (!shk_fit_is_eligible(&claim, view->nodes[i]))
 			continue;
 		pod.name = shk_arena_printf(w->arena, "%s-%zu", template->name, pods->n - first);
 		pod.uid = shk_arena_printf(w->arena, "%s/%s", template->uid, node->name);

@@ -196,8 +196,7 @@ static bool may_help(const struct search *search, size_t index)
 		? search->verdicts[index].reason
 		: shk_fit_check(search->ask.claim, search->ask.view->nodes[index], NULL);
 
-	return reason == SHK_REASON_INSUFFICIENT_RESOURCES ||
-	       (reason != SHK_REASON_QUEUED && shk_reason_is_curable(reason));
+	return reason != SHK_REASON_QUEUED && shk_reason_is_curable(reason);
 }
 
 static void find_node(struct search *search)

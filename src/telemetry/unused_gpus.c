@@ -72,7 +72,7 @@ static double find_free(struct survey *survey, const struct shk_claim *claim,
 	for (size_t i = 0; i < survey->n; i++) {
 		const struct shk_node *node = survey->nodes[i].node;
 
-		if (!shk_placement_suits(claim->pod->placement, node->base->facts))
+		if (!shk_fit_is_eligible(claim, node))
 			continue;
 		for (size_t k = 0; k < node->base->n_pools; k++) {
 			double units = free_units(node, k, asked->resource, compute);

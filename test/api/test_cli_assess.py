@@ -7,6 +7,7 @@ import pytest
 import yaml
 
 import shapes
+import storage
 from shapes import N
 from test_cli import SNAPSHOT, TENANTS, ctl
 
@@ -182,6 +183,14 @@ def test_a_pod_moves_only_where_it_could_run(target, spec, moves):
 @pytest.mark.parametrize("ns, expected", [("a", ["n0"]), ("b", [])])
 def test_packing_creates_no_sharing_across_namespaces(ns, expected):
     assert freed(shapes.disguised("n0"), shapes.disguised("n1"), running("n0"), running("n1", ns)) == expected
+
+
+@pytest.mark.parametrize("zone, expected", [("a", []), (None, ["n0"])])
+def test_packing_moves_no_pod_away_from_its_volume(zone, expected):
+    mover = running("n0")
+    mover["spec"]["volumes"] = storage.mounts("data")
+    assert freed(storage.in_zone(shapes.cards("n0"), "a"), shapes.cards("n1"), mover,
+                 owned(running("n1", count=2), "Node"), *storage.bound("data", zone, mover["metadata"]["namespace"])) == expected
 
 
 def test_a_failed_drain_takes_no_capacity():

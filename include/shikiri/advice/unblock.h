@@ -34,7 +34,7 @@ struct shk_plight {
 const struct shk_verdict *shk_plight_refusal(const struct shk_plight *plight, size_t *ret_index);
 
 /* Why the pod's scheduler wouldn't take it to the node, as half a sentence. */
-const char *shk_unblock_obstacle(const struct shk_pod *pod, const struct shk_node_facts *node,
+const char *shk_unblock_obstacle(const struct shk_claim *claim, const struct shk_node *node,
 				 struct shk_arena *arena);
 
 /* To ask for no more CPU and memory than the node has left, which lacks so much. Returns how many

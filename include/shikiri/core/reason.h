@@ -152,8 +152,7 @@ struct shk_reason_row {
 
 /* The row of a reason; of UNDECIDED and FITS rows with the codes "Undecided" and "". */
 const struct shk_reason_row *shk_reason_row(enum shk_reason reason);
-/* Whether others' going could change it. What comes earlier in the order is the node's own, or the
- * pod's. */
+/* Whether it could change when other pods leave the node or free quota. */
 bool shk_reason_is_curable(enum shk_reason reason);
 /* Whether the filter verb may report this unresolvable refusal as resolvable when it finds victims.
  */

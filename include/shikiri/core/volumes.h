@@ -121,6 +121,10 @@ struct shk_volume_needs shk_volume_needs(const struct shk_view *view, const stru
 /* The first claim that excludes the node by its terms, or NULL. */
 const char *shk_volume_conflict(const struct shk_volume_needs *needs,
 				const struct shk_node_facts *node);
+/* A sentence about the claim that is not usable yet, or else excludes the node; NULL if there is
+ * none. node may be NULL. */
+const char *shk_volume_explain(const struct shk_volume_needs *needs,
+			       const struct shk_node_facts *node, struct shk_arena *arena);
 /* These two say the same as the pod's needs, without an arena. */
 bool shk_pod_has_unknown_volume(const struct shk_view *view, const struct shk_pod *pod);
 bool shk_pod_has_exclusive_volume(const struct shk_view *view, const struct shk_pod *pod);
