@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "shikiri/base/map.h"
 #include "shikiri/core/request.h"
 #include "shikiri/core/resource.h"
 
@@ -69,13 +70,20 @@ struct spec_draft {
 	size_t n_init_containers;
 };
 
-struct container_status_draft {
+/* The size that kubelet gives a container, or the whole pod. */
+struct size_draft {
+	const char *name;
 	struct resources_draft resources;
+	const json_t *allocated;
 };
 
 struct status_draft {
-	const struct container_status_draft *containers;
+	const struct size_draft *containers;
 	size_t n_containers;
+	const struct size_draft *init_containers;
+	size_t n_init_containers;
+	struct size_draft size;
+	bool is_resize_infeasible;
 	const char *ip;
 	enum shk_phase phase;
 	const char *reason;
@@ -295,15 +303,22 @@ static const struct field device_claim_fields[] = {
 static const struct shape device_claim_shape = {SHAPE_FIELDS(device_claim_fields)};
 
 static const struct field container_status_fields[] = {
+    {.key = "name",
+     .read = read_text,
+     .offset = offsetof(struct size_draft, name),
+     .fills_no_item = true},
     {.key = "resources",
      .read = read_object,
-     .offset = offsetof(struct container_status_draft, resources),
+     .offset = offsetof(struct size_draft, resources),
      .rule = &resources_shape},
+    {.key = "allocatedResources",
+     .read = read_members,
+     .offset = offsetof(struct size_draft, allocated)},
 };
 
 static const struct shape container_status_shape = {SHAPE_FIELDS(container_status_fields),
 						    .items = ITEMS_FILLED};
-static const struct list_rule container_status_list = {sizeof(struct container_status_draft),
+static const struct list_rule container_status_list = {sizeof(struct size_draft),
 						       &container_status_shape};
 
 static const struct field status_fields[] = {
@@ -312,6 +327,18 @@ static const struct field status_fields[] = {
      .offset = offsetof(struct status_draft, containers),
      .count = offsetof(struct status_draft, n_containers),
      .rule = &container_status_list},
+    {.key = "initContainerStatuses",
+     .read = read_list,
+     .offset = offsetof(struct status_draft, init_containers),
+     .count = offsetof(struct status_draft, n_init_containers),
+     .rule = &container_status_list},
+    {.key = "resources",
+     .read = read_object,
+     .offset = offsetof(struct status_draft, size.resources),
+     .rule = &resources_shape},
+    {.key = "allocatedResources",
+     .read = read_members,
+     .offset = offsetof(struct status_draft, size.allocated)},
     {.key = "resourceClaimStatuses",
      .read = read_list,
      .offset = offsetof(struct status_draft, claims),
@@ -420,6 +447,52 @@ static struct shk_container make_container(struct shk_arena *arena,
 	return container;
 }
 
+static int64_t larger(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+/* During a resize, kube-scheduler counts the largest of the spec, the allocated and the actual
+ * size. It leaves out a spec that kubelet has found infeasible. */
+static void follow_resize(const struct size_draft *size, bool is_infeasible, struct shk_load *load)
+{
+	const json_t *const amounts[] = {size->resources.requests, size->allocated};
+
+	if (!amounts[0] && !amounts[1])
+		return;
+	if (is_infeasible)
+		load->cpu_milli = load->memory_bytes = 0;
+	for (size_t i = 0; i < 2; i++) {
+		load->cpu_milli =
+		    larger(load->cpu_milli, cpu_read(json_object_get(amounts[i], "cpu")));
+		load->memory_bytes =
+		    larger(load->memory_bytes, memory_read(json_object_get(amounts[i], "memory")));
+	}
+}
+
+static void resize_containers(struct shk_arena *arena, const struct status_draft *status,
+			      struct shk_container *containers, size_t n)
+{
+	struct shk_map resizable;
+
+	if (status->n_containers + status->n_init_containers == 0)
+		return;
+	shk_map_init(&resizable, arena, n);
+	for (uint32_t i = 0; i < n; i++) {
+		if (!containers[i].init || containers[i].sidecar)
+			(void)shk_map_add(&resizable, containers[i].name, i);
+	}
+	for (size_t i = 0; i < status->n_containers + status->n_init_containers; i++) {
+		const struct size_draft *size =
+		    i < status->n_containers ? &status->containers[i]
+					     : &status->init_containers[i - status->n_containers];
+		uint32_t at;
+
+		if (shk_map_find(&resizable, size->name ? size->name : "", &at))
+			follow_resize(size, status->is_resize_infeasible, &containers[at].load);
+	}
+}
+
 /* Pod-level huge pages are at least the containers' sum, so they count like a first init container.
  */
 static size_t add_pod_level_pages(struct shk_arena *arena, const struct resources_draft *resources,
@@ -439,9 +512,10 @@ static size_t add_pod_level_pages(struct shk_arena *arena, const struct resource
 	return n > 0;
 }
 
-static void make_containers(struct shk_arena *arena, const struct spec_draft *spec,
+static void make_containers(struct shk_arena *arena, const struct pod_draft *draft,
 			    struct shk_request *request)
 {
+	const struct spec_draft *spec = &draft->spec;
 	struct shk_container *containers = SHK_NEW_ARRAY(
 	    arena, 1 + spec->n_init_containers + spec->n_containers, struct shk_container);
 	size_t n = add_pod_level_pages(arena, &spec->resources, containers);
@@ -450,6 +524,8 @@ static void make_containers(struct shk_arena *arena, const struct spec_draft *sp
 		containers[n++] = make_container(arena, &spec->init_containers[i], true);
 	for (size_t i = 0; i < spec->n_containers; i++)
 		containers[n++] = make_container(arena, &spec->containers[i], false);
+	if (spec->node_name)
+		resize_containers(arena, &draft->status, containers, n);
 	request->containers = containers;
 	request->n_containers = n;
 }
@@ -474,8 +550,9 @@ static const json_t *pod_level_request(const struct spec_draft *spec, const char
 	return limit;
 }
 
-static void add_up(struct shk_arena *arena, const struct spec_draft *spec, struct shk_pod *pod)
+static void add_up(struct shk_arena *arena, const struct pod_draft *draft, struct shk_pod *pod)
 {
+	const struct spec_draft *spec = &draft->spec;
 	const json_t *cpu = pod_level_request(spec, "cpu");
 	const json_t *memory = pod_level_request(spec, "memory");
 	struct shk_request request = {
@@ -487,30 +564,27 @@ static void add_up(struct shk_arena *arena, const struct spec_draft *spec, struc
 	    .load = {.cpu_milli = cpu_read(cpu), .memory_bytes = memory_read(memory)},
 	};
 
-	make_containers(arena, spec, &request);
+	if (spec->node_name)
+		follow_resize(&draft->status.size, draft->status.is_resize_infeasible,
+			      &request.load);
+	make_containers(arena, draft, &request);
 	request.n_overhead = make_asks(arena, spec->overhead, NULL, &request.overhead);
 	shk_request_add_up(&request, arena, pod);
 }
 
 /* --- the whole pod ------------------------------------------------------------------------ */
 
-/* kube-scheduler counts a container that shrinks in place at its old size until kubelet is done. */
-static void keep_actual_size(const struct status_draft *status, struct shk_load *load)
+static bool is_resize_infeasible(const json_t *status)
 {
-	struct shk_load actual = {0};
+	const json_t *conditions = json_object_get(status, "conditions");
 
-	for (size_t i = 0; i < status->n_containers; i++) {
-		const json_t *requests = status->containers[i].resources.requests;
-		const struct shk_load one = {
-		    .cpu_milli = cpu_read(json_object_get(requests, "cpu")),
-		    .memory_bytes = memory_read(json_object_get(requests, "memory"))};
+	for (size_t i = 0; i < json_array_size(conditions); i++) {
+		const json_t *condition = json_array_get(conditions, i);
 
-		shk_load_add(&actual, &one, +1);
+		if (shk_str_equals(member_text(condition, "type"), "PodResizePending"))
+			return shk_str_equals(member_text(condition, "reason"), "Infeasible");
 	}
-	if (actual.cpu_milli > load->cpu_milli)
-		load->cpu_milli = actual.cpu_milli;
-	if (actual.memory_bytes > load->memory_bytes)
-		load->memory_bytes = actual.memory_bytes;
+	return false;
 }
 
 static const char *not_empty(const char *text)
@@ -655,9 +729,7 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 	    .started_s = draft->status.started_s,
 	    .never_preempts = shk_str_equals(spec->preemption_policy, "Never"),
 	};
-	add_up(arena, spec, pod);
-	if (pod->node_name)
-		keep_actual_size(&draft->status, &pod->load);
+	add_up(arena, draft, pod);
 	pod->ip = pod->n_needs == 0 ? not_empty(draft->status.ip) : NULL;
 	fill_claims(arena, draft, pod);
 	fill_gates(spec, pod);
@@ -672,6 +744,7 @@ enum shk_status pod_read_template(const struct spot *spot, const json_t *value,
 
 	if (status)
 		return status;
+	draft.status.is_resize_infeasible = is_resize_infeasible(json_object_get(value, "status"));
 	fill_pod(spot->arena, &draft, ret_pod);
 	ret_pod->volumes = pod_volumes_read(spot->arena, json_object_get(value, "spec"));
 	ret_pod->has_volumes = ret_pod->volumes || draft.spec.n_claims > 0;

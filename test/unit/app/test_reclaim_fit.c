@@ -59,7 +59,7 @@ static const struct {
     {"",
      {BORROWERS,
       POD("c1", ON("n1", "'cpu':1"),
-	  .status = "'containerStatuses':[{'resources':{'requests':{'cpu':'12'}}}]"),
+	  .status = "'containerStatuses':[{'name':'c','resources':{'requests':{'cpu':'12'}}}]"),
       POD("v1", ON("", ONE ",'cpu':8"))}},
     /* The node allows four pods. */
     {"v1<-a1",

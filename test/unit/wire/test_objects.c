@@ -313,6 +313,53 @@ static void test_phases(void **state)
 	}
 }
 
+#define CPU(n)         "{\"requests\":{\"cpu\":" #n "}}"
+#define SIZED(name, n) "{\"name\":\"" name "\",\"resources\":" CPU(n) "}"
+#define INFEASIBLE     ",\"conditions\":[{\"type\":\"PodResizePending\",\"reason\":\"Infeasible\"}]"
+
+static void test_resized_pods_count_as_for_kube_scheduler(void **state)
+{
+	static const struct {
+		const char *spec;
+		const char *status;
+		int64_t cores;
+	} cases[] = {
+	    {"\"containers\":[" SIZED("a", 60) "]", "\"containerStatuses\":[" SIZED("a", 2) "]",
+	     60},
+	    {"\"containers\":[" SIZED("a", 60) "]",
+	     "\"containerStatuses\":[" SIZED("a", 2) "]" INFEASIBLE, 2},
+	    {"\"containers\":[" SIZED("a", 60) "]",
+	     "\"containerStatuses\":[{\"name\":\"a\"}]" INFEASIBLE, 60},
+	    {"\"containers\":[" SIZED("a", 1) "," SIZED("b", 4) "]",
+	     "\"containerStatuses\":[" SIZED("b", 1) "," SIZED("a", 4) "]", 8},
+	    {"\"containers\":[" SIZED("a", 1) "]",
+	     "\"containerStatuses\":[{\"name\":\"a\",\"resources\":{},\"allocatedResources\":{"
+	     "\"cpu\":3}}]",
+	     3},
+	    {"\"initContainers\":[{\"name\":\"s\",\"restartPolicy\":\"Always\"}," SIZED(
+		 "i", 1) "],\"containers\":[" SIZED("a", 1) "]",
+	     "\"initContainerStatuses\":[" SIZED("s", 5) "," SIZED("i", 9) "]", 6},
+	    {"\"resources\":" CPU(2) ",\"overhead\":{\"cpu\":1}", "\"resources\":" CPU(7), 8},
+	    {"\"resources\":" CPU(60), "\"resources\":" CPU(2) INFEASIBLE, 2},
+	};
+	struct shk_arena arena = {0};
+
+	(void)state;
+	for (size_t i = 0; i < N(cases); i++) {
+		const char *text = shk_arena_printf(&arena,
+						    "{\"metadata\":{\"name\":\"p\"},\"spec\":{"
+						    "\"nodeName\":\"n\",%s},\"status\":{%s}}",
+						    cases[i].spec, cases[i].status);
+		struct shk_error err;
+		struct shk_pod pod;
+
+		assert_int_equal(shk_pod_decode(shk_sv(text), &arena, &pod, &err), SHK_OK);
+		if (pod.load.cpu_milli != cases[i].cores * 1000)
+			fail_msg("case %zu: %lld millicores", i, (long long)pod.load.cpu_milli);
+	}
+	shk_arena_fini(&arena);
+}
+
 static void test_volumes_and_grace(void **state)
 {
 	static const struct {
@@ -567,6 +614,8 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(test_annotations, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_phases, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_volumes_and_grace, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(test_resized_pods_count_as_for_kube_scheduler, set_up,
+					    tear_down),
 	    cmocka_unit_test_setup_teardown(test_bad_pods, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_all_of_a_node, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(test_readiness, set_up, tear_down),
