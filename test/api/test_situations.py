@@ -10,6 +10,7 @@ import pytest
 import shapes
 from live import eventually
 from shapes import N
+from storage import bound, in_zone, mounts
 from town import (MINE, band, cordoned, documents, labelled, listed, member, priority_class, running, tainted)
 
 GPU, SHARED, MIG = N + "gpu", N + "gpu.shared", N + "mig-3g.40gb"
@@ -390,7 +391,30 @@ GROUPS = {
         "InvalidRequest", "The members of group train disagree about its size or topology"),
 }
 
-SITUATIONS = {**GROUPS, **PEERS, **QUOTA, **TENANCY, **WALLS, **REQUESTS, **NODES, **ROOM, **SCHEDULER}
+
+def with_rdma(node):
+    node["status"]["allocatable"]["rdma/ib"] = "1"
+    return node
+
+
+VOLUMES = {
+    "a missing claim": Situation(
+        [shapes.cards("n1"), *bound("other")], documents(), [], shapes.pod("p", {GPU: 1}, volumes=mounts("data")),
+        "VolumeNotReady", "PersistentVolumeClaim data does not exist", asked=False),
+    "a volume in another zone": Situation(
+        [in_zone(shapes.cards("n1"), "a"), *bound("data", "b")], documents(), [],
+        shapes.pod("p", {GPU: 1}, volumes=mounts("data")), "VolumeNodeConflict",
+        "The pod would fit on n1, but the volume of PersistentVolumeClaim data is not available on the node", asked=False),
+    "a volume in use": Situation(
+        [shapes.cards("n1"), *bound("data", accessModes=["ReadWriteOncePod"])], documents(),
+        [running("a", {}, "n1", volumes=mounts("data"))], shapes.pod("p", {GPU: 1}, volumes=mounts("data")),
+        "VolumeInUse", "The pod does not fit on n1: another pod uses its ReadWriteOncePod claim data", asked=False),
+    "too few RDMA devices": Situation(
+        [with_rdma(shapes.cards("n1"))], documents(), [], shapes.pod("p", {GPU: 1, "rdma/ib": 2}),
+        "NotAllocatable", "The pod does not fit on n1: its request exceeds the node's allocatable rdma/ib", asked=False),
+}
+
+SITUATIONS = {**VOLUMES, **GROUPS, **PEERS, **QUOTA, **TENANCY, **WALLS, **REQUESTS, **NODES, **ROOM, **SCHEDULER}
 
 
 def planted(town, one):
