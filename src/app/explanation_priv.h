@@ -48,6 +48,10 @@ bool inquiry_answer(const struct inquiry *q, struct shk_explanation *out);
 /* Code and headline by a decision on all nodes that are open to the pod. */
 void inquiry_judge(struct inquiry *q, struct shk_explanation *out);
 struct shk_verdict_then inquiry_recall(const struct inquiry *q, const struct shk_saying *saying);
+const char *inquiry_scheduler(const struct inquiry *q); /* the pod's, by name */
+
+/* explanation_free.c: code and headline where the decision has a feasible node. */
+void inquiry_tell_free(const struct inquiry *q, struct shk_explanation *out);
 
 /* explanation_queue.c */
 

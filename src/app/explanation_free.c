@@ -1,0 +1,109 @@
+/* explanation_free.c - why a pod waits although shikiri would accept it on some node. */
+#include "explanation_priv.h"
+
+#include <string.h>
+
+#include "shikiri/advice/unblock.h"
+
+static bool lacks_less(const struct shk_load *a, const struct shk_load *b)
+{
+	if (a->pods != b->pods)
+		return a->pods < b->pods;
+	if (a->storage_bytes != b->storage_bytes)
+		return a->storage_bytes < b->storage_bytes;
+	return a->cpu_milli != b->cpu_milli ? a->cpu_milli < b->cpu_milli
+					    : a->memory_bytes < b->memory_bytes;
+}
+
+/* The feasible node that lacks least; nothing lacks where one has room. */
+static const char *find_shortage(const struct inquiry *q, struct shk_load *ret_lacks)
+{
+	const char *node = NULL;
+
+	for (size_t i = 0; i < q->n; i++) {
+		struct shk_load lacks;
+
+		if (q->decision.verdicts[i].reason != SHK_FITS)
+			continue;
+		lacks = shk_node_lacks(q->candidates[i].node, &q->pod->load);
+		if (node && !lacks_less(&lacks, ret_lacks))
+			continue;
+		node = q->candidates[i].name;
+		*ret_lacks = lacks;
+	}
+	return node;
+}
+
+static const char *name_shortage(const struct inquiry *q, const char *node,
+				 const struct shk_load *lacks)
+{
+	double gib = (double)lacks->memory_bytes / (double)(INT64_C(1) << 30);
+
+	if (lacks->pods > 0 || lacks->storage_bytes > 0)
+		return shk_arena_printf(q->arena, "GPUs are free on %s, but %s", node,
+					lacks->pods > 0 ? "the node has reached its limit of pods"
+							: "ephemeral storage is insufficient");
+	if (lacks->cpu_milli > 0)
+		return shk_arena_printf(
+		    q->arena,
+		    "GPUs are free, but CPU is insufficient: the closest node, %s, lacks %g cores",
+		    node, (double)lacks->cpu_milli / 1000);
+	return shk_arena_printf(
+	    q->arena,
+	    "GPUs are free, but memory is insufficient: the closest node, %s, lacks %.3g GiB", node,
+	    gib);
+}
+
+/* A node that its scheduler would take and that takes the pod now, or NULL. */
+static const char *find_place(const struct inquiry *q)
+{
+	for (size_t i = 0; i < q->n; i++) {
+		if (q->was_asked[i] && q->decision.verdicts[i].reason == SHK_FITS &&
+		    shk_node_has_room(q->candidates[i].node, &q->pod->load))
+			return q->candidates[i].name;
+	}
+	return NULL;
+}
+
+/* The first sentence is why; what follows is about preemption. */
+static const char *tell_objection(const struct inquiry *q, const char *node)
+{
+	const char *says = q->pod->scheduler_says;
+	const char *end = strstr(says, ". ");
+
+	return shk_arena_printf(
+	    q->arena,
+	    "GPUs are free on %s, but %s filters the node out before it calls shikiri: %.*s", node,
+	    inquiry_scheduler(q), (int)(end ? (size_t)(end - says) : strlen(says)), says);
+}
+
+static void tell_shortage(const struct inquiry *q, const char *node, const struct shk_load *lacks,
+			  struct shk_explanation *out)
+{
+	struct shk_unblocker *change = SHK_NEW(q->arena, struct shk_unblocker);
+
+	out->headline = name_shortage(q, node, lacks);
+	out->n_unblockers = shk_unblock_load(q->pod, node, lacks, q->arena, change);
+	out->unblockers = change;
+}
+
+void inquiry_tell_free(const struct inquiry *q, struct shk_explanation *out)
+{
+	struct shk_load lacks = {0};
+	const char *place = find_place(q);
+	const char *node = find_shortage(q, &lacks);
+
+	out->code = place ? "Fits" : "NotAsked";
+	if (place)
+		out->headline = shk_arena_printf(
+		    q->arena, "The pod fits on %s now and is waiting for %s to retry it", place,
+		    inquiry_scheduler(q));
+	else if (lacks_less(&(struct shk_load){0}, &lacks))
+		tell_shortage(q, node, &lacks, out);
+	else if (q->pod->scheduler_says)
+		out->headline = tell_objection(q, node);
+	else
+		out->headline = shk_arena_printf(
+		    q->arena, "GPUs are free on %s, but %s has not sent the pod to shikiri yet",
+		    node, inquiry_scheduler(q));
+}
