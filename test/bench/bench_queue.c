@@ -49,7 +49,18 @@ static void fill(struct qsim *sim)
 	}
 }
 
-static void open_cluster(struct qsim *sim, size_t n_nodes, bool is_full)
+/* They come first, and no host is large enough for every second one. */
+static void submit_host_groups(struct qsim *sim)
+{
+	for (size_t i = 0; i < 2 * TENANTS; i++)
+		(void)qsim_submit(
+		    sim, &(struct qsim_request){.tenant = i / 2,
+						.devices = i % 2 ? NODE_GPUS : NODE_GPUS / 2,
+						.n_pods = 2,
+						.topology = "kubernetes.io/hostname"});
+}
+
+static void open_cluster(struct qsim *sim, size_t n_nodes, bool is_full, bool has_topology)
 {
 	static const int64_t sizes[] = {1, 1, 1, 1, 2, 4, 8};
 	struct qsim_tenant tenants[TENANTS] = {0};
@@ -61,6 +72,8 @@ static void open_cluster(struct qsim *sim, size_t n_nodes, bool is_full)
 	qsim_add_nodes(sim, n_nodes, QSIM_WHOLE, NODE_GPUS);
 	if (is_full)
 		fill(sim);
+	if (has_topology)
+		submit_host_groups(sim);
 	for (size_t i = 0, n_pods = 0; n_pods < n_nodes * PODS_PER_NODE; i++) {
 		const struct qsim_request request = {
 		    .tenant = i % TENANTS, .devices = sizes[i % 7], .n_pods = i % 47 == 46 ? 4 : 1};
@@ -144,7 +157,7 @@ static int by_growth(const void *a, const void *b)
 }
 
 /* The machine's speed drifts, so the sizes are timed in pairs, and the median ratio counts. */
-static bool compare(const char *name, bool is_full)
+static bool compare(const char *name, bool is_full, bool has_topology)
 {
 	struct pair pairs[PAIRS];
 	const struct pair *median = &pairs[PAIRS / 2];
@@ -152,8 +165,8 @@ static bool compare(const char *name, bool is_full)
 	struct cost cost;
 	double growth;
 
-	open_cluster(&sims[0], 100, is_full);
-	open_cluster(&sims[1], 1000, is_full);
+	open_cluster(&sims[0], 100, is_full, has_topology);
+	open_cluster(&sims[1], 1000, is_full, has_topology);
 	for (size_t i = 0; i < PAIRS; i++) {
 		pairs[i].small_ms = time_plan(&sims[0]);
 		pairs[i].large_ms = time_plan(&sims[1]);
@@ -179,8 +192,10 @@ int main(void)
 	/* NOLINTEND(concurrency-mt-unsafe) */
 	printf("| Cluster | Plan: 1,000 pods, 100 nodes | 10,000 pods, 1,000 nodes | Ratio | "
 	       "Added to filter | With a stale plan |\n|---|---|---|---|---|---|\n");
-	is_linear = compare("Empty", false);
-	is_linear &= compare("Full", true);
+	is_linear = compare("Empty", false, false);
+	is_linear &= compare("Full", true, false);
+	is_linear &= compare("Empty, with a hostname topology", false, true);
+	is_linear &= compare("Full, with a hostname topology", true, true);
 	if (!is_linear)
 		printf("MISSED: a ratio of at most %d\n", MAX_GROWTH);
 	return !is_linear;

@@ -145,6 +145,7 @@ static struct shk_facts_object *describe_node(struct qsim *sim, const struct qsi
 {
 	static const char *const replicas[QSIM_KINDS] = {"1", "0", "4"};
 	const struct shk_pair labels[] = {
+	    {"kubernetes.io/hostname", node->name},
 	    {"nvidia.com/gpu.count", shk_arena_printf(&sim->arena, "%d", (int)gpus)},
 	    {"nvidia.com/gpu.memory", "81559"},
 	    {"nvidia.com/gpu.product", "NVIDIA-H100-80GB-HBM3"},
@@ -165,7 +166,7 @@ static struct shk_facts_object *describe_node(struct qsim *sim, const struct qsi
 	return shk_facts_object_new(&(struct shk_node_facts){
 	    .name = node->name,
 	    .uid = node->name,
-	    .labels = {labels, node->kind == QSIM_MIG ? sizeof labels / sizeof *labels : 5},
+	    .labels = {labels, node->kind == QSIM_MIG ? sizeof labels / sizeof *labels : 6},
 	    .resources = &offer,
 	    .n_resources = 1,
 	    .load.cpu_milli = 128000,
@@ -217,6 +218,7 @@ static struct shk_pod describe_pods(struct qsim *sim, const struct qsim_request 
 	if (request->n_pods > 1 && sim->fault != QSIM_FAULT_NO_GROUPS) {
 		group = SHK_NEW(&sim->arena, struct shk_pod_group);
 		group->key = group->name = shk_arena_printf(&sim->arena, "g%zu", sim->pods.n);
+		group->topology = request->topology;
 		group->size = (int64_t)request->n_pods;
 	}
 	return (struct shk_pod){

@@ -46,8 +46,9 @@ struct qsim_node {
 struct qsim_request {
 	size_t tenant;
 	enum qsim_kind kind;
-	int64_t devices; /* for each pod */
-	size_t n_pods;   /* above 1: a pod group */
+	int64_t devices;      /* for each pod */
+	size_t n_pods;        /* above 1: a pod group */
+	const char *topology; /* of that group; or NULL */
 	int64_t priority;
 	int64_t duration_ms;
 	bool is_unplaceable; /* kube-scheduler refuses it for a reason that shikirid cannot see */
