@@ -512,24 +512,65 @@ static bool goes_before(const struct shk_case *c, const struct shk_hold *hold, b
 	return !has_claim || strcmp(hold->uid, c->claim->pod->uid) < 0;
 }
 
+/* The first claim on the node from at on that the pod must respect, or UINT32_MAX. */
+static uint32_t next_ahead(const struct shk_case *c, const struct shk_look *look, uint32_t at)
+{
+	bool has_claim = false;
+
+	at = next_claim(c, at);
+	for (uint32_t own = at == UINT32_MAX ? at : next_claim(c, first_hold(c, look->node));
+	     own != UINT32_MAX; own = next_claim(c, c->next_mark[own]))
+		has_claim = has_claim || marker_of(c, &c->moment->holds[own]) == SHK_MARKER_SELF;
+	while (at != UINT32_MAX && (marker_of(c, &c->moment->holds[at]) == SHK_MARKER_SELF ||
+				    !goes_before(c, &c->moment->holds[at], has_claim)))
+		at = next_claim(c, c->next_mark[at]);
+	return at;
+}
+
 /* What is kept on the node for others who are on their way there. */
 static int64_t claimed(const struct shk_case *c, const struct shk_look *look, const char *resource)
 {
-	uint32_t first = next_claim(c, first_hold(c, look->node));
-	bool has_claim = false;
 	int64_t sum = 0;
 
-	for (uint32_t at = first; at != UINT32_MAX; at = next_claim(c, c->next_mark[at]))
-		has_claim = has_claim || marker_of(c, &c->moment->holds[at]) == SHK_MARKER_SELF;
-	for (uint32_t at = first; at != UINT32_MAX; at = next_claim(c, c->next_mark[at])) {
+	for (uint32_t at = next_ahead(c, look, first_hold(c, look->node)); at != UINT32_MAX;
+	     at = next_ahead(c, look, c->next_mark[at])) {
 		const struct shk_hold *hold = &c->moment->holds[at];
 
-		if (marker_of(c, hold) != SHK_MARKER_SELF && goes_before(c, hold, has_claim))
-			sum =
-			    shk_add_saturated(sum, shk_vector_get(&hold->resources, resource) -
-						       shk_claims_waived(&hold->claims, resource));
+		sum = shk_add_saturated(sum, shk_vector_get(&hold->resources, resource) -
+						 shk_claims_waived(&hold->claims, resource));
 	}
 	return sum;
+}
+
+static bool may_run_beside(const struct shk_case *c, const struct shk_look *look,
+			   const struct shk_hold *hold)
+{
+	enum shk_level level = hold->level > c->party.level ? hold->level : c->party.level;
+
+	if (*hold->domain == '\0' || marker_of(c, hold) != SHK_MARKER_STRANGER)
+		return true;
+	for (size_t i = 0; i < hold->resources.n; i++) {
+		const struct shk_pool *held =
+		    shk_node_pool(look->node->base, hold->resources.items[i].resource);
+
+		for (size_t k = 0; held && k < c->claim->resources.n; k++) {
+			if (look->pools[k] &&
+			    !shk_trust_pair(look->pools[k]->kind, held->kind, false, level))
+				return false;
+		}
+	}
+	return true;
+}
+
+/* Pods may have been evicted for a pod's isolation level, although the node has GPUs to spare. */
+static bool isolation_held(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
+{
+	for (uint32_t at = next_ahead(c, look, first_hold(c, look->node)); at != UINT32_MAX;
+	     at = next_ahead(c, look, c->next_mark[at])) {
+		if (!may_run_beside(c, look, &c->moment->holds[at]))
+			return say(verdict, SHK_REASON_HELD, NULL, 0, 0);
+	}
+	return false;
 }
 
 static bool promised(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
@@ -586,6 +627,7 @@ static const struct check checks[] = {
     {lacks_other_resources, true},
     {awaits_stop, true},
     {held, false},
+    {isolation_held, false},
     {promised, true},
     {rests, true},
 };

@@ -553,6 +553,7 @@ bool shk_hold_claim(const struct shk_view *view, const struct shk_pod *pod, cons
 		return false;
 	*ret_hold = shk_hold_make(&claim, &identity, known, arena);
 	ret_hold->is_claim = true;
+	ret_hold->level = wall_of(&identity, stated_level(pod));
 	ret_hold->against = claim.priority;
 	return true;
 }

@@ -378,6 +378,7 @@ struct shk_hold {
 	const char *node_pool;     /* as in an allocation */
 	const char *node;          /* where it will be; NULL: nobody knows yet */
 	const char *pool_resource; /* the soft pool there that it marks; NULL: none */
+	enum shk_level level;      /* the pod's isolation level, if is_claim */
 	bool is_claim;             /* what it asks for is kept for it there, against pods of */
 	int64_t against;           /* this priority and all below */
 };

@@ -151,6 +151,33 @@ static void the_place_is_kept_until_the_pod_had_its_time(void **state)
 	assert_false(shk_reclaims_bars(rig->reclaims, "u3", "n1", rig->now_ms + 3600000));
 }
 
+/* vision shares no node. Beside the one GPU that v1 needs, the other is free. */
+static void the_isolation_that_was_freed_is_kept_too(void **state)
+{
+	struct rig *rig = *state;
+	struct fixture *f = &rig->f;
+
+	fixture_cards(f, "n1", 2);
+	fixture_pod(f, "a", "a1", "u1", GPU, 1, ON("n1"), "Running");
+	fixture_pod(f, "a", "other", "other", GPU, 1, "", "");
+	fixture_pod(f, "v", "v1", "u3", GPU, 1, "", "");
+	fixture_apply_file(
+	    f, "d.yaml",
+	    "{apiVersion: shikiri.dev/v1, kind: Tenant, metadata: {name: vision}, spec: "
+	    "{namespaces: [v], isolation: node, quota: {gpuEquivalents: {guaranteed: 1}}}}"
+	    "\n---\n{apiVersion: shikiri.dev/v1, kind: Tenant, metadata: {name: audio}, "
+	    "spec: {namespaces: [a], quota: {gpuEquivalents: {guaranteed: 0}}}}\n");
+	f->config.policy =
+	    fixture_file(f, "p.yaml",
+			 "{apiVersion: shikiri.dev/v1, kind: Policy, metadata: {name: p}, "
+			 "spec: {preemption: {acrossDomains: true}}}");
+	fixture_boot(f);
+	begin(rig);
+	go_on(rig, 5);
+	assert_string_equal(tell(rig), "v1<-a1@n1 carriedOut");
+	assert_true(is_kept(rig));
+}
+
 static void a_refusal_is_asked_about_for_a_minute(void **state)
 {
 	struct rig *rig = *state;
@@ -616,6 +643,7 @@ int main(void)
 	    T(nobody_is_evicted_for_quota_that_a_stuck_pod_keeps),
 	    T(a_guarantee_is_taken_from_nobody),
 	    T(the_place_is_kept_until_the_pod_had_its_time),
+	    T(the_isolation_that_was_freed_is_kept_too),
 	    T(a_refusal_is_asked_about_for_a_minute),
 	    T(who_cant_be_evicted_shields_nobody_else),
 	    T(who_no_longer_waits_gives_the_place_back),
