@@ -6,6 +6,7 @@
 #include "shikiri/base/map.h"
 #include "shikiri/base/names.h"
 #include "shikiri/base/sort.h"
+#include "shikiri/core/leaving.h"
 #include "shikiri/core/node.h"
 #include "shikiri/core/node_health.h"
 
@@ -247,6 +248,38 @@ static void check_vanished(struct doctor *doctor)
 			"shikiri_vanished_pods", NULL, NULL);
 }
 
+static void find_stuck(struct doctor *doctor, const struct shk_value *list, const char *text)
+{
+	const struct shk_value *items = shk_value_get(list, "items");
+	struct cli *cli = doctor->cli;
+	size_t n = shk_value_size(items);
+	const char **names = SHK_NEW_ARRAY(&cli->arena, n, const char *);
+
+	if (!items && doctor_sum_of_any(doctor, "shikiri_stuck_pods") > 0)
+		doctor_unknown(doctor, "which pods are stuck");
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_value *alloc = shk_value_at(items, i);
+
+		names[i] = shk_arena_printf(
+		    &cli->arena, "%s/%s on %s", cli_scalar_at(cli, alloc, "namespace"),
+		    cli_scalar_at(cli, alloc, "name"), cli_scalar_at(cli, alloc, "node"));
+	}
+	if (n > 0)
+		doctor_find_names(doctor, text, names, n);
+}
+
+static void check_overdue(struct doctor *doctor)
+{
+	find_stuck(doctor, doctor->facts.overdue,
+		   "pods that are stuck in Terminating keep their GPUs and quota:");
+}
+
+static void check_down_nodes(struct doctor *doctor)
+{
+	find_stuck(doctor, doctor->facts.on_down_nodes,
+		   "deleted pods cannot terminate on NotReady nodes:");
+}
+
 /* --- objects that can't be read -------------------------------------------------------------- */
 
 static void check_unread(struct doctor *doctor)
@@ -356,6 +389,11 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"PodsStranded", DOCTOR_WARNING, check_strands,
      "other trust domains are blocked until these pods terminate (`" CLI_NAME
      " describe node` lists them); drain a node before changing its sharing mode"},
+    {"PodsStuck", DOCTOR_WARNING, check_overdue,
+     "read the pod's events for the cause; stop its processes, or reboot the node"},
+    {"NodeLost", DOCTOR_WARNING, check_down_nodes,
+     "repair the node, or shut it down and run `kubectl taint node NODE " SHK_OUT_OF_SERVICE "`; "
+     "delete a Node that will not return"},
     {"PodsVanished", DOCTOR_WARNING, check_vanished,
      "`" CLI_NAME " get allocations` shows when they expire; after checking that their processes "
      "have stopped, `" CLI_NAME " release` frees them"},

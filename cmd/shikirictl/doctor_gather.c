@@ -79,6 +79,10 @@ static void gather_lists(struct doctor *doctor)
 	if (doctor_sum_of_any(doctor, "shikiri_ineffective_limits") > 0 ||
 	    doctor_sum_of_any(doctor, "shikiri_apply_conflict") > 0)
 		facts->warnings = get(cli, CLI_API "/warnings");
+	if (doctor_sum_of_any(doctor, "shikiri_stuck_pods") > 0) {
+		facts->overdue = get_list(cli, CLI_API "/allocations?stuck=overdue");
+		facts->on_down_nodes = get_list(cli, CLI_API "/allocations?stuck=nodeNotReady");
+	}
 	facts->verify = get(cli, CLI_API "/ledger/verify");
 	facts->policy = get(cli, CLI_API "/policy");
 	facts->is_older = cli_get(cli, CLI_API "/doors", &facts->doors) == CLI_NOT_FOUND;

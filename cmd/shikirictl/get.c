@@ -392,7 +392,7 @@ static void add_allocation(struct cli *cli, struct cli_table *table, const struc
 	    cli_scalar_at(cli, alloc, "tenant"),
 	    cli_scalar_at(cli, alloc, "node"),
 	    cli_show_resources(cli, shk_value_get(alloc, "resources")),
-	    cli_scalar_at(cli, alloc, "quotaClass"),
+	    shk_value_get(alloc, "lost") ? "lost" : cli_scalar_at(cli, alloc, "quotaClass"),
 	    cli_scalar_at(cli, alloc, "isolation"),
 	    cli_scalar_at(cli, alloc, "state"),
 	    kept_until(cli, alloc),

@@ -222,7 +222,7 @@ static bool may_name(const struct search *search, const struct shk_evictions *ev
 	for (size_t i = 0; i < evictions->n; i++) {
 		const struct shk_alloc *alloc = evictions->items[i].who->alloc;
 
-		if (search->plight->knows(search->plight->context, alloc) != SHK_KNOWN_THERE ||
+		if (search_knows(search, alloc) != SHK_KNOWN_THERE ||
 		    !is_plain(alloc->namespace_) || !is_plain(alloc->name))
 			return false;
 	}
@@ -313,10 +313,11 @@ size_t shk_unblock(const struct shk_plight *plight, struct shk_arena *arena,
 {
 	/* The least effort first. */
 	static void (*const ways[])(struct search * search) = {
-	    search_rollout,   search_repartitions, search_annotations, search_own_pods,
-	    search_resources, search_taints,       search_placement,   search_priorities,
-	    search_grants,    search_budgets,      search_victims,     search_cordons,
-	    search_vanished,  search_tenants,      search_blockers,    search_others_pods,
+	    search_rollout,     search_repartitions, search_annotations, search_own_pods,
+	    search_stuck,       search_resources,    search_taints,      search_placement,
+	    search_priorities,  search_grants,       search_budgets,     search_victims,
+	    search_cordons,     search_vanished,     search_tenants,     search_blockers,
+	    search_others_pods,
 	};
 	const struct shk_verdict nowhere = {.reason = plight->decision->furthest};
 	struct search search = {

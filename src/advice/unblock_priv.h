@@ -32,6 +32,9 @@ void search_add(struct search *search, enum shk_help help, const char *text, con
 bool is_plain(const char *text);
 
 /* unblock_waits.c: pods that hold what is lacking: of the own tenant, of others, vanished. */
+/* Whether advice may count on the pod's end, and how. */
+enum shk_known search_knows(const struct search *search, const struct shk_alloc *alloc);
+void search_stuck(struct search *search);
 void search_rollout(struct search *search);
 void search_own_pods(struct search *search);
 void search_others_pods(struct search *search);

@@ -6,6 +6,8 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/draft.h"
+#include "shikiri/core/leaving.h"
+#include "shikiri/core/running_groups.h"
 
 #define MOST_WAITS    ((size_t)16) /* that are imagined gone, one by one or group by group */
 #define MOST_TOGETHER ((size_t)8)
@@ -38,6 +40,31 @@ static int64_t held_by(const struct search *search, const struct shk_alloc *allo
 	return shk_vector_get(&alloc->resources, refusal->subject);
 }
 
+static bool is_on_down_node(const struct shk_plight *plight, const struct shk_alloc *alloc)
+{
+	const struct shk_node *node = shk_view_node(plight->view, alloc->node);
+
+	return node && shk_node_is_down(node->base->facts);
+}
+
+enum shk_known search_knows(const struct search *search, const struct shk_alloc *alloc)
+{
+	const struct shk_plight *plight = search->plight;
+	enum shk_known known = plight->knows(plight->context, alloc);
+	const struct shk_pod *pod =
+	    plight->claim->pod->group ? shk_pod_index_find(plight->pods, alloc) : NULL;
+
+	if (alloc->is_force_deleted)
+		return known;
+	if (is_on_down_node(plight, alloc) ||
+	    shk_alloc_stuck(alloc, plight->view, plight->moment->now_s))
+		return SHK_KNOWN_STUCK;
+	/* The running members of the pod's group are waiting for it. */
+	return pod && !pod->deleting && shk_pods_share_group(pod, plight->claim->pod)
+		   ? SHK_KNOWN_NOT
+		   : known;
+}
+
 static void collect(const struct search *search, const struct shk_node *node, struct own_pods *pods)
 {
 	const char *tenant = search->plight->decision->identity.tenant_name;
@@ -48,7 +75,7 @@ static void collect(const struct search *search, const struct shk_node *node, st
 		if ((pods->has_others || strcmp(alloc->tenant, tenant) == 0) &&
 		    held_by(search, alloc) >= pods->least && is_plain(alloc->namespace_) &&
 		    is_plain(alloc->name) && is_plain(alloc->uid) &&
-		    search->plight->knows(search->plight->context, alloc) == pods->known)
+		    search_knows(search, alloc) == pods->known)
 			pods->items[pods->n++] = alloc;
 	}
 }
@@ -222,10 +249,11 @@ static bool find_neighbours(struct search *search, struct own_pods *pods)
 	return true;
 }
 
-static bool find_leavers(struct search *search, enum shk_known known, struct own_pods *ret_leavers)
+static bool find_leavers(struct search *search, enum shk_known known, bool has_others,
+			 struct own_pods *ret_leavers)
 {
 	const struct shk_verdict *refusal = search->refusal;
-	struct own_pods pods = {.known = known, .least = 1};
+	struct own_pods pods = {.known = known, .has_others = has_others, .least = 1};
 
 	if (!has_own_pods(search) || !refusal->subject || refusal->asked <= refusal->available)
 		return false;
@@ -289,7 +317,7 @@ void search_rollout(struct search *search)
 	if (find_leaver(search, SHK_KNOWN_PREDECESSOR, false, &old))
 		change_strategy(search, "set maxUnavailable: 1, or use the Recreate strategy",
 				"{\"rollingUpdate\":{\"maxUnavailable\":1}}");
-	else if (find_leavers(search, SHK_KNOWN_PREDECESSOR, &old))
+	else if (find_leavers(search, SHK_KNOWN_PREDECESSOR, false, &old))
 		change_strategy(search, "use the Recreate strategy",
 				"{\"type\":\"Recreate\",\"rollingUpdate\":null}");
 }
@@ -299,7 +327,7 @@ void search_own_pods(struct search *search)
 	struct own_pods leavers;
 
 	if (find_leaver(search, SHK_KNOWN_THERE, false, &leavers) ||
-	    find_leavers(search, SHK_KNOWN_THERE, &leavers))
+	    find_leavers(search, SHK_KNOWN_THERE, false, &leavers))
 		wait_for(search, SHK_HELP_WAIT_FOR, &leavers, " (same tenant)");
 }
 
@@ -310,6 +338,48 @@ void search_others_pods(struct search *search)
 
 	if (search->n == 0 && find_leaver(search, SHK_KNOWN_THERE, true, &leaver))
 		wait_for(search, SHK_HELP_ADMIN, &leaver, " (it blocks this pod)");
+}
+
+static void advise_on_stuck(struct search *search, const struct shk_alloc *alloc)
+{
+	const struct shk_plight *plight = search->plight;
+	struct shk_arena *arena = search->arena;
+	bool may_name = plight->knows(plight->context, alloc) != SHK_KNOWN_NOT;
+	const char *pod = may_name
+			      ? shk_arena_printf(arena, "%s/%s", alloc->namespace_, alloc->name)
+			      : "a pod of another tenant";
+
+	if (is_on_down_node(plight, alloc))
+		search_add(search, SHK_HELP_ADMIN,
+			   shk_arena_printf(
+			       arena,
+			       "%s cannot terminate while %s is NotReady. Repair the node, or "
+			       "shut it down and mark it out of service",
+			       pod, alloc->node),
+			   shk_arena_printf(arena, "kubectl taint node %s " SHK_OUT_OF_SERVICE,
+					    alloc->node));
+	else
+		search_add(
+		    search, SHK_HELP_ADMIN,
+		    shk_arena_printf(arena,
+				     "%s is stuck in Terminating on %s. Stop its processes, or "
+				     "reboot the node",
+				     pod, alloc->node),
+		    may_name ? shk_arena_printf(arena, "kubectl -n %s describe pod %s",
+						alloc->namespace_, alloc->name)
+			     : "shikirictl doctor");
+}
+
+/* Of several stuck pods that have to end together, the advice names the first. */
+void search_stuck(struct search *search)
+{
+	bool has_others = !is_quota(search->refusal->reason);
+	struct own_pods stuck;
+
+	if ((find_leaver(search, SHK_KNOWN_STUCK, has_others, &stuck) ||
+	     find_leavers(search, SHK_KNOWN_STUCK, has_others, &stuck)) &&
+	    is_plain(stuck.items[0]->node))
+		advise_on_stuck(search, stuck.items[0]);
 }
 
 void search_vanished(struct search *search)

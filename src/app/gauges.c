@@ -10,6 +10,7 @@
 #include "shikiri/base/clock.h"
 #include "shikiri/base/metrics.h"
 #include "shikiri/base/version.h"
+#include "shikiri/core/leaving.h"
 #include "shikiri/core/limit_check.h"
 #include "shikiri/core/quota.h"
 #include "shikiri/pending/list.h"
@@ -270,6 +271,23 @@ static void allocation_states(const struct shk_edition *edition, struct shk_aren
 		    counts[state]);
 }
 
+static void stuck_pods(const struct shk_edition *edition, struct shk_arena *arena,
+		       struct shk_buf *out)
+{
+	struct shk_object **all = shk_index_all(&edition->allocs, arena);
+	int64_t counts[SHK_STUCK_COUNT] = {0};
+	int64_t now_s = shk_clock_wall_s();
+
+	for (size_t i = 0; i < edition->allocs.n; i++)
+		counts[shk_alloc_stuck(&((struct shk_alloc_object *)all[i])->alloc, &edition->view,
+				       now_s)]++;
+	gauge(out, "shikiri_stuck_pods", "Deleted pods that cannot terminate, by cause.");
+	for (int stuck = SHK_STUCK_NOT + 1; stuck < SHK_STUCK_COUNT; stuck++)
+		sample(out, "shikiri_stuck_pods",
+		       (struct labels){{"cause"}, {shk_stuck_name((enum shk_stuck)stuck)}},
+		       counts[stuck]);
+}
+
 static void reclaim_plans(struct shk_service *service, struct shk_arena *arena, struct shk_buf *out)
 {
 	size_t n;
@@ -504,6 +522,7 @@ static void holdings(struct shk_service *service, const struct shk_edition *edit
 	      (int64_t)alarms.stranded);
 	quota_used(view, out);
 	allocation_states(edition, arena, out);
+	stuck_pods(edition, arena, out);
 	pending_pods(edition, arena, out);
 	gated_pods(edition, arena, out);
 	plain(out, "shikiri_pods_pending_with_free_gpus",

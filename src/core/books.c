@@ -236,6 +236,8 @@ void shk_books_alloc(struct shk_books *books, const struct shk_alloc *alloc, int
 	struct shk_books_tenant *tenant = open_tenant(books, alloc->tenant);
 
 	tenant->n_allocs += sign;
+	if (alloc->is_lost)
+		return;
 	book(books, tenant, alloc, sign);
 	book_demand(books, alloc, sign);
 }
@@ -328,6 +330,8 @@ void shk_books_resident(struct shk_books *books, const struct shk_node_base *bas
 				     .claims = alloc->claims,
 				     .charge = alloc->charge};
 
+	if (alloc->is_lost)
+		return;
 	if (!shk_node_in_service(base)) {
 		book(books, &books->stock, &capacity, sign);
 	} else if (base->node_pool) {

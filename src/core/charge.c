@@ -155,7 +155,7 @@ int64_t shk_measure_take(const struct shk_measure *measure, const struct shk_all
 {
 	const struct shk_charge *charge = &alloc->charge;
 
-	if (!shk_measure_covers(measure, alloc->model) ||
+	if (alloc->is_lost || !shk_measure_covers(measure, alloc->model) ||
 	    (measure->pool && !shk_str_equals(measure->pool, alloc->node_pool)))
 		return 0;
 	if (measure->unit < SHK_UNIT_COUNT)

@@ -633,6 +633,7 @@ void shk_alloc_adopt(const struct shk_view *view, const struct shk_pod *pod, boo
 	    /* When it was bound nobody says; it can't have been before it was made. */
 	    .since_s = pod->created_s > 0 ? pod->created_s : now_s,
 	    .started_s = pod->started_s > 0 ? pod->started_s : pod->created_s,
+	    .deletion_due_s = pod->deletion_due_s,
 	    .grace_s = pod->grace_s,
 	};
 

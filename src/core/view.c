@@ -8,6 +8,7 @@
 #include "shikiri/core/classes.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/core/given.h"
+#include "shikiri/core/leaving.h"
 #include "shikiri/core/shared_claims.h"
 
 const struct shk_node *shk_view_node(const struct shk_view *view, const char *name)
@@ -251,6 +252,11 @@ static struct shk_alloc *adopt(struct shk_draft *draft, const struct shk_pod *po
 	shk_alloc_adopt(&draft->view, pod, false, now_s, draft->arena, alloc);
 	if (shk_books_overflow(&draft->books, alloc))
 		return NULL;
+
+	const struct shk_node *node = shk_view_node(&draft->view, alloc->node);
+	int64_t lost_s = shk_alloc_lost_at_s(alloc, node ? node->base->facts : NULL);
+
+	alloc->is_lost = lost_s > 0 && lost_s <= now_s;
 	shk_draft_alloc(draft, alloc, NULL);
 	return alloc;
 }

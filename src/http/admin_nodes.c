@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "recent.h"
+#include "shikiri/base/clock.h"
+#include "shikiri/core/leaving.h"
 #include "shikiri/wire/report.h"
 #include "sight.h"
 
@@ -226,20 +228,39 @@ static bool check_state(struct shk_exchange *x)
 	return false;
 }
 
+static bool read_stuck(struct shk_exchange *x, enum shk_stuck *ret_stuck)
+{
+	const char *name = shk_exchange_query(x, "stuck");
+
+	*ret_stuck = SHK_STUCK_NOT;
+	for (int i = SHK_STUCK_NOT + 1; i < SHK_STUCK_COUNT; i++) {
+		if (shk_str_equals(name, shk_stuck_name((enum shk_stuck)i)))
+			*ret_stuck = (enum shk_stuck)i;
+	}
+	if (!name || *ret_stuck)
+		return true;
+	shk_reply_problem(x, SHK_PROBLEM_BAD_REQUEST, "stuck must be overdue or nodeNotReady");
+	return false;
+}
+
 static void write_allocations(struct shk_exchange *x, const struct shk_edition *edition)
 {
 	size_t n;
 	const struct shk_alloc *const *allocs = shk_service_holdings(edition, &x->arena, &n);
+	const struct shk_view *view = shk_service_view(edition);
+	int64_t now_s = shk_clock_wall_s();
+	enum shk_stuck stuck;
 	struct shk_recent recent;
 	struct shk_page page;
 	struct shk_json json;
 
-	if (!check_state(x) || !shk_page_begin(x, &page) ||
+	if (!check_state(x) || !read_stuck(x, &stuck) || !shk_page_begin(x, &page) ||
 	    !shk_recent_read(x, edition, &page, &recent))
 		return;
 	shk_page_open(x, &json);
 	for (size_t i = 0; i < n; i++) {
 		if (shk_recent_has(&recent, allocs[i]->node) && is_wanted(x, allocs[i]) &&
+		    (!stuck || shk_alloc_stuck(allocs[i], view, now_s) == stuck) &&
 		    shk_page_takes(&page, allocs[i]->uid))
 			shk_report_allocation(allocs[i], shk_service_until(edition, allocs[i]->uid),
 					      &json, NULL);

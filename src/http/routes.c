@@ -162,8 +162,8 @@ const struct shk_route shk_routes[] = {
     ASK("/decisions/{decision}:replay", shk_handle_decision_replay, NULL, MIB),
     OWN("/decisions/{decision}", shk_handle_decision, NULL, LEDGER),
 
-    OWN("/allocations", shk_handle_allocations, "after|tenant|namespace|node|state|limit|continue",
-	CLUSTER),
+    OWN("/allocations", shk_handle_allocations,
+	"after|tenant|namespace|node|state|stuck|limit|continue", CLUSTER),
     WRITE("POST", "/allocations/{uid}:release", shk_handle_allocation_release, "reason|dryRun",
 	  SHK_BODY_NONE, 64 * KIB, CLUSTER),
     WRITE("POST", "/allocations/{uid}:evict", shk_handle_allocation_evict, "reason|dryRun",

@@ -101,6 +101,7 @@ struct shk_edition *shk_edition_next(const struct shk_edition *from)
 
 	edition->view = from->view;
 	edition->loosened = from->loosened;
+	edition->losses_due_s = from->losses_due_s;
 	edition->is_live = from->is_live;
 	edition->is_known = from->is_known;
 	edition->hides_claims = from->hides_claims;
@@ -371,6 +372,11 @@ int64_t shk_edition_leaves_at_s(const struct shk_edition *edition, const char *u
 	if (!node || !node->ready || until_s <= 0)
 		return 0;
 	return until_s > now_s ? until_s : now_s;
+}
+
+bool shk_edition_has_losses_due(const struct shk_edition *edition, int64_t now_s)
+{
+	return edition->losses_due_s > 0 && edition->losses_due_s <= now_s;
 }
 
 const struct shk_pod *const *shk_edition_pods(const struct shk_edition *edition,

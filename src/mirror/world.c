@@ -6,6 +6,7 @@
 
 #include "shikiri/core/decide.h"
 #include "shikiri/core/fair_share.h"
+#include "shikiri/core/leaving.h"
 #include "shikiri/mirror/pod_groups.h"
 
 static void *must(void *memory)
@@ -89,6 +90,7 @@ struct shk_edition *shk_world_publish(struct shk_world *world, uint64_t ledger_s
 {
 	struct shk_edition *edition;
 
+	shk_world_review_losses(world);
 	shk_borrowing_record(&world->next->books, shk_world_settle(world), world->now_s);
 	claim_places(world->next);
 	edition = shk_edition_ref(world->next);
@@ -203,6 +205,16 @@ void shk_world_place(struct shk_edition *edition, size_t index, struct shk_node_
 	edition->nodes[index] = &node->node;
 }
 
+static bool may_have_losses(const struct shk_node_facts *node,
+			    struct shk_alloc_object *const *allocs, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		if (allocs[i]->alloc.is_lost || shk_alloc_lost_at_s(&allocs[i]->alloc, node) > 0)
+			return true;
+	}
+	return false;
+}
+
 const struct shk_view *shk_world_settle(struct shk_world *world)
 {
 	struct shk_edition *edition = world->next;
@@ -210,6 +222,8 @@ const struct shk_view *shk_world_settle(struct shk_world *world)
 	for (size_t i = 0; i < world->n_edits; i++) {
 		struct shk_node_edit *edit = &world->edits[i];
 
+		if (may_have_losses(edit->base->base.facts, edit->allocs, edit->n))
+			edition->losses_due_s = 1; /* at once */
 		shk_world_place(edition, edit->index,
 				shk_node_object_new(edit->base, &edition->documents->tenancy,
 						    edit->allocs, edit->n, &edit->load));
@@ -401,7 +415,9 @@ void shk_world_alloc_pod(struct shk_world *world, const struct shk_pod *pod)
 	if (pod->pinning > alloc.pinning)
 		alloc.pinning = pod->pinning;
 	alloc.load = pod->load;
-	if (alloc.grace_s == old->alloc.grace_s && alloc.started_s == old->alloc.started_s &&
+	alloc.deletion_due_s = pod->deletion_due_s;
+	if (alloc.deletion_due_s == old->alloc.deletion_due_s &&
+	    alloc.grace_s == old->alloc.grace_s && alloc.started_s == old->alloc.started_s &&
 	    alloc.pinning == old->alloc.pinning &&
 	    alloc.load.cpu_milli == old->alloc.load.cpu_milli &&
 	    alloc.load.memory_bytes == old->alloc.load.memory_bytes)
@@ -497,4 +513,50 @@ bool shk_world_alloc_end(struct shk_world *world, const char *uid)
 	account(world, edit, &alloc->alloc, -1);
 	(void)shk_index_remove(&world->next->lingers, uid); /* if it was force-deleted */
 	return shk_index_remove(&world->next->allocs, uid);
+}
+
+/* --- allocations on lost nodes -------------------------------------------------------------- */
+
+/* The budget's meters keep running, as usage in the ledger does. */
+static void mark_lost(struct shk_world *world, const struct shk_node_base *base,
+		      struct shk_alloc_object *old, bool is_lost)
+{
+	struct shk_books *books = &world->next->books;
+	struct shk_alloc alloc = old->alloc;
+
+	alloc.is_lost = is_lost;
+	shk_books_alloc(books, &old->alloc, -1);
+	shk_books_resident(books, base, &old->alloc, -1);
+	shk_books_alloc(books, &alloc, +1);
+	shk_books_resident(books, base, &alloc, +1);
+	shk_world_unclassed(world, alloc.tenant);
+	world->loosened = world->loosened || is_lost;
+	replace(world, old, &alloc);
+}
+
+void shk_world_review_losses(struct shk_world *world)
+{
+	struct shk_edition *edition = world->next;
+	int64_t next_s = 0;
+
+	(void)shk_world_settle(world);
+	if (!shk_edition_has_losses_due(edition, world->now_s))
+		return;
+	for (size_t i = 0; i < edition->directory->n; i++) {
+		const struct shk_node_object *node = shk_edition_node(edition, i);
+
+		for (size_t k = 0; k < node->n_allocs; k++) {
+			struct shk_alloc_object *old = node->allocs[k];
+			int64_t at_s = shk_alloc_lost_at_s(&old->alloc, node->node.base->facts);
+			bool is_lost = at_s > 0 && at_s <= world->now_s;
+
+			if (at_s > world->now_s && (next_s == 0 || at_s < next_s))
+				next_s = at_s;
+			if (is_lost != old->alloc.is_lost)
+				mark_lost(world, node->node.base, old, is_lost);
+		}
+	}
+	(void)shk_world_settle(world);
+	edition->losses_due_s = next_s;
+	world->changed = true;
 }

@@ -75,7 +75,7 @@ static void gather(struct search *search)
 		struct group *group;
 		uint32_t number;
 
-		if (!shk_map_find(&search->numbers, alloc->tenant, &number))
+		if (alloc->is_lost || !shk_map_find(&search->numbers, alloc->tenant, &number))
 			continue;
 		group = &search->groups[number];
 		group->allocs = shk_arena_grow(search->arena, group->allocs, group->n, &group->cap,
@@ -178,6 +178,7 @@ bool shk_classes_are_due(const struct shk_state *state, int64_t now_s)
 
 	return !state->ledger_down &&
 	       (state->current->unclassed.n > 0 ||
+		shk_edition_has_losses_due(state->current, now_s) ||
 		(now_s != state->classes_looked_s &&
 		 (has_clocks(view) || has_ended(view, state->classes_looked_s, now_s))));
 }

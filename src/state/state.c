@@ -170,8 +170,10 @@ static enum shk_status run_batch(struct shk_state *state, const struct shk_env *
 	if (batch->writes_nothing && !state->ledger_down)
 		shk_world_not_ready(&step.world, shk_live_cause(state->live));
 	status = run_all(&step, batch->commands, batch->n, &at, &err);
-	if (!status)
+	if (!status) {
+		shk_world_review_losses(&step.world);
 		status = shk_classes_settle(&step, &err);
+	}
 	if (!status && step.writing) {
 		shk_failpoint("before-commit");
 		status = env->commit(env->ledger, &err);

@@ -634,6 +634,8 @@ void shk_report_allocation(const struct shk_alloc *alloc, int64_t until_s, struc
 	shk_json_string(json, "isolation", shk_isolation_class_name(alloc->isolation));
 	shk_json_int(json, "seq", (int64_t)alloc->seq);
 	shk_json_time(json, "since", alloc->since_s);
+	if (alloc->is_lost)
+		shk_json_bool(json, "lost", true);
 	if (until_s == SHK_UNTIL_READY)
 		shk_json_null(json, "until");
 	else if (until_s != 0)

@@ -13,7 +13,8 @@
 enum shk_known {
 	SHK_KNOWN_NOT = 0, /* it is somebody else's */
 	SHK_KNOWN_THERE,
-	SHK_KNOWN_VANISHED,    /* the pod is gone, its place is kept */
+	SHK_KNOWN_VANISHED, /* the pod is gone, its place is kept */
+	SHK_KNOWN_STUCK,    /* it will not end by itself. The search finds this out, not knows() */
 	SHK_KNOWN_PREDECESSOR, /* of an older revision of the pod's Deployment */
 };
 

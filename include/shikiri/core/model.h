@@ -347,14 +347,16 @@ struct shk_alloc {
 	enum shk_level annotation; /* what the pod asked for, cut to what its tenant may ask */
 	enum shk_pinning pinning;  /* these two are the pod's, for node scoring. Not stored */
 	struct shk_load load;
-	uint64_t seq;          /* ledger sequence of the grant */
-	int64_t since_s;       /* wall clock */
-	int64_t started_s;     /* since when it runs; while nobody says: since_s. Not stored */
-	int64_t counted_s;     /* when it was bound or adopted: usage counts from here */
-	int64_t grace_s;       /* the pod's: so long its processes may outlive it */
-	int64_t waited_s;      /* before it was bound. This and the next are told, not kept */
-	const char *held_by;   /* code of the reason that held it longest; lives for ever */
-	bool is_force_deleted; /* the pod is gone, but its processes may still run. Not stored */
+	uint64_t seq;           /* ledger sequence of the grant */
+	int64_t since_s;        /* wall clock */
+	int64_t started_s;      /* since when it runs; while nobody says: since_s. Not stored */
+	int64_t counted_s;      /* when it was bound or adopted: usage counts from here */
+	int64_t grace_s;        /* the pod's: so long its processes may outlive it */
+	int64_t waited_s;       /* before it was bound. This and the next are told, not kept */
+	const char *held_by;    /* code of the reason that held it longest; lives for ever */
+	int64_t deletion_due_s; /* the pod's. Not stored */
+	bool is_force_deleted;  /* the pod is gone, but its processes may still run. Not stored */
+	bool is_lost; /* it keeps its devices, but uses no quota (leaving.h). Not stored */
 };
 
 /* Instead of the time until which the place of a vanished pod is kept: that begins to count when

@@ -53,6 +53,7 @@ struct shk_edition {
 	struct shk_edition *self;   /* for who has it as const and gives a reference back */
 	struct shk_arena arena;     /* books, nodes, chunk list */
 	uint64_t loosened;          /* grows with each change that may let a refused pod pass */
+	int64_t losses_due_s;       /* when an allocation's is_lost may change next; 0: never */
 	bool is_live;               /* schedulers allocate DRA's devices before they ask us */
 	bool is_known;              /* all was listed, and the ledger brought together with it */
 	bool hides_claims;          /* the API server has no ResourceClaims, or shows us none */
@@ -140,6 +141,8 @@ int64_t shk_edition_until(const struct shk_edition *edition, const char *uid);
 /* When the pod, or the allocation of a force-deleted pod, is expected to be gone, and not before
  * now_s. 0: it is not leaving (core/leaving.h). */
 int64_t shk_edition_leaves_at_s(const struct shk_edition *edition, const char *uid, int64_t now_s);
+/* Whether it is time for shk_world_review_losses. */
+bool shk_edition_has_losses_due(const struct shk_edition *edition, int64_t now_s);
 /* PodDisruptionBudgets sorted by namespace and name, likewise: of each namespace the first 64. */
 const struct shk_budget *const *shk_edition_budgets(const struct shk_edition *edition,
 						    struct shk_arena *arena, size_t *ret_n);

@@ -30,6 +30,10 @@ void shk_world_drop(struct shk_world *world); /* accepts a zeroed one */
 /* The edition, with one reference that is the caller's. */
 struct shk_edition *shk_world_publish(struct shk_world *world, uint64_t ledger_seq);
 
+/* Marks the allocations that are lost by now (core/leaving.h), and unmarks those whose node has
+ * returned. Publishing does this too. Pointers to allocations become invalid. */
+void shk_world_review_losses(struct shk_world *world);
+
 /* The view as of now. Valid until the next change. */
 const struct shk_view *shk_world_settle(struct shk_world *world);
 /* The same for who wants to know what node offers and what everybody uses, and not who is on it:
