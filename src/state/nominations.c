@@ -1,8 +1,11 @@
 #include "nominations.h"
 
-#include "shikiri/core/request.h"
+#include "shikiri/core/draft.h"
+#include "shikiri/core/fit.h"
 
-#define KEPT_MS INT64_C(60000) /* after the place is free */
+#define KEPT_MS         INT64_C(60000)   /* after the place is free */
+#define REVIEW_MS       INT64_C(1000)    /* a review looks at every pod */
+#define MOST_PEERS_COST INT64_C(1000000) /* in one review */
 
 enum place {
 	PLACE_LOST = 0, /* who is there will stay */
@@ -24,7 +27,7 @@ static int64_t leaving(const struct shk_step *step, const struct shk_node *node,
 	return sum;
 }
 
-/* By counts: what else may speak against the pod is filter's to say. */
+/* By counts. is_hopeless looks at the rest. */
 static enum place look_at(struct shk_step *step, const struct shk_pod *pod, const char *name)
 {
 	const struct shk_view *view = shk_world_settle(&step->world);
@@ -55,6 +58,76 @@ void shk_nomination_follow(struct shk_step *step, const struct shk_pod *pod, con
 		shk_world_nominate(&step->world, &kept);
 }
 
+/* The cluster without the pods that are leaving. */
+static void begin_future(struct shk_step *step, struct shk_draft *draft)
+{
+	const struct shk_view *view = shk_world_settle(&step->world);
+	const struct shk_edition *edition = step->world.next;
+	const struct shk_pod *const *pods = shk_edition_pods(edition, &step->arena);
+	struct shk_object **lingers = shk_index_all(&edition->lingers, &step->arena);
+	int64_t now_s = step->env->now_s;
+
+	shk_draft_begin(draft, view, &step->arena);
+	draft->pods = shk_pod_index_new(&draft->view, pods, edition->pods.n, &step->arena);
+	for (size_t i = 0; i < edition->pods.n; i++) {
+		if (pods[i]->deleting && shk_pod_is_placed(pods[i]) &&
+		    shk_edition_leaves_at_s(edition, pods[i]->uid, now_s) > 0)
+			shk_draft_remove_pod(draft, pods[i], pods[i]->node_name);
+	}
+	for (size_t i = 0; i < edition->lingers.n; i++) {
+		const char *uid = ((struct shk_linger_object *)lingers[i])->uid;
+		const struct shk_alloc *alloc = shk_edition_holding(edition, uid);
+
+		if (alloc && shk_edition_leaves_at_s(edition, uid, now_s) > 0)
+			shk_draft_release(draft, alloc);
+	}
+}
+
+/* Whether the node would still reject the pod in that future. */
+static bool is_hopeless(struct shk_step *step, const struct shk_draft *future,
+			const struct shk_pod *pod, const char *name)
+{
+	const struct shk_candidate candidate = {name, shk_view_node(&future->view, name)};
+	struct shk_claim claim;
+	const struct shk_question question = {.claim = &claim, .candidates = &candidate, .n = 1};
+	struct shk_decision decision;
+
+	/* A pod that is being bound has its own allocation in the way. A rest ends by itself. */
+	if (!candidate.node || candidate.node->base->resting ||
+	    shk_edition_alloc(step->world.next, pod->uid))
+		return false;
+	shk_claim_build(&future->view, pod, &step->arena, &claim);
+	shk_decide(&future->view, &(struct shk_moment){.now_s = step->env->now_s}, &question,
+		   &step->arena, &decision);
+	return decision.n_feasible == 0 ||
+	       shk_fit_check(&claim, candidate.node, NULL) != SHK_FITS ||
+	       shk_peers_check(shk_peers_new(future->pods, pod, &step->arena), candidate.node) !=
+		   SHK_FITS;
+}
+
+static void end_hopeless(struct shk_step *step)
+{
+	size_t n = step->world.next->nominations.n;
+	struct shk_object **all = shk_index_all(&step->world.next->nominations, &step->arena);
+	struct shk_draft future = {0};
+	int64_t cost = 0;
+
+	for (size_t i = 0; i < n && cost < MOST_PEERS_COST; i++) {
+		const struct shk_nomination_object *nomination =
+		    (struct shk_nomination_object *)all[i];
+		const struct shk_pod_object *pod =
+		    shk_edition_pod(step->world.next, nomination->uid);
+
+		if (nomination->origin != SHK_NOMINATION_KEPT || !pod)
+			continue;
+		if (!future.pods)
+			begin_future(step, &future);
+		cost += shk_peers_cost(future.pods, &pod->pod);
+		if (is_hopeless(step, &future, &pod->pod, nomination->node))
+			shk_world_nomination_end(&step->world, pod->pod.uid);
+	}
+}
+
 static void look_after(struct shk_step *step, const struct shk_nomination_object *nomination)
 {
 	const struct shk_pod_object *pod = shk_edition_pod(step->world.next, nomination->uid);
@@ -83,6 +156,10 @@ void shk_nominations_tick(struct shk_step *step)
 			look_after(step, (struct shk_nomination_object *)nomination);
 		shk_object_unref(nomination);
 	}
+	if (step->env->now_ms < step->live->next_nominations_ms || step->world.next->view.not_ready)
+		return;
+	step->live->next_nominations_ms = step->env->now_ms + REVIEW_MS;
+	end_hopeless(step);
 }
 
 /* It may be bound by now, or its scheduler was quicker to find a place. */

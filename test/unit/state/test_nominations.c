@@ -148,6 +148,47 @@ static void no_pod_leaves_a_node_that_is_not_ready(void **state)
 	assert_int_equal(leaves_in_s(l, "unknown"), -1);
 }
 
+#define REPELLER                                                                                   \
+	"\"spec\":{\"nodeName\":\"n2\",\"affinity\":{\"podAntiAffinity\":{"                        \
+	"\"requiredDuringSchedulingIgnoredDuringExecution\":[{\"labelSelector\":{},"               \
+	"\"topologyKey\":\"nvidia.com/gpu.product\"}]}},\"containers\":[{\"name\":\"c\"}]}"
+
+/* The pod on n2 repels all others from both nodes, whatever terminates on n1. */
+static void it_ends_when_no_termination_would_admit_the_pod(void **state)
+{
+	struct live *l = *state;
+
+	see(l, "victim", "", "n1", NULL);
+	see(l, "urgent", "", NULL, "n1");
+	leave(l, "victim", "n1");
+	see(l, "urgent", "", NULL, NULL);
+	live_tick(l, 1000);
+	assert_string_equal(kept_on(l), "n1");
+	live_raw(l, SHK_KUBE_PODS, SHK_FACT_PUT,
+		 "{\"metadata\":{\"name\":\"r\",\"namespace\":\"a\",\"uid\":\"r\"}," REPELLER "}");
+	live_deliver(l);
+	live_tick(l, 1000);
+	assert_string_equal(kept_on(l), "");
+}
+
+static void it_ends_when_the_quota_is_used_up_elsewhere(void **state)
+{
+	struct live *l = *state;
+
+	fixture_apply(&l->f,
+		      "apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: audio}\n"
+		      "spec: {namespaces: [a], quota: {gpuEquivalents: {ceiling: 4}}}\n",
+		      false, false);
+	see(l, "urgent", "", NULL, "n1");
+	see(l, "urgent", "", NULL, NULL);
+	leave(l, "leaving", "n2");
+	live_tick(l, 1000);
+	assert_string_equal(kept_on(l), "n1");
+	l->f.env.now_s += 90;
+	live_tick(l, 1000);
+	assert_string_equal(kept_on(l), "");
+}
+
 static void owe(struct live *l, const char *uid, const char *node)
 {
 	struct shk_command *command = shk_command_new(SHK_COMMAND_OWE, NULL, NULL);
@@ -185,6 +226,10 @@ int main(void)
 					    live_set_up, live_tear_down),
 	    cmocka_unit_test_setup_teardown(no_pod_leaves_a_node_that_is_not_ready, live_set_up,
 					    live_tear_down),
+	    cmocka_unit_test_setup_teardown(it_ends_when_no_termination_would_admit_the_pod,
+					    live_set_up, live_tear_down),
+	    cmocka_unit_test_setup_teardown(it_ends_when_the_quota_is_used_up_elsewhere,
+					    live_set_up, live_tear_down),
 	    cmocka_unit_test_setup_teardown(the_scheduler_has_the_last_word, live_set_up,
 					    live_tear_down),
 	    cmocka_unit_test_setup_teardown(it_ends_when_somebody_else_has_the_place, live_set_up,
