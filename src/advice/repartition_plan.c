@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "repartition_groups.h"
 #include "repartition_nodes.h"
 #include "shikiri/advice/layout.h"
 #include "shikiri/base/sort.h"
@@ -15,6 +16,7 @@
 struct demand {
 	struct shk_claim request;
 	struct shk_peers *peers; /* NULL: too costly to count, so the pod causes no change */
+	struct mig_group *group; /* NULL: a single pod */
 	uint32_t position;
 	bool is_placed;
 	bool may_cause_change;
@@ -55,6 +57,11 @@ struct option {
 	bool excludes_peer; /* a pod of the same priority needs the draining node's old layout */
 };
 
+static bool is_barred(const struct demand *demand)
+{
+	return demand->group && demand->group->is_barred;
+}
+
 static bool has_free(const struct shk_node *node, const struct shk_vector *wanted)
 {
 	for (size_t i = 0; i < wanted->n; i++) {
@@ -78,7 +85,8 @@ static bool covers(const struct shk_vector *offered, const struct shk_vector *wa
 
 static bool suits(const struct demand *demand, const struct shk_node *node)
 {
-	return shk_fit_check(&demand->request, node, NULL) == SHK_FITS &&
+	return shk_mig_group_suits(demand->group, node) &&
+	       shk_fit_check(&demand->request, node, NULL) == SHK_FITS &&
 	       shk_peers_check(demand->peers, node) == SHK_FITS;
 }
 
@@ -86,7 +94,8 @@ static bool suits(const struct demand *demand, const struct shk_node *node)
 static bool suits_emptied(const struct demand *demand, const struct mig_node *node,
 			  const struct shk_node *emptied)
 {
-	return shk_fit_check(&demand->request, emptied, NULL) == SHK_FITS &&
+	return shk_mig_group_suits(demand->group, emptied) &&
+	       shk_fit_check(&demand->request, emptied, NULL) == SHK_FITS &&
 	       shk_fit_admits_without(demand->request.pod, demand->peers, node->before,
 				      &node->gpu_pods);
 }
@@ -142,6 +151,7 @@ static void place_on_first(struct planner *planner, struct demand *demand, size_
 	demand->is_placed = true;
 
 	node = planner->candidate_nodes[at];
+	shk_mig_group_place(demand->group, node->before, node->target != NULL);
 	node->may_change = false;
 	node->pods = shk_arena_grow(draft->arena, node->pods, node->n_pods, &node->cap_pods,
 				    sizeof *node->pods);
@@ -156,6 +166,8 @@ static void place(struct planner *planner, struct demand *demand, bool on_change
 	size_t batch = FIRST_BATCH;
 	size_t n = 0;
 
+	if (on_changed && is_barred(demand))
+		return;
 	for (size_t i = 0; i < total && !demand->is_placed; i++) {
 		struct mig_node *node =
 		    on_changed ? cluster->changed[i] : cluster->nodes[total - 1 - i];
@@ -397,7 +409,8 @@ static struct shk_peers *count_peers(struct planner *planner, const struct shk_p
 		   : shk_peers_new(draft->pods, pod, draft->arena);
 }
 
-static void add_demand(struct planner *planner, const struct shk_pending_pod *pending)
+static void add_demand(struct planner *planner, const struct shk_pending_pod *pending,
+		       struct mig_group *group)
 {
 	struct demand *demand = &planner->demands[planner->n_demands];
 	const struct shk_pod *pod = pending->pod;
@@ -408,13 +421,23 @@ static void add_demand(struct planner *planner, const struct shk_pending_pod *pe
 		return;
 	shk_claim_build(planner->cluster.input->view, pod, planner->cluster.draft.arena,
 			&demand->request);
-	if (!demand->request.managed || demand->request.resources.n == 0)
+	if (!demand->request.managed)
 		return;
+
+	bool is_served = shk_map_find(&planner->served, pod->uid, NULL);
+
+	if (is_served || demand->request.resources.n == 0)
+		shk_mig_group_place(group, NULL, false);
+	if (demand->request.resources.n == 0)
+		return;
+	demand->group = is_served ? NULL : group;
 	demand->position = pending->position;
 	demand->peers = count_peers(planner, pod);
 	demand->may_cause_change = demand->peers && !pending->is_foreign && !pod->nominated_node &&
-				   !shk_map_find(&planner->served, pod->uid, NULL) &&
+				   !is_served && !is_barred(demand) &&
 				   find_option(planner, demand, true).node;
+	if (group)
+		group->attempt.may_cause_change |= demand->may_cause_change;
 	planner->n_demands++;
 }
 
@@ -444,39 +467,60 @@ static struct shk_repartition describe(const struct mig_node *node, struct shk_a
 	};
 }
 
+/* Returns the first group that makes another attempt necessary, or NULL. */
+static struct mig_group *attempt(struct planner *planner, const struct shk_repartition_input *input,
+				 const struct mig_groups *groups, struct shk_arena *arena)
+{
+	*planner = (struct planner){.moment = {.now_s = input->now_s}};
+	shk_mig_cluster_init(&planner->cluster, input, arena);
+	shk_arena_init(&planner->scratch, 0);
+	find_served(planner, arena);
+	shk_map_init(&planner->controlled, arena, 0);
+	planner->demands = SHK_NEW_ARRAY(arena, input->n_pods, struct demand);
+	planner->candidates = SHK_NEW_ARRAY(arena, input->view->n_nodes, struct shk_candidate);
+	planner->candidate_nodes = SHK_NEW_ARRAY(arena, input->view->n_nodes, struct mig_node *);
+	shk_map_init(&planner->namespaces, arena, 0);
+	planner->peers_costs = SHK_NEW_ARRAY(arena, input->n_pods, int64_t);
+	planner->tried = SHK_NEW_ARRAY(arena, planner->cluster.groups.n, uint64_t);
+	for (size_t i = 0; i < input->n_pods; i++)
+		add_demand(planner, &input->pods[i], groups->of_pod[i]);
+	shk_sort(planner->demands, planner->n_demands, planner->n_demands, sizeof(struct demand),
+		 by_importance);
+	for (size_t from = 0, to = 0; from < planner->n_demands; from = to) {
+		while (to < planner->n_demands && planner->demands[to].request.priority ==
+						      planner->demands[from].request.priority)
+			to++;
+		plan_priority(planner, &planner->demands[from], to - from);
+	}
+	shk_arena_fini(&planner->scratch);
+	for (size_t i = 0; i < planner->n_demands; i++) {
+		if (shk_mig_group_has_failed(planner->demands[i].group))
+			return planner->demands[i].group;
+	}
+	return NULL;
+}
+
 struct shk_repartitions shk_repartition_plan(const struct shk_repartition_input *input,
 					     struct shk_arena *arena)
 {
-	struct planner planner = {.moment = {.now_s = input->now_s}};
+	struct planner planner;
+	struct mig_groups groups;
 	struct shk_repartitions plans = {0};
 
 	if (input->view->tenancy->documents->n_mig_pools == 0 || input->n_pods == 0)
 		return plans;
-	shk_mig_cluster_init(&planner.cluster, input, arena);
-	shk_arena_init(&planner.scratch, 0);
-	find_served(&planner, arena);
-	shk_map_init(&planner.controlled, arena, 0);
-	planner.demands = SHK_NEW_ARRAY(arena, input->n_pods, struct demand);
-	planner.candidates = SHK_NEW_ARRAY(arena, input->view->n_nodes, struct shk_candidate);
-	planner.candidate_nodes = SHK_NEW_ARRAY(arena, input->view->n_nodes, struct mig_node *);
-	shk_map_init(&planner.namespaces, arena, 0);
-	planner.peers_costs = SHK_NEW_ARRAY(arena, input->n_pods, int64_t);
-	planner.tried = SHK_NEW_ARRAY(arena, planner.cluster.groups.n, uint64_t);
-	for (size_t i = 0; i < input->n_pods; i++)
-		add_demand(&planner, &input->pods[i]);
-	shk_sort(planner.demands, planner.n_demands, planner.n_demands, sizeof(struct demand),
-		 by_importance);
-	for (size_t from = 0, to = 0; from < planner.n_demands; from = to) {
-		while (to < planner.n_demands && planner.demands[to].request.priority ==
-						     planner.demands[from].request.priority)
-			to++;
-		plan_priority(&planner, &planner.demands[from], to - from);
+	shk_mig_groups_init(&groups, input, arena);
+	for (;;) {
+		struct mig_group *failed = attempt(&planner, input, &groups, arena);
+
+		if (!failed)
+			break;
+		shk_mig_groups_retry(&groups, failed);
 	}
 	plans.items = SHK_NEW_ARRAY(arena, planner.cluster.n_changed, struct shk_repartition);
 	for (size_t i = 0; i < planner.cluster.n_changed; i++) {
 		if (planner.cluster.changed[i]->n_pods > 0)
 			plans.items[plans.n++] = describe(planner.cluster.changed[i], arena);
 	}
-	shk_arena_fini(&planner.scratch);
 	return plans;
 }

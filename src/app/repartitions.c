@@ -7,6 +7,7 @@
 #include "shikiri/base/clock.h"
 #include "shikiri/base/lock.h"
 #include "shikiri/base/sort.h"
+#include "shikiri/core/pod_group.h"
 #include "shikiri/wire/repartition.h"
 
 #define LISTED_S   3600 /* after a change has finished */
@@ -47,27 +48,43 @@ static const char *kept_node(const struct shk_member *member, struct shk_arena *
 	return member->entry->is_entitled && place ? shk_arena_strdup(arena, place->node) : NULL;
 }
 
-/* Returns their number. A pod that is newer than the queue's plan comes last. */
+/* Whether the pod's group cannot start, or is newer than the queue's plan. */
+static bool awaits_group(const struct shk_view *view, const struct shk_pod *pod,
+			 const struct shk_member *member)
+{
+	if (!member)
+		return shk_pod_group_size(view, pod) > 1;
+	return member->entry->state == SHK_ENTRY_INCOMPLETE ||
+	       member->entry->state == SHK_ENTRY_INVALID;
+}
+
+/* Returns their number. A single pod that is newer than the queue's plan comes last. */
 static size_t list_pending(struct shk_schedulers *schedulers, struct shk_planner *planner,
 			   const struct shk_edition *edition, struct shk_arena *arena,
 			   struct shk_pending_pod *pods)
 {
 	const struct shk_pending_plan *queue = shk_planner_current(planner, edition);
 	const struct shk_pending_list list = shk_pending_list(edition, arena);
+	size_t n = 0;
 
 	for (size_t i = 0; i < list.n_ungated; i++) {
 		const struct shk_pod *pod = &list.items[i]->pod;
 		const struct shk_member *member = shk_pending_member(queue, pod->uid);
-
-		pods[i] = (struct shk_pending_pod){
+		struct shk_pending_pod pending = {
 		    .pod = pod, .is_foreign = !shk_schedulers_has(schedulers, pod->scheduler_name)};
+
+		if (!pending.is_foreign && awaits_group(&edition->view, pod, member))
+			continue;
 		if (member && !edition->view.policy->queue.is_off)
-			pods[i].kept_node = kept_node(member, arena);
-		if (!pods[i].is_foreign)
-			pods[i].position = member ? member->entry->position : UINT32_MAX;
+			pending.kept_node = kept_node(member, arena);
+		if (member && member->entry->group && pod->group)
+			pending.n_together = (int64_t)member->entry->n_members;
+		if (!pending.is_foreign)
+			pending.position = member ? member->entry->position : UINT32_MAX;
+		pods[n++] = pending;
 	}
 	shk_pending_plan_unref(queue);
-	return list.n_ungated;
+	return n;
 }
 
 struct shk_repartitions

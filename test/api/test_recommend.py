@@ -36,6 +36,22 @@ def labelled(value, key, text):
     return value
 
 
+def members(n, size, count=1, group="g", ns="vision-train", topology=None, **spec):
+    annotations = {"shikiri.dev/pod-group-size": str(size)} | ({"shikiri.dev/pod-group-topology": topology} if topology else {})
+    pods = [pod(f"{group}-{i}", {LARGE: count}, ns, annotations=dict(annotations), **spec) for i in range(n)]
+    for one in pods:
+        one["metadata"]["labels"] = {"shikiri.dev/pod-group": group}
+    return pods
+
+
+def of_kueue(name, resources):
+    return pod(name, resources, annotations={"kueue.x-k8s.io/pod-group-name": "k", "kueue.x-k8s.io/pod-group-total-count": "3"})
+
+
+def zoned(name, zone, layout="small"):
+    return labelled(node(name, layout), "zone", zone)
+
+
 A, B, BIG, WHOLE = node("a"), node("b"), pod("big", {LARGE: 1}), pod("whole", {N + "gpu": 1})
 TAINT = {"key": "k", "effect": "NoSchedule"}
 FAULT = {"type": "GpuMemWatch", "status": "True"}
@@ -86,6 +102,33 @@ def test_layout_plans(case, tmp_path):
     (tmp_path / "d.yaml").write_text(mig.documents(**spec))
     plans = offline(items, "recommend", "layout", "--apply", tmp_path / "d.yaml", "-o", "json").json()["items"]
     assert [f"{plan['node']} {plan['to']} {len(plan['pods'])}" for plan in plans] == expected
+
+
+GROUP_PLANS = {
+    "whole": ([A, B, *members(2, 2, 4)], ["a large 1", "b large 1"]),
+    "with a launcher": ([A, of_kueue("p", {LARGE: 2}), of_kueue("q", {LARGE: 2}), of_kueue("launcher", {})], ["a large 2"]),
+    "incomplete": ([A, *members(1, 8)], []),
+    "members disagree": ([A, members(1, 2)[0], members(2, 3)[1]], []),
+    "one member would not fit": ([A, B, *members(3, 3, 4)], []),
+    "one member fits already": ([A, node("b", "large"), *members(2, 2, 4)], ["a large 1"]),
+    "the next group gets the nodes": ([A, B, *members(3, 3, 4, priority=1), *members(2, 2, 3, "h")], ["a large 1", "b large 1"]),
+    "so does a single pod": ([A, *members(2, 2, 4, priority=1), pod("mid", {N + "mig-2g.20gb": 1})], ["a balanced 1"]),
+    "no zone has room": ([zoned("a", "x"), zoned("b", "y"), *members(2, 2, 4, topology="zone")], []),
+    "the second zone has room": ([zoned("a", "x"), zoned("b", "y"), zoned("c", "y"), *members(2, 2, 4, topology="zone")],
+                                 ["b large 1", "c large 1"]),
+    "the zone of a running member": ([zoned("a", "x"), zoned("b", "y"), zoned("c", "y", "large"),
+                                      members(1, 2, 4, topology="zone", nodeName="c")[0], members(2, 2, 4, topology="zone")[1]],
+                                     ["b large 1"]),
+}
+
+
+@pytest.mark.parametrize("case", GROUP_PLANS)
+def test_layouts_change_only_for_a_group_that_would_start(case, make_daemon, tmp_path):
+    items, expected = GROUP_PLANS[case]
+    (tmp_path / "d.yaml").write_text(mig.documents())
+    here = offline(items, "recommend", "layout", "--apply", tmp_path / "d.yaml", "-o", "json").json()["items"]
+    for plans in here, mig.changes(make_daemon(items, mig.documents())):
+        assert [f"{plan['node']} {plan['to']} {len(plan['pods'])}" for plan in plans] == expected
 
 
 def test_a_plan_shows_in_the_api_the_cli_and_the_explanation(make_daemon):

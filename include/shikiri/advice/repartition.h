@@ -9,6 +9,7 @@ struct shk_pending_pod {
 	const struct shk_pod *pod;
 	bool is_foreign;       /* of another scheduler: keeps capacity, but causes no change */
 	uint32_t position;     /* in the queue, which orders pods of one priority; 0: none */
+	int64_t n_together;    /* how many Pending members its group needs; 0: it starts alone */
 	const char *kept_node; /* set aside for it within its guarantee, and not to be changed */
 };
 
