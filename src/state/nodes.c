@@ -254,13 +254,26 @@ static bool lets_in_the_same(const struct shk_node_facts *a, const struct shk_no
 	       shk_labels_are_same(&a->labels, &b->labels);
 }
 
+/* The condition's time restarts when it turns from False to Unknown, so the earlier one counts. */
+static int64_t not_ready_since_s(const struct shk_node_facts *before,
+				 const struct shk_node_facts *after)
+{
+	if (after->ready || before->not_ready_since_s <= 0 ||
+	    !shk_str_equals(before->uid, after->uid))
+		return after->not_ready_since_s;
+	return after->not_ready_since_s > 0 && after->not_ready_since_s < before->not_ready_since_s
+		   ? after->not_ready_since_s
+		   : before->not_ready_since_s;
+}
+
 /* kubelet writes a node every few minutes; mostly nothing of it is news to us. */
 static bool is_same(const struct shk_node_facts *a, const struct shk_node_facts *b)
 {
 	return a->ready == b->ready && a->ready_unreported == b->ready_unreported &&
-	       lets_in_the_same(a, b) && memcmp(&a->load, &b->load, sizeof a->load) == 0 &&
-	       shk_str_equals(a->uid, b->uid) && same_resources(a, b) &&
-	       shk_str_equals(a->fault, b->fault) && shk_str_equals(a->boot_id, b->boot_id) &&
+	       a->not_ready_since_s == not_ready_since_s(a, b) && lets_in_the_same(a, b) &&
+	       memcmp(&a->load, &b->load, sizeof a->load) == 0 && shk_str_equals(a->uid, b->uid) &&
+	       same_resources(a, b) && shk_str_equals(a->fault, b->fault) &&
+	       shk_str_equals(a->boot_id, b->boot_id) &&
 	       shk_gpu_faults_equal(a->gpu_conditions, b->gpu_conditions);
 }
 
@@ -326,10 +339,8 @@ static void seen(struct shk_step *step, const struct shk_node_facts *facts,
 		note_sharing_change(step, &before->facts, facts);
 	}
 	now = shk_facts_object_new(facts);
-	/* The condition's time restarts when it turns from False to Unknown. */
-	if (before && before->facts.not_ready_since_s > 0 && !facts->ready &&
-	    shk_str_equals(before->facts.uid, facts->uid))
-		now->facts.not_ready_since_s = before->facts.not_ready_since_s;
+	if (before)
+		now->facts.not_ready_since_s = not_ready_since_s(&before->facts, facts);
 	if (before && !shk_str_equals(before->facts.uid, facts->uid))
 		note_deletion(step, facts->name);
 	arrive(arrivals, facts->name, now);

@@ -111,6 +111,9 @@ def test_the_gate_opens_for_the_replacement(world):
     daemon.wait_state(world.running("old", "cards-a", FULL), "foreign")
     new = world.pod("new", FULL, schedulingGates=[{"name": "shikiri.dev/quota"}])
     world.api.change("pods", "old", lambda pod: deleted(pod, 3000), MINE)
+    world.api.change("nodes", "cards-a", lambda node: fail(node, 0))
+    eventually(lambda: "NotReady" in daemon.admin.get(API + "/nodes/cards-a").text, "the node is seen")
+    assert daemon.used() == "8" and world.now(new)["spec"]["schedulingGates"]
     world.api.change("nodes", "cards-a", lambda node: fail(node, 3600))
     eventually(lambda: not world.now(new)["spec"].get("schedulingGates"), "the gate is removed")
 
