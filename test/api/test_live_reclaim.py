@@ -91,3 +91,18 @@ def test_nobody_is_evicted_while_a_force_deleted_pod_frees_enough(world):
     owed = world.pod("owed", {GPU: 4})
     daemon.wait_state(lent[0], "", timeout=120)
     assert daemon.passes(owed, NODES) and not world.api.journal.all("POST", "/eviction")
+
+
+def test_a_later_pod_of_the_tenant_does_not_cancel_its_reclaim(world):
+    daemon = world.start(documents=DOCUMENTS, args=EVICT)
+    world.running("own", "cards-a", {GPU: 4})
+    for i, (node, gpus) in enumerate([("cards-a", 3), ("cards-b", 4), ("cards-c", 8)]):
+        world.running(f"lent-{i}", node, {GPU: gpus}, ns="nlp")
+    owed, later = world.pod("first", {GPU: 8}), world.pod("later", {GPU: 1})
+    world.seen(daemon)
+    assert daemon.verdicts(later, ["cards-a"]) == {"cards-a": "Queued"}
+    plan, = in_state(daemon, "carriedOut")
+    eventually(lambda: daemon.passes(owed, NODES) == [plan["node"]], "the node is free")
+    assert daemon.verdicts(later, ["cards-a"]) == {"cards-a": "Queued"}
+    assert daemon.bind_error(owed, plan["node"]) == ""
+    assert daemon.passes(later, ["cards-a"]) == ["cards-a"]

@@ -489,6 +489,39 @@ static void a_reservation_binds_only_the_entries_behind_it(void **state)
 	}
 }
 
+/* v0 can have no plan, but reserves the only node. Its tenant's guarantee is no better than safe's.
+ */
+static void a_reservation_keeps_no_other_guarantee_from_reclaim(void **state)
+{
+	struct rig *rig = *state;
+	struct fixture *f = &rig->f;
+
+	fixture_cards(f, "n1", 2);
+	fixture_pod(f, "a", "a1", "a1", GPU, 2, ON("n1"), "Running");
+	fixture_pod(f, "v", "v0", "v0", GPU, 2, "\"preemptionPolicy\":\"Never\"", "");
+	fixture_pod(f, "s", "w1", "w1", GPU, 2, "", "");
+	fixture_apply_file(f, "d.yaml", SAFE "---\n" TENANTS);
+	fixture_boot(f);
+	plan(rig);
+	assert_string_equal(tell(rig), "w1<-a1@n1 planned");
+}
+
+static void a_node_that_is_not_ready_is_no_free_capacity(void **state)
+{
+	struct rig *rig = *state;
+
+	fixture_raw(&rig->f,
+		    "{\"kind\":\"Node\",\"metadata\":{\"name\":\"down\",\"labels\":{"
+		    "\"nvidia.com/gpu.product\":\"NVIDIA-L40S\",\"nvidia.com/gpu.count\":\"2\","
+		    "\"nvidia.com/gpu.replicas\":\"1\"}},\"status\":{\"capacity\":{\"" GPU
+		    "\":\"2\"},"
+		    "\"allocatable\":{\"cpu\":\"96\",\"" GPU "\":\"2\"},"
+		    "\"conditions\":[{\"type\":\"Ready\",\"status\":\"False\"}]}}");
+	boot_lent(rig, "");
+	plan(rig);
+	assert_string_equal(tell(rig), "v1<-a1@n1 planned");
+}
+
 /* --- a history -------------------------------------------------------------------------------- */
 
 #define NODES 3
@@ -654,6 +687,8 @@ int main(void)
 	    T(a_flood_ends_a_round_but_hides_no_pod_for_ever),
 	    T(a_turn_needs_no_victim_and_takes_its_gpu),
 	    T(a_reservation_binds_only_the_entries_behind_it),
+	    T(a_reservation_keeps_no_other_guarantee_from_reclaim),
+	    T(a_node_that_is_not_ready_is_no_free_capacity),
 	    T(an_outage_speaks_against_no_node),
 	    T(a_place_is_given_back_in_the_end),
 	    T(a_late_answer_is_about_what_was_asked),

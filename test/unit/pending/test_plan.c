@@ -36,6 +36,7 @@ static const struct shk_pending_plan *plan;
 static int64_t now_ms;
 static int64_t nudged_ms; /* of every pod */
 static const char *scheduler;
+static const char *queued; /* the pod that filter has rejected as Queued */
 static struct shk_arena texts;
 static struct {
 	const char *name;
@@ -49,7 +50,7 @@ static int set_up(void **state)
 
 	live = *state;
 	plan = NULL;
-	scheduler = NULL;
+	scheduler = queued = NULL;
 	now_ms = 1000000;
 	nudged_ms = 0;
 	n_offers = 0;
@@ -97,8 +98,8 @@ static void run(const char *name, int gpus, const char *node)
 static struct shk_attempts attempts(void *context, const char *uid)
 {
 	(void)context;
-	(void)uid;
-	return (struct shk_attempts){.nudged_ms = nudged_ms, .rejected_ms = 1};
+	return (struct shk_attempts){
+	    .nudged_ms = nudged_ms, .rejected_ms = 1, .was_queued = shk_str_equals(uid, queued)};
 }
 
 /* The pod's latest attempt reached filter with these nodes. */
@@ -606,6 +607,28 @@ static void the_member_with_the_fewest_nodes_gets_one(void **state)
 	assert_string_equal(shk_pending_member(plan, "a1")->turn->node, "n2");
 }
 
+/* Each member fills a host, so the group fits in none of the many domains. */
+static void a_hostname_topology_costs_linear_work(void **state)
+{
+	int64_t work[2];
+
+	(void)state;
+	put("a1", 4, "", "Pending", ZONAL_GROUP);
+	put("a2", 4, "", "Pending", ZONAL_GROUP);
+	for (int i = 0; i < 200; i++) {
+		const char *name = shk_arena_printf(&texts, "h%d", i);
+
+		live_node(live, name, shk_arena_printf(&texts, "\"zone\":\"%s\"", name), 4);
+		if (i != 19 && i != 199)
+			continue;
+		live_deliver(live);
+		replan(0);
+		work[i == 199] = plan->work;
+		assert_int_not_equal(entry("a1")->state, SHK_ENTRY_TURN);
+	}
+	assert_in_range(work[1], work[0] + 1, 10 * work[0]);
+}
+
 /* --- kube-scheduler has the last word --- */
 
 static const char *turn(const char *name)
@@ -703,6 +726,29 @@ static void members_that_are_alike_trade_places(void **state)
 	assert_string_equal(filter("a1", "n2"), "");
 }
 
+/* kube-scheduler offers nothing to a1 to a5. Two lapses put their tenant in debt. */
+static void a_sound_pod_passes_its_tenants_refused_pods(void **state)
+{
+	static const char *const refused[] = {"a1", "a2", "a3", "a4", "a5"};
+
+	(void)state;
+	run("v-1", 4, "n1");
+	run("v-2", 3, "n2");
+	for (size_t i = 0; i < 5; i++) {
+		pend(refused[i], 1);
+		offer(refused[i], "");
+	}
+	pend("a9", 1);
+	offer("a9", "n2");
+	queued = "a9";
+	live->f.env.now_s = 0; /* nobody has waited long enough to reserve */
+	replan(0);
+	let_turn_lapse();
+	let_turn_lapse();
+	assert_string_equal(turn("a9"), "n2");
+	assert_false(entry("a4")->has_lapsed);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -735,6 +781,8 @@ int main(void)
 	    TEST(a_group_with_too_few_offered_nodes_frees_them),
 	    TEST(members_that_are_alike_trade_places),
 	    TEST(preemption_leaves_a_reservation_that_is_ahead_alone),
+	    TEST(a_hostname_topology_costs_linear_work),
+	    TEST(a_sound_pod_passes_its_tenants_refused_pods),
 	    TEST(a_pod_without_gpus_can_be_awaited),
 	    TEST(a_spare_replica_reserves_no_node_in_the_zone_of_the_first),
 	    TEST(a_repelled_pod_reserves_a_node_that_it_may_use),
