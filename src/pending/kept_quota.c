@@ -19,6 +19,13 @@ struct leftover {
 	bool is_exceeded;
 };
 
+static bool is_in_view(const struct shk_member *member, const struct shk_view *view)
+{
+	const struct shk_node *node = member->turn ? shk_view_node(view, member->turn->node) : NULL;
+
+	return node && shk_node_alloc_of(node, member->pod);
+}
+
 static struct leftover count_leftover(const struct entry *entry, const struct shk_view *view,
 				      int64_t now_s, struct shk_arena *arena)
 {
@@ -33,13 +40,16 @@ static struct leftover count_leftover(const struct entry *entry, const struct sh
 		const struct shk_limit *limit = &left.limits.items[i];
 		bool by_guarantee = entry->pub.is_entitled && limit->has_guaranteed;
 		int64_t kept = 0;
+		bool is_charged = false;
 
 		for (size_t k = 0; k < entry->pub.n_members; k++) {
 			int64_t parts = shk_measure_take(&limit->measure, entry->kept[k]);
 
-			kept = shk_add_saturated(kept, parts > 0 ? parts : 0);
+			is_charged |= parts > 0;
+			if (parts > 0 && !is_in_view(&entry->members[k], view))
+				kept = shk_add_saturated(kept, parts);
 		}
-		left.parts[i] = kept == 0 || (!by_guarantee && limit->unlimited)
+		left.parts[i] = !is_charged || (!by_guarantee && limit->unlimited)
 				    ? INT64_MAX
 				    : (by_guarantee ? limit->guaranteed : limit->ceiling) -
 					  shk_add_saturated(limit->used, kept);
@@ -79,13 +89,16 @@ bool shk_kept_quota_withhold(const struct entry *keeper, const struct shk_view *
 
 /* --- who keeps quota -------------------------------------------------------------------------- */
 
-/* Without places, by its first charge on any node. false: no node could hold some member. */
+/* Without places, by its turn or by its first charge on any node. false: no node could hold some
+ * member. */
 static bool note_charges(struct planning *p, struct entry *entry, const struct shk_place *places)
 {
 	entry->kept =
 	    SHK_NEW_ARRAY(&p->state->arena, entry->pub.n_members, const struct shk_alloc *);
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
-		entry->kept[i] = places ? places[i].alloc : class_of(p, &entry->members[i])->costs;
+		entry->kept[i] = places ? places[i].alloc : entry->members[i].turn;
+		if (!entry->kept[i])
+			entry->kept[i] = class_of(p, &entry->members[i])->costs;
 		if (!entry->kept[i])
 			return false;
 	}

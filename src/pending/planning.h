@@ -324,7 +324,7 @@ struct sites shk_sites_find_with_quota(struct planning *p, const struct entry *e
 /* --- kept_quota.c --- */
 
 /* The entry keeps the quota of these places, unless another of its tenant keeps some already.
- * places NULL: of any node. */
+ * places NULL: of its turn, or else of any node. */
 void shk_kept_quota_claim(struct planning *p, struct entry *entry, const struct shk_place *places);
 /* For an entry beyond its guarantee, before its tenant's later entries are served. It keeps quota
  * if it has waited long and lacks only quota under the ceiling, or did so for its reservation. */

@@ -137,7 +137,12 @@ static void give_turn(struct planning *p, struct entry *entry, enum turn_force f
 	weigh(p, entry);
 	entry->pub.state = SHK_ENTRY_TURN;
 	if (entry->tenant->keeper == entry)
-		entry->tenant->keeper = NULL; /* the draft has its charge now */
+		entry->tenant->keeper = NULL;
+	/* A later pod that was bound first would make it a borrower, after all its wait. */
+	if (entry->pub.is_entitled && force == FORCE_ON_ALL && !entry->pub.has_lapsed &&
+	    (entry->history.had_reservation || entry->is_partial ||
+	     shk_edition_nomination(p->input->edition, entry->members->pod->uid)))
+		shk_kept_quota_claim(p, entry, NULL);
 	entry->force = force;
 	entry->is_settled = true;
 	entry->tenant->share =
