@@ -112,15 +112,24 @@ void shk_kept_quota_claim(struct planning *p, struct entry *entry, const struct 
 		entry->tenant->keeper = entry;
 }
 
+static bool has_ceiling(const struct tenant *tenant)
+{
+	for (size_t i = 0; i < tenant->limits.n; i++) {
+		if (!tenant->limits.items[i].unlimited)
+			return true;
+	}
+	return false;
+}
+
 void shk_kept_quota_claim_early(struct planning *p, struct entry *entry)
 {
 	const struct entry *previous = entry->previous;
 	struct tenant *tenant = entry->tenant;
 	struct sites sites;
 
-	if (tenant->keeper || entry->kept || tenant->n_keep_attempts >= MOST_ATTEMPTS ||
-	    !shk_entry_has_waited(p, entry) || shk_entry_backs_off(p, entry) ||
-	    entry->pub.is_refused)
+	if (tenant->keeper || entry->kept || !has_ceiling(tenant) ||
+	    tenant->n_keep_attempts >= MOST_ATTEMPTS || !shk_entry_has_waited(p, entry) ||
+	    shk_entry_backs_off(p, entry) || entry->pub.is_refused)
 		return;
 	if (previous && previous->tenant->keeper == previous && previous->pub.reservation.n > 0) {
 		shk_kept_quota_claim(p, entry, NULL);
