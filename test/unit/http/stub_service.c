@@ -295,12 +295,6 @@ void shk_service_explain_briefly(struct shk_service *service, const struct shk_e
 	(void)n;
 }
 
-const char *shk_reclaim_state_name(enum shk_reclaim_state state)
-{
-	(void)state;
-	return "";
-}
-
 const struct shk_unread *shk_service_unread(const struct shk_edition *edition,
 					    struct shk_arena *arena, size_t *ret_n)
 {
