@@ -86,9 +86,33 @@ static void replace(const struct pod *pod)
 		    (int)(scene_hash(world.scene->seed, -3, world.now_ms) % 1000);
 }
 
+/* The longest that shikiri may keep the allocation of a pod whose end it has not seen. */
+static void linger(struct pod *pod)
+{
+	pod->is_removed = true;
+	pod->phase = RUNNING;
+	pod->deleted_ms = pod->deleted_ms ? pod->deleted_ms : world.now_ms;
+	pod->due_ms = world.now_ms + (pod->spec->grace_s + 60) * SECOND;
+}
+
+/* A restart loses the events that a late watch has not delivered. */
+static bool may_go_unseen(void)
+{
+	for (const struct fault_spec *fault = world.scene->faults;
+	     fault < world.scene->faults + MAX_FAULTS; fault++) {
+		if (fault->exists && fault->kind == RESTART &&
+		    world.now_ms <= (fault->at_s + fault->for_s) * SECOND &&
+		    fault->at_s * SECOND <= later(world.now_ms, world.disturbed_ms) + SECOND)
+			return true;
+	}
+	return false;
+}
+
 static void remove_object(struct pod *pod)
 {
 	send_pod(pod, "DELETED");
+	if (pod->node != NO_NODE && may_go_unseen())
+		linger(pod);
 	world.tenants[pod->spec->tenant].freed_ms = world.now_ms;
 	if (pod->spec->controller == STATEFUL_SET)
 		replace(pod);
@@ -150,19 +174,11 @@ void pod_delete(struct pod *pod, const char *disruption)
 	note_change();
 }
 
-/* The longest that shikiri may keep the allocation of a force-deleted pod. */
-static void linger(struct pod *pod)
-{
-	pod->due_ms = world.now_ms + (pod->spec->grace_s + 40) * SECOND;
-	disturb(pod->due_ms - world.now_ms);
-}
-
 static void force_delete(struct pod *pod)
 {
 	pod_delete(pod, NULL);
-	if (!pod->id)
+	if (!pod->id || pod->is_removed)
 		return;
-	pod->is_removed = true;
 	linger(pod);
 	remove_object(pod);
 }
@@ -200,6 +216,7 @@ static void advance_pod(struct pod *pod)
 	if (pod->is_removed) {
 		pod->id = 0;
 		note_change();
+		disturb(0);
 	} else if (is_running(pod)) {
 		succeed(pod);
 	} else {

@@ -90,6 +90,8 @@ static void note_reclaims(void)
 				sample.promised[i] |=
 				    reclaims[at].pod == entry->pods[k] ? bit(reclaims[at].node) : 0;
 		}
+		for (int k = 0; k < entry->n && sample.promised[i]; k++)
+			sample.layout.held += plain_charge(entry->pods[k]);
 	}
 }
 
@@ -212,6 +214,7 @@ static void check_reservation(int at)
 	}
 	if (*since_ms && *since_ms < later(world.changed_ms, entry->reserved_ms))
 		*since_ms = 0;
+	blocks = blocks && world.now_ms < world.changed_ms + 2 * RESERVE_AFTER;
 	if (lasts(since_ms, blocks, RESERVE_AFTER + SOON_MS))
 		violate("endless-reservation", entry->pods[0], "has kept others waiting since %d s",
 			*since_ms / SECOND);
@@ -317,6 +320,18 @@ static int reclaim_bound_ms(const struct entry *entry)
 	return sample.has_opaque ? OUTWAITED_MS : bound_ms;
 }
 
+/* After a reservation has run out, the entry may go without one for a while. */
+static bool has_to_reserve(int at)
+{
+	const struct entry *entry = &sample.entries[at];
+
+	return !entry->reserved && !entry->pods[0]->is_gated &&
+	       (!entry->reserved_ms ||
+		entry->reserved_ms < entry->created_ms + RESERVE_AFTER - SOON_MS) &&
+	       !find_taken(at, true) && !entry_fits(&sample.layout, entry, NO_QUOTA) &&
+	       fits_outside(&sample.layout, entry, 0, COVERED | ONLY_QUOTA);
+}
+
 static void check_starvation(int at)
 {
 	const struct entry *entry = &sample.entries[at];
@@ -340,11 +355,15 @@ static void check_starvation(int at)
 	if (lasts(&timers->could_preempt, could_preempt, RETRIED_MS))
 		violate("not-preempted", pod, "could have preempted since %d s",
 			timers->could_preempt / SECOND);
+	if (lasts(&timers->could_reserve, is_owed && could_outwait && has_to_reserve(at), SOON_MS))
+		violate("not-reserved", pod, "could have reserved since %d s",
+			timers->could_reserve / SECOND);
 	if (lasts(&timers->could_outwait, could_outwait, OUTWAITED_MS))
 		violate("starved", pod, "has been passed since %d s",
 			timers->could_outwait / SECOND);
 	world.is_waiting_for_stream =
-	    world.is_waiting_for_stream || (could_outwait && entry->created_ms < STREAMS_MS);
+	    world.is_waiting_for_stream || (could_outwait && entry->created_ms < STREAMS_MS &&
+					    timers->could_outwait < 2 * STREAMS_MS);
 }
 
 /* A pod that may be ahead of a waiting entry has started, so that entry's wait begins again. */

@@ -4,6 +4,8 @@
 
 #define PARTS 56 /* of a GPU: sevenths, halves and quarters are whole numbers */
 
+static const struct limit_spec plain = {.exists = 1};
+
 /* --- nodes and volumes ------------------------------------------------------------------------ */
 
 int node_capacity(int node, int resource)
@@ -98,6 +100,7 @@ void layout_now(struct layout *layout, bool is_doubtful)
 {
 	layout->n = 0;
 	layout->closed = 0;
+	layout->held = 0;
 	FOR_PODS(pod) {
 		if (pod->phase > RUNNING || is_waiting(pod) || (pod->is_removed && !is_doubtful))
 			continue;
@@ -122,6 +125,7 @@ void layout_copy(struct layout *to, const struct layout *from)
 {
 	to->n = from->n;
 	to->closed = from->closed;
+	to->held = from->held;
 	memcpy(to->items, from->items, (size_t)from->n * sizeof *from->items);
 }
 
@@ -277,6 +281,11 @@ static int device_charge(const struct limit_spec *limit, int resource, int node)
 int limit_charge(const struct limit_spec *limit, const struct pod *pod, int node)
 {
 	return pod->amount * device_charge(limit, pod->spec->resource, node);
+}
+
+int plain_charge(const struct pod *pod)
+{
+	return limit_charge(&plain, pod, 0);
 }
 
 int limit_usage(const struct layout *layout, int tenant, int limit)
@@ -447,8 +456,7 @@ int find_deprived(const struct layout *layout, const struct pod *pod, int node)
 /* Exact where all that is kept is plain GPU-equivalents, and otherwise no while anything is. */
 static bool surely_has_room(const struct layout *layout, const struct pod *pod, int node)
 {
-	static const struct limit_spec plain = {.exists = 1};
-	int kept = 0;
+	int kept = layout->held;
 
 	for (int tenant = 0; tenant < MAX_TENANTS; tenant++) {
 		for (int k = 0; k < MAX_LIMITS && tenant != pod->spec->tenant; k++) {

@@ -35,6 +35,7 @@ struct occupant {
 struct layout {
 	int n;
 	unsigned closed; /* nodes that take no pod */
+	int held;        /* GPU-equivalents for nominated pods, which nobody may borrow */
 	struct occupant items[MAX_PODS + MAX_MEMBERS];
 };
 
@@ -83,6 +84,7 @@ bool is_isolated(const struct layout *layout, const struct pod *pod, int node);
 bool may_use_node(int tenant, int node);
 
 int limit_charge(const struct limit_spec *limit, const struct pod *pod, int node);
+int plain_charge(const struct pod *pod); /* in GPU-equivalents */
 int limit_usage(const struct layout *layout, int tenant, int limit);
 int limit_guarantee(int tenant, int limit); /* -1: none */
 int limit_ceiling(int tenant, int limit);   /* INT_MAX: none */

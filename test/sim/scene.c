@@ -54,22 +54,22 @@ static int feature(struct generator *g, int of_scenes, int of_items)
 
 static void choose_features(struct generator *g)
 {
-	g->models = feature(g, 25, 50);
+	g->unlike = feature(g, 20, 70);
+	g->models = feature(g, g->unlike ? 70 : 20, 50);
 	g->partitions = feature(g, 20, 50);
 	g->mixed_units = feature(g, 15, 60);
 	g->unlent = feature(g, 25, 60);
 	g->isolation = feature(g, 10, 40);
-	g->groups = feature(g, 55, 45);
-	g->unlike = feature(g, 25, 60);
+	g->groups = feature(g, g->unlike ? 100 : 45, 50);
 	g->streams = feature(g, 20, 35);
-	g->priorities = feature(g, 30, 35);
+	g->priorities = feature(g, 35, 40);
 	g->selectors = feature(g, 25, 35);
 	g->anti_affinity = feature(g, 20, 40);
 	g->volumes = feature(g, 30, 45);
 	g->rdma = feature(g, 12, 45);
 	g->cpus = feature(g, 20, 45);
 	g->hidden = feature(g, 12, 35);
-	g->obstacles = feature(g, 25, 30);
+	g->obstacles = feature(g, 25, 40);
 	g->scene->evicts = chance(g, 60);
 	g->scene->has_gate = chance(g, 12);
 	g->scene->has_node_pool = chance(g, g->mixed_units ? 50 : 8);
@@ -184,7 +184,7 @@ static void choose_controller(struct generator *g, struct workload_spec *workloa
 	if (workload->controller == DEPLOYMENT || workload->controller == STATEFUL_SET ||
 	    (workload->controller != STREAM && chance(g, 40)))
 		return;
-	workload->duration_s = between(g, 30, 120);
+	workload->duration_s = between(g, 30, workload->controller == STREAM ? 120 : 200);
 	workload->skew_s = PICK(g, 0, 17, 60);
 	workload->is_collected = chance(g, 25);
 }
@@ -229,13 +229,25 @@ static void add_workload(struct generator *g, int index)
 	workload->refuses_eviction = chance(g, g->obstacles / 3);
 }
 
+/* Of two at random, the one whose loss matters more. */
+static int choose_workload(struct generator *g)
+{
+	int first = between(g, 0, g->n_workloads - 1);
+	int second = between(g, 0, g->n_workloads - 1);
+	const struct workload_spec *workload = &g->scene->workloads[first];
+
+	return workload->hangs || workload->grouping ? first : second;
+}
+
 static void add_fault(struct generator *g, struct fault_spec *fault)
 {
 	fault->exists = 1;
-	fault->kind = chance(g, 25) ? DELETE_POD : between(g, 0, FAULT_KIND_COUNT - 1);
+	fault->kind = chance(g, 45)
+			  ? PICK(g, DELETE_POD, DELETE_POD, DELETE_POD, DELETE_WORKLOAD, GRANT)
+			  : between(g, 0, FAULT_KIND_COUNT - 1);
 	fault->at_s = between(g, 5, 130);
 	if (fault->kind <= FORCE_DELETE) {
-		fault->target = between(g, 0, g->n_workloads - 1);
+		fault->target = choose_workload(g);
 		fault->amount = between(g, 0, 1) % g->scene->workloads[fault->target].replicas;
 		fault->at_s = g->scene->workloads[fault->target].arrival_s + between(g, 2, 70);
 	} else if (fault->kind <= LOSE_NODE) {
@@ -267,6 +279,6 @@ void scene_generate(int seed, struct scene *ret_scene)
 		add_tenant(g, i);
 	for (int i = 0; i < g->n_workloads; i++)
 		add_workload(g, i);
-	for (int i = PICK(g, 0, 0, 1, 1, 2, 3, MAX_FAULTS); i > 0; i--)
+	for (int i = PICK(g, 0, 1, 1, 2, 2, 3, MAX_FAULTS); i > 0; i--)
 		add_fault(g, &ret_scene->faults[i - 1]);
 }

@@ -30,6 +30,7 @@ struct timers {
 	int could_start;
 	int could_reclaim;
 	int could_preempt;
+	int could_reserve;
 	int could_outwait;
 	int blocks_others;
 };
