@@ -4,6 +4,8 @@ import (
 	"errors"
 	"maps"
 	"net/http"
+	"slices"
+	"time"
 
 	"shikiri.dev/e2e/gpu"
 	"shikiri.dev/e2e/kube"
@@ -85,6 +87,27 @@ func (f *Fleet) CutOff(name string) error {
 	f.machines[name].awake = make(chan struct{})
 	f.mu.Unlock()
 	return f.reachable(name, false, []kube.Taint{{Key: unreachable, Effect: "NoSchedule"}})
+}
+
+// PowerOff is CutOff, but the node's containers end too.
+func (f *Fleet) PowerOff(name string) error {
+	err := f.CutOff(name)
+	f.mu.Lock()
+	m := f.machines[name]
+	holdings := slices.Collect(maps.Values(m.holdings))
+	f.mu.Unlock()
+	for _, holding := range holdings {
+		f.takeBack(m, holding)
+	}
+	return err
+}
+
+// BackdateOutage says that a node which is cut off has been NotReady for that long.
+func (f *Fleet) BackdateOutage(name string, age time.Duration) error {
+	since := time.Now().UTC().Add(-age)
+	conditions := nodeReady(false)
+	conditions[0].LastHeartbeatTime, conditions[0].LastTransitionTime = &since, &since
+	return f.client.MergeStatus(nodesPath+"/"+name, map[string]any{"status": kube.NodeStatus{Conditions: conditions}})
 }
 
 // Return lets it work again.
