@@ -61,7 +61,6 @@ static const char *class_of(const struct inquiry *q, struct classes *classes)
 	const char *kept;
 
 	shk_pending_class_key(&q->claim, classes->pods->anti_affinity_log.n > 0, &key);
-	shk_pod_volumes_key(&q->claim, &key);
 	kept = shk_arena_strdup(&classes->arena, key.data);
 	shk_buf_fini(&key);
 	return kept;

@@ -7,8 +7,6 @@
 
 /* --- taints --------------------------------------------------------------------------------- */
 
-static const struct shk_taint cordon = {"node.kubernetes.io/unschedulable", "", "NoSchedule"};
-
 static bool tolerates(const struct shk_toleration *toleration, const struct shk_taint *taint)
 {
 	return (!toleration->effect || strcmp(toleration->effect, taint->effect) == 0) &&
@@ -33,15 +31,6 @@ static bool is_soft(const struct shk_taint *taint)
 bool shk_taint_keeps_off(const struct shk_taint *taint, const struct shk_placement *placement)
 {
 	return !is_soft(taint) && !is_tolerated(taint, placement);
-}
-
-static bool is_let_in(const struct shk_placement *placement, const struct shk_node_facts *node)
-{
-	for (size_t i = 0; i < node->n_taints; i++) {
-		if (shk_taint_keeps_off(&node->taints[i], placement))
-			return false;
-	}
-	return !node->unschedulable || !shk_taint_keeps_off(&cordon, placement);
 }
 
 /* --- labels --------------------------------------------------------------------------------- */
@@ -75,15 +64,6 @@ bool shk_placement_selects(const struct shk_placement *placement, const struct s
 		return false;
 	return !placement->has_terms ||
 	       shk_node_terms_match(placement->terms, placement->n_terms, node);
-}
-
-bool shk_placement_suits(const struct shk_placement *placement, const struct shk_node_facts *node)
-{
-	static const struct shk_placement nothing;
-
-	if (!placement)
-		placement = &nothing;
-	return shk_placement_selects(placement, node) && is_let_in(placement, node);
 }
 
 bool shk_taints_are_same(const struct shk_node_facts *a, const struct shk_node_facts *b)

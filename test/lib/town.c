@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/core/fit.h"
 #include "shikiri/base/str.h"
 #include "shikiri/core/charge.h"
 #include "shikiri/core/request.h"
@@ -417,4 +418,15 @@ void town_hold(struct town *town, const char *uid, const char *tenant, const cha
 	    .node = node,
 	    .pool_resource = resource,
 	};
+}
+
+bool town_suits(const struct shk_placement *placement, const struct shk_node_facts *facts)
+{
+	struct shk_node_facts ready = *facts;
+	const struct shk_node_base base = {.facts = &ready};
+	const struct shk_pod pod = {.placement = placement};
+
+	ready.ready = true;
+	return shk_fit_is_eligible(&(struct shk_claim){.pod = &pod},
+				   &(struct shk_node){.base = &base});
 }

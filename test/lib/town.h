@@ -148,4 +148,7 @@ void town_hold(struct town *town, const char *uid, const char *tenant, const cha
 
 const struct shk_node *town_find(const struct town *town, const char *node);
 
+/* Whether a pod with this placement, which may be NULL, passes the fit checks on a bare node. */
+bool town_suits(const struct shk_placement *placement, const struct shk_node_facts *facts);
+
 #endif

@@ -51,9 +51,6 @@ struct shk_placement {
 	bool is_unclear; /* it says more than we read: no node suits */
 };
 
-/* Whether the scheduler would let the pod there by its labels and taints. placement NULL: it asks
- * for nothing, and tolerates nothing. */
-bool shk_placement_suits(const struct shk_placement *placement, const struct shk_node_facts *node);
 /* In these two, placement isn't NULL. The first checks nodeSelector and required node affinity. */
 bool shk_placement_selects(const struct shk_placement *placement,
 			   const struct shk_node_facts *node);

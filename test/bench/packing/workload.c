@@ -157,7 +157,8 @@ static void read_shape(struct shk_arena *arena, const struct shk_view *view, str
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		const struct shk_node_base *base = view->nodes[i]->base;
 		const struct shk_pool *pool = shk_node_pool(base, shape->need.resource);
-		bool suits = pool && shk_placement_suits(pod->placement, base->facts);
+		bool suits =
+		    pool && (!pod->placement || shk_placement_selects(pod->placement, base->facts));
 
 		shape->pools[i] = suits ? (int)(pool - base->pools) : -1;
 	}

@@ -23,10 +23,10 @@ static void labels_decide_what_a_node_selector_takes(void **state)
 	struct shk_node_facts facts = node();
 
 	(void)state;
-	assert_true(shk_placement_suits(NULL, &facts));
-	assert_true(shk_placement_suits(&placement, &facts));
+	assert_true(town_suits(NULL, &facts));
+	assert_true(town_suits(&placement, &facts));
 	placement.selector.items = &other;
-	assert_false(shk_placement_suits(&placement, &facts));
+	assert_false(town_suits(&placement, &facts));
 }
 
 static void one_term_of_an_affinity_is_enough(void **state)
@@ -58,7 +58,7 @@ static void one_term_of_an_affinity_is_enough(void **state)
 		const struct shk_placement placement = {
 		    .has_terms = true, .terms = cases[i].terms, .n_terms = cases[i].n};
 
-		if (shk_placement_suits(&placement, &facts) != cases[i].suits)
+		if (town_suits(&placement, &facts) != cases[i].suits)
 			fail_msg("case %zu", i);
 	}
 }
@@ -84,18 +84,18 @@ static void taints_keep_off_who_does_not_tolerate_them(void **state)
 	(void)state;
 	facts.taints = taints;
 	facts.n_taints = 2;
-	assert_false(shk_placement_suits(NULL, &facts));
+	assert_false(town_suits(NULL, &facts));
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		const struct shk_placement placement = {.tolerations = &cases[i].toleration,
 							.n_tolerations = 1};
 
-		if (shk_placement_suits(&placement, &facts) != cases[i].suits)
+		if (town_suits(&placement, &facts) != cases[i].suits)
 			fail_msg("case %zu", i);
 	}
 	facts.n_taints = 0;
 	facts.unschedulable = true;
-	assert_false(shk_placement_suits(NULL, &facts));
-	assert_true(shk_placement_suits(
+	assert_false(town_suits(NULL, &facts));
+	assert_true(town_suits(
 	    &(struct shk_placement){.tolerations = &cases[6].toleration, .n_tolerations = 1},
 	    &facts));
 }
@@ -106,7 +106,7 @@ static void what_we_cannot_read_suits_nowhere(void **state)
 	struct shk_node_facts facts = node();
 
 	(void)state;
-	assert_false(shk_placement_suits(&placement, &facts));
+	assert_false(town_suits(&placement, &facts));
 }
 
 static void taints_are_compared_whole(void **state)

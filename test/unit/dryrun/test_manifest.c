@@ -79,8 +79,8 @@ static void test_daemon_set_tolerates_cordons_but_not_other_taints(void **state)
 	for (size_t i = 0; i < 3; i++) {
 		const struct shk_node_facts *node = &s->town.nodes[i]->facts;
 
-		assert_int_equal(shk_placement_suits(s->order.pods[0]->placement, node), i == 0);
-		assert_int_equal(shk_placement_suits(s->order.pods[1]->placement, node), i == 2);
+		assert_int_equal(town_suits(s->order.pods[0]->placement, node), i == 0);
+		assert_int_equal(town_suits(s->order.pods[1]->placement, node), i == 2);
 	}
 }
 

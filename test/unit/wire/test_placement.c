@@ -1,8 +1,10 @@
+#include "town.h"
 #include "wire.h"
 
 #include "shikiri/core/placement.h"
 #include "shikiri/wire/cluster.h"
 
+#undef GPU
 #define GPU "\"containers\":[{\"resources\":{\"limits\":{\"nvidia.com/gpu\":1}}}]"
 #define TERMS(inside)                                                                              \
 	"\"affinity\":{\"nodeAffinity\":{"                                                         \
@@ -135,7 +137,7 @@ static void each_rule_is_read_as_the_scheduler_does(void **state)
 		    pod_of(scene, "{}", shk_arena_printf(&scene->arena, GPU "%s", cases[i].spec));
 
 		node.n_taints = cases[i].is_tainted;
-		if (shk_placement_suits(pod.placement, &node) != cases[i].suits)
+		if (town_suits(pod.placement, &node) != cases[i].suits)
 			fail_msg("case %zu: %s", i, cases[i].spec);
 		assert_true(!pod.placement || !pod.placement->is_unclear);
 	}
@@ -326,7 +328,7 @@ static void preferences_are_read_or_left_to_the_scheduler(void **state)
 		const struct shk_placement *placement =
 		    pod_of(*state, "{}", cases[i].spec).placement;
 
-		assert_true(shk_placement_suits(placement, &node));
+		assert_true(town_suits(placement, &node));
 		assert_int_equal(shk_placement_unmet_weight(placement, &node), cases[i].unmet);
 		assert_int_equal(placement && placement->has_other_preferences, cases[i].is_left);
 	}
