@@ -132,6 +132,18 @@ void shk_arena_reset(struct shk_arena *arena)
 	arena->head = kept;
 }
 
+void shk_arena_adopt(struct shk_arena *arena, struct shk_arena *other)
+{
+	struct shk_arena_block **end = &arena->head;
+
+	while (*end)
+		end = &(*end)->next;
+	*end = other->head;
+	arena->used += other->used;
+	other->head = NULL;
+	other->used = 0;
+}
+
 size_t shk_arena_size(const struct shk_arena *arena)
 {
 	size_t size = 0;

@@ -18,6 +18,7 @@ struct stream {
 	enum shk_kube_kind kind;
 	struct reflector *reflector;
 	struct call call;
+	const struct shk_kube_sink *sink;
 	struct shk_facts *facts; /* not handed over yet */
 	bool is_blocked;         /* the sink had no room: nothing is read */
 	bool is_paused;          /* and libcurl holds bytes back for it */

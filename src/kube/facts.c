@@ -1,10 +1,12 @@
 #include "shikiri/kube/kube.h"
 
 #include <assert.h>
+#include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define FIRST_BLOCK ((size_t)16 << 10)
+#define LONG_LIST   ((size_t)4096)
 
 const char *shk_kube_kind_name(enum shk_kube_kind kind)
 {
@@ -65,12 +67,28 @@ struct shk_fact *shk_facts_add(struct shk_facts *facts, enum shk_kube_kind kind,
 	return fact;
 }
 
+static bool ends_long_list(const struct shk_facts *facts)
+{
+	for (size_t i = 0; i < facts->n; i++) {
+		if (facts->items[i].op == SHK_FACT_LISTED && facts->items[i].listed.n >= LONG_LIST)
+			return true;
+	}
+	return false;
+}
+
+/* shikirid keeps freed memory for its next requests, but what a long list took is not needed again.
+ */
 void shk_facts_free(struct shk_facts *facts)
 {
 	if (!facts)
 		return;
+
+	bool trims = ends_long_list(facts);
+
 	shk_arena_fini(&facts->arena);
 	free(facts);
+	if (trims)
+		(void)malloc_trim(0);
 }
 
 bool shk_listed_has(const struct shk_listed *listed, const char *key)

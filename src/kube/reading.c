@@ -55,7 +55,10 @@ static enum shk_status take_item(void *context, const struct shk_sifted *item,
 void reflector_forget_list(struct reflector *reflector)
 {
 	shk_buf_clear(&reflector->token);
-	shk_arena_reset(&reflector->keys_arena);
+	shk_arena_fini(&reflector->keys_arena);
+	free(reflector->keys);
+	reflector->keys = NULL;
+	reflector->cap_keys = 0;
 	reflector->n_keys = 0;
 }
 
@@ -65,7 +68,9 @@ void reflector_add_listed(struct reflector *reflector, const char *version, stru
 	const char **keys = SHK_NEW_ARRAY(&facts->arena, n, const char *);
 
 	for (size_t i = 0; i < n; i++)
-		keys[i] = shk_arena_strdup(&facts->arena, reflector->keys[i]);
+		keys[i] = reflector->keys[i];
+	shk_arena_adopt(&facts->arena, &reflector->keys_arena);
+	reflector->n_keys = 0;
 	qsort(keys, n, sizeof *keys, shk_str_compare);
 	shk_facts_add(facts, reflector->kind, SHK_FACT_LISTED)->listed = (struct shk_listed){
 	    .keys = keys,

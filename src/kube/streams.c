@@ -8,8 +8,23 @@
 
 #include "outcome.h"
 
+#define BATCH_FACTS     ((size_t)128) /* libcurl reads megabytes of a list in one call */
 #define OFFER_EVERY_MS  15
 #define MAX_ERROR_BYTES ((size_t)64 << 10)
+
+/* false: the sink has no room for them. */
+static bool give(struct stream *stream)
+{
+	const struct shk_kube_sink *sink = stream->sink;
+
+	if (stream->facts->n == 0)
+		return true;
+	stream->facts->resync = stream->resync;
+	if (!sink->facts(sink->context, stream->facts))
+		return false;
+	stream->facts = shk_facts_new(); /* the others are the sink's */
+	return true;
+}
 
 /* --- what libcurl brings -------------------------------------------------------------------- */
 
@@ -48,6 +63,8 @@ static size_t take_body(char *data, size_t size, size_t n, void *context)
 	struct shk_sv bytes = {.data = data, .len = size * n};
 	struct shk_error err = {0};
 
+	if (!stream->is_blocked && stream->facts->n >= BATCH_FACTS)
+		stream->is_blocked = !give(stream);
 	if (stream->is_blocked) {
 		stream->is_paused = true;
 		return CURL_WRITEFUNC_PAUSE;
@@ -83,23 +100,11 @@ static void resume(struct stream *stream)
 	(void)curl_easy_pause(stream->call.easy, CURLPAUSE_CONT);
 }
 
-/* false: the sink has no room for them. */
-static bool give(struct client *client, struct stream *stream)
-{
-	if (stream->facts->n == 0)
-		return true;
-	stream->facts->resync = stream->resync;
-	if (!client->sink.facts(client->sink.context, stream->facts))
-		return false;
-	stream->facts = shk_facts_new(); /* the others are the sink's */
-	return true;
-}
-
-static void hand_over(struct client *client, struct stream *stream, int64_t now_ms)
+static void hand_over(struct stream *stream, int64_t now_ms)
 {
 	if (stream->is_blocked && now_ms < stream->offer_ms)
 		return;
-	stream->is_blocked = !give(client, stream);
+	stream->is_blocked = !give(stream);
 	if (stream->is_blocked) {
 		stream->offer_ms = now_ms + OFFER_EVERY_MS;
 		return;
@@ -146,7 +151,7 @@ static void end(struct client *client, struct stream *stream, const char *failur
 	if (stream->status == 401)
 		(void)credentials_refresh_token(client->credentials, now_ms);
 	reflector_ended(stream->reflector, failure, now_ms, stream->facts);
-	hand_over(client, stream, now_ms);
+	hand_over(stream, now_ms);
 }
 
 bool streams_ended(struct client *client, const CURL *easy, CURLcode code, int64_t now_ms)
@@ -191,7 +196,7 @@ static bool is_outdated(struct client *client, const struct stream *stream)
 
 static int64_t tick_one(struct client *client, struct stream *stream, int64_t now_ms)
 {
-	hand_over(client, stream, now_ms);
+	hand_over(stream, now_ms);
 	if (stream->is_blocked)
 		return stream->offer_ms;
 	if (is_outdated(client, stream) || stream->resync != atomic_load(&client->resync)) {
@@ -241,6 +246,7 @@ void streams_init(struct client *client, int64_t now_ms)
 		struct stream *stream = &client->streams[i];
 
 		stream->kind = (enum shk_kube_kind)i;
+		stream->sink = &client->sink;
 		stream->facts = shk_facts_new();
 		stream->reflector =
 		    reflector_new(stream->kind, (uint64_t)shk_clock_boot_us() + i, now_ms);

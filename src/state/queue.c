@@ -23,6 +23,11 @@ void shk_queue_init(struct shk_queue *queue)
 	(void)pthread_condattr_destroy(&monotonic); /* was initialized above */
 }
 
+static size_t count_objects(const struct shk_command *command)
+{
+	return command->kind == SHK_COMMAND_FACTS && command->facts ? command->facts->n : 0;
+}
+
 static struct shk_command *take_one(struct shk_queue *queue)
 {
 	struct shk_command *command = queue->replies;
@@ -39,6 +44,7 @@ static struct shk_command *take_one(struct shk_queue *queue)
 	command = queue->ring[queue->first];
 	queue->first = (queue->first + 1) % SHK_QUEUE_MAX;
 	queue->n--;
+	queue->n_objects -= count_objects(command);
 	return command;
 }
 
@@ -101,7 +107,8 @@ enum shk_queue_result shk_queue_put(struct shk_queue *queue, struct shk_command 
 	shk_lock(&queue->lock);
 	if (queue->is_stopping)
 		result = SHK_QUEUE_IS_STOPPING;
-	else if (queue->n >= max)
+	else if (queue->n >= max ||
+		 (count_objects(command) > 0 && queue->n_objects >= SHK_QUEUE_OBJECTS))
 		result = SHK_QUEUE_IS_FULL;
 	if (result != SHK_QUEUE_TAKEN) {
 		shk_unlock(&queue->lock);
@@ -109,6 +116,7 @@ enum shk_queue_result shk_queue_put(struct shk_queue *queue, struct shk_command 
 	}
 	queue->ring[(queue->first + queue->n) % SHK_QUEUE_MAX] = command;
 	queue->n++;
+	queue->n_objects += count_objects(command);
 	announce_and_unlock(queue, command);
 	return result;
 }

@@ -25,6 +25,8 @@ void shk_arena_init(struct shk_arena *arena, size_t first_size);
 void shk_arena_fini(struct shk_arena *arena);
 /* Empties the arena and keeps its largest block for the next use. */
 void shk_arena_reset(struct shk_arena *arena);
+/* What was allocated in other now lives as long as arena. other is empty afterwards. */
+void shk_arena_adopt(struct shk_arena *arena, struct shk_arena *other);
 /* Bytes taken from the heap, used or not. */
 size_t shk_arena_size(const struct shk_arena *arena);
 

@@ -12,6 +12,8 @@
 
 #define SHK_QUEUE_MAX   ((size_t)1024)
 #define SHK_QUEUE_FACTS (SHK_QUEUE_MAX / 4 * 3) /* beyond it facts have to wait */
+/* They also wait while this many objects are queued, which bounds the memory that a list takes. */
+#define SHK_QUEUE_OBJECTS ((size_t)1024)
 
 enum shk_urgency {
 	/* An accepted Binding, or a watch event of a pod that stays on its node. */
@@ -26,6 +28,7 @@ struct shk_queue {
 	struct shk_command **ring; /* SHK_QUEUE_MAX places */
 	size_t first;
 	size_t n;
+	size_t n_objects;            /* in the facts among them */
 	struct shk_command *replies; /* linked by next, oldest first */
 	struct shk_command **replies_end;
 	bool is_stopping;

@@ -124,6 +124,25 @@ static void used_counts_what_was_handed_out(void **state)
 }
 
 /* Each list of requests, then a reset: the block of the largest is the one that stays. */
+static void adopted_memory_outlives_its_first_arena(void **state)
+{
+	struct shk_arena first = {0};
+	struct shk_arena heirs[2] = {{0}, {0}};
+	const char *text = shk_arena_strdup(&first, "kept");
+	size_t size = shk_arena_size(&first);
+
+	(void)state;
+	shk_arena_adopt(&heirs[0], &first);
+	assert_int_equal(shk_arena_size(&first), 0);
+	(void)shk_arena_alloc(&heirs[1], 1);
+	shk_arena_adopt(&heirs[1], &heirs[0]);
+	assert_int_equal(shk_arena_size(&heirs[1]), 2 * size);
+	shk_arena_fini(&first);
+	shk_arena_fini(&heirs[0]);
+	assert_string_equal(text, "kept");
+	shk_arena_fini(&heirs[1]);
+}
+
 static void reset_keeps_the_largest_block(void **state)
 {
 	static const size_t requests[][4] = {
@@ -276,6 +295,7 @@ int main(void)
 	    cmocka_unit_test(small_requests_share_a_block),
 	    cmocka_unit_test(blocks_stop_growing_at_a_mebibyte),
 	    cmocka_unit_test(used_counts_what_was_handed_out),
+	    cmocka_unit_test(adopted_memory_outlives_its_first_arena),
 	    cmocka_unit_test(reset_keeps_the_largest_block),
 	    cmocka_unit_test(zeroed_and_finished_arenas_work),
 	    cmocka_unit_test(typed_helpers),

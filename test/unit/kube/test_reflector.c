@@ -692,6 +692,38 @@ static void test_small_kinds(void **state)
 	"{\"metadata\":{\"name\":\"" name                                                          \
 	"\",\"namespace\":\"v\"},\"spec\":{\"schedulingPolicy\":" policy "}}"
 
+#define VOLUMES "/api/v1/persistentvolumes"
+
+static void test_a_stale_list_of_volumes_is_withdrawn(void **state)
+{
+	static const struct step steps[] = {
+	    {ASK, 0, VOLUMES "?limit=500&resourceVersion=0"},
+	    {HEAD, 200, NULL},
+	    {FEED, 0,
+	     LIST("1",
+		  "{\"metadata\":{\"name\":\"a\"}},{\"metadata\":{\"name\":\"b\"},\"spec\":7}")},
+	    {END, 0, NULL},
+	    {FACTS, 0, "put a; put b!; listed a b"},
+	    {ASK, 0,
+	     VOLUMES "?watch=1&allowWatchBookmarks=true&resourceVersion=1&timeoutSeconds=*"},
+	    {HEAD, 503, NULL},
+	    {END, 0, NULL},
+	    {FACTS, 0, ""},
+	    {WAIT, REFLECTOR_MOST_AGE_MS + 1, NULL},
+	    {ASK, 0,
+	     VOLUMES "?watch=1&allowWatchBookmarks=true&resourceVersion=1&timeoutSeconds=*"},
+	    {HEAD, 503, NULL},
+	    {END, 0, NULL},
+	    {FACTS, 0, "listed"},
+	    {ERROR, 0, "503"},
+	    {ASK, 60000, VOLUMES "?limit=500"},
+	    {DONE, 0, NULL},
+	};
+
+	(void)state;
+	expect_script(SHK_KUBE_VOLUMES, steps);
+}
+
 static void test_pod_groups_of_either_version_or_none(void **state)
 {
 	static const struct step steps[] = {
@@ -766,6 +798,7 @@ int main(void)
 	    cmocka_unit_test(test_nameless_items_spoil_a_list),
 	    cmocka_unit_test(test_pods),
 	    cmocka_unit_test(test_small_kinds),
+	    cmocka_unit_test(test_a_stale_list_of_volumes_is_withdrawn),
 	    cmocka_unit_test(test_pod_groups_of_either_version_or_none),
 	    cmocka_unit_test(test_health_forgets_failures),
 	};

@@ -62,6 +62,27 @@ static void facts_leave_room_for_callers(void **state)
 	shk_command_free(batch[1]);
 }
 
+static void a_long_list_waits_for_the_state_thread(void **state)
+{
+	struct shk_command *pages[2];
+	struct shk_command *taken;
+	bool over;
+
+	(void)state;
+	for (size_t i = 0; i < 2; i++) {
+		pages[i] = command(SHK_COMMAND_FACTS);
+		pages[i]->facts = shk_facts_new();
+		for (size_t k = 0; k < SHK_QUEUE_OBJECTS; k++)
+			(void)shk_facts_add(pages[i]->facts, SHK_KUBE_VOLUMES, SHK_FACT_PUT);
+	}
+	assert_int_equal(shk_queue_put(&queue, pages[0]), SHK_QUEUE_TAKEN);
+	assert_int_equal(shk_queue_put(&queue, pages[1]), SHK_QUEUE_IS_FULL);
+	assert_int_equal(shk_queue_put(&queue, command(SHK_COMMAND_BIND)), SHK_QUEUE_TAKEN);
+	assert_int_equal(shk_queue_take(&queue, &taken, 1, 0, &over), 1);
+	shk_command_free(taken);
+	assert_int_equal(shk_queue_put(&queue, pages[1]), SHK_QUEUE_TAKEN);
+}
+
 static void what_waits_is_taken_before_the_end(void **state)
 {
 	struct shk_command *batch[4];
@@ -161,6 +182,8 @@ static void what_changes_a_decision_does_not_wait(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test_setup_teardown(a_long_list_waits_for_the_state_thread, set_up,
+					    tear_down),
 	    cmocka_unit_test_setup_teardown(facts_leave_room_for_callers, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(what_waits_is_taken_before_the_end, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(an_empty_queue_is_waited_for_and_no_longer, set_up,
