@@ -80,7 +80,7 @@ def reason_parts(root: Path) -> list[str]:
 def other_codes(root: Path) -> list[str]:
     """What a bind answers, in its words, and what explanations say besides."""
     binds = dict(re.findall(r'\[SHK_BIND_\w+\] = \{"(\w+)",\s*"([^"]+)"\}', code(root, "src/state/command.c") or ""))
-    answers = code(root, "src/app/explanation.c") or ""
+    answers = "".join(code(root, f"src/app/{name}.c") or "" for name in ("explanation", "explanation_free"))
     if not binds or not answers:
         return []
     nodes, _, rest = page(root, "reasons.md").partition(BIND_PART)
