@@ -54,7 +54,7 @@ spec:
     # May another domain's shared pool be emptied for a pod that wants to enter it?
     acrossDomains: false
   # With --reclaim evict: after so many evictions in a minute the next pod has to wait; 0 is none.
-  # Set ignoreVolumes only if every GPU node can mount every PersistentVolume.
+  # Set ignoreVolumes only if every GPU node can mount the volumes that shikirid cannot evaluate.
   # after is how long a Pending pod first waits for pods to end by themselves.
   reclaim: {perMinute: 6, ignoreVolumes: false, after: 0s}
   queue:

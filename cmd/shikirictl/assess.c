@@ -129,8 +129,8 @@ static void print_report(struct cli *cli, const struct shk_value *report)
 				       cli_scalar_at(cli, report, "packing.nodesInUse"),
 				       cli_scalar_at(cli, report, "packing.nodesIdle")));
 	if (n_freed > 0)
-		shk_buf_puts(&cli->out, "This estimate ignores volumes and inter-pod affinity. -o "
-					"json lists the moves.\n");
+		shk_buf_puts(&cli->out, "This estimate ignores inter-pod affinity, and volumes "
+					"that are not in the input. -o json lists the moves.\n");
 	if (shk_value_size(shk_value_get(report, unavailable.path)) > 0)
 		print_section(cli, report, &unavailable, NULL);
 }
