@@ -16,26 +16,41 @@ func mounting(claim string) bed.Option {
 	}
 }
 
+// createForTest returns the object's path. No controller runs that would remove its finalizers.
+func createForTest(b *bed.Bed, collection, name string, fields object) string {
+	path := collection + "/" + name
+	fields["metadata"] = object{"name": name}
+	b.Must(b.Admin.Create(collection, fields, nil))
+	b.T.Cleanup(func() {
+		b.Must(b.Admin.Merge(path, object{"metadata": object{"finalizers": nil}}))
+		b.Must(b.Admin.Delete(path))
+	})
+	return path
+}
+
+func createClaim(b *bed.Bed, namespace, name string, spec object) string {
+	maps.Copy(spec, object{"accessModes": []string{"ReadWriteOnce"}, "resources": object{"requests": object{"storage": "1Gi"}}})
+	return createForTest(b, "/api/v1/namespaces/"+namespace+"/persistentvolumeclaims", name, object{"spec": spec})
+}
+
 // bindVolume creates a claim and its volume as the PersistentVolume controller leaves them.
-func bindVolume(b *bed.Bed, namespace, claim string, source, nodes object) {
-	const volumes = "/api/v1/persistentvolumes"
-	claims := "/api/v1/namespaces/" + namespace + "/persistentvolumeclaims"
-	volume, modes, size := namespace+"-"+claim, []string{"ReadWriteOnce"}, object{"storage": "1Gi"}
-	create := func(collection, name string, annotations, spec object) {
-		path := collection + "/" + name
-		b.Must(b.Admin.Create(collection, object{"metadata": object{"name": name, "annotations": annotations}, "spec": spec}, nil))
-		b.Must(b.Admin.MergeStatus(path, object{"status": object{"phase": "Bound"}}))
-		b.T.Cleanup(func() {
-			b.Must(b.Admin.Merge(path, object{"metadata": object{"finalizers": nil}}))
-			b.Must(b.Admin.Delete(path))
-		})
-	}
-	spec := object{"accessModes": modes, "capacity": size, "nodeAffinity": object{"required": nodes},
-		"claimRef": object{"namespace": namespace, "name": claim}}
+func bindVolume(b *bed.Bed, namespace, name string, source, nodes object) {
+	spec := object{"accessModes": []string{"ReadWriteOnce"}, "capacity": object{"storage": "1Gi"},
+		"nodeAffinity": object{"required": nodes}, "claimRef": object{"namespace": namespace, "name": name}}
 	maps.Copy(spec, source)
-	create(volumes, volume, nil, spec)
-	create(claims, claim, object{"pv.kubernetes.io/bind-completed": "yes"},
-		object{"accessModes": modes, "resources": object{"requests": size}, "volumeName": volume})
+	volume := createForTest(b, "/api/v1/persistentvolumes", namespace+"-"+name, object{"spec": spec})
+	claim := createClaim(b, namespace, name, object{"volumeName": namespace + "-" + name})
+	b.Must(b.Admin.Merge(claim, object{"metadata": object{"annotations": object{"pv.kubernetes.io/bind-completed": "yes"}}}))
+	for _, path := range []string{volume, claim} {
+		b.Must(b.Admin.MergeStatus(path, object{"status": object{"phase": "Bound"}}))
+	}
+}
+
+// createUnmatchedClaim makes a claim that waits for a free local volume. Only kube-scheduler knows that there is none.
+func createUnmatchedClaim(b *bed.Bed, namespace, name string) {
+	createForTest(b, "/apis/storage.k8s.io/v1/storageclasses", name,
+		object{"provisioner": "kubernetes.io/no-provisioner", "volumeBindingMode": "WaitForFirstConsumer"})
+	createClaim(b, namespace, name, object{"storageClassName": name})
 }
 
 // newVolumeBed has the nodes a-0 and b-0. For each, red has the claims zonal-NODE and local-NODE, and the
