@@ -35,8 +35,10 @@ static bool lasts(int *since_ms, bool holds, int for_ms)
 	}
 	if (!*since_ms || *since_ms <= world.disturbed_ms)
 		*since_ms = world.now_ms;
+	if (world.now_ms - *since_ms > for_ms)
+		return true;
 	world.has_open_timer = true;
-	return world.now_ms - *since_ms > for_ms;
+	return false;
 }
 
 static bool is_own_member(const struct entry *entry, const struct pod *pod)
@@ -168,7 +170,8 @@ static bool shares_quota(int at)
 			const struct entry *other = &sample.entries[i];
 
 			if (i != at && other->spec->tenant == tenant && sample.is_possible[i] &&
-			    !fits_outside(&sample.layout, other, find_taken(i, false), 0))
+			    (sample.promised[i] ||
+			     !fits_outside(&sample.layout, other, find_taken(i, false), 0)))
 				wanted += most_charge(other, k);
 		}
 		if (wanted > 0 &&
@@ -184,7 +187,7 @@ static bool shares_quota(int at)
 static void check_idle(int at)
 {
 	const struct entry *entry = &sample.entries[at];
-	bool could_start = entry->is_complete &&
+	bool could_start = entry->is_complete && !(entry->n > 1 && sample.promised[at]) &&
 			   fits_outside(&sample.layout, entry, find_taken(at, false), 0) &&
 			   !shares_quota(at);
 	const char *kind = entry->pods[0]->is_gated ? "needless-gate" : "needless-wait";
@@ -266,9 +269,14 @@ static bool may_be_preempted(const struct entry *entry, const struct pod *pod)
 	       (pod->spec->tenant == entry->spec->tenant || is_surely_borrowed(pod));
 }
 
+/* A reservation may run out on a stream's long pods each time. */
 static bool ends_by_itself(const struct entry *entry, const struct pod *pod)
 {
 	(void)entry;
+	if (pod->spec->controller == STREAM &&
+	    (pod->spec->duration_s + pod->spec->replicas * pod->spec->skew_s) * SECOND >=
+		RESERVE_AFTER)
+		return false;
 	return pod->due_ms != NEVER && pod->node != NO_NODE && !world.nodes[pod->node].lost_ms;
 }
 

@@ -251,7 +251,6 @@ static void put_capacity(struct shk_buf *out, const char *key, int node)
 		if (node_capacity(node, resource))
 			put(out, ",'%s':'%d'", resources[resource], node_capacity(node, resource));
 	}
-	/* A resource that no node lists could come from DRA. */
 	put(out, ",'rdma/ib':'%d'},", world.scene->nodes[node].rdma);
 }
 

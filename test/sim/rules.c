@@ -70,9 +70,19 @@ static bool has_unbound_claim(const struct pod *pod)
 	       !world.workloads[pod->workload].is_claim_bound[pod->index];
 }
 
+/* A resource that no node has could come from DRA. */
+static bool needs_unlisted_resource(const struct pod *pod)
+{
+	for (int node = 0; node < MAX_NODES && pod->spec->rdma; node++) {
+		if (world.scene->nodes[node].exists && world.scene->nodes[node].rdma)
+			return false;
+	}
+	return pod->spec->rdma;
+}
+
 bool pod_is_opaque(const struct pod *pod)
 {
-	return pod->spec->hidden_nodes || has_unbound_claim(pod);
+	return pod->spec->hidden_nodes || has_unbound_claim(pod) || needs_unlisted_resource(pod);
 }
 
 bool pod_is_overdue(const struct pod *pod)
@@ -228,7 +238,8 @@ enum obstacle find_obstacle(const struct layout *layout, const struct pod *pod, 
 		return TOO_FEW_GPUS;
 	if (cpus > NODE_CPUS)
 		return TOO_FEW_CPUS;
-	if (pod->spec->rdma && adapters > world.scene->nodes[node].rdma)
+	if (pod->spec->rdma && adapters > world.scene->nodes[node].rdma &&
+	    !(how & VISIBLY && needs_unlisted_resource(pod)))
 		return TOO_FEW_ADAPTERS;
 	return has_conflict ? ANTI_AFFINITY : NO_OBSTACLE;
 }

@@ -109,7 +109,18 @@ static bool has_guarantee_for(const struct layout *layout, const struct entry *e
 /* It was seen just now, and is too young to have lapsed. */
 static bool surely_reserves(const struct entry *entry)
 {
-	return entry->reserved && !entry->is_opaque && is_calm_since(entry->reserved_ms);
+	return entry->reserved && !entry->is_opaque && !entry->pods[0]->was_served &&
+	       is_calm_since(entry->reserved_ms);
+}
+
+static bool awaits_service(const struct entry *entry)
+{
+	FOR_PODS(pod) {
+		if (entry->reserved & bit(pod->node) &&
+		    (pod->spec->controller == DEPLOYMENT || pod->spec->controller == STATEFUL_SET))
+			return true;
+	}
+	return false;
 }
 
 static void check_kept_quota(const struct entry *entry, const struct pod *pod,
@@ -119,7 +130,8 @@ static void check_kept_quota(const struct entry *entry, const struct pod *pod,
 	    entry->spec->priority >= pod->spec->priority &&
 	    entry->created_ms + NOTICE_MS < pod->created_ms &&
 	    entry->reserved_ms + RESERVE_AFTER / 2 > world.now_ms &&
-	    has_guarantee_for(before, entry) && !has_guarantee_for(after, entry))
+	    has_guarantee_for(before, entry) && !has_guarantee_for(after, entry) &&
+	    !awaits_service(entry) && !entry_fits(after, entry, 0))
 		violate("guarantee-taken", entry->pods[0], "is pushed out of its guarantee by %s",
 			pod->name);
 }

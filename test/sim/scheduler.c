@@ -64,7 +64,9 @@ static void fail(struct pod *pod, const char *message, int nominated)
 
 	pod->backoff_ms =
 	    world.now_ms + earlier(SECOND << earlier(pod->n_attempts - 1, 4), MAX_BACKOFF_MS);
-	pod->attempt_ms = pod->had_error ? pod->backoff_ms : world.now_ms + FLUSH_MS;
+	/* An event during its own cycle may have requeued it already. */
+	pod->attempt_ms =
+	    pod->had_error ? pod->backoff_ms : earlier(pod->attempt_ms, world.now_ms + FLUSH_MS);
 	if (is_same && nominated == pod->nominated)
 		return;
 	trace("%s is unschedulable, nominated for %s: %s", pod->name,
