@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "pool_room.h"
+#include "room.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/request.h"
 #include "shikiri/core/shared_claims.h"

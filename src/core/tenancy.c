@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "pool_flow.h"
+#include "flow.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/str.h"
 #include "shikiri/core/charge.h"

@@ -1,8 +1,8 @@
-#include "pool_room.h"
+#include "room.h"
 
 #include <string.h>
 
-#include "pool_flow.h"
+#include "flow.h"
 #include "shikiri/base/units.h"
 
 #define NO_TENANT UINT32_MAX

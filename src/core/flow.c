@@ -1,4 +1,4 @@
-#include "pool_flow.h"
+#include "flow.h"
 
 #include <string.h>
 

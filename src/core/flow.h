@@ -1,9 +1,9 @@
-/* pool_flow.h - assigns amounts to the free capacity of node pools, as a maximum flow (private).
+/* flow.h - assigns amounts to the free capacity of node pools, as a maximum flow (private).
  *
  * A vertex is a pool, by its index in the documents; or the nodes outside every pool; or a tenant,
  * with edges to what it may use. */
-#ifndef SHIKIRI_CORE_POOL_FLOW_H
-#define SHIKIRI_CORE_POOL_FLOW_H
+#ifndef SHIKIRI_CORE_FLOW_H
+#define SHIKIRI_CORE_FLOW_H
 
 #include "shikiri/core/tenancy.h"
 

@@ -1,10 +1,10 @@
-/* pool_room.h - how much of a unit a tenant may borrow in each node pool (private).
+/* room.h - how much of a unit a tenant may borrow in each node pool (private).
  *
  * The other tenants' unused, unlent guarantees are assigned to free capacity that those tenants may
  * use. A tenant may borrow in a pool whatever it can take there without shrinking that assignment.
  */
-#ifndef SHIKIRI_CORE_POOL_ROOM_H
-#define SHIKIRI_CORE_POOL_ROOM_H
+#ifndef SHIKIRI_CORE_ROOM_H
+#define SHIKIRI_CORE_ROOM_H
 
 #include "shikiri/core/quota.h"
 
