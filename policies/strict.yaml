@@ -43,6 +43,8 @@ spec:
     export: rank                  # rank | linear
     # Priority band to the share of the cards kept for it and the bands above, e.g. serving: "0.02".
     reserve: {}
+  # An unlent guarantee is safe from all pods, or only from tenants with a guarantee in the same unit.
+  quota: {protect: all}           # all | sameUnit
   preemption:
     # For schedulers after 1.37, which offer preempt the nodes that only an extender refused.
     askedForOurRefusals: false

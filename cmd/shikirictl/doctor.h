@@ -34,11 +34,11 @@ struct doctor_facts {
 	const struct shk_scrape *metrics;
 	const struct shk_value *nodes; /* lists of the admin API */
 	const struct shk_value *quotas;
-	const struct shk_value *foreign;  /* allocations */
-	const struct shk_value *unread;   /* objects, where the metrics speak of any */
-	const struct shk_value *warnings; /* likewise */
-	const struct shk_value *overdue;  /* stuck allocations, likewise */
+	const struct shk_value *foreign; /* allocations */
+	const struct shk_value *unread;  /* objects, where the metrics speak of any */
+	const struct shk_value *overdue; /* stuck allocations, likewise */
 	const struct shk_value *on_down_nodes;
+	const struct shk_value *warnings;
 	const struct shk_value *verify;
 	const struct shk_value *policy;
 	const struct shk_value *doors;

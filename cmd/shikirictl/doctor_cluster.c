@@ -337,6 +337,38 @@ static void check_limits(struct doctor *doctor)
 		doctor_find(doctor, "%s", cli_scalar(doctor->cli, shk_value_at(limits, i)));
 }
 
+/* An older daemon does not have the list, nor what it warns of. */
+static void find_warned(struct doctor *doctor, const char *key, const char *text)
+{
+	const struct shk_value *list = shk_value_get(doctor->facts.warnings, key);
+	size_t n = shk_value_size(list);
+	const char **names = SHK_NEW_ARRAY(&doctor->cli->arena, n, const char *);
+
+	for (size_t i = 0; i < n; i++)
+		names[i] = cli_scalar(doctor->cli, shk_value_at(list, i));
+	if (n > 0)
+		doctor_find_names(doctor, text, names, n);
+}
+
+static void check_lenders(struct doctor *doctor)
+{
+	find_warned(
+	    doctor, "waitingLenders",
+	    "without --reclaim evict, a tenant may wait for days to get back what it lends:");
+}
+
+static void check_uncovered(struct doctor *doctor)
+{
+	bool is_same_unit = shk_str_equals(
+	    shk_value_string_at(doctor->facts.policy, "spec.quota.protect"), "sameUnit");
+
+	find_warned(doctor, "uncoveredPods",
+		    is_same_unit ? "no guarantee covers these running pods, so quota.protect: all "
+				   "would count them as borrowed:"
+				 : "no guarantee covers these running pods, so they count as "
+				   "borrowed and can be reclaimed:");
+}
+
 static void check_apply(struct doctor *doctor)
 {
 	if (doctor_sum_of_any(doctor, "shikiri_apply_conflict") > 0)
@@ -352,6 +384,10 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"LimitIneffective", DOCTOR_WARNING, check_limits,
      "correct the unit (`" CLI_NAME
      " get nodes` lists models and resources), or add the price to the policy"},
+    {"LendersWait", DOCTOR_NOTE, check_lenders,
+     "set the chart's reclaim value to evict, or lower lendable"},
+    {"PodsUncovered", DOCTOR_NOTE, check_uncovered,
+     "to protect them, give their tenant a guarantee in a unit that they use"},
     {"NodePoolNeeded", DOCTOR_NOTE, doctor_check_unpooled,
      "if only some tenants may use them, complete these documents and pass them to `" CLI_NAME
      " apply -f`:"},

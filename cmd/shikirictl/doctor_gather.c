@@ -76,9 +76,7 @@ static void gather_lists(struct doctor *doctor)
 	facts->foreign = get_list(cli, CLI_API "/allocations?state=foreign");
 	if (doctor_sum_of_any(doctor, "shikiri_unread_objects") > 0)
 		facts->unread = get_list(cli, CLI_API "/unread-objects");
-	if (doctor_sum_of_any(doctor, "shikiri_ineffective_limits") > 0 ||
-	    doctor_sum_of_any(doctor, "shikiri_apply_conflict") > 0)
-		facts->warnings = get(cli, CLI_API "/warnings");
+	facts->warnings = get(cli, CLI_API "/warnings");
 	if (doctor_sum_of_any(doctor, "shikiri_stuck_pods") > 0) {
 		facts->overdue = get_list(cli, CLI_API "/allocations?stuck=overdue");
 		facts->on_down_nodes = get_list(cli, CLI_API "/allocations?stuck=nodeNotReady");

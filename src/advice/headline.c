@@ -5,6 +5,7 @@
 #include "quantity.h"
 #include "reclaim_blockers.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/allocator.h"
 #include "shikiri/core/explain.h"
 #include "shikiri/core/node_health.h"
 
@@ -321,7 +322,7 @@ static const char *amount(const struct scene *scene, int64_t parts)
 	return shk_arena_strdup(scene->arena, shk_parts_print(parts, text, sizeof text));
 }
 
-static const struct shk_limit *limit_of(const struct scene *scene)
+static struct shk_limits limits_of(const struct scene *scene)
 {
 	const struct shk_plight *plight = scene->plight;
 	const struct shk_asker asker = {plight->decision->identity.tenant, plight->claim->priority,
@@ -329,7 +330,12 @@ static const struct shk_limit *limit_of(const struct scene *scene)
 	struct shk_limits limits;
 
 	shk_limits_build(plight->view, plight->moment, &asker, scene->arena, &limits);
+	return limits;
+}
 
+static const struct shk_limit *limit_of(const struct scene *scene)
+{
+	const struct shk_limits limits = limits_of(scene);
 	const struct shk_limit *items = limits.items; /* in the arena */
 
 	for (size_t i = 0; i < limits.n; i++) {
@@ -411,7 +417,7 @@ static const char *say_band(const struct scene *scene)
 				amount(scene, scene->verdict->asked));
 }
 
-static const char *say_borrow(const struct scene *scene)
+static const char *say_exceeded(const struct scene *scene)
 {
 	return shk_arena_printf(scene->arena,
 				"The pod would exceed the %s guaranteed to tenant %s and cannot "
@@ -419,6 +425,32 @@ static const char *say_borrow(const struct scene *scene)
 				quantity(scene, guarantee_of(scene)), tenant_of(scene),
 				amount(scene, scene->verdict->asked),
 				amount(scene, scene->verdict->available));
+}
+
+/* Never says whose guarantees: the reader may be of another tenant. */
+static const char *say_borrow(const struct scene *scene)
+{
+	const struct shk_limits limits = limits_of(scene);
+	struct shk_quota_verdict kept = {.reason = SHK_FITS};
+	struct shk_alloc alloc;
+
+	if (shk_estimate_cost(scene->plight->claim, scene->candidate->node, scene->arena, &alloc))
+		kept = shk_quota_check_kept(&limits, &alloc);
+	if (kept.reason == SHK_FITS &&
+	    (!kept.is_kept_if_free || shk_quota_check(&limits, &alloc).reason != SHK_FITS))
+		return say_exceeded(scene);
+	if (shk_quota_is_inside(&limits, &alloc))
+		return "These GPUs are kept for another tenant's narrower guarantee, and the pod's "
+		       "own guarantee has room on others";
+	if (kept.kept == 0)
+		return "The pod must borrow, but other tenants' unlent guarantees need the free "
+		       "GPUs";
+	return shk_arena_printf(
+	    scene->arena,
+	    "Other tenants' unlent guarantees keep %s free: the pod must borrow "
+	    "%s, with %s available",
+	    shk_quantity(kept.unit, kept.kept, scene->arena), amount(scene, kept.asked),
+	    amount(scene, kept.available));
 }
 
 /* --- room --------------------------------------------------------------------------------------

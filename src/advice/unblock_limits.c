@@ -31,7 +31,8 @@ static struct shortfall lacking(const struct shk_limits *limits, const struct sh
 		return (struct shortfall){0};
 	if (limit->has_guaranteed && !limits->may_borrow)
 		past = limit->ahead + asked - limit->guaranteed;
-	else if (limit->has_guaranteed && asked > shk_limit_room(limit, alloc))
+	else if (limit->has_guaranteed && (asked > shk_limit_room(limits, limit, alloc) ||
+					   shk_quota_check_kept(limits, alloc).reason != SHK_FITS))
 		past = limit->used + asked - limit->guaranteed;
 	return (struct shortfall){past > over ? past : over, past > 0};
 }
@@ -178,6 +179,25 @@ static const char *set_quota_command(const struct search *search, const struct s
 	    grant->tenant, grant->unit, guaranteed, ceiling, DAYS * 24, pod->namespace_, pod->name);
 }
 
+/* Whether the tenants' guarantees would no longer fit in the cluster together. */
+static bool overcommits(const struct search *search, const struct offer *offer)
+{
+	const struct shk_plight *plight = search->plight;
+	const struct shk_tenant *tenant = plight->decision->identity.tenant;
+	const struct shk_limit *limits = shk_quota_totals_limits(
+	    shk_quota_totals_unused(plight->view, plight->moment->now_s, search->arena), tenant);
+
+	for (size_t i = 0; i < offer->n; i++) {
+		const struct shk_grant *grant = &offer->grants[i];
+		const struct shk_limit *limit =
+		    &limits[shk_tenant_quota(tenant, grant->unit) - tenant->quota];
+
+		if (grant->has_guaranteed && grant->guaranteed > limit->room - limit->guaranteed)
+			return true;
+	}
+	return false;
+}
+
 void search_grants(struct search *search)
 {
 	const struct shk_plight *plight = search->plight;
@@ -195,7 +215,7 @@ void search_grants(struct search *search)
 						   : offer.grants[i - documents.n_grants];
 	documents.grants = grants;
 	documents.n_grants += offer.n;
-	if (offer.n > 0 && search_passes_under(search, &documents))
+	if (offer.n > 0 && !overcommits(search, &offer) && search_passes_under(search, &documents))
 		search_add(search, SHK_HELP_GRANT,
 			   shk_arena_printf(search->arena, "grant %s to tenant %s for a week",
 					    offer.text, plight->decision->identity.tenant->name),

@@ -70,6 +70,7 @@ void shk_service_apply(struct shk_service *service, struct shk_sv text, bool pru
 	struct shk_command *command = shk_command_new(SHK_COMMAND_APPLY, caller, answer);
 	struct shk_error err;
 
+	command->apply.lenders_wait = service->config->reclaim != SHK_RECLAIM_EVICT;
 	command->apply.prune = prune;
 	command->apply.dry_run = dry_run;
 	if (read_items(command, text, &err)) {
@@ -98,6 +99,7 @@ void shk_service_edit(struct shk_service *service, const struct shk_document_edi
 	    .goes = !edit->canonical,
 	};
 	command->apply.target = target;
+	command->apply.lenders_wait = service->config->reclaim != SHK_RECLAIM_EVICT;
 	command->apply.dry_run = edit->dry_run;
 	if (edit->canonical && read_items(command, shk_sv(edit->canonical), &err))
 		answer_error(command, &err);

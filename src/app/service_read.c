@@ -5,12 +5,68 @@
 #include <string.h>
 
 #include "shikiri/base/clock.h"
+#include "shikiri/base/sort.h"
 #include "shikiri/mirror/storage.h"
 #include "shikiri/state/causes.h"
 #include "shikiri/state/trial.h"
 #include "shikiri/wire/json.h"
 
 #define MOST_PLACES ((size_t)2000000) /* in one dry run, each pod on each node: some 200 MB */
+
+/* --- guarantees ----------------------------------------------------------------------------- */
+
+static void put_waiting_lenders(const struct shk_documents *documents, struct shk_json *json)
+{
+	for (size_t i = 0; i < documents->n_tenants; i++) {
+		const struct shk_tenant *tenant = &documents->tenants[i];
+		bool lends = false;
+
+		for (size_t k = 0; k < tenant->n_quota; k++)
+			lends = lends || tenant->quota[k].lendable > 0;
+		if (lends)
+			shk_json_string(json, NULL, tenant->name);
+	}
+}
+
+/* Also under quota.protect: sameUnit, so that an administrator can see what `all` would change. */
+static void put_uncovered_pods(const struct shk_edition *edition, struct shk_arena *arena,
+			       struct shk_json *json)
+{
+	struct shk_object **allocs = shk_index_all(&edition->allocs, arena);
+	const char **names = SHK_NEW_ARRAY(arena, edition->allocs.n, const char *);
+	struct shk_policy policy = *edition->view.policy;
+	struct shk_view view = edition->view;
+	int64_t now_s = shk_clock_wall_s();
+	size_t n = 0;
+
+	policy.protects_same_unit = false;
+	view.policy = &policy;
+	for (size_t i = 0; i < edition->allocs.n; i++) {
+		const struct shk_alloc *alloc = &((struct shk_alloc_object *)allocs[i])->alloc;
+
+		if (!alloc->is_lost &&
+		    shk_quota_uncovered_class(&view, alloc->tenant, now_s) == SHK_CLASS_BORROWED &&
+		    !shk_quota_covers(shk_tenancy_tenant(view.tenancy, alloc->tenant), alloc))
+			names[n++] =
+			    shk_arena_printf(arena, "%s/%s", alloc->namespace_, alloc->name);
+	}
+	shk_sort(names, n, n, sizeof *names, shk_str_compare);
+	for (size_t i = 0; i < n; i++)
+		shk_json_string(json, NULL, names[i]);
+}
+
+void shk_service_guarantee_warnings(const struct shk_service *service,
+				    const struct shk_edition *edition, struct shk_arena *arena,
+				    struct shk_json *json)
+{
+	shk_json_array(json, "uncoveredPods");
+	put_uncovered_pods(edition, arena, json);
+	shk_json_array_end(json);
+	shk_json_array(json, "waitingLenders");
+	if (service->config->reclaim != SHK_RECLAIM_EVICT)
+		put_waiting_lenders(edition->view.tenancy->documents, json);
+	shk_json_array_end(json);
+}
 
 /* --- dry run -------------------------------------------------------------------------------- */
 

@@ -51,8 +51,7 @@ static bool is_before(const struct shk_account *a, const struct shk_account *b)
 	return a->pool != b->pool ? a->pool < b->pool : a->priority < b->priority;
 }
 
-/* Where such an account stands, or would have to. */
-static size_t find_account(const struct shk_books_tenant *tenant, const struct shk_account *account)
+size_t shk_books_position(const struct shk_books_tenant *tenant, const struct shk_account *like)
 {
 	size_t low = 0;
 	size_t high = tenant->n_accounts;
@@ -60,7 +59,7 @@ static size_t find_account(const struct shk_books_tenant *tenant, const struct s
 	while (low < high) {
 		size_t middle = low + (high - low) / 2;
 
-		if (is_before(&tenant->accounts[middle], account))
+		if (is_before(&tenant->accounts[middle], like))
 			low = middle + 1;
 		else
 			high = middle;
@@ -68,11 +67,21 @@ static size_t find_account(const struct shk_books_tenant *tenant, const struct s
 	return low;
 }
 
+const struct shk_account *shk_books_find(const struct shk_books_tenant *tenant,
+					 const struct shk_account *like)
+{
+	size_t at = shk_books_position(tenant, like);
+
+	return at < tenant->n_accounts && !is_before(like, &tenant->accounts[at])
+		   ? &tenant->accounts[at]
+		   : NULL;
+}
+
 /* The one of the same unit, product and priority; with nothing on it if it is new. */
 static struct shk_account *open_account(struct shk_arena *arena, struct shk_books_tenant *tenant,
 					struct shk_account like)
 {
-	size_t at = find_account(tenant, &like);
+	size_t at = shk_books_position(tenant, &like);
 	struct shk_account *account;
 
 	if (at < tenant->n_accounts && !is_before(&like, &tenant->accounts[at]))
@@ -131,7 +140,7 @@ static void move_accounts(const struct move *move, const struct shk_books_tenant
 	for (size_t i = 0; i < from->n_accounts; i++) {
 		struct shk_account account = from->accounts[i];
 
-		if (account.used == 0)
+		if (account.used == 0 && account.borrowed == 0)
 			continue;
 		account.unit = move_name(move, account.unit);
 		account.model = move_name(move, account.model);
@@ -156,6 +165,7 @@ void shk_books_copy(struct shk_books *ret_copy, struct shk_arena *arena,
 	begin_books(&copy, arena, from->n_names, from->n_tenants);
 	move_accounts(&move, &from->stock, &copy.stock);
 	move_accounts(&move, &from->vacant, &copy.vacant);
+	move_accounts(&move, &from->devices, &copy.devices);
 	move_accounts(&move, &from->by_pinning, &copy.by_pinning);
 	copy.load = from->load;
 	for (size_t i = 0; i < from->n_tenants; i++) {
@@ -191,13 +201,18 @@ static struct charged charged_at(const struct shk_alloc *alloc, size_t i)
 				shk_whole_parts(shk_alloc_charged(alloc, i - SHK_UNIT_COUNT))};
 }
 
+static struct shk_account account_for(struct shk_books *books, const struct shk_alloc *alloc)
+{
+	return (struct shk_account){.model = open_name(books, alloc->model ? alloc->model : ""),
+				    .pool =
+					alloc->node_pool ? open_name(books, alloc->node_pool) : 0,
+				    .priority = alloc->priority};
+}
+
 static void book(struct shk_books *books, struct shk_books_tenant *tenant,
 		 const struct shk_alloc *alloc, int sign)
 {
-	struct shk_account like = {.model = open_name(books, alloc->model ? alloc->model : ""),
-				   .pool =
-				       alloc->node_pool ? open_name(books, alloc->node_pool) : 0,
-				   .priority = alloc->priority};
+	struct shk_account like = account_for(books, alloc);
 
 	for (size_t i = 0; i < SHK_UNIT_COUNT + alloc->resources.n; i++) {
 		struct charged charged = charged_at(alloc, i);
@@ -208,6 +223,32 @@ static void book(struct shk_books *books, struct shk_books_tenant *tenant,
 		add(&account->used, charged.parts, sign);
 		if (alloc->quota_class == SHK_CLASS_BORROWED)
 			add(&account->borrowed, charged.parts, sign);
+	}
+}
+
+/* Free capacity must be right again once a pod with absurd requests has gone, so this sum wraps
+ * instead of saturating. The cap keeps a hundred such pods from making it wrap. */
+static void add_vacant(int64_t *sum, int64_t amount, int sign)
+{
+	const int64_t most = INT64_MAX / 128;
+
+	(void)__builtin_add_overflow(*sum, sign * (amount < most ? amount : most), sum);
+}
+
+/* Adds the allocation's charge to free capacity (+1), or takes it from there (-1). */
+static void book_vacant(struct shk_books *books, const struct shk_alloc *alloc, int sign)
+{
+	struct shk_account like = account_for(books, alloc);
+
+	for (size_t i = 0; i < SHK_UNIT_COUNT + alloc->resources.n; i++) {
+		struct charged charged = charged_at(alloc, i);
+		struct shk_account *account;
+
+		like.unit = i < SHK_UNIT_COUNT ? (uint32_t)i : open_name(books, charged.unit);
+		account = open_account(books->arena, &books->vacant, like);
+		add_vacant(&account->used, charged.parts, sign);
+		if (alloc->quota_class == SHK_CLASS_BORROWED)
+			add_vacant(&account->borrowed, charged.parts, -sign);
 	}
 }
 
@@ -308,16 +349,20 @@ void shk_books_node(struct shk_books *books, const struct shk_node_base *base, i
 	for (size_t i = 0; i < base->n_pools; i++) {
 		const struct shk_pool *pool = &base->pools[i];
 		const struct shk_amount all = {pool->resource, pool->allocatable, pool->kind};
-		const struct shk_alloc alloc = {.model = base->product,
-						.node_pool = shk_node_pool_name(base),
-						.resources = {&all, 1},
-						.charge = pool->stock};
+		struct shk_alloc alloc = {.model = base->product,
+					  .node_pool = shk_node_pool_name(base),
+					  .resources = {&all, 1},
+					  .charge = pool->stock};
 
 		if (pool->kind == SHK_POOL_UNKNOWN)
 			continue;
 		book(books, &books->stock, &alloc, sign);
-		if (base->node_pool)
-			book(books, &books->vacant, &alloc, sign);
+		book_vacant(books, &alloc, sign);
+		if (pool->allocatable <= 0)
+			continue;
+		alloc.node_pool = pool->resource;
+		alloc.priority = pool->stock.parts[SHK_UNIT_GPU_EQUIVALENTS] / pool->allocatable;
+		book(books, &books->devices, &alloc, sign);
 	}
 }
 
@@ -334,10 +379,12 @@ void shk_books_resident(struct shk_books *books, const struct shk_node_base *bas
 		return;
 	if (!shk_node_in_service(base)) {
 		book(books, &books->stock, &capacity, sign);
-	} else if (base->node_pool) {
-		capacity.node_pool = base->node_pool->name;
-		book(books, &books->vacant, &capacity, -sign);
+		return;
 	}
+	capacity.model = base->product;
+	capacity.node_pool = shk_node_pool_name(base);
+	capacity.quota_class = alloc->quota_class;
+	book_vacant(books, &capacity, -sign);
 }
 
 /* --- sums ------------------------------------------------------------------------------------- */
@@ -353,7 +400,7 @@ const struct shk_account *shk_books_accounts(const struct shk_books *books,
 	if (!tenant || (measure->unit == SHK_UNIT_COUNT &&
 			!shk_map_find_sv(&books->name_index, measure->name, &first.unit)))
 		return NULL;
-	from = find_account(tenant, &first);
+	from = shk_books_position(tenant, &first);
 	while (from + *ret_n < tenant->n_accounts &&
 	       tenant->accounts[from + *ret_n].unit == first.unit)
 		++*ret_n;

@@ -299,24 +299,39 @@ static void ask_quota(struct shk_case *c, struct shk_look *look)
 	look->is_inside = shk_quota_is_inside(&c->limits, alloc);
 }
 
-static bool over_quota(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
-{
-	ask_quota(c, look);
-	if (look->quota.reason == SHK_FITS)
-		return false;
-	return say(verdict, look->quota.reason,
-		   look->quota.binding ? look->quota.binding->unit : NULL, look->quota.asked,
-		   look->quota.available);
-}
-
-/* --- room ------------------------------------------------------------------------------------- */
-
 /* Which of DRA's devices are free the scheduler's allocator says, where it was asked; ours only
  * stands in for it. */
 static bool has_no_say(const struct shk_case *c, const struct shk_pool *pool)
 {
 	return !pool || (pool->devices && (c->question->is_allocated || c->claim->has_devices));
 }
+
+static bool is_full(const struct shk_case *c, const struct shk_look *look, size_t i)
+{
+	return !has_no_say(c, look->pools[i]) && look->supply[i].free < look->asks[i].count;
+}
+
+static bool has_free_devices(const struct shk_case *c, const struct shk_look *look)
+{
+	for (size_t i = 0; i < c->claim->resources.n; i++) {
+		if (is_full(c, look, i))
+			return false;
+	}
+	return true;
+}
+
+static bool over_quota(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
+{
+	ask_quota(c, look);
+	if (look->quota.is_kept_if_free && has_free_devices(c, look))
+		look->quota.reason = SHK_REASON_QUOTA_BORROW_UNAVAILABLE;
+	if (look->quota.reason == SHK_FITS)
+		return false;
+	return say(verdict, look->quota.reason, look->quota.unit, look->quota.asked,
+		   look->quota.available);
+}
+
+/* --- room ------------------------------------------------------------------------------------- */
 
 static int64_t free_cards(const struct shk_node *node)
 {
@@ -405,11 +420,6 @@ static bool too_small(struct shk_case *c, struct shk_look *look, struct shk_verd
 				   look->supply[i].allocatable);
 	}
 	return false;
-}
-
-static bool is_full(const struct shk_case *c, const struct shk_look *look, size_t i)
-{
-	return !has_no_say(c, look->pools[i]) && look->supply[i].free < look->asks[i].count;
 }
 
 /* Whether somebody else's borrowed allocation sits in a pool, and can be taken back. */

@@ -95,7 +95,9 @@ const enum shk_quota_class *shk_classes_find(const struct shk_view *view,
 	shk_sort(allocs, first, first, sizeof(void *), by_priority);
 	shk_sort(allocs + first, n - first, n - first, sizeof(void *), by_priority);
 	for (size_t i = 0; i < n; i++)
-		classes[i] = SHK_CLASS_GUARANTEED;
+		classes[i] = shk_quota_covers(tenant, allocs[i])
+				 ? SHK_CLASS_GUARANTEED
+				 : shk_quota_uncovered_class(view, allocs[i]->tenant, now_s);
 	payments = shk_claims_assign(allocs, n, arena);
 	for (size_t i = 0; tenant && i < tenant->n_quota; i++) {
 		struct shk_limit limit = shk_limit_stated(view, tenant, &tenant->quota[i], now_s);
@@ -111,23 +113,67 @@ const enum shk_quota_class *shk_classes_find(const struct shk_view *view,
 	return classes;
 }
 
-bool shk_classes_are_plain(const struct shk_view *view, const struct shk_tenant *tenant,
-			   const char *name, int64_t now_s)
+/* Each allocation is charged with some resource, so it shows in an account. */
+static bool are_all_of_class(const struct shk_books_tenant *books, enum shk_quota_class class_)
 {
-	/* Each allocation is charged with some resource, so that one borrowed shows in this unit.
-	 */
-	const struct shk_books_tenant *books = shk_books_tenant(view->books, name);
-
 	for (size_t i = 0; books && i < books->n_accounts; i++) {
-		if (books->accounts[i].borrowed != 0)
-			return false;
-	}
-	for (size_t i = 0; tenant && i < tenant->n_quota; i++) {
-		struct shk_limit limit = shk_limit_stated(view, tenant, &tenant->quota[i], now_s);
+		const struct shk_account *account = &books->accounts[i];
 
-		if (limit.has_guaranteed &&
-		    shk_books_get(view->books, name, limit.unit).used > limit.guaranteed)
+		if (account->borrowed != (class_ == SHK_CLASS_BORROWED ? account->used : 0))
 			return false;
 	}
 	return true;
+}
+
+/* A GPU model may have no value in a unit, such as no price. */
+static bool counts_resource(const struct shk_books *books, const struct shk_books_tenant *tenant,
+			    const struct shk_measure *measure, struct shk_account account)
+{
+	const struct shk_account *charged;
+
+	if (measure->unit == SHK_UNIT_COUNT)
+		return shk_sv_is(measure->name, books->names[account.unit]);
+	account.unit = measure->unit;
+	charged = shk_books_find(tenant, &account);
+	return charged && charged->used > 0;
+}
+
+/* Whether the measure counts some of each allocation. */
+static bool covers_all(const struct shk_books *books, const struct shk_books_tenant *tenant,
+		       const struct shk_measure *measure)
+{
+	for (size_t i = 0; tenant && i < tenant->n_accounts; i++) {
+		const struct shk_account *account = &tenant->accounts[i];
+
+		if (account->unit < SHK_UNIT_COUNT || account->used == 0)
+			continue;
+		if (!shk_books_covers(books, measure, account) ||
+		    !counts_resource(books, tenant, measure, *account))
+			return false;
+	}
+	return true;
+}
+
+bool shk_classes_are_plain(const struct shk_view *view, const struct shk_tenant *tenant,
+			   const char *name, int64_t now_s)
+{
+	const struct shk_books_tenant *books = shk_books_tenant(view->books, name);
+	enum shk_quota_class uncovered = shk_quota_uncovered_class(view, name, now_s);
+	bool are_all_guaranteed = uncovered == SHK_CLASS_GUARANTEED;
+	bool has_guarantee = false;
+
+	for (size_t i = 0; tenant && i < tenant->n_quota; i++) {
+		struct shk_limit limit = shk_limit_stated(view, tenant, &tenant->quota[i], now_s);
+
+		if (!limit.has_guaranteed)
+			continue;
+		if (shk_books_sum(view->books, books, &limit.measure).used > limit.guaranteed)
+			return false;
+		has_guarantee = true;
+		are_all_guaranteed =
+		    are_all_guaranteed || covers_all(view->books, books, &limit.measure);
+	}
+	if (!has_guarantee)
+		return are_all_of_class(books, uncovered);
+	return are_all_guaranteed && are_all_of_class(books, SHK_CLASS_GUARANTEED);
 }

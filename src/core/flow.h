@@ -1,43 +1,51 @@
-/* flow.h - assigns amounts to the free capacity of node pools, as a maximum flow (private).
+/* flow.h - assigns amounts to free capacity, as a maximum flow (private).
  *
- * A vertex is a pool, by its index in the documents; or the nodes outside every pool; or a tenant,
- * with edges to what it may use. */
+ * The first vertices have capacity. The others only lead to them, by edges without a limit. */
 #ifndef SHIKIRI_CORE_FLOW_H
 #define SHIKIRI_CORE_FLOW_H
 
-#include "shikiri/core/tenancy.h"
+#include <stdbool.h>
+#include <stdint.h>
 
-struct shk_pool_graph {
-	uint32_t outside;        /* the vertex after the pools */
-	uint32_t anybody;        /* stands for every tenant that no pool lists */
-	uint32_t *tenant_vertex; /* by index in the documents */
-	uint32_t n_vertices;
-	uint32_t n_edges; /* they count from 2; edge ^ 1 is the reverse, which is odd */
-	uint32_t *first;  /* by vertex; 0 ends a chain */
-	uint32_t *next;   /* by edge */
-	uint32_t *to;     /* by edge */
+#include "shikiri/base/arena.h"
+
+struct shk_edge {
+	uint32_t to;
+	uint32_t next; /* of the same vertex; 0 ends the chain */
 };
 
-/* NULL without NodePools. The tenancy's tenant_by_name must be filled. */
-const struct shk_pool_graph *shk_pool_graph_build(const struct shk_tenancy *tenancy,
-						  struct shk_arena *arena);
+struct shk_graph {
+	struct shk_arena *arena;
+	uint32_t n_sinks; /* the vertices with capacity */
+	uint32_t n_vertices;
+	uint32_t n_edges; /* they count from 2; edge ^ 1 is the reverse, which is odd */
+	uint32_t *first;  /* by vertex */
+	struct shk_edge *edges;
+	size_t cap_vertices;
+	size_t cap_edges;
+};
 
-struct shk_pool_flow {
-	const struct shk_pool_graph *graph;
+struct shk_graph shk_graph_new(uint32_t n_sinks, struct shk_arena *arena);
+uint32_t shk_graph_add_vertex(struct shk_graph *graph);
+void shk_graph_add_edge(struct shk_graph *graph, uint32_t from, uint32_t to);
+
+struct shk_flow {
+	const struct shk_graph *graph;
 	int64_t *spare;   /* by vertex: free capacity that nothing is assigned to */
 	int64_t *carried; /* by edge / 2 */
-	bool *is_spent;   /* by vertex: no spare capacity is within its reach */
+	bool *is_spent;   /* by vertex: an amount that was not assigned in full could reach it */
 	bool *is_seen;    /* these three are scratch */
 	uint32_t *via;
 	uint32_t *queue;
 };
 
-struct shk_pool_flow shk_pool_flow_new(const struct shk_pool_graph *graph, struct shk_arena *arena);
-/* Nothing is assigned afterwards. vacant is by vertex, up to outside. */
-void shk_pool_flow_reset(struct shk_pool_flow *flow, const int64_t *vacant);
-void shk_pool_flow_copy(struct shk_pool_flow *to, const struct shk_pool_flow *from);
-/* Assigns as much of amount as it can, and returns that. Earlier amounts may move to other pools,
+/* The graph must be complete. */
+struct shk_flow shk_flow_new(const struct shk_graph *graph);
+/* Nothing is assigned afterwards. The caller has written each sink's capacity to spare. */
+void shk_flow_reset(struct shk_flow *flow);
+void shk_flow_copy(struct shk_flow *to, const struct shk_flow *from);
+/* Assigns as much of amount as it can, and returns that. Earlier amounts may move to other sinks,
  * but never shrink. */
-int64_t shk_pool_flow_assign(struct shk_pool_flow *flow, uint32_t vertex, int64_t amount);
+int64_t shk_flow_assign(struct shk_flow *flow, uint32_t vertex, int64_t amount);
 
 #endif

@@ -60,6 +60,62 @@ struct shk_limit shk_limit_stated(const struct shk_view *view, const struct shk_
 	return limit;
 }
 
+int64_t shk_quota_guaranteed(const struct shk_tenancy *tenancy, const struct shk_tenant *tenant,
+			     const struct shk_quota_entry *entry, int64_t now_s)
+{
+	struct shk_limit limit;
+
+	if (!entry->has_guaranteed || tenancy->documents->n_grants == 0)
+		return entry->has_guaranteed ? entry->guaranteed : 0;
+	limit = (struct shk_limit){
+	    .unit = entry->unit, .has_guaranteed = true, .guaranteed = entry->guaranteed};
+	add_grants(&limit, tenancy, tenant->name, now_s);
+	return limit.guaranteed;
+}
+
+/* --- what a guarantee covers ------------------------------------------------------------------ */
+
+static bool uses(const struct shk_alloc *alloc, const struct shk_measure *measure)
+{
+	for (size_t i = 0; i < alloc->claims.n; i++) {
+		const struct shk_alloc part = shk_claims_part(alloc, i);
+
+		if (shk_measure_take(measure, &part) > 0)
+			return true;
+	}
+	return shk_measure_take(measure, alloc) > 0;
+}
+
+bool shk_quota_covers(const struct shk_tenant *tenant, const struct shk_alloc *alloc)
+{
+	for (size_t i = 0; tenant && i < tenant->n_quota; i++) {
+		if (!tenant->quota[i].has_guaranteed)
+			continue;
+
+		const struct shk_measure measure = shk_measure_read(tenant->quota[i].unit);
+
+		if (uses(alloc, &measure))
+			return true;
+	}
+	return false;
+}
+
+static bool protects_from_all(const struct shk_view *view, int64_t now_s)
+{
+	return now_s < view->tenancy->guarantees_end_s && !view->policy->protects_same_unit;
+}
+
+/* Filter keeps neither infrastructure pods nor those of an unknown tenant from a guarantee. They
+ * would return after each eviction. */
+enum shk_quota_class shk_quota_uncovered_class(const struct shk_view *view, const char *tenant,
+					       int64_t now_s)
+{
+	return protects_from_all(view, now_s) && !shk_str_equals(tenant, SHK_TENANT_UNKNOWN) &&
+		       !shk_str_equals(tenant, SHK_TENANT_INFRASTRUCTURE)
+		   ? SHK_CLASS_BORROWED
+		   : SHK_CLASS_GUARANTEED;
+}
+
 /* --- who uses what ---------------------------------------------------------------------------- */
 
 static struct shk_account account_of(const struct shk_books *books, const char *tenant,
@@ -98,66 +154,6 @@ static int64_t ahead_in(const struct shk_limits *limits, const struct shk_books 
 			sum = shk_add_saturated(sum, accounts[i].used);
 	}
 	return sum;
-}
-
-/* What a tenant keeps others from: what it uses, or the part of its guarantee that it doesn't
- * lend, whichever is more. tenant NULL: it has no document (unattributed, infrastructure, deleted).
- */
-static int64_t kept_by(const struct shk_limits *limits, const struct shk_tenant *tenant,
-		       const char *name, const struct shk_limit *of)
-{
-	const struct shk_quota_entry *entry = tenant ? shk_tenant_quota(tenant, of->unit) : NULL;
-	int64_t used = used_by(limits, name, of);
-
-	if (!entry || !entry->has_guaranteed)
-		return used;
-	struct shk_limit limit = shk_limit_stated(limits->view, tenant, entry, limits->now_s);
-	int64_t promised = limit.guaranteed - limit.lendable;
-	return used > promised ? used : promised;
-}
-
-/* Use of those who have no Tenant document. */
-static int64_t kept_by_others(const struct shk_limits *limits, const struct shk_books *books,
-			      const struct shk_measure *measure)
-{
-	int64_t sum = 0;
-
-	for (size_t i = 0; i < books->n_tenants; i++) {
-		const struct shk_books_tenant *tenant = &books->tenants[i];
-
-		if (!shk_tenancy_tenant(limits->view->tenancy, tenant->name))
-			sum = shk_add_saturated(sum, shk_books_sum(books, tenant, measure).used);
-	}
-	return sum;
-}
-
-/* By name: the asker's document may be a copy. */
-static bool is_asker(const struct shk_limits *limits, const char *tenant)
-{
-	return limits->asker.tenant && strcmp(tenant, limits->asker.tenant->name) == 0;
-}
-
-/* By all tenants but the asker. */
-static int64_t kept_in_all(const struct shk_limits *limits, const struct shk_limit *limit)
-{
-	const struct shk_documents *documents = limits->view->tenancy->documents;
-	int64_t kept = kept_by_others(limits, limits->view->books, &limit->measure);
-
-	kept = shk_add_saturated(kept, kept_by_others(limits, &limits->others, &limit->measure));
-	for (size_t i = 0; i < documents->n_tenants; i++) {
-		const struct shk_tenant *tenant = &documents->tenants[i];
-
-		if (!is_asker(limits, tenant->name))
-			kept =
-			    shk_add_saturated(kept, kept_by(limits, tenant, tenant->name, limit));
-	}
-	return kept;
-}
-
-static int64_t room_of(const struct shk_limits *limits, const struct shk_limit *limit, int64_t kept)
-{
-	return shk_books_capacity(limits->view->books, limit->unit) -
-	       shk_add_saturated(kept, limit->used);
 }
 
 static void count_own(const struct shk_limits *limits, struct shk_limit *limit)
@@ -201,82 +197,42 @@ void shk_limits_build_own(const struct shk_view *view, const struct shk_moment *
 	add_limits(limits, arena);
 }
 
+static bool states_guarantee(const struct shk_limits *limits)
+{
+	for (size_t i = 0; i < limits->n; i++) {
+		if (limits->items[i].has_guaranteed)
+			return true;
+	}
+	return false;
+}
+
 void shk_limits_build(const struct shk_view *view, const struct shk_moment *moment,
 		      const struct shk_asker *asker, struct shk_arena *arena,
 		      struct shk_limits *ret_limits)
 {
 	shk_limits_build_own(view, moment, asker, arena, ret_limits);
-	for (size_t i = 0; i < ret_limits->n; i++) {
-		struct shk_limit *limit = &ret_limits->items[i];
-
-		if (!limit->has_guaranteed)
-			continue;
-		limit->pools = shk_pool_room_new(ret_limits, &limit->measure, arena);
-		limit->room = limit->pools
-				  ? shk_pool_room_of(limit->pools, &limit->measure)
-				  : room_of(ret_limits, limit, kept_in_all(ret_limits, limit));
-	}
+	if (protects_from_all(view, moment->now_s) || states_guarantee(ret_limits))
+		ret_limits->room = shk_room_new(ret_limits, arena);
 }
 
-int64_t shk_limit_room(const struct shk_limit *limit, const struct shk_alloc *alloc)
+int64_t shk_limit_room(const struct shk_limits *limits, const struct shk_limit *limit,
+		       const struct shk_alloc *alloc)
 {
-	return limit->pools ? shk_pool_room_in(limit->pools, alloc->node_pool) : limit->room;
-}
-
-/* What the tenant of the allocation keeps from the asker's room. */
-static void give_room(struct shk_limits *limits, const char *tenant, int sign)
-{
-	const struct shk_tenant *document = shk_tenancy_tenant(limits->view->tenancy, tenant);
-
-	for (size_t i = 0; i < limits->n; i++) {
-		struct shk_limit *limit = &limits->items[i];
-		bool is_own = is_asker(limits, tenant);
-
-		if (!limit->has_guaranteed || limit->pools)
-			continue;
-		limit->room += sign * (is_own ? used_by(limits, tenant, limit)
-					      : kept_by(limits, document, tenant, limit));
-	}
-}
-
-/* On a node out of service, capacity comes and goes with the allocation. */
-static void shift_capacity(struct shk_limits *limits, const struct shk_alloc *alloc, int sign)
-{
-	const struct shk_node *node = shk_view_node(limits->view, alloc->node);
-
-	if (node && shk_node_in_service(node->base))
-		return;
-	for (size_t i = 0; i < limits->n; i++) {
-		struct shk_limit *limit = &limits->items[i];
-		int64_t parts = shk_measure_take(&limit->measure, alloc);
-
-		if (limit->has_guaranteed && !limit->pools && parts > 0)
-			limit->room += sign * parts;
-	}
+	return limits->room ? shk_room_in(limits, limit, alloc->node_pool) : 0;
 }
 
 void shk_limits_shift(struct shk_limits *limits, const struct shk_alloc *alloc, int sign)
 {
+	if (limits->room)
+		shk_room_shift(limits->room, alloc, sign);
 	if (limits->n == 0)
 		return;
-	give_room(limits, alloc->tenant, +1);
 	shk_books_alloc(&limits->others, alloc, sign);
-	give_room(limits, alloc->tenant, -1);
-	shift_capacity(limits, alloc, sign);
-	for (size_t i = 0; i < limits->n; i++) {
+	for (size_t i = 0; i < limits->n; i++)
 		count_own(limits, &limits->items[i]);
-		if (limits->items[i].pools)
-			shk_pool_room_shift(limits->items[i].pools, alloc, sign);
-	}
 }
 
 /* --- all tenants ------------------------------------------------------------------------------ */
-
-struct shk_unit_total {
-	int64_t used;
-	int64_t kept;
-	struct shk_pool_room *pools;
-};
 
 struct shk_quota_totals *shk_quota_totals_new(const struct shk_view *view,
 					      const struct shk_moment *moment,
@@ -291,65 +247,68 @@ struct shk_quota_totals *shk_quota_totals_new(const struct shk_view *view,
 	return totals;
 }
 
-static struct shk_unit_total total_of(struct shk_quota_totals *totals,
-				      const struct shk_limit *limit)
+struct shk_quota_totals *shk_quota_totals_unused(const struct shk_view *view, int64_t now_s,
+						 struct shk_arena *arena)
+{
+	struct shk_view *empty = memcpy(SHK_NEW(arena, struct shk_view), view, sizeof *view);
+	struct shk_books *books = SHK_NEW(arena, struct shk_books);
+	struct shk_quota_totals *totals;
+
+	*books = *view->books;
+	books->vacant = books->stock;
+	books->n_tenants = 0;
+	shk_map_init(&books->tenant_index, arena, 0);
+	empty->books = books;
+	totals = shk_quota_totals_new(empty, &(struct shk_moment){.now_s = now_s}, arena);
+	totals->common.ignores_lendable = true;
+	return totals;
+}
+
+static int64_t total_of(struct shk_quota_totals *totals, const struct shk_limit *limit)
 {
 	const struct shk_books *books = totals->common.view->books;
 	uint32_t at = (uint32_t)totals->units.n;
 	int64_t used = 0;
 
 	if (shk_map_find(&totals->units, limit->unit, &at))
-		return totals->items[at];
+		return totals->used[at];
 	for (size_t i = 0; i < books->n_tenants; i++)
 		used = shk_add_saturated(
 		    used, shk_books_sum(books, &books->tenants[i], &limit->measure).used);
 	(void)shk_map_add(&totals->units, limit->unit, at);
-	totals->items =
-	    shk_arena_grow(totals->arena, totals->items, at, &totals->cap, sizeof *totals->items);
-	totals->items[at] = (struct shk_unit_total){
-	    used, kept_in_all(&totals->common, limit),
-	    shk_pool_room_new(&totals->common, &limit->measure, totals->arena)};
-	return totals->items[at];
-}
-
-/* A saturated sum stays saturated. */
-static int64_t without(int64_t sum, int64_t part)
-{
-	return sum == INT64_MAX ? sum : sum - part;
+	totals->used =
+	    shk_arena_grow(totals->arena, totals->used, at, &totals->cap, sizeof *totals->used);
+	totals->used[at] = used;
+	return used;
 }
 
 const struct shk_limit *shk_quota_totals_limits(struct shk_quota_totals *totals,
 						const struct shk_tenant *tenant)
 {
 	struct shk_limits limits = totals->common;
-	const struct shk_tenant *stored = shk_tenancy_tenant(limits.view->tenancy, tenant->name);
 
 	limits.asker.tenant = tenant;
 	add_limits(&limits, totals->arena);
 	for (size_t i = 0; i < limits.n; i++) {
 		struct shk_limit *limit = &limits.items[i];
-		struct shk_unit_total total;
 
 		if (!limit->has_guaranteed)
 			continue;
-		total = total_of(totals, limit);
-		if (total.pools) {
-			shk_pool_room_ask(total.pools, tenant->name);
-			limit->room = shk_pool_room_of(total.pools, &limit->measure);
-			continue;
-		}
-		limit->room =
-		    room_of(&limits, limit,
-			    without(total.kept, kept_by(&limits, stored, tenant->name, limit)));
+		if (!totals->common.room)
+			totals->common.room = shk_room_new(&totals->common, totals->arena);
+		limit->room = shk_room_of(&totals->common, tenant->name, &limit->measure);
 	}
 	return limits.items;
 }
 
+/* A saturated sum stays saturated. */
 int64_t shk_quota_totals_others(struct shk_quota_totals *totals, const char *tenant,
 				const struct shk_limit *limit)
 {
-	return without(total_of(totals, limit).used,
-		       account_of(totals->common.view->books, tenant, limit).used);
+	int64_t all = total_of(totals, limit);
+
+	return all == INT64_MAX ? all
+				: all - account_of(totals->common.view->books, tenant, limit).used;
 }
 
 /* --- the check -------------------------------------------------------------------------------- */
@@ -359,7 +318,7 @@ static struct shk_quota_verdict refuse(enum shk_reason reason, const struct shk_
 {
 	return (struct shk_quota_verdict){
 	    .reason = reason,
-	    .binding = limit,
+	    .unit = limit->unit,
 	    .asked = asked,
 	    .available = available > 0 ? available : 0,
 	};
@@ -394,83 +353,124 @@ static bool check_ceilings(const struct shk_limits *limits, const struct shk_all
 	return true;
 }
 
-/* Rules 1 to 3 for one unit that has a guarantee; SHK_FITS with class borrowed or guaranteed. Whom
- * the pod pushes out of the guarantee borrows from then on, so there has to be room for that. */
-static struct shk_quota_verdict check_guarantee(const struct shk_limits *limits,
-						const struct shk_limit *limit,
-						const struct shk_alloc *alloc, int64_t asked)
+/* Rules 1 to 3 for one unit that has a guarantee. Whom the pod pushes out of the guarantee borrows
+ * from then on, so there has to be room for that. */
+static bool check_guarantee(const struct shk_limits *limits, const struct shk_limit *limit,
+			    const struct shk_alloc *alloc, int64_t asked,
+			    struct shk_quota_verdict *ret_refusal)
 {
-	bool is_inside = is_within(limit->ahead, asked, limit->guaranteed);
+	int64_t room;
 
-	if (!is_inside && !limits->may_borrow)
-		return refuse(SHK_REASON_BAND_MAY_NOT_BORROW, limit, asked,
-			      limit->guaranteed - limit->ahead);
-	if (!is_within(limit->used, asked, limit->guaranteed) &&
-	    asked > shk_limit_room(limit, alloc))
-		return refuse(SHK_REASON_QUOTA_BORROW_UNAVAILABLE, limit, asked,
-			      shk_limit_room(limit, alloc));
-	return (struct shk_quota_verdict){.reason = SHK_FITS,
-					  .quota_class = is_inside ? SHK_CLASS_GUARANTEED
-								   : SHK_CLASS_BORROWED};
+	if (!limits->may_borrow && !is_within(limit->ahead, asked, limit->guaranteed)) {
+		*ret_refusal = refuse(SHK_REASON_BAND_MAY_NOT_BORROW, limit, asked,
+				      limit->guaranteed - limit->ahead);
+		return false;
+	}
+	if (is_within(limit->used, asked, limit->guaranteed))
+		return true;
+	room = shk_limit_room(limits, limit, alloc);
+	if (asked > room)
+		*ret_refusal = refuse(SHK_REASON_QUOTA_BORROW_UNAVAILABLE, limit, asked, room);
+	return asked <= room;
+}
+
+/* How an allocation relates to the guarantees that it is charged in. */
+struct standing {
+	bool is_charged;
+	bool passes_with_all;   /* it exceeds one with all pods of its tenant */
+	bool passes_with_ahead; /* it exceeds one with those that stand on it first */
+};
+
+static void add_guarantee(struct standing *standing, const struct shk_limit *limit, int64_t asked)
+{
+	standing->is_charged = true;
+	standing->passes_with_all |= !is_within(limit->used, asked, limit->guaranteed);
+	standing->passes_with_ahead |= !is_within(limit->ahead, asked, limit->guaranteed);
+}
+
+static int64_t asked_of_guarantee(const struct shk_limit *limit, const struct shk_alloc *alloc)
+{
+	return limit->has_guaranteed ? shk_measure_take(&limit->measure, alloc) : 0;
+}
+
+static struct standing standing_of(const struct shk_limits *limits, const struct shk_alloc *alloc)
+{
+	struct standing standing = {.is_charged = false};
+
+	for (size_t i = 0; i < limits->n; i++) {
+		int64_t asked = asked_of_guarantee(&limits->items[i], alloc);
+
+		if (asked > 0)
+			add_guarantee(&standing, &limits->items[i], asked);
+	}
+	return standing;
+}
+
+static bool is_inside(struct standing standing)
+{
+	return standing.is_charged && !standing.passes_with_all;
+}
+
+/* name: of the tenant, or NULL if filter checks its pods. */
+static enum shk_quota_class class_of(const struct shk_limits *limits, struct standing standing,
+				     const struct shk_alloc *alloc, const char *name)
+{
+	if (standing.is_charged)
+		return standing.passes_with_ahead ? SHK_CLASS_BORROWED : SHK_CLASS_GUARANTEED;
+	if (alloc->claims.n > 0 && shk_quota_covers(limits->asker.tenant, alloc))
+		return SHK_CLASS_GUARANTEED; /* another pod pays for all that it uses */
+	return shk_quota_uncovered_class(limits->view, name, limits->now_s);
 }
 
 struct shk_quota_verdict shk_quota_check(const struct shk_limits *limits,
 					 const struct shk_alloc *alloc)
 {
-	struct shk_quota_verdict verdict = {.reason = SHK_FITS,
-					    .quota_class = SHK_CLASS_GUARANTEED};
+	struct shk_quota_verdict verdict = {.reason = SHK_FITS};
+	struct standing standing = {.is_charged = false};
 
 	if (!check_ceilings(limits, alloc, &verdict))
 		return verdict;
 	for (size_t i = 0; i < limits->n; i++) {
-		const struct shk_limit *limit = &limits->items[i];
-		int64_t asked =
-		    limit->has_guaranteed ? shk_measure_take(&limit->measure, alloc) : 0;
+		int64_t asked = asked_of_guarantee(&limits->items[i], alloc);
 
 		if (asked == 0)
 			continue;
-		struct shk_quota_verdict one = check_guarantee(limits, limit, alloc, asked);
-		if (one.reason != SHK_FITS)
-			return one;
-		if (one.quota_class == SHK_CLASS_BORROWED)
-			verdict.quota_class = SHK_CLASS_BORROWED;
+		if (!check_guarantee(limits, &limits->items[i], alloc, asked, &verdict))
+			return verdict;
+		add_guarantee(&standing, &limits->items[i], asked);
 	}
+	if (limits->room)
+		verdict = shk_room_check(limits, alloc, is_inside(standing));
+	if (verdict.reason == SHK_FITS)
+		verdict.quota_class = class_of(limits, standing, alloc, NULL);
 	return verdict;
 }
 
-/* How many units with a guarantee are charged, and how many of them are passed: with those who
- * stand on it first, or with all. */
-static size_t count_passed(const struct shk_limits *limits, const struct shk_alloc *alloc,
-			   bool with_all, size_t *ret_charged)
+struct shk_quota_verdict shk_quota_check_kept(const struct shk_limits *limits,
+					      const struct shk_alloc *alloc)
 {
-	size_t passed = 0;
+	return shk_room_check(limits, alloc, shk_quota_is_inside(limits, alloc));
+}
 
-	*ret_charged = 0;
-	for (size_t i = 0; i < limits->n; i++) {
-		const struct shk_limit *limit = &limits->items[i];
-		int64_t asked =
-		    limit->has_guaranteed ? shk_measure_take(&limit->measure, alloc) : 0;
-
-		if (asked <= 0)
-			continue;
-		++*ret_charged;
-		passed +=
-		    !is_within(with_all ? limit->used : limit->ahead, asked, limit->guaranteed);
+bool shk_quota_is_owed(const struct shk_limits *limits, const struct shk_alloc *alloc,
+		       const struct shk_alloc *spare)
+{
+	if (!limits->view->policy->protects_same_unit)
+		return limits->room && shk_room_is_owed(limits, NULL, alloc, spare);
+	for (size_t i = 0; limits->room && i < limits->n; i++) {
+		if (asked_of_guarantee(&limits->items[i], alloc) > 0 &&
+		    shk_room_is_owed(limits, &limits->items[i].measure, alloc, spare))
+			return true;
 	}
-	return passed;
+	return false;
 }
 
 bool shk_quota_is_inside(const struct shk_limits *limits, const struct shk_alloc *alloc)
 {
-	size_t charged;
-
-	return count_passed(limits, alloc, true, &charged) == 0 && charged > 0;
+	return is_inside(standing_of(limits, alloc));
 }
 
 enum shk_quota_class shk_quota_class(const struct shk_limits *limits, const struct shk_alloc *alloc)
 {
-	size_t charged;
-
-	return count_passed(limits, alloc, false, &charged) > 0 ? SHK_CLASS_BORROWED
-								: SHK_CLASS_GUARANTEED;
+	return class_of(limits, standing_of(limits, alloc), alloc, alloc->tenant);
 }

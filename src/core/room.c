@@ -2,257 +2,557 @@
 
 #include <string.h>
 
-#include "flow.h"
 #include "shikiri/base/units.h"
+#include "vacancy.h"
 
-#define NO_TENANT UINT32_MAX
-
-/* One guarantee of one tenant. */
-struct promise {
-	struct shk_measure measure;
-	uint32_t tenant;
-	uint32_t pool;  /* its vertex, if the measure names one */
-	int64_t unused; /* and not lendable; negative beyond that */
+/* Valid while its version is the room's. */
+struct cached {
+	uint64_t version;
+	int64_t parts;
 };
 
-struct shk_pool_room {
+struct unit {
+	const char *name;
+	struct shk_vacancy vacancy;
+	struct shk_flow trial; /* scratch */
+	bool is_kept;          /* allocations are checked in it */
+	size_t group;          /* of the room's last place */
+};
+
+/* The kept amounts, assigned to the free capacity in one unit. */
+struct assignment {
+	uint64_t version;
+	struct shk_flow flow;
+	int64_t *served;      /* by amount, in this unit */
+	struct cached *rooms; /* by group */
+};
+
+/* The scopes that are safe from one kind of allocation. */
+struct protection {
+	const bool *within;             /* by limit: the guarantees that it stays within; or NULL */
+	const struct shk_measure *like; /* only scopes like this one; or NULL */
+	bool *is_safe;                  /* by scope */
+	bool is_empty;
+	bool reclaims;                  /* borrowed capacity counts as free */
+	struct assignment *assignments; /* by unit */
+	size_t n_assignments;
+	size_t cap_assignments;
+	struct protection *next;
+};
+
+struct shk_room {
 	const struct shk_view *view;
-	const struct shk_pool_graph *graph;
-	struct shk_measure measure; /* without a pool */
-	const char *borrower;
-	int64_t *vacant;          /* by vertex, up to outside */
-	struct promise *promises; /* by tenant */
-	size_t n_promises;
-	size_t cap_promises;
-	/* What follows is computed on demand. */
-	bool is_solved;
-	struct shk_pool_flow kept;
-	struct shk_pool_flow trial;
-	int64_t *in_pools; /* by tenant: what is kept for its guarantees that name a pool */
-	int64_t *rooms;    /* by vertex; -1: not computed */
+	struct shk_arena *arena;
+	uint64_t version; /* counts the changes, from 1 */
+	struct shk_kept kept;
+	struct unit **units;
+	size_t n_units;
+	size_t cap_units;
+	struct shk_map unit_by_name;
+	uint32_t *unit_of_scope;
+	bool has_narrow_scopes;
+	struct protection *protections;
+	struct cached **in_pools; /* by limit and node pool; the last is outside every pool */
+	const char *last_model;   /* consecutive nodes are mostly in one group */
+	const char *last_pool;
+	bool *within;      /* these three are scratch: by limit, */
+	int64_t *assigned; /* and by amount */
+	uint32_t *chain;
 };
 
-static uint32_t vertex_of(const struct shk_pool_room *room, const char *name)
+static bool is_resource(const struct shk_measure *measure)
 {
-	const struct shk_documents *documents = room->view->tenancy->documents;
-	const struct shk_node_pool *pool = shk_node_pool_find(documents, name);
-
-	return pool ? (uint32_t)(pool - documents->node_pools) : room->graph->outside;
+	return measure->unit == SHK_UNIT_COUNT;
 }
 
-static uint32_t index_of(const struct shk_pool_room *room, const char *tenant)
+static bool is_same_unit_only(const struct shk_room *room)
 {
-	uint32_t at = NO_TENANT;
+	return room->view->policy->protects_same_unit;
+}
 
-	if (tenant)
-		(void)shk_map_find(&room->view->tenancy->tenant_by_name, tenant, &at);
+/* Whether inner has the model and the pool that outer names. */
+static bool lies_within(const struct shk_measure *inner, const struct shk_measure *outer)
+{
+	const struct shk_measure renamed = {.name = outer->name, .model = inner->model};
+
+	return (outer->model.len == 0 || shk_measure_is_like(&renamed, outer)) &&
+	       (!outer->pool || shk_str_equals(inner->pool, outer->pool));
+}
+
+static bool is_as_narrow(const struct shk_measure *inner, const struct shk_measure *outer)
+{
+	return lies_within(inner, outer) &&
+	       (!is_resource(outer) || shk_sv_equals(inner->name, outer->name));
+}
+
+/* --- units ------------------------------------------------------------------------------------ */
+
+/* A new unit knows of no shift. */
+static uint32_t open_unit(struct shk_room *room, const struct shk_limits *limits,
+			  const struct shk_measure *measure)
+{
+	uint32_t at = (uint32_t)room->n_units;
+	struct unit *unit;
+
+	if (shk_map_find_sv(&room->unit_by_name, measure->name, &at))
+		return at;
+	unit = SHK_NEW(room->arena, struct unit);
+	unit->name = shk_arena_strndup(room->arena, measure->name.data, measure->name.len);
+	shk_vacancy_init(&unit->vacancy, limits, measure, room->arena);
+	(void)shk_map_add(&room->unit_by_name, unit->name, at);
+	room->units =
+	    shk_arena_grow(room->arena, room->units, at, &room->cap_units, sizeof(struct unit *));
+	room->units[room->n_units++] = unit;
 	return at;
 }
 
-static bool can_use(const struct shk_view *view, const char *tenant, const char *name)
+static uint32_t keep_unit(struct shk_room *room, const struct shk_limits *limits,
+			  const struct shk_measure *measure)
 {
-	const struct shk_node_pool *pool = shk_node_pool_find(view->tenancy->documents, name);
+	uint32_t at = open_unit(room, limits, measure);
 
-	return pool && shk_node_pool_admits(pool, tenant);
+	room->units[at]->is_kept = room->units[at]->vacancy.n_groups > 0;
+	return at;
 }
 
-static void add(int64_t *sum, int64_t amount)
+/* GPU-equivalents are always checked, because DRA offers one GPU as several resources. */
+static void open_units(struct shk_room *room, const struct shk_limits *limits)
 {
-	*sum = shk_add_saturated(*sum, amount);
-}
+	const struct shk_measure equivalents = {
+	    .unit = SHK_UNIT_GPU_EQUIVALENTS,
+	    .name = shk_sv(shk_unit_names[SHK_UNIT_GPU_EQUIVALENTS])};
 
-/* --- free capacity ---------------------------------------------------------------------------- */
+	shk_map_init(&room->unit_by_name, room->arena, 0);
+	room->unit_of_scope = SHK_NEW_ARRAY(room->arena, room->kept.n_scopes, uint32_t);
+	for (size_t i = 0; i < room->kept.n_scopes; i++) {
+		const struct shk_measure *measure = &room->kept.scopes[i].measure;
 
-/* Moves the accounts' amounts into their pools (+1) or out of them (-1). Returns their sum. */
-static int64_t add_accounts(struct shk_pool_room *room, const struct shk_books *books,
-			    const struct shk_books_tenant *tenant, int sign)
-{
-	size_t n;
-	const struct shk_account *accounts = shk_books_accounts(books, tenant, &room->measure, &n);
-	int64_t sum = 0;
-
-	for (size_t i = 0; i < n; i++) {
-		if (!shk_books_covers(books, &room->measure, &accounts[i]))
-			continue;
-		add(&room->vacant[vertex_of(room, shk_books_pool(books, &accounts[i]))],
-		    sign * accounts[i].used);
-		add(&sum, accounts[i].used);
+		room->unit_of_scope[i] = keep_unit(room, limits, measure);
+		room->has_narrow_scopes |= !is_as_narrow(&equivalents, measure);
 	}
-	return sum;
-}
-
-static void count_vacant(struct shk_pool_room *room, const struct shk_books *holds)
-{
-	const struct shk_books *books = room->view->books;
-	int64_t *outside = &room->vacant[room->graph->outside];
-	int64_t in_pools = add_accounts(room, books, &books->vacant, +1);
-
-	add(outside, shk_books_sum(books, &books->stock, &room->measure).used);
-	add(outside, -in_pools);
-	for (size_t i = 0; i < books->n_tenants; i++)
-		add(outside, -shk_books_sum(books, &books->tenants[i], &room->measure).used);
-	for (size_t i = 0; i < holds->n_tenants; i++)
-		(void)add_accounts(room, holds, &holds->tenants[i], -1);
-}
-
-/* --- guarantees ------------------------------------------------------------------------------- */
-
-static int64_t used_in(const struct shk_books *books, const char *tenant,
-		       const struct shk_measure *measure)
-{
-	return shk_books_sum(books, shk_books_tenant(books, tenant), measure).used;
-}
-
-static void add_promises(struct shk_pool_room *room, const struct shk_limits *limits,
-			 uint32_t index, struct shk_arena *arena)
-{
-	const struct shk_view *view = room->view;
-	const struct shk_tenant *tenant = &view->tenancy->documents->tenants[index];
-
-	for (size_t i = 0; i < tenant->n_quota; i++) {
-		const struct shk_measure measure = shk_measure_read(tenant->quota[i].unit);
-		struct shk_limit limit;
-		int64_t unused;
-
-		if (!tenant->quota[i].has_guaranteed ||
-		    !shk_measure_is_like(&measure, &room->measure) ||
-		    (measure.pool && !can_use(view, tenant->name, measure.pool)))
-			continue;
-		limit = shk_limit_stated(view, tenant, &tenant->quota[i], limits->now_s);
-		unused = limit.guaranteed - limit.lendable;
-		add(&unused, -used_in(view->books, tenant->name, &measure));
-		add(&unused, -used_in(&limits->others, tenant->name, &measure));
-		room->promises = shk_arena_grow(arena, room->promises, room->n_promises,
-						&room->cap_promises, sizeof *room->promises);
-		room->promises[room->n_promises++] =
-		    (struct promise){measure, index, vertex_of(room, measure.pool), unused};
+	if (room->kept.n_scopes > 0)
+		(void)keep_unit(room, limits, &equivalents);
+	for (size_t i = 0; i < limits->n; i++) {
+		if (limits->items[i].has_guaranteed)
+			(void)open_unit(room, limits, &limits->items[i].measure);
 	}
 }
 
-struct shk_pool_room *shk_pool_room_new(const struct shk_limits *limits,
-					const struct shk_measure *measure, struct shk_arena *arena)
+struct shk_room *shk_room_new(const struct shk_limits *limits, struct shk_arena *arena)
 {
-	const struct shk_tenancy *tenancy = limits->view->tenancy;
-	const struct shk_pool_graph *graph = tenancy->pool_graph;
-	struct shk_pool_room *room;
+	struct shk_room *room = SHK_NEW(arena, struct shk_room);
 
-	if (!graph)
-		return NULL;
-	room = SHK_NEW(arena, struct shk_pool_room);
-	*room = (struct shk_pool_room){
-	    .view = limits->view,
-	    .graph = graph,
-	    .measure = *measure,
-	    .borrower = limits->asker.tenant ? limits->asker.tenant->name : NULL,
-	    .vacant = SHK_NEW_ARRAY(arena, graph->anybody, int64_t),
-	    .kept = shk_pool_flow_new(graph, arena),
-	    .trial = shk_pool_flow_new(graph, arena),
-	    .in_pools = SHK_NEW_ARRAY(arena, tenancy->documents->n_tenants, int64_t),
-	    .rooms = SHK_NEW_ARRAY(arena, graph->n_vertices, int64_t),
-	};
-	room->measure.pool = NULL;
-	count_vacant(room, &limits->others);
-	for (uint32_t i = 0; i < tenancy->documents->n_tenants; i++)
-		add_promises(room, limits, i, arena);
+	*room = (struct shk_room){.view = limits->view,
+				  .arena = arena,
+				  .version = 1,
+				  .in_pools = SHK_NEW_ARRAY(arena, limits->n, struct cached *),
+				  .within = SHK_NEW_ARRAY(arena, limits->n, bool)};
+	shk_kept_init(&room->kept, limits, arena);
+	room->assigned = SHK_NEW_ARRAY(arena, room->kept.n_amounts, int64_t);
+	room->chain = SHK_NEW_ARRAY(arena, 2 * room->kept.n_amounts, uint32_t);
+	open_units(room, limits);
 	return room;
 }
 
-void shk_pool_room_ask(struct shk_pool_room *room, const char *tenant)
-{
-	room->borrower = tenant;
-	room->is_solved = false;
-}
-
 /* On a node out of service, capacity comes and goes with the allocation. */
-void shk_pool_room_shift(struct shk_pool_room *room, const struct shk_alloc *alloc, int sign)
+void shk_room_shift(struct shk_room *room, const struct shk_alloc *alloc, int sign)
 {
 	const struct shk_node *node = shk_view_node(room->view, alloc->node);
-	int64_t parts = shk_measure_take(&room->measure, alloc);
-	uint32_t tenant = index_of(room, alloc->tenant);
 
-	if (parts <= 0)
+	room->version++;
+	shk_kept_shift(&room->kept, alloc, sign);
+	if (!node || !shk_node_in_service(node->base))
 		return;
-	room->is_solved = false;
-	if (node && shk_node_in_service(node->base))
-		add(&room->vacant[vertex_of(room, shk_node_pool_name(node->base))], -sign * parts);
-	for (size_t i = 0; i < room->n_promises; i++) {
-		struct promise *promise = &room->promises[i];
+	for (size_t i = 0; i < room->n_units; i++)
+		shk_vacancy_shift(&room->units[i]->vacancy, node->base, alloc, sign);
+}
 
-		if (promise->tenant == tenant && shk_measure_take(&promise->measure, alloc) > 0)
-			add(&promise->unused, -sign * parts);
+/* --- which scopes are safe -------------------------------------------------------------------- */
+
+static bool is_safe_from(const struct protection *protection, const struct shk_limits *limits,
+			 const struct shk_measure *scope)
+{
+	if (protection->like)
+		return shk_measure_is_like(scope, protection->like);
+	for (size_t i = 0; protection->within && i < limits->n; i++) {
+		if (protection->within[i] && is_as_narrow(&limits->items[i].measure, scope))
+			return false;
 	}
+	return true;
+}
+
+static bool is_same_protection(const struct protection *a, const struct protection *b,
+			       size_t n_limits)
+{
+	return a->reclaims == b->reclaims && !a->within == !b->within && !a->like == !b->like &&
+	       (!a->within || memcmp(a->within, b->within, n_limits * sizeof *a->within) == 0) &&
+	       (!a->like || shk_measure_is_like(a->like, b->like));
+}
+
+static struct protection *open_protection(const struct shk_limits *limits, struct protection wanted)
+{
+	struct shk_room *room = limits->room;
+	struct protection *found = room->protections;
+
+	while (found && !is_same_protection(found, &wanted, limits->n))
+		found = found->next;
+	if (found)
+		return found;
+	found = SHK_NEW(room->arena, struct protection);
+	*found = wanted;
+	if (wanted.within)
+		found->within = memcpy(SHK_NEW_ARRAY(room->arena, limits->n, bool), wanted.within,
+				       limits->n * sizeof *wanted.within);
+	found->is_safe = SHK_NEW_ARRAY(room->arena, room->kept.n_scopes, bool);
+	found->is_empty = true;
+	for (size_t i = 0; i < room->kept.n_scopes; i++) {
+		found->is_safe[i] = is_safe_from(found, limits, &room->kept.scopes[i].measure);
+		found->is_empty = found->is_empty && !found->is_safe[i];
+	}
+	found->next = room->protections;
+	room->protections = found;
+	return found;
+}
+
+/* From an allocation that exceeds a guarantee in this measure. */
+static struct protection *protection_from(const struct shk_limits *limits,
+					  const struct shk_measure *measure)
+{
+	return open_protection(
+	    limits, (struct protection){.like = is_same_unit_only(limits->room) ? measure : NULL});
 }
 
 /* --- the assignment --------------------------------------------------------------------------- */
 
-static void keep_in_pools(struct shk_pool_room *room, uint32_t borrower)
+static void open_assignments(struct shk_room *room, struct protection *protection)
 {
-	for (size_t i = 0; i < room->n_promises; i++)
-		room->in_pools[room->promises[i].tenant] = 0;
-	for (size_t i = 0; i < room->n_promises; i++) {
-		const struct promise *promise = &room->promises[i];
-
-		if (promise->measure.pool && promise->tenant != borrower)
-			room->in_pools[promise->tenant] +=
-			    shk_pool_flow_assign(&room->kept, promise->pool, promise->unused);
+	while (protection->n_assignments < room->n_units) {
+		protection->assignments =
+		    shk_arena_grow(room->arena, protection->assignments, protection->n_assignments,
+				   &protection->cap_assignments, sizeof *protection->assignments);
+		protection->n_assignments++;
 	}
 }
 
-/* What is kept for a tenant in a pool also counts toward its guarantee without a pool. */
-static void keep_anywhere(struct shk_pool_room *room, uint32_t borrower)
+static void begin_assignment(struct shk_room *room, const struct protection *protection,
+			     struct unit *unit, struct assignment *assignment)
 {
-	int64_t unlisted = 0;
+	struct shk_vacancy *vacancy = &unit->vacancy;
 
-	for (size_t i = 0; i < room->n_promises; i++) {
-		const struct promise *promise = &room->promises[i];
-		uint32_t vertex = room->graph->tenant_vertex[promise->tenant];
-		int64_t kept = room->in_pools[promise->tenant];
+	shk_vacancy_link(vacancy, &room->kept);
+	if (!unit->trial.graph)
+		unit->trial = shk_flow_new(&vacancy->graph);
+	if (!assignment->flow.graph) {
+		assignment->flow = shk_flow_new(&vacancy->graph);
+		assignment->served = SHK_NEW_ARRAY(room->arena, room->kept.n_amounts, int64_t);
+		assignment->rooms = SHK_NEW_ARRAY(room->arena, vacancy->n_groups, struct cached);
+	}
+	for (size_t i = 0; i < vacancy->n_groups; i++)
+		assignment->flow.spare[i] = shk_add_saturated(
+		    vacancy->free[i], protection->reclaims ? vacancy->borrowed[i] : 0);
+	shk_flow_reset(&assignment->flow);
+	memset(room->chain, 0, 2 * room->kept.n_amounts * sizeof *room->chain);
+	assignment->version = room->version;
+}
 
-		if (promise->measure.pool || promise->tenant == borrower || promise->unused <= kept)
+/* What an amount asks of the unit. Devices that do not exist must not claim other resources. */
+static int64_t convert(const struct shk_room *room, const struct protection *protection,
+		       uint32_t unit, uint32_t at)
+{
+	const struct shk_kept_amount *amount = &room->kept.amounts[at];
+	const struct shk_reach *reach = &room->units[unit]->vacancy.reaches[at];
+	uint32_t own = room->unit_of_scope[amount->scope];
+	int64_t parts = amount->parts;
+	int64_t converted = INT64_MAX;
+
+	if (!protection->is_safe[amount->scope] || reach->to <= 0)
+		return 0;
+	if (own == unit)
+		return parts;
+	if (is_resource(&room->units[own]->vacancy.measure))
+		parts = protection->assignments[own].served
+			    ? protection->assignments[own].served[at]
+			    : 0;
+	(void)shk_muldiv(parts, reach->to, 1, reach->from, &converted);
+	return converted;
+}
+
+/* What is assigned for a tenant's narrower guarantees also counts toward this one. The chain has
+ * the last such amount by each tenant's eldest, and then the previous one by each amount. */
+static int64_t assigned_within(const struct shk_room *room, const struct shk_kept_amount *amount)
+{
+	const struct shk_kept *kept = &room->kept;
+	const struct shk_measure *outer = &kept->scopes[amount->scope].measure;
+	int64_t sum = 0;
+
+	for (uint32_t at = room->chain[amount->eldest]; at > 0;
+	     at = room->chain[kept->n_amounts + at - 1]) {
+		const struct shk_measure *inner =
+		    &kept->scopes[kept->amounts[at - 1].scope].measure;
+
+		if (is_resource(inner) ? is_as_narrow(inner, outer) : lies_within(inner, outer))
+			sum += room->assigned[at - 1];
+	}
+	return sum;
+}
+
+static void assign(struct shk_room *room, struct protection *protection, uint32_t unit)
+{
+	struct assignment *assignment = &protection->assignments[unit];
+	const struct shk_kept *kept = &room->kept;
+
+	if (assignment->version == room->version)
+		return;
+	begin_assignment(room, protection, room->units[unit], assignment);
+	for (size_t i = 0; i < kept->n_amounts; i++) {
+		uint32_t at = kept->order[i];
+		const struct shk_kept_amount *amount = &kept->amounts[at];
+		int64_t asked = convert(room, protection, unit, at);
+		int64_t within = asked > 0 ? assigned_within(room, amount) : 0;
+
+		room->assigned[at] =
+		    shk_flow_assign(&assignment->flow,
+				    room->units[unit]->vacancy.reaches[at].vertex, asked - within);
+		assignment->served[at] = within < asked ? within + room->assigned[at] : asked;
+		if (room->assigned[at] == 0)
 			continue;
-		if (vertex == room->graph->anybody)
-			add(&unlisted, promise->unused - kept);
-		else
-			(void)shk_pool_flow_assign(&room->kept, vertex, promise->unused - kept);
+		room->chain[kept->n_amounts + at] = room->chain[amount->eldest];
+		room->chain[amount->eldest] = at + 1;
 	}
-	(void)shk_pool_flow_assign(&room->kept, room->graph->anybody, unlisted);
 }
 
-static void solve(struct shk_pool_room *room)
+/* Resources come first, because the other units convert what is served in them. */
+static struct assignment *assignment_in(struct shk_room *room, struct protection *protection,
+					uint32_t unit)
 {
-	uint32_t borrower = index_of(room, room->borrower);
-
-	shk_pool_flow_reset(&room->kept, room->vacant);
-	keep_in_pools(room, borrower);
-	keep_anywhere(room, borrower);
-	memset(room->rooms, -1, room->graph->n_vertices * sizeof *room->rooms);
-	room->is_solved = true;
-}
-
-static int64_t room_at(struct shk_pool_room *room, uint32_t vertex)
-{
-	if (!room->is_solved)
-		solve(room);
-	if (room->rooms[vertex] < 0) {
-		shk_pool_flow_copy(&room->trial, &room->kept);
-		room->rooms[vertex] = shk_pool_flow_assign(&room->trial, vertex, INT64_MAX);
+	open_assignments(room, protection);
+	if (protection->assignments[unit].version == room->version)
+		return &protection->assignments[unit];
+	for (uint32_t i = 0; i < room->n_units; i++) {
+		if (room->units[i]->is_kept && is_resource(&room->units[i]->vacancy.measure))
+			assign(room, protection, i);
 	}
-	return room->rooms[vertex];
+	assign(room, protection, unit);
+	return &protection->assignments[unit];
 }
 
-int64_t shk_pool_room_in(struct shk_pool_room *room, const char *pool)
+/* --- room ------------------------------------------------------------------------------------- */
+
+static int64_t room_in_group(struct shk_room *room, struct protection *protection, uint32_t at)
 {
-	return room_at(room, vertex_of(room, pool));
+	struct assignment *assignment = assignment_in(room, protection, at);
+	struct unit *unit = room->units[at];
+	struct cached *cached = &assignment->rooms[unit->group];
+
+	if (cached->version != room->version) {
+		shk_flow_copy(&unit->trial, &assignment->flow);
+		*cached = (struct cached){
+		    room->version, shk_flow_assign(&unit->trial, (uint32_t)unit->group, INT64_MAX)};
+	}
+	return cached->parts;
 }
 
-int64_t shk_pool_room_of(struct shk_pool_room *room, const struct shk_measure *measure)
+/* In the groups that the measure covers. With a tenant, in those that it may use; without, a
+ * measure that names no pool stands for the nodes outside every pool. */
+static int64_t room_in_measure(const struct shk_limits *limits, struct protection *protection,
+			       const struct shk_measure *measure, const char *tenant)
 {
-	uint32_t borrower = index_of(room, room->borrower);
+	struct shk_room *room = limits->room;
+	const struct shk_books *books = room->view->books;
+	const struct shk_documents *documents = room->view->tenancy->documents;
+	uint32_t at = open_unit(room, limits, measure);
+	struct unit *unit = room->units[at];
+	const struct assignment *assignment = assignment_in(room, protection, at);
+	int64_t sum = 0;
 
-	if (measure->pool)
-		return can_use(room->view, room->borrower, measure->pool)
-			   ? shk_pool_room_in(room, measure->pool)
-			   : 0;
-	return room_at(room, borrower == NO_TENANT ? room->graph->anybody
-						   : room->graph->tenant_vertex[borrower]);
+	shk_flow_copy(&unit->trial, &assignment->flow);
+	for (uint32_t i = 0; i < unit->vacancy.n_groups; i++) {
+		const struct shk_account *group = &unit->vacancy.groups[i];
+		const char *pool = shk_books_pool(books, group);
+		int64_t deficit = unit->vacancy.free[i] < 0 ? unit->vacancy.free[i] : 0;
+		bool is_usable =
+		    tenant ? shk_node_pool_admits(shk_node_pool_find(documents, pool), tenant)
+			   : measure->pool || !pool;
+
+		if (is_usable && shk_books_covers(books, measure, group))
+			sum = shk_add_saturated(
+			    sum, deficit + shk_flow_assign(&unit->trial, i, INT64_MAX));
+	}
+	return sum > 0 ? sum : 0;
+}
+
+int64_t shk_room_in(const struct shk_limits *limits, const struct shk_limit *limit,
+		    const char *pool)
+{
+	struct shk_room *room = limits->room;
+	const struct shk_documents *documents = room->view->tenancy->documents;
+	const struct shk_node_pool *found = shk_node_pool_find(documents, pool);
+	struct cached **row = &room->in_pools[limit - limits->items];
+	struct shk_measure measure = limit->measure;
+	struct cached *cached;
+
+	if (!*row)
+		*row = SHK_NEW_ARRAY(room->arena, documents->n_node_pools + 1, struct cached);
+	cached = &(*row)[found ? (size_t)(found - documents->node_pools) : documents->n_node_pools];
+	if (cached->version == room->version)
+		return cached->parts;
+	measure.pool = pool;
+	*cached = (struct cached){
+	    room->version,
+	    room_in_measure(limits, protection_from(limits, &limit->measure), &measure, NULL)};
+	return cached->parts;
+}
+
+int64_t shk_room_of(const struct shk_limits *limits, const char *tenant,
+		    const struct shk_measure *measure)
+{
+	limits->room->version += shk_kept_exclude(&limits->room->kept, tenant);
+	return room_in_measure(limits, protection_from(limits, measure), measure, tenant);
+}
+
+/* --- one allocation --------------------------------------------------------------------------- */
+
+static bool is_same_name(const char *a, const char *b)
+{
+	return a == b || shk_str_equals(a, b);
+}
+
+static void find_groups(struct shk_room *room, const struct shk_alloc *alloc)
+{
+	if (room->last_model && is_same_name(room->last_model, alloc->model) &&
+	    is_same_name(room->last_pool, alloc->node_pool))
+		return;
+	room->last_model = alloc->model;
+	room->last_pool = alloc->node_pool;
+	for (size_t i = 0; i < room->n_units; i++)
+		room->units[i]->group =
+		    shk_vacancy_group(&room->units[i]->vacancy, alloc->model, alloc->node_pool);
+}
+
+/* A group that seems full may have a node with free GPUs, if others have failed under their pods.
+ * Those GPUs are kept if a guarantee that lacks capacity could use them. */
+static struct shk_quota_verdict check_unit(struct shk_room *room, struct protection *protection,
+					   uint32_t at, int64_t asked)
+{
+	const struct unit *unit = room->units[at];
+	int64_t left = room_in_group(room, protection, at);
+	int64_t kept = unit->vacancy.free[unit->group] - left;
+	bool is_refused = kept > 0 && asked <= unit->vacancy.groups[unit->group].used;
+
+	if (left >= asked)
+		return (struct shk_quota_verdict){.reason = SHK_FITS};
+	return (struct shk_quota_verdict){
+	    .reason = is_refused ? SHK_REASON_QUOTA_BORROW_UNAVAILABLE : SHK_FITS,
+	    .unit = unit->name,
+	    .asked = asked,
+	    .available = left,
+	    .kept = kept > 0 ? kept : 0,
+	    .is_kept_if_free = protection->assignments[at].flow.is_spent[unit->group]};
+}
+
+static struct shk_quota_verdict check_units(struct shk_room *room, struct protection *protection,
+					    const struct shk_alloc *alloc)
+{
+	struct shk_quota_verdict verdict = {.reason = SHK_FITS};
+
+	if (protection->is_empty)
+		return verdict;
+	find_groups(room, alloc);
+	for (uint32_t i = 0; i < room->n_units; i++) {
+		const struct unit *unit = room->units[i];
+		int64_t asked = unit->is_kept && unit->group < unit->vacancy.n_groups
+				    ? shk_measure_take(&unit->vacancy.measure, alloc)
+				    : 0;
+
+		if (asked <= 0)
+			continue;
+
+		const struct shk_quota_verdict one = check_unit(room, protection, i, asked);
+
+		if (one.reason != SHK_FITS)
+			return one;
+		if (one.is_kept_if_free)
+			verdict = one;
+	}
+	return verdict;
+}
+
+/* Borrowed capacity counts, because a pod within its guarantee can reclaim it. */
+static bool has_room_elsewhere(const struct shk_limits *limits, const struct shk_alloc *alloc)
+{
+	const bool *within = limits->room->within;
+	struct protection *protection =
+	    open_protection(limits, (struct protection){.within = within, .reclaims = true});
+
+	for (size_t i = 0; i < limits->n; i++) {
+		const struct shk_measure *measure = &limits->items[i].measure;
+
+		if (within[i] &&
+		    shk_measure_take(measure, alloc) >
+			room_in_measure(limits, protection, measure, limits->asker.tenant->name))
+			return false;
+	}
+	return true;
+}
+
+struct shk_quota_verdict shk_room_check(const struct shk_limits *limits,
+					const struct shk_alloc *alloc, bool is_inside)
+{
+	const struct shk_quota_verdict fits = {.reason = SHK_FITS};
+	struct shk_room *room = limits->room;
+	struct shk_quota_verdict verdict;
+
+	if (!room || room->kept.n_amounts == 0 || is_same_unit_only(room) ||
+	    (is_inside && !room->has_narrow_scopes))
+		return fits;
+	for (size_t i = 0; is_inside && i < limits->n; i++)
+		room->within[i] = limits->items[i].has_guaranteed &&
+				  shk_measure_take(&limits->items[i].measure, alloc) > 0;
+	verdict = check_units(
+	    room,
+	    open_protection(limits, (struct protection){.within = is_inside ? room->within : NULL}),
+	    alloc);
+	return is_inside && verdict.unit && !has_room_elsewhere(limits, alloc) ? fits : verdict;
+}
+
+/* --- a new node ------------------------------------------------------------------------------- */
+
+static bool could_use(const struct shk_room *room, const struct shk_kept_amount *amount,
+		      const struct shk_alloc *alloc)
+{
+	const struct shk_documents *documents = room->view->tenancy->documents;
+	const struct shk_measure *measure = &room->kept.scopes[amount->scope].measure;
+	const char *tenant =
+	    amount->tenant == SHK_KEPT_NONE ? "" : documents->tenants[amount->tenant].name;
+
+	if (is_resource(measure) && shk_measure_take(measure, alloc) <= 0)
+		return false;
+	if (!shk_measure_covers(measure, alloc->model))
+		return false;
+	return measure->pool
+		   ? shk_str_equals(measure->pool, alloc->node_pool)
+		   : shk_node_pool_admits(shk_node_pool_find(documents, alloc->node_pool), tenant);
+}
+
+bool shk_room_is_owed(const struct shk_limits *limits, const struct shk_measure *exceeded,
+		      const struct shk_alloc *alloc, const struct shk_alloc *spare)
+{
+	struct shk_room *room = limits->room;
+	struct protection *protection = protection_from(limits, exceeded);
+
+	for (uint32_t unit = 0; !protection->is_empty && unit < room->n_units; unit++) {
+		const struct assignment *assignment = assignment_in(room, protection, unit);
+		int64_t lacking = 0;
+
+		for (uint32_t i = 0; i < room->kept.n_amounts; i++) {
+			if (could_use(room, &room->kept.amounts[i], alloc))
+				lacking =
+				    shk_add_saturated(lacking, convert(room, protection, unit, i) -
+								   assignment->served[i]);
+		}
+		if (lacking > 0 &&
+		    lacking > shk_measure_take(&room->units[unit]->vacancy.measure, spare))
+			return true;
+	}
+	return false;
 }

@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "flow.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/str.h"
 #include "shikiri/core/charge.h"
@@ -53,6 +52,55 @@ static void map_namespaces(struct shk_map *map, const struct shk_tenant *tenant,
 	}
 }
 
+static void chain_listings(struct shk_tenancy *tenancy, struct shk_arena *arena)
+{
+	const struct shk_documents *documents = tenancy->documents;
+	size_t cap = 0;
+	uint32_t n = 0;
+
+	tenancy->first_listing = SHK_NEW_ARRAY(arena, documents->n_tenants, uint32_t);
+	for (uint32_t pool = 0; pool < documents->n_node_pools; pool++) {
+		for (size_t i = 0; i < documents->node_pools[pool].n_tenants; i++) {
+			uint32_t tenant = 0;
+
+			if (!shk_map_find(&tenancy->tenant_by_name,
+					  documents->node_pools[pool].tenants[i], &tenant))
+				continue;
+			tenancy->listings = shk_arena_grow(arena, tenancy->listings, n, &cap,
+							   sizeof *tenancy->listings);
+			tenancy->listings[n] =
+			    (struct shk_listing){pool, tenancy->first_listing[tenant]};
+			tenancy->first_listing[tenant] = ++n;
+		}
+	}
+}
+
+static int64_t find_guarantees_end(const struct shk_tenancy *tenancy)
+{
+	const struct shk_documents *documents = tenancy->documents;
+	int64_t end_s = INT64_MIN;
+
+	for (size_t i = 0; i < documents->n_tenants; i++) {
+		for (size_t k = 0; k < documents->tenants[i].n_quota; k++) {
+			const struct shk_quota_entry *entry = &documents->tenants[i].quota[k];
+
+			if (entry->has_guaranteed && entry->guaranteed > 0)
+				return INT64_MAX;
+		}
+	}
+	for (size_t i = 0; i < documents->n_grants; i++) {
+		const struct shk_grant *grant = &documents->grants[i];
+		const struct shk_tenant *tenant = shk_tenancy_tenant(tenancy, grant->tenant);
+		const struct shk_quota_entry *entry =
+		    tenant ? shk_tenant_quota(tenant, grant->unit) : NULL;
+
+		if (entry && entry->has_guaranteed && grant->guaranteed > 0 &&
+		    grant->until_s > end_s)
+			end_s = grant->until_s;
+	}
+	return end_s;
+}
+
 void shk_tenancy_build(struct shk_arena *arena, const struct shk_documents *documents,
 		       const struct shk_namespace *namespaces, size_t n_namespaces,
 		       struct shk_tenancy *ret_tenancy)
@@ -75,7 +123,8 @@ void shk_tenancy_build(struct shk_arena *arena, const struct shk_documents *docu
 				  (uint32_t)i);
 	for (size_t i = 0; i < n_namespaces; i++)
 		(void)shk_map_add(&tenancy->namespace_by_name, namespaces[i].name, (uint32_t)i);
-	tenancy->pool_graph = shk_pool_graph_build(tenancy, arena);
+	chain_listings(tenancy, arena);
+	tenancy->guarantees_end_s = find_guarantees_end(tenancy);
 	/* Chains of numbers from 1 on, so that 0 ends them; the last is nobody's. */
 	tenancy->first_grant = SHK_NEW_ARRAY(arena, documents->n_tenants + 1, uint32_t);
 	tenancy->next_grant = SHK_NEW_ARRAY(arena, documents->n_grants, uint32_t);
@@ -221,6 +270,13 @@ static struct shk_identity somebody(const struct shk_tenancy *tenancy,
 	};
 }
 
+/* Namespaces without a tenant must not use the quota of a Tenant that has their usual name. */
+static const char *unmapped_tenant(const struct shk_tenancy *tenancy)
+{
+	return shk_tenancy_tenant(tenancy, SHK_TENANT_DEFAULT) ? "_" SHK_TENANT_DEFAULT
+							       : SHK_TENANT_DEFAULT;
+}
+
 struct shk_identity shk_tenancy_identify(const struct shk_tenancy *tenancy,
 					 const struct shk_policy *policy, const char *namespace_,
 					 const char *pod_uid, struct shk_arena *arena)
@@ -237,7 +293,7 @@ struct shk_identity shk_tenancy_identify(const struct shk_tenancy *tenancy,
 	if (mapping.tenant && !mapping.ambiguous)
 		return somebody(tenancy, policy, mapping.tenant);
 	if (!mapping.ambiguous && policy->allow_unmapped)
-		return nobody(policy, SHK_FITS, SHK_TENANT_DEFAULT,
+		return nobody(policy, SHK_FITS, unmapped_tenant(tenancy),
 			      shk_arena_printf(arena, "namespace:%s", namespace_));
 	return nobody(policy,
 		      mapping.ambiguous ? SHK_REASON_MISCONFIGURED : SHK_REASON_TENANT_UNKNOWN,

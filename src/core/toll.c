@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "shikiri/core/quota.h"
-#include "shikiri/core/shared_claims.h"
 
 static const struct {
 	bool is_due;
@@ -44,33 +43,6 @@ enum shk_quota_class shk_alloc_class(const struct shk_tenancy *tenancy,
 							   : alloc->quota_class;
 }
 
-/* Includes claims that another pod pays for. */
-static bool uses(const struct shk_alloc *alloc, const struct shk_measure *measure)
-{
-	for (size_t i = 0; i < alloc->claims.n; i++) {
-		const struct shk_alloc part = shk_claims_part(alloc, i);
-
-		if (shk_measure_take(measure, &part) > 0)
-			return true;
-	}
-	return shk_measure_take(measure, alloc) > 0;
-}
-
-/* Whether its tenant states a guarantee for anything that it uses. */
-static bool has_guarantee(const struct shk_tenancy *tenancy, const struct shk_alloc *alloc)
-{
-	const struct shk_tenant *tenant = shk_tenancy_tenant(tenancy, alloc->tenant);
-
-	for (size_t i = 0; tenant && i < tenant->n_quota; i++) {
-		const struct shk_quota_entry *entry = &tenant->quota[i];
-		const struct shk_measure measure = shk_measure_read(entry->unit);
-
-		if (entry->has_guaranteed && uses(alloc, &measure))
-			return true;
-	}
-	return false;
-}
-
 static bool preempts(const struct shk_band *band, const struct shk_band *other)
 {
 	if (!band || !band->lists_preempts)
@@ -101,7 +73,9 @@ enum shk_toll shk_toll_of(const struct shk_payee *payee, const struct shk_alloc 
 		return SHK_TOLL_PRIORITY;
 	if (is_own)
 		return preempts(payee->band, band) ? SHK_TOLL_CHEAPER : SHK_TOLL_UNLISTED;
-	return is_lent || !has_guarantee(tenancy, alloc) ? SHK_TOLL_CHEAPER : SHK_TOLL_GUARANTEED;
+	return is_lent || !shk_quota_covers(shk_tenancy_tenant(tenancy, alloc->tenant), alloc)
+		   ? SHK_TOLL_CHEAPER
+		   : SHK_TOLL_GUARANTEED;
 }
 
 enum shk_toll shk_toll_of_idle(const struct shk_payee *payee, const struct shk_alloc *alloc)

@@ -274,8 +274,10 @@ static void set_class(struct shk_draft *draft, struct shk_alloc *alloc, enum shk
 	struct shk_node *node = renew(draft, alloc->node);
 
 	shk_books_alloc(&draft->books, alloc, -1);
+	shk_books_resident(&draft->books, node ? node->base : NULL, alloc, -1);
 	alloc->quota_class = class_;
 	shk_books_alloc(&draft->books, alloc, +1);
+	shk_books_resident(&draft->books, node ? node->base : NULL, alloc, +1);
 	if (node)
 		shk_node_count_standings(node);
 }

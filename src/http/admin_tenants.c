@@ -67,6 +67,7 @@ void shk_handle_warnings(struct shk_exchange *x)
 	for (size_t i = 0; i < check.n_warnings; i++)
 		shk_json_string(&json, NULL, check.warnings[i]);
 	shk_json_array_end(&json);
+	shk_service_guarantee_warnings(x->service, edition, &x->arena, &json);
 	shk_json_object_end(&json);
 	shk_service_edition_done(x->service, edition);
 }

@@ -350,11 +350,17 @@ static void meter(struct shk_world *world, const struct shk_alloc *alloc, int si
 		shk_books_meter(&world->next->books, alloc, sign, world->now_s);
 }
 
-static void account(struct shk_world *world, const struct shk_node_edit *edit,
-		    const struct shk_alloc *alloc, int sign)
+static void book(struct shk_world *world, const struct shk_node_edit *edit,
+		 const struct shk_alloc *alloc, int sign)
 {
 	shk_books_alloc(&world->next->books, alloc, sign);
 	shk_books_resident(&world->next->books, edit ? &edit->base->base : NULL, alloc, sign);
+}
+
+static void account(struct shk_world *world, const struct shk_node_edit *edit,
+		    const struct shk_alloc *alloc, int sign)
+{
+	book(world, edit, alloc, sign);
 	meter(world, alloc, sign);
 	shk_world_unclassed(world, alloc->tenant);
 }
@@ -431,14 +437,16 @@ void shk_world_alloc_class(struct shk_world *world, const char *uid,
 			   enum shk_quota_class quota_class)
 {
 	struct shk_alloc_object *old = shk_edition_alloc(world->next, uid);
+	const struct shk_node_edit *edit;
 	struct shk_alloc alloc;
 
 	assert(old);
+	edit = edit_named(world, old->alloc.node);
 	alloc = old->alloc;
 	alloc.quota_class = quota_class;
 	alloc.counted_s = world->now_s;
-	shk_books_alloc(&world->next->books, &old->alloc, -1);
-	shk_books_alloc(&world->next->books, &alloc, +1);
+	book(world, edit, &old->alloc, -1);
+	book(world, edit, &alloc, +1);
 	replace(world, old, &alloc);
 }
 

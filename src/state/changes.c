@@ -228,6 +228,7 @@ enum shk_status shk_changes_build(const struct shk_documents_object *current,
 	struct shk_changes changes = {
 	    .items = SHK_NEW_ARRAY(arena, input->n + current->n, struct shk_change),
 	    .target = input->target,
+	    .lenders_wait = input->lenders_wait,
 	};
 	enum shk_status status = SHK_OK;
 	struct shk_map seen;

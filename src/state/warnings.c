@@ -357,7 +357,7 @@ static void check_guarantee(struct shk_changes *changes, const struct shk_books 
 	check_overcommit(changes, books, sums, entry->unit, arena);
 }
 
-/* A ceiling without a guarantee is a plain cap, to which the borrowing rule does not apply. */
+/* Under quota.protect: sameUnit, the borrowing rule does not apply to a plain ceiling. */
 static void check_plain_cap(struct shk_changes *changes, const struct shk_books *books,
 			    struct unit_sums *sums, const struct shk_tenant *tenant,
 			    const struct shk_quota_entry *entry, struct shk_arena *arena)
@@ -393,11 +393,44 @@ static void warn_of_guarantees(struct shk_changes *changes, const struct shk_boo
 			if (tenant->quota[k].guaranteed > 0)
 				check_guarantee(changes, books, &sums, tenant, &tenant->quota[k],
 						arena);
-			else if (!shk_fair_share_has_guarantee(tenant))
+			else if (after->policy->protects_same_unit &&
+				 !shk_fair_share_has_guarantee(tenant))
 				check_plain_cap(changes, books, &sums, tenant, &tenant->quota[k],
 						arena);
 		}
 	}
+}
+
+static bool lends_more(const struct shk_tenant *tenant, const struct shk_tenant *before)
+{
+	for (size_t i = 0; i < tenant->n_quota; i++) {
+		const struct shk_quota_entry *entry = &tenant->quota[i];
+		const struct shk_quota_entry *old =
+		    before && entry->lendable > 0 ? shk_tenant_quota(before, entry->unit) : NULL;
+
+		if (entry->lendable > (old ? old->lendable : 0))
+			return true;
+	}
+	return false;
+}
+
+static void warn_of_lending(struct shk_changes *changes, const struct shk_tenancy *before,
+			    struct shk_arena *arena)
+{
+	struct shk_buf text = {0};
+
+	for (size_t i = 0; changes->lenders_wait && i < changes->n; i++) {
+		const struct shk_tenant *tenant = new_tenant(&changes->items[i]);
+
+		if (tenant && lends_more(tenant, shk_tenancy_tenant(before, tenant->name)))
+			shk_buf_printf(&text, "%s%s",
+				       text.len > 0 ? ", "
+						    : "without --reclaim evict, a tenant may wait "
+						      "for days to get back what it lends: ",
+				       tenant->name);
+	}
+	if (text.len > 0)
+		add_warning(changes, &text, arena);
 }
 
 static bool grants_guarantees(const struct shk_changes *changes, int64_t now_s)
@@ -476,6 +509,25 @@ static void warn_of_strays(struct shk_changes *changes, const struct shk_edition
 		add_warning(changes, &text, arena);
 }
 
+/* A running pod keeps the tenant that it was bound with. */
+static void warn_of_default(struct shk_changes *changes, const struct shk_edition *edition,
+			    const struct shk_tenancy *after, struct shk_arena *arena)
+{
+	const struct shk_books_tenant *books =
+	    shk_books_tenant(&edition->books, SHK_TENANT_DEFAULT);
+	struct shk_buf text = {0};
+
+	if (!books || books->n_allocs == 0 || !shk_tenancy_tenant(after, SHK_TENANT_DEFAULT) ||
+	    shk_tenancy_tenant(edition->view.tenancy, SHK_TENANT_DEFAULT))
+		return;
+	shk_buf_printf(
+	    &text,
+	    "Tenant/default: the running GPU pods of namespaces that had no tenant (%lld) "
+	    "count against its quota until they end; another name avoids that",
+	    (long long)books->n_allocs);
+	add_warning(changes, &text, arena);
+}
+
 void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edition, int64_t now_s,
 		      struct shk_arena *arena)
 {
@@ -487,6 +539,7 @@ void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edi
 		narrow(changes, edition->documents, arena);
 	warn_of_missing(changes, edition->view.tenancy, arena);
 	warn_of_doors(changes, &edition->view, arena);
+	warn_of_lending(changes, before, arena);
 	if (moves_pools(changes))
 		warn_of_selectors(changes, edition, arena);
 	if (moves_tenants(changes))
@@ -497,6 +550,7 @@ void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edi
 			  &tenancy);
 	after.tenancy = &tenancy;
 	warn_of_guarantees(changes, &edition->books, &after, now_s, arena);
+	warn_of_default(changes, edition, &tenancy, arena);
 	if (moves_tenants(changes))
 		warn_of_strays(changes, edition, &tenancy, arena);
 }

@@ -262,6 +262,12 @@ static const struct field preemption_fields[] = {
     {.key = "acrossDomains", .read = read_bool, AT(preempt_across_domains)},
 };
 
+static const struct choice all_same_unit = {"all", "sameUnit"};
+
+static const struct field quota_fields[] = {
+    {.key = "protect", .read = read_choice, AT(protects_same_unit), .rule = &all_same_unit},
+};
+
 static const struct field admin_fields[] = {
     {.key = "reasonForRaises", .read = read_bool, AT(reason_for_raises)},
 };
@@ -349,6 +355,7 @@ static const struct field health_fields[] = {
 static const struct shape idle_shape = {SHAPE_FIELDS(idle_fields), .is_closed = true};
 static const struct shape health_shape = {SHAPE_FIELDS(health_fields), .is_closed = true};
 static const struct shape admin_shape = {SHAPE_FIELDS(admin_fields), .is_closed = true};
+static const struct shape quota_shape = {SHAPE_FIELDS(quota_fields), .is_closed = true};
 static const struct shape isolation_shape = {SHAPE_FIELDS(isolation_fields), .is_closed = true};
 static const struct shape dra_shape = {SHAPE_FIELDS(dra_fields), .is_closed = true};
 static const struct shape resources_shape = {SHAPE_FIELDS(resources_fields), .is_closed = true};
@@ -372,6 +379,7 @@ static const struct field spec_fields[] = {
     {.key = "preemption", .read = read_object, .rule = &preemption_shape},
     {.key = "reclaim", .read = read_object, .rule = &reclaim_shape},
     {.key = "queue", .read = read_object, .rule = &queue_shape},
+    {.key = "quota", .read = read_object, .rule = &quota_shape},
     {.key = "admin", .read = read_object, .rule = &admin_shape},
     {.key = "ledger", .read = read_object, .rule = &ledger_shape},
     {.key = "holds", .read = read_object, .rule = &holds_shape},
@@ -634,6 +642,11 @@ static void put_spec(const struct shk_policy *policy, struct shk_json *json)
 	shk_json_bool(json, "askedForOurRefusals", policy->preempt_for_our_refusals);
 	shk_json_object_end(json);
 	put_queue(&policy->queue, &defaults.queue, json);
+	if (policy->protects_same_unit) { /* the default leaves the hash unchanged */
+		shk_json_object(json, "quota");
+		shk_json_string(json, "protect", chosen(&all_same_unit, true));
+		shk_json_object_end(json);
+	}
 	shk_json_object(json, "reclaim");
 	if (policy->reclaim_after_ms != defaults.reclaim_after_ms)
 		put_duration(policy->reclaim_after_ms, json, "after");

@@ -409,7 +409,7 @@ class Case(scheduler.Preempting):
                            quota=self.quota_json(tenant))
                 if limit.guaranteed is None:
                     continue  # a mere cap takes no part in who borrows
-                room = max(0, self.world.room_of(tenant, unit, ""))
+                room = self.world.room_of(tenant, unit)
                 self.check("room", nodes.printed(room), status.get("room"), unit=unit, used=used,
                            quota=self.quota_json(tenant))
 

@@ -104,6 +104,8 @@ class Generator:
             spec["limits"] = {"maxGrace": pick(("30s", "1m1s", "2h"))}
         if chance(60):
             spec["preemption"] = {"acrossDomains": chance(70)}
+        if random.Random(f"protect {self.seed}").random() < 0.15:
+            spec["quota"] = {"protect": "sameUnit"}
         spec["holds"] = {"ttl": "600s"}  # no hold lapses on a slow machine
         return {"apiVersion": "shikiri.dev/v1", "kind": "Policy", "metadata": {"name": "random"},
                 "spec": {k: v for k, v in spec.items() if v}}

@@ -15,6 +15,7 @@ from fractions import Fraction
 from nodes import (GPU, GPU_SHARED, LEVELS, MIG_NAME, MUTANT, PARTS, SLICED, SOFT, UNITS, WHOLE, Invalid,
                    Node, Policy, Pool, Request, annotation, matches, models, native_of, parts, priority_of,
                    request_of, seconds, strictest)
+from room import Room, Unit
 
 NOWHERE = Node({"metadata": {"name": ""}}, [], Policy(None))  # of a pod whose node isn't listed
 
@@ -97,7 +98,7 @@ class Tenancy:
         if names:
             return Owner("tenant", names[0], self.tenants[names[0]].get("trustDomain", names[0]))
         if self.policy.allows_unmapped:
-            return Owner("default", "default", f"namespace {namespace}")
+            return Owner("default", "_default" if "default" in self.tenants else "default", f"namespace {namespace}")
         return Owner("nobody", None, f"pod {uid}", "TenantUnknown")
 
     def admits(self, pool: str | None, tenant: str | None) -> bool:
@@ -163,6 +164,12 @@ class Allocation:
     labels: dict[str, str] = field(default_factory=dict)
 
     @property
+    def group(self) -> tuple[str, str | None]:
+        """The GPU model and node pool that it was bound in."""
+        units = [Unit.of(text) for text in self.charge]
+        return max((u.model for u in units), key=len), max(u.pool for u in units) or None
+
+    @property
     def age(self) -> float:
         return time.time() - self.started
 
@@ -191,6 +198,7 @@ class Asking:
     priority: int
     wanted: str | None
     accepts_shared: bool
+    room: Room | None = None
 
 
 def moment(text: str) -> float:
@@ -234,7 +242,6 @@ class World:
         self.tenancy = Tenancy(documents, self.namespaces, self.policy, self.now)
         self.nodes = {n["metadata"]["name"]: self.read_node(n)
                       for n in self.items["Node"]}
-        self.capacities: dict[str, int] | None = None
         self.classify()
 
     def read_node(self, item: dict) -> Node:
@@ -259,11 +266,9 @@ class World:
         cordoned = self.nodes[name].cordoned
         self.nodes[name] = self.read_node(item)
         self.nodes[name].cordoned = cordoned
-        self.capacities = None
 
     def cordon(self, node: str, stop: bool) -> None:
         self.nodes[node].cordoned = stop
-        self.capacities = None
 
     def adopt(self, pods: list[dict]) -> None:
         live = [p for p in pods if p["spec"].get("nodeName") and
@@ -313,7 +318,7 @@ class World:
                 used[row.owner.tenant, unit] = used.get((row.owner.tenant, unit), 0) + row.charge[unit]
             fits = all(used[row.owner.tenant, unit] <= amount for unit, amount in stated.items())
             is_borrowed = not fits or (row.owner.kind != "infrastructure" and self.is_overdue(row))
-            row.quota_class = "borrowed" if is_borrowed else "guaranteed"
+            row.quota_class = "borrowed" if is_borrowed else "guaranteed" if stated else self.uncovered_class(row.owner)
 
     def rank(self, row: Allocation) -> tuple:
         by_band = self.tenancy.may_borrow(row.priority) and "class-bands" not in MUTANT
@@ -376,19 +381,6 @@ class World:
         return all(n <= self.nodes[node].allocatable.get(resource, 0)
                    for resource, n in asking(pod, self.tenancy).request.vector.items())
 
-    def capacity(self, unit: str) -> int:
-        if self.capacities is None:
-            self.capacities = {}
-            for node in self.nodes.values():
-                if not node.in_service():
-                    continue
-                for pool in node.pools.values():
-                    for u, n in node.charge({pool.resource: pool.allocatable}).items():
-                        self.capacities[u] = self.capacities.get(u, 0) + n
-        return self.capacities.get(unit, 0) + sum(
-            row.charge.get(unit, 0) for row in self.allocations.values()
-            if not self.nodes.get(row.node, NOWHERE).in_service())
-
     # -- quota
 
     def stated(self, owner: Owner, charge: dict[str, int]) -> dict[str, int]:
@@ -415,49 +407,15 @@ class World:
                     return True
         return False
 
-    def vacant(self, unit: str, uid: str) -> dict[str | None, int]:
-        """By the pool that the nodes are in now."""
-        free = dict.fromkeys([None, *self.tenancy.node_pools], 0)
-        for node in self.nodes.values():
-            if node.in_service():
-                free[node.node_pool] += sum(node.charge({p.resource: p.allocatable}).get(unit, 0)
-                                            for p in node.pools.values())
-                free[node.node_pool] -= sum(row.charge.get(unit, 0) for row in self.residents(node.name))
-        for row, _ in self.holds.values():
-            pool = next((p for p in free if f"{unit}@{p}" in row.charge), None)
-            free[pool] -= row.charge.get(unit, 0) if row.uid != uid else 0
-        return {pool: max(0, amount) for pool, amount in free.items()}
+    def room_of(self, tenant: str, unit: str) -> int:
+        """What the tenant can still get, on all nodes that it may use."""
+        return Room(self, tenant, "").in_unit(Unit.of(unit))
 
-    def room_in(self, tenant: str | None, unit: str, uid: str, pools: set) -> int:
-        """What the tenant can take in these pools while no unlent guarantee gets less."""
-        free = self.vacant(unit, uid)
-        needs = []
-        for other, quota in sorted(self.tenancy.quotas.items()):
-            unused = {u: max(0, limit.guaranteed - limit.lendable - self.used(other, u, uid))
-                      for u, limit in quota.items() if limit.guaranteed is not None and other != tenant}
-            reach = {p for p in free if self.tenancy.admits(p, other)}
-            kept = {p: min(free[p], unused.get(f"{unit}@{p}", 0)) for p in reach}
-            free |= {p: free[p] - kept[p] for p in reach}
-            needs.append((reach, max(0, unused.get(unit, 0) - sum(kept.values()))))
-        # Hall's theorem: what can be served is the cheapest cut, over all sets of pools.
-        cuts = [(set(cut), sum(free[p] for p in cut) + sum(n for reach, n in needs if not reach <= set(cut)))
-                for size in range(len(free) + 1) for cut in itertools.combinations(free, size)]
-        return min(n for cut, n in cuts if pools <= cut) - min(n for _, n in cuts)
-
-    def room_of(self, tenant: str | None, unit: str, uid: str, node: Node | None = None) -> int:
-        """What the tenant can still get when the others take what is theirs; uid's hold aside."""
-        if self.tenancy.node_pools:
-            name, _, pool = unit.partition("@")
-            pools = [node.node_pool] if node else [pool] if pool else [None, *self.tenancy.node_pools]
-            return self.room_in(tenant, name, uid, {p for p in pools if self.tenancy.admits(p, tenant)})
-        promised = 0
-        for other in {None, "default", "_infrastructure", *self.tenancy.tenants} - {tenant}:
-            use = self.used(other, unit, uid)
-            limit = self.tenancy.quotas.get(other, {}).get(unit)
-            if limit and limit.guaranteed is not None and "room" not in MUTANT:
-                use = max(use, limit.guaranteed - limit.lendable)
-            promised += use
-        return self.capacity(unit) - promised - self.used(tenant, unit, uid)
+    def uncovered_class(self, owner: Owner) -> str:
+        has_guarantees = any(limit.guaranteed for quota in self.tenancy.quotas.values() for limit in quota.values())
+        borrows = (has_guarantees and self.policy.protects_all and owner.kind in ("tenant", "default")
+                   and "uncovered" not in MUTANT)
+        return "borrowed" if borrows else "guaranteed"
 
     def quota(self, a: Asking, node: Node, charge: dict[str, int]) -> tuple[str, str]:
         """Code or "", and the quota class."""
@@ -472,9 +430,14 @@ class World:
         is_over = any(self.used_before(a, unit) + charge[unit] > stated[unit] for unit in over)
         if is_over and not self.tenancy.may_borrow(a.priority):
             return "BandMayNotBorrow", ""
+        a.room = a.room or Room(self, a.owner.tenant, a.uid)
         if (is_over or "pushed-out" not in MUTANT) and any(
-                charge[unit] > self.room_of(a.owner.tenant, unit, a.uid, node) for unit in over):
+                charge[unit] > a.room.in_pool(Unit.of(unit), node.node_pool) for unit in over):
             return "QuotaBorrowUnavailable", ""
+        if self.policy.protects_all and a.room.refuses(node, a.request.vector, charge, [] if over else list(stated)):
+            return "QuotaBorrowUnavailable", ""
+        if not stated:
+            return "", self.uncovered_class(a.owner)
         return "", "borrowed" if is_over else "guaranteed"
 
     # -- trust

@@ -27,7 +27,8 @@ MUTATIONS = ("sidecars", "init-sum", "overhead", "replicas", "disguise", "same-p
              "cheaper-first", "serving-first", "pushed-out", "class-bands", "class-priority",
              "max-runtime", "start-time", "pay-same-tenant", "pay-stated", "pay-reclaimable",
              "pay-min-runtime", "pay-infrastructure", "across", "whole-pool", "freed", "give-back",
-             "give-back-order", "budget-first", "preempt-verdict", "models")
+             "give-back-order", "budget-first", "preempt-verdict", "models",
+             "uncovered", "kept", "kept-units", "kept-narrow", "kept-overlap", "kept-elsewhere")
 MUTANT: set[str] = set()
 
 
@@ -202,6 +203,7 @@ class Policy:
                             "mps": most_shares.get("mps", 1)}
         self.spare = sharing.get("spareSoftPools", 2)
         self.preempts_across = spec.get("preemption", {}).get("acrossDomains", False)
+        self.protects_all = spec.get("quota", {}).get("protect", "all") == "all"
         self.mig_charge = units.get("migCharge", "dominant")
         self.factors = {k: Fraction(v) for k, v in units.get("modelFactors", {}).items()}
         prices = units.get("pricesPerHour", {

@@ -108,10 +108,18 @@ static void a_lower_ceiling_enables_nothing(struct town *town, struct dice *dice
 	}
 }
 
+static bool was_kept_from_guarantee(const struct town *town, const struct shk_decision *earlier,
+				    size_t node)
+{
+	return earlier->verdicts[node].reason == SHK_REASON_QUOTA_BORROW_UNAVAILABLE &&
+	       town->decision.verdicts[node].quota_class == SHK_CLASS_GUARANTEED;
+}
+
 static void a_strangers_pod_enables_nothing(struct town *town, struct dice *dice,
 					    const struct shk_pod *pod)
 {
 	uint64_t before = feasible(town, pod);
+	const struct shk_decision earlier = town->decision;
 	struct shk_pod *stranger = random_pod(town, dice, 800);
 	struct shk_draft saved;
 
@@ -121,7 +129,9 @@ static void a_strangers_pod_enables_nothing(struct town *town, struct dice *dice
 	town_adopt(town, stranger,
 		   town->draft.view.nodes[pick(dice, (int64_t)town->draft.view.n_nodes)]
 		       ->base->facts->name);
-	assert_int_equal(feasible(town, pod) & ~before, 0);
+	/* A wide guarantee that has lost its room elsewhere may use what a narrower one keeps. */
+	for (uint64_t enabled = feasible(town, pod) & ~before, i = 0; enabled >> i; i++)
+		assert_true(!(enabled >> i & 1) || was_kept_from_guarantee(town, &earlier, i));
 	town->draft = saved;
 }
 

@@ -1,5 +1,5 @@
 /* In random clusters with node pools, a pod borrows exactly when that leaves every unlent
- * guarantee as available as it was. */
+ * guarantee as available as it was. A plain guarantee avoids what is kept in a pool if it can. */
 #include "random_town.h"
 
 #define N_POOLS   3
@@ -18,6 +18,8 @@ struct tally {
 	unsigned covered[N_TENANTS];  /* those that its guarantee is about */
 	int64_t unused[N_TENANTS];    /* of its guarantee */
 	int64_t lendable[N_TENANTS];
+	int64_t borrowed[N_POOLS + 1];
+	bool has_pool[N_TENANTS];
 	int pool_of[TOWN_MAX];
 };
 
@@ -53,6 +55,7 @@ static void add_tenant(struct town *town, struct dice *dice, struct tally *tally
 
 	tally->admitted[t] |= 1U << OUTSIDE;
 	tally->covered[t] = has_pool ? 1U << pool : tally->admitted[t];
+	tally->has_pool[t] = has_pool;
 	tally->unused[t] = pick(dice, 10);
 	tally->lendable[t] = pick(dice, 3);
 	town_quota(town_tenant(town, tenant_names[t], "all", tenant_names[t]),
@@ -100,6 +103,33 @@ static int64_t shortfall(const struct tally *tally, int borrower)
 	return worst;
 }
 
+static int64_t kept_in(const struct tally *tally, int pool, int asker)
+{
+	int64_t kept = 0;
+
+	for (int t = 0; t < N_TENANTS; t++) {
+		if (t != asker && tally->has_pool[t] && tally->covered[t] == 1U << pool &&
+		    tally->unused[t] > tally->lendable[t])
+			kept += tally->unused[t] - tally->lendable[t];
+	}
+	return kept;
+}
+
+/* For a pod within the tenant's guarantee. */
+static bool must_go_elsewhere(const struct tally *tally, int t, int pool, int64_t gpus)
+{
+	int64_t room = 0;
+
+	for (int other = 0; other <= OUTSIDE; other++) {
+		int64_t left =
+		    tally->vacant[other] + tally->borrowed[other] - kept_in(tally, other, t);
+
+		room += tally->admitted[t] >> other & 1 && left > 0 ? left : 0;
+	}
+	return !tally->has_pool[t] && gpus > tally->vacant[pool] - kept_in(tally, pool, t) &&
+	       gpus <= room;
+}
+
 /* Returns whether the pod was refused for the sake of a guarantee. */
 static bool try_pod(struct town *town, struct dice *dice, struct tally *tally, int number)
 {
@@ -121,7 +151,11 @@ static bool try_pod(struct town *town, struct dice *dice, struct tally *tally, i
 		return false;
 	after.vacant[pool] -= gpus;
 	after.unused[t] -= is_covered ? gpus : 0;
-	if (is_covered && after.unused[t] < 0 && shortfall(&after, t) > shortfall(tally, t)) {
+	bool borrows = !is_covered || after.unused[t] < 0;
+
+	after.borrowed[pool] += borrows ? gpus : 0;
+	if (borrows ? shortfall(&after, t) > shortfall(tally, t)
+		    : must_go_elsewhere(tally, t, pool, gpus)) {
 		assert_string_equal(town_ask(town, pod, node), "QuotaBorrowUnavailable");
 		return true;
 	}

@@ -18,6 +18,7 @@
 #include "shikiri/state/query.h"
 #include "shikiri/wire/documents.h"
 #include "shikiri/wire/extender.h"
+#include "shikiri/wire/json.h"
 #include "shikiri/wire/review.h"
 
 struct shk_service; /* opaque */
@@ -246,6 +247,10 @@ const char *shk_service_why_unknown(struct shk_service *service, struct shk_aren
  * carry our label), "unguarded" (tenants' namespaces), "command" (what guards them) and "workloads"
  * (GPU pods there that others placed). */
 void shk_service_doors(const struct shk_edition *edition, struct shk_buf *out);
+/* The members "uncoveredPods" and "waitingLenders" of GET /warnings. */
+void shk_service_guarantee_warnings(const struct shk_service *service,
+				    const struct shk_edition *edition, struct shk_arena *arena,
+				    struct shk_json *json);
 
 /* true when verbs can be answered, or a standby could take over; appends one line per check
  * ("[+]ledger ok") when out isn't NULL. Cheap, any thread. */

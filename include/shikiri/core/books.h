@@ -58,9 +58,12 @@ struct shk_books {
 	/* Compute slices of all allocations, with their enum shk_pinning in place of the priority.
 	 */
 	struct shk_books_tenant by_pinning;
-	/* Free capacity of the nodes in service, by the pool that each is in now. An allocation may
-	 * have been bound in another. Nodes outside every pool are left out. */
+	/* Free capacity of the nodes in service, by the product and pool that each has now. An
+	 * allocation may have been bound with others. borrowed is what borrowed pods use there. */
 	struct shk_books_tenant vacant;
+	/* Capacity of the nodes in service, with the resource in place of the pool, and the
+	 * GPU-equivalents of one device in place of the priority. It tells how units convert. */
+	struct shk_books_tenant devices;
 	struct shk_load load; /* of all allocations */
 	struct shk_books_tenant *tenants;
 	size_t n_tenants;
@@ -78,7 +81,8 @@ void shk_books_copy(struct shk_books *ret_copy, struct shk_arena *arena,
 void shk_books_alloc(struct shk_books *books, const struct shk_alloc *alloc, int sign);
 void shk_books_node(struct shk_books *books, const struct shk_node_base *base, int sign);
 /* A node in service adds its allocatable to capacity (_node); any other adds what is allocated on
- * it. Call this wherever an allocation comes or goes, or its node changes. base NULL: no node. */
+ * it. Call this wherever an allocation comes or goes, or its node or class changes. base NULL: no
+ * node. */
 void shk_books_resident(struct shk_books *books, const struct shk_node_base *base,
 			const struct shk_alloc *alloc, int sign);
 /* A confirmed allocation begins (+1) or ends to use up its tenant's budget. Imagined ones don't. */
@@ -101,6 +105,11 @@ const struct shk_books_tenant *shk_books_tenant(const struct shk_books *books, c
 const struct shk_account *shk_books_accounts(const struct shk_books *books,
 					     const struct shk_books_tenant *tenant,
 					     const struct shk_measure *measure, size_t *ret_n);
+/* The index that the account with this unit, product, pool and priority has, or would have. */
+size_t shk_books_position(const struct shk_books_tenant *tenant, const struct shk_account *like);
+/* That account, or NULL. */
+const struct shk_account *shk_books_find(const struct shk_books_tenant *tenant,
+					 const struct shk_account *like);
 /* NULL: none. */
 const char *shk_books_pool(const struct shk_books *books, const struct shk_account *account);
 /* Whether the account's product and pool count. */

@@ -15,7 +15,7 @@ const enum shk_quota_class *shk_classes_find(const struct shk_view *view,
 					     const struct shk_alloc **allocs, size_t n,
 					     struct shk_arena *arena);
 
-/* Whether everything is guaranteed as it should be, as far as the books tell: then nobody has to
+/* Whether all have the same class, and the right one, as far as the books tell: then nobody has to
  * look at each. What is overdue they don't know. */
 bool shk_classes_are_plain(const struct shk_view *view, const struct shk_tenant *tenant,
 			   const char *name, int64_t now_s);

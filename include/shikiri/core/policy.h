@@ -90,6 +90,8 @@ struct shk_policy {
 	const struct shk_named_micro *reserve; /* by band: share of the cards kept for it */
 	size_t n_reserve;
 
+	bool protects_same_unit; /* quota.protect: sameUnit */
+
 	bool preempt_for_our_refusals;
 	bool preempt_across_domains;
 	bool reason_for_raises;     /* who lets a tenant have more has to say why */

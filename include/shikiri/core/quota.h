@@ -23,14 +23,8 @@ struct shk_limit {
 	int64_t used;     /* live allocations and holds, but for the pod's own hold */
 	int64_t ahead;    /* of that: by pods that stand on the guarantee before the asker */
 	int64_t borrowed; /* live allocations of class borrowed, where there is a guarantee */
-	int64_t room;     /* what may still be borrowed; computed where there is a guarantee */
-	/* With NodePools, room depends on the pool (shk_limit_room), and the field above is the
-	 * total before any shift. NULL without them. */
-	struct shk_pool_room *pools;
+	int64_t room;     /* what may still be borrowed; only shk_quota_totals_limits computes it */
 };
-
-/* What may still be borrowed in the allocation's node pool. */
-int64_t shk_limit_room(const struct shk_limit *limit, const struct shk_alloc *alloc);
 
 /* For whom limits are prepared. */
 struct shk_asker {
@@ -43,10 +37,12 @@ struct shk_limits {
 	struct shk_limit *items; /* in the order of the quota: by unit name */
 	size_t n;
 	bool may_borrow;
+	bool ignores_lendable;
 	const struct shk_view *view;
 	struct shk_asker asker;
 	int64_t now_s;
 	struct shk_books others; /* what the view's books lack: holds, and what _shift says */
+	struct shk_room *room;   /* NULL: it was not asked for, or nobody has a guarantee */
 };
 
 void shk_limits_build(const struct shk_view *view, const struct shk_moment *moment,
@@ -59,6 +55,19 @@ void shk_limits_build_own(const struct shk_view *view, const struct shk_moment *
 /* As if one more allocation were there (sign +1), or one that is there weren't (-1). */
 void shk_limits_shift(struct shk_limits *limits, const struct shk_alloc *alloc, int sign);
 
+/* What may still be borrowed in one of the guarantees, in the allocation's node pool. */
+int64_t shk_limit_room(const struct shk_limits *limits, const struct shk_limit *limit,
+		       const struct shk_alloc *alloc);
+
+/* The entry's guarantee with the grants of that time; 0 if it states none. */
+int64_t shk_quota_guaranteed(const struct shk_tenancy *tenancy, const struct shk_tenant *tenant,
+			     const struct shk_quota_entry *entry, int64_t now_s);
+/* Whether the tenant (may be NULL) states a guarantee, even of 0, for anything that the allocation
+ * uses. That includes claims that another pod pays for. */
+bool shk_quota_covers(const struct shk_tenant *tenant, const struct shk_alloc *alloc);
+/* The class of the named tenant's allocations that no guarantee covers. */
+enum shk_quota_class shk_quota_uncovered_class(const struct shk_view *view, const char *tenant,
+					       int64_t now_s);
 /* One unit of the tenant's quota with the grants of that time; nothing of its use. */
 struct shk_limit shk_limit_stated(const struct shk_view *view, const struct shk_tenant *tenant,
 				  const struct shk_quota_entry *entry, int64_t now_s);
@@ -68,14 +77,17 @@ struct shk_quota_totals {
 	struct shk_limits common; /* of no tenant */
 	const struct shk_moment *moment;
 	struct shk_arena *arena;
-	struct shk_map units; /* name -> index into items */
-	struct shk_unit_total *items;
+	struct shk_map units; /* name -> index into used */
+	int64_t *used;
 	size_t cap;
 };
 
 struct shk_quota_totals *shk_quota_totals_new(const struct shk_view *view,
 					      const struct shk_moment *moment,
 					      struct shk_arena *arena);
+/* The same as if no pod ran and nobody lent: room is then the most that can be guaranteed. */
+struct shk_quota_totals *shk_quota_totals_unused(const struct shk_view *view, int64_t now_s,
+						 struct shk_arena *arena);
 /* What shk_limits_build gives for the tenant: one limit for each entry of its quota. */
 const struct shk_limit *shk_quota_totals_limits(struct shk_quota_totals *totals,
 						const struct shk_tenant *tenant);
@@ -86,14 +98,26 @@ int64_t shk_quota_totals_others(struct shk_quota_totals *totals, const char *ten
 struct shk_quota_verdict {
 	enum shk_reason reason; /* SHK_FITS, or one of the three quota refusals */
 	enum shk_quota_class quota_class;
-	const struct shk_limit *binding; /* the limit that refuses */
-	int64_t asked;                   /* of the binding unit, in parts; -1: can't be priced */
-	int64_t available;               /* what was left of it */
+	const char *unit;  /* that refuses */
+	int64_t asked;     /* of that unit, in parts; -1: can't be priced */
+	int64_t available; /* what was left of it */
+	int64_t kept;      /* free in the allocation's model and pool, but kept for other tenants */
+	/* With SHK_FITS: that model and pool lack free capacity. A node there that has room all the
+	 * same must refuse with the values above, because other tenants lack what they keep. */
+	bool is_kept_if_free;
 };
 
 /* Here and below, alloc is one that there is, or would be: resources, charge and model count. */
 struct shk_quota_verdict shk_quota_check(const struct shk_limits *limits,
 					 const struct shk_alloc *alloc);
+
+/* The part of the check that protects other tenants' unlent guarantees, by itself. */
+struct shk_quota_verdict shk_quota_check_kept(const struct shk_limits *limits,
+					      const struct shk_alloc *alloc);
+/* Whether a borrower could not use a new node with room for alloc and spare, because other tenants'
+ * unlent guarantees lack more than spare. The model of alloc is "" if it is not known. */
+bool shk_quota_is_owed(const struct shk_limits *limits, const struct shk_alloc *alloc,
+		       const struct shk_alloc *spare);
 
 /* Whether it charges a unit with a stated guarantee, and its tenant stays within all that there
  * are, whatever else speaks against it. Who only pushes cheaper ones of his out of it is owed
@@ -101,7 +125,7 @@ struct shk_quota_verdict shk_quota_check(const struct shk_limits *limits,
 bool shk_quota_is_inside(const struct shk_limits *limits, const struct shk_alloc *alloc);
 
 /* The class of an allocation that is there anyway: borrowed as soon as one unit with a guarantee
- * is passed, whatever the rules would have said to it. */
+ * is passed, or if none covers it, whatever the rules would have said to it. */
 enum shk_quota_class shk_quota_class(const struct shk_limits *limits,
 				     const struct shk_alloc *alloc);
 

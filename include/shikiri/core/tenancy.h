@@ -153,6 +153,12 @@ struct shk_documents {
 /* Sets the selector indexes, once the lists are filled. */
 void shk_documents_index(struct shk_documents *documents, struct shk_arena *arena);
 
+/* A NodePool that lists a tenant. Chains of them count from 1, so that 0 ends one. */
+struct shk_listing {
+	uint32_t pool; /* its index in the documents */
+	uint32_t next; /* of the same tenant */
+};
+
 /* Documents and namespaces prepared for look-ups. Borrowed input must outlive it. */
 struct shk_tenancy {
 	const struct shk_documents *documents;
@@ -160,9 +166,11 @@ struct shk_tenancy {
 	struct shk_map tenant_by_namespace; /* exact names */
 	struct shk_map domain_by_name;
 	struct shk_map namespace_by_name;
-	uint32_t *first_grant;                   /* of each tenant */
-	uint32_t *next_grant;                    /* after each grant, of the same tenant */
-	const struct shk_pool_graph *pool_graph; /* NULL without NodePools */
+	uint32_t *first_grant;   /* of each tenant */
+	uint32_t *next_grant;    /* after each grant, of the same tenant */
+	uint32_t *first_listing; /* of each tenant */
+	struct shk_listing *listings;
+	int64_t guarantees_end_s; /* from then on, no tenant is guaranteed more than 0 */
 	const struct shk_namespace *namespaces;
 	size_t n_namespaces;
 };

@@ -30,6 +30,7 @@ struct shk_changes {
 	size_t n;
 	size_t n_real;                         /* other than unchanged */
 	const struct shk_apply_target *target; /* the input's */
+	bool lenders_wait;                     /* likewise */
 	struct shk_documents after;            /* what would be in force */
 	const char *const *warnings;
 	size_t n_warnings;

@@ -64,6 +64,7 @@ struct shk_apply_input {
 	size_t n;
 	bool prune;
 	bool dry_run;
+	bool lenders_wait;                     /* --reclaim is not evict */
 	const struct shk_apply_target *target; /* NULL: items are applied whatever there is */
 	const struct shk_policy *policy;       /* says which resources quotas can be about */
 };

@@ -18,4 +18,4 @@ steps:
       - {name: x, in: stray, takes: {gpu: 1}}
       - {name: b1, in: beta, takes: {gpu: "0.5"}}
       - {name: b2, in: beta, takes: {gpu: 1}}
-    expect: {verdict: Invalid, pods: [{verdict: Rejected}, {verdict: Invalid, code: InvalidRequest}, {verdict: Fits}]}
+    expect: {verdict: Invalid, pods: [{verdict: Rejected}, {verdict: Invalid, code: InvalidRequest}, {verdict: FitsByBorrowing}]}

@@ -26,5 +26,6 @@ steps:
   - {bind: g, to: n2}
   - {post: "/nodes/n2:cordon-gpu"}
   - {filter: {in: gamma, takes: {gpu: 1}}, nodes: [n1], expect: QuotaBorrowUnavailable}
+  # None of the guarantees of delta covers these GPUs.
   - dryRun: [{in: delta, takes: {gpu: 1}}, {in: gamma, takes: {gpu: 1}}]
-    expect: {node: n1}
+    expect: {code: QuotaBorrowUnavailable}

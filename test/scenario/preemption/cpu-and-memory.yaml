@@ -2,7 +2,7 @@ title: Our own choice frees as much CPU and memory as the scheduler's, and keeps
 documents:
   - {kind: Tenant, name: alpha, namespaces: [alpha]}
   - {kind: Tenant, name: beta, namespaces: [beta]}
-  - {kind: Tenant, name: safe, namespaces: [safe], quota: {gpuEquivalents: {guaranteed: "4", ceiling: "4"}}}
+  - {kind: Tenant, name: safe, namespaces: [safe], quota: {gpuEquivalents: {guaranteed: "1"}}}
 nodes: [{is: t4, name: n1, offers: {nvidia.com/gpu: 2}, labels: {nvidia.com/gpu.count: 2}}]
 pods:
   - {name: guaranteed, in: safe, on: n1, takes: {gpu: 1, cpu: 4, memory: 4Gi}}

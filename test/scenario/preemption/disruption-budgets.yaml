@@ -1,6 +1,6 @@
 title: Pods of a disruption budget with nothing left go last, and are counted where they have to
 documents: [{kind: Tenant, name: alpha, namespaces: [alpha]}, {kind: Tenant, name: beta, namespaces: [beta]},
-            {kind: Tenant, name: safe, namespaces: [safe], quota: {gpuEquivalents: {guaranteed: "4", ceiling: "4"}}}]
+            {kind: Tenant, name: safe, namespaces: [safe], quota: {gpuEquivalents: {guaranteed: "1"}}}]
 nodes: [{is: t4, name: n1, offers: {nvidia.com/gpu: 3}, labels: {nvidia.com/gpu.count: 3}}]
 pods:
   - {name: guaranteed, in: safe, on: n1, takes: {gpu: 1}}

@@ -2,7 +2,7 @@ title: Of those who may go the fewest and cheapest do, and the newest among equa
 documents:
   - {kind: Tenant, name: alpha, namespaces: [alpha]}
   - {kind: Tenant, name: beta, namespaces: [beta]}
-  - {kind: Tenant, name: safe, namespaces: [safe], quota: {gpuEquivalents: {guaranteed: "4", ceiling: "4"}}}
+  - {kind: Tenant, name: safe, namespaces: [safe], quota: {gpuEquivalents: {guaranteed: "1"}}}
 nodes: [{is: t4, name: n1, offers: {nvidia.com/gpu: 4}, labels: {nvidia.com/gpu.count: 4}}]
 pods:
   - {name: guaranteed, in: safe, on: n1, takes: {gpu: 1}}

@@ -3,7 +3,7 @@ documents:
   - {kind: PriorityBand, name: long, minPriority: 10, maxPriority: 19, maxRuntime: 100000h}
   - {kind: PriorityBand, name: brief, minPriority: 20, maxPriority: 29, maxRuntime: 10m}
   - {kind: Tenant, name: alpha, namespaces: [alpha]}
-  - {kind: Tenant, name: beta, namespaces: [beta], quota: {gpuEquivalents: {guaranteed: "4", ceiling: "4"}}}
+  - {kind: Tenant, name: beta, namespaces: [beta], quota: {gpuEquivalents: {guaranteed: "4", lendable: "4"}}}
 nodes: [{is: t4, name: n1}, {is: t4, name: n2}]
 pods:
   - {name: long, in: beta, on: n1, takes: {gpu: 1}, priority: 10, started: "2026-11-02T08:00:00Z"}

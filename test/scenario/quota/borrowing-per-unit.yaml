@@ -1,4 +1,5 @@
-title: Only the unit that is over its guarantee has to find room
+title: Under sameUnit, only the unit that is over its guarantee has to find room
+policy: {quota: {protect: sameUnit}}
 documents:
   - kind: Tenant
     name: alpha

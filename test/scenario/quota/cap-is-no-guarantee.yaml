@@ -1,4 +1,5 @@
-title: A ceiling without a guarantee is a cap and nothing else; what stays below it isn't borrowed
+title: Under sameUnit, a ceiling without a guarantee is a cap and nothing else; what stays below it isn't borrowed
+policy: {quota: {protect: sameUnit}}
 documents:
   - {kind: Tenant, name: alpha, namespaces: [alpha], quota: {gpuEquivalents: {ceiling: "4"}}}
   - {kind: Tenant, name: beta, namespaces: [beta], quota: {gpuEquivalents: {guaranteed: "4"}}}

@@ -5,8 +5,7 @@ documents:
     namespaces: [alpha]
     quota: {gpuEquivalents/H100: {guaranteed: "2", ceiling: "8"}}
   - {kind: Tenant, name: beta, namespaces: [beta], quota: {gpuEquivalents/H100: {guaranteed: "4", lendable: "1"}}}
-  # A promise in another unit keeps nothing of this one.
-  - {kind: Tenant, name: gamma, namespaces: [gamma], quota: {gpuEquivalents: {guaranteed: "8"}}}
+  - {kind: Tenant, name: gamma, namespaces: [gamma], quota: {gpuEquivalents: {guaranteed: "8", lendable: "8"}}}
 nodes:
   - {is: h100, name: h100}
   - {is: a100, name: a100}

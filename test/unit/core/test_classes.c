@@ -130,7 +130,7 @@ static void who_is_past_max_runtime_borrows(void **state)
 	town_close(&town);
 }
 
-static void without_a_document_nothing_is_borrowed(void **state)
+static void without_a_document_all_is_borrowed(void **state)
 {
 	static const struct alloc_case many = {"a", 9, 0, 1, 1};
 	enum shk_quota_class quota_class;
@@ -140,6 +140,9 @@ static void without_a_document_nothing_is_borrowed(void **state)
 	(void)state;
 	open_town(&town);
 	alloc = alloc_of(&town, &many);
+	quota_class = *shk_classes_find(&town.draft.view, NULL, town.now_s, &alloc, 1, &town.arena);
+	assert_int_equal(quota_class, SHK_CLASS_BORROWED);
+	town.policy.protects_same_unit = true;
 	quota_class = *shk_classes_find(&town.draft.view, NULL, town.now_s, &alloc, 1, &town.arena);
 	assert_int_equal(quota_class, SHK_CLASS_GUARANTEED);
 	town_close(&town);
@@ -186,7 +189,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_first_stand_on_the_guarantee),
 	    cmocka_unit_test(who_is_past_max_runtime_borrows),
-	    cmocka_unit_test(without_a_document_nothing_is_borrowed),
+	    cmocka_unit_test(without_a_document_all_is_borrowed),
 	    cmocka_unit_test(the_books_tell_where_nobody_has_to_look),
 	};
 

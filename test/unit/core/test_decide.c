@@ -258,6 +258,7 @@ static void a_guarantee_reclaims_nothing_from_those_within_theirs(void **state)
 	(void)state;
 	tenants(&town);
 	town_quota(town.tenants[0], "gpuEquivalents", 2, 2, -1);
+	town_quota(town.tenants[1], "gpuEquivalents", 2, 2, -1);
 	town_cards(&town, "n", 2);
 	town_settle(&town);
 	town_bind(&town, town_pod(&town, "u1", "b", GPU, 2), "n");

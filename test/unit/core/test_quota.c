@@ -155,7 +155,8 @@ static void a_tenant_is_known_by_its_name(void **state)
 	struct town_tenant copy = *tenant; /* as whoever edits a document has it */
 
 	build_limits(&town, &copy, &limits);
-	assert_int_equal(limits.items[0].room, UNITS(8));
+	assert_int_equal(shk_limit_room(&limits, &limits.items[0], &(struct shk_alloc){0}),
+			 UNITS(8));
 	town_close(&town);
 }
 

@@ -28,7 +28,7 @@ static void open_scene(struct scene *scene)
 	town_tenant(&scene->town, "a", NULL, "a");
 	town_tenant(&scene->town, "b", NULL, "b");
 	town_tenant(&scene->town, "c", NULL, "c");
-	town_quota(town_tenant(&scene->town, "safe", NULL, "safe"), GPU, 4, 4, -1);
+	town_quota(town_tenant(&scene->town, "safe", NULL, "safe"), GPU, 4, 4, 4);
 }
 
 /* It has run for so long. resource NULL: holds no devices. */

@@ -1,0 +1,51 @@
+/* kept.h - what tenants keep: the unused part of each guarantee that is not lent (private). */
+#ifndef SHIKIRI_CORE_KEPT_H
+#define SHIKIRI_CORE_KEPT_H
+
+#include "shikiri/core/quota.h"
+
+#define SHK_KEPT_NONE UINT32_MAX
+
+/* A quota unit in which somebody keeps something. */
+struct shk_kept_scope {
+	struct shk_measure measure;
+	uint32_t shared; /* the amount that its tenants have in common, or SHK_KEPT_NONE */
+};
+
+/* What one tenant keeps in one scope. Tenants with a single guarantee and access to the same nodes
+ * have one amount in common, so that an assignment does not cost a step for each of them. */
+struct shk_kept_amount {
+	uint32_t scope;
+	uint32_t tenant; /* its index in the documents; SHK_KEPT_NONE: several */
+	uint32_t eldest; /* the first amount of the same tenant */
+	int64_t parts;
+};
+
+struct shk_kept {
+	const struct shk_tenancy *tenancy;
+	struct shk_kept_scope *scopes;
+	size_t n_scopes;
+	struct shk_kept_amount *amounts;
+	size_t n_amounts;
+	uint32_t *order; /* of the amounts: a narrow one comes before any that contains it */
+	/* The rest is private. */
+	struct shk_arena *arena;
+	struct shk_map scope_by_unit;
+	struct shk_guarantee *guarantees; /* by tenant */
+	size_t n_guarantees;
+	uint32_t *first_guarantee; /* by tenant, and one more */
+	uint32_t excluded;         /* a tenant, or SHK_KEPT_NONE */
+	size_t cap_scopes;
+	size_t cap_amounts;
+	size_t cap_guarantees;
+};
+
+/* Of all tenants but the asker, with the holds in limits. */
+void shk_kept_init(struct shk_kept *kept, const struct shk_limits *limits, struct shk_arena *arena);
+/* Leaves out this tenant, in place of the one that the last call named. Returns whether an amount
+ * may have changed. */
+bool shk_kept_exclude(struct shk_kept *kept, const char *tenant);
+/* As shk_limits_shift. */
+void shk_kept_shift(struct shk_kept *kept, const struct shk_alloc *alloc, int sign);
+
+#endif

@@ -1,0 +1,40 @@
+/* vacancy.h - free capacity in one unit, and which of it can serve each kept amount (private).
+ *
+ * A group is the GPUs of one model in one node pool, or outside every pool. */
+#ifndef SHIKIRI_CORE_VACANCY_H
+#define SHIKIRI_CORE_VACANCY_H
+
+#include "flow.h"
+#include "kept.h"
+
+/* The groups that a kept amount may be assigned to. */
+struct shk_reach {
+	uint32_t vertex;
+	int64_t to;   /* an amount is worth at least to / from of it in this unit */
+	int64_t from; /* 0: it reaches no group, and is in another unit */
+};
+
+struct shk_vacancy {
+	const struct shk_view *view;
+	struct shk_measure measure;       /* without a model or pool */
+	const struct shk_account *groups; /* their capacity in the books */
+	size_t n_groups;
+	int64_t *free;     /* by group; negative if more is allocated than allocatable */
+	int64_t *borrowed; /* by group */
+	/* The rest is set by _link. */
+	struct shk_graph graph;    /* its sinks are the groups */
+	struct shk_reach *reaches; /* by kept amount */
+};
+
+/* Counts the holds in limits as allocated. Only the unit of the measure matters. */
+void shk_vacancy_init(struct shk_vacancy *vacancy, const struct shk_limits *limits,
+		      const struct shk_measure *measure, struct shk_arena *arena);
+/* Builds the graph, once. */
+void shk_vacancy_link(struct shk_vacancy *vacancy, const struct shk_kept *kept);
+/* n_groups if there is none. pool NULL: outside every pool. */
+size_t shk_vacancy_group(const struct shk_vacancy *vacancy, const char *model, const char *pool);
+/* As shk_limits_shift, for an allocation on this node, which is in service. */
+void shk_vacancy_shift(struct shk_vacancy *vacancy, const struct shk_node_base *base,
+		       const struct shk_alloc *alloc, int sign);
+
+#endif
