@@ -3,11 +3,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "gate_trial.h"
 #include "least_charge.h"
 #include "rank.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/toll.h"
 #include "shikiri/mirror/pod_groups.h"
+
+/* Node checks in one round, shared equally by the tenants. Each may still try a few pods. */
+#define TRIAL_BUDGET  INT64_C(1000000)
+#define FEWEST_TRIALS 4
 
 struct waiter {
 	const struct shk_pod *pod;
@@ -15,9 +20,12 @@ struct waiter {
 	struct shk_claim claim;
 	struct group *group;        /* or NULL */
 	struct waiter *next_member; /* in queue order */
+	struct shk_alloc least;     /* its least charge, once it has been asked for */
+	const char *node;           /* in the trial */
 	bool is_ungated;
 	bool completes_group; /* some of its members are ungated, or it has started */
 	bool is_judged;
+	bool is_released; /* in this round */
 };
 
 struct group {
@@ -37,8 +45,11 @@ struct round {
 	size_t n;
 	struct shk_group_census *census;
 	struct least_charges charges;
-	struct shk_map tenants; /* name -> index into first_alloc */
-	uint32_t *first_alloc;  /* lists of allocations by tenant: an index + 1, or 0 */
+	struct gate_trial trial;
+	int64_t n_tenants;       /* of the waiters */
+	int64_t lowest_priority; /* of the allocations */
+	struct shk_map tenants;  /* name -> index into first_alloc */
+	uint32_t *first_alloc;   /* lists of allocations by tenant: an index + 1, or 0 */
 	uint32_t *next_alloc;
 	struct shk_object **allocs;
 	struct shk_map payers; /* key of a ResourceClaim -> index into paid_by */
@@ -49,14 +60,36 @@ struct round {
 	struct shk_gate_verdicts verdicts;
 };
 
-/* One tenant's ceilings. The arrays are parallel to limits.items. */
+/* Of one unit. */
+struct balance {
+	int64_t asked;       /* by the current entry */
+	int64_t preemptible; /* by a pod of the account's priority */
+	int64_t pending;     /* the part of the usage that is by ungated Pending pods */
+	int64_t stuck;       /* the part of that by pods that cannot run */
+	int64_t most_pending;
+	const struct shk_pod *largest_pending;
+};
+
+/* One tenant's ceilings. */
 struct account {
 	const struct shk_identity *identity;
+	struct waiter *waiters; /* the first of the tenant's */
 	struct shk_limits limits;
-	int64_t *asked;       /* by the current entry */
-	int64_t *preemptible; /* by a pod of this priority: */
+	struct balance *balances;     /* parallel to limits.items */
+	struct shk_limits *borrowing; /* with room; NULL until it is needed */
 	int64_t priority;
 	bool has_preemptible;
+	bool has_counted_stuck;
+	size_t n_placed; /* of its waiters, how many the trial has seen */
+};
+
+/* The members that are judged together: from first, and before end. */
+struct entry {
+	struct waiter *first;
+	struct waiter *end;
+	int64_t n;
+	int64_t priority;
+	bool may_preempt;
 };
 
 /* --- the pods --------------------------------------------------------------------------------- */
@@ -190,9 +223,13 @@ static void index_allocs(struct round *round)
 	round->next_alloc = SHK_NEW_ARRAY(round->arena, n, uint32_t);
 	shk_map_init(&round->tenants, round->arena, 0);
 	for (size_t i = 0; i < n; i++) {
-		const char *tenant = ((struct shk_alloc_object *)round->allocs[i])->alloc.tenant;
+		const struct shk_alloc *alloc =
+		    &((struct shk_alloc_object *)round->allocs[i])->alloc;
+		const char *tenant = alloc->tenant;
 		uint32_t at = (uint32_t)round->tenants.n;
 
+		if (i == 0 || alloc->priority < round->lowest_priority)
+			round->lowest_priority = alloc->priority;
 		if (!shk_map_add(&round->tenants, tenant, at))
 			(void)shk_map_find(&round->tenants, tenant, &at); /* is there */
 		round->next_alloc[i] = round->first_alloc[at];
@@ -200,37 +237,49 @@ static void index_allocs(struct round *round)
 	}
 }
 
-static void add_take(const struct shk_limits *limits, const struct shk_alloc *alloc, int64_t *sums)
+static int64_t take(const struct account *account, size_t i, const struct shk_alloc *alloc)
 {
-	for (size_t i = 0; i < limits->n; i++) {
-		int64_t parts = shk_measure_take(&limits->items[i].measure, alloc);
+	int64_t parts = shk_measure_take(&account->limits.items[i].measure, alloc);
 
-		sums[i] = shk_add_saturated(sums[i], parts > 0 ? parts : 0);
-	}
+	return parts > 0 ? parts : 0;
+}
+
+static void add(int64_t *sum, int64_t parts)
+{
+	*sum = shk_add_saturated(*sum, parts);
+}
+
+static struct shk_payee payee_of(const struct round *round, const struct account *account,
+				 int64_t priority)
+{
+	return (struct shk_payee){.view = round->view,
+				  .now_s = round->now_s,
+				  .tenant = account->identity->tenant,
+				  .priority = priority,
+				  .band = shk_tenancy_band(round->view->tenancy, priority)};
 }
 
 static void count_preemptible(const struct round *round, struct account *account, int64_t priority)
 {
-	const struct shk_payee payee = {.view = round->view,
-					.now_s = round->now_s,
-					.tenant = account->identity->tenant,
-					.priority = priority,
-					.band = shk_tenancy_band(round->view->tenancy, priority)};
+	const struct shk_payee payee = payee_of(round, account, priority);
 	uint32_t at = 0;
 
 	if (account->has_preemptible && account->priority == priority)
 		return;
 	account->has_preemptible = true;
 	account->priority = priority;
-	memset(account->preemptible, 0, account->limits.n * sizeof *account->preemptible);
+	for (size_t i = 0; i < account->limits.n; i++)
+		account->balances[i].preemptible = 0;
 	if (!shk_map_find(&round->tenants, account->identity->tenant_name, &at))
 		return;
 	for (at = round->first_alloc[at]; at > 0; at = round->next_alloc[at - 1]) {
 		const struct shk_alloc *alloc =
 		    &((struct shk_alloc_object *)round->allocs[at - 1])->alloc;
 
-		if (shk_toll_is_due(shk_toll_of(&payee, alloc)))
-			add_take(&account->limits, alloc, account->preemptible);
+		if (!shk_toll_is_due(shk_toll_of(&payee, alloc)))
+			continue;
+		for (size_t i = 0; i < account->limits.n; i++)
+			add(&account->balances[i].preemptible, take(account, i, alloc));
 	}
 }
 
@@ -250,49 +299,196 @@ static bool pays_for(void *context, const char *key)
 	return true;
 }
 
-static void ask(struct round *round, struct account *account, const struct waiter *waiter)
+static void ask(struct round *round, struct account *account, struct waiter *waiter)
 {
-	if (account->limits.n == 0)
-		return;
-
-	const struct shk_alloc alloc =
-	    least_charge(&round->charges, &waiter->claim, pays_for, round);
-
-	add_take(&account->limits, &alloc, account->asked);
+	waiter->least = least_charge(&round->charges, &waiter->claim, pays_for, round);
+	for (size_t i = 0; i < account->limits.n; i++)
+		add(&account->balances[i].asked, take(account, i, &waiter->least));
 }
 
-static void close_entry(struct round *round, struct account *account, bool is_admitted)
+static void close_entry(struct round *round, struct account *account, const struct waiter *first,
+			bool is_admitted)
 {
 	for (size_t i = 0; i < account->limits.n; i++) {
-		struct shk_limit *limit = &account->limits.items[i];
+		struct balance *balance = &account->balances[i];
+		int64_t parts = is_admitted ? balance->asked : 0;
 
-		if (is_admitted)
-			limit->used = shk_add_saturated(limit->used, account->asked[i]);
-		account->asked[i] = 0;
+		add(&account->limits.items[i].used, parts);
+		add(&balance->pending, parts);
+		if (parts > balance->most_pending) {
+			balance->most_pending = parts;
+			balance->largest_pending = first->pod;
+		}
+		balance->asked = 0;
 	}
 	round->is_admitted[round->entry++] = is_admitted;
 }
 
+static int64_t excess_of(const struct account *account, size_t i)
+{
+	const struct shk_limit *limit = &account->limits.items[i];
+	int64_t asked = account->balances[i].asked;
+
+	return limit->unlimited || asked == 0
+		   ? 0
+		   : shk_add_saturated(limit->used, asked) - limit->ceiling;
+}
+
 static struct shk_gate_verdict check_ceilings(const struct round *round, struct account *account,
-					      int64_t priority, bool may_preempt)
+					      const struct entry *entry)
 {
 	for (size_t i = 0; i < account->limits.n; i++) {
 		const struct shk_limit *limit = &account->limits.items[i];
-		int64_t asked = account->asked[i];
-		int64_t excess = shk_add_saturated(limit->used, asked) - limit->ceiling;
+		const struct balance *balance = &account->balances[i];
+		int64_t excess = excess_of(account, i);
 
-		if (limit->unlimited || asked == 0 || excess <= 0)
+		if (excess <= 0)
 			continue;
-		if (may_preempt)
-			count_preemptible(round, account, priority);
-		if (!may_preempt || excess > account->preemptible[i])
+		if (entry->may_preempt)
+			count_preemptible(round, account, entry->priority);
+		if (!entry->may_preempt || excess > balance->preemptible)
 			return (struct shk_gate_verdict){.by = SHK_GATED_BY_CEILING,
 							 .unit = limit->unit,
 							 .ceiling = limit->ceiling,
 							 .used = limit->used,
-							 .asked = asked};
+							 .asked = balance->asked,
+							 .pending = excess <= balance->pending
+									? balance->largest_pending
+									: NULL};
 	}
 	return (struct shk_gate_verdict){.by = SHK_GATED_BY_NOTHING};
+}
+
+/* --- ungated pods that cannot run ------------------------------------------------------------- */
+
+/* The tenant's ungated pods come before the one that is judged. */
+static void count_stuck(struct round *round, struct account *account)
+{
+	for (struct waiter *waiter = account->waiters;
+	     !account->has_counted_stuck && waiter->is_ungated; waiter++) {
+		if (gate_trial_can_run(&round->trial, &waiter->claim, &waiter->identity))
+			continue;
+		for (size_t i = 0; i < account->limits.n; i++)
+			add(&account->balances[i].stuck, take(account, i, &waiter->least));
+	}
+	account->has_counted_stuck = true;
+}
+
+/* The pods that were admitted earlier take their GPUs first. */
+static void place_admitted(struct round *round, struct account *account, const struct waiter *next)
+{
+	for (; &account->waiters[account->n_placed] < next; account->n_placed++) {
+		struct waiter *waiter = &account->waiters[account->n_placed];
+
+		if ((waiter->is_ungated || waiter->is_released) && !waiter->node)
+			(void)gate_trial_start(&round->trial, &waiter->claim, &waiter->node);
+	}
+}
+
+static bool place_entry(struct round *round, const struct entry *entry)
+{
+	struct waiter *failed = entry->first;
+
+	for (; failed != entry->end; failed = failed->next_member) {
+		(void)gate_trial_start(&round->trial, &failed->claim, &failed->node);
+		if (!failed->node)
+			break;
+	}
+	if (failed == entry->end)
+		return true;
+	for (struct waiter *member = entry->first; member != failed; member = member->next_member) {
+		shk_draft_remove_pod(round->trial.draft, member->pod, member->node);
+		member->node = NULL;
+	}
+	return false;
+}
+
+/* An ungated pod that cannot run still counts, because an autoscaler may add a node for it. But it
+ * holds back no entry that could start now. */
+static bool passes_stuck_pods(struct round *round, struct account *account,
+			      const struct entry *entry)
+{
+	count_stuck(round, account);
+	for (size_t i = 0; i < account->limits.n; i++) {
+		if (excess_of(account, i) > account->balances[i].stuck)
+			return false;
+	}
+	place_admitted(round, account, entry->first);
+	return place_entry(round, entry);
+}
+
+/* --- other tenants' guarantees ---------------------------------------------------------------- */
+
+/* Whether the measure could count the pod on some node. */
+static bool might_count(struct shk_measure measure, const struct shk_alloc *least)
+{
+	if (*least->model == '\0')
+		measure.model.len = 0;
+	if (!least->node_pool)
+		measure.pool = NULL;
+	if (measure.unit < SHK_UNIT_COUNT) /* its value in the others may depend on the node */
+		measure.unit = SHK_UNIT_GPU_EQUIVALENTS;
+	return shk_measure_take(&measure, least) > 0;
+}
+
+static bool must_borrow(const struct account *account, const struct entry *entry)
+{
+	bool has_guarantee_left = false;
+
+	for (size_t i = 0; i < account->limits.n; i++) {
+		const struct shk_limit *limit = &account->limits.items[i];
+		int64_t asked = account->balances[i].asked;
+		int64_t left = limit->guaranteed - (limit->used - account->balances[i].stuck);
+
+		if (!limit->has_guaranteed)
+			continue;
+		if (asked > 0 && asked > left)
+			return true;
+		has_guarantee_left |= left > 0 && might_count(limit->measure, &entry->first->least);
+	}
+	return !has_guarantee_left;
+}
+
+static bool could_preempt(struct round *round, const struct account *account,
+			  const struct entry *entry)
+{
+	const struct shk_payee payee = payee_of(round, account, entry->priority);
+
+	if (!entry->may_preempt || entry->priority <= round->lowest_priority)
+		return false;
+	for (size_t i = 0; i < round->edition->allocs.n; i++, round->trial.budget--) {
+		if (shk_toll_is_due(
+			shk_toll_of(&payee, &((struct shk_alloc_object *)round->allocs[i])->alloc)))
+			return true;
+	}
+	return false;
+}
+
+/* An autoscaler adds no node for a pod that fits on a free one, and keeps that node for it. */
+static bool would_get_kept_gpus(struct round *round, struct account *account,
+				const struct entry *entry)
+{
+	const struct shk_alloc *least = &entry->first->least;
+	enum gate_outcome outcome;
+	struct shk_alloc spare;
+
+	if (round->now_s >= round->view->tenancy->guarantees_end_s ||
+	    account->identity->infrastructure || account->identity->reason != SHK_FITS)
+		return false;
+	count_stuck(round, account);
+	if (!must_borrow(account, entry))
+		return false;
+	/* The trial does not count ungated pods, so it may find the guarantee unused. */
+	outcome = gate_trial_start(&round->trial, &entry->first->claim, NULL);
+	if (outcome == GATE_BORROWS || outcome == GATE_FINDS_KEPT)
+		return outcome == GATE_FINDS_KEPT && !could_preempt(round, account, entry);
+	if (!account->borrowing) {
+		account->borrowing = SHK_NEW(round->arena, struct shk_limits);
+		shk_limits_build(round->view, &(struct shk_moment){.now_s = round->now_s},
+				 &account->limits.asker, round->arena, account->borrowing);
+	}
+	spare = least_spare(&round->charges, least, entry->n);
+	return shk_quota_is_owed(account->borrowing, least, &spare);
 }
 
 /* --- verdicts --------------------------------------------------------------------------------- */
@@ -315,8 +511,21 @@ static void record(struct round *round, struct waiter *waiter, struct shk_gate_v
 	verdict.pod = waiter->pod;
 	verdict.tenant = waiter->identity.tenant_name;
 	waiter->is_judged = true;
+	waiter->is_released = !verdict.by;
 	(void)shk_map_add(&round->verdicts.by_uid, waiter->pod->uid, (uint32_t)round->verdicts.n);
 	round->verdicts.items[round->verdicts.n++] = verdict;
+}
+
+static struct shk_gate_verdict check_limits(struct round *round, struct account *account,
+					    const struct entry *entry)
+{
+	struct shk_gate_verdict verdict = check_ceilings(round, account, entry);
+
+	if (verdict.pending && passes_stuck_pods(round, account, entry))
+		return (struct shk_gate_verdict){.by = SHK_GATED_BY_NOTHING};
+	if (!verdict.by && would_get_kept_gpus(round, account, entry))
+		verdict.by = SHK_GATED_BY_KEPT;
+	return verdict;
 }
 
 /* Judges a single pod, or the members that its group needs. Further members stay gated with their
@@ -325,26 +534,24 @@ static void judge_entry(struct round *round, struct account *account, struct wai
 {
 	int64_t needed = members_needed(round, first);
 	struct shk_gate_verdict verdict = check_tenant(round, &first->identity);
-	int64_t priority = first->claim.priority;
-	bool may_preempt = true;
-	struct waiter *end = first;
-	int64_t n = 0;
+	struct entry entry = {.first = first, .end = first, .may_preempt = true};
 
-	for (; end && (n == 0 || n < needed); end = end->next_member, n++) {
-		ask(round, account, end);
-		priority = end->claim.priority;
-		may_preempt = may_preempt && !end->pod->never_preempts;
+	for (; entry.end && (entry.n == 0 || entry.n < needed);
+	     entry.end = entry.end->next_member, entry.n++) {
+		ask(round, account, entry.end);
+		entry.priority = entry.end->claim.priority;
+		entry.may_preempt = entry.may_preempt && !entry.end->pod->never_preempts;
 	}
-	if (!verdict.by && n < needed)
+	if (!verdict.by && entry.n < needed)
 		verdict.by = SHK_GATED_BY_GROUP;
 	if (!verdict.by)
-		verdict = check_ceilings(round, account, priority, may_preempt);
-	close_entry(round, account, !verdict.by);
+		verdict = check_limits(round, account, &entry);
+	close_entry(round, account, first, !verdict.by);
 	if (needed > 0 && verdict.by)
-		end = NULL;
+		entry.end = NULL;
 	else if (needed > 0)
-		first->group->n_ungated += n;
-	for (struct waiter *member = first; member != end; member = member->next_member)
+		first->group->n_ungated += entry.n;
+	for (struct waiter *member = first; member != entry.end; member = member->next_member)
 		record(round, member, verdict);
 }
 
@@ -364,7 +571,7 @@ static void judge(struct round *round, struct account *account, struct waiter *w
 {
 	if (waiter->is_ungated) {
 		ask(round, account, waiter);
-		close_entry(round, account, true);
+		close_entry(round, account, waiter, true);
 		return;
 	}
 
@@ -379,15 +586,22 @@ static void judge(struct round *round, struct account *account, struct waiter *w
 		judge_member(round, account, waiter);
 }
 
-static struct account open_account(const struct round *round, const struct shk_identity *identity)
+static bool opens_tenant(const struct round *round, size_t i)
 {
-	struct account account = {.identity = identity};
+	return i == 0 || strcmp(round->waiters[i - 1].identity.tenant_name,
+				round->waiters[i].identity.tenant_name) != 0;
+}
+
+static struct account open_account(struct round *round, struct waiter *first)
+{
+	struct account account = {.identity = &first->identity, .waiters = first};
 
 	shk_limits_build_own(round->view, &(struct shk_moment){.now_s = round->now_s},
-			     &(struct shk_asker){.tenant = identity->tenant}, round->arena,
+			     &(struct shk_asker){.tenant = first->identity.tenant}, round->arena,
 			     &account.limits);
-	account.asked = SHK_NEW_ARRAY(round->arena, account.limits.n, int64_t);
-	account.preemptible = SHK_NEW_ARRAY(round->arena, account.limits.n, int64_t);
+	account.balances = SHK_NEW_ARRAY(round->arena, account.limits.n, struct balance);
+	round->trial.budget =
+	    TRIAL_BUDGET / round->n_tenants + FEWEST_TRIALS * (int64_t)round->view->n_nodes;
 	return account;
 }
 
@@ -419,13 +633,13 @@ struct shk_gate_verdicts shk_gate_decide(const struct shk_edition *edition, int6
 	shk_map_init(&round.payers, arena, 0);
 	round.is_admitted = SHK_NEW_ARRAY(arena, round.n, bool);
 	round.verdicts.items = SHK_NEW_ARRAY(arena, round.n, struct shk_gate_verdict);
+	round.trial = (struct gate_trial){.view = round.view, .now_s = now_s, .arena = arena};
+	for (size_t i = 0; i < round.n; i++)
+		round.n_tenants += opens_tenant(&round, i);
 	for (size_t i = 0; i < round.n; i++) {
-		struct waiter *waiter = &round.waiters[i];
-
-		if (!account.identity ||
-		    strcmp(account.identity->tenant_name, waiter->identity.tenant_name) != 0)
-			account = open_account(&round, &waiter->identity);
-		judge(&round, &account, waiter);
+		if (opens_tenant(&round, i))
+			account = open_account(&round, &round.waiters[i]);
+		judge(&round, &account, &round.waiters[i]);
 	}
 	return round.verdicts;
 }

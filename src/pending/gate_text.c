@@ -33,7 +33,17 @@ static const char *tell_cause(const struct shk_gate_verdict *verdict, struct shk
 		return shk_arena_printf(arena, "tenant %s has spent its %s budget", verdict->tenant,
 					verdict->unit);
 	case SHK_GATED_BY_CEILING:
-		return tell_ceiling(verdict, arena);
+		if (!verdict->pending)
+			return tell_ceiling(verdict, arena);
+		return shk_arena_printf(arena, "%s. The largest ungated Pending pod is %s/%s",
+					tell_ceiling(verdict, arena), verdict->pending->namespace_,
+					verdict->pending->name);
+	case SHK_GATED_BY_KEPT:
+		return "it must borrow, and the GPUs that it would get, on a free or a new node, "
+		       "are "
+		       "kept for guarantees that other tenants do not lend. In a cluster that "
+		       "scales "
+		       "down, make guarantees lendable";
 	case SHK_GATED_BY_OTHER_GATE:
 		break;
 	}

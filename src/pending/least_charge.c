@@ -9,6 +9,11 @@
 #define KEY_SIZE 512
 #define MICRO    INT64_C(1000000)
 
+struct least_offer {
+	struct shk_charge charge;
+	int64_t most; /* devices on one node */
+};
+
 static void lower(struct shk_charge *least, const struct shk_charge *charge)
 {
 	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++) {
@@ -29,18 +34,21 @@ static bool find(const struct least_charges *charges, const char *resource, cons
 	return shk_map_find(&charges->index, key, ret_at);
 }
 
-static void add_offer(struct least_charges *charges, const char *resource, const char *model,
+static void add_offer(struct least_charges *charges, const struct shk_pool *pool, const char *model,
 		      const struct shk_charge *charge)
 {
+	const char *resource = pool->resource;
 	uint32_t at = (uint32_t)charges->index.n;
 
 	if (find(charges, resource, model, &at)) {
-		lower(&charges->items[at], charge);
+		lower(&charges->items[at].charge, charge);
+		if (charges->items[at].most < pool->capacity)
+			charges->items[at].most = pool->capacity;
 		return;
 	}
 	charges->items = shk_arena_grow(charges->arena, charges->items, at, &charges->cap,
 					sizeof *charges->items);
-	charges->items[at] = *charge;
+	charges->items[at] = (struct least_offer){*charge, pool->capacity};
 	(void)shk_map_add(&charges->index,
 			  shk_arena_printf(charges->arena, "%s %s", resource, model), at);
 }
@@ -58,8 +66,8 @@ static void add_pool(struct least_charges *charges, const struct shk_node_base *
 		if (shk_charge_weight(&base->devices.weights[pool->devices[i]], 1, &charge))
 			lower(&least, &charge);
 	}
-	add_offer(charges, pool->resource, "", &least);
-	add_offer(charges, pool->resource, base->product, &least);
+	add_offer(charges, pool, "", &least);
+	add_offer(charges, pool, base->product, &least);
 }
 
 void least_charges_init(struct least_charges *charges, const struct shk_view *view,
@@ -149,7 +157,7 @@ static void add_amount(const struct least_charges *charges, const struct shk_amo
 {
 	uint32_t at = 0;
 	const struct shk_charge one = find(charges, amount->resource, alloc->model, &at)
-					  ? charges->items[at]
+					  ? charges->items[at].charge
 					  : charge_by_name(charges->view->policy, amount->resource);
 
 	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++) {
@@ -185,4 +193,25 @@ struct shk_alloc least_charge(const struct least_charges *charges, const struct 
 		add_amount(charges, &items[i], &alloc);
 	}
 	return alloc;
+}
+
+struct shk_alloc least_spare(const struct least_charges *charges, const struct shk_alloc *alloc,
+			     int64_t n)
+{
+	struct shk_amount *amount = SHK_NEW(charges->arena, struct shk_amount);
+	struct shk_alloc spare = {.model = alloc->model,
+				  .node_pool = alloc->node_pool,
+				  .charge.known = {true, true, true, true}};
+	int64_t asked = 0;
+	uint32_t at = 0;
+
+	if (alloc->resources.n != 1 || alloc->resources.items->count <= 0 ||
+	    !find(charges, alloc->resources.items->resource, alloc->model, &at) ||
+	    !shk_muldiv(alloc->resources.items->count, n, 1, 1, &asked))
+		return spare;
+	*amount = *alloc->resources.items;
+	amount->count = charges->items[at].most - 1 - (asked - 1) % charges->items[at].most;
+	spare.resources = (struct shk_vector){amount, 1};
+	add_amount(charges, amount, &spare);
+	return spare;
 }

@@ -9,7 +9,7 @@ struct least_charges {
 	const struct shk_view *view;
 	struct shk_arena *arena;
 	struct shk_map index; /* "RESOURCE MODEL" -> index into items */
-	struct shk_charge *items;
+	struct least_offer *items;
 	size_t cap;
 };
 
@@ -19,5 +19,9 @@ void least_charges_init(struct least_charges *charges, const struct shk_view *vi
  * a ResourceClaim that other pods may share count only if pays_for returns true for its key. */
 struct shk_alloc least_charge(const struct least_charges *charges, const struct shk_claim *claim,
 			      bool (*pays_for)(void *context, const char *key), void *context);
+/* What n such allocations leave free on new nodes like the largest that there is, or else nothing.
+ */
+struct shk_alloc least_spare(const struct least_charges *charges, const struct shk_alloc *alloc,
+			     int64_t n);
 
 #endif

@@ -1,5 +1,5 @@
 lib_pending = static_library('pending',
-  'gate.c', 'gate_text.c', 'least_charge.c',
+  'gate.c', 'gate_text.c', 'gate_trial.c', 'least_charge.c',
   'limiter.c',
   'classes.c', 'entries.c', 'lapses.c', 'list.c', 'order.c', 'place.c', 'plan.c', 'reserve.c', 'sites.c',
   'forecast.c', 'gang.c', 'kept_quota.c', 'reclaim.c', 'refusals.c', 'turns.c', 'withhold.c',

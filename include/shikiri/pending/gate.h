@@ -1,6 +1,6 @@
 /* gate.h - the quota gate: which gated pods their tenant's limits allow. Pure.
  *
- * Free GPUs play no part, because a pod that lacks them must reach the autoscaler. */
+ * A lack of free GPUs holds no pod, because such a pod must reach the autoscaler. */
 #ifndef SHIKIRI_PENDING_GATE_H
 #define SHIKIRI_PENDING_GATE_H
 
@@ -14,16 +14,18 @@ enum shk_gated_by {
 	SHK_GATED_BY_SUSPENSION,
 	SHK_GATED_BY_BUDGET,
 	SHK_GATED_BY_CEILING,
+	SHK_GATED_BY_KEPT, /* the GPUs that it would get are kept for other tenants' guarantees */
 };
 
 struct shk_gate_verdict {
 	const struct shk_pod *pod;
 	const char *tenant;
 	enum shk_gated_by by;
-	const char *unit; /* of the budget or ceiling */
-	int64_t ceiling;  /* these three in parts */
-	int64_t used;     /* by allocations and ungated Pending pods */
-	int64_t asked;    /* by the pod or its group, at least */
+	const char *unit;              /* of the budget or ceiling */
+	int64_t ceiling;               /* these three in parts */
+	int64_t used;                  /* by allocations and ungated Pending pods */
+	int64_t asked;                 /* by the pod or its group, at least */
+	const struct shk_pod *pending; /* the largest ungated pod, if it would fit without those */
 };
 
 struct shk_gate_verdicts {

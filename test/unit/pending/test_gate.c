@@ -11,6 +11,9 @@
 	"spec: {namespaces: [v], " spec "}\n"
 #define CEILING(unit, amount) VISION("quota: {" unit ": {ceiling: \"" amount "\"}}")
 #define GPUS(amount)          CEILING("gpuEquivalents", amount)
+#define OWNER(quota)                                                                               \
+	"---\napiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: owner}\n"                 \
+	"spec: {namespaces: [o], quota: {" quota "}}\n"
 #define GROUP(size)                                                                                \
 	",\"labels\":{\"shikiri.dev/pod-group\":\"g\"},"                                           \
 	"\"annotations\":{\"shikiri.dev/pod-group-size\":\"" size "\"}"
@@ -142,6 +145,84 @@ static void ungated_pending_pods_count(void **state)
 	assert_string_equal(allowed(), "");
 	PUT('u', .count = 2, .is_ungated = true, .phase = "Failed");
 	assert_string_equal(allowed(), "a");
+}
+
+static void a_pod_that_cannot_run_holds_back_none_that_could_start(void **state)
+{
+	(void)state;
+	apply(GPUS("2"));
+	PUT('u', .count = 2, .is_ungated = true, .spec = IN_LAB);
+	PUT('a', .spec = IN_LAB);
+	PUT('b');
+	PUT('c');
+	PUT('d');
+	assert_string_equal(allowed(), "bc");
+	assert_gated('a', "The largest ungated Pending pod is v/u");
+}
+
+static void pods_that_pass_one_that_cannot_run_need_gpus_of_their_own(void **state)
+{
+	(void)state;
+	apply(GPUS("100"));
+	PUT('r', .count = 2, .node = "n1");
+	PUT('s', .count = 4, .node = "n2");
+	PUT('u', .count = 86, .is_ungated = true);
+	PUT('w', .is_ungated = true);
+	PUT('x', .count = 7, .is_ungated = true, .spec = IN_LAB);
+	PUT('a', .meta = GROUP("2"));
+	PUT('b', .meta = GROUP("2"));
+	PUT('c');
+	PUT('d');
+	assert_string_equal(allowed(), "c");
+}
+
+/* The cluster has two nodes of four GPUs, and one time-sliced GPU. */
+static void a_borrower_stays_gated_for_kept_gpus(void **state)
+{
+	static const struct {
+		const char *guarantee;
+		int count;
+		const char *allowed;
+	} cases[] = {
+	    {"gpuEquivalents: {guaranteed: 9}", 1, ""}, /* it fits on the free node */
+	    {"gpuEquivalents: {guaranteed: 9, lendable: 1}", 1, "a"},
+	    {"gpuEquivalents: {guaranteed: 9}", 16, "a"}, /* a new node would be its own */
+	    {"gpuEquivalents: {guaranteed: 10}", 16, ""},
+	    {"gpuEquivalents: {guaranteed: 10}", 15, "a"}, /* new nodes have a GPU to spare */
+	    {"memoryGiB: {guaranteed: 1000}", 16, ""},
+	    {GPU ": {guaranteed: 16}", 16, ""},
+	    {"nvidia.com/mig-1g.10gb: {guaranteed: 7}", 16, "a"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		print_message("case %zu\n", i);
+		apply(shk_arena_printf(&arena, GPUS("100") OWNER("%s"), cases[i].guarantee));
+		PUT('a', .count = cases[i].count);
+		assert_string_equal(allowed(), cases[i].allowed);
+		if (*cases[i].allowed == '\0')
+			assert_gated('a', "kept for guarantees that other tenants do not lend");
+	}
+}
+
+static void kept_gpus_hold_no_pod_within_its_guarantee(void **state)
+{
+	(void)state;
+	apply(VISION("quota: {gpuEquivalents: {guaranteed: 2, ceiling: 8}}")
+		  OWNER("gpuEquivalents: {guaranteed: 100}"));
+	PUT('a', .count = 2);
+	PUT('b');
+	assert_string_equal(allowed(), "a");
+}
+
+static void kept_gpus_hold_no_pod_that_could_preempt(void **state)
+{
+	(void)state;
+	apply(GPUS("100") OWNER("gpuEquivalents: {guaranteed: 8}"));
+	PUT('r', .node = "n1");
+	PUT('a');
+	PUT('b', .priority = 1);
+	assert_string_equal(allowed(), "b");
 }
 
 static void a_spent_budget_keeps_the_gate(void **state)
@@ -289,6 +370,11 @@ int main(void)
 	    TEST(the_ceiling_is_filled_in_queue_order),
 	    TEST(free_gpus_play_no_part),
 	    TEST(ungated_pending_pods_count),
+	    TEST(a_pod_that_cannot_run_holds_back_none_that_could_start),
+	    TEST(pods_that_pass_one_that_cannot_run_need_gpus_of_their_own),
+	    TEST(a_borrower_stays_gated_for_kept_gpus),
+	    TEST(kept_gpus_hold_no_pod_within_its_guarantee),
+	    TEST(kept_gpus_hold_no_pod_that_could_preempt),
 	    TEST(a_spent_budget_keeps_the_gate),
 	    TEST(a_suspension_keeps_the_gate_on_gpu_pods),
 	    TEST(a_mig_slice_counts_as_its_fraction),
