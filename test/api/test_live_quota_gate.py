@@ -9,6 +9,7 @@ from postgres import Postgres
 from test_cli import ctl
 from test_live_failover import LEASE, SHORT, serving
 from test_live_nudge import quota
+from town import documents
 
 GATE = {"name": "shikiri.dev/quota"}
 
@@ -35,7 +36,7 @@ def test_the_ceiling_holds_without_nodes_and_higher_priority_goes_first(world: W
         world.api.remove("nodes", node)
     for i in range(50):
         world.pod(f"p{i}", schedulingGates=[GATE], priority=i)
-    daemon = start(world, 8)
+    daemon = world.daemon(documents=documents({"gpuEquivalents": {"ceiling": 8}}), args=["--quota-gate"]).start()
     expect(world, {f"p{i}" for i in range(42, 50)})
     for path in ("/waiting", "/pods/vision-train/p0/explanation"):
         assert "tenant vision has a ceiling of 8 gpuEquivalents" in daemon.admin.get(API + path).text
@@ -45,6 +46,19 @@ def test_the_ceiling_holds_without_nodes_and_higher_priority_goes_first(world: W
     daemon.restart()
     world.api.remove("pods", "p49", "vision-train")
     expect(world, {f"p{i}" for i in range(41, 49)})
+
+
+def test_a_borrower_stays_gated_while_a_new_node_would_be_kept(world: World) -> None:
+    for node in NODES:
+        world.api.remove("nodes", node)
+    pod = world.pod("job", ns="nlp", schedulingGates=[GATE])
+    daemon = world.daemon(documents=documents({"gpuEquivalents": {"guaranteed": 8}}), args=["--quota-gate"]).start()
+    world.pod("guaranteed", schedulingGates=[GATE])
+    eventually(lambda: ungated(world) == {"guaranteed"}, "the owner's pod is ungated")
+    assert "other tenants do not lend" in daemon.admin.get(f"{API}/pods/nlp/job/explanation").text
+    assert world.now(pod)["spec"]["schedulingGates"] == [GATE]
+    daemon.admin.post(f"{API}/apply", documents({"gpuEquivalents": {"guaranteed": 8, "lendable": 8}}))
+    eventually(lambda: not world.now(pod)["spec"]["schedulingGates"], "the borrower is ungated")
 
 
 def test_a_patch_in_flight_counts_after_a_crash(world: World) -> None:

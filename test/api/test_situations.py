@@ -97,8 +97,7 @@ QUOTA = {
         documents({"gpuEquivalents": {"guaranteed": "1", "ceiling": "4"}},
                   shapes.tenant("audio", ["audio"], {"gpuEquivalents": {"guaranteed": "3"}})),
         [], shapes.pod("p", {GPU: 2}), "QuotaBorrowUnavailable",
-        "The pod would exceed the 1 GPU guaranteed to tenant vision and cannot borrow enough: it needs 2, with 1 "
-        "available", "change grant"),
+        "Other tenants' unlent guarantees keep 3 GPUs free: the pod must borrow 2, with 1 available", "change"),
     "a band that may not borrow": Situation(
         [shapes.cards("n1", 4), priority_class("batch", 10)],
         documents({"gpuEquivalents": {"guaranteed": "0", "ceiling": "4"}},
