@@ -108,7 +108,8 @@ struct reader {
 	struct shk_map seen; /* "Pod vision/llm-0", "Pod UID ..." */
 	const struct shk_map *seen_earlier;
 	size_t n_objects;
-	const char *warning; /* in keys */
+	const char *warning;    /* in keys */
+	const char *unreadable; /* about the first such storage object; in keys */
 };
 
 /* What an object says about itself. For a list, item_kind is what its items are unless they say
@@ -322,6 +323,8 @@ static enum shk_status add_storage(struct reader *r, struct shk_storage item)
 {
 	const char *namespace_ = item.namespace_ ? item.namespace_ : "default";
 
+	if (!r->unreadable)
+		r->unreadable = storage_warning(&r->keys, &item);
 	item.namespace_ = item.kind == SHK_STORAGE_CLAIM ? namespace_ : NULL;
 	if (item.name &&
 	    is_new(r, shk_arena_printf(&r->keys, "%d %s/%s", item.kind, namespace_, item.name)))
@@ -718,7 +721,9 @@ static void join(struct reader *r, struct shk_cluster *c)
 	struct shk_cluster_index *index = update_index(r, c->index);
 
 	c->index = index;
-	c->warning = shk_arena_strdup(r->arena, r->warning);
+	c->warning = shk_arena_strdup(r->arena, r->warning ? r->warning : r->unreadable);
+	if (r->warning && r->unreadable)
+		c->warning = shk_arena_printf(r->arena, "%s; %s", r->warning, r->unreadable);
 	c->pods = joined(r, index, KIND_POD, c->pods, &c->n_pods);
 	c->nodes = joined(r, index, KIND_NODE, c->nodes, &c->n_nodes);
 	c->namespaces = joined(r, index, KIND_NAMESPACE, c->namespaces, &c->n_namespaces);

@@ -139,7 +139,9 @@ extern const struct list_rule pod_volume_list; /* keeps in the tree what they re
 /* storage.c: a malformed object gets a fault. Its name and namespace may be NULL. */
 struct shk_storage storage_read(struct shk_arena *arena, const json_t *value,
 				enum shk_storage_kind kind, bool is_planned);
-/* The same for JSON text that is too large or too deep for a tree. */
+/* A sentence about an object that has a fault or no name; else NULL. */
+const char *storage_warning(struct shk_arena *arena, const struct shk_storage *object);
+/* As storage_read, for JSON text that is too large or too deep for a tree. */
 struct shk_storage storage_read_oversized(struct shk_arena *arena, struct shk_sv text,
 					  enum shk_storage_kind kind);
 /* placement.c: fills the terms from a NodeSelector, which may be absent. false: it is malformed. */

@@ -6,6 +6,8 @@
 #include "shikiri/base/hash.h"
 #include "shikiri/base/names.h"
 
+#include "text.h"
+
 #define MOST_ITEMS ((size_t)64) /* of any list */
 
 /* A volume may have each of them as a label. A node's GA label stands in for its beta label. */
@@ -311,7 +313,7 @@ static struct shk_node_term zone_term(struct shk_arena *arena, const struct shk_
 							      .op = SHK_SELECTOR_NOT_EXISTS};
 		if (zones && zones[label].n_values > 0) {
 			items[n] = zones[label];
-			items[n++].key = zone_keys[is_lacking ? label - BETA_ZONE : label];
+			items[n++].key = zone_keys[is_lacking ? label % BETA_ZONE : label];
 		}
 	}
 	return (struct shk_node_term){.labels = {items, n}};
@@ -437,6 +439,19 @@ struct shk_storage storage_read(struct shk_arena *arena, const json_t *value,
 		object.namespace_ = shk_arena_strdup(arena, member_text(metadata, "namespace"));
 	object.fault = shk_arena_strdup(arena, shk_error_print(&err, text, sizeof text));
 	return object;
+}
+
+const char *storage_warning(struct shk_arena *arena, const struct shk_storage *object)
+{
+	const char *kind = shk_storage_kind_name(object->kind);
+	char name[TEXT_QUOTED_SIZE];
+
+	if (!object->name)
+		return shk_arena_printf(arena, "skipped a %s without a name", kind);
+	if (!object->fault)
+		return NULL;
+	return shk_arena_printf(arena, "cannot read %s %s: %s", kind,
+				text_quote(shk_sv(object->name), name), object->fault);
 }
 
 struct shk_storage storage_read_oversized(struct shk_arena *arena, struct shk_sv text,

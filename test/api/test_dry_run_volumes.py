@@ -1,8 +1,12 @@
 """Dry runs follow volumes, huge pages and other extended resources, offline and through the API."""
+import json
+import re
+
 import pytest
 
 import shapes
 from storage import bound, claim, in_zone, mounts, storage_class, volume
+from test_cli import ctl
 from test_dry_run_decisions import GPU, node, pod, predict  # noqa: F401
 from town import MINE, running
 
@@ -81,6 +85,16 @@ def test_a_volume_that_is_too_deep_affects_only_its_pods(predict):  # noqa: F811
     cluster = [*CLUSTER, claim("c", MINE, volumeName="v"), {**volume("v"), "spec": {"nodeAffinity": deep}}]
     assert UNEVALUATED in predict(cluster, pod(volumes=mounts("c")))["caveats"]
     assert places(predict(cluster, pod(volumes=mounts("in-b")))) == ["b"]
+
+
+@pytest.mark.parametrize("spoiled, warning", [
+    ({**volume("v"), "spec": {"nodeAffinity": 7}}, "cannot read PersistentVolume .v.: /spec/nodeAffinity"),
+    ({**volume("v"), "metadata": {}}, "skipped a PersistentVolume without a name"),
+])
+def test_a_snapshot_warns_of_a_bad_object(tmp_path, spoiled, warning):
+    (tmp_path / "cluster.json").write_text(json.dumps(listed(*NODES, spoiled)))
+    result = ctl("assess", "-f", tmp_path / "cluster.json")
+    assert result.status == 0 and re.search(warning, result.err)
 
 
 def test_replicas_cannot_share_a_read_write_once_pod_claim(predict):  # noqa: F811

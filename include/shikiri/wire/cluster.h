@@ -81,7 +81,7 @@ struct shk_cluster {
 	size_t n_storage;
 	const struct shk_gpu_hint *hints; /* only from the readers that say so */
 	size_t n_hints;
-	const char *warning;             /* names the kinds that the last read skipped; or NULL */
+	const char *warning;             /* what the last read skipped or could not read; or NULL */
 	struct shk_cluster_index *index; /* private to the reader */
 };
 
