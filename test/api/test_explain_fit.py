@@ -46,7 +46,7 @@ def test_each_pod_is_told_of_its_own_claim(town):
     names = ["absent", "gone", "unbound", "far", "further"]
     here = town([*zones(), claim("unbound"), *bound("far", "c"), *bound("further", "c")], documents(),
                 [shapes.pod(name, {GPU: 1}, volumes=mounts(name)) for name in names])
-    for name, code in zip(names, 3 * ["VolumeNotReady"] + 2 * ["VolumeNodeConflict"]):
+    for name, code in zip(names, 3 * ["VolumeNotReady"] + 2 * ["VolumeNodeConflict"], strict=True):
         explanation = here.explain(name)
         for got, headline in [(explanation["code"], explanation["headline"]), listed(here)[name]]:
             assert got == code and f"PersistentVolumeClaim {name}" in headline

@@ -52,7 +52,7 @@ def rdma_on_one_node():
 
 def members_with(*claims):
     return [*nodes(), *bound("in-a", "a"), *bound("in-b", "b"),
-            *(member(name, 2, 4, volumes=mounts(claim)) for name, claim in zip("xy", claims))]
+            *(member(name, 2, 4, volumes=mounts(claim)) for name, claim in zip("xy", claims, strict=True))]
 
 
 @pytest.mark.parametrize("items, has_turn", [
