@@ -1,0 +1,153 @@
+/* fixture.h - the queue on two nodes of four GPUs. Pods whose name begins with `a` are of the
+ * tenant audio, which has no guarantee; the others are of vision, which is guaranteed four GPUs and
+ * lends them. They have no creation time, so each has waited long enough to reserve as a borrower.
+ */
+#ifndef SHIKIRI_TEST_PENDING_FIXTURE_H
+#define SHIKIRI_TEST_PENDING_FIXTURE_H
+
+#include "../state/live.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "shikiri/base/units.h"
+#include "shikiri/pending/plan.h"
+
+#define TENANT(name, spec)                                                                         \
+	"apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: " name "}\nspec: " spec "\n"
+#define LENDER                                                                                     \
+	TENANT("vision", "{namespaces: [v], quota: {gpuEquivalents: {guaranteed: \"4\", "          \
+			 "ceiling: \"8\", lendable: \"4\"}}}")
+#define GROUP(size)                                                                                \
+	",\"labels\":{\"shikiri.dev/pod-group\":\"g\"},"                                           \
+	"\"annotations\":{\"shikiri.dev/pod-group-size\":\"" size "\"}"
+#define AWAY_FROM_GROUP                                                                            \
+	"\"affinity\":{\"podAntiAffinity\":{\"requiredDuringSchedulingIgnoredDuringExecution\":[{" \
+	"\"topologyKey\":\"zone\",\"labelSelector\":{\"matchLabels\":{"                            \
+	"\"shikiri.dev/pod-group\":\"g\"}}}]}},"
+#define SERVICE                                                                                    \
+	",\"ownerReferences\":[{\"apiVersion\":\"apps/v1\",\"kind\":\"StatefulSet\","              \
+	"\"name\":\"s\",\"uid\":\"s\",\"controller\":true}]"
+#define ZONAL_GROUP                                                                                \
+	",\"labels\":{\"shikiri.dev/pod-group\":\"g\"},\"annotations\":{"                          \
+	"\"shikiri.dev/pod-group-size\":\"2\",\"shikiri.dev/pod-group-topology\":\"zone\"}"
+#define CPUS(n) "\"overhead\":{\"cpu\":\"" n "\"},"
+#define HOUR_MS INT64_C(3600000)
+
+static struct live *live;
+static const struct shk_pending_plan *plan;
+static int64_t now_ms;
+static int64_t nudged_ms; /* of every pod */
+static const char *scheduler;
+static const char *queued; /* the pod that filter has rejected as Queued */
+static struct shk_arena texts;
+static struct shk_node_set (*list_offered)(void *, const char *, struct shk_arena *);
+
+static inline int set_up(void **state)
+{
+	int status = live_set_up(state);
+
+	live = *state;
+	plan = NULL;
+	scheduler = queued = NULL;
+	now_ms = 1000000;
+	nudged_ms = 0;
+	list_offered = NULL;
+	fixture_apply(&live->f, LENDER, false, false);
+	return status;
+}
+
+static inline int tear_down(void **state)
+{
+	shk_pending_plan_unref(plan);
+	shk_arena_fini(&texts);
+	return live_tear_down(state);
+}
+
+static inline void put_with(const char *name, int gpus, const char *node, const char *phase,
+			    const char *meta, const char *spec)
+{
+	char json[1024];
+
+	(void)snprintf(json, sizeof json,
+		       "{\"metadata\":{\"name\":\"%s\",\"namespace\":\"%s\",\"uid\":\"%s\"%s},"
+		       "\"spec\":{%s\"schedulerName\":\"s\",\"nodeName\":\"%s\",\"containers\":[{"
+		       "\"resources\":{\"limits\":{\"nvidia.com/gpu\":\"%d\"}}}]},"
+		       "\"status\":{\"phase\":\"%s\"}}",
+		       name, name[0] == 'a' ? "a" : "v", name, meta, spec, node, gpus, phase);
+	live_raw(live, SHK_KUBE_PODS, SHK_FACT_PUT, json);
+	live_deliver(live);
+}
+
+static inline void put(const char *name, int gpus, const char *node, const char *phase,
+		       const char *meta)
+{
+	put_with(name, gpus, node, phase, meta, "");
+}
+
+static inline void pend(const char *name, int gpus)
+{
+	put(name, gpus, "", "Pending", "");
+}
+
+static inline void run(const char *name, int gpus, const char *node)
+{
+	put(name, gpus, node, "Running", "");
+}
+
+static inline struct shk_attempts attempts(void *context, const char *uid)
+{
+	(void)context;
+	return (struct shk_attempts){
+	    .nudged_ms = nudged_ms, .rejected_ms = 1, .was_queued = shk_str_equals(uid, queued)};
+}
+
+static inline void replan(int64_t after_ms)
+{
+	const struct shk_moment moment = {.now_s = live->f.env.now_s};
+	const struct shk_pending_input input = {.edition = live->f.boot.state->current,
+						.moment = &moment,
+						.now_ms = now_ms += after_ms,
+						.previous = plan,
+						.schedulers = &scheduler,
+						.n_schedulers = scheduler != NULL,
+						.attempts = attempts,
+						.offered = list_offered};
+
+	plan = shk_pending_plan_new(&input);
+	shk_pending_plan_unref(input.previous);
+}
+
+static inline const struct shk_entry *entry(const char *name)
+{
+	const struct shk_member *member = shk_pending_member(plan, name);
+
+	if (!member)
+		abort();
+	return member->entry;
+}
+
+/* Filter's code, on the current edition and the latest plan; "" if the pod passes. */
+static inline const char *filter(const char *name, const char *node)
+{
+	const struct shk_edition *edition = live->f.boot.state->current;
+	const struct shk_moment moment = {.now_s = live->f.env.now_s};
+	const struct shk_candidate candidate = {node, shk_view_node(&edition->view, node)};
+	struct shk_claim claim;
+	struct shk_question question = {.claim = &claim, .candidates = &candidate, .n = 1};
+	struct shk_arena arena = {0};
+	struct shk_decision decision;
+	const char *code;
+
+	shk_claim_build(&edition->view, &shk_edition_pod(edition, name)->pod, &arena, &claim);
+	shk_pending_withhold(plan, edition, &moment, &arena, &question);
+	shk_decide(&edition->view, &moment, &question, &arena, &decision);
+	code = shk_reason_row(decision.verdicts[0].reason)->code;
+	shk_arena_fini(&arena);
+	return code;
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+#endif
