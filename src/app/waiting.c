@@ -140,7 +140,6 @@ void shk_waitlist_asked(struct shk_waitlist *list, const char *uid, const char *
 	shk_lock(&list->lock);
 	entry = waitlist_open(list, uid, group_name);
 	if (entry) {
-		entry->waiting.was_asked_about = true;
 		keep_set(&entry->waiting.nodes, nodes);
 		if (reason != SHK_FITS) {
 			entry->waiting.attempts.rejected_ms = now_ms;
@@ -366,10 +365,8 @@ void shk_waitlist_nudged(struct shk_waitlist *list, const char *uid, const char 
 
 	shk_lock(&list->lock);
 	entry = open_within(list, uid, group_name, SIZE_MAX);
-	if (entry) {
-		entry->waiting.was_asked_about = true;
+	if (entry)
 		entry->waiting.attempts.nudged_ms = now_ms;
-	}
 	shk_unlock(&list->lock);
 }
 

@@ -21,7 +21,6 @@ struct shk_waitlist; /* opaque */
 
 /* One pod, as of a moment. */
 struct shk_waiting {
-	bool was_asked_about;      /* by its scheduler, or nudged */
 	struct shk_node_set nodes; /* which the scheduler would take */
 	struct shk_attempts attempts;
 };

@@ -87,16 +87,6 @@ const struct shk_running_group *shk_running_group_of(const struct shk_running_gr
 		   : NULL;
 }
 
-const struct shk_running_group *shk_running_group_find(const struct shk_running_groups *groups,
-						       const struct shk_pod *pod)
-{
-	static const struct shk_running_group none;
-	const char *key = shk_pod_group_key(pod, groups->arena);
-	uint32_t at;
-
-	return shk_map_find(&groups->by_key, key, &at) ? &groups->items[at] : &none;
-}
-
 bool shk_pods_share_group(const struct shk_pod *a, const struct shk_pod *b)
 {
 	return a->group && b->group && !a->group->fault && !b->group->fault &&

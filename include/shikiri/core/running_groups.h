@@ -24,9 +24,6 @@ struct shk_running_groups *shk_running_groups_new(const struct shk_pod_index *in
 /* NULL if the pod runs alone or is beyond its group's size, or if groups is NULL. */
 const struct shk_running_group *shk_running_group_of(const struct shk_running_groups *groups,
 						     const struct shk_pod *pod);
-/* The running members of the group that the pod declares, possibly none. */
-const struct shk_running_group *shk_running_group_find(const struct shk_running_groups *groups,
-						       const struct shk_pod *pod);
 
 /* Whether both declare the same group. */
 bool shk_pods_share_group(const struct shk_pod *a, const struct shk_pod *b);

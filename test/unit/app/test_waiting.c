@@ -75,15 +75,15 @@ static void a_tenant_fills_its_own_room_only(void **state)
 	do {
 		(void)snprintf(uid, sizeof uid, "u%d", n++);
 		ask(list, uid, "a");
-	} while (n < 100000 && look_up(list, uid, &arena).was_asked_about);
+	} while (n < 100000 && look_up(list, uid, &arena).attempts.rejected_ms > 0);
 	assert_in_range(n, 1000, 99999);
 	assert_false(shk_waitlist_takes(list, uid, "a"));
 	assert_true(shk_waitlist_takes(list, "u1", "a") && shk_waitlist_takes(list, "other", "b"));
 	ask(list, "other", "b");
-	assert_true(look_up(list, "other", &arena).was_asked_about);
+	assert_true(look_up(list, "other", &arena).attempts.rejected_ms > 0);
 	shk_waitlist_end(list, "u1");
 	ask(list, uid, "a");
-	assert_true(look_up(list, uid, &arena).was_asked_about);
+	assert_true(look_up(list, uid, &arena).attempts.rejected_ms > 0);
 	shk_arena_fini(&arena);
 	shk_waitlist_free(list);
 }
@@ -120,7 +120,7 @@ static void the_last_question_counts(void **state)
 	shk_node_set_add(&nodes, 69);
 	shk_waitlist_asked(list, "u", "a", &nodes, SHK_FITS, 5);
 	waiting = look_up(list, "u", &arena);
-	assert_true(waiting.was_asked_about);
+	assert_int_equal(waiting.attempts.rejected_ms, 0);
 	assert_true(shk_node_set_has(&waiting.nodes, 69));
 	assert_false(shk_node_set_has(&waiting.nodes, 68));
 	assert_false(shk_node_set_has(&waiting.nodes, 1000));
@@ -128,7 +128,7 @@ static void the_last_question_counts(void **state)
 	shk_waitlist_asked(list, "u", "a", &nodes, SHK_FITS, 6);
 	waiting = look_up(list, "u", &arena);
 	assert_false(shk_node_set_has(&waiting.nodes, 69));
-	assert_false(look_up(list, "other", &arena).was_asked_about);
+	assert_int_equal(look_up(list, "other", &arena).nodes.n_words, 0);
 	shk_arena_fini(&arena);
 	shk_waitlist_free(list);
 }
