@@ -179,7 +179,7 @@ static int64_t earlier(int64_t a, int64_t b)
 
 static int64_t rest_after_ms(const struct shk_pending_plan *plan, int64_t worked_us)
 {
-	if (shk_pending_has_blocked(plan))
+	if (plan->has_blocked)
 		return worked_us * REST_IF_BLOCKED / 1000;
 	return earlier(worked_us * REST_OTHERWISE / 1000, LONGEST_REST_MS);
 }

@@ -253,9 +253,8 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft 
 
 bool shk_reason_is_lack_of_room(enum shk_reason reason)
 {
-	return reason == SHK_REASON_INSUFFICIENT_RESOURCES ||
-	       (shk_reason_is_curable(reason) && reason != SHK_REASON_QUOTA_CEILING &&
-		reason != SHK_REASON_BAND_MAY_NOT_BORROW);
+	return shk_reason_is_curable(reason) && reason != SHK_REASON_QUOTA_CEILING &&
+	       reason != SHK_REASON_BAND_MAY_NOT_BORROW;
 }
 
 /* The CPU and quota checks come before those of the node's size, and so can hide them. */
@@ -317,9 +316,9 @@ static void rank_nodes(struct planning *p, struct pod_class *class_,
 	}
 }
 
-void shk_class_examine(struct planning *p, const struct shk_member *member,
-		       struct pod_class *class_)
+void shk_class_examine(struct planning *p, const struct shk_member *member)
 {
+	struct pod_class *class_ = class_of(p, member);
 	const struct shk_view *view = &p->draft.view;
 	struct shk_question question;
 	const struct shk_decision decision =
@@ -330,9 +329,8 @@ void shk_class_examine(struct planning *p, const struct shk_member *member,
 	for (size_t i = 0; i < view->n_nodes && !class_->is_examined; i++) {
 		enum shk_reason reason = decision.verdicts[i].reason;
 
-		if (reason != SHK_FITS &&
-		    !((shk_reason_is_curable(reason) || shk_reason_is_lack_of_room(reason)) &&
-		      shk_node_could_hold(view->nodes[i], member->claim)))
+		if (reason != SHK_FITS && !(shk_reason_is_curable(reason) &&
+					    shk_node_could_hold(view->nodes[i], member->claim)))
 			continue;
 		class_->lacks_room |= reason == SHK_FITS || shk_reason_is_lack_of_room(reason);
 		add_cost(p, class_, &estimate, view->nodes[i]);

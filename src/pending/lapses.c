@@ -115,7 +115,7 @@ static void charge_deleted(struct planning *p, const struct shk_plan_state *prev
 		const struct shk_pod_object *pod = shk_edition_pod(p->input->edition, uid);
 
 		if (old->force == FORCE_ON_ALL && old->history.held_ms == 0 &&
-		    previous->has_blocked && !shk_edition_alloc(p->input->edition, uid) &&
+		    p->input->previous->has_blocked && !shk_edition_alloc(p->input->edition, uid) &&
 		    (!pod || (pod->pod.deleting && !pod->pod.node_name)))
 			charge(p, shk_entries_tenant(p, old->tenant->name), LATER_DEBT_MS);
 	}
@@ -170,7 +170,7 @@ static int64_t first_nudge_ms(const struct planning *p, const struct entry *entr
 
 	if (attempts->rejected_ms > 0 || attempts->nudged_ms > 0 || member->pod->scheduler_says)
 		return 0;
-	if (entry->force == FORCE_ON_ALL && p->state->has_blocked && quiet_ms > overdue_ms)
+	if (entry->force == FORCE_ON_ALL && p->plan->has_blocked && quiet_ms > overdue_ms)
 		return overdue_ms;
 	return later(quiet_ms, is_new ? overdue_ms : 0);
 }

@@ -132,7 +132,7 @@ bool shk_member_has_slack(struct planning *p, const struct shk_member *member)
 	struct pod_class *class_ = class_of(p, member);
 
 	if (!class_->is_examined)
-		shk_class_examine(p, member, class_);
+		shk_class_examine(p, member);
 	return !member->pod->rules && place_on_best(p, member, &class_->nodes, NULL);
 }
 
@@ -187,7 +187,7 @@ static struct shk_node_list list_free(void *context, const struct shk_member *me
 		(void)place_on_best(p, member, &class_->nodes, NULL); /* drops the full nodes */
 		return class_->nodes;
 	}
-	shk_class_examine(p, member, class_);
+	shk_class_examine(p, member);
 	all.items = SHK_NEW_ARRAY(&p->arena, p->view->n_nodes, uint32_t);
 	is_listed = SHK_NEW_ARRAY(&p->arena, p->view->n_nodes, bool);
 	for (; all.n < class_->nodes.n; all.n++) {
@@ -252,10 +252,8 @@ void shk_entry_unplace(struct planning *p, struct entry *entry)
 void shk_entry_examine(struct planning *p, const struct entry *entry)
 {
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
-		struct pod_class *class_ = class_of(p, &entry->members[i]);
-
-		if (!class_->is_examined)
-			shk_class_examine(p, &entry->members[i], class_);
+		if (!class_of(p, &entry->members[i])->is_examined)
+			shk_class_examine(p, &entry->members[i]);
 	}
 }
 

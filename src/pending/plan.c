@@ -44,11 +44,6 @@ const struct shk_alloc *shk_member_place(const struct shk_member *member)
 					: member->turn;
 }
 
-bool shk_pending_has_blocked(const struct shk_pending_plan *plan)
-{
-	return plan->state->has_blocked;
-}
-
 void shk_plan_add_aside(struct planning *p, const struct entry *entry, bool is_reservation)
 {
 	struct shk_plan_state *state = p->state;

@@ -122,7 +122,6 @@ struct shk_plan_state {
 	struct shk_reclaim_plan *reclaims;
 	bool has_scheduler;
 	bool has_offers;
-	bool has_blocked;
 };
 
 /* Pods that every check treats alike, so that one search serves them all. */
@@ -230,8 +229,7 @@ struct pod_class *shk_class_restrict(struct planning *p, const struct pod_class 
 struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft *draft,
 				     const struct shk_member *member, const uint32_t *nodes,
 				     size_t n, struct shk_question *ret_question);
-void shk_class_examine(struct planning *p, const struct shk_member *member,
-		       struct pod_class *class_);
+void shk_class_examine(struct planning *p, const struct shk_member *member);
 /* Whether other tenants' pods, by ending, could cure that refusal. */
 bool shk_reason_is_lack_of_room(enum shk_reason reason);
 /* Whether the node is large enough for the pod. */

@@ -123,8 +123,7 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 		size_t at = (first + i) % n;
 		enum shk_reason reason = decision.verdicts[at].reason;
 
-		if ((!shk_reason_is_curable(reason) && !shk_reason_is_lack_of_room(reason)) ||
-		    shk_is_withheld(&question, at) ||
+		if (!shk_reason_is_curable(reason) || shk_is_withheld(&question, at) ||
 		    (needs_offer &&
 		     !shk_node_set_has(offered, p->input->edition->directory->slots[at])))
 			continue;

@@ -339,7 +339,7 @@ void shk_turns_give(struct planning *p)
 		relax(p, entry);
 		state->n_firm_turns += entry->force == FORCE_ON_ALL;
 		if (entry->pub.state == SHK_ENTRY_BLOCKED)
-			state->has_blocked = entry->tenant->has_blocked = true;
+			p->plan->has_blocked = entry->tenant->has_blocked = true;
 		if (entry->pub.state != SHK_ENTRY_TURN)
 			entry->history.had_reservation = entry->pub.reservation.n > 0;
 	}

@@ -406,7 +406,7 @@ static void withhold_for_others(struct call *call)
 	withhold_kept_quota(call, view);
 	if (!has_nothing_ahead(call))
 		withhold_taken(call);
-	if (!view->policy->queue.is_off && call->state->has_blocked &&
+	if (!view->policy->queue.is_off && plan->has_blocked &&
 	    plan->edition->loosened != call->edition->loosened)
 		withhold_freed(call, &plan->edition->view);
 	if (has_turn(call)) {

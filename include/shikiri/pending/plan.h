@@ -96,6 +96,7 @@ struct shk_pending_plan {
 	int64_t next_ms;  /* when time alone may change the plan */
 	int64_t n_lapsed; /* turns that lapsed since the previous plan */
 	int64_t work;     /* what making it cost, in node checks */
+	bool has_blocked; /* some entry is SHK_ENTRY_BLOCKED */
 	struct shk_plan_state *state;
 };
 
@@ -146,9 +147,6 @@ const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan,
 
 /* What its turn or its reservation sets aside for the member, or NULL. */
 const struct shk_alloc *shk_member_place(const struct shk_member *member);
-
-/* Whether any entry is SHK_ENTRY_BLOCKED. */
-bool shk_pending_has_blocked(const struct shk_pending_plan *plan);
 
 /* Sets is_withheld and withheld_for of a filter question about the edition, which may be newer than
  * the plan. A GPU that was freed in between is withheld if any entry was waiting for one. */
