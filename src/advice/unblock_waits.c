@@ -127,7 +127,6 @@ static bool passes_without(struct search *search, const struct own_pods *gone,
 			   const struct shk_candidate *nodes, size_t n)
 {
 	struct shk_question question = {.claim = search->plight->claim, .n = n};
-	struct shk_candidate *candidates;
 	struct shk_draft draft;
 	struct shk_arena scratch;
 	struct way way;
@@ -135,7 +134,6 @@ static bool passes_without(struct search *search, const struct own_pods *gone,
 
 	shk_arena_init(&scratch, 0);
 	shk_draft_begin(&draft, search->plight->view, &scratch);
-	candidates = SHK_NEW_ARRAY(&scratch, n, struct shk_candidate);
 	for (size_t i = 0; i < gone->n; i++) {
 		const struct shk_pod *pod =
 		    shk_pod_index_find(search->plight->pods, gone->items[i]);
@@ -145,14 +143,7 @@ static bool passes_without(struct search *search, const struct own_pods *gone,
 		else
 			shk_draft_release(&draft, gone->items[i]);
 	}
-	for (size_t i = 0; i < n; i++) {
-		candidates[i] = nodes[i];
-		for (size_t k = 0; k < gone->n; k++) {
-			if (strcmp(nodes[i].name, gone->items[k]->node) == 0)
-				candidates[i].node = shk_view_node(&draft.view, nodes[i].name);
-		}
-	}
-	question.candidates = candidates;
+	question.candidates = shk_candidates_in(&draft.view, nodes, n, &scratch);
 	assume(search->plight, gone, -1);
 	passes = search_passes(search, &draft.view, &question, &way);
 	assume(search->plight, gone, +1);

@@ -5,6 +5,7 @@
 
 #include "shikiri/advice/headline.h"
 #include "shikiri/advice/unblock.h"
+#include "shikiri/core/draft.h"
 #include "shikiri/core/leaving.h"
 
 static const struct shk_view *view_of(const struct inquiry *q)
@@ -484,18 +485,14 @@ static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
 /* A fix must not count on capacity that is set aside for another pod. */
 static struct shk_plight plight_after_turns(struct inquiry *q)
 {
-	struct shk_candidate *candidates = SHK_NEW_ARRAY(q->arena, q->n, struct shk_candidate);
 	struct shk_decision *decision = SHK_NEW(q->arena, struct shk_decision);
-	const struct shk_question question = question_of(q, candidates, q->n);
 	struct shk_plight plight = plight_of(q);
+	struct shk_question question;
 
 	plight.view = inquiry_view_after_turns(q);
-	for (size_t i = 0; i < q->n; i++) {
-		candidates[i].name = q->candidates[i].name;
-		candidates[i].node = shk_view_node(plight.view, candidates[i].name);
-	}
+	plight.candidates = shk_candidates_in(plight.view, q->candidates, q->n, q->arena);
+	question = question_of(q, plight.candidates, q->n);
 	shk_decide(plight.view, &q->moment, &question, q->arena, decision);
-	plight.candidates = candidates;
 	plight.decision = decision;
 	return plight;
 }

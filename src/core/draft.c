@@ -10,14 +10,31 @@ static int by_uid(const void *uid, const void *resident)
 	return strcmp(uid, ((const struct shk_resident *)resident)->alloc->uid);
 }
 
+const struct shk_resident *shk_node_resident(const struct shk_node *node, const char *uid)
+{
+	if (node->n_residents == 0)
+		return NULL;
+	return bsearch(uid, node->residents, node->n_residents, sizeof *node->residents, by_uid);
+}
+
 const struct shk_alloc *shk_node_alloc_of(const struct shk_node *node, const struct shk_pod *pod)
 {
-	const struct shk_resident *found = NULL;
+	const struct shk_resident *found = shk_node_resident(node, pod->uid);
 
-	if (node->n_residents > 0)
-		found =
-		    bsearch(pod->uid, node->residents, node->n_residents, sizeof *found, by_uid);
 	return found ? found->alloc : NULL;
+}
+
+const struct shk_candidate *shk_candidates_in(const struct shk_view *view,
+					      const struct shk_candidate *candidates, size_t n,
+					      struct shk_arena *arena)
+{
+	struct shk_candidate *found = SHK_NEW_ARRAY(arena, n, struct shk_candidate);
+
+	for (size_t i = 0; i < n; i++) {
+		found[i].name = candidates[i].name;
+		found[i].node = shk_view_node(view, candidates[i].name);
+	}
+	return found;
 }
 
 static void count_pod(struct shk_draft *draft, const struct shk_pod *pod, const char *name,

@@ -1,11 +1,11 @@
 #include "shikiri/core/victims.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "checks.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/core/charge.h"
+#include "shikiri/core/draft.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/shared_claims.h"
 
@@ -76,17 +76,10 @@ struct trial {
 	struct shk_load freed;
 };
 
-static int by_uid(const void *uid, const void *resident)
-{
-	return strcmp(uid, ((const struct shk_resident *)resident)->alloc->uid);
-}
-
 static uint32_t find_resident(const struct shk_node *node, const char *uid)
 {
-	const struct shk_resident *found = NULL;
+	const struct shk_resident *found = shk_node_resident(node, uid);
 
-	if (node->n_residents > 0)
-		found = bsearch(uid, node->residents, node->n_residents, sizeof *found, by_uid);
 	return found ? (uint32_t)(found - node->residents) : NOBODY;
 }
 

@@ -14,19 +14,16 @@ static bool waits_in_queue(const struct planner *planner, const struct shk_claim
 static const bool *find_withheld(const struct planner *planner, const struct shk_question *question,
 				 const struct shk_draft *behind)
 {
-	struct shk_candidate *candidates =
-	    SHK_NEW_ARRAY(behind->arena, question->n, struct shk_candidate);
 	bool *is_withheld = SHK_NEW_ARRAY(planner->arena, question->n, bool);
-	const struct shk_question later = {.claim = question->claim,
-					   .candidates = candidates,
-					   .n = question->n,
-					   .n_ranked = 1,
-					   .checks_fit = true};
+	const struct shk_question later = {
+	    .claim = question->claim,
+	    .candidates =
+		shk_candidates_in(&behind->view, question->candidates, question->n, behind->arena),
+	    .n = question->n,
+	    .n_ranked = 1,
+	    .checks_fit = true};
 	struct shk_decision decision;
 
-	for (size_t i = 0; i < question->n; i++)
-		candidates[i] = (struct shk_candidate){.name = question->candidates[i].name,
-						       .node = behind->nodes[i]};
 	shk_decide(&behind->view, &planner->moment, &later, behind->arena, &decision);
 	for (size_t i = 0; i < question->n; i++)
 		is_withheld[i] = decision.verdicts[i].reason != SHK_FITS ||

@@ -246,14 +246,9 @@ static void withhold_kept_quota(struct call *call, const struct shk_view *view)
 /* A stale view of the volumes must reject no node that kube-scheduler has offered. */
 static struct shk_decision decide_behind(struct call *call, const struct places *places)
 {
-	struct shk_candidate *candidates =
-	    SHK_NEW_ARRAY(call->arena, call->question->n, struct shk_candidate);
 	struct shk_claim claim = *call->question->claim;
-	const struct shk_question question = {.claim = &claim,
-					      .candidates = candidates,
-					      .n = call->question->n,
-					      .n_ranked = 1,
-					      .checks_fit = true};
+	struct shk_question question = {
+	    .claim = &claim, .n = call->question->n, .n_ranked = 1, .checks_fit = true};
 	struct shk_decision decision;
 	struct shk_moment moment;
 	struct shk_draft draft;
@@ -267,10 +262,8 @@ static struct shk_decision decide_behind(struct call *call, const struct places 
 		if (!places->is_reserved[i])
 			(void)shk_map_add(&placed, places->items[i].pod->uid, 0);
 	}
-	for (size_t i = 0; i < question.n; i++) {
-		candidates[i].name = call->question->candidates[i].name;
-		candidates[i].node = shk_view_node(&draft.view, candidates[i].name);
-	}
+	question.candidates =
+	    shk_candidates_in(&draft.view, call->question->candidates, question.n, call->arena);
 	withhold_kept_quota(call, &draft.view);
 	moment = other_holds(call, &placed);
 	shk_decide(&draft.view, &moment, &question, call->arena, &decision);

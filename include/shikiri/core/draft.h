@@ -18,7 +18,13 @@ void shk_draft_add_pod(struct shk_draft *draft, const struct shk_pod *pod, const
 /* The pod must be on the node. For an allocation without a pod, see shk_draft_release. */
 void shk_draft_remove_pod(struct shk_draft *draft, const struct shk_pod *pod, const char *node);
 
-/* NULL if the pod has no allocation on the node. */
+/* The candidates of the same names, with their nodes in that view, such as a draft's. */
+const struct shk_candidate *shk_candidates_in(const struct shk_view *view,
+					      const struct shk_candidate *candidates, size_t n,
+					      struct shk_arena *arena);
+
+/* Both NULL if the pod has no allocation on the node. */
+const struct shk_resident *shk_node_resident(const struct shk_node *node, const char *uid);
 const struct shk_alloc *shk_node_alloc_of(const struct shk_node *node, const struct shk_pod *pod);
 
 #endif
