@@ -365,12 +365,7 @@ enum cli_exit cli_read_nodes(struct cli *cli, const struct shk_value **ret_nodes
 static int64_t *counter_of(struct shk_map *keys, int64_t *counters, const struct shk_pod *pod,
 			   struct shk_arena *arena)
 {
-	const char *key = shk_pod_group_key(pod, arena);
-	uint32_t at = (uint32_t)keys->n;
-
-	if (!shk_map_add(keys, key, at))
-		(void)shk_map_find(keys, key, &at);
-	return &counters[at];
+	return &counters[shk_map_number(keys, shk_pod_group_key(pod, arena))];
 }
 
 /* There is no queue to form the groups, so each needs all the members that it lacks. */

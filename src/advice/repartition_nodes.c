@@ -172,8 +172,7 @@ static void assign_group(struct mig_cluster *cluster, struct mig_node *node)
 					       base->pools[i].resource,
 					       (long long)base->pools[i].allocatable);
 	}
-	(void)shk_map_add(&cluster->groups, key, (uint32_t)cluster->groups.n);
-	(void)shk_map_find(&cluster->groups, key, &node->group);
+	node->group = shk_map_number(&cluster->groups, key);
 }
 
 static bool is_changing_to(const struct shk_repartition *record, const char *layout)

@@ -399,10 +399,8 @@ static void find_served(struct planner *planner, struct shk_arena *arena)
 static struct shk_peers *count_peers(struct planner *planner, const struct shk_pod *pod)
 {
 	struct shk_draft *draft = &planner->cluster.draft;
-	uint32_t at = (uint32_t)planner->namespaces.n;
+	uint32_t at = shk_map_number(&planner->namespaces, pod->namespace_);
 
-	if (!shk_map_add(&planner->namespaces, pod->namespace_, at))
-		(void)shk_map_find(&planner->namespaces, pod->namespace_, &at);
 	planner->peers_costs[at] += shk_peers_cost(draft->pods, pod);
 	return planner->peers_costs[at] > MOST_PEERS_COST
 		   ? NULL

@@ -331,15 +331,12 @@ static void pending_pods(const struct shk_edition *edition, struct shk_arena *ar
 
 	shk_map_init(&map, arena, 0);
 	for (size_t i = 0; i < pending.n_ungated; i++) {
-		const struct shk_pod_object *pod = pending.items[i];
-		struct shk_identity identity;
-		uint32_t at = (uint32_t)map.n;
+		const struct shk_pod *pod = &pending.items[i]->pod;
+		const struct shk_identity identity = shk_tenancy_identify(
+		    view->tenancy, view->policy, pod->namespace_, pod->uid, arena);
+		uint32_t at = shk_map_number(&map, identity.tenant_name);
 
-		identity = shk_tenancy_identify(view->tenancy, view->policy, pod->pod.namespace_,
-						pod->pod.uid, arena);
-		if (shk_map_add(&map, identity.tenant_name, at))
-			tenants[at] = identity.tenant_name;
-		(void)shk_map_find(&map, identity.tenant_name, &at); /* is there by now */
+		tenants[at] = identity.tenant_name;
 		counts[at]++;
 	}
 	gauge(out, "shikiri_pending_pods", "Pending GPU pods, by tenant.");

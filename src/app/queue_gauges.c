@@ -23,12 +23,11 @@ static const struct longest_wait *find_waits(const struct shk_pending_plan *plan
 	shk_map_init(&index, arena, 0);
 	for (size_t i = 0; i < plan->n_entries; i++) {
 		const struct shk_entry *entry = plan->entries[i];
-		uint32_t at = (uint32_t)index.n;
+		uint32_t at;
 
 		if (!waits_for_turn(entry))
 			continue;
-		if (!shk_map_add(&index, entry->tenant, at))
-			(void)shk_map_find(&index, entry->tenant, &at); /* it is there */
+		at = shk_map_number(&index, entry->tenant);
 		waits[at].tenant = entry->tenant;
 		if (now_s - entry->since_s > waits[at].seconds[entry->is_entitled])
 			waits[at].seconds[entry->is_entitled] = now_s - entry->since_s;

@@ -83,11 +83,8 @@ static bool take_slot(const struct shk_view *view, const struct shk_pod *pod,
 {
 	const struct shk_identity identity = shk_tenancy_identify(
 	    view->tenancy, view->policy, pod->namespace_, pod->uid, tenants->arena);
-	uint32_t at = (uint32_t)tenants->n;
 
-	if (!shk_map_add(tenants, identity.tenant_name, at))
-		(void)shk_map_find(tenants, identity.tenant_name, &at); /* is there */
-	return counts[at]++ < TENANT_MOST;
+	return counts[shk_map_number(tenants, identity.tenant_name)]++ < TENANT_MOST;
 }
 
 /* Sends each release's next request. Returns whether any had to wait. */

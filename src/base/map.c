@@ -68,6 +68,15 @@ bool shk_map_add(struct shk_map *map, const char *key, uint32_t value)
 	return true;
 }
 
+uint32_t shk_map_number(struct shk_map *map, const char *key)
+{
+	uint32_t number = (uint32_t)map->n;
+
+	if (!shk_map_find(map, key, &number))
+		(void)shk_map_add(map, key, number); /* it is new */
+	return number;
+}
+
 bool shk_map_find(const struct shk_map *map, const char *key, uint32_t *ret_value)
 {
 	return shk_map_find_sv(map, shk_sv(key), ret_value);

@@ -90,8 +90,7 @@ static struct shk_topology build_topology(const struct shk_pod_index *index, con
 			domains = SHK_NEW_ARRAY(index->arena, view->n_nodes, uint32_t);
 			memset(domains, 0xff, view->n_nodes * sizeof *domains); /* SHK_NO_DOMAIN */
 		}
-		(void)shk_map_add(&values, value, (uint32_t)values.n);
-		(void)shk_map_find(&values, value, &domains[i]);
+		domains[i] = shk_map_number(&values, value);
 	}
 	return (struct shk_topology){key, domains, values.n};
 }

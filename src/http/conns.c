@@ -293,17 +293,7 @@ static size_t sweep_list(struct shk_link *list, int64_t now_ms)
 	return n;
 }
 
-/* Which of its address's connections this one is, newest first. */
-static uint32_t count_peer(struct shk_map *index, uint32_t *counts, const char *peer)
-{
-	uint32_t at = (uint32_t)index->n;
-
-	if (!shk_map_add(index, peer, at))
-		(void)shk_map_find(index, peer, &at); /* just found to be there */
-	return ++counts[at];
-}
-
-/* Of the n in the list each address keeps so many, and those that have just come. */
+/* Of the n in the list each address keeps its newest so many, and those that have just come. */
 static void thin_out(struct shk_link *list, size_t n, size_t most, int64_t now_ms)
 {
 	struct shk_arena arena;
@@ -320,7 +310,7 @@ static void thin_out(struct shk_link *list, size_t n, size_t most, int64_t now_m
 
 		next = link->next;
 		if (!conn->is_cut && !reads_events(conn) && !is_handshaking(conn) &&
-		    count_peer(&index, counts, conn->peer) > most &&
+		    ++counts[shk_map_number(&index, conn->peer)] > most &&
 		    waits_since(conn) <= now_ms - TIME_ENOUGH_MS)
 			push_out(conn);
 	}

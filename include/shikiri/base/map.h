@@ -26,6 +26,8 @@ struct shk_map {
 void shk_map_init(struct shk_map *map, struct shk_arena *arena, size_t expected);
 /* false when the key is there already; then nothing changes. */
 bool shk_map_add(struct shk_map *map, const char *key, uint32_t value);
+/* Numbers keys from 0 in the order in which they first come, and returns this one's number. */
+uint32_t shk_map_number(struct shk_map *map, const char *key);
 bool shk_map_find(const struct shk_map *map, const char *key, uint32_t *ret_value);
 bool shk_map_find_sv(const struct shk_map *map, struct shk_sv key, uint32_t *ret_value);
 /* A quick test by the key's shk_str_hash alone. false: the key is not there. */

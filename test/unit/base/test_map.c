@@ -91,12 +91,25 @@ static void views_match_whole_keys_only(void **state)
 	shk_arena_fini(&arena);
 }
 
+static void keys_are_numbered_as_they_come(void **state)
+{
+	struct shk_arena arena = {0};
+	struct shk_map map;
+
+	(void)state;
+	shk_map_init(&map, &arena, 0);
+	assert_int_equal(shk_map_number(&map, "b"), 0);
+	assert_int_equal(shk_map_number(&map, "a"), 1);
+	assert_int_equal(shk_map_number(&map, "b"), 0);
+	assert_int_equal(map.n, 2);
+	shk_arena_fini(&arena);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(an_empty_map_finds_nothing),
-	    cmocka_unit_test(a_key_is_added_once),
-	    cmocka_unit_test(many_keys),
+	    cmocka_unit_test(an_empty_map_finds_nothing),     cmocka_unit_test(a_key_is_added_once),
+	    cmocka_unit_test(keys_are_numbered_as_they_come), cmocka_unit_test(many_keys),
 	    cmocka_unit_test(views_match_whole_keys_only),
 	};
 
