@@ -84,11 +84,8 @@ bool shk_waitlist_hold(struct shk_waitlist *list, const struct shk_hold *hold,
 		       const char *group_name, int64_t ttl_ms, int64_t now_ms);
 /* Filter refused the pod: its hold ends, the mark of a lapsed one stays. */
 void shk_waitlist_refused(struct shk_waitlist *list, const char *uid, int64_t now_ms);
-/* The live ones, sorted by uid, copied to arena. */
-const struct shk_hold *shk_waitlist_holds(struct shk_waitlist *list, int64_t now_ms,
-					  struct shk_arena *arena, size_t *ret_n);
-/* The time, and all who are on their way in: these, and those for whom the edition keeps a place,
- * which are borrowed from it. */
+/* The time, and all who are on their way in, sorted by uid: the live holds, copied to arena, and
+ * those for whom the edition keeps a place, which are borrowed from it. */
 struct shk_moment shk_waitlist_moment(struct shk_waitlist *list, const struct shk_edition *edition,
 				      int64_t now_ms, struct shk_arena *arena);
 /* A moment that can be had again. */

@@ -249,14 +249,6 @@ static const struct shk_hold *take(struct shk_waitlist *list, struct shk_instant
 	return live;
 }
 
-const struct shk_hold *shk_waitlist_holds(struct shk_waitlist *list, int64_t now_ms,
-					  struct shk_arena *arena, size_t *ret_n)
-{
-	struct shk_instant instant = {.now_ms = now_ms};
-
-	return take(list, &instant, arena, ret_n);
-}
-
 /* Both sorted by uid. A pod is on its way in once: what is kept for it on its node says more than
  * the hold that it got when it passed filter. */
 static size_t merge(const struct shk_hold *claims, size_t n_claims, const struct shk_hold *holds,

@@ -21,7 +21,7 @@ struct shk_urgent {
 	struct shk_question question;
 	struct shk_case c;
 	struct shk_look look;
-	bool may_fit;
+	bool may_fit;   /* false: whoever left, no node would take the pod */
 	int64_t *spent; /* by budget, of one node */
 };
 
@@ -45,11 +45,6 @@ struct shk_urgent *shk_urgent_new(const struct shk_need_ask *ask, struct shk_are
 	urgent->may_fit = !ask->claim->managed || shk_case_judge(&urgent->c, &reasons) == SHK_FITS;
 	urgent->spent = SHK_NEW_ARRAY(arena, ask->n_budgets, int64_t);
 	return urgent;
-}
-
-bool shk_urgent_may_fit(const struct shk_urgent *urgent)
-{
-	return urgent->may_fit;
 }
 
 /* --- one node --------------------------------------------------------------------------------- */

@@ -206,16 +206,6 @@ void shk_conns_remove(struct shk_conns *conns, struct shk_conn *conn)
 	free(conn);
 }
 
-size_t shk_conns_count(struct shk_conns *conns)
-{
-	size_t n;
-
-	shk_lock(&conns->lock);
-	n = conns->n;
-	shk_unlock(&conns->lock);
-	return n;
-}
-
 void shk_conn_await(struct shk_conn *conn, enum shk_phase_of_conn phase)
 {
 	int64_t until = NO_DEADLINE;

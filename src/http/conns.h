@@ -67,7 +67,6 @@ void shk_conn_begin_handshake(struct shk_conn *conn);
 void shk_conn_welcome(struct shk_conn *conn);
 /* Frees conn. Accepts NULL. */
 void shk_conns_remove(struct shk_conns *conns, struct shk_conn *conn);
-size_t shk_conns_count(struct shk_conns *conns);
 /* The connection's clock starts for this phase. Any thread. Accepts NULL. */
 void shk_conn_await(struct shk_conn *conn, enum shk_phase_of_conn phase);
 

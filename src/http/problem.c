@@ -24,11 +24,6 @@ unsigned shk_problem_status(enum shk_problem problem)
 	return rows[problem].status;
 }
 
-const char *shk_problem_code(enum shk_problem problem)
-{
-	return rows[problem].code;
-}
-
 enum shk_problem shk_problem_of_status(unsigned status)
 {
 	for (size_t i = 1; i < SHK_PROBLEM_COUNT; i++) {

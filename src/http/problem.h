@@ -45,7 +45,6 @@ enum shk_problem {
 #define SHK_PROBLEM_TYPE "application/problem+json"
 
 unsigned shk_problem_status(enum shk_problem problem);
-const char *shk_problem_code(enum shk_problem problem);
 /* Which problem an HTTP status is, for refusals that know only that. */
 enum shk_problem shk_problem_of_status(unsigned status);
 /* Which problem a failed call is. Bad input with a JSON pointer could be read: 422. */

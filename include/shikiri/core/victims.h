@@ -53,8 +53,6 @@ struct shk_urgent; /* opaque */
 
 /* Prepared once for many nodes. Lives in arena; ask is borrowed. */
 struct shk_urgent *shk_urgent_new(const struct shk_need_ask *ask, struct shk_arena *arena);
-/* false: whoever left, no node would take the pod. */
-bool shk_urgent_may_fit(const struct shk_urgent *urgent);
 
 struct shk_eviction {
 	const struct shk_occupant *who;

@@ -26,13 +26,23 @@ static struct shk_hold hold(const char *uid, const char *tenant)
 	};
 }
 
+static const struct shk_hold *live_holds(struct shk_waitlist *list, int64_t now_ms,
+					 struct shk_arena *arena, size_t *ret_n)
+{
+	static const struct shk_edition empty;
+	const struct shk_moment moment = shk_waitlist_moment(list, &empty, now_ms, arena);
+
+	*ret_n = moment.n_holds;
+	return moment.holds;
+}
+
 static size_t count(struct shk_waitlist *list, int64_t now_ms)
 {
 	struct shk_arena arena;
 	size_t n;
 
 	shk_arena_init(&arena, 0);
-	(void)shk_waitlist_holds(list, now_ms, &arena, &n);
+	(void)live_holds(list, now_ms, &arena, &n);
 	shk_arena_fini(&arena);
 	return n;
 }
@@ -81,7 +91,7 @@ static void moves_and_is_not_prolonged(void **state)
 	assert_true(put(list, "u1", 0));
 	moved.node = "n2";
 	assert_true(shk_waitlist_hold(list, &moved, moved.tenant, TTL, TTL - 1));
-	live = shk_waitlist_holds(list, TTL - 1, &arena, &n);
+	live = live_holds(list, TTL - 1, &arena, &n);
 	assert_int_equal(n, 1);
 	assert_string_equal(live[0].node, "n2");
 	assert_int_equal(count(list, TTL), 0);
@@ -155,7 +165,7 @@ static void copies_are_sorted_and_whole(void **state)
 	assert_true(put(list, "u2", 0));
 	assert_true(put(list, "u3", 0));
 	assert_true(put(list, "u1", 0));
-	live = shk_waitlist_holds(list, 0, &arena, &n);
+	live = live_holds(list, 0, &arena, &n);
 	shk_waitlist_free(list);
 	assert_int_equal(n, 3);
 	assert_string_equal(live[0].uid, "u1");

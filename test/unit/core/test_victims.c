@@ -465,7 +465,6 @@ static void no_place_helps_a_pod_that_no_node_would_take(void **state)
 	(void)state;
 	open_full(&scene);
 	urgent = prepare(&scene, urgent_pod(&scene, "nowhere", GPU, 1, 10));
-	assert_false(shk_urgent_may_fit(urgent));
 	assert_string_equal(clear(&scene, urgent, false), NOBODY);
 	assert_false(shk_urgent_fits_without(urgent, town_find(&scene.town, "n"), is_gone));
 	town_close(&scene.town);

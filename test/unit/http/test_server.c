@@ -318,7 +318,7 @@ static void the_late_are_cut(void **state)
 	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, pair), 0);
 	shk_conns_init(&conns, 8, 0);
 	conn = shk_conns_add(&conns, pair[0], "here", SHK_CONN_HEAD);
-	assert_int_equal(shk_conns_count(&conns), 1);
+	assert_int_equal(conns.n, 1);
 	assert_int_equal(shk_conns_sweep(&conns, now_ms + 9000), 0);
 	shk_conn_await(conn, SHK_CONN_WORKING);
 	assert_int_equal(shk_conns_sweep(&conns, now_ms + 1000000), 0);
@@ -329,7 +329,7 @@ static void the_late_are_cut(void **state)
 	assert_int_equal(shk_conns_sweep(&conns, now_ms + 12000), 0);
 	assert_int_equal(recv(pair[1], &byte, 1, 0), 0);
 	shk_conns_remove(&conns, conn);
-	assert_int_equal(shk_conns_count(&conns), 0);
+	assert_int_equal(conns.n, 0);
 	shk_conns_fini(&conns);
 	(void)close(pair[0]);
 	(void)close(pair[1]);
@@ -371,7 +371,7 @@ static void close_crowd(struct crowd *crowd)
 {
 	for (size_t i = 0; i < crowd->n; i++)
 		shk_conns_remove(&crowd->conns, crowd->all[i]);
-	assert_int_equal(shk_conns_count(&crowd->conns), 0);
+	assert_int_equal(crowd->conns.n, 0);
 	shk_conns_fini(&crowd->conns);
 	(void)close(crowd->pair[0]);
 	(void)close(crowd->pair[1]);
