@@ -1,76 +1,31 @@
 #include "base64.h"
 
-#include <string.h>
+#include <nettle/base64.h>
 
-static int digit(char c)
+static size_t count_without_breaks(struct shk_sv text)
 {
-	if (c >= 'A' && c <= 'Z')
-		return c - 'A';
-	if (c >= 'a' && c <= 'z')
-		return c - 'a' + 26;
-	if (c >= '0' && c <= '9')
-		return c - '0' + 52;
-	if (c == '+')
-		return 62;
-	return c == '/' ? 63 : -1;
+	size_t n = 0;
+
+	for (size_t i = 0; i < text.len; i++)
+		n += text.data[i] != '\n' && text.data[i] != '\r';
+	return n;
 }
 
-/* Bits that don't fill a byte have to be zero. */
-static bool flush(uint32_t bits, unsigned digits, unsigned pads, struct shk_buf *out)
-{
-	if (digits == 0)
-		return pads == 0;
-	if (digits == 2 && pads == 2 && (bits & 0xF) == 0) {
-		shk_buf_putc(out, (char)(bits >> 4));
-		return true;
-	}
-	if (digits == 3 && pads == 1 && (bits & 0x3) == 0) {
-		shk_buf_putc(out, (char)(bits >> 10));
-		shk_buf_putc(out, (char)(bits >> 2));
-		return true;
-	}
-	return false;
-}
-
-static void put_group(uint32_t bits, struct shk_buf *out)
-{
-	shk_buf_putc(out, (char)(bits >> 16));
-	shk_buf_putc(out, (char)(bits >> 8));
-	shk_buf_putc(out, (char)bits);
-}
-
-static bool decode(struct shk_sv text, struct shk_buf *out)
-{
-	uint32_t bits = 0;
-	unsigned digits = 0;
-	unsigned pads = 0;
-
-	for (size_t i = 0; i < text.len; i++) {
-		char c = text.data[i];
-		int value = digit(c);
-
-		if (c == '\n' || c == '\r')
-			continue;
-		if (c == '=' && ++pads <= 2)
-			continue;
-		if (value < 0 || pads > 0)
-			return false;
-		bits = (bits << 6 | (uint32_t)value) & 0xFFFFFF;
-		if (++digits == 4) {
-			put_group(bits, out);
-			digits = 0;
-			bits = 0;
-		}
-	}
-	return flush(bits, digits, pads, out);
-}
-
+/* nettle also skips blanks and takes a third "=". Both make the text longer than it should be. */
 bool base64_decode(struct shk_sv text, struct shk_buf *out)
 {
-	size_t before = out->len;
+	struct base64_decode_ctx decoder;
+	size_t len = BASE64_DECODE_LENGTH(text.len);
+	bool is_valid;
 
-	if (decode(text, out))
-		return true;
-	out->len = before;
-	return false;
+	shk_buf_reserve(out, len);
+	base64_decode_init(&decoder);
+	is_valid = base64_decode_update(&decoder, &len, (uint8_t *)&out->data[out->len], text.len,
+					text.data) &&
+		   base64_decode_final(&decoder) &&
+		   count_without_breaks(text) == BASE64_ENCODE_RAW_LENGTH(len);
+	if (is_valid)
+		out->len += len;
+	out->data[out->len] = '\0';
+	return is_valid;
 }

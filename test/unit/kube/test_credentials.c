@@ -251,7 +251,7 @@ static void test_base64(void **state)
 	    {"Zg", NULL},       {"Zg=", NULL},        {"Zg===", NULL},
 	    {"Zh==", NULL},     {"Zm9=", NULL},       {"Z", NULL},
 	    {"Zg==Zg==", NULL}, {"=", NULL},          {"Zm 9v", NULL},
-	    {"Zm9-", NULL},     {"====", NULL},
+	    {"Zm9-", NULL},     {"====", NULL},       {"A===", NULL},
 	};
 
 	(void)state;
