@@ -1,4 +1,4 @@
-/* history.c - the journal and the audit rows, read in slices. */
+/* history.c - the audit rows, read in slices. */
 #include "ledger_priv.h"
 
 #include <string.h>
@@ -45,23 +45,6 @@ static struct shk_ledger_audit_row audit_read(struct shk_stmt *stmt, struct shk_
 		    .tenant = column_copy(stmt, COL_TENANT, arena),
 		},
 	};
-}
-
-static struct shk_ledger_journal_row journal_read(struct shk_stmt *stmt, struct shk_arena *arena)
-{
-	struct shk_ledger_journal_row row = {
-	    .seq = (uint64_t)shk_column_int(stmt, SHK_JOURNAL_SEQ),
-	    .epoch = (uint64_t)shk_column_int(stmt, SHK_JOURNAL_EPOCH),
-	    .ts = shk_column_int(stmt, SHK_JOURNAL_TS),
-	    .kind = column_copy(stmt, SHK_JOURNAL_KIND, arena),
-	    .object = column_copy(stmt, SHK_JOURNAL_OBJECT, arena),
-	    .body = column_copy(stmt, SHK_JOURNAL_BODY, arena),
-	};
-	const uint8_t *hash = shk_ledger_sql_digest(stmt, SHK_JOURNAL_HASH);
-
-	if (hash)
-		shk_hex(hash, SHK_SHA256_SIZE, row.hash);
-	return row;
 }
 
 static enum shk_status infer_tenant(struct shk_ledger *ledger, struct shk_ledger_audit *row,
@@ -114,35 +97,6 @@ enum shk_status shk_ledger_audits(struct shk_ledger *ledger, struct shk_ledger_s
 	}
 	for (size_t i = 0; status == SHK_OK && i < n; i++)
 		status = infer_tenant(ledger, &rows[i].row, arena, err);
-	if (status != SHK_OK)
-		return status;
-	*ret_rows = rows;
-	*ret_n = n;
-	return SHK_OK;
-}
-
-enum shk_status shk_ledger_journal(struct shk_ledger *ledger, struct shk_ledger_slice slice,
-				   struct shk_arena *arena,
-				   const struct shk_ledger_journal_row **ret_rows, size_t *ret_n,
-				   struct shk_error *err)
-{
-	struct shk_ledger_journal_row *rows =
-	    SHK_NEW_ARRAY(arena, slice.max, struct shk_ledger_journal_row);
-	struct shk_stmt *stmt = NULL;
-	bool row = true;
-	size_t n = 0;
-	enum shk_status status = shk_ledger_readable(ledger, err);
-
-	if (status == SHK_OK)
-		status = shk_ledger_sql_start(ledger, SHK_SQL_JOURNAL_FROM,
-					      SHK_SQL_VALUES(shk_sql_int(seq_value(slice.seq)),
-							     shk_sql_int((int64_t)slice.max)),
-					      &stmt, err);
-	while (status == SHK_OK && row) {
-		status = shk_ledger_sql_next(ledger, stmt, &row, err);
-		if (status == SHK_OK && row)
-			rows[n++] = journal_read(stmt, arena);
-	}
 	if (status != SHK_OK)
 		return status;
 	*ret_rows = rows;

@@ -209,16 +209,6 @@ struct shk_ledger_audit_row {
 	struct shk_ledger_audit row;
 };
 
-struct shk_ledger_journal_row {
-	uint64_t seq;
-	uint64_t epoch;
-	int64_t ts;
-	const char *kind; /* "alloc-add", "alloc-move", "document-put", "checkpoint" ... */
-	const char *object;
-	const char *body;
-	char hash[65];
-};
-
 struct shk_ledger_slice {
 	uint64_t seq;
 	size_t max; /* rows; when fewer come, there are no more */
@@ -229,11 +219,6 @@ enum shk_status shk_ledger_audits(struct shk_ledger *ledger, struct shk_ledger_s
 				  struct shk_arena *arena,
 				  const struct shk_ledger_audit_row **ret_rows, size_t *ret_n,
 				  struct shk_error *err) SHK_MUST_CHECK;
-/* The oldest first, from slice.seq on. */
-enum shk_status shk_ledger_journal(struct shk_ledger *ledger, struct shk_ledger_slice slice,
-				   struct shk_arena *arena,
-				   const struct shk_ledger_journal_row **ret_rows, size_t *ret_n,
-				   struct shk_error *err) SHK_MUST_CHECK;
 
 /* --- accounts, in slices -----------------------------------------------------------------------
  */

@@ -4,6 +4,8 @@
 #include <limits.h>
 #include <unistd.h>
 
+#include "../../../src/ledger/ledger_priv.h"
+
 #define OTHER_HASH "0000000000000000000000000000000000000000000000000000000000000000"
 
 static const char hash_a[65] = "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
@@ -604,12 +606,33 @@ static void audit_and_policy(void **state)
 	assert_int_equal(raw_number(f->path, "SELECT count(*) FROM policy_revisions"), 3);
 }
 
+/* Of the first epoch. object NULL: any. */
+static void assert_journal_row(struct fixture *f, int64_t seq, const char *kind, const char *object)
+{
+	struct shk_stmt *row = NULL;
+	struct shk_error err;
+	bool is_found = false;
+
+	assert_ok(shk_ledger_sql_start(f->ledger, SHK_SQL_JOURNAL_FROM,
+				       SHK_SQL_VALUES(shk_sql_int(seq), shk_sql_int(1)), &row,
+				       &err),
+		  &err);
+	assert_ok(shk_ledger_sql_next(f->ledger, row, &is_found, &err), &err);
+	assert_true(is_found);
+	assert_int_equal(shk_column_int(row, SHK_JOURNAL_SEQ), seq);
+	assert_int_equal(shk_column_int(row, SHK_JOURNAL_EPOCH), 1);
+	assert_string_equal(shk_column_text(row, SHK_JOURNAL_KIND), kind);
+	if (object)
+		assert_string_equal(shk_column_text(row, SHK_JOURNAL_OBJECT), object);
+	assert_non_null(shk_ledger_sql_digest(row, SHK_JOURNAL_HASH));
+	shk_ledger_sql_end(row);
+}
+
 static void history(void **state)
 {
 	const struct shk_ledger_audit row = {.actor = "ana", .verb = "apply", .object = "o"};
 	struct fixture *f = *state;
 	const struct shk_ledger_audit_row *audits = NULL;
-	const struct shk_ledger_journal_row *rows = NULL;
 	struct shk_error err;
 	size_t n = 0;
 
@@ -631,20 +654,8 @@ static void history(void **state)
 		  &err);
 	assert_int_equal(n, 2);
 	assert_int_equal(audits[1].seq, 3);
-	assert_ok(shk_ledger_journal(f->ledger, (struct shk_ledger_slice){2, 3}, &f->arena, &rows,
-				     &n, &err),
-		  &err);
-	assert_int_equal(n, 3);
-	assert_int_equal(rows[0].seq, 2);
-	assert_int_equal(rows[0].epoch, 1);
-	assert_string_equal(rows[0].kind, "epoch");
-	assert_string_equal(rows[1].kind, "audit");
-	assert_string_equal(rows[1].object, "o");
-	assert_int_equal(strlen(rows[1].hash), 64);
-	assert_ok(shk_ledger_journal(f->ledger, (struct shk_ledger_slice){UINT64_MAX, 3}, &f->arena,
-				     &rows, &n, &err),
-		  &err);
-	assert_int_equal(n, 0);
+	assert_journal_row(f, 2, "epoch", NULL);
+	assert_journal_row(f, 3, "audit", "o");
 }
 
 static void in_memory(void **state)

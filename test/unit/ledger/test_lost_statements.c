@@ -78,7 +78,6 @@ static void read_records(struct fixture *f)
 {
 	const struct shk_ledger_slice slice = {.max = 2};
 	const struct shk_ledger_audit_row *audits;
-	const struct shk_ledger_journal_row *journal;
 	struct shk_ledger_room room;
 	const char *policy[2];
 	char node[] = "n";
@@ -86,7 +85,6 @@ static void read_records(struct fixture *f)
 	size_t n;
 
 	expect(shk_ledger_audits(f->ledger, slice, &f->arena, &audits, &n, &err));
-	expect(shk_ledger_journal(f->ledger, slice, &f->arena, &journal, &n, &err));
 	expect(shk_ledger_audited(f->ledger, &(struct shk_ledger_audit){0}, 0, &is_known, &err));
 	expect(shk_ledger_policy_last(f->ledger, &f->arena, &policy[0], &policy[1], &err));
 	expect(shk_ledger_health_each(f->ledger, see_health, node, &err));
