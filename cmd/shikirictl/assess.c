@@ -4,6 +4,7 @@
 #include "files.h"
 #include "objects.h"
 #include "offline.h"
+#include "show.h"
 #include "style.h"
 #include "table.h"
 #include "verbs.h"
@@ -22,67 +23,57 @@ static const struct cli_option options[] = {
 struct section {
 	const char *path;
 	const char *title;
-	const char *keys[MAX_COLUMNS];
 	struct cli_column columns[MAX_COLUMNS];
 };
+
+static const char *join(struct cli *cli, const struct shk_value *list)
+{
+	return cli_show_list(cli, list, ", ");
+}
 
 static const struct section sharing = {
     "sharing",
     "Namespaces that may be sharing a GPU without isolation",
-    {"node", "resource", "sharing", "namespaces"},
-    {{.title = "NODE"}, {.title = "RESOURCE"}, {.title = "SHARING"}, {.title = "NAMESPACES"}},
+    {{.title = "NODE", .path = "node"},
+     {.title = "RESOURCE", .path = "resource"},
+     {.title = "SHARING", .path = "sharing"},
+     {.title = "NAMESPACES", .path = "namespaces", .show = join}},
 };
 
 static const struct section disguised = {
     "disguised",
     "Shared GPUs that are advertised as whole ones",
-    {"node", "resource", "sharing", "advertised", "actual", "namespaces"},
-    {{.title = "NODE"},
-     {.title = "RESOURCE"},
-     {.title = "SHARING"},
-     {.title = "ADVERTISED", .right = true},
-     {.title = "ACTUAL", .right = true},
-     {.title = "NAMESPACES"}},
+    {{.title = "NODE", .path = "node"},
+     {.title = "RESOURCE", .path = "resource"},
+     {.title = "SHARING", .path = "sharing"},
+     {.title = "ADVERTISED", .path = "advertised", .right = true},
+     {.title = "ACTUAL", .path = "actual", .right = true},
+     {.title = "NAMESPACES", .path = "namespaces", .show = join}},
 };
 
 static const struct section unassessed = {
     "unassessed",
     "Pods whose GPU use cannot be judged; the packing estimate leaves their nodes out",
-    {"node", "via", "namespaces"},
-    {{.title = "NODE"}, {.title = "VIA"}, {.title = "NAMESPACES"}},
+    {{.title = "NODE", .path = "node"},
+     {.title = "VIA", .path = "via"},
+     {.title = "NAMESPACES", .path = "namespaces", .show = join}},
 };
 
 static const struct section freed = {
     "packing.freed",
     "Nodes that tighter packing would free",
-    {"node", "product", "moves"},
-    {{.title = "NODE"}, {.title = "PRODUCT"}, {.title = "PODS TO MOVE", .right = true}},
+    {{.title = "NODE", .path = "node"},
+     {.title = "PRODUCT", .path = "product"},
+     {.title = "PODS TO MOVE", .path = "moves", .show = cli_show_count, .right = true}},
 };
 
 static const struct section unavailable = {
     "unavailable",
     "Nodes left out of the packing estimate",
-    {"node", "state", "detail"},
-    {{.title = "NODE"}, {.title = "STATE"}, {.title = "DETAIL"}},
+    {{.title = "NODE", .path = "node"},
+     {.title = "STATE", .path = "state"},
+     {.title = "DETAIL", .path = "detail"}},
 };
-
-/* Joins a list of strings, and counts a list of objects. */
-static const char *format_cell(struct cli *cli, const struct shk_value *value)
-{
-	struct shk_buf text = {0};
-
-	if (!shk_value_is_array(value))
-		return cli_scalar(cli, value);
-	if (shk_value_is_object(shk_value_at(value, 0)))
-		return shk_arena_printf(&cli->arena, "%zu", shk_value_size(value));
-	for (size_t i = 0; i < shk_value_size(value); i++)
-		shk_buf_printf(&text, "%s%s", i > 0 ? ", " : "",
-			       cli_scalar(cli, shk_value_at(value, i)));
-	const char *cell = shk_arena_strdup(&cli->arena, text.data);
-
-	shk_buf_fini(&text);
-	return cell;
-}
 
 /* result follows the title; it may be NULL. */
 static void print_section(struct cli *cli, const struct shk_value *report,
@@ -91,16 +82,10 @@ static void print_section(struct cli *cli, const struct shk_value *report,
 	const struct shk_value *rows = shk_value_path(report, section->path);
 	struct cli_table table = {.kind = "node", .columns = section->columns};
 
-	while (table.n_columns < MAX_COLUMNS && section->keys[table.n_columns])
+	while (table.n_columns < MAX_COLUMNS && section->columns[table.n_columns].title)
 		table.n_columns++;
-	for (size_t i = 0; i < shk_value_size(rows); i++) {
-		const char *cells[MAX_COLUMNS] = {NULL};
-
-		for (size_t j = 0; j < table.n_columns; j++)
-			cells[j] = format_cell(
-			    cli, shk_value_get(shk_value_at(rows, i), section->keys[j]));
-		cli_table_row(cli, &table, cells[0], cells);
-	}
+	for (size_t i = 0; i < shk_value_size(rows); i++)
+		cli_table_add(cli, &table, shk_value_at(rows, i));
 	if (!result && table.n_rows > 0)
 		result = "";
 	if (!result)

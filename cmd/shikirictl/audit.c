@@ -14,21 +14,6 @@ static const struct cli_option options[] = {
     {"since", 0, "TIME", "Show changes since a duration, date or time. Default: 24h"},
 };
 
-static const struct cli_column columns[] = {
-    {.title = "AT"},
-    {.title = "USER"},
-    {.title = "FROM"},
-    {.title = "DID"},
-    {.title = "WHAT"},
-    {.title = "CHANGES"},
-    {.title = "REASON"},
-    {.title = "TENANT", .wide = true},
-    {.title = "KNOWN BY", .wide = true},
-    {.title = "GROUPS", .wide = true},
-    {.title = "REQUEST", .wide = true},
-    {.title = "SEQ", .wide = true, .right = true},
-};
-
 /* --- what was changed ------------------------------------------------------------------------- */
 
 /* "spec.maxPriority: 5 -> 7", with commas. */
@@ -59,27 +44,28 @@ static const char *changes_of(struct cli *cli, const struct shk_value *item)
 
 /* --- the verb --------------------------------------------------------------------------------- */
 
-static void add_row(struct cli *cli, struct cli_table *table, const struct shk_value *item)
+static const char *object_of(struct cli *cli, const struct shk_value *item)
 {
 	const char *name = cli_scalar_at(cli, item, "name");
-	const char *cells[] = {
-	    cli_scalar_at(cli, item, "at"),
-	    cli_scalar_at(cli, item, "user"),
-	    cli_scalar_at(cli, item, "address"),
-	    cli_scalar_at(cli, item, "verb"),
-	    shk_arena_printf(&cli->arena, "%s%s%s", cli_scalar_at(cli, item, "kind"),
-			     *name ? "/" : "", name),
-	    changes_of(cli, item),
-	    cli_scalar_at(cli, item, "reason"),
-	    cli_scalar_at(cli, item, "tenant"),
-	    cli_scalar_at(cli, item, "how"),
-	    cli_show_list(cli, shk_value_get(item, "groups"), ","),
-	    cli_scalar_at(cli, item, "requestId"),
-	    cli_scalar_at(cli, item, "seq"),
-	};
 
-	cli_table_row(cli, table, cells[0], cells);
+	return shk_arena_printf(&cli->arena, "%s%s%s", cli_scalar_at(cli, item, "kind"),
+				*name ? "/" : "", name);
 }
+
+static const struct cli_column columns[] = {
+    {.title = "AT", .path = "at"},
+    {.title = "USER", .path = "user"},
+    {.title = "FROM", .path = "address"},
+    {.title = "DID", .path = "verb"},
+    {.title = "WHAT", .show = object_of},
+    {.title = "CHANGES", .show = changes_of},
+    {.title = "REASON", .path = "reason"},
+    {.title = "TENANT", .path = "tenant", .wide = true},
+    {.title = "KNOWN BY", .path = "how", .wide = true},
+    {.title = "GROUPS", .path = "groups", .show = cli_show_commas, .wide = true},
+    {.title = "REQUEST", .path = "requestId", .wide = true},
+    {.title = "SEQ", .path = "seq", .wide = true, .right = true},
+};
 
 static const char *since(struct cli *cli)
 {
@@ -118,7 +104,7 @@ static enum cli_exit run(struct cli *cli)
 		return CLI_OK;
 	}
 	for (size_t i = 0; i < shk_value_size(shk_value_get(answer, "items")); i++)
-		add_row(cli, &table, shk_value_at(shk_value_get(answer, "items"), i));
+		cli_table_add(cli, &table, shk_value_at(shk_value_get(answer, "items"), i));
 	cli_table_print(cli, &table);
 	return CLI_OK;
 }

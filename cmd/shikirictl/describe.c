@@ -25,8 +25,14 @@ static void heading(struct cli *cli, const char *text)
 /* --- pods of a node or tenant ---------------------------------------------------------------- */
 
 static const struct cli_column pod_columns[] = {
-    {.title = "NAMESPACE"}, {.title = "NAME"},  {.title = "TENANT"},    {.title = "NODE"},
-    {.title = "RESOURCES"}, {.title = "CLASS"}, {.title = "ISOLATION"}, {.title = "AGE"},
+    {.title = "NAMESPACE", .path = "namespace"},
+    {.title = "NAME", .path = "name"},
+    {.title = "TENANT", .path = "tenant"},
+    {.title = "NODE", .path = "node"},
+    {.title = "RESOURCES", .path = "resources", .show = cli_show_resources},
+    {.title = "CLASS", .path = "quotaClass"},
+    {.title = "ISOLATION", .path = "isolation"},
+    {.title = "AGE", .path = "since", .show = cli_show_age},
 };
 
 static enum cli_exit print_pods(struct cli *cli, const char *key, const char *name)
@@ -44,20 +50,8 @@ static enum cli_exit print_pods(struct cli *cli, const char *key, const char *na
 
 	const struct shk_value **allocs = cli_show_by_name(cli, list, &n);
 
-	for (size_t i = 0; i < n; i++) {
-		const char *cells[] = {
-		    cli_scalar_at(cli, allocs[i], "namespace"),
-		    cli_scalar_at(cli, allocs[i], "name"),
-		    cli_scalar_at(cli, allocs[i], "tenant"),
-		    cli_scalar_at(cli, allocs[i], "node"),
-		    cli_show_resources(cli, shk_value_get(allocs[i], "resources")),
-		    cli_scalar_at(cli, allocs[i], "quotaClass"),
-		    cli_scalar_at(cli, allocs[i], "isolation"),
-		    cli_show_age(cli, shk_value_get(allocs[i], "since")),
-		};
-
-		cli_table_row(cli, &table, cells[1], cells);
-	}
+	for (size_t i = 0; i < n; i++)
+		cli_table_add(cli, &table, allocs[i]);
 	heading(cli, shk_arena_printf(&cli->arena, "GPU pods: %zu", n));
 	if (n > 0)
 		cli_table_print(cli, &table);
@@ -225,12 +219,12 @@ static enum cli_exit print_quota(struct cli *cli, const char *name)
 }
 
 static const struct cli_column grant_columns[] = {
-    {.title = "NAME"},
-    {.title = "UNIT"},
-    {.title = "GUARANTEED", .right = true},
-    {.title = "CEILING", .right = true},
-    {.title = "UNTIL"},
-    {.title = "REASON"},
+    {.title = "NAME", .path = "metadata.name"},
+    {.title = "UNIT", .path = "spec.unit"},
+    {.title = "GUARANTEED", .path = "spec.guaranteed", .right = true},
+    {.title = "CEILING", .path = "spec.ceiling", .right = true},
+    {.title = "UNTIL", .path = "spec.until"},
+    {.title = "REASON", .path = "spec.reason"},
 };
 
 static bool is_active_grant(const struct shk_value *grant, const char *tenant)
@@ -251,17 +245,9 @@ static enum cli_exit print_grants(struct cli *cli, const char *tenant)
 
 	for (size_t i = 0; i < shk_value_size(items); i++) {
 		const struct shk_value *grant = shk_value_at(items, i);
-		const char *cells[] = {
-		    cli_scalar_at(cli, grant, "metadata.name"),
-		    cli_scalar_at(cli, grant, "spec.unit"),
-		    cli_scalar_at(cli, grant, "spec.guaranteed"),
-		    cli_scalar_at(cli, grant, "spec.ceiling"),
-		    cli_scalar_at(cli, grant, "spec.until"),
-		    cli_scalar_at(cli, grant, "spec.reason"),
-		};
 
 		if (is_active_grant(grant, tenant))
-			cli_table_row(cli, &table, cells[0], cells);
+			cli_table_add(cli, &table, grant);
 	}
 	if (table.n_rows > 0) {
 		heading(cli, "Active grants (included in the quota)");

@@ -16,20 +16,9 @@
 
 /* --- pods ------------------------------------------------------------------------------------ */
 
-static const struct cli_column pod_columns[] = {
-    {.title = "POD"},
-    {.title = "VERDICT"},
-    {.title = "NODE"},
-    {.title = "REQUEST"},
-    {.title = "GPUS", .right = true},
-    {.title = "ISOLATION"},
-    {.title = "QUOTA"},
-    {.title = "CODE", .wide = true},
-    {.title = "DETAIL", .wide = true},
-};
-
-static const char *verdict_mark(struct cli *cli, const char *verdict)
+static const char *verdict_mark(struct cli *cli, const struct shk_value *value)
 {
+	const char *verdict = cli_scalar(cli, value);
 	bool fits = shk_str_starts(verdict, "Fits");
 	const char *symbol =
 	    fits ? (cli->unicode ? "\xe2\x9c\x93" : "+") : (cli->unicode ? "\xe2\x9c\x97" : "x");
@@ -40,11 +29,17 @@ static const char *verdict_mark(struct cli *cli, const char *verdict)
 	return shk_arena_printf(&cli->arena, "%s%s %s" CLI_PLAIN, style, symbol, verdict);
 }
 
-static const char *pod_name(struct cli *cli, const struct shk_value *pod)
-{
-	return shk_arena_printf(&cli->arena, "%s/%s", cli_scalar_at(cli, pod, "namespace"),
-				cli_scalar_at(cli, pod, "name"));
-}
+static const struct cli_column pod_columns[] = {
+    {.title = "POD", .show = cli_show_pod},
+    {.title = "VERDICT", .path = "verdict", .show = verdict_mark},
+    {.title = "NODE", .path = "node"},
+    {.title = "REQUEST", .path = "request", .show = cli_show_resources},
+    {.title = "GPUS", .path = "charge.gpuEquivalents", .right = true},
+    {.title = "ISOLATION", .path = "isolation"},
+    {.title = "QUOTA", .path = "quotaClass"},
+    {.title = "CODE", .path = "code", .wide = true},
+    {.title = "DETAIL", .path = "detail", .wide = true},
+};
 
 static void print_pods(struct cli *cli, const struct shk_value *pods)
 {
@@ -52,22 +47,8 @@ static void print_pods(struct cli *cli, const struct shk_value *pods)
 				  .columns = pod_columns,
 				  .n_columns = sizeof pod_columns / sizeof pod_columns[0]};
 
-	for (size_t i = 0; i < shk_value_size(pods); i++) {
-		const struct shk_value *pod = shk_value_at(pods, i);
-		const char *cells[] = {
-		    pod_name(cli, pod),
-		    verdict_mark(cli, cli_scalar_at(cli, pod, "verdict")),
-		    cli_scalar_at(cli, pod, "node"),
-		    cli_show_resources(cli, shk_value_get(pod, "request")),
-		    cli_scalar_at(cli, pod, "charge.gpuEquivalents"),
-		    cli_scalar_at(cli, pod, "isolation"),
-		    cli_scalar_at(cli, pod, "quotaClass"),
-		    cli_scalar_at(cli, pod, "code"),
-		    cli_scalar_at(cli, pod, "detail"),
-		};
-
-		cli_table_row(cli, &table, cells[0], cells);
-	}
+	for (size_t i = 0; i < shk_value_size(pods); i++)
+		cli_table_add(cli, &table, shk_value_at(pods, i));
 	cli_table_print(cli, &table);
 }
 
@@ -201,7 +182,7 @@ static void print_reasons(struct cli *cli, const struct shk_value *pod)
 
 	if (shk_str_equals(cli_scalar_at(cli, pod, "verdict"), "Invalid"))
 		unplaced = ": cannot be evaluated";
-	shk_buf_printf(&cli->out, "\n" CLI_BOLD "%s" CLI_PLAIN "%s%s\n", pod_name(cli, pod),
+	shk_buf_printf(&cli->out, "\n" CLI_BOLD "%s" CLI_PLAIN "%s%s\n", cli_show_pod(cli, pod),
 		       node[0] != '\0' ? ": would be scheduled on " : unplaced, node);
 	if (print_with_command(cli, detail))
 		return;
@@ -245,12 +226,12 @@ static void print_all_reasons(struct cli *cli, const struct shk_value *pods)
 
 static const struct cli_column node_columns[] = {
     {.title = "POD"},
-    {.title = "NODE"},
-    {.title = "RANK", .right = true},
-    {.title = "SCORE", .right = true},
-    {.title = "CODE"},
-    {.title = "CLASS"},
-    {.title = "DETAIL"},
+    {.title = "NODE", .path = "name"},
+    {.title = "RANK", .path = "rank", .right = true},
+    {.title = "SCORE", .path = "score", .right = true},
+    {.title = "CODE", .path = "code"},
+    {.title = "CLASS", .path = "class"},
+    {.title = "DETAIL", .path = "detail"},
 };
 
 static void add_nodes(struct cli *cli, struct cli_table *table, const struct shk_value *pod)
@@ -258,17 +239,9 @@ static void add_nodes(struct cli *cli, struct cli_table *table, const struct shk
 	const struct shk_value *nodes = shk_value_get(pod, "nodes");
 
 	for (size_t i = 0; i < shk_value_size(nodes); i++) {
-		const struct shk_value *node = shk_value_at(nodes, i);
-		const char *cells[] = {
-		    pod_name(cli, pod),
-		    cli_scalar_at(cli, node, "name"),
-		    cli_scalar_at(cli, node, "rank"),
-		    cli_scalar_at(cli, node, "score"),
-		    cli_scalar_at(cli, node, "code"),
-		    cli_scalar_at(cli, node, "class"),
-		    cli_scalar_at(cli, node, "detail"),
-		};
+		const char **cells = cli_table_cells(cli, table, shk_value_at(nodes, i));
 
+		cells[0] = cli_show_pod(cli, pod);
 		cli_table_row(cli, table, cells[1], cells);
 	}
 }
@@ -288,14 +261,21 @@ static void print_nodes(struct cli *cli, const struct shk_value *pods)
 
 /* --- quota, caveats -------------------------------------------------------------------------- */
 
+static const char *quota_bar(struct cli *cli, const struct shk_value *row)
+{
+	return cli_bar(cli, cli_show_number(shk_value_get(row, "after")),
+		       cli_show_number(shk_value_get(row, "guaranteed")),
+		       cli_show_number(shk_value_get(row, "ceiling")), BAR_CELLS);
+}
+
 static const struct cli_column quota_columns[] = {
-    {.title = "TENANT"},
-    {.title = "UNIT"},
-    {.title = "USED", .right = true},
-    {.title = "AFTER", .right = true},
-    {.title = "GUARANTEED", .right = true},
-    {.title = "CEILING", .right = true},
-    {.title = "", .picture = true},
+    {.title = "TENANT", .path = "tenant"},
+    {.title = "UNIT", .path = "unit"},
+    {.title = "USED", .path = "used", .right = true},
+    {.title = "AFTER", .path = "after", .right = true},
+    {.title = "GUARANTEED", .path = "guaranteed", .right = true},
+    {.title = "CEILING", .path = "ceiling", .right = true},
+    {.title = "", .show = quota_bar, .picture = true},
 };
 
 static void print_quota(struct cli *cli, const struct shk_value *rows)
@@ -304,22 +284,8 @@ static void print_quota(struct cli *cli, const struct shk_value *rows)
 				  .columns = quota_columns,
 				  .n_columns = sizeof quota_columns / sizeof quota_columns[0]};
 
-	for (size_t i = 0; i < shk_value_size(rows); i++) {
-		const struct shk_value *row = shk_value_at(rows, i);
-		const char *cells[] = {
-		    cli_scalar_at(cli, row, "tenant"),
-		    cli_scalar_at(cli, row, "unit"),
-		    cli_scalar_at(cli, row, "used"),
-		    cli_scalar_at(cli, row, "after"),
-		    cli_scalar_at(cli, row, "guaranteed"),
-		    cli_scalar_at(cli, row, "ceiling"),
-		    cli_bar(cli, cli_show_number(shk_value_get(row, "after")),
-			    cli_show_number(shk_value_get(row, "guaranteed")),
-			    cli_show_number(shk_value_get(row, "ceiling")), BAR_CELLS),
-		};
-
-		cli_table_row(cli, &table, cells[0], cells);
-	}
+	for (size_t i = 0; i < shk_value_size(rows); i++)
+		cli_table_add(cli, &table, shk_value_at(rows, i));
 	if (table.n_rows == 0)
 		return;
 	shk_buf_putc(&cli->out, '\n');
@@ -333,7 +299,7 @@ static void print_end(struct cli *cli, const struct shk_value *report)
 	shk_buf_putc(&cli->out, '\n');
 	cli_wrap(cli,
 		 shk_arena_printf(&cli->arena, "%s: %s",
-				  verdict_mark(cli, cli_scalar_at(cli, report, "verdict")),
+				  verdict_mark(cli, shk_value_get(report, "verdict")),
 				  cli_scalar_at(cli, report, "summary")),
 		 0, cli->columns);
 	for (size_t i = 0; i < shk_value_size(caveats); i++) {

@@ -45,17 +45,6 @@ static const struct shk_value *unit_at(const struct shk_value *object, const cha
 
 /* --- nodes ----------------------------------------------------------------------------------- */
 
-static const struct cli_column node_columns[] = {
-    {.title = "NAME"},
-    {.title = "PRODUCT"},
-    {.title = "KIND"},
-    {.title = "POOLS free/all"},
-    {.title = "OWNER"},
-    {.title = "STATE"},
-    {.title = "STRATEGY", .wide = true},
-    {.title = "DETAIL", .wide = true},
-};
-
 static const char *pools_of(struct cli *cli, const struct shk_value *node)
 {
 	const struct shk_value *pools = shk_value_path(node, "status.pools");
@@ -74,27 +63,27 @@ static const char *pools_of(struct cli *cli, const struct shk_value *node)
 	return text;
 }
 
-static void add_node(struct cli *cli, struct cli_table *table, const struct shk_value *node)
+static const char *node_state(struct cli *cli, const struct shk_value *node)
 {
 	size_t n_strands = shk_value_size(shk_value_path(node, "status.strands"));
 	const char *state = cli_show_state(cli, node);
 
-	if (n_strands > 0)
-		state = shk_arena_printf(&cli->arena, "%s%s%zu stranded", state,
-					 state[0] != '\0' ? ", " : "", n_strands);
-	const char *cells[] = {
-	    name_of(cli, node),
-	    cli_show_product(cli, node),
-	    cli_show_kinds(cli, node),
-	    pools_of(cli, node),
-	    cli_show_owners(cli, node),
-	    state,
-	    cli_scalar_at(cli, node, "status.strategy"),
-	    cli_scalar_at(cli, node, "status.contradiction"),
-	};
-
-	cli_table_row(cli, table, cells[0], cells);
+	if (n_strands == 0)
+		return state;
+	return shk_arena_printf(&cli->arena, "%s%s%zu stranded", state,
+				state[0] != '\0' ? ", " : "", n_strands);
 }
+
+static const struct cli_column node_columns[] = {
+    {.title = "NAME", .path = "metadata.name"},
+    {.title = "PRODUCT", .show = cli_show_product},
+    {.title = "KIND", .show = cli_show_kinds},
+    {.title = "POOLS free/all", .show = pools_of},
+    {.title = "OWNER", .show = cli_show_owners},
+    {.title = "STATE", .show = node_state},
+    {.title = "STRATEGY", .path = "status.strategy", .wide = true},
+    {.title = "DETAIL", .path = "status.contradiction", .wide = true},
+};
 
 /* --- quotas ---------------------------------------------------------------------------------- */
 
@@ -145,19 +134,6 @@ static void add_quota(struct cli *cli, struct cli_table *table, const struct shk
 
 /* --- tenants --------------------------------------------------------------------------------- */
 
-static const struct cli_column tenant_columns[] = {
-    {.title = "NAME"},
-    {.title = "TRUST DOMAIN"},
-    {.title = "NAMESPACES"},
-    {.title = "GUARDED"},
-    {.title = "PODS", .right = true},
-    {.title = "GPUS", .right = true},
-    {.title = "STATE"},
-    {.title = "ISOLATION", .wide = true},
-    {.title = "MAX PRIORITY", .wide = true, .right = true},
-    {.title = "DISPLAY NAME", .wide = true},
-};
-
 /* Whether GPU pods of its namespaces have to come through us: all, none, or "1 of 2". */
 static const char *guarded_of(struct cli *cli, const struct shk_value *tenant)
 {
@@ -169,8 +145,9 @@ static const char *guarded_of(struct cli *cli, const struct shk_value *tenant)
 	return open == all ? "no" : shk_arena_printf(&cli->arena, "%zu of %zu", all - open, all);
 }
 
-static const char *tenant_state(const struct shk_value *tenant)
+static const char *tenant_state(struct cli *cli, const struct shk_value *tenant)
 {
+	(void)cli;
 	if (shk_value_bool(shk_value_path(tenant, "spec.suspended"), false))
 		return "suspended";
 	if (shk_value_size(shk_value_path(tenant, "status.overCeiling")) > 0 ||
@@ -179,131 +156,72 @@ static const char *tenant_state(const struct shk_value *tenant)
 	return "active";
 }
 
-static void add_tenant(struct cli *cli, struct cli_table *table, const struct shk_value *tenant)
+static const char *domain_of(struct cli *cli, const struct shk_value *tenant)
 {
 	const char *domain = cli_scalar_at(cli, tenant, "spec.trustDomain");
-	const char *cells[] = {
-	    name_of(cli, tenant),
-	    domain[0] != '\0' ? domain : name_of(cli, tenant),
-	    cli_show_list(cli, shk_value_path(tenant, "status.namespaces"), ","),
-	    guarded_of(cli, tenant),
-	    cli_scalar_at(cli, tenant, "status.allocations"),
-	    cli_scalar_at(cli, tenant, "status.used.gpuEquivalents"),
-	    tenant_state(tenant),
-	    cli_scalar_at(cli, tenant, "spec.isolation"),
-	    cli_scalar_at(cli, tenant, "spec.maxPriority"),
-	    cli_scalar_at(cli, tenant, "spec.displayName"),
-	};
 
-	cli_table_row(cli, table, cells[0], cells);
+	return domain[0] != '\0' ? domain : name_of(cli, tenant);
 }
+
+static const struct cli_column tenant_columns[] = {
+    {.title = "NAME", .path = "metadata.name"},
+    {.title = "TRUST DOMAIN", .show = domain_of},
+    {.title = "NAMESPACES", .path = "status.namespaces", .show = cli_show_commas},
+    {.title = "GUARDED", .show = guarded_of},
+    {.title = "PODS", .path = "status.allocations", .right = true},
+    {.title = "GPUS", .path = "status.used.gpuEquivalents", .right = true},
+    {.title = "STATE", .show = tenant_state},
+    {.title = "ISOLATION", .path = "spec.isolation", .wide = true},
+    {.title = "MAX PRIORITY", .path = "spec.maxPriority", .wide = true, .right = true},
+    {.title = "DISPLAY NAME", .path = "spec.displayName", .wide = true},
+};
 
 /* --- other documents ------------------------------------------------------------------------- */
 
-static const struct cli_column domain_columns[] = {{.title = "NAME"}, {.title = "ISOLATION"}};
-
-static void add_domain(struct cli *cli, struct cli_table *table, const struct shk_value *domain)
-{
-	const char *cells[] = {name_of(cli, domain), cli_scalar_at(cli, domain, "spec.isolation")};
-
-	cli_table_row(cli, table, cells[0], cells);
-}
-
-static const struct cli_column band_columns[] = {
-    {.title = "NAME"},       {.title = "FROM", .right = true}, {.title = "TO", .right = true},
-    {.title = "MAY BORROW"}, {.title = "RECLAIMABLE"},         {.title = "PREEMPTS"},
-    {.title = "MAX IDLE"},
+static const struct cli_column domain_columns[] = {
+    {.title = "NAME", .path = "metadata.name"},
+    {.title = "ISOLATION", .path = "spec.isolation"},
 };
 
 /* What a document leaves out is true. */
-static const char *unless_false(const struct shk_value *document, const char *dotted)
+static const char *unless_false(struct cli *cli, const struct shk_value *value)
 {
-	return shk_value_bool(shk_value_path(document, dotted), true) ? "yes" : "no";
+	(void)cli;
+	return shk_value_bool(value, true) ? "yes" : "no";
 }
 
-static void add_band(struct cli *cli, struct cli_table *table, const struct shk_value *band)
-{
-	const char *cells[] = {
-	    name_of(cli, band),
-	    cli_scalar_at(cli, band, "spec.minPriority"),
-	    cli_scalar_at(cli, band, "spec.maxPriority"),
-	    unless_false(band, "spec.mayBorrow"),
-	    unless_false(band, "spec.reclaimable"),
-	    cli_show_list(cli, shk_value_path(band, "spec.preempts"), ","),
-	    cli_scalar_at(cli, band, "spec.maxIdle"),
-	};
-
-	cli_table_row(cli, table, cells[0], cells);
-}
+static const struct cli_column band_columns[] = {
+    {.title = "NAME", .path = "metadata.name"},
+    {.title = "FROM", .path = "spec.minPriority", .right = true},
+    {.title = "TO", .path = "spec.maxPriority", .right = true},
+    {.title = "MAY BORROW", .path = "spec.mayBorrow", .show = unless_false},
+    {.title = "RECLAIMABLE", .path = "spec.reclaimable", .show = unless_false},
+    {.title = "PREEMPTS", .path = "spec.preempts", .show = cli_show_commas},
+    {.title = "MAX IDLE", .path = "spec.maxIdle"},
+};
 
 static const struct cli_column grant_columns[] = {
-    {.title = "NAME"},
-    {.title = "TENANT"},
-    {.title = "UNIT"},
-    {.title = "GUARANTEED", .right = true},
-    {.title = "CEILING", .right = true},
-    {.title = "UNTIL"},
-    {.title = "REASON"},
+    {.title = "NAME", .path = "metadata.name"},
+    {.title = "TENANT", .path = "spec.tenant"},
+    {.title = "UNIT", .path = "spec.unit"},
+    {.title = "GUARANTEED", .path = "spec.guaranteed", .right = true},
+    {.title = "CEILING", .path = "spec.ceiling", .right = true},
+    {.title = "UNTIL", .path = "spec.until"},
+    {.title = "REASON", .path = "spec.reason"},
 };
-
-static void add_grant(struct cli *cli, struct cli_table *table, const struct shk_value *grant)
-{
-	const char *cells[] = {
-	    name_of(cli, grant),
-	    cli_scalar_at(cli, grant, "spec.tenant"),
-	    cli_scalar_at(cli, grant, "spec.unit"),
-	    cli_scalar_at(cli, grant, "spec.guaranteed"),
-	    cli_scalar_at(cli, grant, "spec.ceiling"),
-	    cli_scalar_at(cli, grant, "spec.until"),
-	    cli_scalar_at(cli, grant, "spec.reason"),
-	};
-
-	cli_table_row(cli, table, cells[0], cells);
-}
 
 static const struct cli_column facts_columns[] = {
-    {.title = "NAME"},
-    {.title = "PRODUCT"},
-    {.title = "CARDS", .right = true},
-    {.title = "SHARING"},
+    {.title = "NAME", .path = "metadata.name"},
+    {.title = "PRODUCT", .path = "spec.product"},
+    {.title = "CARDS", .path = "spec.cards", .right = true},
+    {.title = "SHARING", .path = "spec.sharing"},
 };
-
-static void add_facts(struct cli *cli, struct cli_table *table, const struct shk_value *facts)
-{
-	const char *cells[] = {
-	    name_of(cli, facts),
-	    cli_scalar_at(cli, facts, "spec.product"),
-	    cli_scalar_at(cli, facts, "spec.cards"),
-	    cli_scalar_at(cli, facts, "spec.sharing"),
-	};
-
-	cli_table_row(cli, table, cells[0], cells);
-}
 
 static const struct cli_column mig_pool_columns[] = {
-    {.title = "NAME"},
-    {.title = "LAYOUTS", .right = true},
-    {.title = "MODE CHANGE"},
-    {.title = "MIN DWELL"},
-};
-
-static void add_mig_pool(struct cli *cli, struct cli_table *table, const struct shk_value *pool)
-{
-	const char *cells[] = {
-	    name_of(cli, pool),
-	    shk_arena_printf(&cli->arena, "%zu",
-			     shk_value_size(shk_value_path(pool, "spec.layouts"))),
-	    cli_scalar_at(cli, pool, "spec.allowModeChange"),
-	    cli_scalar_at(cli, pool, "spec.minDwell"),
-	};
-
-	cli_table_row(cli, table, cells[0], cells);
-}
-
-static const struct cli_column node_pool_columns[] = {
-    {.title = "NAME"},
-    {.title = "TENANTS"},
-    {.title = "SELECTOR"},
+    {.title = "NAME", .path = "metadata.name"},
+    {.title = "LAYOUTS", .path = "spec.layouts", .show = cli_show_count, .right = true},
+    {.title = "MODE CHANGE", .path = "spec.allowModeChange"},
+    {.title = "MIN DWELL", .path = "spec.minDwell"},
 };
 
 /* Expressions are shown as JSON. */
@@ -328,41 +246,20 @@ static const char *selector_text(struct cli *cli, const struct shk_value *select
 	return copy;
 }
 
-static void add_node_pool(struct cli *cli, struct cli_table *table, const struct shk_value *pool)
+static const char *tenants_text(struct cli *cli, const struct shk_value *tenants)
 {
-	const struct shk_value *tenants = shk_value_path(pool, "spec.tenants");
-	const char *cells[] = {name_of(cli, pool), "<all>",
-			       selector_text(cli, shk_value_path(pool, "spec.nodeSelector"))};
-	struct shk_buf names = {0};
+	const char *names = cli_show_commas(cli, tenants);
 
-	for (size_t i = 0; i < shk_value_size(tenants); i++)
-		shk_buf_printf(&names, "%s%s", i > 0 ? "," : "",
-			       cli_scalar(cli, shk_value_at(tenants, i)));
-	if (names.len > 0)
-		cells[1] = shk_arena_strdup(&cli->arena, names.data);
-	shk_buf_fini(&names);
-	cli_table_row(cli, table, cells[0], cells);
+	return *names ? names : "<all>";
 }
 
-/* --- allocations ----------------------------------------------------------------------------- */
-
-static const struct cli_column allocation_columns[] = {
-    {.title = "NAMESPACE"},
-    {.title = "NAME"},
-    {.title = "TENANT"},
-    {.title = "NODE"},
-    {.title = "RESOURCES"},
-    {.title = "CLASS"},
-    {.title = "ISOLATION"},
-    {.title = "STATE"},
-    {.title = "UNTIL"},
-    {.title = "TRUST DOMAIN", .wide = true},
-    {.title = "GPUS", .wide = true, .right = true},
-    {.title = "PRIORITY", .wide = true, .right = true},
-    {.title = "AGE", .wide = true, .right = true},
-    {.title = "UID", .wide = true},
-    {.title = "DEVICES", .wide = true},
+static const struct cli_column node_pool_columns[] = {
+    {.title = "NAME", .path = "metadata.name"},
+    {.title = "TENANTS", .path = "spec.tenants", .show = tenants_text},
+    {.title = "SELECTOR", .path = "spec.nodeSelector", .show = selector_text},
 };
+
+/* --- allocations ----------------------------------------------------------------------------- */
 
 /* Those that DRA gave it. */
 static const char *device_names(struct cli *cli, const struct shk_value *alloc)
@@ -384,65 +281,44 @@ static const char *kept_until(struct cli *cli, const struct shk_value *alloc)
 	return until && !shk_value_string(until) ? "node not Ready" : cli_scalar(cli, until);
 }
 
-static void add_allocation(struct cli *cli, struct cli_table *table, const struct shk_value *alloc)
+static const char *class_of(struct cli *cli, const struct shk_value *alloc)
 {
-	const char *cells[] = {
-	    cli_scalar_at(cli, alloc, "namespace"),
-	    cli_scalar_at(cli, alloc, "name"),
-	    cli_scalar_at(cli, alloc, "tenant"),
-	    cli_scalar_at(cli, alloc, "node"),
-	    cli_show_resources(cli, shk_value_get(alloc, "resources")),
-	    shk_value_get(alloc, "lost") ? "lost" : cli_scalar_at(cli, alloc, "quotaClass"),
-	    cli_scalar_at(cli, alloc, "isolation"),
-	    cli_scalar_at(cli, alloc, "state"),
-	    kept_until(cli, alloc),
-	    cli_scalar_at(cli, alloc, "trustDomain"),
-	    cli_scalar_at(cli, alloc, "charge.gpuEquivalents"),
-	    cli_scalar_at(cli, alloc, "priority"),
-	    cli_show_age(cli, shk_value_get(alloc, "since")),
-	    cli_scalar_at(cli, alloc, "uid"),
-	    device_names(cli, alloc),
-	};
-
-	cli_table_row(cli, table, shk_arena_printf(&cli->arena, "%s/%s", cells[0], cells[1]),
-		      cells);
+	return shk_value_get(alloc, "lost") ? "lost" : cli_scalar_at(cli, alloc, "quotaClass");
 }
+
+static const struct cli_column allocation_columns[] = {
+    {.title = "NAMESPACE", .path = "namespace"},
+    {.title = "NAME", .path = "name"},
+    {.title = "TENANT", .path = "tenant"},
+    {.title = "NODE", .path = "node"},
+    {.title = "RESOURCES", .path = "resources", .show = cli_show_resources},
+    {.title = "CLASS", .show = class_of},
+    {.title = "ISOLATION", .path = "isolation"},
+    {.title = "STATE", .path = "state"},
+    {.title = "UNTIL", .show = kept_until},
+    {.title = "TRUST DOMAIN", .path = "trustDomain", .wide = true},
+    {.title = "GPUS", .path = "charge.gpuEquivalents", .wide = true, .right = true},
+    {.title = "PRIORITY", .path = "priority", .wide = true, .right = true},
+    {.title = "AGE", .path = "since", .show = cli_show_age, .wide = true, .right = true},
+    {.title = "UID", .path = "uid", .wide = true},
+    {.title = "DEVICES", .show = device_names, .wide = true},
+};
 
 /* --- pods that wait -------------------------------------------------------------------------- */
 
 static const struct cli_column waiting_columns[] = {
-    {.title = "NAMESPACE"},
-    {.title = "NAME"},
-    {.title = "TENANT"},
-    {.title = "PRIORITY", .wide = true, .right = true},
-    {.title = "CODE"},
-    {.title = "AGE", .right = true},
-    {.title = "POSITION", .right = true},
-    {.title = "BEHIND"},
-    {.title = "GROUP", .wide = true},
-    {.title = "RESERVED", .wide = true},
-    {.title = "WHY"},
+    {.title = "NAMESPACE", .path = "namespace"},
+    {.title = "NAME", .path = "name"},
+    {.title = "TENANT", .path = "tenant"},
+    {.title = "PRIORITY", .path = "priority", .wide = true, .right = true},
+    {.title = "CODE", .path = "code"},
+    {.title = "AGE", .path = "since", .show = cli_show_age, .right = true},
+    {.title = "POSITION", .path = "position", .right = true},
+    {.title = "BEHIND", .path = "behind"},
+    {.title = "GROUP", .path = "group", .wide = true},
+    {.title = "RESERVED", .path = "reservedNodes", .show = cli_show_commas, .wide = true},
+    {.title = "WHY", .path = "headline"},
 };
-
-static void add_waiting(struct cli *cli, struct cli_table *table, const struct shk_value *pod)
-{
-	const char *cells[] = {
-	    cli_scalar_at(cli, pod, "namespace"),
-	    cli_scalar_at(cli, pod, "name"),
-	    cli_scalar_at(cli, pod, "tenant"),
-	    cli_scalar_at(cli, pod, "priority"),
-	    cli_scalar_at(cli, pod, "code"),
-	    cli_show_age(cli, shk_value_get(pod, "since")),
-	    cli_scalar_at(cli, pod, "position"),
-	    cli_scalar_at(cli, pod, "behind"),
-	    cli_scalar_at(cli, pod, "group"),
-	    cli_show_list(cli, shk_value_get(pod, "reservedNodes"), ","),
-	    cli_scalar_at(cli, pod, "headline"),
-	};
-
-	cli_table_row(cli, table, shk_arena_printf(&cli->arena, "%s/%s", cells[0], cells[1]),
-		      cells);
-}
 
 /* Pods outside the queue come last. The members of a group share a position. */
 static int by_position(const void *a, const void *b)
@@ -457,19 +333,6 @@ static int by_position(const void *a, const void *b)
 
 /* --- decisions ------------------------------------------------------------------------------- */
 
-static const struct cli_column decision_columns[] = {
-    {.title = "ID"},
-    {.title = "AGE", .right = true},
-    {.title = "NAMESPACE"},
-    {.title = "NAME"},
-    {.title = "TENANT"},
-    {.title = "PASSED", .right = true},
-    {.title = "ASKED", .right = true, .wide = true},
-    {.title = "ANSWER"},
-    {.title = "POLICY", .wide = true},
-    {.title = "UID", .wide = true},
-};
-
 /* The node that was the best, or why none was. */
 static const char *answer_of(struct cli *cli, const struct shk_value *decision)
 {
@@ -478,51 +341,51 @@ static const char *answer_of(struct cli *cli, const struct shk_value *decision)
 	return *text ? text : cli_scalar_at(cli, decision, "node");
 }
 
-static void add_decision(struct cli *cli, struct cli_table *table, const struct shk_value *decision)
-{
-	const char *cells[] = {
-	    cli_scalar_at(cli, decision, "id"),
-	    cli_show_age(cli, shk_value_get(decision, "at")),
-	    cli_scalar_at(cli, decision, "namespace"),
-	    cli_scalar_at(cli, decision, "name"),
-	    cli_scalar_at(cli, decision, "tenant"),
-	    cli_scalar_at(cli, decision, "passed"),
-	    cli_scalar_at(cli, decision, "asked"),
-	    answer_of(cli, decision),
-	    cli_scalar_at(cli, decision, "policy"),
-	    cli_scalar_at(cli, decision, "uid"),
-	};
-
-	cli_table_row(cli, table, cells[0], cells);
-}
+static const struct cli_column decision_columns[] = {
+    {.title = "ID", .path = "id"},
+    {.title = "AGE", .path = "at", .show = cli_show_age, .right = true},
+    {.title = "NAMESPACE", .path = "namespace"},
+    {.title = "NAME", .path = "name"},
+    {.title = "TENANT", .path = "tenant"},
+    {.title = "PASSED", .path = "passed", .right = true},
+    {.title = "ASKED", .path = "asked", .right = true, .wide = true},
+    {.title = "ANSWER", .show = answer_of},
+    {.title = "POLICY", .path = "policy", .wide = true},
+    {.title = "UID", .path = "uid", .wide = true},
+};
 
 /* --- the verb -------------------------------------------------------------------------------- */
 
+static void add_pod(struct cli *cli, struct cli_table *table, const struct shk_value *pod)
+{
+	cli_table_row(cli, table, cli_show_pod(cli, pod), cli_table_cells(cli, table, pod));
+}
+
 static const struct listing listings[] = {
     {"nodes", "node", CLI_API "/nodes", CLI_API "/nodes/", "", node_columns, N(node_columns),
-     add_node},
+     cli_table_add},
     {"tenants", "tenant", CLI_API "/tenants", CLI_API "/tenants/", "", tenant_columns,
-     N(tenant_columns), add_tenant},
+     N(tenant_columns), cli_table_add},
     {"quotas", "quota", CLI_API "/quotas", CLI_API "/tenants/", "/quota", quota_columns,
      N(quota_columns), add_quota},
     {"trust-domains", "trust-domain", CLI_API "/trust-domains", CLI_API "/trust-domains/", "",
-     domain_columns, N(domain_columns), add_domain},
+     domain_columns, N(domain_columns), cli_table_add},
     {"priority-bands", "priority-band", CLI_API "/priority-bands", CLI_API "/priority-bands/", "",
-     band_columns, N(band_columns), add_band},
+     band_columns, N(band_columns), cli_table_add},
     {"grants", "grant", CLI_API "/grants", CLI_API "/grants/", "", grant_columns, N(grant_columns),
-     add_grant},
+     cli_table_add},
     {"node-facts", "node-facts", CLI_API "/node-facts", CLI_API "/node-facts/", "", facts_columns,
-     N(facts_columns), add_facts},
+     N(facts_columns), cli_table_add},
     {"mig-pools", "mig-pool", CLI_API "/mig-pools", CLI_API "/mig-pools/", "", mig_pool_columns,
-     N(mig_pool_columns), add_mig_pool},
+     N(mig_pool_columns), cli_table_add},
     {"node-pools", "node-pool", CLI_API "/node-pools", CLI_API "/node-pools/", "",
-     node_pool_columns, N(node_pool_columns), add_node_pool},
+     node_pool_columns, N(node_pool_columns), cli_table_add},
     {"allocations", "allocation", CLI_API "/allocations", CLI_API "/allocations/", "",
-     allocation_columns, N(allocation_columns), add_allocation},
+     allocation_columns, N(allocation_columns), add_pod},
     {"waiting", "pod", CLI_API "/waiting", NULL, NULL, waiting_columns, N(waiting_columns),
-     add_waiting},
+     add_pod},
     {"decisions", "decision", CLI_API "/decisions", CLI_API "/decisions/", "", decision_columns,
-     N(decision_columns), add_decision},
+     N(decision_columns), cli_table_add},
 };
 
 static const struct listing *find_listing(const char *word)
@@ -593,9 +456,9 @@ static void add_all(struct cli *cli, const struct listing *listing, struct cli_t
 	size_t n = 0;
 	const struct shk_value **sorted = cli_show_by_name(cli, answer, &n);
 	const struct shk_value *items = shk_value_get(answer, "items");
-	bool is_sorted = listing->add == add_allocation || listing->add == add_waiting;
+	bool is_sorted = listing->add == add_pod;
 
-	if (listing->add == add_waiting)
+	if (listing->columns == waiting_columns)
 		shk_sort(sorted, n, n, sizeof(const struct shk_value *), by_position);
 	for (size_t i = 0; i < n; i++)
 		listing->add(cli, table, is_sorted ? sorted[i] : shk_value_at(items, i));
@@ -640,17 +503,19 @@ static enum cli_exit show(struct cli *cli)
 		return cli_usage("get takes one name, not \"%s\" too", cli->words[2]);
 
 	bool is_list = cli->n_words == 1;
-	bool is_of_pods = listing->add == add_allocation || listing->add == add_waiting ||
-			  listing->add == add_decision;
+	bool is_of_pods = listing->columns == allocation_columns ||
+			  listing->columns == waiting_columns ||
+			  listing->columns == decision_columns;
 
 	if (!is_list && !listing->one)
 		return cli_usage("get %s takes no name; use `%s explain pod` for one pod",
 				 listing->plural, CLI_NAME);
 	if ((cli_has(cli, "tenant") && !is_of_pods) ||
-	    ((cli_has(cli, "node") || cli_has(cli, "state")) && listing->add != add_allocation))
+	    ((cli_has(cli, "node") || cli_has(cli, "state")) &&
+	     listing->columns != allocation_columns))
 		return cli_usage("--tenant, --node and --state filter allocations, not %s",
 				 listing->plural);
-	if (cli_has(cli, "code") && listing->add != add_decision)
+	if (cli_has(cli, "code") && listing->columns != decision_columns)
 		return cli_usage("--code filters decisions, not %s", listing->plural);
 	if (is_list)
 		exit = cli_get_list(

@@ -67,15 +67,18 @@ static void print_answer(struct cli *cli, const struct shk_value *answer)
 
 /* --- what another policy changes ------------------------------------------------------------- */
 
-static const struct cli_column change_columns[] = {
-    {.title = "NODE"}, {.title = "BEFORE"}, {.title = "AFTER"}};
-
-static const char *said(struct cli *cli, const struct shk_value *change, const char *when)
+static const char *said(struct cli *cli, const struct shk_value *value)
 {
-	const char *code = cli_scalar_at(cli, change, when);
+	const char *code = cli_scalar(cli, value);
 
 	return *code ? code : "passes";
 }
+
+static const struct cli_column change_columns[] = {
+    {.title = "NODE", .path = "node"},
+    {.title = "BEFORE", .path = "before", .show = said},
+    {.title = "AFTER", .path = "after", .show = said},
+};
 
 static void print_best(struct cli *cli, const struct shk_value *best)
 {
@@ -95,13 +98,8 @@ static void print_difference(struct cli *cli, const struct shk_value *answer)
 	struct cli_table table = {
 	    .kind = "node", .columns = change_columns, .n_columns = N(change_columns)};
 
-	for (size_t i = 0; i < shk_value_size(changes); i++) {
-		const struct shk_value *change = shk_value_at(changes, i);
-		const char *cells[] = {cli_scalar_at(cli, change, "node"),
-				       said(cli, change, "before"), said(cli, change, "after")};
-
-		cli_table_row(cli, &table, cells[0], cells);
-	}
+	for (size_t i = 0; i < shk_value_size(changes); i++)
+		cli_table_add(cli, &table, shk_value_at(changes, i));
 	if (cli->format & (CLI_TABLE | CLI_WIDE))
 		print_best(cli, shk_value_get(answer, "best"));
 	if (table.n_rows > 0 || !(cli->format & (CLI_TABLE | CLI_WIDE)))

@@ -223,12 +223,31 @@ size_t cli_show_cells(struct cli *cli, const struct shk_value *node, const struc
 
 const char *cli_show_list(struct cli *cli, const struct shk_value *list, const char *separator)
 {
-	const char *text = "";
+	struct shk_buf text = {0};
+	const char *copy;
 
 	for (size_t i = 0; i < shk_value_size(list); i++)
-		text = shk_arena_printf(&cli->arena, "%s%s%s", text, i > 0 ? separator : "",
-					cli_scalar(cli, shk_value_at(list, i)));
-	return text;
+		shk_buf_printf(&text, "%s%s", i > 0 ? separator : "",
+			       cli_scalar(cli, shk_value_at(list, i)));
+	copy = shk_arena_strdup(&cli->arena, text.len > 0 ? text.data : "");
+	shk_buf_fini(&text);
+	return copy;
+}
+
+const char *cli_show_commas(struct cli *cli, const struct shk_value *list)
+{
+	return cli_show_list(cli, list, ",");
+}
+
+const char *cli_show_count(struct cli *cli, const struct shk_value *list)
+{
+	return shk_arena_printf(&cli->arena, "%zu", shk_value_size(list));
+}
+
+const char *cli_show_pod(struct cli *cli, const struct shk_value *pod)
+{
+	return shk_arena_printf(&cli->arena, "%s/%s", cli_scalar_at(cli, pod, "namespace"),
+				cli_scalar_at(cli, pod, "name"));
 }
 
 const char *cli_show_resources(struct cli *cli, const struct shk_value *resources)

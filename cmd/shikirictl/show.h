@@ -29,6 +29,11 @@ const char *cli_show_pool(struct cli *cli, const struct shk_value *pool);
 size_t cli_show_cells(struct cli *cli, const struct shk_value *node, const struct shk_value *pool);
 /* The scalars of a list. */
 const char *cli_show_list(struct cli *cli, const struct shk_value *list, const char *separator);
+const char *cli_show_commas(struct cli *cli, const struct shk_value *list); /* "a,b" */
+/* The length of a list. */
+const char *cli_show_count(struct cli *cli, const struct shk_value *list);
+/* "namespace/name" */
+const char *cli_show_pod(struct cli *cli, const struct shk_value *pod);
 /* "1 mig-1g.10gb, 2 gpu" of {"nvidia.com/mig-1g.10gb":1,...} */
 const char *cli_show_resources(struct cli *cli, const struct shk_value *resources);
 /* For sorting pointers to items by namespace and name. */

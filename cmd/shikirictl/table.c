@@ -31,6 +31,28 @@ void cli_table_row(struct cli *cli, struct cli_table *table, const char *name,
 	table->n_rows++;
 }
 
+const char **cli_table_cells(struct cli *cli, const struct cli_table *table,
+			     const struct shk_value *item)
+{
+	const char **cells = SHK_NEW_ARRAY(&cli->arena, table->n_columns, const char *);
+
+	for (size_t i = 0; i < table->n_columns; i++) {
+		const struct cli_column *column = &table->columns[i];
+		const struct shk_value *value =
+		    column->path ? shk_value_path(item, column->path) : item;
+
+		cells[i] = column->show ? column->show(cli, value) : cli_scalar(cli, value);
+	}
+	return cells;
+}
+
+void cli_table_add(struct cli *cli, struct cli_table *table, const struct shk_value *item)
+{
+	const char **cells = cli_table_cells(cli, table, item);
+
+	cli_table_row(cli, table, cells[0], cells);
+}
+
 static const char *cell_at(const struct cli_table *table, size_t row, size_t column)
 {
 	const char *cell = table->cells[row * table->n_columns + column];

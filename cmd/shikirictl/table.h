@@ -6,6 +6,9 @@
 
 struct cli_column {
 	const char *title;
+	/* For rows that are made of a JSON item. */
+	const char *path; /* dotted, to the cell's value; NULL: the item itself */
+	const char *(*show)(struct cli *cli, const struct shk_value *value); /* NULL: cli_scalar */
 	bool wide;    /* in -o wide and csv only */
 	bool right;   /* numbers */
 	bool picture; /* for people only */
@@ -24,6 +27,11 @@ struct cli_table {
 /* cells: n_columns strings, borrowed until printed; NULL or "" prints as "-" for people. */
 void cli_table_row(struct cli *cli, struct cli_table *table, const char *name,
 		   const char *const *cells);
+/* The item's cells, by each column's path and show. In the arena of cli. */
+const char **cli_table_cells(struct cli *cli, const struct cli_table *table,
+			     const struct shk_value *item);
+/* Adds those cells as a row that is named after the first. */
+void cli_table_add(struct cli *cli, struct cli_table *table, const struct shk_value *item);
 /* Rows by the column of that title, in any letter case, '-' for a blank: numbers and ages by size.
  * CLI_USAGE, said, when there is none. */
 enum cli_exit cli_table_sort(struct cli *cli, struct cli_table *table, const char *title);

@@ -203,9 +203,7 @@ static void add_standing(struct cli *cli, struct cli_table *table, const struct 
 	    cli_show_age(cli, shk_value_get(pod, "since")),
 	    cli_scalar_at(cli, pod, "since"),
 	    cli_scalar_at(cli, pod, "code"),
-	    pod ? shk_arena_printf(&cli->arena, "%s/%s", cli_scalar_at(cli, pod, "namespace"),
-				   cli_scalar_at(cli, pod, "name"))
-		: "",
+	    pod ? cli_show_pod(cli, pod) : "",
 	    cli_scalar_at(cli, fair, "weight"),
 	    fair ? shk_arena_printf(&cli->arena, "%.2f",
 				    cli_show_number(shk_value_get(fair, "share")))

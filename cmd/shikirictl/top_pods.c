@@ -6,33 +6,23 @@
 #include "table.h"
 #include "verbs.h"
 
-static const struct cli_column columns[] = {
-    {.title = "NAMESPACE"},
-    {.title = "NAME"},
-    {.title = "TENANT", .wide = true},
-    {.title = "NODE"},
-    {.title = "GPU %", .right = true},
-    {.title = "MEMORY MIB", .right = true},
-    {.title = "STATE"},
-    {.title = "IDLE FOR"},
-};
-
-static void add_row(struct cli *cli, struct cli_table *table, const struct shk_value *pod)
+static const char *as_percent(struct cli *cli, const struct shk_value *value)
 {
-	const char *activity = cli_scalar_at(cli, pod, "activity");
-	const char *cells[] = {
-	    cli_scalar_at(cli, pod, "namespace"),
-	    cli_scalar_at(cli, pod, "name"),
-	    cli_scalar_at(cli, pod, "tenant"),
-	    cli_scalar_at(cli, pod, "node"),
-	    *activity ? shk_arena_printf(&cli->arena, "%.0f", 100 * strtod(activity, NULL)) : "",
-	    cli_scalar_at(cli, pod, "memoryUsedMiB"),
-	    cli_scalar_at(cli, pod, "state"),
-	    cli_show_age(cli, shk_value_get(pod, "idleSince")),
-	};
+	const char *text = cli_scalar(cli, value);
 
-	cli_table_row(cli, table, cells[1], cells);
+	return *text ? shk_arena_printf(&cli->arena, "%.0f", 100 * strtod(text, NULL)) : "";
 }
+
+static const struct cli_column columns[] = {
+    {.title = "NAMESPACE", .path = "namespace"},
+    {.title = "NAME", .path = "name"},
+    {.title = "TENANT", .path = "tenant", .wide = true},
+    {.title = "NODE", .path = "node"},
+    {.title = "GPU %", .path = "activity", .show = as_percent, .right = true},
+    {.title = "MEMORY MIB", .path = "memoryUsedMiB", .right = true},
+    {.title = "STATE", .path = "state"},
+    {.title = "IDLE FOR", .path = "idleSince", .show = cli_show_age},
+};
 
 static void print(struct cli *cli, const struct shk_value *list)
 {
@@ -47,7 +37,8 @@ static void print(struct cli *cli, const struct shk_value *list)
 		n_known = table.n_rows;
 		for (size_t i = 0; i < n; i++) {
 			if (shk_str_equals(shk_value_string_at(pods[i], "state"), states[state]))
-				add_row(cli, &table, pods[i]);
+				cli_table_row(cli, &table, cli_scalar_at(cli, pods[i], "name"),
+					      cli_table_cells(cli, &table, pods[i]));
 		}
 	}
 	cli_table_print(cli, &table);

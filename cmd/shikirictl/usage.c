@@ -16,24 +16,40 @@ static const struct cli_option options[] = {
     {"month", 0, "MONTH", "Report one calendar month, such as 2026-12"},
 };
 
+/* The reason that most of the waiting was for. */
+static const char *longest(struct cli *cli, const struct shk_value *held_by)
+{
+	const char *const *codes;
+	size_t n = shk_value_keys(held_by, &cli->arena, &codes);
+	const char *code = "";
+	double most = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		double hours = cli_show_number(shk_value_get(held_by, codes[i]));
+
+		if (hours > most) {
+			most = hours;
+			code = codes[i];
+		}
+	}
+	return code;
+}
+
 /* A column for each key that was asked for, then the sums. */
-static const struct {
-	const char *key;
-	struct cli_column column;
-} columns[] = {
-    {"tenant", {.title = "TENANT"}},
-    {"namespace", {.title = "NAMESPACE"}},
-    {"model", {.title = "MODEL"}},
-    {"profile", {.title = "PROFILE"}},
-    {"class", {.title = "CLASS"}},
-    {"nodePool", {.title = "NODE POOL"}},
-    {"gpuEquivalentHours", {.title = "GPU HOURS", .right = true}},
-    {"memoryGiBHours", {.title = "GIB HOURS", .right = true}},
-    {"cost", {.title = "COST", .right = true}},
-    {"waitedHours", {.title = "WAITED", .right = true}},
-    {"heldBy", {.title = "MOSTLY FOR"}},
-    {"measuredGpuHours", {.title = "MEASURED", .right = true}},
-    {"activeGpuHours", {.title = "ACTIVE", .right = true}},
+static const struct cli_column columns[] = {
+    {.title = "TENANT", .path = "tenant"},
+    {.title = "NAMESPACE", .path = "namespace"},
+    {.title = "MODEL", .path = "model"},
+    {.title = "PROFILE", .path = "profile"},
+    {.title = "CLASS", .path = "class"},
+    {.title = "NODE POOL", .path = "nodePool"},
+    {.title = "GPU HOURS", .path = "gpuEquivalentHours", .right = true},
+    {.title = "GIB HOURS", .path = "memoryGiBHours", .right = true},
+    {.title = "COST", .path = "cost", .right = true},
+    {.title = "WAITED", .path = "waitedHours", .right = true},
+    {.title = "MOSTLY FOR", .path = "heldBy", .show = longest},
+    {.title = "MEASURED", .path = "measuredGpuHours", .right = true},
+    {.title = "ACTIVE", .path = "activeGpuHours", .right = true},
 };
 
 #define N_KEYS      6
@@ -93,60 +109,24 @@ static bool is_asked_for(const char *by, const char *key)
 	return false;
 }
 
-/* The reason that most of the waiting was for. */
-static const char *longest(struct cli *cli, const struct shk_value *held_by)
-{
-	const char *const *codes;
-	size_t n = shk_value_keys(held_by, &cli->arena, &codes);
-	const char *code = "";
-	double most = 0;
-
-	for (size_t i = 0; i < n; i++) {
-		double hours = cli_show_number(shk_value_get(held_by, codes[i]));
-
-		if (hours > most) {
-			most = hours;
-			code = codes[i];
-		}
-	}
-	return code;
-}
-
-static void add_row(struct cli *cli, struct cli_table *table, const size_t *shown,
-		    const struct shk_value *item)
-{
-	const char *cells[N(columns)] = {NULL};
-
-	for (size_t i = 0; i < table->n_columns; i++) {
-		const struct shk_value *value = shk_value_get(item, columns[shown[i]].key);
-
-		cells[i] =
-		    shk_value_is_object(value) ? longest(cli, value) : cli_scalar(cli, value);
-	}
-	cli_table_row(cli, table, cells[0], cells);
-}
-
 static void print(struct cli *cli, const char *by, const struct shk_value *answer)
 {
 	const struct shk_value *items = shk_value_get(answer, "items");
 	const struct shk_value *unpriced = shk_value_get(answer, "unpricedModels");
-	struct cli_column titles[N(columns)];
-	struct cli_table table = {.kind = "usage", .columns = titles};
-	size_t shown[N(columns)];
+	struct cli_column shown[N(columns)];
+	struct cli_table table = {.kind = "usage", .columns = shown};
 	size_t n =
 	    N(columns) - (shk_value_path(answer, "total.measuredGpuHours") ? 0 : N_TELEMETRY);
 
 	for (size_t i = 0; i < n; i++) {
-		if (i < N_KEYS && !is_asked_for(by, columns[i].key))
-			continue;
-		titles[table.n_columns] = columns[i].column;
-		shown[table.n_columns++] = i;
+		if (i >= N_KEYS || is_asked_for(by, columns[i].path))
+			shown[table.n_columns++] = columns[i];
 	}
 	for (size_t i = 0; i < shk_value_size(items); i++)
-		add_row(cli, &table, shown, shk_value_at(items, i));
+		cli_table_add(cli, &table, shk_value_at(items, i));
 	/* Programs add up by themselves. */
 	if (shk_value_size(items) > 1 && cli->format & (CLI_TABLE | CLI_WIDE))
-		add_row(cli, &table, shown, shk_value_get(answer, "total"));
+		cli_table_add(cli, &table, shk_value_get(answer, "total"));
 	cli_table_print(cli, &table);
 	if (shk_value_size(unpriced) > 0)
 		cli_say("warning: COST leaves out GPUs that had no price in the policy's "

@@ -13,21 +13,17 @@ static const struct cli_option options[] = {
 };
 
 static const struct cli_column columns[] = {
-    {.title = "TENANT"},
-    {.title = "KIND"},
-    {.title = "GPU HOURS", .right = true},
-    {.title = "COST", .right = true},
-    {.title = "NAMESPACE"},
-    {.title = "SUBJECT"},
-    {.title = "MODEL", .wide = true},
-    {.title = "PROFILE", .wide = true},
-    {.title = "LAST SEEN", .wide = true},
-    {.title = "ACTION"},
+    {.title = "TENANT", .path = "tenant"},
+    {.title = "KIND", .path = "kind"},
+    {.title = "GPU HOURS", .path = "gpuEquivalentHours", .right = true},
+    {.title = "COST", .path = "cost", .right = true},
+    {.title = "NAMESPACE", .path = "namespace"},
+    {.title = "SUBJECT", .path = "subject"},
+    {.title = "MODEL", .path = "model", .wide = true},
+    {.title = "PROFILE", .path = "profile", .wide = true},
+    {.title = "LAST SEEN", .path = "lastSeen", .wide = true},
+    {.title = "ACTION", .path = "action"},
 };
-
-static const char *const keys[N_COLUMNS] = {
-    "tenant", "kind",    "gpuEquivalentHours", "cost",  "namespace", "subject",
-    "model",  "profile", "lastSeen",           "action"};
 
 enum { KIND = 1, SUBJECT = 5, MODEL, PROFILE };
 
@@ -36,10 +32,8 @@ static void print_table(struct cli *cli, const struct shk_value *items, size_t n
 	struct cli_table table = {.kind = "waste item", .columns = columns, .n_columns = n_columns};
 
 	for (size_t i = 0; i < shk_value_size(items); i++) {
-		const char *cells[N_COLUMNS];
+		const char **cells = cli_table_cells(cli, &table, shk_value_at(items, i));
 
-		for (size_t k = 0; k < N_COLUMNS; k++)
-			cells[k] = cli_scalar_at(cli, shk_value_at(items, i), keys[k]);
 		/* These rows differ only in columns that the narrow table hides. */
 		if (cli->format == CLI_TABLE && shk_str_equals(cells[KIND], "fragmented"))
 			cells[SUBJECT] =
