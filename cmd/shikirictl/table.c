@@ -10,25 +10,15 @@
 void cli_table_row(struct cli *cli, struct cli_table *table, const char *name,
 		   const char *const *cells)
 {
-	if (table->n_rows == table->capacity) {
-		size_t capacity = table->capacity ? 2 * table->capacity : 16;
-		const char **grown =
-		    SHK_NEW_ARRAY(&cli->arena, capacity * table->n_columns, const char *);
-		const char **names = SHK_NEW_ARRAY(&cli->arena, capacity, const char *);
+	size_t row_size = table->n_columns * sizeof cells[0];
+	size_t same_capacity = table->capacity;
 
-		if (table->n_rows > 0) {
-			memcpy(grown, table->cells,
-			       table->n_rows * table->n_columns * sizeof grown[0]);
-			memcpy(names, table->names, table->n_rows * sizeof names[0]);
-		}
-		table->cells = grown;
-		table->names = names;
-		table->capacity = capacity;
-	}
-	memcpy(table->cells + table->n_rows * table->n_columns, cells,
-	       table->n_columns * sizeof cells[0]);
-	table->names[table->n_rows] = name;
-	table->n_rows++;
+	table->cells =
+	    shk_arena_grow(&cli->arena, table->cells, table->n_rows, &table->capacity, row_size);
+	table->names =
+	    shk_arena_grow(&cli->arena, table->names, table->n_rows, &same_capacity, sizeof name);
+	memcpy(table->cells + table->n_rows * table->n_columns, cells, row_size);
+	table->names[table->n_rows++] = name;
 }
 
 const char **cli_table_cells(struct cli *cli, const struct cli_table *table,
