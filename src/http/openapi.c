@@ -19,9 +19,7 @@ static void put_ref(struct shk_json *json, const char *key, const char *name, co
 	struct shk_buf ref = {0};
 
 	shk_buf_printf(&ref, SCHEMAS "%s%s", name, suffix);
-	shk_json_object(json, key);
-	shk_json_string(json, "$ref", ref.data);
-	shk_json_object_end(json);
+	SHK_JSON_TEMPLATE(json, key, "{'$ref':?}", ref.data);
 	shk_buf_fini(&ref);
 }
 
@@ -105,9 +103,7 @@ static void put_body_schema(const struct shk_route *route, struct shk_json *json
 		put_ref(json, "metadata", "Metadata", "");
 		put_ref(json, "spec", route->schema, "Spec");
 		shk_json_object_end(json);
-		shk_json_array(json, "required");
-		shk_json_string(json, NULL, "spec");
-		shk_json_array_end(json);
+		SHK_JSON_TEMPLATE(json, "required", "[?]", "spec");
 	}
 	shk_json_object_end(json);
 }
@@ -183,14 +179,8 @@ static void put_answers(const struct shk_route *route, struct shk_json *json)
 		if (shk_responses[i].handler == route->handle)
 			put_response(route, &shk_responses[i], json);
 	}
-	shk_json_object(json, "default");
-	shk_json_string(json, "description", "An error, as problem details");
-	shk_json_object(json, "content");
-	shk_json_object(json, SHK_PROBLEM_TYPE);
-	put_ref(json, "schema", "Problem", "");
-	shk_json_object_end(json);
-	shk_json_object_end(json);
-	shk_json_object_end(json);
+	SHK_JSON_TEMPLATE(json, "default", "{'description':?,'content':{?:{'schema':{'$ref':?}}}}",
+			  "An error, as problem details", SHK_PROBLEM_TYPE, SCHEMAS "Problem");
 	shk_json_object_end(json);
 }
 
@@ -233,10 +223,7 @@ void shk_openapi_write(bool has_snapshot, struct shk_buf *out)
 	shk_json_begin(&json, out);
 	shk_json_object(&json, NULL);
 	shk_json_string(&json, "openapi", "3.1.0");
-	shk_json_object(&json, "info");
-	shk_json_string(&json, "title", "shikiri");
-	shk_json_string(&json, "version", shk_version);
-	shk_json_object_end(&json);
+	SHK_JSON_TEMPLATE(&json, "info", "{'title':'shikiri','version':?}", shk_version);
 	shk_json_object(&json, "paths");
 	for (size_t i = 0; i < shk_n_routes; i++) {
 		if (shk_routes[i].listener == SHK_LISTENER_ADMIN &&

@@ -228,12 +228,9 @@ static void put_slice_metadata(struct shk_json *json, const struct shk_lease_cli
 	shk_json_string(json, SERVICE_LABEL, service);
 	shk_json_string(json, MANAGER_LABEL, "shikiri.dev");
 	shk_json_object_end(json);
-	shk_json_array(json, "ownerReferences");
-	begin_kind(json, &lease_kind);
-	shk_json_string(json, "name", client->name);
-	shk_json_string(json, "uid", shk_value_string_at(client->object, "metadata.uid"));
-	shk_json_object_end(json);
-	shk_json_array_end(json);
+	SHK_JSON_TEMPLATE(json, "ownerReferences", "[{'apiVersion':?,'kind':?,'name':?,'uid':?}]",
+			  lease_kind.api_version, lease_kind.name, client->name,
+			  shk_value_string_at(client->object, "metadata.uid"));
 	shk_json_object_end(json);
 }
 
@@ -255,21 +252,10 @@ static void encode_slice(const struct shk_lease_client *client, const struct shk
 	begin_kind(&json, &slice_kind);
 	put_slice_metadata(&json, client, endpoint->service, old);
 	shk_json_string(&json, "addressType", strchr(endpoint->address, ':') ? "IPv6" : "IPv4");
-	shk_json_array(&json, "endpoints");
-	shk_json_object(&json, NULL);
-	shk_json_array(&json, "addresses");
-	shk_json_string(&json, NULL, endpoint->address);
-	shk_json_array_end(&json);
-	shk_json_object(&json, "conditions");
-	shk_json_bool(&json, "ready", true);
-	shk_json_object_end(&json);
-	shk_json_object(&json, "targetRef");
-	shk_json_string(&json, "kind", "Pod");
-	shk_json_string(&json, "namespace", client->namespace_);
-	shk_json_string(&json, "name", endpoint->pod);
-	shk_json_object_end(&json);
-	shk_json_object_end(&json);
-	shk_json_array_end(&json);
+	SHK_JSON_TEMPLATE(&json, "endpoints",
+			  "[{'addresses':[?],'conditions':{'ready':true},"
+			  "'targetRef':{'kind':'Pod','namespace':?,'name':?}}]",
+			  endpoint->address, client->namespace_, endpoint->pod);
 	shk_json_array(&json, "ports");
 	put_port(&json, "extender", endpoint->extender_port);
 	put_port(&json, "admin", endpoint->admin_port);

@@ -90,11 +90,8 @@ enum shk_status shk_kube_node_patch(const struct shk_kube_config *config,
 	shk_json_object(&json, NULL);
 	shk_json_object(&json, "metadata");
 	shk_json_string(&json, "resourceVersion", node->resource_version);
-	if (label) {
-		shk_json_object(&json, "labels");
-		shk_json_string(&json, label->key, label->value);
-		shk_json_object_end(&json);
-	}
+	if (label)
+		SHK_JSON_TEMPLATE(&json, "labels", "{?:?}", label->key, label->value);
 	shk_json_object_end(&json);
 	shk_json_object(&json, "spec");
 	shk_json_bool(&json, "unschedulable", unschedulable);

@@ -153,11 +153,7 @@ static void write_binding(const struct shk_kube_request *ask, struct shk_json *j
 		shk_json_object_end(json);
 	}
 	shk_json_object_end(json);
-	shk_json_object(json, "target");
-	shk_json_string(json, "apiVersion", "v1");
-	shk_json_string(json, "kind", "Node");
-	shk_json_string(json, "name", ask->node);
-	shk_json_object_end(json);
+	SHK_JSON_TEMPLATE(json, "target", "{'apiVersion':'v1','kind':'Node','name':?}", ask->node);
 	shk_json_object_end(json);
 }
 
@@ -167,19 +163,11 @@ static void write_eviction(const struct shk_kube_request *ask, struct shk_json *
 	shk_json_object(json, NULL);
 	shk_json_string(json, "apiVersion", "policy/v1");
 	shk_json_string(json, "kind", "Eviction");
-	shk_json_object(json, "metadata");
-	shk_json_string(json, "name", ask->name);
-	shk_json_string(json, "namespace", ask->namespace_);
-	shk_json_object_end(json);
+	SHK_JSON_TEMPLATE(json, "metadata", "{'name':?,'namespace':?}", ask->name, ask->namespace_);
 	shk_json_object(json, "deleteOptions");
-	shk_json_object(json, "preconditions");
-	shk_json_string(json, "uid", ask->uid);
-	shk_json_object_end(json);
-	if (ask->is_dry_run) {
-		shk_json_array(json, "dryRun");
-		shk_json_string(json, NULL, "All");
-		shk_json_array_end(json);
-	}
+	SHK_JSON_TEMPLATE(json, "preconditions", "{'uid':?}", ask->uid);
+	if (ask->is_dry_run)
+		SHK_JSON_TEMPLATE(json, "dryRun", "[?]", "All");
 	shk_json_object_end(json);
 	shk_json_object_end(json);
 }
@@ -187,40 +175,23 @@ static void write_eviction(const struct shk_kube_request *ask, struct shk_json *
 /* Here it is one, too. */
 static void write_touch(const struct shk_kube_request *ask, int64_t wall_s, struct shk_json *json)
 {
-	shk_json_object(json, NULL);
-	shk_json_object(json, "metadata");
-	shk_json_string(json, "uid", ask->uid);
-	shk_json_object_end(json);
-	shk_json_object(json, "status");
-	shk_json_array(json, "conditions");
-	shk_json_object(json, NULL);
-	shk_json_string(json, "type", "shikiri.dev/Nudged");
-	shk_json_string(json, "status", "True");
-	shk_json_string(json, "reason", ask->reason);
-	shk_json_string(json, "message", ask->message);
-	shk_json_time(json, "lastTransitionTime", wall_s);
-	shk_json_object_end(json);
-	shk_json_array_end(json);
-	shk_json_object_end(json);
-	shk_json_object_end(json);
+	char now[32];
+
+	SHK_JSON_TEMPLATE(json, NULL,
+			  "{'metadata':{'uid':?},"
+			  "'status':{'conditions':[{'type':'shikiri.dev/Nudged','status':'True',"
+			  "'reason':?,'message':?,'lastTransitionTime':?}]}}",
+			  ask->uid, ask->reason, ask->message,
+			  shk_time_print(wall_s, now, sizeof now));
 }
 
 /* Gates merge by name, so the pod's other gates stay. */
 static void write_ungate(const struct shk_kube_request *ask, struct shk_json *json)
 {
-	shk_json_object(json, NULL);
-	shk_json_object(json, "metadata");
-	shk_json_string(json, "uid", ask->uid);
-	shk_json_object_end(json);
-	shk_json_object(json, "spec");
-	shk_json_array(json, "schedulingGates");
-	shk_json_object(json, NULL);
-	shk_json_string(json, "$patch", "delete");
-	shk_json_string(json, "name", SHK_QUOTA_GATE);
-	shk_json_object_end(json);
-	shk_json_array_end(json);
-	shk_json_object_end(json);
-	shk_json_object_end(json);
+	SHK_JSON_TEMPLATE(json, NULL,
+			  "{'metadata':{'uid':?},"
+			  "'spec':{'schedulingGates':[{'$patch':'delete','name':?}]}}",
+			  ask->uid, SHK_QUOTA_GATE);
 }
 
 /* A MicroTime is a time whose fraction has to be there. */
@@ -252,11 +223,8 @@ static void write_event(const struct shk_kube_request *ask, const char *instance
 	shk_json_object(json, NULL);
 	shk_json_string(json, "apiVersion", "events.k8s.io/v1");
 	shk_json_string(json, "kind", "Event");
-	shk_json_object(json, "metadata");
-	shk_json_string(json, "generateName",
-			shk_arena_printf(arena, "%.*s-", MAX_STEM, ask->name));
-	shk_json_string(json, "namespace", ask->namespace_);
-	shk_json_object_end(json);
+	SHK_JSON_TEMPLATE(json, "metadata", "{'generateName':?,'namespace':?}",
+			  shk_arena_printf(arena, "%.*s-", MAX_STEM, ask->name), ask->namespace_);
 	write_micro_time(json, "eventTime", wall_s);
 	shk_json_string(json, "reportingController", "shikiri.dev/extender");
 	shk_json_string(json, "reportingInstance", copy_text(arena, instance, MAX_WORD));
@@ -279,14 +247,8 @@ static const char *claim_path(const struct shk_kube_request *ask, const char *be
 static void write_without(const struct shk_kube_request *ask, const char *key,
 			  struct shk_json *json)
 {
-	shk_json_object(json, NULL);
-	shk_json_object(json, "metadata");
-	shk_json_string(json, "resourceVersion", ask->resource_version);
-	shk_json_object_end(json);
-	shk_json_object(json, "status");
-	shk_json_null(json, key);
-	shk_json_object_end(json);
-	shk_json_object_end(json);
+	SHK_JSON_TEMPLATE(json, NULL, "{'metadata':{'resourceVersion':?},'status':{?:null}}",
+			  ask->resource_version, key);
 }
 
 void message_build(const struct shk_kube_request *ask, const char *instance, int64_t wall_s,

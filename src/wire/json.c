@@ -169,6 +169,24 @@ void shk_json_raw(struct shk_json *json, const char *key, const char *text, size
 	shk_buf_add(json->out, text, len);
 }
 
+void shk_json_template(struct shk_json *json, const char *key, const char *template,
+		       const char *const *strings, size_t n)
+{
+	size_t n_used = 0;
+
+	begin_value(json, key);
+	for (const char *at = template; *at; at++) {
+		if (*at == '?') {
+			assert(n_used < n);
+			shk_json_string(&(struct shk_json){.out = json->out}, NULL,
+					strings[n_used++]);
+		} else {
+			shk_buf_add(json->out, *at == '\'' ? "\"" : at, 1);
+		}
+	}
+	assert(n_used == n);
+}
+
 void shk_json_parts(struct shk_json *json, const char *key, int64_t parts)
 {
 	char text[NUMBER_SIZE];

@@ -27,6 +27,13 @@ void shk_json_bool(struct shk_json *json, const char *key, bool value);
 void shk_json_null(struct shk_json *json, const char *key);
 /* Ready JSON text, put in as it is. */
 void shk_json_raw(struct shk_json *json, const char *key, const char *text, size_t len);
+/* A value of constant shape: JSON text with ' for each ", and a ? for each of the n strings. The
+ * template must be a literal of ours; the strings are escaped. */
+void shk_json_template(struct shk_json *json, const char *key, const char *template,
+		       const char *const *strings, size_t n);
+#define SHK_JSON_TEMPLATE(json, key, template, ...)                                                \
+	shk_json_template(json, key, "" template, (const char *[]){__VA_ARGS__},                   \
+			  sizeof((const char *[]){__VA_ARGS__}) / sizeof(const char *))
 /* A decimal string of parts: "0.286" (rounded, for reading) or exact. */
 void shk_json_parts(struct shk_json *json, const char *key, int64_t parts);
 void shk_json_parts_exact(struct shk_json *json, const char *key, int64_t parts);

@@ -111,12 +111,28 @@ static void test_nothing_written_is_a_terminated_text(void **state)
 	check_text(&out, "");
 }
 
+static void test_a_template_escapes_its_strings(void **state)
+{
+	struct shk_buf out = {0};
+	struct shk_json json;
+
+	(void)state;
+	shk_json_begin(&json, &out);
+	shk_json_object(&json, NULL);
+	shk_json_int(&json, "n", 1);
+	SHK_JSON_TEMPLATE(&json, "t", "{'a':?,'b':[?,?]}", "it's \"?\"", "", NULL);
+	shk_json_int(&json, "m", 2);
+	shk_json_object_end(&json);
+	check_text(&out, "{\"n\":1,\"t\":{\"a\":\"it's \\\"?\\\"\",\"b\":[\"\",null]},\"m\":2}");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_every_kind_of_value),
 	    cmocka_unit_test(test_strings_are_escaped),
 	    cmocka_unit_test(test_keys_are_escaped),
+	    cmocka_unit_test(test_a_template_escapes_its_strings),
 	    cmocka_unit_test(test_depth_of_64),
 	    cmocka_unit_test(test_nothing_written_is_a_terminated_text),
 	};
