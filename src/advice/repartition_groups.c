@@ -12,9 +12,7 @@
 
 static const char *domain_of(const struct mig_group *group, const struct shk_node *node)
 {
-	const char *topology = group->pod->group->topology;
-
-	return topology && node ? shk_labels_get(&node->base->facts->labels, topology) : NULL;
+	return shk_node_label(node, group->pod->group->topology);
 }
 
 static void find_running_domains(struct mig_groups *groups, const struct shk_map *by_key,

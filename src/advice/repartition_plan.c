@@ -389,7 +389,7 @@ static void find_served(struct planner *planner, struct shk_arena *arena)
 		const struct shk_node *node = shk_view_node(input->view, record->node);
 
 		if (record->step != SHK_STEP_VERIFYING || !node ||
-		    shk_labels_get(&node->base->facts->labels, SHK_RESOURCE_GPU ".product"))
+		    shk_node_label(node, SHK_RESOURCE_GPU ".product"))
 			continue;
 		for (size_t k = 0; k < record->pods.n; k++)
 			(void)shk_map_add(&planner->served, record->pods.items[k].uid, 0);

@@ -285,9 +285,8 @@ static bool try_option(struct search *search, const struct option *option, struc
 	for (size_t i = 0; i < plight->n; i++) {
 		const struct shk_node *node = plight->candidates[i].node;
 
-		if (node &&
-		    shk_str_equals(shk_labels_get(&node->base->facts->labels, option->selector.key),
-				   option->selector.value))
+		if (node && shk_str_equals(shk_node_label(node, option->selector.key),
+					   option->selector.value))
 			selected[question.n++] = plight->candidates[i];
 	}
 	return search_passes(search, plight->view, &question, ret_way);

@@ -187,20 +187,16 @@ struct shk_group_count shk_group_census_count(struct shk_group_census *census,
 	return count;
 }
 
-static const char *label_of(const struct shk_node *node, const char *key)
-{
-	return node ? shk_labels_get(&node->base->facts->labels, key) : NULL;
-}
-
 static bool shares_domain(const struct shk_view *view, const struct shk_group_count *count,
 			  const char *topology, const struct shk_node *node)
 {
-	const char *value = label_of(node, topology);
+	const char *value = shk_node_label(node, topology);
 
 	for (int64_t i = 0; i < count->n_running; i++) {
 		const char *name = count->running[i]->node_name;
 
-		if (name && !shk_str_equals(label_of(shk_view_node(view, name), topology), value))
+		if (name &&
+		    !shk_str_equals(shk_node_label(shk_view_node(view, name), topology), value))
 			return false;
 	}
 	return value != NULL;

@@ -82,7 +82,7 @@ static struct shk_topology build_topology(const struct shk_pod_index *index, con
 
 	shk_map_init(&values, index->arena, 0);
 	for (size_t i = 0; i < view->n_nodes; i++) {
-		const char *value = shk_labels_get(&view->nodes[i]->base->facts->labels, key);
+		const char *value = shk_node_label(view->nodes[i], key);
 
 		if (!value)
 			continue;

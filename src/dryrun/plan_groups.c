@@ -241,8 +241,7 @@ static bool fits_topology(struct trial *trial)
 
 	trial->gang.topology = group->first->group->topology;
 	if (node)
-		trial->gang.domain =
-		    shk_labels_get(&node->base->facts->labels, trial->gang.topology);
+		trial->gang.domain = shk_node_label(node, trial->gang.topology);
 	if (node && !trial->gang.domain)
 		return false;
 	for (int evicts = 0; evicts <= planner->order->cluster.reclaim_evicts; evicts++) {

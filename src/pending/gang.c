@@ -29,8 +29,7 @@ int64_t shk_gang_member_size(const struct shk_claim *claim)
 static bool find_domain(struct search *search, size_t set, uint32_t node, uint32_t *ret_domain)
 {
 	const struct shk_gang *gang = search->gang;
-	const char *value =
-	    shk_labels_get(&gang->view->nodes[node]->base->facts->labels, gang->topology);
+	const char *value = shk_node_label(gang->view->nodes[node], gang->topology);
 
 	if (!value || (gang->domain && strcmp(value, gang->domain) != 0))
 		return false;

@@ -23,9 +23,7 @@ const struct shk_hold *shk_moment_hold(const struct shk_moment *moment, const ch
 
 const char *shk_entry_domain(const struct shk_entry *entry, const struct shk_node *node)
 {
-	const char *key = entry->group ? entry->group->topology : NULL;
-
-	return key && node ? shk_labels_get(&node->base->facts->labels, key) : NULL;
+	return entry->group ? shk_node_label(node, entry->group->topology) : NULL;
 }
 
 /* A pod on the draft must not count a second time by its nomination. Nor must the members of the

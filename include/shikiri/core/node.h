@@ -182,6 +182,12 @@ void shk_node_imagine(const struct shk_node *node, const bool *is_away,
 bool shk_node_strands(const struct shk_node_base *base, const struct shk_alloc *alloc,
 		      const struct shk_amount *held);
 
+/* NULL if the node lacks the label, or if either argument is NULL. */
+static inline const char *shk_node_label(const struct shk_node *node, const char *key)
+{
+	return node && key ? shk_labels_get(&node->base->facts->labels, key) : NULL;
+}
+
 /* allocatable - used, never below 0. */
 static inline int64_t shk_node_free(const struct shk_node *node, size_t pool)
 {
