@@ -61,7 +61,8 @@ bool search_passes(struct search *search, const struct shk_view *view,
 	if (way.n > 0)
 		way.node = candidates[decision.order[0]].name;
 	shk_arena_fini(&scratch);
-	*ret_way = way;
+	if (ret_way)
+		*ret_way = way;
 	return way.n > 0;
 }
 
@@ -175,10 +176,9 @@ static bool search_fence(struct search *search, const struct fence *fence,
 	const struct shk_candidate open = open_node(candidate, search->arena);
 	const struct shk_question question = {
 	    .claim = search->plight->claim, .candidates = &open, .n = 1};
-	struct way way;
 
 	if (!is_plain(open.name) || is_stalled(candidate, fence->reason) ||
-	    !search_passes(search, search->plight->view, &question, &way))
+	    !search_passes(search, search->plight->view, &question, NULL))
 		return false;
 	search_add(
 	    search, fence->help,

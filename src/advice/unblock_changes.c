@@ -21,10 +21,9 @@ static const struct shk_pod *pod_of(const struct search *search)
 static bool takes_pod(struct search *search, const struct shk_pod *pod)
 {
 	struct shk_claim claim;
-	struct way way;
 
 	shk_claim_build(search->plight->view, pod, search->arena, &claim);
-	return search_takes(search, &claim, &way);
+	return search_takes(search, &claim, NULL);
 }
 
 static void search_merge(struct search *search, const char *text, const char *patch)
@@ -389,7 +388,6 @@ void search_priorities(struct search *search)
 	struct shk_claim claim = *search->plight->claim;
 	const struct shk_priority_class *best = NULL;
 	enum shk_reason reason = search->refusal->reason;
-	struct way way;
 
 	if (reason != SHK_REASON_PRIORITY_NOT_ALLOWED && reason != SHK_REASON_BAND_MAY_NOT_BORROW)
 		return;
@@ -398,7 +396,7 @@ void search_priorities(struct search *search)
 
 		claim.priority = class_->value;
 		if (class_->value < search->plight->claim->priority && is_plain(class_->name) &&
-		    (!best || class_->value > best->value) && search_takes(search, &claim, &way))
+		    (!best || class_->value > best->value) && search_takes(search, &claim, NULL))
 			best = class_;
 	}
 	if (!best)

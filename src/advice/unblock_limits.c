@@ -127,11 +127,10 @@ bool search_passes_under(struct search *search, const struct shk_documents *docu
 					      .n = search->plight->n};
 	struct shk_view view = *search->plight->view;
 	struct shk_tenancy tenancy;
-	struct way way;
 
 	shk_tenancy_build(search->arena, documents, old->namespaces, old->n_namespaces, &tenancy);
 	view.tenancy = &tenancy;
-	return search_passes(search, &view, &question, &way);
+	return search_passes(search, &view, &question, NULL);
 }
 
 static void offer_units(struct search *search, const struct shk_node *node, struct offer *offer)

@@ -22,7 +22,7 @@ struct way {
 
 /* Decides anew; question and view are the changed ones. Only nodes that also pass kube-scheduler's
  * resource and inter-pod filters count. false: it is refused
- * still. */
+ * still. ret_way may be NULL. */
 bool search_passes(struct search *search, const struct shk_view *view,
 		   const struct shk_question *question, struct way *ret_way);
 /* The claim in place of the pod's own, on the nodes that were asked about. */

@@ -129,7 +129,6 @@ static bool passes_without(struct search *search, const struct own_pods *gone,
 	struct shk_question question = {.claim = search->plight->claim, .n = n};
 	struct shk_draft draft;
 	struct shk_arena scratch;
-	struct way way;
 	bool passes;
 
 	shk_arena_init(&scratch, 0);
@@ -145,7 +144,7 @@ static bool passes_without(struct search *search, const struct own_pods *gone,
 	}
 	question.candidates = shk_candidates_in(&draft.view, nodes, n, &scratch);
 	assume(search->plight, gone, -1);
-	passes = search_passes(search, &draft.view, &question, &way);
+	passes = search_passes(search, &draft.view, &question, NULL);
 	assume(search->plight, gone, +1);
 	shk_arena_fini(&scratch);
 	return passes;
