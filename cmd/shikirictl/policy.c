@@ -9,7 +9,7 @@ static enum cli_exit print_policy(struct cli *cli, const struct shk_policy *poli
 	struct shk_json json = {0};
 
 	shk_json_begin(&json, &text);
-	shk_policy_encode(policy, &json);
+	shk_policy_encode_whole(policy, &json);
 	return cli_print_json(cli, &text);
 }
 

@@ -463,7 +463,11 @@ enum shk_status shk_policy_decode(struct shk_sv text, struct shk_arena *arena,
 	return status;
 }
 
-/* --- encoding: keys in byte order ----------------------------------------------------------- */
+/* --- encoding: keys in byte order -----------------------------------------------------------
+ *
+ * A stored policy must keep its hash when a field is added. Such later fields are therefore left
+ * out while they equal those of `omitted`, the default policy. With NULL, every field is written.
+ */
 
 void put_micro(int64_t micro, struct shk_json *json, const char *key)
 {
@@ -520,15 +524,15 @@ static void put_isolation(const struct shk_policy *policy, struct shk_json *json
 	shk_json_object_end(json);
 }
 
-static void put_packing(const struct shk_policy *policy, struct shk_json *json)
+static void put_packing(const struct shk_policy *policy, const struct shk_policy *omitted,
+			struct shk_json *json)
 {
 	shk_json_object(json, "packing");
 	shk_json_string(json, "export", word_of(&exports, policy->export_form));
-	/* Later fields are left out at their defaults, so that stored policies keep their hash. */
-	if (policy->narrow)
+	if (!omitted || policy->narrow != omitted->narrow)
 		shk_json_bool(json, "narrow", policy->narrow);
 	shk_json_string(json, "objective", word_of(&objectives, policy->objective));
-	if (policy->ignores_preferences)
+	if (!omitted || policy->ignores_preferences != omitted->ignores_preferences)
 		shk_json_string(json, "preferences",
 				chosen(&honor_ignore, policy->ignores_preferences));
 	shk_json_int(json, "quantumMilli", policy->quantum_milli);
@@ -556,11 +560,11 @@ static void put_units(const struct shk_policy *policy, struct shk_json *json)
 	shk_json_object_end(json);
 }
 
-/* This section and idle are left out at their defaults, so that stored policies keep their hash. */
 static void put_health(const struct shk_health_policy *health,
 		       const struct shk_health_policy *defaults, struct shk_json *json)
 {
-	if (health->action == defaults->action && health->hot_for_ms == defaults->hot_for_ms &&
+	if (defaults && health->action == defaults->action &&
+	    health->hot_for_ms == defaults->hot_for_ms &&
 	    health->max_celsius == defaults->max_celsius &&
 	    health->max_cordoned_micro == defaults->max_cordoned_micro &&
 	    memcmp(health->xids, defaults->xids, sizeof health->xids) == 0)
@@ -582,7 +586,8 @@ static void put_health(const struct shk_health_policy *health,
 static void put_idle(const struct shk_idle_policy *idle, const struct shk_idle_policy *defaults,
 		     struct shk_json *json)
 {
-	if (idle->after_ms == defaults->after_ms && idle->below_micro == defaults->below_micro)
+	if (defaults && idle->after_ms == defaults->after_ms &&
+	    idle->below_micro == defaults->below_micro)
 		return;
 	shk_json_object(json, "idle");
 	put_duration(idle->after_ms, json, "after");
@@ -590,11 +595,11 @@ static void put_idle(const struct shk_idle_policy *idle, const struct shk_idle_p
 	shk_json_object_end(json);
 }
 
-/* Left out at its defaults, so that stored policies keep their hash. */
 static void put_queue(const struct shk_queue_policy *queue, const struct shk_queue_policy *defaults,
 		      struct shk_json *json)
 {
-	if (queue->is_off == defaults->is_off && queue->half_life_ms == defaults->half_life_ms &&
+	if (defaults && queue->is_off == defaults->is_off &&
+	    queue->half_life_ms == defaults->half_life_ms &&
 	    queue->reserve_after_ms == defaults->reserve_after_ms &&
 	    queue->max_reserved_micro == defaults->max_reserved_micro &&
 	    queue->group_timeout_ms == defaults->group_timeout_ms)
@@ -608,11 +613,9 @@ static void put_queue(const struct shk_queue_policy *queue, const struct shk_que
 	shk_json_object_end(json);
 }
 
-static void put_spec(const struct shk_policy *policy, struct shk_json *json)
+static void put_spec(const struct shk_policy *policy, const struct shk_policy *omitted,
+		     struct shk_json *json)
 {
-	struct shk_policy defaults;
-
-	shk_policy_default(&defaults);
 	shk_json_object(json, "spec");
 	shk_json_object(json, "admin");
 	shk_json_bool(json, "reasonForRaises", policy->reason_for_raises);
@@ -621,12 +624,12 @@ static void put_spec(const struct shk_policy *policy, struct shk_json *json)
 	put_texts(policy->gpu_classes, policy->n_gpu_classes, json, "classes");
 	put_texts(policy->device_drivers, policy->n_device_drivers, json, "drivers");
 	shk_json_object_end(json);
-	put_health(&policy->health, &defaults.health, json);
+	put_health(&policy->health, omitted ? &omitted->health : NULL, json);
 	shk_json_object(json, "holds");
 	put_duration(policy->hold_ttl_ms, json, "ttl");
 	put_duration(policy->hold_ttl_volumes_ms, json, "ttlWithVolumes");
 	shk_json_object_end(json);
-	put_idle(&policy->idle, &defaults.idle, json);
+	put_idle(&policy->idle, omitted ? &omitted->idle : NULL, json);
 	put_isolation(policy, json);
 	shk_json_object(json, "ledger");
 	put_duration(policy->ledger_keep_ms, json, "keep");
@@ -636,22 +639,23 @@ static void put_spec(const struct shk_policy *policy, struct shk_json *json)
 	put_duration(policy->max_grace_ms, json, "maxGrace");
 	put_duration(policy->staleness_ms, json, "staleness");
 	shk_json_object_end(json);
-	put_packing(policy, json);
+	put_packing(policy, omitted, json);
 	shk_json_object(json, "preemption");
 	shk_json_bool(json, "acrossDomains", policy->preempt_across_domains);
 	shk_json_bool(json, "askedForOurRefusals", policy->preempt_for_our_refusals);
 	shk_json_object_end(json);
-	put_queue(&policy->queue, &defaults.queue, json);
-	if (policy->protects_same_unit) { /* the default leaves the hash unchanged */
+	put_queue(&policy->queue, omitted ? &omitted->queue : NULL, json);
+	if (!omitted || policy->protects_same_unit != omitted->protects_same_unit) {
 		shk_json_object(json, "quota");
-		shk_json_string(json, "protect", chosen(&all_same_unit, true));
+		shk_json_string(json, "protect",
+				chosen(&all_same_unit, policy->protects_same_unit));
 		shk_json_object_end(json);
 	}
 	shk_json_object(json, "reclaim");
-	if (policy->reclaim_after_ms != defaults.reclaim_after_ms)
+	if (!omitted || policy->reclaim_after_ms != omitted->reclaim_after_ms)
 		put_duration(policy->reclaim_after_ms, json, "after");
-	if (policy->reclaim_ignores_volumes) /* the default leaves the hash unchanged */
-		shk_json_bool(json, "ignoreVolumes", true);
+	if (!omitted || policy->reclaim_ignores_volumes != omitted->reclaim_ignores_volumes)
+		shk_json_bool(json, "ignoreVolumes", policy->reclaim_ignores_volumes);
 	shk_json_int(json, "perMinute", policy->reclaim_per_minute);
 	shk_json_object_end(json);
 	shk_json_object(json, "resources");
@@ -662,7 +666,8 @@ static void put_spec(const struct shk_policy *policy, struct shk_json *json)
 	shk_json_object_end(json);
 }
 
-void shk_policy_encode(const struct shk_policy *policy, struct shk_json *json)
+static void put_policy(const struct shk_policy *policy, const struct shk_policy *omitted,
+		       struct shk_json *json)
 {
 	shk_json_object(json, NULL);
 	shk_json_string(json, "apiVersion", DOCUMENT_API_VERSION);
@@ -670,8 +675,21 @@ void shk_policy_encode(const struct shk_policy *policy, struct shk_json *json)
 	shk_json_object(json, "metadata");
 	shk_json_string(json, "name", policy->name);
 	shk_json_object_end(json);
-	put_spec(policy, json);
+	put_spec(policy, omitted, json);
 	shk_json_object_end(json);
+}
+
+void shk_policy_encode(const struct shk_policy *policy, struct shk_json *json)
+{
+	struct shk_policy defaults;
+
+	shk_policy_default(&defaults);
+	put_policy(policy, &defaults, json);
+}
+
+void shk_policy_encode_whole(const struct shk_policy *policy, struct shk_json *json)
+{
+	put_policy(policy, NULL, json);
 }
 
 void shk_policy_fill_hash(struct shk_policy *policy)

@@ -8,6 +8,7 @@ import subprocess
 import threading
 
 import pytest
+import yaml
 
 import harness
 from test_cli import CTL, SNAPSHOT, TENANTS, WORKLOADS, ctl
@@ -149,6 +150,23 @@ def test_policy_check_of_the_shipped_ones(tmp_path):
         whole = tmp_path / "whole.json"
         whole.write_text(ctl("policy", "check", policy, "-o", "json").out)
         assert ctl("policy", "check", whole).out.splitlines()[1] == result.out.splitlines()[1]
+
+
+def test_policy_check_prints_every_default_and_keeps_the_hash(tmp_path):
+    def keys(value, path=""):
+        if not isinstance(value, dict) or not value:
+            return {path}
+        return {key for name, inner in value.items() for key in keys(inner, f"{path}/{name}")}
+
+    empty = tmp_path / "empty.yaml"
+    empty.write_text("apiVersion: shikiri.dev/v1\nkind: Policy\nmetadata: {name: default}\nspec: {}\n")
+    whole = tmp_path / "whole.yaml"
+    whole.write_text(ctl("policy", "check", empty, "-o", "yaml").out)
+    # Lint checks that this file has every documented key.
+    documented = yaml.safe_load((harness.ROOT / "policies" / "default.yaml").read_text())
+    assert keys(yaml.safe_load(whole.read_text())) == keys(documented)
+    stored_hash = "sha256:8634c22e43701385dc427c194a268033813eeb28858afd01f73172e92e0d78ae"
+    assert [ctl("policy", "check", file).out.splitlines()[1] for file in (empty, whole)] == [stored_hash] * 2
 
 
 def test_the_list_of_codes_shows_where_a_subject_follows():

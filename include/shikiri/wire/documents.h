@@ -89,7 +89,10 @@ void shk_quota_encode(const struct shk_tenant *tenant, struct shk_json *json);
 enum shk_status shk_policy_decode(struct shk_sv text, struct shk_arena *arena,
 				  struct shk_policy *ret_policy,
 				  struct shk_error *err) SHK_MUST_CHECK;
+/* The form that is stored and hashed. It omits some fields while they have their defaults. */
 void shk_policy_encode(const struct shk_policy *policy, struct shk_json *json);
+/* With every field. It decodes to a policy with the same hash. */
+void shk_policy_encode_whole(const struct shk_policy *policy, struct shk_json *json);
 /* For a policy that wasn't decoded, as the built-in one: fills hash. */
 void shk_policy_fill_hash(struct shk_policy *policy);
 
