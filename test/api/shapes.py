@@ -195,3 +195,6 @@ metadata: {name: nlp}
 spec:
   namespaces: [nlp]
 """
+
+# For tests in which nlp needs the whole cluster.
+ALL_LENT = DOCUMENTS.replace('lendable: "6"', 'lendable: "12"')

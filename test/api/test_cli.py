@@ -265,7 +265,7 @@ def test_rules_for_this_run_only(server, tmp_path, rules):
     assert ctl("dry-run", "-f", "-", "--exit-code", server=server, stdin=text).status == 14
     there = ctl("dry-run", "-f", "-", f"--{rules}", path, "-o", "json", server=server, stdin=text).json()
     here = offline("-f", "-", f"--{rules}", path, "-o", "json", stdin=text).json()
-    assert there["verdict"] == here["verdict"] == "Fits" and there["pods"] == here["pods"]
+    assert there["verdict"] == here["verdict"] == "FitsByBorrowing" and there["pods"] == here["pods"]
     assert there["basis"]["policy"] == here["basis"]["policy"]
     path.write_text("kind: Pod")
     wrong = ctl("dry-run", "-f", "-", f"--{rules}", path, server=server, stdin=text)

@@ -46,7 +46,7 @@ def test_nothing_is_written(daemon):
 def test_workload_in_order(daemon):
     answer = plan(daemon, shapes.deployment("web", 5, {"nvidia.com/mig-1g.10gb": 1}, "nlp"))
     assert [pod["name"] for pod in answer["pods"]] == [f"web-{i}" for i in range(5)]
-    assert [pod["verdict"] for pod in answer["pods"]] == ["Fits"] * 4 + ["NoFit"]
+    assert [pod["verdict"] for pod in answer["pods"]] == ["FitsByBorrowing"] * 4 + ["NoFit"]
     assert answer["verdict"] == "NoFit" and answer["pods"][4]["code"] == "SlicesBusy"
 
 
@@ -56,7 +56,7 @@ def test_no_replicas(daemon):
 
 
 @pytest.mark.parametrize("query, namespace, verdict", [
-    ("", "default", "Rejected"), ("?namespace=nlp", "nlp", "Fits"),
+    ("", "default", "Rejected"), ("?namespace=nlp", "nlp", "FitsByBorrowing"),
     ("?namespace=vision-serve", "vision-serve", "Fits"),
 ])
 def test_namespace_is_filled_in(daemon, query, namespace, verdict):
@@ -69,7 +69,7 @@ def test_envelope(daemon):
             "hypotheticalNodes": [{"like": "gpu-cards", "count": 2}],
             "options": {"maxNodes": 2, "allReasons": True}}
     answer = plan(daemon, body)
-    assert answer["verdict"] == "Fits"
+    assert answer["verdict"] == "FitsByBorrowing"
     assert len(answer["pods"][0]["nodes"]) == 2
 
 
@@ -78,7 +78,7 @@ def test_more_nodes_would_do(daemon):
     envelope = {"manifests": pods}
     assert plan(daemon, envelope)["verdict"] == "NoFit"
     envelope["hypotheticalNodes"] = [{"like": "gpu-cards", "count": 2}]
-    assert plan(daemon, envelope)["verdict"] == "Fits"
+    assert plan(daemon, envelope)["verdict"] == "FitsByBorrowing"
 
 
 def test_unknown_example_node(daemon):
@@ -177,7 +177,7 @@ def test_documents_for_this_run(make_daemon):
     OPEN, {"apiVersion": "shikiri.dev/v1", "kind": "Policy", "metadata": {"name": "default"}, "spec": OPEN}])
 def test_policy_for_this_run(daemon, policy):
     answer = plan(daemon, {**STRANGER, "policy": policy})
-    assert answer["verdict"] == "Fits"
+    assert answer["verdict"] == "FitsByBorrowing"
     whole = {"apiVersion": "shikiri.dev/v1", "kind": "Policy", "metadata": {"name": "default"}, "spec": OPEN}
     assert answer["basis"]["policy"] == daemon.admin.post(API + "/policy:validate", whole).json()["hash"]
     assert plan(daemon, STRANGER)["verdict"] == "Rejected"

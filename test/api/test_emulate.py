@@ -112,7 +112,7 @@ def test_a_card_stays_taken_when_its_name_changes(make_daemon, tmp_path):
     his = shapes.pod("his", {shapes.N + "gpu.shared": 1}, "nlp")
 
     def begin(node):
-        return make_daemon([node, hers, his], args=["--ledger", str(tmp_path / "ledger.db")])
+        return make_daemon([node, hers, his], shapes.ALL_LENT, args=["--ledger", str(tmp_path / "ledger.db")])
 
     daemon = begin(shapes.cards("n", 1))
     assert bind(daemon, hers, "n") == ""

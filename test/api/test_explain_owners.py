@@ -3,7 +3,7 @@ import pytest
 
 import shapes
 from test_dry_run_decisions import CEILING, GPU, node, owned, pod, replica
-from town import MINE, cordoned, documents, labelled, running, tainted
+from town import MINE, band, cordoned, documents, labelled, running, tainted
 
 KUBECTL = f"kubectl -n {MINE} "
 REMOVE = """--type=json -p '[{"op":"remove","path":"/spec/template/spec/nodeSelector"}]'"""
@@ -62,13 +62,14 @@ def test_a_node_without_enough_cpu_is_not_counted_as_fitting(town):
     assert here.explain("p")["nodes"] == {"InsufficientResources": 1}
 
 
-@pytest.mark.parametrize("others, raises", [(0, "ceiling only"), (3, "guarantee and ceiling")])
-def test_a_grant_raises_the_guarantee_only_if_the_pod_cannot_borrow(town, others, raises):
+@pytest.mark.parametrize("others, may_borrow, raises", [
+    (0, True, "ceiling only"), (2, False, "guarantee and ceiling"), (3, False, None), (3, True, None)])
+def test_a_grant_raises_the_guarantee_only_if_the_pod_cannot_borrow_and_it_fits(town, others, may_borrow, raises):
     other = shapes.tenant("other", ["other"], {"gpuEquivalents": {"guaranteed": others}})
-    here = town([node()], documents({"gpuEquivalents": {"guaranteed": 1}}, other), [pod({GPU: 2})])
-    grant, = (one for one in here.explain("p")["unblockers"] if one["kind"] == "grant")
-    assert f"1 GPU ({raises})" in grant["text"]
-    assert ("--guaranteed" in grant["command"]) == bool(others)
+    text = documents({"gpuEquivalents": {"guaranteed": 1}}, other, band("all", 0, 10, mayBorrow=may_borrow))
+    grants = [one for one in town([node()], text, [pod({GPU: 2})]).explain("p")["unblockers"] if one["kind"] == "grant"]
+    assert [f"1 GPU ({raises})" in grant["text"] for grant in grants] == ([True] if raises else [])
+    assert all(("--guaranteed" in grant["command"]) != may_borrow for grant in grants)
 
 
 def test_a_request_that_counts_as_fewer_gpus_is_explained(town):

@@ -158,7 +158,7 @@ def test_encodings_of_the_daemons_files(tmp_path, authority, encoding):
 @encodings
 def test_encodings_of_request_bodies(daemon, encoding):
     response = daemon.admin.post(harness.API + "/dry-runs", windows(json.dumps(workload()), encoding))
-    assert response.json().get("verdict") == "Fits", response
+    assert response.json().get("verdict") == "FitsByBorrowing", response
 
 
 def test_import_takes_the_namespace_from_the_command_line():
@@ -173,7 +173,7 @@ def test_import_takes_the_namespace_from_the_command_line():
 def test_chart(plan):
     report = plan({"kind": "Service", "metadata": {"name": "web"}}, None, workload(priorityClassName="own"),
                   {"kind": "PriorityClass", "metadata": {"name": "own"}, "value": 77})
-    assert (report["verdict"], report["pods"][0]["priority"]) == ("Fits", 77)
+    assert (report["verdict"], report["pods"][0]["priority"]) == ("FitsByBorrowing", 77)
     assert report["caveats"][0] == "skipped (not a GPU workload): Service/web"
 
 
@@ -181,7 +181,7 @@ def test_compute_domain_provides_its_claim_template(plan):
     domain = {"kind": "ComputeDomain", "metadata": {"name": "d", "namespace": "nlp"},
               "spec": {"channel": {"resourceClaimTemplate": {"name": "channel"}}}}
     user = workload(resourceClaims=[{"name": "c", "resourceClaimTemplateName": "channel"}])
-    assert plan(domain, user)["verdict"] == "Fits"
+    assert plan(domain, user)["verdict"] == "FitsByBorrowing"
 
 
 def test_pod_without_gpus_is_not_reported_as_unschedulable(daemon):
@@ -199,7 +199,8 @@ def test_pods_of_an_unknown_kind_are_inferred(plan):
     report = plan({"apiVersion": "example.com/v1", "kind": "Model", "metadata": {"name": "m", "namespace": "nlp"},
                    "spec": {"replicas": 2, "resources": {"gpu": 1},
                             "nodeSelector": {"kubernetes.io/hostname": "gpu-cards"}}})
-    assert [(pod["verdict"], pod["node"], pod["request"]) for pod in report["pods"]] == [("Fits", "gpu-cards", GPU)] * 2
+    assert [(pod["verdict"], pod["node"], pod["request"]) for pod in report["pods"]] == [
+        ("FitsByBorrowing", "gpu-cards", GPU)] * 2
     assert report["caveats"][0].startswith("Model/m: inferred 2 pods from spec ")
 
 

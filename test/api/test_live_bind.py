@@ -254,7 +254,7 @@ def test_while_a_bind_runs_filter_knows_its_node(world):
 
 def test_at_most_thirty_two_bindings_are_under_way(world):
     world.api.create_all([shapes.cards("cards-d"), shapes.cards("cards-e")])
-    daemon = world.start()
+    daemon = world.start(documents=shapes.ALL_LENT)
     pods = [world.aside(f"p-{i:02}", ns="nlp") for i in range(40)]
     held = world.api.faults.arm("hold_before", path="/binding$", times=None)
     most = []

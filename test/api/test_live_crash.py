@@ -3,6 +3,7 @@ import threading
 
 import pytest
 
+import shapes
 from live import GPU, QUICK, background, eventually
 
 
@@ -170,7 +171,7 @@ def test_a_row_that_cannot_be_resolved_holds_up_nobody(world, fault):
 
 @pytest.mark.parametrize("fault", [DEAF[0], BUSY], ids=["too large", "busy"])
 def test_many_rows_that_cannot_be_resolved(world, fault):
-    daemon = world.start()
+    daemon = world.start(documents=shapes.ALL_LENT)
     pods = [(world.aside(f"p-{i}", ns="nlp"), f"cards-{'abc'[i % 3]}") for i in range(22)]
     late = leave_open(world, daemon, pods, fault)
     daemon.start(ready=False)

@@ -68,7 +68,7 @@ def test_a_nudge_is_a_patch_of_the_status_alone(world):
 
 
 def test_a_freed_place(world):
-    daemon = world.start()
+    daemon = world.start(documents=shapes.ALL_LENT)
     holder, _, _ = fill(world, daemon, "cards-a", "cards-b", "cards-c")
     waits, soft = world.pod("waits", {GPU: 8}), world.pod("too-many", {GPU: 9})
     assert daemon.passes(waits) == daemon.passes(soft) == []
@@ -80,7 +80,7 @@ def test_a_freed_place(world):
 
 def test_a_pod_that_nobody_asked_about(world):
     """Its filter came before our watch showed it, or went to an earlier process."""
-    daemon = world.start()
+    daemon = world.start(documents=shapes.ALL_LENT)
     holder, _, _ = fill(world, daemon, "cards-a", "cards-b", "cards-c")
     pod = world.pod("never-filtered", {GPU: 8})
     world.seen(daemon)
@@ -232,7 +232,7 @@ def churn_until(world, predicate, what):
 def test_a_pod_pinned_to_a_full_node_sleeps_on(world):
     """What happens on nodes that it does not select is nothing to it."""
     world.api.set_node("cards-a", labels={"pool": "mine"})
-    daemon = world.start()
+    daemon = world.start(documents=shapes.ALL_LENT)
     _, *holders = fill(world, daemon, "cards-a", "cards-b", "cards-c")
     pinned = world.pod("pinned", {GPU: 8}, nodeSelector={"pool": "mine"})
     other = world.pod("other", {GPU: 8})

@@ -33,7 +33,7 @@ def test_dra_drivers_selects_the_devices_that_are_gpus(make_daemon):
 
 def test_dra_classes_selects_the_claims_that_are_charged(make_daemon):
     daemon = make_daemon([shapes.device_class("fast", None), shapes.claim("c", "nlp", "fast"),
-                          shapes.node("n", {}, {}), shapes.resource_slice("n", [shapes.device(0)])])
+                          shapes.node("n", {}, {}), shapes.resource_slice("n", [shapes.device(0)])], shapes.ALL_LENT)
     for classes, charge in ([], None), (["fast"], "1"):
         set_policy(daemon, dra={"classes": classes})
         pod, = dry_run(daemon, user("p", "c", ns="nlp"))["pods"]

@@ -86,7 +86,7 @@ def test_preferences_are_honored_unless_the_policy_ignores_them(make_daemon):
 
 
 def test_a_pod_with_tied_scores_holds_no_shared_pool(make_daemon):
-    daemon = make_daemon([shapes.time_sliced(name) for name in NAMES])
+    daemon = make_daemon([shapes.time_sliced(name) for name in NAMES], shapes.ALL_LENT)
     stranger = shapes.pod("other", {GPU + ".shared": 1}, "nlp")
     for name, spec, left in ("tied", SPREAD, 2), ("packed", {}, 1):
         pod = shapes.pod(name, {GPU + ".shared": 1}, **spec)
