@@ -99,6 +99,23 @@ static void find_kept_place(struct planning *p, struct entry *entry)
 
 /* --- making a plan ---------------------------------------------------------------------------- */
 
+void shk_plan_count_pods(const struct shk_edition *edition, bool has_peers, struct shk_draft *draft,
+			 struct shk_arena *arena)
+{
+	struct shk_object **unassigned = shk_index_all(&edition->unassigned, arena);
+
+	if (has_peers)
+		draft->pods = shk_pod_index_new(&draft->view, shk_edition_pods(edition, arena),
+						edition->pods.n, arena);
+	for (size_t i = 0; i < edition->unassigned.n; i++) {
+		const struct shk_pod *pod = &((struct shk_pod_object *)unassigned[i])->pod;
+		const struct shk_alloc *alloc = shk_edition_holding(edition, pod->uid);
+
+		if (alloc)
+			shk_draft_add_pod(draft, pod, alloc->node, NULL);
+	}
+}
+
 static void begin_draft(struct planning *p)
 {
 	const struct shk_edition *edition = p->input->edition;
@@ -107,11 +124,8 @@ static void begin_draft(struct planning *p)
 	p->nominations = SHK_NEW_ARRAY(&p->arena, p->input->moment->n_holds, struct shk_hold);
 	p->moment.holds = p->nominations;
 	shk_place_count_nominations(p, NULL);
-	if (!p->has_peers)
-		return;
-	p->draft.pods = shk_pod_index_new(&p->draft.view, shk_edition_pods(edition, &p->arena),
-					  edition->pods.n, &p->arena);
-	p->plan->work += (int64_t)edition->pods.n;
+	shk_plan_count_pods(edition, p->has_peers, &p->draft, &p->arena);
+	p->plan->work += p->has_peers ? (int64_t)edition->pods.n : 0;
 }
 
 static void make(struct planning *p)

@@ -96,7 +96,7 @@ struct sightings {
 	uint32_t class_number;
 	bool is_sample; /* the offered nodes may not be all that it can use */
 	bool was_tried;
-	bool is_unevaluated;
+	bool must_be_tried;
 };
 
 struct shk_plan_state {
@@ -355,6 +355,10 @@ void shk_reserve_apply(struct shk_draft *draft, const struct shk_place *place);
 
 /* --- plan.c --- */
 
+/* Adds the pods that are being bound to a new draft, which has only their devices. With has_peers
+ * it also gets an index of all pods. */
+void shk_plan_count_pods(const struct shk_edition *edition, bool has_peers, struct shk_draft *draft,
+			 struct shk_arena *arena);
 void shk_plan_add_aside(struct planning *p, const struct entry *entry, bool is_reservation);
 /* The plan is to be made again at that time, if it is in the future. */
 void shk_plan_expire_at(struct planning *p, int64_t at_ms);

@@ -16,6 +16,12 @@ static uint32_t slot_of(const struct shk_edition *edition, const char *node)
 	return at < 0 ? UINT32_MAX : edition->directory->slots[at];
 }
 
+/* Members that are alike are next to each other. */
+static bool has_unlike_members(const struct planning *p, const struct shk_entry *entry)
+{
+	return class_of(p, entry->members) != class_of(p, &entry->members[entry->n_members - 1]);
+}
+
 static struct sightings *sightings_of(struct planning *p, const struct shk_member *member)
 {
 	struct sightings **slot = &p->state->sightings[member - p->state->members];
@@ -30,7 +36,8 @@ static struct sightings *sightings_of(struct planning *p, const struct shk_membe
 	seen->is_sample = shk_node_set_count(&seen->offered) >= SAMPLE_SIZE;
 	seen->was_tried =
 	    p->input->offered && (seen->offered.n_words > 0 || member->pod->scheduler_says);
-	seen->is_unevaluated = p->input->offered && shk_fit_unevaluated(p->view, member->pod);
+	seen->must_be_tried = p->input->offered && (shk_fit_unevaluated(p->view, member->pod) ||
+						    has_unlike_members(p, member->entry));
 	seen->class_number = class_of(p, member)->number;
 	return seen;
 }
@@ -46,11 +53,12 @@ static bool was_offered(const struct sightings *seen, const struct shk_edition *
 	return seen->is_sample || shk_node_set_has(&seen->offered, slot_of(edition, node));
 }
 
-/* The model speaks for a pod that kube-scheduler has not tried, if it covers all its needs. */
+/* The model speaks for a pod that kube-scheduler has not tried, if it covers all its needs and
+ * the other members' offers can contradict it. */
 static bool may_use(const struct sightings *seen, const struct shk_edition *edition,
 		    const char *node)
 {
-	return was_offered(seen, edition, node) || (!seen->was_tried && !seen->is_unevaluated);
+	return was_offered(seen, edition, node) || (!seen->was_tried && !seen->must_be_tried);
 }
 
 static const struct shk_member *previous_of(const struct planning *p,

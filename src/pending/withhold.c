@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "shikiri/core/peers.h"
 #include "shikiri/core/pod_group.h"
 
 /* Beyond this, a node with any place on it is withheld, so that a call's cost stays bounded. */
@@ -243,6 +244,18 @@ static void withhold_kept_quota(struct call *call, const struct shk_view *view)
 					      call->arena, withheld_nodes(call));
 }
 
+/* Whether the pod can take more from the places than GPUs, CPU and memory. */
+static bool has_peers(const struct call *call, const struct places *places)
+{
+	const struct shk_view *view = &call->edition->view;
+	const struct shk_pod *pod = call->question->claim->pod;
+	bool has_any = shk_pod_has_peers(view, pod);
+
+	for (size_t i = 0; i < places->n && !has_any; i++)
+		has_any = shk_pod_repels(view, places->items[i].pod, pod);
+	return has_any && !shk_edition_holding(call->edition, pod->uid);
+}
+
 /* A stale view of the volumes must reject no node that kube-scheduler has offered. */
 static struct shk_decision decide_behind(struct call *call, const struct places *places)
 {
@@ -256,6 +269,10 @@ static struct shk_decision decide_behind(struct call *call, const struct places 
 
 	claim.volumes = (struct shk_volume_needs){0};
 	shk_draft_begin(&draft, &call->edition->view, call->arena);
+	if (has_peers(call, places)) {
+		shk_plan_count_pods(call->edition, true, &draft, call->arena);
+		question.peers = shk_peers_new(draft.pods, claim.pod, call->arena);
+	}
 	shk_map_init(&placed, call->arena, places->n);
 	for (size_t i = 0; i < places->n; i++) {
 		apply(places, i, &draft);
@@ -270,10 +287,11 @@ static struct shk_decision decide_behind(struct call *call, const struct places 
 	return decision;
 }
 
-static bool is_cluster_wide(enum shk_reason reason)
+static bool reaches_other_nodes(enum shk_reason reason)
 {
 	return shk_reason_row(reason)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED ||
-	       reason == SHK_REASON_POOL_LIMIT || reason == SHK_REASON_RESERVED_FOR_BAND;
+	       reason == SHK_REASON_POOL_LIMIT || reason == SHK_REASON_RESERVED_FOR_BAND ||
+	       reason == SHK_REASON_POD_ANTI_AFFINITY;
 }
 
 /* With room for everybody, this saves a pass over all turns. */
@@ -284,7 +302,7 @@ static bool has_nothing_ahead(const struct call *call)
 }
 
 /* kube-scheduler knows better whether a pod fits, so a node without a place is withheld only for
- * limits that the places use up. */
+ * limits that the places use up, and for anti-affinity. */
 static void withhold_taken(struct call *call)
 {
 	const struct places places = list_places(call);
@@ -305,7 +323,7 @@ static void withhold_taken(struct call *call)
 
 		if (shk_map_find(&taken, call->question->candidates[i].name, NULL)
 			? reason != SHK_FITS
-			: is_cluster_wide(reason))
+			: reaches_other_nodes(reason))
 			withhold(call, i);
 	}
 }

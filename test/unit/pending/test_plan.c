@@ -214,6 +214,34 @@ static void members_that_repel_each_other_reserve_a_node_each(void **state)
 	assert_int_equal(entry("v1")->reservation.n_nodes, 2);
 }
 
+static void a_member_leaves_the_zone_that_another_needs(void **state)
+{
+	(void)state;
+	live_node(live, "n1", "\"zone\":\"z1\"", 4);
+	live_node(live, "n2", "\"zone\":\"z2\"", 4);
+	live_node(live, "n3", "\"zone\":\"z1\"", 4);
+	put_with("a1", 1, "", "Pending", GROUP("2"), AWAY_FROM_GROUP);
+	put_with("a2", 1, "", "Pending", GROUP("2"),
+		 AWAY_FROM_GROUP "\"nodeSelector\":{\"zone\":\"z1\"},");
+	replan(0);
+	assert_string_equal(filter("a1", "n1"), "Queued");
+	assert_string_equal(filter("a1", "n3"), "Queued");
+	assert_string_equal(filter("a1", "n2"), "");
+}
+
+static void a_pod_that_is_being_bound_repels_a_group(void **state)
+{
+	(void)state;
+	live_node(live, "n1", "\"zone\":\"z1\"", 4);
+	put_with("a-db", 1, "", "Pending", "", AWAY_FROM_GROUP);
+	live_bind(live, "a-db", "n1");
+	put("a1", 3, "", "Pending", GROUP("2"));
+	put("a2", 3, "", "Pending", GROUP("2"));
+	replan(0);
+	assert_non_null(shk_edition_holding(plan->edition, "a-db"));
+	assert_string_equal(filter("a1", "n2"), "GroupDoesNotFit");
+}
+
 static void a_partly_bound_group_goes_first_after_a_restart(void **state)
 {
 	(void)state;
@@ -474,6 +502,8 @@ int main(void)
 	    TEST(a_group_passes_whole_or_not_at_all),
 	    TEST(a_group_gets_no_turn_beside_a_pod_that_repels_it),
 	    TEST(members_that_repel_each_other_reserve_a_node_each),
+	    TEST(a_member_leaves_the_zone_that_another_needs),
+	    TEST(a_pod_that_is_being_bound_repels_a_group),
 	    TEST(a_partly_bound_group_goes_first_after_a_restart),
 	    TEST(a_node_pool_has_its_own_queue),
 	    TEST(pods_of_other_schedulers_are_no_candidates),

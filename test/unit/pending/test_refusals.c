@@ -102,6 +102,21 @@ static void a_group_starts_only_when_each_member_was_offered_its_node(void **sta
 	assert_string_equal(filter("a1", "n1"), "");
 }
 
+/* What kube-scheduler offers one member says nothing about a member unlike it. */
+static void unlike_members_all_have_to_be_tried(void **state)
+{
+	(void)state;
+	put("a1", 4, "", "Pending", GROUP("2"));
+	put("a2", 1, "", "Pending", GROUP("2"));
+	offer("a1", "n1");
+	replan(0);
+	assert_true(entry("a1")->awaits_offers);
+	assert_string_equal(filter("a1", "n1"), "GroupDoesNotFit");
+	offer("a2", "n2");
+	replan(1);
+	assert_string_equal(filter("a1", "n1"), "");
+}
+
 static void a_group_with_too_few_offered_nodes_frees_them(void **state)
 {
 	(void)state;
@@ -158,6 +173,7 @@ int main(void)
 	    TEST(a_pod_reserves_elsewhere_if_the_free_node_is_not_offered),
 	    TEST(a_group_moves_to_the_domain_that_was_offered),
 	    TEST(a_group_starts_only_when_each_member_was_offered_its_node),
+	    TEST(unlike_members_all_have_to_be_tried),
 	    TEST(a_group_with_too_few_offered_nodes_frees_them),
 	    TEST(members_that_are_alike_trade_places),
 	    TEST(a_sound_pod_passes_its_tenants_refused_pods),
