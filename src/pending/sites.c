@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "shikiri/base/sort.h"
+#include "shikiri/core/allocator.h"
 #include "shikiri/core/peers.h"
 #include "shikiri/core/running_groups.h"
 #include "shikiri/core/toll.h"
@@ -145,6 +146,22 @@ static bool is_about_peers(enum shk_reason reason)
 	       reason == SHK_REASON_HOST_PORT_IN_USE;
 }
 
+/* On other nodes the entry would borrow, and a borrower has no right to reserve at once. */
+static bool is_outside_guarantee(struct search *search, struct shk_estimate *estimate,
+				 const struct shk_node *node)
+{
+	const struct entry *entry = search->entry;
+	bool is_outside;
+
+	if (!entry->pub.is_entitled || entry->pub.has_started)
+		return false;
+	shk_estimate_on(estimate, node);
+	is_outside = shk_estimate_price(estimate) &&
+		     !shk_quota_is_inside(&entry->tenant->limits, &estimate->alloc);
+	search->found.has_left_out |= is_outside;
+	return is_outside;
+}
+
 /* The nodes on which the member lacks only room, closest first. A pod that keeps it away may be
  * none of the node's GPU pods, so such a node comes last. */
 static struct shk_node_list list_sites(void *context, const struct shk_member *member)
@@ -157,6 +174,7 @@ static struct shk_node_list list_sites(void *context, const struct shk_member *m
 	const struct shk_decision decision =
 	    shk_class_decide(p, &p->forecast->draft, member, NULL, view->n_nodes, &question);
 	struct site *sites = SHK_NEW_ARRAY(&p->scratch, view->n_nodes, struct site);
+	struct shk_estimate estimate = shk_estimate_new(member->claim, &p->scratch);
 	struct shk_node_list nodes = {0};
 
 	for (size_t i = 0; i < view->n_nodes; i++) {
@@ -168,7 +186,9 @@ static struct shk_node_list list_sites(void *context, const struct shk_member *m
 		search->found.has_left_out |= shk_is_withheld(&question, i);
 		if ((reason != SHK_FITS && !shk_reason_is_lack_of_room(reason)) ||
 		    shk_is_withheld(&question, i) ||
-		    !shk_node_could_hold(view->nodes[i], member->claim) || !is_available(search, i))
+		    !shk_node_could_hold(view->nodes[i], member->claim) ||
+		    !is_available(search, i) ||
+		    is_outside_guarantee(search, &estimate, view->nodes[i]))
 			continue;
 		*site = (struct site){.needs_service = is_about_peers(reason),
 				      .is_new = !search->is_own[i],
@@ -278,13 +298,13 @@ bool *shk_sites_mark(struct planning *p, const char *const *names, size_t n, boo
 }
 
 static struct sites search_sites(struct planning *p, const struct entry *entry,
-				 const struct shk_reservation *before)
+				 const struct shk_reservation *before, size_t n_stuck)
 {
 	struct search search = {
 	    .p = p,
 	    .entry = entry,
 	    .is_own = shk_sites_mark(p, before->nodes, before->n_nodes, NULL),
-	    .is_stuck = shk_sites_mark(p, entry->history.stuck, entry->history.n_stuck, NULL),
+	    .is_stuck = shk_sites_mark(p, entry->history.stuck, n_stuck, NULL),
 	    .n_changes = p->forecast->n_changes,
 	    .found.places = SHK_NEW_ARRAY(&p->state->arena, entry->pub.n_members, struct shk_place),
 	};
@@ -301,7 +321,7 @@ struct sites shk_sites_find(struct planning *p, const struct entry *entry,
 			    const struct shk_reservation *before)
 {
 	(void)shk_forecast_update(p);
-	return search_sites(p, entry, before);
+	return search_sites(p, entry, before, entry->history.n_stuck);
 }
 
 struct sites shk_sites_find_with_quota(struct planning *p, const struct entry *entry)
@@ -319,7 +339,7 @@ struct sites shk_sites_find_with_quota(struct planning *p, const struct entry *e
 				shk_forecast_remove(p, pod, alloc->node);
 		}
 	}
-	sites = search_sites(p, entry, &(struct shk_reservation){0});
+	sites = search_sites(p, entry, &(struct shk_reservation){0}, 0);
 	shk_forecast_undo(p, 0);
 	return sites;
 }

@@ -338,6 +338,44 @@ static void quota_under_the_ceiling_is_kept_if_ending_pods_can_free_it(void **st
 	assert_string_equal(filter("v2", "n1"), "");
 }
 
+static void quota_stays_kept_after_a_reservation_has_run_out(void **state)
+{
+	(void)state;
+	fixture_apply(
+	    &live->f,
+	    TENANT("vision", "{namespaces: [v], quota: {gpuEquivalents: {guaranteed: 2}}}"), false,
+	    false);
+	run("a-1", 4, "n2");
+	put("a-1", 4, "n2", "Running", SERVICE);
+	run("v-1", 1, "n1");
+	put("v1", 1, "", "Pending", GROUP("2"));
+	put("v2", 1, "", "Pending", GROUP("2"));
+	pend("v3", 1);
+	replan(0);
+	assert_string_equal(filter("v3", "n1"), "Queued");
+	replan(6 * HOUR_MS);
+	replan(1);
+	assert_string_equal(filter("v3", "n1"), "Queued");
+}
+
+static void a_guarantee_reserves_only_nodes_that_it_covers(void **state)
+{
+	(void)state;
+	live_node(live, "n1", "\"owner\":\"lab\"", 4);
+	fixture_apply(&live->f,
+		      "apiVersion: shikiri.dev/v1\nkind: NodePool\nmetadata: {name: lab}\n"
+		      "spec: {nodeSelector: {matchLabels: {owner: lab}}}\n---\n" TENANT(
+			  "vision", "{namespaces: [v], quota: {gpuEquivalents@lab: "
+				    "{guaranteed: 4, lendable: 4}}}"),
+		      false, false);
+	run("a-1", 4, "n1");
+	run("a-2", 1, "n2");
+	pend("v1", 4);
+	replan(0);
+	assert_int_equal(entry("v1")->reservation.n_nodes, 1);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n1");
+}
+
 static void an_entry_loses_its_reservation_with_its_grant(void **state)
 {
 	char grant[256];
@@ -510,6 +548,8 @@ int main(void)
 	    TEST(a_reservation_keeps_the_guarantee_from_later_pods_of_its_tenant),
 	    TEST(a_reservation_that_waits_for_a_service_keeps_no_quota),
 	    TEST(quota_under_the_ceiling_is_kept_if_ending_pods_can_free_it),
+	    TEST(quota_stays_kept_after_a_reservation_has_run_out),
+	    TEST(a_guarantee_reserves_only_nodes_that_it_covers),
 	    TEST(an_entry_loses_its_reservation_with_its_grant),
 	    TEST(a_replacement_goes_first_and_then_keeps_its_reservation),
 	    TEST(preemption_leaves_a_reservation_that_is_ahead_alone),
