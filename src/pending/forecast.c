@@ -3,6 +3,8 @@
  */
 #include "planning.h"
 
+#include "shikiri/mirror/forecast.h"
+
 struct change {
 	const struct shk_pod *pod;
 	const struct shk_alloc *alloc; /* NULL: the pod has no GPUs there */
@@ -27,14 +29,6 @@ static void note_arrival(struct planning *p, const struct shk_pod *pod)
 
 /* --- making it -------------------------------------------------------------------------------- */
 
-static bool is_leaving(const struct planning *p, const char *uid)
-{
-	const struct shk_reclaim_input *reclaim = p->input->reclaim;
-
-	return shk_edition_leaves_at_s(p->input->edition, uid, p->moment.now_s) > 0 ||
-	       (reclaim && reclaim->is_victim(reclaim->context, uid));
-}
-
 /* A pod that is being bound or is nominated. Its allocation or hold counts its devices already. */
 static void expect(struct planning *p, const struct shk_pod *pod)
 {
@@ -52,40 +46,21 @@ static void expect(struct planning *p, const struct shk_pod *pod)
 	note_arrival(p, pod);
 }
 
-static void release_force_deleted(struct planning *p)
-{
-	for (size_t i = 0; i < p->view->n_nodes && p->input->edition->lingers.n > 0; i++) {
-		for (size_t k = 0; k < p->view->nodes[i]->n_residents; k++) {
-			const struct shk_alloc *alloc = p->view->nodes[i]->residents[k].alloc;
-
-			if (!shk_edition_pod(p->input->edition, alloc->uid) &&
-			    is_leaving(p, alloc->uid))
-				shk_draft_release(&p->forecast->draft, alloc);
-		}
-	}
-}
-
 static void begin(struct planning *p)
 {
-	const struct shk_pod *const *pods = shk_edition_pods(p->input->edition, &p->arena);
-	size_t n = p->input->edition->pods.n;
-	struct shk_draft *draft;
+	const struct shk_edition *edition = p->input->edition;
+	const struct shk_reclaim_input *reclaim = p->input->reclaim;
+	const struct shk_departures departures = {p->moment.now_s,
+						  reclaim ? reclaim->is_victim : NULL,
+						  reclaim ? reclaim->context : NULL};
+	struct shk_object **unassigned = shk_index_all(&edition->unassigned, &p->arena);
 
 	p->forecast = SHK_NEW(&p->arena, struct forecast);
-	draft = &p->forecast->draft;
-	shk_draft_begin(draft, p->view, &p->state->arena);
-	draft->pods = shk_pod_index_new(&draft->view, pods, n, &p->arena);
-	release_force_deleted(p);
-	for (size_t i = 0; i < n; i++) {
-		const struct shk_pod *pod = pods[i];
-
-		if (!pod->node_name)
-			expect(p, pod);
-		else if ((pod->deleting || p->input->reclaim) && shk_pod_is_placed(pod) &&
-			 is_leaving(p, pod->uid))
-			shk_draft_remove_pod(draft, pod, pod->node_name);
-	}
-	p->plan->work += (int64_t)n;
+	shk_draft_begin(&p->forecast->draft, p->view, &p->state->arena);
+	shk_edition_forecast(edition, departures, &p->forecast->draft, &p->arena);
+	for (size_t i = 0; i < edition->unassigned.n; i++)
+		expect(p, &((struct shk_pod_object *)unassigned[i])->pod);
+	p->plan->work += (int64_t)edition->pods.n;
 }
 
 static void add_aside(struct planning *p, const struct aside *aside)

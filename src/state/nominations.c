@@ -1,7 +1,7 @@
 #include "nominations.h"
 
-#include "shikiri/core/draft.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/mirror/forecast.h"
 
 #define KEPT_MS         INT64_C(60000)   /* after the place is free */
 #define REVIEW_MS       INT64_C(1000)    /* a review looks at every pod */
@@ -58,32 +58,7 @@ void shk_nomination_follow(struct shk_step *step, const struct shk_pod *pod, con
 		shk_world_nominate(&step->world, &kept);
 }
 
-/* The cluster without the pods that are leaving. */
-static void begin_future(struct shk_step *step, struct shk_draft *draft)
-{
-	const struct shk_view *view = shk_world_settle(&step->world);
-	const struct shk_edition *edition = step->world.next;
-	const struct shk_pod *const *pods = shk_edition_pods(edition, &step->arena);
-	struct shk_object **lingers = shk_index_all(&edition->lingers, &step->arena);
-	int64_t now_s = step->env->now_s;
-
-	shk_draft_begin(draft, view, &step->arena);
-	draft->pods = shk_pod_index_new(&draft->view, pods, edition->pods.n, &step->arena);
-	for (size_t i = 0; i < edition->pods.n; i++) {
-		if (pods[i]->deleting && shk_pod_is_placed(pods[i]) &&
-		    shk_edition_leaves_at_s(edition, pods[i]->uid, now_s) > 0)
-			shk_draft_remove_pod(draft, pods[i], pods[i]->node_name);
-	}
-	for (size_t i = 0; i < edition->lingers.n; i++) {
-		const char *uid = ((struct shk_linger_object *)lingers[i])->uid;
-		const struct shk_alloc *alloc = shk_edition_holding(edition, uid);
-
-		if (alloc && shk_edition_leaves_at_s(edition, uid, now_s) > 0)
-			shk_draft_release(draft, alloc);
-	}
-}
-
-/* Whether the node would still reject the pod in that future. */
+/* Whether the node would still reject the pod once the leaving pods are gone. */
 static bool is_hopeless(struct shk_step *step, const struct shk_draft *future,
 			const struct shk_pod *pod, const char *name)
 {
@@ -120,8 +95,12 @@ static void end_hopeless(struct shk_step *step)
 
 		if (nomination->origin != SHK_NOMINATION_KEPT || !pod)
 			continue;
-		if (!future.pods)
-			begin_future(step, &future);
+		if (!future.pods) {
+			shk_draft_begin(&future, shk_world_settle(&step->world), &step->arena);
+			shk_edition_forecast(step->world.next,
+					     (struct shk_departures){.now_s = step->env->now_s},
+					     &future, &step->arena);
+		}
 		cost += shk_peers_cost(future.pods, &pod->pod);
 		if (is_hopeless(step, &future, &pod->pod, nomination->node))
 			shk_world_nomination_end(&step->world, pod->pod.uid);
