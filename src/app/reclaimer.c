@@ -181,7 +181,8 @@ static void go_on(struct shk_reclaimer *reclaimer, const struct shk_edition *edi
 	size_t n;
 
 	shk_arena_init(&arena, 0);
-	acts = shk_reclaims_step(reclaimer->options.reclaims, edition, now_ms, &arena, &n);
+	acts = shk_reclaims_step(reclaimer->options.reclaims, edition, now_ms, shk_clock_wall_s(),
+				 &arena, &n);
 	for (size_t i = 0; i < n; i++) {
 		if (acts[i].kind == SHK_ACT_EVICT && acts[i].victim->why == SHK_TOLL_IDLE &&
 		    !confirm_idle(&reclaimer->options, edition, acts[i].victim->uid, now_ms))

@@ -6,6 +6,7 @@
 #include "shikiri/base/metrics.h"
 #include "shikiri/core/request.h"
 #include "shikiri/pending/limiter.h"
+#include "shikiri/pending/recheck.h"
 
 #define MOST_PLANS   ((size_t)1024) /* past ones make room for new ones */
 #define MINUTE_MS    INT64_C(60000)
@@ -349,13 +350,22 @@ static bool has_victim(const struct item *item, const char *uid)
 	return false;
 }
 
-bool shk_reclaims_evicts(struct shk_reclaims *reclaims, const char *uid)
+static bool is_victim(void *context, const char *uid)
 {
+	const struct shk_reclaims *reclaims = context;
 	bool found = false;
 
-	shk_lock(&reclaims->lock);
 	for (size_t i = 0; i < reclaims->n && !found; i++)
 		found = is_under_way(reclaims->items[i]) && has_victim(reclaims->items[i], uid);
+	return found;
+}
+
+bool shk_reclaims_evicts(struct shk_reclaims *reclaims, const char *uid)
+{
+	bool found;
+
+	shk_lock(&reclaims->lock);
+	found = is_victim(reclaims, uid);
 	shk_unlock(&reclaims->lock);
 	return found;
 }
@@ -434,6 +444,7 @@ struct turn {
 	struct shk_reclaims *reclaims;
 	const struct shk_edition *edition;
 	int64_t now_ms;
+	int64_t now_s;
 	struct shk_arena *arena;
 	struct shk_reclaim_act *acts;
 	size_t n;
@@ -510,24 +521,28 @@ static bool has_claim(const struct turn *turn, const struct item *item)
 	return node && strcmp(node, item->plan.node) == 0;
 }
 
-/* While the API server thought about it a quota or a grant may have come. */
-static bool is_still_lent(const struct turn *turn, const struct shk_reclaim_victim *victim)
-{
-	const struct shk_alloc *alloc = shk_edition_holding(turn->edition, victim->uid);
-
-	return !alloc || victim->why != SHK_TOLL_BORROWED ||
-	       alloc->quota_class == SHK_CLASS_BORROWED;
-}
-
+/* A quota, a grant or a node may have changed since the plan. A set's first plan checks all. */
 static enum phase claiming(struct turn *turn, struct item *item)
 {
+	const struct shk_departures departures = {turn->now_s, is_victim, turn->reclaims};
+	struct shk_reclaim_plan *plans;
+	size_t n = 0;
+
 	if (!has_claim(turn, item))
 		return PHASE_CLAIMING;
-	for (size_t i = 0; i < item->plan.n_victims; i++) {
-		if (!is_still_lent(turn, &item->plan.victims[i]))
-			return PHASE_FAILED;
+	plans = SHK_NEW_ARRAY(turn->arena, SHK_RECLAIMS_AT_ONCE, struct shk_reclaim_plan);
+	for (size_t i = 0; i < turn->reclaims->n; i++) {
+		const struct item *other = turn->reclaims->items[i];
+
+		if (!is_in_set(item, other) || !is_under_way(other))
+			continue;
+		if (n == 0 && other != item)
+			return PHASE_EVICTING;
+		plans[n++] = other->plan;
 	}
-	return PHASE_EVICTING;
+	return shk_reclaim_plans_hold(turn->edition, departures, plans, n, turn->arena)
+		   ? PHASE_EVICTING
+		   : PHASE_FAILED;
 }
 
 static enum phase evicting(struct turn *turn, struct item *item)
@@ -703,10 +718,14 @@ static void skip_pause(struct shk_reclaims *reclaims, int64_t now_ms)
 
 const struct shk_reclaim_act *shk_reclaims_step(struct shk_reclaims *reclaims,
 						const struct shk_edition *edition, int64_t now_ms,
-						struct shk_arena *arena, size_t *ret_n)
+						int64_t now_s, struct shk_arena *arena,
+						size_t *ret_n)
 {
-	struct turn turn = {
-	    .reclaims = reclaims, .edition = edition, .now_ms = now_ms, .arena = arena};
+	struct turn turn = {.reclaims = reclaims,
+			    .edition = edition,
+			    .now_ms = now_ms,
+			    .now_s = now_s,
+			    .arena = arena};
 
 	shk_lock(&reclaims->lock);
 	skip_pause(reclaims, now_ms);

@@ -62,7 +62,8 @@ struct shk_reclaim_act {
 /* What is to be done now; in arena. */
 const struct shk_reclaim_act *shk_reclaims_step(struct shk_reclaims *reclaims,
 						const struct shk_edition *edition, int64_t now_ms,
-						struct shk_arena *arena, size_t *ret_n);
+						int64_t now_s, struct shk_arena *arena,
+						size_t *ret_n);
 /* Drops what is planned and fails what is under way. The next step yields their nominations. */
 void shk_reclaims_abandon(struct shk_reclaims *reclaims, int64_t now_ms);
 /* How an eviction, tried or meant, ended. */

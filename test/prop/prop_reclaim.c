@@ -80,8 +80,8 @@ static void act_on_plans(struct history *history, struct counts *counts)
 	struct qsim *sim = &history->sim;
 	struct shk_arena arena = {0};
 	size_t n;
-	const struct shk_reclaim_act *acts =
-	    shk_reclaims_step(history->reclaims, sim->edition, sim->now_ms, &arena, &n);
+	const struct shk_reclaim_act *acts = shk_reclaims_step(
+	    history->reclaims, sim->edition, sim->now_ms, qsim_wall_s(sim), &arena, &n);
 
 	for (const struct shk_reclaim_act *act = acts; n > 0; act++, n--) {
 		if (act->kind == SHK_ACT_CLAIM || act->kind == SHK_ACT_YIELD)

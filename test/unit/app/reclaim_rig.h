@@ -120,7 +120,7 @@ static void go_on(struct rig *rig, int64_t seconds)
 		size_t n;
 
 		acts = shk_reclaims_step(rig->reclaims, rig->f.boot.state->current, rig->now_ms,
-					 &rig->arena, &n);
+					 rig->f.env.now_s, &rig->arena, &n);
 		for (size_t k = 0; k < n; k++)
 			perform(rig, &acts[k]);
 		rig->now_ms += i < seconds ? 1000 : 0;

@@ -308,7 +308,7 @@ static void a_late_answer_is_about_what_was_asked(void **state)
 	boot_lent(rig, "");
 	begin(rig);
 	acts = shk_reclaims_step(rig->reclaims, rig->f.boot.state->current, rig->now_ms,
-				 &rig->arena, &n);
+				 rig->f.env.now_s, &rig->arena, &n);
 	assert_int_equal(n, 1);
 	delete_pod(rig, "v", "v1");
 	go_on(rig, 0);
@@ -332,6 +332,25 @@ static void whose_place_is_no_longer_lent_stays(void **state)
 		      false, false);
 	rig->says = SHK_KUBE_OK;
 	go_on(rig, 30);
+	assert_int_equal(rig->n_evicted, 0);
+}
+
+/* While the API server refuses, the lender loses its guarantee. */
+static void nobody_is_evicted_for_a_pod_that_would_no_longer_pass(void **state)
+{
+	struct rig *rig = *state;
+
+	boot_lent(rig, "");
+	rig->says = SHK_KUBE_UNSENT;
+	begin(rig);
+	go_on(rig, 10);
+	fixture_apply(&rig->f,
+		      "apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: vision}\n"
+		      "spec: {namespaces: [v], quota: {gpuEquivalents: {guaranteed: \"0\"}}}\n",
+		      false, false);
+	rig->says = SHK_KUBE_OK;
+	go_on(rig, 30);
+	assert_string_equal(tell(rig), "v1<-a1@n1 failed");
 	assert_int_equal(rig->n_evicted, 0);
 }
 
@@ -689,6 +708,7 @@ int main(void)
 	    T(a_reservation_binds_only_the_entries_behind_it),
 	    T(a_reservation_keeps_no_other_guarantee_from_reclaim),
 	    T(a_node_that_is_not_ready_is_no_free_capacity),
+	    T(nobody_is_evicted_for_a_pod_that_would_no_longer_pass),
 	    T(an_outage_speaks_against_no_node),
 	    T(a_place_is_given_back_in_the_end),
 	    T(a_late_answer_is_about_what_was_asked),

@@ -407,7 +407,7 @@ static void an_abandoned_plan_evicts_nothing(void **state)
 	(void)shk_reclaims_list(rig->env.reclaims, &rig->arena, &n);
 	assert_int_equal(n, 1);
 	(void)shk_reclaims_step(rig->env.reclaims, rig->f.boot.state->current, 90 * MINUTE_MS,
-				&rig->arena, &n);
+				rig->f.env.now_s, &rig->arena, &n);
 	assert_int_equal(n, 0);
 }
 

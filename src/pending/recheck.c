@@ -1,0 +1,66 @@
+#include "shikiri/pending/recheck.h"
+
+#include "shikiri/core/peers.h"
+
+/* Returns whether a victim may be evicted only for a pod that is within its guarantee. */
+static bool needs_guarantee(const struct shk_edition *edition, const struct shk_reclaim_plan *plan,
+			    int64_t priority, bool *ret_is_protected)
+{
+	bool needs = false;
+
+	for (size_t i = 0; i < plan->n_victims; i++) {
+		const struct shk_alloc *alloc = shk_edition_holding(edition, plan->victims[i].uid);
+
+		if (!alloc || plan->victims[i].why != SHK_TOLL_BORROWED)
+			continue;
+		*ret_is_protected |= alloc->quota_class != SHK_CLASS_BORROWED;
+		needs |= alloc->priority >= priority;
+	}
+	return needs;
+}
+
+/* NULL if the pod would not pass filter on its node. */
+static const struct shk_alloc *place(struct shk_draft *draft, const struct shk_pod *pod,
+				     const char *node, int64_t now_s)
+{
+	const struct shk_candidate candidate = {node, shk_view_node(&draft->view, node)};
+	struct shk_claim *claim = SHK_NEW(draft->arena, struct shk_claim);
+	const struct shk_question question = {.claim = claim,
+					      .candidates = &candidate,
+					      .n = 1,
+					      .checks_fit = true,
+					      .peers =
+						  shk_peers_new(draft->pods, pod, draft->arena)};
+	struct shk_decision decision;
+
+	shk_claim_build(&draft->view, pod, draft->arena, claim);
+	shk_decide(&draft->view, &(struct shk_moment){.now_s = now_s}, &question, draft->arena,
+		   &decision);
+	return decision.n_feasible > 0 ? shk_draft_place(draft, &question, &decision, 0, now_s)
+				       : NULL;
+}
+
+bool shk_reclaim_plans_hold(const struct shk_edition *edition, struct shk_departures departures,
+			    const struct shk_reclaim_plan *plans, size_t n, struct shk_arena *arena)
+{
+	bool by_guarantee = false;
+	bool is_protected = false;
+	bool borrows = false;
+	struct shk_draft draft;
+
+	shk_draft_begin(&draft, &edition->view, arena);
+	shk_edition_forecast(edition, departures, &draft, arena);
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_pod_object *pod = shk_edition_pod(edition, plans[i].uid);
+		const struct shk_alloc *alloc =
+		    pod && !shk_edition_holding(edition, plans[i].uid)
+			? place(&draft, &pod->pod, plans[i].node, departures.now_s)
+			: NULL;
+
+		if (!alloc)
+			return false;
+		borrows |= alloc->quota_class == SHK_CLASS_BORROWED;
+		by_guarantee |= needs_guarantee(edition, &plans[i], alloc->priority, &is_protected);
+	}
+	return !is_protected && !(by_guarantee && borrows);
+}
