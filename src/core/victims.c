@@ -428,6 +428,32 @@ static bool take_named(struct trial *trial)
 	return passes(trial);
 }
 
+/* kube-scheduler names no pod that it could spare. If we could spare a protected one, it knows of a
+ * need that we do not, such as a nomination that is still on its way to us. Other victims would not
+ * do then. */
+static bool are_named_all_needed(struct trial *trial)
+{
+	const struct shk_site *site = trial->site;
+	struct shk_site as_we_see_it = *site;
+	bool are_needed = true;
+
+	as_we_see_it.need = shk_node_lacks(site->node, &trial->urgent->ask->claim->pod->load);
+	trial->site = &as_we_see_it;
+	for (size_t i = 0; i < trial->n && site->is_named; i++)
+		move(trial, &trial->candidates[i], trial->candidates[i].eviction.who->is_named);
+	for (size_t i = 0; i < trial->n && site->is_named && are_needed; i++) {
+		struct candidate *candidate = &trial->candidates[i];
+
+		if (!candidate->is_away || candidate->pays)
+			continue;
+		move(trial, candidate, false);
+		are_needed = !has_enough(trial);
+		move(trial, candidate, true);
+	}
+	trial->site = site;
+	return are_needed;
+}
+
 /* The pod may have affinity to a pod that could be evicted. One of those must then stay. */
 static bool spare_affinity_target(struct trial *trial)
 {
@@ -547,7 +573,7 @@ bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 		return false;
 	begin(urgent, site, &trial);
 	shift(&trial, site->is_gone, true);
-	has_room = take_named(&trial) || take_fewest(&trial);
+	has_room = take_named(&trial) || (are_named_all_needed(&trial) && take_fewest(&trial));
 	end(&trial, ret_evictions);
 	shift(&trial, site->is_gone, false);
 	return has_room && ret_evictions->n > 0;

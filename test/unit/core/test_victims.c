@@ -139,7 +139,7 @@ static void those_named_are_taken_and_else_the_fewest(void **state)
 	    {1, 10, "dear new", "dear new"}, /* more than it takes */
 	    {2, 10, "new", "old new"},
 	    {1, 10, "guaranteed", "new"},
-	    {1, 10, "guaranteed dear", "new"},
+	    {1, 10, "guaranteed dear", NOBODY}, /* the scheduler needs more than we see */
 	    {1, 10, "", "new"},
 	    {2, 10, "", "old new"},
 	    {3, 10, "", "dear old new"},
