@@ -235,7 +235,7 @@ def test_a_pod_pinned_to_a_full_node_sleeps_on(world):
     daemon = world.start(documents=shapes.ALL_LENT)
     _, *holders = fill(world, daemon, "cards-a", "cards-b", "cards-c")
     pinned = world.pod("pinned", {GPU: 8}, nodeSelector={"pool": "mine"})
-    other = world.pod("other", {GPU: 8})
+    other = world.pod("other", {GPU: 8}, "nlp")  # pinned keeps its own tenant's quota
     world.seen(daemon)
     assert daemon.passes(pinned, ["cards-a"]) == daemon.passes(other) == []
     mark = world.api.journal.last
