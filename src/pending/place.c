@@ -26,22 +26,6 @@ const char *shk_entry_domain(const struct shk_entry *entry, const struct shk_nod
 	return entry->group ? shk_node_label(node, entry->group->topology) : NULL;
 }
 
-/* A pod on the draft must not count a second time by its nomination. Nor must the members of the
- * entry that is being placed, which may be NULL. */
-void shk_place_count_nominations(struct planning *p, const struct entry *entry)
-{
-	const struct shk_moment *all = p->input->moment;
-
-	p->moment.n_holds = 0;
-	for (size_t i = 0; i < all->n_holds; i++) {
-		const struct shk_member *member = shk_pending_member(p->plan, all->holds[i].uid);
-
-		if (all->holds[i].is_claim &&
-		    (!member || (!member->turn && entry_of(member) != entry)))
-			p->nominations[p->moment.n_holds++] = all->holds[i];
-	}
-}
-
 static bool is_nominated(const struct planning *p, const struct entry *entry)
 {
 	for (size_t i = 0; i < entry->pub.n_members && p->input->edition->n_claims > 0; i++) {
@@ -244,7 +228,7 @@ void shk_entry_unplace(struct planning *p, struct entry *entry)
 	for (size_t i = 0; i < entry->pub.n_members; i++)
 		unplace_member(p, &entry->members[i]);
 	if (is_nominated(p, entry))
-		shk_place_count_nominations(p, NULL);
+		shk_nominated_count(p, NULL);
 }
 
 void shk_entry_examine(struct planning *p, const struct entry *entry)
@@ -260,7 +244,7 @@ bool shk_entry_place(struct planning *p, struct entry *entry, bool only_kept)
 	bool is_placed = true;
 
 	if (is_nominated(p, entry))
-		shk_place_count_nominations(p, entry);
+		shk_nominated_count(p, entry);
 	if (!only_kept)
 		shk_entry_examine(p, entry);
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
@@ -269,8 +253,11 @@ bool shk_entry_place(struct planning *p, struct entry *entry, bool only_kept)
 		place_on_kept_node(p, member);
 		is_placed = is_placed && member->turn;
 	}
-	if (is_placed || (!only_kept && place_rest(p, entry)))
+	if (is_placed || (!only_kept && place_rest(p, entry))) {
+		if (is_nominated(p, entry))
+			shk_nominated_count(p, NULL);
 		return true;
+	}
 	shk_entry_unplace(p, entry);
 	return false;
 }

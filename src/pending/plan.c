@@ -123,8 +123,9 @@ static void begin_draft(struct planning *p)
 	shk_draft_begin(&p->draft, p->view, &p->state->arena);
 	p->nominations = SHK_NEW_ARRAY(&p->arena, p->input->moment->n_holds, struct shk_hold);
 	p->moment.holds = p->nominations;
-	shk_place_count_nominations(p, NULL);
+	p->is_expected = SHK_NEW_ARRAY(&p->arena, p->state->n_members, bool);
 	shk_plan_count_pods(edition, p->has_peers, &p->draft, &p->arena);
+	shk_nominated_count(p, NULL);
 	p->plan->work += p->has_peers ? (int64_t)edition->pods.n : 0;
 }
 

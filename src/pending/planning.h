@@ -169,6 +169,7 @@ struct planning {
 	struct forecast *forecast; /* NULL until an entry is blocked */
 	struct shk_moment moment;  /* only the nominations of pods that are not on the draft */
 	struct shk_hold *nominations;
+	bool *is_expected; /* by member: it is on the draft by its nomination, without GPUs */
 	struct pod_class **classes; /* parallel to the members */
 	struct shk_map class_by_key;
 	struct pod_class **class_list;
@@ -235,9 +236,17 @@ bool shk_reason_is_lack_of_room(enum shk_reason reason);
 /* Whether the node is large enough for the pod. */
 bool shk_node_could_hold(const struct shk_node *node, const struct shk_claim *claim);
 
+/* --- nominated.c --- */
+
+/* Counts the nominated pods on the draft and in the moment, except those that have a turn and the
+ * members of the entry that is being placed, which may be NULL. */
+void shk_nominated_count(struct planning *p, const struct entry *entry);
+/* Marks the candidates on which the pod would keep a nominated pod from starting. */
+void shk_nominated_withhold(const struct shk_edition *edition, const struct shk_question *question,
+			    struct shk_arena *arena, bool *is_withheld);
+
 /* --- place.c --- */
 
-void shk_place_count_nominations(struct planning *p, const struct entry *entry);
 /* Examines the classes of its members. */
 void shk_entry_examine(struct planning *p, const struct entry *entry);
 /* The pod's hold or nomination, or NULL. */

@@ -415,6 +415,9 @@ static void withhold_for_others(struct call *call)
 	call->is_turn_offered =
 	    has_turn(call) && find_candidate(call, call->member->turn->node) >= 0;
 	withhold_kept_quota(call, view);
+	if (call->edition->n_claims > 0)
+		shk_nominated_withhold(call->edition, call->question, call->arena,
+				       withheld_nodes(call));
 	if (!has_nothing_ahead(call))
 		withhold_taken(call);
 	if (!view->policy->queue.is_off && plan->has_blocked &&

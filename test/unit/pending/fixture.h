@@ -105,7 +105,9 @@ static inline struct shk_attempts attempts(void *context, const char *uid)
 
 static inline void replan(int64_t after_ms)
 {
-	const struct shk_moment moment = {.now_s = live->f.env.now_s};
+	const struct shk_moment moment = {.now_s = live->f.env.now_s,
+					  .holds = live->f.boot.state->current->claims,
+					  .n_holds = live->f.boot.state->current->n_claims};
 	const struct shk_pending_input input = {.edition = live->f.boot.state->current,
 						.moment = &moment,
 						.now_ms = now_ms += after_ms,

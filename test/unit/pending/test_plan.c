@@ -452,6 +452,24 @@ static void preemption_leaves_a_reservation_that_is_ahead_alone(void **state)
 	assert_false(shk_pending_protect(plan, plan->edition, &moment, question, &texts)[0]);
 }
 
+/* a0 waits for a-old to end. There are GPUs for both a0 and a1, but CPU for only one. */
+static void a_nominated_pod_keeps_its_cpu(void **state)
+{
+	(void)state;
+	run("v-1", 4, "n2");
+	run("v-2", 2, "n1");
+	live_raw(
+	    live, SHK_KUBE_PODS, SHK_FACT_PUT,
+	    "{\"metadata\":{\"name\":\"a0\",\"namespace\":\"a\",\"uid\":\"a0\"},\"spec\":{" CPUS(
+		"60") "\"schedulerName\":\"s\",\"containers\":[{\"resources\":{\"limits\":{"
+		      "\"nvidia.com/gpu\":\"1\"}}}]},\"status\":{\"nominatedNodeName\":\"n1\"}}");
+	put_with("a-old", 0, "n1", "Running", "", CPUS("40"));
+	put_with("a1", 1, "", "Pending", "", CPUS("40"));
+	replan(0);
+	assert_null(shk_pending_member(plan, "a1")->turn);
+	assert_string_equal(filter("a1", "n1"), "Queued");
+}
+
 /* --- what is in the way --- */
 
 static void a_pod_without_gpus_can_be_awaited(void **state)
@@ -554,6 +572,7 @@ int main(void)
 	    TEST(a_replacement_goes_first_and_then_keeps_its_reservation),
 	    TEST(preemption_leaves_a_reservation_that_is_ahead_alone),
 	    TEST(a_hostname_topology_costs_linear_work),
+	    TEST(a_nominated_pod_keeps_its_cpu),
 	    TEST(a_pod_without_gpus_can_be_awaited),
 	    TEST(a_spare_replica_reserves_no_node_in_the_zone_of_the_first),
 	    TEST(a_repelled_pod_reserves_a_node_that_it_may_use),
