@@ -10,8 +10,11 @@
 
 void shk_reserve_apply(struct shk_draft *draft, const struct shk_place *place)
 {
+	const struct shk_node *node = shk_view_node(&draft->view, place->alloc->node);
+
 	shk_draft_alloc(draft, place->alloc, &place->pod->load);
 	shk_books_alloc(&draft->books, place->alloc, -1);
+	shk_books_resident(&draft->books, node ? node->base : NULL, place->alloc, -1);
 }
 
 static int64_t idle_parts(const struct shk_node *node, const struct shk_alloc *alloc)

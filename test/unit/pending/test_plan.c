@@ -117,6 +117,22 @@ static void a_borrower_reserves_only_while_nobody_else_does(void **state)
 	assert_int_equal(entry("a1")->reservation.n, 0);
 }
 
+static void a_reservation_stops_no_borrower_on_another_node(void **state)
+{
+	(void)state;
+	fixture_apply(&live->f,
+		      TENANT("audio", "{namespaces: [a], quota: {gpuEquivalents: "
+				      "{guaranteed: 0, ceiling: 8}}}"),
+		      false, false);
+	run("a-1", 4, "n1");
+	live_node(live, "n1", "\"zone\":\"z1\"", 4);
+	put_with("v1", 4, "", "Pending", "", "\"nodeSelector\":{\"zone\":\"z1\"},");
+	pend("a1", 4);
+	replan(0);
+	assert_int_equal(entry("v1")->reservation.n, 1);
+	assert_string_equal(filter("a1", "n2"), "");
+}
+
 static void borrowers_pause_after_one_has_kept_gpus_idle(void **state)
 {
 	(void)state;
@@ -552,6 +568,7 @@ int main(void)
 	    TEST(a_borrower_reserves_the_node_that_should_drain_soonest),
 	    TEST(a_reservation_yields_to_other_guarantees_for_a_while),
 	    TEST(a_borrower_reserves_only_while_nobody_else_does),
+	    TEST(a_reservation_stops_no_borrower_on_another_node),
 	    TEST(borrowers_pause_after_one_has_kept_gpus_idle),
 	    TEST(a_borrower_with_a_reservation_is_shown_ahead),
 	    TEST(a_lapsed_turn_goes_to_the_next_pod_and_keeps_its_rank),
