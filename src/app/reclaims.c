@@ -1,69 +1,9 @@
-#include "reclaims.h"
+#include "reclaims_priv.h"
 
 #include <string.h>
 
-#include "shikiri/base/lock.h"
-#include "shikiri/base/metrics.h"
-#include "shikiri/core/request.h"
-#include "shikiri/pending/limiter.h"
-#include "shikiri/pending/recheck.h"
-
-#define MOST_PLANS   ((size_t)1024) /* past ones make room for new ones */
-#define MINUTE_MS    INT64_C(60000)
-#define BARRED_MS    (60 * MINUTE_MS)
-#define SPARED_MS    (10 * MINUTE_MS) /* who couldn't be evicted */
-#define AGAIN_MS     INT64_C(5000)    /* after a refusal */
-#define UNHEARD_MS   INT64_C(30000)   /* no answer takes so long */
-#define STRAGGLER_MS (5 * MINUTE_MS)  /* beyond what a victim was given to end */
-#define PAUSE_MS     INT64_C(5000)    /* steps are closer to each other, or nobody could look */
-
-enum phase {
-	PHASE_PLANNED,
-	PHASE_ASKING,
-	PHASE_CLAIMING,
-	PHASE_EVICTING,
-	PHASE_LEAVING,
-	PHASE_FREE,
-	PHASE_PLACED,
-	PHASE_FAILED,
-	PHASE_COUNT,
-};
-
-/* How far it is with one victim. */
-struct progress {
-	uint64_t id; /* of the last question; 0: none */
-	bool is_accepted;
-	bool is_refused; /* not merely unanswered */
-	bool is_told;
-	int64_t again_ms;
-	int64_t evicted_ms; /* 0: he isn't */
-};
-
-struct item {
-	struct shk_arena arena; /* plan and progress */
-	struct shk_reclaim_plan plan;
-	struct progress *progress; /* parallel to the victims */
-	enum phase phase;
-	enum phase ready_for; /* once the rest of its set is ready too */
-	int64_t phase_ms;     /* since when */
-	bool is_barred;       /* the node is out for the pod */
-};
-
-struct shk_reclaims {
-	pthread_mutex_t lock; /* guards all */
-	struct item *items[MOST_PLANS];
-	size_t n;
-	struct shk_limiter limiter; /* also counts the evictions of MIG drains */
-	uint64_t last_id;
-	int64_t stepped_ms; /* 0: never */
-};
-
-static bool is_under_way(const struct item *item)
-{
-	return item->phase > PHASE_PLANNED && item->phase < PHASE_PLACED;
-}
-
-/* --- the table ------------------------------------------------------------------------------ */
+#define BARRED_MS (60 * MINUTE_MS)
+#define SPARED_MS (10 * MINUTE_MS) /* who couldn't be evicted */
 
 struct shk_reclaims *shk_reclaims_new(void)
 {
@@ -137,6 +77,11 @@ static bool is_over(const struct item *item, int64_t now_ms)
 	       (is_past(item) && now_ms - item->phase_ms >= BARRED_MS);
 }
 
+void shk_reclaims_forget(struct shk_reclaims *reclaims, int64_t now_ms)
+{
+	sweep(reclaims, MOST_PLANS, now_ms, is_over);
+}
+
 /* Since when the same was planned already. */
 static int64_t planned_since(const struct shk_reclaims *reclaims,
 			     const struct shk_reclaim_plan *plan)
@@ -164,7 +109,7 @@ void shk_reclaims_plan(struct shk_reclaims *reclaims, const struct shk_reclaim_p
 		fresh[i] = item_new(&plans[i]);
 		fresh[i]->plan.since_s = planned_since(reclaims, &plans[i]);
 	}
-	sweep(reclaims, MOST_PLANS, now_ms, is_over);
+	shk_reclaims_forget(reclaims, now_ms);
 	if (reclaims->n + n > MOST_PLANS)
 		sweep(reclaims, reclaims->n + n - MOST_PLANS, now_ms, makes_room);
 	has_room = reclaims->n + n <= MOST_PLANS;
@@ -268,11 +213,6 @@ static struct item *next_planned(const struct shk_reclaims *reclaims, int64_t no
 	return next;
 }
 
-static bool is_in_set(const struct item *item, const struct item *other)
-{
-	return item == other || (item->plan.set != 0 && item->plan.set == other->plan.set);
-}
-
 void shk_reclaims_begin(struct shk_reclaims *reclaims, int64_t per_minute, int64_t now_ms)
 {
 	struct item *item;
@@ -305,7 +245,7 @@ bool shk_reclaims_take_evictions(struct shk_reclaims *reclaims, int64_t n, int64
 
 /* --- questions ------------------------------------------------------------------------------ */
 
-static bool serves(const struct shk_reclaims *reclaims, const char *uid)
+bool shk_reclaims_serves(const struct shk_reclaims *reclaims, const char *uid)
 {
 	size_t i = 0;
 
@@ -320,7 +260,7 @@ bool shk_reclaims_is_under_way(struct shk_reclaims *reclaims, const char *uid)
 	bool found;
 
 	shk_lock(&reclaims->lock);
-	found = serves(reclaims, uid);
+	found = shk_reclaims_serves(reclaims, uid);
 	shk_unlock(&reclaims->lock);
 	return found;
 }
@@ -350,7 +290,7 @@ static bool has_victim(const struct item *item, const char *uid)
 	return false;
 }
 
-static bool is_victim(void *context, const char *uid)
+bool shk_reclaims_is_victim(void *context, const char *uid)
 {
 	const struct shk_reclaims *reclaims = context;
 	bool found = false;
@@ -365,7 +305,7 @@ bool shk_reclaims_evicts(struct shk_reclaims *reclaims, const char *uid)
 	bool found;
 
 	shk_lock(&reclaims->lock);
-	found = is_victim(reclaims, uid);
+	found = shk_reclaims_is_victim(reclaims, uid);
 	shk_unlock(&reclaims->lock);
 	return found;
 }
@@ -436,362 +376,4 @@ uint64_t shk_reclaims_hash(struct shk_reclaims *reclaims)
 		hash = hash * 31 + hash_item(reclaims->items[i]);
 	shk_unlock(&reclaims->lock);
 	return hash;
-}
-
-/* --- one step ------------------------------------------------------------------------------- */
-
-struct turn {
-	struct shk_reclaims *reclaims;
-	const struct shk_edition *edition;
-	int64_t now_ms;
-	int64_t now_s;
-	struct shk_arena *arena;
-	struct shk_reclaim_act *acts;
-	size_t n;
-	size_t cap;
-};
-
-static struct shk_reclaim_act *act(struct turn *turn, enum shk_reclaim_act_kind kind,
-				   const struct item *item)
-{
-	struct shk_reclaim_plan *plan = SHK_NEW(turn->arena, struct shk_reclaim_plan);
-	struct shk_reclaim_act *added;
-
-	*plan = item->plan;
-	plan->n_victims = 0; /* an act needs at most one of a large group */
-	*plan = shk_reclaim_plan_copy(plan, turn->arena);
-	turn->acts =
-	    shk_arena_grow(turn->arena, turn->acts, turn->n, &turn->cap, sizeof *turn->acts);
-	added = &turn->acts[turn->n++];
-	*added = (struct shk_reclaim_act){.kind = kind, .plan = plan};
-	return added;
-}
-
-static struct shk_reclaim_act *act_on(struct turn *turn, enum shk_reclaim_act_kind kind,
-				      const struct item *item, size_t victim)
-{
-	struct shk_reclaim_act *added = act(turn, kind, item);
-	struct shk_reclaim_victim *copy = SHK_NEW(turn->arena, struct shk_reclaim_victim);
-
-	*copy = shk_reclaim_victim_copy(&item->plan.victims[victim], turn->arena);
-	added->victim = copy;
-	return added;
-}
-
-static bool is_gone(const struct turn *turn, const struct shk_reclaim_victim *victim)
-{
-	return !shk_edition_holding(turn->edition, victim->uid);
-}
-
-/* true: all of them were accepted. */
-static bool ask_all(struct turn *turn, struct item *item, enum shk_reclaim_act_kind kind)
-{
-	bool all = true;
-
-	for (size_t i = 0; i < item->plan.n_victims; i++) {
-		struct progress *progress = &item->progress[i];
-
-		if (progress->is_accepted || is_gone(turn, &item->plan.victims[i]))
-			continue;
-		all = false;
-		if (turn->now_ms < progress->again_ms)
-			continue;
-		progress->id = ++turn->reclaims->last_id;
-		progress->again_ms = turn->now_ms + UNHEARD_MS;
-		act_on(turn, kind, item, i)->id = progress->id;
-	}
-	return all;
-}
-
-static void ask_anew(struct item *item)
-{
-	for (size_t i = 0; i < item->plan.n_victims; i++)
-		item->progress[i] = (struct progress){.is_refused = item->progress[i].is_refused};
-}
-
-static enum phase asking(struct turn *turn, struct item *item)
-{
-	return ask_all(turn, item, SHK_ACT_TRY) ? PHASE_CLAIMING : PHASE_ASKING;
-}
-
-static bool has_claim(const struct turn *turn, const struct item *item)
-{
-	const char *node = shk_edition_nomination(turn->edition, item->plan.uid);
-
-	return node && strcmp(node, item->plan.node) == 0;
-}
-
-/* A quota, a grant or a node may have changed since the plan. A set's first plan checks all. */
-static enum phase claiming(struct turn *turn, struct item *item)
-{
-	const struct shk_departures departures = {turn->now_s, is_victim, turn->reclaims};
-	struct shk_reclaim_plan *plans;
-	size_t n = 0;
-
-	if (!has_claim(turn, item))
-		return PHASE_CLAIMING;
-	plans = SHK_NEW_ARRAY(turn->arena, SHK_RECLAIMS_AT_ONCE, struct shk_reclaim_plan);
-	for (size_t i = 0; i < turn->reclaims->n; i++) {
-		const struct item *other = turn->reclaims->items[i];
-
-		if (!is_in_set(item, other) || !is_under_way(other))
-			continue;
-		if (n == 0 && other != item)
-			return PHASE_EVICTING;
-		plans[n++] = other->plan;
-	}
-	return shk_reclaim_plans_hold(turn->edition, departures, plans, n, turn->arena)
-		   ? PHASE_EVICTING
-		   : PHASE_FAILED;
-}
-
-static enum phase evicting(struct turn *turn, struct item *item)
-{
-	return ask_all(turn, item, SHK_ACT_EVICT) ? PHASE_LEAVING : PHASE_EVICTING;
-}
-
-static enum phase leaving(struct turn *turn, struct item *item)
-{
-	for (size_t i = 0; i < item->plan.n_victims; i++) {
-		if (!is_gone(turn, &item->plan.victims[i]))
-			return PHASE_LEAVING;
-	}
-	return PHASE_FREE;
-}
-
-static enum phase is_free(struct turn *turn, struct item *item)
-{
-	(void)turn;
-	(void)item;
-	return PHASE_FREE;
-}
-
-/* What goes on in each phase, for how long at most, and whether it speaks against the node when
- * that isn't enough. */
-static const struct {
-	enum phase (*run)(struct turn *turn, struct item *item);
-	int64_t most_ms;
-	bool bars;
-} phases[PHASE_COUNT] = {
-    [PHASE_ASKING] = {asking, MINUTE_MS, false},
-    [PHASE_CLAIMING] = {claiming, MINUTE_MS, false},
-    [PHASE_EVICTING] = {evicting, MINUTE_MS, false},
-    [PHASE_LEAVING] = {leaving, STRAGGLER_MS, true},
-    [PHASE_FREE] = {is_free, MINUTE_MS, true},
-};
-
-/* The longest that a victim was given to end counts on top. */
-static int64_t most_ms(const struct item *item)
-{
-	int64_t longest_s = 0;
-
-	for (size_t i = 0; i < item->plan.n_victims && item->phase == PHASE_LEAVING; i++) {
-		if (item->plan.victims[i].grace_s > longest_s)
-			longest_s = item->plan.victims[i].grace_s;
-	}
-	return phases[item->phase].most_ms + longest_s * 1000;
-}
-
-/* Its scheduler evicts others for it already. */
-static bool is_nominated(const struct turn *turn, const struct item *item)
-{
-	return shk_edition_nomination(turn->edition, item->plan.uid) &&
-	       !shk_edition_owed(turn->edition, item->plan.uid);
-}
-
-/* What became of the pod meanwhile, or the phase that it is in. */
-static enum phase look_at_pod(const struct turn *turn, const struct item *item)
-{
-	const struct shk_pod_object *pod = shk_edition_pod(turn->edition, item->plan.uid);
-
-	if (!pod || pod->pod.deleting || shk_pod_is_ended(&pod->pod))
-		return PHASE_FAILED;
-	if (pod->pod.node_name)
-		return PHASE_PLACED;
-	if (item->phase <= PHASE_CLAIMING && is_nominated(turn, item))
-		return PHASE_FAILED;
-	if (item->phase > PHASE_CLAIMING && !has_claim(turn, item) &&
-	    !shk_edition_alloc(turn->edition, item->plan.uid))
-		return PHASE_FAILED; /* its scheduler has found another place for it */
-	return item->phase;
-}
-
-static void enter(struct turn *turn, struct item *item, enum phase next)
-{
-	if (next == item->phase)
-		return;
-	if (item->phase == PHASE_ASKING)
-		ask_anew(item); /* who was only tried isn't evicted by a late answer */
-	if (next == PHASE_CLAIMING)
-		(void)act(turn, SHK_ACT_CLAIM, item);
-	item->phase = next;
-	item->phase_ms = turn->now_ms;
-}
-
-/* A group that has lost a member is evicted whole, whatever became of the Pending pod. */
-static bool has_broken_group(const struct item *item)
-{
-	for (size_t i = 0; i < item->plan.n_victims && item->phase == PHASE_EVICTING; i++) {
-		if (item->plan.victims[i].is_grouped && item->progress[i].evicted_ms != 0)
-			return true;
-	}
-	return false;
-}
-
-/* How far all plans of the set may go: FAILED if one has failed. */
-static enum phase set_limit(const struct shk_reclaims *reclaims, const struct item *item)
-{
-	enum phase limit = PHASE_PLACED;
-
-	for (size_t i = 0; i < reclaims->n && item->plan.set != 0; i++) {
-		const struct item *other = reclaims->items[i];
-
-		if (!is_in_set(item, other) || other->phase == PHASE_PLACED)
-			continue;
-		if (other->phase == PHASE_FAILED)
-			return PHASE_FAILED;
-		if (other->ready_for < limit)
-			limit = other->ready_for;
-	}
-	return limit;
-}
-
-static void step(struct turn *turn, struct item *item)
-{
-	enum phase next = has_broken_group(item) ? item->phase : look_at_pod(turn, item);
-
-	if (next == item->phase && next < PHASE_FREE && !has_broken_group(item) &&
-	    set_limit(turn->reclaims, item) == PHASE_FAILED)
-		next = PHASE_FAILED;
-	if (next == item->phase)
-		next = phases[item->phase].run(turn, item);
-	item->ready_for = next;
-	if (next > item->phase && next < PHASE_PLACED && set_limit(turn->reclaims, item) < next)
-		return; /* the plan that lags has its own timeout */
-	if (next == item->phase && turn->now_ms - item->phase_ms >= most_ms(item)) {
-		item->is_barred = phases[item->phase].bars;
-		next = PHASE_FAILED;
-	}
-	enter(turn, item, next);
-}
-
-/* A command may be lost, and what is kept for nobody would be so for ever: asked for until it is
- * done. */
-static void yield(struct turn *turn, const struct item *item)
-{
-	const char *node = shk_edition_owed(turn->edition, item->plan.uid);
-
-	if (item->phase == PHASE_FAILED && node && !serves(turn->reclaims, item->plan.uid))
-		(void)act(turn, SHK_ACT_YIELD, item);
-}
-
-static void tell_all(struct turn *turn, struct item *item)
-{
-	for (size_t i = 0; i < item->plan.n_victims; i++) {
-		if (item->progress[i].evicted_ms == 0 || item->progress[i].is_told)
-			continue;
-		item->progress[i].is_told = true;
-		(void)act_on(turn, SHK_ACT_TELL, item, i);
-	}
-}
-
-static int64_t lesser(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
-/* While the cluster can't be read its scheduler binds nobody, so that time speaks against no node.
- */
-static void skip_pause(struct shk_reclaims *reclaims, int64_t now_ms)
-{
-	int64_t pause_ms = now_ms - reclaims->stepped_ms;
-	bool is_long = reclaims->stepped_ms > 0 && pause_ms >= PAUSE_MS;
-
-	for (size_t i = 0; i < reclaims->n && is_long; i++) {
-		struct item *item = reclaims->items[i];
-
-		if (is_under_way(item))
-			item->phase_ms = lesser(item->phase_ms + pause_ms, now_ms);
-	}
-	reclaims->stepped_ms = now_ms;
-}
-
-const struct shk_reclaim_act *shk_reclaims_step(struct shk_reclaims *reclaims,
-						const struct shk_edition *edition, int64_t now_ms,
-						int64_t now_s, struct shk_arena *arena,
-						size_t *ret_n)
-{
-	struct turn turn = {.reclaims = reclaims,
-			    .edition = edition,
-			    .now_ms = now_ms,
-			    .now_s = now_s,
-			    .arena = arena};
-
-	shk_lock(&reclaims->lock);
-	skip_pause(reclaims, now_ms);
-	for (size_t i = 0; i < reclaims->n; i++) {
-		tell_all(&turn, reclaims->items[i]); /* an answer may be late */
-		if (is_under_way(reclaims->items[i]))
-			step(&turn, reclaims->items[i]);
-		yield(&turn, reclaims->items[i]);
-	}
-	shk_unlock(&reclaims->lock);
-	*ret_n = turn.n;
-	return turn.acts;
-}
-
-void shk_reclaims_abandon(struct shk_reclaims *reclaims, int64_t now_ms)
-{
-	struct turn turn = {.now_ms = now_ms};
-
-	shk_lock(&reclaims->lock);
-	sweep(reclaims, MOST_PLANS, now_ms, is_over);
-	for (size_t i = 0; i < reclaims->n; i++) {
-		if (is_under_way(reclaims->items[i]))
-			enter(&turn, reclaims->items[i], PHASE_FAILED);
-		else if (reclaims->items[i]->phase == PHASE_FAILED)
-			reclaims->items[i]->phase_ms = now_ms; /* stays until a step can yield */
-	}
-	shk_unlock(&reclaims->lock);
-}
-
-/* Of those that were meant, or may not even be tried; labels in the order of the metric's. */
-static void count(enum shk_kube_outcome outcome, bool is_accepted)
-{
-	enum { ACCEPTED, PROTECTED, FAILED };
-
-	shk_metric_count(SHK_C_RECLAIM_EVICTIONS, is_accepted                     ? ACCEPTED
-						  : outcome == SHK_KUBE_PROTECTED ? PROTECTED
-										  : FAILED);
-}
-
-static void answer(struct shk_reclaims *reclaims, const struct item *item,
-		   struct progress *progress, enum shk_kube_outcome outcome, int64_t now_ms)
-{
-	progress->id = 0;
-	progress->is_accepted = outcome == SHK_KUBE_OK || outcome == SHK_KUBE_NOT_FOUND;
-	progress->is_refused = outcome == SHK_KUBE_PROTECTED || outcome == SHK_KUBE_REFUSED;
-	progress->again_ms = now_ms + AGAIN_MS;
-	if (item->phase < PHASE_EVICTING && outcome != SHK_KUBE_REFUSED)
-		return;
-	count(outcome, progress->is_accepted);
-	if (!progress->is_accepted)
-		return;
-	progress->evicted_ms = now_ms;
-	shk_limiter_add(&reclaims->limiter, 1, now_ms);
-}
-
-void shk_reclaims_answered(struct shk_reclaims *reclaims, uint64_t id,
-			   enum shk_kube_outcome outcome, int64_t now_ms)
-{
-	shk_lock(&reclaims->lock);
-	for (size_t i = 0; i < reclaims->n; i++) {
-		struct item *item = reclaims->items[i];
-
-		for (size_t k = 0; k < item->plan.n_victims; k++) {
-			if (item->progress[k].id == id)
-				answer(reclaims, item, &item->progress[k], outcome, now_ms);
-		}
-	}
-	shk_unlock(&reclaims->lock);
 }
