@@ -123,13 +123,23 @@ static enum phase evicting(struct turn *turn, struct item *item)
 	return ask_all(turn, item, SHK_ACT_EVICT) ? PHASE_LEAVING : PHASE_EVICTING;
 }
 
+/* A victim that is stuck frees nothing, and the next plan counts it as staying. */
 static enum phase leaving(struct turn *turn, struct item *item)
 {
+	enum phase next = PHASE_FREE;
+
 	for (size_t i = 0; i < item->plan.n_victims; i++) {
-		if (!is_gone(turn, &item->plan.victims[i]))
-			return PHASE_LEAVING;
+		const char *uid = item->plan.victims[i].uid;
+		const struct shk_pod_object *pod = shk_edition_pod(turn->edition, uid);
+
+		if (is_gone(turn, &item->plan.victims[i]))
+			continue;
+		if (pod && pod->pod.deleting &&
+		    !shk_edition_leaves_at_s(turn->edition, uid, turn->now_s))
+			return PHASE_FAILED;
+		next = PHASE_LEAVING;
 	}
-	return PHASE_FREE;
+	return next;
 }
 
 static enum phase is_free(struct turn *turn, struct item *item)

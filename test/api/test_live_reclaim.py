@@ -5,6 +5,7 @@ import shapes
 from harness import API
 from live import GPU, eventually
 from test_live_rights import SHIPPED
+from test_stuck_pods import deleted
 
 # nlp is owed nothing: all that it has is lent.
 DOCUMENTS = shapes.DOCUMENTS.replace('lendable: "6"', 'lendable: "12"') + """\
@@ -48,6 +49,18 @@ def test_what_is_lent_comes_back(world):
     assert "owed" in event["note"] and "vision" not in event["note"]
     assert [world.now(pod) is None for pod in lent] == [False] * 5 + [True]
     daemon.assert_settled()
+
+
+def test_a_plan_ends_when_its_victim_is_stuck(world):
+    daemon = world.start(documents=DOCUMENTS, args=EVICT)
+    fill(world, daemon)
+    world.api.kubelet.automatic = False
+    world.pod("owed", {GPU: 4})
+    plan, = in_state(daemon, "carriedOut")
+    victim = plan["victims"][0]["name"]
+    eventually(lambda: "deletionTimestamp" in world.now({"metadata": {"name": victim, "namespace": "nlp"}})["metadata"], "it is evicted")
+    world.api.change("pods", victim, lambda pod: deleted(pod, 3000), "nlp")
+    assert in_state(daemon, "failed")[0]["node"] == plan["node"]
 
 
 def test_only_a_report_unless_asked_for(world):
