@@ -85,7 +85,7 @@ static void check_replacement(const struct entry *entry, const struct pod *pod,
 			pod->name);
 }
 
-/* An empty cluster, in which the tenant's pods still count against its quota. */
+/* On the first of its reserved nodes. */
 static bool has_guarantee_for(const struct layout *layout, const struct entry *entry)
 {
 	int tenant = entry->spec->tenant;
@@ -106,7 +106,7 @@ static bool has_guarantee_for(const struct layout *layout, const struct entry *e
 	return may_be_covered(layout, entry->pods[0], node);
 }
 
-/* It was seen just now, and is too young to have lapsed. */
+/* No fault, lapse or reclaim can have ended its reservation since it was explained. */
 static bool surely_reserves(const struct entry *entry)
 {
 	return entry->reserved && !entry->is_opaque && !entry->pods[0]->was_served &&
@@ -123,6 +123,16 @@ static bool awaits_service(const struct entry *entry)
 	return false;
 }
 
+/* A tenant's quota is kept for one entry at a time. */
+static bool has_served_pod(int tenant)
+{
+	FOR_PODS(pod) {
+		if (pod->spec->tenant == tenant && is_unbound(pod) && pod->was_served)
+			return true;
+	}
+	return false;
+}
+
 static void check_kept_quota(const struct entry *entry, const struct pod *pod,
 			     const struct layout *before, const struct layout *after)
 {
@@ -131,7 +141,8 @@ static void check_kept_quota(const struct entry *entry, const struct pod *pod,
 	    entry->created_ms + NOTICE_MS < pod->created_ms &&
 	    entry->reserved_ms + RESERVE_AFTER / 2 > world.now_ms &&
 	    has_guarantee_for(before, entry) && !has_guarantee_for(after, entry) &&
-	    !awaits_service(entry) && !entry_fits(after, entry, 0))
+	    !awaits_service(entry) && !has_served_pod(pod->spec->tenant) &&
+	    !entry_fits(after, entry, 0))
 		violate("guarantee-taken", entry->pods[0], "is pushed out of its guarantee by %s",
 			pod->name);
 }
@@ -285,12 +296,14 @@ static void check_reservations(const struct pod *pod, int node)
 {
 	struct layout layout;
 	struct layout drained = {.closed = ~bit(node)};
-	int n = list_entries(entries);
+	int n;
 
 	layout_now(&layout, false);
 	layout_add(&drained, pod, node);
 	if (may_be_covered(&drained, pod, node) || has_started(pod))
 		return;
+	daemon_explain();
+	n = list_entries(entries);
 	for (const struct entry *entry = entries; entry < entries + n; entry++) {
 		if (entry->n == 1 && entry->reserved == bit(node) && surely_reserves(entry) &&
 		    entry->reserved_ms + RESERVE_AFTER / 2 > world.now_ms &&
