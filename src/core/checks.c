@@ -282,9 +282,39 @@ static bool price(const struct shk_claim *claim, struct shk_look *look)
 	return true;
 }
 
-static void ask_quota(struct shk_case *c, struct shk_look *look)
+static bool is_memo_of(const struct shk_quota_memo *memo, const struct shk_case *c,
+		       const struct shk_look *look)
+{
+	const struct shk_node_base *base = look->node->base;
+
+	return weighs_same(&memo->weight, &look->priced) && memo->n_shifts == c->limits.n_shifts &&
+	       memo->base->node_pool == base->node_pool &&
+	       strcmp(memo->base->product, base->product) == 0;
+}
+
+/* For one charge, the verdict depends only on the GPU model and the node pool. A cluster has few.
+ */
+static const struct shk_quota_memo *check_quota(const struct shk_case *c, struct shk_look *look)
 {
 	const struct shk_alloc *alloc = &look->estimate.alloc;
+	struct shk_quota_memo *memo;
+
+	for (size_t i = 0; i < SHK_QUOTA_MEMOS && i < look->n_memos; i++) {
+		if (is_memo_of(&look->memos[i], c, look))
+			return &look->memos[i];
+	}
+	memo = &look->memos[look->n_memos++ % SHK_QUOTA_MEMOS];
+	*memo = (struct shk_quota_memo){.base = look->node->base,
+					.weight = look->priced,
+					.n_shifts = c->limits.n_shifts,
+					.verdict = shk_quota_check(&c->limits, alloc),
+					.is_inside = shk_quota_is_inside(&c->limits, alloc)};
+	return memo;
+}
+
+static void ask_quota(struct shk_case *c, struct shk_look *look)
+{
+	const struct shk_quota_memo *memo;
 
 	look->has_quota = true;
 	look->is_inside = false;
@@ -293,10 +323,11 @@ static void ask_quota(struct shk_case *c, struct shk_look *look)
 		look->quota = (struct shk_quota_verdict){.reason = SHK_REASON_QUOTA_CEILING};
 		return;
 	}
-	look->quota = shk_quota_check(&c->limits, alloc);
+	memo = check_quota(c, look);
+	look->quota = memo->verdict;
 	if (joins_borrower(look))
 		look->quota.quota_class = SHK_CLASS_BORROWED;
-	look->is_inside = shk_quota_is_inside(&c->limits, alloc);
+	look->is_inside = memo->is_inside;
 }
 
 /* Which of DRA's devices are free the scheduler's allocator says, where it was asked; ours only

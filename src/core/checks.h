@@ -39,6 +39,17 @@ struct shk_case {
 	const char *spent;       /* which of its budgets the tenant has used up; NULL: none */
 };
 
+#define SHK_QUOTA_MEMOS 8
+
+/* What the quota check said for an earlier node. */
+struct shk_quota_memo {
+	const struct shk_node_base *base;
+	struct shk_weight weight; /* not known: the charge depended on more than that */
+	uint64_t n_shifts;        /* of the limits */
+	struct shk_quota_verdict verdict;
+	bool is_inside;
+};
+
 /* One candidate under examination. */
 struct shk_look {
 	const struct shk_node *node;
@@ -47,7 +58,9 @@ struct shk_look {
 	const struct shk_pool **pools; /* parallel to them; NULL: no such pool */
 	struct shk_supply *supply;     /* likewise */
 	struct shk_estimate estimate;
-	struct shk_weight priced;       /* if known, the estimate's charge follows from it alone */
+	struct shk_weight priced; /* if known, the estimate's charge follows from it alone */
+	struct shk_quota_memo memos[SHK_QUOTA_MEMOS];
+	size_t n_memos;                 /* that were ever made */
 	struct shk_quota_verdict quota; /* these two are filled by the quota check */
 	bool is_inside;                 /* the pod stays within its tenant's guarantee */
 	bool has_quota;

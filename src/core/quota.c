@@ -223,6 +223,7 @@ int64_t shk_limit_room(const struct shk_limits *limits, const struct shk_limit *
 
 void shk_limits_shift(struct shk_limits *limits, const struct shk_alloc *alloc, int sign)
 {
+	limits->n_shifts++;
 	if (limits->room)
 		shk_room_shift(limits->room, alloc, sign);
 	if (limits->n == 0)

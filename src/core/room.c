@@ -369,7 +369,8 @@ static int64_t room_in_measure(const struct shk_limits *limits, struct protectio
 	for (uint32_t i = 0; i < unit->vacancy.n_groups; i++) {
 		const struct shk_account *group = &unit->vacancy.groups[i];
 		const char *pool = shk_books_pool(books, group);
-		int64_t deficit = unit->vacancy.free[i] < 0 ? unit->vacancy.free[i] : 0;
+		int64_t deficit =
+		    group->used > 0 && unit->vacancy.free[i] < 0 ? unit->vacancy.free[i] : 0;
 		bool is_usable =
 		    tenant ? shk_node_pool_admits(shk_node_pool_find(documents, pool), tenant)
 			   : measure->pool || !pool;

@@ -41,6 +41,7 @@ struct shk_limits {
 	const struct shk_view *view;
 	struct shk_asker asker;
 	int64_t now_s;
+	uint64_t n_shifts;
 	struct shk_books others; /* what the view's books lack: holds, and what _shift says */
 	struct shk_room *room;   /* NULL: it was not asked for, or nobody has a guarantee */
 };
