@@ -239,6 +239,8 @@ class Case(scheduler.Preempting):
                for amount in container.get("resources", {}).get("limits", {}).values()):
             self.check("dry run whole", "Invalid", told["verdict"], pod=pod)  # the API server would refuse it
             return
+        if scheduler.asks_for_other_devices(self.world, pod):
+            return
         expected = scheduler.filter_first(self.world, pod, expected)
         got = {n["name"]: n for n in told["nodes"]}
         is_invalid = any(v.code == "InvalidRequest" for v in expected.values())

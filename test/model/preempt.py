@@ -73,10 +73,10 @@ class Place:
             for r in ("cpu", "memory"))
 
     def lacks_other_device(self) -> bool:
-        """The pod asks for an extended resource that is no GPU, and that the node does not have."""
+        """The pod asks for an extended resource that is no GPU, and that only other nodes have."""
         spec, node = self.pod["spec"], self.world.nodes[self.node]
         return any("/" in name and not self.world.policy.manages(name) and name not in node.offered
-                   and str(amount) != "0"
+                   and str(amount) != "0" and any(name in other.offered for other in self.world.nodes.values())
                    for container in spec["containers"] + spec.get("initContainers", [])
                    for name, amount in container.get("resources", {}).get("limits", {}).items())
 

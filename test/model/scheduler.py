@@ -37,6 +37,14 @@ def excludes(world: World, pod: dict, name: str) -> str:
     return "" if has_room(node, here, pod) else "InsufficientResources"
 
 
+def asks_for_other_devices(world: World, pod: dict) -> bool:
+    """For an extended resource that a node has and shikiri does not manage. The model does not count those."""
+    containers = [*pod["spec"]["containers"], *pod["spec"].get("initContainers", [])]
+    return any("/" in name and not world.policy.manages(name) and name in node.offered
+               for container in containers for side in container.get("resources", {}).values() for name in side
+               for node in world.nodes.values())
+
+
 def filter_first(world: World, pod: dict, verdicts: dict[str, Verdict]) -> dict[str, Verdict]:
     """The verdicts of a dry run, given those of the filter verb."""
     def first(name: str) -> Verdict:

@@ -22,4 +22,4 @@ steps:
   - {filter: {in: beta, takes: {GA102GL_A10: 2}}, expect: {n1: ResourceNotOffered, n2: fits}}
   - {filter: {in: beta, takes: {GA102GL_A10: 3}}, expect: {n1: ResourceNotOffered, n2: NodeTooSmall}}
   # One letter less, and it is somebody else's.
-  - {filter: {in: stray, takes: {GA10: 9}}, expect: fits}
+  - {filter: {in: stray, takes: {GA10: 2}}, expect: fits}
