@@ -176,6 +176,13 @@ bool shk_kept_exclude(struct shk_kept *kept, const char *tenant)
 	return count_tenant(kept, kept->excluded, -1) || has_changed;
 }
 
+bool shk_kept_has(const struct shk_kept *kept, const char *tenant)
+{
+	uint32_t at = tenant_index(kept, tenant);
+
+	return at != SHK_KEPT_NONE && kept->first_guarantee[at] < kept->first_guarantee[at + 1];
+}
+
 void shk_kept_shift(struct shk_kept *kept, const struct shk_alloc *alloc, int sign)
 {
 	uint32_t tenant = tenant_index(kept, alloc->tenant);

@@ -28,8 +28,8 @@ struct shk_kept {
 	struct shk_kept_amount *amounts;
 	size_t n_amounts;
 	uint32_t *order; /* of the amounts: a narrow one comes before any that contains it */
-	/* The rest is private. */
 	struct shk_arena *arena;
+	/* The rest is private. */
 	struct shk_map scope_by_unit;
 	struct shk_guarantee *guarantees; /* by tenant */
 	size_t n_guarantees;
@@ -45,6 +45,8 @@ void shk_kept_init(struct shk_kept *kept, const struct shk_limits *limits, struc
 /* Leaves out this tenant, in place of the one that the last call named. Returns whether an amount
  * may have changed. */
 bool shk_kept_exclude(struct shk_kept *kept, const char *tenant);
+/* Whether the tenant has a guarantee that is not all lendable, and is not the asker. */
+bool shk_kept_has(const struct shk_kept *kept, const char *tenant);
 /* As shk_limits_shift. */
 void shk_kept_shift(struct shk_kept *kept, const struct shk_alloc *alloc, int sign);
 

@@ -98,7 +98,7 @@ static uint32_t open_unit(struct shk_room *room, const struct shk_limits *limits
 		return at;
 	unit = SHK_NEW(room->arena, struct unit);
 	unit->name = shk_arena_strndup(room->arena, measure->name.data, measure->name.len);
-	shk_vacancy_init(&unit->vacancy, limits, measure, room->arena);
+	shk_vacancy_init(&unit->vacancy, limits, &room->kept, measure);
 	(void)shk_map_add(&room->unit_by_name, unit->name, at);
 	room->units =
 	    shk_arena_grow(room->arena, room->units, at, &room->cap_units, sizeof(struct unit *));
@@ -352,6 +352,12 @@ static int64_t room_in_group(struct shk_room *room, struct protection *protectio
 	return cached->parts;
 }
 
+static bool may_use(const struct shk_room *room, const char *tenant, const char *pool)
+{
+	return shk_node_pool_admits(shk_node_pool_find(room->view->tenancy->documents, pool),
+				    tenant);
+}
+
 /* In the groups that the measure covers. With a tenant, in those that it may use; without, a
  * measure that names no pool stands for the nodes outside every pool. */
 static int64_t room_in_measure(const struct shk_limits *limits, struct protection *protection,
@@ -359,7 +365,6 @@ static int64_t room_in_measure(const struct shk_limits *limits, struct protectio
 {
 	struct shk_room *room = limits->room;
 	const struct shk_books *books = room->view->books;
-	const struct shk_documents *documents = room->view->tenancy->documents;
 	uint32_t at = open_unit(room, limits, measure);
 	struct unit *unit = room->units[at];
 	const struct assignment *assignment = assignment_in(room, protection, at);
@@ -371,9 +376,7 @@ static int64_t room_in_measure(const struct shk_limits *limits, struct protectio
 		const char *pool = shk_books_pool(books, group);
 		int64_t deficit =
 		    group->used > 0 && unit->vacancy.free[i] < 0 ? unit->vacancy.free[i] : 0;
-		bool is_usable =
-		    tenant ? shk_node_pool_admits(shk_node_pool_find(documents, pool), tenant)
-			   : measure->pool || !pool;
+		bool is_usable = tenant ? may_use(room, tenant, pool) : measure->pool || !pool;
 
 		if (is_usable && shk_books_covers(books, measure, group))
 			sum = shk_add_saturated(
@@ -430,8 +433,9 @@ static void find_groups(struct shk_room *room, const struct shk_alloc *alloc)
 		    shk_vacancy_group(&room->units[i]->vacancy, alloc->model, alloc->node_pool);
 }
 
-/* A group that seems full may have a node with free GPUs, if others have failed under their pods.
- * Those GPUs are kept if a guarantee that lacks capacity could use them. */
+/* A group that seems full may have a node with free GPUs, because others have failed under their
+ * pods or because of holds. Those GPUs are kept if a guarantee that lacks capacity could use them,
+ * or if a hold hides what its tenant keeps. Bind, which sees no holds, would refuse. */
 static struct shk_quota_verdict check_unit(struct shk_room *room, struct protection *protection,
 					   uint32_t at, int64_t asked)
 {
@@ -448,7 +452,8 @@ static struct shk_quota_verdict check_unit(struct shk_room *room, struct protect
 	    .asked = asked,
 	    .available = left,
 	    .kept = kept > 0 ? kept : 0,
-	    .is_kept_if_free = protection->assignments[at].flow.is_spent[unit->group]};
+	    .is_kept_if_free = protection->assignments[at].flow.is_spent[unit->group] ||
+			       unit->vacancy.is_held_for_keeper[unit->group]};
 }
 
 static struct shk_quota_verdict check_units(struct shk_room *room, struct protection *protection,
@@ -530,9 +535,8 @@ static bool could_use(const struct shk_room *room, const struct shk_kept_amount 
 		return false;
 	if (!shk_measure_covers(measure, alloc->model))
 		return false;
-	return measure->pool
-		   ? shk_str_equals(measure->pool, alloc->node_pool)
-		   : shk_node_pool_admits(shk_node_pool_find(documents, alloc->node_pool), tenant);
+	return measure->pool ? shk_str_equals(measure->pool, alloc->node_pool)
+			     : may_use(room, tenant, alloc->node_pool);
 }
 
 bool shk_room_is_owed(const struct shk_limits *limits, const struct shk_measure *exceeded,

@@ -23,22 +23,26 @@ size_t shk_vacancy_group(const struct shk_vacancy *vacancy, const char *model, c
 }
 
 static void take_holds(struct shk_vacancy *vacancy, const struct shk_books *holds,
-		       const struct shk_books_tenant *tenant)
+		       const struct shk_books_tenant *tenant, bool is_keeper)
 {
 	size_t n;
 	const struct shk_account *accounts =
 	    shk_books_accounts(holds, tenant, &vacancy->measure, &n);
 
-	for (size_t i = 0; i < n; i++)
-		add(&vacancy->free[shk_vacancy_group(vacancy, holds->names[accounts[i].model],
-						     shk_books_pool(holds, &accounts[i]))],
-		    -accounts[i].used);
+	for (size_t i = 0; i < n; i++) {
+		size_t group = shk_vacancy_group(vacancy, holds->names[accounts[i].model],
+						 shk_books_pool(holds, &accounts[i]));
+
+		add(&vacancy->free[group], -accounts[i].used);
+		vacancy->is_held_for_keeper[group] |= is_keeper && accounts[i].used > 0;
+	}
 }
 
 void shk_vacancy_init(struct shk_vacancy *vacancy, const struct shk_limits *limits,
-		      const struct shk_measure *measure, struct shk_arena *arena)
+		      const struct shk_kept *kept, const struct shk_measure *measure)
 {
 	const struct shk_books *books = limits->view->books;
+	struct shk_arena *arena = kept->arena;
 
 	*vacancy = (struct shk_vacancy){.view = limits->view,
 					.measure = {.unit = measure->unit, .name = measure->name}};
@@ -46,6 +50,7 @@ void shk_vacancy_init(struct shk_vacancy *vacancy, const struct shk_limits *limi
 	/* One more takes what belongs to no group. */
 	vacancy->free = SHK_NEW_ARRAY(arena, vacancy->n_groups + 1, int64_t);
 	vacancy->borrowed = SHK_NEW_ARRAY(arena, vacancy->n_groups + 1, int64_t);
+	vacancy->is_held_for_keeper = SHK_NEW_ARRAY(arena, vacancy->n_groups + 1, bool);
 	for (size_t i = 0; i < vacancy->n_groups; i++) {
 		const struct shk_account *vacant =
 		    shk_books_find(&books->vacant, &vacancy->groups[i]);
@@ -54,7 +59,8 @@ void shk_vacancy_init(struct shk_vacancy *vacancy, const struct shk_limits *limi
 		vacancy->borrowed[i] = vacant ? vacant->borrowed : 0;
 	}
 	for (size_t i = 0; i < limits->others.n_tenants; i++)
-		take_holds(vacancy, &limits->others, &limits->others.tenants[i]);
+		take_holds(vacancy, &limits->others, &limits->others.tenants[i],
+			   shk_kept_has(kept, limits->others.tenants[i].name));
 }
 
 void shk_vacancy_shift(struct shk_vacancy *vacancy, const struct shk_node_base *base,

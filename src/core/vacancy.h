@@ -19,8 +19,9 @@ struct shk_vacancy {
 	struct shk_measure measure;       /* without a model or pool */
 	const struct shk_account *groups; /* their capacity in the books */
 	size_t n_groups;
-	int64_t *free;     /* by group; negative if more is allocated than allocatable */
-	int64_t *borrowed; /* by group */
+	int64_t *free;            /* by group; negative if more is allocated than allocatable */
+	int64_t *borrowed;        /* by group */
+	bool *is_held_for_keeper; /* by group: a tenant with an unlent guarantee has a hold there */
 	/* The rest is set by _link. */
 	struct shk_graph graph;    /* its sinks are the groups */
 	struct shk_reach *reaches; /* by kept amount */
@@ -28,7 +29,7 @@ struct shk_vacancy {
 
 /* Counts the holds in limits as allocated. Only the unit of the measure matters. */
 void shk_vacancy_init(struct shk_vacancy *vacancy, const struct shk_limits *limits,
-		      const struct shk_measure *measure, struct shk_arena *arena);
+		      const struct shk_kept *kept, const struct shk_measure *measure);
 /* Builds the graph, once. */
 void shk_vacancy_link(struct shk_vacancy *vacancy, const struct shk_kept *kept);
 /* n_groups if there is none. pool NULL: outside every pool. */

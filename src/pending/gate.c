@@ -24,6 +24,7 @@ struct waiter {
 	const char *node;           /* in the trial */
 	bool is_ungated;
 	bool completes_group; /* some of its members are ungated, or it has started */
+	bool is_stuck;        /* it is ungated, and cannot run on the current nodes */
 	bool is_judged;
 	bool is_released; /* in this round */
 };
@@ -33,6 +34,9 @@ struct group {
 	int64_t n_ungated;    /* of those */
 	struct waiter *first; /* of the members that have no verdict */
 	int64_t n_waiting;    /* how many of those have come up in the order */
+	const struct waiter *sample; /* its first ungated member */
+	int64_t n_like_sample;       /* ungated members with the same GPU request */
+	bool is_stuck;               /* its ungated members cannot run together */
 };
 
 /* One run of the decision. */
@@ -361,17 +365,49 @@ static struct shk_gate_verdict check_ceilings(const struct round *round, struct 
 
 /* --- ungated pods that cannot run ------------------------------------------------------------- */
 
+static bool asks_the_same(const struct shk_vector *a, const struct shk_vector *b)
+{
+	for (size_t i = 0; i < a->n; i++) {
+		if (shk_vector_get(b, a->items[i].resource) != a->items[i].count)
+			return false;
+	}
+	return a->n == b->n;
+}
+
+/* A group cannot run if it needs a member that cannot, or more members than the nodes would take.
+ * Members with the same request stand for each other. */
+static void find_stuck(struct round *round, struct waiter *waiter)
+{
+	struct group *group = waiter->group;
+
+	waiter->is_stuck = !gate_trial_can_run(&round->trial, &waiter->claim, &waiter->identity, 1);
+	if (!group || group->is_stuck || members_needed(round, waiter) < 0)
+		return;
+	if (!group->sample)
+		group->sample = waiter;
+	group->n_like_sample +=
+	    asks_the_same(&group->sample->claim.resources, &waiter->claim.resources);
+	group->is_stuck = waiter->is_stuck;
+}
+
 /* The tenant's ungated pods come before the one that is judged. */
 static void count_stuck(struct round *round, struct account *account)
 {
-	for (struct waiter *waiter = account->waiters;
-	     !account->has_counted_stuck && waiter->is_ungated; waiter++) {
-		if (gate_trial_can_run(&round->trial, &waiter->claim, &waiter->identity))
-			continue;
-		for (size_t i = 0; i < account->limits.n; i++)
+	if (account->has_counted_stuck)
+		return;
+	account->has_counted_stuck = true;
+	for (struct waiter *waiter = account->waiters; waiter->is_ungated; waiter++)
+		find_stuck(round, waiter);
+	for (struct waiter *waiter = account->waiters; waiter->is_ungated; waiter++) {
+		struct group *group = waiter->group;
+
+		if (group && group->sample == waiter && !group->is_stuck)
+			group->is_stuck = !gate_trial_can_run(
+			    &round->trial, &waiter->claim, &waiter->identity, group->n_like_sample);
+		waiter->is_stuck |= group && group->is_stuck;
+		for (size_t i = 0; waiter->is_stuck && i < account->limits.n; i++)
 			add(&account->balances[i].stuck, take(account, i, &waiter->least));
 	}
-	account->has_counted_stuck = true;
 }
 
 /* The pods that were admitted earlier take their GPUs first. */
@@ -380,7 +416,8 @@ static void place_admitted(struct round *round, struct account *account, const s
 	for (; &account->waiters[account->n_placed] < next; account->n_placed++) {
 		struct waiter *waiter = &account->waiters[account->n_placed];
 
-		if ((waiter->is_ungated || waiter->is_released) && !waiter->node)
+		if ((waiter->is_ungated || waiter->is_released) && !waiter->is_stuck &&
+		    !waiter->node)
 			(void)gate_trial_start(&round->trial, &waiter->claim, &waiter->node);
 	}
 }

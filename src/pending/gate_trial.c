@@ -39,8 +39,18 @@ static bool would_take(const struct shk_node *node, const struct shk_claim *clai
 	       shk_node_has_room(&empty, &claim->pod->load) && shk_fit_is_eligible(claim, node);
 }
 
+/* By the first resource, on a node that would take one. */
+static int64_t count_places(const struct shk_node *node, const struct shk_claim *claim)
+{
+	const struct shk_amount *amount = claim->resources.items;
+
+	if (claim->resources.n == 0 || claim->n_requests > 0 || amount->count <= 0)
+		return INT32_MAX;
+	return shk_node_pool(node->base, amount->resource)->allocatable / amount->count;
+}
+
 bool gate_trial_can_run(struct gate_trial *trial, const struct shk_claim *claim,
-			const struct shk_identity *identity)
+			const struct shk_identity *identity, int64_t n)
 {
 	const struct shk_tenant *tenant = identity->tenant;
 
@@ -48,8 +58,9 @@ bool gate_trial_can_run(struct gate_trial *trial, const struct shk_claim *claim,
 	    (tenant && tenant->has_max_priority && claim->priority > tenant->max_priority))
 		return false;
 	for (size_t i = 0; i < trial->view->n_nodes; i++) {
-		if (trial->budget-- <= 0 ||
-		    would_take(trial->view->nodes[i], claim, identity->tenant_name))
+		if (would_take(trial->view->nodes[i], claim, identity->tenant_name))
+			n -= count_places(trial->view->nodes[i], claim);
+		if (n <= 0 || trial->budget-- <= 0)
 			return true;
 	}
 	return false;

@@ -20,9 +20,9 @@ enum gate_outcome {
 	GATE_FINDS_KEPT, /* it fits only on free GPUs that it may not borrow */
 };
 
-/* Whether some node would take the pod once it is empty. True if the budget is spent. */
+/* Whether the nodes would take n such pods once they are empty. True if the budget is spent. */
 bool gate_trial_can_run(struct gate_trial *trial, const struct shk_claim *claim,
-			const struct shk_identity *identity);
+			const struct shk_identity *identity, int64_t n);
 /* Whether the pod could start now. With ret_node, it is then placed on that node. */
 enum gate_outcome gate_trial_start(struct gate_trial *trial, const struct shk_claim *claim,
 				   const char **ret_node);

@@ -113,7 +113,7 @@ class Room:
                 sums[name][node.product, node.node_pool] += charge[name]
 
         for node in self.world.nodes.values():
-            if not node.in_service():
+            if not node.in_service() or node.name == "template":  # an autoscaler's, which adds no capacity
                 continue
             for pool in node.pools.values():
                 if pool.allocatable and pool.kind != "unknown":
@@ -203,7 +203,10 @@ class Room:
             return False
         if self.left(name, [group], kept) < self.free(name)[group] and asked <= self.stock[name][group]:
             return True
-        return has_room and self.assign(name, kept, False)[0].wants(group)
+        keepers = {k.tenant for k in self.kept}
+        return has_room and (self.assign(name, kept, False)[0].wants(group) or any(
+            row.owner.tenant in keepers and row.group == group and row.charge.get(name)
+            for row, _ in self.world.holds.values()))
 
     def refuses(self, node: Node, vector: dict[str, int], charge: dict[str, int], within: list[str]) -> bool:
         """within: the guarantees that the pod stays within; none if it borrows."""

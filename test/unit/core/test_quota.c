@@ -160,6 +160,23 @@ static void a_tenant_is_known_by_its_name(void **state)
 	town_close(&town);
 }
 
+/* Bind sees no holds, so filter must not pass the pod either. */
+static void a_hold_does_not_open_what_its_tenant_keeps(void **state)
+{
+	struct town town;
+
+	(void)state;
+	town_with_cards(&town, 8);
+	town_quota(town.tenants[1], EQUIVALENTS, 8, 8, -1);
+	town_settle(&town);
+	town_hold(&town, "u1", "b", "b", NULL, NULL);
+	town.holds[0].model = town_find(&town, "n")->base->product;
+	town.holds[0].charge.known[SHK_UNIT_GPU_EQUIVALENTS] = true;
+	town.holds[0].charge.parts[SHK_UNIT_GPU_EQUIVALENTS] = UNITS(8);
+	assert_string_equal(ask(&town, 1), "QuotaBorrowUnavailable");
+	town_close(&town);
+}
+
 static void holds_are_used_but_not_the_pods_own(void **state)
 {
 	struct town town;
@@ -354,6 +371,7 @@ int main(void)
 	    cmocka_unit_test(over_the_guarantee_is_borrowed_while_there_is_room),
 	    cmocka_unit_test(what_others_use_beyond_their_promise_is_not_room),
 	    cmocka_unit_test(a_tenant_is_known_by_its_name),
+	    cmocka_unit_test(a_hold_does_not_open_what_its_tenant_keeps),
 	    cmocka_unit_test(holds_are_used_but_not_the_pods_own),
 	    cmocka_unit_test(a_hold_counts_for_its_model),
 	    cmocka_unit_test(a_band_may_be_kept_from_borrowing),

@@ -160,6 +160,21 @@ static void a_pod_that_cannot_run_holds_back_none_that_could_start(void **state)
 	assert_gated('a', "The largest ungated Pending pod is v/u");
 }
 
+static void a_group_that_cannot_run_whole_holds_back_no_pod(void **state)
+{
+	(void)state;
+	apply(GPUS("9"));
+	PUT('u', .count = 3, .meta = GROUP("3"), .is_ungated = true);
+	PUT('v', .count = 3, .meta = GROUP("3"), .is_ungated = true);
+	PUT('w', .count = 3, .meta = GROUP("3"), .is_ungated = true);
+	PUT('a', .count = 4);
+	assert_string_equal(allowed(), "a");
+	PUT('w', .count = 1, .meta = GROUP("3"), .is_ungated = true);
+	assert_string_equal(allowed(), "");
+	PUT('w', .count = 1, .meta = GROUP("3"), .is_ungated = true, .spec = IN_LAB);
+	assert_string_equal(allowed(), "a");
+}
+
 static void pods_that_pass_one_that_cannot_run_need_gpus_of_their_own(void **state)
 {
 	(void)state;
@@ -371,6 +386,7 @@ int main(void)
 	    TEST(free_gpus_play_no_part),
 	    TEST(ungated_pending_pods_count),
 	    TEST(a_pod_that_cannot_run_holds_back_none_that_could_start),
+	    TEST(a_group_that_cannot_run_whole_holds_back_no_pod),
 	    TEST(pods_that_pass_one_that_cannot_run_need_gpus_of_their_own),
 	    TEST(a_borrower_stays_gated_for_kept_gpus),
 	    TEST(kept_gpus_hold_no_pod_within_its_guarantee),
