@@ -1,5 +1,6 @@
 #include "gate_trial.h"
 
+#include "shikiri/base/str.h"
 #include "shikiri/core/fit.h"
 
 /* Devices of ResourceClaims are left to the allocator. */
@@ -39,14 +40,39 @@ static bool would_take(const struct shk_node *node, const struct shk_claim *clai
 	       shk_node_has_room(&empty, &claim->pod->load) && shk_fit_is_eligible(claim, node);
 }
 
-/* By the first resource, on a node that would take one. */
-static int64_t count_places(const struct shk_node *node, const struct shk_claim *claim)
+static int64_t fewer(int64_t places, int64_t allocatable, int64_t asked)
 {
-	const struct shk_amount *amount = claim->resources.items;
+	return asked > 0 && allocatable / asked < places ? allocatable / asked : places;
+}
 
-	if (claim->resources.n == 0 || claim->n_requests > 0 || amount->count <= 0)
-		return INT32_MAX;
-	return shk_node_pool(node->base, amount->resource)->allocatable / amount->count;
+static int64_t listed(const struct shk_node_facts *facts, const char *resource)
+{
+	for (size_t i = 0; i < facts->n_resources; i++) {
+		if (shk_str_equals(facts->resources[i].resource, resource))
+			return facts->resources[i].allocatable;
+	}
+	return 0;
+}
+
+/* On a node that offers the pod's GPUs. */
+static int64_t count_places(const struct shk_node_base *base, const struct shk_claim *claim)
+{
+	const struct shk_pod *pod = claim->pod;
+	int64_t places = fewer(INT32_MAX, base->facts->load.cpu_milli, pod->load.cpu_milli);
+
+	places = fewer(places, base->facts->load.memory_bytes, pod->load.memory_bytes);
+	for (size_t i = 0; i < claim->resources.n && claim->n_requests == 0; i++) {
+		const struct shk_amount *amount = &claim->resources.items[i];
+
+		places = fewer(places, shk_node_pool(base, amount->resource)->allocatable,
+			       amount->count);
+	}
+	for (size_t i = 0; i < pod->n_needs && claim->n_requests == 0; i++) {
+		if (shk_vector_get(&claim->resources, pod->needs[i].resource) == 0)
+			places = fewer(places, listed(base->facts, pod->needs[i].resource),
+				       pod->needs[i].count);
+	}
+	return places;
 }
 
 bool gate_trial_can_run(struct gate_trial *trial, const struct shk_claim *claim,
@@ -59,7 +85,7 @@ bool gate_trial_can_run(struct gate_trial *trial, const struct shk_claim *claim,
 		return false;
 	for (size_t i = 0; i < trial->view->n_nodes; i++) {
 		if (would_take(trial->view->nodes[i], claim, identity->tenant_name))
-			n -= count_places(trial->view->nodes[i], claim);
+			n -= count_places(trial->view->nodes[i]->base, claim);
 		if (n <= 0 || trial->budget-- <= 0)
 			return true;
 	}
