@@ -9,6 +9,7 @@
 #include "shikiri/core/peers.h"
 #include "shikiri/core/toll.h"
 #include "shikiri/core/shared_claims.h"
+#include "weight.h"
 
 /* Index of a pool in its node. */
 static size_t pool_index(const struct shk_look *look, const struct shk_pool *pool)
@@ -256,14 +257,6 @@ static bool joins_borrower(const struct shk_look *look)
 	return false;
 }
 
-static bool weighs_same(const struct shk_weight *a, const struct shk_weight *b)
-{
-	return a->known && b->known && a->share_num == b->share_num &&
-	       a->share_den == b->share_den && a->slices == b->slices && a->gib == b->gib &&
-	       a->replicas == b->replicas && a->factor_micro == b->factor_micro &&
-	       a->price_micro == b->price_micro;
-}
-
 /* The charge for one device plugin resource depends only on the pool's weight, and consecutive
  * nodes mostly have the same. */
 static bool price(const struct shk_claim *claim, struct shk_look *look)
@@ -272,7 +265,7 @@ static bool price(const struct shk_claim *claim, struct shk_look *look)
 	    claim->resources.n == 1 && claim->n_requests == 0 ? look->pools[0] : NULL;
 	bool is_plain = pool && !pool->devices && !pool->is_given;
 
-	if (is_plain && weighs_same(&pool->weight, &look->priced))
+	if (is_plain && shk_weighs_same(&pool->weight, &look->priced))
 		return true;
 	look->priced.known = false;
 	if (!shk_estimate_price(&look->estimate))
@@ -287,8 +280,8 @@ static bool is_memo_of(const struct shk_quota_memo *memo, const struct shk_case 
 {
 	const struct shk_node_base *base = look->node->base;
 
-	return weighs_same(&memo->weight, &look->priced) && memo->n_shifts == c->limits.n_shifts &&
-	       memo->base->node_pool == base->node_pool &&
+	return shk_weighs_same(&memo->weight, &look->priced) &&
+	       memo->n_shifts == c->limits.n_shifts && memo->base->node_pool == base->node_pool &&
 	       strcmp(memo->base->product, base->product) == 0;
 }
 

@@ -367,10 +367,9 @@ static int64_t room_in_measure(const struct shk_limits *limits, struct protectio
 	const struct shk_books *books = room->view->books;
 	uint32_t at = open_unit(room, limits, measure);
 	struct unit *unit = room->units[at];
-	const struct assignment *assignment = assignment_in(room, protection, at);
 	int64_t sum = 0;
 
-	shk_flow_copy(&unit->trial, &assignment->flow);
+	shk_flow_copy(&unit->trial, &assignment_in(room, protection, at)->flow);
 	for (uint32_t i = 0; i < unit->vacancy.n_groups; i++) {
 		const struct shk_account *group = &unit->vacancy.groups[i];
 		const char *pool = shk_books_pool(books, group);

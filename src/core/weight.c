@@ -164,3 +164,11 @@ struct shk_weight shk_weigh_device(const struct shk_scale *scale, const struct s
 	return shk_weigh_slice(&own, &profile, &labels, (int64_t)gpu.card.gib * 1024,
 			       device->shares < 1 ? 1 : device->shares);
 }
+
+bool shk_weighs_same(const struct shk_weight *a, const struct shk_weight *b)
+{
+	return a->known && b->known && a->share_num == b->share_num &&
+	       a->share_den == b->share_den && a->slices == b->slices && a->gib == b->gib &&
+	       a->replicas == b->replicas && a->factor_micro == b->factor_micro &&
+	       a->price_micro == b->price_micro;
+}

@@ -21,5 +21,7 @@ struct shk_weight shk_weigh_slice(const struct shk_scale *scale, const struct sh
 
 /* A device that DRA gives out, or one share of it; scale is the node's. */
 struct shk_weight shk_weigh_device(const struct shk_scale *scale, const struct shk_device *device);
+/* False if either is not known. */
+bool shk_weighs_same(const struct shk_weight *a, const struct shk_weight *b);
 
 #endif
