@@ -76,7 +76,7 @@ const struct cli_verb cli_verb_create = {
     .name = "create",
     .arguments = "tenant NAME --namespace NS [--namespace NS]... [--trust-domain DOMAIN]",
     .summary = "Create a tenant from one or more namespaces",
-    .more = "A new tenant is limited only by cluster capacity. Use `" CLI_NAME
+    .more = "A new tenant is limited only by capacity and others' guarantees. Use `" CLI_NAME
 	    " set quota` to give it a quota.",
     .examples = "create tenant vision --namespace vision-train",
     .options = create_options,

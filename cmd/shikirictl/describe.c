@@ -214,7 +214,8 @@ static enum cli_exit print_quota(struct cli *cli, const char *name)
 	if (table.n_rows > 0)
 		cli_table_print(cli, &table);
 	else
-		shk_buf_puts(&cli->out, "  none: limited only by cluster capacity\n");
+		shk_buf_puts(&cli->out,
+			     "  none: limited only by capacity and others' guarantees\n");
 	return CLI_OK;
 }
 

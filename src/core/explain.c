@@ -246,6 +246,13 @@ static const char *say_quota(const struct scene *scene)
 	    shk_parts_print(scene->verdict->available, available, sizeof(available)));
 }
 
+static const char *say_borrow(const struct scene *scene)
+{
+	return shk_arena_printf(scene->arena,
+				"%s; the rest is in use or kept for other tenants' guarantees",
+				say_quota(scene));
+}
+
 static const char *say_count(const struct scene *scene)
 {
 	return shk_arena_printf(scene->arena, "requests %lld of %s, %lld allocatable",
@@ -302,7 +309,7 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_BUDGET_SPENT] = say_budget,
     [SHK_REASON_QUOTA_CEILING] = say_quota,
     [SHK_REASON_BAND_MAY_NOT_BORROW] = say_quota,
-    [SHK_REASON_QUOTA_BORROW_UNAVAILABLE] = say_quota,
+    [SHK_REASON_QUOTA_BORROW_UNAVAILABLE] = say_borrow,
     [SHK_REASON_NODE_TOO_SMALL] = say_count,
     [SHK_REASON_SLICES_BUSY] = say_free,
     [SHK_REASON_SHARES_BUSY] = say_free,

@@ -244,6 +244,7 @@ struct unit_sums {
 	const struct shk_view *after; /* with the new documents */
 	int64_t now_s;
 	bool are_pools_new;
+	struct shk_quota_totals *unused; /* of the cluster without pods */
 	struct shk_map index;
 	struct unit_sum *items;
 	size_t n;
@@ -332,9 +333,11 @@ static void warn_of_guarantee(struct shk_changes *changes, const struct shk_tena
 	add_warning(changes, &text, arena);
 }
 
+/* The room is what the other tenants' guarantees, in any unit, leave of an empty cluster. */
 static void check_guarantee(struct shk_changes *changes, const struct shk_books *books,
 			    struct unit_sums *sums, const struct shk_tenant *tenant,
-			    const struct shk_quota_entry *entry, struct shk_arena *arena)
+			    const struct shk_quota_entry *entry, int64_t room,
+			    struct shk_arena *arena)
 {
 	bool are_pools_new = sums->are_pools_new;
 	struct unit_sum *sum = sum_of(sums, books, entry->unit, arena);
@@ -354,6 +357,9 @@ static void check_guarantee(struct shk_changes *changes, const struct shk_books 
 		source = "the nodes that NodePools leave to the tenant";
 	if (entry->guaranteed > available)
 		warn_of_guarantee(changes, tenant, entry, source, available, arena);
+	else if (entry->guaranteed > room && sum->guaranteed <= capacity && !are_pools_new)
+		warn_of_guarantee(changes, tenant, entry,
+				  "the cluster, beside the other guarantees,", room, arena);
 	check_overcommit(changes, books, sums, entry->unit, arena);
 }
 
@@ -379,20 +385,24 @@ static void check_plain_cap(struct shk_changes *changes, const struct shk_books 
 static void warn_of_guarantees(struct shk_changes *changes, const struct shk_books *books,
 			       const struct shk_view *after, int64_t now_s, struct shk_arena *arena)
 {
-	struct unit_sums sums = {
-	    .after = after, .now_s = now_s, .are_pools_new = moves_pools(changes)};
+	struct unit_sums sums = {.after = after,
+				 .now_s = now_s,
+				 .are_pools_new = moves_pools(changes),
+				 .unused = shk_quota_totals_unused(after, now_s, arena)};
 
 	shk_map_init(&sums.index, arena, 0);
 	for (size_t i = 0; i < changes->n; i++) {
 		const struct shk_tenant *tenant = new_tenant(&changes->items[i]);
 		const struct shk_grant *grant = new_guarantee_grant(&changes->items[i], now_s);
+		const struct shk_limit *limits =
+		    tenant ? shk_quota_totals_limits(sums.unused, tenant) : NULL;
 
 		if (grant)
 			check_overcommit(changes, books, &sums, grant->unit, arena);
 		for (size_t k = 0; tenant && k < tenant->n_quota; k++) {
 			if (tenant->quota[k].guaranteed > 0)
 				check_guarantee(changes, books, &sums, tenant, &tenant->quota[k],
-						arena);
+						limits[k].room, arena);
 			else if (after->policy->protects_same_unit &&
 				 !shk_fair_share_has_guarantee(tenant))
 				check_plain_cap(changes, books, &sums, tenant, &tenant->quota[k],

@@ -6,6 +6,7 @@ import pytest
 import shapes
 from harness import API
 from shapes import N
+from test_dry_run import plan
 from test_quota_status import cli, findings
 from town import MINE, band, listed, running
 
@@ -173,3 +174,25 @@ def test_apply_and_doctor_say_that_a_lender_may_wait(make_daemon, reclaim):
     assert (says in str(apply(daemon, tenants(None, keeps(GPU, 8, lendable=4))))) == (reclaim != "evict")
     assert (says in str(findings(daemon).get("LendersWait"))) == (reclaim != "evict")
     assert says not in str(apply(daemon, tenants(None, keeps(GPU, 7, lendable=4))))
+
+
+@pytest.mark.parametrize("unit", [GPU, "memoryGiB", "gpuEquivalents/H100"])
+def test_apply_warns_of_guarantees_that_overcommit_across_units(make_daemon, unit):
+    daemon = make_daemon([shapes.cards("n1")], tenants(keeps("gpuEquivalents", 6)))
+    assert "can deliver only" not in str(apply(daemon, tenants(keeps("gpuEquivalents", 6), keeps(unit, 2))))
+    warnings = apply(daemon, tenants(keeps("gpuEquivalents", 6), keeps(unit, 3)))["warnings"]
+    assert f"beside the other guarantees, can deliver only {2 * UNITS[unit]} now" in str(warnings)
+
+
+def test_a_dry_run_says_that_free_gpus_may_be_kept(make_daemon):
+    daemon = make_daemon([shapes.cards("n1")], tenants(None, keeps("memoryGiB", 8)))
+    assert "kept for other tenants' guarantees" in plan(daemon, shapes.pod("p", {GPU: 1}))["pods"][0]["detail"]
+
+
+@pytest.mark.parametrize("reclaim", ["off", "report", "evict"])
+def test_explain_tells_a_lender_that_nothing_is_evicted(make_daemon, reclaim):
+    daemon = make_daemon([shapes.cards("n1"), running("guest", {GPU: 8}, "n1", ns="owner-0"), shapes.pod("p", {GPU: 8})],
+                         tenants(keeps(GPU, 8, lendable=8), None), args=["--reclaim", reclaim])
+    told = daemon.admin.get(f"{API}/pods/{MINE}/p/explanation").json()
+    assert told["code"] == "ReclaimNeeded"
+    assert ("--reclaim evict" in str(told["elsewhere"])) == (reclaim != "evict")
