@@ -344,8 +344,12 @@ static void advise_on_stuck(struct search *search, const struct shk_alloc *alloc
 			   shk_arena_printf(
 			       arena,
 			       "%s cannot terminate while %s is NotReady. Repair the node, or "
-			       "shut it down and mark it out of service",
-			       pod, alloc->node),
+			       "shut it down and mark it out of service%s",
+			       pod, alloc->node,
+			       is_quota(search->refusal->reason)
+				   ? ". The pod's quota is released once the node has been "
+				     "NotReady for 5 minutes and its grace period is over"
+				   : ""),
 			   shk_arena_printf(arena, "kubectl taint node %s " SHK_OUT_OF_SERVICE,
 					    alloc->node));
 	else

@@ -219,7 +219,9 @@ static struct shk_decision decide(const struct inquiry *q, const struct shk_cand
 	struct shk_question question = question_of(q, candidates, n);
 	struct shk_decision decision;
 
-	inquiry_withhold(q, &question);
+	/* A group that does not fit is withheld everywhere, which would hide the other nodes. */
+	if (candidates != q->others || !q->member || q->member->entry->n_members == 1)
+		inquiry_withhold(q, &question);
 	q->reader->looks -= (int64_t)(n + q->moment.n_holds);
 	shk_decide(view_of(q), &q->moment, &question, q->arena, &decision);
 	return decision;
@@ -482,6 +484,18 @@ static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
 				     need, inquiry_scheduler(q));
 }
 
+static void tell_obstacles(struct inquiry *q, struct shk_explanation *out)
+{
+	const char *group = inquiry_group_obstacle(q);
+
+	if (group)
+		q->elsewhere[out->n_elsewhere++] = group;
+	if (q->decision.furthest == SHK_REASON_RECLAIM_NEEDED &&
+	    q->service->config->reclaim != SHK_RECLAIM_EVICT)
+		q->elsewhere[out->n_elsewhere++] = "shikirid runs without --reclaim evict, so it "
+						   "evicts no borrower for this pod";
+}
+
 /* A fix must not count on capacity that is set aside for another pod. */
 static struct shk_plight plight_after_turns(struct inquiry *q)
 {
@@ -672,7 +686,7 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 {
 	q->plan = shk_service_plan(q->service, q->edition);
 	inquiry_open(q);
-	q->elsewhere = SHK_NEW_ARRAY(q->arena, 5, const char *);
+	q->elsewhere = SHK_NEW_ARRAY(q->arena, 7, const char *);
 	out->queue = inquiry_queue_status(q, false, q->arena);
 	out->priority = q->claim.priority;
 	out->since_s = q->alloc ? q->alloc->since_s : q->pod->created_s;
@@ -689,6 +703,7 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 		if (q->decision.n_feasible == 0) {
 			look_elsewhere(q, out);
 			tell_unevaluated(q, out);
+			tell_obstacles(q, out);
 			find_help(q, out);
 		}
 	}

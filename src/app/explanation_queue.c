@@ -192,6 +192,27 @@ static const char *tell_misfit(const struct inquiry *q)
 	return text;
 }
 
+const char *inquiry_group_obstacle(const struct inquiry *q)
+{
+	for (size_t i = 0; q->member && i < entry_of(q)->n_members; i++) {
+		const struct shk_member *member = &entry_of(q)->members[i];
+		const char *volume = shk_volume_explain(&member->claim->volumes, NULL, q->arena);
+
+		if (volume)
+			return shk_arena_printf(q->arena, "The group's member %s cannot start: %s",
+						member->pod->name, volume);
+	}
+	for (size_t i = 0; q->decision.furthest == SHK_REASON_GROUP_DOES_NOT_FIT && i < q->n; i++) {
+		const struct shk_candidate *candidate = &q->candidates[i];
+
+		if (shk_peers_check(q->peers, candidate->node) != SHK_FITS)
+			return shk_arena_printf(
+			    q->arena, "The pod cannot use every node. On %s, %s", candidate->name,
+			    shk_peers_explain(q->peers, candidate->node, q->arena));
+	}
+	return NULL;
+}
+
 const char *inquiry_withheld_headline(const struct inquiry *q, enum shk_reason reason)
 {
 	if (reason == SHK_REASON_QUEUED || !q->pod->group)

@@ -66,3 +66,15 @@ def test_a_group_gets_a_turn_only_if_every_member_can_run(make_daemon, items, ha
     first = planned(make_daemon(items, TENANTS), 2)["x"]
     assert ("It is the group's turn" in (first["queueMessage"] or "")) == has_turn
     assert (first["code"] == "GroupDoesNotFit") != has_turn
+
+
+@pytest.mark.parametrize("items, words", [
+    (rdma_on_one_node(), "rdma/ib"),
+    (members_with("in-a", "absent"), "member y cannot start: PersistentVolumeClaim absent does not exist"),
+    (members_with("in-a", "in-a"), "fit on b, but the volume of PersistentVolumeClaim in-a"),
+    ([*members_with("in-a", "in-a"), borrower("a", 1)], "fit on b, but the volume of PersistentVolumeClaim in-a"),
+])
+def test_explain_says_what_keeps_a_group_from_the_free_gpus(make_daemon, items, words):
+    daemon = make_daemon(items, TENANTS)
+    planned(daemon, 2)
+    assert words in str(daemon.admin.get(f"{API}/pods/vision-train/x/explanation").json()["elsewhere"])

@@ -123,6 +123,7 @@ def test_the_gate_opens_for_the_replacement(world):
 def test_advice_names_the_node_that_is_down(make_daemon, pods):
     found = advice(make_daemon([down(30), shapes.cards("b"), *pods, shapes.pod("new", FULL)], documents(EIGHT)))
     assert f"{MINE}/old" in found[0]["text"] and found[0]["command"] == TAINT and not waits(found)
+    assert "quota is released once the node has been NotReady for 5 minutes" in found[0]["text"]
 
 
 @pytest.mark.parametrize("due_s, kind", [(-600, "waitFor"), (3600, "admin")])
