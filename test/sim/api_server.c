@@ -42,14 +42,14 @@ static int latency_ms(int most_ms)
 
 /* --- what the daemon calls -------------------------------------------------------------------- */
 
-enum shk_status shk_kube_start(const struct shk_kube_options *how, struct shk_kube **ret_kube,
+enum shk_status shk_kube_start(const struct shk_kube_options *options, struct shk_kube **ret_kube,
 			       struct shk_error *err)
 {
 	(void)err;
 	connection = calloc(1, sizeof *connection);
 	if (!connection)
 		abort();
-	connection->client.sink = how->sink;
+	connection->client.sink = options->sink;
 	connection->client.most_age_ms = REFLECTOR_MOST_AGE_MS;
 	connection->client.leads_until_ms = INT64_MAX;
 	connection->client.term = connection->client.ledger_term = 1;

@@ -329,7 +329,7 @@ static void inject(const struct fault_spec *fault, bool begins)
 {
 	int for_ms = begins ? fault->for_s * SECOND : 0;
 
-	if (options.traces) {
+	if (settings.traces) {
 		printf("%8.3f  fault %s:", world.now_ms / 1000.0, begins ? "begins" : "ends");
 		scene_print_fault(fault);
 	}

@@ -98,9 +98,9 @@ static void show(const struct run *run, int seed, struct verdict verdict)
 		scene_shrink(&scene, fails_alike, &verdict);
 	printf("seed %d:\n", seed);
 	scene_print(&scene);
-	options.traces = run->shows_events;
+	settings.traces = run->shows_events;
 	verdict = run_scene(&scene);
-	options.traces = false;
+	settings.traces = false;
 	if (verdict.kind[0])
 		printf("  FAILED %s at %d s: %s [%s]\n  replay: sim --seed %d --only %s --trace\n",
 		       verdict.kind, verdict.at_ms / SECOND, verdict.text, verdict.code, seed,
@@ -179,7 +179,7 @@ static bool parse_number(const char *text, int *ret_number)
 static bool parse_option(const char *name, const char *value, struct run *run)
 {
 	if (strcmp(name, "--only") == 0 || strcmp(name, "--skip") == 0) {
-		*(strcmp(name, "--only") == 0 ? &options.only : &options.skipped) = value;
+		*(strcmp(name, "--only") == 0 ? &settings.only : &settings.skipped) = value;
 		return true;
 	}
 	if (strcmp(name, "--seed") == 0)
@@ -195,6 +195,7 @@ int main(int argc, char **argv)
 {
 	struct run run = {.first = 1, .n_seeds = DEFAULT_SEEDS, .n_examples = 1};
 
+	/* NOLINTNEXTLINE(concurrency-mt-unsafe): there is one thread */
 	if (shk_str_equals(getenv("SHIKIRI_TEST_FULL"), "1"))
 		run.n_seeds *= FULL_FACTOR;
 	for (int i = 1; i < argc; i++) {

@@ -148,10 +148,10 @@ bool share_domain(enum topology topology, int a, int b)
 	return topology == NO_TOPOLOGY || a == b;
 }
 
-static bool avoids(const struct pod *pod, const struct pod *other)
+static bool avoids(const struct pod *owner, const struct pod *target)
 {
-	return pod->spec->anti_affinity &&
-	       other->workload == pod->workload + pod->spec->avoids_next;
+	return owner->spec->anti_affinity &&
+	       target->workload == owner->workload + owner->spec->avoids_next;
 }
 
 bool pods_repel(const struct pod *a, const struct pod *b)

@@ -151,7 +151,7 @@ WRAP(void, shk_queue_gather, struct shk_queue *queue, enum shk_urgency awaited, 
 WRAP(int, pthread_create, pthread_t *thread, const pthread_attr_t *attributes,
      void *(*start)(void *), void *context)
 {
-	(void)thread;
+	*thread = pthread_self();
 	(void)attributes;
 	assert(!state_thread.main);
 	state_thread.main = start;

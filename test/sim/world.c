@@ -11,13 +11,13 @@
 #define MAX_STEPS  2000000
 
 struct world world;
-struct options options;
+struct settings settings;
 
 void trace(const char *format, ...)
 {
 	va_list arguments;
 
-	if (!options.traces)
+	if (!settings.traces)
 		return;
 	printf("%8.3f  ", world.now_ms / 1000.0);
 	va_start(arguments, format);
@@ -42,8 +42,8 @@ void violate(const char *kind, const struct pod *pod, const char *format, ...)
 	va_list arguments;
 	int n;
 
-	if (verdict->kind[0] || (options.only && !is_listed(options.only, kind)) ||
-	    (options.skipped && is_listed(options.skipped, kind)))
+	if (verdict->kind[0] || (settings.only && !is_listed(settings.only, kind)) ||
+	    (settings.skipped && is_listed(settings.skipped, kind)))
 		return;
 	verdict->at_ms = world.now_ms;
 	(void)snprintf(verdict->kind, sizeof verdict->kind, "%s", kind);

@@ -160,14 +160,14 @@ struct world {
 	struct verdict verdict;
 };
 
-struct options {
+struct settings {
 	bool traces;
 	const char *only;    /* a kind of violation; the others are ignored */
 	const char *skipped; /* kinds, with commas */
 };
 
 extern struct world world;
-extern struct options options;
+extern struct settings settings;
 
 #define FOR_PODS(name)                                                                             \
 	for (struct pod * (name) = next_pod(world.pods); (name); (name) = next_pod((name) + 1))
