@@ -140,6 +140,8 @@ void pod_bind(struct pod *pod, int node)
 	const struct workload_spec *spec = pod->spec;
 
 	trace("bind %s to n%d", pod->name, node);
+	if (pod->nominated != NO_NODE && pod->nominated != node)
+		scheduler_cluster_changed();
 	pod->node = node;
 	pod->nominated = pod->assumed = NO_NODE;
 	pod->phase = RUNNING;

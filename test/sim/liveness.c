@@ -333,7 +333,7 @@ static bool has_to_reserve(int at)
 {
 	const struct entry *entry = &sample.entries[at];
 
-	return !entry->reserved && !entry->pods[0]->is_gated &&
+	return !entry->reserved &&
 	       (!entry->reserved_ms ||
 		entry->reserved_ms < entry->created_ms + RESERVE_AFTER - SOON_MS) &&
 	       !find_taken(at, true) && !entry_fits(&sample.layout, entry, NO_QUOTA) &&
@@ -345,16 +345,18 @@ static void check_starvation(int at)
 	const struct entry *entry = &sample.entries[at];
 	const struct pod *pod = entry->pods[0];
 	struct timers *timers = entry->timers;
-	bool is_owed = sample.is_possible[at] && !entry->is_opaque && !sample.promised[at] &&
-		       is_first_of_tenant(at) && !fits_outside(&sample.layout, entry, 0, 0);
+	bool is_known = sample.is_possible[at] && !entry->is_opaque && !pod->is_gated;
+	bool is_owed = is_known && !sample.promised[at] && is_first_of_tenant(at) &&
+		       !fits_outside(&sample.layout, entry, 0, 0);
 	bool could_reclaim = is_owed && world.scene->evicts && !pod->was_served &&
 			     fits_after(at, may_be_reclaimed, COVERED);
 	bool could_preempt = is_owed && entry->n == 1 && entry->spec->priority > 0 &&
-			     !pod->is_gated && !find_taken(at, true) &&
-			     fits_after(at, may_be_preempted, 0) &&
+			     !find_taken(at, true) && fits_after(at, may_be_preempted, 0) &&
 			     fits_outside(&sample.layout, entry, 0, ONLY_QUOTA);
-	bool could_outwait = sample.is_possible[at] && !entry->is_opaque &&
-			     is_first_of_tenant(at) && fits_after(at, ends_by_itself, COVERED);
+	bool could_outwait = is_known && is_first_of_tenant(at) &&
+			     fits_after(at, ends_by_itself, COVERED) &&
+			     (fits_outside(&sample.layout, entry, 0, COVERED | ONLY_QUOTA) ||
+			      !entry_fits(&sample.layout, entry, ONLY_QUOTA));
 
 	if (lasts(&timers->could_reclaim, could_reclaim,
 		  could_reclaim ? reclaim_bound_ms(entry) : 0))

@@ -469,6 +469,9 @@ static bool surely_has_room(const struct layout *layout, const struct pod *pod, 
 {
 	int kept = layout->held;
 
+	if (kept && world.scene->has_node_pool)
+		return false;
+
 	for (int tenant = 0; tenant < MAX_TENANTS; tenant++) {
 		for (int k = 0; k < MAX_LIMITS && tenant != pod->spec->tenant; k++) {
 			const struct limit_spec *limit = &world.tenants[tenant].limits[k];

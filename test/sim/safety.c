@@ -106,9 +106,13 @@ static bool has_guarantee_for(const struct layout *layout, const struct entry *e
 	return may_be_covered(layout, entry->pods[0], node);
 }
 
-/* No fault, lapse or reclaim can have ended its reservation since it was explained. */
+/* No fault, lapse, preemption or reclaim can have ended its reservation since it was explained. */
 static bool surely_reserves(const struct entry *entry)
 {
+	FOR_PODS(pod) {
+		if (entry->reserved & bit(pod->nominated))
+			return false;
+	}
 	return entry->reserved && !entry->is_opaque && !entry->pods[0]->was_served &&
 	       is_calm_since(entry->reserved_ms);
 }
@@ -136,7 +140,7 @@ static bool has_served_pod(int tenant)
 static void check_kept_quota(const struct entry *entry, const struct pod *pod,
 			     const struct layout *before, const struct layout *after)
 {
-	if (surely_reserves(entry) && entry->spec->tenant == pod->spec->tenant &&
+	if (surely_reserves(entry) && !before->closed && entry->spec->tenant == pod->spec->tenant &&
 	    entry->spec->priority >= pod->spec->priority &&
 	    entry->created_ms + NOTICE_MS < pod->created_ms &&
 	    entry->reserved_ms + RESERVE_AFTER / 2 > world.now_ms &&
@@ -323,6 +327,7 @@ void check_preemption(struct pod *preemptor, int node, struct pod *const *victim
 		evicts = evicts || !victims[i]->deleted_ms;
 	}
 	check_reservations(preemptor, node);
+	preemptor->was_served = true;
 	if (evicts)
 		add_debt(preemptor, node, true);
 }
