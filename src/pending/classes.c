@@ -211,9 +211,9 @@ static const bool *find_withheld(struct planning *p, const struct shk_draft *dra
 		is_withheld[i] = draft == &p->draft ? !shk_node_set_has(&class_->usable, slot)
 						    : shk_node_set_has(&class_->refused, slot);
 	}
-	if (keeper)
-		class_->meets_kept_quota |= shk_kept_quota_withhold(
-		    keeper, &draft->view, p->moment.now_s, question, &p->scratch, is_withheld);
+	if (keeper && shk_kept_quota_withhold(keeper, &draft->view, p->moment.now_s, question,
+					      &p->scratch, is_withheld))
+		class_->meets_kept_quota = class_->lacks_kept_nodes = true;
 	return is_withheld;
 }
 

@@ -234,8 +234,12 @@ void shk_entry_unplace(struct planning *p, struct entry *entry)
 void shk_entry_examine(struct planning *p, const struct entry *entry)
 {
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
-		if (!class_of(p, &entry->members[i])->is_examined)
-			shk_class_examine(p, &entry->members[i]);
+		struct pod_class *class_ = class_of(p, &entry->members[i]);
+
+		if (class_->is_examined && (!class_->lacks_kept_nodes || entry->keeper))
+			continue;
+		class_->lacks_kept_nodes = false;
+		shk_class_examine(p, &entry->members[i]);
 	}
 }
 

@@ -141,7 +141,9 @@ struct pod_class {
 	struct shk_peers *forecast_peers; /* and on the forecast */
 	enum turn_force force;            /* of its turns; FORCE_NONE until that is known */
 	bool meets_kept_quota;
-	bool has_no_victims; /* reclaim has found none for a single pod */
+	bool lacks_kept_nodes; /* its list has lost nodes to kept quota, which binds only some
+				  entries */
+	bool has_no_victims;   /* reclaim has found none for a single pod */
 	bool is_behind_known;
 	bool is_behind_reservation;
 };

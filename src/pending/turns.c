@@ -168,13 +168,13 @@ static void offer_turn(struct planning *p, struct entry *entry)
 }
 
 /* Returns whether reclaim or a reservation is making room. An entry that is not settled may still
- * get a turn, so nobody is evicted for it. */
+ * get a turn, so it neither evicts nor reserves. */
 static bool block(struct planning *p, struct entry *entry)
 {
 	weigh(p, entry);
-	if (entry->pub.state != SHK_ENTRY_BLOCKED)
+	if (entry->pub.state != SHK_ENTRY_BLOCKED || !entry->is_settled)
 		return false;
-	if (entry->is_settled && shk_reclaim_for(p, entry))
+	if (shk_reclaim_for(p, entry))
 		return true;
 	shk_reserve_for(p, entry);
 	return entry->pub.reservation.n > 0;

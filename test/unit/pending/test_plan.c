@@ -1,6 +1,12 @@
 /* Order, turns, reservations and kept quota. */
 #include "fixture.h"
 
+#define LAB_LENDER(gpus)                                                                           \
+	"apiVersion: shikiri.dev/v1\nkind: NodePool\nmetadata: {name: lab}\n"                      \
+	"spec: {nodeSelector: {matchLabels: {owner: lab}}}\n---\n" TENANT(                         \
+	    "vision", "{namespaces: [v], quota: {gpuEquivalents@lab: {guaranteed: " gpus           \
+		      ", lendable: " gpus "}}}")
+
 static void with_room_for_everybody_nothing_is_withheld(void **state)
 {
 	(void)state;
@@ -374,16 +380,41 @@ static void quota_stays_kept_after_a_reservation_has_run_out(void **state)
 	assert_string_equal(filter("v3", "n1"), "Queued");
 }
 
+static void an_entry_starts_on_the_quota_that_it_has_kept(void **state)
+{
+	(void)state;
+	run("a-1", 1, "n1");
+	run("v-1", 4, "n2");
+	put("v1", 4, "", "Pending", GROUP("2"));
+	put("v2", 4, "", "Pending", GROUP("2"));
+	pend("v3", 4);
+	replan(0);
+	put("v-1", 4, "n2", "Succeeded", "");
+	replan(1);
+	assert_string_equal(filter("v3", "n2"), "Queued");
+	put("a-1", 1, "n1", "Succeeded", "");
+	replan(1);
+	assert_int_equal(entry("v1")->state, SHK_ENTRY_TURN);
+}
+
+static void a_group_that_fits_by_borrowing_does_not_reserve(void **state)
+{
+	(void)state;
+	live_node(live, "n1", "\"owner\":\"lab\"", 4);
+	live_node(live, "n3", "\"owner\":\"lab\"", 4);
+	fixture_apply(&live->f, LAB_LENDER("8"), false, false);
+	run("a-1", 1, "n1");
+	put("v1", 4, "", "Pending", GROUP("2"));
+	put("v2", 4, "", "Pending", GROUP("2"));
+	replan(0);
+	assert_int_equal(entry("v1")->state, SHK_ENTRY_TURN);
+}
+
 static void a_guarantee_reserves_only_nodes_that_it_covers(void **state)
 {
 	(void)state;
 	live_node(live, "n1", "\"owner\":\"lab\"", 4);
-	fixture_apply(&live->f,
-		      "apiVersion: shikiri.dev/v1\nkind: NodePool\nmetadata: {name: lab}\n"
-		      "spec: {nodeSelector: {matchLabels: {owner: lab}}}\n---\n" TENANT(
-			  "vision", "{namespaces: [v], quota: {gpuEquivalents@lab: "
-				    "{guaranteed: 4, lendable: 4}}}"),
-		      false, false);
+	fixture_apply(&live->f, LAB_LENDER("4"), false, false);
 	run("a-1", 4, "n1");
 	run("a-2", 1, "n2");
 	pend("v1", 4);
@@ -584,6 +615,8 @@ int main(void)
 	    TEST(a_reservation_that_waits_for_a_service_keeps_no_quota),
 	    TEST(quota_under_the_ceiling_is_kept_if_ending_pods_can_free_it),
 	    TEST(quota_stays_kept_after_a_reservation_has_run_out),
+	    TEST(an_entry_starts_on_the_quota_that_it_has_kept),
+	    TEST(a_group_that_fits_by_borrowing_does_not_reserve),
 	    TEST(a_guarantee_reserves_only_nodes_that_it_covers),
 	    TEST(an_entry_loses_its_reservation_with_its_grant),
 	    TEST(a_replacement_goes_first_and_then_keeps_its_reservation),
