@@ -303,8 +303,8 @@ export TSAN_OPTIONS="halt_on_error=1:second_deadlock_stack=1"
 
 QUICK=(unit prop scenario lint)
 # Longest first, so that the workers finish together.
-DEFAULT=(e2e api ui unit-asan scenario-asan prop-asan tsan model crash lint fuzz-replay linters cppcheck clang-tidy)
-FULL=(sim nodes "${DEFAULT[@]}" coverage libmicrohttpd e2e-1.34.4 e2e-1.37.2 fuzz unit prop scenario)
+DEFAULT=(e2e api ui sim unit-asan scenario-asan prop-asan tsan model crash lint fuzz-replay linters cppcheck clang-tidy)
+FULL=(nodes "${DEFAULT[@]}" coverage libmicrohttpd e2e-1.34.4 e2e-1.37.2 fuzz unit prop scenario)
 PYTEST=(-m pytest -q -rfEs --durations=30 -p no:cacheprovider)
 
 run_with() { # KIND NAME TIMEOUT COMMAND...: a suite that needs the two programs

@@ -156,6 +156,24 @@ static int most_charge(const struct entry *entry, int limit)
 	return sum;
 }
 
+/* The gate cannot tell that such a group fits nowhere. */
+static bool is_intricate(const struct workload_spec *spec)
+{
+	return is_grouped(spec) && (spec->anti_affinity || spec->topology || spec->first_amount ||
+				    spec->first_selector);
+}
+
+static bool may_keep_quota(int at, const struct entry *from)
+{
+	const struct entry *entry = &sample.entries[at];
+
+	if (sample.promised[at])
+		return true;
+	return (sample.is_possible[at] || (from->pods[0]->is_gated && !entry->pods[0]->is_gated &&
+					   is_intricate(entry->spec))) &&
+	       !fits_outside(&sample.layout, entry, find_taken(at, false), 0);
+}
+
 /* Whether the tenant's other entries, which lack room or quota now, may need its quota. */
 static bool shares_quota(int at)
 {
@@ -169,9 +187,7 @@ static bool shares_quota(int at)
 		for (int i = 0; i < sample.n; i++) {
 			const struct entry *other = &sample.entries[i];
 
-			if (i != at && other->spec->tenant == tenant && sample.is_possible[i] &&
-			    (sample.promised[i] ||
-			     !fits_outside(&sample.layout, other, find_taken(i, false), 0)))
+			if (i != at && other->spec->tenant == tenant && may_keep_quota(i, entry))
 				wanted += most_charge(other, k);
 		}
 		if (wanted > 0 &&
