@@ -306,7 +306,7 @@ void shk_world_pod(struct shk_world *world, struct shk_pod_object *pod)
 	follow_nomination(world, pod);
 	if (pod->pod.rules && pod->pod.rules->anti_affinity.n > 0)
 		shk_index_put(&world->next->repelling, pod->pod.uid, &pod->head);
-	else if (old && old->pod.rules)
+	else
 		(void)shk_index_remove(&world->next->repelling, pod->pod.uid);
 	if (!pod->pod.node_name) {
 		shk_index_put(&world->next->unassigned, pod->pod.uid, &pod->head);
