@@ -24,7 +24,8 @@ struct rig {
 	struct fixture f;
 	struct shk_arena arena;
 	struct shk_activities sums;
-	struct shk_reclaim_env env; /* also has the samples and the time */
+	struct shk_waitlist *waitlist;
+	struct shk_reclaim_env env; /* also has the samples */
 	int n_warnings;
 };
 
@@ -33,7 +34,7 @@ static int set_up(void **state)
 {
 	static struct rig rig;
 
-	rig = (struct rig){.env = {.waitlist = shk_waitlist_new(), .reclaims = shk_reclaims_new()}};
+	rig = (struct rig){.waitlist = shk_waitlist_new(), .env = {.reclaims = shk_reclaims_new()}};
 	shk_activities_init(&rig.sums, &rig.arena);
 	fixture_init(&rig.f);
 	fixture_cards(&rig.f, "n1", 2);
@@ -56,7 +57,7 @@ static int tear_down(void **state)
 
 	shk_index_fini(&rig->env.idle.samples);
 	shk_reclaims_free(rig->env.reclaims);
-	shk_waitlist_free(rig->env.waitlist);
+	shk_waitlist_free(rig->waitlist);
 	shk_arena_fini(&rig->arena);
 	fixture_fini(&rig->f);
 	return 0;
@@ -351,14 +352,11 @@ static void video_work_counts_for_the_size_but_not_as_active_hours(void **state)
 
 static const char *victim(struct rig *rig)
 {
-	const struct shk_moment moment = {.now_s = rig->f.env.now_s};
-	struct shk_reclaim_env env = rig->env;
 	const struct shk_reclaim_plan *plans;
 	size_t n;
 
-	env.moment = &moment;
-	reclaim_round(rig->f.boot.state->current, env);
-	plans = shk_reclaims_list(env.reclaims, &rig->arena, &n);
+	reclaim_round(rig->f.boot.state->current, rig->f.env.now_s, rig->waitlist, rig->env);
+	plans = shk_reclaims_list(rig->env.reclaims, &rig->arena, &n);
 	return n > 0 ? plans->victims->name : "";
 }
 
