@@ -570,6 +570,7 @@ static bool place_from(struct search *search, int at)
 {
 	bool is_placed = at == search->n;
 
+	assert(search->n <= MAX_MEMBERS);
 	for (int node = 0; node < MAX_NODES && at < search->n; node++) {
 		if (!admits(search, search->pods[at], node))
 			continue;
