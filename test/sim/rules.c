@@ -1,5 +1,6 @@
 #include "rules.h"
 
+#include <assert.h>
 #include <string.h>
 
 #define PARTS 56 /* of a GPU: sevenths, halves and quarters are whole numbers */
