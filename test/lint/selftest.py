@@ -290,8 +290,8 @@ class Docs(Planted):
         self.new("PodGone lacks 'PodGone: it has ended or", "code of bind PodClosed is missing")
 
     def test_code_of_explanations(self) -> None:
-        self.edit("src/app/explanation.c", '{"Placed", tell_place}', '{"Settled", tell_place}')
-        self.new("code of explanations Settled is missing", "Placed is not in the code")
+        self.edit("src/app/explanation.c", '{"BoundByOthers", tell_foreign}', '{"Settled", tell_foreign}')
+        self.new("code of explanations Settled is missing", "BoundByOthers is not in the code")
 
     def test_flag_and_key(self) -> None:
         self.edit("src/app/config.c", '{"--ledger", "ledger",', '{"--account-book", "accountBook",')
