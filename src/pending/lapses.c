@@ -63,7 +63,7 @@ static bool has_lapsed(const struct planning *p, const struct entry *entry)
 	int64_t nudged_ms = entry->history.nudged_ms;
 	int64_t now_ms = p->input->now_ms;
 
-	if (nudged_ms == 0 || now_ms - nudged_ms < SHK_TURN_MS ||
+	if (!entry->previous || nudged_ms == 0 || now_ms - nudged_ms < SHK_TURN_MS ||
 	    (!entry->pub.group && entry->history.held_ms > 0))
 		return false;
 	return (now_ms - p->input->filtered_ms >= QUIET_MS && !entry->is_partial) ||

@@ -86,9 +86,10 @@ void shk_nominated_withhold(const struct shk_edition *edition, const struct shk_
 	}
 	peers = shk_peers_new(draft.pods, pod, arena);
 	for (size_t i = 0; i < question->n; i++) {
-		const char *name = question->candidates[i].name;
 		const struct shk_node *node =
-		    shk_map_find(&taken, name, NULL) ? shk_view_node(&draft.view, name) : NULL;
+		    shk_map_find(&taken, question->candidates[i].name, NULL)
+			? shk_view_node(&draft.view, question->candidates[i].name)
+			: NULL;
 
 		is_withheld[i] |= node && (!shk_node_has_room(node, &pod->load) ||
 					   shk_peers_check(peers, node) != SHK_FITS);

@@ -103,15 +103,14 @@ static struct shk_site site_of(struct search *search, const struct shk_member *m
 static struct shk_node_list list_nodes(void *context, const struct shk_member *member)
 {
 	struct search *search = context;
-	struct planning *p = search->p;
-	size_t n = p->view->n_nodes;
+	size_t n = search->p->view->n_nodes;
 	struct shk_question question;
 	const struct shk_decision decision =
-	    shk_class_decide(p, &search->forecast->draft, member, NULL, n, &question);
-	const struct shk_node_set *offered = shk_refusals_offered(p, member);
+	    shk_class_decide(search->p, &search->forecast->draft, member, NULL, n, &question);
+	const struct shk_node_set *offered = shk_refusals_offered(search->p, member);
 	bool needs_offer =
-	    search->entry->pub.is_refused || shk_fit_unevaluated(p->view, member->pod);
-	struct shk_node_list nodes = {.items = SHK_NEW_ARRAY(&p->arena, n, uint32_t)};
+	    search->entry->pub.is_refused || shk_fit_unevaluated(search->p->view, member->pod);
+	struct shk_node_list nodes = {.items = SHK_NEW_ARRAY(&search->p->arena, n, uint32_t)};
 	size_t first = n > looks_per_member(search) ? search->input->round * STRIDE % n : 0;
 
 	search->is_personal |= needs_offer;
@@ -121,11 +120,11 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 	    1;
 	for (size_t i = 0; i < n; i++) {
 		size_t at = (first + i) % n;
-		enum shk_reason reason = decision.verdicts[at].reason;
 
-		if (!shk_reason_is_curable(reason) || shk_is_withheld(&question, at) ||
+		if (!shk_reason_is_curable(decision.verdicts[at].reason) ||
+		    shk_is_withheld(&question, at) ||
 		    (needs_offer &&
-		     !shk_node_set_has(offered, p->input->edition->directory->slots[at])))
+		     !shk_node_set_has(offered, search->p->input->edition->directory->slots[at])))
 			continue;
 		if (search->input->is_barred(search->input->context, member->pod->uid,
 					     question.candidates[at].name))
@@ -140,14 +139,13 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 static int64_t find_node(struct search *search, const struct shk_member *member,
 			 const struct shk_node_list *nodes, struct shk_evictions *ret_evictions)
 {
-	struct planning *p = search->p;
 	const uint32_t *items = &nodes->items[nodes->first];
 	struct shk_question question;
 	const struct shk_decision decision = shk_class_decide(
-	    p, &search->forecast->draft, member, items, nodes->n - nodes->first, &question);
+	    search->p, &search->forecast->draft, member, items, nodes->n - nodes->first, &question);
 	const struct shk_need_ask ask = {
 	    .view = &search->forecast->draft.view,
-	    .moment = &p->moment,
+	    .moment = &search->p->moment,
 	    .claim = member->claim,
 	    .peers = question.peers,
 	    .groups = search->forecast->groups,
@@ -156,7 +154,7 @@ static int64_t find_node(struct search *search, const struct shk_member *member,
 	    .takes_back = true,
 	    .is_borrower = !search->entry->pub.is_entitled,
 	    .splits_groups = search->splits_groups,
-	    .only_lent = shk_priority_preempts_nothing(p->view, member->claim->priority),
+	    .only_lent = shk_priority_preempts_nothing(search->p->view, member->claim->priority),
 	};
 	struct shk_urgent *urgent = shk_urgent_new(&ask, &search->arena);
 	int64_t best = -1;

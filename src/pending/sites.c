@@ -162,6 +162,30 @@ static bool is_outside_guarantee(struct search *search, struct shk_estimate *est
 	return is_outside;
 }
 
+static struct site measure_site(struct search *search, const struct shk_vector *asks, size_t node,
+				enum shk_reason reason)
+{
+	struct site site = {.needs_service = is_about_peers(reason),
+			    .is_new = !search->is_own[node],
+			    .node = (int64_t)node};
+
+	for (size_t i = 0; i < asks->n; i++)
+		measure_pool(search, search->p->forecast->draft.view.nodes[node], &asks->items[i],
+			     reason == SHK_REASON_TRUST_BOUNDARY, &site);
+	weigh_drain(search, &site);
+	return site;
+}
+
+static struct shk_node_list closest_first(struct site *sites, size_t n, struct shk_arena *arena)
+{
+	struct shk_node_list nodes = {.items = SHK_NEW_ARRAY(arena, n, uint32_t), .n = n};
+
+	shk_sort(sites, n, n, sizeof *sites, by_distance);
+	for (size_t i = 0; i < n; i++)
+		nodes.items[i] = (uint32_t)sites[i].node;
+	return nodes;
+}
+
 /* The nodes on which the member lacks only room, closest first. A pod that keeps it away may be
  * none of the node's GPU pods, so such a node comes last. */
 static struct shk_node_list list_sites(void *context, const struct shk_member *member)
@@ -169,17 +193,15 @@ static struct shk_node_list list_sites(void *context, const struct shk_member *m
 	struct search *search = context;
 	struct planning *p = search->p;
 	const struct shk_view *view = &p->forecast->draft.view;
-	const struct shk_vector *asks = &member->claim->resources;
 	struct shk_question question;
 	const struct shk_decision decision =
 	    shk_class_decide(p, &p->forecast->draft, member, NULL, view->n_nodes, &question);
 	struct site *sites = SHK_NEW_ARRAY(&p->scratch, view->n_nodes, struct site);
 	struct shk_estimate estimate = shk_estimate_new(member->claim, &p->scratch);
-	struct shk_node_list nodes = {0};
+	size_t n = 0;
 
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		enum shk_reason reason = decision.verdicts[i].reason;
-		struct site *site = &sites[nodes.n];
 
 		if (reason == SHK_REASON_INSUFFICIENT_RESOURCES) /* which hides the later checks */
 			reason = shk_peers_check(question.peers, view->nodes[i]);
@@ -190,20 +212,9 @@ static struct shk_node_list list_sites(void *context, const struct shk_member *m
 		    !is_available(search, i) ||
 		    is_outside_guarantee(search, &estimate, view->nodes[i]))
 			continue;
-		*site = (struct site){.needs_service = is_about_peers(reason),
-				      .is_new = !search->is_own[i],
-				      .node = (int64_t)i};
-		for (size_t k = 0; k < asks->n; k++)
-			measure_pool(search, view->nodes[i], &asks->items[k],
-				     reason == SHK_REASON_TRUST_BOUNDARY, site);
-		weigh_drain(search, site);
-		nodes.n++;
+		sites[n++] = measure_site(search, &member->claim->resources, i, reason);
 	}
-	shk_sort(sites, nodes.n, nodes.n, sizeof *sites, by_distance);
-	nodes.items = SHK_NEW_ARRAY(&p->arena, nodes.n, uint32_t);
-	for (size_t i = 0; i < nodes.n; i++)
-		nodes.items[i] = (uint32_t)sites[i].node;
-	return nodes;
+	return closest_first(sites, n, &p->arena);
 }
 
 /* --- placing the members ---------------------------------------------------------------------- */
