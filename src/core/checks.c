@@ -584,12 +584,12 @@ static bool may_run_beside(const struct shk_case *c, const struct shk_look *look
 	if (*hold->domain == '\0' || marker_of(c, hold) != SHK_MARKER_STRANGER)
 		return true;
 	for (size_t i = 0; i < hold->resources.n; i++) {
-		const struct shk_pool *held =
+		const struct shk_pool *pool =
 		    shk_node_pool(look->node->base, hold->resources.items[i].resource);
 
-		for (size_t k = 0; held && k < c->claim->resources.n; k++) {
+		for (size_t k = 0; pool && k < c->claim->resources.n; k++) {
 			if (look->pools[k] &&
-			    !shk_trust_pair(look->pools[k]->kind, held->kind, false, level))
+			    !shk_trust_pair(look->pools[k]->kind, pool->kind, false, level))
 				return false;
 		}
 	}

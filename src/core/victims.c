@@ -434,11 +434,12 @@ static bool take_named(struct trial *trial)
 static bool are_named_all_needed(struct trial *trial)
 {
 	const struct shk_site *site = trial->site;
-	struct shk_site as_we_see_it = *site;
+	struct shk_site *as_we_see_it = SHK_NEW(trial->urgent->arena, struct shk_site);
 	bool are_needed = true;
 
-	as_we_see_it.need = shk_node_lacks(site->node, &trial->urgent->ask->claim->pod->load);
-	trial->site = &as_we_see_it;
+	*as_we_see_it = *site;
+	as_we_see_it->need = shk_node_lacks(site->node, &trial->urgent->ask->claim->pod->load);
+	trial->site = as_we_see_it;
 	for (size_t i = 0; i < trial->n && site->is_named; i++)
 		move(trial, &trial->candidates[i], trial->candidates[i].eviction.who->is_named);
 	for (size_t i = 0; i < trial->n && site->is_named && are_needed; i++) {

@@ -68,7 +68,9 @@ static bool is_unknown(const struct shk_storage *object)
 static struct reduction absent(const struct shk_storage_source *source, enum shk_storage_kind kind,
 			       const char *state)
 {
-	return source->is_listed[kind] ? (struct reduction){.unready_state = state} : unknown;
+	const struct reduction unready = {.unready_state = state};
+
+	return source->is_listed[kind] ? unready : unknown;
 }
 
 static struct reduction reduce_bound(const struct shk_storage_source *source,

@@ -244,7 +244,7 @@ static bool fits_topology(struct trial *trial)
 		trial->gang.domain = shk_node_label(node, trial->gang.topology);
 	if (node && !trial->gang.domain)
 		return false;
-	for (int evicts = 0; evicts <= planner->order->cluster.reclaim_evicts; evicts++) {
+	for (int evicts = 0; evicts < (planner->order->cluster.reclaim_evicts ? 2 : 1); evicts++) {
 		planner->evictions = evicts ? EVICT_BY_RECLAIM : EVICT_NOBODY;
 		trial->gang.removes_pods = evicts;
 		result = shk_gang_place(&trial->gang, planner->arena);

@@ -17,11 +17,12 @@ static const char *const paths[SHK_KUBE_KIND_COUNT] = {
     [SHK_KUBE_DEVICE_CLASSES] = "/apis/resource.k8s.io/v1/deviceclasses",
     [SHK_KUBE_SLICES] = "/apis/resource.k8s.io/v1/resourceslices",
     [SHK_KUBE_CLAIMS] = "/apis/resource.k8s.io/v1/resourceclaims",
-    [SHK_KUBE_POLICIES] = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies" OURS,
+    [SHK_KUBE_POLICIES] =
+	("/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies" OURS),
     [SHK_KUBE_POLICY_BINDINGS] =
-	"/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings" OURS,
+	("/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings" OURS),
     [SHK_KUBE_NETWORK_POLICIES] =
-	"/apis/networking.k8s.io/v1/namespaces/shikiri-system/networkpolicies" OURS,
+	("/apis/networking.k8s.io/v1/namespaces/shikiri-system/networkpolicies" OURS),
     [SHK_KUBE_BUDGETS] = "/apis/policy/v1/poddisruptionbudgets",
     [SHK_KUBE_POD_GROUPS] = "/apis/scheduling.k8s.io/v1beta1/podgroups",
     [SHK_KUBE_VOLUME_CLAIMS] = "/api/v1/persistentvolumeclaims",

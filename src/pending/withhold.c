@@ -267,7 +267,7 @@ static struct shk_decision decide_behind(struct call *call, const struct places 
 	struct shk_draft draft;
 	struct shk_map placed;
 
-	claim.volumes = (struct shk_volume_needs){0};
+	memset(&claim.volumes, 0, sizeof claim.volumes);
 	shk_draft_begin(&draft, &call->edition->view, call->arena);
 	if (has_peers(call, places)) {
 		shk_plan_count_pods(call->edition, true, &draft, call->arena);

@@ -333,12 +333,13 @@ static void warn_of_guarantee(struct shk_changes *changes, const struct shk_tena
 	add_warning(changes, &text, arena);
 }
 
-/* The room is what the other tenants' guarantees, in any unit, leave of an empty cluster. */
+/* The limit's room is what the other tenants' guarantees, in any unit, leave of an empty cluster.
+ */
 static void check_guarantee(struct shk_changes *changes, const struct shk_books *books,
 			    struct unit_sums *sums, const struct shk_tenant *tenant,
-			    const struct shk_quota_entry *entry, int64_t room,
-			    struct shk_arena *arena)
+			    const struct shk_limit *limit, struct shk_arena *arena)
 {
+	const struct shk_quota_entry *entry = shk_tenant_quota(tenant, limit->unit);
 	bool are_pools_new = sums->are_pools_new;
 	struct unit_sum *sum = sum_of(sums, books, entry->unit, arena);
 	int64_t capacity = shk_books_capacity(books, entry->unit);
@@ -357,9 +358,9 @@ static void check_guarantee(struct shk_changes *changes, const struct shk_books 
 		source = "the nodes that NodePools leave to the tenant";
 	if (entry->guaranteed > available)
 		warn_of_guarantee(changes, tenant, entry, source, available, arena);
-	else if (entry->guaranteed > room && sum->guaranteed <= capacity && !are_pools_new)
+	else if (entry->guaranteed > limit->room && sum->guaranteed <= capacity && !are_pools_new)
 		warn_of_guarantee(changes, tenant, entry,
-				  "the cluster, beside the other guarantees,", room, arena);
+				  "the cluster, beside the other guarantees,", limit->room, arena);
 	check_overcommit(changes, books, sums, entry->unit, arena);
 }
 
@@ -401,8 +402,7 @@ static void warn_of_guarantees(struct shk_changes *changes, const struct shk_boo
 			check_overcommit(changes, books, &sums, grant->unit, arena);
 		for (size_t k = 0; tenant && k < tenant->n_quota; k++) {
 			if (tenant->quota[k].guaranteed > 0)
-				check_guarantee(changes, books, &sums, tenant, &tenant->quota[k],
-						limits[k].room, arena);
+				check_guarantee(changes, books, &sums, tenant, &limits[k], arena);
 			else if (after->policy->protects_same_unit &&
 				 !shk_fair_share_has_guarantee(tenant))
 				check_plain_cap(changes, books, &sums, tenant, &tenant->quota[k],

@@ -52,7 +52,7 @@ static void fill(struct qsim *sim)
 /* They come first, and no host is large enough for every second one. */
 static void submit_host_groups(struct qsim *sim)
 {
-	for (size_t i = 0; i < 2 * TENANTS; i++)
+	for (size_t i = 0; i < (size_t)2 * TENANTS; i++)
 		(void)qsim_submit(
 		    sim, &(struct qsim_request){.tenant = i / 2,
 						.devices = i % 2 ? NODE_GPUS : NODE_GPUS / 2,
