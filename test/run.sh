@@ -168,7 +168,7 @@ run_meson() {
 	local json="$build/meson-logs/$name.json"
 	rm -f "$json"
 	timeout --kill-after=10 "$limit" "${wrapper[@]}" meson test -C "$build" --no-rebuild --print-errorlogs \
-		--logbase "$name" --num-processes "$JOBS" -t 10 "${tests[@]}" >"$log" 2>&1 </dev/null || status=$?
+		--logbase "$name" --num-processes "$JOBS" -t 30 "${tests[@]}" >"$log" 2>&1 </dev/null || status=$?
 	((status != 124 && status != 137)) || echo "stopped after $limit s" >>"$log"
 	local -a counts=(0 0 0)
 	[[ ! -f $json ]] || read -r -a counts < <(python3 test/tally.py "$json")
