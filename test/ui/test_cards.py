@@ -52,6 +52,7 @@ def test_who_may_share_a_card_is_said(window, example):
     page = window(example, "cards")
     locks = {name: sight.tile(page, name).get_by_title("Locked to trust domain research")
              for name in ("gpu-l40s-01", "gpu-l40s-02", "gpu-rtx-01", "gpu-a100-01", "gpu-h100-01")}
+    locks["gpu-rtx-01"].first.wait_for()
     assert {name for name, lock in locks.items() if lock.count()} == {"gpu-l40s-01", "gpu-l40s-02", "gpu-rtx-01"}
 
 
