@@ -7,6 +7,7 @@
 #include "shikiri/core/charge.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/core/leaving.h"
 #include "shikiri/core/shared_claims.h"
 
 #define NOBODY UINT32_MAX
@@ -200,6 +201,9 @@ static void judge(const struct trial *trial, const struct shk_payee *payee,
 	const struct shk_view *view = trial->urgent->ask->view;
 
 	*candidate = (struct candidate){.eviction.who = who, .resident = NOBODY, .pool = NOBODY};
+	if (who->pod->deleting &&
+	    !shk_pod_leaves_at_s(who->pod, trial->site->node->base->facts, payee->now_s))
+		return; /* it is stuck, and would free nothing */
 	if (!who->alloc) {
 		candidate->eviction.priority = shk_pod_priority(who->pod, view);
 		candidate->stays = who->is_named;

@@ -232,6 +232,7 @@ static void eviction_ignores_budgets_for_unhealthy_pods(void **state)
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		pod->phase = rows[i].phase;
 		pod->deleting = rows[i].deleting;
+		pod->deletion_due_s = scene.town.now_s;
 		pod->is_unready = rows[i].is_unready;
 		scene.budget.allows_unready = rows[i].allows_unready;
 		scene.takes_back = true;
