@@ -538,25 +538,28 @@ static uint32_t next_claim(const struct shk_case *c, uint32_t at)
 	return at;
 }
 
-/* Of two that claim places there and are equal, the first by uid goes first. */
-static bool goes_before(const struct shk_case *c, const struct shk_hold *hold, bool has_claim)
+/* Two claims on a node go by rank and then by uid, so that they never wait for each other. */
+static bool goes_before(const struct shk_case *c, const struct shk_hold *hold,
+			const struct shk_hold *own)
 {
-	if (hold->against != c->claim->priority)
-		return hold->against > c->claim->priority;
-	return !has_claim || strcmp(hold->uid, c->claim->pod->uid) < 0;
+	int64_t rank = own ? own->against : c->claim->priority;
+
+	return hold->against != rank ? hold->against > rank
+				     : !own || strcmp(hold->uid, own->uid) < 0;
 }
 
 /* The first claim on the node from at on that the pod must respect, or UINT32_MAX. */
 static uint32_t next_ahead(const struct shk_case *c, const struct shk_look *look, uint32_t at)
 {
-	bool has_claim = false;
+	const struct shk_hold *own = NULL;
 
 	at = next_claim(c, at);
-	for (uint32_t own = at == UINT32_MAX ? at : next_claim(c, first_hold(c, look->node));
-	     own != UINT32_MAX; own = next_claim(c, c->next_mark[own]))
-		has_claim = has_claim || marker_of(c, &c->moment->holds[own]) == SHK_MARKER_SELF;
-	while (at != UINT32_MAX && (marker_of(c, &c->moment->holds[at]) == SHK_MARKER_SELF ||
-				    !goes_before(c, &c->moment->holds[at], has_claim)))
+	for (uint32_t i = at == UINT32_MAX ? at : next_claim(c, first_hold(c, look->node));
+	     i != UINT32_MAX; i = next_claim(c, c->next_mark[i])) {
+		if (marker_of(c, &c->moment->holds[i]) == SHK_MARKER_SELF)
+			own = &c->moment->holds[i];
+	}
+	while (at != UINT32_MAX && !goes_before(c, &c->moment->holds[at], own))
 		at = next_claim(c, c->next_mark[at]);
 	return at;
 }
