@@ -86,12 +86,13 @@ void shk_nominated_withhold(const struct shk_edition *edition, const struct shk_
 	}
 	peers = shk_peers_new(draft.pods, pod, arena);
 	for (size_t i = 0; i < question->n; i++) {
-		const struct shk_node *node =
-		    shk_map_find(&taken, question->candidates[i].name, NULL)
-			? shk_view_node(&draft.view, question->candidates[i].name)
-			: NULL;
+		const char *name = question->candidates[i].name;
+		const struct shk_node *node = shk_view_node(&draft.view, name);
+		enum shk_reason reason = node ? shk_peers_check(peers, node) : SHK_FITS;
 
-		is_withheld[i] |= node && (!shk_node_has_room(node, &pod->load) ||
-					   shk_peers_check(peers, node) != SHK_FITS);
+		/* Anti-affinity can reach a whole zone. */
+		is_withheld[i] |= reason == SHK_REASON_POD_ANTI_AFFINITY ||
+				  (node && shk_map_find(&taken, name, NULL) &&
+				   (reason != SHK_FITS || !shk_node_has_room(node, &pod->load)));
 	}
 }
