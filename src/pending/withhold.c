@@ -244,16 +244,22 @@ static void withhold_kept_quota(struct call *call, const struct shk_view *view)
 					      call->arena, withheld_nodes(call));
 }
 
-/* Whether the pod can take more from the places than GPUs, CPU and memory. */
-static bool has_peers(const struct call *call, const struct places *places)
+/* The view has only the GPUs of the pods that are being bound. The rest costs a pass over the
+ * Pending pods, so it is counted only where a mistake would last: for peers and for groups. */
+static void count_pods(const struct call *call, const struct places *places,
+		       struct shk_draft *draft)
 {
 	const struct shk_view *view = &call->edition->view;
 	const struct shk_pod *pod = call->question->claim->pod;
-	bool has_any = shk_pod_has_peers(view, pod);
+	bool has_peers = shk_pod_has_peers(view, pod);
+	bool has_group = false;
 
-	for (size_t i = 0; i < places->n && !has_any; i++)
-		has_any = shk_pod_repels(view, places->items[i].pod, pod);
-	return has_any && !shk_edition_holding(call->edition, pod->uid);
+	for (size_t i = 0; i < places->n && !has_peers; i++) {
+		has_peers = shk_pod_repels(view, places->items[i].pod, pod);
+		has_group |= places->items[i].pod->group != NULL;
+	}
+	if ((has_peers || has_group) && !shk_edition_holding(call->edition, pod->uid))
+		shk_plan_count_pods(call->edition, has_peers, draft, call->arena);
 }
 
 /* A stale view of the volumes must reject no node that kube-scheduler has offered. */
@@ -269,10 +275,9 @@ static struct shk_decision decide_behind(struct call *call, const struct places 
 
 	memset(&claim.volumes, 0, sizeof claim.volumes);
 	shk_draft_begin(&draft, &call->edition->view, call->arena);
-	if (has_peers(call, places)) {
-		shk_plan_count_pods(call->edition, true, &draft, call->arena);
+	count_pods(call, places, &draft);
+	if (draft.pods)
 		question.peers = shk_peers_new(draft.pods, claim.pod, call->arena);
-	}
 	shk_map_init(&placed, call->arena, places->n);
 	for (size_t i = 0; i < places->n; i++) {
 		apply(places, i, &draft);
