@@ -323,6 +323,7 @@ static struct sites search_sites(struct planning *p, const struct entry *entry,
 	if (find_places(&search))
 		return search.found;
 	search.found.needs_service = true;
+	search.found.has_left_out &= !search.has_met_service; /* the next search tells anew */
 	if (!search.has_met_service || !find_places(&search))
 		search.found.places = NULL;
 	return search.found;
