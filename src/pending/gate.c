@@ -374,13 +374,26 @@ static bool asks_the_same(const struct shk_vector *a, const struct shk_vector *b
 	return a->n == b->n;
 }
 
+/* Whether n pods like it can run together. A ceiling may have fallen since they were ungated. */
+static bool can_run(struct round *round, const struct account *account, const struct waiter *waiter,
+		    int64_t n)
+{
+	for (size_t i = 0; i < account->limits.n; i++) {
+		const struct shk_limit *limit = &account->limits.items[i];
+
+		if (!limit->unlimited && take(account, i, &waiter->least) > limit->ceiling / n)
+			return false;
+	}
+	return gate_trial_can_run(&round->trial, &waiter->claim, &waiter->identity, n);
+}
+
 /* A group cannot run if it needs a member that cannot, or more members than the nodes would take.
  * Members with the same request stand for each other. */
-static void find_stuck(struct round *round, struct waiter *waiter)
+static void find_stuck(struct round *round, const struct account *account, struct waiter *waiter)
 {
 	struct group *group = waiter->group;
 
-	waiter->is_stuck = !gate_trial_can_run(&round->trial, &waiter->claim, &waiter->identity, 1);
+	waiter->is_stuck = !can_run(round, account, waiter, 1);
 	if (!group || group->is_stuck || members_needed(round, waiter) < 0)
 		return;
 	if (!group->sample)
@@ -397,13 +410,12 @@ static void count_stuck(struct round *round, struct account *account)
 		return;
 	account->has_counted_stuck = true;
 	for (struct waiter *waiter = account->waiters; waiter->is_ungated; waiter++)
-		find_stuck(round, waiter);
+		find_stuck(round, account, waiter);
 	for (struct waiter *waiter = account->waiters; waiter->is_ungated; waiter++) {
 		struct group *group = waiter->group;
 
 		if (group && group->sample == waiter && !group->is_stuck)
-			group->is_stuck = !gate_trial_can_run(
-			    &round->trial, &waiter->claim, &waiter->identity, group->n_like_sample);
+			group->is_stuck = !can_run(round, account, waiter, group->n_like_sample);
 		waiter->is_stuck |= group && group->is_stuck;
 		for (size_t i = 0; waiter->is_stuck && i < account->limits.n; i++)
 			add(&account->balances[i].stuck, take(account, i, &waiter->least));
