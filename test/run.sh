@@ -329,7 +329,10 @@ run_suite() {
 		run_with release "$1" 7200 env -u SHIKIRI_TEST_FULL -u SHIKIRI_E2E_CHURN \
 			SHIKIRI_E2E_KUBERNETES="${1#e2e-}" test/e2e/run.sh
 		;;
-	sim) if build release test/sim/sim; then run_counted sim 21600 build-release/test/sim/sim; fi ;;
+	sim) if build release test/sim/sim; then
+		run_counted sim-kept 600 build-release/test/sim/sim --kept
+		run_counted sim 21600 build-release/test/sim/sim
+	fi ;;
 	nodes) run_with release nodes 5400 test/nodes/run.sh ;;
 	linters) run_counted linters 3600 python3 "${PYTEST[@]}" test/lint ;;
 	cppcheck | clang-tidy)

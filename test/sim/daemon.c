@@ -305,6 +305,8 @@ static void note_explanation(struct pod *pod, const struct shk_explanation *expl
 		trace("explain %s: %s, position %u, reserves 0x%x: %s %s", pod->name,
 		      explanation->code, queue->position, reserved, explanation->headline,
 		      queue->message ? queue->message : "");
+	if (!pod->reserved)
+		pod->reserving_ms = world.now_ms;
 	if (reserved != pod->reserved)
 		pod->reserved_ms = world.now_ms;
 	pod->reserved = reserved;

@@ -100,6 +100,7 @@ static void note_reclaims(void)
 static void take_sample(void)
 {
 	daemon_explain();
+	note_guarantees(true);
 	layout_now(&sample.layout, true);
 	sample.n = list_entries(sample.entries);
 	sample.has_opaque = false;
@@ -344,12 +345,13 @@ static int reclaim_bound_ms(const struct entry *entry)
 	return sample.has_opaque ? OUTWAITED_MS : bound_ms;
 }
 
-/* After a reservation has run out, the entry may go without one for a while. */
+/* After a reservation has run out, the entry may go without one for a while. A pod that has
+ * preempted keeps its node without one. */
 static bool has_to_reserve(int at)
 {
 	const struct entry *entry = &sample.entries[at];
 
-	return !entry->reserved &&
+	return !entry->reserved && !entry->pods[0]->was_served &&
 	       (!entry->reserved_ms ||
 		entry->reserved_ms < entry->created_ms + RESERVE_AFTER - SOON_MS) &&
 	       !find_taken(at, true) && !entry_fits(&sample.layout, entry, NO_QUOTA) &&

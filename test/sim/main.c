@@ -17,7 +17,7 @@
 
 static const char usage[] =
     "usage: sim [--first N] [--seeds N] [--seed N] [--summary] [--trace] [--whole]\n"
-    "           [--only KINDS] [--skip KINDS] [--examples N]\n"
+    "           [--kept] [--only KINDS] [--skip KINDS] [--examples N]\n"
     "\n"
     "  --first N     The first seed. Default: 1\n"
     "  --seeds N     How many seeds to run\n"
@@ -25,6 +25,7 @@ static const char usage[] =
     "  --summary     Count the failures by kind, and shrink none\n"
     "  --trace       Print the events of each scene that is shown\n"
     "  --whole       Show scenes as they were generated, without shrinking\n"
+    "  --kept        Run the scenes in kept_scenes.inc, or with --seed one of them\n"
     "  --only KINDS  Check only these kinds of violation, separated by commas\n"
     "  --skip KINDS  Check all but these\n"
     "  --examples N  How many scenes to show for each kind and reason code. Default: 1\n";
@@ -36,6 +37,11 @@ struct run {
 	bool is_summary;
 	bool shows_events;
 	bool is_whole;
+	bool is_kept;
+};
+
+static const struct scene kept_scenes[] = {
+#include "kept_scenes.inc"
 };
 
 /* Failures with the same kind and reason code. */
@@ -89,22 +95,19 @@ static bool fails_alike(const struct scene *scene, void *context)
 	return is_alike(&verdict, context);
 }
 
-static void show(const struct run *run, int seed, struct verdict verdict)
+static void show(const struct run *run, struct scene scene, struct verdict verdict)
 {
-	struct scene scene;
-
-	scene_generate(seed, &scene);
 	if (verdict.kind[0] && !run->is_whole)
 		scene_shrink(&scene, fails_alike, &verdict);
-	printf("seed %d:\n", seed);
 	scene_print(&scene);
 	settings.traces = run->shows_events;
 	verdict = run_scene(&scene);
 	settings.traces = false;
 	if (verdict.kind[0])
-		printf("  FAILED %s at %d s: %s [%s]\n  replay: sim --seed %d --only %s --trace\n",
-		       verdict.kind, verdict.at_ms / SECOND, verdict.text, verdict.code, seed,
-		       verdict.kind);
+		printf(
+		    "  FAILED %s at %d s: %s [%s]\n  replay: sim%s --seed %d --only %s --trace\n",
+		    verdict.kind, verdict.at_ms / SECOND, verdict.text, verdict.code,
+		    run->is_kept ? " --kept" : "", scene.seed, verdict.kind);
 }
 
 /* Returns how many such failures there are now. */
@@ -144,27 +147,37 @@ static void print_classes(void)
 	}
 }
 
+static bool passes(const struct run *run, const struct scene *scene)
+{
+	const struct verdict verdict = run_scene(scene);
+	bool is_shown = verdict.kind[0] ? count_failure(scene->seed, &verdict) <= run->n_examples
+					: run->shows_events && run->n_seeds == 1;
+
+	if (is_shown && !run->is_summary)
+		show(run, *scene, verdict);
+	return !verdict.kind[0];
+}
+
 static int run_seeds(const struct run *run)
 {
-	int n_failed = 0;
+	int n_run = 0;
+	int n_passed = 0;
 
-	for (int seed = run->first; seed < run->first + run->n_seeds; seed++) {
+	for (size_t i = 0; i < sizeof kept_scenes / sizeof *kept_scenes && run->is_kept; i++) {
+		if (run->n_seeds == 1 && kept_scenes[i].seed != run->first)
+			continue;
+		n_run++;
+		n_passed += passes(run, &kept_scenes[i]);
+	}
+	for (; n_run < run->n_seeds && !run->is_kept; n_run++) {
 		struct scene scene;
-		struct verdict verdict;
-		bool is_shown = run->shows_events && run->n_seeds == 1;
 
-		scene_generate(seed, &scene);
-		verdict = run_scene(&scene);
-		if (verdict.kind[0]) {
-			n_failed++;
-			is_shown = count_failure(seed, &verdict) <= run->n_examples;
-		}
-		if (is_shown && !run->is_summary)
-			show(run, seed, verdict);
+		scene_generate(run->first + n_run, &scene);
+		n_passed += passes(run, &scene);
 	}
 	print_classes();
-	printf("%d passed, %d failed\n", run->n_seeds - n_failed, n_failed);
-	return n_failed > 0;
+	printf("%d passed, %d failed\n", n_passed, n_run - n_passed);
+	return n_run == 0 || n_passed < n_run;
 }
 
 static bool parse_number(const char *text, int *ret_number)
@@ -205,6 +218,8 @@ int main(int argc, char **argv)
 			run.shows_events = true;
 		} else if (strcmp(argv[i], "--whole") == 0) {
 			run.is_whole = true;
+		} else if (strcmp(argv[i], "--kept") == 0) {
+			run.is_kept = true;
 		} else if (i + 1 < argc && parse_option(argv[i], argv[i + 1], &run)) {
 			i++;
 		} else {

@@ -7,10 +7,11 @@ foreach name : ['malloc_trim', 'prctl', 'pthread_create', 'pthread_join', 'sem_w
   wrapped += '-Wl,--wrap=' + name
 endforeach
 
-test('sim',
-  executable('sim',
-    'api_server.c', 'cluster.c', 'daemon.c', 'liveness.c', 'main.c', 'objects.c', 'rules.c', 'safety.c',
-    'scene.c', 'scene_fields.c', 'scheduler.c', 'threads.c', 'world.c',
-    include_directories: include_directories('../../src/kube'),
-    dependencies: app, link_args: wrapped),
-  suite: 'sim', timeout: 0)
+sim = executable('sim',
+  'api_server.c', 'cluster.c', 'daemon.c', 'liveness.c', 'main.c', 'objects.c', 'rules.c', 'safety.c',
+  'scene.c', 'scene_fields.c', 'scheduler.c', 'threads.c', 'world.c',
+  include_directories: include_directories('../../src/kube'),
+  dependencies: app, link_args: wrapped)
+
+test('sim', sim, suite: 'sim', timeout: 0)
+test('sim/kept', sim, args: '--kept', suite: 'sim')

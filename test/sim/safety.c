@@ -4,9 +4,11 @@
 
 #define NOTICE_MS    (3 * SECOND)  /* shikiri has this long to learn of a change */
 #define START_MS     (40 * SECOND) /* from the last victim's end, or a group's first bind */
+#define WATCH_MS     100           /* until it sees a nomination */
 #define MAX_RECLAIMS 16
 
 static struct entry entries[MAX_PODS];
+static int n_entries;
 
 static bool is_calm_since(int since_ms)
 {
@@ -106,6 +108,29 @@ static bool has_guarantee_for(const struct layout *layout, const struct entry *e
 	return may_be_covered(layout, entry->pods[0], node);
 }
 
+void note_guarantees(bool was_explained)
+{
+	struct layout layout;
+
+	n_entries = list_entries(entries);
+	layout_now(&layout, true);
+	for (const struct entry *entry = entries; entry < entries + n_entries; entry++)
+		entry->pods[0]->is_entitled = (was_explained || entry->pods[0]->is_entitled) &&
+					      entry->reserved && has_guarantee_for(&layout, entry);
+}
+
+/* Of its tenant. That one may use up the guarantee, so that this one reserves as a borrower. */
+static bool has_elder(const struct entry *entry)
+{
+	for (const struct entry *other = entries; other < entries + n_entries; other++) {
+		if (other != entry && other->spec->tenant == entry->spec->tenant &&
+		    (other->spec->priority > entry->spec->priority ||
+		     other->created_ms / SECOND <= entry->created_ms / SECOND))
+			return true;
+	}
+	return false;
+}
+
 /* No fault, lapse, preemption or reclaim can have ended its reservation since it was explained. */
 static bool surely_reserves(const struct entry *entry)
 {
@@ -113,7 +138,9 @@ static bool surely_reserves(const struct entry *entry)
 		if (entry->reserved & bit(pod->nominated))
 			return false;
 	}
-	return entry->reserved && !entry->is_opaque && !entry->pods[0]->was_served &&
+	return entry->reserved && !entry->is_opaque && !has_elder(entry) &&
+	       !entry->pods[0]->was_served &&
+	       entry->pods[0]->reserving_ms + RESERVE_AFTER / 2 > world.now_ms &&
 	       is_calm_since(entry->reserved_ms);
 }
 
@@ -142,8 +169,7 @@ static void check_kept_quota(const struct entry *entry, const struct pod *pod,
 {
 	if (surely_reserves(entry) && !before->closed && entry->spec->tenant == pod->spec->tenant &&
 	    entry->spec->priority >= pod->spec->priority &&
-	    entry->created_ms + NOTICE_MS < pod->created_ms &&
-	    entry->reserved_ms + RESERVE_AFTER / 2 > world.now_ms &&
+	    entry->created_ms + NOTICE_MS < pod->created_ms && entry->pods[0]->is_entitled &&
 	    has_guarantee_for(before, entry) && !has_guarantee_for(after, entry) &&
 	    !awaits_service(entry) && !has_served_pod(pod->spec->tenant) &&
 	    !entry_fits(after, entry, 0))
@@ -154,11 +180,11 @@ static void check_kept_quota(const struct entry *entry, const struct pod *pod,
 static void check_order(const struct pod *pod, int node, const struct layout *before)
 {
 	struct layout after;
-	int n = list_entries(entries);
 
+	n_entries = list_entries(entries);
 	layout_copy(&after, before);
 	layout_add(&after, pod, node);
-	for (const struct entry *entry = entries; entry < entries + n; entry++) {
+	for (const struct entry *entry = entries; entry < entries + n_entries; entry++) {
 		if (holds_pod(entry, pod) || entry->created_ms + NOTICE_MS > world.now_ms)
 			continue;
 		check_replacement(entry, pod, before, &after);
@@ -172,7 +198,8 @@ static bool may_overtake(const struct pod *pod, bool is_covered, const struct po
 {
 	if (pod->spec->priority > owed->spec->priority || pods_repel(pod, owed) || has_started(pod))
 		return true;
-	return debt->is_preemption && (is_covered || pod->spec->priority == owed->spec->priority);
+	return debt->is_preemption && (is_covered || world.now_ms < debt->evicted_ms + WATCH_MS ||
+				       pod->spec->priority == owed->spec->priority);
 }
 
 static void settle_debts(const struct pod *pod, bool is_covered)
@@ -214,6 +241,7 @@ void check_bind(const struct pod *pod, int node)
 	}
 	if (is_grouped(pod->spec))
 		check_group(pod, node);
+	note_guarantees(false);
 	settle_debts(pod, is_covered);
 	liveness_note_bind(pod, is_covered);
 }
@@ -300,17 +328,15 @@ static void check_reservations(const struct pod *pod, int node)
 {
 	struct layout layout;
 	struct layout drained = {.closed = ~bit(node)};
-	int n;
 
 	layout_now(&layout, false);
-	layout_add(&drained, pod, node);
 	if (may_be_covered(&drained, pod, node) || has_started(pod))
 		return;
+	layout_add(&drained, pod, node);
 	daemon_explain();
-	n = list_entries(entries);
-	for (const struct entry *entry = entries; entry < entries + n; entry++) {
+	n_entries = list_entries(entries);
+	for (const struct entry *entry = entries; entry < entries + n_entries; entry++) {
 		if (entry->n == 1 && entry->reserved == bit(node) && surely_reserves(entry) &&
-		    entry->reserved_ms + RESERVE_AFTER / 2 > world.now_ms &&
 		    entry->spec->tenant != pod->spec->tenant && has_guarantee_for(&layout, entry) &&
 		    !entry_fits(&drained, entry, NO_QUOTA))
 			violate("reservation-preempted", entry->pods[0],

@@ -144,6 +144,7 @@ struct scene {
 uint32_t scene_hash(int seed, int a, int b);
 
 void scene_generate(int seed, struct scene *ret_scene);
+/* As a C initializer. */
 void scene_print(const struct scene *scene);
 void scene_print_fault(const struct fault_spec *fault);
 /* Simplifies the scene for as long as it still fails. */

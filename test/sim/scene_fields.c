@@ -6,9 +6,8 @@
 
 enum use {
 	NUMBER, /* printed unless it is 0, and shrunk to 0 */
-	FLAG,
-	COUNT, /* always printed, and shrunk by 1, down to 1 */
-	FIXED, /* always printed, and never shrunk */
+	COUNT,  /* always printed, and shrunk by 1, down to 1 */
+	FIXED,  /* always printed, and never shrunk */
 };
 
 struct field {
@@ -23,60 +22,63 @@ struct field {
 #name, offsetof(struct type, name), use, values                                    \
 	}
 
-static const char *const hardware[] = {"H100", "A100", "H100-1g", "H100-3g", "L40S-shared"};
-static const char *const zones[] = {"a", "b"};
-static const char *const levels[] = {"mig", "card", "node"};
-static const char *const units[] = {"gpuEquivalents", "computeSlices", "gpu", "mig-1g", "mig-3g"};
-static const char *const models[] = {"any", "H100", "A100", "L40S"};
-static const char *const tenants[] = {"t0", "t1", "t2", "t3"};
-static const char *const controllers[] = {"pods", "Job", "Deployment", "StatefulSet", "stream"};
-static const char *const resources[] = {"gpu", "mig-1g", "mig-3g", "gpu.shared", "none"};
-static const char *const groupings[] = {"none", "controller", "label"};
-static const char *const topologies[] = {"none", "zone", "hostname"};
-static const char *const selectors[] = {"none", "zone-a", "zone-b", "H100", "A100", "mistyped"};
-static const char *const volumes[] = {"none",       "NFS",          "one-zonal", "each-zonal",
-				      "each-local", "each-unbound", "missing",   "last-missing"};
-static const char *const faults[] = {"delete-pod", "delete-workload", "force-delete",   "cordon",
-				     "drain",      "lose-node",       "edit-quota",     "grant",
-				     "late-pods",  "late-nodes",      "lose-responses", "restart"};
+static const char *const hardware[] = {"H100", "A100", "H100_1G", "H100_3G", "L40S_SHARED"};
+static const char *const levels[] = {"LEVEL_MIG", "LEVEL_CARD", "LEVEL_NODE"};
+static const char *const units[] = {"EQUIVALENTS", "COMPUTE_SLICES", "UNIT_GPU", "UNIT_1G",
+				    "UNIT_3G"};
+static const char *const models[] = {"ANY_MODEL", "MODEL_H100", "MODEL_A100", "MODEL_L40S"};
+static const char *const controllers[] = {"BARE_PODS", "JOB", "DEPLOYMENT", "STATEFUL_SET",
+					  "STREAM"};
+static const char *const resources[] = {"GPU", "MIG_1G", "MIG_3G", "SHARED", "NO_GPU"};
+static const char *const groupings[] = {"NO_GROUP", "BY_CONTROLLER", "BY_LABEL"};
+static const char *const topologies[] = {"NO_TOPOLOGY", "BY_ZONE", "BY_HOST"};
+static const char *const selectors[] = {"ANY_NODE", "IN_ZONE_A", "IN_ZONE_B",
+					"ON_H100",  "ON_A100",   "MISTYPED"};
+static const char *const volumes[] = {"NO_VOLUME",     "NFS",         "ONE_ZONAL",
+				      "EACH_ZONAL",    "EACH_LOCAL",  "EACH_UNBOUND",
+				      "MISSING_CLAIM", "LAST_MISSING"};
+static const char *const faults[] = {"DELETE_POD", "DELETE_WORKLOAD", "FORCE_DELETE",   "CORDON",
+				     "DRAIN",      "LOSE_NODE",       "EDIT_QUOTA",     "GRANT",
+				     "LATE_PODS",  "LATE_NODES",      "LOSE_RESPONSES", "RESTART"};
 
 static const struct field scene_fields[] = {
-    FIELD(scene, evicts, FLAG, NULL),
-    FIELD(scene, has_gate, FLAG, NULL),
-    FIELD(scene, has_node_pool, FLAG, NULL),
-    FIELD(scene, has_mig_pool, FLAG, NULL),
-    FIELD(scene, limits_reservations, FLAG, NULL),
-    FIELD(scene, preempts_across_domains, FLAG, NULL),
+    FIELD(scene, seed, FIXED, NULL),
+    FIELD(scene, evicts, NUMBER, NULL),
+    FIELD(scene, has_gate, NUMBER, NULL),
+    FIELD(scene, has_node_pool, NUMBER, NULL),
+    FIELD(scene, has_mig_pool, NUMBER, NULL),
+    FIELD(scene, limits_reservations, NUMBER, NULL),
+    FIELD(scene, preempts_across_domains, NUMBER, NULL),
     {0},
 };
 
 static const struct field node_fields[] = {
-    FIELD(node_spec, gpus, FIXED, NULL),      FIELD(node_spec, hardware, NUMBER, hardware),
-    FIELD(node_spec, zone, NUMBER, zones),    FIELD(node_spec, rdma, NUMBER, NULL),
-    FIELD(node_spec, is_in_pool, FLAG, NULL), {0},
+    FIELD(node_spec, gpus, FIXED, NULL),        FIELD(node_spec, hardware, NUMBER, hardware),
+    FIELD(node_spec, zone, NUMBER, NULL),       FIELD(node_spec, rdma, NUMBER, NULL),
+    FIELD(node_spec, is_in_pool, NUMBER, NULL), {0},
 };
 
 static const struct field tenant_fields[] = {
-    FIELD(tenant_spec, joins_first_domain, FLAG, NULL),
+    FIELD(tenant_spec, joins_first_domain, NUMBER, NULL),
     FIELD(tenant_spec, isolation, NUMBER, levels),
-    FIELD(tenant_spec, is_barred_from_pool, FLAG, NULL),
+    FIELD(tenant_spec, is_barred_from_pool, NUMBER, NULL),
     {0},
 };
 
 static const struct field limit_fields[] = {
     FIELD(limit_spec, unit, NUMBER, units),
     FIELD(limit_spec, model, NUMBER, models),
-    FIELD(limit_spec, is_for_pool, FLAG, NULL),
+    FIELD(limit_spec, is_for_pool, NUMBER, NULL),
     FIELD(limit_spec, has_guarantee, FIXED, NULL),
     FIELD(limit_spec, guaranteed, NUMBER, NULL),
     FIELD(limit_spec, unlent, NUMBER, NULL),
-    FIELD(limit_spec, is_capped, FLAG, NULL),
+    FIELD(limit_spec, is_capped, NUMBER, NULL),
     FIELD(limit_spec, headroom, NUMBER, NULL),
     {0},
 };
 
 static const struct field workload_fields[] = {
-    FIELD(workload_spec, tenant, FIXED, tenants),
+    FIELD(workload_spec, tenant, FIXED, NULL),
     FIELD(workload_spec, replicas, COUNT, NULL),
     FIELD(workload_spec, amount, COUNT, NULL),
     FIELD(workload_spec, resource, NUMBER, resources),
@@ -95,16 +97,16 @@ static const struct field workload_fields[] = {
     FIELD(workload_spec, first_selector, NUMBER, selectors),
     FIELD(workload_spec, selector, NUMBER, selectors),
     FIELD(workload_spec, anti_affinity, NUMBER, topologies),
-    FIELD(workload_spec, avoids_next, FLAG, NULL),
+    FIELD(workload_spec, avoids_next, NUMBER, NULL),
     FIELD(workload_spec, volume, NUMBER, volumes),
     FIELD(workload_spec, volume_at, NUMBER, NULL),
     FIELD(workload_spec, volume_step, NUMBER, NULL),
     FIELD(workload_spec, hidden_nodes, NUMBER, NULL),
-    FIELD(workload_spec, has_budget, FLAG, NULL),
-    FIELD(workload_spec, refuses_eviction, FLAG, NULL),
-    FIELD(workload_spec, hangs, FLAG, NULL),
-    FIELD(workload_spec, is_collected, FLAG, NULL),
-    FIELD(workload_spec, has_refused_resize, FLAG, NULL),
+    FIELD(workload_spec, has_budget, NUMBER, NULL),
+    FIELD(workload_spec, refuses_eviction, NUMBER, NULL),
+    FIELD(workload_spec, hangs, NUMBER, NULL),
+    FIELD(workload_spec, is_collected, NUMBER, NULL),
+    FIELD(workload_spec, has_refused_resize, NUMBER, NULL),
     {0},
 };
 
@@ -121,45 +123,46 @@ static void print_fields(const void *item, const struct field *fields)
 
 		if (value == 0 && field->use < COUNT)
 			continue;
-		if (field->use == FLAG)
-			printf(" %s", field->name);
-		else if (field->values)
-			printf(" %s=%s", field->name, field->values[value]);
+		if (field->values)
+			printf(" .%s=%s,", field->name, field->values[value]);
 		else
-			printf(" %s=%d", field->name, value);
+			printf(" .%s=%d,", field->name, value);
 	}
-	printf("\n");
 }
 
 /* The first field of every item says whether it exists. */
-static void print_item(const char *prefix, int index, const void *item, const struct field *fields)
+static void print_item(const char *array, int index, const void *item, const struct field *fields)
 {
 	if (!*(const int *)item)
 		return;
-	printf("  %s%d:", prefix, index);
+	printf("  .%s[%d]={1,", array, index);
 	print_fields(item, fields);
+	for (int k = 0; k < MAX_LIMITS && fields == tenant_fields; k++)
+		print_item("limits", k, &((const struct tenant_spec *)item)->limits[k],
+			   limit_fields);
+	printf(fields == limit_fields ? "}," : "},\n");
 }
 
 void scene_print_fault(const struct fault_spec *fault)
 {
 	print_fields(fault, fault_fields);
+	printf("\n");
 }
 
 void scene_print(const struct scene *scene)
 {
-	printf("  settings:");
+	printf("{");
 	print_fields(scene, scene_fields);
+	printf("\n");
 	for (int i = 0; i < MAX_NODES; i++)
-		print_item("node n", i, &scene->nodes[i], node_fields);
-	for (int i = 0; i < MAX_TENANTS; i++) {
-		print_item("tenant t", i, &scene->tenants[i], tenant_fields);
-		for (int k = 0; k < MAX_LIMITS && scene->tenants[i].exists; k++)
-			print_item("  limit ", k, &scene->tenants[i].limits[k], limit_fields);
-	}
+		print_item("nodes", i, &scene->nodes[i], node_fields);
+	for (int i = 0; i < MAX_TENANTS; i++)
+		print_item("tenants", i, &scene->tenants[i], tenant_fields);
 	for (int i = 0; i < MAX_WORKLOADS; i++)
-		print_item("workload w", i, &scene->workloads[i], workload_fields);
+		print_item("workloads", i, &scene->workloads[i], workload_fields);
 	for (int i = 0; i < MAX_FAULTS; i++)
-		print_item("fault ", i, &scene->faults[i], fault_fields);
+		print_item("faults", i, &scene->faults[i], fault_fields);
+	printf("},\n");
 }
 
 struct shrinker {

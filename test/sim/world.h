@@ -81,6 +81,8 @@ struct pod {
 	char code[32];        /* as last explained */
 	unsigned reserved;    /* likewise; a bit for each node */
 	int reserved_ms;      /* since when those nodes */
+	int reserving_ms;     /* since when any */
+	bool is_entitled;     /* its guarantee has had room for it ever since it was explained */
 	int fits_ms;
 	int repartition_ms;
 	int n_calls; /* nudges and filter calls since the cluster last changed */
@@ -270,6 +272,7 @@ void check_preemption(struct pod *preemptor, int node, struct pod *const *victim
 void check_eviction(const struct pod *victim);
 void check_stall(const struct pod *pod);
 void note_refused_eviction(void);
+void note_guarantees(bool was_explained);
 void check_debts(void);
 
 /* liveness.c */

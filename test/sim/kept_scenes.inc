@@ -1,0 +1,70 @@
+/* Shrunk scenes that have shown a fault, as the simulator prints them. Each comment says what must hold. */
+
+/* Preemption counts on no victim that is stuck. */
+{ .seed=22367,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .tenants[1]={1,},
+  .workloads[1]={1, .tenant=1, .replicas=2, .amount=1, .controller=STREAM, .anti_affinity=BY_HOST,},
+  .workloads[2]={1, .tenant=1, .replicas=2, .amount=1, .controller=STREAM, .arrival_s=26, .duration_s=76, .grace_s=90, .priority=200,},
+  .workloads[3]={1, .tenant=1, .replicas=1, .amount=4, .arrival_s=50, .priority=200,},
+  .workloads[4]={1, .tenant=1, .replicas=1, .amount=2, .hangs=1,},
+  .faults[0]={1, .kind=LOSE_NODE, .at_s=115, .target=0, .for_s=78,},
+  .faults[1]={1, .kind=LOSE_NODE, .at_s=85, .target=1, .for_s=110,},
+},
+
+/* A nominated pod and a reclaiming pod on one node do not wait for each other. */
+{ .seed=33178, .evicts=1,
+  .nodes[1]={1, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .tenants[1]={1,},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .workloads[0]={1, .tenant=2, .replicas=1, .amount=1,},
+  .workloads[1]={1, .tenant=1, .replicas=1, .amount=4, .grace_s=90,},
+  .workloads[2]={1, .tenant=1, .replicas=1, .amount=1, .grace_s=10,},
+  .workloads[4]={1, .tenant=2, .replicas=1, .amount=3, .arrival_s=17, .priority=100,},
+  .workloads[5]={1, .tenant=0, .replicas=1, .amount=3, .arrival_s=15,},
+},
+
+/* A pod that a nominated pod repels stays out of its whole zone. */
+{ .seed=35067,
+  .nodes[1]={1, .gpus=8,},
+  .nodes[2]={1, .gpus=8,},
+  .tenants[0]={1,},
+  .tenants[1]={1,},
+  .tenants[2]={1,},
+  .workloads[1]={1, .tenant=0, .replicas=1, .amount=1, .anti_affinity=BY_ZONE, .avoids_next=1,},
+  .workloads[2]={1, .tenant=1, .replicas=1, .amount=1, .priority=200, .anti_affinity=BY_ZONE, .avoids_next=1,},
+  .workloads[3]={1, .tenant=2, .replicas=1, .amount=1, .controller=STREAM, .grace_s=10,},
+},
+
+/* A member leaves CPU for the others, counting the one that is being bound. */
+{ .seed=53625,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=2,},
+  .nodes[2]={1, .gpus=4, .zone=1,},
+  .tenants[0]={1,},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=0, .replicas=1, .amount=4,},
+  .workloads[1]={1, .tenant=1, .replicas=4, .amount=1, .arrival_s=6, .cpus=24, .grouping=BY_LABEL, .first_selector=IN_ZONE_B,},
+},
+
+/* An ungated group that exceeds its ceiling keeps no other pod gated. */
+{ .seed=56922, .has_gate=1,
+  .nodes[2]={1, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .is_capped=1,},},
+  .workloads[3]={1, .tenant=0, .replicas=3, .amount=1, .controller=STREAM, .duration_s=70,},
+  .workloads[5]={1, .tenant=0, .replicas=2, .amount=3, .grouping=BY_CONTROLLER,},
+  .faults[1]={1, .kind=GRANT, .at_s=39, .target=0, .amount=16, .for_s=19,},
+},
+
+/* A group that fits nowhere, even without services, uses up no guarantee. */
+{ .seed=55933,
+  .nodes[2]={1, .gpus=8, .rdma=2,},
+  .tenants[0]={1,},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .workloads[0]={1, .tenant=2, .replicas=1, .amount=1, .duration_s=157, .rdma=1,},
+  .workloads[5]={1, .tenant=2, .replicas=1, .amount=2, .arrival_s=61, .rdma=1,},
+  .workloads[7]={1, .tenant=2, .replicas=3, .amount=2, .rdma=1, .grouping=BY_CONTROLLER,},
+  .workloads[8]={1, .tenant=0, .replicas=1, .amount=1, .controller=DEPLOYMENT, .rdma=1,},
+},
