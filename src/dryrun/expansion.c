@@ -320,6 +320,12 @@ static enum shk_status add_other(const struct spot *spot, struct expansion *x)
 				 "%s is a shikiri resource, not a manifest; pass it with --with or "
 				 "--policy (API: documents or policy)",
 				 text_quote(shk_sv(x->object.kind), quoted));
+
+	const char *refusal =
+	    !is_passive && is_custom_group(x->object.group) ? expansion_runtime_refusal(x) : NULL;
+
+	if (refusal)
+		return expand_refusal(spot, refusal, x);
 	if (!is_passive || (x->has_workflows && shk_str_ends(x->object.kind, "WorkflowTemplate")))
 		path = gpu_request_find(x->object.value, GPU_SEARCH_WIDE, x->arena);
 	if (gpu_kind_find(x->object.group, x->object.kind) ||
@@ -354,7 +360,8 @@ static enum shk_status add_workload(const struct spot *spot, const struct worklo
 	if (kind && member_at(x->object.value, kind->unsupported))
 		return expand_placeholder(spot, kind->unsupported, x);
 	x->has_devices = false;
-	x->object.fault = schema_check_workload(x);
+	if (!x->object.fault)
+		x->object.fault = schema_check_workload(x);
 	expansion_warn_misplaced(x);
 
 	size_t first_pod = x->n;
@@ -415,6 +422,11 @@ static const char *metadata_text(const json_t *object, const char *key, struct s
 	return text && *text ? text_clip(arena, text) : NULL;
 }
 
+static const char *group_of(const char *version, struct shk_arena *arena)
+{
+	return shk_arena_strndup(arena, version, strchr(version, '/') ? strcspn(version, "/") : 0);
+}
+
 /* Nothing is validated here: kinds have different rules for names, and most are skipped. */
 static void enter_object(struct expansion *x, const struct spot *spot, const json_t *value,
 			 const char *kind)
@@ -434,8 +446,35 @@ static void enter_object(struct expansion *x, const struct spot *spot, const jso
 	    .label = shown ? shk_arena_printf(x->arena, "%s/%s", kind, shown) : kind,
 	};
 	if (version)
-		x->object.group = shk_arena_strndup(
-		    x->arena, version, strchr(version, '/') ? strcspn(version, "/") : 0);
+		x->object.group = group_of(version, x->arena);
+}
+
+const struct workload_kind *embedded_kind(const json_t *value, struct shk_arena *arena)
+{
+	const char *version = member_text(value, "apiVersion");
+	const char *kind = member_text(value, "kind");
+
+	return version && kind && member_at(value, "spec")
+		   ? workload_kind_find(group_of(version, arena), kind)
+		   : NULL;
+}
+
+enum shk_status expand_embedded(const struct spot *spot, const json_t *value, struct expansion *x)
+{
+	const struct workload_kind *kind = embedded_kind(value, x->arena);
+	const struct manifest_object outer = x->object;
+
+	enter_object(x, spot, value, kind->kind);
+	x->object.namespace_ = outer.namespace_;
+	x->object.label = outer.label;
+	x->object.fault = outer.fault;
+	if (!x->object.name)
+		x->object.name = outer.name;
+
+	enum shk_status status = add_workload(spot, kind, x);
+
+	x->object = outer;
+	return status;
 }
 
 /* --- Lists ----------------------------------------------------------------------------------- */
@@ -495,6 +534,7 @@ static enum shk_status visit(const struct spot *spot, const json_t *value, struc
 	if (x->object.name)
 		(void)expansion_index(x, kind, x->object.name);
 	index_model_formats(x);
+	expansion_index_runtime(x);
 	x->has_workflows |= shk_str_ends(kind, "Workflow");
 	return SHK_OK;
 }

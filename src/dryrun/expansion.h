@@ -114,6 +114,10 @@ enum shk_status expansion_check_copies(const struct spot *spot, const char *what
 /* Adds a ResourceClaim or ResourceClaimTemplate in the current object's namespace. */
 enum shk_status expansion_add_claim(const struct spot *spot, const json_t *value, bool is_template,
 				    struct expansion *x);
+/* The known kind of an object inside the current one, or NULL. */
+const struct workload_kind *embedded_kind(const json_t *value, struct shk_arena *arena);
+/* Adds the pods of such an object to those of the current one. */
+enum shk_status expand_embedded(const struct spot *spot, const json_t *value, struct expansion *x);
 
 /* --- expansion_pods.c: the pods of the current object ---------------------------------------- */
 
@@ -142,6 +146,10 @@ void expansion_list_unevaluated(struct expansion *x, const json_t *spec);
 const char *expansion_check_resources(struct expansion *x, const json_t *spec);
 /* Warns about scheduling fields of the current object that are indented to the wrong level. */
 void expansion_warn_misplaced(struct expansion *x);
+/* Indexes the current object if it is a runtime that requests GPUs for the objects that name it. */
+void expansion_index_runtime(struct expansion *x);
+/* If the current object names such a runtime, says why it cannot be expanded; otherwise NULL. */
+const char *expansion_runtime_refusal(const struct expansion *x);
 
 /* --- expansion_schema.c: why the API server would refuse the current object, or NULL --------- */
 

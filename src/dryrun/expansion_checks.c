@@ -8,6 +8,7 @@
 
 #include "shikiri/base/units.h"
 
+#include "gpu_search.h"
 #include "wire/text.h"
 
 /* A Deployment's maxUnavailable is 25% by default; percentages round down. */
@@ -157,4 +158,67 @@ const char *expansion_check_resources(struct expansion *x, const json_t *spec)
 		}
 	}
 	return fault;
+}
+
+/* --- references to runtimes ------------------------------------------------------------------ */
+
+#define GPU_RUNTIME "Cluster GPU runtime" /* in place of a kind in the index */
+
+void expansion_index_runtime(struct expansion *x)
+{
+	const struct manifest_object *object = &x->object;
+
+	if (object->name && workload_kind_is_passive(object->kind) &&
+	    (shk_str_ends(object->kind, "Runtime") || shk_str_ends(object->kind, "Config")) &&
+	    gpu_request_find(object->value, GPU_SEARCH_AMOUNTS, x->arena))
+		(void)expansion_index(x, GPU_RUNTIME, object->name);
+}
+
+/* Such as runtime, runtimeName and baseRefs. A model often has the same name as its runtime. */
+static bool is_reference_key(const char *key)
+{
+	return strstr(key, "runtime") || strstr(key, "Runtime") || shk_str_ends(key, "Ref") ||
+	       shk_str_ends(key, "Refs");
+}
+
+static const char *find_reference(const struct expansion *x, const struct spot *spot,
+				  const json_t *value, bool is_reference)
+{
+	const char *name = is_reference ? text_clip(x->arena, json_string_value(value)) : NULL;
+	const json_t *runtime = name ? expansion_find(x, GPU_RUNTIME, name) : NULL;
+	const char *found = NULL;
+	void *iter = NULL;
+	const char *key;
+
+	if (runtime)
+		return shk_arena_printf(
+		    x->arena, "%s names %s/%s", expansion_path(x, spot),
+		    member_text(runtime, "kind") ? member_text(runtime, "kind") : "runtime", name);
+	for (size_t i = 0; !found && i < json_array_size(value); i++) {
+		const struct spot item = spot_item(spot, i);
+
+		found = find_reference(x, &item, json_array_get(value, i), is_reference);
+	}
+	for (const json_t *member;
+	     !found && json_is_object(value) && object_next(value, &iter, &key, &member);) {
+		const struct spot below = spot_key(spot, key);
+
+		found =
+		    find_reference(x, &below, member,
+				   strcmp(key, "name") == 0 ? is_reference : is_reference_key(key));
+	}
+	return found;
+}
+
+const char *expansion_runtime_refusal(const struct expansion *x)
+{
+	const struct spot spec = spot_key(x->object.spot, "spec");
+	const char *found = find_reference(x, &spec, member_at(x->object.value, "spec"), false);
+
+	return found ? shk_arena_printf(
+			   x->arena,
+			   "%s, which requests GPUs, and a dry run cannot tell how the "
+			   "operator combines them; dry-run an equivalent Pod or Deployment",
+			   found)
+		     : NULL;
 }

@@ -5,6 +5,7 @@
 #include "shikiri/core/resource.h"
 
 #include "gpu_search.h"
+#include "wire/gpu_hints_priv.h"
 #include "wire/objects.h"
 #include "wire/text.h"
 #include "wire/tree.h"
@@ -144,6 +145,10 @@ static enum shk_status read_pod(const struct spot *spot, const json_t *value, st
 	expansion_list_unevaluated(x, member_at(value, "spec"));
 	origin->n_gpu_names =
 	    gpu_names_list(member_at(value, "spec"), x->arena, &origin->gpu_names);
+
+	const struct shk_gpu_hint hint = gpu_hint_of_pod(value, x->arena);
+
+	origin->gpu_hint = hint.is_weak ? NULL : hint.where;
 	x->has_devices = x->has_devices || pod->n_needs > 0 || pod->n_claims > 0;
 	return SHK_OK;
 }

@@ -4,6 +4,7 @@
 
 #include "shikiri/core/cloud_table.h"
 #include "shikiri/core/resource.h"
+#include "shikiri/wire/gpu_hints.h"
 
 #include "wire/objects.h"
 #include "wire/text.h"
@@ -116,6 +117,20 @@ static bool mentions_gpu(const char *text)
 	return text && (strstr(text, "gpu") || strstr(text, "Gpu") || strstr(text, "GPU"));
 }
 
+/* Whether text ends in the word, in any letter case. */
+static bool ends_in_word(const char *text, const char *word)
+{
+	size_t len = strlen(text);
+
+	return len >= strlen(word) && same_in_any_case(shk_sv(text + len - strlen(word)), word);
+}
+
+/* A share of the GPU that an engine fills, or a level that is monitored. */
+static bool is_gpu_setting(const char *key)
+{
+	return ends_in_word(key, "utilization") || ends_in_word(key, "threshold");
+}
+
 /* Some operators derive the request from a setting of their own. A key with a slash is a label. */
 static bool implies_request(const char *key, const json_t *value)
 {
@@ -125,7 +140,7 @@ static bool implies_request(const char *key, const json_t *value)
 		return shk_cloud_instance_type(json_string_value(value)) != NULL;
 	if (strcmp(key, "resourceProfile") == 0)
 		return mentions_gpu(json_string_value(value));
-	return mentions_gpu(key) && !strchr(key, '/') &&
+	return mentions_gpu(key) && !strchr(key, '/') && !is_gpu_setting(key) &&
 	       (json_number_value(value) > 0 || (amount_read(value, &amount) && amount > 0));
 }
 
@@ -239,6 +254,7 @@ static void add_names(const json_t *resources, struct names *names)
 		const char *lower = text_lower(text_clip(names->arena, key));
 
 		if (strstr(lower, "gpu") || strstr(lower, "mig") || shk_str_ends(lower, "gb") ||
+		    shk_resource_resembles_gpu(lower) ||
 		    shk_str_distance(lower, SHK_RESOURCE_GPU) <= MAX_TYPO_EDITS)
 			names->items[names->n++] = text_clip(names->arena, key);
 	}

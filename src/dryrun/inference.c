@@ -12,7 +12,8 @@
 /* Pods of one spec. */
 struct pod_group {
 	const struct spot *spot;
-	json_t *spec;
+	json_t *spec;           /* NULL for an embedded object */
+	const json_t *embedded; /* an object of a known kind, or NULL */
 	const char *role;
 	int64_t count;
 	const char *instance_type; /* that gave its GPUs, or NULL */
@@ -42,6 +43,15 @@ static void doubt(struct inference *in, const struct spot *spot)
 		in->doubt = spot;
 }
 
+static void append_group(struct inference *in, const struct pod_group *group, bool has_gpus)
+{
+	in->groups = shk_arena_grow(in->x->arena, in->groups, in->n_groups, &in->cap_groups,
+				    sizeof *in->groups);
+	in->groups[in->n_groups++] = *group;
+	if (has_gpus && group->count < in->counts.least)
+		in->counts.least = group->count;
+}
+
 /* Takes over spec. Pods without GPUs are left out if their number is doubtful. */
 static enum found add_group(struct inference *in, const struct scope *scope, json_t *spec,
 			    bool has_gpus)
@@ -57,12 +67,9 @@ static enum found add_group(struct inference *in, const struct scope *scope, jso
 		json_decref(spec);
 		return FOUND_NOTHING;
 	}
-	in->groups =
-	    shk_arena_grow(x->arena, in->groups, in->n_groups, &in->cap_groups, sizeof *in->groups);
-	in->groups[in->n_groups++] =
-	    (struct pod_group){scope->spot, spec, scope->role, scope->count, NULL};
-	if (has_gpus && scope->count < in->counts.least)
-		in->counts.least = scope->count;
+	append_group(in,
+		     &(struct pod_group){scope->spot, spec, NULL, scope->role, scope->count, NULL},
+		     has_gpus);
 	in->counts.is_assumed |= has_gpus && !scope->is_counted;
 	return has_gpus ? FOUND_GPUS : FOUND_PODS;
 }
@@ -85,7 +92,7 @@ static void check_member(struct inference *in, const struct spot *spot, const js
 	    (is_pod_overlay(key) || strcmp(key, "spec") == 0))
 		check_members(in, spot_new_key(spot, key), value, none);
 	else if (gpu_member_is_request(key, value, in->x->arena) ||
-		 (found == FOUND_NOTHING && changes_count(object, key, value, in->counts)))
+		 (found == FOUND_NOTHING && changes_count(spot, object, key, in->counts)))
 		doubt(in, spot_new_key(spot, key));
 }
 
@@ -119,6 +126,26 @@ static enum found visit_template(struct inference *in, struct scope *scope)
 	if (found == FOUND_GPUS)
 		check_members(in, scope->spot, scope->value, used);
 	return found;
+}
+
+/* An object of a known kind is expanded like any other, unless its path changes or repeats it. */
+static bool is_embedded_workload(const struct scope *scope)
+{
+	for (size_t i = 0; i < N_POD_FIELDS; i++) {
+		if (scope->pod_fields[i])
+			return false;
+	}
+	return scope->count == 1 && !scope->doubt && !scope->step &&
+	       embedded_kind(scope->value, scope->spot->arena);
+}
+
+static enum found visit_embedded(struct inference *in, const struct scope *scope)
+{
+	bool has_gpus = gpu_request_find(scope->value, GPU_SEARCH_RESOURCES, in->x->arena) != NULL;
+
+	append_group(in, &(struct pod_group){scope->spot, .embedded = scope->value, .count = 1},
+		     has_gpus);
+	return has_gpus ? FOUND_GPUS : FOUND_PODS;
 }
 
 static enum found visit_resources(struct inference *in, struct scope *scope)
@@ -169,8 +196,8 @@ static const char *item_role(const json_t *item, const char *fallback)
 /* A key names a role, such as "prefill", unless it only describes the structure. */
 static const char *member_role(const char *key, const char *fallback)
 {
-	static const char *const parts[] = {"spec",     "Spec",   "template",
-					    "Template", "Config", "Container"};
+	static const char *const parts[] = {"spec",   "Spec",      "template", "Template",
+					    "Config", "Container", "Pattern"};
 
 	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
 		if (strstr(key, parts[i]))
@@ -195,6 +222,10 @@ static enum found visit_items(struct inference *in, const struct scope *list)
 		item.role = item_role(item.value, list->role);
 		if (!is_role_list(list->key))
 			item.step = list->spot;
+		/* Bare containers in such a list may belong to a pod that is described elsewhere.
+		 */
+		if (!is_role_list(list->key) && member_at(item.value, "containers"))
+			item.is_counted = false;
 
 		enum found found = visit(in, item);
 
@@ -217,6 +248,20 @@ static bool may_hold_pods(const char *key, const json_t *value)
 	       !shk_str_ends(key, "Containers") && !shk_str_starts(key, "sidecar");
 }
 
+/* A patch changes the pods of another template. */
+static bool is_patch(const char *key)
+{
+	return shk_str_starts(key, "patch") || shk_str_ends(key, "Patch") ||
+	       shk_str_ends(key, "Patches");
+}
+
+/* "engine" and "workerTemplate" give "engine-worker". */
+static const char *template_role(const char *outer, const char *key, struct shk_arena *arena)
+{
+	return shk_arena_printf(arena, "%.*s%s%.*s", LONGEST_NAME, outer ? outer : "",
+				outer ? "-" : "", (int)(strlen(key) - strlen("Template")), key);
+}
+
 static enum found visit_member(struct inference *in, const struct scope *scope, const char *key)
 {
 	struct scope member = *scope;
@@ -226,7 +271,13 @@ static enum found visit_member(struct inference *in, const struct scope *scope, 
 		return FOUND_NOTHING;
 	member.spot = spot_new_key(scope->spot, key);
 	member.key = key;
-	member.role = member_role(key, scope->role);
+	if (strcmp(key, "templateRef") == 0 || (is_patch(key) && sets_placement(member.value)))
+		doubt(in, member.spot);
+	if (is_patch(key))
+		return FOUND_NOTHING;
+	member.role = scope_count_member(&member, scope)
+			  ? template_role(scope->role, key, in->x->arena)
+			  : member_role(key, scope->role);
 	member.metadata = strcmp(key, "spec") == 0 ? member_at(scope->value, "metadata") : NULL;
 	return visit(in, member);
 }
@@ -287,10 +338,12 @@ static enum found visit_object(struct inference *in, struct scope *scope)
 	const char *namespace_ = json_string_value(member_at(scope->value, "metadata.namespace"));
 	const struct spot *machine_spot;
 
-	scope_count(scope);
-	scope_inherit(scope, scope->value);
 	if (namespace_ && *namespace_ && strcmp(namespace_, in->x->object.namespace_) != 0)
 		scope->doubt = spot_new_key(spot_new_key(scope->spot, "metadata"), "namespace");
+	if (is_embedded_workload(scope))
+		return visit_embedded(in, scope);
+	scope_count(scope);
+	scope_inherit(scope, scope->value);
 
 	const json_t *machine = scope_count_machines(scope, &machine_spot);
 
@@ -328,7 +381,7 @@ static enum found visit(struct inference *in, struct scope scope)
 
 static void describe_group(const struct pod_group *group, struct expansion *x)
 {
-	if (group->count == 0)
+	if (group->count == 0 || group->embedded)
 		return;
 	expansion_note(x, shk_arena_printf(x->arena,
 					   "inferred %lld pod%s from %s and the counts on its path",
@@ -355,7 +408,9 @@ static enum shk_status expand_groups(const struct inference *in)
 	for (size_t i = 0; !status && i < in->n_groups; i++) {
 		const struct pod_group *group = &in->groups[i];
 
-		status = expand_pod_spec(group->spot, group->spec, group->role, group->count, x);
+		status = group->embedded ? expand_embedded(group->spot, group->embedded, x)
+					 : expand_pod_spec(group->spot, group->spec, group->role,
+							   group->count, x);
 	}
 	if (status == SHK_E_INPUT) { /* the kind's schema may allow what a pod's does not */
 		x->n = first_pod;

@@ -38,13 +38,16 @@ enum shk_status infer_pods(const char *path, struct expansion *x);
 
 /* Applies the replicas and the kind of scope's object. */
 void scope_count(struct scope *scope);
+/* Applies a count that stands beside a role's template, as workerReplicas does beside
+ * workerTemplate. Returns whether the member is such a template. */
+bool scope_count_member(struct scope *member, const struct scope *parent);
 /* The object that describes the VMs of scope's object, or NULL. Applies their number. */
 const json_t *scope_count_machines(struct scope *scope, const struct spot **ret_spot);
 /* Whether the VMs of the kind are nodes or servers, which stand for no pods. */
 bool kind_creates_machines(const char *kind);
 /* Whether a member of object, which holds no pods itself, may change the number of pods. An
  * autoscaler's minimum does not if it is at most counts.least. */
-bool changes_count(const json_t *object, const char *key, const json_t *value,
+bool changes_count(const struct spot *spot, const json_t *object, const char *key,
 		   struct counts counts);
 /* Whether the items of such a list run together, unlike the steps of a workflow. */
 bool is_role_list(const char *key);
@@ -58,6 +61,8 @@ void scope_select_nodes(struct scope *scope, json_t *node_selector); /* which ma
 bool is_pod_field(const char *key);
 /* Whether the key holds a partial pod spec that is merged with resources beside it. */
 bool is_pod_overlay(const char *key);
+/* Whether a partial pod template or pod spec restricts where or when its pods run. */
+bool sets_placement(const json_t *patch);
 /* Whether the object requests devices in resources or in a list of claims. */
 bool holds_devices(const json_t *object);
 

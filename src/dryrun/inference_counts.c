@@ -1,11 +1,14 @@
 /* inference_counts.c - the fields of an unknown kind that give, or may give, a number of pods. */
 #include "inference.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "gpu_search.h"
 #include "wire/objects.h"
 #include "wire/text.h"
+
+#define KEY_SIZE 64
 
 /* Objects of these kinds describe pods for others to create, or one pod per node or trial. */
 static const char *const uncountable_kinds[] = {
@@ -103,14 +106,82 @@ static const char *machine_count_key(const json_t *machine)
 	return member_at(machine, "instanceCount") ? "instanceCount" : "count";
 }
 
-static bool is_counted(const json_t *object, const char *key)
+/* For "workerTemplate", "Template" and "Replicas" it is the member "workerReplicas"; or NULL. */
+static const char *sibling_key(const json_t *object, const char *key, const char *suffix,
+			       const char *other, char out[KEY_SIZE])
+{
+	if (!shk_str_ends(key, suffix) || strlen(key) + strlen(other) >= KEY_SIZE)
+		return NULL;
+	(void)snprintf(out, KEY_SIZE, "%.*s%s", (int)(strlen(key) - strlen(suffix)), key, other);
+	return member_at(object, out) ? out : NULL;
+}
+
+/* In an object such as leaderWorkerTemplate, size counts a leader and its workers. */
+static bool is_leader_group(const struct spot *spot, const json_t *object)
+{
+	return spot->key && shk_str_starts(spot->key, "leaderWorker") &&
+	       !member_at(object, "workerReplicas") &&
+	       (!member_at(object, "leaderTemplate") || member_at(object, "workerTemplate"));
+}
+
+/* Whether the object's leaderWorkerSet has no pods, but the size for the template beside it. */
+static bool has_size_beside_template(const json_t *object)
+{
+	const json_t *group = member_at(object, "leaderWorkerSet");
+
+	return member_at(object, "template") && member_at(group, "size") && !holds_devices(group) &&
+	       !member_at(group, "template") && !member_at(group, "workerTemplate");
+}
+
+static bool is_counted(const struct spot *spot, const json_t *object, const char *key)
 {
 	const char *own = replicas_key(object);
+	char sibling[KEY_SIZE];
 
 	return strcmp(key, own) == 0 || strcmp(key, "minReplicas") == 0 ||
 	       strcmp(key, "podGroupSize") == 0 || strcmp(key, "numOfHosts") == 0 ||
+	       (strcmp(key, "size") == 0 && is_leader_group(spot, object)) ||
+	       (strcmp(key, "leaderWorkerSet") == 0 && has_size_beside_template(object)) ||
+	       sibling_key(object, key, "Replicas", "Template", sibling) ||
 	       (strcmp(key, "completions") == 0 && strcmp(own, "parallelism") == 0) ||
 	       (strcmp(key, machine_count_key(object)) == 0 && member_at(object, "instanceType"));
+}
+
+/* The pods of one replica. A leader with its own template is left to scope_count_member. */
+static int64_t read_group_size(struct scope *scope)
+{
+	const json_t *object = scope->value;
+	int64_t size = 1;
+
+	if (has_size_beside_template(object))
+		(void)read_count(scope, spot_new_key(scope->spot, "leaderWorkerSet"),
+				 member_at(object, "leaderWorkerSet"), "size", &size);
+	else if (is_leader_group(scope->spot, object) && !member_at(object, "leaderTemplate"))
+		(void)read_count(scope, scope->spot, object, "size", &size);
+	else if (!read_count(scope, scope->spot, object, "podGroupSize", &size))
+		(void)read_count(scope, scope->spot, object, "numOfHosts", &size);
+	return size;
+}
+
+bool scope_count_member(struct scope *member, const struct scope *parent)
+{
+	const json_t *object = parent->value;
+	char key[KEY_SIZE];
+	int64_t n = 1;
+
+	if (sibling_key(object, member->key, "Template", "Replicas", key)) {
+		(void)read_count(member, parent->spot, object,
+				 shk_arena_strdup(parent->spot->arena, key), &n);
+		multiply(member, n);
+		return true;
+	}
+	if (!is_leader_group(parent->spot, object) || !member_at(object, "leaderTemplate"))
+		return false;
+	if (strcmp(member->key, "workerTemplate") != 0)
+		return strcmp(member->key, "leaderTemplate") == 0;
+	(void)read_count(member, parent->spot, object, "size", &n);
+	multiply(member, n > 0 ? n - 1 : 0);
+	return true;
 }
 
 /* The replicas of a role or a Job multiply those above them. Others, and those of Seldon's
@@ -128,20 +199,17 @@ static void count_replicas(struct scope *scope)
 	int64_t replicas = shk_str_equals(scope->key, "workerGroupSpecs") ? 0 : 1; /* as in Ray */
 	int64_t least = 0;
 	int64_t most = INT32_MAX;
-	int64_t group_size = 1;
 
 	scope->is_counted |= read_count(scope, scope->spot, object, key, &replicas);
 	scope->is_counted |= read_count(scope, scope->spot, object, "minReplicas", &least);
 	(void)read_count(scope, scope->spot, object,
 			 strcmp(key, "parallelism") == 0 ? "completions" : "maxReplicas", &most);
-	if (!read_count(scope, scope->spot, object, "podGroupSize", &group_size))
-		(void)read_count(scope, scope->spot, object, "numOfHosts", &group_size);
 	if (scope->count > 1 && replicas > 1 && !is_multiplier(scope, key))
 		scope->doubt = spot_new_key(scope->spot, key);
 	if (most > 0 && replicas > most)
 		replicas = most;
 	multiply(scope, replicas > least ? replicas : least);
-	multiply(scope, group_size);
+	multiply(scope, read_group_size(scope));
 }
 
 void scope_count(struct scope *scope)
@@ -181,8 +249,6 @@ const json_t *scope_count_machines(struct scope *scope, const struct spot **ret_
 }
 
 /* --- counts that are not --------------------------------------------------------------------- */
-
-#define KEY_SIZE 64
 
 /* The start of the key in lower case, without separators. */
 static const char *normalize(const char *key, char out[KEY_SIZE])
@@ -237,11 +303,13 @@ static bool holds_count(const json_t *value, int64_t least)
 	return false;
 }
 
-bool changes_count(const json_t *object, const char *key, const json_t *value, struct counts counts)
+bool changes_count(const struct spot *spot, const json_t *object, const char *key,
+		   struct counts counts)
 {
+	const json_t *value = json_object_get(object, key);
 	char name[KEY_SIZE];
 
-	if (is_counted(object, key) || gpu_key_is_ignored(key))
+	if (is_counted(spot, object, key) || gpu_key_is_ignored(key))
 		return false;
 	if (matches_any(normalize(key, name), shk_str_equals, layout_keys))
 		return is_set(value);

@@ -61,12 +61,29 @@ bool is_pod_overlay(const char *key)
 	return false;
 }
 
+static bool is_metadata(const char *key)
+{
+	return strcmp(key, "labels") == 0 || strcmp(key, "annotations") == 0;
+}
+
+bool sets_placement(const json_t *patch)
+{
+	const json_t *spec = member_at(patch, "spec") ? member_at(patch, "spec") : patch;
+
+	for (size_t i = 0; i < N_POD_FIELDS; i++) {
+		if (!is_metadata(pod_fields[i].key) && member_at(spec, pod_fields[i].key))
+			return true;
+	}
+	return false;
+}
+
+/* Labels that are no map are the operator's own, such as the tags of a CI runner. */
 void scope_inherit(struct scope *scope, const json_t *object)
 {
 	for (size_t i = 0; i < N_POD_FIELDS; i++) {
 		json_t *value = member_at(object, pod_fields[i].key);
 
-		if (value)
+		if (value && (json_is_object(value) || !is_metadata(pod_fields[i].key)))
 			scope->pod_fields[i] = value;
 	}
 }
@@ -130,15 +147,18 @@ static json_t *complete(json_t *spec, const struct scope *scope, struct expansio
 	return spec;
 }
 
+/* Beside containers, a field that scheduling does not read may be the operator's own, with any
+ * type.
+ */
 json_t *spec_from_template(struct scope *scope, struct expansion *x)
 {
+	static const char *const keys[] = {
+	    "containers", "hostNetwork", "initContainers",  "overhead",        "preemptionPolicy",
+	    "priority",   "resources",   "schedulingGates", "schedulingGroup", "volumes"};
 	json_t *spec = json_object();
-	void *iter = NULL;
-	const char *key;
-	const json_t *value;
 
-	while (spec && object_next(scope->value, &iter, &key, &value)) {
-		if (json_object_set(spec, key, json_object_get(scope->value, key)) != 0) {
+	for (size_t i = 0; spec && i < sizeof keys / sizeof keys[0]; i++) {
+		if (!put_default(spec, keys[i], member_at(scope->value, keys[i]))) {
 			json_decref(spec);
 			return NULL;
 		}

@@ -57,10 +57,12 @@ static void check_resources(struct warnings *w, const struct shk_pod_origin *ori
 
 		if (!shk_resource_is_managed(name, policy))
 			warn(w, origin->workload,
-			     shk_arena_printf(w->arena,
-					      "%s is not a GPU resource that shikiri manages and "
-					      "is not counted; did you mean %s?",
-					      name, suggest_resource(name)));
+			     shk_arena_printf(
+				 w->arena,
+				 "%s is not a GPU resource that shikiri manages and "
+				 "is not counted; did you mean %s? If the name is right and "
+				 "counts whole GPUs, add it to the policy's resources.cards",
+				 name, suggest_resource(name)));
 	}
 }
 
@@ -231,6 +233,13 @@ bool shk_manifest_resolve(struct shk_manifest *manifest, struct shk_view *view,
 		bool has_gpus = pod->n_claims > 0 || shk_pod_is_managed(pod, view);
 
 		check_resources(&w, origin, view->policy);
+		if (!has_gpus && origin->gpu_hint)
+			warn(&w, origin->workload,
+			     shk_arena_printf(
+				 arena,
+				 "its %s seems to ask another tool for a GPU, which "
+				 "shikiri does not count; request a GPU resource instead",
+				 origin->gpu_hint));
 		if (has_gpus && !origin->is_placeholder)
 			check_scheduler(&w, manifest, origin->workload,
 					admitted_scheduler(view, pod));

@@ -228,43 +228,123 @@ enum shk_status default_knative_service(const struct spot *spot, json_t *object,
 
 /* --- Kubeflow Trainer ------------------------------------------------------------------------ */
 
-static const json_t *node_template(const json_t *runtime_spec)
+#define ANCESTOR_LABEL "trainer.kubeflow.org/trainjob-ancestor-step"
+
+static bool has_trainer_label(const json_t *job)
 {
-	return member_at(named(member_at(runtime_spec, "template.spec.replicatedJobs"), "node"),
-			 "template.spec.template");
+	return shk_str_equals(
+	    member_text(member_at(job, "template.metadata.labels"), ANCESTOR_LABEL), "trainer");
+}
+
+/* The job that spec.trainer describes, or NULL. */
+static json_t *find_trainer(const json_t *jobs)
+{
+	for (size_t i = 0; i < json_array_size(jobs); i++) {
+		if (has_trainer_label(json_array_get(jobs, i)))
+			return json_array_get(jobs, i);
+	}
+	return named(jobs, "node");
+}
+
+static json_t *job_spec(struct edit *e, json_t *job)
+{
+	return ensure(e, ensure(e, job, "template", json_object), "spec", json_object);
 }
 
 /* A later override wins. */
-static void apply_overrides(struct edit *e, json_t *target, const json_t *overrides)
+static void apply_overrides(struct edit *e, json_t *target, const json_t *overrides,
+			    const char *job)
 {
-	for (size_t i = json_array_size(overrides); i > 0; i--) {
+	for (size_t i = json_array_size(overrides); job && i > 0; i--) {
 		const json_t *override = json_array_get(overrides, i - 1);
+		const json_t *patches =
+		    member_at(override, "trainingRuntimeSpec.template.spec.replicatedJobs");
 
-		if (named(member_at(override, "targetJobs"), "node"))
+		if (named(member_at(override, "targetJobs"), job))
 			inherit(e, target, override);
-		inherit(e, target, node_template(member_at(override, "trainingRuntimeSpec")));
+		inherit(e, target, member_at(named(patches, job), "template.spec.template"));
 	}
 }
 
-/* Builds spec.trainer.template from the runtime's job "node" and the TrainJob's overrides. */
+static void override_job(struct edit *e, json_t *job, const json_t *spec)
+{
+	const char *name = member_text(job, "name");
+	json_t *template = json_pack("{s{}}", "spec");
+
+	apply_overrides(e, template, member_at(spec, "runtimePatches"), name);
+	apply_overrides(e, template, member_at(spec, "podTemplateOverrides"), name);
+	apply_overrides(e, member_at(template, "spec"), member_at(spec, "podSpecOverrides"), name);
+	inherit(e, template, member_at(job, "template.spec.template"));
+	check(e, !template);
+	set(e, job_spec(e, job), "template", template);
+	json_decref(template);
+	/* The operator sets completions to the parallelism. */
+	(void)json_object_del(job_spec(e, job), "completions");
+}
+
+static void set_node_resources(struct edit *e, json_t *job, const json_t *resources)
+{
+	json_t *container =
+	    resources ? ensure_container(e, member_at(job, "template.spec.template.spec"), "node")
+		      : NULL;
+	json_t *merged = json_deep_copy(resources);
+
+	check(e, resources && !merged);
+	inherit(e, merged, member_at(container, "resources"));
+	set(e, container, "resources", merged);
+	json_decref(merged);
+}
+
+/* Under MPI the trainer is the launcher, and numNodes counts the pods of the job "node". */
+static void apply_trainer(struct edit *e, const json_t *spec, const json_t *runtime)
+{
+	const json_t *jobs = member_at(spec, "replicatedJobs");
+	const json_t *resources = member_at(spec, "trainer.resourcesPerNode");
+	const json_t *mpi = member_at(runtime, "mlPolicy.mpi");
+	json_t *n_nodes = member_at(spec, "trainer.numNodes");
+	json_t *trainer = find_trainer(jobs);
+	json_t *nodes = mpi ? named(jobs, "node") : trainer;
+	int64_t n = 0;
+
+	if (runtime && member_at(spec, "trainer") && !has_trainer_label(trainer))
+		expansion_warn(e->expansion,
+			       "its operator ignores spec.trainer, because no job of the runtime "
+			       "has the label " ANCESTOR_LABEL ": trainer");
+	(void)json_object_del(trainer, "replicas");
+	set(e, job_spec(e, trainer), "parallelism", member_at(runtime, "mlPolicy.numNodes"));
+	set(e, job_spec(e, nodes), "parallelism", n_nodes);
+	set_node_resources(e, trainer, resources);
+	if (!json_is_true(member_at(mpi, "runLauncherAsNode")) || nodes == trainer)
+		return;
+	set_node_resources(e, nodes, resources);
+	if (amount_read(n_nodes, &n) && json_is_object(job_spec(e, nodes)))
+		check(e, json_object_set_new(job_spec(e, nodes), "parallelism",
+					     json_integer(n > 1 ? n - 1 : 1)));
+}
+
+/* Turns the spec into that of the JobSet which the operator creates. Without the runtime, that has
+ * only the job "node". */
 enum shk_status default_train_job(const struct spot *spot, json_t *object,
 				  struct expansion *expansion)
 {
 	struct edit e = {spot, expansion, SHK_OK};
 	json_t *spec = member_at(object, "spec");
+	size_t size = json_dumpb(spec, NULL, 0, JSON_COMPACT);
 	const json_t *runtime = find_runtime(&e, "TrainingRuntime",
 					     json_string_value(member_at(spec, "runtimeRef.name")));
-	json_t *trainer = ensure(&e, spec, "trainer", json_object);
-	json_t *template = ensure(&e, trainer, "template", json_object);
-	json_t *pod_spec = ensure(&e, template, "spec", json_object);
 
-	apply_overrides(&e, template, member_at(spec, "runtimePatches"));
-	apply_overrides(&e, template, member_at(spec, "podTemplateOverrides"));
-	apply_overrides(&e, pod_spec, member_at(spec, "podSpecOverrides"));
-	inherit(&e, template, node_template(runtime));
-	set(&e, ensure_container(&e, pod_spec, "node"), "resources",
-	    member_at(trainer, "resourcesPerNode"));
-	set_default(&e, trainer, "numNodes", member_at(runtime, "mlPolicy.numNodes"));
+	inherit(&e, spec, member_at(runtime, "template.spec"));
+
+	json_t *jobs = ensure(&e, spec, "replicatedJobs", json_array);
+
+	if (json_is_array(jobs) && json_array_size(jobs) == 0)
+		check(&e, json_array_append_new(jobs, json_pack("{ss}", "name", "node")));
+	for (size_t i = 0; !e.status && i < json_array_size(jobs); i++) {
+		expansion->copied_bytes += i > 0 ? size : 0;
+		e.status = expansion_check_copies(spot, "overrides of a runtime", expansion);
+		override_job(&e, json_array_get(jobs, i), spec);
+	}
+	apply_trainer(&e, spec, runtime);
 	return e.status;
 }
 

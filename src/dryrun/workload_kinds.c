@@ -8,6 +8,11 @@
 #define JOB(spec) \
 	{.path = (spec), .template = "template", \
 	 .count = {{.path = "parallelism", .at_most = "completions"}}}
+#define JOB_SET \
+	{.path = "spec.replicatedJobs", .is_repeated = true, .role_path = "name", \
+	 .template = "template.spec.template", \
+	 .count = {{.path = "replicas"}, \
+		   {.path = "template.spec.parallelism", .at_most = "template.spec.completions"}}}
 #define KUBEFLOW(specs) \
 	{.path = (specs), .is_repeated = true, .template = "template", \
 	 .count = {{.path = "replicas"}}}
@@ -48,9 +53,7 @@ static const struct workload_kind kinds[] = {
 	{"kubeflow.org", "XGBoostJob", .sets = {KUBEFLOW("spec.xgbReplicaSpecs")}},
 	{"kubeflow.org", "Notebook", .sets = {
 		{.path = "spec", .template = "template.spec", .is_pod_spec = true}}},
-	{"trainer.kubeflow.org", "TrainJob", .set_defaults = default_train_job, .sets = {
-		{.path = "spec.trainer", .role = "node", .template = "template",
-		 .count = {{.path = "numNodes"}}}}},
+	{"trainer.kubeflow.org", "TrainJob", .set_defaults = default_train_job, .sets = {JOB_SET}},
 	{"ray.io", "RayCluster", .sets = {RAY("spec")}},
 	{"ray.io", "RayService", .sets = {RAY("spec.rayClusterConfig")}},
 	{"ray.io", "RayJob", .sets = {
@@ -65,12 +68,7 @@ static const struct workload_kind kinds[] = {
 		 .template = "leaderWorkerTemplate.workerTemplate",
 		 .count = {{.path = "replicas"},
 			   {.path = "leaderWorkerTemplate.size", .excludes_leader = true}}}}},
-	{"jobset.x-k8s.io", "JobSet", .sets = {
-		{.path = "spec.replicatedJobs", .is_repeated = true, .role_path = "name",
-		 .template = "template.spec.template",
-		 .count = {{.path = "replicas"},
-			   {.path = "template.spec.parallelism",
-			    .at_most = "template.spec.completions"}}}}},
+	{"jobset.x-k8s.io", "JobSet", .sets = {JOB_SET}},
 	/* The number of workers that workerSpec stands for depends on KServe's version. */
 	{"serving.kserve.io", "InferenceService", .set_defaults = default_inference_service,
 	 .unsupported = "spec.predictor.workerSpec",

@@ -249,3 +249,12 @@ def test_the_cli_prints_each_distinct_failure(tmp_path):
 
 def test_a_misspelled_kind_in_a_snapshot_gets_a_warning(tmp_path):
     assert '"v1 Nodd"' in printed(tmp_path, [node(), node("b") | {"kind": "Nodd"}], pod()).err
+
+
+def test_gpus_that_are_not_counted_get_a_warning(predict):
+    assert "resources.cards" in predict([node()], pod({"nvidia.com/l40s": 2}))["caveats"]
+    assert "warning" not in predict([node()], pod({"nvidia.com/rdma_ib": 1}))["caveats"]
+    for resources, is_warned in [({"cpu": "1"}, True), ({GPU: 1}, False)]:
+        manifest = pod(resources)
+        manifest["metadata"]["annotations"] = {"gpu-fraction": "0.5"}
+        assert ("annotation gpu-fraction" in predict([node()], manifest)["caveats"]) == is_warned

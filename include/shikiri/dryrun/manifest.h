@@ -14,6 +14,7 @@ struct shk_pod_origin {
 	bool is_placeholder;          /* the pod stands for an object that could not be expanded */
 	const char *const *gpu_names; /* its resource names that look like those of GPUs */
 	size_t n_gpu_names;
+	const char *gpu_hint; /* how it asks another tool for a GPU: "annotation gpu-fraction" */
 };
 
 struct shk_manifest {

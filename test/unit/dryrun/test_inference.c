@@ -5,7 +5,11 @@
 
 /* clang-format off */
 #define GPUS(n) "resources: {limits: {nvidia.com/gpu: " #n "}}"
-#define POD(n)  "template: {spec: {containers: [{name: c, " GPUS(n) "}]}}"
+#define TEMPLATE(n) "{spec: {containers: [{name: c, " GPUS(n) "}]}}"
+#define POD(n)  "template: " TEMPLATE(n)
+#define NO_GPUS "{spec: {containers: [{name: c, command: [lead]}]}}"
+#define RUNTIME(spec) \
+	"\n---\n{apiVersion: example.com/v1, kind: ClusterServingRuntime, metadata: {name: big}, spec: {" spec "}}"
 #define OBJECT(version, kind, fields) \
 	"{apiVersion: " version ", kind: " kind ", metadata: {name: w}, " fields "}"
 #define KIND(kind, spec) OBJECT("example.com/v1", kind, "spec: {" spec "}")
@@ -52,6 +56,37 @@ static const struct example inferred[] = {
 	{KAITO("resource: {count: 2, " TWO_GPU_VM "}, inference: {" POD(1) "}"), "w-inference-0=1 w-inference-1=1"},
 	{KAITO("resource: {labelSelector: {matchLabels: {a: b}}}, inference: {" POD(1) "}"), "w-inference-0=1@"},
 	{SPEC("roles: [{type: a, replicas: 2, instanceType: ml.g5.12xlarge}]"), "w-a-0=4 w-a-1=4"},
+
+	/* Leaders and workers. */
+	{SPEC("roles: [{name: a, replicas: 2, leaderWorkerPattern: {size: 2, " POD(4) "}}]"),
+	 "w-a-0=4 w-a-1=4 w-a-2=4 w-a-3=4"},
+	{SPEC("roles: [{name: a, leaderWorkerSet: {size: 2, patchLeaderTemplate: " NO_GPUS "}, " POD(4) "}]"),
+	 "w-a-0=4 w-a-1=4"},
+	{SPEC("leaderWorkerTemplate: {size: 3, leaderTemplate: " TEMPLATE(1) ", workerTemplate: " TEMPLATE(2) "}"),
+	 "w-leader-0=1 w-worker-0=2 w-worker-1=2"},
+	{SPEC("leaderWorkerTemplate: {size: 2, workerTemplate: " TEMPLATE(2) "}"), "w-0=2 w-1=2"},
+	{SPEC("leaderWorkerTemplate: {leaderTemplate: " TEMPLATE(1) ", workerTemplate: " TEMPLATE(2) "}"),
+	 "w-leader-0=1"},
+	{SPEC("roles: [{name: a, entryTemplate: " TEMPLATE(1) ", workerReplicas: 2, workerTemplate: " TEMPLATE(2) "}]"),
+	 "w-a-0=1 w-a-worker-0=2 w-a-worker-1=2"},
+	{SPEC("entryTemplate: " TEMPLATE(1) ", workerReplicas: 0, workerTemplate: " TEMPLATE(2)), "w-0=1"},
+
+	/* An embedded object of a known kind. */
+	{SPEC("components: [{podSets: [{replicas: 2}], template: {apiVersion: kubeflow.org/v1, kind: PyTorchJob, "
+	      "metadata: {name: e}, spec: {pytorchReplicaSpecs: {Worker: {replicas: 2, " POD(1) "}}}}}]"),
+	 "e-worker-0=1 e-worker-1=1"},
+	{SPEC("components: [{template: {apiVersion: leaderworkerset.x-k8s.io/v1, kind: LeaderWorkerSet, "
+	      "spec: {leaderWorkerTemplate: {size: 2, workerTemplate: " TEMPLATE(2) "}}}}]"),
+	 "w-leader-0=2 w-worker-0=2"},
+	{SPEC("replicas: 2, job: {apiVersion: batch/v1, kind: Job, spec: {" POD(1) "}}"), "w-job-0=1 w-job-1=1"},
+
+	/* What is no pod, no field of a pod or no request. */
+	{SPEC("roles: [{name: a, replicas: 1, extras: [{containers: [{name: c}]}], " POD(4) "}]"), "w-a-0=4"},
+	{SPEC("labels: [cuda], annotations: none, " GPUS(1)), "w-0=1"},
+	{SPEC("labels: [cuda], ephemeral: true, containers: [{name: c, " GPUS(1) "}]"), "w-0=1"},
+	{SPEC("options: {gpu-memory-utilization: 0.5}, resources: {limits: {cpu: 2}}"), ""},
+	{SPEC("model: {name: big}") RUNTIME(GPUS(8)), ""},
+	{SPEC("runtime: {name: big}") RUNTIME("image: i"), ""},
 };
 
 /* Part of the detail. */
@@ -91,6 +126,17 @@ static const struct example refused[] = {
 	{DEVICES("{name: a, attributeSelectors: [{key: profile}]}"), "but spec.draResources"},
 	{KAITO("resource: {count: 3, labelSelector: {}}"), "leaves its GPUs to the operator"},
 	{KAITO("resource: {partition: {mode: mig}, " TWO_GPU_VM "}"), "but resource.partition"},
+	{SPEC("roles: [{templateRef: {name: a, patch: " TEMPLATE(1) "}}]"), "but spec.roles[0].templateRef makes"},
+	{SPEC("roles: [{" POD(1) "}, {templateRef: {name: a}}]"), "but spec.roles[1].templateRef makes"},
+	{SPEC("workerTemplatePatch: " TEMPLATE(2) ", " POD(1)), "but spec.workerTemplatePatch"},
+	{SPEC("patch: {spec: {nodeSelector: {a: b}}}, " POD(1)), "but spec.patch"},
+	{SPEC("replicas: 1, extras: [{containers: [{name: c, " GPUS(1) "}]}], " POD(1)), "but spec.extras"},
+	{SPEC("workerReplicas: 2, " POD(1)), "but spec.workerReplicas"},
+	{SPEC("leaderWorkerSet: {size: 2}, router: {" POD(1) "}"), "but spec.leaderWorkerSet"},
+	{SPEC("leaderWorkerPattern: {size: many, " POD(1) "}"), "but spec.leaderWorkerPattern.size"},
+	{SPEC("steps: [{apiVersion: batch/v1, kind: Job, spec: {" POD(1) "}}]"), "but spec.steps"},
+	{SPEC("runtime: {name: big}") RUNTIME(GPUS(8)), "spec.runtime.name names ClusterServingRuntime/big"},
+	{SPEC("parts: [{runtimeName: big}], " POD(1)) RUNTIME(GPUS(8)), "names ClusterServingRuntime/big"},
 };
 /* clang-format on */
 

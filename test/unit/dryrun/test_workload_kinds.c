@@ -20,6 +20,13 @@
 #define RUNTIME \
 	TRAINER("ClusterTrainingRuntime", "mlPolicy: {numNodes: 2}, template: {spec: " \
 		"{replicatedJobs: [{name: node, template: {spec: {template: " POD(4) "}}}]}}")
+#define JOB(name, labels, spec) \
+	"{name: " name ", template: {metadata: {labels: {" labels "}}, spec: {" spec "}}}, "
+#define TRAINS "trainer.kubeflow.org/trainjob-ancestor-step: trainer"
+#define TRAIN_JOB(trainer, policy, jobs) \
+	TRAINER("TrainJob", "runtimeRef: {name: w}, " trainer) \
+	TRAINER("TrainingRuntime", "mlPolicy: {" policy "}, template: {spec: {replicatedJobs: [" jobs "]}}")
+#define MPI_JOBS JOB("launcher", TRAINS, "template: " POD(0)) JOB("node", "", "template: " POD(1))
 #define ARGO(kind, spec) OBJECT("argoproj.io/v1alpha1", kind, spec)
 #define KNATIVE(annotations) \
 	OBJECT("serving.knative.dev/v1", "Service", \
@@ -48,6 +55,15 @@ static const struct {
 			 "trainer: {numNodes: 1, resourcesPerNode: " GPUS(2) "}"), "w-node-0=2"},
 	{TRAINER("TrainJob", "trainer: {resourcesPerNode: " GPUS(2) "}, podTemplateOverrides: "
 		 "[{targetJobs: [{name: node}], spec: {nodeSelector: {a: b}}}]"), "w-node-0=2@"},
+	{TRAIN_JOB("", "", JOB("a", "", "template: " POD(4)) JOB("b", "", "parallelism: 2, template: " POD(3))),
+	 "w-a-0=4 w-b-0=3 w-b-1=3"},
+	{TRAIN_JOB("trainer: {numNodes: 2, resourcesPerNode: {limits: {cpu: 1}}}, podTemplateOverrides: "
+		   "[{targetJobs: [{name: a}], spec: {nodeSelector: {a: b}}}]", "",
+		   JOB("a", "", "template: " POD(0)) JOB("b", TRAINS, "completions: 1, template: " POD(3))),
+	 "w-a-0=0@ w-b-0=3 w-b-1=3"},
+	{TRAIN_JOB("trainer: {numNodes: 3, resourcesPerNode: " GPUS(2) "}", "mpi: {runLauncherAsNode: true}",
+		   MPI_JOBS), "w-launcher-0=2 w-node-0=2 w-node-1=2"},
+	{TRAIN_JOB("trainer: {numNodes: 2}", "mpi: {}", MPI_JOBS), "w-launcher-0=0 w-node-0=1 w-node-1=1"},
 	{OBJECT("ray.io/v1", "RayCluster", RAY("replicas: 1, numOfHosts: 2")),
 	 "w-head-0=0 w-g-0=1 w-g-1=1"},
 	{OBJECT("ray.io/v1", "RayCluster", RAY("maxReplicas: 5")), "w-head-0=0"},
