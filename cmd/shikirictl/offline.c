@@ -271,11 +271,9 @@ static const struct shk_node *imagine(const struct world *world, const struct sh
 
 static void warn_of_limits(const struct world *world)
 {
-	struct shk_limit_check check;
+	const struct shk_limit_check check =
+	    shk_limit_check_tenants(&world->draft.view, world->arena);
 
-	shk_limit_check_init(&check, &world->draft.view, world->arena);
-	for (size_t i = 0; i < world->documents.n_tenants; i++)
-		shk_limit_check_tenant(&check, &world->documents.tenants[i]);
 	for (size_t i = 0; i < check.n_warnings; i++)
 		cli_say("warning: %s", check.warnings[i]);
 }

@@ -89,7 +89,7 @@ static int check(const struct shk_config *config)
 {
 	struct shk_buf findings = {0};
 	struct shk_error err;
-	enum shk_status status = shk_service_check(config, &findings);
+	enum shk_status status = shk_service_check(config, &findings, stderr);
 	int printed;
 
 	if (shk_edge_check(config, &err) != SHK_OK) {

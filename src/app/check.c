@@ -1,7 +1,9 @@
 #include "shikiri/app/service.h"
 
+#include "boot.h"
 #include "feed.h"
 #include "inputs.h"
+#include "shikiri/core/limit_check.h"
 #include "shikiri/ledger/peek.h"
 #include "shikiri/state/apply_files.h"
 
@@ -14,10 +16,25 @@ static void finding(struct shk_buf *out, const struct shk_error *err)
 	shk_buf_printf(out, "%s\n", shk_error_print(err, text, sizeof text));
 }
 
+static void print_warnings(FILE *out, const char *const *warnings, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		(void)fprintf(out, "warning: %s\n", warnings[i]);
+}
+
 static void keep_first(enum shk_status *first, enum shk_status status)
 {
 	if (*first == SHK_OK)
 		*first = status;
+}
+
+static struct shk_documents_object *no_documents(void)
+{
+	struct shk_cluster_object *cluster = shk_cluster_object_new(NULL, 0, NULL, 0);
+	struct shk_documents_object *none = shk_documents_object_new(cluster);
+
+	shk_object_unref(&cluster->head);
+	return none;
 }
 
 /* The ledger's documents, and those of the files that a start would apply to them. */
@@ -25,8 +42,7 @@ static enum shk_status read_ledger(const char *path, struct shk_apply_input *fil
 				   struct shk_arena *arena,
 				   struct shk_documents_object **ret_stored, struct shk_error *err)
 {
-	struct shk_cluster_object *cluster = shk_cluster_object_new(NULL, 0, NULL, 0);
-	struct shk_documents_object *none = shk_documents_object_new(cluster);
+	struct shk_documents_object *none = no_documents();
 	const struct shk_ledger_document *rows = NULL;
 	struct shk_ledger *ledger = NULL;
 	size_t n = 0;
@@ -40,16 +56,15 @@ static enum shk_status read_ledger(const char *path, struct shk_apply_input *fil
 		status = shk_documents_object_edit(none, rows, n, ret_stored, err);
 	shk_ledger_peek_close(ledger);
 	shk_object_unref(&none->head);
-	shk_object_unref(&cluster->head);
 	return status;
 }
 
 /* Against each other, then against the ledger if there is one. */
 static enum shk_status check_together(const char *ledger, struct shk_apply_input *files,
-				      struct shk_arena *arena, struct shk_buf *out)
+				      struct shk_arena *arena, struct shk_buf *out, FILE *warnings)
 {
 	struct shk_documents_object *stored = NULL;
-	struct shk_changes changes;
+	struct shk_changes changes = {.n_warnings = 0};
 	char shown[1024];
 	struct shk_error err;
 	enum shk_status status = shk_apply_files_check(files, arena, &err);
@@ -64,18 +79,22 @@ static enum shk_status check_together(const char *ledger, struct shk_apply_input
 						    : "cannot read",
 				       shk_ledger_redact(ledger, shown, sizeof shown), err.text);
 	}
+	if (!status && !stored)
+		stored = no_documents();
 	if (stored) {
 		status = shk_apply_files_plan(stored, files, arena, &changes, &err);
 		shk_object_unref(&stored->head);
 	}
 	if (status)
 		finding(out, &err);
+	else
+		print_warnings(warnings, changes.warnings, changes.n_warnings);
 	return status;
 }
 
 static enum shk_status check_documents(const struct shk_config *config,
 				       const struct shk_policy *policy, struct shk_arena *arena,
-				       struct shk_buf *out)
+				       struct shk_buf *out, FILE *warnings)
 {
 	enum shk_status first = SHK_OK;
 	struct shk_apply_input input;
@@ -93,7 +112,7 @@ static enum shk_status check_documents(const struct shk_config *config,
 	}
 	if (!first && shk_inputs_applies(&config->applies, arena, &input, &err) == SHK_OK) {
 		input.policy = policy;
-		first = check_together(config->ledger, &input, arena, out);
+		first = check_together(config->ledger, &input, arena, out, warnings);
 	}
 	return first;
 }
@@ -110,6 +129,29 @@ static enum shk_status check_snapshots(const struct shk_config *config, struct s
 	return status;
 }
 
+/* Whether a limit can take effect depends on the nodes, so this starts on a ledger in memory. */
+static enum shk_status check_limits(const struct shk_config *config, struct shk_arena *arena,
+				    struct shk_buf *out, FILE *warnings)
+{
+	struct shk_config trial = *config;
+	struct shk_boot boot;
+	struct shk_error err;
+
+	trial.ledger = ":memory:";
+	trial.lease = NULL;
+	if (shk_boot(&trial, &boot, &err)) {
+		finding(out, &err);
+		return err.status;
+	}
+
+	const struct shk_limit_check check =
+	    shk_limit_check_tenants(shk_state_view(boot.state), arena);
+
+	print_warnings(warnings, check.warnings, check.n_warnings);
+	shk_boot_fini(&boot);
+	return SHK_OK;
+}
+
 static enum shk_status check_kubeconfig(const struct shk_config *config, struct shk_buf *out)
 {
 	struct shk_feed *feed = NULL;
@@ -122,7 +164,8 @@ static enum shk_status check_kubeconfig(const struct shk_config *config, struct 
 	return status;
 }
 
-enum shk_status shk_service_check(const struct shk_config *config, struct shk_buf *out)
+enum shk_status shk_service_check(const struct shk_config *config, struct shk_buf *out,
+				  FILE *warnings)
 {
 	struct shk_policy policy;
 	struct shk_arena arena;
@@ -138,11 +181,13 @@ enum shk_status shk_service_check(const struct shk_config *config, struct shk_bu
 		finding(out, &err);
 		keep_first(&first, err.status);
 	}
-	keep_first(&first, check_documents(config, &policy, &arena, out));
+	keep_first(&first, check_documents(config, &policy, &arena, out, warnings));
 	if (config->snapshots.n > 0)
 		keep_first(&first, check_snapshots(config, &arena, out));
 	else if (!first)
 		keep_first(&first, check_kubeconfig(config, out));
+	if (!first && config->snapshots.n > 0 && config->applies.n > 0)
+		first = check_limits(config, &arena, out, warnings);
 	shk_arena_fini(&arena);
 	return first;
 }

@@ -163,8 +163,7 @@ static void check_grants(struct shk_limit_check *check, int64_t now_s)
 	}
 }
 
-struct shk_limit_check shk_limit_check_all(const struct shk_view *view, int64_t now_s,
-					   struct shk_arena *arena)
+struct shk_limit_check shk_limit_check_tenants(const struct shk_view *view, struct shk_arena *arena)
 {
 	const struct shk_documents *documents = view->tenancy->documents;
 	struct shk_limit_check check;
@@ -172,6 +171,14 @@ struct shk_limit_check shk_limit_check_all(const struct shk_view *view, int64_t 
 	shk_limit_check_init(&check, view, arena);
 	for (size_t i = 0; i < documents->n_tenants; i++)
 		shk_limit_check_tenant(&check, &documents->tenants[i]);
+	return check;
+}
+
+struct shk_limit_check shk_limit_check_all(const struct shk_view *view, int64_t now_s,
+					   struct shk_arena *arena)
+{
+	struct shk_limit_check check = shk_limit_check_tenants(view, arena);
+
 	check_grants(&check, now_s);
 	return check;
 }

@@ -29,6 +29,11 @@ void shk_state_free(struct shk_state *state)
 	free(state);
 }
 
+const struct shk_view *shk_state_view(const struct shk_state *state)
+{
+	return &state->current->view;
+}
+
 static struct shk_live *new_live(void)
 {
 	struct shk_live *live = calloc(1, sizeof *live);

@@ -7,6 +7,7 @@ import socket
 import pytest
 
 import shapes
+import town
 from harness import API, defaults, run
 
 
@@ -133,6 +134,17 @@ def test_check(tmp_path, snapshot):
     code, _, err = serve("--snapshot", snapshot, "--listen", "0.0.0.0:1", "--check")
     assert code == 78 and "0.0.0.0" in err
     assert not (tmp_path / "ledger.db").exists()
+
+
+@pytest.mark.parametrize("unit,problem", [("gpuEquivalents@absent", "there is no such NodePool"),
+                                          ("nvidia.com/mig-7g.40gb", "no node has such a resource")])
+def test_check_and_the_log_name_a_limit_without_effect(make_daemon, tmp_path, unit, problem):
+    cluster, tenants = [shapes.cards("a", 4)], town.documents({unit: {"ceiling": "1"}})
+    (tmp_path / "nodes.json").write_text(town.listed(*cluster))
+    (tmp_path / "limits.json").write_text(tenants)
+    code, out, err = serve("--snapshot", tmp_path / "nodes.json", "--apply", tmp_path / "limits.json", "--check")
+    assert (code, out) == (0, "") and err.count(f"{unit} limits nothing: {problem}") == 1
+    assert problem in make_daemon(cluster, tenants).log()
 
 
 def test_ready_line_and_ipv6(make_daemon):

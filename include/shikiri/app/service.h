@@ -5,6 +5,8 @@
 #ifndef SHIKIRI_APP_SERVICE_H
 #define SHIKIRI_APP_SERVICE_H
 
+#include <stdio.h>
+
 #include "shikiri/app/config.h"
 #include "shikiri/app/edition.h"
 #include "shikiri/app/explanation.h"
@@ -32,8 +34,9 @@ enum shk_status shk_service_start(const struct shk_config *config, struct shk_se
 void shk_service_stop(struct shk_service *service);
 
 /* --check: validates everything that start would read and writes one finding a line. Returns the
- * first failure's status, SHK_OK when there is nothing to report. */
-enum shk_status shk_service_check(const struct shk_config *config, struct shk_buf *out);
+ * first failure's status, SHK_OK when there is nothing to report. Warnings are no failures. */
+enum shk_status shk_service_check(const struct shk_config *config, struct shk_buf *out,
+				  FILE *warnings);
 
 /* SIGHUP: policy, documents of --apply files, read again. A bad file leaves the old in force and
  * says so in the log. Doesn't wait. */

@@ -22,7 +22,10 @@ void shk_limit_check_init(struct shk_limit_check *check, const struct shk_view *
 			  struct shk_arena *arena);
 /* Adds the warnings about one tenant, which need not be in the view. */
 void shk_limit_check_tenant(struct shk_limit_check *check, const struct shk_tenant *tenant);
-/* The warnings about the view's tenants, and about its grants that are active at now_s. */
+/* The warnings about the view's tenants. */
+struct shk_limit_check shk_limit_check_tenants(const struct shk_view *view,
+					       struct shk_arena *arena);
+/* Those, and the warnings about its grants that are active at now_s. */
 struct shk_limit_check shk_limit_check_all(const struct shk_view *view, int64_t now_s,
 					   struct shk_arena *arena);
 

@@ -498,18 +498,18 @@ static void check_writes_a_line_for_each_finding(void **state)
 	struct shk_buf out = {0};
 
 	f->config.auths = (struct shk_texts){NULL, 0};
-	assert_int_equal(shk_service_check(&f->config, &out), SHK_OK);
+	assert_int_equal(shk_service_check(&f->config, &out, stderr), SHK_OK);
 	assert_int_equal(out.len, 0);
 
 	fixture_apply_file(f, "e.yaml",
 			   "apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: thief}\n"
 			   "spec: {namespaces: [v]}\n");
-	assert_int_equal(shk_service_check(&f->config, &out), SHK_E_INPUT);
+	assert_int_equal(shk_service_check(&f->config, &out, stderr), SHK_E_INPUT);
 	assert_non_null(strstr(out.data, "Tenant/"));
 	shk_buf_clear(&out);
 	(void)fixture_file(f, "e.yaml", "kind: What\n");
 	f->config.policy = "/nowhere/policy.yaml";
-	assert_int_equal(shk_service_check(&f->config, &out), SHK_E_NOT_FOUND);
+	assert_int_equal(shk_service_check(&f->config, &out, stderr), SHK_E_NOT_FOUND);
 	assert_non_null(strstr(out.data, "/nowhere/policy.yaml: no such file\n"));
 	assert_non_null(strstr(out.data, "e.yaml: "));
 	shk_buf_fini(&out);
