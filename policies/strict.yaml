@@ -59,6 +59,7 @@ spec:
     reserveAfter: 6h              # wait before a pod beyond its guarantee may reserve nodes
     maxReserved: "0.25"           # of the GPUs, but always one pod or group
     groupTimeout: 5m              # a partly bound pod group then counts as stalled
+    inferGroups: [LeaderWorkerSet, PodGroup, KubeflowJob, JobSet, IndexedJob]  # start whole without a declaration
   # Does who raises a tenant's limit have to say why?
   admin: {reasonForRaises: false}
   # How long each allocation's own rows are kept, at least 744h; daily totals stay.

@@ -370,7 +370,8 @@ static int64_t *counter_of(struct shk_map *keys, int64_t *counters, const struct
 static void count_groups(struct world *world, struct shk_pending_pod *pods, size_t n)
 {
 	struct shk_view view = world->draft.view;
-	struct shk_group_census *census = shk_group_census_new(&view, world->arena);
+	struct shk_group_census *census =
+	    shk_group_census_new(&view, world->moment.now_s, world->arena);
 	int64_t *n_without_gpus = SHK_NEW_ARRAY(world->arena, n, int64_t);
 	struct shk_map keys;
 

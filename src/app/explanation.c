@@ -487,7 +487,10 @@ static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
 static void tell_obstacles(struct inquiry *q, struct shk_explanation *out)
 {
 	const char *group = inquiry_group_obstacle(q);
+	const char *setting = inquiry_group_setting(q);
 
+	if (setting)
+		q->elsewhere[out->n_elsewhere++] = setting;
 	if (group)
 		q->elsewhere[out->n_elsewhere++] = group;
 	if (q->decision.furthest == SHK_REASON_RECLAIM_NEEDED &&
@@ -686,7 +689,7 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 {
 	q->plan = shk_service_plan(q->service, q->edition);
 	inquiry_open(q);
-	q->elsewhere = SHK_NEW_ARRAY(q->arena, 7, const char *);
+	q->elsewhere = SHK_NEW_ARRAY(q->arena, 8, const char *);
 	out->queue = inquiry_queue_status(q, false, q->arena);
 	out->priority = q->claim.priority;
 	out->since_s = q->alloc ? q->alloc->since_s : q->pod->created_s;

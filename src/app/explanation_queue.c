@@ -75,8 +75,12 @@ static const char *tell_incomplete(const struct inquiry *q)
 					"The size of group %s is unknown: shikirid has "
 					"not seen its PodGroup",
 					q->pod->group->name);
-	if (!q->member)
+	if (!q->member || entry_of(q)->is_forming)
 		return shk_arena_printf(q->arena, "The members of group %s are still being counted",
+					q->pod->group->name);
+	if (size == SHK_GROUP_SIZE_INFERRED)
+		return shk_arena_printf(q->arena,
+					"Some members of group %s are not in the queue yet",
 					q->pod->group->name);
 	return shk_arena_printf(q->arena, "Group %s has %lld of %lld members", q->pod->group->name,
 				(long long)entry_of(q)->n_members + entry_of(q)->n_started,
@@ -192,6 +196,61 @@ static const char *tell_misfit(const struct inquiry *q)
 	return text;
 }
 
+/* The setting that makes the pod's controller create all members at once, or NULL. */
+static const char *tell_missing_setting(const struct inquiry *q)
+{
+	const char *kind = q->pod->owner.kind;
+
+	if (!q->member || entry_of(q)->state != SHK_ENTRY_INCOMPLETE || entry_of(q)->is_forming ||
+	    !q->pod->group)
+		return NULL;
+	if (shk_str_starts(q->pod->group->key, SHK_GROUP_KEY_REPLICA))
+		return "With startupPolicy: LeaderReady or exclusive placement, the workers are "
+		       "created "
+		       "after their leader. It then starts alone, after 30 s";
+	if (shk_pod_group_may_fall_back(q->pod->group))
+		return "If members are still missing after 30 s, the pods are scheduled one by one";
+	if (shk_str_equals(kind, "Deployment"))
+		return "A rolling update creates only some of the new pods before it waits for "
+		       "them. "
+		       "Set the Deployment's maxSurge: 100%, or its strategy to Recreate";
+	if (shk_str_equals(kind, "StatefulSet"))
+		return "By default a StatefulSet creates each pod only when the previous one runs. "
+		       "Recreate it with podManagementPolicy: Parallel";
+	if (shk_str_equals(kind, "Job"))
+		return "A Job creates at most `parallelism` pods at once. Set that to the group's "
+		       "size";
+	return NULL;
+}
+
+static bool outranks_a_pod(const struct shk_view *view, int64_t priority)
+{
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		for (size_t k = 0; k < view->nodes[i]->n_residents; k++) {
+			if (view->nodes[i]->residents[k].alloc->priority < priority)
+				return true;
+		}
+	}
+	return false;
+}
+
+static const char *tell_no_preemption(const struct inquiry *q)
+{
+	if (!q->member || entry_of(q)->n_members < 2 || entry_of(q)->state != SHK_ENTRY_BLOCKED ||
+	    q->service->config->reclaim == SHK_RECLAIM_EVICT || q->pod->never_preempts ||
+	    !outranks_a_pod(&q->edition->view, entry_of(q)->priority))
+		return NULL;
+	return "A pod group preempts lower-priority pods only if shikirid runs with --reclaim "
+	       "evict";
+}
+
+const char *inquiry_group_setting(const struct inquiry *q)
+{
+	const char *setting = tell_missing_setting(q);
+
+	return setting ? setting : tell_no_preemption(q);
+}
+
 const char *inquiry_group_obstacle(const struct inquiry *q)
 {
 	for (size_t i = 0; q->member && i < entry_of(q)->n_members; i++) {
@@ -258,14 +317,16 @@ static const char *tell_state(const struct inquiry *q)
 static const char *tell_stall(const struct inquiry *q)
 {
 	const struct shk_entry *entry = entry_of(q);
+	int64_t size = shk_pod_group_size(&q->edition->view, q->pod);
 
 	if (!entry->is_stalled)
 		return NULL;
+	if (size == SHK_GROUP_SIZE_INFERRED)
+		size = entry->n_started + (int64_t)entry->n_members;
 	return shk_arena_printf(q->arena,
 				"The group is stalled: only %lld of %lld members were bound within "
 				"queue.groupTimeout, so the others no longer go first",
-				(long long)entry->n_started,
-				(long long)shk_pod_group_size(&q->edition->view, q->pod));
+				(long long)entry->n_started, (long long)size);
 }
 
 static const char *tell_reservation(const struct inquiry *q)
@@ -283,7 +344,8 @@ static const char *tell_reservation(const struct inquiry *q)
 
 static const char *tell_queue(const struct inquiry *q, struct shk_arena *arena)
 {
-	const char *const sentences[] = {tell_stall(q), tell_state(q), tell_reservation(q)};
+	const char *const sentences[] = {shk_group_fallback_text(entry_of(q)->fallback),
+					 tell_stall(q), tell_state(q), tell_reservation(q)};
 	const char *text = "";
 
 	for (size_t i = 0; i < sizeof sentences / sizeof sentences[0]; i++) {
@@ -316,7 +378,8 @@ static void list_reserved_nodes(const struct inquiry *q, bool is_in_list, struct
 struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in_list,
 					     struct shk_arena *arena)
 {
-	const struct shk_pod_group *group = q->pod->group;
+	const struct shk_pod_group *group =
+	    shk_pod_group_is_ignored(&q->edition->view, q->pod) ? NULL : q->pod->group;
 	struct shk_queue_status status = {.group = group && *group->name ? group->name : NULL};
 	const char *oversize = tell_oversize(q, arena);
 

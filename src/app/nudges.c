@@ -57,6 +57,24 @@ static void tell_stalled(struct shk_nudges *nudges, const struct shk_entry *entr
 		(void)shk_feed_event(nudges->feed, &event); /* a full queue drops events first */
 }
 
+static void tell_fallback(struct shk_nudges *nudges, const struct shk_entry *entry)
+{
+	const struct shk_pod *pod = entry->members[0].pod;
+	const struct shk_member *old =
+	    nudges->told ? shk_pending_member(nudges->told, pod->uid) : NULL;
+	const struct shk_kube_request event = {
+	    .namespace_ = pod->namespace_,
+	    .name = pod->name,
+	    .uid = pod->uid,
+	    .reason = "PodGroupSplit",
+	    .message = shk_group_fallback_text(entry->fallback),
+	    .warning = true,
+	};
+
+	if (!old || old->entry->fallback != entry->fallback)
+		(void)shk_feed_event(nudges->feed, &event);
+}
+
 int64_t shk_nudges_send(struct shk_nudges *nudges, const struct shk_pending_plan *plan)
 {
 	int64_t now_ms = shk_clock_boot_ms();
@@ -69,6 +87,8 @@ int64_t shk_nudges_send(struct shk_nudges *nudges, const struct shk_pending_plan
 
 		if (entry->is_stalled)
 			tell_stalled(nudges, entry);
+		if (entry->fallback)
+			tell_fallback(nudges, entry);
 		for (const struct shk_member *member = entry->members;
 		     member < entry->members + entry->n_members && !has_rest; member++) {
 			if (!member->needs_nudge ||

@@ -265,7 +265,9 @@ static void begin(struct shk_service *service, const struct shk_preempt_args *ar
 	shk_claim_build(&call->view, &args->pod, arena, &call->claim);
 	call->pods = shk_pod_index_new(&call->view, shk_edition_pods(call->edition, arena),
 				       call->edition->pods.n, arena);
-	call->census = args->pod.group ? shk_edition_group_census(call->edition, arena) : NULL;
+	call->census = args->pod.group
+			   ? shk_edition_group_census(call->edition, call->moment.now_s, arena)
+			   : NULL;
 	call->ask = (struct shk_need_ask){
 	    .view = &call->view,
 	    .moment = &call->moment,

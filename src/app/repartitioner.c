@@ -187,8 +187,9 @@ static bool may_preempt_all(struct round *round, const struct shk_repartition *p
 	    &round->arena);
 
 	if (!may_preempt(round, pod) ||
-	    !shk_group_is_whole_with(shk_edition_group_census(round->edition, &round->arena), pod,
-				     shk_view_node(view, plan->node)) ||
+	    !shk_group_is_whole_with(
+		shk_edition_group_census(round->edition, shk_clock_wall_s(), &round->arena), pod,
+		shk_view_node(view, plan->node)) ||
 	    !list_victims(round, plan, groups, victims))
 		return false;
 	for (size_t i = 0; i < victims->n; i++) {

@@ -1,5 +1,6 @@
 #include "shikiri/core/group_census.h"
 
+#include "shikiri/core/empty_cluster.h"
 #include "shikiri/core/pod_group.h"
 #include "shikiri/core/pod_index.h"
 #include "shikiri/core/request.h"
@@ -16,6 +17,8 @@ struct tally {
 	struct shk_pod_list others; /* ended or terminating */
 	bool is_summed;             /* the following fields are up to date */
 	bool has_founder_running;
+	bool is_tried;            /* on the empty cluster, */
+	bool is_oversize;         /* with this result */
 	struct successes own;     /* of the controllers of running and Pending members */
 	struct successes related; /* the run's others */
 };
@@ -23,6 +26,8 @@ struct tally {
 struct shk_group_census {
 	const struct shk_view *view;
 	struct shk_arena *arena;
+	int64_t now_s;
+	struct shk_empty_cluster *empty; /* NULL until it is needed */
 	struct shk_map uids;
 	struct shk_map by_key; /* index into tallies */
 	struct tally *tallies;
@@ -42,14 +47,17 @@ bool shk_pod_is_succeeded_member(const struct shk_view *view, const struct shk_p
 
 	return pod->phase == SHK_PHASE_SUCCEEDED && pod->deletion_grace_s == 0 &&
 	       is_gpu_member(view, pod) && !shk_str_equals(kind, "Deployment") &&
-	       !shk_str_equals(kind, "ReplicaSet") && !shk_str_equals(kind, "StatefulSet");
+	       !shk_str_equals(kind, "ReplicaSet") && !shk_str_equals(kind, "StatefulSet") &&
+	       !shk_str_starts(pod->group->key, SHK_GROUP_KEY_REPLICA);
 }
 
-struct shk_group_census *shk_group_census_new(const struct shk_view *view, struct shk_arena *arena)
+struct shk_group_census *shk_group_census_new(const struct shk_view *view, int64_t now_s,
+					      struct shk_arena *arena)
 {
 	struct shk_group_census *census = SHK_NEW(arena, struct shk_group_census);
 
 	census->view = view;
+	census->now_s = now_s;
 	census->arena = arena;
 	shk_map_init(&census->uids, arena, 0);
 	shk_map_init(&census->by_key, arena, 0);
@@ -84,7 +92,7 @@ void shk_group_census_add(struct shk_group_census *census, const struct shk_pod 
 	list->items =
 	    shk_arena_grow(census->arena, list->items, list->n, &list->cap, sizeof(void *));
 	list->items[list->n++] = pod;
-	tally->is_summed = false;
+	tally->is_summed = tally->is_tried = false;
 }
 
 /* --- the current run -------------------------------------------------------------------------- */
@@ -162,18 +170,14 @@ static void sum_up(const struct shk_group_census *census, struct tally *tally)
 
 /* --- counts ----------------------------------------------------------------------------------- */
 
-struct shk_group_count shk_group_census_count(struct shk_group_census *census,
-					      const struct shk_pod *pod, int64_t size,
-					      int64_t n_pending)
+static struct shk_group_count count_missing(const struct tally *tally, int64_t size,
+					    int64_t n_pending)
 {
-	struct tally *tally = find_tally(census, pod);
 	struct shk_group_count count = {.n_running = (int64_t)tally->running.n,
 					.running = tally->running.items};
 
 	if (size <= 1)
 		return count;
-	if (!tally->is_summed)
-		sum_up(census, tally);
 
 	/* As many successes as the size are a run that is over. */
 	int64_t n_related = tally->related.n % size;
@@ -185,6 +189,108 @@ struct shk_group_count shk_group_census_count(struct shk_group_census *census,
 		n_missing = n_pending;
 	count.n_missing = n_missing > 0 ? n_missing : 0;
 	return count;
+}
+
+/* The members that exist, also gated ones. Pods that come after a member was bound are single. */
+static int64_t infer_size(const struct tally *tally)
+{
+	size_t size = tally->running.n + tally->pending.n;
+
+	for (size_t i = 0; i < tally->running.n; i++) {
+		if (tally->running.items[i]->node_name)
+			return 0;
+	}
+	return tally->own.n == 0 && size <= SHK_GROUP_SIZE_MAX ? (int64_t)size : 0;
+}
+
+static bool is_oversize(struct shk_group_census *census, struct tally *tally)
+{
+	if (census->view->not_ready)
+		return false;
+	if (!census->empty)
+		census->empty = shk_empty_cluster_new(census->view, census->now_s, census->arena);
+	if (!tally->is_tried)
+		tally->is_oversize =
+		    !shk_empty_cluster_holds(census->empty, &tally->running, &tally->pending);
+	tally->is_tried = true;
+	return tally->is_oversize;
+}
+
+/* When the wait for further members ends; 0: it has ended. The clock has whole seconds. */
+static int64_t wait_until_s(const struct shk_group_census *census, const struct shk_pod *pod,
+			    bool is_forming)
+{
+	const struct shk_group_source *source = &census->view->groups;
+	struct shk_group_history history;
+	int64_t due_s;
+
+	if (!source->history)
+		return 0;
+	history = source->history(source->context, pod);
+	if (history.n_members == 0) /* the watch has not shown the pod yet */
+		history.appeared_s = history.changed_s = census->now_s;
+	due_s = 1 + (is_forming ? history.appeared_s + SHK_GROUP_QUIET_S
+				: history.changed_s + SHK_GROUP_MISSING_S);
+	return due_s > census->now_s ? due_s : 0;
+}
+
+static void fall_back(struct shk_group_census *census, const struct shk_pod *pod, int64_t n_pending,
+		      struct shk_group_count *count)
+{
+	struct tally *tally = find_tally(census, pod);
+
+	if (n_pending > (int64_t)tally->pending.n)
+		n_pending = (int64_t)tally->pending.n;
+	if (count->n_missing > n_pending && !count->has_started) {
+		count->due_s = wait_until_s(census, pod, false);
+		if (count->due_s == 0)
+			count->fallback = SHK_FALLBACK_INCOMPLETE;
+	} else if (shk_pod_group_declared_size(census->view, pod) == SHK_GROUP_SIZE_INFERRED &&
+		   is_oversize(census, tally)) {
+		count->fallback = SHK_FALLBACK_OVERSIZE;
+	}
+	if (count->fallback)
+		count->n_missing = 0;
+}
+
+struct shk_group_count shk_group_census_count(struct shk_group_census *census,
+					      const struct shk_pod *pod, int64_t size,
+					      int64_t n_pending)
+{
+	struct tally *tally = find_tally(census, pod);
+	/* The caller may have subtracted members without GPUs from SHK_GROUP_SIZE_INFERRED. */
+	bool is_open = pod->group->inferred_from && size > SHK_GROUP_SIZE_MAX;
+	struct shk_group_count count;
+
+	if (!tally->is_summed)
+		sum_up(census, tally);
+	if (is_open)
+		size = infer_size(tally);
+	count = count_missing(tally, size, n_pending);
+	if (is_open && size > 0 && !count.has_started)
+		count.due_s = wait_until_s(census, pod, true);
+	count.is_forming = count.due_s > 0;
+	if (count.is_forming)
+		count.n_missing = size + 1;
+	else if (count.n_missing > 0 && shk_pod_group_may_fall_back(pod->group))
+		fall_back(census, pod, n_pending, &count);
+	return count;
+}
+
+const char *shk_group_fallback_text(enum shk_group_fallback fallback)
+{
+	switch (fallback) {
+	case SHK_FALLBACK_INCOMPLETE:
+		return "The group's pods are scheduled one by one, because members were still "
+		       "missing after 30 s";
+	case SHK_FALLBACK_OVERSIZE:
+		return "The group's pods are scheduled one by one, because together they would "
+		       "never "
+		       "fit the tenant's ceiling or the cluster";
+	case SHK_FALLBACK_NONE:
+		break;
+	}
+	return NULL;
 }
 
 static bool shares_domain(const struct shk_view *view, const struct shk_group_count *count,

@@ -8,12 +8,14 @@
 
 int64_t shk_native_group_size(const struct shk_native_group *group)
 {
-	return group->fault ? SHK_GROUP_SIZE_MAX + 1 : group->min_count;
+	return group->fault || group->min_count > SHK_GROUP_SIZE_MAX ? SHK_GROUP_SIZE_MAX + 1
+								     : group->min_count;
 }
 
 struct native_list {
-	struct shk_map sizes; /* by "namespace/name" */
+	struct shk_map sizes; /* by "api/namespace/name" */
 	struct shk_group_source rest;
+	bool has_native;
 };
 
 static int64_t min_count_in(const struct shk_group_source *source, const struct shk_pod *pod)
@@ -27,10 +29,13 @@ static int64_t find_listed(const void *context, const struct shk_pod *pod)
 	char key[KEY_SIZE];
 	uint32_t size;
 
-	(void)snprintf(key, sizeof key, "%s/%s", pod->namespace_, pod->group->name);
+	(void)snprintf(key, sizeof key, "%d/%s/%s", (int)pod->group->api, pod->namespace_,
+		       pod->group->name);
 	if (shk_map_find(&list->sizes, key, &size))
 		return size;
-	return list->rest.min_count ? min_count_in(&list->rest, pod) : SHK_GROUP_SIZE_UNKNOWN;
+	if (list->rest.min_count)
+		return min_count_in(&list->rest, pod);
+	return list->has_native ? SHK_GROUP_SIZE_UNKNOWN : 0;
 }
 
 static int64_t count_deleted_in_rest(const void *context, const struct shk_pod *pod)
@@ -50,24 +55,53 @@ void shk_view_add_native_groups(struct shk_view *view, const struct shk_native_g
 
 	list->rest = view->groups;
 	shk_map_init(&list->sizes, arena, n);
-	for (size_t i = 0; i < n; i++)
-		(void)shk_map_add(
-		    &list->sizes,
-		    shk_arena_printf(arena, "%s/%s", groups[i].namespace_, groups[i].name),
-		    (uint32_t)shk_native_group_size(&groups[i]));
+	for (size_t i = 0; i < n; i++) {
+		list->has_native |= groups[i].api == SHK_GROUP_API_NATIVE;
+		(void)shk_map_add(&list->sizes,
+				  shk_arena_printf(arena, "%d/%s/%s", (int)groups[i].api,
+						   groups[i].namespace_, groups[i].name),
+				  (uint32_t)shk_native_group_size(&groups[i]));
+	}
 	view->groups = (struct shk_group_source){.min_count = find_listed,
 						 .context = list,
 						 .n_deleted_successes = count_deleted_in_rest};
 }
 
+bool shk_pod_group_is_ignored(const struct shk_view *view, const struct shk_pod *pod)
+{
+	return pod->group && pod->group->inferred_from &&
+	       !(view->policy->queue.infer_groups & pod->group->inferred_from);
+}
+
+bool shk_pod_group_may_fall_back(const struct shk_pod_group *group)
+{
+	return group->inferred_from || shk_str_starts(group->key, SHK_GROUP_KEY_KUEUE) ||
+	       shk_str_starts(group->key, SHK_GROUP_KEY_REPLICA);
+}
+
+/* Such a group is never invalid: with a size that is too large, its pods are single pods. */
+static int64_t undeclared_size(const struct shk_view *view, const struct shk_pod *pod)
+{
+	int64_t min_member = pod->group->api ? min_count_in(&view->groups, pod) : 0;
+
+	if (shk_pod_group_is_ignored(view, pod))
+		return 0;
+	if (min_member == 0 || min_member == SHK_GROUP_SIZE_UNKNOWN)
+		return pod->group->size;
+	return min_member <= SHK_GROUP_SIZE_MAX ? min_member : 0;
+}
+
 static int64_t stated_size(const struct shk_view *view, const struct shk_pod *pod)
 {
+	if (pod->group->inferred_from)
+		return undeclared_size(view, pod);
 	return pod->group->size > 0 ? pod->group->size : min_count_in(&view->groups, pod);
 }
 
 static bool is_too_large(int64_t size)
 {
-	return size > SHK_GROUP_SIZE_MAX && size != SHK_GROUP_SIZE_UNKNOWN;
+	return size > SHK_GROUP_SIZE_MAX && size != SHK_GROUP_SIZE_UNKNOWN &&
+	       size != SHK_GROUP_SIZE_INFERRED;
 }
 
 const char *shk_pod_group_fault(const struct shk_view *view, const struct shk_pod *pod)
@@ -84,7 +118,8 @@ const char *shk_pod_group_fault(const struct shk_view *view, const struct shk_po
 static bool counts_cpu_members(const struct shk_pod_group *group)
 {
 	return shk_str_starts(group->key, SHK_GROUP_KEY_NATIVE) ||
-	       shk_str_starts(group->key, SHK_GROUP_KEY_KUEUE);
+	       shk_str_starts(group->key, SHK_GROUP_KEY_KUEUE) ||
+	       shk_str_starts(group->key, SHK_GROUP_KEY_REPLICA) || group->api;
 }
 
 bool shk_pod_is_cpu_member(const struct shk_view *view, const struct shk_pod *pod)
@@ -105,6 +140,12 @@ int64_t shk_pod_group_size(const struct shk_view *view, const struct shk_pod *po
 	const struct shk_group_source *source = &view->groups;
 	int64_t size = shk_pod_group_declared_size(view, pod);
 
+	if (size == SHK_GROUP_SIZE_INFERRED) {
+		size = source->history ? source->history(source->context, pod).size : 0;
+		if (size == 0)
+			return SHK_GROUP_SIZE_INFERRED;
+		return is_too_large(size) ? 0 : size;
+	}
 	if (size == 0 || size == SHK_GROUP_SIZE_UNKNOWN || !source->n_cpu_members ||
 	    !counts_cpu_members(pod->group))
 		return size;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "shikiri/base/sort.h"
+#include "shikiri/core/pod_group.h"
 #include "shikiri/core/view.h"
 
 #define NAME_SIZE      ((size_t)512) /* of a pod's name and a volume's, joined */
@@ -136,9 +137,11 @@ static const char *claim_name(const struct shk_pod *pod, const struct shk_pod_vo
 
 /* The first member that starts decides where a shared claim is provisioned, for all of them. A
  * StatefulSet's claims end with their pod's name. */
-static bool may_be_shared(const struct shk_pod *pod, const struct shk_pod_volume *volume)
+static bool may_be_shared(const struct shk_view *view, const struct shk_pod *pod,
+			  const struct shk_pod_volume *volume)
 {
-	return pod->group && volume->naming == SHK_CLAIM_NAMED &&
+	return pod->group && !shk_pod_group_is_ignored(view, pod) &&
+	       volume->naming == SHK_CLAIM_NAMED &&
 	       !(pod->name && shk_str_ends(volume->name, pod->name));
 }
 
@@ -164,7 +167,7 @@ static struct reduction reduce(const struct shk_view *view, const struct shk_pod
 	reduction = claim->is_bound ? reduce_bound(source, claim, is_ephemeral)
 				    : reduce_unbound(source, claim);
 	reduction.is_exclusive = claim->is_exclusive && !is_ephemeral;
-	if (!claim->is_bound && !claim->nodes && may_be_shared(pod, volume))
+	if (!claim->is_bound && !claim->nodes && may_be_shared(view, pod, volume))
 		reduction.is_unknown = true;
 	return reduction;
 }

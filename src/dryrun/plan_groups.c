@@ -90,7 +90,7 @@ static void count_other_pod(struct planner *planner, const struct shk_pod *pod)
 
 	if (group)
 		group->n_without_gpus += shk_pod_is_cpu_member(view, pod);
-	if (pod->group && !shk_pod_group_fault(view, pod) &&
+	if (pod->group && !pod->group->inferred_from && !shk_pod_group_fault(view, pod) &&
 	    shk_pod_group_declared_size(view, pod) == 0)
 		shk_planner_caveat(
 		    planner,
@@ -103,10 +103,11 @@ void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
 	const struct shk_plan_order *order = planner->order;
 	struct shk_map *index = &planner->group_index;
 	struct shk_group_census *census =
-	    shk_group_census_new(&planner->draft.view, planner->arena);
+	    shk_group_census_new(&planner->draft.view, planner->moment.now_s, planner->arena);
 
 	shk_view_add_native_groups(&planner->draft.view, order->native_groups,
 				   order->n_native_groups, planner->arena);
+	planner->draft.view.groups.history = NULL;
 	shk_map_init(index, planner->arena, 0);
 	planner->groups = SHK_NEW_ARRAY(planner->arena, order->n_pods, struct plan_group);
 	for (size_t i = 0; i < order->n_pods; i++) {

@@ -4,13 +4,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/core/request.h"
+
 #define KEY_SIZE    704            /* a namespace, a group's key and a controller */
 #define SWEEP_EVERY ((size_t)1024) /* new controllers with deleted Succeeded members */
 
-/* A number for one group. */
+/* A number or a history for one group. */
 struct group_object {
 	struct shk_object head;
 	int64_t n;
+	struct shk_group_history history;
 	bool is_orphan; /* of successes: the last sweep found no pod of the controller */
 	char key[];
 };
@@ -54,12 +57,19 @@ static void note_change(struct shk_world *world)
 
 /* --- PodGroups ------------------------------------------------------------------------------- */
 
+static const char *api_key_of(char *key, enum shk_group_api api, const char *namespace_,
+			      const char *name)
+{
+	(void)snprintf(key, KEY_SIZE, "%d/%s/%s", (int)api, namespace_, name);
+	return key;
+}
+
 void shk_world_native_group(struct shk_world *world, const struct shk_native_group *group)
 {
 	struct shk_index *index = &world->next->groups.min_counts;
 	char key[KEY_SIZE];
 
-	key_of(key, group->namespace_, group->name);
+	api_key_of(key, group->api, group->namespace_, group->name);
 	if (get(index, key, SHK_GROUP_SIZE_UNKNOWN) == shk_native_group_size(group))
 		return;
 	put(index, key, shk_native_group_size(group));
@@ -71,12 +81,12 @@ void shk_world_native_group_gone(struct shk_world *world, const struct shk_nativ
 	char key[KEY_SIZE];
 
 	if (shk_index_remove(&world->next->groups.min_counts,
-			     key_of(key, group->namespace_, group->name)))
+			     api_key_of(key, group->api, group->namespace_, group->name)))
 		note_change(world);
 }
 
-void shk_world_native_groups_keep(struct shk_world *world, const char *const *keys, size_t n,
-				  struct shk_arena *arena)
+void shk_world_native_groups_keep(struct shk_world *world, enum shk_group_api api,
+				  const char *const *keys, size_t n, struct shk_arena *arena)
 {
 	struct shk_index *index = &world->next->groups.min_counts;
 	size_t n_known = index->n;
@@ -84,8 +94,10 @@ void shk_world_native_groups_keep(struct shk_world *world, const char *const *ke
 
 	for (size_t i = 0; i < n_known; i++) {
 		const char *key = ((struct group_object *)all[i])->key;
+		const char *name = strchr(key, '/') + 1;
 
-		if (n > 0 && bsearch(&key, keys, n, sizeof *keys, shk_str_compare))
+		if (key[0] != '0' + (int)api ||
+		    (n > 0 && bsearch(&name, keys, n, sizeof *keys, shk_str_compare)))
 			continue;
 		(void)shk_index_remove(index, shk_arena_strdup(arena, key));
 		note_change(world);
@@ -132,6 +144,71 @@ static void follow_cpu_member(struct shk_world *world, const char *uid, struct s
 		shk_index_put(members, pod->pod.uid, &pod->head);
 	else if (old)
 		(void)shk_index_remove(members, uid);
+}
+
+/* --- histories ------------------------------------------------------------------------------- */
+
+static struct shk_group_history find_history(const void *context, const struct shk_pod *pod)
+{
+	const struct shk_edition_groups *groups = context;
+	char key[KEY_SIZE];
+	const struct group_object *object = (struct group_object *)shk_index_get(
+	    &groups->histories, key_of(key, pod->namespace_, pod->group->key));
+
+	return object ? object->history : (struct shk_group_history){0};
+}
+
+/* A member goes from old to pod; either may be NULL. The first list after a start shows pods of any
+ * age in any order, so it takes them all for founders. */
+static void note_member(struct shk_world *world, const struct shk_pod *old,
+			const struct shk_pod *pod)
+{
+	struct shk_edition *edition = world->next;
+	const struct shk_pod *member = pod ? pod : old;
+	struct shk_group_history history = find_history(&edition->groups, member);
+	bool is_listed = !edition->is_known && !old && member->created_s < world->now_s;
+	int64_t at_s = is_listed ? member->created_s : world->now_s;
+	char key[KEY_SIZE];
+
+	history.n_members += (pod != NULL) - (old != NULL);
+	history.n_bound += (pod && pod->node_name) - (old && old->node_name);
+	if (history.n_bound == 0)
+		history.size = 0;
+	else if (history.size == 0 || (!edition->is_known && history.size < history.n_members))
+		history.size = history.n_members;
+	if (!old && at_s > history.appeared_s)
+		history.appeared_s = at_s;
+	if ((!old || !pod || old->gated != pod->gated) && at_s > history.changed_s)
+		history.changed_s = at_s;
+	key_of(key, member->namespace_, member->group->key);
+	if (history.n_members > 0)
+		put(&edition->groups.histories, key, 0)->history = history;
+	else
+		(void)shk_index_remove(&edition->groups.histories, key);
+}
+
+static bool has_history(const struct shk_view *view, const struct shk_pod *pod)
+{
+	return pod->group && !pod->group->fault && shk_pod_group_may_fall_back(pod->group) &&
+	       !pod->deleting && !shk_pod_is_ended(pod) && shk_pod_is_managed(pod, view);
+}
+
+static void follow_gpu_member(struct shk_world *world, const char *uid, struct shk_pod_object *pod)
+{
+	struct shk_index *members = &world->next->groups.members;
+	const struct shk_pod_object *old =
+	    members->n > 0 ? (struct shk_pod_object *)shk_index_get(members, uid) : NULL;
+	bool counts = pod && has_history(&world->next->view, &pod->pod);
+	bool stays = old && counts && strcmp(old->pod.group->key, pod->pod.group->key) == 0;
+
+	if (old && !stays)
+		note_member(world, &old->pod, NULL);
+	if (counts) {
+		note_member(world, stays ? &old->pod : NULL, &pod->pod);
+		shk_index_put(members, pod->pod.uid, &pod->head);
+	} else if (old) {
+		(void)shk_index_remove(members, uid);
+	}
 }
 
 /* --- Succeeded members that were deleted ----------------------------------------------------- */
@@ -206,6 +283,7 @@ void shk_world_group_member(struct shk_world *world, const struct shk_pod_object
 	else if (old && old != pod)
 		pod->pod.has_joined_late = joins_late(world->next, &old->pod, pod->pod.group);
 	follow_cpu_member(world, pod ? pod->pod.uid : old->pod.uid, pod);
+	follow_gpu_member(world, pod ? pod->pod.uid : old->pod.uid, pod);
 }
 
 /* --- in the edition -------------------------------------------------------------------------- */
@@ -215,7 +293,8 @@ static int64_t find_min_count(const void *context, const struct shk_pod *pod)
 	const struct shk_edition_groups *groups = context;
 	char key[KEY_SIZE];
 
-	return get(&groups->min_counts, key_of(key, pod->namespace_, pod->group->name),
+	return get(&groups->min_counts,
+		   api_key_of(key, pod->group->api, pod->namespace_, pod->group->name),
 		   groups->are_hidden ? 0 : SHK_GROUP_SIZE_UNKNOWN);
 }
 
@@ -235,10 +314,10 @@ static int64_t count_deleted_successes(const void *context, const struct shk_pod
 	return get(&groups->successes, controller_key_of(key, pod), 0);
 }
 
-struct shk_group_census *shk_edition_group_census(const struct shk_edition *edition,
+struct shk_group_census *shk_edition_group_census(const struct shk_edition *edition, int64_t now_s,
 						  struct shk_arena *arena)
 {
-	struct shk_group_census *census = shk_group_census_new(&edition->view, arena);
+	struct shk_group_census *census = shk_group_census_new(&edition->view, now_s, arena);
 	const struct shk_pod *const *pods = shk_edition_pods(edition, arena);
 
 	for (size_t i = 0; i < edition->pods.n; i++) {
@@ -253,7 +332,7 @@ struct shk_group_census *shk_edition_group_census(const struct shk_edition *edit
 struct shk_group_source shk_edition_groups_source(const struct shk_edition_groups *groups)
 {
 	return (struct shk_group_source){find_min_count, count_cpu_members, groups,
-					 count_deleted_successes};
+					 count_deleted_successes, find_history};
 }
 
 void shk_edition_groups_copy(struct shk_edition_groups *ret_copy,
@@ -261,6 +340,8 @@ void shk_edition_groups_copy(struct shk_edition_groups *ret_copy,
 {
 	ret_copy->are_hidden = from->are_hidden;
 	ret_copy->n_successes_swept = from->n_successes_swept;
+	shk_index_copy(&ret_copy->members, &from->members);
+	shk_index_copy(&ret_copy->histories, &from->histories);
 	shk_index_copy(&ret_copy->successes, &from->successes);
 	shk_index_copy(&ret_copy->min_counts, &from->min_counts);
 	shk_index_copy(&ret_copy->cpu_members, &from->cpu_members);
@@ -272,5 +353,7 @@ void shk_edition_groups_fini(struct shk_edition_groups *groups)
 	shk_index_fini(&groups->min_counts);
 	shk_index_fini(&groups->cpu_members);
 	shk_index_fini(&groups->cpu_counts);
+	shk_index_fini(&groups->members);
+	shk_index_fini(&groups->histories);
 	shk_index_fini(&groups->successes);
 }

@@ -7,6 +7,8 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/mirror/pod_groups.h"
 
+#define POLL_MS INT64_C(200) /* in the last second of a wait for members */
+
 struct candidate {
 	const struct shk_pod *pod;
 	const char *group_key; /* with the namespace; NULL: in no group */
@@ -154,13 +156,23 @@ static void add_outline(struct gathering *g, struct outline outline)
 	g->outlines[g->n_outlines++] = outline;
 }
 
-/* Returns how many of the pods, the oldest, the group takes. The others are single entries. */
-static size_t add_group(struct gathering *g, struct candidate *pods, size_t n)
+static struct shk_group_count count_group(struct gathering *g, const struct shk_pod *pod, size_t n)
 {
-	int64_t size = shk_pod_group_size(g->p->view, pods[0].pod);
-	enum shk_entry_state state = SHK_ENTRY_UNFIT;
+	struct planning *p = g->p;
 	const struct shk_group_count count =
-	    shk_group_census_count(g->census, pods[0].pod, size, (int64_t)n);
+	    shk_group_census_count(g->census, pod, shk_pod_group_size(p->view, pod), (int64_t)n);
+
+	if (count.due_s > 0)
+		shk_plan_expire_at(p, p->input->now_ms + POLL_MS +
+					  (count.due_s - p->moment.now_s - 1) * 1000);
+	return count;
+}
+
+/* Returns how many of the pods, the oldest, the group takes. The others are single entries. */
+static size_t add_group(struct gathering *g, struct candidate *pods, size_t n,
+			struct shk_group_count count)
+{
+	enum shk_entry_state state = SHK_ENTRY_UNFIT;
 	int64_t missing = count.n_missing;
 
 	if (missing <= 0)
@@ -182,14 +194,18 @@ static void add_outlines(struct gathering *g)
 {
 	for (size_t from = 0, to; from < g->n; from = to) {
 		const char *key = g->candidates[from].group_key;
+		struct shk_group_count count = {0};
 
 		to = from + 1;
 		while (key && to < g->n_in_groups && strcmp(key, g->candidates[to].group_key) == 0)
 			to++;
 		if (key)
-			from += add_group(g, &g->candidates[from], to - from);
+			count = count_group(g, g->candidates[from].pod, to - from);
+		from += add_group(g, &g->candidates[from], to - from, count);
 		for (; from < to; from++)
-			add_outline(g, (struct outline){.members = &g->candidates[from], .n = 1});
+			add_outline(g, (struct outline){.members = &g->candidates[from],
+							.n = 1,
+							.count.fallback = count.fallback});
 	}
 }
 
@@ -208,6 +224,8 @@ static void inherit(struct planning *p, struct entry *entry)
 		/* A single pod that joins a group passes no turn on to it. */
 		if (old && !old->entry->group == !entry->pub.group)
 			entry->previous = entry_of(old);
+		else if (old && old->entry->state == SHK_ENTRY_INCOMPLETE)
+			history->single_ms = p->input->now_ms;
 	}
 	if (!entry->previous)
 		return;
@@ -244,11 +262,22 @@ static void note_started(const struct planning *p, struct entry *entry,
 	entry->pub.group = outline->members->pod->group;
 	entry->pub.state = outline->state;
 	entry->pub.n_started = outline->count.n_running;
+	entry->pub.is_forming = outline->count.is_forming;
 	entry->pub.has_started = outline->count.has_started;
 	entry->is_settled = outline->state != SHK_ENTRY_UNFIT;
 	entry->started_s = first ? first->since_s : 0;
 	entry->domain =
 	    shk_entry_domain(&entry->pub, first ? shk_view_node(p->view, first->node) : NULL);
+}
+
+/* kube-scheduler could not preempt for the pod while its group was incomplete, and nothing else
+ * would make it try again. */
+static void retry_single(const struct planning *p, struct entry *entry)
+{
+	if (entry->history.single_ms > 0 && p->input->attempts)
+		entry->members->needs_nudge =
+		    p->input->attempts(p->input->context, entry->members->pod->uid).nudged_ms <
+		    entry->history.single_ms;
 }
 
 static void add_entry(struct planning *p, const struct outline *outline)
@@ -264,12 +293,14 @@ static void add_entry(struct planning *p, const struct outline *outline)
 					.n_members = outline->n,
 					.tenant = tenant->name,
 					.priority = outline->rank.priority,
-					.since_s = outline->rank.since_s};
+					.since_s = outline->rank.since_s,
+					.fallback = outline->count.fallback};
 	if (outline->count.n_missing > 0)
 		note_started(p, entry, outline);
 	for (size_t i = 0; i < outline->n; i++)
 		add_member(p, entry, &outline->members[i]);
 	inherit(p, entry);
+	retry_single(p, entry);
 	if (tenant->n++ == 0)
 		tenant->entries = entry;
 }
@@ -291,7 +322,7 @@ void shk_entries_gather(struct planning *p)
 
 	list_candidates(&g);
 	if (g.n_in_groups > 0) {
-		g.census = shk_edition_group_census(p->input->edition, &p->arena);
+		g.census = shk_edition_group_census(p->input->edition, p->moment.now_s, &p->arena);
 		p->plan->work += (int64_t)p->input->edition->pods.n;
 	}
 	g.outlines = SHK_NEW_ARRAY(&p->arena, g.n, struct outline);

@@ -160,7 +160,8 @@ static void find_groups(struct round *round)
 		waiter->group->n_pending += waiter->is_ungated || !own_obstacle(round, waiter);
 	}
 	if (index.n > 0)
-		round->census = shk_edition_group_census(round->edition, round->arena);
+		round->census =
+		    shk_edition_group_census(round->edition, round->now_s, round->arena);
 }
 
 static struct shk_group_count count_group(const struct round *round, const struct waiter *waiter)

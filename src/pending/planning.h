@@ -17,6 +17,7 @@ struct entry_history {
 	int64_t nudged_ms; /* when all members had been nudged in that turn */
 	int64_t held_ms;   /* since when it has a hold */
 	int64_t lapsed_ms;
+	int64_t single_ms;  /* when it left an incomplete group */
 	int64_t backoff_ms; /* until then it gets no turn */
 	int64_t n_lapses;
 	int64_t firm_ms;          /* from then on its reservation does not yield */

@@ -215,8 +215,8 @@ static enum shk_status take_pod_groups(struct shk_step *step, const struct shk_f
 		const struct shk_listed *listed = &facts[i].listed;
 
 		if (facts[i].op == SHK_FACT_LISTED) {
-			shk_world_native_groups_keep(&step->world, listed->keys, listed->n,
-						     &step->arena);
+			shk_world_native_groups_keep(&step->world, SHK_GROUP_API_NATIVE,
+						     listed->keys, listed->n, &step->arena);
 			shk_world_native_groups_hidden(&step->world, listed->version[0] == '\0');
 		} else if (facts[i].op == SHK_FACT_GONE) {
 			shk_world_native_group_gone(&step->world, &facts[i].native_group);

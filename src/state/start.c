@@ -183,9 +183,13 @@ static void load_budgets(struct shk_world *world, const struct shk_cluster *clus
 /* A snapshot without any PodGroup was probably taken without that kind. */
 static void load_pod_groups(struct shk_world *world, const struct shk_cluster *cluster)
 {
-	for (size_t i = 0; i < cluster->n_native_groups; i++)
+	bool has_native = false;
+
+	for (size_t i = 0; i < cluster->n_native_groups; i++) {
 		shk_world_native_group(world, &cluster->native_groups[i]);
-	shk_world_native_groups_hidden(world, cluster->n_native_groups == 0);
+		has_native |= cluster->native_groups[i].api == SHK_GROUP_API_NATIVE;
+	}
+	shk_world_native_groups_hidden(world, !has_native);
 }
 
 static void load_storage(struct shk_world *world, const struct shk_cluster *cluster)

@@ -142,7 +142,7 @@ static void note_skipped(struct reader *r, struct shk_sv kind, struct shk_sv api
 static bool is_version_of(unsigned kind, struct shk_sv api_version)
 {
 	return shk_sv_is(api_version, kind_rows[kind].api_version) ||
-	       (kind == KIND_NATIVE_GROUP && shk_sv_is(api_version, "scheduling.k8s.io/v1alpha2"));
+	       (kind == KIND_NATIVE_GROUP && native_group_is_version(api_version));
 }
 
 static struct head make_head(struct reader *r, struct shk_sv kind, struct shk_sv api_version,
@@ -284,8 +284,10 @@ static enum shk_status add_native_group(struct reader *r, const struct spot *spo
 
 	if (!status)
 		status = object_require(spot, "namespace", item->namespace_);
-	return status ? status
-		      : see_object(r, KIND_NATIVE_GROUP, item->namespace_, item->name, NULL);
+	if (status)
+		return status;
+	return see_object(r, KIND_NATIVE_GROUP, item->namespace_,
+			  native_group_id(item, spot->arena), NULL);
 }
 
 static enum shk_status add_device_class(struct reader *r, const struct spot *spot,

@@ -1,9 +1,12 @@
-/* native_group.c - Kubernetes' PodGroup. v1alpha2 and v1beta1 agree in the fields read here. */
+/* native_group.c - the PodGroups of Kubernetes, coscheduling and Volcano. Kubernetes' v1alpha2 and
+ * v1beta1 agree in the fields read here. */
 #include "objects.h"
 
 struct native_draft {
 	struct object_meta meta;
+	const char *api_version;
 	int64_t min_count;
+	int64_t min_member;
 };
 
 static const struct field gang_fields[] = {
@@ -25,12 +28,17 @@ static const struct shape policy_shape = {SHAPE_FIELDS(policy_fields)};
 
 static const struct field spec_fields[] = {
     {.key = "schedulingPolicy", .read = read_object, .rule = &policy_shape},
+    {.key = "minMember",
+     .read = read_int,
+     .offset = offsetof(struct native_draft, min_member),
+     .max = INT32_MAX},
 };
 
 static const struct shape spec_shape = {SHAPE_FIELDS(spec_fields)};
 
 static const struct field group_fields[] = {
     {.key = "kind", .read = read_ignored}, /* object_parse looks at it */
+    {.key = "apiVersion", .read = read_text, .offset = offsetof(struct native_draft, api_version)},
     {.key = "metadata",
      .read = read_object,
      .offset = offsetof(struct native_draft, meta),
@@ -40,12 +48,46 @@ static const struct field group_fields[] = {
 
 const struct shape shk_native_group_shape = {SHAPE_FIELDS(group_fields)};
 
+static const char *const api_groups[] = {
+    [SHK_GROUP_API_NATIVE] = "scheduling.k8s.io",
+    [SHK_GROUP_API_COSCHEDULING] = "scheduling.x-k8s.io",
+    [SHK_GROUP_API_VOLCANO] = "scheduling.volcano.sh",
+};
+
+enum shk_group_api pod_group_api(const char *api_version)
+{
+	if (!api_version)
+		return SHK_GROUP_API_NATIVE;
+	if (shk_str_starts(api_version, api_groups[SHK_GROUP_API_COSCHEDULING]) ||
+	    shk_str_starts(api_version, "scheduling.sigs.k8s.io"))
+		return SHK_GROUP_API_COSCHEDULING;
+	return shk_str_starts(api_version, api_groups[SHK_GROUP_API_VOLCANO])
+		   ? SHK_GROUP_API_VOLCANO
+		   : SHK_GROUP_API_NATIVE;
+}
+
+bool native_group_is_version(struct shk_sv api_version)
+{
+	return shk_sv_is(api_version, "scheduling.k8s.io/v1alpha2") ||
+	       shk_sv_is(api_version, "scheduling.x-k8s.io/v1alpha1") ||
+	       shk_sv_is(api_version, "scheduling.volcano.sh/v1beta1");
+}
+
+const char *native_group_id(const struct shk_native_group *group, struct shk_arena *arena)
+{
+	return group->api ? shk_arena_printf(arena, "%s of %s", group->name, api_groups[group->api])
+			  : group->name;
+}
+
 enum shk_status native_group_read(const struct spot *spot, const json_t *value,
 				  struct shk_native_group *ret_group)
 {
 	struct native_draft draft = {.min_count = 0};
 	enum shk_status status = decode_object(spot, value, &shk_native_group_shape, &draft);
+	enum shk_group_api api = pod_group_api(draft.api_version);
 
+	if (api != SHK_GROUP_API_NATIVE)
+		draft.min_count = draft.min_member > 1 ? draft.min_member : 1;
 	if (!status)
 		status = object_require(spot, "name", draft.meta.name);
 	if (!status)
@@ -54,6 +96,7 @@ enum shk_status native_group_read(const struct spot *spot, const json_t *value,
 		    .name = draft.meta.name,
 		    .resource_version = draft.meta.resource_version,
 		    .min_count = draft.min_count,
+		    .api = api,
 		};
 	return status;
 }

@@ -109,6 +109,18 @@ static const struct field annotation_fields[] = {
     {.key = KUEUE_SERVING_KEY,
      .read = read_raw,
      .offset = offsetof(struct object_meta, group.kueue_serving)},
+    {.key = REPLICA_SIZE_KEY,
+     .read = read_raw,
+     .offset = offsetof(struct object_meta, group.replica_size)},
+    {.key = VOLCANO_NAME_KEY,
+     .read = read_raw,
+     .offset = offsetof(struct object_meta, group.volcano_name)},
+    {.key = VOLCANO_OTHER_NAME_KEY,
+     .read = read_raw,
+     .offset = offsetof(struct object_meta, group.volcano_other_name)},
+    {.key = JOB_INDEX_KEY,
+     .read = read_raw,
+     .offset = offsetof(struct object_meta, group.job_index)},
 };
 
 static const struct shape annotations_shape = {SHAPE_FIELDS(annotation_fields)};

@@ -10,12 +10,16 @@
 
 #include "fields.h"
 
-#define GROUP_SIZE_KEY     "shikiri.dev/pod-group-size"
-#define GROUP_TOPOLOGY_KEY "shikiri.dev/pod-group-topology"
-#define KUEUE_NAME_KEY     "kueue.x-k8s.io/pod-group-name"
-#define KUEUE_SIZE_KEY     "kueue.x-k8s.io/pod-group-total-count"
-#define KUEUE_FAST_KEY     "kueue.x-k8s.io/pod-group-fast-admission"
-#define KUEUE_SERVING_KEY  "kueue.x-k8s.io/pod-group-serving"
+#define GROUP_SIZE_KEY         "shikiri.dev/pod-group-size"
+#define GROUP_TOPOLOGY_KEY     "shikiri.dev/pod-group-topology"
+#define KUEUE_NAME_KEY         "kueue.x-k8s.io/pod-group-name"
+#define KUEUE_SIZE_KEY         "kueue.x-k8s.io/pod-group-total-count"
+#define KUEUE_FAST_KEY         "kueue.x-k8s.io/pod-group-fast-admission"
+#define KUEUE_SERVING_KEY      "kueue.x-k8s.io/pod-group-serving"
+#define REPLICA_SIZE_KEY       "leaderworkerset.sigs.k8s.io/size"
+#define VOLCANO_NAME_KEY       "scheduling.k8s.io/group-name"
+#define VOLCANO_OTHER_NAME_KEY "scheduling.volcano.sh/group-name"
+#define JOB_INDEX_KEY          "batch.kubernetes.io/job-completion-index"
 
 /* Borrowed from the tree; NULL where absent. */
 struct group_annotations {
@@ -25,6 +29,10 @@ struct group_annotations {
 	const json_t *kueue_size;
 	const json_t *kueue_fast;
 	const json_t *kueue_serving;
+	const json_t *replica_size;
+	const json_t *volcano_name;
+	const json_t *volcano_other_name;
+	const json_t *job_index;
 };
 
 /* The object that created a pod: the ReplicaSet, not its Deployment. */
@@ -125,6 +133,7 @@ struct group_draft {
 	struct group_annotations annotations;
 	const char *native_name; /* spec.schedulingGroup.podGroupName, or NULL */
 	struct controller controller;
+	bool has_subdomain;
 };
 
 /* pod_group.c: call after placement_read. */
@@ -159,6 +168,12 @@ enum shk_status priority_class_read(const struct spot *spot, const json_t *value
 				    struct shk_priority_class *ret_class);
 enum shk_status budget_read(const struct spot *spot, const json_t *value,
 			    struct shk_budget *ret_budget);
+/* SHK_GROUP_API_NATIVE for NULL and for any unknown one. */
+enum shk_group_api pod_group_api(const char *api_version);
+/* Whether a snapshot's PodGroup may have it, besides scheduling.k8s.io/v1beta1. */
+bool native_group_is_version(struct shk_sv api_version);
+/* Its name, with the API group unless that is Kubernetes' own. */
+const char *native_group_id(const struct shk_native_group *group, struct shk_arena *arena);
 /* Its namespace may be NULL. */
 enum shk_status native_group_read(const struct spot *spot, const json_t *value,
 				  struct shk_native_group *ret_group);

@@ -50,6 +50,7 @@ struct spec_draft {
 	bool has_priority;
 	const char *preemption_policy;
 	const char *pod_group;
+	const json_t *subdomain;
 	int64_t grace_s;
 	bool has_deadline;
 	const struct gate_draft *gates;
@@ -249,6 +250,7 @@ static const struct field spec_fields[] = {
      .read = read_text,
      .offset = offsetof(struct spec_draft, preemption_policy)},
     {.key = "schedulingGroup", .read = read_object, .rule = &scheduling_group_shape},
+    {.key = "subdomain", .read = read_raw, .offset = offsetof(struct spec_draft, subdomain)},
     {.key = "nodeSelector", .read = read_later, .rule = &placement_shape},
     {.key = "affinity", .read = read_later, .rule = &placement_shape},
     {.key = "topologySpreadConstraints", .read = read_later, .rule = &pod_terms_shape},
@@ -753,7 +755,8 @@ enum shk_status pod_read_template(const struct spot *spot, const json_t *value,
 
 	const struct controller owner = owner_read(spot->arena, value, ret_pod);
 	const struct group_draft group = {draft.meta.group, not_empty(draft.spec.pod_group),
-					  controller ? *controller : owner};
+					  controller ? *controller : owner,
+					  json_string_length(draft.spec.subdomain) > 0};
 
 	pod_group_read(spot->arena, &group, ret_pod);
 	return SHK_OK;

@@ -1,5 +1,6 @@
-/* pod_group.c - the group that a pod declares. An invalid declaration is a fault of the group and
- * never a decoding error, because a bound pod must still be counted. */
+/* pod_group.c - the group that a pod declares, or that its operator's labels imply. An invalid
+ * declaration is a fault of the group and never a decoding error, because a bound pod must still be
+ * counted. */
 #include "objects.h"
 
 #include <string.h>
@@ -7,7 +8,10 @@
 #include "shikiri/base/names.h"
 #include "shikiri/core/pod_group.h"
 
-#define NAME_LABEL "shikiri.dev/pod-group"
+#define NAME_LABEL      "shikiri.dev/pod-group"
+#define LWS_PREFIX      "leaderworkerset.sigs.k8s.io/"
+#define JOB_SET_PREFIX  "jobset.sigs.k8s.io/"
+#define KUBEFLOW_PREFIX "training.kubeflow.org/"
 
 /* "" for a value that is not a string, which no check accepts. */
 static const char *text_of(const json_t *value)
@@ -15,17 +19,22 @@ static const char *text_of(const json_t *value)
 	return json_is_string(value) ? json_string_value(value) : "";
 }
 
-static void read_size(struct shk_arena *arena, const char *key, const json_t *value,
-		      struct shk_pod_group *group)
+/* 0 unless the value is a valid size. */
+static int64_t size_of(const json_t *value)
 {
 	const char *digit = text_of(value);
 	int64_t size = 0;
 
 	for (; *digit >= '0' && *digit <= '9' && size <= SHK_GROUP_SIZE_MAX; digit++)
 		size = size * 10 + (*digit - '0');
-	if (*digit == '\0' && size >= 1 && size <= SHK_GROUP_SIZE_MAX)
-		group->size = size;
-	else
+	return *digit == '\0' && size <= SHK_GROUP_SIZE_MAX ? size : 0;
+}
+
+static void read_size(struct shk_arena *arena, const char *key, const json_t *value,
+		      struct shk_pod_group *group)
+{
+	group->size = size_of(value);
+	if (group->size == 0)
 		group->fault =
 		    shk_arena_printf(arena, "annotation %s must be a quoted number from 1 to %d",
 				     key, SHK_GROUP_SIZE_MAX);
@@ -75,11 +84,41 @@ static void read_by_controller(struct shk_arena *arena, const struct controller 
 	group->is_by_controller = true;
 }
 
+/* NULL if the pod lacks the label, or its value is empty or invalid. */
+static const char *label_of(const struct shk_pod *pod, const char *key)
+{
+	const char *value = shk_labels_get(&pod->labels, key);
+
+	return value && is_label_value(value) ? value : NULL;
+}
+
+/* The leader and the workers of a LeaderWorkerSet's replica have different controllers. */
+static bool read_replica(struct shk_arena *arena, const struct group_draft *draft,
+			 const struct shk_pod *pod, struct shk_pod_group *group)
+{
+	const char *key = label_of(pod, LWS_PREFIX "group-key");
+	const char *set = label_of(pod, LWS_PREFIX "name");
+	const char *index = label_of(pod, LWS_PREFIX "group-index");
+	int64_t size = size_of(draft->annotations.replica_size);
+
+	if (!key || size == 0)
+		return false;
+	set_name(arena, SHK_GROUP_KEY_REPLICA, key, group);
+	if (set && index)
+		group->name = shk_arena_printf(arena, "LeaderWorkerSet/%s-%s", set, index);
+	group->size = size;
+	return true;
+}
+
 static void read_own(struct shk_arena *arena, const struct group_draft *draft,
 		     const struct shk_pod *pod, struct shk_pod_group *group)
 {
 	const char *name = shk_labels_get(&pod->labels, NAME_LABEL);
 
+	/* One template serves all replicas, so it can declare them only in this way. */
+	if (size_of(draft->annotations.size) == size_of(draft->annotations.replica_size) &&
+	    read_replica(arena, draft, pod, group))
+		return;
 	if (name)
 		read_by_label(arena, name, group);
 	else if (pod->has_unknown_labels)
@@ -138,6 +177,87 @@ static void read_topology(struct shk_arena *arena, const json_t *value, struct s
 		group->fault = "annotation " GROUP_TOPOLOGY_KEY " must be the key of a node label";
 }
 
+/* --- groups without a declaration ------------------------------------------------------------ */
+
+static bool read_pod_group(struct shk_arena *arena, const struct group_annotations *annotations,
+			   const struct shk_pod *pod, struct shk_pod_group *group)
+{
+	const char *label = label_of(pod, "scheduling.x-k8s.io/pod-group");
+	const char *name = text_of(annotations->volcano_name);
+
+	if (!label)
+		label = label_of(pod, "pod-group.scheduling.sigs.k8s.io");
+	if (name[0] == '\0')
+		name = text_of(annotations->volcano_other_name);
+	if (!label && !shk_name_is_subdomain(shk_sv(name)))
+		return false;
+	group->api = label ? SHK_GROUP_API_COSCHEDULING : SHK_GROUP_API_VOLCANO;
+	set_name(arena, label ? "coscheduling/" : "volcano/", label ? label : name, group);
+	return true;
+}
+
+/* The launcher of an MPIJob belongs to a Job, so only its labels name the MPIJob. */
+static bool read_kubeflow_job(struct shk_arena *arena, const struct controller *controller,
+			      const struct shk_pod *pod, struct shk_pod_group *group)
+{
+	static const char *const kinds[] = {"JAXJob",     "MPIJob", "MXJob",     "PaddleJob",
+					    "PyTorchJob", "TFJob",  "XGBoostJob"};
+	struct controller job = {"MPIJob", NULL, NULL};
+
+	if (shk_str_equals(label_of(pod, KUBEFLOW_PREFIX "operator-name"), "mpi-operator"))
+		job.name = label_of(pod, KUBEFLOW_PREFIX "job-name");
+	for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+		if (shk_str_equals(controller->kind, kinds[i]))
+			job = *controller;
+	}
+	if (job.name)
+		set_name(arena, "kubeflow/", shk_arena_printf(arena, "%s/%s", job.kind, job.name),
+			 group);
+	return job.name != NULL;
+}
+
+/* A restart creates new Jobs while the old pods may still run. */
+static bool read_job_set(struct shk_arena *arena, const struct shk_pod *pod,
+			 struct shk_pod_group *group)
+{
+	const char *name = label_of(pod, JOB_SET_PREFIX "jobset-name");
+	const char *attempt = label_of(pod, JOB_SET_PREFIX "restart-attempt");
+
+	if (name)
+		set_name(arena, shk_arena_printf(arena, "attempt/%s/", attempt ? attempt : "0"),
+			 shk_arena_printf(arena, "JobSet/%s", name), group);
+	return name != NULL;
+}
+
+/* The subdomain gives the pods DNS names, which only pods that talk to each other need. */
+static bool read_indexed_job(struct shk_arena *arena, const struct group_draft *draft,
+			     struct shk_pod_group *group)
+{
+	if (!draft->has_subdomain || !draft->annotations.job_index ||
+	    !shk_str_equals(draft->controller.kind, "Job"))
+		return false;
+	group->name = shk_arena_printf(arena, "Job/%s", draft->controller.name);
+	group->key = shk_arena_printf(arena, "indexed/%s", identify(arena, &draft->controller));
+	return true;
+}
+
+static bool infer(struct shk_arena *arena, const struct group_draft *draft,
+		  const struct shk_pod *pod, struct shk_pod_group *group)
+{
+	group->size = SHK_GROUP_SIZE_INFERRED;
+	if (read_replica(arena, draft, pod, group))
+		group->inferred_from = SHK_GROUP_LEADER_WORKER_SET;
+	else if (read_pod_group(arena, &draft->annotations, pod, group))
+		group->inferred_from = SHK_GROUP_POD_GROUP;
+	else if (read_kubeflow_job(arena, &draft->controller, pod, group))
+		group->inferred_from = SHK_GROUP_KUBEFLOW_JOB;
+	else if (read_job_set(arena, pod, group))
+		group->inferred_from = SHK_GROUP_JOB_SET;
+	else if (read_indexed_job(arena, draft, group))
+		group->inferred_from = SHK_GROUP_INDEXED_JOB;
+	return group->inferred_from != SHK_GROUP_DECLARED;
+}
+
 void pod_group_read(struct shk_arena *arena, const struct group_draft *draft, struct shk_pod *pod)
 {
 	const struct group_annotations *annotations = &draft->annotations;
@@ -151,7 +271,7 @@ void pod_group_read(struct shk_arena *arena, const struct group_draft *draft, st
 		read_kueue(arena, annotations, pod, &group);
 	else if (annotations->topology)
 		group.fault = "annotation " GROUP_TOPOLOGY_KEY " needs " GROUP_SIZE_KEY;
-	else
+	else if (!infer(arena, draft, pod, &group))
 		return;
 	if (annotations->topology)
 		read_topology(arena, annotations->topology, &group);

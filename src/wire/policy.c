@@ -288,6 +288,35 @@ static enum shk_status read_queue_mode(const struct spot *spot, const struct fie
 	return json_is_false(value) ? SHK_OK : read_choice(spot, field, value, target);
 }
 
+/* In the order of their bits in enum shk_group_kind. */
+static const char *const group_kinds[] = {"LeaderWorkerSet", "PodGroup", "KubeflowJob", "JobSet",
+					  "IndexedJob"};
+
+#define N_GROUP_KINDS (sizeof group_kinds / sizeof group_kinds[0])
+
+static enum shk_status read_group_kinds(const struct spot *spot, const struct field *field,
+					const json_t *value, void *target)
+{
+	unsigned *kinds = field_at(field, target);
+
+	if (!json_is_array(value))
+		return spot_fail(spot, "not a list");
+	*kinds = 0;
+	for (size_t i = 0; i < json_array_size(value); i++) {
+		const char *name = json_string_value(json_array_get(value, i));
+		struct spot here = spot_item(spot, i);
+		size_t bit = 0;
+
+		while (bit < N_GROUP_KINDS && !shk_str_equals(name, group_kinds[bit]))
+			bit++;
+		if (bit == N_GROUP_KINDS)
+			return spot_fail(&here, "none of LeaderWorkerSet, PodGroup, KubeflowJob, "
+						"JobSet and IndexedJob");
+		*kinds |= 1U << bit;
+	}
+	return SHK_OK;
+}
+
 static const struct field queue_fields[] = {
     {.key = "mode", .read = read_queue_mode, AT(queue.is_off), .rule = &enforce_off},
     {.key = "halfLife", .read = read_duration, AT(queue.half_life_ms), .max = LONGEST_MS},
@@ -297,6 +326,7 @@ static const struct field queue_fields[] = {
      .min = 1000,
      .max = 366 * DAY_MS},
     {.key = "maxReserved", .read = read_fraction, AT(queue.max_reserved_micro)},
+    {.key = "inferGroups", .read = read_group_kinds, AT(queue.infer_groups)},
     {.key = "groupTimeout",
      .read = read_duration,
      AT(queue.group_timeout_ms),
@@ -595,10 +625,21 @@ static void put_idle(const struct shk_idle_policy *idle, const struct shk_idle_p
 	shk_json_object_end(json);
 }
 
+static void put_group_kinds(unsigned kinds, struct shk_json *json)
+{
+	shk_json_array(json, "inferGroups");
+	for (size_t bit = 0; bit < N_GROUP_KINDS; bit++) {
+		if (kinds & (1U << bit))
+			shk_json_string(json, NULL, group_kinds[bit]);
+	}
+	shk_json_array_end(json);
+}
+
 static void put_queue(const struct shk_queue_policy *queue, const struct shk_queue_policy *defaults,
 		      struct shk_json *json)
 {
 	if (defaults && queue->is_off == defaults->is_off &&
+	    queue->infer_groups == defaults->infer_groups &&
 	    queue->half_life_ms == defaults->half_life_ms &&
 	    queue->reserve_after_ms == defaults->reserve_after_ms &&
 	    queue->max_reserved_micro == defaults->max_reserved_micro &&
@@ -607,6 +648,8 @@ static void put_queue(const struct shk_queue_policy *queue, const struct shk_que
 	shk_json_object(json, "queue");
 	put_duration(queue->group_timeout_ms, json, "groupTimeout");
 	put_duration(queue->half_life_ms, json, "halfLife");
+	if (!defaults || queue->infer_groups != defaults->infer_groups)
+		put_group_kinds(queue->infer_groups, json);
 	put_micro(queue->max_reserved_micro, json, "maxReserved");
 	shk_json_string(json, "mode", chosen(&enforce_off, queue->is_off));
 	put_duration(queue->reserve_after_ms, json, "reserveAfter");

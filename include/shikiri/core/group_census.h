@@ -8,7 +8,20 @@
 
 #include "shikiri/core/view.h"
 
+#define SHK_GROUP_QUIET_S   2  /* without a new member, before a size is inferred */
+#define SHK_GROUP_MISSING_S 30 /* without a change, before missing members are given up */
+
 struct shk_group_census; /* opaque */
+
+/* Why a group's Pending members are single pods (shk_pod_group_may_fall_back). */
+enum shk_group_fallback {
+	SHK_FALLBACK_NONE = 0,
+	SHK_FALLBACK_INCOMPLETE, /* members have stayed missing */
+	SHK_FALLBACK_OVERSIZE,   /* its size is inferred, and it would not fit an empty cluster */
+};
+
+/* A sentence without a full stop; NULL for SHK_FALLBACK_NONE. */
+const char *shk_group_fallback_text(enum shk_group_fallback fallback);
 
 struct shk_group_count {
 	/* How many Pending members must start together. 0: they are single pods. Above the number
@@ -17,10 +30,14 @@ struct shk_group_count {
 	int64_t n_running;
 	const struct shk_pod *const *running; /* bound, and not terminating */
 	bool has_started; /* a pod that was bound as a member runs or has succeeded */
+	bool is_forming;  /* it is incomplete only because more members may appear */
+	enum shk_group_fallback fallback;
+	int64_t due_s; /* when time alone changes this count; 0: never */
 };
 
 /* Borrows the view and each pod. */
-struct shk_group_census *shk_group_census_new(const struct shk_view *view, struct shk_arena *arena);
+struct shk_group_census *shk_group_census_new(const struct shk_view *view, int64_t now_s,
+					      struct shk_arena *arena);
 /* Ignores a pod that has no GPUs, is in no group, or was added before. */
 void shk_group_census_add(struct shk_group_census *census, const struct shk_pod *pod,
 			  bool is_bound);

@@ -150,6 +150,21 @@ struct shk_owner {
 	const char *group; /* the API group of a custom resource, else NULL */
 };
 
+/* The kinds of workload whose pods are a group without a declaration. Each is one bit. */
+enum shk_group_kind {
+	SHK_GROUP_DECLARED = 0,
+	SHK_GROUP_LEADER_WORKER_SET = 1,
+	SHK_GROUP_POD_GROUP = 2, /* of coscheduling or Volcano */
+	SHK_GROUP_KUBEFLOW_JOB = 4,
+	SHK_GROUP_JOB_SET = 8,
+	SHK_GROUP_INDEXED_JOB = 16,
+};
+
+#define SHK_GROUP_KINDS_ALL 31U
+
+/* The APIs that have a kind PodGroup. */
+enum shk_group_api { SHK_GROUP_API_NATIVE = 0, SHK_GROUP_API_COSCHEDULING, SHK_GROUP_API_VOLCANO };
+
 /* A pod's declaration that it starts together with others of its namespace (pod_group.h). */
 struct shk_pod_group {
 	const char *key;        /* equal for all members, and for no other pod of the namespace */
@@ -158,6 +173,8 @@ struct shk_pod_group {
 	const char *fault;      /* why the declaration is invalid, in a sentence; or NULL */
 	const char *controller; /* identifies the pod's controller; NULL: it has none */
 	int64_t size;           /* 0: the PodGroup of that name states it */
+	enum shk_group_kind inferred_from;
+	enum shk_group_api api; /* of that PodGroup */
 	bool is_by_controller;
 };
 

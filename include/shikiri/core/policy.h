@@ -47,6 +47,7 @@ struct shk_queue_policy {
 	int64_t reserve_after_ms;
 	int64_t max_reserved_micro; /* of the GPUs */
 	int64_t group_timeout_ms;
+	unsigned infer_groups; /* bits of enum shk_group_kind */
 };
 
 struct shk_policy {

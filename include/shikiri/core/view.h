@@ -14,6 +14,15 @@
 #include "shikiri/core/tenancy.h"
 #include "shikiri/core/volumes.h"
 
+/* How a group's GPU members have come and gone. Zeroed: no member has been seen. */
+struct shk_group_history {
+	int64_t n_members;  /* that have not ended and are not terminating */
+	int64_t n_bound;    /* of those */
+	int64_t size;       /* n_members when the first was bound; 0 while none is bound */
+	int64_t appeared_s; /* the latest member */
+	int64_t changed_s;  /* when one last appeared, left or lost its scheduling gates */
+};
+
 /* What the cluster says about a pod's group (pod_group.h). Zeroed: PodGroups cannot be seen, and
  * their pods are in no group. */
 struct shk_group_source {
@@ -22,6 +31,8 @@ struct shk_group_source {
 	const void *context;
 	/* Succeeded members of the pod's controller that no longer exist. May be NULL. */
 	int64_t (*n_deleted_successes)(const void *context, const struct shk_pod *pod);
+	/* NULL: no member is still to come, as in a dry run. */
+	struct shk_group_history (*history)(const void *context, const struct shk_pod *pod);
 };
 
 struct shk_view {

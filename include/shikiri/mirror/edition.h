@@ -32,12 +32,14 @@ struct shk_directory {
 
 /* See pod_groups.h. */
 struct shk_edition_groups {
-	struct shk_index min_counts;  /* namespace/name of a PodGroup -> its size */
+	struct shk_index min_counts;  /* api/namespace/name of a PodGroup -> its size */
 	struct shk_index cpu_members; /* uid -> pod object, for shk_pod_is_cpu_member */
 	struct shk_index cpu_counts;  /* namespace/key of a group -> how many of those it has */
+	struct shk_index members;     /* uid -> pod object, for the members that a history counts */
+	struct shk_index histories; /* namespace/key of a group that may fall back -> its history */
 	struct shk_index successes; /* namespace/key/controller -> its deleted Succeeded members */
 	size_t n_successes_swept;   /* how many entries the last sweep of those left */
-	bool are_hidden;            /* PodGroups are not served, or not readable */
+	bool are_hidden;            /* native PodGroups are not served, or not readable */
 };
 
 /* See storage.h. */

@@ -9,13 +9,13 @@
 /* A PodGroup is created, changed or deleted. */
 void shk_world_native_group(struct shk_world *world, const struct shk_native_group *group);
 void shk_world_native_group_gone(struct shk_world *world, const struct shk_native_group *group);
-/* Removes all others. keys: "namespace/name", sorted. */
-void shk_world_native_groups_keep(struct shk_world *world, const char *const *keys, size_t n,
-				  struct shk_arena *arena);
+/* Removes all others of that API. keys: "namespace/name", sorted. */
+void shk_world_native_groups_keep(struct shk_world *world, enum shk_group_api api,
+				  const char *const *keys, size_t n, struct shk_arena *arena);
 void shk_world_native_groups_hidden(struct shk_world *world, bool are_hidden);
 
 /* Of all the edition's pods. Borrows the edition. */
-struct shk_group_census *shk_edition_group_census(const struct shk_edition *edition,
+struct shk_group_census *shk_edition_group_census(const struct shk_edition *edition, int64_t now_s,
 						  struct shk_arena *arena);
 
 /* For world.c, before it replaces old with pod. old NULL: the pod is new. pod NULL: it is gone. */

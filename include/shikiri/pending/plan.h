@@ -7,6 +7,7 @@
 #define SHIKIRI_PENDING_PLAN_H
 
 #include "shikiri/core/decide.h"
+#include "shikiri/core/group_census.h"
 #include "shikiri/core/reclaim_plan.h"
 #include "shikiri/mirror/node_set.h"
 #include "shikiri/pending/list.h"
@@ -72,11 +73,13 @@ struct shk_entry {
 	int64_t since_s;                   /* when its youngest member was created */
 	enum shk_entry_state state;
 	enum shk_behind behind;
-	uint32_t position; /* from 1 */
-	bool is_entitled;  /* within its tenant's guarantee, counting the entries ahead */
-	bool has_started;  /* a pod that was bound as a member of the group runs or has succeeded */
-	bool is_refused;   /* kube-scheduler did not offer it nodes that have room */
-	bool has_lapsed;   /* a turn of its own, and not only of its tenant */
+	enum shk_group_fallback fallback; /* of a single pod */
+	uint32_t position;                /* from 1 */
+	bool is_entitled; /* within its tenant's guarantee, counting the entries ahead */
+	bool has_started; /* a pod that was bound as a member of the group runs or has succeeded */
+	bool is_forming;  /* an incomplete group whose size is being inferred */
+	bool is_refused;  /* kube-scheduler did not offer it nodes that have room */
+	bool has_lapsed;  /* a turn of its own, and not only of its tenant */
 	bool awaits_offers; /* a group with a turn, whose members have not all been offered their
 			       nodes */
 	bool is_stalled;    /* a group that has been partly bound for queue.groupTimeout */

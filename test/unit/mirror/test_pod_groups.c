@@ -78,8 +78,8 @@ static const struct shk_edition *edition(void)
 static const char *lacks(void)
 {
 	const struct shk_group_count count = shk_group_census_count(
-	    shk_edition_group_census(edition(), &arena), &shk_edition_pod(edition(), "p")->pod, 3,
-	    (int64_t)edition()->unassigned.n);
+	    shk_edition_group_census(edition(), 0, &arena), &shk_edition_pod(edition(), "p")->pod,
+	    3, (int64_t)edition()->unassigned.n);
 
 	return shk_arena_printf(&arena, "%d%s", (int)count.n_missing,
 				count.has_started ? ", started" : "");
@@ -87,7 +87,7 @@ static const char *lacks(void)
 
 static bool is_last_member(void)
 {
-	return shk_group_is_whole_with(shk_edition_group_census(edition(), &arena),
+	return shk_group_is_whole_with(shk_edition_group_census(edition(), 0, &arena),
 				       &shk_edition_pod(edition(), "p")->pod, NULL);
 }
 

@@ -1,0 +1,17 @@
+/* empty_cluster.h - whether pods could run together if every other pod ended. Pure; one thread. */
+#ifndef SHIKIRI_CORE_EMPTY_CLUSTER_H
+#define SHIKIRI_CORE_EMPTY_CLUSTER_H
+
+#include "shikiri/core/pod_index.h"
+
+struct shk_empty_cluster; /* opaque */
+
+/* The view's nodes and rules, without its pods. Borrows the view. */
+struct shk_empty_cluster *shk_empty_cluster_new(const struct shk_view *view, int64_t now_s,
+						struct shk_arena *arena);
+/* Whether all Pending pods pass every check beside the running ones, which keep their nodes. The
+ * search is greedy. It makes two checks for each pod and node at most, and then answers true. */
+bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk_pod_list *running,
+			     const struct shk_pod_list *pending);
+
+#endif

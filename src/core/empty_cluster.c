@@ -1,0 +1,145 @@
+#include "shikiri/core/empty_cluster.h"
+
+#include <string.h>
+
+#include "shikiri/base/sort.h"
+#include "shikiri/base/units.h"
+#include "shikiri/core/draft.h"
+#include "shikiri/core/fit.h"
+#include "shikiri/core/peers.h"
+
+struct shk_empty_cluster {
+	const struct shk_view *view;
+	struct shk_draft draft;
+	struct shk_moment moment;
+};
+
+struct search {
+	struct shk_empty_cluster *cluster;
+	struct shk_arena scratch;
+	struct shk_peers *peers;
+	const struct shk_pod_rules *rules; /* that peers was made for */
+	size_t node;                       /* that took the last pod */
+	int64_t checks_left;
+};
+
+struct shk_empty_cluster *shk_empty_cluster_new(const struct shk_view *view, int64_t now_s,
+						struct shk_arena *arena)
+{
+	struct shk_empty_cluster *cluster = SHK_NEW(arena, struct shk_empty_cluster);
+	struct shk_draft *draft = &cluster->draft;
+	struct shk_node *nodes = SHK_NEW_ARRAY(arena, view->n_nodes, struct shk_node);
+
+	cluster->view = view;
+	cluster->moment.now_s = now_s;
+	shk_draft_begin(draft, view, arena);
+	shk_books_init(&draft->books, arena);
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		shk_node_build(arena, view->nodes[i]->base, view->tenancy, NULL, 0, &nodes[i]);
+		shk_books_node(&draft->books, nodes[i].base, +1);
+		draft->nodes[i] = &nodes[i];
+	}
+	draft->pods = shk_pod_index_new(&draft->view, NULL, 0, arena);
+	return cluster;
+}
+
+static bool place_on(struct search *search, const struct shk_claim *claim,
+		     const struct shk_node *node)
+{
+	struct shk_empty_cluster *cluster = search->cluster;
+	const struct shk_candidate candidate = {node->base->facts->name, node};
+	const struct shk_question question = {.claim = claim,
+					      .candidates = &candidate,
+					      .n = 1,
+					      .checks_fit = true,
+					      .ignores_reclaim = true,
+					      .peers = search->peers};
+	struct shk_decision decision;
+
+	if (node->base->n_pools == 0 || !shk_fit_is_eligible(claim, node))
+		return false;
+	search->checks_left--;
+	shk_arena_reset(&search->scratch);
+	shk_decide(&cluster->draft.view, &cluster->moment, &question, &search->scratch, &decision);
+	if (decision.n_feasible > 0)
+		(void)shk_draft_place(&cluster->draft, &question, &decision, 0,
+				      cluster->moment.now_s);
+	return decision.n_feasible > 0;
+}
+
+static bool place(struct search *search, const struct shk_claim *claim)
+{
+	struct shk_draft *draft = &search->cluster->draft;
+
+	if (claim->pod->rules != search->rules) {
+		search->rules = claim->pod->rules;
+		search->peers =
+		    search->rules ? shk_peers_new(draft->pods, claim->pod, draft->arena) : NULL;
+	}
+	for (size_t i = 0; i < draft->view.n_nodes; i++) {
+		if (search->checks_left <= 0 || place_on(search, claim, draft->nodes[search->node]))
+			return true;
+		search->node = (search->node + 1) % draft->view.n_nodes;
+	}
+	return false;
+}
+
+static int64_t count_devices(const struct shk_claim *claim)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < claim->resources.n; i++)
+		n = shk_add_saturated(n, claim->resources.items[i].count);
+	return n;
+}
+
+static int by_size(const void *a, const void *b)
+{
+	const struct shk_claim *x = a;
+	const struct shk_claim *y = b;
+	int order = shk_compare(count_devices(y), count_devices(x));
+
+	return order != 0 ? order : strcmp(x->pod->name, y->pod->name);
+}
+
+static void add_running(struct shk_empty_cluster *cluster, const struct shk_pod *pod)
+{
+	const struct shk_node *node =
+	    pod->node_name ? shk_view_node(cluster->view, pod->node_name) : NULL;
+
+	if (node)
+		shk_draft_add_pod(&cluster->draft, pod, pod->node_name,
+				  shk_node_alloc_of(node, pod));
+}
+
+static void remove_pods_since(struct shk_draft *draft, size_t n_changes)
+{
+	for (size_t i = draft->pods->log.n; i-- > n_changes;) {
+		const struct shk_pod_change change = draft->pods->log.items[i];
+
+		shk_draft_remove_pod(draft, change.pod,
+				     draft->nodes[change.node]->base->facts->name);
+	}
+}
+
+bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk_pod_list *running,
+			     const struct shk_pod_list *pending)
+{
+	struct shk_draft *draft = &cluster->draft;
+	struct shk_claim *claims = SHK_NEW_ARRAY(draft->arena, pending->n, struct shk_claim);
+	struct search search = {.cluster = cluster,
+				.checks_left = 2 * (int64_t)(pending->n + draft->view.n_nodes)};
+	size_t n_changes = draft->pods->log.n;
+	size_t n_placed = 0;
+
+	for (size_t i = 0; i < running->n; i++)
+		add_running(cluster, running->items[i]);
+	for (size_t i = 0; i < pending->n; i++)
+		shk_claim_build(cluster->view, pending->items[i], draft->arena, &claims[i]);
+	shk_sort(claims, pending->n, pending->n, sizeof *claims, by_size);
+	while (n_placed < pending->n && place(&search, &claims[n_placed]))
+		n_placed++;
+	remove_pods_since(draft, n_changes);
+	shk_arena_fini(&search.scratch);
+	return n_placed == pending->n;
+}

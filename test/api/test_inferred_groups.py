@@ -1,0 +1,191 @@
+"""Pods that belong together by their operator's labels start whole, or one by one where that cannot work."""
+import time
+
+import pytest
+
+import live
+import shapes
+from harness import API
+from live import GPU
+from test_live_queue_reports import POLICY
+
+LWS = "leaderworkerset.sigs.k8s.io/"
+SIZE = "shikiri.dev/pod-group-size"
+CARDS = ["cards-a", "cards-b", "cards-c"]
+NS = "nlp"
+
+
+def owned(kind, name, api_version="batch/v1"):
+    return {"ownerReferences": [{"apiVersion": api_version, "kind": kind, "name": name, "controller": True,
+                                 "uid": f"{kind}-{name}".lower()}]}
+
+
+def replica(name, size, index=0, **annotations):
+    return owned("StatefulSet", name, "apps/v1") | {
+        "labels": {LWS + "name": name, LWS + "group-key": f"{name}-{index}", LWS + "group-index": str(index)},
+        "annotations": {LWS + "size": str(size), **annotations}}
+
+
+KINDS = {
+    "LeaderWorkerSet": lambda name: replica(name, 2),
+    "coscheduling": lambda name: {"labels": {"scheduling.x-k8s.io/pod-group": name}},
+    "Volcano": lambda name: {"annotations": {"scheduling.k8s.io/group-name": name}},
+    "PyTorchJob": lambda name: owned("PyTorchJob", name, "kubeflow.org/v1"),
+    "JobSet": lambda name: {"labels": {"jobset.sigs.k8s.io/jobset-name": name}},
+    "IndexedJob": lambda name: owned("Job", name) | {"annotations": {"batch.kubernetes.io/job-completion-index": "0"}},
+}
+JOB_SET = KINDS["JobSet"]
+
+
+def create(world, name, metadata, gpus=8, age_s=0, **spec):
+    pod = shapes.pod(name, {GPU: gpus} if gpus else {}, NS, schedulerName="shikiri", subdomain="peers", **spec)
+    pod["metadata"] |= metadata
+    pod = world.api.create(pod)
+    since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - age_s))
+    return world.api.change("pods", name, lambda value: value["metadata"].update(creationTimestamp=since), NS)
+
+
+def job(world, name, metadata, n=2, age_s=10, **spec):
+    return [create(world, f"{name}-{i}", metadata, age_s=age_s, **spec) for i in range(n)]
+
+
+def serve(world, documents=shapes.ALL_LENT, **what):
+    return world.start(documents=documents, **what)
+
+
+def codes(daemon, pod):
+    found = set(daemon.verdicts(pod, CARDS).values())
+    return "Fits" if "" in found else " ".join(sorted(found - {"CardsBusy"}))
+
+
+def wait_code(daemon, pod, code):
+    live.eventually(lambda: codes(daemon, pod) == code, lambda: f"{code}, not {codes(daemon, pod)}")
+
+
+def start(daemon, pods):
+    for pod in pods:
+        codes(daemon, pod)
+    for pod in pods:
+        wait_code(daemon, pod, "Fits")
+        taken = {row["node"] for row in daemon.allocations().values()}
+        daemon.schedule(pod, [node for node in CARDS if node not in taken] or CARDS)
+
+
+def explain(daemon, pod):
+    answer = daemon.admin.get(f"{API}/pods/{NS}/{pod['metadata']['name']}/explanation")
+    assert answer.status == 200, answer
+    return answer.text
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_the_second_job_does_not_start_in_part(world, kind):
+    first, second = job(world, "first", KINDS[kind]("first"), age_s=20), job(world, "second", KINDS[kind]("second"))
+    daemon = serve(world)
+    start(daemon, first)
+    assert [codes(daemon, pod) for pod in second] == ["GroupDoesNotFit"] * 2
+    world.api.kubelet.terminate(NS, "first-0")
+    daemon.wait_state(first[0], "")
+    start(daemon, second)
+
+
+@pytest.mark.parametrize("kinds,code", [("[]", "Fits"), ("[IndexedJob]", "Fits"), ("[JobSet]", "GroupDoesNotFit")])
+def test_the_policy_chooses_the_kinds(world, kinds, code):
+    for node in CARDS[1:]:
+        world.running(node, node, {GPU: 8}, ns=NS)
+    pods = job(world, "train", JOB_SET("train"))
+    assert codes(serve(world, policy=POLICY % f"inferGroups: {kinds}"), pods[0]) == code
+
+
+def test_a_declared_size_of_one_opts_out(world):
+    pod = create(world, "leader", replica("serve", 2, **{SIZE: "1"}))
+    assert codes(serve(world), pod) == "Fits"
+
+
+def test_the_size_is_inferred_once_no_member_appears(world):
+    world.running("other", "cards-a", {GPU: 8}, ns=NS)
+    daemon = serve(world)
+    pods = job(world, "train", JOB_SET("train"), 3, age_s=0)
+    seen = set()
+    live.eventually(lambda: seen.add(codes(daemon, pods[0])) or "GroupDoesNotFit" in seen, "the group is counted")
+    assert "Fits" not in seen
+    assert "3 pods at once" in explain(daemon, pods[0])
+
+
+def test_a_replacement_is_a_member_and_a_further_pod_is_not(world):
+    pods = job(world, "train", JOB_SET("train"))
+    daemon = serve(world)
+    start(daemon, pods)
+    world.running("other", *set(CARDS) - {world.node_of(pod) for pod in pods}, {GPU: 8}, ns=NS)
+    older = create(world, "older", {}, age_s=60)
+    later = create(world, "later", JOB_SET("train"))
+    world.seen(daemon)
+    live.eventually(lambda: '"position":2' in explain(daemon, later), "it is an ordinary entry")
+    world.api.kubelet.terminate(NS, "train-0")
+    wait_code(daemon, later, "Fits")
+    assert codes(daemon, older) == "Queued"
+
+
+@pytest.mark.parametrize("metadata", [
+    replica("serve", 3), replica("serve", 3, **{SIZE: "3"}),
+    {"labels": {"kueue.x-k8s.io/pod-group-name": "g"}, "annotations": {"kueue.x-k8s.io/pod-group-total-count": "3"}},
+], ids=["inferred", "declared", "kueue"])
+def test_a_leader_whose_workers_stay_missing_starts_alone(world, metadata):
+    leader = create(world, "leader", metadata, age_s=29)
+    daemon = serve(world)
+    wait_code(daemon, leader, "Fits")
+    assert "still missing after 30 s" in live.eventually(lambda: world.events(leader, "PodGroupSplit"), "event")[0]["note"]
+
+
+def test_a_leader_waits_for_its_workers_but_not_for_those_without_gpus(world):
+    leader = create(world, "leader", replica("serve", 2), age_s=-600)
+    daemon = serve(world)
+    assert codes(daemon, leader) == "GroupIncomplete"
+    assert "startupPolicy: LeaderReady" in explain(daemon, leader)
+    create(world, "worker", replica("serve", 2), gpus=0)
+    wait_code(daemon, leader, "Fits")
+    assert not world.events(leader, "PodGroupSplit")
+
+
+ONE_PER_NODE = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [
+    {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": JOB_SET("elastic")["labels"]}}]}}
+
+
+@pytest.mark.parametrize("n,spec", [
+    (4, {}), (2, {"nodeSelector": {"kubernetes.io/hostname": "cards-a"}}), (4, {"gpus": 1, "affinity": ONE_PER_NODE}),
+], ids=["cluster", "selector", "anti-affinity"])
+def test_a_job_that_could_never_fit_starts_one_by_one(world, n, spec):
+    pods = job(world, "elastic", JOB_SET("elastic"), n, **spec)
+    daemon = serve(world)
+    start(daemon, pods[:n - 1])
+    assert "would never fit" in live.eventually(lambda: world.events(pods[-1], "PodGroupSplit"), "event")[0]["note"]
+    assert "one by one" in explain(daemon, pods[-1])
+
+
+CEILING = shapes.ALL_LENT + '  quota: {gpuEquivalents: {ceiling: "16"}}\n'
+
+
+def test_a_job_above_the_ceiling_starts_as_far_as_it_may(world):
+    pods = job(world, "elastic", JOB_SET("elastic"), 3)
+    daemon = serve(world, CEILING)
+    start(daemon, pods[:2])
+    assert codes(daemon, pods[2]) == "QuotaCeiling"
+
+
+@pytest.mark.parametrize("metadata,setting", [
+    (owned("ReplicaSet", "chat-bbbb", "apps/v1") | {"labels": {"pod-template-hash": "bbbb"}}, "maxSurge: 100%"),
+    (owned("StatefulSet", "ring", "apps/v1"), "podManagementPolicy: Parallel"),
+    (owned("Job", "train"), "parallelism"),
+], ids=["Deployment", "StatefulSet", "Job"])
+def test_a_declared_group_waits_and_explain_names_the_setting(world, metadata, setting):
+    pod = create(world, "only", metadata | {"annotations": {SIZE: "2"}}, age_s=600)
+    daemon = serve(world)
+    assert codes(daemon, pod) == "GroupIncomplete"
+    assert setting in explain(daemon, pod)
+
+
+@pytest.mark.parametrize("priority,is_told", [(1000, True), (0, False)])
+def test_explain_says_what_a_group_needs_to_preempt(world, priority, is_told):
+    for node in CARDS:
+        world.running(node, node, {GPU: 8}, ns=NS)
+    pods = job(world, "train", JOB_SET("train"), priority=priority)
+    assert ("only if shikirid runs with --reclaim evict" in explain(serve(world), pods[0])) == is_told
