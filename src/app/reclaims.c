@@ -290,22 +290,13 @@ static bool has_victim(const struct item *item, const char *uid)
 	return false;
 }
 
-bool shk_reclaims_is_victim(void *context, const char *uid)
-{
-	const struct shk_reclaims *reclaims = context;
-	bool found = false;
-
-	for (size_t i = 0; i < reclaims->n && !found; i++)
-		found = is_under_way(reclaims->items[i]) && has_victim(reclaims->items[i], uid);
-	return found;
-}
-
 bool shk_reclaims_evicts(struct shk_reclaims *reclaims, const char *uid)
 {
-	bool found;
+	bool found = false;
 
 	shk_lock(&reclaims->lock);
-	found = shk_reclaims_is_victim(reclaims, uid);
+	for (size_t i = 0; i < reclaims->n && !found; i++)
+		found = is_under_way(reclaims->items[i]) && has_victim(reclaims->items[i], uid);
 	shk_unlock(&reclaims->lock);
 	return found;
 }

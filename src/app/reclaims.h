@@ -70,6 +70,9 @@ void shk_reclaims_abandon(struct shk_reclaims *reclaims, int64_t now_ms);
 void shk_reclaims_answered(struct shk_reclaims *reclaims, uint64_t id,
 			   enum shk_kube_outcome outcome, int64_t now_ms);
 
+/* The pod has been bound. It may be gone again before a step could see that. */
+void shk_reclaims_note_bound(struct shk_reclaims *reclaims, const char *uid);
+
 /* All of them, the oldest first; in arena. */
 const struct shk_reclaim_plan *shk_reclaims_list(struct shk_reclaims *reclaims,
 						 struct shk_arena *arena, size_t *ret_n);

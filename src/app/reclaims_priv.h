@@ -39,6 +39,8 @@ struct item {
 	enum phase ready_for; /* once the rest of its set is ready too */
 	int64_t phase_ms;     /* since when */
 	bool is_barred;       /* the node is out for the pod */
+	bool is_bound;        /* the pod */
+	bool is_outdated;     /* it failed the check before its first eviction */
 };
 
 struct shk_reclaims {
@@ -60,13 +62,10 @@ static inline bool is_in_set(const struct item *item, const struct item *other)
 	return item == other || (item->plan.set != 0 && item->plan.set == other->plan.set);
 }
 
-/* The caller of these three holds the lock. */
+/* The caller of these two holds the lock. */
 
 /* Whether a plan for the pod is under way. */
 bool shk_reclaims_serves(const struct shk_reclaims *reclaims, const char *uid);
-
-/* Whether a plan that is under way evicts the pod. The context is the table. */
-bool shk_reclaims_is_victim(void *context, const char *uid);
 
 /* Drops the plans that have not begun, and those that ended an hour ago. */
 void shk_reclaims_forget(struct shk_reclaims *reclaims, int64_t now_ms);

@@ -93,11 +93,28 @@ static bool has_claim(const struct turn *turn, const struct item *item)
 	return node && strcmp(node, item->plan.node) == 0;
 }
 
+/* The plans that began before the item, and those that evict already. */
+static struct shk_reclaim_plans list_ahead(const struct turn *turn, const struct item *item)
+{
+	struct shk_reclaim_plan *plans =
+	    SHK_NEW_ARRAY(turn->arena, turn->reclaims->n, struct shk_reclaim_plan);
+	bool is_earlier = true;
+	size_t n = 0;
+
+	for (size_t i = 0; i < turn->reclaims->n; i++) {
+		const struct item *other = turn->reclaims->items[i];
+
+		is_earlier = is_earlier && other != item;
+		if (is_under_way(other) && !is_in_set(item, other) &&
+		    (is_earlier || other->phase >= PHASE_EVICTING))
+			plans[n++] = other->plan;
+	}
+	return (struct shk_reclaim_plans){plans, n};
+}
+
 /* A quota, a grant or a node may have changed since the plan. A set's first plan checks all. */
 static enum phase claiming(struct turn *turn, struct item *item)
 {
-	const struct shk_departures departures = {turn->now_s, shk_reclaims_is_victim,
-						  turn->reclaims};
 	struct shk_reclaim_plan *plans;
 	size_t n = 0;
 
@@ -113,9 +130,10 @@ static enum phase claiming(struct turn *turn, struct item *item)
 			return PHASE_EVICTING;
 		plans[n++] = other->plan;
 	}
-	return shk_reclaim_plans_hold(turn->edition, departures, plans, n, turn->arena)
-		   ? PHASE_EVICTING
-		   : PHASE_FAILED;
+	item->is_outdated =
+	    !shk_reclaim_plans_hold(turn->edition, turn->now_s, list_ahead(turn, item),
+				    (struct shk_reclaim_plans){plans, n}, turn->arena);
+	return item->is_outdated ? PHASE_FAILED : PHASE_EVICTING;
 }
 
 static enum phase evicting(struct turn *turn, struct item *item)
@@ -187,10 +205,10 @@ static enum phase look_at_pod(const struct turn *turn, const struct item *item)
 {
 	const struct shk_pod_object *pod = shk_edition_pod(turn->edition, item->plan.uid);
 
+	if (item->is_bound || (pod && pod->pod.node_name))
+		return PHASE_PLACED;
 	if (!pod || pod->pod.deleting || shk_pod_is_ended(&pod->pod))
 		return PHASE_FAILED;
-	if (pod->pod.node_name)
-		return PHASE_PLACED;
 	if (item->phase <= PHASE_CLAIMING && is_nominated(turn, item))
 		return PHASE_FAILED;
 	if (item->phase > PHASE_CLAIMING && !has_claim(turn, item) &&
@@ -376,6 +394,18 @@ void shk_reclaims_answered(struct shk_reclaims *reclaims, uint64_t id,
 			if (item->progress[k].id == id)
 				answer(reclaims, item, &item->progress[k], outcome, now_ms);
 		}
+	}
+	shk_unlock(&reclaims->lock);
+}
+
+void shk_reclaims_note_bound(struct shk_reclaims *reclaims, const char *uid)
+{
+	shk_lock(&reclaims->lock);
+	for (size_t i = 0; i < reclaims->n; i++) {
+		struct item *item = reclaims->items[i];
+
+		if (is_under_way(item) && strcmp(item->plan.uid, uid) == 0)
+			item->is_bound = true;
 	}
 	shk_unlock(&reclaims->lock);
 }

@@ -31,6 +31,8 @@ static void decided(void *context, const struct shk_command *bind)
 
 	shk_decisions_count(service->decisions, SHK_DECIDED_BIND,
 			    bind->result.body.len == 0 ? SHK_FITS : reason);
+	if (bind->result.body.len == 0)
+		shk_reclaims_note_bound(service->reclaims, bind->bind.uid);
 	shk_log(SHK_LOG_INFO, "bind", "request_id", bind->caller.request_id, "namespace",
 		bind->bind.namespace_, "pod", bind->bind.name, "uid", bind->bind.uid, "node",
 		bind->bind.node, "result", result_of(bind), NULL);

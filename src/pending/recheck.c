@@ -1,5 +1,6 @@
 #include "shikiri/pending/recheck.h"
 
+#include "shikiri/base/map.h"
 #include "shikiri/core/peers.h"
 
 /* Returns whether a victim may be evicted only for a pod that is within its guarantee. */
@@ -40,27 +41,57 @@ static const struct shk_alloc *place(struct shk_draft *draft, const struct shk_p
 				       : NULL;
 }
 
-bool shk_reclaim_plans_hold(const struct shk_edition *edition, struct shk_departures departures,
-			    const struct shk_reclaim_plan *plans, size_t n, struct shk_arena *arena)
+/* Also NULL if the pod no longer waits. */
+static const struct shk_alloc *place_planned(const struct shk_edition *edition,
+					     struct shk_draft *draft,
+					     const struct shk_reclaim_plan *plan, int64_t now_s)
+{
+	const struct shk_pod_object *pod = shk_edition_pod(edition, plan->uid);
+
+	return pod && !shk_edition_holding(edition, plan->uid)
+		   ? place(draft, &pod->pod, plan->node, now_s)
+		   : NULL;
+}
+
+static void add_victims(struct shk_map *victims, struct shk_reclaim_plans plans)
+{
+	for (size_t i = 0; i < plans.n; i++) {
+		for (size_t k = 0; k < plans.items[i].n_victims; k++)
+			(void)shk_map_add(victims, plans.items[i].victims[k].uid, 0);
+	}
+}
+
+static bool is_victim(void *victims, const char *uid)
+{
+	return shk_map_find(victims, uid, NULL);
+}
+
+bool shk_reclaim_plans_hold(const struct shk_edition *edition, int64_t now_s,
+			    struct shk_reclaim_plans ahead, struct shk_reclaim_plans plans,
+			    struct shk_arena *arena)
 {
 	bool by_guarantee = false;
 	bool is_protected = false;
 	bool borrows = false;
+	struct shk_map victims;
 	struct shk_draft draft;
 
+	shk_map_init(&victims, arena, 0);
+	add_victims(&victims, ahead);
+	add_victims(&victims, plans);
 	shk_draft_begin(&draft, &edition->view, arena);
-	shk_edition_forecast(edition, departures, &draft, arena);
-	for (size_t i = 0; i < n; i++) {
-		const struct shk_pod_object *pod = shk_edition_pod(edition, plans[i].uid);
-		const struct shk_alloc *alloc =
-		    pod && !shk_edition_holding(edition, plans[i].uid)
-			? place(&draft, &pod->pod, plans[i].node, departures.now_s)
-			: NULL;
+	shk_edition_forecast(edition, (struct shk_departures){now_s, is_victim, &victims}, &draft,
+			     arena);
+	for (size_t i = 0; i < ahead.n; i++)
+		(void)place_planned(edition, &draft, &ahead.items[i], now_s);
+	for (size_t i = 0; i < plans.n; i++) {
+		const struct shk_reclaim_plan *plan = &plans.items[i];
+		const struct shk_alloc *alloc = place_planned(edition, &draft, plan, now_s);
 
 		if (!alloc)
 			return false;
 		borrows |= alloc->quota_class == SHK_CLASS_BORROWED;
-		by_guarantee |= needs_guarantee(edition, &plans[i], alloc->priority, &is_protected);
+		by_guarantee |= needs_guarantee(edition, plan, alloc->priority, &is_protected);
 	}
 	return !is_protected && !(by_guarantee && borrows);
 }

@@ -5,10 +5,16 @@
 #include "shikiri/core/reclaim_plan.h"
 #include "shikiri/mirror/forecast.h"
 
-/* The plans are those of one pod or group. They hold if filter would pass every pod once the
- * departures are gone, and if no quota has changed the right to their victims. */
-bool shk_reclaim_plans_hold(const struct shk_edition *edition, struct shk_departures departures,
-			    const struct shk_reclaim_plan *plans, size_t n,
+struct shk_reclaim_plans {
+	const struct shk_reclaim_plan *items;
+	size_t n;
+};
+
+/* The plans are those of one pod or group. They hold if filter would pass every pod once all
+ * victims and leaving pods are gone and the pods of the plans ahead run, and if no quota has
+ * changed the right to their victims. */
+bool shk_reclaim_plans_hold(const struct shk_edition *edition, int64_t now_s,
+			    struct shk_reclaim_plans ahead, struct shk_reclaim_plans plans,
 			    struct shk_arena *arena);
 
 #endif

@@ -98,12 +98,6 @@ func TestVolumes(t *testing.T) {
 	scenario(b, "reclaim beside an empty node", func() {
 		runPods(b, borrower.Name, "victim", 1, gpus(8, on("b-0")))
 		submitPods(b, lender.Name, "notebook", 1, gpus(8, mounting("local-b-0"))).awaitOn("b-0")
-		// A pod that is deleted before reclaim has seen it bound counts as a failure, and delays the next plan.
-		bed.Await(b.T, "the reclaim plan is complete", bed.Patience, func() bool {
-			var plans struct{ Items []struct{ State string } }
-			b.Must(b.Daemon.Get("/reclaims", &plans))
-			return len(plans.Items) > 0 && plans.Items[0].State == "placed"
-		})
 	})
 	scenario(b, "reclaim on a full cluster", func() {
 		runPods(b, borrower.Name, "victim", 2, gpus(4, on("b-0")))

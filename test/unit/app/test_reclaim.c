@@ -354,6 +354,39 @@ static void nobody_is_evicted_for_a_pod_that_would_no_longer_pass(void **state)
 	assert_int_equal(rig->n_evicted, 0);
 }
 
+/* vision's third pod takes half of the ceiling after both plans were made. */
+static void plans_that_no_longer_fit_together_evict_for_one_pod(void **state)
+{
+	struct rig *rig = *state;
+
+	fixture_cards(&rig->f, "n2", 1);
+	fixture_pod(&rig->f, "a", "a3", "u5", GPU, 1, ON("n2") ",\"priority\":200", "Running");
+	fixture_pod(&rig->f, "v", "v2", "u4", GPU, 1, "", "");
+	fixture_pod(&rig->f, "v", "v3", "u6", GPU, 1, "", "");
+	boot_lent(rig, "");
+	begin(rig);
+	assert_string_equal(tell(rig), "v1<-a1@n1 planned; v2<-a2@n1 planned");
+	delete_pod(rig, "a", "a3");
+	assert_string_equal(fixture_bind(&rig->f, "v", "v3", "u6", "n2"), "");
+	go_on(rig, 5);
+	assert_string_equal(tell(rig), "v1<-a1@n1 carriedOut; v2<-a2@n1 failed");
+	assert_int_equal(rig->n_evicted, 1);
+}
+
+static void a_pod_that_is_deleted_right_after_its_bind_was_placed(void **state)
+{
+	struct rig *rig = *state;
+
+	boot_lent(rig, "");
+	begin(rig);
+	go_on(rig, 5);
+	assert_string_equal(fixture_bind(&rig->f, "v", "v1", "u3", "n1"), "");
+	shk_reclaims_note_bound(rig->reclaims, "u3");
+	delete_pod(rig, "v", "v1");
+	go_on(rig, 0);
+	assert_string_equal(tell(rig), "v1<-a1@n1 placed");
+}
+
 /* --- in a crowd --- */
 
 #define SAFE                                                                                       \
@@ -712,6 +745,8 @@ int main(void)
 	    T(an_outage_speaks_against_no_node),
 	    T(a_place_is_given_back_in_the_end),
 	    T(a_late_answer_is_about_what_was_asked),
+	    T(plans_that_no_longer_fit_together_evict_for_one_pod),
+	    T(a_pod_that_is_deleted_right_after_its_bind_was_placed),
 	    T(whose_place_is_no_longer_lent_stays),
 	    T(nobody_is_evicted_in_circles),
 	    T(so_many_budgets_of_a_namespace_are_heeded),
