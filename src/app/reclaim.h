@@ -2,7 +2,7 @@
  * that may be taken from cheaper ones.
  *
  * A scheduler counts before it asks: a node full of lent cards it never offers for eviction. So
- * every ten seconds those who wait are looked at here, and for each one the cheapest way to a place
+ * after each change those who wait are looked at here, and for each one the cheapest way to a place
  * is planned. --reclaim says whether that is only shown or also done. */
 #ifndef SHIKIRI_APP_RECLAIM_H
 #define SHIKIRI_APP_RECLAIM_H

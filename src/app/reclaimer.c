@@ -9,8 +9,10 @@
 #include "shikiri/base/patrol.h"
 #include "shikiri/kube/leader.h"
 
-#define PAUSE_MS       200
-#define ROUND_EVERY_MS INT64_C(10000)
+#define PAUSE_MS       25
+#define STEP_EVERY_MS  INT64_C(1000)
+#define ROUND_EVERY_MS INT64_C(10000) /* time alone ends reclaim.after, minRuntime and backoffs */
+#define REST_FACTOR    20 /* the next round waits so many times as long as this one took */
 
 struct shk_reclaimer {
 	struct shk_reclaimer_options options;
@@ -19,7 +21,9 @@ struct shk_reclaimer {
 	/* The thread's own. */
 	uint64_t round;
 	uint64_t shown;  /* what others see of the plans */
-	int64_t next_ms; /* no round before */
+	uint64_t known;  /* the last change before the latest round */
+	int64_t rest_ms; /* no round before, */
+	int64_t next_ms; /* and none before this without a change */
 };
 
 /* --- what is to be done ------------------------------------------------------------------------
@@ -128,6 +132,7 @@ static void run_round(struct shk_reclaimer *reclaimer, const struct shk_edition 
 	    .round = ++reclaimer->round,
 	    .now_ms = now_ms,
 	};
+	int64_t began_us = shk_clock_thread_us();
 	struct shk_arena arena;
 
 	shk_arena_init(&arena, 0);
@@ -140,7 +145,17 @@ static void run_round(struct shk_reclaimer *reclaimer, const struct shk_edition 
 	    options->config->mode != SHK_MODE_ADVISE)
 		shk_reclaims_begin(options->reclaims, edition->view.policy->reclaim_per_minute,
 				   now_ms);
+	reclaimer->rest_ms = now_ms + (shk_clock_thread_us() - began_us) * REST_FACTOR / 1000;
 	reclaimer->next_ms = now_ms + ROUND_EVERY_MS;
+}
+
+static int64_t round_due_ms(const struct shk_reclaimer *reclaimer, const struct shk_latest *news)
+{
+	bool has_changed =
+	    shk_latest_topics(news, reclaimer->known) & ~(unsigned)SHK_TOPIC_RECLAIMS;
+
+	return has_changed && reclaimer->rest_ms < reclaimer->next_ms ? reclaimer->rest_ms
+								      : reclaimer->next_ms;
 }
 
 /* Returns after the commit. */
@@ -203,24 +218,43 @@ static void tell_news(struct shk_reclaimer *reclaimer)
 	reclaimer->shown = shown;
 }
 
+/* Returns when to look again. A round would not see the pod of a plan that has no nomination yet,
+ * so it waits for the plans that are starting. */
+static int64_t advance(struct shk_reclaimer *reclaimer, const struct shk_edition *edition,
+		       const struct shk_latest *news, int64_t now_ms)
+{
+	struct shk_reclaims *reclaims = reclaimer->options.reclaims;
+	int64_t due_ms;
+
+	if (now_ms >= round_due_ms(reclaimer, news) &&
+	    !shk_reclaims_are_starting(reclaims, now_ms)) {
+		reclaimer->known = news->last;
+		run_round(reclaimer, edition, now_ms);
+	}
+	go_on(reclaimer, edition, now_ms);
+	if (shk_reclaims_are_starting(reclaims, now_ms))
+		return now_ms; /* the API server's answers are no news */
+	due_ms = round_due_ms(reclaimer, news);
+	return due_ms < now_ms + STEP_EVERY_MS ? due_ms : now_ms + STEP_EVERY_MS;
+}
+
 /* By what may be out of date nobody is evicted. */
 static int64_t look(void *context)
 {
 	struct shk_reclaimer *reclaimer = context;
+	const struct shk_latest news = shk_news_get(reclaimer->options.news);
 	struct shk_edition *edition = shk_loop_edition(reclaimer->options.loop);
 	const struct shk_view *view = &edition->view;
 	int64_t now_ms = shk_clock_boot_ms();
+	int64_t next_ms = now_ms + STEP_EVERY_MS;
 
 	if (!edition->is_known) /* a standby: the leader plans anew */
 		shk_reclaims_abandon(reclaimer->options.reclaims, now_ms);
-	if (!shk_leader_why_paused(shk_feed_kube(reclaimer->options.feed), view)) {
-		if (now_ms >= reclaimer->next_ms)
-			run_round(reclaimer, edition, now_ms);
-		go_on(reclaimer, edition, now_ms);
-	}
+	if (!shk_leader_why_paused(shk_feed_kube(reclaimer->options.feed), view))
+		next_ms = advance(reclaimer, edition, &news, now_ms);
 	shk_edition_unref(edition);
 	tell_news(reclaimer);
-	return now_ms; /* much of it changes by time, or by the API server's answers */
+	return next_ms;
 }
 
 struct shk_reclaimer *shk_reclaimer_new(const struct shk_reclaimer_options *options)

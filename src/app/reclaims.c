@@ -2,8 +2,11 @@
 
 #include <string.h>
 
-#define BARRED_MS (60 * MINUTE_MS)
-#define SPARED_MS (10 * MINUTE_MS) /* who couldn't be evicted */
+#define BARRED_MS   (60 * MINUTE_MS)
+#define SPARED_MS   (10 * MINUTE_MS) /* who couldn't be evicted */
+#define OUTDATED_MS INT64_C(10000)   /* or a plan that keeps failing its check would be a hot loop \
+				      */
+#define STARTING_MS INT64_C(1000)    /* for each phase, unless the API server is slow or refuses */
 
 struct shk_reclaims *shk_reclaims_new(void)
 {
@@ -181,8 +184,11 @@ static bool has_turn(const struct shk_reclaims *reclaims, const char *tenant, in
 	for (size_t i = 0; i < reclaims->n; i++) {
 		const struct item *item = reclaims->items[i];
 
-		if (item->phase != PHASE_FAILED || strcmp(item->plan.tenant, tenant) != 0 ||
-		    !cost_somebody(item))
+		if (item->phase != PHASE_FAILED || strcmp(item->plan.tenant, tenant) != 0)
+			continue;
+		if (item->is_outdated && now_ms - item->phase_ms < OUTDATED_MS)
+			return false;
+		if (!cost_somebody(item))
 			continue;
 		in_vain += item->plan.set == 0 || item->plan.set != set;
 		set = item->plan.set;
@@ -261,6 +267,21 @@ bool shk_reclaims_is_under_way(struct shk_reclaims *reclaims, const char *uid)
 
 	shk_lock(&reclaims->lock);
 	found = shk_reclaims_serves(reclaims, uid);
+	shk_unlock(&reclaims->lock);
+	return found;
+}
+
+bool shk_reclaims_are_starting(struct shk_reclaims *reclaims, int64_t now_ms)
+{
+	bool found = false;
+
+	shk_lock(&reclaims->lock);
+	for (size_t i = 0; i < reclaims->n && !found; i++) {
+		const struct item *item = reclaims->items[i];
+
+		found = is_under_way(item) && item->phase <= PHASE_EVICTING &&
+			now_ms - item->phase_ms < STARTING_MS;
+	}
 	shk_unlock(&reclaims->lock);
 	return found;
 }

@@ -39,6 +39,8 @@ bool shk_reclaims_take_evictions(struct shk_reclaims *reclaims, int64_t n, int64
 bool shk_reclaims_bars(struct shk_reclaims *reclaims, const char *uid, const char *node,
 		       int64_t now_ms);
 bool shk_reclaims_is_under_way(struct shk_reclaims *reclaims, const char *uid);
+/* Whether a plan has just begun, and its evictions are about to be accepted. */
+bool shk_reclaims_are_starting(struct shk_reclaims *reclaims, int64_t now_ms);
 /* Whether somebody is being evicted, by the uid. */
 bool shk_reclaims_evicts(struct shk_reclaims *reclaims, const char *uid);
 /* Whether a plan has failed of late because the API server wouldn't evict him. */

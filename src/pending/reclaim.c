@@ -326,7 +326,8 @@ static bool may_reclaim(struct planning *p, const struct shk_member *member)
 	int64_t after_s = p->view->policy->reclaim_after_ms / 1000;
 	int64_t age_s = p->moment.now_s - pod->created_s;
 
-	if (age_s >= 0 && age_s < NEW_S && shk_refusals_offered(p, member)->n_words == 0)
+	/* A filter call is not enough: kube-scheduler may be about to preempt for the pod. */
+	if (age_s >= 0 && age_s < NEW_S && !pod->is_unschedulable)
 		return false;
 	return !pod->never_preempts && !member->claim->is_choosy &&
 	       (after_s == 0 || age_s >= after_s) &&

@@ -439,20 +439,21 @@ static const char *shorten(struct shk_arena *arena, const char *text)
 	return shk_arena_printf(arena, "%.*s", (int)len, text);
 }
 
-static const char *read_saying(struct shk_arena *arena, const json_t *status)
+static void read_saying(struct shk_arena *arena, const json_t *status, struct shk_pod *pod)
 {
 	struct saying_draft draft = {.conditions = NULL};
 
 	if (!read_part(arena, status, &pod_saying_shape, &draft))
-		return NULL;
-	for (size_t i = 0; i < draft.n_conditions; i++) {
+		return;
+	for (size_t i = 0; i < draft.n_conditions && !pod->scheduler_says; i++) {
 		const struct condition_draft *condition = &draft.conditions[i];
 
-		if (shk_str_equals(condition->type, "PodScheduled") &&
-		    not_empty(condition->message))
-			return shorten(arena, condition->message);
+		if (!shk_str_equals(condition->type, "PodScheduled"))
+			continue;
+		pod->is_unschedulable = shk_str_equals(condition->reason, "Unschedulable");
+		if (not_empty(condition->message))
+			pod->scheduler_says = shorten(arena, condition->message);
 	}
-	return NULL;
 }
 
 static bool is_unready(struct shk_arena *arena, const json_t *status)
@@ -496,5 +497,5 @@ void placement_read(struct shk_arena *arena, const json_t *value, struct shk_pod
 	pod->pinning = shk_placement_pinning(placement);
 	pod->placement = placement;
 	if (!pod->node_name && pod->n_needs + pod->n_claims > 0)
-		pod->scheduler_says = read_saying(arena, json_object_get(value, "status"));
+		read_saying(arena, json_object_get(value, "status"), pod);
 }

@@ -29,6 +29,7 @@ struct shk_patrol {
 	int pause_ms;
 	int rested_ms;
 	int wake_ms;
+	bool steps; /* the reclaimer */
 };
 
 static struct shk_patrol patrols[MAX_PATROLS];
@@ -94,6 +95,7 @@ struct shk_patrol *shk_patrol_new(const char *name, struct shk_news *news, int p
 	assert(patrol < patrols + MAX_PATROLS);
 	*patrol = (struct shk_patrol){
 	    .look = look, .context = context, .news = news, .pause_ms = later(pause_ms, 1)};
+	patrol->steps = strcmp(name, "reclaimer") == 0;
 	return patrol;
 }
 
@@ -125,6 +127,8 @@ static void run_patrol(struct shk_patrol *patrol)
 		patrol->wake_ms = later(world.now_ms + (int)wait_ms, patrol->rested_ms);
 	else
 		patrol->wake_ms = NEVER;
+	if (patrol->steps)
+		patrol->wake_ms = earlier(patrol->wake_ms, world.now_ms + SLOWEST_STEP_MS);
 }
 
 /* --- the state thread ------------------------------------------------------------------------- */

@@ -225,15 +225,16 @@ struct shk_pod {
 	enum shk_level isolation; /* annotation shikiri.dev/isolation */
 	enum shk_pinning pinning;
 	bool has_priority;
-	bool blames_devices; /* status.message is an error of kubelet's device manager */
-	bool is_unready;     /* assigned to a node, and its Ready condition is not True */
-	bool deleting;       /* has a deletionTimestamp */
-	bool gated;          /* has scheduling gates */
-	bool has_volumes;    /* any persistent or ephemeral volume claim, or resource claim */
-	bool accept_shared;  /* annotation shikiri.dev/accept-shared is exactly "true" */
-	bool is_single;      /* has one container, whose load is the pod's */
-	bool has_more_needs; /* it names more: these are the ones that are most likely GPUs */
-	bool never_preempts; /* preemptionPolicy: Never */
+	bool blames_devices;   /* status.message is an error of kubelet's device manager */
+	bool is_unready;       /* assigned to a node, and its Ready condition is not True */
+	bool is_unschedulable; /* its scheduler has tried it, preemption too, and found no node */
+	bool deleting;         /* has a deletionTimestamp */
+	bool gated;            /* has scheduling gates */
+	bool has_volumes;      /* any persistent or ephemeral volume claim, or resource claim */
+	bool accept_shared;    /* annotation shikiri.dev/accept-shared is exactly "true" */
+	bool is_single;        /* has one container, whose load is the pod's */
+	bool has_more_needs;   /* it names more: these are the ones that are most likely GPUs */
+	bool never_preempts;   /* preemptionPolicy: Never */
 	/* Only a deletion stops its containers. Otherwise kubelet may already be stopping one with
 	 * the full grace period, which no deletion shortens. */
 	bool stops_by_deletion;
