@@ -57,6 +57,7 @@ spec:
     mode: enforce                 # enforce | off
     halfLife: 24h                 # of a tenant's recent borrowing; 0s counts only the present
     reserveAfter: 6h              # wait before a pod beyond its guarantee may reserve nodes
+    backfill: 1h                  # pods that end within this time may use reserved GPUs; 0s: none
     maxReserved: "0.25"           # of the GPUs, but always one pod or group
     groupTimeout: 5m              # a partly bound pod group then counts as stalled
     inferGroups: [LeaderWorkerSet, PodGroup, KubeflowJob, JobSet, IndexedJob]  # start whole without a declaration

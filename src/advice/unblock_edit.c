@@ -149,6 +149,27 @@ bool shk_unblock_edit(const struct shk_pod *pod, const struct shk_pod_edit *edit
 	return true;
 }
 
+/* The deadline is one of the few fields of a pod that can be changed in place. */
+bool shk_unblock_deadline(const struct shk_pod *pod, int64_t deadline_s, struct shk_arena *arena,
+			  struct shk_unblocker *ret_found)
+{
+	if (!is_plain(pod->namespace_) || !is_plain(pod->name))
+		return false;
+	*ret_found = (struct shk_unblocker){
+	    .help = SHK_HELP_CHANGE,
+	    .text =
+		shk_arena_printf(arena,
+				 "set activeDeadlineSeconds to at most %lld, so that the pod may "
+				 "start now on reserved GPUs. kubelet stops it after that time",
+				 (long long)deadline_s),
+	    .command = shk_arena_printf(
+		arena,
+		"kubectl -n %s patch pod %s -p '{\"spec\":{\"activeDeadlineSeconds\":%lld}}'",
+		pod->namespace_, pod->name, (long long)deadline_s),
+	};
+	return true;
+}
+
 void search_edit(struct search *search, const struct shk_pod_edit *edit)
 {
 	struct shk_unblocker found;

@@ -517,13 +517,16 @@ static struct shk_plight plight_after_turns(struct inquiry *q)
 static void find_help(struct inquiry *q, struct shk_explanation *out)
 {
 	const struct shk_plight plight = plight_after_turns(q);
-	struct shk_unblocker *found = SHK_NEW_ARRAY(q->arena, SHK_UNBLOCKERS, struct shk_unblocker);
+	struct shk_unblocker *found =
+	    SHK_NEW_ARRAY(q->arena, SHK_UNBLOCKERS + 1, struct shk_unblocker);
 	const char *caveat = inquiry_advice_caveat(q);
+	size_t n_first = inquiry_advise_backfill(q, found);
+	size_t n =
+	    plight.decision->n_feasible == 0 ? shk_unblock(&plight, q->arena, found + n_first) : 0;
 
-	if (plight.decision->n_feasible == 0)
-		out->n_unblockers = shk_unblock(&plight, q->arena, found);
 	out->unblockers = found;
-	if (caveat && out->n_unblockers > 0)
+	out->n_unblockers = n_first + n < SHK_UNBLOCKERS ? n_first + n : SHK_UNBLOCKERS;
+	if (caveat && n > 0)
 		q->elsewhere[out->n_elsewhere++] = caveat;
 	shk_cooldown_explain(q->edition, q->pod, q->arena, out);
 	if (view_of(q)->tenancy->documents->n_mig_pools > 0)

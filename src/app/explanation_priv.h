@@ -66,6 +66,8 @@ const char *inquiry_group_obstacle(const struct inquiry *q);
 const char *inquiry_group_setting(const struct inquiry *q);
 /* The view with the turns and reservations that are ahead of the pod, if filter enforces them. */
 const struct shk_view *inquiry_view_after_turns(const struct inquiry *q);
+/* The deadline with which a Queued pod would start now. false: there is none. */
+bool inquiry_advise_backfill(const struct inquiry *q, struct shk_unblocker *ret_found);
 /* What a simulation of this pod alone cannot promise, or NULL. */
 const char *inquiry_advice_caveat(const struct inquiry *q);
 /* In arena, or borrowed from the edition: it outlives the plan. */

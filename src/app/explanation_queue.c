@@ -2,6 +2,7 @@
  * come first, and the state of its group. No sentence names another tenant or its pods. */
 #include "explanation_priv.h"
 
+#include "shikiri/advice/unblock.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/pod_group.h"
 #include "shikiri/core/quota.h"
@@ -60,7 +61,7 @@ const struct shk_view *inquiry_view_after_turns(const struct inquiry *q)
 	draft = SHK_NEW(q->arena, struct shk_draft);
 	shk_draft_begin(draft, &q->edition->view, q->arena);
 	shk_pending_set_aside(q->plan, q->edition, &q->moment, q->member ? entry_of(q) : NULL,
-			      draft);
+			      q->pod, draft);
 	return &draft->view;
 }
 
@@ -394,6 +395,13 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 	status.message = oversize && !entry_of(q)->is_stalled ? oversize : tell_queue(q, arena);
 	list_reserved_nodes(q, is_in_list, arena, &status);
 	return status;
+}
+
+bool inquiry_advise_backfill(const struct inquiry *q, struct shk_unblocker *ret_found)
+{
+	return q->decision.furthest == SHK_REASON_QUEUED && q->member &&
+	       entry_of(q)->backfill_deadline_s > 0 &&
+	       shk_unblock_deadline(q->pod, entry_of(q)->backfill_deadline_s, q->arena, ret_found);
 }
 
 const char *inquiry_advice_caveat(const struct inquiry *q)

@@ -45,8 +45,8 @@ void shk_planner_withhold_queued(struct planner *planner, struct shk_question *q
 		return;
 	}
 	shk_draft_begin(&behind, &planner->draft.view, &scratch);
-	planner->queue_work +=
-	    queue->set_aside(queue->context, &planner->moment, &planner->replaced, &behind);
+	planner->queue_work += queue->set_aside(queue->context, &planner->moment,
+						&planner->replaced, question->claim->pod, &behind);
 	question->is_withheld = find_withheld(planner, question, &behind);
 	if (!planner->is_outside)
 		question->withheld_for = SHK_REASON_QUEUED;

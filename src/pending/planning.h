@@ -22,6 +22,7 @@ struct entry_history {
 	int64_t n_lapses;
 	int64_t firm_ms;          /* from then on its reservation does not yield */
 	int64_t gained_ms;        /* when its reservation began, or last gained a GPU */
+	int64_t gained_parts;     /* of its reservation: free, or held by pods that end soon */
 	int64_t paused_ms;        /* until then it does not reserve the nodes in `stuck` */
 	const char *const *stuck; /* none while paused: it reserves no node at all */
 	size_t n_stuck;
@@ -141,6 +142,9 @@ struct pod_class {
 	struct shk_peers *peers;          /* on the draft, */
 	struct shk_peers *forecast_peers; /* and on the forecast */
 	enum turn_force force;            /* of its turns; FORCE_NONE until that is known */
+	size_t n_full_open_nodes;         /* of the nodes that are open to backfill, the first */
+	size_t n_backfill_asides;         /* of the plan, when could_backfill was found */
+	bool could_backfill;
 	bool meets_kept_quota;
 	bool lacks_kept_nodes; /* its list has lost nodes to kept quota, which binds only some
 				  entries */
@@ -187,6 +191,9 @@ struct planning {
 	size_t n_holders;
 	struct entry **yielding; /* their reservations are not on the draft yet */
 	size_t n_yielding;
+	struct open_node *open_nodes; /* reserved, but open to backfill */
+	size_t n_open_nodes;
+	size_t cap_open_nodes;
 	int64_t reserved_parts;
 	bool has_reserving; /* an entry that is no partly bound group */
 };
@@ -320,6 +327,7 @@ void shk_forecast_undo(struct planning *p, size_t n_changes);
 struct sites {
 	struct shk_place *places; /* one for each member; NULL: none were found */
 	bool needs_service;       /* a pod would have to end that is meant to run for ever */
+	bool awaits_long_pod;     /* one that neither ends soon nor can be reclaimed */
 	bool has_left_out;        /* a node or pod was left alone that might serve later */
 };
 
@@ -364,6 +372,18 @@ void shk_reserve_for(struct planning *p, struct entry *entry);
 void shk_reserve_close(struct planning *p);
 /* Takes the place's capacity on its node, but charges no quota. */
 void shk_reserve_apply(struct shk_draft *draft, const struct shk_place *place);
+
+/* --- backfill.c --- */
+
+/* Its deadline and grace period add up to at most queue.backfill. */
+bool shk_pod_is_short(const struct shk_view *view, const struct shk_pod *pod);
+/* It is short, and has not outlived its deadline. */
+bool shk_pod_ends_soon(const struct planning *p, const struct shk_pod *pod);
+/* The node's reservation is on the draft, and admits backfill. */
+void shk_backfill_open(struct planning *p, uint32_t node);
+/* For an entry that fits nowhere else. Places a short single pod on reserved GPUs and sets its
+ * turn. For any other pod, it notes the deadline that would do. */
+bool shk_backfill_place(struct planning *p, struct entry *entry);
 
 /* --- plan.c --- */
 

@@ -17,7 +17,24 @@ void shk_reserve_apply(struct shk_draft *draft, const struct shk_place *place)
 	shk_books_resident(&draft->books, node ? node->base : NULL, place->alloc, -1);
 }
 
-static int64_t idle_parts(const struct shk_node *node, const struct shk_alloc *alloc)
+static int64_t count_ending_soon(const struct planning *p, const struct shk_node *node,
+				 const char *resource)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < node->n_residents; i++) {
+		const struct shk_alloc *alloc = node->residents[i].alloc;
+		const struct shk_pod_object *pod = shk_edition_pod(p->input->edition, alloc->uid);
+
+		if (pod && shk_pod_ends_soon(p, &pod->pod))
+			n += shk_vector_get(&alloc->resources, resource);
+	}
+	return n;
+}
+
+/* How much of the allocation is free on the node. With `soon`, once the short pods have ended. */
+static int64_t free_parts(const struct planning *p, const struct shk_node *node,
+			  const struct shk_alloc *alloc, bool soon)
 {
 	int64_t parts = alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS];
 	int64_t asked = 0;
@@ -28,34 +45,40 @@ static int64_t idle_parts(const struct shk_node *node, const struct shk_alloc *a
 		const struct shk_pool *pool = shk_node_pool(node->base, ask->resource);
 		int64_t n_free = pool ? shk_node_free(node, (size_t)(pool - node->base->pools)) : 0;
 
+		n_free += soon ? count_ending_soon(p, node, ask->resource) : 0;
 		asked += ask->count;
 		idle += n_free < ask->count ? n_free : ask->count;
 	}
 	return asked > 0 && shk_muldiv(parts, idle, 1, asked, &parts) ? parts : 0;
 }
 
-static uint32_t node_of(const struct planning *p, const struct shk_place *place)
+static uint32_t node_of(const struct planning *p, const char *name)
 {
 	uint32_t at = 0;
 
-	(void)shk_map_find(p->view->node_index, place->alloc->node, &at);
+	(void)shk_map_find(p->view->node_index, name, &at);
 	return at;
 }
 
 static void put_on_draft(struct planning *p, struct entry *entry)
 {
 	struct shk_reservation *reservation = &entry->pub.reservation;
+	int64_t gained_parts = 0;
 
 	for (size_t i = 0; i < reservation->n; i++) {
 		const struct shk_place *place = &reservation->places[i];
+		const struct shk_node *node = p->draft.view.nodes[node_of(p, place->alloc->node)];
 
-		reservation->idle_parts +=
-		    idle_parts(p->draft.view.nodes[node_of(p, place)], place->alloc);
+		reservation->idle_parts += free_parts(p, node, place->alloc, false);
+		gained_parts += free_parts(p, node, place->alloc, true);
 		shk_reserve_apply(&p->draft, place);
 	}
+	for (size_t i = 0; i < reservation->n_nodes && reservation->admits_backfill; i++)
+		shk_backfill_open(p, node_of(p, reservation->nodes[i]));
 	if (!entry->history.had_reservation || entry->history.gained_ms == 0 ||
-	    reservation->idle_parts > entry->previous->pub.reservation.idle_parts)
+	    gained_parts > entry->history.gained_parts)
 		entry->history.gained_ms = p->input->now_ms;
+	entry->history.gained_parts = gained_parts;
 	if (!entry->pub.is_entitled && !entry->pub.has_started && reservation->idle_parts > 0)
 		p->state->borrowers_ms = p->input->now_ms + p->view->policy->queue.reserve_after_ms;
 	shk_plan_add_aside(p, entry, true);
@@ -69,16 +92,20 @@ void shk_reserve_close(struct planning *p)
 }
 
 /* Other guarantees are as good as this one, so they wait for it only after it has waited long. */
-static void commit(struct planning *p, struct entry *entry, const struct shk_place *places)
+static void commit(struct planning *p, struct entry *entry, const struct sites *sites)
 {
 	struct shk_reservation *reservation = &entry->pub.reservation;
 	const char **nodes = SHK_NEW_ARRAY(&p->state->arena, entry->pub.n_members, const char *);
 
-	*reservation =
-	    (struct shk_reservation){.places = places, .n = entry->pub.n_members, .nodes = nodes};
+	/* A group that has started would keep its other members' GPUs idle meanwhile. */
+	*reservation = (struct shk_reservation){.places = sites->places,
+						.n = entry->pub.n_members,
+						.nodes = nodes,
+						.admits_backfill = sites->awaits_long_pod &&
+								   !entry->pub.has_started};
 	for (size_t i = 0; i < reservation->n; i++) {
-		const struct shk_alloc *alloc = places[i].alloc;
-		uint32_t at = node_of(p, &places[i]);
+		const struct shk_alloc *alloc = sites->places[i].alloc;
+		uint32_t at = node_of(p, alloc->node);
 
 		if (!p->reserved_by[at])
 			nodes[reservation->n_nodes++] = alloc->node;
@@ -186,7 +213,7 @@ void shk_reserve_for(struct planning *p, struct entry *entry)
 		return;
 	sites = shk_sites_find(p, entry, previous_of(entry));
 	if (sites.places) {
-		commit(p, entry, sites.places);
+		commit(p, entry, &sites);
 		if (!sites.needs_service && !entry->pub.is_refused) /* or it may never start */
 			shk_kept_quota_claim(p, entry, sites.places);
 		return;

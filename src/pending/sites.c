@@ -19,6 +19,7 @@ struct site {
 	int64_t needs_service; /* a pod would have to end that is meant to run for ever */
 	int64_t drain_s;       /* how long its pods may run on in all; 0 for an entitled entry */
 	int64_t missing;       /* devices that must be freed, and that reclaim cannot take */
+	int64_t awaits_short;  /* only short pods are in the way; `missing` leaves them out */
 	int64_t is_new;        /* the entry did not reserve it before */
 	int64_t oldest_s;      /* a pod that has run for long tends to run on for long */
 	int64_t node;
@@ -27,8 +28,9 @@ struct site {
 struct search {
 	struct planning *p;
 	const struct entry *entry;
-	bool *is_own;   /* by node: the entry reserved it in the previous plan */
-	bool *is_stuck; /* by node: its reservation gained nothing there */
+	bool *is_own;          /* by node: the entry reserved it in the previous plan */
+	bool *is_stuck;        /* by node: its reservation gained nothing there */
+	bool *awaits_long_pod; /* by member */
 	bool has_met_service;
 	int n_misses;
 	size_t n_changes; /* of the forecast, before the search */
@@ -36,7 +38,7 @@ struct search {
 };
 
 /* What a reservation can expect of a pod that is in its way. */
-enum outlook { OUTLOOK_ENDS, OUTLOOK_SERVICE, OUTLOOK_STAYS };
+enum outlook { OUTLOOK_ENDS_SOON, OUTLOOK_ENDS, OUTLOOK_SERVICE, OUTLOOK_STAYS };
 
 /* --- pods that are in the way ----------------------------------------------------------------- */
 
@@ -59,7 +61,8 @@ static bool is_reclaimable(const struct search *search, const struct shk_alloc *
 
 /* A pod that is still on the forecast although it is being deleted is stuck. A service may be
  * scaled down or rolled, but an entry does not wait for one of its own namespace. */
-static enum outlook outlook_of(const struct entry *entry, const struct shk_pod *pod)
+static enum outlook outlook_of(const struct planning *p, const struct entry *entry,
+			       const struct shk_pod *pod)
 {
 	static const char *const services[] = {"Deployment", "ReplicaSet", "StatefulSet"};
 	const struct shk_pod *own = entry->members->pod;
@@ -67,6 +70,8 @@ static enum outlook outlook_of(const struct entry *entry, const struct shk_pod *
 	if (pod->deleting || shk_pods_share_group(pod, own) ||
 	    shk_str_equals(pod->owner.kind, "DaemonSet"))
 		return OUTLOOK_STAYS;
+	if (shk_pod_ends_soon(p, pod))
+		return OUTLOOK_ENDS_SOON;
 	for (size_t i = 0; i < sizeof services / sizeof services[0]; i++) {
 		if (shk_str_equals(pod->owner.kind, services[i]))
 			return strcmp(pod->namespace_, own->namespace_) == 0 ? OUTLOOK_STAYS
@@ -77,32 +82,42 @@ static enum outlook outlook_of(const struct entry *entry, const struct shk_pod *
 
 /* --- choosing nodes --------------------------------------------------------------------------- */
 
+static enum outlook measure_pod(const struct search *search, const struct shk_alloc *alloc,
+				struct site *site)
+{
+	const struct planning *p = search->p;
+	const struct shk_pod_object *pod = shk_edition_pod(p->input->edition, alloc->uid);
+	enum outlook outlook = pod ? outlook_of(p, search->entry, &pod->pod) : OUTLOOK_STAYS;
+	int64_t age_s = p->moment.now_s - alloc->started_s;
+
+	if (outlook == OUTLOOK_ENDS_SOON)
+		return outlook;
+	site->drain_s += age_s + LEAST_LIFE_S;
+	site->oldest_s = age_s > site->oldest_s ? age_s : site->oldest_s;
+	return outlook;
+}
+
 /* A shared pool of another trust domain has to become empty. */
 static void measure_pool(const struct search *search, const struct shk_node *node,
 			 const struct shk_amount *ask, bool needs_all, struct site *site)
 {
 	const struct shk_pool *pool = shk_node_pool(node->base, ask->resource);
 	int64_t room = pool && !needs_all ? pool->allocatable - ask->count : 0;
-	int64_t staying = 0;
-	int64_t services = 0;
+	int64_t held[OUTLOOK_STAYS + 1] = {0};
+	int64_t missing;
 
 	for (size_t i = 0; i < node->n_residents; i++) {
 		const struct shk_alloc *alloc = node->residents[i].alloc;
 		int64_t count = shk_vector_get(&alloc->resources, ask->resource);
-		int64_t age_s = search->p->moment.now_s - alloc->started_s;
-		const struct shk_pod_object *pod;
 
-		if (count == 0 || is_reclaimable(search, alloc))
-			continue;
-		pod = shk_edition_pod(search->p->input->edition, alloc->uid);
-		staying += count;
-		site->drain_s += age_s + LEAST_LIFE_S;
-		services +=
-		    !pod || outlook_of(search->entry, &pod->pod) != OUTLOOK_ENDS ? count : 0;
-		site->oldest_s = age_s > site->oldest_s ? age_s : site->oldest_s;
+		if (count > 0 && !is_reclaimable(search, alloc))
+			held[measure_pod(search, alloc, site)] += count;
 	}
-	site->missing += staying > room ? staying - room : 0;
-	site->needs_service |= services > room;
+	missing = held[OUTLOOK_SERVICE] + held[OUTLOOK_STAYS] - room;
+	site->needs_service |= missing > 0;
+	missing += held[OUTLOOK_ENDS];
+	site->missing += missing > 0 ? missing : 0;
+	site->awaits_short |= missing <= 0 && missing + held[OUTLOOK_ENDS_SOON] > 0;
 }
 
 /* A borrower takes the node that should drain soonest, and leaves it only for one twice as good. */
@@ -124,6 +139,8 @@ static int by_distance(const void *a, const void *b)
 		order = shk_compare(x->drain_s, y->drain_s);
 	if (order == 0)
 		order = shk_compare(x->missing, y->missing);
+	if (order == 0)
+		order = shk_compare(x->awaits_short, y->awaits_short);
 	if (order == 0)
 		order = shk_compare(x->is_new, y->is_new);
 	if (order == 0)
@@ -219,8 +236,10 @@ static struct shk_node_list list_sites(void *context, const struct shk_member *m
 
 /* --- placing the members ---------------------------------------------------------------------- */
 
-/* Removes the pods that may end, with or without GPUs. Returns whether there were any. */
-static bool drain(struct search *search, const struct shk_member *member, uint32_t index)
+/* Removes the pods with at most that outlook, with or without GPUs. Returns whether there were any.
+ */
+static bool drain(struct search *search, const struct shk_member *member, uint32_t index,
+		  enum outlook worst)
 {
 	struct planning *p = search->p;
 	const struct shk_draft *draft = &p->forecast->draft;
@@ -231,18 +250,18 @@ static bool drain(struct search *search, const struct shk_member *member, uint32
 		const struct shk_pod *pod = pods->items[i];
 		const struct shk_alloc *alloc = shk_node_alloc_of(draft->nodes[index], pod);
 		const struct shk_member *pending = shk_pending_member(p->plan, pod->uid);
-		enum outlook outlook = outlook_of(search->entry, pod);
+		enum outlook outlook = outlook_of(p, search->entry, pod);
 
 		if ((pending && entry_of(pending) == search->entry) ||
 		    shk_pod_needs_peer(p->view, member->pod, pod))
 			continue;
-		if (outlook != OUTLOOK_ENDS && alloc && !pod->deleting &&
-		    !shk_pods_share_group(pod, member->pod) && is_reclaimable(search, alloc))
-			outlook = OUTLOOK_ENDS;
+		if (alloc && !pod->deleting && !shk_pods_share_group(pod, member->pod) &&
+		    is_reclaimable(search, alloc))
+			outlook = OUTLOOK_ENDS_SOON;
 		search->has_met_service |= outlook == OUTLOOK_SERVICE;
-		if (outlook <= (search->found.needs_service ? OUTLOOK_SERVICE : OUTLOOK_ENDS))
+		if (outlook <= worst)
 			shk_forecast_remove(p, pod, draft->nodes[index]->base->facts->name);
-		else
+		else if (worst != OUTLOOK_ENDS_SOON)
 			search->found.has_left_out = true;
 	}
 	return pods->n < n_before;
@@ -254,16 +273,19 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 	struct search *search = context;
 	struct planning *p = search->p;
 	const struct shk_member *member = &search->entry->members[index];
+	enum outlook worst = search->found.needs_service ? OUTLOOK_SERVICE : OUTLOOK_ENDS;
 
 	for (; nodes->first < nodes->n && search->n_misses < MOST_MISSES; nodes->first++) {
 		uint32_t node = nodes->items[nodes->first];
 		size_t n_changes = p->forecast->n_changes;
 		const struct shk_alloc *alloc = shk_forecast_place(p, member, node);
 
-		if (!alloc && drain(search, member, node)) {
+		if (!alloc && drain(search, member, node, OUTLOOK_ENDS_SOON))
 			alloc = shk_forecast_place(p, member, node);
-			search->n_misses += !alloc;
-		}
+		search->awaits_long_pod[index] = !alloc;
+		if (!alloc && drain(search, member, node, worst))
+			alloc = shk_forecast_place(p, member, node);
+		search->n_misses += !alloc && p->forecast->n_changes > n_changes;
 		search->found.places[index] = (struct shk_place){member->pod, alloc};
 		if (alloc)
 			return true;
@@ -292,6 +314,8 @@ static bool find_places(struct search *search)
 	result = shk_entry_search(search->p, search->entry, gang, list_sites);
 	undo_members(search);
 	search->found.has_left_out |= result == SHK_GANG_GAVE_UP || search->n_misses > 0;
+	for (size_t i = 0; i < search->entry->pub.n_members && result == SHK_GANG_PLACED; i++)
+		search->found.awaits_long_pod |= search->awaits_long_pod[i];
 	return result == SHK_GANG_PLACED;
 }
 
@@ -316,6 +340,7 @@ static struct sites search_sites(struct planning *p, const struct entry *entry,
 	    .entry = entry,
 	    .is_own = shk_sites_mark(p, before->nodes, before->n_nodes, NULL),
 	    .is_stuck = shk_sites_mark(p, entry->history.stuck, n_stuck, NULL),
+	    .awaits_long_pod = SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, bool),
 	    .n_changes = p->forecast->n_changes,
 	    .found.places = SHK_NEW_ARRAY(&p->state->arena, entry->pub.n_members, struct shk_place),
 	};
@@ -347,7 +372,7 @@ struct sites shk_sites_find_with_quota(struct planning *p, const struct entry *e
 			const struct shk_alloc *alloc = shk_node_alloc_of(draft->nodes[i], pod);
 
 			if (alloc && strcmp(alloc->tenant, entry->pub.tenant) == 0 &&
-			    outlook_of(entry, pod) == OUTLOOK_ENDS)
+			    outlook_of(p, entry, pod) <= OUTLOOK_ENDS)
 				shk_forecast_remove(p, pod, alloc->node);
 		}
 	}

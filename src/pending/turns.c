@@ -114,6 +114,11 @@ static void line_up(const struct planning *p, struct entry *entry)
 	entry->keeper = shk_kept_quota_keeper(entry);
 }
 
+static bool place_or_backfill(struct planning *p, struct entry *entry)
+{
+	return shk_entry_place(p, entry, false) || shk_backfill_place(p, entry);
+}
+
 static void weigh(const struct planning *p, struct entry *entry)
 {
 	entry->parts = 0;
@@ -237,7 +242,7 @@ static void serve_entitled(struct planning *p, struct entry *entry)
 	}
 	entry->pub.is_entitled = true;
 	line_up(p, entry);
-	entry->is_settled = !shk_entry_place(p, entry, false);
+	entry->is_settled = !place_or_backfill(p, entry);
 	if (!entry->is_settled && fits_guarantee(p, entry, true)) {
 		offer_turn(p, entry);
 		return;
@@ -263,7 +268,7 @@ static void serve_borrower(struct planning *p, struct entry *entry)
 	entry->is_settled = true;
 	if (is_skipped(p, entry))
 		return;
-	if (shk_entry_place(p, entry, false)) {
+	if (place_or_backfill(p, entry)) {
 		line_up(p, entry);
 		offer_turn(p, entry);
 	} else if (!entry->pub.is_entitled && !block(p, entry)) {
@@ -284,7 +289,7 @@ static bool backs_off_with_tenant(const struct entry *entry)
 static void serve_last(struct planning *p, struct entry *entry)
 {
 	if ((shk_entry_backs_off(p, entry) && !shk_entry_is_awaited(p, entry)) ||
-	    !shk_entry_place(p, entry, false))
+	    !place_or_backfill(p, entry))
 		return;
 	if (entry->pub.group)
 		entry->n_ahead = p->state->n_asides;

@@ -27,6 +27,7 @@ struct call {
 	struct shk_question *question;
 	bool *is_withheld;
 	bool is_turn_offered; /* the node of the pod's turn is a candidate */
+	bool may_backfill;    /* false in filter, where only a turn opens a reserved node */
 };
 
 /* --- what is ahead ---------------------------------------------------------------------------- */
@@ -59,8 +60,9 @@ static bool binds(const struct call *call, const struct aside *aside)
 		return !aside->is_reservation && call->question;
 	if (call->edition->view.policy->queue.is_off && !owner->pub.group)
 		return false;
-	return aside->is_reservation || owner->force == FORCE_ON_ALL ||
-	       (owner->force == FORCE_ON_BLOCKED && is_strict);
+	if (aside->is_reservation)
+		return !call->may_backfill || !owner->pub.reservation.admits_backfill;
+	return owner->force == FORCE_ON_ALL || (owner->force == FORCE_ON_BLOCKED && is_strict);
 }
 
 static void add_places(const struct call *call, const struct aside *aside, struct places *places)
@@ -159,12 +161,14 @@ static void apply(const struct places *places, size_t i, struct shk_draft *draft
 
 void shk_pending_set_aside(const struct shk_pending_plan *plan, const struct shk_edition *edition,
 			   const struct shk_moment *moment, const struct shk_entry *entry,
-			   struct shk_draft *draft)
+			   const struct shk_pod *pod, struct shk_draft *draft)
 {
 	const struct call call = {.state = plan->state,
 				  .edition = edition,
 				  .entry = (const struct entry *)entry,
-				  .arena = draft->arena};
+				  .arena = draft->arena,
+				  .may_backfill = shk_pod_is_short(&edition->view, pod) &&
+						  shk_pod_group_size(&edition->view, pod) <= 1};
 	const struct places places = list_places(&call);
 
 	for (size_t i = 0; i < places.n; i++) {

@@ -52,7 +52,7 @@ struct spec_draft {
 	const char *pod_group;
 	const json_t *subdomain;
 	int64_t grace_s;
-	bool has_deadline;
+	int64_t deadline_s;
 	const struct gate_draft *gates;
 	size_t n_gates;
 	const struct pod_claim_draft *claims;
@@ -260,8 +260,8 @@ static const struct field spec_fields[] = {
      .read = read_grace,
      .offset = offsetof(struct spec_draft, grace_s)},
     {.key = "activeDeadlineSeconds",
-     .read = read_presence,
-     .offset = offsetof(struct spec_draft, has_deadline)},
+     .read = read_grace,
+     .offset = offsetof(struct spec_draft, deadline_s)},
     {.key = "schedulingGates",
      .read = read_list,
      .offset = offsetof(struct spec_draft, gates),
@@ -614,6 +614,7 @@ static void fill_container_stops(const struct container_draft *containers, size_
 
 		lengthen_grace(pod, container->liveness.grace_s);
 		lengthen_grace(pod, container->startup.grace_s);
+		pod->has_post_start |= container->has_post_start;
 		if (container->liveness.is_set || container->startup.is_set ||
 		    container->has_post_start || container->restart_policy)
 			pod->stops_by_deletion = false;
@@ -643,10 +644,11 @@ static void fill_stops(const struct pod_draft *draft, struct shk_pod *pod)
 	/* One container runs while kubelet pulls the next one's image, and stops nothing. */
 	bool may_pull = draft->status.phase == SHK_PHASE_PENDING && spec->n_containers > 1;
 
+	pod->deadline_s = spec->deadline_s;
 	pod->grace_s = spec->grace_s;
 	lengthen_grace(pod, meta->grace_s);
 	pod->deletion_grace_s = meta->grace_s;
-	pod->stops_by_deletion = !spec->has_deadline && !was_edited(meta) && !may_pull;
+	pod->stops_by_deletion = spec->deadline_s == 0 && !was_edited(meta) && !may_pull;
 	fill_container_stops(spec->init_containers, spec->n_init_containers, pod);
 	fill_container_stops(spec->containers, spec->n_containers, pod);
 }

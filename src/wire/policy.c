@@ -325,6 +325,7 @@ static const struct field queue_fields[] = {
      AT(queue.reserve_after_ms),
      .min = 1000,
      .max = 366 * DAY_MS},
+    {.key = "backfill", .read = read_duration, AT(queue.backfill_ms), .max = LONGEST_MS},
     {.key = "maxReserved", .read = read_fraction, AT(queue.max_reserved_micro)},
     {.key = "inferGroups", .read = read_group_kinds, AT(queue.infer_groups)},
     {.key = "groupTimeout",
@@ -642,10 +643,13 @@ static void put_queue(const struct shk_queue_policy *queue, const struct shk_que
 	    queue->infer_groups == defaults->infer_groups &&
 	    queue->half_life_ms == defaults->half_life_ms &&
 	    queue->reserve_after_ms == defaults->reserve_after_ms &&
+	    queue->backfill_ms == defaults->backfill_ms &&
 	    queue->max_reserved_micro == defaults->max_reserved_micro &&
 	    queue->group_timeout_ms == defaults->group_timeout_ms)
 		return;
 	shk_json_object(json, "queue");
+	if (!defaults || queue->backfill_ms != defaults->backfill_ms)
+		put_duration(queue->backfill_ms, json, "backfill");
 	put_duration(queue->group_timeout_ms, json, "groupTimeout");
 	put_duration(queue->half_life_ms, json, "halfLife");
 	if (!defaults || queue->infer_groups != defaults->infer_groups)

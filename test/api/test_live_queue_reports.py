@@ -29,6 +29,30 @@ def test_a_dry_run_sees_a_reservation(world: live.World) -> None:
     assert codes(plan(daemon, shapes.pod("large", {GPU: 6}, nodeSelector=ON_A))) == ["Fits"]
 
 
+def test_explain_names_the_deadline_that_lets_a_queued_pod_backfill(world: live.World) -> None:
+    reserve_cards_a(world)
+    daemon = world.start(policy=POLICY % "backfill: 10m")
+    small = world.pod("small", {GPU: 1}, ns="nlp", nodeSelector=ON_A, activeDeadlineSeconds=571)
+    command = """kubectl -n nlp patch pod small -p '{"spec":{"activeDeadlineSeconds":570}}'"""
+    live.eventually(lambda: command in ctl("explain", "pod", "nlp/small", server=daemon.admin.url).out, "the advice")
+    assert not daemon.passes(small, ["cards-a"])
+    for seconds, code in ((571, "Queued"), (570, "Fits")):
+        new = shapes.pod("new", {GPU: 1}, ns="nlp", nodeSelector=ON_A, activeDeadlineSeconds=seconds)
+        assert codes(plan(daemon, new)) == [code]
+    world.api.change("pods", "small", lambda pod: pod["spec"].update(activeDeadlineSeconds=570), "nlp")
+    live.eventually(lambda: world.nudges(small), "the nudge")
+    assert daemon.schedule(world.now(small), ["cards-a"]) == "cards-a"
+
+
+def test_backfill_can_be_turned_off(world: live.World) -> None:
+    reserve_cards_a(world)
+    small = world.pod("small", {GPU: 1}, ns="nlp", nodeSelector=ON_A, activeDeadlineSeconds=1)
+    daemon = world.start(policy=POLICY % "backfill: 0s")
+    assert not daemon.passes(small, ["cards-a"])
+    out = ctl("explain", "pod", "nlp/small", server=daemon.admin.url).out
+    assert "Queued" in out and "activeDeadlineSeconds" not in out
+
+
 @pytest.mark.parametrize("mode,args", [("off", []), ("enforce", ["--mode", "advise"])])
 def test_a_dry_run_ignores_a_queue_that_rejects_nothing(world: live.World, mode: str, args: list[str]) -> None:
     reserve_cards_a(world)

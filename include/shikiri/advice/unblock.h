@@ -57,6 +57,9 @@ struct shk_pod_edit {
  * if a name is not safe in a command. */
 bool shk_unblock_edit(const struct shk_pod *pod, const struct shk_pod_edit *edit,
 		      struct shk_arena *arena, struct shk_unblocker *ret_found);
+/* Advice to set the deadline with which the pod may backfill. Returns false likewise. */
+bool shk_unblock_deadline(const struct shk_pod *pod, int64_t deadline_s, struct shk_arena *arena,
+			  struct shk_unblocker *ret_found);
 /* The JSON pointer of the pod spec in the object that the advice changes. */
 const char *shk_unblock_spec_path(const struct shk_pod *pod);
 bool shk_unblock_has_mutable_template(const struct shk_pod *pod);

@@ -200,6 +200,7 @@ struct shk_pod {
 	const char *device_claim; /* that the scheduler made for what its containers name */
 	const char *gate;         /* the first gate, SHK_QUOTA_GATE counting last; or NULL */
 	int64_t created_s;
+	int64_t deadline_s;           /* activeDeadlineSeconds; 0: none */
 	int64_t grace_s;              /* the longest: its own, a probe's or its deletion's */
 	int64_t deletion_grace_s;     /* the longest that one of its deletions gave */
 	int64_t deletion_due_s;       /* deletionTimestamp; 0: it has none that can be read */
@@ -235,6 +236,7 @@ struct shk_pod {
 	bool is_single;        /* has one container, whose load is the pod's */
 	bool has_more_needs;   /* it names more: these are the ones that are most likely GPUs */
 	bool never_preempts;   /* preemptionPolicy: Never */
+	bool has_post_start;   /* some container has a postStart hook */
 	/* Only a deletion stops its containers. Otherwise kubelet may already be stopping one with
 	 * the full grace period, which no deletion shortens. */
 	bool stops_by_deletion;

@@ -45,6 +45,7 @@ struct shk_queue_policy {
 	bool is_off;
 	int64_t half_life_ms; /* of a tenant's recent borrowing; 0: it is not counted */
 	int64_t reserve_after_ms;
+	int64_t backfill_ms;        /* the longest that a pod on reserved GPUs may run */
 	int64_t max_reserved_micro; /* of the GPUs */
 	int64_t group_timeout_ms;
 	unsigned infer_groups; /* bits of enum shk_group_kind */

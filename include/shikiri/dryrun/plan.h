@@ -25,7 +25,8 @@ struct shk_plan_queue {
 	 * Pending pods it considered. replaced has the UIDs of the pods that the manifests replace.
 	 * NULL: nothing is ahead. */
 	int64_t (*set_aside)(const void *context, const struct shk_moment *moment,
-			     const struct shk_map *replaced, struct shk_draft *draft);
+			     const struct shk_map *replaced, const struct shk_pod *pod,
+			     struct shk_draft *draft);
 	const void *context;
 };
 

@@ -58,8 +58,9 @@ struct shk_reservation {
 	size_t n;                       /* 0: the entry reserves nothing */
 	const char *const *nodes;       /* each once */
 	size_t n_nodes;
-	int64_t parts;      /* GPU-equivalents that the entry requests */
-	int64_t idle_parts; /* of these, how many are free already */
+	int64_t parts;        /* GPU-equivalents that the entry requests */
+	int64_t idle_parts;   /* of these, how many are free already */
+	bool admits_backfill; /* it still waits for a pod that is not short */
 };
 
 /* A single candidate, or the Pending members that a pod group needs in order to start. */
@@ -71,6 +72,7 @@ struct shk_entry {
 	int64_t n_started;                 /* members of the group that have an allocation */
 	int64_t priority;                  /* the lowest of its members */
 	int64_t since_s;                   /* when its youngest member was created */
+	int64_t backfill_deadline_s; /* with this deadline it would backfill now; 0: with none */
 	enum shk_entry_state state;
 	enum shk_behind behind;
 	enum shk_group_fallback fallback; /* of a single pod */
@@ -179,9 +181,10 @@ bool shk_pending_is_doubtful(const struct shk_pending_plan *plan, const struct s
 void shk_pending_class_key(const struct shk_claim *claim, bool with_labels, struct shk_buf *key);
 
 /* Adds to a draft of the edition the turns and reservations that are ahead of the entry. entry
- * NULL: a pod that is not in the plan, which comes last. The draft borrows from the plan. */
+ * NULL: a pod that is not in the plan, which comes last. Reservations that the pod may backfill are
+ * left out. The draft borrows from the plan. */
 void shk_pending_set_aside(const struct shk_pending_plan *plan, const struct shk_edition *edition,
 			   const struct shk_moment *moment, const struct shk_entry *entry,
-			   struct shk_draft *draft);
+			   const struct shk_pod *pod, struct shk_draft *draft);
 
 #endif
