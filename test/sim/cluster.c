@@ -150,6 +150,9 @@ void pod_bind(struct pod *pod, int node)
 	if (spec->duration_s)
 		pod->due_ms =
 		    world.now_ms + (spec->duration_s + pod->index * spec->skew_s) * SECOND;
+	if (spec->deadline_s) /* kubelet stops it */
+		pod->due_ms = earlier(pod->due_ms,
+				      world.now_ms + (spec->deadline_s + spec->grace_s) * SECOND);
 	bind_claim(pod);
 	pod_publish(pod);
 	note_change();

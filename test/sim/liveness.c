@@ -4,6 +4,7 @@
  * holds, and that a fault restarts. */
 #include <string.h>
 
+#include "backfill.h"
 #include "daemon.h"
 #include "rules.h"
 
@@ -26,8 +27,7 @@ struct sample {
 
 static struct sample sample;
 
-/* Whether the condition has now held for so long. */
-static bool lasts(int *since_ms, bool holds, int for_ms)
+bool lasts(int *since_ms, bool holds, int for_ms)
 {
 	if (!holds) {
 		*since_ms = 0;
@@ -130,6 +130,21 @@ static unsigned find_taken(int at, bool counts_futile)
 	return nodes;
 }
 
+/* The same for an entry that wants to start now, which may backfill. */
+static unsigned find_closed(int at)
+{
+	unsigned nodes = 0;
+
+	for (int i = 0; i < sample.n; i++) {
+		if (i != at)
+			nodes |=
+			    sample.promised[i] |
+			    (sample.earned[i] & ~backfill_nodes(&sample.layout, &sample.entries[i],
+								&sample.entries[at]));
+	}
+	return nodes;
+}
+
 static bool fits_outside(const struct layout *from, const struct entry *entry, unsigned nodes,
 			 int how)
 {
@@ -205,7 +220,7 @@ static void check_idle(int at)
 {
 	const struct entry *entry = &sample.entries[at];
 	bool could_start = entry->is_complete && !(entry->n > 1 && sample.promised[at]) &&
-			   fits_outside(&sample.layout, entry, find_taken(at, false), 0) &&
+			   fits_outside(&sample.layout, entry, find_closed(at), 0) &&
 			   !shares_quota(at);
 	const char *kind = entry->pods[0]->is_gated ? "needless-gate" : "needless-wait";
 
@@ -214,6 +229,8 @@ static void check_idle(int at)
 		return;
 	if (!fits_outside(&sample.layout, entry, find_taken(at, true), 0))
 		kind = "futile-reservation";
+	if (!fits_outside(&sample.layout, entry, find_taken(at, false), 0))
+		kind = "not-backfilled";
 	violate(kind, entry->pods[0], "could have started since %d s",
 		entry->timers->could_start / SECOND);
 }
@@ -472,6 +489,7 @@ void liveness_step(void)
 		check_idle(i);
 		check_reservation(i);
 		check_starvation(i);
+		check_backfill(&sample.layout, &sample.entries[i]);
 	}
 	check_explanations();
 }

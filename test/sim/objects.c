@@ -212,6 +212,8 @@ void write_pod(struct shk_buf *out, const struct pod *pod)
 	put(out, ",'spec':{'schedulerName':'%s','priority':%d,'terminationGracePeriodSeconds':%d,",
 	    spec->resource == NO_GPU ? "default-scheduler" : "shikiri-scheduler", spec->priority,
 	    spec->grace_s + 1);
+	if (spec->deadline_s)
+		put(out, "'activeDeadlineSeconds':%d,", spec->deadline_s);
 	put_placement(out, pod);
 	put(out, "'containers':[{'name':'main',");
 	put_resources(out, pod, is_resizing(pod) ? NODE_CPUS : spec->cpus + 1);
@@ -427,11 +429,12 @@ void write_policy(struct shk_buf *out)
 {
 	begin_document(out, "Policy", "p", 0);
 	put(out,
-	    "'queue':{'reserveAfter':'%ds','groupTimeout':'%ds','maxReserved':'%s'},"
+	    "'queue':{'reserveAfter':'%ds','groupTimeout':'%ds','maxReserved':'%s','backfill':'%ds'"
+	    "},"
 	    "'reclaim':{'perMinute':60},'holds':{'ttl':'10s','ttlWithVolumes':'10s'},"
 	    "'sharing':{'spareSoftPools':%d},'preemption':{'acrossDomains':%s}}}",
 	    RESERVE_AFTER / SECOND, GROUP_TIMEOUT / SECOND,
-	    world.scene->limits_reservations ? "0.25" : "1", MAX_NODES,
+	    world.scene->limits_reservations ? "0.25" : "1", BACKFILL / SECOND, MAX_NODES,
 	    world.scene->preempts_across_domains ? "true" : "false");
 }
 

@@ -262,6 +262,38 @@ static void add_fault(struct generator *g, struct fault_spec *fault)
 	}
 }
 
+/* A stream of small pods with a deadline, a pod that needs a whole node, and a long pod on each
+ * node. The draws are its own. */
+static void add_backfill(struct generator *g)
+{
+	struct workload_spec *added = &g->scene->workloads[MAX_WORKLOADS - 3];
+
+	g->n_draws = 1000000;
+	if (!chance(g, 12) || added->exists)
+		return;
+	for (struct workload_spec *other = g->scene->workloads; other < added; other++) {
+		if (other->exists && other->controller <= JOB && !other->hangs && chance(g, 20))
+			other->deadline_s = between(g, 10, 60);
+	}
+	added[0] =
+	    (struct workload_spec){.exists = 1, .tenant = 1, .controller = STREAM, .amount = 1};
+	added[0].replicas = between(g, 3, 8);
+	added[0].arrival_s = between(g, 10, 60);
+	added[0].duration_s = between(g, 15, 60);
+	added[0].skew_s = PICK(g, 3, 7);
+	added[0].grace_s = PICK(g, 0, 0, 10, 30);
+	added[0].deadline_s = PICK(g, 29, 29, 39, 39, 90);
+	added[1] = (struct workload_spec){.exists = 1, .controller = JOB, .amount = g->node_gpus};
+	added[1].replicas = between(g, 1, 2);
+	added[1].grouping = added[1].replicas > 1 ? BY_LABEL : NO_GROUP;
+	added[1].arrival_s = between(g, 5, 20);
+	added[2] = (struct workload_spec){.exists = 1, .tenant = 1, .controller = JOB, .amount = 1};
+	added[2].replicas = g->n_nodes;
+	added[2].anti_affinity = BY_HOST;
+	added[2].duration_s = between(g, 40, 100);
+	g->scene->evicts = g->scene->evicts && chance(g, 50);
+}
+
 void scene_generate(int seed, struct scene *ret_scene)
 {
 	struct generator generator = {.scene = ret_scene};
@@ -281,4 +313,5 @@ void scene_generate(int seed, struct scene *ret_scene)
 		add_workload(g, i);
 	for (int i = PICK(g, 0, 1, 1, 2, 2, 3, MAX_FAULTS); i > 0; i--)
 		add_fault(g, &ret_scene->faults[i - 1]);
+	add_backfill(g);
 }

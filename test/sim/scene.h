@@ -98,6 +98,7 @@ struct workload_spec {
 	int duration_s; /* 0: its pods never end */
 	int skew_s;     /* each pod runs so much longer than the one before */
 	int grace_s;    /* its pods take so long to stop, and their grace period is a second more */
+	int deadline_s; /* activeDeadlineSeconds; 0: none */
 	int grouping;
 	int topology;
 	int absent_members; /* the declared size exceeds the replicas by so many */

@@ -87,6 +87,7 @@ static const struct field workload_fields[] = {
     FIELD(workload_spec, duration_s, NUMBER, NULL),
     FIELD(workload_spec, skew_s, NUMBER, NULL),
     FIELD(workload_spec, grace_s, NUMBER, NULL),
+    FIELD(workload_spec, deadline_s, NUMBER, NULL),
     FIELD(workload_spec, cpus, NUMBER, NULL),
     FIELD(workload_spec, rdma, NUMBER, NULL),
     FIELD(workload_spec, priority, NUMBER, NULL),

@@ -18,6 +18,7 @@
 #define EPOCH_S         INT64_C(1767225600)
 #define RESERVE_AFTER   (120 * SECOND)
 #define GROUP_TIMEOUT   (60 * SECOND)
+#define BACKFILL        (40 * SECOND)
 #define OVERDUE_AFTER   (60 * SECOND)
 #define NODE_LOST_AFTER (300 * SECOND)
 
@@ -33,6 +34,7 @@ struct timers {
 	int could_reserve;
 	int could_outwait;
 	int blocks_others;
+	int is_delayed; /* by backfill */
 };
 
 struct pod {
@@ -276,6 +278,8 @@ void note_guarantees(bool was_explained);
 void check_debts(void);
 
 /* liveness.c */
+/* Whether the condition has now held for so long. */
+bool lasts(int *since_ms, bool holds, int for_ms);
 void liveness_step(void);
 void liveness_note_bind(const struct pod *pod, bool is_covered);
 void count_call(struct pod *pod);
