@@ -8,8 +8,9 @@
 
 int64_t shk_native_group_size(const struct shk_native_group *group)
 {
-	return group->fault || group->min_count > SHK_GROUP_SIZE_MAX ? SHK_GROUP_SIZE_MAX + 1
-								     : group->min_count;
+	if (group->fault || group->min_count > SHK_GROUP_SIZE_MAX)
+		return SHK_GROUP_SIZE_MAX + 1;
+	return group->api && group->min_count == 0 ? 1 : group->min_count;
 }
 
 struct native_list {

@@ -194,7 +194,9 @@ struct kind_row {
 	size_t fault; /* where in the fact */
 };
 
-#define DOOR    &shk_door_shape, decode_door, offsetof(struct shk_fact, door.fault)
+#define DOOR &shk_door_shape, decode_door, offsetof(struct shk_fact, door.fault)
+#define GROUP                                                                                      \
+	&shk_native_group_shape, decode_native_group, offsetof(struct shk_fact, native_group.fault)
 #define STORAGE &shk_storage_shape, decode_storage, offsetof(struct shk_fact, storage.fault)
 
 static const struct kind_row rows[SHK_KUBE_KIND_COUNT] = {
@@ -211,8 +213,9 @@ static const struct kind_row rows[SHK_KUBE_KIND_COUNT] = {
     [SHK_KUBE_NETWORK_POLICIES] = {"NetworkPolicy", DOOR},
     [SHK_KUBE_BUDGETS] = {"PodDisruptionBudget", &shk_budget_shape, decode_budget,
 			  offsetof(struct shk_fact, budget.fault)},
-    [SHK_KUBE_POD_GROUPS] = {"PodGroup", &shk_native_group_shape, decode_native_group,
-			     offsetof(struct shk_fact, native_group.fault)},
+    [SHK_KUBE_POD_GROUPS] = {"PodGroup", GROUP},
+    [SHK_KUBE_COSCHEDULING_GROUPS] = {"PodGroup", GROUP},
+    [SHK_KUBE_VOLCANO_GROUPS] = {"PodGroup", GROUP},
     [SHK_KUBE_DEVICE_CLASSES] = {"DeviceClass", &shk_device_class_shape, decode_device_class,
 				 offsetof(struct shk_fact, device_class.fault)},
     [SHK_KUBE_SLICES] = {"ResourceSlice", &shk_slice_shape, decode_slice,
@@ -288,6 +291,8 @@ static void fill_blind(const struct shk_object_id *id, struct shk_arena *arena,
 						   .selects_all = true};
 		return;
 	case SHK_KUBE_POD_GROUPS:
+	case SHK_KUBE_COSCHEDULING_GROUPS:
+	case SHK_KUBE_VOLCANO_GROUPS:
 		fact->native_group =
 		    (struct shk_native_group){.namespace_ = id->namespace_, .name = id->name};
 		return;
@@ -326,7 +331,7 @@ static bool is_other(enum shk_kube_kind kind, const struct shk_object_id *id)
 
 static bool has_full_key(enum shk_kube_kind kind)
 {
-	return kind == SHK_KUBE_BUDGETS || kind == SHK_KUBE_CLAIMS || kind == SHK_KUBE_POD_GROUPS ||
+	return kind == SHK_KUBE_BUDGETS || kind == SHK_KUBE_CLAIMS || shk_kube_is_pod_group(kind) ||
 	       kind == SHK_KUBE_VOLUME_CLAIMS;
 }
 

@@ -233,15 +233,17 @@ static void be_absent(struct reflector *reflector, int64_t now_ms, struct shk_fa
 	note_news(reflector, now_ms);
 }
 
-/* After 404 the other API version is tried at once. Absence always empties the list: with a stale
- * one, the pods of every new PodGroup would wait for it for ever. */
+/* After 404 Kubernetes' other API version is tried at once. Absence always empties the list: with a
+ * stale one, the pods of every new PodGroup would wait for it for ever. Other schedulers' PodGroups
+ * are not missed, because their sizes can be inferred. */
 static void lack_pod_groups(struct reflector *reflector, int64_t now_ms, struct shk_facts *facts)
 {
+	bool is_native = reflector->kind == SHK_KUBE_POD_GROUPS;
 	bool is_forbidden = reflector->http_status == 403;
 
 	relist(reflector, FROM_NEWEST);
-	reflector->uses_older_api = !is_forbidden && !reflector->uses_older_api;
-	reflector->lacks_other_api = !is_forbidden && !reflector->lacks_other_api;
+	reflector->uses_older_api = is_native && !is_forbidden && !reflector->uses_older_api;
+	reflector->lacks_other_api = is_native && !is_forbidden && !reflector->lacks_other_api;
 	reflector->due_ms = now_ms;
 	if (reflector->lacks_other_api)
 		return;
@@ -250,7 +252,7 @@ static void lack_pod_groups(struct reflector *reflector, int64_t now_ms, struct 
 	reflector->is_absent = true;
 	reflector->due_ms = now_ms + ABSENCE_MS;
 	note_news(reflector, now_ms);
-	if (is_forbidden)
+	if (is_native && is_forbidden)
 		(void)snprintf(
 		    reflector->error, sizeof reflector->error,
 		    "answered with 403, so the pods of a PodGroup are queued one by one");
@@ -268,7 +270,7 @@ static void refused(struct reflector *reflector, int64_t now_ms, struct shk_fact
 	int code = reflector->http_status;
 	char why[256];
 
-	if (reflector->kind == SHK_KUBE_POD_GROUPS && (code == 403 || code == 404)) {
+	if (shk_kube_is_pod_group(reflector->kind) && (code == 403 || code == 404)) {
 		lack_pod_groups(reflector, now_ms, facts);
 		shk_arena_fini(&arena);
 		return;

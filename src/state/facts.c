@@ -213,16 +213,18 @@ static enum shk_status take_pod_groups(struct shk_step *step, const struct shk_f
 	(void)err;
 	for (size_t i = 0; i < n; i++) {
 		const struct shk_listed *listed = &facts[i].listed;
+		struct shk_native_group group = facts[i].native_group;
 
-		if (facts[i].op == SHK_FACT_LISTED) {
-			shk_world_native_groups_keep(&step->world, SHK_GROUP_API_NATIVE,
-						     listed->keys, listed->n, &step->arena);
+		group.api = shk_kube_group_api(facts[i].kind);
+		if (facts[i].op == SHK_FACT_LISTED)
+			shk_world_native_groups_keep(&step->world, group.api, listed->keys,
+						     listed->n, &step->arena);
+		else if (facts[i].op == SHK_FACT_GONE)
+			shk_world_native_group_gone(&step->world, &group);
+		else
+			shk_world_native_group(&step->world, &group);
+		if (facts[i].op == SHK_FACT_LISTED && group.api == SHK_GROUP_API_NATIVE)
 			shk_world_native_groups_hidden(&step->world, listed->version[0] == '\0');
-		} else if (facts[i].op == SHK_FACT_GONE) {
-			shk_world_native_group_gone(&step->world, &facts[i].native_group);
-		} else {
-			shk_world_native_group(&step->world, &facts[i].native_group);
-		}
 	}
 	return SHK_OK;
 }
@@ -283,6 +285,8 @@ static taker *const takers[SHK_KUBE_KIND_COUNT] = {
     [SHK_KUBE_NETWORK_POLICIES] = take_doors,
     [SHK_KUBE_BUDGETS] = take_budgets,
     [SHK_KUBE_POD_GROUPS] = take_pod_groups,
+    [SHK_KUBE_COSCHEDULING_GROUPS] = take_pod_groups,
+    [SHK_KUBE_VOLCANO_GROUPS] = take_pod_groups,
     [SHK_KUBE_VOLUME_CLAIMS] = take_storage,
     [SHK_KUBE_VOLUMES] = take_storage,
     [SHK_KUBE_STORAGE_CLASSES] = take_storage,

@@ -6,7 +6,6 @@ struct native_draft {
 	struct object_meta meta;
 	const char *api_version;
 	int64_t min_count;
-	int64_t min_member;
 };
 
 static const struct field gang_fields[] = {
@@ -30,7 +29,7 @@ static const struct field spec_fields[] = {
     {.key = "schedulingPolicy", .read = read_object, .rule = &policy_shape},
     {.key = "minMember",
      .read = read_int,
-     .offset = offsetof(struct native_draft, min_member),
+     .offset = offsetof(struct native_draft, min_count),
      .max = INT32_MAX},
 };
 
@@ -84,10 +83,7 @@ enum shk_status native_group_read(const struct spot *spot, const json_t *value,
 {
 	struct native_draft draft = {.min_count = 0};
 	enum shk_status status = decode_object(spot, value, &shk_native_group_shape, &draft);
-	enum shk_group_api api = pod_group_api(draft.api_version);
 
-	if (api != SHK_GROUP_API_NATIVE)
-		draft.min_count = draft.min_member > 1 ? draft.min_member : 1;
 	if (!status)
 		status = object_require(spot, "name", draft.meta.name);
 	if (!status)
@@ -96,7 +92,7 @@ enum shk_status native_group_read(const struct spot *spot, const json_t *value,
 		    .name = draft.meta.name,
 		    .resource_version = draft.meta.resource_version,
 		    .min_count = draft.min_count,
-		    .api = api,
+		    .api = pod_group_api(draft.api_version),
 		};
 	return status;
 }

@@ -96,6 +96,39 @@ def test_the_policy_chooses_the_kinds(world, kinds, code):
     assert codes(serve(world, policy=POLICY % f"inferGroups: {kinds}"), pods[0]) == code
 
 
+def pod_group(api_version, min_member):
+    return {"apiVersion": api_version, "kind": "PodGroup", "metadata": {"name": "train", "namespace": NS},
+            "spec": {"minMember": min_member}}
+
+
+@pytest.mark.parametrize("kind,api_version,other", [
+    ("coscheduling", "scheduling.x-k8s.io/v1alpha1", "scheduling.volcano.sh/v1beta1"),
+    ("Volcano", "scheduling.volcano.sh/v1beta1", "scheduling.x-k8s.io/v1alpha1")])
+def test_a_pod_group_gives_the_size_while_it_exists(world, kind, api_version, other):
+    world.running("other", "cards-a", {GPU: 8}, ns=NS)
+    world.api.create(pod_group(other, 1))
+    pods = job(world, "train", KINDS[kind]("train"), 3)
+    daemon = serve(world)
+    live.eventually(lambda: world.api.journal.all("GET", f"/apis/{other}/podgroups"), "the other API is listed")
+    assert codes(daemon, pods[0]) == "GroupDoesNotFit"
+    world.api.create(pod_group(api_version, 2))
+    wait_code(daemon, pods[0], "Fits")
+    assert codes(daemon, pods[2]) == "Queued"
+    world.api.remove("podgroups." + api_version.partition("/")[0], "train", NS)
+    wait_code(daemon, pods[0], "GroupDoesNotFit")
+
+
+@pytest.mark.parametrize("code", [403, 404])
+def test_other_schedulers_pod_groups_are_not_missed(world, code):
+    fault = "volcano.sh/v1beta1/podgroups"
+    world.api.faults.arm("status", path=fault, code=code, times=None)
+    pods = job(world, "train", KINDS["Volcano"]("train"))
+    daemon = serve(world)
+    live.eventually(lambda: world.api.journal.all("GET", fault), "the list is refused")
+    start(daemon, pods)
+    assert "podgroups" not in daemon.admin.get("/readyz?verbose").text
+
+
 def test_a_declared_size_of_one_opts_out(world):
     pod = create(world, "leader", replica("serve", 2, **{SIZE: "1"}))
     assert codes(serve(world), pod) == "Fits"

@@ -51,6 +51,8 @@ static void check_fact(const struct shk_fact *fact, const struct intake_object *
 		expect(fact->budget.name && strchr(object->key, '/'));
 		return;
 	case SHK_KUBE_POD_GROUPS:
+	case SHK_KUBE_COSCHEDULING_GROUPS:
+	case SHK_KUBE_VOLCANO_GROUPS:
 		expect(fact->native_group.name && fact->native_group.namespace_);
 		expect(fact->native_group.min_count >= 0 && strchr(object->key, '/'));
 		return;

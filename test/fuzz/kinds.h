@@ -22,7 +22,9 @@ static inline enum shk_kube_kind kind_of(uint8_t byte)
 								      SHK_KUBE_VOLUME_CLAIMS,
 								      SHK_KUBE_VOLUMES,
 								      SHK_KUBE_STORAGE_CLASSES,
-								      SHK_KUBE_CSI_DRIVERS};
+								      SHK_KUBE_CSI_DRIVERS,
+								      SHK_KUBE_COSCHEDULING_GROUPS,
+								      SHK_KUBE_VOLCANO_GROUPS};
 
 	return kinds[byte % SHK_KUBE_KIND_COUNT];
 }

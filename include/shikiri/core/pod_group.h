@@ -23,7 +23,7 @@ struct shk_native_group {
 	enum shk_group_api api;
 };
 
-/* Its minCount. One that cannot be read counts as too large. */
+/* Its minCount, or its minMember but at least 1. One that cannot be read counts as too large. */
 int64_t shk_native_group_size(const struct shk_native_group *group);
 /* The view gets these PodGroups, before those that it had, and no longer counts members without
  * GPUs. The groups are copied. */

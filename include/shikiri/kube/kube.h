@@ -35,7 +35,10 @@ enum shk_kube_kind {
 	SHK_KUBE_POLICY_BINDINGS,
 	SHK_KUBE_NETWORK_POLICIES,
 	SHK_KUBE_BUDGETS,
-	SHK_KUBE_POD_GROUPS, /* may be absent too */
+	/* In the order of enum shk_group_api. These may be absent too. */
+	SHK_KUBE_POD_GROUPS,
+	SHK_KUBE_COSCHEDULING_GROUPS,
+	SHK_KUBE_VOLCANO_GROUPS,
 	/* In the order of enum shk_storage_kind. */
 	SHK_KUBE_VOLUME_CLAIMS,
 	SHK_KUBE_VOLUMES,
@@ -45,6 +48,16 @@ enum shk_kube_kind {
 };
 
 const char *shk_kube_kind_name(enum shk_kube_kind kind); /* "nodes", as in a path */
+
+static inline bool shk_kube_is_pod_group(enum shk_kube_kind kind)
+{
+	return kind >= SHK_KUBE_POD_GROUPS && kind <= SHK_KUBE_VOLCANO_GROUPS;
+}
+
+static inline enum shk_group_api shk_kube_group_api(enum shk_kube_kind kind)
+{
+	return (enum shk_group_api)(kind - SHK_KUBE_POD_GROUPS);
+}
 
 static inline bool shk_kube_is_storage(enum shk_kube_kind kind)
 {

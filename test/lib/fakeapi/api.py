@@ -14,7 +14,7 @@ from .kubelet import Kubelet
 from .listener import Listener
 from .reviews import People
 from .status import Refusal
-from .store import KINDS, RESOURCE_OF, Store
+from .store import KINDS, RESOURCE_OF, Store, in_group
 
 EPOCH = datetime.datetime(2026, 1, 1, tzinfo=datetime.timezone.utc)
 WAIT_S = 20
@@ -119,7 +119,7 @@ class FakeApi:
     def create(self, value):
         """An object as it would be after its creation. What it already has is kept."""
         value = copy.deepcopy(value)
-        resource = RESOURCE_OF[value["kind"]]
+        resource = in_group(RESOURCE_OF[value["kind"]], value.get("apiVersion", "").partition("/")[0])
         with self.changed:
             meta = value["metadata"]
             if KINDS[resource].namespaced:

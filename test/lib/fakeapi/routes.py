@@ -4,7 +4,7 @@ import re
 from . import claims, evictions, lists, pods, reviews
 from .codec import to_bytes
 from .status import SUCCESS, Refusal, conflict, not_found
-from .store import KINDS, with_type
+from .store import KINDS, in_group, with_type
 from .watches import Watch
 
 PATH = re.compile(r"^/(?:api/v1|apis/(?P<group>[^/]+)/(?P<version>[^/]+))"
@@ -20,7 +20,7 @@ class Target:
         match = PATH.match(path)
         if not match or match["resource"] not in KINDS:
             raise Refusal(404)
-        kind = KINDS[match["resource"]]
+        kind = KINDS[in_group(match["resource"], match["group"])]
         if (match["group"] or "", match["version"] or "v1") != (kind.group, kind.version):
             raise Refusal(404)
         if match["namespace"] and not kind.namespaced:
@@ -36,7 +36,7 @@ class Target:
 
     @property
     def full_resource(self):
-        return f"{self.resource}/{self.sub}" if self.sub else self.resource
+        return f"{self.resource}/{self.sub}" if self.sub else self.resource.partition(".")[0]
 
 
 def refuse_rights(user, verb, target):

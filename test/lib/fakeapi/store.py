@@ -20,6 +20,8 @@ KINDS = {k.resource: k for k in (
     Kind("storageclasses", "storage.k8s.io", "v1", "StorageClass", False),
     Kind("csidrivers", "storage.k8s.io", "v1", "CSIDriver", False),
     Kind("priorityclasses", "scheduling.k8s.io", "v1", "PriorityClass", False),
+    Kind("podgroups.scheduling.x-k8s.io", "scheduling.x-k8s.io", "v1alpha1", "PodGroup", True),
+    Kind("podgroups.scheduling.volcano.sh", "scheduling.volcano.sh", "v1beta1", "PodGroup", True),
     Kind("podgroups", "scheduling.k8s.io", "v1beta1", "PodGroup", True),
     Kind("validatingadmissionpolicies", "admissionregistration.k8s.io", "v1", "ValidatingAdmissionPolicy", False),
     Kind("validatingadmissionpolicybindings", "admissionregistration.k8s.io", "v1",
@@ -36,6 +38,11 @@ RESOURCE_OF = {k.kind: k.resource for k in KINDS.values()}
 
 # shown: the record as a watch shows it; old and new: what was and what is, None for nothing.
 Change = collections.namedtuple("Change", "rv type old new shown")
+
+
+def in_group(resource: str, group: str | None) -> str:
+    """The key in KINDS. Resources of one name in several API groups have the group in theirs."""
+    return f"{resource}.{group}" if f"{resource}.{group}" in KINDS else resource
 
 
 def api_version(kind):

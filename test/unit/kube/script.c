@@ -69,6 +69,8 @@ static void put_object(struct shk_buf *out, const struct shk_fact *fact)
 			       mark(fact->budget.fault));
 		break;
 	case SHK_KUBE_POD_GROUPS:
+	case SHK_KUBE_COSCHEDULING_GROUPS:
+	case SHK_KUBE_VOLCANO_GROUPS:
 		shk_buf_printf(out, "%s/%s=%lld%s", fact->native_group.namespace_,
 			       fact->native_group.name, (long long)fact->native_group.min_count,
 			       mark(fact->native_group.fault));
