@@ -27,6 +27,7 @@ void expansion_init(struct expansion *x, const char *namespace_, struct shk_aren
 	};
 	shk_map_init(&x->index, arena, 0);
 	shk_map_init(&x->seen, arena, 0);
+	shk_map_init(&x->warned, arena, 0);
 }
 
 static void add_label(struct label_list *list, const char *label)
@@ -96,10 +97,11 @@ void expansion_warn(struct expansion *x, const char *fmt, ...)
 	if (x->n_caveats == MAX_WARNINGS)
 		return;
 	va_start(args, fmt);
-	x->caveats[x->n_caveats++] =
+	x->caveats[x->n_caveats] =
 	    shk_arena_printf(x->arena, SHK_CAVEAT_WARNING "%s: %s", x->object.label,
 			     shk_arena_vprintf(x->arena, fmt, args));
 	va_end(args);
+	x->n_caveats += shk_map_add(&x->warned, x->caveats[x->n_caveats], 0);
 }
 
 void expansion_note(struct expansion *x, const char *text)
@@ -273,6 +275,12 @@ static enum shk_status add_priority_class(const struct spot *spot, struct expans
 	return priority_class_read(spot, x->object.value, &x->classes[x->n_classes++]);
 }
 
+void expansion_add_group(struct expansion *x, const struct shk_native_group *group)
+{
+	x->groups = shk_arena_grow(x->arena, x->groups, x->n_groups, &x->cap_groups, sizeof *group);
+	x->groups[x->n_groups++] = *group;
+}
+
 static enum shk_status add_native_group(const struct spot *spot, struct expansion *x)
 {
 	struct shk_native_group group;
@@ -280,8 +288,7 @@ static enum shk_status add_native_group(const struct spot *spot, struct expansio
 	if (native_group_read(spot, x->object.value, &group))
 		return spot->err->status;
 	group.namespace_ = x->object.namespace_;
-	x->groups = shk_arena_grow(x->arena, x->groups, x->n_groups, &x->cap_groups, sizeof group);
-	x->groups[x->n_groups++] = group;
+	expansion_add_group(x, &group);
 	return SHK_OK;
 }
 
@@ -379,6 +386,13 @@ static enum shk_status add_workload(const struct spot *spot, const struct worklo
 	return path ? expand_placeholder(spot, path, x) : SHK_OK;
 }
 
+static bool is_pod_group(const struct manifest_object *object)
+{
+	return object->name && (is_kind(object, "scheduling.k8s.io", "PodGroup") ||
+				(strcmp(object->kind, "PodGroup") == 0 &&
+				 pod_group_api(object->version) != SHK_GROUP_API_NATIVE));
+}
+
 static enum shk_status expand_object(const struct spot *spot, struct expansion *x)
 {
 	const struct manifest_object *object = &x->object;
@@ -400,7 +414,7 @@ static enum shk_status expand_object(const struct spot *spot, struct expansion *
 		return add_claim(spot, is_template, x);
 	if (is_kind(object, "scheduling.k8s.io", "PriorityClass"))
 		return add_priority_class(spot, x);
-	if (is_kind(object, "scheduling.k8s.io", "PodGroup") && object->name)
+	if (is_pod_group(object))
 		return add_native_group(spot, x);
 	if (is_kind(object, "", "ResourceQuota") && object->name)
 		return add_resource_quota(spot, x);

@@ -40,9 +40,11 @@ struct expansion {
 	struct shk_map index;          /* "group/kind/namespace/name" into indexed */
 	struct indexed_object *indexed;
 	size_t cap_indexed;
-	size_t copied_bytes; /* of runtimes and inherited fields */
-	bool has_devices;    /* a template of the current object requests some */
-	bool has_workflows;  /* the input runs Argo workflows */
+	size_t copied_bytes;        /* of runtimes and inherited fields */
+	bool has_devices;           /* a template of the current object requests some */
+	struct shk_map waves_after; /* by role of the current object: the wave that waits for it */
+	uint32_t last_wave_after;   /* that of its latest role */
+	bool has_workflows;         /* the input runs Argo workflows */
 
 	const struct shk_pod **pods;
 	struct shk_pod_origin *origins;
@@ -71,7 +73,8 @@ struct expansion {
 	size_t cap_unevaluated;
 	const char **caveats;
 	size_t n_caveats;
-	const char **notes; /* caveats that are no warnings; at most one per pod */
+	struct shk_map warned; /* the texts of the warnings */
+	const char **notes;    /* caveats that are no warnings; at most one per pod */
 	size_t n_notes;
 	struct label_list skipped;
 	struct label_list unknown; /* skipped, although an operator may create pods for them */
@@ -114,6 +117,7 @@ enum shk_status expansion_check_copies(const struct spot *spot, const char *what
 /* Adds a ResourceClaim or ResourceClaimTemplate in the current object's namespace. */
 enum shk_status expansion_add_claim(const struct spot *spot, const json_t *value, bool is_template,
 				    struct expansion *x);
+void expansion_add_group(struct expansion *x, const struct shk_native_group *group);
 /* The known kind of an object inside the current one, or NULL. */
 const struct workload_kind *embedded_kind(const json_t *value, struct shk_arena *arena);
 /* Adds the pods of such an object to those of the current one. */
@@ -136,6 +140,43 @@ enum shk_status expand_placeholder(const struct spot *spot, const char *path, st
 
 /* The value at a dotted path; NULL if it is absent or null, or if path is NULL or empty. */
 json_t *member_at(const json_t *object, const char *path);
+
+/* --- expansion_controllers.c ----------------------------------------------------------------- */
+
+/* The pods of one occurrence of a pod set in the current object. */
+struct batch {
+	const struct workload_kind *kind;
+	const struct pod_set *set;
+	const struct spot *spot;
+	const json_t *value;  /* at the set's path */
+	const char *role;     /* or NULL */
+	const json_t *object; /* the current one with its defaults; NULL for inferred pods */
+	const char *name;     /* the pods' name without their index */
+	int64_t count;
+	int64_t n_units;      /* the Jobs or replicas that share the pods equally */
+	int64_t replica_size; /* a leader and its workers; 0 for other pods */
+};
+
+/* Fills in the group of each unit's pods, as it would be read from the real pods. */
+enum shk_status controller_read_groups(const struct batch *batch, const json_t *template,
+				       const struct shk_pod_group **groups, struct expansion *x);
+/* Adds the PodGroup that the operator creates for the object, if it creates one. */
+void controller_add_pod_group(const struct workload_kind *kind, const json_t *object, size_t n_pods,
+			      struct expansion *x);
+bool controller_counts_evictions(const struct batch *batch);
+/* When the batch's first pod is created. Call it for an object's batches in their order. */
+struct shk_creation controller_order_batch(const struct batch *batch, bool has_devices,
+					   struct expansion *x);
+/* Delays that creation for the pod at index, if it waits for others of the batch. */
+void controller_order_pod(const struct batch *batch, int64_t index,
+			  const struct shk_pod_group *group, struct shk_creation *creation);
+/* Whether an update must start a new pod before it deletes an old one. */
+bool deployment_needs_surge(const json_t *spec, int64_t replicas);
+
+/* --- expansion_keys.c ------------------------------------------------------------------------ */
+
+/* Warns about the keys in metadata, which is that of a pod or of its workload. */
+void expansion_check_keys(struct expansion *x, const json_t *metadata, const json_t *pod_metadata);
 
 /* --- expansion_checks.c ---------------------------------------------------------------------- */
 

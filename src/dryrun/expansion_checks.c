@@ -3,30 +3,12 @@
 #include "expansion.h"
 
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "shikiri/base/units.h"
 
 #include "gpu_search.h"
 #include "wire/text.h"
-
-/* A Deployment's maxUnavailable is 25% by default; percentages round down. */
-static bool keeps_all_available(const json_t *strategy, size_t replicas)
-{
-	const json_t *value = member_at(strategy, "rollingUpdate.maxUnavailable");
-	const json_t *surge = member_at(strategy, "rollingUpdate.maxSurge");
-
-	if (shk_str_equals(member_text(strategy, "type"), "Recreate") ||
-	    shk_str_equals(json_string_value(surge), "0%") ||
-	    (json_is_integer(surge) && json_integer_value(surge) == 0))
-		return false;
-	if (json_is_integer(value))
-		return json_integer_value(value) == 0;
-	return (json_is_string(value) ? strtod(json_string_value(value), NULL) : 25) *
-		   (double)replicas <
-	       100;
-}
 
 void expansion_add_workload(struct expansion *x, size_t first_pod)
 {
@@ -37,7 +19,7 @@ void expansion_add_workload(struct expansion *x, size_t first_pod)
 	if (!member_at(object->value, "metadata.name"))
 		return; /* generateName always creates a new object */
 	if (x->n > first_pod && strcmp(object->kind, "Deployment") == 0 &&
-	    keeps_all_available(member_at(object->value, "spec.strategy"), x->n - first_pod))
+	    deployment_needs_surge(member_at(object->value, "spec"), (int64_t)(x->n - first_pod)))
 		workload.surge_pod = x->pods[first_pod];
 	x->workloads = shk_arena_grow(x->arena, x->workloads, x->n_workloads, &x->cap_workloads,
 				      sizeof workload);

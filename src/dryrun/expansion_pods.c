@@ -10,6 +10,8 @@
 #include "wire/text.h"
 #include "wire/tree.h"
 
+#define BYTES_PER_KEY 16 /* what a copied label counts toward the limit on copies */
+
 /* --- paths ----------------------------------------------------------------------------------- */
 
 json_t *member_at(const json_t *object, const char *path)
@@ -118,9 +120,7 @@ static void invalidate(struct shk_pod *pod, const char *fault, struct shk_arena 
 static enum shk_status read_pod(const struct spot *spot, const json_t *value, struct shk_pod *pod,
 				struct shk_pod_origin *origin, struct expansion *x)
 {
-	const struct controller workload = {x->object.kind, x->object.name, NULL};
-	enum shk_status status =
-	    pod_read_template(spot, value, value == x->object.value ? NULL : &workload, pod);
+	enum shk_status status = pod_read(spot, value, pod);
 
 	if (status)
 		return status;
@@ -142,6 +142,7 @@ static enum shk_status read_pod(const struct spot *spot, const json_t *value, st
 			     is_kind(&x->object, "apps", "StatefulSet")
 				 ? member_at(x->object.value, "spec.volumeClaimTemplates")
 				 : NULL);
+	expansion_check_keys(x, member_at(value, "metadata"), member_at(value, "metadata"));
 	expansion_list_unevaluated(x, member_at(value, "spec"));
 	origin->n_gpu_names =
 	    gpu_names_list(member_at(value, "spec"), x->arena, &origin->gpu_names);
@@ -189,17 +190,8 @@ enum shk_status expand_placeholder(const struct spot *spot, const char *path, st
 
 /* --- pod sets -------------------------------------------------------------------------------- */
 
-/* One occurrence of a pod set in the current object. */
-struct instance {
-	const struct workload_kind *kind;
-	const struct pod_set *set;
-	const struct spot *spot;
-	const json_t *value;
-	const char *role; /* or NULL */
-};
-
 /* Leaves number unchanged if the value is absent. */
-static enum shk_status read_number(const struct instance *in, const char *path, int64_t *number)
+static enum shk_status read_number(const struct batch *in, const char *path, int64_t *number)
 {
 	static const struct field field = {.max = INT32_MAX};
 	const json_t *value = member_at(in->value, path);
@@ -209,7 +201,7 @@ static enum shk_status read_number(const struct instance *in, const char *path, 
 	return value ? read_int(spot_at(in->spot, in->value, path), &field, value, number) : SHK_OK;
 }
 
-static enum shk_status multiply(const struct instance *in, const struct pod_factor *factor,
+static enum shk_status multiply(const struct batch *in, const struct pod_factor *factor,
 				int64_t *count)
 {
 	int64_t n = factor->defaults_to_zero ? 0 : 1;
@@ -235,7 +227,7 @@ static enum shk_status multiply(const struct instance *in, const struct pod_fact
 
 /* Controllers copy only labels and annotations from a template's metadata. A bare PodSpec gets
  * those beside it, or else those of the object. */
-static json_t *pod_metadata(const struct instance *in, const json_t *template, const char *key,
+static json_t *pod_metadata(const struct batch *in, const json_t *template, const char *key,
 			    const struct expansion *x)
 {
 	if (!in->set->is_pod_spec)
@@ -266,8 +258,7 @@ static const struct {
 };
 
 /* A new reference, or NULL. */
-static json_t *pod_labels(const struct instance *in, const json_t *template,
-			  const struct expansion *x)
+static json_t *pod_labels(const struct batch *in, const json_t *template, const struct expansion *x)
 {
 	json_t *own = pod_metadata(in, template, "labels", x);
 	json_t *labels = own ? json_copy(own) : json_object();
@@ -281,20 +272,18 @@ static json_t *pod_labels(const struct instance *in, const json_t *template,
 	return labels;
 }
 
-static void warn_of_misplaced_size(const struct instance *in, const json_t *template,
-				   struct expansion *x)
-{
-	if (json_object_get(member_at(x->object.value, "metadata.annotations"), GROUP_SIZE_KEY) ||
-	    json_object_get(pod_metadata(in, template, "labels", x), GROUP_SIZE_KEY))
-		expansion_warn(x, GROUP_SIZE_KEY
-			       " declares a group only as an annotation of the pods, so "
-			       "they are placed one by one");
-}
+/* What the pods of a batch have in common. */
+struct pattern {
+	struct shk_pod pod;
+	struct shk_pod_origin origin;
+	const struct shk_pod_group **groups; /* one for each unit */
+};
 
-static enum shk_status read_template(const struct instance *in, const char *path,
-				     struct shk_pod *pod, struct shk_pod_origin *origin,
-				     struct expansion *x)
+static enum shk_status read_template(const struct batch *in, const char *path,
+				     struct pattern *pattern, struct expansion *x)
 {
+	struct shk_pod *pod = &pattern->pod;
+	bool had_devices = x->has_devices;
 	const struct spot *spot = spot_at(in->spot, in->value, path);
 	const json_t *template = *path ? member_at(in->value, path) : in->value;
 
@@ -309,11 +298,14 @@ static enum shk_status read_template(const struct instance *in, const char *path
 		      "annotations", pod_metadata(in, template, "annotations", x), "spec",
 		      in->set->is_pod_spec ? template : member_at(template, "spec"));
 	enum shk_status status =
-	    value ? read_pod(spot, value, pod, origin, x) : tree_no_memory(spot->err);
+	    value ? read_pod(spot, value, pod, &pattern->origin, x) : tree_no_memory(spot->err);
 
+	if (!status)
+		status = controller_read_groups(in, value, pattern->groups, x);
+	if (!status && x->has_devices && !had_devices)
+		expansion_check_keys(x, member_at(x->object.value, "metadata"),
+				     member_at(value, "metadata"));
 	json_decref(value);
-	if (!status && !pod->group)
-		warn_of_misplaced_size(in, template, x);
 	if (!status && is_custom_group(in->kind->group) && pod->rules &&
 	    pod->rules->affinity.n + pod->rules->anti_affinity.n + pod->rules->spread.n > 0)
 		expansion_warn(x, "its inter-pod constraints are evaluated without the labels that "
@@ -321,57 +313,47 @@ static enum shk_status read_template(const struct instance *in, const char *path
 	return status;
 }
 
-/* The pods of a JobSet belong to its Jobs, and the workers of a LeaderWorkerSet to one StatefulSet
- * for each replica. Other kinds control all their pods themselves. */
-static enum shk_status set_controller(const struct instance *in, const char *base, int64_t index,
-				      int64_t count, struct shk_pod *pod, struct expansion *x)
-{
-	bool is_job_set = shk_str_equals(x->object.kind, "JobSet");
-	int64_t replicas = 1;
-
-	if (!pod->group || !pod->group->is_by_controller ||
-	    (!is_job_set && !shk_str_equals(x->object.kind, "LeaderWorkerSet")))
-		return SHK_OK;
-	if ((is_job_set || in->set->count[1].excludes_leader) &&
-	    read_number(in, "replicas", &replicas))
-		return in->spot->err->status;
-
-	struct shk_pod_group *group = SHK_NEW(x->arena, struct shk_pod_group);
-
-	*group = *pod->group;
-	group->name = shk_arena_printf(x->arena, "%s/%s-%lld", x->object.kind, base,
-				       (long long)(index * replicas / count));
-	group->key = shk_arena_printf(x->arena, "controller/%s", group->name);
-	pod->group = group;
-	return SHK_OK;
-}
-
 /* may_be_empty: a count of 0 deserves no warning. */
-static enum shk_status add_pods(const struct instance *in, const char *path, int64_t count,
-				bool may_be_empty, struct expansion *x)
+static enum shk_status add_pods(struct batch *in, const char *path, bool may_be_empty,
+				struct expansion *x)
 {
-	const char *base = x->object.name;
-	struct shk_pod_origin origin = {.workload = x->object.label,
-					.is_per_node = in->kind->is_per_node};
-	struct shk_pod pod = {.uid = NULL};
-	enum shk_status status = read_template(in, path, &pod, &origin, x);
+	if (in->count == 0 || in->count > SHK_DRY_RUN_MAX_PODS)
+		in->n_units = 1; /* no pods, or an error below */
+	in->name = in->role ? shk_arena_printf(x->arena, "%s-%s", x->object.name,
+					       text_lower(text_clip(x->arena, in->role)))
+			    : x->object.name;
 
-	if (in->role)
-		base = shk_arena_printf(x->arena, "%s-%s", base,
-					text_lower(text_clip(x->arena, in->role)));
-	if (count == 0 && x->object.fault)
-		count = 1; /* the invalid pod carries the detail */
-	if (count == 0 && !may_be_empty && pod.n_needs + pod.n_claims > 0)
-		expansion_warn(x, "%s starts with 0 replicas, so its GPUs are not counted", base);
-	for (long long i = 0; !status && i < count; i++) {
-		const char *name =
-		    origin.is_per_node ? base : shk_arena_printf(x->arena, "%s-%lld", base, i);
+	struct pattern p = {
+	    .origin = {.workload = x->object.label,
+		       .is_per_node = in->kind->is_per_node,
+		       .counts_evictions = controller_counts_evictions(in)},
+	    .groups = SHK_NEW_ARRAY(x->arena, (size_t)in->n_units, const struct shk_pod_group *)};
+	enum shk_status status = read_template(in, path, &p, x);
+	bool has_devices = p.pod.n_needs + p.pod.n_claims > 0;
+	const struct shk_creation first = controller_order_batch(in, has_devices, x);
 
-		status = set_controller(in, base, i, count, &pod, x);
-		if (!status)
-			status = add_pod(in->spot, &pod, &origin, name, x);
+	if (in->count == 0 && x->object.fault)
+		in->count = 1; /* the invalid pod carries the detail */
+	if (in->count == 0 && !may_be_empty && has_devices)
+		expansion_warn(x, "%s starts with 0 replicas, so its GPUs are not counted",
+			       in->name);
+	for (long long i = 0; !status && i < in->count; i++) {
+		p.pod.group = p.groups[i * in->n_units / in->count];
+		p.origin.creation = first;
+		controller_order_pod(in, i, p.pod.group, &p.origin.creation);
+		status = add_pod(in->spot, &p.pod, &p.origin,
+				 p.origin.is_per_node
+				     ? in->name
+				     : shk_arena_printf(x->arena, "%s-%lld", in->name, i),
+				 x);
 	}
 	return status;
+}
+
+static void begin_pods(struct expansion *x)
+{
+	shk_map_init(&x->waves_after, x->arena, 0);
+	x->last_wave_after = 0;
 }
 
 enum shk_status expand_pod_spec(const struct spot *spot, const json_t *spec, const char *role,
@@ -380,33 +362,62 @@ enum shk_status expand_pod_spec(const struct spot *spot, const json_t *spec, con
 	static const struct pod_set set = {.is_pod_spec = true};
 	const struct workload_kind kind = {.group = x->object.group};
 
-	return add_pods(&(struct instance){&kind, &set, spot, spec, role}, "", count, false, x);
+	/* Each pod spec may inherit the object's labels and annotations. */
+	x->copied_bytes +=
+	    BYTES_PER_KEY * (json_object_size(member_at(x->object.value, "metadata.labels")) +
+			     json_object_size(member_at(x->object.value, "metadata.annotations")));
+	if (expansion_check_copies(spot, "inherited fields", x))
+		return spot->err->status;
+	begin_pods(x);
+	return add_pods(
+	    &(struct batch){&kind, &set, spot, spec, role, .count = count, .n_units = 1}, "", false,
+	    x);
 }
 
-static enum shk_status expand_instance(const struct instance *in, struct expansion *x)
+/* A set of workers follows that of its leaders, and has the size of their replicas. */
+static enum shk_status read_replica_size(struct batch *in)
 {
-	const struct pod_set *set = in->set;
-	const char *path =
-	    set->fallback && !member_at(in->value, set->template) ? set->fallback : set->template;
-	int64_t count = 1;
-	bool has_leader = false;
-	enum shk_status status = SHK_OK;
+	const struct pod_set *workers = in->set;
 
-	if (!json_is_object(in->value))
-		return spot_fail(in->spot, "not an object");
-	if (set->is_optional && *path && !member_at(in->value, path))
+	if (!workers->count[1].excludes_leader && workers < &in->kind->sets[MAX_POD_SETS - 1])
+		workers++;
+	if (!workers->count[1].excludes_leader || !member_at(in->value, workers->template))
 		return SHK_OK;
-	for (size_t i = 0; !status && i < MAX_FACTORS; i++) {
-		has_leader = count > 0 && set->count[i].excludes_leader;
-		status = multiply(in, &set->count[i], &count);
-	}
-	return status ? status : add_pods(in, path, count, has_leader, x);
+	in->replica_size = 1;
+
+	enum shk_status status = multiply(in, &workers->count[1], &in->replica_size);
+
+	in->replica_size++;
+	return status;
 }
 
-static enum shk_status expand_repeated(const struct instance *all, struct expansion *x)
+static enum shk_status expand_batch(struct batch in, struct expansion *x)
+{
+	const struct pod_set *set = in.set;
+	const char *path =
+	    set->fallback && !member_at(in.value, set->template) ? set->fallback : set->template;
+
+	if (!json_is_object(in.value))
+		return spot_fail(in.spot, "not an object");
+	if (set->is_optional && *path && !member_at(in.value, path))
+		return SHK_OK;
+	in.count = 1;
+	if (multiply(&in, &set->count[0], &in.count) || read_replica_size(&in))
+		return in.spot->err->status;
+
+	bool has_leader = in.count > 0 && set->count[1].excludes_leader;
+
+	in.n_units = set->count[1].path || in.replica_size > 0 ? in.count : 1;
+	if (multiply(&in, &set->count[1], &in.count))
+		return in.spot->err->status;
+	return add_pods(&in, path, has_leader, x);
+}
+
+static enum shk_status expand_repeated(const struct batch *all, struct expansion *x)
 {
 	struct spot spot;
-	struct instance in = {.kind = all->kind, .set = all->set, .spot = &spot};
+	struct batch in = {
+	    .kind = all->kind, .set = all->set, .spot = &spot, .object = all->object};
 	enum shk_status status = SHK_OK;
 
 	if (!json_is_array(all->value) && !json_is_object(all->value))
@@ -415,7 +426,7 @@ static enum shk_status expand_repeated(const struct instance *all, struct expans
 		spot = spot_item(all->spot, i);
 		in.value = json_array_get(all->value, i);
 		in.role = json_string_value(member_at(in.value, in.set->role_path));
-		status = expand_instance(&in, x);
+		status = expand_batch(in, x);
 	}
 	if (json_is_array(all->value))
 		return status;
@@ -428,7 +439,7 @@ static enum shk_status expand_repeated(const struct instance *all, struct expans
 		spot = spot_key(all->spot, keys[i]);
 		in.value = json_object_get(all->value, keys[i]);
 		in.role = keys[i];
-		status = expand_instance(&in, x);
+		status = expand_batch(in, x);
 	}
 	return status;
 }
@@ -436,19 +447,25 @@ static enum shk_status expand_repeated(const struct instance *all, struct expans
 static enum shk_status expand_sets(const struct spot *spot, const json_t *object,
 				   const struct workload_kind *kind, struct expansion *x)
 {
+	size_t first_pod = x->n;
 	enum shk_status status = SHK_OK;
 
+	begin_pods(x);
 	for (size_t i = 0; !status && i < MAX_POD_SETS && kind->sets[i].path; i++) {
 		const struct pod_set *set = &kind->sets[i];
-		const struct instance in = {kind, set, spot_at(spot, object, set->path),
-					    member_at(object, set->path), set->role};
+		const struct batch in = {kind,
+					 set,
+					 spot_at(spot, object, set->path),
+					 member_at(object, set->path),
+					 set->role,
+					 .object = object};
 
 		if (in.value)
-			status =
-			    set->is_repeated ? expand_repeated(&in, x) : expand_instance(&in, x);
+			status = set->is_repeated ? expand_repeated(&in, x) : expand_batch(in, x);
 		else if (!set->is_optional)
 			status = spot_fail(in.spot, "missing");
 	}
+	controller_add_pod_group(kind, object, x->n - first_pod, x);
 	return status;
 }
 

@@ -404,6 +404,7 @@ static enum shk_status expand_groups(const struct inference *in)
 
 	if (status)
 		return status;
+	x->has_devices = false;
 	x->object.fault = schema_check_workload(x);
 	for (size_t i = 0; !status && i < in->n_groups; i++) {
 		const struct pod_group *group = &in->groups[i];

@@ -55,7 +55,8 @@ bool is_role_list(const char *key);
 /* --- inference_specs.c: what a pod looks like ------------------------------------------------ */
 
 void scope_inherit(struct scope *scope, const json_t *object);
-/* From members such as podTemplate. One that has containers may describe other pods. */
+/* From members such as podTemplate. One that has containers, or is a whole object, may describe
+ * other pods. */
 void scope_inherit_overlays(struct scope *scope, bool with_containers);
 void scope_select_nodes(struct scope *scope, json_t *node_selector); /* which may be NULL */
 bool is_pod_field(const char *key);

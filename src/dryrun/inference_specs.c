@@ -94,7 +94,8 @@ void scope_inherit_overlays(struct scope *scope, bool with_containers)
 		const json_t *overlay = member_at(scope->value, overlay_keys[i]);
 
 		if (!with_containers &&
-		    (member_at(overlay, "containers") || member_at(overlay, "spec.containers")))
+		    (member_at(overlay, "apiVersion") || member_at(overlay, "containers") ||
+		     member_at(overlay, "spec.containers")))
 			continue;
 		scope_inherit(scope, overlay);
 		scope_inherit(scope, member_at(overlay, "metadata"));

@@ -189,6 +189,7 @@ static const struct shk_pod *pin(const struct shk_pod *template,
 
 struct pods {
 	const struct shk_pod **items; /* room for SHK_DRY_RUN_MAX_PODS + 1 */
+	const struct shk_pod_origin **origins;
 	size_t n;
 };
 
@@ -223,7 +224,9 @@ bool shk_manifest_resolve(struct shk_manifest *manifest, struct shk_view *view,
 {
 	struct warnings w = {.arena = arena};
 	struct pods pods = {
-	    .items = SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS + 1, const struct shk_pod *)};
+	    .items = SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS + 1, const struct shk_pod *),
+	    .origins =
+		SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS + 1, const struct shk_pod_origin *)};
 
 	shk_map_init(&w.seen, arena, 0);
 	add_priority_classes(&w, manifest, view);
@@ -231,6 +234,7 @@ bool shk_manifest_resolve(struct shk_manifest *manifest, struct shk_view *view,
 		const struct shk_pod_origin *origin = &manifest->origins[i];
 		const struct shk_pod *pod = order->pods[i];
 		bool has_gpus = pod->n_claims > 0 || shk_pod_is_managed(pod, view);
+		size_t first = pods.n;
 
 		check_resources(&w, origin, view->policy);
 		if (!has_gpus && origin->gpu_hint)
@@ -249,8 +253,11 @@ bool shk_manifest_resolve(struct shk_manifest *manifest, struct shk_view *view,
 			add_daemon_pods(&w, view, origin->workload, pod, &pods);
 		else
 			pods.items[pods.n++] = pod;
+		while (first < pods.n)
+			pods.origins[first++] = origin;
 	}
 	order->pods = pods.items;
+	order->origins = pods.origins;
 	order->n_pods = pods.n;
 	manifest->origins = NULL;
 	manifest->caveats = concatenate(arena, w.texts, w.n, manifest->caveats, manifest->n_caveats,

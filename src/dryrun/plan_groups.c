@@ -13,6 +13,7 @@
 struct member {
 	const struct shk_pod *pod;
 	struct shk_plan_pod *row; /* for a Pending pod of the cluster, one that is not reported */
+	const struct shk_pod_origin *origin; /* NULL for such a pod */
 	const struct shk_claim *claim;
 	int64_t number; /* in the group, before it is sorted */
 };
@@ -22,6 +23,10 @@ struct plan_group {
 	struct member *members; /* the manifests' come first */
 	size_t n;
 	size_t cap;
+	struct member *late; /* pods that are created only once members run */
+	size_t n_late;
+	size_t cap_late;
+	uint32_t first_wave;
 	int64_t size;                    /* as declared */
 	struct shk_group_census *census; /* shared by all groups */
 	int64_t n_without_gpus;
@@ -46,6 +51,13 @@ static struct plan_group *find_group(const struct planner *planner, const struct
 	    !shk_map_find(&planner->group_index, shk_pod_group_key(pod, planner->arena), &at))
 		return NULL;
 	return &planner->groups[at];
+}
+
+static const struct shk_pod_origin *origin_of(const struct planner *planner, size_t index)
+{
+	static const struct shk_pod_origin unknown = {.workload = ""};
+
+	return planner->order->origins ? planner->order->origins[index] : &unknown;
 }
 
 static void add_member(const struct planner *planner, struct plan_group *group,
@@ -83,13 +95,41 @@ static void count_cluster_pod(const struct planner *planner, const struct shk_po
 					   .row = SHK_NEW(planner->arena, struct shk_plan_pod)});
 }
 
-static void count_other_pod(struct planner *planner, const struct shk_pod *pod)
+static void open_group(struct planner *planner, size_t index, struct shk_group_census *census)
+{
+	const struct shk_pod *pod = planner->order->pods[index];
+	const char *key = shk_pod_group_key(pod, planner->arena);
+	uint32_t wave = origin_of(planner, index)->creation.wave;
+	uint32_t at = (uint32_t)index;
+
+	if (!shk_map_find(&planner->group_index, key, &at) &&
+	    shk_map_add(&planner->group_index, key, at))
+		planner->groups[at] = (struct plan_group){
+		    .first = pod,
+		    .first_wave = wave,
+		    .census = census,
+		    .size = shk_pod_group_declared_size(&planner->draft.view, pod)};
+	if (wave < planner->groups[at].first_wave)
+		planner->groups[at].first_wave = wave;
+}
+
+static void count_manifest_pod(struct planner *planner, size_t index, struct shk_plan_pod *row)
 {
 	const struct shk_view *view = &planner->draft.view;
+	const struct shk_pod *pod = planner->order->pods[index];
+	const struct member member = {.pod = pod, .row = row, .origin = origin_of(planner, index)};
 	struct plan_group *group = find_group(planner, pod);
 
-	if (group)
+	if (group && member.origin->creation.wave > group->first_wave) {
+		group->late = shk_arena_grow(planner->arena, group->late, group->n_late,
+					     &group->cap_late, sizeof member);
+		group->late[group->n_late++] = member;
+	} else if (group && is_member(planner, pod)) {
+		shk_group_census_add(group->census, pod, false);
+		add_member(planner, group, member);
+	} else if (group) {
 		group->n_without_gpus += shk_pod_is_cpu_member(view, pod);
+	}
 	if (pod->group && !pod->group->inferred_from && !shk_pod_group_fault(view, pod) &&
 	    shk_pod_group_declared_size(view, pod) == 0)
 		shk_planner_caveat(
@@ -111,25 +151,11 @@ void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
 	shk_map_init(index, planner->arena, 0);
 	planner->groups = SHK_NEW_ARRAY(planner->arena, order->n_pods, struct plan_group);
 	for (size_t i = 0; i < order->n_pods; i++) {
-		const struct shk_pod *pod = order->pods[i];
-		uint32_t at = (uint32_t)i;
-
-		if (!is_member(planner, pod))
-			continue;
-
-		const char *key = shk_pod_group_key(pod, planner->arena);
-
-		if (!shk_map_find(index, key, &at) && shk_map_add(index, key, at))
-			planner->groups[at] = (struct plan_group){
-			    .first = pod,
-			    .census = census,
-			    .size = shk_pod_group_declared_size(&planner->draft.view, pod)};
-		shk_group_census_add(census, pod, false);
-		add_member(planner, &planner->groups[at],
-			   (struct member){.pod = pod, .row = &rows[i]});
+		if (is_member(planner, order->pods[i]))
+			open_group(planner, i, census);
 	}
 	for (size_t i = 0; i < order->n_pods; i++)
-		count_other_pod(planner, order->pods[i]);
+		count_manifest_pod(planner, i, &rows[i]);
 	for (size_t i = 0; index->n > 0 && i < order->cluster.n_pods; i++)
 		count_cluster_pod(planner, order->cluster.pods[i]);
 }
@@ -260,13 +286,16 @@ static bool fits_topology(struct trial *trial)
 
 /* --- the verdict ----------------------------------------------------------------------------- */
 
+/* The late pods would never be created, so they share the verdict. */
 static void reject(struct planner *planner, const struct plan_group *group, enum shk_reason reason,
 		   enum shk_outcome outcome, const char *detail)
 {
-	for (size_t i = 0; i < group->n; i++) {
-		struct shk_plan_pod *row = group->members[i].row;
+	for (size_t i = 0; i < group->n + group->n_late; i++) {
+		const struct member member =
+		    i < group->n ? group->members[i] : group->late[i - group->n];
+		struct shk_plan_pod *row = member.row;
 
-		shk_planner_describe_pod(planner, group->members[i].pod, row);
+		shk_planner_describe_pod(planner, member.pod, row);
 		row->reason = reason;
 		row->outcome = outcome;
 		row->detail = detail;
@@ -316,44 +345,97 @@ static void place_group(struct planner *planner, struct plan_group *group)
 			   declared->name, declared->topology));
 }
 
-static int64_t count_needed(const struct plan_group *group)
-{
-	return shk_group_census_count(group->census, group->first,
-				      group->size - group->n_without_gpus, (int64_t)group->n)
-	    .n_missing;
-}
-
 static const char *describe_incomplete(const struct planner *planner,
-				       const struct plan_group *group)
+				       const struct plan_group *group, int64_t needed)
 {
 	const char *name = group->first->group->name;
-	int64_t n_present;
 
 	if (group->size == SHK_GROUP_SIZE_UNKNOWN)
 		return shk_arena_printf(
 		    planner->arena, "PodGroup %s does not exist; add it to the manifests", name);
-	n_present = group->size - count_needed(group) + (int64_t)group->n;
-	return shk_arena_printf(planner->arena, "group %s has %lld of %lld members", name,
-				(long long)n_present, (long long)group->size);
+
+	int64_t n_present = group->size - needed + (int64_t)group->n;
+	const char *count = shk_arena_printf(planner->arena, "group %s has %lld of %lld members",
+					     name, (long long)n_present, (long long)group->size);
+
+	if (group->n_late == 0)
+		return count;
+	return shk_arena_printf(planner->arena, "%s, and more are created only once those run; %s",
+				count, group->late[0].origin->creation.remedy);
+}
+
+static void explain_fallback(struct planner *planner, const struct plan_group *group, size_t index,
+			     enum shk_group_fallback fallback)
+{
+	const char *workload = origin_of(planner, index)->workload;
+
+	if (fallback == SHK_FALLBACK_OVERSIZE)
+		shk_planner_caveat(planner,
+				   SHK_CAVEAT_WARNING
+				   "%s: its pods are placed one by one, because together "
+				   "they would never fit the tenant's ceiling or the cluster",
+				   workload);
+	else if (group->n_late > 0)
+		shk_planner_caveat(
+		    planner,
+		    SHK_CAVEAT_WARNING
+		    "%s: its pods wait %d s and are then placed one by one, "
+		    "because some are created only once others run; to start them together, %s",
+		    workload, SHK_GROUP_MISSING_S, group->late[0].origin->creation.remedy);
+	else
+		shk_planner_caveat(planner,
+				   SHK_CAVEAT_WARNING
+				   "%s: its pods wait %d s and are then placed one by one, "
+				   "because their group lacks members",
+				   workload, SHK_GROUP_MISSING_S);
+}
+
+static void advise(struct planner *planner, const struct plan_group *group)
+{
+	for (size_t i = 0; i < group->n; i++) {
+		const struct shk_pod_origin *origin = group->members[i].origin;
+
+		if (origin && group->first->group->inferred_from)
+			shk_planner_caveat(
+			    planner,
+			    "%s: shikiri infers a pod group, which starts whole or not at all",
+			    origin->workload);
+		if (origin && origin->counts_evictions)
+			shk_planner_caveat(
+			    planner,
+			    SHK_CAVEAT_WARNING
+			    "%s: reclaim evicts a whole group, and each pod counts "
+			    "against backoffLimit; add a podFailurePolicy rule that ignores the "
+			    "condition DisruptionTarget, with restartPolicy: Never",
+			    origin->workload);
+	}
 }
 
 void shk_planner_plan_group(struct planner *planner, size_t index)
 {
 	struct plan_group *group = &planner->groups[index];
-	int64_t needed = group->first ? count_needed(group) : 0;
 
-	if (needed <= 0)
+	if (!group->first)
 		return;
+
+	const struct shk_group_count count = shk_group_census_count(
+	    group->census, group->first, group->size - group->n_without_gpus, (int64_t)group->n);
+
+	if (count.fallback)
+		explain_fallback(planner, group, index, count.fallback);
+	if (count.n_missing <= 0)
+		return;
+	advise(planner, group);
 	if (group->disagrees) {
 		reject(planner, group, SHK_REASON_INVALID_REQUEST, SHK_OUTCOME_INVALID,
 		       shk_arena_printf(planner->arena,
 					"the pods of group %s disagree about its size or topology",
 					group->first->group->name));
-	} else if (needed > (int64_t)group->n) {
+	} else if (count.n_missing > (int64_t)group->n) {
 		reject(planner, group, SHK_REASON_GROUP_INCOMPLETE, SHK_OUTCOME_NO_FIT,
-		       describe_incomplete(planner, group));
+		       describe_incomplete(planner, group, count.n_missing));
 	} else {
-		group->n = (size_t)needed; /* the others are single pods */
+		group->n = (size_t)count.n_missing; /* the others are single pods */
 		planner->evictions = EVICT_BY_RECLAIM;
 		place_group(planner, group);
 		planner->evictions = EVICT_BY_ANY;

@@ -334,6 +334,7 @@ enum shk_status default_train_job(const struct spot *spot, json_t *object,
 					     json_string_value(member_at(spec, "runtimeRef.name")));
 
 	inherit(&e, spec, member_at(runtime, "template.spec"));
+	set(&e, spec, "podGroupPolicy", member_at(runtime, "podGroupPolicy"));
 
 	json_t *jobs = ensure(&e, spec, "replicatedJobs", json_array);
 

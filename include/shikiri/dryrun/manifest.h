@@ -8,15 +8,6 @@
 #define SHK_SECOND_SCHEDULER "shikiri-scheduler"
 #define SHK_CAVEAT_WARNING   "warning: " /* starts a caveat about a likely mistake */
 
-struct shk_pod_origin {
-	const char *workload;         /* "Deployment/chat" */
-	bool is_per_node;             /* the pod is the template of a DaemonSet */
-	bool is_placeholder;          /* the pod stands for an object that could not be expanded */
-	const char *const *gpu_names; /* its resource names that look like those of GPUs */
-	size_t n_gpu_names;
-	const char *gpu_hint; /* how it asks another tool for a GPU: "annotation gpu-fraction" */
-};
-
 struct shk_manifest {
 	const struct shk_pod_origin *origins; /* one for each pod of the order, until resolved */
 	const struct shk_priority_class *priority_classes;

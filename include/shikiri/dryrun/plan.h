@@ -19,6 +19,24 @@ struct shk_workload {
 	const struct shk_pod *surge_pod; /* must run before an old pod is deleted; or NULL */
 };
 
+/* When a controller creates a pod. */
+struct shk_creation {
+	uint32_t wave; /* the pods of its group's lower waves must run first */
+	const char
+	    *remedy; /* how to get it into the first wave: "set podManagementPolicy: Parallel" */
+};
+
+struct shk_pod_origin {
+	const char *workload;         /* "Deployment/chat" */
+	bool is_per_node;             /* the pod is the template of a DaemonSet */
+	bool is_placeholder;          /* the pod stands for an object that could not be expanded */
+	const char *const *gpu_names; /* its resource names that look like those of GPUs */
+	size_t n_gpu_names;
+	const char *gpu_hint; /* how it asks another tool for a GPU: "annotation gpu-fraction" */
+	struct shk_creation creation;
+	bool counts_evictions; /* its Job counts an evicted pod as a failure */
+};
+
 /* The turns and reservations of a live cluster. */
 struct shk_plan_queue {
 	/* Adds to the draft those that are ahead of the manifests' pods, and returns how many
@@ -45,6 +63,7 @@ struct shk_plan_cluster {
 
 struct shk_plan_order {
 	const struct shk_pod *const *pods;
+	const struct shk_pod_origin *const *origins; /* one for each pod; or NULL */
 	size_t n_pods;
 	const struct shk_resource_claim *claims; /* that come with them, before those of the view */
 	size_t n_claims;

@@ -73,7 +73,7 @@ static const struct example inferred[] = {
 
 	/* An embedded object of a known kind. */
 	{SPEC("components: [{podSets: [{replicas: 2}], template: {apiVersion: kubeflow.org/v1, kind: PyTorchJob, "
-	      "metadata: {name: e}, spec: {pytorchReplicaSpecs: {Worker: {replicas: 2, " POD(1) "}}}}}]"),
+	      "metadata: {name: e, labels: {a: b}}, spec: {pytorchReplicaSpecs: {Worker: {replicas: 2, " POD(1) "}}}}}]"),
 	 "e-worker-0=1 e-worker-1=1"},
 	{SPEC("components: [{template: {apiVersion: leaderworkerset.x-k8s.io/v1, kind: LeaderWorkerSet, "
 	      "spec: {leaderWorkerTemplate: {size: 2, workerTemplate: " TEMPLATE(2) "}}}}]"),

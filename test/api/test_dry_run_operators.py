@@ -1,0 +1,218 @@
+"""A dry run groups the pods that controllers would create, and tells of groups that cannot work."""
+import json
+
+import pytest
+
+import shapes
+import test_dry_run_decisions as decisions
+from test_cli import ctl
+from test_dry_run_decisions import CEILING, GPU, node
+from test_dry_run_groups import codes, items
+from town import documents, listed
+
+predict = decisions.predict
+SIZE = "shikiri.dev/pod-group-size"
+LWS = "leaderworkerset.sigs.k8s.io/"
+IGNORES_EVICTIONS = {"rules": [{"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget"}]}]}
+# Three pods of four GPUs would fit these nodes, but only two do now.
+BUSY = [node("a"), node("b"), node("c"), shapes.pod("other", {GPU: 4}, nodeName="c")]
+WHOLE, ONE_BY_ONE = ["GroupDoesNotFit"] * 3, ["Fits", "Fits", "CardsBusy"]
+
+
+def template(gpus=4, annotations=None, labels=None, **spec):
+    resources = {"limits": {GPU: gpus}} if gpus else {}
+    return {"metadata": {"annotations": annotations or {}, "labels": labels or {}},
+            "spec": {"containers": [{"name": "node", "image": "i", "resources": resources}], **spec}}
+
+
+def workload(version, kind, annotations=None, **spec):
+    return {"apiVersion": version, "kind": kind, "spec": spec,
+            "metadata": {"name": "w", "namespace": "vision-train", "annotations": annotations or {}}}
+
+
+def job(pod, n=3, **spec):
+    return workload("batch/v1", "Job", parallelism=n, completions=n, template=pod, **spec)
+
+
+def role(name, n, pod=None, **fields):
+    return {"name": name, "template": {"spec": {"parallelism": n, "completions": n, "template": pod or template()}}, **fields}
+
+
+def job_set(*roles, **spec):
+    return workload("jobset.x-k8s.io/v1alpha2", "JobSet", replicatedJobs=list(roles), **spec)
+
+
+def lws(pod=None, size=3, leader=None, **spec):
+    templates = {"size": size, "workerTemplate": pod or template()} | ({"leaderTemplate": leader} if leader else {})
+    return workload("leaderworkerset.x-k8s.io/v1", "LeaderWorkerSet", leaderWorkerTemplate=templates, **spec)
+
+
+def kubeflow(kind, key, first="Master", version="v1", pod=None, **spec):
+    roles = {first: {"template": pod or template()}, "Worker": {"replicas": 2, "template": pod or template()}}
+    return workload(f"kubeflow.org/{version}", kind, **{key: roles}, **spec)
+
+
+def mpi_job(**spec):
+    return kubeflow("MPIJob", "mpiReplicaSpecs", "Launcher", "v2beta1", **spec)
+
+
+def train_job(**policy):
+    return items(workload("trainer.kubeflow.org/v1alpha1", "TrainJob", runtimeRef={"name": "w"}),
+                 workload("trainer.kubeflow.org/v1alpha1", "TrainingRuntime", **policy,
+                          template={"spec": {"replicatedJobs": [role("a", 1), role("b", 2)]}}))
+
+
+def volcano_job(*tasks, **spec):
+    return workload("batch.volcano.sh/v1alpha1", "Job", tasks=list(tasks or [task("a", 3)]), **spec)
+
+
+def task(name, n, pod=None, **fields):
+    return {"name": name, "replicas": n, "template": pod or template(), **fields}
+
+
+def coscheduled(min_member):
+    return items(workload("scheduling.x-k8s.io/v1alpha1", "PodGroup", minMember=min_member),
+                 job(template(labels={"scheduling.x-k8s.io/pod-group": "w"})))
+
+
+INDEXED = job(template(subdomain="w"), completionMode="Indexed")
+INFERRED = {
+    "indexed Job": INDEXED,
+    "CronJob": workload("batch/v1", "CronJob", jobTemplate={"spec": INDEXED["spec"]}),
+    "JobSet": job_set(role("a", 1), role("b", 1, replicas=2)),
+    "TrainJob": train_job(),
+    "PyTorchJob": kubeflow("PyTorchJob", "pytorchReplicaSpecs"),
+    "PaddleJob": kubeflow("PaddleJob", "paddleReplicaSpecs"),
+    "MPIJob": mpi_job(),
+    "LeaderWorkerSet": lws(),
+    "LLMInferenceService": workload("serving.kserve.io/v1alpha1", "LLMInferenceService",
+                                    parallelism={"pipeline": 3}, worker=template()["spec"]),
+    "AppWrapper": workload("workload.codeflare.dev/v1beta2", "AppWrapper", components=[{"template": lws()}]),
+    "coscheduling": coscheduled(3),
+    "Volcano annotation": job(template(annotations={"scheduling.k8s.io/group-name": "g"})),
+    "Volcano Job": volcano_job(),
+}
+
+
+def offline(tmp_path, cluster, manifest, quota=None, policy=None):
+    (tmp_path / "cluster.json").write_text(listed(*cluster))
+    (tmp_path / "tenants.json").write_text(documents(quota))
+    (tmp_path / "policy.json").write_text(json.dumps(
+        {"apiVersion": "shikiri.dev/v1", "kind": "Policy", "metadata": {"name": "p"}, "spec": policy or {}}))
+    report = json.loads(ctl("dry-run", "--snapshot", tmp_path / "cluster.json", "--apply", tmp_path / "tenants.json",
+                            "--policy", tmp_path / "policy.json", "-f", "-", "-o", "json", stdin=json.dumps(manifest)).out)
+    return {**report, "caveats": "\n".join(report["caveats"])}
+
+
+@pytest.mark.parametrize("name", INFERRED)
+def test_a_job_without_a_declaration_gets_one_verdict(predict, tmp_path, name):
+    report = predict(BUSY, INFERRED[name])
+    assert codes(report) == WHOLE and "infers a pod group" in report["caveats"]
+    assert codes(offline(tmp_path, BUSY[:3], INFERRED[name])) == ["Fits"] * 3
+    assert codes(offline(tmp_path, BUSY, INFERRED[name], policy={"queue": {"inferGroups": []}})) == ONE_BY_ONE
+
+
+@pytest.mark.parametrize("manifest", [
+    job(template()), job(template(), completionMode="Indexed"), job(template(subdomain="w")),
+    job(template(annotations={SIZE: "1"}, subdomain="w"), completionMode="Indexed"),
+    coscheduled(2), volcano_job(minAvailable=2), volcano_job(task("a", 3, minAvailable=2))])
+def test_pods_outside_a_group_are_placed_one_by_one(tmp_path, manifest):
+    assert codes(offline(tmp_path, BUSY, manifest)) == ONE_BY_ONE
+
+
+@pytest.mark.parametrize("metadata", [{}, {"annotations": {SIZE: "2"}},
+                                      {"annotations": {SIZE: "2"}, "labels": {"shikiri.dev/pod-group": "g"}}])
+def test_each_replica_of_a_leader_worker_set_is_a_group(tmp_path, metadata):
+    report = offline(tmp_path, BUSY[:3], lws(template(**metadata), size=2, replicas=2))
+    assert codes(report) == ["Fits", "GroupDoesNotFit"] * 2
+    assert "group LeaderWorkerSet/w-1" in report["pods"][1]["detail"]
+
+
+def test_a_leader_without_gpus_counts_toward_its_replica(tmp_path):
+    for policy in "LeaderCreated", "LeaderReady":
+        assert codes(offline(tmp_path, BUSY, lws(size=4, leader=template(0), startupPolicy=policy)))[1:] == WHOLE
+
+
+def test_an_inferred_size_that_could_never_fit_is_given_up(predict, tmp_path):
+    report = predict(BUSY[:2], INDEXED)
+    assert codes(report) == ONE_BY_ONE and "would never fit" in report["caveats"]
+    assert codes(offline(tmp_path, BUSY[:3], INDEXED, CEILING)) == ["Fits", "QuotaCeiling", "QuotaCeiling"]
+    for stated in lws(), coscheduled(3), train_job(podGroupPolicy={"coscheduling": {}}):
+        assert codes(offline(tmp_path, BUSY[:2], stated)) == WHOLE
+
+
+@pytest.mark.parametrize("manifest,words", [
+    (lws(startupPolicy="LeaderReady"), "set startupPolicy: LeaderCreated"),
+    (lws(annotations={LWS + "exclusive-topology": "zone"}), "remove the annotation exclusive-topology"),
+    (coscheduled(4), "lacks members")])
+def test_an_undeclared_group_that_stays_incomplete_is_given_up(tmp_path, manifest, words):
+    report = offline(tmp_path, BUSY, manifest)
+    assert codes(report) == ONE_BY_ONE and words in report["caveats"]
+
+
+def test_only_the_pods_that_exist_together_form_an_inferred_group(tmp_path):
+    manifest = job_set(role("a", 2), role("b", 1, dependsOn=[{"name": "a", "status": "Ready"}]))
+    assert codes(offline(tmp_path, BUSY, manifest)) == ONE_BY_ONE
+    assert codes(offline(tmp_path, BUSY[1:], manifest)) == WHOLE
+
+
+SIZED = template(1, {SIZE: "3"})
+NAMED = template(1, {SIZE: "3"}, {"shikiri.dev/pod-group": "g"})
+
+
+def apps(kind, pod=SIZED, **spec):
+    return workload("apps/v1", kind, replicas=3, template=pod, **spec)
+
+
+def rolling(surge, unavailable):
+    return apps("Deployment", strategy={"rollingUpdate": {"maxSurge": surge, "maxUnavailable": unavailable}})
+
+
+@pytest.mark.parametrize("manifest,setting", [
+    (apps("StatefulSet"), "podManagementPolicy: Parallel"),
+    (apps("StatefulSet", NAMED), "podManagementPolicy: Parallel"),
+    (apps("Deployment"), "maxSurge: 100%"),
+    (rolling("34%", "33%"), "Recreate"),
+    (mpi_job(pod=NAMED, launcherCreationPolicy="WaitForWorkersReady"), "launcherCreationPolicy: AtStartup"),
+    (job_set(role("a", 1, NAMED), role("b", 2, NAMED), startupPolicy={"startupPolicyOrder": "InOrder"}), "AnyOrder"),
+    (job_set(role("a", 1, NAMED), role("b", 2, NAMED, dependsOn=[{"name": "a"}])), "dependsOn"),
+    (job_set(role("a", 3, SIZED), annotations={"alpha.jobset.sigs.k8s.io/exclusive-topology": "z"}), "exclusive-topology"),
+    (volcano_job(task("a", 1, NAMED, dependsOn={"name": ["b"]}), task("b", 2, NAMED)), "dependsOn")])
+def test_a_declared_group_whose_pods_come_one_after_another(tmp_path, manifest, setting):
+    report = offline(tmp_path, [node()], manifest)
+    assert codes(report) == ["GroupIncomplete"] * 3 and report["verdict"] == "NoFit"
+    assert setting in report["pods"][0]["detail"]
+
+
+@pytest.mark.parametrize("manifest", [
+    apps("StatefulSet", podManagementPolicy="Parallel"), apps("StatefulSet", template(1)),
+    apps("Deployment", strategy={"type": "Recreate"}), apps("Deployment", NAMED),
+    rolling("100%", 0), rolling(1, 2), rolling("34%", "34%"), mpi_job(pod=NAMED),
+    job_set(role("data", 1, template(0)), role("a", 1, NAMED, dependsOn=[{"name": "data"}]), role("b", 2, NAMED))])
+def test_a_declared_group_whose_pods_come_together(tmp_path, manifest):
+    assert offline(tmp_path, [node()], manifest)["verdict"] == "Fits"
+
+
+@pytest.mark.parametrize("manifest,is_warned", [
+    (job(SIZED), True), (INDEXED, True), (job_set(role("a", 2)), True), (job(template()), False), (lws(), False),
+    (job(SIZED, podFailurePolicy=IGNORES_EVICTIONS), False),
+    (job(SIZED, podFailurePolicy={"rules": [{"action": "FailJob", "onExitCodes": {"values": [1]}}]}), True),
+    (job_set(role("a", 2), failurePolicy={"maxRestarts": 3}), False)])
+def test_a_grouped_job_that_counts_evictions_gets_a_warning(tmp_path, manifest, is_warned):
+    assert ("DisruptionTarget" in offline(tmp_path, BUSY[:3], manifest)["caveats"]) == is_warned
+
+
+@pytest.mark.parametrize("manifest,warning", [
+    (job(template(1, {"shikiri.dev/podgroup-size": "3"})), f"annotation shikiri.dev/podgroup-size; did you mean {SIZE}?"),
+    (job(template(1, {"shikiri.io/isolation": "node"})), "did you mean shikiri.dev/isolation?"),
+    (job(template(1, {"shikiri.dev/nothing-that-is-known-at-all": "1"})), "ignores the annotation"),
+    (job(template(1, labels={"shikiri.dev/podgroup": "g"})), "did you mean shikiri.dev/pod-group?"),
+    (job(template(1, labels={"shikiri.dev/isolation": "node"})), "only as an annotation"),
+    (job(template(1, {"shikiri.dev/pod-group": "g"})), "only as a label"),
+    (job(template(1), annotations={"shikiri.dev/isolation": "node"}), "only as an annotation of the pods"),
+    (workload("v1", "Pod", {"shikiri.dev/isolaton": "node"}, **template(1)["spec"]), "did you mean"),
+    (job(template(1, {"shikiri.dev/isolation": "card", "shikiri.dev/tenant": "old", "example.com/shared": "1"},
+                  {"shikiri.dev/cost-centre": "7"}), annotations={"shikiri.dev/isolation": "card"}), None)])
+def test_a_key_that_shikiri_ignores_gets_a_warning(tmp_path, manifest, warning):
+    caveats = offline(tmp_path, [node()], manifest)["caveats"]
+    assert caveats.count("warning: ") == bool(warning) and (warning or "") in caveats
