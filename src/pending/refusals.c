@@ -35,7 +35,7 @@ static struct sightings *sightings_of(struct planning *p, const struct shk_membe
 		    p->input->offered(p->input->context, member->pod->uid, &p->state->arena);
 	seen->is_sample = shk_node_set_count(&seen->offered) >= SAMPLE_SIZE;
 	seen->was_tried =
-	    p->input->offered && (seen->offered.n_words > 0 || member->pod->scheduler_says);
+	    p->input->offered && (seen->offered.n_words > 0 || member->pod->is_unschedulable);
 	seen->must_be_tried = p->input->offered && (shk_fit_unevaluated(p->view, member->pod) ||
 						    has_unlike_members(p, member->entry));
 	seen->class_number = class_of(p, member)->number;
@@ -90,8 +90,11 @@ static void inherit(struct planning *p, const struct entry *entry, const struct 
 		seen->refused.words[i] &= ~seen->offered.words[i];
 }
 
+/* The node of its turn may not fit now, because its own nomination is on the draft. */
 static void note_refused(struct planning *p, const struct shk_member *member)
 {
+	const struct shk_member *old = previous_of(p, member);
+	uint32_t own = old && old->turn ? slot_of(p->input->edition, old->turn->node) : UINT32_MAX;
 	const struct shk_directory *directory = p->input->edition->directory;
 	struct sightings *seen = sightings_of(p, member);
 	struct shk_node_set refused = shk_node_set_new(&p->state->arena, directory->n_slots);
@@ -103,7 +106,7 @@ static void note_refused(struct planning *p, const struct shk_member *member)
 		uint32_t slot = directory->slots[i];
 
 		if (shk_node_set_has(&seen->refused, slot) ||
-		    (decision.verdicts[i].reason == SHK_FITS &&
+		    ((decision.verdicts[i].reason == SHK_FITS || slot == own) &&
 		     !shk_node_set_has(&seen->offered, slot)))
 			shk_node_set_add(&refused, slot);
 	}

@@ -68,3 +68,25 @@
   .workloads[7]={1, .tenant=2, .replicas=3, .amount=2, .rdma=1, .grouping=BY_CONTROLLER,},
   .workloads[8]={1, .tenant=0, .replicas=1, .amount=1, .controller=DEPLOYMENT, .rdma=1,},
 },
+
+/* A turn that lapses while kube-scheduler backs off from an error shows nothing about its node. */
+{ .seed=19429,
+  .nodes[0]={1, .gpus=2, .hardware=H100_3G,},
+  .nodes[1]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .tenants[1]={1,},
+  .workloads[1]={1, .tenant=0, .replicas=3, .amount=2, .arrival_s=7, .duration_s=185, .skew_s=60,},
+  .workloads[3]={1, .tenant=1, .replicas=1, .amount=1, .arrival_s=70,},
+  .faults[1]={1, .kind=DRAIN, .at_s=103, .target=0,},
+  .faults[2]={1, .kind=RESTART, .at_s=5, .target=0, .for_s=14,},
+},
+
+/* A nominated member that is not offered its node gets no further turn there. */
+{ .seed=24570, .evicts=1,
+  .nodes[1]={1, .gpus=4,},
+  .nodes[2]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .tenants[1]={1,},
+  .workloads[2]={1, .tenant=1, .replicas=1, .amount=1, .cpus=40,},
+  .workloads[6]={1, .tenant=0, .replicas=2, .amount=1, .cpus=40, .grouping=BY_CONTROLLER, .hidden_nodes=2,},
+},
