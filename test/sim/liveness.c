@@ -123,9 +123,13 @@ static unsigned find_taken(int at, bool counts_futile)
 	unsigned nodes = 0;
 
 	for (int i = 0; i < sample.n; i++) {
-		if (i != at)
-			nodes |= sample.promised[i] |
-				 (counts_futile ? sample.entries[i].reserved : sample.earned[i]);
+		if (i == at)
+			continue;
+		if (sample.promised[i] &&
+		    pods_repel(sample.entries[i].pods[0], sample.entries[at].pods[0]))
+			return ~0U;
+		nodes |= sample.promised[i] |
+			 (counts_futile ? sample.entries[i].reserved : sample.earned[i]);
 	}
 	return nodes;
 }

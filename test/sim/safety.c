@@ -76,13 +76,25 @@ static bool has_claim_to_capacity(const struct pod *pod)
 	return pod->nominated != NO_NODE || pod->was_served || has_started(pod);
 }
 
+/* A nomination holds GPUs and quota that no layout shows. */
+static bool is_behind_nominee(const struct entry *entry)
+{
+	FOR_PODS(pod) {
+		if (is_unbound(pod) && pod->nominated != NO_NODE &&
+		    pod->workload != entry->workload)
+			return true;
+	}
+	return false;
+}
+
 static void check_replacement(const struct entry *entry, const struct pod *pod,
 			      const struct layout *before, const struct layout *after)
 {
 	if (entry->has_started && entry->is_complete && !entry->is_opaque &&
 	    !entry->pods[0]->is_gated && world.now_ms < entry->created_ms + GROUP_TIMEOUT / 2 &&
 	    entry->pods[0]->created_ms + GROUP_TIMEOUT / 2 > world.now_ms &&
-	    entry_fits(before, entry, SURELY) && !entry_fits(after, entry, 0))
+	    !is_behind_nominee(entry) && entry_fits(before, entry, SURELY) &&
+	    !entry_fits(after, entry, 0))
 		violate("replacement-passed", entry->pods[0], "loses its capacity to %s",
 			pod->name);
 }
@@ -304,22 +316,43 @@ static void check_victim(const struct pod *victim, const struct pod *pod)
 			victim->name);
 }
 
-/* Other Pending pods may have a claim to the node, so the pod must be the only one. */
+/* Whether another Pending pod may have a claim to what the pod would use. */
+static bool has_rival(const struct pod *pod)
+{
+	FOR_PODS(other) {
+		if (other != pod && is_unbound(other) &&
+		    (other->workload != pod->workload || other->id < pod->id || other->was_served ||
+		     is_grouped(pod->spec)))
+			return true;
+	}
+	return false;
+}
+
+static bool has_freed_lately(void)
+{
+	for (int i = 0; i < MAX_TENANTS; i++) {
+		if (world.tenants[i].freed_ms + SECOND / 2 > world.now_ms)
+			return true;
+	}
+	return false;
+}
+
 static void check_need(struct pod *pod, int node, const struct candidate *plan,
 		       const struct pod *victim)
 {
+	const struct entry entry = {
+	    .pods = {pod}, .n = 1, .workload = pod->workload, .spec = pod->spec};
 	struct layout layout;
 
-	if (list_entries(entries) != 1 || entries[0].n != 1 || !holds_pod(&entries[0], pod) ||
-	    entries[0].is_opaque || is_grouped(victim->spec) || !is_calm_since(world.now_ms) ||
-	    world.changed_ms + SECOND / 2 > world.now_ms)
+	if (has_rival(pod) || is_grouped(pod->spec) || pod_is_opaque(pod) ||
+	    is_grouped(victim->spec) || !is_calm_since(world.now_ms) || has_freed_lately())
 		return;
 	layout_now(&layout, true);
 	for (int i = 0; i < plan->n; i++) {
 		if (plan->victims[i] != victim)
 			layout_without(&layout, plan->victims[i]);
 	}
-	if (entry_fits(&layout, &entries[0], SURELY))
+	if (entry_fits(&layout, &entry, SURELY))
 		violate("needless-eviction", pod, "evicts %s on n%d, but fits beside it",
 			victim->name, node);
 }
