@@ -110,9 +110,13 @@ static const char *machine_count_key(const json_t *machine)
 static const char *sibling_key(const json_t *object, const char *key, const char *suffix,
 			       const char *other, char out[KEY_SIZE])
 {
-	if (!shk_str_ends(key, suffix) || strlen(key) + strlen(other) >= KEY_SIZE)
+	if (!shk_str_ends(key, suffix) || strlen(key) >= KEY_SIZE)
 		return NULL;
-	(void)snprintf(out, KEY_SIZE, "%.*s%s", (int)(strlen(key) - strlen(suffix)), key, other);
+
+	int stem = (int)(strlen(key) - strlen(suffix));
+
+	if (snprintf(out, KEY_SIZE, "%.*s%s", stem, key, other) >= KEY_SIZE)
+		return NULL;
 	return member_at(object, out) ? out : NULL;
 }
 
