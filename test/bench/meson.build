@@ -30,4 +30,8 @@ foreach name : ['elastic', 'presets']
 endforeach
 benchmark('queue', executable('bench_queue', 'bench_queue.c', dependencies: queue_sim), timeout: 600)
 # Takes the directory of a trace that is not in this repository: see docs/benchmarks.md.
-executable('bench_trace', 'bench_trace.c', dependencies: queue_sim)
+bench_trace = executable('bench_trace', 'bench_trace.c', 'trace/read.c', 'trace/reclaimer.c', 'trace/replay.c',
+  dependencies: [queue_sim, app, dep_m])
+test('prop/trace', python, suite: 'prop', depends: bench_trace,
+  args: ['-B', '-m', 'pytest', '-q', '-p', 'no:cacheprovider', files('trace/test_trace.py')],
+  env: {'SHIKIRI_BUILD': meson.project_build_root()}, timeout: 120)

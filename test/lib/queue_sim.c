@@ -227,11 +227,15 @@ static struct shk_pod describe_pods(struct qsim *sim, const struct qsim_request 
 	    .priority = request->priority,
 	    .has_priority = true,
 	    .created_s = qsim_wall_s(sim),
+	    .deadline_s = request->deadline_s,
+	    .grace_s = QSIM_GRACE_S,
 	    .needs = need,
 	    .n_needs = 1,
 	    .load.cpu_milli = 1000,
 	    .group = group,
 	    .phase = SHK_PHASE_PENDING,
+	    .scheduler_says = sim->step_ms > 0 ? "no node fits" : NULL,
+	    .is_unschedulable = sim->step_ms > 0,
 	    .accept_shared = request->kind == QSIM_SHARED,
 	};
 }

@@ -10,6 +10,7 @@
 #include "shikiri/pending/plan.h"
 
 #define QSIM_TENANTS_MAX 16
+#define QSIM_GRACE_S     INT64_C(30)
 #define QSIM_MINUTE_MS   INT64_C(60000)
 #define QSIM_HOUR_MS     (60 * QSIM_MINUTE_MS)
 
@@ -51,6 +52,7 @@ struct qsim_request {
 	const char *topology; /* of that group; or NULL */
 	int64_t priority;
 	int64_t duration_ms;
+	int64_t deadline_s;  /* activeDeadlineSeconds; 0: none */
 	bool is_unplaceable; /* kube-scheduler refuses it for a reason that shikirid cannot see */
 	void *context;
 };
@@ -98,13 +100,19 @@ struct qsim {
 	struct qsim_noise noise;
 	enum qsim_fault fault;
 	bool may_evict;
-	int64_t refresh_ms; /* time alone renews a plan without turns at most so often */
+	bool retries_oldest_first; /* and not in random order */
+	int64_t refresh_ms;        /* time alone renews a plan without turns at most so often */
+	/* For long replays; 0: off. Jobs end on multiples of this, pods are Unschedulable from
+	 * their creation, and binds that only use up the plan's turns cause no new plan. */
+	int64_t step_ms;
 	size_t max_retries; /* failed filter calls in a round, of pods without a nudge; 0: any */
 	/* Optional observers. on_pass comes before kube-scheduler counts the pod on the node. */
 	void (*on_pass)(struct qsim *sim, const struct qsim_pod *pod, const struct qsim_node *node);
 	void (*on_bind)(struct qsim *sim, const struct qsim_pod *pod);
 	void (*on_end)(struct qsim *sim, const struct qsim_job *job);
 	void (*on_rest)(struct qsim *sim, int64_t for_ms); /* nothing will happen for that long */
+	int64_t (*on_round)(
+	    struct qsim *sim); /* after each round; returns when it needs the next */
 	void *context;
 
 	struct qsim_tenant tenants[QSIM_TENANTS_MAX];
@@ -121,7 +129,8 @@ struct qsim {
 	struct shk_edition *edition; /* what filter and the planner see */
 	const struct shk_pending_plan *plan;
 	bool needs_plan;
-	bool retries_all; /* a pod has ended since the last round */
+	bool is_plan_used; /* all its turns are, and it is otherwise current */
+	bool retries_all;  /* a pod has ended since the last round */
 	int64_t filtered_ms;
 	int64_t n_lapsed;
 };
@@ -153,6 +162,7 @@ void qsim_publish(struct qsim *sim);
 
 /* The time and the holds of the binds in flight, in the scratch arena. */
 struct shk_moment qsim_moment(struct qsim *sim);
+struct shk_pending_input qsim_input(struct qsim *sim, const struct shk_moment *moment);
 /* Plans on the published edition, and nudges. */
 void qsim_plan(struct qsim *sim);
 /* shikirid loses its plan, its holds and its record of attempts. */

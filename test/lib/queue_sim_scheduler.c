@@ -56,12 +56,11 @@ static void nudge(struct qsim *sim, const struct shk_entry *entry)
 	}
 }
 
-void qsim_plan(struct qsim *sim)
+struct shk_pending_input qsim_input(struct qsim *sim, const struct shk_moment *moment)
 {
-	const struct shk_moment moment = qsim_moment(sim);
-	const struct shk_pending_input input = {
+	return (struct shk_pending_input){
 	    .edition = sim->edition,
-	    .moment = &moment,
+	    .moment = moment,
 	    .now_ms = sim->now_ms,
 	    .previous = sim->plan,
 	    .filtered_ms = sim->filtered_ms,
@@ -69,10 +68,16 @@ void qsim_plan(struct qsim *sim)
 	    .attempts = attempts_of,
 	    .context = sim,
 	};
+}
+
+void qsim_plan(struct qsim *sim)
+{
+	const struct shk_moment moment = qsim_moment(sim);
+	const struct shk_pending_input input = qsim_input(sim, &moment);
 
 	sim->plan = shk_pending_plan_new(&input);
 	shk_pending_plan_unref(input.previous);
-	sim->needs_plan = false;
+	sim->needs_plan = sim->is_plan_used = false;
 	sim->n_lapsed += sim->plan->n_lapsed;
 	for (size_t i = 0; i < sim->plan->n_entries; i++)
 		nudge(sim, sim->plan->entries[i]);
@@ -83,7 +88,7 @@ static int64_t plan_due_ms(const struct qsim *sim)
 	const struct shk_pending_plan *plan = sim->plan;
 	int64_t refresh_ms = plan->made_ms + sim->refresh_ms;
 
-	for (size_t i = 0; i < plan->n_entries; i++) {
+	for (size_t i = 0; i < plan->n_entries && !sim->is_plan_used; i++) {
 		if (plan->entries[i]->state > SHK_ENTRY_BLOCKED)
 			return plan->next_ms;
 	}
@@ -221,7 +226,14 @@ static bool has_free_device(const struct qsim *sim)
 	return false;
 }
 
-/* Tries the pods in random order. Those not yet drawn stay in front of the list. */
+static int by_youth(const void *a, const void *b)
+{
+	return strcmp((*(struct qsim_pod *const *)b)->pod.uid,
+		      (*(struct qsim_pod *const *)a)->pod.uid);
+}
+
+/* Tries the pods in random order, or the oldest first. Those not yet drawn stay in front of the
+ * list. */
 static void schedule(struct qsim *sim)
 {
 	bool retries_all = sim->retries_all;
@@ -229,8 +241,11 @@ static void schedule(struct qsim *sim)
 	size_t n_failed = 0;
 
 	sim->retries_all = false;
+	if (sim->retries_oldest_first && sim->pending.n > 1)
+		qsort(sim->pending.items, sim->pending.n, sizeof(void *), by_youth);
 	for (size_t n = sim->pending.n; n > 0; n--) {
-		size_t drawn = (size_t)qsim_pick(sim, (int64_t)n);
+		size_t drawn =
+		    sim->retries_oldest_first ? n - 1 : (size_t)qsim_pick(sim, (int64_t)n);
 		struct qsim_pod *pod = sim->pending.items[drawn];
 		bool is_active = pod->is_active;
 
@@ -247,16 +262,41 @@ static void schedule(struct qsim *sim)
 	}
 }
 
-static int64_t end_of(const struct qsim_job *job)
+static int64_t end_of(const struct qsim *sim, const struct qsim_job *job)
 {
-	return job->started_ms + job->request.duration_ms;
+	int64_t end_ms = job->started_ms + job->request.duration_ms;
+
+	return sim->step_ms > 0 ? (end_ms + sim->step_ms / 2) / sim->step_ms * sim->step_ms
+				: end_ms;
+}
+
+/* Whether exactly the pods with a turn were bound, each on the node of its turn. */
+static bool went_as_planned(const struct qsim *sim)
+{
+	const struct shk_pending_plan *plan = sim->plan;
+	size_t n_left = 0;
+
+	for (size_t i = 0; i < plan->n_entries; i++) {
+		const struct shk_entry *entry = plan->entries[i];
+
+		for (size_t k = 0; k < entry->n_members && entry->state > SHK_ENTRY_BLOCKED; k++) {
+			const struct shk_member *member = &entry->members[k];
+			const struct qsim_pod *pod = qsim_pod(sim, member->pod->uid);
+
+			if (!member->turn || !pod->is_bound ||
+			    strcmp(pod->node->name, member->turn->node) != 0)
+				return false;
+		}
+		n_left += entry->state > SHK_ENTRY_BLOCKED ? 0 : entry->n_members;
+	}
+	return n_left == sim->pending.n;
 }
 
 static void run_round(struct qsim *sim)
 {
 	shk_arena_reset(&sim->scratch);
 	for (size_t i = sim->running.n; i-- > 0;) {
-		if (end_of(sim->running.items[i]) <= sim->now_ms)
+		if (end_of(sim, sim->running.items[i]) <= sim->now_ms)
 			qsim_end(sim, sim->running.items[i]);
 	}
 	for (size_t i = sim->binding.n; i-- > 0;) {
@@ -269,6 +309,10 @@ static void run_round(struct qsim *sim)
 	if (!sim->plan || (sim->needs_plan && !qsim_chance(sim, sim->noise.stale_plan)))
 		qsim_plan(sim);
 	schedule(sim);
+	if (sim->step_ms > 0 && sim->needs_plan && went_as_planned(sim)) {
+		sim->needs_plan = false;
+		sim->is_plan_used = true;
+	}
 }
 
 static int64_t next_event_ms(const struct qsim *sim, int64_t until_ms)
@@ -279,8 +323,8 @@ static int64_t next_event_ms(const struct qsim *sim, int64_t until_ms)
 	if (sim->world.next || sim->needs_plan || sim->retries_all || sim->binding.n > 0)
 		return sim->now_ms;
 	for (size_t i = 0; i < sim->running.n; i++) {
-		if (end_of(sim->running.items[i]) < next_ms)
-			next_ms = end_of(sim->running.items[i]);
+		if (end_of(sim, sim->running.items[i]) < next_ms)
+			next_ms = end_of(sim, sim->running.items[i]);
 	}
 	return next_ms;
 }
@@ -288,10 +332,12 @@ static int64_t next_event_ms(const struct qsim *sim, int64_t until_ms)
 void qsim_run(struct qsim *sim, int64_t until_ms)
 {
 	while (sim->now_ms < until_ms) {
+		int64_t wake_ms;
 		int64_t rest_ms;
 
 		run_round(sim);
-		rest_ms = next_event_ms(sim, until_ms) - sim->now_ms;
+		wake_ms = sim->on_round ? sim->on_round(sim) : until_ms;
+		rest_ms = next_event_ms(sim, wake_ms < until_ms ? wake_ms : until_ms) - sim->now_ms;
 		if (rest_ms > ROUND_MS && sim->on_rest)
 			sim->on_rest(sim, rest_ms);
 		sim->now_ms += rest_ms > ROUND_MS ? rest_ms : ROUND_MS;
