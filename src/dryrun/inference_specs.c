@@ -153,9 +153,17 @@ static json_t *complete(json_t *spec, const struct scope *scope, struct expansio
  */
 json_t *spec_from_template(struct scope *scope, struct expansion *x)
 {
-	static const char *const keys[] = {
-	    "containers", "hostNetwork", "initContainers",  "overhead",        "preemptionPolicy",
-	    "priority",   "resources",   "schedulingGates", "schedulingGroup", "volumes"};
+	static const char *const keys[] = {"activeDeadlineSeconds",
+					   "containers",
+					   "hostNetwork",
+					   "initContainers",
+					   "overhead",
+					   "preemptionPolicy",
+					   "priority",
+					   "resources",
+					   "schedulingGates",
+					   "schedulingGroup",
+					   "volumes"};
 	json_t *spec = json_object();
 
 	for (size_t i = 0; spec && i < sizeof keys / sizeof keys[0]; i++) {

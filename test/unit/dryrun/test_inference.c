@@ -215,6 +215,9 @@ static void test_details(void **state)
 	assert_string_equal(request.order.claims[0].name, request.order.pods[0]->claims[0]);
 	assert_int_equal(request.order.claims[0].asks[0].count, 3);
 	assert_true(request.order.claims[0].is_choosy);
+	request =
+	    decode(SPEC("activeDeadlineSeconds: 60, containers: [{name: c, " GPUS(1) "}]"), &arena);
+	assert_int_equal(request.order.pods[0]->deadline_s, 60);
 	request = decode(SPEC(TWO_GPU_VM), &arena);
 	assert_true(
 	    shk_str_starts(request.manifest.caveats[0], "warning: Model/w: one pod is assumed"));
