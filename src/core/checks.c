@@ -538,14 +538,14 @@ static uint32_t next_claim(const struct shk_case *c, uint32_t at)
 	return at;
 }
 
-/* Two claims on a node go by rank and then by uid, so that they never wait for each other. */
+/* Two claims on a node never wait for each other. They go by priority, as kube-scheduler has it. */
 static bool goes_before(const struct shk_case *c, const struct shk_hold *hold,
 			const struct shk_hold *own)
 {
-	int64_t rank = own ? own->against : c->claim->priority;
-
-	return hold->against != rank ? hold->against > rank
-				     : !own || strcmp(hold->uid, own->uid) < 0;
+	if (!own)
+		return hold->against >= c->claim->priority;
+	return hold->priority != own->priority ? hold->priority > own->priority
+					       : strcmp(hold->uid, own->uid) < 0;
 }
 
 /* The first claim on the node from at on that the pod must respect, or UINT32_MAX. */

@@ -90,3 +90,18 @@
   .workloads[2]={1, .tenant=1, .replicas=1, .amount=1, .cpus=40,},
   .workloads[6]={1, .tenant=0, .replicas=2, .amount=1, .cpus=40, .grouping=BY_CONTROLLER, .hidden_nodes=2,},
 },
+
+/* A nominated pod is not overtaken on its node by a reclaiming pod of lower priority. */
+{ .seed=34473, .evicts=1,
+  .nodes[0]={1, .gpus=2,},
+  .nodes[1]={1, .gpus=1, .hardware=L40S_SHARED,},
+  .nodes[2]={1, .gpus=2,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2,},},
+  .tenants[1]={1,},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1,},},
+  .workloads[1]={1, .tenant=1, .replicas=3, .amount=1, .grace_s=10,},
+  .workloads[2]={1, .tenant=2, .replicas=1, .amount=1, .grace_s=90, .priority=100,},
+  .workloads[3]={1, .tenant=1, .replicas=2, .amount=1, .arrival_s=6, .priority=100,},
+  .workloads[4]={1, .tenant=0, .replicas=2, .amount=1, .arrival_s=11,},
+  .workloads[6]={1, .tenant=2, .replicas=1, .amount=1, .resource=SHARED, .arrival_s=30,},
+},
