@@ -226,6 +226,19 @@ static void settle_debts(const struct pod *pod, bool is_covered)
 	}
 }
 
+/* A pod that has had others evicted may start while some of them still terminate. */
+static void check_kept(const struct pod *pod, int node, const struct layout *now)
+{
+	struct layout layout;
+
+	layout_copy(&layout, now);
+	for (int i = 0; i < layout.n && pod->was_served; i++)
+		layout.items[i].is_victim = layout.items[i].pod->disruption != NULL;
+	if (find_deprived(now, pod, node) >= 0 && find_deprived(&layout, pod, node) >= 0)
+		violate("kept-guarantee", pod, "takes on n%d what t%d keeps", node,
+			find_deprived(&layout, pod, node));
+}
+
 void check_bind(const struct pod *pod, int node)
 {
 	struct layout layout;
@@ -243,9 +256,8 @@ void check_bind(const struct pod *pod, int node)
 		violate("node-pool", pod, "may not use n%d", node);
 	if (is_calm_since(world.now_ms) && !is_within_ceilings(&layout, pod, node))
 		violate("ceiling", pod, "exceeds its tenant's ceiling on n%d", node);
-	if (is_calm_since(world.now_ms) && !is_covered && find_deprived(&layout, pod, node) >= 0)
-		violate("kept-guarantee", pod, "takes on n%d what t%d keeps", node,
-			find_deprived(&layout, pod, node));
+	if (is_calm_since(world.now_ms) && !is_covered)
+		check_kept(pod, node, &layout);
 	if (is_calm_since(world.now_ms) && !has_claim_to_capacity(pod)) {
 		layout_now(&layout, true);
 		layout_without(&layout, pod);
