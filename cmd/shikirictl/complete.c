@@ -156,7 +156,7 @@ static const struct source {
     {.word = "WHEN", .choices = "auto|always|never"},
     {.word = "STATE", .choices = "reserved|unknown|bound|foreign"},
     {.word = "UNIT", .choices = "gpuEquivalents|memoryGiB|computeSlices|costPerHour"},
-    {.word = "KEYS", .choices = "tenant|namespace|model|profile|class|nodePool"},
+    {.word = "KEYS", .choices = "tenant|subtenant|namespace|model|profile|class|nodePool"},
     {.word = "TENANT", .path = "tenants", .field = "metadata.name"},
     {.word = "NODE", .path = "nodes", .field = "metadata.name"},
     {.word = "DOMAIN", .path = "trust-domains", .field = "metadata.name"},

@@ -27,7 +27,7 @@ static void heading(struct cli *cli, const char *text)
 static const struct cli_column pod_columns[] = {
     {.title = "NAMESPACE", .path = "namespace"},
     {.title = "NAME", .path = "name"},
-    {.title = "TENANT", .path = "tenant"},
+    {.title = "TENANT", .show = cli_show_tenant},
     {.title = "NODE", .path = "node"},
     {.title = "RESOURCES", .path = "resources", .show = cli_show_resources},
     {.title = "CLASS", .path = "quotaClass"},
@@ -280,6 +280,20 @@ static void print_budget(struct cli *cli, const struct shk_value *tenant)
 	}
 }
 
+static enum cli_exit print_subtenants(struct cli *cli, const char *name,
+				      const struct shk_value *spec)
+{
+	const char *label = cli_scalar_at(cli, spec, "byLabel");
+	bool isolates = shk_value_bool(shk_value_get(spec, "isolate"), false);
+
+	if (!spec)
+		return CLI_OK;
+	heading(cli, shk_arena_printf(&cli->arena, "Subtenants, by %s%s%s",
+				      *label ? "label " : "namespace", label,
+				      isolates ? ", each a trust domain of its own" : ""));
+	return cli_top_subtenants(cli, name);
+}
+
 static enum cli_exit describe_tenant(struct cli *cli, const char *name)
 {
 	const struct shk_value *tenant = NULL;
@@ -313,6 +327,8 @@ static enum cli_exit describe_tenant(struct cli *cli, const char *name)
 	exit = print_quota(cli, name);
 	if (exit == CLI_OK)
 		exit = print_grants(cli, name);
+	if (exit == CLI_OK)
+		exit = print_subtenants(cli, name, shk_value_path(tenant, "spec.subtenants"));
 	if (exit != CLI_OK)
 		return exit;
 	return print_pods(cli, "tenant", name);
@@ -326,6 +342,7 @@ static void print_place(struct cli *cli, const struct shk_value *alloc)
 	line(cli, "Node", cli_scalar_at(cli, alloc, "node"));
 	line(cli, "Holds", cli_show_resources(cli, shk_value_get(alloc, "resources")));
 	line(cli, "Tenant", cli_scalar_at(cli, alloc, "tenant"));
+	line(cli, "Subtenant", cli_scalar_at(cli, alloc, "subtenant"));
 	line(cli, "Trust domain", cli_scalar_at(cli, alloc, "trustDomain"));
 	line(cli, "Charged",
 	     shk_arena_printf(&cli->arena, "%s GPUs, %s",

@@ -269,7 +269,7 @@ static const char *quota_bar(struct cli *cli, const struct shk_value *row)
 }
 
 static const struct cli_column quota_columns[] = {
-    {.title = "TENANT", .path = "tenant"},
+    {.title = "TENANT", .show = cli_show_tenant},
     {.title = "UNIT", .path = "unit"},
     {.title = "USED", .path = "used", .right = true},
     {.title = "AFTER", .path = "after", .right = true},

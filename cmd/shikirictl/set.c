@@ -21,6 +21,11 @@ static const struct cli_option options[] = {
     {"cost", 0, "AMOUNT", "Set the budget's cost per period, or none"},
     {"period", 0, "month|week", "Set the budget's period. Default for a new budget: month"},
     {"weight", 0, "NUMBER", "Set the tenant's weight in fair sharing, such as 3 or 0.5"},
+    {"by", 0, "namespace", "Make each namespace of the tenant a subtenant"},
+    {"by-label", 0, "KEY", "Make each value of this pod label a subtenant"},
+    {"isolate", 0, "true|false", "Make each namespace a trust domain of its own"},
+    {"override", 0, "NAME", "Set this subtenant's limits instead of the default"},
+    {"remove", 0, NULL, "Remove the subtenants' default, or the override"},
     {"add-user", 0, "USER", "Add a user to the members or admins (repeatable)"},
     {"add-group", 0, "GROUP", "Add a group (repeatable)"},
     {"remove-user", 0, "USER", "Remove a user (repeatable)"},
@@ -292,7 +297,7 @@ static const struct {
 	enum cli_exit (*run)(struct cli *cli);
 } settings[] = {
     {"quota", run_quota},       {"budget", cli_set_budget}, {"members", cli_set_people},
-    {"admins", cli_set_people}, {"tenant", cli_set_weight},
+    {"admins", cli_set_people}, {"tenant", cli_set_weight}, {"subtenants", cli_set_subtenants},
 };
 
 static enum cli_exit run(struct cli *cli)
@@ -303,19 +308,22 @@ static enum cli_exit run(struct cli *cli)
 	}
 	return cli_usage("expected a command such as `" CLI_NAME
 			 " set quota vision --unit gpuEquivalents --ceiling 20`, or set budget, "
-			 "members, admins or tenant");
+			 "members, admins, subtenants or tenant");
 }
 
 const struct cli_verb cli_verb_set = {
     .name = "set",
-    .arguments = "quota TENANT --unit UNIT ... | budget|members|admins|tenant TENANT ...",
-    .summary = "Set a tenant's quota, budget, members, admins or weight",
+    .arguments =
+	"quota TENANT --unit UNIT ... | budget|members|admins|subtenants|tenant TENANT ...",
+    .summary = "Set a tenant's quota, budget, members, admins, subtenants or weight",
     .more = "With --for or --until, set quota creates a Grant for the difference, which expires "
 	    "automatically. Values that you do not specify are unchanged.",
     .examples = "set quota vision --unit gpuEquivalents --guaranteed 4 --ceiling 8\n"
 		"set quota vision --unit gpuEquivalents --ceiling 12 --for 8h --reason demo\n"
 		"set budget vision --gpu-hours 5000\n"
 		"set members vision --add-group vision-team\n"
+		"set subtenants course --by namespace --unit gpuEquivalents --ceiling 1\n"
+		"set subtenants course --override staff --gpu-hours none --weight 4\n"
 		"set tenant vision --weight 3",
     .options = options,
     .n_options = sizeof options / sizeof options[0],

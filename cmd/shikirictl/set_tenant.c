@@ -58,6 +58,12 @@ static const char *limit_of(struct cli *cli, const struct shk_value *now, const 
 	return given && !shk_str_equals(given, "none") ? given : NULL;
 }
 
+static bool has_budget_option(const struct cli *cli)
+{
+	return cli_has(cli, "gpu-hours") || cli_has(cli, "cost") || cli_has(cli, "period");
+}
+
+/* An override without a budget keeps an empty one, or else the default's would apply. */
 static void write_budget(struct cli *cli, const struct shk_value *now, const char *field,
 			 struct shk_json *json)
 {
@@ -65,20 +71,22 @@ static void write_budget(struct cli *cli, const struct shk_value *now, const cha
 	const char *cost = limit_of(cli, now, "cost", "cost");
 	const char *period = limit_of(cli, now, "period", "period");
 
-	if (!hours && !cost) {
+	if (!hours && !cost && !cli_has(cli, "override")) {
 		shk_json_null(json, field);
 		return;
 	}
 	shk_json_object(json, field);
 	shk_json_string(json, "gpuHours", hours);
 	shk_json_string(json, "cost", cost);
-	shk_json_string(json, "period", period ? period : "month");
+	if (!period)
+		period = "month";
+	shk_json_string(json, "period", hours || cost ? period : NULL);
 	shk_json_object_end(json);
 }
 
 enum cli_exit cli_set_budget(struct cli *cli)
 {
-	if (!cli_has(cli, "gpu-hours") && !cli_has(cli, "cost") && !cli_has(cli, "period"))
+	if (!has_budget_option(cli))
 		return cli_usage("set budget needs --gpu-hours, --cost or --period");
 	return change_field(cli, "budget", write_budget);
 }
@@ -97,6 +105,105 @@ enum cli_exit cli_set_weight(struct cli *cli)
 	if (!cli_has(cli, "weight"))
 		return cli_usage("set tenant needs --weight, as in --weight 3");
 	return change_field(cli, "weight", write_weight);
+}
+
+/* --- subtenants ------------------------------------------------------------------------------- */
+
+/* The other units are repeated, because an override's quota replaces the default's. */
+static void write_ceilings(struct cli *cli, const struct shk_value *now, struct shk_json *json)
+{
+	const char *unit = cli_value(cli, "unit");
+	const char *const *units;
+	size_t n = shk_value_keys(now, &cli->arena, &units);
+
+	shk_json_object(json, "quota");
+	for (size_t i = 0; i <= n; i++) {
+		if (i < n && shk_str_equals(units[i], unit))
+			continue;
+		shk_json_object(json, i < n ? units[i] : unit);
+		shk_json_string(json, "ceiling",
+				i < n ? cli_scalar_at(cli, shk_value_get(now, units[i]), "ceiling")
+				      : cli_value(cli, "ceiling"));
+		shk_json_object_end(json);
+	}
+	shk_json_object_end(json);
+}
+
+static const struct shk_value *in_effect(struct cli *cli, const struct shk_value *now,
+					 const char *field)
+{
+	const char *name = cli_value(cli, "override");
+	const struct shk_value *own =
+	    name ? shk_value_get(shk_value_get(shk_value_get(now, "overrides"), name), field)
+		 : NULL;
+
+	return own ? own : shk_value_get(shk_value_get(now, "default"), field);
+}
+
+static bool has_limit_option(const struct cli *cli)
+{
+	return cli_has(cli, "ceiling") || has_budget_option(cli) || cli_has(cli, "weight");
+}
+
+static void write_limits(struct cli *cli, const struct shk_value *now, const char *key,
+			 struct shk_json *json)
+{
+	if (cli_has(cli, "remove"))
+		shk_json_null(json, key);
+	if (!has_limit_option(cli))
+		return;
+	shk_json_object(json, key);
+	if (cli_has(cli, "ceiling"))
+		write_ceilings(cli, in_effect(cli, now, "quota"), json);
+	if (has_budget_option(cli))
+		write_budget(cli, in_effect(cli, now, "budget"), "budget", json);
+	if (cli_has(cli, "weight"))
+		write_weight(cli, NULL, "weight", json);
+	shk_json_object_end(json);
+}
+
+static void write_subtenants(struct cli *cli, const struct shk_value *now, const char *field,
+			     struct shk_json *json)
+{
+	const char *name = cli_value(cli, "override");
+
+	shk_json_object(json, field);
+	if (cli_has(cli, "by") || cli_has(cli, "by-label")) {
+		shk_json_string(json, "by", cli_value(cli, "by"));
+		shk_json_string(json, "byLabel", cli_value(cli, "by-label"));
+	}
+	if (cli_has(cli, "isolate"))
+		shk_json_bool(json, "isolate", shk_str_equals(cli_value(cli, "isolate"), "true"));
+	if (name)
+		shk_json_object(json, "overrides");
+	write_limits(cli, now, name ? name : "default", json);
+	if (name)
+		shk_json_object_end(json);
+	shk_json_object_end(json);
+}
+
+enum cli_exit cli_set_subtenants(struct cli *cli)
+{
+	const char *isolate = cli_value(cli, "isolate");
+	bool divides = isolate || cli_has(cli, "by") || cli_has(cli, "by-label");
+
+	if (cli_has(cli, "guaranteed") || cli_has(cli, "lendable"))
+		return cli_usage("a subtenant has no guarantee: set a --ceiling, or make it a "
+				 "tenant of its own");
+	if (cli_has(cli, "for") || cli_has(cli, "until"))
+		return cli_usage("--for and --until raise only a tenant's own quota");
+	if (cli_has(cli, "unit") != cli_has(cli, "ceiling"))
+		return cli_usage(
+		    "--unit and --ceiling go together, as in --unit gpuEquivalents --ceiling 1");
+	if (isolate && !shk_str_equals(isolate, "true") && !shk_str_equals(isolate, "false"))
+		return cli_usage("--isolate takes true or false");
+	if (cli_has(cli, "remove") && has_limit_option(cli))
+		return cli_usage("--remove cannot be combined with a limit or a weight");
+	if (!cli_has(cli, "remove") && !has_limit_option(cli) &&
+	    (!divides || cli_has(cli, "override")))
+		return cli_usage("set subtenants needs --by, --by-label, --isolate, --ceiling, "
+				 "--gpu-hours, --cost, --weight or --remove");
+	return change_field(cli, "subtenants", write_subtenants);
 }
 
 /* --- people ----------------------------------------------------------------------------------- */

@@ -244,6 +244,14 @@ const char *cli_show_count(struct cli *cli, const struct shk_value *list)
 	return shk_arena_printf(&cli->arena, "%zu", shk_value_size(list));
 }
 
+const char *cli_show_tenant(struct cli *cli, const struct shk_value *item)
+{
+	const char *subtenant = cli_scalar_at(cli, item, "subtenant");
+
+	return shk_arena_printf(&cli->arena, "%s%s%s", cli_scalar_at(cli, item, "tenant"),
+				*subtenant ? "/" : "", subtenant);
+}
+
 const char *cli_show_pod(struct cli *cli, const struct shk_value *pod)
 {
 	return shk_arena_printf(&cli->arena, "%s/%s", cli_scalar_at(cli, pod, "namespace"),

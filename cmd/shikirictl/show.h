@@ -32,6 +32,8 @@ const char *cli_show_list(struct cli *cli, const struct shk_value *list, const c
 const char *cli_show_commas(struct cli *cli, const struct shk_value *list); /* "a,b" */
 /* The length of a list. */
 const char *cli_show_count(struct cli *cli, const struct shk_value *list);
+/* "course/alice" of an item with a tenant and a subtenant; without one, "course". */
+const char *cli_show_tenant(struct cli *cli, const struct shk_value *item);
 /* "namespace/name" */
 const char *cli_show_pod(struct cli *cli, const struct shk_value *pod);
 /* "1 mig-1g.10gb, 2 gpu" of {"nvidia.com/mig-1g.10gb":1,...} */

@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "client.h"
+#include "shikiri/base/map.h"
+#include "shikiri/base/sort.h"
 #include "shikiri/wire/json.h"
 #include "show.h"
 #include "table.h"
@@ -62,17 +64,13 @@ struct standing {
 	const struct shk_value *tenant; /* NULL: none that we know */
 	const struct shk_value *oldest; /* pod that has waited longest; NULL: none waits */
 	size_t n_waiting;
+	double unmapped; /* GPU-equivalents, where there is no document */
 	enum plight plight;
 };
 
 static const char *since(const struct standing *standing)
 {
 	return shk_value_string_at(standing->oldest, "since");
-}
-
-static int compare_names(const void *a, const void *b)
-{
-	return strcmp(((const struct standing *)a)->name, ((const struct standing *)b)->name);
 }
 
 static int compare_plights(const void *a, const void *b)
@@ -83,7 +81,7 @@ static int compare_plights(const void *a, const void *b)
 
 	if (order == 0)
 		order = strcmp(since(left), since(right));
-	return order ? order : compare_names(a, b);
+	return order ? order : strcmp(left->name, right->name);
 }
 
 /* The cluster owes it more in each unit that it has a guarantee of. */
@@ -125,41 +123,71 @@ static enum plight judge(struct cli *cli, const struct standing *standing)
 	return borrows(cli, standing->tenant) ? BORROWS : WELL;
 }
 
-/* Of each tenant, by name, and in one more row of pods that belong to none. */
-static struct standing *stand(struct cli *cli, const struct shk_value *tenants,
-			      const struct shk_value *waiting, size_t *ret_n)
-{
-	size_t n = shk_value_size(tenants);
-	struct standing *all = SHK_NEW_ARRAY(&cli->arena, n + 1, struct standing);
+/* The rows of a table, each under the name of its tenant or subtenant. */
+struct standings {
+	struct standing *items;
+	size_t cap;
+	struct shk_map index;
+};
 
-	for (size_t i = 0; i < n; i++) {
-		all[i].tenant = shk_value_at(tenants, i);
-		all[i].name = shk_value_string_at(all[i].tenant, "metadata.name");
+static struct standing *open_standing(struct cli *cli, struct standings *all, const char *name)
+{
+	size_t n = all->index.n;
+	uint32_t at = shk_map_number(&all->index, name);
+
+	if (at == n) {
+		all->items =
+		    shk_arena_grow(&cli->arena, all->items, n, &all->cap, sizeof *all->items);
+		all->items[at].name = name;
 	}
-	qsort(all, n, sizeof *all, compare_names);
+	return &all->items[at];
+}
+
+static void count_waiting(struct standing *standing, const struct shk_value *pod)
+{
+	standing->n_waiting++;
+	if (!standing->oldest || strcmp(shk_value_string_at(pod, "since"), since(standing)) < 0)
+		standing->oldest = pod;
+}
+
+/* Counts the Pending pods, and sorts the rows. */
+static enum cli_exit stand(struct cli *cli, struct standings *all, const char *query,
+			   bool by_subtenant)
+{
+	const struct shk_value *list = NULL;
+	enum cli_exit exit =
+	    cli_get_list(cli, shk_arena_printf(&cli->arena, CLI_API "/waiting%s", query), &list);
+	const struct shk_value *waiting = shk_value_get(list, "items");
+
 	for (size_t i = 0; i < shk_value_size(waiting); i++) {
 		const struct shk_value *pod = shk_value_at(waiting, i);
-		const struct standing key = {.name = shk_value_string_at(pod, "tenant")};
-		struct standing *standing = bsearch(&key, all, n, sizeof *all, compare_names);
+		const char *name =
+		    by_subtenant ? cli_show_tenant(cli, pod) : shk_value_string_at(pod, "tenant");
 
 		/* As in shikiri_pending_pods: no scheduler tries to place a gated pod. */
-		if (shk_str_equals(shk_value_string_at(pod, "code"), "PodGated"))
-			continue;
-		if (!standing) {
-			standing = &all[n];
-			standing->name = key.name;
-		}
-		standing->n_waiting++;
-		if (!standing->oldest ||
-		    strcmp(shk_value_string_at(pod, "since"), since(standing)) < 0)
-			standing->oldest = pod;
+		if (!shk_str_equals(shk_value_string_at(pod, "code"), "PodGated") &&
+		    (!by_subtenant || shk_value_get(pod, "subtenant")))
+			count_waiting(open_standing(cli, all, name), pod);
 	}
-	n += all[n].oldest != NULL;
-	for (size_t i = 0; i < n; i++)
-		all[i].plight = judge(cli, &all[i]);
-	qsort(all, n, sizeof *all, compare_plights);
-	*ret_n = n;
-	return all;
+	for (size_t i = 0; i < all->index.n; i++)
+		all->items[i].plight = judge(cli, &all->items[i]);
+	shk_sort(all->items, all->index.n, all->index.n, sizeof *all->items, compare_plights);
+	return exit;
+}
+
+/* Namespaces without a tenant are charged to a name that has no document. */
+static enum cli_exit add_unmapped(struct cli *cli, struct standings *all)
+{
+	const char *name = shk_map_find(&all->index, "default", NULL) ? "_default" : "default";
+	const struct shk_value *list = NULL;
+	enum cli_exit exit = cli_get_list(
+	    cli, shk_arena_printf(&cli->arena, CLI_API "/allocations?tenant=%s", name), &list);
+	const struct shk_value *items = shk_value_get(list, "items");
+
+	for (size_t i = 0; i < shk_value_size(items); i++)
+		open_standing(cli, all, name)->unmapped += cli_show_number(
+		    shk_value_path(shk_value_at(items, i), "charge.gpuEquivalents"));
+	return exit;
 }
 
 static const struct cli_column tenant_columns[] = {
@@ -194,7 +222,8 @@ static void add_standing(struct cli *cli, struct cli_table *table, const struct 
 	const char *cells[] = {
 	    standing->name,
 	    plights[standing->plight],
-	    cli_scalar(cli, used),
+	    standing->unmapped > 0 ? shk_arena_printf(&cli->arena, "%g", standing->unmapped)
+				   : cli_scalar(cli, used),
 	    cli_scalar_at(cli, quota, "guaranteed"),
 	    cli_scalar_at(cli, quota, "ceiling"),
 	    cli_bar(cli, cli_show_number(used), cli_show_number(shk_value_get(quota, "guaranteed")),
@@ -217,20 +246,95 @@ static enum cli_exit show_tenants(struct cli *cli)
 {
 	struct cli_table table = {
 	    .kind = "tenant", .columns = tenant_columns, .n_columns = N(tenant_columns)};
-	const struct shk_value *tenants = NULL;
-	const struct shk_value *waiting = NULL;
-	const struct standing *all;
-	enum cli_exit exit = cli_get_list(cli, CLI_API "/tenants", &tenants);
-	size_t n;
+	struct standings all = {.index.arena = &cli->arena};
+	const struct shk_value *list = NULL;
+	enum cli_exit exit = cli_get_list(cli, CLI_API "/tenants", &list);
+	const struct shk_value *items = shk_value_get(list, "items");
 
+	for (size_t i = 0; i < shk_value_size(items); i++) {
+		const struct shk_value *tenant = shk_value_at(items, i);
+
+		open_standing(cli, &all, shk_value_string_at(tenant, "metadata.name"))->tenant =
+		    tenant;
+	}
 	if (exit == CLI_OK)
-		exit = cli_get_list(cli, CLI_API "/waiting", &waiting);
+		exit = add_unmapped(cli, &all);
+	if (exit == CLI_OK)
+		exit = stand(cli, &all, "", false);
 	if (exit != CLI_OK)
 		return exit;
-	all = stand(cli, shk_value_get(tenants, "items"), shk_value_get(waiting, "items"), &n);
-	for (size_t i = 0; i < n; i++)
-		add_standing(cli, &table, &all[i]);
+	for (size_t i = 0; i < all.index.n; i++)
+		add_standing(cli, &table, &all.items[i]);
 	return print(cli, &table, tenant_keys);
+}
+
+/* --- subtenants ------------------------------------------------------------------------------- */
+
+static const struct cli_column subtenant_columns[] = {
+    {.title = "SUBTENANT"},
+    {.title = "STATE"},
+    {.title = "GPUS", .right = true},
+    {.title = "CEILING", .right = true},
+    {.title = "BUDGET %", .right = true},
+    {.title = "WAITING", .right = true},
+    {.title = "FOR"},
+    {.title = "WEIGHT", .right = true},
+    {.title = "SHARE", .right = true},
+};
+
+static const char *const subtenant_keys[N(subtenant_columns)] = {
+    "subtenant", "state", "gpuEquivalents", "ceiling", "budgetPercent",
+    "#waiting",  "code",  "weight",         "share",
+};
+
+static void add_subtenant(struct cli *cli, struct cli_table *table, const struct standing *standing)
+{
+	const struct shk_value *item = standing->tenant;
+	const struct shk_value *hours = shk_value_path(item, "status.budget.gpuHours.percent");
+	const struct shk_value *cost = shk_value_path(item, "status.budget.cost.percent");
+	const char *cells[] = {
+	    standing->name,
+	    plights[standing->plight],
+	    cli_scalar_at(cli, item, "status.used.gpuEquivalents"),
+	    cli_scalar_at(cli, item, "spec.quota.gpuEquivalents.ceiling"),
+	    cli_scalar(cli, shk_value_int(hours, -1) > shk_value_int(cost, -1) ? hours : cost),
+	    shk_arena_printf(&cli->arena, "%zu", standing->n_waiting),
+	    cli_scalar_at(cli, standing->oldest, "code"),
+	    cli_scalar_at(cli, item, "status.fairShare.weight"),
+	    shk_arena_printf(&cli->arena, "%.2f",
+			     cli_show_number(shk_value_path(item, "status.fairShare.share"))),
+	};
+
+	cli_table_row(cli, table, cells[0], cells);
+}
+
+enum cli_exit cli_top_subtenants(struct cli *cli, const char *tenant)
+{
+	struct cli_table table = {
+	    .kind = "subtenant", .columns = subtenant_columns, .n_columns = N(subtenant_columns)};
+	const char *query =
+	    tenant ? shk_arena_printf(&cli->arena, "?tenant=%s", cli_escape(cli, tenant)) : "";
+	struct standings all = {.index.arena = &cli->arena};
+	const struct shk_value *list = NULL;
+	enum cli_exit exit =
+	    cli_get_list(cli, shk_arena_printf(&cli->arena, CLI_API "/subtenants%s", query), &list);
+	const struct shk_value *items = shk_value_get(list, "items");
+
+	for (size_t i = 0; i < shk_value_size(items); i++)
+		open_standing(cli, &all, cli_show_tenant(cli, shk_value_at(items, i)))->tenant =
+		    shk_value_at(items, i);
+	if (exit == CLI_OK)
+		exit = stand(cli, &all, query, true);
+	if (exit != CLI_OK)
+		return exit;
+	for (size_t i = 0; i < all.index.n; i++)
+		add_subtenant(cli, &table, &all.items[i]);
+	return print(cli, &table, subtenant_keys);
+}
+
+static enum cli_exit show_subtenants(struct cli *cli)
+{
+	return cli_top_subtenants(cli, cli->n_words > 1 ? cli->words[1] : NULL);
 }
 
 /* --- nodes -------------------------------------------------------------------------------------
@@ -335,18 +439,21 @@ static enum cli_exit run(struct cli *cli)
 
 	if (cli->n_words == 1 && shk_str_equals(what, "pods"))
 		return cli_watch(cli, cli_top_pods);
+	if (cli->n_words <= 2 && shk_str_equals(what, "subtenants"))
+		return cli_watch(cli, show_subtenants);
 	if (cli->n_words > 1 || (!is_nodes && !shk_str_equals(what, "tenants")))
-		return cli_usage("top shows tenants, nodes or pods");
+		return cli_usage("top shows tenants, subtenants, nodes or pods");
 	return cli_watch(cli, is_nodes ? show_nodes : show_tenants);
 }
 
 const struct cli_verb cli_verb_top = {
     .name = "top",
-    .arguments = "[tenants|nodes|pods]",
-    .summary = "Show GPU usage by tenant or node, or measured activity by pod",
+    .arguments = "[tenants|nodes|pods] | subtenants [TENANT]",
+    .summary = "Show GPU usage by tenant, subtenant or node, or measured activity by pod",
     .more = "Tenants that need attention come first. A tenant is starved if it has Pending pods "
 	    "and uses less than its deliverable guarantee.",
     .examples = "top\n"
+		"top subtenants course\n"
 		"top nodes --watch",
     .options = options,
     .n_options = N(options),

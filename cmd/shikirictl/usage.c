@@ -10,7 +10,7 @@
 #define N(array) (sizeof(array) / sizeof(array)[0])
 
 static const struct cli_option options[] = {
-    {"by", 0, "KEYS", "Group by tenant, namespace, model, profile, class or nodePool"},
+    {"by", 0, "KEYS", "Group by tenant, subtenant, namespace, model, profile, class or nodePool"},
     {"from", 0, "TIME", "Start date or time, inclusive. Default: the start of this month"},
     {"to", 0, "TIME", "End date or time, exclusive. Default: now"},
     {"month", 0, "MONTH", "Report one calendar month, such as 2026-12"},
@@ -38,6 +38,7 @@ static const char *longest(struct cli *cli, const struct shk_value *held_by)
 /* A column for each key that was asked for, then the sums. */
 static const struct cli_column columns[] = {
     {.title = "TENANT", .path = "tenant"},
+    {.title = "SUBTENANT", .path = "subtenant"},
     {.title = "NAMESPACE", .path = "namespace"},
     {.title = "MODEL", .path = "model"},
     {.title = "PROFILE", .path = "profile"},
@@ -52,7 +53,7 @@ static const struct cli_column columns[] = {
     {.title = "ACTIVE", .path = "activeGpuHours", .right = true},
 };
 
-#define N_KEYS      6
+#define N_KEYS      7
 #define N_TELEMETRY 2 /* the last columns, shown only if something was measured */
 
 /* --month as a period. */
@@ -119,7 +120,8 @@ static void print(struct cli *cli, const char *by, const struct shk_value *answe
 	    N(columns) - (shk_value_path(answer, "total.measuredGpuHours") ? 0 : N_TELEMETRY);
 
 	for (size_t i = 0; i < n; i++) {
-		if (i >= N_KEYS || is_asked_for(by, columns[i].path))
+		if (i >= N_KEYS || is_asked_for(by, columns[i].path) ||
+		    (i == 0 && is_asked_for(by, "subtenant")))
 			shown[table.n_columns++] = columns[i];
 	}
 	for (size_t i = 0; i < shk_value_size(items); i++)

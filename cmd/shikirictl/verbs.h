@@ -53,6 +53,10 @@ enum cli_exit cli_recommend_sharing(struct cli *cli);
 enum cli_exit cli_set_budget(struct cli *cli);
 enum cli_exit cli_set_people(struct cli *cli);
 enum cli_exit cli_set_weight(struct cli *cli);
+enum cli_exit cli_set_subtenants(struct cli *cli);
+
+/* top.c: the table of one tenant's subtenants; NULL: of all. */
+enum cli_exit cli_top_subtenants(struct cli *cli, const char *tenant);
 
 /* watch.c: shows it once, or with --watch until something fails. */
 enum cli_exit cli_watch(struct cli *cli, enum cli_exit (*show)(struct cli *cli));

@@ -326,11 +326,32 @@ static struct shk_limits limits_of(const struct scene *scene)
 {
 	const struct shk_plight *plight = scene->plight;
 	const struct shk_asker asker = {plight->decision->identity.tenant, plight->claim->priority,
-					pod_of(scene)->uid};
+					pod_of(scene)->uid, plight->decision->identity.subtenant};
 	struct shk_limits limits;
 
 	shk_limits_build(plight->view, plight->moment, &asker, scene->arena, &limits);
 	return limits;
+}
+
+static bool is_of_subtenant(const struct scene *scene)
+{
+	return scene->verdict->reason == SHK_REASON_SUBTENANT_CEILING ||
+	       scene->verdict->reason == SHK_REASON_SUBTENANT_BUDGET;
+}
+
+/* The tenant or subtenant whose limit refuses. */
+static const struct shk_tenant *limited_of(const struct scene *scene)
+{
+	const struct shk_identity *identity = &scene->plight->decision->identity;
+
+	return is_of_subtenant(scene) ? identity->subtenant : identity->tenant;
+}
+
+static const char *name_limited(const struct scene *scene)
+{
+	return shk_arena_printf(scene->arena, "%s %s",
+				is_of_subtenant(scene) ? "Subtenant" : "Tenant",
+				limited_of(scene)->name);
 }
 
 static const struct shk_limit *limit_of(const struct scene *scene)
@@ -339,7 +360,8 @@ static const struct shk_limit *limit_of(const struct scene *scene)
 	const struct shk_limit *items = limits.items; /* in the arena */
 
 	for (size_t i = 0; i < limits.n; i++) {
-		if (strcmp(items[i].unit, subject_of(scene)) == 0)
+		if (items[i].is_of_subtenant == is_of_subtenant(scene) &&
+		    strcmp(items[i].unit, subject_of(scene)) == 0)
 			return &items[i];
 	}
 	return NULL;
@@ -357,26 +379,25 @@ static const char *say_ceiling(const struct scene *scene)
 	if (!limit)
 		return "The pod's request is too large to count against a quota";
 	if (scene->verdict->asked < 0)
-		return shk_arena_printf(
-		    scene->arena, "Tenant %s has a cost limit, but the policy has no price for %s",
-		    tenant_of(scene), scene->candidate->node->base->product);
+		return shk_arena_printf(scene->arena,
+					"%s has a cost limit, but the policy has no price for %s",
+					name_limited(scene), scene->candidate->node->base->product);
 	if (limit->used == 0)
 		return shk_arena_printf(scene->arena,
-					"Tenant %s may use %s at most, and the pod needs %s: %s %s",
-					tenant_of(scene), quantity(scene, limit->ceiling),
+					"%s may use %s at most, and the pod needs %s: %s %s",
+					name_limited(scene), quantity(scene, limit->ceiling),
 					amount(scene, scene->verdict->asked), missing(scene),
 					shk_quantity_excess(subject_of(scene)));
-	return shk_arena_printf(
-	    scene->arena, "Tenant %s uses %s of its %s, and the pod needs %s: %s %s",
-	    tenant_of(scene), amount(scene, limit->used), quantity(scene, limit->ceiling),
-	    amount(scene, scene->verdict->asked), missing(scene),
-	    shk_quantity_excess(subject_of(scene)));
+	return shk_arena_printf(scene->arena, "%s uses %s of its %s, and the pod needs %s: %s %s",
+				name_limited(scene), amount(scene, limit->used),
+				quantity(scene, limit->ceiling),
+				amount(scene, scene->verdict->asked), missing(scene),
+				shk_quantity_excess(subject_of(scene)));
 }
 
 static const char *say_budget(const struct scene *scene)
 {
-	const struct shk_tenant *tenant = scene->plight->decision->identity.tenant;
-	const struct shk_allowance *budget = &tenant->budget;
+	const struct shk_allowance *budget = &limited_of(scene)->budget;
 	struct shk_period period =
 	    shk_calendar_period(budget->period, scene->plight->moment->now_s);
 	enum shk_spending what = SHK_SPENDING_GPU_HOURS;
@@ -385,8 +406,8 @@ static const char *say_budget(const struct scene *scene)
 	while (strcmp(shk_spending_names[what], subject_of(scene)) != 0)
 		what++;
 	return shk_arena_printf(
-	    scene->arena, "Tenant %s has used up its %s for this %s; the next begins on %.10s",
-	    tenant->name, shk_quantity_spent(what, budget->limit[what], scene->arena),
+	    scene->arena, "%s has used up its %s for this %s; the next begins on %.10s",
+	    name_limited(scene), shk_quantity_spent(what, budget->limit[what], scene->arena),
 	    shk_calendar_name(budget->period), shk_time_print(period.to_s, next, sizeof next));
 }
 
@@ -566,7 +587,9 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_TRUST_BOUNDARY] = say_trust,
     [SHK_REASON_POOL_LIMIT] = say_pool_limit,
     [SHK_REASON_BUDGET_SPENT] = say_budget,
+    [SHK_REASON_SUBTENANT_BUDGET] = say_budget,
     [SHK_REASON_QUOTA_CEILING] = say_ceiling,
+    [SHK_REASON_SUBTENANT_CEILING] = say_ceiling,
     [SHK_REASON_BAND_MAY_NOT_BORROW] = say_band,
     [SHK_REASON_QUOTA_BORROW_UNAVAILABLE] = say_borrow,
     [SHK_REASON_RESERVED_FOR_BAND] = say_reserved,

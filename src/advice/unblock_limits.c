@@ -137,7 +137,7 @@ static void offer_units(struct search *search, const struct shk_node *node, stru
 {
 	const struct shk_plight *plight = search->plight;
 	const struct shk_asker asker = {plight->decision->identity.tenant, plight->claim->priority,
-					plight->claim->pod->uid};
+					plight->claim->pod->uid, NULL};
 	struct shk_limits limits;
 	struct shk_alloc alloc;
 

@@ -56,6 +56,7 @@ bool search_passes_under(struct search *search, const struct shk_documents *docu
 const char *shk_unblock_apply(const char *items, struct shk_arena *arena);
 /* unblock_tenants.c: what an administrator can change of its tenant. */
 void search_budgets(struct search *search);
+void search_subtenant(struct search *search);
 void search_tenants(struct search *search);
 
 #endif

@@ -6,6 +6,7 @@
 
 #include "quantity.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/subtenants.h"
 
 static const struct shk_pod *pod_of(const struct search *search)
 {
@@ -52,34 +53,103 @@ static bool raise_limit(const struct search *search, struct shk_tenant *tenant,
 	return is_raised;
 }
 
-void search_budgets(struct search *search)
+/* What was raised, in words and as options of set. */
+struct raise {
+	const char *text;
+	const char *options;
+};
+
+static struct raise raise_budget(const struct search *search, struct shk_tenant *tenant)
 {
 	static const char *const options[SHK_SPENDING_COUNT] = {"gpu-hours", "cost"};
 	struct shk_arena *arena = search->arena;
-	const char *text = "";
-	const char *command = "";
+	struct raise raise = {"", ""};
+
+	for (enum shk_spending i = 0; i < SHK_SPENDING_COUNT; i++) {
+		int64_t *limit = &tenant->budget.limit[i];
+		char amount[32];
+
+		if (!raise_limit(search, tenant, i))
+			continue;
+		raise.text =
+		    shk_arena_printf(arena, "%s%s%s", raise.text, *raise.text ? " and " : "",
+				     shk_quantity_spent(i, *limit, arena));
+		raise.options = shk_arena_printf(arena, "%s --%s %s", raise.options, options[i],
+						 shk_parts_print(*limit, amount, sizeof amount));
+	}
+	raise.text = shk_arena_printf(arena, "%s a %s", raise.text,
+				      shk_calendar_name(tenant->budget.period));
+	return raise;
+}
+
+void search_budgets(struct search *search)
+{
+	struct shk_arena *arena = search->arena;
 	struct shk_tenant tenant;
+	struct raise raise;
 
 	if (search->refusal->reason != SHK_REASON_BUDGET_SPENT)
 		return;
 	tenant = *search->plight->decision->identity.tenant;
-	for (enum shk_spending i = 0; i < SHK_SPENDING_COUNT; i++) {
-		int64_t *limit = &tenant.budget.limit[i];
-		char amount[32];
-
-		if (!raise_limit(search, &tenant, i))
-			continue;
-		text = shk_arena_printf(arena, "%s%s%s", text, *text ? " and " : "",
-					shk_quantity_spent(i, *limit, arena));
-		command = shk_arena_printf(arena, "%s --%s %s", command, options[i],
-					   shk_parts_print(*limit, amount, sizeof amount));
-	}
+	raise = raise_budget(search, &tenant);
 	if (passes_with(search, &tenant))
-		search_add(
-		    search, SHK_HELP_GRANT,
-		    shk_arena_printf(arena, "raise the budget of tenant %s to %s a %s", tenant.name,
-				     text, shk_calendar_name(tenant.budget.period)),
-		    shk_arena_printf(arena, "shikirictl set budget %s%s", tenant.name, command));
+		search_add(search, SHK_HELP_GRANT,
+			   shk_arena_printf(arena, "raise the budget of tenant %s to %s",
+					    tenant.name, raise.text),
+			   shk_arena_printf(arena, "shikirictl set budget %s%s", tenant.name,
+					    raise.options));
+}
+
+/* --- a subtenant's limits --------------------------------------------------------------------- */
+
+/* To the next whole amount. */
+static struct raise raise_ceiling(const struct search *search, struct shk_tenant *subtenant)
+{
+	const struct shk_verdict *refusal = search->refusal;
+	struct shk_quota_entry *quota =
+	    SHK_NEW_ARRAY(search->arena, subtenant->n_quota, struct shk_quota_entry);
+	int64_t used =
+	    shk_books_get(search->plight->view->books, subtenant->name, refusal->subject).used;
+	int64_t whole =
+	    shk_add_saturated(shk_add_saturated(used, refusal->asked), SHK_PARTS - 1) / SHK_PARTS;
+
+	for (size_t i = 0; i < subtenant->n_quota; i++) {
+		quota[i] = subtenant->quota[i];
+		if (strcmp(quota[i].unit, refusal->subject) == 0)
+			quota[i].ceiling = whole * SHK_PARTS;
+	}
+	subtenant->quota = quota;
+	return (struct raise){shk_quantity(refusal->subject, whole * SHK_PARTS, search->arena),
+			      shk_arena_printf(search->arena, " --unit %s --ceiling %lld",
+					       refusal->subject, (long long)whole)};
+}
+
+void search_subtenant(struct search *search)
+{
+	const struct shk_identity *identity = &search->plight->decision->identity;
+	bool is_budget = search->refusal->reason == SHK_REASON_SUBTENANT_BUDGET;
+	struct shk_subtenant_rule override = {.has_quota = true, .has_budget = true};
+	struct shk_tenant tenant;
+	struct raise raise;
+
+	if (!is_budget && (search->refusal->reason != SHK_REASON_SUBTENANT_CEILING ||
+			   !is_plain(search->refusal->subject)))
+		return;
+	override.limits = *identity->subtenant;
+	raise = is_budget ? raise_budget(search, &override.limits)
+			  : raise_ceiling(search, &override.limits);
+	override.limits.name = shk_subtenant_short_name(identity->subtenant->name);
+	tenant = *identity->tenant;
+	tenant.subtenants.overrides = &override;
+	tenant.subtenants.n_overrides = 1;
+	if (passes_with(search, &tenant))
+		search_add(search, SHK_HELP_GRANT,
+			   shk_arena_printf(search->arena, "raise the %s of subtenant %s to %s",
+					    is_budget ? "budget" : "ceiling",
+					    identity->subtenant->name, raise.text),
+			   shk_arena_printf(search->arena,
+					    "shikirictl set subtenants %s --override %s%s",
+					    tenant.name, override.limits.name, raise.options));
 }
 
 /* --- whose the namespace is --------------------------------------------------------------------

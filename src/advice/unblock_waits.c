@@ -67,11 +67,15 @@ enum shk_known search_knows(const struct search *search, const struct shk_alloc 
 
 static void collect(const struct search *search, const struct shk_node *node, struct own_pods *pods)
 {
-	const char *tenant = search->plight->decision->identity.tenant_name;
+	const struct shk_identity *identity = &search->plight->decision->identity;
+	const char *tenant = identity->tenant_name;
+	bool is_subtenants = search->refusal->reason == SHK_REASON_SUBTENANT_CEILING;
 
 	for (size_t i = 0; node && i < node->n_residents && pods->n < MOST_PODS; i++) {
 		const struct shk_alloc *alloc = node->residents[i].alloc;
 
+		if (is_subtenants && !shk_str_equals(alloc->subtenant, identity->subtenant->name))
+			continue;
 		if ((pods->has_others || strcmp(alloc->tenant, tenant) == 0) &&
 		    held_by(search, alloc) >= pods->least && is_plain(alloc->namespace_) &&
 		    is_plain(alloc->name) && is_plain(alloc->uid) &&

@@ -1,5 +1,6 @@
 /* explanation_list.c - all pods that wait for GPUs, each with its sentence. */
 #include "explanation_priv.h"
+#include "shikiri/core/subtenants.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -22,8 +23,7 @@ struct shk_explanation *shk_service_waiting(const struct shk_edition *edition,
 	for (size_t i = 0; i < pending.n; i++) {
 		const struct shk_pod_object *object = pending.items[i];
 		const struct shk_pod *pod = &object->pod;
-		const struct shk_identity identity = shk_tenancy_identify(
-		    view->tenancy, view->policy, pod->namespace_, pod->uid, arena);
+		const struct shk_identity identity = shk_pod_identify(view, pod, arena);
 
 		if (reader_sees(reader, edition, identity.tenant_name))
 			found[n++] = (struct shk_explanation){
@@ -31,6 +31,7 @@ struct shk_explanation *shk_service_waiting(const struct shk_edition *edition,
 			    .name = pod->name,
 			    .key = object->key,
 			    .tenant = identity.tenant_name,
+			    .subtenant = identity.subtenant ? identity.subtenant->name : NULL,
 			    .priority = shk_pod_priority(pod, view),
 			    .state = pod_state(pod),
 			    .since_s = pod->created_s,
@@ -57,10 +58,14 @@ struct classes {
 /* All that a refusal depends on; in the arena of classes. */
 static const char *class_of(const struct inquiry *q, struct classes *classes)
 {
+	const struct shk_tenant *subtenant =
+	    shk_pod_identify(&q->edition->view, q->pod, q->arena).subtenant;
 	struct shk_buf key = {0};
 	const char *kept;
 
 	shk_pending_class_key(&q->claim, classes->pods->anti_affinity_log.n > 0, &key);
+	if (subtenant && shk_subtenant_has_limits(subtenant))
+		shk_buf_printf(&key, "|%s", subtenant->name);
 	kept = shk_arena_strdup(&classes->arena, key.data);
 	shk_buf_fini(&key);
 	return kept;

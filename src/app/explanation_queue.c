@@ -22,6 +22,8 @@ static const struct {
     [SHK_BEHIND_AGE] = {"age", "Older pods come first"},
     [SHK_BEHIND_RESERVATION] = {"reservation",
 				"The free GPUs are under a reservation for a pod that is ahead"},
+    [SHK_BEHIND_SUBTENANT_SHARE] = {"fairShare",
+				    "Subtenants that have used less for their weight come first"},
     [SHK_BEHIND_KEPT_QUOTA] = {"reservation",
 			       "The tenant's remaining quota is kept for its pod that is ahead"},
 };

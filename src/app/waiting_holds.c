@@ -16,6 +16,7 @@ static void copy_hold(struct shk_block *block, const struct shk_hold *from, stru
 	*to = *from;
 	to->uid = shk_block_text(block, from->uid);
 	to->tenant = shk_block_text(block, from->tenant);
+	to->subtenant = shk_block_text(block, from->subtenant);
 	to->domain = shk_block_text(block, from->domain);
 	to->model = shk_block_text(block, from->model);
 	to->node_pool = shk_block_text(block, from->node_pool);
@@ -213,6 +214,7 @@ void waitlist_copy_hold(const struct held *held, struct shk_arena *arena, struct
 	memcpy(block, held + 1, held->size);
 	hold.uid = moved(hold.uid, held, block);
 	hold.tenant = moved(hold.tenant, held, block);
+	hold.subtenant = moved(hold.subtenant, held, block);
 	hold.domain = moved(hold.domain, held, block);
 	hold.model = moved(hold.model, held, block);
 	hold.node_pool = moved(hold.node_pool, held, block);

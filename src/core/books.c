@@ -149,16 +149,43 @@ static void move_accounts(const struct move *move, const struct shk_books_tenant
 	}
 }
 
-static bool has_spent(const struct shk_books_tenant *tenant)
+bool shk_books_is_idle(const struct shk_books_tenant *tenant)
 {
-	return !shk_meter_is_still(&tenant->spent.meters[SHK_SPENDING_GPU_HOURS]) ||
-	       !shk_meter_is_still(&tenant->spent.meters[SHK_SPENDING_COST]) ||
-	       tenant->spent.borrowing.average > 0;
+	return tenant->n_allocs <= 0 && tenant->spent.n_subtenants == 0 &&
+	       shk_meter_is_still(&tenant->spent.meters[SHK_SPENDING_GPU_HOURS]) &&
+	       shk_meter_is_still(&tenant->spent.meters[SHK_SPENDING_COST]) &&
+	       tenant->spent.borrowing.average <= 0;
+}
+
+static void copy_tenants(struct shk_books *copy, const struct shk_books *from,
+			 const struct shk_books_tenant *tenants, size_t n)
+{
+	const struct move move = {from, copy, SHK_NEW_ARRAY(copy->arena, from->n_names, uint32_t)};
+
+	for (size_t i = 0; i < n; i++)
+		move_accounts(&move, &tenants[i], open_tenant(copy, tenants[i].name));
+}
+
+void shk_books_extract(struct shk_books *ret_copy, struct shk_arena *arena,
+		       const struct shk_books *from, const struct shk_books_tenant *tenant)
+{
+	begin_books(ret_copy, arena, 8, 1);
+	copy_tenants(ret_copy, from, tenant, 1);
+}
+
+static struct shk_books *changed_subtenants(struct shk_books *books)
+{
+	if (!books->subtenants.changed) {
+		books->subtenants.changed = SHK_NEW(books->arena, struct shk_books);
+		begin_books(books->subtenants.changed, books->arena, 8, 1);
+	}
+	return books->subtenants.changed;
 }
 
 void shk_books_copy(struct shk_books *ret_copy, struct shk_arena *arena,
 		    const struct shk_books *from)
 {
+	const struct shk_books *changed = from->subtenants.changed;
 	struct shk_books copy;
 	struct move move = {from, &copy, SHK_NEW_ARRAY(arena, from->n_names, uint32_t)};
 
@@ -171,11 +198,55 @@ void shk_books_copy(struct shk_books *ret_copy, struct shk_arena *arena,
 	for (size_t i = 0; i < from->n_tenants; i++) {
 		const struct shk_books_tenant *tenant = &from->tenants[i];
 
-		if (tenant->n_allocs > 0 || has_spent(tenant))
+		if (!shk_books_is_idle(tenant))
 			move_accounts(&move, tenant, open_tenant(&copy, tenant->name));
 	}
+	copy.subtenants = from->subtenants;
+	copy.subtenants.changed = NULL;
+	if (changed)
+		copy_tenants(changed_subtenants(&copy), changed, changed->tenants,
+			     changed->n_tenants);
 	*ret_copy = copy;
 }
+
+/* --- subtenants ------------------------------------------------------------------------------- */
+
+const struct shk_books *shk_books_of(const struct shk_books *books, const char *name)
+{
+	const struct shk_subtenant_books *all = &books->subtenants;
+	const struct shk_books *stored;
+
+	if (all->changed && shk_books_tenant(all->changed, name))
+		return all->changed;
+	stored = all->store && strchr(name, '/') ? all->find(all->store, name) : NULL;
+	return stored ? stored : books;
+}
+
+static struct shk_books_tenant *open_subtenant(struct shk_books *books, const char *name)
+{
+	struct shk_books *changed = changed_subtenants(books);
+	const struct shk_books *known = shk_books_of(books, name);
+
+	if (known == books)
+		open_tenant(books, shk_arena_strndup(books->arena, name, strcspn(name, "/")))
+		    ->spent.n_subtenants++;
+	else if (known != changed)
+		copy_tenants(changed, known, known->tenants, 1);
+	return open_tenant(changed, name);
+}
+
+struct shk_books *shk_books_open_subtenants(struct shk_books *books)
+{
+	const struct shk_subtenant_books *all = &books->subtenants;
+	size_t n = 0;
+	const char **names = all->store ? all->list(all->store, books->arena, &n) : NULL;
+
+	for (size_t i = 0; i < n; i++)
+		(void)open_subtenant(books, names[i]);
+	return changed_subtenants(books);
+}
+
+/* --- booking ---------------------------------------------------------------------------------- */
 
 /* An overflowing sum stays at the top, where it refuses whatever is asked. */
 static void add(int64_t *sum, int64_t amount, int sign)
@@ -272,27 +343,33 @@ static void book_demand(struct shk_books *books, const struct shk_alloc *alloc, 
 		shk_load_add(&books->load, &alloc->load, sign);
 }
 
+static void book_alloc(struct shk_books *books, struct shk_books_tenant *tenant,
+		       const struct shk_alloc *alloc, int sign)
+{
+	tenant->n_allocs += sign;
+	if (!alloc->is_lost)
+		book(books, tenant, alloc, sign);
+}
+
 void shk_books_alloc(struct shk_books *books, const struct shk_alloc *alloc, int sign)
 {
-	struct shk_books_tenant *tenant = open_tenant(books, alloc->tenant);
-
-	tenant->n_allocs += sign;
-	if (alloc->is_lost)
-		return;
-	book(books, tenant, alloc, sign);
-	book_demand(books, alloc, sign);
+	book_alloc(books, open_tenant(books, alloc->tenant), alloc, sign);
+	if (alloc->subtenant)
+		book_alloc(changed_subtenants(books), open_subtenant(books, alloc->subtenant),
+			   alloc, sign);
+	if (!alloc->is_lost)
+		book_demand(books, alloc, sign);
 }
 
 struct shk_spent *shk_books_spending(struct shk_books *books, const char *tenant)
 {
-	return &open_tenant(books, tenant)->spent;
+	return &(strchr(tenant, '/') ? open_subtenant(books, tenant) : open_tenant(books, tenant))
+		    ->spent;
 }
 
-void shk_books_meter(struct shk_books *books, const struct shk_alloc *alloc, int sign,
-		     int64_t now_s)
+static void meter(struct shk_meter *meters, const struct shk_alloc *alloc, int sign, int64_t now_s)
 {
 	static const enum shk_unit units[] = {SHK_UNIT_GPU_EQUIVALENTS, SHK_UNIT_COST_PER_HOUR};
-	struct shk_meter *meters = shk_books_spending(books, alloc->tenant)->meters;
 
 	for (int i = 0; i < SHK_SPENDING_COUNT; i++) {
 		int64_t parts = alloc->charge.known[units[i]] ? alloc->charge.parts[units[i]] : 0;
@@ -304,18 +381,35 @@ void shk_books_meter(struct shk_books *books, const struct shk_alloc *alloc, int
 	}
 }
 
+void shk_books_meter(struct shk_books *books, const struct shk_alloc *alloc, int sign,
+		     int64_t now_s)
+{
+	meter(open_tenant(books, alloc->tenant)->spent.meters, alloc, sign, now_s);
+	if (alloc->subtenant)
+		meter(open_subtenant(books, alloc->subtenant)->spent.meters, alloc, sign, now_s);
+}
+
+struct shk_hours shk_books_used_up(const struct shk_books *books, const struct shk_tenant *tenant,
+				   enum shk_spending what, int64_t now_s)
+{
+	const struct shk_books_tenant *found =
+	    shk_books_tenant(shk_books_of(books, tenant->name), tenant->name);
+
+	if (!found)
+		return (struct shk_hours){0, 0};
+	return shk_meter_read(&found->spent.meters[what], tenant->budget.period, now_s);
+}
+
 int64_t shk_books_spent(const struct shk_books *books, const struct shk_tenant *tenant,
 			enum shk_spending what, int64_t now_s)
 {
 	const struct shk_allowance *budget = &tenant->budget;
-	const struct shk_books_tenant *found = shk_books_tenant(books, tenant->name);
-	struct shk_hours used = {0, 0};
+	struct shk_hours used;
 	struct shk_hours limit = {0, 0};
 
 	if (budget->period == SHK_CALENDAR_NONE || !budget->has_limit[what])
 		return -1;
-	if (found)
-		used = shk_meter_read(&found->spent.meters[what], budget->period, now_s);
+	used = shk_books_used_up(books, tenant, what, now_s);
 	shk_hours_add(&limit, budget->limit[what], 3600);
 	return shk_hours_percent(&used, &limit);
 }
@@ -459,6 +553,7 @@ struct shk_account shk_books_get(const struct shk_books *books, const char *tena
 {
 	const struct shk_measure measure = shk_measure_read(unit);
 
+	books = shk_books_of(books, tenant);
 	return shk_books_sum(books, shk_books_tenant(books, tenant), &measure);
 }
 

@@ -240,7 +240,7 @@ static bool squats(struct shk_case *c, struct shk_look *look, struct shk_verdict
 static bool over_budget(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
 	(void)look;
-	return c->spent && say(verdict, SHK_REASON_BUDGET_SPENT, c->spent, 0, 0);
+	return c->spent && say(verdict, c->spent_reason, c->spent, 0, 0);
 }
 
 static bool joins_borrower(const struct shk_look *look)

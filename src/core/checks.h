@@ -35,8 +35,9 @@ struct shk_case {
 	uint32_t *next_mark;      /* by hold index: the next one on the same node, or UINT32_MAX */
 	int64_t cards_total;      /* over unfenced, consistent card pools; -1 until needed */
 	int64_t cards_free;
-	const char *claims_node; /* shk_claims_node; NULL: any node */
-	const char *spent;       /* which of its budgets the tenant has used up; NULL: none */
+	const char *claims_node;      /* shk_claims_node; NULL: any node */
+	const char *spent;            /* which of its budgets the tenant has used up; NULL: none */
+	enum shk_reason spent_reason; /* whether that is the tenant's or the subtenant's */
 };
 
 #define SHK_QUOTA_MEMOS 8

@@ -8,6 +8,7 @@
 #include "shikiri/core/fit.h"
 #include "shikiri/core/given.h"
 #include "shikiri/core/shared_claims.h"
+#include "shikiri/core/subtenants.h"
 
 #define PREFETCH_STEP ((size_t)4)
 
@@ -88,20 +89,24 @@ void shk_case_open(struct shk_case *c, struct shk_identity *identity)
 {
 	const struct shk_pod *pod = c->claim->pod;
 
-	*identity = shk_tenancy_identify(c->view->tenancy, c->view->policy, pod->namespace_,
-					 pod->uid, c->arena);
+	*identity = shk_pod_identify(c->view, pod, c->arena);
 	c->identity = identity;
 	c->moment = shk_claims_waive_holds(c->view, c->moment, c->claim, c->arena);
 	if (!c->question->is_allocated)
 		c->claims_node = shk_claims_node(c->view, c->claim, c->arena);
 	c->cards_total = -1;
 	c->spent = shk_books_spent_budget(c->view->books, identity->tenant, c->moment->now_s);
+	c->spent_reason = c->spent ? SHK_REASON_BUDGET_SPENT : SHK_REASON_SUBTENANT_BUDGET;
+	if (!c->spent)
+		c->spent =
+		    shk_books_spent_budget(c->view->books, identity->subtenant, c->moment->now_s);
 	c->party = (struct shk_party){
 	    .domain = identity->domain,
 	    .level = wall_of(identity, stated_level(pod)),
 	    .infrastructure = identity->infrastructure,
 	};
-	const struct shk_asker asker = {identity->tenant, c->claim->priority, pod->uid};
+	const struct shk_asker asker = {identity->tenant, c->claim->priority, pod->uid,
+					identity->subtenant};
 	shk_limits_build(c->view, charged_holds(c), &asker, c->arena, &c->limits);
 	shk_case_marks(c);
 }
@@ -412,6 +417,11 @@ void shk_decide(const struct shk_view *view, const struct shk_moment *moment,
 
 /* --- allocations ----------------------------------------------------------------------------- */
 
+static const char *subtenant_name(const struct shk_identity *identity)
+{
+	return identity->subtenant ? identity->subtenant->name : NULL;
+}
+
 /* What a pod takes, with what each name means there now. One that the node doesn't offer may have
  * meant anything to a pod that runs. */
 static struct shk_vector bound_to(const struct shk_node_base *base, const struct shk_vector *asked,
@@ -513,6 +523,7 @@ void shk_alloc_make(const struct shk_decision *decision, const struct shk_claim 
 	    .namespace_ = pod->namespace_,
 	    .name = pod->name,
 	    .tenant = decision->identity.tenant_name,
+	    .subtenant = subtenant_name(&decision->identity),
 	    .domain = decision->identity.domain,
 	    .node = node->base->facts->name,
 	    .resources = bound_to(node->base, &claim->resources, false, arena),
@@ -540,6 +551,7 @@ struct shk_hold shk_hold_make(const struct shk_claim *claim, const struct shk_id
 	struct shk_hold hold = {
 	    .uid = claim->pod->uid,
 	    .tenant = identity->tenant_name,
+	    .subtenant = subtenant_name(identity),
 	    .domain = identity->domain,
 	    .priority = claim->priority,
 	    .model = node->base->product,
@@ -572,8 +584,7 @@ bool shk_hold_claim(const struct shk_view *view, const struct shk_pod *pod, cons
 	if (!known)
 		return false;
 	shk_claim_build(view, pod, arena, &claim);
-	identity =
-	    shk_tenancy_identify(view->tenancy, view->policy, pod->namespace_, pod->uid, arena);
+	identity = shk_pod_identify(view, pod, arena);
 	if (!claim.managed || !claim.valid || identity.reason != SHK_FITS)
 		return false;
 	*ret_hold = shk_hold_make(&claim, &identity, known, arena);
@@ -630,8 +641,7 @@ void shk_alloc_adopt(const struct shk_view *view, const struct shk_pod *pod, boo
 	const struct shk_node *node = node_of(view, pod->node_name, arena);
 	const struct shk_gifts gifts = shk_gifts_find(view, pod, node, arena);
 	const struct shk_node_base *base;
-	struct shk_identity identity =
-	    shk_tenancy_identify(view->tenancy, view->policy, pod->namespace_, pod->uid, arena);
+	struct shk_identity identity = shk_pod_identify(view, pod, arena);
 	struct shk_limits limits;
 	struct shk_claim claim;
 	struct shk_vector held;
@@ -647,6 +657,7 @@ void shk_alloc_adopt(const struct shk_view *view, const struct shk_pod *pod, boo
 	    .namespace_ = pod->namespace_,
 	    .name = pod->name,
 	    .tenant = identity.tenant_name,
+	    .subtenant = subtenant_name(&identity),
 	    .domain = identity.domain,
 	    .node = pod->node_name,
 	    .resources = bound_to(base, &held, is_new, arena),
@@ -662,7 +673,7 @@ void shk_alloc_adopt(const struct shk_view *view, const struct shk_pod *pod, boo
 	    .grace_s = pod->grace_s,
 	};
 
-	const struct shk_asker asker = {identity.tenant, claim.priority, pod->uid};
+	const struct shk_asker asker = {identity.tenant, claim.priority, pod->uid, NULL};
 
 	shk_limits_build_own(view, &(struct shk_moment){.now_s = now_s}, &asker, arena, &limits);
 	/* One pod must not lock a node against everybody by a word that its tenant may not use. */

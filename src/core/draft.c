@@ -86,6 +86,7 @@ const struct shk_alloc *shk_draft_place(struct shk_draft *draft,
 	shk_alloc_make(decision, &request, node, &decision->verdicts[candidate], draft->arena,
 		       alloc);
 	alloc->tenant = shk_arena_strdup(draft->arena, alloc->tenant);
+	alloc->subtenant = shk_arena_strdup(draft->arena, alloc->subtenant);
 	alloc->domain = shk_arena_strdup(draft->arena, alloc->domain);
 	alloc->state = SHK_ALLOC_RESERVED;
 	alloc->started_s = now_s;

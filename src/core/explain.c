@@ -224,10 +224,19 @@ static const char *say_pool_limit(const struct scene *scene)
 				(long long)scene->verdict->available);
 }
 
+static const char *limited_of(const struct scene *scene)
+{
+	enum shk_reason reason = scene->verdict->reason;
+
+	return reason == SHK_REASON_SUBTENANT_BUDGET || reason == SHK_REASON_SUBTENANT_CEILING
+		   ? "subtenant"
+		   : "tenant";
+}
+
 static const char *say_budget(const struct scene *scene)
 {
-	return shk_arena_printf(scene->arena, "nothing is left of the tenant's %s for this period",
-				subject_of(scene));
+	return shk_arena_printf(scene->arena, "nothing is left of the %s's %s for this period",
+				limited_of(scene), subject_of(scene));
 }
 
 static const char *say_quota(const struct scene *scene)
@@ -238,12 +247,18 @@ static const char *say_quota(const struct scene *scene)
 	if (scene->verdict->asked < 0)
 		return shk_arena_printf(
 		    scene->arena,
-		    "the tenant's %s is limited, but this GPU product has no value in that unit",
-		    subject_of(scene));
+		    "the %s's %s is limited, but this GPU product has no value in that unit",
+		    limited_of(scene), subject_of(scene));
 	return shk_arena_printf(
 	    scene->arena, "requests %s of %s, %s left",
 	    shk_parts_print(scene->verdict->asked, asked, sizeof(asked)), subject_of(scene),
 	    shk_parts_print(scene->verdict->available, available, sizeof(available)));
+}
+
+static const char *say_subtenant_quota(const struct scene *scene)
+{
+	return shk_arena_printf(scene->arena, "%s%s", say_quota(scene),
+				scene->verdict->asked < 0 ? "" : " for the subtenant");
 }
 
 static const char *say_borrow(const struct scene *scene)
@@ -307,7 +322,9 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_TRUST_BOUNDARY] = say_trust,
     [SHK_REASON_POOL_LIMIT] = say_pool_limit,
     [SHK_REASON_BUDGET_SPENT] = say_budget,
+    [SHK_REASON_SUBTENANT_BUDGET] = say_budget,
     [SHK_REASON_QUOTA_CEILING] = say_quota,
+    [SHK_REASON_SUBTENANT_CEILING] = say_subtenant_quota,
     [SHK_REASON_BAND_MAY_NOT_BORROW] = say_quota,
     [SHK_REASON_QUOTA_BORROW_UNAVAILABLE] = say_borrow,
     [SHK_REASON_NODE_TOO_SMALL] = say_count,

@@ -55,17 +55,29 @@ static int64_t borrowed_parts(const struct shk_books *books, const struct shk_bo
 	return shk_fair_share_has_guarantee(document) ? account.borrowed : account.used;
 }
 
-struct shk_fair_share shk_fair_share_of(const struct shk_view *view, const char *tenant,
-					int64_t now_s)
+static struct shk_fair_share share_in(const struct shk_books *books, const char *tenant,
+				      const struct shk_tenant *document, int64_t now_s)
 {
-	const struct shk_tenant *document = shk_tenancy_tenant(view->tenancy, tenant);
-	const struct shk_books_tenant *found = shk_books_tenant(view->books, tenant);
+	const struct shk_books_tenant *found = shk_books_tenant(books, tenant);
 
 	return (struct shk_fair_share){
-	    .borrowed = (double)borrowed_parts(view->books, found, document) / (double)SHK_PARTS,
+	    .borrowed = (double)borrowed_parts(books, found, document) / (double)SHK_PARTS,
 	    .recent = found ? average_at(&found->spent.borrowing, now_s) / (double)SHK_PARTS : 0,
 	    .weight = (double)shk_fair_share_weight_micro(document) / 1e6,
 	};
+}
+
+struct shk_fair_share shk_fair_share_of(const struct shk_view *view, const char *tenant,
+					int64_t now_s)
+{
+	return share_in(view->books, tenant, shk_tenancy_tenant(view->tenancy, tenant), now_s);
+}
+
+struct shk_fair_share shk_fair_share_of_subtenant(const struct shk_view *view,
+						  const struct shk_tenant *subtenant, int64_t now_s)
+{
+	return share_in(shk_books_of(view->books, subtenant->name), subtenant->name, subtenant,
+			now_s);
 }
 
 /* --- history -------------------------------------------------------------------------------- */

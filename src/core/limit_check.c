@@ -1,5 +1,9 @@
 #include "shikiri/core/limit_check.h"
 
+#include "shikiri/core/subtenants.h"
+
+#define MOST_OVERRIDE_WARNINGS 10 /* of one tenant */
+
 struct shk_offering {
 	const char *product;
 	const struct shk_pool *pool;
@@ -122,13 +126,70 @@ static void check_unit(struct shk_limit_check *check, const char *tenant, const 
 			     "the costPerHour limit refuses all pods on it");
 }
 
+/* The tenant may be a new version, which the view does not have yet. */
+static bool owns(const struct shk_tenancy *tenancy, const struct shk_tenant *tenant,
+		 const struct shk_map *named, const char *namespace_)
+{
+	const struct shk_documents *documents = tenancy->documents;
+	uint32_t at = 0;
+
+	if (shk_map_find(named, namespace_, NULL))
+		return true;
+	if (shk_map_find(&tenancy->tenant_by_namespace, namespace_, &at) &&
+	    (at >= documents->n_tenants ||
+	     !shk_str_equals(documents->tenants[at].name, tenant->name)))
+		return false;
+	return tenant->has_selector && shk_map_find(&tenancy->namespace_by_name, namespace_, &at) &&
+	       shk_selector_matches(&tenant->namespace_selector, &tenancy->namespaces[at].labels);
+}
+
+static void check_overrides(struct shk_limit_check *check, const struct shk_tenant *tenant)
+{
+	size_t most = check->n_warnings + MOST_OVERRIDE_WARNINGS;
+	struct shk_map named;
+
+	shk_map_init(&named, check->arena, tenant->n_namespaces);
+	for (size_t i = 0; i < tenant->n_namespaces; i++)
+		(void)shk_map_number(&named, tenant->namespaces[i]);
+	for (size_t i = 0; i < tenant->subtenants.n_overrides && check->n_warnings < most; i++) {
+		const char *name = tenant->subtenants.overrides[i].limits.name;
+
+		if (!owns(check->view->tenancy, tenant, &named, name))
+			warn(check, shk_arena_printf(
+					check->arena,
+					"Tenant/%s: the override for %s has no effect, because the "
+					"tenant has no such namespace",
+					tenant->name, name));
+	}
+}
+
+/* seen has the units that were checked already. Returns whether there is a cost budget. */
+static bool check_units(struct shk_limit_check *check, const char *tenant,
+			const struct shk_tenant *limits, struct shk_map *seen)
+{
+	for (size_t i = 0; i < limits->n_quota; i++) {
+		if (shk_map_add(seen, limits->quota[i].unit, 0))
+			check_unit(check, tenant, limits->quota[i].unit);
+	}
+	return limits->budget.has_limit[SHK_SPENDING_COST];
+}
+
 void shk_limit_check_tenant(struct shk_limit_check *check, const struct shk_tenant *tenant)
 {
 	const struct shk_measure any_model = {.pool = NULL};
+	struct shk_map seen;
+	bool has_cost;
 
-	for (size_t i = 0; i < tenant->n_quota; i++)
-		check_unit(check, tenant->name, tenant->quota[i].unit);
-	if (tenant->budget.has_limit[SHK_SPENDING_COST])
+	shk_map_init(&seen, check->arena, 0);
+	has_cost = check_units(check, tenant->name, tenant, &seen);
+	for (size_t i = 0; i <= tenant->subtenants.n_overrides; i++) {
+		const struct shk_subtenant_rule *rule = shk_subtenant_rule_at(tenant, i);
+
+		has_cost |= rule && check_units(check, tenant->name, &rule->limits, &seen);
+	}
+	if (tenant->subtenants.by == SHK_SUBTENANTS_NAMESPACE)
+		check_overrides(check, tenant);
+	if (has_cost)
 		check_prices(check, tenant->name, &any_model, "the cost budget does not count it");
 }
 

@@ -11,8 +11,10 @@
 
 /* The holds of others, added up like allocations. */
 static void book_holds(struct shk_books *books, const struct shk_moment *moment,
-		       const char *own_uid)
+		       const struct shk_asker *asker)
 {
+	const char *own_uid = asker->uid;
+
 	for (size_t i = 0; i < moment->n_holds; i++) {
 		const struct shk_hold *hold = &moment->holds[i];
 		struct shk_alloc alloc = {.tenant = hold->tenant,
@@ -23,6 +25,8 @@ static void book_holds(struct shk_books *books, const struct shk_moment *moment,
 					  .model = hold->model,
 					  .node_pool = hold->node_pool};
 
+		if (asker->subtenant && shk_str_equals(hold->subtenant, asker->subtenant->name))
+			alloc.subtenant = hold->subtenant;
 		if (!own_uid || strcmp(hold->uid, own_uid) != 0)
 			shk_books_alloc(books, &alloc, +1);
 	}
@@ -121,6 +125,8 @@ enum shk_quota_class shk_quota_uncovered_class(const struct shk_view *view, cons
 static struct shk_account account_of(const struct shk_books *books, const char *tenant,
 				     const struct shk_limit *limit)
 {
+	if (limit->is_of_subtenant)
+		books = shk_books_of(books, tenant);
 	return shk_books_sum(books, shk_books_tenant(books, tenant), &limit->measure);
 }
 
@@ -158,27 +164,40 @@ static int64_t ahead_in(const struct shk_limits *limits, const struct shk_books 
 
 static void count_own(const struct shk_limits *limits, struct shk_limit *limit)
 {
+	if (limit->is_of_subtenant) {
+		limit->used = used_by(limits, limits->asker.subtenant->name, limit);
+		return;
+	}
 	limit->used = used_by(limits, limits->asker.tenant->name, limit);
 	limit->ahead = shk_add_saturated(ahead_in(limits, limits->view->books, &limit->measure),
 					 ahead_in(limits, &limits->others, &limit->measure));
 }
 
-static void add_limits(struct shk_limits *limits, struct shk_arena *arena)
+static void add_limits_of(struct shk_limits *limits, const struct shk_tenant *tenant)
 {
-	const struct shk_tenant *tenant = limits->asker.tenant;
 	const struct shk_view *view = limits->view;
 
-	limits->n = tenant ? tenant->n_quota : 0;
-	limits->items = SHK_NEW_ARRAY(arena, limits->n, struct shk_limit);
-	for (size_t i = 0; i < limits->n; i++) {
-		struct shk_limit *limit = &limits->items[i];
+	for (size_t i = 0; tenant && i < tenant->n_quota; i++) {
+		struct shk_limit *limit = &limits->items[limits->n++];
 
 		*limit = shk_limit_stated(view, tenant, &tenant->quota[i], limits->now_s);
+		limit->is_of_subtenant = tenant == limits->asker.subtenant;
 		count_own(limits, limit);
 		if (!limit->has_guaranteed)
 			continue; /* a cap takes no part in borrowing */
 		limit->borrowed = account_of(view->books, tenant->name, limit).borrowed;
 	}
+}
+
+static void add_limits(struct shk_limits *limits, struct shk_arena *arena)
+{
+	const struct shk_asker *asker = &limits->asker;
+	size_t n = (asker->tenant ? asker->tenant->n_quota : 0) +
+		   (asker->subtenant ? asker->subtenant->n_quota : 0);
+
+	limits->items = SHK_NEW_ARRAY(arena, n, struct shk_limit);
+	add_limits_of(limits, asker->subtenant);
+	add_limits_of(limits, asker->tenant);
 }
 
 void shk_limits_build_own(const struct shk_view *view, const struct shk_moment *moment,
@@ -193,7 +212,7 @@ void shk_limits_build_own(const struct shk_view *view, const struct shk_moment *
 				      .asker = *asker,
 				      .now_s = moment->now_s};
 	shk_books_init(&limits->others, arena);
-	book_holds(&limits->others, shk_claims_waive_holds(view, moment, NULL, arena), asker->uid);
+	book_holds(&limits->others, shk_claims_waive_holds(view, moment, NULL, arena), asker);
 	add_limits(limits, arena);
 }
 
@@ -318,7 +337,7 @@ static struct shk_quota_verdict refuse(enum shk_reason reason, const struct shk_
 				       int64_t asked, int64_t available)
 {
 	return (struct shk_quota_verdict){
-	    .reason = reason,
+	    .reason = limit->is_of_subtenant ? SHK_REASON_SUBTENANT_CEILING : reason,
 	    .unit = limit->unit,
 	    .asked = asked,
 	    .available = available > 0 ? available : 0,
@@ -445,6 +464,13 @@ struct shk_quota_verdict shk_quota_check(const struct shk_limits *limits,
 	if (verdict.reason == SHK_FITS)
 		verdict.quota_class = class_of(limits, standing, alloc, NULL);
 	return verdict;
+}
+
+bool shk_quota_is_under_ceilings(const struct shk_limits *limits, const struct shk_alloc *alloc)
+{
+	struct shk_quota_verdict refusal;
+
+	return check_ceilings(limits, alloc, &refusal);
 }
 
 struct shk_quota_verdict shk_quota_check_kept(const struct shk_limits *limits,

@@ -42,12 +42,12 @@ bool shk_reason_is_curable(enum shk_reason reason)
 	if (reason == SHK_REASON_INSUFFICIENT_RESOURCES)
 		return true;
 	return reason >= SHK_REASON_POD_ANTI_AFFINITY && reason != SHK_REASON_BUDGET_SPENT &&
-	       reason != SHK_REASON_NODE_TOO_SMALL;
+	       reason != SHK_REASON_SUBTENANT_BUDGET && reason != SHK_REASON_NODE_TOO_SMALL;
 }
 
 bool shk_reason_invites_preemption(enum shk_reason reason)
 {
-	return reason == SHK_REASON_QUOTA_CEILING ||
+	return reason == SHK_REASON_QUOTA_CEILING || reason == SHK_REASON_SUBTENANT_CEILING ||
 	       reason == SHK_REASON_QUOTA_BORROW_UNAVAILABLE || reason == SHK_REASON_TRUST_BOUNDARY;
 }
 

@@ -290,8 +290,14 @@ struct shk_identity shk_tenancy_identify(const struct shk_tenancy *tenancy,
 		return identity;
 	}
 	struct mapping mapping = map_namespace(tenancy, namespace_);
-	if (mapping.tenant && !mapping.ambiguous)
-		return somebody(tenancy, policy, mapping.tenant);
+	if (mapping.tenant && !mapping.ambiguous) {
+		struct shk_identity identity = somebody(tenancy, policy, mapping.tenant);
+
+		if (mapping.tenant->subtenants.isolates)
+			identity.domain =
+			    shk_arena_printf(arena, "%s/%s", mapping.tenant->name, namespace_);
+		return identity;
+	}
 	if (!mapping.ambiguous && policy->allow_unmapped)
 		return nobody(policy, SHK_FITS, unmapped_tenant(tenancy),
 			      shk_arena_printf(arena, "namespace:%s", namespace_));
@@ -352,12 +358,19 @@ const char **shk_tenancy_namespaces(const struct shk_tenancy *tenancy,
 	return names;
 }
 
+bool shk_domain_is_isolated(const char *domain)
+{
+	return strchr(domain, '/') != NULL;
+}
+
 enum shk_level shk_tenancy_alloc_level(const struct shk_tenancy *tenancy,
 				       const struct shk_policy *policy,
 				       const struct shk_alloc *alloc)
 {
 	const struct shk_tenant *tenant = shk_tenancy_tenant(tenancy, alloc->tenant);
-	enum shk_level level = domain_level(tenancy, policy, alloc->domain);
+	bool inherits = tenant && shk_domain_is_isolated(alloc->domain);
+	enum shk_level level =
+	    domain_level(tenancy, policy, inherits ? tenant->domain : alloc->domain);
 
 	if (tenant)
 		level = stricter(level, tenant->isolation);

@@ -284,6 +284,7 @@ static struct shk_plan_pod blank_row(const struct shk_claim *claim,
 	    .namespace_ = claim->pod->namespace_,
 	    .name = claim->pod->name,
 	    .tenant = identity->tenant_name,
+	    .subtenant = identity->subtenant,
 	    .domain = identity->domain,
 	    .priority = claim->priority,
 	    .request = claim->resources,
@@ -336,27 +337,19 @@ static size_t share_of_nodes(const struct shk_plan_order *order)
 	return order->options.max_nodes < share ? order->options.max_nodes : share;
 }
 
-static bool is_first_of_tenant(const struct shk_plan *plan, size_t index)
+/* The asker is a tenant or a subtenant. */
+static size_t add_quota(const struct planner *planner, const char *tenant,
+			const struct shk_asker *asker, struct shk_plan_quota *rows)
 {
-	for (size_t i = 0; i < index; i++) {
-		if (strcmp(plan->pods[i].tenant, plan->pods[index].tenant) == 0)
-			return false;
-	}
-	return true;
-}
-
-static size_t add_quota(const struct planner *planner, const struct shk_tenant *tenant,
-			struct shk_plan_quota *rows)
-{
-	const struct shk_asker asker = {.tenant = tenant};
 	struct shk_limits before;
 	struct shk_limits after;
 
-	shk_limits_build(planner->start, &planner->moment, &asker, planner->arena, &before);
-	shk_limits_build(&planner->draft.view, &planner->moment, &asker, planner->arena, &after);
+	shk_limits_build_own(planner->start, &planner->moment, asker, planner->arena, &before);
+	shk_limits_build_own(&planner->draft.view, &planner->moment, asker, planner->arena, &after);
 	for (size_t i = 0; i < before.n; i++)
 		rows[i] = (struct shk_plan_quota){
-		    .tenant = tenant->name,
+		    .tenant = tenant,
+		    .subtenant = asker->subtenant ? asker->subtenant->name : NULL,
 		    .before = before.items[i],
 		    .after = after.items[i].used,
 		};
@@ -367,17 +360,26 @@ static void list_quota(const struct planner *planner, struct shk_plan *plan)
 {
 	const struct shk_tenancy *tenancy = planner->draft.view.tenancy;
 	struct shk_plan_quota *rows = NULL;
+	struct shk_map listed;
 	size_t n = 0;
 
 	for (size_t i = 0; i < tenancy->documents->n_tenants; i++)
 		n += tenancy->documents->tenants[i].n_quota;
+	for (size_t i = 0; i < plan->n_pods; i++)
+		n += plan->pods[i].subtenant ? plan->pods[i].subtenant->n_quota : 0;
 	rows = SHK_NEW_ARRAY(planner->arena, n, struct shk_plan_quota);
+	shk_map_init(&listed, planner->arena, 0);
 	n = 0;
 	for (size_t i = 0; i < plan->n_pods; i++) {
-		const struct shk_tenant *tenant = shk_tenancy_tenant(tenancy, plan->pods[i].tenant);
+		const struct shk_plan_pod *pod = &plan->pods[i];
+		const struct shk_tenant *tenant = shk_tenancy_tenant(tenancy, pod->tenant);
 
-		if (tenant && is_first_of_tenant(plan, i))
-			n += add_quota(planner, tenant, &rows[n]);
+		if (tenant && shk_map_add(&listed, tenant->name, 0))
+			n += add_quota(planner, pod->tenant, &(struct shk_asker){.tenant = tenant},
+				       &rows[n]);
+		if (pod->subtenant && shk_map_add(&listed, pod->subtenant->name, 0))
+			n += add_quota(planner, pod->tenant,
+				       &(struct shk_asker){.subtenant = pod->subtenant}, &rows[n]);
 	}
 	plan->quota = rows;
 	plan->n_quota = n;
@@ -401,7 +403,7 @@ static const struct shk_plan_quota *telling_row(const struct shk_plan *plan)
 
 		if (strcmp(row->tenant, plan->quota[0].tenant) != 0)
 			return NULL;
-		if (!limited || row->after == row->before.used)
+		if (!limited || row->subtenant || row->after == row->before.used)
 			continue;
 		if (!telling || strcmp(row->before.unit, first_unit) == 0)
 			telling = row;

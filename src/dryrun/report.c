@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "shikiri/wire/score.h"
+#include "shikiri/wire/report.h"
 
 #include "wire/report_parts.h"
 
@@ -60,6 +61,7 @@ static void put_plan_pod(const struct shk_plan_pod *pod, struct shk_json *json)
 	shk_json_string(json, "namespace", pod->namespace_);
 	shk_json_string(json, "name", pod->name);
 	shk_json_string(json, "tenant", or_empty(pod->tenant));
+	shk_report_subtenant_name(pod->subtenant ? pod->subtenant->name : NULL, json);
 	shk_json_string(json, "trustDomain", or_empty(pod->domain));
 	shk_json_int(json, "priority", pod->priority);
 	put_vector(&pod->request, json, "request");
@@ -82,6 +84,7 @@ static void put_plan_quota(const struct shk_plan_quota *quota, struct shk_json *
 {
 	shk_json_object(json, NULL);
 	shk_json_string(json, "tenant", quota->tenant);
+	shk_report_subtenant_name(quota->subtenant, json);
 	shk_json_string(json, "unit", quota->before.unit);
 	shk_json_parts(json, "used", quota->before.used);
 	shk_json_parts(json, "after", quota->after);

@@ -68,11 +68,12 @@ static bool read_keys(struct shk_exchange *x, bool ret_by[SHK_USAGE_KEY_COUNT])
 		if (!take_key((struct shk_sv){at, len}, ret_by)) {
 			shk_reply_problem(x, SHK_PROBLEM_BAD_REQUEST,
 					  "by must be a comma-separated list of tenant, namespace, "
-					  "model, profile, class and nodePool");
+					  "model, profile, class, nodePool and subtenant");
 			return false;
 		}
 		at = at[len] ? at + len + 1 : NULL;
 	}
+	ret_by[SHK_USAGE_TENANT] |= ret_by[SHK_USAGE_SUBTENANT]; /* two tenants may have one name */
 	return true;
 }
 

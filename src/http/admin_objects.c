@@ -306,7 +306,8 @@ static bool check_extent(struct shk_exchange *x, const struct shk_document *befo
 	if (before && shk_edit_only_tunes(before, after))
 		return shk_exchange_query(x, "dryRun") || shk_callers_may_tune(x, before->name);
 	shk_reply_problem(x, SHK_PROBLEM_FORBIDDEN,
-			  "a tenant admin may only change displayName and members, and lower the "
+			  "a tenant admin may only change displayName, members and the subtenants' "
+			  "default and overrides, and lower the "
 			  "quota; other changes require the role admin, which %s lacks",
 			  x->person.user);
 	return false;

@@ -1,6 +1,7 @@
 #include "handlers.h"
 
 #include "shikiri/advice/headline.h"
+#include "shikiri/wire/report.h"
 
 #include "paging.h"
 
@@ -140,6 +141,7 @@ static void write_waiting(const struct shk_explanation *pod, struct shk_json *js
 	shk_json_string(json, "namespace", pod->namespace_);
 	shk_json_string(json, "name", pod->name);
 	shk_json_string(json, "tenant", pod->tenant);
+	shk_report_subtenant_name(pod->subtenant, json);
 	shk_json_string(json, "code", pod->code);
 	write_headline(pod, json);
 	write_since(pod, json);

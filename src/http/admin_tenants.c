@@ -1,8 +1,10 @@
 #include "handlers.h"
+#include "paging.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/core/limit_check.h"
 #include "shikiri/base/names.h"
 #include "shikiri/wire/json.h"
+#include "shikiri/wire/report.h"
 #include "sight.h"
 
 static void write_mapping(struct shk_exchange *x, const struct shk_view *view, const char *name)
@@ -42,6 +44,36 @@ void shk_handle_namespace_tenant(struct shk_exchange *x)
 	}
 	edition = shk_service_edition(x->service);
 	write_mapping(x, shk_service_view(edition), name);
+	shk_service_edition_done(x->service, edition);
+}
+
+static bool is_wanted(void *context, const char *tenant)
+{
+	const char *asked = shk_exchange_query(context, "tenant");
+
+	return (!asked || shk_str_equals(asked, tenant)) && shk_exchange_sees(context, tenant);
+}
+
+void shk_handle_subtenants(struct shk_exchange *x)
+{
+	const struct shk_moment moment = {.now_s = shk_clock_wall_s()};
+	const struct shk_edition *edition;
+	const struct shk_tenant **all;
+	struct shk_page page;
+	struct shk_json json;
+	size_t n;
+
+	if (!shk_page_begin(x, &page))
+		return;
+	edition = shk_service_edition(x->service);
+	all = shk_service_subtenants(edition, is_wanted, x, &x->arena, &n);
+	shk_page_open(x, &json);
+	for (size_t i = 0; i < n; i++) {
+		if (shk_page_takes(&page, all[i]->name))
+			shk_report_subtenant(shk_service_view(edition), &moment, all[i], &x->arena,
+					     &json);
+	}
+	shk_page_close(x, &page, &json);
 	shk_service_edition_done(x->service, edition);
 }
 

@@ -42,6 +42,7 @@ void shk_handle_whoami(struct shk_exchange *x);
 
 /* admin_tenants.c */
 void shk_handle_namespace_tenant(struct shk_exchange *x);
+void shk_handle_subtenants(struct shk_exchange *x);
 void shk_handle_doors(struct shk_exchange *x);
 void shk_handle_warnings(struct shk_exchange *x);
 

@@ -135,6 +135,7 @@ const struct shk_route shk_routes[] = {
     EDIT("PATCH", "/tenants/{tenant}/quota", shk_handle_object_patch, SHK_BODY_PATCH, "Quota",
 	 TUNER),
 
+    OWN("/subtenants", shk_handle_subtenants, "tenant|limit|continue", CLUSTER),
     OWN("/whoami", shk_handle_whoami, NULL, LEDGER),
     OWN("/namespaces/{namespace}/tenant", shk_handle_namespace_tenant, NULL, CLUSTER),
     READ("/doors", shk_handle_doors, NULL, CLUSTER),

@@ -1,5 +1,7 @@
 #include "sight.h"
 
+#include <string.h>
+
 #include "shikiri/core/resource.h"
 
 static bool sees_all(const struct shk_exchange *x)
@@ -30,7 +32,9 @@ static bool has_domain(const struct shk_exchange *x, const struct shk_view *view
 		const struct shk_tenant *tenant =
 		    shk_tenancy_tenant(view->tenancy, x->rights.tenants[i].tenant);
 
-		if (tenant && shk_str_equals(tenant->domain, domain))
+		if (tenant &&
+		    (shk_str_equals(tenant->domain, domain) ||
+		     (shk_str_starts(domain, tenant->name) && domain[strlen(tenant->name)] == '/')))
 			return true;
 	}
 	return false;

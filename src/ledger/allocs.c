@@ -31,6 +31,7 @@ enum {
 	COL_GRACE,
 	COL_TOLD,
 	COL_NODE_POOL,
+	COL_SUBTENANT,
 };
 
 /* --- rows --------------------------------------------------------------------------------- */
@@ -211,6 +212,7 @@ enum shk_status shk_ledger_alloc_read(struct shk_stmt *stmt, struct shk_arena *a
 	    .model = column_copy(stmt, COL_MODEL, arena),
 	    .profile = column_copy(stmt, COL_PROFILE, arena),
 	    .node_pool = text_or_null(column_copy(stmt, COL_NODE_POOL, arena)),
+	    .subtenant = text_or_null(column_copy(stmt, COL_SUBTENANT, arena)),
 	    .charge = charge_read(stmt),
 	    .priority = shk_column_int(stmt, COL_PRIORITY),
 	    .state = shk_alloc_state_parse(shk_ledger_sql_column(stmt, COL_STATE)),
@@ -297,7 +299,7 @@ static enum shk_status alloc_insert(struct shk_ledger *ledger, const struct shk_
 		shk_sql_text(level_word(alloc->annotation)), shk_sql_int((int64_t)seq),
 		shk_sql_int(alloc->since_s), shk_sql_int(alloc->counted_s),
 		shk_sql_int(alloc->grace_s), shk_sql_int((int64_t)ledger->head.seq + 1),
-		shk_sql_text(alloc->node_pool)),
+		shk_sql_text(alloc->node_pool), shk_sql_text(alloc->subtenant)),
 	    err);
 }
 
@@ -310,6 +312,8 @@ static void account_text(struct shk_buf *out, const struct shk_alloc *alloc)
 	shk_ledger_json_member(out, "profile", alloc->profile);
 	if (alloc->node_pool)
 		shk_ledger_json_member(out, "nodePool", alloc->node_pool);
+	if (alloc->subtenant)
+		shk_ledger_json_member(out, "subtenant", alloc->subtenant);
 	shk_ledger_json_member(out, "class", shk_quota_class_name(alloc->quota_class));
 	shk_buf_printf(out, ",\"counted\":%lld,\"parts\":[", (long long)alloc->counted_s);
 	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++) {

@@ -79,15 +79,16 @@ void shk_ledger_row_columns(struct shk_buf *row, struct shk_stmt *stmt, int n)
 	}
 }
 
-/* An allocation without a pool hashes as it did before schema 5 added that last column. */
+/* An allocation hashes as it did before schemas 5 and 6 added its last columns, while they are
+ * NULL. */
 static int hashed_columns(const char *table, struct shk_stmt *stmt)
 {
 	enum { COL_NODE_POOL = 24 };
 	int n = shk_column_count(stmt);
 
-	if (n == COL_NODE_POOL + 1 && strcmp(table, "allocations") == 0 &&
-	    shk_column_type(stmt, COL_NODE_POOL) == SHK_SQL_NULL)
-		return COL_NODE_POOL;
+	while (n > COL_NODE_POOL && strcmp(table, "allocations") == 0 &&
+	       shk_column_type(stmt, n - 1) == SHK_SQL_NULL)
+		n--;
 	return n;
 }
 

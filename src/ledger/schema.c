@@ -216,12 +216,21 @@ static const char *const version_5[] = {
     NULL,
 };
 
+/* Usage has the subtenant in its class, like the pool: see SHK_CLASS_SUFFIX. */
+static const char *const version_6[] = {
+    "ALTER TABLE allocations ADD COLUMN subtenant TEXT CHECK (length(subtenant) > 0)",
+    "CREATE TRIGGER allocations_subtenant_fixed BEFORE UPDATE OF subtenant ON allocations "
+    "BEGIN SELECT RAISE(ABORT, 'only state and class of an allocation change'); END",
+    NULL,
+};
+
 static const struct shk_ledger_migration migrations[] = {
     {.sql = version_1, .changes_state = true},
     {.sql = version_2},
     {.sql = version_3},
     {.sql = version_4, .convert = shk_ledger_health_convert},
     {.sql = version_5},
+    {.sql = version_6},
 };
 
 const struct shk_ledger_schema shk_ledger_schema = {

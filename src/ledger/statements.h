@@ -15,7 +15,7 @@
 	"pod_uid, namespace, name, tenant, domain, node, model, profile, resources, devices, "     \
 	"gpu_equivalents, compute_slices, memory_gib, cost_per_hour, priority, state, "            \
 	"quota_class, isolation, annotation, seq, since_s, counted_s, grace_s, told_seq, "         \
-	"node_pool"
+	"node_pool, subtenant"
 #define SHK_COLUMNS_TOTAL                                                                          \
 	"id, day, tenant, namespace, model, profile, class, gpu_equivalents, "                     \
 	"gpu_equivalents_rest, compute_slices, compute_slices_rest, memory_gib, "                  \
@@ -29,7 +29,9 @@
 	"CASE WHEN ?1 GLOB 'Tenant/*' THEN substr(?1, 8)"                                          \
 	" WHEN ?1 GLOB 'Grant/*' AND json_valid(?2) THEN ?2 ->> '$.spec.tenant' END"
 /* The class of an account ends with its node pool, if it has one: "borrowed@lab". */
-#define SHK_AT_POOL          " || coalesce('@' || (?2 ->> 'nodePool'), '')"
+#define SHK_CLASS_SUFFIX                                                                           \
+	" || coalesce('@' || (?2 ->> 'nodePool'), '')"                                             \
+	" || coalesce('/' || (?2 ->> 'subtenant'), '')"
 #define SHK_MAX_SUM          "4611686018427387904" /* 2^62 */
 #define SHK_COLUMNS_DOCUMENT "name, uid, resource_version, created_s, body"
 #define SHK_COLUMNS_HEALTH   "node, boot_id, evidence, acknowledged, cordoned"
@@ -76,7 +78,7 @@
 		       " coalesce(?2 ->> 'from', ?2 ->> 'counted'),"                               \
 		       " ?2 ->> 'tenant', ?2 ->> 'namespace',"                                     \
 		       " ?2 ->> 'model', ?2 ->> 'profile',"                                        \
-		       " coalesce(?2 ->> 'was', ?2 ->> 'class')" SHK_AT_POOL ","                   \
+		       " coalesce(?2 ->> 'was', ?2 ->> 'class')" SHK_CLASS_SUFFIX ","              \
 		       " ?2 ->> '$.parts[0]', ?2 ->> '$.parts[1]', ?2 ->> '$.parts[2]',"           \
 		       " ?2 ->> '$.parts[3]'"                                                      \
 		       " WHERE CASE WHEN json_valid(?2)"                                           \
@@ -84,7 +86,7 @@
 		       " AND ?2 ->> 'tenant' IS NOT NULL END")                                     \
 	X(WAIT_GET,                                                                                \
 	  "SELECT ?1, ?1 - 1, ?2 ->> 'tenant', ?2 ->> 'namespace', ?2 ->> 'model',"                \
-	  " ?2 ->> 'profile', (?2 ->> 'class')" SHK_AT_POOL " || ' ' || (?2 ->> 'heldBy'),"        \
+	  " ?2 ->> 'profile', (?2 ->> 'class')" SHK_CLASS_SUFFIX " || ' ' || (?2 ->> 'heldBy'),"   \
 	  " (?2 ->> 'waited') * 5354228880, NULL, NULL, NULL"                                      \
 	  " WHERE CASE WHEN json_valid(?2) THEN ?2 ->> 'waited' > 0 END")                          \
 	X(TOTAL_GET, "SELECT " SHK_COLUMNS_TOTAL " FROM totals WHERE day = ?1 AND tenant = ?2"     \
@@ -121,7 +123,7 @@
 		      " FROM allocations WHERE pod_uid > ?1 ORDER BY pod_uid LIMIT ?2")            \
 	X(ALLOC_ADD, "INSERT INTO allocations(" SHK_COLUMNS_ALLOC ") VALUES (?1, ?2, ?3, ?4, ?5, " \
 		     "?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, "     \
-		     "?21, ?22, ?23, ?24, ?25)")                                                   \
+		     "?21, ?22, ?23, ?24, ?25, ?26)")                                              \
 	X(ALLOC_MOVE, "UPDATE allocations SET state = ?2 WHERE pod_uid = ?1")                      \
 	X(ALLOC_CLASS, "UPDATE allocations SET quota_class = ?2, counted_s = ?3, told_seq = ?4"    \
 		       " WHERE pod_uid = ?1")                                                      \

@@ -78,6 +78,7 @@ static void visit_use(const struct shk_ledger_usage *usage,
 {
 	const struct shk_ledger_use use = {
 	    .tenant = account->tenant,
+	    .subtenant = account->subtenant,
 	    .is_borrowed =
 		shk_str_equals(account->quota_class, shk_quota_class_name(SHK_CLASS_BORROWED)),
 	    .period = period,
@@ -143,7 +144,7 @@ static const char *cut_at(char *text, char separator)
 	return at + 1;
 }
 
-/* The class reads "CLASS[@POOL][ REASON]". */
+/* The class reads "CLASS[@POOL][/SUBTENANT][ REASON]". */
 static void see_name(struct shk_ledger_usage *usage, struct shk_stmt *row)
 {
 	int64_t id = shk_column_int(row, 0);
@@ -157,6 +158,7 @@ static void see_name(struct shk_ledger_usage *usage, struct shk_stmt *row)
 	account->profile = column_copy(usage, row, 4);
 	account->quota_class = class_;
 	account->held_by = cut_at(class_, ' ');
+	account->subtenant = cut_at(class_, '/');
 	account->node_pool = cut_at(class_, '@');
 }
 

@@ -14,12 +14,14 @@ static struct shk_sql_value parts_value(const struct shk_charge *charge, enum sh
 	return charge->known[unit] ? shk_sql_int(charge->parts[unit]) : shk_sql_text(NULL);
 }
 
-/* As SHK_AT_POOL makes it from a journal row. */
+/* As SHK_CLASS_SUFFIX makes it from a journal row. */
 static const char *class_of(struct shk_ledger *ledger, const struct shk_alloc *alloc)
 {
 	const char *name = shk_quota_class_name(alloc->quota_class);
 
-	return alloc->node_pool ? shk_arena_printf(&ledger->batch, "%s@%s", name, alloc->node_pool)
+	if (alloc->node_pool)
+		name = shk_arena_printf(&ledger->batch, "%s@%s", name, alloc->node_pool);
+	return alloc->subtenant ? shk_arena_printf(&ledger->batch, "%s/%s", name, alloc->subtenant)
 				: name;
 }
 

@@ -408,6 +408,12 @@ static enum shk_level wall_of(const struct shk_document *document)
 								       : SHK_LEVEL_NONE;
 }
 
+/* Its level also holds for the namespaces that a tenant isolates. */
+static const char *stated_domain(const struct shk_document *document)
+{
+	return document && document->kind == SHK_DOCUMENT_TENANT ? document->tenant.domain : "";
+}
+
 static void add_walls(const struct shk_documents_object *one,
 		      const struct shk_documents_object *other, struct shk_map *moved)
 {
@@ -416,8 +422,11 @@ static void add_walls(const struct shk_documents_object *one,
 	size_t n = list_news(one->items, one->n, other->items, other->n, news);
 
 	for (size_t i = 0; i < n; i++) {
-		if (wall_of(news[i]) !=
-		    wall_of(shk_documents_object_find(other, news[i]->kind, news[i]->name)))
+		const struct shk_document *old =
+		    shk_documents_object_find(other, news[i]->kind, news[i]->name);
+
+		if (wall_of(news[i]) != wall_of(old) ||
+		    strcmp(stated_domain(news[i]), stated_domain(old)) != 0)
 			(void)shk_map_add(moved, news[i]->name, 0); /* perhaps again */
 	}
 }

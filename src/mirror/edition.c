@@ -8,6 +8,7 @@
 #include "shikiri/core/leaving.h"
 #include "shikiri/mirror/pod_groups.h"
 #include "shikiri/mirror/storage.h"
+#include "shikiri/mirror/subtenants.h"
 
 #define KEY_SIZE     512          /* no namespace and name are longer */
 #define MOST_BUDGETS ((size_t)64) /* of a namespace: each of its pods is held against them */
@@ -23,6 +24,7 @@ static void free_edition(struct shk_object *object)
 	shk_index_fini(&edition->allocs);
 	shk_index_fini(&edition->lingers);
 	shk_index_fini(&edition->unclassed);
+	shk_index_fini(&edition->subtenants);
 	shk_index_fini(&edition->pods);
 	shk_index_fini(&edition->pod_names);
 	shk_index_fini(&edition->unassigned);
@@ -113,6 +115,7 @@ struct shk_edition *shk_edition_next(const struct shk_edition *from)
 	shk_index_copy(&edition->allocs, &from->allocs);
 	shk_index_copy(&edition->lingers, &from->lingers);
 	shk_index_copy(&edition->unclassed, &from->unclassed);
+	shk_index_copy(&edition->subtenants, &from->subtenants);
 	shk_index_copy(&edition->pods, &from->pods);
 	shk_index_copy(&edition->pod_names, &from->pod_names);
 	shk_index_copy(&edition->unassigned, &from->unassigned);
@@ -228,6 +231,7 @@ void shk_edition_show(struct shk_edition *edition)
 	view->tenancy = &edition->documents->tenancy;
 	view->policy = &edition->policy->policy;
 	view->books = &edition->books;
+	shk_edition_subtenants_show(edition);
 	view->doors = edition->doors ? &edition->doors->doors : NULL;
 	view->priority_classes = edition->documents->cluster->classes;
 	view->n_priority_classes = edition->documents->cluster->n_classes;

@@ -1,5 +1,6 @@
 #include "shikiri/mirror/kept.h"
 
+#include "shikiri/mirror/subtenants.h"
 #include "world_priv.h"
 
 /* --- keeping -------------------------------------------------------------------------------- */
@@ -37,7 +38,8 @@ static void keep_spending(struct shk_edition *kept, const struct shk_edition *ed
 	for (size_t i = 0; i < documents->n_tenants; i++) {
 		const struct shk_tenant *tenant = &documents->tenants[i];
 		const struct shk_books_tenant *found =
-		    tenant->budget.period == SHK_CALENDAR_NONE
+		    tenant->budget.period == SHK_CALENDAR_NONE &&
+			    tenant->subtenants.by == SHK_SUBTENANTS_NONE
 			? NULL
 			: shk_books_tenant(&edition->books, tenant->name);
 
@@ -57,6 +59,7 @@ struct shk_edition *shk_edition_keep(const struct shk_edition *edition)
 	keep_nodes(kept, edition);
 	keep_nominations(kept, edition);
 	keep_spending(kept, edition);
+	shk_index_copy(&kept->subtenants, &edition->subtenants);
 	shk_index_copy(&kept->allocs, &edition->allocs);
 	shk_index_copy(&kept->resource_claims, &edition->resource_claims);
 	shk_index_copy(&kept->slices, &edition->slices);
@@ -123,6 +126,7 @@ size_t shk_edition_weigh(const struct shk_edition *kept, const struct shk_editio
 		size += weigh_chunk(kept, newer, i);
 	size += shk_index_apart(&kept->allocs, &newer->allocs, ALLOC_BYTES);
 	size += shk_index_apart(&kept->resource_claims, &newer->resource_claims, ALLOC_BYTES);
+	size += shk_index_apart(&kept->subtenants, &newer->subtenants, SHK_SUBTENANT_BYTES);
 	size += shk_index_apart(&kept->slices, &newer->slices, FACTS_BYTES);
 	if (kept->directory != newer->directory)
 		size += shk_arena_size(&kept->directory->arena);

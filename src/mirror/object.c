@@ -187,6 +187,7 @@ static void copy_alloc(struct shk_block *block, const struct shk_alloc *from, st
 	to->namespace_ = shk_block_word(block, from->namespace_);
 	to->name = shk_block_text(block, from->name);
 	to->tenant = shk_block_word(block, from->tenant);
+	to->subtenant = shk_block_text(block, from->subtenant);
 	to->domain = shk_block_word(block, from->domain);
 	to->node = shk_block_word(block, from->node);
 	to->model = shk_block_word(block, from->model);

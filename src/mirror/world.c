@@ -8,6 +8,7 @@
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/leaving.h"
 #include "shikiri/mirror/pod_groups.h"
+#include "shikiri/mirror/subtenants.h"
 
 static void *must(void *memory)
 {
@@ -92,6 +93,7 @@ struct shk_edition *shk_world_publish(struct shk_world *world, uint64_t ledger_s
 
 	shk_world_review_losses(world);
 	shk_borrowing_record(&world->next->books, shk_world_settle(world), world->now_s);
+	shk_edition_subtenants_store(world->next, world->now_s);
 	claim_places(world->next);
 	edition = shk_edition_ref(world->next);
 	edition->view.version++;

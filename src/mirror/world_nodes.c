@@ -15,6 +15,17 @@ static void *must(void *memory)
 
 /* --- rules ---------------------------------------------------------------------------------- */
 
+/* Each subtenant keeps only what it has spent. */
+static void clear_subtenants(struct shk_books *books)
+{
+	struct shk_books *all = shk_books_open_subtenants(books);
+
+	for (size_t i = 0; i < all->n_tenants; i++) {
+		all->tenants[i].n_allocs = 0;
+		all->tenants[i].n_accounts = 0;
+	}
+}
+
 void shk_world_recount(struct shk_world *world)
 {
 	struct shk_edition *edition = world->next;
@@ -25,6 +36,8 @@ void shk_world_recount(struct shk_world *world)
 	shk_arena_init(&scratch, 0);
 	allocs = shk_index_all(&edition->allocs, &scratch);
 	shk_books_init(&edition->books, &edition->arena);
+	edition->books.subtenants = old.subtenants;
+	clear_subtenants(&edition->books);
 	for (size_t i = 0; i < edition->directory->n; i++)
 		shk_books_node(&edition->books, edition->nodes[i]->base, +1);
 	for (size_t i = 0; i < edition->allocs.n; i++) {
@@ -210,7 +223,8 @@ static void judge_walls(struct shk_world *world, const struct shk_documents_obje
 		const struct shk_alloc *alloc = &((struct shk_alloc_object *)allocs[i])->alloc;
 		int64_t index;
 
-		if (!shk_map_find(&moved, alloc->tenant, NULL) &&
+		if (!shk_domain_is_isolated(alloc->domain) &&
+		    !shk_map_find(&moved, alloc->tenant, NULL) &&
 		    !shk_map_find(&moved, alloc->domain, NULL))
 			continue;
 		index = shk_edition_node_index(edition, alloc->node);

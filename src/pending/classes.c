@@ -5,6 +5,7 @@
 
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/peers.h"
+#include "shikiri/core/subtenants.h"
 
 #define DECISION_WORK 32 /* the fixed cost of a decision, in node checks */
 /* Beyond these, kube-scheduler alone finds out that a pod is repelled. */
@@ -144,6 +145,7 @@ static struct pod_class *find_or_add(struct planning *p, struct shk_buf *key,
 
 struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim)
 {
+	const struct shk_tenant *subtenant = shk_planning_subtenant(p, claim->pod);
 	const struct shk_edition *edition = p->input->edition;
 	const struct shk_pod *pod = claim->pod;
 	bool with_labels = is_repelled(p, pod);
@@ -154,6 +156,8 @@ struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *cla
 
 	put_number(&key, with_labels);
 	shk_pending_class_key(claim, with_labels, &key);
+	if (subtenant && shk_subtenant_has_limits(subtenant))
+		put_text(&key, subtenant->name);
 	if (shk_edition_bar(edition, pod->uid) || shk_edition_nomination(edition, pod->uid))
 		shk_buf_printf(&key, "|%s", pod->uid);
 	return find_or_add(p, &key, &template);
@@ -254,7 +258,7 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft 
 bool shk_reason_is_lack_of_room(enum shk_reason reason)
 {
 	return shk_reason_is_curable(reason) && reason != SHK_REASON_QUOTA_CEILING &&
-	       reason != SHK_REASON_BAND_MAY_NOT_BORROW;
+	       reason != SHK_REASON_SUBTENANT_CEILING && reason != SHK_REASON_BAND_MAY_NOT_BORROW;
 }
 
 /* The CPU and quota checks come before those of the node's size, and so can hide them. */

@@ -1,68 +1,14 @@
 #include "shikiri/pending/gate.h"
 
-#include <stdlib.h>
 #include <string.h>
 
-#include "gate_trial.h"
-#include "least_charge.h"
-#include "rank.h"
+#include "gate_round.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/toll.h"
-#include "shikiri/mirror/pod_groups.h"
 
 /* Node checks in one round, shared equally by the tenants. Each may still try a few pods. */
 #define TRIAL_BUDGET  INT64_C(1000000)
 #define FEWEST_TRIALS 4
-
-struct waiter {
-	const struct shk_pod *pod;
-	struct shk_identity identity;
-	struct shk_claim claim;
-	struct group *group;        /* or NULL */
-	struct waiter *next_member; /* in queue order */
-	struct shk_alloc least;     /* its least charge, once it has been asked for */
-	const char *node;           /* in the trial */
-	bool is_ungated;
-	bool completes_group; /* some of its members are ungated, or it has started */
-	bool is_stuck;        /* it is ungated, and cannot run on the current nodes */
-	bool is_judged;
-	bool is_released; /* in this round */
-};
-
-struct group {
-	int64_t n_pending;    /* its Pending members that are ungated or wait only for our gate */
-	int64_t n_ungated;    /* of those */
-	struct waiter *first; /* of the members that have no verdict */
-	int64_t n_waiting;    /* how many of those have come up in the order */
-	const struct waiter *sample; /* its first ungated member */
-	int64_t n_like_sample;       /* ungated members with the same GPU request */
-	bool is_stuck;               /* its ungated members cannot run together */
-};
-
-/* One run of the decision. */
-struct round {
-	const struct shk_edition *edition;
-	const struct shk_view *view;
-	int64_t now_s;
-	struct shk_arena *arena;
-	struct waiter *waiters;
-	size_t n;
-	struct shk_group_census *census;
-	struct least_charges charges;
-	struct gate_trial trial;
-	int64_t n_tenants;       /* of the waiters */
-	int64_t lowest_priority; /* of the allocations */
-	struct shk_map tenants;  /* name -> index into first_alloc */
-	uint32_t *first_alloc;   /* lists of allocations by tenant: an index + 1, or 0 */
-	uint32_t *next_alloc;
-	struct shk_object **allocs;
-	struct shk_map payers; /* key of a ResourceClaim -> index into paid_by */
-	uint32_t *paid_by;     /* the number of an entry */
-	size_t cap_paid_by;
-	bool *is_admitted; /* by the number of an entry */
-	uint32_t entry;    /* the current one */
-	struct shk_gate_verdicts verdicts;
-};
 
 /* Of one unit. */
 struct balance {
@@ -74,8 +20,9 @@ struct balance {
 	const struct shk_pod *largest_pending;
 };
 
-/* One tenant's ceilings. */
+/* One tenant's or subtenant's ceilings. */
 struct account {
+	const char *name;
 	const struct shk_identity *identity;
 	struct waiter *waiters; /* the first of the tenant's */
 	struct shk_limits limits;
@@ -96,149 +43,33 @@ struct entry {
 	bool may_preempt;
 };
 
-/* --- the pods --------------------------------------------------------------------------------- */
-
-static bool waits(const struct shk_edition *edition, const struct shk_pod *pod)
-{
-	return !pod->deleting && !shk_pod_is_ended(pod) && !shk_edition_alloc(edition, pod->uid) &&
-	       (pod->has_quota_gate || (!pod->gated && shk_pod_is_managed(pod, &edition->view)));
-}
-
-/* Not shk_pending_list: admission also gates pods whose ResourceClaims turn out to have no GPUs. */
-static void find_waiters(struct round *round, struct shk_object *const *unassigned, size_t n,
-			 const struct shk_index *released)
-{
-	round->waiters = SHK_NEW_ARRAY(round->arena, n, struct waiter);
-	for (size_t i = 0; i < n; i++) {
-		const struct shk_pod *pod = &((const struct shk_pod_object *)unassigned[i])->pod;
-
-		if (!waits(round->edition, pod))
-			continue;
-
-		struct waiter *waiter = &round->waiters[round->n++];
-
-		waiter->pod = pod;
-		waiter->is_ungated = !pod->has_quota_gate || pod->is_ungating ||
-				     (released && shk_index_get(released, pod->uid));
-		waiter->identity = shk_tenancy_identify(round->view->tenancy, round->view->policy,
-							pod->namespace_, pod->uid, round->arena);
-		shk_claim_build(round->view, pod, round->arena, &waiter->claim);
-	}
-}
-
-/* Another gate may hold a pod for long, so the pod uses no quota until only ours is left. */
-static enum shk_gated_by own_obstacle(const struct round *round, const struct waiter *waiter)
-{
-	if (!shk_str_equals(waiter->pod->gate, SHK_QUOTA_GATE))
-		return SHK_GATED_BY_OTHER_GATE;
-	for (size_t i = 0; i < waiter->pod->n_claims; i++) {
-		if (!shk_pod_claim(round->view, waiter->pod, i))
-			return SHK_GATED_BY_CLAIM;
-	}
-	return SHK_GATED_BY_NOTHING;
-}
-
-static void find_groups(struct round *round)
-{
-	struct group *groups = SHK_NEW_ARRAY(round->arena, round->n, struct group);
-	struct shk_map index;
-
-	shk_map_init(&index, round->arena, 0);
-	for (size_t i = 0; i < round->n; i++) {
-		struct waiter *waiter = &round->waiters[i];
-		const char *key = waiter->claim.managed
-				      ? shk_pod_gang_key(round->view, waiter->pod, round->arena)
-				      : NULL;
-		uint32_t at = (uint32_t)index.n;
-
-		if (!key)
-			continue;
-		if (!shk_map_add(&index, key, at))
-			(void)shk_map_find(&index, key, &at); /* is there */
-		waiter->group = &groups[at];
-		waiter->group->n_ungated += waiter->is_ungated;
-		waiter->group->n_pending += waiter->is_ungated || !own_obstacle(round, waiter);
-	}
-	if (index.n > 0)
-		round->census =
-		    shk_edition_group_census(round->edition, round->now_s, round->arena);
-}
-
-static struct shk_group_count count_group(const struct round *round, const struct waiter *waiter)
-{
-	return shk_group_census_count(round->census, waiter->pod,
-				      shk_pod_group_size(round->view, waiter->pod),
-				      waiter->group->n_pending);
-}
-
-/* How many more members the pod's group needs. At most 0: the pod is an entry of its own. */
-static int64_t members_needed(const struct round *round, const struct waiter *waiter)
-{
-	return waiter->group ? count_group(round, waiter).n_missing - waiter->group->n_ungated : 0;
-}
-
-/* Ungated pods are counted first. The rest of a partly ungated group comes next. */
-static int stage(const struct waiter *waiter)
-{
-	if (waiter->is_ungated)
-		return 0;
-	return waiter->completes_group ? 1 : 2;
-}
-
-static int by_turn(const void *a, const void *b)
-{
-	const struct waiter *x = a;
-	const struct waiter *y = b;
-	int order = strcmp(x->identity.tenant_name, y->identity.tenant_name);
-
-	if (order == 0)
-		order = stage(x) - stage(y);
-	return order != 0 ? order
-			  : compare_ranks(rank_of_claim(&x->claim), rank_of_claim(&y->claim));
-}
-
-static void sort_waiters(struct round *round)
-{
-	for (size_t i = 0; i < round->n; i++) {
-		struct waiter *waiter = &round->waiters[i];
-
-		waiter->completes_group =
-		    members_needed(round, waiter) > 0 &&
-		    (waiter->group->n_ungated > 0 || count_group(round, waiter).has_started);
-	}
-	qsort(round->waiters, round->n, sizeof *round->waiters, by_turn);
-	for (size_t i = round->n; i-- > 0;) {
-		struct waiter *waiter = &round->waiters[i];
-
-		if (waiter->group && !waiter->is_ungated && !own_obstacle(round, waiter)) {
-			waiter->next_member = waiter->group->first;
-			waiter->group->first = waiter;
-		}
-	}
-}
-
 /* --- ceilings --------------------------------------------------------------------------------- */
+
+static void link_alloc(struct round *round, const char *name, size_t link)
+{
+	uint32_t at = shk_map_number(&round->tenants, name);
+
+	round->next_alloc[link] = round->first_alloc[at];
+	round->first_alloc[at] = (uint32_t)link + 1;
+}
 
 static void index_allocs(struct round *round)
 {
 	size_t n = round->edition->allocs.n;
 
 	round->allocs = shk_index_all(&round->edition->allocs, round->arena);
-	round->first_alloc = SHK_NEW_ARRAY(round->arena, n, uint32_t);
-	round->next_alloc = SHK_NEW_ARRAY(round->arena, n, uint32_t);
+	round->first_alloc = SHK_NEW_ARRAY(round->arena, 2 * n, uint32_t);
+	round->next_alloc = SHK_NEW_ARRAY(round->arena, 2 * n, uint32_t);
 	shk_map_init(&round->tenants, round->arena, 0);
 	for (size_t i = 0; i < n; i++) {
 		const struct shk_alloc *alloc =
 		    &((struct shk_alloc_object *)round->allocs[i])->alloc;
-		const char *tenant = alloc->tenant;
-		uint32_t at = (uint32_t)round->tenants.n;
 
 		if (i == 0 || alloc->priority < round->lowest_priority)
 			round->lowest_priority = alloc->priority;
-		if (!shk_map_add(&round->tenants, tenant, at))
-			(void)shk_map_find(&round->tenants, tenant, &at); /* is there */
-		round->next_alloc[i] = round->first_alloc[at];
-		round->first_alloc[at] = (uint32_t)i + 1;
+		link_alloc(round, alloc->tenant, 2 * i);
+		if (alloc->subtenant)
+			link_alloc(round, alloc->subtenant, 2 * i + 1);
 	}
 }
 
@@ -275,11 +106,11 @@ static void count_preemptible(const struct round *round, struct account *account
 	account->priority = priority;
 	for (size_t i = 0; i < account->limits.n; i++)
 		account->balances[i].preemptible = 0;
-	if (!shk_map_find(&round->tenants, account->identity->tenant_name, &at))
+	if (!shk_map_find(&round->tenants, account->name, &at))
 		return;
 	for (at = round->first_alloc[at]; at > 0; at = round->next_alloc[at - 1]) {
 		const struct shk_alloc *alloc =
-		    &((struct shk_alloc_object *)round->allocs[at - 1])->alloc;
+		    &((struct shk_alloc_object *)round->allocs[(at - 1) / 2])->alloc;
 
 		if (!shk_toll_is_due(shk_toll_of(&payee, alloc)))
 			continue;
@@ -304,17 +135,26 @@ static bool pays_for(void *context, const char *key)
 	return true;
 }
 
+/* account NULL: it has no limits. */
+static size_t count_limits(const struct account *account)
+{
+	return account ? account->limits.n : 0;
+}
+
 static void ask(struct round *round, struct account *account, struct waiter *waiter)
 {
+	struct account *own = waiter->subaccount;
+
 	waiter->least = least_charge(&round->charges, &waiter->claim, pays_for, round);
 	for (size_t i = 0; i < account->limits.n; i++)
 		add(&account->balances[i].asked, take(account, i, &waiter->least));
+	for (size_t i = 0; i < count_limits(own); i++)
+		add(&own->balances[i].asked, take(own, i, &waiter->least));
 }
 
-static void close_entry(struct round *round, struct account *account, const struct waiter *first,
-			bool is_admitted)
+static void close_balances(struct account *account, const struct waiter *first, bool is_admitted)
 {
-	for (size_t i = 0; i < account->limits.n; i++) {
+	for (size_t i = 0; i < count_limits(account); i++) {
 		struct balance *balance = &account->balances[i];
 		int64_t parts = is_admitted ? balance->asked : 0;
 
@@ -326,6 +166,15 @@ static void close_entry(struct round *round, struct account *account, const stru
 		}
 		balance->asked = 0;
 	}
+}
+
+static void close_entry(struct round *round, struct account *account, const struct entry *entry,
+			bool is_admitted)
+{
+	close_balances(account, entry->first, is_admitted);
+	for (const struct waiter *member = entry->first; member != entry->end;
+	     member = member->next_member)
+		close_balances(member->subaccount, member, is_admitted);
 	round->is_admitted[round->entry++] = is_admitted;
 }
 
@@ -364,6 +213,27 @@ static struct shk_gate_verdict check_ceilings(const struct round *round, struct 
 	return (struct shk_gate_verdict){.by = SHK_GATED_BY_NOTHING};
 }
 
+static struct shk_gate_verdict check_subtenants(const struct round *round,
+						const struct entry *entry)
+{
+	for (const struct waiter *member = entry->first; member != entry->end;
+	     member = member->next_member) {
+		const struct shk_tenant *subtenant = member->identity.subtenant;
+		struct shk_gate_verdict verdict = {
+		    .by = SHK_GATED_BY_BUDGET,
+		    .unit = shk_books_spent_budget(round->view->books, subtenant, round->now_s)};
+
+		if (!subtenant)
+			break;
+		if (!verdict.unit)
+			verdict = check_ceilings(round, member->subaccount, entry);
+		verdict.subtenant = subtenant->name;
+		if (verdict.by)
+			return verdict;
+	}
+	return (struct shk_gate_verdict){.by = SHK_GATED_BY_NOTHING};
+}
+
 /* --- ungated pods that cannot run ------------------------------------------------------------- */
 
 static bool asks_the_same(const struct shk_vector *a, const struct shk_vector *b)
@@ -395,13 +265,19 @@ static void find_stuck(struct round *round, const struct account *account, struc
 	struct group *group = waiter->group;
 
 	waiter->is_stuck = !can_run(round, account, waiter, 1);
-	if (!group || group->is_stuck || members_needed(round, waiter) < 0)
+	if (!group || group->is_stuck || gate_members_needed(round, waiter) < 0)
 		return;
 	if (!group->sample)
 		group->sample = waiter;
 	group->n_like_sample +=
 	    asks_the_same(&group->sample->claim.resources, &waiter->claim.resources);
 	group->is_stuck = waiter->is_stuck;
+}
+
+static void add_stuck(struct account *account, const struct waiter *waiter)
+{
+	for (size_t i = 0; waiter->is_stuck && i < count_limits(account); i++)
+		add(&account->balances[i].stuck, take(account, i, &waiter->least));
 }
 
 /* The tenant's ungated pods come before the one that is judged. */
@@ -418,8 +294,8 @@ static void count_stuck(struct round *round, struct account *account)
 		if (group && group->sample == waiter && !group->is_stuck)
 			group->is_stuck = !can_run(round, account, waiter, group->n_like_sample);
 		waiter->is_stuck |= group && group->is_stuck;
-		for (size_t i = 0; waiter->is_stuck && i < account->limits.n; i++)
-			add(&account->balances[i].stuck, take(account, i, &waiter->least));
+		add_stuck(account, waiter);
+		add_stuck(waiter->subaccount, waiter);
 	}
 }
 
@@ -453,14 +329,26 @@ static bool place_entry(struct round *round, const struct entry *entry)
 	return false;
 }
 
+static bool fits_without_stuck(const struct account *account)
+{
+	for (size_t i = 0; i < count_limits(account); i++) {
+		if (excess_of(account, i) > account->balances[i].stuck)
+			return false;
+	}
+	return true;
+}
+
 /* An ungated pod that cannot run still counts, because an autoscaler may add a node for it. But it
  * holds back no entry that could start now. */
 static bool passes_stuck_pods(struct round *round, struct account *account,
 			      const struct entry *entry)
 {
 	count_stuck(round, account);
-	for (size_t i = 0; i < account->limits.n; i++) {
-		if (excess_of(account, i) > account->balances[i].stuck)
+	if (!fits_without_stuck(account))
+		return false;
+	for (const struct waiter *member = entry->first; member != entry->end;
+	     member = member->next_member) {
+		if (!fits_without_stuck(member->subaccount))
 			return false;
 	}
 	place_admitted(round, account, entry->first);
@@ -569,8 +457,10 @@ static void record(struct round *round, struct waiter *waiter, struct shk_gate_v
 static struct shk_gate_verdict check_limits(struct round *round, struct account *account,
 					    const struct entry *entry)
 {
-	struct shk_gate_verdict verdict = check_ceilings(round, account, entry);
+	struct shk_gate_verdict verdict = check_subtenants(round, entry);
 
+	if (!verdict.by)
+		verdict = check_ceilings(round, account, entry);
 	if (verdict.pending && passes_stuck_pods(round, account, entry))
 		return (struct shk_gate_verdict){.by = SHK_GATED_BY_NOTHING};
 	if (!verdict.by && would_get_kept_gpus(round, account, entry))
@@ -582,7 +472,7 @@ static struct shk_gate_verdict check_limits(struct round *round, struct account 
  * group, and are single pods once it is ungated. */
 static void judge_entry(struct round *round, struct account *account, struct waiter *first)
 {
-	int64_t needed = members_needed(round, first);
+	int64_t needed = gate_members_needed(round, first);
 	struct shk_gate_verdict verdict = check_tenant(round, &first->identity);
 	struct entry entry = {.first = first, .end = first, .may_preempt = true};
 
@@ -596,7 +486,7 @@ static void judge_entry(struct round *round, struct account *account, struct wai
 		verdict.by = SHK_GATED_BY_GROUP;
 	if (!verdict.by)
 		verdict = check_limits(round, account, &entry);
-	close_entry(round, account, first, !verdict.by);
+	close_entry(round, account, &entry, !verdict.by);
 	if (needed > 0 && verdict.by)
 		entry.end = NULL;
 	else if (needed > 0)
@@ -610,7 +500,7 @@ static void judge_member(struct round *round, struct account *account, struct wa
 {
 	struct group *group = member->group;
 
-	if (++group->n_waiting < members_needed(round, group->first) && member->next_member)
+	if (++group->n_waiting < gate_members_needed(round, group->first) && member->next_member)
 		return;
 	judge_entry(round, account, group->first);
 	group->first = member->next_member;
@@ -621,12 +511,12 @@ static void judge(struct round *round, struct account *account, struct waiter *w
 {
 	if (waiter->is_ungated) {
 		ask(round, account, waiter);
-		close_entry(round, account, waiter, true);
+		close_entry(round, account, &(struct entry){.first = waiter}, true);
 		return;
 	}
 
 	enum shk_gated_by by =
-	    waiter->claim.managed ? own_obstacle(round, waiter) : SHK_GATED_BY_NOTHING;
+	    waiter->claim.managed ? gate_own_obstacle(round, waiter) : SHK_GATED_BY_NOTHING;
 
 	if (by || !waiter->claim.managed)
 		record(round, waiter, (struct shk_gate_verdict){.by = by});
@@ -642,14 +532,41 @@ static bool opens_tenant(const struct round *round, size_t i)
 				round->waiters[i].identity.tenant_name) != 0;
 }
 
+static void open_limits(const struct round *round, struct account *account, struct shk_asker asker)
+{
+	shk_limits_build_own(round->view, &(struct shk_moment){.now_s = round->now_s}, &asker,
+			     round->arena, &account->limits);
+	account->balances = SHK_NEW_ARRAY(round->arena, account->limits.n, struct balance);
+}
+
+static void open_subaccounts(struct round *round)
+{
+	struct shk_map firsts; /* name -> index of its first waiter */
+
+	shk_map_init(&firsts, round->arena, 0);
+	for (uint32_t i = 0; i < round->n; i++) {
+		struct waiter *waiter = &round->waiters[i];
+		const struct shk_tenant *subtenant = waiter->identity.subtenant;
+		uint32_t first = i;
+
+		if (subtenant && shk_map_add(&firsts, subtenant->name, i)) {
+			waiter->subaccount = SHK_NEW(round->arena, struct account);
+			waiter->subaccount->name = subtenant->name;
+			waiter->subaccount->identity = &waiter->identity;
+			open_limits(round, waiter->subaccount,
+				    (struct shk_asker){.subtenant = subtenant});
+		} else if (subtenant && shk_map_find(&firsts, subtenant->name, &first)) {
+			waiter->subaccount = round->waiters[first].subaccount;
+		}
+	}
+}
+
 static struct account open_account(struct round *round, struct waiter *first)
 {
-	struct account account = {.identity = &first->identity, .waiters = first};
+	struct account account = {
+	    .name = first->identity.tenant_name, .identity = &first->identity, .waiters = first};
 
-	shk_limits_build_own(round->view, &(struct shk_moment){.now_s = round->now_s},
-			     &(struct shk_asker){.tenant = first->identity.tenant}, round->arena,
-			     &account.limits);
-	account.balances = SHK_NEW_ARRAY(round->arena, account.limits.n, struct balance);
+	open_limits(round, &account, (struct shk_asker){.tenant = first->identity.tenant});
 	round->trial.budget =
 	    TRIAL_BUDGET / round->n_tenants + FEWEST_TRIALS * (int64_t)round->view->n_nodes;
 	return account;
@@ -675,10 +592,9 @@ struct shk_gate_verdicts shk_gate_decide(const struct shk_edition *edition, int6
 	shk_map_init(&round.verdicts.by_uid, arena, 0);
 	if (!has_gated_pods(unassigned, edition->unassigned.n))
 		return round.verdicts;
-	find_waiters(&round, unassigned, edition->unassigned.n, released);
+	gate_list_waiters(&round, unassigned, edition->unassigned.n, released);
 	index_allocs(&round);
-	find_groups(&round);
-	sort_waiters(&round);
+	open_subaccounts(&round);
 	least_charges_init(&round.charges, round.view, arena);
 	shk_map_init(&round.payers, arena, 0);
 	round.is_admitted = SHK_NEW_ARRAY(arena, round.n, bool);

@@ -3,15 +3,21 @@
 
 #include "shikiri/base/units.h"
 
+static const char *tell_whose(const struct shk_gate_verdict *verdict, struct shk_arena *arena)
+{
+	return verdict->subtenant ? shk_arena_printf(arena, "subtenant %s", verdict->subtenant)
+				  : shk_arena_printf(arena, "tenant %s", verdict->tenant);
+}
+
 static const char *tell_ceiling(const struct shk_gate_verdict *verdict, struct shk_arena *arena)
 {
 	char text[3][32];
 
 	return shk_arena_printf(
 	    arena,
-	    "tenant %s has a ceiling of %s %s. Its running and ungated pods use %s, and %s needs "
+	    "%s has a ceiling of %s %s. Its running and ungated pods use %s, and %s needs "
 	    "%s",
-	    verdict->tenant, shk_parts_print(verdict->ceiling, text[0], sizeof text[0]),
+	    tell_whose(verdict, arena), shk_parts_print(verdict->ceiling, text[0], sizeof text[0]),
 	    verdict->unit, shk_parts_print(verdict->used, text[1], sizeof text[1]),
 	    verdict->pod->group ? "the pod or its group" : "the pod",
 	    shk_parts_print(verdict->asked, text[2], sizeof text[2]));
@@ -30,8 +36,8 @@ static const char *tell_cause(const struct shk_gate_verdict *verdict, struct shk
 	case SHK_GATED_BY_SUSPENSION:
 		return shk_arena_printf(arena, "tenant %s is suspended", verdict->tenant);
 	case SHK_GATED_BY_BUDGET:
-		return shk_arena_printf(arena, "tenant %s has spent its %s budget", verdict->tenant,
-					verdict->unit);
+		return shk_arena_printf(arena, "%s has spent its %s budget",
+					tell_whose(verdict, arena), verdict->unit);
 	case SHK_GATED_BY_CEILING:
 		if (!verdict->pending)
 			return tell_ceiling(verdict, arena);

@@ -137,6 +137,8 @@ static enum shk_behind compare_with(const struct leaders *ahead, const struct en
 		return SHK_BEHIND_PRIORITY;
 	if (other && other->share < entry->share)
 		return SHK_BEHIND_FAIR_SHARE;
+	if (entry->was_overtaken)
+		return SHK_BEHIND_SUBTENANT_SHARE;
 	return ahead->last ? SHK_BEHIND_AGE : SHK_BEHIND_NOTHING;
 }
 

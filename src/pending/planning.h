@@ -50,6 +50,7 @@ struct entry {
 	int64_t started_s;          /* when the first of the running members was bound */
 	int64_t parts;              /* GPU-equivalents; an estimate until it has a turn */
 	double share;               /* of its tenant, at its position */
+	double subtenant_share;     /* likewise; 0 without subtenants */
 	size_t n_ahead;             /* of the plan's asides */
 	const struct entry *keeper; /* of its tenant, and ahead: it keeps quota from this entry */
 	const struct shk_alloc **kept; /* by member: the charges that this entry would keep */
@@ -57,15 +58,16 @@ struct entry {
 	bool is_partial; /* a group that has started, and has not stalled */
 	bool is_first;   /* such a group, an infrastructure pod, or it has a hold or a nomination */
 	bool was_queued; /* it backs off with its tenant, although kube-scheduler would place it */
-	bool is_settled; /* no later pass looks at it */
-	bool is_budgeted; /* the tenant's budget has been asked, */
-	bool is_skipped;  /* and had no room for it in this plan */
+	bool was_overtaken; /* by a younger entry, whose subtenant has a smaller share */
+	bool is_settled;    /* no later pass looks at it */
+	bool is_budgeted;   /* the tenant's budget has been asked, */
+	bool is_skipped;    /* and had no room for it in this plan */
 };
 
 struct tenant {
 	const char *name;
 	uint32_t number;
-	struct entry *entries; /* by priority, then age */
+	struct entry *entries; /* by priority, subtenant share and age */
 	size_t n;
 	struct shk_fair_share share;
 	int64_t debt_ms; /* lapses move this time into the future */
@@ -194,6 +196,10 @@ struct planning {
 	struct open_node *open_nodes; /* reserved, but open to backfill */
 	size_t n_open_nodes;
 	size_t cap_open_nodes;
+	struct shk_limits **subtenant_limits; /* by member, with the entitled so far; or NULL */
+	struct shk_limits **subtenant_list;   /* each of those once, by its number */
+	struct shk_map subtenant_numbers;
+	bool has_subtenants; /* any tenant */
 	int64_t reserved_parts;
 	bool has_reserving; /* an entry that is no partly bound group */
 };
@@ -227,6 +233,21 @@ void shk_order_visit(struct planning *p, bool (*selects)(const struct entry *ent
 		     void (*visit)(struct planning *p, struct entry *entry));
 /* Sets the position of each entry, and why it is behind. */
 void shk_order_number(struct planning *p);
+
+/* --- subtenants.c --- */
+
+/* Before the entries are gathered. */
+void shk_subtenants_begin(struct planning *p);
+/* After that, and before anything points to an entry: it moves them within each tenant. */
+void shk_subtenants_order(struct planning *p);
+/* Or NULL. */
+const struct shk_tenant *shk_planning_subtenant(struct planning *p, const struct shk_pod *pod);
+/* These three are about the ceilings of the members' subtenants. */
+void shk_member_count(const struct planning *p, const struct shk_member *member,
+		      struct shk_alloc charge, int sign);
+bool shk_member_is_under_ceilings(const struct planning *p, const struct shk_member *member,
+				  const struct shk_alloc *cost);
+bool shk_entry_exceeds_subtenant(struct planning *p, const struct entry *entry);
 
 /* --- classes.c --- */
 

@@ -65,22 +65,30 @@ static void move_search_on(struct planning *p, struct tenant *tenant)
 
 /* --- guarantees ------------------------------------------------------------------------------- */
 
-static const struct shk_alloc *cost_inside(const struct tenant *tenant,
-					   const struct pod_class *class_)
+/* What a subtenant may not use must not take the guarantee from the others. */
+static const struct shk_alloc *cost_inside(const struct planning *p,
+					   const struct shk_member *member)
 {
+	const struct pod_class *class_ = class_of(p, member);
+
 	for (size_t i = 0; i < class_->n_costs; i++) {
-		if (shk_quota_is_inside(&tenant->limits, &class_->costs[i]))
+		if (shk_quota_is_inside(&entry_of(member)->tenant->limits, &class_->costs[i]) &&
+		    shk_member_is_under_ceilings(p, member, &class_->costs[i]))
 			return &class_->costs[i];
 	}
 	return NULL;
 }
 
-static void count_charge(struct tenant *tenant, const struct shk_alloc *alloc, int sign)
+static void count_charge(const struct planning *p, const struct shk_member *member,
+			 const struct shk_alloc *alloc, int sign)
 {
+	struct tenant *tenant = entry_of(member)->tenant;
 	struct shk_alloc charge = *alloc;
 
 	charge.tenant = tenant->name;
+	charge.subtenant = NULL;
 	shk_limits_shift(&tenant->limits, &charge, sign);
+	shk_member_count(p, member, charge, sign);
 }
 
 /* Whether the members fit in what is left of the guarantee: with the charges of their turns, or
@@ -95,13 +103,13 @@ static bool fits_guarantee(struct planning *p, const struct entry *entry, bool k
 	for (; n < entry->pub.n_members; n++) {
 		const struct shk_member *member = &entry->members[n];
 
-		costs[n] = member->turn ? member->turn : cost_inside(tenant, class_of(p, member));
+		costs[n] = member->turn ? member->turn : cost_inside(p, member);
 		if (!costs[n] || !shk_quota_is_inside(&tenant->limits, costs[n]))
 			break;
-		count_charge(tenant, costs[n], +1);
+		count_charge(p, member, costs[n], +1);
 	}
 	for (size_t i = 0; i < n && (!keeps || n < entry->pub.n_members); i++)
-		count_charge(tenant, costs[i], -1);
+		count_charge(p, &entry->members[i], costs[i], -1);
 	return n == entry->pub.n_members;
 }
 
@@ -185,6 +193,13 @@ static bool block(struct planning *p, struct entry *entry)
 	return entry->pub.reservation.n > 0;
 }
 
+/* An entry that its subtenant's ceiling holds back keeps no quota from the other subtenants. */
+static void keep_quota(struct planning *p, struct entry *entry)
+{
+	if (!shk_entry_exceeds_subtenant(p, entry))
+		shk_kept_quota_claim_early(p, entry);
+}
+
 /* --- the passes ------------------------------------------------------------------------------- */
 
 static bool is_open(const struct entry *entry)
@@ -237,7 +252,7 @@ static void serve_entitled(struct planning *p, struct entry *entry)
 		return;
 	shk_entry_examine(p, entry);
 	if (!fits_guarantee(p, entry, false)) {
-		shk_kept_quota_claim_early(p, entry);
+		keep_quota(p, entry);
 		return;
 	}
 	entry->pub.is_entitled = true;
@@ -272,7 +287,7 @@ static void serve_borrower(struct planning *p, struct entry *entry)
 		line_up(p, entry);
 		offer_turn(p, entry);
 	} else if (!entry->pub.is_entitled && !block(p, entry)) {
-		shk_kept_quota_claim_early(p, entry);
+		keep_quota(p, entry);
 	}
 }
 
@@ -301,8 +316,8 @@ static void serve_last(struct planning *p, struct entry *entry)
 static void open_tenant(struct planning *p, struct tenant *tenant)
 {
 	const struct shk_pending_plan *previous = p->input->previous;
-	const struct shk_asker asker = {shk_tenancy_tenant(p->view->tenancy, tenant->name), 0,
-					NULL};
+	const struct shk_asker asker = {.tenant =
+					    shk_tenancy_tenant(p->view->tenancy, tenant->name)};
 	uint32_t at;
 
 	shk_limits_build_own(p->view, &(struct shk_moment){.now_s = p->moment.now_s}, &asker,

@@ -104,10 +104,23 @@ static enum shk_status read_eras(struct rebuild *rebuild, struct shk_ledger *led
 	return status;
 }
 
+static void add_subtenant_use(struct rebuild *rebuild, const struct shk_ledger_use *use)
+{
+	struct shk_period period = use->period;
+
+	if (period.from_s < rebuild->period.from_s)
+		period.from_s = rebuild->period.from_s;
+	if (period.from_s < period.to_s)
+		shk_borrowing_add(&shk_books_spending(rebuild->books, use->subtenant)->borrowing,
+				  rebuild->view->policy, use->parts, period, rebuild->period.to_s);
+}
+
 static void add_use(void *context, const struct shk_ledger_use *use)
 {
 	struct rebuild *rebuild = context;
 
+	if (use->subtenant)
+		add_subtenant_use(rebuild, use);
 	for (const struct era *era = *first_era(rebuild, use->tenant); era; era = era->later) {
 		int64_t end_s = era->later ? era->later->from_s : rebuild->period.to_s;
 		const struct shk_period overlap = {
@@ -129,6 +142,7 @@ static void add_live_uses(struct rebuild *rebuild, const struct shk_edition *edi
 		const struct shk_alloc *alloc = &((struct shk_alloc_object *)all[i])->alloc;
 		const struct shk_ledger_use use = {
 		    .tenant = alloc->tenant,
+		    .subtenant = alloc->subtenant,
 		    .is_borrowed = alloc->quota_class == SHK_CLASS_BORROWED,
 		    .period = {alloc->counted_s, rebuild->period.to_s},
 		    .parts = alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS],
@@ -137,6 +151,12 @@ static void add_live_uses(struct rebuild *rebuild, const struct shk_edition *edi
 		if (alloc->charge.known[SHK_UNIT_GPU_EQUIVALENTS])
 			add_use(rebuild, &use);
 	}
+}
+
+static void forget_history(struct shk_books *books)
+{
+	for (size_t i = 0; i < books->n_tenants; i++)
+		books->tenants[i].spent.borrowing = (struct shk_borrowing){.at_s = 0};
 }
 
 enum shk_status shk_borrowing_load(struct shk_world *world, const struct shk_env *env,
@@ -150,8 +170,8 @@ enum shk_status shk_borrowing_load(struct shk_world *world, const struct shk_env
 	};
 	enum shk_status status;
 
-	for (size_t i = 0; i < rebuild.books->n_tenants; i++)
-		rebuild.books->tenants[i].spent.borrowing = (struct shk_borrowing){.at_s = 0};
+	forget_history(rebuild.books);
+	forget_history(shk_books_open_subtenants(rebuild.books));
 	if (view->policy->queue.half_life_ms == 0)
 		return SHK_OK;
 	shk_map_init(&rebuild.index, &rebuild.arena, 0);

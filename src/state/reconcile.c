@@ -12,6 +12,7 @@
 #include "spending.h"
 #include "repartitions.h"
 #include "shared_claims.h"
+#include "subtenants.h"
 
 #define WRITES_PER_TRANSACTION ((size_t)10000)
 
@@ -211,6 +212,17 @@ static void assign(struct shk_world *world, const struct shk_pod_object *pod, co
 	shk_object_unref(&bound->head);
 }
 
+/* Returns whether anything was added. The tenant may have got its subtenants during this start. */
+static bool complete(struct pass *pass, struct shk_alloc *alloc)
+{
+	bool is_amended = shk_alloc_complete(&pass->world->next->view, &pass->scratch, alloc);
+
+	if (alloc->subtenant)
+		return is_amended;
+	alloc->subtenant = shk_subtenants_find(pass->world->next, alloc, &pass->scratch);
+	return is_amended || alloc->subtenant;
+}
+
 static enum shk_status take_row(struct pass *pass, const struct shk_alloc *row,
 				struct shk_error *err)
 {
@@ -230,7 +242,7 @@ static enum shk_status take_row(struct pass *pass, const struct shk_alloc *row,
 			status =
 			    shk_ledger_alloc_move(pass->env->ledger, row->uid, kept.state, err);
 	}
-	if (!status && shk_alloc_complete(&pass->world->next->view, &pass->scratch, &kept)) {
+	if (!status && complete(pass, &kept)) {
 		status = will_write(pass, err);
 		if (!status)
 			status = shk_ledger_alloc_amend(pass->env->ledger, &kept, err);

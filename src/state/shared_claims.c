@@ -22,8 +22,8 @@ static const struct shk_alloc **allocs_on(struct shk_world *world, const char *n
 	return allocs;
 }
 
-static enum shk_status recharge(struct shk_world *world, const struct shk_env *env,
-				struct shk_alloc alloc, struct shk_error *err)
+enum shk_status shk_charges_replace(struct shk_world *world, const struct shk_env *env,
+				    struct shk_alloc alloc, struct shk_error *err)
 {
 	/* Restating the class records the usage so far, at the old charge. */
 	enum shk_status status =
@@ -51,7 +51,7 @@ enum shk_status shk_charges_move(struct shk_world *world, const struct shk_env *
 	payments = shk_claims_assign_oldest(allocs, n, &scratch);
 	for (size_t i = 0; i < n && !status; i++) {
 		if (payments[i].alloc != allocs[i])
-			status = recharge(world, env, *payments[i].alloc, err);
+			status = shk_charges_replace(world, env, *payments[i].alloc, err);
 	}
 	shk_arena_fini(&scratch);
 	return status;

@@ -2,12 +2,32 @@
 
 /* --- from the ledger -------------------------------------------------------------------------- */
 
+static void credit_account(struct shk_meter *meters, const struct shk_ledger_account *account,
+			   enum shk_calendar calendar, int64_t now_s)
+{
+	static const enum shk_unit units[SHK_SPENDING_COUNT] = {SHK_UNIT_GPU_EQUIVALENTS,
+								SHK_UNIT_COST_PER_HOUR};
+
+	/* Waiting costs nothing. */
+	for (int what = 0; !account->held_by && what < SHK_SPENDING_COUNT; what++) {
+		shk_meter_run(&meters[what], now_s);
+		shk_meter_credit(&meters[what], calendar, &account->used[units[what]]);
+	}
+}
+
+static bool has_used(const struct shk_ledger_account *account)
+{
+	const struct shk_hours nothing = {0, 0};
+
+	return shk_hours_compare(&account->used[SHK_UNIT_GPU_EQUIVALENTS], &nothing) != 0 ||
+	       shk_hours_compare(&account->used[SHK_UNIT_COST_PER_HOUR], &nothing) != 0;
+}
+
 /* What ended in the running month or week. */
 static enum shk_status credit(struct shk_world *world, const struct shk_env *env,
 			      enum shk_calendar calendar, struct shk_error *err)
 {
-	static const enum shk_unit units[SHK_SPENDING_COUNT] = {SHK_UNIT_GPU_EQUIVALENTS,
-								SHK_UNIT_COST_PER_HOUR};
+	struct shk_books *books = &world->next->books;
 	const struct shk_period period = shk_calendar_period(calendar, env->now_s);
 	struct shk_ledger_usage *usage =
 	    shk_ledger_usage_new(env->ledger, &period, shk_ledger_seq(env->ledger));
@@ -20,17 +40,22 @@ static enum shk_status credit(struct shk_world *world, const struct shk_env *env
 	if (!status)
 		accounts = shk_ledger_usage_accounts(usage, &n);
 	for (size_t i = 0; i < n; i++) {
-		struct shk_meter *meters =
-		    shk_books_spending(&world->next->books, accounts[i].tenant)->meters;
-
-		/* Waiting costs nothing. */
-		for (int what = 0; !accounts[i].held_by && what < SHK_SPENDING_COUNT; what++) {
-			shk_meter_run(&meters[what], env->now_s);
-			shk_meter_credit(&meters[what], calendar, &accounts[i].used[units[what]]);
-		}
+		credit_account(shk_books_spending(books, accounts[i].tenant)->meters, &accounts[i],
+			       calendar, env->now_s);
+		if (accounts[i].subtenant && has_used(&accounts[i]))
+			credit_account(shk_books_spending(books, accounts[i].subtenant)->meters,
+				       &accounts[i], calendar, env->now_s);
 	}
 	shk_ledger_usage_free(usage);
 	return status;
+}
+
+static void reset_meters(struct shk_books *books, int64_t now_s)
+{
+	for (size_t i = 0; i < books->n_tenants; i++) {
+		for (int what = 0; what < SHK_SPENDING_COUNT; what++)
+			books->tenants[i].spent.meters[what] = (struct shk_meter){.at_s = now_s};
+	}
 }
 
 static void start_meters(struct shk_world *world, const struct shk_env *env)
@@ -40,11 +65,8 @@ static void start_meters(struct shk_world *world, const struct shk_env *env)
 	struct shk_arena scratch;
 	size_t n;
 
-	for (size_t i = 0; i < books->n_tenants; i++) {
-		for (int what = 0; what < SHK_SPENDING_COUNT; what++)
-			books->tenants[i].spent.meters[what] =
-			    (struct shk_meter){.at_s = env->now_s};
-	}
+	reset_meters(books, env->now_s);
+	reset_meters(shk_books_open_subtenants(books), env->now_s);
 	shk_arena_init(&scratch, 0);
 	allocs = shk_edition_holdings(world->next, &scratch, &n);
 	for (size_t i = 0; i < n; i++) {
@@ -184,6 +206,14 @@ static enum shk_status look(struct shk_step *step, struct shk_command *command,
 	return status;
 }
 
+static void run_meters(struct shk_books *books, int64_t now_s)
+{
+	for (size_t i = 0; i < books->n_tenants; i++) {
+		for (int what = 0; what < SHK_SPENDING_COUNT; what++)
+			shk_meter_run(&books->tenants[i].spent.meters[what], now_s);
+	}
+}
+
 enum shk_status shk_spending_run(struct shk_step *step, struct shk_command *command,
 				 struct shk_error *err)
 {
@@ -195,10 +225,10 @@ enum shk_status shk_spending_run(struct shk_step *step, struct shk_command *comm
 		status = shk_spending_load(&step->world, step->env, err);
 	step->state->spending_looked_s = step->env->now_s;
 	step->world.changed = true;
-	for (size_t i = 0; i < books->n_tenants; i++) {
-		for (int what = 0; what < SHK_SPENDING_COUNT; what++)
-			shk_meter_run(&books->tenants[i].spent.meters[what], step->env->now_s);
-	}
+	run_meters(books, step->env->now_s);
+	/* A subtenant's budget may have begun anew, or it may be idle now. */
+	run_meters(shk_books_open_subtenants(books), step->env->now_s);
+	step->world.loosened |= step->world.next->subtenants.n > 0;
 	for (size_t i = 0; !status && i < documents->n_tenants; i++) {
 		if (documents->tenants[i].budget.period != SHK_CALENDAR_NONE)
 			status = look(step, command, &documents->tenants[i], err);

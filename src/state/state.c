@@ -9,6 +9,7 @@
 #include "shikiri/base/failpoint.h"
 #include "shikiri/base/metrics.h"
 #include "shikiri/mirror/world.h"
+#include "subtenants.h"
 
 static enum shk_status run(struct shk_step *step, struct shk_command *command,
 			   struct shk_error *err)
@@ -174,6 +175,8 @@ static enum shk_status run_batch(struct shk_state *state, const struct shk_env *
 		shk_world_review_losses(&step.world);
 		status = shk_classes_settle(&step, &err);
 	}
+	if (!status)
+		status = shk_subtenants_settle(&step, &err);
 	if (!status && step.writing) {
 		shk_failpoint("before-commit");
 		status = env->commit(env->ledger, &err);

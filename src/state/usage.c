@@ -5,6 +5,7 @@
 
 #include "mig_offers.h"
 #include "shikiri/base/sort.h"
+#include "shikiri/core/subtenants.h"
 
 static const char *const key_names[] = {
 #define X(symbol, name) name,
@@ -128,6 +129,7 @@ void shk_usage_add(struct shk_usage *usage, const struct shk_ledger_account *acc
 {
 	const char *const keys[SHK_USAGE_KEY_COUNT] = {
 	    [SHK_USAGE_TENANT] = account->tenant,
+	    [SHK_USAGE_SUBTENANT] = shk_subtenant_short_name(account->subtenant),
 	    [SHK_USAGE_NAMESPACE] = account->namespace_,
 	    [SHK_USAGE_MODEL] = account->model,
 	    [SHK_USAGE_PROFILE] = account->profile,
@@ -148,22 +150,28 @@ void shk_usage_add(struct shk_usage *usage, const struct shk_ledger_account *acc
 		note_unpriced(usage, account);
 }
 
+/* The subject of measured time reads "CLASS[@POOL][/SUBTENANT]". */
 static void add_activity(void *context, const struct shk_activity *activity)
 {
-	const char *pool = strchr(activity->subject, '@');
-	char quota_class[16];
+	const char *subject = activity->subject;
+	const char *subtenant = strchr(subject, '/');
+	char quota_class[16] = "";
+	char pool[64] = "";
 	const char *const keys[SHK_USAGE_KEY_COUNT] = {
-	    [SHK_USAGE_TENANT] = activity->tenant, [SHK_USAGE_NAMESPACE] = activity->namespace_,
-	    [SHK_USAGE_MODEL] = activity->model,   [SHK_USAGE_PROFILE] = activity->profile,
-	    [SHK_USAGE_CLASS] = quota_class,       [SHK_USAGE_NODE_POOL] = pool ? pool + 1 : "",
+	    [SHK_USAGE_TENANT] = activity->tenant,
+	    [SHK_USAGE_NAMESPACE] = activity->namespace_,
+	    [SHK_USAGE_MODEL] = activity->model,
+	    [SHK_USAGE_PROFILE] = activity->profile,
+	    [SHK_USAGE_CLASS] = quota_class,
+	    [SHK_USAGE_NODE_POOL] = pool,
+	    [SHK_USAGE_SUBTENANT] = shk_subtenant_short_name(subtenant ? subtenant + 1 : NULL),
 	};
 	struct shk_usage *usage = context;
 
 	if (!is_asked_for(&usage->query, activity->tenant, activity->namespace_))
 		return;
 	if (activity->kind == SHK_ACTIVITY_MEASURED) {
-		(void)snprintf(quota_class, sizeof quota_class, "%.*s",
-			       (int)strcspn(activity->subject, "@"), activity->subject);
+		(void)sscanf(subject, "%15[^@/]@%63[^/]", quota_class, pool);
 		shk_activity_join(&open_row(usage, keys)->measured, activity);
 		shk_activity_join(&usage->total.measured, activity);
 	} else if (usage->query.is_waste) {
@@ -180,6 +188,7 @@ static void add_alloc(struct shk_usage *usage, const struct shk_alloc *alloc, in
 	    .model = alloc->model,
 	    .profile = alloc->profile,
 	    .node_pool = alloc->node_pool,
+	    .subtenant = alloc->subtenant,
 	    .quota_class = shk_quota_class_name(alloc->quota_class),
 	};
 

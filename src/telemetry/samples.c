@@ -179,8 +179,9 @@ static void count(const struct interval *interval, enum shk_activity_kind kind, 
 
 	if (kind == SHK_ACTIVITY_MEASURED)
 		(void)snprintf(
-		    subject, sizeof subject, "%s%s%s", shk_quota_class_name(alloc->quota_class),
-		    alloc->node_pool ? "@" : "", alloc->node_pool ? alloc->node_pool : "");
+		    subject, sizeof subject, "%s%s%s%s%s", shk_quota_class_name(alloc->quota_class),
+		    alloc->node_pool ? "@" : "", alloc->node_pool ? alloc->node_pool : "",
+		    alloc->subtenant ? "/" : "", alloc->subtenant ? alloc->subtenant : "");
 	else
 		(void)snprintf(subject, sizeof subject, "%s/%s", owner->kind ? owner->kind : "Pod",
 			       owner->kind ? owner->name : alloc->name);

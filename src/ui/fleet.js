@@ -148,7 +148,8 @@ export const palette = remembered((tenants, allocations) => {
 });
 
 export const hueOf = (colours, domain) =>
-  [...colours.values()].find((colour) => colour.domain === domain)?.hue;
+  [...colours.values()].find((colour) => colour.domain === domain)?.hue ??
+    colours.get(domain?.split("/")[0])?.hue; // an isolated namespace is TENANT/NAMESPACE
 
 // --- folding: nodes that look alike --------------------------------------------------------------
 

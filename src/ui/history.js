@@ -18,6 +18,7 @@ const PERIODS = {
 const KEYS = {
   __proto__: null,
   tenant: "tenant",
+  subtenant: "subtenant",
   namespace: "namespace",
   model: "model",
   profile: "size",
@@ -43,9 +44,10 @@ function accounts(by, parts, answers) {
   const rows = new Map();
   answers.forEach((answer, i) => {
     for (const item of answer.items) {
-      const row = rows.get(item[by]) ?? { name: item[by], hours: 0, used: parts.map(() => 0),
+      const key = by === "subtenant" ? [item.tenant, item[by]].filter(Boolean).join("/") : item[by];
+      const row = rows.get(key) ?? { name: key, hours: 0, used: parts.map(() => 0),
         waited: parts.map(() => 0), cost: 0, heldBy: new Map() };
-      rows.set(item[by], row);
+      rows.set(key, row);
       row.hours += Number(item.gpuEquivalentHours);
       row.used[i] = Number(item.gpuEquivalentHours) / parts[i].hours; // GPUs, on average
       row.waited[i] = Number(item.waitedHours);

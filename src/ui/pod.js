@@ -53,6 +53,7 @@ const placed = (alloc) =>
     h("dt", {}, "Quota"),
     h("dd", {}, alloc.quotaClass === "borrowed" ? "borrowed (can be reclaimed)" : alloc.quotaClass),
     h("dt", {}, "Tenant"), h("dd", {}, link("tenants", alloc.tenant)),
+    alloc.subtenant && [h("dt", {}, "Subtenant"), h("dd", {}, alloc.subtenant)],
     h("dt", {}, "Since"), h("dd", {}, moment(alloc.since))));
 
 const queued = (pod) =>

@@ -53,6 +53,7 @@ const TOPICS = {
   pods: ANYTHING,
   quotas: ["tenants", "allocations", "nodes"],
   tenants: ["tenants", "allocations"],
+  subtenants: ["tenants", "allocations", "waiting"],
   reclaims: ["reclaims"],
   repartitions: ANYTHING,
   decisions: ["waiting"],

@@ -109,6 +109,30 @@ function card(tenant, quota, colours) {
     budgets(budget, tenant));
 }
 
+// --- subtenants -----------------------------------------------------------------------------------
+
+const MOST_SUBTENANTS = 50;
+
+const ceilings = ({ spec, status }) => Object.entries(spec.quota ?? {}).filter(([, limit]) => isLimited(limit))
+  .map(([name, limit]) => `${unit(name)}: ${precise(status.used[name] ?? 0)} of ${precise(limit.ceiling)}`);
+
+const spent = ({ budget }) => Object.keys(BUDGETS).filter((name) => budget?.[name])
+  .map((name) => `${budget[name].percent} % of the ${BUDGETS[name]}`);
+
+const subtenantRow = (item) => ({
+  key: item.subtenant,
+  cells: [item.subtenant, precise(item.status.used.gpuEquivalents), ceilings(item).join(", ") || "none",
+    spent(item.status).join(", ") || "none", item.status.fairShare.weight, precise(item.status.fairShare.share)],
+});
+
+const subtenants = ({ items }) => [...groupBy(items, (item) => item.tenant)].map(([tenant, all]) =>
+  h("section", { key: tenant }, h("h2", {}, `Subtenants of ${tenant}`),
+    table(`Subtenants of ${tenant}`, ["Subtenant", "#GPUs", "Ceilings", "Budget used", "#Weight", "#Share"],
+      all.sort((a, b) => b.status.fairShare.share - a.status.fairShare.share)
+        .slice(0, MOST_SUBTENANTS).map(subtenantRow)),
+    all.length > MOST_SUBTENANTS && [h("p", { class: "quiet" }, `These have the largest shares of ` +
+      `${count(all.length, "subtenant")}.`), command(`shikirictl top subtenants ${tenant}`)]));
+
 // --- who borrows ----------------------------------------------------------------------------------
 
 const lenders = (quotas, borrower) =>
@@ -158,6 +182,7 @@ const show = (tenants, quotas, allocations, reclaims) => {
   return [
     h("div", { class: "tenant-cards" }, tenants.items.map((tenant) =>
       card(tenant, quotaOf.get(tenant.metadata.name), colours))),
+    tenants.items.some((tenant) => tenant.spec.subtenants) && known([use("/subtenants")], subtenants),
     borrowing(allocations, quotas),
     reclaiming(reclaims),
   ];

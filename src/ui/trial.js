@@ -130,8 +130,9 @@ const quota = (parts) =>
   parts.length > 0 && h("section", {}, h("h2", {}, "Quota afterwards"),
     table("Quota afterwards", ["Tenant", "Unit", "#Now", "#Afterwards", "#Guaranteed", "#Ceiling"],
       parts.map((part) => ({
-        key: `${part.tenant} ${part.unit}`,
-        cells: [part.tenant, unit(part.unit), precise(part.used), h("b", {}, precise(part.after)),
+        key: `${part.tenant} ${part.subtenant} ${part.unit}`,
+        cells: [[part.tenant, part.subtenant].filter(Boolean).join("/"), unit(part.unit),
+          precise(part.used), h("b", {}, precise(part.after)),
           part.guaranteed ? precise(part.guaranteed) : "–",
           part.ceiling && part.ceiling !== "unlimited" ? precise(part.ceiling) : "–"],
       }))));

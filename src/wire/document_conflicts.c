@@ -10,6 +10,7 @@
 #include "shikiri/core/geometry.h"
 #include "shikiri/core/limit_check.h"
 #include "shikiri/core/resource.h"
+#include "shikiri/core/subtenants.h"
 
 /* Where a conflict is written. */
 struct finding {
@@ -113,18 +114,32 @@ static bool is_unit(const char *unit, const struct shk_policy *policy)
 	return measure.unit < SHK_UNIT_COUNT || shk_resource_is_managed(name, policy);
 }
 
-const char *shk_document_strange_unit(const struct shk_document *document,
-				      const struct shk_policy *policy)
+static const char *strange_unit_of(const struct shk_tenant *tenant, const struct shk_policy *policy)
 {
-	const struct shk_tenant *tenant = &document->tenant;
-
-	if (document->kind == SHK_DOCUMENT_GRANT && !is_unit(document->grant.unit, policy))
-		return document->grant.unit;
-	for (size_t i = 0; document->kind == SHK_DOCUMENT_TENANT && i < tenant->n_quota; i++) {
+	for (size_t i = 0; i < tenant->n_quota; i++) {
 		if (!is_unit(tenant->quota[i].unit, policy))
 			return tenant->quota[i].unit;
 	}
 	return NULL;
+}
+
+const char *shk_document_strange_unit(const struct shk_document *document,
+				      const struct shk_policy *policy)
+{
+	const struct shk_tenant *tenant = &document->tenant;
+	const char *unit;
+
+	if (document->kind == SHK_DOCUMENT_GRANT && !is_unit(document->grant.unit, policy))
+		return document->grant.unit;
+	if (document->kind != SHK_DOCUMENT_TENANT)
+		return NULL;
+	unit = strange_unit_of(tenant, policy);
+	for (size_t i = 0; !unit && i <= tenant->subtenants.n_overrides; i++) {
+		const struct shk_subtenant_rule *rule = shk_subtenant_rule_at(tenant, i);
+
+		unit = rule ? strange_unit_of(&rule->limits, policy) : NULL;
+	}
+	return unit;
 }
 
 /* --- warnings ----------------------------------------------------------------------------- */

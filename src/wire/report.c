@@ -12,6 +12,7 @@
 #include "shikiri/core/quota.h"
 #include "shikiri/wire/documents.h"
 #include "shikiri/core/shared_claims.h"
+#include "shikiri/core/subtenants.h"
 
 #include "report_parts.h"
 
@@ -387,7 +388,7 @@ void shk_report_guarding(const char *const *namespaces, size_t n, struct shk_buf
 static void put_use(const struct shk_view *view, const struct shk_tenant *tenant,
 		    bool only_borrowed, struct shk_json *json, const char *key)
 {
-	const struct shk_books *books = view->books;
+	const struct shk_books *books = shk_books_of(view->books, tenant->name);
 
 	shk_json_object(json, key);
 	for (size_t unit = 0; unit < books->n_names; unit++) {
@@ -434,19 +435,10 @@ static void put_limits(const struct standing *standings, size_t n, struct shk_js
 
 static int64_t count_allocations(const struct shk_books *books, const char *tenant)
 {
-	const struct shk_books_tenant *found = shk_books_tenant(books, tenant);
+	const struct shk_books_tenant *found =
+	    shk_books_tenant(shk_books_of(books, tenant), tenant);
 
 	return found ? found->n_allocs : 0;
-}
-
-static struct shk_hours used_up(const struct shk_books *books, const struct shk_tenant *tenant,
-				enum shk_spending what, int64_t now_s)
-{
-	const struct shk_books_tenant *found = shk_books_tenant(books, tenant->name);
-
-	if (!found)
-		return (struct shk_hours){0, 0};
-	return shk_meter_read(&found->spent.meters[what], tenant->budget.period, now_s);
 }
 
 /* How far it is, and how far it comes by the end of the period if all goes on as now. */
@@ -464,7 +456,7 @@ static void put_budget(const struct shk_view *view, const struct shk_moment *mom
 	shk_json_time(json, "to", period.to_s);
 	for (int i = 0; i < SHK_SPENDING_COUNT; i++) {
 		enum shk_spending what = (enum shk_spending)i;
-		struct shk_hours used = used_up(view->books, tenant, what, moment->now_s);
+		struct shk_hours used = shk_books_used_up(view->books, tenant, what, moment->now_s);
 
 		if (!tenant->budget.has_limit[i])
 			continue;
@@ -576,6 +568,48 @@ void shk_report_quota(struct shk_quota_totals *totals, const struct shk_tenant *
 	shk_json_object_end(json);
 }
 
+/* --- subtenants --------------------------------------------------------------------------- */
+
+static bool is_over_ceiling(const struct shk_books *books, const struct shk_tenant *subtenant)
+{
+	for (size_t i = 0; i < subtenant->n_quota; i++) {
+		const struct shk_quota_entry *entry = &subtenant->quota[i];
+
+		if (!entry->unlimited &&
+		    shk_books_get(books, subtenant->name, entry->unit).used > entry->ceiling)
+			return true;
+	}
+	return false;
+}
+
+void shk_report_subtenant_name(const char *name, struct shk_json *json)
+{
+	if (name)
+		shk_json_string(json, "subtenant", shk_subtenant_short_name(name));
+}
+
+void shk_report_subtenant(const struct shk_view *view, const struct shk_moment *moment,
+			  const struct shk_tenant *subtenant, struct shk_arena *arena,
+			  struct shk_json *json)
+{
+	const char *name = subtenant->name;
+
+	shk_json_object(json, NULL);
+	shk_json_string(json, "tenant", shk_arena_strndup(arena, name, strcspn(name, "/")));
+	shk_report_subtenant_name(name, json);
+	shk_json_object(json, "spec");
+	shk_tenant_spec_encode(subtenant, json);
+	shk_json_object_end(json);
+	shk_json_object(json, "status");
+	put_use(view, subtenant, false, json, "used");
+	shk_json_bool(json, "overCeiling", is_over_ceiling(view->books, subtenant));
+	shk_json_int(json, "allocations", count_allocations(view->books, name));
+	put_fair_share(shk_fair_share_of_subtenant(view, subtenant, moment->now_s), json);
+	put_budget(view, moment, subtenant, json);
+	shk_json_object_end(json);
+	shk_json_object_end(json);
+}
+
 /* --- allocations -------------------------------------------------------------------------- */
 
 /* Of what the device plugin gave only kubelet knows which it is. */
@@ -620,6 +654,7 @@ void shk_report_allocation(const struct shk_alloc *alloc, int64_t until_s, struc
 	shk_json_string(json, "namespace", alloc->namespace_);
 	shk_json_string(json, "name", alloc->name);
 	shk_json_string(json, "tenant", or_empty(alloc->tenant));
+	shk_report_subtenant_name(alloc->subtenant, json);
 	shk_json_string(json, "trustDomain", or_empty(alloc->domain));
 	shk_json_string(json, "node", or_empty(alloc->node));
 	if (alloc->node_pool)

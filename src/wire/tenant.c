@@ -6,6 +6,7 @@
 
 #include "shikiri/base/names.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/subtenants.h"
 
 /* --- selectors ---------------------------------------------------------------------------- */
 
@@ -347,6 +348,191 @@ static void write_weight(const struct field *field, const void *source, const vo
 		put_micro(tenant->weight_micro, json, field->key);
 }
 
+/* --- subtenants --------------------------------------------------------------------------- */
+
+#define MOST_SUBTENANT_UNITS ((size_t)16)
+
+/* The target of the next two readers is a struct shk_subtenant_rule, which begins with a tenant. */
+static enum shk_status read_ceilings(const struct spot *spot, const struct field *field,
+				     const json_t *value, void *target)
+{
+	struct shk_subtenant_rule *rule = target;
+	void *iter = NULL;
+	const json_t *entry;
+	const char *unit;
+
+	while (json_is_object(value) && object_next(value, &iter, &unit, &entry)) {
+		const char *key = json_object_get(entry, "guaranteed") ? "guaranteed" : "lendable";
+		const struct spot above = spot_key(spot, unit);
+		const struct spot here = spot_key(&above, key);
+
+		if (json_object_get(entry, key))
+			return spot_fail(&here, "a subtenant has no guarantee: set a ceiling, or "
+						"make it a Tenant of its own");
+		if (!json_object_get(entry, "ceiling"))
+			return spot_fail(&above, "needs a ceiling, as in {ceiling: 1}");
+	}
+	rule->has_quota = true;
+	return read_quota(spot, field, value, target);
+}
+
+static enum shk_status read_own_budget(const struct spot *spot, const struct field *field,
+				       const json_t *value, void *target)
+{
+	struct shk_subtenant_rule *rule = target;
+
+	rule->has_budget = true;
+	if (json_is_object(value) && json_object_size(value) == 0)
+		return SHK_OK;
+	return read_budget(spot, field, value, target);
+}
+
+static const struct field subtenant_fields[] = {
+    {.key = "budget", .read = read_own_budget, .offset = offsetof(struct shk_tenant, budget)},
+    {.key = "quota", .read = read_ceilings, .most = MOST_SUBTENANT_UNITS},
+    {.key = "weight", .read = read_weight, .offset = offsetof(struct shk_tenant, weight_micro)},
+};
+
+static const struct shape subtenant_shape = {SHAPE_FIELDS(subtenant_fields), .is_closed = true};
+
+static enum shk_status read_default(const struct spot *spot, const struct field *field,
+				    const json_t *value, void *target)
+{
+	struct shk_subtenant_rule *rule = SHK_NEW(spot->arena, struct shk_subtenant_rule);
+
+	((struct shk_subtenancy *)target)->defaults = rule;
+	return decode_object(spot, value, field->rule, rule);
+}
+
+static enum shk_status read_overrides(const struct spot *spot, const struct field *field,
+				      const json_t *value, void *target)
+{
+	struct shk_subtenancy *all = target;
+	struct shk_subtenant_rule *rules;
+	enum shk_status status = SHK_OK;
+	void *iter = NULL;
+	const json_t *item;
+	const char *name;
+
+	if (!json_is_object(value))
+		return spot_fail(spot, "not an object");
+	rules = SHK_NEW_ARRAY(spot->arena, json_object_size(value), struct shk_subtenant_rule);
+	while (!status && object_next(value, &iter, &name, &item)) {
+		const struct spot here = spot_key(spot, name);
+
+		if (json_is_null(item))
+			continue;
+		rules[all->n_overrides].limits.name = shk_arena_strdup(spot->arena, name);
+		status = decode_object(&here, item, field->rule, &rules[all->n_overrides++]);
+	}
+	qsort(rules, all->n_overrides, sizeof *rules,
+	      shk_str_compare); /* each begins with its name */
+	all->overrides = rules;
+	return status;
+}
+
+static const struct word by_words[] = {{"namespace", SHK_SUBTENANTS_NAMESPACE}};
+static const struct words divisions = {by_words, 1, "namespace; for a pod label, use byLabel"};
+
+static const struct field subtenants_fields[] = {
+    {.key = "by",
+     .read = read_word,
+     .offset = offsetof(struct shk_subtenancy, by),
+     .rule = &divisions},
+    {.key = "byLabel",
+     .read = read_text,
+     .offset = offsetof(struct shk_subtenancy, label),
+     .rule = &label_key},
+    {.key = "isolate", .read = read_bool, .offset = offsetof(struct shk_subtenancy, isolates)},
+    {.key = "default", .read = read_default, .rule = &subtenant_shape},
+    {.key = "overrides",
+     .read = read_overrides,
+     .rule = &subtenant_shape,
+     .most = SHK_SUBTENANTS_MAX},
+};
+
+static const struct shape subtenants_shape = {SHAPE_FIELDS(subtenants_fields), .is_closed = true};
+
+static bool is_subtenant_name(const struct shk_subtenancy *all, const char *name)
+{
+	if (!all->label)
+		return shk_name_is_label(shk_sv(name));
+	return (*name && shk_name_is_label_value(shk_sv(name))) ||
+	       strcmp(name, SHK_SUBTENANT_UNLABELED) == 0 ||
+	       strcmp(name, SHK_SUBTENANT_OVERFLOW) == 0;
+}
+
+static enum shk_status read_subtenants(const struct spot *spot, const struct field *field,
+				       const json_t *value, void *target)
+{
+	struct shk_subtenancy *all = field_at(field, target);
+	const struct spot isolate = spot_key(spot, "isolate");
+	const struct spot overrides = spot_key(spot, "overrides");
+	enum shk_status status = decode_object(spot, value, field->rule, all);
+
+	if (status)
+		return status;
+	if ((all->by != SHK_SUBTENANTS_NONE) == (all->label != NULL))
+		return spot_fail(spot,
+				 "needs exactly one of \"by: namespace\" and \"byLabel: KEY\"");
+	if (all->label && all->isolates)
+		return spot_fail(&isolate, "a pod label is no trust boundary: give each user a "
+					   "namespace, and use \"by: namespace\"");
+	if (all->label)
+		all->by = SHK_SUBTENANTS_LABEL;
+	for (size_t i = 0; i < all->n_overrides; i++) {
+		const struct spot here = spot_key(&overrides, all->overrides[i].limits.name);
+
+		if (!is_subtenant_name(all, here.key))
+			return spot_fail(&here, "not a %s",
+					 all->label ? "label value" : "namespace's name");
+	}
+	return SHK_OK;
+}
+
+static void put_subtenant(const struct shk_subtenant_rule *rule, struct shk_json *json,
+			  const char *key)
+{
+	shk_json_object(json, key);
+	write_budget(&(struct field){.key = "budget"}, &rule->limits, NULL, json);
+	if (rule->has_budget && rule->limits.budget.period == SHK_CALENDAR_NONE) {
+		shk_json_object(json, "budget");
+		shk_json_object_end(json);
+	}
+	if (rule->has_quota) {
+		shk_json_object(json, "quota");
+		shk_quota_encode(&rule->limits, json);
+		shk_json_object_end(json);
+	}
+	write_weight(&(struct field){.key = "weight"}, &rule->limits, NULL, json);
+	shk_json_object_end(json);
+}
+
+static void write_subtenants(const struct field *field, const void *source, const void *defaults,
+			     struct shk_json *json)
+{
+	const struct shk_subtenancy *all = &((const struct shk_tenant *)source)->subtenants;
+
+	(void)defaults;
+	if (all->by == SHK_SUBTENANTS_NONE)
+		return;
+	shk_json_object(json, field->key);
+	shk_json_string(json, all->label ? "byLabel" : "by", all->label ? all->label : "namespace");
+	if (all->defaults)
+		put_subtenant(all->defaults, json, "default");
+	if (all->isolates)
+		shk_json_bool(json, "isolate", true);
+	if (all->n_overrides > 0) {
+		shk_json_object(json, "overrides");
+		for (size_t i = 0; i < all->n_overrides; i++)
+			put_subtenant(&all->overrides[i], json, all->overrides[i].limits.name);
+		shk_json_object_end(json);
+	}
+	shk_json_object_end(json);
+}
+
+/* --- the document ------------------------------------------------------------------------- */
+
 static const struct field tenant_fields[] = {
     {.key = "budget",
      .write = write_budget,
@@ -396,6 +582,11 @@ static const struct field tenant_fields[] = {
      .offset = offsetof(struct shk_tenant, members),
      .rule = &people_shape},
     {.key = "quota", .read = read_quota},
+    {.key = "subtenants",
+     .write = write_subtenants,
+     .read = read_subtenants,
+     .offset = offsetof(struct shk_tenant, subtenants),
+     .rule = &subtenants_shape},
 };
 
 static enum shk_status finish_tenant(const struct spot *spec, void *target)

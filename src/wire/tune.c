@@ -38,6 +38,9 @@ static bool is_else_equal(const struct shk_document *before, const struct shk_do
 	rest.tenant.members = before->tenant.members;
 	rest.tenant.quota = before->tenant.quota;
 	rest.tenant.n_quota = before->tenant.n_quota;
+	rest.tenant.subtenants.defaults = before->tenant.subtenants.defaults;
+	rest.tenant.subtenants.overrides = before->tenant.subtenants.overrides;
+	rest.tenant.subtenants.n_overrides = before->tenant.subtenants.n_overrides;
 	shk_json_begin(&json, &text);
 	shk_document_encode(&rest, &json);
 	is_equal = strcmp(text.data, before->canonical) == 0;

@@ -89,15 +89,16 @@ def test_tls(server, serve, stranger, tmp_path):
     assert "certificate verify failed" in errors
 
 
-def test_a_released_database_is_migrated_whole(server, serve, make_daemon, tmp_path):
-    unpack("018357f", tmp_path)
+@pytest.mark.parametrize("release, schema", [("018357f", "3"), ("7f48eaa8", "5")])
+def test_a_released_database_is_migrated_whole(server, serve, make_daemon, tmp_path, release, schema):
+    unpack(release, tmp_path)
     uri = server.database()
     server.sql(f"\\i {tmp_path}/postgres.sql", uri)
-    assert server.sql("SELECT schema FROM meta", uri) == "3"
+    assert server.sql("SELECT schema FROM meta", uri) == schema
     assert_whole(serve, uri, json.loads((tmp_path / "postgres.json").read_text()))
     assert_faults_stay_dismissed(make_daemon, uri)
-    assert int(server.sql("SELECT schema FROM meta", uri)) >= 5
-    assert server.sql("SELECT count(*) FROM allocations WHERE node_pool IS NOT NULL", uri) == "0"
+    assert int(server.sql("SELECT schema FROM meta", uri)) >= 6
+    assert server.sql("SELECT count(*) FROM allocations WHERE coalesce(node_pool, subtenant) IS NOT NULL", uri) == "0"
     daemon = serve(uri)
     pool = {"apiVersion": "shikiri.dev/v1", "kind": "NodePool", "metadata": {"name": "lab"},
             "spec": {"nodeSelector": {"matchLabels": {"owner": "lab"}}}}

@@ -7,6 +7,12 @@
 struct shk_edition; /* opaque */
 
 const struct shk_view *shk_service_view(const struct shk_edition *edition);
+/* The subtenants that have a running or Pending pod, recent usage or an override. They are sorted
+ * by name, and made in arena. is_wanted is asked for each tenant that has subtenants. */
+const struct shk_tenant **
+shk_service_subtenants(const struct shk_edition *edition,
+		       bool (*is_wanted)(void *context, const char *tenant), void *context,
+		       struct shk_arena *arena, size_t *ret_n);
 /* Why the --apply files were not applied, or "". */
 const char *shk_service_apply_conflict(const struct shk_edition *edition);
 /* NULL if the pod has no live allocation. */

@@ -33,8 +33,9 @@ struct shk_queue_status {
 struct shk_explanation {
 	const char *namespace_;
 	const char *name;
-	const char *key;    /* "<namespace>/<name>" */
-	const char *tenant; /* as allocations have it */
+	const char *key;       /* "<namespace>/<name>" */
+	const char *tenant;    /* as allocations have it */
+	const char *subtenant; /* likewise; only in the list of Pending pods */
 	int64_t priority;
 	const char *headline; /* with its detail: see shk_headline_split */
 	const char *code;     /* of the reasons, or Fits, OtherScheduler, PodGated, NotAsked, */

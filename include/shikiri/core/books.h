@@ -37,6 +37,7 @@ struct shk_spent {
 	int64_t told;        /* hundredths of which the audit was told */
 	int64_t told_from_s; /* in the period that began then */
 	struct shk_borrowing borrowing;
+	int64_t n_subtenants; /* that the books know of */
 };
 
 /* A tenant, with an account for each unit and product that its allocations name. */
@@ -47,6 +48,21 @@ struct shk_books_tenant {
 	size_t n_accounts;
 	size_t cap_accounts;
 	struct shk_spent spent;
+};
+
+struct shk_books;
+
+/* A subtenant is counted like a tenant with the name "TENANT/NAME", but in other books. Each
+ * edition and draft copies its books, so the mirror stores each subtenant apart, and copies share
+ * those. Functions that take a tenant's name or document also take a subtenant's, except
+ * shk_books_tenant.
+ */
+struct shk_subtenant_books {
+	struct shk_books *changed; /* those that differ from the stored ones; or NULL */
+	const void *store;         /* NULL: none are stored */
+	/* Stored books have one subtenant each. NULL: it is not stored. */
+	const struct shk_books *(*find)(const void *store, const char *name);
+	const char **(*list)(const void *store, struct shk_arena *arena, size_t *ret_n);
 };
 
 struct shk_books {
@@ -70,12 +86,24 @@ struct shk_books {
 	size_t cap_tenants;
 	struct shk_map name_index;
 	struct shk_map tenant_index;
+	struct shk_subtenant_books subtenants;
 };
 
 void shk_books_init(struct shk_books *books, struct shk_arena *arena);
 /* Leaves behind the tenants and names that nothing uses any more. */
 void shk_books_copy(struct shk_books *ret_copy, struct shk_arena *arena,
 		    const struct shk_books *from);
+
+/* New books with only that one of from's tenants. */
+void shk_books_extract(struct shk_books *ret_copy, struct shk_arena *arena,
+		       const struct shk_books *from, const struct shk_books_tenant *tenant);
+/* Whether it has no allocation, and has used nothing that still counts. */
+bool shk_books_is_idle(const struct shk_books_tenant *tenant);
+
+/* The books in which to look for that tenant or subtenant. Never NULL. */
+const struct shk_books *shk_books_of(const struct shk_books *books, const char *name);
+/* Makes every subtenant a changed one, and returns their books. */
+struct shk_books *shk_books_open_subtenants(struct shk_books *books);
 
 /* sign is +1 or -1. Sums that would overflow stay at INT64_MAX (and refuse whatever is asked). */
 void shk_books_alloc(struct shk_books *books, const struct shk_alloc *alloc, int sign);
@@ -89,6 +117,9 @@ void shk_books_resident(struct shk_books *books, const struct shk_node_base *bas
 void shk_books_meter(struct shk_books *books, const struct shk_alloc *alloc, int sign,
 		     int64_t now_s);
 struct shk_spent *shk_books_spending(struct shk_books *books, const char *tenant);
+/* What it has used in its budget's current period. It must have a budget. */
+struct shk_hours shk_books_used_up(const struct shk_books *books, const struct shk_tenant *tenant,
+				   enum shk_spending what, int64_t now_s);
 /* How much of its budget of that time a tenant has used up, in hundredths; -1: it has none. */
 int64_t shk_books_spent(const struct shk_books *books, const struct shk_tenant *tenant,
 			enum shk_spending what, int64_t now_s);

@@ -20,6 +20,11 @@ int64_t shk_fair_share_weight_micro(const struct shk_tenant *tenant);
 struct shk_fair_share shk_fair_share_of(const struct shk_view *view, const char *tenant,
 					int64_t now_s);
 
+/* A subtenant has no guarantee, so all that it uses counts. */
+struct shk_fair_share shk_fair_share_of_subtenant(const struct shk_view *view,
+						  const struct shk_tenant *subtenant,
+						  int64_t now_s);
+
 static inline double shk_fair_share_value(const struct shk_fair_share *share)
 {
 	return (share->borrowed + share->recent) / share->weight;

@@ -350,7 +350,8 @@ struct shk_alloc {
 	const char *namespace_;
 	const char *name;
 	const char *tenant;
-	const char *domain; /* "" for infrastructure: nobody's */
+	const char *subtenant; /* "TENANT/NAME" (subtenants.h); or NULL */
+	const char *domain;    /* "" for infrastructure: nobody's */
 	const char *node;
 	const char *model;     /* the product of its cards; "" where nobody says */
 	const char *profile;   /* of its MIG slices, several kinds joined by '+'; "" for cards */
@@ -391,6 +392,7 @@ bool shk_alloc_is_confirmed(const struct shk_alloc *alloc);
 struct shk_hold {
 	const char *uid;
 	const char *tenant;
+	const char *subtenant; /* as in an allocation */
 	const char *domain;
 	int64_t priority;
 	struct shk_vector resources;

@@ -17,6 +17,7 @@ struct shk_limit {
 	struct shk_measure measure; /* of the unit */
 	bool has_guaranteed;
 	bool unlimited;
+	bool is_of_subtenant;
 	int64_t guaranteed;
 	int64_t ceiling;
 	int64_t lendable;
@@ -31,10 +32,11 @@ struct shk_asker {
 	const struct shk_tenant *tenant; /* NULL: no limits */
 	int64_t priority;
 	const char *uid; /* the pod whose own hold isn't counted; NULL: all are */
+	const struct shk_tenant *subtenant; /* NULL: only the tenant's limits */
 };
 
 struct shk_limits {
-	struct shk_limit *items; /* in the order of the quota: by unit name */
+	struct shk_limit *items; /* the subtenant's, then the tenant's; each by unit name */
 	size_t n;
 	bool may_borrow;
 	bool ignores_lendable;
@@ -97,7 +99,7 @@ int64_t shk_quota_totals_others(struct shk_quota_totals *totals, const char *ten
 				const struct shk_limit *limit);
 
 struct shk_quota_verdict {
-	enum shk_reason reason; /* SHK_FITS, or one of the three quota refusals */
+	enum shk_reason reason; /* SHK_FITS, or a quota refusal */
 	enum shk_quota_class quota_class;
 	const char *unit;  /* that refuses */
 	int64_t asked;     /* of that unit, in parts; -1: can't be priced */
@@ -112,6 +114,7 @@ struct shk_quota_verdict {
 struct shk_quota_verdict shk_quota_check(const struct shk_limits *limits,
 					 const struct shk_alloc *alloc);
 
+bool shk_quota_is_under_ceilings(const struct shk_limits *limits, const struct shk_alloc *alloc);
 /* The part of the check that protects other tenants' unlent guarantees, by itself. */
 struct shk_quota_verdict shk_quota_check_kept(const struct shk_limits *limits,
 					      const struct shk_alloc *alloc);

@@ -29,8 +29,8 @@ enum shk_outcome {
 const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 
 /* X(symbol, code, class, outcome, subject allowed, sentence). What a code means and what helps is
- * in docs/reference/reasons.md alone. ProfileUnknown, NodeInconsistent and Held mean two things
- * each in the contract; the second is a row of its own with the same code. */
+ * in docs/reference/reasons.md alone. A code that means two things, such as Held, has a row for
+ * each. */
 #define SHK_REASONS(X)                                                                             \
 	X(NOT_READY, "NotReady", UNRESOLVABLE, NO_FIT, true, "can't decide now:")                  \
 	X(INVALID_REQUEST, "InvalidRequest", UNRESOLVABLE, INVALID, false,                         \
@@ -106,8 +106,12 @@ const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 	  "the trust domain is at its pool limit for")                                             \
 	X(BUDGET_SPENT, "BudgetSpent", UNRESOLVABLE, QUOTA_EXCEEDED, true,                         \
 	  "the tenant has used up this period's")                                                  \
+	X(SUBTENANT_BUDGET, "BudgetSpent", UNRESOLVABLE, QUOTA_EXCEEDED, true,                     \
+	  "the subtenant has used up this period's")                                               \
 	X(QUOTA_CEILING, "QuotaCeiling", UNRESOLVABLE, QUOTA_EXCEEDED, true,                       \
 	  "would exceed the tenant's ceiling for")                                                 \
+	X(SUBTENANT_CEILING, "QuotaCeiling", UNRESOLVABLE, QUOTA_EXCEEDED, true,                   \
+	  "would exceed the subtenant's ceiling for")                                              \
 	X(BAND_MAY_NOT_BORROW, "BandMayNotBorrow", UNRESOLVABLE, QUOTA_EXCEEDED, true,             \
 	  "would exceed the guarantee for")                                                        \
 	X(QUOTA_BORROW_UNAVAILABLE, "QuotaBorrowUnavailable", UNRESOLVABLE, QUOTA_EXCEEDED, true,  \

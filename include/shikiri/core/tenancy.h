@@ -47,6 +47,20 @@ struct shk_allowance {
 	int64_t limit[SHK_SPENDING_COUNT]; /* parts, for an hour each */
 };
 
+enum shk_subtenants_by { SHK_SUBTENANTS_NONE = 0, SHK_SUBTENANTS_NAMESPACE, SHK_SUBTENANTS_LABEL };
+
+struct shk_subtenant_rule;
+
+/* How a tenant is divided (subtenants.h). Zeroed: it is not. */
+struct shk_subtenancy {
+	enum shk_subtenants_by by;
+	bool isolates;                              /* each namespace is a trust domain */
+	const char *label;                          /* the key of a pod label, or NULL */
+	const struct shk_subtenant_rule *defaults;  /* or NULL */
+	const struct shk_subtenant_rule *overrides; /* sorted by name */
+	size_t n_overrides;
+};
+
 struct shk_tenant {
 	const char *name;
 	const char *display_name;
@@ -67,8 +81,16 @@ struct shk_tenant {
 	const struct shk_quota_entry *quota; /* sorted by unit */
 	size_t n_quota;
 	struct shk_allowance budget;
+	struct shk_subtenancy subtenants;
 	struct shk_labels labels; /* metadata.labels */
 	struct shk_object_meta meta;
+};
+
+/* The default or an override. A stated quota or budget may be empty. */
+struct shk_subtenant_rule {
+	struct shk_tenant limits; /* only its name, quota, budget and weight */
+	bool has_quota;
+	bool has_budget;
 };
 
 /* What the tenant's document says of that unit, or NULL. */
@@ -186,6 +208,7 @@ struct shk_identity {
 	bool infrastructure;             /* nobody's: skips the checks that design.md names */
 	const struct shk_tenant *tenant; /* NULL for infrastructure, unmapped and refused pods */
 	const char *tenant_name;
+	const struct shk_tenant *subtenant; /* or NULL. Only shk_pod_identify sets it */
 	const char
 	    *domain; /* "" for infrastructure; unique to the pod when it can't be attributed */
 	enum shk_level level;     /* least wall of policy, domain and tenant */
@@ -217,6 +240,9 @@ const struct shk_trust_domain *shk_tenancy_domain(const struct shk_tenancy *tena
 						  const char *name);
 /* The band a priority falls into, or NULL. */
 const struct shk_band *shk_tenancy_band(const struct shk_tenancy *tenancy, int64_t priority);
+
+/* Whether the trust domain is one namespace of a tenant that isolates them: "TENANT/NAMESPACE". */
+bool shk_domain_is_isolated(const char *domain);
 
 /* The wall that an allocation's side asks for now: policy, its domain, its tenant, its
  * annotation as recorded. */

@@ -93,6 +93,7 @@ struct shk_plan_pod {
 	const char *namespace_;
 	const char *name;
 	const char *tenant;
+	const struct shk_tenant *subtenant; /* or NULL */
 	const char *domain;
 	int64_t priority;
 	struct shk_vector request;
@@ -111,6 +112,7 @@ struct shk_plan_pod {
 
 struct shk_plan_quota {
 	const char *tenant;
+	const char *subtenant; /* "TENANT/NAME"; NULL: the limit is the tenant's */
 	struct shk_limit before;
 	int64_t after; /* used afterwards, parts */
 };

@@ -231,6 +231,7 @@ struct shk_ledger_account {
 	const char *profile;
 	const char *quota_class;
 	const char *node_pool; /* NULL: none */
+	const char *subtenant; /* as in an allocation */
 	const char *held_by;   /* code of a reason: the first unit counts pods that waited for it */
 	struct shk_hours used[SHK_UNIT_COUNT];
 };

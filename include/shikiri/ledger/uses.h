@@ -7,6 +7,7 @@
 /* An interval in which one allocation had one quota class and one charge. */
 struct shk_ledger_use {
 	const char *tenant;
+	const char *subtenant; /* or NULL */
 	bool is_borrowed;
 	struct shk_period period;
 	int64_t parts; /* GPU-equivalents */

@@ -68,6 +68,7 @@ struct shk_edition {
 	struct shk_index allocs;       /* uid -> alloc object */
 	struct shk_index lingers;      /* uid -> linger object */
 	struct shk_index unclassed;    /* tenants whose classes are to be found again */
+	struct shk_index subtenants;   /* TENANT/NAME -> its books; see subtenants.h */
 	struct shk_index pods;         /* uid -> pod object */
 	struct shk_index pod_names;    /* namespace/name -> pod object */
 	struct shk_index unassigned;   /* uid -> pod object, of those without a node */

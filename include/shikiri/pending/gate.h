@@ -20,6 +20,7 @@ enum shk_gated_by {
 struct shk_gate_verdict {
 	const struct shk_pod *pod;
 	const char *tenant;
+	const char *subtenant; /* if the budget or ceiling is a subtenant's; else NULL */
 	enum shk_gated_by by;
 	const char *unit;              /* of the budget or ceiling */
 	int64_t ceiling;               /* these three in parts */

@@ -34,6 +34,7 @@ enum shk_behind {
 	SHK_BEHIND_AGE,
 	SHK_BEHIND_RESERVATION,
 	SHK_BEHIND_KEPT_QUOTA,
+	SHK_BEHIND_SUBTENANT_SHARE,
 };
 
 /* Capacity that is set aside for one pod. */

@@ -10,6 +10,7 @@
 /* X(symbol, name): what a sum may be of. */
 #define SHK_USAGE_KEYS(X)                                                                          \
 	X(TENANT, "tenant")                                                                        \
+	X(SUBTENANT, "subtenant")                                                                  \
 	X(NAMESPACE, "namespace")                                                                  \
 	X(MODEL, "model")                                                                          \
 	X(PROFILE, "profile")                                                                      \

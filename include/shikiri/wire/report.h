@@ -36,6 +36,12 @@ void shk_report_tenant(struct shk_quota_totals *totals, const struct shk_tenant 
  * overCeiling, deliverable, room}}. */
 void shk_report_quota(struct shk_quota_totals *totals, const struct shk_tenant *tenant,
 		      struct shk_json *json, const char *key);
+/* tenant, subtenant, spec (the limits that apply to it) and status, whose fields are a tenant's. */
+void shk_report_subtenant(const struct shk_view *view, const struct shk_moment *moment,
+			  const struct shk_tenant *subtenant, struct shk_arena *arena,
+			  struct shk_json *json);
+/* The field "subtenant", without the tenant's name. Nothing for NULL. */
+void shk_report_subtenant_name(const char *name, struct shk_json *json);
 /* What closes the doors of these namespaces, as one line to paste. */
 void shk_report_guarding(const char *const *namespaces, size_t n, struct shk_buf *out);
 /* The record of the admin API. until_s: so long is the place of a pod kept that has vanished; 0: it

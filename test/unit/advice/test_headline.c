@@ -43,6 +43,10 @@ static enum shk_known knows_all(void *context, const struct shk_alloc *alloc)
  */
 static void test_every_reason_has_a_short_headline(void **state)
 {
+	struct shk_tenant subtenant = {.name = "vision/mia",
+				       .quota = &(struct shk_quota_entry){.unit = GPU},
+				       .n_quota = 1,
+				       .budget.period = SHK_CALENDAR_WEEK};
 	struct town town;
 
 	(void)state;
@@ -53,6 +57,7 @@ static void test_every_reason_has_a_short_headline(void **state)
 	town_cards(&town, "gpu-h100-01", 8);
 	town_settle(&town);
 	town_decide(&town, town_pod(&town, "u", "vision-train", GPU, 8));
+	town.decision.identity.subtenant = &subtenant;
 	town.claim.invalid_detail = LONG;
 	town.claim.unseen = LONG;
 	town.claim.bad_name = "nvidia.com/mig-1g";
@@ -79,9 +84,10 @@ static void test_every_reason_has_a_short_headline(void **state)
 			continue;
 		town.decision.furthest = reason;
 		town.decision.verdicts[0].reason = reason;
-		town.decision.verdicts[0].subject = reason == SHK_REASON_BUDGET_SPENT
-							? shk_spending_names[SHK_SPENDING_GPU_HOURS]
-							: GPU;
+		town.decision.verdicts[0].subject =
+		    reason == SHK_REASON_BUDGET_SPENT || reason == SHK_REASON_SUBTENANT_BUDGET
+			? shk_spending_names[SHK_SPENDING_GPU_HOURS]
+			: GPU;
 		const char *headline =
 		    shk_headline_split(shk_headline(&plight, &town.arena), &town.arena, &detail);
 

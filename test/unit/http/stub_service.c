@@ -195,6 +195,19 @@ const char *shk_service_apply_conflict(const struct shk_edition *edition)
 	return "";
 }
 
+const struct shk_tenant **
+shk_service_subtenants(const struct shk_edition *edition,
+		       bool (*is_wanted)(void *context, const char *tenant), void *context,
+		       struct shk_arena *arena, size_t *ret_n)
+{
+	(void)edition;
+	(void)is_wanted;
+	(void)context;
+	(void)arena;
+	*ret_n = 0;
+	return NULL;
+}
+
 uint64_t shk_service_node_event(const struct shk_edition *edition, size_t index)
 {
 	(void)edition;

@@ -1,0 +1,168 @@
+/* subtenants.c - subtenants in a plan: their order within a tenant, and their ceilings. */
+#include "planning.h"
+
+#include <stdlib.h>
+
+#include "shikiri/core/subtenants.h"
+#include "subtenant_shares.h"
+
+static bool has_subtenants(const struct shk_documents *documents)
+{
+	for (size_t i = 0; i < documents->n_tenants; i++) {
+		if (documents->tenants[i].subtenants.by != SHK_SUBTENANTS_NONE)
+			return true;
+	}
+	return false;
+}
+
+void shk_subtenants_begin(struct planning *p)
+{
+	p->has_subtenants = has_subtenants(p->view->tenancy->documents);
+	shk_map_init(&p->subtenant_numbers, &p->arena, 0);
+}
+
+const struct shk_tenant *shk_planning_subtenant(struct planning *p, const struct shk_pod *pod)
+{
+	return p->has_subtenants ? shk_pod_identify(p->view, pod, &p->arena).subtenant : NULL;
+}
+
+/* --- ceilings --------------------------------------------------------------------------------- */
+
+static void note_ceilings(struct planning *p, const struct shk_member *member,
+			  const struct shk_tenant *subtenant)
+{
+	size_t n_known = p->subtenant_numbers.n;
+	uint32_t at = shk_map_number(&p->subtenant_numbers, subtenant->name);
+
+	if (at == n_known) {
+		p->subtenant_list[at] = SHK_NEW(&p->arena, struct shk_limits);
+		shk_limits_build_own(p->view, &(struct shk_moment){.now_s = p->moment.now_s},
+				     &(struct shk_asker){.subtenant = subtenant}, &p->arena,
+				     p->subtenant_list[at]);
+	}
+	p->subtenant_limits[member - p->state->members] = p->subtenant_list[at];
+}
+
+static struct shk_limits *ceilings_of(const struct planning *p, const struct shk_member *member)
+{
+	return p->subtenant_limits ? p->subtenant_limits[member - p->state->members] : NULL;
+}
+
+void shk_member_count(const struct planning *p, const struct shk_member *member,
+		      struct shk_alloc charge, int sign)
+{
+	struct shk_limits *limits = ceilings_of(p, member);
+
+	if (!limits)
+		return;
+	charge.tenant = member->entry->tenant;
+	charge.subtenant = limits->asker.subtenant->name;
+	shk_limits_shift(limits, &charge, sign);
+}
+
+bool shk_member_is_under_ceilings(const struct planning *p, const struct shk_member *member,
+				  const struct shk_alloc *cost)
+{
+	const struct shk_limits *limits = ceilings_of(p, member);
+
+	return !limits || shk_quota_is_under_ceilings(limits, cost);
+}
+
+static const struct shk_alloc *cost_under_ceilings(const struct planning *p,
+						   const struct shk_member *member)
+{
+	const struct pod_class *class_ = class_of(p, member);
+
+	for (size_t i = 0; i < class_->n_costs; i++) {
+		if (shk_member_is_under_ceilings(p, member, &class_->costs[i]))
+			return &class_->costs[i];
+	}
+	return NULL;
+}
+
+bool shk_entry_exceeds_subtenant(struct planning *p, const struct entry *entry)
+{
+	const struct shk_alloc **costs;
+	size_t n = 0;
+
+	if (!ceilings_of(p, entry->members))
+		return false;
+	costs = SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, const struct shk_alloc *);
+	for (; n < entry->pub.n_members; n++) {
+		costs[n] = cost_under_ceilings(p, &entry->members[n]);
+		if (!costs[n])
+			break;
+		shk_member_count(p, &entry->members[n], *costs[n], +1);
+	}
+	for (size_t i = 0; i < n; i++)
+		shk_member_count(p, &entry->members[i], *costs[i], -1);
+	return n < entry->pub.n_members;
+}
+
+/* --- order ------------------------------------------------------------------------------------ */
+
+/* A group has the share of its first member's subtenant. */
+static void take_shares(struct planning *p, struct subtenant_shares *shares,
+			const struct shk_tenant *tenant, struct entry *entry)
+{
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		const struct shk_member *member = &entry->members[i];
+		const struct shk_tenant *subtenant =
+		    shk_subtenant_of(p->view, tenant, member->pod, &p->arena);
+		double share = subtenant_shares_take(shares, subtenant, member->claim);
+
+		if (i == 0)
+			entry->subtenant_share = share;
+		if (subtenant->n_quota > 0)
+			note_ceilings(p, member, subtenant);
+	}
+}
+
+static int by_share(const void *a, const void *b)
+{
+	const struct entry *x = a;
+	const struct entry *y = b;
+
+	return compare_in_tenant(x->rank, x->subtenant_share, y->rank, y->subtenant_share);
+}
+
+static void sort_entries(struct tenant *tenant)
+{
+	const struct entry *youngest = tenant->entries; /* so far */
+
+	qsort(tenant->entries, tenant->n, sizeof *tenant->entries, by_share);
+	for (size_t i = 0; i < tenant->n; i++) {
+		struct entry *entry = &tenant->entries[i];
+
+		entry->was_overtaken = compare_ranks(entry->rank, youngest->rank) < 0;
+		if (!entry->was_overtaken)
+			youngest = entry;
+		for (size_t k = 0; k < entry->pub.n_members; k++)
+			entry->members[k].entry = &entry->pub;
+	}
+}
+
+void shk_subtenants_order(struct planning *p)
+{
+	const struct shk_plan_state *state = p->state;
+	struct subtenant_shares shares;
+
+	for (size_t i = 0; p->has_subtenants && i < state->n_tenants; i++) {
+		struct tenant *tenant = state->tenants[i];
+		const struct shk_tenant *document =
+		    shk_tenancy_tenant(p->view->tenancy, tenant->name);
+
+		if (!document || document->subtenants.by == SHK_SUBTENANTS_NONE || tenant->n == 0)
+			continue;
+		if (!p->subtenant_limits) {
+			p->subtenant_limits =
+			    SHK_NEW_ARRAY(&p->arena, state->n_members, struct shk_limits *);
+			p->subtenant_list =
+			    SHK_NEW_ARRAY(&p->arena, state->n_members, struct shk_limits *);
+			subtenant_shares_init(&shares, p->view, p->moment.now_s, &p->arena);
+		}
+		for (size_t k = 0; k < tenant->n; k++)
+			take_shares(p, &shares, document, &tenant->entries[k]);
+		sort_entries(tenant);
+	}
+}
