@@ -10,7 +10,7 @@
 #define N(array) (sizeof(array) / sizeof(array)[0])
 
 static const struct cli_option options[] = {
-    {"by", 0, "KEYS", "Group by tenant, subtenant, namespace, model, profile, class or nodePool"},
+    {"by", 0, "KEYS", "Keys: tenant, subtenant, namespace, model, profile, class, nodePool"},
     {"from", 0, "TIME", "Start date or time, inclusive. Default: the start of this month"},
     {"to", 0, "TIME", "End date or time, exclusive. Default: now"},
     {"month", 0, "MONTH", "Report one calendar month, such as 2026-12"},
