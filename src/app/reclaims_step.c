@@ -160,10 +160,28 @@ static enum phase leaving(struct turn *turn, struct item *item)
 	return next;
 }
 
+/* Also of a plan whose pod is bound already. Stuck victims do not count. */
+static bool awaits_victims(const struct turn *turn, const struct item *item)
+{
+	for (size_t i = 0; i < item->plan.n_victims; i++) {
+		const struct shk_reclaim_victim *victim = &item->plan.victims[i];
+		int64_t evicted_ms = item->progress[i].evicted_ms;
+
+		if (evicted_ms != 0 && !is_gone(turn, victim) &&
+		    turn->now_ms - evicted_ms < victim->grace_s * 1000 + MINUTE_MS)
+			return true;
+	}
+	return false;
+}
+
+/* The pod of an earlier plan may take the GPUs that are free first, and leave this one its own. */
 static enum phase is_free(struct turn *turn, struct item *item)
 {
-	(void)turn;
-	(void)item;
+	for (struct item **other = turn->reclaims->items; *other != item; other++) {
+		if (awaits_victims(turn, *other) &&
+		    strcmp((*other)->plan.node, item->plan.node) == 0)
+			item->phase_ms = turn->now_ms;
+	}
 	return PHASE_FREE;
 }
 

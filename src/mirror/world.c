@@ -67,8 +67,10 @@ static bool claim_place(struct shk_edition *edition, const struct shk_nomination
 	if (!pod ||
 	    !shk_hold_claim(&edition->view, &pod->pod, nomination->node, &edition->arena, ret_hold))
 		return false;
+	/* Above every priority. The older goes first, or a pod could take what was freed for
+	 * another before its own victims are evicted. */
 	if (nomination->origin == SHK_NOMINATION_OWED)
-		ret_hold->against = INT64_MAX;
+		ret_hold->against = INT64_MAX - (int64_t)nomination->version;
 	return true;
 }
 

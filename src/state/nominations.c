@@ -154,8 +154,10 @@ enum shk_status shk_owe_run(struct shk_step *step, struct shk_command *command,
 			    struct shk_error *err)
 {
 	const struct shk_edition *next = step->world.next;
-	const struct shk_nomination_object owed = {
-	    .uid = command->owe.uid, .node = command->owe.node, .origin = SHK_NOMINATION_OWED};
+	const struct shk_nomination_object owed = {.uid = command->owe.uid,
+						   .node = command->owe.node,
+						   .origin = SHK_NOMINATION_OWED,
+						   .version = next->view.version};
 
 	(void)err; /* nothing is written */
 	command->changed = true;

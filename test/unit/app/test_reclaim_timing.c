@@ -52,12 +52,67 @@ static void a_plan_that_failed_its_check_is_not_begun_again_at_once(void **state
 	assert_int_equal(rig->n_evicted, 1);
 }
 
+static enum shk_reason filter_on_n1(struct rig *rig, const char *uid)
+{
+	const struct shk_edition *edition = rig->f.boot.state->current;
+	const struct shk_moment moment = {
+	    .now_s = rig->f.env.now_s, .holds = edition->claims, .n_holds = edition->n_claims};
+	const struct shk_candidate node = {"n1", shk_view_node(&edition->view, "n1")};
+	struct shk_claim claim;
+	struct shk_decision decision;
+
+	shk_claim_build(&edition->view, &shk_edition_pod(edition, uid)->pod, &rig->arena, &claim);
+	shk_decide(&edition->view, &moment,
+		   &(struct shk_question){.claim = &claim, .candidates = &node, .n = 1},
+		   &rig->arena, &decision);
+	return decision.verdicts[0].reason;
+}
+
+/* v2 would be bound before its victim is evicted, and v1 would be left with nothing. */
+static void a_later_plan_does_not_take_what_an_earlier_one_freed(void **state)
+{
+	struct rig *rig = *state;
+
+	fixture_pod(&rig->f, "v", "v2", "u0", GPU, 1, "\"priority\":-1", "");
+	boot_lent(rig, "");
+	plan(rig);
+	shk_reclaims_begin(rig->reclaims, 1, rig->now_ms);
+	go_on(rig, 5);
+	begin(rig);
+	go_on(rig, 1);
+	assert_string_equal(tell(rig), "v1<-a1@n1 carriedOut; v2<-a2@n1 planned");
+	assert_non_null(shk_edition_nomination(rig->f.boot.state->current, "u0"));
+	assert_int_equal(filter_on_n1(rig, "u0"), SHK_REASON_HELD);
+	assert_int_equal(filter_on_n1(rig, "u3"), SHK_FITS);
+}
+
+/* a2 ends first, and v1 takes its GPU. */
+static void a_plan_waits_for_the_victims_of_an_earlier_one_on_its_node(void **state)
+{
+	struct rig *rig = *state;
+
+	fixture_pod(&rig->f, "v", "v2", "u4", GPU, 1, "", "");
+	boot_lent(rig, "");
+	rig->is_slow = true;
+	begin(rig);
+	go_on(rig, 5);
+	delete_pod(rig, "a", "a2");
+	assert_string_equal(fixture_bind(&rig->f, "v", "v1", "u3", "n1"), "");
+	go_on(rig, 80);
+	assert_string_equal(tell(rig), "v1<-a1@n1 placed; v2<-a2@n1 carriedOut");
+	delete_pod(rig, "a", "a1");
+	go_on(rig, 61);
+	assert_string_equal(tell(rig), "v1<-a1@n1 placed; v2<-a2@n1 failed");
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 	    T(a_new_pod_gets_a_plan_once_it_is_unschedulable),
 	    T(a_plan_that_failed_its_check_is_not_begun_again_at_once),
+	    T(a_later_plan_does_not_take_what_an_earlier_one_freed),
+	    T(a_plan_waits_for_the_victims_of_an_earlier_one_on_its_node),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
