@@ -292,6 +292,12 @@ static const char head[] =
     "apiVersion: kubescheduler.config.k8s.io/v1\n"
     "kind: KubeSchedulerConfiguration\n";
 
+static const char client_rate[] =
+    "# A freed GPU waits while the scheduler updates the status of other Pending pods.\n"
+    "clientConnection:\n"
+    "  qps: 1000\n"
+    "  burst: 1000\n";
+
 static const char sampling[] = "# Consider every node: a sample may miss the only one that fits.\n"
 			       "percentageOfNodesToScore: 100\n";
 
@@ -344,6 +350,7 @@ static void put_profiles(const struct wiring *wiring, struct shk_buf *out)
 			       "leaderElection:\n  leaderElect: true\n  resourceName: \"%s\"\n"
 			       "  resourceNamespace: \"%s\"\n",
 			       wiring->scheduler_name, wiring->lease_namespace);
+		shk_buf_puts(out, client_rate);
 		shk_buf_puts(out, sampling);
 		shk_buf_printf(out, "profiles:\n- schedulerName: \"%s\"\n", wiring->scheduler_name);
 		shk_buf_puts(out, packing_profile);

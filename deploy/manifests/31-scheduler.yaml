@@ -49,7 +49,7 @@ spec:
         app.kubernetes.io/name: shikiri-scheduler
         app.kubernetes.io/part-of: shikiri
       annotations:
-        checksum/config: 233fd550a6d428c274266fc7caafdf0ccb409a36f0863a072ab046d2a5340a8c
+        checksum/config: 446606060da1d2faf37c3879312c39e56578c5e808a53945a2a4d9899b29201a
     spec:
       serviceAccountName: shikiri-scheduler
       schedulerName: default-scheduler

@@ -20,7 +20,7 @@ KNOWN = {
     "": {"apiVersion", "kind", "leaderElection", "clientConnection", "percentageOfNodesToScore",
          "profiles", "extenders"},
     "leaderElection": {"leaderElect", "resourceName", "resourceNamespace"},
-    "clientConnection": {"kubeconfig"},
+    "clientConnection": {"kubeconfig", "qps", "burst"},
     "profiles": {"schedulerName", "plugins", "pluginConfig"},
     "extenders": {*ALWAYS, "urlPrefix", "enableHTTPS", "tlsConfig", "managedResources"},
     "tlsConfig": {"caFile", "certFile", "keyFile"},
@@ -129,7 +129,7 @@ def test_second_manages_everything_and_packs():
     assert args["PodTopologySpread"] == {"defaultingType": "List", "defaultConstraints": []}
     assert profile["plugins"] == {"score": {"disabled": [
         {"name": "NodeResourcesBalancedAllocation"}]}}
-    assert "clientConnection" not in printed
+    assert printed["clientConnection"] == {"qps": 1000, "burst": 1000}
 
 
 def test_second_has_a_lease_of_its_own():

@@ -16,6 +16,10 @@ data:
       leaderElect: true
       resourceName: "shikiri-scheduler"
       resourceNamespace: "shikiri-system"
+    # A freed GPU waits while the scheduler updates the status of other Pending pods.
+    clientConnection:
+      qps: 1000
+      burst: 1000
     # Consider every node: a sample may miss the only one that fits.
     percentageOfNodesToScore: 100
     profiles:
