@@ -27,7 +27,12 @@ func (c *ControlPlane) StartScheduler(name string, config map[string]any, token 
 	if err := (Kubeconfig{Server: c.Server, CA: c.CA.PEM, Token: token}).Write(kubeconfig); err != nil {
 		return nil, err
 	}
-	config["clientConnection"] = map[string]any{"kubeconfig": kubeconfig, "qps": 1000, "burst": 1000}
+	client, isSet := config["clientConnection"].(map[string]any)
+	if !isSet {
+		client = map[string]any{"qps": 1000, "burst": 1000}
+	}
+	client["kubeconfig"] = kubeconfig
+	config["clientConnection"] = client
 	config["leaderElection"] = map[string]any{"leaderElect": false}
 	text, err := json.MarshalIndent(config, "", "  ")
 	if err != nil {
