@@ -58,7 +58,8 @@ spec:
   # With --reclaim evict: after so many evictions in a minute the next pod has to wait; 0 is none.
   # Set ignoreVolumes only if every GPU node can mount the volumes that shikirid cannot evaluate.
   # after is how long a Pending pod first waits for pods to end by themselves.
-  reclaim: {perMinute: 6, ignoreVolumes: false, after: 0s}
+  # With fairShare, a borrower may also evict the pods of tenants that borrow more for their weight.
+  reclaim: {perMinute: 6, ignoreVolumes: false, after: 0s, fairShare: false}
   queue:
     mode: enforce                 # enforce | off
     halfLife: 24h                 # of a tenant's recent borrowing; 0s counts only the present

@@ -488,6 +488,7 @@ static void tell_obstacles(struct inquiry *q, struct shk_explanation *out)
 {
 	const char *group = inquiry_group_obstacle(q);
 	const char *setting = inquiry_group_setting(q);
+	const char *fair_share = inquiry_fair_share(q);
 
 	if (setting)
 		q->elsewhere[out->n_elsewhere++] = setting;
@@ -497,6 +498,8 @@ static void tell_obstacles(struct inquiry *q, struct shk_explanation *out)
 	    q->service->config->reclaim != SHK_RECLAIM_EVICT)
 		q->elsewhere[out->n_elsewhere++] = "shikirid runs without --reclaim evict, so it "
 						   "evicts no borrower for this pod";
+	else if (fair_share)
+		q->elsewhere[out->n_elsewhere++] = fair_share;
 }
 
 /* A fix must not count on capacity that is set aside for another pod. */

@@ -80,6 +80,24 @@ struct shk_fair_share shk_fair_share_of_subtenant(const struct shk_view *view,
 			now_s);
 }
 
+double shk_present_share(const struct shk_view *view, const char *tenant, int64_t parts)
+{
+	const struct shk_tenant *document = shk_tenancy_tenant(view->tenancy, tenant);
+	int64_t borrowed =
+	    borrowed_parts(view->books, shk_books_tenant(view->books, tenant), document);
+
+	return ((double)borrowed + (double)parts) / (double)shk_fair_share_weight_micro(document);
+}
+
+int64_t shk_alloc_borrowed_parts(const struct shk_view *view, const struct shk_alloc *alloc)
+{
+	bool borrows =
+	    alloc->quota_class == SHK_CLASS_BORROWED ||
+	    !shk_fair_share_has_guarantee(shk_tenancy_tenant(view->tenancy, alloc->tenant));
+
+	return borrows ? alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS] : 0;
+}
+
 /* --- history -------------------------------------------------------------------------------- */
 
 int64_t shk_borrowing_horizon_s(const struct shk_policy *policy)

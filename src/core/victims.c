@@ -6,6 +6,7 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/core/charge.h"
 #include "shikiri/core/draft.h"
+#include "shikiri/core/fair_share.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/leaving.h"
 #include "shikiri/core/shared_claims.h"
@@ -54,6 +55,8 @@ struct candidate {
 	struct shk_eviction eviction;
 	uint32_t resident; /* his place among the node's, or NOBODY */
 	uint32_t pool;     /* a soft one of another domain: freed whole, or not at all */
+	double
+	    share_left; /* by fair share: of its tenant, without it and the less important ones */
 	bool pays;
 	bool stays; /* in the set, whatever else would do */
 	bool is_away;
@@ -90,17 +93,21 @@ static int64_t start_of(const struct shk_pod *pod)
 }
 
 /* As kube-scheduler ranks them: of higher priority, then running for longer. Idle pods are last,
- * and the members of larger groups first. */
+ * and the members of larger groups first. Fair share takes from the tenant that borrows most. */
 static int by_importance(const void *a, const void *b)
 {
 	const struct shk_eviction *x = &((const struct candidate *)a)->eviction;
 	const struct shk_eviction *y = &((const struct candidate *)b)->eviction;
+	double x_left = ((const struct candidate *)a)->share_left;
+	double y_left = ((const struct candidate *)b)->share_left;
 	int order = shk_compare(y->priority, x->priority);
 
 	if (x->who->is_idle != y->who->is_idle)
 		return x->who->is_idle ? 1 : -1;
 	if (group_size(x) != group_size(y))
 		return shk_compare(group_size(y), group_size(x));
+	if (order == 0)
+		order = (x_left > y_left) - (x_left < y_left);
 	if (order == 0)
 		order = shk_compare(start_of(x->who->pod), start_of(y->who->pod));
 	return order != 0 ? order : strcmp(x->who->pod->uid, y->who->pod->uid);
@@ -172,10 +179,27 @@ static void keep_whole(struct trial *trial)
 	}
 }
 
-static bool is_group_eligible(const struct shk_payee *payee, const struct shk_running_group *group)
+/* --- who may be evicted --- */
+
+static enum shk_toll toll_of(const struct trial *trial, const struct shk_payee *payee,
+			     const struct shk_alloc *alloc, bool is_idle)
+{
+	const struct shk_need_ask *ask = trial->urgent->ask;
+	enum shk_toll toll = is_idle ? shk_toll_of_idle(payee, alloc) : shk_toll_of(payee, alloc);
+
+	if (toll == SHK_TOLL_PRIORITY && ask->fair_share > 0 &&
+	    alloc->priority <= ask->claim->priority &&
+	    strcmp(alloc->tenant, trial->urgent->identity.tenant_name) != 0 &&
+	    shk_alloc_borrowed_parts(ask->view, alloc) > 0)
+		return SHK_TOLL_FAIR_SHARE;
+	return toll;
+}
+
+static bool is_group_eligible(const struct trial *trial, const struct shk_payee *payee,
+			      const struct shk_running_group *group)
 {
 	for (size_t i = 0; group && i < group->n; i++) {
-		if (!shk_toll_is_due(shk_toll_of(payee, group->members[i].alloc)))
+		if (!shk_toll_is_due(toll_of(trial, payee, group->members[i].alloc, false)))
 			return false;
 	}
 	return true;
@@ -214,8 +238,7 @@ static void judge(const struct trial *trial, const struct shk_payee *payee,
 	candidate->eviction.priority = who->alloc->priority;
 	candidate->resident = find_resident(trial->site->node, who->alloc->uid);
 	candidate->pool = foreign_pool(trial, candidate->resident);
-	candidate->eviction.toll =
-	    who->is_idle ? shk_toll_of_idle(payee, who->alloc) : shk_toll_of(payee, who->alloc);
+	candidate->eviction.toll = toll_of(trial, payee, who->alloc, who->is_idle);
 	candidate->pays = candidate->resident != NOBODY && candidate->pool != MANY &&
 			  !is_kept(trial, candidate->pool) &&
 			  shk_toll_is_due(candidate->eviction.toll);
@@ -227,7 +250,7 @@ static void judge(const struct trial *trial, const struct shk_payee *payee,
 	/* kube-scheduler preempts on one node only, so there a group must not shield its members.
 	 */
 	if (candidate->pays && trial->urgent->ask->takes_back)
-		candidate->pays = is_group_eligible(payee, candidate->eviction.group);
+		candidate->pays = is_group_eligible(trial, payee, candidate->eviction.group);
 }
 
 static bool is_inside(struct shk_urgent *urgent, const struct shk_node *node)
@@ -415,6 +438,83 @@ static void give_back(struct trial *trial, bool is_protected)
 	}
 }
 
+/* --- fair share --- */
+
+static bool goes_by_share(const struct candidate *candidate)
+{
+	return candidate->pays && candidate->eviction.toll == SHK_TOLL_FAIR_SHARE;
+}
+
+/* With the rest of its group. */
+static int64_t borrowed_with(const struct shk_view *view, const struct shk_eviction *eviction)
+{
+	int64_t parts = 0;
+
+	if (!eviction->group)
+		return shk_alloc_borrowed_parts(view, eviction->who->alloc);
+	for (size_t i = 0; i < eviction->group->n; i++)
+		parts += shk_alloc_borrowed_parts(view, eviction->group->members[i].alloc);
+	return parts;
+}
+
+/* What the candidate's tenant keeps without the candidates from `first` on that may be evicted, or
+ * with only_away those that are away. */
+static double share_without(const struct trial *trial, const struct candidate *of,
+			    const struct candidate *first, bool only_away)
+{
+	const struct shk_view *view = trial->urgent->ask->view;
+	const char *tenant = of->eviction.who->alloc->tenant;
+	int64_t parts = 0;
+
+	for (const struct candidate *other = first; other < trial->candidates + trial->n; other++) {
+		const struct shk_alloc *alloc = other->eviction.who->alloc;
+
+		if ((only_away ? other->is_away : other->pays) && alloc &&
+		    strcmp(alloc->tenant, tenant) == 0 &&
+		    (!other->eviction.group || first_of_group(trial, other) == other))
+			parts += borrowed_with(view, &other->eviction);
+	}
+	return shk_present_share(view, tenant, -parts);
+}
+
+/* The pods that a tenant cannot spare as well become the most important, so they come back first.
+ */
+static void rank_by_share(struct trial *trial)
+{
+	const struct shk_need_ask *ask = trial->urgent->ask;
+
+	for (size_t i = trial->n; i-- > 0;) {
+		struct candidate *candidate = &trial->candidates[i];
+
+		if (!goes_by_share(candidate))
+			continue;
+		candidate->pays =
+		    shk_present_share(ask->view, candidate->eviction.who->alloc->tenant,
+				      -borrowed_with(ask->view, &candidate->eviction)) >=
+		    ask->fair_share;
+		candidate->share_left = share_without(trial, candidate, candidate, false);
+	}
+	shk_sort(trial->candidates, trial->n, trial->n, sizeof *trial->candidates, by_importance);
+}
+
+/* Whether every tenant that loses pods by fair share keeps enough. */
+static bool is_fair(const struct trial *trial, double *least)
+{
+	for (size_t i = 0; i < trial->n; i++) {
+		const struct candidate *candidate = &trial->candidates[i];
+		double left;
+
+		if (!candidate->is_away || !goes_by_share(candidate))
+			continue;
+		left = share_without(trial, candidate, trial->candidates, true);
+		if (left < trial->urgent->ask->fair_share)
+			return false;
+		if (*least <= 0 || left < *least)
+			*least = left;
+	}
+	return true;
+}
+
 /* --- the two ways ----------------------------------------------------------------------------- */
 
 /* What the scheduler named, if each of them may be made to pay and is in no group. */
@@ -511,6 +611,8 @@ static void begin(struct shk_urgent *urgent, const struct shk_site *site, struct
 	for (size_t i = 0; i < site->n; i++)
 		judge(trial, &payee, &site->pods[i], &trial->candidates[i]);
 	shk_sort(trial->candidates, trial->n, trial->n, sizeof *trial->candidates, by_importance);
+	if (urgent->ask->fair_share > 0)
+		rank_by_share(trial);
 	spend_budgets(trial);
 }
 
@@ -572,6 +674,7 @@ bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 		      struct shk_evictions *ret_evictions)
 {
 	struct trial trial;
+	double share_left = 0;
 	bool has_room;
 
 	if (!urgent->may_fit)
@@ -579,7 +682,9 @@ bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 	begin(urgent, site, &trial);
 	shift(&trial, site->is_gone, true);
 	has_room = take_named(&trial) || (are_named_all_needed(&trial) && take_fewest(&trial));
+	has_room = has_room && is_fair(&trial, &share_left);
 	end(&trial, ret_evictions);
+	ret_evictions->share_left = share_left;
 	shift(&trial, site->is_gone, false);
 	return has_room && ret_evictions->n > 0;
 }
@@ -617,6 +722,8 @@ int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evicti
 		order = shk_compare((int64_t)a->n_grouped, (int64_t)b->n_grouped);
 	if (order == 0)
 		order = shk_compare(top_priority(a), top_priority(b));
+	if (order == 0)
+		order = (a->share_left < b->share_left) - (a->share_left > b->share_left);
 	if (order == 0)
 		order = shk_compare(sum_priorities(a), sum_priorities(b));
 	if (order == 0)

@@ -36,6 +36,11 @@ const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan,
 								   : NULL;
 }
 
+int64_t shk_entry_parts(const struct shk_entry *entry)
+{
+	return entry_of(entry->members)->parts;
+}
+
 const struct shk_alloc *shk_member_place(const struct shk_member *member)
 {
 	const struct shk_entry *entry = member->entry;

@@ -1,6 +1,7 @@
 #include "shikiri/pending/recheck.h"
 
 #include "shikiri/base/map.h"
+#include "shikiri/core/fair_share.h"
 #include "shikiri/core/peers.h"
 
 /* Returns whether a victim may be evicted only for a pod that is within its guarantee. */
@@ -12,6 +13,8 @@ static bool needs_guarantee(const struct shk_edition *edition, const struct shk_
 	for (size_t i = 0; i < plan->n_victims; i++) {
 		const struct shk_alloc *alloc = shk_edition_holding(edition, plan->victims[i].uid);
 
+		if (alloc && plan->victims[i].why == SHK_TOLL_FAIR_SHARE)
+			*ret_is_protected |= shk_alloc_borrowed_parts(&edition->view, alloc) == 0;
 		if (!alloc || plan->victims[i].why != SHK_TOLL_BORROWED)
 			continue;
 		*ret_is_protected |= alloc->quota_class != SHK_CLASS_BORROWED;
@@ -66,6 +69,21 @@ static bool is_victim(void *victims, const char *uid)
 	return shk_map_find(victims, uid, NULL);
 }
 
+bool shk_reclaim_plans_are_fair(const struct shk_view *view, struct shk_reclaim_plans plans)
+{
+	for (const struct shk_reclaim_plan *plan = plans.items; plan < plans.items + plans.n;
+	     plan++) {
+		for (size_t i = 0; i < plan->n_victims; i++) {
+			if (plan->victims[i].why == SHK_TOLL_FAIR_SHARE &&
+			    (!view->policy->reclaim_fair_share ||
+			     shk_present_share(view, plan->victims[i].tenant, 0) <
+				 shk_present_share(view, plan->tenant, 0)))
+				return false;
+		}
+	}
+	return true;
+}
+
 bool shk_reclaim_plans_hold(const struct shk_edition *edition, int64_t now_s,
 			    struct shk_reclaim_plans ahead, struct shk_reclaim_plans plans,
 			    struct shk_arena *arena)
@@ -93,5 +111,6 @@ bool shk_reclaim_plans_hold(const struct shk_edition *edition, int64_t now_s,
 		borrows |= alloc->quota_class == SHK_CLASS_BORROWED;
 		by_guarantee |= needs_guarantee(edition, plan, alloc->priority, &is_protected);
 	}
-	return !is_protected && !(by_guarantee && borrows);
+	return !is_protected && !(by_guarantee && borrows) &&
+	       shk_reclaim_plans_are_fair(&draft.view, plans);
 }

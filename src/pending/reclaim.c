@@ -3,9 +3,11 @@
  * The victims are removed from the forecast, and each member must then pass every check there. */
 #include "planning.h"
 
+#include "shikiri/base/units.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/victims.h"
 #include "shikiri/mirror/cooldowns.h"
+#include "shikiri/pending/recheck.h"
 
 #define NEW_S            INT64_C(5) /* kube-scheduler may not have tried a younger pod yet */
 #define CHECKS_PER_LOOK  100        /* node checks in the time of one node's search for victims */
@@ -22,6 +24,7 @@ struct search {
 	struct shk_place *places;
 	size_t first_plan;
 	int64_t n_looks;    /* so far */
+	double fair_share;  /* as in shk_need_ask */
 	bool has_met_group; /* among the possible victims */
 	bool splits_groups;
 	bool is_personal; /* a pod like it might get another result */
@@ -154,6 +157,7 @@ static int64_t find_node(struct search *search, const struct shk_member *member,
 	    .takes_back = true,
 	    .is_borrower = !search->entry->pub.is_entitled,
 	    .splits_groups = search->splits_groups,
+	    .fair_share = search->fair_share,
 	    .only_lent = shk_priority_preempts_nothing(search->p->view, member->claim->priority),
 	};
 	struct shk_urgent *urgent = shk_urgent_new(&ask, &search->arena);
@@ -210,6 +214,8 @@ static void remove_victims(struct search *search, const struct shk_evictions *ev
 	struct shk_reclaim_victim *victims =
 	    SHK_NEW_ARRAY(&search->p->state->arena, evictions->n + evictions->n_grouped,
 			  struct shk_reclaim_victim);
+	enum shk_toll beyond_priority =
+	    search->entry->pub.is_entitled ? SHK_TOLL_BORROWED : SHK_TOLL_FAIR_SHARE;
 	size_t n = 0;
 
 	for (size_t i = 0; i < evictions->n; i++) {
@@ -225,7 +231,7 @@ static void remove_victims(struct search *search, const struct shk_evictions *ev
 			n += add_victim(search, &group->members[k],
 					group->members[k].alloc->priority < priority
 					    ? SHK_TOLL_CHEAPER
-					    : SHK_TOLL_BORROWED,
+					    : beyond_priority,
 					&victims[n]);
 	}
 	plan->victims = victims;
@@ -275,13 +281,17 @@ static void undo_members(void *context)
 	search->p->plan->n_reclaims = search->first_plan;
 }
 
-/* -1 if PodDisruptionBudgets do not allow all the victims together. */
+/* -1 if PodDisruptionBudgets or fair shares do not allow all the victims together. */
 static int64_t count_victims(void *context)
 {
 	struct search *search = context;
 	struct planning *p = search->p;
+	const struct shk_reclaim_plans plans = {&p->state->reclaims[search->first_plan],
+						p->plan->n_reclaims - search->first_plan};
 	struct shk_running_group all = {0};
 
+	if (!shk_reclaim_plans_are_fair(&search->forecast->draft.view, plans))
+		return -1;
 	for (size_t i = search->first_plan; i < p->plan->n_reclaims; i++) {
 		const struct shk_reclaim_plan *plan = &p->state->reclaims[i];
 
@@ -366,6 +376,23 @@ static struct forecast *open_forecast(struct planning *p)
 	return forecast;
 }
 
+/* The forecast has the tenant's turns and plans so far, but not its nominated pods. */
+static double find_fair_share(const struct planning *p, const struct entry *entry)
+{
+	int64_t parts = entry->parts;
+
+	if (!p->view->policy->reclaim_fair_share || entry->pub.is_entitled)
+		return 0;
+	for (size_t i = 0; i < p->moment.n_holds; i++) {
+		const struct shk_hold *hold = &p->moment.holds[i];
+
+		if (shk_str_equals(hold->tenant, entry->pub.tenant))
+			parts =
+			    shk_add_saturated(parts, hold->charge.parts[SHK_UNIT_GPU_EQUIVALENTS]);
+	}
+	return shk_present_share(&p->forecast->draft.view, entry->pub.tenant, parts);
+}
+
 bool shk_reclaim_for(struct planning *p, struct entry *entry)
 {
 	struct pod_class *class_ = class_of(p, entry->members);
@@ -380,7 +407,10 @@ bool shk_reclaim_for(struct planning *p, struct entry *entry)
 		return false;
 	search.forecast = open_forecast(p);
 	search.places = SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, struct shk_place);
+	search.fair_share = find_fair_share(p, entry);
 	is_found = find_victims(&search);
+	if (is_found && search.fair_share > 0) /* so that the tenants below their share alternate */
+		entry->tenant->share.borrowed += (double)entry->parts / (double)SHK_PARTS;
 	if (is_found && count_victims(&search) == 0)
 		p->plan->n_reclaims = search.first_plan;
 	for (size_t i = 0; i < entry->pub.n_members && is_found; i++)

@@ -276,6 +276,7 @@ static const struct field reclaim_fields[] = {
     {.key = "perMinute", .read = read_int, AT(reclaim_per_minute), .max = MAX_EVICTED},
     {.key = "ignoreVolumes", .read = read_bool, AT(reclaim_ignores_volumes)},
     {.key = "after", .read = read_duration, AT(reclaim_after_ms), .max = LONGEST_MS},
+    {.key = "fairShare", .read = read_bool, AT(reclaim_fair_share)},
 };
 
 static const struct choice enforce_off = {"enforce", "off"};
@@ -701,6 +702,8 @@ static void put_spec(const struct shk_policy *policy, const struct shk_policy *o
 	shk_json_object(json, "reclaim");
 	if (!omitted || policy->reclaim_after_ms != omitted->reclaim_after_ms)
 		put_duration(policy->reclaim_after_ms, json, "after");
+	if (!omitted || policy->reclaim_fair_share != omitted->reclaim_fair_share)
+		shk_json_bool(json, "fairShare", policy->reclaim_fair_share);
 	if (!omitted || policy->reclaim_ignores_volumes != omitted->reclaim_ignores_volumes)
 		shk_json_bool(json, "ignoreVolumes", policy->reclaim_ignores_volumes);
 	shk_json_int(json, "perMinute", policy->reclaim_per_minute);

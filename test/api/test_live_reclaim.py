@@ -5,6 +5,7 @@ import shapes
 from harness import API
 from live import GPU, eventually
 from test_live_rights import SHIPPED
+from test_situations import policy
 from test_stuck_pods import deleted
 
 # nlp is owed nothing: all that it has is lent.
@@ -119,3 +120,42 @@ def test_a_later_pod_of_the_tenant_does_not_cancel_its_reclaim(world):
     assert daemon.verdicts(later, ["cards-a"]) == {"cards-a": "Queued"}
     assert daemon.bind_error(owed, plan["node"]) == ""
     assert daemon.passes(later, ["cards-a"]) == ["cards-a"]
+
+
+RIVALS = shapes.ALL_LENT + """\
+---
+{apiVersion: shikiri.dev/v1, kind: Tenant, metadata: {name: late}, spec: {namespaces: [late]}}
+"""
+
+
+def start_rivals(world, args):
+    """nlp borrows all 24 GPUs, and late wants 16."""
+    daemon = world.start(documents=RIVALS, args=args, policy=policy(reclaim={"fairShare": True}))
+    lent = [world.running(f"lent-{i}", NODES[i % 3], {GPU: 4}, ns="nlp") for i in range(6)]
+    late = [world.pod(f"late-{i}", {GPU: 4}, ns="late") for i in range(4)]
+    world.seen(daemon)
+    return daemon, lent, late
+
+
+def notes(daemon, name):
+    return " ".join(daemon.admin.get(API + f"/pods/late/{name}/explanation").json()["elsewhere"])
+
+
+def test_equal_tenants_evict_down_to_equal_shares(world):
+    daemon, lent, late = start_rivals(world, EVICT)
+    eventually(lambda: sum(world.now(pod) is None for pod in lent) == 3, "three pods are evicted")
+    for pod in late[:3]:
+        node, *_ = eventually(lambda pod=pod: daemon.passes(pod, NODES), "its GPUs are free")
+        assert daemon.bind_error(pod, node) == ""
+    eventually(lambda: [plan["state"] for plan in plans(daemon)] == ["placed"] * 3, "no further plan")
+    event, = eventually(lambda: [one for pod in lent for one in world.events(pod, "GPUReclaimed")][:1], "it is told")
+    assert "fair share" in event["note"] and "late" not in event["note"]
+    assert "from a tenant that would then borrow less" in notes(daemon, "late-3")
+
+
+@pytest.mark.parametrize("args, note", [((), "without --reclaim evict"), (EVICT, "Another tenant borrows more")])
+def test_explain_says_what_fair_share_can_do(world, args, note):
+    daemon, _, _ = start_rivals(world, args)
+    world.pod("low", {GPU: 4}, ns="late", priority=-1)
+    world.seen(daemon)
+    eventually(lambda: note in notes(daemon, "low"), "it is explained")

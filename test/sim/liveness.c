@@ -271,7 +271,7 @@ static bool fills_guarantee_before(const struct pod *a, const struct pod *b)
 }
 
 /* The pods that come before it fill the guarantee exactly. */
-static bool is_surely_borrowed(const struct pod *pod)
+bool is_surely_borrowed(const struct pod *pod)
 {
 	int tenant = pod->spec->tenant;
 	const struct limit_spec *limits = world.tenants[tenant].limits;
@@ -351,6 +351,34 @@ static bool is_first_of_tenant(int at)
 	return true;
 }
 
+/* Its tenant waits for only this workload, and one eviction by fair share would start the pod. */
+static bool could_share(int at)
+{
+	const struct entry *entry = &sample.entries[at];
+	struct layout layout;
+
+	for (int i = 0; i < sample.n; i++) {
+		if (sample.entries[i].spec->tenant == entry->spec->tenant &&
+		    (sample.entries[i].workload != entry->workload || sample.promised[i]))
+			return false;
+	}
+	if (is_grouped(entry->spec) || fits_outside(&sample.layout, entry, 0, 0))
+		return false;
+	for (int i = 0; i < sample.layout.n; i++) {
+		const struct pod *victim = sample.layout.items[i].pod;
+
+		if (!is_evictable(victim) || victim->spec->hangs ||
+		    victim->spec->refuses_eviction || is_grouped(victim->spec) ||
+		    !is_surely_fair(entry->pods[0], victim))
+			continue;
+		layout_copy(&layout, &sample.layout);
+		layout.items[i].is_victim = true;
+		if (fits_outside(&layout, entry, find_taken(at, true), 0))
+			return true;
+	}
+	return false;
+}
+
 /* Victims that refuse or hang, and pods that will soon be gone, are reasons to take longer. */
 static int reclaim_bound_ms(const struct entry *entry)
 {
@@ -413,6 +441,20 @@ static void check_starvation(int at)
 	world.is_waiting_for_stream =
 	    world.is_waiting_for_stream || (could_outwait && entry->created_ms < STREAMS_MS &&
 					    timers->could_outwait < 2 * STREAMS_MS);
+}
+
+static void check_fair_share(int at)
+{
+	const struct entry *entry = &sample.entries[at];
+	const struct pod *pod = entry->pods[0];
+	bool holds = world.scene->evicts && world.scene->shares_fairly && sample.is_possible[at] &&
+		     !entry->is_opaque && !pod->is_gated && !pod->was_served && could_share(at);
+
+	FOR_PODS(other)
+		holds = holds && !(other->deleted_ms && !pod_is_overdue(other));
+	if (lasts(&entry->timers->could_share, holds, holds ? reclaim_bound_ms(entry) : 0))
+		violate("not-shared", pod, "could have evicted by fair share since %d s",
+			entry->timers->could_share / SECOND);
 }
 
 /* A pod that may be ahead of a waiting entry has started, so that entry's wait begins again. */
@@ -494,6 +536,7 @@ void liveness_step(void)
 		check_reservation(i);
 		check_starvation(i);
 		check_backfill(&sample.layout, &sample.entries[i]);
+		check_fair_share(i);
 	}
 	check_explanations();
 }

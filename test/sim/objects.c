@@ -431,10 +431,12 @@ void write_policy(struct shk_buf *out)
 	put(out,
 	    "'queue':{'reserveAfter':'%ds','groupTimeout':'%ds','maxReserved':'%s','backfill':'%ds'"
 	    "},"
-	    "'reclaim':{'perMinute':60},'holds':{'ttl':'10s','ttlWithVolumes':'10s'},"
+	    "'reclaim':{'perMinute':60,'fairShare':%s},"
+	    "'holds':{'ttl':'10s','ttlWithVolumes':'10s'},"
 	    "'sharing':{'spareSoftPools':%d},'preemption':{'acrossDomains':%s}}}",
 	    RESERVE_AFTER / SECOND, GROUP_TIMEOUT / SECOND,
-	    world.scene->limits_reservations ? "0.25" : "1", BACKFILL / SECOND, MAX_NODES,
+	    world.scene->limits_reservations ? "0.25" : "1", BACKFILL / SECOND,
+	    world.scene->shares_fairly ? "true" : "false", MAX_NODES,
 	    world.scene->preempts_across_domains ? "true" : "false");
 }
 
@@ -467,6 +469,8 @@ static void put_tenant(struct shk_buf *out, int index)
 	const struct tenant *tenant = &world.tenants[index];
 
 	begin_document(out, "Tenant", "t", index);
+	if (spec->extra_weight)
+		put(out, "'weight':%d,", 1 + spec->extra_weight);
 	put(out, "'namespaces':['t%d'],'trustDomain':'d%d','isolation':'%s','quota':{", index,
 	    spec->joins_first_domain ? 0 : index, levels[spec->isolation]);
 	for (int k = 0; k < MAX_LIMITS; k++) {

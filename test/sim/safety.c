@@ -80,7 +80,7 @@ static bool has_claim_to_capacity(const struct pod *pod)
 static bool is_behind_nominee(const struct entry *entry)
 {
 	FOR_PODS(pod) {
-		if (is_unbound(pod) && pod->nominated != NO_NODE &&
+		if (is_unbound(pod) && (pod->nominated != NO_NODE || pod->was_served) &&
 		    pod->workload != entry->workload)
 			return true;
 	}
@@ -403,6 +403,20 @@ void check_preemption(struct pod *preemptor, int node, struct pod *const *victim
 		add_debt(preemptor, node, true);
 }
 
+/* The pod is the only Pending one, and nothing has happened since its creation. */
+static void check_delay(const struct pod *pod)
+{
+	FOR_PODS(other) {
+		if (other != pod && (other->deleted_ms || is_unbound(other)))
+			return;
+	}
+	if (world.changed_ms <= pod->created_ms && !world.disturbed_ms && !world.refused_ms &&
+	    !pod_is_opaque(pod) && world.tenants[pod->spec->tenant].n_failed_plans == 0 &&
+	    world.now_ms > pod->created_ms + NOTICE_MS)
+		violate("slow-reclaim", pod, "waited %d ms for its first eviction",
+			world.now_ms - pod->created_ms);
+}
+
 void check_eviction(const struct pod *victim)
 {
 	static struct reclaim reclaims[MAX_RECLAIMS];
@@ -414,6 +428,8 @@ void check_eviction(const struct pod *victim)
 				continue;
 			trace("reclaim for %s on n%d", reclaim->pod->name, reclaim->node);
 			check_victim(victim, reclaim->pod);
+			check_delay(reclaim->pod);
+			check_share(victim, reclaims, (int)(reclaim - reclaims) + 1);
 			check_need(reclaim->pod, reclaim->node, &reclaim->evicts, victim);
 			add_debt(reclaim->pod, reclaim->node, false);
 		}

@@ -294,6 +294,34 @@ static void add_backfill(struct generator *g)
 	g->scene->evicts = g->scene->evicts && chance(g, 50);
 }
 
+#define FAIR_SHARE_DRAWS 4100000 /* a stream of its own, so that other scenes stay as they are */
+
+/* Two tenants each want the whole cluster, one of them first. */
+static void add_rivals(struct generator *g)
+{
+	struct scene *scene = g->scene;
+
+	g->n_draws = FAIR_SHARE_DRAWS;
+	scene->shares_fairly =
+	    scene->evicts && !scene->workloads[MAX_WORKLOADS - 1].exists && chance(g, 20);
+	if (!scene->shares_fairly)
+		return;
+	if (g->n_tenants < MAX_TENANTS)
+		scene->tenants[g->n_tenants++].exists = 1;
+	for (int i = 0; i < g->n_tenants; i++)
+		scene->tenants[i].extra_weight = PICK(g, 0, 0, 0, 1, 2);
+	for (int i = 0; i < 2; i++) {
+		struct workload_spec *rival = &scene->workloads[MAX_WORKLOADS - 1 - i];
+
+		*rival = (struct workload_spec){.exists = 1, .controller = DEPLOYMENT};
+		rival->tenant = i == 0 ? 1 : g->n_tenants - 1;
+		rival->amount = PICK(g, 1, 1, g->node_gpus / 2);
+		rival->replicas = between(g, 2, 8);
+		rival->arrival_s = i == 0 ? 0 : between(g, 10, 90);
+		rival->grace_s = PICK(g, 0, 10, 30);
+	}
+}
+
 void scene_generate(int seed, struct scene *ret_scene)
 {
 	struct generator generator = {.scene = ret_scene};
@@ -314,4 +342,5 @@ void scene_generate(int seed, struct scene *ret_scene)
 	for (int i = PICK(g, 0, 1, 1, 2, 2, 3, MAX_FAULTS); i > 0; i--)
 		add_fault(g, &ret_scene->faults[i - 1]);
 	add_backfill(g);
+	add_rivals(g);
 }

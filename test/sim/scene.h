@@ -81,6 +81,7 @@ struct tenant_spec {
 	int joins_first_domain;
 	int isolation;
 	int is_barred_from_pool;
+	int extra_weight; /* besides 1 */
 	struct limit_spec limits[MAX_LIMITS];
 };
 
@@ -135,6 +136,7 @@ struct scene {
 	int has_mig_pool;
 	int limits_reservations; /* to the default fraction of the GPUs */
 	int preempts_across_domains;
+	int shares_fairly; /* reclaim.fairShare */
 	struct node_spec nodes[MAX_NODES];
 	struct tenant_spec tenants[MAX_TENANTS];
 	struct workload_spec workloads[MAX_WORKLOADS];

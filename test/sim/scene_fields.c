@@ -49,6 +49,7 @@ static const struct field scene_fields[] = {
     FIELD(scene, has_mig_pool, NUMBER, NULL),
     FIELD(scene, limits_reservations, NUMBER, NULL),
     FIELD(scene, preempts_across_domains, NUMBER, NULL),
+    FIELD(scene, shares_fairly, NUMBER, NULL),
     {0},
 };
 
@@ -62,6 +63,7 @@ static const struct field tenant_fields[] = {
     FIELD(tenant_spec, joins_first_domain, NUMBER, NULL),
     FIELD(tenant_spec, isolation, NUMBER, levels),
     FIELD(tenant_spec, is_barred_from_pool, NUMBER, NULL),
+    FIELD(tenant_spec, extra_weight, NUMBER, NULL),
     {0},
 };
 

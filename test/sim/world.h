@@ -30,6 +30,7 @@ enum phase { PENDING, RUNNING, SUCCEEDED, FAILED };
 struct timers {
 	int could_start;
 	int could_reclaim;
+	int could_share;
 	int could_preempt;
 	int could_reserve;
 	int could_outwait;
@@ -277,9 +278,17 @@ void note_refused_eviction(void);
 void note_guarantees(bool was_explained);
 void check_debts(void);
 
+/* fair_share.c */
+struct reclaim;
+/* The victim is evicted for the last of these plans. */
+void check_share(const struct pod *victim, const struct reclaim *reclaims, int n);
+/* Whether the victim's tenant would surely still borrow as much for its weight as the pod's. */
+bool is_surely_fair(const struct pod *pod, const struct pod *victim);
+
 /* liveness.c */
 /* Whether the condition has now held for so long. */
 bool lasts(int *since_ms, bool holds, int for_ms);
+bool is_surely_borrowed(const struct pod *pod);
 void liveness_step(void);
 void liveness_note_bind(const struct pod *pod, bool is_covered);
 void count_call(struct pod *pod);

@@ -30,6 +30,12 @@ static inline double shk_fair_share_value(const struct shk_fair_share *share)
 	return (share->borrowed + share->recent) / share->weight;
 }
 
+/* Fair share by eviction counts only what is borrowed now. This is that amount with parts more, or
+ * fewer, divided by the weight. Equal ratios give equal values. */
+double shk_present_share(const struct shk_view *view, const char *tenant, int64_t parts);
+/* How much of that amount is the allocation's. */
+int64_t shk_alloc_borrowed_parts(const struct shk_view *view, const struct shk_alloc *alloc);
+
 /* Borrowing that is older than this no longer counts. */
 int64_t shk_borrowing_horizon_s(const struct shk_policy *policy);
 /* Notes what each tenant borrows from now on. books are the view's. Every edition calls it as it is

@@ -17,6 +17,7 @@
 	X(GUARANTEED, false, "is within its tenant's guarantee")                                   \
 	X(CHEAPER, true, "has a lower priority")                                                   \
 	X(BORROWED, true, "uses borrowed GPUs")                                                    \
+	X(FAIR_SHARE, true, "uses borrowed GPUs beyond its tenant's fair share")                   \
 	X(IDLE, true, "has been idle for longer than its band's maxIdle")
 
 enum shk_toll {

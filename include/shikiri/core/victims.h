@@ -47,6 +47,10 @@ struct shk_need_ask {
 	bool only_lent;   /* and nothing else, however cheap */
 	/* The borrowed members of a group that can never be evicted whole count as single pods. */
 	bool splits_groups;
+	/* If above 0, the shk_present_share that the pod's tenant will have. Other tenants'
+	 * borrowed pods of at most its priority may then be evicted, as long as those keep at least
+	 * as much. */
+	double fair_share;
 };
 
 struct shk_urgent; /* opaque */
@@ -67,6 +71,8 @@ struct shk_evictions {
 	size_t n;
 	size_t n_protected;
 	size_t n_grouped; /* members of the victims' groups, on all nodes */
+	/* The least share that is left to a tenant whose pods go by fair share; 0: none do. */
+	double share_left;
 };
 
 /* false: no set of pods makes room there, or the pod passes with nobody gone. What the scheduler

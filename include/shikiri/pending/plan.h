@@ -151,6 +151,9 @@ void shk_pending_plan_unref(const struct shk_pending_plan *plan); /* accepts NUL
 /* NULL if the pod was no candidate when the plan was made. */
 const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan, const char *uid);
 
+/* The GPU-equivalents that the entry requests; an estimate until it has a turn. */
+int64_t shk_entry_parts(const struct shk_entry *entry);
+
 /* What its turn or its reservation sets aside for the member, or NULL. */
 const struct shk_alloc *shk_member_place(const struct shk_member *member);
 
