@@ -224,6 +224,13 @@ static const char *const version_6[] = {
     NULL,
 };
 
+static const char *const version_7[] = {
+    "CREATE TABLE owners ("
+    "document TEXT PRIMARY KEY CHECK (length(document) > 0), "
+    "crd_uid TEXT NOT NULL CHECK (length(crd_uid) > 0)) STRICT, WITHOUT ROWID",
+    NULL,
+};
+
 static const struct shk_ledger_migration migrations[] = {
     {.sql = version_1, .changes_state = true},
     {.sql = version_2},
@@ -231,6 +238,7 @@ static const struct shk_ledger_migration migrations[] = {
     {.sql = version_4, .convert = shk_ledger_health_convert},
     {.sql = version_5},
     {.sql = version_6},
+    {.sql = version_7},
 };
 
 const struct shk_ledger_schema shk_ledger_schema = {

@@ -25,6 +25,7 @@ const struct shk_ledger_state_table shk_ledger_state_tables[SHK_STATE_COUNT] = {
     [SHK_STATE_CORDONS] = DOCUMENT("cordons", NULL, CORDON),
     [SHK_STATE_GPU_HEALTH] = DOCUMENT("gpu_health", NULL, HEALTH),
     [SHK_STATE_REPARTITIONS] = DOCUMENT("repartitions", NULL, REPARTITION),
+    [SHK_STATE_OWNERS] = DOCUMENT("owners", NULL, OWNER),
     [SHK_STATE_FOLDED] = DOCUMENT("folded", NULL, FOLDED),
     [SHK_STATE_ALLOCATIONS] = DOCUMENT("allocations", NULL, ALLOC),
 };

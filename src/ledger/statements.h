@@ -166,6 +166,12 @@
 	X(REPARTITION_PUT, "INSERT INTO repartitions(node, running, body) VALUES (?1, ?2, ?3)"     \
 			   " ON CONFLICT (node) DO UPDATE SET running = ?2, body = ?3")            \
 	X(REPARTITION_DELETE, "DELETE FROM repartitions WHERE node = ?1")                          \
+	X(OWNER_GET, "SELECT document, crd_uid FROM owners WHERE document = ?1")                   \
+	X(OWNER_SCAN,                                                                              \
+	  "SELECT document, crd_uid FROM owners WHERE document > ?1 ORDER BY document LIMIT ?2")   \
+	X(OWNER_PUT, "INSERT INTO owners(document, crd_uid) VALUES (?1, ?2)"                       \
+		     " ON CONFLICT (document) DO UPDATE SET crd_uid = ?2")                         \
+	X(OWNER_DELETE, "DELETE FROM owners WHERE document = ?1")                                  \
 	X(ACTIVITY_ADD,                                                                            \
 	  "INSERT INTO gpu_activity(id, " SHK_COLUMNS_ACTIVITY ")"                                 \
 	  " VALUES (NULL /* next id in gpu_activity */, ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, " \
