@@ -377,10 +377,30 @@ static void check_apply(struct doctor *doctor)
 			    cli_scalar_at(doctor->cli, doctor->facts.warnings, "applyConflict"));
 }
 
+static void check_unreadable(struct doctor *doctor)
+{
+	const struct shk_value *list = shk_value_get(doctor->facts.warnings, "unreadableResources");
+
+	for (size_t i = 0; i < shk_value_size(list); i++)
+		doctor_find(doctor,
+			    "shikirid uses the ledger's documents, because it cannot read %s",
+			    cli_scalar(doctor->cli, shk_value_at(list, i)));
+}
+
+static void check_rejected(struct doctor *doctor)
+{
+	find_warned(doctor, "rejectedResources", "these custom resources are not in effect:");
+}
+
 const struct doctor_rule doctor_cluster_rules[] = {
     {"ApplyConflict", DOCTOR_ERROR, check_apply,
      "change the file or the stored document (`" CLI_NAME
      " export` prints it), then restart shikirid or send it SIGHUP"},
+    {"ResourcesUnreadable", DOCTOR_WARNING, check_unreadable,
+     "upgrade the chart to restore the CRDs and permissions, or set its value customResources to "
+     "false"},
+    {"ResourcesRejected", DOCTOR_WARNING, check_rejected,
+     "`kubectl get shikiri -o wide` shows why; correct the resource or what it conflicts with"},
     {"LimitIneffective", DOCTOR_WARNING, check_limits,
      "correct the unit (`" CLI_NAME
      " get nodes` lists models and resources), or add the price to the policy"},

@@ -191,8 +191,11 @@ static enum cli_exit read_documents(struct cli *cli, struct world *world,
 				    const struct shk_rules *asked)
 {
 	struct collection collection = {0};
-	enum cli_exit exit = add_files(cli, world, "apply", &collection);
+	enum cli_exit exit = add_documents(world, "the snapshot", world->cluster.documents,
+					   world->cluster.n_documents, &collection);
 
+	if (exit == CLI_OK)
+		exit = add_files(cli, world, "apply", &collection);
 	if (exit == CLI_OK)
 		exit = add_files(cli, world, "with", &collection);
 	if (exit == CLI_OK)
@@ -405,9 +408,9 @@ enum cli_exit cli_offline_repartitions(struct cli *cli, const struct shk_value *
 	enum cli_exit exit = cli_read_policy(cli, &world.policy);
 
 	if (exit == CLI_OK)
-		exit = read_documents(cli, &world, &(struct shk_rules){0});
-	if (exit == CLI_OK)
 		exit = cli_read_snapshots(cli, &world.cluster);
+	if (exit == CLI_OK)
+		exit = read_documents(cli, &world, &(struct shk_rules){0});
 	if (exit != CLI_OK)
 		return exit;
 	build(&world);
@@ -504,9 +507,9 @@ enum cli_exit cli_offline_dry_run(struct cli *cli, const struct shk_buf *manifes
 	if (request.rules.policy)
 		world.policy = *request.rules.policy;
 	if (exit == CLI_OK)
-		exit = read_documents(cli, &world, &request.rules);
-	if (exit == CLI_OK)
 		exit = cli_read_snapshots(cli, &world.cluster);
+	if (exit == CLI_OK)
+		exit = read_documents(cli, &world, &request.rules);
 	if (exit != CLI_OK)
 		return exit;
 	build(&world);

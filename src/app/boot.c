@@ -78,7 +78,8 @@ static enum shk_status start_state(const struct shk_config *config, const struct
 static enum shk_status build(const struct shk_config *config, struct shk_arena *arena,
 			     struct shk_boot *boot, struct shk_error *err)
 {
-	struct shk_start start = {.only_advises = config->mode == SHK_MODE_ADVISE};
+	struct shk_start start = {.only_advises = config->mode == SHK_MODE_ADVISE,
+				  .reads_resources = config->custom_resources};
 	struct shk_cluster cluster = {.n_nodes = 0};
 	struct shk_policy policy;
 	enum shk_status status = shk_inputs_policy(config->policy, arena, &policy, err);
@@ -90,6 +91,7 @@ static enum shk_status build(const struct shk_config *config, struct shk_arena *
 		status = shk_inputs_snapshots(&config->snapshots, arena, &cluster, err);
 	if (status)
 		return status;
+	shk_inputs_add_resources(&cluster, arena, &start.apply);
 	keep_resource_quotas(&cluster, &boot->resource_quotas);
 	start.policy = config->policy ? &policy : NULL;
 	start.cluster = config->snapshots.n > 0 ? &cluster : NULL;

@@ -69,6 +69,8 @@ static const struct setting settings[] = {
      "Load the policy from FILE instead of the built-in one"},
     {"--apply", "apply", SETTING_TEXTS, AT(applies), NULL, "FILE",
      "Apply the resources in FILE at startup (repeatable)"},
+    {"--custom-resources", "customResources", SETTING_SWITCH, AT(custom_resources), NULL, NULL,
+     "Apply the cluster's custom resources of shikiri.dev, and write their status"},
     {"--mode", "mode", SETTING_MODE, AT(mode), "enforce", "MODE",
      "Enforce decisions, or only record them (advise: pass every node, bind nothing)"},
     {"--reclaim", "reclaim", SETTING_RECLAIM, AT(reclaim), "report", "off|report|evict",

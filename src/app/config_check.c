@@ -94,6 +94,11 @@ static enum shk_status check_advise_mode(const struct shk_config *config, struct
 		return shk_error_set(
 		    err, SHK_E_CONFIG,
 		    "--quota-gate patches pods, so it needs --mode enforce and a live cluster");
+	if (config->custom_resources &&
+	    (config->mode == SHK_MODE_ADVISE || config->snapshots.n > 0))
+		return shk_error_set(err, SHK_E_CONFIG,
+				     "--custom-resources writes statuses, so it needs --mode "
+				     "enforce and a live cluster");
 	if (config->mode == SHK_MODE_ADVISE && config->repartition == SHK_REPARTITION_APPLY)
 		return shk_error_set(err, SHK_E_CONFIG,
 				     "--repartition apply: --mode advise never changes nodes; use "

@@ -6,6 +6,7 @@
 #include "evicter.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/failpoint.h"
+#include "shikiri/base/lock.h"
 #include "shikiri/base/log.h"
 #include "shikiri/base/version.h"
 #include "shikiri/kube/node.h"
@@ -22,6 +23,10 @@ struct shk_feed {
 	struct shk_feed_readers readers;
 	char user_agent[64];
 	int64_t refused_ms; /* the client's thread: when it told of a refused eviction; 0: never */
+
+	pthread_mutex_t lock;                        /* of what follows */
+	struct shk_facts *batches[SHK_FEED_BATCHES]; /* about custom resources */
+	size_t n_batches;
 };
 
 enum shk_status shk_feed_new(const struct shk_config *config, struct shk_feed **ret_feed,
@@ -42,18 +47,48 @@ enum shk_status shk_feed_new(const struct shk_config *config, struct shk_feed **
 		free(feed);
 		return status;
 	}
+	if (pthread_mutex_init(&feed->lock, NULL) != 0)
+		abort();
 	feed->config = config;
 	(void)snprintf(feed->user_agent, sizeof feed->user_agent, "shikirid/%s", shk_version);
 	*ret_feed = feed;
 	return SHK_OK;
 }
 
+static bool keep_resources(struct shk_feed *feed, struct shk_facts *facts)
+{
+	bool has_room;
+
+	shk_lock(&feed->lock);
+	has_room = feed->n_batches < SHK_FEED_BATCHES;
+	if (has_room)
+		feed->batches[feed->n_batches++] = facts;
+	shk_unlock(&feed->lock);
+	return has_room;
+}
+
+size_t shk_feed_take_resources(struct shk_feed *feed,
+			       struct shk_facts *ret_batches[SHK_FEED_BATCHES])
+{
+	size_t n;
+
+	shk_lock(&feed->lock);
+	for (n = 0; n < feed->n_batches; n++)
+		ret_batches[n] = feed->batches[n];
+	feed->n_batches = 0;
+	shk_unlock(&feed->lock);
+	return n;
+}
+
 static bool take_facts(void *context, struct shk_facts *facts)
 {
 	struct shk_feed *feed = context;
-	struct shk_command *command = shk_command_new(SHK_COMMAND_FACTS, NULL, NULL);
+	struct shk_command *command;
 	enum shk_queue_result result;
 
+	if (facts->n > 0 && shk_kube_is_custom(facts->items[0].kind))
+		return keep_resources(feed, facts);
+	command = shk_command_new(SHK_COMMAND_FACTS, NULL, NULL);
 	command->facts = facts;
 	result = shk_queue_put(feed->readers.queue, command);
 	if (result == SHK_QUEUE_IS_FULL)
@@ -101,6 +136,11 @@ static void take_reply(void *context, const struct shk_kube_reply *reply)
 			     "the API server refuses to remove the quota gate");
 		return;
 	}
+	if (reply->verb == SHK_KUBE_STATUS) { /* likewise */
+		tell_refused(feed, reply, now_ms,
+			     "the API server refuses the status of a custom resource");
+		return;
+	}
 	if (reply->verb == SHK_KUBE_REVIEW) {
 		shk_reviews_answered(feed->readers.reviews, reply, shk_clock_boot_ms());
 		return;
@@ -126,6 +166,7 @@ enum shk_status shk_feed_start(struct shk_feed *feed, const struct shk_feed_read
 	    .sink = {.context = feed, .facts = take_facts, .done = take_reply},
 	    .user_agent = feed->user_agent,
 	    .needs_lease = feed->config->lease != NULL,
+	    .watches_custom = feed->config->custom_resources,
 	};
 
 	feed->readers = *readers;
@@ -144,12 +185,20 @@ void shk_feed_free(struct shk_feed *feed)
 		return;
 	shk_kube_free(feed->kube);
 	shk_kube_config_fini(&feed->kube_config);
+	for (size_t i = 0; i < feed->n_batches; i++)
+		shk_facts_free(feed->batches[i]);
+	(void)pthread_mutex_destroy(&feed->lock);
 	free(feed);
 }
 
 const struct shk_kube_config *shk_feed_config(const struct shk_feed *feed)
 {
 	return &feed->kube_config;
+}
+
+const char *shk_feed_user_agent(const struct shk_feed *feed)
+{
+	return feed->user_agent;
 }
 
 static bool writes(const struct shk_kube_request *request)

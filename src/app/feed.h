@@ -36,8 +36,16 @@ void shk_feed_free(struct shk_feed *feed);
 struct shk_kube *shk_feed_kube(const struct shk_feed *feed);
 /* Where the API server is, as long as the feed lives. */
 const struct shk_kube_config *shk_feed_config(const struct shk_feed *feed);
+const char *shk_feed_user_agent(const struct shk_feed *feed);
 
 /* Any thread from here on; NULL stands for an emulated cluster. */
+
+#define SHK_FEED_BATCHES ((size_t)64)
+
+/* Hands over the facts about custom resources, oldest first. Each batch is of one kind and is not
+ * empty. Returns their number. feed is not NULL. */
+size_t shk_feed_take_resources(struct shk_feed *feed,
+			       struct shk_facts *ret_batches[SHK_FEED_BATCHES]);
 
 /* false: it can't be sent, and there will be no reply. */
 bool shk_feed_send(void *feed, const struct shk_kube_request *request);

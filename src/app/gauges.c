@@ -431,7 +431,7 @@ static void watches(struct shk_service *service, struct shk_buf *out)
 		    (struct labels){{"resource"}, {shk_kube_kind_name((enum shk_kube_kind)kind)}},
 		    (int64_t)health.kinds[kind].relists);
 	gauge(out, "shikiri_watch_failing", "1 while the list or watch of the resource fails.");
-	for (int kind = 0; kind < SHK_KUBE_KIND_COUNT; kind++)
+	for (int kind = 0; kind < SHK_KUBE_KIND_COUNT + health.n_custom; kind++)
 		sample(
 		    out, "shikiri_watch_failing",
 		    (struct labels){{"resource"}, {shk_kube_kind_name((enum shk_kube_kind)kind)}},

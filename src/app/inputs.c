@@ -83,7 +83,7 @@ enum shk_status shk_inputs_applies(const struct shk_texts *paths, struct shk_are
 		for (size_t j = 0; j < sizes[i]; j++)
 			all[n++] = lists[i][j];
 	}
-	*ret_input = (struct shk_apply_input){.items = all, .n = n};
+	*ret_input = (struct shk_apply_input){.items = all, .n = n, .is_from_files = paths->n > 0};
 	return SHK_OK;
 }
 
@@ -120,4 +120,28 @@ enum shk_status shk_inputs_snapshots(const struct shk_texts *paths, struct shk_a
 				     paths->n > 0 ? paths->items[0] : "--snapshot");
 	*ret_cluster = cluster;
 	return SHK_OK;
+}
+
+void shk_inputs_add_resources(const struct shk_cluster *cluster, struct shk_arena *arena,
+			      struct shk_apply_input *input)
+{
+	struct shk_apply_item *all =
+	    SHK_NEW_ARRAY(arena, input->n + cluster->n_documents, struct shk_apply_item);
+	struct shk_map names;
+
+	shk_map_init(&names, arena, input->n);
+	for (size_t i = 0; i < input->n; i++) {
+		all[i] = input->items[i];
+		(void)shk_map_add(
+		    &names, shk_document_key(all[i].document->kind, all[i].document->name, arena),
+		    0);
+	}
+	for (size_t i = 0; i < cluster->n_documents; i++) {
+		const struct shk_document *document = &cluster->documents[i];
+
+		if (shk_map_add(&names, shk_document_key(document->kind, document->name, arena), 0))
+			all[input->n++] =
+			    (struct shk_apply_item){.document = document, .file = "--snapshot"};
+	}
+	input->items = all;
 }

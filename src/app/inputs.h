@@ -28,4 +28,9 @@ enum shk_status shk_inputs_snapshots(const struct shk_texts *paths, struct shk_a
 				     struct shk_cluster *ret_cluster,
 				     struct shk_error *err) SHK_MUST_CHECK;
 
+/* Adds the snapshots' custom resources to the --apply files' documents, unless those have the name.
+ */
+void shk_inputs_add_resources(const struct shk_cluster *cluster, struct shk_arena *arena,
+			      struct shk_apply_input *input);
+
 #endif

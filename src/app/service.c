@@ -236,6 +236,19 @@ static void start_ungater(struct shk_service *service)
 		service->ungater = shk_ungater_new(&options);
 }
 
+static void start_resources(struct shk_service *service)
+{
+	const struct shk_resources_options options = {
+	    .news = service->news,
+	    .loop = service->loop,
+	    .feed = service->feed,
+	    .planner = service->planner,
+	};
+
+	if (service->config->custom_resources)
+		service->resources = shk_resources_new(&options);
+}
+
 static void start_repartitioner(struct shk_service *service)
 {
 	const struct shk_repartitioner_options options = {
@@ -274,6 +287,7 @@ enum shk_status shk_service_start(const struct shk_config *config, struct shk_se
 	start_reclaimer(service);
 	start_repartitioner(service);
 	start_ungater(service);
+	start_resources(service);
 	*ret_service = service;
 	return SHK_OK;
 }
@@ -297,6 +311,7 @@ void shk_service_stop(struct shk_service *service)
 {
 	if (!service)
 		return;
+	shk_resources_free(service->resources);
 	shk_ungater_free(service->ungater);
 	shk_repartitioner_free(service->repartitioner);
 	shk_reclaimer_free(service->reclaimer);
@@ -408,6 +423,11 @@ const struct shk_reclaim_plan *shk_service_reclaims(struct shk_service *service,
 						    struct shk_arena *arena, size_t *ret_n)
 {
 	return shk_reclaims_list(service->reclaims, arena, ret_n);
+}
+
+void shk_service_resource_warnings(struct shk_service *service, struct shk_json *json)
+{
+	shk_resources_warnings(service->resources, json);
 }
 
 int64_t shk_service_inventory_age_ms(struct shk_service *service)

@@ -341,7 +341,7 @@ void shk_service_reload(struct shk_service *service)
 		return; /* it reads the files when it takes over */
 	command = shk_command_new(SHK_COMMAND_RELOAD, &caller, NULL);
 	command->reload = shk_service_read_files(service, &command->arena);
-	if (command->reload.policy || command->reload.apply.n > 0)
+	if (command->reload.policy || command->reload.apply.is_from_files)
 		shk_loop_submit(service->loop, command);
 	else
 		shk_command_free(command);

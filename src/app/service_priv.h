@@ -16,6 +16,7 @@
 #include "reclaim.h"
 #include "repartitioner.h"
 #include "repartitions.h"
+#include "resources.h"
 #include "reviews.h"
 #include "schedulers.h"
 #include "shikiri/app/service.h"
@@ -47,6 +48,7 @@ struct shk_service {
 	struct shk_planner *planner;
 	struct shk_reclaimer *reclaimer;         /* NULL: nothing is taken back, nor planned */
 	struct shk_ungater *ungater;             /* NULL without --quota-gate */
+	struct shk_resources *resources;         /* NULL without --custom-resources */
 	struct shk_repartitioner *repartitioner; /* or NULL */
 	struct shk_connector *connector;         /* NULL: the ledger is a file */
 	struct shk_elector *elector;             /* NULL: there is no Lease */

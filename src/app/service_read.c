@@ -446,7 +446,8 @@ static void write_watches(struct shk_service *service, struct shk_buf *out)
 			       health.kinds[kind].listed ? "listed" : "not listed yet",
 			       (long long)(health.kinds[kind].age_ms / 1000));
 	}
-	for (int kind = SHK_KUBE_NEEDED_COUNT; kind < SHK_KUBE_KIND_COUNT; kind++) {
+	for (int kind = SHK_KUBE_NEEDED_COUNT; kind < SHK_KUBE_KIND_COUNT + health.n_custom;
+	     kind++) {
 		if (health.kinds[kind].error[0] != '\0')
 			shk_buf_printf(out, "[i]cannot read %s: %s\n",
 				       shk_kube_kind_name((enum shk_kube_kind)kind),

@@ -100,6 +100,7 @@ void shk_handle_warnings(struct shk_exchange *x)
 		shk_json_string(&json, NULL, check.warnings[i]);
 	shk_json_array_end(&json);
 	shk_service_guarantee_warnings(x->service, edition, &x->arena, &json);
+	shk_service_resource_warnings(x->service, &json);
 	shk_json_object_end(&json);
 	shk_service_edition_done(x->service, edition);
 }

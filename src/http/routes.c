@@ -123,7 +123,7 @@ const struct shk_route shk_routes[] = {
     PAGE("/ui/{file}", shk_handle_page_file),
 
 #define X(symbol, kind, table, schema, type, member, list, singular, plural, parameter, resource,  \
-	  is_named, source, reader, editor)                                                        \
+	  is_named, source, reader, editor, ...)                                                   \
 	DOCUMENTS("/" plural, parameter, kind, source, reader, editor),
     SHK_DOCUMENT_KINDS(X)
 #undef X

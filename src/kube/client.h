@@ -60,7 +60,8 @@ struct client {
 	int wakeup;  /* an eventfd; any thread */
 	struct credentials *credentials;
 	struct transport transport;
-	struct stream streams[SHK_KUBE_KIND_COUNT];
+	struct stream streams[SHK_KUBE_MOST_KINDS];
+	size_t n_streams;
 	_Atomic int64_t most_age_ms; /* of news; any thread */
 	_Atomic unsigned outdated;   /* a bit for each kind that is to be listed anew; likewise */
 	struct queue queue;          /* any thread puts in, ours takes out */

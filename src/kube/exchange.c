@@ -366,7 +366,9 @@ static bool has_slot(const struct client *client, enum shk_kube_verb verb)
 		return client->n_binds < client->most_binds;
 	if (verb == SHK_KUBE_REVIEW)
 		return client->n_reviews < MOST_REVIEWS;
-	return client->n_others < (shk_kube_is_for_gate(verb) ? MOST_OTHERS / 4 : MOST_OTHERS);
+	if (shk_kube_is_for_gate(verb) || verb == SHK_KUBE_STATUS)
+		return client->n_others < MOST_OTHERS / 4;
+	return client->n_others < MOST_OTHERS;
 }
 
 static bool is_paced(enum shk_kube_verb verb)
@@ -401,7 +403,7 @@ static bool next_lane(struct client *client, enum shk_kube_verb *ret_verb)
 	/* Those without a known verb are only refused. */
 	static const enum shk_kube_verb order[] = {
 	    SHK_KUBE_NOTHING, SHK_KUBE_BIND,      SHK_KUBE_UNGATE, SHK_KUBE_GET_POD,
-	    SHK_KUBE_EVICT,   SHK_KUBE_TOUCH_POD, SHK_KUBE_EVENT};
+	    SHK_KUBE_EVICT,   SHK_KUBE_TOUCH_POD, SHK_KUBE_EVENT,  SHK_KUBE_STATUS};
 
 	for (size_t i = 0; i < sizeof order / sizeof order[0]; i++) {
 		if (!has_slot(client, order[i]) || !queue_has(&client->queue, order[i]))

@@ -31,8 +31,9 @@ const char *shk_kube_kind_name(enum shk_kube_kind kind)
 	    [SHK_KUBE_CSI_DRIVERS] = "csidrivers",
 	};
 
-	assert(kind < SHK_KUBE_KIND_COUNT);
-	return names[kind];
+	assert((int)kind < SHK_KUBE_MOST_KINDS);
+	return shk_kube_is_custom(kind) ? shk_document_crd_name(shk_kube_document_kind(kind))
+					: names[kind];
 }
 
 bool shk_kube_reads(enum shk_kube_verb verb)

@@ -185,6 +185,18 @@ static enum shk_status decode_storage(struct shk_sv text, struct shk_facts *fact
 	return SHK_OK;
 }
 
+static enum shk_status decode_custom(struct shk_sv text, struct shk_facts *facts,
+				     struct shk_fact *fact, struct intake_object *object,
+				     struct shk_error *err)
+{
+	enum shk_status status =
+	    shk_custom_resource_decode(text, &facts->arena, &fact->custom, err);
+
+	object->key = fact->custom.name;
+	object->version = fact->custom.resource_version;
+	return status;
+}
+
 struct kind_row {
 	const char *name;
 	const struct shape *shape;
@@ -228,14 +240,23 @@ static const struct kind_row rows[SHK_KUBE_KIND_COUNT] = {
     [SHK_KUBE_CSI_DRIVERS] = {"CSIDriver", STORAGE},
 };
 
+static struct kind_row row_of(enum shk_kube_kind kind)
+{
+	if (!shk_kube_is_custom(kind))
+		return rows[kind];
+	return (struct kind_row){shk_document_kind_name(shk_kube_document_kind(kind)),
+				 &shk_custom_resource_shape, decode_custom,
+				 offsetof(struct shk_fact, custom.fault)};
+}
+
 const struct shape *intake_shape(enum shk_kube_kind kind)
 {
-	return rows[kind].shape;
+	return row_of(kind).shape;
 }
 
 static void set_fault(struct shk_fact *fact, const char *fault)
 {
-	memcpy((char *)fact + rows[fact->kind].fault, &fault, sizeof fault);
+	memcpy((char *)fact + row_of(fact->kind).fault, &fault, sizeof fault);
 }
 
 /* Who knows what such a pod asks for? Where it runs already it holds a card, for all we know; and
@@ -322,11 +343,12 @@ static void fill_blind(const struct shk_object_id *id, struct shk_arena *arena,
 	case SHK_KUBE_KIND_COUNT:
 		break;
 	}
+	fact->custom = (struct shk_custom_resource){.name = id->name, .created = ""};
 }
 
 static bool is_other(enum shk_kube_kind kind, const struct shk_object_id *id)
 {
-	return id->kind && !shk_str_equals(id->kind, rows[kind].name);
+	return id->kind && !shk_str_equals(id->kind, row_of(kind).name);
 }
 
 static bool has_full_key(enum shk_kube_kind kind)
@@ -390,7 +412,7 @@ enum intake intake_object(enum shk_kube_kind kind, enum shk_fact_op op,
 	struct intake_object object = {0};
 	enum intake intake = INTAKE_GOOD;
 
-	if (rows[kind].decode(sifted->text, facts, &fact, &object, err))
+	if (row_of(kind).decode(sifted->text, facts, &fact, &object, err))
 		intake = identify(sifted->text, facts, &fact, &object, err);
 	else if (sifted->fault)
 		set_fault(&fact, sifted->fault);

@@ -43,7 +43,8 @@ static void gather_health(const struct client *client, int64_t now_ms,
 	int64_t since_ms = client->absence.since_ms;
 
 	health->away_ms = since_ms > 0 ? now_ms - since_ms : 0;
-	for (size_t i = 0; i < SHK_KUBE_KIND_COUNT; i++) {
+	health->n_custom = (int)client->n_streams - SHK_KUBE_KIND_COUNT;
+	for (size_t i = 0; i < client->n_streams; i++) {
 		const struct stream *stream = &client->streams[i];
 		const char *complaint = reflector_error(stream->reflector);
 
@@ -213,6 +214,7 @@ static void init_client(struct client *client, const struct shk_kube_options *op
 			struct credentials *credentials, int64_t now_ms)
 {
 	client->sink = options->sink;
+	client->n_streams = options->watches_custom ? SHK_KUBE_MOST_KINDS : SHK_KUBE_KIND_COUNT;
 	client->credentials = credentials;
 	client->most_age_ms = REFLECTOR_MOST_AGE_MS;
 	client->most_binds = options->binds_in_flight ? options->binds_in_flight : DEFAULT_BINDS;

@@ -102,8 +102,12 @@ static void put_watch_query(struct reflector *reflector)
 void reflector_make_path(struct reflector *reflector)
 {
 	shk_buf_clear(&reflector->path);
-	shk_buf_puts(&reflector->path,
-		     reflector->uses_older_api ? OLDER_POD_GROUPS : paths[reflector->kind]);
+	if (shk_kube_is_custom(reflector->kind))
+		shk_buf_printf(&reflector->path, SHK_KUBE_CUSTOM_API "%s",
+			       shk_document_plural(shk_kube_document_kind(reflector->kind)));
+	else
+		shk_buf_puts(&reflector->path,
+			     reflector->uses_older_api ? OLDER_POD_GROUPS : paths[reflector->kind]);
 	if (reflector->step == STEP_LIST)
 		put_list_query(reflector);
 	else

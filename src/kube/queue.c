@@ -1,9 +1,10 @@
 #include "queue.h"
 
-#define MOST         4096
-#define MOST_EVENTS  512
-#define MOST_REVIEWS 512
-#define MOST_UNGATES 256
+#define MOST          4096
+#define MOST_EVENTS   512
+#define MOST_REVIEWS  512
+#define MOST_UNGATES  256
+#define MOST_STATUSES 32 /* each is made again in a later round */
 
 #define LANES (sizeof((struct queue *)0)->lanes / sizeof(struct lane))
 
@@ -19,6 +20,8 @@ static size_t *count_of(struct queue *queue, size_t lane)
 		return &queue->n_reviews;
 	if (lane == SHK_KUBE_UNGATE)
 		return &queue->n_ungates;
+	if (lane == SHK_KUBE_STATUS)
+		return &queue->n_statuses;
 	return lane == SHK_KUBE_EVENT ? &queue->n_events : &queue->n;
 }
 
@@ -28,6 +31,8 @@ static size_t room_of(size_t lane)
 		return MOST_REVIEWS;
 	if (lane == SHK_KUBE_UNGATE)
 		return MOST_UNGATES;
+	if (lane == SHK_KUBE_STATUS)
+		return MOST_STATUSES;
 	return lane == SHK_KUBE_EVENT ? MOST_EVENTS : MOST;
 }
 

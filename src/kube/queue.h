@@ -15,7 +15,8 @@ struct lane {
 struct queue {
 	pthread_mutex_t lock;
 	struct lane lanes[SHK_KUBE_EVENT + 1]; /* without a known verb: in that of NOTHING */
-	size_t n;                              /* of all but the next three */
+	size_t n;                              /* of all but the next four */
+	size_t n_statuses;
 	size_t n_ungates;
 	size_t n_reviews;
 	size_t n_events;

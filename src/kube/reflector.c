@@ -12,6 +12,7 @@
 #define LONGEST_RETRY_AFTER_S 120
 #define MAX_INTERNAL_ERRORS   3
 #define ABSENCE_MS            INT64_C(30000) /* until a kind that was absent is asked for again */
+#define CRD_ABSENCE_MS        INT64_C(5000)  /* the same for a custom resource */
 
 struct reflector *reflector_new(enum shk_kube_kind kind, uint64_t seed, int64_t now_ms)
 {
@@ -20,6 +21,8 @@ struct reflector *reflector_new(enum shk_kube_kind kind, uint64_t seed, int64_t 
 	if (!reflector)
 		abort();
 	reflector->kind = kind;
+	/* A resource that a stale cache lacks would count as deleted. */
+	reflector->from = shk_kube_is_custom(kind) ? FROM_NEWEST : FROM_CACHE;
 	reflector->most_age_ms = REFLECTOR_MOST_AGE_MS;
 	reflector->backoff.random = seed;
 	reflector->backoff.last_ms = now_ms;
@@ -258,6 +261,17 @@ static void lack_pod_groups(struct reflector *reflector, int64_t now_ms, struct 
 		    "answered with 403, so the pods of a PodGroup are queued one by one");
 }
 
+/* Never an empty list, which would delete the documents. */
+static void lack_custom_resources(struct reflector *reflector, int64_t now_ms)
+{
+	relist(reflector, FROM_NEWEST);
+	reflector->is_absent = true;
+	reflector->due_ms = now_ms + CRD_ABSENCE_MS;
+	(void)snprintf(reflector->error, sizeof reflector->error, "%s",
+		       reflector->http_status == 403 ? "no permission to list and watch it"
+						     : "the API server does not serve it");
+}
+
 /* An answer with another status than 2xx; its body is a Status, if it is of the API server and
  * not of something in between. A server that fails as a whole says nothing about our version. */
 static void refused(struct reflector *reflector, int64_t now_ms, struct shk_facts *facts)
@@ -272,6 +286,11 @@ static void refused(struct reflector *reflector, int64_t now_ms, struct shk_fact
 
 	if (shk_kube_is_pod_group(reflector->kind) && (code == 403 || code == 404)) {
 		lack_pod_groups(reflector, now_ms, facts);
+		shk_arena_fini(&arena);
+		return;
+	}
+	if (shk_kube_is_custom(reflector->kind) && (code == 403 || code == 404)) {
+		lack_custom_resources(reflector, now_ms);
 		shk_arena_fini(&arena);
 		return;
 	}

@@ -106,8 +106,8 @@ const char *request_fault(const struct shk_kube_request *ask)
 
 	if (!is_known)
 		return "not sent: no such verb";
-	if (ask->verb == SHK_KUBE_REVIEW)
-		return ask->path && ask->text ? NULL : "not sent: the review is empty";
+	if (ask->verb == SHK_KUBE_REVIEW || ask->verb == SHK_KUBE_STATUS)
+		return ask->path && ask->text ? NULL : "not sent: it lacks a path and a body";
 	fault = pod_fault(ask);
 	if (fault || shk_kube_reads(ask->verb))
 		return fault;
@@ -269,6 +269,11 @@ void message_build(const struct shk_kube_request *ask, const char *instance, int
 		break;
 	case SHK_KUBE_REVIEW:
 		message = (struct message){"POST", ask->path, json_type, message.body};
+		shk_buf_puts(&message.body, ask->text);
+		break;
+	case SHK_KUBE_STATUS:
+		message = (struct message){"PATCH", ask->path, "application/merge-patch+json",
+					   message.body};
 		shk_buf_puts(&message.body, ask->text);
 		break;
 	case SHK_KUBE_BIND:

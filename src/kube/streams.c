@@ -117,7 +117,7 @@ static void hand_over(struct stream *stream, int64_t now_ms)
 
 static bool is_any_answered(const struct client *client)
 {
-	for (size_t i = 0; i < SHK_KUBE_KIND_COUNT; i++) {
+	for (size_t i = 0; i < client->n_streams; i++) {
 		if (client->streams[i].call.easy && is_success(client->streams[i].status))
 			return true;
 	}
@@ -156,7 +156,7 @@ static void end(struct client *client, struct stream *stream, const char *failur
 
 bool streams_ended(struct client *client, const CURL *easy, CURLcode code, int64_t now_ms)
 {
-	for (size_t i = 0; i < SHK_KUBE_KIND_COUNT; i++) {
+	for (size_t i = 0; i < client->n_streams; i++) {
 		struct stream *stream = &client->streams[i];
 
 		if (stream->call.easy != easy)
@@ -221,7 +221,7 @@ int64_t streams_tick(struct client *client, int64_t now_ms)
 {
 	int64_t next = INT64_MAX;
 
-	for (size_t i = 0; i < SHK_KUBE_KIND_COUNT; i++) {
+	for (size_t i = 0; i < client->n_streams; i++) {
 		int64_t at_ms = tick_one(client, &client->streams[i], now_ms);
 
 		next = at_ms < next ? at_ms : next;
@@ -231,7 +231,7 @@ int64_t streams_tick(struct client *client, int64_t now_ms)
 
 void streams_hurry(struct client *client, int64_t now_ms)
 {
-	for (size_t i = 0; i < SHK_KUBE_KIND_COUNT; i++) {
+	for (size_t i = 0; i < client->n_streams; i++) {
 		struct stream *stream = &client->streams[i];
 
 		if (stream->call.easy && stream->status == 0)
@@ -242,7 +242,7 @@ void streams_hurry(struct client *client, int64_t now_ms)
 
 void streams_init(struct client *client, int64_t now_ms)
 {
-	for (size_t i = 0; i < SHK_KUBE_KIND_COUNT; i++) {
+	for (size_t i = 0; i < client->n_streams; i++) {
 		struct stream *stream = &client->streams[i];
 
 		stream->kind = (enum shk_kube_kind)i;
@@ -255,7 +255,7 @@ void streams_init(struct client *client, int64_t now_ms)
 
 void streams_fini(struct client *client)
 {
-	for (size_t i = 0; i < SHK_KUBE_KIND_COUNT; i++) {
+	for (size_t i = 0; i < client->n_streams; i++) {
 		struct stream *stream = &client->streams[i];
 
 		call_close(&stream->call, client->multi);

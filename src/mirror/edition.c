@@ -36,6 +36,8 @@ static void free_edition(struct shk_object *object)
 	shk_index_fini(&edition->barred);
 	shk_index_fini(&edition->gpu_health);
 	shk_index_fini(&edition->cooldowns);
+	shk_index_fini(&edition->owners);
+	shk_index_fini(&edition->in_files);
 	shk_edition_groups_fini(&edition->groups);
 	shk_edition_storage_fini(&edition->storage);
 	for (int mark = 0; mark < SHK_MARK_COUNT; mark++)
@@ -127,6 +129,8 @@ struct shk_edition *shk_edition_next(const struct shk_edition *from)
 	shk_index_copy(&edition->barred, &from->barred);
 	shk_index_copy(&edition->gpu_health, &from->gpu_health);
 	shk_index_copy(&edition->cooldowns, &from->cooldowns);
+	shk_index_copy(&edition->owners, &from->owners);
+	shk_index_copy(&edition->in_files, &from->in_files);
 	shk_edition_groups_copy(&edition->groups, &from->groups);
 	shk_edition_storage_copy(&edition->storage, &from->storage);
 	for (int mark = 0; mark < SHK_MARK_COUNT; mark++)

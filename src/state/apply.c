@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "owners.h"
 #include "policy.h"
 #include "shikiri/base/hash.h"
 #include "shikiri/state/apply_files.h"
@@ -33,7 +34,7 @@ static enum shk_status audit(struct shk_step *step, const struct shk_command *co
 			     const struct shk_change *change, struct shk_error *err)
 {
 	const char *kind = shk_document_kind_name(change->kind);
-	struct shk_command as_file = *command;
+	struct shk_command as_author = *command;
 	const struct shk_ledger_audit row = {
 	    .verb = change->document ? "apply" : "delete",
 	    .object = shk_arena_printf(&step->arena, "%s/%s", kind, change->name),
@@ -42,9 +43,11 @@ static enum shk_status audit(struct shk_step *step, const struct shk_command *co
 	    .tenant = tenant_of(step, change),
 	};
 
+	if (change->caller)
+		as_author.caller = *change->caller;
 	if (change->file)
-		as_file.caller.source = shk_arena_printf(&step->arena, "file:%s", change->file);
-	return shk_step_audit(step, &as_file, &row, err);
+		as_author.caller.source = shk_arena_printf(&step->arena, "file:%s", change->file);
+	return shk_step_audit(step, &as_author, &row, err);
 }
 
 static enum shk_status write_change(struct shk_step *step, const struct shk_command *command,
@@ -102,8 +105,11 @@ static enum shk_status remember_file(struct shk_step *step, const struct shk_app
 				     struct shk_error *err)
 {
 	const struct shk_document *document = item->document;
+	const struct shk_owner_change release = {document->kind, document->name, NULL};
 	char hash[SHK_SHA256_HEX];
 
+	if (shk_owners_set(step, &release, err))
+		return err->status;
 	shk_sha256_hex(document->canonical, strlen(document->canonical), hash);
 	return shk_ledger_applied_put(step->env->ledger, item->file,
 				      shk_document_kind_name(document->kind), document->name, hash,
@@ -232,12 +238,15 @@ enum shk_status shk_apply_run(struct shk_step *step, struct shk_command *command
 		return SHK_OK;
 	}
 	input->policy = &edition->policy->policy;
+	input->owners = &edition->owners;
 	if (shk_changes_build(edition->documents, edition->is_known ? &edition->books : NULL, input,
 			      &step->arena, &changes, &refused)) {
 		command->result.status = refused.status;
 		command->result.error = refused;
 		return SHK_OK;
 	}
+	if (shk_owners_refuse(edition, &changes, command))
+		return SHK_OK;
 	shk_changes_warn(&changes, edition, step->env->now_s, &step->arena);
 	if (!input->dry_run && changes.n_real > 0) {
 		if (shk_step_is_blocked(step, command) || lacks_reason(edition, command, &changes))
@@ -246,6 +255,84 @@ enum shk_status shk_apply_run(struct shk_step *step, struct shk_command *command
 	}
 	if (!status)
 		tell(step, command, &changes);
+	return status;
+}
+
+/* Whether the plan rests on lists from before this leader's term, or a reload has overtaken it. */
+static bool is_outdated(const struct shk_step *step, const struct shk_resources_input *input)
+{
+	for (size_t i = 0; i < input->n_owners; i++) {
+		if (input->owners[i].crd_uid &&
+		    shk_owners_is_in_file(step->world.next, input->owners[i].kind,
+					  input->owners[i].name))
+			return true;
+	}
+	for (size_t i = 0; i < input->apply.n_deletions; i++) {
+		if (!shk_owners_find(&step->world.next->owners, input->apply.deletions[i].kind,
+				     input->apply.deletions[i].name))
+			return true;
+	}
+	return step->state->ledger_down || (input->knows_usage && !step->live->reconciled) ||
+	       input->resync < step->live->resync;
+}
+
+/* A resource that takes over an equal document is audited too. */
+static void count_takeovers(struct shk_changes *changes)
+{
+	for (size_t i = 0; i < changes->n; i++) {
+		if (changes->items[i].operation == SHK_CHANGE_NONE)
+			changes->items[i].operation = SHK_CHANGE_UPDATED;
+	}
+	changes->n_real = changes->n;
+}
+
+static void end_waiting(struct shk_step *step, const struct shk_resources_input *input)
+{
+	struct shk_live *live = step->live;
+
+	if (!live->awaited || !shk_live_is_listed(live))
+		return;
+	if (input->is_complete)
+		live->awaited = input->knows_usage ? SHK_AWAIT_NOTHING : SHK_AWAIT_DELETIONS;
+	if (!shk_str_equals(step->world.next->view.not_ready, shk_live_cause(live)))
+		shk_world_not_ready(&step->world, shk_live_cause(live));
+}
+
+static enum shk_status apply_resources(struct shk_step *step, struct shk_command *command,
+				       struct shk_error *err)
+{
+	const struct shk_edition *edition = step->world.next;
+	struct shk_resources_input *input = &command->resources;
+	enum shk_status status = SHK_OK;
+	struct shk_changes changes;
+
+	input->apply.policy = &edition->policy->policy;
+	command->result.status =
+	    shk_changes_build(edition->documents, &edition->books, &input->apply, &step->arena,
+			      &changes, &command->result.error);
+	if (command->result.status)
+		return SHK_OK;
+	count_takeovers(&changes);
+	if (changes.n > 0)
+		status = put_in_force(step, command, &input->apply, &changes, err);
+	for (size_t i = 0; i < input->n_owners && !status; i++)
+		status = shk_owners_set(step, &input->owners[i], err);
+	return status;
+}
+
+enum shk_status shk_resources_run(struct shk_step *step, struct shk_command *command,
+				  struct shk_error *err)
+{
+	enum shk_status status = SHK_OK;
+
+	command->result.outdated = is_outdated(step, &command->resources);
+	if (command->result.outdated)
+		return SHK_OK;
+	command->changed = true;
+	if (command->resources.n_owners > 0)
+		status = apply_resources(step, command, err);
+	if (!status && !command->result.status)
+		end_waiting(step, &command->resources);
 	return status;
 }
 
@@ -267,17 +354,21 @@ static enum shk_status set_documents(struct shk_step *step, struct shk_command *
 	enum shk_status status;
 
 	files->policy = command->reload.policy ? command->reload.policy : &edition->policy->policy;
+	files->owners = &edition->owners;
 	status = shk_apply_files_changed(step->env->ledger, files, &step->arena, &news, err);
 	if (status)
 		return status;
 	if (shk_apply_files_plan(edition->documents, &news, &step->arena, &changes, &refused)) {
 		command->result.status = refused.status;
 		command->result.error = refused;
-		if (shk_apply_files_check(files, &step->arena, &refused) == SHK_OK)
+		if (shk_apply_files_check(files, &step->arena, &refused) == SHK_OK) {
 			set_conflict(&step->world, command->result.error.text);
+			shk_owners_note_files(step, files);
+		}
 		return SHK_OK;
 	}
 	set_conflict(&step->world, NULL);
+	shk_owners_note_files(step, files);
 	shk_changes_warn(&changes, edition, step->env->now_s, &step->arena);
 	if (news.n > 0)
 		status = put_in_force(step, command, &news, &changes, err);
@@ -293,8 +384,12 @@ enum shk_status shk_reload_run(struct shk_step *step, struct shk_command *comman
 
 	if (shk_step_is_blocked(step, command))
 		return SHK_OK;
+	if (!step->state->reads_resources && step->world.next->owners.n > 0) {
+		command->changed = true;
+		status = shk_owners_release_all(step, err);
+	}
 	/* Documents first: they can be refused, and then nothing of the reload is in force. */
-	if (command->reload.apply.n > 0)
+	if (!status && (command->reload.apply.n > 0 || command->reload.apply.is_from_files))
 		status = set_documents(step, command, err);
 	if (!status && command->reload.policy && command->result.status == SHK_OK)
 		status = shk_policy_set(step, command, command->reload.policy, "reload", err);

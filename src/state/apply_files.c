@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "shikiri/base/hash.h"
+#include "shikiri/state/owners.h"
 
 enum shk_status shk_apply_files_changed(struct shk_ledger *ledger,
 					const struct shk_apply_input *files,
@@ -23,7 +24,8 @@ enum shk_status shk_apply_files_changed(struct shk_ledger *ledger,
 		if (status)
 			return status;
 		shk_sha256_hex(document->canonical, strlen(document->canonical), hash);
-		if (strcmp(applied, hash) != 0)
+		if (strcmp(applied, hash) != 0 ||
+		    shk_owners_find(files->owners, document->kind, document->name))
 			items[n++] = files->items[i];
 	}
 	*ret_changed = (struct shk_apply_input){.items = items, .n = n, .policy = files->policy};

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/state/owners.h"
+
 static const char *operation_name(enum shk_change_operation operation)
 {
 	switch (operation) {
@@ -37,6 +39,7 @@ static struct shk_change change_of(const struct shk_documents_object *current,
 	    .name = document->name,
 	    .document = document,
 	    .file = item->file,
+	    .caller = item->caller,
 	};
 
 	if (!before)
@@ -113,7 +116,7 @@ static void add_target(struct shk_changes *changes, const struct shk_documents_o
 }
 
 static void add_deletions(struct shk_changes *changes, const struct shk_documents_object *current,
-			  struct shk_arena *arena)
+			  const struct shk_index *owners, struct shk_arena *arena)
 {
 	size_t n_stated = changes->n;
 	size_t at = 0;
@@ -124,7 +127,8 @@ static void add_deletions(struct shk_changes *changes, const struct shk_document
 		at = skip_to(changes, at, n_stated, document);
 		if (at < n_stated && is_same(&changes->items[at], document->kind, document->name))
 			continue;
-		changes->items[changes->n++] = deletion_of(document, arena);
+		if (!shk_owners_find(owners, document->kind, document->name))
+			changes->items[changes->n++] = deletion_of(document, arena);
 	}
 }
 
@@ -149,10 +153,7 @@ static enum shk_status check_units(const struct shk_changes *changes,
 			continue;
 		(void)snprintf(object, sizeof object, "%s/%s", shk_document_kind_name(change->kind),
 			       change->name);
-		return shk_error_at(err, SHK_E_INPUT, object,
-				    "%s is not a GPU resource; add other GPU resource names to the "
-				    "policy's resources.cards",
-				    unit);
+		return shk_error_at(err, SHK_E_INPUT, object, "%s" SHK_STRANGE_UNIT, unit);
 	}
 	return SHK_OK;
 }
@@ -240,7 +241,9 @@ enum shk_status shk_changes_build(const struct shk_documents_object *current,
 		return status;
 	sort(&changes);
 	if (input->prune)
-		add_deletions(&changes, current, arena);
+		add_deletions(&changes, current, input->owners, arena);
+	for (size_t i = 0; i < input->n_deletions; i++)
+		add_target(&changes, current, &input->deletions[i], arena);
 	if (input->target && input->target->goes)
 		add_target(&changes, current, input->target, arena);
 	sort(&changes);

@@ -44,6 +44,7 @@ static const struct shk_command_sort sorts[SHK_COMMAND_KIND_COUNT] = {
     [SHK_COMMAND_NONE] = {.run = refuse},
     [SHK_COMMAND_BIND] = {.run = shk_bind_run},
     [SHK_COMMAND_APPLY] = {.run = shk_apply_run},
+    [SHK_COMMAND_RESOURCES] = {.run = shk_resources_run},
     [SHK_COMMAND_CORDON] = {.run = shk_cordon_run},
     [SHK_COMMAND_RELEASE] = {.run = shk_release_run},
     [SHK_COMMAND_EVICT] = {.run = shk_evict_run},

@@ -56,6 +56,8 @@ void shk_live_resync(struct shk_live *live, uint64_t resync)
 
 const char *shk_live_cause(const struct shk_live *live)
 {
+	if (live->awaited && shk_live_is_listed(live))
+		return SHK_CAUSE_RESOURCES;
 	if (!live->reconciled)
 		return SHK_CAUSE_UNLISTED;
 	if (live->owes)

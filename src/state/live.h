@@ -40,6 +40,11 @@ struct shk_since_object {
 	char name[];
 };
 
+/* What a new leader still needs of the custom resources. Their documents come before the ledger is
+ * reconciled, so that adopted pods are charged to them. Deletions need the usage, so they come
+ * after. */
+enum shk_resource_wait { SHK_AWAIT_NOTHING = 0, SHK_AWAIT_DELETIONS, SHK_AWAIT_DOCUMENTS };
+
 struct shk_live {
 	int64_t next_look_ms;        /* at pods that vanished */
 	int64_t next_nominations_ms; /* when the withdrawn ones are reviewed */
@@ -56,10 +61,11 @@ struct shk_live {
 	int64_t next_burial_ms; /* when the older ones are forgotten */
 	/* Uids of rows that are over while the ledger can't say so; their pods may go meanwhile. */
 	struct shk_index unwritten_ends;
-	unsigned listed;     /* bit 1 << kind for each kind with a complete list */
-	uint64_t resync;     /* lists from before this one don't count */
-	bool reconciled;     /* the ledger was brought together with the lists */
-	bool owes;           /* and has to be again: something could not be written */
+	unsigned listed; /* bit 1 << kind for each kind with a complete list */
+	uint64_t resync; /* lists from before this one don't count */
+	bool reconciled; /* the ledger was brought together with the lists */
+	bool owes;       /* and has to be again: something could not be written */
+	enum shk_resource_wait awaited;
 	bool reviewed;       /* rows without a pod, and open ones, are looked after */
 	int64_t reviewed_ms; /* since then */
 	bool ready;          /* nothing of the last run is open any more */

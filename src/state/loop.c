@@ -125,9 +125,9 @@ struct shk_loop_health shk_loop_health(struct shk_loop *loop)
 static void note_reload(const struct shk_command *command)
 {
 	const struct shk_reload_input *input = &command->reload;
-	const char *what = input->apply.n == 0 ? "policy"
-			   : input->policy     ? "policy and documents"
-					       : "documents";
+	const char *what = !input->policy       ? "documents"
+			   : input->apply.n > 0 ? "policy and documents"
+						: "policy";
 	char text[800];
 
 	if (command->result.status)
@@ -337,7 +337,8 @@ static void reconcile(struct shk_loop *loop)
 	struct shk_error err;
 
 	if (!live || loop->state->ledger_down || !shk_live_is_listed(live) ||
-	    (live->reconciled && !live->owes) || shk_clock_boot_ms() < loop->next_mend_ms)
+	    live->awaited == SHK_AWAIT_DOCUMENTS || (live->reconciled && !live->owes) ||
+	    shk_clock_boot_ms() < loop->next_mend_ms)
 		return;
 	set_env(loop);
 	if (shk_state_reconcile(loop->state, &loop->env, &report, &err)) {

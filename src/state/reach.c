@@ -20,7 +20,8 @@ static void follow_drivers(struct shk_reach *reach, struct shk_kube *kube,
 
 static void log_optional_watches(struct shk_reach *reach, const struct shk_kube_health *health)
 {
-	for (int kind = SHK_KUBE_NEEDED_COUNT; kind < SHK_KUBE_KIND_COUNT; kind++) {
+	for (int kind = SHK_KUBE_NEEDED_COUNT; kind < SHK_KUBE_KIND_COUNT + health->n_custom;
+	     kind++) {
 		const char *resource = shk_kube_kind_name((enum shk_kube_kind)kind);
 		const char *error = health->kinds[kind].error;
 

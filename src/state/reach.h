@@ -8,7 +8,7 @@
 struct shk_reach {
 	int64_t told_ms; /* when the log heard last that all isn't well; 0: it is */
 	int64_t looked_ms;
-	bool is_failing[SHK_KUBE_KIND_COUNT]; /* as last logged; optional watches only */
+	bool is_failing[SHK_KUBE_MOST_KINDS]; /* as last logged; optional watches only */
 	uint64_t drivers; /* a hash of those whose devices are wanted; 0: not looked yet */
 };
 

@@ -10,6 +10,7 @@
 #include "shikiri/core/decide.h"
 #include "shikiri/core/given.h"
 #include "spending.h"
+#include "owners.h"
 #include "repartitions.h"
 #include "shared_claims.h"
 #include "subtenants.h"
@@ -52,6 +53,8 @@ enum shk_status shk_reconcile_rules(struct shk_world *world, struct shk_ledger *
 		status = shk_health_load(world, ledger, &scratch, err);
 	if (!status)
 		status = shk_repartitions_load(world, ledger, err);
+	if (!status)
+		status = shk_owners_load(world, ledger, err);
 	if (!status)
 		status = shk_documents_object_edit(none, rows, n, &documents, err);
 	if (!status) {

@@ -34,12 +34,13 @@ const struct shk_view *shk_state_view(const struct shk_state *state)
 	return &state->current->view;
 }
 
-static struct shk_live *new_live(void)
+static struct shk_live *new_live(bool awaits_resources)
 {
 	struct shk_live *live = calloc(1, sizeof *live);
 
 	if (!live)
 		abort();
+	live->awaited = awaits_resources ? SHK_AWAIT_DOCUMENTS : SHK_AWAIT_NOTHING;
 	return live;
 }
 
@@ -251,10 +252,11 @@ enum shk_status shk_state_start(const struct shk_start *start, struct shk_ledger
 	if (!state)
 		abort();
 	state->only_advises = start->only_advises;
+	state->reads_resources = start->reads_resources;
 	state->has_policy_file = start->policy != NULL;
 	state->is_unloaded = !ledger;
 	if (!start->cluster)
-		state->live = new_live();
+		state->live = new_live(start->reads_resources);
 	*ret_report = (struct shk_reconcile_report){0};
 	status = load_policy(&env, start, &policy, err);
 	if (!status)

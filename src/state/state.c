@@ -313,6 +313,8 @@ void shk_state_unload(struct shk_state *state)
 	struct shk_world world;
 
 	state->is_unloaded = true;
+	if (state->reads_resources)
+		live->awaited = SHK_AWAIT_DOCUMENTS;
 	if (!live || !live->reconciled)
 		return;
 	shk_bindings_fini(&state->bindings, &end, &answered);

@@ -40,6 +40,7 @@ struct shk_state {
 	int64_t spending_looked_s;    /* for what budgets have come to */
 	bool ledger_down;  /* the last transaction failed; nothing is written until a probe works */
 	bool needs_reopen; /* and the file has to be opened again before */
+	bool reads_resources; /* else no custom resource owns a document */
 	bool has_policy_file; /* else the policy is the ledger's */
 	bool is_unloaded;     /* another daemon may have changed the ledger since it was read */
 };

@@ -73,6 +73,8 @@ enum shk_status shk_bind_run(struct shk_step *step, struct shk_command *command,
 			     struct shk_error *err) SHK_MUST_CHECK;
 enum shk_status shk_apply_run(struct shk_step *step, struct shk_command *command,
 			      struct shk_error *err) SHK_MUST_CHECK;
+enum shk_status shk_resources_run(struct shk_step *step, struct shk_command *command,
+				  struct shk_error *err) SHK_MUST_CHECK;
 enum shk_status shk_reload_run(struct shk_step *step, struct shk_command *command,
 			       struct shk_error *err) SHK_MUST_CHECK;
 enum shk_status shk_policy_run(struct shk_step *step, struct shk_command *command,

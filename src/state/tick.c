@@ -103,7 +103,7 @@ static void become_ready(struct shk_step *step)
 {
 	struct shk_live *live = step->live;
 
-	if (live->ready || !live->reviewed || step->state->ledger_down ||
+	if (live->ready || !live->reviewed || live->awaited || step->state->ledger_down ||
 	    !shk_bindings_are_asked(step))
 		return;
 	live->ready = true;

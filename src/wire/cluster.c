@@ -55,7 +55,7 @@ struct reader {
 	const struct shk_map *seen_earlier;
 	size_t n_objects;
 	const char *warning;    /* in keys */
-	const char *unreadable; /* about the first such storage object; in keys */
+	const char *unreadable; /* about the first such storage object or resource; in keys */
 };
 
 /* What an object says about itself. For a list, item_kind is what its items are unless they say
@@ -106,6 +106,8 @@ static struct head make_head(struct reader *r, struct shk_sv kind, struct shk_sv
 		if (shk_sv_is(kind, kind_rows[i].list_name))
 			head = (struct head){.kind = KIND_LIST, .item_kind = (enum kind)i};
 	}
+	if (shk_sv_is(api_version, DOCUMENT_API_VERSION) && document_is_kind(kind))
+		head.kind = KIND_DOCUMENT;
 	if (head.kind == KIND_OTHER)
 		note_skipped(r, kind, api_version);
 	/* Lists of other kinds may hold what we read when their items say so. */
@@ -280,6 +282,22 @@ static enum shk_status add_storage(struct reader *r, struct shk_storage item)
 	return SHK_OK;
 }
 
+/* As in a cluster, a resource that is not in effect affects only itself. */
+static enum shk_status add_document(struct reader *r, const struct spot *spot, const json_t *tree)
+{
+	struct shk_document item;
+	const char *fault = custom_resource_read(spot->arena, tree, &item);
+
+	if (fault && !r->unreadable)
+		r->unreadable =
+		    shk_arena_printf(&r->keys, "skipped %s %s: %s", member_text(tree, "kind"),
+				     text_clip(&r->keys, custom_resource_name(tree)), fault);
+	if (fault)
+		return SHK_OK;
+	memcpy(pile_push(&r->piles[KIND_DOCUMENT], sizeof item), &item, sizeof item);
+	return see_object(r, KIND_DOCUMENT, shk_document_kind_name(item.kind), item.name, NULL);
+}
+
 typedef enum shk_status adder(struct reader *r, const struct spot *spot, const json_t *tree);
 
 static adder *const adders[KIND_STORAGE] = {
@@ -292,6 +310,7 @@ static adder *const adders[KIND_STORAGE] = {
     [KIND_NATIVE_GROUP] = add_native_group,
     [KIND_DEVICE_CLASS] = add_device_class,
     [KIND_SLICE] = add_slice,
+    [KIND_DOCUMENT] = add_document,
 };
 
 static enum shk_status add_object(struct reader *r, enum kind kind, const struct spot *spot,
@@ -687,6 +706,7 @@ static void join(struct reader *r, struct shk_cluster *c)
 	c->slices = joined(r, index, KIND_SLICE, c->slices, &c->n_slices);
 	c->claims = joined(r, index, KIND_CLAIM, c->claims, &c->n_claims);
 	c->storage = joined(r, index, KIND_STORAGE, c->storage, &c->n_storage);
+	c->documents = joined(r, index, KIND_DOCUMENT, c->documents, &c->n_documents);
 	c->hints = joined(r, index, KIND_OTHER, c->hints, &c->n_hints);
 	if (r->piles[KIND_DEVICE_CLASS].n > 0) /* as policies have them */
 		shk_sort(index->arrays[KIND_DEVICE_CLASS], c->n_device_classes, c->n_device_classes,

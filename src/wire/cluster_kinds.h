@@ -4,6 +4,7 @@
 
 #include "shikiri/wire/cluster.h"
 
+#include "document.h"
 #include "objects.h"
 
 enum kind {
@@ -19,6 +20,7 @@ enum kind {
 	KIND_NATIVE_GROUP,
 	KIND_DEVICE_CLASS,
 	KIND_SLICE,
+	KIND_DOCUMENT, /* any custom resource of ours */
 	KIND_CLAIM,
 	KIND_CLAIM_TEMPLATE, /* kept among the claims */
 	KIND_STORAGE,        /* one for each shk_storage_kind, all kept in this pile */
@@ -50,6 +52,8 @@ static const struct {
 			   &shk_device_class_shape, sizeof(struct shk_device_class)},
     [KIND_SLICE] = {"ResourceSlice", "ResourceSliceList", "resource.k8s.io/v1", &shk_slice_shape,
 		    sizeof(struct shk_slice)},
+    [KIND_DOCUMENT] = {"resource", "", DOCUMENT_API_VERSION, &shk_custom_resource_shape,
+		       sizeof(struct shk_document)},
     [KIND_CLAIM] = {"ResourceClaim", "ResourceClaimList", "resource.k8s.io/v1", &shk_claim_shape,
 		    sizeof(struct shk_resource_claim)},
     [KIND_CLAIM_TEMPLATE] = {"ResourceClaimTemplate", "ResourceClaimTemplateList",

@@ -73,6 +73,17 @@ field_reader read_policy;
 enum shk_status document_read(const struct spot *spot, const json_t *value,
 			      struct shk_document *ret_document);
 
+bool document_is_kind(struct shk_sv kind);
+
+/* The document of a custom resource in a snapshot. Returns NULL, or why it is not in effect. */
+const char *custom_resource_read(struct shk_arena *arena, const json_t *tree,
+				 struct shk_document *ret_document);
+const char *custom_resource_name(const json_t *tree); /* "" if it has none */
+
+/* Fills the lists by kind, sorted by name or in the given order. */
+void documents_group(const struct shk_document *documents, size_t n, bool sorts,
+		     struct shk_arena *arena, struct shk_documents *all);
+
 /* The one document of a text, for kinds that come alone. */
 enum shk_status document_parse_one(struct shk_sv text, const char *kind, json_t **ret_list,
 				   struct shk_error *err);

@@ -12,18 +12,32 @@
 #include "shikiri/core/resource.h"
 #include "shikiri/core/subtenants.h"
 
-/* Where a conflict is written. */
-struct finding {
+#include "document.h"
+
+struct search {
+	const struct shk_documents *documents;
 	struct shk_arena *arena;
-	const char *object;
-	const char *detail;
+	void (*visit)(void *context, const struct shk_conflict *conflict);
+	void *context;
 };
 
-static bool namespace_named_twice(const struct shk_documents *documents, struct finding *finding)
+static void report(const struct search *search, enum shk_document_kind kind, const char *name,
+		   const char *other, const char *detail)
 {
+	struct shk_conflict *conflict = SHK_NEW(search->arena, struct shk_conflict);
+
+	conflict->object = shk_document_key(kind, name, search->arena);
+	conflict->other = shk_document_key(kind, other, search->arena);
+	conflict->detail = detail;
+	search->visit(search->context, conflict);
+}
+
+static void find_shared_namespaces(const struct search *search)
+{
+	const struct shk_documents *documents = search->documents;
 	struct shk_map seen;
 
-	shk_map_init(&seen, finding->arena, documents->n_tenants * 4);
+	shk_map_init(&seen, search->arena, documents->n_tenants * 4);
 	for (size_t t = 0; t < documents->n_tenants; t++) {
 		const struct shk_tenant *tenant = &documents->tenants[t];
 
@@ -33,76 +47,96 @@ static bool namespace_named_twice(const struct shk_documents *documents, struct 
 			if (shk_map_add(&seen, tenant->namespaces[i], (uint32_t)t))
 				continue;
 			(void)shk_map_find(&seen, tenant->namespaces[i], &other);
-			finding->object =
-			    shk_arena_printf(finding->arena, "Tenant/%s", tenant->name);
-			finding->detail = shk_arena_printf(
-			    finding->arena, "namespace %s belongs to tenant %s already",
-			    tenant->namespaces[i], documents->tenants[other].name);
-			return true;
+			report(search, SHK_DOCUMENT_TENANT, tenant->name,
+			       documents->tenants[other].name,
+			       shk_arena_printf(
+				   search->arena, "namespace %s belongs to tenant %s already",
+				   tenant->namespaces[i], documents->tenants[other].name));
 		}
 	}
-	return false;
 }
 
-static bool bands_overlap(const struct shk_documents *documents, struct finding *finding)
+static void find_overlapping_bands(const struct search *search)
 {
-	for (size_t i = 0; i < documents->n_bands; i++) {
-		for (size_t k = i + 1; k < documents->n_bands; k++) {
+	const struct shk_documents *documents = search->documents;
+
+	for (size_t k = 1; k < documents->n_bands; k++) {
+		for (size_t i = 0; i < k; i++) {
 			const struct shk_band *a = &documents->bands[i];
 			const struct shk_band *b = &documents->bands[k];
 
 			if (a->max_priority < b->min_priority || b->max_priority < a->min_priority)
 				continue;
-			finding->object =
-			    shk_arena_printf(finding->arena, "PriorityBand/%s", b->name);
-			finding->detail = shk_arena_printf(
-			    finding->arena, "overlaps the priorities of band %s", a->name);
-			return true;
+			report(search, SHK_DOCUMENT_PRIORITY_BAND, b->name, a->name,
+			       shk_arena_printf(search->arena, "overlaps the priorities of band %s",
+						a->name));
+			break;
 		}
 	}
-	return false;
 }
 
 /* A tenant that states no domain expects to be alone in the one named like it. */
-static bool own_domain_taken(const struct shk_documents *documents, struct finding *finding)
+static void find_taken_domains(const struct search *search)
 {
-	struct shk_map users; /* domain -> the first tenant in it that isn't named like it */
-	uint32_t user;
+	const struct shk_documents *documents = search->documents;
+	struct shk_map alone; /* the tenants that state none */
+	uint32_t at;
 
-	shk_map_init(&users, finding->arena, documents->n_tenants);
+	shk_map_init(&alone, search->arena, documents->n_tenants);
 	for (size_t i = 0; i < documents->n_tenants; i++) {
-		const struct shk_tenant *tenant = &documents->tenants[i];
-
-		if (strcmp(tenant->domain, tenant->name) != 0)
-			(void)shk_map_add(&users, tenant->domain, (uint32_t)i); /* or it has one */
+		if (!documents->tenants[i].domain_stated)
+			(void)shk_map_add(&alone, documents->tenants[i].name, (uint32_t)i);
 	}
 	for (size_t i = 0; i < documents->n_tenants; i++) {
-		const struct shk_tenant *tenant = &documents->tenants[i];
+		const struct shk_tenant *user = &documents->tenants[i];
 
-		if (tenant->domain_stated || !shk_map_find(&users, tenant->name, &user))
+		if (!shk_map_find(&alone, user->domain, &at) || at == i)
 			continue;
-		finding->object = shk_arena_printf(finding->arena, "Tenant/%s", tenant->name);
-		finding->detail =
-		    shk_arena_printf(finding->arena,
-				     "has no trustDomain, but tenant %s uses the domain %s; set "
-				     "trustDomain to share GPUs with that tenant, or rename one",
-				     documents->tenants[user].name, tenant->name);
-		return true;
+		report(search, SHK_DOCUMENT_TENANT, user->domain, user->name,
+		       shk_arena_printf(search->arena,
+					"has no trustDomain, but tenant %s uses the domain %s; set "
+					"trustDomain to share GPUs with that tenant, or rename one",
+					user->name, user->domain));
 	}
-	return false;
+}
+
+static void find_conflicts(const struct search *search)
+{
+	find_shared_namespaces(search);
+	find_overlapping_bands(search);
+	find_taken_domains(search);
+}
+
+static void keep_first(void *context, const struct shk_conflict *conflict)
+{
+	const struct shk_conflict **first = context;
+
+	if (!*first)
+		*first = conflict;
 }
 
 bool shk_documents_conflict(const struct shk_documents *documents, struct shk_arena *arena,
 			    const char **ret_object, const char **ret_detail)
 {
-	struct finding finding = {.arena = arena};
+	const struct shk_conflict *first = NULL;
 
-	if (!namespace_named_twice(documents, &finding) && !bands_overlap(documents, &finding) &&
-	    !own_domain_taken(documents, &finding))
+	find_conflicts(&(struct search){documents, arena, keep_first, &first});
+	if (!first)
 		return false;
-	*ret_object = finding.object;
-	*ret_detail = finding.detail;
+	*ret_object = first->object;
+	*ret_detail = first->detail;
 	return true;
+}
+
+void shk_documents_conflicts(const struct shk_document *documents, size_t n,
+			     struct shk_arena *arena,
+			     void (*visit)(void *context, const struct shk_conflict *conflict),
+			     void *context)
+{
+	struct shk_documents in_order = {0};
+
+	documents_group(documents, n, false, arena, &in_order);
+	find_conflicts(&(struct search){&in_order, arena, visit, context});
 }
 
 static bool is_unit(const char *unit, const struct shk_policy *policy)

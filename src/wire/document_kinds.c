@@ -26,6 +26,13 @@ static const struct field meta_fields[] = {
     {.key = "resourceVersion", .read = read_ignored},
     {.key = "creationTimestamp", .read = read_ignored},
     {.key = "annotations", .read = read_ignored},
+    {.key = "generation", .read = read_ignored},
+    {.key = "generateName", .read = read_ignored},
+    {.key = "managedFields", .read = read_ignored},
+    {.key = "finalizers", .read = read_ignored},
+    {.key = "ownerReferences", .read = read_ignored},
+    {.key = "deletionTimestamp", .read = read_ignored},
+    {.key = "deletionGracePeriodSeconds", .read = read_ignored},
 };
 
 const struct shape document_meta_shape = {SHAPE_FIELDS(meta_fields), .is_closed = true};
@@ -471,6 +478,41 @@ const struct spec *spec_of(enum shk_document_kind kind)
 const char *shk_document_kind_name(enum shk_document_kind kind)
 {
 	return kind > 0 && kind < SHK_DOCUMENT_KIND_COUNT ? kind_words[kind - 1].text : "";
+}
+
+static const struct {
+	const char *plural;
+	const char *name;
+} crds[SHK_DOCUMENT_KIND_COUNT] = {
+#define X(symbol, kind, table, schema, type, member, list, singular, plural, parameter, resource,  \
+	  is_named, source, reader, editor, crd)                                                   \
+	[SHK_DOCUMENT_##symbol] = {crd, crd ".shikiri.dev"},
+    SHK_DOCUMENT_KINDS(X)
+#undef X
+};
+
+bool document_is_kind(struct shk_sv kind)
+{
+	for (size_t i = 0; i < kinds.n; i++) {
+		if (shk_sv_is(kind, kind_words[i].text))
+			return true;
+	}
+	return false;
+}
+
+const char *shk_document_plural(enum shk_document_kind kind)
+{
+	return crds[kind].plural;
+}
+
+const char *shk_document_crd_name(enum shk_document_kind kind)
+{
+	return crds[kind].name;
+}
+
+const char *shk_document_key(enum shk_document_kind kind, const char *name, struct shk_arena *arena)
+{
+	return shk_arena_printf(arena, "%s/%s", shk_document_kind_name(kind), name);
 }
 
 struct document_draft {

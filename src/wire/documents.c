@@ -78,8 +78,7 @@ static enum shk_status add_document(const struct spot *spot, const json_t *value
 		return status;
 	collection->n++;
 
-	const char *key = shk_arena_printf(spot->arena, "%s/%s",
-					   shk_document_kind_name(document->kind), document->name);
+	const char *key = shk_document_key(document->kind, document->name, spot->arena);
 
 	if (!shk_map_add(&collection->seen, key, 0))
 		return spot_fail(&name, "%s appears twice", key);
@@ -201,9 +200,9 @@ static int compare_names(const void *a, const void *b)
 	return strcmp(*left, *right);
 }
 
-static const void *documents_of(const struct shk_document *documents, size_t n,
-				enum shk_document_kind kind, size_t size, struct shk_arena *arena,
-				size_t *ret_n)
+static void *documents_of(const struct shk_document *documents, size_t n,
+			  enum shk_document_kind kind, size_t size, struct shk_arena *arena,
+			  size_t *ret_n)
 {
 	size_t found = 0;
 
@@ -219,20 +218,27 @@ static const void *documents_of(const struct shk_document *documents, size_t n,
 		memcpy(next, &documents[i].tenant, size); /* all kinds begin at the same place */
 		next += size;
 	}
-	qsort(items, found, size, compare_names);
 	*ret_n = found;
 	return items;
+}
+
+void documents_group(const struct shk_document *documents, size_t n, bool sorts,
+		     struct shk_arena *arena, struct shk_documents *all)
+{
+	void *items;
+
+#define X(symbol, kind, table, schema, type, member, list, ...)                                    \
+	items = documents_of(documents, n, SHK_DOCUMENT_##symbol, sizeof *all->list, arena,        \
+			     &all->n_##list);                                                      \
+	qsort(items, sorts ? all->n_##list : 0, sizeof *all->list, compare_names);                 \
+	all->list = items;
+	SHK_DOCUMENT_KINDS(X)
+#undef X
 }
 
 void shk_documents_collect(const struct shk_document *documents, size_t n, struct shk_arena *arena,
 			   struct shk_documents *ret_documents)
 {
-	struct shk_documents *all = ret_documents;
-
-#define X(symbol, kind, table, schema, type, member, list, ...)                                    \
-	all->list = documents_of(documents, n, SHK_DOCUMENT_##symbol, sizeof *all->list, arena,    \
-				 &all->n_##list);
-	SHK_DOCUMENT_KINDS(X)
-#undef X
-	shk_documents_index(all, arena);
+	documents_group(documents, n, true, arena, ret_documents);
+	shk_documents_index(ret_documents, arena);
 }

@@ -3,7 +3,7 @@
 fuzz_targets = [
   'bind', 'cluster', 'daemon_configuration', 'dcgm', 'documents', 'edit', 'extender_args', 'intake', 'kubeconfig', 'list',
   'node', 'pod', 'policy', 'preempt', 'review', 'scan', 'scrape', 'selector', 'value_yaml', 'watch_event', 'workload',
-  'mig_config', 'repartition',
+  'custom_resource', 'mig_config', 'repartition',
 ]
 fuzz_deps = {'intake': [kube], 'kubeconfig': [kube], 'mig_config': [advice], 'workload': [dryrun]}
 fuzz_inc = {

@@ -138,12 +138,13 @@ def policy_keys(root: Path) -> list[str]:
 
 
 ENVELOPE = {"apiVersion", "kind", "metadata", "spec", "status", "items", "name", "labels", "uid",
-            "resourceVersion", "creationTimestamp", "annotations"}
+            "resourceVersion", "creationTimestamp", "annotations", "generation", "generateName", "managedFields",
+            "finalizers", "ownerReferences", "deletionTimestamp", "deletionGracePeriodSeconds"}
 
 
 def document_fields(root: Path) -> list[str]:
     """Fields that the decoders of documents have in their tables."""
-    others = ("policy.c", "configuration.c", "doors.c", "budget.c")
+    others = ("policy.c", "configuration.c", "doors.c", "budget.c", "custom_resource.c")
     sources = [lint.text(p) for p in lint.files(root, (".c",), ("src/wire",))
                if '#include "document.h"' in lint.text(p) and p.name not in others]
     if not sources:

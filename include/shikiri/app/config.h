@@ -49,6 +49,7 @@ struct shk_config {
 	int64_t dcgm_interval_ms;
 	bool pod_metrics;
 	bool quota_gate;
+	bool custom_resources;
 	const char *listen;
 	const char *admin_listen;
 	const char *tls_cert, *tls_key, *client_ca;

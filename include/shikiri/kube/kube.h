@@ -19,6 +19,8 @@
 #include "shikiri/core/pod_group.h"
 #include "shikiri/core/volumes.h"
 #include "shikiri/kube/config.h"
+#include "shikiri/wire/custom_resource.h"
+#include "shikiri/wire/documents.h"
 
 enum shk_kube_kind {
 	SHK_KUBE_NODES,
@@ -46,6 +48,28 @@ enum shk_kube_kind {
 	SHK_KUBE_CSI_DRIVERS,
 	SHK_KUBE_KIND_COUNT,
 };
+
+/* The custom resources follow, one kind for each kind of document. */
+#define SHK_KUBE_CUSTOM_COUNT ((int)SHK_DOCUMENT_KIND_COUNT - 1)
+#define SHK_KUBE_MOST_KINDS   ((int)SHK_KUBE_KIND_COUNT + SHK_KUBE_CUSTOM_COUNT)
+#define SHK_KUBE_CUSTOM_API   "/apis/shikiri.dev/v1/"
+
+_Static_assert(SHK_KUBE_MOST_KINDS <= 32, "a set of kinds is an unsigned");
+
+static inline bool shk_kube_is_custom(enum shk_kube_kind kind)
+{
+	return kind >= SHK_KUBE_KIND_COUNT;
+}
+
+static inline enum shk_kube_kind shk_kube_custom_kind(enum shk_document_kind kind)
+{
+	return (enum shk_kube_kind)(SHK_KUBE_KIND_COUNT + kind - 1);
+}
+
+static inline enum shk_document_kind shk_kube_document_kind(enum shk_kube_kind kind)
+{
+	return (enum shk_document_kind)(kind - SHK_KUBE_KIND_COUNT + 1);
+}
 
 const char *shk_kube_kind_name(enum shk_kube_kind kind); /* "nodes", as in a path */
 
@@ -101,6 +125,7 @@ struct shk_fact {
 		struct shk_slice slice;
 		struct shk_resource_claim claim;
 		struct shk_storage storage;
+		struct shk_custom_resource custom;
 		struct shk_listed listed;
 	};
 };
@@ -140,6 +165,7 @@ enum shk_kube_verb {
 	SHK_KUBE_MARK_POD,  /* the same for the quota gate, in the lane of UNGATE */
 	SHK_KUBE_UNGATE,    /* PATCH pods: removes SHK_QUOTA_GATE; not limited per second */
 	SHK_KUBE_REVIEW,    /* POST a question about a person; so many a second of their own */
+	SHK_KUBE_STATUS,    /* PATCH the status of a custom resource; after all others */
 	SHK_KUBE_EVENT,     /* POST an event about the pod */
 };
 
@@ -156,7 +182,7 @@ struct shk_kube_request {
 	const char *reason;            /* TOUCH: of the condition; EVENT: CamelCase */
 	const char
 	    *message; /* TOUCH and EVENT: a sentence; a touch changes the pod only if it is new */
-	const char *path;    /* REVIEW: where it is put, and */
+	const char *path;    /* REVIEW and STATUS: where it is put, and */
 	const char *text;    /* its body as JSON; nothing else is needed then */
 	bool warning;        /* EVENT: of type Warning */
 	bool is_about_node;  /* EVENT: name and uid are a node's */
@@ -204,6 +230,7 @@ struct shk_kube_options {
 	const char *user_agent;
 	unsigned binds_in_flight; /* 0: 32 */
 	bool needs_lease;         /* nothing is written until shk_leader_set_lease */
+	bool watches_custom;      /* the custom resources too */
 };
 
 /* Whether it changes nothing; a REVIEW isn't among them. */
@@ -251,7 +278,8 @@ struct shk_kube_kind_health {
 };
 
 struct shk_kube_health {
-	struct shk_kube_kind_health kinds[SHK_KUBE_KIND_COUNT];
+	struct shk_kube_kind_health kinds[SHK_KUBE_MOST_KINDS];
+	int n_custom;      /* of these, so many after SHK_KUBE_KIND_COUNT are watched */
 	int64_t away_ms;   /* for so long nothing was answered; 0: the server is there */
 	uint64_t failures; /* of lists and watches since start */
 	char error[256];   /* of the last one; "" once all is well again */

@@ -9,7 +9,8 @@
 enum shk_status shk_apply_files_check(const struct shk_apply_input *files, struct shk_arena *arena,
 				      struct shk_error *err) SHK_MUST_CHECK;
 
-/* The documents that changed since they were last applied. The rest keep their REST edits. */
+/* The documents that changed since they were last applied, or that a custom resource owns. The rest
+ * keep their REST edits. */
 enum shk_status shk_apply_files_changed(struct shk_ledger *ledger,
 					const struct shk_apply_input *files,
 					struct shk_arena *arena,

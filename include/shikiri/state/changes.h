@@ -23,6 +23,7 @@ struct shk_change {
 	const struct shk_document *document; /* the new one; NULL for a deletion */
 	const char *before;                  /* canonical text, or NULL */
 	const char *file;                    /* the --apply file, or NULL */
+	const struct shk_caller *caller;     /* the item's, or NULL */
 };
 
 struct shk_changes {

@@ -42,13 +42,15 @@ enum shk_command_kind {
 	SHK_COMMAND_HEALTH,
 	SHK_COMMAND_ACTIVITY,
 	SHK_COMMAND_REPARTITION,
+	SHK_COMMAND_RESOURCES,
 	SHK_COMMAND_KIND_COUNT,
 };
 
 /* A document to put in force. */
 struct shk_apply_item {
 	const struct shk_document *document;
-	const char *file; /* absolute name of the --apply file, NULL for a request */
+	const char *file;                /* absolute name of the --apply file, NULL for a request */
+	const struct shk_caller *caller; /* for the audit log; NULL: the command's */
 };
 
 /* An edit of one document, which is as it was when he who edits it looked. */
@@ -59,6 +61,8 @@ struct shk_apply_target {
 	bool goes;        /* it is deleted; else it is the only item */
 };
 
+struct shk_index; /* mirror/index.h */
+
 struct shk_apply_input {
 	const struct shk_apply_item *items;
 	size_t n;
@@ -67,6 +71,26 @@ struct shk_apply_input {
 	bool lenders_wait;                     /* --reclaim is not evict */
 	const struct shk_apply_target *target; /* NULL: items are applied whatever there is */
 	const struct shk_policy *policy;       /* says which resources quotas can be about */
+	bool is_from_files;             /* the --apply files were read, even if they hold no item */
+	const struct shk_index *owners; /* an edition's: prune leaves these alone */
+	const struct shk_apply_target *deletions; /* their versions do not count */
+	size_t n_deletions;
+};
+
+struct shk_owner_change {
+	enum shk_document_kind kind;
+	const char *name;
+	const char *crd_uid; /* NULL: no resource owns it any more */
+};
+
+/* What the custom resources change. The command borrows all of it. */
+struct shk_resources_input {
+	struct shk_apply_input apply;
+	const struct shk_owner_change *owners; /* in order */
+	size_t n_owners;
+	uint64_t resync;  /* as in shk_facts, of the oldest list behind it */
+	bool is_complete; /* each kind was read, or cannot be */
+	bool knows_usage; /* else it leaves the documents of deleted resources alone */
 };
 
 struct shk_cordon_input {
@@ -137,6 +161,7 @@ struct shk_command {
 	union {
 		struct shk_bind_args bind;
 		struct shk_apply_input apply;
+		struct shk_resources_input resources;
 		struct shk_cordon_input cordon;
 		struct shk_release_input release;
 		struct shk_owe_input owe;

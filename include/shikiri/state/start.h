@@ -15,6 +15,7 @@ struct shk_start {
 	struct shk_apply_input apply;
 	const struct shk_cluster *cluster; /* NULL: nobody has told of it yet */
 	bool only_advises;                 /* binds are refused */
+	bool reads_resources;              /* --custom-resources */
 };
 
 /* What ledger and cluster made of each other. */

@@ -54,6 +54,8 @@ enum shk_status shk_claim_decode(struct shk_sv text, struct shk_arena *arena,
 enum shk_status shk_door_decode(struct shk_sv text, const char *resource, struct shk_arena *arena,
 				struct shk_door *ret_door, struct shk_error *err) SHK_MUST_CHECK;
 
+struct shk_document; /* documents.h */
+
 /* What a List holds of the kinds we read. Arrays are in the order of the file. */
 struct shk_cluster {
 	const struct shk_node_facts *nodes;
@@ -79,6 +81,8 @@ struct shk_cluster {
 	const struct shk_storage
 	    *storage; /* a malformed one has a fault; of equal names the first stays */
 	size_t n_storage;
+	const struct shk_document *documents; /* custom resources, but not the rejected ones */
+	size_t n_documents;
 	const struct shk_gpu_hint *hints; /* only from the readers that say so */
 	size_t n_hints;
 	const char *warning;             /* what the last read skipped or could not read; or NULL */

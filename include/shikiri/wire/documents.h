@@ -2,10 +2,10 @@
  *
  * JSON or YAML, several documents in a stream, a v1 List too. Unknown fields, kinds and values
  * are errors with a pointer ("/spec/quota/gpuEquivalents/ceiling: not a decimal"), prefixed by the
- * document's number when there is more than one ("document 2: /spec/..."). What GET and export
- * show besides (uid, resourceVersion, creationTimestamp, annotations, status) is accepted and
- * ignored. Amounts are decimal strings or whole numbers; a bare 0.5 is refused, so that no
- * amount ever passes through a double. */
+ * document's number when there is more than one ("document 2: /spec/..."). The status, and the
+ * metadata that GET and kubectl show besides name and labels, are accepted and ignored. Amounts are
+ * decimal strings or whole numbers; a bare 0.5 is refused, so that no amount ever passes through a
+ * double. */
 #ifndef SHIKIRI_WIRE_DOCUMENTS_H
 #define SHIKIRI_WIRE_DOCUMENTS_H
 
@@ -26,6 +26,11 @@ enum shk_document_kind {
 };
 
 const char *shk_document_kind_name(enum shk_document_kind kind); /* "TrustDomain" */
+const char *shk_document_plural(enum shk_document_kind kind);    /* "trustdomains" */
+const char *shk_document_crd_name(enum shk_document_kind kind);  /* "trustdomains.shikiri.dev" */
+/* "Tenant/vision", in arena. */
+const char *shk_document_key(enum shk_document_kind kind, const char *name,
+			     struct shk_arena *arena);
 
 struct shk_document {
 	enum shk_document_kind kind;
@@ -67,6 +72,22 @@ void shk_documents_collect(const struct shk_document *documents, size_t n, struc
 bool shk_documents_conflict(const struct shk_documents *documents, struct shk_arena *arena,
 			    const char **ret_object, const char **ret_detail);
 
+struct shk_conflict {
+	const char *object; /* as shk_document_key writes them */
+	const char *other;
+	const char *detail; /* about object */
+};
+
+/* Visits such conflicts until every document that has one was named. Of two documents that claim
+ * the same, the earlier counts as its holder. Each conflict is in arena. */
+void shk_documents_conflicts(const struct shk_document *documents, size_t n,
+			     struct shk_arena *arena,
+			     void (*visit)(void *context, const struct shk_conflict *conflict),
+			     void *context);
+
+/* What to say after such a unit. */
+#define SHK_STRANGE_UNIT                                                                           \
+	" is not a GPU resource; add other GPU resource names to the policy's resources.cards"
 /* The first unit of the document's quota or grant that is no unit under this policy, or NULL. */
 const char *shk_document_strange_unit(const struct shk_document *document,
 				      const struct shk_policy *policy);

@@ -4,7 +4,7 @@ import re
 from . import claims, evictions, lists, pods, reviews
 from .codec import to_bytes
 from .status import SUCCESS, Refusal, conflict, not_found
-from .store import KINDS, in_group, with_type
+from .store import CUSTOM_KINDS, KINDS, in_group, with_type
 from .watches import Watch
 
 PATH = re.compile(r"^/(?:api/v1|apis/(?P<group>[^/]+)/(?P<version>[^/]+))"
@@ -99,6 +99,14 @@ def claim_status(api, request, target, plan, wire):
     return 200, [with_type("resourceclaims", to_bytes(claim))]
 
 
+def custom_status(api, request, target, plan, wire):
+    with api.store.changed:
+        value = pods.patched(api.store, target.resource, target.key, request.headers.get("content-type", ""), request.value)
+        value = api.store.put(target.resource, value)
+    request.committed = True
+    return 200, [to_bytes(value)]
+
+
 def node_patch(api, request, target, plan, wire):
     with api.store.changed:
         node = pods.patched(api.store, "nodes", target.key, request.headers.get("content-type", ""), request.value)
@@ -145,6 +153,7 @@ ROUTES = {("GET", "", False, ""): collection, ("GET", "", True, ""): single,
           ("POST", "pods", True, "eviction"): eviction, ("PATCH", "pods", True, ""): pod_spec,
           ("PATCH", "nodes", True, ""): node_patch,
           ("PATCH", "resourceclaims", True, "status"): claim_status,
+          **{("PATCH", plural, True, "status"): custom_status for plural in CUSTOM_KINDS},
           ("POST", "leases", False, ""): create, ("PUT", "leases", True, ""): update,
           ("POST", "endpointslices", False, ""): create, ("PUT", "endpointslices", True, ""): update,
           ("POST", "events", False, ""): new_event}

@@ -10,7 +10,11 @@ ADDED, MODIFIED, DELETED = "ADDED", "MODIFIED", "DELETED"
 START_RV = 1000
 
 Kind = collections.namedtuple("Kind", "resource group version kind namespaced")
+CUSTOM_KINDS = {"trustdomains": "TrustDomain", "tenants": "Tenant", "prioritybands": "PriorityBand",
+                "nodefacts": "NodeFacts", "grants": "Grant", "migpools": "MigPool", "nodepools": "NodePool"}
 KINDS = {k.resource: k for k in (
+    *(Kind(plural, "shikiri.dev", "v1", kind, False) for plural, kind in CUSTOM_KINDS.items()),
+    Kind("customresourcedefinitions", "apiextensions.k8s.io", "v1", "CustomResourceDefinition", False),
     Kind("nodes", "", "v1", "Node", False),
     Kind("pods", "", "v1", "Pod", True),
     Kind("namespaces", "", "v1", "Namespace", False),
@@ -52,6 +56,8 @@ def api_version(kind):
 def with_type(resource, body):
     """Alone or in a watch an object says what it is; as an item of a list it doesn't."""
     kind = KINDS[resource]
+    if resource in CUSTOM_KINDS:  # these are stored with their type
+        return body
     return b'{"kind":"%s","apiVersion":"%s",' % (kind.kind.encode(), api_version(kind).encode()) + body[1:]
 
 
@@ -101,7 +107,8 @@ class Store:
     def put(self, resource, value):
         """The object as stored. One that says nothing new moves nothing."""
         with self.changed:
-            value = {name: part for name, part in value.items() if name not in ("kind", "apiVersion")}
+            value = {name: part for name, part in value.items()
+                     if resource in CUSTOM_KINDS or name not in ("kind", "apiVersion")}
             meta = value["metadata"]
             key = (meta.get("namespace", ""), meta["name"])
             old = self._records[resource].get(key)

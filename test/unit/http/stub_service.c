@@ -591,6 +591,12 @@ void shk_service_doors(const struct shk_edition *edition, struct shk_buf *out)
 	shk_buf_puts(out, "{\"apiVersion\":\"v1\",\"items\":[],\"kind\":\"List\"}");
 }
 
+void shk_service_resource_warnings(struct shk_service *service, struct shk_json *json)
+{
+	(void)service;
+	(void)json;
+}
+
 void shk_service_guarantee_warnings(const struct shk_service *service,
 				    const struct shk_edition *edition, struct shk_arena *arena,
 				    struct shk_json *json)

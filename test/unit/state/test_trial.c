@@ -61,7 +61,8 @@ static void put_in_force(struct fixture *f, const struct shk_rules *rules)
 	    SHK_NEW_ARRAY(&command->arena, rules->n_documents, struct shk_apply_item);
 
 	for (size_t i = 0; i < rules->n_documents; i++)
-		items[i] = (struct shk_apply_item){&rules->documents[i], "/d.yaml"};
+		items[i] =
+		    (struct shk_apply_item){.document = &rules->documents[i], .file = "/d.yaml"};
 	command->reload.policy = rules->policy;
 	command->reload.apply = (struct shk_apply_input){.items = items, .n = rules->n_documents};
 	fixture_run(f, command);
