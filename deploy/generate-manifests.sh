@@ -15,6 +15,7 @@ render() { # VARIANT HELM-FLAG...
 		--output-dir "$rendered/$1" --values - "${@:2}" >/dev/null <<'YAML'
 image: {repository: shikiri}
 certificates: {source: existing}
+customResources: false
 admission: {setSchedulerName: false}
 tenants:
   research:
@@ -69,3 +70,6 @@ write reclaim 10-rights rbac-reclaim
 
 render repartition --set repartition=apply
 write repartition 10-rights rbac-repartition
+
+render custom-resources --set customResources=true
+write custom-resources 10-custom-resources custom-resources

@@ -29,6 +29,10 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
+# Install CRDs, so that tenants and the other documents can be managed with kubectl and GitOps
+# (docs/tasks/gitops.md). The CRDs stay if you turn this off or uninstall. Ignored with topology advise.
+customResources: true
+
 # Tenant specs by name (docs/reference/resources.md). GPU pods without a tenant stay Pending.
 # A tenant that you remove here stays in the ledger until you run `shikirictl delete tenant NAME`.
 tenants: {}

@@ -7,6 +7,7 @@ import pytest
 import yaml
 
 import harness
+from fakeapi.store import CUSTOM_KINDS
 from test_cli import SNAPSHOT, ctl
 from test_manifests import MANIFESTS, grants, rights, variables
 
@@ -265,3 +266,26 @@ def test_presets_match_the_policies_directory_and_can_be_overridden(preset):
     assert len(rendered) == len(bands) and all(band in rendered for band in bands)
     assert daemon_file(objects, "policy.yaml")["spec"]["sharing"] == {
         "spareSoftPools": 9, "maxSharesPerContainer": {"timeSlicing": 1}}
+
+
+def test_custom_resources_are_on_unless_turned_off():
+    objects = render()
+    plurals = sorted(CUSTOM_KINDS)
+    crds = [o for o in objects.values() if o["kind"] == "CustomResourceDefinition"]
+    assert {crd["spec"]["names"]["plural"]: crd["spec"]["names"]["kind"] for crd in crds} == CUSTOM_KINDS
+    for crd in crds:
+        assert crd["metadata"]["annotations"] == {
+            "helm.sh/resource-policy": "keep", "argocd.argoproj.io/sync-options": "Prune=false,Delete=false"}
+        names = crd["spec"]["names"]
+        row = f"| {names['kind']} | `{crd['metadata']['name']}` | `{names['shortNames'][0]}` |"
+        assert row in (harness.ROOT / "docs/reference/custom-resources.md").read_text()
+    assert len({crd["spec"]["names"]["shortNames"][0] for crd in crds}) == len(crds)
+    assert grants(objects["ClusterRole", "shikirid-custom-resources"]) == (
+        rights("shikiri.dev", plurals, ["list", "watch"]) | rights("shikiri.dev", [p + "/status" for p in plurals], ["patch"])
+        | {("apiextensions.k8s.io", "customresourcedefinitions", p + ".shikiri.dev", "get") for p in plurals})
+    assert daemon_file(objects, "config.yaml")["customResources"] is True
+    assert "CustomResourceDefinition" in kinds(render(customResources=None))  # as after --reuse-values
+    for values in [{"customResources": False}, {"topology": "advise"}]:
+        without = render(**values)
+        assert not [key for key in without if key[0] == "CustomResourceDefinition" or "custom-resources" in key[1]]
+        assert "customResources" not in daemon_file(without, "config.yaml")

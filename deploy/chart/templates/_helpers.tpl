@@ -112,3 +112,8 @@ metadata:
   labels:
     app.kubernetes.io/part-of: shikiri
 {{- end }}
+
+{{/* Not empty if the CRDs are installed. With --reuse-values, an upgrade may lack the value. */}}
+{{- define "shikiri.customResources" -}}
+{{- if and (ne .Values.topology "advise") (ne (toString .Values.customResources) "false") }}true{{ end }}
+{{- end }}

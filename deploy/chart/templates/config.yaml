@@ -19,6 +19,9 @@ auth: [kube, cert]
 {{- /* YAML reads an unquoted off as false. */}}
 reclaim: {{ .Values.reclaim | default "off" | quote }}
 repartition: {{ .Values.repartition | default "off" | quote }}
+{{- if include "shikiri.customResources" . }}
+customResources: true
+{{- end }}
 {{- if .Values.quotaGate }}
 quotaGate: true
 {{- end }}
