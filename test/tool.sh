@@ -11,6 +11,10 @@ helm)
 	oldest=3.19.0 version=4.2.0 version_args=(version --short)
 	conda_package=kubernetes-helm go_package=helm.sh/helm/v4/cmd/helm
 	;;
+kubectl)
+	oldest=1.34.0 version=1.34.3 version_args=(version --client)
+	conda_package=kubernetes-client go_package=
+	;;
 actionlint)
 	oldest=1.7.7 version=1.7.12 version_args=(-version)
 	conda_package=actionlint go_package=github.com/rhysd/actionlint/cmd/actionlint
@@ -34,6 +38,7 @@ install_prebuilt() {
 
 install_from_source() {
 	local root
+	[[ $go_package ]] || { echo "tool.sh: install $name $oldest or later, or micromamba" && exit 69; }
 	root=$("$top/test/e2e/go.sh")
 	GOROOT=$root GOBIN=$prefix/bin GOTOOLCHAIN=local CGO_ENABLED=0 \
 		"$root/bin/go" install -trimpath "$go_package@v$version"

@@ -161,7 +161,7 @@ func (r *replicatedRelease) bindAndEdit(name string) {
 	r.ctl("ledger", "verify")
 }
 
-func (r *replicatedRelease) claimUID() string {
+func (r *helmRelease) claimUID() string {
 	var claim struct{ Metadata kube.Meta }
 	noError(r.t, r.Admin.Get(systemCore+"persistentvolumeclaims/shikiri-ledger", &claim))
 	return claim.Metadata.UID

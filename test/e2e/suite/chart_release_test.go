@@ -46,6 +46,7 @@ type helmRelease struct {
 	*cluster.ControlPlane
 	t                     *testing.T
 	helmPath, podIP       string
+	kubectlPath           string // found at its first use
 	runtime               sandbox.Runtime
 	image, schedulerImage sandbox.Image
 	pods                  map[string]deployedPod
@@ -183,14 +184,14 @@ func (r *helmRelease) roll(name string, image sandbox.Image, port string, flags 
 
 func (r *helmRelease) rollDaemon() {
 	r.roll("shikirid", r.image, "8444", "--listen", r.podIP+":8443", "--admin-listen", r.podIP+":8444")
-}
-
-func (r *helmRelease) rollOut() {
-	r.rollDaemon()
 	bed.Await(r.t, "shikirid is ready", bed.Patience, func() bool {
 		_, err := r.tryCtl("probe", "readyz")
 		return err == nil
 	})
+}
+
+func (r *helmRelease) rollOut() {
+	r.rollDaemon()
 	r.roll("shikiri-scheduler", r.schedulerImage, "10259", "--bind-address", r.podIP)
 }
 

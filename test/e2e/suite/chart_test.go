@@ -23,14 +23,21 @@ const leavesUnchanged = "secret/shikiri-serving unchanged\nsecret/shikiri-client
 // Each step continues from the one before.
 func TestChart(t *testing.T) {
 	r := newHelmRelease(t)
-	for _, step := range []struct {
-		name string
-		run  func()
-	}{
-		{"install", r.install}, {"mutation", r.mutation}, {"renewal", r.renewal}, {"upgrade", r.upgrade},
-		{"rollback", r.rollback}, {"CA replacement", r.replaceCA}, {"uninstall", r.uninstall},
+	r.runSteps(t, []releaseStep{
+		{"install", r.install}, {"kubectl", r.exampleResources}, {"mutation", r.mutation}, {"renewal", r.renewal},
+		{"upgrade", r.upgrade}, {"rollback", r.rollback}, {"CA replacement", r.replaceCA}, {"uninstall", r.uninstall},
 		{"reinstall", r.reinstall}, {"adoption", r.adopt},
-	} {
+	})
+}
+
+type releaseStep struct {
+	name string
+	run  func()
+}
+
+// runSteps stops at the first step that fails.
+func (r *helmRelease) runSteps(t *testing.T, steps []releaseStep) {
+	for _, step := range steps {
 		passed := t.Run(step.name, func(sub *testing.T) {
 			r.t = sub
 			step.run()
@@ -220,6 +227,7 @@ func (r *helmRelease) uninstall() {
 	if err := r.Admin.Get("/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies", &policies); err != nil || len(policies.Items) > 0 {
 		r.t.Errorf("policies remain: %v, %v", policies.Items, err)
 	}
+	noError(r.t, r.Admin.Get("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/"+tenantResources, nil))
 }
 
 func (r *helmRelease) reinstall() {
