@@ -162,6 +162,7 @@ class Case(scheduler.Preempting):
             if row.owner.kind in ("tenant", "default", "infrastructure"):
                 self.check("tenant", row.owner.tenant, answer["tenant"], **context)
             if row.owner.kind == "tenant":
+                self.check("subtenant", row.owner.subtenant, answer.get("subtenant"), **context)
                 self.check("domain", row.owner.domain, answer["trustDomain"], **context)
             domains[row.owner.domain].add(answer.get("trustDomain"))
             if same and node and not node.contradictions:
@@ -344,7 +345,7 @@ class Case(scheduler.Preempting):
         """Several replicas in one dry run: each sees the earlier ones placed."""
         pod = copy.deepcopy(self.random.choice(self.asked))
         world = self.world.draft()
-        template = {"metadata": {"annotations": pod["metadata"].get("annotations", {})}, "spec": pod["spec"]}
+        template = {"metadata": {key: pod["metadata"].get(key, {}) for key in ("annotations", "labels")}, "spec": pod["spec"]}
         manifest = {"apiVersion": "apps/v1", "kind": "ReplicaSet",
                     "metadata": {"name": "many", "namespace": pod["metadata"]["namespace"]},
                     "spec": {"replicas": 3, "selector": {}, "template": template}}

@@ -18,6 +18,7 @@ PRODUCTS = (A100, H100, L40S, T4, A30, H200)
 MEMORY = {A100: 81920, A100_40: 40960, H100: 81559, H200: 143771, A30: 24576, RTX: 97887,
           RTX5000: 48935, NVL: 95830, L40S: 46068, T4: 15360, "Custom-X1": 65000}
 YOUNG = timedelta(minutes=20)  # against times of bands that are six hours or eleven years
+USERS = ("ann", "Bob")
 
 
 def ago(time: timedelta) -> str:
@@ -29,6 +30,7 @@ class Generator:
         self.seed = seed
         self.random = random.Random(seed)
         self.models = random.Random(seed)  # apart, so that a seed's cluster doesn't hang on its quotas
+        self.division = random.Random(f"subtenants {seed}")  # likewise
         self.serial = 0
         self.documents: list[dict] = []
         self.nodes: list[dict] = []
@@ -42,6 +44,7 @@ class Generator:
                                  if "/" in r}) or ["nvidia.com/gpu"]
         self.make_grants()
         self.make_node_pools()
+        self.make_subtenants()
         crowd = self.pick((1, 3, 3, 8))
         for _ in range(self.random.randrange(0, crowd * len(self.nodes) + 2)):
             self.make_bound()
@@ -152,6 +155,28 @@ class Generator:
             self.document("Tenant", name, spec)
         if chance(60):
             self.make_bands()
+
+    def make_subtenants(self) -> None:
+        draw = self.division
+        tenants = [d for d in self.documents if d["kind"] == "Tenant"]
+        for tenant in tenants if draw.random() < 0.3 else []:
+            division: dict = draw.choice(({"by": "namespace"}, {"by": "namespace", "isolate": True}, {"byLabel": "user"}))
+            names = [*USERS, "_unlabeled"] if "byLabel" in division else self.tenants[tenant["metadata"]["name"]]
+            tenant["spec"]["subtenants"] = division | {"default": self.subtenant_limits(),
+                                                       "overrides": {draw.choice(names): self.subtenant_limits()}}
+
+    def subtenant_limits(self) -> dict:
+        draw = self.division
+        units = {"gpuEquivalents": 1, "computeSlices": 7, "memoryGiB": 80, "costPerHour": 3, "gpuEquivalents/H100": 1,
+                 draw.choice(self.resources): 1}
+        limits: dict = {}
+        if draw.random() < 0.8:
+            limits["quota"] = {unit: {"ceiling": str(units[unit] * draw.choice((0, 1, 1, 2, 3, 4, 8)))}
+                               for unit in draw.sample(sorted(units), draw.choice((0, 1, 1, 2)))
+                               if "/" not in unit or unit.startswith(("gpuEq", "nvidia.com/gpu"))}
+        if draw.random() < 0.2:
+            limits["budget"] = draw.choice(({}, {"gpuHours": "0", "period": "week"}, {"gpuHours": "9999", "period": "week"}))
+        return limits
 
     def make_bands(self) -> None:
         pick, chance = self.pick, self.chance
@@ -508,6 +533,7 @@ class Generator:
         self.serial += 1
         return {"apiVersion": "v1", "kind": "Pod",
                 "metadata": {"name": f"pod-{self.serial}", "namespace": namespace,
+                             "labels": self.division.choice([{}, *({"user": user} for user in USERS)]),
                              "uid": f"{self.seed:08x}-0000-4000-8000-{self.serial:012x}",
                              "creationTimestamp": f"2025-0{self.random.randint(1, 9)}-01T00:00:0"
                                                   f"{self.random.randrange(10)}Z"},
@@ -556,7 +582,7 @@ class Generator:
             started = ago(YOUNG + timedelta(seconds=self.random.randrange(3000)))
         if self.chance(95):
             pod["status"]["startTime"] = started
-        pod["metadata"]["labels"] = {"app": self.pick("abc")}
+        pod["metadata"]["labels"]["app"] = self.pick("abc")
 
     def make_bystander(self) -> None:
         """A live pod without GPUs: only its CPU and memory can be in the way."""

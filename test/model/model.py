@@ -28,14 +28,14 @@ ROWS = (
     ("MigFailed",), ("MigReconfiguring",), ("DriverUpgrading",), ("ResourceNotOffered",),
     ("NodePoolNotAllowed",), ("DevicesGone",), ("NodeInconsistent",), ("ProfileUnknown",), ("SharedDisguised",),
     ("SharesPerContainer",), ("IsolationFloor",), ("TrustBoundary",), ("PoolLimit",),
-    ("QuotaCeiling",), ("BandMayNotBorrow",), ("QuotaBorrowUnavailable",), ("NodeTooSmall",),
+    ("BudgetSpent",), ("QuotaCeiling",), ("BandMayNotBorrow",), ("QuotaBorrowUnavailable",), ("NodeTooSmall",),
     ("ReclaimNeeded",), ("SlicesBusy", "SharesBusy", "CardsBusy"), ("Held",),
 )
 RESOLVABLE = ("ReclaimNeeded", "SlicesBusy", "SharesBusy", "CardsBusy")
 REJECTED = ("TenantUnknown", "TenantSuspended", "Misconfigured", "PriorityNotAllowed",
             "IsolationNotAllowed", "ProfileUnknown", "SharedDisguised", "SharesPerContainer",
             "IsolationFloor", "TrustBoundary", "PoolLimit")
-OVER_QUOTA = ("QuotaCeiling", "BandMayNotBorrow", "QuotaBorrowUnavailable")
+OVER_QUOTA = ("BudgetSpent", "QuotaCeiling", "BandMayNotBorrow", "QuotaBorrowUnavailable")
 
 # --- tenancy ----------------------------------------------------------------------------------
 
@@ -61,6 +61,7 @@ class Owner:
     tenant: str | None
     domain: str | None
     code: str = ""
+    subtenant: str | None = None
 
 
 class Tenancy:
@@ -85,7 +86,7 @@ class Tenancy:
             if limit.ceiling is not None:
                 limit.ceiling += parts(Fraction(grant.get("ceiling", grant.get("guaranteed", 0))))
 
-    def owner(self, namespace: str, uid: str) -> Owner:
+    def owner(self, namespace: str, uid: str, pod_labels: dict[str, str] | None = None) -> Owner:
         if namespace in self.policy.infrastructure:
             return Owner("infrastructure", "_infrastructure", None)
         names = [t for t, s in self.tenants.items() if namespace in s.get("namespaces", [])]
@@ -96,10 +97,28 @@ class Tenancy:
         if len(names) > 1:
             return Owner("nobody", None, f"pod {uid}", "Misconfigured")
         if names:
-            return Owner("tenant", names[0], self.tenants[names[0]].get("trustDomain", names[0]))
+            return self.member(names[0], namespace, pod_labels or {})
         if self.policy.allows_unmapped:
             return Owner("default", "_default" if "default" in self.tenants else "default", f"namespace {namespace}")
         return Owner("nobody", None, f"pod {uid}", "TenantUnknown")
+
+    def member(self, tenant: str, namespace: str, pod_labels: dict[str, str]) -> Owner:
+        domain = self.tenants[tenant].get("trustDomain", tenant)
+        division = self.tenants[tenant].get("subtenants")
+        if not division:
+            return Owner("tenant", tenant, domain)
+        if division.get("isolate") and "isolate" not in MUTANT:
+            domain = f"{tenant}/{namespace}"
+        name = (pod_labels.get(division["byLabel"]) or "_unlabeled") if "byLabel" in division else namespace
+        return Owner("tenant", tenant, domain, subtenant=name)
+
+    def subtenant_spec(self, owner: Owner) -> dict:
+        """The default, with the fields that its override names."""
+        if not owner.subtenant:
+            return {}
+        division = self.tenants[owner.tenant]["subtenants"]
+        override = {} if "subtenant-override" in MUTANT else division.get("overrides", {}).get(owner.subtenant, {})
+        return division.get("default", {}) | override
 
     def admits(self, pool: str | None, tenant: str | None) -> bool:
         return pool is None or (pool in self.node_pools and tenant in self.node_pools[pool].get("tenants", [tenant]))
@@ -113,7 +132,8 @@ class Tenancy:
         """The wall that a pod with this annotation wants towards other domains."""
         level = self.policy.across
         if owner.kind == "tenant":
-            level = strictest(level, self.domains.get(owner.domain, {}).get("isolation", "mig"),
+            domain = self.tenants[owner.tenant].get("trustDomain", owner.tenant) if "/" in owner.domain else owner.domain
+            level = strictest(level, self.domains.get(domain, {}).get("isolation", "mig"),
                               self.tenants[owner.tenant].get("isolation", "mig"))
         if wanted is not None:
             limit = "node" if "annotation-limit" in MUTANT else self.pod_limit(owner)
@@ -162,6 +182,7 @@ class Allocation:
     place: int = 0       # the how many-th to get one
     started: float = 0   # seconds since 1970
     labels: dict[str, str] = field(default_factory=dict)
+    is_stuck: bool = False  # its deletion is overdue
 
     @property
     def group(self) -> tuple[str, str | None]:
@@ -216,7 +237,7 @@ def asking(pod: dict, tenancy: Tenancy) -> Asking:
     meta = pod["metadata"]
     wanted = annotation(pod, "isolation")
     request = request_of(pod["spec"], tenancy.policy)
-    return Asking(meta["uid"], request, tenancy.owner(meta["namespace"], meta["uid"]),
+    return Asking(meta["uid"], request, tenancy.owner(meta["namespace"], meta["uid"], meta.get("labels")),
                   priority_of(pod["spec"]), wanted, annotation(pod, "accept-shared") == "true")
 
 
@@ -281,6 +302,7 @@ class World:
             charge = (node or NOWHERE).charge(a.request.vector, True)
             row = self.record(pod, a, pod["spec"]["nodeName"], charge)
             row.started = start_of(pod)
+            row.is_stuck = "deletionTimestamp" in pod["metadata"]  # the generator's are months old
             if not row.vector:
                 continue
             allowed = a.wanted if a.wanted in (None, "mig", "card") or (
@@ -392,7 +414,14 @@ class World:
         return self.tenancy.quotas.get(owner.tenant, {}) if owner.kind == "tenant" else {}
 
     def over_ceiling(self, a: Asking, node: Node, charge: dict[str, int]) -> bool:
-        for unit, limit in self.limits(a.owner).items():
+        rows = self.rows_of(a.owner.tenant, a.uid)
+        own = {unit: limit_of(entry) for unit, entry in self.tenancy.subtenant_spec(a.owner).get("quota", {}).items()}
+        own_rows = [row for row in rows if row.owner.subtenant == a.owner.subtenant or "subtenant-usage" in MUTANT]
+        return self.exceeds(a, node, charge, self.limits(a.owner), rows) or self.exceeds(a, node, charge, own, own_rows)
+
+    def exceeds(self, a: Asking, node: Node, charge: dict[str, int], limits: dict[str, Limit],
+                rows: list[Allocation]) -> bool:
+        for unit, limit in limits.items():
             name, _, pool = unit.partition("@")
             plain, _, model = name.partition("/")
             if pool and pool != node.node_pool:
@@ -402,7 +431,7 @@ class World:
                 return True
             ask = charge.get(unit, 0)
             if ask and limit.ceiling is not None:
-                total = self.used(a.owner.tenant, unit, a.uid) + ask
+                total = sum(row.charge.get(unit, 0) for row in rows) + ask
                 if total > limit.ceiling or ("ceiling" in MUTANT and total == limit.ceiling):
                     return True
         return False
@@ -421,6 +450,8 @@ class World:
         """Code or "", and the quota class."""
         if a.owner.kind == "infrastructure":
             return "", "guaranteed"
+        if self.tenancy.subtenant_spec(a.owner).get("budget", {}).get("gpuHours") == "0":  # the model has no clock
+            return "BudgetSpent", ""
         if self.over_ceiling(a, node, charge):
             return "QuotaCeiling", ""
         stated = self.stated(a.owner, charge)

@@ -28,7 +28,8 @@ MUTATIONS = ("sidecars", "init-sum", "overhead", "replicas", "disguise", "same-p
              "max-runtime", "start-time", "pay-same-tenant", "pay-stated", "pay-reclaimable",
              "pay-min-runtime", "pay-infrastructure", "across", "whole-pool", "freed", "give-back",
              "give-back-order", "budget-first", "preempt-verdict", "models",
-             "uncovered", "kept", "kept-units", "kept-narrow", "kept-overlap", "kept-elsewhere")
+             "uncovered", "kept", "kept-units", "kept-narrow", "kept-overlap", "kept-elsewhere",
+             "isolate", "subtenant-override", "subtenant-usage")
 MUTANT: set[str] = set()
 
 

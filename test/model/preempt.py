@@ -26,7 +26,7 @@ class Place:
     # -- who may be made to pay
 
     def may_pay(self, row: Allocation) -> bool:
-        if row.priority >= self.a.priority:
+        if row.priority >= self.a.priority or row.is_stuck:
             return False
         if not row.vector:
             return True  # kube-scheduler's affair
