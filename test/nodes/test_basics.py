@@ -4,6 +4,7 @@ from kube import apply, items
 from nodes import a100
 from pods import STUBBORN, Pod, container
 from processes import holders
+from release import ctl
 
 
 def test_whole_gpus(shikiri, node):
@@ -40,6 +41,27 @@ def test_time_slicing_serves_one_trust_domain(shikiri, spare):
     first.delete()
     second.delete()
     assert blue.await_running().uuids() == uuids
+
+
+def test_isolate_keeps_one_tenants_namespaces_apart(uninstalled, node, spare, watcher):
+    uninstalled.install("tenants.red.namespaces={red,blue}", "tenants.blue.namespaces={unused}",
+                        "tenants.red.subtenants.by=namespace", "tenants.red.subtenants.isolate=true")
+    spare.reshape("shared", [a100()], {"gpu.shared": 4})
+    reds = [Pod("red", spare, "gpu.shared").await_running() for _ in range(2)]
+    shared = reds[0].uuids()
+    assert len(shared) == 1 and reds[1].uuids() == shared
+    blue = Pod("blue", spare, "gpu.shared")
+    blue.await_rejection("TrustBoundary")
+    assert Pod("blue", node).await_running().uuids().isdisjoint(shared)
+    for pod in reds:
+        pod.delete()
+    assert blue.await_running().uuids() == shared
+    blue.delete()
+    blue.await_gone()
+    assert not watcher.take_breaches()
+
+    ctl("set", "subtenants", "red", "--isolate", "false")
+    assert [Pod(name, spare, "gpu.shared").await_running().uuids() for name in ("red", "blue")] == [shared, shared]
 
 
 def test_mig(shikiri, spare):
