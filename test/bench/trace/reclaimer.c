@@ -1,27 +1,36 @@
 /* reclaimer.c - reclaim in the queue's simulator, with an API server that allows every eviction.
  *
- * All jobs of a trace have one priority, so only an entry within its guarantee can evict. Rounds
- * without such an entry are skipped. */
+ * All jobs of a trace have one priority, so only an entry within its guarantee can evict. For
+ * speed, rounds that would find nothing are skipped, which can only delay an eviction. */
 #include "trace.h"
 
 #include "../../../src/app/reclaim.h"
 
 #define STEP_MS  INT64_C(1000)
-#define ROUND_MS INT64_C(5000)
+#define ROUND_MS INT64_C(10000) /* while the rate limit holds a plan back */
+#define IDLE_MS  (5 * QSIM_MINUTE_MS)
+#define NEW_S    120
 
-/* The youngest blocked entry that is within its guarantee, or NULL. */
-static const struct shk_entry *find_lender(const struct shk_pending_plan *plan)
+/* What a round could do for the blocked entries that are within their guarantee. */
+enum prospect { PROSPECT_NOTHING, PROSPECT_POOR, PROSPECT_GOOD };
+
+/* An entry that has found no victims at first needs a node without a long guaranteed pod. Its
+ * reservation shows when there is one. */
+static enum prospect find_prospect(const struct qsim *sim)
 {
-	const struct shk_entry *youngest = NULL;
+	enum prospect prospect = PROSPECT_NOTHING;
 
-	for (size_t i = 0; i < plan->n_entries; i++) {
-		const struct shk_entry *entry = plan->entries[i];
+	for (size_t i = 0; i < sim->plan->n_entries; i++) {
+		const struct shk_entry *entry = sim->plan->entries[i];
 
-		if (entry->is_entitled && entry->state == SHK_ENTRY_BLOCKED &&
-		    (!youngest || entry->since_s > youngest->since_s))
-			youngest = entry;
+		if (!entry->is_entitled || entry->state != SHK_ENTRY_BLOCKED)
+			continue;
+		if (qsim_wall_s(sim) - entry->since_s <= NEW_S ||
+		    (entry->reservation.n > 0 && !entry->reservation.admits_backfill))
+			return PROSPECT_GOOD;
+		prospect = PROSPECT_POOR;
 	}
-	return youngest;
+	return prospect;
 }
 
 static bool has_plan(const struct reclaimer *reclaimer, struct qsim *sim,
@@ -36,11 +45,9 @@ static bool has_plan(const struct reclaimer *reclaimer, struct qsim *sim,
 	return n > 0;
 }
 
-/* Time alone matters only to a new pod and to the rate limit. */
-static void run_round(struct reclaimer *reclaimer, struct qsim *sim, const struct shk_entry *lender)
+static void run_round(struct reclaimer *reclaimer, struct qsim *sim)
 {
 	const struct shk_moment moment = qsim_moment(sim);
-	bool is_new = (moment.now_s - lender->since_s) * 1000 <= ROUND_MS;
 
 	shk_reclaim_round(qsim_input(sim, &moment),
 			  (struct shk_reclaim_env){.reclaims = reclaimer->reclaims,
@@ -51,8 +58,7 @@ static void run_round(struct reclaimer *reclaimer, struct qsim *sim, const struc
 	reclaimer->version = sim->edition->view.version;
 	reclaimer->is_busy = true;
 	reclaimer->next_ms =
-	    sim->now_ms +
-	    (is_new || has_plan(reclaimer, sim, SHK_RECLAIM_PLANNED) ? ROUND_MS : QSIM_MINUTE_MS);
+	    sim->now_ms + (has_plan(reclaimer, sim, SHK_RECLAIM_PLANNED) ? ROUND_MS : IDLE_MS);
 }
 
 static void perform(struct reclaimer *reclaimer, struct qsim *sim,
@@ -74,14 +80,14 @@ static void perform(struct reclaimer *reclaimer, struct qsim *sim,
 
 int64_t reclaimer_advance(struct reclaimer *reclaimer, struct qsim *sim)
 {
-	const struct shk_entry *lender = find_lender(sim->plan);
+	enum prospect prospect = find_prospect(sim);
 	size_t n = 1;
 
 	if (sim->world.next || sim->needs_plan)
 		return sim->now_ms;
-	if (lender &&
-	    (sim->edition->view.version != reclaimer->version || sim->now_ms >= reclaimer->next_ms))
-		run_round(reclaimer, sim, lender);
+	if ((prospect == PROSPECT_GOOD && sim->edition->view.version != reclaimer->version) ||
+	    (prospect != PROSPECT_NOTHING && sim->now_ms >= reclaimer->next_ms))
+		run_round(reclaimer, sim);
 	while (reclaimer->is_busy && n > 0) {
 		const struct shk_reclaim_act *acts =
 		    shk_reclaims_step(reclaimer->reclaims, sim->edition, sim->now_ms,
@@ -94,5 +100,5 @@ int64_t reclaimer_advance(struct reclaimer *reclaimer, struct qsim *sim)
 	    reclaimer->is_busy && has_plan(reclaimer, sim, SHK_RECLAIM_CARRIED_OUT);
 	if (reclaimer->is_busy)
 		return sim->now_ms + STEP_MS;
-	return lender ? reclaimer->next_ms : INT64_MAX;
+	return prospect != PROSPECT_NOTHING ? reclaimer->next_ms : INT64_MAX;
 }
