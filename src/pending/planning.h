@@ -189,9 +189,7 @@ struct planning {
 	const struct entry **reserved_by; /* by node, in this plan */
 	bool *was_reserved;               /* by node, in the previous plan */
 	bool avoids_nodes;                /* either of these two has a node */
-	const struct entry **holders; /* the entitled entries that reserved in the previous plan */
-	size_t n_holders;
-	struct entry **yielding; /* their reservations are not on the draft yet */
+	struct entry **yielding;          /* their reservations are not on the draft yet */
 	size_t n_yielding;
 	struct open_node *open_nodes; /* reserved, but open to backfill */
 	size_t n_open_nodes;

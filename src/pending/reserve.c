@@ -179,19 +179,11 @@ static bool has_right(const struct planning *p, const struct entry *entry)
 	       (history->had_reservation || p->input->now_ms >= p->state->borrowers_ms);
 }
 
-/* Entitled entries that reserved before and have not been reached yet keep their part. */
 static bool is_within_limit(const struct planning *p, const struct entry *entry)
 {
 	int64_t others = p->reserved_parts;
 	int64_t limit = 0;
 
-	for (size_t i = 0; i < p->n_holders; i++) {
-		const struct entry *holder = p->holders[i];
-
-		if (holder != entry && holder->tenant != entry->tenant && !holder->is_settled &&
-		    holder->pub.reservation.n == 0)
-			others += previous_of(holder)->parts;
-	}
 	(void)shk_muldiv(
 	    shk_books_capacity(p->view->books, shk_unit_names[SHK_UNIT_GPU_EQUIVALENTS]),
 	    p->view->policy->queue.max_reserved_micro, 1, 1000000, &limit);
@@ -230,14 +222,10 @@ void shk_reserve_begin(struct planning *p)
 	if (p->input->previous)
 		p->state->borrowers_ms = p->input->previous->state->borrowers_ms;
 	p->yielding = SHK_NEW_ARRAY(&p->arena, p->state->n_tenants, struct entry *);
-	p->holders = SHK_NEW_ARRAY(&p->arena, p->state->n_entries, const struct entry *);
 	for (size_t i = 0; i < p->state->n_entries; i++) {
-		const struct entry *entry = &p->state->entries[i];
-		const struct shk_reservation *before = previous_of(entry);
+		const struct shk_reservation *before = previous_of(&p->state->entries[i]);
 
 		(void)shk_sites_mark(p, before->nodes, before->n_nodes, p->was_reserved);
 		p->avoids_nodes |= before->n > 0;
-		if (before->n > 0 && entry->previous->pub.is_entitled)
-			p->holders[p->n_holders++] = entry;
 	}
 }

@@ -11,17 +11,14 @@
 #include "shikiri/core/running_groups.h"
 #include "shikiri/core/toll.h"
 
-#define MOST_MISSES  64  /* nodes that were emptied in vain, in one search */
-#define LEAST_LIFE_S 600 /* that a running pod is assumed to have left */
+#define MOST_MISSES 64 /* nodes that were emptied in vain, in one search */
 
 /* How far a node is from holding one member. Smaller is better, field by field. */
 struct site {
 	int64_t needs_service; /* a pod would have to end that is meant to run for ever */
-	int64_t drain_s;       /* how long its pods may run on in all; 0 for an entitled entry */
 	int64_t missing;       /* devices that must be freed, and that reclaim cannot take */
 	int64_t awaits_short;  /* only short pods are in the way; `missing` leaves them out */
 	int64_t is_new;        /* the entry did not reserve it before */
-	int64_t oldest_s;      /* a pod that has run for long tends to run on for long */
 	int64_t node;
 };
 
@@ -82,19 +79,12 @@ static enum outlook outlook_of(const struct planning *p, const struct entry *ent
 
 /* --- choosing nodes --------------------------------------------------------------------------- */
 
-static enum outlook measure_pod(const struct search *search, const struct shk_alloc *alloc,
-				struct site *site)
+/* An allocation without a pod is not known to end. */
+static enum outlook outlook_of_alloc(const struct search *search, const struct shk_alloc *alloc)
 {
-	const struct planning *p = search->p;
-	const struct shk_pod_object *pod = shk_edition_pod(p->input->edition, alloc->uid);
-	enum outlook outlook = pod ? outlook_of(p, search->entry, &pod->pod) : OUTLOOK_STAYS;
-	int64_t age_s = p->moment.now_s - alloc->started_s;
+	const struct shk_pod_object *pod = shk_edition_pod(search->p->input->edition, alloc->uid);
 
-	if (outlook == OUTLOOK_ENDS_SOON)
-		return outlook;
-	site->drain_s += age_s + LEAST_LIFE_S;
-	site->oldest_s = age_s > site->oldest_s ? age_s : site->oldest_s;
-	return outlook;
+	return pod ? outlook_of(search->p, search->entry, &pod->pod) : OUTLOOK_STAYS;
 }
 
 /* A shared pool of another trust domain has to become empty. */
@@ -111,22 +101,13 @@ static void measure_pool(const struct search *search, const struct shk_node *nod
 		int64_t count = shk_vector_get(&alloc->resources, ask->resource);
 
 		if (count > 0 && !is_reclaimable(search, alloc))
-			held[measure_pod(search, alloc, site)] += count;
+			held[outlook_of_alloc(search, alloc)] += count;
 	}
 	missing = held[OUTLOOK_SERVICE] + held[OUTLOOK_STAYS] - room;
 	site->needs_service |= missing > 0;
 	missing += held[OUTLOOK_ENDS];
 	site->missing += missing > 0 ? missing : 0;
 	site->awaits_short |= missing <= 0 && missing + held[OUTLOOK_ENDS_SOON] > 0;
-}
-
-/* A borrower takes the node that should drain soonest, and leaves it only for one twice as good. */
-static void weigh_drain(const struct search *search, struct site *site)
-{
-	if (search->entry->pub.is_entitled || site->missing == 0)
-		site->drain_s = 0;
-	else if (site->is_new)
-		site->drain_s *= 2;
 }
 
 static int by_distance(const void *a, const void *b)
@@ -136,15 +117,11 @@ static int by_distance(const void *a, const void *b)
 	int order = shk_compare(x->needs_service, y->needs_service);
 
 	if (order == 0)
-		order = shk_compare(x->drain_s, y->drain_s);
-	if (order == 0)
 		order = shk_compare(x->missing, y->missing);
 	if (order == 0)
 		order = shk_compare(x->awaits_short, y->awaits_short);
 	if (order == 0)
 		order = shk_compare(x->is_new, y->is_new);
-	if (order == 0)
-		order = shk_compare(x->oldest_s, y->oldest_s);
 	return order != 0 ? order : shk_compare(x->node, y->node);
 }
 
@@ -189,7 +166,6 @@ static struct site measure_site(struct search *search, const struct shk_vector *
 	for (size_t i = 0; i < asks->n; i++)
 		measure_pool(search, search->p->forecast->draft.view.nodes[node], &asks->items[i],
 			     reason == SHK_REASON_TRUST_BOUNDARY, &site);
-	weigh_drain(search, &site);
 	return site;
 }
 
