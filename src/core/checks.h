@@ -88,5 +88,8 @@ struct shk_stake shk_case_stake(struct shk_case *c, const struct shk_look *look,
 /* Runs the checks on one known node: fills reason, subject and numbers of the first that
  * refuses (SHK_FITS when none does), and all bits with question->all_reasons. */
 void shk_checks_run(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict);
+/* Whether another pod of the trust domain has a hold on the pool. */
+bool shk_case_domain_holds(const struct shk_case *c, const struct shk_node *node,
+			   const struct shk_pool *pool);
 
 #endif
