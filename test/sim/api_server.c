@@ -102,6 +102,7 @@ void shk_kube_health(struct shk_kube *kube, struct shk_kube_health *ret_health)
 {
 	ret_health->away_ms = 0;
 	ret_health->failures = 0;
+	ret_health->n_custom = 0;
 	ret_health->error[0] = '\0';
 	for (int kind = 0; kind < SHK_KUBE_KIND_COUNT; kind++) {
 		struct shk_kube_kind_health *health = &ret_health->kinds[kind];
