@@ -544,12 +544,16 @@ static uint32_t next_claim(const struct shk_case *c, uint32_t at)
 	return at;
 }
 
-/* Two claims on a node never wait for each other. They go by priority, as kube-scheduler has it. */
+/* Two claims on a node never wait for each other. Those of reclaim go by age, and others by
+ * priority, as kube-scheduler has it. */
 static bool goes_before(const struct shk_case *c, const struct shk_hold *hold,
 			const struct shk_hold *own)
 {
 	if (!own)
 		return hold->against >= c->claim->priority;
+	if (hold->against > hold->priority && own->against > own->priority &&
+	    hold->against != own->against)
+		return hold->against > own->against;
 	return hold->priority != own->priority ? hold->priority > own->priority
 					       : strcmp(hold->uid, own->uid) < 0;
 }
@@ -597,8 +601,8 @@ static bool may_run_beside(const struct shk_case *c, const struct shk_look *look
 		    shk_node_pool(look->node->base, hold->resources.items[i].resource);
 
 		for (size_t k = 0; pool && k < c->claim->resources.n; k++) {
-			if (look->pools[k] &&
-			    !shk_trust_pair(look->pools[k]->kind, pool->kind, false, level))
+			if (look->pools[k] && !shk_trust_pair(look->pools[k]->kind, pool->kind,
+							      look->pools[k] == pool, level))
 				return false;
 		}
 	}
