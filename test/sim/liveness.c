@@ -319,7 +319,7 @@ static bool ends_by_itself(const struct entry *entry, const struct pod *pod)
 }
 
 static bool fits_after(int at, bool (*leaves)(const struct entry *entry, const struct pod *pod),
-		       int how)
+		       unsigned closed, int how)
 {
 	const struct entry *entry = &sample.entries[at];
 	struct layout layout;
@@ -330,7 +330,7 @@ static bool fits_after(int at, bool (*leaves)(const struct entry *entry, const s
 		layout.items[i].is_victim = leaves(entry, layout.items[i].pod);
 		has_victim = has_victim || layout.items[i].is_victim;
 	}
-	return has_victim && fits_outside(&layout, entry, find_taken(at, false), how);
+	return has_victim && fits_outside(&layout, entry, closed | find_taken(at, false), how);
 }
 
 /* No entry of its tenant that could be ahead of it waits. */
@@ -399,12 +399,17 @@ static int reclaim_bound_ms(const struct entry *entry)
 static bool has_to_reserve(int at)
 {
 	const struct entry *entry = &sample.entries[at];
+	unsigned uncovered = 0;
 
+	for (int node = 0; node < MAX_NODES; node++)
+		uncovered |=
+		    is_surely_covered(&sample.layout, entry->pods[0], node) ? 0 : bit(node);
 	return !entry->reserved && !entry->pods[0]->was_served &&
 	       (!entry->reserved_ms ||
 		entry->reserved_ms < entry->created_ms + RESERVE_AFTER - SOON_MS) &&
 	       !find_taken(at, true) && !entry_fits(&sample.layout, entry, NO_QUOTA) &&
-	       fits_outside(&sample.layout, entry, 0, COVERED | ONLY_QUOTA);
+	       fits_outside(&sample.layout, entry, 0, COVERED | ONLY_QUOTA) &&
+	       fits_after(at, ends_by_itself, uncovered, COVERED);
 }
 
 static void check_starvation(int at)
@@ -416,12 +421,12 @@ static void check_starvation(int at)
 	bool is_owed = is_known && !sample.promised[at] && is_first_of_tenant(at) &&
 		       !fits_outside(&sample.layout, entry, 0, 0);
 	bool could_reclaim = is_owed && world.scene->evicts && !pod->was_served &&
-			     fits_after(at, may_be_reclaimed, COVERED);
+			     fits_after(at, may_be_reclaimed, 0, COVERED);
 	bool could_preempt = is_owed && entry->n == 1 && entry->spec->priority > 0 &&
-			     !find_taken(at, true) && fits_after(at, may_be_preempted, 0) &&
+			     !find_taken(at, true) && fits_after(at, may_be_preempted, 0, 0) &&
 			     fits_outside(&sample.layout, entry, 0, ONLY_QUOTA);
 	bool could_outwait = is_known && is_first_of_tenant(at) &&
-			     fits_after(at, ends_by_itself, COVERED) &&
+			     fits_after(at, ends_by_itself, 0, COVERED) &&
 			     (fits_outside(&sample.layout, entry, 0, COVERED | ONLY_QUOTA) ||
 			      !entry_fits(&sample.layout, entry, ONLY_QUOTA));
 

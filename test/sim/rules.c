@@ -102,7 +102,8 @@ static bool is_charged(const struct pod *pod, bool is_doubtful)
 	int due_ms = pod->deleted_ms + pod->spec->grace_s * SECOND;
 
 	if (pod->is_removed)
-		return is_doubtful;
+		return is_doubtful &&
+		       (!lost_ms || world.now_ms < lost_ms + NODE_LOST_AFTER + margin_ms);
 	return !lost_ms || !pod->deleted_ms ||
 	       world.now_ms < later(lost_ms + NODE_LOST_AFTER, due_ms + OVERDUE_AFTER) + margin_ms;
 }
