@@ -234,14 +234,25 @@ static int64_t wait_until_s(const struct shk_group_census *census, const struct 
 	return due_s > census->now_s ? due_s : 0;
 }
 
-static void fall_back(struct shk_group_census *census, const struct shk_pod *pod, int64_t n_pending,
+/* Another controller's gate may stay until the first member runs. Ours never waits for that. */
+static int64_t count_present(const struct shk_group_census *census, const struct tally *tally)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < tally->pending.n; i++) {
+		const char *gate = tally->pending.items[i]->gate;
+
+		n += !gate || shk_str_equals(gate, SHK_QUOTA_GATE) || !census->view->groups.history;
+	}
+	return n;
+}
+
+static void fall_back(struct shk_group_census *census, const struct shk_pod *pod,
 		      struct shk_group_count *count)
 {
 	struct tally *tally = find_tally(census, pod);
 
-	if (n_pending > (int64_t)tally->pending.n)
-		n_pending = (int64_t)tally->pending.n;
-	if (count->n_missing > n_pending && !count->has_started) {
+	if (!count->has_started && count->n_missing > count_present(census, tally)) {
 		count->due_s = wait_until_s(census, pod, false);
 		if (count->due_s == 0)
 			count->fallback = SHK_FALLBACK_INCOMPLETE;
@@ -273,7 +284,7 @@ struct shk_group_count shk_group_census_count(struct shk_group_census *census,
 	if (count.is_forming)
 		count.n_missing = size + 1;
 	else if (count.n_missing > 0 && shk_pod_group_may_fall_back(pod->group))
-		fall_back(census, pod, n_pending, &count);
+		fall_back(census, pod, &count);
 	return count;
 }
 

@@ -178,7 +178,9 @@ static void note_member(struct shk_world *world, const struct shk_pod *old,
 		history.size = history.n_members;
 	if (!old && at_s > history.appeared_s)
 		history.appeared_s = at_s;
-	if ((!old || !pod || old->gated != pod->gated) && at_s > history.changed_s)
+	if ((!old || !pod ||
+	     !shk_str_equals(old->gate ? old->gate : "", pod->gate ? pod->gate : "")) &&
+	    at_s > history.changed_s)
 		history.changed_s = at_s;
 	key_of(key, member->namespace_, member->group->key);
 	if (history.n_members > 0)
