@@ -134,14 +134,25 @@ def test_a_declared_size_of_one_opts_out(world):
     assert codes(serve(world), pod) == "Fits"
 
 
-def test_the_size_is_inferred_once_no_member_appears(world):
-    world.running("other", "cards-a", {GPU: 8}, ns=NS)
+@pytest.mark.parametrize("declared", [{}, {"shikiri.dev/pod-group": "chat"}], ids=["annotation", "label"])
+def test_a_declared_size_makes_each_replica_a_group(world, declared):
+    def create_replica(index, age_s):
+        metadata = replica("chat", 2, index, **{SIZE: "2"})
+        metadata["labels"] |= declared
+        return [create(world, f"chat-{index}", metadata, age_s=age_s),
+                create(world, f"chat-{index}-1", metadata | owned("StatefulSet", f"chat-{index}"), age_s=age_s)]
+    first, second = create_replica(0, 20), create_replica(1, 10)
+    daemon = serve(world, policy=POLICY % "inferGroups: []")
+    start(daemon, first)
+    assert [codes(daemon, pod) for pod in second] == ["GroupDoesNotFit"] * 2
+
+
+def test_a_lone_member_is_retried_once_it_is_a_single_pod(world):
+    for node in CARDS:
+        world.running(node, node, {GPU: 8}, ns=NS)
     daemon = serve(world)
-    pods = job(world, "train", JOB_SET("train"), 3, age_s=0)
-    seen = set()
-    live.eventually(lambda: seen.add(codes(daemon, pods[0])) or "GroupDoesNotFit" in seen, "the group is counted")
-    assert "Fits" not in seen
-    assert "3 pods at once" in explain(daemon, pods[0])
+    pod = create(world, "only", JOB_SET("train"), priority=1000)
+    live.eventually(lambda: world.nudges(pod), "kube-scheduler gets a chance to preempt")
 
 
 def test_a_replacement_is_a_member_and_a_further_pod_is_not(world):
@@ -202,6 +213,13 @@ def test_a_job_above_the_ceiling_starts_as_far_as_it_may(world):
     daemon = serve(world, CEILING)
     start(daemon, pods[:2])
     assert codes(daemon, pods[2]) == "QuotaCeiling"
+
+
+def test_the_quota_gate_admits_part_of_a_job_above_the_ceiling(world):
+    pods = job(world, "elastic", JOB_SET("elastic"), 3, schedulingGates=[{"name": "shikiri.dev/quota"}])
+    serve(world, CEILING, args=["--quota-gate"])
+    live.eventually(lambda: [bool(world.now(pod)["spec"]["schedulingGates"]) for pod in pods] == [False, False, True],
+                    "two pods are ungated")
 
 
 @pytest.mark.parametrize("metadata,setting", [

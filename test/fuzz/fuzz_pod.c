@@ -50,7 +50,9 @@ static void expect_same_group(const struct shk_pod_group *a, const struct shk_po
 	if (!a)
 		return;
 	expect(a->fault || a->key[0] != '\0');
-	expect(a->size >= 0 && a->size <= SHK_GROUP_SIZE_MAX && a->size == b->size);
+	expect(a->size >= 0 && a->size == b->size && a->inferred_from == b->inferred_from);
+	expect(a->size <= SHK_GROUP_SIZE_MAX ||
+	       (a->inferred_from && a->size == SHK_GROUP_SIZE_INFERRED));
 	expect(strcmp(a->key, b->key) == 0 && strcmp(a->name, b->name) == 0);
 	expect(shk_str_equals(a->topology, b->topology) && shk_str_equals(a->fault, b->fault));
 }

@@ -1,4 +1,4 @@
-/* How many members a group lacks, as its pods come, change and go. All groups have the size 3. */
+/* How many members a group lacks, as its pods come, change and go. Declared sizes are 3. */
 #include "../state/live.h"
 
 #include "shikiri/mirror/pod_groups.h"
@@ -13,6 +13,7 @@
 #define BY_KUEUE                                                                                   \
 	",\"annotations\":{\"kueue.x-k8s.io/pod-group-name\":\"g\","                               \
 	"\"kueue.x-k8s.io/pod-group-total-count\":\"3\"}"
+#define JOB_SET .meta = ",\"labels\":{\"jobset.sigs.k8s.io/jobset-name\":\"s\"}"
 #define STOPPED                                                                                    \
 	BY_LABEL ",\"deletionTimestamp\":\"2027-01-15T08:00:30Z\",\"deletionGracePeriodSeconds\":" \
 		 "30"
@@ -210,6 +211,61 @@ static void only_the_successes_of_finished_jobs_are_forgotten(void **state)
 	assert_in_range(edition()->groups.successes.n, 1, 2050);
 }
 
+/* As the queue counts the group of "p" now. */
+static struct shk_group_count count_now(void)
+{
+	const struct shk_pod *pod = &shk_edition_pod(edition(), "p")->pod;
+
+	return shk_group_census_count(
+	    shk_edition_group_census(edition(), live->f.env.now_s, &arena), pod,
+	    shk_pod_group_size(&edition()->view, pod), (int64_t)edition()->unassigned.n);
+}
+
+static void a_size_is_inferred_once_no_member_appears(void **state)
+{
+	(void)state;
+	PUT("p", JOB_SET);
+	live->f.env.now_s += 2;
+	assert_true(count_now().is_forming);
+	PUT("q", JOB_SET);
+	live->f.env.now_s += 2;
+	assert_true(count_now().is_forming);
+	assert_int_equal(count_now().due_s, live->f.env.now_s + 1);
+	live->f.env.now_s += 1;
+	assert_false(count_now().is_forming);
+	assert_int_equal(count_now().n_missing, 2);
+}
+
+static void a_later_pod_is_a_member_only_in_place_of_a_lost_one(void **state)
+{
+	(void)state;
+	PUT("a", JOB_SET);
+	PUT("b", JOB_SET);
+	PUT("a", RUNNING, JOB_SET);
+	PUT("b", RUNNING, JOB_SET);
+	PUT("p", JOB_SET);
+	assert_int_equal(count_now().n_missing, 0);
+	GONE("b", RUNNING, JOB_SET);
+	assert_int_equal(count_now().n_missing, 1);
+	assert_true(count_now().has_started);
+}
+
+static void missing_members_are_given_up_30_s_after_the_last_change(void **state)
+{
+	(void)state;
+	PUT("p", .meta = BY_KUEUE);
+	live->f.env.now_s += 30;
+	assert_int_equal(count_now().n_missing, 3);
+	PUT("q", .meta = BY_KUEUE);
+	live->f.env.now_s += 30;
+	assert_int_equal(count_now().fallback, SHK_FALLBACK_NONE);
+	live->f.env.now_s += 1;
+	assert_int_equal(count_now().fallback, SHK_FALLBACK_INCOMPLETE);
+	assert_int_equal(count_now().n_missing, 0);
+	PUT("r", .meta = BY_KUEUE);
+	assert_int_equal(count_now().n_missing, 3);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -222,6 +278,9 @@ int main(void)
 	    TEST(a_group_that_was_evicted_whole_starts_whole),
 	    TEST(no_pod_of_a_stateful_set_is_a_success),
 	    TEST(a_kueue_group_is_over_when_all_have_succeeded),
+	    TEST(a_size_is_inferred_once_no_member_appears),
+	    TEST(a_later_pod_is_a_member_only_in_place_of_a_lost_one),
+	    TEST(missing_members_are_given_up_30_s_after_the_last_change),
 	    TEST(labelling_a_running_pod_starts_no_group),
 	    TEST(only_the_successes_of_finished_jobs_are_forgotten),
 	};

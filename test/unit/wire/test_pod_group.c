@@ -15,6 +15,18 @@
 #define NATIVE(name)  "'schedulingGroup':{'podGroupName':'" name "'},"
 #define JOB(uid)      "{'kind':'Job','name':'a','uid':'" uid "','controller':true}"
 
+#define LWS             "'leaderworkerset.sigs.k8s.io/"
+#define REPLICA         LWS "name':'s'," LWS "group-index':'1'," LWS "group-key':'k'"
+#define REPLICA_SIZE(n) LWS "size':'" n "'"
+#define JOB_SET         "'jobset.sigs.k8s.io/jobset-name':'s'"
+#define MPI                                                                                        \
+	"'training.kubeflow.org/operator-name':'mpi-operator','training.kubeflow.org/"             \
+	"job-name':'m'"
+#define OWNER(kind) "{'kind':'" kind "','name':'m','controller':true}"
+#define INDEX       "'batch.kubernetes.io/job-completion-index':'0'"
+#define SUBDOMAIN   "'subdomain':'peers',"
+#define INFERRED    " 2147483647 -"
+
 struct row {
 	const char *labels;
 	const char *annotations;
@@ -77,6 +89,42 @@ static void reads_each_declaration(void **state)
 	shk_arena_fini(&arena);
 }
 
+static void infers_a_group_from_the_operator_s_labels(void **state)
+{
+	static const struct row rows[] = {
+	    {REPLICA, REPLICA_SIZE("3"), "", "", "replica/k LeaderWorkerSet/s-1 3 -"},
+	    {REPLICA, REPLICA_SIZE("1025"), "", "", "none"},
+	    {REPLICA, "", "", "", "none"},
+	    {REPLICA "," KUEUE("a"), REPLICA_SIZE("3") "," COUNT("3") "," SERVING("true"), "", "",
+	     "replica/k LeaderWorkerSet/s-1 3 -"},
+	    {REPLICA "," LABEL("a"), REPLICA_SIZE("3") "," SIZE("3") "," TOPOLOGY("zone"), "", "",
+	     "replica/k LeaderWorkerSet/s-1 3 zone"},
+	    {REPLICA "," LABEL("a"), REPLICA_SIZE("3") "," SIZE("6"), "", "", "label/a a 6 -"},
+	    {"'scheduling.x-k8s.io/pod-group':'g'," JOB_SET, "", "", "",
+	     "coscheduling/g g" INFERRED},
+	    {"'scheduling.x-k8s.io/pod-group':''", "", "", "", "none"},
+	    {"", "'scheduling.volcano.sh/group-name':'g'", "", "", "volcano/g g" INFERRED},
+	    {"", "'scheduling.k8s.io/group-name':7", "", "", "none"},
+	    {"", "", OWNER("MPIJob"), "", "kubeflow/MPIJob/m MPIJob/m" INFERRED},
+	    {MPI, "", JOB("u1"), "", "kubeflow/MPIJob/m MPIJob/m" INFERRED},
+	    {"", "", OWNER("CronJob"), "", "none"},
+	    {JOB_SET, INDEX, JOB("u1"), SUBDOMAIN, "attempt/0/JobSet/s JobSet/s" INFERRED},
+	    {JOB_SET ",'jobset.sigs.k8s.io/restart-attempt':'2'", "", "", "",
+	     "attempt/2/JobSet/s JobSet/s" INFERRED},
+	    {JOB_SET, SIZE("1"), JOB("u1"), "", "controller/u1 Job/a 1 - by controller"},
+	    {"", INDEX, JOB("u1"), SUBDOMAIN, "indexed/u1 Job/a" INFERRED},
+	    {"", INDEX, JOB("u1"), "", "none"},
+	    {"", "", JOB("u1"), SUBDOMAIN, "none"},
+	};
+	struct shk_arena arena = {0};
+
+	(void)state;
+	for (size_t i = 0; i < N(rows); i++)
+		assert_string_equal(describe(decode(&rows[i], &arena).group, &arena),
+				    rows[i].expected);
+	shk_arena_fini(&arena);
+}
+
 static void a_malformed_declaration_makes_the_request_invalid(void **state)
 {
 	static const struct row rows[] = {
@@ -120,6 +168,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(reads_each_declaration),
+	    cmocka_unit_test(infers_a_group_from_the_operator_s_labels),
 	    cmocka_unit_test(a_malformed_declaration_makes_the_request_invalid),
 	};
 

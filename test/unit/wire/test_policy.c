@@ -170,7 +170,7 @@ static void test_queue_settings_survive_encoding(void **state)
 	decode(scene,
 	       POLICY("  reclaim: {after: 1h}\n"
 		      "  queue: {mode: off, halfLife: 0s, reserveAfter: 2h, maxReserved: 0.5,\n"
-		      "    groupTimeout: 1s}\n"));
+		      "    groupTimeout: 1s, inferGroups: [JobSet, PodGroup]}\n"));
 
 	struct shk_buf text = encode(&scene->policy);
 
@@ -181,6 +181,7 @@ static void test_queue_settings_survive_encoding(void **state)
 	assert_int_equal(queue->reserve_after_ms, 7200000);
 	assert_int_equal(queue->max_reserved_micro, 500000);
 	assert_int_equal(queue->group_timeout_ms, 1000);
+	assert_int_equal(queue->infer_groups, SHK_GROUP_JOB_SET | SHK_GROUP_POD_GROUP);
 	assert_int_equal(scene->policy.reclaim_after_ms, 3600000);
 }
 
@@ -307,6 +308,8 @@ static void test_bad_policies(void **state)
 	    {POLICY("  queue: {reserveAfter: 0s}\n"), "/spec/queue/reserveAfter", "not in 1s.."},
 	    {POLICY("  queue: {backfill: 169h}\n"), "/spec/queue/backfill", "not in 0s.."},
 	    {POLICY("  queue: {maxReserved: 2}\n"), "/spec/queue/maxReserved", "from 0 to 1"},
+	    {POLICY("  queue: {inferGroups: [Job]}\n"), "/spec/queue/inferGroups/0", "none of"},
+	    {POLICY("  queue: {inferGroups: JobSet}\n"), "/spec/queue/inferGroups", "not a list"},
 	    {POLICY("  queue: {groupTimeout: 0s}\n"), "/spec/queue/groupTimeout", "not in 1s.."},
 	    {POLICY("  holds: {ttl: 30}\n"), "/spec/holds/ttl", "not a duration"},
 	    {POLICY("  holds: {ttl: 169h}\n"), "/spec/holds/ttl", "not in 0s..168h"},
