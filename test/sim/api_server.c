@@ -307,6 +307,8 @@ static enum shk_kube_outcome perform(struct pod *pod, const struct shk_kube_requ
 		patch_pod(pod, ask);
 	else if (strcmp(ask->reason, "PodGroupStalled") == 0)
 		check_stall(pod);
+	else if (strcmp(ask->reason, "PodGroupSplit") == 0)
+		check_split(pod);
 	return SHK_KUBE_OK;
 }
 

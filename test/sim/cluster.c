@@ -154,6 +154,7 @@ void pod_bind(struct pod *pod, int node)
 		pod->due_ms = earlier(pod->due_ms,
 				      world.now_ms + (spec->deadline_s + spec->grace_s) * SECOND);
 	bind_claim(pod);
+	create_workers(pod);
 	pod_publish(pod);
 	note_change();
 	if (spec->resource == NO_GPU)
@@ -382,7 +383,7 @@ void cluster_begin(void)
 		int first_ms = (spec->arrival_s + 1) * SECOND + 50 * i;
 		int gap_ms = (int)(scene_hash(scene->seed, -4, i) % 40);
 
-		for (int k = 0; spec->exists && k < spec->replicas; k++)
+		for (int k = 0; spec->exists && k < (spec->awaits_leader ? 1 : spec->replicas); k++)
 			world.workloads[i].create_ms[k] = first_ms + k * gap_ms;
 	}
 }

@@ -310,6 +310,7 @@ static void note_explanation(struct pod *pod, const struct shk_explanation *expl
 	if (reserved != pod->reserved)
 		pod->reserved_ms = world.now_ms;
 	pod->reserved = reserved;
+	pod->is_split = queue->message && strstr(queue->message, "one by one");
 	(void)snprintf(pod->code, sizeof pod->code, "%s", explanation->code);
 }
 

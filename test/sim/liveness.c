@@ -544,4 +544,5 @@ void liveness_step(void)
 		check_fair_share(i);
 	}
 	check_explanations();
+	check_hung_groups();
 }

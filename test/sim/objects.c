@@ -78,10 +78,14 @@ static void put_metadata(struct shk_buf *out, const struct pod *pod)
 	    "'generation':%d,'labels':{'app':'w%d'",
 	    pod->name, pod->namespace_, pod->uid, pod->version,
 	    1 + (pod->was_gated && !pod->is_gated) + (pod->deleted_ms > 0), pod->workload);
-	if (is_grouped(spec) && (spec->grouping == BY_LABEL || spec->controller == BARE_PODS))
+	if (is_inferred(spec))
+		put_group_labels(out, pod);
+	else if (is_grouped(spec) && (spec->grouping == BY_LABEL || spec->controller == BARE_PODS))
 		put(out, ",'shikiri.dev/pod-group':'w%d'", pod->workload);
 	put(out, "},'annotations':{%s", pod->annotations);
-	if (is_grouped(spec))
+	if (is_inferred(spec))
+		put_group_annotations(out, pod);
+	else if (is_grouped(spec))
 		put(out, "'shikiri.dev/pod-group-size':'%d',",
 		    spec->replicas + spec->absent_members);
 	if (is_grouped(spec) && spec->topology)

@@ -515,7 +515,7 @@ int list_entries(struct entry *entries)
 	int n = 0;
 
 	FOR_PODS(pod) {
-		struct entry *entry = groups[pod->workload];
+		struct entry *entry = pod->is_split ? NULL : groups[pod->workload];
 
 		if (!is_waiting(pod) || pod->spec->resource == NO_GPU)
 			continue;
@@ -526,7 +526,7 @@ int list_entries(struct entry *entries)
 						.timers = &pod->timers,
 						.is_complete = true};
 		}
-		if (is_grouped(pod->spec)) {
+		if (is_grouped(pod->spec) && !pod->is_split) {
 			groups[pod->workload] = entry;
 			entry->timers = &world.workloads[pod->workload].timers;
 		}

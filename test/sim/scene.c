@@ -343,4 +343,5 @@ void scene_generate(int seed, struct scene *ret_scene)
 		add_fault(g, &ret_scene->faults[i - 1]);
 	add_backfill(g);
 	add_rivals(g);
+	scene_infer_groups(ret_scene);
 }

@@ -24,7 +24,7 @@ enum model { ANY_MODEL, MODEL_H100, MODEL_A100, MODEL_L40S };
 enum unit { EQUIVALENTS, COMPUTE_SLICES, UNIT_GPU, UNIT_1G, UNIT_3G };
 enum isolation { LEVEL_MIG, LEVEL_CARD, LEVEL_NODE };
 enum controller { BARE_PODS, JOB, DEPLOYMENT, STATEFUL_SET, STREAM };
-enum grouping { NO_GROUP, BY_CONTROLLER, BY_LABEL };
+enum grouping { NO_GROUP, BY_CONTROLLER, BY_LABEL, AS_REPLICA, AS_JOB_SET };
 enum topology { NO_TOPOLOGY, BY_ZONE, BY_HOST };
 enum selector { ANY_NODE, IN_ZONE_A, IN_ZONE_B, ON_H100, ON_A100, MISTYPED };
 
@@ -103,6 +103,7 @@ struct workload_spec {
 	int grouping;
 	int topology;
 	int absent_members; /* the declared size exceeds the replicas by so many */
+	int awaits_leader;  /* the other pods are created once the first is bound */
 	int first_amount;   /* of the first pod, if not 0 */
 	int first_selector; /* likewise */
 	int selector;
@@ -148,6 +149,7 @@ uint32_t scene_hash(int seed, int a, int b);
 
 void scene_generate(int seed, struct scene *ret_scene);
 /* As a C initializer. */
+void scene_infer_groups(struct scene *scene); /* inferred.c */
 void scene_print(const struct scene *scene);
 void scene_print_fault(const struct fault_spec *fault);
 /* Simplifies the scene for as long as it still fails. */

@@ -30,7 +30,8 @@ static const char *const models[] = {"ANY_MODEL", "MODEL_H100", "MODEL_A100", "M
 static const char *const controllers[] = {"BARE_PODS", "JOB", "DEPLOYMENT", "STATEFUL_SET",
 					  "STREAM"};
 static const char *const resources[] = {"GPU", "MIG_1G", "MIG_3G", "SHARED", "NO_GPU"};
-static const char *const groupings[] = {"NO_GROUP", "BY_CONTROLLER", "BY_LABEL"};
+static const char *const groupings[] = {"NO_GROUP", "BY_CONTROLLER", "BY_LABEL", "AS_REPLICA",
+					"AS_JOB_SET"};
 static const char *const topologies[] = {"NO_TOPOLOGY", "BY_ZONE", "BY_HOST"};
 static const char *const selectors[] = {"ANY_NODE", "IN_ZONE_A", "IN_ZONE_B",
 					"ON_H100",  "ON_A100",   "MISTYPED"};
@@ -93,6 +94,7 @@ static const struct field workload_fields[] = {
     FIELD(workload_spec, cpus, NUMBER, NULL),
     FIELD(workload_spec, rdma, NUMBER, NULL),
     FIELD(workload_spec, priority, NUMBER, NULL),
+    FIELD(workload_spec, awaits_leader, NUMBER, NULL),
     FIELD(workload_spec, grouping, NUMBER, groupings),
     FIELD(workload_spec, topology, NUMBER, topologies),
     FIELD(workload_spec, absent_members, NUMBER, NULL),

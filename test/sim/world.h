@@ -86,6 +86,7 @@ struct pod {
 	int reserved_ms;      /* since when those nodes */
 	int reserving_ms;     /* since when any */
 	bool is_entitled;     /* its guarantee has had room for it ever since it was explained */
+	bool is_split;        /* as last explained: its group is scheduled one by one */
 	int fits_ms;
 	int repartition_ms;
 	int n_calls; /* nudges and filter calls since the cluster last changed */
@@ -110,6 +111,9 @@ struct workload {
 	int hit_ms;    /* when a member that had started was last deleted or ended */
 	int whole_ms;  /* when a group's first member was bound, until the last is */
 	int failed_ms; /* when a reclaim for it last failed */
+	int hung_ms;
+	bool was_split;
+	bool has_workers;
 	bool is_claim_bound[MAX_REPLICAS];
 	struct timers timers; /* of its group */
 };
@@ -210,6 +214,11 @@ static inline bool is_running(const struct pod *pod)
 	return pod->phase == RUNNING && !pod->deleted_ms;
 }
 
+static inline bool is_inferred(const struct workload_spec *spec)
+{
+	return spec->grouping >= AS_REPLICA && spec->resource != NO_GPU;
+}
+
 static inline bool is_grouped(const struct workload_spec *spec)
 {
 	return spec->grouping != NO_GROUP && spec->resource != NO_GPU &&
@@ -284,6 +293,13 @@ struct reclaim;
 void check_share(const struct pod *victim, const struct reclaim *reclaims, int n);
 /* Whether the victim's tenant would surely still borrow as much for its weight as the pod's. */
 bool is_surely_fair(const struct pod *pod, const struct pod *victim);
+
+/* inferred.c */
+void put_group_labels(struct shk_buf *out, const struct pod *pod);
+void put_group_annotations(struct shk_buf *out, const struct pod *pod);
+void create_workers(const struct pod *leader);
+void check_split(const struct pod *pod);
+void check_hung_groups(void);
 
 /* liveness.c */
 /* Whether the condition has now held for so long. */

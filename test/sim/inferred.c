@@ -1,0 +1,113 @@
+/* inferred.c - groups that nobody has declared: their labels, and that none hangs. */
+#include "rules.h"
+
+#define HUNG_MS (45 * SECOND)
+#define LWS     "leaderworkerset.sigs.k8s.io/"
+
+/* Draws from a stream of its own, so that the other features of a seed stay as they are. */
+void scene_infer_groups(struct scene *scene)
+{
+	if (scene_hash(scene->seed, -40, 0) % 5 != 0)
+		return;
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		struct workload_spec *spec = &scene->workloads[i];
+		uint32_t draw = scene_hash(scene->seed, -41, i);
+
+		if (!spec->grouping)
+			continue;
+		spec->topology = NO_TOPOLOGY;
+		spec->grouping = spec->duration_s || draw % 3 == 0 ? AS_JOB_SET : AS_REPLICA;
+		spec->awaits_leader = spec->grouping == AS_REPLICA && draw % 3 == 1;
+		if (spec->grouping == AS_JOB_SET)
+			spec->absent_members = 0;
+	}
+}
+
+void put_group_labels(struct shk_buf *out, const struct pod *pod)
+{
+	if (pod->spec->grouping == AS_REPLICA)
+		put(out, ",'" LWS "group-key':'w%d'", pod->workload);
+	else
+		put(out, ",'jobset.sigs.k8s.io/jobset-name':'w%d'", pod->workload);
+}
+
+void put_group_annotations(struct shk_buf *out, const struct pod *pod)
+{
+	if (pod->spec->grouping == AS_REPLICA)
+		put(out, "'" LWS "size':'%d',", pod->spec->replicas + pod->spec->absent_members);
+}
+
+/* As with a LeaderWorkerSet's startupPolicy: LeaderReady. */
+void create_workers(const struct pod *leader)
+{
+	struct workload *workload = &world.workloads[leader->workload];
+
+	if (!leader->spec->awaits_leader || workload->has_workers || workload->is_deleted)
+		return;
+	workload->has_workers = true;
+	for (int k = 1; k < leader->spec->replicas; k++)
+		workload->create_ms[k] = world.now_ms + SECOND + 10 * k;
+}
+
+/* All Pending members, whether or not shikiri has split the group. */
+static struct entry whole_group(int workload)
+{
+	struct entry entry = {.workload = workload, .spec = &world.scene->workloads[workload]};
+
+	FOR_PODS(pod) {
+		if (pod->workload == workload && is_waiting(pod) && is_inferred(pod->spec))
+			entry.pods[entry.n++] = pod;
+	}
+	return entry;
+}
+
+static int list_running(int workload, struct layout *layout)
+{
+	*layout = (struct layout){0};
+	FOR_PODS(pod) {
+		if (pod->workload == workload && !is_waiting(pod) && pod->phase <= RUNNING &&
+		    !pod->deleted_ms)
+			layout_add(layout, pod, pod->node != NO_NODE ? pod->node : pod->assumed);
+	}
+	return layout->n;
+}
+
+/* how: SURELY, or 0 for whether it might. */
+static bool could_start_whole(const struct entry *entry, int how)
+{
+	static struct layout layout;
+	int n_running = list_running(entry->workload, &layout);
+
+	if (entry->spec->grouping == AS_REPLICA)
+		return n_running > 0 ||
+		       entry->n == entry->spec->replicas + entry->spec->absent_members;
+	return entry_fits(&layout, entry, how | VISIBLY);
+}
+
+void check_split(const struct pod *pod)
+{
+	const struct entry entry = whole_group(pod->workload);
+	struct workload *workload = &world.workloads[pod->workload];
+
+	workload->was_split = true;
+	if (!is_waiting(pod) ||
+	    world.now_ms < later(world.disturbed_ms, workload->hit_ms) + 3 * SECOND)
+		return;
+	if (!is_inferred(pod->spec) || could_start_whole(&entry, SURELY))
+		violate("false-split", pod, "is scheduled alone, but its group could start whole");
+}
+
+/* The pods of a split group are single entries, to which the other properties apply. */
+void check_hung_groups(void)
+{
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		const struct entry entry = whole_group(i);
+		bool waits = is_inferred(entry.spec) && entry.n > 0 && !entry.pods[0]->is_split &&
+			     !entry.pods[0]->is_gated && !world.workloads[i].n_succeeded &&
+			     entry.n > (entry.spec->grouping == AS_JOB_SET);
+
+		if (lasts(&world.workloads[i].hung_ms, waits && !could_start_whole(&entry, 0),
+			  HUNG_MS))
+			violate("hung-group", entry.pods[0], "waits for a group that cannot start");
+	}
+}
