@@ -162,6 +162,8 @@ static struct shk_group_count count_group(struct gathering *g, const struct shk_
 	const struct shk_group_count count =
 	    shk_group_census_count(g->census, pod, shk_pod_group_size(p->view, pod), (int64_t)n);
 
+	if (pod->group->size == SHK_GROUP_SIZE_INFERRED) /* it is tried on an empty cluster */
+		p->plan->work += (int64_t)(n * 2 * CHANGE_WORK + p->view->n_nodes);
 	if (count.due_s > 0)
 		shk_plan_expire_at(p, p->input->now_ms + POLL_MS +
 					  (count.due_s - p->moment.now_s - 1) * 1000);
