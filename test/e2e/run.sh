@@ -15,6 +15,10 @@ usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
   SHIKIRI_E2E_BASELINE     absolute path of another build folder, for the row "baseline"
   SHIKIRI_E2E_PREVIOUS     checkout of the previous release, built in its folder build, for the upgrade test
   SHIKIRI_TEST_FULL        1 also runs the long tests, and builds Kueue for one of them
+  SHIKIRI_E2E_ROUNDS       its rounds (9)
+  SHIKIRI_E2E_ROWS         regular expression that selects its rows by name (all)
+  SHIKIRI_E2E_BASELINE     absolute path of another build folder, for its row "baseline"
+  SHIKIRI_TEST_FULL        1 also runs the long tests, and builds Kueue and three operators for them
 
 The tests mostly wait, so they are divided between two control planes, unless flags are given.
 The last line is "N passed, N failed, N skipped". Programs and logs are in build-e2e.
@@ -68,6 +72,17 @@ build_kueue() {
 	export SHIKIRI_E2E_KUEUE=$bin/kueue SHIKIRI_E2E_KUEUE_SOURCE
 }
 
+# Their versions are in operators/go.mod.
+build_operators() {
+	local bin=${XDG_CACHE_HOME:-$HOME/.cache}/shikiri/operators module=$TOP/test/e2e/operators
+	echo "building the operators of LeaderWorkerSet, JobSet and MPIJob"
+	mkdir -p "$bin"
+	CGO_ENABLED=0 flock "$bin.lock" go build -C "$module" -o "$bin/" -ldflags "-s -w" tool
+	SHIKIRI_E2E_OPERATOR_SOURCES=$(go list -C "$module" -m -f '{{.Dir}}' \
+		sigs.k8s.io/lws sigs.k8s.io/jobset github.com/kubeflow/mpi-operator)
+	export SHIKIRI_E2E_OPERATORS=$bin SHIKIRI_E2E_OPERATOR_SOURCES
+}
+
 # INDEX COUNT: runs every COUNT-th test of the suite, on a control plane of its own.
 run_shard() {
 	local names
@@ -100,6 +115,7 @@ mkdir -p "$SHIKIRI_E2E_FOLDER"
 echo "building the control plane of Kubernetes $RELEASE; the first time takes about ten minutes"
 (build_control_plane)
 [[ ${SHIKIRI_TEST_FULL:-} != 1 ]] || build_kueue
+[[ ${SHIKIRI_TEST_FULL:-} != 1 ]] || build_operators
 
 cd "$TOP/test/e2e"
 unformatted=$(gofmt -l .)
