@@ -17,9 +17,10 @@ struct shk_empty_cluster {
 struct search {
 	struct shk_empty_cluster *cluster;
 	struct shk_arena scratch;
+	struct shk_arena peers_arena;
 	struct shk_peers *peers;
-	const struct shk_pod_rules *rules; /* that peers was made for */
-	size_t node;                       /* that took the last pod */
+	const struct shk_pod *peers_pod; /* that peers was made for */
+	size_t node;                     /* that took the last pod */
 	int64_t checks_left;
 };
 
@@ -67,15 +68,37 @@ static bool place_on(struct search *search, const struct shk_claim *claim,
 	return decision.n_feasible > 0;
 }
 
+static bool have_same_peers(const struct shk_view *view, const struct shk_pod *a,
+			    const struct shk_pod *b)
+{
+	bool is_same = a->rules == b->rules && a->n_needs == b->n_needs &&
+		       !shk_pod_has_exclusive_volume(view, a) &&
+		       !shk_pod_has_exclusive_volume(view, b);
+
+	for (size_t i = 0; is_same && i < a->n_needs; i++)
+		is_same = a->needs[i].count == b->needs[i].count &&
+			  strcmp(a->needs[i].resource, b->needs[i].resource) == 0;
+	return is_same;
+}
+
+static void count_peers(struct search *search, const struct shk_pod *pod)
+{
+	struct shk_draft *draft = &search->cluster->draft;
+
+	if (search->peers_pod && have_same_peers(&draft->view, search->peers_pod, pod))
+		return;
+	shk_arena_reset(&search->peers_arena);
+	search->peers_pod = pod;
+	search->peers = shk_pod_has_peers(&draft->view, pod)
+			    ? shk_peers_new(draft->pods, pod, &search->peers_arena)
+			    : NULL;
+}
+
 static bool place(struct search *search, const struct shk_claim *claim)
 {
 	struct shk_draft *draft = &search->cluster->draft;
 
-	if (claim->pod->rules != search->rules) {
-		search->rules = claim->pod->rules;
-		search->peers =
-		    search->rules ? shk_peers_new(draft->pods, claim->pod, draft->arena) : NULL;
-	}
+	count_peers(search, claim->pod);
 	for (size_t i = 0; i < draft->view.n_nodes; i++) {
 		if (search->checks_left <= 0 || place_on(search, claim, draft->nodes[search->node]))
 			return true;
@@ -122,24 +145,42 @@ static void remove_pods_since(struct shk_draft *draft, size_t n_changes)
 	}
 }
 
+/* Places the pods in order, from the one at `first` on and round to it again. Returns the index of
+ * one that does not fit, or n. */
+static size_t try_order(struct shk_empty_cluster *cluster, const struct shk_claim *claims, size_t n,
+			size_t first)
+{
+	struct shk_draft *draft = &cluster->draft;
+	struct search search = {.cluster = cluster,
+				.checks_left = 2 * (int64_t)(n + draft->view.n_nodes)};
+	size_t n_changes = draft->pods->log.n;
+	size_t n_placed = 0;
+
+	while (n_placed < n && place(&search, &claims[(first + n_placed) % n]))
+		n_placed++;
+	remove_pods_since(draft, n_changes);
+	shk_arena_fini(&search.scratch);
+	shk_arena_fini(&search.peers_arena);
+	return n_placed < n ? (first + n_placed) % n : n;
+}
+
 bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk_pod_list *running,
 			     const struct shk_pod_list *pending)
 {
 	struct shk_draft *draft = &cluster->draft;
 	struct shk_claim *claims = SHK_NEW_ARRAY(draft->arena, pending->n, struct shk_claim);
-	struct search search = {.cluster = cluster,
-				.checks_left = 2 * (int64_t)(pending->n + draft->view.n_nodes)};
 	size_t n_changes = draft->pods->log.n;
-	size_t n_placed = 0;
+	size_t unfit;
 
 	for (size_t i = 0; i < running->n; i++)
 		add_running(cluster, running->items[i]);
 	for (size_t i = 0; i < pending->n; i++)
 		shk_claim_build(cluster->view, pending->items[i], draft->arena, &claims[i]);
 	shk_sort(claims, pending->n, pending->n, sizeof *claims, by_size);
-	while (n_placed < pending->n && place(&search, &claims[n_placed]))
-		n_placed++;
+	unfit = try_order(cluster, claims, pending->n, 0);
+	/* Larger pods may have taken the only nodes that this one can use. */
+	if (unfit > 0 && unfit < pending->n)
+		unfit = try_order(cluster, claims, pending->n, unfit);
 	remove_pods_since(draft, n_changes);
-	shk_arena_fini(&search.scratch);
-	return n_placed == pending->n;
+	return unfit == pending->n;
 }

@@ -161,7 +161,7 @@ static struct shk_group_history find_history(const void *context, const struct s
 /* A member goes from old to pod; either may be NULL. The first list after a start shows pods of any
  * age in any order, so it takes them all for founders. */
 static void note_member(struct shk_world *world, const struct shk_pod *old,
-			const struct shk_pod *pod)
+			const struct shk_pod *pod, bool has_succeeded)
 {
 	struct shk_edition *edition = world->next;
 	const struct shk_pod *member = pod ? pod : old;
@@ -172,7 +172,8 @@ static void note_member(struct shk_world *world, const struct shk_pod *old,
 
 	history.n_members += (pod != NULL) - (old != NULL);
 	history.n_bound += (pod && pod->node_name) - (old && old->node_name);
-	if (history.n_bound == 0)
+	history.has_succeeded |= has_succeeded;
+	if (history.n_bound == 0 && !history.has_succeeded)
 		history.size = 0;
 	else if (history.size == 0 || (!edition->is_known && history.size < history.n_members))
 		history.size = history.n_members;
@@ -204,9 +205,10 @@ static void follow_gpu_member(struct shk_world *world, const char *uid, struct s
 	bool stays = old && counts && strcmp(old->pod.group->key, pod->pod.group->key) == 0;
 
 	if (old && !stays)
-		note_member(world, &old->pod, NULL);
+		note_member(world, &old->pod, NULL,
+			    pod && shk_pod_is_succeeded_member(&world->next->view, &pod->pod));
 	if (counts) {
-		note_member(world, stays ? &old->pod : NULL, &pod->pod);
+		note_member(world, stays ? &old->pod : NULL, &pod->pod, false);
 		shk_index_put(members, pod->pod.uid, &pod->head);
 	} else if (old) {
 		(void)shk_index_remove(members, uid);

@@ -10,7 +10,7 @@ struct shk_empty_cluster; /* opaque */
 struct shk_empty_cluster *shk_empty_cluster_new(const struct shk_view *view, int64_t now_s,
 						struct shk_arena *arena);
 /* Whether all Pending pods pass every check beside the running ones, which keep their nodes. The
- * search is greedy. It makes two checks for each pod and node at most, and then answers true. */
+ * search is greedy, in two orders. After 2 * (pods + nodes) checks in one, it answers true. */
 bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk_pod_list *running,
 			     const struct shk_pod_list *pending);
 

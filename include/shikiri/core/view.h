@@ -18,9 +18,10 @@
 struct shk_group_history {
 	int64_t n_members;  /* that have not ended and are not terminating */
 	int64_t n_bound;    /* of those */
-	int64_t size;       /* n_members when the first was bound; 0 while none is bound */
+	int64_t size;       /* n_members when the first was bound; 0 unless one is, or succeeded */
 	int64_t appeared_s; /* the latest member */
 	int64_t changed_s;  /* when one last appeared, left or lost its scheduling gates */
+	bool has_succeeded; /* a member */
 };
 
 /* What the cluster says about a pod's group (pod_group.h). Zeroed: PodGroups cannot be seen, and

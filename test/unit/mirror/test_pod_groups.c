@@ -247,6 +247,8 @@ static void a_later_pod_is_a_member_only_in_place_of_a_lost_one(void **state)
 	assert_int_equal(count_now().n_missing, 0);
 	GONE("b", RUNNING, JOB_SET);
 	assert_int_equal(count_now().n_missing, 1);
+	PUT("a", SUCCEEDED, JOB_SET);
+	assert_int_equal(count_now().n_missing, 1);
 	assert_true(count_now().has_started);
 }
 
