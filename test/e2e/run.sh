@@ -14,10 +14,6 @@ usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
   SHIKIRI_E2E_ROWS         regular expression that selects a benchmark's rows by name (all)
   SHIKIRI_E2E_BASELINE     absolute path of another build folder, for the row "baseline"
   SHIKIRI_E2E_PREVIOUS     checkout of the previous release, built in its folder build, for the upgrade test
-  SHIKIRI_TEST_FULL        1 also runs the long tests, and builds Kueue for one of them
-  SHIKIRI_E2E_ROUNDS       its rounds (9)
-  SHIKIRI_E2E_ROWS         regular expression that selects its rows by name (all)
-  SHIKIRI_E2E_BASELINE     absolute path of another build folder, for its row "baseline"
   SHIKIRI_TEST_FULL        1 also runs the long tests, and builds Kueue and three operators for them
 
 The tests mostly wait, so they are divided between two control planes, unless flags are given.

@@ -97,6 +97,34 @@ void check_split(const struct pod *pod)
 		violate("false-split", pod, "is scheduled alone, but its group could start whole");
 }
 
+/* The event of a split may come too late for a pod that starts at once. A JobSet whose bare pod was
+ * deleted is a smaller group. */
+bool may_start_in_part(const struct pod *pod)
+{
+	const struct workload_spec *spec = pod->spec;
+	const struct workload *workload = &world.workloads[pod->workload];
+	const struct entry entry = whole_group(pod->workload);
+
+	if (workload->was_split)
+		return true;
+	if (spec->grouping == AS_JOB_SET)
+		return (spec->controller == BARE_PODS && workload->hit_ms) ||
+		       !could_start_whole(&entry, SURELY);
+	return spec->grouping == AS_REPLICA && world.now_ms > pod->created_ms + 30 * SECOND &&
+	       (spec->absent_members || workload->hit_ms ||
+		(spec->awaits_leader && !workload->has_workers));
+}
+
+/* Such a pod does not reserve what its own group holds, but uses up the guarantee. */
+bool has_split_pod(int tenant)
+{
+	FOR_PODS(pod) {
+		if (pod->spec->tenant == tenant && pod->is_split && is_waiting(pod))
+			return true;
+	}
+	return false;
+}
+
 /* The pods of a split group are single entries, to which the other properties apply. */
 void check_hung_groups(void)
 {
@@ -106,6 +134,8 @@ void check_hung_groups(void)
 			     !entry.pods[0]->is_gated && !world.workloads[i].n_succeeded &&
 			     entry.n > (entry.spec->grouping == AS_JOB_SET);
 
+		if (world.workloads[i].hung_ms <= world.workloads[i].hit_ms)
+			world.workloads[i].hung_ms = 0;
 		if (lasts(&world.workloads[i].hung_ms, waits && !could_start_whole(&entry, 0),
 			  HUNG_MS))
 			violate("hung-group", entry.pods[0], "waits for a group that cannot start");

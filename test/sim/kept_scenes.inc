@@ -133,3 +133,28 @@
   .faults[1]={1, .kind=GRANT, .at_s=10, .target=0, .amount=8, .for_s=80,},
   .faults[2]={1, .kind=DELETE_POD, .at_s=32, .target=1,},
 },
+
+/* A replacement at the quota gate is not missing, so its group is not split. */
+{ .seed=36, .has_gate=1,
+  .nodes[1]={1, .gpus=4,},
+  .tenants[1]={1,},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1,},},
+  .workloads[1]={1, .tenant=1, .replicas=2, .amount=3, .controller=JOB, .grouping=AS_REPLICA,},
+  .faults[0]={1, .kind=DELETE_POD, .at_s=45, .target=1,},
+  .faults[1]={1, .kind=GRANT, .at_s=42, .target=2, .amount=8, .for_s=79,},
+},
+
+/* An inferred group with too few RDMA adapters is split. */
+{ .seed=65,
+  .nodes[2]={1, .gpus=4, .rdma=2,},
+  .tenants[0]={1,},
+  .workloads[1]={1, .tenant=0, .replicas=3, .amount=1, .rdma=1, .grouping=AS_JOB_SET,},
+},
+
+/* A group that fits only with its smaller member first is not split. */
+{ .seed=2780,
+  .nodes[0]={1, .gpus=8, .zone=1,},
+  .nodes[2]={1, .gpus=8,},
+  .tenants[1]={1,},
+  .workloads[6]={1, .tenant=1, .replicas=2, .amount=5, .grouping=AS_JOB_SET, .first_amount=4, .first_selector=IN_ZONE_B,},
+},

@@ -417,7 +417,8 @@ static void check_starvation(int at)
 	const struct entry *entry = &sample.entries[at];
 	const struct pod *pod = entry->pods[0];
 	struct timers *timers = entry->timers;
-	bool is_known = sample.is_possible[at] && !entry->is_opaque && !pod->is_gated;
+	bool is_known = sample.is_possible[at] && !entry->is_opaque && !pod->is_gated &&
+			!has_split_pod(entry->spec->tenant);
 	bool is_owed = is_known && !sample.promised[at] && is_first_of_tenant(at) &&
 		       !fits_outside(&sample.layout, entry, 0, 0);
 	bool could_reclaim = is_owed && world.scene->evicts && !pod->was_served &&

@@ -506,7 +506,9 @@ static void describe_group(struct entry *entry)
 			n_members++;
 		}
 	}
-	entry->is_complete = n_members >= entry->spec->replicas + entry->spec->absent_members;
+	entry->is_complete = n_members >= entry->spec->replicas + entry->spec->absent_members ||
+			     entry->spec->grouping == AS_JOB_SET ||
+			     (is_inferred(entry->spec) && entry->has_started);
 }
 
 int list_entries(struct entry *entries)

@@ -263,7 +263,7 @@ void check_bind(const struct pod *pod, int node)
 		layout_without(&layout, pod);
 		check_order(pod, node, &layout);
 	}
-	if (is_grouped(pod->spec) && !world.workloads[pod->workload].was_split)
+	if (is_grouped(pod->spec) && !may_start_in_part(pod))
 		check_group(pod, node);
 	note_guarantees(false);
 	settle_debts(pod, is_covered);

@@ -298,6 +298,8 @@ bool is_surely_fair(const struct pod *pod, const struct pod *victim);
 void put_group_labels(struct shk_buf *out, const struct pod *pod);
 void put_group_annotations(struct shk_buf *out, const struct pod *pod);
 void create_workers(const struct pod *leader);
+bool may_start_in_part(const struct pod *pod);
+bool has_split_pod(int tenant);
 void check_split(const struct pod *pod);
 void check_hung_groups(void);
 
