@@ -135,9 +135,10 @@ static void add_running(struct shk_empty_cluster *cluster, const struct shk_pod 
 				  shk_node_alloc_of(node, pod));
 }
 
-static void remove_pods_since(struct shk_draft *draft, size_t n_changes)
+/* Those that the index's log shows arriving in that range. */
+static void remove_pods(struct shk_draft *draft, size_t from, size_t to)
 {
-	for (size_t i = draft->pods->log.n; i-- > n_changes;) {
+	for (size_t i = to; i-- > from;) {
 		const struct shk_pod_change change = draft->pods->log.items[i];
 
 		shk_draft_remove_pod(draft, change.pod,
@@ -158,7 +159,7 @@ static size_t try_order(struct shk_empty_cluster *cluster, const struct shk_clai
 
 	while (n_placed < n && place(&search, &claims[(first + n_placed) % n]))
 		n_placed++;
-	remove_pods_since(draft, n_changes);
+	remove_pods(draft, n_changes, draft->pods->log.n);
 	shk_arena_fini(&search.scratch);
 	shk_arena_fini(&search.peers_arena);
 	return n_placed < n ? (first + n_placed) % n : n;
@@ -170,10 +171,12 @@ bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk
 	struct shk_draft *draft = &cluster->draft;
 	struct shk_claim *claims = SHK_NEW_ARRAY(draft->arena, pending->n, struct shk_claim);
 	size_t n_changes = draft->pods->log.n;
+	size_t n_running;
 	size_t unfit;
 
 	for (size_t i = 0; i < running->n; i++)
 		add_running(cluster, running->items[i]);
+	n_running = draft->pods->log.n - n_changes;
 	for (size_t i = 0; i < pending->n; i++)
 		shk_claim_build(cluster->view, pending->items[i], draft->arena, &claims[i]);
 	shk_sort(claims, pending->n, pending->n, sizeof *claims, by_size);
@@ -181,6 +184,6 @@ bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk
 	/* Larger pods may have taken the only nodes that this one can use. */
 	if (unfit > 0 && unfit < pending->n)
 		unfit = try_order(cluster, claims, pending->n, unfit);
-	remove_pods_since(draft, n_changes);
+	remove_pods(draft, n_changes, n_changes + n_running);
 	return unfit == pending->n;
 }

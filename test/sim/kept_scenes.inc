@@ -158,3 +158,14 @@
   .tenants[1]={1,},
   .workloads[6]={1, .tenant=1, .replicas=2, .amount=5, .grouping=AS_JOB_SET, .first_amount=4, .first_selector=IN_ZONE_B,},
 },
+
+/* One group's trial on the empty cluster leaves no trace for the next. */
+{ .seed=2276,
+  .nodes[0]={1, .gpus=8,},
+  .nodes[1]={1, .gpus=4,},
+  .tenants[0]={1,},
+  .tenants[1]={1, .isolation=LEVEL_NODE,},
+  .workloads[0]={1, .tenant=0, .replicas=1, .amount=1,},
+  .workloads[2]={1, .tenant=1, .replicas=3, .amount=1, .cpus=40, .grouping=AS_JOB_SET,},
+  .workloads[5]={1, .tenant=0, .replicas=2, .amount=1, .arrival_s=71, .cpus=40, .grouping=AS_JOB_SET,},
+},
