@@ -206,11 +206,13 @@ def test_a_job_that_could_never_fit_starts_one_by_one(world, n, spec):
 
 
 CEILING = shapes.ALL_LENT + '  quota: {gpuEquivalents: {ceiling: "16"}}\n'
+OWN_CEILING = shapes.ALL_LENT + '  subtenants: {by: namespace, default: {quota: {gpuEquivalents: {ceiling: "16"}}}}\n'
 
 
-def test_a_job_above_the_ceiling_starts_as_far_as_it_may(world):
+@pytest.mark.parametrize("documents", [CEILING, OWN_CEILING], ids=["tenant", "subtenant"])
+def test_a_job_above_the_ceiling_starts_as_far_as_it_may(world, documents):
     pods = job(world, "elastic", JOB_SET("elastic"), 3)
-    daemon = serve(world, CEILING)
+    daemon = serve(world, documents)
     start(daemon, pods[:2])
     assert codes(daemon, pods[2]) == "QuotaCeiling"
 
