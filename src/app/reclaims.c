@@ -2,12 +2,10 @@
 
 #include <string.h>
 
-#define BARRED_MS (60 * MINUTE_MS)
-#define SPARED_MS (10 * MINUTE_MS) /* who couldn't be evicted */
-#define OUTDATED_MS                                                                                \
-	INT64_C(10000)            /* or a plan that keeps failing its check would be a hot loop    \
-				   */
-#define STARTING_MS INT64_C(1000) /* for each phase, unless the API server is slow or refuses */
+#define BARRED_MS   (60 * MINUTE_MS)
+#define SPARED_MS   (10 * MINUTE_MS) /* who couldn't be evicted */
+#define OUTDATED_MS INT64_C(10000)   /* or a plan that always fails its check is a hot loop */
+#define STARTING_MS INT64_C(1000)    /* for each phase, unless the API server is slow or refuses */
 
 struct shk_reclaims *shk_reclaims_new(void)
 {
