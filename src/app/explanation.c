@@ -488,18 +488,14 @@ static void tell_obstacles(struct inquiry *q, struct shk_explanation *out)
 {
 	const char *group = inquiry_group_obstacle(q);
 	const char *setting = inquiry_group_setting(q);
-	const char *fair_share = inquiry_fair_share(q);
+	const char *reclaim = inquiry_reclaim_note(q);
 
 	if (setting)
 		q->elsewhere[out->n_elsewhere++] = setting;
 	if (group)
 		q->elsewhere[out->n_elsewhere++] = group;
-	if (q->decision.furthest == SHK_REASON_RECLAIM_NEEDED &&
-	    q->service->config->reclaim != SHK_RECLAIM_EVICT)
-		q->elsewhere[out->n_elsewhere++] = "shikirid runs without --reclaim evict, so it "
-						   "evicts no borrower for this pod";
-	else if (fair_share)
-		q->elsewhere[out->n_elsewhere++] = fair_share;
+	if (reclaim)
+		q->elsewhere[out->n_elsewhere++] = reclaim;
 }
 
 /* A fix must not count on capacity that is set aside for another pod. */

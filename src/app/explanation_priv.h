@@ -60,8 +60,8 @@ void inquiry_withhold(const struct inquiry *q, struct shk_question *question);
 /* Whether the reason is such a rejection, and not that of a check. */
 bool inquiry_is_withheld(const struct inquiry *q, enum shk_reason reason);
 const char *inquiry_withheld_headline(const struct inquiry *q, enum shk_reason reason);
-/* What reclaim.fairShare can do for a borrower that lacks room, or NULL. */
-const char *inquiry_fair_share(const struct inquiry *q);
+/* What reclaim can do for a pod that lacks room, or why it does not yet; or NULL. */
+const char *inquiry_reclaim_note(const struct inquiry *q);
 /* What other than GPUs and quota keeps the pod's group from starting, or NULL. */
 const char *inquiry_group_obstacle(const struct inquiry *q);
 /* The setting that keeps the pod's group from being complete or from preempting, or NULL. */

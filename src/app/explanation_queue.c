@@ -3,6 +3,7 @@
 #include "explanation_priv.h"
 
 #include "shikiri/advice/unblock.h"
+#include "shikiri/base/clock.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/pod_group.h"
@@ -421,19 +422,36 @@ static bool is_below_another_share(const struct inquiry *q)
 	return false;
 }
 
-const char *inquiry_fair_share(const struct inquiry *q)
+static const char *tell_fair_share(const struct inquiry *q, bool evicts)
 {
-	if (!q->edition->view.policy->reclaim_fair_share || !q->member ||
-	    entry_of(q)->state != SHK_ENTRY_BLOCKED || entry_of(q)->is_entitled ||
+	if (!q->member || entry_of(q)->state != SHK_ENTRY_BLOCKED || entry_of(q)->is_entitled ||
 	    q->pod->never_preempts || shk_edition_nomination(q->edition, q->pod->uid))
 		return NULL;
-	if (q->service->config->reclaim != SHK_RECLAIM_EVICT)
+	if (!q->edition->view.policy->reclaim_fair_share)
+		return evicts && is_below_another_share(q)
+			   ? "Another tenant borrows more for its weight, but the policy's "
+			     "reclaim.fairShare is off"
+			   : NULL;
+	if (!evicts)
 		return "shikirid runs without --reclaim evict, so reclaim.fairShare evicts nothing";
 	if (!is_below_another_share(q))
 		return "reclaim.fairShare takes no GPUs for this pod from a tenant that would then "
 		       "borrow less for its weight";
 	return "Another tenant borrows more for its weight. reclaim.fairShare may evict its pods "
 	       "of at most this priority";
+}
+
+const char *inquiry_reclaim_note(const struct inquiry *q)
+{
+	bool evicts = q->service->config->reclaim == SHK_RECLAIM_EVICT;
+	const char *wait = shk_reclaims_explain_wait(q->service->reclaims, q->pod->uid,
+						     q->edition->view.policy->reclaim_per_minute,
+						     shk_clock_boot_ms());
+
+	if (!evicts && q->decision.furthest == SHK_REASON_RECLAIM_NEEDED)
+		return "shikirid runs without --reclaim evict, so it evicts no borrower for this "
+		       "pod";
+	return evicts && wait ? wait : tell_fair_share(q, evicts);
 }
 
 const char *inquiry_advice_caveat(const struct inquiry *q)

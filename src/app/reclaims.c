@@ -270,6 +270,29 @@ bool shk_reclaims_is_under_way(struct shk_reclaims *reclaims, const char *uid)
 	return found;
 }
 
+const char *shk_reclaims_explain_wait(struct shk_reclaims *reclaims, const char *uid,
+				      int64_t per_minute, int64_t now_ms)
+{
+	const char *text = NULL;
+
+	shk_lock(&reclaims->lock);
+	for (size_t i = 0; i < reclaims->n; i++) {
+		const struct item *item = reclaims->items[i];
+
+		if (item->phase != PHASE_PLANNED || strcmp(item->plan.uid, uid) != 0)
+			continue;
+		if (!is_allowed(reclaims, per_minute, now_ms))
+			text = "Reclaim has a plan for this pod, which waits for the rate limit "
+			       "reclaim.perMinute";
+		else if (!has_turn(reclaims, item->plan.tenant, now_ms))
+			text =
+			    "Reclaim has a plan for this pod, which waits because an earlier plan "
+			    "of its tenant failed";
+	}
+	shk_unlock(&reclaims->lock);
+	return text;
+}
+
 bool shk_reclaims_are_starting(struct shk_reclaims *reclaims, int64_t now_ms)
 {
 	bool found = false;

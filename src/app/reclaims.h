@@ -39,6 +39,9 @@ bool shk_reclaims_take_evictions(struct shk_reclaims *reclaims, int64_t n, int64
 bool shk_reclaims_bars(struct shk_reclaims *reclaims, const char *uid, const char *node,
 		       int64_t now_ms);
 bool shk_reclaims_is_under_way(struct shk_reclaims *reclaims, const char *uid);
+/* Why the pod's plan cannot begin now, as a sentence; NULL if it can, or if there is none. */
+const char *shk_reclaims_explain_wait(struct shk_reclaims *reclaims, const char *uid,
+				      int64_t per_minute, int64_t now_ms);
 /* Whether a plan has just begun, and its evictions are about to be accepted. */
 bool shk_reclaims_are_starting(struct shk_reclaims *reclaims, int64_t now_ms);
 /* Whether somebody is being evicted, by the uid. */

@@ -128,9 +128,9 @@ RIVALS = shapes.ALL_LENT + """\
 """
 
 
-def start_rivals(world, args):
+def start_rivals(world, args, **reclaim):
     """nlp borrows all 24 GPUs, and late wants 16."""
-    daemon = world.start(documents=RIVALS, args=args, policy=policy(reclaim={"fairShare": True}))
+    daemon = world.start(documents=RIVALS, args=args, policy=policy(reclaim={"fairShare": True} | reclaim))
     lent = [world.running(f"lent-{i}", NODES[i % 3], {GPU: 4}, ns="nlp") for i in range(6)]
     late = [world.pod(f"late-{i}", {GPU: 4}, ns="late") for i in range(4)]
     world.seen(daemon)
@@ -159,3 +159,10 @@ def test_explain_says_what_fair_share_can_do(world, args, note):
     world.pod("low", {GPU: 4}, ns="late", priority=-1)
     world.seen(daemon)
     eventually(lambda: note in notes(daemon, "low"), "it is explained")
+
+
+@pytest.mark.parametrize("reclaim, note", [({"fairShare": False}, "reclaim.fairShare is off"),
+                                           ({"perMinute": 0}, "waits for the rate limit")])
+def test_explain_names_the_setting_that_stops_an_eviction(world, reclaim, note):
+    daemon, _, _ = start_rivals(world, EVICT, **reclaim)
+    eventually(lambda: note in notes(daemon, "late-0"), "it is explained")
