@@ -169,3 +169,14 @@
   .workloads[2]={1, .tenant=1, .replicas=3, .amount=1, .cpus=40, .grouping=AS_JOB_SET,},
   .workloads[5]={1, .tenant=0, .replicas=2, .amount=1, .arrival_s=71, .cpus=40, .grouping=AS_JOB_SET,},
 },
+
+/* The pod of a new reclaim plan does not take what was freed for an earlier one. */
+{ .seed=118, .evicts=1, .has_mig_pool=1, .shares_fairly=1,
+  .nodes[0]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2,},},
+  .tenants[1]={1,},
+  .tenants[2]={1,},
+  .workloads[2]={1, .tenant=0, .replicas=4, .amount=1, .arrival_s=20,},
+  .workloads[10]={1, .tenant=2, .replicas=3, .amount=1, .arrival_s=14,},
+  .workloads[11]={1, .tenant=1, .replicas=7, .amount=1, .controller=DEPLOYMENT, .grace_s=10,},
+},
