@@ -2,6 +2,7 @@
 #include "fixture.h"
 
 #include "../../../src/ledger/ledger_priv.h"
+#include "shikiri/ledger/owners.h"
 #include "shikiri/ledger/repartitions.h"
 #include "shikiri/ledger/telemetry.h"
 
@@ -62,6 +63,8 @@ static void write_all(struct shk_ledger *ledger)
 					  &err));
 	expect(shk_ledger_repartition_put(ledger, &(struct shk_ledger_repartition){.node = "m"},
 					  &err));
+	expect(shk_ledger_owner_put(ledger, &(struct shk_ledger_owner){"Tenant/t", "n"}, &err));
+	expect(shk_ledger_owner_put(ledger, &(struct shk_ledger_owner){"Tenant/u", NULL}, &err));
 }
 
 static void see_health(void *node, const struct shk_gpu_health *health)
@@ -72,6 +75,11 @@ static void see_health(void *node, const struct shk_gpu_health *health)
 static void see_repartition(void *node, const struct shk_ledger_repartition *row)
 {
 	assert_string_equal(row->node, node);
+}
+
+static void see_owner(void *crd_uid, const struct shk_ledger_owner *row)
+{
+	assert_string_equal(row->crd_uid, crd_uid);
 }
 
 static void read_records(struct fixture *f)
@@ -89,6 +97,7 @@ static void read_records(struct fixture *f)
 	expect(shk_ledger_policy_last(f->ledger, &f->arena, &policy[0], &policy[1], &err));
 	expect(shk_ledger_health_each(f->ledger, see_health, node, &err));
 	expect(shk_ledger_repartitions(f->ledger, see_repartition, node, &err));
+	expect(shk_ledger_owners(f->ledger, see_owner, node, &err));
 	expect(shk_ledger_room(f->ledger, LATER, &room, &err));
 	expect(shk_ledger_ping(f->ledger, &err));
 }

@@ -2,6 +2,7 @@
 #include "fixture.h"
 
 #include "../../../src/ledger/transfer.h"
+#include "shikiri/ledger/owners.h"
 #include "shikiri/ledger/repartitions.h"
 #include "shikiri/ledger/telemetry.h"
 
@@ -61,6 +62,10 @@ static enum shk_status change(struct shk_ledger *ledger, int64_t now_s)
 	case 7:
 		return shk_ledger_policy(ledger, "hash", name, &err);
 	case 8:
+		if (draw(2))
+			return shk_ledger_owner_put(
+			    ledger, &(struct shk_ledger_owner){name, draw(2) ? alloc.tenant : NULL},
+			    &err);
 		return shk_ledger_repartition_put(
 		    ledger,
 		    &(struct shk_ledger_repartition){name, true, draw(2) ? alloc.tenant : NULL},
