@@ -56,9 +56,12 @@ func TestAThousandTenants(t *testing.T) {
 	for i := range n {
 		manifests.WriteString(tenantYAML(fmt.Sprint("t-", i), fmt.Sprintf("displayName: second, namespaces: [t-%d], %s", (i+1)%n, quota)))
 	}
-	began = time.Now()
+	r.stopPod("shikirid")
 	r.kubectlWith(manifests.String(), "apply", "--server-side", "--force-conflicts", "-f", "-")
-	applied := time.Since(began)
-	r.awaitTenantsWith(`"second"`, n)
-	t.Logf("each takes its neighbour's namespace: kubectl ended after %v, in effect after %v", applied, time.Since(began))
+	began = time.Now()
+	r.rollDaemon()
+	t.Logf("all changed while shikirid was down: ready %v after its start", time.Since(began))
+	if changed := strings.Count(r.ctl("export", "-o", "json"), `"second"`); changed != n {
+		t.Errorf("ready with only %d changes in effect", changed)
+	}
 }

@@ -143,6 +143,7 @@ func (r *helmRelease) firstTenant() {
 	r.kubectl("wait", "--for=condition=Established", "crd", "--all")
 	manifest := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(contentOf(r.t, inSource("docs/tasks/gitops.md")))[1]
 	r.kubectlWith(manifest, "apply", "-f", "-")
+	r.kubectlWith(regexp.MustCompile(`(?s)<<EOF\n(.*?)EOF`).FindStringSubmatch(contentOf(r.t, inSource("README.md")))[1], "apply", "--dry-run=server", "-f", "-")
 	r.waitStatus("research", "observedGeneration", "-1")
 	r.runJob()
 	r.rollOut()
