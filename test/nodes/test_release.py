@@ -1,7 +1,7 @@
 """The chart's life cycle, with pods running throughout."""
 import re
 
-from kube import run, until
+from kube import apply, run, until
 from pods import STUBBORN, Pod
 from release import CURRENT, NAMESPACE, RELEASED, ctl
 
@@ -15,6 +15,18 @@ def test_upgrade_and_rollback(shikiri, node):
     shikiri.rollback()
     assert second.await_running().uuids() != uuids
     assert first.uuids() == uuids
+
+
+def test_a_tenant_as_a_custom_resource(shikiri, node):
+    shikiri.upgrade("tenants.red=null")
+    apply({"apiVersion": "shikiri.dev/v1", "kind": "Tenant", "metadata": {"name": "red"},
+           "spec": {"namespaces": ["red"], "quota": {"gpuEquivalents": {"ceiling": 1}}}})
+    try:
+        run("kubectl", "wait", "--for=condition=Ready", "tenants.shikiri.dev/red")
+        Pod("red", node).await_running()
+        Pod("red", node).await_rejection("Quota")
+    finally:
+        run("kubectl", "delete", "tenants.shikiri.dev/red")
 
 
 def test_reclaim_from_a_slow_borrower(shikiri, node):
