@@ -125,7 +125,8 @@ static int by_size(const void *a, const void *b)
 	return order != 0 ? order : strcmp(x->pod->name, y->pod->name);
 }
 
-static void add_running(struct shk_empty_cluster *cluster, const struct shk_pod *pod)
+/* false: its node is unknown. */
+static bool add_running(struct shk_empty_cluster *cluster, const struct shk_pod *pod)
 {
 	const struct shk_node *node =
 	    pod->node_name ? shk_view_node(cluster->view, pod->node_name) : NULL;
@@ -133,6 +134,7 @@ static void add_running(struct shk_empty_cluster *cluster, const struct shk_pod 
 	if (node)
 		shk_draft_add_pod(&cluster->draft, pod, pod->node_name,
 				  shk_node_alloc_of(node, pod));
+	return node != NULL;
 }
 
 /* Those that the index's log shows arriving in that range. */
@@ -171,12 +173,11 @@ bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk
 	struct shk_draft *draft = &cluster->draft;
 	struct shk_claim *claims = SHK_NEW_ARRAY(draft->arena, pending->n, struct shk_claim);
 	size_t n_changes = draft->pods->log.n;
-	size_t n_running;
+	size_t n_running = 0;
 	size_t unfit;
 
 	for (size_t i = 0; i < running->n; i++)
-		add_running(cluster, running->items[i]);
-	n_running = draft->pods->log.n - n_changes;
+		n_running += add_running(cluster, running->items[i]);
 	for (size_t i = 0; i < pending->n; i++)
 		shk_claim_build(cluster->view, pending->items[i], draft->arena, &claims[i]);
 	shk_sort(claims, pending->n, pending->n, sizeof *claims, by_size);

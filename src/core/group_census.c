@@ -275,9 +275,14 @@ struct shk_group_count shk_group_census_count(struct shk_group_census *census,
 
 	if (!tally->is_summed)
 		sum_up(census, tally);
-	if (is_open)
+	count = count_missing(tally, is_open ? 0 : size, n_pending);
+	/* Without a trace of the members that fixed its size, the group forms again. */
+	is_open |= count.n_missing > 0 && !count.has_started &&
+		   shk_pod_group_declared_size(census->view, pod) == SHK_GROUP_SIZE_INFERRED;
+	if (is_open) {
 		size = infer_size(tally);
-	count = count_missing(tally, size, n_pending);
+		count = count_missing(tally, size, n_pending);
+	}
 	if (is_open && size > 0 && !count.has_started)
 		count.due_s = wait_until_s(census, pod, true);
 	count.is_forming = count.due_s > 0;

@@ -158,36 +158,50 @@ static struct shk_group_history find_history(const void *context, const struct s
 	return object ? object->history : (struct shk_group_history){0};
 }
 
-/* A member goes from old to pod; either may be NULL. The first list after a start shows pods of any
- * age in any order, so it takes them all for founders. */
-static void note_member(struct shk_world *world, const struct shk_pod *old,
-			const struct shk_pod *pod, bool has_succeeded)
+static void store_history(struct shk_edition *edition, const struct shk_pod *member,
+			  struct shk_group_history history)
 {
-	struct shk_edition *edition = world->next;
-	const struct shk_pod *member = pod ? pod : old;
-	struct shk_group_history history = find_history(&edition->groups, member);
-	bool is_listed = !edition->is_known && !old && member->created_s < world->now_s;
-	int64_t at_s = is_listed ? member->created_s : world->now_s;
 	char key[KEY_SIZE];
 
-	history.n_members += (pod != NULL) - (old != NULL);
-	history.n_bound += (pod && pod->node_name) - (old && old->node_name);
-	history.has_succeeded |= has_succeeded;
 	if (history.n_bound == 0 && !history.has_succeeded)
 		history.size = 0;
 	else if (history.size == 0 || (!edition->is_known && history.size < history.n_members))
 		history.size = history.n_members;
-	if (!old && at_s > history.appeared_s)
-		history.appeared_s = at_s;
-	if ((!old || !pod ||
-	     !shk_str_equals(old->gate ? old->gate : "", pod->gate ? pod->gate : "")) &&
-	    at_s > history.changed_s)
-		history.changed_s = at_s;
 	key_of(key, member->namespace_, member->group->key);
 	if (history.n_members > 0)
 		put(&edition->groups.histories, key, 0)->history = history;
 	else
 		(void)shk_index_remove(&edition->groups.histories, key);
+}
+
+/* old NULL: the member is new. The first list after a start shows pods of any age in any order, so
+ * all of them count toward the size. */
+static void note_member(struct shk_world *world, const struct shk_pod *old,
+			const struct shk_pod *pod)
+{
+	struct shk_group_history history = find_history(&world->next->groups, pod);
+	bool is_listed = !world->next->is_known && !old && pod->created_s < world->now_s;
+	int64_t at_s = is_listed ? pod->created_s : world->now_s;
+
+	history.n_members += !old;
+	history.n_bound += (pod->node_name != NULL) - (old && old->node_name);
+	if (!old && at_s > history.appeared_s)
+		history.appeared_s = at_s;
+	if ((!old || strcmp(old->gate ? old->gate : "", pod->gate ? pod->gate : "") != 0) &&
+	    at_s > history.changed_s)
+		history.changed_s = at_s;
+	store_history(world->next, pod, history);
+}
+
+static void note_departure(struct shk_world *world, const struct shk_pod *old, bool has_succeeded)
+{
+	struct shk_group_history history = find_history(&world->next->groups, old);
+
+	history.n_members--;
+	history.n_bound -= old->node_name != NULL;
+	history.has_succeeded |= has_succeeded;
+	history.changed_s = world->now_s;
+	store_history(world->next, old, history);
 }
 
 static bool has_history(const struct shk_view *view, const struct shk_pod *pod)
@@ -205,10 +219,10 @@ static void follow_gpu_member(struct shk_world *world, const char *uid, struct s
 	bool stays = old && counts && strcmp(old->pod.group->key, pod->pod.group->key) == 0;
 
 	if (old && !stays)
-		note_member(world, &old->pod, NULL,
-			    pod && shk_pod_is_succeeded_member(&world->next->view, &pod->pod));
+		note_departure(world, &old->pod,
+			       pod && shk_pod_is_succeeded_member(&world->next->view, &pod->pod));
 	if (counts) {
-		note_member(world, stays ? &old->pod : NULL, &pod->pod, false);
+		note_member(world, stays ? &old->pod : NULL, &pod->pod);
 		shk_index_put(members, pod->pod.uid, &pod->head);
 	} else if (old) {
 		(void)shk_index_remove(members, uid);
