@@ -192,7 +192,7 @@ def test_a_dry_run_says_that_free_gpus_may_be_kept(make_daemon):
 @pytest.mark.parametrize("reclaim", ["off", "report", "evict"])
 def test_explain_tells_a_lender_that_nothing_is_evicted(make_daemon, reclaim):
     daemon = make_daemon([shapes.cards("n1"), running("guest", {GPU: 8}, "n1", ns="owner-0"), shapes.pod("p", {GPU: 8})],
-                         tenants(keeps(GPU, 8, lendable=8), None), args=["--reclaim", reclaim])
+                         tenants(keeps(GPU, 8, lendable=8), None), policy(reclaim={"perMinute": 0}), args=["--reclaim", reclaim])
     told = daemon.admin.get(f"{API}/pods/{MINE}/p/explanation").json()
     assert told["code"] == "ReclaimNeeded"
     assert ("--reclaim evict" in str(told["elsewhere"])) == (reclaim != "evict")

@@ -1,4 +1,6 @@
 """Places that are only lent go back to whoever is owed them, through the Eviction API."""
+import json
+
 import pytest
 
 import shapes
@@ -33,11 +35,19 @@ def in_state(daemon, state):
     return eventually(lambda: [plan for plan in plans(daemon) if plan["state"] == state], f"a plan is {state}")
 
 
+def limit_evictions(daemon, per_minute):
+    """Reclaim acts at once, so a test pauses it to look at the time before."""
+    response = daemon.admin.put(API + "/policy", json.loads(policy(reclaim={"perMinute": per_minute})), {"If-Match": "*"})
+    assert response.status == 200, response
+
+
 def test_what_is_lent_comes_back(world):
     daemon = world.start(documents=DOCUMENTS, args=EVICT)
+    limit_evictions(daemon, 0)
     lent = fill(world, daemon)
     owed = world.pod("owed", {GPU: 4})
     assert set(daemon.verdicts(owed, NODES).values()) == {"ReclaimNeeded"}
+    limit_evictions(daemon, 6)
     plan, = in_state(daemon, "carriedOut")
     assert plan["pod"] == "vision-train/owed"
     assert plan["victims"] == [{"namespace": "nlp", "name": "lent-5", "tenant": "nlp", "why": "uses borrowed GPUs"}]
@@ -109,12 +119,14 @@ def test_nobody_is_evicted_while_a_force_deleted_pod_frees_enough(world):
 
 def test_a_later_pod_of_the_tenant_does_not_cancel_its_reclaim(world):
     daemon = world.start(documents=DOCUMENTS, args=EVICT)
+    limit_evictions(daemon, 0)
     world.running("own", "cards-a", {GPU: 4})
     for i, (node, gpus) in enumerate([("cards-a", 3), ("cards-b", 4), ("cards-c", 8)]):
         world.running(f"lent-{i}", node, {GPU: gpus}, ns="nlp")
     owed, later = world.pod("first", {GPU: 8}), world.pod("later", {GPU: 1})
     world.seen(daemon)
     assert daemon.verdicts(later, ["cards-a"]) == {"cards-a": "Queued"}
+    limit_evictions(daemon, 6)
     plan, = in_state(daemon, "carriedOut")
     eventually(lambda: daemon.passes(owed, NODES) == [plan["node"]], "the node is free")
     assert daemon.verdicts(later, ["cards-a"]) == {"cards-a": "Queued"}

@@ -55,7 +55,7 @@ def test_reclaim_per_minute_limits_evictions(world, limit, states):
     for name in "ab":
         world.pod(name, {GPU: 4})
     daemon.argv += EVICT
-    daemon.restart()  # plans at once, instead of after 10 s
+    daemon.restart()
     eventually(lambda: sorted(plan["state"] for plan in plans(daemon)) == states, f"the plans are {states}")
     assert eventually(lambda: [world.now(pod) for pod in lent].count(None) == limit, "the victims are gone")
 

@@ -8,7 +8,7 @@ import (
 	"shikiri.dev/e2e/gpu"
 )
 
-// Reclaim looks for victims every 10 s.
+// Reclaim looks for victims at least every 10 s.
 const oneReclaimRound = 12 * time.Second
 
 // The lender is at its ceiling, and its pod stays Terminating on a node that has failed. Borrowers fill the others.
