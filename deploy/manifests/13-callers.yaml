@@ -25,6 +25,8 @@ rules:
 - apiGroups: [shikiri.dev]
   resources: ["*"]
   verbs: ["*"]
+- nonResourceURLs: [/metrics]
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

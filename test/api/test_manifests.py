@@ -94,6 +94,12 @@ def test_roles_for_people_are_explained_and_nobodys():
         assert name == "shikiri-connect" or groups <= {"shikiri.dev"}
 
 
+@pytest.mark.parametrize("name", ["shikiri-admin", "shikiri-auditor"])
+def test_who_may_read_everything_may_read_the_metrics(name):
+    """doctor needs them."""
+    assert {"nonResourceURLs": ["/metrics"], "verbs": ["get"]} in one(MANIFESTS, "ClusterRole", name)["rules"]
+
+
 def test_who_connects_may_do_what_shikirictl_does():
     """kubectl asks for a port by GET, or by POST where that isn't taken."""
     assert grants(one(MANIFESTS, "ClusterRole", "shikiri-connect")) == (
