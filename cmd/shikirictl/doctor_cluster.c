@@ -402,7 +402,7 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"ResourcesRejected", DOCTOR_WARNING, check_rejected,
      "`kubectl get shikiri -o wide` shows why; correct the resource or what it conflicts with"},
     {"LimitIneffective", DOCTOR_WARNING, check_limits,
-     "correct the unit (`" CLI_NAME
+     "correct the name or the unit (`" CLI_NAME
      " get nodes` lists models and resources), or add the price to the policy"},
     {"LendersWait", DOCTOR_NOTE, check_lenders,
      "set the chart's reclaim value to evict, or lower lendable"},

@@ -102,6 +102,17 @@ void shk_owners_note_files(struct shk_step *step, const struct shk_apply_input *
 	}
 }
 
+static const char *hint_for(const struct shk_edition *edition, const struct shk_change *change)
+{
+	const struct shk_document *current =
+	    shk_documents_object_find(edition->documents, change->kind, change->name);
+
+	if (!current || current->kind != SHK_DOCUMENT_TENANT || !current->tenant.suspended)
+		return "";
+	return "; if the resource was deleted, the tenant is suspended until its pods end or the "
+	       "resource is created again";
+}
+
 bool shk_owners_refuse(const struct shk_edition *edition, const struct shk_changes *changes,
 		       struct shk_command *command)
 {
@@ -112,10 +123,11 @@ bool shk_owners_refuse(const struct shk_edition *edition, const struct shk_chang
 		    !shk_owners_find(&edition->owners, change->kind, change->name))
 			continue;
 		shk_command_fail(command, SHK_E_CONFLICT,
-				 "%s \"%s\" is owned by a custom resource: use kubectl %s %s %s",
+				 "%s \"%s\" is owned by a custom resource: use kubectl %s %s %s%s",
 				 shk_document_kind_name(change->kind), change->name,
 				 change->document ? "edit" : "delete",
-				 shk_document_crd_name(change->kind), change->name);
+				 shk_document_crd_name(change->kind), change->name,
+				 hint_for(edition, change));
 		return true;
 	}
 	return false;

@@ -55,7 +55,7 @@ struct reader {
 	const struct shk_map *seen_earlier;
 	size_t n_objects;
 	const char *warning;    /* in keys */
-	const char *unreadable; /* about the first such storage object or resource; in keys */
+	const char *unreadable; /* about the first such storage object, and resources; in keys */
 };
 
 /* What an object says about itself. For a list, item_kind is what its items are unless they say
@@ -288,10 +288,11 @@ static enum shk_status add_document(struct reader *r, const struct spot *spot, c
 	struct shk_document item;
 	const char *fault = custom_resource_read(spot->arena, tree, &item);
 
-	if (fault && !r->unreadable)
-		r->unreadable =
-		    shk_arena_printf(&r->keys, "skipped %s %s: %s", member_text(tree, "kind"),
-				     text_clip(&r->keys, custom_resource_name(tree)), fault);
+	if (fault && shk_sv(r->unreadable).len <= MAX_WARNING_BYTES)
+		r->unreadable = shk_arena_printf(
+		    &r->keys, "%s%sskipped %s %s: %s", r->unreadable ? r->unreadable : "",
+		    r->unreadable ? "; " : "", member_text(tree, "kind"),
+		    text_clip(&r->keys, custom_resource_name(tree)), fault);
 	if (fault)
 		return SHK_OK;
 	memcpy(pile_push(&r->piles[KIND_DOCUMENT], sizeof item), &item, sizeof item);

@@ -195,6 +195,7 @@ def test_a_deleted_tenant_goes_when_its_pods_have_ended(world):
     daemon.start()
     assert spec_of(daemon, "idle") is None
     assert set(daemon.verdicts(world.aside("new")).values()) == {"TenantSuspended"}
+    assert "or the resource is created again" in apply(daemon, resource("vision")).text
     world.api.kubelet.terminate("vision-train", "runs")
     wait_spec(daemon, "vision", None)
 
@@ -336,4 +337,4 @@ def test_a_snapshot_may_hold_resources(tmp_path):
     for name in ("snapshot.json", "snapshot.yaml"):
         result = ctl("dry-run", "-f", "-", "--snapshot", tmp_path / name, stdin=json.dumps(shapes.pod("p", {live.GPU: 2}, "vision-train")))
         assert "QuotaCeiling" in result.out
-        assert "skipped Tenant rival: its condition Ready is False" in result.err
+        assert "skipped Tenant rival: its condition Ready is False; skipped Tenant bad: /spec/weight" in result.err
