@@ -373,7 +373,7 @@ static bool could_share(int at)
 			continue;
 		layout_copy(&layout, &sample.layout);
 		layout.items[i].is_victim = true;
-		if (fits_outside(&layout, entry, find_taken(at, true), 0))
+		if (fits_outside(&layout, entry, find_taken(at, true) | ~bit(victim->node), 0))
 			return true;
 	}
 	return false;
