@@ -360,6 +360,9 @@ static void check_need(struct pod *pod, int node, const struct candidate *plan,
 	    is_grouped(victim->spec) || !is_calm_since(world.now_ms) || has_freed_lately())
 		return;
 	layout_now(&layout, true);
+	/* The other victims may free borrowable quota for another node, but a plan has one node. */
+	if (!entry_fits(&layout, &entry, SURELY))
+		layout.closed |= ~bit(node);
 	for (int i = 0; i < plan->n; i++) {
 		if (plan->victims[i] != victim)
 			layout_without(&layout, plan->victims[i]);
