@@ -183,15 +183,49 @@ static bool is_intricate(const struct workload_spec *spec)
 				    spec->first_selector);
 }
 
+static int entry_charge(const struct entry *entry)
+{
+	int sum = 0;
+
+	for (int i = 0; i < entry->n; i++)
+		sum += plain_charge(entry->pods[i]);
+	return sum;
+}
+
+static bool exceeds_subtenant(const struct entry *entry)
+{
+	return entry_charge(entry) > subtenant_headroom(&sample.layout, entry->spec);
+}
+
 static bool may_keep_quota(int at, const struct entry *from)
 {
 	const struct entry *entry = &sample.entries[at];
 
 	if (sample.promised[at])
 		return true;
+	if (exceeds_subtenant(entry) && !entry->has_started &&
+	    !(from->pods[0]->is_gated && !entry->pods[0]->is_gated))
+		return false;
 	return (sample.is_possible[at] || (from->pods[0]->is_gated && !entry->pods[0]->is_gated &&
 					   is_intricate(entry->spec))) &&
 	       !fits_outside(&sample.layout, entry, find_taken(at, false), 0);
+}
+
+/* A subtenant's quota is used in advance only by promised and by ungated pods. */
+static bool shares_subtenant_quota(int at)
+{
+	const struct entry *entry = &sample.entries[at];
+	int wanted = entry_charge(entry);
+
+	for (int i = 0; i < sample.n; i++) {
+		const struct entry *other = &sample.entries[i];
+
+		if (i != at && share_subtenant(other->spec, entry->spec) &&
+		    (sample.promised[i] || (entry->pods[0]->is_gated && !other->pods[0]->is_gated &&
+					    may_keep_quota(i, entry))))
+			wanted += entry_charge(other);
+	}
+	return wanted > subtenant_headroom(&sample.layout, entry->spec);
 }
 
 /* Whether the tenant's other entries, which lack room or quota now, may need its quota. */
@@ -215,7 +249,7 @@ static bool shares_quota(int at)
 			(guarantee > 0 ? guarantee : limit_ceiling(tenant, k)))
 			return true;
 	}
-	return false;
+	return shares_subtenant_quota(at);
 }
 
 /* --- nothing waits that could start ----------------------------------------------------------- */
@@ -343,7 +377,8 @@ static bool is_first_of_tenant(int at)
 
 		if (i != at && other->spec->tenant == entry->spec->tenant &&
 		    sample.is_possible[i] &&
-		    (other->spec->priority > entry->spec->priority || other->has_started ||
+		    (other->spec->priority > entry->spec->priority ||
+		     !share_subtenant(other->spec, entry->spec) || other->has_started ||
 		     other->reserved || sample.promised[i] ||
 		     other->created_ms / SECOND <= entry->created_ms / SECOND))
 			return false;
@@ -426,7 +461,7 @@ static void check_starvation(int at)
 	bool could_preempt = is_owed && entry->n == 1 && entry->spec->priority > 0 &&
 			     !find_taken(at, true) && fits_after(at, may_be_preempted, 0, 0) &&
 			     fits_outside(&sample.layout, entry, 0, ONLY_QUOTA);
-	bool could_outwait = is_known && is_first_of_tenant(at) &&
+	bool could_outwait = is_known && !exceeds_subtenant(entry) && is_first_of_tenant(at) &&
 			     fits_after(at, ends_by_itself, 0, COVERED) &&
 			     (fits_outside(&sample.layout, entry, 0, COVERED | ONLY_QUOTA) ||
 			      !entry_fits(&sample.layout, entry, ONLY_QUOTA));

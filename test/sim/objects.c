@@ -82,6 +82,8 @@ static void put_metadata(struct shk_buf *out, const struct pod *pod)
 		put_group_labels(out, pod);
 	else if (is_grouped(spec) && (spec->grouping == BY_LABEL || spec->controller == BARE_PODS))
 		put(out, ",'shikiri.dev/pod-group':'w%d'", pod->workload);
+	if (spec->user)
+		put(out, ",'user':'u%d'", spec->user);
 	put(out, "},'annotations':{%s", pod->annotations);
 	if (is_inferred(spec))
 		put_group_annotations(out, pod);
@@ -466,6 +468,21 @@ static void put_limit(struct shk_buf *out, const struct limit_spec *limit)
 		put(out, "'ceiling':'unlimited'},");
 }
 
+static void put_subtenants(struct shk_buf *out, const struct tenant_spec *spec)
+{
+	if (spec->division == UNDIVIDED)
+		return;
+	put(out, "'subtenants':{");
+	if (spec->subtenant_ceiling)
+		put(out, "'default':{'quota':{'gpuEquivalents':{'ceiling':%d}}},",
+		    spec->subtenant_ceiling);
+	if (spec->first_user_ceiling && spec->division == BY_USER)
+		put(out, "'overrides':{'u1':{'quota':{'gpuEquivalents':{'ceiling':%d}}}},",
+		    spec->first_user_ceiling);
+	put(out, "%s",
+	    spec->division == BY_USER ? "'byLabel':'user'}," : "'by':'namespace','isolate':true},");
+}
+
 static void put_tenant(struct shk_buf *out, int index)
 {
 	static const char *const levels[] = {"mig", "card", "node"};
@@ -475,6 +492,7 @@ static void put_tenant(struct shk_buf *out, int index)
 	begin_document(out, "Tenant", "t", index);
 	if (spec->extra_weight)
 		put(out, "'weight':%d,", 1 + spec->extra_weight);
+	put_subtenants(out, spec);
 	put(out, "'namespaces':['t%d'],'trustDomain':'d%d','isolation':'%s','quota':{", index,
 	    spec->joins_first_domain ? 0 : index, levels[spec->isolation]);
 	for (int k = 0; k < MAX_LIMITS; k++) {

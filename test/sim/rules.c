@@ -250,6 +250,8 @@ enum obstacle find_obstacle(const struct layout *layout, const struct pod *pod, 
 
 static int domain_of(const struct pod *pod)
 {
+	if (world.scene->tenants[pod->spec->tenant].division == ISOLATED)
+		return MAX_TENANTS + pod->spec->tenant;
 	return world.scene->tenants[pod->spec->tenant].joins_first_domain ? 0 : pod->spec->tenant;
 }
 
@@ -364,9 +366,33 @@ static struct tally tally_limits(const struct layout *layout, const struct pod *
 	return tally;
 }
 
+bool share_subtenant(const struct workload_spec *a, const struct workload_spec *b)
+{
+	return a->tenant == b->tenant &&
+	       (world.scene->tenants[a->tenant].division != BY_USER || a->user == b->user);
+}
+
+int subtenant_headroom(const struct layout *layout, const struct workload_spec *spec)
+{
+	const struct tenant_spec *tenant = &world.scene->tenants[spec->tenant];
+	bool has_override =
+	    tenant->division == BY_USER && spec->user == 1 && tenant->first_user_ceiling;
+	int left = PARTS * (has_override ? tenant->first_user_ceiling : tenant->subtenant_ceiling);
+
+	if (tenant->division == UNDIVIDED || left == 0)
+		return INT_MAX;
+	for (const struct occupant *item = layout->items; item < layout->items + layout->n;
+	     item++) {
+		if (item->is_charged && !item->is_victim && share_subtenant(item->pod->spec, spec))
+			left -= plain_charge(item->pod);
+	}
+	return later(0, left);
+}
+
 bool is_within_ceilings(const struct layout *layout, const struct pod *pod, int node)
 {
-	return tally_limits(layout, pod, node, limit_ceiling).exceeded == 0;
+	return tally_limits(layout, pod, node, limit_ceiling).exceeded == 0 &&
+	       plain_charge(pod) <= subtenant_headroom(layout, pod->spec);
 }
 
 bool is_surely_covered(const struct layout *layout, const struct pod *pod, int node)

@@ -88,6 +88,10 @@ int plain_charge(const struct pod *pod); /* in GPU-equivalents */
 int limit_usage(const struct layout *layout, int tenant, int limit);
 int limit_guarantee(int tenant, int limit); /* -1: none */
 int limit_ceiling(int tenant, int limit);   /* INT_MAX: none */
+bool share_subtenant(const struct workload_spec *a, const struct workload_spec *b);
+/* What its subtenant's ceiling leaves, in GPU-equivalents; INT_MAX without one. */
+int subtenant_headroom(const struct layout *layout, const struct workload_spec *spec);
+/* The tenant's and the subtenant's. */
 bool is_within_ceilings(const struct layout *layout, const struct pod *pod, int node);
 /* By all guarantees that apply, or by at least one. */
 bool is_surely_covered(const struct layout *layout, const struct pod *pod, int node);

@@ -137,6 +137,7 @@ static bool has_elder(const struct entry *entry)
 	for (const struct entry *other = entries; other < entries + n_entries; other++) {
 		if (other != entry && other->spec->tenant == entry->spec->tenant &&
 		    (other->spec->priority > entry->spec->priority ||
+		     !share_subtenant(other->spec, entry->spec) ||
 		     other->created_ms / SECOND <= entry->created_ms / SECOND))
 			return true;
 	}
@@ -255,7 +256,7 @@ void check_bind(const struct pod *pod, int node)
 	if (!may_use_node(pod->spec->tenant, node))
 		violate("node-pool", pod, "may not use n%d", node);
 	if (is_calm_since(world.now_ms) && !is_within_ceilings(&layout, pod, node))
-		violate("ceiling", pod, "exceeds its tenant's ceiling on n%d", node);
+		violate("ceiling", pod, "exceeds a ceiling on n%d", node);
 	if (is_calm_since(world.now_ms) && !is_covered)
 		check_kept(pod, node, &layout);
 	if (is_calm_since(world.now_ms) && !has_claim_to_capacity(pod)) {

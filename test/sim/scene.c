@@ -322,6 +322,24 @@ static void add_rivals(struct generator *g)
 	}
 }
 
+#define SUBTENANT_DRAWS 420000 /* likewise */
+
+static void add_subtenants(struct generator *g)
+{
+	g->n_draws = SUBTENANT_DRAWS;
+	if (between(g, 0, 7) != 0)
+		return;
+	for (int i = 0; i < g->n_tenants; i++) {
+		struct tenant_spec *tenant = &g->scene->tenants[i];
+
+		tenant->division = PICK(g, BY_USER, BY_USER, BY_USER, ISOLATED);
+		tenant->subtenant_ceiling = PICK(g, 0, 1, 2, 2, g->node_gpus, g->node_gpus);
+		tenant->first_user_ceiling = PICK(g, 0, 0, 1, 2 * g->node_gpus);
+	}
+	for (int i = 0; i < MAX_WORKLOADS; i++)
+		g->scene->workloads[i].user = g->scene->workloads[i].exists ? between(g, 0, 2) : 0;
+}
+
 void scene_generate(int seed, struct scene *ret_scene)
 {
 	struct generator generator = {.scene = ret_scene};
@@ -344,4 +362,5 @@ void scene_generate(int seed, struct scene *ret_scene)
 	add_backfill(g);
 	add_rivals(g);
 	scene_infer_groups(ret_scene);
+	add_subtenants(g);
 }

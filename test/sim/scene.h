@@ -26,6 +26,7 @@ enum isolation { LEVEL_MIG, LEVEL_CARD, LEVEL_NODE };
 enum controller { BARE_PODS, JOB, DEPLOYMENT, STATEFUL_SET, STREAM };
 enum grouping { NO_GROUP, BY_CONTROLLER, BY_LABEL, AS_REPLICA, AS_JOB_SET };
 enum topology { NO_TOPOLOGY, BY_ZONE, BY_HOST };
+enum division { UNDIVIDED, BY_USER, ISOLATED }; /* the last: by namespace, of which it has one */
 enum selector { ANY_NODE, IN_ZONE_A, IN_ZONE_B, ON_H100, ON_A100, MISTYPED };
 
 enum volume {
@@ -82,6 +83,9 @@ struct tenant_spec {
 	int isolation;
 	int is_barred_from_pool;
 	int extra_weight; /* besides 1 */
+	int division;
+	int subtenant_ceiling;  /* in GPU-equivalents; 0: none */
+	int first_user_ceiling; /* an override, if not 0 */
 	struct limit_spec limits[MAX_LIMITS];
 };
 
@@ -118,6 +122,7 @@ struct workload_spec {
 	int hangs;            /* its pods never finish terminating */
 	int is_collected;     /* Succeeded pods are deleted */
 	int has_refused_resize;
+	int user; /* 0: its pods have no such label */
 };
 
 struct fault_spec {

@@ -24,6 +24,7 @@ struct field {
 
 static const char *const hardware[] = {"H100", "A100", "H100_1G", "H100_3G", "L40S_SHARED"};
 static const char *const levels[] = {"LEVEL_MIG", "LEVEL_CARD", "LEVEL_NODE"};
+static const char *const divisions[] = {"UNDIVIDED", "BY_USER", "ISOLATED"};
 static const char *const units[] = {"EQUIVALENTS", "COMPUTE_SLICES", "UNIT_GPU", "UNIT_1G",
 				    "UNIT_3G"};
 static const char *const models[] = {"ANY_MODEL", "MODEL_H100", "MODEL_A100", "MODEL_L40S"};
@@ -65,6 +66,9 @@ static const struct field tenant_fields[] = {
     FIELD(tenant_spec, isolation, NUMBER, levels),
     FIELD(tenant_spec, is_barred_from_pool, NUMBER, NULL),
     FIELD(tenant_spec, extra_weight, NUMBER, NULL),
+    FIELD(tenant_spec, division, NUMBER, divisions),
+    FIELD(tenant_spec, subtenant_ceiling, NUMBER, NULL),
+    FIELD(tenant_spec, first_user_ceiling, NUMBER, NULL),
     {0},
 };
 
@@ -112,6 +116,7 @@ static const struct field workload_fields[] = {
     FIELD(workload_spec, hangs, NUMBER, NULL),
     FIELD(workload_spec, is_collected, NUMBER, NULL),
     FIELD(workload_spec, has_refused_resize, NUMBER, NULL),
+    FIELD(workload_spec, user, NUMBER, NULL),
     {0},
 };
 
