@@ -98,7 +98,8 @@ function card(tenant, quota, colours) {
     h("h2", {}, h("span", { class: "swatch held", "aria-hidden": "true" }), name,
       h("span", { class: "quiet" }, tenant.spec.displayName ?? ""),
       tenant.spec.suspended && h("span", { class: "trouble" }, "suspended")),
-    h("p", { class: "quiet" }, `Trust domain ${tenant.spec.trustDomain ?? name} · ` +
+    h("p", { class: "quiet" }, (tenant.spec.subtenants?.isolate ? "A trust domain for each namespace · "
+      : `Trust domain ${tenant.spec.trustDomain ?? name} · `) +
       `${count(tenant.status.allocations, "pod")} with GPUs`),
     fairShare && h("p", { class: "quiet" },
       `Weight ${fairShare.weight} · share ${precise(fairShare.share)} (the smallest goes first)`),
@@ -113,7 +114,8 @@ function card(tenant, quota, colours) {
 
 const MOST_SUBTENANTS = 50;
 
-const ceilings = ({ spec, status }) => Object.entries(spec.quota ?? {}).filter(([, limit]) => isLimited(limit))
+const ceilings = ({ spec, status }) => Object.entries(spec.quota ?? {})
+  .filter(([, limit]) => isLimited(limit))
   .map(([name, limit]) => `${unit(name)}: ${precise(status.used[name] ?? 0)} of ${precise(limit.ceiling)}`);
 
 const spent = ({ budget }) => Object.keys(BUDGETS).filter((name) => budget?.[name])
@@ -122,7 +124,8 @@ const spent = ({ budget }) => Object.keys(BUDGETS).filter((name) => budget?.[nam
 const subtenantRow = (item) => ({
   key: item.subtenant,
   cells: [item.subtenant, precise(item.status.used.gpuEquivalents), ceilings(item).join(", ") || "none",
-    spent(item.status).join(", ") || "none", item.status.fairShare.weight, precise(item.status.fairShare.share)],
+    spent(item.status).join(", ") || "none", item.status.fairShare.weight,
+    precise(item.status.fairShare.share)],
 });
 
 const subtenants = ({ items }) => [...groupBy(items, (item) => item.tenant)].map(([tenant, all]) =>

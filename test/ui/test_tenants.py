@@ -1,12 +1,16 @@
 """Tenants: what each may use, uses, borrows and lends."""
+import json
 import re
 
 import pytest
 from playwright.sync_api import expect
 
+import harness
+import shapes
 import sight
 from clusters import told
 from test_cli import ctl
+from test_subtenants import ONE_GPU, USER, course, pod
 
 each_cluster = pytest.mark.parametrize("cluster", ["example", "strained"], indirect=True)
 
@@ -106,3 +110,18 @@ def test_limits_change_by_their_commands(window, cluster):
         program, *words = sight.copied(page, page.get_by_role("button", name="Copy: ").nth(number))
         done = ctl(*words, "--dry-run", server=cluster.admin.url)
         assert (program, done.status) == ("shikirictl", 0) and "updated (dry run)" in done.out, (words, done)
+
+
+@pytest.fixture
+def divided(tmp_path):
+    pods = [pod("a", user="ann", nodeName="n"), pod("b", gpus=2, user="bob", nodeName="n")]
+    tenant = course(byLabel=USER, default=ONE_GPU, overrides={"ann": {"budget": {"gpuHours": 999, "period": "week"}}})
+    with harness.Daemon(tmp_path, [shapes.cards("n"), *pods], json.dumps(tenant)) as daemon:
+        yield daemon
+
+
+def test_subtenants_are_listed_by_share(divided, window):
+    page = window(divided, "tenants")
+    expect(page.get_by_role("region", name="Subtenants of course")).to_be_visible()
+    assert [row[:5] for row in sight.table(page, "Subtenants of course")][-2:] == [
+        ["bob", "2", "GPUs: 2 of 1", "none", "1"], ["ann", "1", "GPUs: 1 of 1", "0 % of the GPU hours", "1"]]
