@@ -193,6 +193,8 @@ def test_the_daemon_loads_tenants_documents_and_every_policy_field(tmp_path):
     documents = list(yaml.safe_load_all((harness.ROOT / "deploy/example/tenants.yaml").read_text()))
     tenants = {d["metadata"]["name"]: d["spec"] for d in documents if d["kind"] == "Tenant"}
     tenants["no"] = {"displayName": 'a: "b" {{ c }} #', "namespaces": ["007"], "maxPriority": 1000000000}
+    tenants["no"]["subtenants"] = {"byLabel": "user", "default": {"quota": {"gpuEquivalents": {"ceiling": "1"}}},
+                                   "overrides": {"staff": {"quota": {}, "budget": {}}}}
     policy = yaml.safe_load((harness.ROOT / "policies/default.yaml").read_text())["spec"]
     daemon = start_daemon(render(tenants=tenants | {"removed": None}, policy=policy,
                                  documents=[d for d in documents if d["kind"] != "Tenant"]), tmp_path)

@@ -5,7 +5,9 @@ import pytest
 import shapes
 from harness import API, problem
 from live import GPU, World, eventually
+from postgres import Postgres
 from test_callers import bearer, write_tokens
+from test_live_failover import LEASE, SHORT, serving
 from test_live_quota_gate import GATE
 from test_node_pools import apply, cli, document, ledger_flags, stream  # noqa: F401 (a fixture)
 
@@ -179,6 +181,24 @@ def test_a_label_is_read_at_bind_and_usage_survives_a_restart(ledger_flags: list
     rows = cli(daemon, "usage", "--by", "subtenant", "-n", "hub", "-o", "csv").out.splitlines()
     assert [row.split(",")[:2] for row in rows[1:3]] == [["course", "ann"], ["course", "bob"]]
     assert get(daemon, "/ledger/verify")["findings"] == []
+
+
+def test_the_next_leader_knows_ceilings_and_budgets(world: World) -> None:
+    world.api.create_all([shapes.cards("n"), *map(shapes.namespace, ("ann", "bob", "hub"))])
+    tenant = course(default=ONE_GPU, overrides={"ann": {"budget": {"gpuHours": "0.0002", "period": "month"}}})
+    later = [world.aside("later", ns=ns) for ns in ("ann", "bob", "hub")]
+    with Postgres() as server:
+        flags = ["--ledger", server.database(), *LEASE]
+        first = serving(world.daemon(documents=stream(tenant), args=flags).start())
+        second = world.daemon(documents=stream(tenant), args=[*flags, *SHORT]).start()
+        ended, running = world.aside("ended", ns="ann"), world.aside("running", ns="bob")
+        assert [first.bind(ended, "n"), first.bind(running, "n")] == ["", ""]
+        eventually(lambda: subtenants(first)["ann"]["status"]["budget"]["gpuHours"]["percent"] >= 100, "the budget is spent")
+        world.api.kubelet.set_phase("ann", "ended", "Succeeded")
+        first.wait_state(ended, "")
+        first.stop()
+        assert [serving(second).bind(one, "n") for one in later] == ["BudgetSpent", "QuotaCeiling", ""]
+        second.stop()
 
 
 def test_the_quota_gate_holds_only_the_subtenant_that_is_at_its_limit(world: World) -> None:
