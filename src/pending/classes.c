@@ -5,7 +5,6 @@
 
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/peers.h"
-#include "shikiri/core/subtenants.h"
 
 #define DECISION_WORK 32 /* the fixed cost of a decision, in node checks */
 /* Beyond these, kube-scheduler alone finds out that a pod is repelled. */
@@ -145,7 +144,7 @@ static struct pod_class *find_or_add(struct planning *p, struct shk_buf *key,
 
 struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim)
 {
-	const struct shk_tenant *subtenant = shk_planning_subtenant(p, claim->pod);
+	const char *subtenant = shk_subtenants_class_key(p, claim->pod);
 	const struct shk_edition *edition = p->input->edition;
 	const struct shk_pod *pod = claim->pod;
 	bool with_labels = is_repelled(p, pod);
@@ -156,8 +155,8 @@ struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *cla
 
 	put_number(&key, with_labels);
 	shk_pending_class_key(claim, with_labels, &key);
-	if (subtenant && shk_subtenant_has_limits(subtenant))
-		put_text(&key, subtenant->name);
+	if (subtenant)
+		put_text(&key, subtenant);
 	if (shk_edition_bar(edition, pod->uid) || shk_edition_nomination(edition, pod->uid))
 		shk_buf_printf(&key, "|%s", pod->uid);
 	return find_or_add(p, &key, &template);

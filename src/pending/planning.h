@@ -197,7 +197,8 @@ struct planning {
 	struct shk_limits **subtenant_limits; /* by member, with the entitled so far; or NULL */
 	struct shk_limits **subtenant_list;   /* each of those once, by its number */
 	struct shk_map subtenant_numbers;
-	bool has_subtenants; /* any tenant */
+	struct shk_map busy_subtenants; /* those with several Pending pods */
+	bool has_subtenants;            /* any tenant */
 	int64_t reserved_parts;
 	bool has_reserving; /* an entry that is no partly bound group */
 };
@@ -238,8 +239,8 @@ void shk_order_number(struct planning *p);
 void shk_subtenants_begin(struct planning *p);
 /* After that, and before anything points to an entry: it moves them within each tenant. */
 void shk_subtenants_order(struct planning *p);
-/* Or NULL. */
-const struct shk_tenant *shk_planning_subtenant(struct planning *p, const struct shk_pod *pod);
+/* Equal for pods whose subtenants' limits treat them alike. NULL: the pod has no such limits. */
+const char *shk_subtenants_class_key(struct planning *p, const struct shk_pod *pod);
 /* These three are about the ceilings of the members' subtenants. */
 void shk_member_count(const struct planning *p, const struct shk_member *member,
 		      struct shk_alloc charge, int sign);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "shikiri/core/subtenants.h"
+#include "shikiri/pending/list.h"
 #include "subtenant_shares.h"
 
 static bool has_subtenants(const struct shk_documents *documents)
@@ -17,13 +18,45 @@ static bool has_subtenants(const struct shk_documents *documents)
 
 void shk_subtenants_begin(struct planning *p)
 {
+	struct shk_pending_list pending = {.n = 0};
+	struct shk_map seen;
+
 	p->has_subtenants = has_subtenants(p->view->tenancy->documents);
 	shk_map_init(&p->subtenant_numbers, &p->arena, 0);
+	shk_map_init(&p->busy_subtenants, &p->arena, 0);
+	shk_map_init(&seen, &p->arena, 0);
+	if (p->has_subtenants)
+		pending = shk_pending_list(p->input->edition, &p->arena);
+	for (size_t i = 0; i < pending.n; i++) {
+		const struct shk_tenant *subtenant =
+		    shk_pod_identify(p->view, &pending.items[i]->pod, &p->arena).subtenant;
+
+		if (subtenant && !shk_map_add(&seen, subtenant->name, 0))
+			(void)shk_map_number(&p->busy_subtenants, subtenant->name);
+	}
 }
 
-const struct shk_tenant *shk_planning_subtenant(struct planning *p, const struct shk_pod *pod)
+/* Its limits are the default's and unused, and only its one Pending pod can change that. */
+static bool is_untouched(const struct planning *p, const struct shk_identity *identity)
 {
-	return p->has_subtenants ? shk_pod_identify(p->view, pod, &p->arena).subtenant : NULL;
+	const char *name = identity->subtenant->name;
+	const struct shk_books_tenant *found =
+	    shk_books_tenant(shk_books_of(p->view->books, name), name);
+
+	return (!found || found->n_allocs == 0) && !shk_map_find(&p->busy_subtenants, name, NULL) &&
+	       !shk_subtenant_override(identity->tenant, shk_subtenant_short_name(name)) &&
+	       !shk_books_spent_budget(p->view->books, identity->subtenant, p->moment.now_s);
+}
+
+const char *shk_subtenants_class_key(struct planning *p, const struct shk_pod *pod)
+{
+	struct shk_identity identity = {.subtenant = NULL};
+
+	if (p->has_subtenants)
+		identity = shk_pod_identify(p->view, pod, &p->arena);
+	if (!identity.subtenant || !shk_subtenant_has_limits(identity.subtenant))
+		return NULL;
+	return is_untouched(p, &identity) ? identity.tenant_name : identity.subtenant->name;
 }
 
 /* --- ceilings --------------------------------------------------------------------------------- */

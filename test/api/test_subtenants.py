@@ -140,6 +140,14 @@ def test_pods_beyond_their_ceiling_leave_the_guarantee_to_the_others(make_daemon
     assert order(daemon) == ["a0", "b0", "a1", "a2"]
 
 
+def test_a_user_at_the_ceiling_costs_no_other_user_a_place(make_daemon):
+    """The plan examines the pods of bob and dora together, but not with those of ann and carl."""
+    waiting = [pod(name, user=name.rstrip("12"), age=30 - i) for i, name in enumerate(("ann2", "carl1", "carl2", "bob", "dora"))]
+    daemon = make_daemon([shapes.cards("n"), pod("ann1", user="ann", nodeName="n"), *waiting],
+                         stream(course(byLabel=USER, default={**ONE_GPU, "weight": 1000})))
+    assert {item["name"] for item in get(daemon, "/waiting")["items"] if item["behind"]} == {"ann2", "carl2"}
+
+
 def test_running_pods_follow_a_new_division(make_daemon):
     daemon = make_daemon([shapes.cards("n"), pod("a", "ann", 2, "carl", nodeName="n"), pod("b", "bob", 1, "carl", nodeName="n")],
                          stream(document("Tenant", "course", namespaces=["ann", "bob"])))
