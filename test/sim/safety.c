@@ -227,12 +227,14 @@ static void settle_debts(const struct pod *pod, bool is_covered)
 	}
 }
 
-/* A pod that has had others evicted may start while some of them still terminate. */
+/* shikiri may have committed another pod first, whose Binding comes later. And a pod that has had
+ * others evicted may start while some of them still terminate. */
 static void check_kept(const struct pod *pod, int node, const struct layout *now)
 {
 	struct layout layout;
 
-	layout_copy(&layout, now);
+	layout_now(&layout, false);
+	layout_without(&layout, pod);
 	for (int i = 0; i < layout.n && pod->was_served; i++)
 		layout.items[i].is_victim = layout.items[i].pod->disruption != NULL;
 	if (find_deprived(now, pod, node) >= 0 && find_deprived(&layout, pod, node) >= 0)
