@@ -313,8 +313,7 @@ static enum cli_exit run(struct cli *cli)
 
 const struct cli_verb cli_verb_set = {
     .name = "set",
-    .arguments =
-	"quota|budget|members|admins|subtenants|tenant TENANT ...",
+    .arguments = "quota|budget|members|admins|subtenants|tenant TENANT ...",
     .summary = "Set a tenant's quota, budget, members, admins, subtenants or weight",
     .more = "With --for or --until, set quota creates a Grant for the difference, which expires "
 	    "automatically. Values that you do not specify are unchanged.",

@@ -150,7 +150,7 @@ def test_a_declared_size_makes_each_replica_a_group(world, declared):
 def test_a_lone_member_is_retried_once_it_is_a_single_pod(world):
     for node in CARDS:
         world.running(node, node, {GPU: 8}, ns=NS)
-    daemon = serve(world)
+    serve(world)
     pod = create(world, "only", JOB_SET("train"), priority=1000)
     live.eventually(lambda: world.nudges(pod), "kube-scheduler gets a chance to preempt")
 
