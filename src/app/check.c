@@ -133,22 +133,23 @@ static enum shk_status check_snapshots(const struct shk_config *config, struct s
 static enum shk_status check_limits(const struct shk_config *config, struct shk_arena *arena,
 				    struct shk_buf *out, FILE *warnings)
 {
-	struct shk_config trial = *config;
-	struct shk_boot boot;
+	struct shk_config *trial = SHK_NEW(arena, struct shk_config);
+	struct shk_boot *boot = SHK_NEW(arena, struct shk_boot);
 	struct shk_error err;
 
-	trial.ledger = ":memory:";
-	trial.lease = NULL;
-	if (shk_boot(&trial, &boot, &err)) {
+	*trial = *config;
+	trial->ledger = ":memory:";
+	trial->lease = NULL;
+	if (shk_boot(trial, boot, &err)) {
 		finding(out, &err);
 		return err.status;
 	}
 
 	const struct shk_limit_check check =
-	    shk_limit_check_tenants(shk_state_view(boot.state), arena);
+	    shk_limit_check_tenants(shk_state_view(boot->state), arena);
 
 	print_warnings(warnings, check.warnings, check.n_warnings);
-	shk_boot_fini(&boot);
+	shk_boot_fini(boot);
 	return SHK_OK;
 }
 
