@@ -200,8 +200,8 @@ static void changed_schema(void **state)
 	     "trigger aaa does not match"},
 	    {"DROP TABLE meta", "table meta does not match"},
 	    {"DELETE FROM meta", "has no cluster id"},
-	    {"UPDATE meta SET schema = 7", ", the tables 7"},
-	    {"PRAGMA user_version = 9", "the header says schema 9, the tables "},
+	    {"UPDATE meta SET schema = 99", ", the tables 99"},
+	    {"PRAGMA user_version = 99", "the header says schema 99, the tables "},
 	    {"PRAGMA application_id = 0", "not a shikiri ledger"},
 	};
 	struct fixture *f = *state;
