@@ -102,6 +102,10 @@ enum cli_exit cli_read_snapshots(struct cli *cli, struct shk_cluster *cluster)
 	}
 	if (cluster->n_nodes > 0)
 		return CLI_OK;
+	if (cluster->n_documents > 0)
+		cli_say(
+		    "note: %s has a shikiri.dev/v1 %s; a file of such documents belongs in --apply",
+		    paths[0], shk_document_kind_name(cluster->documents[0].kind));
 	cli_say("error: %s: the snapshot has no nodes; create it with `kubectl get "
 		"nodes,pods,namespaces,priorityclasses,resourcequotas -A -o json`",
 		paths[0]);
