@@ -83,6 +83,8 @@ enum cli_exit cli_read_documents(struct cli *cli, const char *path,
 
 enum cli_exit cli_read_snapshots(struct cli *cli, struct shk_cluster *cluster)
 {
+	unsigned noted_kinds = 0;
+
 	size_t n = 0;
 	const char **paths = cli_values(cli, "snapshot", &n);
 
@@ -102,10 +104,14 @@ enum cli_exit cli_read_snapshots(struct cli *cli, struct shk_cluster *cluster)
 	}
 	if (cluster->n_nodes > 0)
 		return CLI_OK;
-	if (cluster->n_documents > 0)
-		cli_say(
-		    "note: %s has a shikiri.dev/v1 %s; a file of such documents belongs in --apply",
-		    paths[0], shk_document_kind_name(cluster->documents[0].kind));
+	for (size_t i = 0; i < cluster->n_documents; i++) {
+		enum shk_document_kind kind = cluster->documents[i].kind;
+
+		if (!(noted_kinds & 1U << kind))
+			cli_say("note: %s has a shikiri.dev/v1 %s, which can be given with --apply",
+				paths[0], shk_document_kind_name(kind));
+		noted_kinds |= 1U << kind;
+	}
 	cli_say("error: %s: the snapshot has no nodes; create it with `kubectl get "
 		"nodes,pods,namespaces,priorityclasses,resourcequotas -A -o json`",
 		paths[0]);
