@@ -84,7 +84,6 @@ enum cli_exit cli_read_documents(struct cli *cli, const char *path,
 enum cli_exit cli_read_snapshots(struct cli *cli, struct shk_cluster *cluster)
 {
 	unsigned noted_kinds = 0;
-
 	size_t n = 0;
 	const char **paths = cli_values(cli, "snapshot", &n);
 

@@ -62,6 +62,17 @@ static struct shk_pod_list list_ahead(const struct shk_edition *edition,
 	return ahead;
 }
 
+/* taken has the nominated nodes. Anti-affinity can reach the rest of their zones too. */
+static bool would_obstruct(const struct shk_pod *pod, struct shk_peers *peers,
+			   const struct shk_node *node, const struct shk_map *taken)
+{
+	enum shk_reason reason = node ? shk_peers_check(peers, node) : SHK_FITS;
+
+	return reason == SHK_REASON_POD_ANTI_AFFINITY ||
+	       (node && shk_map_find(taken, node->base->facts->name, NULL) &&
+		(reason != SHK_FITS || !shk_node_has_room(node, &pod->load)));
+}
+
 void shk_nominated_withhold(const struct shk_edition *edition, const struct shk_question *question,
 			    struct shk_arena *arena, bool *is_withheld)
 {
@@ -85,14 +96,7 @@ void shk_nominated_withhold(const struct shk_edition *edition, const struct shk_
 		(void)shk_map_add(&taken, nodes[i], 0);
 	}
 	peers = shk_peers_new(draft.pods, pod, arena);
-	for (size_t i = 0; i < question->n; i++) {
-		const char *name = question->candidates[i].name;
-		const struct shk_node *node = shk_view_node(&draft.view, name);
-		enum shk_reason reason = node ? shk_peers_check(peers, node) : SHK_FITS;
-
-		/* Anti-affinity can reach a whole zone. */
-		is_withheld[i] |= reason == SHK_REASON_POD_ANTI_AFFINITY ||
-				  (node && shk_map_find(&taken, name, NULL) &&
-				   (reason != SHK_FITS || !shk_node_has_room(node, &pod->load)));
-	}
+	for (size_t i = 0; i < question->n; i++)
+		is_withheld[i] |= would_obstruct(
+		    pod, peers, shk_view_node(&draft.view, question->candidates[i].name), &taken);
 }

@@ -661,6 +661,20 @@ static void put_queue(const struct shk_queue_policy *queue, const struct shk_que
 	shk_json_object_end(json);
 }
 
+static void put_reclaim(const struct shk_policy *policy, const struct shk_policy *omitted,
+			struct shk_json *json)
+{
+	shk_json_object(json, "reclaim");
+	if (!omitted || policy->reclaim_after_ms != omitted->reclaim_after_ms)
+		put_duration(policy->reclaim_after_ms, json, "after");
+	if (!omitted || policy->reclaim_fair_share != omitted->reclaim_fair_share)
+		shk_json_bool(json, "fairShare", policy->reclaim_fair_share);
+	if (!omitted || policy->reclaim_ignores_volumes != omitted->reclaim_ignores_volumes)
+		shk_json_bool(json, "ignoreVolumes", policy->reclaim_ignores_volumes);
+	shk_json_int(json, "perMinute", policy->reclaim_per_minute);
+	shk_json_object_end(json);
+}
+
 static void put_spec(const struct shk_policy *policy, const struct shk_policy *omitted,
 		     struct shk_json *json)
 {
@@ -699,15 +713,7 @@ static void put_spec(const struct shk_policy *policy, const struct shk_policy *o
 				chosen(&all_same_unit, policy->protects_same_unit));
 		shk_json_object_end(json);
 	}
-	shk_json_object(json, "reclaim");
-	if (!omitted || policy->reclaim_after_ms != omitted->reclaim_after_ms)
-		put_duration(policy->reclaim_after_ms, json, "after");
-	if (!omitted || policy->reclaim_fair_share != omitted->reclaim_fair_share)
-		shk_json_bool(json, "fairShare", policy->reclaim_fair_share);
-	if (!omitted || policy->reclaim_ignores_volumes != omitted->reclaim_ignores_volumes)
-		shk_json_bool(json, "ignoreVolumes", policy->reclaim_ignores_volumes);
-	shk_json_int(json, "perMinute", policy->reclaim_per_minute);
-	shk_json_object_end(json);
+	put_reclaim(policy, omitted, json);
 	shk_json_object(json, "resources");
 	put_texts(policy->cards, policy->n_cards, json, "cards");
 	shk_json_object_end(json);
