@@ -39,40 +39,33 @@ static bool nudge(struct shk_nudges *nudges, const struct shk_pending_plan *plan
 	return true;
 }
 
-static void tell_stalled(struct shk_nudges *nudges, const struct shk_entry *entry)
+static void warn(struct shk_nudges *nudges, const struct shk_pod *pod, const char *reason,
+		 const char *message)
 {
-	const struct shk_pod *pod = entry->members[0].pod;
-	const struct shk_member *old =
-	    nudges->told ? shk_pending_member(nudges->told, pod->uid) : NULL;
 	const struct shk_kube_request event = {
 	    .namespace_ = pod->namespace_,
 	    .name = pod->name,
 	    .uid = pod->uid,
-	    .reason = "PodGroupStalled",
-	    .message = "only some members of the pod's group were bound within queue.groupTimeout",
+	    .reason = reason,
+	    .message = message,
 	    .warning = true,
 	};
 
-	if (!old || !old->entry->is_stalled)
-		(void)shk_feed_event(nudges->feed, &event); /* a full queue drops events first */
+	(void)shk_feed_event(nudges->feed, &event); /* a full queue drops events first */
 }
 
-static void tell_fallback(struct shk_nudges *nudges, const struct shk_entry *entry)
+/* Sends an event for what has changed since the previous plan. */
+static void tell_of_group(struct shk_nudges *nudges, const struct shk_entry *entry)
 {
 	const struct shk_pod *pod = entry->members[0].pod;
 	const struct shk_member *old =
 	    nudges->told ? shk_pending_member(nudges->told, pod->uid) : NULL;
-	const struct shk_kube_request event = {
-	    .namespace_ = pod->namespace_,
-	    .name = pod->name,
-	    .uid = pod->uid,
-	    .reason = "PodGroupSplit",
-	    .message = shk_group_fallback_text(entry->fallback),
-	    .warning = true,
-	};
 
-	if (!old || old->entry->fallback != entry->fallback)
-		(void)shk_feed_event(nudges->feed, &event);
+	if (entry->is_stalled && (!old || !old->entry->is_stalled))
+		warn(nudges, pod, "PodGroupStalled",
+		     "only some members of the pod's group were bound within queue.groupTimeout");
+	if (entry->fallback && (!old || old->entry->fallback != entry->fallback))
+		warn(nudges, pod, "PodGroupSplit", shk_group_fallback_text(entry->fallback));
 }
 
 int64_t shk_nudges_send(struct shk_nudges *nudges, const struct shk_pending_plan *plan)
@@ -85,10 +78,8 @@ int64_t shk_nudges_send(struct shk_nudges *nudges, const struct shk_pending_plan
 	for (size_t i = 0; i < plan->n_entries; i++) {
 		const struct shk_entry *entry = plan->entries[i];
 
-		if (entry->is_stalled)
-			tell_stalled(nudges, entry);
-		if (entry->fallback)
-			tell_fallback(nudges, entry);
+		if (entry->is_stalled || entry->fallback)
+			tell_of_group(nudges, entry);
 		for (const struct shk_member *member = entry->members;
 		     member < entry->members + entry->n_members && !has_rest; member++) {
 			if (!member->needs_nudge ||
