@@ -74,6 +74,7 @@ func (f *Fleet) see(ctx context.Context, pod *kube.Pod, gone bool) {
 		r.gone.happen()
 		delete(f.runs, pod.Metadata.UID)
 	case pod.Metadata.DeletionTimestamp != nil && graceful(pod):
+		r.stopTime.Store(int64(duration(pod, StopTime)))
 		r.deletion.happen()
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"shikiri.dev/e2e/kube"
@@ -15,9 +16,10 @@ type run struct {
 	fleet    *Fleet
 	machine  *machine
 	pod      *kube.Pod
-	deletion signal    // somebody asked for the pod's deletion
-	gone     signal    // the pod is out of the API
-	stopsAt  time.Time // when a deletion that is under way ends the containers
+	deletion signal       // somebody asked for the pod's deletion
+	gone     signal       // the pod is out of the API
+	stopTime atomic.Int64 // a time.Duration, from the pod as it was when it was deleted
+	stopsAt  time.Time    // when a deletion that is under way ends the containers
 }
 
 // signal is something that happens once.
@@ -53,7 +55,7 @@ func (r *run) live(ctx context.Context) {
 		r.bury(ctx)
 		return
 	}
-	r.report(ctx, running(r.duration(Age, 0)))
+	r.report(ctx, running(duration(r.pod, Age)))
 	if !r.work(ctx) {
 		// Force-deleted. kubelet forgets the devices as soon as it hears of that, but does not shorten a
 		// termination that is under way. Nobody sees the containers end.
@@ -75,7 +77,7 @@ func (r *run) live(ctx context.Context) {
 // vanished from under them.
 func (r *run) work(ctx context.Context) bool {
 	var done <-chan time.Time
-	if length := r.duration(RunFor, 0); length > 0 {
+	if length := duration(r.pod, RunFor); length > 0 {
 		done = time.After(length)
 	}
 	select {
@@ -87,7 +89,7 @@ func (r *run) work(ctx context.Context) bool {
 	case <-ctx.Done():
 		return false
 	}
-	r.stopsAt = time.Now().Add(min(r.duration(StopTime, 0), r.grace()))
+	r.stopsAt = time.Now().Add(min(time.Duration(r.stopTime.Load()), r.grace()))
 	select {
 	case <-time.After(time.Until(r.stopsAt)):
 		return true
@@ -155,11 +157,11 @@ func (r *run) grace() time.Duration {
 	return defaultGrace
 }
 
-func (r *run) duration(annotation string, otherwise time.Duration) time.Duration {
-	if d, err := time.ParseDuration(r.pod.Metadata.Annotations[annotation]); err == nil {
+func duration(pod *kube.Pod, annotation string) time.Duration {
+	if d, err := time.ParseDuration(pod.Metadata.Annotations[annotation]); err == nil {
 		return d
 	}
-	return otherwise
+	return 0
 }
 
 func sleep(ctx context.Context, d time.Duration) {

@@ -42,11 +42,20 @@ func (o operator) read(b *bed.Bed, pattern string) (objects []object) {
 	return objects
 }
 
+// readYAML reads YAML files, and the YAML blocks of Markdown files.
 func readYAML(b *bed.Bed, files ...string) (objects []object) {
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		b.Must(err)
-		objects = append(objects, parseYAML(b, string(text))...)
+		if filepath.Ext(file) != ".md" {
+			objects = append(objects, parseYAML(b, string(text))...)
+			continue
+		}
+		for _, block := range fence.FindAllStringSubmatch(string(text), -1) {
+			if block[1] == "yaml" {
+				objects = append(objects, parseYAML(b, block[3])...)
+			}
+		}
 	}
 	return objects
 }

@@ -10,11 +10,13 @@ import (
 	"shikiri.dev/e2e/bed"
 	"shikiri.dev/e2e/gpu"
 	"shikiri.dev/e2e/kube"
+	"shikiri.dev/e2e/kubelet"
 )
 
 const lwsExample = "docs/examples/sglang/lws.yaml"
 
-// TestOperators submits jobs that declare no group. Each group has two pods of one GPU, and the cluster has three GPUs.
+// TestOperators submits each project's own example, which declares no group.
+// Each group has two pods of one GPU, and the cluster has three GPUs.
 func TestOperators(t *testing.T) {
 	bed.FullOnly(t)
 	b := bed.Make(t, bed.Setup{APIServer: []string{}, Nodes: nodes("n", 3, gpu.Whole(1)), Tenants: strangers()})
@@ -28,7 +30,7 @@ func TestOperators(t *testing.T) {
 		competingJobs(b, lwsOperator, lwsOperator.read(b, lwsExample)[0])
 	})
 	scenario(b, "JobSet", func() {
-		competingJobs(b, jobSetOperator, readYAML(b, "testdata/jobset.yaml")[0])
+		competingJobs(b, jobSetOperator, jobSetOperator.read(b, "keps/463-ElasticJobsets/README.md")[0])
 	})
 	scenario(b, "MPIJob", func() {
 		competingJobs(b, mpiOperator, mpiOperator.read(b, "examples/v2beta1/tensorflow-benchmarks/tensorflow-benchmarks.yaml")[0])
@@ -97,11 +99,13 @@ func competingJobs(b *bed.Bed, o operator, job object) {
 
 	deleteJob(b, paths[first])
 	lost := awaitOneGroup(b, "the other job starts", func(pod kube.Pod) bool { return pod.Metadata.Namespace == first })[1]
+	// The simulated kubelet reports a stopped pod as Succeeded. To replace it, the Job controller must see it terminating first.
+	b.Must(b.Admin.Merge(pathOfPod(&lost), object{"metadata": object{"annotations": object{kubelet.StopTime: "5s"}}}))
 	b.AskDelete(&lost)
 	awaitOneGroup(b, "a lost member is replaced", func(pod kube.Pod) bool { return pod.Metadata.UID == lost.Metadata.UID })
 }
 
-// The operator creates the worker only once the leader is Ready.
+// The operator creates the worker only once the leader is Ready. The project has no example with this policy.
 func leaderStartsAlone(b *bed.Bed) {
 	job := lwsOperator.read(b, lwsExample)[0]
 	maps.Copy(within(job, "spec"), object{"startupPolicy": "LeaderReady", "replicas": 1})
