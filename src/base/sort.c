@@ -65,3 +65,32 @@ void shk_sort(void *items, size_t n, size_t n_first, size_t size,
 		sink(&heap, 0);
 	}
 }
+
+/* The first n_left of the items are in order, and so are the others. */
+static void merge(char *items, size_t n_left, size_t n, size_t size,
+		  int (*compare)(const void *a, const void *b), char *spare)
+{
+	const char *left = spare;
+	const char *right = items + n_left * size;
+	const char *end = items + n * size;
+
+	if (compare(right - size, right) <= 0)
+		return;
+	memcpy(spare, items, n_left * size);
+	for (; items < right; items += size) {
+		const char **least = right < end && compare(right, left) < 0 ? &right : &left;
+
+		memcpy(items, *least, size);
+		*least += size;
+	}
+}
+
+void shk_merge_sort(void *items, size_t n, size_t size,
+		    int (*compare)(const void *a, const void *b), void *spare)
+{
+	for (size_t run = 1; run < n; run *= 2) {
+		for (size_t at = 0; at + run < n; at += 2 * run)
+			merge((char *)items + at * size, run, n - at < 2 * run ? n - at : 2 * run,
+			      size, compare, spare);
+	}
+}

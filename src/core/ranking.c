@@ -87,7 +87,13 @@ void shk_ranking_finish(struct shk_ranking *ranking, struct shk_decision *decisi
 {
 	uint32_t *order;
 
-	keep_best(ranking);
+	/* Most nodes tie with their neighbours, and come in the order of their names. */
+	if (ranking->scorer.c->question->n_ranked == 0)
+		shk_merge_sort(
+		    ranking->items, ranking->n, sizeof *ranking->items, by_score,
+		    SHK_NEW_ARRAY(ranking->scorer.c->arena, ranking->n, struct shk_ranked));
+	else
+		keep_best(ranking);
 	order = SHK_NEW_ARRAY(ranking->scorer.c->arena, ranking->n, uint32_t);
 	for (size_t i = 0; i < ranking->n; i++) {
 		order[i] = ranking->items[i].index;

@@ -1,4 +1,4 @@
-/* sort.h - puts an array in order where it stands: no memory, no recursion.
+/* sort.h - puts an array in order where it stands: no allocation, no recursion.
  *
  * qsort of the C library takes memory from the heap for longer arrays. */
 #ifndef SHIKIRI_BASE_SORT_H
@@ -14,5 +14,10 @@ int shk_compare(int64_t a, int64_t b); /* below 0 when a is less */
  * Time grows with n + n_first x log n, whatever the input. */
 void shk_sort(void *items, size_t n, size_t n_first, size_t size,
 	      int (*compare)(const void *a, const void *b));
+
+/* Sorts all items, and keeps equal ones in their order. spare has room for n items. Time grows
+ * with n x log n, but only with n if few items are out of order. */
+void shk_merge_sort(void *items, size_t n, size_t size,
+		    int (*compare)(const void *a, const void *b), void *spare);
 
 #endif

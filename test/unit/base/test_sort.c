@@ -78,12 +78,53 @@ static void equal_items_are_kept(void **state)
 	assert_int_equal(items[0].name[0] + items[1].name[0], 'b' + 'd');
 }
 
+static void a_merge_sort_keeps_equal_items_in_order(void **state)
+{
+	struct item items[MOST];
+	struct item spare[MOST];
+
+	(void)state;
+	for (size_t n = 0; n < MOST; n++) {
+		shuffle(items, n, n);
+		for (size_t i = 0; i < n; i++)
+			items[i] = (struct item){items[i].key / 2, "name", i};
+		shk_merge_sort(items, n, sizeof items[0], by_key, spare);
+		for (size_t i = 0; i < n; i++) {
+			assert_int_equal(items[i].key, i / 2);
+			assert_true(i % 2 == 0 || items[i - 1].rest < items[i].rest);
+		}
+	}
+}
+
+static size_t n_comparisons;
+
+static int by_key_counted(const void *a, const void *b)
+{
+	n_comparisons++;
+	return by_key(a, b);
+}
+
+static void a_merge_sort_is_linear_if_one_item_is_out_of_order(void **state)
+{
+	struct item items[MOST];
+	struct item spare[MOST];
+
+	(void)state;
+	for (size_t i = 0; i < MOST; i++)
+		items[i] = (struct item){i > 0 ? i : MOST, "name", 0};
+	shk_merge_sort(items, MOST, sizeof items[0], by_key_counted, spare);
+	assert_int_equal(items[MOST - 1].key, MOST);
+	assert_in_range(n_comparisons, MOST - 1, 4 * MOST);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(any_length_in_any_order_ends_in_order),
 	    cmocka_unit_test(the_first_are_in_order_and_nothing_is_lost),
 	    cmocka_unit_test(equal_items_are_kept),
+	    cmocka_unit_test(a_merge_sort_keeps_equal_items_in_order),
+	    cmocka_unit_test(a_merge_sort_is_linear_if_one_item_is_out_of_order),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
