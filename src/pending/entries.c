@@ -8,6 +8,7 @@
 #include "shikiri/mirror/pod_groups.h"
 
 #define POLL_MS INT64_C(200) /* in the last second of a wait for members */
+#define AHEAD   ((size_t)4)  /* iterations between a prefetch and the use of its memory */
 
 struct candidate {
 	const struct shk_pod *pod;
@@ -111,6 +112,11 @@ static void list_candidates(struct gathering *g)
 
 	g->candidates = SHK_NEW_ARRAY(&p->arena, list.n_ungated, struct candidate);
 	for (size_t i = 0; i < list.n_ungated; i++) {
+		if (i + 2 * AHEAD < list.n_ungated) {
+			prefetch(list.items[i + 2 * AHEAD], sizeof **list.items);
+			prefetch(list.items[i + AHEAD]->pod.uid, 1);
+			prefetch(list.items[i + AHEAD]->pod.needs, 1);
+		}
 		if (is_ours(p->input, &list.items[i]->pod))
 			add_candidate(g, &list.items[i]->pod);
 	}
@@ -335,6 +341,12 @@ void shk_entries_gather(struct planning *p)
 	state->sightings = SHK_NEW_ARRAY(&state->arena, g.n, struct sightings *);
 	p->classes = SHK_NEW_ARRAY(&p->arena, g.n, struct pod_class *);
 	shk_map_init(&state->member_by_uid, &state->arena, g.n);
-	for (size_t i = 0; i < g.n_outlines; i++)
+	for (size_t i = 0; i < g.n_outlines; i++) {
+		if (i + 3 * AHEAD < g.n_outlines) {
+			prefetch(g.outlines[i + 3 * AHEAD].members, sizeof *g.candidates);
+			prefetch(g.outlines[i + 2 * AHEAD].members->pod, 1);
+			prefetch(g.outlines[i + AHEAD].members->pod->uid, 1);
+		}
 		add_entry(p, &g.outlines[i]);
+	}
 }

@@ -41,6 +41,20 @@ static bool advance(struct tenant *tenant, bool (*selects)(const struct entry *e
 	return tenant->next < tenant->n;
 }
 
+static struct entry *take_next(struct tenant *tenant)
+{
+	struct entry *entry = &tenant->entries[tenant->next++];
+
+	if (tenant->next + 2 < tenant->n) {
+		prefetch(&entry[3], sizeof *entry);
+		prefetch(entry[2].rank.name, 1);
+		prefetch(entry[2].members, 1);
+		if (!entry[1].is_settled)
+			prefetch(entry[1].members->pod, sizeof *entry->members->pod);
+	}
+	return entry;
+}
+
 void shk_order_visit(struct planning *p, bool (*selects)(const struct entry *entry),
 		     void (*visit)(struct planning *p, struct entry *entry))
 {
@@ -55,7 +69,7 @@ void shk_order_visit(struct planning *p, bool (*selects)(const struct entry *ent
 	for (size_t i = n / 2; i-- > 0;)
 		sift_down(heap, n, i);
 	while (n > 0) {
-		visit(p, &heap[0]->entries[heap[0]->next++]);
+		visit(p, take_next(heap[0]));
 		if (!advance(heap[0], selects))
 			heap[0] = heap[--n];
 		sift_down(heap, n, 0);

@@ -10,6 +10,7 @@
 #include "shikiri/pending/plan.h"
 
 #define CHANGE_WORK 16 /* of adding a pod to a draft or removing it, in node checks */
+#define CACHE_LINE  64
 
 /* What an entry takes over from the previous plan. 0: it has not happened. */
 struct entry_history {
@@ -162,6 +163,7 @@ struct forecast {
 	struct change *changes;        /* of the current search */
 	size_t n_changes;
 	size_t cap_changes;
+	struct holders *holders;                 /* by node, once a reservation asks */
 	const struct shk_running_groups *groups; /* these three for reclaim, once it asks */
 	const struct shk_budget *const *budgets;
 	size_t n_budgets;
@@ -202,6 +204,15 @@ struct planning {
 	int64_t reserved_parts;
 	bool has_reserving; /* an entry that is no partly bound group */
 };
+
+/* Pods lie in memory in no useful order, and thousands do not fit in the processor's cache. So each
+ * pass over them loads a few ahead. GCC would drop a call that is not inlined, as having no effect.
+ */
+__attribute__((always_inline)) static inline void prefetch(const void *memory, size_t size)
+{
+	for (size_t at = 0; at < size; at += CACHE_LINE)
+		__builtin_prefetch((const char *)memory + at);
+}
 
 static inline const struct entry *entry_of(const struct shk_member *member)
 {

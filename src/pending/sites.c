@@ -37,6 +37,22 @@ struct search {
 /* What a reservation can expect of a pod that is in its way. */
 enum outlook { OUTLOOK_ENDS_SOON, OUTLOOK_ENDS, OUTLOOK_SERVICE, OUTLOOK_STAYS };
 
+struct holder {
+	const struct shk_alloc *alloc;
+	const struct shk_pod *pod; /* NULL if its outlook is the same for every entry */
+	int64_t count;
+	enum outlook outlook;
+};
+
+/* Of one resource on one node. Each search reads them, so a plan looks their pods up only once. */
+struct holders {
+	const struct shk_node *node; /* on the forecast, when they were listed */
+	const char *resource;
+	struct holder *items;
+	size_t n;
+	size_t cap;
+};
+
 /* --- pods that are in the way ----------------------------------------------------------------- */
 
 static bool is_reclaimable(const struct search *search, const struct shk_alloc *alloc)
@@ -56,52 +72,90 @@ static bool is_reclaimable(const struct search *search, const struct shk_alloc *
 	       shk_toll_is_due(shk_toll_of(&payee, alloc));
 }
 
-/* A pod that is still on the forecast although it is being deleted is stuck. A service may be
- * scaled down or rolled, but an entry does not wait for one of its own namespace. */
-static enum outlook outlook_of(const struct planning *p, const struct entry *entry,
-			       const struct shk_pod *pod)
+/* A pod that is still on the forecast although it is being deleted is stuck. */
+static enum outlook own_outlook(const struct planning *p, const struct shk_pod *pod)
 {
-	static const char *const services[] = {"Deployment", "ReplicaSet", "StatefulSet"};
-	const struct shk_pod *own = entry->members->pod;
+	const char *kind = pod->owner.kind;
 
-	if (pod->deleting || shk_pods_share_group(pod, own) ||
-	    shk_str_equals(pod->owner.kind, "DaemonSet"))
+	if (pod->deleting || shk_str_equals(kind, "DaemonSet"))
 		return OUTLOOK_STAYS;
 	if (shk_pod_ends_soon(p, pod))
 		return OUTLOOK_ENDS_SOON;
-	for (size_t i = 0; i < sizeof services / sizeof services[0]; i++) {
-		if (shk_str_equals(pod->owner.kind, services[i]))
-			return strcmp(pod->namespace_, own->namespace_) == 0 ? OUTLOOK_STAYS
-									     : OUTLOOK_SERVICE;
-	}
-	return OUTLOOK_ENDS;
+	return shk_str_equals(kind, "Deployment") || shk_str_equals(kind, "ReplicaSet") ||
+		       shk_str_equals(kind, "StatefulSet")
+		   ? OUTLOOK_SERVICE
+		   : OUTLOOK_ENDS;
+}
+
+/* A service may be scaled down or rolled, but an entry does not wait for one of its own namespace.
+ */
+static enum outlook outlook_of(const struct planning *p, const struct entry *entry,
+			       const struct shk_pod *pod)
+{
+	const struct shk_pod *own = entry->members->pod;
+	enum outlook outlook = own_outlook(p, pod);
+
+	return shk_pods_share_group(pod, own) ||
+		       (outlook == OUTLOOK_SERVICE && strcmp(pod->namespace_, own->namespace_) == 0)
+		   ? OUTLOOK_STAYS
+		   : outlook;
 }
 
 /* --- choosing nodes --------------------------------------------------------------------------- */
 
 /* An allocation without a pod is not known to end. */
-static enum outlook outlook_of_alloc(const struct search *search, const struct shk_alloc *alloc)
+static struct holder holder_of(const struct planning *p, const struct shk_alloc *alloc,
+			       int64_t count)
 {
-	const struct shk_pod_object *pod = shk_edition_pod(search->p->input->edition, alloc->uid);
+	const struct shk_pod_object *found = shk_edition_pod(p->input->edition, alloc->uid);
+	struct holder holder = {alloc, NULL, count,
+				found ? own_outlook(p, &found->pod) : OUTLOOK_STAYS};
 
-	return pod ? outlook_of(search->p, search->entry, &pod->pod) : OUTLOOK_STAYS;
+	if (found && (found->pod.group || holder.outlook == OUTLOOK_SERVICE))
+		holder.pod = &found->pod;
+	return holder;
+}
+
+static const struct holders *list_holders(struct planning *p, size_t at, const char *resource)
+{
+	const struct shk_node *node = p->forecast->draft.view.nodes[at];
+	struct holders *list;
+
+	if (!p->forecast->holders)
+		p->forecast->holders = SHK_NEW_ARRAY(&p->arena, p->view->n_nodes, struct holders);
+	list = &p->forecast->holders[at];
+	if (list->node == node && strcmp(list->resource, resource) == 0)
+		return list;
+	*list = (struct holders){node, resource, list->items, 0, list->cap};
+	for (size_t i = 0; i < node->n_residents; i++) {
+		const struct shk_alloc *alloc = node->residents[i].alloc;
+		int64_t count = shk_vector_get(&alloc->resources, resource);
+
+		if (count <= 0)
+			continue;
+		list->items = shk_arena_grow(&p->arena, list->items, list->n, &list->cap,
+					     sizeof *list->items);
+		list->items[list->n++] = holder_of(p, alloc, count);
+	}
+	return list;
 }
 
 /* A shared pool of another trust domain has to become empty. */
-static void measure_pool(const struct search *search, const struct shk_node *node,
-			 const struct shk_amount *ask, bool needs_all, struct site *site)
+static void measure_pool(const struct search *search, const struct shk_amount *ask, bool needs_all,
+			 struct site *site)
 {
-	const struct shk_pool *pool = shk_node_pool(node->base, ask->resource);
+	const struct holders *holders = list_holders(search->p, (size_t)site->node, ask->resource);
+	const struct shk_pool *pool = shk_node_pool(holders->node->base, ask->resource);
 	int64_t room = pool && !needs_all ? pool->allocatable - ask->count : 0;
 	int64_t held[OUTLOOK_STAYS + 1] = {0};
 	int64_t missing;
 
-	for (size_t i = 0; i < node->n_residents; i++) {
-		const struct shk_alloc *alloc = node->residents[i].alloc;
-		int64_t count = shk_vector_get(&alloc->resources, ask->resource);
+	for (size_t i = 0; i < holders->n; i++) {
+		const struct holder *one = &holders->items[i];
 
-		if (count > 0 && !is_reclaimable(search, alloc))
-			held[outlook_of_alloc(search, alloc)] += count;
+		if (!is_reclaimable(search, one->alloc))
+			held[one->pod ? outlook_of(search->p, search->entry, one->pod)
+				      : one->outlook] += one->count;
 	}
 	missing = held[OUTLOOK_SERVICE] + held[OUTLOOK_STAYS] - room;
 	site->needs_service |= missing > 0;
@@ -164,16 +218,16 @@ static struct site measure_site(struct search *search, const struct shk_vector *
 			    .node = (int64_t)node};
 
 	for (size_t i = 0; i < asks->n; i++)
-		measure_pool(search, search->p->forecast->draft.view.nodes[node], &asks->items[i],
-			     reason == SHK_REASON_TRUST_BOUNDARY, &site);
+		measure_pool(search, &asks->items[i], reason == SHK_REASON_TRUST_BOUNDARY, &site);
 	return site;
 }
 
-static struct shk_node_list closest_first(struct site *sites, size_t n, struct shk_arena *arena)
+static struct shk_node_list closest_first(struct planning *p, struct site *sites, size_t n)
 {
-	struct shk_node_list nodes = {.items = SHK_NEW_ARRAY(arena, n, uint32_t), .n = n};
+	struct shk_node_list nodes = {.items = SHK_NEW_ARRAY(&p->arena, n, uint32_t), .n = n};
 
-	shk_sort(sites, n, n, sizeof *sites, by_distance);
+	shk_merge_sort(sites, n, sizeof *sites, by_distance,
+		       SHK_NEW_ARRAY(&p->scratch, n, struct site));
 	for (size_t i = 0; i < n; i++)
 		nodes.items[i] = (uint32_t)sites[i].node;
 	return nodes;
@@ -207,7 +261,7 @@ static struct shk_node_list list_sites(void *context, const struct shk_member *m
 			continue;
 		sites[n++] = measure_site(search, &member->claim->resources, i, reason);
 	}
-	return closest_first(sites, n, &p->arena);
+	return closest_first(p, sites, n);
 }
 
 /* --- placing the members ---------------------------------------------------------------------- */
