@@ -62,18 +62,6 @@ static bool is_barred(const struct demand *demand)
 	return demand->group && demand->group->is_barred;
 }
 
-static bool has_free(const struct shk_node *node, const struct shk_vector *wanted)
-{
-	for (size_t i = 0; i < wanted->n; i++) {
-		const struct shk_pool *pool = shk_node_pool(node->base, wanted->items[i].resource);
-
-		if (!pool || shk_node_free(node, (size_t)(pool - node->base->pools)) <
-				 wanted->items[i].count)
-			return false;
-	}
-	return true;
-}
-
 static bool covers(const struct shk_vector *offered, const struct shk_vector *wanted)
 {
 	for (size_t i = 0; i < wanted->n; i++) {
@@ -174,7 +162,8 @@ static void place(struct planner *planner, struct demand *demand, bool on_change
 		const struct shk_node *current = cluster->draft.nodes[node->index];
 
 		if ((node->target != NULL) == on_changed &&
-		    has_free(current, &demand->request.resources) && suits(demand, current)) {
+		    shk_node_has_free(current, &demand->request.resources) &&
+		    suits(demand, current)) {
 			planner->candidate_nodes[n] = node;
 			planner->candidates[n++] =
 			    (struct shk_candidate){current->base->facts->name, current};
@@ -201,7 +190,7 @@ static void protect_nodes(struct planner *planner, const struct demand *demand)
 		    !suits_emptied(demand, node, &node->emptied))
 			continue;
 		if (*group == UNTRIED)
-			*group = has_free(&node->emptied, &demand->request.resources) &&
+			*group = shk_node_has_free(&node->emptied, &demand->request.resources) &&
 					 would_admit(planner, demand, node->index, &node->emptied)
 				     ? USABLE
 				     : UNUSABLE;
@@ -237,7 +226,7 @@ static void count_served(const struct planner *planner, const struct demand *fir
 			option->merits[is_peer ? MERIT_PEERS : MERIT_OTHERS] +=
 			    take(left, n, &next->request.resources);
 		else if (is_peer && node->is_draining &&
-			 has_free(&node->emptied, &next->request.resources))
+			 shk_node_has_free(&node->emptied, &next->request.resources))
 			option->excludes_peer = true;
 	}
 }

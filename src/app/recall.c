@@ -38,15 +38,6 @@ static void free_recalled(struct shk_object *object)
 	free(recalled);
 }
 
-static size_t count_known(const struct shk_inquiry *call)
-{
-	size_t n = 0;
-
-	for (size_t i = 0; i < call->nodes.n_words; i++)
-		n += (size_t)__builtin_popcountll(call->nodes.words[i]);
-	return n;
-}
-
 static void keep_nodes(struct shk_recalled *recalled, const struct shk_inquiry *call,
 		       size_t n_others)
 {
@@ -200,7 +191,7 @@ static struct shk_recalled *drop_some(struct shk_recall *recall)
 void shk_recall_add(struct shk_recall *recall, const struct shk_inquiry *call,
 		    const struct shk_instant *instant)
 {
-	size_t n_others = call->question.n - count_known(call);
+	size_t n_others = call->question.n - shk_node_set_count(&call->nodes);
 	struct shk_recalled *recalled;
 	struct shk_recalled *dropped;
 	uint64_t forgotten;

@@ -101,11 +101,6 @@ static bool unweighable(struct shk_case *c, struct shk_look *look, struct shk_ve
 
 /* --- sharing and trust ------------------------------------------------------------------------ */
 
-static bool is_soft(const struct shk_pool *pool)
-{
-	return pool && shk_pool_is_soft(pool->kind);
-}
-
 static bool disguised(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
 	if (c->claim->pod->accept_shared || c->view->policy->allow_disguised)
@@ -177,13 +172,6 @@ static bool untrusted(struct shk_case *c, struct shk_look *look, struct shk_verd
 	if (!shk_trust_blocker(look->node, look->pools, c->claim->resources.n, &c->party))
 		return false;
 	return say(verdict, SHK_REASON_TRUST_BOUNDARY, NULL, 0, 0);
-}
-
-static enum shk_marker marker_of(const struct shk_case *c, const struct shk_hold *hold)
-{
-	if (strcmp(hold->uid, c->claim->pod->uid) == 0)
-		return SHK_MARKER_SELF;
-	return strcmp(hold->domain, c->party.domain) == 0 ? SHK_MARKER_DOMAIN : SHK_MARKER_STRANGER;
 }
 
 /* The first hold on the node, or UINT32_MAX. */

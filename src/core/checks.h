@@ -2,6 +2,8 @@
 #ifndef SHIKIRI_CORE_CHECKS_H
 #define SHIKIRI_CORE_CHECKS_H
 
+#include <string.h>
+
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/core/toll.h"
@@ -91,5 +93,17 @@ void shk_checks_run(struct shk_case *c, struct shk_look *look, struct shk_verdic
 /* Whether another pod of the trust domain has a hold on the pool. */
 bool shk_case_domain_holds(const struct shk_case *c, const struct shk_node *node,
 			   const struct shk_pool *pool);
+
+static inline bool is_soft(const struct shk_pool *pool)
+{
+	return pool && shk_pool_is_soft(pool->kind);
+}
+
+static inline enum shk_marker marker_of(const struct shk_case *c, const struct shk_hold *hold)
+{
+	if (strcmp(hold->uid, c->claim->pod->uid) == 0)
+		return SHK_MARKER_SELF;
+	return strcmp(hold->domain, c->party.domain) == 0 ? SHK_MARKER_DOMAIN : SHK_MARKER_STRANGER;
+}
 
 #endif

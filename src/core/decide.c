@@ -344,17 +344,6 @@ static void judge_all(struct shk_case *c, struct shk_ranking *ranking,
 	}
 }
 
-static bool is_large_enough(const struct shk_node *node, const struct shk_vector *request)
-{
-	for (size_t i = 0; i < request->n; i++) {
-		const struct shk_pool *pool = shk_node_pool(node->base, request->items[i].resource);
-
-		if (!pool || pool->allocatable < request->items[i].count)
-			return false;
-	}
-	return true;
-}
-
 /* The order of checks, except that a quota refusal on a node that could hold the pod ranks just
  * above NodeTooSmall: the quota is then what keeps the pod from running. A lack of other
  * extended resources ranks where it is checked, just after busy GPUs. */
@@ -365,7 +354,7 @@ static int progress(const struct shk_question *question, const struct shk_decisi
 	const struct shk_node *node = question->candidates[i].node;
 
 	if (shk_reason_row(reason)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED && node &&
-	    is_large_enough(node, &question->claim->resources))
+	    shk_node_is_large_enough(node, &question->claim->resources))
 		return SHK_REASON_NODE_TOO_SMALL * SHK_REASON_COUNT + (int)reason;
 	if (reason == SHK_REASON_INSUFFICIENT_RESOURCES && node &&
 	    shk_node_has_room(node, &question->claim->pod->load))

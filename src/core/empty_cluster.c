@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "shikiri/base/sort.h"
-#include "shikiri/base/units.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/peers.h"
+#include "shikiri/core/pod_group.h"
 
 struct shk_empty_cluster {
 	const struct shk_view *view;
@@ -107,20 +107,11 @@ static bool place(struct search *search, const struct shk_claim *claim)
 	return false;
 }
 
-static int64_t count_devices(const struct shk_claim *claim)
-{
-	int64_t n = 0;
-
-	for (size_t i = 0; i < claim->resources.n; i++)
-		n = shk_add_saturated(n, claim->resources.items[i].count);
-	return n;
-}
-
 static int by_size(const void *a, const void *b)
 {
 	const struct shk_claim *x = a;
 	const struct shk_claim *y = b;
-	int order = shk_compare(count_devices(y), count_devices(x));
+	int order = shk_compare(shk_gang_member_size(y), shk_gang_member_size(x));
 
 	return order != 0 ? order : strcmp(x->pod->name, y->pod->name);
 }

@@ -34,6 +34,29 @@ struct shk_load shk_node_lacks(const struct shk_node *node, const struct shk_loa
 	    stated_shortfall(requests->pods, node->load.pods, allocatable->pods)};
 }
 
+bool shk_node_is_large_enough(const struct shk_node *node, const struct shk_vector *request)
+{
+	for (size_t i = 0; i < request->n; i++) {
+		const struct shk_pool *pool = shk_node_pool(node->base, request->items[i].resource);
+
+		if (!pool || pool->allocatable < request->items[i].count)
+			return false;
+	}
+	return true;
+}
+
+bool shk_node_has_free(const struct shk_node *node, const struct shk_vector *request)
+{
+	for (size_t i = 0; i < request->n; i++) {
+		const struct shk_pool *pool = shk_node_pool(node->base, request->items[i].resource);
+
+		if (!pool || shk_node_free(node, (size_t)(pool - node->base->pools)) <
+				 request->items[i].count)
+			return false;
+	}
+	return true;
+}
+
 bool shk_node_has_room(const struct shk_node *node, const struct shk_load *requests)
 {
 	struct shk_load lacks = shk_node_lacks(node, requests);

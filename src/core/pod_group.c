@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "shikiri/base/units.h"
 #include "shikiri/core/request.h"
 
 #define KEY_SIZE 384 /* a namespace and a name */
@@ -164,4 +165,13 @@ const char *shk_pod_gang_key(const struct shk_view *view, const struct shk_pod *
 {
 	return pod->group && shk_pod_group_size(view, pod) > 1 ? shk_pod_group_key(pod, arena)
 							       : NULL;
+}
+
+int64_t shk_gang_member_size(const struct shk_claim *claim)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < claim->resources.n; i++)
+		n = shk_add_saturated(n, claim->resources.items[i].count);
+	return n;
 }

@@ -21,7 +21,7 @@ static struct shk_stake stake_in(struct shk_case *c, const struct shk_node *node
 	const char *name = c->claim->resources.items[resource].resource;
 	const struct shk_pool *pool = shk_node_pool(node->base, name);
 
-	if (!pool || !shk_pool_is_soft(pool->kind))
+	if (!is_soft(pool))
 		return stake;
 	const struct shk_occupancy *occupied = &node->pools[pool - node->base->pools];
 	bool owned = occupied->owner && strcmp(occupied->owner, c->party.domain) == 0;
@@ -45,14 +45,12 @@ static void add_held_shares(struct shk_case *c, const struct shk_hold *hold)
 	const struct shk_vector *resources = &c->claim->resources;
 	const struct shk_node *node = hold->node ? shk_view_node(c->view, hold->node) : NULL;
 
-	if (!node || strcmp(hold->domain, c->party.domain) != 0 ||
-	    strcmp(hold->uid, c->claim->pod->uid) == 0)
+	if (!node || marker_of(c, hold) != SHK_MARKER_DOMAIN)
 		return;
 	for (size_t i = 0; i < resources->n; i++) {
 		const char *name = resources->items[i].resource;
-		const struct shk_pool *pool = shk_node_pool(node->base, name);
 
-		if (pool && shk_pool_is_soft(pool->kind))
+		if (is_soft(shk_node_pool(node->base, name)))
 			c->stakes[i].own_shares += shk_vector_get(&hold->resources, name);
 	}
 }

@@ -6,8 +6,6 @@
 
 #include "shikiri/core/leaving.h"
 
-#define WINDOW ((size_t)16) /* nodes that are scored for one pod */
-
 /* A node that is open to backfill, with and without its reservation. */
 struct open_node {
 	uint32_t at;

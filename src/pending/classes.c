@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "shikiri/core/allocator.h"
-#include "shikiri/core/peers.h"
+#include "shikiri/core/fit.h"
 
 #define DECISION_WORK 32 /* the fixed cost of a decision, in node checks */
 /* Beyond these, kube-scheduler alone finds out that a pod is repelled. */
@@ -265,14 +265,8 @@ bool shk_node_could_hold(const struct shk_node *node, const struct shk_claim *cl
 {
 	const struct shk_load *all = &node->base->facts->load;
 
-	for (size_t i = 0; i < claim->resources.n && !claim->has_choice; i++) {
-		const struct shk_amount *ask = &claim->resources.items[i];
-		const struct shk_pool *pool = shk_node_pool(node->base, ask->resource);
-
-		if (!pool || pool->allocatable < ask->count)
-			return false;
-	}
-	return claim->pod->load.cpu_milli <= all->cpu_milli &&
+	return (claim->has_choice || shk_node_is_large_enough(node, &claim->resources)) &&
+	       claim->pod->load.cpu_milli <= all->cpu_milli &&
 	       claim->pod->load.memory_bytes <= all->memory_bytes;
 }
 

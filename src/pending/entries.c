@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "shikiri/base/sort.h"
+#include "shikiri/core/pod_group.h"
 #include "shikiri/mirror/pod_groups.h"
 
 #define POLL_MS INT64_C(200) /* in the last second of a wait for members */

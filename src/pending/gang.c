@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-#include "shikiri/base/units.h"
-
 #define MOST_ORDERS 4 /* of the pod sets, in one domain */
 
 struct search {
@@ -14,15 +12,6 @@ struct search {
 	size_t **ends;          /* by set and domain: where its nodes end */
 	size_t *order;          /* of the sets */
 };
-
-int64_t shk_gang_member_size(const struct shk_claim *claim)
-{
-	int64_t n = 0;
-
-	for (size_t i = 0; i < claim->resources.n; i++)
-		n = shk_add_saturated(n, claim->resources.items[i].count);
-	return n;
-}
 
 /* --- topology domains ------------------------------------------------------------------------- */
 

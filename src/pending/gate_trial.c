@@ -1,21 +1,14 @@
 #include "gate_trial.h"
 
-#include "shikiri/base/str.h"
 #include "shikiri/core/fit.h"
 
 /* Devices of ResourceClaims are left to the allocator. */
 static bool offers(const struct shk_node *node, const struct shk_claim *claim, bool must_be_free)
 {
-	for (size_t i = 0; i < claim->resources.n && claim->n_requests == 0; i++) {
-		const struct shk_amount *amount = &claim->resources.items[i];
-		const struct shk_pool *pool = shk_node_pool(node->base, amount->resource);
-
-		if (!pool || pool->allocatable < amount->count ||
-		    (must_be_free &&
-		     shk_node_free(node, (size_t)(pool - node->base->pools)) < amount->count))
-			return false;
-	}
-	return node->base->n_pools > 0;
+	return node->base->n_pools > 0 &&
+	       (claim->n_requests > 0 ||
+		(shk_node_is_large_enough(node, &claim->resources) &&
+		 (!must_be_free || shk_node_has_free(node, &claim->resources))));
 }
 
 static bool is_disguised(const struct shk_node *node, const struct shk_claim *claim)
@@ -45,15 +38,6 @@ static int64_t fewer(int64_t places, int64_t allocatable, int64_t asked)
 	return asked > 0 && allocatable / asked < places ? allocatable / asked : places;
 }
 
-static int64_t listed(const struct shk_node_facts *facts, const char *resource)
-{
-	for (size_t i = 0; i < facts->n_resources; i++) {
-		if (shk_str_equals(facts->resources[i].resource, resource))
-			return facts->resources[i].allocatable;
-	}
-	return 0;
-}
-
 /* On a node that offers the pod's GPUs. */
 static int64_t count_places(const struct shk_node_base *base, const struct shk_claim *claim)
 {
@@ -69,8 +53,9 @@ static int64_t count_places(const struct shk_node_base *base, const struct shk_c
 	}
 	for (size_t i = 0; i < pod->n_needs && claim->n_requests == 0; i++) {
 		if (shk_vector_get(&claim->resources, pod->needs[i].resource) == 0)
-			places = fewer(places, listed(base->facts, pod->needs[i].resource),
-				       pod->needs[i].count);
+			places =
+			    fewer(places, shk_node_allocatable(base->facts, pod->needs[i].resource),
+				  pod->needs[i].count);
 	}
 	return places;
 }

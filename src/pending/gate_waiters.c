@@ -57,13 +57,10 @@ static void find_groups(struct round *round)
 		const char *key = waiter->claim.managed
 				      ? shk_pod_gang_key(round->view, waiter->pod, round->arena)
 				      : NULL;
-		uint32_t at = (uint32_t)index.n;
 
 		if (!key)
 			continue;
-		if (!shk_map_add(&index, key, at))
-			(void)shk_map_find(&index, key, &at); /* is there */
-		waiter->group = &groups[at];
+		waiter->group = &groups[shk_map_number(&index, key)];
 		waiter->group->n_ungated += waiter->is_ungated;
 		waiter->group->n_pending += waiter->is_ungated || !gate_own_obstacle(round, waiter);
 	}

@@ -7,8 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define WINDOW ((size_t)16) /* nodes that are scored for one pod */
-
 static int by_uid(const void *uid, const void *hold)
 {
 	return strcmp(uid, ((const struct shk_hold *)hold)->uid);

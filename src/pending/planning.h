@@ -9,7 +9,8 @@
 #include "shikiri/pending/gang.h"
 #include "shikiri/pending/plan.h"
 
-#define CHANGE_WORK 16 /* of adding a pod to a draft or removing it, in node checks */
+#define CHANGE_WORK 16           /* of adding a pod to a draft or removing it, in node checks */
+#define WINDOW      ((size_t)16) /* nodes that are scored for one pod */
 #define CACHE_LINE  64
 
 /* What an entry takes over from the previous plan. 0: it has not happened. */
@@ -255,8 +256,10 @@ const char *shk_subtenants_class_key(struct planning *p, const struct shk_pod *p
 /* These three are about the ceilings of the members' subtenants. */
 void shk_member_count(const struct planning *p, const struct shk_member *member,
 		      struct shk_alloc charge, int sign);
-bool shk_member_is_under_ceilings(const struct planning *p, const struct shk_member *member,
-				  const struct shk_alloc *cost);
+/* The first charge of its class that is under them, and inside the guarantee unless that is NULL.
+ */
+const struct shk_alloc *shk_member_cost(const struct planning *p, const struct shk_member *member,
+					const struct shk_limits *guarantee);
 bool shk_entry_exceeds_subtenant(struct planning *p, const struct entry *entry);
 
 /* --- classes.c --- */

@@ -93,22 +93,18 @@ void shk_member_count(const struct planning *p, const struct shk_member *member,
 	shk_limits_shift(limits, &charge, sign);
 }
 
-bool shk_member_is_under_ceilings(const struct planning *p, const struct shk_member *member,
-				  const struct shk_alloc *cost)
+const struct shk_alloc *shk_member_cost(const struct planning *p, const struct shk_member *member,
+					const struct shk_limits *guarantee)
 {
-	const struct shk_limits *limits = ceilings_of(p, member);
-
-	return !limits || shk_quota_is_under_ceilings(limits, cost);
-}
-
-static const struct shk_alloc *cost_under_ceilings(const struct planning *p,
-						   const struct shk_member *member)
-{
+	const struct shk_limits *ceilings = ceilings_of(p, member);
 	const struct pod_class *class_ = class_of(p, member);
 
 	for (size_t i = 0; i < class_->n_costs; i++) {
-		if (shk_member_is_under_ceilings(p, member, &class_->costs[i]))
-			return &class_->costs[i];
+		const struct shk_alloc *cost = &class_->costs[i];
+
+		if ((!guarantee || shk_quota_is_inside(guarantee, cost)) &&
+		    (!ceilings || shk_quota_is_under_ceilings(ceilings, cost)))
+			return cost;
 	}
 	return NULL;
 }
@@ -122,7 +118,7 @@ bool shk_entry_exceeds_subtenant(struct planning *p, const struct entry *entry)
 		return false;
 	costs = SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, const struct shk_alloc *);
 	for (; n < entry->pub.n_members; n++) {
-		costs[n] = cost_under_ceilings(p, &entry->members[n]);
+		costs[n] = shk_member_cost(p, &entry->members[n], NULL);
 		if (!costs[n])
 			break;
 		shk_member_count(p, &entry->members[n], *costs[n], +1);

@@ -65,20 +65,6 @@ static void move_search_on(struct planning *p, struct tenant *tenant)
 
 /* --- guarantees ------------------------------------------------------------------------------- */
 
-/* What a subtenant may not use must not take the guarantee from the others. */
-static const struct shk_alloc *cost_inside(const struct planning *p,
-					   const struct shk_member *member)
-{
-	const struct pod_class *class_ = class_of(p, member);
-
-	for (size_t i = 0; i < class_->n_costs; i++) {
-		if (shk_quota_is_inside(&entry_of(member)->tenant->limits, &class_->costs[i]) &&
-		    shk_member_is_under_ceilings(p, member, &class_->costs[i]))
-			return &class_->costs[i];
-	}
-	return NULL;
-}
-
 static void count_charge(const struct planning *p, const struct shk_member *member,
 			 const struct shk_alloc *alloc, int sign)
 {
@@ -103,7 +89,8 @@ static bool fits_guarantee(struct planning *p, const struct entry *entry, bool k
 	for (; n < entry->pub.n_members; n++) {
 		const struct shk_member *member = &entry->members[n];
 
-		costs[n] = member->turn ? member->turn : cost_inside(p, member);
+		costs[n] =
+		    member->turn ? member->turn : shk_member_cost(p, member, &tenant->limits);
 		if (!costs[n] || !shk_quota_is_inside(&tenant->limits, costs[n]))
 			break;
 		count_charge(p, member, costs[n], +1);

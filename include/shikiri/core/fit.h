@@ -26,5 +26,8 @@ const char *shk_fit_unevaluated(const struct shk_view *view, const struct shk_po
 /* The load that must be freed on the node for these requests. */
 struct shk_load shk_node_lacks(const struct shk_node *node, const struct shk_load *requests);
 bool shk_node_has_room(const struct shk_node *node, const struct shk_load *requests);
+/* Whether the node's device pools have that many devices in all, or that many free. */
+bool shk_node_is_large_enough(const struct shk_node *node, const struct shk_vector *request);
+bool shk_node_has_free(const struct shk_node *node, const struct shk_vector *request);
 
 #endif

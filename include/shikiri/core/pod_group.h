@@ -50,4 +50,8 @@ const char *shk_pod_group_key(const struct shk_pod *pod, struct shk_arena *arena
 const char *shk_pod_gang_key(const struct shk_view *view, const struct shk_pod *pod,
 			     struct shk_arena *arena);
 
+struct shk_claim;
+/* The number of devices that the pod requests. Larger members are placed first. */
+int64_t shk_gang_member_size(const struct shk_claim *claim);
+
 #endif

@@ -49,7 +49,4 @@ enum shk_gang_result {
 /* Unless it returns SHK_GANG_PLACED, everything has been undone. */
 enum shk_gang_result shk_gang_place(const struct shk_gang *gang, struct shk_arena *arena);
 
-/* The number of devices that the pod requests. Larger members are placed first. */
-int64_t shk_gang_member_size(const struct shk_claim *claim);
-
 #endif
