@@ -106,6 +106,8 @@ static void a_running_group_lacks_only_the_pending_members(void **state)
 	assert_string_equal(lacks(), "2, started");
 	PUT("q", RUNNING);
 	assert_true(is_last_member());
+	PUT("q", NULL, SUCCEEDED);
+	assert_true(is_last_member());
 }
 
 static void a_job_s_success_counts_after_its_pod_is_deleted(void **state)

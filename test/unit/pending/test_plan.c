@@ -1,6 +1,8 @@
 /* Order, turns, reservations and kept quota. */
 #include "fixture.h"
 
+#include "shikiri/pending/gang.h"
+
 #define LAB_LENDER(gpus)                                                                           \
 	"apiVersion: shikiri.dev/v1\nkind: NodePool\nmetadata: {name: lab}\n"                      \
 	"spec: {nodeSelector: {matchLabels: {owner: lab}}}\n---\n" TENANT(                         \
@@ -443,9 +445,11 @@ static void an_entry_loses_its_reservation_with_its_grant(void **state)
 	pend("v1", 4);
 	replan(0);
 	assert_true(entry("v1")->is_entitled);
+	assert_int_equal(entry("v1")->reservation.n, 1);
 	live->f.env.now_s += 61;
 	replan(61000);
 	assert_false(entry("v1")->is_entitled);
+	assert_int_equal(entry("v1")->reservation.n, 0);
 }
 
 /* The member was drained after an hour. 0v is first by its name, and within its guarantee. */
@@ -566,6 +570,48 @@ static void the_member_with_the_fewest_nodes_gets_one(void **state)
 	assert_string_equal(shk_pending_member(plan, "a1")->turn->node, "n2");
 }
 
+static bool refuse_member(void *n_looks, size_t member, struct shk_node_list *nodes)
+{
+	(void)member;
+	*(size_t *)n_looks += nodes->n - nodes->first;
+	return false;
+}
+
+static void undo_nothing(void *context)
+{
+	(void)context;
+}
+
+/* A plan's work is its own estimate, so this counts the nodes and bytes of the search itself. */
+static void a_search_of_many_domains_looks_at_each_node_once(void **state)
+{
+	struct shk_pod_set set = {.n = 1, .nodes = {SHK_NEW_ARRAY(&texts, 200, uint32_t), 200, 0}};
+	struct shk_arena arena = {0};
+	size_t n_looks = 0;
+	struct shk_gang gang = {.sets = &set,
+				.n_sets = 1,
+				.topology = "zone",
+				.place = refuse_member,
+				.undo = undo_nothing,
+				.context = &n_looks};
+
+	(void)state;
+	for (uint32_t i = 0; i < set.nodes.n; i++) {
+		const char *name = shk_arena_printf(&texts, "h%u", i);
+
+		live_node(live, name, shk_arena_printf(&texts, "\"zone\":\"%s\"", name), 4);
+		set.nodes.items[i] = i;
+	}
+	pend("a1", 4);
+	replan(0);
+	set.claim = entry("a1")->members->claim;
+	gang.view = &plan->edition->view;
+	assert_int_equal(shk_gang_place(&gang, &arena), SHK_GANG_GAVE_UP);
+	assert_int_equal(n_looks, SHK_GANG_DOMAINS);
+	assert_in_range(arena.used, 1, 256 * set.nodes.n);
+	shk_arena_fini(&arena);
+}
+
 /* Each member fills a host, so the group fits in none of the many domains. */
 static void a_hostname_topology_costs_linear_work(void **state)
 {
@@ -620,6 +666,7 @@ int main(void)
 	    TEST(an_entry_loses_its_reservation_with_its_grant),
 	    TEST(a_replacement_goes_first_and_then_keeps_its_reservation),
 	    TEST(preemption_leaves_a_reservation_that_is_ahead_alone),
+	    TEST(a_search_of_many_domains_looks_at_each_node_once),
 	    TEST(a_hostname_topology_costs_linear_work),
 	    TEST(a_nominated_pod_keeps_its_cpu),
 	    TEST(a_pod_without_gpus_can_be_awaited),
