@@ -491,7 +491,7 @@ static void tell_obstacles(struct inquiry *q, struct shk_explanation *out)
 	const char *reclaim = inquiry_reclaim_note(q);
 
 	if (setting)
-		q->elsewhere[out->n_elsewhere++] = setting;
+		out->headline = shk_arena_printf(q->arena, "%s. %s", out->headline, setting);
 	if (group)
 		q->elsewhere[out->n_elsewhere++] = group;
 	if (reclaim)
@@ -696,6 +696,9 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 	out->priority = q->claim.priority;
 	out->since_s = q->alloc ? q->alloc->since_s : q->pod->created_s;
 	list_timeline(q, out);
+	if (q->pod->key_warning)
+		q->elsewhere[out->n_elsewhere++] =
+		    shk_arena_printf(q->arena, "Warning: %s", q->pod->key_warning);
 	if (inquiry_answer(q, out)) {
 		change_scheduler(q, out);
 		if (q->alloc)

@@ -173,11 +173,6 @@ void controller_order_pod(const struct batch *batch, int64_t index,
 /* Whether an update must start a new pod before it deletes an old one. */
 bool deployment_needs_surge(const json_t *spec, int64_t replicas);
 
-/* --- expansion_keys.c ------------------------------------------------------------------------ */
-
-/* Warns about the keys in metadata, which is that of a pod or of its workload. */
-void expansion_check_keys(struct expansion *x, const json_t *metadata, const json_t *pod_metadata);
-
 /* --- expansion_checks.c ---------------------------------------------------------------------- */
 
 /* Records the current object, whose pods start at that index. */
@@ -187,6 +182,8 @@ void expansion_list_unevaluated(struct expansion *x, const json_t *spec);
 const char *expansion_check_resources(struct expansion *x, const json_t *spec);
 /* Warns about scheduling fields of the current object that are indented to the wrong level. */
 void expansion_warn_misplaced(struct expansion *x);
+/* Warns about the keys in metadata, which is that of a pod or of its workload. */
+void expansion_check_keys(struct expansion *x, const json_t *metadata, const json_t *pod_metadata);
 /* Indexes the current object if it is a runtime that requests GPUs for the objects that name it. */
 void expansion_index_runtime(struct expansion *x);
 /* If the current object names such a runtime, says why it cannot be expanded; otherwise NULL. */

@@ -8,6 +8,7 @@
 #include "shikiri/base/units.h"
 
 #include "gpu_search.h"
+#include "wire/objects.h"
 #include "wire/text.h"
 
 void expansion_add_workload(struct expansion *x, size_t first_pod)
@@ -140,6 +141,16 @@ const char *expansion_check_resources(struct expansion *x, const json_t *spec)
 		}
 	}
 	return fault;
+}
+
+void expansion_check_keys(struct expansion *x, const json_t *metadata, const json_t *pod_metadata)
+{
+	const char *warnings[MAX_WARNINGS];
+	size_t n =
+	    pod_keys_check(x->arena, metadata, pod_metadata, warnings, MAX_WARNINGS - x->n_caveats);
+
+	for (size_t i = 0; i < n; i++)
+		expansion_warn(x, "%s", warnings[i]);
 }
 
 /* --- references to runtimes ------------------------------------------------------------------ */

@@ -372,6 +372,7 @@ static void copy_pod(struct shk_block *block, const struct shk_pod *from, struct
 	to->pod.group = copy_group(block, from->group);
 	to->pod.volumes = copy_volumes(block, from->volumes);
 	to->pod.scheduler_says = shk_block_text(block, from->scheduler_says);
+	to->pod.key_warning = shk_block_text(block, from->key_warning);
 	to->pod.claims = shk_block_texts(block, from->claims, from->n_claims);
 	to->pod.device_claim = shk_block_text(block, from->device_claim);
 }

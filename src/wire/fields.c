@@ -149,7 +149,7 @@ const struct field *shape_find(const struct shape *shape, struct shk_sv key)
 		if (is_key(shape, field->key, key))
 			return field->read == read_later ? shape_find(field->rule, key) : field;
 	}
-	return shape->each;
+	return !shape->limits_each || shape->limits_each(key) ? shape->each : NULL;
 }
 
 static enum shk_status refuse_unknown(const struct spot *spot, const struct shape *shape,

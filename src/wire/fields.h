@@ -68,6 +68,7 @@ struct shape {
 	bool is_closed;           /* other keys are errors, else they are skipped */
 	bool any_case;            /* keys in any letter case; two spellings of one are an error */
 	const struct field *each; /* what stands under any other key, for who walks a map */
+	bool (*limits_each)(struct shk_sv key); /* NULL, or which keys `each` stands for */
 	enum {
 		ITEMS_ALL = 0,
 		ITEMS_FIRST,  /* all that matters is whether there are any */

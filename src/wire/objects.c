@@ -123,7 +123,11 @@ static const struct field annotation_fields[] = {
      .offset = offsetof(struct object_meta, group.job_index)},
 };
 
-static const struct shape annotations_shape = {SHAPE_FIELDS(annotation_fields)};
+static const struct field misspelled_annotation = {.read = read_ignored};
+
+static const struct shape annotations_shape = {SHAPE_FIELDS(annotation_fields),
+					       .each = &misspelled_annotation,
+					       .limits_each = pod_key_has_our_prefix};
 
 /* Labels stand at both ends, for who reads them at once and who doesn't. */
 static const struct field meta_fields[] = {

@@ -67,6 +67,13 @@ extern const struct shape pod_meta_shape; /* labels are read later */
 extern const struct shape claim_template_shape;
 extern const struct shape resource_quota_shape; /* those of the others are in watch.h */
 
+/* Whether a label's or annotation's key starts with shikiri.dev/, or with a misspelling of that. */
+bool pod_key_has_our_prefix(struct shk_sv key);
+/* Finds the keys in metadata, which is that of a pod or of its workload, that are meant for shikiri
+ * but have no effect. Stores up to `most` warnings, and returns their number. */
+size_t pod_keys_check(struct shk_arena *arena, const json_t *metadata, const json_t *pod_metadata,
+		      const char **warnings, size_t most);
+
 /* For a time without which the object is still usable. value may be NULL. */
 int64_t time_or_zero(const json_t *value);
 

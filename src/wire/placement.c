@@ -451,6 +451,7 @@ static void read_saying(struct shk_arena *arena, const json_t *status, struct sh
 		if (!shk_str_equals(condition->type, "PodScheduled"))
 			continue;
 		pod->is_unschedulable = shk_str_equals(condition->reason, "Unschedulable");
+		pod->has_scheduler_error = shk_str_equals(condition->reason, "SchedulerError");
 		if (not_empty(condition->message))
 			pod->scheduler_says = shorten(arena, condition->message);
 	}
@@ -484,10 +485,12 @@ static bool is_marked_within_quota(struct shk_arena *arena, const json_t *status
 
 void placement_read(struct shk_arena *arena, const json_t *value, struct shk_pod *pod)
 {
+	const json_t *metadata = json_object_get(value, "metadata");
 	const struct shk_placement *placement;
 
-	pod->has_unknown_labels =
-	    !read_part(arena, json_object_get(value, "metadata"), &pod_labels_shape, &pod->labels);
+	pod->has_unknown_labels = !read_part(arena, metadata, &pod_labels_shape, &pod->labels);
+	if (pod->n_needs + pod->n_claims > 0)
+		(void)pod_keys_check(arena, metadata, metadata, &pod->key_warning, 1);
 	pod->is_unready = pod->node_name && is_unready(arena, json_object_get(value, "status"));
 	pod->is_ungating =
 	    pod->has_quota_gate && is_marked_within_quota(arena, json_object_get(value, "status"));

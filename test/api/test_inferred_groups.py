@@ -1,4 +1,5 @@
 """Pods that belong together by their operator's labels start whole, or one by one where that cannot work."""
+import json
 import time
 
 import pytest
@@ -233,7 +234,26 @@ def test_a_declared_group_waits_and_explain_names_the_setting(world, metadata, s
     pod = create(world, "only", metadata | {"annotations": {SIZE: "2"}}, age_s=600)
     daemon = serve(world)
     assert codes(daemon, pod) == "GroupIncomplete"
-    assert setting in explain(daemon, pod)
+    answer = json.loads(explain(daemon, pod))
+    assert answer["headline"].endswith("has 1 of 2 members") and setting in answer["detail"]
+
+
+@pytest.mark.parametrize("metadata,warning", [
+    ({"annotations": {"shikiri.dev/podgroup-size": "2"}}, f"annotation shikiri.dev/podgroup-size; did you mean {SIZE}?"),
+    ({"annotations": {"shikiri.io/isolation": "node"}}, "did you mean shikiri.dev/isolation?"),
+    ({"labels": {"shikiri.dev/podgroup": "g"}}, "label shikiri.dev/podgroup; did you mean shikiri.dev/pod-group?"),
+    ({"labels": {SIZE: "2"}}, "has an effect only as an annotation"),
+    ({"annotations": {"shikiri.dev/accept-shared": "true", "karpenter.sh/do-not-disrupt": "true"},
+      "labels": {"shikiri.dev/cost-centre": "7"}}, None)])
+def test_explain_warns_of_a_misspelled_key_before_and_after_the_bind(world, metadata, warning):
+    pod = create(world, "only", metadata)
+    daemon = serve(world)
+    before = json.loads(explain(daemon, pod))
+    start(daemon, [pod])
+    world.seen(daemon)
+    for answer in before, json.loads(explain(daemon, pod)):
+        warnings = [text for text in answer["elsewhere"] if text.startswith("Warning: ")]
+        assert [warning in text for text in warnings] == [True] * bool(warning)
 
 
 @pytest.mark.parametrize("priority,is_told", [(1000, True), (0, False)])

@@ -46,7 +46,7 @@ def test_what_the_scheduler_says_comes_by_the_watch(world):
     said = "0/4 nodes are available: 4 node(s) didn't match pod topology spread constraints. no more"
 
     def refuse(pod):
-        pod["status"]["conditions"] = [{"type": "PodScheduled", "status": "False", "message": said}]
+        pod["status"]["conditions"] = [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": said}]
 
     world.api.change("pods", "p", refuse, MINE)
     world.seen(daemon)

@@ -37,8 +37,8 @@ def policy(**spec):
     return json.dumps({"apiVersion": "shikiri.dev/v1", "kind": "Policy", "metadata": {"name": "ours"}, "spec": spec})
 
 
-def saying(message, pod):
-    pod["status"]["conditions"] = [{"type": "PodScheduled", "status": "False", "message": message}]
+def saying(message, pod, reason="Unschedulable"):
+    pod["status"]["conditions"] = [{"type": "PodScheduled", "status": "False", "reason": reason, "message": message}]
     return pod
 
 
@@ -347,6 +347,12 @@ SCHEDULER = {
     "a volume elsewhere": Situation(
         [shapes.cards("n1")], documents(), [], saying(VOLUME, shapes.pod("p", {GPU: 1})), "NotAsked",
         "GPUs are free on n1, but default-scheduler filters the node out before it calls shikiri: " + VOLUME),
+    "an error of the scheduler": Situation(
+        [shapes.cards("n1")], documents(), [], saying("connection refused", shapes.pod("p", {GPU: 1}), "SchedulerError"),
+        "NotAsked", "GPUs are free on n1, but default-scheduler had an error and will retry the pod. connection refused"),
+    "a gate that was just removed": Situation(
+        [shapes.cards("n1")], documents(), [], saying("Scheduling is blocked", shapes.pod("p", {GPU: 1}), "SchedulingGated"),
+        "NotAsked", "GPUs are free on n1, but default-scheduler has not sent the pod to shikiri yet"),
     "gates": Situation(
         [shapes.cards("n1")], documents(), [], shapes.pod("p", {GPU: 1}, schedulingGates=[{"name": "kueue.x-k8s.io/admission"}]),
         "PodGated",

@@ -66,6 +66,7 @@ static void expect_same_pod(const struct shk_pod *a, const struct shk_pod *b)
 	expect(a->has_volumes == b->has_volumes && a->gated == b->gated);
 	expect_same_needs(a, b);
 	expect_same_group(a->group, b->group);
+	expect(shk_str_equals(a->key_warning, b->key_warning));
 	expect_same_placement(a, b);
 }
 

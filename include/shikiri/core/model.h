@@ -219,6 +219,7 @@ struct shk_pod {
 	const struct shk_pod_group *group;     /* NULL: it declares none */
 	const struct shk_pod_volumes *volumes; /* NULL: it has no PersistentVolumeClaim */
 	const char *scheduler_says;            /* why it has no node, cut at 300 bytes; or NULL */
+	const char *key_warning; /* about its first misspelled shikiri.dev/ key; or NULL */
 	const char *ip; /* only of pods without extended resources, such as dcgm-exporter */
 	const char *fault;
 	/* Small fields come last, to avoid padding. */
@@ -229,14 +230,15 @@ struct shk_pod {
 	bool blames_devices;   /* status.message is an error of kubelet's device manager */
 	bool is_unready;       /* assigned to a node, and its Ready condition is not True */
 	bool is_unschedulable; /* its scheduler has tried it, preemption too, and found no node */
-	bool deleting;         /* has a deletionTimestamp */
-	bool gated;            /* has scheduling gates */
-	bool has_volumes;      /* any persistent or ephemeral volume claim, or resource claim */
-	bool accept_shared;    /* annotation shikiri.dev/accept-shared is exactly "true" */
-	bool is_single;        /* has one container, whose load is the pod's */
-	bool has_more_needs;   /* it names more: these are the ones that are most likely GPUs */
-	bool never_preempts;   /* preemptionPolicy: Never */
-	bool has_post_start;   /* some container has a postStart hook */
+	bool has_scheduler_error; /* its scheduler's last attempt ended with an error */
+	bool deleting;            /* has a deletionTimestamp */
+	bool gated;               /* has scheduling gates */
+	bool has_volumes;         /* any persistent or ephemeral volume claim, or resource claim */
+	bool accept_shared;       /* annotation shikiri.dev/accept-shared is exactly "true" */
+	bool is_single;           /* has one container, whose load is the pod's */
+	bool has_more_needs;      /* it names more: these are the ones that are most likely GPUs */
+	bool never_preempts;      /* preemptionPolicy: Never */
+	bool has_post_start;      /* some container has a postStart hook */
 	/* Only a deletion stops its containers. Otherwise kubelet may already be stopping one with
 	 * the full grace period, which no deletion shortens. */
 	bool stops_by_deletion;
