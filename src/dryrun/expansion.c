@@ -28,22 +28,42 @@ void expansion_init(struct expansion *x, const char *namespace_, struct shk_aren
 	shk_map_init(&x->index, arena, 0);
 	shk_map_init(&x->seen, arena, 0);
 	shk_map_init(&x->warned, arena, 0);
+	shk_map_init(&x->runtimes, arena, 0);
 }
 
-static void add_label(struct label_list *list, const char *label)
+static void add_label(struct expansion *x, struct label_list *list)
 {
-	if (list->n++ < MAX_NAMED_SKIPPED)
-		shk_buf_printf(&list->text, "%s%s", list->n > 1 ? ", " : "", label);
+	list->labels =
+	    shk_arena_grow(x->arena, list->labels, list->n, &list->cap, sizeof *list->labels);
+	list->labels[list->n++] = x->object.label;
 }
 
-static void finish_labels(struct expansion *x, struct label_list *list, const char *heading)
+const char *expansion_use_runtime(struct expansion *x, const json_t *runtime, const char *name)
 {
-	if (list->n > MAX_NAMED_SKIPPED)
-		shk_buf_printf(&list->text, " and %zu more", list->n - MAX_NAMED_SKIPPED);
-	if (list->n > 0)
+	const char *kind = text_clip(x->arena, member_text(runtime, "kind"));
+	const char *label = shk_arena_printf(x->arena, "%s/%s", kind ? kind : "runtime", name);
+
+	(void)shk_map_add(&x->runtimes, label, 0);
+	return label;
+}
+
+static void finish_labels(struct expansion *x, const struct label_list *list, const char *heading)
+{
+	struct shk_buf text = {0};
+	size_t n = 0;
+
+	for (size_t i = 0; i < list->n; i++) {
+		if (shk_map_find(&x->runtimes, list->labels[i], NULL))
+			continue;
+		if (n++ < MAX_NAMED_SKIPPED)
+			shk_buf_printf(&text, "%s%s", n > 1 ? ", " : "", list->labels[i]);
+	}
+	if (n > MAX_NAMED_SKIPPED)
+		shk_buf_printf(&text, " and %zu more", n - MAX_NAMED_SKIPPED);
+	if (n > 0)
 		x->caveats[x->n_caveats++] =
-		    shk_arena_printf(x->arena, "%s: %s", heading, list->text.data);
-	shk_buf_fini(&list->text);
+		    shk_arena_printf(x->arena, "%s: %s", heading, text.data);
+	shk_buf_fini(&text);
 }
 
 static bool has_device_pods(const struct expansion *x)
@@ -340,8 +360,7 @@ static enum shk_status add_other(const struct spot *spot, struct expansion *x)
 		return infer_pods(path, x);
 	if (path)
 		return expand_placeholder(spot, path, x);
-	add_label(!is_passive && is_custom_group(x->object.group) ? &x->unknown : &x->skipped,
-		  x->object.label);
+	add_label(x, !is_passive && is_custom_group(x->object.group) ? &x->unknown : &x->skipped);
 	return SHK_OK;
 }
 

@@ -29,8 +29,9 @@ struct indexed_object {
 };
 
 struct label_list {
-	struct shk_buf text;
+	const char **labels;
 	size_t n;
+	size_t cap;
 };
 
 struct expansion {
@@ -76,6 +77,7 @@ struct expansion {
 	struct shk_map warned; /* the texts of the warnings */
 	const char **notes;    /* caveats that are no warnings; at most one per pod */
 	size_t n_notes;
+	struct shk_map runtimes; /* the labels of those that a workload names */
 	struct label_list skipped;
 	struct label_list unknown; /* skipped, although an operator may create pods for them */
 	struct shk_map field_types;
@@ -102,6 +104,9 @@ enum shk_status expansion_read(const struct spot *spot, const json_t *value,
  * _find returns NULL if the input has no such object. */
 size_t expansion_index(struct expansion *x, const char *kind, const char *name);
 const json_t *expansion_find(const struct expansion *x, const char *kind, const char *name);
+
+/* Keeps a runtime that a workload names out of the skipped objects. Returns its label. */
+const char *expansion_use_runtime(struct expansion *x, const json_t *runtime, const char *name);
 
 /* An object without apiVersion matches any group. */
 bool is_kind(const struct manifest_object *object, const char *group, const char *kind);
@@ -187,7 +192,7 @@ void expansion_check_keys(struct expansion *x, const json_t *metadata, const jso
 /* Indexes the current object if it is a runtime that requests GPUs for the objects that name it. */
 void expansion_index_runtime(struct expansion *x);
 /* If the current object names such a runtime, says why it cannot be expanded; otherwise NULL. */
-const char *expansion_runtime_refusal(const struct expansion *x);
+const char *expansion_runtime_refusal(struct expansion *x);
 
 /* --- expansion_schema.c: why the API server would refuse the current object, or NULL --------- */
 

@@ -174,8 +174,8 @@ static bool is_reference_key(const char *key)
 	       shk_str_ends(key, "Refs");
 }
 
-static const char *find_reference(const struct expansion *x, const struct spot *spot,
-				  const json_t *value, bool is_reference)
+static const char *find_reference(struct expansion *x, const struct spot *spot, const json_t *value,
+				  bool is_reference)
 {
 	const char *name = is_reference ? text_clip(x->arena, json_string_value(value)) : NULL;
 	const json_t *runtime = name ? expansion_find(x, GPU_RUNTIME, name) : NULL;
@@ -184,9 +184,8 @@ static const char *find_reference(const struct expansion *x, const struct spot *
 	const char *key;
 
 	if (runtime)
-		return shk_arena_printf(
-		    x->arena, "%s names %s/%s", expansion_path(x, spot),
-		    member_text(runtime, "kind") ? member_text(runtime, "kind") : "runtime", name);
+		return shk_arena_printf(x->arena, "%s names %s", expansion_path(x, spot),
+					expansion_use_runtime(x, runtime, name));
 	for (size_t i = 0; !found && i < json_array_size(value); i++) {
 		const struct spot item = spot_item(spot, i);
 
@@ -203,7 +202,7 @@ static const char *find_reference(const struct expansion *x, const struct spot *
 	return found;
 }
 
-const char *expansion_runtime_refusal(const struct expansion *x)
+const char *expansion_runtime_refusal(struct expansion *x)
 {
 	const struct spot spec = spot_key(x->object.spot, "spec");
 	const char *found = find_reference(x, &spec, member_at(x->object.value, "spec"), false);

@@ -5,6 +5,7 @@
 
 #include "shikiri/base/sort.h"
 #include "shikiri/pending/gang.h"
+#include "shikiri/core/empty_cluster.h"
 #include "shikiri/core/group_census.h"
 #include "shikiri/core/pod_group.h"
 
@@ -364,11 +365,32 @@ static const char *describe_incomplete(const struct planner *planner,
 				count, group->late[0].origin->creation.remedy);
 }
 
+/* If no member could run even alone, the group's size is not what keeps it from starting. */
+static bool could_run_in_part(struct planner *planner, const struct plan_group *group)
+{
+	const struct shk_pod_list none = {0};
+
+	if (!planner->empty)
+		planner->empty = shk_empty_cluster_new(&planner->draft.view, planner->moment.now_s,
+						       planner->arena);
+	for (size_t i = 0; i < group->n; i++) {
+		const struct shk_pod *pod = group->members[i].pod;
+		const struct shk_pod_list one = {.items = &pod, .n = 1};
+
+		if ((i == 0 || !shk_pods_are_replicas(group->members[i - 1].pod, pod)) &&
+		    shk_empty_cluster_holds(planner->empty, &none, &one))
+			return true;
+	}
+	return false;
+}
+
 static void explain_fallback(struct planner *planner, const struct plan_group *group, size_t index,
 			     enum shk_group_fallback fallback)
 {
 	const char *workload = origin_of(planner, index)->workload;
 
+	if (fallback == SHK_FALLBACK_OVERSIZE && !could_run_in_part(planner, group))
+		return;
 	if (fallback == SHK_FALLBACK_OVERSIZE)
 		shk_planner_caveat(planner,
 				   SHK_CAVEAT_WARNING

@@ -3,6 +3,7 @@
 #define SHIKIRI_DRYRUN_PLAN_PRIV_H
 
 #include "shikiri/core/draft.h"
+#include "shikiri/core/empty_cluster.h"
 #include "shikiri/core/victims.h"
 #include "shikiri/dryrun/manifest.h"
 #include "shikiri/dryrun/plan.h"
@@ -35,9 +36,10 @@ struct planner {
 	size_t cap_caveats;
 	struct shk_map caveat_set;
 
-	struct plan_group *groups;  /* each at the index of its first pod in the order */
-	struct shk_map group_index; /* "namespace/key" into groups */
-	const bool *is_outside;     /* by node: not in the group's topology domain; or NULL */
+	struct plan_group *groups;       /* each at the index of its first pod in the order */
+	struct shk_map group_index;      /* "namespace/key" into groups */
+	const bool *is_outside;          /* by node: not in the group's topology domain; or NULL */
+	struct shk_empty_cluster *empty; /* NULL until it is needed */
 	int64_t domain_work;
 	enum plan_evictions evictions;
 	const struct shk_alloc **evicted; /* of each victim so far; NULL for one without GPUs */

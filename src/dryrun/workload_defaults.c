@@ -117,6 +117,7 @@ static const json_t *find_runtime(struct edit *e, const char *kind, const char *
 			       kind, text_clip(x->arena, name));
 		return NULL;
 	}
+	(void)expansion_use_runtime(x, runtime, name);
 	x->copied_bytes += json_dumpb(runtime, NULL, 0, JSON_COMPACT);
 	e->status = expansion_check_copies(e->spot, "references to runtimes", x);
 	return member_at(runtime, "spec");

@@ -141,6 +141,27 @@ def test_an_inferred_size_that_could_never_fit_is_given_up(predict, tmp_path):
         assert codes(offline(tmp_path, BUSY[:2], stated)) == WHOLE
 
 
+@pytest.mark.parametrize("manifest", [
+    job_set(role("a", 3, template(8))), job_set(role("a", 3, template(nodeSelector={"no": "such"}))),
+    INDEXED | {"metadata": {"name": "w", "namespace": "no-tenant"}}], ids=["too large", "no node", "no tenant"])
+def test_the_size_is_not_blamed_if_no_member_could_run_alone(tmp_path, manifest):
+    report = offline(tmp_path, BUSY, manifest)
+    assert "Fits" not in codes(report) and "would never fit" not in report["caveats"]
+
+
+def test_an_oversize_job_gets_its_warning_in_a_full_cluster(tmp_path):
+    report = offline(tmp_path, BUSY[2:], INDEXED)
+    assert codes(report) == ["CardsBusy"] * 3 and "would never fit" in report["caveats"]
+
+
+@pytest.mark.parametrize("step", [1, -1], ids=["runtime last", "runtime first"])
+def test_only_an_unused_runtime_is_skipped(tmp_path, step):
+    train, runtime = train_job()["items"]
+    unused = runtime | {"metadata": {"name": "unused"}}
+    caveats = offline(tmp_path, BUSY, items(*[train, runtime, unused][::step]))["caveats"].splitlines()
+    assert [line for line in caveats if "skipped" in line] == ["skipped (not a GPU workload): TrainingRuntime/unused"]
+
+
 @pytest.mark.parametrize("manifest,words", [
     (lws(startupPolicy="LeaderReady"), "set startupPolicy: LeaderCreated"),
     (lws(annotations={LWS + "exclusive-topology": "zone"}), "remove the annotation exclusive-topology"),
