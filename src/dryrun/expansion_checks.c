@@ -143,6 +143,24 @@ const char *expansion_check_resources(struct expansion *x, const json_t *spec)
 	return fault;
 }
 
+/* Other schedulers read the size of a gang from these keys, without a PodGroup in the manifest. */
+static void warn_of_other_gangs(struct expansion *x, const json_t *metadata)
+{
+	static const struct {
+		const char *map;
+		const char *key;
+	} sizes[] = {{"annotations", "scheduling.volcano.sh/group-min-member"},
+		     {"labels", "pod-group.scheduling.sigs.k8s.io/min-available"},
+		     {"labels", "pod-group.scheduling.x-k8s.io/min-available"}};
+
+	for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
+		if (json_object_get(member_at(metadata, sizes[i].map), sizes[i].key))
+			expansion_warn(
+			    x, "shikiri ignores %s; give the pods the annotation " GROUP_SIZE_KEY,
+			    sizes[i].key);
+	}
+}
+
 void expansion_check_keys(struct expansion *x, const json_t *metadata, const json_t *pod_metadata)
 {
 	const char *warnings[MAX_WARNINGS];
@@ -151,6 +169,8 @@ void expansion_check_keys(struct expansion *x, const json_t *metadata, const jso
 
 	for (size_t i = 0; i < n; i++)
 		expansion_warn(x, "%s", warnings[i]);
+	if (!json_object_get(member_at(pod_metadata, "annotations"), GROUP_SIZE_KEY))
+		warn_of_other_gangs(x, metadata);
 }
 
 /* --- references to runtimes ------------------------------------------------------------------ */

@@ -102,6 +102,8 @@ static void infers_a_group_from_the_operator_s_labels(void **state)
 	    {REPLICA "," LABEL("a"), REPLICA_SIZE("3") "," SIZE("6"), "", "", "label/a a 6 -"},
 	    {"'scheduling.x-k8s.io/pod-group':'g'," JOB_SET, "", "", "",
 	     "coscheduling/g g" INFERRED},
+	    {"'pod-group.scheduling.sigs.k8s.io':'g'", "", "", "", "coscheduling/g g" INFERRED},
+	    {"", "'scheduling.k8s.io/group-name':'g'", "", "", "volcano/g g" INFERRED},
 	    {"'scheduling.x-k8s.io/pod-group':''", "", "", "", "none"},
 	    {"", "'scheduling.volcano.sh/group-name':'g'", "", "", "volcano/g g" INFERRED},
 	    {"", "'scheduling.k8s.io/group-name':7", "", "", "none"},
