@@ -533,7 +533,7 @@ static uint32_t next_claim(const struct shk_case *c, uint32_t at)
 }
 
 /* Two claims on a node never wait for each other. Those of reclaim go by age, and others by
- * priority, as kube-scheduler has it. */
+ * priority, as kube-scheduler has it. It knows only its own, so those win a tie. */
 static bool goes_before(const struct shk_case *c, const struct shk_hold *hold,
 			const struct shk_hold *own)
 {
@@ -542,8 +542,10 @@ static bool goes_before(const struct shk_case *c, const struct shk_hold *hold,
 	if (hold->against > hold->priority && own->against > own->priority &&
 	    hold->against != own->against)
 		return hold->against > own->against;
-	return hold->priority != own->priority ? hold->priority > own->priority
-					       : strcmp(hold->uid, own->uid) < 0;
+	if (hold->priority != own->priority)
+		return hold->priority > own->priority;
+	return hold->against != own->against ? hold->against < own->against
+					     : strcmp(hold->uid, own->uid) < 0;
 }
 
 /* The first claim on the node from at on that the pod must respect, or UINT32_MAX. */
