@@ -532,9 +532,9 @@ static bool take_named(struct trial *trial)
 	return passes(trial);
 }
 
-/* kube-scheduler names no pod that it could spare. If we could spare a protected one, it knows of a
- * need that we do not, such as a nomination that is still on its way to us. Other victims would not
- * do then. */
+/* kube-scheduler names no pod that it could spare. If we could spare one, it knows of a need that
+ * we do not, such as a nomination that is still on its way to us. Other victims would not do then,
+ * so that pod remains a victim, or the node is refused if the pod is protected. */
 static bool are_named_all_needed(struct trial *trial)
 {
 	const struct shk_site *site = trial->site;
@@ -549,10 +549,11 @@ static bool are_named_all_needed(struct trial *trial)
 	for (size_t i = 0; i < trial->n && site->is_named && are_needed; i++) {
 		struct candidate *candidate = &trial->candidates[i];
 
-		if (!candidate->is_away || candidate->pays)
+		if (!candidate->is_away)
 			continue;
 		move(trial, candidate, false);
-		are_needed = !has_enough(trial);
+		if (has_enough(trial))
+			are_needed = candidate->stays = candidate->pays;
 		move(trial, candidate, true);
 	}
 	trial->site = site;
