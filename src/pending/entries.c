@@ -177,12 +177,40 @@ static struct shk_group_count count_group(struct gathering *g, const struct shk_
 	return count;
 }
 
+/* Once a group has started, a member for which pods were evicted does not wait for members that
+ * came later. This moves such members to the front, and returns their number. */
+static size_t split_nominated(const struct gathering *g, struct candidate *pods, size_t n)
+{
+	size_t n_nominated = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		const struct candidate one = pods[i];
+
+		if (!shk_edition_nomination(g->p->input->edition, one.pod->uid))
+			continue;
+		pods[i] = pods[n_nominated];
+		pods[n_nominated++] = one;
+	}
+	return n_nominated;
+}
+
+static void add_members(struct gathering *g, struct candidate *pods, size_t n,
+			struct outline outline)
+{
+	shk_sort(pods, n, n, sizeof *pods, by_size);
+	outline.members = pods;
+	outline.n = n;
+	if (n > 0)
+		add_outline(g, outline);
+}
+
 /* Returns how many of the pods, the oldest, the group takes. The others are single entries. */
 static size_t add_group(struct gathering *g, struct candidate *pods, size_t n,
 			struct shk_group_count count)
 {
 	enum shk_entry_state state = SHK_ENTRY_UNFIT;
 	int64_t missing = count.n_missing;
+	size_t n_first = 0;
 
 	if (missing <= 0)
 		return 0;
@@ -194,8 +222,11 @@ static size_t add_group(struct gathering *g, struct candidate *pods, size_t n,
 	}
 	if (state == SHK_ENTRY_UNFIT)
 		n = (size_t)missing;
-	shk_sort(pods, n, n, sizeof *pods, by_size);
-	add_outline(g, (struct outline){.state = state, .members = pods, .n = n, .count = count});
+	if (state == SHK_ENTRY_UNFIT && count.has_started)
+		n_first = split_nominated(g, pods, n);
+	add_members(g, pods, n_first, (struct outline){.state = state, .count = count});
+	add_members(g, pods + n_first, n - n_first,
+		    (struct outline){.state = state, .count = count});
 	return n;
 }
 
