@@ -27,7 +27,8 @@ struct call {
 	struct shk_question *question;
 	bool *is_withheld;
 	bool is_turn_offered; /* the node of the pod's turn is a candidate */
-	bool may_backfill;    /* false in filter, where only a turn opens a reserved node */
+	bool preempts;
+	bool may_backfill; /* false in filter, where only a turn opens a reserved node */
 };
 
 /* --- what is ahead ---------------------------------------------------------------------------- */
@@ -113,12 +114,16 @@ static bool has_begun(const struct call *call, const struct shk_entry *group, bo
 }
 
 /* Taking a place from a group whose members are being bound would leave it partial. So a pod ahead
- * of the group may take one only if it has no other, and the group has not begun. */
+ * of the group may take one only if it has no other, and the group has not begun.
+ * A borrower that is ahead by its nomination gains no right to preempt elsewhere. */
 static bool binds_from_behind(const struct call *call, const struct aside *aside)
 {
 	const struct shk_entry *owner = &aside->entry->pub;
 
-	return call->question && owner->group && !aside->is_reservation &&
+	if (aside->is_reservation)
+		return call->preempts && owner->is_entitled && !call->entry->pub.is_entitled &&
+		       !call->entry->pub.has_started;
+	return call->question && owner->group &&
 	       (call->is_turn_offered || has_begun(call, owner, true));
 }
 
@@ -551,6 +556,7 @@ const bool *shk_pending_protect(const struct shk_pending_plan *plan,
 
 	if (!is_subject(&call))
 		return withheld_nodes(&call);
+	call.preempts = true;
 	places = list_places(&call);
 	shk_map_init(&taken, arena, places.n);
 	for (size_t i = 0; i < places.n; i++) {
