@@ -15,6 +15,28 @@ static bool lacks_less(const struct shk_load *a, const struct shk_load *b)
 					    : a->memory_bytes < b->memory_bytes;
 }
 
+/* kube-scheduler counts the other pods that it has nominated for the node, unless their priority is
+ * lower. */
+static struct shk_load lacks_on(const struct inquiry *q, const struct shk_candidate *candidate)
+{
+	struct shk_load load = q->pod->load;
+
+	for (size_t i = 0; i < q->edition->n_claims; i++) {
+		const struct shk_hold *hold = &q->edition->claims[i];
+		const struct shk_pod *other = &shk_edition_pod(q->edition, hold->uid)->pod;
+
+		if (shk_str_equals(other->nominated_node, candidate->name) &&
+		    hold->priority >= q->claim.priority && !shk_str_equals(hold->uid, q->pod->uid))
+			shk_load_add(&load, &other->load, +1);
+	}
+	return shk_node_lacks(candidate->node, &load);
+}
+
+static bool lacks_any(struct shk_load lacks)
+{
+	return lacks_less(&(struct shk_load){0}, &lacks);
+}
+
 /* The feasible node that lacks least; nothing lacks where one has room. */
 static const char *find_shortage(const struct inquiry *q, struct shk_load *ret_lacks)
 {
@@ -25,7 +47,7 @@ static const char *find_shortage(const struct inquiry *q, struct shk_load *ret_l
 
 		if (q->decision.verdicts[i].reason != SHK_FITS)
 			continue;
-		lacks = shk_node_lacks(q->candidates[i].node, &q->pod->load);
+		lacks = lacks_on(q, &q->candidates[i]);
 		if (node && !lacks_less(&lacks, ret_lacks))
 			continue;
 		node = q->candidates[i].name;
@@ -59,7 +81,8 @@ static const char *find_place(const struct inquiry *q)
 {
 	for (size_t i = 0; i < q->n; i++) {
 		if (q->was_asked[i] && q->decision.verdicts[i].reason == SHK_FITS &&
-		    shk_node_has_room(q->candidates[i].node, &q->pod->load))
+		    shk_node_has_room(q->candidates[i].node, &q->pod->load) &&
+		    !lacks_any(lacks_on(q, &q->candidates[i])))
 			return q->candidates[i].name;
 	}
 	return NULL;
@@ -98,7 +121,7 @@ void inquiry_tell_free(const struct inquiry *q, struct shk_explanation *out)
 		out->headline = shk_arena_printf(
 		    q->arena, "The pod fits on %s now and is waiting for %s to retry it", place,
 		    inquiry_scheduler(q));
-	else if (lacks_less(&(struct shk_load){0}, &lacks))
+	else if (lacks_any(lacks))
 		tell_shortage(q, node, &lacks, out);
 	else if (q->pod->scheduler_says && q->pod->has_scheduler_error)
 		out->headline = shk_arena_printf(
