@@ -58,6 +58,8 @@ static struct entry whole_group(int workload)
 		if (pod->workload == workload && is_waiting(pod) && is_inferred(pod->spec))
 			entry.pods[entry.n++] = pod;
 	}
+	for (int i = 0; i < entry.n; i++)
+		entry.created_ms = later(entry.created_ms, entry.pods[i]->created_ms);
 	return entry;
 }
 
@@ -125,6 +127,15 @@ bool has_split_pod(int tenant)
 	return false;
 }
 
+/* A split JobSet has no size, so the pods that come while a member runs are in no group. */
+static bool are_latecomers(const struct entry *entry)
+{
+	static struct layout layout;
+
+	return entry->spec->grouping == AS_JOB_SET && world.workloads[entry->workload].was_split &&
+	       list_running(entry->workload, &layout) > 0;
+}
+
 /* The pods of a split group are single entries, to which the other properties apply. */
 void check_hung_groups(void)
 {
@@ -132,9 +143,11 @@ void check_hung_groups(void)
 		const struct entry entry = whole_group(i);
 		bool waits = is_inferred(entry.spec) && entry.n > 0 && !entry.pods[0]->is_split &&
 			     !entry.pods[0]->is_gated && !world.workloads[i].n_succeeded &&
-			     entry.n > (entry.spec->grouping == AS_JOB_SET);
+			     entry.n > (entry.spec->grouping == AS_JOB_SET) &&
+			     !are_latecomers(&entry);
 
-		if (world.workloads[i].hung_ms <= world.workloads[i].hit_ms)
+		if (world.workloads[i].hung_ms <=
+		    later(world.workloads[i].hit_ms, entry.created_ms))
 			world.workloads[i].hung_ms = 0;
 		if (lasts(&world.workloads[i].hung_ms, waits && !could_start_whole(&entry, 0),
 			  HUNG_MS))

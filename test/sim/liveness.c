@@ -55,7 +55,10 @@ static bool fits_without(const struct entry *entry, unsigned nodes, int how)
 	layout_copy(&layout, &sample.layout);
 	layout.closed = 0;
 	for (int i = layout.n - 1; i >= 0; i--) {
-		if (nodes & bit(layout.items[i].node) && !is_own_member(entry, layout.items[i].pod))
+		const struct pod *pod = layout.items[i].pod;
+
+		if ((nodes & bit(layout.items[i].node) && !is_own_member(entry, pod)) ||
+		    (pod->deleted_ms && !pod_is_overdue(pod)))
 			layout_remove(&layout, i);
 	}
 	return entry->is_complete && entry_fits(&layout, entry, how | VISIBLY);
@@ -117,19 +120,29 @@ static void take_sample(void)
 	}
 }
 
-/* The nodes that other entries may keep from this one. */
-static unsigned find_taken(int at, bool counts_futile)
+/* The nodes that other entries' nominations and reclaim plans may keep from this one. */
+static unsigned find_promised(int at)
 {
 	unsigned nodes = 0;
 
 	for (int i = 0; i < sample.n; i++) {
-		if (i == at)
+		if (i == at || !sample.promised[i])
 			continue;
-		if (sample.promised[i] &&
-		    pods_repel(sample.entries[i].pods[0], sample.entries[at].pods[0]))
+		if (pods_repel(sample.entries[i].pods[0], sample.entries[at].pods[0]))
 			return ~0U;
-		nodes |= sample.promised[i] |
-			 (counts_futile ? sample.entries[i].reserved : sample.earned[i]);
+		nodes |= sample.promised[i];
+	}
+	return nodes;
+}
+
+/* Those, and their reservations. */
+static unsigned find_taken(int at, bool counts_futile)
+{
+	unsigned nodes = find_promised(at);
+
+	for (int i = 0; i < sample.n; i++) {
+		if (i != at)
+			nodes |= counts_futile ? sample.entries[i].reserved : sample.earned[i];
 	}
 	return nodes;
 }
@@ -137,14 +150,13 @@ static unsigned find_taken(int at, bool counts_futile)
 /* The same for an entry that wants to start now, which may backfill. */
 static unsigned find_closed(int at)
 {
-	unsigned nodes = 0;
+	unsigned nodes = find_promised(at);
 
 	for (int i = 0; i < sample.n; i++) {
 		if (i != at)
 			nodes |=
-			    sample.promised[i] |
-			    (sample.earned[i] & ~backfill_nodes(&sample.layout, &sample.entries[i],
-								&sample.entries[at]));
+			    sample.earned[i] & ~backfill_nodes(&sample.layout, &sample.entries[i],
+							       &sample.entries[at]);
 	}
 	return nodes;
 }
@@ -254,12 +266,23 @@ static bool shares_quota(int at)
 
 /* --- nothing waits that could start ----------------------------------------------------------- */
 
+/* The gate takes such a pod for one that is about to start. */
+static bool is_gated_behind_opaque(const struct entry *entry)
+{
+	FOR_PODS(pod) {
+		if (pod->spec->tenant == entry->spec->tenant && is_waiting(pod) && !pod->is_gated &&
+		    pod_is_opaque(pod))
+			return entry->pods[0]->is_gated;
+	}
+	return false;
+}
+
 static void check_idle(int at)
 {
 	const struct entry *entry = &sample.entries[at];
 	bool could_start = entry->is_complete && !(entry->n > 1 && sample.promised[at]) &&
 			   fits_outside(&sample.layout, entry, find_closed(at), 0) &&
-			   !shares_quota(at);
+			   !shares_quota(at) && !is_gated_behind_opaque(entry);
 	const char *kind = entry->pods[0]->is_gated ? "needless-gate" : "needless-wait";
 
 	if (!lasts(&entry->timers->could_start, could_start,
@@ -393,8 +416,9 @@ static bool could_share(int at)
 	struct layout layout;
 
 	for (int i = 0; i < sample.n; i++) {
-		if (sample.entries[i].spec->tenant == entry->spec->tenant &&
-		    (sample.entries[i].workload != entry->workload || sample.promised[i]))
+		if (sample.entries[i].spec->tenant == entry->spec->tenant
+			? sample.entries[i].workload != entry->workload || sample.promised[i]
+			: world.refused_ms) /* that entry may be waiting to try again */
 			return false;
 	}
 	if (is_grouped(entry->spec) || fits_outside(&sample.layout, entry, 0, 0))

@@ -144,11 +144,13 @@ static bool has_elder(const struct entry *entry)
 	return false;
 }
 
-/* No fault, lapse, preemption or reclaim can have ended its reservation since it was explained. */
+/* No fault, lapse, preemption or reclaim can have ended its reservation since it was explained. Nor
+ * can an older undeclared group have become ready. */
 static bool surely_reserves(const struct entry *entry)
 {
 	FOR_PODS(pod) {
-		if (entry->reserved & bit(pod->nominated))
+		if (entry->reserved & bit(pod->nominated) ||
+		    (is_inferred(pod->spec) && is_waiting(pod) && pod->workload != entry->workload))
 			return false;
 	}
 	return entry->reserved && !entry->is_opaque && !has_elder(entry) &&
@@ -417,7 +419,8 @@ static void check_delay(const struct pod *pod)
 			return;
 	}
 	if (world.changed_ms <= pod->created_ms && !world.disturbed_ms && !world.refused_ms &&
-	    !pod_is_opaque(pod) && world.tenants[pod->spec->tenant].n_failed_plans == 0 &&
+	    !pod_is_opaque(pod) && !is_inferred(pod->spec) &&
+	    world.tenants[pod->spec->tenant].n_failed_plans == 0 &&
 	    world.now_ms > pod->created_ms + NOTICE_MS)
 		violate("slow-reclaim", pod, "waited %d ms for its first eviction",
 			world.now_ms - pod->created_ms);
