@@ -270,7 +270,7 @@ bool shk_node_could_hold(const struct shk_node *node, const struct shk_claim *cl
 	       claim->pod->load.memory_bytes <= all->memory_bytes;
 }
 
-static bool costs_same(const struct shk_alloc *a, const struct shk_alloc *b)
+bool shk_costs_are_equal(const struct shk_alloc *a, const struct shk_alloc *b)
 {
 	return strcmp(a->model, b->model) == 0 &&
 	       strcmp(a->node_pool ? a->node_pool : "", b->node_pool ? b->node_pool : "") == 0 &&
@@ -286,7 +286,7 @@ static void add_cost(struct planning *p, struct pod_class *class_, struct shk_es
 	if (!shk_estimate_price(estimate))
 		return;
 	for (size_t i = class_->n_costs; i-- > 0;) {
-		if (costs_same(&class_->costs[i], &estimate->alloc))
+		if (shk_costs_are_equal(&class_->costs[i], &estimate->alloc))
 			return;
 	}
 	class_->costs = shk_arena_grow(&p->state->arena, class_->costs, class_->n_costs,

@@ -89,8 +89,21 @@ bool shk_kept_quota_withhold(const struct entry *keeper, const struct shk_view *
 
 /* --- who keeps quota -------------------------------------------------------------------------- */
 
-/* Without places, by its turn or by its first charge on any node. false: no node could hold some
- * member. */
+/* Its charge on the kind of node that it had a place on, or else on any node. */
+static const struct shk_alloc *find_cost(const struct planning *p, const struct shk_member *member)
+{
+	const struct pod_class *class_ = class_of(p, member);
+	const struct shk_member *old = shk_member_previous(p, member);
+	const struct shk_alloc *place = old ? shk_member_place(old) : NULL;
+
+	for (size_t i = 0; place && i < class_->n_costs; i++) {
+		if (shk_costs_are_equal(&class_->costs[i], place))
+			return &class_->costs[i];
+	}
+	return class_->costs;
+}
+
+/* Without places, by its turn or by an estimate. false: no node could hold some member. */
 static bool note_charges(struct planning *p, struct entry *entry, const struct shk_place *places)
 {
 	entry->kept =
@@ -98,7 +111,7 @@ static bool note_charges(struct planning *p, struct entry *entry, const struct s
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
 		entry->kept[i] = places ? places[i].alloc : entry->members[i].turn;
 		if (!entry->kept[i])
-			entry->kept[i] = class_of(p, &entry->members[i])->costs;
+			entry->kept[i] = find_cost(p, &entry->members[i]);
 		if (!entry->kept[i])
 			return false;
 	}

@@ -85,13 +85,21 @@ static bool place_on_best(struct planning *p, const struct shk_member *member,
 	return false;
 }
 
-/* The node of the pod's hold or nomination. */
+/* The node of the pod's hold or nomination. While a group is being bound, its other members stay
+ * where their turn was, because kube-scheduler has offered those nodes. */
 static bool find_kept_node(const struct planning *p, const struct shk_member *member,
 			   uint32_t *ret_node)
 {
 	const struct shk_hold *hold = shk_moment_hold(p->input->moment, member->pod->uid);
+	const char *node = hold ? hold->node : NULL;
+	const struct entry *entry = entry_of(member);
 
-	return hold && hold->node && shk_map_find(p->view->node_index, hold->node, ret_node);
+	if (!node && (entry->is_partial || entry->history.held_ms > 0)) {
+		const struct shk_member *old = shk_member_previous(p, member);
+
+		node = old && old->turn ? old->turn->node : NULL;
+	}
+	return node && shk_map_find(p->view->node_index, node, ret_node);
 }
 
 static void place_on_kept_node(struct planning *p, struct shk_member *member)

@@ -225,6 +225,14 @@ static inline struct pod_class *class_of(const struct planning *p, const struct 
 	return p->classes[member - p->state->members];
 }
 
+/* The same pod in the previous plan, or NULL. */
+static inline const struct shk_member *shk_member_previous(const struct planning *p,
+							   const struct shk_member *member)
+{
+	return entry_of(member)->previous ? shk_pending_member(p->input->previous, member->pod->uid)
+					  : NULL;
+}
+
 static inline bool shk_is_withheld(const struct shk_question *question, size_t candidate)
 {
 	return question->is_withheld && question->is_withheld[candidate];
@@ -277,6 +285,8 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft 
 void shk_class_examine(struct planning *p, const struct shk_member *member);
 /* Whether other tenants' pods, by ending, could cure that refusal. */
 bool shk_reason_is_lack_of_room(enum shk_reason reason);
+/* Whether every limit counts the two alike. */
+bool shk_costs_are_equal(const struct shk_alloc *a, const struct shk_alloc *b);
 /* Whether the node is large enough for the pod. */
 bool shk_node_could_hold(const struct shk_node *node, const struct shk_claim *claim);
 

@@ -61,20 +61,13 @@ static bool may_use(const struct sightings *seen, const struct shk_edition *edit
 	return was_offered(seen, edition, node) || (!seen->was_tried && !seen->must_be_tried);
 }
 
-static const struct shk_member *previous_of(const struct planning *p,
-					    const struct shk_member *member)
-{
-	return entry_of(member)->previous ? shk_pending_member(p->input->previous, member->pod->uid)
-					  : NULL;
-}
-
 /* --- refused nodes ---------------------------------------------------------------------------- */
 
 /* A refusal ends when the node is offered, or long after the entry last needed to know it. */
 static void inherit(struct planning *p, const struct entry *entry, const struct shk_member *member)
 {
 	const struct entry_history *history = &entry->history;
-	const struct shk_member *old = previous_of(p, member);
+	const struct shk_member *old = shk_member_previous(p, member);
 	const struct shk_plan_state *previous = p->input->previous->state;
 	const struct sightings *before = old ? previous->sightings[old - previous->members] : NULL;
 	int64_t since_ms =
@@ -93,7 +86,7 @@ static void inherit(struct planning *p, const struct entry *entry, const struct 
 /* The node of its turn may not fit now, because its own nomination is on the draft. */
 static void note_refused(struct planning *p, const struct shk_member *member)
 {
-	const struct shk_member *old = previous_of(p, member);
+	const struct shk_member *old = shk_member_previous(p, member);
 	uint32_t own = old && old->turn ? slot_of(p->input->edition, old->turn->node) : UINT32_MAX;
 	const struct shk_directory *directory = p->input->edition->directory;
 	struct sightings *seen = sightings_of(p, member);
@@ -118,7 +111,7 @@ bool shk_refusals_record(struct planning *p, const struct entry *entry)
 	bool has_refusal = false;
 
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
-		const struct shk_member *old = previous_of(p, &entry->members[i]);
+		const struct shk_member *old = shk_member_previous(p, &entry->members[i]);
 		const struct sightings *seen = sightings_of(p, &entry->members[i]);
 
 		has_refusal |= old && old->turn && seen->was_tried &&
@@ -192,7 +185,8 @@ bool shk_refusals_await_offers(struct planning *p, const struct entry *entry)
 
 	for (size_t i = 0; i < entry->pub.n_members && entry->pub.group; i++) {
 		const struct shk_member *member = &entry->members[i];
-		const struct shk_member *placed = member->turn ? member : previous_of(p, member);
+		const struct shk_member *placed =
+		    member->turn ? member : shk_member_previous(p, member);
 		const struct sightings *seen = sightings_of(p, member);
 
 		awaits |=

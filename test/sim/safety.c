@@ -229,19 +229,22 @@ static void settle_debts(const struct pod *pod, bool is_covered)
 	}
 }
 
-/* shikiri may have committed another pod first, whose Binding comes later. And a pod that has had
- * others evicted may start while some of them still terminate. */
+/* shikiri may have committed another pod first, whose Binding comes later, and may still charge a
+ * force-deleted pod. And a pod that has had others evicted may start while some still terminate. */
 static void check_kept(const struct pod *pod, int node, const struct layout *now)
 {
+	int tenant = find_deprived(now, pod, node);
 	struct layout layout;
 
-	layout_now(&layout, false);
-	layout_without(&layout, pod);
-	for (int i = 0; i < layout.n && pod->was_served; i++)
-		layout.items[i].is_victim = layout.items[i].pod->disruption != NULL;
-	if (find_deprived(now, pod, node) >= 0 && find_deprived(&layout, pod, node) >= 0)
-		violate("kept-guarantee", pod, "takes on n%d what t%d keeps", node,
-			find_deprived(&layout, pod, node));
+	for (int is_doubtful = 0; is_doubtful < 2 && tenant >= 0; is_doubtful++) {
+		layout_now(&layout, is_doubtful);
+		layout_without(&layout, pod);
+		for (int i = 0; i < layout.n && pod->was_served; i++)
+			layout.items[i].is_victim = layout.items[i].pod->disruption != NULL;
+		tenant = find_deprived(&layout, pod, node);
+	}
+	if (tenant >= 0)
+		violate("kept-guarantee", pod, "takes on n%d what t%d keeps", node, tenant);
 }
 
 void check_bind(const struct pod *pod, int node)
