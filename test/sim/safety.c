@@ -87,14 +87,21 @@ static bool is_behind_nominee(const struct entry *entry)
 	return false;
 }
 
+/* A JobSet's size is forgotten while it has no running or Pending member. */
+static bool may_be_forgotten(const struct entry *entry)
+{
+	return entry->spec->grouping == AS_JOB_SET &&
+	       count_members(entry->workload, is_running) == 0;
+}
+
 static void check_replacement(const struct entry *entry, const struct pod *pod,
 			      const struct layout *before, const struct layout *after)
 {
 	if (entry->has_started && entry->is_complete && !entry->is_opaque &&
 	    !entry->pods[0]->is_gated && world.now_ms < entry->created_ms + GROUP_TIMEOUT / 2 &&
 	    entry->pods[0]->created_ms + GROUP_TIMEOUT / 2 > world.now_ms &&
-	    !is_behind_nominee(entry) && entry_fits(before, entry, SURELY) &&
-	    !entry_fits(after, entry, 0))
+	    !is_behind_nominee(entry) && !may_be_forgotten(entry) &&
+	    entry_fits(before, entry, SURELY) && !entry_fits(after, entry, 0))
 		violate("replacement-passed", entry->pods[0], "loses its capacity to %s",
 			pod->name);
 }
