@@ -206,7 +206,9 @@ void shk_reserve_for(struct planning *p, struct entry *entry)
 	sites = shk_sites_find(p, entry, previous_of(entry));
 	if (sites.places) {
 		commit(p, entry, &sites);
-		if (!sites.needs_service && !entry->pub.is_refused) /* or it may never start */
+		/* Not if it may never start, or needs its own subtenant's pods to end. */
+		if (!sites.needs_service && !entry->pub.is_refused &&
+		    !shk_entry_exceeds_subtenant(p, entry))
 			shk_kept_quota_claim(p, entry, sites.places);
 		return;
 	}

@@ -143,6 +143,8 @@ static void give_turn(struct planning *p, struct entry *entry, enum turn_force f
 	    (entry->history.had_reservation || entry->is_partial ||
 	     shk_edition_nomination(p->input->edition, entry->members->pod->uid)))
 		shk_kept_quota_claim(p, entry, NULL);
+	/* A borrower that reserved now could be ahead in the next plan, and take this turn. */
+	p->has_reserving |= entry->history.had_reservation && !entry->is_partial;
 	entry->force = force;
 	entry->is_settled = true;
 	entry->tenant->share =

@@ -262,3 +262,28 @@
   .workloads[10]={1, .tenant=2, .replicas=4, .amount=1, .arrival_s=32,},
   .workloads[11]={1, .tenant=1, .replicas=5, .amount=1,},
 },
+
+/* A pod that exceeds its subtenant's ceiling reserves a node, while its tenant is at its ceiling too. */
+{ .seed=36291,
+  .nodes[2]={1, .gpus=2,},
+  .nodes[4]={1, .gpus=2,},
+  .tenants[1]={1, .division=BY_USER, .first_user_ceiling=1,  .limits[0]={1, .has_guarantee=1, .is_capped=1, .headroom=2,},},
+  .workloads[4]={1, .tenant=1, .replicas=2, .amount=1, .cpus=56, .priority=100, .user=1,},
+  .workloads[9]={1, .tenant=1, .replicas=4, .amount=1, .grace_s=30, .deadline_s=29,},
+},
+
+/* A borrower's reservation becomes a turn, and a borrower with a smaller share has waited long too. */
+{ .seed=40946, .evicts=1,
+  .nodes[0]={1, .gpus=2,},
+  .nodes[1]={1, .gpus=8,},
+  .tenants[0]={1, .division=BY_USER, .subtenant_ceiling=8,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .tenants[1]={1, .division=BY_USER,  .limits[0]={1, .has_guarantee=1,},},
+  .workloads[0]={1, .tenant=0, .replicas=1, .amount=8, .arrival_s=7,},
+  .workloads[1]={1, .tenant=1, .replicas=1, .amount=1, .controller=STREAM, .arrival_s=5, .duration_s=44,},
+  .workloads[2]={1, .tenant=1, .replicas=2, .amount=5, .grouping=BY_CONTROLLER, .user=2,},
+  .workloads[3]={1, .tenant=0, .replicas=3, .amount=1, .arrival_s=64,},
+  .workloads[5]={1, .tenant=0, .replicas=1, .amount=1, .arrival_s=36, .user=2,},
+  .workloads[9]={1, .tenant=1, .replicas=5, .amount=1, .controller=STREAM, .arrival_s=48, .duration_s=35, .skew_s=7, .deadline_s=90,},
+  .workloads[10]={1, .tenant=0, .replicas=1, .amount=2, .arrival_s=15,},
+  .workloads[11]={1, .tenant=1, .replicas=2, .amount=1, .controller=JOB, .duration_s=41, .anti_affinity=BY_HOST, .user=2,},
+},
