@@ -201,6 +201,8 @@ static void note_departure(struct shk_world *world, const struct shk_pod *old, b
 	history.n_bound -= old->node_name != NULL;
 	history.has_succeeded |= has_succeeded;
 	history.changed_s = world->now_s;
+	if (!old->node_name) /* or the others would start before its replacement appears */
+		history.appeared_s = world->now_s;
 	store_history(world->next, old, history);
 }
 
