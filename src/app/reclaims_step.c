@@ -112,27 +112,38 @@ static struct shk_reclaim_plans list_ahead(const struct turn *turn, const struct
 	return (struct shk_reclaim_plans){plans, n};
 }
 
-/* A quota, a grant or a node may have changed since the plan. A set's first plan checks all. */
-static enum phase claiming(struct turn *turn, struct item *item)
+/* Whether the pods of the item's set that still wait would pass filter as planned. */
+static bool set_holds(const struct turn *turn, const struct item *item)
 {
-	struct shk_reclaim_plan *plans;
+	struct shk_reclaim_plan *plans =
+	    SHK_NEW_ARRAY(turn->arena, SHK_RECLAIMS_AT_ONCE, struct shk_reclaim_plan);
 	size_t n = 0;
 
-	if (!has_claim(turn, item))
-		return PHASE_CLAIMING;
-	plans = SHK_NEW_ARRAY(turn->arena, SHK_RECLAIMS_AT_ONCE, struct shk_reclaim_plan);
 	for (size_t i = 0; i < turn->reclaims->n; i++) {
 		const struct item *other = turn->reclaims->items[i];
 
-		if (!is_in_set(item, other) || !is_under_way(other))
-			continue;
-		if (n == 0 && other != item)
-			return PHASE_EVICTING;
-		plans[n++] = other->plan;
+		if (is_in_set(item, other) && other->phase != PHASE_PLACED)
+			plans[n++] = other->plan;
 	}
-	item->is_outdated =
-	    !shk_reclaim_plans_hold(turn->edition, turn->now_s, list_ahead(turn, item),
-				    (struct shk_reclaim_plans){plans, n}, turn->arena);
+	return shk_reclaim_plans_hold(turn->edition, turn->now_s, list_ahead(turn, item),
+				      (struct shk_reclaim_plans){plans, n}, turn->arena);
+}
+
+static bool leads_set(const struct shk_reclaims *reclaims, const struct item *item)
+{
+	struct item *const *first = reclaims->items;
+
+	while (!is_in_set(item, *first) || !is_under_way(*first))
+		first++;
+	return *first == item;
+}
+
+/* A quota, a grant or a node may have changed since the plan. A set's first plan checks all. */
+static enum phase claiming(struct turn *turn, struct item *item)
+{
+	if (!has_claim(turn, item))
+		return PHASE_CLAIMING;
+	item->is_outdated = leads_set(turn->reclaims, item) && !set_holds(turn, item);
 	return item->is_outdated ? PHASE_FAILED : PHASE_EVICTING;
 }
 
@@ -288,7 +299,9 @@ static void step(struct turn *turn, struct item *item)
 	if (next > item->phase && next < PHASE_PLACED && set_limit(turn->reclaims, item) < next)
 		return; /* the plan that lags has its own timeout */
 	if (next == item->phase && turn->now_ms - item->phase_ms >= most_ms(item)) {
-		item->is_barred = phases[item->phase].bars;
+		/* If the next plan can see what went wrong, it need not avoid the node. */
+		item->is_barred =
+		    phases[item->phase].bars && (item->phase != PHASE_FREE || set_holds(turn, item));
 		next = PHASE_FAILED;
 	}
 	enter(turn, item, next);

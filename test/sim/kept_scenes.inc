@@ -303,3 +303,17 @@
   .workloads[4]={1, .tenant=1, .replicas=1, .amount=6, .arrival_s=49,},
   .faults[0]={1, .kind=DELETE_POD, .at_s=59, .target=2,},
 },
+
+/* Pods without GPUs take the CPU that one member needs, after pods were evicted for another. */
+{ .seed=65234, .evicts=1,
+  .nodes[0]={1, .gpus=2,},
+  .nodes[2]={1, .gpus=2,},
+  .nodes[3]={1, .gpus=2,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .tenants[1]={1,  .limits[0]={1, .has_guarantee=1,},},
+  .workloads[1]={1, .tenant=1, .replicas=1, .amount=1, .controller=DEPLOYMENT, .grace_s=10, .cpus=24, .priority=100,},
+  .workloads[4]={1, .tenant=0, .replicas=1, .amount=0, .grace_s=10, .cpus=40,},
+  .workloads[5]={1, .tenant=1, .replicas=2, .amount=0, .arrival_s=83, .cpus=16,},
+  .workloads[6]={1, .tenant=0, .replicas=2, .amount=1, .controller=JOB, .arrival_s=81, .cpus=40, .grouping=BY_CONTROLLER,},
+  .faults[1]={1, .kind=DELETE_POD, .at_s=142, .target=6,},
+},
