@@ -92,7 +92,7 @@ static const char *pod_fault(const struct shk_kube_request *ask)
 	return NULL;
 }
 
-static const char *claim_fault(const struct shk_kube_request *ask)
+static const char *version_fault(const struct shk_kube_request *ask)
 {
 	return ask->resource_version && is_version(ask->resource_version)
 		   ? NULL
@@ -112,11 +112,15 @@ const char *request_fault(const struct shk_kube_request *ask)
 	if (fault || shk_kube_reads(ask->verb))
 		return fault;
 	if (ask->verb == SHK_KUBE_FREE_CLAIM || ask->verb == SHK_KUBE_FORGET_CLAIM)
-		return claim_fault(ask);
+		return version_fault(ask);
 	if (!shk_name_is_uid(shk_sv(ask->uid)))
 		return "not sent: the pod's uid is missing or invalid";
 	if (ask->verb == SHK_KUBE_EVICT || ask->verb == SHK_KUBE_UNGATE)
 		return NULL;
+	if (ask->verb == SHK_KUBE_NOMINATE && !shk_name_is_subdomain(shk_sv(ask->node)))
+		return "not sent: invalid node name";
+	if (shk_kube_is_nomination(ask->verb))
+		return version_fault(ask);
 	if (ask->verb != SHK_KUBE_BIND)
 		return has_reason(ask) ? NULL : "not sent: it lacks a reason and a message";
 	if (!shk_name_is_subdomain(shk_sv(ask->node)))
@@ -183,6 +187,32 @@ static void write_touch(const struct shk_kube_request *ask, int64_t wall_s, stru
 			  "'reason':?,'message':?,'lastTransitionTime':?}]}}",
 			  ask->uid, ask->reason, ask->message,
 			  shk_time_print(wall_s, now, sizeof now));
+}
+
+/* The version is a precondition, so that no nomination of kube-scheduler's is replaced. */
+static void write_nomination(const struct shk_kube_request *ask, int64_t wall_s,
+			     struct shk_json *json)
+{
+	char now[32];
+
+	shk_json_object(json, NULL);
+	SHK_JSON_TEMPLATE(json, "metadata", "{'uid':?,'resourceVersion':?}", ask->uid,
+			  ask->resource_version);
+	if (ask->verb == SHK_KUBE_NOMINATE)
+		SHK_JSON_TEMPLATE(json, "status",
+				  "{'nominatedNodeName':?,'conditions':[{'type':?,'status':'True',"
+				  "'reason':'Turn','message':?,'lastTransitionTime':?}]}",
+				  ask->node, SHK_NOMINATED, ask->node,
+				  shk_time_print(wall_s, now, sizeof now));
+	else if (ask->node)
+		SHK_JSON_TEMPLATE(
+		    json, "status",
+		    "{'nominatedNodeName':null,'conditions':[{'$patch':'delete','type':?}]}",
+		    SHK_NOMINATED);
+	else
+		SHK_JSON_TEMPLATE(json, "status", "{'conditions':[{'$patch':'delete','type':?}]}",
+				  SHK_NOMINATED);
+	shk_json_object_end(json);
 }
 
 /* Gates merge by name, so the pod's other gates stay. */
@@ -296,6 +326,12 @@ void message_build(const struct shk_kube_request *ask, const char *instance, int
 		message = (struct message){"PATCH", pod_path(ask, "/status", arena),
 					   "application/strategic-merge-patch+json", message.body};
 		write_touch(ask, wall_s, &json);
+		break;
+	case SHK_KUBE_NOMINATE:
+	case SHK_KUBE_WITHDRAW:
+		message = (struct message){"PATCH", pod_path(ask, "/status", arena),
+					   "application/strategic-merge-patch+json", message.body};
+		write_nomination(ask, wall_s, &json);
 		break;
 	case SHK_KUBE_FREE_CLAIM:
 		message = (struct message){"PATCH", claim_path(ask, "/status", arena),

@@ -367,6 +367,7 @@ static void copy_pod(struct shk_block *block, const struct shk_pod *from, struct
 	to->pod.owner.name = shk_block_text(block, from->owner.name);
 	to->pod.owner.group = shk_block_word(block, from->owner.group);
 	to->pod.nominated_node = shk_block_text(block, from->nominated_node);
+	to->pod.turn_node = shk_block_text(block, from->turn_node);
 	to->pod.placement = from->node_name ? NULL : copy_placement(block, from->placement);
 	to->pod.rules = copy_rules(block, from->rules);
 	to->pod.group = copy_group(block, from->group);
@@ -431,7 +432,8 @@ struct shk_pod_object *shk_pod_object_bound(const struct shk_pod_object *pod, co
 
 	bound.node_name = node;
 	bound.phase = SHK_PHASE_RUNNING;
-	bound.nominated_node = NULL; /* these three are of pods that wait */
+	bound.nominated_node = bound.turn_node = NULL; /* these are of pods that wait */
+	bound.is_turn_nominated = false;
 	bound.placement = NULL;
 	bound.scheduler_says = NULL;
 	return shk_pod_object_new(&bound);

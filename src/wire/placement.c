@@ -445,16 +445,22 @@ static void read_saying(struct shk_arena *arena, const json_t *status, struct sh
 
 	if (!read_part(arena, status, &pod_saying_shape, &draft))
 		return;
-	for (size_t i = 0; i < draft.n_conditions && !pod->scheduler_says; i++) {
+	for (size_t i = 0; i < draft.n_conditions; i++) {
 		const struct condition_draft *condition = &draft.conditions[i];
 
-		if (!shk_str_equals(condition->type, "PodScheduled"))
+		if (shk_str_equals(condition->type, SHK_NOMINATED) && not_empty(condition->message))
+			pod->turn_node = shorten(arena, condition->message);
+		if (!shk_str_equals(condition->type, "PodScheduled") || pod->scheduler_says)
 			continue;
 		pod->is_unschedulable = shk_str_equals(condition->reason, "Unschedulable");
 		pod->has_scheduler_error = shk_str_equals(condition->reason, "SchedulerError");
 		if (not_empty(condition->message))
 			pod->scheduler_says = shorten(arena, condition->message);
 	}
+	pod->is_turn_nominated =
+	    pod->turn_node && shk_str_equals(pod->turn_node, pod->nominated_node);
+	if (pod->is_turn_nominated)
+		pod->nominated_node = NULL;
 }
 
 static bool is_unready(struct shk_arena *arena, const json_t *status)

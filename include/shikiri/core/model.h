@@ -181,6 +181,8 @@ struct shk_pod_group {
 #define SHK_QUOTA_GATE "shikiri.dev/quota"
 /* The reason of a pod's condition shikiri.dev/Nudged, set before that gate is removed. */
 #define SHK_WITHIN_QUOTA "WithinQuota"
+/* The pod condition that marks a nomination as shikirid's. Its message is the node's name. */
+#define SHK_NOMINATED "shikiri.dev/Nominated"
 
 struct shk_pod_volumes; /* volumes.h */
 
@@ -210,6 +212,7 @@ struct shk_pod {
 	struct shk_labels labels;
 	struct shk_owner owner;
 	const char *nominated_node; /* where somebody was evicted for it; NULL: nowhere */
+	const char *turn_node;      /* of its condition SHK_NOMINATED while it waits; or NULL */
 	int64_t started_s;          /* since when kubelet has it; 0: it hasn't */
 	int64_t generation;         /* counts the versions of its spec; at least 1 */
 	/* NULL: asks for nothing. Assigned pods have it only with devices, and not in the mirror.
@@ -246,6 +249,7 @@ struct shk_pod {
 	bool has_quota_gate;
 	bool names_devices;      /* has the annotation shikiri.dev/devices */
 	bool is_ungating;        /* has that gate, and is marked SHK_WITHIN_QUOTA */
+	bool is_turn_nominated;  /* nominatedNodeName is turn_node, so nominated_node is NULL */
 	bool has_unknown_labels; /* they are invalid or too many, so labels is empty */
 };
 

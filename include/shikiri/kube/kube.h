@@ -164,6 +164,8 @@ enum shk_kube_verb {
 			     */
 	SHK_KUBE_MARK_POD,  /* the same for the quota gate, in the lane of UNGATE */
 	SHK_KUBE_UNGATE,    /* PATCH pods: removes SHK_QUOTA_GATE; not limited per second */
+	SHK_KUBE_NOMINATE,  /* PATCH pods/status: nominatedNodeName and SHK_NOMINATED are set */
+	SHK_KUBE_WITHDRAW,  /* or removed; both in the lane of TOUCH, and as of resource_version */
 	SHK_KUBE_REVIEW,    /* POST a question about a person; so many a second of their own */
 	SHK_KUBE_STATUS,    /* PATCH the status of a custom resource; after all others */
 	SHK_KUBE_EVENT,     /* POST an event about the pod */
@@ -176,8 +178,8 @@ struct shk_kube_request {
 	const char *namespace_;
 	const char *name;
 	const char *uid;
-	const char *resource_version;  /* BIND; NULL: no such precondition */
-	const char *node;              /* BIND */
+	const char *resource_version; /* BIND; NULL: no such precondition */
+	const char *node; /* BIND, NOMINATE; WITHDRAW: if NULL, nominatedNodeName stays */
 	struct shk_labels annotations; /* BIND; sorted by key */
 	const char *reason;            /* TOUCH: of the condition; EVENT: CamelCase */
 	const char
@@ -241,6 +243,11 @@ bool shk_kube_is_bind(enum shk_kube_verb verb);
 static inline bool shk_kube_is_for_gate(enum shk_kube_verb verb)
 {
 	return verb == SHK_KUBE_MARK_POD || verb == SHK_KUBE_UNGATE;
+}
+
+static inline bool shk_kube_is_nomination(enum shk_kube_verb verb)
+{
+	return verb == SHK_KUBE_NOMINATE || verb == SHK_KUBE_WITHDRAW;
 }
 
 struct shk_kube; /* opaque */

@@ -121,6 +121,49 @@ static void test_claims(void **state)
 	shk_arena_fini(&arena);
 }
 
+static void test_nominations(void **state)
+{
+	static const struct {
+		enum shk_kube_verb verb;
+		const char *node;
+		const char *status;
+	} rows[] = {
+	    {SHK_KUBE_NOMINATE, "n1",
+	     "{\"nominatedNodeName\":\"n1\",\"conditions\":[{\"type\":\"shikiri.dev/Nominated\","
+	     "\"status\":\"True\",\"reason\":\"Turn\",\"message\":\"n1\","
+	     "\"lastTransitionTime\":\"1970-01-01T00:00:00Z\"}]}"},
+	    {SHK_KUBE_WITHDRAW, "n1",
+	     "{\"nominatedNodeName\":null,\"conditions\":[{\"$patch\":\"delete\","
+	     "\"type\":\"shikiri.dev/Nominated\"}]}"},
+	    {SHK_KUBE_WITHDRAW, NULL,
+	     "{\"conditions\":[{\"$patch\":\"delete\",\"type\":\"shikiri.dev/Nominated\"}]}"},
+	};
+	struct shk_arena arena = {0};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		struct shk_kube_request ask = bind_of();
+		struct message message;
+
+		ask.verb = rows[i].verb;
+		ask.node = rows[i].node;
+		ask.resource_version = "7";
+		assert_null(request_fault(&ask));
+		message_build(&ask, "", 0, &arena, &message);
+		check_message(
+		    &message, "PATCH", "/api/v1/namespaces/vision/pods/llm-0/status",
+		    "application/strategic-merge-patch+json",
+		    shk_arena_printf(
+			&arena,
+			"{\"metadata\":{\"uid\":\"%s\",\"resourceVersion\":\"7\"},\"status\":%s}",
+			ask.uid, rows[i].status));
+		message_fini(&message);
+		ask.resource_version = NULL;
+		assert_non_null(request_fault(&ask));
+	}
+	shk_arena_fini(&arena);
+}
+
 static void test_eviction(void **state)
 {
 	struct shk_kube_request ask = bind_of();
@@ -331,6 +374,7 @@ int main(void)
 	    cmocka_unit_test(test_get_and_touch),
 	    cmocka_unit_test(test_eviction),
 	    cmocka_unit_test(test_claims),
+	    cmocka_unit_test(test_nominations),
 	    cmocka_unit_test(test_reviews),
 	    cmocka_unit_test(test_events),
 	    cmocka_unit_test(test_names_are_checked),
