@@ -19,7 +19,7 @@ static const struct shipped {
 } shipped[] = {
     {SHK_PODS_POLICY, 4},
     {NAMESPACES, 1},
-    {"shikirid", 3},
+    {"shikirid", 4},
 };
 
 #define N_SHIPPED (sizeof shipped / sizeof shipped[0])

@@ -267,7 +267,7 @@ metadata:
   name: shikirid
   labels:
     app.kubernetes.io/part-of: shikiri
-    shikiri.dev/revision: "3"
+    shikiri.dev/revision: "4"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -302,15 +302,38 @@ spec:
       ['labels', 'annotations'].filter(field, [oldObject, object].all(pod,
       dyn(pod.metadata)[?field].orValue({}).all(key, !key.startsWith('shikiri.dev/') ||
       dyn(oldObject.metadata)[?field][?key] == dyn(object.metadata)[?field][?key]))) : []
+  - name: ownConditions
+    expression: "['shikiri.dev/Nudged', 'shikiri.dev/Nominated']"
+  # The nominated node, and the nodes that the condition shikiri.dev/Nominated names.
+  - name: node
+    expression: "variables.status.?nominatedNodeName.orValue('')"
+  - name: nodeBefore
+    expression: "variables.statusBefore.?nominatedNodeName.orValue('')"
+  - name: marked
+    expression: >-
+      variables.status.?conditions.orValue([]).filter(c, c.type == 'shikiri.dev/Nominated')
+      .map(c, c.?message.orValue(''))
+  - name: markedBefore
+    expression: >-
+      variables.statusBefore.?conditions.orValue([]).filter(c, c.type == 'shikiri.dev/Nominated')
+      .map(c, c.?message.orValue(''))
   validations:
   - expression: >-
-      variables.isClaim || variables.status.all(key, key == 'conditions' ||
+      variables.isClaim || variables.status.all(key, key in ['conditions', 'nominatedNodeName'] ||
       variables.status[?key] == variables.statusBefore[?key]) &&
-      variables.statusBefore.all(key, key in ['conditions', 'extendedResourceClaimStatus'] ||
-      key in variables.status) &&
-      variables.status.?conditions.orValue([]).filter(c, c.type != 'shikiri.dev/Nudged') ==
-      variables.statusBefore.?conditions.orValue([]).filter(c, c.type != 'shikiri.dev/Nudged')
-    message: "shikirid may only set the pod condition shikiri.dev/Nudged and remove extendedResourceClaimStatus"
+      variables.statusBefore.all(key, key in variables.status ||
+      key in ['conditions', 'nominatedNodeName', 'extendedResourceClaimStatus']) &&
+      variables.status.?conditions.orValue([]).filter(c, !(c.type in variables.ownConditions)) ==
+      variables.statusBefore.?conditions.orValue([]).filter(c, !(c.type in variables.ownConditions))
+    message: "shikirid may only set its own pod conditions, nominate a pod and remove extendedResourceClaimStatus"
+  - expression: >-
+      variables.node == variables.nodeBefore &&
+      (variables.marked == variables.markedBefore || size(variables.marked) == 0) ||
+      variables.nodeBefore == '' && variables.marked == [variables.node] &&
+      variables.statusBefore.?conditions.orValue([]).exists(c,
+      c.type == 'PodScheduled' && c.status == 'False' && c.?reason.orValue('') == 'Unschedulable') ||
+      variables.node == '' && size(variables.marked) == 0 && variables.markedBefore == [variables.nodeBefore]
+    message: "shikirid may only nominate an unschedulable pod that has no nomination, and withdraw its own nominations"
   - expression: "!variables.isClaim || size(variables.status) == 0"
     message: "shikirid may only deallocate a ResourceClaim"
   - expression: >-
