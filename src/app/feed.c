@@ -1,5 +1,6 @@
 #include "feed.h"
 
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -12,9 +13,10 @@
 #include "shikiri/kube/node.h"
 #include "shikiri/mirror/object.h"
 
-#define EVENT_MS      INT64_C(30000) /* an event that can't be sent by then says nothing new */
-#define EVICT_MS      INT64_C(10000)
-#define TELL_AGAIN_MS INT64_C(60000)
+#define EVENT_MS          INT64_C(30000) /* an event that can't be sent by then says nothing new */
+#define EVICT_MS          INT64_C(10000)
+#define TELL_AGAIN_MS     INT64_C(60000)
+#define NOMINATE_AGAIN_MS INT64_C(600000) /* after a refusal */
 
 struct shk_feed {
 	const struct shk_config *config; /* borrowed */
@@ -23,6 +25,7 @@ struct shk_feed {
 	struct shk_feed_readers readers;
 	char user_agent[64];
 	int64_t refused_ms; /* the client's thread: when it told of a refused eviction; 0: never */
+	_Atomic int64_t nominates_ms; /* no pod is nominated before */
 
 	pthread_mutex_t lock;                        /* of what follows */
 	struct shk_facts *batches[SHK_FEED_BATCHES]; /* about custom resources */
@@ -131,6 +134,14 @@ static void take_reply(void *context, const struct shk_kube_reply *reply)
 			     "pod, its devices stay allocated");
 		return;
 	}
+	if (shk_kube_is_nomination(reply->verb)) { /* likewise */
+		if (reply->outcome == SHK_KUBE_REFUSED)
+			atomic_store(&feed->nominates_ms, now_ms + NOMINATE_AGAIN_MS);
+		tell_refused(feed, reply, now_ms,
+			     "the API server refuses to change a pod's nominated node, upgrade the "
+			     "admission policies");
+		return;
+	}
 	if (shk_kube_is_for_gate(reply->verb)) { /* likewise */
 		tell_refused(feed, reply, now_ms,
 			     "the API server refuses to remove the quota gate");
@@ -213,6 +224,11 @@ bool shk_feed_send(void *context, const struct shk_kube_request *request)
 	if (!feed || !feed->kube || (feed->config->mode == SHK_MODE_ADVISE && writes(request)))
 		return false;
 	return shk_kube_send(feed->kube, request);
+}
+
+bool shk_feed_may_nominate(struct shk_feed *feed, int64_t now_ms)
+{
+	return now_ms >= atomic_load(&feed->nominates_ms);
 }
 
 bool shk_feed_evict(struct shk_feed *feed, const struct shk_kube_request *eviction)

@@ -49,6 +49,8 @@ size_t shk_feed_take_resources(struct shk_feed *feed,
 
 /* false: it can't be sent, and there will be no reply. */
 bool shk_feed_send(void *feed, const struct shk_kube_request *request);
+/* False for a while after the API server has refused a nomination. feed is not NULL. */
+bool shk_feed_may_nominate(struct shk_feed *feed, int64_t now_ms);
 /* The pod is to be evicted, or only tried; likewise. */
 bool shk_feed_evict(struct shk_feed *feed, const struct shk_kube_request *eviction);
 /* An event on the pod, if there is room: nothing waits for it. */

@@ -73,8 +73,10 @@ int64_t shk_nudges_send(struct shk_nudges *nudges, const struct shk_pending_plan
 	int64_t now_ms = shk_clock_boot_ms();
 	int left = now_ms >= nudges->next_ms ? BATCH : 0;
 	bool has_rest = false;
+	int64_t next_ms = INT64_MAX;
 	int n_sent = 0;
 
+	shk_nominator_send(&nudges->nominator, nudges->feed, plan, now_ms);
 	for (size_t i = 0; i < plan->n_entries; i++) {
 		const struct shk_entry *entry = plan->entries[i];
 
@@ -86,6 +88,10 @@ int64_t shk_nudges_send(struct shk_nudges *nudges, const struct shk_pending_plan
 			    shk_waitlist_attempts(nudges->waitlist, member->pod->uid).nudged_ms >=
 				plan->made_ms)
 				continue;
+			if (shk_nominator_is_sending(&nudges->nominator, member->pod, now_ms)) {
+				next_ms = now_ms + SHK_NOMINATION_LEAD_MS;
+				continue;
+			}
 			has_rest = n_sent == left || !nudge(nudges, plan, member, now_ms);
 			n_sent += !has_rest;
 		}
@@ -94,7 +100,7 @@ int64_t shk_nudges_send(struct shk_nudges *nudges, const struct shk_pending_plan
 		nudges->next_ms = now_ms + BATCH_MS * n_sent / BATCH;
 	shk_pending_plan_unref(nudges->told);
 	nudges->told = shk_pending_plan_ref(plan);
-	return has_rest || n_sent > 0 ? nudges->next_ms : INT64_MAX;
+	return (has_rest || n_sent > 0) && nudges->next_ms < next_ms ? nudges->next_ms : next_ms;
 }
 
 void shk_nudges_fini(struct shk_nudges *nudges)

@@ -5,6 +5,7 @@
 #define SHIKIRI_APP_NUDGES_H
 
 #include "feed.h"
+#include "nominator.h"
 #include "shikiri/pending/plan.h"
 #include "shikiri/state/loop.h"
 #include "waiting.h"
@@ -13,6 +14,7 @@ struct shk_nudges {
 	struct shk_feed *feed; /* these three are borrowed */
 	struct shk_loop *loop;
 	struct shk_waitlist *waitlist;
+	struct shk_nominator nominator;
 	const struct shk_pending_plan *told; /* a reference to the last plan; or NULL */
 	int64_t next_ms;                     /* of the next batch */
 };

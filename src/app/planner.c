@@ -11,6 +11,8 @@
 #define PAUSE_MS   25
 #define STALE_MS   INT64_C(1000)  /* between two looks at whether the view has become stale */
 #define CHEAP_WORK INT64_C(50000) /* node checks, or a few milliseconds */
+/* Each retried pod costs kube-scheduler about 10 ms. */
+#define LONG_BACKLOG ((size_t)32)
 /* The thread rests so many times as long as it has planned: */
 #define REST_IF_BLOCKED 4 /* a freed GPU is idle until the next plan */
 #define REST_OTHERWISE  100
@@ -85,6 +87,7 @@ struct shk_pending_input shk_planner_input(struct shk_planner *planner,
 	    .now_ms = shk_clock_boot_ms(),
 	    .previous = previous,
 	    .filtered_ms = shk_schedulers_called_ms(options->schedulers),
+	    .long_backlog = LONG_BACKLOG,
 	    .may_evict = options->may_evict,
 	    .attempts = options->feed ? attempts_of : NULL,
 	    .offered = offered_to,

@@ -62,11 +62,12 @@ static bool has_lapsed(const struct planning *p, const struct entry *entry)
 {
 	int64_t nudged_ms = entry->history.nudged_ms;
 	int64_t now_ms = p->input->now_ms;
+	int64_t busy_ms = later(p->input->filtered_ms, p->state->retried_ms);
 
 	if (!entry->previous || nudged_ms == 0 || now_ms - nudged_ms < SHK_TURN_MS ||
 	    (!entry->pub.group && entry->history.held_ms > 0))
 		return false;
-	return (now_ms - p->input->filtered_ms >= QUIET_MS && !entry->is_partial) ||
+	return (now_ms - busy_ms >= QUIET_MS && !entry->is_partial) ||
 	       now_ms - nudged_ms >= LONGEST_MS ||
 	       attempts_of(p, &entry->members[0]).rejected_ms > nudged_ms;
 }

@@ -149,6 +149,7 @@ static void make(struct planning *p)
 	shk_plan_expire_at(p, p->input->now_ms + LONGEST_MS);
 	begin_draft(p);
 	shk_refusals_inherit(p);
+	shk_turn_nominations_observe(p);
 	shk_lapses_count(p);
 	shk_refusals_apply(p);
 	shk_reserve_begin(p);
@@ -180,6 +181,7 @@ struct shk_pending_plan *shk_pending_plan_new(const struct shk_pending_input *in
 	shk_arena_init(&p.arena, 0);
 	shk_arena_init(&p.scratch, 0);
 	make(&p);
+	shk_turn_nominations_plan(&p);
 	shk_arena_fini(&p.scratch);
 	shk_arena_fini(&p.arena);
 	return plan;

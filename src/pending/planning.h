@@ -15,9 +15,10 @@
 
 /* What an entry takes over from the previous plan. 0: it has not happened. */
 struct entry_history {
-	int64_t turn_ms;   /* when its current turn began */
-	int64_t nudged_ms; /* when all members had been nudged in that turn */
-	int64_t held_ms;   /* since when it has a hold */
+	int64_t turn_ms;           /* when its current turn began */
+	int64_t nudged_ms;         /* when all members had been nudged in that turn */
+	int64_t held_ms;           /* since when it has a hold */
+	int64_t nominated_turn_ms; /* turn_ms of the last turn that had a nomination */
 	int64_t lapsed_ms;
 	int64_t single_ms;  /* when it left an incomplete group */
 	int64_t backoff_ms; /* until then it gets no turn */
@@ -126,6 +127,8 @@ struct shk_plan_state {
 	size_t n_reservations;
 	int64_t borrowers_ms; /* before this time no further borrower reserves */
 	struct shk_reclaim_plan *reclaims;
+	int64_t retried_ms; /* when a pod's message last changed beside a turn's nomination */
+	bool has_turn_nomination;
 	bool has_scheduler;
 	bool has_offers;
 };
@@ -298,6 +301,17 @@ void shk_nominated_count(struct planning *p, const struct entry *entry);
 /* Marks the candidates on which the pod would keep a nominated pod from starting. */
 void shk_nominated_withhold(const struct shk_edition *edition, const struct shk_question *question,
 			    struct shk_arena *arena, bool *is_withheld);
+
+/* --- turn_nominations.c --- */
+
+/* Sets retried_ms. The pods that a nomination keeps out do not reach filter, so only their messages
+ * show that kube-scheduler is still busy. */
+void shk_turn_nominations_observe(struct planning *p);
+/* Sets the plan's withdrawals, and each member's needs_nomination. */
+void shk_turn_nominations_plan(struct planning *p);
+/* Whether an outdated nomination may keep the member, which may be NULL, from its turn's node. */
+bool shk_turn_nominations_obstruct(const struct shk_pending_plan *plan,
+				   const struct shk_member *member);
 
 /* --- place.c --- */
 

@@ -421,6 +421,17 @@ static void release_like_members(struct call *call)
 		    !shk_map_find(&nodes, call->question->candidates[i].name, NULL);
 }
 
+/* If the pod were bound elsewhere, kube-scheduler would not retry the pods that it kept out. */
+static void withhold_unnominated(struct call *call)
+{
+	const struct shk_pod *pod = call->question->claim->pod;
+
+	for (size_t i = 0; i < call->question->n && pod->is_turn_nominated; i++) {
+		if (strcmp(call->question->candidates[i].name, pod->turn_node) != 0)
+			withhold(call, i);
+	}
+}
+
 static void withhold_for_others(struct call *call)
 {
 	const struct shk_pending_plan *plan = call->plan;
@@ -442,6 +453,7 @@ static void withhold_for_others(struct call *call)
 		release(call, call->member->turn->node);
 		release_like_members(call);
 	}
+	withhold_unnominated(call);
 	release(call, shk_edition_nomination(call->edition, call->question->claim->pod->uid));
 }
 
@@ -557,6 +569,10 @@ const bool *shk_pending_protect(const struct shk_pending_plan *plan,
 	if (!is_subject(&call))
 		return withheld_nodes(&call);
 	call.preempts = true;
+	/* The withdrawal makes kube-scheduler retry the pod. It would also undo the nomination that
+	 * follows a preemption on the same node. */
+	if (question.claim->pod->turn_node || shk_turn_nominations_obstruct(plan, call.member))
+		withhold_all(&call);
 	places = list_places(&call);
 	shk_map_init(&taken, arena, places.n);
 	for (size_t i = 0; i < places.n; i++) {

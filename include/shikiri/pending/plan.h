@@ -8,6 +8,7 @@
 
 #include "shikiri/core/decide.h"
 #include "shikiri/core/group_census.h"
+#include "shikiri/core/pod_index.h"
 #include "shikiri/core/reclaim_plan.h"
 #include "shikiri/mirror/node_set.h"
 #include "shikiri/pending/list.h"
@@ -52,6 +53,7 @@ struct shk_member {
 	const struct shk_entry *entry;
 	const struct shk_alloc *turn; /* NULL unless its entry has a turn */
 	bool needs_nudge;
+	bool needs_nomination; /* for the node of its turn */
 };
 
 struct shk_reservation {
@@ -98,6 +100,7 @@ struct shk_pending_plan {
 	size_t n_entries;
 	const struct shk_reclaim_plan *reclaims; /* in queue order; see shk_reclaim_input */
 	size_t n_reclaims;
+	struct shk_pod_list withdrawals; /* pods whose condition SHK_NOMINATED is outdated */
 	int64_t made_ms;
 	int64_t next_ms;  /* when time alone may change the plan */
 	int64_t n_lapsed; /* turns that lapsed since the previous plan */
@@ -134,6 +137,7 @@ struct shk_pending_input {
 	const char *const *schedulers;           /* ours; none: every scheduler counts */
 	size_t n_schedulers;
 	int64_t filtered_ms; /* the latest filter call for any pod */
+	size_t long_backlog; /* with so many blocked pods, turns get nominations; 0: never */
 	bool may_evict;      /* --reclaim evict */
 	/* NULL: no scheduler places these pods, so none is nudged or `Queued`, and no turn lapses.
 	 */
@@ -164,7 +168,7 @@ void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_
 			  struct shk_question *question);
 
 /* By candidate: preempting there would take from a turn, a reservation or kept quota that is ahead.
- */
+ * All are protected while a turn's nomination could mislead kube-scheduler about the pod. */
 const bool *shk_pending_protect(const struct shk_pending_plan *plan,
 				const struct shk_edition *edition, const struct shk_moment *moment,
 				struct shk_question question, struct shk_arena *arena);

@@ -26,7 +26,6 @@ type waitRow struct {
 	qps       int      // of the scheduler's API client; 0: as shikirictl configures it
 	flags     []string // of the scheduler
 	quotaGate bool
-	nominates bool // the benchmark nominates the nudged pod for the freed node, which shikirid does not do
 }
 
 // runWaitRows runs each selected row on a bed of its own, and logs the delays that measure returns.
@@ -67,7 +66,6 @@ type bindWatch struct {
 	binds     chan time.Time
 	mu        sync.Mutex
 	updates   int
-	freedNode string // for the next nudged pod; empty: none is nominated
 	updatedAt time.Time
 }
 
@@ -84,7 +82,6 @@ func watchBinds(b *bed.Bed) *bindWatch {
 		w.updatedAt = time.Now()
 		if pod.Spec.NodeName == "" {
 			w.updates++
-			w.nominateIfNudged(&pod)
 		} else if !bound[pod.Metadata.UID] {
 			bound[pod.Metadata.UID] = true
 			w.binds <- w.updatedAt
@@ -92,22 +89,6 @@ func watchBinds(b *bed.Bed) *bindWatch {
 	})
 	<-listed
 	return w
-}
-
-// A patch that fails shows as updates of Pending pods.
-func (w *bindWatch) nominateIfNudged(pod *kube.Pod) {
-	if w.freedNode == "" || pod.Condition("shikiri.dev/Nudged") == nil {
-		return
-	}
-	path := "/api/v1/namespaces/" + pod.Metadata.Namespace + "/pods/" + pod.Metadata.Name
-	go w.b.Admin.MergeStatus(path, object{"status": object{"nominatedNodeName": w.freedNode}})
-	w.freedNode = ""
-}
-
-func (w *bindWatch) nominateFor(node string) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.freedNode = node
 }
 
 func (w *bindWatch) read() (updates int, updatedAt time.Time) {
@@ -168,7 +149,6 @@ func TestFreedGPUDelay(t *testing.T) {
 		{name: "shikiri", shikirid: program},
 		{name: "50 QPS", shikirid: program, qps: 50},
 		{name: "async calls", shikirid: program, flags: []string{"--feature-gates=SchedulerAsyncAPICalls=true"}},
-		{name: "nominated", shikirid: program, nominates: true},
 		{name: "quota gate", shikirid: program, quotaGate: true},
 	}, func(t *testing.T, row waitRow) (seconds []float64) {
 		b := makeBorrowersBed(t, row)
@@ -180,9 +160,6 @@ func TestFreedGPUDelay(t *testing.T) {
 		submitPods(b, "blue", "pending", 150, gpus(1))
 		for i := range min(len(running), positiveSetting("SHIKIRI_E2E_ROUNDS", "16")) {
 			w.awaitQuiet()
-			if row.nominates {
-				w.nominateFor(running[i].Spec.NodeName)
-			}
 			seconds = append(seconds, w.timeToBind(func() { b.AskDelete(&running[i]) }))
 		}
 		endPods(b, slices.DeleteFunc(b.Pods(), func(pod kube.Pod) bool { return pod.Spec.NodeName != "" })...)

@@ -39,6 +39,7 @@ static struct live *live;
 static const struct shk_pending_plan *plan;
 static int64_t now_ms;
 static int64_t nudged_ms; /* of every pod */
+static size_t long_backlog;
 static const char *scheduler;
 static const char *queued; /* the pod that filter has rejected as Queued */
 static struct shk_arena texts;
@@ -53,6 +54,7 @@ static inline int set_up(void **state)
 	scheduler = queued = NULL;
 	now_ms = 1000000;
 	nudged_ms = 0;
+	long_backlog = 0;
 	list_offered = NULL;
 	fixture_apply(&live->f, LENDER, false, false);
 	return status;
@@ -114,6 +116,7 @@ static inline void replan(int64_t after_ms)
 						.previous = plan,
 						.schedulers = &scheduler,
 						.n_schedulers = scheduler != NULL,
+						.long_backlog = long_backlog,
 						.attempts = attempts,
 						.offered = list_offered};
 
