@@ -282,6 +282,24 @@ static void patch_pod(struct pod *pod, const struct shk_kube_request *ask)
 	scheduler_pod_updated(pod);
 }
 
+static enum shk_kube_outcome nominate_pod(struct pod *pod, const struct shk_kube_request *ask)
+{
+	bool is_set = ask->verb == SHK_KUBE_NOMINATE;
+
+	if (strtol(ask->resource_version, NULL, 10) != pod->version)
+		return SHK_KUBE_CONFLICT;
+	trace("%s %s: %s", is_set ? "nominate" : "withdraw", pod->name, ask->node ? ask->node : "");
+	if (ask->node && pod->nominated != NO_NODE)
+		violate("lost-nomination", pod, "loses the node that it has preempted on");
+	if (!is_set && ask->node)
+		scheduler_nomination_ended(pod);
+	pod->turn_node = is_set ? node_by_name(ask->node) : NO_NODE;
+	pod->is_turn_nominated = is_set;
+	pod_publish(pod);
+	scheduler_pod_updated(pod);
+	return SHK_KUBE_OK;
+}
+
 static struct pod *find_pod(const struct shk_kube_request *ask)
 {
 	FOR_PODS(pod) {
@@ -303,6 +321,8 @@ static enum shk_kube_outcome perform(struct pod *pod, const struct shk_kube_requ
 		return bind_pod(pod, ask);
 	if (ask->verb == SHK_KUBE_EVICT)
 		return evict_pod(pod, ask);
+	if (shk_kube_is_nomination(ask->verb))
+		return nominate_pod(pod, ask);
 	if (ask->verb != SHK_KUBE_EVENT)
 		patch_pod(pod, ask);
 	else if (strcmp(ask->reason, "PodGroupStalled") == 0)

@@ -57,6 +57,7 @@ static void create_pod(int workload, int index)
 	    .selector = index == 0 && spec->first_selector ? spec->first_selector : spec->selector,
 	    .node = NO_NODE,
 	    .nominated = NO_NODE,
+	    .turn_node = NO_NODE,
 	    .assumed = NO_NODE,
 	    .created_ms = world.now_ms,
 	    .is_gated = is_gated,
@@ -144,6 +145,7 @@ void pod_bind(struct pod *pod, int node)
 		scheduler_cluster_changed();
 	pod->node = node;
 	pod->nominated = pod->assumed = NO_NODE;
+	pod->is_turn_nominated = false;
 	pod->phase = RUNNING;
 	pod->bound_ms = world.now_ms;
 	pod->attempt_ms = NEVER;

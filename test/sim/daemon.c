@@ -9,6 +9,7 @@
 #include "shikiri/base/file.h"
 #include "shikiri/kube/config.h"
 #include "shikiri/ledger/ledger.h"
+#include "shikiri/pending/plan.h"
 #include "wrap.h"
 
 struct bind {
@@ -84,6 +85,16 @@ WRAP(int, sqlite3_set_authorizer, void *database, void *authorize, void *context
 	(void)authorize;
 	(void)context;
 	return 0;
+}
+
+/* Few scenes have as many Pending pods as shikirid takes for a long backlog. */
+WRAP(struct shk_pending_plan *, shk_pending_plan_new, const struct shk_pending_input *input)
+{
+	struct shk_pending_input changed = *input;
+
+	if (world.scene->nominates_turns)
+		changed.long_backlog = 1;
+	return REAL(shk_pending_plan_new)(&changed);
 }
 
 /* --- start and stop --------------------------------------------------------------------------- */

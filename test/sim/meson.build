@@ -2,8 +2,8 @@
 # leaves those out. These it redirects.
 wrapped = []
 foreach name : ['malloc_trim', 'prctl', 'pthread_create', 'pthread_join', 'sem_wait', 'shk_file_read',
-                'shk_kube_config_load', 'shk_ledger_close', 'shk_ledger_open', 'shk_queue_gather',
-                'shk_queue_take', 'sqlite3_set_authorizer']
+                'shk_kube_config_load', 'shk_ledger_close', 'shk_ledger_open', 'shk_pending_plan_new',
+                'shk_queue_gather', 'shk_queue_take', 'sqlite3_set_authorizer']
   wrapped += '-Wl,--wrap=' + name
 endforeach
 

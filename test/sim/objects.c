@@ -185,6 +185,9 @@ static void put_status(struct shk_buf *out, const struct pod *pod)
 	if (pod->nudged_ms)
 		put_condition(out, "shikiri.dev/Nudged", "True", pod->nudge_reason,
 			      pod->nudge_message, pod->nudged_ms);
+	if (pod->turn_node != NO_NODE)
+		put_condition(out, "shikiri.dev/Nominated", "True", "Turn",
+			      node_name(pod->turn_node), pod->created_ms);
 	if (pod->disruption)
 		put_condition(out, "DisruptionTarget", "True", pod->disruption, "",
 			      pod->deleted_ms);
@@ -195,8 +198,8 @@ static void put_status(struct shk_buf *out, const struct pod *pod)
 			      "", pod->bound_ms);
 	drop_comma(out);
 	put(out, "]");
-	if (pod->nominated != NO_NODE)
-		put(out, ",'nominatedNodeName':'%s'", node_name(pod->nominated));
+	if (nominated_node(pod) != NO_NODE)
+		put(out, ",'nominatedNodeName':'%s'", node_name(nominated_node(pod)));
 	if (is_resizing(pod)) {
 		put(out, ",'containerStatuses':[{'name':'main',");
 		put_resources(out, pod, pod->spec->cpus + 1);

@@ -340,6 +340,8 @@ static void add_subtenants(struct generator *g)
 		g->scene->workloads[i].user = g->scene->workloads[i].exists ? between(g, 0, 2) : 0;
 }
 
+#define NOMINATION_DRAWS 4300000 /* likewise */
+
 void scene_generate(int seed, struct scene *ret_scene)
 {
 	struct generator generator = {.scene = ret_scene};
@@ -363,4 +365,6 @@ void scene_generate(int seed, struct scene *ret_scene)
 	add_rivals(g);
 	scene_infer_groups(ret_scene);
 	add_subtenants(g);
+	g->n_draws = NOMINATION_DRAWS;
+	ret_scene->nominates_turns = between(g, 0, 7) == 0;
 }

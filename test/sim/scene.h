@@ -142,7 +142,8 @@ struct scene {
 	int has_mig_pool;
 	int limits_reservations; /* to the default fraction of the GPUs */
 	int preempts_across_domains;
-	int shares_fairly; /* reclaim.fairShare */
+	int shares_fairly;   /* reclaim.fairShare */
+	int nominates_turns; /* behind one blocked pod already */
 	struct node_spec nodes[MAX_NODES];
 	struct tenant_spec tenants[MAX_TENANTS];
 	struct workload_spec workloads[MAX_WORKLOADS];

@@ -52,6 +52,7 @@ static const struct field scene_fields[] = {
     FIELD(scene, limits_reservations, NUMBER, NULL),
     FIELD(scene, preempts_across_domains, NUMBER, NULL),
     FIELD(scene, shares_fairly, NUMBER, NULL),
+    FIELD(scene, nominates_turns, NUMBER, NULL),
     {0},
 };
 

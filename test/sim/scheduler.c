@@ -45,6 +45,20 @@ void scheduler_cluster_changed(void)
 		requeue(pod);
 }
 
+int nominated_node(const struct pod *pod)
+{
+	return pod->is_turn_nominated ? pod->turn_node : pod->nominated;
+}
+
+void scheduler_nomination_ended(const struct pod *pod)
+{
+	FOR_PODS(other) {
+		if ((other != pod || pod->turn_node != NO_NODE) &&
+		    other->spec->priority <= pod->spec->priority)
+			requeue(other);
+	}
+}
+
 static bool goes_before(const struct pod *a, const struct pod *b)
 {
 	bool is_active = a->backoff_ms <= world.now_ms;
@@ -60,26 +74,25 @@ static void fail(struct pod *pod, const char *message, int nominated)
 {
 	bool is_same =
 	    strncmp(pod->scheduler_message, message, sizeof pod->scheduler_message - 1) == 0;
-	bool withdraws = pod->nominated != NO_NODE && pod->nominated != nominated;
+	bool withdraws = nominated_node(pod) != NO_NODE && nominated_node(pod) != nominated;
 
 	pod->backoff_ms =
 	    world.now_ms + earlier(SECOND << earlier(pod->n_attempts - 1, 4), MAX_BACKOFF_MS);
 	/* An event during its own cycle may have requeued it already. */
 	pod->attempt_ms =
 	    pod->had_error ? pod->backoff_ms : earlier(pod->attempt_ms, world.now_ms + FLUSH_MS);
-	if (is_same && nominated == pod->nominated)
+	if (is_same && nominated == nominated_node(pod))
 		return;
 	trace("%s is unschedulable, nominated for %s: %s", pod->name,
 	      nominated == NO_NODE ? "none" : node_name(nominated), message);
 	(void)snprintf(pod->scheduler_message, sizeof pod->scheduler_message, "%.500s", message);
-	pod->nominated = nominated;
+	pod->is_turn_nominated = pod->is_turn_nominated && !withdraws;
+	pod->nominated = pod->is_turn_nominated ? NO_NODE : nominated;
 	pod->unschedulable_ms = pod->unschedulable_ms ? pod->unschedulable_ms : world.now_ms;
 	pod_publish(pod);
 	scheduler_pod_updated(pod);
-	FOR_PODS(other) {
-		if (withdraws && other != pod && other->spec->priority <= pod->spec->priority)
-			requeue(other);
-	}
+	if (withdraws)
+		scheduler_nomination_ended(pod);
 }
 
 /* --- filters ---------------------------------------------------------------------------------- */
@@ -91,7 +104,7 @@ static enum obstacle filter_node(struct layout *layout, const struct pod *pod, i
 	enum obstacle obstacle;
 
 	FOR_PODS(other) {
-		if (other != pod && other->nominated == node && is_waiting(other) &&
+		if (other != pod && nominated_node(other) == node && is_waiting(other) &&
 		    other->spec->priority >= pod->spec->priority)
 			layout_add(layout, other, node);
 	}
@@ -179,12 +192,13 @@ static bool waits_for_victims(const struct cycle *cycle)
 {
 	const struct pod *pod = cycle->pod;
 
-	if (pod->nominated == NO_NODE ||
-	    (cycle->obstacles[pod->nominated] && cycle->obstacles[pod->nominated] < TOO_FEW_GPUS))
+	if (nominated_node(pod) == NO_NODE ||
+	    (cycle->obstacles[nominated_node(pod)] &&
+	     cycle->obstacles[nominated_node(pod)] < TOO_FEW_GPUS))
 		return false;
 	FOR_PODS(other) {
-		if (other->node == pod->nominated && other->spec->priority < pod->spec->priority &&
-		    !other->is_removed &&
+		if (other->node == nominated_node(pod) &&
+		    other->spec->priority < pod->spec->priority && !other->is_removed &&
 		    shk_str_equals(other->disruption, "PreemptionByScheduler"))
 			return true;
 	}
@@ -250,9 +264,10 @@ static void evict_victims(struct pod *pod, int node, const struct candidate *can
 	for (int i = 0; i < candidate->n; i++)
 		pod_delete(candidate->victims[i], "PreemptionByScheduler");
 	FOR_PODS(other) {
-		if (other->nominated != node || other->spec->priority >= pod->spec->priority)
+		if (nominated_node(other) != node || other->spec->priority >= pod->spec->priority)
 			continue;
 		other->nominated = NO_NODE;
+		other->is_turn_nominated = false;
 		pod_publish(other);
 		requeue(other);
 	}
@@ -267,7 +282,7 @@ static int preempt(struct cycle *cycle)
 	int best = 0;
 
 	if (pod->spec->priority == 0 || waits_for_victims(cycle))
-		return pod->nominated;
+		return nominated_node(pod);
 	for (int node = 0; node < MAX_NODES; node++) {
 		by_node[node].n = by_node[node].n_protected = 0;
 		if (cycle->obstacles[node] >= TOO_FEW_GPUS)
@@ -277,13 +292,13 @@ static int preempt(struct cycle *cycle)
 	if (!has_candidate)
 		return NO_NODE;
 	if (!daemon_is_up())
-		return pod->nominated;
+		return nominated_node(pod);
 	daemon_preempt(pod, by_node);
 	for (int node = 1; node < MAX_NODES; node++)
 		best = cost_of(&by_node[node]) < cost_of(&by_node[best]) ? node : best;
 	if (by_node[best].n == 0) {
 		trace("preempt %s: no node", pod->name);
-		return pod->nominated;
+		return nominated_node(pod);
 	}
 	evict_victims(pod, best, &by_node[best]);
 	return best;
@@ -330,8 +345,8 @@ static void schedule(struct pod *pod)
 	pod->n_attempts++;
 	pod->attempt_ms = NEVER;
 	pod->had_error = pod->was_rejected_by_extender = false;
-	if (pod->nominated != NO_NODE)
-		feasible = find_feasible(&cycle, bit(pod->nominated));
+	if (nominated_node(pod) != NO_NODE)
+		feasible = find_feasible(&cycle, bit(nominated_node(pod)));
 	if (!feasible)
 		feasible = find_feasible(&cycle, ~0U);
 	if (feasible && pod->spec->resource == NO_GPU) {

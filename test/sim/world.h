@@ -53,7 +53,9 @@ struct pod {
 	int version;
 	enum phase phase;
 	int node;
-	int nominated;
+	int nominated;          /* by kube-scheduler */
+	int turn_node;          /* of the condition shikiri.dev/Nominated */
+	bool is_turn_nominated; /* nominatedNodeName is turn_node, and shikirid has set it */
 	int created_ms;
 	int bound_ms;
 	int deleted_ms;
@@ -272,6 +274,9 @@ void scheduler_step(void);
 int scheduler_next_ms(void);
 void scheduler_pod_updated(struct pod *pod);
 void scheduler_cluster_changed(void);
+int nominated_node(const struct pod *pod); /* status.nominatedNodeName */
+/* Retries the pods that the pod's nomination may have kept out. */
+void scheduler_nomination_ended(const struct pod *pod);
 void scheduler_bind_ended(struct pod *pod, const char *error);
 
 /* threads.c: the daemon's clock and threads. */
