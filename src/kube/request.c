@@ -99,6 +99,13 @@ static const char *version_fault(const struct shk_kube_request *ask)
 		   : "not sent: invalid resourceVersion";
 }
 
+static const char *nomination_fault(const struct shk_kube_request *ask)
+{
+	if (ask->verb == SHK_KUBE_NOMINATE && !shk_name_is_subdomain(shk_sv(ask->node)))
+		return "not sent: invalid node name";
+	return version_fault(ask);
+}
+
 const char *request_fault(const struct shk_kube_request *ask)
 {
 	const char *fault;
@@ -117,10 +124,8 @@ const char *request_fault(const struct shk_kube_request *ask)
 		return "not sent: the pod's uid is missing or invalid";
 	if (ask->verb == SHK_KUBE_EVICT || ask->verb == SHK_KUBE_UNGATE)
 		return NULL;
-	if (ask->verb == SHK_KUBE_NOMINATE && !shk_name_is_subdomain(shk_sv(ask->node)))
-		return "not sent: invalid node name";
 	if (shk_kube_is_nomination(ask->verb))
-		return version_fault(ask);
+		return nomination_fault(ask);
 	if (ask->verb != SHK_KUBE_BIND)
 		return has_reason(ask) ? NULL : "not sent: it lacks a reason and a message";
 	if (!shk_name_is_subdomain(shk_sv(ask->node)))
