@@ -33,6 +33,7 @@ void shk_nominated_count(struct planning *p, const struct entry *entry)
 			set_expected(p, member, hold.node, !member->turn && !is_own);
 		if (is_own) { /* the checks treat a nominated pod differently */
 			hold.resources.n = hold.claims.n = 0;
+			hold.charge = (struct shk_charge){0};
 			hold.pool_resource = NULL;
 		}
 		if (hold.is_claim && (!member || !member->turn))
