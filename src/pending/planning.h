@@ -62,6 +62,7 @@ struct entry {
 	bool is_first;   /* such a group, an infrastructure pod, or it has a hold or a nomination */
 	bool was_queued; /* it backs off with its tenant, although kube-scheduler would place it */
 	bool was_overtaken; /* by a younger entry, whose subtenant has a smaller share */
+	bool is_hopeless;   /* no nodes could hold it, whichever pods ended that may end */
 	bool is_settled;    /* no later pass looks at it */
 	bool is_budgeted;   /* the tenant's budget has been asked, */
 	bool is_skipped;    /* and had no room for it in this plan */
@@ -386,6 +387,7 @@ struct sites {
 	struct shk_place *places; /* one for each member; NULL: none were found */
 	bool needs_service;       /* a pod would have to end that is meant to run for ever */
 	bool awaits_long_pod;     /* one that neither ends soon nor can be reclaimed */
+	bool is_contended;        /* a node was left alone only because of a reservation */
 	bool has_left_out;        /* a node or pod was left alone that might serve later */
 };
 

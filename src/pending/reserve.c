@@ -213,6 +213,7 @@ void shk_reserve_for(struct planning *p, struct entry *entry)
 		return;
 	}
 	entry->tenant->n_reserve_attempts++;
+	entry->is_hopeless = !sites.is_contended;
 	if (!sites.has_left_out && entry->pub.is_entitled)
 		entry->pub.state = SHK_ENTRY_UNFIT;
 }

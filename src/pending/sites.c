@@ -185,6 +185,7 @@ static bool is_available(struct search *search, size_t node)
 	bool is_taken = p->reserved_by[node] || search->is_stuck[node];
 
 	search->found.has_left_out |= is_taken;
+	search->found.is_contended |= is_taken;
 	return !is_taken;
 }
 

@@ -256,7 +256,8 @@ static void serve_entitled(struct planning *p, struct entry *entry)
 	gets_room = block(p, entry);
 	entry->pub.is_entitled = entry->pub.state == SHK_ENTRY_BLOCKED;
 	/* An entry that may never start must not cost the next its rank, or its reclaim. */
-	if (entry->pub.is_entitled && !entry->pub.is_refused && (gets_room || !p->input->reclaim))
+	if (entry->pub.is_entitled && !entry->pub.is_refused && !entry->is_hopeless &&
+	    (gets_room || !p->input->reclaim))
 		(void)fits_guarantee(p, entry, true);
 }
 
