@@ -214,11 +214,28 @@ static void check_order(const struct pod *pod, int node, const struct layout *be
 	}
 }
 
-/* Reclaim holds what it frees against all pods. A nomination is weaker. */
+/* What may be borrowed shrinks when such a pod has gone. */
+static bool is_keeper_leaving(void)
+{
+	FOR_PODS(pod) {
+		const struct limit_spec *limits = world.tenants[pod->spec->tenant].limits;
+
+		if (pod->deleted_ms && (limits[0].unlent || limits[1].unlent))
+			return true;
+	}
+	return false;
+}
+
+/* Reclaim holds the GPUs that it frees against all pods, but not what may be borrowed. A nomination
+ * is weaker. */
 static bool may_overtake(const struct pod *pod, bool is_covered, const struct pod *owed,
 			 const struct debt *debt)
 {
 	if (pod->spec->priority > owed->spec->priority || pods_repel(pod, owed) || has_started(pod))
+		return true;
+	if (debt->may_borrow && (is_covered || is_keeper_leaving()))
+		return true;
+	if (pod->nominated != NO_NODE && pod->spec->priority == owed->spec->priority)
 		return true;
 	return debt->is_preemption && (is_covered || world.now_ms < debt->evicted_ms + WATCH_MS ||
 				       pod->spec->priority == owed->spec->priority);
@@ -305,6 +322,7 @@ void check_stall(const struct pod *pod)
 static void add_debt(struct pod *pod, int node, bool is_preemption)
 {
 	struct debt *slot = NULL;
+	struct layout layout;
 
 	for (struct debt *debt = world.debts + MAX_PODS - 1; debt >= world.debts; debt--) {
 		if (debt->pod_id == pod->id && debt->node == node) {
@@ -315,10 +333,12 @@ static void add_debt(struct pod *pod, int node, bool is_preemption)
 	}
 	if (!slot)
 		return;
+	layout_now(&layout, true);
 	*slot = (struct debt){.pod_id = pod->id,
 			      .workload = pod->workload,
 			      .node = node,
 			      .evicted_ms = world.now_ms,
+			      .may_borrow = !is_surely_covered(&layout, pod, node),
 			      .is_preemption = is_preemption};
 	FOR_PODS(member) {
 		if (member == pod || (is_grouped(pod->spec) && member->workload == pod->workload))

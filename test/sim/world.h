@@ -136,6 +136,7 @@ struct debt {
 	int evicted_ms;
 	int cleared_ms;
 	bool is_preemption;
+	bool may_borrow;
 	bool is_excused;
 };
 
