@@ -492,12 +492,30 @@ int find_deprived(const struct layout *layout, const struct pod *pod, int node)
 	return -1;
 }
 
+bool keeps_guarantee(int tenant)
+{
+	return world.tenants[tenant].limits[0].unlent || world.tenants[tenant].limits[1].unlent;
+}
+
+/* A tenant keeps more if shikiri no longer charges its force-deleted pod. */
+static bool is_kept_in_doubt(const struct layout *layout, int except)
+{
+	for (int i = 0; i < layout->n; i++) {
+		const struct pod *pod = layout->items[i].pod;
+
+		if (pod->is_removed && pod->spec->tenant != except &&
+		    keeps_guarantee(pod->spec->tenant))
+			return true;
+	}
+	return false;
+}
+
 /* Exact where all that is kept is plain GPU-equivalents, and otherwise no while anything is. */
 static bool surely_has_room(const struct layout *layout, const struct pod *pod, int node)
 {
 	int kept = layout->held;
 
-	if (kept && world.scene->has_node_pool)
+	if ((kept && world.scene->has_node_pool) || is_kept_in_doubt(layout, pod->spec->tenant))
 		return false;
 
 	for (int tenant = 0; tenant < MAX_TENANTS; tenant++) {

@@ -96,6 +96,7 @@ bool is_within_ceilings(const struct layout *layout, const struct pod *pod, int 
 /* By all guarantees that apply, or by at least one. */
 bool is_surely_covered(const struct layout *layout, const struct pod *pod, int node);
 bool may_be_covered(const struct layout *layout, const struct pod *pod, int node);
+bool keeps_guarantee(int tenant); /* it does not lend all of one */
 /* The tenant whose unlent guarantee would then lack room, or -1. */
 int find_deprived(const struct layout *layout, const struct pod *pod, int node);
 

@@ -15,6 +15,25 @@ static bool is_calm_since(int since_ms)
 	return world.disturbed_ms + NOTICE_MS < since_ms;
 }
 
+/* What may be borrowed shrinks when a tenant that keeps its guarantee loses a pod. */
+static bool has_keeper_just_freed(void)
+{
+	for (int i = 0; i < MAX_TENANTS; i++) {
+		if (keeps_guarantee(i) && world.tenants[i].freed_ms + WATCH_MS > world.now_ms)
+			return true;
+	}
+	return false;
+}
+
+static bool is_keeper_leaving(void)
+{
+	FOR_PODS(pod) {
+		if (pod->deleted_ms && keeps_guarantee(pod->spec->tenant))
+			return true;
+	}
+	return false;
+}
+
 static bool holds_pod(const struct entry *entry, const struct pod *pod)
 {
 	return entry->workload == pod->workload && (is_grouped(pod->spec) || entry->pods[0] == pod);
@@ -214,18 +233,6 @@ static void check_order(const struct pod *pod, int node, const struct layout *be
 	}
 }
 
-/* What may be borrowed shrinks when such a pod has gone. */
-static bool is_keeper_leaving(void)
-{
-	FOR_PODS(pod) {
-		const struct limit_spec *limits = world.tenants[pod->spec->tenant].limits;
-
-		if (pod->deleted_ms && (limits[0].unlent || limits[1].unlent))
-			return true;
-	}
-	return false;
-}
-
 /* Reclaim holds the GPUs that it frees against all pods, but not what may be borrowed. A nomination
  * is weaker. */
 static bool may_overtake(const struct pod *pod, bool is_covered, const struct pod *owed,
@@ -340,6 +347,7 @@ static void add_debt(struct pod *pod, int node, bool is_preemption)
 			      .evicted_ms = world.now_ms,
 			      .may_borrow = !is_surely_covered(&layout, pod, node),
 			      .is_preemption = is_preemption};
+	slot->is_excused = slot->may_borrow && has_keeper_just_freed();
 	FOR_PODS(member) {
 		if (member == pod || (is_grouped(pod->spec) && member->workload == pod->workload))
 			member->was_served = true;
