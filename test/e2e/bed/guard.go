@@ -30,7 +30,12 @@ func (b *Bed) User(namespace string) *kube.Client {
 	for _, role := range []string{"view", "edit", "admin"} {
 		b.Grant(namespace, name, "system:aggregate-to-"+role)
 	}
-	return b.Admin.As(name, "system:authenticated")
+	user := b.Admin.As(name, "system:authenticated")
+	// The authorizer learns of bindings in order, and only the last one lets the user read roles.
+	Await(b.T, name+" has its permissions", Patience, func() bool {
+		return user.Get("/apis/rbac.authorization.k8s.io/v1/namespaces/"+namespace+"/roles", &struct{}{}) == nil
+	})
+	return user
 }
 
 // Grant binds a ClusterRole to a user, in one namespace or ("") everywhere.
