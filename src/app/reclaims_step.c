@@ -300,8 +300,8 @@ static void step(struct turn *turn, struct item *item)
 		return; /* the plan that lags has its own timeout */
 	if (next == item->phase && turn->now_ms - item->phase_ms >= most_ms(item)) {
 		/* If the next plan can see what went wrong, it need not avoid the node. */
-		item->is_barred =
-		    phases[item->phase].bars && (item->phase != PHASE_FREE || set_holds(turn, item));
+		item->is_barred = phases[item->phase].bars &&
+				  (item->phase != PHASE_FREE || set_holds(turn, item));
 		next = PHASE_FAILED;
 	}
 	enter(turn, item, next);

@@ -218,12 +218,22 @@ static void serve_first(struct planning *p, struct entry *entry)
 	if (entry->is_first) {
 		entry->pub.is_entitled = fits_guarantee(p, entry, true);
 		give_turn(p, entry, is_late ? FORCE_NONE : FORCE_ON_ALL);
-	} else if (entry->is_partial) {
-		entry->is_first = entry->is_settled = true;
-		shk_entry_examine(p, entry);
-		entry->pub.is_entitled = fits_guarantee(p, entry, true);
-		(void)block(p, entry);
 	}
+}
+
+static bool lacks_members(const struct entry *entry)
+{
+	return is_open(entry) && entry->is_partial;
+}
+
+/* After the first pass, so that its reservation takes nothing from a nominated entry. */
+static void serve_partial(struct planning *p, struct entry *entry)
+{
+	entry->n_ahead = p->state->n_asides;
+	entry->is_first = entry->is_settled = true;
+	shk_entry_examine(p, entry);
+	entry->pub.is_entitled = fits_guarantee(p, entry, true);
+	(void)block(p, entry);
 }
 
 static bool may_be_entitled(const struct entry *entry)
@@ -337,6 +347,7 @@ void shk_turns_give(struct planning *p)
 	for (size_t i = 0; i < state->n_tenants; i++)
 		open_tenant(p, state->tenants[i]);
 	shk_order_visit(p, keeps_place, serve_first);
+	shk_order_visit(p, lacks_members, serve_partial);
 	shk_order_visit(p, may_be_entitled, serve_entitled);
 	shk_reserve_close(p);
 	shk_order_visit(p, had_reservation, serve_borrower);

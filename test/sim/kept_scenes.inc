@@ -343,3 +343,15 @@
   .workloads[4]={1, .tenant=0, .replicas=2, .amount=1, .rdma=1, .grouping=BY_LABEL,},
   .workloads[6]={1, .tenant=0, .replicas=2, .amount=2, .grouping=BY_LABEL,},
 },
+
+/* Reclaim evicts part of a group for another group, and the replacement reserves a nominated node. */
+{ .seed=82450, .evicts=1,
+  .nodes[0]={1, .gpus=4, .hardware=A100,},
+  .nodes[1]={1, .gpus=8, .hardware=A100,},
+  .nodes[2]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .tenants[2]={1,  .limits[0]={1, .model=MODEL_A100, .has_guarantee=1, .guaranteed=56,},},
+  .workloads[0]={1, .tenant=0, .replicas=3, .amount=2, .controller=DEPLOYMENT, .grace_s=10, .grouping=BY_CONTROLLER,},
+  .workloads[1]={1, .tenant=2, .replicas=2, .amount=4,},
+  .workloads[3]={1, .tenant=2, .replicas=3, .amount=1, .arrival_s=31, .grouping=BY_LABEL,},
+},
