@@ -258,8 +258,8 @@ static bool can_run(struct round *round, const struct account *account, const st
 	return gate_trial_can_run(&round->trial, &waiter->claim, &waiter->identity, n);
 }
 
-/* A group cannot run if it needs a member that cannot, or more members than the nodes would take.
- * Members with the same request stand for each other. */
+/* A group cannot run if it lacks a member, needs one that cannot run, or needs more members than
+ * the nodes would take. Members with the same request stand for each other. */
 static void find_stuck(struct round *round, const struct account *account, struct waiter *waiter)
 {
 	struct group *group = waiter->group;
@@ -271,7 +271,8 @@ static void find_stuck(struct round *round, const struct account *account, struc
 		group->sample = waiter;
 	group->n_like_sample +=
 	    asks_the_same(&group->sample->claim.resources, &waiter->claim.resources);
-	group->is_stuck = waiter->is_stuck;
+	group->is_stuck = waiter->is_stuck ||
+			  gate_members_needed(round, waiter) > group->n_pending - group->n_ungated;
 }
 
 static void add_stuck(struct account *account, const struct waiter *waiter)

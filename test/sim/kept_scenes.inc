@@ -355,3 +355,15 @@
   .workloads[1]={1, .tenant=2, .replicas=2, .amount=4,},
   .workloads[3]={1, .tenant=2, .replicas=3, .amount=1, .arrival_s=31, .grouping=BY_LABEL,},
 },
+
+/* A member of an ungated group is deleted, and the other uses quota that a gated group needs. */
+{ .seed=86519, .evicts=1, .has_gate=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .tenants[1]={1,  .limits[0]={1, .has_guarantee=0, .is_capped=1, .headroom=8,},},
+  .workloads[0]={1, .tenant=1, .replicas=3, .amount=2, .controller=DEPLOYMENT, .grouping=BY_LABEL,},
+  .workloads[1]={1, .tenant=1, .replicas=2, .amount=3, .grouping=BY_LABEL,},
+  .workloads[3]={1, .tenant=0, .replicas=2, .amount=2, .arrival_s=31, .duration_s=56,},
+  .faults[0]={1, .kind=DELETE_POD, .at_s=62, .target=1,},
+},
