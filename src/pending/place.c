@@ -102,17 +102,37 @@ static bool find_kept_node(const struct planning *p, const struct shk_member *me
 	return node && shk_map_find(p->view->node_index, node, ret_node);
 }
 
-static void place_on_kept_node(struct planning *p, struct shk_member *member)
+/* The topology domain of the members that are bound or have passed filter, or NULL. */
+static const char *find_domain(const struct planning *p, const struct entry *entry)
 {
+	const char *domain = entry->domain;
+
+	for (size_t i = 0; i < entry->pub.n_members && !domain && entry->pub.group; i++) {
+		const struct shk_hold *hold =
+		    shk_moment_hold(p->input->moment, entry->members[i].pod->uid);
+
+		if (hold && hold->node && !hold->is_claim)
+			domain = shk_entry_domain(&entry->pub, shk_view_node(p->view, hold->node));
+	}
+	return domain;
+}
+
+/* The first member that is placed fixes the domain, if nothing else has. */
+static void place_on_kept_node(struct planning *p, struct shk_member *member, const char **domain)
+{
+	const char *value;
 	struct shk_question question;
 	struct shk_decision decision;
 	uint32_t node;
 
 	if (!find_kept_node(p, member, &node))
 		return;
+	value = shk_entry_domain(member->entry, p->view->nodes[node]);
 	decision = shk_class_decide(p, &p->draft, member, &node, 1, &question);
-	if (decision.n_feasible > 0)
-		member->turn = shk_draft_place(&p->draft, &question, &decision, 0, p->moment.now_s);
+	if (decision.n_feasible == 0 || (*domain && !shk_str_equals(value, *domain)))
+		return;
+	member->turn = shk_draft_place(&p->draft, &question, &decision, 0, p->moment.now_s);
+	*domain = value;
 }
 
 bool shk_member_has_slack(struct planning *p, const struct shk_member *member)
@@ -251,6 +271,7 @@ void shk_entry_examine(struct planning *p, const struct entry *entry)
 
 bool shk_entry_place(struct planning *p, struct entry *entry, bool only_kept)
 {
+	const char *domain = find_domain(p, entry);
 	bool is_placed = true;
 
 	if (is_nominated(p, entry))
@@ -260,7 +281,7 @@ bool shk_entry_place(struct planning *p, struct entry *entry, bool only_kept)
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
 		struct shk_member *member = &entry->members[i];
 
-		place_on_kept_node(p, member);
+		place_on_kept_node(p, member, &domain);
 		is_placed = is_placed && member->turn;
 	}
 	if (is_placed || (!only_kept && place_rest(p, entry))) {
