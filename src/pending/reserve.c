@@ -190,6 +190,14 @@ static bool is_within_limit(const struct planning *p, const struct entry *entry)
 	return entry->is_partial || others == 0 || shk_add_saturated(others, entry->parts) <= limit;
 }
 
+/* An entry that has lost its reservation to another does not lose its guarantee too. */
+static void go_on_keeping_quota(struct planning *p, struct entry *entry)
+{
+	if (entry->pub.is_entitled && entry->history.n_stuck == 0 && entry->previous &&
+	    entry->previous->tenant->keeper == entry->previous)
+		shk_kept_quota_claim(p, entry, NULL);
+}
+
 void shk_reserve_for(struct planning *p, struct entry *entry)
 {
 	struct sites sites;
@@ -200,9 +208,12 @@ void shk_reserve_for(struct planning *p, struct entry *entry)
 		return;
 	}
 	if (!class_of(p, &entry->members[0])->lacks_room ||
-	    entry->tenant->n_reserve_attempts >= MOST_ATTEMPTS || !has_right(p, entry) ||
-	    !is_within_limit(p, entry))
+	    entry->tenant->n_reserve_attempts >= MOST_ATTEMPTS || !has_right(p, entry))
 		return;
+	if (!is_within_limit(p, entry)) {
+		go_on_keeping_quota(p, entry);
+		return;
+	}
 	sites = shk_sites_find(p, entry, previous_of(entry));
 	if (sites.places) {
 		commit(p, entry, &sites);
@@ -214,6 +225,8 @@ void shk_reserve_for(struct planning *p, struct entry *entry)
 	}
 	entry->tenant->n_reserve_attempts++;
 	entry->is_hopeless = !sites.is_contended;
+	if (sites.is_contended)
+		go_on_keeping_quota(p, entry);
 	if (!sites.has_left_out && entry->pub.is_entitled)
 		entry->pub.state = SHK_ENTRY_UNFIT;
 }
