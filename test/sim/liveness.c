@@ -471,6 +471,18 @@ static bool has_to_reserve(int at)
 	       fits_after(at, ends_by_itself, uncovered, COVERED);
 }
 
+/* shikiri cannot know that a pod never ends. A group's reservation that waits for one moves on as a
+ * whole, and gives up the GPUs that it had. */
+static bool group_awaits_endless_pod(const struct entry *entry)
+{
+	FOR_PODS(pod) {
+		if (entry->reserved & bit(pod->node) && pod->due_ms == NEVER && is_running(pod) &&
+		    pod->spec->controller <= JOB && pod->spec->resource != NO_GPU)
+			return entry->n > 1;
+	}
+	return false;
+}
+
 static void check_starvation(int at)
 {
 	const struct entry *entry = &sample.entries[at];
@@ -500,7 +512,8 @@ static void check_starvation(int at)
 	if (lasts(&timers->could_reserve, is_owed && could_outwait && has_to_reserve(at), SOON_MS))
 		violate("not-reserved", pod, "could have reserved since %d s",
 			timers->could_reserve / SECOND);
-	if (lasts(&timers->could_outwait, could_outwait, OUTWAITED_MS))
+	if (lasts(&timers->could_outwait, could_outwait && !group_awaits_endless_pod(entry),
+		  OUTWAITED_MS))
 		violate("starved", pod, "has been passed since %d s",
 			timers->could_outwait / SECOND);
 	world.is_waiting_for_stream =

@@ -106,11 +106,21 @@ static bool is_behind_nominee(const struct entry *entry)
 	return false;
 }
 
-/* A JobSet's size is forgotten while it has no running or Pending member. */
+/* A JobSet has no size once it was split, or has had no running or Pending member. */
 static bool may_be_forgotten(const struct entry *entry)
 {
 	return entry->spec->grouping == AS_JOB_SET &&
-	       count_members(entry->workload, is_running) == 0;
+	       (world.workloads[entry->workload].was_split ||
+		count_members(entry->workload, is_running) == 0);
+}
+
+static bool has_freed_since(int since_ms)
+{
+	for (int i = 0; i < MAX_TENANTS; i++) {
+		if (world.tenants[i].freed_ms > since_ms)
+			return true;
+	}
+	return false;
 }
 
 static void check_replacement(const struct entry *entry, const struct pod *pod,
@@ -119,6 +129,7 @@ static void check_replacement(const struct entry *entry, const struct pod *pod,
 	if (entry->has_started && entry->is_complete && !entry->is_opaque &&
 	    !entry->pods[0]->is_gated && world.now_ms < entry->created_ms + GROUP_TIMEOUT / 2 &&
 	    entry->pods[0]->created_ms + GROUP_TIMEOUT / 2 > world.now_ms &&
+	    entry->pods[0]->nominated == NO_NODE && !has_freed_since(pod->assumed_ms) &&
 	    !is_behind_nominee(entry) && !may_be_forgotten(entry) &&
 	    entry_fits(before, entry, SURELY) && !entry_fits(after, entry, 0))
 		violate("replacement-passed", entry->pods[0], "loses its capacity to %s",
@@ -170,13 +181,11 @@ static bool has_elder(const struct entry *entry)
 	return false;
 }
 
-/* No fault, lapse, preemption or reclaim can have ended its reservation since it was explained. Nor
- * can an older undeclared group have become ready. */
+/* No fault, lapse, preemption or reclaim can have ended its reservation since it was explained. */
 static bool surely_reserves(const struct entry *entry)
 {
 	FOR_PODS(pod) {
-		if (entry->reserved & bit(pod->nominated) ||
-		    (is_inferred(pod->spec) && is_waiting(pod) && pod->workload != entry->workload))
+		if (entry->reserved & bit(pod->nominated))
 			return false;
 	}
 	return entry->reserved && !entry->is_opaque && !has_elder(entry) &&
@@ -383,15 +392,6 @@ static bool has_rival(const struct pod *pod)
 	return false;
 }
 
-static bool has_freed_lately(void)
-{
-	for (int i = 0; i < MAX_TENANTS; i++) {
-		if (world.tenants[i].freed_ms + SECOND / 2 > world.now_ms)
-			return true;
-	}
-	return false;
-}
-
 static void check_need(struct pod *pod, int node, const struct candidate *plan,
 		       const struct pod *victim)
 {
@@ -400,7 +400,8 @@ static void check_need(struct pod *pod, int node, const struct candidate *plan,
 	struct layout layout;
 
 	if (has_rival(pod) || is_grouped(pod->spec) || pod_is_opaque(pod) ||
-	    is_grouped(victim->spec) || !is_calm_since(world.now_ms) || has_freed_lately())
+	    is_grouped(victim->spec) || !is_calm_since(world.now_ms) ||
+	    has_freed_since(world.now_ms - SECOND / 2))
 		return;
 	layout_now(&layout, true);
 	/* The other victims may free borrowable quota for another node, but a plan has one node. */

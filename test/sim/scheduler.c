@@ -353,6 +353,7 @@ static void schedule(struct pod *pod)
 		pod_bind(pod, choose_node(pod, feasible));
 	} else if (feasible) {
 		pod->assumed = choose_node(pod, feasible);
+		pod->assumed_ms = world.now_ms;
 		daemon_bind(pod, pod->assumed);
 	} else if (cycle.has_error) {
 		pod->had_error = true;

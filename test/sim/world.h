@@ -75,6 +75,7 @@ struct pod {
 
 	/* kube-scheduler. */
 	int assumed; /* the node of a bind under way */
+	int assumed_ms;
 	int attempt_ms;
 	int backoff_ms; /* its end */
 	int n_attempts;
