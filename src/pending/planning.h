@@ -195,8 +195,9 @@ struct planning {
 	bool has_peers;                   /* any class */
 	const struct entry **reserved_by; /* by node, in this plan */
 	bool *was_reserved;               /* by node, in the previous plan */
-	bool avoids_nodes;                /* either of these two has a node */
-	struct entry **yielding;          /* their reservations are not on the draft yet */
+	bool *awaits_group;      /* by node: a group has a firm turn there. NULL: none has */
+	bool avoids_nodes;       /* either of these two has a node */
+	struct entry **yielding; /* their reservations are not on the draft yet */
 	size_t n_yielding;
 	struct open_node *open_nodes; /* reserved, but open to backfill */
 	size_t n_open_nodes;

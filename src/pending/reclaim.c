@@ -101,6 +101,14 @@ static struct shk_site site_of(struct search *search, const struct shk_member *m
 
 /* --- the nodes -------------------------------------------------------------------------------- */
 
+/* A nomination takes the node's free GPUs at once, and a group that is being bound there needs
+ * them.
+ */
+static bool awaits_group(const struct planning *p, size_t node)
+{
+	return p->awaits_group && p->awaits_group[node];
+}
+
 /* kube-scheduler calls filter only with nodes that pass its own checks. So a pod with needs that we
  * cannot evaluate evicts only there. */
 static struct shk_node_list list_nodes(void *context, const struct shk_member *member)
@@ -125,7 +133,7 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 		size_t at = (first + i) % n;
 
 		if (!shk_reason_is_curable(decision.verdicts[at].reason) ||
-		    shk_is_withheld(&question, at) ||
+		    shk_is_withheld(&question, at) || awaits_group(search->p, at) ||
 		    (needs_offer &&
 		     !shk_node_set_has(offered, search->p->input->edition->directory->slots[at])))
 			continue;
