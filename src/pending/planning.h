@@ -130,6 +130,7 @@ struct shk_plan_state {
 	struct shk_reclaim_plan *reclaims;
 	int64_t retried_ms; /* when a pod's message last changed beside a turn's nomination */
 	bool has_turn_nomination;
+	bool starts_group; /* one has a firm turn that is too young to lapse */
 	bool has_scheduler;
 	bool has_offers;
 };
@@ -195,9 +196,8 @@ struct planning {
 	bool has_peers;                   /* any class */
 	const struct entry **reserved_by; /* by node, in this plan */
 	bool *was_reserved;               /* by node, in the previous plan */
-	bool *awaits_group;      /* by node: a group has a firm turn there. NULL: none has */
-	bool avoids_nodes;       /* either of these two has a node */
-	struct entry **yielding; /* their reservations are not on the draft yet */
+	bool avoids_nodes;                /* either of these two has a node */
+	struct entry **yielding;          /* their reservations are not on the draft yet */
 	size_t n_yielding;
 	struct open_node *open_nodes; /* reserved, but open to backfill */
 	size_t n_open_nodes;

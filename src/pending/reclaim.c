@@ -101,14 +101,6 @@ static struct shk_site site_of(struct search *search, const struct shk_member *m
 
 /* --- the nodes -------------------------------------------------------------------------------- */
 
-/* A nomination takes the node's free GPUs at once, and a group that is being bound there needs
- * them.
- */
-static bool awaits_group(const struct planning *p, size_t node)
-{
-	return p->awaits_group && p->awaits_group[node];
-}
-
 /* kube-scheduler calls filter only with nodes that pass its own checks. So a pod with needs that we
  * cannot evaluate evicts only there. */
 static struct shk_node_list list_nodes(void *context, const struct shk_member *member)
@@ -133,7 +125,7 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 		size_t at = (first + i) % n;
 
 		if (!shk_reason_is_curable(decision.verdicts[at].reason) ||
-		    shk_is_withheld(&question, at) || awaits_group(search->p, at) ||
+		    shk_is_withheld(&question, at) ||
 		    (needs_offer &&
 		     !shk_node_set_has(offered, search->p->input->edition->directory->slots[at])))
 			continue;
@@ -401,10 +393,18 @@ static double find_fair_share(const struct planning *p, const struct entry *entr
 	return shk_present_share(&p->forecast->draft.view, entry->pub.tenant, parts);
 }
 
+/* A nomination counts against free GPUs and quota before its victims have gone. That could take
+ * them from the last members of a group that is being bound. */
+static bool awaits_group(const struct planning *p)
+{
+	return p->state->starts_group ||
+	       (p->input->previous && p->input->previous->state->starts_group);
+}
+
 bool shk_reclaim_for(struct planning *p, struct entry *entry)
 {
 	struct pod_class *class_ = class_of(p, entry->members);
-	int64_t *n_looks = p->input->reclaim ? find_budget(p, entry) : NULL;
+	int64_t *n_looks = p->input->reclaim && !awaits_group(p) ? find_budget(p, entry) : NULL;
 	struct search search = {
 	    .p = p, .entry = entry, .input = p->input->reclaim, .first_plan = p->plan->n_reclaims};
 	bool is_found = n_looks && !class_->has_no_victims;
