@@ -39,10 +39,10 @@ func TestTurnNominations(t *testing.T) {
 	})
 	// kube-scheduler never clears this pod's nomination, and retries the other pod only when shikirid does.
 	scenario(b, "a new process withdraws an outdated nomination", func() {
-		never := func(pod *kube.Pod) { pod.Spec.PriorityClassName = "never-preempts" }
-		createForTest(b, "/apis/scheduling.k8s.io/v1/priorityclasses", "never-preempts", object{"value": 0, "preemptionPolicy": "Never"})
+		never := func(pod *kube.Pod) { pod.Spec.PriorityClassName = "stale-nominee" }
+		createForTest(b, "/apis/scheduling.k8s.io/v1/priorityclasses", "stale-nominee", object{"value": 0, "preemptionPolicy": "Never"})
 		bed.Await(b.T, "admission knows the class", bed.Patience, func() bool {
-			pod := podWith(object{}, object{"priorityClassName": "never-preempts"})
+			pod := podWith(object{}, object{"priorityClassName": "stale-nominee"})
 			return b.Admin.Try(create, "/api/v1/namespaces/red/pods?dryRun=All", "application/json", pod) == nil
 		})
 		stale := submitPods(b, "red", "stale", 1, gpus(2, never))
