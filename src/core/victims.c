@@ -533,23 +533,26 @@ static bool take_named(struct trial *trial)
 }
 
 /* kube-scheduler names no pod that it could spare. If we could spare one, it knows of a need that
- * we do not, such as a nomination that is still on its way to us. Other victims would not do then,
- * so that pod remains a victim, or the node is refused if the pod is protected. */
+ * we do not, such as a nomination that is still on its way to us. Other victims would not do then.
+ * So a protected pod rules the node out, and if none is protected, the pod remains a victim. */
 static bool are_named_all_needed(struct trial *trial)
 {
 	const struct shk_site *site = trial->site;
 	struct shk_site *as_we_see_it = SHK_NEW(trial->urgent->arena, struct shk_site);
+	bool has_protected = false;
 	bool are_needed = true;
 
 	*as_we_see_it = *site;
 	as_we_see_it->need = shk_node_lacks(site->node, &trial->urgent->ask->claim->pod->load);
 	trial->site = as_we_see_it;
-	for (size_t i = 0; i < trial->n && site->is_named; i++)
+	for (size_t i = 0; i < trial->n && site->is_named; i++) {
 		move(trial, &trial->candidates[i], trial->candidates[i].eviction.who->is_named);
+		has_protected |= trial->candidates[i].is_away && !trial->candidates[i].pays;
+	}
 	for (size_t i = 0; i < trial->n && site->is_named && are_needed; i++) {
 		struct candidate *candidate = &trial->candidates[i];
 
-		if (!candidate->is_away)
+		if (!candidate->is_away || (candidate->pays && has_protected))
 			continue;
 		move(trial, candidate, false);
 		if (has_enough(trial))
