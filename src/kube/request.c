@@ -328,15 +328,14 @@ void message_build(const struct shk_kube_request *ask, const char *instance, int
 		break;
 	case SHK_KUBE_MARK_POD:
 	case SHK_KUBE_TOUCH_POD:
-		message = (struct message){"PATCH", pod_path(ask, "/status", arena),
-					   "application/strategic-merge-patch+json", message.body};
-		write_touch(ask, wall_s, &json);
-		break;
 	case SHK_KUBE_NOMINATE:
 	case SHK_KUBE_WITHDRAW:
 		message = (struct message){"PATCH", pod_path(ask, "/status", arena),
 					   "application/strategic-merge-patch+json", message.body};
-		write_nomination(ask, wall_s, &json);
+		if (shk_kube_is_nomination(ask->verb))
+			write_nomination(ask, wall_s, &json);
+		else
+			write_touch(ask, wall_s, &json);
 		break;
 	case SHK_KUBE_FREE_CLAIM:
 		message = (struct message){"PATCH", claim_path(ask, "/status", arena),
