@@ -81,7 +81,6 @@ static const char *find_place(const struct inquiry *q)
 {
 	for (size_t i = 0; i < q->n; i++) {
 		if (q->was_asked[i] && q->decision.verdicts[i].reason == SHK_FITS &&
-		    shk_node_has_room(q->candidates[i].node, &q->pod->load) &&
 		    !lacks_any(lacks_on(q, &q->candidates[i])))
 			return q->candidates[i].name;
 	}
