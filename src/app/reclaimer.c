@@ -121,6 +121,16 @@ static void perform(struct shk_reclaimer *reclaimer, const struct shk_reclaim_ac
 /* --- the thread --------------------------------------------------------------------------------
  */
 
+/* Reclaim may also serve an unfit entry, by evicting pods that no reservation would wait for. */
+static bool lacks_room(const struct shk_pending_plan *plan)
+{
+	for (size_t i = 0; i < plan->n_entries; i++) {
+		if (plan->entries[i]->state == SHK_ENTRY_UNFIT)
+			return true;
+	}
+	return plan->has_blocked;
+}
+
 static void run_round(struct shk_reclaimer *reclaimer, const struct shk_edition *edition,
 		      int64_t now_ms)
 {
@@ -137,7 +147,16 @@ static void run_round(struct shk_reclaimer *reclaimer, const struct shk_edition 
 
 	shk_arena_init(&arena, 0);
 	shk_monitor_samples(options->monitor, &env.idle.samples);
-	shk_reclaim_round(shk_planner_input(options->planner, edition, latest, &arena), env);
+	reclaimer->next_ms = now_ms + ROUND_EVERY_MS;
+	if (lacks_room(latest)) {
+		shk_reclaim_round(shk_planner_input(options->planner, edition, latest, &arena),
+				  env);
+	} else {
+		shk_reclaims_plan(options->reclaims, NULL, 0, now_ms);
+		/* The queue's next plan is no news. */
+		if (latest->edition->view.version < edition->view.version)
+			reclaimer->next_ms = now_ms + PAUSE_MS;
+	}
 	shk_pending_plan_unref(latest);
 	shk_index_fini(&env.idle.samples);
 	shk_arena_fini(&arena);
@@ -146,7 +165,6 @@ static void run_round(struct shk_reclaimer *reclaimer, const struct shk_edition 
 		shk_reclaims_begin(options->reclaims, edition->view.policy->reclaim_per_minute,
 				   now_ms);
 	reclaimer->rest_ms = now_ms + (shk_clock_thread_us() - began_us) * REST_FACTOR / 1000;
-	reclaimer->next_ms = now_ms + ROUND_EVERY_MS;
 }
 
 static int64_t round_due_ms(const struct shk_reclaimer *reclaimer, const struct shk_latest *news)
