@@ -87,14 +87,44 @@ WRAP(int, sqlite3_set_authorizer, void *database, void *authorize, void *context
 	return 0;
 }
 
+/* Each pod in queue order, with its entry's state and the node of its turn or reservation. */
+static void trace_plan(const struct shk_pending_plan *plan)
+{
+	static const char *const states[] = {"unfit",   "incomplete", "invalid",
+					     "blocked", "backoff",    "turn"};
+	static uint64_t traced;
+	struct shk_buf line = {0};
+
+	shk_buf_puts(&line, "plan:");
+	for (size_t i = 0; i < plan->n_entries; i++) {
+		const struct shk_entry *entry = plan->entries[i];
+
+		for (size_t k = 0; k < entry->n_members; k++) {
+			const struct shk_alloc *place = shk_member_place(&entry->members[k]);
+
+			shk_buf_printf(&line, " %s %s%s%s%s", entry->members[k].pod->name,
+				       entry->is_entitled ? "entitled " : "", states[entry->state],
+				       place ? "@" : "", place ? place->node : "");
+		}
+	}
+	if (traced != shk_str_hash(line.data))
+		trace("%s", line.data);
+	traced = shk_str_hash(line.data);
+	shk_buf_fini(&line);
+}
+
 /* Few scenes have as many Pending pods as shikirid takes for a long backlog. */
 WRAP(struct shk_pending_plan *, shk_pending_plan_new, const struct shk_pending_input *input)
 {
 	struct shk_pending_input changed = *input;
+	struct shk_pending_plan *plan;
 
 	if (world.scene->nominates_turns)
 		changed.long_backlog = 1;
-	return REAL(shk_pending_plan_new)(&changed);
+	plan = REAL(shk_pending_plan_new)(&changed);
+	if (settings.traces && !input->reclaim)
+		trace_plan(plan);
+	return plan;
 }
 
 /* --- start and stop --------------------------------------------------------------------------- */
