@@ -124,7 +124,7 @@ struct shk_plan_state {
 	struct aside *asides; /* in the order in which they were given */
 	size_t n_asides;
 	size_t cap_asides;
-	size_t n_firm_turns;
+	size_t n_firm_turns; /* or turns of groups, which become firm as soon as they begin */
 	size_t n_reservations;
 	int64_t borrowers_ms; /* before this time no further borrower reserves */
 	struct shk_reclaim_plan *reclaims;

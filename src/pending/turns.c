@@ -362,7 +362,8 @@ void shk_turns_give(struct planning *p)
 		struct entry *entry = &state->entries[i];
 
 		relax(p, entry);
-		state->n_firm_turns += entry->force == FORCE_ON_ALL;
+		state->n_firm_turns +=
+		    entry->force == FORCE_ON_ALL || (entry->pub.group && entry->members->turn);
 		if (entry->pub.state == SHK_ENTRY_BLOCKED)
 			p->plan->has_blocked = entry->tenant->has_blocked = true;
 		if (entry->pub.state != SHK_ENTRY_TURN)

@@ -113,8 +113,7 @@ static bool has_begun(const struct call *call, const struct shk_entry *group, bo
 	return false;
 }
 
-/* Taking a place from a group whose members are being bound would leave it partial. So a pod ahead
- * of the group may take one only if it has no other, and the group has not begun.
+/* A pod ahead of a group may take one of its places only if it has no other.
  * A borrower that is ahead by its nomination gains no right to preempt elsewhere. */
 static bool binds_from_behind(const struct call *call, const struct aside *aside)
 {
@@ -123,14 +122,17 @@ static bool binds_from_behind(const struct call *call, const struct aside *aside
 	if (aside->is_reservation)
 		return call->preempts && owner->is_entitled && !call->entry->pub.is_entitled &&
 		       !call->entry->pub.has_started;
-	return call->question && owner->group &&
-	       (call->is_turn_offered || has_begun(call, owner, true));
+	return owner->group && call->is_turn_offered;
 }
 
+/* Taking a place from a group whose members are being bound would leave it partial. */
 static bool is_respected(const struct call *call, size_t at)
 {
 	const struct aside *aside = &call->state->asides[at];
 
+	if (call->question && !aside->is_reservation && aside->entry->pub.group &&
+	    has_begun(call, &aside->entry->pub, true))
+		return true;
 	if (!call->entry || at < call->entry->n_ahead || aside->entry == call->entry)
 		return binds(call, aside);
 	return binds_from_behind(call, aside) && binds(call, aside);
@@ -214,6 +216,14 @@ static void withhold_all(struct call *call)
 {
 	for (size_t i = 0; i < call->question->n; i++)
 		withhold(call, i);
+}
+
+static void withhold_named(struct call *call, const struct shk_map *nodes)
+{
+	for (size_t i = 0; i < call->question->n && nodes->n > 0; i++) {
+		if (shk_map_find(nodes, call->question->candidates[i].name, NULL))
+			withhold(call, i);
+	}
 }
 
 /* The holds of the pods that have no turn on the draft. */
@@ -342,6 +352,23 @@ static void withhold_taken(struct call *call)
 	}
 }
 
+/* A pod that the watch has not shown yet gets no hold, so several could take a place together. */
+static void withhold_starting_groups(struct call *call)
+{
+	struct shk_map nodes;
+
+	shk_map_init(&nodes, call->arena, 0);
+	for (size_t i = 0; i < call->state->n_asides; i++) {
+		const struct shk_entry *owner = &call->state->asides[i].entry->pub;
+
+		for (size_t k = 0; owner->group && k < owner->n_members; k++) {
+			if (owner->members[k].turn)
+				(void)shk_map_add(&nodes, owner->members[k].turn->node, 0);
+		}
+	}
+	withhold_named(call, &nodes);
+}
+
 static bool has_gained(const struct shk_node *now, const struct shk_node *before)
 {
 	if (!before || now->base->n_pools != before->base->n_pools ||
@@ -386,10 +413,7 @@ static void withhold_reserved(struct call *call)
 		for (size_t k = 0; k < one->n_nodes; k++)
 			(void)shk_map_add(&reserved, one->nodes[k], 0);
 	}
-	for (size_t i = 0; i < call->question->n; i++) {
-		if (shk_map_find(&reserved, call->question->candidates[i].name, NULL))
-			withhold(call, i);
-	}
+	withhold_named(call, &reserved);
 }
 
 static void release(struct call *call, const char *node)
@@ -445,6 +469,8 @@ static void withhold_for_others(struct call *call)
 				       withheld_nodes(call));
 	if (!has_nothing_ahead(call))
 		withhold_taken(call);
+	if (!call->member && call->state->n_firm_turns > 0)
+		withhold_starting_groups(call);
 	if (!view->policy->queue.is_off && plan->has_blocked &&
 	    plan->edition->loosened != call->edition->loosened)
 		withhold_freed(call, &plan->edition->view);
@@ -579,10 +605,7 @@ const bool *shk_pending_protect(const struct shk_pending_plan *plan,
 		if (!shk_pods_share_group(places.items[i].pod, question.claim->pod))
 			(void)shk_map_add(&taken, places.items[i].alloc->node, 0);
 	}
-	for (size_t i = 0; i < question.n; i++) {
-		if (shk_map_find(&taken, question.candidates[i].name, NULL))
-			withhold(&call, i);
-	}
+	withhold_named(&call, &taken);
 	withhold_kept_quota(&call, &edition->view);
 	return withheld_nodes(&call);
 }
@@ -611,7 +634,7 @@ bool shk_pending_is_doubtful(const struct shk_pending_plan *plan, const struct s
 	if (decision->n_feasible > 0 && member && member->turn)
 		return has_firm_turns &&
 		       (has_new_pods || (member->entry->group && !member->entry->has_started &&
-					 entry_of(member)->n_ahead > 0));
+					 member->entry->position > 1));
 	if (decision->n_feasible > 0)
 		return has_firm_turns || (has_new_pods && edition->unassigned.n > 1);
 	return question->is_withheld && decision->furthest == question->withheld_for &&

@@ -444,3 +444,35 @@
   .workloads[10]={1, .tenant=2, .replicas=5, .amount=1, .arrival_s=81,},
   .workloads[11]={1, .tenant=1, .replicas=5, .amount=1, .controller=DEPLOYMENT, .grace_s=10,},
 },
+
+/* A pod took the place of a group that was being bound, because the group's tenant was served last. */
+{ .seed=100726,
+  .nodes[1]={1, .gpus=8, .rdma=2,},
+  .nodes[3]={1, .gpus=4, .rdma=1,},
+  .tenants[1]={1,  .limits[0]={1, .has_guarantee=0, .is_capped=1, .headroom=8,},},
+  .workloads[0]={1, .tenant=1, .replicas=4, .amount=2, .controller=STREAM, .duration_s=51, .skew_s=17, .rdma=1, .hidden_nodes=23,},
+  .workloads[2]={1, .tenant=1, .replicas=3, .amount=1, .controller=STREAM, .arrival_s=5, .duration_s=97,},
+  .workloads[3]={1, .tenant=1, .replicas=3, .amount=1, .arrival_s=73, .rdma=1, .grouping=AS_JOB_SET,},
+  .faults[1]={1, .kind=RESTART, .at_s=95, .target=0, .for_s=5,},
+},
+
+/* A pod that was ahead took a group's place just before the group's first member came. */
+{ .seed=100726, .nominates_turns=1,
+  .nodes[1]={1, .gpus=8, .rdma=2,},
+  .nodes[3]={1, .gpus=4, .rdma=1,},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=1, .replicas=3, .amount=2, .controller=STREAM, .duration_s=51, .skew_s=17, .rdma=1, .hidden_nodes=23,},
+  .workloads[2]={1, .tenant=1, .replicas=1, .amount=1,},
+  .workloads[3]={1, .tenant=1, .replicas=3, .amount=1, .rdma=1, .grouping=AS_JOB_SET,},
+  .faults[1]={1, .kind=RESTART, .at_s=95, .target=0,},
+},
+
+/* Two pods that the plan did not know yet took a starting group's place together. */
+{ .seed=117172,
+  .nodes[0]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .tenants[1]={1,},
+  .workloads[2]={1, .tenant=1, .replicas=1, .amount=1,},
+  .workloads[3]={1, .tenant=0, .replicas=2, .amount=1, .arrival_s=71, .grouping=BY_CONTROLLER,},
+  .workloads[4]={1, .tenant=0, .replicas=2, .amount=1, .arrival_s=71,},
+},
