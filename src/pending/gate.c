@@ -300,14 +300,15 @@ static void count_stuck(struct round *round, struct account *account)
 	}
 }
 
-/* The pods that were admitted earlier take their GPUs first. */
+/* The pods that were admitted earlier take their GPUs first, unless kube-scheduler has found no
+ * node for them: it knows more than the trial. */
 static void place_admitted(struct round *round, struct account *account, const struct waiter *next)
 {
 	for (; &account->waiters[account->n_placed] < next; account->n_placed++) {
 		struct waiter *waiter = &account->waiters[account->n_placed];
 
 		if ((waiter->is_ungated || waiter->is_released) && !waiter->is_stuck &&
-		    !waiter->node)
+		    !waiter->node && !waiter->pod->is_unschedulable)
 			(void)gate_trial_start(&round->trial, &waiter->claim, &waiter->node);
 	}
 }

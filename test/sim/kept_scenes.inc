@@ -476,3 +476,16 @@
   .workloads[3]={1, .tenant=0, .replicas=2, .amount=1, .arrival_s=71, .grouping=BY_CONTROLLER,},
   .workloads[4]={1, .tenant=0, .replicas=2, .amount=1, .arrival_s=71,},
 },
+
+/* The gate set the last free GPU aside for an ungated pod that anti-affinity kept out. */
+{ .seed=122819, .has_gate=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .nodes[2]={1, .gpus=4,},
+  .tenants[0]={1,},
+  .tenants[1]={1,  .limits[0]={1, .has_guarantee=1, .is_capped=1, .headroom=8,},},
+  .workloads[1]={1, .tenant=1, .replicas=2, .amount=1, .anti_affinity=BY_ZONE,},
+  .workloads[4]={1, .tenant=1, .replicas=2, .amount=1, .selector=MISTYPED,},
+  .workloads[9]={1, .tenant=1, .replicas=5, .amount=1, .arrival_s=58,},
+  .workloads[10]={1, .tenant=0, .replicas=2, .amount=3,},
+},
