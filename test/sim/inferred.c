@@ -92,6 +92,11 @@ void check_split(const struct pod *pod)
 	struct workload *workload = &world.workloads[pod->workload];
 
 	workload->was_split = true;
+	FOR_PODS(member) { /* the event is slower than the split's first bind */
+		if (member->workload == pod->workload && !is_waiting(member) &&
+		    member->assumed_ms + SECOND > world.now_ms)
+			return;
+	}
 	if (!is_waiting(pod) ||
 	    world.now_ms < later(world.disturbed_ms, workload->hit_ms) + 3 * SECOND)
 		return;

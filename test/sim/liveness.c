@@ -80,6 +80,19 @@ static bool may_reserve(const struct entry *entry)
 	return false;
 }
 
+/* A group that has started reserves for the members that the gate has let through. */
+static bool has_earned(int at)
+{
+	struct entry entry = sample.entries[at];
+
+	for (int i = entry.n - 1; i >= 0 && entry.has_started; i--) {
+		if (entry.pods[i]->is_gated)
+			entry.pods[i] = entry.pods[--entry.n];
+	}
+	return entry.reserved && entry.n > 0 && fits_without(&entry, ~0U, 0) && may_reserve(&entry) &&
+	       fits_without(&entry, entry.reserved | sample.promised[at], NO_QUOTA);
+}
+
 static void note_reclaims(void)
 {
 	static struct reclaim reclaims[MAX_RECLAIMS];
@@ -113,10 +126,7 @@ static void take_sample(void)
 
 		sample.has_opaque = sample.has_opaque || entry->is_opaque;
 		sample.is_possible[i] = fits_without(entry, ~0U, 0);
-		sample.earned[i] = 0;
-		if (entry->reserved && sample.is_possible[i] && may_reserve(entry) &&
-		    fits_without(entry, entry->reserved | sample.promised[i], NO_QUOTA))
-			sample.earned[i] = entry->reserved;
+		sample.earned[i] = has_earned(i) ? entry->reserved : 0;
 	}
 }
 

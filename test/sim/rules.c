@@ -513,9 +513,14 @@ static bool is_kept_in_doubt(const struct layout *layout, int except)
 /* Exact where all that is kept is plain GPU-equivalents, and otherwise no while anything is. */
 static bool surely_has_room(const struct layout *layout, const struct pod *pod, int node)
 {
+	const struct limit_spec alike = {.exists = 1, .model = node_model(node)};
 	int kept = layout->held;
 
 	if ((kept && world.scene->has_node_pool) || is_kept_in_doubt(layout, pod->spec->tenant))
+		return false;
+	/* A nomination counts against the free GPUs of its model, also before its victims have gone. */
+	if (kept && !is_surely_covered(layout, pod, node) &&
+	    count_free(layout, &alike, ~0U) - plain_charge(pod) < kept)
 		return false;
 
 	for (int tenant = 0; tenant < MAX_TENANTS; tenant++) {

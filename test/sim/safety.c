@@ -129,7 +129,7 @@ static void check_replacement(const struct entry *entry, const struct pod *pod,
 	if (entry->has_started && entry->is_complete && !entry->is_opaque &&
 	    !entry->pods[0]->is_gated && world.now_ms < entry->created_ms + GROUP_TIMEOUT / 2 &&
 	    entry->pods[0]->created_ms + GROUP_TIMEOUT / 2 > world.now_ms &&
-	    entry->pods[0]->nominated == NO_NODE && !has_freed_since(pod->assumed_ms) &&
+	    entry->pods[0]->nominated == NO_NODE && !has_freed_since(pod->assumed_ms - WATCH_MS) &&
 	    !is_behind_nominee(entry) && !may_be_forgotten(entry) &&
 	    entry_fits(before, entry, SURELY) && !entry_fits(after, entry, 0))
 		violate("replacement-passed", entry->pods[0], "loses its capacity to %s",
