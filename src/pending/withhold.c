@@ -584,6 +584,28 @@ void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_
 	question->withheld_for = reason;
 }
 
+/* A nomination counts against its tenant's ceiling at once. */
+static void protect_groups_quota(struct call *call, const struct places *places)
+{
+	const struct tenant *tenant = tenant_of(call);
+	struct shk_decision decision;
+	bool has_group = false;
+
+	for (size_t i = 0; i < places->n && tenant; i++)
+		has_group |=
+		    !places->is_reserved[i] && places->items[i].pod->group &&
+		    !shk_pods_share_group(places->items[i].pod, call->question->claim->pod) &&
+		    strcmp(places->items[i].alloc->tenant, tenant->name) == 0;
+	if (!has_group || places->n > MOST_PLACES)
+		return;
+	decision = decide_behind(call, places);
+	for (size_t i = 0; i < decision.n; i++) {
+		if (decision.verdicts[i].reason == SHK_REASON_QUOTA_CEILING ||
+		    decision.verdicts[i].reason == SHK_REASON_SUBTENANT_CEILING)
+			withhold(call, i);
+	}
+}
+
 const bool *shk_pending_protect(const struct shk_pending_plan *plan,
 				const struct shk_edition *edition, const struct shk_moment *moment,
 				struct shk_question question, struct shk_arena *arena)
@@ -606,6 +628,7 @@ const bool *shk_pending_protect(const struct shk_pending_plan *plan,
 			(void)shk_map_add(&taken, places.items[i].alloc->node, 0);
 	}
 	withhold_named(&call, &taken);
+	protect_groups_quota(&call, &places);
 	withhold_kept_quota(&call, &edition->view);
 	return withheld_nodes(&call);
 }

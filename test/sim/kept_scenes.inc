@@ -489,3 +489,17 @@
   .workloads[9]={1, .tenant=1, .replicas=5, .amount=1, .arrival_s=58,},
   .workloads[10]={1, .tenant=0, .replicas=2, .amount=3,},
 },
+
+/* A pod preempted for the quota that its tenant's group needed to finish starting. */
+{ .seed=149509,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=8, .zone=1,},
+  .nodes[2]={1, .gpus=2,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2, .is_capped=1, .headroom=4,},},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=1, .replicas=2, .amount=1,},
+  .workloads[1]={1, .tenant=0, .replicas=2, .amount=1, .arrival_s=3, .priority=100, .grouping=BY_LABEL, .topology=BY_ZONE, .first_selector=IN_ZONE_A,},
+  .workloads[2]={1, .tenant=0, .replicas=2, .amount=1, .arrival_s=8,},
+  .workloads[3]={1, .tenant=0, .replicas=3, .amount=1, .duration_s=141,},
+  .workloads[7]={1, .tenant=0, .replicas=2, .amount=2, .arrival_s=66, .priority=100,},
+},
