@@ -104,8 +104,8 @@ void check_split(const struct pod *pod)
 		violate("false-split", pod, "is scheduled alone, but its group could start whole");
 }
 
-/* The event of a split may come too late for a pod that starts at once. A JobSet whose bare pod was
- * deleted is a smaller group. */
+/* The event of a split may come too late for a pod that starts at once. A JobSet whose deleted pod
+ * is not replaced at once is a smaller group. */
 bool may_start_in_part(const struct pod *pod)
 {
 	const struct workload_spec *spec = pod->spec;
@@ -115,7 +115,8 @@ bool may_start_in_part(const struct pod *pod)
 	if (workload->was_split)
 		return true;
 	if (spec->grouping == AS_JOB_SET)
-		return (spec->controller == BARE_PODS && workload->hit_ms) ||
+		return ((spec->controller == BARE_PODS || spec->controller == STATEFUL_SET) &&
+			workload->hit_ms) ||
 		       !could_start_whole(&entry, SURELY);
 	return spec->grouping == AS_REPLICA && world.now_ms > pod->created_ms + 30 * SECOND &&
 	       (spec->absent_members || workload->hit_ms ||

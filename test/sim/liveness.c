@@ -551,7 +551,8 @@ void liveness_note_bind(const struct pod *pod, bool is_covered)
 	FOR_PODS(other) {
 		bool is_own = other->spec->tenant == pod->spec->tenant;
 
-		if (other->spec->priority + is_own > pod->spec->priority || !(is_covered || is_own))
+		if (other->spec->priority + share_subtenant(other->spec, pod->spec) > pod->spec->priority ||
+		    !(is_covered || is_own))
 			continue;
 		other->timers.could_outwait = other->timers.could_reclaim = 0;
 		world.workloads[other->workload].timers.could_outwait = 0;
