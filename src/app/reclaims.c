@@ -44,44 +44,28 @@ static struct item *item_new(const struct shk_reclaim_plan *plan)
 	return item;
 }
 
-/* Takes the first of those away that fn names, and keeps the others' order. */
-static void sweep(struct shk_reclaims *reclaims, size_t most, int64_t now_ms,
-		  bool (*fn)(const struct item *item, int64_t now_ms))
+/* Drops the first plans that have not begun, or had ended by that time. The order stays. */
+static void sweep(struct shk_reclaims *reclaims, size_t most, int64_t ended_by_ms)
 {
 	size_t n = 0;
 
 	for (size_t i = 0; i < reclaims->n; i++) {
-		if (most > 0 && fn(reclaims->items[i], now_ms)) {
-			item_free(reclaims->items[i]);
+		struct item *item = reclaims->items[i];
+
+		if (most > 0 && !is_under_way(item) &&
+		    (item->phase == PHASE_PLANNED || item->phase_ms <= ended_by_ms)) {
+			item_free(item);
 			most--;
 		} else {
-			reclaims->items[n++] = reclaims->items[i];
+			reclaims->items[n++] = item;
 		}
 	}
 	reclaims->n = n;
 }
 
-static bool is_past(const struct item *item)
-{
-	return item->phase == PHASE_PLACED || item->phase == PHASE_FAILED;
-}
-
-/* What makes room for new plans, and what nobody wants to know any more. */
-static bool makes_room(const struct item *item, int64_t now_ms)
-{
-	(void)now_ms;
-	return is_past(item);
-}
-
-static bool is_over(const struct item *item, int64_t now_ms)
-{
-	return item->phase == PHASE_PLANNED ||
-	       (is_past(item) && now_ms - item->phase_ms >= BARRED_MS);
-}
-
 void shk_reclaims_forget(struct shk_reclaims *reclaims, int64_t now_ms)
 {
-	sweep(reclaims, MOST_PLANS, now_ms, is_over);
+	sweep(reclaims, MOST_PLANS, now_ms - BARRED_MS);
 }
 
 /* Since when the same was planned already. */
@@ -113,7 +97,7 @@ void shk_reclaims_plan(struct shk_reclaims *reclaims, const struct shk_reclaim_p
 	}
 	shk_reclaims_forget(reclaims, now_ms);
 	if (reclaims->n + n > MOST_PLANS)
-		sweep(reclaims, reclaims->n + n - MOST_PLANS, now_ms, makes_room);
+		sweep(reclaims, reclaims->n + n - MOST_PLANS, INT64_MAX);
 	has_room = reclaims->n + n <= MOST_PLANS;
 	for (size_t i = 0; i < n; i++) {
 		if (reclaims->n < MOST_PLANS && (has_room || plans[i].set == 0))
@@ -324,13 +308,14 @@ bool shk_reclaims_bars(struct shk_reclaims *reclaims, const char *uid, const cha
 	return found;
 }
 
-static bool has_victim(const struct item *item, const char *uid)
+/* NULL if the pod is not among the plan's victims. */
+static const struct progress *find_victim(const struct item *item, const char *uid)
 {
 	for (size_t i = 0; i < item->plan.n_victims; i++) {
 		if (strcmp(item->plan.victims[i].uid, uid) == 0)
-			return true;
+			return &item->progress[i];
 	}
-	return false;
+	return NULL;
 }
 
 bool shk_reclaims_evicts(struct shk_reclaims *reclaims, const char *uid)
@@ -339,18 +324,9 @@ bool shk_reclaims_evicts(struct shk_reclaims *reclaims, const char *uid)
 
 	shk_lock(&reclaims->lock);
 	for (size_t i = 0; i < reclaims->n && !found; i++)
-		found = is_under_way(reclaims->items[i]) && has_victim(reclaims->items[i], uid);
+		found = is_under_way(reclaims->items[i]) && find_victim(reclaims->items[i], uid);
 	shk_unlock(&reclaims->lock);
 	return found;
-}
-
-static bool has_refused(const struct item *item, const char *uid)
-{
-	for (size_t i = 0; i < item->plan.n_victims; i++) {
-		if (item->progress[i].is_refused && strcmp(item->plan.victims[i].uid, uid) == 0)
-			return true;
-	}
-	return false;
 }
 
 bool shk_reclaims_spares(struct shk_reclaims *reclaims, const char *uid, int64_t now_ms)
@@ -360,9 +336,11 @@ bool shk_reclaims_spares(struct shk_reclaims *reclaims, const char *uid, int64_t
 	shk_lock(&reclaims->lock);
 	for (size_t i = 0; i < reclaims->n && !found; i++) {
 		const struct item *item = reclaims->items[i];
+		bool has_just_failed =
+		    item->phase == PHASE_FAILED && now_ms - item->phase_ms < SPARED_MS;
+		const struct progress *victim = has_just_failed ? find_victim(item, uid) : NULL;
 
-		found = item->phase == PHASE_FAILED && now_ms - item->phase_ms < SPARED_MS &&
-			has_refused(item, uid);
+		found = victim && victim->is_refused;
 	}
 	shk_unlock(&reclaims->lock);
 	return found;
