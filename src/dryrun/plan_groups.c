@@ -5,8 +5,6 @@
 
 #include "shikiri/base/sort.h"
 #include "shikiri/pending/gang.h"
-#include "shikiri/core/empty_cluster.h"
-#include "shikiri/core/group_census.h"
 #include "shikiri/core/pod_group.h"
 
 #define MOST_DOMAIN_WORK INT64_C(1000000) /* node checks in one plan, in search of domains */
@@ -28,8 +26,7 @@ struct plan_group {
 	size_t n_late;
 	size_t cap_late;
 	uint32_t first_wave;
-	int64_t size;                    /* as declared */
-	struct shk_group_census *census; /* shared by all groups */
+	int64_t size; /* as declared */
 	int64_t n_without_gpus;
 	const char *running_on; /* the node of a running member, or NULL */
 	bool disagrees;
@@ -85,7 +82,7 @@ static void count_cluster_pod(const struct planner *planner, const struct shk_po
 		group->n_without_gpus += shk_pod_is_cpu_member(view, pod);
 		return;
 	}
-	shk_group_census_add(group->census, pod, pod->node_name != NULL);
+	shk_group_census_add(planner->census, pod, pod->node_name != NULL);
 	if (pod->deleting || shk_pod_is_ended(pod))
 		return;
 	if (pod->node_name)
@@ -96,7 +93,7 @@ static void count_cluster_pod(const struct planner *planner, const struct shk_po
 					   .row = SHK_NEW(planner->arena, struct shk_plan_pod)});
 }
 
-static void open_group(struct planner *planner, size_t index, struct shk_group_census *census)
+static void open_group(struct planner *planner, size_t index)
 {
 	const struct shk_pod *pod = planner->order->pods[index];
 	const char *key = shk_pod_group_key(pod, planner->arena);
@@ -108,7 +105,6 @@ static void open_group(struct planner *planner, size_t index, struct shk_group_c
 		planner->groups[at] = (struct plan_group){
 		    .first = pod,
 		    .first_wave = wave,
-		    .census = census,
 		    .size = shk_pod_group_declared_size(&planner->draft.view, pod)};
 	if (wave < planner->groups[at].first_wave)
 		planner->groups[at].first_wave = wave;
@@ -126,7 +122,7 @@ static void count_manifest_pod(struct planner *planner, size_t index, struct shk
 					     &group->cap_late, sizeof member);
 		group->late[group->n_late++] = member;
 	} else if (group && is_member(planner, pod)) {
-		shk_group_census_add(group->census, pod, false);
+		shk_group_census_add(planner->census, pod, false);
 		add_member(planner, group, member);
 	} else if (group) {
 		group->n_without_gpus += shk_pod_is_cpu_member(view, pod);
@@ -143,9 +139,9 @@ void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
 {
 	const struct shk_plan_order *order = planner->order;
 	struct shk_map *index = &planner->group_index;
-	struct shk_group_census *census =
-	    shk_group_census_new(&planner->draft.view, planner->moment.now_s, planner->arena);
 
+	planner->census =
+	    shk_group_census_new(&planner->draft.view, planner->moment.now_s, planner->arena);
 	shk_view_add_native_groups(&planner->draft.view, order->native_groups,
 				   order->n_native_groups, planner->arena);
 	planner->draft.view.groups.history = NULL;
@@ -153,7 +149,7 @@ void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
 	planner->groups = SHK_NEW_ARRAY(planner->arena, order->n_pods, struct plan_group);
 	for (size_t i = 0; i < order->n_pods; i++) {
 		if (is_member(planner, order->pods[i]))
-			open_group(planner, i, census);
+			open_group(planner, i);
 	}
 	for (size_t i = 0; i < order->n_pods; i++)
 		count_manifest_pod(planner, i, &rows[i]);
@@ -441,7 +437,7 @@ void shk_planner_plan_group(struct planner *planner, size_t index)
 		return;
 
 	const struct shk_group_count count = shk_group_census_count(
-	    group->census, group->first, group->size - group->n_without_gpus, (int64_t)group->n);
+	    planner->census, group->first, group->size - group->n_without_gpus, (int64_t)group->n);
 
 	if (count.fallback)
 		explain_fallback(planner, group, index, count.fallback);

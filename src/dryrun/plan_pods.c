@@ -110,7 +110,7 @@ static void drop_replaced_holds(struct planner *planner)
 	moment->n_holds = n;
 }
 
-static void remove_replaced(struct planner *planner)
+void shk_planner_load_pods(struct planner *planner)
 {
 	const struct shk_plan_order *order = planner->order;
 	size_t *n_running = SHK_NEW_ARRAY(planner->arena, order->n_workloads, size_t);
@@ -119,6 +119,8 @@ static void remove_replaced(struct planner *planner)
 	size_t n = 0;
 	struct shk_map index;
 
+	planner->draft.pods = shk_pod_index_new(&planner->draft.view, order->cluster.pods,
+						order->cluster.n_pods, planner->arena);
 	index_workloads(planner, &index);
 	shk_map_init(&planner->replaced, planner->arena, 0);
 	for (size_t i = 0; i < order->cluster.n_pods; i++) {
@@ -138,13 +140,4 @@ static void remove_replaced(struct planner *planner)
 		report_replacement(planner, &order->workloads[i], n_running[i]);
 	for (size_t i = 0; i < n; i++)
 		shk_draft_remove_pod(&planner->draft, running[i], running[i]->node_name);
-}
-
-void shk_planner_load_pods(struct planner *planner)
-{
-	const struct shk_plan_cluster *cluster = &planner->order->cluster;
-
-	planner->draft.pods =
-	    shk_pod_index_new(&planner->draft.view, cluster->pods, cluster->n_pods, planner->arena);
-	remove_replaced(planner);
 }

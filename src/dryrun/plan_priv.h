@@ -4,6 +4,7 @@
 
 #include "shikiri/core/draft.h"
 #include "shikiri/core/empty_cluster.h"
+#include "shikiri/core/group_census.h"
 #include "shikiri/core/victims.h"
 #include "shikiri/dryrun/manifest.h"
 #include "shikiri/dryrun/plan.h"
@@ -36,6 +37,7 @@ struct planner {
 	size_t cap_caveats;
 	struct shk_map caveat_set;
 
+	struct shk_group_census *census;
 	struct plan_group *groups;       /* each at the index of its first pod in the order */
 	struct shk_map group_index;      /* "namespace/key" into groups */
 	const bool *is_outside;          /* by node: not in the group's topology domain; or NULL */
