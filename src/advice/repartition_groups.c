@@ -45,14 +45,13 @@ void shk_mig_groups_init(struct mig_groups *groups, const struct shk_repartition
 	shk_map_init(&by_key, arena, 0);
 	for (size_t i = 0; i < input->n_pods; i++) {
 		const struct shk_pending_pod *pending = &input->pods[i];
-		uint32_t at = (uint32_t)groups->n;
 
 		if (pending->n_together == 0)
 			continue;
 
-		const char *key = shk_pod_group_key(pending->pod, arena);
+		uint32_t at = shk_map_number(&by_key, shk_pod_group_key(pending->pod, arena));
 
-		if (!shk_map_find(&by_key, key, &at) && shk_map_add(&by_key, key, at))
+		if (at == groups->n)
 			groups->items[groups->n++].pod = pending->pod;
 		groups->of_pod[i] = &groups->items[at];
 		if (pending->n_together > groups->items[at].n_needed)
