@@ -535,8 +535,7 @@ static void find_help(struct inquiry *q, struct shk_explanation *out)
 /* --- what else there is to say -----------------------------------------------------------------
  */
 
-static void count_code(struct shk_explanation *out, struct shk_code_count *counts, const char *code,
-		       int64_t n)
+static void count_code(struct shk_explanation *out, struct shk_code_count *counts, const char *code)
 {
 	size_t i = 0;
 
@@ -544,7 +543,7 @@ static void count_code(struct shk_explanation *out, struct shk_code_count *count
 		i++;
 	if (i == out->n_nodes)
 		counts[out->n_nodes++] = (struct shk_code_count){.code = code};
-	counts[i].n += n;
+	counts[i].n++;
 }
 
 static void count_nodes(const struct inquiry *q, struct shk_explanation *out)
@@ -557,16 +556,14 @@ static void count_nodes(const struct inquiry *q, struct shk_explanation *out)
 
 		if (reason == SHK_FITS && !shk_node_has_room(q->candidates[i].node, &q->pod->load))
 			reason = SHK_REASON_INSUFFICIENT_RESOURCES;
-		count_code(out, counts, reason == SHK_FITS ? "Fits" : shk_reason_row(reason)->code,
-			   1);
+		count_code(out, counts, reason == SHK_FITS ? "Fits" : shk_reason_row(reason)->code);
 	}
 	for (size_t i = 0; i < q->n_others; i++) {
 		enum shk_reason reason = shk_fit_check(&q->claim, q->others[i].node, NULL);
 
 		count_code(out, counts,
 			   reason == SHK_REASON_VOLUME_NODE_CONFLICT ? shk_reason_row(reason)->code
-								     : "NotAsked",
-			   1);
+								     : "NotAsked");
 	}
 	out->nodes = counts;
 }
@@ -727,15 +724,17 @@ bool shk_service_explain(struct shk_service *service, const struct shk_edition *
 	    shk_edition_pod_named(edition, explanation->namespace_, explanation->name);
 	struct inquiry q = {
 	    .service = service, .edition = edition, .reader = reader, .arena = arena};
+	const char *tenant =
+	    shk_tenancy_identify(edition->view.tenancy, edition->view.policy,
+				 explanation->namespace_, pod ? pod->pod.uid : "", arena)
+		.tenant_name;
 
 	q.moment = shk_service_moment(service, edition, arena);
 	q.unknown = shk_service_why_unknown(service, arena);
 	q.pod = pod ? &pod->pod : NULL;
-	q.identity = shk_tenancy_identify(edition->view.tenancy, edition->view.policy,
-					  explanation->namespace_, pod ? pod->pod.uid : "", arena);
-	if ((!q.pod && !q.unknown) || !reader_sees(reader, edition, q.identity.tenant_name))
+	if ((!q.pod && !q.unknown) || !reader_sees(reader, edition, tenant))
 		return false;
-	explanation->tenant = q.identity.tenant_name;
+	explanation->tenant = tenant;
 	explanation->state = pod_state(q.pod);
 	if (q.pod)
 		explain(&q, explanation);

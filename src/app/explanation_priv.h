@@ -19,7 +19,6 @@ struct inquiry {
 	const struct shk_pod *pod; /* NULL: none is known by that name */
 	const struct shk_alloc *alloc;
 	const struct shk_member *member; /* NULL: the pod is not in the queue */
-	struct shk_identity identity;
 	struct shk_claim claim;
 	struct shk_pod_index *pods; /* inquiry_judge builds it, unless the caller shares one */
 	const struct shk_gate_verdicts *gate; /* NULL unless the caller shares them */
