@@ -352,13 +352,16 @@ static void withhold_taken(struct call *call)
 	}
 }
 
-/* A pod that the watch has not shown yet gets no hold, so several could take a place together. */
-static void withhold_starting_groups(struct call *call)
+/* A pod that the watch has not shown yet gets no hold, so several such pods could together take
+ * kept quota or a group's place. The next plan gives the pod a turn. */
+static void withhold_from_unplanned(struct call *call)
 {
 	struct shk_map nodes;
 
+	if (keeper_of(call))
+		withhold_all(call);
 	shk_map_init(&nodes, call->arena, 0);
-	for (size_t i = 0; i < call->state->n_asides; i++) {
+	for (size_t i = 0; i < call->state->n_asides && call->state->n_firm_turns > 0; i++) {
 		const struct shk_entry *owner = &call->state->asides[i].entry->pub;
 
 		for (size_t k = 0; owner->group && k < owner->n_members; k++) {
@@ -469,8 +472,8 @@ static void withhold_for_others(struct call *call)
 				       withheld_nodes(call));
 	if (!has_nothing_ahead(call))
 		withhold_taken(call);
-	if (!call->member && call->state->n_firm_turns > 0)
-		withhold_starting_groups(call);
+	if (!call->member)
+		withhold_from_unplanned(call);
 	if (!view->policy->queue.is_off && plan->has_blocked &&
 	    plan->edition->loosened != call->edition->loosened)
 		withhold_freed(call, &plan->edition->view);

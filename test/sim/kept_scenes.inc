@@ -503,3 +503,14 @@
   .workloads[3]={1, .tenant=0, .replicas=3, .amount=1, .duration_s=141,},
   .workloads[7]={1, .tenant=0, .replicas=2, .amount=2, .arrival_s=66, .priority=100,},
 },
+
+/* Two pods that the watch had not shown yet took the quota of a pod for which reclaim had evicted. */
+{ .seed=155597, .evicts=1,
+  .nodes[1]={1, .gpus=4,},
+  .nodes[2]={1, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2, .is_capped=1,},},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=1, .replicas=2, .amount=1, .grace_s=10, .cpus=40,},
+  .workloads[2]={1, .tenant=0, .replicas=1, .amount=1, .arrival_s=51, .cpus=24,},
+  .workloads[4]={1, .tenant=0, .replicas=2, .amount=1, .arrival_s=54,},
+},
