@@ -221,6 +221,7 @@ static void check_kept_quota(const struct entry *entry, const struct pod *pod,
 	    entry->spec->priority >= pod->spec->priority &&
 	    entry->created_ms + NOTICE_MS < pod->created_ms && entry->pods[0]->is_entitled &&
 	    has_guarantee_for(before, entry) && !has_guarantee_for(after, entry) &&
+	    plain_charge(entry->pods[0]) * entry->n <= subtenant_headroom(before, entry->spec) &&
 	    !awaits_service(entry) && !has_served_pod(pod->spec->tenant) &&
 	    !entry_fits(after, entry, 0))
 		violate("guarantee-taken", entry->pods[0], "is pushed out of its guarantee by %s",
