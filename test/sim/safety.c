@@ -217,7 +217,7 @@ static bool has_served_pod(int tenant)
 static void check_kept_quota(const struct entry *entry, const struct pod *pod,
 			     const struct layout *before, const struct layout *after)
 {
-	if (surely_reserves(entry) && !before->closed && entry->spec->tenant == pod->spec->tenant &&
+	if (surely_reserves(entry) && !before->closed && share_subtenant(entry->spec, pod->spec) &&
 	    entry->spec->priority >= pod->spec->priority &&
 	    entry->created_ms + NOTICE_MS < pod->created_ms && entry->pods[0]->is_entitled &&
 	    has_guarantee_for(before, entry) && !has_guarantee_for(after, entry) &&
