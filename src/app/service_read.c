@@ -115,7 +115,7 @@ struct queue_context {
 /* The manifests' pods come last, or take the position of the first Pending pod that they replace.
  */
 static int64_t set_aside(const void *context, const struct shk_moment *moment,
-			 const struct shk_map *replaced, const struct shk_pod *pod,
+			 const struct shk_map *replaced, struct shk_question *question,
 			 struct shk_draft *draft)
 {
 	const struct queue_context *queue = context;
@@ -131,7 +131,9 @@ static int64_t set_aside(const void *context, const struct shk_moment *moment,
 		}
 		n_pods += (int64_t)entry->n_members;
 	}
-	shk_pending_set_aside(queue->plan, queue->edition, moment, own, pod, draft);
+	shk_pending_set_aside(queue->plan, queue->edition, moment, own, question->claim->pod,
+			      draft);
+	shk_pending_keep_quota(queue->plan, queue->edition, moment, own, draft, question);
 	return n_pods;
 }
 

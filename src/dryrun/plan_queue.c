@@ -11,19 +11,23 @@ static bool waits_in_queue(const struct planner *planner, const struct shk_claim
 	       !shk_policy_is_infrastructure(planner->draft.view.policy, claim->pod->namespace_);
 }
 
-static const bool *find_withheld(const struct planner *planner, const struct shk_question *question,
-				 const struct shk_draft *behind)
+static const bool *find_withheld(struct planner *planner, const struct shk_question *question,
+				 struct shk_draft *behind)
 {
+	const struct shk_plan_queue *queue = &planner->order->cluster.queue;
 	bool *is_withheld = SHK_NEW_ARRAY(planner->arena, question->n, bool);
-	const struct shk_question later = {
-	    .claim = question->claim,
-	    .candidates =
-		shk_candidates_in(&behind->view, question->candidates, question->n, behind->arena),
-	    .n = question->n,
-	    .n_ranked = 1,
-	    .checks_fit = true};
+	struct shk_question later = {.claim = question->claim,
+				     .candidates = question->candidates,
+				     .n = question->n,
+				     .n_ranked = 1,
+				     .checks_fit = true,
+				     .withheld_for = SHK_REASON_QUEUED};
 	struct shk_decision decision;
 
+	planner->queue_work +=
+	    queue->set_aside(queue->context, &planner->moment, &planner->replaced, &later, behind);
+	later.candidates =
+	    shk_candidates_in(&behind->view, question->candidates, question->n, behind->arena);
 	shk_decide(&behind->view, &planner->moment, &later, behind->arena, &decision);
 	for (size_t i = 0; i < question->n; i++)
 		is_withheld[i] = decision.verdicts[i].reason != SHK_FITS ||
@@ -33,7 +37,6 @@ static const bool *find_withheld(const struct planner *planner, const struct shk
 
 void shk_planner_withhold_queued(struct planner *planner, struct shk_question *question)
 {
-	const struct shk_plan_queue *queue = &planner->order->cluster.queue;
 	struct shk_arena scratch = {0};
 	struct shk_draft behind;
 
@@ -45,8 +48,6 @@ void shk_planner_withhold_queued(struct planner *planner, struct shk_question *q
 		return;
 	}
 	shk_draft_begin(&behind, &planner->draft.view, &scratch);
-	planner->queue_work += queue->set_aside(queue->context, &planner->moment,
-						&planner->replaced, question->claim->pod, &behind);
 	question->is_withheld = find_withheld(planner, question, &behind);
 	if (!planner->is_outside)
 		question->withheld_for = SHK_REASON_QUEUED;

@@ -263,6 +263,21 @@ static void withhold_kept_quota(struct call *call, const struct shk_view *view)
 					      call->arena, withheld_nodes(call));
 }
 
+void shk_pending_keep_quota(const struct shk_pending_plan *plan, const struct shk_edition *edition,
+			    const struct shk_moment *moment, const struct shk_entry *entry,
+			    const struct shk_draft *draft, struct shk_question *question)
+{
+	struct call call = {.state = plan->state,
+			    .edition = edition,
+			    .moment = moment,
+			    .entry = (const struct entry *)entry,
+			    .arena = draft->arena,
+			    .question = question};
+
+	withhold_kept_quota(&call, &draft->view);
+	question->is_withheld = call.is_withheld;
+}
+
 /* The view has only the GPUs of the pods that are being bound. The rest costs a pass over the
  * Pending pods, so it is counted only where a mistake would last: for peers and for groups. */
 static void count_pods(const struct call *call, const struct places *places,

@@ -1,4 +1,6 @@
 """What dry runs, events and doctor report about the queue of a live cluster."""
+import json
+
 import pytest
 
 import live
@@ -27,6 +29,15 @@ def test_a_dry_run_sees_a_reservation(world: live.World) -> None:
     assert plan(daemon, shapes.pod("anywhere", {GPU: 1}, ns="nlp"))["pods"][0]["node"] in ("cards-b", "cards-c")
     # A smaller version of the pod that reserves is not behind its own reservation.
     assert codes(plan(daemon, shapes.pod("large", {GPU: 6}, nodeSelector=ON_A))) == ["Fits"]
+
+
+def test_a_dry_run_sees_kept_quota(world: live.World) -> None:
+    reserve_cards_a(world)
+    daemon = world.start()
+    daemon.apply(json.dumps(shapes.tenant("vision", ["vision-train"], {"gpuEquivalents": {"guaranteed": "8"}})))
+    small = shapes.pod("small", {GPU: 1})
+    live.eventually(lambda: codes(plan(daemon, small)) == ["Queued"], "the guarantee is kept for the large pod")
+    assert codes(plan(daemon, shapes.pod("large", {GPU: 1}))) == ["Fits"]
 
 
 def test_explain_names_the_deadline_that_lets_a_queued_pod_backfill(world: live.World) -> None:

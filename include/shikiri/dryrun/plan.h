@@ -41,9 +41,9 @@ struct shk_pod_origin {
 struct shk_plan_queue {
 	/* Adds to the draft those that are ahead of the manifests' pods, and returns how many
 	 * Pending pods it considered. replaced has the UIDs of the pods that the manifests replace.
-	 * NULL: nothing is ahead. */
+	 * It also sets the question's is_withheld, for kept quota. NULL: nothing is ahead. */
 	int64_t (*set_aside)(const void *context, const struct shk_moment *moment,
-			     const struct shk_map *replaced, const struct shk_pod *pod,
+			     const struct shk_map *replaced, struct shk_question *question,
 			     struct shk_draft *draft);
 	const void *context;
 };
@@ -107,6 +107,7 @@ struct shk_plan_pod {
 	const char *detail;
 	const struct shk_plan_node *nodes;
 	size_t n_nodes;
+	uint64_t reasons; /* a bit for each reason of any node, listed or not */
 	struct shk_deciding_term decided_by;
 };
 
