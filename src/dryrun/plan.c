@@ -62,8 +62,10 @@ static void list_nodes(const struct planner *planner, const struct shk_question 
 
 	for (size_t i = 0; i < decision->n_feasible && filled < n; i++)
 		nodes[filled++] = describe_node(planner, question, decision, decision->order[i]);
-	for (size_t i = 0; i < decision->n && filled < n; i++) {
-		if (decision->verdicts[i].reason != SHK_FITS)
+	pod->reasons = 0;
+	for (size_t i = 0; i < decision->n; i++) {
+		pod->reasons |= UINT64_C(1) << decision->verdicts[i].reason;
+		if (decision->verdicts[i].reason != SHK_FITS && filled < n)
 			nodes[filled++] = describe_node(planner, question, decision, i);
 	}
 	pod->decided_by = decision->decided_by;

@@ -299,6 +299,21 @@ static void reject(struct planner *planner, const struct plan_group *group, enum
 	}
 }
 
+/* The group's own members fill the nodes that it can use, so the cause is often on the others. */
+static const char *list_other_reasons(const struct shk_plan_pod *row, struct shk_arena *arena)
+{
+	const char *text = "";
+
+	for (enum shk_reason reason = 0; reason < SHK_REASON_COUNT; reason++) {
+		if (row->reasons >> reason & 1 && reason != row->reason &&
+		    !shk_reason_is_curable(reason) && reason != SHK_FITS && reason != SHK_UNDECIDED)
+			text = shk_arena_printf(
+			    arena, "%s%s%s", text,
+			    *text ? ", " : "; other nodes: ", shk_reason_row(reason)->code);
+	}
+	return text;
+}
+
 /* Where room or quota is not the problem, the member's own reason is the more useful one. */
 static void reject_for_member(struct planner *planner, const struct plan_group *group,
 			      const struct trial *trial)
@@ -309,10 +324,11 @@ static void reject_for_member(struct planner *planner, const struct plan_group *
 	    (row.outcome == SHK_OUTCOME_NO_FIT || row.outcome == SHK_OUTCOME_QUOTA_EXCEEDED);
 
 	reject(planner, group, lacks_room ? SHK_REASON_GROUP_DOES_NOT_FIT : row.reason, row.outcome,
-	       shk_arena_printf(
-		   planner->arena, "only %zu of %zu pods of group %s fit; %s gets %s%s%s",
-		   trial->most_placed, group->n, group->first->group->name, row.name,
-		   shk_reason_row(row.reason)->code, row.detail[0] ? ": " : "", row.detail));
+	       shk_arena_printf(planner->arena,
+				"only %zu of %zu pods of group %s fit; %s gets %s%s%s%s",
+				trial->most_placed, group->n, group->first->group->name, row.name,
+				shk_reason_row(row.reason)->code, row.detail[0] ? ": " : "",
+				row.detail, list_other_reasons(&row, planner->arena)));
 }
 
 static void place_group(struct planner *planner, struct plan_group *group)

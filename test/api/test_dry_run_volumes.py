@@ -8,6 +8,7 @@ import shapes
 from storage import bound, claim, in_zone, mounts, storage_class, volume
 from test_cli import ctl
 from test_dry_run_decisions import GPU, node, pod, predict  # noqa: F401
+from test_dry_run_groups import job
 from town import MINE, running
 
 NODES = [in_zone(node("a"), "a"), in_zone(node("b"), "b")]
@@ -76,6 +77,11 @@ def test_the_detail_names_the_claim(predict):  # noqa: F811
 def test_an_unknown_claim_excludes_nothing_and_gets_a_caveat(predict, cluster, manifest):  # noqa: F811
     report = predict(cluster, manifest)
     assert report["verdict"] == "Fits" and UNEVALUATED in report["caveats"]
+
+
+def test_a_group_that_fills_its_zone_is_told_why_the_other_is_unusable(predict):  # noqa: F811
+    report = predict(CLUSTER, job(9, "9", gpus=1, volumes=mounts("in-a")))
+    assert report["pods"][0]["detail"].endswith("; other nodes: VolumeNodeConflict")
 
 
 def test_a_volume_that_is_too_deep_affects_only_its_pods(predict):  # noqa: F811
