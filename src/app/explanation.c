@@ -467,6 +467,7 @@ static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
 {
 	const char *doubt = shk_peers_doubt(q->peers);
 	const char *need = shk_fit_unevaluated(view_of(q), q->pod);
+	const char *claim = q->claim.volumes.unknown_claim;
 
 	if (!shk_reason_is_curable(q->decision.furthest))
 		return;
@@ -477,11 +478,17 @@ static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
 				     "could keep this pod out",
 				     doubt);
 	else if (need)
-		q->elsewhere[out->n_elsewhere++] =
-		    shk_arena_printf(q->arena,
-				     "shikiri cannot evaluate the pod's %s, so reclaim evicts for "
-				     "it only on nodes that pass all of %s's filters",
-				     need, inquiry_scheduler(q));
+		q->elsewhere[out->n_elsewhere++] = shk_arena_printf(
+		    q->arena,
+		    "shikiri cannot evaluate the pod's %s, so reclaim evicts for "
+		    "it only on nodes that pass all of %s's filters%s",
+		    need, inquiry_scheduler(q),
+		    claim && !view_of(q)->policy->reclaim_ignores_volumes
+			? shk_arena_printf(q->arena,
+					   ". If every GPU node can mount claim %s, "
+					   "an admin can set reclaim.ignoreVolumes",
+					   claim)
+			: "");
 }
 
 static void tell_obstacles(struct inquiry *q, struct shk_explanation *out)

@@ -235,6 +235,8 @@ struct shk_volume_needs shk_volume_needs(const struct shk_view *view, const stru
 		}
 		if (one.is_exclusive)
 			exclusive[needs.n_exclusive++] = name;
+		if (one.is_unknown && !needs.unknown_claim)
+			needs.unknown_claim = name;
 		needs.is_unknown = needs.is_unknown || one.is_unknown;
 	}
 	shk_sort(constraints, needs.n_constraints, needs.n_constraints, sizeof *constraints,

@@ -111,6 +111,7 @@ def test_a_volume_is_named_as_the_reason_for_no_eviction(town, is_ignored):
         policy(reclaim={"ignoreVolumes": is_ignored}))
     found = here.explain("p")
     assert ("cannot evaluate the pod's PersistentVolumeClaims" in json.dumps(found)) != is_ignored
+    assert ("can mount claim c, an admin can set reclaim.ignoreVolumes" in json.dumps(found)) != is_ignored
     assert ("preempt" in [one["kind"] for one in found["unblockers"]]) == is_ignored
 
 

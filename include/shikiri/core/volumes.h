@@ -112,7 +112,8 @@ struct shk_volume_needs {
 	const char *unready_state;    /* why, to follow its name: "does not exist" */
 	const char *const *exclusive; /* claims with ReadWriteOncePod, which peers.h checks */
 	size_t n_exclusive;
-	bool is_unknown; /* a claim may exclude more nodes than these constraints do */
+	const char *unknown_claim; /* the first, if it was kept; or NULL */
+	bool is_unknown;           /* a claim may exclude more nodes than these constraints do */
 };
 
 /* Borrows from the view. A pod that has a node needs nothing. */
