@@ -425,7 +425,7 @@ const struct doctor_rule doctor_cluster_rules[] = {
      "NVIDIA_RESOURCE_NAMES=nvidia.com/gpu.shared in dcgm-exporter; GKE's plugin cannot "
      "rename, so there annotate pods with shikiri.dev/accept-shared=true"},
     {"ObjectUnread", DOCTOR_WARNING, check_unread,
-     "fix or delete the object; it may get no GPU, but other workloads are not affected"},
+     "fix the object, or delete it if it is unused; other workloads are not affected"},
     {"ResourcesUnclassified", DOCTOR_NOTE, check_unclassified,
      "ignore NICs and other non-GPU devices; add names of whole GPUs to the policy's "
      "resources.cards"},
