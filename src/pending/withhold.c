@@ -113,7 +113,8 @@ static bool has_begun(const struct call *call, const struct shk_entry *group, bo
 	return false;
 }
 
-/* A pod ahead of a group may take one of its places only if it has no other.
+/* A pod ahead of a group may take one of its places only if it has no other. It may not preempt for
+ * the group's quota, because the group could begin before the nomination is seen.
  * A borrower that is ahead by its nomination gains no right to preempt elsewhere. */
 static bool binds_from_behind(const struct call *call, const struct aside *aside)
 {
@@ -122,7 +123,8 @@ static bool binds_from_behind(const struct call *call, const struct aside *aside
 	if (aside->is_reservation)
 		return call->preempts && owner->is_entitled && !call->entry->pub.is_entitled &&
 		       !call->entry->pub.has_started;
-	return owner->group && call->is_turn_offered;
+	return owner->group && (call->is_turn_offered ||
+				(call->preempts && aside->entry->tenant == call->entry->tenant));
 }
 
 /* Taking a place from a group whose members are being bound would leave it partial. */
