@@ -40,6 +40,7 @@ enum turn_force {
 	FORCE_ON_ALL,
 };
 
+struct sites;
 struct tenant;
 
 struct entry {
@@ -159,6 +160,7 @@ struct pod_class {
 				  entries */
 	bool has_no_victims;   /* reclaim has found none for a single pod */
 	bool is_behind_known;
+	const struct sites *no_sites[2]; /* by is_entitled: a single pod's search that failed */
 	bool is_behind_reservation;
 };
 

@@ -198,6 +198,23 @@ static void go_on_keeping_quota(struct planning *p, struct entry *entry)
 		shk_kept_quota_claim(p, entry, NULL);
 }
 
+/* A workload's pods that no nodes could hold use up only one of their tenant's attempts. */
+static struct sites find_sites(struct planning *p, const struct entry *entry)
+{
+	const struct sites **known = &class_of(p, entry->members)->no_sites[entry->pub.is_entitled];
+	bool is_typical = !entry->pub.group && entry->history.n_stuck == 0;
+	struct sites *sites;
+
+	if (is_typical && *known)
+		return **known;
+	sites = SHK_NEW(&p->arena, struct sites);
+	*sites = shk_sites_find(p, entry, previous_of(entry));
+	entry->tenant->n_reserve_attempts += !sites->places;
+	if (is_typical && !sites->places)
+		*known = sites;
+	return *sites;
+}
+
 void shk_reserve_for(struct planning *p, struct entry *entry)
 {
 	struct sites sites;
@@ -214,7 +231,7 @@ void shk_reserve_for(struct planning *p, struct entry *entry)
 		go_on_keeping_quota(p, entry);
 		return;
 	}
-	sites = shk_sites_find(p, entry, previous_of(entry));
+	sites = find_sites(p, entry);
 	if (sites.places) {
 		commit(p, entry, &sites);
 		/* Not if it may never start, or needs its own subtenant's pods to end. */
@@ -223,7 +240,6 @@ void shk_reserve_for(struct planning *p, struct entry *entry)
 			shk_kept_quota_claim(p, entry, sites.places);
 		return;
 	}
-	entry->tenant->n_reserve_attempts++;
 	entry->is_hopeless = !sites.is_contended;
 	if (sites.is_contended)
 		go_on_keeping_quota(p, entry);

@@ -198,7 +198,7 @@ static bool awaits_service(const struct entry *entry)
 {
 	FOR_PODS(pod) {
 		if (entry->reserved & bit(pod->node) &&
-		    (pod->spec->controller == DEPLOYMENT || pod->spec->controller == STATEFUL_SET))
+		    (pod->spec->controller == DEPLOYMENT || pod->spec->controller == STATEFUL_SET || pod_is_overdue(pod)))
 			return true;
 	}
 	return false;
