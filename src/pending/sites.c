@@ -22,20 +22,21 @@ struct site {
 	int64_t node;
 };
 
+/* What a reservation can expect of a pod that is in its way. */
+enum outlook { OUTLOOK_ENDS_SOON, OUTLOOK_ENDS, OUTLOOK_SERVICE, OUTLOOK_STAYS };
+
 struct search {
 	struct planning *p;
 	const struct entry *entry;
 	bool *is_own;          /* by node: the entry reserved it in the previous plan */
 	bool *is_stuck;        /* by node: its reservation gained nothing there */
 	bool *awaits_long_pod; /* by member */
+	enum outlook worst;    /* of the pods that it may wait for */
 	bool has_met_service;
 	int n_misses;
 	size_t n_changes; /* of the forecast, before the search */
 	struct sites found;
 };
-
-/* What a reservation can expect of a pod that is in its way. */
-enum outlook { OUTLOOK_ENDS_SOON, OUTLOOK_ENDS, OUTLOOK_SERVICE, OUTLOOK_STAYS };
 
 struct holder {
 	const struct shk_alloc *alloc;
@@ -304,7 +305,6 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 	struct search *search = context;
 	struct planning *p = search->p;
 	const struct shk_member *member = &search->entry->members[index];
-	enum outlook worst = search->found.needs_service ? OUTLOOK_SERVICE : OUTLOOK_ENDS;
 
 	for (; nodes->first < nodes->n && search->n_misses < MOST_MISSES; nodes->first++) {
 		uint32_t node = nodes->items[nodes->first];
@@ -314,7 +314,7 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 		if (!alloc && drain(search, member, node, OUTLOOK_ENDS_SOON))
 			alloc = shk_forecast_place(p, member, node);
 		search->awaits_long_pod[index] = !alloc;
-		if (!alloc && drain(search, member, node, worst))
+		if (!alloc && drain(search, member, node, search->worst))
 			alloc = shk_forecast_place(p, member, node);
 		search->n_misses += !alloc && p->forecast->n_changes > n_changes;
 		search->found.places[index] = (struct shk_place){member->pod, alloc};
@@ -332,7 +332,7 @@ static void undo_members(void *context)
 	shk_forecast_undo(search->p, search->n_changes);
 }
 
-static bool find_places(struct search *search)
+static bool find_places(struct search *search, enum outlook worst)
 {
 	const struct shk_gang gang = {.view = &search->p->forecast->draft.view,
 				      .removes_pods = true,
@@ -342,6 +342,7 @@ static bool find_places(struct search *search)
 	enum shk_gang_result result;
 
 	search->n_misses = 0;
+	search->worst = worst;
 	result = shk_entry_search(search->p, search->entry, gang, list_sites);
 	undo_members(search);
 	search->found.has_left_out |= result == SHK_GANG_GAVE_UP || search->n_misses > 0;
@@ -363,6 +364,19 @@ bool *shk_sites_mark(struct planning *p, const char *const *names, size_t n, boo
 	return marks;
 }
 
+/* A group fills each node in turn, although it may need no long pod to end if it spreads. */
+static struct sites prefer_short_pods(struct search *search)
+{
+	const struct sites found = search->found;
+	size_t n = search->entry->pub.n_members;
+
+	if (n == 1 || !found.awaits_long_pod)
+		return found;
+	search->found =
+	    (struct sites){.places = SHK_NEW_ARRAY(&search->p->state->arena, n, struct shk_place)};
+	return find_places(search, OUTLOOK_ENDS_SOON) ? search->found : found;
+}
+
 static struct sites search_sites(struct planning *p, const struct entry *entry,
 				 const struct shk_reservation *before, size_t n_stuck)
 {
@@ -376,11 +390,11 @@ static struct sites search_sites(struct planning *p, const struct entry *entry,
 	    .found.places = SHK_NEW_ARRAY(&p->state->arena, entry->pub.n_members, struct shk_place),
 	};
 
-	if (find_places(&search))
-		return search.found;
+	if (find_places(&search, OUTLOOK_ENDS))
+		return prefer_short_pods(&search);
 	search.found.needs_service = true;
 	search.found.has_left_out &= !search.has_met_service; /* the next search tells anew */
-	if (!search.has_met_service || !find_places(&search))
+	if (!search.has_met_service || !find_places(&search, OUTLOOK_SERVICE))
 		search.found.places = NULL;
 	return search.found;
 }
