@@ -102,11 +102,12 @@ static bool fits_guarantee(struct planning *p, const struct entry *entry, bool k
 
 /* --- one entry -------------------------------------------------------------------------------- */
 
-/* What has been set aside so far is ahead of the entry. */
+/* What has been set aside so far is ahead of the entry. A nomination holds its quota already. */
 static void line_up(const struct planning *p, struct entry *entry)
 {
 	entry->n_ahead = p->state->n_asides;
-	entry->keeper = shk_kept_quota_keeper(entry);
+	if (!shk_edition_nomination(p->input->edition, entry->members->pod->uid))
+		entry->keeper = shk_kept_quota_keeper(entry);
 }
 
 static bool place_or_backfill(struct planning *p, struct entry *entry)
