@@ -251,7 +251,7 @@ shk_nomination_object_new(const struct shk_nomination_object *nomination)
 	object->node = shk_block_text(&block, nomination->node);
 	object->origin = nomination->origin;
 	object->free_ms = nomination->free_ms;
-	object->version = nomination->version;
+	object->sequence = nomination->sequence;
 	return object;
 }
 

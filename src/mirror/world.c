@@ -70,7 +70,7 @@ static bool claim_place(struct shk_edition *edition, const struct shk_nomination
 	/* Above every priority. The older goes first, or a pod could take what was freed for
 	 * another before its own victims are evicted. */
 	if (nomination->origin == SHK_NOMINATION_OWED)
-		ret_hold->against = INT64_MAX - (int64_t)nomination->version;
+		ret_hold->against = INT64_MAX - (int64_t)nomination->sequence;
 	return true;
 }
 

@@ -150,6 +150,19 @@ static bool may_be_owed(const struct shk_edition *edition, const char *uid)
 	       !shk_edition_nomination(edition, uid);
 }
 
+static uint64_t next_sequence(const struct shk_edition *edition, struct shk_arena *arena)
+{
+	struct shk_object **all = shk_index_all(&edition->nominations, arena);
+	uint64_t last = 0;
+
+	for (size_t i = 0; i < edition->nominations.n; i++) {
+		uint64_t sequence = ((const struct shk_nomination_object *)all[i])->sequence;
+
+		last = sequence > last ? sequence : last;
+	}
+	return last + 1;
+}
+
 enum shk_status shk_owe_run(struct shk_step *step, struct shk_command *command,
 			    struct shk_error *err)
 {
@@ -157,7 +170,8 @@ enum shk_status shk_owe_run(struct shk_step *step, struct shk_command *command,
 	const struct shk_nomination_object owed = {.uid = command->owe.uid,
 						   .node = command->owe.node,
 						   .origin = SHK_NOMINATION_OWED,
-						   .version = next->view.version};
+						   .sequence =
+						       next_sequence(next, &command->arena)};
 
 	(void)err; /* nothing is written */
 	command->changed = true;

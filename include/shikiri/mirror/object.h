@@ -101,8 +101,8 @@ struct shk_nomination_object {
 	const char *uid;
 	const char *node;
 	enum shk_nomination_origin origin;
-	int64_t free_ms;  /* KEPT: since when the place is free; boot clock; 0: it isn't */
-	uint64_t version; /* OWED: of the view in which it began */
+	int64_t free_ms;   /* KEPT: since when the place is free; boot clock; 0: it isn't */
+	uint64_t sequence; /* OWED: larger than that of every earlier one */
 };
 
 struct shk_nomination_object *
