@@ -48,7 +48,8 @@ static bool was_backfilled(const struct entry *entry, const struct pod *pod)
 
 	return pod->spec->deadline_s && is_running(pod) && entry->reserved & bit(pod->node) &&
 	       pod->bound_ms > entry->reserved_ms && !pod->was_served && !pod->reserved &&
-	       !is_grouped(pod->spec) && !may_be_covered(&empty, pod, pod->node);
+	       !is_grouped(pod->spec) && !pod->was_covered &&
+	       !may_be_covered(&empty, pod, pod->node);
 }
 
 void check_backfill(const struct layout *layout, const struct entry *entry)

@@ -105,6 +105,8 @@ static void trace_plan(const struct shk_pending_plan *plan)
 			shk_buf_printf(&line, " %s %s%s%s%s", entry->members[k].pod->name,
 				       entry->is_entitled ? "entitled " : "", states[entry->state],
 				       place ? "@" : "", place ? place->node : "");
+			if (shk_edition_nomination(plan->edition, entry->members[k].pod->uid))
+				shk_buf_puts(&line, "(nominated)");
 		}
 	}
 	if (traced != shk_str_hash(line.data))

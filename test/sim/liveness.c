@@ -89,7 +89,8 @@ static bool has_earned(int at)
 		if (entry.pods[i]->is_gated)
 			entry.pods[i] = entry.pods[--entry.n];
 	}
-	return entry.reserved && entry.n > 0 && fits_without(&entry, ~0U, 0) && may_reserve(&entry) &&
+	return entry.reserved && entry.n > 0 && fits_without(&entry, ~0U, 0) &&
+	       may_reserve(&entry) &&
 	       fits_without(&entry, entry.reserved | sample.promised[at], NO_QUOTA);
 }
 
@@ -198,11 +199,11 @@ static int most_charge(const struct entry *entry, int limit)
 	return sum;
 }
 
-/* The gate cannot tell that such a group fits nowhere. */
+/* The gate cannot tell that such a group fits nowhere, or the group is then split. */
 static bool is_intricate(const struct workload_spec *spec)
 {
 	return is_grouped(spec) && (spec->anti_affinity || spec->topology || spec->first_amount ||
-				    spec->first_selector);
+				    spec->first_selector || is_inferred(spec));
 }
 
 static int entry_charge(const struct entry *entry)
@@ -551,7 +552,8 @@ void liveness_note_bind(const struct pod *pod, bool is_covered)
 	FOR_PODS(other) {
 		bool is_own = other->spec->tenant == pod->spec->tenant;
 
-		if (other->spec->priority + share_subtenant(other->spec, pod->spec) > pod->spec->priority ||
+		if (other->spec->priority + share_subtenant(other->spec, pod->spec) >
+			pod->spec->priority ||
 		    !(is_covered || is_own))
 			continue;
 		other->timers.could_outwait = other->timers.could_reclaim = 0;

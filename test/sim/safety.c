@@ -198,7 +198,8 @@ static bool awaits_service(const struct entry *entry)
 {
 	FOR_PODS(pod) {
 		if (entry->reserved & bit(pod->node) &&
-		    (pod->spec->controller == DEPLOYMENT || pod->spec->controller == STATEFUL_SET || pod_is_overdue(pod)))
+		    (pod->spec->controller == DEPLOYMENT || pod->spec->controller == STATEFUL_SET ||
+		     pod_is_overdue(pod)))
 			return true;
 	}
 	return false;
@@ -288,7 +289,7 @@ static void check_kept(const struct pod *pod, int node, const struct layout *now
 		violate("kept-guarantee", pod, "takes on n%d what t%d keeps", node, tenant);
 }
 
-void check_bind(const struct pod *pod, int node)
+void check_bind(struct pod *pod, int node)
 {
 	struct layout layout;
 	bool is_covered;
@@ -298,7 +299,7 @@ void check_bind(const struct pod *pod, int node)
 		if (is_unbound(layout.items[i].pod))
 			layout_remove(&layout, i);
 	}
-	is_covered = may_be_covered(&layout, pod, node);
+	is_covered = pod->was_covered = may_be_covered(&layout, pod, node);
 	if (!is_isolated(&layout, pod, node))
 		violate("isolation", pod, "shares n%d with another trust domain", node);
 	if (!may_use_node(pod->spec->tenant, node))

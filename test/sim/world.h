@@ -94,7 +94,8 @@ struct pod {
 	int repartition_ms;
 	int n_calls; /* nudges and filter calls since the cluster last changed */
 	int n_vain_evictions;
-	bool was_served; /* pods were evicted for it */
+	bool was_covered; /* by a guarantee, when it was bound */
+	bool was_served;  /* pods were evicted for it */
 };
 
 struct node {
@@ -286,7 +287,7 @@ void threads_step(void);
 int threads_next_ms(void);
 
 /* safety.c */
-void check_bind(const struct pod *pod, int node);
+void check_bind(struct pod *pod, int node);
 void check_preemption(struct pod *preemptor, int node, struct pod *const *victims, int n);
 void check_eviction(const struct pod *victim);
 void check_stall(const struct pod *pod);
