@@ -500,7 +500,8 @@ static void withhold_for_others(struct call *call)
 		release_like_members(call);
 	}
 	withhold_unnominated(call);
-	release(call, shk_edition_nomination(call->edition, call->question->claim->pod->uid));
+	if (!has_turn(call) || !call->entry->pub.group) /* its turn may use that node for another */
+		release(call, shk_edition_nomination(call->edition, call->question->claim->pod->uid));
 }
 
 /* --- groups ----------------------------------------------------------------------------------- */
