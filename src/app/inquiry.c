@@ -81,6 +81,7 @@ static void ask_queue(struct shk_inquiry *call)
 	shk_pending_withhold(call->plan, call->edition, &call->moment, call->arena,
 			     &call->question);
 	call->withheld_for = question->withheld_for;
+	call->precedes_nominations = question->precedes_nominations;
 	call->withheld = shk_node_set_new(
 	    call->arena, question->is_withheld ? call->edition->directory->n_slots : 0);
 	for (size_t i = 0; question->is_withheld && i < question->n; i++) {
@@ -130,6 +131,7 @@ void shk_inquiry_decide(struct shk_inquiry *call)
 	    .n_ranked = SHK_INQUIRY_BEST,
 	    .live = shk_edition_holding(call->edition, call->args->pod.uid),
 	    .is_allocated = call->edition->is_live,
+	    .precedes_nominations = call->precedes_nominations,
 	};
 	shk_edition_bars(call->edition, call->args->pod.uid, &call->question);
 	if (call->only_node)

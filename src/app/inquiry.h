@@ -20,6 +20,7 @@ struct shk_inquiry {
 	const struct shk_pending_plan *plan; /* NULL: the queue is not asked, */
 	struct shk_node_set withheld; /* and what it withholds is given; otherwise filled in */
 	enum shk_reason withheld_for;
+	bool precedes_nominations;
 	const char
 	    *only_node; /* with a plan: withhold all nodes but this one; NULL: ask the queue */
 

@@ -46,6 +46,7 @@ static void ask_again(struct shk_service *service, const struct shk_recalled *re
 	call->is_first = recalled->is_first;
 	call->withheld = recalled->withheld;
 	call->withheld_for = recalled->withheld_for;
+	call->precedes_nominations = recalled->precedes_nominations;
 	call->moment =
 	    shk_waitlist_moment_again(service->waitlist, edition, &recalled->instant, arena);
 	shk_inquiry_claim(call);

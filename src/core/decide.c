@@ -61,7 +61,7 @@ static enum shk_level wall_of(const struct shk_identity *identity, enum shk_leve
 }
 
 /* Each nomination was checked with the earlier ones. Counting them again, beside victims that are
- * still terminating, could leave every nominated pod over a limit. */
+ * still terminating, could leave every nominated pod over a limit, or a group partly bound. */
 static const struct shk_moment *charged_holds(const struct shk_case *c)
 {
 	const struct shk_moment *all = c->moment;
@@ -72,7 +72,8 @@ static const struct shk_moment *charged_holds(const struct shk_case *c)
 	while (own < all->n_holds &&
 	       !(all->holds[own].is_claim && strcmp(all->holds[own].uid, c->claim->pod->uid) == 0))
 		own++;
-	if (own == all->n_holds)
+	if (all->n_holds == 0 ||
+	    (own == all->n_holds && !(c->question && c->question->precedes_nominations)))
 		return all;
 	holds = SHK_NEW_ARRAY(c->arena, all->n_holds, struct shk_hold);
 	moment = SHK_NEW(c->arena, struct shk_moment);

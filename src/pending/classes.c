@@ -242,6 +242,8 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft 
 	    .n_ranked = nodes && !p->avoids_nodes ? 1 : 0,
 	    .checks_fit = true,
 	    .ignores_reclaim = true,
+	    .precedes_nominations = entry_of(member)->is_partial ||
+				    (member->entry->group && entry_of(member)->history.held_ms > 0),
 	    .withheld_for = SHK_REASON_QUEUED,
 	    .peers = draft ? peers_of(p, draft, member) : NULL,
 	};

@@ -501,7 +501,8 @@ static void withhold_for_others(struct call *call)
 	}
 	withhold_unnominated(call);
 	if (!has_turn(call) || !call->entry->pub.group) /* its turn may use that node for another */
-		release(call, shk_edition_nomination(call->edition, call->question->claim->pod->uid));
+		release(call,
+			shk_edition_nomination(call->edition, call->question->claim->pod->uid));
 }
 
 /* --- groups ----------------------------------------------------------------------------------- */
@@ -601,6 +602,9 @@ void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_
 	if (reason == SHK_FITS)
 		reason =
 		    call.state->has_scheduler ? SHK_REASON_QUEUED : SHK_REASON_GROUP_DOES_NOT_FIT;
+	question->precedes_nominations =
+	    has_turn(&call) && call.entry->pub.group &&
+	    (call.entry->is_partial || has_begun(&call, &call.entry->pub, false));
 	question->is_withheld = call.is_withheld;
 	question->withheld_for = reason;
 }

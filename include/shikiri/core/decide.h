@@ -29,6 +29,7 @@ struct shk_question {
 	size_t n_ranked;              /* so many of the best are wanted in order; 0: all */
 	bool all_reasons;             /* collect every reason, not only the first */
 	bool checks_fit;              /* apply kube-scheduler's own filters first (fit.h) */
+	bool precedes_nominations;    /* the pod completes a group: their quota does not count */
 	bool ignores_reclaim; /* a full pool is only busy, which spares a look at its pods */
 	bool is_allocated; /* the scheduler's allocator has found DRA's devices on each candidate */
 	struct shk_peers *peers;   /* also apply its filters that depend on other pods; or NULL */
