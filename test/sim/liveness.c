@@ -564,6 +564,18 @@ void liveness_note_bind(const struct pod *pod, bool is_covered)
 
 /* --- explanations and quiet ------------------------------------------------------------------- */
 
+/* The plan counts that pod's CPU against every pod, so only kube-scheduler's flush retries this
+ * one. */
+static bool outranks_nominee(const struct pod *pod)
+{
+	FOR_PODS(other) {
+		if (other->nominated != NO_NODE && is_waiting(other) &&
+		    other->spec->priority < pod->spec->priority)
+			return true;
+	}
+	return false;
+}
+
 static void check_explanations(void)
 {
 	bool is_served[MAX_PODS] = {0};
@@ -577,7 +589,8 @@ static void check_explanations(void)
 			struct pod *pod = entry->pods[k];
 
 			if (lasts(&pod->fits_ms, strcmp(pod->code, "Fits") == 0,
-				  entry->is_opaque ? RETRIED_MS : 2 * SOON_MS))
+				  entry->is_opaque || outranks_nominee(pod) ? RETRIED_MS
+									    : 2 * SOON_MS))
 				violate("false-fits", pod, "is said to fit since %d s",
 					pod->fits_ms / SECOND);
 			if (lasts(&pod->repartition_ms,
