@@ -138,9 +138,10 @@ void shk_kept_quota_claim_early(struct planning *p, struct entry *entry)
 {
 	const struct entry *previous = entry->previous;
 	struct tenant *tenant = entry->tenant;
+	struct pod_class *class_ = class_of(p, entry->members);
 	struct sites sites;
 
-	if (tenant->keeper || entry->kept || !has_ceiling(tenant) ||
+	if (tenant->keeper || entry->kept || class_->is_beyond_quota || !has_ceiling(tenant) ||
 	    tenant->n_keep_attempts >= MOST_ATTEMPTS || !shk_entry_has_waited(p, entry) ||
 	    shk_entry_backs_off(p, entry) || entry->pub.is_refused)
 		return;
@@ -153,10 +154,12 @@ void shk_kept_quota_claim_early(struct planning *p, struct entry *entry)
 	    !count_leftover(entry, &p->draft.view, p->moment.now_s, &p->scratch).is_exceeded)
 		return;
 	sites = shk_sites_find_with_quota(p, entry);
-	if (sites.places && !sites.needs_service)
+	if (sites.places && !sites.needs_service) {
 		shk_kept_quota_claim(p, entry, sites.places);
-	else
-		tenant->n_keep_attempts++;
+		return;
+	}
+	tenant->n_keep_attempts++;
+	class_->is_beyond_quota = !entry->pub.group;
 }
 
 /* An entry that keeps quota under the ceiling binds only the entries that rank behind it. */

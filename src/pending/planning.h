@@ -159,6 +159,7 @@ struct pod_class {
 	bool lacks_kept_nodes; /* its list has lost nodes to kept quota, which binds only some
 				  entries */
 	bool has_no_victims;   /* reclaim has found none for a single pod */
+	bool is_beyond_quota;  /* no freed quota would start a single pod */
 	bool is_behind_known;
 	const struct sites *no_sites[2]; /* by is_entitled: a single pod's search that failed */
 	bool is_behind_reservation;

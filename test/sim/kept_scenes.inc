@@ -618,3 +618,12 @@
   .workloads[2]={1, .tenant=1, .replicas=1, .amount=1, .grace_s=90,},
   .workloads[3]={1, .tenant=0, .replicas=2, .amount=1, .arrival_s=34, .grouping=BY_CONTROLLER, .hidden_nodes=2,},
 },
+
+/* Three pods of one workload that exceed the ceiling kept their tenant's next pod from keeping quota. */
+{ .seed=217232,
+  .nodes[1]={1, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .is_capped=1,},},
+  .workloads[1]={1, .tenant=0, .replicas=3, .amount=5,},
+  .workloads[2]={1, .tenant=0, .replicas=2, .amount=1, .controller=STREAM, .duration_s=63, .skew_s=17,},
+  .workloads[4]={1, .tenant=0, .replicas=1, .amount=4,},
+},
