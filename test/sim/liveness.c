@@ -537,7 +537,8 @@ static void check_fair_share(int at)
 	const struct entry *entry = &sample.entries[at];
 	const struct pod *pod = entry->pods[0];
 	bool holds = world.scene->evicts && world.scene->shares_fairly && sample.is_possible[at] &&
-		     !entry->is_opaque && !pod->is_gated && !pod->was_served && could_share(at);
+		     !entry->is_opaque && !pod->is_gated && !pod->was_served && !pod->is_entitled &&
+		     could_share(at);
 
 	FOR_PODS(other)
 		holds = holds && !(other->deleted_ms && !pod_is_overdue(other));
