@@ -63,9 +63,24 @@ static bool may_use(const struct sightings *seen, const struct shk_edition *edit
 
 /* --- refused nodes ---------------------------------------------------------------------------- */
 
-/* A refusal ends when the node is offered, or long after the entry last needed to know it. */
-static void inherit(struct planning *p, const struct entry *entry, const struct shk_member *member)
+static struct shk_node_set list_in_service(struct planning *p)
 {
+	const struct shk_directory *directory = p->input->edition->directory;
+	struct shk_node_set nodes = shk_node_set_new(&p->arena, directory->n_slots);
+
+	for (size_t i = 0; i < p->view->n_nodes; i++) {
+		if (shk_node_in_service(p->view->nodes[i]->base))
+			shk_node_set_add(&nodes, directory->slots[i]);
+	}
+	return nodes;
+}
+
+/* A refusal ends when the node is offered or out of service, or long after the entry last needed to
+ * know it. */
+static void inherit(struct planning *p, const struct shk_member *member,
+		    struct shk_node_set *in_service)
+{
+	const struct entry *entry = entry_of(member);
 	const struct entry_history *history = &entry->history;
 	const struct shk_member *old = shk_member_previous(p, member);
 	const struct shk_plan_state *previous = p->input->previous->state;
@@ -81,6 +96,10 @@ static void inherit(struct planning *p, const struct entry *entry, const struct 
 	seen->refused = shk_node_set_copy(&before->refused, &p->state->arena);
 	for (size_t i = 0; i < seen->refused.n_words && i < seen->offered.n_words; i++)
 		seen->refused.words[i] &= ~seen->offered.words[i];
+	if (in_service->n_words == 0)
+		*in_service = list_in_service(p);
+	for (size_t i = 0; i < seen->refused.n_words; i++)
+		seen->refused.words[i] &= i < in_service->n_words ? in_service->words[i] : 0;
 }
 
 /* The node of its turn may not fit now, because its own nomination is on the draft. */
@@ -148,11 +167,13 @@ static struct shk_node_set list_usable(struct planning *p, const struct shk_memb
 
 void shk_refusals_inherit(struct planning *p)
 {
+	struct shk_node_set in_service = {0};
+
 	for (size_t i = 0; i < p->state->n_members; i++) {
 		const struct shk_member *member = &p->state->members[i];
 
 		if (entry_of(member)->history.lapsed_ms > 0)
-			inherit(p, entry_of(member), member);
+			inherit(p, member, &in_service);
 	}
 }
 

@@ -627,3 +627,15 @@
   .workloads[2]={1, .tenant=0, .replicas=2, .amount=1, .controller=STREAM, .duration_s=63, .skew_s=17,},
   .workloads[4]={1, .tenant=0, .replicas=1, .amount=4,},
 },
+
+/* A node was refused because of a cordon that the watch showed late, and the pod then got no reclaim. */
+{ .seed=260153, .evicts=1, .shares_fairly=1,
+  .nodes[1]={1, .gpus=4,},
+  .nodes[2]={1, .gpus=4,},
+  .tenants[1]={1,},
+  .tenants[2]={1,},
+  .workloads[10]={1, .tenant=2, .replicas=1, .amount=1, .arrival_s=56,},
+  .workloads[11]={1, .tenant=1, .replicas=4, .amount=1,},
+  .faults[0]={1, .kind=LATE_NODES, .at_s=50, .target=0, .for_s=12,},
+  .faults[1]={1, .kind=DRAIN, .at_s=56, .target=2,},
+},
