@@ -97,7 +97,7 @@ void check_split(const struct pod *pod)
 		    member->assumed_ms + SECOND > world.now_ms)
 			return;
 	}
-	if (!is_waiting(pod) ||
+	if (!is_waiting(pod) || entry.created_ms + SECOND > world.now_ms ||
 	    world.now_ms < later(world.disturbed_ms, workload->hit_ms) + 3 * SECOND)
 		return;
 	if (!is_inferred(pod->spec) || could_start_whole(&entry, SURELY))

@@ -12,6 +12,7 @@
 #define RETRIED_MS   (400 * SECOND) /* kube-scheduler's flush, or the longest backoff of a turn */
 #define RECLAIMED_MS (75 * SECOND)
 #define OUTWAITED_MS (900 * SECOND)
+#define KEPT_MS      (60 * SECOND) /* a nomination, after kube-scheduler has withdrawn it */
 #define MAX_RECLAIMS 16
 
 /* One look at the world. */
@@ -105,6 +106,8 @@ static void note_reclaims(void)
 		sample.promised[i] = 0;
 		for (int k = 0; k < entry->n; k++) {
 			sample.promised[i] |= bit(entry->pods[k]->nominated);
+			if (world.now_ms < entry->pods[k]->withdrawn_ms + KEPT_MS)
+				sample.promised[i] |= entry->pods[k]->withdrawn;
 			for (int at = 0; at < n; at++)
 				sample.promised[i] |=
 				    reclaims[at].pod == entry->pods[k] ? bit(reclaims[at].node) : 0;
@@ -318,7 +321,7 @@ static void check_reservation(int at)
 		const struct entry *other = &sample.entries[i];
 
 		blocks = blocks || (i != at && other->is_complete && !other->is_opaque &&
-				    fits_outside(&sample.layout, other, 0, 0) &&
+				    !shares_quota(i) && fits_outside(&sample.layout, other, 0, 0) &&
 				    !fits_outside(&sample.layout, other, sample.earned[at], 0));
 	}
 	if (*since_ms && *since_ms < later(world.changed_ms, entry->reserved_ms))
@@ -432,7 +435,8 @@ static bool could_share(int at)
 			: world.refused_ms) /* that entry may be waiting to try again */
 			return false;
 	}
-	if (is_grouped(entry->spec) || fits_outside(&sample.layout, entry, 0, 0))
+	if (is_grouped(entry->spec) || fits_outside(&sample.layout, entry, 0, 0) ||
+	    fits_outside(&sample.layout, entry, 0, COVERED | ONLY_QUOTA))
 		return false;
 	for (int i = 0; i < sample.layout.n; i++) {
 		const struct pod *victim = sample.layout.items[i].pod;
@@ -537,8 +541,7 @@ static void check_fair_share(int at)
 	const struct entry *entry = &sample.entries[at];
 	const struct pod *pod = entry->pods[0];
 	bool holds = world.scene->evicts && world.scene->shares_fairly && sample.is_possible[at] &&
-		     !entry->is_opaque && !pod->is_gated && !pod->was_served && !pod->is_entitled &&
-		     could_share(at);
+		     !entry->is_opaque && !pod->is_gated && !pod->was_served && could_share(at);
 
 	FOR_PODS(other)
 		holds = holds && !(other->deleted_ms && !pod_is_overdue(other));
@@ -565,13 +568,14 @@ void liveness_note_bind(const struct pod *pod, bool is_covered)
 
 /* --- explanations and quiet ------------------------------------------------------------------- */
 
-/* The plan counts that pod's CPU against every pod, so only kube-scheduler's flush retries this
- * one. */
-static bool outranks_nominee(const struct pod *pod)
+/* The plan counts a nominated pod's CPU against every pod, and kube-scheduler counts its GPUs
+ * against another that is nominated for the same node. */
+static bool is_beside_nominee(const struct pod *pod)
 {
 	FOR_PODS(other) {
-		if (other->nominated != NO_NODE && is_waiting(other) &&
-		    other->spec->priority < pod->spec->priority)
+		if (other != pod && other->nominated != NO_NODE && is_waiting(other) &&
+		    (other->spec->priority < pod->spec->priority ||
+		     other->nominated == pod->nominated))
 			return true;
 	}
 	return false;
@@ -590,8 +594,8 @@ static void check_explanations(void)
 			struct pod *pod = entry->pods[k];
 
 			if (lasts(&pod->fits_ms, strcmp(pod->code, "Fits") == 0,
-				  entry->is_opaque || outranks_nominee(pod) ? RETRIED_MS
-									    : 2 * SOON_MS))
+				  entry->is_opaque || is_beside_nominee(pod) ? RETRIED_MS
+									     : 2 * SOON_MS))
 				violate("false-fits", pod, "is said to fit since %d s",
 					pod->fits_ms / SECOND);
 			if (lasts(&pod->repartition_ms,

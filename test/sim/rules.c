@@ -518,7 +518,8 @@ static bool surely_has_room(const struct layout *layout, const struct pod *pod, 
 
 	if ((kept && world.scene->has_node_pool) || is_kept_in_doubt(layout, pod->spec->tenant))
 		return false;
-	/* A nomination counts against the free GPUs of its model, also before its victims have gone. */
+	/* A nomination counts against the free GPUs of its model, also before its victims have
+	 * gone. */
 	if (kept && !is_surely_covered(layout, pod, node) &&
 	    count_free(layout, &alike, ~0U) - plain_charge(pod) < kept)
 		return false;

@@ -509,6 +509,11 @@ static void end_debt(struct debt *debt, struct pod *pod)
 			  !is_calm_since(debt->evicted_ms) ||
 			  world.workloads[debt->workload].hit_ms >= debt->evicted_ms;
 
+	FOR_PODS(member)
+		is_excused =
+		    is_excused || (member->workload == debt->workload &&
+				   world.workloads[debt->workload].was_split && member != pod &&
+				   member->created_ms + SECOND >= debt->evicted_ms);
 	debt->pod_id = 0;
 	if (!debt->is_preemption &&
 	    world.workloads[debt->workload].failed_ms + 5 * SECOND < world.now_ms) {

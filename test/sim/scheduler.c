@@ -86,6 +86,10 @@ static void fail(struct pod *pod, const char *message, int nominated)
 	trace("%s is unschedulable, nominated for %s: %s", pod->name,
 	      nominated == NO_NODE ? "none" : node_name(nominated), message);
 	(void)snprintf(pod->scheduler_message, sizeof pod->scheduler_message, "%.500s", message);
+	if (withdraws) {
+		pod->withdrawn = bit(pod->nominated);
+		pod->withdrawn_ms = world.now_ms;
+	}
 	pod->is_turn_nominated = pod->is_turn_nominated && !withdraws;
 	pod->nominated = pod->is_turn_nominated ? NO_NODE : nominated;
 	pod->unschedulable_ms = pod->unschedulable_ms ? pod->unschedulable_ms : world.now_ms;

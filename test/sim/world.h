@@ -79,6 +79,8 @@ struct pod {
 	int attempt_ms;
 	int backoff_ms; /* its end */
 	int n_attempts;
+	unsigned withdrawn; /* the node of its last withdrawn nomination, as a bit */
+	int withdrawn_ms;
 	bool had_error;
 	bool was_rejected_by_extender;
 
