@@ -46,9 +46,9 @@ static bool was_backfilled(const struct entry *entry, const struct pod *pod)
 {
 	static const struct layout empty;
 
-	return pod->spec->deadline_s && is_running(pod) && entry->reserved & bit(pod->node) &&
-	       pod->bound_ms > entry->reserved_ms && !pod->was_served && !pod->reserved &&
-	       !is_grouped(pod->spec) && !pod->was_covered &&
+	return pod->spec->deadline_s && pod->spec->resource != NO_GPU && is_running(pod) &&
+	       entry->reserved & bit(pod->node) && pod->bound_ms > entry->reserved_ms &&
+	       !pod->was_served && !pod->reserved && !is_grouped(pod->spec) && !pod->was_covered &&
 	       !may_be_covered(&empty, pod, pod->node);
 }
 

@@ -181,11 +181,13 @@ static bool has_elder(const struct entry *entry)
 	return false;
 }
 
-/* No fault, lapse, preemption or reclaim can have ended its reservation since it was explained. */
+/* No fault, lapse, eviction or anti-affinity can have ended its reservation since it was explained.
+ */
 static bool surely_reserves(const struct entry *entry)
 {
 	FOR_PODS(pod) {
-		if (entry->reserved & bit(pod->nominated))
+		if (entry->reserved & bit(pod->nominated) ||
+		    (pod->bound_ms > entry->reserved_ms && pods_repel(pod, entry->pods[0])))
 			return false;
 	}
 	return entry->reserved && !entry->is_opaque && !has_elder(entry) &&
