@@ -152,10 +152,23 @@ static enum phase evicting(struct turn *turn, struct item *item)
 	return ask_all(turn, item, SHK_ACT_EVICT) ? PHASE_LEAVING : PHASE_EVICTING;
 }
 
-/* A victim that is stuck frees nothing, and the next plan counts it as staying. */
+static bool has_leaving_pod(const struct turn *turn, const char *name)
+{
+	const struct shk_node *node = shk_view_node(&turn->edition->view, name);
+
+	for (size_t i = 0; node && i < node->n_residents; i++) {
+		if (shk_edition_leaves_at_s(turn->edition, node->residents[i].alloc->uid,
+					    turn->now_s))
+			return true;
+	}
+	return false;
+}
+
+/* The plan also counts on the pods that were leaving anyway. A victim that is stuck frees nothing,
+ * and the next plan counts it as staying. */
 static enum phase leaving(struct turn *turn, struct item *item)
 {
-	enum phase next = PHASE_FREE;
+	enum phase next = has_leaving_pod(turn, item->plan.node) ? PHASE_LEAVING : PHASE_FREE;
 
 	for (size_t i = 0; i < item->plan.n_victims; i++) {
 		const char *uid = item->plan.victims[i].uid;
