@@ -678,11 +678,13 @@ bool shk_pending_is_doubtful(const struct shk_pending_plan *plan, const struct s
 	bool has_new_pods = edition->unassigned.n > plan->edition->unassigned.n;
 	bool has_firm_turns = plan->state->n_firm_turns > 0;
 
-	/* A pod that is ahead may have taken a place of a group that is about to start. */
+	/* A pod that is ahead or was bound since may have taken a place of a group that is about to
+	 * start. */
 	if (decision->n_feasible > 0 && member && member->turn)
 		return has_firm_turns &&
 		       (has_new_pods || (member->entry->group && !member->entry->has_started &&
-					 member->entry->position > 1));
+					 (member->entry->position > 1 ||
+					  plan->edition->view.version != edition->view.version)));
 	if (decision->n_feasible > 0)
 		return has_firm_turns || (has_new_pods && edition->unassigned.n > 1);
 	return question->is_withheld && decision->furthest == question->withheld_for &&

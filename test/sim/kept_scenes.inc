@@ -657,3 +657,15 @@
   .faults[0]={1, .kind=EDIT_QUOTA, .at_s=36, .target=0, .amount=8,},
   .faults[2]={1, .kind=DELETE_WORKLOAD, .at_s=76, .target=4,},
 },
+
+/* A pod was bound between a group's plan and its first member's filter call. */
+{ .seed=292081,
+  .nodes[0]={1, .gpus=8,},
+  .nodes[1]={1, .gpus=8,},
+  .nodes[2]={1, .gpus=8,},
+  .tenants[0]={1,},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=0, .replicas=4, .amount=3, .arrival_s=3, .grouping=AS_JOB_SET,},
+  .workloads[1]={1, .tenant=1, .replicas=1, .amount=6, .arrival_s=6,},
+  .workloads[2]={1, .tenant=1, .replicas=3, .amount=1,},
+},
