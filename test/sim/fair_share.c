@@ -119,6 +119,12 @@ void check_share(const struct pod *victim, const struct reclaim *reclaims, int n
 	    victim->spec->priority < pod->spec->priority || !must_borrow(&reclaims[n - 1]) ||
 	    world.disturbed_ms + NOTICE_MS >= world.now_ms || world.refused_ms)
 		return;
+	/* A share counts a grant until the state thread, which polls slowly here, has removed it.
+	 */
+	if (world.tenants[own].grant_end_ms &&
+	    world.tenants[own].grant_end_ms + 11 * SECOND > world.now_ms &&
+	    world.tenants[own].grant_end_ms <= world.now_ms)
+		return;
 	if (!world.scene->shares_fairly || own == other ||
 	    victim->spec->priority > pod->spec->priority)
 		violate("unfair-eviction", pod, "would borrow, but evicts %s", victim->name);

@@ -581,6 +581,16 @@ static bool is_beside_nominee(const struct pod *pod)
 	return false;
 }
 
+/* kube-scheduler then starts neither of two pods that are nominated for the node. */
+static bool is_nominated_beside_stuck_pod(const struct pod *pod)
+{
+	FOR_PODS(other) {
+		if (other->node == pod->nominated && pod_is_overdue(other))
+			return is_beside_nominee(pod);
+	}
+	return false;
+}
+
 static void check_explanations(void)
 {
 	bool is_served[MAX_PODS] = {0};
@@ -593,7 +603,9 @@ static void check_explanations(void)
 		for (int k = 0; k < entry->n; k++) {
 			struct pod *pod = entry->pods[k];
 
-			if (lasts(&pod->fits_ms, strcmp(pod->code, "Fits") == 0,
+			if (lasts(&pod->fits_ms,
+				  strcmp(pod->code, "Fits") == 0 &&
+				      !is_nominated_beside_stuck_pod(pod),
 				  entry->is_opaque || is_beside_nominee(pod) ? RETRIED_MS
 									     : 2 * SOON_MS))
 				violate("false-fits", pod, "is said to fit since %d s",

@@ -454,22 +454,29 @@ static int count_free(const struct layout *layout, const struct limit_spec *limi
 	return free;
 }
 
-/* What tenants other than this one keep in the unit, on nodes within the scope. */
+/* What tenants other than this one keep in the unit, on nodes within the scope. Guarantees for the
+ * same nodes together keep no more than is free there. */
 static int sum_kept(const struct layout *layout, int except, int unit, unsigned scope)
 {
+	int by_scope[1 << MAX_NODES] = {0};
 	int sum = 0;
 
 	for (int tenant = 0; tenant < MAX_TENANTS; tenant++) {
+		unsigned where = 0;
 		int most = 0;
 
 		for (int k = 0; k < MAX_LIMITS && tenant != except; k++) {
 			const struct limit_spec *limit = &world.tenants[tenant].limits[k];
 			unsigned own = find_scope(tenant, limit);
+			int kept = limit->unit == unit && !(own & ~scope)
+				       ? earlier(find_kept(layout, tenant, k),
+						 count_free(layout, limit, own) - by_scope[own])
+				       : 0;
 
-			if (limit->unit == unit && !(own & ~scope))
-				most = later(most, earlier(find_kept(layout, tenant, k),
-							   count_free(layout, limit, own)));
+			where = kept > most ? own : where;
+			most = later(most, kept);
 		}
+		by_scope[where] += most;
 		sum += most;
 	}
 	return sum;
