@@ -64,7 +64,8 @@ static bool claim_place(struct shk_edition *edition, const struct shk_nomination
 {
 	const struct shk_pod_object *pod = shk_edition_pod(edition, nomination->uid);
 
-	if (!pod ||
+	/* While the pod is being bound, its allocation counts instead. */
+	if (!pod || shk_edition_holding(edition, nomination->uid) ||
 	    !shk_hold_claim(&edition->view, &pod->pod, nomination->node, &edition->arena, ret_hold))
 		return false;
 	/* Above every priority. The older goes first, or a pod could take what was freed for

@@ -669,3 +669,17 @@
   .workloads[1]={1, .tenant=1, .replicas=1, .amount=6, .arrival_s=6,},
   .workloads[2]={1, .tenant=1, .replicas=3, .amount=1,},
 },
+
+/* A nominated pod that was being bound counted twice, which let a group begin with too little to borrow. */
+{ .seed=18884, .evicts=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .nodes[2]={1, .gpus=4, .hardware=A100,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=1, .replicas=2, .amount=2,},
+  .workloads[2]={1, .tenant=1, .replicas=1, .amount=1,},
+  .workloads[3]={1, .tenant=0, .replicas=1, .amount=3, .arrival_s=51, .selector=ON_A100,},
+  .workloads[4]={1, .tenant=1, .replicas=4, .amount=1, .arrival_s=50, .grouping=BY_LABEL,},
+  .faults[0]={1, .kind=GRANT, .at_s=48, .target=0, .amount=4, .for_s=66,},
+},
