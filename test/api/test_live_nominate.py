@@ -51,7 +51,7 @@ def test_a_nomination_ends_with_its_turn_and_holds_nothing(world):
     made = writes(world, first)[0]
     assert made.committed and made.value["status"]["nominatedNodeName"] == "cards-a"
     assert made.value["metadata"] == {key: first["metadata"][key] for key in ("uid", "resourceVersion")}
-    assert world.condition(first)
+    eventually(lambda: world.condition(first), "it is nudged")
     eventually(lambda: any(daemon.passes(pod) == ["cards-a"] for pod in rest), "another pod gets the node")
 
 

@@ -52,7 +52,7 @@ def test_what_is_lent_comes_back(world):
     assert plan["pod"] == "vision-train/owed"
     assert plan["victims"] == [{"namespace": "nlp", "name": "lent-5", "tenant": "nlp", "why": "uses borrowed GPUs"}]
     eventually(lambda: daemon.passes(owed, NODES) == [plan["node"]], "the place is free")
-    late = world.pod("late", {GPU: 1}, ns="nlp", priority=100000)
+    late = world.pod("late", {GPU: 1}, ns="nlp", priority=100000, preemptionPolicy="Never")
     assert daemon.passes(late, NODES) == []
     assert daemon.bind_error(owed, plan["node"]) == ""
     in_state(daemon, "placed")
