@@ -37,28 +37,32 @@ const struct shk_candidate *shk_candidates_in(const struct shk_view *view,
 	return found;
 }
 
-static void count_pod(struct shk_draft *draft, const struct shk_pod *pod, const char *name,
-		      int sign)
+static void apply_change(struct shk_draft *draft, struct shk_draft_change change)
 {
 	struct shk_node *node;
 	uint32_t at;
 
-	if (!shk_map_find(draft->view.node_index, name, &at))
+	if (change.alloc && change.sign > 0)
+		shk_draft_alloc(draft, change.alloc, NULL);
+	else if (change.alloc)
+		shk_draft_release(draft, change.alloc);
+	draft->changes = shk_arena_grow(draft->arena, draft->changes, draft->n_changes,
+					&draft->cap_changes, sizeof change);
+	draft->changes[draft->n_changes++] = change;
+	if (!shk_map_find(draft->view.node_index, change.node, &at))
 		return;
 	node = SHK_NEW(draft->arena, struct shk_node);
 	*node = *draft->nodes[at];
-	shk_load_add(&node->load, &pod->load, sign);
+	shk_load_add(&node->load, &change.pod->load, change.sign);
 	draft->nodes[at] = node;
 	if (draft->pods)
-		shk_pod_index_update(draft->pods, pod, name, sign);
+		shk_pod_index_update(draft->pods, change.pod, change.node, change.sign);
 }
 
 void shk_draft_add_pod(struct shk_draft *draft, const struct shk_pod *pod, const char *node,
 		       const struct shk_alloc *alloc)
 {
-	if (alloc)
-		shk_draft_alloc(draft, alloc, NULL);
-	count_pod(draft, pod, node, +1);
+	apply_change(draft, (struct shk_draft_change){pod, alloc, node, +1});
 }
 
 void shk_draft_remove_pod(struct shk_draft *draft, const struct shk_pod *pod, const char *node)
@@ -66,9 +70,17 @@ void shk_draft_remove_pod(struct shk_draft *draft, const struct shk_pod *pod, co
 	const struct shk_node *found = shk_view_node(&draft->view, node);
 	const struct shk_alloc *alloc = found ? shk_node_alloc_of(found, pod) : NULL;
 
-	if (alloc)
-		shk_draft_release(draft, alloc);
-	count_pod(draft, pod, node, -1);
+	apply_change(draft, (struct shk_draft_change){pod, alloc, node, -1});
+}
+
+void shk_draft_undo(struct shk_draft *draft, size_t n_changes)
+{
+	for (size_t i = draft->n_changes; i-- > n_changes; draft->n_changes = i) {
+		struct shk_draft_change change = draft->changes[i];
+
+		change.sign = -change.sign;
+		apply_change(draft, change);
+	}
 }
 
 const struct shk_alloc *shk_draft_place(struct shk_draft *draft,

@@ -116,8 +116,7 @@ static int by_size(const void *a, const void *b)
 	return order != 0 ? order : strcmp(x->pod->name, y->pod->name);
 }
 
-/* false: its node is unknown. */
-static bool add_running(struct shk_empty_cluster *cluster, const struct shk_pod *pod)
+static void add_running(struct shk_empty_cluster *cluster, const struct shk_pod *pod)
 {
 	const struct shk_node *node =
 	    pod->node_name ? shk_view_node(cluster->view, pod->node_name) : NULL;
@@ -125,18 +124,6 @@ static bool add_running(struct shk_empty_cluster *cluster, const struct shk_pod 
 	if (node)
 		shk_draft_add_pod(&cluster->draft, pod, pod->node_name,
 				  shk_node_alloc_of(node, pod));
-	return node != NULL;
-}
-
-/* Those that the index's log shows arriving in that range. */
-static void remove_pods(struct shk_draft *draft, size_t from, size_t to)
-{
-	for (size_t i = to; i-- > from;) {
-		const struct shk_pod_change change = draft->pods->log.items[i];
-
-		shk_draft_remove_pod(draft, change.pod,
-				     draft->nodes[change.node]->base->facts->name);
-	}
 }
 
 /* Places the pods in order, from the one at `first` on and round to it again. Returns the index of
@@ -147,12 +134,12 @@ static size_t try_order(struct shk_empty_cluster *cluster, const struct shk_clai
 	struct shk_draft *draft = &cluster->draft;
 	struct search search = {.cluster = cluster,
 				.checks_left = 2 * (int64_t)(n + draft->view.n_nodes)};
-	size_t n_changes = draft->pods->log.n;
+	size_t n_changes = draft->n_changes;
 	size_t n_placed = 0;
 
 	while (n_placed < n && place(&search, &claims[(first + n_placed) % n]))
 		n_placed++;
-	remove_pods(draft, n_changes, draft->pods->log.n);
+	shk_draft_undo(draft, n_changes);
 	shk_arena_fini(&search.scratch);
 	shk_arena_fini(&search.peers_arena);
 	return n_placed < n ? (first + n_placed) % n : n;
@@ -163,12 +150,10 @@ bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk
 {
 	struct shk_draft *draft = &cluster->draft;
 	struct shk_claim *claims = SHK_NEW_ARRAY(draft->arena, pending->n, struct shk_claim);
-	size_t n_changes = draft->pods->log.n;
-	size_t n_running = 0;
 	size_t unfit;
 
 	for (size_t i = 0; i < running->n; i++)
-		n_running += add_running(cluster, running->items[i]);
+		add_running(cluster, running->items[i]);
 	for (size_t i = 0; i < pending->n; i++)
 		shk_claim_build(cluster->view, pending->items[i], draft->arena, &claims[i]);
 	shk_sort(claims, pending->n, pending->n, sizeof *claims, by_size);
@@ -176,6 +161,6 @@ bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk
 	/* Larger pods may have taken the only nodes that this one can use. */
 	if (unfit > 0 && unfit < pending->n)
 		unfit = try_order(cluster, claims, pending->n, unfit);
-	remove_pods(draft, n_changes, n_changes + n_running);
+	shk_draft_undo(draft, 0);
 	return unfit == pending->n;
 }

@@ -163,7 +163,7 @@ struct trial {
 	struct planner *planner;
 	struct plan_group *group;
 	struct shk_gang gang;
-	size_t n_changes; /* of the pod index, before the group */
+	size_t n_changes; /* of the draft, before the group */
 	size_t n_placed;
 	size_t most_placed;          /* before a member did not fit, */
 	struct shk_plan_pod refused; /* and that member */
@@ -176,17 +176,7 @@ static void roll_back(void *context)
 	struct planner *planner = trial->planner;
 	struct shk_draft *draft = &planner->draft;
 
-	for (size_t i = draft->pods->log.n; i-- > trial->n_changes;) {
-		const struct shk_pod_change change = draft->pods->log.items[i];
-		const char *node = draft->nodes[change.node]->base->facts->name;
-
-		if (change.sign > 0)
-			shk_draft_remove_pod(draft, change.pod, node);
-		else
-			shk_draft_add_pod(draft, change.pod, node,
-					  planner->evicted[--planner->n_evicted]);
-	}
-	trial->n_changes = draft->pods->log.n;
+	shk_draft_undo(draft, trial->n_changes);
 	planner->domain_work += (int64_t)((trial->n_placed + 1) * draft->view.n_nodes);
 	trial->n_placed = 0;
 }
@@ -340,7 +330,7 @@ static void place_group(struct planner *planner, struct plan_group *group)
 				       .place = place_member,
 				       .undo = roll_back,
 				       .context = &trial},
-			      .n_changes = planner->draft.pods->log.n};
+			      .n_changes = planner->draft.n_changes};
 
 	form_sets(&trial);
 	if (shk_gang_place(&trial.gang, planner->arena) != SHK_GANG_PLACED) {

@@ -246,14 +246,6 @@ static const char *describe(const struct search *search)
 	return text;
 }
 
-static void evict(struct planner *planner, const struct shk_occupant *victim, const char *node)
-{
-	planner->evicted = shk_arena_grow(planner->arena, planner->evicted, planner->n_evicted,
-					  &planner->cap_evicted, sizeof(void *));
-	planner->evicted[planner->n_evicted++] = victim->alloc;
-	shk_draft_remove_pod(&planner->draft, victim->pod, node);
-}
-
 const struct shk_node *shk_planner_preempt(struct planner *planner, const struct shk_claim *claim,
 					   const struct shk_verdict *verdicts,
 					   const char **ret_detail)
@@ -288,6 +280,6 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 	*ret_detail = describe(&search);
 	node = search.node->base->facts->name;
 	for (size_t i = 0; i < search.victims.n; i++)
-		evict(planner, search.victims.items[i].who, node);
+		shk_draft_remove_pod(&planner->draft, search.victims.items[i].who->pod, node);
 	return shk_view_node(&planner->draft.view, node);
 }

@@ -44,9 +44,6 @@ struct planner {
 	struct shk_empty_cluster *empty; /* NULL until it is needed */
 	int64_t domain_work;
 	enum plan_evictions evictions;
-	const struct shk_alloc **evicted; /* of each victim so far; NULL for one without GPUs */
-	size_t n_evicted;
-	size_t cap_evicted;
 };
 
 /* plan_pods.c: which pods run on which node. */

@@ -5,13 +5,6 @@
 
 #include "shikiri/mirror/forecast.h"
 
-struct change {
-	const struct shk_pod *pod;
-	const struct shk_alloc *alloc; /* NULL: the pod has no GPUs there */
-	const char *node;
-	bool is_added;
-};
-
 static bool has_affinity(const struct shk_pod *pod)
 {
 	return pod->rules && pod->rules->affinity.n > 0;
@@ -86,29 +79,15 @@ struct forecast *shk_forecast_update(struct planning *p)
 		begin(p);
 	while (p->forecast->n_asides < p->state->n_asides)
 		add_aside(p, &p->state->asides[p->forecast->n_asides++]);
-	p->forecast->n_changes = 0;
 	return p->forecast;
 }
 
 /* --- trials ----------------------------------------------------------------------------------- */
 
-static void note_change(struct planning *p, struct change change)
-{
-	struct forecast *forecast = p->forecast;
-
-	forecast->changes = shk_arena_grow(&p->arena, forecast->changes, forecast->n_changes,
-					   &forecast->cap_changes, sizeof change);
-	forecast->changes[forecast->n_changes++] = change;
-	p->plan->work += CHANGE_WORK;
-}
-
 void shk_forecast_remove(struct planning *p, const struct shk_pod *pod, const char *node)
 {
-	struct shk_draft *draft = &p->forecast->draft;
-	const struct shk_node *found = shk_view_node(&draft->view, node);
-
-	note_change(p, (struct change){pod, shk_node_alloc_of(found, pod), node, false});
-	shk_draft_remove_pod(draft, pod, node);
+	p->plan->work += CHANGE_WORK;
+	shk_draft_remove_pod(&p->forecast->draft, pod, node);
 }
 
 const struct shk_alloc *shk_forecast_place(struct planning *p, const struct shk_member *member,
@@ -117,29 +96,20 @@ const struct shk_alloc *shk_forecast_place(struct planning *p, const struct shk_
 	struct shk_question question;
 	const struct shk_decision decision =
 	    shk_class_decide(p, &p->forecast->draft, member, &node, 1, &question);
-	const struct shk_alloc *alloc;
 
 	if (decision.n_feasible == 0)
 		return NULL;
-	alloc = shk_draft_place(&p->forecast->draft, &question, &decision, 0, p->moment.now_s);
-	note_change(p, (struct change){member->pod, alloc, alloc->node, true});
+	p->plan->work += CHANGE_WORK;
 	note_arrival(p, member->pod);
-	return alloc;
+	return shk_draft_place(&p->forecast->draft, &question, &decision, 0, p->moment.now_s);
 }
 
 void shk_forecast_undo(struct planning *p, size_t n_changes)
 {
-	struct forecast *forecast = p->forecast;
+	struct shk_draft *draft = &p->forecast->draft;
 
-	while (forecast->n_changes > n_changes) {
-		const struct change *change = &forecast->changes[--forecast->n_changes];
-
-		if (!change->is_added) {
-			shk_draft_add_pod(&forecast->draft, change->pod, change->node,
-					  change->alloc);
-			continue;
-		}
-		shk_draft_remove_pod(&forecast->draft, change->pod, change->node);
-		forecast->followers.n -= has_affinity(change->pod);
-	}
+	for (size_t i = n_changes; i < draft->n_changes; i++)
+		p->forecast->followers.n -=
+		    draft->changes[i].sign > 0 && has_affinity(draft->changes[i].pod);
+	shk_draft_undo(draft, n_changes);
 }

@@ -167,11 +167,8 @@ struct pod_class {
 
 struct forecast {
 	struct shk_draft draft;
-	size_t n_asides;               /* of the plan, that are on it */
-	struct shk_pod_list followers; /* Pending pods on it that have pod affinity */
-	struct change *changes;        /* of the current search */
-	size_t n_changes;
-	size_t cap_changes;
+	size_t n_asides;                         /* of the plan, that are on it */
+	struct shk_pod_list followers;           /* Pending pods on it that have pod affinity */
 	struct holders *holders;                 /* by node, once a reservation asks */
 	const struct shk_running_groups *groups; /* these three for reclaim, once it asks */
 	const struct shk_budget *const *budgets;
@@ -376,13 +373,13 @@ bool shk_refusals_allow_swap(const struct shk_pending_plan *plan, const struct s
 
 /* --- forecast.c --- */
 
-/* Adds what has been set aside since the last call. Earlier changes can no longer be undone. */
+/* Adds what has been set aside since the last call. */
 struct forecast *shk_forecast_update(struct planning *p);
 void shk_forecast_remove(struct planning *p, const struct shk_pod *pod, const char *node);
 /* NULL if the member does not pass every check there. */
 const struct shk_alloc *shk_forecast_place(struct planning *p, const struct shk_member *member,
 					   uint32_t node);
-/* Keeps only the first n_changes. */
+/* Keeps only the draft's first n_changes, which must include those of the last update. */
 void shk_forecast_undo(struct planning *p, size_t n_changes);
 
 /* --- sites.c --- */

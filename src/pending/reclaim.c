@@ -23,6 +23,7 @@ struct search {
 	struct shk_arena arena; /* of one member */
 	struct shk_place *places;
 	size_t first_plan;
+	size_t n_changes;   /* of the forecast, before the search */
 	int64_t n_looks;    /* so far */
 	double fair_share;  /* as in shk_need_ask */
 	bool has_met_group; /* among the possible victims */
@@ -277,7 +278,7 @@ static void undo_members(void *context)
 {
 	struct search *search = context;
 
-	shk_forecast_undo(search->p, 0);
+	shk_forecast_undo(search->p, search->n_changes);
 	search->p->plan->n_reclaims = search->first_plan;
 }
 
@@ -414,6 +415,7 @@ bool shk_reclaim_for(struct planning *p, struct entry *entry)
 	if (!is_found)
 		return false;
 	search.forecast = open_forecast(p);
+	search.n_changes = search.forecast->draft.n_changes;
 	search.places = SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, struct shk_place);
 	search.fair_share = find_fair_share(p, entry);
 	is_found = find_victims(&search);

@@ -308,7 +308,7 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 
 	for (; nodes->first < nodes->n && search->n_misses < MOST_MISSES; nodes->first++) {
 		uint32_t node = nodes->items[nodes->first];
-		size_t n_changes = p->forecast->n_changes;
+		size_t n_changes = p->forecast->draft.n_changes;
 		const struct shk_alloc *alloc = shk_forecast_place(p, member, node);
 
 		if (!alloc && drain(search, member, node, OUTLOOK_ENDS_SOON))
@@ -316,7 +316,7 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 		search->awaits_long_pod[index] = !alloc;
 		if (!alloc && drain(search, member, node, search->worst))
 			alloc = shk_forecast_place(p, member, node);
-		search->n_misses += !alloc && p->forecast->n_changes > n_changes;
+		search->n_misses += !alloc && p->forecast->draft.n_changes > n_changes;
 		search->found.places[index] = (struct shk_place){member->pod, alloc};
 		if (alloc)
 			return true;
@@ -386,7 +386,7 @@ static struct sites search_sites(struct planning *p, const struct entry *entry,
 	    .is_own = shk_sites_mark(p, before->nodes, before->n_nodes, NULL),
 	    .is_stuck = shk_sites_mark(p, entry->history.stuck, n_stuck, NULL),
 	    .awaits_long_pod = SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, bool),
-	    .n_changes = p->forecast->n_changes,
+	    .n_changes = p->forecast->draft.n_changes,
 	    .found.places = SHK_NEW_ARRAY(&p->state->arena, entry->pub.n_members, struct shk_place),
 	};
 
@@ -409,6 +409,7 @@ struct sites shk_sites_find(struct planning *p, const struct entry *entry,
 struct sites shk_sites_find_with_quota(struct planning *p, const struct entry *entry)
 {
 	const struct shk_draft *draft = &shk_forecast_update(p)->draft;
+	size_t n_changes = draft->n_changes;
 	struct sites sites;
 
 	for (size_t i = 0; i < draft->view.n_nodes; i++) {
@@ -422,6 +423,6 @@ struct sites shk_sites_find_with_quota(struct planning *p, const struct entry *e
 		}
 	}
 	sites = search_sites(p, entry, &(struct shk_reservation){0}, 0);
-	shk_forecast_undo(p, 0);
+	shk_forecast_undo(p, n_changes);
 	return sites;
 }

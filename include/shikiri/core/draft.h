@@ -6,6 +6,13 @@
 #include "shikiri/core/decide.h"
 #include "shikiri/core/pod_index.h"
 
+struct shk_draft_change {
+	const struct shk_pod *pod;
+	const struct shk_alloc *alloc; /* NULL: the pod has no GPUs there */
+	const char *node;
+	int sign; /* +1: added, -1: removed */
+};
+
 /* Places the request's pod on a candidate that a decision on the draft found feasible. Returns its
  * allocation, which outlives the decision. */
 const struct shk_alloc *shk_draft_place(struct shk_draft *draft,
@@ -17,6 +24,8 @@ void shk_draft_add_pod(struct shk_draft *draft, const struct shk_pod *pod, const
 		       const struct shk_alloc *alloc);
 /* The pod must be on the node. For an allocation without a pod, see shk_draft_release. */
 void shk_draft_remove_pod(struct shk_draft *draft, const struct shk_pod *pod, const char *node);
+/* Keeps only the first n_changes of these operations. */
+void shk_draft_undo(struct shk_draft *draft, size_t n_changes);
 
 /* The candidates of the same names, with their nodes in that view, such as a draft's. */
 const struct shk_candidate *shk_candidates_in(const struct shk_view *view,

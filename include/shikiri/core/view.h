@@ -107,7 +107,10 @@ struct shk_draft {
 	const struct shk_node **nodes;
 	struct shk_books books;
 	struct shk_map index;
-	struct shk_pod_index *pods; /* optional; the operations of draft.h keep it current */
+	struct shk_pod_index *pods;       /* optional; the operations of draft.h keep it current */
+	struct shk_draft_change *changes; /* by those operations, for shk_draft_undo */
+	size_t n_changes;
+	size_t cap_changes;
 };
 
 void shk_draft_begin(struct shk_draft *draft, const struct shk_view *view, struct shk_arena *arena);
