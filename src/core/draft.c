@@ -105,3 +105,21 @@ const struct shk_alloc *shk_draft_place(struct shk_draft *draft,
 	shk_draft_add_pod(draft, request.pod, alloc->node, alloc);
 	return alloc;
 }
+
+const struct shk_alloc *shk_draft_try(struct shk_draft *draft, const struct shk_claim *claim,
+				      struct shk_peers *peers, const char *node, int64_t now_s)
+{
+	const struct shk_candidate candidate = {node, shk_view_node(&draft->view, node)};
+	const struct shk_question question = {
+	    .claim = claim, .candidates = &candidate, .n = 1, .checks_fit = true, .peers = peers};
+	const struct shk_alloc *alloc = NULL;
+	struct shk_arena scratch = {0};
+	struct shk_decision decision;
+
+	shk_decide(&draft->view, &(struct shk_moment){.now_s = now_s}, &question, &scratch,
+		   &decision);
+	if (decision.n_feasible > 0)
+		alloc = shk_draft_place(draft, &question, &decision, 0, now_s);
+	shk_arena_fini(&scratch);
+	return alloc;
+}

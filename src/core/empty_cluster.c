@@ -11,12 +11,11 @@
 struct shk_empty_cluster {
 	const struct shk_view *view;
 	struct shk_draft draft;
-	struct shk_moment moment;
+	int64_t now_s;
 };
 
 struct search {
 	struct shk_empty_cluster *cluster;
-	struct shk_arena scratch;
 	struct shk_arena peers_arena;
 	struct shk_peers *peers;
 	const struct shk_pod *peers_pod; /* that peers was made for */
@@ -32,7 +31,7 @@ struct shk_empty_cluster *shk_empty_cluster_new(const struct shk_view *view, int
 	struct shk_node *nodes = SHK_NEW_ARRAY(arena, view->n_nodes, struct shk_node);
 
 	cluster->view = view;
-	cluster->moment.now_s = now_s;
+	cluster->now_s = now_s;
 	shk_draft_begin(draft, view, arena);
 	shk_books_init(&draft->books, arena);
 	for (size_t i = 0; i < view->n_nodes; i++) {
@@ -48,24 +47,12 @@ static bool place_on(struct search *search, const struct shk_claim *claim,
 		     const struct shk_node *node)
 {
 	struct shk_empty_cluster *cluster = search->cluster;
-	const struct shk_candidate candidate = {node->base->facts->name, node};
-	const struct shk_question question = {.claim = claim,
-					      .candidates = &candidate,
-					      .n = 1,
-					      .checks_fit = true,
-					      .ignores_reclaim = true,
-					      .peers = search->peers};
-	struct shk_decision decision;
 
 	if (node->base->n_pools == 0 || !shk_fit_is_eligible(claim, node))
 		return false;
 	search->checks_left--;
-	shk_arena_reset(&search->scratch);
-	shk_decide(&cluster->draft.view, &cluster->moment, &question, &search->scratch, &decision);
-	if (decision.n_feasible > 0)
-		(void)shk_draft_place(&cluster->draft, &question, &decision, 0,
-				      cluster->moment.now_s);
-	return decision.n_feasible > 0;
+	return shk_draft_try(&cluster->draft, claim, search->peers, node->base->facts->name,
+			     cluster->now_s) != NULL;
 }
 
 static bool have_same_peers(const struct shk_view *view, const struct shk_pod *a,
@@ -140,7 +127,6 @@ static size_t try_order(struct shk_empty_cluster *cluster, const struct shk_clai
 	while (n_placed < n && place(&search, &claims[(first + n_placed) % n]))
 		n_placed++;
 	shk_draft_undo(draft, n_changes);
-	shk_arena_fini(&search.scratch);
 	shk_arena_fini(&search.peers_arena);
 	return n_placed < n ? (first + n_placed) % n : n;
 }

@@ -23,37 +23,19 @@ static bool needs_guarantee(const struct shk_edition *edition, const struct shk_
 	return needs;
 }
 
-/* NULL if the pod would not pass filter on its node. */
-static const struct shk_alloc *place(struct shk_draft *draft, const struct shk_pod *pod,
-				     const char *node, int64_t now_s)
-{
-	const struct shk_candidate candidate = {node, shk_view_node(&draft->view, node)};
-	struct shk_claim *claim = SHK_NEW(draft->arena, struct shk_claim);
-	const struct shk_question question = {.claim = claim,
-					      .candidates = &candidate,
-					      .n = 1,
-					      .checks_fit = true,
-					      .peers =
-						  shk_peers_new(draft->pods, pod, draft->arena)};
-	struct shk_decision decision;
-
-	shk_claim_build(&draft->view, pod, draft->arena, claim);
-	shk_decide(&draft->view, &(struct shk_moment){.now_s = now_s}, &question, draft->arena,
-		   &decision);
-	return decision.n_feasible > 0 ? shk_draft_place(draft, &question, &decision, 0, now_s)
-				       : NULL;
-}
-
-/* Also NULL if the pod no longer waits. */
+/* NULL if the pod no longer waits, or would not pass filter on its node. */
 static const struct shk_alloc *place_planned(const struct shk_edition *edition,
 					     struct shk_draft *draft,
 					     const struct shk_reclaim_plan *plan, int64_t now_s)
 {
 	const struct shk_pod_object *pod = shk_edition_pod(edition, plan->uid);
+	struct shk_claim claim;
 
-	return pod && !shk_edition_holding(edition, plan->uid)
-		   ? place(draft, &pod->pod, plan->node, now_s)
-		   : NULL;
+	if (!pod || shk_edition_holding(edition, plan->uid))
+		return NULL;
+	shk_claim_build(&draft->view, &pod->pod, draft->arena, &claim);
+	return shk_draft_try(draft, &claim, shk_peers_new(draft->pods, &pod->pod, draft->arena),
+			     plan->node, now_s);
 }
 
 static void add_victims(struct shk_map *victims, struct shk_reclaim_plans plans)

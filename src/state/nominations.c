@@ -1,6 +1,6 @@
 #include "nominations.h"
 
-#include "shikiri/core/fit.h"
+#include "shikiri/core/peers.h"
 #include "shikiri/mirror/forecast.h"
 
 #define KEPT_MS         INT64_C(60000)   /* after the place is free */
@@ -59,25 +59,21 @@ void shk_nomination_follow(struct shk_step *step, const struct shk_pod *pod, con
 }
 
 /* Whether the node would still reject the pod once the leaving pods are gone. */
-static bool is_hopeless(struct shk_step *step, const struct shk_draft *future,
-			const struct shk_pod *pod, const char *name)
+static bool is_hopeless(struct shk_step *step, struct shk_draft *future, const struct shk_pod *pod,
+			const char *name)
 {
-	const struct shk_candidate candidate = {name, shk_view_node(&future->view, name)};
+	const struct shk_node *node = shk_view_node(&future->view, name);
 	struct shk_claim claim;
-	const struct shk_question question = {.claim = &claim, .candidates = &candidate, .n = 1};
-	struct shk_decision decision;
 
 	/* A pod that is being bound has its own allocation in the way. A rest ends by itself. */
-	if (!candidate.node || candidate.node->base->resting ||
-	    shk_edition_alloc(step->world.next, pod->uid))
+	if (!node || node->base->resting || shk_edition_alloc(step->world.next, pod->uid))
 		return false;
 	shk_claim_build(&future->view, pod, &step->arena, &claim);
-	shk_decide(&future->view, &(struct shk_moment){.now_s = step->env->now_s}, &question,
-		   &step->arena, &decision);
-	return decision.n_feasible == 0 ||
-	       shk_fit_check(&claim, candidate.node, NULL) != SHK_FITS ||
-	       shk_peers_check(shk_peers_new(future->pods, pod, &step->arena), candidate.node) !=
-		   SHK_FITS;
+	if (!shk_draft_try(future, &claim, shk_peers_new(future->pods, pod, &step->arena), name,
+			   step->env->now_s))
+		return true;
+	shk_draft_remove_pod(future, pod, name);
+	return false;
 }
 
 static void end_hopeless(struct shk_step *step)

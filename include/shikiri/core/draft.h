@@ -19,6 +19,9 @@ const struct shk_alloc *shk_draft_place(struct shk_draft *draft,
 					const struct shk_question *question,
 					const struct shk_decision *decision, size_t candidate,
 					int64_t now_s);
+/* The same if the pod passes every check on the node, counting no holds; otherwise NULL. */
+const struct shk_alloc *shk_draft_try(struct shk_draft *draft, const struct shk_claim *claim,
+				      struct shk_peers *peers, const char *node, int64_t now_s);
 /* The same without a decision. alloc is borrowed; NULL: the pod adds no devices to the draft. */
 void shk_draft_add_pod(struct shk_draft *draft, const struct shk_pod *pod, const char *node,
 		       const struct shk_alloc *alloc);
