@@ -292,58 +292,35 @@ bool shk_reclaims_are_starting(struct shk_reclaims *reclaims, int64_t now_ms)
 	return found;
 }
 
-bool shk_reclaims_bars(struct shk_reclaims *reclaims, const char *uid, const char *node,
-		       int64_t now_ms)
+static void note_item(const struct item *item, int64_t now_ms, struct shk_arena *arena,
+		      struct shk_reclaim_input *input)
 {
-	bool found = false;
+	const struct shk_reclaim_plan *plan = &item->plan;
+	bool has_just_failed = item->phase == PHASE_FAILED && now_ms - item->phase_ms < SPARED_MS;
 
-	shk_lock(&reclaims->lock);
-	for (size_t i = 0; i < reclaims->n && !found; i++) {
-		const struct item *item = reclaims->items[i];
-
-		found = item->is_barred && now_ms - item->phase_ms < BARRED_MS &&
-			strcmp(item->plan.uid, uid) == 0 && strcmp(item->plan.node, node) == 0;
+	if (is_under_way(item))
+		(void)shk_map_add(&input->served, shk_arena_strdup(arena, plan->uid), 0);
+	if (item->is_barred && now_ms - item->phase_ms < BARRED_MS)
+		(void)shk_map_add(&input->barred,
+				  shk_arena_printf(arena, "%s/%s", plan->uid, plan->node), 0);
+	for (size_t i = 0; i < plan->n_victims; i++) {
+		if (is_under_way(item) || (has_just_failed && item->progress[i].is_refused))
+			(void)shk_map_add(has_just_failed ? &input->spared : &input->victims,
+					  shk_arena_strdup(arena, plan->victims[i].uid), 0);
 	}
-	shk_unlock(&reclaims->lock);
-	return found;
 }
 
-/* NULL if the pod is not among the plan's victims. */
-static const struct progress *find_victim(const struct item *item, const char *uid)
+void shk_reclaims_snapshot(struct shk_reclaims *reclaims, int64_t now_ms, struct shk_arena *arena,
+			   struct shk_reclaim_input *input)
 {
-	for (size_t i = 0; i < item->plan.n_victims; i++) {
-		if (strcmp(item->plan.victims[i].uid, uid) == 0)
-			return &item->progress[i];
-	}
-	return NULL;
-}
-
-bool shk_reclaims_evicts(struct shk_reclaims *reclaims, const char *uid)
-{
-	bool found = false;
-
+	shk_map_init(&input->served, arena, 0);
+	shk_map_init(&input->victims, arena, 0);
+	shk_map_init(&input->spared, arena, 0);
+	shk_map_init(&input->barred, arena, 0);
 	shk_lock(&reclaims->lock);
-	for (size_t i = 0; i < reclaims->n && !found; i++)
-		found = is_under_way(reclaims->items[i]) && find_victim(reclaims->items[i], uid);
+	for (size_t i = 0; i < reclaims->n; i++)
+		note_item(reclaims->items[i], now_ms, arena, input);
 	shk_unlock(&reclaims->lock);
-	return found;
-}
-
-bool shk_reclaims_spares(struct shk_reclaims *reclaims, const char *uid, int64_t now_ms)
-{
-	bool found = false;
-
-	shk_lock(&reclaims->lock);
-	for (size_t i = 0; i < reclaims->n && !found; i++) {
-		const struct item *item = reclaims->items[i];
-		bool has_just_failed =
-		    item->phase == PHASE_FAILED && now_ms - item->phase_ms < SPARED_MS;
-		const struct progress *victim = has_just_failed ? find_victim(item, uid) : NULL;
-
-		found = victim && victim->is_refused;
-	}
-	shk_unlock(&reclaims->lock);
-	return found;
 }
 
 static const enum shk_reclaim_state states[PHASE_COUNT] = {

@@ -35,19 +35,15 @@ void shk_reclaims_begin(struct shk_reclaims *reclaims, int64_t per_minute, int64
 bool shk_reclaims_take_evictions(struct shk_reclaims *reclaims, int64_t n, int64_t per_minute,
 				 int64_t now_ms);
 
-/* Something is carried out for the pod, or the node is out for it. */
-bool shk_reclaims_bars(struct shk_reclaims *reclaims, const char *uid, const char *node,
-		       int64_t now_ms);
+/* Fills the maps of the input. */
+void shk_reclaims_snapshot(struct shk_reclaims *reclaims, int64_t now_ms, struct shk_arena *arena,
+			   struct shk_reclaim_input *input);
 bool shk_reclaims_is_under_way(struct shk_reclaims *reclaims, const char *uid);
 /* Why the pod's plan cannot begin now, as a sentence; NULL if it can, or if there is none. */
 const char *shk_reclaims_explain_wait(struct shk_reclaims *reclaims, const char *uid,
 				      int64_t per_minute, int64_t now_ms);
 /* Whether a plan has just begun, and its evictions are about to be accepted. */
 bool shk_reclaims_are_starting(struct shk_reclaims *reclaims, int64_t now_ms);
-/* Whether somebody is being evicted, by the uid. */
-bool shk_reclaims_evicts(struct shk_reclaims *reclaims, const char *uid);
-/* Whether a plan has failed of late because the API server wouldn't evict him. */
-bool shk_reclaims_spares(struct shk_reclaims *reclaims, const char *uid, int64_t now_ms);
 
 enum shk_reclaim_act_kind {
 	SHK_ACT_TRY,   /* would the API server evict the victim? */

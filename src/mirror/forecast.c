@@ -1,12 +1,8 @@
 #include "shikiri/mirror/forecast.h"
 
-static bool is_victim(struct shk_departures departures, const char *uid)
-{
-	return departures.is_victim && departures.is_victim(departures.context, uid);
-}
-
-void shk_edition_forecast(const struct shk_edition *edition, struct shk_departures departures,
-			  struct shk_draft *draft, struct shk_arena *arena)
+void shk_edition_forecast(const struct shk_edition *edition, int64_t now_s,
+			  const struct shk_map *victims, struct shk_draft *draft,
+			  struct shk_arena *arena)
 {
 	const struct shk_pod *const *pods = shk_edition_pods(edition, arena);
 	struct shk_object **lingers = shk_index_all(&edition->lingers, arena);
@@ -16,16 +12,15 @@ void shk_edition_forecast(const struct shk_edition *edition, struct shk_departur
 		const struct shk_pod *pod = pods[i];
 
 		if (shk_pod_is_placed(pod) &&
-		    (pod->deleting
-			 ? shk_edition_leaves_at_s(edition, pod->uid, departures.now_s) > 0
-			 : is_victim(departures, pod->uid)))
+		    (pod->deleting ? shk_edition_leaves_at_s(edition, pod->uid, now_s) > 0
+				   : victims && shk_map_find(victims, pod->uid, NULL)))
 			shk_draft_remove_pod(draft, pod, pod->node_name);
 	}
 	for (size_t i = 0; i < edition->lingers.n; i++) {
 		const char *uid = ((struct shk_linger_object *)lingers[i])->uid;
 		const struct shk_alloc *alloc = shk_edition_holding(edition, uid);
 
-		if (alloc && shk_edition_leaves_at_s(edition, uid, departures.now_s) > 0)
+		if (alloc && shk_edition_leaves_at_s(edition, uid, now_s) > 0)
 			shk_draft_release(draft, alloc);
 	}
 }

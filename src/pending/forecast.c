@@ -43,14 +43,12 @@ static void begin(struct planning *p)
 {
 	const struct shk_edition *edition = p->input->edition;
 	const struct shk_reclaim_input *reclaim = p->input->reclaim;
-	const struct shk_departures departures = {p->moment.now_s,
-						  reclaim ? reclaim->is_victim : NULL,
-						  reclaim ? reclaim->context : NULL};
 	struct shk_object **unassigned = shk_index_all(&edition->unassigned, &p->arena);
 
 	p->forecast = SHK_NEW(&p->arena, struct forecast);
 	shk_draft_begin(&p->forecast->draft, p->view, &p->state->arena);
-	shk_edition_forecast(edition, departures, &p->forecast->draft, &p->arena);
+	shk_edition_forecast(edition, p->moment.now_s, reclaim ? &reclaim->victims : NULL,
+			     &p->forecast->draft, &p->arena);
 	for (size_t i = 0; i < edition->unassigned.n; i++)
 		expect(p, &((struct shk_pod_object *)unassigned[i])->pod);
 	p->plan->work += (int64_t)edition->pods.n;

@@ -46,11 +46,6 @@ static void add_victims(struct shk_map *victims, struct shk_reclaim_plans plans)
 	}
 }
 
-static bool is_victim(void *victims, const char *uid)
-{
-	return shk_map_find(victims, uid, NULL);
-}
-
 bool shk_reclaim_plans_are_fair(const struct shk_view *view, struct shk_reclaim_plans plans)
 {
 	for (const struct shk_reclaim_plan *plan = plans.items; plan < plans.items + plans.n;
@@ -80,8 +75,7 @@ bool shk_reclaim_plans_hold(const struct shk_edition *edition, int64_t now_s,
 	add_victims(&victims, ahead);
 	add_victims(&victims, plans);
 	shk_draft_begin(&draft, &edition->view, arena);
-	shk_edition_forecast(edition, (struct shk_departures){now_s, is_victim, &victims}, &draft,
-			     arena);
+	shk_edition_forecast(edition, now_s, &victims, &draft, arena);
 	for (size_t i = 0; i < ahead.n; i++)
 		(void)place_planned(edition, &draft, &ahead.items[i], now_s);
 	for (size_t i = 0; i < plans.n; i++) {

@@ -60,7 +60,7 @@ static bool may_evict(const struct search *search, const struct shk_pod *pod)
 {
 	return pod->node_name && !pod->deleting && !is_followed(search, pod) &&
 	       !shk_pods_share_group(pod, search->entry->members->pod) &&
-	       !search->input->is_spared(search->input->context, pod->uid);
+	       !shk_map_find(&search->input->spared, pod->uid, NULL);
 }
 
 /* Accepts NULL. */
@@ -112,6 +112,7 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 	const struct shk_decision decision =
 	    shk_class_decide(search->p, &search->forecast->draft, member, NULL, n, &question);
 	const struct shk_node_set *offered = shk_refusals_offered(search->p, member);
+	const struct shk_map *barred = &search->input->barred;
 	bool needs_offer =
 	    search->entry->pub.is_refused || shk_fit_unevaluated(search->p->view, member->pod);
 	struct shk_node_list nodes = {.items = SHK_NEW_ARRAY(&search->p->arena, n, uint32_t)};
@@ -130,8 +131,11 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 		    (needs_offer &&
 		     !shk_node_set_has(offered, search->p->input->edition->directory->slots[at])))
 			continue;
-		if (search->input->is_barred(search->input->context, member->pod->uid,
-					     question.candidates[at].name))
+		if (barred->n > 0 &&
+		    shk_map_find(barred,
+				 shk_arena_printf(&search->p->scratch, "%s/%s", member->pod->uid,
+						  question.candidates[at].name),
+				 NULL))
 			search->is_personal = true;
 		else
 			nodes.items[nodes.n++] = (uint32_t)at;
@@ -344,7 +348,7 @@ static bool may_reclaim(struct planning *p, const struct shk_member *member)
 	       (after_s == 0 || age_s >= after_s) &&
 	       p->moment.now_s >= shk_edition_cooldown_end_s(edition, pod) &&
 	       !shk_edition_nomination(edition, pod->uid) &&
-	       !input->is_served(input->context, pod->uid);
+	       !shk_map_find(&input->served, pod->uid, NULL);
 }
 
 /* Half of a tenant's looks go to its first entries. The other half start at another entry in each

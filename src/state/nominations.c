@@ -93,9 +93,8 @@ static void end_hopeless(struct shk_step *step)
 			continue;
 		if (!future.pods) {
 			shk_draft_begin(&future, shk_world_settle(&step->world), &step->arena);
-			shk_edition_forecast(step->world.next,
-					     (struct shk_departures){.now_s = step->env->now_s},
-					     &future, &step->arena);
+			shk_edition_forecast(step->world.next, step->env->now_s, NULL, &future,
+					     &step->arena);
 		}
 		cost += shk_peers_cost(future.pods, &pod->pod);
 		if (is_hopeless(step, &future, &pod->pod, nomination->node))

@@ -120,11 +120,10 @@ struct shk_attempts {
  * counts on those evictions, so it is for reclaim to carry out, and not for filter. */
 struct shk_reclaim_input {
 	uint64_t round; /* 1, 2, ...: a search that is cut short starts elsewhere each time */
-	bool (*is_served)(void *context, const char *uid); /* pods are being evicted for it */
-	bool (*is_victim)(void *context, const char *uid); /* it is being evicted */
-	bool (*is_spared)(void *context, const char *uid); /* its eviction was refused */
-	/* The node was freed for the pod in vain. */
-	bool (*is_barred)(void *context, const char *uid, const char *node);
+	struct shk_map served;  /* UIDs of the pods for which others are being evicted, */
+	struct shk_map victims; /* of those others, */
+	struct shk_map spared;  /* and of the pods whose eviction was refused */
+	struct shk_map barred;  /* "UID/NODE": the node was freed for the pod in vain */
 	bool (*is_idle)(void *context, const struct shk_alloc *alloc); /* for its band's maxIdle */
 	void *context;
 };

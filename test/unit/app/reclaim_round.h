@@ -27,4 +27,17 @@ static void reclaim_round(const struct shk_edition *edition, int64_t now_s,
 			  env);
 }
 
+/* Whether the next round would be told of that victim's UID, or of that barred "UID/NODE". */
+static inline bool round_is_told(struct shk_reclaims *reclaims, int64_t now_ms, const char *key)
+{
+	struct shk_arena arena = {0};
+	struct shk_reclaim_input input;
+	bool is_told;
+
+	shk_reclaims_snapshot(reclaims, now_ms, &arena, &input);
+	is_told = shk_map_find(&input.victims, key, NULL) || shk_map_find(&input.barred, key, NULL);
+	shk_arena_fini(&arena);
+	return is_told;
+}
+
 #endif

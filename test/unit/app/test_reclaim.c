@@ -147,8 +147,8 @@ static void the_place_is_kept_until_the_pod_had_its_time(void **state)
 	assert_false(is_kept(rig));
 	assert_string_equal(tell(rig), "v1<-a1@n1 failed");
 	/* Something that we can't see speaks against that node. */
-	assert_true(shk_reclaims_bars(rig->reclaims, "u3", "n1", rig->now_ms + 3500000));
-	assert_false(shk_reclaims_bars(rig->reclaims, "u3", "n1", rig->now_ms + 3600000));
+	assert_true(round_is_told(rig->reclaims, rig->now_ms + 3500000, "u3/n1"));
+	assert_false(round_is_told(rig->reclaims, rig->now_ms + 3600000, "u3/n1"));
 }
 
 /* vision shares no node. Beside the one GPU that v1 needs, the other is free. */
@@ -191,7 +191,7 @@ static void a_refusal_is_asked_about_for_a_minute(void **state)
 	assert_string_equal(tell(rig), "v1<-a1@n1 failed");
 	assert_int_equal(rig->n_tried, 13);
 	assert_int_equal(rig->n_evicted, 0);
-	assert_false(shk_reclaims_bars(rig->reclaims, "u3", "n1", rig->now_ms));
+	assert_false(round_is_told(rig->reclaims, rig->now_ms, "u3/n1"));
 }
 
 /* For reasons of the API server's that no budget shows. */

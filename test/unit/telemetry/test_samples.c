@@ -399,7 +399,7 @@ static void an_abandoned_plan_evicts_nothing(void **state)
 
 	assert_string_equal(victim(rig), "train");
 	shk_reclaims_begin(rig->env.reclaims, 10, 1);
-	assert_true(shk_reclaims_evicts(rig->env.reclaims, "u2"));
+	assert_true(round_is_told(rig->env.reclaims, rig->env.now_ms, "u2"));
 	for (int minute = 1; minute < 90; minute++)
 		shk_reclaims_abandon(rig->env.reclaims, minute * MINUTE_MS);
 	(void)shk_reclaims_list(rig->env.reclaims, &rig->arena, &n);
