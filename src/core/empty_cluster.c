@@ -68,6 +68,23 @@ static bool have_same_peers(const struct shk_view *view, const struct shk_pod *a
 	return is_same;
 }
 
+/* The pods that it needs beside it are not in the empty cluster, but need not end. */
+static const struct shk_pod *without_affinity_to_others(const struct shk_view *view,
+							const struct shk_pod *pod,
+							struct shk_arena *arena)
+{
+	if (!pod->rules || shk_pod_needs_peer(view, pod, pod))
+		return pod;
+
+	struct shk_pod *copy = memcpy(SHK_NEW(arena, struct shk_pod), pod, sizeof *pod);
+	struct shk_pod_rules *rules = SHK_NEW(arena, struct shk_pod_rules);
+
+	*rules = *pod->rules;
+	rules->affinity.n = 0;
+	copy->rules = rules;
+	return copy;
+}
+
 static void count_peers(struct search *search, const struct shk_pod *pod)
 {
 	struct shk_draft *draft = &search->cluster->draft;
@@ -76,6 +93,7 @@ static void count_peers(struct search *search, const struct shk_pod *pod)
 		return;
 	shk_arena_reset(&search->peers_arena);
 	search->peers_pod = pod;
+	pod = without_affinity_to_others(&draft->view, pod, &search->peers_arena);
 	search->peers = shk_pod_has_peers(&draft->view, pod)
 			    ? shk_peers_new(draft->pods, pod, &search->peers_arena)
 			    : NULL;

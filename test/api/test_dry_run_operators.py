@@ -149,6 +149,15 @@ def test_the_size_is_not_blamed_if_no_member_could_run_alone(tmp_path, manifest)
     assert "Fits" not in codes(report) and "would never fit" not in report["caveats"]
 
 
+def test_affinity_to_a_running_pod_splits_no_group(tmp_path):
+    caches = [shapes.pod(f"cache-{name}", {"cpu": 1}, nodeName=name) for name in "abc"]
+    for cache in caches:
+        cache["metadata"]["labels"] = {"app": "cache"}
+    term = {"topologyKey": "nvidia.com/gpu.product", "labelSelector": {"matchLabels": {"app": "cache"}}}
+    pod = template(affinity={"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}})
+    assert codes(offline(tmp_path, BUSY + caches, job_set(role("a", 3, pod)))) == WHOLE
+
+
 def test_an_oversize_job_gets_its_warning_in_a_full_cluster(tmp_path):
     report = offline(tmp_path, BUSY[2:], INDEXED)
     assert codes(report) == ["CardsBusy"] * 3 and "would never fit" in report["caveats"]
