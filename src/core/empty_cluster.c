@@ -8,11 +8,7 @@
 #include "shikiri/core/peers.h"
 #include "shikiri/core/pod_group.h"
 
-struct shk_empty_cluster {
-	const struct shk_view *view;
-	struct shk_draft draft;
-	int64_t now_s;
-};
+#define TRY_WORK 8 /* in node checks */
 
 struct search {
 	struct shk_empty_cluster *cluster;
@@ -48,8 +44,10 @@ static bool place_on(struct search *search, const struct shk_claim *claim,
 {
 	struct shk_empty_cluster *cluster = search->cluster;
 
-	if (node->base->n_pools == 0 || !shk_fit_is_eligible(claim, node))
+	cluster->work++;
+	if (!shk_node_may_serve(node, claim) || shk_fit_check(claim, node, NULL) != SHK_FITS)
 		return false;
+	cluster->work += TRY_WORK;
 	search->checks_left--;
 	return shk_draft_try(&cluster->draft, claim, search->peers, node->base->facts->name,
 			     cluster->now_s) != NULL;
@@ -94,6 +92,7 @@ static void count_peers(struct search *search, const struct shk_pod *pod)
 	shk_arena_reset(&search->peers_arena);
 	search->peers_pod = pod;
 	pod = without_affinity_to_others(&draft->view, pod, &search->peers_arena);
+	search->cluster->work += shk_peers_cost(draft->pods, pod);
 	search->peers = shk_pod_has_peers(&draft->view, pod)
 			    ? shk_peers_new(draft->pods, pod, &search->peers_arena)
 			    : NULL;
@@ -156,6 +155,7 @@ bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk
 	struct shk_claim *claims = SHK_NEW_ARRAY(draft->arena, pending->n, struct shk_claim);
 	size_t unfit;
 
+	cluster->work = 0;
 	for (size_t i = 0; i < running->n; i++)
 		add_running(cluster, running->items[i]);
 	for (size_t i = 0; i < pending->n; i++)
@@ -166,5 +166,6 @@ bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk
 	if (unfit > 0 && unfit < pending->n)
 		unfit = try_order(cluster, claims, pending->n, unfit);
 	shk_draft_undo(draft, 0);
+	draft->pods->log.n = draft->pods->anti_affinity_log.n = 0; /* or each search replays all */
 	return unfit == pending->n;
 }

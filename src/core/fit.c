@@ -57,6 +57,12 @@ bool shk_node_has_free(const struct shk_node *node, const struct shk_vector *req
 	return true;
 }
 
+bool shk_node_may_serve(const struct shk_node *node, const struct shk_claim *claim)
+{
+	return node->base->n_pools > 0 && (claim->n_requests > 0 || claim->has_devices ||
+					   shk_node_has_free(node, &claim->resources));
+}
+
 bool shk_node_has_room(const struct shk_node *node, const struct shk_load *requests)
 {
 	struct shk_load lacks = shk_node_lacks(node, requests);

@@ -328,7 +328,7 @@ static bool is_other_resource(const struct shk_view *view, const struct shk_need
 	return need->count > 0 && !shk_resource_is_managed(need->resource, view->policy);
 }
 
-int64_t shk_node_allocatable(const struct shk_node_facts *node, const char *resource)
+static int64_t allocatable(const struct shk_node_facts *node, const char *resource)
 {
 	for (size_t i = 0; i < node->n_resources; i++) {
 		if (shk_str_equals(node->resources[i].resource, resource))
@@ -342,7 +342,7 @@ static bool is_unlisted(const struct shk_view *view, const char *resource)
 	if (shk_resource_is_huge_pages(resource))
 		return false;
 	for (size_t i = 0; i < view->n_nodes; i++) {
-		if (shk_node_allocatable(view->nodes[i]->base->facts, resource) > 0)
+		if (allocatable(view->nodes[i]->base->facts, resource) > 0)
 			return false;
 	}
 	return true;
@@ -515,7 +515,7 @@ static struct failure check_resources(const struct shk_peers *peers, uint32_t no
 		const struct shk_need *need = &peers->pod->needs[peers->others[i]];
 		int64_t used = is_empty ? 0 : peers->used[node * peers->n_others + i];
 
-		if (need->count <= shk_node_allocatable(facts, need->resource) - used)
+		if (need->count <= allocatable(facts, need->resource) - used)
 			continue;
 		if (is_empty)
 			return (struct failure){SHK_REASON_NOT_ALLOCATABLE,

@@ -236,41 +236,19 @@ static struct shk_gate_verdict check_subtenants(const struct round *round,
 
 /* --- ungated pods that cannot run ------------------------------------------------------------- */
 
-static bool asks_the_same(const struct shk_vector *a, const struct shk_vector *b)
-{
-	for (size_t i = 0; i < a->n; i++) {
-		if (shk_vector_get(b, a->items[i].resource) != a->items[i].count)
-			return false;
-	}
-	return a->n == b->n;
-}
-
-/* Whether n pods like it can run together. A ceiling may have fallen since they were ungated. */
-static bool can_run(struct round *round, const struct account *account, const struct waiter *waiter,
-		    int64_t n)
-{
-	for (size_t i = 0; i < account->limits.n; i++) {
-		const struct shk_limit *limit = &account->limits.items[i];
-
-		if (!limit->unlimited && take(account, i, &waiter->least) > limit->ceiling / n)
-			return false;
-	}
-	return gate_trial_can_run(&round->trial, &waiter->claim, &waiter->identity, n);
-}
-
-/* A group cannot run if it lacks a member, needs one that cannot run, or needs more members than
- * the nodes would take. Members with the same request stand for each other. */
-static void find_stuck(struct round *round, const struct account *account, struct waiter *waiter)
+/* A group cannot run if it lacks a member, needs one that cannot run, or does not fit whole. */
+static void find_stuck(struct round *round, struct waiter *waiter)
 {
 	struct group *group = waiter->group;
+	struct shk_pod_list *pods = group ? &group->ungated : NULL;
 
-	waiter->is_stuck = !can_run(round, account, waiter, 1);
+	waiter->is_stuck = !gate_trial_can_run(
+	    &round->trial, &(struct shk_pod_list){.items = &waiter->pod, .n = 1});
 	if (!group || group->is_stuck || gate_members_needed(round, waiter) < 0)
 		return;
-	if (!group->sample)
-		group->sample = waiter;
-	group->n_like_sample +=
-	    asks_the_same(&group->sample->claim.resources, &waiter->claim.resources);
+	pods->items =
+	    shk_arena_grow(round->arena, pods->items, pods->n, &pods->cap, sizeof(void *));
+	pods->items[pods->n++] = waiter->pod;
 	group->is_stuck = waiter->is_stuck ||
 			  gate_members_needed(round, waiter) > group->n_pending - group->n_ungated;
 }
@@ -288,12 +266,13 @@ static void count_stuck(struct round *round, struct account *account)
 		return;
 	account->has_counted_stuck = true;
 	for (struct waiter *waiter = account->waiters; waiter->is_ungated; waiter++)
-		find_stuck(round, account, waiter);
+		find_stuck(round, waiter);
 	for (struct waiter *waiter = account->waiters; waiter->is_ungated; waiter++) {
 		struct group *group = waiter->group;
 
-		if (group && group->sample == waiter && !group->is_stuck)
-			group->is_stuck = !can_run(round, account, waiter, group->n_like_sample);
+		if (group && !group->is_stuck && group->ungated.n > 1 &&
+		    group->ungated.items[0] == waiter->pod)
+			group->is_stuck = !gate_trial_can_run(&round->trial, &group->ungated);
 		waiter->is_stuck |= group && group->is_stuck;
 		add_stuck(account, waiter);
 		add_stuck(waiter->subaccount, waiter);

@@ -28,8 +28,7 @@ struct group {
 	int64_t n_ungated;    /* of those */
 	struct waiter *first; /* of the members that have no verdict */
 	int64_t n_waiting;    /* how many of those have come up in the order */
-	const struct waiter *sample; /* its first ungated member */
-	int64_t n_like_sample;       /* ungated members with the same GPU request */
+	struct shk_pod_list ungated; /* those that have been tried alone */
 	bool is_stuck;               /* its ungated members cannot run together */
 };
 

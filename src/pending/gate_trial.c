@@ -2,79 +2,17 @@
 
 #include "shikiri/core/fit.h"
 
-/* Devices of ResourceClaims are left to the allocator. */
-static bool offers(const struct shk_node *node, const struct shk_claim *claim, bool must_be_free)
+bool gate_trial_can_run(struct gate_trial *trial, const struct shk_pod_list *pods)
 {
-	return node->base->n_pools > 0 &&
-	       (claim->n_requests > 0 ||
-		(shk_node_is_large_enough(node, &claim->resources) &&
-		 (!must_be_free || shk_node_has_free(node, &claim->resources))));
-}
+	bool can_run;
 
-static bool is_disguised(const struct shk_node *node, const struct shk_claim *claim)
-{
-	for (size_t i = 0; i < claim->resources.n; i++) {
-		const struct shk_pool *pool =
-		    shk_node_pool(node->base, claim->resources.items[i].resource);
-
-		if (pool && pool->disguised)
-			return !claim->pod->accept_shared && !node->base->policy->allow_disguised;
-	}
-	return false;
-}
-
-static bool would_take(const struct shk_node *node, const struct shk_claim *claim,
-		       const char *tenant)
-{
-	const struct shk_node empty = {.base = node->base};
-
-	return offers(node, claim, false) && shk_node_in_service(node->base) &&
-	       shk_node_pool_admits(node->base->node_pool, tenant) && !is_disguised(node, claim) &&
-	       shk_node_has_room(&empty, &claim->pod->load) && shk_fit_is_eligible(claim, node);
-}
-
-static int64_t fewer(int64_t places, int64_t allocatable, int64_t asked)
-{
-	return asked > 0 && allocatable / asked < places ? allocatable / asked : places;
-}
-
-/* On a node that offers the pod's GPUs. */
-static int64_t count_places(const struct shk_node_base *base, const struct shk_claim *claim)
-{
-	const struct shk_pod *pod = claim->pod;
-	int64_t places = fewer(INT32_MAX, base->facts->load.cpu_milli, pod->load.cpu_milli);
-
-	places = fewer(places, base->facts->load.memory_bytes, pod->load.memory_bytes);
-	for (size_t i = 0; i < claim->resources.n && claim->n_requests == 0; i++) {
-		const struct shk_amount *amount = &claim->resources.items[i];
-
-		places = fewer(places, shk_node_pool(base, amount->resource)->allocatable,
-			       amount->count);
-	}
-	for (size_t i = 0; i < pod->n_needs && claim->n_requests == 0; i++) {
-		if (shk_vector_get(&claim->resources, pod->needs[i].resource) == 0)
-			places =
-			    fewer(places, shk_node_allocatable(base->facts, pod->needs[i].resource),
-				  pod->needs[i].count);
-	}
-	return places;
-}
-
-bool gate_trial_can_run(struct gate_trial *trial, const struct shk_claim *claim,
-			const struct shk_identity *identity, int64_t n)
-{
-	const struct shk_tenant *tenant = identity->tenant;
-
-	if (!claim->valid ||
-	    (tenant && tenant->has_max_priority && claim->priority > tenant->max_priority))
-		return false;
-	for (size_t i = 0; i < trial->view->n_nodes; i++) {
-		if (would_take(trial->view->nodes[i], claim, identity->tenant_name))
-			n -= count_places(trial->view->nodes[i]->base, claim);
-		if (n <= 0 || trial->budget-- <= 0)
-			return true;
-	}
-	return false;
+	if (trial->budget <= 0)
+		return true;
+	if (!trial->empty)
+		trial->empty = shk_empty_cluster_new(trial->view, trial->now_s, trial->arena);
+	can_run = shk_empty_cluster_holds(trial->empty, &(struct shk_pod_list){0}, pods);
+	trial->budget -= trial->empty->work;
+	return can_run && !shk_pod_unlisted_resource(trial->view, pods->items[0]);
 }
 
 static size_t find_candidates(struct gate_trial *trial, const struct shk_view *view,
@@ -88,7 +26,7 @@ static size_t find_candidates(struct gate_trial *trial, const struct shk_view *v
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		const struct shk_node *node = view->nodes[i];
 
-		if (offers(node, claim, true))
+		if (shk_node_may_serve(node, claim))
 			trial->candidates[n++] =
 			    (struct shk_candidate){node->base->facts->name, node};
 	}

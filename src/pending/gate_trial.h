@@ -3,6 +3,7 @@
 #define SHIKIRI_PENDING_GATE_TRIAL_H
 
 #include "shikiri/core/draft.h"
+#include "shikiri/core/empty_cluster.h"
 
 struct gate_trial {
 	const struct shk_view *view;
@@ -11,6 +12,7 @@ struct gate_trial {
 	int64_t budget;          /* node checks that are left; the caller refills it */
 	struct shk_draft *draft; /* with the pods that were placed; NULL until there is one */
 	struct shk_candidate *candidates; /* scratch */
+	struct shk_empty_cluster *empty;  /* NULL until it is needed */
 };
 
 enum gate_outcome {
@@ -20,9 +22,8 @@ enum gate_outcome {
 	GATE_FINDS_KEPT, /* it fits only on free GPUs that it may not borrow */
 };
 
-/* Whether the nodes would take n such pods once they are empty. True if the budget is spent. */
-bool gate_trial_can_run(struct gate_trial *trial, const struct shk_claim *claim,
-			const struct shk_identity *identity, int64_t n);
+/* Whether the nodes would take all the pods once they are empty. True if the budget is spent. */
+bool gate_trial_can_run(struct gate_trial *trial, const struct shk_pod_list *pods);
 /* Whether the pod could start now. With ret_node, it is then placed on that node. */
 enum gate_outcome gate_trial_start(struct gate_trial *trial, const struct shk_claim *claim,
 				   const char **ret_node);

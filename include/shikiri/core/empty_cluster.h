@@ -4,7 +4,12 @@
 
 #include "shikiri/core/pod_index.h"
 
-struct shk_empty_cluster; /* opaque */
+struct shk_empty_cluster {
+	const struct shk_view *view;
+	struct shk_draft draft;
+	int64_t now_s;
+	int64_t work; /* of the latest search, in node checks */
+};
 
 /* The view's nodes and rules, without its pods. Borrows the view. */
 struct shk_empty_cluster *shk_empty_cluster_new(const struct shk_view *view, int64_t now_s,

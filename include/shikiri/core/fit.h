@@ -29,5 +29,7 @@ bool shk_node_has_room(const struct shk_node *node, const struct shk_load *reque
 /* Whether the node's device pools have that many devices in all, or that many free. */
 bool shk_node_is_large_enough(const struct shk_node *node, const struct shk_vector *request);
 bool shk_node_has_free(const struct shk_node *node, const struct shk_vector *request);
+/* The same, as a cheap test before a decision. It leaves ResourceClaims to the allocator. */
+bool shk_node_may_serve(const struct shk_node *node, const struct shk_claim *claim);
 
 #endif

@@ -44,7 +44,4 @@ bool shk_pod_needs_peer(const struct shk_view *view, const struct shk_pod *pod,
 bool shk_pod_repels(const struct shk_view *view, const struct shk_pod *pod,
 		    const struct shk_pod *other);
 
-/* Of an extended resource; 0 if the node does not list it. */
-int64_t shk_node_allocatable(const struct shk_node_facts *node, const char *resource);
-
 #endif

@@ -175,6 +175,17 @@ static void a_group_that_cannot_run_whole_holds_back_no_pod(void **state)
 	assert_string_equal(allowed(), "a");
 }
 
+static void unlike_members_that_never_fit_together_hold_back_no_pod(void **state)
+{
+	(void)state;
+	apply(GPUS("9"));
+	PUT('u', .count = 3, .meta = GROUP("3"), .is_ungated = true);
+	PUT('v', .count = 3, .meta = GROUP("3"), .is_ungated = true);
+	PUT('w', .count = 2, .meta = GROUP("3"), .is_ungated = true);
+	PUT('a', .count = 4);
+	assert_string_equal(allowed(), "a");
+}
+
 static void pods_that_pass_one_that_cannot_run_need_gpus_of_their_own(void **state)
 {
 	(void)state;
@@ -387,6 +398,7 @@ int main(void)
 	    TEST(ungated_pending_pods_count),
 	    TEST(a_pod_that_cannot_run_holds_back_none_that_could_start),
 	    TEST(a_group_that_cannot_run_whole_holds_back_no_pod),
+	    TEST(unlike_members_that_never_fit_together_hold_back_no_pod),
 	    TEST(pods_that_pass_one_that_cannot_run_need_gpus_of_their_own),
 	    TEST(a_borrower_stays_gated_for_kept_gpus),
 	    TEST(kept_gpus_hold_no_pod_within_its_guarantee),
