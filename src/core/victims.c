@@ -87,11 +87,6 @@ static int64_t group_size(const struct shk_eviction *eviction)
 	return eviction->group ? (int64_t)eviction->group->n : 0;
 }
 
-static int64_t start_of(const struct shk_pod *pod)
-{
-	return pod->started_s > 0 ? pod->started_s : pod->created_s;
-}
-
 /* As kube-scheduler ranks them: of higher priority, then running for longer. Idle pods are last,
  * and the members of larger groups first. Fair share takes from the tenant that borrows most. */
 static int by_importance(const void *a, const void *b)
@@ -109,7 +104,7 @@ static int by_importance(const void *a, const void *b)
 	if (order == 0)
 		order = (x_left > y_left) - (x_left < y_left);
 	if (order == 0)
-		order = shk_compare(start_of(x->who->pod), start_of(y->who->pod));
+		order = shk_compare(shk_pod_start_s(x->who->pod), shk_pod_start_s(y->who->pod));
 	return order != 0 ? order : strcmp(x->who->pod->uid, y->who->pod->uid);
 }
 
@@ -693,49 +688,7 @@ bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 	return has_room && ret_evictions->n > 0;
 }
 
-/* --- choosing --------------------------------------------------------------------------------- */
-
-/* Of none the lowest there is. */
-static int64_t top_priority(const struct shk_evictions *evictions)
-{
-	return evictions->n > 0 ? evictions->items[0].priority : INT64_MIN;
-}
-
-/* Each counts, however low its priority: so that more pods are never less. */
-static int64_t sum_priorities(const struct shk_evictions *evictions)
-{
-	int64_t sum = 0;
-
-	for (size_t i = 0; i < evictions->n; i++)
-		sum += evictions->items[i].priority + INT32_MAX + 1;
-	return sum;
-}
-
-static bool are_all_idle(const struct shk_evictions *evictions)
-{
-	return evictions->n == 0 || evictions->items[0].toll == SHK_TOLL_IDLE;
-}
-
-int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evictions *b)
-{
-	int order = shk_compare((int64_t)a->n_protected, (int64_t)b->n_protected);
-
-	if (order == 0)
-		order = are_all_idle(b) - are_all_idle(a);
-	if (order == 0)
-		order = shk_compare((int64_t)a->n_grouped, (int64_t)b->n_grouped);
-	if (order == 0)
-		order = shk_compare(top_priority(a), top_priority(b));
-	if (order == 0)
-		order = (a->share_left < b->share_left) - (a->share_left > b->share_left);
-	if (order == 0)
-		order = shk_compare(sum_priorities(a), sum_priorities(b));
-	if (order == 0)
-		order = shk_compare((int64_t)a->n, (int64_t)b->n);
-	if (order == 0 && a->n > 0)
-		order = shk_compare(start_of(b->items[0].who->pod), start_of(a->items[0].who->pod));
-	return order;
-}
+/* --- sites ------------------------------------------------------------------------------------ */
 
 struct shk_site shk_site_of(const struct shk_node *node, struct shk_arena *arena)
 {

@@ -107,8 +107,7 @@ static bool name_victims(const struct search *search, struct node_count *count,
 		if (priority >= search->ask.claim->priority)
 			continue;
 		set_named(count, &pods[i], true);
-		lower[n_lower++] = (struct ranked_pod){
-		    &pods[i], priority, pod->started_s > 0 ? pod->started_s : pod->created_s};
+		lower[n_lower++] = (struct ranked_pod){&pods[i], priority, shk_pod_start_s(pod)};
 	}
 	fits = count_fits(count);
 	shk_sort(lower, n_lower, n_lower, sizeof *lower, by_importance);

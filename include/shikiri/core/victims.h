@@ -10,6 +10,11 @@
 #include "shikiri/core/running_groups.h"
 #include "shikiri/core/toll.h"
 
+static inline int64_t shk_pod_start_s(const struct shk_pod *pod)
+{
+	return pod->started_s > 0 ? pod->started_s : pod->created_s;
+}
+
 /* Somebody on the node, as the API server shows him. */
 struct shk_occupant {
 	const struct shk_pod *pod;
