@@ -2,6 +2,7 @@
 #include "shikiri/core/victims.h"
 
 #include "shikiri/base/sort.h"
+#include "shikiri/core/draft.h"
 
 /* Of none the lowest there is. */
 static int64_t top_priority(const struct shk_evictions *evictions)
@@ -44,4 +45,22 @@ int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evicti
 		order = shk_compare(shk_pod_start_s(b->items[0].who->pod),
 				    shk_pod_start_s(a->items[0].who->pod));
 	return order;
+}
+
+void shk_evictions_apply(const struct shk_evictions *evictions, const char *node, bool with_groups,
+			 struct shk_draft *draft)
+{
+	for (size_t i = 0; i < evictions->n; i++)
+		shk_draft_remove_pod(draft, evictions->items[i].who->pod, node);
+	for (size_t i = 0; i < evictions->n && with_groups; i++) {
+		const struct shk_running_group *group = evictions->items[i].group;
+
+		for (size_t k = 0; group && k < group->n; k++) {
+			const struct shk_running_member *member = &group->members[k];
+
+			if (shk_node_alloc_of(shk_view_node(&draft->view, member->alloc->node),
+					      member->pod))
+				shk_draft_remove_pod(draft, member->pod, member->alloc->node);
+		}
+	}
 }

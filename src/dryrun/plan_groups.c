@@ -145,6 +145,7 @@ void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
 	shk_view_add_native_groups(&planner->draft.view, order->native_groups,
 				   order->n_native_groups, planner->arena);
 	planner->draft.view.groups.history = NULL;
+	planner->running_groups = shk_running_groups_new(planner->draft.pods, planner->arena);
 	shk_map_init(index, planner->arena, 0);
 	planner->groups = SHK_NEW_ARRAY(planner->arena, order->n_pods, struct plan_group);
 	for (size_t i = 0; i < order->n_pods; i++) {

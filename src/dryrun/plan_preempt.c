@@ -8,7 +8,10 @@
 
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/allocator.h"
+#include "shikiri/core/fair_share.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/core/subtenants.h"
 
 #define MOST_EXAMINED ((size_t)1000000) /* pods in one plan */
 #define MOST_NAMED    ((size_t)8)       /* victims in one sentence */
@@ -20,6 +23,7 @@ struct search {
 	struct shk_urgent *urgent;
 	const struct shk_node *node; /* the best so far, or NULL */
 	struct shk_evictions victims;
+	bool has_met_group;
 };
 
 /* kube-scheduler's count for one node, with the named pods removed. */
@@ -183,6 +187,8 @@ static bool try_reclaim(struct search *search, size_t index, struct shk_eviction
 	struct shk_site site;
 
 	(void)list_pods(search, index, &site);
+	for (size_t i = 0; i < site.n; i++)
+		search->has_met_group |= site.pods[i].pod->group != NULL;
 	site.need = shk_node_lacks(site.node, &search->ask.claim->pod->load);
 	return shk_urgent_clear(search->urgent, &site, ret_victims) &&
 	       ret_victims->n_protected == 0;
@@ -223,18 +229,56 @@ static void find_node(struct search *search)
 	}
 }
 
+/* As in the queue, a pod that its guarantee would cover on some node evicts nobody by fair share.
+ */
+static double find_fair_share(const struct search *search)
+{
+	const struct shk_need_ask *ask = &search->ask;
+	struct shk_arena *arena = search->planner->arena;
+	const struct shk_identity identity = shk_pod_identify(ask->view, ask->claim->pod, arena);
+	struct shk_estimate estimate = shk_estimate_new(ask->claim, arena);
+	struct shk_limits limits;
+	int64_t parts = 0;
+
+	shk_limits_build_own(ask->view, ask->moment, &(struct shk_asker){.tenant = identity.tenant},
+			     arena, &limits);
+	for (size_t i = 0; i < ask->view->n_nodes; i++) {
+		shk_estimate_on(&estimate, ask->view->nodes[i]);
+		if (!may_help(search, i) || !shk_estimate_price(&estimate))
+			continue;
+		if (shk_quota_is_inside(&limits, &estimate.alloc))
+			return 0;
+		parts = parts > 0 ? parts : estimate.alloc.charge.parts[SHK_UNIT_GPU_EQUIVALENTS];
+	}
+	return shk_present_share(ask->view, identity.tenant_name, parts);
+}
+
+/* Evicting part of a group is the last resort. */
+static void find_node_by_reclaim(struct search *search)
+{
+	struct shk_need_ask *ask = &search->ask;
+
+	ask->takes_back = true;
+	ask->only_lent = shk_priority_preempts_nothing(ask->view, ask->claim->priority);
+	ask->fair_share = ask->view->policy->reclaim_fair_share ? find_fair_share(search) : 0;
+	find_node(search);
+	ask->splits_groups = true;
+	if (!search->node && search->has_met_group)
+		find_node(search);
+}
+
 /* Names only the victims in the pod's namespace: the caller may not see the others. */
-static const char *describe(const struct search *search)
+static const char *describe(const struct search *search, const struct shk_draft_change *victims,
+			    size_t n)
 {
 	struct shk_arena *arena = search->planner->arena;
-	size_t n = search->victims.n;
 	size_t n_named = 0;
 	const char *text = shk_arena_printf(
 	    arena, "fits on %s after %s %zu pod%s", search->node->base->facts->name,
 	    search->ask.takes_back ? "reclaim evicts" : "preempting", n, n == 1 ? "" : "s");
 
 	for (size_t i = 0; i < n && n_named < MOST_NAMED; i++) {
-		const struct shk_pod *victim = search->victims.items[i].who->pod;
+		const struct shk_pod *victim = victims[i].pod;
 
 		if (strcmp(victim->namespace_, search->ask.claim->pod->namespace_) == 0)
 			text = shk_arena_printf(arena, "%s%s %s", text, n_named++ ? "," : ":",
@@ -257,9 +301,12 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 		    .moment = &planner->moment,
 		    .claim = claim,
 		    .peers = planner->peers,
+		    .groups = planner->running_groups,
 		    .budgets = cluster->pdbs,
 		    .n_budgets = cluster->n_pdbs},
 	};
+	struct shk_draft *draft = &planner->draft;
+	size_t first = draft->n_changes;
 	const char *node;
 
 	if (claim->pod->never_preempts || claim->pod->node_name ||
@@ -268,17 +315,12 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 	if (planner->evictions == EVICT_BY_ANY)
 		find_node(&search);
 	if (!search.node && cluster->reclaim_evicts && claim->managed && !claim->is_choosy &&
-	    !shk_fit_unevaluated(search.ask.view, claim->pod)) {
-		search.ask.takes_back = true;
-		search.ask.only_lent =
-		    shk_priority_preempts_nothing(search.ask.view, claim->priority);
-		find_node(&search);
-	}
+	    !shk_fit_unevaluated(search.ask.view, claim->pod))
+		find_node_by_reclaim(&search);
 	if (!search.node)
 		return NULL;
-	*ret_detail = describe(&search);
 	node = search.node->base->facts->name;
-	for (size_t i = 0; i < search.victims.n; i++)
-		shk_draft_remove_pod(&planner->draft, search.victims.items[i].who->pod, node);
-	return shk_view_node(&planner->draft.view, node);
+	shk_evictions_apply(&search.victims, node, search.ask.takes_back, draft);
+	*ret_detail = describe(&search, &draft->changes[first], draft->n_changes - first);
+	return shk_view_node(&draft->view, node);
 }

@@ -38,6 +38,7 @@ struct planner {
 	struct shk_map caveat_set;
 
 	struct shk_group_census *census;
+	const struct shk_running_groups *running_groups; /* of the cluster */
 	struct plan_group *groups;       /* each at the index of its first pod in the order */
 	struct shk_map group_index;      /* "namespace/key" into groups */
 	const bool *is_outside;          /* by node: not in the group's topology domain; or NULL */

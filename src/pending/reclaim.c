@@ -190,57 +190,36 @@ static int64_t find_node(struct search *search, const struct shk_member *member,
 
 /* --- the plans -------------------------------------------------------------------------------- */
 
-/* Takes the pod off the forecast. Returns 0 if it is a victim already, and otherwise 1. */
-static size_t add_victim(struct search *search, const struct shk_running_member *victim,
-			 enum shk_toll why, struct shk_reclaim_victim *ret_victim)
-{
-	const struct shk_alloc *alloc = victim->alloc;
-	const struct shk_node *node = shk_view_node(&search->forecast->draft.view, alloc->node);
-
-	if (!shk_node_alloc_of(node, victim->pod))
-		return 0;
-	*ret_victim = (struct shk_reclaim_victim){
-	    .uid = alloc->uid,
-	    .namespace_ = alloc->namespace_,
-	    .name = alloc->name,
-	    .tenant = alloc->tenant,
-	    .why = why,
-	    .grace_s = alloc->grace_s,
-	    .is_grouped = shk_running_group_of(search->forecast->groups, victim->pod) != NULL,
-	};
-	shk_forecast_remove(search->p, victim->pod, alloc->node);
-	return 1;
-}
-
-/* The victims on the node, then the other members of their groups. */
 static void remove_victims(struct search *search, const struct shk_evictions *evictions,
 			   int64_t priority, struct shk_reclaim_plan *plan)
 {
-	struct shk_reclaim_victim *victims =
-	    SHK_NEW_ARRAY(&search->p->state->arena, evictions->n + evictions->n_grouped,
-			  struct shk_reclaim_victim);
+	struct shk_draft *draft = &search->forecast->draft;
+	size_t first = draft->n_changes;
 	enum shk_toll beyond_priority =
 	    search->entry->pub.is_entitled ? SHK_TOLL_BORROWED : SHK_TOLL_FAIR_SHARE;
-	size_t n = 0;
+	struct shk_reclaim_victim *victims;
 
-	for (size_t i = 0; i < evictions->n; i++) {
-		const struct shk_occupant *who = evictions->items[i].who;
+	shk_evictions_apply(evictions, plan->node, true, draft);
+	plan->n_victims = draft->n_changes - first;
+	plan->victims = victims =
+	    SHK_NEW_ARRAY(draft->arena, plan->n_victims, struct shk_reclaim_victim);
+	for (size_t i = 0; i < plan->n_victims; i++) {
+		const struct shk_draft_change *change = &draft->changes[first + i];
+		const struct shk_alloc *alloc = change->alloc;
+		enum shk_toll with_group =
+		    alloc->priority < priority ? SHK_TOLL_CHEAPER : beyond_priority;
 
-		n += add_victim(search, &(struct shk_running_member){who->pod, who->alloc},
-				evictions->items[i].toll, &victims[n]);
+		victims[i] = (struct shk_reclaim_victim){
+		    .uid = alloc->uid,
+		    .namespace_ = alloc->namespace_,
+		    .name = alloc->name,
+		    .tenant = alloc->tenant,
+		    .why = i < evictions->n ? evictions->items[i].toll : with_group,
+		    .grace_s = alloc->grace_s,
+		    .is_grouped =
+			shk_running_group_of(search->forecast->groups, change->pod) != NULL,
+		};
 	}
-	for (size_t i = 0; i < evictions->n; i++) {
-		const struct shk_running_group *group = evictions->items[i].group;
-
-		for (size_t k = 0; group && k < group->n; k++)
-			n += add_victim(search, &group->members[k],
-					group->members[k].alloc->priority < priority
-					    ? SHK_TOLL_CHEAPER
-					    : beyond_priority,
-					&victims[n]);
-	}
-	plan->victims = victims;
-	plan->n_victims = n;
 }
 
 /* A group that evicts by its guarantee stays within it, or its victims could evict it in turn. */

@@ -92,6 +92,10 @@ bool shk_running_group_is_protected(const struct shk_running_group *group,
 
 /* Which of two is the lesser evil, as kube-scheduler chooses: below 0 for a. */
 int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evictions *b);
+/* Removes the victims from their node, and then the other members of their groups. The draft's new
+ * changes list the pods in that order. */
+void shk_evictions_apply(const struct shk_evictions *evictions, const char *node, bool with_groups,
+			 struct shk_draft *draft);
 
 /* Everybody who holds devices on the node, for who knows nothing else of the pods. */
 struct shk_site shk_site_of(const struct shk_node *node, struct shk_arena *arena);
