@@ -635,7 +635,8 @@ static const char *explain_amount(const struct scene *scene, const char *sentenc
 static bool is_reclaim_blocked(const struct shk_plight *plight)
 {
 	struct shk_arena scratch = {0};
-	bool is_blocked = shk_reclaim_blockers(plight, &scratch, NULL) != NULL;
+	bool is_blocked =
+	    shk_reclaim_blockers(plight, &scratch, &(struct shk_evictions){0}) != NULL;
 
 	shk_arena_fini(&scratch);
 	return is_blocked;

@@ -6,8 +6,7 @@
 #include "shikiri/advice/unblock.h"
 
 /* If no node can be freed by reclaim, but one could if other tenants' guaranteed pods left too:
- * that node, and a minimal set of pods that would have to leave it. Otherwise NULL. ret_pods may be
- * NULL. */
+ * that node, and a minimal set of pods that would have to leave it. Otherwise NULL. */
 const char *shk_reclaim_blockers(const struct shk_plight *plight, struct shk_arena *arena,
 				 struct shk_evictions *ret_pods);
 

@@ -213,6 +213,16 @@ static bool has_shielding_member(const struct shk_payee *payee,
 	return false;
 }
 
+static bool override_protection(struct shk_payee payee, struct shk_eviction *eviction)
+{
+	const struct shk_alloc *alloc = eviction->who->alloc;
+
+	payee.priority = INT64_MAX;
+	eviction->is_protected = shk_toll_of(&payee, alloc) == SHK_TOLL_GUARANTEED;
+	return eviction->is_protected ||
+	       (eviction->toll == SHK_TOLL_YOUNG && alloc->quota_class == SHK_CLASS_BORROWED);
+}
+
 /* Those without devices are the scheduler's affair: any that it names, and all that are cheaper. */
 static void judge(const struct trial *trial, const struct shk_payee *payee,
 		  const struct shk_occupant *who, struct candidate *candidate)
@@ -236,7 +246,9 @@ static void judge(const struct trial *trial, const struct shk_payee *payee,
 	candidate->eviction.toll = toll_of(trial, payee, who->alloc, who->is_idle);
 	candidate->pays = candidate->resident != NOBODY && candidate->pool != MANY &&
 			  !is_kept(trial, candidate->pool) &&
-			  shk_toll_is_due(candidate->eviction.toll);
+			  (shk_toll_is_due(candidate->eviction.toll) ||
+			   (trial->urgent->ask->overrides_guarantees &&
+			    override_protection(*payee, &candidate->eviction)));
 	candidate->eviction.group = shk_running_group_of(trial->urgent->ask->groups, who->pod);
 	if (trial->urgent->ask->splits_groups && candidate->eviction.group &&
 	    candidate->eviction.toll == SHK_TOLL_BORROWED &&

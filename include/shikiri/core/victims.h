@@ -52,6 +52,9 @@ struct shk_need_ask {
 	bool only_lent;   /* and nothing else, however cheap */
 	/* The borrowed members of a group that can never be evicted whole count as single pods. */
 	bool splits_groups;
+	/* For advice, without budgets: minRuntime protects no borrowed pod, and other tenants'
+	 * guaranteed pods may be victims too. Those count as protected. */
+	bool overrides_guarantees;
 	/* If above 0, the shk_present_share that the pod's tenant will have. Other tenants'
 	 * borrowed pods of at most its priority may then be evicted, as long as those keep at least
 	 * as much. */
