@@ -65,7 +65,7 @@ const struct shk_view *inquiry_view_after_turns(const struct inquiry *q)
 	draft = SHK_NEW(q->arena, struct shk_draft);
 	shk_draft_begin(draft, &q->edition->view, q->arena);
 	shk_pending_set_aside(q->plan, q->edition, &q->moment, q->member ? entry_of(q) : NULL,
-			      q->pod, draft);
+			      &(struct shk_question){.claim = &q->claim}, draft);
 	return &draft->view;
 }
 

@@ -97,6 +97,7 @@ static struct shk_plan_cluster plan_cluster(const struct shk_service *service,
 	struct shk_plan_cluster cluster = {
 	    .pods = shk_edition_pods(edition, arena),
 	    .n_pods = edition->pods.n,
+	    .edition = edition,
 	    .resource_quotas = service->resource_quotas.items,
 	    .n_resource_quotas = service->resource_quotas.n,
 	    .resource_quotas_unknown = edition->is_live,
@@ -105,36 +106,6 @@ static struct shk_plan_cluster plan_cluster(const struct shk_service *service,
 
 	cluster.pdbs = shk_edition_budgets(edition, arena, &cluster.n_pdbs);
 	return cluster;
-}
-
-struct queue_context {
-	const struct shk_pending_plan *plan;
-	const struct shk_edition *edition;
-};
-
-/* The manifests' pods come last, or take the position of the first Pending pod that they replace.
- */
-static int64_t set_aside(const void *context, const struct shk_moment *moment,
-			 const struct shk_map *replaced, struct shk_question *question,
-			 struct shk_draft *draft)
-{
-	const struct queue_context *queue = context;
-	const struct shk_entry *own = NULL;
-	int64_t n_pods = 0;
-
-	for (size_t i = 0; i < queue->plan->n_entries; i++) {
-		const struct shk_entry *entry = queue->plan->entries[i];
-
-		for (size_t k = 0; k < entry->n_members && !own; k++) {
-			if (shk_map_find(replaced, entry->members[k].pod->uid, NULL))
-				own = entry;
-		}
-		n_pods += (int64_t)entry->n_members;
-	}
-	shk_pending_set_aside(queue->plan, queue->edition, moment, own, question->claim->pod,
-			      draft);
-	shk_pending_keep_quota(queue->plan, queue->edition, moment, own, draft, question);
-	return n_pods;
 }
 
 /* Documents or a policy that come with the dry run would give another queue. */
@@ -154,7 +125,6 @@ enum shk_status shk_service_dry_run(struct shk_service *service, const struct sh
 	const char *unknown = shk_service_why_unknown(service, arena);
 	struct shk_plan_order order = request->order;
 	struct shk_manifest manifest = request->manifest;
-	struct queue_context queue = {.edition = edition};
 	char pointer[64];
 	struct shk_view view;
 	size_t granted = shk_view_extend(&edition->view, request->hypothetical,
@@ -176,11 +146,9 @@ enum shk_status shk_service_dry_run(struct shk_service *service, const struct sh
 				     MOST_PLACES / (view.n_nodes + 1), view.n_nodes);
 	order.cluster = plan_cluster(service, edition, arena);
 	if (sees_queue(service, &view, request))
-		queue.plan = shk_service_plan(service, edition);
-	if (queue.plan && queue.plan->n_entries > 0)
-		order.cluster.queue = (struct shk_plan_queue){set_aside, &queue};
+		order.cluster.queue = shk_service_plan(service, edition);
 	shk_plan_run(&view, &moment, &order, arena, ret_plan);
-	shk_pending_plan_unref(queue.plan);
+	shk_pending_plan_unref(order.cluster.queue);
 	shk_manifest_annotate(&manifest, ret_plan, arena);
 	if (unknown)
 		ret_plan->n_quota = 0; /* who uses what isn't known either */

@@ -168,24 +168,6 @@ static void apply(const struct places *places, size_t i, struct shk_draft *draft
 		shk_draft_add_pod(draft, place->pod, place->alloc->node, place->alloc);
 }
 
-void shk_pending_set_aside(const struct shk_pending_plan *plan, const struct shk_edition *edition,
-			   const struct shk_moment *moment, const struct shk_entry *entry,
-			   const struct shk_pod *pod, struct shk_draft *draft)
-{
-	const struct call call = {.state = plan->state,
-				  .edition = edition,
-				  .entry = (const struct entry *)entry,
-				  .arena = draft->arena,
-				  .may_backfill = shk_pod_is_short(&edition->view, pod) &&
-						  shk_pod_group_size(&edition->view, pod) <= 1};
-	const struct places places = list_places(&call);
-
-	for (size_t i = 0; i < places.n; i++) {
-		if (!shk_moment_hold(moment, places.items[i].pod->uid))
-			apply(&places, i, draft);
-	}
-}
-
 /* --- withholding nodes ------------------------------------------------------------------------ */
 
 static bool *withheld_nodes(struct call *call)
@@ -265,17 +247,25 @@ static void withhold_kept_quota(struct call *call, const struct shk_view *view)
 					      call->arena, withheld_nodes(call));
 }
 
-void shk_pending_keep_quota(const struct shk_pending_plan *plan, const struct shk_edition *edition,
-			    const struct shk_moment *moment, const struct shk_entry *entry,
-			    const struct shk_draft *draft, struct shk_question *question)
+void shk_pending_set_aside(const struct shk_pending_plan *plan, const struct shk_edition *edition,
+			   const struct shk_moment *moment, const struct shk_entry *entry,
+			   struct shk_question *question, struct shk_draft *draft)
 {
+	const struct shk_pod *pod = question->claim->pod;
 	struct call call = {.state = plan->state,
 			    .edition = edition,
 			    .moment = moment,
 			    .entry = (const struct entry *)entry,
 			    .arena = draft->arena,
-			    .question = question};
+			    .may_backfill = shk_pod_is_short(&edition->view, pod) &&
+					    shk_pod_group_size(&edition->view, pod) <= 1};
+	const struct places places = list_places(&call);
 
+	for (size_t i = 0; i < places.n; i++) {
+		if (!shk_moment_hold(moment, places.items[i].pod->uid))
+			apply(&places, i, draft);
+	}
+	call.question = question; /* only now, because list_places would take it for filter's */
 	withhold_kept_quota(&call, &draft->view);
 	question->is_withheld = call.is_withheld;
 }

@@ -37,16 +37,8 @@ struct shk_pod_origin {
 	bool counts_evictions; /* its Job counts an evicted pod as a failure */
 };
 
-/* The turns and reservations of a live cluster. */
-struct shk_plan_queue {
-	/* Adds to the draft those that are ahead of the manifests' pods, and returns how many
-	 * Pending pods it considered. replaced has the UIDs of the pods that the manifests replace.
-	 * It also sets the question's is_withheld, for kept quota. NULL: nothing is ahead. */
-	int64_t (*set_aside)(const void *context, const struct shk_moment *moment,
-			     const struct shk_map *replaced, struct shk_question *question,
-			     struct shk_draft *draft);
-	const void *context;
-};
+struct shk_edition;
+struct shk_pending_plan;
 
 /* What a dry run needs from the cluster besides the view. */
 struct shk_plan_cluster {
@@ -58,7 +50,8 @@ struct shk_plan_cluster {
 	size_t n_resource_quotas;
 	bool resource_quotas_unknown;
 	bool reclaim_evicts;
-	struct shk_plan_queue queue;
+	const struct shk_pending_plan *queue; /* NULL: nothing is ahead */
+	const struct shk_edition *edition;    /* of the view, if there is a queue */
 };
 
 struct shk_plan_order {

@@ -189,14 +189,10 @@ void shk_pending_class_key(const struct shk_claim *claim, bool with_labels, stru
 
 /* Adds to a draft of the edition the turns and reservations that are ahead of the entry. entry
  * NULL: a pod that is not in the plan, which comes last. Reservations that the pod may backfill are
- * left out. The draft borrows from the plan. */
+ * left out. The draft borrows from the plan. Sets is_withheld where the pod would take kept quota.
+ */
 void shk_pending_set_aside(const struct shk_pending_plan *plan, const struct shk_edition *edition,
 			   const struct shk_moment *moment, const struct shk_entry *entry,
-			   const struct shk_pod *pod, struct shk_draft *draft);
-/* After that, sets is_withheld of a question about the draft: where the pod would take kept quota.
- */
-void shk_pending_keep_quota(const struct shk_pending_plan *plan, const struct shk_edition *edition,
-			    const struct shk_moment *moment, const struct shk_entry *entry,
-			    const struct shk_draft *draft, struct shk_question *question);
+			   struct shk_question *question, struct shk_draft *draft);
 
 #endif
