@@ -30,7 +30,8 @@ void shk_nominated_count(struct planning *p, const struct entry *entry)
 		bool is_own = member && entry_of(member) == entry;
 
 		if (member)
-			set_expected(p, member, hold.node, !member->turn && !is_own);
+			set_expected(p, member, hold.node,
+				     !member->turn && !is_own && hold.against >= p->priority);
 		if (is_own) { /* the checks treat a nominated pod differently */
 			hold.resources.n = hold.claims.n = 0;
 			hold.charge = (struct shk_charge){0};

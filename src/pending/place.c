@@ -257,8 +257,17 @@ void shk_entry_unplace(struct planning *p, struct entry *entry)
 		shk_nominated_count(p, NULL);
 }
 
+static void set_priority(struct planning *p, const struct entry *entry)
+{
+	if (p->priority == entry->pub.priority)
+		return;
+	p->priority = entry->pub.priority;
+	shk_nominated_count(p, NULL);
+}
+
 void shk_entry_examine(struct planning *p, const struct entry *entry)
 {
+	set_priority(p, entry);
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
 		struct pod_class *class_ = class_of(p, &entry->members[i]);
 
@@ -274,6 +283,7 @@ bool shk_entry_place(struct planning *p, struct entry *entry, bool only_kept)
 	const char *domain = find_domain(p, entry);
 	bool is_placed = true;
 
+	set_priority(p, entry);
 	if (is_nominated(p, entry))
 		shk_nominated_count(p, entry);
 	if (!only_kept)

@@ -166,6 +166,7 @@ struct shk_pending_plan *shk_pending_plan_new(const struct shk_pending_input *in
 	    .input = input,
 	    .view = &input->edition->view,
 	    .plan = plan,
+	    .priority = INT64_MIN,
 	    .state = (struct shk_plan_state *)(plan + 1),
 	    .moment = {.now_s = input->moment->now_s},
 	};

@@ -186,6 +186,8 @@ struct planning {
 	struct forecast *forecast; /* NULL until an entry is blocked */
 	struct shk_moment moment;  /* only the nominations of pods that are not on the draft */
 	struct shk_hold *nominations;
+	int64_t
+	    priority; /* of the current entry, which may take what a lower one is nominated for */
 	bool *is_expected; /* by member: it is on the draft by its nomination, without GPUs */
 	struct pod_class **classes; /* parallel to the members */
 	struct shk_map class_by_key;
