@@ -16,20 +16,42 @@ static bool lacks_less(const struct shk_load *a, const struct shk_load *b)
 }
 
 /* kube-scheduler counts the other pods that it has nominated for the node, unless their priority is
- * lower. */
+ * lower. Returns such a pod, or NULL. */
+static const struct shk_pod *find_rival(const struct inquiry *q, const struct shk_hold *hold,
+					const char *node)
+{
+	const struct shk_pod *other = &shk_edition_pod(q->edition, hold->uid)->pod;
+
+	return other != q->pod && shk_str_equals(other->nominated_node, node) &&
+		       hold->priority >= q->claim.priority
+		   ? other
+		   : NULL;
+}
+
 static struct shk_load lacks_on(const struct inquiry *q, const struct shk_candidate *candidate)
 {
 	struct shk_load load = q->pod->load;
 
 	for (size_t i = 0; i < q->edition->n_claims; i++) {
-		const struct shk_hold *hold = &q->edition->claims[i];
-		const struct shk_pod *other = &shk_edition_pod(q->edition, hold->uid)->pod;
+		const struct shk_pod *other =
+		    find_rival(q, &q->edition->claims[i], candidate->name);
 
-		if (shk_str_equals(other->nominated_node, candidate->name) &&
-		    hold->priority >= q->claim.priority && !shk_str_equals(hold->uid, q->pod->uid))
+		if (other)
 			shk_load_add(&load, &other->load, +1);
 	}
 	return shk_node_lacks(candidate->node, &load);
+}
+
+/* Filter passes the first of two nominated pods, but kube-scheduler waits until both fit. */
+static bool awaits_rival(const struct inquiry *q, const char *node)
+{
+	bool is_nominated = shk_str_equals(shk_edition_nomination(q->edition, q->pod->uid), node);
+
+	for (size_t i = 0; i < q->edition->n_claims && is_nominated; i++) {
+		if (find_rival(q, &q->edition->claims[i], node))
+			return true;
+	}
+	return false;
 }
 
 static bool lacks_any(struct shk_load lacks)
@@ -81,7 +103,8 @@ static const char *find_place(const struct inquiry *q)
 {
 	for (size_t i = 0; i < q->n; i++) {
 		if (q->was_asked[i] && q->decision.verdicts[i].reason == SHK_FITS &&
-		    !lacks_any(lacks_on(q, &q->candidates[i])))
+		    !lacks_any(lacks_on(q, &q->candidates[i])) &&
+		    !awaits_rival(q, q->candidates[i].name))
 			return q->candidates[i].name;
 	}
 	return NULL;
