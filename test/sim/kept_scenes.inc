@@ -683,3 +683,26 @@
   .workloads[4]={1, .tenant=1, .replicas=4, .amount=1, .arrival_s=50, .grouping=BY_LABEL,},
   .faults[0]={1, .kind=GRANT, .at_s=48, .target=0, .amount=4, .for_s=66,},
 },
+
+/* A nominated pod's CPU kept a pod of higher priority from its turn, so that it was not nudged. */
+{ .seed=1,
+  .nodes[0]={1, .gpus=8,},
+  .tenants[0]={1,},
+  .tenants[1]={1,  .limits[0]={1, .has_guarantee=1, .is_capped=1,},},
+  .workloads[0]={1, .tenant=0, .replicas=1, .amount=4, .grace_s=200,},
+  .workloads[1]={1, .tenant=0, .replicas=1, .amount=6, .cpus=40, .priority=100, .arrival_s=5,},
+  .workloads[2]={1, .tenant=1, .replicas=1, .amount=1, .cpus=40, .priority=200, .arrival_s=10,},
+  .faults[0]={1, .kind=EDIT_QUOTA, .at_s=20, .target=1, .amount=1,},
+},
+
+/* kube-scheduler counts two nominated pods against each other, and one was said to fit. */
+{ .seed=2,
+  .nodes[0]={1, .gpus=8,},
+  .tenants[0]={1,},
+  .tenants[1]={1,  .limits[0]={1, .has_guarantee=1, .is_capped=1,},},
+  .workloads[0]={1, .tenant=0, .replicas=1, .amount=4, .arrival_s=5, .grace_s=10,},
+  .workloads[1]={1, .tenant=0, .replicas=1, .amount=4, .arrival_s=5, .hangs=1,},
+  .workloads[2]={1, .tenant=1, .replicas=2, .amount=4, .priority=100,},
+  .faults[0]={1, .kind=EDIT_QUOTA, .at_s=20, .target=1, .amount=8,},
+  .faults[1]={1, .kind=CORDON, .at_s=21, .for_s=1,},
+},

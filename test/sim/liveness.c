@@ -205,8 +205,7 @@ static int most_charge(const struct entry *entry, int limit)
 /* The gate cannot tell that such a group fits nowhere, or the group is then split. */
 static bool is_intricate(const struct workload_spec *spec)
 {
-	return is_grouped(spec) && (spec->anti_affinity || spec->topology || spec->first_amount ||
-				    spec->first_selector || is_inferred(spec));
+	return is_grouped(spec) && (spec->topology || is_inferred(spec));
 }
 
 static int entry_charge(const struct entry *entry)
@@ -568,29 +567,6 @@ void liveness_note_bind(const struct pod *pod, bool is_covered)
 
 /* --- explanations and quiet ------------------------------------------------------------------- */
 
-/* The plan counts a nominated pod's CPU against every pod, and kube-scheduler counts its GPUs
- * against another that is nominated for the same node. */
-static bool is_beside_nominee(const struct pod *pod)
-{
-	FOR_PODS(other) {
-		if (other != pod && other->nominated != NO_NODE && is_waiting(other) &&
-		    (other->spec->priority < pod->spec->priority ||
-		     other->nominated == pod->nominated))
-			return true;
-	}
-	return false;
-}
-
-/* kube-scheduler then starts neither of two pods that are nominated for the node. */
-static bool is_nominated_beside_stuck_pod(const struct pod *pod)
-{
-	FOR_PODS(other) {
-		if (other->node == pod->nominated && pod_is_overdue(other))
-			return is_beside_nominee(pod);
-	}
-	return false;
-}
-
 static void check_explanations(void)
 {
 	bool is_served[MAX_PODS] = {0};
@@ -603,11 +579,8 @@ static void check_explanations(void)
 		for (int k = 0; k < entry->n; k++) {
 			struct pod *pod = entry->pods[k];
 
-			if (lasts(&pod->fits_ms,
-				  strcmp(pod->code, "Fits") == 0 &&
-				      !is_nominated_beside_stuck_pod(pod),
-				  entry->is_opaque || is_beside_nominee(pod) ? RETRIED_MS
-									     : 2 * SOON_MS))
+			if (lasts(&pod->fits_ms, strcmp(pod->code, "Fits") == 0,
+				  entry->is_opaque ? RETRIED_MS : 2 * SOON_MS))
 				violate("false-fits", pod, "is said to fit since %d s",
 					pod->fits_ms / SECOND);
 			if (lasts(&pod->repartition_ms,
