@@ -65,6 +65,8 @@ bool pod_key_has_our_prefix(struct shk_sv key)
 	if (!slash)
 		return false;
 	memcpy(prefix, key.data, (size_t)(slash + 1 - key.data));
+	if (strcmp(prefix, KEY_PREFIX) == 0) /* every bound pod has several such keys */
+		return true;
 	/* The first test spares most other keys the comparison. */
 	return (strstr(prefix, "sh") || strstr(prefix, "iri")) &&
 	       shk_str_distance(prefix, KEY_PREFIX) <= MAX_TYPO_EDITS;
