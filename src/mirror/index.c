@@ -116,7 +116,7 @@ static const struct bucket *find_bucket(const struct shk_index *index, uint64_t 
 
 struct shk_object *shk_index_get(const struct shk_index *index, const char *key)
 {
-	uint64_t hash = shk_str_hash(key);
+	uint64_t hash = index->n > 0 ? shk_str_hash(key) : 0;
 	const struct bucket *bucket = find_bucket(index, hash);
 	bool found;
 	uint32_t at;
