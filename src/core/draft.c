@@ -80,6 +80,8 @@ void shk_draft_undo(struct shk_draft *draft, size_t n_changes)
 
 		change.sign = -change.sign;
 		apply_change(draft, change);
+		if (change.alloc && change.sign > 0)
+			shk_draft_assign_payers(draft, change.alloc);
 	}
 }
 

@@ -212,29 +212,35 @@ static void remove_alloc(struct shk_draft *draft, const struct shk_alloc *alloc)
 	node->load = load;
 }
 
+void shk_draft_assign_payers(struct shk_draft *draft, const struct shk_alloc *changed)
+{
+	const struct shk_node *node =
+	    changed->claims.n > 0 ? shk_view_node(&draft->view, changed->node) : NULL;
+	size_t n = node ? node->n_residents : 0;
+	const struct shk_alloc **allocs = SHK_NEW_ARRAY(draft->arena, n, const struct shk_alloc *);
+	const struct shk_claims_payment *payments;
+
+	for (size_t i = 0; i < n; i++)
+		allocs[i] = node->residents[i].alloc;
+	payments = shk_claims_assign_oldest(allocs, n, draft->arena);
+	for (size_t i = 0; i < n; i++) {
+		if (payments[i].alloc == allocs[i])
+			continue;
+		remove_alloc(draft, allocs[i]);
+		shk_draft_alloc(draft, payments[i].alloc, NULL);
+	}
+}
+
 void shk_draft_release(struct shk_draft *draft, const struct shk_alloc *alloc)
 {
 	const struct shk_node *node = shk_view_node(&draft->view, alloc->node);
-	size_t n_residents = node && alloc->claims.n > 0 ? node->n_residents : 0;
-	const struct shk_alloc **others =
-	    SHK_NEW_ARRAY(draft->arena, n_residents, const struct shk_alloc *);
-	const struct shk_claims_payment *payments;
-	size_t n = 0;
 
-	for (size_t i = 0; i < n_residents; i++) {
+	for (size_t i = 0; node && alloc->claims.n > 0 && i < node->n_residents; i++) {
 		if (strcmp(node->residents[i].alloc->uid, alloc->uid) == 0)
 			alloc = node->residents[i].alloc; /* a charge may have moved to it */
-		else
-			others[n++] = node->residents[i].alloc;
 	}
 	remove_alloc(draft, alloc);
-	payments = shk_claims_assign_oldest(others, n, draft->arena);
-	for (size_t i = 0; i < n; i++) {
-		if (payments[i].alloc == others[i])
-			continue;
-		remove_alloc(draft, others[i]);
-		shk_draft_alloc(draft, payments[i].alloc, NULL);
-	}
+	shk_draft_assign_payers(draft, alloc);
 }
 
 static int by_age(const void *a, const void *b)

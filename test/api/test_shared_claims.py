@@ -8,7 +8,9 @@ import shapes
 from harness import API
 from live import GPU, eventually
 from test_dra_devices import allocated, allocations, cluster, dry_run, running, tenants, user, victims
+from test_dry_run import plan
 from test_live_devices import give
+from town import member
 
 TWO_NODES = cluster(a=[shapes.device(0), shapes.device(1)], b=[shapes.device(0)])
 
@@ -44,6 +46,14 @@ def test_a_new_pod_joins_a_running_claim_on_its_node(make_daemon, node):
     assert [one["name"] for one in pod["nodes"] if one["fits"]] == [node]
     assert "allocated on another node" in pod["nodes"][1]["detail"]
     assert pod["charge"]["gpuEquivalents"] == "0"
+
+
+def test_a_trial_that_is_undone_charges_a_claim_once(make_daemon):
+    daemon = make_daemon(cluster(a=[shapes.device(0)]) + group(0, 0), limited(9), args=["--reclaim", "evict"])
+    pods = [member(name, 2, ns="red", priority=9) for name in "pq"]
+    report = plan(daemon, {"apiVersion": "v1", "kind": "List", "items": pods})
+    assert "only 1 of 2 pods" in report["pods"][0]["detail"]
+    assert {row["after"] for row in report["quota"]} == {"1"}
 
 
 def test_a_replica_is_used_once(make_daemon):

@@ -125,5 +125,7 @@ void shk_draft_alloc(struct shk_draft *draft, const struct shk_alloc *alloc,
 		     const struct shk_load *load);
 /* Takes a live allocation from both again, but not its load. draft.h moves whole pods. */
 void shk_draft_release(struct shk_draft *draft, const struct shk_alloc *alloc);
+/* After an allocation has left or returned, charges each shared claim on its node once. */
+void shk_draft_assign_payers(struct shk_draft *draft, const struct shk_alloc *changed);
 
 #endif
