@@ -6,9 +6,11 @@ import pytest
 import shapes
 from harness import API
 from live import GPU, eventually
+from test_live_preempt import preempt
 from test_live_rights import SHIPPED
 from test_situations import policy
-from test_stuck_pods import deleted
+from test_stuck_pods import deleted, fail
+from town import MINE, listed, member
 
 # nlp is owed nothing: all that it has is lent.
 DOCUMENTS = shapes.DOCUMENTS.replace('lendable: "6"', 'lendable: "12"') + """\
@@ -132,6 +134,69 @@ def test_a_later_pod_of_the_tenant_does_not_cancel_its_reclaim(world):
     assert daemon.verdicts(later, ["cards-a"]) == {"cards-a": "Queued"}
     assert daemon.bind_error(owed, plan["node"]) == ""
     assert daemon.passes(later, ["cards-a"]) == ["cards-a"]
+
+
+def lenders(vision, late):
+    return listed(shapes.tenant("nlp", ["nlp"]), *(
+        shapes.tenant(name, [namespace], {"gpuEquivalents": {"guaranteed": n, "lendable": n, "ceiling": ceiling}})
+        for name, namespace, (n, ceiling) in [("vision", MINE, vision), ("late", "late", late)]))
+
+
+def test_a_later_pod_waits_until_its_tenants_whole_group_is_bound(world):
+    daemon = world.start(documents=lenders((16, 24), (0, 0)), args=EVICT)
+    limit_evictions(daemon, 0)
+    for node, gpus, priority in [("cards-a", 7, 9), ("cards-b", 4, 0), ("cards-c", 4, 0)]:
+        world.running(node, node, {GPU: gpus}, ns="nlp", priority=priority)
+    members = [world.api.create(member(f"first-{i}", 2, 8, schedulerName="shikiri")) for i in range(2)]
+    later = world.pod("later", {GPU: 1})
+    world.seen(daemon)
+    assert daemon.verdicts(later, ["cards-a"]) == {"cards-a": "Queued"}
+    assert [daemon.passes(pod, NODES) for pod in members] == [[], []]
+    limit_evictions(daemon, 6)
+    for pod in members:
+        nodes = eventually(lambda pod=pod: daemon.passes(pod, NODES), "the member has a node")
+        assert daemon.verdicts(later, ["cards-a"]) == {"cards-a": "Queued"}
+        assert daemon.bind_error(pod, nodes[0]) == ""
+    eventually(lambda: daemon.passes(later, ["cards-a"]), "the later pod may borrow")
+
+
+@pytest.mark.parametrize("is_forced", [False, True])
+def test_nobody_is_evicted_for_quota_that_a_failed_node_keeps(world, is_forced):
+    world.api.create(shapes.namespace("late"))
+    daemon = world.start(documents=lenders((8, 8), (8, 8)))
+    assert daemon.bind_error(world.pod("old", {GPU: 8}), "cards-a") == ""
+    for node in NODES[1:]:
+        world.running(node, node, {GPU: 8}, ns="nlp")
+    world.api.change("nodes", "cards-a", lambda node: fail(node, 10, "False"))
+    eventually(lambda: "NotReady" in daemon.admin.get(API + "/nodes/cards-a").text, "the node is down")
+    if is_forced:
+        world.api.delete_pod("old", MINE, force=True)
+    else:
+        world.api.change("pods", "old", lambda pod: deleted(pod, 1), MINE)
+    world.pod("replacement", {GPU: 8})
+    world.pod("other", {GPU: 8}, ns="late")
+    assert [plan["pod"] for plan in in_state(daemon, "planned")] == ["late/other"]
+
+
+def test_a_reservation_keeps_a_ceiling_that_equals_the_guarantee(world):
+    daemon = world.start(documents=lenders((8, 8), (0, 0)))
+    for node, gpus in zip(NODES, (1, 7, 8), strict=True):
+        world.running(node, node, {GPU: gpus}, ns="nlp")
+    world.pod("large", {GPU: 8})
+    small, borrower = world.pod("small", {GPU: 1}), world.pod("borrower", {GPU: 1}, ns="nlp")
+    world.seen(daemon)
+    assert daemon.verdicts(small, ["cards-b"]) == {"cards-b": "Queued"}
+    assert daemon.passes(borrower, NODES) == ["cards-b"]
+
+
+def test_a_borrower_does_not_preempt_on_a_reserved_node(world):
+    daemon = world.start(documents=DOCUMENTS)
+    victims = {node: [world.running(node, node, {GPU: gpus}, ns="nlp")["metadata"]["uid"]]
+               for node, gpus in zip(NODES, (1, 8, 8), strict=True)}
+    world.pod("owed", {GPU: 8})
+    borrower = world.pod("borrower", {GPU: 8}, ns="nlp", priority=100)
+    world.seen(daemon)
+    assert sorted(preempt(daemon, borrower, victims)) == NODES[1:]
 
 
 RIVALS = shapes.ALL_LENT + """\
