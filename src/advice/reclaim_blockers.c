@@ -9,14 +9,14 @@ static bool needs_reclaim(const struct shk_decision *decision)
 	return false;
 }
 
-/* Its GPUs may be about to return. */
-static bool has_force_deleted_pod(const struct shk_node *node)
+/* By resident. Their GPUs return without an eviction. */
+static bool *mark_force_deleted(const struct shk_node *node, struct shk_arena *arena)
 {
-	for (size_t i = 0; i < node->n_residents; i++) {
-		if (node->residents[i].alloc->is_force_deleted)
-			return true;
-	}
-	return false;
+	bool *marks = SHK_NEW_ARRAY(arena, node->n_residents, bool);
+
+	for (size_t i = 0; i < node->n_residents; i++)
+		marks[i] = node->residents[i].alloc->is_force_deleted;
+	return marks;
 }
 
 const char *shk_reclaim_blockers(const struct shk_plight *plight, struct shk_arena *arena,
@@ -37,12 +37,16 @@ const char *shk_reclaim_blockers(const struct shk_plight *plight, struct shk_are
 	for (size_t i = 0; i < plight->n; i++) {
 		struct shk_evictions victims;
 		struct shk_site site;
+		bool *is_gone;
 
 		if (!shk_reason_is_curable(plight->decision->verdicts[i].reason))
 			continue;
 		site = shk_site_for(plight->claim->pod, plight->candidates[i].node, plight->pods,
 				    arena);
-		if (has_force_deleted_pod(site.node))
+		site.is_gone = is_gone = mark_force_deleted(site.node, arena);
+		if (shk_urgent_fits_without(urgent, site.node, is_gone) &&
+		    shk_node_has_room(site.node, &plight->claim->pod->load) &&
+		    shk_peers_admit(plight->peers, site.node))
 			return NULL;
 		if (!shk_urgent_clear(urgent, &site, &victims) ||
 		    (best && shk_evictions_compare(&victims, ret_pods) >= 0))
