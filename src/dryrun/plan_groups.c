@@ -197,8 +197,10 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 	for (size_t i = nodes->first; is_outside && i < nodes->n; i++)
 		is_outside[nodes->items[i]] = false;
 	planner->is_outside = is_outside;
+	planner->n_later_members = (int64_t)(trial->group->n - trial->n_placed) - 1;
 	shk_planner_plan_pod(planner, member->pod, member->row);
 	planner->is_outside = NULL;
+	planner->n_later_members = 0;
 	if (member->row->outcome <= SHK_OUTCOME_FITS_WITH_PREEMPTION) {
 		trial->n_placed++;
 		return true;

@@ -230,7 +230,7 @@ static void find_node(struct search *search)
 }
 
 /* As in the queue, a pod that its guarantee would cover on some node evicts nobody by fair share.
- */
+ * A group's later members are taken to be as large as this one. */
 static double find_fair_share(const struct search *search)
 {
 	const struct shk_need_ask *ask = &search->ask;
@@ -250,7 +250,9 @@ static double find_fair_share(const struct search *search)
 			return 0;
 		parts = parts > 0 ? parts : estimate.alloc.charge.parts[SHK_UNIT_GPU_EQUIVALENTS];
 	}
-	return shk_present_share(ask->view, identity.tenant_name, parts);
+	return shk_muldiv(parts, 1 + search->planner->n_later_members, 1, 1, &parts)
+		   ? shk_present_share(ask->view, identity.tenant_name, parts)
+		   : 0;
 }
 
 /* Evicting part of a group is the last resort. */

@@ -44,6 +44,7 @@ struct planner {
 	const bool *is_outside;          /* by node: not in the group's topology domain; or NULL */
 	struct shk_empty_cluster *empty; /* NULL until it is needed */
 	int64_t domain_work;
+	int64_t n_later_members; /* of the current pod's group, that are not placed yet */
 	enum plan_evictions evictions;
 };
 

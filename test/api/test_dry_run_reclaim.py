@@ -16,10 +16,13 @@ BUDGET = {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": 
           "spec": {"selector": {}}, "status": {"disruptionsAllowed": 1}}
 
 
-def member(on):
-    one = running(on, {GPU: 4}, on, ns="nlp")
+def grouped(one):
     one["metadata"] |= {"labels": {GROUP: "g"}, "annotations": {f"{GROUP}-size": "2"}}
-    return one | {"status": {"phase": "Running"}}
+    return one
+
+
+def member(on):
+    return grouped(running(on, {GPU: 4}, on, ns="nlp")) | {"status": {"phase": "Running"}}
 
 
 PAIR = [node("a"), node("b"), member("a"), member("b")]
@@ -32,7 +35,7 @@ def start(make_daemon, tmp_path):
         policy = tmp_path / "policy.json"
         policy.write_text(json.dumps({"apiVersion": "shikiri.dev/v1", "kind": "Policy", "metadata": {"name": "p"},
                                       "spec": {"reclaim": {"fairShare": True}}}))
-        tenants = listed(shapes.tenant("vision", [MINE], own), shapes.tenant("nlp", ["nlp"], other))
+        tenants = listed(shapes.tenant("vision", [MINE], own), shapes.tenant("nlp", ["nlp"], other), shapes.tenant("third", ["third"]))
         return make_daemon(cluster, tenants, args=["--reclaim", mode, "--policy", str(policy)])
     return run
 
@@ -61,3 +64,10 @@ def test_an_evicted_group_frees_all_its_nodes(start):
 def test_fair_share_stops_at_equal_shares(start):
     report = plan(start(SINGLES), items(*(shapes.pod(name, {GPU: 1}) for name in "pqr")))
     assert codes(report) == ["Fits", "Fits", "CardsBusy"]
+
+
+def test_fair_share_counts_the_whole_group(start):
+    """Its first member alone would leave nlp an equal share. Its second evicts a lower priority of another tenant."""
+    cluster = [shapes.cards("a", 2), shapes.cards("b", 1), *SINGLES[1:3], running("low", {GPU: 1}, "b", ns="third", priority=-1)]
+    pods = [grouped(shapes.pod(f"p{i}", {GPU: 1}, nodeSelector={f"{GPU}.count": n})) for i, n in enumerate("21")]
+    assert codes(plan(start(cluster), items(*pods))) == ["GroupDoesNotFit"] * 2
