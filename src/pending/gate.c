@@ -5,6 +5,7 @@
 #include "gate_round.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/toll.h"
+#include "shikiri/pending/plan.h"
 
 /* Node checks in one round, shared equally by the tenants. Each may still try a few pods. */
 #define TRIAL_BUDGET  INT64_C(1000000)
@@ -236,14 +237,30 @@ static struct shk_gate_verdict check_subtenants(const struct round *round,
 
 /* --- ungated pods that cannot run ------------------------------------------------------------- */
 
+static bool can_run_alone(struct round *round, struct waiter *waiter)
+{
+	struct shk_buf key = {0};
+	uint32_t can_run;
+
+	shk_pending_class_key(&waiter->claim, false, &key);
+	shk_buf_puts(&key, waiter->subaccount ? waiter->subaccount->name : "");
+	if (!shk_map_find(&round->can_run, key.data, &can_run)) {
+		can_run = gate_trial_can_run(&round->trial,
+					     &(struct shk_pod_list){.items = &waiter->pod, .n = 1});
+		(void)shk_map_add(&round->can_run, shk_arena_strdup(round->arena, key.data),
+				  can_run);
+	}
+	shk_buf_fini(&key);
+	return can_run;
+}
+
 /* A group cannot run if it lacks a member, needs one that cannot run, or does not fit whole. */
 static void find_stuck(struct round *round, struct waiter *waiter)
 {
 	struct group *group = waiter->group;
 	struct shk_pod_list *pods = group ? &group->ungated : NULL;
 
-	waiter->is_stuck = !gate_trial_can_run(
-	    &round->trial, &(struct shk_pod_list){.items = &waiter->pod, .n = 1});
+	waiter->is_stuck = !can_run_alone(round, waiter);
 	if (!group || group->is_stuck || gate_members_needed(round, waiter) < 0)
 		return;
 	pods->items =
@@ -548,7 +565,7 @@ static struct account open_account(struct round *round, struct waiter *first)
 	    .name = first->identity.tenant_name, .identity = &first->identity, .waiters = first};
 
 	open_limits(round, &account, (struct shk_asker){.tenant = first->identity.tenant});
-	round->trial.budget =
+	round->trial.budget = round->trial.empty_budget =
 	    TRIAL_BUDGET / round->n_tenants + FEWEST_TRIALS * (int64_t)round->view->n_nodes;
 	return account;
 }
@@ -577,6 +594,7 @@ struct shk_gate_verdicts shk_gate_decide(const struct shk_edition *edition, int6
 	index_allocs(&round);
 	open_subaccounts(&round);
 	least_charges_init(&round.charges, round.view, arena);
+	shk_map_init(&round.can_run, arena, 0);
 	shk_map_init(&round.payers, arena, 0);
 	round.is_admitted = SHK_NEW_ARRAY(arena, round.n, bool);
 	round.verdicts.items = SHK_NEW_ARRAY(arena, round.n, struct shk_gate_verdict);

@@ -43,6 +43,7 @@ struct round {
 	struct shk_group_census *census;
 	struct least_charges charges;
 	struct gate_trial trial;
+	struct shk_map can_run;  /* by the class of an ungated pod */
 	int64_t n_tenants;       /* of the waiters */
 	int64_t lowest_priority; /* of the allocations */
 	struct shk_map tenants;  /* name -> index into first_alloc */

@@ -6,12 +6,12 @@ bool gate_trial_can_run(struct gate_trial *trial, const struct shk_pod_list *pod
 {
 	bool can_run;
 
-	if (trial->budget <= 0)
+	if (trial->empty_budget <= 0)
 		return true;
 	if (!trial->empty)
 		trial->empty = shk_empty_cluster_new(trial->view, trial->now_s, trial->arena);
 	can_run = shk_empty_cluster_holds(trial->empty, &(struct shk_pod_list){0}, pods);
-	trial->budget -= trial->empty->work;
+	trial->empty_budget -= trial->empty->work;
 	return can_run && !shk_pod_unlisted_resource(trial->view, pods->items[0]);
 }
 

@@ -10,6 +10,7 @@ struct gate_trial {
 	int64_t now_s;
 	struct shk_arena *arena;
 	int64_t budget;          /* node checks that are left; the caller refills it */
+	int64_t empty_budget;    /* likewise, on the empty cluster */
 	struct shk_draft *draft; /* with the pods that were placed; NULL until there is one */
 	struct shk_candidate *candidates; /* scratch */
 	struct shk_empty_cluster *empty;  /* NULL until it is needed */

@@ -148,3 +148,11 @@ def test_a_narrow_ceiling_holds_only_pods_that_select_it(world: World, unit: str
     world.daemon(documents=yaml.safe_dump_all({"apiVersion": "shikiri.dev/v1"} | item for item in documents),
                  args=["--quota-gate"]).start()
     expect(world, {"first", "anywhere"})
+
+
+def test_many_pods_that_cannot_run_hold_back_no_pod_in_a_large_cluster(make_daemon) -> None:
+    cluster = [*(shapes.cards(f"n{i}") for i in range(1000)), *(shapes.pod(f"large-{i}", {GPU: 8}) for i in range(120)),
+               shapes.pod("small", {GPU: 1}, schedulingGates=[GATE])]
+    daemon = make_daemon(cluster, documents({"gpuEquivalents": {"ceiling": 4}}))
+    explanation = daemon.admin.get(API + "/pods/vision-train/small/explanation").json()
+    assert explanation["code"] == "PodGated" and "ceiling" not in explanation["headline"] + explanation["detail"]
