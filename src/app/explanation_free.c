@@ -43,12 +43,18 @@ static struct shk_load lacks_on(const struct inquiry *q, const struct shk_candid
 }
 
 /* Filter passes the first of two nominated pods, but kube-scheduler waits until both fit. */
-static bool awaits_rival(const struct inquiry *q, const char *node)
+static bool awaits_rivals(const struct inquiry *q, const struct shk_candidate *candidate)
 {
-	bool is_nominated = shk_str_equals(shk_edition_nomination(q->edition, q->pod->uid), node);
+	for (size_t k = 0; k < q->claim.resources.n; k++) {
+		struct shk_amount all = q->claim.resources.items[k];
 
-	for (size_t i = 0; i < q->edition->n_claims && is_nominated; i++) {
-		if (find_rival(q, &q->edition->claims[i], node))
+		for (size_t i = 0; i < q->edition->n_claims; i++) {
+			if (find_rival(q, &q->edition->claims[i], candidate->name))
+				all.count +=
+				    shk_vector_get(&q->edition->claims[i].resources, all.resource);
+		}
+		if (all.count > q->claim.resources.items[k].count &&
+		    !shk_node_has_free(candidate->node, &(struct shk_vector){&all, 1}))
 			return true;
 	}
 	return false;
@@ -104,7 +110,7 @@ static const char *find_place(const struct inquiry *q)
 	for (size_t i = 0; i < q->n; i++) {
 		if (q->was_asked[i] && q->decision.verdicts[i].reason == SHK_FITS &&
 		    !lacks_any(lacks_on(q, &q->candidates[i])) &&
-		    !awaits_rival(q, q->candidates[i].name))
+		    !awaits_rivals(q, &q->candidates[i]))
 			return q->candidates[i].name;
 	}
 	return NULL;
