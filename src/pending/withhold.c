@@ -230,12 +230,15 @@ static const struct entry *keeper_of(const struct call *call)
 	const struct entry *keeper = call->entry ? call->entry->keeper
 				     : tenant    ? tenant->keeper
 						 : NULL;
-	const char *uid = keeper ? keeper->members->pod->uid : NULL;
 
-	return uid && shk_index_get(&call->edition->unassigned, uid) &&
-		       !shk_edition_holding(call->edition, uid)
-		   ? keeper
-		   : NULL;
+	for (size_t i = 0; keeper && i < keeper->pub.n_members; i++) {
+		const char *uid = keeper->members[i].pod->uid;
+
+		if (shk_index_get(&call->edition->unassigned, uid) &&
+		    !shk_edition_holding(call->edition, uid))
+			return keeper;
+	}
+	return NULL;
 }
 
 static void withhold_kept_quota(struct call *call, const struct shk_view *view)

@@ -424,6 +424,39 @@ static void a_guarantee_reserves_only_nodes_that_it_covers(void **state)
 	assert_string_equal(entry("v1")->reservation.nodes[0], "n1");
 }
 
+static void a_group_keeps_its_guarantee_between_its_binds(void **state)
+{
+	(void)state;
+	run("a-1", 3, "n1");
+	run("a-2", 3, "n2");
+	put("v1", 2, "", "Pending", GROUP("2"));
+	put("v2", 2, "", "Pending", GROUP("2"));
+	pend("v3", 1);
+	replan(0);
+	put("a-1", 3, "n1", "Succeeded", "");
+	replan(0);
+	assert_string_equal(filter("v3", "n2"), "Queued");
+	put("v1", 2, "n1", "Running", GROUP("2"));
+	assert_string_equal(filter("v3", "n2"), "Queued");
+}
+
+static void a_fresh_replacement_with_a_turn_is_not_stalled(void **state)
+{
+	char when[32];
+
+	(void)state;
+	put("a1", 4, "n1", "Running", GROUP("2"));
+	live->f.env.now_s += 3600;
+	put("a2", 4, "", "Pending",
+	    shk_arena_printf(&texts, GROUP("2") ",\"creationTimestamp\":\"%s\"",
+			     shk_time_print(live->f.env.now_s, when, sizeof when)));
+	for (int i = 0; i < 2; i++) {
+		replan(1000);
+		assert_int_equal(entry("a2")->state, SHK_ENTRY_TURN);
+		assert_false(entry("a2")->is_stalled);
+	}
+}
+
 static void an_entry_loses_its_reservation_with_its_grant(void **state)
 {
 	char grant[256];
@@ -443,6 +476,8 @@ static void an_entry_loses_its_reservation_with_its_grant(void **state)
 	run("a-1", 2, "n1");
 	run("a-2", 3, "n2");
 	pend("v1", 4);
+	replan(0);
+	fixture_apply(&live->f, TENANT("unrelated", "{namespaces: [u]}"), false, false);
 	replan(0);
 	assert_true(entry("v1")->is_entitled);
 	assert_int_equal(entry("v1")->reservation.n, 1);
@@ -663,6 +698,8 @@ int main(void)
 	    TEST(an_entry_starts_on_the_quota_that_it_has_kept),
 	    TEST(a_group_that_fits_by_borrowing_does_not_reserve),
 	    TEST(a_guarantee_reserves_only_nodes_that_it_covers),
+	    TEST(a_group_keeps_its_guarantee_between_its_binds),
+	    TEST(a_fresh_replacement_with_a_turn_is_not_stalled),
 	    TEST(an_entry_loses_its_reservation_with_its_grant),
 	    TEST(a_replacement_goes_first_and_then_keeps_its_reservation),
 	    TEST(preemption_leaves_a_reservation_that_is_ahead_alone),
