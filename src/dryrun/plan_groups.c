@@ -335,6 +335,7 @@ static void place_group(struct planner *planner, struct plan_group *group)
 				       .context = &trial},
 			      .n_changes = planner->draft.n_changes};
 
+	planner->evictions = EVICT_BY_RECLAIM;
 	form_sets(&trial);
 	if (shk_gang_place(&trial.gang, planner->arena) != SHK_GANG_PLACED) {
 		reject_for_member(planner, group, &trial);
@@ -349,6 +350,25 @@ static void place_group(struct planner *planner, struct plan_group *group)
 			   planner->arena,
 			   "the pods of group %s do not fit on nodes with one value of %s",
 			   declared->name, declared->topology));
+}
+
+/* If any member would borrow, none may evict by the guarantee. */
+static void place_group_with_reclaim(struct planner *planner, struct plan_group *group)
+{
+	size_t n_changes = planner->draft.n_changes;
+	bool evicts = false;
+
+	place_group(planner, group);
+	for (size_t i = 0; i < group->n; i++) {
+		evicts |= group->members[i].row->outcome == SHK_OUTCOME_FITS_WITH_PREEMPTION;
+		planner->is_borrower |= group->members[i].row->quota_class == SHK_CLASS_BORROWED;
+	}
+	if (evicts && planner->is_borrower) {
+		shk_draft_undo(&planner->draft, n_changes);
+		place_group(planner, group);
+	}
+	planner->is_borrower = false;
+	planner->evictions = EVICT_BY_ANY;
 }
 
 static const char *describe_incomplete(const struct planner *planner,
@@ -463,8 +483,6 @@ void shk_planner_plan_group(struct planner *planner, size_t index)
 		       describe_incomplete(planner, group, count.n_missing));
 	} else {
 		group->n = (size_t)count.n_missing; /* the others are single pods */
-		planner->evictions = EVICT_BY_RECLAIM;
-		place_group(planner, group);
-		planner->evictions = EVICT_BY_ANY;
+		place_group_with_reclaim(planner, group);
 	}
 }

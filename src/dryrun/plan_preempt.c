@@ -246,7 +246,7 @@ static double find_fair_share(const struct search *search)
 		shk_estimate_on(&estimate, ask->view->nodes[i]);
 		if (!may_help(search, i) || !shk_estimate_price(&estimate))
 			continue;
-		if (shk_quota_is_inside(&limits, &estimate.alloc))
+		if (!ask->is_borrower && shk_quota_is_inside(&limits, &estimate.alloc))
 			return 0;
 		parts = parts > 0 ? parts : estimate.alloc.charge.parts[SHK_UNIT_GPU_EQUIVALENTS];
 	}
@@ -261,6 +261,7 @@ static void find_node_by_reclaim(struct search *search)
 	struct shk_need_ask *ask = &search->ask;
 
 	ask->takes_back = true;
+	ask->is_borrower = search->planner->is_borrower;
 	ask->only_lent = shk_priority_preempts_nothing(ask->view, ask->claim->priority);
 	ask->fair_share = ask->view->policy->reclaim_fair_share ? find_fair_share(search) : 0;
 	find_node(search);

@@ -46,6 +46,7 @@ struct planner {
 	int64_t domain_work;
 	int64_t n_later_members; /* of the current pod's group, that are not placed yet */
 	enum plan_evictions evictions;
+	bool is_borrower; /* the current group is beyond its guarantee */
 };
 
 /* plan_pods.c: which pods run on which node. */
