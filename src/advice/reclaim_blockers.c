@@ -19,15 +19,21 @@ static bool *mark_force_deleted(const struct shk_node *node, struct shk_arena *a
 	return marks;
 }
 
-const char *shk_reclaim_blockers(const struct shk_plight *plight, struct shk_arena *arena,
-				 struct shk_evictions *ret_pods)
+/* The best node, if every node that could be freed has a protected victim. */
+static const char *find_protected(const struct shk_plight *plight, bool by_pdb,
+				  struct shk_arena *arena, struct shk_evictions *ret_pods)
 {
-	const struct shk_need_ask ask = {.view = plight->view,
-					 .moment = plight->moment,
-					 .claim = plight->claim,
-					 .peers = plight->peers,
-					 .takes_back = true,
-					 .overrides_guarantees = true};
+	const struct shk_need_ask ask = {
+	    .view = plight->view,
+	    .moment = plight->moment,
+	    .claim = plight->claim,
+	    .peers = plight->peers,
+	    .budgets = plight->pdbs,
+	    .n_budgets = by_pdb ? plight->n_pdbs : 0,
+	    .groups = by_pdb ? shk_running_groups_new(plight->pods, arena) : NULL,
+	    .splits_groups = true,
+	    .takes_back = true,
+	    .overrides_guarantees = !by_pdb};
 	const char *best = NULL;
 	struct shk_urgent *urgent;
 
@@ -57,4 +63,16 @@ const char *shk_reclaim_blockers(const struct shk_plight *plight, struct shk_are
 		*ret_pods = victims;
 	}
 	return best;
+}
+
+const char *shk_reclaim_blockers(const struct shk_plight *plight, struct shk_arena *arena,
+				 struct shk_evictions *ret_pods)
+{
+	return find_protected(plight, false, arena, ret_pods);
+}
+
+bool shk_plight_is_blocked_by_pdb(const struct shk_plight *plight, struct shk_arena *arena)
+{
+	return plight->n_pdbs > 0 &&
+	       find_protected(plight, true, arena, &(struct shk_evictions){0});
 }

@@ -229,7 +229,7 @@ static bool may_name(const struct search *search, const struct shk_evictions *ev
 	return true;
 }
 
-static void evict(struct search *search, enum shk_help help, const char *node,
+static void evict(struct search *search, enum shk_help help, const char *how, const char *node,
 		  const struct shk_evictions *evictions)
 {
 	const char *names = "";
@@ -245,11 +245,7 @@ static void evict(struct search *search, enum shk_help help, const char *node,
 				     i > 0 ? " && " : "", alloc->namespace_, alloc->name);
 	}
 	search_add(search, help,
-		   shk_arena_printf(search->arena, "free GPUs on %s by %s %s", node,
-				    help == SHK_HELP_PREEMPT
-					? "preempting"
-					: "overriding another tenant's guarantee and evicting",
-				    names),
+		   shk_arena_printf(search->arena, "free GPUs on %s by %s %s", node, how, names),
 		   command);
 }
 
@@ -270,6 +266,8 @@ static void search_victims(struct search *search)
 					 .moment = plight->moment,
 					 .claim = plight->claim,
 					 .peers = plight->peers,
+					 .budgets = plight->pdbs,
+					 .n_budgets = plight->n_pdbs,
 					 .takes_back = true};
 	struct shk_urgent *urgent = shk_urgent_new(&ask, search->arena);
 	struct shk_evictions best = {0};
@@ -293,7 +291,11 @@ static void search_victims(struct search *search)
 		best = evictions;
 	}
 	if (node && !are_terminating(&best))
-		evict(search, SHK_HELP_PREEMPT, node, &best);
+		evict(search, SHK_HELP_PREEMPT,
+		      best.n_protected > 0 || shk_plight_is_blocked_by_pdb(plight, search->arena)
+			  ? "overriding a PodDisruptionBudget and deleting"
+			  : "preempting",
+		      node, &best);
 }
 
 static void search_blockers(struct search *search)
@@ -303,7 +305,8 @@ static void search_blockers(struct search *search)
 
 	if (node && may_name(search, &pods) &&
 	    !shk_fit_unevaluated(search->plight->view, search->plight->claim->pod))
-		evict(search, SHK_HELP_ADMIN, node, &pods);
+		evict(search, SHK_HELP_ADMIN, "overriding another tenant's guarantee and evicting",
+		      node, &pods);
 }
 
 /* --- the whole -------------------------------------------------------------------------------- */

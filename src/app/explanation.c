@@ -512,6 +512,7 @@ static struct shk_plight plight_after_turns(struct inquiry *q)
 	struct shk_plight plight = plight_of(q);
 	struct shk_question question;
 
+	plight.pdbs = shk_edition_budgets(q->edition, q->arena, &plight.n_pdbs);
 	plight.view = inquiry_view_after_turns(q);
 	plight.candidates = shk_candidates_in(plight.view, q->candidates, q->n, q->arena);
 	question = question_of(q, plight.candidates, q->n);
@@ -534,6 +535,9 @@ static void find_help(struct inquiry *q, struct shk_explanation *out)
 	out->n_unblockers = n_first + n < SHK_UNBLOCKERS ? n_first + n : SHK_UNBLOCKERS;
 	if (caveat && n > 0)
 		q->elsewhere[out->n_elsewhere++] = caveat;
+	if (shk_plight_is_blocked_by_pdb(&plight, q->arena))
+		q->elsewhere[out->n_elsewhere++] = "Reclaim cannot evict the borrowers, because a "
+						   "PodDisruptionBudget protects them";
 	shk_cooldown_explain(q->edition, q->pod, q->arena, out);
 	if (view_of(q)->tenancy->documents->n_mig_pools > 0)
 		shk_repartitions_explain(q->service, q->pod->uid, q->arena, out);
@@ -695,7 +699,7 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 {
 	q->plan = shk_service_plan(q->service, q->edition);
 	inquiry_open(q);
-	q->elsewhere = SHK_NEW_ARRAY(q->arena, 8, const char *);
+	q->elsewhere = SHK_NEW_ARRAY(q->arena, 9, const char *);
 	out->queue = inquiry_queue_status(q, false, q->arena);
 	out->priority = q->claim.priority;
 	out->since_s = q->alloc ? q->alloc->since_s : q->pod->created_s;

@@ -71,3 +71,19 @@ def test_fair_share_counts_the_whole_group(start):
     cluster = [shapes.cards("a", 2), shapes.cards("b", 1), *SINGLES[1:3], running("low", {GPU: 1}, "b", ns="third", priority=-1)]
     pods = [grouped(shapes.pod(f"p{i}", {GPU: 1}, nodeSelector={f"{GPU}.count": n})) for i, n in enumerate("21")]
     assert codes(plan(start(cluster), items(*pods))) == ["GroupDoesNotFit"] * 2
+
+
+def test_a_group_beyond_its_guarantee_reclaims_for_no_member(start):
+    cluster = [shapes.cards("a", 4), shapes.cards("b", 8), running("r", {GPU: 4}, "a", ns="nlp")]
+    pods = [grouped(shapes.pod(f"p{n}", {GPU: 4}, nodeSelector={f"{GPU}.count": n})) for n in "48"]
+    quota = {"gpuEquivalents": {"guaranteed": "4", "lendable": "4", "ceiling": "8"}}
+    assert codes(plan(start(cluster, quota), items(*pods))) == ["GroupDoesNotFit"] * 2
+
+
+@pytest.mark.parametrize("allowed", [1, 2])
+def test_explain_names_the_budget_that_a_dry_run_respects(start, allowed):
+    budget = BUDGET | {"status": {"disruptionsAllowed": allowed}}
+    found = start([*PAIR, budget, pod()], LENDS, mode="report").admin.get(f"{API}/pods/{MINE}/p/explanation").json()
+    assert ("PodDisruptionBudget" in str(found["elsewhere"])) == (allowed == 1)
+    deletions = [one for one in found["unblockers"] if "-n nlp delete pod" in one["command"]]
+    assert ["PodDisruptionBudget" in one["text"] for one in deletions] == [allowed == 1]

@@ -24,6 +24,8 @@ struct shk_plight {
 	const struct shk_claim *claim;
 	struct shk_pod_index *pods;
 	struct shk_peers *peers;
+	const struct shk_budget *const *pdbs; /* sorted by namespace */
+	size_t n_pdbs;
 	const struct shk_candidate *candidates; /* nodes that are open to it */
 	size_t n;
 	const struct shk_decision *decision; /* refuses all of them */
@@ -33,6 +35,9 @@ struct shk_plight {
 
 /* Of the refusals that came furthest the one that lacks least. NULL: there is no node. */
 const struct shk_verdict *shk_plight_refusal(const struct shk_plight *plight, size_t *ret_index);
+
+/* Whether only PodDisruptionBudgets keep reclaim from freeing a node for the pod. */
+bool shk_plight_is_blocked_by_pdb(const struct shk_plight *plight, struct shk_arena *arena);
 
 /* Why the pod's scheduler wouldn't take it to the node, as half a sentence. */
 const char *shk_unblock_obstacle(const struct shk_claim *claim, const struct shk_node *node,
