@@ -425,7 +425,8 @@ static bool is_below_another_share(const struct inquiry *q)
 static const char *tell_fair_share(const struct inquiry *q, bool evicts)
 {
 	if (!q->member || entry_of(q)->state != SHK_ENTRY_BLOCKED || entry_of(q)->is_entitled ||
-	    q->pod->never_preempts || shk_edition_nomination(q->edition, q->pod->uid))
+	    entry_of(q)->behind == SHK_BEHIND_KEPT_QUOTA || q->pod->never_preempts ||
+	    shk_edition_nomination(q->edition, q->pod->uid))
 		return NULL;
 	if (!q->edition->view.policy->reclaim_fair_share)
 		return evicts && is_below_another_share(q)

@@ -151,6 +151,7 @@ def test_a_later_pod_waits_until_its_tenants_whole_group_is_bound(world):
     later = world.pod("later", {GPU: 1})
     world.seen(daemon)
     assert daemon.verdicts(later, ["cards-a"]) == {"cards-a": "Queued"}
+    assert "fairShare" not in daemon.admin.get(f"{API}/pods/{MINE}/later/explanation").text
     assert [daemon.passes(pod, NODES) for pod in members] == [[], []]
     limit_evictions(daemon, 6)
     for pod in members:
