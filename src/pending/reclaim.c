@@ -102,6 +102,15 @@ static struct shk_site site_of(struct search *search, const struct shk_member *m
 
 /* --- the nodes -------------------------------------------------------------------------------- */
 
+static bool is_barred(const struct search *search, const struct shk_pod *pod, const char *node)
+{
+	const struct shk_map *barred = &search->input->barred;
+
+	return barred->n > 0 &&
+	       shk_map_find(barred, shk_arena_printf(&search->p->scratch, "%s/%s", pod->uid, node),
+			    NULL);
+}
+
 /* kube-scheduler calls filter only with nodes that pass its own checks. So a pod with needs that we
  * cannot evaluate evicts only there. */
 static struct shk_node_list list_nodes(void *context, const struct shk_member *member)
@@ -112,7 +121,6 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 	const struct shk_decision decision =
 	    shk_class_decide(search->p, &search->forecast->draft, member, NULL, n, &question);
 	const struct shk_node_set *offered = shk_refusals_offered(search->p, member);
-	const struct shk_map *barred = &search->input->barred;
 	bool needs_offer =
 	    search->entry->pub.is_refused || shk_fit_unevaluated(search->p->view, member->pod);
 	struct shk_node_list nodes = {.items = SHK_NEW_ARRAY(&search->p->arena, n, uint32_t)};
@@ -131,11 +139,7 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 		    (needs_offer &&
 		     !shk_node_set_has(offered, search->p->input->edition->directory->slots[at])))
 			continue;
-		if (barred->n > 0 &&
-		    shk_map_find(barred,
-				 shk_arena_printf(&search->p->scratch, "%s/%s", member->pod->uid,
-						  question.candidates[at].name),
-				 NULL))
+		if (is_barred(search, member->pod, question.candidates[at].name))
 			search->is_personal = true;
 		else
 			nodes.items[nodes.n++] = (uint32_t)at;
