@@ -215,17 +215,20 @@ char *shk_arena_printf(struct shk_arena *arena, const char *fmt, ...)
 
 char *shk_arena_vprintf(struct shk_arena *arena, const char *fmt, va_list args)
 {
+	char short_text[256]; /* most texts need formatting only once */
 	va_list measured;
 
 	assert(fmt);
 	va_copy(measured, args);
-	int len = vsnprintf(NULL, 0, fmt, measured);
+	int len = vsnprintf(short_text, sizeof short_text, fmt, measured);
 	va_end(measured);
 	if (len < 0)
 		abort();
 
 	char *text = shk_arena_alloc(arena, (size_t)len + 1);
 
+	if ((size_t)len < sizeof short_text)
+		return memcpy(text, short_text, (size_t)len);
 	if (vsnprintf(text, (size_t)len + 1, fmt, args) != len)
 		abort();
 	return text;

@@ -245,6 +245,8 @@ static void strings_are_copied(void **state)
 	assert_string_equal(shk_arena_printf(&arena, "%s-%d", "node", 7), "node-7");
 	assert_string_equal(shk_arena_printf(&arena, "%s", ""), "");
 	assert_int_equal(strlen(shk_arena_printf(&arena, "%09999d", 0)), 9999);
+	for (int n = 1; n < 600; n++)
+		assert_string_equal(shk_arena_printf(&arena, "%0*d", n, 7) + n - 1, "7");
 	shk_arena_fini(&arena);
 }
 
