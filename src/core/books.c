@@ -115,7 +115,7 @@ static void begin_books(struct shk_books *books, struct shk_arena *arena, size_t
 
 void shk_books_init(struct shk_books *books, struct shk_arena *arena)
 {
-	begin_books(books, arena, 16, 16);
+	begin_books(books, arena, 8, 0);
 }
 
 /* Books on their way to a copy. */
