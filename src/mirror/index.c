@@ -267,7 +267,7 @@ struct shk_object **shk_index_all(const struct shk_index *index, struct shk_aren
 	struct shk_object **all = SHK_NEW_ARRAY(arena, index->n, struct shk_object *);
 	size_t n = 0;
 
-	for (size_t i = 0; index->root && i < FAN; i++) {
+	for (size_t i = 0; n < index->n && i < FAN; i++) {
 		if (index->root->branches[i])
 			n += collect_branch(index->root->branches[i], all + n);
 	}
