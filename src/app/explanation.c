@@ -360,6 +360,14 @@ find_closest(const struct inquiry *q, const struct shk_decision *decision, size_
 	return &q->others[best];
 }
 
+static void add_note(struct inquiry *q, struct shk_explanation *out, const char *text)
+{
+	q->elsewhere = shk_arena_grow(q->arena, q->elsewhere, out->n_elsewhere, &q->cap_elsewhere,
+				      sizeof *q->elsewhere);
+	q->elsewhere[out->n_elsewhere++] = text;
+	out->elsewhere = q->elsewhere;
+}
+
 /* The scheduler has its own reasons, which may be the whole trouble. */
 static void look_elsewhere(struct inquiry *q, struct shk_explanation *out)
 {
@@ -378,7 +386,7 @@ static void look_elsewhere(struct inquiry *q, struct shk_explanation *out)
 				n_alike > 1 ? " and others" : "",
 				shk_unblock_obstacle(&q->claim, best->node, q->arena));
 	if (has_right_nodes(q) || (!selects(q, best) && lacks_devices(q))) {
-		q->elsewhere[out->n_elsewhere++] = text;
+		add_note(q, out, text);
 		text = shk_arena_printf(q->arena, "%s. Only %zu of %zu nodes %s eligible",
 					out->headline, q->n, q->n + q->n_others,
 					q->n == 1 ? "is" : "are");
@@ -386,7 +394,7 @@ static void look_elsewhere(struct inquiry *q, struct shk_explanation *out)
 		const char *cause = tell_selected(q);
 
 		if (cause) {
-			q->elsewhere[out->n_elsewhere++] = text;
+			add_note(q, out, text);
 			text = cause;
 		}
 	}
@@ -472,23 +480,25 @@ static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
 	if (!shk_reason_is_curable(q->decision.furthest))
 		return;
 	if (doubt)
-		q->elsewhere[out->n_elsewhere++] =
+		add_note(
+		    q, out,
 		    shk_arena_printf(q->arena,
 				     "shikiri cannot evaluate %s, and evicts no pod where that "
 				     "could keep this pod out",
-				     doubt);
+				     doubt));
 	else if (need)
-		q->elsewhere[out->n_elsewhere++] = shk_arena_printf(
-		    q->arena,
-		    "shikiri cannot evaluate the pod's %s, so reclaim evicts for "
-		    "it only on nodes that pass all of %s's filters%s",
-		    need, inquiry_scheduler(q),
-		    claim && !view_of(q)->policy->reclaim_ignores_volumes
-			? shk_arena_printf(q->arena,
-					   ". If every GPU node can mount claim %s, "
-					   "an admin can set reclaim.ignoreVolumes",
-					   claim)
-			: "");
+		add_note(q, out,
+			 shk_arena_printf(
+			     q->arena,
+			     "shikiri cannot evaluate the pod's %s, so reclaim evicts for "
+			     "it only on nodes that pass all of %s's filters%s",
+			     need, inquiry_scheduler(q),
+			     claim && !view_of(q)->policy->reclaim_ignores_volumes
+				 ? shk_arena_printf(q->arena,
+						    ". If every GPU node can mount claim %s, "
+						    "an admin can set reclaim.ignoreVolumes",
+						    claim)
+				 : ""));
 }
 
 static void tell_obstacles(struct inquiry *q, struct shk_explanation *out)
@@ -500,9 +510,9 @@ static void tell_obstacles(struct inquiry *q, struct shk_explanation *out)
 	if (setting)
 		out->headline = shk_arena_printf(q->arena, "%s. %s", out->headline, setting);
 	if (group)
-		q->elsewhere[out->n_elsewhere++] = group;
+		add_note(q, out, group);
 	if (reclaim)
-		q->elsewhere[out->n_elsewhere++] = reclaim;
+		add_note(q, out, reclaim);
 }
 
 /* A fix must not count on capacity that is set aside for another pod. */
@@ -534,10 +544,11 @@ static void find_help(struct inquiry *q, struct shk_explanation *out)
 	out->unblockers = found;
 	out->n_unblockers = n_first + n < SHK_UNBLOCKERS ? n_first + n : SHK_UNBLOCKERS;
 	if (caveat && n > 0)
-		q->elsewhere[out->n_elsewhere++] = caveat;
+		add_note(q, out, caveat);
 	if (shk_plight_is_blocked_by_pdb(&plight, q->arena))
-		q->elsewhere[out->n_elsewhere++] = "Reclaim cannot evict the borrowers, because a "
-						   "PodDisruptionBudget protects them";
+		add_note(q, out,
+			 "Reclaim cannot evict the borrowers, because a "
+			 "PodDisruptionBudget protects them");
 	shk_cooldown_explain(q->edition, q->pod, q->arena, out);
 	if (view_of(q)->tenancy->documents->n_mig_pools > 0)
 		shk_repartitions_explain(q->service, q->pod->uid, q->arena, out);
@@ -606,15 +617,14 @@ static void list_timeline(const struct inquiry *q, struct shk_explanation *out)
 static void quote_scheduler(struct inquiry *q, struct shk_explanation *out)
 {
 	if (q->service->config->mode == SHK_MODE_ADVISE)
-		q->elsewhere[out->n_elsewhere++] =
-		    "shikirid runs in advise mode and does not block pods";
+		add_note(q, out, "shikirid runs in advise mode and does not block pods");
 	else if (q->member && view_of(q)->policy->queue.is_off)
-		q->elsewhere[out->n_elsewhere++] =
-		    "queue.mode is off, so kube-scheduler does not follow the queue's order";
+		add_note(q, out,
+			 "queue.mode is off, so kube-scheduler does not follow the queue's order");
 	if (q->pod->scheduler_says)
-		q->elsewhere[out->n_elsewhere++] = shk_arena_printf(
-		    q->arena, "%s says: %s", inquiry_scheduler(q), q->pod->scheduler_says);
-	out->elsewhere = q->elsewhere;
+		add_note(q, out,
+			 shk_arena_printf(q->arena, "%s says: %s", inquiry_scheduler(q),
+					  q->pod->scheduler_says));
 }
 
 /* Its pod comes back under the scheduler that asks us. */
@@ -699,14 +709,12 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 {
 	q->plan = shk_service_plan(q->service, q->edition);
 	inquiry_open(q);
-	q->elsewhere = SHK_NEW_ARRAY(q->arena, 9, const char *);
 	out->queue = inquiry_queue_status(q, false, q->arena);
 	out->priority = q->claim.priority;
 	out->since_s = q->alloc ? q->alloc->since_s : q->pod->created_s;
 	list_timeline(q, out);
 	if (q->pod->key_warning)
-		q->elsewhere[out->n_elsewhere++] =
-		    shk_arena_printf(q->arena, "Warning: %s", q->pod->key_warning);
+		add_note(q, out, shk_arena_printf(q->arena, "Warning: %s", q->pod->key_warning));
 	if (inquiry_answer(q, out)) {
 		change_scheduler(q, out);
 		if (q->alloc)

@@ -31,6 +31,7 @@ struct inquiry {
 	size_t n_others;
 	struct shk_decision decision;
 	const char **elsewhere; /* the explanation's */
+	size_t cap_elsewhere;
 };
 
 /* Pods without a Tenant document are nobody's. */
