@@ -35,11 +35,8 @@ static const char *find_protected(const struct shk_plight *plight, bool by_pdb,
 	    .takes_back = true,
 	    .overrides_guarantees = !by_pdb};
 	const char *best = NULL;
-	struct shk_urgent *urgent;
+	struct shk_urgent *urgent = shk_urgent_new(&ask, arena);
 
-	if (!needs_reclaim(plight->decision))
-		return NULL;
-	urgent = shk_urgent_new(&ask, arena);
 	for (size_t i = 0; i < plight->n; i++) {
 		struct shk_evictions victims;
 		struct shk_site site;
@@ -68,11 +65,12 @@ static const char *find_protected(const struct shk_plight *plight, bool by_pdb,
 const char *shk_reclaim_blockers(const struct shk_plight *plight, struct shk_arena *arena,
 				 struct shk_evictions *ret_pods)
 {
-	return find_protected(plight, false, arena, ret_pods);
+	return needs_reclaim(plight->decision) ? find_protected(plight, false, arena, ret_pods)
+					       : NULL;
 }
 
 bool shk_plight_is_blocked_by_pdb(const struct shk_plight *plight, struct shk_arena *arena)
 {
-	return plight->n_pdbs > 0 &&
+	return plight->n_pdbs > 0 && needs_reclaim(plight->decision) &&
 	       find_protected(plight, true, arena, &(struct shk_evictions){0});
 }
