@@ -311,6 +311,7 @@ static void place_admitted(struct round *round, struct account *account, const s
 
 static bool place_entry(struct round *round, const struct entry *entry)
 {
+	size_t n_changes = round->trial.draft ? round->trial.draft->n_changes : 0;
 	struct waiter *failed = entry->first;
 
 	for (; failed != entry->end; failed = failed->next_member) {
@@ -320,10 +321,10 @@ static bool place_entry(struct round *round, const struct entry *entry)
 	}
 	if (failed == entry->end)
 		return true;
-	for (struct waiter *member = entry->first; member != failed; member = member->next_member) {
-		shk_draft_remove_pod(round->trial.draft, member->pod, member->node);
+	for (struct waiter *member = entry->first; member != failed; member = member->next_member)
 		member->node = NULL;
-	}
+	if (failed != entry->first)
+		shk_draft_undo(round->trial.draft, n_changes);
 	return false;
 }
 
