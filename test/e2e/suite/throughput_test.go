@@ -77,6 +77,14 @@ func median(values []float64) float64 {
 	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
 }
 
+// latest is 0 without values.
+func latest(values []float64) float64 {
+	if len(values) == 0 {
+		return 0
+	}
+	return values[len(values)-1]
+}
+
 func makeContenders(b *bed.Bed) []*contender {
 	program := bed.Program("shikirid")
 	startShikirid(b, program, nil, "config") // the scheduler's configuration depends on the policy
@@ -126,7 +134,8 @@ func (c *contender) run(b *bed.Bed, number int) {
 	}
 	createBacklog(b, number)
 	c.record(scheduleBacklog(b, c.config))
-	b.T.Logf("%-15s %4.0f pods/s", c.name, c.rates[len(c.rates)-1])
+	b.T.Logf("%-15s %4.0f pods/s, CPU ms per pod: API server %5.2f, shikirid %4.2f", c.name, latest(c.rates),
+		latest(c.cpuMS["apiserver"]), latest(c.cpuMS["shikirid"]))
 	b.Clear()
 	if c.shikirid != "" {
 		b.JudgeLedger()
