@@ -8,10 +8,12 @@
 #include "shikiri/core/peers.h"
 #include "shikiri/core/pod_group.h"
 
-#define TRY_WORK 8 /* in node checks */
+#define TRY_WORK     8 /* in node checks */
+#define MOST_DOMAINS 64
 
 struct search {
 	struct shk_empty_cluster *cluster;
+	const struct shk_pair *domain; /* a label that the nodes must have; or NULL */
 	struct shk_arena peers_arena;
 	struct shk_peers *peers;
 	const struct shk_pod *peers_pod; /* that peers was made for */
@@ -44,6 +46,9 @@ static bool place_on(struct search *search, const struct shk_claim *claim,
 {
 	struct shk_empty_cluster *cluster = search->cluster;
 
+	if (search->domain &&
+	    !shk_str_equals(shk_node_label(node, search->domain->key), search->domain->value))
+		return false;
 	cluster->work++;
 	if (!shk_node_may_serve(node, claim) || shk_fit_check(claim, node, NULL) != SHK_FITS)
 		return false;
@@ -133,10 +138,11 @@ static void add_running(struct shk_empty_cluster *cluster, const struct shk_pod 
 /* Places the pods in order, from the one at `first` on and round to it again. Returns the index of
  * one that does not fit, or n. */
 static size_t try_order(struct shk_empty_cluster *cluster, const struct shk_claim *claims, size_t n,
-			size_t first)
+			const struct shk_pair *domain, size_t first)
 {
 	struct shk_draft *draft = &cluster->draft;
 	struct search search = {.cluster = cluster,
+				.domain = domain,
 				.checks_left = 2 * (int64_t)(n + draft->view.n_nodes)};
 	size_t n_changes = draft->n_changes;
 	size_t n_placed = 0;
@@ -148,12 +154,39 @@ static size_t try_order(struct shk_empty_cluster *cluster, const struct shk_clai
 	return n_placed < n ? (first + n_placed) % n : n;
 }
 
+static bool fit_in(struct shk_empty_cluster *cluster, const struct shk_claim *claims, size_t n,
+		   const struct shk_pair *domain)
+{
+	size_t unfit = try_order(cluster, claims, n, domain, 0);
+
+	/* Larger pods may have taken the only nodes that this one can use. */
+	return unfit == n || (unfit > 0 && try_order(cluster, claims, n, domain, unfit) == n);
+}
+
+/* The first pod may have drawn the others into a domain that is too small. */
+static bool fit_in_one_domain(struct shk_empty_cluster *cluster, const struct shk_claim *claims,
+			      size_t n)
+{
+	const struct shk_view *view = cluster->view;
+	struct shk_pair domain = {.key = shk_pod_self_affinity(view, claims->pod)};
+	struct shk_map tried;
+
+	shk_map_init(&tried, cluster->draft.arena, 0);
+	for (size_t i = 0; domain.key && i < view->n_nodes && tried.n < MOST_DOMAINS; i++) {
+		domain.value = shk_node_label(view->nodes[i], domain.key);
+		if (domain.value && shk_node_may_serve(view->nodes[i], claims) &&
+		    shk_map_add(&tried, domain.value, 0) && fit_in(cluster, claims, n, &domain))
+			return true;
+	}
+	return false;
+}
+
 bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk_pod_list *running,
 			     const struct shk_pod_list *pending)
 {
 	struct shk_draft *draft = &cluster->draft;
 	struct shk_claim *claims = SHK_NEW_ARRAY(draft->arena, pending->n, struct shk_claim);
-	size_t unfit;
+	bool holds;
 
 	cluster->work = 0;
 	for (size_t i = 0; i < running->n; i++)
@@ -161,11 +194,9 @@ bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk
 	for (size_t i = 0; i < pending->n; i++)
 		shk_claim_build(cluster->view, pending->items[i], draft->arena, &claims[i]);
 	shk_sort(claims, pending->n, pending->n, sizeof *claims, by_size);
-	unfit = try_order(cluster, claims, pending->n, 0);
-	/* Larger pods may have taken the only nodes that this one can use. */
-	if (unfit > 0 && unfit < pending->n)
-		unfit = try_order(cluster, claims, pending->n, unfit);
+	holds = fit_in(cluster, claims, pending->n, NULL) ||
+		fit_in_one_domain(cluster, claims, pending->n);
 	shk_draft_undo(draft, 0);
 	draft->pods->log.n = draft->pods->anti_affinity_log.n = 0; /* or each search replays all */
-	return unfit == pending->n;
+	return holds;
 }

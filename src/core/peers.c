@@ -604,6 +604,13 @@ bool shk_pod_needs_peer(const struct shk_view *view, const struct shk_pod *pod,
 	return shk_affinity_matches(view, pod, other) != SHK_MATCH_NO;
 }
 
+const char *shk_pod_self_affinity(const struct shk_view *view, const struct shk_pod *pod)
+{
+	return shk_pod_needs_peer(view, pod, pod)
+		   ? shk_pod_rules_of(pod)->affinity.items[0].topology_key
+		   : NULL;
+}
+
 bool shk_pod_repels(const struct shk_view *view, const struct shk_pod *pod,
 		    const struct shk_pod *other)
 {

@@ -187,12 +187,13 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 	struct trial *trial = context;
 	struct planner *planner = trial->planner;
 	const struct member *member = &trial->group->members[index];
-	size_t n = trial->gang.topology ? planner->draft.view.n_nodes : 0;
-	bool *is_outside = n > 0 ? SHK_NEW_ARRAY(planner->arena, n, bool) : NULL;
+	size_t n = planner->draft.view.n_nodes;
+	bool *is_outside =
+	    nodes->n - nodes->first < n ? SHK_NEW_ARRAY(planner->arena, n, bool) : NULL;
 
 	if (planner->domain_work > MOST_DOMAIN_WORK && trial->refused.name)
 		return false;
-	for (size_t i = 0; i < n; i++)
+	for (size_t i = 0; is_outside && i < n; i++)
 		is_outside[i] = true;
 	for (size_t i = nodes->first; is_outside && i < nodes->n; i++)
 		is_outside[nodes->items[i]] = false;

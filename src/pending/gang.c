@@ -2,11 +2,14 @@
 
 #include <string.h>
 
+#include "shikiri/core/peers.h"
+
 #define MOST_ORDERS 4 /* of the pod sets, in one domain */
 
 struct search {
 	const struct shk_gang *gang;
 	struct shk_arena *arena;
+	const char *topology;
 	struct shk_map domains; /* value -> number, in the order of the first set's nodes */
 	uint32_t **nodes;       /* by set, sorted by domain */
 	size_t **ends;          /* by set and domain: where its nodes end */
@@ -18,7 +21,7 @@ struct search {
 static bool find_domain(struct search *search, size_t set, uint32_t node, uint32_t *ret_domain)
 {
 	const struct shk_gang *gang = search->gang;
-	const char *value = shk_node_label(gang->view->nodes[node], gang->topology);
+	const char *value = shk_node_label(gang->view->nodes[node], search->topology);
 
 	if (!value || (gang->domain && strcmp(value, gang->domain) != 0))
 		return false;
@@ -192,13 +195,19 @@ enum shk_gang_result shk_gang_place(const struct shk_gang *gang, struct shk_aren
 	struct search search = {
 	    .gang = gang,
 	    .arena = arena,
+	    .topology = gang->topology,
 	    .nodes = SHK_NEW_ARRAY(arena, gang->n_sets, uint32_t *),
 	    .ends = SHK_NEW_ARRAY(arena, gang->n_sets, size_t *),
 	    .order = SHK_NEW_ARRAY(arena, gang->n_sets, size_t),
 	};
 
-	if (!gang->topology)
-		return place_in(&search, 0) >= 0 ? SHK_GANG_PLACED : SHK_GANG_NO_FIT;
+	if (!search.topology && place_in(&search, 0) >= 0)
+		return SHK_GANG_PLACED;
+	/* The first member may have drawn the others into a domain that is too small. */
+	if (!search.topology && (gang->n_sets > 1 || gang->sets->n > 1))
+		search.topology = shk_pod_self_affinity(gang->view, gang->sets->claim->pod);
+	if (!search.topology)
+		return SHK_GANG_NO_FIT;
 	shk_map_init(&search.domains, arena, 0);
 	for (size_t set = 0; set < gang->n_sets; set++)
 		sort_by_domain(&search, set);

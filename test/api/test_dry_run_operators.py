@@ -7,7 +7,7 @@ import shapes
 import test_dry_run_decisions as decisions
 from test_cli import ctl
 from test_dry_run_decisions import CEILING, GPU, node
-from test_dry_run_groups import codes, items
+from test_dry_run_groups import codes, items, zoned
 from town import documents, listed
 
 predict = decisions.predict
@@ -156,6 +156,19 @@ def test_affinity_to_a_running_pod_splits_no_group(tmp_path):
     term = {"topologyKey": "nvidia.com/gpu.product", "labelSelector": {"matchLabels": {"app": "cache"}}}
     pod = template(affinity={"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}})
     assert codes(offline(tmp_path, BUSY + caches, job_set(role("a", 3, pod)))) == WHOLE
+
+
+@pytest.mark.parametrize("zones", ["xyy", "yxy", "yyx"])
+def test_a_group_with_affinity_to_itself_finds_the_zone_that_holds_it(tmp_path, zones):
+    term = {"topologyKey": "zone", "labelSelector": {"matchLabels": {"app": "w"}}}
+    pod = template(4, affinity={"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}})
+    pod["metadata"] = {"labels": {"app": "w"}}
+    zone_of = dict(zip("abc", zones, strict=True))
+    nodes = [zoned(name, zone) for name, zone in zone_of.items()]
+    report = offline(tmp_path, nodes, job_set(role("a", 2, pod)))
+    assert [zone_of.get(row["node"]) for row in report["pods"]] == ["y", "y"]
+    assert "would never fit" not in (report.get("caveats") or "")
+    assert "would never fit" in offline(tmp_path, nodes, job_set(role("a", 3, pod)))["caveats"]
 
 
 def test_an_oversize_job_gets_its_warning_in_a_full_cluster(tmp_path):

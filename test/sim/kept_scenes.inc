@@ -706,3 +706,22 @@
   .faults[0]={1, .kind=EDIT_QUOTA, .at_s=20, .target=1, .amount=8,},
   .faults[1]={1, .kind=CORDON, .at_s=21, .for_s=1,},
 },
+
+/* A group with affinity to its own pods was tried only in the zone of the best node. */
+{ .seed=3,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=8, .zone=1,},
+  .nodes[2]={1, .gpus=8, .zone=1,},
+  .tenants[0]={1,},
+  .workloads[0]={1, .tenant=0, .replicas=3, .amount=4, .grouping=BY_LABEL, .topology=BY_ZONE, .by_affinity=1,},
+},
+
+/* One member's local volume is on a busy node, so neither member may be bound yet. */
+{ .seed=4,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=8, .zone=1,},
+  .nodes[2]={1, .gpus=8, .zone=1,},
+  .tenants[0]={1,},
+  .workloads[0]={1, .tenant=0, .replicas=1, .amount=4, .selector=IN_ZONE_A, .duration_s=120,},
+  .workloads[1]={1, .tenant=0, .replicas=2, .amount=4, .arrival_s=10, .grouping=BY_LABEL, .volume=EACH_LOCAL, .volume_step=1,},
+},

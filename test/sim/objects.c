@@ -90,7 +90,7 @@ static void put_metadata(struct shk_buf *out, const struct pod *pod)
 	else if (is_grouped(spec))
 		put(out, "'shikiri.dev/pod-group-size':'%d',",
 		    spec->replicas + spec->absent_members);
-	if (is_grouped(spec) && spec->topology)
+	if (is_grouped(spec) && spec->topology && !has_affinity(spec))
 		put(out, "'shikiri.dev/pod-group-topology':'%s'", topology_keys[spec->topology]);
 	drop_comma(out);
 	put(out, "},");
@@ -114,6 +114,15 @@ static int claim_index(const struct workload_spec *spec, int index)
 	return spec->volume < EACH_ZONAL ? 0 : index;
 }
 
+static void put_term(struct shk_buf *out, const char *kind, int topology, int workload)
+{
+	put(out,
+	    "'affinity':{'%s':{'requiredDuringSchedulingIgnoredDuringExecution':"
+	    "[{'topologyKey':'%s','namespaces':['t0','t1','t2','t3'],"
+	    "'labelSelector':{'matchLabels':{'app':'w%d'}}}]}},",
+	    kind, topology_keys[topology], workload);
+}
+
 static void put_placement(struct shk_buf *out, const struct pod *pod)
 {
 	const struct workload_spec *spec = pod->spec;
@@ -124,12 +133,10 @@ static void put_placement(struct shk_buf *out, const struct pod *pod)
 	else if (pod->selector)
 		put(out, "'nodeSelector':{'" ZONE_KEY "':'%c'},", 'a' + pod->selector - IN_ZONE_A);
 	if (spec->anti_affinity)
-		put(out,
-		    "'affinity':{'podAntiAffinity':{'"
-		    "requiredDuringSchedulingIgnoredDuringExecution':"
-		    "[{'topologyKey':'%s','namespaces':['t0','t1','t2','t3'],"
-		    "'labelSelector':{'matchLabels':{'app':'w%d'}}}]}},",
-		    topology_keys[spec->anti_affinity], pod->workload + spec->avoids_next);
+		put_term(out, "podAntiAffinity", spec->anti_affinity,
+			 pod->workload + spec->avoids_next);
+	if (has_affinity(spec))
+		put_term(out, "podAffinity", spec->topology, pod->workload);
 	if (spec->volume)
 		put(out,
 		    "'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'w%d-%d'}}],",

@@ -171,6 +171,27 @@ static bool is_repelled(const struct pod *pod, int node, const struct occupant *
 	       (avoids(peer, pod) && share_domain(peer->spec->anti_affinity, node, other->node));
 }
 
+bool has_affinity(const struct workload_spec *spec)
+{
+	return spec->by_affinity && is_grouped(spec) && spec->topology && !spec->anti_affinity;
+}
+
+/* The first pod may go anywhere, and the others follow it. */
+static bool is_apart(const struct layout *layout, const struct pod *pod, int node)
+{
+	bool has_peer = false;
+
+	for (const struct occupant *other = layout->items; other < layout->items + layout->n;
+	     other++) {
+		if (other->pod->workload != pod->workload)
+			continue;
+		if (share_domain(pod->spec->topology, node, other->node))
+			return false;
+		has_peer = true;
+	}
+	return has_peer;
+}
+
 static bool is_selected(int selector, int node)
 {
 	if (selector == IN_ZONE_A || selector == IN_ZONE_B)
@@ -227,6 +248,8 @@ enum obstacle find_obstacle(const struct layout *layout, const struct pod *pod, 
 
 	if (fixed || how & ONLY_QUOTA)
 		return fixed;
+	if (has_affinity(pod->spec) && is_apart(layout, pod, node))
+		return NOT_SELECTED;
 	for (const struct occupant *other = layout->items; other < layout->items + layout->n;
 	     other++) {
 		has_conflict = has_conflict || is_repelled(pod, node, other);

@@ -71,6 +71,7 @@ bool claim_is_missing(const struct workload_spec *spec, int index);
 bool pod_is_opaque(const struct pod *pod);
 bool pod_is_overdue(const struct pod *pod);
 bool pods_repel(const struct pod *a, const struct pod *b);
+bool has_affinity(const struct workload_spec *spec);
 bool share_domain(enum topology topology, int a, int b);
 
 /* What shikiri has to count now. is_doubtful also charges pods that it may or may not count. */

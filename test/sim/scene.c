@@ -367,4 +367,7 @@ void scene_generate(int seed, struct scene *ret_scene)
 	add_subtenants(g);
 	g->n_draws = NOMINATION_DRAWS;
 	ret_scene->nominates_turns = between(g, 0, 7) == 0;
+	for (int i = 0; i < MAX_WORKLOADS; i++)
+		ret_scene->workloads[i].by_affinity =
+		    ret_scene->workloads[i].topology && between(g, 0, 7) == 0;
 }

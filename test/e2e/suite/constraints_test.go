@@ -69,6 +69,28 @@ func TestGroupsThatNeedRDMA(t *testing.T) {
 	scenario(b, "one node too few", func() { expectNoPartialStart(submit(4), 4) })
 }
 
+func besideEachOther(pod *kube.Pod) {
+	pod.Spec.Affinity = object{"podAffinity": object{"requiredDuringSchedulingIgnoredDuringExecution": []any{object{
+		"topologyKey": zoneLabel, "labelSelector": object{"matchLabels": object{"shikiri.dev/pod-group": "group"}}}}}}
+}
+
+// Packing prefers the small node, whose zone cannot hold the group.
+func TestAGroupWithAffinityToItself(t *testing.T) {
+	small := zonalNode("a-0", 0)
+	small.Shape = gpu.Whole(4)
+	b := bed.Make(t, bed.Setup{Direct: true, Tenants: []bed.Tenant{lender, borrower}, Args: []string{"--reclaim", "evict"},
+		Nodes: []kubelet.Node{small, zonalNode("b-0", 0)}})
+	b.GrantAlso("deploy/manifests/reclaim")
+	startGroup := func() {
+		submitPods(b, lender.Name, "group", 2, gpus(4, inGroup("group", 2), besideEachOther)).awaitOn("b-0", "b-0")
+	}
+	scenario(b, "in an empty cluster", startGroup)
+	scenario(b, "by reclaim", func() {
+		runPods(b, borrower.Name, "borrowed", 1, gpus(8))
+		startGroup()
+	})
+}
+
 // The scheduler's profile allows only the middle zone, and neither pods nor nodes show that.
 func TestAConstraintThatOnlyTheSchedulerKnows(t *testing.T) {
 	b := bed.Make(t, bed.Setup{Idle: true, Direct: true, Tenants: append(strangers(), lender, borrower),
