@@ -11,14 +11,16 @@
 #include "shikiri/core/running_groups.h"
 #include "shikiri/core/toll.h"
 
-#define MOST_MISSES 64 /* nodes that were emptied in vain, in one search */
+#define MOST_MISSES  64  /* nodes that were emptied in vain, in one search */
+#define LEAST_LIFE_S 600 /* that a running pod is assumed to have left */
 
 /* How far a node is from holding one member. Smaller is better, field by field. */
 struct site {
 	int64_t needs_service; /* a pod would have to end that is meant to run for ever */
-	int64_t missing;       /* devices that must be freed, and that reclaim cannot take */
-	int64_t awaits_short;  /* only short pods are in the way; `missing` leaves them out */
-	int64_t is_new;        /* the entry did not reserve it before */
+	int64_t drain_s; /* for a borrower: how long the pods may run on in all, by their ages */
+	int64_t missing; /* devices that must be freed, and that reclaim cannot take */
+	int64_t awaits_short; /* only short pods are in the way; `missing` leaves them out */
+	int64_t is_new;       /* the entry did not reserve it before */
 	int64_t node;
 };
 
@@ -153,10 +155,15 @@ static void measure_pool(const struct search *search, const struct shk_amount *a
 
 	for (size_t i = 0; i < holders->n; i++) {
 		const struct holder *one = &holders->items[i];
+		enum outlook outlook =
+		    one->pod ? outlook_of(search->p, search->entry, one->pod) : one->outlook;
 
-		if (!is_reclaimable(search, one->alloc))
-			held[one->pod ? outlook_of(search->p, search->entry, one->pod)
-				      : one->outlook] += one->count;
+		if (is_reclaimable(search, one->alloc))
+			continue;
+		held[outlook] += one->count;
+		if (!search->entry->pub.is_entitled && outlook != OUTLOOK_ENDS_SOON)
+			site->drain_s +=
+			    search->p->moment.now_s - one->alloc->started_s + LEAST_LIFE_S;
 	}
 	missing = held[OUTLOOK_SERVICE] + held[OUTLOOK_STAYS] - room;
 	site->needs_service |= missing > 0;
@@ -171,6 +178,8 @@ static int by_distance(const void *a, const void *b)
 	const struct site *y = b;
 	int order = shk_compare(x->needs_service, y->needs_service);
 
+	if (order == 0)
+		order = shk_compare(x->drain_s, y->drain_s);
 	if (order == 0)
 		order = shk_compare(x->missing, y->missing);
 	if (order == 0)
@@ -221,6 +230,10 @@ static struct site measure_site(struct search *search, const struct shk_vector *
 
 	for (size_t i = 0; i < asks->n; i++)
 		measure_pool(search, &asks->items[i], reason == SHK_REASON_TRUST_BOUNDARY, &site);
+	if (site.missing == 0)
+		site.drain_s = 0;
+	else if (site.is_new) /* a borrower leaves its node only for one that is twice as good */
+		site.drain_s *= 2;
 	return site;
 }
 

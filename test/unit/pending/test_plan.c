@@ -76,16 +76,17 @@ static void a_reservation_takes_the_closest_node_and_moves_if_stuck(void **state
 	assert_string_equal(filter("a1", "n2"), "");
 }
 
-static void a_borrower_reserves_the_closest_node_too(void **state)
+static void a_borrower_reserves_the_node_that_should_drain_soonest(void **state)
 {
 	(void)state;
 	run("a-1", 3, "n1");
 	run("a-2", 1, "n2");
 	run("a-3", 1, "n2");
 	pend("a1", 4);
+	live->f.env.now_s += 7 * HOUR_MS / 1000;
 	replan(0);
 	assert_int_equal(entry("a1")->reservation.n_nodes, 1);
-	assert_string_equal(entry("a1")->reservation.nodes[0], "n2");
+	assert_string_equal(entry("a1")->reservation.nodes[0], "n1");
 }
 
 /* Both tenants are within their guarantee, and 0v is first by its name. */
@@ -676,7 +677,7 @@ int main(void)
 	    TEST(a_freed_gpu_is_the_lenders_from_the_first_moment),
 	    TEST(borrowers_share_by_weight),
 	    TEST(a_reservation_takes_the_closest_node_and_moves_if_stuck),
-	    TEST(a_borrower_reserves_the_closest_node_too),
+	    TEST(a_borrower_reserves_the_node_that_should_drain_soonest),
 	    TEST(a_reservation_yields_to_other_guarantees_for_a_while),
 	    TEST(a_borrower_reserves_only_while_nobody_else_does),
 	    TEST(a_reservation_stops_no_borrower_on_another_node),
