@@ -11,9 +11,15 @@
 #define TRY_WORK     8 /* in node checks */
 #define MOST_DOMAINS 64
 
+/* The nodes with one value. */
+struct domain {
+	const char **values; /* by node */
+	const char *value;
+};
+
 struct search {
 	struct shk_empty_cluster *cluster;
-	const struct shk_pair *domain; /* a label that the nodes must have; or NULL */
+	const struct domain *domain; /* NULL: all nodes */
 	struct shk_arena peers_arena;
 	struct shk_peers *peers;
 	const struct shk_pod *peers_pod; /* that peers was made for */
@@ -47,7 +53,7 @@ static bool place_on(struct search *search, const struct shk_claim *claim,
 	struct shk_empty_cluster *cluster = search->cluster;
 
 	if (search->domain &&
-	    !shk_str_equals(shk_node_label(node, search->domain->key), search->domain->value))
+	    !shk_str_equals(search->domain->values[search->node], search->domain->value))
 		return false;
 	cluster->work++;
 	if (!shk_node_may_serve(node, claim) || shk_fit_check(claim, node, NULL) != SHK_FITS)
@@ -76,7 +82,7 @@ static const struct shk_pod *without_affinity_to_others(const struct shk_view *v
 							const struct shk_pod *pod,
 							struct shk_arena *arena)
 {
-	if (!pod->rules || shk_pod_needs_peer(view, pod, pod))
+	if (!shk_pod_follows(view, pod))
 		return pod;
 
 	struct shk_pod *copy = memcpy(SHK_NEW(arena, struct shk_pod), pod, sizeof *pod);
@@ -138,7 +144,7 @@ static void add_running(struct shk_empty_cluster *cluster, const struct shk_pod 
 /* Places the pods in order, from the one at `first` on and round to it again. Returns the index of
  * one that does not fit, or n. */
 static size_t try_order(struct shk_empty_cluster *cluster, const struct shk_claim *claims, size_t n,
-			const struct shk_pair *domain, size_t first)
+			const struct domain *domain, size_t first)
 {
 	struct shk_draft *draft = &cluster->draft;
 	struct search search = {.cluster = cluster,
@@ -155,7 +161,7 @@ static size_t try_order(struct shk_empty_cluster *cluster, const struct shk_clai
 }
 
 static bool fit_in(struct shk_empty_cluster *cluster, const struct shk_claim *claims, size_t n,
-		   const struct shk_pair *domain)
+		   const struct domain *domain)
 {
 	size_t unfit = try_order(cluster, claims, n, domain, 0);
 
@@ -168,12 +174,18 @@ static bool fit_in_one_domain(struct shk_empty_cluster *cluster, const struct sh
 			      size_t n)
 {
 	const struct shk_view *view = cluster->view;
-	struct shk_pair domain = {.key = shk_pod_self_affinity(view, claims->pod)};
+	struct shk_arena *arena = cluster->draft.arena;
+	struct domain domain;
 	struct shk_map tried;
 
-	shk_map_init(&tried, cluster->draft.arena, 0);
-	for (size_t i = 0; domain.key && i < view->n_nodes && tried.n < MOST_DOMAINS; i++) {
-		domain.value = shk_node_label(view->nodes[i], domain.key);
+	if (n == 1 || !shk_pod_needs_peer(view, claims->pod, claims->pod))
+		return false;
+	domain.values = SHK_NEW_ARRAY(arena, view->n_nodes, const char *);
+	for (size_t i = 0; i < view->n_nodes; i++)
+		domain.values[i] = shk_affinity_domain(claims->pod, view->nodes[i], arena);
+	shk_map_init(&tried, arena, 0);
+	for (size_t i = 0; i < view->n_nodes && tried.n < MOST_DOMAINS; i++) {
+		domain.value = domain.values[i];
 		if (domain.value && shk_node_may_serve(view->nodes[i], claims) &&
 		    shk_map_add(&tried, domain.value, 0) && fit_in(cluster, claims, n, &domain))
 			return true;

@@ -180,6 +180,11 @@ struct pod_class *shk_class_restrict(struct planning *p, const struct pod_class 
 
 /* --- deciding --------------------------------------------------------------------------------- */
 
+bool shk_member_awaits_leader(const struct planning *p, const struct shk_member *member)
+{
+	return entry_of(member)->follower && shk_pod_follows(p->view, member->pod);
+}
+
 /* An eviction must also be sure of pods that might repel the member, so the forecast always looks.
  */
 static struct shk_peers *peers_of(struct planning *p, const struct shk_draft *draft,
@@ -245,8 +250,10 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft 
 	    .precedes_nominations = entry_of(member)->is_partial ||
 				    (member->entry->group && entry_of(member)->history.held_ms > 0),
 	    .withheld_for = SHK_REASON_QUEUED,
-	    .peers = draft ? peers_of(p, draft, member) : NULL,
 	};
+	/* A search lists all nodes before it places the leader. */
+	if (draft && (nodes || !shk_member_awaits_leader(p, member)))
+		ret_question->peers = peers_of(p, draft, member);
 	ret_question->is_withheld = find_withheld(p, draft, member, nodes, ret_question);
 	shk_edition_bars(p->input->edition, member->pod->uid, ret_question);
 	shk_decide(view, &p->moment, ret_question, &p->scratch, &decision);

@@ -9,21 +9,39 @@
 struct search {
 	const struct shk_gang *gang;
 	struct shk_arena *arena;
-	const char *topology;
+	const char **values;    /* by node, in a search by affinity: its domain, or NULL */
 	struct shk_map domains; /* value -> number, in the order of the first set's nodes */
 	uint32_t **nodes;       /* by set, sorted by domain */
 	size_t **ends;          /* by set and domain: where its nodes end */
-	size_t *order;          /* of the sets */
+	size_t *first_order;
+	size_t *order; /* of the sets */
 };
 
 /* --- topology domains ------------------------------------------------------------------------- */
 
-static bool find_domain(struct search *search, size_t set, uint32_t node, uint32_t *ret_domain)
+/* The affinity of the pod, which may be NULL, divides the declared domains further. */
+static const char *domain_of(const struct search *search, const struct shk_pod *pod,
+			     const struct shk_node *node)
 {
 	const struct shk_gang *gang = search->gang;
-	const char *value = shk_node_label(gang->view->nodes[node], search->topology);
+	const char *declared = gang->topology ? shk_node_label(node, gang->topology) : "";
+	const char *part;
 
-	if (!value || (gang->domain && strcmp(value, gang->domain) != 0))
+	if (!declared || (gang->domain && strcmp(declared, gang->domain) != 0))
+		return NULL;
+	if (!pod)
+		return declared;
+	part = shk_affinity_domain(pod, node, search->arena);
+	return part ? shk_arena_printf(search->arena, "%s/%s", declared, part) : NULL;
+}
+
+static bool find_domain(struct search *search, size_t set, uint32_t node, uint32_t *ret_domain)
+{
+	const char *value = search->values
+				? search->values[node]
+				: domain_of(search, NULL, search->gang->view->nodes[node]);
+
+	if (!value)
 		return false;
 	if (set == 0)
 		(void)shk_map_add(&search->domains, value, (uint32_t)search->domains.n);
@@ -131,14 +149,22 @@ static size_t place_sets(const struct search *search, size_t domain)
 	return gang->n_sets;
 }
 
+/* A placement with the other set first would fail if kube-scheduler bound the leader first. */
+static bool leads(const struct shk_gang *gang, size_t set, size_t other)
+{
+	const struct shk_pod *pod = gang->sets[set].claim->pod;
+
+	return !shk_pod_has_affinity(pod) &&
+	       shk_pod_needs_peer(gang->view, gang->sets[other].claim->pod, pod);
+}
+
 /* Returns the cost. If that is negative, nothing is placed. */
 static int64_t place_in(const struct search *search, size_t domain)
 {
 	const struct shk_gang *gang = search->gang;
 	size_t *order = search->order;
 
-	for (size_t i = 0; i < gang->n_sets; i++)
-		order[i] = i;
+	memcpy(order, search->first_order, gang->n_sets * sizeof *order);
 	for (int i = 0; i < MOST_ORDERS; i++) {
 		size_t failed = place_sets(search, domain);
 		int64_t cost = failed < gang->n_sets ? -1 : 0;
@@ -149,7 +175,7 @@ static int64_t place_in(const struct search *search, size_t domain)
 		if (cost >= 0)
 			return cost;
 		gang->undo(gang->context);
-		if (failed == 0 || failed == gang->n_sets)
+		if (failed == 0 || failed == gang->n_sets || leads(gang, order[0], order[failed]))
 			break;
 		set = order[failed];
 		memmove(&order[1], &order[0], failed * sizeof *order);
@@ -190,26 +216,57 @@ static enum shk_gang_result place_in_best(const struct search *search)
 	return domain < search->domains.n ? SHK_GANG_GAVE_UP : SHK_GANG_NO_FIT;
 }
 
+static enum shk_gang_result place_by_domain(struct search *search, const struct shk_pod *pod)
+{
+	const struct shk_gang *gang = search->gang;
+
+	if (pod)
+		search->values = SHK_NEW_ARRAY(search->arena, gang->view->n_nodes, const char *);
+	for (size_t i = 0; pod && i < gang->view->n_nodes; i++)
+		search->values[i] = domain_of(search, pod, gang->view->nodes[i]);
+	shk_map_init(&search->domains, search->arena, 0);
+	for (size_t set = 0; set < gang->n_sets; set++)
+		sort_by_domain(search, set);
+	return place_in_best(search);
+}
+
+/* Pods without affinity come first, and those that need an unlike pod beside them last. */
+static size_t *order_by_affinity(const struct shk_gang *gang, struct shk_arena *arena)
+{
+	size_t *order = SHK_NEW_ARRAY(arena, gang->n_sets, size_t);
+	size_t n = 0;
+
+	for (int rank = 0; n < gang->n_sets; rank++) {
+		for (size_t set = 0; set < gang->n_sets; set++) {
+			const struct shk_pod *pod = gang->sets[set].claim->pod;
+
+			if (shk_pod_has_affinity(pod) + shk_pod_follows(gang->view, pod) == rank)
+				order[n++] = set;
+		}
+	}
+	return order;
+}
+
 enum shk_gang_result shk_gang_place(const struct shk_gang *gang, struct shk_arena *arena)
 {
 	struct search search = {
 	    .gang = gang,
 	    .arena = arena,
-	    .topology = gang->topology,
 	    .nodes = SHK_NEW_ARRAY(arena, gang->n_sets, uint32_t *),
 	    .ends = SHK_NEW_ARRAY(arena, gang->n_sets, size_t *),
+	    .first_order = order_by_affinity(gang, arena),
 	    .order = SHK_NEW_ARRAY(arena, gang->n_sets, size_t),
 	};
+	const struct shk_pod *last = gang->sets[search.first_order[gang->n_sets - 1]].claim->pod;
+	enum shk_gang_result result = SHK_GANG_NO_FIT;
 
-	if (!search.topology && place_in(&search, 0) >= 0)
-		return SHK_GANG_PLACED;
+	if (gang->topology)
+		result = place_by_domain(&search, NULL);
+	else if (place_in(&search, 0) >= 0)
+		result = SHK_GANG_PLACED;
 	/* The first member may have drawn the others into a domain that is too small. */
-	if (!search.topology && (gang->n_sets > 1 || gang->sets->n > 1))
-		search.topology = shk_pod_self_affinity(gang->view, gang->sets->claim->pod);
-	if (!search.topology)
-		return SHK_GANG_NO_FIT;
-	shk_map_init(&search.domains, arena, 0);
-	for (size_t set = 0; set < gang->n_sets; set++)
-		sort_by_domain(&search, set);
-	return place_in_best(&search);
+	if (result == SHK_GANG_NO_FIT && shk_pod_has_affinity(last) &&
+	    (gang->n_sets > 1 || gang->sets->n > 1))
+		result = place_by_domain(&search, last);
+	return result;
 }

@@ -57,7 +57,8 @@ struct entry {
 	double subtenant_share;     /* likewise; 0 without subtenants */
 	size_t n_ahead;             /* of the plan's asides */
 	const struct entry *keeper; /* of its tenant, and ahead: it keeps quota from this entry */
-	const struct shk_alloc **kept; /* by member: the charges that this entry would keep */
+	const struct shk_alloc **kept;  /* by member: the charges that this entry would keep */
+	const struct shk_pod *follower; /* a member with required affinity to another; or NULL */
 	enum turn_force force;
 	bool is_partial; /* a group that has started, and has not stalled */
 	bool is_first;   /* such a group, an infrastructure pod, or it has a hold or a nomination */
@@ -292,6 +293,8 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft 
 void shk_class_examine(struct planning *p, const struct shk_member *member);
 /* Whether other tenants' pods, by ending, could cure that refusal. */
 bool shk_reason_is_lack_of_room(enum shk_reason reason);
+/* Whether no node can suit the member before another member of its entry is placed. */
+bool shk_member_awaits_leader(const struct planning *p, const struct shk_member *member);
 /* Whether every limit counts the two alike. */
 bool shk_costs_are_equal(const struct shk_alloc *a, const struct shk_alloc *b);
 /* Whether the node is large enough for the pod. */

@@ -34,11 +34,13 @@ static struct sightings *sightings_of(struct planning *p, const struct shk_membe
 		seen->offered =
 		    p->input->offered(p->input->context, member->pod->uid, &p->state->arena);
 	seen->is_sample = shk_node_set_count(&seen->offered) >= SAMPLE_SIZE;
+	seen->class_number = class_of(p, member)->number;
+	if (seen->offered.n_words == 0 && shk_member_awaits_leader(p, member))
+		return seen; /* kube-scheduler cannot offer it a node yet */
 	seen->was_tried =
 	    p->input->offered && (seen->offered.n_words > 0 || member->pod->is_unschedulable);
 	seen->must_be_tried = p->input->offered && (shk_fit_unevaluated(p->view, member->pod) ||
 						    has_unlike_members(p, member->entry));
-	seen->class_number = class_of(p, member)->number;
 	return seen;
 }
 

@@ -324,6 +324,10 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 		size_t n_changes = p->forecast->draft.n_changes;
 		const struct shk_alloc *alloc = shk_forecast_place(p, member, node);
 
+		if (!alloc && search->entry->follower &&
+		    shk_peers_check(class_of(p, member)->forecast_peers, p->view->nodes[node]) ==
+			SHK_REASON_POD_AFFINITY)
+			continue;
 		if (!alloc && drain(search, member, node, OUTLOOK_ENDS_SOON))
 			alloc = shk_forecast_place(p, member, node);
 		search->awaits_long_pod[index] = !alloc;

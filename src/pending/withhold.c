@@ -501,7 +501,7 @@ static void withhold_for_others(struct call *call)
 /* --- groups ----------------------------------------------------------------------------------- */
 
 /* A member that is bound, or has passed filter, counts for more than the plan. */
-static const char *leading_node(const struct call *call)
+static const char *domain_of(const struct call *call)
 {
 	const struct shk_entry *entry = &call->entry->pub;
 	const char *node = call->member->turn->node;
@@ -517,23 +517,33 @@ static const char *leading_node(const struct call *call)
 			 &entry->members[i] != call->member)
 			node = hold->node;
 	}
-	return node;
+	return shk_entry_domain(entry, shk_view_node(&call->edition->view, node));
 }
 
-/* Affinity allows several domains if matching pods run there, so each member follows its own turn.
- */
 static void withhold_other_domains(struct call *call)
 {
-	const struct shk_view *view = &call->edition->view;
-	const char *declared = call->entry->pub.group->topology;
-	const char *key = declared ? declared : shk_pod_self_affinity(view, call->member->pod);
-	const char *node = declared ? leading_node(call) : call->member->turn->node;
-	const char *domain = shk_node_label(shk_view_node(view, node), key);
+	const char *domain = domain_of(call);
 
-	for (size_t i = 0; key && i < call->question->n; i++) {
-		const char *value = shk_node_label(call->question->candidates[i].node, key);
+	for (size_t i = 0; i < call->question->n; i++) {
+		const char *value =
+		    shk_entry_domain(&call->entry->pub, call->question->candidates[i].node);
 
 		if (!domain || !value || strcmp(value, domain) != 0)
+			withhold(call, i);
+	}
+}
+
+/* kube-scheduler would put the first member in any domain, and the others would have to follow. */
+static void withhold_for_follower(struct call *call)
+{
+	const struct shk_pod *follower = call->entry->follower;
+	const char *domain = shk_affinity_domain(
+	    follower, shk_view_node(&call->edition->view, call->member->turn->node), call->arena);
+
+	for (size_t i = 0; domain && i < call->question->n; i++) {
+		if (!shk_str_equals(shk_affinity_domain(
+					follower, call->question->candidates[i].node, call->arena),
+				    domain))
 			withhold(call, i);
 	}
 }
@@ -595,8 +605,10 @@ void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_
 		withhold_all(&call);
 	else if (is_subject(&call))
 		withhold_for_others(&call);
-	if (member && member->turn && member->entry->group)
+	if (member && member->turn && member->entry->group && member->entry->group->topology)
 		withhold_other_domains(&call);
+	if (member && member->turn && call.entry->follower)
+		withhold_for_follower(&call);
 	if (reason == SHK_FITS)
 		reason =
 		    call.state->has_scheduler ? SHK_REASON_QUEUED : SHK_REASON_GROUP_DOES_NOT_FIT;

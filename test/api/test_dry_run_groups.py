@@ -175,3 +175,24 @@ def test_the_member_with_the_fewest_nodes_gets_one(predict: Predict) -> None:
     anywhere["spec"]["containers"][0]["resources"].pop("requests", None)
     report = predict([zoned("a", "x"), zoned("b", "y")], items(anywhere, pinned))
     assert [pod["node"] for pod in report["pods"]] == ["b", "a"]
+
+
+def beside(app: str, *keys: str) -> Json:
+    terms = [{"topologyKey": key, "labelSelector": {"matchLabels": {"app": app}}} for key in keys]
+    return {"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}
+
+
+@pytest.mark.parametrize("declared,keys", [("", ["site", "zone"]), ("", ["zone", "site"]), ("site", ["zone"])])
+@pytest.mark.parametrize("has_leader,worker_app", [(False, "w"), (True, "w"), (True, "worker")])
+def test_affinity_finds_the_domain_that_holds_the_group(
+        predict: Predict, declared: str, keys: list[str], has_leader: bool, worker_app: str) -> None:
+    nodes = [zoned("a", "x"), zoned("b", "y"), zoned("c", "y")]
+    for one in nodes:
+        one["metadata"]["labels"]["site"] = "s"
+    pods = [member(name, 3, affinity=beside("w", *keys)) for name in "pq"]
+    pods.append(member("r", 3) if has_leader else member("r", 3, affinity=beside("w", *keys)))
+    for pod in pods:
+        pod["metadata"]["labels"]["app"] = "w" if pod is pods[-1] else worker_app
+        pod["metadata"]["annotations"] |= {f"{GROUP}-topology": declared} if declared else {}
+    busy = shapes.pod("busy", {GPU: 2}, nodeName="a")
+    assert {row["node"] for row in predict([*nodes, busy], items(*pods))["pods"]} == {"b", "c"}

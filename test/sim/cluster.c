@@ -144,6 +144,7 @@ void pod_bind(struct pod *pod, int node)
 	if (pod->nominated != NO_NODE && pod->nominated != node)
 		scheduler_cluster_changed();
 	pod->node = node;
+	scheduler_pod_bound(pod);
 	pod->nominated = pod->assumed = NO_NODE;
 	pod->is_turn_nominated = false;
 	pod->phase = RUNNING;

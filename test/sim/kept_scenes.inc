@@ -725,3 +725,12 @@
   .workloads[0]={1, .tenant=0, .replicas=1, .amount=4, .selector=IN_ZONE_A, .duration_s=120,},
   .workloads[1]={1, .tenant=0, .replicas=2, .amount=4, .arrival_s=10, .grouping=BY_LABEL, .volume=EACH_LOCAL, .volume_step=1,},
 },
+
+/* kube-scheduler offers workers no node before their leader has one, and the leader waited for that. */
+{ .seed=5,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=8, .zone=1,},
+  .nodes[2]={1, .gpus=8, .zone=1,},
+  .tenants[0]={1,},
+  .workloads[0]={1, .tenant=0, .replicas=3, .amount=4, .grouping=BY_LABEL, .topology=BY_ZONE, .by_affinity=1, .has_leader=1,},
+},

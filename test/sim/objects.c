@@ -78,6 +78,8 @@ static void put_metadata(struct shk_buf *out, const struct pod *pod)
 	    "'generation':%d,'labels':{'app':'w%d'",
 	    pod->name, pod->namespace_, pod->uid, pod->version,
 	    1 + (pod->was_gated && !pod->is_gated) + (pod->deleted_ms > 0), pod->workload);
+	if (is_leader(pod))
+		put(out, ",'leads':'w%d'", pod->workload);
 	if (is_inferred(spec))
 		put_group_labels(out, pod);
 	else if (is_grouped(spec) && (spec->grouping == BY_LABEL || spec->controller == BARE_PODS))
@@ -114,13 +116,14 @@ static int claim_index(const struct workload_spec *spec, int index)
 	return spec->volume < EACH_ZONAL ? 0 : index;
 }
 
-static void put_term(struct shk_buf *out, const char *kind, int topology, int workload)
+static void put_term(struct shk_buf *out, const char *kind, int topology, const char *label,
+		     int workload)
 {
 	put(out,
 	    "'affinity':{'%s':{'requiredDuringSchedulingIgnoredDuringExecution':"
 	    "[{'topologyKey':'%s','namespaces':['t0','t1','t2','t3'],"
-	    "'labelSelector':{'matchLabels':{'app':'w%d'}}}]}},",
-	    kind, topology_keys[topology], workload);
+	    "'labelSelector':{'matchLabels':{'%s':'w%d'}}}]}},",
+	    kind, topology_keys[topology], label, workload);
 }
 
 static void put_placement(struct shk_buf *out, const struct pod *pod)
@@ -133,10 +136,11 @@ static void put_placement(struct shk_buf *out, const struct pod *pod)
 	else if (pod->selector)
 		put(out, "'nodeSelector':{'" ZONE_KEY "':'%c'},", 'a' + pod->selector - IN_ZONE_A);
 	if (spec->anti_affinity)
-		put_term(out, "podAntiAffinity", spec->anti_affinity,
+		put_term(out, "podAntiAffinity", spec->anti_affinity, "app",
 			 pod->workload + spec->avoids_next);
-	if (has_affinity(spec))
-		put_term(out, "podAffinity", spec->topology, pod->workload);
+	if (has_affinity(spec) && !is_leader(pod))
+		put_term(out, "podAffinity", spec->topology, spec->has_leader ? "leads" : "app",
+			 pod->workload);
 	if (spec->volume)
 		put(out,
 		    "'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'w%d-%d'}}],",

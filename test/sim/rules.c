@@ -176,20 +176,26 @@ bool has_affinity(const struct workload_spec *spec)
 	return spec->by_affinity && is_grouped(spec) && spec->topology && !spec->anti_affinity;
 }
 
+bool is_leader(const struct pod *pod)
+{
+	return pod->spec->has_leader && pod->index == 0;
+}
+
 /* The first pod may go anywhere, and the others follow it. */
 static bool is_apart(const struct layout *layout, const struct pod *pod, int node)
 {
-	bool has_peer = false;
+	bool needs_peer = pod->spec->has_leader;
 
 	for (const struct occupant *other = layout->items; other < layout->items + layout->n;
 	     other++) {
-		if (other->pod->workload != pod->workload)
+		if (other->pod->workload != pod->workload ||
+		    (pod->spec->has_leader && !is_leader(other->pod)))
 			continue;
 		if (share_domain(pod->spec->topology, node, other->node))
 			return false;
-		has_peer = true;
+		needs_peer = true;
 	}
-	return has_peer;
+	return needs_peer;
 }
 
 static bool is_selected(int selector, int node)
@@ -248,8 +254,8 @@ enum obstacle find_obstacle(const struct layout *layout, const struct pod *pod, 
 
 	if (fixed || how & ONLY_QUOTA)
 		return fixed;
-	if (has_affinity(pod->spec) && is_apart(layout, pod, node))
-		return NOT_SELECTED;
+	if (has_affinity(pod->spec) && !is_leader(pod) && is_apart(layout, pod, node))
+		return AFFINITY;
 	for (const struct occupant *other = layout->items; other < layout->items + layout->n;
 	     other++) {
 		has_conflict = has_conflict || is_repelled(pod, node, other);
@@ -667,14 +673,14 @@ static bool place_from(struct search *search, int at)
 	return is_placed;
 }
 
-/* The member with the fewest nodes goes first, and of those the largest. */
+/* After a leader, the member with the fewest nodes goes first, and of those the largest. */
 static bool place_all(struct search *search)
 {
 	int ranks[MAX_MEMBERS] = {0};
 
 	for (int i = 0; i < search->n && search->n > 1; i++) {
 		const struct pod *pod = search->pods[i];
-		int rank = -pod->amount;
+		int rank = is_leader(pod) ? INT_MIN : -pod->amount;
 		int at = i;
 
 		for (int node = 0; node < MAX_NODES; node++)

@@ -16,6 +16,7 @@ enum obstacle {
 	VOLUME_ELSEWHERE,
 	NO_FREE_VOLUME,
 	HIDDEN,
+	AFFINITY,
 	TOO_SMALL,
 	TOO_FEW_GPUS,
 	TOO_FEW_CPUS,
@@ -72,6 +73,7 @@ bool pod_is_opaque(const struct pod *pod);
 bool pod_is_overdue(const struct pod *pod);
 bool pods_repel(const struct pod *a, const struct pod *b);
 bool has_affinity(const struct workload_spec *spec);
+bool is_leader(const struct pod *pod);
 bool share_domain(enum topology topology, int a, int b);
 
 /* What shikiri has to count now. is_doubtful also charges pods that it may or may not count. */

@@ -107,6 +107,7 @@ struct workload_spec {
 	int grouping;
 	int topology;
 	int by_affinity;    /* pod affinity to its own pods states the topology */
+	int has_leader;     /* that affinity is only to the first pod, which has none */
 	int absent_members; /* the declared size exceeds the replicas by so many */
 	int awaits_leader;  /* the other pods are created once the first is bound */
 	int first_amount;   /* of the first pod, if not 0 */

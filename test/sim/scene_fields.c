@@ -103,6 +103,7 @@ static const struct field workload_fields[] = {
     FIELD(workload_spec, grouping, NUMBER, groupings),
     FIELD(workload_spec, topology, NUMBER, topologies),
     FIELD(workload_spec, by_affinity, NUMBER, NULL),
+    FIELD(workload_spec, has_leader, NUMBER, NULL),
     FIELD(workload_spec, absent_members, NUMBER, NULL),
     FIELD(workload_spec, first_amount, NUMBER, NULL),
     FIELD(workload_spec, first_selector, NUMBER, selectors),

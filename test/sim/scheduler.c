@@ -39,6 +39,15 @@ void scheduler_pod_updated(struct pod *pod)
 		requeue(pod);
 }
 
+/* InterPodAffinity's hint retries the pods whose terms match a pod that was bound. */
+void scheduler_pod_bound(const struct pod *pod)
+{
+	FOR_PODS(other) {
+		if (other->workload == pod->workload && has_affinity(pod->spec))
+			requeue(other);
+	}
+}
+
 void scheduler_cluster_changed(void)
 {
 	FOR_PODS(pod)
@@ -156,6 +165,7 @@ static const char *describe_node(const struct cycle *cycle, int node)
 	    [VOLUME_ELSEWHERE] = "node(s) didn t match PersistentVolume s node affinity",
 	    [NO_FREE_VOLUME] = "node(s) didn t find available persistent volumes to bind",
 	    [HIDDEN] = "node(s) didn t match scheduler-enforced node affinity",
+	    [AFFINITY] = "node(s) didn t match pod affinity rules",
 	    [TOO_SMALL] = "Insufficient nvidia.com/gpu",
 	    [TOO_FEW_GPUS] = "Insufficient nvidia.com/gpu",
 	    [TOO_FEW_CPUS] = "Insufficient cpu",

@@ -278,6 +278,7 @@ void api_delay_watch(const char *resource, int until_ms);
 void scheduler_step(void);
 int scheduler_next_ms(void);
 void scheduler_pod_updated(struct pod *pod);
+void scheduler_pod_bound(const struct pod *pod);
 void scheduler_cluster_changed(void);
 int nominated_node(const struct pod *pod); /* status.nominatedNodeName */
 /* Retries the pods that the pod's nomination may have kept out. */

@@ -37,9 +37,17 @@ bool shk_peers_admit(struct shk_peers *peers, const struct shk_node *node);
 /* What cannot be evaluated on some nodes, as a noun phrase; or NULL. */
 const char *shk_peers_doubt(struct shk_peers *peers);
 
-/* The topology key of a required affinity to pods like itself, or NULL. The first such pod may go
- * to any domain, and the others must follow it. */
-const char *shk_pod_self_affinity(const struct shk_view *view, const struct shk_pod *pod);
+static inline bool shk_pod_has_affinity(const struct shk_pod *pod)
+{
+	return pod->rules && pod->rules->affinity.n > 0;
+}
+
+/* Equal for nodes that share a domain in every term of the pod's required affinity, which it must
+ * have. NULL if the node is NULL or lacks one of the labels. */
+const char *shk_affinity_domain(const struct shk_pod *pod, const struct shk_node *node,
+				struct shk_arena *arena);
+/* Whether its required affinity needs an unlike pod to be placed first. */
+bool shk_pod_follows(const struct shk_view *view, const struct shk_pod *pod);
 /* Whether the pod's required affinity may depend on the other pod. */
 bool shk_pod_needs_peer(const struct shk_view *view, const struct shk_pod *pod,
 			const struct shk_pod *other);

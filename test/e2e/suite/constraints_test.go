@@ -69,10 +69,14 @@ func TestGroupsThatNeedRDMA(t *testing.T) {
 	scenario(b, "one node too few", func() { expectNoPartialStart(submit(4), 4) })
 }
 
-func besideEachOther(pod *kube.Pod) {
-	pod.Spec.Affinity = object{"podAffinity": object{"requiredDuringSchedulingIgnoredDuringExecution": []any{object{
-		"topologyKey": zoneLabel, "labelSelector": object{"matchLabels": object{"shikiri.dev/pod-group": "group"}}}}}}
+func inZoneOf(label, value string) bed.Option {
+	return func(pod *kube.Pod) {
+		pod.Spec.Affinity = object{"podAffinity": object{"requiredDuringSchedulingIgnoredDuringExecution": []any{object{
+			"topologyKey": zoneLabel, "labelSelector": object{"matchLabels": object{label: value}}}}}}
+	}
 }
+
+func asLeader(pod *kube.Pod) { pod.Metadata.Labels["role"] = "leader" }
 
 // Packing prefers the small node, whose zone cannot hold the group.
 func TestAGroupWithAffinityToItself(t *testing.T) {
@@ -81,14 +85,24 @@ func TestAGroupWithAffinityToItself(t *testing.T) {
 	b := bed.Make(t, bed.Setup{Direct: true, Tenants: []bed.Tenant{lender, borrower}, Args: []string{"--reclaim", "evict"},
 		Nodes: []kubelet.Node{small, zonalNode("b-0", 0)}})
 	b.GrantAlso("deploy/manifests/reclaim")
-	startGroup := func() {
-		submitPods(b, lender.Name, "group", 2, gpus(4, inGroup("group", 2), besideEachOther)).awaitOn("b-0", "b-0")
+	starts := map[string]func(){
+		"beside each other": func() {
+			members := gpus(4, inGroup("group", 2), inZoneOf("shikiri.dev/pod-group", "group"))
+			submitPods(b, lender.Name, "group", 2, members).awaitOn("b-0", "b-0")
+		},
+		"beside a leader": func() {
+			workers := submitPods(b, lender.Name, "worker", 2, gpus(3, inGroup("led", 3), inZoneOf("role", "leader")))
+			submitPods(b, lender.Name, "leader", 1, gpus(1, inGroup("led", 3), asLeader)).awaitOn("b-0")
+			workers.awaitOn("b-0", "b-0")
+		},
 	}
-	scenario(b, "in an empty cluster", startGroup)
-	scenario(b, "by reclaim", func() {
-		runPods(b, borrower.Name, "borrowed", 1, gpus(8))
-		startGroup()
-	})
+	for name, start := range starts {
+		scenario(b, name, start)
+		scenario(b, name+" by reclaim", func() {
+			runPods(b, borrower.Name, "borrowed", 1, gpus(8))
+			start()
+		})
+	}
 }
 
 // The scheduler's profile allows only the middle zone, and neither pods nor nodes show that.
