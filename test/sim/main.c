@@ -75,7 +75,7 @@ static struct verdict run_scene(const struct scene *scene)
 	child = fork();
 	if (child == 0) {
 		*shared = world_run(scene);
-		_exit(0);
+		exit(0); /* NOLINT(concurrency-mt-unsafe): gcov writes its counts at exit */
 	}
 	if (child < 0 || waitpid(child, &status, 0) != child)
 		abort();
