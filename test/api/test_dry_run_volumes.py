@@ -56,6 +56,12 @@ def test_a_pod_goes_where_its_volumes_are(predict, manifest, expected):  # noqa:
     assert places(report) == expected and report["caveats"] == ""
 
 
+@pytest.mark.parametrize("step", [1, -1])
+def test_the_newest_default_class_wins_and_then_the_first_by_name(predict, step):  # noqa: F811
+    classes = [storage_class("x", "b", 2025), storage_class("y", "a", 2025), storage_class("z", "a", 2024)]
+    assert places(predict([*NODES, *classes[::step]], ephemeral())) == ["b"]
+
+
 def test_a_stateful_set_keeps_the_claims_that_it_has(predict):  # noqa: F811
     assert places(predict([*CLUSTER, *bound("v0-db-1", "a", MINE)], stateful_set(3))) == ["b", "a", "b"]
 

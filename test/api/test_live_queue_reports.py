@@ -8,7 +8,7 @@ import shapes
 from live import GPU
 from test_cli import ctl
 from test_dry_run import plan
-from test_dry_run_groups import GROUP, codes
+from test_dry_run_groups import GROUP, codes, job
 
 POLICY = "apiVersion: shikiri.dev/v1\nkind: Policy\nmetadata: {name: queue}\nspec: {queue: {%s}}\n"
 ON_A = {"kubernetes.io/hostname": "cards-a"}
@@ -29,6 +29,27 @@ def test_a_dry_run_sees_a_reservation(world: live.World) -> None:
     assert plan(daemon, shapes.pod("anywhere", {GPU: 1}, ns="nlp"))["pods"][0]["node"] in ("cards-b", "cards-c")
     # A smaller version of the pod that reserves is not behind its own reservation.
     assert codes(plan(daemon, shapes.pod("large", {GPU: 6}, nodeSelector=ON_A))) == ["Fits"]
+
+
+def test_a_dry_run_queues_only_the_pods_that_the_queue_holds(world: live.World) -> None:
+    reserve_cards_a(world)
+    daemon = world.start()
+    small = shapes.pod("small", {GPU: 1}, ns="nlp", nodeSelector=ON_A)
+    live.eventually(lambda: codes(plan(daemon, small)) == ["Queued"], "the node is reserved")
+    for exempt in (shapes.pod("no-gpu", {"cpu": 1}, ns="nlp", nodeSelector=ON_A),
+                   shapes.pod("assigned", {GPU: 1}, ns="nlp", nodeName="cards-a"),
+                   shapes.pod("validator", {GPU: 1}, ns="gpu-operator", nodeSelector=ON_A)):
+        assert plan(daemon, exempt)["verdict"] in ("Fits", "FitsByBorrowing")
+
+
+def test_a_dry_run_keeps_a_group_with_a_topology_off_a_reserved_node(world: live.World) -> None:
+    reserve_cards_a(world)
+    daemon = world.start()
+    small = shapes.pod("small", {GPU: 1}, ns="nlp", nodeSelector=ON_A)
+    live.eventually(lambda: codes(plan(daemon, small)) == ["Queued"], "the node is reserved")
+    group = job(2, "2", gpus=1, topology="kubernetes.io/hostname")
+    group["metadata"]["namespace"] = "nlp"
+    assert {pod["node"] for pod in plan(daemon, group)["pods"]} in ({"cards-b"}, {"cards-c"})
 
 
 def test_a_dry_run_sees_kept_quota(world: live.World) -> None:

@@ -9,7 +9,7 @@ from postgres import Postgres
 from test_cli import ctl
 from test_live_failover import LEASE, SHORT, serving
 from test_live_nudge import quota
-from town import documents
+from town import documents, listed
 
 GATE = {"name": "shikiri.dev/quota"}
 
@@ -59,6 +59,20 @@ def test_a_borrower_stays_gated_while_a_new_node_would_be_kept(world: World) -> 
     assert world.now(pod)["spec"]["schedulingGates"] == [GATE]
     daemon.admin.post(f"{API}/apply", documents({"gpuEquivalents": {"guaranteed": 8, "lendable": 8}}))
     eventually(lambda: not world.now(pod)["spec"]["schedulingGates"], "the borrower is ungated")
+
+
+def test_same_unit_gates_only_a_borrower_with_a_guarantee_in_the_kept_unit(world: World) -> None:
+    for node in NODES:
+        world.api.remove("nodes", node)
+    borrows = {"guaranteed": 0, "ceiling": 8}
+    tenants = listed(shapes.tenant("owner", ["owner"], {"gpuEquivalents": {"guaranteed": 8}}),
+                     shapes.tenant("vision", ["vision-train"], {"gpuEquivalents": borrows}),
+                     shapes.tenant("nlp", ["nlp"], {GPU: borrows, "gpuEquivalents": {"ceiling": 8}}))
+    policy = "apiVersion: shikiri.dev/v1\nkind: Policy\nmetadata: {name: p}\nspec: {quota: {protect: sameUnit}}\n"
+    world.pod("job", schedulingGates=[GATE])
+    daemon = world.daemon(documents=tenants, policy=policy, args=["--quota-gate"]).start()
+    expect(world, set())
+    assert "other tenants do not lend" in daemon.admin.get(f"{API}/pods/vision-train/job/explanation").text
 
 
 def test_a_patch_in_flight_counts_after_a_crash(world: World) -> None:

@@ -74,6 +74,14 @@ def test_an_error_says_what_to_do(daemon, field, says):
     assert answer.status in (400, 422) and says in answer.text, answer
 
 
+def test_an_override_may_name_a_selected_namespace(make_daemon):
+    tenant = course(overrides={"selected": {}, "unlabelled": {}, "absent": {}})
+    tenant["spec"]["namespaceSelector"] = {"matchLabels": {"course": "ml"}}
+    daemon = make_daemon([shapes.cards("n"), shapes.namespace("selected", course="ml"), shapes.namespace("unlabelled")])
+    warnings = [text for text in apply(daemon, tenant).json()["warnings"] if "override" in text]
+    assert sorted(text.split()[4] for text in warnings) == ["absent", "unlabelled"]
+
+
 def test_an_override_replaces_the_fields_that_it_names(make_daemon):
     budget = {"gpuHours": "40", "period": "week"}
     one = {"gpuEquivalents": {"ceiling": "1"}}

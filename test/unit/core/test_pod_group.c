@@ -1,6 +1,7 @@
 /* test_pod_group.c - the size that a pod's group needs, by each kind of declaration. */
 #include "fixture.h"
 
+#include "shikiri/core/group_census.h"
 #include "shikiri/core/pod_group.h"
 #include "shikiri/core/running_groups.h"
 
@@ -85,11 +86,36 @@ static void members_share_a_valid_declaration_and_a_namespace(void **state)
 	}
 }
 
+static void a_member_that_was_stopped_has_not_succeeded(void **state)
+{
+	static const char *const services[] = {"Deployment", "ReplicaSet", "StatefulSet"};
+	static const struct shk_pod_group replica = {.key = SHK_GROUP_KEY_REPLICA "g", .size = 4};
+	const struct shk_view *view = &town.draft.view;
+	struct shk_pod *pod;
+
+	(void)state;
+	town_settle(&town);
+	pod = town_pod(&town, "p", "a", GPU, 1);
+	pod->group = &own;
+	pod->phase = SHK_PHASE_SUCCEEDED;
+	for (size_t i = 0; i < sizeof services / sizeof *services; i++) {
+		pod->owner.kind = services[i];
+		assert_false(shk_pod_is_succeeded_member(view, pod));
+	}
+	pod->owner.kind = "Job";
+	assert_true(shk_pod_is_succeeded_member(view, pod));
+	pod->group = &replica;
+	assert_false(shk_pod_is_succeeded_member(view, pod));
+	pod->group = NULL;
+	assert_false(shk_pod_is_succeeded_member(view, pod));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    TEST(members_without_gpus_count_only_where_the_size_includes_them),
 	    TEST(listed_pod_groups_come_before_the_clusters),
+	    TEST(a_member_that_was_stopped_has_not_succeeded),
 	    TEST(an_unreadable_pod_group_is_a_fault),
 	    TEST(members_share_a_valid_declaration_and_a_namespace),
 	};
