@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "shikiri/base/sort.h"
-#include "shikiri/pending/gang.h"
+#include "shikiri/core/gang.h"
 #include "shikiri/core/pod_group.h"
 
 #define MOST_DOMAIN_WORK INT64_C(1000000) /* node checks in one plan, in search of domains */

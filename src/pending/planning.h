@@ -5,8 +5,8 @@
 #include "rank.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fair_share.h"
+#include "shikiri/core/gang.h"
 #include "shikiri/core/running_groups.h"
-#include "shikiri/pending/gang.h"
 #include "shikiri/pending/plan.h"
 
 #define CHANGE_WORK 16           /* of adding a pod to a draft or removing it, in node checks */

@@ -1,7 +1,7 @@
 /* Order, turns, reservations and kept quota. */
 #include "fixture.h"
 
-#include "shikiri/pending/gang.h"
+#include "shikiri/core/gang.h"
 
 #define LAB_LENDER(gpus)                                                                           \
 	"apiVersion: shikiri.dev/v1\nkind: NodePool\nmetadata: {name: lab}\n"                      \

@@ -3,8 +3,8 @@
  * Turns, reservations, reclaim and dry runs differ in how they make room for one pod. This search
  * decides in which topology domain and in which order the members are placed. It is greedy: if a
  * member finds no node, it starts again with that member's pod set first. */
-#ifndef SHIKIRI_PENDING_GANG_H
-#define SHIKIRI_PENDING_GANG_H
+#ifndef SHIKIRI_CORE_GANG_H
+#define SHIKIRI_CORE_GANG_H
 
 #include "shikiri/core/request.h"
 

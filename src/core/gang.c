@@ -1,4 +1,4 @@
-#include "shikiri/pending/gang.h"
+#include "shikiri/core/gang.h"
 
 #include <string.h>
 
