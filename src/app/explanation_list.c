@@ -1,5 +1,6 @@
 /* explanation_list.c - all pods that wait for GPUs, each with its sentence. */
 #include "explanation_priv.h"
+#include "shikiri/core/pod_class.h"
 #include "shikiri/core/subtenants.h"
 
 #include <stdlib.h>
@@ -60,15 +61,12 @@ static const char *class_of(const struct inquiry *q, struct classes *classes)
 {
 	const struct shk_tenant *subtenant =
 	    shk_pod_identify(&q->edition->view, q->pod, q->arena).subtenant;
-	struct shk_buf key = {0};
-	const char *kept;
+	const char *key =
+	    shk_pod_class_key(&q->claim, classes->pods->anti_affinity_log.n > 0, &classes->arena);
 
-	shk_pending_class_key(&q->claim, classes->pods->anti_affinity_log.n > 0, &key);
-	if (subtenant && shk_subtenant_has_limits(subtenant))
-		shk_buf_printf(&key, "|%s", subtenant->name);
-	kept = shk_arena_strdup(&classes->arena, key.data);
-	shk_buf_fini(&key);
-	return kept;
+	return subtenant && shk_subtenant_has_limits(subtenant)
+		   ? shk_arena_printf(&classes->arena, "%s %s", key, subtenant->name)
+		   : key;
 }
 
 /* What it was told last: nothing is looked at any more. */

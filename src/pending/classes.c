@@ -5,88 +5,13 @@
 
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/core/pod_class.h"
 
 #define DECISION_WORK 32 /* the fixed cost of a decision, in node checks */
 /* Beyond these, kube-scheduler alone finds out that a pod is repelled. */
 #define MOST_REPELLER_CHECKS INT64_C(1000000)
 
 /* --- finding a pod's class -------------------------------------------------------------------- */
-
-static void put_text(struct shk_buf *key, const char *text)
-{
-	shk_buf_puts(key, text ? text : "");
-	shk_buf_putc(key, '|');
-}
-
-/* Lowest digit first: a key is only compared, and printf would take a tenth of a plan's time. */
-static void put_number(struct shk_buf *key, int64_t number)
-{
-	char digits[sizeof number * 2 + 1] = "";
-
-	for (uint64_t rest = (uint64_t)number, i = 0; rest > 0; rest /= 16)
-		digits[i++] = "0123456789abcdef"[rest % 16];
-	put_text(key, digits);
-}
-
-static void put_selector(struct shk_buf *key, const struct shk_selector *selector)
-{
-	for (size_t i = 0; i < selector->n; i++) {
-		const struct shk_requirement *item = &selector->items[i];
-
-		shk_buf_printf(key, "|%s %d", item->key, (int)item->op);
-		for (size_t value = 0; value < item->n_values; value++)
-			shk_buf_printf(key, " %s", item->values[value]);
-	}
-	shk_buf_putc(key, ';');
-}
-
-static void put_placement(struct shk_buf *key, const struct shk_placement *placement)
-{
-	shk_buf_printf(key, "|%d %d", placement->has_terms, placement->is_unclear);
-	put_selector(key, &placement->selector);
-	for (size_t i = 0; i < placement->n_terms; i++) {
-		put_selector(key, &placement->terms[i].labels);
-		put_selector(key, &placement->terms[i].fields);
-	}
-	for (size_t i = 0; i < placement->n_tolerations; i++) {
-		const struct shk_toleration *item = &placement->tolerations[i];
-
-		shk_buf_printf(key, "|%s %s %s %d", item->key ? item->key : "", item->value,
-			       item->effect ? item->effect : "", item->any_value);
-	}
-}
-
-void shk_pending_class_key(const struct shk_claim *claim, bool with_labels, struct shk_buf *key)
-{
-	const struct shk_pod *pod = claim->pod;
-
-	put_text(key, pod->namespace_);
-	put_number(key, claim->priority);
-	put_number(key, pod->isolation);
-	put_number(key, pod->accept_shared);
-	put_number(key, pod->load.cpu_milli);
-	put_number(key, pod->load.memory_bytes);
-	put_number(key, pod->load.storage_bytes);
-	put_text(key, claim->valid ? "" : claim->invalid_detail);
-	for (size_t i = 0; i < claim->resources.n; i++) {
-		put_text(key, claim->resources.items[i].resource);
-		put_number(key, claim->resources.items[i].count);
-		put_number(key, claim->terms[i].in_container);
-	}
-	for (size_t i = 0; i < pod->n_needs && pod->n_needs > claim->resources.n; i++) {
-		put_text(key, pod->needs[i].resource);
-		put_number(key, pod->needs[i].count);
-	}
-	shk_pod_volumes_key(claim, key);
-	if (pod->n_claims > 0) /* the selectors and the other users of its claims matter too */
-		shk_buf_printf(key, "|%s", pod->uid);
-	if (pod->placement)
-		put_placement(key, pod->placement);
-	if (pod->rules)
-		shk_buf_printf(key, "|%s", pod->rules->digest);
-	for (size_t i = 0; i < pod->labels.n && (pod->rules || with_labels); i++)
-		shk_buf_printf(key, "|%s=%s", pod->labels.items[i].key, pod->labels.items[i].value);
-}
 
 void shk_classes_begin(struct planning *p)
 {
@@ -122,14 +47,14 @@ static bool is_repelled(struct planning *p, const struct shk_pod *pod)
 	return false;
 }
 
-/* A new class is a copy of the template. Frees the key. */
-static struct pod_class *find_or_add(struct planning *p, struct shk_buf *key,
+/* A new class is a copy of the template. */
+static struct pod_class *find_or_add(struct planning *p, const char *key,
 				     const struct pod_class *template)
 {
 	uint32_t at = (uint32_t)p->class_by_key.n;
 
-	if (!shk_map_find(&p->class_by_key, key->data, &at)) {
-		(void)shk_map_add(&p->class_by_key, shk_arena_strdup(&p->arena, key->data), at);
+	if (!shk_map_find(&p->class_by_key, key, &at)) {
+		(void)shk_map_add(&p->class_by_key, shk_arena_strdup(&p->arena, key), at);
 		p->class_list =
 		    shk_arena_grow(&p->arena, p->class_list, at, &p->cap_classes, sizeof(void *));
 		p->class_list[at] = SHK_NEW(&p->arena, struct pod_class);
@@ -137,7 +62,6 @@ static struct pod_class *find_or_add(struct planning *p, struct shk_buf *key,
 		p->class_list[at]->number = at;
 		p->has_peers |= template->has_peers;
 	}
-	shk_buf_fini(key);
 	p->plan->work += DECISION_WORK;
 	return p->class_list[at];
 }
@@ -151,15 +75,15 @@ struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *cla
 	const struct pod_class template = {
 	    .is_exempt = shk_policy_is_infrastructure(p->view->policy, pod->namespace_),
 	    .has_peers = with_labels || shk_pod_has_peers(p->view, pod)};
-	struct shk_buf key = {0};
+	const char *key;
 
-	put_number(&key, with_labels);
-	shk_pending_class_key(claim, with_labels, &key);
+	shk_arena_reset(&p->scratch);
+	key = shk_pod_class_key(claim, with_labels, &p->scratch);
 	if (subtenant)
-		put_text(&key, subtenant);
+		key = shk_arena_printf(&p->scratch, "%s subtenant %s", key, subtenant);
 	if (shk_edition_bar(edition, pod->uid) || shk_edition_nomination(edition, pod->uid))
-		shk_buf_printf(&key, "|%s", pod->uid);
-	return find_or_add(p, &key, &template);
+		key = shk_arena_printf(&p->scratch, "%s pod %s", key, pod->uid);
+	return find_or_add(p, key, &template);
 }
 
 struct pod_class *shk_class_restrict(struct planning *p, const struct pod_class *class_,
@@ -167,15 +91,18 @@ struct pod_class *shk_class_restrict(struct planning *p, const struct pod_class 
 {
 	struct pod_class template = *class_;
 	struct shk_buf key = {0};
+	struct pod_class *found;
 
 	template.usable = usable;
 	template.refused = refused;
 	shk_buf_printf(&key, "restricted %u|", class_->number);
 	for (size_t i = 0; i < usable.n_words; i++)
-		put_number(&key, (int64_t)usable.words[i]);
+		shk_buf_printf(&key, "%llx|", (unsigned long long)usable.words[i]);
 	for (size_t i = 0; i < refused.n_words; i++)
-		put_number(&key, (int64_t)refused.words[i]);
-	return find_or_add(p, &key, &template);
+		shk_buf_printf(&key, "%llx|", (unsigned long long)refused.words[i]);
+	found = find_or_add(p, key.data, &template);
+	shk_buf_fini(&key);
+	return found;
 }
 
 /* --- deciding --------------------------------------------------------------------------------- */

@@ -4,6 +4,7 @@
 
 #include "gate_round.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/pod_class.h"
 #include "shikiri/core/toll.h"
 #include "shikiri/pending/plan.h"
 
@@ -239,18 +240,16 @@ static struct shk_gate_verdict check_subtenants(const struct round *round,
 
 static bool can_run_alone(struct round *round, struct waiter *waiter)
 {
-	struct shk_buf key = {0};
+	const char *key = shk_pod_class_key(&waiter->claim, false, round->arena);
 	uint32_t can_run;
 
-	shk_pending_class_key(&waiter->claim, false, &key);
-	shk_buf_puts(&key, waiter->subaccount ? waiter->subaccount->name : "");
-	if (!shk_map_find(&round->can_run, key.data, &can_run)) {
+	if (waiter->subaccount)
+		key = shk_arena_printf(round->arena, "%s %s", key, waiter->subaccount->name);
+	if (!shk_map_find(&round->can_run, key, &can_run)) {
 		can_run = gate_trial_can_run(&round->trial,
 					     &(struct shk_pod_list){.items = &waiter->pod, .n = 1});
-		(void)shk_map_add(&round->can_run, shk_arena_strdup(round->arena, key.data),
-				  can_run);
+		(void)shk_map_add(&round->can_run, key, can_run);
 	}
-	shk_buf_fini(&key);
 	return can_run;
 }
 

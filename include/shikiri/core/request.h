@@ -108,24 +108,6 @@ struct shk_terms *shk_basket_put(struct shk_basket *basket, const char *resource
 void shk_claim_build(const struct shk_view *view, const struct shk_pod *pod,
 		     struct shk_arena *arena, struct shk_claim *ret_claim);
 
-/* Appends text that is equal for pods of a namespace whose volumes allow the same nodes. It is
- * inline because the core itself uses no heap. */
-static inline void shk_pod_volumes_key(const struct shk_claim *claim, struct shk_buf *key)
-{
-	const struct shk_volume_needs *needs = &claim->volumes;
-
-	for (size_t i = 0; i < needs->n_constraints; i++) {
-		shk_buf_puts(key, "|nodes ");
-		shk_buf_puts(key, needs->constraints[i].nodes->digest);
-	}
-	for (size_t i = 0; i < needs->n_exclusive; i++)
-		shk_buf_printf(key, "|exclusive %s", needs->exclusive[i]);
-	if (needs->unready_claim)
-		shk_buf_puts(key, "|unready");
-	if (needs->is_unknown)
-		shk_buf_puts(key, "|unknown");
-}
-
 /* The pod's i-th ResourceClaim, or NULL; behind its own stands the one that the scheduler made for
  * what its containers name. */
 const struct shk_resource_claim *shk_pod_claim(const struct shk_view *view,

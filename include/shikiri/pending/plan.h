@@ -183,10 +183,6 @@ bool shk_pending_is_doubtful(const struct shk_pending_plan *plan, const struct s
 			     const struct shk_question *question,
 			     const struct shk_decision *decision);
 
-/* Appends a key that is equal for pods that every check treats alike. with_labels: also if other
- * pods have anti-affinity. */
-void shk_pending_class_key(const struct shk_claim *claim, bool with_labels, struct shk_buf *key);
-
 /* Adds to a draft of the edition the turns and reservations that are ahead of the entry. entry
  * NULL: a pod that is not in the plan, which comes last. Reservations that the pod may backfill are
  * left out. The draft borrows from the plan. Sets is_withheld where the pod would take kept quota.
