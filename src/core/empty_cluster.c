@@ -5,6 +5,7 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/core/gang.h"
 #include "shikiri/core/peers.h"
 #include "shikiri/core/pod_group.h"
 
@@ -182,7 +183,7 @@ static bool fit_in_one_domain(struct shk_empty_cluster *cluster, const struct sh
 		return false;
 	domain.values = SHK_NEW_ARRAY(arena, view->n_nodes, const char *);
 	for (size_t i = 0; i < view->n_nodes; i++)
-		domain.values[i] = shk_affinity_domain(claims->pod, view->nodes[i], arena);
+		domain.values[i] = shk_gang_domain(NULL, claims->pod, view->nodes[i], arena);
 	shk_map_init(&tried, arena, 0);
 	for (size_t i = 0; i < view->n_nodes && tried.n < MOST_DOMAINS; i++) {
 		domain.value = domain.values[i];

@@ -9,7 +9,7 @@
 struct search {
 	const struct shk_gang *gang;
 	struct shk_arena *arena;
-	const char **values;    /* by node, in a search by affinity: its domain, or NULL */
+	const char **values;    /* by node: its domain, or NULL */
 	struct shk_map domains; /* value -> number, in the order of the first set's nodes */
 	uint32_t **nodes;       /* by set, sorted by domain */
 	size_t **ends;          /* by set and domain: where its nodes end */
@@ -19,27 +19,45 @@ struct search {
 
 /* --- topology domains ------------------------------------------------------------------------- */
 
-/* The affinity of the pod, which may be NULL, divides the declared domains further. */
-static const char *domain_of(const struct search *search, const struct shk_pod *pod,
-			     const struct shk_node *node)
+/* Only one member's terms are matched, so that the cost is linear. */
+const struct shk_pod *shk_gang_follower(const struct shk_view *view,
+					const struct shk_pod_list *members)
 {
-	const struct shk_gang *gang = search->gang;
-	const char *declared = gang->topology ? shk_node_label(node, gang->topology) : "";
-	const char *part;
+	const struct shk_pod *follower = NULL;
+	size_t at = 0;
 
-	if (!declared || (gang->domain && strcmp(declared, gang->domain) != 0))
-		return NULL;
-	if (!pod)
-		return declared;
-	part = shk_affinity_domain(pod, node, search->arena);
-	return part ? shk_arena_printf(search->arena, "%s/%s", declared, part) : NULL;
+	for (size_t i = 0; i < members->n; i++) {
+		const struct shk_pod *pod = members->items[i];
+
+		if (shk_pod_has_affinity(pod) && (!follower || shk_pod_follows(view, pod))) {
+			follower = pod;
+			at = i;
+		}
+	}
+	for (size_t i = 0; follower && i < members->n; i++) {
+		if (i != at && shk_pod_needs_peer(view, follower, members->items[i]))
+			return follower;
+	}
+	return NULL;
+}
+
+const char *shk_gang_domain(const char *topology, const struct shk_pod *follower,
+			    const struct shk_node *node, struct shk_arena *arena)
+{
+	const char *domain = topology ? shk_node_label(node, topology) : "";
+
+	for (size_t i = 0; follower && i < follower->rules->affinity.n && domain; i++) {
+		const char *value =
+		    shk_node_label(node, follower->rules->affinity.items[i].topology_key);
+
+		domain = value && *domain ? shk_arena_printf(arena, "%s/%s", domain, value) : value;
+	}
+	return domain;
 }
 
 static bool find_domain(struct search *search, size_t set, uint32_t node, uint32_t *ret_domain)
 {
-	const char *value = search->values
-				? search->values[node]
-				: domain_of(search, NULL, search->gang->view->nodes[node]);
+	const char *value = search->values[node];
 
 	if (!value)
 		return false;
@@ -216,14 +234,19 @@ static enum shk_gang_result place_in_best(const struct search *search)
 	return domain < search->domains.n ? SHK_GANG_GAVE_UP : SHK_GANG_NO_FIT;
 }
 
-static enum shk_gang_result place_by_domain(struct search *search, const struct shk_pod *pod)
+static enum shk_gang_result place_by_domain(struct search *search, const struct shk_pod *follower)
 {
 	const struct shk_gang *gang = search->gang;
 
-	if (pod)
-		search->values = SHK_NEW_ARRAY(search->arena, gang->view->n_nodes, const char *);
-	for (size_t i = 0; pod && i < gang->view->n_nodes; i++)
-		search->values[i] = domain_of(search, pod, gang->view->nodes[i]);
+	search->values = SHK_NEW_ARRAY(search->arena, gang->view->n_nodes, const char *);
+	for (size_t i = 0; i < gang->view->n_nodes; i++) {
+		const struct shk_node *node = gang->view->nodes[i];
+
+		if (!gang->domain ||
+		    shk_str_equals(shk_node_label(node, gang->topology), gang->domain))
+			search->values[i] =
+			    shk_gang_domain(gang->topology, follower, node, search->arena);
+	}
 	shk_map_init(&search->domains, search->arena, 0);
 	for (size_t set = 0; set < gang->n_sets; set++)
 		sort_by_domain(search, set);
@@ -257,7 +280,6 @@ enum shk_gang_result shk_gang_place(const struct shk_gang *gang, struct shk_aren
 	    .first_order = order_by_affinity(gang, arena),
 	    .order = SHK_NEW_ARRAY(arena, gang->n_sets, size_t),
 	};
-	const struct shk_pod *last = gang->sets[search.first_order[gang->n_sets - 1]].claim->pod;
 	enum shk_gang_result result = SHK_GANG_NO_FIT;
 
 	if (gang->topology)
@@ -265,8 +287,7 @@ enum shk_gang_result shk_gang_place(const struct shk_gang *gang, struct shk_aren
 	else if (place_in(&search, 0) >= 0)
 		result = SHK_GANG_PLACED;
 	/* The first member may have drawn the others into a domain that is too small. */
-	if (result == SHK_GANG_NO_FIT && shk_pod_has_affinity(last) &&
-	    (gang->n_sets > 1 || gang->sets->n > 1))
-		result = place_by_domain(&search, last);
+	if (result == SHK_GANG_NO_FIT && gang->follower)
+		result = place_by_domain(&search, gang->follower);
 	return result;
 }

@@ -604,20 +604,6 @@ bool shk_pod_needs_peer(const struct shk_view *view, const struct shk_pod *pod,
 	return shk_affinity_matches(view, pod, other) != SHK_MATCH_NO;
 }
 
-const char *shk_affinity_domain(const struct shk_pod *pod, const struct shk_node *node,
-				struct shk_arena *arena)
-{
-	const struct shk_pod_terms *terms = &pod->rules->affinity;
-	const char *domain = shk_node_label(node, terms->items[0].topology_key);
-
-	for (size_t i = 1; i < terms->n && domain; i++) {
-		const char *value = shk_node_label(node, terms->items[i].topology_key);
-
-		domain = value ? shk_arena_printf(arena, "%s/%s", domain, value) : NULL;
-	}
-	return domain;
-}
-
 bool shk_pod_follows(const struct shk_view *view, const struct shk_pod *pod)
 {
 	return shk_pod_has_affinity(pod) && !shk_pod_needs_peer(view, pod, pod);

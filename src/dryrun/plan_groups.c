@@ -229,6 +229,7 @@ static void form_sets(struct trial *trial)
 	struct member *members = trial->group->members;
 	size_t n = trial->group->n;
 	struct shk_pod_set *sets = SHK_NEW_ARRAY(planner->arena, n, struct shk_pod_set);
+	const struct shk_pod **pods = SHK_NEW_ARRAY(planner->arena, n, const struct shk_pod *);
 	struct shk_node_list all = {
 	    .items = SHK_NEW_ARRAY(planner->arena, planner->draft.view.n_nodes, uint32_t)};
 
@@ -244,8 +245,11 @@ static void form_sets(struct trial *trial)
 			sets[trial->gang.n_sets++] = (struct shk_pod_set){
 			    .claim = members[i].claim, .first = i, .nodes = all};
 		sets[trial->gang.n_sets - 1].n++;
+		pods[i] = members[i].claim->pod;
 	}
 	trial->gang.sets = sets;
+	trial->gang.follower =
+	    shk_gang_follower(trial->gang.view, &(struct shk_pod_list){pods, n, n});
 }
 
 /* A domain with room is better than one where reclaim must evict. Running members decide it. */

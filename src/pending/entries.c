@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "shikiri/base/sort.h"
-#include "shikiri/core/peers.h"
 #include "shikiri/core/pod_group.h"
 #include "shikiri/mirror/pod_groups.h"
 
@@ -288,29 +287,17 @@ static void add_member(struct planning *p, struct entry *entry, const struct can
 	(void)shk_map_add(&state->member_by_uid, candidate->pod->uid, (uint32_t)at);
 }
 
-/* Only one member's terms are matched, so that the cost is linear. */
-static const struct shk_pod *find_follower(const struct shk_view *view,
-					   const struct outline *outline)
+static const struct shk_pod *find_follower(struct planning *p, const struct outline *outline)
 {
-	const struct shk_pod *follower = NULL;
+	struct shk_pod_list pods = {SHK_NEW_ARRAY(&p->arena, outline->n, const struct shk_pod *), 0,
+				    0};
 
-	for (size_t i = 0; i < outline->n; i++) {
-		const struct shk_pod *pod = outline->members[i].pod;
-
-		if (shk_pod_has_affinity(pod) && (!follower || shk_pod_follows(view, pod)))
-			follower = pod;
-	}
-	for (size_t i = 0; follower && i < outline->n; i++) {
-		const struct shk_pod *other = outline->members[i].pod;
-
-		if (other != follower && shk_pod_needs_peer(view, follower, other))
-			return follower;
-	}
-	return NULL;
+	for (; pods.n < outline->n; pods.n++)
+		pods.items[pods.n] = outline->members[pods.n].pod;
+	return shk_gang_follower(p->view, &pods);
 }
 
-static void note_started(const struct planning *p, struct entry *entry,
-			 const struct outline *outline)
+static void note_started(struct planning *p, struct entry *entry, const struct outline *outline)
 {
 	const struct shk_alloc *first = NULL; /* of the member that has run longest */
 
@@ -327,7 +314,7 @@ static void note_started(const struct planning *p, struct entry *entry,
 	entry->pub.is_forming = outline->count.is_forming;
 	entry->pub.has_started = outline->count.has_started;
 	entry->is_settled = outline->state != SHK_ENTRY_UNFIT;
-	entry->follower = find_follower(p->view, outline);
+	entry->follower = find_follower(p, outline);
 	entry->started_s = first ? first->since_s : 0;
 	entry->domain =
 	    shk_entry_domain(&entry->pub, first ? shk_view_node(p->view, first->node) : NULL);

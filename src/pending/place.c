@@ -156,6 +156,7 @@ shk_entry_search(struct planning *p, const struct entry *entry, struct shk_gang 
 	gang.sets = sets;
 	gang.topology = entry->pub.group ? entry->pub.group->topology : NULL;
 	gang.domain = entry->domain;
+	gang.follower = entry->follower;
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
 		const struct shk_member *member = &entry->members[i];
 
@@ -171,7 +172,8 @@ shk_entry_search(struct planning *p, const struct entry *entry, struct shk_gang 
 						 .nodes = list(gang.context, member)};
 		sets[gang.n_sets - 1].n++;
 	}
-	p->plan->work += gang.topology ? (int64_t)(gang.n_sets * p->view->n_nodes) : 0;
+	p->plan->work +=
+	    gang.topology || gang.follower ? (int64_t)(gang.n_sets * p->view->n_nodes) : 0;
 	return gang.n_sets > 0 ? shk_gang_place(&gang, &p->arena) : SHK_GANG_PLACED;
 }
 

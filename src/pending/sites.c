@@ -155,11 +155,12 @@ static void measure_pool(const struct search *search, const struct shk_amount *a
 
 	for (size_t i = 0; i < holders->n; i++) {
 		const struct holder *one = &holders->items[i];
-		enum outlook outlook =
-		    one->pod ? outlook_of(search->p, search->entry, one->pod) : one->outlook;
+		enum outlook outlook = one->outlook;
 
 		if (is_reclaimable(search, one->alloc))
 			continue;
+		if (one->pod)
+			outlook = outlook_of(search->p, search->entry, one->pod);
 		held[outlook] += one->count;
 		if (!search->entry->pub.is_entitled && outlook != OUTLOOK_ENDS_SOON)
 			site->drain_s +=

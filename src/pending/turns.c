@@ -14,7 +14,8 @@
 static int64_t search_cost(const struct planning *p, const struct entry *entry)
 {
 	int64_t n_nodes = (int64_t)p->view->n_nodes;
-	int64_t cost = entry->pub.group && entry->pub.group->topology ? 4 * n_nodes : 0;
+	bool has_domains = entry->follower || (entry->pub.group && entry->pub.group->topology);
+	int64_t cost = has_domains ? 4 * n_nodes : 0;
 
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
 		const struct shk_member *member = &entry->members[i];

@@ -501,7 +501,7 @@ static void withhold_for_others(struct call *call)
 /* --- groups ----------------------------------------------------------------------------------- */
 
 /* A member that is bound, or has passed filter, counts for more than the plan. */
-static const char *domain_of(const struct call *call)
+static const char *leading_node(const struct call *call)
 {
 	const struct shk_entry *entry = &call->entry->pub;
 	const char *node = call->member->turn->node;
@@ -517,33 +517,20 @@ static const char *domain_of(const struct call *call)
 			 &entry->members[i] != call->member)
 			node = hold->node;
 	}
-	return shk_entry_domain(entry, shk_view_node(&call->edition->view, node));
+	return node;
 }
 
-static void withhold_other_domains(struct call *call)
+static void withhold_other_domains(struct call *call, const char *topology,
+				   const struct shk_pod *follower, const char *node)
 {
-	const char *domain = domain_of(call);
+	const char *domain = shk_gang_domain(
+	    topology, follower, shk_view_node(&call->edition->view, node), call->arena);
 
-	for (size_t i = 0; i < call->question->n; i++) {
-		const char *value =
-		    shk_entry_domain(&call->entry->pub, call->question->candidates[i].node);
+	for (size_t i = 0; i < call->question->n && (domain || topology); i++) {
+		const char *value = shk_gang_domain(
+		    topology, follower, call->question->candidates[i].node, call->arena);
 
-		if (!domain || !value || strcmp(value, domain) != 0)
-			withhold(call, i);
-	}
-}
-
-/* kube-scheduler would put the first member in any domain, and the others would have to follow. */
-static void withhold_for_follower(struct call *call)
-{
-	const struct shk_pod *follower = call->entry->follower;
-	const char *domain = shk_affinity_domain(
-	    follower, shk_view_node(&call->edition->view, call->member->turn->node), call->arena);
-
-	for (size_t i = 0; domain && i < call->question->n; i++) {
-		if (!shk_str_equals(shk_affinity_domain(
-					follower, call->question->candidates[i].node, call->arena),
-				    domain))
+		if (!domain || !shk_str_equals(value, domain))
 			withhold(call, i);
 	}
 }
@@ -606,9 +593,11 @@ void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_
 	else if (is_subject(&call))
 		withhold_for_others(&call);
 	if (member && member->turn && member->entry->group && member->entry->group->topology)
-		withhold_other_domains(&call);
+		withhold_other_domains(&call, member->entry->group->topology, NULL,
+				       leading_node(&call));
+	/* kube-scheduler would put the first member in any domain, and the others would follow. */
 	if (member && member->turn && call.entry->follower)
-		withhold_for_follower(&call);
+		withhold_other_domains(&call, NULL, call.entry->follower, member->turn->node);
 	if (reason == SHK_FITS)
 		reason =
 		    call.state->has_scheduler ? SHK_REASON_QUEUED : SHK_REASON_GROUP_DOES_NOT_FIT;

@@ -6,6 +6,7 @@
 #ifndef SHIKIRI_CORE_GANG_H
 #define SHIKIRI_CORE_GANG_H
 
+#include "shikiri/core/pod_index.h"
 #include "shikiri/core/request.h"
 
 #define SHK_GANG_DOMAINS ((size_t)64) /* that are large enough, and are tried at most */
@@ -29,9 +30,10 @@ struct shk_gang {
 	const struct shk_view *view;
 	const struct shk_pod_set *sets; /* at least one */
 	size_t n_sets;
-	const char *topology; /* the label whose value the nodes must share; or NULL */
-	const char *domain;   /* that value, if another member has settled it; or NULL */
-	bool removes_pods;    /* place may use more than is free */
+	const char *topology;           /* the label whose value the nodes must share; or NULL */
+	const char *domain;             /* that value, if another member has settled it; or NULL */
+	const struct shk_pod *follower; /* from shk_gang_follower */
+	bool removes_pods;              /* place may use more than is free */
 	/* Places the member on one of the nodes. The next member of the set gets the same list. */
 	bool (*place)(void *context, size_t member, struct shk_node_list *nodes);
 	void (*undo)(void *context); /* every place so far */
@@ -45,6 +47,14 @@ enum shk_gang_result {
 	SHK_GANG_GAVE_UP, /* further domains were not tried */
 	SHK_GANG_PLACED,
 };
+
+/* A member with required affinity to another, or NULL. Its terms divide the nodes into domains. */
+const struct shk_pod *shk_gang_follower(const struct shk_view *view,
+					const struct shk_pod_list *members);
+/* Equal for nodes that agree in the topology label and in the follower's terms; either may be NULL.
+ * NULL if the node is NULL or lacks one of the labels. */
+const char *shk_gang_domain(const char *topology, const struct shk_pod *follower,
+			    const struct shk_node *node, struct shk_arena *arena);
 
 /* Unless it returns SHK_GANG_PLACED, everything has been undone. */
 enum shk_gang_result shk_gang_place(const struct shk_gang *gang, struct shk_arena *arena);

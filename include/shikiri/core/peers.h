@@ -42,10 +42,6 @@ static inline bool shk_pod_has_affinity(const struct shk_pod *pod)
 	return pod->rules && pod->rules->affinity.n > 0;
 }
 
-/* Equal for nodes that share a domain in every term of the pod's required affinity, which it must
- * have. NULL if the node is NULL or lacks one of the labels. */
-const char *shk_affinity_domain(const struct shk_pod *pod, const struct shk_node *node,
-				struct shk_arena *arena);
 /* Whether its required affinity needs an unlike pod to be placed first. */
 bool shk_pod_follows(const struct shk_view *view, const struct shk_pod *pod);
 /* Whether the pod's required affinity may depend on the other pod. */
