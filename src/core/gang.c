@@ -66,14 +66,22 @@ static bool find_domain(struct search *search, size_t set, uint32_t node, uint32
 	return shk_map_find(&search->domains, value, ret_domain);
 }
 
-/* A counting sort, which keeps the order within each domain. */
+/* A counting sort, which keeps the order within each domain. Sets with one list share it. */
 static void sort_by_domain(struct search *search, size_t set)
 {
 	const struct shk_node_list *all = &search->gang->sets[set].nodes;
-	uint32_t *domains = SHK_NEW_ARRAY(search->arena, all->n, uint32_t);
-	uint32_t *sorted = SHK_NEW_ARRAY(search->arena, all->n, uint32_t);
+	uint32_t *domains;
+	uint32_t *sorted;
 	size_t *ends;
 
+	if (set > 0 && all->items == search->gang->sets->nodes.items &&
+	    all->first == search->gang->sets->nodes.first) {
+		search->nodes[set] = search->nodes[0];
+		search->ends[set] = search->ends[0];
+		return;
+	}
+	domains = SHK_NEW_ARRAY(search->arena, all->n, uint32_t);
+	sorted = SHK_NEW_ARRAY(search->arena, all->n, uint32_t);
 	for (size_t i = all->first; i < all->n; i++) {
 		if (!find_domain(search, set, all->items[i], &domains[i]))
 			domains[i] = UINT32_MAX;

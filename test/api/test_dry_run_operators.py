@@ -7,7 +7,7 @@ import shapes
 import test_dry_run_decisions as decisions
 from test_cli import ctl
 from test_dry_run_decisions import CEILING, GPU, node
-from test_dry_run_groups import codes, items, zoned
+from test_dry_run_groups import beside, codes, items, zoned
 from town import documents, listed
 
 predict = decisions.predict
@@ -160,15 +160,23 @@ def test_affinity_to_a_running_pod_splits_no_group(tmp_path):
 
 @pytest.mark.parametrize("zones", ["xyy", "yxy", "yyx"])
 def test_a_group_with_affinity_to_itself_finds_the_zone_that_holds_it(tmp_path, zones):
-    term = {"topologyKey": "zone", "labelSelector": {"matchLabels": {"app": "w"}}}
-    pod = template(4, affinity={"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}})
-    pod["metadata"] = {"labels": {"app": "w"}}
+    pod = template(labels={"app": "w"}, affinity=beside("w", "zone"))
     zone_of = dict(zip("abc", zones, strict=True))
     nodes = [zoned(name, zone) for name, zone in zone_of.items()]
     report = offline(tmp_path, nodes, job_set(role("a", 2, pod)))
     assert [zone_of.get(row["node"]) for row in report["pods"]] == ["y", "y"]
     assert "would never fit" not in (report.get("caveats") or "")
     assert "would never fit" in offline(tmp_path, nodes, job_set(role("a", 3, pod)))["caveats"]
+
+
+@pytest.mark.parametrize("zones,is_split", [("xyy", False), ("yyx", False), ("xyz", True)])
+def test_a_job_is_split_if_no_zone_holds_the_leader_and_its_workers(tmp_path, zones, is_split):
+    nodes = [zoned(name, zone) for name, zone in zip("abc", zones, strict=True)]
+    manifest = job_set(role("a", 1, template(labels={"app": "leader"})),
+                       role("b", 1, template(affinity=beside("leader", "zone"))))
+    report = offline(tmp_path, nodes, manifest)
+    assert ("would never fit" in report["caveats"]) == is_split
+    assert codes(report) == ["Fits", "CardsBusy" if is_split else "Fits"]
 
 
 def test_an_oversize_job_gets_its_warning_in_a_full_cluster(tmp_path):

@@ -7,6 +7,7 @@
 struct shk_empty_cluster {
 	const struct shk_view *view;
 	struct shk_draft draft;
+	uint32_t *nodes; /* the index of each */
 	int64_t now_s;
 	int64_t work; /* of the latest search, in node checks */
 };
@@ -15,7 +16,7 @@ struct shk_empty_cluster {
 struct shk_empty_cluster *shk_empty_cluster_new(const struct shk_view *view, int64_t now_s,
 						struct shk_arena *arena);
 /* Whether all Pending pods pass every check beside the running ones, which keep their nodes. The
- * search is greedy, in two orders. After 2 * (pods + nodes) checks in one, it answers true. */
+ * search is that of gang.h. After 2 * (pods + nodes) checks in one try, it answers true. */
 bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk_pod_list *running,
 			     const struct shk_pod_list *pending);
 

@@ -1,8 +1,8 @@
 /* gang.h - the one search for nodes that hold all members of a pod group. Pure.
  *
- * Turns, reservations, reclaim and dry runs differ in how they make room for one pod. This search
- * decides in which topology domain and in which order the members are placed. It is greedy: if a
- * member finds no node, it starts again with that member's pod set first. */
+ * Turns, reservations, reclaim, dry runs and the empty cluster differ in how they make room for one
+ * pod. This search decides in which topology domain and in which order the members are placed. It
+ * is greedy: if a member finds no node, it starts again with that member's pod set first. */
 #ifndef SHIKIRI_CORE_GANG_H
 #define SHIKIRI_CORE_GANG_H
 
