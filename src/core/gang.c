@@ -5,6 +5,7 @@
 #include "shikiri/core/peers.h"
 
 #define MOST_ORDERS 4 /* of the pod sets, in one domain */
+#define HASH_FACTOR 0x9e3779b97f4a7c15ULL
 
 struct search {
 	const struct shk_gang *gang;
@@ -41,18 +42,24 @@ const struct shk_pod *shk_gang_follower(const struct shk_view *view,
 	return NULL;
 }
 
+/* A pod may have 64 terms, so their values are hashed. Only administrators set nodes' labels. */
 const char *shk_gang_domain(const char *topology, const struct shk_pod *follower,
 			    const struct shk_node *node, struct shk_arena *arena)
 {
-	const char *domain = topology ? shk_node_label(node, topology) : "";
+	const char *declared = topology ? shk_node_label(node, topology) : "";
+	unsigned long long hash = 0;
 
-	for (size_t i = 0; follower && i < follower->rules->affinity.n && domain; i++) {
+	if (!declared || !follower)
+		return declared;
+	for (size_t i = 0; i < follower->rules->affinity.n; i++) {
 		const char *value =
 		    shk_node_label(node, follower->rules->affinity.items[i].topology_key);
 
-		domain = value && *domain ? shk_arena_printf(arena, "%s/%s", domain, value) : value;
+		if (!value)
+			return NULL;
+		hash = hash * HASH_FACTOR + shk_str_hash(value);
 	}
-	return domain;
+	return shk_arena_printf(arena, "%s/%llx", declared, hash);
 }
 
 static bool find_domain(struct search *search, size_t set, uint32_t node, uint32_t *ret_domain)

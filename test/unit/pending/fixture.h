@@ -70,7 +70,7 @@ static inline int tear_down(void **state)
 static inline void put_with(const char *name, int gpus, const char *node, const char *phase,
 			    const char *meta, const char *spec)
 {
-	char json[1024];
+	char json[4096];
 
 	(void)snprintf(json, sizeof json,
 		       "{\"metadata\":{\"name\":\"%s\",\"namespace\":\"%s\",\"uid\":\"%s\"%s},"

@@ -618,6 +618,34 @@ static void undo_nothing(void *context)
 	(void)context;
 }
 
+static void a_domain_takes_the_same_memory_for_any_number_of_terms(void **state)
+{
+	const char *term = "{\"topologyKey\":\"zone\",\"labelSelector\":{}}";
+	const char *terms = term;
+	struct shk_arena arena = {0};
+	const struct shk_view *view;
+	const struct shk_pod *pod;
+
+	(void)state;
+	for (int i = 1; i < 64; i++)
+		terms = shk_arena_printf(&texts, "%s,%s", terms, term);
+	live_node(live, "n1", "\"zone\":\"z1\"", 4);
+	live_node(live, "n2", "\"zone\":\"z2\"", 4);
+	put_with("a1", 1, "", "Pending", "",
+		 shk_arena_printf(&texts,
+				  "\"affinity\":{\"podAffinity\":{"
+				  "\"requiredDuringSchedulingIgnoredDuringExecution\":[%s]}},",
+				  terms));
+	replan(0);
+	view = &plan->edition->view;
+	pod = entry("a1")->members->pod;
+	assert_int_equal(pod->rules->affinity.n, 64);
+	assert_string_not_equal(shk_gang_domain(NULL, pod, shk_view_node(view, "n1"), &arena),
+				shk_gang_domain(NULL, pod, shk_view_node(view, "n2"), &arena));
+	assert_in_range(arena.used, 1, 128);
+	shk_arena_fini(&arena);
+}
+
 /* A plan's work is its own estimate, so this counts the nodes and bytes of the search itself. */
 static void a_search_of_many_domains_looks_at_each_node_once(void **state)
 {
@@ -705,6 +733,7 @@ int main(void)
 	    TEST(a_replacement_goes_first_and_then_keeps_its_reservation),
 	    TEST(preemption_leaves_a_reservation_that_is_ahead_alone),
 	    TEST(a_search_of_many_domains_looks_at_each_node_once),
+	    TEST(a_domain_takes_the_same_memory_for_any_number_of_terms),
 	    TEST(a_hostname_topology_costs_linear_work),
 	    TEST(a_nominated_pod_keeps_its_cpu),
 	    TEST(a_pod_without_gpus_can_be_awaited),
