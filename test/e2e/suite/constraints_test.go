@@ -85,24 +85,22 @@ func TestAGroupWithAffinityToItself(t *testing.T) {
 	b := bed.Make(t, bed.Setup{Direct: true, Tenants: []bed.Tenant{lender, borrower}, Args: []string{"--reclaim", "evict"},
 		Nodes: []kubelet.Node{small, zonalNode("b-0", 0)}})
 	b.GrantAlso("deploy/manifests/reclaim")
-	starts := map[string]func(){
-		"beside each other": func() {
-			members := gpus(4, inGroup("group", 2), inZoneOf("shikiri.dev/pod-group", "group"))
-			submitPods(b, lender.Name, "group", 2, members).awaitOn("b-0", "b-0")
-		},
-		"beside a leader": func() {
-			workers := submitPods(b, lender.Name, "worker", 2, gpus(3, inGroup("led", 3), inZoneOf("role", "leader")))
-			submitPods(b, lender.Name, "leader", 1, gpus(1, inGroup("led", 3), asLeader)).awaitOn("b-0")
-			workers.awaitOn("b-0", "b-0")
-		},
-	}
-	for name, start := range starts {
+	inEmptyAndFullCluster := func(name string, start func()) {
 		scenario(b, name, start)
 		scenario(b, name+" by reclaim", func() {
 			runPods(b, borrower.Name, "borrowed", 1, gpus(8))
 			start()
 		})
 	}
+	inEmptyAndFullCluster("beside each other", func() {
+		members := gpus(4, inGroup("group", 2), inZoneOf("shikiri.dev/pod-group", "group"))
+		submitPods(b, lender.Name, "group", 2, members).awaitOn("b-0", "b-0")
+	})
+	inEmptyAndFullCluster("beside a leader", func() {
+		workers := submitPods(b, lender.Name, "worker", 2, gpus(3, inGroup("led", 3), inZoneOf("role", "leader")))
+		submitPods(b, lender.Name, "leader", 1, gpus(1, inGroup("led", 3), asLeader)).awaitOn("b-0")
+		workers.awaitOn("b-0", "b-0")
+	})
 }
 
 // The scheduler's profile allows only the middle zone, and neither pods nor nodes show that.
