@@ -7,6 +7,7 @@
 
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/core/pod_class.h"
 #include "shikiri/wire/cluster.h"
 
 #define N(array) (sizeof(array) / sizeof(array)[0])
@@ -271,30 +272,25 @@ static void only_read_write_once_pod_excludes_a_second_user(void **state)
 
 static const char *key_of(const char *objects, const char *spec)
 {
-	struct shk_buf key = {0};
-	const char *text;
-
 	have(objects, true);
 
 	const struct shk_claim claim = claim_of(decode(spec, ""));
 
-	shk_pod_volumes_key(&claim, &key);
-	text = shk_arena_strdup(&town.arena, key.data ? key.data : "");
-	shk_buf_fini(&key);
-	return text;
+	return shk_pod_class_key(&claim, false, &town.arena);
 }
 
 static void the_key_depends_on_the_nodes_and_not_on_names(void **state)
 {
 	const char *first = key_of(BOUND VOLUME("", TERMS(IN_ZONE("1"))), MOUNTS_C);
+	const char *anywhere = key_of("", "'volumes':[],");
 
 	(void)state;
 	assert_string_equal(first, key_of(OWNED("u") VOLUME("", TERMS(IN_ZONE("1"))), EPHEMERAL));
 	assert_string_equal(first, key_of(UNBOUND("") CLASS("d", WAITS ALLOWS("1")), MOUNTS_C));
 	assert_string_not_equal(first, key_of(BOUND VOLUME("", TERMS(IN_ZONE("2"))), MOUNTS_C));
-	assert_string_equal(key_of(BOUND VOLUME("", ""), MOUNTS_C), "");
-	assert_string_not_equal(key_of("", MOUNTS_C), "");
-	assert_string_not_equal(key_of(CLAIM("", ",'spec':7"), MOUNTS_C), "");
+	assert_string_equal(key_of(BOUND VOLUME("", ""), MOUNTS_C), anywhere);
+	assert_string_not_equal(key_of("", MOUNTS_C), anywhere);
+	assert_string_not_equal(key_of(CLAIM("", ",'spec':7"), MOUNTS_C), anywhere);
 }
 
 static void other_resources_and_huge_pages_are_counted(void **state)
