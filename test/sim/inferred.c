@@ -1,6 +1,8 @@
 /* inferred.c - groups that nobody has declared: their labels, and that none hangs. */
 #include "rules.h"
 
+#include <string.h>
+
 #define HUNG_MS (45 * SECOND)
 #define LWS     "leaderworkerset.sigs.k8s.io/"
 
@@ -15,7 +17,7 @@ void scene_infer_groups(struct scene *scene)
 
 		if (!spec->grouping)
 			continue;
-		spec->topology = NO_TOPOLOGY;
+		spec->topology = has_affinity(spec) ? spec->topology : NO_TOPOLOGY;
 		spec->grouping = spec->duration_s || draw % 3 == 0 ? AS_JOB_SET : AS_REPLICA;
 		spec->awaits_leader = spec->grouping == AS_REPLICA && draw % 3 == 1;
 		if (spec->grouping == AS_JOB_SET)
@@ -139,7 +141,18 @@ static bool are_latecomers(const struct entry *entry)
 	static struct layout layout;
 
 	return entry->spec->grouping == AS_JOB_SET && world.workloads[entry->workload].was_split &&
-	       list_running(entry->workload, &layout) > 0;
+	       list_running(entry->workload, &layout) > 0 &&
+	       strcmp(entry->pods[0]->code, "GroupDoesNotFit") != 0;
+}
+
+/* Such workers could not start one by one either. */
+static bool lacks_leader(const struct entry *entry)
+{
+	FOR_PODS(pod) {
+		if (pod->workload == entry->workload && is_leader(pod) && !pod->deleted_ms)
+			return false;
+	}
+	return entry->spec->has_leader;
 }
 
 /* The pods of a split group are single entries, to which the other properties apply. */
@@ -150,7 +163,7 @@ void check_hung_groups(void)
 		bool waits = is_inferred(entry.spec) && entry.n > 0 && !entry.pods[0]->is_split &&
 			     !entry.pods[0]->is_gated && !world.workloads[i].n_succeeded &&
 			     entry.n > (entry.spec->grouping == AS_JOB_SET) &&
-			     !are_latecomers(&entry);
+			     !are_latecomers(&entry) && !lacks_leader(&entry);
 
 		if (world.workloads[i].hung_ms <=
 		    later(world.workloads[i].hit_ms, entry.created_ms))

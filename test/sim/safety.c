@@ -84,7 +84,7 @@ static void check_group(const struct pod *pod, int node)
 		workload->whole_ms = 0;
 	FOR_PODS(member) {
 		if (member->workload == pod->workload && is_running(member) &&
-		    is_calm_since(world.now_ms) &&
+		    is_calm_since(world.now_ms) && !pod->spec->has_leader &&
 		    !share_domain(pod->spec->topology, node, member->node))
 			violate("split-group", pod, "is in another domain than %s", member->name);
 	}
@@ -534,7 +534,9 @@ static void check_whole_starts(void)
 	FOR_PODS(pod) {
 		struct workload *workload = &world.workloads[pod->workload];
 
-		if (!workload->whole_ms || !is_unbound(pod))
+		/* kube-scheduler offers a worker no node until its leader is bound. */
+		if (!workload->whole_ms || !is_unbound(pod) ||
+		    (pod->spec->has_leader && !is_leader(pod) && pod_is_opaque(pod)))
 			continue;
 		if (!is_calm_since(workload->whole_ms) || workload->hit_ms >= workload->whole_ms)
 			workload->whole_ms = 0;

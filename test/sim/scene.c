@@ -363,11 +363,14 @@ void scene_generate(int seed, struct scene *ret_scene)
 		add_fault(g, &ret_scene->faults[i - 1]);
 	add_backfill(g);
 	add_rivals(g);
-	scene_infer_groups(ret_scene);
 	add_subtenants(g);
 	g->n_draws = NOMINATION_DRAWS;
 	ret_scene->nominates_turns = between(g, 0, 7) == 0;
-	for (int i = 0; i < MAX_WORKLOADS; i++)
-		ret_scene->workloads[i].by_affinity =
-		    ret_scene->workloads[i].topology && between(g, 0, 7) == 0;
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		struct workload_spec *workload = &ret_scene->workloads[i];
+
+		workload->by_affinity = workload->topology && between(g, 0, 7) == 0;
+		workload->has_leader = workload->by_affinity && scene_hash(seed, -42, i) % 2;
+	}
+	scene_infer_groups(ret_scene);
 }
