@@ -10,7 +10,7 @@
 #include "daemon.h"
 #include "shikiri/base/log.h"
 
-#define DEFAULT_SEEDS 3000
+#define DEFAULT_SEEDS 1000
 #define FULL_FACTOR   100
 #define MAX_CLASSES   128
 #define MAX_EXAMPLES  8
