@@ -35,8 +35,8 @@ static struct sightings *sightings_of(struct planning *p, const struct shk_membe
 		    p->input->offered(p->input->context, member->pod->uid, &p->state->arena);
 	seen->is_sample = shk_node_set_count(&seen->offered) >= SAMPLE_SIZE;
 	seen->class_number = class_of(p, member)->number;
-	if (seen->offered.n_words == 0 && shk_member_awaits_leader(p, member))
-		return seen; /* kube-scheduler cannot offer it a node yet */
+	if (shk_member_awaits_leader(p, member))
+		return seen; /* kube-scheduler offers it at most the nodes near an earlier leader */
 	seen->was_tried =
 	    p->input->offered && (seen->offered.n_words > 0 || member->pod->is_unschedulable);
 	seen->must_be_tried = p->input->offered && (shk_fit_unevaluated(p->view, member->pod) ||
