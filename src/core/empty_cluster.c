@@ -171,13 +171,26 @@ static void add_running(struct shk_empty_cluster *cluster, const struct shk_pod 
 				  shk_node_alloc_of(node, pod));
 }
 
+/* The leader may run already. */
+static const struct shk_pod *find_follower(const struct shk_empty_cluster *cluster,
+					   const struct shk_pod_list *running,
+					   const struct shk_pod_list *pending)
+{
+	struct shk_pod_list all = {.n = running->n + pending->n};
+
+	all.items = SHK_NEW_ARRAY(cluster->draft.arena, all.n, const struct shk_pod *);
+	for (size_t i = 0; i < all.n; i++)
+		all.items[i] = i < running->n ? running->items[i] : pending->items[i - running->n];
+	return shk_gang_follower(cluster->view, &all);
+}
+
 bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk_pod_list *running,
 			     const struct shk_pod_list *pending)
 {
 	struct shk_draft *draft = &cluster->draft;
 	struct search search = {.cluster = cluster,
 				.gang = {.view = &draft->view,
-					 .follower = shk_gang_follower(cluster->view, pending),
+					 .follower = find_follower(cluster, running, pending),
 					 .place = place_member,
 					 .undo = undo_members,
 					 .context = &search}};

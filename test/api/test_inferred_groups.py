@@ -8,6 +8,7 @@ import live
 import shapes
 from harness import API
 from live import GPU
+from test_dry_run_groups import beside
 from test_live_queue_reports import POLICY
 
 LWS = "leaderworkerset.sigs.k8s.io/"
@@ -204,6 +205,17 @@ def test_a_job_that_could_never_fit_starts_one_by_one(world, n, spec):
     start(daemon, pods[:n - 1])
     assert "would never fit" in live.eventually(lambda: world.events(pods[-1], "PodGroupSplit"), "event")[0]["note"]
     assert "one by one" in explain(daemon, pods[-1])
+
+
+def test_a_split_job_stays_split_once_its_leader_runs(world):
+    for name, zone in zip(CARDS, "xxy", strict=True):
+        world.api.change("nodes", name, lambda node, zone=zone: node["metadata"]["labels"].update(zone=zone))
+    leader = create(world, "leader", {"labels": JOB_SET("wide")["labels"] | {"app": "leader"}}, age_s=10)
+    workers = job(world, "worker", JOB_SET("wide"), affinity=beside("leader", "zone"))
+    daemon = serve(world)
+    wait_code(daemon, leader, "Fits")
+    daemon.schedule(leader, CARDS[:1])
+    live.eventually(lambda: any(daemon.verdicts(pod, CARDS[1:2]) == {CARDS[1]: ""} for pod in workers), "a worker's turn")
 
 
 CEILING = shapes.ALL_LENT + '  quota: {gpuEquivalents: {ceiling: "16"}}\n'

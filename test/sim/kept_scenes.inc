@@ -734,3 +734,23 @@
   .tenants[0]={1,},
   .workloads[0]={1, .tenant=0, .replicas=3, .amount=4, .grouping=BY_LABEL, .topology=BY_ZONE, .by_affinity=1, .has_leader=1,},
 },
+
+/* A new worker was offered only the node of its terminating leader, and so seemed unable to use the others. */
+{ .seed=56544, .evicts=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .tenants[1]={1,},
+  .workloads[1]={1, .tenant=1, .replicas=2, .amount=1, .controller=DEPLOYMENT, .grace_s=10, .grouping=BY_CONTROLLER, .topology=BY_HOST, .by_affinity=1, .has_leader=1,},
+  .workloads[2]={1, .tenant=0, .replicas=2, .amount=3, .hidden_nodes=2,},
+},
+
+/* Once its leader ran, a split JobSet's workers seemed to fit in two zones, and waited for each other. */
+{ .seed=6,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .nodes[2]={1, .gpus=4, .zone=1,},
+  .nodes[3]={1, .gpus=4, .zone=1,},
+  .tenants[0]={1,},
+  .workloads[0]={1, .tenant=0, .replicas=3, .amount=4, .grouping=AS_JOB_SET, .topology=BY_ZONE, .by_affinity=1, .has_leader=1,},
+},
