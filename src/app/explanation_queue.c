@@ -182,10 +182,32 @@ static const char *tell_oversize(const struct inquiry *q, struct shk_arena *aren
 				shk_parts_print(capacity, text[1], sizeof text[1]));
 }
 
+/* What narrows the nodes of some member, apart from its GPUs and its selectors; or NULL. */
+static const char *name_other_need(const struct shk_entry *entry)
+{
+	for (size_t i = 0; i < entry->n_members; i++) {
+		const struct shk_claim *claim = entry->members[i].claim;
+
+		if (claim->volumes.n_constraints > 0 || claim->volumes.unready_claim)
+			return "nodes that can mount their volumes";
+		if (shk_pod_has_affinity(claim->pod))
+			return "nodes that satisfy their pod affinity";
+		for (size_t k = 0; k < claim->pod->n_needs; k++) {
+			const struct shk_need *need = &claim->pod->needs[k];
+
+			if (need->count > 0 &&
+			    shk_vector_get(&claim->resources, need->resource) == 0)
+				return need->resource;
+		}
+	}
+	return NULL;
+}
+
 static const char *tell_misfit(const struct inquiry *q)
 {
 	const struct shk_pod_group *group = q->pod->group;
 	const char *oversize = tell_oversize(q, q->arena);
+	const char *need = q->member ? name_other_need(entry_of(q)) : NULL;
 	const char *text =
 	    shk_arena_printf(q->arena, "Group %s does not fit as a whole", group->name);
 
@@ -198,7 +220,7 @@ static const char *tell_misfit(const struct inquiry *q)
 	if (q->member && group->topology)
 		text = shk_arena_printf(q->arena, "%s, on nodes with the same %s", text,
 					group->topology);
-	return text;
+	return need ? shk_arena_printf(q->arena, "%s. Its members also need %s", text, need) : text;
 }
 
 /* The setting that makes the pod's controller create all members at once, or NULL. */
@@ -265,6 +287,12 @@ const char *inquiry_group_obstacle(const struct inquiry *q)
 		if (volume)
 			return shk_arena_printf(q->arena, "The group's member %s cannot start: %s",
 						member->pod->name, volume);
+		if (q->decision.furthest == SHK_REASON_POD_AFFINITY && member != q->member &&
+		    shk_pod_needs_peer(&q->edition->view, q->pod, member->pod))
+			return shk_arena_printf(q->arena,
+						"The pod's affinity matches %s, a member of its "
+						"group that is Pending too",
+						member->pod->name);
 	}
 	for (size_t i = 0; q->decision.furthest == SHK_REASON_GROUP_DOES_NOT_FIT && i < q->n; i++) {
 		const struct shk_candidate *candidate = &q->candidates[i];

@@ -4,7 +4,8 @@ import pytest
 import shapes
 from harness import API
 from live import GPU, eventually
-from storage import bound, in_zone, mounts
+from storage import ZONE, bound, in_zone, mounts
+from test_dry_run_groups import beside
 from test_queue_views import aged, planned
 from town import listed, member, running
 
@@ -78,3 +79,22 @@ def test_explain_says_what_keeps_a_group_from_the_free_gpus(make_daemon, items, 
     daemon = make_daemon(items, TENANTS)
     planned(daemon, 2)
     assert words in str(daemon.admin.get(f"{API}/pods/vision-train/x/explanation").json()["elsewhere"])
+
+
+def workers_of_a_leader():
+    leader = member("y", 2, 4)
+    leader["metadata"]["labels"]["app"] = "leader"
+    return [*nodes(), leader, member("x", 2, 4, affinity=beside("leader", ZONE))]
+
+
+@pytest.mark.parametrize("items, name, words", [
+    (rdma_on_one_node(), "x", "Its members also need rdma/ib"),
+    (members_with("in-a", "absent"), "x", "Its members also need nodes that can mount their volumes"),
+    (workers_of_a_leader(), "y", "Its members also need nodes that satisfy their pod affinity"),
+    (workers_of_a_leader(), "x", "The pod's affinity matches y, a member of its group that is Pending too"),
+])
+def test_explain_names_what_a_group_needs_beside_gpus(make_daemon, items, name, words):
+    daemon = make_daemon(items, TENANTS)
+    planned(daemon, 2)
+    explanation = daemon.admin.get(f"{API}/pods/vision-train/{name}/explanation").json()
+    assert words in " ".join([explanation["detail"] or "", *explanation["elsewhere"]])
