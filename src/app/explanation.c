@@ -342,22 +342,29 @@ static const struct shk_requirement *find_unknown_label(const struct inquiry *q)
 	return NULL;
 }
 
-/* Prefers a node that the pod selects: its taint or cordon is the cause, not the selector. */
-static const struct shk_candidate *
-find_closest(const struct inquiry *q, const struct shk_decision *decision, size_t *ret_n_alike)
+static bool is_in_service(const struct inquiry *q, const struct shk_candidate *candidate)
 {
-	size_t best = decision->order[0];
-	size_t n = 0;
+	(void)q;
+	return shk_node_in_service(candidate->node->base);
+}
 
+/* The best of the wanted nodes on which the pod would fit, or NULL. */
+static const struct shk_candidate *
+find_closest(const struct inquiry *q, const struct shk_decision *decision,
+	     bool (*is_wanted)(const struct inquiry *q, const struct shk_candidate *candidate),
+	     size_t *ret_n_alike)
+{
+	const struct shk_candidate *best = NULL;
+
+	*ret_n_alike = 0;
 	for (size_t i = 0; i < q->n_others; i++) {
-		if (decision->verdicts[i].reason != SHK_FITS || !selects(q, &q->others[i]))
+		if (decision->verdicts[i].reason != SHK_FITS || !is_wanted(q, &q->others[i]))
 			continue;
-		if (n == 0 || i == decision->order[0])
-			best = i;
-		n++;
+		if (!best || i == decision->order[0])
+			best = &q->others[i];
+		++*ret_n_alike;
 	}
-	*ret_n_alike = n > 0 ? n : decision->n_feasible;
-	return &q->others[best];
+	return best;
 }
 
 static void add_note(struct inquiry *q, struct shk_explanation *out, const char *text)
@@ -379,9 +386,12 @@ static void look_elsewhere(struct inquiry *q, struct shk_explanation *out)
 	if (q->n_others == 0 || find_unknown_label(q))
 		return;
 	decision = decide(q, q->others, q->n_others);
-	if (decision.n_feasible == 0)
+	/* On a node that the pod selects, a taint or a cordon is the cause, not the selector. */
+	best = find_closest(q, &decision, selects, &n_alike);
+	if (!best)
+		best = find_closest(q, &decision, is_in_service, &n_alike);
+	if (!best)
 		return;
-	best = find_closest(q, &decision, &n_alike);
 	text = shk_arena_printf(q->arena, "The pod would fit on %s%s, but %s", best->name,
 				n_alike > 1 ? " and others" : "",
 				shk_unblock_obstacle(&q->claim, best->node, q->arena));
@@ -499,6 +509,16 @@ static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
 						    "an admin can set reclaim.ignoreVolumes",
 						    claim)
 				 : ""));
+}
+
+static void tell_unlisted(struct inquiry *q, struct shk_explanation *out)
+{
+	const char *name = shk_pod_unlisted_resource(view_of(q), q->pod);
+
+	if (name)
+		add_note(
+		    q, out,
+		    shk_arena_printf(q->arena, "The pod requests %s, which no node lists", name));
 }
 
 static void tell_obstacles(struct inquiry *q, struct shk_explanation *out)
@@ -730,6 +750,7 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 			tell_obstacles(q, out);
 			find_help(q, out);
 		}
+		tell_unlisted(q, out);
 	}
 	quote_scheduler(q, out);
 	shk_pending_plan_unref(q->plan);

@@ -69,6 +69,20 @@ def test_the_cordon_of_the_volumes_node_is_the_cause(town):
     assert [one["command"] for one in explanation["unblockers"]] == ["kubectl uncordon a"]
 
 
+@pytest.mark.parametrize("change", [not_ready, cordoned])
+def test_a_node_that_is_out_of_service_is_no_alternative(town, change):
+    a, b = zones()
+    here = town([labelled(a, disk="ssd"), change(b)], documents(),
+                [running("r", {GPU: 4}, "a"), pod(nodeSelector={"disk": "ssd"})])
+    explanation = here.explain("p")
+    assert explanation["code"] == "CardsBusy" and "would fit" not in str(explanation)
+
+
+def test_a_misspelled_resource_is_named(town):
+    explanation = town([node()], documents(), [pod({GPU: 1, "rdma/typo": 1})]).explain("p")
+    assert explanation["elsewhere"] == ["The pod requests rdma/typo, which no node lists"]
+
+
 def test_advice_opens_no_node_that_the_volume_excludes(town):
     a, b = zones()
     here = town([labelled(a, disk="ssd"), b, *bound("data", "a")], documents(),
