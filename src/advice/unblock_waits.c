@@ -352,7 +352,8 @@ static void advise_on_stuck(struct search *search, const struct shk_alloc *alloc
 			       pod, alloc->node,
 			       is_quota(search->refusal->reason)
 				   ? ". The pod's quota is released once the node has been "
-				     "NotReady for 5 minutes and its grace period is over"
+				     "NotReady for 5 minutes and a minute has passed since its "
+				     "grace period"
 				   : ""),
 			   shk_arena_printf(arena, "kubectl taint node %s " SHK_OUT_OF_SERVICE,
 					    alloc->node));
