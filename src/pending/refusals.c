@@ -22,6 +22,17 @@ static bool has_unlike_members(const struct planning *p, const struct shk_entry 
 	return class_of(p, entry->members) != class_of(p, &entry->members[entry->n_members - 1]);
 }
 
+static bool is_native_gang(const struct shk_entry *entry)
+{
+	return entry->group && entry->group->size == 0;
+}
+
+/* kube-scheduler marks a whole native gang as unschedulable, also the members it has not tried. */
+static bool was_rejected(const struct shk_member *member)
+{
+	return member->pod->is_unschedulable && !is_native_gang(member->entry);
+}
+
 static struct sightings *sightings_of(struct planning *p, const struct shk_member *member)
 {
 	struct sightings **slot = &p->state->sightings[member - p->state->members];
@@ -37,8 +48,7 @@ static struct sightings *sightings_of(struct planning *p, const struct shk_membe
 	seen->class_number = class_of(p, member)->number;
 	if (shk_member_awaits_leader(p, member))
 		return seen; /* kube-scheduler offers it at most the nodes near an earlier leader */
-	seen->was_tried =
-	    p->input->offered && (seen->offered.n_words > 0 || member->pod->is_unschedulable);
+	seen->was_tried = p->input->offered && (seen->offered.n_words > 0 || was_rejected(member));
 	seen->must_be_tried = p->input->offered && (shk_fit_unevaluated(p->view, member->pod) ||
 						    has_unlike_members(p, member->entry));
 	return seen;
@@ -198,7 +208,7 @@ void shk_refusals_apply(struct planning *p)
 /* kube-scheduler itself starts a native gang whole. */
 static bool must_confirm(const struct shk_plan_state *state, const struct shk_entry *entry)
 {
-	return state->has_scheduler && entry->group && entry->group->size > 0 &&
+	return state->has_scheduler && entry->group && !is_native_gang(entry) &&
 	       !entry->has_started;
 }
 

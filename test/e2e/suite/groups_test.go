@@ -168,7 +168,8 @@ func TestNativeGangs(t *testing.T) {
 	scenario(b.Bed, "at a quota ceiling", func() {
 		gang := b.submitGang("capped", "gang", 4, 1)
 		gang.awaitRejection("")
-		bed.Never(b.T, "a part of the gang is bound", 2*quiet, func() bool { return len(gang.bound()) > 0 })
+		// By then kube-scheduler's backoff is longer than a turn, so the gang's first turn lapses.
+		bed.Never(b.T, "a part of the gang is bound", 4*quiet, func() bool { return len(gang.bound()) > 0 })
 		b.Change(atMost("capped", 4, gpu.Card))
 		awaitBound(4, gang)
 	})
