@@ -82,9 +82,12 @@ static void check_group(const struct pod *pod, int node)
 	}
 	if (n_unbound == 1)
 		workload->whole_ms = 0;
+	/* Such workers follow their leader, and a new leader may go anywhere. */
+	if (pod->spec->has_leader && has_affinity(pod->spec))
+		return;
 	FOR_PODS(member) {
 		if (member->workload == pod->workload && is_running(member) &&
-		    is_calm_since(world.now_ms) && !pod->spec->has_leader &&
+		    is_calm_since(world.now_ms) &&
 		    !share_domain(pod->spec->topology, node, member->node))
 			violate("split-group", pod, "is in another domain than %s", member->name);
 	}
