@@ -15,20 +15,22 @@ document.addEventListener("securitypolicyviolation", event =>
 """
 
 # True once nothing says that it is busy, and the page has been left alone for a moment.
+# It looks in an animation frame, so a drawing that the page has requested comes first.
 SETTLED = """
 ([quiet, most]) => new Promise(resolve => {
     const begin = performance.now();
     let changed = begin;
     const observer = new MutationObserver(() => { changed = performance.now(); });
     observer.observe(document, { subtree: true, childList: true, attributes: true, characterData: true });
-    const timer = setInterval(() => {
+    const poll = () => setTimeout(() => requestAnimationFrame(look), 20);
+    const look = () => {
         const now = performance.now();
         const isBusy = document.querySelector("[aria-busy=true]") !== null || now - changed < quiet;
-        if (isBusy && now - begin < most) return;
-        clearInterval(timer);
+        if (isBusy && now - begin < most) return poll();
         observer.disconnect();
         resolve(!isBusy);
-    }, 20);
+    };
+    poll();
 })
 """
 

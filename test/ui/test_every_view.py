@@ -76,3 +76,15 @@ def test_the_address_alone_opens_a_view(window, example, view):
     page.go_back()
     settle(page)
     assert page.title() == title
+
+
+def test_a_view_is_not_settled_before_its_frame(window, example):
+    """The page draws in an animation frame, which a busy machine delivers late."""
+    page = window(example, "cards")
+    page.evaluate("""() => {
+        const request = requestAnimationFrame;
+        window.requestAnimationFrame = draw => setTimeout(() => request(draw), 500);
+        location.hash = "now";
+    }""")
+    settle(page)
+    assert page.title() == "Overview · shikiri"
