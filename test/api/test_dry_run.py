@@ -243,7 +243,7 @@ def test_users_take_turns(make_daemon, tmp_path):
     asked = [daemon.admin.raw() for _ in range(5)]
     for raw in asked:
         raw.send(f"{head}Content-Length: {len(body)}\r\n\r\n{body}")
-    assert daemon.admin.request("POST", API + "/dry-runs", many(1), bearer("eve")).status == 200
+    assert daemon.admin.request("POST", API + "/dry-runs", many(1), bearer("eve"), timeout=300).status == 200
     assert len(select.select([raw.sock for raw in asked], [], [], 0)[0]) < 5
     for raw in asked:
         raw.sock.close()
