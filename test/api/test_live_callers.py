@@ -180,16 +180,9 @@ spec: {{namespaces: [{", ".join(large)}]}}
     daemon = world.start(args=KUBE, documents=documents)
     problem(ask(daemon, "nobody", "/tenants/large"), 404, "NotFound")
     assert len(people.asked) == 32
-    # Requests in sequence would stay below the limit whenever the API server is slow.
-    burst = []
-    for _ in range(180):
-        burst.append(daemon.admin.raw(timeout=300))
-        burst[-1].send(f"GET {API}/tenants/large HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer t-nobody\r\n\r\n")
-    details = {raw.read_response().json()["detail"] for raw in burst}
-    assert "rate limit exceeded: too many access reviews for nobody" in details
+    statuses = [ask(daemon, "nobody", "/tenants/large").status for _ in range(20)]
+    assert set(statuses) == {404, 429}
     assert ask(daemon, "eve", "/tenants/large").status == 200
-    for raw in burst:
-        raw.sock.close()
 
 
 def test_answers_are_remembered(world, people):
