@@ -59,6 +59,10 @@ const struct spec *spec_of(enum shk_document_kind kind);
 field_writer write_text, write_selector;
 /* struct shk_vector, as an object of counts. */
 field_writer write_counts;
+field_writer *writer_of(const struct field *field);
+/* The field whose key comes next in byte order, or NULL. Tables are in the order of their errors.
+ */
+const struct field *field_after(const struct shape *shape, const char *key);
 
 void put_texts(const char *const *texts, size_t n, struct shk_json *json, const char *key);
 /* Millionths, as a decimal in a string. */

@@ -119,11 +119,6 @@ void shk_quota_encode(const struct shk_tenant *tenant, struct shk_json *json)
 	}
 }
 
-static const void *value_at(const void *source, size_t offset)
-{
-	return (const char *)source + offset;
-}
-
 static bool is_left_out(const struct field *field, const void *source, const void *defaults,
 			size_t size)
 {
@@ -235,7 +230,7 @@ static void write_quota(const struct field *field, const void *source, const voi
 	shk_json_object_end(json);
 }
 
-static field_writer *writer_of(const struct field *field)
+field_writer *writer_of(const struct field *field)
 {
 	static const struct {
 		field_reader *read;
@@ -253,9 +248,7 @@ static field_writer *writer_of(const struct field *field)
 	return write;
 }
 
-/* The field whose key comes next in byte order, or NULL. Tables are in the order of their errors.
- */
-static const struct field *field_after(const struct shape *shape, const char *key)
+const struct field *field_after(const struct shape *shape, const char *key)
 {
 	const struct field *next = NULL;
 

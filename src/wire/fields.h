@@ -59,6 +59,7 @@ struct field {
 	bool fills_no_item;  /* for ITEMS_FILLED: an item with only this field does not matter */
 	bool refuses_null;   /* where leaving the key out allows more than any value does */
 	bool writes_default; /* documents only; else a default value is left out */
+	bool is_added;       /* policies only: a default value is left out */
 	field_writer *write; /* documents only; NULL: the one that goes with the reader */
 };
 
@@ -145,6 +146,11 @@ bool object_next(const json_t *object, void **iter, const char **ret_key, const 
 
 /* The address of a field in target. */
 void *field_at(const struct field *field, void *target);
+
+static inline const void *value_at(const void *source, size_t offset)
+{
+	return (const char *)source + offset;
+}
 
 /* NULL unless a string; borrowed from the tree. */
 const char *member_text(const json_t *object, const char *key);

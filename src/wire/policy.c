@@ -156,7 +156,9 @@ static const struct text_rule card_name = {is_card_name,
 					   "a resource name as in vendor.example/gpu or "
 					   "nvidia.com/GA102*"};
 
-/* --- shapes: sections of spec, all about one struct shk_policy ------------------------------ */
+/* --- shapes: sections of spec, all about one struct shk_policy ------------------------------
+ *
+ * A stored policy must keep its hash, so every new field needs `is_added`. */
 
 #define AT(member) .offset = offsetof(struct shk_policy, member)
 
@@ -245,8 +247,12 @@ static const struct words exports = {export_words, 2, "rank or linear"};
 static const struct choice honor_ignore = {"honor", "ignore"};
 
 static const struct field packing_fields[] = {
-    {.key = "preferences", .read = read_choice, AT(ignores_preferences), .rule = &honor_ignore},
-    {.key = "narrow", .read = read_bool, AT(narrow)},
+    {.key = "preferences",
+     .read = read_choice,
+     AT(ignores_preferences),
+     .rule = &honor_ignore,
+     .is_added = true},
+    {.key = "narrow", .read = read_bool, AT(narrow), .is_added = true},
     {.key = "objective", .read = read_word, AT(objective), .rule = &objectives},
     {.key = "quantumMilli", .read = read_int, AT(quantum_milli), .min = 1, .max = 1000},
     {.key = "export", .read = read_word, AT(export_form), .rule = &exports},
@@ -274,9 +280,13 @@ static const struct field admin_fields[] = {
 
 static const struct field reclaim_fields[] = {
     {.key = "perMinute", .read = read_int, AT(reclaim_per_minute), .max = MAX_EVICTED},
-    {.key = "ignoreVolumes", .read = read_bool, AT(reclaim_ignores_volumes)},
-    {.key = "after", .read = read_duration, AT(reclaim_after_ms), .max = LONGEST_MS},
-    {.key = "fairShare", .read = read_bool, AT(reclaim_fair_share)},
+    {.key = "ignoreVolumes", .read = read_bool, AT(reclaim_ignores_volumes), .is_added = true},
+    {.key = "after",
+     .read = read_duration,
+     AT(reclaim_after_ms),
+     .max = LONGEST_MS,
+     .is_added = true},
+    {.key = "fairShare", .read = read_bool, AT(reclaim_fair_share), .is_added = true},
 };
 
 static const struct choice enforce_off = {"enforce", "off"};
@@ -326,9 +336,13 @@ static const struct field queue_fields[] = {
      AT(queue.reserve_after_ms),
      .min = 1000,
      .max = 366 * DAY_MS},
-    {.key = "backfill", .read = read_duration, AT(queue.backfill_ms), .max = LONGEST_MS},
+    {.key = "backfill",
+     .read = read_duration,
+     AT(queue.backfill_ms),
+     .max = LONGEST_MS,
+     .is_added = true},
     {.key = "maxReserved", .read = read_fraction, AT(queue.max_reserved_micro)},
-    {.key = "inferGroups", .read = read_group_kinds, AT(queue.infer_groups)},
+    {.key = "inferGroups", .read = read_group_kinds, AT(queue.infer_groups), .is_added = true},
     {.key = "groupTimeout",
      .read = read_duration,
      AT(queue.group_timeout_ms),
@@ -410,14 +424,14 @@ static const struct field spec_fields[] = {
     {.key = "packing", .read = read_object, .rule = &packing_shape},
     {.key = "preemption", .read = read_object, .rule = &preemption_shape},
     {.key = "reclaim", .read = read_object, .rule = &reclaim_shape},
-    {.key = "queue", .read = read_object, .rule = &queue_shape},
-    {.key = "quota", .read = read_object, .rule = &quota_shape},
+    {.key = "queue", .read = read_object, .rule = &queue_shape, .is_added = true},
+    {.key = "quota", .read = read_object, .rule = &quota_shape, .is_added = true},
     {.key = "admin", .read = read_object, .rule = &admin_shape},
     {.key = "ledger", .read = read_object, .rule = &ledger_shape},
     {.key = "holds", .read = read_object, .rule = &holds_shape},
     {.key = "limits", .read = read_object, .rule = &limits_shape},
-    {.key = "idle", .read = read_object, .rule = &idle_shape},
-    {.key = "health", .read = read_object, .rule = &health_shape},
+    {.key = "idle", .read = read_object, .rule = &idle_shape, .is_added = true},
+    {.key = "health", .read = read_object, .rule = &health_shape, .is_added = true},
 };
 
 static const struct shape spec_shape = {SHAPE_FIELDS(spec_fields), .is_closed = true};
@@ -495,11 +509,7 @@ enum shk_status shk_policy_decode(struct shk_sv text, struct shk_arena *arena,
 	return status;
 }
 
-/* --- encoding: keys in byte order -----------------------------------------------------------
- *
- * A stored policy must keep its hash when a field is added. Such later fields are therefore left
- * out while they equal those of `omitted`, the default policy. With NULL, every field is written.
- */
+/* --- encoding: keys in byte order ------------------------------------------------------------ */
 
 void put_micro(int64_t micro, struct shk_json *json, const char *key)
 {
@@ -514,122 +524,31 @@ void put_micro(int64_t micro, struct shk_json *json, const char *key)
 	shk_json_string(json, key, text);
 }
 
-static void put_micros(const struct shk_named_micro *items, size_t n, struct shk_json *json,
-		       const char *key)
+static void put_micros(const struct field *field, const struct shk_policy *policy,
+		       struct shk_json *json)
 {
-	shk_json_object(json, key);
-	for (size_t i = 0; i < n; i++)
-		put_micro(items[i].micro, json, items[i].name);
+	const struct shk_named_micro *const *items = value_at(policy, field->offset);
+	const size_t *n = value_at(policy, field->count);
+
+	shk_json_object(json, field->key);
+	for (size_t i = 0; i < *n; i++)
+		put_micro((*items)[i].micro, json, (*items)[i].name);
 	shk_json_object_end(json);
 }
 
-static void put_duration(int64_t ms, struct shk_json *json, const char *key)
+static void put_xids(const bool *xids, struct shk_json *json, const char *key)
 {
-	char text[NUMBER_SIZE];
-
-	shk_json_string(json, key, shk_duration_print(ms, text, sizeof text));
-}
-
-static const char *word_of(const struct words *words, unsigned value)
-{
-	for (size_t i = 0; i < words->n; i++) {
-		if (words->items[i].value == value)
-			return words->items[i].text;
-	}
-	return "";
-}
-
-static const char *chosen(const struct choice *choice, bool is_yes)
-{
-	return is_yes ? choice->yes : choice->no;
-}
-
-static void put_isolation(const struct shk_policy *policy, struct shk_json *json)
-{
-	shk_json_object(json, "isolation");
-	shk_json_string(json, "acrossDomains", shk_level_name(policy->across_domains));
-	put_texts(policy->infrastructure_namespaces, policy->n_infrastructure_namespaces, json,
-		  "infrastructureNamespaces");
-	shk_json_string(json, "sharedDisguised", chosen(&deny_allow, policy->allow_disguised));
-	shk_json_string(json, "unmappedNamespace", chosen(&deny_allow, policy->allow_unmapped));
-	shk_json_string(json, "vgpu", chosen(&shared_card, policy->vgpu_is_card));
-	shk_json_object_end(json);
-}
-
-static void put_packing(const struct shk_policy *policy, const struct shk_policy *omitted,
-			struct shk_json *json)
-{
-	shk_json_object(json, "packing");
-	shk_json_string(json, "export", word_of(&exports, policy->export_form));
-	if (!omitted || policy->narrow != omitted->narrow)
-		shk_json_bool(json, "narrow", policy->narrow);
-	shk_json_string(json, "objective", word_of(&objectives, policy->objective));
-	if (!omitted || policy->ignores_preferences != omitted->ignores_preferences)
-		shk_json_string(json, "preferences",
-				chosen(&honor_ignore, policy->ignores_preferences));
-	shk_json_int(json, "quantumMilli", policy->quantum_milli);
-	put_micros(policy->reserve, policy->n_reserve, json, "reserve");
-	shk_json_object_end(json);
-}
-
-static void put_sharing(const struct shk_policy *policy, struct shk_json *json)
-{
-	shk_json_object(json, "sharing");
-	shk_json_object(json, "maxSharesPerContainer");
-	shk_json_int(json, "mps", policy->max_shares_mps);
-	shk_json_int(json, "timeSlicing", policy->max_shares_time_slicing);
-	shk_json_object_end(json);
-	shk_json_int(json, "spareSoftPools", policy->spare_soft_pools);
-	shk_json_object_end(json);
-}
-
-static void put_units(const struct shk_policy *policy, struct shk_json *json)
-{
-	shk_json_object(json, "units");
-	shk_json_string(json, "migCharge", word_of(&charges, policy->mig_charge));
-	put_micros(policy->model_factors, policy->n_model_factors, json, "modelFactors");
-	put_micros(policy->prices, policy->n_prices, json, "pricesPerHour");
-	shk_json_object_end(json);
-}
-
-static void put_health(const struct shk_health_policy *health,
-		       const struct shk_health_policy *defaults, struct shk_json *json)
-{
-	if (defaults && health->action == defaults->action &&
-	    health->hot_for_ms == defaults->hot_for_ms &&
-	    health->max_celsius == defaults->max_celsius &&
-	    health->max_cordoned_micro == defaults->max_cordoned_micro &&
-	    memcmp(health->xids, defaults->xids, sizeof health->xids) == 0)
-		return;
-	shk_json_object(json, "health");
-	shk_json_string(json, "action", word_of(&actions, health->action));
-	put_duration(health->hot_for_ms, json, "hotFor");
-	shk_json_int(json, "maxCelsius", health->max_celsius);
-	put_micro(health->max_cordoned_micro, json, "maxCordoned");
-	shk_json_array(json, "xids");
+	shk_json_array(json, key);
 	for (int xid = 1; xid <= SHK_XID_MAX; xid++) {
-		if (health->xids[xid])
+		if (xids[xid])
 			shk_json_int(json, NULL, xid);
 	}
 	shk_json_array_end(json);
-	shk_json_object_end(json);
 }
 
-static void put_idle(const struct shk_idle_policy *idle, const struct shk_idle_policy *defaults,
-		     struct shk_json *json)
+static void put_group_kinds(unsigned kinds, struct shk_json *json, const char *key)
 {
-	if (defaults && idle->after_ms == defaults->after_ms &&
-	    idle->below_micro == defaults->below_micro)
-		return;
-	shk_json_object(json, "idle");
-	put_duration(idle->after_ms, json, "after");
-	put_micro(idle->below_micro, json, "below");
-	shk_json_object_end(json);
-}
-
-static void put_group_kinds(unsigned kinds, struct shk_json *json)
-{
-	shk_json_array(json, "inferGroups");
+	shk_json_array(json, key);
 	for (size_t bit = 0; bit < N_GROUP_KINDS; bit++) {
 		if (kinds & (1U << bit))
 			shk_json_string(json, NULL, group_kinds[bit]);
@@ -637,88 +556,65 @@ static void put_group_kinds(unsigned kinds, struct shk_json *json)
 	shk_json_array_end(json);
 }
 
-static void put_queue(const struct shk_queue_policy *queue, const struct shk_queue_policy *defaults,
-		      struct shk_json *json)
+static void put_value(struct field field, const struct shk_policy *policy, struct shk_json *json)
 {
-	if (defaults && queue->is_off == defaults->is_off &&
-	    queue->infer_groups == defaults->infer_groups &&
-	    queue->half_life_ms == defaults->half_life_ms &&
-	    queue->reserve_after_ms == defaults->reserve_after_ms &&
-	    queue->backfill_ms == defaults->backfill_ms &&
-	    queue->max_reserved_micro == defaults->max_reserved_micro &&
-	    queue->group_timeout_ms == defaults->group_timeout_ms)
-		return;
-	shk_json_object(json, "queue");
-	if (!defaults || queue->backfill_ms != defaults->backfill_ms)
-		put_duration(queue->backfill_ms, json, "backfill");
-	put_duration(queue->group_timeout_ms, json, "groupTimeout");
-	put_duration(queue->half_life_ms, json, "halfLife");
-	if (!defaults || queue->infer_groups != defaults->infer_groups)
-		put_group_kinds(queue->infer_groups, json);
-	put_micro(queue->max_reserved_micro, json, "maxReserved");
-	shk_json_string(json, "mode", chosen(&enforce_off, queue->is_off));
-	put_duration(queue->reserve_after_ms, json, "reserveAfter");
-	shk_json_object_end(json);
+	const void *value = value_at(policy, field.offset);
+	const struct choice *choice = field.rule;
+
+	field.writes_default = true;
+	field.read = field.read == read_action ? read_word : field.read;
+	if (field.read == read_choice || field.read == read_queue_mode)
+		shk_json_string(json, field.key, *(const bool *)value ? choice->yes : choice->no);
+	else if (field.read == read_sorted_texts)
+		put_texts(*(const char *const *const *)value,
+			  *(const size_t *)value_at(policy, field.count), json, field.key);
+	else if (field.read == read_micros)
+		put_micros(&field, policy, json);
+	else if (field.read == read_fraction)
+		put_micro(*(const int64_t *)value, json, field.key);
+	else if (field.read == read_xids)
+		put_xids(value, json, field.key);
+	else if (field.read == read_group_kinds)
+		put_group_kinds(*(const unsigned *)value, json, field.key);
+	else
+		writer_of (&field)(&field, policy, policy, json);
 }
 
-static void put_reclaim(const struct shk_policy *policy, const struct shk_policy *omitted,
-			struct shk_json *json)
-{
-	shk_json_object(json, "reclaim");
-	if (!omitted || policy->reclaim_after_ms != omitted->reclaim_after_ms)
-		put_duration(policy->reclaim_after_ms, json, "after");
-	if (!omitted || policy->reclaim_fair_share != omitted->reclaim_fair_share)
-		shk_json_bool(json, "fairShare", policy->reclaim_fair_share);
-	if (!omitted || policy->reclaim_ignores_volumes != omitted->reclaim_ignores_volumes)
-		shk_json_bool(json, "ignoreVolumes", policy->reclaim_ignores_volumes);
-	shk_json_int(json, "perMinute", policy->reclaim_per_minute);
-	shk_json_object_end(json);
-}
+static void put_field(const struct field *field, const struct shk_policy *policy,
+		      const struct shk_policy *omitted, struct shk_json *json);
 
-static void put_spec(const struct shk_policy *policy, const struct shk_policy *omitted,
-		     struct shk_json *json)
+static bool is_same_in(const struct field *field, const struct shk_policy *a,
+		       const struct shk_policy *b)
 {
-	shk_json_object(json, "spec");
-	shk_json_object(json, "admin");
-	shk_json_bool(json, "reasonForRaises", policy->reason_for_raises);
-	shk_json_object_end(json);
-	shk_json_object(json, "dra");
-	put_texts(policy->gpu_classes, policy->n_gpu_classes, json, "classes");
-	put_texts(policy->device_drivers, policy->n_device_drivers, json, "drivers");
-	shk_json_object_end(json);
-	put_health(&policy->health, omitted ? &omitted->health : NULL, json);
-	shk_json_object(json, "holds");
-	put_duration(policy->hold_ttl_ms, json, "ttl");
-	put_duration(policy->hold_ttl_volumes_ms, json, "ttlWithVolumes");
-	shk_json_object_end(json);
-	put_idle(&policy->idle, omitted ? &omitted->idle : NULL, json);
-	put_isolation(policy, json);
-	shk_json_object(json, "ledger");
-	put_duration(policy->ledger_keep_ms, json, "keep");
-	shk_json_object_end(json);
-	shk_json_object(json, "limits");
-	put_duration(policy->bind_timeout_ms, json, "bindTimeout");
-	put_duration(policy->max_grace_ms, json, "maxGrace");
-	put_duration(policy->staleness_ms, json, "staleness");
-	shk_json_object_end(json);
-	put_packing(policy, omitted, json);
-	shk_json_object(json, "preemption");
-	shk_json_bool(json, "acrossDomains", policy->preempt_across_domains);
-	shk_json_bool(json, "askedForOurRefusals", policy->preempt_for_our_refusals);
-	shk_json_object_end(json);
-	put_queue(&policy->queue, omitted ? &omitted->queue : NULL, json);
-	if (!omitted || policy->protects_same_unit != omitted->protects_same_unit) {
-		shk_json_object(json, "quota");
-		shk_json_string(json, "protect",
-				chosen(&all_same_unit, policy->protects_same_unit));
-		shk_json_object_end(json);
+	struct shk_buf texts[2] = {0};
+	struct shk_json json;
+	bool is_same;
+
+	for (size_t i = 0; i < 2; i++) {
+		shk_json_begin(&json, &texts[i]);
+		shk_json_object(&json, NULL);
+		put_field(field, i == 0 ? a : b, NULL, &json);
 	}
-	put_reclaim(policy, omitted, json);
-	shk_json_object(json, "resources");
-	put_texts(policy->cards, policy->n_cards, json, "cards");
-	shk_json_object_end(json);
-	put_sharing(policy, json);
-	put_units(policy, json);
+	is_same = strcmp(texts[0].data, texts[1].data) == 0;
+	shk_buf_fini(&texts[0]);
+	shk_buf_fini(&texts[1]);
+	return is_same;
+}
+
+/* A field that `is_added` is left out while it is as in `omitted`. With NULL, none is left out. */
+static void put_field(const struct field *field, const struct shk_policy *policy,
+		      const struct shk_policy *omitted, struct shk_json *json)
+{
+	if (omitted && field->is_added && is_same_in(field, policy, omitted))
+		return;
+	if (field->read != read_object) {
+		put_value(*field, policy, json);
+		return;
+	}
+	shk_json_object(json, field->key);
+	for (const struct field *next = field_after(field->rule, ""); next;
+	     next = field_after(field->rule, next->key))
+		put_field(next, policy, omitted, json);
 	shk_json_object_end(json);
 }
 
@@ -728,10 +624,8 @@ static void put_policy(const struct shk_policy *policy, const struct shk_policy 
 	shk_json_object(json, NULL);
 	shk_json_string(json, "apiVersion", DOCUMENT_API_VERSION);
 	shk_json_string(json, "kind", "Policy");
-	shk_json_object(json, "metadata");
-	shk_json_string(json, "name", policy->name);
-	shk_json_object_end(json);
-	put_spec(policy, omitted, json);
+	SHK_JSON_TEMPLATE(json, "metadata", "{'name':?}", policy->name);
+	put_field(shape_find(&policy_shape, shk_sv("spec")), policy, omitted, json);
 	shk_json_object_end(json);
 }
 
