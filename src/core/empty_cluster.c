@@ -2,31 +2,23 @@
 
 #include <string.h>
 
-#include "shikiri/base/sort.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/gang.h"
 #include "shikiri/core/peers.h"
-#include "shikiri/core/pod_class.h"
-#include "shikiri/core/pod_group.h"
 
 #define TRY_WORK 8 /* in node checks */
-
-struct member {
-	struct shk_claim claim;
-	const char *class_key;
-};
 
 struct search {
 	struct shk_empty_cluster *cluster;
 	struct shk_gang gang;
-	struct member *members;
+	struct shk_gang_member *members;
 	size_t n_members;
 	size_t n_changes; /* of the draft, before the first member */
 	struct shk_arena peers_arena;
 	struct shk_peers *peers;
-	const char *peers_key; /* the class that peers was made for */
-	size_t n_passed;       /* nodes, so that each member starts where the last one fit */
+	const struct shk_gang_member *counted; /* for whose class peers was made */
+	size_t n_passed; /* nodes, so that each member starts where the last one fit */
 	size_t n_checks;
 };
 
@@ -84,16 +76,16 @@ static const struct shk_pod *without_affinity_to_others(const struct shk_gang *g
 	return copy;
 }
 
-static void count_peers(struct search *search, const struct member *member)
+static void count_peers(struct search *search, const struct shk_gang_member *member)
 {
 	struct shk_draft *draft = &search->cluster->draft;
 	const struct shk_pod *pod;
 
-	if (shk_str_equals(search->peers_key, member->class_key))
+	if (search->counted && search->counted->class_number == member->class_number)
 		return;
 	shk_arena_reset(&search->peers_arena);
-	search->peers_key = member->class_key;
-	pod = without_affinity_to_others(&search->gang, member->claim.pod, &search->peers_arena);
+	search->counted = member;
+	pod = without_affinity_to_others(&search->gang, member->claim->pod, &search->peers_arena);
 	search->cluster->work += shk_peers_cost(draft->pods, pod);
 	search->peers = shk_pod_has_peers(&draft->view, pod)
 			    ? shk_peers_new(draft->pods, pod, &search->peers_arena)
@@ -111,7 +103,7 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 		uint32_t node = nodes->items[nodes->first + search->n_passed % n];
 
 		if (search->n_checks >= 2 * (search->n_members + view->n_nodes) ||
-		    place_on(search, &search->members[index].claim, view->nodes[node]))
+		    place_on(search, search->members[index].claim, view->nodes[node]))
 			return true;
 	}
 	return false;
@@ -125,40 +117,20 @@ static void undo_members(void *context)
 	search->n_passed = search->n_checks = 0;
 }
 
-static int by_size(const void *a, const void *b)
-{
-	const struct member *x = a;
-	const struct member *y = b;
-	int order = shk_compare(shk_gang_member_size(&y->claim), shk_gang_member_size(&x->claim));
-
-	if (order == 0)
-		order = strcmp(x->class_key, y->class_key);
-	return order != 0 ? order : strcmp(x->claim.pod->name, y->claim.pod->name);
-}
-
 static void form_sets(struct search *search, const struct shk_pod_list *pods)
 {
 	const struct shk_empty_cluster *cluster = search->cluster;
 	struct shk_arena *arena = cluster->draft.arena;
-	struct member *members = SHK_NEW_ARRAY(arena, pods->n, struct member);
-	struct shk_pod_set *sets = SHK_NEW_ARRAY(arena, pods->n, struct shk_pod_set);
+	struct shk_claim *claims = SHK_NEW_ARRAY(arena, pods->n, struct shk_claim);
 
-	for (size_t i = 0; i < pods->n; i++) {
-		shk_claim_build(cluster->view, pods->items[i], arena, &members[i].claim);
-		members[i].class_key = shk_pod_class_key(&members[i].claim, false, arena);
-	}
-	shk_sort(members, pods->n, pods->n, sizeof *members, by_size);
-	for (size_t i = 0; i < pods->n; i++) {
-		if (i == 0 || strcmp(members[i - 1].class_key, members[i].class_key) != 0)
-			sets[search->gang.n_sets++] = (struct shk_pod_set){
-			    .claim = &members[i].claim,
-			    .first = i,
-			    .nodes = {cluster->nodes, cluster->view->n_nodes, 0}};
-		sets[search->gang.n_sets - 1].n++;
-	}
-	search->members = members;
+	search->members = SHK_NEW_ARRAY(arena, pods->n, struct shk_gang_member);
 	search->n_members = pods->n;
-	search->gang.sets = sets;
+	for (size_t i = 0; i < pods->n; i++) {
+		shk_claim_build(cluster->view, pods->items[i], arena, &claims[i]);
+		search->members[i] = (struct shk_gang_member){.claim = &claims[i], .index = i};
+	}
+	shk_gang_form(&search->gang, search->members, pods->n,
+		      (struct shk_node_list){cluster->nodes, cluster->view->n_nodes, 0}, arena);
 }
 
 static void add_running(struct shk_empty_cluster *cluster, const struct shk_pod *pod)

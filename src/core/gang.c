@@ -2,7 +2,10 @@
 
 #include <string.h>
 
+#include "shikiri/base/sort.h"
 #include "shikiri/core/peers.h"
+#include "shikiri/core/pod_class.h"
+#include "shikiri/core/pod_group.h"
 
 #define MOST_ORDERS 4 /* of the pod sets, in one domain */
 #define HASH_FACTOR 0x9e3779b97f4a7c15ULL
@@ -17,6 +20,38 @@ struct search {
 	size_t *first_order;
 	size_t *order; /* of the sets */
 };
+
+/* --- pod sets --------------------------------------------------------------------------------- */
+
+static int by_size(const void *a, const void *b)
+{
+	const struct shk_gang_member *x = a;
+	const struct shk_gang_member *y = b;
+	int order = shk_compare(shk_gang_member_size(y->claim), shk_gang_member_size(x->claim));
+
+	if (order == 0)
+		order = shk_compare(x->class_number, y->class_number);
+	return order != 0 ? order : shk_compare((int64_t)x->index, (int64_t)y->index);
+}
+
+void shk_gang_form(struct shk_gang *gang, struct shk_gang_member *members, size_t n,
+		   struct shk_node_list nodes, struct shk_arena *arena)
+{
+	struct shk_pod_set *sets = SHK_NEW_ARRAY(arena, n, struct shk_pod_set);
+	struct shk_map classes;
+
+	shk_map_init(&classes, arena, 0);
+	for (size_t i = 0; i < n; i++)
+		members[i].class_number =
+		    shk_map_number(&classes, shk_pod_class_key(members[i].claim, false, arena));
+	shk_sort(members, n, n, sizeof *members, by_size);
+	for (size_t i = 0; i < n; i++) {
+		if (i == 0 || members[i - 1].class_number != members[i].class_number)
+			sets[gang->n_sets++] = (struct shk_pod_set){members[i].claim, i, 0, nodes};
+		sets[gang->n_sets - 1].n++;
+	}
+	gang->sets = sets;
+}
 
 /* --- topology domains ------------------------------------------------------------------------- */
 

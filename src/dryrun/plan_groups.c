@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "shikiri/base/sort.h"
 #include "shikiri/core/gang.h"
 #include "shikiri/core/pod_group.h"
 
@@ -13,8 +12,6 @@ struct member {
 	const struct shk_pod *pod;
 	struct shk_plan_pod *row; /* for a Pending pod of the cluster, one that is not reported */
 	const struct shk_pod_origin *origin; /* NULL for such a pod */
-	const struct shk_claim *claim;
-	int64_t number; /* in the group, before it is sorted */
 };
 
 struct plan_group {
@@ -164,7 +161,8 @@ struct trial {
 	struct planner *planner;
 	struct plan_group *group;
 	struct shk_gang gang;
-	size_t n_changes; /* of the draft, before the group */
+	struct shk_gang_member *order; /* of the group's members */
+	size_t n_changes;              /* of the draft, before the group */
 	size_t n_placed;
 	size_t most_placed;          /* before a member did not fit, */
 	struct shk_plan_pod refused; /* and that member */
@@ -186,7 +184,7 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 {
 	struct trial *trial = context;
 	struct planner *planner = trial->planner;
-	const struct member *member = &trial->group->members[index];
+	const struct member *member = &trial->group->members[trial->order[index].index];
 	size_t n = planner->draft.view.n_nodes;
 	bool *is_outside =
 	    nodes->n - nodes->first < n ? SHK_NEW_ARRAY(planner->arena, n, bool) : NULL;
@@ -213,41 +211,23 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 	return false;
 }
 
-static int by_size(const void *a, const void *b)
-{
-	const struct member *x = a;
-	const struct member *y = b;
-	int order = shk_compare(shk_gang_member_size(y->claim), shk_gang_member_size(x->claim));
-
-	return order != 0 ? order : shk_compare(x->number, y->number);
-}
-
-/* Each pod set may try every node. */
 static void form_sets(struct trial *trial)
 {
 	struct planner *planner = trial->planner;
-	struct member *members = trial->group->members;
 	size_t n = trial->group->n;
-	struct shk_pod_set *sets = SHK_NEW_ARRAY(planner->arena, n, struct shk_pod_set);
 	const struct shk_pod **pods = SHK_NEW_ARRAY(planner->arena, n, const struct shk_pod *);
 	struct shk_node_list all = {
 	    .items = SHK_NEW_ARRAY(planner->arena, planner->draft.view.n_nodes, uint32_t)};
 
 	for (; all.n < planner->draft.view.n_nodes; all.n++)
 		all.items[all.n] = (uint32_t)all.n;
+	trial->order = SHK_NEW_ARRAY(planner->arena, n, struct shk_gang_member);
 	for (size_t i = 0; i < n; i++) {
-		members[i].claim = shk_planner_admit(planner, members[i].pod);
-		members[i].number = (int64_t)i;
+		trial->order[i].claim = shk_planner_admit(planner, trial->group->members[i].pod);
+		trial->order[i].index = i;
+		pods[i] = trial->order[i].claim->pod;
 	}
-	shk_sort(members, n, n, sizeof *members, by_size);
-	for (size_t i = 0; i < n; i++) {
-		if (i == 0 || !shk_pods_are_replicas(members[i - 1].pod, members[i].pod))
-			sets[trial->gang.n_sets++] = (struct shk_pod_set){
-			    .claim = members[i].claim, .first = i, .nodes = all};
-		sets[trial->gang.n_sets - 1].n++;
-		pods[i] = members[i].claim->pod;
-	}
-	trial->gang.sets = sets;
+	shk_gang_form(&trial->gang, trial->order, n, all, planner->arena);
 	trial->gang.follower =
 	    shk_gang_follower(trial->gang.view, &(struct shk_pod_list){pods, n, n});
 }

@@ -48,6 +48,17 @@ enum shk_gang_result {
 	SHK_GANG_PLACED,
 };
 
+struct shk_gang_member {
+	const struct shk_claim *claim;
+	size_t index;          /* the caller's own */
+	uint32_t class_number; /* equal within a pod set */
+};
+
+/* Sorts the members as the queue does, the largest first, and gives the gang their pod sets. Each
+ * set may try all of the nodes. */
+void shk_gang_form(struct shk_gang *gang, struct shk_gang_member *members, size_t n,
+		   struct shk_node_list nodes, struct shk_arena *arena);
+
 /* A member with required affinity to another, or NULL. Its terms divide the nodes into domains. */
 const struct shk_pod *shk_gang_follower(const struct shk_view *view,
 					const struct shk_pod_list *members);
