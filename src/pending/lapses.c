@@ -38,8 +38,8 @@ bool shk_entry_backs_off(const struct planning *p, const struct entry *entry)
  * Filter passes no group without a turn, so the attempts could miss every turn. */
 bool shk_entry_is_awaited(const struct planning *p, const struct entry *entry)
 {
-	return shk_entry_backs_off(p, entry) && entry->history.was_absent && entry->pub.group &&
-	       entry->pub.group->size == 0;
+	return shk_entry_backs_off(p, entry) && entry->history.was_absent &&
+	       is_native_gang(&entry->pub);
 }
 
 bool shk_tenant_backs_off(const struct planning *p, const struct tenant *tenant)

@@ -232,6 +232,11 @@ static inline struct pod_class *class_of(const struct planning *p, const struct 
 	return p->classes[member - p->state->members];
 }
 
+static inline bool is_native_gang(const struct shk_entry *entry)
+{
+	return entry->group && entry->group->size == 0;
+}
+
 /* The same pod in the previous plan, or NULL. */
 static inline const struct shk_member *shk_member_previous(const struct planning *p,
 							   const struct shk_member *member)

@@ -22,11 +22,6 @@ static bool has_unlike_members(const struct planning *p, const struct shk_entry 
 	return class_of(p, entry->members) != class_of(p, &entry->members[entry->n_members - 1]);
 }
 
-static bool is_native_gang(const struct shk_entry *entry)
-{
-	return entry->group && entry->group->size == 0;
-}
-
 /* kube-scheduler marks a whole native gang as unschedulable, also the members it has not tried. */
 static bool was_rejected(const struct shk_member *member)
 {
