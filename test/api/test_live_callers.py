@@ -180,8 +180,15 @@ spec: {{namespaces: [{", ".join(large)}]}}
     daemon = world.start(args=KUBE, documents=documents)
     problem(ask(daemon, "nobody", "/tenants/large"), 404, "NotFound")
     assert len(people.asked) == 32
-    statuses = [ask(daemon, "nobody", "/tenants/large").status for _ in range(20)]
-    assert set(statuses) == {404, 429}
+    problem(ask(daemon, "nobody", "/tenants/large"), 404, "NotFound")
+    # Requests in sequence stay below the limit if the API server is slow. Beyond 48 connections from one address,
+    # or 192 in all, the listener closes the idle ones.
+    with contextlib.ExitStack() as stack:
+        burst = [stack.enter_context(daemon.admin.raw(timeout=120, source=f"127.0.0.{2 + i % 4}")) for i in range(180)]
+        for raw in burst:
+            raw.send(f"GET {API}/tenants/large HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer t-nobody\r\n\r\n")
+        statuses = {raw.read_response().status for raw in burst}
+    assert statuses - {404} == {429}
     assert ask(daemon, "eve", "/tenants/large").status == 200
 
 

@@ -31,8 +31,8 @@ class Response:
 class Raw:
     """One connection, byte by byte."""
 
-    def __init__(self, address, timeout=10, context=None):
-        self.sock = socket.create_connection(address, timeout=timeout)
+    def __init__(self, address, timeout=10, context=None, source=None):
+        self.sock = socket.create_connection(address, timeout=timeout, source_address=source and (source, 0))
         self.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if context:
             self.sock = context.wrap_socket(self.sock, server_hostname=address[0])
@@ -126,8 +126,8 @@ class Listener:
         self.host = parts.netloc
         self.connection = None
 
-    def raw(self, timeout=10):
-        return Raw(self.address, timeout, self.context)
+    def raw(self, timeout=10, source=None):
+        return Raw(self.address, timeout, self.context, source)
 
     def close(self):
         if self.connection:
