@@ -132,6 +132,7 @@ struct shk_plan_state {
 	struct shk_reclaim_plan *reclaims;
 	int64_t retried_ms; /* when a pod's message last changed beside a turn's nomination */
 	bool has_turn_nomination;
+	bool starts_group; /* one has a firm turn that is too young to lapse */
 	bool has_scheduler;
 	bool has_offers;
 };

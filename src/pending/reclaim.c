@@ -381,10 +381,18 @@ static double find_fair_share(const struct planning *p, const struct entry *entr
 	return shk_present_share(&p->forecast->draft.view, entry->pub.tenant, parts);
 }
 
+/* A nomination counts against free GPUs and quota before its victims have gone. That could take
+ * them from the last members of a group that is being bound. */
+static bool awaits_group(const struct planning *p)
+{
+	return p->state->starts_group ||
+	       (p->input->previous && p->input->previous->state->starts_group);
+}
+
 bool shk_reclaim_for(struct planning *p, struct entry *entry)
 {
 	struct pod_class *class_ = class_of(p, entry->members);
-	int64_t *n_looks = p->input->reclaim ? find_budget(p, entry) : NULL;
+	int64_t *n_looks = p->input->reclaim && !awaits_group(p) ? find_budget(p, entry) : NULL;
 	struct search search = {
 	    .p = p, .entry = entry, .input = p->input->reclaim, .first_plan = p->plan->n_reclaims};
 	bool is_found = n_looks && !class_->has_no_victims;

@@ -147,6 +147,10 @@ static void give_turn(struct planning *p, struct entry *entry, enum turn_force f
 		shk_kept_quota_claim(p, entry, NULL);
 	/* A borrower that reserved now could be ahead in the next plan, and take this turn. */
 	p->has_reserving |= entry->history.had_reservation && !entry->is_partial;
+	p->state->starts_group |= entry->pub.group && force == FORCE_ON_ALL &&
+				  p->state->has_scheduler &&
+				  (entry->history.turn_ms == 0 ||
+				   p->input->now_ms - entry->history.turn_ms < SHK_TURN_MS);
 	entry->force = force;
 	entry->is_settled = true;
 	entry->tenant->share =
