@@ -42,6 +42,7 @@ static int64_t nudged_ms; /* of every pod */
 static size_t long_backlog;
 static const char *scheduler;
 static const char *queued; /* the pod that filter has rejected as Queued */
+static const struct shk_reclaim_input *reclaim;
 static struct shk_arena texts;
 static struct shk_node_set (*list_offered)(void *, const char *, struct shk_arena *);
 
@@ -56,6 +57,7 @@ static inline int set_up(void **state)
 	nudged_ms = 0;
 	long_backlog = 0;
 	list_offered = NULL;
+	reclaim = NULL;
 	fixture_apply(&live->f, LENDER, false, false);
 	return status;
 }
@@ -117,6 +119,7 @@ static inline void replan(int64_t after_ms)
 						.schedulers = &scheduler,
 						.n_schedulers = scheduler != NULL,
 						.long_backlog = long_backlog,
+						.reclaim = reclaim,
 						.attempts = attempts,
 						.offered = list_offered};
 
@@ -137,7 +140,8 @@ static inline const struct shk_entry *entry(const char *name)
 static inline const char *filter(const char *name, const char *node)
 {
 	const struct shk_edition *edition = live->f.boot.state->current;
-	const struct shk_moment moment = {.now_s = live->f.env.now_s};
+	const struct shk_moment moment = {
+	    .now_s = live->f.env.now_s, .holds = edition->claims, .n_holds = edition->n_claims};
 	const struct shk_candidate candidate = {node, shk_view_node(&edition->view, node)};
 	struct shk_claim claim;
 	struct shk_question question = {.claim = &claim, .candidates = &candidate, .n = 1};

@@ -1,5 +1,5 @@
 foreach name : ['backfill', 'gate', 'inferred_groups', 'limiter', 'plan', 'refusals',
-                'turn_nominations']
+                'started_groups', 'turn_nominations']
   test('unit/pending/' + name,
     executable('test_pending' + '_' + name, 'test_' + name + '.c',
       include_directories: test_inc, link_with: state_fixture, dependencies: [app, dep_cmocka]),

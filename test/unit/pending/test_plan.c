@@ -539,6 +539,20 @@ static void preemption_leaves_a_reservation_that_is_ahead_alone(void **state)
 }
 
 /* a0 waits for a-old to end. There are GPUs for both a0 and a1, but CPU for only one. */
+static void a_pod_that_the_plan_lacks_stays_off_a_groups_node(void **state)
+{
+	(void)state;
+	run("a-1", 1, "n1");
+	put("a1", 1, "", "Pending", GROUP("2"));
+	put("a2", 1, "", "Pending", GROUP("2"));
+	replan(0);
+	pend("v1", 1);
+	assert_string_equal(filter("v1", "n1"), "Queued");
+	assert_string_equal(filter("v1", "n2"), "");
+	replan(0);
+	assert_string_equal(filter("v1", "n1"), "");
+}
+
 static void a_nominated_pod_keeps_its_cpu(void **state)
 {
 	(void)state;
@@ -735,6 +749,7 @@ int main(void)
 	    TEST(a_search_of_many_domains_looks_at_each_node_once),
 	    TEST(a_domain_takes_the_same_memory_for_any_number_of_terms),
 	    TEST(a_hostname_topology_costs_linear_work),
+	    TEST(a_pod_that_the_plan_lacks_stays_off_a_groups_node),
 	    TEST(a_nominated_pod_keeps_its_cpu),
 	    TEST(a_pod_without_gpus_can_be_awaited),
 	    TEST(a_spare_replica_reserves_no_node_in_the_zone_of_the_first),

@@ -167,6 +167,42 @@ static void a_sound_pod_passes_its_tenants_refused_pods(void **state)
 	assert_false(entry("a4")->has_lapsed);
 }
 
+static void a_refused_pod_keeps_no_quota(void **state)
+{
+	(void)state;
+	run("a-1", 2, "n2");
+	pend("v1", 4);
+	offer("v1", "");
+	replan(0);
+	let_turn_lapse();
+	pend("v2", 1);
+	replan(1);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n2");
+	assert_string_equal(filter("v2", "n1"), "");
+	assert_true(entry("v2")->is_entitled);
+}
+
+static void a_drained_node_gets_three_turns_and_no_other_is_drained(void **state)
+{
+	(void)state;
+	run("a-1", 2, "n1");
+	run("a-2", 3, "n2");
+	pend("v1", 4);
+	replan(0);
+	put("a-1", 2, "n1", "Succeeded", "");
+	replan(1);
+	for (int i = 0; i < 3; i++) {
+		assert_string_equal(turn("v1"), "n1");
+		let_turn_lapse();
+	}
+	assert_int_equal(entry("v1")->state, SHK_ENTRY_BACKOFF);
+	run("a-3", 1, "n1");
+	replan(5 * HOUR_MS);
+	assert_int_equal(entry("v1")->reservation.n, 0);
+	replan(HOUR_MS);
+	assert_int_equal(entry("v1")->reservation.n, 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -177,6 +213,8 @@ int main(void)
 	    TEST(a_group_with_too_few_offered_nodes_frees_them),
 	    TEST(members_that_are_alike_trade_places),
 	    TEST(a_sound_pod_passes_its_tenants_refused_pods),
+	    TEST(a_refused_pod_keeps_no_quota),
+	    TEST(a_drained_node_gets_three_turns_and_no_other_is_drained),
 	};
 
 	return cmocka_run_group_tests_name("pending refusals", tests, NULL, NULL);
