@@ -577,7 +577,7 @@ static void put_value(struct field field, const struct shk_policy *policy, struc
 	else if (field.read == read_group_kinds)
 		put_group_kinds(*(const unsigned *)value, json, field.key);
 	else
-		writer_of (&field)(&field, policy, policy, json);
+		(*writer_of(&field))(&field, policy, policy, json);
 }
 
 static void put_field(const struct field *field, const struct shk_policy *policy,
