@@ -7,6 +7,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#if SHK_ARENA_REDZONE > 0
+#include <sanitizer/asan_interface.h>
+#else
+#define ASAN_POISON_MEMORY_REGION(data, size)   ((void)0)
+#define ASAN_UNPOISON_MEMORY_REGION(data, size) ((void)0)
+#endif
+
 #define DEFAULT_FIRST_SIZE ((size_t)4096)
 #define LARGEST_STEP       ((size_t)1 << 20)
 #define ALIGNMENT          (alignof(max_align_t))
@@ -43,6 +50,7 @@ static struct shk_arena_block *block_new(size_t size, size_t next_size)
 
 	if (!block)
 		abort();
+	ASAN_POISON_MEMORY_REGION(block->data, size);
 	block->size = size;
 	block->next_size = next_size;
 	return block;
@@ -126,7 +134,9 @@ void shk_arena_reset(struct shk_arena *arena)
 
 	*largest = kept->next;
 	free_chain(arena->head);
+	ASAN_UNPOISON_MEMORY_REGION(kept->data, kept->used);
 	memset(kept->data, 0, kept->used);
+	ASAN_POISON_MEMORY_REGION(kept->data, kept->used);
 	kept->used = 0;
 	kept->next = NULL;
 	arena->head = kept;
@@ -157,11 +167,15 @@ void *shk_arena_alloc(struct shk_arena *arena, size_t size)
 {
 	struct shk_arena_block *block = arena->head;
 	size_t rounded = rounded_up(size);
+	size_t taken = rounded + SHK_ARENA_REDZONE;
+	void *data;
 
-	if (!block || block->size - block->used < rounded)
-		block = add_block(arena, rounded);
+	if (!block || block->size - block->used < taken)
+		block = add_block(arena, taken);
 	arena->used += rounded;
-	return block_take(block, rounded);
+	data = block_take(block, taken);
+	ASAN_UNPOISON_MEMORY_REGION(data, size);
+	return data;
 }
 
 void *shk_arena_array(struct shk_arena *arena, size_t n, size_t size)

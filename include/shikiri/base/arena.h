@@ -11,6 +11,16 @@
 
 #include "shikiri/base/error.h"
 
+/* Under AddressSanitizer, this many poisoned bytes follow each allocation. Memory that was not
+ * handed out, or was reset, is poisoned too. */
+#if defined(__SANITIZE_ADDRESS__)
+#define SHK_ARENA_REDZONE 16
+#elif defined(__has_feature)
+#define SHK_ARENA_REDZONE (__has_feature(address_sanitizer) ? 16 : 0)
+#else
+#define SHK_ARENA_REDZONE 0
+#endif
+
 struct shk_arena_block; /* private */
 
 struct shk_arena {

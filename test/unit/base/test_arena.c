@@ -63,7 +63,7 @@ static void small_requests_share_a_block(void **state)
 	struct shk_arena arena;
 
 	(void)state;
-	shk_arena_init(&arena, 64);
+	shk_arena_init(&arena, 64 + 2 * SHK_ARENA_REDZONE);
 	take_and_dirty(&arena, 16);
 
 	struct shk_arena_block *first = arena.head;
@@ -75,7 +75,7 @@ static void small_requests_share_a_block(void **state)
 
 	struct shk_arena_block *second = arena.head;
 
-	take_and_dirty(&arena, 112); /* 128 in all: the second block has doubled */
+	take_and_dirty(&arena, 112 + 2 * SHK_ARENA_REDZONE); /* the second block has doubled */
 	assert_ptr_equal(arena.head, second);
 	take_and_dirty(&arena, 100000);
 	assert_ptr_equal(arena.head, second);
@@ -90,13 +90,13 @@ static void blocks_stop_growing_at_a_mebibyte(void **state)
 	(void)state;
 	shk_arena_init(&arena, mebibyte * 2 / 3);
 	take_and_dirty(&arena, mebibyte / 2);
-	take_and_dirty(&arena, mebibyte);
+	take_and_dirty(&arena, mebibyte - SHK_ARENA_REDZONE);
 
 	struct shk_arena_block *full = arena.head;
 
 	take_and_dirty(&arena, 1);
 	assert_ptr_not_equal(arena.head, full);
-	take_and_dirty(&arena, mebibyte - 16);
+	take_and_dirty(&arena, mebibyte - 16 - 2 * (size_t)SHK_ARENA_REDZONE);
 
 	struct shk_arena_block *full_again = arena.head;
 
@@ -290,6 +290,45 @@ static void impossible_sizes_abort(void **state)
 	assert_true(dies(overflow_a_string));
 }
 
+/* Writes one byte at `offset` of an allocation of `size` bytes, which has a neighbour. */
+static struct {
+	size_t size;
+	size_t offset;
+	bool is_reset;
+} planted;
+
+static void write_planted_byte(void)
+{
+	struct shk_arena arena = {0};
+	volatile char *data = shk_arena_alloc(&arena, planted.size);
+
+	(void)shk_arena_alloc(&arena, 1);
+	if (planted.is_reset)
+		shk_arena_reset(&arena);
+	data[planted.offset] = 1;
+}
+
+static bool is_caught(size_t size, size_t offset, bool is_reset)
+{
+	planted.size = size;
+	planted.offset = offset;
+	planted.is_reset = is_reset;
+	return dies(write_planted_byte);
+}
+
+/* In other builds, these writes stay inside the block and go unnoticed. */
+static void address_sanitizer_sees_inside_a_block(void **state)
+{
+	const bool is_sanitized = SHK_ARENA_REDZONE > 0;
+
+	(void)state;
+	assert_false(is_caught(5, 4, false));
+	assert_int_equal(is_caught(5, 5, false), is_sanitized);
+	assert_int_equal(is_caught(32, 32, false), is_sanitized);
+	assert_int_equal(is_caught(32, 1000, false), is_sanitized);
+	assert_int_equal(is_caught(32, 0, true), is_sanitized);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -304,6 +343,7 @@ int main(void)
 	    cmocka_unit_test(arrays_grow),
 	    cmocka_unit_test(strings_are_copied),
 	    cmocka_unit_test(impossible_sizes_abort),
+	    cmocka_unit_test(address_sanitizer_sees_inside_a_block),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
