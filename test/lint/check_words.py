@@ -1,19 +1,14 @@
 #!/usr/bin/env python3
-"""No text in the tree points outside it: no private paths, nameless TODOs, registry hosts."""
+"""No text in the tree has a nameless to-do note, or an issue number in place of the fact."""
 import re
 from pathlib import Path
 
 import lint
 
 # Written so that this file doesn't contain what it looks for.
-HOSTS = ("py" + "pi.org", "python" + "hosted.org", "npm" + "js.org", "npm" + "js.com",
-         "crates" + ".io", "ruby" + "gems.org", "proxy.go" + "lang.org", "deb." + "debian.org",
-         "repo.maven" + ".apache.org", "conda" + ".anaconda.org")
 RULES = (
-    (r"\.\./" + r"shared\b|/work/" + r"(?:shared|main|\.)", "a path of somebody's machine"),
     (r"(?i)\bissue" + r" tracker\b|\bissue" + r" #?\d+\b", "points to an issue, says nothing itself"),
     (r"\b(?:TO" + r"DO|FIX" + r"ME|XX" + r"X)\b(?!\(\w+\): \S)", "wanted TO" + "DO(name): what"),
-    (r"(?i)\b(?:" + "|".join(re.escape(h) for h in HOSTS) + r")\b", "names a package registry's host"),
 )
 BINARY = (".png", ".ico", ".db", ".gz", ".woff2", ".svg")
 

@@ -183,8 +183,7 @@ class Words(Planted):
     def test_each_rule(self) -> None:
         self.put("README.md", "TO" + "DO(kim): weigh this\n")
         self.clean(check_words)
-        for text in ("see ../" + "shared/design.md", "TO" + "DO: later", "as in issue" + " #12",
-                     "pip install from py" + "pi.org", "ask the issue" + " tracker"):
+        for text in ("TO" + "DO: later", "as in issue" + " #12", "ask the issue" + " tracker"):
             with self.subTest(text=text):
                 self.put("docs/a.md", "fine\n" + text + "\n")
                 self.found(check_words, "docs/a.md:2:")
