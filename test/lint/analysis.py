@@ -1,6 +1,6 @@
 """Runs a static analyser on each C file, except files that passed before with the same inputs.
 
-The inputs are the analyser's identity, the compile command, and the content of the file and of all
+The inputs are the analyser and its options, the compile command, and the content of the file and of all
 that it includes. They do not contain the checkout's path, so another clone has the same cache.
 """
 import functools
@@ -55,6 +55,7 @@ def run(tool: str, settings: list[Path], commands: list[dict], arguments: Callab
     """
     version = subprocess.check_output([tool, "--version"], text=True)
     identity = " ".join([*(line for line in version.splitlines() if "Host CPU" not in line),
+                         *map(str, arguments(Path(), "")),
                          *(digest(str(path)) for path in (*settings, __file__))])
     CACHE.mkdir(parents=True, exist_ok=True)
 
