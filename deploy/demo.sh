@@ -38,42 +38,6 @@ clean_up() {
 	fi
 }
 
-# --- packages ----------------------------------------------------------------------------------
-
-missing_packages() {
-	local package
-	while read -r package; do
-		case $package in '' | '#'*) continue ;; esac
-		dpkg-query -W -f='${Status}\n' "$package" 2>/dev/null | grep -q '^install ok installed' ||
-			printf '%s ' "$package"
-	done <"$top/deploy/packages.txt"
-}
-
-install_packages() {
-	local root=
-	if ! command -v dpkg-query >/dev/null; then
-		note "not a Debian system; assuming that the packages in deploy/packages.txt are installed"
-		return
-	fi
-	local missing
-	missing=$(missing_packages)
-	if [ -z "$missing" ]; then
-		return
-	fi
-	note "missing packages: $missing"
-	if [ "$(id -u)" -ne 0 ]; then
-		root=sudo
-		sudo -n true 2>/dev/null ||
-			fail "please run: sudo apt-get install --no-install-recommends $missing"
-	fi
-	# shellcheck disable=SC2086 # a list of words
-	$root env DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends $missing ||
-		{ $root apt-get update -qq &&
-			$root env DEBIAN_FRONTEND=noninteractive \
-				apt-get install -qq -y --no-install-recommends $missing; } ||
-		fail "apt-get failed; please run: apt-get update && apt-get install $missing"
-}
-
 # --- build -------------------------------------------------------------------------------------
 
 build_programs() {
@@ -83,17 +47,18 @@ build_programs() {
 		meson setup "$build" "$top" --buildtype=release -Dtests=false >"$log" 2>&1 ||
 			{ tail -n 30 "$log" >&2; fail "meson setup failed"; }
 	fi
-	note "building"
+	note "building; the first time takes about two minutes"
 	ninja -C "$build" cmd/shikirid/shikirid cmd/shikirictl/shikirictl >"$log" 2>&1 ||
 		{ tail -n 30 "$log" >&2; fail "the build failed"; }
 }
 
 # Sets shikirid, shikirictl and shown, the path of this directory in hints.
 find_programs() {
-	local search
+	local search packages
 	if [ -f "$top/meson.build" ]; then
 		cd "$top"
-		install_packages
+		mapfile -t packages < <(grep -v '^#' deploy/packages.txt)
+		deploy/install-packages.sh "${packages[@]}" || fail "packages are missing"
 		build_programs
 		search=$build/cmd/shikirid:$build/cmd/shikirictl shown=deploy
 	else # installed in PREFIX/share/shikiri
