@@ -7,7 +7,10 @@ As a program, it runs a command with the URI of an empty database in SHIKIRI_TES
 The defaults are unhelpful on purpose: an unprivileged role, a collation other than C, and
 synchronous_commit = off.
 """
+import base64
 import contextlib
+import hashlib
+import hmac
 import os
 import shutil
 import signal
@@ -22,6 +25,16 @@ import ports
 PASSWORD = "s3cret-of-the-ledger"
 # PostgreSQL refuses to run as root.
 OWNER = {"user": "nobody", "group": "nogroup", "extra_groups": []} if os.geteuid() == 0 else {}
+
+
+def scram_secret(password):
+    """A SCRAM secret (RFC 5803) with one iteration. The usual 4,096 cost a sanitized client so much
+    CPU that a busy machine exceeds the daemon's connect timeout."""
+    salt = b"shikiri-test"
+    salted = hashlib.pbkdf2_hmac("sha256", password.encode(), salt, 1)
+    client_key, server_key = (hmac.digest(salted, name, "sha256") for name in (b"Client Key", b"Server Key"))
+    parts = (base64.b64encode(part).decode() for part in (salt, hashlib.sha256(client_key).digest(), server_key))
+    return "SCRAM-SHA-256$1:{}${}:{}".format(*parts)
 
 
 def program(name):
@@ -68,7 +81,7 @@ class Postgres:
         with open(self.data / "postgresql.conf", "a") as conf:
             conf.writelines(f"{key} = '{value}'\n" for key, value in self.settings.items())
         self.start()
-        self.sql(f"CREATE ROLE shikiri LOGIN PASSWORD '{PASSWORD}'")
+        self.sql(f"CREATE ROLE shikiri LOGIN PASSWORD '{scram_secret(PASSWORD)}'")
 
     def start(self):
         with open(self.directory / "log", "ab") as log:
@@ -118,7 +131,7 @@ class Postgres:
         settings |= {"listen_addr": "127.0.0.1", "listen_port": port, "unix_socket_dir": "",
                      "auth_type": "scram-sha-256", "auth_file": users, "log_connections": 0,
                      "log_disconnections": 0}
-        users.write_text(f'"shikiri" "{PASSWORD}"\n')
+        users.write_text(f'"shikiri" "{scram_secret(PASSWORD)}"\n')
         ini.write_text(f"[databases]\n* = host=127.0.0.1 port={self.port}\n[pgbouncer]\n"
                        + "".join(f"{key} = {value}\n" for key, value in settings.items()))
         with reservation, subprocess.Popen(["/usr/sbin/pgbouncer", ini], stderr=subprocess.PIPE,
