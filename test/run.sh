@@ -5,26 +5,31 @@ export LC_ALL=C.UTF-8
 
 usage() {
 	cat <<'TEXT'
-usage: test/run.sh [--quick | --full] [--suite NAME]... [--skip NAME]... [--fuzz-seconds N] [--list]
+usage: test/run.sh [--quick | --ci | --full] [--suite NAME]... [--skip NAME]... [--fuzz-seconds N] [--list]
 
-  --quick           Run only unit, prop (fewer cases), scenario and lint, without sanitizers.
+Without a flag, makes one build and runs the unit, property, scenario and simulator tests, and tests of
+the daemon and the CLI over HTTP.
+
+  --quick           Run only unit, prop (fewer cases), scenario and lint.
+  --ci              Also run the sanitizers, all API tests, PostgreSQL, a real control plane, the
+                    dashboard and the linters.
   --full            Also run random fuzzing, coverage, the long tests, other Kubernetes versions,
                     the other libmicrohttpd series and real kubelets.
   --suite NAME      Run only this suite. bench runs only when it is named.
-  --skip NAME       Skip this suite. "--skip e2e" skips all Kubernetes versions and needs no Go.
+  --skip NAME       Skip this suite. "--skip e2e" skips all Kubernetes versions.
   --fuzz-seconds N  Time for each fuzz target. Default: 20
   --list            Print the selected suites and exit.
 
-Prints one line per suite, the ten slowest tests, then "N passed, N failed". Exits with 1 if a test
-failed. Installs missing packages with apt-get (root or sudo). Builds are in build-*, logs in
-build-logs, and caches in ~/.cache.
+Prints its progress, one line per suite, the ten slowest tests, then "N passed, N failed". Exits with 1
+if a test failed. Installs the packages that the selected suites need with apt-get (root or sudo).
+Builds are in build-*, logs in build-logs, and caches in ~/.cache.
 TEXT
 }
 
 TOP="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)"
 cd "$TOP"
 LOGS="$TOP/build-logs"
-MODE=default
+MODE=plain
 SKIP=()
 LIST=false
 ONLY=()
@@ -32,7 +37,7 @@ FUZZ_SECONDS=20
 
 while (($#)); do
 	case "$1" in
-	--quick | --full) MODE=${1#--} ;;
+	--quick | --ci | --full) MODE=${1#--} ;;
 	--skip) SKIP+=("${2:?--skip needs a name}") && shift ;;
 	--list) LIST=true ;;
 	--suite) ONLY+=("${2:?--suite needs a name}") && shift ;;
@@ -45,45 +50,32 @@ done
 
 # --- what the machine has to have ---------------------------------------------------------------
 
-missing_packages() {
-	local package
-	local -a lists=(deploy/packages.txt test/packages.txt)
-	[[ " ${SUITES[*]} " != *" nodes "* || ! -f test/nodes/packages.txt ]] || lists+=(test/nodes/packages.txt)
-	sed 's/#.*//' "${lists[@]}" | while read -r package; do
-		[[ -z $package ]] && continue
-		[[ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" == installed ]] ||
-			echo "$package"
+is_selected() { # PATTERN...: whether one of them matches a selected suite
+	local pattern suite
+	for pattern in "$@"; do
+		for suite in "${SUITES[@]}"; do
+			[[ $suite != $pattern ]] || return 0
+		done
 	done
-	command -v npm >/dev/null || [[ " ${SUITES[*]} " != *" linters "* ]] || echo npm
-	command -v go >/dev/null || [[ ! ${SUITES[*]} =~ e2e|nodes ]] || echo golang-go
+	return 1
+}
+
+needed_packages() {
+	local -a words
+	grep -v '^#' deploy/packages.txt
+	grep -v '^#' test/packages.txt | while read -ra words; do
+		! is_selected "${words[@]:2}" || echo "${words[0]}"
+	done
+	! is_selected nodes || grep -v '^#' test/nodes/packages.txt
+	command -v npm >/dev/null || ! is_selected linters || echo npm
+	# Without micromamba, the API tests build Helm with Go.
+	command -v go >/dev/null || ! is_selected api 'e2e*' nodes || echo golang-go
 }
 
 install_packages() {
-	local -a as_root=(env DEBIAN_FRONTEND=noninteractive apt-get)
-	if ! command -v dpkg-query >/dev/null; then
-		echo "run.sh: no Debian here; the packages of deploy/packages.txt and test/packages.txt are taken as given" >&2
-		return
-	fi
-	local -a missing
-	mapfile -t missing < <(missing_packages)
-	((${#missing[@]})) || return 0
-	if ((EUID != 0)); then
-		if ! sudo -n true 2>/dev/null; then
-			echo "run.sh: missing packages: ${missing[*]}" >&2
-			echo "run.sh: neither root nor sudo without a password; run: apt-get install ${missing[*]}" >&2
-			exit 1
-		fi
-		as_root=(sudo -n "${as_root[@]}")
-	fi
-	echo "installing: ${missing[*]}"
-	"${as_root[@]}" install -qq -y --no-install-recommends "${missing[@]}" >"$LOGS/packages.log" 2>&1 ||
-		{ "${as_root[@]}" update -qq && "${as_root[@]}" install -qq -y --no-install-recommends "${missing[@]}"; } \
-			>>"$LOGS/packages.log" 2>&1 ||
-		{
-			tail -n 15 "$LOGS/packages.log" >&2
-			echo "run.sh: apt-get could not install: ${missing[*]}" >&2
-			exit 1
-		}
+	local -a packages
+	mapfile -t packages < <(needed_packages | sort -u)
+	deploy/install-packages.sh "${packages[@]}"
 }
 
 # Of the pythons here, one that has pytest; meson and the tests then find it first.
@@ -109,6 +101,30 @@ RUN=
 seconds_since() {
 	local now=${EPOCHREALTIME/./} then=${1/./}
 	printf '%d.%d' $(((now - then) / 1000000)) $(((now - then) / 100000 % 10))
+}
+
+# NAME LOG COMMAND...: runs the command with its output in the log, from which show_progress reads.
+run_logged() {
+	local marker="$RUN/running/$1" log=$2 status=0
+	ln -sf "$log" "$marker"
+	"${@:3}" >"$log" 2>&1 </dev/null || status=$?
+	rm -f "$marker"
+	return "$status"
+}
+
+# Prints what is running every 20 s, until its input ends. The counts are ninja's, meson's and pytest's.
+show_progress() {
+	local marker count line
+	while read -rt 20 || (($? > 128)); do
+		line=
+		for marker in "$RUN"/running/*; do
+			[[ -L $marker ]] || continue
+			count=$(tail -c 2000 "$marker" 2>/dev/null | grep -aoE '^[[ ]*[0-9]+/[0-9]+|[0-9]+%]$' | tail -n 1 |
+				tr -d '[] ') || true
+			line+="${line:+,} ${marker##*/}${count:+ $count}"
+		done
+		printf '[%d:%02d] running:%s\n' $((SECONDS / 60)) $((SECONDS % 60)) "${line:- the next suite}"
+	done
 }
 
 tell_failure() { # NAME LOG
@@ -145,7 +161,7 @@ record_durations() { # NAME LOG
 run_counted() {
 	local name=$1 limit=$2 log="$LOGS/$1.log" started=$EPOCHREALTIME status=0
 	shift 2
-	timeout --kill-after=10 "$limit" "$@" >"$log" 2>&1 </dev/null || status=$?
+	run_logged "$name" "$log" timeout --kill-after=10 "$limit" "$@" || status=$?
 	((status != 124 && status != 137)) || echo "stopped after $limit s" >>"$log"
 	local -a counts
 	read -r -a counts < <(python3 test/tally.py --text "$log" "$status")
@@ -153,7 +169,7 @@ run_counted() {
 	tell "$name" "${counts[@]}" "$status" "$log" "$started"
 }
 
-# NAME KIND PREFIX...: builds and runs the meson tests with these name prefixes.
+# NAME KIND PREFIX...: builds and runs the meson tests that test/targets.py selects.
 run_meson() {
 	local name=$1 kind=$2 build="build-$2" limit=3600 log="$LOGS/$1.log" status=0
 	shift 2
@@ -167,8 +183,8 @@ run_meson() {
 	local started=$EPOCHREALTIME
 	local json="$build/meson-logs/$name.json"
 	rm -f "$json"
-	timeout --kill-after=10 "$limit" "${wrapper[@]}" meson test -C "$build" --no-rebuild --print-errorlogs \
-		--logbase "$name" --num-processes "$JOBS" -t 30 "${tests[@]}" >"$log" 2>&1 </dev/null || status=$?
+	run_logged "$name" "$log" timeout --kill-after=10 "$limit" "${wrapper[@]}" meson test -C "$build" --no-rebuild \
+		--print-errorlogs --logbase "$name" --num-processes "$JOBS" -t 30 "${tests[@]}" || status=$?
 	((status != 124 && status != 137)) || echo "stopped after $limit s" >>"$log"
 	local -a counts=(0 0 0)
 	[[ ! -f $json ]] || read -r -a counts < <(python3 test/tally.py "$json")
@@ -195,7 +211,7 @@ make_build() { # KIND TARGET...
 	local kind=$1 folder="build-$1" compiler=gcc
 	local -a options
 	mapfile -t options < <(setup_options "$kind")
-	[[ $kind != clang ]] || compiler=clang-14
+	[[ $kind != clang ]] || compiler=clang
 	# gcov's notes name the build directory, so they must not come from another checkout.
 	[[ $kind == coverage ]] || ! command -v ccache >/dev/null || compiler="ccache $compiler"
 	if [[ $(cat "$folder/options" 2>/dev/null) != "$compiler ${options[*]}" ]]; then
@@ -208,7 +224,7 @@ make_build() { # KIND TARGET...
 
 build() { # KIND TARGET...: one process at a time builds in a folder
 	local log="$LOGS/build-$1.log"
-	(flock 9 && make_build "$@" >"$log" 2>&1) 9>"$RUN/$1.lock" && return
+	(flock 9 && run_logged "build-$1" "$log" make_build "$@") 9>"$RUN/$1.lock" && return
 	echo "0 1" >>"$RUN/counts"
 	tell_failure "build $1" "$log" 5
 	grep -E 'error:|ERROR:|undefined reference|warning:' "$log" | head -n 20 | sed 's/^/    /' || true
@@ -305,8 +321,13 @@ export TSAN_OPTIONS="halt_on_error=1:second_deadlock_stack=1"
 
 QUICK=(unit prop scenario lint)
 # Longest first, so that the workers finish together.
-DEFAULT=(e2e api ui sim unit-asan scenario-asan prop-asan tsan model crash lint fuzz-replay linters cppcheck clang-tidy)
-FULL=(nodes "${DEFAULT[@]}" coverage libmicrohttpd e2e-1.34.4 e2e-1.37.2 fuzz unit prop scenario)
+PLAIN=(http sim unit scenario prop)
+CI=(e2e api ui unit-asan sim-asan scenario-asan prop-asan tsan model crash "${PLAIN[@]}" lint fuzz-replay linters cppcheck
+	clang-tidy)
+FULL=(nodes "${CI[@]}" coverage libmicrohttpd e2e-1.34.4 e2e-1.37.2 fuzz postgres)
+# The API tests that show the main features, and need no other program.
+HTTP=(test/api/test_{admin_reads,apply,cli,cli_demo,dry_run,extender_captures,guarantees,health,ledger_upgrade}.py
+	test/api/test_live_{bind,pod_groups,preempt,reclaim}.py)
 PYTEST=(-m pytest -q -rfEs --durations=30 -p no:cacheprovider)
 
 run_with() { # KIND NAME TIMEOUT COMMAND...: a suite that needs the two programs
@@ -316,12 +337,18 @@ run_with() { # KIND NAME TIMEOUT COMMAND...: a suite that needs the two programs
 
 run_suite() {
 	case "$1" in
-	unit | prop | scenario | lint | crash) run_meson "$1" release "$1" ;;
+	unit | prop) run_meson "$1" release "$1" "!$1/ledger/postgres/" ;;
+	postgres) run_meson "$1" release {unit,prop}/ledger/postgres/ ;;
+	scenario | lint | crash) run_meson "$1" release "$1" ;;
+	sim-asan) if build asan test/sim/sim; then
+		run_counted sim-asan 3600 build-asan/test/sim/sim --first 1000001 --seeds 100
+	fi ;;
 	*-asan) run_meson "$1" asan "${1%-asan}" ;;
 	fuzz-replay) run_meson "$1" asan fuzz/ ;;
 	tsan) run_meson tsan tsan unit/{base,kube,mirror,state,telemetry,app,http}/ ;;
 	# An API test waits for about two thirds of its time.
 	api) run_with asan api 4500 python3 "${PYTEST[@]}" -n "$((3 * JOBS))" test/api ;;
+	http) run_with release http 3600 python3 "${PYTEST[@]}" -n "$((2 * JOBS))" "${HTTP[@]}" ;;
 	libmicrohttpd) run_with asan "$1" 3600 test/api/libmicrohttpd.sh -n "$((3 * JOBS))" ;;
 	ui) run_with release ui 3600 test/ui/python "${PYTEST[@]}" -n "$JOBS" test/ui ;;
 	model) run_with release model 3600 python3 test/model/differential.py ;;
@@ -355,9 +382,10 @@ select_suites() {
 		echo "run.sh: no suite $name; there are: ${FULL[*]} bench" >&2
 		exit 64
 	done
-	((${#ONLY[@]})) || ONLY=("${of_mode[@]}")
+	local -a wanted=("${ONLY[@]}")
+	((${#ONLY[@]})) || wanted=("${of_mode[@]}")
 	SUITES=()
-	for name in "${ONLY[@]}"; do
+	for name in "${wanted[@]}"; do
 		if [[ " ${SKIP[*]} " == *" $name "* || " ${SKIP[*]} " == *" ${name%-1.*} "* ]]; then
 			echo "$name … skipped by --skip" >&2
 		else
@@ -366,10 +394,26 @@ select_suites() {
 	done
 }
 
+# Names the suites that only a higher tier runs.
+tell_left_out() {
+	local tier name left seen
+	local -n of_mode=${MODE^^}
+	seen=" ${of_mode[*]} "
+	for tier in ci full; do
+		local -n of_tier=${tier^^}
+		left=
+		for name in "${of_tier[@]}"; do
+			[[ $seen == *" $name "* ]] || left+=" $name" seen+="$name "
+		done
+		[[ -z $left ]] || echo "left out, and run by --$tier:$left"
+		unset -n of_tier
+	done
+}
+
 # Three workers run suites at once, each on half of the processors: together they keep the machine
 # busy, because tests also wait. A few suites alone would leave it idle, so each gets all of it.
 jobs_per_suite() {
-	if ((${#SUITES[@]} > ${#QUICK[@]})); then echo $((($(nproc) + 1) / 2)); else nproc; fi
+	if ((${#SUITES[@]} > ${#PLAIN[@]})); then echo $((($(nproc) + 1) / 2)); else nproc; fi
 }
 
 # Takes each suite that no other worker has taken.
@@ -389,14 +433,17 @@ main() {
 	mkdir -p "$LOGS"
 	install_packages
 	choose_python
-	[[ ${SUITES[*]} != *e2e* ]] || test/e2e/go.sh >/dev/null
+	! is_selected 'e2e*' || test/e2e/go.sh >/dev/null
 	JOBS=$(jobs_per_suite)
 	RUN=$(mktemp -d)
 	trap 'rm -rf "$RUN"' EXIT
 	: >"$RUN/counts"
+	mkdir "$RUN/running"
+	echo "suites: ${SUITES[*]}"
 	# A pipeline keeps the workers in the foreground, where Ctrl-C reaches them.
-	{ worker | worker | worker; } 3>&1
+	{ { worker | worker | worker; } | show_progress; } 3>&1
 	find "$RUN" -name '*.durations' -exec cat {} + | sort -rn | awk 'NR == 1 {print "slowest tests:"} NR <= 10 {print "    " $0}'
+	((${#ONLY[@]})) || tell_left_out
 	awk '{p += $1; f += $2} END {printf "%d passed, %d failed\n", p, f; exit f > 0}' "$RUN/counts"
 }
 

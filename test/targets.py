@@ -2,6 +2,8 @@
 """Select meson tests by name prefix, and print their names or the files that they need built.
 
     targets.py names|files BUILD-DIR PREFIX...
+
+A prefix that starts with "!" leaves tests out.
 """
 import json
 import os
@@ -12,8 +14,9 @@ from pathlib import Path
 def main() -> None:
     what, build, *prefixes = sys.argv[1:]
     info = Path(build, "meson-info")
+    left_out = tuple(prefix[1:] for prefix in prefixes if prefix.startswith("!"))
     tests = [test for test in json.loads((info / "intro-tests.json").read_text(encoding="utf-8"))
-             if test["name"].startswith(tuple(prefixes))]
+             if test["name"].startswith(tuple(prefixes)) and not test["name"].startswith(left_out)]
     if not tests:
         sys.exit(f"targets.py: {build} has no test that starts with one of {prefixes}")
     if what == "names":

@@ -55,7 +55,8 @@ build_control_plane() {
 	exec 9>"$cached.lock"
 	flock 9
 	cd "$(source_folder)"
-	CGO_ENABLED=0 go build -o "$cached" -ldflags "-s -w -X $base.gitVersion=v$RELEASE \
+	# GOGC trades the compiler's memory for its time.
+	GOGC=400 CGO_ENABLED=0 go build -o "$cached" -ldflags "-s -w -X $base.gitVersion=v$RELEASE \
 		-X $base.gitMajor=${RELEASE%%.*} -X $base.gitMinor=${minor%%.*}" .
 	cp --remove-destination "$cached" "$SHIKIRI_E2E_CONTROLPLANE"
 }
