@@ -123,6 +123,7 @@ void shk_draft_begin(struct shk_draft *draft, const struct shk_view *view, struc
 	shk_books_copy(&draft->books, arena, view->books);
 	draft->view.nodes = draft->nodes;
 	draft->view.books = &draft->books;
+	draft->view.closures = NULL;
 }
 
 static int by_name(const void *a, const void *b)

@@ -164,9 +164,13 @@ static void store_history(struct shk_edition *edition, const struct shk_pod *mem
 	char key[KEY_SIZE];
 
 	if (history.n_bound == 0 && !history.has_succeeded)
-		history.size = 0;
+		history.size = history.most_bound = 0;
 	else if (history.size == 0 || (!edition->is_known && history.size < history.n_members))
 		history.size = history.n_members;
+	if (history.size > 0 && !edition->is_known) /* a Pending member may be a replacement */
+		history.most_bound = history.size;
+	if (history.most_bound < history.n_bound)
+		history.most_bound = history.n_bound;
 	key_of(key, member->namespace_, member->group->key);
 	if (history.n_members > 0)
 		put(&edition->groups.histories, key, 0)->history = history;

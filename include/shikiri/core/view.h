@@ -21,6 +21,7 @@ struct shk_group_history {
 	int64_t size;       /* n_members when the first was bound; 0 unless one is, or succeeded */
 	int64_t appeared_s; /* the latest member */
 	int64_t changed_s;  /* when one last appeared, left or lost its scheduling gates */
+	int64_t most_bound; /* the highest n_bound since then */
 	bool has_succeeded; /* a member */
 };
 
@@ -35,6 +36,8 @@ struct shk_group_source {
 	/* NULL: no member is still to come, as in a dry run. */
 	struct shk_group_history (*history)(const void *context, const struct shk_pod *pod);
 };
+
+struct shk_closure_cache; /* closure.h */
 
 struct shk_view {
 	uint64_t version;
@@ -52,6 +55,9 @@ struct shk_view {
 	struct shk_claims claims; /* ResourceClaims; zeroed: there are none */
 	struct shk_group_source groups;
 	struct shk_storage_source storage;
+	/* These two only on the queue's drafts; otherwise NULL. */
+	const struct shk_books *reserved; /* the free GPUs that reservations hold, by tenant */
+	struct shk_closure_cache *closures;
 };
 
 /* What changes faster than the view: the time and who is on the way in. */
@@ -106,6 +112,7 @@ struct shk_draft {
 	struct shk_arena *arena;
 	const struct shk_node **nodes;
 	struct shk_books books;
+	struct shk_books *reserved; /* the view's, once this draft has changed them */
 	struct shk_map index;
 	struct shk_pod_index *pods;       /* optional; the operations of draft.h keep it current */
 	struct shk_draft_change *changes; /* by those operations, for shk_draft_undo */
