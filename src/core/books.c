@@ -90,7 +90,7 @@ static struct shk_account *open_account(struct shk_arena *arena, struct shk_book
 					  &tenant->cap_accounts, sizeof *tenant->accounts);
 	account = &tenant->accounts[at];
 	memmove(account + 1, account, (tenant->n_accounts - at) * sizeof *account);
-	like.used = like.borrowed = 0;
+	like.used = like.borrowed = like.deferred = 0;
 	*account = like;
 	tenant->n_accounts++;
 	return account;
@@ -294,6 +294,8 @@ static void book(struct shk_books *books, struct shk_books_tenant *tenant,
 		add(&account->used, charged.parts, sign);
 		if (alloc->quota_class == SHK_CLASS_BORROWED)
 			add(&account->borrowed, charged.parts, sign);
+		if (alloc->is_deferred)
+			add(&account->deferred, charged.parts, sign);
 	}
 }
 
@@ -544,6 +546,7 @@ struct shk_account shk_books_sum(const struct shk_books *books,
 			continue;
 		sum.used = shk_add_saturated(sum.used, accounts[i].used);
 		sum.borrowed = shk_add_saturated(sum.borrowed, accounts[i].borrowed);
+		sum.deferred = shk_add_saturated(sum.deferred, accounts[i].deferred);
 	}
 	return sum;
 }

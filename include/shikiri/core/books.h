@@ -20,6 +20,7 @@ struct shk_account {
 	int64_t priority;
 	int64_t used;     /* all classes */
 	int64_t borrowed; /* of these, class borrowed */
+	int64_t deferred; /* of those, the deferred allocations */
 };
 
 /* The decaying time average of what a tenant borrows (fair_share.h), in parts of GPU-equivalents.

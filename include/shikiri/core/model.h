@@ -382,8 +382,11 @@ struct shk_alloc {
 	int64_t waited_s;       /* before it was bound. This and the next are told, not kept */
 	const char *held_by;    /* code of the reason that held it longest; lives for ever */
 	int64_t deletion_due_s; /* the pod's. Not stored */
-	bool is_force_deleted;  /* the pod is gone, but its processes may still run. Not stored */
-	bool is_lost; /* it keeps its devices, but uses no quota (leaving.h). Not stored */
+	/* It borrows while an earlier pod of its tenant waits within the guarantee, and so fills
+	 * none of that guarantee. */
+	bool is_deferred;
+	bool is_force_deleted; /* the pod is gone, but its processes may still run. Not stored */
+	bool is_lost;          /* it keeps its devices, but uses no quota (leaving.h). Not stored */
 };
 
 /* Instead of the time until which the place of a vanished pod is kept: that begins to count when
