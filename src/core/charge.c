@@ -151,6 +151,15 @@ int64_t shk_whole_parts(int64_t count)
 	return parts;
 }
 
+struct shk_charge shk_charge_fraction(struct shk_charge charge, int64_t num, int64_t den)
+{
+	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++) {
+		if (den <= 0 || !shk_muldiv(charge.parts[unit], num, 1, den, &charge.parts[unit]))
+			charge.parts[unit] = 0;
+	}
+	return charge;
+}
+
 int64_t shk_measure_take(const struct shk_measure *measure, const struct shk_alloc *alloc)
 {
 	const struct shk_charge *charge = &alloc->charge;

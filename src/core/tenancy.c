@@ -101,6 +101,22 @@ static int64_t find_guarantees_end(const struct shk_tenancy *tenancy)
 	return end_s;
 }
 
+static enum shk_level stricter(enum shk_level a, enum shk_level b)
+{
+	return a > b ? a : b;
+}
+
+static enum shk_level find_strictest(const struct shk_documents *documents)
+{
+	enum shk_level level = SHK_LEVEL_MIG;
+
+	for (size_t i = 0; i < documents->n_tenants; i++)
+		level = stricter(level, documents->tenants[i].isolation);
+	for (size_t i = 0; i < documents->n_domains; i++)
+		level = stricter(level, documents->domains[i].isolation);
+	return level;
+}
+
 void shk_tenancy_build(struct shk_arena *arena, const struct shk_documents *documents,
 		       const struct shk_namespace *namespaces, size_t n_namespaces,
 		       struct shk_tenancy *ret_tenancy)
@@ -125,6 +141,7 @@ void shk_tenancy_build(struct shk_arena *arena, const struct shk_documents *docu
 		(void)shk_map_add(&tenancy->namespace_by_name, namespaces[i].name, (uint32_t)i);
 	chain_listings(tenancy, arena);
 	tenancy->guarantees_end_s = find_guarantees_end(tenancy);
+	tenancy->strictest = find_strictest(documents);
 	/* Chains of numbers from 1 on, so that 0 ends them; the last is nobody's. */
 	tenancy->first_grant = SHK_NEW_ARRAY(arena, documents->n_tenants + 1, uint32_t);
 	tenancy->next_grant = SHK_NEW_ARRAY(arena, documents->n_grants, uint32_t);
@@ -227,11 +244,6 @@ static struct mapping map_namespace(const struct shk_tenancy *tenancy, const cha
 	if (shk_map_find(&tenancy->namespace_by_name, namespace_, &index))
 		match_selectors(tenancy, &tenancy->namespaces[index].labels, &mapping);
 	return mapping;
-}
-
-static enum shk_level stricter(enum shk_level a, enum shk_level b)
-{
-	return a > b ? a : b;
 }
 
 static enum shk_level domain_level(const struct shk_tenancy *tenancy,
@@ -361,6 +373,13 @@ const char **shk_tenancy_namespaces(const struct shk_tenancy *tenancy,
 bool shk_domain_is_isolated(const char *domain)
 {
 	return strchr(domain, '/') != NULL;
+}
+
+enum shk_level shk_tenancy_tenant_level(const struct shk_tenancy *tenancy,
+					const struct shk_policy *policy,
+					const struct shk_tenant *tenant)
+{
+	return stricter(domain_level(tenancy, policy, tenant->domain), tenant->isolation);
 }
 
 enum shk_level shk_tenancy_alloc_level(const struct shk_tenancy *tenancy,

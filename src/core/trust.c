@@ -23,13 +23,15 @@ bool shk_trust_pair(enum shk_pool_kind a, enum shk_pool_kind b, bool same, enum 
 }
 
 /* What somebody holds counts as what it was when he took it. */
-static bool is_safe_beside(const struct shk_node *node, const struct shk_resident *resident,
-			   const struct shk_pool *pool, enum shk_level level)
+bool shk_trust_admits(const struct shk_node *node, const struct shk_resident *resident,
+		      const struct shk_pool *pool, enum shk_level level)
 {
 	const struct shk_vector *held = &resident->alloc->resources;
 	/* What several may share is one pool, by whatever name DRA gives it out. */
 	bool both_by_dra = pool->devices && resident->alloc->n_devices > 0;
 
+	if (resident->level > level)
+		level = resident->level;
 	if (resident->strands & 1U << pool->kind ||
 	    shk_gifts_meet(node->base, pool, resident->alloc))
 		return false;
@@ -67,13 +69,11 @@ const struct shk_resident *shk_trust_blocker(const struct shk_node *node,
 		return NULL;
 	for (size_t i = 0; i < node->n_residents; i++) {
 		const struct shk_resident *resident = &node->residents[i];
-		enum shk_level level =
-		    resident->level > party->level ? resident->level : party->level;
 
 		if (resident->infrastructure || strcmp(resident->alloc->domain, party->domain) == 0)
 			continue;
 		for (size_t p = 0; p < n; p++) {
-			if (pools[p] && !is_safe_beside(node, resident, pools[p], level))
+			if (pools[p] && !shk_trust_admits(node, resident, pools[p], party->level))
 				return resident;
 		}
 	}

@@ -15,6 +15,8 @@ bool shk_charge_weight(const struct shk_weight *weight, int64_t count,
 /* A unit is known only while it is for every addend. false when a sum doesn't fit. */
 bool shk_charge_add(struct shk_charge *sum, const struct shk_charge *addend);
 
+/* The fraction num / den of the charge, which is at most 1. */
+struct shk_charge shk_charge_fraction(struct shk_charge charge, int64_t num, int64_t den);
 /* What the whole vector costs on this node. What it can't weigh costs a whole card a unit: too much
  * rather than nothing. A unit is known when it is for every resource; parts are the sum of those
  * for which it is. false on overflow. */

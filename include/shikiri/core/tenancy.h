@@ -193,6 +193,7 @@ struct shk_tenancy {
 	uint32_t *first_listing; /* of each tenant */
 	struct shk_listing *listings;
 	int64_t guarantees_end_s; /* from then on, no tenant is guaranteed more than 0 */
+	enum shk_level strictest; /* that any tenant or trust domain states */
 	const struct shk_namespace *namespaces;
 	size_t n_namespaces;
 };
@@ -249,5 +250,9 @@ bool shk_domain_is_isolated(const char *domain);
 enum shk_level shk_tenancy_alloc_level(const struct shk_tenancy *tenancy,
 				       const struct shk_policy *policy,
 				       const struct shk_alloc *alloc);
+/* The level of the tenant's pods that have no annotation. */
+enum shk_level shk_tenancy_tenant_level(const struct shk_tenancy *tenancy,
+					const struct shk_policy *policy,
+					const struct shk_tenant *tenant);
 
 #endif

@@ -21,6 +21,11 @@ const struct shk_resident *shk_trust_blocker(const struct shk_node *node,
 					     const struct shk_pool *const *pools, size_t n,
 					     const struct shk_party *party);
 
+/* Whether a pod of another trust domain, with this level, may enter the pool beside the resident.
+ */
+bool shk_trust_admits(const struct shk_node *node, const struct shk_resident *resident,
+		      const struct shk_pool *pool, enum shk_level level);
+
 /* Holders of two pools on one node at this wall, for one pair of pools; same says they are one
  * and the same pool. Unknown kinds are the thinnest wall there is. */
 bool shk_trust_pair(enum shk_pool_kind a, enum shk_pool_kind b, bool same, enum shk_level level);
