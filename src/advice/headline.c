@@ -325,8 +325,10 @@ static const char *amount(const struct scene *scene, int64_t parts)
 static struct shk_limits limits_of(const struct scene *scene)
 {
 	const struct shk_plight *plight = scene->plight;
-	const struct shk_asker asker = {plight->decision->identity.tenant, plight->claim->priority,
-					pod_of(scene)->uid, plight->decision->identity.subtenant};
+	const struct shk_asker asker = {.tenant = plight->decision->identity.tenant,
+					.priority = plight->claim->priority,
+					.uid = pod_of(scene)->uid,
+					.subtenant = plight->decision->identity.subtenant};
 	struct shk_limits limits;
 
 	shk_limits_build(plight->view, plight->moment, &asker, scene->arena, &limits);

@@ -136,8 +136,9 @@ bool search_passes_under(struct search *search, const struct shk_documents *docu
 static void offer_units(struct search *search, const struct shk_node *node, struct offer *offer)
 {
 	const struct shk_plight *plight = search->plight;
-	const struct shk_asker asker = {plight->decision->identity.tenant, plight->claim->priority,
-					plight->claim->pod->uid, NULL};
+	const struct shk_asker asker = {.tenant = plight->decision->identity.tenant,
+					.priority = plight->claim->priority,
+					.uid = plight->claim->pod->uid};
 	struct shk_limits limits;
 	struct shk_alloc alloc;
 

@@ -210,6 +210,24 @@ bool shk_case_opens_pool(const struct shk_case *c, const struct shk_look *look,
 	return pool_is_empty(look, pool) && !shk_case_domain_holds(c, look->node, pool);
 }
 
+static void ask_quota(struct shk_case *c, struct shk_look *look);
+
+/* The pools that the trust domain holds may be of models or node pools that the guarantee is not
+ * about. */
+static bool needs_own_pool(struct shk_case *c, struct shk_look *look)
+{
+	bool is_narrowed = false;
+
+	ask_quota(c, look);
+	for (size_t i = 0; i < c->limits.n && look->is_inside; i++) {
+		const struct shk_limit *limit = &c->limits.items[i];
+
+		is_narrowed |= limit->has_guaranteed && shk_unit_is_narrowed(limit->unit);
+	}
+	look->is_last_resort = is_narrowed && !c->has_better;
+	return look->is_last_resort;
+}
+
 static bool squats(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
 	for (size_t i = 0; i < c->claim->resources.n; i++) {
@@ -222,7 +240,7 @@ static bool squats(struct shk_case *c, struct shk_look *look, struct shk_verdict
 		int64_t shares = shk_add_saturated(stake.own_shares, look->asks[i].count);
 		int64_t needed = shares / pool->capacity + (shares % pool->capacity > 0);
 		int64_t allowed = shk_add_saturated(needed, c->view->policy->spare_soft_pools);
-		if (stake.own_pools >= allowed)
+		if (stake.own_pools >= allowed && !needs_own_pool(c, look))
 			return say(verdict, SHK_REASON_POOL_LIMIT, pool->resource,
 				   stake.own_pools + 1, allowed);
 	}
@@ -310,6 +328,7 @@ static void ask_quota(struct shk_case *c, struct shk_look *look)
 		look->quota = (struct shk_quota_verdict){.reason = SHK_REASON_QUOTA_CEILING};
 		return;
 	}
+	look->estimate.alloc.is_deferred = c->question->is_deferred;
 	memo = check_quota(c, look);
 	look->quota = memo->verdict;
 	if (joins_borrower(look))
@@ -473,6 +492,34 @@ static bool reclaimable(struct shk_case *c, struct shk_look *look, struct shk_ve
 			return false;
 	}
 	return full && say(verdict, SHK_REASON_RECLAIM_NEEDED, NULL, 0, 0);
+}
+
+/* Only a tenant's own level gives it the right to close what others keep. */
+static bool displaces(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
+{
+	struct shk_arrival arrival = {
+	    .alloc = &look->estimate.alloc,
+	    .node = look->node,
+	    .real = look->real,
+	    .pod = {c->party, look->pools, look->asks, c->claim->resources.n}};
+	enum shk_displacement result;
+	bool has_right = look->is_inside;
+
+	if (!c->limits.room || look->quota.reason != SHK_FITS || !has_free_devices(c, look))
+		return false;
+	result = shk_quota_displacement(&c->limits, &arrival);
+	if (result == SHK_DISPLACES_NOTHING)
+		return false;
+	if (has_right && c->party.level > c->identity->level) {
+		arrival.pod.party.level = c->identity->level;
+		has_right = shk_quota_displacement(&c->limits, &arrival) == result;
+	}
+	if (has_right && result == SHK_DISPLACES_RECLAIMABLE)
+		return !c->question->ignores_lending &&
+		       say(verdict, SHK_REASON_RECLAIM_ELSEWHERE, NULL, 0, 0);
+	look->is_last_resort |= has_right;
+	return (!has_right || c->has_better) &&
+	       say(verdict, SHK_REASON_KEPT_FOR_OTHERS, NULL, 0, 0);
 }
 
 static enum shk_reason busy_code(enum shk_pool_kind kind)
@@ -662,6 +709,7 @@ static const struct check checks[] = {
     {reclaimable, true},
     {busy, true},
     {lacks_other_resources, true},
+    {displaces, false},
     {awaits_stop, true},
     {held, false},
     {isolation_held, false},

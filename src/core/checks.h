@@ -37,7 +37,8 @@ struct shk_case {
 	uint32_t *next_mark;      /* by hold index: the next one on the same node, or UINT32_MAX */
 	int64_t cards_total;      /* over unfenced, consistent card pools; -1 until needed */
 	int64_t cards_free;
-	const char *claims_node;      /* shk_claims_node; NULL: any node */
+	const char *claims_node; /* shk_claims_node; NULL: any node */
+	bool has_better; /* a candidate has passed within the guarantee, and not as a last resort */
 	const char *spent;            /* which of its budgets the tenant has used up; NULL: none */
 	enum shk_reason spent_reason; /* whether that is the tenant's or the subtenant's */
 };
@@ -67,6 +68,7 @@ struct shk_look {
 	struct shk_quota_verdict quota; /* these two are filled by the quota check */
 	bool is_inside;                 /* the pod stays within its tenant's guarantee */
 	bool has_quota;
+	bool is_last_resort; /* as in a verdict */
 };
 
 /* Fills in what follows from view, moment, question, claim and arena. identity is written, and

@@ -107,7 +107,7 @@ void shk_case_open(struct shk_case *c, struct shk_identity *identity)
 	    .infrastructure = identity->infrastructure,
 	};
 	const struct shk_asker asker = {identity->tenant, c->claim->priority, pod->uid,
-					identity->subtenant};
+					identity->subtenant, c->party};
 	shk_limits_build(c->view, charged_holds(c), &asker, c->arena, &c->limits);
 	shk_case_marks(c);
 }
@@ -156,6 +156,7 @@ static void admit(struct shk_case *c, const struct shk_look *look, struct shk_ve
 	const struct shk_node *node = look->node;
 
 	verdict->quota_class = look->has_quota ? look->quota.quota_class : SHK_CLASS_GUARANTEED;
+	verdict->is_last_resort = look->is_last_resort;
 	verdict->isolation = isolation_of(node->base, &c->claim->resources, c->party.level);
 }
 
@@ -203,6 +204,7 @@ void shk_case_look(const struct shk_case *c, const struct shk_node *node, struct
 	look->node = node;
 	look->real = node;
 	look->has_quota = false;
+	look->is_last_resort = false;
 	shk_estimate_on(&look->estimate, node);
 	for (size_t i = 0; i < asked->n; i++) {
 		const struct shk_pool *pool = shk_node_pool(node->base, asked->items[i].resource);
@@ -315,6 +317,20 @@ static void withhold(enum shk_reason reason, struct shk_verdict *verdict)
 		*verdict = (struct shk_verdict){.reason = reason, .reasons = UINT64_C(1) << reason};
 }
 
+/* The candidates were judged, and those that are a last resort have not been ranked. */
+static void judge_last_resorts(struct shk_case *c, struct shk_look *look,
+			       struct shk_ranking *ranking, struct shk_verdict *verdicts)
+{
+	for (size_t i = 0; i < c->question->n; i++) {
+		if (!verdicts[i].is_last_resort)
+			continue;
+		verdicts[i] = (struct shk_verdict){.is_last_resort = true};
+		judge_node(c, look, &c->question->candidates[i], &verdicts[i]);
+		if (verdicts[i].reason == SHK_FITS)
+			shk_ranking_add(ranking, look, i);
+	}
+}
+
 static void judge_all(struct shk_case *c, struct shk_ranking *ranking,
 		      struct shk_decision *decision)
 {
@@ -323,6 +339,8 @@ static void judge_all(struct shk_case *c, struct shk_ranking *ranking,
 	enum shk_reason pod_wide = shk_case_judge(c, &reasons);
 	struct shk_look look = shk_look_new(c->claim, c->arena);
 	bool live = question->live && pod_wide != SHK_REASON_NOT_READY;
+	bool has_last_resort = false;
+	bool has_better = false;
 
 	decision->furthest = pod_wide == SHK_FITS ? SHK_REASON_NODE_UNKNOWN : pod_wide;
 	for (size_t i = 0; i < question->n; i++) {
@@ -340,9 +358,16 @@ static void judge_all(struct shk_case *c, struct shk_ranking *ranking,
 		}
 		if (!live && question->is_withheld && question->is_withheld[i])
 			withhold(question->withheld_for, verdict);
-		if (verdict->reason == SHK_FITS)
-			shk_ranking_add(ranking, live ? NULL : &look, i);
+		verdict->is_last_resort &= verdict->reason == SHK_FITS;
+		has_last_resort |= verdict->is_last_resort;
+		if (verdict->reason != SHK_FITS || verdict->is_last_resort)
+			continue;
+		has_better |= look.is_inside;
+		shk_ranking_add(ranking, live ? NULL : &look, i);
 	}
+	c->has_better = has_better;
+	if (has_last_resort)
+		judge_last_resorts(c, &look, ranking, decision->verdicts);
 }
 
 /* The order of checks, except that a quota refusal on a node that could hold the pod ranks just
@@ -355,6 +380,7 @@ static int progress(const struct shk_question *question, const struct shk_decisi
 	const struct shk_node *node = question->candidates[i].node;
 
 	if (shk_reason_row(reason)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED && node &&
+	    reason < SHK_REASON_NODE_TOO_SMALL &&
 	    shk_node_is_large_enough(node, &question->claim->resources))
 		return SHK_REASON_NODE_TOO_SMALL * SHK_REASON_COUNT + (int)reason;
 	if (reason == SHK_REASON_INSUFFICIENT_RESOURCES && node &&
@@ -385,7 +411,7 @@ void shk_decide(const struct shk_view *view, const struct shk_moment *moment,
 		const struct shk_question *question, struct shk_arena *arena,
 		struct shk_decision *ret_decision)
 {
-	struct shk_decision decision = {.n = question->n};
+	struct shk_decision decision = {.n = question->n, .is_deferred = question->is_deferred};
 	struct shk_ranking ranking;
 	struct shk_case c = {
 	    .view = view,
@@ -525,6 +551,7 @@ void shk_alloc_make(const struct shk_decision *decision, const struct shk_claim 
 	    .isolation = verdict->isolation,
 	    .annotation = stated_level(pod),
 	    .grace_s = pod->grace_s,
+	    .is_deferred = decision->is_deferred,
 	};
 
 	/* It was charged when the verdict was made, so it fits. */
@@ -663,7 +690,8 @@ void shk_alloc_adopt(const struct shk_view *view, const struct shk_pod *pod, boo
 	    .grace_s = pod->grace_s,
 	};
 
-	const struct shk_asker asker = {identity.tenant, claim.priority, pod->uid, NULL};
+	const struct shk_asker asker = {
+	    .tenant = identity.tenant, .priority = claim.priority, .uid = pod->uid};
 
 	shk_limits_build_own(view, &(struct shk_moment){.now_s = now_s}, &asker, arena, &limits);
 	/* One pod must not lock a node against everybody by a word that its tenant may not use. */

@@ -46,14 +46,21 @@ static uint32_t add_amount(struct shk_kept *kept, uint32_t scope, uint32_t tenan
 {
 	kept->amounts = shk_arena_grow(kept->arena, kept->amounts, kept->n_amounts,
 				       &kept->cap_amounts, sizeof *kept->amounts);
-	kept->amounts[kept->n_amounts] = (struct shk_kept_amount){scope, tenant, eldest, 0};
+	kept->amounts[kept->n_amounts] = (struct shk_kept_amount){
+	    .scope = scope, .tenant = tenant, .eldest = eldest, .party.level = SHK_LEVEL_MIG};
 	return (uint32_t)kept->n_amounts++;
 }
 
-static int64_t used_in(const struct shk_books *books, const char *tenant,
-		       const struct shk_measure *measure)
+/* What fills the tenant's guarantee. books may be NULL. */
+static int64_t used_in(const struct shk_limits *limits, const struct shk_books *books,
+		       const char *tenant, const struct shk_measure *measure)
 {
-	return shk_books_sum(books, shk_books_tenant(books, tenant), measure).used;
+	struct shk_account sum;
+
+	if (!books || books->n_tenants == 0)
+		return 0;
+	sum = shk_books_sum(books, shk_books_tenant(books, tenant), measure);
+	return sum.used - (limits->ignores_lendable ? sum.borrowed : sum.deferred);
 }
 
 static bool can_use(const struct shk_kept *kept, const char *tenant, const char *name)
@@ -68,6 +75,8 @@ static void add_guarantee(struct shk_kept *kept, const struct shk_limits *limits
 {
 	int64_t unused = shk_quota_guaranteed(kept->tenancy, tenant, entry, limits->now_s) -
 			 (limits->ignores_lendable ? 0 : entry->lendable);
+	const struct shk_books *all[] = {limits->view->books, &limits->others,
+					 limits->view->reserved};
 	const struct shk_measure *measure;
 	uint32_t scope;
 
@@ -77,33 +86,100 @@ static void add_guarantee(struct shk_kept *kept, const struct shk_limits *limits
 	measure = &kept->scopes[scope].measure;
 	if (measure->pool && !can_use(kept, tenant->name, measure->pool))
 		return;
-	unused = shk_add_saturated(unused, -used_in(limits->view->books, tenant->name, measure));
-	if (limits->others.n_tenants > 0)
-		unused =
-		    shk_add_saturated(unused, -used_in(&limits->others, tenant->name, measure));
+	for (size_t i = 0; i < sizeof all / sizeof all[0]; i++)
+		unused = shk_add_saturated(unused, -used_in(limits, all[i], tenant->name, measure));
 	kept->guarantees = shk_arena_grow(kept->arena, kept->guarantees, kept->n_guarantees,
 					  &kept->cap_guarantees, sizeof *kept->guarantees);
 	kept->guarantees[kept->n_guarantees++] = (struct shk_guarantee){scope, 0, unused};
 }
 
-/* Gives an amount to each guarantee of the tenant that was added last. */
-static void add_amounts(struct shk_kept *kept, uint32_t tenant)
+static struct shk_party party_of(const struct shk_kept *kept, const struct shk_limits *limits,
+				 const struct shk_tenant *tenant)
+{
+	struct shk_party party = {.level = SHK_LEVEL_MIG};
+	bool is_holder = shk_str_equals(tenant->domain, limits->asker.party.domain);
+
+	if (!kept->closures->can_exist)
+		return party;
+	for (size_t i = 0; i < kept->closures->n && !is_holder; i++)
+		is_holder = shk_str_equals(tenant->domain, kept->closures->items[i].barrier.holder);
+	party.level = shk_tenancy_tenant_level(kept->tenancy, limits->view->policy, tenant);
+	party.domain = is_holder ? tenant->domain : NULL;
+	return party;
+}
+
+/* Gives an amount to each guarantee of the tenant. */
+static void add_amounts(struct shk_kept *kept, const struct shk_limits *limits, uint32_t tenant)
 {
 	size_t first = kept->first_guarantee[tenant];
+	size_t end = kept->first_guarantee[tenant + 1];
 	uint32_t eldest = (uint32_t)kept->n_amounts;
+	struct shk_party party;
 
-	for (size_t i = first; i < kept->n_guarantees; i++) {
+	if (first == end)
+		return;
+	party = party_of(kept, limits, &kept->tenancy->documents->tenants[tenant]);
+	for (size_t i = first; i < end; i++) {
 		struct shk_guarantee *guarantee = &kept->guarantees[i];
 		struct shk_kept_scope *scope = &kept->scopes[guarantee->scope];
-		bool is_shared = kept->n_guarantees == first + 1 &&
+		bool is_shared = end == first + 1 && !party.domain &&
+				 party.level <= SHK_LEVEL_MIG &&
 				 (scope->measure.pool || kept->tenancy->first_listing[tenant] == 0);
 
 		if (is_shared && scope->shared == SHK_KEPT_NONE)
 			scope->shared = add_amount(kept, guarantee->scope, SHK_KEPT_NONE, eldest);
 		guarantee->amount =
 		    is_shared ? scope->shared : add_amount(kept, guarantee->scope, tenant, eldest);
+		kept->amounts[guarantee->amount].party = party;
 		count(kept, guarantee, +1);
 	}
+}
+
+static void add_own_amounts(struct shk_kept *kept, const struct shk_limits *limits, uint32_t asker)
+{
+	const struct shk_tenant *tenant = limits->asker.tenant;
+	uint32_t eldest = (uint32_t)kept->n_amounts;
+
+	kept->own_amounts = SHK_NEW_ARRAY(kept->arena, limits->n, uint32_t);
+	for (size_t i = 0; i < limits->n; i++) {
+		const struct shk_limit *limit = &limits->items[i];
+
+		kept->own_amounts[i] = SHK_KEPT_NONE;
+		if (kept->n_of_others == 0 || asker == SHK_KEPT_NONE || !limit->has_guaranteed ||
+		    limit->guaranteed <= limit->lendable ||
+		    (limit->measure.pool && !can_use(kept, tenant->name, limit->measure.pool)))
+			continue;
+		kept->own_amounts[i] =
+		    add_amount(kept, open_scope(kept, limit->unit), asker, eldest);
+		kept->amounts[kept->own_amounts[i]].party = party_of(kept, limits, tenant);
+	}
+}
+
+bool shk_kept_set_own(struct shk_kept *kept, const struct shk_limits *limits,
+		      const struct shk_alloc *alloc)
+{
+	bool has_changed = false;
+
+	for (size_t i = 0; i < limits->n; i++) {
+		const struct shk_limit *limit = &limits->items[i];
+		int64_t *parts;
+		int64_t used;
+		int64_t left;
+
+		if (kept->own_amounts[i] == SHK_KEPT_NONE)
+			continue;
+		parts = &kept->amounts[kept->own_amounts[i]].parts;
+		used = shk_add_saturated(limit->used - limit->deferred,
+					 used_in(limits, limits->view->reserved,
+						 limits->asker.tenant->name, &limit->measure));
+		if (!alloc->is_deferred)
+			used = shk_add_saturated(used, shk_measure_take(&limit->measure, alloc));
+		left = limit->guaranteed - limit->lendable;
+		left = used < left ? left - used : 0;
+		has_changed |= left != *parts;
+		*parts = left;
+	}
+	return has_changed;
 }
 
 /* Narrow scopes come first. A shared amount precedes the others, which may have a wider guarantee
@@ -129,7 +205,8 @@ static void sort_amounts(struct shk_kept *kept)
 		kept->order[starts[rank_of(kept, &kept->amounts[i])]++] = i;
 }
 
-void shk_kept_init(struct shk_kept *kept, const struct shk_limits *limits, struct shk_arena *arena)
+void shk_kept_init(struct shk_kept *kept, const struct shk_limits *limits,
+		   struct shk_closures *closures, struct shk_arena *arena)
 {
 	const struct shk_documents *documents = limits->view->tenancy->documents;
 	uint32_t asker;
@@ -137,6 +214,7 @@ void shk_kept_init(struct shk_kept *kept, const struct shk_limits *limits, struc
 	*kept = (struct shk_kept){
 	    .tenancy = limits->view->tenancy,
 	    .arena = arena,
+	    .closures = closures,
 	    .first_guarantee = SHK_NEW_ARRAY(arena, documents->n_tenants + 1, uint32_t),
 	    .excluded = SHK_KEPT_NONE,
 	};
@@ -149,9 +227,16 @@ void shk_kept_init(struct shk_kept *kept, const struct shk_limits *limits, struc
 
 		for (size_t k = 0; i != asker && k < tenant->n_quota; k++)
 			add_guarantee(kept, limits, tenant, &tenant->quota[k]);
-		add_amounts(kept, i);
 		kept->first_guarantee[i + 1] = (uint32_t)kept->n_guarantees;
 	}
+	if (kept->n_guarantees > 0 && limits->asker.party.domain && !limits->ignores_lendable) {
+		*closures = shk_closures_find(limits->view, arena);
+		closures->can_exist |= limits->asker.party.level > SHK_LEVEL_MIG;
+	}
+	for (uint32_t i = 0; i < documents->n_tenants; i++)
+		add_amounts(kept, limits, i);
+	kept->n_of_others = kept->n_amounts;
+	add_own_amounts(kept, limits, asker);
 	sort_amounts(kept);
 }
 
@@ -187,7 +272,7 @@ void shk_kept_shift(struct shk_kept *kept, const struct shk_alloc *alloc, int si
 {
 	uint32_t tenant = tenant_index(kept, alloc->tenant);
 
-	if (tenant == SHK_KEPT_NONE || tenant == kept->excluded)
+	if (tenant == SHK_KEPT_NONE || tenant == kept->excluded || alloc->is_deferred)
 		return;
 	for (size_t i = kept->first_guarantee[tenant]; i < kept->first_guarantee[tenant + 1]; i++) {
 		struct shk_guarantee *guarantee = &kept->guarantees[i];

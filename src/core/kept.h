@@ -12,13 +12,15 @@ struct shk_kept_scope {
 	uint32_t shared; /* the amount that its tenants have in common, or SHK_KEPT_NONE */
 };
 
-/* What one tenant keeps in one scope. Tenants with a single guarantee and access to the same nodes
- * have one amount in common, so that an assignment does not cost a step for each of them. */
+/* What one tenant keeps in one scope. Tenants with a single guarantee and access to the same
+ * devices have one amount in common, so that an assignment does not cost a step for each of them.
+ */
 struct shk_kept_amount {
 	uint32_t scope;
 	uint32_t tenant; /* its index in the documents; SHK_KEPT_NONE: several */
 	uint32_t eldest; /* the first amount of the same tenant */
 	int64_t parts;
+	struct shk_party party; /* for closures; no domain if they exempt it nowhere */
 };
 
 struct shk_kept {
@@ -27,9 +29,12 @@ struct shk_kept {
 	size_t n_scopes;
 	struct shk_kept_amount *amounts;
 	size_t n_amounts;
-	uint32_t *order; /* of the amounts: a narrow one comes before any that contains it */
+	size_t n_of_others; /* the first amounts; the rest are the asker's own */
+	uint32_t *order;    /* of the amounts: a narrow one comes before any that contains it */
 	struct shk_arena *arena;
+	const struct shk_closures *closures;
 	/* The rest is private. */
+	uint32_t *own_amounts; /* by the asker's limit; SHK_KEPT_NONE: it has none */
 	struct shk_map scope_by_unit;
 	struct shk_guarantee *guarantees; /* by tenant */
 	size_t n_guarantees;
@@ -40,8 +45,13 @@ struct shk_kept {
 	size_t cap_guarantees;
 };
 
-/* Of all tenants but the asker, with the holds in limits. */
-void shk_kept_init(struct shk_kept *kept, const struct shk_limits *limits, struct shk_arena *arena);
+/* Of all tenants, with the holds in limits. The asker has amounts only beside those of others, and
+ * they are 0 until _set_own. closures is filled in if anybody keeps something, and is borrowed. */
+void shk_kept_init(struct shk_kept *kept, const struct shk_limits *limits,
+		   struct shk_closures *closures, struct shk_arena *arena);
+/* Sets the asker's amounts to what it keeps beside the allocation. Returns whether one changed. */
+bool shk_kept_set_own(struct shk_kept *kept, const struct shk_limits *limits,
+		      const struct shk_alloc *alloc);
 /* Leaves out this tenant, in place of the one that the last call named. Returns whether an amount
  * may have changed. */
 bool shk_kept_exclude(struct shk_kept *kept, const char *tenant);

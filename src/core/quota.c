@@ -157,7 +157,7 @@ static int64_t ahead_in(const struct shk_limits *limits, const struct shk_books 
 	for (size_t i = 0; i < n; i++) {
 		if (is_ahead(limits, accounts[i].priority) &&
 		    shk_books_covers(books, measure, &accounts[i]))
-			sum = shk_add_saturated(sum, accounts[i].used);
+			sum = shk_add_saturated(sum, accounts[i].used - accounts[i].deferred);
 	}
 	return sum;
 }
@@ -169,6 +169,9 @@ static void count_own(const struct shk_limits *limits, struct shk_limit *limit)
 		return;
 	}
 	limit->used = used_by(limits, limits->asker.tenant->name, limit);
+	limit->deferred =
+	    account_of(limits->view->books, limits->asker.tenant->name, limit).deferred +
+	    account_of(&limits->others, limits->asker.tenant->name, limit).deferred;
 	limit->ahead = shk_add_saturated(ahead_in(limits, limits->view->books, &limit->measure),
 					 ahead_in(limits, &limits->others, &limit->measure));
 }
@@ -225,6 +228,15 @@ static bool states_guarantee(const struct shk_limits *limits)
 	return false;
 }
 
+/* Such a pod would keep lent GPUs for good. */
+static bool is_unreclaimable_band(const struct shk_limits *limits)
+{
+	const struct shk_band *band =
+	    shk_tenancy_band(limits->view->tenancy, limits->asker.priority);
+
+	return band && !band->may_borrow && !band->reclaimable;
+}
+
 void shk_limits_build(const struct shk_view *view, const struct shk_moment *moment,
 		      const struct shk_asker *asker, struct shk_arena *arena,
 		      struct shk_limits *ret_limits)
@@ -232,6 +244,12 @@ void shk_limits_build(const struct shk_view *view, const struct shk_moment *mome
 	shk_limits_build_own(view, moment, asker, arena, ret_limits);
 	if (protects_from_all(view, moment->now_s) || states_guarantee(ret_limits))
 		ret_limits->room = shk_room_new(ret_limits, arena);
+	if (protects_from_all(view, moment->now_s) && is_unreclaimable_band(ret_limits)) {
+		struct shk_limits unlent = *ret_limits;
+
+		unlent.ignores_lendable = true;
+		ret_limits->unguaranteed = shk_room_new(&unlent, arena);
+	}
 }
 
 int64_t shk_limit_room(const struct shk_limits *limits, const struct shk_limit *limit,
@@ -245,6 +263,8 @@ void shk_limits_shift(struct shk_limits *limits, const struct shk_alloc *alloc, 
 	limits->n_shifts++;
 	if (limits->room)
 		shk_room_shift(limits->room, alloc, sign);
+	if (limits->unguaranteed)
+		shk_room_shift(limits->unguaranteed, alloc, sign);
 	if (limits->n == 0)
 		return;
 	shk_books_alloc(&limits->others, alloc, sign);
@@ -381,12 +401,14 @@ static bool check_guarantee(const struct shk_limits *limits, const struct shk_li
 {
 	int64_t room;
 
-	if (!limits->may_borrow && !is_within(limit->ahead, asked, limit->guaranteed)) {
+	if (!limits->may_borrow &&
+	    (alloc->is_deferred || !is_within(limit->ahead, asked, limit->guaranteed))) {
 		*ret_refusal = refuse(SHK_REASON_BAND_MAY_NOT_BORROW, limit, asked,
 				      limit->guaranteed - limit->ahead);
 		return false;
 	}
-	if (is_within(limit->used, asked, limit->guaranteed))
+	if (!alloc->is_deferred &&
+	    is_within(limit->used - limit->deferred, asked, limit->guaranteed))
 		return true;
 	room = shk_limit_room(limits, limit, alloc);
 	if (asked > room)
@@ -399,12 +421,16 @@ struct standing {
 	bool is_charged;
 	bool passes_with_all;   /* it exceeds one with all pods of its tenant */
 	bool passes_with_ahead; /* it exceeds one with those that stand on it first */
+	bool needs_lent;        /* it exceeds the part of one that is not lendable */
 };
 
 static void add_guarantee(struct standing *standing, const struct shk_limit *limit, int64_t asked)
 {
+	int64_t used = limit->used - limit->deferred;
+
 	standing->is_charged = true;
-	standing->passes_with_all |= !is_within(limit->used, asked, limit->guaranteed);
+	standing->passes_with_all |= !is_within(used, asked, limit->guaranteed);
+	standing->needs_lent |= !is_within(used, asked, limit->guaranteed - limit->lendable);
 	standing->passes_with_ahead |= !is_within(limit->ahead, asked, limit->guaranteed);
 }
 
@@ -415,7 +441,8 @@ static int64_t asked_of_guarantee(const struct shk_limit *limit, const struct sh
 
 static struct standing standing_of(const struct shk_limits *limits, const struct shk_alloc *alloc)
 {
-	struct standing standing = {.is_charged = false};
+	struct standing standing = {.passes_with_all = alloc->is_deferred,
+				    .passes_with_ahead = alloc->is_deferred};
 
 	for (size_t i = 0; i < limits->n; i++) {
 		int64_t asked = asked_of_guarantee(&limits->items[i], alloc);
@@ -435,7 +462,7 @@ static bool is_inside(struct standing standing)
 static enum shk_quota_class class_of(const struct shk_limits *limits, struct standing standing,
 				     const struct shk_alloc *alloc, const char *name)
 {
-	if (standing.is_charged)
+	if (standing.is_charged || alloc->is_deferred)
 		return standing.passes_with_ahead ? SHK_CLASS_BORROWED : SHK_CLASS_GUARANTEED;
 	if (alloc->claims.n > 0 && shk_quota_covers(limits->asker.tenant, alloc))
 		return SHK_CLASS_GUARANTEED; /* another pod pays for all that it uses */
@@ -446,19 +473,21 @@ struct shk_quota_verdict shk_quota_check(const struct shk_limits *limits,
 					 const struct shk_alloc *alloc)
 {
 	struct shk_quota_verdict verdict = {.reason = SHK_FITS};
-	struct standing standing = {.is_charged = false};
+	const struct standing standing = standing_of(limits, alloc);
 
 	if (!check_ceilings(limits, alloc, &verdict))
 		return verdict;
 	for (size_t i = 0; i < limits->n; i++) {
 		int64_t asked = asked_of_guarantee(&limits->items[i], alloc);
 
-		if (asked == 0)
-			continue;
-		if (!check_guarantee(limits, &limits->items[i], alloc, asked, &verdict))
+		if (asked != 0 &&
+		    !check_guarantee(limits, &limits->items[i], alloc, asked, &verdict))
 			return verdict;
-		add_guarantee(&standing, &limits->items[i], asked);
 	}
+	if (limits->unguaranteed && !shk_quota_covers(limits->asker.tenant, alloc))
+		verdict = shk_room_check_unguaranteed(limits->unguaranteed, alloc);
+	if (verdict.reason != SHK_FITS)
+		return verdict;
 	if (limits->room)
 		verdict = shk_room_check(limits, alloc, is_inside(standing));
 	if (verdict.reason == SHK_FITS)
@@ -495,6 +524,13 @@ bool shk_quota_is_owed(const struct shk_limits *limits, const struct shk_alloc *
 bool shk_quota_is_inside(const struct shk_limits *limits, const struct shk_alloc *alloc)
 {
 	return is_inside(standing_of(limits, alloc));
+}
+
+bool shk_quota_is_kept(const struct shk_limits *limits, const struct shk_alloc *alloc)
+{
+	const struct standing standing = standing_of(limits, alloc);
+
+	return is_inside(standing) && !standing.needs_lent;
 }
 
 enum shk_quota_class shk_quota_class(const struct shk_limits *limits, const struct shk_alloc *alloc)

@@ -48,7 +48,8 @@ bool shk_reason_is_curable(enum shk_reason reason)
 bool shk_reason_invites_preemption(enum shk_reason reason)
 {
 	return reason == SHK_REASON_QUOTA_CEILING || reason == SHK_REASON_SUBTENANT_CEILING ||
-	       reason == SHK_REASON_QUOTA_BORROW_UNAVAILABLE || reason == SHK_REASON_TRUST_BOUNDARY;
+	       reason == SHK_REASON_QUOTA_BORROW_UNAVAILABLE ||
+	       reason == SHK_REASON_KEPT_FOR_OTHERS || reason == SHK_REASON_TRUST_BOUNDARY;
 }
 
 enum shk_reason shk_reason_find(const char *code)

@@ -34,14 +34,145 @@ static void take_holds(struct shk_vacancy *vacancy, const struct shk_books *hold
 						 shk_books_pool(holds, &accounts[i]));
 
 		add(&vacancy->free[group], -accounts[i].used);
+		add(&vacancy->promised[group], accounts[i].used);
 		vacancy->is_held_for_keeper[group] |= is_keeper && accounts[i].used > 0;
 	}
 }
+
+/* For a room that counts only what reclaim could take back. */
+static void drop_unreclaimable(struct shk_vacancy *vacancy, const struct shk_books_tenant *tenant)
+{
+	const struct shk_books *books = vacancy->view->books;
+	size_t n;
+	const struct shk_account *accounts =
+	    shk_books_accounts(books, tenant, &vacancy->measure, &n);
+
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_band *band =
+		    shk_tenancy_band(vacancy->view->tenancy, accounts[i].priority);
+
+		if (band && !band->reclaimable)
+			add(&vacancy->borrowed[shk_vacancy_group(
+				vacancy, books->names[accounts[i].model],
+				shk_books_pool(books, &accounts[i]))],
+			    -accounts[i].borrowed);
+	}
+}
+
+/* --- enclosures ------------------------------------------------------------------------------- */
+
+/* From 1; 0 if there is none. */
+static uint32_t find_enclosure(const struct shk_vacancy *vacancy, size_t group,
+			       struct shk_barrier barrier, const char *resource)
+{
+	uint32_t at = vacancy->first_enclosure[group];
+
+	for (; at > 0; at = vacancy->enclosures[at - 1].next) {
+		const struct shk_enclosure *one = &vacancy->enclosures[at - 1];
+
+		if (shk_barriers_are_equal(one->barrier, barrier) &&
+		    (!one->resource || shk_str_equals(one->resource, resource)))
+			break;
+	}
+	return at;
+}
+
+static void open_enclosure(struct shk_vacancy *vacancy, size_t group, struct shk_barrier barrier,
+			   const char *resource, struct shk_arena *arena)
+{
+	if (group == vacancy->n_groups || find_enclosure(vacancy, group, barrier, resource) > 0)
+		return;
+	vacancy->enclosures = shk_arena_grow(arena, vacancy->enclosures, vacancy->n_enclosures,
+					     &vacancy->cap_enclosures, sizeof *vacancy->enclosures);
+	vacancy->enclosures[vacancy->n_enclosures++] =
+	    (struct shk_enclosure){.barrier = barrier,
+				   .resource = resource,
+				   .group = (uint32_t)group,
+				   .next = vacancy->first_enclosure[group]};
+	vacancy->first_enclosure[group] = (uint32_t)vacancy->n_enclosures;
+}
+
+/* A holder that only imagined evictions bring about has no enclosure of its own. */
+uint32_t shk_vacancy_sink(const struct shk_vacancy *vacancy, size_t group,
+			  const struct shk_closure *closure)
+{
+	struct shk_barrier barrier = closure->barrier;
+	uint32_t at;
+
+	if (barrier.level == SHK_LEVEL_NONE && !shk_pool_is_soft(closure->free.kind))
+		return (uint32_t)group;
+	at = find_enclosure(vacancy, group, barrier, closure->free.resource);
+	barrier.holder = NULL;
+	if (at == 0)
+		at = find_enclosure(vacancy, group, barrier, closure->free.resource);
+	return at > 0 ? (uint32_t)vacancy->n_groups + at - 1 : (uint32_t)group;
+}
+
+void shk_vacancy_close(struct shk_vacancy *vacancy, const struct shk_closure *closure, int sign)
+{
+	size_t group = shk_vacancy_group(vacancy, closure->model, closure->node_pool);
+	uint32_t sink = shk_vacancy_sink(vacancy, group, closure);
+	int64_t parts = sign * shk_closure_take(&vacancy->measure, closure);
+
+	if (group == vacancy->n_groups || sink == group)
+		return;
+	add(&vacancy->enclosures[sink - vacancy->n_groups].free, parts);
+	if (!closure->is_borrowed)
+		add(&vacancy->enclosures[sink - vacancy->n_groups].firm, parts);
+}
+
+/* The enclosures that the asker's pod could fill. */
+static void open_empty(struct shk_vacancy *vacancy, size_t group, const char *resource,
+		       const char *domain, struct shk_arena *arena)
+{
+	for (enum shk_level level = SHK_LEVEL_MIG; level <= SHK_LEVEL_NODE; level++) {
+		open_enclosure(vacancy, group, (struct shk_barrier){level, NULL}, resource, arena);
+		open_enclosure(vacancy, group, (struct shk_barrier){level, domain}, resource,
+			       arena);
+	}
+}
+
+static void open_enclosures(struct shk_vacancy *vacancy, const struct shk_kept *kept,
+			    const char *domain)
+{
+	const struct shk_closures *closures = kept->closures;
+	const struct shk_books *books = vacancy->view->books;
+	bool by_resource = false;
+
+	vacancy->first_enclosure = SHK_NEW_ARRAY(kept->arena, vacancy->n_groups + 1, uint32_t);
+	if (!closures->can_exist)
+		return;
+	for (size_t i = 0; i < kept->n_scopes && vacancy->measure.unit < SHK_UNIT_COUNT; i++)
+		by_resource |= kept->scopes[i].measure.unit == SHK_UNIT_COUNT;
+	for (size_t i = 0; i < vacancy->n_groups && !by_resource; i++)
+		open_empty(vacancy, i, NULL, domain, kept->arena);
+	for (size_t i = 0; i < books->stock.n_accounts && by_resource; i++) {
+		const struct shk_account *stock = &books->stock.accounts[i];
+
+		if (stock->unit >= SHK_UNIT_COUNT)
+			open_empty(vacancy,
+				   shk_vacancy_group(vacancy, books->names[stock->model],
+						     shk_books_pool(books, stock)),
+				   books->names[stock->unit], domain, kept->arena);
+	}
+	for (size_t i = 0; i < closures->n; i++) {
+		const struct shk_closure *one = &closures->items[i];
+
+		if (by_resource || one->barrier.level != SHK_LEVEL_NONE)
+			open_enclosure(
+			    vacancy, shk_vacancy_group(vacancy, one->model, one->node_pool),
+			    one->barrier, by_resource ? one->free.resource : NULL, kept->arena);
+		shk_vacancy_close(vacancy, one, +1);
+	}
+}
+
+/* --- making and changing it ------------------------------------------------------------------- */
 
 void shk_vacancy_init(struct shk_vacancy *vacancy, const struct shk_limits *limits,
 		      const struct shk_kept *kept, const struct shk_measure *measure)
 {
 	const struct shk_books *books = limits->view->books;
+	const struct shk_books *reserved = limits->view->reserved;
 	struct shk_arena *arena = kept->arena;
 
 	*vacancy = (struct shk_vacancy){.view = limits->view,
@@ -50,6 +181,7 @@ void shk_vacancy_init(struct shk_vacancy *vacancy, const struct shk_limits *limi
 	/* One more takes what belongs to no group. */
 	vacancy->free = SHK_NEW_ARRAY(arena, vacancy->n_groups + 1, int64_t);
 	vacancy->borrowed = SHK_NEW_ARRAY(arena, vacancy->n_groups + 1, int64_t);
+	vacancy->promised = SHK_NEW_ARRAY(arena, vacancy->n_groups + 1, int64_t);
 	vacancy->is_held_for_keeper = SHK_NEW_ARRAY(arena, vacancy->n_groups + 1, bool);
 	for (size_t i = 0; i < vacancy->n_groups; i++) {
 		const struct shk_account *vacant =
@@ -61,6 +193,11 @@ void shk_vacancy_init(struct shk_vacancy *vacancy, const struct shk_limits *limi
 	for (size_t i = 0; i < limits->others.n_tenants; i++)
 		take_holds(vacancy, &limits->others, &limits->others.tenants[i],
 			   shk_kept_has(kept, limits->others.tenants[i].name));
+	for (size_t i = 0; reserved && i < reserved->n_tenants; i++)
+		take_holds(vacancy, reserved, &reserved->tenants[i], false);
+	for (size_t i = 0; limits->ignores_lendable && i < books->n_tenants; i++)
+		drop_unreclaimable(vacancy, &books->tenants[i]);
+	open_enclosures(vacancy, kept, limits->asker.party.domain);
 }
 
 void shk_vacancy_shift(struct shk_vacancy *vacancy, const struct shk_node_base *base,
@@ -93,8 +230,9 @@ struct linker {
 	const struct shk_documents *documents;
 	struct link *links;
 	uint32_t n_links;
-	uint32_t *first; /* by node pool */
-	uint32_t open;   /* the chain of groups that all tenants may use */
+	uint32_t *first;        /* by node pool */
+	struct shk_party party; /* of the amount that is being linked */
+	uint32_t open;          /* the chain of groups that all tenants may use */
 };
 
 static void chain(struct linker *linker, uint32_t *first, struct shk_account group, size_t sink)
@@ -170,6 +308,24 @@ static void lower_rate(const struct linker *linker, const struct shk_account *gr
 	}
 }
 
+static void link_group(const struct linker *linker, const struct shk_measure *measure,
+		       uint32_t vertex, uint32_t group)
+{
+	struct shk_vacancy *vacancy = linker->vacancy;
+
+	shk_graph_add_edge(&vacancy->graph, vertex, group);
+	for (uint32_t at = vacancy->first_enclosure[group]; at > 0;
+	     at = vacancy->enclosures[at - 1].next) {
+		const struct shk_enclosure *one = &vacancy->enclosures[at - 1];
+
+		if (shk_barrier_admits(one->barrier, linker->party.domain, linker->party.level) &&
+		    (!one->resource || measure->unit < SHK_UNIT_COUNT ||
+		     shk_sv_is(measure->name, one->resource)))
+			shk_graph_add_edge(&vacancy->graph, vertex,
+					   (uint32_t)vacancy->n_groups + at - 1);
+	}
+}
+
 static void link_chain(const struct linker *linker, const struct shk_measure *measure, uint32_t at,
 		       struct shk_reach *reach)
 {
@@ -184,7 +340,7 @@ static void link_chain(const struct linker *linker, const struct shk_measure *me
 		    !has_stock(linker->books, link->group, unit))
 			continue;
 		if (link->sink < linker->vacancy->n_groups)
-			shk_graph_add_edge(&linker->vacancy->graph, reach->vertex, link->sink);
+			link_group(linker, measure, reach->vertex, link->sink);
 		if (unit != link->group.unit)
 			lower_rate(linker, &link->group, unit, reach);
 	}
@@ -231,17 +387,26 @@ void shk_vacancy_link(struct shk_vacancy *vacancy, const struct shk_kept *kept)
 	struct linker linker = {.vacancy = vacancy,
 				.books = vacancy->view->books,
 				.documents = kept->tenancy->documents};
+	const struct shk_party plain = {.level = SHK_LEVEL_MIG};
 	struct shk_reach *scopes;
 
 	if (vacancy->reaches)
 		return;
 	scopes = SHK_NEW_ARRAY(kept->arena, kept->n_scopes, struct shk_reach);
 	vacancy->reaches = SHK_NEW_ARRAY(kept->arena, kept->n_amounts, struct shk_reach);
-	vacancy->graph = shk_graph_new((uint32_t)vacancy->n_groups, kept->arena);
+	vacancy->graph =
+	    shk_graph_new((uint32_t)(vacancy->n_groups + vacancy->n_enclosures), kept->arena);
+	linker.party = plain;
 	chain_groups(&linker, kept->arena);
 	for (size_t i = 0; i < kept->n_scopes; i++)
 		scopes[i] = link_scope(&linker, &kept->scopes[i].measure);
-	for (size_t i = 0; i < kept->n_amounts; i++)
-		vacancy->reaches[i] =
-		    link_amount(&linker, kept, &kept->amounts[i], scopes[kept->amounts[i].scope]);
+	for (size_t i = 0; i < kept->n_amounts; i++) {
+		const struct shk_kept_amount *amount = &kept->amounts[i];
+		struct shk_reach reach = scopes[amount->scope];
+
+		linker.party = amount->party;
+		if (amount->party.domain || amount->party.level > plain.level)
+			reach = link_scope(&linker, &kept->scopes[amount->scope].measure);
+		vacancy->reaches[i] = link_amount(&linker, kept, amount, reach);
+	}
 }

@@ -1,6 +1,7 @@
 /* vacancy.h - free capacity in one unit, and which of it can serve each kept amount (private).
  *
- * A group is the GPUs of one model in one node pool, or outside every pool. */
+ * A group is the GPUs of one model in one node pool, or outside every pool. Its free capacity
+ * is either open to all tenants, or in an enclosure. */
 #ifndef SHIKIRI_CORE_VACANCY_H
 #define SHIKIRI_CORE_VACANCY_H
 
@@ -14,6 +15,16 @@ struct shk_reach {
 	int64_t from; /* 0: it reaches no group, and is in another unit */
 };
 
+/* The part of a group's free capacity that is behind one barrier. */
+struct shk_enclosure {
+	struct shk_barrier barrier;
+	const char *resource; /* NULL: any, because no guarantee here tells resources apart */
+	uint32_t group;
+	uint32_t next; /* in the same group, from 1; 0 ends the chain */
+	int64_t free;
+	int64_t firm; /* of that, what would stay closed if the borrowed pods ended */
+};
+
 struct shk_vacancy {
 	const struct shk_view *view;
 	struct shk_measure measure;       /* without a model or pool */
@@ -21,9 +32,14 @@ struct shk_vacancy {
 	size_t n_groups;
 	int64_t *free;            /* by group; negative if more is allocated than allocatable */
 	int64_t *borrowed;        /* by group */
+	int64_t *promised;        /* by group: to holds and reservations, and so not free */
 	bool *is_held_for_keeper; /* by group: a tenant with an unlent guarantee has a hold there */
+	struct shk_enclosure *enclosures;
+	size_t n_enclosures;
+	size_t cap_enclosures;
+	uint32_t *first_enclosure; /* by group, from 1 */
 	/* The rest is set by _link. */
-	struct shk_graph graph;    /* its sinks are the groups */
+	struct shk_graph graph;    /* its sinks are the groups, and then the enclosures */
 	struct shk_reach *reaches; /* by kept amount */
 };
 
@@ -34,6 +50,11 @@ void shk_vacancy_init(struct shk_vacancy *vacancy, const struct shk_limits *limi
 void shk_vacancy_link(struct shk_vacancy *vacancy, const struct shk_kept *kept);
 /* n_groups if there is none. pool NULL: outside every pool. */
 size_t shk_vacancy_group(const struct shk_vacancy *vacancy, const char *model, const char *pool);
+/* The sink that has the group's capacity behind the closure's barrier. */
+uint32_t shk_vacancy_sink(const struct shk_vacancy *vacancy, size_t group,
+			  const struct shk_closure *closure);
+/* Counts the devices as closed (+1), or no longer (-1). They stay free. */
+void shk_vacancy_close(struct shk_vacancy *vacancy, const struct shk_closure *closure, int sign);
 /* As shk_limits_shift, for an allocation on this node, which is in service. */
 void shk_vacancy_shift(struct shk_vacancy *vacancy, const struct shk_node_base *base,
 		       const struct shk_alloc *alloc, int sign);

@@ -1,5 +1,6 @@
 /* In random clusters with node pools, a pod borrows exactly when that leaves every unlent
- * guarantee as available as it was. A plain guarantee avoids what is kept in a pool if it can. */
+ * guarantee as available as it was. A plain guarantee avoids what is kept in a pool if it can, and
+ * a lender takes its GPUs back from the borrowers. */
 #include "random_town.h"
 
 #define N_POOLS   3
@@ -20,6 +21,7 @@ struct tally {
 	int64_t lendable[N_TENANTS];
 	int64_t borrowed[N_POOLS + 1];
 	bool has_pool[N_TENANTS];
+	bool keeps[N_TENANTS]; /* not all of its guarantee is lendable */
 	int pool_of[TOWN_MAX];
 };
 
@@ -58,6 +60,7 @@ static void add_tenant(struct town *town, struct dice *dice, struct tally *tally
 	tally->has_pool[t] = has_pool;
 	tally->unused[t] = pick(dice, 10);
 	tally->lendable[t] = pick(dice, 3);
+	tally->keeps[t] = tally->unused[t] > tally->lendable[t];
 	town_quota(town_tenant(town, tenant_names[t], "all", tenant_names[t]),
 		   has_pool ? pool_units[pool] : "gpuEquivalents", tally->unused[t], 1000,
 		   tally->lendable[t]);
@@ -130,6 +133,49 @@ static bool must_go_elsewhere(const struct tally *tally, int t, int pool, int64_
 	       gpus <= room;
 }
 
+/* The tenant's own guarantee counts too, as it is after the pod. With `reclaims`, borrowed GPUs
+ * count as free. */
+static int64_t shortfall_with(const struct tally *before, int pool, int64_t gpus, bool reclaims)
+{
+	struct tally tally = *before;
+
+	for (int i = 0; i <= OUTSIDE && reclaims; i++)
+		tally.vacant[i] += tally.borrowed[i];
+	tally.vacant[pool] -= gpus;
+	return shortfall(&tally, -1);
+}
+
+/* Only if no guarantee that could use the pool is short already. */
+static bool displaces(const struct tally *tally, int pool, int64_t gpus, bool reclaims)
+{
+	int64_t lack = shortfall_with(tally, pool, 0, reclaims);
+
+	return shortfall_with(tally, pool, gpus, reclaims) > lack &&
+	       shortfall_with(tally, pool, -1, false) == shortfall_with(tally, pool, 0, false);
+}
+
+static const char *expected_refusal(const struct tally *tally, const struct tally *after, int t,
+				    int pool, int64_t gpus)
+{
+	struct tally own = *tally;
+	bool others_keep = false;
+
+	own.unused[t] = after->unused[t];
+	for (int other = 0; other < N_TENANTS; other++)
+		others_keep |= other != t && tally->keeps[other];
+	if (after->borrowed[pool] > tally->borrowed[pool])
+		return shortfall(after, t) > shortfall(tally, t) ||
+			       (others_keep && displaces(&own, pool, gpus, false))
+			   ? "QuotaBorrowUnavailable"
+			   : NULL;
+	if (must_go_elsewhere(tally, t, pool, gpus))
+		return "QuotaBorrowUnavailable";
+	return after->unused[t] < tally->lendable[t] && displaces(&own, pool, gpus, false) &&
+		       !displaces(&own, pool, gpus, true)
+		   ? "ReclaimNeeded"
+		   : NULL;
+}
+
 /* Returns whether the pod was refused for the sake of a guarantee. */
 static bool try_pod(struct town *town, struct dice *dice, struct tally *tally, int number)
 {
@@ -154,9 +200,9 @@ static bool try_pod(struct town *town, struct dice *dice, struct tally *tally, i
 	bool borrows = !is_covered || after.unused[t] < 0;
 
 	after.borrowed[pool] += borrows ? gpus : 0;
-	if (borrows ? shortfall(&after, t) > shortfall(tally, t)
-		    : must_go_elsewhere(tally, t, pool, gpus)) {
-		assert_string_equal(town_ask(town, pod, node), "QuotaBorrowUnavailable");
+	if (expected_refusal(tally, &after, t, pool, gpus)) {
+		assert_string_equal(town_ask(town, pod, node),
+				    expected_refusal(tally, &after, t, pool, gpus));
 		return true;
 	}
 	town_bind(town, pod, node);

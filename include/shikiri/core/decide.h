@@ -31,6 +31,8 @@ struct shk_question {
 	bool checks_fit;              /* apply kube-scheduler's own filters first (fit.h) */
 	bool precedes_nominations;    /* the pod completes a group: their quota does not count */
 	bool ignores_reclaim; /* a full pool is only busy, which spares a look at its pods */
+	bool is_deferred;     /* the pod borrows behind an entry of its tenant (struct shk_alloc) */
+	bool ignores_lending; /* a lender may take kept GPUs, because reclaim makes up for them */
 	bool is_allocated; /* the scheduler's allocator has found DRA's devices on each candidate */
 	struct shk_peers *peers;   /* also apply its filters that depend on other pods; or NULL */
 	const char *const *barred; /* where it would be given devices with which it was refused */
@@ -49,6 +51,9 @@ struct shk_verdict {
 	int64_t asked;       /* with subject: how much of it, and what was there: */
 	int64_t available;   /* items for resources, parts for units; -1 not known */
 	uint64_t reasons;    /* with all_reasons: bit 1 << reason for each that speaks against it */
+	/* The pod is within its guarantee, but would take GPUs that others keep. That is feasible
+	 * only if it is within its guarantee on no other feasible candidate. */
+	bool is_last_resort;
 	const struct shk_node_score *score; /* feasible and ranked; else NULL */
 	uint32_t rank;                      /* feasible and ranked: 1 is best; else 0 */
 };
@@ -60,6 +65,7 @@ struct shk_decision {
 	const uint32_t *order; /* indices of the ranked ones, best first */
 	size_t n_feasible;
 	struct shk_deciding_term decided_by;
+	bool is_deferred;         /* as in the question */
 	bool is_tiered;           /* nodes of one quota class tie: kube-scheduler applies the pod's
 				     preferences */
 	enum shk_reason furthest; /* no node feasible: the reason furthest in the order of checks */

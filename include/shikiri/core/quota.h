@@ -7,6 +7,7 @@
 
 #include "shikiri/base/arena.h"
 #include "shikiri/core/books.h"
+#include "shikiri/core/closure.h"
 #include "shikiri/core/reason.h"
 #include "shikiri/core/tenancy.h"
 #include "shikiri/core/view.h"
@@ -22,6 +23,7 @@ struct shk_limit {
 	int64_t ceiling;
 	int64_t lendable;
 	int64_t used;     /* live allocations and holds, but for the pod's own hold */
+	int64_t deferred; /* of that: by deferred allocations, which fill no guarantee */
 	int64_t ahead;    /* of that: by pods that stand on the guarantee before the asker */
 	int64_t borrowed; /* live allocations of class borrowed, where there is a guarantee */
 	int64_t room;     /* what may still be borrowed; only shk_quota_totals_limits computes it */
@@ -33,6 +35,7 @@ struct shk_asker {
 	int64_t priority;
 	const char *uid; /* the pod whose own hold isn't counted; NULL: all are */
 	const struct shk_tenant *subtenant; /* NULL: only the tenant's limits */
+	struct shk_party party;             /* only for shk_quota_displacement */
 };
 
 struct shk_limits {
@@ -46,6 +49,9 @@ struct shk_limits {
 	uint64_t n_shifts;
 	struct shk_books others; /* what the view's books lack: holds, and what _shift says */
 	struct shk_room *room;   /* NULL: it was not asked for, or nobody has a guarantee */
+	/* The room that is guaranteed to nobody, for a band that neither borrows nor is
+	 * reclaimable; otherwise NULL. */
+	struct shk_room *unguaranteed;
 };
 
 void shk_limits_build(const struct shk_view *view, const struct shk_moment *moment,
@@ -127,6 +133,28 @@ bool shk_quota_is_owed(const struct shk_limits *limits, const struct shk_alloc *
  * are, whatever else speaks against it. Who only pushes cheaper ones of his out of it is owed
  * nothing. */
 bool shk_quota_is_inside(const struct shk_limits *limits, const struct shk_alloc *alloc);
+
+/* Whether it is inside, and needs nothing that its tenant lends. */
+bool shk_quota_is_kept(const struct shk_limits *limits, const struct shk_alloc *alloc);
+
+/* A pod that passes shk_quota_check, on one node that has room for it. */
+struct shk_arrival {
+	const struct shk_alloc *alloc;
+	const struct shk_node *node;
+	const struct shk_node *real; /* as the view has it, if `node` imagines pods gone */
+	struct shk_newcomer pod;
+};
+
+enum shk_displacement {
+	SHK_DISPLACES_NOTHING = 0,
+	SHK_DISPLACES_KEPT,        /* it takes or closes GPUs that a tenant keeps and could use */
+	SHK_DISPLACES_RECLAIMABLE, /* the same of a lender, and the borrowers hold enough instead */
+};
+
+/* shk_quota_check adds up the free GPUs of each model. This also knows which of them isolation
+ * closes, what the pod's own tenant still keeps, and that a lender bears the risk of lending. */
+enum shk_displacement shk_quota_displacement(const struct shk_limits *limits,
+					     const struct shk_arrival *arrival);
 
 /* The class of an allocation that is there anyway: borrowed as soon as one unit with a guarantee
  * is passed, or if none covers it, whatever the rules would have said to it. */

@@ -125,6 +125,10 @@ const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 	X(SLICES_BUSY, "SlicesBusy", RESOLVABLE, NO_FIT, true, "insufficient free")                \
 	X(SHARES_BUSY, "SharesBusy", RESOLVABLE, NO_FIT, true, "insufficient free")                \
 	X(CARDS_BUSY, "CardsBusy", RESOLVABLE, NO_FIT, true, "insufficient free")                  \
+	X(RECLAIM_ELSEWHERE, "ReclaimNeeded", UNRESOLVABLE, NO_FIT, false,                         \
+	  "the free GPUs are kept for other tenants, so borrowed GPUs must be reclaimed first")    \
+	X(KEPT_FOR_OTHERS, "QuotaBorrowUnavailable", UNRESOLVABLE, QUOTA_EXCEEDED, false,          \
+	  "would take or close GPUs that are kept for a guarantee")                                \
 	X(FORCE_DELETED_POD, "ForceDeletedPod", UNRESOLVABLE, NO_FIT, true,                        \
 	  "a force-deleted pod may still use")                                                     \
 	X(HELD, "Held", UNRESOLVABLE, NO_FIT, false, "held for another pod")                       \

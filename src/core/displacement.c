@@ -1,0 +1,203 @@
+/* displacement.c - whether a pod on one node leaves less for what the tenants keep.
+ *
+ * The pod takes its own devices, and moves the node's other free devices behind its barrier. It
+ * displaces a guarantee if less of the kept amounts can be assigned afterwards. */
+#include "assignment.h"
+
+#include "shikiri/base/units.h"
+
+/* The node's pools before and after the arrival. Without closures in the cluster, n is 0. */
+struct change {
+	struct shk_room *room;
+	const struct shk_arrival *arrival;
+	struct shk_closure *before;
+	struct shk_closure *after;
+	size_t n;
+};
+
+/* What the arrival takes in one unit, and the least room among the sinks that it takes from. */
+struct draw {
+	int64_t parts;
+	int64_t room;
+	uint32_t sink; /* the last one */
+	size_t n_sinks;
+	bool is_spent; /* an amount that is short could use one of them */
+};
+
+static bool is_closed_further(const struct change *change, size_t pool)
+{
+	return change->after[pool].free.count > 0 &&
+	       !shk_barriers_are_equal(change->before[pool].barrier, change->after[pool].barrier);
+}
+
+static void draw_from(const struct change *change, struct protection *protection, uint32_t unit,
+		      uint32_t sink, struct draw *draw)
+{
+	int64_t room = shk_room_in_sink(change->room, protection, unit, sink);
+
+	draw->room = room < draw->room ? room : draw->room;
+	draw->n_sinks += draw->n_sinks == 0 || sink != draw->sink;
+	draw->sink = sink;
+	draw->is_spent |= protection->assignments[unit].flow.is_spent[sink];
+}
+
+static struct draw measure_draw(const struct change *change, struct protection *protection,
+				uint32_t at)
+{
+	const struct unit *unit = change->room->units[at];
+	int64_t asked = asked_in(unit, change->arrival->alloc);
+	struct draw draw = {.parts = asked > 0 ? asked : 0, .room = INT64_MAX};
+
+	for (size_t i = 0; i < change->n && is_checked(unit); i++) {
+		const struct shk_closure *before = &change->before[i];
+		const struct shk_closure *after = &change->after[i];
+		bool is_open = protection->reclaims && before->is_borrowed;
+
+		if ((after->free.count == before->free.count && !is_closed_further(change, i) &&
+		     !is_open) ||
+		    shk_closure_take(&unit->vacancy.measure, before) == 0)
+			continue;
+		if (is_closed_further(change, i) || is_open)
+			draw.parts = shk_add_saturated(
+			    draw.parts, shk_closure_take(&unit->vacancy.measure, after));
+		draw_from(change, protection, at,
+			  is_open ? (uint32_t)unit->group
+				  : shk_vacancy_sink(&unit->vacancy, unit->group, before),
+			  &draw);
+	}
+	if (draw.n_sinks == 0 && draw.parts > 0)
+		draw_from(change, protection, at, (uint32_t)unit->group, &draw);
+	return draw;
+}
+
+static void replace(struct shk_room *room, const struct shk_closure *old,
+		    const struct shk_closure *new, size_t n)
+{
+	room->version++;
+	for (size_t at = 0; at < room->n_units; at++) {
+		for (size_t i = 0; i < n; i++) {
+			shk_vacancy_close(&room->units[at]->vacancy, &old[i], -1);
+			shk_vacancy_close(&room->units[at]->vacancy, &new[i], +1);
+		}
+	}
+}
+
+static void arrive(const struct change *change, int sign)
+{
+	struct shk_room *room = change->room;
+
+	replace(room, sign > 0 ? change->before : change->after,
+		sign > 0 ? change->after : change->before, change->n);
+	for (size_t i = 0; i < room->n_units; i++)
+		shk_vacancy_shift(&room->units[i]->vacancy, change->arrival->node->base,
+				  change->arrival->alloc, sign);
+}
+
+static int64_t sum_served(struct shk_room *room, struct protection *protection, uint32_t unit)
+{
+	const struct assignment *assignment = shk_room_assignment(room, protection, unit);
+	int64_t sum = 0;
+
+	for (size_t i = 0; i < room->kept.n_amounts; i++)
+		sum = shk_add_saturated(sum, assignment->served[i]);
+	return sum;
+}
+
+/* Tenants of the pod's own trust domain can still use what it closes, so only a trial tells. */
+static bool shrinks_assignment(const struct change *change, struct protection *protection,
+			       uint32_t unit)
+{
+	int64_t before = sum_served(change->room, protection, unit);
+	int64_t after;
+
+	arrive(change, +1);
+	after = sum_served(change->room, protection, unit);
+	arrive(change, -1);
+	return after < before;
+}
+
+static bool is_short(const struct change *change, struct protection wanted)
+{
+	struct protection *protection = shk_room_protection(change->room, wanted);
+
+	for (uint32_t unit = 0; unit < change->room->n_units; unit++) {
+		if (measure_draw(change, protection, unit).is_spent)
+			return true;
+	}
+	return false;
+}
+
+static bool displaces(const struct change *change, struct protection wanted)
+{
+	struct protection *protection = shk_room_protection(change->room, wanted);
+
+	for (uint32_t unit = 0; unit < change->room->n_units; unit++) {
+		const struct draw draw = measure_draw(change, protection, unit);
+
+		if (draw.is_spent ||
+		    (draw.parts > draw.room && shrinks_assignment(change, protection, unit)))
+			return true;
+	}
+	return false;
+}
+
+/* A shortage that exists already, as after the loss of a node, stops only borrowers. What a
+ * borrower's own tenant is short of does not stop it. */
+static enum shk_displacement judge(const struct change *change, const struct shk_limits *limits)
+{
+	const struct shk_alloc *alloc = change->arrival->alloc;
+	const struct shk_kept *kept = &change->room->kept;
+	const struct protection all = {.sees_closures = true, .with_own = true};
+	struct protection settled = all;
+	bool is_inside = shk_quota_is_inside(limits, alloc);
+
+	settled.ignores_promises = true;
+	if (!is_inside && change->n > 0 &&
+	    displaces(change, (struct protection){.sees_closures = true}))
+		return SHK_DISPLACES_KEPT;
+	if ((!is_inside && kept->n_amounts == kept->n_of_others) || !displaces(change, all) ||
+	    is_short(change, settled))
+		return SHK_DISPLACES_NOTHING;
+	settled.reclaims = true;
+	return is_inside && !shk_quota_is_kept(limits, alloc) && !displaces(change, settled)
+		   ? SHK_DISPLACES_RECLAIMABLE
+		   : SHK_DISPLACES_KEPT;
+}
+
+static struct shk_closure *list_closures(const struct change *change, const struct shk_node *node,
+					 const struct shk_newcomer *newcomer)
+{
+	struct shk_closure *all = SHK_NEW_ARRAY(change->room->arena, change->n, struct shk_closure);
+
+	for (size_t i = 0; i < change->n; i++)
+		all[i] = shk_pool_closure(change->room->view, node, i, newcomer);
+	return all;
+}
+
+enum shk_displacement shk_quota_displacement(const struct shk_limits *limits,
+					     const struct shk_arrival *arrival)
+{
+	struct shk_room *room = limits->room;
+	struct change change = {.room = room, .arrival = arrival};
+	const struct shk_closure *real = NULL;
+	enum shk_displacement result;
+
+	if (!room || room->kept.n_of_others == 0 || is_same_unit_only(room) ||
+	    !shk_node_in_service(arrival->node->base))
+		return SHK_DISPLACES_NOTHING;
+	room->version += shk_kept_set_own(&room->kept, limits, arrival->alloc);
+	shk_room_locate(room, arrival->alloc);
+	if (room->closures.can_exist) {
+		change.n = arrival->node->base->n_pools;
+		change.before = list_closures(&change, arrival->node, NULL);
+		change.after = list_closures(&change, arrival->node, &arrival->pod);
+	}
+	if (change.n > 0 && arrival->real != arrival->node) {
+		real = list_closures(&change, arrival->real, NULL);
+		replace(room, real, change.before, change.n);
+	}
+	result = judge(&change, limits);
+	if (real)
+		replace(room, change.before, real, change.n);
+	return result;
+}
