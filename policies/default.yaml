@@ -59,7 +59,8 @@ spec:
   # Set ignoreVolumes only if every GPU node can mount the volumes that shikirid cannot evaluate.
   # after is how long a Pending pod first waits for pods to end by themselves.
   # With fairShare, a borrower may also evict the pods of tenants that borrow more for their weight.
-  reclaim: {perMinute: 6, ignoreVolumes: false, after: 0s, fairShare: false}
+  # With surplus, a lender may also evict a guaranteed pod of a tenant that borrows as much elsewhere.
+  reclaim: {perMinute: 6, ignoreVolumes: false, after: 0s, fairShare: false, surplus: false}
   queue:
     mode: enforce                 # enforce | off
     halfLife: 24h                 # of a tenant's recent borrowing; 0s counts only the present

@@ -52,7 +52,7 @@ spec:
     acrossDomains: false
   # With --reclaim evict: after so many evictions in a minute the next pod has to wait; 0 is none.
   # after is how long a Pending pod first waits for pods to end by themselves.
-  reclaim: {perMinute: 6, ignoreVolumes: false, after: 0s, fairShare: false}
+  reclaim: {perMinute: 6, ignoreVolumes: false, after: 0s, fairShare: false, surplus: false}
   queue:
     mode: enforce                 # enforce | off
     halfLife: 24h                 # of a tenant's recent borrowing; 0s counts only the present

@@ -30,6 +30,8 @@ int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evicti
 	int order = shk_compare((int64_t)a->n_protected, (int64_t)b->n_protected);
 
 	if (order == 0)
+		order = shk_compare((int64_t)a->n_surplus, (int64_t)b->n_surplus);
+	if (order == 0)
 		order = are_all_idle(b) - are_all_idle(a);
 	if (order == 0)
 		order = shk_compare((int64_t)a->n_grouped, (int64_t)b->n_grouped);
@@ -51,7 +53,8 @@ void shk_evictions_apply(const struct shk_evictions *evictions, const char *node
 			 struct shk_draft *draft)
 {
 	for (size_t i = 0; i < evictions->n; i++)
-		shk_draft_remove_pod(draft, evictions->items[i].who->pod, node);
+		shk_draft_remove_pod(draft, evictions->items[i].who->pod,
+				     node ? node : evictions->items[i].who->alloc->node);
 	for (size_t i = 0; i < evictions->n && with_groups; i++) {
 		const struct shk_running_group *group = evictions->items[i].group;
 

@@ -18,6 +18,11 @@ bool shk_toll_is_due(enum shk_toll toll)
 	return rows[toll].is_due;
 }
 
+bool shk_toll_needs_borrowing(enum shk_toll toll)
+{
+	return toll == SHK_TOLL_BORROWED || toll == SHK_TOLL_SURPLUS || toll == SHK_TOLL_FAIR_SHARE;
+}
+
 const char *shk_toll_text(enum shk_toll toll)
 {
 	return rows[toll].text;

@@ -10,6 +10,7 @@
 #include "shikiri/core/fit.h"
 #include "shikiri/core/leaving.h"
 #include "shikiri/core/shared_claims.h"
+#include "shikiri/core/surplus.h"
 
 #define NOBODY UINT32_MAX
 #define MANY   (UINT32_MAX - 1)
@@ -23,7 +24,8 @@ struct shk_urgent {
 	struct shk_question question;
 	struct shk_case c;
 	struct shk_look look;
-	bool may_fit;   /* false: whoever left, no node would take the pod */
+	bool may_fit; /* false: whoever left, no node would take the pod */
+	bool has_met_kept;
 	int64_t *spent; /* by budget, of one node */
 };
 
@@ -35,6 +37,7 @@ struct shk_urgent *shk_urgent_new(const struct shk_need_ask *ask, struct shk_are
 	urgent->ask = ask;
 	urgent->arena = arena;
 	urgent->question.claim = ask->claim;
+	urgent->question.ignores_lending = ask->ignores_lending;
 	urgent->c = (struct shk_case){
 	    .view = ask->view,
 	    .moment = ask->moment,
@@ -97,6 +100,8 @@ static int by_importance(const void *a, const void *b)
 	double y_left = ((const struct candidate *)b)->share_left;
 	int order = shk_compare(y->priority, x->priority);
 
+	if ((x->toll == SHK_TOLL_SURPLUS) != (y->toll == SHK_TOLL_SURPLUS))
+		return x->toll == SHK_TOLL_SURPLUS ? -1 : 1;
 	if (x->who->is_idle != y->who->is_idle)
 		return x->who->is_idle ? 1 : -1;
 	if (group_size(x) != group_size(y))
@@ -244,6 +249,9 @@ static void judge(const struct trial *trial, const struct shk_payee *payee,
 	candidate->resident = find_resident(trial->site->node, who->alloc->uid);
 	candidate->pool = foreign_pool(trial, candidate->resident);
 	candidate->eviction.toll = toll_of(trial, payee, who->alloc, who->is_idle);
+	if (trial->urgent->ask->takes_surplus && !who->pod->group &&
+	    !shk_toll_is_due(candidate->eviction.toll) && shk_surplus_may_cover(payee, who->alloc))
+		candidate->eviction.toll = SHK_TOLL_SURPLUS;
 	candidate->pays = candidate->resident != NOBODY && candidate->pool != MANY &&
 			  !is_kept(trial, candidate->pool) &&
 			  (shk_toll_is_due(candidate->eviction.toll) ||
@@ -402,6 +410,7 @@ static bool passes(struct trial *trial)
 	shk_case_look(&urgent->c, &trial->node, &urgent->look);
 	urgent->look.real = trial->site->node;
 	shk_checks_run(&urgent->c, &urgent->look, &verdict);
+	urgent->has_met_kept |= verdict.reason == SHK_REASON_RECLAIM_ELSEWHERE;
 	return verdict.reason == SHK_FITS;
 }
 
@@ -601,12 +610,16 @@ static bool take_fewest(struct trial *trial)
 	return true;
 }
 
-static void begin(struct shk_urgent *urgent, const struct shk_site *site, struct trial *trial)
+static bool takes_back(struct shk_urgent *urgent, const struct shk_node *node)
+{
+	return urgent->ask->takes_back && !urgent->ask->is_borrower && is_inside(urgent, node);
+}
+
+static void begin(struct shk_urgent *urgent, const struct shk_site *site, bool is_entitled,
+		  struct trial *trial)
 {
 	const struct shk_node *node = site->node;
-	struct shk_payee payee =
-	    shk_case_payee(&urgent->c, urgent->ask->takes_back && !urgent->ask->is_borrower &&
-					   is_inside(urgent, node));
+	struct shk_payee payee = shk_case_payee(&urgent->c, is_entitled);
 
 	if (urgent->ask->only_lent)
 		payee.priority = INT64_MIN;
@@ -652,6 +665,7 @@ static void end(struct trial *trial, struct shk_evictions *evictions)
 			evictions->n_grouped += candidate->eviction.group->n;
 		items[evictions->n++] = candidate->eviction;
 		evictions->n_protected += candidate->eviction.is_protected;
+		evictions->n_surplus += candidate->eviction.toll == SHK_TOLL_SURPLUS;
 		move(trial, candidate, false);
 	}
 }
@@ -674,7 +688,7 @@ bool shk_urgent_fits_without(struct shk_urgent *urgent, const struct shk_node *n
 
 	if (!urgent->may_fit)
 		return false;
-	begin(urgent, &site, &trial);
+	begin(urgent, &site, takes_back(urgent, node), &trial);
 	shift(&trial, is_gone, true);
 	fits = passes(&trial);
 	shift(&trial, is_gone, false);
@@ -690,7 +704,7 @@ bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 
 	if (!urgent->may_fit)
 		return false;
-	begin(urgent, site, &trial);
+	begin(urgent, site, takes_back(urgent, site->node), &trial);
 	shift(&trial, site->is_gone, true);
 	has_room = take_named(&trial) || (are_named_all_needed(&trial) && take_fewest(&trial));
 	has_room = has_room && is_fair(&trial, &share_left);
@@ -700,61 +714,22 @@ bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 	return has_room && ret_evictions->n > 0;
 }
 
-/* --- sites ------------------------------------------------------------------------------------ */
-
-struct shk_site shk_site_of(const struct shk_node *node, struct shk_arena *arena)
+bool shk_urgent_has_met_kept(const struct shk_urgent *urgent)
 {
-	struct shk_occupant *pods = SHK_NEW_ARRAY(arena, node->n_residents, struct shk_occupant);
-	struct shk_pod *known = SHK_NEW_ARRAY(arena, node->n_residents, struct shk_pod);
-
-	for (size_t i = 0; i < node->n_residents; i++) {
-		const struct shk_alloc *alloc = node->residents[i].alloc;
-
-		known[i] = (struct shk_pod){.uid = alloc->uid,
-					    .namespace_ = alloc->namespace_,
-					    .name = alloc->name,
-					    .started_s = alloc->started_s};
-		pods[i] = (struct shk_occupant){.pod = &known[i], .alloc = alloc};
-	}
-	return (struct shk_site){.node = node, .pods = pods, .n = node->n_residents};
+	return urgent->has_met_kept;
 }
 
-struct shk_site shk_site_for(const struct shk_pod *pod, const struct shk_node *node,
-			     const struct shk_pod_index *index, struct shk_arena *arena)
+struct shk_evictions shk_urgent_borrowers(struct shk_urgent *urgent, const struct shk_site *site)
 {
-	struct shk_occupant *pods = SHK_NEW_ARRAY(arena, node->n_residents, struct shk_occupant);
-	struct shk_site site = {
-	    .node = node, .pods = pods, .need = shk_node_lacks(node, &pod->load)};
+	struct shk_evictions evictions;
+	struct trial trial;
 
-	for (size_t i = 0; i < node->n_residents; i++) {
-		pods[site.n].alloc = node->residents[i].alloc;
-		pods[site.n].pod = shk_pod_index_find(index, pods[site.n].alloc);
-		site.n += pods[site.n].pod != NULL;
+	begin(urgent, site, true, &trial);
+	for (size_t i = 0; i < trial.n; i++) {
+		struct candidate *one = &trial.candidates[i];
+
+		move(&trial, one, one->pays && one->eviction.toll == SHK_TOLL_BORROWED);
 	}
-	return site;
-}
-
-struct shk_load shk_site_named_load(const struct shk_site *site, const struct shk_load *requests)
-{
-	struct shk_load load = {0};
-
-	for (size_t i = 0; i < site->n; i++) {
-		if (site->pods[i].is_named)
-			shk_load_add(&load, &site->pods[i].pod->load, +1);
-	}
-	if (load.cpu_milli > requests->cpu_milli)
-		load.cpu_milli = requests->cpu_milli;
-	if (load.memory_bytes > requests->memory_bytes)
-		load.memory_bytes = requests->memory_bytes;
-	if (load.storage_bytes > requests->storage_bytes)
-		load.storage_bytes = requests->storage_bytes;
-	load.pods = shk_node_lacks(site->node, requests).pods;
-	return load;
-}
-
-bool shk_priority_preempts_nothing(const struct shk_view *view, int64_t priority)
-{
-	const struct shk_band *band = shk_tenancy_band(view->tenancy, priority);
-
-	return band && band->lists_preempts && band->n_preempts == 0;
+	end(&trial, &evictions);
+	return evictions;
 }

@@ -287,6 +287,7 @@ static const struct field reclaim_fields[] = {
      .max = LONGEST_MS,
      .is_added = true},
     {.key = "fairShare", .read = read_bool, AT(reclaim_fair_share), .is_added = true},
+    {.key = "surplus", .read = read_bool, AT(reclaims_surplus), .is_added = true},
 };
 
 static const struct choice enforce_off = {"enforce", "off"};

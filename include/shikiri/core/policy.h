@@ -101,6 +101,7 @@ struct shk_policy {
 	int64_t reclaim_after_ms;   /* how long a Pending pod waits before any eviction for it */
 	bool reclaim_ignores_volumes;
 	bool reclaim_fair_share; /* a borrower may evict the pods of tenants that borrow more */
+	bool reclaims_surplus;   /* a lender may evict guaranteed pods that borrowed ones replace */
 
 	int64_t ledger_keep_ms; /* journal rows, before they become daily totals */
 

@@ -17,6 +17,7 @@
 	X(GUARANTEED, false, "is within its tenant's guarantee")                                   \
 	X(CHEAPER, true, "has a lower priority")                                                   \
 	X(BORROWED, true, "uses borrowed GPUs")                                                    \
+	X(SURPLUS, true, "is replaced in its tenant's guarantee by pods that borrow")              \
 	X(FAIR_SHARE, true, "uses borrowed GPUs beyond its tenant's fair share")                   \
 	X(IDLE, true, "has been idle for longer than its band's maxIdle")
 
@@ -28,6 +29,8 @@ enum shk_toll {
 };
 
 bool shk_toll_is_due(enum shk_toll toll);
+/* Whether it is due only because the victim's tenant borrows. */
+bool shk_toll_needs_borrowing(enum shk_toll toll);
 const char *shk_toll_text(enum shk_toll toll);
 
 /* For whom a place is needed. */

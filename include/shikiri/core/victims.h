@@ -47,9 +47,11 @@ struct shk_need_ask {
 	size_t n_budgets;
 	struct shk_peers *peers; /* if not NULL, the pods of each site must be in its index */
 	const struct shk_running_groups *groups; /* NULL: every victim is a single pod */
-	bool takes_back;  /* what is lent, at any priority, while it stays inside its guarantee */
-	bool is_borrower; /* the queue counts it beyond its guarantee, whatever it uses now */
-	bool only_lent;   /* and nothing else, however cheap */
+	bool takes_back;    /* what is lent, at any priority, while it stays inside its guarantee */
+	bool is_borrower;   /* the queue counts it beyond its guarantee, whatever it uses now */
+	bool takes_surplus; /* also guaranteed pods that their tenant's borrowed ones replace */
+	bool ignores_lending; /* as in struct shk_question */
+	bool only_lent;       /* and nothing else, however cheap */
 	/* The borrowed members of a group that can never be evicted whole count as single pods. */
 	bool splits_groups;
 	/* For advice, without budgets: minRuntime protects no borrowed pod, and other tenants'
@@ -78,6 +80,7 @@ struct shk_evictions {
 	const struct shk_eviction *items; /* the most important first */
 	size_t n;
 	size_t n_protected;
+	size_t n_surplus;
 	size_t n_grouped; /* members of the victims' groups, on all nodes */
 	/* The least share that is left to a tenant whose pods go by fair share; 0: none do. */
 	double share_left;
@@ -88,6 +91,13 @@ struct shk_evictions {
 bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 		      struct shk_evictions *ret_evictions);
 
+/* Whether some set of victims would have made room, but for the GPUs that other tenants keep. */
+bool shk_urgent_has_met_kept(const struct shk_urgent *urgent);
+/* The borrowed pods there that a pod within its guarantee may evict, whether or not that makes
+ * room.
+ */
+struct shk_evictions shk_urgent_borrowers(struct shk_urgent *urgent, const struct shk_site *site);
+
 /* Whether the budgets forbid evicting all members. The Eviction API checks one pod at a time. */
 bool shk_running_group_is_protected(const struct shk_running_group *group,
 				    const struct shk_budget *const *budgets, size_t n_budgets,
@@ -96,7 +106,7 @@ bool shk_running_group_is_protected(const struct shk_running_group *group,
 /* Which of two is the lesser evil, as kube-scheduler chooses: below 0 for a. */
 int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evictions *b);
 /* Removes the victims from their node, and then the other members of their groups. The draft's new
- * changes list the pods in that order. */
+ * changes list the pods in that order. node NULL: each has an allocation, on any node. */
 void shk_evictions_apply(const struct shk_evictions *evictions, const char *node, bool with_groups,
 			 struct shk_draft *draft);
 

@@ -484,12 +484,13 @@ static void the_lesser_evil_is_the_schedulers(void **state)
 	static const struct {
 		struct shk_evictions lesser, greater;
 	} cases[] = {
-	    {{dear, 1, 0, 0, 0}, {cheap, 1, 1, 0, 0}},  /* protected ones */
-	    {{cheap, 2, 0, 0, 0}, {dear, 1, 0, 0, 0}},  /* the dearest */
-	    {{cheap, 1, 0, 0, 0}, {cheap, 2, 0, 0, 0}}, /* all together */
-	    {{cheap, 2, 0, 0, 9}, {cheap, 1, 0, 0, 8}}, /* the share that is left */
-	    {{late, 1, 0, 0, 0}, {cheap, 1, 0, 0, 0}},  /* who has run for longer */
-	    {{NULL, 0, 0, 0, 0}, {cheap, 1, 0, 0, 0}},
+	    {{dear, 1, 0, 0, 0, 0}, {cheap, 1, 1, 0, 0, 0}},  /* protected ones */
+	    {{cheap, 2, 0, 0, 0, 0}, {dear, 1, 0, 0, 0, 0}},  /* the dearest */
+	    {{cheap, 1, 0, 0, 0, 0}, {cheap, 2, 0, 0, 0, 0}}, /* all together */
+	    {{cheap, 2, 0, 0, 0, 9}, {cheap, 1, 0, 0, 0, 8}}, /* the share that is left */
+	    {{late, 1, 0, 0, 0, 0}, {cheap, 1, 0, 0, 0, 0}},  /* who has run for longer */
+	    {{dear, 1, 0, 0, 0, 0}, {cheap, 1, 0, 1, 0, 0}},  /* guaranteed ones */
+	    {{NULL, 0, 0, 0, 0, 0}, {cheap, 1, 0, 0, 0, 0}},
 	};
 
 	(void)state;

@@ -214,6 +214,7 @@ static void test_any_change_changes_the_hash(void **state)
 	    "  reclaim: {perMinute: 0}\n",
 	    "  reclaim: {after: 1s}\n",
 	    "  reclaim: {fairShare: true}\n",
+	    "  reclaim: {surplus: true}\n",
 	    "  queue: {mode: off}\n",
 	    "  queue: {halfLife: 0s}\n",
 	    "  queue: {reserveAfter: 1h}\n",
