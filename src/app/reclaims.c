@@ -317,9 +317,16 @@ void shk_reclaims_snapshot(struct shk_reclaims *reclaims, int64_t now_ms, struct
 	shk_map_init(&input->victims, arena, 0);
 	shk_map_init(&input->spared, arena, 0);
 	shk_map_init(&input->barred, arena, 0);
+	shk_map_init(&input->resting, arena, 0);
 	shk_lock(&reclaims->lock);
-	for (size_t i = 0; i < reclaims->n; i++)
-		note_item(reclaims->items[i], now_ms, arena, input);
+	for (size_t i = 0; i < reclaims->n; i++) {
+		const struct item *item = reclaims->items[i];
+
+		note_item(item, now_ms, arena, input);
+		if (item->phase == PHASE_FAILED && !has_turn(reclaims, item->plan.tenant, now_ms))
+			(void)shk_map_add(&input->resting,
+					  shk_arena_strdup(arena, item->plan.tenant), 0);
+	}
 	shk_unlock(&reclaims->lock);
 }
 

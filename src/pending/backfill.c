@@ -72,12 +72,12 @@ static const struct shk_node *without_reservation(struct planning *p, uint32_t a
 	return node;
 }
 
-/* Decides as if these nodes were not reserved. A reservation charges no quota, so only the nodes
- * differ from the draft. */
+/* Decides as if these nodes were not reserved. A reservation charges no quota. */
 static struct shk_decision decide_on(struct planning *p, const struct shk_member *member,
 				     struct open_node *nodes, size_t n,
 				     struct shk_question *ret_question)
 {
+	const struct shk_books *reserved = p->draft.view.reserved;
 	struct shk_decision decision;
 	uint32_t window[WINDOW] = {0};
 
@@ -90,7 +90,9 @@ static struct shk_decision decide_on(struct planning *p, const struct shk_member
 		p->draft.nodes[node->at] = node->unreserved;
 		window[i] = node->at;
 	}
+	p->draft.view.reserved = NULL;
 	decision = shk_class_decide(p, &p->draft, member, window, n, ret_question);
+	p->draft.view.reserved = reserved;
 	for (size_t i = 0; i < n; i++)
 		p->draft.nodes[nodes[i].at] = nodes[i].reserved;
 	return decision;

@@ -105,6 +105,33 @@ struct pod_class *shk_class_restrict(struct planning *p, const struct pod_class 
 	return found;
 }
 
+static struct pod_class *deferred_class(struct planning *p, struct pod_class *class_)
+{
+	const struct pod_class template = {.is_exempt = class_->is_exempt,
+					   .has_peers = class_->has_peers,
+					   .refused = class_->refused,
+					   .usable = class_->usable,
+					   .is_deferred = true};
+
+	if (!class_->deferred && !class_->is_deferred)
+		class_->deferred = find_or_add(
+		    p, shk_arena_printf(&p->arena, "deferred %u", class_->number), &template);
+	return class_->is_deferred ? class_ : class_->deferred;
+}
+
+struct pod_class **shk_classes_defer(struct planning *p, const struct entry *entry)
+{
+	struct pod_class **classes = &p->classes[entry->members - p->state->members];
+	struct pod_class **before =
+	    SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, struct pod_class *);
+
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		before[i] = classes[i];
+		classes[i] = deferred_class(p, classes[i]);
+	}
+	return before;
+}
+
 /* --- deciding --------------------------------------------------------------------------------- */
 
 bool shk_member_awaits_leader(const struct planning *p, const struct shk_member *member)
@@ -174,6 +201,8 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft 
 	    .n_ranked = nodes && !p->avoids_nodes ? 1 : 0,
 	    .checks_fit = true,
 	    .ignores_reclaim = true,
+	    .is_deferred = class_of(p, member)->is_deferred,
+	    .ignores_lending = p->ignores_lending,
 	    .precedes_nominations = entry_of(member)->is_partial ||
 				    (member->entry->group && entry_of(member)->history.held_ms > 0),
 	    .withheld_for = SHK_REASON_QUEUED,
@@ -206,6 +235,21 @@ bool shk_node_could_hold(const struct shk_node *node, const struct shk_claim *cl
 	       claim->pod->load.memory_bytes <= all->memory_bytes;
 }
 
+bool shk_member_is_oversized(struct planning *p, const struct shk_member *member)
+{
+	struct pod_class *class_ = class_of(p, member);
+	size_t at = 0;
+
+	if (class_->is_sized)
+		return class_->is_oversized;
+	while (at < p->view->n_nodes && !shk_node_could_hold(p->view->nodes[at], member->claim))
+		at++;
+	p->plan->work += (int64_t)at;
+	class_->is_sized = true;
+	class_->is_oversized = at == p->view->n_nodes;
+	return class_->is_oversized;
+}
+
 bool shk_costs_are_equal(const struct shk_alloc *a, const struct shk_alloc *b)
 {
 	return strcmp(a->model, b->model) == 0 &&
@@ -233,19 +277,32 @@ static void add_cost(struct planning *p, struct pod_class *class_, struct shk_es
 	cost->priority = estimate->claim->priority;
 }
 
-/* Nodes that were reserved come last, so that an entry ahead takes them only if it must. */
+static bool is_held_back(const struct shk_verdict *verdict)
+{
+	return verdict->is_last_resort && verdict->reason != SHK_FITS;
+}
+
+/* Nodes that were reserved come last, so that an entry ahead takes them only if it must. After
+ * them come those that are a last resort, and so were not feasible yet. */
 static void rank_nodes(struct planning *p, struct pod_class *class_,
 		       const struct shk_decision *decision)
 {
 	struct shk_node_list *nodes = &class_->nodes;
+	size_t n_last = 0;
 
+	for (size_t i = 0; i < decision->n; i++)
+		n_last += is_held_back(&decision->verdicts[i]);
 	*nodes = (struct shk_node_list){
-	    .items = SHK_NEW_ARRAY(&p->arena, decision->n_feasible, uint32_t)};
+	    .items = SHK_NEW_ARRAY(&p->arena, decision->n_feasible + n_last, uint32_t)};
 	for (int is_reserved = 0; is_reserved < 2; is_reserved++) {
 		for (size_t i = 0; i < decision->n_feasible; i++) {
 			if (p->was_reserved[decision->order[i]] == is_reserved)
 				nodes->items[nodes->n++] = decision->order[i];
 		}
+	}
+	for (uint32_t i = 0; i < decision->n && n_last > 0; i++) {
+		if (is_held_back(&decision->verdicts[i]))
+			nodes->items[nodes->n++] = i;
 	}
 }
 

@@ -8,8 +8,7 @@
 #include "shikiri/core/pod_group.h"
 #include "shikiri/mirror/pod_groups.h"
 
-#define POLL_MS INT64_C(200) /* in the last second of a wait for members */
-#define AHEAD   ((size_t)4)  /* iterations between a prefetch and the use of its memory */
+#define AHEAD ((size_t)4) /* iterations between a prefetch and the use of its memory */
 
 struct candidate {
 	const struct shk_pod *pod;
@@ -254,7 +253,6 @@ static void add_outlines(struct gathering *g)
 static void inherit(struct planning *p, struct entry *entry)
 {
 	struct entry_history *history = &entry->history;
-	const char **stuck;
 
 	for (size_t i = 0; p->input->previous && !entry->previous && i < entry->pub.n_members;
 	     i++) {
@@ -270,10 +268,7 @@ static void inherit(struct planning *p, struct entry *entry)
 	if (!entry->previous)
 		return;
 	*history = entry->previous->history;
-	stuck = SHK_NEW_ARRAY(&p->state->arena, history->n_stuck, const char *);
-	for (size_t i = 0; i < history->n_stuck; i++)
-		stuck[i] = shk_arena_strdup(&p->state->arena, history->stuck[i]);
-	history->stuck = stuck;
+	shk_reserve_inherit(p, entry);
 }
 
 static void add_member(struct planning *p, struct entry *entry, const struct candidate *candidate)

@@ -46,7 +46,8 @@ static void begin(struct planning *p)
 	struct shk_object **unassigned = shk_index_all(&edition->unassigned, &p->arena);
 
 	p->forecast = SHK_NEW(&p->arena, struct forecast);
-	shk_draft_begin(&p->forecast->draft, p->view, &p->state->arena);
+	shk_draft_begin(&p->forecast->draft, p->view, &p->arena);
+	shk_closures_cache(&p->forecast->draft);
 	shk_edition_forecast(edition, p->moment.now_s, reclaim ? &reclaim->victims : NULL,
 			     &p->forecast->draft, &p->arena);
 	for (size_t i = 0; i < edition->unassigned.n; i++)

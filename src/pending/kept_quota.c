@@ -26,8 +26,17 @@ static bool is_in_view(const struct shk_member *member, const struct shk_view *v
 	return node && shk_node_alloc_of(node, member->pod);
 }
 
+static int64_t find_leftover(const struct shk_limit *limit, int64_t kept, bool by_guarantee)
+{
+	int64_t taken = shk_add_saturated(limit->used, kept);
+	int64_t left = limit->unlimited ? INT64_MAX : limit->ceiling - taken;
+	int64_t guaranteed = limit->guaranteed - (taken - limit->deferred);
+
+	return by_guarantee && guaranteed < left ? guaranteed : left;
+}
+
 static struct leftover count_leftover(const struct entry *entry, const struct shk_view *view,
-				      int64_t now_s, struct shk_arena *arena)
+				      int64_t now_s, bool only_ceilings, struct shk_arena *arena)
 {
 	const struct shk_asker asker = {.tenant =
 					    shk_tenancy_tenant(view->tenancy, entry->pub.tenant)};
@@ -38,7 +47,8 @@ static struct leftover count_leftover(const struct entry *entry, const struct sh
 	left.parts = SHK_NEW_ARRAY(arena, left.limits.n, int64_t);
 	for (size_t i = 0; i < left.limits.n; i++) {
 		const struct shk_limit *limit = &left.limits.items[i];
-		bool by_guarantee = entry->pub.is_entitled && limit->has_guaranteed;
+		bool by_guarantee =
+		    entry->pub.is_entitled && limit->has_guaranteed && !only_ceilings;
 		int64_t kept = 0;
 		bool is_charged = false;
 
@@ -49,10 +59,7 @@ static struct leftover count_leftover(const struct entry *entry, const struct sh
 			if (parts > 0 && !is_in_view(&entry->members[k], view))
 				kept = shk_add_saturated(kept, parts);
 		}
-		left.parts[i] = !is_charged || (!by_guarantee && limit->unlimited)
-				    ? INT64_MAX
-				    : (by_guarantee ? limit->guaranteed : limit->ceiling) -
-					  shk_add_saturated(limit->used, kept);
+		left.parts[i] = is_charged ? find_leftover(limit, kept, by_guarantee) : INT64_MAX;
 		left.is_exceeded |= left.parts[i] < 0;
 	}
 	return left;
@@ -73,7 +80,8 @@ bool shk_kept_quota_withhold(const struct entry *keeper, const struct shk_view *
 			     const struct shk_question *question, struct shk_arena *arena,
 			     bool *is_withheld)
 {
-	const struct leftover left = count_leftover(keeper, view, now_s, arena);
+	const struct leftover left =
+	    count_leftover(keeper, view, now_s, question->is_deferred, arena);
 	struct shk_estimate estimate = shk_estimate_new(question->claim, arena);
 	bool has_withheld = false;
 
@@ -151,7 +159,7 @@ void shk_kept_quota_claim_early(struct planning *p, struct entry *entry)
 	}
 	shk_arena_reset(&p->scratch);
 	if (!note_charges(p, entry, NULL) ||
-	    !count_leftover(entry, &p->draft.view, p->moment.now_s, &p->scratch).is_exceeded)
+	    !count_leftover(entry, &p->draft.view, p->moment.now_s, false, &p->scratch).is_exceeded)
 		return;
 	sites = shk_sites_find_with_quota(p, entry);
 	if (sites.places && !sites.needs_service) {

@@ -6,17 +6,7 @@
  * the debt is high, the tenant's turns take only what no other tenant wants. */
 #include "planning.h"
 
-#define RETRY_MS       INT64_C(500)   /* between two nudges in one turn */
-#define QUIET_MS       INT64_C(1500)  /* without a filter call: the scheduler has nothing to try */
-#define BUSY_MS        INT64_C(2000)  /* with one: it may not have reached a new pod yet */
-#define LONGEST_MS     INT64_C(15000) /* of a turn, however busy the scheduler is */
-#define UNTRIED_MS     INT64_C(5000)  /* a new pod is left to the scheduler for so long */
-#define BACKOFF_MS     INT64_C(4000)  /* doubles with each lapse, */
-#define MOST_DOUBLINGS 6              /* so often */
-#define FIRST_DEBT_MS  INT64_C(30000) /* for an entry's first lapse, */
-#define LATER_DEBT_MS  INT64_C(10000) /* and for each later one */
-#define HIGH_DEBT_MS   INT64_C(45000)
-#define MOST_DEBT_MS   INT64_C(120000)
+#define MOST_DOUBLINGS 6 /* of the backoff */
 #define RESERVED_TURNS 3 /* an entry that has drained nodes gets so many in a row */
 
 static int64_t later(int64_t a, int64_t b)
@@ -68,7 +58,7 @@ static bool has_lapsed(const struct planning *p, const struct entry *entry)
 	    (!entry->pub.group && entry->history.held_ms > 0))
 		return false;
 	return (now_ms - busy_ms >= QUIET_MS && !entry->is_partial) ||
-	       now_ms - nudged_ms >= LONGEST_MS ||
+	       now_ms - nudged_ms >= LONGEST_TURN_MS ||
 	       attempts_of(p, &entry->members[0]).rejected_ms > nudged_ms;
 }
 
@@ -88,15 +78,11 @@ static void lapse(struct planning *p, struct entry *entry)
 	history->turn_ms = history->nudged_ms = 0;
 	history->lapsed_ms = now_ms;
 	history->was_absent = history->held_ms == 0;
-	if (++history->n_lapses < RESERVED_TURNS && history->had_reservation)
+	if (++history->n_lapses < RESERVED_TURNS && entry->reserving.is_active)
 		return;
 	if (!is_refused)
 		history->backoff_ms = now_ms + (BACKOFF_MS << doublings);
-	if (history->had_reservation) {
-		history->paused_ms = now_ms + p->view->policy->queue.reserve_after_ms;
-		history->n_stuck = 0;
-	}
-	history->had_reservation = false;
+	shk_reserve_give_up(p, entry);
 }
 
 /* The scheduler has since offered nodes, and shikiri itself rejected them. */

@@ -69,7 +69,11 @@ void shk_order_visit(struct planning *p, bool (*selects)(const struct entry *ent
 	for (size_t i = n / 2; i-- > 0;)
 		sift_down(heap, n, i);
 	while (n > 0) {
-		visit(p, take_next(heap[0]));
+		struct entry *entry = take_next(heap[0]);
+		int64_t reading = shk_budget_read(p);
+
+		visit(p, entry);
+		shk_budget_charge(p, entry, reading);
 		if (!advance(heap[0], selects))
 			heap[0] = heap[--n];
 		sift_down(heap, n, 0);
@@ -88,6 +92,16 @@ static bool is_first(const struct entry *entry)
 	return can_start(entry) && entry->is_first;
 }
 
+static bool is_keeper(const struct entry *entry)
+{
+	return can_start(entry) && entry->is_keeper;
+}
+
+static bool is_partial(const struct entry *entry)
+{
+	return can_start(entry) && entry->is_partial;
+}
+
 static bool is_entitled(const struct entry *entry)
 {
 	return can_start(entry) && entry->pub.is_entitled;
@@ -103,14 +117,18 @@ static bool is_left(const struct entry *entry)
 	return entry->pub.position == 0;
 }
 
-/* Counts every entry as if it started, so that the tenants alternate as they will in fact. */
+/* Counts every entry as if it started, so that the tenants alternate as they will in fact. A
+ * blocked entry must not push back a turn of its tenant, which that turn's place in the passes did
+ * not depend on. */
 static void number(struct planning *p, struct entry *entry)
 {
 	struct shk_pending_plan *plan = p->plan;
 
 	p->state->by_position[plan->n_entries++] = &entry->pub;
 	entry->share = shk_fair_share_value(&entry->tenant->share);
-	if (can_start(entry) && !entry->pub.is_entitled)
+	entry->tenant->n_turns -= entry->pub.state == SHK_ENTRY_TURN;
+	if (can_start(entry) && !entry->pub.is_entitled &&
+	    (entry->pub.state == SHK_ENTRY_TURN || entry->tenant->n_turns == 0))
 		entry->tenant->share.borrowed += (double)entry->parts / (double)SHK_PARTS;
 	entry->pub.position = (uint32_t)plan->n_entries;
 }
@@ -203,7 +221,9 @@ void shk_order_number(struct planning *p)
 		state->tenants[i]->share =
 		    shk_fair_share_of(p->view, state->tenants[i]->name, p->moment.now_s);
 	shk_order_visit(p, is_first, number);
+	shk_order_visit(p, is_keeper, number);
 	shk_order_visit(p, is_entitled, number);
+	shk_order_visit(p, is_partial, number);
 	shk_order_visit(p, had_reservation, number);
 	shk_order_visit(p, can_start, number);
 	shk_order_visit(p, is_left, number);

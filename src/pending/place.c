@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/base/units.h"
+
 static int by_uid(const void *uid, const void *hold)
 {
 	return strcmp(uid, ((const struct shk_hold *)hold)->uid);
@@ -44,7 +46,8 @@ static void drop_rejected(struct shk_node_list *nodes, const struct shk_decision
 	for (size_t i = decision->n; i-- > 0;) {
 		uint32_t node = window[i];
 
-		if (decision->verdicts[i].reason != SHK_FITS)
+		if (decision->verdicts[i].reason != SHK_FITS &&
+		    !decision->verdicts[i].is_last_resort)
 			continue;
 		window[i] = window[--kept];
 		window[kept] = node;
@@ -238,6 +241,47 @@ static void undo_members(void *context)
 		unplace_member(trial->p, trial->placed[--trial->n_placed]);
 }
 
+/* What the members without a turn take of the limit, wherever they run. Members may share a claim.
+ */
+static int64_t least_take(const struct planning *p, const struct entry *entry,
+			  const struct shk_limit *limit)
+{
+	int64_t sum = 0;
+
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		const struct shk_member *member = &entry->members[i];
+		const struct pod_class *class_ = class_of(p, member);
+		int64_t least = class_->n_costs > 0 ? INT64_MAX : 0;
+
+		for (size_t k = 0; k < class_->n_costs; k++) {
+			int64_t parts = shk_measure_take(&limit->measure, &class_->costs[k]);
+
+			least = parts < least ? parts : least;
+		}
+		if (least > 0 && !member->turn && member->claim->n_requests == 0)
+			sum = shk_add_saturated(sum, least);
+	}
+	return sum;
+}
+
+/* Otherwise the group would be placed in every domain, only for its last member to fail. */
+static bool exceeds_ceiling(struct planning *p, const struct entry *entry)
+{
+	struct shk_limits limits;
+
+	shk_arena_reset(&p->scratch);
+	shk_limits_build_own(&p->draft.view, &(struct shk_moment){.now_s = p->moment.now_s},
+			     &entry->tenant->limits.asker, &p->scratch, &limits);
+	for (size_t i = 0; i < limits.n; i++) {
+		const struct shk_limit *limit = &limits.items[i];
+		int64_t least = least_take(p, entry, limit);
+
+		if (!limit->unlimited && least > 0 && least > limit->ceiling - limit->used)
+			return true;
+	}
+	return false;
+}
+
 static bool place_rest(struct planning *p, struct entry *entry)
 {
 	struct shk_member *first = &entry->members[0];
@@ -247,6 +291,8 @@ static bool place_rest(struct planning *p, struct entry *entry)
 
 	if (!entry->pub.group && !first->pod->rules)
 		return place_on_best(p, first, &class_of(p, first)->nodes, &first->turn);
+	if (entry->pub.group && exceeds_ceiling(p, entry))
+		return false;
 	trial.placed = SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, struct shk_member *);
 	return shk_entry_search(p, entry, gang, list_free) == SHK_GANG_PLACED;
 }

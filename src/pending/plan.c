@@ -4,13 +4,12 @@
 
 #include "planning.h"
 
-/* Grants end, budgets renew and recent borrowing decays without a change to the cluster. */
-#define LONGEST_MS INT64_C(5000)
-
 static void free_plan(struct shk_object *object)
 {
 	struct shk_pending_plan *plan = (struct shk_pending_plan *)object;
 
+	for (size_t i = 0; i < plan->state->n_allocs; i++)
+		shk_object_unref(&plan->state->allocs[i]->head);
 	shk_edition_unref(plan->edition->self);
 	shk_arena_fini(&plan->state->arena);
 	free(plan);
@@ -39,6 +38,13 @@ const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan,
 int64_t shk_entry_parts(const struct shk_entry *entry)
 {
 	return entry_of(entry->members)->parts;
+}
+
+bool shk_pending_defers(const struct shk_pending_plan *plan, const char *uid)
+{
+	const struct shk_member *member = plan ? shk_pending_member(plan, uid) : NULL;
+
+	return member && member->turn && member->turn->is_deferred && plan->state->has_scheduler;
 }
 
 const struct shk_alloc *shk_member_place(const struct shk_member *member)
@@ -82,6 +88,38 @@ static bool is_partly_bound(struct planning *p, struct entry *entry)
 	return !entry->pub.is_stalled;
 }
 
+/* Only a group whose size is not declared can gain members after its start. */
+static bool replaces_members(const struct planning *p, const struct entry *entry)
+{
+	const struct shk_group_source *groups = &p->view->groups;
+	struct shk_group_history history = {.most_bound = 0};
+
+	if (groups->history)
+		history = groups->history(groups->context, entry->members->pod);
+	return history.most_bound == 0 ||
+	       (int64_t)entry->pub.n_members <= history.most_bound - history.n_bound;
+}
+
+/* Tenants write their pods' labels, so joining a started group must earn little. */
+static void judge_started(struct planning *p, struct entry *entry)
+{
+	const struct entry *previous = entry->previous;
+	int64_t left_ms =
+	    p->view->policy->queue.group_timeout_ms - (p->moment.now_s - entry->started_s) * 1000;
+
+	if (!entry->pub.has_started) {
+		entry->is_whole = entry->pub.group != NULL;
+		return;
+	}
+	entry->is_whole = previous && previous->is_whole && previous->members->turn;
+	entry->is_whole |= has_just_restarted(p) && entry->pub.since_s <= entry->started_s &&
+			   (!previous || previous->pub.state == SHK_ENTRY_UNFIT);
+	if (entry->pub.since_s <= entry->started_s || replaces_members(p, entry))
+		return;
+	entry->is_late = left_ms <= 0;
+	shk_plan_expire_at(p, p->input->now_ms + left_ms);
+}
+
 static void find_kept_place(struct planning *p, struct entry *entry)
 {
 	struct entry_history *history = &entry->history;
@@ -98,8 +136,9 @@ static void find_kept_place(struct planning *p, struct entry *entry)
 	if (!is_held || history->held_ms == 0)
 		history->held_ms = is_held ? p->input->now_ms : 0;
 	entry->is_partial = is_partly_bound(p, entry);
-	entry->is_first =
-	    entry->is_partial || class_of(p, entry->members)->is_exempt || is_nominated || is_held;
+	judge_started(p, entry);
+	entry->is_first = (entry->is_partial && entry->is_whole) ||
+			  class_of(p, entry->members)->is_exempt || is_nominated || is_held;
 }
 
 /* --- making a plan ---------------------------------------------------------------------------- */
@@ -125,7 +164,8 @@ static void begin_draft(struct planning *p)
 {
 	const struct shk_edition *edition = p->input->edition;
 
-	shk_draft_begin(&p->draft, p->view, &p->state->arena);
+	shk_draft_begin(&p->draft, p->view, &p->arena);
+	shk_closures_cache(&p->draft);
 	p->nominations = SHK_NEW_ARRAY(&p->arena, p->input->moment->n_holds, struct shk_hold);
 	p->moment.holds = p->nominations;
 	p->is_expected = SHK_NEW_ARRAY(&p->arena, p->state->n_members, bool);
@@ -134,8 +174,49 @@ static void begin_draft(struct planning *p)
 	p->plan->work += p->has_peers ? (int64_t)edition->pods.n : 0;
 }
 
+static void keep_alloc(struct shk_plan_state *state, const struct shk_alloc **alloc)
+{
+	if (!*alloc)
+		return;
+	state->allocs = shk_arena_grow(&state->arena, state->allocs, state->n_allocs,
+				       &state->cap_allocs, sizeof(void *));
+	state->allocs[state->n_allocs] = shk_alloc_object_new(*alloc);
+	*alloc = &state->allocs[state->n_allocs++]->alloc;
+}
+
+/* The drafts end with the planning, so the plan copies what it needs of them. */
+static void finish_entry(struct shk_plan_state *state, struct entry *entry)
+{
+	struct shk_reservation *reservation = &entry->pub.reservation;
+	struct shk_place *places =
+	    reservation->n > 0 ? SHK_NEW_ARRAY(&state->arena, reservation->n, struct shk_place)
+			       : NULL;
+
+	assert(entry->pub.position > 0 &&
+	       state->by_position[entry->pub.position - 1] == &entry->pub);
+	assert(reservation->n == 0 ||
+	       (reservation->n == entry->pub.n_members && entry->pub.state != SHK_ENTRY_TURN));
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		assert((entry->members[i].turn != NULL) == (entry->pub.state == SHK_ENTRY_TURN));
+		keep_alloc(state, &entry->members[i].turn);
+		if (entry->kept)
+			keep_alloc(state, &entry->kept[i]);
+		if (!places)
+			continue;
+		places[i] = reservation->places[i];
+		keep_alloc(state, &places[i].alloc);
+	}
+	reservation->places = places;
+}
+
 static void make(struct planning *p)
 {
+	const struct shk_pending_plan *previous = p->input->previous;
+
+	if (!p->view->not_ready)
+		p->state->ready_ms = previous && previous->state->ready_ms > 0
+					 ? previous->state->ready_ms
+					 : p->input->now_ms;
 	shk_classes_begin(p);
 	shk_map_init(&p->state->tenant_by_name, &p->state->arena, 0);
 	shk_subtenants_begin(p);
@@ -146,7 +227,7 @@ static void make(struct planning *p)
 	shk_lapses_inherit_debts(p);
 	if (p->state->n_entries == 0)
 		return;
-	shk_plan_expire_at(p, p->input->now_ms + LONGEST_MS);
+	shk_plan_expire_at(p, p->input->now_ms + LONGEST_PLAN_MS);
 	begin_draft(p);
 	shk_refusals_inherit(p);
 	shk_turn_nominations_observe(p);
@@ -183,6 +264,10 @@ struct shk_pending_plan *shk_pending_plan_new(const struct shk_pending_input *in
 	shk_arena_init(&p.scratch, 0);
 	make(&p);
 	shk_turn_nominations_plan(&p);
+	for (size_t i = 0; i < p.state->n_entries; i++)
+		finish_entry(p.state, &p.state->entries[i]);
+	plan->n_bytes =
+	    shk_arena_size(&p.arena) + shk_arena_size(&p.scratch) + shk_arena_size(&p.state->arena);
 	shk_arena_fini(&p.scratch);
 	shk_arena_fini(&p.arena);
 	return plan;

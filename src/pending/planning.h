@@ -6,31 +6,40 @@
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/gang.h"
-#include "shikiri/core/running_groups.h"
+#include "shikiri/core/victims.h"
 #include "shikiri/pending/plan.h"
+#include "timers.h"
 
 #define CHANGE_WORK 16           /* of adding a pod to a draft or removing it, in node checks */
 #define WINDOW      ((size_t)16) /* nodes that are scored for one pod */
 #define CACHE_LINE  64
 
 /* What an entry takes over from the previous plan. 0: it has not happened. */
+
+/* Of its turns. lapses.c owns it, except where a comment says otherwise. */
 struct entry_history {
 	int64_t turn_ms;           /* when its current turn began */
 	int64_t nudged_ms;         /* when all members had been nudged in that turn */
-	int64_t held_ms;           /* since when it has a hold */
-	int64_t nominated_turn_ms; /* turn_ms of the last turn that had a nomination */
+	int64_t held_ms;           /* since when it has a hold; plan.c */
+	int64_t nominated_turn_ms; /* of the last turn with a nomination; turn_nominations.c */
 	int64_t lapsed_ms;
-	int64_t single_ms;  /* when it left an incomplete group */
+	int64_t single_ms;  /* when it left an incomplete group; entries.c */
 	int64_t backoff_ms; /* until then it gets no turn */
 	int64_t n_lapses;
+	bool was_absent; /* no member passed filter in the turn that lapsed */
+};
+
+/* Of its reservations. Only reserve.c changes it. */
+struct reservation_history {
 	int64_t firm_ms;          /* from then on its reservation does not yield */
 	int64_t gained_ms;        /* when its reservation began, or last gained a GPU */
 	int64_t gained_parts;     /* of its reservation: free, or held by pods that end soon */
-	int64_t paused_ms;        /* until then it does not reserve the nodes in `stuck` */
+	int64_t paused_ms;        /* until then it does not return to the nodes that it has left */
 	const char *const *stuck; /* none while paused: it reserves no node at all */
 	size_t n_stuck;
-	bool was_absent; /* no member passed filter in the turn that lapsed */
-	bool had_reservation;
+	size_t n_newly_stuck; /* the last of them, which it left when the pause began */
+	bool is_active;  /* it reserved in the last plan, or has had a turn ever since it did */
+	bool is_resumed; /* the reservation only stands in for evictions from before a restart */
 };
 
 /* Who must respect a turn. */
@@ -50,6 +59,8 @@ struct entry {
 	struct tenant *tenant;
 	const struct entry *previous; /* valid only while the plan is made */
 	struct entry_history history;
+	struct reservation_history reserving;
+	int64_t excess; /* work beyond what its size explains: in this plan, or else in the last */
 	const char *domain;         /* the value of the topology label, once a member is bound */
 	int64_t started_s;          /* when the first of the running members was bound */
 	int64_t parts;              /* GPU-equivalents; an estimate until it has a turn */
@@ -61,7 +72,11 @@ struct entry {
 	const struct shk_pod *follower; /* a member with required affinity to another; or NULL */
 	enum turn_force force;
 	bool is_partial; /* a group that has started, and has not stalled */
-	bool is_first;   /* such a group, an infrastructure pod, or it has a hold or a nomination */
+	bool is_whole;   /* a group that has had a turn ever since it got one as a whole */
+	bool is_late;   /* members that joined a started group, too late to go first by borrowing */
+	bool is_first;  /* a partly bound group, an infrastructure pod, or it has a hold or
+			   nomination */
+	bool is_keeper; /* it got its turn before all reservations, on GPUs that its tenant keeps */
 	bool was_queued; /* it backs off with its tenant, although kube-scheduler would place it */
 	bool was_overtaken; /* by a younger entry, whose subtenant has a smaller share */
 	bool is_hopeless;   /* no nodes could hold it, whichever pods ended that may end */
@@ -84,12 +99,15 @@ struct tenant {
 	/* Valid only while the plan is made. */
 	size_t next;              /* of the entries, in the current pass */
 	struct shk_limits limits; /* with the entitled entries so far */
-	int64_t spent;            /* of its budget */
+	int64_t spent;            /* of its budget, as estimated in advance */
+	int64_t excess;           /* of its entries, as counted */
+	size_t n_turns;           /* that have no position yet */
 	int64_t n_looks[2];       /* for victims: of its first entries, and of those in rotation */
 	size_t n_reclaims;
 	int n_reserve_attempts;
 	int n_keep_attempts;
 	bool has_guarantee;
+	bool has_waiting; /* an entry within its guarantee got no turn as a keeper */
 	bool has_reserved;
 };
 
@@ -128,6 +146,10 @@ struct shk_plan_state {
 	size_t cap_asides;
 	size_t n_firm_turns; /* or turns of groups, which become firm as soon as they begin */
 	size_t n_reservations;
+	struct shk_alloc_object **allocs; /* what the turns and reservations point to */
+	size_t n_allocs;
+	size_t cap_allocs;
+	int64_t ready_ms; /* of the first plan since the cluster's state is known; 0: it is not */
 	int64_t borrowers_ms; /* before this time no further borrower reserves */
 	struct shk_reclaim_plan *reclaims;
 	int64_t retried_ms; /* when a pod's message last changed beside a turn's nomination */
@@ -144,6 +166,10 @@ struct pod_class {
 	bool has_peers;              /* other pods matter, by its rules or by their anti-affinity */
 	struct shk_node_set refused; /* for a reservation. Usually empty; otherwise */
 	struct shk_node_set usable;  /* only these for a turn */
+	bool is_deferred;            /* its pods borrow behind their tenant's keeper */
+	struct pod_class *deferred;  /* the same class with is_deferred, once it is needed */
+	bool is_sized;
+	bool is_oversized; /* no node is large enough */
 	bool is_examined;
 	bool lacks_room;            /* and not only quota of its own */
 	struct shk_node_list nodes; /* feasible when it was examined, and not found full since */
@@ -181,7 +207,7 @@ struct planning {
 	const struct shk_view *view;
 	struct shk_pending_plan *plan;
 	struct shk_plan_state *state;
-	struct shk_arena arena;   /* until the plan is made */
+	struct shk_arena arena;   /* until the plan is made; it has the drafts too */
 	struct shk_arena scratch; /* of one decision */
 	struct shk_draft draft;
 	struct forecast *forecast; /* NULL until an entry is blocked */
@@ -211,7 +237,8 @@ struct planning {
 	struct shk_map busy_subtenants; /* those with several Pending pods */
 	bool has_subtenants;            /* any tenant */
 	int64_t reserved_parts;
-	bool has_reserving; /* an entry that is no partly bound group */
+	bool ignores_lending; /* as in a question, while a search counts on borrowers elsewhere */
+	bool has_reserving;   /* an entry that is no partly bound group */
 };
 
 /* Pods lie in memory in no useful order, and thousands do not fit in the processor's cache. So each
@@ -244,6 +271,11 @@ static inline const struct shk_member *shk_member_previous(const struct planning
 {
 	return entry_of(member)->previous ? shk_pending_member(p->input->previous, member->pod->uid)
 					  : NULL;
+}
+
+static inline bool has_just_restarted(const struct planning *p)
+{
+	return p->input->now_ms - p->state->ready_ms < RESTART_MS;
 }
 
 static inline bool shk_is_withheld(const struct shk_question *question, size_t candidate)
@@ -290,6 +322,8 @@ void shk_classes_begin(struct planning *p);
 struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *claim);
 struct pod_class *shk_class_restrict(struct planning *p, const struct pod_class *class_,
 				     struct shk_node_set usable, struct shk_node_set refused);
+/* Moves the entry's members to their deferred classes. Returns the classes that they had. */
+struct pod_class **shk_classes_defer(struct planning *p, const struct entry *entry);
 /* Decides for the member's class on these nodes of the draft; NULL: on all. In p->scratch. Of given
  * nodes, only the best is ranked unless the plan avoids nodes. draft NULL: the cluster as it is. */
 struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft *draft,
@@ -302,6 +336,8 @@ bool shk_reason_is_lack_of_room(enum shk_reason reason);
 bool shk_member_awaits_leader(const struct planning *p, const struct shk_member *member);
 /* Whether every limit counts the two alike. */
 bool shk_costs_are_equal(const struct shk_alloc *a, const struct shk_alloc *b);
+/* Whether no node is large enough for the pod. */
+bool shk_member_is_oversized(struct planning *p, const struct shk_member *member);
 /* Whether the node is large enough for the pod. */
 bool shk_node_could_hold(const struct shk_node *node, const struct shk_claim *claim);
 
@@ -344,6 +380,17 @@ shk_entry_search(struct planning *p, const struct entry *entry, struct shk_gang 
 bool shk_member_has_slack(struct planning *p, const struct shk_member *member);
 /* The node's value of the group's topology label, or NULL. */
 const char *shk_entry_domain(const struct shk_entry *entry, const struct shk_node *node);
+
+/* --- budget.c --- */
+
+/* Whether the entry's search has to wait for a later plan. It is then blocked. */
+bool shk_budget_skips(struct planning *p, struct entry *entry);
+/* What the plan has cost so far, in node checks. Memory counts too. */
+int64_t shk_budget_read(const struct planning *p);
+/* For a visit of the entry that began at that reading. */
+void shk_budget_charge(const struct planning *p, struct entry *entry, int64_t reading);
+/* After the last pass. */
+void shk_budget_rotate(struct planning *p, struct tenant *tenant);
 
 /* --- turns.c --- */
 
@@ -397,7 +444,7 @@ void shk_forecast_undo(struct planning *p, size_t n_changes);
 struct sites {
 	struct shk_place *places; /* one for each member; NULL: none were found */
 	bool needs_service;       /* a pod would have to end that is meant to run for ever */
-	bool awaits_long_pod;     /* one that neither ends soon nor can be reclaimed */
+	bool awaits_long_pod;     /* one that does not end soon */
 	bool is_contended;        /* a node was left alone only because of a reservation */
 	bool has_left_out;        /* a node or pod was left alone that might serve later */
 };
@@ -407,6 +454,8 @@ bool *shk_sites_mark(struct planning *p, const char *const *names, size_t n, boo
 struct sites shk_sites_find(struct planning *p, const struct entry *entry,
 			    const struct shk_reservation *before);
 
+/* The same if only the pods end that are leaving already. */
+struct sites shk_sites_find_vacated(struct planning *p, const struct entry *entry);
 /* The same, had all of the tenant's pods ended that may end. */
 struct sites shk_sites_find_with_quota(struct planning *p, const struct entry *entry);
 
@@ -420,7 +469,8 @@ void shk_kept_quota_claim(struct planning *p, struct entry *entry, const struct 
 void shk_kept_quota_claim_early(struct planning *p, struct entry *entry);
 /* The entry that keeps quota from this one now, or NULL. */
 const struct entry *shk_kept_quota_keeper(const struct entry *entry);
-/* Marks the candidates on which the pod would take what the keeper keeps. false: there is none. */
+/* Marks the candidates on which the pod would take what the keeper keeps. false: there is none. A
+ * deferred pod takes nothing from the guarantee. */
 bool shk_kept_quota_withhold(const struct entry *keeper, const struct shk_view *view, int64_t now_s,
 			     const struct shk_question *question, struct shk_arena *arena,
 			     bool *is_withheld);
@@ -431,9 +481,30 @@ bool shk_kept_quota_withhold(const struct entry *keeper, const struct shk_view *
  * places on the forecast, possibly with no victim but pods that are leaving anyway. */
 bool shk_reclaim_for(struct planning *p, struct entry *entry);
 
+/* --- remote_victims.c --- */
+
+/* The pods on any node that a search may evict, with their node's site. */
+struct remote_search {
+	struct shk_urgent *urgent;
+	struct shk_site (*site_of)(void *context, const struct shk_node *node);
+	void *context;
+	struct shk_arena *arena;
+};
+
+/* The fewest borrowed pods, on any nodes, without which a lender takes nothing that others keep by
+ * starting on this node of the forecast. false: there are not enough. The forecast is unchanged. */
+bool shk_remote_victims_find(struct planning *p, const struct shk_member *member, uint32_t node,
+			     const struct remote_search *search,
+			     struct shk_evictions *ret_evictions);
+
 /* --- reserve.c --- */
 
 void shk_reserve_begin(struct planning *p);
+void shk_reserve_inherit(struct planning *p, struct entry *entry);
+/* The entry's turns keep lapsing, so it reserves nothing for queue.reserveAfter. */
+void shk_reserve_give_up(const struct planning *p, struct entry *entry);
+/* After the last pass. */
+void shk_reserve_end(struct entry *entry);
 /* For queue.reserveAfter. */
 bool shk_entry_has_waited(const struct planning *p, const struct entry *entry);
 /* Reserves nodes for a blocked entry, if it may. It becomes unfit if no nodes could hold it. */
@@ -441,7 +512,8 @@ void shk_reserve_for(struct planning *p, struct entry *entry);
 /* At first, an entitled entry's reservation yields: entitled entries of its priority may still
  * start there. This closes such reservations to the entries that follow. */
 void shk_reserve_close(struct planning *p);
-/* Takes the place's capacity on its node, but charges no quota. */
+/* Takes the place's capacity on its node, but charges no quota. What is free of it is no longer
+ * free for others' guarantees either. */
 void shk_reserve_apply(struct shk_draft *draft, const struct shk_place *place);
 
 /* --- backfill.c --- */

@@ -3,6 +3,7 @@
 #include "shikiri/base/map.h"
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/peers.h"
+#include "shikiri/core/surplus.h"
 
 /* Returns whether a victim may be evicted only for a pod that is within its guarantee. */
 static bool needs_guarantee(const struct shk_edition *edition, const struct shk_reclaim_plan *plan,
@@ -15,6 +16,10 @@ static bool needs_guarantee(const struct shk_edition *edition, const struct shk_
 
 		if (alloc && plan->victims[i].why == SHK_TOLL_FAIR_SHARE)
 			*ret_is_protected |= shk_alloc_borrowed_parts(&edition->view, alloc) == 0;
+		if (alloc && plan->victims[i].why == SHK_TOLL_SURPLUS) {
+			*ret_is_protected |= !edition->view.policy->reclaims_surplus;
+			needs = true;
+		}
 		if (!alloc || plan->victims[i].why != SHK_TOLL_BORROWED)
 			continue;
 		*ret_is_protected |= alloc->quota_class != SHK_CLASS_BORROWED;
@@ -44,6 +49,24 @@ static void add_victims(struct shk_map *victims, struct shk_reclaim_plans plans)
 		for (size_t k = 0; k < plans.items[i].n_victims; k++)
 			(void)shk_map_add(victims, plans.items[i].victims[k].uid, 0);
 	}
+}
+
+/* view lacks the victims. */
+static bool spare_guarantees(const struct shk_edition *edition, const struct shk_view *view,
+			     int64_t now_s, struct shk_reclaim_plans plans, struct shk_arena *arena)
+{
+	const struct shk_alloc **victims = NULL;
+	size_t cap = 0;
+	size_t n = 0;
+
+	for (size_t i = 0; i < plans.n && view->policy->reclaims_surplus; i++) {
+		for (size_t k = 0; k < plans.items[i].n_victims; k++) {
+			victims = shk_arena_grow(arena, victims, n, &cap, sizeof(void *));
+			victims[n] = shk_edition_holding(edition, plans.items[i].victims[k].uid);
+			n += victims[n] && shk_toll_needs_borrowing(plans.items[i].victims[k].why);
+		}
+	}
+	return shk_surplus_covers(view, now_s, victims, n, arena);
 }
 
 bool shk_reclaim_plans_are_fair(const struct shk_view *view, struct shk_reclaim_plans plans)
@@ -88,5 +111,6 @@ bool shk_reclaim_plans_hold(const struct shk_edition *edition, int64_t now_s,
 		by_guarantee |= needs_guarantee(edition, plan, alloc->priority, &is_protected);
 	}
 	return !is_protected && !(by_guarantee && borrows) &&
-	       shk_reclaim_plans_are_fair(&draft.view, plans);
+	       shk_reclaim_plans_are_fair(&draft.view, plans) &&
+	       spare_guarantees(edition, &draft.view, now_s, plans, arena);
 }

@@ -5,15 +5,14 @@
 
 #include "shikiri/base/units.h"
 #include "shikiri/core/fit.h"
-#include "shikiri/core/victims.h"
+#include "shikiri/core/surplus.h"
 #include "shikiri/mirror/cooldowns.h"
 #include "shikiri/pending/recheck.h"
 
-#define NEW_S            INT64_C(5) /* kube-scheduler may not have tried a younger pod yet */
-#define CHECKS_PER_LOOK  100        /* node checks in the time of one node's search for victims */
-#define MEMBERS_PER_LOOK 4          /* likewise, members of a victim's group */
-#define LEAST_LOOKS      16         /* for each member */
-#define STRIDE           7919       /* a prime, so that successive rounds start everywhere */
+#define CHECKS_PER_LOOK  100  /* node checks in the time of one node's search for victims */
+#define MEMBERS_PER_LOOK 4    /* likewise, members of a victim's group */
+#define LEAST_LOOKS      16   /* for each member */
+#define STRIDE           7919 /* a prime, so that successive rounds start everywhere */
 
 struct search {
 	struct planning *p;
@@ -27,8 +26,11 @@ struct search {
 	int64_t n_looks;    /* so far */
 	double fair_share;  /* as in shk_need_ask */
 	bool has_met_group; /* among the possible victims */
+	bool has_met_kept;  /* only GPUs that others keep stood in the way on some node */
 	bool splits_groups;
-	bool is_personal; /* a pod like it might get another result */
+	bool takes_surplus;
+	struct shk_evictions presumed; /* groups that are evicted before any member is placed */
+	bool is_personal;              /* a pod like it might get another result */
 };
 
 static int64_t half_budget(const struct planning *p)
@@ -74,14 +76,14 @@ static bool may_evict_group(struct search *search, const struct shk_running_grou
 	return true;
 }
 
-static struct shk_site site_of(struct search *search, const struct shk_member *member,
-			       const struct shk_node *node)
+static struct shk_site site_of(void *context, const struct shk_node *node)
 {
+	struct search *search = context;
 	struct shk_occupant *pods =
 	    SHK_NEW_ARRAY(&search->arena, node->n_residents, struct shk_occupant);
-	struct shk_site site = {
-	    .node = node, .pods = pods, .need = shk_node_lacks(node, &member->pod->load)};
+	struct shk_site site = {.node = node, .pods = pods};
 
+	search->n_looks++;
 	for (size_t i = 0; i < node->n_residents; i++) {
 		const struct shk_alloc *alloc = node->residents[i].alloc;
 		const struct shk_pod_object *pod =
@@ -147,6 +149,52 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 	return nodes;
 }
 
+static struct shk_urgent *open_urgent(struct search *search, const struct shk_member *member,
+				      struct shk_peers *peers)
+{
+	struct shk_need_ask *ask = SHK_NEW(&search->arena, struct shk_need_ask);
+
+	*ask = (struct shk_need_ask){
+	    .view = &search->forecast->draft.view,
+	    .moment = &search->p->moment,
+	    .claim = member->claim,
+	    .peers = peers,
+	    .groups = search->forecast->groups,
+	    .budgets = search->forecast->budgets,
+	    .n_budgets = search->forecast->n_budgets,
+	    .takes_back = true,
+	    .is_borrower = !search->entry->pub.is_entitled,
+	    .takes_surplus = search->takes_surplus,
+	    .ignores_lending = search->p->ignores_lending,
+	    .splits_groups = search->splits_groups,
+	    .fair_share = search->fair_share,
+	    .only_lent = shk_priority_preempts_nothing(search->p->view, member->claim->priority),
+	};
+	return shk_urgent_new(ask, &search->arena);
+}
+
+/* A pod that shows as borrowed may already stand in for an earlier victim, so all victims count. */
+static bool spares_guarantees(struct search *search, const struct shk_evictions *evictions)
+{
+	const struct shk_alloc **victims;
+	struct shk_arena scratch = {0};
+	size_t n = 0;
+	bool covers;
+
+	if (!search->p->view->policy->reclaims_surplus)
+		return true;
+	victims = SHK_NEW_ARRAY(&scratch, evictions->n, const struct shk_alloc *);
+	for (size_t i = 0; i < evictions->n; i++) {
+		if (shk_toll_needs_borrowing(evictions->items[i].toll))
+			victims[n++] = evictions->items[i].who->alloc;
+	}
+	search->n_looks += (int64_t)search->p->input->edition->allocs.n / CHECKS_PER_LOOK;
+	covers = shk_surplus_covers(&search->forecast->draft.view, search->p->moment.now_s, victims,
+				    n, &scratch);
+	shk_arena_fini(&scratch);
+	return covers;
+}
+
 /* Returns the node that takes the member as it is, or else where the victims cost least; or -1. */
 static int64_t find_node(struct search *search, const struct shk_member *member,
 			 const struct shk_node_list *nodes, struct shk_evictions *ret_evictions)
@@ -155,47 +203,37 @@ static int64_t find_node(struct search *search, const struct shk_member *member,
 	struct shk_question question;
 	const struct shk_decision decision = shk_class_decide(
 	    search->p, &search->forecast->draft, member, items, nodes->n - nodes->first, &question);
-	const struct shk_need_ask ask = {
-	    .view = &search->forecast->draft.view,
-	    .moment = &search->p->moment,
-	    .claim = member->claim,
-	    .peers = question.peers,
-	    .groups = search->forecast->groups,
-	    .budgets = search->forecast->budgets,
-	    .n_budgets = search->forecast->n_budgets,
-	    .takes_back = true,
-	    .is_borrower = !search->entry->pub.is_entitled,
-	    .splits_groups = search->splits_groups,
-	    .fair_share = search->fair_share,
-	    .only_lent = shk_priority_preempts_nothing(search->p->view, member->claim->priority),
-	};
-	struct shk_urgent *urgent = shk_urgent_new(&ask, &search->arena);
+	struct shk_urgent *urgent = open_urgent(search, member, question.peers);
 	int64_t best = -1;
 
 	search->n_looks += (int64_t)decision.n / CHECKS_PER_LOOK;
 	for (size_t i = 0; i < decision.n; i++) {
 		if (decision.verdicts[i].reason == SHK_FITS &&
-		    shk_peers_admit(ask.peers, question.candidates[i].node))
+		    shk_peers_admit(question.peers, question.candidates[i].node))
 			return items[i];
+		search->has_met_kept |= decision.verdicts[i].reason == SHK_REASON_RECLAIM_ELSEWHERE;
 	}
 	for (size_t i = 0; i < decision.n && i < looks_per_member(search); i++) {
-		const struct shk_site site = site_of(search, member, question.candidates[i].node);
+		struct shk_site site = site_of(search, question.candidates[i].node);
 		struct shk_evictions evictions;
 
-		search->n_looks++;
+		site.need = shk_node_lacks(site.node, &member->pod->load);
 		if (!shk_urgent_clear(urgent, &site, &evictions) || evictions.n_protected > 0 ||
-		    (best >= 0 && shk_evictions_compare(&evictions, ret_evictions) >= 0))
+		    (best >= 0 && shk_evictions_compare(&evictions, ret_evictions) >= 0) ||
+		    !spares_guarantees(search, &evictions))
 			continue;
 		best = items[i];
 		*ret_evictions = evictions;
 	}
+	search->has_met_kept |= shk_urgent_has_met_kept(urgent);
 	return best;
 }
 
 /* --- the plans -------------------------------------------------------------------------------- */
 
-static void remove_victims(struct search *search, const struct shk_evictions *evictions,
-			   int64_t priority, struct shk_reclaim_plan *plan)
+/* Takes the victims off the forecast, with their groups, and adds them to the plan. */
+static void evict(struct search *search, const struct shk_evictions *evictions, int64_t priority,
+		  struct shk_reclaim_plan *plan)
 {
 	struct shk_draft *draft = &search->forecast->draft;
 	size_t first = draft->n_changes;
@@ -203,17 +241,19 @@ static void remove_victims(struct search *search, const struct shk_evictions *ev
 	    search->entry->pub.is_entitled ? SHK_TOLL_BORROWED : SHK_TOLL_FAIR_SHARE;
 	struct shk_reclaim_victim *victims;
 
-	shk_evictions_apply(evictions, plan->node, true, draft);
-	plan->n_victims = draft->n_changes - first;
-	plan->victims = victims =
-	    SHK_NEW_ARRAY(draft->arena, plan->n_victims, struct shk_reclaim_victim);
-	for (size_t i = 0; i < plan->n_victims; i++) {
+	shk_evictions_apply(evictions, NULL, true, draft);
+	victims = SHK_NEW_ARRAY(&search->p->arena, plan->n_victims + draft->n_changes - first,
+				struct shk_reclaim_victim);
+	for (size_t i = 0; i < plan->n_victims; i++)
+		victims[i] = plan->victims[i];
+	plan->victims = victims;
+	for (size_t i = 0; first + i < draft->n_changes; i++) {
 		const struct shk_draft_change *change = &draft->changes[first + i];
 		const struct shk_alloc *alloc = change->alloc;
 		enum shk_toll with_group =
 		    alloc->priority < priority ? SHK_TOLL_CHEAPER : beyond_priority;
 
-		victims[i] = (struct shk_reclaim_victim){
+		victims[plan->n_victims++] = (struct shk_reclaim_victim){
 		    .uid = alloc->uid,
 		    .namespace_ = alloc->namespace_,
 		    .name = alloc->name,
@@ -226,6 +266,36 @@ static void remove_victims(struct search *search, const struct shk_evictions *ev
 	}
 }
 
+/* A lender that would take GPUs that others keep also evicts borrowers on other nodes. */
+static int64_t make_room(struct search *search, const struct shk_member *member,
+			 const struct shk_node_list *nodes, struct shk_reclaim_plan *plan)
+{
+	struct planning *p = search->p;
+	struct remote_search remote = {
+	    .site_of = site_of, .context = search, .arena = &search->arena};
+	struct shk_evictions evictions = {0};
+	bool needs_more = false;
+	int64_t node;
+
+	search->has_met_kept = false;
+	node = find_node(search, member, nodes, &evictions);
+	if (node < 0 && search->has_met_kept && search->entry->pub.is_entitled) {
+		p->ignores_lending = needs_more = true;
+		node = find_node(search, member, nodes, &evictions);
+		p->ignores_lending = false;
+	}
+	if (node >= 0)
+		evict(search, &evictions, member->claim->priority, plan);
+	if (node < 0 || !needs_more)
+		return node;
+	remote.urgent = open_urgent(search, member, NULL);
+	if (!shk_remote_victims_find(p, member, (uint32_t)node, &remote, &evictions) ||
+	    !spares_guarantees(search, &evictions))
+		return -1;
+	evict(search, &evictions, member->claim->priority, plan);
+	return node;
+}
+
 /* A group that evicts by its guarantee stays within it, or its victims could evict it in turn. */
 static bool place_member(void *context, size_t index, struct shk_node_list *nodes)
 {
@@ -234,26 +304,26 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 	const struct shk_entry *entry = &search->entry->pub;
 	const struct shk_member *member = &entry->members[index];
 	struct shk_reclaim_plan *plan = &p->state->reclaims[p->plan->n_reclaims];
-	struct shk_evictions evictions = {0};
 	const struct shk_alloc *alloc;
 	int64_t node;
 
-	shk_arena_reset(&search->arena);
-	node = find_node(search, member, nodes, &evictions);
-	if (node < 0)
-		return false;
 	*plan = (struct shk_reclaim_plan){
 	    .uid = member->pod->uid,
 	    .namespace_ = member->pod->namespace_,
 	    .name = member->pod->name,
 	    .tenant = entry->tenant,
-	    .node = p->view->nodes[node]->base->facts->name,
 	    .since_s = p->moment.now_s,
 	    .set = entry->group
 		       ? search->input->round * SHK_RECLAIMS_AT_ONCE + search->first_plan + 1
 		       : 0,
 	};
-	remove_victims(search, &evictions, member->claim->priority, plan);
+	shk_arena_reset(&search->arena);
+	if (p->plan->n_reclaims == search->first_plan)
+		evict(search, &search->presumed, member->claim->priority, plan);
+	node = make_room(search, member, nodes, plan);
+	if (node < 0)
+		return false;
+	plan->node = p->view->nodes[node]->base->facts->name;
 	p->plan->n_reclaims++;
 	alloc = shk_forecast_place(p, member, (uint32_t)node);
 	search->places[index] = (struct shk_place){member->pod, alloc};
@@ -296,8 +366,7 @@ static int64_t count_victims(void *context)
 		   : (int64_t)all.n;
 }
 
-/* Evicting part of a group is the last resort. */
-static bool find_victims(struct search *search)
+static bool place_all(struct search *search)
 {
 	const struct shk_gang gang = {.view = &search->forecast->draft.view,
 				      .removes_pods = true,
@@ -306,11 +375,66 @@ static bool find_victims(struct search *search)
 				      .cost = count_victims,
 				      .context = search};
 
-	if (shk_entry_search(search->p, search->entry, gang, list_nodes) == SHK_GANG_PLACED)
+	return shk_entry_search(search->p, search->entry, gang, list_nodes) == SHK_GANG_PLACED;
+}
+
+/* The victims so far that are members of groups. */
+static struct shk_evictions list_grouped(struct search *search, size_t n_victims)
+{
+	struct planning *p = search->p;
+	struct shk_eviction *items = SHK_NEW_ARRAY(&p->arena, n_victims, struct shk_eviction);
+	struct shk_occupant *pods = SHK_NEW_ARRAY(&p->arena, n_victims, struct shk_occupant);
+	size_t n = 0;
+
+	for (size_t i = search->first_plan; i < p->plan->n_reclaims; i++) {
+		const struct shk_reclaim_plan *plan = &p->state->reclaims[i];
+
+		for (const struct shk_reclaim_victim *one = plan->victims;
+		     one < plan->victims + plan->n_victims; one++) {
+			pods[n] = (struct shk_occupant){
+			    .pod = &shk_edition_pod(p->input->edition, one->uid)->pod,
+			    .alloc = shk_edition_holding(p->input->edition, one->uid)};
+			items[n] = (struct shk_eviction){.who = &pods[n], .toll = one->why};
+			n += one->is_grouped && pods[n].alloc;
+		}
+	}
+	return (struct shk_evictions){.items = items, .n = n};
+}
+
+/* Members choose their victims one by one. A group that a later member evicts may free so much that
+ * the earlier members need no victims of their own. */
+static bool spare_victims(struct search *search)
+{
+	int64_t n_victims = count_victims(search);
+
+	if (search->entry->pub.n_members == 1 || n_victims <= 0)
 		return true;
-	search->splits_groups = true;
-	return search->has_met_group &&
-	       shk_entry_search(search->p, search->entry, gang, list_nodes) == SHK_GANG_PLACED;
+	search->presumed = list_grouped(search, (size_t)n_victims);
+	if (search->presumed.n == 0 || search->presumed.n == (size_t)n_victims)
+		return true;
+	undo_members(search);
+	if (place_all(search) && count_victims(search) < n_victims)
+		return true;
+	undo_members(search);
+	search->presumed.n = 0;
+	return place_all(search);
+}
+
+/* Evicting part of a group comes next to last, and evicting guaranteed pods last. */
+static bool find_victims(struct search *search)
+{
+	bool is_placed = place_all(search);
+
+	if (!is_placed && search->has_met_group) {
+		search->splits_groups = true;
+		is_placed = place_all(search);
+	}
+	if (!is_placed && search->p->view->policy->reclaims_surplus &&
+	    search->entry->pub.is_entitled) {
+		search->takes_surplus = true;
+		is_placed = place_all(search);
+	}
+	return is_placed && spare_victims(search);
 }
 
 /* --- who may evict ---------------------------------------------------------------------------- */
@@ -325,7 +449,7 @@ static bool may_reclaim(struct planning *p, const struct shk_member *member)
 	int64_t age_s = p->moment.now_s - pod->created_s;
 
 	/* A filter call is not enough: kube-scheduler may be about to preempt for the pod. */
-	if (age_s >= 0 && age_s < NEW_S && !pod->is_unschedulable)
+	if (age_s >= 0 && age_s * 1000 < UNTRIED_MS && !pod->is_unschedulable)
 		return false;
 	return !pod->never_preempts && !member->claim->is_choosy &&
 	       (after_s == 0 || age_s >= after_s) &&
@@ -389,6 +513,23 @@ static bool awaits_group(const struct planning *p)
 	       (p->input->previous && p->input->previous->state->starts_group);
 }
 
+/* A plan that cannot begin yet is only shown. Later entries may take its victims. */
+static void keep_plans(struct search *search)
+{
+	struct planning *p = search->p;
+
+	for (size_t i = search->first_plan; i < p->plan->n_reclaims; i++)
+		p->state->reclaims[i] =
+		    shk_reclaim_plan_copy(&p->state->reclaims[i], &p->state->arena);
+	if (p->plan->n_reclaims > search->first_plan &&
+	    shk_map_find(&search->input->resting, search->entry->pub.tenant, NULL)) {
+		shk_forecast_undo(p, search->n_changes);
+		return;
+	}
+	for (size_t i = 0; i < search->entry->pub.n_members; i++)
+		shk_reserve_apply(&p->draft, &search->places[i]);
+}
+
 bool shk_reclaim_for(struct planning *p, struct entry *entry)
 {
 	struct pod_class *class_ = class_of(p, entry->members);
@@ -410,8 +551,8 @@ bool shk_reclaim_for(struct planning *p, struct entry *entry)
 		entry->tenant->share.borrowed += (double)entry->parts / (double)SHK_PARTS;
 	if (is_found && count_victims(&search) == 0)
 		p->plan->n_reclaims = search.first_plan;
-	for (size_t i = 0; i < entry->pub.n_members && is_found; i++)
-		shk_reserve_apply(&p->draft, &search.places[i]);
+	if (is_found)
+		keep_plans(&search);
 	class_->has_no_victims = !is_found && !entry->pub.group && !search.is_personal;
 	entry->tenant->n_reclaims += p->plan->n_reclaims - search.first_plan;
 	*n_looks += search.n_looks;

@@ -7,7 +7,6 @@
 #include "shikiri/core/fit.h"
 
 #define SAMPLE_SIZE 100 /* kube-scheduler may stop once it has found so many feasible nodes */
-#define REFUSED_MS  INT64_C(3600000)
 
 static uint32_t slot_of(const struct shk_edition *edition, const char *node)
 {
@@ -92,12 +91,13 @@ static void inherit(struct planning *p, const struct shk_member *member,
 	const struct shk_member *old = shk_member_previous(p, member);
 	const struct shk_plan_state *previous = p->input->previous->state;
 	const struct sightings *before = old ? previous->sightings[old - previous->members] : NULL;
-	int64_t since_ms =
-	    history->paused_ms > history->lapsed_ms ? history->paused_ms : history->lapsed_ms;
+	int64_t since_ms = entry->reserving.paused_ms > history->lapsed_ms
+			       ? entry->reserving.paused_ms
+			       : history->lapsed_ms;
 	struct sightings *seen;
 
 	if (!before || before->refused.n_words == 0 ||
-	    (!history->had_reservation && p->input->now_ms - since_ms >= REFUSED_MS))
+	    (!entry->reserving.is_active && p->input->now_ms - since_ms >= REFUSED_MS))
 		return;
 	seen = sightings_of(p, member);
 	seen->refused = shk_node_set_copy(&before->refused, &p->state->arena);

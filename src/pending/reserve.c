@@ -8,10 +8,58 @@
 
 #define MOST_ATTEMPTS 3 /* of one tenant in one plan, for entries that no nodes could hold */
 
+static int64_t count_free(const struct shk_node *node, const char *resource)
+{
+	const struct shk_pool *pool = shk_node_pool(node->base, resource);
+
+	return pool ? shk_node_free(node, (size_t)(pool - node->base->pools)) : 0;
+}
+
+/* The part of the allocation that is free on its node. */
+static struct shk_alloc idle_part(const struct shk_alloc *alloc, const struct shk_node *node,
+				  struct shk_arena *arena)
+{
+	struct shk_amount *items = SHK_NEW_ARRAY(arena, alloc->resources.n, struct shk_amount);
+	struct shk_alloc part = {.tenant = alloc->tenant,
+				 .model = alloc->model,
+				 .node_pool = alloc->node_pool,
+				 .resources = {items, alloc->resources.n}};
+	int64_t asked = 0;
+	int64_t idle = 0;
+
+	for (size_t i = 0; i < alloc->resources.n; i++) {
+		items[i] = alloc->resources.items[i];
+		asked += items[i].count;
+		if (count_free(node, items[i].resource) < items[i].count)
+			items[i].count = count_free(node, items[i].resource);
+		idle += items[i].count;
+	}
+	part.charge = shk_charge_fraction(alloc->charge, idle, asked);
+	return part;
+}
+
+static void book_idle(struct shk_draft *draft, const struct shk_alloc *part)
+{
+	if (!draft->reserved) {
+		draft->reserved = SHK_NEW(draft->arena, struct shk_books);
+		if (draft->view.reserved)
+			shk_books_copy(draft->reserved, draft->arena, draft->view.reserved);
+		else
+			shk_books_init(draft->reserved, draft->arena);
+		draft->view.reserved = draft->reserved;
+	}
+	shk_books_alloc(draft->reserved, part, +1);
+}
+
 void shk_reserve_apply(struct shk_draft *draft, const struct shk_place *place)
 {
 	const struct shk_node *node = shk_view_node(&draft->view, place->alloc->node);
 
+	if (node && shk_node_in_service(node->base)) {
+		const struct shk_alloc part = idle_part(place->alloc, node, draft->arena);
+
+		book_idle(draft, &part);
+	}
 	shk_draft_alloc(draft, place->alloc, &place->pod->load);
 	shk_books_alloc(&draft->books, place->alloc, -1);
 	shk_books_resident(&draft->books, node ? node->base : NULL, place->alloc, -1);
@@ -42,8 +90,7 @@ static int64_t free_parts(const struct planning *p, const struct shk_node *node,
 
 	for (size_t i = 0; i < alloc->resources.n; i++) {
 		const struct shk_amount *ask = &alloc->resources.items[i];
-		const struct shk_pool *pool = shk_node_pool(node->base, ask->resource);
-		int64_t n_free = pool ? shk_node_free(node, (size_t)(pool - node->base->pools)) : 0;
+		int64_t n_free = count_free(node, ask->resource);
 
 		n_free += soon ? count_ending_soon(p, node, ask->resource) : 0;
 		asked += ask->count;
@@ -58,6 +105,13 @@ static uint32_t node_of(const struct planning *p, const char *name)
 
 	(void)shk_map_find(p->view->node_index, name, &at);
 	return at;
+}
+
+/* Whether the entry completes a started group, whose other members are idle meanwhile. A borrower
+ * that joined it late cannot claim that. */
+static bool holds_others_idle(const struct entry *entry)
+{
+	return entry->pub.has_started && (entry->pub.is_entitled || !entry->is_late);
 }
 
 static void put_on_draft(struct planning *p, struct entry *entry)
@@ -75,11 +129,12 @@ static void put_on_draft(struct planning *p, struct entry *entry)
 	}
 	for (size_t i = 0; i < reservation->n_nodes && reservation->admits_backfill; i++)
 		shk_backfill_open(p, node_of(p, reservation->nodes[i]));
-	if (!entry->history.had_reservation || entry->history.gained_ms == 0 ||
-	    gained_parts > entry->history.gained_parts)
-		entry->history.gained_ms = p->input->now_ms;
-	entry->history.gained_parts = gained_parts;
-	if (!entry->pub.is_entitled && !entry->pub.has_started && reservation->idle_parts > 0)
+	if (!entry->reserving.is_active || entry->reserving.gained_ms == 0 ||
+	    gained_parts > entry->reserving.gained_parts)
+		entry->reserving.gained_ms = p->input->now_ms;
+	entry->reserving.gained_parts = gained_parts;
+	if (!entry->pub.is_entitled && !holds_others_idle(entry) && !entry->reserving.is_resumed &&
+	    reservation->idle_parts > 0)
 		p->state->borrowers_ms = p->input->now_ms + p->view->policy->queue.reserve_after_ms;
 	shk_plan_add_aside(p, entry, true);
 }
@@ -116,10 +171,11 @@ static void commit(struct planning *p, struct entry *entry, const struct sites *
 	p->reserved_parts += reservation->parts;
 	entry->tenant->has_reserved |= entry->pub.is_entitled && !entry->is_partial;
 	p->has_reserving |= !entry->is_partial;
-	if (entry->pub.is_entitled && entry->history.firm_ms == 0)
-		entry->history.firm_ms = p->input->now_ms + p->view->policy->queue.reserve_after_ms;
+	if (entry->pub.is_entitled && entry->reserving.firm_ms == 0)
+		entry->reserving.firm_ms =
+		    p->input->now_ms + p->view->policy->queue.reserve_after_ms;
 	if (entry->pub.is_entitled && !entry->pub.has_started &&
-	    p->input->now_ms < entry->history.firm_ms)
+	    p->input->now_ms < entry->reserving.firm_ms)
 		p->yielding[p->n_yielding++] = entry;
 	else
 		put_on_draft(p, entry);
@@ -132,23 +188,34 @@ static const struct shk_reservation *previous_of(const struct entry *entry)
 	return entry->previous ? &entry->previous->pub.reservation : &none;
 }
 
-/* A reservation that gains nothing leaves its nodes for as long again. */
+/* Copies the stuck nodes into this plan, and appends those of the reservation. */
+static void add_stuck(struct planning *p, struct reservation_history *history,
+		      const struct shk_reservation *more)
+{
+	size_t n = history->n_stuck + more->n_nodes;
+	const char **stuck = n > 0 ? SHK_NEW_ARRAY(&p->state->arena, n, const char *) : NULL;
+
+	for (size_t i = 0; i < n; i++)
+		stuck[i] = shk_arena_strdup(
+		    &p->state->arena,
+		    i < history->n_stuck ? history->stuck[i] : more->nodes[i - history->n_stuck]);
+	history->stuck = stuck;
+	history->n_stuck = n;
+}
+
+/* A reservation that gains nothing leaves its nodes, and does not return while it finds others. */
 static void move_if_stuck(struct planning *p, struct entry *entry)
 {
 	const struct shk_reservation *before = previous_of(entry);
-	struct entry_history *history = &entry->history;
+	struct reservation_history *history = &entry->reserving;
 	int64_t after_ms = p->view->policy->queue.reserve_after_ms;
-	const char **stuck;
 
-	if (p->input->now_ms >= history->paused_ms)
+	if (before->n == 0 && p->input->now_ms >= history->paused_ms)
 		history->n_stuck = 0;
 	if (before->n == 0 || p->input->now_ms - history->gained_ms < after_ms)
 		return;
-	stuck = SHK_NEW_ARRAY(&p->state->arena, before->n_nodes, const char *);
-	for (size_t i = 0; i < before->n_nodes; i++)
-		stuck[i] = shk_arena_strdup(&p->state->arena, before->nodes[i]);
-	history->stuck = stuck;
-	history->n_stuck = before->n_nodes;
+	add_stuck(p, history, before);
+	history->n_newly_stuck = before->n_nodes;
 	history->paused_ms = p->input->now_ms + after_ms;
 	history->gained_ms = 0;
 }
@@ -164,19 +231,20 @@ bool shk_entry_has_waited(const struct planning *p, const struct entry *entry)
 static bool has_right(const struct planning *p, const struct entry *entry)
 {
 	const struct shk_queue_policy *policy = &p->view->policy->queue;
-	const struct entry_history *history = &entry->history;
+	const struct reservation_history *history = &entry->reserving;
 
 	if (entry->is_partial)
 		return true;
 	if (policy->is_off || shk_entry_backs_off(p, entry) ||
 	    (p->input->now_ms < history->paused_ms && history->n_stuck == 0))
 		return false;
-	if (entry->pub.has_started) /* its other members idle meanwhile */
+	if (holds_others_idle(entry))
 		return true;
 	if (entry->pub.is_entitled)
 		return !entry->tenant->has_reserved;
 	return !p->has_reserving && shk_entry_has_waited(p, entry) &&
-	       (history->had_reservation || p->input->now_ms >= p->state->borrowers_ms);
+	       ((history->is_active && !history->is_resumed) ||
+		p->input->now_ms >= p->state->borrowers_ms);
 }
 
 static bool is_within_limit(const struct planning *p, const struct entry *entry)
@@ -193,7 +261,7 @@ static bool is_within_limit(const struct planning *p, const struct entry *entry)
 /* An entry that has lost its reservation to another does not lose its guarantee too. */
 static void go_on_keeping_quota(struct planning *p, struct entry *entry)
 {
-	if (entry->pub.is_entitled && entry->history.n_stuck == 0 && entry->previous &&
+	if (entry->pub.is_entitled && entry->reserving.n_stuck == 0 && entry->previous &&
 	    entry->previous->tenant->keeper == entry->previous)
 		shk_kept_quota_claim(p, entry, NULL);
 }
@@ -202,7 +270,7 @@ static void go_on_keeping_quota(struct planning *p, struct entry *entry)
 static struct sites find_sites(struct planning *p, const struct entry *entry)
 {
 	const struct sites **known = &class_of(p, entry->members)->no_sites[entry->pub.is_entitled];
-	bool is_typical = !entry->pub.group && entry->history.n_stuck == 0;
+	bool is_typical = !entry->pub.group && entry->reserving.n_stuck == 0;
 	struct sites *sites;
 
 	if (is_typical && *known)
@@ -215,6 +283,41 @@ static struct sites find_sites(struct planning *p, const struct entry *entry)
 	return *sites;
 }
 
+/* No other node is left to try. Only those that it has just left stay out. Returns whether that
+ * opens any. */
+static bool forget_stuck(const struct planning *p, struct entry *entry)
+{
+	struct reservation_history *history = &entry->reserving;
+	size_t n_kept = p->input->now_ms < history->paused_ms ? history->n_newly_stuck : 0;
+
+	if (history->n_stuck <= n_kept)
+		return false;
+	history->stuck += history->n_stuck - n_kept;
+	history->n_stuck = n_kept;
+	return true;
+}
+
+/* A restart forgets for whom pods were evicted. An entry that needs only the pods to go that are
+ * leaving already keeps their nodes, or others would take them and more pods would be evicted. */
+static void resume_evictions(struct planning *p, struct entry *entry)
+{
+	struct reservation_history *history = &entry->reserving;
+	bool is_older =
+	    (p->moment.now_s - entry->pub.since_s) * 1000 > p->input->now_ms - p->state->ready_ms;
+	struct sites sites;
+
+	history->is_resumed =
+	    (history->is_resumed && history->is_active) || (has_just_restarted(p) && is_older);
+	history->is_resumed &= p->input->may_evict && !p->view->policy->queue.is_off &&
+			       !entry->pub.is_entitled && !shk_entry_backs_off(p, entry);
+	if (!history->is_resumed)
+		return;
+	sites = shk_sites_find_vacated(p, entry);
+	entry->tenant->n_reserve_attempts += !sites.places;
+	if (sites.places)
+		commit(p, entry, &sites);
+}
+
 void shk_reserve_for(struct planning *p, struct entry *entry)
 {
 	struct sites sites;
@@ -225,13 +328,20 @@ void shk_reserve_for(struct planning *p, struct entry *entry)
 		return;
 	}
 	if (!class_of(p, &entry->members[0])->lacks_room ||
-	    entry->tenant->n_reserve_attempts >= MOST_ATTEMPTS || !has_right(p, entry))
+	    entry->tenant->n_reserve_attempts >= MOST_ATTEMPTS)
 		return;
+	if (!has_right(p, entry)) {
+		resume_evictions(p, entry);
+		return;
+	}
+	entry->reserving.is_resumed = false;
 	if (!is_within_limit(p, entry)) {
 		go_on_keeping_quota(p, entry);
 		return;
 	}
 	sites = find_sites(p, entry);
+	if ((!sites.places || sites.needs_service) && forget_stuck(p, entry))
+		sites = find_sites(p, entry);
 	if (sites.places) {
 		commit(p, entry, &sites);
 		/* Not if it may never start, or needs its own subtenant's pods to end. */
@@ -245,6 +355,27 @@ void shk_reserve_for(struct planning *p, struct entry *entry)
 		go_on_keeping_quota(p, entry);
 	if (!sites.has_left_out && entry->pub.is_entitled)
 		entry->pub.state = SHK_ENTRY_UNFIT;
+}
+
+void shk_reserve_inherit(struct planning *p, struct entry *entry)
+{
+	entry->reserving = entry->previous->reserving;
+	add_stuck(p, &entry->reserving, &(struct shk_reservation){0});
+}
+
+void shk_reserve_give_up(const struct planning *p, struct entry *entry)
+{
+	if (!entry->reserving.is_active)
+		return;
+	entry->reserving.paused_ms = p->input->now_ms + p->view->policy->queue.reserve_after_ms;
+	entry->reserving.n_stuck = 0;
+	entry->reserving.is_active = false;
+}
+
+void shk_reserve_end(struct entry *entry)
+{
+	if (entry->pub.state != SHK_ENTRY_TURN)
+		entry->reserving.is_active = entry->pub.reservation.n > 0;
 }
 
 void shk_reserve_begin(struct planning *p)

@@ -9,7 +9,6 @@
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/peers.h"
 #include "shikiri/core/running_groups.h"
-#include "shikiri/core/toll.h"
 
 #define MOST_MISSES  64  /* nodes that were emptied in vain, in one search */
 #define LEAST_LIFE_S 600 /* that a running pod is assumed to have left */
@@ -18,14 +17,14 @@
 struct site {
 	int64_t needs_service; /* a pod would have to end that is meant to run for ever */
 	int64_t drain_s; /* for a borrower: how long the pods may run on in all, by their ages */
-	int64_t missing; /* devices that must be freed, and that reclaim cannot take */
+	int64_t missing; /* devices that must be freed */
 	int64_t awaits_short; /* only short pods are in the way; `missing` leaves them out */
 	int64_t is_new;       /* the entry did not reserve it before */
 	int64_t node;
 };
 
 /* What a reservation can expect of a pod that is in its way. */
-enum outlook { OUTLOOK_ENDS_SOON, OUTLOOK_ENDS, OUTLOOK_SERVICE, OUTLOOK_STAYS };
+enum outlook { OUTLOOK_GONE, OUTLOOK_ENDS_SOON, OUTLOOK_ENDS, OUTLOOK_SERVICE, OUTLOOK_STAYS };
 
 struct search {
 	struct planning *p;
@@ -58,29 +57,13 @@ struct holders {
 
 /* --- pods that are in the way ----------------------------------------------------------------- */
 
-static bool is_reclaimable(const struct search *search, const struct shk_alloc *alloc)
-{
-	const struct planning *p = search->p;
-	const struct shk_entry *entry = &search->entry->pub;
-	const struct shk_payee payee = {
-	    .view = p->view,
-	    .now_s = p->moment.now_s,
-	    .tenant = shk_tenancy_tenant(p->view->tenancy, entry->tenant),
-	    .priority = entry->priority,
-	    .band = shk_tenancy_band(p->view->tenancy, entry->priority),
-	    .takes_back = entry->is_entitled,
-	};
-
-	return p->input->may_evict && !entry->members->pod->never_preempts &&
-	       shk_toll_is_due(shk_toll_of(&payee, alloc));
-}
-
-/* A pod that is still on the forecast although it is being deleted is stuck. */
+/* A pod that is still on the forecast although it is being deleted is stuck. A Node owns its static
+ * pods. */
 static enum outlook own_outlook(const struct planning *p, const struct shk_pod *pod)
 {
 	const char *kind = pod->owner.kind;
 
-	if (pod->deleting || shk_str_equals(kind, "DaemonSet"))
+	if (pod->deleting || shk_str_equals(kind, "DaemonSet") || shk_str_equals(kind, "Node"))
 		return OUTLOOK_STAYS;
 	if (shk_pod_ends_soon(p, pod))
 		return OUTLOOK_ENDS_SOON;
@@ -157,8 +140,6 @@ static void measure_pool(const struct search *search, const struct shk_amount *a
 		const struct holder *one = &holders->items[i];
 		enum outlook outlook = one->outlook;
 
-		if (is_reclaimable(search, one->alloc))
-			continue;
 		if (one->pod)
 			outlook = outlook_of(search->p, search->entry, one->pod);
 		held[outlook] += one->count;
@@ -294,16 +275,12 @@ static bool drain(struct search *search, const struct shk_member *member, uint32
 
 	for (size_t i = pods->n; i-- > 0;) {
 		const struct shk_pod *pod = pods->items[i];
-		const struct shk_alloc *alloc = shk_node_alloc_of(draft->nodes[index], pod);
 		const struct shk_member *pending = shk_pending_member(p->plan, pod->uid);
 		enum outlook outlook = outlook_of(p, search->entry, pod);
 
 		if ((pending && entry_of(pending) == search->entry) ||
 		    shk_pod_needs_peer(p->view, member->pod, pod))
 			continue;
-		if (alloc && !pod->deleting && !shk_pods_share_group(pod, member->pod) &&
-		    is_reclaimable(search, alloc))
-			outlook = OUTLOOK_ENDS_SOON;
 		search->has_met_service |= outlook == OUTLOOK_SERVICE;
 		if (outlook <= worst)
 			shk_forecast_remove(p, pod, draft->nodes[index]->base->facts->name);
@@ -328,6 +305,8 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 		if (!alloc && search->entry->follower &&
 		    shk_peers_check(class_of(p, member)->forecast_peers, p->view->nodes[node]) ==
 			SHK_REASON_POD_AFFINITY)
+			continue;
+		if (!alloc && search->worst == OUTLOOK_GONE)
 			continue;
 		if (!alloc && drain(search, member, node, OUTLOOK_ENDS_SOON))
 			alloc = shk_forecast_place(p, member, node);
@@ -361,7 +340,11 @@ static bool find_places(struct search *search, enum outlook worst)
 
 	search->n_misses = 0;
 	search->worst = worst;
+	/* A lender may also have to wait for borrowers on other nodes. What it reserves meanwhile
+	 * cannot be kept for others, so nobody borrows what those free. */
+	search->p->ignores_lending = true;
 	result = shk_entry_search(search->p, search->entry, gang, list_sites);
+	search->p->ignores_lending = false;
 	undo_members(search);
 	search->found.has_left_out |= result == SHK_GANG_GAVE_UP || search->n_misses > 0;
 	for (size_t i = 0; i < search->entry->pub.n_members && result == SHK_GANG_PLACED; i++)
@@ -391,22 +374,28 @@ static struct sites prefer_short_pods(struct search *search)
 	if (n == 1 || !found.awaits_long_pod)
 		return found;
 	search->found =
-	    (struct sites){.places = SHK_NEW_ARRAY(&search->p->state->arena, n, struct shk_place)};
+	    (struct sites){.places = SHK_NEW_ARRAY(&search->p->arena, n, struct shk_place)};
 	return find_places(search, OUTLOOK_ENDS_SOON) ? search->found : found;
+}
+
+static struct search open_search(struct planning *p, const struct entry *entry,
+				 const struct shk_reservation *before, size_t n_stuck)
+{
+	return (struct search){
+	    .p = p,
+	    .entry = entry,
+	    .is_own = shk_sites_mark(p, before->nodes, before->n_nodes, NULL),
+	    .is_stuck = shk_sites_mark(p, entry->reserving.stuck, n_stuck, NULL),
+	    .awaits_long_pod = SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, bool),
+	    .n_changes = p->forecast->draft.n_changes,
+	    .found.places = SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, struct shk_place),
+	};
 }
 
 static struct sites search_sites(struct planning *p, const struct entry *entry,
 				 const struct shk_reservation *before, size_t n_stuck)
 {
-	struct search search = {
-	    .p = p,
-	    .entry = entry,
-	    .is_own = shk_sites_mark(p, before->nodes, before->n_nodes, NULL),
-	    .is_stuck = shk_sites_mark(p, entry->history.stuck, n_stuck, NULL),
-	    .awaits_long_pod = SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, bool),
-	    .n_changes = p->forecast->draft.n_changes,
-	    .found.places = SHK_NEW_ARRAY(&p->state->arena, entry->pub.n_members, struct shk_place),
-	};
+	struct search search = open_search(p, entry, before, n_stuck);
 
 	if (find_places(&search, OUTLOOK_ENDS))
 		return prefer_short_pods(&search);
@@ -421,7 +410,18 @@ struct sites shk_sites_find(struct planning *p, const struct entry *entry,
 			    const struct shk_reservation *before)
 {
 	(void)shk_forecast_update(p);
-	return search_sites(p, entry, before, entry->history.n_stuck);
+	return search_sites(p, entry, before, entry->reserving.n_stuck);
+}
+
+struct sites shk_sites_find_vacated(struct planning *p, const struct entry *entry)
+{
+	struct search search;
+
+	(void)shk_forecast_update(p);
+	search = open_search(p, entry, &(struct shk_reservation){0}, 0);
+	if (!find_places(&search, OUTLOOK_GONE))
+		search.found.places = NULL;
+	return search.found;
 }
 
 struct sites shk_sites_find_with_quota(struct planning *p, const struct entry *entry)

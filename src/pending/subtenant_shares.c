@@ -20,7 +20,6 @@ static bool pays_always(void *context, const char *key)
 double subtenant_shares_take(struct subtenant_shares *shares, const struct shk_tenant *subtenant,
 			     const struct shk_claim *claim)
 {
-	const struct shk_alloc least = least_charge(&shares->charges, claim, pays_always, NULL);
 	size_t n_known = shares->index.n;
 	uint32_t at = shk_map_number(&shares->index, subtenant->name);
 	double before;
@@ -32,7 +31,10 @@ double subtenant_shares_take(struct subtenant_shares *shares, const struct shk_t
 		    shk_fair_share_of_subtenant(shares->charges.view, subtenant, shares->now_s);
 	}
 	before = shk_fair_share_value(&shares->items[at]);
-	shares->items[at].borrowed +=
-	    (double)least.charge.parts[SHK_UNIT_GPU_EQUIVALENTS] / (double)SHK_PARTS;
+	if (claim)
+		shares->items[at].borrowed +=
+		    (double)least_charge(&shares->charges, claim, pays_always, NULL)
+			.charge.parts[SHK_UNIT_GPU_EQUIVALENTS] /
+		    (double)SHK_PARTS;
 	return before;
 }

@@ -130,15 +130,22 @@ bool shk_entry_exceeds_subtenant(struct planning *p, const struct entry *entry)
 
 /* --- order ------------------------------------------------------------------------------------ */
 
-/* A group has the share of its first member's subtenant. */
+/* A group has the share of its first member's subtenant. An entry that cannot run adds nothing. */
 static void take_shares(struct planning *p, struct subtenant_shares *shares,
 			const struct shk_tenant *tenant, struct entry *entry)
 {
+	bool can_run = !entry->is_settled;
+
+	for (size_t i = 0; i < entry->pub.n_members && can_run; i++)
+		can_run = !shk_member_is_oversized(p, &entry->members[i]);
+	/* The last plan knows the other reasons, such as a selector that matches no node. */
+	can_run = can_run && !(entry->previous && entry->previous->pub.state == SHK_ENTRY_UNFIT);
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
 		const struct shk_member *member = &entry->members[i];
 		const struct shk_tenant *subtenant =
 		    shk_subtenant_of(p->view, tenant, member->pod, &p->arena);
-		double share = subtenant_shares_take(shares, subtenant, member->claim);
+		double share =
+		    subtenant_shares_take(shares, subtenant, can_run ? member->claim : NULL);
 
 		if (i == 0)
 			entry->subtenant_share = share;

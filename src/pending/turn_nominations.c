@@ -7,8 +7,6 @@
  * The pod's status is the only record of such a nomination, so a new leader withdraws it too. */
 #include "planning.h"
 
-#define REVIEW_MS INT64_C(250) /* until a withdrawal is seen */
-
 void shk_turn_nominations_observe(struct planning *p)
 {
 	const struct shk_pending_plan *previous = p->input->previous;

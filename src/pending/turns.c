@@ -1,68 +1,8 @@
-/* turns.c - gives the turns, in passes: entries that keep a place, entitled ones, borrowers, and
- * last the tenants whose turns keep lapsing. */
+/* turns.c - gives the turns, in passes: entries that keep a place, entitled ones, started groups
+ * that borrow, other borrowers, and last the tenants whose turns keep lapsing. */
 #include "planning.h"
 
 #include "shikiri/base/units.h"
-#include "shikiri/core/peers.h"
-
-/* Node checks in one plan, shared equally by the tenants. */
-#define SEARCH_BUDGET INT64_C(2000000)
-#define RESUME_MS     INT64_C(100)
-
-/* --- bounded work ----------------------------------------------------------------------------- */
-
-static int64_t search_cost(const struct planning *p, const struct entry *entry)
-{
-	int64_t n_nodes = (int64_t)p->view->n_nodes;
-	bool has_domains = entry->follower || (entry->pub.group && entry->pub.group->topology);
-	int64_t cost = has_domains ? 4 * n_nodes : 0;
-
-	for (size_t i = 0; i < entry->pub.n_members; i++) {
-		const struct shk_member *member = &entry->members[i];
-		const struct pod_class *class_ = class_of(p, member);
-
-		if (member->pod->rules)
-			cost += n_nodes + shk_peers_cost(p->draft.pods, member->pod);
-		else if (!class_->is_examined && (i == 0 || class_ != class_of(p, member - 1)))
-			cost +=
-			    n_nodes +
-			    (class_->has_peers ? shk_peers_cost(p->draft.pods, member->pod) : 0);
-	}
-	return cost;
-}
-
-static int64_t half_budget(const struct planning *p)
-{
-	return SEARCH_BUDGET / 2 / (int64_t)p->state->n_tenants + 1;
-}
-
-/* Half of a tenant's budget goes to its first entries. The other half moves on from plan to plan,
- * so that thousands of different pods that do not fit hide no pod that does. */
-static bool is_skipped(struct planning *p, struct entry *entry)
-{
-	struct tenant *tenant = entry->tenant;
-	int64_t half = half_budget(p);
-	int64_t cost = entry->is_budgeted ? 0 : search_cost(p, entry);
-	int64_t at = tenant->spent - half;
-
-	entry->is_budgeted = true;
-	tenant->spent += cost;
-	if (cost == 0 || at < 0 || (at >= tenant->resume && at < tenant->resume + half) ||
-	    entry->history.turn_ms > 0 || entry->history.had_reservation)
-		return entry->is_skipped;
-	entry->is_skipped = true;
-	entry->pub.state = SHK_ENTRY_BLOCKED;
-	return true;
-}
-
-static void move_search_on(struct planning *p, struct tenant *tenant)
-{
-	tenant->resume += half_budget(p);
-	if (tenant->resume >= tenant->spent - half_budget(p))
-		tenant->resume = 0;
-	else
-		shk_plan_expire_at(p, p->input->now_ms + RESUME_MS);
-}
 
 /* --- guarantees ------------------------------------------------------------------------------- */
 
@@ -78,9 +18,10 @@ static void count_charge(const struct planning *p, const struct shk_member *memb
 	shk_member_count(p, member, charge, sign);
 }
 
-/* Whether the members fit in what is left of the guarantee: with the charges of their turns, or
- * else on any node. With `keeps` they then use it up. */
-static bool fits_guarantee(struct planning *p, const struct entry *entry, bool keeps)
+/* Whether each member passes the test against what is left of the guarantee: with the charge of its
+ * turn, or else on any node. With `keeps` they then use it up. */
+static bool fits(struct planning *p, const struct entry *entry, bool keeps,
+		 bool (*test)(const struct shk_limits *limits, const struct shk_alloc *alloc))
 {
 	struct tenant *tenant = entry->tenant;
 	const struct shk_alloc **costs =
@@ -92,13 +33,18 @@ static bool fits_guarantee(struct planning *p, const struct entry *entry, bool k
 
 		costs[n] =
 		    member->turn ? member->turn : shk_member_cost(p, member, &tenant->limits);
-		if (!costs[n] || !shk_quota_is_inside(&tenant->limits, costs[n]))
+		if (!costs[n] || !test(&tenant->limits, costs[n]))
 			break;
 		count_charge(p, member, costs[n], +1);
 	}
 	for (size_t i = 0; i < n && (!keeps || n < entry->pub.n_members); i++)
 		count_charge(p, &entry->members[i], costs[i], -1);
 	return n == entry->pub.n_members;
+}
+
+static bool fits_guarantee(struct planning *p, const struct entry *entry, bool keeps)
+{
+	return fits(p, entry, keeps, shk_quota_is_inside);
 }
 
 /* --- one entry -------------------------------------------------------------------------------- */
@@ -114,6 +60,22 @@ static void line_up(const struct planning *p, struct entry *entry)
 static bool place_or_backfill(struct planning *p, struct entry *entry)
 {
 	return shk_entry_place(p, entry, false) || shk_backfill_place(p, entry);
+}
+
+/* Behind an entry that waits within the guarantee, the tenant's later pods may still borrow. */
+static bool place_deferred(struct planning *p, struct entry *entry)
+{
+	struct pod_class **classes;
+
+	if (!entry->keeper || !entry->keeper->pub.is_entitled ||
+	    !class_of(p, entry->members)->meets_kept_quota)
+		return false;
+	classes = shk_classes_defer(p, entry);
+	if (place_or_backfill(p, entry))
+		return true;
+	for (size_t i = 0; i < entry->pub.n_members; i++)
+		p->classes[&entry->members[i] - p->state->members] = classes[i];
+	return false;
 }
 
 static void weigh(const struct planning *p, struct entry *entry)
@@ -142,15 +104,16 @@ static void give_turn(struct planning *p, struct entry *entry, enum turn_force f
 		entry->tenant->keeper = NULL;
 	/* A later pod that was bound first would make it a borrower, after all its wait. */
 	if (entry->pub.is_entitled && force == FORCE_ON_ALL && !entry->pub.has_lapsed &&
-	    (entry->history.had_reservation || entry->is_partial ||
+	    (entry->reserving.is_active || entry->is_partial ||
 	     shk_edition_nomination(p->input->edition, entry->members->pod->uid)))
 		shk_kept_quota_claim(p, entry, NULL);
 	/* A borrower that reserved now could be ahead in the next plan, and take this turn. */
-	p->has_reserving |= entry->history.had_reservation && !entry->is_partial;
+	p->has_reserving |= entry->reserving.is_active && !entry->is_partial;
 	p->state->starts_group |= entry->pub.group && force == FORCE_ON_ALL &&
 				  p->state->has_scheduler &&
 				  (entry->history.turn_ms == 0 ||
 				   p->input->now_ms - entry->history.turn_ms < SHK_TURN_MS);
+	entry->tenant->n_turns++;
 	entry->force = force;
 	entry->is_settled = true;
 	entry->tenant->share =
@@ -162,7 +125,7 @@ static void give_turn(struct planning *p, struct entry *entry, enum turn_force f
 static void offer_turn(struct planning *p, struct entry *entry)
 {
 	if (!shk_entry_backs_off(p, entry) &&
-	    (!shk_tenant_backs_off(p, entry->tenant) || entry->history.had_reservation)) {
+	    (!shk_tenant_backs_off(p, entry->tenant) || entry->reserving.is_active)) {
 		give_turn(p, entry, FORCE_ON_ALL);
 		return;
 	}
@@ -204,7 +167,27 @@ static bool is_open(const struct entry *entry)
 
 static bool keeps_place(const struct entry *entry)
 {
-	return is_open(entry) && entry->is_first;
+	return is_open(entry) && (entry->is_first || entry->is_partial);
+}
+
+/* A pod that has passed filter as deferred is bound so. */
+static void go_on_deferring(struct planning *p, const struct entry *entry)
+{
+	const struct entry *previous = entry->previous;
+
+	if ((entry->history.held_ms > 0 || entry->is_partial) && previous &&
+	    previous->members->turn && previous->members->turn->is_deferred)
+		(void)shk_classes_defer(p, entry);
+}
+
+/* Members that would borrow wait for every entry within its guarantee. */
+static bool must_yield(struct planning *p, struct entry *entry)
+{
+	shk_entry_examine(p, entry);
+	if (fits_guarantee(p, entry, false))
+		return false;
+	entry->is_partial = entry->is_partial && !entry->is_late;
+	return true;
 }
 
 /* kube-scheduler counts the GPUs of a pod that has passed filter. If it is still not bound after a
@@ -217,6 +200,9 @@ static void serve_first(struct planning *p, struct entry *entry)
 	bool only_kept =
 	    !class_of(p, entry->members)->is_exempt && held_ms == 0 && !entry->is_partial;
 
+	if (!entry->is_first && must_yield(p, entry))
+		return;
+	go_on_deferring(p, entry);
 	entry->n_ahead = p->state->n_asides;
 	entry->is_first = (!shk_entry_backs_off(p, entry) || (held_ms > 0 && !entry->pub.group) ||
 			   entry->is_partial) &&
@@ -235,16 +221,55 @@ static bool lacks_members(const struct entry *entry)
 /* After the first pass, so that its reservation takes nothing from a nominated entry. */
 static void serve_partial(struct planning *p, struct entry *entry)
 {
+	if (must_yield(p, entry))
+		return;
 	entry->n_ahead = p->state->n_asides;
 	entry->is_first = entry->is_settled = true;
-	shk_entry_examine(p, entry);
 	entry->pub.is_entitled = fits_guarantee(p, entry, true);
 	(void)block(p, entry);
 }
 
+static void serve_partial_borrower(struct planning *p, struct entry *entry)
+{
+	line_up(p, entry);
+	entry->is_settled = true;
+	if (shk_entry_place(p, entry, false) || place_deferred(p, entry))
+		give_turn(p, entry, FORCE_ON_ALL);
+	else
+		(void)block(p, entry);
+}
+
 static bool may_be_entitled(const struct entry *entry)
 {
-	return is_open(entry) && entry->tenant->has_guarantee;
+	return is_open(entry) && entry->tenant->has_guarantee && !entry->is_partial;
+}
+
+static bool may_be_keeper(const struct entry *entry)
+{
+	return is_open(entry) && entry->tenant->has_guarantee && !entry->tenant->has_waiting;
+}
+
+/* No reservation keeps a tenant from the GPUs that it keeps. Within the tenant, the order stays. */
+static void serve_keeper(struct planning *p, struct entry *entry)
+{
+	if (shk_budget_skips(p, entry))
+		return;
+	shk_entry_examine(p, entry);
+	if (!fits_guarantee(p, entry, false)) {
+		keep_quota(p, entry);
+		return;
+	}
+	line_up(p, entry);
+	entry->is_keeper = !entry->is_partial && fits(p, entry, false, shk_quota_is_kept) &&
+			   shk_entry_place(p, entry, false) &&
+			   fits(p, entry, true, shk_quota_is_kept);
+	if (entry->is_keeper) {
+		entry->pub.is_entitled = true;
+		offer_turn(p, entry);
+		return;
+	}
+	shk_entry_unplace(p, entry);
+	entry->tenant->has_waiting = !entry->previous || !entry->previous->is_hopeless;
 }
 
 static void serve_entitled(struct planning *p, struct entry *entry)
@@ -253,7 +278,7 @@ static void serve_entitled(struct planning *p, struct entry *entry)
 
 	if (p->n_yielding > 0 && entry->pub.priority < p->yielding[0]->pub.priority)
 		shk_reserve_close(p);
-	if (is_skipped(p, entry))
+	if (shk_budget_skips(p, entry))
 		return;
 	shk_entry_examine(p, entry);
 	if (!fits_guarantee(p, entry, false)) {
@@ -279,7 +304,7 @@ static void serve_entitled(struct planning *p, struct entry *entry)
 
 static bool had_reservation(const struct entry *entry)
 {
-	return is_open(entry) && !entry->pub.is_entitled && entry->history.had_reservation;
+	return is_open(entry) && !entry->pub.is_entitled && entry->reserving.is_active;
 }
 
 static void serve_borrower(struct planning *p, struct entry *entry)
@@ -287,9 +312,9 @@ static void serve_borrower(struct planning *p, struct entry *entry)
 	if (!entry->pub.is_entitled)
 		line_up(p, entry);
 	entry->is_settled = true;
-	if (is_skipped(p, entry))
+	if (shk_budget_skips(p, entry))
 		return;
-	if (place_or_backfill(p, entry)) {
+	if (place_or_backfill(p, entry) || place_deferred(p, entry)) {
 		line_up(p, entry);
 		offer_turn(p, entry);
 	} else if (!entry->pub.is_entitled && !block(p, entry)) {
@@ -310,7 +335,7 @@ static bool backs_off_with_tenant(const struct entry *entry)
 static void serve_last(struct planning *p, struct entry *entry)
 {
 	if ((shk_entry_backs_off(p, entry) && !shk_entry_is_awaited(p, entry)) ||
-	    !place_or_backfill(p, entry))
+	    !(place_or_backfill(p, entry) || place_deferred(p, entry)))
 		return;
 	if (entry->pub.group)
 		entry->n_ahead = p->state->n_asides;
@@ -353,9 +378,12 @@ void shk_turns_give(struct planning *p)
 	for (size_t i = 0; i < state->n_tenants; i++)
 		open_tenant(p, state->tenants[i]);
 	shk_order_visit(p, keeps_place, serve_first);
+	if (p->avoids_nodes)
+		shk_order_visit(p, may_be_keeper, serve_keeper);
 	shk_order_visit(p, lacks_members, serve_partial);
 	shk_order_visit(p, may_be_entitled, serve_entitled);
 	shk_reserve_close(p);
+	shk_order_visit(p, lacks_members, serve_partial_borrower);
 	shk_order_visit(p, had_reservation, serve_borrower);
 	shk_order_visit(p, is_open, serve_borrower);
 	shk_order_visit(p, backs_off_with_tenant, serve_last);
@@ -368,9 +396,8 @@ void shk_turns_give(struct planning *p)
 		    entry->force == FORCE_ON_ALL || (entry->pub.group && entry->members->turn);
 		if (entry->pub.state == SHK_ENTRY_BLOCKED)
 			p->plan->has_blocked = entry->tenant->has_blocked = true;
-		if (entry->pub.state != SHK_ENTRY_TURN)
-			entry->history.had_reservation = entry->pub.reservation.n > 0;
+		shk_reserve_end(entry);
 	}
 	for (size_t i = 0; i < state->n_tenants; i++)
-		move_search_on(p, state->tenants[i]);
+		shk_budget_rotate(p, state->tenants[i]);
 }

@@ -250,6 +250,36 @@ static void withhold_kept_quota(struct call *call, const struct shk_view *view)
 					      call->arena, withheld_nodes(call));
 }
 
+static bool is_feasible(const struct call *call, const struct shk_view *view)
+{
+	struct shk_question question = *call->question;
+	struct shk_decision decision;
+
+	question.candidates = shk_candidates_in(view, question.candidates, question.n, call->arena);
+	question.n_ranked = 1;
+	shk_decide(view, call->moment, &question, call->arena, &decision);
+	return decision.n_feasible > 0;
+}
+
+/* As the plan would: the pod is deferred only if it cannot start otherwise. */
+static void try_deferred(struct call *call, const struct shk_view *view)
+{
+	const struct entry *keeper = keeper_of(call);
+	struct shk_question *question = call->question;
+	const bool *is_withheld = call->is_withheld;
+
+	if (!keeper || !keeper->pub.is_entitled || is_feasible(call, view))
+		return;
+	question->is_deferred = true;
+	call->is_withheld = NULL;
+	withhold_kept_quota(call, view);
+	question->is_withheld = call->is_withheld;
+	if (is_feasible(call, view))
+		return;
+	question->is_deferred = false;
+	question->is_withheld = is_withheld;
+}
+
 void shk_pending_set_aside(const struct shk_pending_plan *plan, const struct shk_edition *edition,
 			   const struct shk_moment *moment, const struct shk_entry *entry,
 			   struct shk_question *question, struct shk_draft *draft)
@@ -271,6 +301,7 @@ void shk_pending_set_aside(const struct shk_pending_plan *plan, const struct shk
 	call.question = question; /* only now, because list_places would take it for filter's */
 	withhold_kept_quota(&call, &draft->view);
 	question->is_withheld = call.is_withheld;
+	try_deferred(&call, &draft->view);
 }
 
 /* The view has only the GPUs of the pods that are being bound. The rest costs a pass over the
@@ -324,8 +355,8 @@ static struct shk_decision decide_behind(struct call *call, const struct places 
 static bool reaches_other_nodes(enum shk_reason reason)
 {
 	return shk_reason_row(reason)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED ||
-	       reason == SHK_REASON_POOL_LIMIT || reason == SHK_REASON_RESERVED_FOR_BAND ||
-	       reason == SHK_REASON_POD_ANTI_AFFINITY;
+	       reason == SHK_REASON_RECLAIM_ELSEWHERE || reason == SHK_REASON_POOL_LIMIT ||
+	       reason == SHK_REASON_RESERVED_FOR_BAND || reason == SHK_REASON_POD_ANTI_AFFINITY;
 }
 
 /* With room for everybody, this saves a pass over all turns. */

@@ -288,7 +288,11 @@ static bool allocate(struct qsim *sim, const struct qsim_pod *pod, const char *n
 	const struct shk_moment moment = {.now_s = qsim_wall_s(sim)};
 	const struct shk_candidate candidate = {node, shk_view_node(view, node)};
 	struct shk_claim claim;
-	const struct shk_question question = {.claim = &claim, .candidates = &candidate, .n = 1};
+	const struct shk_question question = {.claim = &claim,
+					      .candidates = &candidate,
+					      .n = 1,
+					      .is_deferred =
+						  shk_pending_defers(sim->plan, pod->pod.uid)};
 	struct shk_alloc_object *object;
 	struct shk_decision decision;
 	struct shk_alloc alloc;

@@ -102,10 +102,12 @@ struct shk_pending_plan {
 	size_t n_reclaims;
 	struct shk_pod_list withdrawals; /* pods whose condition SHK_NOMINATED is outdated */
 	int64_t made_ms;
-	int64_t next_ms;  /* when time alone may change the plan */
-	int64_t n_lapsed; /* turns that lapsed since the previous plan */
-	int64_t work;     /* what making it cost, in node checks */
-	bool has_blocked; /* some entry is SHK_ENTRY_BLOCKED */
+	int64_t next_ms;   /* when time alone may change the plan */
+	int64_t n_lapsed;  /* turns that lapsed since the previous plan */
+	int64_t work;      /* what making it cost, in node checks */
+	int64_t n_skipped; /* entries whose search was left to a later plan */
+	size_t n_bytes;    /* the most memory that making it took */
+	bool has_blocked;  /* some entry is SHK_ENTRY_BLOCKED */
 	struct shk_plan_state *state;
 };
 
@@ -123,6 +125,7 @@ struct shk_reclaim_input {
 	struct shk_map served;  /* UIDs of the pods for which others are being evicted, */
 	struct shk_map victims; /* of those others, */
 	struct shk_map spared;  /* and of the pods whose eviction was refused */
+	struct shk_map resting; /* tenants whose plans cannot begin yet, because one has failed */
 	struct shk_map barred;  /* "UID/NODE": the node was freed for the pod in vain */
 	bool (*is_idle)(void *context, const struct shk_alloc *alloc); /* for its band's maxIdle */
 	void *context;
@@ -157,6 +160,9 @@ const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan,
 /* The GPU-equivalents that the entry requests; an estimate until it has a turn. */
 int64_t shk_entry_parts(const struct shk_entry *entry);
 
+/* Whether the pod is to be bound as a deferred allocation. plan may be NULL. */
+bool shk_pending_defers(const struct shk_pending_plan *plan, const char *uid);
+
 /* What its turn or its reservation sets aside for the member, or NULL. */
 const struct shk_alloc *shk_member_place(const struct shk_member *member);
 
@@ -185,8 +191,8 @@ bool shk_pending_is_doubtful(const struct shk_pending_plan *plan, const struct s
 
 /* Adds to a draft of the edition the turns and reservations that are ahead of the entry. entry
  * NULL: a pod that is not in the plan, which comes last. Reservations that the pod may backfill are
- * left out. The draft borrows from the plan. Sets is_withheld where the pod would take kept quota.
- */
+ * left out. The draft borrows from the plan. Sets is_withheld where the pod would take kept quota,
+ * and is_deferred if it could start only so. */
 void shk_pending_set_aside(const struct shk_pending_plan *plan, const struct shk_edition *edition,
 			   const struct shk_moment *moment, const struct shk_entry *entry,
 			   struct shk_question *question, struct shk_draft *draft);

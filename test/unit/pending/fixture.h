@@ -19,6 +19,10 @@
 #define LENDER                                                                                     \
 	TENANT("vision", "{namespaces: [v], quota: {gpuEquivalents: {guaranteed: \"4\", "          \
 			 "ceiling: \"8\", lendable: \"4\"}}}")
+/* With no room under its ceiling, its later pods cannot borrow behind a waiting entry. */
+#define TIGHT_LENDER                                                                               \
+	TENANT("vision", "{namespaces: [v], quota: {gpuEquivalents: {guaranteed: \"4\", "          \
+			 "ceiling: \"4\", lendable: \"4\"}}}")
 #define GROUP(size)                                                                                \
 	",\"labels\":{\"shikiri.dev/pod-group\":\"g\"},"                                           \
 	"\"annotations\":{\"shikiri.dev/pod-group-size\":\"" size "\"}"
@@ -40,6 +44,7 @@ static const struct shk_pending_plan *plan;
 static int64_t now_ms;
 static int64_t nudged_ms; /* of every pod */
 static size_t long_backlog;
+static bool may_evict;
 static const char *scheduler;
 static const char *queued; /* the pod that filter has rejected as Queued */
 static const struct shk_reclaim_input *reclaim;
@@ -56,6 +61,7 @@ static inline int set_up(void **state)
 	now_ms = 1000000;
 	nudged_ms = 0;
 	long_backlog = 0;
+	may_evict = false;
 	list_offered = NULL;
 	reclaim = NULL;
 	fixture_apply(&live->f, LENDER, false, false);
@@ -119,6 +125,7 @@ static inline void replan(int64_t after_ms)
 						.schedulers = &scheduler,
 						.n_schedulers = scheduler != NULL,
 						.long_backlog = long_backlog,
+						.may_evict = may_evict,
 						.reclaim = reclaim,
 						.attempts = attempts,
 						.offered = list_offered};

@@ -124,6 +124,7 @@ static void short_pods_neither_move_a_reservation_nor_count_as_its_gain(void **s
 static void a_short_pod_takes_no_quota_that_its_tenant_keeps(void **state)
 {
 	(void)state;
+	fixture_apply(&live->f, TIGHT_LENDER, false, false);
 	reserve_n2();
 	pend_with("v2", 1, SHORT);
 	replan(0);

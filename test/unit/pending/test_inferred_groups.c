@@ -226,11 +226,10 @@ static void a_small_job_delays_no_other_pod(void **state)
 	assert_int_equal(compare_all((struct job){.meta = JOB_SET, .n_pods = 2, .gpus = 1}), 0);
 }
 
-/* As single pods, its members would reserve for one of them at a time. */
-static void a_job_that_lacks_room_delays_a_pod_only_by_reserving(void **state)
+static void a_job_that_lacks_room_delays_no_other_pod(void **state)
 {
 	(void)state;
-	assert_int_equal(compare_all((struct job){.meta = JOB_SET, .n_pods = 2, .gpus = 2}), 1);
+	assert_int_equal(compare_all((struct job){.meta = JOB_SET, .n_pods = 2, .gpus = 2}), 0);
 }
 
 static void a_job_that_could_never_fit_delays_no_other_pod(void **state)
@@ -257,7 +256,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_small_job_delays_no_other_pod),
-	    cmocka_unit_test(a_job_that_lacks_room_delays_a_pod_only_by_reserving),
+	    cmocka_unit_test(a_job_that_lacks_room_delays_no_other_pod),
 	    cmocka_unit_test(a_job_that_could_never_fit_delays_no_other_pod),
 	    cmocka_unit_test(a_job_that_keeps_growing_delays_no_other_pod),
 	    cmocka_unit_test(an_incomplete_replica_delays_no_other_pod),

@@ -93,10 +93,11 @@ static void a_borrower_reserves_the_node_that_should_drain_soonest(void **state)
 static void a_reservation_yields_to_other_guarantees_for_a_while(void **state)
 {
 	(void)state;
-	fixture_apply(
-	    &live->f,
-	    TENANT("audio", "{namespaces: [a], quota: {gpuEquivalents: {guaranteed: \"6\"}}}"),
-	    false, false);
+	fixture_apply(&live->f,
+		      TENANT("audio",
+			     "{namespaces: [a], quota: {gpuEquivalents: {guaranteed: \"6\", "
+			     "lendable: \"6\"}}}"),
+		      false, false);
 	run("a-1", 4, "n1");
 	run("a-2", 1, "n2");
 	pend("0v", 4);
@@ -318,6 +319,7 @@ static void pods_of_other_schedulers_are_no_candidates(void **state)
 static void a_reservation_keeps_the_guarantee_from_later_pods_of_its_tenant(void **state)
 {
 	(void)state;
+	fixture_apply(&live->f, TIGHT_LENDER, false, false);
 	run("a-1", 2, "n1");
 	run("a-2", 3, "n2");
 	pend("v1", 4);
@@ -428,6 +430,7 @@ static void a_guarantee_reserves_only_nodes_that_it_covers(void **state)
 static void a_group_keeps_its_guarantee_between_its_binds(void **state)
 {
 	(void)state;
+	fixture_apply(&live->f, TIGHT_LENDER, false, false);
 	run("a-1", 3, "n1");
 	run("a-2", 3, "n2");
 	put("v1", 2, "", "Pending", GROUP("2"));
@@ -489,7 +492,7 @@ static void an_entry_loses_its_reservation_with_its_grant(void **state)
 }
 
 /* The member was drained after an hour. 0v is first by its name, and within its guarantee. */
-static void a_replacement_goes_first_and_then_keeps_its_reservation(void **state)
+static void a_replacement_goes_before_borrowers_and_then_keeps_its_reservation(void **state)
 {
 	char created[128];
 	char when[32];
@@ -503,10 +506,12 @@ static void a_replacement_goes_first_and_then_keeps_its_reservation(void **state
 		       shk_time_print(live->f.env.now_s, when, sizeof when));
 	put("a2", 4, "", "Pending", shk_arena_printf(&texts, "%s%s", GROUP("2"), created));
 	pend("0v", 1);
+	pend("a0", 1);
 	for (int i = 0; i < 2; i++) {
 		replan(1000);
 		assert_false(entry("a2")->is_stalled);
-		assert_string_equal(filter("0v", "n2"), "Queued");
+		assert_string_equal(filter("0v", "n2"), "");
+		assert_string_equal(filter("a0", "n2"), "Queued");
 	}
 	live->f.env.now_s += 300;
 	put("a3", 1, "", "Pending", created);
@@ -744,7 +749,7 @@ int main(void)
 	    TEST(a_group_keeps_its_guarantee_between_its_binds),
 	    TEST(a_fresh_replacement_with_a_turn_is_not_stalled),
 	    TEST(an_entry_loses_its_reservation_with_its_grant),
-	    TEST(a_replacement_goes_first_and_then_keeps_its_reservation),
+	    TEST(a_replacement_goes_before_borrowers_and_then_keeps_its_reservation),
 	    TEST(preemption_leaves_a_reservation_that_is_ahead_alone),
 	    TEST(a_search_of_many_domains_looks_at_each_node_once),
 	    TEST(a_domain_takes_the_same_memory_for_any_number_of_terms),

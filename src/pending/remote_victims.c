@@ -1,0 +1,167 @@
+/* remote_victims.c - victims on any node, for a lender that would take GPUs that others keep.
+ *
+ * The least important borrowers leave the forecast until the lender passes on its node. Those that
+ * it does not need then return, the most important first. */
+#include "planning.h"
+
+#include <string.h>
+
+#include "shikiri/base/sort.h"
+
+#define MOST_VICTIMS ((size_t)256) /* that are tried, each with the rest of its group */
+
+struct candidate {
+	struct shk_eviction eviction;
+	struct shk_running_member alone;
+	bool is_alike; /* on the model and in the node pool of the lender's node */
+	bool is_away;
+};
+
+struct trial {
+	struct planning *p;
+	const struct shk_member *member;
+	uint32_t node;
+	struct candidate *items; /* the least important first */
+	size_t n;
+	size_t cap;
+	struct shk_running_group away; /* all pods that have left so far */
+};
+
+static struct shk_running_group pods_of(struct candidate *candidate)
+{
+	return candidate->eviction.group ? *candidate->eviction.group
+					 : (struct shk_running_group){&candidate->alone, 1, 1};
+}
+
+static int by_cost(const void *a, const void *b)
+{
+	const struct candidate *x = a;
+	const struct candidate *y = b;
+	int order = shk_compare(y->is_alike, x->is_alike);
+
+	if (order == 0)
+		order = shk_compare(x->eviction.group ? (int64_t)x->eviction.group->n : 0,
+				    y->eviction.group ? (int64_t)y->eviction.group->n : 0);
+	if (order == 0)
+		order = shk_compare(x->eviction.priority, y->eviction.priority);
+	if (order == 0)
+		order = shk_compare(shk_pod_start_s(y->alone.pod), shk_pod_start_s(x->alone.pod));
+	return order != 0 ? order : strcmp(x->alone.pod->uid, y->alone.pod->uid);
+}
+
+static void list_candidates(struct trial *trial, const struct remote_search *search)
+{
+	const struct shk_view *view = &trial->p->forecast->draft.view;
+	const struct shk_node_base *own = view->nodes[trial->node]->base;
+
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_node_base *base = view->nodes[i]->base;
+		const struct shk_site site = search->site_of(search->context, view->nodes[i]);
+		const struct shk_evictions found = shk_urgent_borrowers(search->urgent, &site);
+
+		for (size_t k = 0; k < found.n && shk_node_in_service(base); k++) {
+			trial->items = shk_arena_grow(search->arena, trial->items, trial->n,
+						      &trial->cap, sizeof *trial->items);
+			trial->items[trial->n++] = (struct candidate){
+			    .eviction = found.items[k],
+			    .alone = {.pod = found.items[k].who->pod,
+				      .alloc = found.items[k].who->alloc},
+			    .is_alike = base->node_pool == own->node_pool &&
+					strcmp(base->product, own->product) == 0};
+		}
+	}
+	shk_sort(trial->items, trial->n, trial->n, sizeof *trial->items, by_cost);
+}
+
+static bool is_on_forecast(const struct trial *trial, const struct shk_running_member *one)
+{
+	return shk_node_alloc_of(shk_view_node(&trial->p->forecast->draft.view, one->alloc->node),
+				 one->pod) != NULL;
+}
+
+static void move(struct trial *trial, struct candidate *candidate, bool is_away)
+{
+	const struct shk_running_group pods = pods_of(candidate);
+	struct shk_draft *draft = &trial->p->forecast->draft;
+
+	for (size_t i = 0; i < pods.n; i++) {
+		const struct shk_running_member *one = &pods.members[i];
+
+		if (is_away && is_on_forecast(trial, one))
+			shk_forecast_remove(trial->p, one->pod, one->alloc->node);
+		else if (!is_away && !is_on_forecast(trial, one))
+			shk_draft_add_pod(draft, one->pod, one->alloc->node, one->alloc);
+	}
+	candidate->is_away = is_away;
+}
+
+static bool passes(const struct trial *trial)
+{
+	struct shk_question question;
+
+	return shk_class_decide(trial->p, &trial->p->forecast->draft, trial->member, &trial->node,
+				1, &question)
+		   .n_feasible > 0;
+}
+
+/* Counts the candidate against the PodDisruptionBudgets, unless they forbid that. */
+static bool spend_budgets(struct trial *trial, struct candidate *candidate, struct shk_arena *arena)
+{
+	const struct forecast *forecast = trial->p->forecast;
+	const struct shk_running_group pods = pods_of(candidate);
+	struct shk_running_group *away = &trial->away;
+
+	for (size_t i = 0; i < pods.n; i++) {
+		away->members = shk_arena_grow(arena, away->members, away->n, &away->cap,
+					       sizeof *away->members);
+		away->members[away->n++] = pods.members[i];
+	}
+	shk_arena_reset(&trial->p->scratch);
+	if (!shk_running_group_is_protected(away, forecast->budgets, forecast->n_budgets,
+					    &trial->p->scratch))
+		return true;
+	away->n -= pods.n;
+	return false;
+}
+
+static bool remove_enough(struct trial *trial, struct shk_arena *arena)
+{
+	for (size_t i = 0, n_tried = 0; i < trial->n && n_tried < MOST_VICTIMS; i++) {
+		struct candidate *candidate = &trial->items[i];
+
+		if (!is_on_forecast(trial, &candidate->alone) ||
+		    !spend_budgets(trial, candidate, arena))
+			continue;
+		n_tried++;
+		move(trial, candidate, true);
+		if (passes(trial))
+			return true;
+	}
+	return false;
+}
+
+bool shk_remote_victims_find(struct planning *p, const struct shk_member *member, uint32_t node,
+			     const struct remote_search *search,
+			     struct shk_evictions *ret_evictions)
+{
+	struct trial trial = {.p = p, .member = member, .node = node};
+	size_t n_changes = p->forecast->draft.n_changes;
+	struct shk_eviction *victims;
+	bool is_found;
+
+	list_candidates(&trial, search);
+	is_found = passes(&trial) || remove_enough(&trial, search->arena);
+	victims = SHK_NEW_ARRAY(search->arena, trial.n, struct shk_eviction);
+	*ret_evictions = (struct shk_evictions){.items = victims};
+	for (size_t i = trial.n; i-- > 0 && is_found;) {
+		if (!trial.items[i].is_away)
+			continue;
+		move(&trial, &trial.items[i], false);
+		if (passes(&trial))
+			continue;
+		move(&trial, &trial.items[i], true);
+		victims[ret_evictions->n++] = trial.items[i].eviction;
+	}
+	shk_draft_undo(&p->forecast->draft, n_changes);
+	return is_found;
+}
