@@ -15,6 +15,7 @@ struct mig_group_attempt {
 	const char *domain; /* of the placed members */
 	bool may_cause_change;
 	bool uses_change;
+	bool borrows; /* a member is not within the guarantee */
 };
 
 struct mig_group {

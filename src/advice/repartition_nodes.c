@@ -18,14 +18,14 @@ static void count_node(struct shk_books *books, const struct shk_node *node, int
 	}
 }
 
-const struct shk_node *shk_mig_cluster_swap(struct mig_cluster *cluster, size_t index,
-					    const struct shk_node *node)
+const struct shk_node *shk_mig_draft_swap(struct shk_draft *draft, size_t index,
+					  const struct shk_node *node)
 {
-	const struct shk_node *previous = cluster->draft.nodes[index];
+	const struct shk_node *previous = draft->nodes[index];
 
-	count_node(&cluster->draft.books, previous, -1);
-	count_node(&cluster->draft.books, node, +1);
-	cluster->draft.nodes[index] = node;
+	count_node(&draft->books, previous, -1);
+	count_node(&draft->books, node, +1);
+	draft->nodes[index] = node;
 	return previous;
 }
 
@@ -51,8 +51,8 @@ void shk_mig_cluster_change(struct mig_cluster *cluster, struct mig_node *node, 
 	for (size_t i = 0; i < node->gpu_pods.n; i++)
 		shk_draft_remove_pod(&cluster->draft, node->gpu_pods.items[i],
 				     node->before->base->facts->name);
-	(void)shk_mig_cluster_swap(cluster, node->index,
-				   shk_mig_cluster_variant(cluster, node, layout));
+	(void)shk_mig_draft_swap(&cluster->draft, node->index,
+				 shk_mig_cluster_variant(cluster, node, layout));
 	node->target = &node->pool->layouts[layout];
 	node->may_change = false;
 	cluster->changed[cluster->n_changed++] = node;
@@ -64,6 +64,15 @@ bool shk_mig_node_changes_mode(const struct mig_node *node, size_t layout)
 
 	return (whole ? whole->allocatable : 0) !=
 	       shk_vector_get(&node->pool->layouts[layout].resources, SHK_RESOURCE_GPU);
+}
+
+bool shk_mig_covers(const struct shk_vector *offered, const struct shk_vector *wanted)
+{
+	for (size_t i = 0; i < wanted->n; i++) {
+		if (shk_vector_get(offered, wanted->items[i].resource) < wanted->items[i].count)
+			return false;
+	}
+	return true;
 }
 
 static bool awaits_admin(const struct shk_repartition *record, const struct shk_mig_pool *pool)
@@ -134,7 +143,7 @@ static void lift_fence(struct mig_cluster *cluster, struct mig_node *node)
 	*open = *node->before;
 	open->base = base;
 	node->before = open;
-	(void)shk_mig_cluster_swap(cluster, node->index, open);
+	(void)shk_mig_draft_swap(&cluster->draft, node->index, open);
 }
 
 static void build_emptied(struct mig_cluster *cluster, struct mig_node *node)
@@ -164,7 +173,9 @@ static void assign_group(struct mig_cluster *cluster, struct mig_node *node)
 {
 	const struct shk_node_base *base = node->before->base;
 	const char *key =
-	    shk_arena_printf(cluster->draft.arena, "%s %s", node->pool->name, base->product);
+	    shk_arena_printf(cluster->draft.arena, "%s %s @%s", node->pool->name, base->product,
+			     base->node_pool ? base->node_pool->name : "");
+	size_t n_borrowed = 0;
 
 	for (size_t i = 0; i < base->n_pools; i++) {
 		if (base->pools[i].allocatable > 0)
@@ -173,6 +184,11 @@ static void assign_group(struct mig_cluster *cluster, struct mig_node *node)
 					       (long long)base->pools[i].allocatable);
 	}
 	node->group = shk_map_number(&cluster->groups, key);
+	for (size_t i = 0; i < node->before->n_residents; i++)
+		n_borrowed += node->before->residents[i].alloc->quota_class == SHK_CLASS_BORROWED;
+	node->kind = shk_map_number(
+	    &cluster->kinds, shk_arena_printf(cluster->draft.arena, "%u %zu %zu", node->group,
+					      node->before->n_residents, n_borrowed));
 }
 
 static bool is_changing_to(const struct shk_repartition *record, const char *layout)
@@ -244,6 +260,7 @@ void shk_mig_cluster_init(struct mig_cluster *cluster, const struct shk_repartit
 	}
 	cluster->draft.pods = shk_pod_index_new(&cluster->draft.view, pods, input->n_pods, arena);
 	shk_map_init(&cluster->groups, arena, 0);
+	shk_map_init(&cluster->kinds, arena, 0);
 	for (size_t i = 0; i < input->records.n; i++) {
 		if (shk_map_find(view->node_index, input->records.items[i].node, &at))
 			nodes[at].record = &input->records.items[i];

@@ -13,13 +13,15 @@ struct mig_node {
 	bool is_draining;
 	bool is_kept; /* by the queue, for a guaranteed pod */
 	bool may_change;
-	int64_t standing;                    /* of the pod that is hardest to evict */
-	uint32_t group;                      /* the same for nodes of equal pool, GPUs and layout */
-	uint64_t layouts;                    /* bit i: may take the pool's layout i */
+	int64_t standing; /* of the pod that is hardest to evict */
+	uint32_t group;   /* the same for nodes of equal pools, GPUs and layout */
+	uint32_t kind;    /* and, within a group, for those with as many pods of each class */
+	uint64_t layouts; /* bit i: may take the pool's layout i */
 	struct shk_pod_list gpu_pods;        /* that a change removes */
 	struct shk_node emptied;             /* without its GPU pods */
 	const struct shk_node **variants;    /* emptied, by layout; built on demand */
 	const struct shk_mig_layout *target; /* NULL: unchanged */
+	bool is_entitled;                    /* the target is for a pod within its guarantee */
 	struct shk_pod_ref *pods;            /* that the target serves */
 	size_t n_pods;
 	size_t cap_pods;
@@ -31,6 +33,7 @@ struct mig_cluster {
 	struct mig_node **nodes; /* the cheapest to change first */
 	size_t n_nodes;
 	struct shk_map groups;
+	struct shk_map kinds;
 	struct mig_node **changed; /* those with a target */
 	size_t n_changed;
 };
@@ -40,9 +43,10 @@ void shk_mig_cluster_init(struct mig_cluster *cluster, const struct shk_repartit
 const struct shk_node *shk_mig_cluster_variant(struct mig_cluster *cluster, struct mig_node *node,
 					       size_t layout);
 /* Replaces a node and its pods in the draft. Returns the previous one. */
-const struct shk_node *shk_mig_cluster_swap(struct mig_cluster *cluster, size_t index,
-					    const struct shk_node *node);
+const struct shk_node *shk_mig_draft_swap(struct shk_draft *draft, size_t index,
+					  const struct shk_node *node);
 void shk_mig_cluster_change(struct mig_cluster *cluster, struct mig_node *node, size_t layout);
 bool shk_mig_node_changes_mode(const struct mig_node *node, size_t layout);
+bool shk_mig_covers(const struct shk_vector *offered, const struct shk_vector *wanted);
 
 #endif

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "repartition_groups.h"
+#include "repartition_guarantee.h"
+#include "repartition_kept.h"
 #include "repartition_nodes.h"
 #include "shikiri/advice/layout.h"
 #include "shikiri/base/sort.h"
@@ -17,6 +19,8 @@ struct demand {
 	struct shk_claim request;
 	struct shk_peers *peers; /* NULL: too costly to count, so the pod causes no change */
 	struct mig_group *group; /* NULL: a single pod */
+	const struct shk_tenant *tenant; /* or NULL */
+	const struct shk_alloc *charge;  /* its estimated part of the guarantee; NULL: none */
 	uint32_t position;
 	bool is_placed;
 	bool may_cause_change;
@@ -24,6 +28,8 @@ struct demand {
 
 struct planner {
 	struct mig_cluster cluster;
+	struct mig_kept kept;
+	bool serves_entitled;     /* the first pass, which leaves out the other demands */
 	struct shk_moment moment; /* without holds: their pods are among the demands */
 	struct shk_arena scratch; /* of one decision */
 	struct demand *demands;   /* by priority, position in the queue, and age */
@@ -57,18 +63,27 @@ struct option {
 	bool excludes_peer; /* a pod of the same priority needs the draining node's old layout */
 };
 
+/* What find_option looks for. */
+struct search {
+	const struct demand *demand;
+	const struct shk_limits *limits; /* the pod must stay within this guarantee; or NULL */
+	bool must_clear;                 /* only nodes whose pods it may all evict */
+	bool takes_any; /* the first that would admit the pod, whatever tenants keep */
+};
+
+static bool is_entitled(const struct demand *demand)
+{
+	return demand->charge && !(demand->group && demand->group->attempt.borrows);
+}
+
+static bool is_in_pass(const struct planner *planner, const struct demand *demand)
+{
+	return !planner->serves_entitled || is_entitled(demand);
+}
+
 static bool is_barred(const struct demand *demand)
 {
 	return demand->group && demand->group->is_barred;
-}
-
-static bool covers(const struct shk_vector *offered, const struct shk_vector *wanted)
-{
-	for (size_t i = 0; i < wanted->n; i++) {
-		if (shk_vector_get(offered, wanted->items[i].resource) < wanted->items[i].count)
-			return false;
-	}
-	return true;
 }
 
 static bool suits(const struct demand *demand, const struct shk_node *node)
@@ -105,12 +120,13 @@ static struct shk_decision decide(struct planner *planner, const struct demand *
 static bool would_admit(struct planner *planner, const struct demand *demand, size_t index,
 			const struct shk_node *variant)
 {
-	const struct shk_node *previous = shk_mig_cluster_swap(&planner->cluster, index, variant);
+	const struct shk_node *previous =
+	    shk_mig_draft_swap(&planner->cluster.draft, index, variant);
 	bool fits;
 
 	planner->candidates[0] = (struct shk_candidate){variant->base->facts->name, variant};
 	fits = decide(planner, demand, 1).n_feasible > 0;
-	(void)shk_mig_cluster_swap(&planner->cluster, index, previous);
+	(void)shk_mig_draft_swap(&planner->cluster.draft, index, previous);
 	return fits;
 }
 
@@ -201,7 +217,7 @@ static void protect_nodes(struct planner *planner, const struct demand *demand)
 /* Subtracts what is wanted from the first n amounts, if they cover it. */
 static bool take(struct shk_amount *left, size_t n, const struct shk_vector *wanted)
 {
-	if (!covers(&(struct shk_vector){left, n}, wanted))
+	if (!shk_mig_covers(&(struct shk_vector){left, n}, wanted))
 		return false;
 	for (size_t i = 0; i < n; i++)
 		left[i].count -= shk_vector_get(wanted, left[i].resource);
@@ -216,12 +232,13 @@ static void count_served(const struct planner *planner, const struct demand *fir
 
 	for (const struct demand *next = first; next < planner->demands + planner->n_demands;
 	     next++) {
-		bool is_peer = next->request.priority == first->request.priority;
+		bool is_peer =
+		    next->request.priority == first->request.priority && is_in_pass(planner, next);
 
 		if (next->is_placed)
 			continue;
 		if (next->may_cause_change &&
-		    covers(&(struct shk_vector){left, n}, &next->request.resources) &&
+		    shk_mig_covers(&(struct shk_vector){left, n}, &next->request.resources) &&
 		    suits_emptied(next, node, node->variants[option->layout]))
 			option->merits[is_peer ? MERIT_PEERS : MERIT_OTHERS] +=
 			    take(left, n, &next->request.resources);
@@ -263,26 +280,38 @@ static bool is_better(const struct option *a, const struct option *b)
 	return false;
 }
 
-/* Tries a layout once per group, on the cheapest node that kube-scheduler would accept. */
-static bool try_layout(struct planner *planner, const struct demand *demand, struct mig_node *node,
+/* Tries a layout once per group, on the cheapest node that kube-scheduler would accept and whose
+ * devices no tenant keeps. */
+static bool try_layout(struct planner *planner, const struct search *search, struct mig_node *node,
 		       size_t layout)
 {
+	const struct demand *demand = search->demand;
 	uint64_t bit = UINT64_C(1) << layout;
 	const struct shk_node *variant = NULL;
+	bool fits;
 
-	if (!(node->layouts & ~planner->tried[node->group] & bit))
+	if (!(node->layouts & ~planner->tried[node->group] & bit) ||
+	    shk_mig_kept_has_refused(&planner->kept, node, layout, demand->tenant))
 		return false;
-	if (covers(&node->pool->layouts[layout].resources, &demand->request.resources)) {
+	if (shk_mig_covers(&node->pool->layouts[layout].resources, &demand->request.resources)) {
 		variant = shk_mig_cluster_variant(&planner->cluster, node, layout);
-		if (!suits_emptied(demand, node, variant))
+		if (!suits_emptied(demand, node, variant) ||
+		    (search->must_clear &&
+		     !shk_mig_guarantee_clears(search->limits, &demand->request, node->before)))
 			return false;
 	}
+	fits = variant &&
+	       (!search->limits ||
+		shk_mig_guarantee_covers(search->limits, &demand->request, variant)) &&
+	       would_admit(planner, demand, node->index, variant);
+	if (fits && !search->takes_any &&
+	    !shk_mig_kept_allows(&planner->kept, node, layout, demand->tenant))
+		return false;
 	planner->tried[node->group] |= bit;
-	return variant && would_admit(planner, demand, node->index, variant);
+	return fits;
 }
 
-static struct option find_option(struct planner *planner, const struct demand *demand,
-				 bool takes_any)
+static struct option find_option(struct planner *planner, const struct search *search)
 {
 	struct option best = {0};
 
@@ -291,18 +320,57 @@ static struct option find_option(struct planner *planner, const struct demand *d
 		struct mig_node *node = planner->cluster.nodes[i];
 
 		for (size_t k = 0; node->may_change && k < node->pool->n_layouts; k++) {
-			if (!try_layout(planner, demand, node, k))
+			if (!try_layout(planner, search, node, k))
 				continue;
 			struct option option = {.node = node, .layout = k};
 
-			if (takes_any)
+			if (search->takes_any)
 				return option;
-			rate(planner, demand, &option);
+			rate(planner, search->demand, &option);
 			if (!best.node || is_better(&option, &best))
 				best = option;
 		}
 	}
 	return best;
+}
+
+static void build_limits(const struct planner *planner, const struct shk_tenant *tenant,
+			 struct shk_arena *arena, struct shk_limits *ret_limits)
+{
+	shk_limits_build_own(&planner->cluster.draft.view, &planner->moment,
+			     &(struct shk_asker){.tenant = tenant}, arena, ret_limits);
+}
+
+/* A pod that reclaim can serve gets no option by its guarantee, or both would evict for it. */
+static struct option choose_option(struct planner *planner, const struct demand *demand)
+{
+	struct search search = {.demand = demand};
+	struct shk_arena arena = {0};
+	struct option option = {0};
+	struct shk_limits limits;
+
+	if (!planner->serves_entitled)
+		return find_option(planner, &search);
+	build_limits(planner, demand->tenant, &arena, &limits);
+	search.limits = &limits;
+	search.must_clear = planner->cluster.input->may_evict;
+	if (!search.must_clear ||
+	    !shk_mig_guarantee_can_reclaim(&planner->cluster, &limits, &demand->request)) {
+		option = find_option(planner, &search);
+		if (!option.node && search.must_clear) {
+			search.must_clear = false;
+			option = find_option(planner, &search);
+		}
+	}
+	shk_arena_fini(&arena);
+	return option;
+}
+
+static void take_option(struct planner *planner, struct demand *demand, const struct option *option)
+{
+	shk_mig_cluster_change(&planner->cluster, option->node, option->layout);
+	place(planner, demand, true);
+	option->node->is_entitled = planner->serves_entitled && option->node->n_pods > 0;
 }
 
 static bool is_drained_for(const struct planner *planner, const struct demand *demand)
@@ -324,17 +392,17 @@ static void continue_drain(struct planner *planner, struct demand *demand)
 {
 	if (demand->is_placed || !demand->may_cause_change || !is_drained_for(planner, demand))
 		return;
-	const struct option option = find_option(planner, demand, false);
+	const struct option option = choose_option(planner, demand);
 
-	if (!option.node || !option.node->is_draining || option.excludes_peer)
-		return;
-	shk_mig_cluster_change(&planner->cluster, option.node, option.layout);
-	place(planner, demand, true);
+	if (option.node && option.node->is_draining && !option.excludes_peer)
+		take_option(planner, demand, &option);
 }
 
 static void plan_priority(struct planner *planner, struct demand *demands, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
+		if (!is_in_pass(planner, &demands[i]))
+			continue;
 		place(planner, &demands[i], false);
 		place(planner, &demands[i], true);
 		continue_drain(planner, &demands[i]);
@@ -342,17 +410,86 @@ static void plan_priority(struct planner *planner, struct demand *demands, size_
 			protect_nodes(planner, &demands[i]);
 	}
 	for (size_t i = 0; i < n; i++) {
-		if (!demands[i].may_cause_change)
+		if (!demands[i].may_cause_change || !is_in_pass(planner, &demands[i]))
 			continue;
 		place(planner, &demands[i], true);
 		if (demands[i].is_placed)
 			continue;
-		const struct option option = find_option(planner, &demands[i], false);
+		const struct option option = choose_option(planner, &demands[i]);
 
-		if (!option.node)
+		if (option.node)
+			take_option(planner, &demands[i], &option);
+	}
+}
+
+static void plan_pass(struct planner *planner, bool serves_entitled)
+{
+	planner->serves_entitled = serves_entitled;
+	for (size_t from = 0, to = 0; from < planner->n_demands; from = to) {
+		while (to < planner->n_demands && planner->demands[to].request.priority ==
+						      planner->demands[from].request.priority)
+			to++;
+		plan_priority(planner, &planner->demands[from], to - from);
+	}
+}
+
+/* Only one node drains at a time, so a borrower's drain ends if an entitled pod needs another. */
+static void cancel_other_drains(struct mig_cluster *cluster)
+{
+	bool is_waiting = false;
+
+	for (size_t i = 0; i < cluster->n_changed; i++) {
+		const struct mig_node *node = cluster->changed[i];
+
+		is_waiting |= node->is_entitled && node->before->n_residents > 0;
+	}
+	for (size_t i = 0; i < cluster->n_nodes && is_waiting; i++) {
+		struct mig_node *node = cluster->nodes[i];
+
+		if (node->is_draining && node->before->n_residents > 0)
+			node->may_change = false;
+	}
+}
+
+/* A group is within the guarantee as a whole, or not at all. */
+static void charge_guarantee(struct planner *planner, size_t at, struct shk_limits *limits)
+{
+	struct demand *demands = planner->demands;
+	struct mig_group *group = demands[at].group;
+
+	if (group && group->attempt.borrows)
+		return;
+	demands[at].charge =
+	    shk_mig_guarantee_charge(&planner->cluster, limits, &demands[at].request);
+	if (demands[at].charge)
+		shk_limits_shift(limits, demands[at].charge, +1);
+	if (demands[at].charge || !group)
+		return;
+	group->attempt.borrows = true;
+	for (; at > 0 && demands[at - 1].group == group && demands[at - 1].charge; at--)
+		shk_limits_shift(limits, demands[at - 1].charge, -1);
+}
+
+/* A tenant's pods fill what is unused of its guarantee in their order. */
+static void find_entitled(struct planner *planner, struct shk_arena *arena)
+{
+	struct shk_limits **limits = SHK_NEW_ARRAY(arena, planner->n_demands, struct shk_limits *);
+	struct shk_map tenants;
+
+	shk_map_init(&tenants, arena, 0);
+	for (size_t i = 0; i < planner->n_demands; i++) {
+		const struct shk_tenant *tenant = planner->demands[i].tenant;
+
+		if (!tenant)
 			continue;
-		shk_mig_cluster_change(&planner->cluster, option.node, option.layout);
-		place(planner, &demands[i], true);
+
+		uint32_t at = shk_map_number(&tenants, tenant->name);
+
+		if (!limits[at]) {
+			limits[at] = SHK_NEW(arena, struct shk_limits);
+			build_limits(planner, tenant, arena, limits[at]);
+		}
+		charge_guarantee(planner, i, limits[at]);
 	}
 }
 
@@ -400,14 +537,14 @@ static void add_demand(struct planner *planner, const struct shk_pending_pod *pe
 		       struct mig_group *group)
 {
 	struct demand *demand = &planner->demands[planner->n_demands];
+	const struct shk_view *view = planner->cluster.input->view;
 	const struct shk_pod *pod = pending->pod;
 
 	if (pod->node_name && pod->owner.kind)
 		(void)shk_map_add(&planner->controlled, pod->uid, 0);
 	if (pod->node_name || pod->gated || pod->deleting || shk_pod_is_ended(pod))
 		return;
-	shk_claim_build(planner->cluster.input->view, pod, planner->cluster.draft.arena,
-			&demand->request);
+	shk_claim_build(view, pod, planner->cluster.draft.arena, &demand->request);
 	if (!demand->request.managed)
 		return;
 
@@ -418,11 +555,15 @@ static void add_demand(struct planner *planner, const struct shk_pending_pod *pe
 	if (demand->request.resources.n == 0)
 		return;
 	demand->group = is_served ? NULL : group;
+	demand->tenant = shk_tenancy_identify(view->tenancy, view->policy, pod->namespace_,
+					      pod->uid, planner->cluster.draft.arena)
+			     .tenant;
 	demand->position = pending->position;
 	demand->peers = count_peers(planner, pod);
-	demand->may_cause_change = demand->peers && !pending->is_foreign && !pod->nominated_node &&
-				   !is_served && !is_barred(demand) &&
-				   find_option(planner, demand, true).node;
+	demand->may_cause_change =
+	    demand->peers && !pending->is_foreign && !pod->nominated_node && !is_served &&
+	    !is_barred(demand) &&
+	    find_option(planner, &(struct search){.demand = demand, .takes_any = true}).node;
 	if (group)
 		group->attempt.may_cause_change |= demand->may_cause_change;
 	planner->n_demands++;
@@ -451,6 +592,7 @@ static struct shk_repartition describe(const struct mig_node *node, struct shk_a
 	    .drain_timeout_ms = node->pool->drain_timeout_ms,
 	    .apply_timeout_ms = node->pool->apply_timeout_ms,
 	    .step = is_running ? node->record->step : SHK_STEP_PLANNED,
+	    .is_entitled = node->is_entitled,
 	};
 }
 
@@ -460,6 +602,7 @@ static struct mig_group *attempt(struct planner *planner, const struct shk_repar
 {
 	*planner = (struct planner){.moment = {.now_s = input->now_s}};
 	shk_mig_cluster_init(&planner->cluster, input, arena);
+	shk_mig_kept_init(&planner->kept, &planner->cluster);
 	shk_arena_init(&planner->scratch, 0);
 	find_served(planner, arena);
 	shk_map_init(&planner->controlled, arena, 0);
@@ -473,12 +616,10 @@ static struct mig_group *attempt(struct planner *planner, const struct shk_repar
 		add_demand(planner, &input->pods[i], groups->of_pod[i]);
 	shk_sort(planner->demands, planner->n_demands, planner->n_demands, sizeof(struct demand),
 		 by_importance);
-	for (size_t from = 0, to = 0; from < planner->n_demands; from = to) {
-		while (to < planner->n_demands && planner->demands[to].request.priority ==
-						      planner->demands[from].request.priority)
-			to++;
-		plan_priority(planner, &planner->demands[from], to - from);
-	}
+	find_entitled(planner, arena);
+	plan_pass(planner, true);
+	cancel_other_drains(&planner->cluster);
+	plan_pass(planner, false);
 	shk_arena_fini(&planner->scratch);
 	for (size_t i = 0; i < planner->n_demands; i++) {
 		if (shk_mig_group_has_failed(planner->demands[i].group))

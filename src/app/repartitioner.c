@@ -126,10 +126,23 @@ static void add_victim(struct round *round, struct victims *victims, const struc
 	victims->items[victims->n++] = alloc;
 }
 
+/* As in reclaim, a lender evicts single members of a group that it can never evict whole. */
+static bool is_split(const struct shk_payee *preemptor, const struct shk_running_group *group)
+{
+	for (size_t i = 0; preemptor->takes_back && i < group->n; i++) {
+		enum shk_toll toll = shk_toll_of(preemptor, group->members[i].alloc);
+
+		if (!shk_toll_is_due(toll) && toll != SHK_TOLL_YOUNG)
+			return true;
+	}
+	return false;
+}
+
 /* Members on other nodes come first, so that a retry after a refusal still finds their group.
  * false: a PodDisruptionBudget forbids evicting a whole group. */
 static bool list_victims(struct round *round, const struct shk_repartition *plan,
-			 const struct shk_running_groups *groups, struct victims *victims)
+			 const struct shk_payee *preemptor, const struct shk_running_groups *groups,
+			 struct victims *victims)
 {
 	size_t n_budgets;
 	const struct shk_budget *const *budgets =
@@ -142,10 +155,11 @@ static bool list_victims(struct round *round, const struct shk_repartition *plan
 		const struct shk_running_group *group =
 		    pod ? shk_running_group_of(groups, &pod->pod) : NULL;
 
-		if (group &&
-		    shk_running_group_is_protected(group, budgets, n_budgets, &round->arena))
+		if (!group || is_split(preemptor, group))
+			continue;
+		if (shk_running_group_is_protected(group, budgets, n_budgets, &round->arena))
 			return false;
-		for (size_t k = 0; group && k < group->n; k++) {
+		for (size_t k = 0; k < group->n; k++) {
 			if (strcmp(group->members[k].alloc->node, plan->node) != 0)
 				add_victim(round, victims, group->members[k].alloc);
 		}
@@ -163,7 +177,7 @@ static bool may_preempt(const struct round *round, const struct shk_pod *pod)
 	int64_t now_s = shk_clock_wall_s();
 
 	return !pod->never_preempts && !shk_fit_unevaluated(view, pod) &&
-	       !shk_priority_preempts_nothing(view, shk_pod_priority(pod, view)) &&
+	       !shk_reclaims_is_under_way(round->options->reclaims, pod->uid) &&
 	       (after_ms == 0 || now_s - pod->created_s >= after_ms / 1000) &&
 	       now_s >= shk_edition_cooldown_end_s(round->edition, pod);
 }
@@ -173,14 +187,9 @@ static bool may_preempt_all(struct round *round, const struct shk_repartition *p
 {
 	const struct shk_view *view = &round->edition->view;
 	const struct shk_pod *pod = &shk_edition_pod(round->edition, plan->pods.items[0].uid)->pod;
-	int64_t priority = shk_pod_priority(pod, view);
-	const struct shk_payee preemptor = {
-	    .view = view,
-	    .now_s = shk_clock_wall_s(),
-	    .tenant = shk_tenancy_tenant(view->tenancy, plan->pods.items[0].tenant),
-	    .priority = priority,
-	    .band = shk_tenancy_band(view->tenancy, priority),
-	};
+	const struct shk_payee preemptor = shk_repartition_preemptor(
+	    view, shk_clock_wall_s(), shk_tenancy_tenant(view->tenancy, plan->pods.items[0].tenant),
+	    shk_pod_priority(pod, view), plan->is_entitled);
 	const struct shk_running_groups *groups = shk_running_groups_new(
 	    shk_pod_index_new(view, shk_edition_pods(round->edition, &round->arena),
 			      round->edition->pods.n, &round->arena),
@@ -190,7 +199,7 @@ static bool may_preempt_all(struct round *round, const struct shk_repartition *p
 	    !shk_group_is_whole_with(
 		shk_edition_group_census(round->edition, shk_clock_wall_s(), &round->arena), pod,
 		shk_view_node(view, plan->node)) ||
-	    !list_victims(round, plan, groups, victims))
+	    !list_victims(round, plan, &preemptor, groups, victims))
 		return false;
 	for (size_t i = 0; i < victims->n; i++) {
 		if (!shk_toll_is_due(shk_toll_of(&preemptor, victims->items[i])))
@@ -199,12 +208,13 @@ static bool may_preempt_all(struct round *round, const struct shk_repartition *p
 	return true;
 }
 
-static bool evict(struct round *round, const struct shk_alloc *alloc, const char *node,
-		  bool is_dry_run)
+static bool evict(struct round *round, const struct shk_alloc *alloc,
+		  const struct shk_repartition *plan, bool is_dry_run)
 {
 	const struct shk_repartitioner_options *options = round->options;
 	const char *reason = shk_arena_printf(
-	    &round->arena, "the MIG layout of %s changes for a higher-priority pod", node);
+	    &round->arena, "the MIG layout of %s changes for %s", plan->node,
+	    plan->is_entitled ? "a pod within its guarantee" : "a higher-priority pod");
 	struct shk_command *command;
 	struct shk_sync_call call;
 
@@ -216,7 +226,7 @@ static bool evict(struct round *round, const struct shk_alloc *alloc, const char
 	    .dry_run = is_dry_run,
 	};
 	shk_evicter_begin(options->evicter, options->loop, options->feed, alloc, command);
-	return finish_call(&call, node);
+	return finish_call(&call, plan->node);
 }
 
 static void drop_terminating(const struct round *round, struct victims *victims)
@@ -234,11 +244,11 @@ static void drop_terminating(const struct round *round, struct victims *victims)
 }
 
 /* Stops at the first refusal. */
-static bool evict_all(struct round *round, const struct victims *victims, const char *node,
-		      bool is_dry_run)
+static bool evict_all(struct round *round, const struct victims *victims,
+		      const struct shk_repartition *plan, bool is_dry_run)
 {
 	for (size_t i = 0; i < victims->n; i++) {
-		if (!evict(round, victims->items[i], node, is_dry_run))
+		if (!evict(round, victims->items[i], plan, is_dry_run))
 			return false;
 	}
 	return true;
@@ -260,8 +270,8 @@ static void preempt(struct round *round, const struct shk_repartition *plan)
 	    !may_preempt_all(round, plan, &victims))
 		return;
 	drop_terminating(round, &victims);
-	if (evict_all(round, &victims, plan->node, true) && take_evictions(round, victims.n))
-		(void)evict_all(round, &victims, plan->node, false); /* logged and retried */
+	if (evict_all(round, &victims, plan, true) && take_evictions(round, victims.n))
+		(void)evict_all(round, &victims, plan, false); /* logged and retried */
 	round->owner->next_eviction_ms = shk_clock_boot_ms() + RETRY_MS;
 }
 

@@ -60,9 +60,23 @@ def test_a_drain_evicts_a_group_whole_or_not_at_all(world, priority, is_evicted)
              member(world, "g1", 2, {GPU: 1}, nodeName="cards-a", priority=priority)]
     for pod in group:
         daemon.wait_state(pod, "foreign")
-    world.pod("big", {mig.LARGE: 1}, priority=1)
+    world.pod("big", {mig.LARGE: 1}, ns="nlp", priority=1)
     repartition.reach(daemon, "verifying" if is_evicted else "finished")
     assert [world.now(pod) is None for pod in group] == [is_evicted] * 2
+
+
+@pytest.mark.parametrize("priority, is_whole", [(9, True), (100, False)])
+def test_a_lenders_drain_splits_only_a_group_that_it_can_never_evict_whole(world, priority, is_whole):
+    band = "---\n{apiVersion: shikiri.dev/v1, kind: PriorityBand, metadata: {name: top}, spec: {minPriority: 100, reclaimable: false}}"
+    daemon = repartition.start(world, "--reclaim", "evict")
+    daemon.apply(mig.documents() + band)
+    group = [member(world, "g0", 2, {mig.SMALL: 1}, nodeName="m"),
+             member(world, "g1", 2, {GPU: 1}, nodeName="cards-a", priority=priority)]
+    for pod in group:
+        daemon.wait_state(pod, "foreign")
+    world.pod("lender", {mig.LARGE: 1})
+    repartition.reach(daemon, "verifying")
+    assert [world.now(pod) is None for pod in group] == [True, is_whole]
 
 
 def test_reclaim_frees_one_topology_domain_for_a_whole_group(world):

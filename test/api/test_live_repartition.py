@@ -2,8 +2,10 @@
 import time
 
 import pytest
+import yaml
 
 import mig
+import shapes
 from fake_exporter import Exporter, rows
 from harness import API
 from live import GPU, eventually, rights
@@ -81,7 +83,7 @@ def test_a_pod_that_the_watch_missed_prevents_the_change(world):
 def test_a_drain_expires_without_evicting(world, reclaim, priority):
     daemon = start(world, "--reclaim", reclaim, drainTimeout="2s")
     daemon.wait_state(world.running("stays", "m", {SMALL: 1}, ns="nlp"), "foreign")
-    world.pod("big", {LARGE: 1}, priority=priority)
+    world.pod("big", {LARGE: 1}, ns="nlp", priority=priority)
     assert "drainTimeout" in reach(daemon, "finished")["message"]
     assert not world.api.journal.all("POST", "/eviction") and not world.api.journal.all("PATCH", "/nodes/m")
 
@@ -98,6 +100,43 @@ def test_a_node_that_a_guaranteed_pod_has_reserved_keeps_its_layout(world):
     assert mig.changes(daemon) == []
     world.api.delete_pod("owner", "vision-train", force=True)
     reach(daemon, "draining")
+
+
+def guaranteeing(resource, **amounts):
+    """The documents in which vision has only this guarantee."""
+    others = list(yaml.safe_load_all(mig.documents()))[1:]
+    return yaml.safe_dump_all([shapes.tenant("vision", ["vision-train"], {resource: amounts}), *others])
+
+
+def test_slices_change_for_a_borrower_only_once_they_are_lent(world):
+    world.api.create(mig.node("m", "large"))
+    daemon = world.start(documents=guaranteeing(LARGE, guaranteed=4))
+    world.pod("guest", {SMALL: 4}, ns="nlp", nodeSelector={"pool": "mig"})
+    world.seen(daemon)
+    assert mig.changes(daemon) == []
+    daemon.apply(guaranteeing(LARGE, guaranteed=4, lendable=2))
+    assert reach(daemon, "planned")["to"] == "balanced"
+
+
+@pytest.mark.parametrize("has_backlog", [False, True])
+def test_the_drain_for_a_lender_evicts_borrowers_of_any_priority(world, has_backlog):
+    daemon = start(world, "--reclaim", "evict")
+    daemon.apply(guaranteeing(LARGE, guaranteed=4, lendable=4))
+    daemon.wait_state(world.running("borrower", "m", {SMALL: 14}, ns="nlp", priority=5), "foreign")
+    if has_backlog:
+        world.pod("next", {SMALL: 14}, ns="nlp", priority=5)
+    world.pod("lender", {LARGE: 4})
+    assert reach(daemon, "verifying")["to"] == "large" and not world.api.get("pods", "borrower", "nlp")
+    assert "changes for a pod within its guarantee" in daemon.admin.get(API + "/audit").text
+
+
+def test_the_drain_for_a_lender_spares_a_band_that_is_not_reclaimable(world):
+    band = "---\n{apiVersion: shikiri.dev/v1, kind: PriorityBand, metadata: {name: all}, spec: {minPriority: 0, reclaimable: false}}"
+    daemon = start(world, "--reclaim", "evict")
+    daemon.apply(mig.documents(drainTimeout="2s") + band)
+    daemon.wait_state(world.running("stays", "m", {SMALL: 1}, ns="nlp"), "foreign")
+    world.pod("lender", {LARGE: 1})
+    assert "drainTimeout" in reach(daemon, "finished")["message"] and not world.api.journal.all("POST", "/eviction")
 
 
 def test_missing_permissions_reopen_the_node(world):

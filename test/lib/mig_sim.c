@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "shikiri/advice/layout.h"
+#include "shikiri/base/units.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/wire/documents.h"
 #include "shikiri/wire/repartition.h"
@@ -25,6 +26,8 @@ static const char rules[] =
     "spec: {namespaces: [lab]}\n---\n"
     "apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: broke}\n"
     "spec: {namespaces: [broke], quota: {gpuEquivalents: {ceiling: 0}}}\n---\n"
+    "apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: owner}\n"
+    "spec: {namespaces: [owner]}\n---\n"
     "apiVersion: shikiri.dev/v1\nkind: MigPool\nmetadata: {name: all}\n"
     "spec: {nodeSelector: {matchLabels: {nvidia.com/mig.strategy: mixed}},\n"
     "       layouts: {replaced: {nvidia.com/gpu: 1}}}\n";
@@ -88,6 +91,24 @@ void sim_init(struct sim *sim, const size_t n_nodes[SIM_LAYOUTS], int64_t gpus_p
 		for (size_t i = 0; i < n_nodes[layout]; i++)
 			add_node(sim, layout);
 	}
+}
+
+void sim_guarantee(struct sim *sim, const char *unit, int64_t guaranteed, int64_t lendable)
+{
+	size_t n = sim->documents.n_tenants;
+	struct shk_tenant *tenants = SHK_NEW_ARRAY(&sim->arena, n, struct shk_tenant);
+	struct shk_quota_entry *entry = SHK_NEW(&sim->arena, struct shk_quota_entry);
+
+	*entry = (struct shk_quota_entry){.unit = unit,
+					  .has_guaranteed = true,
+					  .unlimited = true,
+					  .guaranteed = guaranteed * SHK_PARTS,
+					  .lendable = lendable * SHK_PARTS};
+	memcpy(tenants, sim->documents.tenants, n * sizeof *tenants);
+	tenants[n - 1].quota = entry;
+	tenants[n - 1].n_quota = 1;
+	sim->documents.tenants = tenants;
+	shk_tenancy_build(&sim->arena, &sim->documents, NULL, 0, &sim->tenancy);
 }
 
 void sim_fini(struct sim *sim)

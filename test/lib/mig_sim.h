@@ -74,6 +74,8 @@ struct sim {
 
 /* n_nodes: by layout. Pods of the namespace "broke" have no quota. */
 void sim_init(struct sim *sim, const size_t n_nodes[SIM_LAYOUTS], int64_t gpus_per_node);
+/* Gives the tenant of the namespace "owner" its only guarantee, in whole units, with no ceiling. */
+void sim_guarantee(struct sim *sim, const char *unit, int64_t guaranteed, int64_t lendable);
 void sim_fini(struct sim *sim);
 struct sim_pod *sim_create_pod(struct sim *sim, const struct sim_class *class_);
 /* Rebuilds the draft. Valid until the next call or tick. */

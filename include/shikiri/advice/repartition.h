@@ -3,6 +3,7 @@
 #define SHIKIRI_ADVICE_REPARTITION_H
 
 #include "shikiri/core/repartition.h"
+#include "shikiri/core/toll.h"
 #include "shikiri/core/view.h"
 
 struct shk_pending_pod {
@@ -26,6 +27,11 @@ struct shk_repartition_input {
  * its step, while it is needed. The result is in arena and borrows from the input. */
 struct shk_repartitions shk_repartition_plan(const struct shk_repartition_input *input,
 					     struct shk_arena *arena);
+
+/* The pod of that tenant (may be NULL) and priority, for which a drain would evict. */
+struct shk_payee shk_repartition_preemptor(const struct shk_view *view, int64_t now_s,
+					   const struct shk_tenant *tenant, int64_t priority,
+					   bool is_entitled);
 
 /* NULL if the list has no change of that node. */
 const struct shk_repartition *shk_repartition_find(const struct shk_repartitions *list,

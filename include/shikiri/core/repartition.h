@@ -44,7 +44,7 @@ struct shk_repartition {
 	const char *to;
 	struct shk_vector from_resources;
 	struct shk_vector to_resources;
-	struct shk_pod_refs pods;     /* the Pending pods that it serves, highest priority first */
+	struct shk_pod_refs pods; /* the Pending pods that it serves, the most important first */
 	struct shk_pod_refs blockers; /* the node's GPU pods */
 	int64_t pool_version;         /* these three are the MigPool's */
 	int64_t drain_timeout_ms;
@@ -53,6 +53,7 @@ struct shk_repartition {
 	int64_t since_s; /* start of the step, wall clock */
 	enum shk_repartition_result result;
 	const char *message; /* why it did not succeed, or NULL */
+	bool is_entitled;    /* its first pod is within its guarantee. Not stored */
 };
 
 struct shk_repartitions {
