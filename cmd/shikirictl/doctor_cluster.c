@@ -357,6 +357,42 @@ static void check_lenders(struct doctor *doctor)
 	    "without --reclaim evict, a tenant may wait for days to get back what it lends:");
 }
 
+static void find_each(struct doctor *doctor, const char *key, const char *suffix)
+{
+	const struct shk_value *list = shk_value_get(doctor->facts.warnings, key);
+
+	for (size_t i = 0; i < shk_value_size(list); i++)
+		doctor_find(doctor, "%s%s", cli_scalar(doctor->cli, shk_value_at(list, i)), suffix);
+}
+
+static void check_risks(struct doctor *doctor)
+{
+	find_each(doctor, "guaranteesAtRisk", "");
+}
+
+static void check_unmet(struct doctor *doctor)
+{
+	find_each(doctor, "guaranteesUnmet", " (a pod within such a guarantee is Pending)");
+}
+
+static void check_protected_borrowers(struct doctor *doctor)
+{
+	const struct shk_sample *sample;
+	size_t at = 0;
+
+	while (doctor->facts.metrics &&
+	       (sample = shk_scrape_next(doctor->facts.metrics, "shikiri_reclaim_blocked_by_pdb",
+					 &at)) != NULL) {
+		struct shk_sv tenant = shk_sample_label(sample, "tenant");
+
+		if (tenant.data && sample->value > 0)
+			doctor_find(doctor,
+				    "tenant %.*s waits for GPUs whose borrowers a "
+				    "PodDisruptionBudget protects",
+				    (int)tenant.len, tenant.data);
+	}
+}
+
 static void check_uncovered(struct doctor *doctor)
 {
 	bool is_same_unit = shk_str_equals(
@@ -406,6 +442,13 @@ const struct doctor_rule doctor_cluster_rules[] = {
      " get nodes` lists models and resources), or add the price to the policy"},
     {"LendersWait", DOCTOR_NOTE, check_lenders,
      "set the chart's reclaim value to evict, or lower lendable"},
+    {"ReclaimBlocked", DOCTOR_WARNING, check_protected_borrowers,
+     "find the pod with `" CLI_NAME " get waiting`, and the borrowers with `" CLI_NAME
+     " explain pod`; relax their budget, or delete them"},
+    {"GuaranteeUnmet", DOCTOR_WARNING, check_unmet,
+     "change the guarantees (`" CLI_NAME " get quotas` lists them), or return nodes to service"},
+    {"GuaranteeAtRisk", DOCTOR_NOTE, check_risks,
+     "change the guarantees (`" CLI_NAME " get quotas` lists them), or return nodes to service"},
     {"PodsUncovered", DOCTOR_NOTE, check_uncovered,
      "to protect them, give their tenant a guarantee in a unit that they use"},
     {"NodePoolNeeded", DOCTOR_NOTE, doctor_check_unpooled,

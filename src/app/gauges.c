@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "blocked_lenders.h"
 #include "free_gpus.h"
 #include "queue_gauges.h"
 #include "shikiri/base/clock.h"
@@ -345,6 +346,21 @@ static void pending_pods(const struct shk_edition *edition, struct shk_arena *ar
 		       counts[i]);
 }
 
+/* Without eviction, a lender waits whatever the budgets allow. */
+static void blocked_lenders(const struct shk_service *service, const struct shk_pending_plan *plan,
+			    struct shk_arena *arena, struct shk_buf *out)
+{
+	static const char name[] = "shikiri_reclaim_blocked_by_pdb";
+	struct shk_blocked_lenders lenders = {0};
+
+	if (service->config->reclaim == SHK_RECLAIM_EVICT)
+		lenders = shk_blocked_lenders_find(plan, shk_clock_wall_s(), arena);
+	gauge(out, name,
+	      "1 while PodDisruptionBudgets keep reclaim from serving a tenant's guaranteed pod.");
+	for (size_t i = 0; i < lenders.n; i++)
+		sample(out, name, (struct labels){{"tenant"}, {lenders.tenants[i]}}, 1);
+}
+
 static void gated_pods(const struct shk_edition *edition, struct shk_arena *arena,
 		       struct shk_buf *out)
 {
@@ -527,6 +543,7 @@ static void holdings(struct shk_service *service, const struct shk_edition *edit
 	      shk_free_gpus_count_pending(edition, plan, arena));
 	bypass_pods(service, edition, arena, out);
 	unread_objects(edition, arena, out);
+	blocked_lenders(service, plan, arena, out);
 	shk_queue_gauges_render(plan, shk_clock_wall_s(), arena, out);
 	shk_pending_plan_unref(plan);
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "shikiri/base/clock.h"
+#include "shikiri/core/guarantee_check.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/mirror/storage.h"
 #include "shikiri/state/causes.h"
@@ -55,6 +56,38 @@ static void put_uncovered_pods(const struct shk_edition *edition, struct shk_are
 		shk_json_string(json, NULL, names[i]);
 }
 
+static void put_risks(const struct shk_guarantee_warnings *found, const char *key, bool is_blocking,
+		      struct shk_json *json)
+{
+	shk_json_array(json, key);
+	for (size_t i = 0; i < found->n; i++) {
+		if (found->items[i].is_blocking == is_blocking)
+			shk_json_string(json, NULL, found->items[i].text);
+	}
+	shk_json_array_end(json);
+}
+
+static void put_guarantee_risks(struct shk_planner *planner, const struct shk_edition *edition,
+				struct shk_arena *arena, struct shk_json *json)
+{
+	const struct shk_pending_plan *plan = shk_planner_current(planner, edition);
+	struct shk_map waiting;
+	const struct shk_guarantee_scope scope = {
+	    .view = &edition->view, .now_s = shk_clock_wall_s(), .waiting = &waiting};
+	struct shk_guarantee_warnings found = {0};
+
+	shk_map_init(&waiting, arena, 0);
+	for (size_t i = 0; i < plan->n_entries; i++) {
+		if (plan->entries[i]->is_entitled && plan->entries[i]->state == SHK_ENTRY_BLOCKED)
+			(void)shk_map_number(&waiting, plan->entries[i]->tenant);
+	}
+	if (edition->is_known)
+		found = shk_guarantee_check(&scope, arena);
+	put_risks(&found, "guaranteesAtRisk", false, json);
+	put_risks(&found, "guaranteesUnmet", true, json);
+	shk_pending_plan_unref(plan);
+}
+
 void shk_service_guarantee_warnings(const struct shk_service *service,
 				    const struct shk_edition *edition, struct shk_arena *arena,
 				    struct shk_json *json)
@@ -66,6 +99,7 @@ void shk_service_guarantee_warnings(const struct shk_service *service,
 	if (service->config->reclaim != SHK_RECLAIM_EVICT)
 		put_waiting_lenders(edition->view.tenancy->documents, json);
 	shk_json_array_end(json);
+	put_guarantee_risks(service->planner, edition, arena, json);
 }
 
 /* --- dry run -------------------------------------------------------------------------------- */

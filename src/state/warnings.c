@@ -6,6 +6,7 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/fair_share.h"
+#include "shikiri/core/guarantee_check.h"
 #include "shikiri/core/limit_check.h"
 #include "shikiri/core/quota.h"
 #include "shikiri/wire/report.h"
@@ -237,7 +238,6 @@ struct unit_sum {
 	int64_t guaranteed;
 	int64_t unlent;
 	int64_t used;
-	bool is_told;
 };
 
 struct unit_sums {
@@ -300,25 +300,6 @@ static struct unit_sum *sum_of(struct unit_sums *sums, const struct shk_books *b
 	return &sums->items[sums->n++];
 }
 
-static void check_overcommit(struct shk_changes *changes, const struct shk_books *books,
-			     struct unit_sums *sums, const char *unit, struct shk_arena *arena)
-{
-	struct unit_sum *sum = sum_of(sums, books, unit, arena);
-	int64_t capacity = shk_books_capacity(books, unit);
-	bool is_pool = shk_measure_read(unit).pool;
-	struct shk_buf text = {0};
-	char promised[32];
-	char all[32];
-
-	if (sum->guaranteed <= capacity || sum->is_told || (is_pool && sums->are_pools_new))
-		return;
-	sum->is_told = true;
-	shk_buf_printf(&text, "the guarantees in %s add up to %s, and the %s has %s", unit,
-		       shk_parts_print(sum->guaranteed, promised, sizeof promised),
-		       is_pool ? "pool" : "cluster", shk_parts_print(capacity, all, sizeof all));
-	add_warning(changes, &text, arena);
-}
-
 static void warn_of_guarantee(struct shk_changes *changes, const struct shk_tenant *tenant,
 			      const struct shk_quota_entry *entry, const char *source,
 			      int64_t available, struct shk_arena *arena)
@@ -361,7 +342,6 @@ static void check_guarantee(struct shk_changes *changes, const struct shk_books 
 	else if (entry->guaranteed > limit->room && sum->guaranteed <= capacity && !are_pools_new)
 		warn_of_guarantee(changes, tenant, entry,
 				  "the cluster, beside the other guarantees,", limit->room, arena);
-	check_overcommit(changes, books, sums, entry->unit, arena);
 }
 
 /* Under quota.protect: sameUnit, the borrowing rule does not apply to a plain ceiling. */
@@ -394,12 +374,9 @@ static void warn_of_guarantees(struct shk_changes *changes, const struct shk_boo
 	shk_map_init(&sums.index, arena, 0);
 	for (size_t i = 0; i < changes->n; i++) {
 		const struct shk_tenant *tenant = new_tenant(&changes->items[i]);
-		const struct shk_grant *grant = new_guarantee_grant(&changes->items[i], now_s);
 		const struct shk_limit *limits =
 		    tenant ? shk_quota_totals_limits(sums.unused, tenant) : NULL;
 
-		if (grant)
-			check_overcommit(changes, books, &sums, grant->unit, arena);
 		for (size_t k = 0; tenant && k < tenant->n_quota; k++) {
 			if (tenant->quota[k].guaranteed > 0)
 				check_guarantee(changes, books, &sums, tenant, &limits[k], arena);
@@ -409,6 +386,43 @@ static void warn_of_guarantees(struct shk_changes *changes, const struct shk_boo
 						arena);
 		}
 	}
+}
+
+/* The counters and the nodes know only the old pools. */
+static bool is_outdated(const struct shk_guarantee_warning *warning)
+{
+	return warning->risk != SHK_RISK_OVERCOMMIT || shk_measure_read(warning->unit).pool;
+}
+
+/* warn_of_guarantees tells of SHK_RISK_CROWDED, and counts the running pods too. */
+static void warn_of_risks(struct shk_changes *changes, const struct shk_view *after, int64_t now_s,
+			  struct shk_arena *arena)
+{
+	struct shk_map edited;
+	const struct shk_guarantee_scope scope = {
+	    .view = after, .now_s = now_s, .tenants = &edited};
+	bool are_pools_new = moves_pools(changes);
+	struct shk_guarantee_warnings found;
+	const char **all;
+
+	shk_map_init(&edited, arena, 0);
+	for (size_t i = 0; i < changes->n; i++) {
+		const struct shk_tenant *tenant = new_tenant(&changes->items[i]);
+		const struct shk_grant *grant = new_guarantee_grant(&changes->items[i], now_s);
+
+		if (tenant || grant)
+			(void)shk_map_number(&edited, tenant ? tenant->name : grant->tenant);
+	}
+	found = shk_guarantee_check(&scope, arena);
+	all = SHK_NEW_ARRAY(arena, changes->n_warnings + found.n, const char *);
+	for (size_t i = 0; i < changes->n_warnings; i++)
+		all[i] = changes->warnings[i];
+	for (size_t i = 0; i < found.n; i++) {
+		if (found.items[i].risk != SHK_RISK_CROWDED &&
+		    !(are_pools_new && is_outdated(&found.items[i])))
+			all[changes->n_warnings++] = found.items[i].text;
+	}
+	changes->warnings = all;
 }
 
 static bool lends_more(const struct shk_tenant *tenant, const struct shk_tenant *before)
@@ -560,6 +574,7 @@ void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edi
 			  &tenancy);
 	after.tenancy = &tenancy;
 	warn_of_guarantees(changes, &edition->books, &after, now_s, arena);
+	warn_of_risks(changes, &after, now_s, arena);
 	warn_of_default(changes, edition, &tenancy, arena);
 	if (moves_tenants(changes))
 		warn_of_strays(changes, edition, &tenancy, arena);

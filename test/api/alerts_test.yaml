@@ -279,3 +279,18 @@ tests:
         summary: A pod within its tenant's guarantee is still Pending
         description: A guaranteed pod of tenant vision has waited for over an hour.
   - {alertname: ShikiriGuaranteedPodWaiting, eval_time: 72m, exp_alerts: []}
+
+- interval: 1m
+  input_series:
+  - {series: 'shikiri_reclaim_blocked_by_pdb{tenant="vision"}', values: '1x15 stale'}
+  - {series: 'shikiri_reclaim_blocked_by_pdb{tenant="nlp"}', values: '1x5 stale'}
+  alert_rule_test:
+  - {alertname: ShikiriReclaimBlocked, eval_time: 9m, exp_alerts: []}
+  - alertname: ShikiriReclaimBlocked
+    eval_time: 11m
+    exp_alerts:
+    - exp_labels: {severity: warning, tenant: vision}
+      exp_annotations:
+        summary: A PodDisruptionBudget keeps a tenant from its guarantee
+        description: Reclaim cannot evict the pods that borrow the GPUs of tenant vision.
+  - {alertname: ShikiriReclaimBlocked, eval_time: 17m, exp_alerts: []}

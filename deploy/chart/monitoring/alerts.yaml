@@ -88,6 +88,13 @@ groups:
     annotations:
       summary: A pod within its tenant's guarantee is still Pending
       description: A guaranteed pod of tenant {{ $labels.tenant }} has waited for over an hour.
+  - alert: ShikiriReclaimBlocked
+    expr: max by (tenant) (shikiri_reclaim_blocked_by_pdb) > 0
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: A PodDisruptionBudget keeps a tenant from its guarantee
+      description: Reclaim cannot evict the pods that borrow the GPUs of tenant {{ $labels.tenant }}.
   - alert: ShikiriGPUUnhealthy
     expr: max by (node) (shikiri_gpu_unhealthy) > 0
     for: 1m

@@ -253,7 +253,7 @@ void shk_service_doors(const struct shk_edition *edition, struct shk_buf *out);
 /* The members "unreadableResources" and "rejectedResources" of GET /warnings, with
  * --custom-resources. */
 void shk_service_resource_warnings(struct shk_service *service, struct shk_json *json);
-/* The members "uncoveredPods" and "waitingLenders" of GET /warnings. */
+/* The members "uncoveredPods", "waitingLenders" and "guarantees*" of GET /warnings. */
 void shk_service_guarantee_warnings(const struct shk_service *service,
 				    const struct shk_edition *edition, struct shk_arena *arena,
 				    struct shk_json *json);

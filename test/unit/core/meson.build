@@ -4,7 +4,7 @@ town = declare_dependency(link_with: lib_town, include_directories: test_inc,
   dependencies: [core, dep_cmocka])
 
 foreach name : ['books', 'classes', 'decide', 'devices', 'shared_claims',
-              'geometry', 'health', 'model', 'node', 'node_facts',
+              'geometry', 'guarantee_check', 'health', 'model', 'node', 'node_facts',
               'placement', 'policy', 'quota', 'reason', 'request', 'resource', 'tenancy',
               'score', 'selector_index', 'toll', 'trust', 'victims', 'weight',
               'accounting', 'allocator', 'fit', 'gpu_count', 'gpu_health', 'gpu_selector', 'pod_group']

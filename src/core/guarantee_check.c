@@ -1,0 +1,468 @@
+#include "shikiri/core/guarantee_check.h"
+
+#include <string.h>
+
+#include "shikiri/base/sort.h"
+#include "shikiri/base/units.h"
+#include "shikiri/core/quota.h"
+
+/* The device pools of one resource, GPU model, node pool and kind, added up. */
+struct offering {
+	struct shk_alloc all;
+	struct shk_amount amount;
+	const struct shk_node_pool *node_pool;
+};
+
+struct domain {
+	int64_t guaranteed;
+	bool needs_node; /* its isolation level is node */
+};
+
+/* The guarantees of all tenants in one unit. */
+struct unit {
+	const char *name;
+	int64_t guaranteed;
+	struct shk_map domain_by_name;
+	struct domain *domains;
+	size_t cap_domains;
+	bool is_in_scope;
+	bool is_blocking;
+	bool is_overcommitted;
+};
+
+/* What the nodes in service have of one unit. */
+struct capacity {
+	int64_t exclusive; /* outside shared pools */
+	int64_t n_shared_pools;
+	int64_t largest_pool;
+	int64_t n_nodes;
+	int64_t largest_node;
+};
+
+struct check {
+	const struct shk_guarantee_scope *scope;
+	const struct shk_view *view;
+	struct shk_arena *arena;
+	struct shk_map unit_by_key;
+	struct unit *units;
+	size_t cap_units;
+	struct shk_map offering_by_key;
+	struct offering *offerings;
+	size_t cap_offerings;
+	struct shk_guarantee_warnings found;
+};
+
+static void warn(struct check *check, struct shk_guarantee_warning warning)
+{
+	struct shk_guarantee_warnings *found = &check->found;
+
+	found->items =
+	    shk_arena_grow(check->arena, found->items, found->n, &found->cap, sizeof warning);
+	found->items[found->n++] = warning;
+}
+
+static const char *print(const struct check *check, int64_t parts)
+{
+	char text[32];
+
+	return shk_arena_strdup(check->arena, shk_parts_print(parts, text, sizeof text));
+}
+
+static void add(int64_t *sum, int64_t amount)
+{
+	*sum = shk_add_saturated(*sum, amount > 0 ? amount : 0);
+}
+
+static bool is_in_scope(const struct check *check, const struct shk_tenant *tenant)
+{
+	return !check->scope->tenants || shk_map_find(check->scope->tenants, tenant->name, NULL);
+}
+
+static int64_t guarantee_of(const struct check *check, const struct shk_tenant *tenant,
+			    const struct shk_quota_entry *entry)
+{
+	return shk_quota_guaranteed(check->view->tenancy, tenant, entry, check->scope->now_s);
+}
+
+/* A tenant that has lent the rest of its guarantee may be waiting for that reason alone. */
+static bool is_blocking(const struct check *check, const struct shk_tenant *tenant,
+			const struct shk_quota_entry *entry)
+{
+	return check->scope->waiting && shk_map_find(check->scope->waiting, tenant->name, NULL) &&
+	       shk_books_get(check->view->books, tenant->name, entry->unit).used <
+		   guarantee_of(check, tenant, entry) - entry->lendable;
+}
+
+/* --- the guarantees in one unit ----------------------------------------------------------------
+ */
+
+/* Models may differ in letter case. */
+static struct unit *open_unit(struct check *check, const char *name)
+{
+	size_t n = check->unit_by_key.n;
+	const struct shk_sv model = shk_measure_read(name).model;
+	char *key = shk_arena_strdup(check->arena, name);
+	uint32_t at;
+
+	for (size_t i = 0; i < model.len; i++) {
+		if (model.data[i] >= 'a' && model.data[i] <= 'z')
+			key[(size_t)(model.data - name) + i] = (char)(model.data[i] - 'a' + 'A');
+	}
+	at = shk_map_number(&check->unit_by_key, key);
+	if (at == n) {
+		check->units = shk_arena_grow(check->arena, check->units, n, &check->cap_units,
+					      sizeof *check->units);
+		check->units[at] = (struct unit){.name = name};
+		shk_map_init(&check->units[at].domain_by_name, check->arena, 0);
+	}
+	return &check->units[at];
+}
+
+static void count_guarantee(struct check *check, const struct shk_tenant *tenant,
+			    const struct shk_quota_entry *entry)
+{
+	const struct shk_alloc alloc = {.tenant = tenant->name, .domain = tenant->domain};
+	int64_t guaranteed = guarantee_of(check, tenant, entry);
+	struct unit *unit;
+	struct domain *domain;
+
+	if (guaranteed <= 0)
+		return;
+	unit = open_unit(check, entry->unit);
+	unit->domains = shk_arena_grow(check->arena, unit->domains, unit->domain_by_name.n,
+				       &unit->cap_domains, sizeof *unit->domains);
+	domain = &unit->domains[shk_map_number(&unit->domain_by_name, tenant->domain)];
+	add(&domain->guaranteed, guaranteed);
+	domain->needs_node |= shk_tenancy_alloc_level(check->view->tenancy, check->view->policy,
+						      &alloc) >= SHK_LEVEL_NODE;
+	add(&unit->guaranteed, guaranteed);
+	unit->is_in_scope |= is_in_scope(check, tenant);
+	unit->is_blocking |= is_blocking(check, tenant, entry);
+}
+
+static void add_node(struct capacity *capacity, const struct shk_measure *measure,
+		     const struct shk_node_base *base)
+{
+	int64_t on_node = 0;
+
+	for (const struct shk_pool *pool = base->pools; pool < base->pools + base->n_pools;
+	     pool++) {
+		const struct shk_amount amount = {pool->resource, pool->allocatable, pool->kind};
+		const struct shk_alloc all = {.model = base->product,
+					      .node_pool = shk_node_pool_name(base),
+					      .resources = {&amount, 1},
+					      .charge = pool->stock};
+		int64_t parts =
+		    pool->kind == SHK_POOL_UNKNOWN ? 0 : shk_measure_take(measure, &all);
+
+		add(&on_node, parts);
+		if (parts <= 0 || !shk_pool_is_soft(pool->kind)) {
+			add(&capacity->exclusive, parts);
+			continue;
+		}
+		capacity->n_shared_pools++;
+		if (parts > capacity->largest_pool)
+			capacity->largest_pool = parts;
+	}
+	capacity->n_nodes += on_node > 0;
+	if (on_node > capacity->largest_node)
+		capacity->largest_node = on_node;
+}
+
+static int64_t divide_up(int64_t parts, int64_t size)
+{
+	return parts / size + (parts % size > 0);
+}
+
+static int by_value(const void *a, const void *b)
+{
+	return shk_compare(*(const int64_t *)a, *(const int64_t *)b);
+}
+
+/* A lower bound: every pool counts as the largest, and the exclusive devices go where they save the
+ * most pools, which is to the smallest remainders first. */
+static int64_t count_needed_pools(const struct check *check, const struct unit *unit,
+				  const struct capacity *capacity)
+{
+	size_t n = unit->domain_by_name.n;
+	int64_t *remainders = SHK_NEW_ARRAY(check->arena, n, int64_t);
+	int64_t exclusive = capacity->exclusive;
+	int64_t needed = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		needed += unit->domains[i].guaranteed / capacity->largest_pool;
+		remainders[i] = unit->domains[i].guaranteed % capacity->largest_pool;
+	}
+	shk_sort(remainders, n, n, sizeof *remainders, by_value);
+	for (size_t i = 0; i < n; i++) {
+		if (remainders[i] <= exclusive)
+			exclusive -= remainders[i];
+		else
+			needed++;
+	}
+	return needed - exclusive / capacity->largest_pool;
+}
+
+/* A lower bound too. The domains that need no node of their own share theirs. */
+static int64_t count_needed_nodes(const struct unit *unit, const struct capacity *capacity)
+{
+	int64_t together = 0;
+	int64_t needed = 0;
+
+	for (size_t i = 0; i < unit->domain_by_name.n; i++) {
+		if (unit->domains[i].needs_node)
+			needed += divide_up(unit->domains[i].guaranteed, capacity->largest_node);
+		else
+			add(&together, unit->domains[i].guaranteed);
+	}
+	return needed > 0 ? needed + divide_up(together, capacity->largest_node) : 0;
+}
+
+static void warn_of_isolation(struct check *check, const struct unit *unit, const char *what,
+			      int64_t needed, int64_t present)
+{
+	const char *text = shk_arena_printf(
+	    check->arena,
+	    "the guarantees in %s cannot all be used at once: isolation keeps their %zu trust "
+	    "domains apart, so they need at least %lld %s, and the cluster has %lld",
+	    unit->name, unit->domain_by_name.n, (long long)needed, what, (long long)present);
+
+	if (needed > present)
+		warn(check, (struct shk_guarantee_warning){SHK_RISK_ISOLATION, unit->name, text,
+							   unit->is_blocking});
+}
+
+static void check_isolation(struct check *check, const struct unit *unit)
+{
+	const struct shk_measure measure = shk_measure_read(unit->name);
+	struct capacity capacity = {0};
+
+	for (size_t i = 0; i < check->view->n_nodes; i++) {
+		if (shk_node_in_service(check->view->nodes[i]->base))
+			add_node(&capacity, &measure, check->view->nodes[i]->base);
+	}
+	if (capacity.n_shared_pools > 0)
+		warn_of_isolation(check, unit, "shared pools",
+				  count_needed_pools(check, unit, &capacity),
+				  capacity.n_shared_pools);
+	if (capacity.n_nodes > 0)
+		warn_of_isolation(check, unit, "nodes", count_needed_nodes(unit, &capacity),
+				  capacity.n_nodes);
+}
+
+static void check_unit(struct check *check, struct unit *unit)
+{
+	int64_t capacity = shk_books_capacity(check->view->books, unit->name);
+
+	unit->is_overcommitted = unit->guaranteed > capacity;
+	if (unit->is_overcommitted) {
+		const char *text = shk_arena_printf(
+		    check->arena, "the guarantees in %s add up to %s, and the %s has %s",
+		    unit->name, print(check, unit->guaranteed),
+		    shk_measure_read(unit->name).pool ? "pool" : "cluster", print(check, capacity));
+
+		warn(check, (struct shk_guarantee_warning){SHK_RISK_OVERCOMMIT, unit->name, text,
+							   unit->is_blocking});
+	} else if (unit->domain_by_name.n > 1) {
+		check_isolation(check, unit);
+	}
+}
+
+/* --- whole GPUs --------------------------------------------------------------------------------
+ */
+
+static void add_offering(struct check *check, const struct shk_node_base *base,
+			 const struct shk_pool *pool)
+{
+	const char *node_pool = shk_node_pool_name(base);
+	size_t n = check->offering_by_key.n;
+	uint32_t at = shk_map_number(&check->offering_by_key,
+				     shk_arena_printf(check->arena, "%s %s %s %d", pool->resource,
+						      base->product, node_pool ? node_pool : "",
+						      pool->kind == SHK_POOL_CARD));
+
+	if (at == n) {
+		check->offerings = shk_arena_grow(check->arena, check->offerings, n,
+						  &check->cap_offerings, sizeof *check->offerings);
+		check->offerings[at] = (struct offering){
+		    .all = {.model = base->product, .node_pool = node_pool, .charge = pool->stock},
+		    .amount = {pool->resource, pool->allocatable, pool->kind},
+		    .node_pool = base->node_pool};
+	} else if (shk_charge_add(&check->offerings[at].all.charge, &pool->stock)) {
+		add(&check->offerings[at].amount.count, pool->allocatable);
+	}
+}
+
+static void list_offerings(struct check *check)
+{
+	for (size_t i = 0; i < check->view->n_nodes; i++) {
+		const struct shk_node_base *base = check->view->nodes[i]->base;
+
+		for (size_t k = 0; k < base->n_pools && shk_node_in_service(base); k++) {
+			if (base->pools[k].allocatable > 0 &&
+			    base->pools[k].kind != SHK_POOL_UNKNOWN)
+				add_offering(check, base, &base->pools[k]);
+		}
+	}
+	for (size_t i = 0; i < check->offering_by_key.n; i++)
+		check->offerings[i].all.resources =
+		    (struct shk_vector){&check->offerings[i].amount, 1};
+}
+
+/* The devices on which one guarantee can be kept. */
+struct mix {
+	const struct offering *whole; /* with the most whole GPUs; or NULL */
+	int64_t gpu;                  /* what one of those counts */
+	int64_t partial;              /* slices and replicas */
+	bool shares_name;             /* some of them have the resource name of those GPUs, */
+	bool shares_model;            /* and also their model */
+};
+
+static int64_t usable_parts(const struct offering *offering, const struct shk_tenant *tenant,
+			    const struct shk_measure *measure)
+{
+	return shk_node_pool_admits(offering->node_pool, tenant->name)
+		   ? shk_measure_take(measure, &offering->all)
+		   : 0;
+}
+
+static struct mix mix_of(const struct check *check, const struct shk_tenant *tenant,
+			 const char *unit)
+{
+	const struct shk_measure measure = shk_measure_read(unit);
+	const struct offering *end = check->offerings + check->offering_by_key.n;
+	struct mix mix = {0};
+
+	for (const struct offering *one = check->offerings; one < end; one++) {
+		int64_t parts = usable_parts(one, tenant, &measure);
+
+		if (one->amount.kind != SHK_POOL_CARD) {
+			add(&mix.partial, parts);
+		} else if (parts >= one->amount.count &&
+			   (!mix.whole || one->amount.count > mix.whole->amount.count)) {
+			mix.whole = one;
+			mix.gpu = parts / one->amount.count;
+		}
+	}
+	for (const struct offering *one = check->offerings; one < end && mix.whole; one++) {
+		if (one->amount.kind == SHK_POOL_CARD || usable_parts(one, tenant, &measure) <= 0 ||
+		    strcmp(one->amount.resource, mix.whole->amount.resource) != 0)
+			continue;
+		mix.shares_name = true;
+		mix.shares_model |= strcmp(one->all.model, mix.whole->all.model) == 0;
+	}
+	return mix;
+}
+
+/* Whether its quota makes sure of a whole GPU for the tenant, or allows it none. */
+static bool settles_whole_gpus(const struct check *check, const struct shk_tenant *tenant)
+{
+	for (size_t i = 0; i < tenant->n_quota; i++) {
+		const struct shk_quota_entry *entry = &tenant->quota[i];
+		const struct mix mix = mix_of(check, tenant, entry->unit);
+		int64_t kept = guarantee_of(check, tenant, entry) - entry->lendable;
+
+		if (mix.whole && (kept > mix.partial ? kept - mix.partial >= mix.gpu
+						     : !entry->unlimited && entry->ceiling == 0))
+			return true;
+	}
+	return false;
+}
+
+/* A guarantee for the whole GPUs, which counts toward the general one. */
+static const char *advise_quota(const struct check *check, const struct shk_quota_entry *entry,
+				const struct mix *mix)
+{
+	const struct shk_measure measure = shk_measure_read(entry->unit);
+	const struct offering *whole = mix->whole;
+	bool names_model = (mix->shares_name || measure.model.len > 0) && *whole->all.model;
+	int64_t guaranteed = entry->guaranteed / mix->gpu;
+	int64_t kept = (entry->guaranteed - entry->lendable) / mix->gpu;
+
+	if (mix->shares_model || (mix->shares_name && !names_model))
+		return "put the nodes with whole GPUs in a NodePool, and guarantee GPUs in that";
+	if (guaranteed > whole->amount.count)
+		guaranteed = whole->amount.count;
+	return shk_arena_printf(
+	    check->arena,
+	    "add the quota %s%s%s%s%s: {guaranteed: %lld, lendable: %lld, ceiling: unlimited}",
+	    whole->amount.resource, names_model ? "/" : "", names_model ? whole->all.model : "",
+	    measure.pool ? "@" : "", measure.pool ? measure.pool : "", (long long)guaranteed,
+	    (long long)(guaranteed > kept ? guaranteed - kept : 0));
+}
+
+static void check_whole_gpus(struct check *check, const struct shk_tenant *tenant,
+			     const struct shk_quota_entry *entry)
+{
+	const struct mix mix = mix_of(check, tenant, entry->unit);
+	const char *text;
+
+	if (shk_measure_read(entry->unit).unit == SHK_UNIT_COUNT || !mix.whole ||
+	    entry->guaranteed - entry->lendable < mix.gpu || settles_whole_gpus(check, tenant))
+		return;
+	text = shk_arena_printf(check->arena,
+				"Tenant/%s: borrowers can take every whole GPU, because MIG slices "
+				"or replicas can make up its %s; to keep whole GPUs, %s",
+				tenant->name, entry->unit, advise_quota(check, entry, &mix));
+	warn(check, (struct shk_guarantee_warning){SHK_RISK_NO_WHOLE_GPU, entry->unit, text,
+						   is_blocking(check, tenant, entry)});
+}
+
+/* --- one tenant --------------------------------------------------------------------------------
+ */
+
+/* unused: of the cluster without pods, so a limit's room is what the other guarantees leave. */
+static void check_tenant(struct check *check, struct shk_quota_totals *unused,
+			 const struct shk_tenant *tenant)
+{
+	const struct shk_limit *limits = shk_quota_totals_limits(unused, tenant);
+
+	for (size_t i = 0; i < tenant->n_quota; i++) {
+		const struct shk_quota_entry *entry = &tenant->quota[i];
+		const char *text;
+
+		if (!limits[i].has_guaranteed || limits[i].guaranteed <= 0)
+			continue;
+		check_whole_gpus(check, tenant, entry);
+		if (limits[i].guaranteed <= limits[i].room ||
+		    open_unit(check, entry->unit)->is_overcommitted)
+			continue;
+		text =
+		    shk_arena_printf(check->arena,
+				     "Tenant/%s: %s %s are guaranteed, but the nodes that it may "
+				     "use have only %s beside the other guarantees",
+				     tenant->name, print(check, limits[i].guaranteed), entry->unit,
+				     print(check, limits[i].room));
+		warn(check, (struct shk_guarantee_warning){SHK_RISK_CROWDED, entry->unit, text,
+							   is_blocking(check, tenant, entry)});
+	}
+}
+
+struct shk_guarantee_warnings shk_guarantee_check(const struct shk_guarantee_scope *scope,
+						  struct shk_arena *arena)
+{
+	const struct shk_documents *documents = scope->view->tenancy->documents;
+	struct check check = {.scope = scope, .view = scope->view, .arena = arena};
+	struct shk_quota_totals *unused;
+
+	shk_map_init(&check.unit_by_key, arena, 0);
+	shk_map_init(&check.offering_by_key, arena, 0);
+	for (size_t i = 0; i < documents->n_tenants; i++) {
+		for (size_t k = 0; k < documents->tenants[i].n_quota; k++)
+			count_guarantee(&check, &documents->tenants[i],
+					&documents->tenants[i].quota[k]);
+	}
+	if (check.unit_by_key.n == 0)
+		return check.found;
+	for (size_t i = 0; i < check.unit_by_key.n; i++) {
+		if (check.units[i].is_in_scope)
+			check_unit(&check, &check.units[i]);
+	}
+	list_offerings(&check);
+	unused = shk_quota_totals_unused(scope->view, scope->now_s, arena);
+	for (size_t i = 0; i < documents->n_tenants; i++) {
+		if (is_in_scope(&check, &documents->tenants[i]))
+			check_tenant(&check, unused, &documents->tenants[i]);
+	}
+	return check.found;
+}
