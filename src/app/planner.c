@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "nudges.h"
+#include "plan_log.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/lock.h"
 #include "shikiri/base/metrics.h"
@@ -57,6 +58,7 @@ static void publish(struct shk_planner *planner, const struct shk_pending_plan *
 	shk_unlock(&planner->lock);
 	if (!follows)
 		return;
+	shk_plan_log_changes(previous, plan);
 	shk_pending_plan_unref(previous);
 	shk_metric_add(SHK_C_LAPSED_TURNS, 0, (uint64_t)plan->n_lapsed);
 }
@@ -107,8 +109,10 @@ static const struct shk_pending_plan *replan(struct shk_planner *planner,
 	struct shk_arena arena = {0};
 	const struct shk_pending_input input =
 	    shk_planner_input(planner, edition, previous, &arena);
+	int64_t began_us = shk_clock_boot_us();
 	const struct shk_pending_plan *plan = shk_pending_plan_new(&input);
 
+	shk_metric_observe_us(SHK_H_PLAN_SECONDS, 0, shk_clock_boot_us() - began_us);
 	publish(planner, previous, plan);
 	shk_pending_plan_unref(previous);
 	shk_arena_fini(&arena);

@@ -54,7 +54,9 @@
 	  "Time from a complete request to its response.", "verb",                                 \
 	  "filter|prioritize|preempt|bind")                                                        \
 	X(LEDGER_SECONDS, "shikiri_ledger_transaction_duration_seconds",                           \
-	  "Time of one ledger transaction, its sync included.", NULL, NULL)
+	  "Time of one ledger transaction, its sync included.", NULL, NULL)                        \
+	X(PLAN_SECONDS, "shikiri_queue_plan_duration_seconds",                                     \
+	  "Time to make one plan of the queue.", NULL, NULL)
 
 enum shk_counter {
 #define X(symbol, name, help, label, values) SHK_C_##symbol,
