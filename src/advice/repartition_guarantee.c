@@ -44,7 +44,7 @@ static bool has_unused_guarantee(const struct shk_limits *limits)
 {
 	for (size_t i = 0; i < limits->n; i++) {
 		if (limits->items[i].has_guaranteed &&
-		    limits->items[i].used < limits->items[i].guaranteed)
+		    limits->items[i].used - limits->items[i].deferred < limits->items[i].guaranteed)
 			return true;
 	}
 	return false;

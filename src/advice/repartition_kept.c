@@ -43,14 +43,15 @@ static void add_supplies(struct supplies *supplies, struct shk_quota_totals *tot
 
 	for (const struct shk_limit *limit = limits; limit < limits + tenant->n_quota; limit++) {
 		const struct shk_measure *measure = &limit->measure;
+		int64_t used = limit->used - limit->deferred;
 
-		if (!limit->has_guaranteed || limit->guaranteed - limit->lendable <= limit->used)
+		if (!limit->has_guaranteed || limit->guaranteed - limit->lendable <= used)
 			continue;
 
 		const struct supply supply = {
 		    .tenant = tenant->name,
 		    .is_general = measure->unit < SHK_UNIT_COUNT,
-		    .kept = limit->guaranteed - limit->lendable - limit->used,
+		    .kept = limit->guaranteed - limit->lendable - used,
 		    .free_ = shk_books_sum(view->books, &view->books->vacant, measure).used -
 			     shk_books_closed(view->books, view->tenancy->documents, tenant->name,
 					      measure),

@@ -88,9 +88,13 @@ static int64_t guarantee_of(const struct check *check, const struct shk_tenant *
 static bool is_blocking(const struct check *check, const struct shk_tenant *tenant,
 			const struct shk_quota_entry *entry)
 {
-	return check->scope->waiting && shk_map_find(check->scope->waiting, tenant->name, NULL) &&
-	       shk_books_get(check->view->books, tenant->name, entry->unit).used <
-		   guarantee_of(check, tenant, entry) - entry->lendable;
+	struct shk_account account;
+
+	if (!check->scope->waiting || !shk_map_find(check->scope->waiting, tenant->name, NULL))
+		return false;
+	account = shk_books_get(check->view->books, tenant->name, entry->unit);
+	return account.used - account.deferred <
+	       guarantee_of(check, tenant, entry) - entry->lendable;
 }
 
 /* --- the guarantees in one unit ----------------------------------------------------------------
