@@ -58,6 +58,18 @@ static void render_waits(const struct shk_pending_plan *plan, int64_t now_s,
 	shk_buf_fini(&labels);
 }
 
+static void render_cost(const struct shk_pending_plan *plan, struct shk_buf *out)
+{
+	static const char bytes[] = "shikiri_queue_plan_bytes";
+	static const char skipped[] = "shikiri_queue_skipped_entries";
+
+	shk_metric_head(out, bytes, "gauge", "Peak memory taken to make the queue's latest plan.");
+	shk_metric_sample(out, bytes, NULL, (int64_t)plan->n_bytes);
+	shk_metric_head(out, skipped, "gauge",
+			"Pods and pod groups that the latest plan left to a later one.");
+	shk_metric_sample(out, skipped, NULL, plan->n_skipped);
+}
+
 void shk_queue_gauges_render(const struct shk_pending_plan *plan, int64_t now_s,
 			     struct shk_arena *arena, struct shk_buf *out)
 {
@@ -76,6 +88,7 @@ void shk_queue_gauges_render(const struct shk_pending_plan *plan, int64_t now_s,
 		parts += entry->reservation.parts;
 		idle_parts += entry->reservation.idle_parts;
 	}
+	render_cost(plan, out);
 	render_waits(plan, now_s, arena, out);
 	shk_metric_head(out, reserved, "gauge", "GPU-equivalents under reservations, by state.");
 	shk_metric_sample_parts(out, reserved, "state=\"idle\"", idle_parts);
