@@ -23,9 +23,11 @@ static const char usage[] =
     "  oldest   No queue. kube-scheduler retries the oldest pod first\n"
     "  queue    The queue\n"
     "  evict    The queue and --reclaim evict\n"
-    "  private  Each tenant has a cluster of the size of its guarantee, without the queue\n";
+    "  private  Each tenant has a cluster of the size of its guarantee, without the queue\n"
+    "  surplus  The queue, --reclaim evict and reclaim.surplus\n";
 
-static const char *const mode_names[MODE_COUNT] = {"random", "oldest", "queue", "evict", "private"};
+static const char *const mode_names[MODE_COUNT] = {"random", "oldest",  "queue",
+						   "evict",  "private", "surplus"};
 
 static const char *const measure_names[MEASURE_COUNT] = {
     [MEASURE_MEAN_MIN] = "All jobs: mean, min",

@@ -196,7 +196,8 @@ static void open_cluster(struct qsim *sim, struct replay *replay, int64_t gpus)
 	struct shk_policy policy;
 
 	shk_policy_default(&policy);
-	policy.queue.is_off = mode != MODE_QUEUE && mode != MODE_EVICT;
+	policy.queue.is_off = mode != MODE_QUEUE && mode != MODE_EVICT && mode != MODE_SURPLUS;
+	policy.reclaims_surplus = mode == MODE_SURPLUS;
 	qsim_init(sim, &policy, replay->trace->tenants, replay->trace->n_tenants);
 	qsim_add_nodes(sim, (size_t)(gpus / NODE_GPUS), QSIM_WHOLE, NODE_GPUS);
 	sim->seed = (unsigned)replay->setup.seed;
@@ -204,7 +205,7 @@ static void open_cluster(struct qsim *sim, struct replay *replay, int64_t gpus)
 	sim->max_retries = policy.queue.is_off ? 0 : 4;
 	sim->step_ms = STEP_S * INT64_C(1000);
 	sim->refresh_ms = 10 * QSIM_MINUTE_MS;
-	sim->may_evict = mode == MODE_EVICT;
+	sim->may_evict = mode == MODE_EVICT || mode == MODE_SURPLUS;
 	sim->on_end = on_end;
 	sim->on_rest = on_rest;
 	sim->on_round = sim->may_evict ? on_round : NULL;

@@ -31,7 +31,15 @@ struct trace_source {
 	int64_t n_days;
 };
 
-enum mode { MODE_RANDOM, MODE_OLDEST, MODE_QUEUE, MODE_EVICT, MODE_PRIVATE, MODE_COUNT };
+enum mode {
+	MODE_RANDOM,
+	MODE_OLDEST,
+	MODE_QUEUE,
+	MODE_EVICT,
+	MODE_PRIVATE,
+	MODE_SURPLUS,
+	MODE_COUNT
+};
 
 struct setup {
 	enum mode mode;
