@@ -8,8 +8,8 @@ foreach name : ['malloc_trim', 'prctl', 'pthread_create', 'pthread_join', 'sem_w
 endforeach
 
 sim = executable('sim',
-  'api_server.c', 'backfill.c', 'cluster.c', 'daemon.c', 'fair_share.c', 'inferred.c', 'liveness.c', 'main.c', 'objects.c', 'rules.c', 'safety.c',
-  'scene.c', 'scene_fields.c', 'scheduler.c', 'threads.c', 'world.c',
+  'api_server.c', 'backfill.c', 'cluster.c', 'daemon.c', 'fair_share.c', 'inferred.c', 'keeping.c', 'liveness.c',
+  'main.c', 'objects.c', 'rules.c', 'safety.c', 'scene.c', 'scene_fields.c', 'scheduler.c', 'threads.c', 'world.c',
   include_directories: include_directories('../../src/kube'),
   dependencies: app, link_args: wrapped)
 

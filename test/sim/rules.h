@@ -6,6 +6,8 @@
 
 #include "world.h"
 
+#define PARTS 56 /* of a GPU: sevenths, halves and quarters are whole numbers */
+
 /* kube-scheduler's filters, in its order. Preemption can cure those from TOO_FEW_GPUS on. */
 enum obstacle {
 	NO_OBSTACLE,
@@ -86,9 +88,11 @@ enum obstacle find_obstacle(const struct layout *layout, const struct pod *pod, 
 bool is_isolated(const struct layout *layout, const struct pod *pod, int node);
 bool may_use_node(int tenant, int node);
 
+int device_charge(const struct limit_spec *limit, int resource, int node);
 int limit_charge(const struct limit_spec *limit, const struct pod *pod, int node);
 int plain_charge(const struct pod *pod); /* in GPU-equivalents */
 int limit_usage(const struct layout *layout, int tenant, int limit);
+int limit_grant(int tenant, int limit);     /* in whole units */
 int limit_guarantee(int tenant, int limit); /* -1: none */
 int limit_ceiling(int tenant, int limit);   /* INT_MAX: none */
 bool share_subtenant(const struct workload_spec *a, const struct workload_spec *b);
@@ -99,9 +103,12 @@ bool is_within_ceilings(const struct layout *layout, const struct pod *pod, int 
 /* By all guarantees that apply, or by at least one. */
 bool is_surely_covered(const struct layout *layout, const struct pod *pod, int node);
 bool may_be_covered(const struct layout *layout, const struct pod *pod, int node);
+
+/* keeping.c */
 bool keeps_guarantee(int tenant); /* it does not lend all of one */
 /* The tenant whose unlent guarantee would then lack room, or -1. */
 int find_deprived(const struct layout *layout, const struct pod *pod, int node);
+bool surely_has_room(const struct layout *layout, const struct pod *pod, int node);
 
 int list_entries(struct entry *entries); /* of GPU pods; at most MAX_PODS */
 bool entry_fits(const struct layout *layout, const struct entry *entry, int how);
