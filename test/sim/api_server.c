@@ -253,13 +253,17 @@ static enum shk_kube_outcome bind_pod(struct pod *pod, const struct shk_kube_req
 
 static enum shk_kube_outcome evict_pod(struct pod *pod, const struct shk_kube_request *ask)
 {
-	if (pod->spec->refuses_eviction || (pod->spec->has_budget && is_running(pod))) {
+	bool is_protected = pod->spec->has_budget && is_running(pod) &&
+			    world.workloads[pod->workload].n_disruptions == 0;
+
+	if (pod->spec->refuses_eviction || is_protected) {
 		trace("eviction of %s is refused", pod->name);
 		note_refused_eviction();
-		return pod->spec->has_budget ? SHK_KUBE_PROTECTED : SHK_KUBE_REFUSED;
+		return is_protected ? SHK_KUBE_PROTECTED : SHK_KUBE_REFUSED;
 	}
 	if (ask->is_dry_run || pod->deleted_ms)
 		return SHK_KUBE_OK;
+	world.evicted_ms[world.n_evictions++ % EVICTIONS_PER_MINUTE] = world.now_ms;
 	check_eviction(pod);
 	pod_delete(pod, "EvictionByEvictionAPI");
 	return SHK_KUBE_OK;
@@ -360,6 +364,18 @@ static void answer(const struct shk_kube_request *ask)
 	world.active_ms = world.now_ms;
 }
 
+bool api_answer_requests(void)
+{
+	if (!connection || connection->n_requests == 0)
+		return false;
+	for (int i = 0; i < connection->n_requests; i++) {
+		answer(&connection->requests[i]->ask);
+		request_free(connection->requests[i]);
+	}
+	connection->n_requests = 0;
+	return true;
+}
+
 void api_step(void)
 {
 	if (!connection)
@@ -369,13 +385,8 @@ void api_step(void)
 			deliver(kind, &connection->watches[kind]);
 	}
 	connection->is_listed = true;
-	if (connection->requests_ms > world.now_ms)
-		return;
-	for (int i = 0; i < connection->n_requests; i++) {
-		answer(&connection->requests[i]->ask);
-		request_free(connection->requests[i]);
-	}
-	connection->n_requests = 0;
+	if (connection->requests_ms <= world.now_ms)
+		(void)api_answer_requests();
 }
 
 int api_next_ms(void)

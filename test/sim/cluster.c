@@ -5,8 +5,10 @@
 #include <string.h>
 
 #include "daemon.h"
+#include "rules.h"
 
 #define TOLERATION_MS (40 * SECOND)
+#define FOR_GOOD_MS   (80000 * SECOND) /* the end of such a grant */
 
 /* --- pods ------------------------------------------------------------------------------------- */
 
@@ -24,6 +26,23 @@ struct pod *pod_by_uid(const char *uid)
 	return pod_by_id((int)strtol(uid + strlen("uid-"), NULL, 10));
 }
 
+/* The disruption controller. */
+static void update_budget(int workload)
+{
+	const struct workload_spec *spec = &world.scene->workloads[workload];
+	int allowed = spec->may_lose - spec->replicas;
+
+	if (!spec->has_budget)
+		return;
+	FOR_PODS(pod)
+		allowed += pod->workload == workload && is_running(pod);
+	if (later(0, allowed) == world.workloads[workload].n_disruptions)
+		return;
+	world.workloads[workload].n_disruptions = later(0, allowed);
+	write_budget(api_begin_event("MODIFIED"), workload);
+	api_end_event("poddisruptionbudgets");
+}
+
 static void send_pod(struct pod *pod, const char *type)
 {
 	struct shk_buf *out = api_begin_event(type);
@@ -31,6 +50,7 @@ static void send_pod(struct pod *pod, const char *type)
 	pod->version = world.version;
 	write_pod(out, pod);
 	api_end_event("pods");
+	update_budget(pod->workload);
 }
 
 void pod_publish(struct pod *pod)
@@ -38,7 +58,15 @@ void pod_publish(struct pod *pod)
 	send_pod(pod, "MODIFIED");
 }
 
-static void create_pod(int workload, int index)
+static void start_static(struct pod *pod)
+{
+	(void)snprintf(pod->namespace_, sizeof pod->namespace_, "kube-system");
+	pod->node = pod->index;
+	pod->phase = RUNNING;
+	pod->bound_ms = world.now_ms;
+}
+
+struct pod *pod_create(int workload, int index)
 {
 	const struct workload_spec *spec = &world.scene->workloads[workload];
 	bool is_gated = world.scene->has_gate && spec->resource != NO_GPU;
@@ -65,16 +93,20 @@ static void create_pod(int workload, int index)
 	    .due_ms = NEVER,
 	    .attempt_ms = NEVER,
 	};
-	if (spec->controller == STATEFUL_SET || spec->controller == BARE_PODS)
+	if (spec->controller == STATEFUL_SET ||
+	    (spec->controller == BARE_PODS && workload != PROBE))
 		(void)snprintf(pod->name, sizeof pod->name, "w%d-%d", workload, index);
 	else
 		(void)snprintf(pod->name, sizeof pod->name, "w%d-%d-%d", workload, index, pod->id);
 	(void)snprintf(pod->uid, sizeof pod->uid, "uid-%d", pod->id);
 	(void)snprintf(pod->namespace_, sizeof pod->namespace_, "t%d", spec->tenant);
 	trace("create %s", pod->name);
+	if (is_static(pod))
+		start_static(pod);
 	send_pod(pod, "ADDED");
 	scheduler_pod_updated(pod);
 	note_change();
+	return pod;
 }
 
 static void replace(const struct pod *pod)
@@ -150,6 +182,8 @@ void pod_bind(struct pod *pod, int node)
 	pod->phase = RUNNING;
 	pod->bound_ms = world.now_ms;
 	pod->attempt_ms = NEVER;
+	if (!world.workloads[pod->workload].started_ms)
+		world.workloads[pod->workload].started_ms = world.now_ms;
 	if (spec->duration_s)
 		pod->due_ms =
 		    world.now_ms + (spec->duration_s + pod->index * spec->skew_s) * SECOND;
@@ -209,7 +243,7 @@ static void succeed(struct pod *pod)
 		note_change();
 		return;
 	}
-	if (world.now_ms < STREAMS_MS || world.is_waiting_for_stream)
+	if (world.now_ms < STREAMS_MS || world.is_waiting_for_stream || probe_needs_streams())
 		replace(pod);
 	remove_object(pod);
 }
@@ -237,7 +271,7 @@ static void advance_pod(struct pod *pod)
 
 /* --- faults ----------------------------------------------------------------------------------- */
 
-static void publish_node(int node)
+void node_publish(int node)
 {
 	struct shk_buf *out = api_begin_event("MODIFIED");
 
@@ -250,7 +284,8 @@ static void publish_node(int node)
 static void empty_node(int node, bool is_drain)
 {
 	FOR_PODS(pod) {
-		if (pod->node == node && is_running(pod) && !(is_drain && pod->spec->has_budget))
+		if (pod->node == node && is_running(pod) && !is_static(pod) &&
+		    !(is_drain && pod->spec->has_budget))
 			pod_delete(pod,
 				   is_drain ? "EvictionByEvictionAPI" : "DeletionByTaintManager");
 	}
@@ -273,6 +308,7 @@ static void change_node(const struct fault_spec *fault, bool begins)
 		return;
 	if (fault->kind != LOSE_NODE) {
 		node->is_cordoned = begins;
+		node->has_own_cordon = false;
 	} else if (begins && !node->lost_ms) {
 		node->lost_ms = world.now_ms;
 		node->evict_ms = world.now_ms + TOLERATION_MS;
@@ -281,7 +317,7 @@ static void change_node(const struct fault_spec *fault, bool begins)
 		node->ready_ms = world.now_ms;
 		linger_again();
 	}
-	publish_node(fault->target);
+	node_publish(fault->target);
 	if (fault->kind == DRAIN && begins)
 		empty_node(fault->target, true);
 }
@@ -308,18 +344,19 @@ static void delete_pods(const struct fault_spec *fault)
 static void change_quota(const struct fault_spec *fault, bool begins)
 {
 	struct tenant *tenant = &world.tenants[fault->target];
-	int end_ms = (fault->at_s + fault->for_s) * SECOND;
+	int end_ms = fault->for_s ? (fault->at_s + fault->for_s) * SECOND : FOR_GOOD_MS;
 
 	if (!tenant->limits[0].exists || !tenant->limits[0].has_guarantee)
 		return;
 	if (fault->kind == EDIT_QUOTA) {
 		tenant->limits[0].guaranteed = fault->amount;
-	} else if (begins && fault->for_s && fault->amount) {
+	} else if (begins && fault->amount) {
 		tenant->granted = fault->amount;
 		tenant->grant_end_ms = end_ms;
 	} else if (end_ms == tenant->grant_end_ms) {
 		tenant->granted = 0;
 	}
+	note_losses(true);
 	if (begins)
 		daemon_apply_documents();
 }
@@ -344,6 +381,8 @@ static void inject(const struct fault_spec *fault, bool begins)
 	}
 	note_change();
 	disturb(0);
+	world.has_shrunk =
+	    world.has_shrunk || (fault->kind >= FORCE_DELETE && fault->kind <= GRANT);
 	if (fault->kind <= FORCE_DELETE) {
 		delete_pods(fault);
 	} else if (fault->kind <= LOSE_NODE) {
@@ -388,7 +427,11 @@ void cluster_begin(void)
 
 		for (int k = 0; spec->exists && k < (spec->awaits_leader ? 1 : spec->replicas); k++)
 			world.workloads[i].create_ms[k] = first_ms + k * gap_ms;
+		for (int k = 0; spec->exists && spec->controller == KUBELET && k < spec->replicas;
+		     k++)
+			world.workloads[i].create_ms[k] = scene->nodes[k].exists ? world.now_ms : 0;
 	}
+	note_losses(true);
 }
 
 void cluster_step(void)
@@ -400,7 +443,7 @@ void cluster_step(void)
 			inject(fault, fault->at_s * SECOND > world.scene_ms);
 	}
 	world.scene_ms = world.now_ms;
-	for (int node = 0; node < MAX_NODES; node++) {
+	for (int node = 0; node < world.n_nodes; node++) {
 		if (world.nodes[node].evict_ms == world.now_ms) {
 			world.nodes[node].evict_ms = 0;
 			empty_node(node, false);
@@ -415,7 +458,7 @@ void cluster_step(void)
 			if (world.workloads[i].create_ms[k] != world.now_ms)
 				continue;
 			world.workloads[i].create_ms[k] = 0;
-			create_pod(i, k);
+			(void)pod_create(i, k);
 		}
 	}
 }
@@ -426,7 +469,7 @@ int cluster_next_ms(void)
 
 	for (int i = 0; i < MAX_FAULTS; i++)
 		next_ms = earlier(next_ms, fault_due_ms(&world.scene->faults[i]));
-	for (int node = 0; node < MAX_NODES; node++) {
+	for (int node = 0; node < world.n_nodes; node++) {
 		if (world.nodes[node].evict_ms)
 			next_ms = earlier(next_ms, world.nodes[node].evict_ms);
 	}
@@ -447,8 +490,8 @@ bool cluster_has_more_pods(void)
 
 	for (int i = 0; i < MAX_FAULTS; i++)
 		has_more = has_more || fault_due_ms(&world.scene->faults[i]) != NEVER;
-	for (int node = 0; node < MAX_NODES; node++)
-		has_more = has_more || world.nodes[node].evict_ms;
+	for (int node = 0; node < world.n_nodes; node++)
+		has_more = has_more || world.nodes[node].evict_ms || world.nodes[node].is_changing;
 	for (int i = 0; i < MAX_WORKLOADS; i++) {
 		for (int k = 0; k < MAX_REPLICAS; k++)
 			has_more = has_more || world.workloads[i].create_ms[k];
@@ -470,5 +513,5 @@ bool cluster_is_settled(void)
 			later(overdue_ms, lost_ms ? lost_ms + NODE_LOST_AFTER : 0) + 30 * SECOND)
 			return false;
 	}
-	return cluster_next_ms() == NEVER;
+	return cluster_next_ms() == NEVER && mig_manager_next_ms() == NEVER;
 }

@@ -133,6 +133,7 @@ WRAP(struct shk_pending_plan *, shk_pending_plan_new, const struct shk_pending_i
 
 static void load_config(void)
 {
+	const char *repartition = world.scene->applies_layouts ? "apply" : "report";
 	char line[256];
 	char *argv[16];
 	char *rest;
@@ -143,7 +144,7 @@ static void load_config(void)
 		       "shikirid --ledger :memory: --policy policy --auth none --reclaim %s "
 		       "--repartition %s%s",
 		       world.scene->evicts ? "evict" : "off",
-		       world.scene->has_mig_pool ? "report" : "off",
+		       world.scene->has_mig_pool ? repartition : "off",
 		       world.scene->has_gate ? " --quota-gate" : "");
 	for (char *word = strtok_r(line, " ", &rest); word; word = strtok_r(NULL, " ", &rest))
 		argv[argc++] = word;
@@ -222,7 +223,7 @@ static void decode_args(const struct pod *pod, unsigned nodes, struct shk_extend
 
 	begin_request(pod);
 	put(&text, ",'NodeNames':[");
-	for (int node = 0; node < MAX_NODES; node++) {
+	for (int node = 0; node < world.n_nodes; node++) {
 		if (nodes & bit(node))
 			put(&text, "'n%d'%s", node, nodes >> node > 1 ? "," : "]}");
 	}
@@ -261,7 +262,7 @@ static void put_candidates(const struct candidate *by_node)
 	const char *comma = "";
 
 	put(&text, ",'NodeNameToMetaVictims':{");
-	for (int node = 0; node < MAX_NODES; node++) {
+	for (int node = 0; node < world.n_nodes; node++) {
 		const struct candidate *candidate = &by_node[node];
 
 		if (candidate->n == 0)
@@ -380,6 +381,26 @@ void daemon_explain(void)
 	shk_service_edition_done(service, edition);
 }
 
+void daemon_explain_fully(const struct pod *pod, struct shk_buf *out)
+{
+	struct shk_reader reader = {.sees = sees_all, .looks = INT_MAX};
+	const struct shk_edition *edition = shk_service_edition(service);
+	struct shk_explanation told = {.namespace_ = pod->namespace_, .name = pod->name};
+
+	(void)begin_call();
+	if (!shk_service_explain(service, edition, &reader, &arena, &told))
+		abort();
+	shk_buf_printf(out, "%s: %s. %s", told.code, told.headline,
+		       told.queue.message ? told.queue.message : "");
+	for (size_t i = 0; i < told.n_nodes; i++)
+		shk_buf_printf(out, " | %s", told.nodes[i].code);
+	for (size_t i = 0; i < told.n_unblockers; i++)
+		shk_buf_printf(out, " | %s", told.unblockers[i].text);
+	for (size_t i = 0; i < told.n_elsewhere; i++)
+		shk_buf_printf(out, " | %s", told.elsewhere[i]);
+	shk_service_edition_done(service, edition);
+}
+
 int daemon_reclaims(struct reclaim *reclaims, int most)
 {
 	const struct shk_reclaim_plan *plans;
@@ -408,18 +429,32 @@ int daemon_reclaims(struct reclaim *reclaims, int most)
 	return n;
 }
 
+static void note_layout_change(const struct shk_repartition *change, bool is_served[MAX_PODS])
+{
+	int node = node_by_name(change->node);
+	bool has_begun = change->step != SHK_STEP_PLANNED && change->step != SHK_STEP_FINISHED;
+
+	world.nodes[node].is_changing = world.nodes[node].is_changing || has_begun;
+	for (size_t i = 0; i < change->pods.n && change->step != SHK_STEP_FINISHED; i++) {
+		struct pod *pod = pod_by_uid(change->pods.items[i].uid);
+
+		if (pod)
+			is_served[pod - world.pods] = true;
+		if (pod && has_begun) {
+			pod->awaited = bit(node);
+			pod->awaited_ms = world.now_ms;
+		}
+	}
+}
+
 void daemon_repartitions(bool is_served[MAX_PODS])
 {
 	struct shk_repartitions changes;
 
 	(void)begin_call();
 	changes = shk_service_repartitions(service, &arena);
-	for (size_t i = 0; i < changes.n; i++) {
-		for (size_t k = 0; k < changes.items[i].pods.n; k++) {
-			const struct pod *pod = pod_by_uid(changes.items[i].pods.items[k].uid);
-
-			if (pod)
-				is_served[pod - world.pods] = true;
-		}
-	}
+	for (int node = 0; node < world.n_nodes; node++)
+		world.nodes[node].is_changing = false;
+	for (size_t i = 0; i < changes.n; i++)
+		note_layout_change(&changes.items[i], is_served);
 }

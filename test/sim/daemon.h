@@ -34,8 +34,11 @@ void daemon_bind(const struct pod *pod, int node);
 
 /* Sets code and reserved of the Pending pods. */
 void daemon_explain(void);
+/* All that `shikirictl explain pod` tells an administrator. */
+void daemon_explain_fully(const struct pod *pod, struct shk_buf *out);
 int daemon_reclaims(struct reclaim *reclaims, int most);
-/* Whether a planned MIG layout change is for the pod. */
+/* Whether a MIG layout change is planned or under way for the pod. Also sets is_changing of the
+ * nodes and awaited of the pods. */
 void daemon_repartitions(bool is_served[MAX_PODS]);
 
 #endif

@@ -48,7 +48,8 @@ void create_workers(const struct pod *leader)
 		return;
 	workload->has_workers = true;
 	for (int k = 1; k < leader->spec->replicas; k++)
-		workload->create_ms[k] = world.now_ms + SECOND + 10 * k;
+		workload->create_ms[k] =
+		    world.now_ms + SECOND + k * (10 + leader->spec->late_s * SECOND);
 }
 
 /* All Pending members, whether or not shikiri has split the group. */

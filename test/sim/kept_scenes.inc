@@ -754,3 +754,306 @@
   .tenants[0]={1,},
   .workloads[0]={1, .tenant=0, .replicas=3, .amount=4, .grouping=AS_JOB_SET, .topology=BY_ZONE, .by_affinity=1, .has_leader=1,},
 },
+
+/* One borrowed replica does not close a shared pool of which another tenant keeps a part. */
+{ .seed=1720, .probes_small=1,
+  .nodes[0]={1, .gpus=4, .hardware=L40S_SHARED,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .unlent=3,},},
+  .tenants[1]={1,},
+  .workloads[11]={1, .tenant=1, .replicas=1, .amount=1, .resource=SHARED,},
+},
+
+/* The rest of a borrower's shared pool does not count as kept for another trust domain. */
+{ .seed=1016, .probes_small=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4, .hardware=L40S_SHARED,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .tenants[1]={1,},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .workloads[11]={1, .tenant=1, .replicas=1, .amount=1, .resource=SHARED,},
+},
+
+/* Nor does it let that borrower take the whole GPUs. */
+{ .seed=9000002, .probes_small=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=8, .hardware=L40S_SHARED,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=1, .replicas=1, .amount=1, .resource=SHARED,},
+  .workloads[1]={1, .tenant=1, .replicas=1, .amount=4, .arrival_s=5,},
+},
+
+/* A borrower that is isolated by node does not close a node on which another tenant keeps GPUs. */
+{ .seed=1049, .probes_small=1,
+  .nodes[0]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .unlent=3,},},
+  .tenants[1]={1, .isolation=LEVEL_NODE,},
+  .workloads[12]={1, .tenant=1, .replicas=1, .amount=1,},
+},
+
+/* A MIG layout change for a borrower does not remove the slices that another tenant keeps. */
+{ .seed=57, .has_mig_pool=1, .applies_layouts=1, .probes_small=1,
+  .nodes[2]={1, .gpus=2, .hardware=H100_3G,},
+  .tenants[0]={1,  .limits[0]={1, .unit=UNIT_3G, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .tenants[2]={1,},
+  .workloads[3]={1, .tenant=2, .replicas=1, .amount=1, .resource=MIG_1G,},
+},
+
+/* Nor does a change for the tenant's own pod of another profile. */
+{ .seed=238, .has_mig_pool=1, .applies_layouts=1, .probes_small=1,
+  .nodes[1]={1, .gpus=1, .hardware=H100_3G,},
+  .nodes[3]={1, .gpus=2, .hardware=H100_3G,},
+  .tenants[0]={1,  .limits[0]={1, .unit=UNIT_3G, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .workloads[3]={1, .tenant=0, .replicas=1, .amount=1, .resource=MIG_1G,},
+},
+
+/* New MIG slices that a tenant keeps are not held for a pod that may not borrow them. */
+{ .seed=183, .evicts=1, .has_mig_pool=1, .applies_layouts=1, .probes_small=1,
+  .nodes[2]={1, .gpus=2, .hardware=H100_1G,},
+  .nodes[3]={1, .gpus=2, .hardware=H100_1G,},
+  .nodes[4]={1, .gpus=1, .hardware=H100_1G,},
+  .tenants[0]={1,  .limits[0]={1, .unit=UNIT_3G, .has_guarantee=1, .guaranteed=8, .unlent=8,},},
+  .tenants[1]={1,},
+  .workloads[1]={1, .tenant=1, .replicas=1, .amount=1, .resource=MIG_3G,},
+},
+
+/* A lender's MIG layout change evicts the borrowers. */
+{ .seed=977, .evicts=1, .has_mig_pool=1, .applies_layouts=1, .probes_small=1,
+  .nodes[1]={1, .gpus=2, .hardware=H100_1G,},
+  .tenants[0]={1,  .limits[0]={1, .unit=UNIT_3G, .has_guarantee=1, .guaranteed=4,},},
+  .tenants[1]={1,},
+  .workloads[6]={1, .tenant=1, .replicas=1, .amount=1, .resource=MIG_1G,},
+},
+
+/* A lender's MIG layout change goes before a borrower's Pending pod. */
+{ .seed=1379, .evicts=1, .has_mig_pool=1, .applies_layouts=1, .probes_small=1,
+  .nodes[2]={1, .gpus=1, .hardware=H100_1G,},
+  .tenants[0]={1,  .limits[0]={1, .unit=UNIT_3G, .has_guarantee=1, .guaranteed=1,},},
+  .tenants[1]={1,},
+  .workloads[10]={1, .tenant=1, .replicas=3, .amount=1, .resource=MIG_1G,},
+  .workloads[11]={1, .tenant=1, .replicas=5, .amount=1, .resource=MIG_1G,},
+},
+
+/* A pod that may not borrow and cannot be reclaimed takes no lent GPUs. */
+{ .seed=1250, .evicts=1, .probes_small=1,
+  .bands[0]={1, .forbids_borrowing=1, .is_unreclaimable=1,},
+  .nodes[1]={1, .gpus=2,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2,},},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=1, .replicas=1, .amount=1,},
+},
+
+/* A pod borrows free GPUs while its tenant's earlier pod waits within the guarantee. */
+{ .seed=213,
+  .nodes[1]={1, .gpus=1, .hardware=L40S_SHARED,},
+  .nodes[6]={1, .gpus=4,},
+  .nodes[7]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .workloads[8]={1, .tenant=0, .replicas=5, .amount=1, .resource=SHARED,},
+  .workloads[10]={1, .tenant=0, .replicas=7, .amount=1, .arrival_s=21,},
+},
+
+/* A lender that comes back does not take what another tenant keeps. */
+{ .seed=1000060, .probes_small=1,
+  .nodes[1]={1, .gpus=2,},
+  .tenants[0]={1,},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=1, .unlent=1,},},
+  .tenants[3]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=1,},},
+  .workloads[11]={1, .tenant=0, .replicas=1, .amount=1,},
+},
+
+/* The GPUs that a borrower keeps of one model are not free for another tenant's guarantee. */
+{ .seed=9000007, .probes_small=1,
+  .nodes[0]={1, .gpus=4, .hardware=A100,},
+  .nodes[1]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .model=MODEL_A100, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .workloads[0]={1, .tenant=0, .replicas=1, .amount=4, .selector=ON_H100,},
+},
+
+/* A guarantee for any model leaves another tenant the model that it has lent. */
+{ .seed=1733, .evicts=1, .probes_small=1,
+  .nodes[1]={1, .gpus=2, .hardware=A100,},
+  .nodes[2]={1, .gpus=2,},
+  .tenants[0]={1,  .limits[1]={1, .has_guarantee=1, .guaranteed=1,},},
+  .tenants[2]={1,  .limits[0]={1, .model=MODEL_A100, .has_guarantee=1, .guaranteed=2,},},
+},
+
+/* A guarantee for any node leaves a lender the only nodes that it may use. */
+{ .seed=1504, .evicts=1, .has_node_pool=1, .probes_small=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4, .is_in_pool=1,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2,},},
+  .tenants[1]={1,},
+  .tenants[2]={1, .is_barred_from_pool=1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2,},},
+  .tenants[3]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .workloads[1]={1, .tenant=1, .replicas=1, .amount=1,},
+},
+
+/* A reservation does not count on evicting the pods that a PodDisruptionBudget protects. */
+{ .seed=9000008, .evicts=1, .probes_node=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .nodes[2]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=1, .replicas=2, .amount=4, .controller=DEPLOYMENT, .has_budget=1,},
+  .workloads[1]={1, .tenant=1, .replicas=4, .amount=1, .controller=JOB, .arrival_s=3, .has_budget=1,},
+},
+
+/* A reservation that gains nothing on two nodes tries the third. */
+{ .seed=9000009, .probes_node=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .nodes[2]={1, .gpus=4, .zone=1,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=1, .replicas=2, .amount=1, .selector=IN_ZONE_A, .anti_affinity=BY_HOST,},
+  .workloads[1]={1, .tenant=1, .replicas=4, .amount=1, .controller=JOB, .selector=IN_ZONE_B,},
+},
+
+/* Reclaim for a group spares the single pods once it has to evict a group. */
+{ .seed=1414, .evicts=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .nodes[2]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .tenants[1]={1,},
+  .workloads[9]={1, .tenant=1, .replicas=2, .amount=4, .grouping=BY_LABEL,},
+  .workloads[10]={1, .tenant=1, .replicas=1, .amount=1,},
+  .workloads[11]={1, .tenant=0, .replicas=2, .amount=4, .arrival_s=16, .grouping=BY_LABEL,},
+},
+
+/* A lender does not wait for the backoff of another lender's failed plan. */
+{ .seed=9000012, .evicts=1, .probes_small=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=1,},},
+  .tenants[1]={1,},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=1,},},
+  .workloads[0]={1, .tenant=1, .replicas=2, .amount=4, .controller=DEPLOYMENT, .grace_s=5,},
+  .workloads[1]={1, .tenant=0, .replicas=1, .amount=1, .arrival_s=10,},
+  .workloads[2]={1, .tenant=0, .replicas=1, .amount=1, .arrival_s=20,},
+  .faults[0]={1, .kind=DELETE_WORKLOAD, .at_s=13, .target=1,},
+},
+
+/* A borrower does not pass a lender by labelling its pod as a late member of a group. */
+{ .seed=1000045,
+  .bands[0]={1, .min_runtime_s=60,},
+  .nodes[3]={1, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .tenants[1]={1,},
+  .workloads[9]={1, .tenant=1, .replicas=1, .amount=1, .duration_s=64,},
+  .workloads[11]={1, .tenant=0, .replicas=7, .amount=1, .arrival_s=37,},
+  .workloads[12]={1, .tenant=1, .replicas=2, .amount=1, .late_s=24, .awaits_leader=1, .grouping=AS_REPLICA,},
+},
+
+/* The reservation of a borrowing group that has lost a member does not keep a lender waiting. */
+{ .seed=975, .evicts=1, .has_gate=1, .probes_small=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .nodes[2]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .tenants[1]={1,  .limits[0]={1, .has_guarantee=1,},},
+  .workloads[0]={1, .tenant=1, .replicas=2, .amount=2, .controller=JOB, .arrival_s=4, .grouping=BY_LABEL,},
+  .workloads[11]={1, .tenant=1, .replicas=2, .amount=1,},
+  .faults[4]={1, .kind=GRANT, .at_s=1, .target=1, .amount=4,},
+},
+
+/* Nor does that of a late member keep a tenant from the GPUs that it keeps. */
+{ .seed=1683, .probes_small=1,
+  .nodes[0]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=1, .unlent=1,},},
+  .tenants[1]={1,},
+  .workloads[2]={1, .tenant=1, .replicas=2, .amount=1,},
+  .workloads[12]={1, .tenant=1, .replicas=2, .amount=1, .awaits_leader=1, .grouping=AS_REPLICA,},
+},
+
+/* Nor does another lender's reservation. */
+{ .seed=1691, .probes_small=1,
+  .nodes[0]={1, .gpus=2, .hardware=H100_3G,},
+  .nodes[3]={1, .gpus=1,},
+  .tenants[0]={1,  .limits[0]={1, .unit=UNIT_3G, .has_guarantee=1, .guaranteed=2, .unlent=2,},},
+  .tenants[1]={1,},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2,},},
+  .workloads[1]={1, .tenant=1, .replicas=1, .amount=2, .resource=MIG_3G,},
+  .workloads[3]={1, .tenant=2, .replicas=1, .amount=1, .resource=MIG_3G, .priority=100,},
+},
+
+/* A borrower that is nominated beside a stuck pod does not hold a lender's free GPUs for good. */
+{ .seed=1616, .evicts=1, .probes_small=1,
+  .nodes[2]={1, .gpus=4,},
+  .nodes[3]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .tenants[1]={1,},
+  .workloads[1]={1, .tenant=1, .replicas=1, .amount=2, .hangs=1,},
+  .workloads[3]={1, .tenant=1, .replicas=2, .amount=3, .priority=100,},
+},
+
+/* No reservation waits for a static pod to end. */
+{ .seed=644,
+  .nodes[1]={1, .gpus=2,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2,},},
+  .tenants[1]={1,},
+  .workloads[2]={1, .tenant=0, .replicas=1, .amount=1, .cpus=40,},
+  .workloads[11]={1, .tenant=1, .replicas=1, .amount=1,},
+  .workloads[13]={1, .tenant=0, .replicas=2, .amount=0, .resource=NO_GPU, .controller=KUBELET, .cpus=24,},
+},
+
+/* The quota gate keeps no guarantee for a group that fits nowhere. */
+{ .seed=933, .has_gate=1, .probes_small=1,
+  .nodes[1]={1, .gpus=8,},
+  .nodes[2]={1, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8, .unlent=4, .is_capped=1,},},
+  .workloads[2]={1, .tenant=0, .replicas=2, .amount=4, .grouping=BY_LABEL, .topology=BY_HOST, .anti_affinity=BY_HOST,},
+},
+
+/* A lender that isolation keeps out is told that eviction is off. */
+{ .seed=9000014, .probes_small=1,
+  .nodes[1]={1, .gpus=2,},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2,},},
+  .tenants[3]={1, .isolation=LEVEL_NODE,},
+  .workloads[2]={1, .tenant=3, .replicas=1, .amount=1,},
+},
+
+/* A lender is told that its victims' minRuntime protects them. */
+{ .seed=177, .evicts=1, .probes_small=1,
+  .bands[0]={1, .min_runtime_s=60,},
+  .nodes[1]={1, .gpus=4,},
+  .nodes[2]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .tenants[1]={1,},
+  .tenants[2]={1,},
+  .workloads[10]={1, .tenant=2, .replicas=7, .amount=1,},
+  .workloads[11]={1, .tenant=1, .replicas=1, .amount=1,},
+},
+
+/* A lender that needs another trust domain's shared pool is told of preemption.acrossDomains. */
+{ .seed=32, .evicts=1, .probes_small=1,
+  .nodes[0]={1, .gpus=1, .hardware=L40S_SHARED,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=1,},},
+  .tenants[1]={1,},
+  .workloads[1]={1, .tenant=1, .replicas=1, .amount=1, .resource=SHARED,},
+},
+
+/* A lender is told of a protection if its victims have different ones. */
+{ .seed=676, .evicts=1, .probes_small=1,
+  .bands[0]={1, .min_runtime_s=20,},
+  .nodes[0]={1, .gpus=2,},
+  .nodes[1]={1, .gpus=2,},
+  .tenants[1]={1,},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2,},},
+  .workloads[1]={1, .tenant=1, .replicas=1, .amount=1, .has_budget=1,},
+  .workloads[11]={1, .tenant=1, .replicas=3, .amount=1,},
+},
+
+/* One tenant's many turns that lapse delay another tenant's pod only briefly. */
+{ .seed=9000013,
+  .nodes[0]={1, .gpus=1,},
+  .tenants[0]={1,},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=1, .replicas=12, .amount=1, .priority=100, .hidden_nodes=1,},
+  .workloads[1]={1, .tenant=1, .replicas=12, .amount=1, .arrival_s=10, .priority=100, .hidden_nodes=1,},
+  .workloads[2]={1, .tenant=1, .replicas=12, .amount=1, .arrival_s=20, .priority=100, .hidden_nodes=1,},
+  .workloads[3]={1, .tenant=0, .replicas=1, .amount=1, .arrival_s=5,},
+},

@@ -23,6 +23,7 @@ struct sample {
 	unsigned earned[MAX_PODS];   /* the part of its reservation that others have to respect */
 	bool is_possible[MAX_PODS];  /* it could start in an empty cluster */
 	int n;
+	bool is_served[MAX_PODS]; /* by slot: a MIG layout change is for the pod */
 	bool has_opaque;
 };
 
@@ -42,27 +43,20 @@ bool lasts(int *since_ms, bool holds, int for_ms)
 	return false;
 }
 
-static bool is_own_member(const struct entry *entry, const struct pod *pod)
+static int entry_charge(const struct entry *entry)
 {
-	return is_grouped(entry->spec) && pod->workload == entry->workload && !pod->deleted_ms;
+	int sum = 0;
+
+	for (int i = 0; i < entry->n; i++)
+		sum += plain_charge(entry->pods[i]);
+	return sum;
 }
 
 /* --- reservations ----------------------------------------------------------------------------- */
 
 static bool fits_without(const struct entry *entry, unsigned nodes, int how)
 {
-	struct layout layout;
-
-	layout_copy(&layout, &sample.layout);
-	layout.closed = 0;
-	for (int i = layout.n - 1; i >= 0; i--) {
-		const struct pod *pod = layout.items[i].pod;
-
-		if ((nodes & bit(layout.items[i].node) && !is_own_member(entry, pod)) ||
-		    (pod->deleted_ms && !pod_is_overdue(pod)))
-			layout_remove(&layout, i);
-	}
-	return entry->is_complete && entry_fits(&layout, entry, how | VISIBLY);
+	return entry_fits_drained(&sample.layout, entry, nodes, how);
 }
 
 static bool may_reserve(const struct entry *entry)
@@ -72,7 +66,7 @@ static bool may_reserve(const struct entry *entry)
 	if (entry->has_started ||
 	    world.now_ms + 2 * SECOND > entry->pods[0]->created_ms + RESERVE_AFTER)
 		return true;
-	for (int node = 0; node < MAX_NODES; node++) {
+	for (int node = 0; node < world.n_nodes; node++) {
 		for (int i = 0; i < entry->n && entry->reserved & bit(node); i++) {
 			if (may_be_covered(&empty, entry->pods[i], node))
 				return true;
@@ -108,6 +102,8 @@ static void note_reclaims(void)
 			sample.promised[i] |= bit(entry->pods[k]->nominated);
 			if (world.now_ms < entry->pods[k]->withdrawn_ms + KEPT_MS)
 				sample.promised[i] |= entry->pods[k]->withdrawn;
+			if (world.now_ms < entry->pods[k]->awaited_ms + KEPT_MS)
+				sample.promised[i] |= entry->pods[k]->awaited;
 			for (int at = 0; at < n; at++)
 				sample.promised[i] |=
 				    reclaims[at].pod == entry->pods[k] ? bit(reclaims[at].node) : 0;
@@ -115,6 +111,20 @@ static void note_reclaims(void)
 		for (int k = 0; k < entry->n && sample.promised[i]; k++)
 			sample.layout.held += plain_charge(entry->pods[k]);
 	}
+}
+
+/* Nobody borrows the GPUs that a lender needs while it waits beside those that others keep. */
+static void hold_for_lenders(void)
+{
+	int held = 0;
+
+	for (const struct entry *entry = sample.entries; entry < sample.entries + sample.n;
+	     entry++) {
+		if (entry->is_complete && entry_fits(&sample.layout, entry, COVERED | VISIBLY) &&
+		    !entry_fits(&sample.layout, entry, SURELY | VISIBLY))
+			held += entry_charge(entry);
+	}
+	sample.layout.held += held;
 }
 
 static void take_sample(void)
@@ -125,6 +135,7 @@ static void take_sample(void)
 	sample.n = list_entries(sample.entries);
 	sample.has_opaque = false;
 	note_reclaims();
+	hold_for_lenders();
 	for (int i = 0; i < sample.n; i++) {
 		const struct entry *entry = &sample.entries[i];
 
@@ -187,34 +198,10 @@ static bool fits_outside(const struct layout *from, const struct entry *entry, u
 
 /* --- the tenant's own quota ------------------------------------------------------------------- */
 
-static int most_charge(const struct entry *entry, int limit)
-{
-	const struct limit_spec *spec = &world.tenants[entry->spec->tenant].limits[limit];
-	int sum = 0;
-
-	for (int i = 0; i < entry->n; i++) {
-		int most = 0;
-
-		for (int node = 0; node < MAX_NODES; node++)
-			most = later(most, limit_charge(spec, entry->pods[i], node));
-		sum += most;
-	}
-	return sum;
-}
-
 /* The gate cannot tell that such a group fits nowhere, or the group is then split. */
 static bool is_intricate(const struct workload_spec *spec)
 {
 	return is_grouped(spec) && (spec->topology || is_inferred(spec));
-}
-
-static int entry_charge(const struct entry *entry)
-{
-	int sum = 0;
-
-	for (int i = 0; i < entry->n; i++)
-		sum += plain_charge(entry->pods[i]);
-	return sum;
 }
 
 static bool exceeds_subtenant(const struct entry *entry)
@@ -253,28 +240,54 @@ static bool shares_subtenant_quota(int at)
 	return wanted > subtenant_headroom(&sample.layout, entry->spec);
 }
 
-/* Whether the tenant's other entries, which lack room or quota now, may need its quota. */
-static bool shares_quota(int at)
+/* What the tenant's other entries, which lack room or quota now, may need of its quota. */
+struct need {
+	bool takes_guarantee;
+	bool takes_ceiling;
+	int charge; /* in GPU-equivalents */
+};
+
+static struct need find_need(int at)
 {
 	const struct entry *entry = &sample.entries[at];
 	int tenant = entry->spec->tenant;
+	struct need need = {.takes_ceiling = shares_subtenant_quota(at)};
+	int wanted[MAX_LIMITS] = {0};
 
-	for (int k = 0; k < MAX_LIMITS; k++) {
-		int guarantee = limit_guarantee(tenant, k);
-		int wanted = 0;
+	for (int i = 0; i < sample.n; i++) {
+		const struct entry *other = &sample.entries[i];
 
-		for (int i = 0; i < sample.n; i++) {
-			const struct entry *other = &sample.entries[i];
-
-			if (i != at && other->spec->tenant == tenant && may_keep_quota(i, entry))
-				wanted += most_charge(other, k);
-		}
-		if (wanted > 0 &&
-		    limit_usage(&sample.layout, tenant, k) + wanted + most_charge(entry, k) >
-			(guarantee > 0 ? guarantee : limit_ceiling(tenant, k)))
-			return true;
+		if (i == at || other->spec->tenant != tenant || !may_keep_quota(i, entry))
+			continue;
+		need.charge += entry_charge(other);
+		for (int k = 0; k < MAX_LIMITS; k++)
+			wanted[k] += entry_most_charge(other, k);
 	}
-	return shares_subtenant_quota(at);
+	for (int k = 0; k < MAX_LIMITS; k++) {
+		int sum = limit_usage(&sample.layout, tenant, k) + wanted[k] +
+			  entry_most_charge(entry, k);
+
+		if (wanted[k] > 0 && limit_guarantee(tenant, k) > 0 &&
+		    sum > limit_guarantee(tenant, k))
+			need.takes_guarantee = true;
+		if (wanted[k] > 0 && sum > limit_ceiling(tenant, k))
+			need.takes_ceiling = true;
+	}
+	return need;
+}
+
+/* Behind an entry that needs the guarantee, a pod may borrow what another tenant could if that
+ * entry already ran. */
+static bool lacks_quota(int at, unsigned closed)
+{
+	const struct need need = find_need(at);
+	struct layout layout;
+
+	if (need.takes_ceiling || !need.takes_guarantee)
+		return need.takes_ceiling;
+	layout_copy(&layout, &sample.layout);
+	layout.held += need.charge;
+	return !fits_outside(&layout, &sample.entries[at], closed, BORROWING);
 }
 
 /* --- nothing waits that could start ----------------------------------------------------------- */
@@ -290,14 +303,29 @@ static bool is_gated_behind_opaque(const struct entry *entry)
 	return false;
 }
 
+static bool has_opaque_entry(int tenant)
+{
+	for (int i = 0; i < sample.n; i++) {
+		if (sample.entries[i].is_opaque && sample.entries[i].spec->tenant == tenant)
+			return true;
+	}
+	return false;
+}
+
 static void check_idle(int at)
 {
 	const struct entry *entry = &sample.entries[at];
 	bool could_start = entry->is_complete && !(entry->n > 1 && sample.promised[at]) &&
 			   fits_outside(&sample.layout, entry, find_closed(at), 0) &&
-			   !shares_quota(at) && !is_gated_behind_opaque(entry);
+			   !lacks_quota(at, find_closed(at)) && !is_gated_behind_opaque(entry);
 	const char *kind = entry->pods[0]->is_gated ? "needless-gate" : "needless-wait";
 
+	if (lasts(&entry->timers->is_behind_lapses,
+		  could_start && sample.has_opaque && !has_opaque_entry(entry->spec->tenant),
+		  SOON_MS))
+		violate("lapse-delay", entry->pods[0],
+			"has waited for another tenant's turns since %d s",
+			entry->timers->is_behind_lapses / SECOND);
 	if (!lasts(&entry->timers->could_start, could_start,
 		   sample.has_opaque ? RETRIED_MS : SOON_MS))
 		return;
@@ -319,9 +347,10 @@ static void check_reservation(int at)
 	for (int i = 0; i < sample.n && sample.earned[at] && !entry->has_started; i++) {
 		const struct entry *other = &sample.entries[i];
 
-		blocks = blocks || (i != at && other->is_complete && !other->is_opaque &&
-				    !shares_quota(i) && fits_outside(&sample.layout, other, 0, 0) &&
-				    !fits_outside(&sample.layout, other, sample.earned[at], 0));
+		blocks =
+		    blocks || (i != at && other->is_complete && !other->is_opaque &&
+			       !lacks_quota(i, 0) && fits_outside(&sample.layout, other, 0, 0) &&
+			       !fits_outside(&sample.layout, other, sample.earned[at], 0));
 	}
 	if (*since_ms && *since_ms < later(world.changed_ms, entry->reserved_ms))
 		*since_ms = 0;
@@ -335,6 +364,8 @@ static void check_reservation(int at)
 
 static bool fills_guarantee_before(const struct pod *a, const struct pod *b)
 {
+	if (band_of(a)->forbids_borrowing != band_of(b)->forbids_borrowing)
+		return band_of(a)->forbids_borrowing;
 	if (a->spec->priority != b->spec->priority)
 		return a->spec->priority > b->spec->priority;
 	return a->bound_ms + SECOND < b->bound_ms;
@@ -351,6 +382,9 @@ bool is_surely_borrowed(const struct pod *pod)
 	    !limit_charge(limits, pod, pod->node))
 		return false;
 	FOR_PODS(other) {
+		if (other->spec->tenant == tenant && other->may_have_passed &&
+		    other->phase == RUNNING)
+			return limit_guarantee(tenant, 0) == 0;
 		if (other->spec->tenant == tenant && is_running(other) &&
 		    fills_guarantee_before(other, pod))
 			before += limit_charge(limits, other, other->node);
@@ -361,7 +395,8 @@ bool is_surely_borrowed(const struct pod *pod)
 
 static bool is_evictable(const struct pod *pod)
 {
-	return is_running(pod) && pod->spec->resource != NO_GPU && !pod->spec->has_budget;
+	return is_running(pod) && pod->spec->resource != NO_GPU && !pod->spec->has_budget &&
+	       !band_of(pod)->is_unreclaimable && !is_young(pod, 2 * SECOND);
 }
 
 static bool may_be_reclaimed(const struct entry *entry, const struct pod *pod)
@@ -474,7 +509,7 @@ static bool has_to_reserve(int at)
 	const struct entry *entry = &sample.entries[at];
 	unsigned uncovered = 0;
 
-	for (int node = 0; node < MAX_NODES; node++)
+	for (int node = 0; node < world.n_nodes; node++)
 		uncovered |=
 		    is_surely_covered(&sample.layout, entry->pods[0], node) ? 0 : bit(node);
 	return !entry->reserved && !entry->pods[0]->was_served &&
@@ -569,10 +604,6 @@ void liveness_note_bind(const struct pod *pod, bool is_covered)
 
 static void check_explanations(void)
 {
-	bool is_served[MAX_PODS] = {0};
-
-	if (world.scene->has_mig_pool)
-		daemon_repartitions(is_served);
 	for (int i = 0; i < sample.n; i++) {
 		const struct entry *entry = &sample.entries[i];
 
@@ -584,7 +615,7 @@ static void check_explanations(void)
 				violate("false-fits", pod, "is said to fit since %d s",
 					pod->fits_ms / SECOND);
 			if (lasts(&pod->repartition_ms,
-				  is_served[pod - world.pods] && !entry->is_complete &&
+				  sample.is_served[pod - world.pods] && !entry->is_complete &&
 				      !entry->has_started,
 				  SOON_MS))
 				violate("futile-repartition", pod, "is in an incomplete group");
@@ -622,6 +653,9 @@ void liveness_step(void)
 	world.has_open_timer = world.is_waiting_for_stream = false;
 	forget_started_groups();
 	check_debts();
+	memset(sample.is_served, 0, sizeof sample.is_served);
+	if (daemon_is_up() && world.scene->has_mig_pool)
+		daemon_repartitions(sample.is_served);
 	if (!daemon_is_up() || list_entries(sample.entries) == 0)
 		return;
 	take_sample();

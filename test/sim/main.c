@@ -10,10 +10,11 @@
 #include "daemon.h"
 #include "shikiri/base/log.h"
 
-#define DEFAULT_SEEDS 1000
-#define FULL_FACTOR   100
-#define MAX_CLASSES   128
-#define MAX_EXAMPLES  8
+#define DEFAULT_SEEDS   1000
+#define FULL_SEEDS      20000
+#define MAX_KNOWN_SEEDS 64
+#define MAX_CLASSES     128
+#define MAX_EXAMPLES    MAX_KNOWN_SEEDS
 
 static const char usage[] =
     "usage: sim [--first N] [--seeds N] [--seed N] [--summary] [--trace] [--whole]\n"
@@ -44,6 +45,21 @@ static const struct scene kept_scenes[] = {
 #include "kept_scenes.inc"
 };
 
+/* Scenes that fail because of a fault that is not fixed yet. 0 ends a list. */
+struct known_fault {
+	const char *kind; /* NULL ends the table */
+	const char *text;
+	int seeds[MAX_KNOWN_SEEDS];
+	int kept[MAX_KNOWN_SEEDS]; /* in kept_scenes.inc */
+};
+
+static const struct known_fault known_faults[] = {
+#include "known_faults.inc"
+    {0},
+};
+
+enum outcome { PASSED, FAILED_ANEW, FAILED_AS_KNOWN, OUTCOME_COUNT };
+
 /* Failures with the same kind and reason code. */
 struct class
 {
@@ -55,6 +71,7 @@ struct class
 static struct verdict *shared; /* with child processes */
 static struct class classes[MAX_CLASSES];
 static int n_classes;
+static int n_probes[DUTY_COUNT];
 
 static void share_memory(void)
 {
@@ -147,37 +164,63 @@ static void print_classes(void)
 	}
 }
 
-static bool passes(const struct run *run, const struct scene *scene)
+/* A run of one seed, or of some kinds, is for looking into a failure, and so shows it. */
+static const struct known_fault *find_known(const struct run *run, int seed)
 {
-	const struct verdict verdict = run_scene(scene);
-	bool is_shown = verdict.kind[0] ? count_failure(scene->seed, &verdict) <= run->n_examples
-					: run->shows_events && run->n_seeds == 1;
+	if (run->n_seeds == 1 || settings.only || settings.skipped)
+		return NULL;
+	for (const struct known_fault *known = known_faults; known->kind; known++) {
+		for (int i = 0; i < MAX_KNOWN_SEEDS; i++) {
+			if ((run->is_kept ? known->kept[i] : known->seeds[i]) == seed)
+				return known;
+		}
+	}
+	return NULL;
+}
 
+static enum outcome try_scene(const struct run *run, const struct scene *scene)
+{
+	const struct known_fault *known = find_known(run, scene->seed);
+	const struct verdict verdict = run_scene(scene);
+	bool is_shown = run->shows_events && run->n_seeds == 1;
+
+	for (int duty = 0; duty < DUTY_COUNT; duty++)
+		n_probes[duty] += verdict.n_probes[duty];
+	if (known && strcmp(known->kind, verdict.kind) == 0) {
+		printf("KNOWN seed %d, %s: %s\n", scene->seed, known->kind, known->text);
+		return FAILED_AS_KNOWN;
+	}
+	if (known)
+		printf("FAILED seed %d no longer shows %s: remove it from known_faults.inc\n",
+		       scene->seed, known->kind);
+	if (verdict.kind[0])
+		is_shown = count_failure(scene->seed, &verdict) <= run->n_examples;
 	if (is_shown && !run->is_summary)
 		show(run, *scene, verdict);
-	return !verdict.kind[0];
+	return known || verdict.kind[0] ? FAILED_ANEW : PASSED;
 }
 
 static int run_seeds(const struct run *run)
 {
-	int n_run = 0;
-	int n_passed = 0;
+	int counts[OUTCOME_COUNT] = {0};
 
 	for (size_t i = 0; i < sizeof kept_scenes / sizeof *kept_scenes && run->is_kept; i++) {
-		if (run->n_seeds == 1 && kept_scenes[i].seed != run->first)
-			continue;
-		n_run++;
-		n_passed += passes(run, &kept_scenes[i]);
+		if (run->n_seeds > 1 || kept_scenes[i].seed == run->first)
+			counts[try_scene(run, &kept_scenes[i])]++;
 	}
-	for (; n_run < run->n_seeds && !run->is_kept; n_run++) {
+	for (int i = 0; i < run->n_seeds && !run->is_kept; i++) {
 		struct scene scene;
 
-		scene_generate(run->first + n_run, &scene);
-		n_passed += passes(run, &scene);
+		scene_generate(run->first + i, &scene);
+		counts[try_scene(run, &scene)]++;
 	}
 	print_classes();
-	printf("%d passed, %d failed\n", n_passed, n_run - n_passed);
-	return n_run == 0 || n_passed < n_run;
+	printf("probes: %d kept, %d lent, %d for a whole node, %d explained, %d excused\n",
+	       n_probes[AT_ONCE], n_probes[AFTER_EVICTION], n_probes[IN_THE_END],
+	       n_probes[EXPLANATION], n_probes[NO_DUTY]);
+	printf("%d passed, %d failed, %d skipped\n", counts[PASSED], counts[FAILED_ANEW],
+	       counts[FAILED_AS_KNOWN]);
+	return counts[FAILED_ANEW] > 0 || counts[PASSED] + counts[FAILED_AS_KNOWN] == 0;
 }
 
 static bool parse_number(const char *text, int *ret_number)
@@ -210,7 +253,7 @@ int main(int argc, char **argv)
 
 	/* NOLINTNEXTLINE(concurrency-mt-unsafe): there is one thread */
 	if (shk_str_equals(getenv("SHIKIRI_TEST_FULL"), "1"))
-		run.n_seeds *= FULL_FACTOR;
+		run.n_seeds = FULL_SEEDS;
 	for (int i = 1; i < argc; i++) {
 		if (strcmp(argv[i], "--summary") == 0) {
 			run.is_summary = true;

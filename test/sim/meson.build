@@ -1,5 +1,5 @@
-# threads.c and api_server.c define all functions of the files that they replace, so the linker
-# leaves those out. These it redirects.
+# threads.c, api_server.c and mig_manager.c define all functions of the files that they replace, so
+# the linker leaves those out. These it redirects.
 wrapped = []
 foreach name : ['malloc_trim', 'prctl', 'pthread_create', 'pthread_join', 'sem_wait', 'shk_file_read',
                 'shk_kube_config_load', 'shk_ledger_close', 'shk_ledger_open', 'shk_pending_plan_new',
@@ -9,7 +9,8 @@ endforeach
 
 sim = executable('sim',
   'api_server.c', 'backfill.c', 'cluster.c', 'daemon.c', 'fair_share.c', 'inferred.c', 'keeping.c', 'liveness.c',
-  'main.c', 'objects.c', 'rules.c', 'safety.c', 'scene.c', 'scene_fields.c', 'scheduler.c', 'threads.c', 'world.c',
+  'main.c', 'mig_manager.c', 'objects.c', 'probe.c', 'promise.c', 'rules.c', 'safety.c',
+  'scene.c', 'scene_fields.c', 'scheduler.c', 'threads.c', 'world.c',
   include_directories: include_directories('../../src/kube'),
   dependencies: app, link_args: wrapped)
 

@@ -3,10 +3,12 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
-#define ZONE_KEY "topology.kubernetes.io/zone"
-#define HOST_KEY "kubernetes.io/hostname"
+#define ZONE_KEY      "topology.kubernetes.io/zone"
+#define HOST_KEY      "kubernetes.io/hostname"
+#define NODE_CRITICAL 2000001000 /* the priority of static pods */
 
 static const char *const resources[] = {"nvidia.com/gpu", "nvidia.com/mig-1g.10gb",
 					"nvidia.com/mig-3g.40gb", "nvidia.com/gpu.shared"};
@@ -53,14 +55,16 @@ static void drop_comma(struct shk_buf *out)
 
 const char *node_name(int node)
 {
-	static const char *const names[MAX_NODES] = {"n0", "n1", "n2", "n3", "n4"};
+	static const char *const names[MAX_NODES] = {"n0",  "n1",  "n2",  "n3", "n4",  "n5",
+						     "n6",  "n7",  "n8",  "n9", "n10", "n11",
+						     "n12", "n13", "n14", "n15"};
 
 	return names[node];
 }
 
 int node_by_name(const char *name)
 {
-	return name[1] - '0';
+	return (int)strtol(name + 1, NULL, 10);
 }
 
 /* --- pods ------------------------------------------------------------------------------------- */
@@ -87,6 +91,8 @@ static void put_metadata(struct shk_buf *out, const struct pod *pod)
 	if (spec->user)
 		put(out, ",'user':'u%d'", spec->user);
 	put(out, "},'annotations':{%s", pod->annotations);
+	if (is_static(pod))
+		put(out, "'kubernetes.io/config.mirror':'0',");
 	if (is_inferred(spec))
 		put_group_annotations(out, pod);
 	else if (is_grouped(spec))
@@ -96,7 +102,12 @@ static void put_metadata(struct shk_buf *out, const struct pod *pod)
 		put(out, "'shikiri.dev/pod-group-topology':'%s'", topology_keys[spec->topology]);
 	drop_comma(out);
 	put(out, "},");
-	if (spec->controller != BARE_PODS)
+	if (is_static(pod))
+		put(out,
+		    "'ownerReferences':[{'apiVersion':'v1','kind':'Node','name':'n%d',"
+		    "'uid':'node-%d','controller':true}],",
+		    pod->node, pod->node);
+	else if (spec->controller != BARE_PODS)
 		put(out,
 		    "'ownerReferences':[{'apiVersion':'%s','name':'w%d','uid':'owner-%d',"
 		    "'controller':true}],",
@@ -126,15 +137,25 @@ static void put_term(struct shk_buf *out, const char *kind, int topology, const 
 	    kind, topology_keys[topology], label, workload);
 }
 
+static void put_selector(struct shk_buf *out, const struct pod *pod)
+{
+	if (!pod->selector && !pod->spec->selects_pool)
+		return;
+	put(out, "'nodeSelector':{%s", pod->spec->selects_pool ? "'pool':'lab'," : "");
+	if (pod->selector == ON_H100 || pod->selector == ON_A100)
+		put(out, "'nvidia.com/gpu.product':'%s'",
+		    products[pod->selector == ON_H100 ? MODEL_H100 : MODEL_A100]);
+	else if (pod->selector)
+		put(out, "'" ZONE_KEY "':'%c'", 'a' + pod->selector - IN_ZONE_A);
+	drop_comma(out);
+	put(out, "},");
+}
+
 static void put_placement(struct shk_buf *out, const struct pod *pod)
 {
 	const struct workload_spec *spec = pod->spec;
 
-	if (pod->selector == ON_H100 || pod->selector == ON_A100)
-		put(out, "'nodeSelector':{'nvidia.com/gpu.product':'%s'},",
-		    products[pod->selector == ON_H100 ? MODEL_H100 : MODEL_A100]);
-	else if (pod->selector)
-		put(out, "'nodeSelector':{'" ZONE_KEY "':'%c'},", 'a' + pod->selector - IN_ZONE_A);
+	put_selector(out, pod);
 	if (spec->anti_affinity)
 		put_term(out, "podAntiAffinity", spec->anti_affinity, "app",
 			 pod->workload + spec->avoids_next);
@@ -230,8 +251,8 @@ void write_pod(struct shk_buf *out, const struct pod *pod)
 	put(out, "{'apiVersion':'v1','kind':'Pod',");
 	put_metadata(out, pod);
 	put(out, ",'spec':{'schedulerName':'%s','priority':%d,'terminationGracePeriodSeconds':%d,",
-	    spec->resource == NO_GPU ? "default-scheduler" : "shikiri-scheduler", spec->priority,
-	    spec->grace_s + 1);
+	    spec->resource == NO_GPU ? "default-scheduler" : "shikiri-scheduler",
+	    is_static(pod) ? NODE_CRITICAL : spec->priority, spec->grace_s + 1);
 	if (spec->deadline_s)
 		put(out, "'activeDeadlineSeconds':%d,", spec->deadline_s);
 	put_placement(out, pod);
@@ -248,7 +269,10 @@ static void put_gpu_labels(struct shk_buf *out, int node)
 {
 	const struct node_spec *spec = &world.scene->nodes[node];
 	bool is_shared = spec->hardware == L40S_SHARED;
+	const struct node *state = &world.nodes[node];
 	int slice = spec->hardware == H100_1G ? MIG_1G : MIG_3G;
+	int next = state->wanted == H100_1G ? MIG_1G : MIG_3G;
+	int wanted = state->layout_ms ? next : slice;
 
 	put(out,
 	    "'nvidia.com/gpu.product':'%s','nvidia.com/gpu.count':'%d','nvidia.com/"
@@ -260,10 +284,11 @@ static void put_gpu_labels(struct shk_buf *out, int node)
 		return;
 	put(out,
 	    ",'nvidia.com/mig.strategy':'mixed','nvidia.com/mig.capable':'true','gpus':'%d',"
-	    "'nvidia.com/mig.config':'all-%s','nvidia.com/mig.config.state':'success',"
+	    "'nvidia.com/mig.config':'all-%s','nvidia.com/mig.config.state':'%s',"
 	    "'%s.count':'%d','%s.replicas':'1'",
-	    spec->gpus, strchr(resources[slice], '-') + 1, resources[slice],
-	    node_capacity(node, slice), resources[slice]);
+	    spec->gpus, strchr(resources[wanted], '-') + 1,
+	    state->layout_ms ? "pending" : "success", resources[slice], node_capacity(node, slice),
+	    resources[slice]);
 }
 
 static void put_capacity(struct shk_buf *out, const char *key, int node)
@@ -377,18 +402,26 @@ static void list_storage(struct shk_buf *out, void (*write)(struct shk_buf *, in
 
 /* --- lists ------------------------------------------------------------------------------------ */
 
+void write_budget(struct shk_buf *out, int workload)
+{
+	const struct workload_spec *spec = &world.scene->workloads[workload];
+
+	put(out,
+	    "{'apiVersion':'policy/v1','kind':'PodDisruptionBudget','metadata':"
+	    "{'name':'w%d','namespace':'t%d','resourceVersion':'%d','generation':1},"
+	    "'spec':{'maxUnavailable':%d,'selector':{'matchLabels':{'app':'w%d'}}},"
+	    "'status':{'observedGeneration':1,'disruptionsAllowed':%d}}",
+	    workload, spec->tenant, world.version, spec->may_lose, workload,
+	    world.workloads[workload].n_disruptions);
+}
+
 static void list_budgets(struct shk_buf *out)
 {
 	for (int i = 0; i < MAX_WORKLOADS; i++) {
-		const struct workload_spec *spec = &world.scene->workloads[i];
-
-		if (spec->exists && spec->has_budget)
-			put(out,
-			    "{'apiVersion':'policy/v1','kind':'PodDisruptionBudget','metadata':"
-			    "{'name':'w%d','namespace':'t%d','resourceVersion':'1','generation':1},"
-			    "'spec':{'maxUnavailable':0,'selector':{'matchLabels':{'app':'w%d'}}},"
-			    "'status':{'observedGeneration':1,'disruptionsAllowed':0}},",
-			    i, spec->tenant, i);
+		if (!world.scene->workloads[i].exists || !world.scene->workloads[i].has_budget)
+			continue;
+		write_budget(out, i);
+		put(out, ",");
 	}
 }
 
@@ -421,7 +454,7 @@ void write_all(struct shk_buf *out, const char *resource)
 		write_pod(out, pod);
 		put(out, ",");
 	}
-	for (int node = 0; node < MAX_NODES && strcmp(resource, "nodes") == 0; node++) {
+	for (int node = 0; node < world.n_nodes && strcmp(resource, "nodes") == 0; node++) {
 		if (!world.scene->nodes[node].exists)
 			continue;
 		write_node(out, node);
@@ -445,19 +478,29 @@ static void begin_document(struct shk_buf *out, const char *kind, const char *st
 	    kind, stem, number);
 }
 
+static const char *boolean(bool value)
+{
+	return value ? "true" : "false";
+}
+
 void write_policy(struct shk_buf *out)
 {
+	const struct scene *scene = world.scene;
+
 	begin_document(out, "Policy", "p", 0);
 	put(out,
-	    "'queue':{'reserveAfter':'%ds','groupTimeout':'%ds','maxReserved':'%s','backfill':'%ds'"
-	    "},"
-	    "'reclaim':{'perMinute':60,'fairShare':%s},"
+	    "'queue':{'reserveAfter':'%ds','groupTimeout':'%ds','maxReserved':'%s',"
+	    "'backfill':'%ds'},",
+	    RESERVE_AFTER / SECOND, GROUP_TIMEOUT / SECOND,
+	    scene->limits_reservations ? "0.25" : "1", BACKFILL / SECOND);
+	put(out, "'reclaim':{'perMinute':%d,'after':'%ds','fairShare':%s%s},", EVICTIONS_PER_MINUTE,
+	    scene->reclaim_after_s, boolean(scene->shares_fairly),
+	    scene->reclaims_surplus ? ",'surplus':true" : "");
+	put(out, "'quota':{'protect':'%s'},", scene->protects_same_unit ? "sameUnit" : "all");
+	put(out,
 	    "'holds':{'ttl':'10s','ttlWithVolumes':'10s'},"
 	    "'sharing':{'spareSoftPools':%d},'preemption':{'acrossDomains':%s}}}",
-	    RESERVE_AFTER / SECOND, GROUP_TIMEOUT / SECOND,
-	    world.scene->limits_reservations ? "0.25" : "1", BACKFILL / SECOND,
-	    world.scene->shares_fairly ? "true" : "false", MAX_NODES,
-	    world.scene->preempts_across_domains ? "true" : "false");
+	    MAX_NODES, boolean(scene->preempts_across_domains));
 }
 
 static void put_unit(struct shk_buf *out, const struct limit_spec *limit)
@@ -506,6 +549,10 @@ static void put_tenant(struct shk_buf *out, int index)
 	begin_document(out, "Tenant", "t", index);
 	if (spec->extra_weight)
 		put(out, "'weight':%d,", 1 + spec->extra_weight);
+	if (tenant->stop)
+		put(out, "%s,",
+		    tenant->stop == SUSPENDED ? "'suspended':true"
+					      : "'budget':{'gpuHours':'0','period':'month'}");
 	put_subtenants(out, spec);
 	put(out, "'namespaces':['t%d'],'trustDomain':'d%d','isolation':'%s','quota':{", index,
 	    spec->joins_first_domain ? 0 : index, levels[spec->isolation]);
@@ -530,10 +577,11 @@ static void put_pools(struct shk_buf *out)
 	for (int gpus = 1; gpus <= 2 && world.scene->has_mig_pool; gpus++) {
 		begin_document(out, "MigPool", "m", gpus);
 		put(out,
-		    "'nodeSelector':{'matchLabels':{'gpus':'%d'}},'layouts':{'all-1g.10gb':{'%s':%"
-		    "d},"
-		    "'all-3g.40gb':{'%s':%d}}}},",
-		    gpus, resources[MIG_1G], 7 * gpus, resources[MIG_3G], 2 * gpus);
+		    "'nodeSelector':{'matchLabels':{'gpus':'%d'}},'minDwell':'%ds','drainTimeout':'"
+		    "%ds',"
+		    "'layouts':{'all-1g.10gb':{'%s':%d},'all-3g.40gb':{'%s':%d}}}},",
+		    gpus, MIN_DWELL / SECOND, DRAIN_TIMEOUT / SECOND, resources[MIG_1G], 7 * gpus,
+		    resources[MIG_3G], 2 * gpus);
 	}
 	if (!world.scene->has_node_pool)
 		return;
@@ -547,6 +595,22 @@ static void put_pools(struct shk_buf *out)
 	put(out, "]}},");
 }
 
+static void put_bands(struct shk_buf *out)
+{
+	for (int i = 0; i < MAX_BANDS; i++) {
+		const struct band_spec *band = &world.scene->bands[i];
+
+		if (!band->exists)
+			continue;
+		begin_document(out, "PriorityBand", "b", i);
+		put(out,
+		    "'minPriority':%d,'maxPriority':%d,'mayBorrow':%s,'reclaimable':%s,"
+		    "'minRuntime':'%ds'}},",
+		    100 * i, 100 * i + 99, boolean(!band->forbids_borrowing),
+		    boolean(!band->is_unreclaimable), band->min_runtime_s);
+	}
+}
+
 void write_documents(struct shk_buf *out)
 {
 	put(out, "{'apiVersion':'v1','kind':'List','items':[");
@@ -555,6 +619,7 @@ void write_documents(struct shk_buf *out)
 			put_tenant(out, i);
 	}
 	put_pools(out);
+	put_bands(out);
 	drop_comma(out);
 	put(out, "]}");
 }

@@ -33,6 +33,20 @@ enum model node_model(int node)
 	return hardware == A100 ? MODEL_A100 : MODEL_H100;
 }
 
+bool is_elastic(int node)
+{
+	const struct scene *scene = world.scene;
+
+	return scene->has_mig_pool && scene->applies_layouts && scene->nodes[node].exists &&
+	       (scene->nodes[node].hardware == H100_1G || scene->nodes[node].hardware == H100_3G);
+}
+
+bool may_offer(int node, int resource)
+{
+	return node_capacity(node, resource) ||
+	       (is_elastic(node) && (resource == MIG_1G || resource == MIG_3G));
+}
+
 static bool is_in_pool(int node)
 {
 	return world.scene->has_node_pool && world.scene->nodes[node].is_in_pool;
@@ -45,11 +59,7 @@ bool may_use_node(int tenant, int node)
 
 int volume_node(const struct workload_spec *spec, int index)
 {
-	int n_nodes = 1;
-
-	for (int node = 0; node < MAX_NODES; node++)
-		n_nodes = world.scene->nodes[node].gpus ? node + 1 : n_nodes;
-	return (spec->volume_at + index * spec->volume_step) % n_nodes;
+	return (spec->volume_at + index * spec->volume_step) % world.n_nodes;
 }
 
 int volume_zone(const struct workload_spec *spec, int index)
@@ -72,7 +82,7 @@ static bool has_unbound_claim(const struct pod *pod)
 /* A resource that no node has could come from DRA. */
 static bool needs_unlisted_resource(const struct pod *pod)
 {
-	for (int node = 0; node < MAX_NODES && pod->spec->rdma; node++) {
+	for (int node = 0; node < world.n_nodes && pod->spec->rdma; node++) {
 		if (world.scene->nodes[node].exists && world.scene->nodes[node].rdma)
 			return false;
 	}
@@ -88,6 +98,14 @@ bool pod_is_overdue(const struct pod *pod)
 {
 	return pod->deleted_ms &&
 	       world.now_ms > pod->deleted_ms + pod->spec->grace_s * SECOND + OVERDUE_AFTER;
+}
+
+bool is_young(const struct pod *pod, int margin_ms)
+{
+	int runtime_ms = band_of(pod)->min_runtime_s * SECOND;
+
+	return runtime_ms &&
+	       (!pod->bound_ms || world.now_ms < pod->bound_ms + runtime_ms + margin_ms);
 }
 
 /* --- layouts ---------------------------------------------------------------------------------- */
@@ -119,6 +137,8 @@ void layout_now(struct layout *layout, bool is_doubtful)
 		if (pod->is_removed)
 			layout->closed |= bit(pod->node);
 	}
+	for (int node = 0; node < world.n_nodes && is_doubtful; node++)
+		layout->closed |= world.nodes[node].is_changing ? bit(node) : 0;
 }
 
 void layout_add(struct layout *layout, const struct pod *pod, int node)
@@ -233,7 +253,7 @@ static enum obstacle find_fixed_obstacle(const struct pod *pod, int node, int ho
 		return CORDONED;
 	if (world.nodes[node].lost_ms || !world.scene->nodes[node].exists)
 		return TAINTED;
-	if (!is_selected(pod->selector, node))
+	if (!is_selected(pod->selector, node) || (pod->spec->selects_pool && !is_in_pool(node)))
 		return NOT_SELECTED;
 	if (of_volume)
 		return of_volume;
@@ -275,28 +295,31 @@ enum obstacle find_obstacle(const struct layout *layout, const struct pod *pod, 
 
 /* --- isolation -------------------------------------------------------------------------------- */
 
-static int domain_of(const struct pod *pod)
+static int domain_of(int tenant)
 {
-	if (world.scene->tenants[pod->spec->tenant].division == ISOLATED)
-		return MAX_TENANTS + pod->spec->tenant;
-	return world.scene->tenants[pod->spec->tenant].joins_first_domain ? 0 : pod->spec->tenant;
+	if (world.scene->tenants[tenant].division == ISOLATED)
+		return MAX_TENANTS + tenant;
+	return world.scene->tenants[tenant].joins_first_domain ? 0 : tenant;
 }
 
-/* Victims count too: no oracle demands an eviction for the sake of isolation. */
-bool is_isolated(const struct layout *layout, const struct pod *pod, int node)
+bool closes_node(const struct pod *pod, int tenant)
 {
 	const struct tenant_spec *tenants = world.scene->tenants;
+	int level = later(tenants[tenant].isolation, tenants[pod->spec->tenant].isolation);
+	int resource = pod->spec->resource;
 
+	if (resource == NO_GPU || domain_of(pod->spec->tenant) == domain_of(tenant))
+		return false;
+	return level == LEVEL_NODE || resource == SHARED ||
+	       (level == LEVEL_CARD && resource != GPU);
+}
+
+/* Victims count too: only the probe demands an eviction for the sake of isolation. */
+bool is_isolated(const struct layout *layout, const struct pod *pod, int node)
+{
 	for (int i = 0; i < layout->n; i++) {
-		const struct pod *other = layout->items[i].pod;
-		int level = later(tenants[pod->spec->tenant].isolation,
-				  tenants[other->spec->tenant].isolation);
-
-		if (layout->items[i].node != node || other->spec->resource == NO_GPU ||
-		    domain_of(other) == domain_of(pod))
-			continue;
-		if (level == LEVEL_NODE || pod->spec->resource == SHARED ||
-		    (level == LEVEL_CARD && pod->spec->resource != GPU))
+		if (layout->items[i].node == node &&
+		    closes_node(layout->items[i].pod, pod->spec->tenant))
 			return false;
 	}
 	return true;
@@ -344,6 +367,28 @@ int limit_usage(const struct layout *layout, int tenant, int limit)
 	return usage;
 }
 
+static bool has_passed(const struct pod *younger, const struct pod *pod)
+{
+	return younger->passed_id &&
+	       (younger->passed_id == pod->id ||
+		(is_grouped(pod->spec) && younger->passed_workload == pod->workload &&
+		 pod->created_ms < younger->created_ms));
+}
+
+int usage_before(const struct layout *layout, const struct pod *pod, int limit)
+{
+	int tenant = pod->spec->tenant;
+	int usage = limit_usage(layout, tenant, limit);
+
+	for (const struct occupant *item = layout->items; item < layout->items + layout->n;
+	     item++) {
+		if (item->is_charged && !item->is_victim && has_passed(item->pod, pod))
+			usage -= limit_charge(&world.tenants[tenant].limits[limit], item->pod,
+					      item->node);
+	}
+	return usage;
+}
+
 int limit_grant(int tenant, int limit)
 {
 	return limit == 0 ? world.tenants[tenant].granted : 0;
@@ -385,7 +430,9 @@ static struct tally tally_limits(const struct layout *layout, const struct pod *
 
 		if (charge == 0 || bound < 0)
 			continue;
-		if (limit_usage(layout, tenant, k) + charge <= bound)
+		charge += bound_of == limit_guarantee ? usage_before(layout, pod, k)
+						      : limit_usage(layout, tenant, k);
+		if (charge <= bound)
 			tally.met++;
 		else
 			tally.exceeded++;
@@ -416,9 +463,23 @@ int subtenant_headroom(const struct layout *layout, const struct workload_spec *
 	return later(0, left);
 }
 
+/* The pods that may not borrow fill the guarantee first. */
+static bool band_admits(const struct layout *layout, const struct pod *pod, int node)
+{
+	struct layout first;
+
+	if (!band_of(pod)->forbids_borrowing)
+		return true;
+	layout_copy(&first, layout);
+	for (int i = 0; i < first.n; i++)
+		first.items[i].is_charged &= band_of(first.items[i].pod)->forbids_borrowing != 0;
+	return tally_limits(&first, pod, node, limit_guarantee).exceeded == 0;
+}
+
 bool is_within_ceilings(const struct layout *layout, const struct pod *pod, int node)
 {
 	return tally_limits(layout, pod, node, limit_ceiling).exceeded == 0 &&
+	       band_admits(layout, pod, node) &&
 	       plain_charge(pod) <= subtenant_headroom(layout, pod->spec);
 }
 
@@ -432,6 +493,14 @@ bool is_surely_covered(const struct layout *layout, const struct pod *pod, int n
 bool may_be_covered(const struct layout *layout, const struct pod *pod, int node)
 {
 	return tally_limits(layout, pod, node, limit_guarantee).met > 0;
+}
+
+bool has_no_guarantee(const struct pod *pod, int node)
+{
+	static const struct layout empty;
+	struct tally tally = tally_limits(&empty, pod, node, limit_guarantee);
+
+	return tally.met + tally.exceeded == 0;
 }
 
 /* --- entries ---------------------------------------------------------------------------------- */
@@ -511,7 +580,7 @@ static bool admits(const struct search *search, const struct pod *pod, int node)
 		return true;
 	return is_within_ceilings(layout, pod, node) &&
 	       (!(how & COVERED) || is_surely_covered(layout, pod, node)) &&
-	       (!(how & SURELY) || surely_has_room(layout, pod, node));
+	       (!(how & SURELY) || surely_has_room(layout, pod, node, how));
 }
 
 /* With SURELY, every choice of a node has to lead to a placement. */
@@ -520,7 +589,7 @@ static bool place_from(struct search *search, int at)
 	bool is_placed = at == search->n;
 
 	assert(search->n <= MAX_MEMBERS);
-	for (int node = 0; node < MAX_NODES && at < search->n; node++) {
+	for (int node = 0; node < world.n_nodes && at < search->n; node++) {
 		if (!admits(search, search->pods[at], node))
 			continue;
 		layout_add(&search->layout, search->pods[at], node);
@@ -542,7 +611,7 @@ static bool place_all(struct search *search)
 		int rank = is_leader(pod) ? INT_MIN : -pod->amount;
 		int at = i;
 
-		for (int node = 0; node < MAX_NODES; node++)
+		for (int node = 0; node < world.n_nodes; node++)
 			rank += admits(search, pod, node) ? 100 : 0;
 		for (; at > 0 && ranks[at - 1] > rank; at--) {
 			ranks[at] = ranks[at - 1];
@@ -578,15 +647,53 @@ bool entry_fits(const struct layout *layout, const struct entry *entry, int how)
 	search.how = how;
 	for (int i = 0; i < entry->n; i++)
 		search.pods[i] = entry->pods[i];
-	for (int first = 0; first < MAX_NODES; first++) {
+	for (int first = 0; first < world.n_nodes; first++) {
 		if (!(untried & bit(first)))
 			continue;
 		search.nodes = 0;
-		for (int node = 0; node < MAX_NODES; node++)
+		for (int node = 0; node < world.n_nodes; node++)
 			search.nodes |= share_domain(topology, first, node) ? bit(node) : 0;
 		untried &= ~search.nodes;
 		if (!(members & ~search.nodes) && place_all(&search))
 			return true;
 	}
 	return false;
+}
+
+static bool is_own_member(const struct entry *entry, const struct pod *pod)
+{
+	return is_grouped(entry->spec) && pod->workload == entry->workload && !pod->deleted_ms;
+}
+
+bool entry_fits_drained(const struct layout *from, const struct entry *entry, unsigned nodes,
+			int how)
+{
+	struct layout layout;
+
+	layout_copy(&layout, from);
+	layout.closed = 0;
+	for (int i = layout.n - 1; i >= 0; i--) {
+		const struct pod *pod = layout.items[i].pod;
+
+		if ((nodes & bit(layout.items[i].node) && !is_own_member(entry, pod) &&
+		     !is_static(pod)) ||
+		    (pod->deleted_ms && !pod_is_overdue(pod)))
+			layout_remove(&layout, i);
+	}
+	return entry->is_complete && entry_fits(&layout, entry, how | VISIBLY);
+}
+
+int entry_most_charge(const struct entry *entry, int limit)
+{
+	const struct limit_spec *spec = &world.tenants[entry->spec->tenant].limits[limit];
+	int sum = 0;
+
+	for (int i = 0; i < entry->n; i++) {
+		int most = 0;
+
+		for (int node = 0; node < world.n_nodes; node++)
+			most = later(most, limit_charge(spec, entry->pods[i], node));
+		sum += most;
+	}
+	return sum;
 }

@@ -64,15 +64,19 @@ enum {
 	VISIBLY = 4, /* without the constraints that shikiri cannot see */
 	NO_QUOTA = 8,
 	ONLY_QUOTA = 16, /* as if no pod were in the way */
+	BORROWING = 32,  /* even if the guarantee has room for it */
 };
 
 int node_capacity(int node, int resource);
+bool is_elastic(int node);              /* shikirid may change its MIG layout */
+bool may_offer(int node, int resource); /* in any layout */
 enum model node_model(int node);
 int volume_node(const struct workload_spec *spec, int index); /* of a local volume */
 int volume_zone(const struct workload_spec *spec, int index);
 bool claim_is_missing(const struct workload_spec *spec, int index);
 bool pod_is_opaque(const struct pod *pod);
 bool pod_is_overdue(const struct pod *pod);
+bool is_young(const struct pod *pod, int margin_ms); /* for its band's minRuntime */
 bool pods_repel(const struct pod *a, const struct pod *b);
 bool has_affinity(const struct workload_spec *spec);
 bool is_leader(const struct pod *pod);
@@ -85,6 +89,7 @@ void layout_remove(struct layout *layout, int at); /* changes the order */
 void layout_copy(struct layout *to, const struct layout *from);
 
 enum obstacle find_obstacle(const struct layout *layout, const struct pod *pod, int node, int how);
+bool closes_node(const struct pod *pod, int tenant); /* its node to that tenant */
 bool is_isolated(const struct layout *layout, const struct pod *pod, int node);
 bool may_use_node(int tenant, int node);
 
@@ -92,25 +97,44 @@ int device_charge(const struct limit_spec *limit, int resource, int node);
 int limit_charge(const struct limit_spec *limit, const struct pod *pod, int node);
 int plain_charge(const struct pod *pod); /* in GPU-equivalents */
 int limit_usage(const struct layout *layout, int tenant, int limit);
+/* Without the later pods that started while this one waited within the guarantee. */
+int usage_before(const struct layout *layout, const struct pod *pod, int limit);
 int limit_grant(int tenant, int limit);     /* in whole units */
 int limit_guarantee(int tenant, int limit); /* -1: none */
 int limit_ceiling(int tenant, int limit);   /* INT_MAX: none */
 bool share_subtenant(const struct workload_spec *a, const struct workload_spec *b);
 /* What its subtenant's ceiling leaves, in GPU-equivalents; INT_MAX without one. */
 int subtenant_headroom(const struct layout *layout, const struct workload_spec *spec);
-/* The tenant's and the subtenant's. */
+/* The tenant's and the subtenant's, and the guarantee if the pod's band may not borrow. */
 bool is_within_ceilings(const struct layout *layout, const struct pod *pod, int node);
 /* By all guarantees that apply, or by at least one. */
 bool is_surely_covered(const struct layout *layout, const struct pod *pod, int node);
 bool may_be_covered(const struct layout *layout, const struct pod *pod, int node);
+bool has_no_guarantee(const struct pod *pod, int node); /* not even one of 0 applies */
 
 /* keeping.c */
+enum promised { KEPT, UNUSED, GUARANTEED };
+
+/* The unused part of a guarantee that is not lent, or less. */
+int find_kept(const struct layout *layout, int tenant, int limit);
+/* The nodes on which the tenant could use the limit, for GUARANTEED in any MIG layout. */
+unsigned find_scope(int tenant, const struct limit_spec *limit, enum promised what);
+/* How many GPU-equivalents are missing to give all tenants but one (or -1) their due at once: of
+ * the free GPUs that each may use, or for GUARANTEED of all GPUs in service. */
+int find_shortfall(const struct layout *layout, enum promised what, int except);
+bool lacks_gpus(const struct layout *layout, enum promised what, int tenant);
+/* Sets has_lost of the tenants. */
+void note_losses(bool is_requoted);
 bool keeps_guarantee(int tenant); /* it does not lend all of one */
 /* The tenant whose unlent guarantee would then lack room, or -1. */
 int find_deprived(const struct layout *layout, const struct pod *pod, int node);
-bool surely_has_room(const struct layout *layout, const struct pod *pod, int node);
+bool surely_has_room(const struct layout *layout, const struct pod *pod, int node, int how);
 
 int list_entries(struct entry *entries); /* of GPU pods; at most MAX_PODS */
 bool entry_fits(const struct layout *layout, const struct entry *entry, int how);
+/* Once the pods on these nodes have ended, and the terminating ones; always VISIBLY. */
+bool entry_fits_drained(const struct layout *from, const struct entry *entry, unsigned nodes,
+			int how);
+int entry_most_charge(const struct entry *entry, int limit);
 
 #endif

@@ -95,7 +95,7 @@ static void check_group(const struct pod *pod, int node)
 
 static bool has_claim_to_capacity(const struct pod *pod)
 {
-	return pod->nominated != NO_NODE || pod->was_served || has_started(pod);
+	return pod->nominated != NO_NODE || pod->was_served || pod->awaited;
 }
 
 /* A nomination holds GPUs and quota that no layout shows. */
@@ -126,10 +126,22 @@ static bool has_freed_since(int since_ms)
 	return false;
 }
 
+/* A member that borrows never goes before a guarantee, and a late one only soon after its group's
+ * start. */
+static bool goes_first(const struct entry *entry, const struct pod *pod,
+		       const struct layout *before)
+{
+	int started_ms = world.workloads[entry->workload].started_ms;
+
+	return entry->has_started &&
+	       (!entry->spec->late_s || world.now_ms < started_ms + GROUP_TIMEOUT / 2) &&
+	       (!pod->was_covered || entry_fits(before, entry, SURELY | COVERED));
+}
+
 static void check_replacement(const struct entry *entry, const struct pod *pod,
 			      const struct layout *before, const struct layout *after)
 {
-	if (entry->has_started && entry->is_complete && !entry->is_opaque &&
+	if (goes_first(entry, pod, before) && entry->is_complete && !entry->is_opaque &&
 	    !entry->pods[0]->is_gated && world.now_ms < entry->created_ms + GROUP_TIMEOUT / 2 &&
 	    entry->pods[0]->created_ms + GROUP_TIMEOUT / 2 > world.now_ms &&
 	    entry->pods[0]->nominated == NO_NODE && !has_freed_since(pod->assumed_ms - WATCH_MS) &&
@@ -154,7 +166,7 @@ static bool has_guarantee_for(const struct layout *layout, const struct entry *e
 			charge +=
 			    limit_charge(&world.tenants[tenant].limits[k], entry->pods[i], node);
 		if (charge > 0 && limit_guarantee(tenant, k) >= 0 &&
-		    limit_usage(layout, tenant, k) + charge > limit_guarantee(tenant, k))
+		    usage_before(layout, entry->pods[0], k) + charge > limit_guarantee(tenant, k))
 			return false;
 	}
 	return may_be_covered(layout, entry->pods[0], node);
@@ -172,10 +184,11 @@ void note_guarantees(bool was_explained)
 }
 
 /* Of its tenant. That one may use up the guarantee, so that this one reserves as a borrower. */
-static bool has_elder(const struct entry *entry)
+static bool has_elder(const struct entry *entry, bool counts_alike)
 {
 	for (const struct entry *other = entries; other < entries + n_entries; other++) {
 		if (other != entry && other->spec->tenant == entry->spec->tenant &&
+		    (counts_alike || other->workload != entry->workload) &&
 		    (other->spec->priority > entry->spec->priority ||
 		     !share_subtenant(other->spec, entry->spec) ||
 		     other->created_ms / SECOND <= entry->created_ms / SECOND))
@@ -193,7 +206,7 @@ static bool surely_reserves(const struct entry *entry)
 		    (pod->bound_ms > entry->reserved_ms && pods_repel(pod, entry->pods[0])))
 			return false;
 	}
-	return entry->reserved && !entry->is_opaque && !has_elder(entry) &&
+	return entry->reserved && !entry->is_opaque && !has_elder(entry, true) &&
 	       !entry->pods[0]->was_served &&
 	       entry->pods[0]->reserving_ms + RESERVE_AFTER / 2 > world.now_ms &&
 	       is_calm_since(entry->reserved_ms);
@@ -220,21 +233,58 @@ static bool has_served_pod(int tenant)
 	return false;
 }
 
-static void check_kept_quota(const struct entry *entry, const struct pod *pod,
-			     const struct layout *before, const struct layout *after)
+/* A later pod may pass the entry only as a borrower, and has to leave it room below the ceiling. */
+static void check_borrowing(const struct entry *entry, struct pod *pod, int node,
+			    const struct layout *before)
 {
-	if (surely_reserves(entry) && !before->closed && share_subtenant(entry->spec, pod->spec) &&
-	    entry->spec->priority >= pod->spec->priority &&
-	    entry->created_ms + NOTICE_MS < pod->created_ms && entry->pods[0]->is_entitled &&
-	    has_guarantee_for(before, entry) && !has_guarantee_for(after, entry) &&
-	    plain_charge(entry->pods[0]) * entry->n <= subtenant_headroom(before, entry->spec) &&
-	    !awaits_service(entry) && !has_served_pod(pod->spec->tenant) &&
-	    !entry_fits(after, entry, 0))
+	struct layout after;
+
+	layout_copy(&after, before);
+	layout_add(&after, pod, node);
+	if (band_of(pod)->forbids_borrowing || find_deprived(before, pod, node) >= 0 ||
+	    (entry_fits(before, entry, ONLY_QUOTA) && !entry_fits(&after, entry, ONLY_QUOTA)))
 		violate("guarantee-taken", entry->pods[0], "is pushed out of its guarantee by %s",
+			pod->name);
+	pod->passed_id = entry->pods[0]->id;
+	pod->passed_workload = entry->workload;
+}
+
+static bool is_passed(const struct entry *entry, const struct pod *pod, const struct layout *before,
+		      const struct layout *after)
+{
+	return surely_reserves(entry) && !before->closed &&
+	       share_subtenant(entry->spec, pod->spec) &&
+	       entry->spec->priority >= pod->spec->priority &&
+	       entry->created_ms + NOTICE_MS < pod->created_ms && entry->pods[0]->is_entitled &&
+	       has_guarantee_for(before, entry) && !has_guarantee_for(after, entry) &&
+	       plain_charge(entry->pods[0]) * entry->n <= subtenant_headroom(before, entry->spec) &&
+	       !awaits_service(entry) && !has_served_pod(pod->spec->tenant) &&
+	       !entry_fits(after, entry, 0);
+}
+
+/* The pod is a late or a lost member of a group that has started. */
+static void check_late_member(const struct entry *entry, const struct pod *pod,
+			      const struct layout *before, const struct layout *after)
+{
+	if (entry->is_complete && !entry->is_opaque && !entry->pods[0]->is_gated &&
+	    entry->spec->tenant != pod->spec->tenant && !has_elder(entry, false) &&
+	    !is_behind_nominee(entry) && !has_freed_since(pod->assumed_ms) &&
+	    entry_fits(before, entry, SURELY | COVERED) && !entry_fits(after, entry, 0))
+		violate("lender-passed", entry->pods[0], "loses its capacity to the late member %s",
 			pod->name);
 }
 
-static void check_order(const struct pod *pod, int node, const struct layout *before)
+static bool is_late_borrower(const struct pod *pod)
+{
+	FOR_PODS(member) {
+		if (member->workload == pod->workload && is_running(member) &&
+		    member->bound_ms < pod->created_ms)
+			return !pod->was_covered;
+	}
+	return false;
+}
+
+static void check_order(struct pod *pod, int node, const struct layout *before)
 {
 	struct layout after;
 
@@ -244,8 +294,14 @@ static void check_order(const struct pod *pod, int node, const struct layout *be
 	for (const struct entry *entry = entries; entry < entries + n_entries; entry++) {
 		if (holds_pod(entry, pod) || entry->created_ms + NOTICE_MS > world.now_ms)
 			continue;
+		if (has_started(pod)) {
+			if (is_late_borrower(pod))
+				check_late_member(entry, pod, before, &after);
+			continue;
+		}
 		check_replacement(entry, pod, before, &after);
-		check_kept_quota(entry, pod, before, &after);
+		if (is_passed(entry, pod, before, &after))
+			check_borrowing(entry, pod, node, before);
 	}
 }
 
@@ -294,6 +350,38 @@ static void check_kept(const struct pod *pod, int node, const struct layout *now
 		violate("kept-guarantee", pod, "takes on n%d what t%d keeps", node, tenant);
 }
 
+static bool may_be_ahead(const struct pod *other, const struct pod *pod)
+{
+	return other->spec->priority > pod->spec->priority || other->reserved ||
+	       other->was_served || has_started(other) ||
+	       !share_subtenant(other->spec, pod->spec) ||
+	       other->created_ms / SECOND <= pod->created_ms / SECOND;
+}
+
+/* Its tenant's guarantee has no room for it beside the Pending pods that may be ahead of it. */
+static bool may_pass(const struct layout *layout, const struct pod *pod, int node)
+{
+	int tenant = pod->spec->tenant;
+
+	for (int k = 0; k < MAX_LIMITS; k++) {
+		const struct limit_spec *limit = &world.tenants[tenant].limits[k];
+		int wanted = 0;
+
+		FOR_PODS(other) {
+			const struct entry alone = {.pods = {other}, .n = 1, .spec = other->spec};
+
+			if (other->spec->tenant == tenant && is_unbound(other) &&
+			    other->workload != pod->workload && may_be_ahead(other, pod))
+				wanted += entry_most_charge(&alone, k);
+		}
+		if (wanted > 0 && limit_guarantee(tenant, k) > 0 &&
+		    limit_usage(layout, tenant, k) + wanted + limit_charge(limit, pod, node) >
+			limit_guarantee(tenant, k))
+			return true;
+	}
+	return false;
+}
+
 void check_bind(struct pod *pod, int node)
 {
 	struct layout layout;
@@ -305,13 +393,14 @@ void check_bind(struct pod *pod, int node)
 			layout_remove(&layout, i);
 	}
 	is_covered = pod->was_covered = may_be_covered(&layout, pod, node);
+	pod->may_have_passed = may_pass(&layout, pod, node);
 	if (!is_isolated(&layout, pod, node))
 		violate("isolation", pod, "shares n%d with another trust domain", node);
 	if (!may_use_node(pod->spec->tenant, node))
 		violate("node-pool", pod, "may not use n%d", node);
 	if (is_calm_since(world.now_ms) && !is_within_ceilings(&layout, pod, node))
 		violate("ceiling", pod, "exceeds a ceiling on n%d", node);
-	if (is_calm_since(world.now_ms) && !is_covered)
+	if (is_calm_since(world.now_ms) && !is_covered && !world.scene->protects_same_unit)
 		check_kept(pod, node, &layout);
 	if (is_calm_since(world.now_ms) && !has_claim_to_capacity(pod)) {
 		layout_now(&layout, true);
@@ -370,57 +459,148 @@ static void add_debt(struct pod *pod, int node, bool is_preemption)
 	}
 }
 
+/* Whole pods fill a guarantee, so they leave less of it unused than the largest one needs. If the
+ * pods that stay use no more than that, the tenant's guaranteed usage has fallen. */
+static bool lowers_guaranteed_usage(const struct layout *layout, const struct pod *victim)
+{
+	int tenant = victim->spec->tenant;
+	const struct limit_spec *limits = world.tenants[tenant].limits;
+	int before = 0;
+	int after = 0;
+	int largest = 0;
+
+	for (const struct occupant *item = layout->items; item < layout->items + layout->n;
+	     item++) {
+		const struct pod *pod = item->pod;
+		int charge =
+		    pod->spec->tenant == tenant ? limit_charge(limits, pod, item->node) : 0;
+
+		if (charge && (pod->may_have_passed || pod->node == NO_NODE ||
+			       world.nodes[item->node].lost_ms))
+			return false;
+		before += charge;
+		after +=
+		    pod == victim || (pod->disruption && pod->deleted_ms + WATCH_MS > world.now_ms)
+			? 0
+			: charge;
+		largest = later(largest, charge);
+	}
+	return !limits[1].exists && limit_charge(limits, victim, victim->node) &&
+	       before > limit_guarantee(tenant, 0) && after + largest <= limit_guarantee(tenant, 0);
+}
+
+/* Its tenant then borrows, although the guarantee covers it. */
+static bool was_passed(const struct pod *pod)
+{
+	FOR_PODS(other) {
+		if (other->passed_id && other->passed_workload == pod->workload &&
+		    is_running(other))
+			return true;
+	}
+	return false;
+}
+
 /* shikiri may not have seen the end of the tenant's other pods yet. */
 static void check_victim(const struct pod *victim, const struct pod *pod)
 {
 	struct layout layout;
 
-	if (victim->spec->resource == NO_GPU || victim->deleted_ms || is_unbound(victim) ||
-	    (victim->spec->tenant == pod->spec->tenant &&
-	     victim->spec->priority < pod->spec->priority))
+	if (victim->spec->resource == NO_GPU || victim->deleted_ms || is_unbound(victim))
+		return;
+	if (band_of(victim)->is_unreclaimable || is_young(victim, -2 * SECOND))
+		violate("protected-victim", pod, "evicts %s, which its band protects",
+			victim->name);
+	if ((victim->spec->tenant == pod->spec->tenant &&
+	     victim->spec->priority < pod->spec->priority) ||
+	    !is_calm_since(world.now_ms) ||
+	    world.tenants[victim->spec->tenant].freed_ms + NOTICE_MS >= world.now_ms)
 		return;
 	layout_now(&layout, true);
+	if (victim->spec->tenant != pod->spec->tenant && lowers_guaranteed_usage(&layout, victim))
+		violate("protected-victim", pod,
+			"evicts %s, whose tenant then uses less of its guarantee", victim->name);
 	layout_without(&layout, victim);
-	if (is_calm_since(world.now_ms) && is_surely_covered(&layout, victim, victim->node) &&
-	    world.tenants[victim->spec->tenant].freed_ms + NOTICE_MS < world.now_ms)
+	if (!victim->may_have_passed && is_surely_covered(&layout, victim, victim->node) &&
+	    !(world.scene->reclaims_surplus && was_passed(victim)))
 		violate("protected-victim", pod, "evicts %s, which is within its guarantee",
 			victim->name);
+}
+
+static bool is_same_entry(const struct pod *a, const struct pod *b)
+{
+	return a == b || (is_grouped(a->spec) && a->workload == b->workload);
+}
+
+/* It can only borrow, and nothing is set aside for it. */
+static bool has_no_claim(const struct pod *pod)
+{
+	static const struct layout empty;
+
+	for (int node = 0; node < world.n_nodes; node++) {
+		if (may_be_covered(&empty, pod, node))
+			return false;
+	}
+	return is_waiting(pod) && pod->spec->priority == 0 && !has_claim_to_capacity(pod) &&
+	       !has_started(pod) && pod->turn_node == NO_NODE && !world.scene->shares_fairly &&
+	       pod->created_ms + RESERVE_AFTER - NOTICE_MS > world.now_ms;
 }
 
 /* Whether another Pending pod may have a claim to what the pod would use. */
 static bool has_rival(const struct pod *pod)
 {
 	FOR_PODS(other) {
-		if (other != pod && is_unbound(other) &&
-		    (other->workload != pod->workload || other->id < pod->id || other->was_served ||
-		     is_grouped(pod->spec)))
+		if (!is_same_entry(other, pod) && is_unbound(other) && !has_no_claim(other) &&
+		    (other->workload != pod->workload || other->id < pod->id || other->was_served))
 			return true;
 	}
 	return false;
 }
 
-static void check_need(struct pod *pod, int node, const struct candidate *plan,
-		       const struct pod *victim)
+/* Removes the entry's other victims. A group is spared or evicted as a whole. Returns the nodes of
+ * the entry's plans, and those that an evicted group leaves. */
+static unsigned spare_only(struct layout *layout, const struct pod *victim, const struct pod *pod,
+			   const struct reclaim *reclaims, int n)
 {
-	const struct entry entry = {
-	    .pods = {pod}, .n = 1, .workload = pod->workload, .spec = pod->spec};
-	struct layout layout;
+	unsigned nodes = 0;
 
-	if (has_rival(pod) || is_grouped(pod->spec) || pod_is_opaque(pod) ||
-	    is_grouped(victim->spec) || !is_calm_since(world.now_ms) ||
-	    has_freed_since(world.now_ms - SECOND / 2))
-		return;
-	layout_now(&layout, true);
-	/* The other victims may free borrowable quota for another node, but a plan has one node. */
-	if (!entry_fits(&layout, &entry, SURELY))
-		layout.closed |= ~bit(node);
-	for (int i = 0; i < plan->n; i++) {
-		if (plan->victims[i] != victim)
-			layout_without(&layout, plan->victims[i]);
+	for (const struct reclaim *plan = reclaims; plan < reclaims + n; plan++) {
+		if (!is_same_entry(plan->pod, pod))
+			continue;
+		nodes |= bit(plan->node);
+		for (int i = 0; i < plan->evicts.n; i++) {
+			const struct pod *other = plan->evicts.victims[i];
+
+			if (is_same_entry(other, victim))
+				continue;
+			layout_without(layout, other);
+			nodes |= is_grouped(other->spec) ? bit(other->node) : 0;
+		}
 	}
-	if (entry_fits(&layout, &entry, SURELY))
+	return nodes;
+}
+
+static void check_need(const struct pod *pod, const struct pod *victim,
+		       const struct reclaim *reclaims, int n)
+{
+	const struct entry *entry = entries;
+	struct layout layout;
+	unsigned nodes;
+	bool fits;
+
+	if (has_rival(pod) || !is_waiting(pod) || !is_calm_since(world.now_ms) ||
+	    has_freed_since(world.now_ms - SECOND / 2) || world.workloads[pod->workload].was_split)
+		return;
+	n_entries = list_entries(entries);
+	while (entry < entries + n_entries - 1 && !holds_pod(entry, pod))
+		entry++;
+	layout_now(&layout, true);
+	fits = entry_fits(&layout, entry, SURELY);
+	nodes = spare_only(&layout, victim, pod, reclaims, n);
+	/* The other victims may free borrowable quota for another node, but a plan has one node. */
+	layout.closed |= fits ? 0 : ~nodes;
+	if (!entry->is_opaque && entry_fits(&layout, entry, SURELY))
 		violate("needless-eviction", pod, "evicts %s on n%d, but fits beside it",
-			victim->name, node);
+			victim->name, victim->node);
 }
 
 static void check_reservations(const struct pod *pod, int node)
@@ -457,6 +637,15 @@ void check_preemption(struct pod *preemptor, int node, struct pod *const *victim
 		add_debt(preemptor, node, true);
 }
 
+static bool has_min_runtime(void)
+{
+	FOR_PODS(pod) {
+		if (band_of(pod)->min_runtime_s)
+			return true;
+	}
+	return false;
+}
+
 /* The pod is the only Pending one, and nothing has happened since its creation. */
 static void check_delay(const struct pod *pod)
 {
@@ -466,16 +655,36 @@ static void check_delay(const struct pod *pod)
 	}
 	if (world.changed_ms <= pod->created_ms && !world.disturbed_ms && !world.refused_ms &&
 	    !pod_is_opaque(pod) && !is_inferred(pod->spec) &&
-	    world.tenants[pod->spec->tenant].n_failed_plans == 0 &&
-	    world.now_ms > pod->created_ms + NOTICE_MS)
+	    world.tenants[pod->spec->tenant].n_failed_plans == 0 && !world.scene->reclaim_after_s &&
+	    !has_min_runtime() && world.now_ms > pod->created_ms + NOTICE_MS)
 		violate("slow-reclaim", pod, "waited %d ms for its first eviction",
 			world.now_ms - pod->created_ms);
+}
+
+/* The eviction may be for any pod that lacks its MIG profile on the node. The one with the best
+ * right is taken. */
+static void check_drain(const struct pod *victim)
+{
+	const struct pod *best = NULL;
+
+	FOR_PODS(pod) {
+		if (!is_unbound(pod) || pod->spec->resource == victim->spec->resource ||
+		    !may_offer(victim->node, pod->spec->resource))
+			continue;
+		pod->was_served = true;
+		if (!best || (pod->spec->tenant == victim->spec->tenant &&
+			      pod->spec->priority > victim->spec->priority))
+			best = pod;
+	}
+	if (best)
+		check_victim(victim, best);
 }
 
 void check_eviction(const struct pod *victim)
 {
 	static struct reclaim reclaims[MAX_RECLAIMS];
 	int n = daemon_reclaims(reclaims, MAX_RECLAIMS);
+	bool is_planned = false;
 
 	for (const struct reclaim *reclaim = reclaims; reclaim < reclaims + n; reclaim++) {
 		for (int i = 0; i < reclaim->evicts.n; i++) {
@@ -485,10 +694,13 @@ void check_eviction(const struct pod *victim)
 			check_victim(victim, reclaim->pod);
 			check_delay(reclaim->pod);
 			check_share(victim, reclaims, (int)(reclaim - reclaims) + 1);
-			check_need(reclaim->pod, reclaim->node, &reclaim->evicts, victim);
+			check_need(reclaim->pod, victim, reclaims, n);
+			is_planned = true;
 			add_debt(reclaim->pod, reclaim->node, false);
 		}
 	}
+	if (!is_planned && world.scene->applies_layouts)
+		check_drain(victim);
 }
 
 void note_refused_eviction(void)
@@ -525,7 +737,8 @@ static void end_debt(struct debt *debt, struct pod *pod)
 		world.workloads[debt->workload].failed_ms = world.now_ms;
 		world.tenants[world.scene->workloads[debt->workload].tenant].n_failed_plans++;
 	}
-	if (is_excused || (pod_is_opaque(pod) && ++pod->n_vain_evictions <= MAX_NODES))
+	if (is_excused ||
+	    (pod_is_opaque(pod) && ++pod->n_vain_evictions <= later(5, world.n_nodes)))
 		return;
 	violate(debt->is_preemption ? "vain-preemption" : "vain-reclaim", pod,
 		"does not start after the evictions on n%d at %d s", debt->node,

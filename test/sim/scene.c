@@ -7,9 +7,15 @@
 	pick(generator, (const int[]){__VA_ARGS__},                                                \
 	     (int)(sizeof(const int[]){__VA_ARGS__} / sizeof(int)))
 
+#define SMALL_CLUSTER 5 /* nodes */
+
+/* Features that a guarantee has to survive, and that would rarely meet by chance. */
+enum focus { ON_LENDERS, ON_MODELS, ON_ISOLATION, ON_LAYOUTS, ON_GROUPS, ON_PROTECTION, NO_FOCUS };
+
 /* Features are percentages: how often an item of this scene has them. */
 struct generator {
 	struct scene *scene;
+	enum focus focus;
 	int n_draws;
 	int n_nodes;
 	int n_tenants;
@@ -35,6 +41,11 @@ static int between(struct generator *g, int least, int most)
 {
 	return least +
 	       (int)(scene_hash(g->scene->seed, -1, g->n_draws++) % (uint32_t)(most - least + 1));
+}
+
+static int at_most(int value, int most)
+{
+	return value < most ? value : most;
 }
 
 static bool chance(struct generator *g, int percent)
@@ -78,6 +89,34 @@ static void choose_features(struct generator *g)
 	g->scene->preempts_across_domains = g->partitions && chance(g, 30);
 }
 
+static void sharpen_features(struct generator *g)
+{
+	struct scene *scene = g->scene;
+	uint32_t draw = scene_hash(scene->seed, -50, 0) % (2 * NO_FOCUS + 3);
+
+	g->focus = draw < NO_FOCUS ? (enum focus)draw : NO_FOCUS;
+	if (g->focus == NO_FOCUS)
+		return;
+	g->selectors = g->anti_affinity = g->volumes = g->rdma = g->hidden = 0;
+	g->unlent = g->focus < ON_GROUPS ? 60 : 0;
+	g->partitions = g->focus == ON_ISOLATION ? 50 : 0;
+	scene->has_mig_pool = g->focus == ON_LAYOUTS;
+	scene->evicts = scene->evicts || g->focus >= ON_GROUPS;
+	if (g->focus == ON_MODELS) {
+		scene->has_node_pool = scene_hash(scene->seed, -50, 1) % 4 == 0;
+		g->models = 50;
+		g->selectors = 50;
+		g->mixed_units = 70;
+	} else if (g->focus == ON_ISOLATION) {
+		g->isolation = 30;
+	} else if (g->focus == ON_LAYOUTS) {
+		g->partitions = 100;
+		g->mixed_units = 70;
+	} else if (g->focus == ON_GROUPS) {
+		g->groups = 70;
+	}
+}
+
 static void add_node(struct generator *g, struct node_spec *node)
 {
 	node->exists = 1;
@@ -86,6 +125,10 @@ static void add_node(struct generator *g, struct node_spec *node)
 	if (chance(g, g->partitions)) {
 		node->hardware = PICK(g, H100_1G, H100_3G, L40S_SHARED, L40S_SHARED);
 		node->gpus = between(g, 1, 2);
+		if (g->focus == ON_LAYOUTS)
+			node->hardware = PICK(g, H100_1G, H100_3G);
+		if (g->focus == ON_ISOLATION && node->hardware == L40S_SHARED)
+			node->gpus = g->node_gpus;
 	}
 	node->zone = between(g, 0, 1);
 	node->rdma = g->rdma ? PICK(g, 0, 1, 2) : 0;
@@ -97,6 +140,9 @@ static void add_guarantee(struct generator *g, struct limit_spec *limit)
 {
 	int gpus = PICK(g, g->node_gpus / 2, g->node_gpus, g->node_gpus, 2 * g->node_gpus);
 
+	if (g->focus == ON_GROUPS)
+		gpus = 2 * g->node_gpus;
+	gpus *= 1 + g->n_nodes / (SMALL_CLUSTER + 1);
 	gpus = gpus < g->unpromised_gpus ? gpus : g->unpromised_gpus;
 	g->unpromised_gpus -= gpus;
 	limit->guaranteed = limit->unit == COMPUTE_SLICES ? 7 * gpus : gpus;
@@ -110,6 +156,10 @@ static void add_limit(struct generator *g, struct limit_spec *limit, bool is_gua
 	if (chance(g, g->mixed_units)) {
 		limit->unit = g->partitions ? between(g, EQUIVALENTS, UNIT_3G)
 					    : between(g, EQUIVALENTS, UNIT_GPU);
+		if (g->focus == ON_LAYOUTS)
+			limit->unit = PICK(g, UNIT_1G, UNIT_3G, UNIT_3G);
+		if (g->focus == ON_MODELS)
+			limit->unit = PICK(g, EQUIVALENTS, EQUIVALENTS, limit->unit);
 		limit->model = limit->unit <= UNIT_GPU ? PICK(g, 0, 0, MODEL_H100, MODEL_A100) : 0;
 		limit->is_for_pool = g->scene->has_node_pool && chance(g, 40);
 	}
@@ -127,7 +177,7 @@ static void add_tenant(struct generator *g, int index)
 {
 	struct tenant_spec *tenant = &g->scene->tenants[index];
 	struct limit_spec *limits = tenant->limits;
-	bool is_guaranteed = index == 0 || (index > 1 && chance(g, 55));
+	bool is_guaranteed = index == 0 || (index > 1 && chance(g, g->focus < ON_GROUPS ? 90 : 55));
 
 	tenant->exists = 1;
 	tenant->joins_first_domain = index > 0 && g->partitions && chance(g, 20);
@@ -148,7 +198,7 @@ static void choose_request(struct generator *g, struct workload_spec *workload)
 
 	workload->amount = PICK(g, 1, 1, gpus / 2, gpus / 2, gpus, gpus);
 	if (chance(g, g->partitions)) {
-		workload->resource = between(g, MIG_1G, SHARED);
+		workload->resource = between(g, MIG_1G, g->focus == ON_LAYOUTS ? MIG_3G : SHARED);
 		workload->amount = PICK(g, 1, 1, 2, workload->resource == MIG_3G ? 2 : 4);
 	}
 	workload->cpus = chance(g, g->cpus) ? PICK(g, 24, 40, 56) : 0;
@@ -192,7 +242,8 @@ static void choose_controller(struct generator *g, struct workload_spec *workloa
 static void choose_constraints(struct generator *g, struct workload_spec *workload)
 {
 	if (chance(g, g->selectors))
-		workload->selector = between(g, IN_ZONE_A, MISTYPED);
+		workload->selector = g->focus == ON_MODELS ? between(g, ON_H100, ON_A100)
+							   : between(g, IN_ZONE_A, MISTYPED);
 	if (chance(g, g->anti_affinity)) {
 		workload->anti_affinity = between(g, BY_ZONE, BY_HOST);
 		workload->avoids_next = chance(g, 45);
@@ -221,6 +272,8 @@ static void add_workload(struct generator *g, int index)
 	workload->grace_s = PICK(g, 0, 10, 10, 30, 30, 90);
 	choose_request(g, workload);
 	choose_controller(g, workload);
+	if (g->n_nodes > SMALL_CLUSTER && !workload->grouping)
+		workload->replicas = at_most(workload->replicas * g->n_nodes / 3, MAX_REPLICAS);
 	choose_constraints(g, workload);
 	if (workload->resource != NO_GPU && chance(g, g->priorities))
 		workload->priority = PICK(g, 100, 100, 200);
@@ -266,7 +319,7 @@ static void add_fault(struct generator *g, struct fault_spec *fault)
  * node. The draws are its own. */
 static void add_backfill(struct generator *g)
 {
-	struct workload_spec *added = &g->scene->workloads[MAX_WORKLOADS - 3];
+	struct workload_spec *added = &g->scene->workloads[FORGER - 3];
 
 	g->n_draws = 1000000;
 	if (!chance(g, 12) || added->exists)
@@ -288,7 +341,7 @@ static void add_backfill(struct generator *g)
 	added[1].grouping = added[1].replicas > 1 ? BY_LABEL : NO_GROUP;
 	added[1].arrival_s = between(g, 5, 20);
 	added[2] = (struct workload_spec){.exists = 1, .tenant = 1, .controller = JOB, .amount = 1};
-	added[2].replicas = g->n_nodes;
+	added[2].replicas = at_most(g->n_nodes, MAX_REPLICAS);
 	added[2].anti_affinity = BY_HOST;
 	added[2].duration_s = between(g, 40, 100);
 	g->scene->evicts = g->scene->evicts && chance(g, 50);
@@ -303,7 +356,7 @@ static void add_rivals(struct generator *g)
 
 	g->n_draws = FAIR_SHARE_DRAWS;
 	scene->shares_fairly =
-	    scene->evicts && !scene->workloads[MAX_WORKLOADS - 1].exists && chance(g, 20);
+	    scene->evicts && !scene->workloads[FORGER - 1].exists && chance(g, 20);
 	if (!scene->shares_fairly)
 		return;
 	if (g->n_tenants < MAX_TENANTS)
@@ -311,7 +364,7 @@ static void add_rivals(struct generator *g)
 	for (int i = 0; i < g->n_tenants; i++)
 		scene->tenants[i].extra_weight = PICK(g, 0, 0, 0, 1, 2);
 	for (int i = 0; i < 2; i++) {
-		struct workload_spec *rival = &scene->workloads[MAX_WORKLOADS - 1 - i];
+		struct workload_spec *rival = &scene->workloads[FORGER - 1 - i];
 
 		*rival = (struct workload_spec){.exists = 1, .controller = DEPLOYMENT};
 		rival->tenant = i == 0 ? 1 : g->n_tenants - 1;
@@ -336,8 +389,173 @@ static void add_subtenants(struct generator *g)
 		tenant->subtenant_ceiling = PICK(g, 0, 1, 2, 2, g->node_gpus, g->node_gpus);
 		tenant->first_user_ceiling = PICK(g, 0, 0, 1, 2 * g->node_gpus);
 	}
-	for (int i = 0; i < MAX_WORKLOADS; i++)
+	for (int i = 0; i < FORGER; i++)
 		g->scene->workloads[i].user = g->scene->workloads[i].exists ? between(g, 0, 2) : 0;
+}
+
+#define PROTECTION_DRAWS 5700000 /* likewise */
+
+static void add_bands(struct generator *g)
+{
+	for (struct band_spec *band = g->scene->bands; band < g->scene->bands + MAX_BANDS; band++) {
+		band->exists = 1;
+		band->forbids_borrowing = chance(g, 35);
+		band->is_unreclaimable = chance(g, band->forbids_borrowing ? 60 : 15);
+		band->min_runtime_s = PICK(g, 0, 0, 0, 20, 60, 36000);
+	}
+}
+
+/* What keeps reclaim from a borrower. */
+static void add_protection(struct generator *g)
+{
+	struct scene *scene = g->scene;
+	int budgets;
+
+	g->n_draws = PROTECTION_DRAWS;
+	budgets = feature(g, g->focus == ON_PROTECTION ? 60 : 8, 50);
+	for (int i = 0; i < g->n_workloads; i++) {
+		if (chance(g, budgets)) {
+			scene->workloads[i].has_budget = 1;
+			scene->workloads[i].may_lose = chance(g, 35);
+		}
+	}
+	if (chance(g, g->focus == ON_PROTECTION ? 60 : 8))
+		add_bands(g);
+	scene->reclaim_after_s = scene->evicts && chance(g, 6) ? 20 : 0;
+	scene->protects_same_unit = !scene->shares_fairly && chance(g, 3);
+}
+
+/* A small leader starts alone, and its tenant labels later pods as the workers. */
+static void add_forger(struct generator *g)
+{
+	struct workload_spec *forger = &g->scene->workloads[FORGER];
+
+	*forger = (struct workload_spec){.exists = 1,
+					 .tenant = 1,
+					 .grouping = AS_REPLICA,
+					 .awaits_leader = 1,
+					 .first_amount = 1};
+	forger->replicas = between(g, 2, MAX_MEMBERS);
+	forger->absent_members = PICK(g, 0, 900);
+	forger->amount = PICK(g, 1, g->node_gpus / 2, g->node_gpus - 1, g->node_gpus);
+	forger->late_s = between(g, 10, 45);
+}
+
+/* One on each of the first nodes. */
+static void add_static_pods(struct generator *g)
+{
+	struct workload_spec *pods = &g->scene->workloads[STATIC_PODS];
+
+	*pods = (struct workload_spec){.exists = 1, .controller = KUBELET, .resource = NO_GPU};
+	pods->replicas = between(g, 1, at_most(g->n_nodes, MAX_REPLICAS));
+	pods->cpus = PICK(g, 0, 8, 24);
+}
+
+static void add_probes(struct generator *g)
+{
+	struct scene *scene = g->scene;
+	struct fault_spec *grant = &scene->faults[MAX_FAULTS - 1];
+
+	scene->probes_small = 1;
+	scene->probes_node = chance(g, 50);
+	scene->probes_stop = chance(g, 6) ? between(g, SUSPENDED, BUDGET_SPENT) : NOT_STOPPED;
+	if (g->unpromised_gpus == 0 || !chance(g, 20))
+		return;
+	*grant = (struct fault_spec){.exists = 1, .kind = GRANT};
+	grant->at_s = PICK(g, 1, 1, 40);
+	grant->target = between(g, 0, g->n_tenants - 1);
+	grant->amount = at_most(g->node_gpus, g->unpromised_gpus);
+}
+
+static bool is_plain(const struct limit_spec *limit)
+{
+	return limit->exists && limit->unit == EQUIVALENTS && !limit->model && !limit->is_for_pool;
+}
+
+/* A tenant lends nothing and stays away, so that its first pod is the probe. */
+static void add_keeper(struct generator *g)
+{
+	struct scene *scene = g->scene;
+	int keeper = g->focus <= ON_MODELS ? 2 : 0;
+	struct limit_spec *limit = &scene->tenants[keeper].limits[0];
+
+	if (!limit->has_guarantee)
+		return;
+	if (g->focus == ON_MODELS && limit->unit == EQUIVALENTS && chance(g, 60) &&
+	    !is_plain(&limit[1]))
+		limit->model = limit->is_for_pool = 0;
+	if (g->focus != ON_LAYOUTS && is_plain(limit)) {
+		int more = g->unpromised_gpus - between(g, 0, at_most(1, g->unpromised_gpus));
+
+		limit->guaranteed += more;
+		g->unpromised_gpus -= more;
+	}
+	limit->unlent = limit->guaranteed - (g->focus == ON_ISOLATION && limit->guaranteed > 1);
+	if (g->focus == ON_LENDERS)
+		scene->tenants[0].limits[0].unlent = 0;
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		if (scene->workloads[i].tenant == keeper && scene->workloads[i].exists)
+			scene->workloads[i].tenant = keeper ? 0 : 1;
+	}
+}
+
+/* Pods that ask for a good part of the cluster. Those of tenant 1 come first. */
+static void add_greedy_workload(struct generator *g, struct workload_spec *workload, int tenant)
+{
+	static const int offered[] = {
+	    [H100_1G] = MIG_1G, [H100_3G] = MIG_3G, [L40S_SHARED] = SHARED};
+	int gpus = g->node_gpus;
+
+	*workload = (struct workload_spec){.exists = 1, .tenant = tenant};
+	workload->controller = PICK(g, BARE_PODS, JOB, JOB, DEPLOYMENT);
+	workload->resource = offered[g->scene->nodes[between(g, 0, g->n_nodes - 1)].hardware];
+	workload->amount = workload->resource == GPU ? PICK(g, 1, gpus / 2) : 1;
+	workload->replicas =
+	    between(g, 1, at_most(g->n_nodes * gpus / workload->amount, MAX_REPLICAS));
+	workload->arrival_s = tenant == 1 ? 0 : between(g, 10, 60);
+	workload->selector = g->focus == ON_MODELS ? PICK(g, 0, ON_H100, ON_A100) : 0;
+	workload->has_budget = g->focus == ON_PROTECTION && chance(g, 40);
+	if (tenant == 1 && g->scene->workloads[FORGER].exists && workload->controller == JOB) {
+		workload->duration_s = between(g, 50, 90);
+		workload->skew_s = 17;
+	}
+	if (g->focus == ON_GROUPS && chance(g, 70)) {
+		workload->grouping = BY_LABEL;
+		workload->amount = gpus;
+		workload->replicas = 2;
+	}
+}
+
+/* They take the place of the last workloads. */
+static void add_greed(struct generator *g)
+{
+	struct scene *scene = g->scene;
+
+	if (chance(g, 50))
+		scene->tenants[1].limits[0] = scene->tenants[1].limits[1] = (struct limit_spec){0};
+	for (int i = between(g, 0, 3); i < FORGER; i++)
+		scene->workloads[i] = (struct workload_spec){0};
+	add_greedy_workload(g, &scene->workloads[FORGER - 3], 1);
+	add_greedy_workload(g, &scene->workloads[FORGER - 2], 1);
+	if (g->focus != ON_PROTECTION)
+		add_greedy_workload(g, &scene->workloads[FORGER - 1], 0);
+}
+
+#define LATER_DRAWS 5800000 /* likewise */
+
+static void add_later_features(struct generator *g)
+{
+	g->n_draws = LATER_DRAWS;
+	g->scene->applies_layouts = g->scene->has_mig_pool && chance(g, 75);
+	if (chance(g, g->scene->evicts ? 4 : 25))
+		add_forger(g);
+	if ((g->focus != NO_FOCUS || g->scene->workloads[FORGER].exists) && chance(g, 60))
+		add_greed(g);
+	if (chance(g, g->cpus ? 40 : 3))
+		add_static_pods(g);
+	if (g->focus < ON_GROUPS && chance(g, 65))
+		add_keeper(g);
+	add_probes(g);
 }
 
 #define NOMINATION_DRAWS 4300000 /* likewise */
@@ -349,9 +567,16 @@ void scene_generate(int seed, struct scene *ret_scene)
 
 	*ret_scene = (struct scene){.seed = seed};
 	choose_features(g);
-	g->n_nodes = PICK(g, 1, 2, 2, 2, 3, 3, 3, 4, MAX_NODES);
+	sharpen_features(g);
+	g->n_nodes = PICK(g, 1, 2, 2, 2, 3, 3, 3, 4, SMALL_CLUSTER);
+	if (scene_hash(seed, -51, 0) % 40 == 0)
+		g->n_nodes = between(g, SMALL_CLUSTER + 1, MAX_NODES);
+	if (g->focus == ON_GROUPS && g->n_nodes < 3)
+		g->n_nodes = 3;
 	g->n_tenants = PICK(g, 2, 2, 3, 3, MAX_TENANTS);
-	g->n_workloads = between(g, 3, g->n_nodes + 5);
+	if (g->focus <= ON_MODELS)
+		g->n_tenants = between(g, 3, MAX_TENANTS);
+	g->n_workloads = between(g, 3, at_most(g->n_nodes + 5, FORGER));
 	g->node_gpus = PICK(g, 2, 4, 4, 8);
 	for (int i = 0; i < g->n_nodes; i++)
 		add_node(g, &ret_scene->nodes[i]);
@@ -359,18 +584,20 @@ void scene_generate(int seed, struct scene *ret_scene)
 		add_tenant(g, i);
 	for (int i = 0; i < g->n_workloads; i++)
 		add_workload(g, i);
-	for (int i = PICK(g, 0, 1, 1, 2, 2, 3, MAX_FAULTS); i > 0; i--)
+	for (int i = PICK(g, 0, 1, 1, 2, 2, 3, MAX_FAULTS - 1); i > 0; i--)
 		add_fault(g, &ret_scene->faults[i - 1]);
 	add_backfill(g);
 	add_rivals(g);
 	add_subtenants(g);
 	g->n_draws = NOMINATION_DRAWS;
 	ret_scene->nominates_turns = between(g, 0, 7) == 0;
-	for (int i = 0; i < MAX_WORKLOADS; i++) {
+	for (int i = 0; i < FORGER; i++) {
 		struct workload_spec *workload = &ret_scene->workloads[i];
 
 		workload->by_affinity = workload->topology && between(g, 0, 7) == 0;
 		workload->has_leader = workload->by_affinity && scene_hash(seed, -42, i) % 2;
 	}
 	scene_infer_groups(ret_scene);
+	add_protection(g);
+	add_later_features(g);
 }

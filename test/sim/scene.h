@@ -8,26 +8,31 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define MAX_NODES     5
+#define MAX_NODES     16
 #define MAX_TENANTS   4
 #define MAX_LIMITS    2
-#define MAX_WORKLOADS 12
-#define MAX_FAULTS    4
+#define MAX_WORKLOADS 15
+#define MAX_FAULTS    5
+#define MAX_BANDS     3 /* of the priorities 0, 100 and 200 */
 #define MAX_REPLICAS  12
 #define MAX_MEMBERS   4
 #define NODE_CPUS     64
 #define SHARES        4 /* time-sliced replicas of a GPU */
+
+/* Workloads with a fixed index. Those before them are ordinary. */
+enum { FORGER = MAX_WORKLOADS - 3, STATIC_PODS, PROBE };
 
 enum resource { GPU, MIG_1G, MIG_3G, SHARED, RESOURCE_COUNT, NO_GPU = RESOURCE_COUNT };
 enum hardware { H100, A100, H100_1G, H100_3G, L40S_SHARED };
 enum model { ANY_MODEL, MODEL_H100, MODEL_A100, MODEL_L40S };
 enum unit { EQUIVALENTS, COMPUTE_SLICES, UNIT_GPU, UNIT_1G, UNIT_3G };
 enum isolation { LEVEL_MIG, LEVEL_CARD, LEVEL_NODE };
-enum controller { BARE_PODS, JOB, DEPLOYMENT, STATEFUL_SET, STREAM };
+enum controller { BARE_PODS, JOB, DEPLOYMENT, STATEFUL_SET, STREAM, KUBELET };
 enum grouping { NO_GROUP, BY_CONTROLLER, BY_LABEL, AS_REPLICA, AS_JOB_SET };
 enum topology { NO_TOPOLOGY, BY_ZONE, BY_HOST };
 enum division { UNDIVIDED, BY_USER, ISOLATED }; /* the last: by namespace, of which it has one */
 enum selector { ANY_NODE, IN_ZONE_A, IN_ZONE_B, ON_H100, ON_A100, MISTYPED };
+enum stop { NOT_STOPPED, SUSPENDED, BUDGET_SPENT };
 
 enum volume {
 	NO_VOLUME,
@@ -89,6 +94,13 @@ struct tenant_spec {
 	struct limit_spec limits[MAX_LIMITS];
 };
 
+struct band_spec {
+	int exists;
+	int forbids_borrowing;
+	int is_unreclaimable;
+	int min_runtime_s;
+};
+
 struct workload_spec {
 	int exists;
 	int tenant;
@@ -110,16 +122,19 @@ struct workload_spec {
 	int has_leader;     /* that affinity is only to the first pod, which has none */
 	int absent_members; /* the declared size exceeds the replicas by so many */
 	int awaits_leader;  /* the other pods are created once the first is bound */
+	int late_s;         /* and then so long after each other */
 	int first_amount;   /* of the first pod, if not 0 */
 	int first_selector; /* likewise */
 	int selector;
+	int selects_pool;
 	int anti_affinity; /* its topology */
 	int avoids_next;   /* the term selects the next workload's pods instead of its own */
 	int volume;
 	int volume_at;        /* the first pod's zone or node */
 	int volume_step;      /* from one pod's to the next */
 	int hidden_nodes;     /* bits: a scheduler plugin rejects them, and no object says so */
-	int has_budget;       /* a PodDisruptionBudget that allows nothing */
+	int has_budget;       /* a PodDisruptionBudget */
+	int may_lose;         /* so many of its replicas, by that budget */
 	int refuses_eviction; /* a webhook does, and no object says so */
 	int hangs;            /* its pods never finish terminating */
 	int is_collected;     /* Succeeded pods are deleted */
@@ -142,10 +157,18 @@ struct scene {
 	int has_gate;
 	int has_node_pool;
 	int has_mig_pool;
+	int applies_layouts;     /* --repartition apply */
 	int limits_reservations; /* to the default fraction of the GPUs */
 	int preempts_across_domains;
 	int shares_fairly;   /* reclaim.fairShare */
 	int nominates_turns; /* behind one blocked pod already */
+	int reclaims_surplus;
+	int reclaim_after_s;
+	int protects_same_unit; /* quota.protect */
+	int probes_small;       /* each guarantee, once the scene has settled */
+	int probes_node;        /* one guarantee, with a pod that needs a whole node */
+	int probes_stop;        /* one guarantee, after its tenant was stopped in this way */
+	struct band_spec bands[MAX_BANDS];
 	struct node_spec nodes[MAX_NODES];
 	struct tenant_spec tenants[MAX_TENANTS];
 	struct workload_spec workloads[MAX_WORKLOADS];
@@ -156,8 +179,8 @@ struct scene {
 uint32_t scene_hash(int seed, int a, int b);
 
 void scene_generate(int seed, struct scene *ret_scene);
-/* As a C initializer. */
 void scene_infer_groups(struct scene *scene); /* inferred.c */
+/* As a C initializer. */
 void scene_print(const struct scene *scene);
 void scene_print_fault(const struct fault_spec *fault);
 /* Simplifies the scene for as long as it still fails. */

@@ -28,8 +28,9 @@ static const char *const divisions[] = {"UNDIVIDED", "BY_USER", "ISOLATED"};
 static const char *const units[] = {"EQUIVALENTS", "COMPUTE_SLICES", "UNIT_GPU", "UNIT_1G",
 				    "UNIT_3G"};
 static const char *const models[] = {"ANY_MODEL", "MODEL_H100", "MODEL_A100", "MODEL_L40S"};
-static const char *const controllers[] = {"BARE_PODS", "JOB", "DEPLOYMENT", "STATEFUL_SET",
-					  "STREAM"};
+static const char *const controllers[] = {"BARE_PODS",    "JOB",    "DEPLOYMENT",
+					  "STATEFUL_SET", "STREAM", "KUBELET"};
+static const char *const stops[] = {"NOT_STOPPED", "SUSPENDED", "BUDGET_SPENT"};
 static const char *const resources[] = {"GPU", "MIG_1G", "MIG_3G", "SHARED", "NO_GPU"};
 static const char *const groupings[] = {"NO_GROUP", "BY_CONTROLLER", "BY_LABEL", "AS_REPLICA",
 					"AS_JOB_SET"};
@@ -53,6 +54,20 @@ static const struct field scene_fields[] = {
     FIELD(scene, preempts_across_domains, NUMBER, NULL),
     FIELD(scene, shares_fairly, NUMBER, NULL),
     FIELD(scene, nominates_turns, NUMBER, NULL),
+    FIELD(scene, applies_layouts, NUMBER, NULL),
+    FIELD(scene, reclaims_surplus, NUMBER, NULL),
+    FIELD(scene, reclaim_after_s, NUMBER, NULL),
+    FIELD(scene, protects_same_unit, NUMBER, NULL),
+    FIELD(scene, probes_small, NUMBER, NULL),
+    FIELD(scene, probes_node, NUMBER, NULL),
+    FIELD(scene, probes_stop, NUMBER, stops),
+    {0},
+};
+
+static const struct field band_fields[] = {
+    FIELD(band_spec, forbids_borrowing, NUMBER, NULL),
+    FIELD(band_spec, is_unreclaimable, NUMBER, NULL),
+    FIELD(band_spec, min_runtime_s, NUMBER, NULL),
     {0},
 };
 
@@ -99,6 +114,7 @@ static const struct field workload_fields[] = {
     FIELD(workload_spec, cpus, NUMBER, NULL),
     FIELD(workload_spec, rdma, NUMBER, NULL),
     FIELD(workload_spec, priority, NUMBER, NULL),
+    FIELD(workload_spec, late_s, NUMBER, NULL),
     FIELD(workload_spec, awaits_leader, NUMBER, NULL),
     FIELD(workload_spec, grouping, NUMBER, groupings),
     FIELD(workload_spec, topology, NUMBER, topologies),
@@ -114,12 +130,20 @@ static const struct field workload_fields[] = {
     FIELD(workload_spec, volume_at, NUMBER, NULL),
     FIELD(workload_spec, volume_step, NUMBER, NULL),
     FIELD(workload_spec, hidden_nodes, NUMBER, NULL),
+    FIELD(workload_spec, may_lose, NUMBER, NULL),
     FIELD(workload_spec, has_budget, NUMBER, NULL),
     FIELD(workload_spec, refuses_eviction, NUMBER, NULL),
     FIELD(workload_spec, hangs, NUMBER, NULL),
     FIELD(workload_spec, is_collected, NUMBER, NULL),
     FIELD(workload_spec, has_refused_resize, NUMBER, NULL),
     FIELD(workload_spec, user, NUMBER, NULL),
+    {0},
+};
+
+/* What may be shrunk of the static pods. */
+static const struct field static_fields[] = {
+    FIELD(workload_spec, replicas, COUNT, NULL),
+    FIELD(workload_spec, cpus, NUMBER, NULL),
     {0},
 };
 
@@ -167,6 +191,8 @@ void scene_print(const struct scene *scene)
 	printf("{");
 	print_fields(scene, scene_fields);
 	printf("\n");
+	for (int i = 0; i < MAX_BANDS; i++)
+		print_item("bands", i, &scene->bands[i], band_fields);
 	for (int i = 0; i < MAX_NODES; i++)
 		print_item("nodes", i, &scene->nodes[i], node_fields);
 	for (int i = 0; i < MAX_TENANTS; i++)
@@ -224,13 +250,16 @@ static void shrink_tenant(struct shrinker *shrinker, int index)
 {
 	struct tenant_spec *tenant = &shrinker->scene->tenants[index];
 	bool has_workload = false;
+	int n_tenants = 0;
 
 	for (int i = 0; i < MAX_WORKLOADS; i++) {
 		const struct workload_spec *workload = &shrinker->scene->workloads[i];
 
 		has_workload = has_workload || (workload->exists && workload->tenant == index);
 	}
-	if (has_workload)
+	for (int i = 0; i < MAX_TENANTS; i++)
+		n_tenants += shrinker->scene->tenants[i].exists;
+	if (has_workload || n_tenants == 1)
 		shrink_fields(shrinker, tenant, tenant_fields);
 	else
 		shrink_item(shrinker, tenant, tenant_fields);
@@ -252,9 +281,12 @@ void scene_shrink(struct scene *scene, bool (*fails)(const struct scene *scene, 
 		for (int i = 0; i < MAX_NODES; i++)
 			shrink_item(&shrinker, &scene->nodes[i], node_fields);
 		for (int i = 0; i < MAX_WORKLOADS; i++)
-			shrink_item(&shrinker, &scene->workloads[i], workload_fields);
+			shrink_item(&shrinker, &scene->workloads[i],
+				    i == STATIC_PODS ? static_fields : workload_fields);
 		for (int i = 0; i < MAX_TENANTS; i++)
 			shrink_tenant(&shrinker, i);
+		for (int i = 0; i < MAX_BANDS; i++)
+			shrink_item(&shrinker, &scene->bands[i], band_fields);
 		shrink_fields(&shrinker, scene, scene_fields);
 	}
 }

@@ -132,7 +132,7 @@ static unsigned find_feasible(struct cycle *cycle, unsigned nodes)
 	unsigned offered = 0;
 	unsigned passed;
 
-	for (int node = 0; node < MAX_NODES; node++) {
+	for (int node = 0; node < world.n_nodes; node++) {
 		if (!(nodes & bit(node)))
 			continue;
 		cycle->obstacles[node] = filter_node(&cycle->layout, cycle->pod, node);
@@ -146,7 +146,7 @@ static unsigned find_feasible(struct cycle *cycle, unsigned nodes)
 	count_call(cycle->pod);
 	passed = daemon_filter(cycle->pod, offered, reasons);
 	trace("filter %s: offered 0x%x, passed 0x%x", cycle->pod->name, offered, passed);
-	for (int node = 0; node < MAX_NODES; node++) {
+	for (int node = 0; node < world.n_nodes; node++) {
 		if (reasons[node])
 			(void)snprintf(cycle->rejections[node], sizeof cycle->rejections[node],
 				       "%s", reasons[node]);
@@ -183,14 +183,14 @@ static void describe_failure(const struct cycle *cycle, struct shk_buf *out)
 {
 	int n_nodes = 0;
 
-	for (int node = 0; node < MAX_NODES; node++)
+	for (int node = 0; node < world.n_nodes; node++)
 		n_nodes += world.scene->nodes[node].exists;
 	shk_buf_printf(out, "0/%d nodes are available:", n_nodes);
-	for (int node = 0; node < MAX_NODES; node++) {
+	for (int node = 0; node < world.n_nodes; node++) {
 		const char *text = describe_node(cycle, node);
 		int n = 0;
 
-		for (int other = 0; other < MAX_NODES && n >= 0; other++) {
+		for (int other = 0; other < world.n_nodes && n >= 0; other++) {
 			if (strcmp(text, describe_node(cycle, other)) == 0)
 				n = other < node ? -1 : n + 1;
 		}
@@ -240,7 +240,7 @@ static void select_victims(const struct cycle *cycle, int node, struct candidate
 		struct pod *other = &world.pods[layout.items[i].pod - world.pods];
 		int at = n;
 
-		if (layout.items[i].node != node ||
+		if (layout.items[i].node != node || is_static(other) ||
 		    other->spec->priority >= cycle->pod->spec->priority)
 			continue;
 		for (n++; at > 0 && is_spared_before(other, lower[at - 1]); at--)
@@ -297,7 +297,7 @@ static int preempt(struct cycle *cycle)
 
 	if (pod->spec->priority == 0 || waits_for_victims(cycle))
 		return nominated_node(pod);
-	for (int node = 0; node < MAX_NODES; node++) {
+	for (int node = 0; node < world.n_nodes; node++) {
 		by_node[node].n = by_node[node].n_protected = 0;
 		if (cycle->obstacles[node] >= TOO_FEW_GPUS)
 			select_victims(cycle, node, &by_node[node]);
@@ -308,7 +308,7 @@ static int preempt(struct cycle *cycle)
 	if (!daemon_is_up())
 		return nominated_node(pod);
 	daemon_preempt(pod, by_node);
-	for (int node = 1; node < MAX_NODES; node++)
+	for (int node = 1; node < world.n_nodes; node++)
 		best = cost_of(&by_node[node]) < cost_of(&by_node[best]) ? node : best;
 	if (by_node[best].n == 0) {
 		trace("preempt %s: no node", pod->name);
@@ -327,7 +327,7 @@ static int choose_node(const struct pod *pod, unsigned nodes)
 
 	if (nodes & (nodes - 1) && pod->spec->resource != NO_GPU)
 		daemon_prioritize(pod, nodes, scores);
-	for (int node = 0; node < MAX_NODES; node++) {
+	for (int node = 0; node < world.n_nodes; node++) {
 		scores[node] = scores[node] * 100 +
 			       (int)(scene_hash(world.scene->seed, pod->workload, node) % 100);
 		if (nodes & bit(node) && (best == NO_NODE || scores[node] > scores[best]))

@@ -173,11 +173,15 @@ WRAP(int, pthread_join, pthread_t thread, void **result)
 	return 0;
 }
 
-/* A patrol waits for the answer to a command. */
+/* A patrol waits for the answer to a command, which may wait for the API server. */
 WRAP(int, sem_wait, sem_t *semaphore)
 {
-	(void)state_thread.main(state_thread.context);
-	return sem_trywait(semaphore);
+	do {
+		(void)state_thread.main(state_thread.context);
+		if (sem_trywait(semaphore) == 0)
+			return 0;
+	} while (api_answer_requests());
+	return -1;
 }
 
 /* These two only cost time. */

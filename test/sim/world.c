@@ -7,7 +7,7 @@
 #include "daemon.h"
 
 #define QUIET_MS   (25 * SECOND) /* a scene ends so long after its last change */
-#define HORIZON_MS (7200 * SECOND)
+#define HORIZON_MS (10800 * SECOND)
 #define MAX_STEPS  2000000
 
 struct world world;
@@ -81,16 +81,24 @@ static bool is_over(void)
 
 static int next_ms(void)
 {
-	return earlier(earlier(earlier(cluster_next_ms(), api_next_ms()),
-			       earlier(threads_next_ms(), scheduler_next_ms())),
-		       world.sample_ms);
+	int due_ms = earlier(world.sample_ms, probe_next_ms());
+
+	due_ms = earlier(due_ms, earlier(cluster_next_ms(), mig_manager_next_ms()));
+	due_ms = earlier(due_ms, earlier(threads_next_ms(), scheduler_next_ms()));
+	return earlier(due_ms, api_next_ms());
 }
 
 struct verdict world_run(const struct scene *scene)
 {
+	static struct scene copy;
+	bool has_settled = false;
 	int n_steps = 0;
 
-	world.scene = scene;
+	copy = *scene;
+	world.scene = &copy;
+	world.n_nodes = 1;
+	for (int node = 0; node < MAX_NODES; node++)
+		world.n_nodes = scene->nodes[node].gpus ? node + 1 : world.n_nodes;
 	world.now_ms = world.version = 1;
 	cluster_begin();
 	daemon_start();
@@ -98,11 +106,14 @@ struct verdict world_run(const struct scene *scene)
 		bool is_sampled = world.now_ms >= world.sample_ms;
 
 		cluster_step();
+		mig_manager_step();
 		api_step();
 		threads_step();
 		scheduler_step();
 		liveness_step();
-		if (is_sampled && is_over())
+		probe_step();
+		has_settled = has_settled || (is_sampled && is_over());
+		if (has_settled && probes_are_over())
 			break;
 		if (world.now_ms > HORIZON_MS || ++n_steps > MAX_STEPS) {
 			violate("unsettled", NULL, "is still changing");

@@ -14,13 +14,17 @@
 #define SECOND          1000
 #define NEVER           INT_MAX
 #define NO_NODE         (-1)
-#define MAX_PODS        192
+#define MAX_PODS        256
 #define EPOCH_S         INT64_C(1767225600)
 #define RESERVE_AFTER   (120 * SECOND)
 #define GROUP_TIMEOUT   (60 * SECOND)
 #define BACKFILL        (40 * SECOND)
 #define OVERDUE_AFTER   (60 * SECOND)
+#define MIN_DWELL       (90 * SECOND)
+#define DRAIN_TIMEOUT   (120 * SECOND)
 #define NODE_LOST_AFTER (300 * SECOND)
+
+#define EVICTIONS_PER_MINUTE 60
 
 #define STREAMS_MS (150 * SECOND) /* they last so long, and then while an earlier pod waits */
 
@@ -29,6 +33,7 @@ enum phase { PENDING, RUNNING, SUCCEEDED, FAILED };
 /* Since when a condition has held without a break. */
 struct timers {
 	int could_start;
+	int is_behind_lapses;
 	int could_reclaim;
 	int could_share;
 	int could_preempt;
@@ -45,7 +50,7 @@ struct pod {
 	const struct workload_spec *spec;
 	char name[24];
 	char uid[24];
-	char namespace_[8];
+	char namespace_[12];
 	int amount;
 	int selector;
 
@@ -96,13 +101,22 @@ struct pod {
 	int repartition_ms;
 	int n_calls; /* nudges and filter calls since the cluster last changed */
 	int n_vain_evictions;
-	bool was_covered; /* by a guarantee, when it was bound */
-	bool was_served;  /* pods were evicted for it */
+	bool was_covered;     /* by a guarantee, when it was bound */
+	bool was_served;      /* pods were evicted for it */
+	bool may_have_passed; /* an entry of its tenant, and then counts as borrowed */
+	int passed_id;        /* it surely has passed this pod, */
+	int passed_workload;  /* which is of this workload */
+	unsigned awaited;     /* the node whose MIG layout changes for it, as a bit */
+	int awaited_ms;       /* when that was last seen */
 };
 
 struct node {
 	int version;
 	bool is_cordoned;
+	bool has_own_cordon;  /* shikirid has set it */
+	bool is_changing;     /* shikirid has begun a MIG layout change, as last seen */
+	enum hardware wanted; /* by its label, while MIG Manager works */
+	int layout_ms;        /* when MIG Manager is done */
 	int lost_ms;
 	int ready_ms;
 	int evict_ms; /* when the tolerations of its pods end */
@@ -118,6 +132,8 @@ struct workload {
 	int whole_ms;  /* when a group's first member was bound, until the last is */
 	int failed_ms; /* when a reclaim for it last failed */
 	int hung_ms;
+	int started_ms;    /* when its first pod was bound */
+	int n_disruptions; /* that its budget allows */
 	bool was_split;
 	bool has_workers;
 	bool is_claim_bound[MAX_REPLICAS];
@@ -130,6 +146,8 @@ struct tenant {
 	int grant_end_ms;
 	int freed_ms;       /* when one of its pods last ended */
 	int n_failed_plans; /* reclaims whose pod did not start */
+	bool has_lost;      /* kept GPUs, with a node or by a change of quota */
+	enum stop stop;
 };
 
 /* Pods were evicted for this one. */
@@ -144,15 +162,20 @@ struct debt {
 	bool is_excused;
 };
 
+/* What a guarantee owes a probe. */
+enum duty { NO_DUTY, AT_ONCE, AFTER_EVICTION, IN_THE_END, EXPLANATION, DUTY_COUNT };
+
 struct verdict {
 	char kind[32]; /* empty: every property held */
 	char code[32]; /* what shikiri said of the pod */
 	char text[256];
 	int at_ms;
+	int n_probes[DUTY_COUNT];
 };
 
 struct world {
-	const struct scene *scene;
+	struct scene *scene; /* a copy, which MIG Manager and the probes change */
+	int n_nodes;         /* those from here on do not exist */
 	int now_ms;
 	int version;
 	int last_id;
@@ -162,12 +185,15 @@ struct world {
 	int disturbed_ms; /* until when faults excuse shikiri */
 	int active_ms;    /* when shikiri was last called, or called the API server */
 	int restarted_ms;
-	int refused_ms;             /* when an eviction was last refused */
-	int loses_responses_ms;     /* until then */
-	int scheduler_ms;           /* its next cycle begins no earlier */
-	int sample_ms;              /* when the liveness oracles look next */
-	bool is_waiting_for_stream; /* an oracle is: streams go on */
+	int refused_ms; /* when an eviction was last refused */
+	int n_evictions;
+	int evicted_ms[EVICTIONS_PER_MINUTE]; /* the last ones, as a ring */
+	int loses_responses_ms;               /* until then */
+	int scheduler_ms;                     /* its next cycle begins no earlier */
+	int sample_ms;                        /* when the liveness oracles look next */
+	bool is_waiting_for_stream;           /* an oracle is: streams go on */
 	bool has_open_timer;
+	bool has_shrunk; /* a node has been out of service, or a quota has changed */
 	struct node nodes[MAX_NODES];
 	struct tenant tenants[MAX_TENANTS];
 	struct workload workloads[MAX_WORKLOADS];
@@ -221,6 +247,19 @@ static inline bool is_running(const struct pod *pod)
 	return pod->phase == RUNNING && !pod->deleted_ms;
 }
 
+static inline bool is_static(const struct pod *pod)
+{
+	return pod->spec->controller == KUBELET;
+}
+
+static inline const struct band_spec *band_of(const struct pod *pod)
+{
+	static const struct band_spec none;
+	const struct band_spec *band = &world.scene->bands[pod->spec->priority / 100];
+
+	return band->exists ? band : &none;
+}
+
 static inline bool is_inferred(const struct workload_spec *spec)
 {
 	return spec->grouping >= AS_REPLICA && spec->resource != NO_GPU;
@@ -248,6 +287,8 @@ bool cluster_has_more_pods(void);
 bool cluster_is_settled(void);
 struct pod *pod_by_id(int id);
 struct pod *pod_by_uid(const char *uid);
+struct pod *pod_create(int workload, int index);
+void node_publish(int node);
 void pod_publish(struct pod *pod);
 void pod_bind(struct pod *pod, int node);
 void pod_delete(struct pod *pod, const char *disruption);
@@ -257,6 +298,7 @@ void put(struct shk_buf *out, const char *format, ...) SHK_PRINTF(2, 3); /* ' st
 void remove_quotes(char *text); /* so that put can write it */
 void write_pod(struct shk_buf *out, const struct pod *pod);
 void write_node(struct shk_buf *out, int node);
+void write_budget(struct shk_buf *out, int workload);
 void write_claim(struct shk_buf *out, int workload, int index);
 void write_volume(struct shk_buf *out, int workload, int index);
 /* Appends the items of a list, for a resource such as "pods". */
@@ -269,6 +311,7 @@ int node_by_name(const char *name);
 /* api_server.c */
 void api_step(void);
 int api_next_ms(void);
+bool api_answer_requests(void); /* at once; false: there are none */
 /* Where to write the object of a watch event, before api_end_event. */
 struct shk_buf *api_begin_event(const char *type);
 void api_end_event(const char *resource);
@@ -284,6 +327,16 @@ int nominated_node(const struct pod *pod); /* status.nominatedNodeName */
 /* Retries the pods that the pod's nomination may have kept out. */
 void scheduler_nomination_ended(const struct pod *pod);
 void scheduler_bind_ended(struct pod *pod, const char *error);
+
+/* mig_manager.c */
+void mig_manager_step(void);
+int mig_manager_next_ms(void);
+
+/* probe.c */
+void probe_step(void);
+int probe_next_ms(void);
+bool probes_are_over(void); /* The first call begins them */
+bool probe_needs_streams(void);
 
 /* threads.c: the daemon's clock and threads. */
 void threads_step(void);
