@@ -32,6 +32,7 @@ enum {
 	COL_TOLD,
 	COL_NODE_POOL,
 	COL_SUBTENANT,
+	COL_DEFERRED,
 };
 
 /* --- rows --------------------------------------------------------------------------------- */
@@ -224,6 +225,7 @@ enum shk_status shk_ledger_alloc_read(struct shk_stmt *stmt, struct shk_arena *a
 	    .started_s = shk_column_int(stmt, COL_SINCE),
 	    .counted_s = shk_column_int(stmt, COL_COUNTED),
 	    .grace_s = shk_column_int(stmt, COL_GRACE),
+	    .is_deferred = shk_column_int(stmt, COL_DEFERRED) != 0,
 	};
 
 	if (!resources_read(shk_ledger_sql_column(stmt, COL_RESOURCES), arena, &alloc.resources) ||
@@ -299,7 +301,8 @@ static enum shk_status alloc_insert(struct shk_ledger *ledger, const struct shk_
 		shk_sql_text(level_word(alloc->annotation)), shk_sql_int((int64_t)seq),
 		shk_sql_int(alloc->since_s), shk_sql_int(alloc->counted_s),
 		shk_sql_int(alloc->grace_s), shk_sql_int((int64_t)ledger->head.seq + 1),
-		shk_sql_text(alloc->node_pool), shk_sql_text(alloc->subtenant)),
+		shk_sql_text(alloc->node_pool), shk_sql_text(alloc->subtenant),
+		alloc->is_deferred ? shk_sql_int(1) : shk_sql_text(NULL)),
 	    err);
 }
 
@@ -352,6 +355,8 @@ void shk_ledger_alloc_text(struct shk_buf *out, const struct shk_alloc *alloc)
 		devices_text(out, alloc);
 		shk_buf_putc(out, '"');
 	}
+	if (alloc->is_deferred)
+		shk_buf_puts(out, ",\"deferred\":true");
 	shk_ledger_json_member(out, "isolation", shk_isolation_class_name(alloc->isolation));
 	shk_ledger_json_member(out, "annotation", annotation ? annotation : "");
 }
@@ -504,6 +509,7 @@ enum shk_status shk_ledger_alloc_class(struct shk_ledger *ledger, const char *ui
 		return status;
 	alloc = before;
 	alloc.quota_class = quota_class;
+	alloc.is_deferred = false;
 	alloc.counted_s = ledger->now_s;
 	status = shk_ledger_state_count(ledger, SHK_STATE_ALLOCATIONS, key, -1, NULL, err);
 	if (status == SHK_OK)

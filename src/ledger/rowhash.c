@@ -79,7 +79,7 @@ void shk_ledger_row_columns(struct shk_buf *row, struct shk_stmt *stmt, int n)
 	}
 }
 
-/* An allocation hashes as it did before schemas 5 and 6 added its last columns, while they are
+/* An allocation hashes as it did before schemas 5, 6 and 8 added its last columns, while they are
  * NULL. */
 static int hashed_columns(const char *table, struct shk_stmt *stmt)
 {

@@ -231,6 +231,12 @@ static const char *const version_7[] = {
     NULL,
 };
 
+/* NULL stands for false, so that existing rows keep their hashes. */
+static const char *const version_8[] = {
+    "ALTER TABLE allocations ADD COLUMN is_deferred INTEGER CHECK (is_deferred = 1)",
+    NULL,
+};
+
 static const struct shk_ledger_migration migrations[] = {
     {.sql = version_1, .changes_state = true},
     {.sql = version_2},
@@ -239,6 +245,7 @@ static const struct shk_ledger_migration migrations[] = {
     {.sql = version_5},
     {.sql = version_6},
     {.sql = version_7},
+    {.sql = version_8},
 };
 
 const struct shk_ledger_schema shk_ledger_schema = {

@@ -15,7 +15,7 @@
 	"pod_uid, namespace, name, tenant, domain, node, model, profile, resources, devices, "     \
 	"gpu_equivalents, compute_slices, memory_gib, cost_per_hour, priority, state, "            \
 	"quota_class, isolation, annotation, seq, since_s, counted_s, grace_s, told_seq, "         \
-	"node_pool, subtenant"
+	"node_pool, subtenant, is_deferred"
 #define SHK_COLUMNS_TOTAL                                                                          \
 	"id, day, tenant, namespace, model, profile, class, gpu_equivalents, "                     \
 	"gpu_equivalents_rest, compute_slices, compute_slices_rest, memory_gib, "                  \
@@ -123,10 +123,10 @@
 		      " FROM allocations WHERE pod_uid > ?1 ORDER BY pod_uid LIMIT ?2")            \
 	X(ALLOC_ADD, "INSERT INTO allocations(" SHK_COLUMNS_ALLOC ") VALUES (?1, ?2, ?3, ?4, ?5, " \
 		     "?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, "     \
-		     "?21, ?22, ?23, ?24, ?25, ?26)")                                              \
+		     "?21, ?22, ?23, ?24, ?25, ?26, ?27)")                                         \
 	X(ALLOC_MOVE, "UPDATE allocations SET state = ?2 WHERE pod_uid = ?1")                      \
-	X(ALLOC_CLASS, "UPDATE allocations SET quota_class = ?2, counted_s = ?3, told_seq = ?4"    \
-		       " WHERE pod_uid = ?1")                                                      \
+	X(ALLOC_CLASS, "UPDATE allocations SET quota_class = ?2, counted_s = ?3, told_seq = ?4,"   \
+		       " is_deferred = NULL WHERE pod_uid = ?1")                                   \
 	X(ALLOC_END, "DELETE FROM allocations WHERE pod_uid = ?1")                                 \
 	X(ALLOC_COUNT, "SELECT count(*) FROM allocations")                                         \
 	SHK_DOCUMENT_KINDS(SHK_SQL_DOCUMENT)                                                       \

@@ -99,7 +99,8 @@ enum shk_status shk_ledger_alloc_add(struct shk_ledger *ledger, const struct shk
 enum shk_status shk_ledger_alloc_move(struct shk_ledger *ledger, const char *uid,
 				      enum shk_alloc_state state,
 				      struct shk_error *err) SHK_MUST_CHECK;
-/* Another quota class from now on: what it used until then counts as what it was. */
+/* Another quota class from now on: what it used until then counts as what it was. It is no
+ * longer deferred. */
 enum shk_status shk_ledger_alloc_class(struct shk_ledger *ledger, const char *uid,
 				       enum shk_quota_class quota_class,
 				       struct shk_error *err) SHK_MUST_CHECK;

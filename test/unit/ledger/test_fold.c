@@ -155,6 +155,33 @@ static void ended_allocations_become_daily_totals(void **state)
 }
 
 /* Sevenths that make whole ones, sums beyond 64 bits, days that were there already. */
+static void a_deferral_lasts_until_the_class_is_set(void **state)
+{
+	struct shk_alloc alloc = fixture_alloc("u1", 1, SHK_ALLOC_BOUND);
+	struct fixture *f = *state;
+	const struct shk_alloc *rows;
+	struct shk_error err;
+	size_t n;
+
+	alloc.quota_class = SHK_CLASS_BORROWED;
+	alloc.is_deferred = true;
+	alloc.counted_s = THEN;
+	open_then(f);
+	begin_at(f, THEN);
+	assert_ok(shk_ledger_alloc_add(f->ledger, &alloc, &alloc.seq, &err), &err);
+	fixture_commit(f);
+	assert_string_equal(fixture_verify(f, 1000), "");
+	checkpoint_at(f, THEN + DAY);
+	assert_int_equal(fold_all(f, 1000), 1);
+	assert_int_equal(number(f, "SELECT count(*) FROM journal WHERE kind = 'alloc-add'"), 0);
+	assert_ok(shk_ledger_allocs(f->ledger, &f->arena, &rows, &n, &err), &err);
+	assert_true(n == 1 && rows->is_deferred);
+	class_at(f, NOW, "u1", SHK_CLASS_BORROWED);
+	assert_ok(shk_ledger_allocs(f->ledger, &f->arena, &rows, &n, &err), &err);
+	assert_true(n == 1 && !rows->is_deferred);
+	assert_string_equal(fixture_verify(f, 1000), "");
+}
+
 static void sums_are_exact(void **state)
 {
 	struct fixture *f = *state;
@@ -573,6 +600,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    TEST(ended_allocations_become_daily_totals),
 	    TEST(time_counts_in_the_class_that_it_was_spent_in),
+	    TEST(a_deferral_lasts_until_the_class_is_set),
 	    TEST(sums_are_exact),
 	    TEST(what_is_young_or_lives_stays),
 	    TEST(nothing_goes_under_a_verification),

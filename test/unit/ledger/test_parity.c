@@ -41,6 +41,7 @@ static enum shk_status change(struct shk_ledger *ledger, int64_t now_s)
 	alloc.tenant = any_name();
 	alloc.node_pool = draw(2) ? "lab" : NULL;
 	alloc.subtenant = draw(2) ? "vision/Mia.B" : NULL;
+	alloc.is_deferred = draw(2);
 	alloc.counted_s = now_s;
 	alloc.waited_s = draw(3);
 	alloc.held_by = "OverQuota";
