@@ -37,6 +37,13 @@ PODS = [
 ]
 POLICY = {"apiVersion": "shikiri.dev/v1", "kind": "Policy",
           "spec": {"sharing": {"spareSoftPools": 7}, "health": {"action": "cordon", "hotFor": "0s"}}}
+DOCUMENTS = shapes.DOCUMENTS.replace("  trustDomain: research\n", "  trustDomain: research\n  subtenants: {by: namespace}\n") + """\
+---
+apiVersion: shikiri.dev/v1
+kind: NodePool
+metadata: {name: mixed}
+spec: {nodeSelector: {matchLabels: {nvidia.com/mig.strategy: mixed}}}
+"""
 # Each of these nodes has a fault of every kind: four from its exporter, and two conditions.
 FAULTY = ("faults-cordoned", "faults-dismissed", "faults-new")
 FAULTS = rows(0, DEV_XID_ERRORS=79, DEV_ROW_REMAP_FAILURE=1) + rows(1, DEV_ECC_DBE_VOL_TOTAL=2, DEV_GPU_TEMP=97)
@@ -94,7 +101,7 @@ def record_health(daemon, pages):
 def record(folder, ledger, exporter):
     """Returns the running daemon, and what it served."""
     daemon = start(folder, ledger, "08:00:00")
-    accepted(daemon.admin.post(f"{API}/apply", shapes.DOCUMENTS, "application/yaml"))
+    accepted(daemon.admin.post(f"{API}/apply", DOCUMENTS, "application/yaml"))
     for name, node, request in PODS:
         reply = daemon.extender.post("/scheduler/v1/bind", shapes.binding(pod(name, request), node))
         assert not reply.json()["Error"], reply
@@ -106,8 +113,9 @@ def record(folder, ledger, exporter):
         accepted(admin.delete(f"{API}/emulate/pods/vision-serve/{name}"))
     accepted(admin.post(f"{API}/nodes/gpu-mps:cordon-gpu"))
     accepted(admin.put(f"{API}/policy", POLICY, {"If-Match": admin.get(f"{API}/policy").header("ETag")}))
+    lists = ("allocations", "tenants", "node-pools")
     return daemon, {"hasPolicy": True, "health": record_health(daemon, exporter.pages),
-                    **{name: admin.get(f"{API}/{name}").json()["items"] for name in ("allocations", "tenants")}}
+                    **{name: admin.get(f"{API}/{name}").json()["items"] for name in lists}}
 
 
 def record_sqlite(folder):

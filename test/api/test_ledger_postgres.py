@@ -9,7 +9,7 @@ from harness import API
 from postgres import OWNER, PASSWORD, Postgres
 from released_ledgers import cluster
 from tcp_proxy import TcpProxy
-from test_ledger_upgrade import RELEASES, assert_faults_stay_dismissed, assert_whole, get, hours, pick, unpack
+from test_ledger_upgrade import RELEASES, assert_faults_stay_dismissed, assert_same_allocations, assert_whole, get, hours, unpack
 
 
 @pytest.fixture(scope="module")
@@ -89,16 +89,17 @@ def test_tls(server, serve, stranger, tmp_path):
     assert "certificate verify failed" in errors
 
 
-@pytest.mark.parametrize("release, schema", [("018357f", "3"), ("7f48eaa8", "5")])
-def test_a_released_database_is_migrated_whole(server, serve, make_daemon, tmp_path, release, schema):
+@pytest.mark.parametrize("release, schema, divided", [("018357f", "3", "0"), ("7f48eaa8", "5", "0"), ("6fbb5641", "7", "5")])
+def test_a_released_database_is_migrated_whole(server, serve, make_daemon, tmp_path, release, schema, divided):
+    """divided: how many allocations have a node pool or a subtenant."""
     unpack(release, tmp_path)
     uri = server.database()
     server.sql(f"\\i {tmp_path}/postgres.sql", uri)
     assert server.sql("SELECT schema FROM meta", uri) == schema
     assert_whole(serve, uri, json.loads((tmp_path / "postgres.json").read_text()))
     assert_faults_stay_dismissed(make_daemon, uri)
-    assert int(server.sql("SELECT schema FROM meta", uri)) >= 6
-    assert server.sql("SELECT count(*) FROM allocations WHERE coalesce(node_pool, subtenant) IS NOT NULL", uri) == "0"
+    assert int(server.sql("SELECT schema FROM meta", uri)) >= 8
+    assert server.sql("SELECT count(*) FROM allocations WHERE coalesce(node_pool, subtenant) IS NOT NULL", uri) == divided
     daemon = serve(uri)
     pool = {"apiVersion": "shikiri.dev/v1", "kind": "NodePool", "metadata": {"name": "lab"},
             "spec": {"nodeSelector": {"matchLabels": {"owner": "lab"}}}}
@@ -121,8 +122,7 @@ def test_copy_there_and_back(server, serve, tmp_path, release, name):
     original = serve(folder / name)
     for daemon in (serve(uri), serve(tmp_path / "back.db")):
         assert get(daemon, "/ledger/verify")["findings"] == []
-        keys = allocations[0]
-        assert pick(get(daemon, "/allocations")["items"], *keys) == pick(allocations, *keys)
+        assert_same_allocations(daemon, allocations)
         assert hours(daemon, "tenant") == hours(original, "tenant")
 
 

@@ -39,6 +39,14 @@ def pick(items, *keys):
     return sorted(json.dumps([item[key] for key in keys], sort_keys=True) for item in items)
 
 
+def assert_same_allocations(daemon, served):
+    """A later release may add fields."""
+    found = {item["uid"]: item for item in get(daemon, "/allocations")["items"]}
+    assert len(found) == len(served)
+    for item in served:
+        assert {key: found[item["uid"]].get(key) for key in item} == item
+
+
 def hours(daemon, by):
     items = get(daemon, f"/usage?from={DAY}T00:00:00Z&to={DAY}T12:00:00Z&by={by}")["items"]
     return {item[by]: item["gpuEquivalentHours"] for item in items}
@@ -53,10 +61,13 @@ def assert_whole(serve, ledger, served):
     for _ in range(2):
         daemon = serve(ledger)
         assert get(daemon, "/ledger/verify")["findings"] == []
-        keys = served["allocations"][0]
-        assert pick(get(daemon, "/allocations")["items"], *keys) == pick(served["allocations"], *keys)
+        assert_same_allocations(daemon, served["allocations"])
         keys = ("metadata", "spec")
         assert pick(get(daemon, "/tenants")["items"], *keys) == pick(served["tenants"], *keys)
+        assert pick(get(daemon, "/node-pools")["items"], *keys) == pick(served.get("node-pools", []), *keys)
+        if "node-pools" in served:
+            assert hours(daemon, "subtenant")["vision-serve"] == "5"
+            assert hours(daemon, "nodePool")["mixed"] == "2.714"
         assert "GpuCordoned" in json.dumps(get(daemon, "/nodes/gpu-mps"))
         # Ended: 2.5 GPUs for 2 hours. Running for 4 hours: 3 + 4/7 + 2/4 GPUs, and 1.
         assert hours(daemon, "namespace") == {"vision-serve": "5", "vision-train": "16.286", "nlp": "4"}
