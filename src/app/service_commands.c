@@ -8,6 +8,17 @@
 #include "shikiri/base/names.h"
 #include "shikiri/wire/cluster.h"
 
+static bool is_deferred(struct shk_service *service, const char *uid)
+{
+	struct shk_edition *edition = shk_loop_edition(service->loop);
+	const struct shk_pending_plan *plan = shk_planner_latest(service->planner, edition);
+	bool defers = shk_pending_defers(plan, uid);
+
+	shk_pending_plan_unref(plan);
+	shk_edition_unref(edition);
+	return defers;
+}
+
 void shk_service_bind(struct shk_service *service, const struct shk_bind_args *args,
 		      const struct shk_caller *caller, struct shk_answer *answer)
 {
@@ -26,6 +37,7 @@ void shk_service_bind(struct shk_service *service, const struct shk_bind_args *a
 	}
 	command->waited_s = wait.waited_s;
 	command->held_by = wait.held_by;
+	command->is_deferred = is_deferred(service, args->uid);
 	command->bind = (struct shk_bind_args){
 	    .name = shk_arena_strdup(arena, args->name),
 	    .namespace_ = shk_arena_strdup(arena, args->namespace_),

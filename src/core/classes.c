@@ -65,6 +65,8 @@ static void pass_limit(const struct shk_limit *limit, const struct shk_claims_pa
 
 		if (amount <= 0)
 			continue; /* what can't be weighed uses nothing */
+		if (payments[i].alloc->is_deferred)
+			continue;
 		sum = shk_add_saturated(sum, amount);
 		if (sum > limit->guaranteed)
 			classes[i] = SHK_CLASS_BORROWED;
@@ -83,6 +85,17 @@ static void follow_claims(const struct shk_claims_payment *payments, size_t n,
 	}
 }
 
+static enum shk_quota_class class_within_limits(const struct shk_view *view,
+						const struct shk_tenant *tenant,
+						const struct shk_alloc *alloc, int64_t now_s)
+{
+	if (alloc->is_deferred)
+		return SHK_CLASS_BORROWED;
+	return shk_quota_covers(tenant, alloc)
+		   ? SHK_CLASS_GUARANTEED
+		   : shk_quota_uncovered_class(view, alloc->tenant, now_s);
+}
+
 const enum shk_quota_class *shk_classes_find(const struct shk_view *view,
 					     const struct shk_tenant *tenant, int64_t now_s,
 					     const struct shk_alloc **allocs, size_t n,
@@ -95,9 +108,7 @@ const enum shk_quota_class *shk_classes_find(const struct shk_view *view,
 	shk_sort(allocs, first, first, sizeof(void *), by_priority);
 	shk_sort(allocs + first, n - first, n - first, sizeof(void *), by_priority);
 	for (size_t i = 0; i < n; i++)
-		classes[i] = shk_quota_covers(tenant, allocs[i])
-				 ? SHK_CLASS_GUARANTEED
-				 : shk_quota_uncovered_class(view, allocs[i]->tenant, now_s);
+		classes[i] = class_within_limits(view, tenant, allocs[i], now_s);
 	payments = shk_claims_assign(allocs, n, arena);
 	for (size_t i = 0; tenant && i < tenant->n_quota; i++) {
 		struct shk_limit limit = shk_limit_stated(view, tenant, &tenant->quota[i], now_s);
@@ -123,6 +134,15 @@ static bool are_all_of_class(const struct shk_books_tenant *books, enum shk_quot
 			return false;
 	}
 	return true;
+}
+
+static bool has_deferred(const struct shk_books_tenant *books)
+{
+	for (size_t i = 0; books && i < books->n_accounts; i++) {
+		if (books->accounts[i].deferred > 0)
+			return true;
+	}
+	return false;
 }
 
 /* A GPU model may have no value in a unit, such as no price. */
@@ -162,6 +182,8 @@ bool shk_classes_are_plain(const struct shk_view *view, const struct shk_tenant 
 	bool are_all_guaranteed = uncovered == SHK_CLASS_GUARANTEED;
 	bool has_guarantee = false;
 
+	if (has_deferred(books))
+		return false;
 	for (size_t i = 0; tenant && i < tenant->n_quota; i++) {
 		struct shk_limit limit = shk_limit_stated(view, tenant, &tenant->quota[i], now_s);
 

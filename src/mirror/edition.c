@@ -106,6 +106,7 @@ struct shk_edition *shk_edition_next(const struct shk_edition *from)
 	edition->view = from->view;
 	edition->loosened = from->loosened;
 	edition->losses_due_s = from->losses_due_s;
+	edition->n_deferred = from->n_deferred;
 	edition->is_live = from->is_live;
 	edition->is_known = from->is_known;
 	edition->hides_claims = from->hides_claims;

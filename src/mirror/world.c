@@ -297,6 +297,24 @@ static void follow_nomination(struct shk_world *world, const struct shk_pod_obje
 		shk_world_nomination_end(world, nomination.uid);
 }
 
+/* Its tenant's deferred allocations may have been waiting for it. pod NULL: it is gone. */
+static void review_deferrals(struct shk_world *world, const struct shk_pod_object *old,
+			     const struct shk_pod_object *pod)
+{
+	const struct shk_view *view = &world->next->view;
+	struct shk_arena scratch;
+	struct shk_identity identity;
+
+	if (world->next->n_deferred == 0 || !old || !shk_pod_object_waits(old, view) ||
+	    (pod && shk_pod_object_waits(pod, view)))
+		return;
+	shk_arena_init(&scratch, 0);
+	identity = shk_tenancy_identify(view->tenancy, view->policy, old->pod.namespace_,
+					old->pod.uid, &scratch);
+	shk_world_unclassed(world, identity.tenant_name);
+	shk_arena_fini(&scratch);
+}
+
 void shk_world_pod(struct shk_world *world, struct shk_pod_object *pod)
 {
 	struct shk_pod_object *old = shk_edition_pod(world->next, pod->pod.uid);
@@ -306,6 +324,7 @@ void shk_world_pod(struct shk_world *world, struct shk_pod_object *pod)
 		shk_world_load(world, old, -1);
 	shk_world_load(world, pod, +1);
 	shk_world_group_member(world, old, pod);
+	review_deferrals(world, old, pod);
 	shk_index_put(&world->next->pod_names, pod->key, &pod->head);
 	shk_index_put(&world->next->pods, pod->pod.uid, &pod->head);
 	follow_nomination(world, pod);
@@ -327,6 +346,7 @@ void shk_world_pod_gone(struct shk_world *world, struct shk_pod_object *pod)
 	world->changed = true;
 	shk_world_load(world, pod, -1);
 	shk_world_group_member(world, pod, NULL);
+	review_deferrals(world, pod, NULL);
 	(void)shk_index_remove(&world->next->pod_names, pod->key);
 	(void)shk_index_remove(&world->next->pods, pod->pod.uid);
 	(void)shk_index_remove(&world->next->unassigned, pod->pod.uid);
@@ -358,6 +378,7 @@ static void meter(struct shk_world *world, const struct shk_alloc *alloc, int si
 static void book(struct shk_world *world, const struct shk_node_edit *edit,
 		 const struct shk_alloc *alloc, int sign)
 {
+	world->next->n_deferred += alloc->is_deferred ? sign : 0;
 	shk_books_alloc(&world->next->books, alloc, sign);
 	shk_books_resident(&world->next->books, edit ? &edit->base->base : NULL, alloc, sign);
 }
@@ -449,6 +470,7 @@ void shk_world_alloc_class(struct shk_world *world, const char *uid,
 	edit = edit_named(world, old->alloc.node);
 	alloc = old->alloc;
 	alloc.quota_class = quota_class;
+	alloc.is_deferred = false;
 	alloc.counted_s = world->now_s;
 	book(world, edit, &old->alloc, -1);
 	book(world, edit, &alloc, +1);

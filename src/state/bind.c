@@ -124,6 +124,17 @@ static void bar(struct shk_step *step, const struct shk_bind_ask *ask,
 			      step->env->now_ms + SHK_BARRED_MS);
 }
 
+/* A bind that had to read the pod or its claims first is decided without its command. */
+static bool is_deferred(const struct shk_step *step, const struct shk_bind_ask *ask)
+{
+	const struct shk_binding *binding;
+
+	if (ask->command)
+		return ask->command->is_deferred;
+	binding = shk_bindings_find(&step->state->bindings, ask->args->uid);
+	return binding && binding->is_deferred;
+}
+
 static enum shk_status decide(struct shk_step *step, const struct shk_bind_ask *ask,
 			      const struct shk_pod_object *pod, struct shk_error *err)
 {
@@ -155,7 +166,10 @@ static enum shk_status decide(struct shk_step *step, const struct shk_bind_ask *
 		return SHK_OK;
 	}
 
-	const struct shk_question question = {.claim = &claim, .candidates = &candidate, .n = 1};
+	const struct shk_question question = {.claim = &claim,
+					      .candidates = &candidate,
+					      .n = 1,
+					      .is_deferred = is_deferred(step, ask)};
 
 	shk_decide(view, &moment, &question, &step->arena, &decision);
 	if (decision.n_feasible == 0) {

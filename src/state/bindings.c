@@ -81,6 +81,7 @@ static void wait_for(struct shk_binding *binding, struct shk_command *command,
 	command->until_ms = env->now_ms + env->timeout_ms;
 	command->next = binding->waiters;
 	binding->waiters = command;
+	binding->is_deferred = command->is_deferred;
 }
 
 static void tell(struct shk_command *command, const struct shk_bind_end *end,

@@ -30,6 +30,7 @@ struct shk_binding {
 	unsigned looks;     /* at the pod and its claims */
 	unsigned in_vain;   /* times that the API server was asked what became of it */
 	bool is_plain;      /* a pod without managed resources: there is no row */
+	bool is_deferred;   /* as the latest command said, which may have been answered since */
 	bool may_land;      /* the answer to a POST was lost, whatever the row says of it */
 	int64_t resolve_ms; /* RESTING: then it is ours to find out */
 	struct shk_command *waiters;

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "deferrals.h"
 #include "shikiri/core/classes.h"
 #include "shikiri/core/toll.h"
 
@@ -108,13 +109,16 @@ size_t shk_classes_changes(struct shk_world *world, int64_t now_s, size_t most,
 {
 	struct shk_class_change *changes = SHK_NEW_ARRAY(arena, most, struct shk_class_change);
 	struct search search = {.world = world, .arena = arena, .now_s = now_s};
+	struct shk_deferrals deferrals = {.edition = world->next, .arena = arena, .now_s = now_s};
 	size_t n = 0;
 
 	find_groups(&search);
 	gather(&search);
 	for (size_t i = 0; i < search.numbers.n && n < most; i++) {
-		size_t found = compare(&search, &search.groups[i], most - n, changes + n);
+		size_t found;
 
+		shk_deferrals_end(&deferrals, search.groups[i].allocs, search.groups[i].n);
+		found = compare(&search, &search.groups[i], most - n, changes + n);
 		if (found <= most - n)
 			shk_world_classed(world, search.groups[i].name);
 		n = found < most - n ? n + found : most;
@@ -141,11 +145,12 @@ enum shk_status shk_classes_settle(struct shk_step *step, struct shk_error *err)
 {
 	const struct shk_edition *next = step->world.next;
 	const struct shk_class_change *changes;
+	size_t work = next->allocs.n + (next->n_deferred > 0 ? next->unassigned.n : 0);
 	enum shk_status status = SHK_OK;
 	size_t n;
 
 	if (next->unclassed.n == 0 || step->state->ledger_down || step->writes_nothing ||
-	    (next->allocs.n > MANY_ALLOCS && step->env->now_ms < step->state->next_classes_ms))
+	    (work > MANY_ALLOCS && step->env->now_ms < step->state->next_classes_ms))
 		return SHK_OK;
 	step->state->next_classes_ms = step->env->now_ms + AGAIN_MS;
 	/* That nobody is due any more is news, too. */

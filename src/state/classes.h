@@ -5,6 +5,7 @@
 
 #include "step.h"
 
+/* It also ends a deferral, and may then restate the class. */
 struct shk_class_change {
 	const char *uid;
 	enum shk_quota_class quota_class;

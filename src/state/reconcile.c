@@ -420,8 +420,10 @@ enum shk_status shk_reconcile_allocs(struct shk_world *world, const struct shk_e
 	status = take_rows(&pass, err);
 	if (!status)
 		status = adopt_all(&pass, err);
-	if (!status)
+	if (!status) {
+		world->next->is_known = true; /* no deferral ends before */
 		status = find_classes(&pass, err);
+	}
 	if (!status && pass.n_written > 0)
 		status = env->commit(env->ledger, err);
 	if (status)
@@ -430,8 +432,6 @@ enum shk_status shk_reconcile_allocs(struct shk_world *world, const struct shk_e
 		status = shk_spending_load(world, env, err);
 	if (!status)
 		status = shk_borrowing_load(world, env, err);
-	if (!status)
-		world->next->is_known = true;
 	shk_arena_fini(&pass.scratch);
 	return status;
 }

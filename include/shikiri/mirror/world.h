@@ -84,7 +84,7 @@ void shk_world_alloc_move(struct shk_world *world, const char *uid, enum shk_all
 /* What its pod says by now: since when it runs, and that it may take longer to end than was known
  * when it was placed; never less long. */
 void shk_world_alloc_pod(struct shk_world *world, const struct shk_pod *pod);
-/* From now on; what it used until then was counted. */
+/* From now on; what it used until then was counted. It is no longer deferred. */
 void shk_world_alloc_class(struct shk_world *world, const char *uid,
 			   enum shk_quota_class quota_class);
 /* Replaces the live allocation of the same UID by this copy with another charge. */

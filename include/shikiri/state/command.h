@@ -154,6 +154,7 @@ struct shk_command {
 	enum shk_reason reason;    /* of a bind that was decided */
 	int64_t waited_s;          /* before a bind, */
 	enum shk_reason held_by;   /* mostly for this */
+	bool is_deferred;          /* the queue lets the pod of a bind only borrow */
 	const char *code;          /* of a bind that was refused without a decision */
 	bool waits;                /* a Binding has it now: it is answered later */
 	int64_t until_ms;          /* while it waits: boot clock */

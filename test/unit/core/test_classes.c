@@ -130,6 +130,27 @@ static void who_is_past_max_runtime_borrows(void **state)
 	town_close(&town);
 }
 
+static void a_deferred_allocation_fills_nothing(void **state)
+{
+	static const struct alloc_case later = {"a", 1, 0, 1, 1};
+	static const struct alloc_case entry = {"b", 3, 0, 2, 2};
+	const struct shk_alloc *allocs[2];
+	struct shk_alloc *deferred;
+	struct town town;
+
+	(void)state;
+	open_town(&town);
+	deferred = alloc_of(&town, &later);
+	deferred->is_deferred = true;
+	allocs[0] = deferred;
+	allocs[1] = alloc_of(&town, &entry);
+	assert_string_equal(classes_of(&town, allocs, 2), "(a)b");
+	shk_books_alloc(&town.draft.books, deferred, +1);
+	assert_false(
+	    shk_classes_are_plain(&town.draft.view, &town.tenants[0]->tenant, "a", town.now_s));
+	town_close(&town);
+}
+
 static void without_a_document_all_is_borrowed(void **state)
 {
 	static const struct alloc_case many = {"a", 9, 0, 1, 1};
@@ -189,6 +210,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_first_stand_on_the_guarantee),
 	    cmocka_unit_test(who_is_past_max_runtime_borrows),
+	    cmocka_unit_test(a_deferred_allocation_fills_nothing),
 	    cmocka_unit_test(without_a_document_all_is_borrowed),
 	    cmocka_unit_test(the_books_tell_where_nobody_has_to_look),
 	};
