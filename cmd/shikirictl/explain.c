@@ -132,6 +132,26 @@ static void narrate_part(struct cli *cli, const char *title, const char *text)
 	cli_wrap(cli, text, 2, cli->columns);
 }
 
+/* A code may have several messages, each with its own class. */
+static void narrate_messages(struct cli *cli, const char *code)
+{
+	for (int i = SHK_UNDECIDED + 1; i < SHK_FITS; i++) {
+		const struct shk_reason_row *row = shk_reason_row((enum shk_reason)i);
+
+		if (strcmp(row->code, code) != 0)
+			continue;
+		narrate_part(
+		    cli, "Scheduler message",
+		    shk_arena_printf(&cli->arena, "%s: %s", row->code, message_of(cli, row)));
+		cli_wrap(
+		    cli,
+		    row->class_ == SHK_RESOLVABLE
+			? "Preempting lower-priority pods could make the pod fit (FailedNodes)."
+			: "Preemption would not help (FailedAndUnresolvableNodes).",
+		    2, cli->columns);
+	}
+}
+
 static void narrate(struct cli *cli, const struct cli_reason *reason)
 {
 	const struct shk_reason_row *row = row_of(reason);
@@ -143,13 +163,7 @@ static void narrate(struct cli *cli, const struct cli_reason *reason)
 	narrate_part(cli, "What it isn't", reason->is_not);
 	if (!row)
 		return;
-	narrate_part(cli, "Scheduler message",
-		     shk_arena_printf(&cli->arena, "%s: %s", row->code, message_of(cli, row)));
-	cli_wrap(cli,
-		 row->class_ == SHK_RESOLVABLE
-		     ? "Preempting lower-priority pods could make the pod fit (FailedNodes)."
-		     : "Preemption would not help (FailedAndUnresolvableNodes).",
-		 2, cli->columns);
+	narrate_messages(cli, reason->code);
 	shk_buf_printf(&cli->out, "  Dry-run verdict: %s.\n", shk_outcome_name(row->outcome));
 }
 
