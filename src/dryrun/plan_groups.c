@@ -5,6 +5,7 @@
 
 #include "shikiri/core/gang.h"
 #include "shikiri/core/pod_group.h"
+#include "shikiri/pending/plan.h"
 
 #define MOST_DOMAIN_WORK INT64_C(1000000) /* node checks in one plan, in search of domains */
 
@@ -337,20 +338,35 @@ static void place_group(struct planner *planner, struct plan_group *group)
 			   declared->name, declared->topology));
 }
 
+static bool has_victims(const struct plan_group *group)
+{
+	for (size_t i = 0; i < group->n; i++) {
+		if (group->members[i].row->outcome == SHK_OUTCOME_FITS_WITH_PREEMPTION)
+			return true;
+	}
+	return false;
+}
+
 /* If any member would borrow, none may evict by the guarantee. */
 static void place_group_with_reclaim(struct planner *planner, struct plan_group *group)
 {
 	size_t n_changes = planner->draft.n_changes;
-	bool evicts = false;
 
 	place_group(planner, group);
-	for (size_t i = 0; i < group->n; i++) {
-		evicts |= group->members[i].row->outcome == SHK_OUTCOME_FITS_WITH_PREEMPTION;
+	for (size_t i = 0; i < group->n; i++)
 		planner->is_borrower |= group->members[i].row->quota_class == SHK_CLASS_BORROWED;
-	}
-	if (evicts && planner->is_borrower) {
+	if (has_victims(group) && planner->is_borrower) {
 		shk_draft_undo(&planner->draft, n_changes);
 		place_group(planner, group);
+	}
+	if (has_victims(group) && group->n > SHK_RECLAIMS_AT_ONCE) {
+		shk_draft_undo(&planner->draft, n_changes);
+		reject(planner, group, SHK_REASON_GROUP_DOES_NOT_FIT, SHK_OUTCOME_NO_FIT,
+		       shk_arena_printf(
+			   planner->arena,
+			   "group %s fits only after evictions, but reclaim evicts nothing "
+			   "for a group of more than %zu Pending members",
+			   group->first->group->name, SHK_RECLAIMS_AT_ONCE));
 	}
 	planner->is_borrower = false;
 	planner->evictions = EVICT_BY_ANY;

@@ -270,6 +270,24 @@ static void find_node_by_reclaim(struct search *search)
 		find_node(search);
 }
 
+/* Only the queue searches for victims on other nodes than the one that the pod takes. */
+static void warn_of_remote_victims(const struct search *search)
+{
+	bool has_met_kept = search->urgent && shk_urgent_has_met_kept(search->urgent);
+
+	for (size_t i = 0; search->verdicts && i < search->ask.view->n_nodes; i++)
+		has_met_kept |= search->verdicts[i].reason == SHK_REASON_RECLAIM_ELSEWHERE;
+	if (!has_met_kept)
+		return;
+	shk_planner_caveat(
+	    search->planner, "the free GPUs are kept for other tenants, and %s",
+	    search->planner->order->cluster.reclaim_evicts
+		? "reclaim may evict borrowers on other nodes instead; a dry run does "
+		  "not predict that, so a pod with ReclaimNeeded may still start"
+		: "kube-scheduler cannot preempt on a node with room; the pod needs "
+		  "--reclaim evict, or the borrowers' pods to end");
+}
+
 /* Names only the victims in the pod's namespace: the caller may not see the others. */
 static const char *describe(const struct search *search, const struct shk_draft_change *victims,
 			    size_t n)
@@ -320,8 +338,10 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 	if (!search.node && cluster->reclaim_evicts && claim->managed && !claim->is_choosy &&
 	    !shk_fit_unevaluated(search.ask.view, claim->pod))
 		find_node_by_reclaim(&search);
-	if (!search.node)
+	if (!search.node) {
+		warn_of_remote_victims(&search);
 		return NULL;
+	}
 	node = search.node->base->facts->name;
 	shk_evictions_apply(&search.victims, node, search.ask.takes_back, draft);
 	*ret_detail = describe(&search, &draft->changes[first], draft->n_changes - first);

@@ -65,7 +65,7 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 /* plan_queue.c */
 
 /* Withholds the nodes on which the pod fits only by taking from a turn or a reservation. The
- * question's candidates are all nodes of the draft. */
+ * question's candidates are all nodes of the draft. Defers the pod if the queue would. */
 void shk_planner_withhold_queued(struct planner *planner, struct shk_question *question);
 
 /* plan_admission.c: what the API server does when a pod is created. */

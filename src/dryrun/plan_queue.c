@@ -32,7 +32,7 @@ static const struct shk_entry *find_position(struct planner *planner)
 	return first;
 }
 
-static const bool *find_withheld(struct planner *planner, const struct shk_question *question,
+static const bool *find_withheld(struct planner *planner, struct shk_question *question,
 				 struct shk_draft *behind)
 {
 	const struct shk_plan_cluster *cluster = &planner->order->cluster;
@@ -47,6 +47,7 @@ static const bool *find_withheld(struct planner *planner, const struct shk_quest
 
 	shk_pending_set_aside(cluster->queue, cluster->edition, &planner->moment,
 			      find_position(planner), &later, behind);
+	question->is_deferred = later.is_deferred;
 	later.candidates =
 	    shk_candidates_in(&behind->view, question->candidates, question->n, behind->arena);
 	shk_decide(&behind->view, &planner->moment, &later, behind->arena, &decision);
