@@ -425,7 +425,16 @@ static const char *say_band(const struct scene *scene)
 	const struct shk_band *band =
 	    shk_tenancy_band(scene->plight->view->tenancy, scene->plight->claim->priority);
 	const char *name = band ? band->name : "Such";
+	const struct shk_limit *limit = limit_of(scene);
 
+	if (!limit || !limit->has_guaranteed)
+		return shk_arena_printf(
+		    scene->arena,
+		    "%s pods may neither borrow nor be reclaimed, and no guarantee "
+		    "covers the pod. It may use only GPUs that are guaranteed to no "
+		    "tenant: it needs %s, with %s available",
+		    name, quantity(scene, scene->verdict->asked),
+		    amount(scene, scene->verdict->available));
 	if (guarantee_of(scene) == 0)
 		return shk_arena_printf(scene->arena,
 					"%s pods may not borrow, and nothing is guaranteed to "
@@ -450,6 +459,16 @@ static const char *say_exceeded(const struct scene *scene)
 				amount(scene, scene->verdict->available));
 }
 
+/* ret_alloc is written even on overflow, which returns false. */
+static bool estimate(const struct scene *scene, struct shk_alloc *ret_alloc)
+{
+	bool is_priced = shk_estimate_cost(scene->plight->claim, scene->candidate->node,
+					   scene->arena, ret_alloc);
+
+	ret_alloc->is_deferred = scene->plight->decision->is_deferred;
+	return is_priced;
+}
+
 /* Never says whose guarantees: the reader may be of another tenant. */
 static const char *say_borrow(const struct scene *scene)
 {
@@ -457,7 +476,7 @@ static const char *say_borrow(const struct scene *scene)
 	struct shk_quota_verdict kept = {.reason = SHK_FITS};
 	struct shk_alloc alloc;
 
-	if (shk_estimate_cost(scene->plight->claim, scene->candidate->node, scene->arena, &alloc))
+	if (estimate(scene, &alloc))
 		kept = shk_quota_check_kept(&limits, &alloc);
 	if (kept.reason == SHK_FITS &&
 	    (!kept.is_kept_if_free || shk_quota_check(&limits, &alloc).reason != SHK_FITS))
@@ -474,6 +493,23 @@ static const char *say_borrow(const struct scene *scene)
 	    "%s, with %s available",
 	    shk_quantity(kept.unit, kept.kept, scene->arena), amount(scene, kept.asked),
 	    amount(scene, kept.available));
+}
+
+/* With no better node, only its annotation keeps a pod within its guarantee from kept GPUs. */
+static const char *say_kept(const struct scene *scene)
+{
+	const struct shk_limits limits = limits_of(scene);
+	struct shk_alloc alloc;
+
+	if (estimate(scene, &alloc) && shk_quota_is_inside(&limits, &alloc))
+		return "The pod's isolation annotation would close GPUs that are kept for other "
+		       "tenants' "
+		       "guarantees";
+	return "The pod must borrow, but it would take or close GPUs that are kept for a "
+	       "guarantee. "
+	       "Isolation can close a whole shared pool or node to other trust domains, and what "
+	       "the "
+	       "pod's own tenant keeps of other GPUs is not free either";
 }
 
 /* --- room --------------------------------------------------------------------------------------
@@ -505,6 +541,17 @@ static const char *say_reclaim(const struct scene *scene)
 				"Other tenants have borrowed GPUs that are guaranteed to tenant "
 				"%s; they must be reclaimed first",
 				tenant_of(scene));
+}
+
+static const char *say_reclaim_elsewhere(const struct scene *scene)
+{
+	return shk_arena_printf(
+	    scene->arena,
+	    "The free GPUs are kept for other tenants, so tenant %s must reclaim the GPUs that it "
+	    "has "
+	    "lent. On a node with room, kube-scheduler cannot preempt for the pod, whatever its "
+	    "priority. The pod needs --reclaim evict, or waits until the borrowers' pods end",
+	    tenant_of(scene));
 }
 
 /* On the nodes where nothing else speaks against the pod. */
@@ -600,6 +647,8 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_SLICES_BUSY] = say_busy,
     [SHK_REASON_SHARES_BUSY] = say_busy,
     [SHK_REASON_CARDS_BUSY] = say_busy,
+    [SHK_REASON_RECLAIM_ELSEWHERE] = say_reclaim_elsewhere,
+    [SHK_REASON_KEPT_FOR_OTHERS] = say_kept,
     [SHK_REASON_HELD] = say_held,
     [SHK_REASON_REFUSED_BY_KUBELET] = say_kubelet,
 };
@@ -668,8 +717,9 @@ const char *shk_headline(const struct shk_plight *plight, struct shk_arena *aren
 	if (is_reclaim_blocked(plight))
 		return shk_arena_printf(
 		    arena,
-		    "Reclaim cannot free enough GPUs on any node, because guaranteed pods are "
-		    "never evicted. The pod is within the guarantee of tenant %s, but borrowed "
+		    "Reclaim cannot free enough GPUs on any node, because it may not evict the "
+		    "guaranteed pods there. The pod is within the guarantee of tenant %s, but "
+		    "borrowed "
 		    "GPUs share their nodes with guaranteed pods",
 		    tenant_of(&scene));
 	scene.verdict = shk_plight_refusal(plight, &at);

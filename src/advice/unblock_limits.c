@@ -21,7 +21,7 @@ struct shortfall {
 
 /* So much of the unit is lacking; what the quota rules make of it is tried. */
 static struct shortfall lacking(const struct shk_limits *limits, const struct shk_limit *limit,
-				const struct shk_alloc *alloc)
+				const struct shk_alloc *alloc, bool displaces)
 {
 	int64_t asked = shk_measure_take(&limit->measure, alloc);
 	int64_t over = limit->unlimited ? 0 : limit->used + asked - limit->ceiling;
@@ -31,9 +31,10 @@ static struct shortfall lacking(const struct shk_limits *limits, const struct sh
 		return (struct shortfall){0};
 	if (limit->has_guaranteed && !limits->may_borrow)
 		past = limit->ahead + asked - limit->guaranteed;
-	else if (limit->has_guaranteed && (asked > shk_limit_room(limits, limit, alloc) ||
-					   shk_quota_check_kept(limits, alloc).reason != SHK_FITS))
-		past = limit->used + asked - limit->guaranteed;
+	else if (limit->has_guaranteed &&
+		 (displaces || asked > shk_limit_room(limits, limit, alloc) ||
+		  shk_quota_check_kept(limits, alloc).reason != SHK_FITS))
+		past = limit->used - limit->deferred + asked - limit->guaranteed;
 	return (struct shortfall){past > over ? past : over, past > 0};
 }
 
@@ -148,7 +149,8 @@ static void offer_units(struct search *search, const struct shk_node *node, stru
 	offer->grants = SHK_NEW_ARRAY(search->arena, limits.n, struct shk_grant);
 	for (size_t i = 0; i < limits.n; i++) {
 		const struct shk_limit *limit = &limits.items[i];
-		struct shortfall shortfall = lacking(&limits, limit, &alloc);
+		struct shortfall shortfall = lacking(
+		    &limits, limit, &alloc, search->refusal->reason == SHK_REASON_KEPT_FOR_OTHERS);
 
 		if (shortfall.parts > 0 && is_plain(limit->unit))
 			offer_unit(search, limit, shortfall, offer);

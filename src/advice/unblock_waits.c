@@ -101,11 +101,12 @@ static void sort_pods(struct own_pods *pods)
 	shk_sort(pods->items, pods->n, pods->n, sizeof(const struct shk_alloc *), by_hope);
 }
 
-/* A quota is used up on all nodes, those included that the pod can't use. */
+/* A quota is used up, and lent GPUs are borrowed, also on the nodes that the pod can't use. */
 static void collect_all(const struct search *search, struct own_pods *pods)
 {
 	const struct shk_plight *plight = search->plight;
-	bool is_everywhere = is_quota(search->refusal->reason);
+	bool is_everywhere = is_quota(search->refusal->reason) ||
+			     search->refusal->reason == SHK_REASON_RECLAIM_ELSEWHERE;
 	size_t n = is_everywhere ? plight->view->n_nodes : plight->n;
 
 	for (size_t i = 0; i < n; i++)

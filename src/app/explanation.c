@@ -437,18 +437,6 @@ static const char *tell_size(const struct inquiry *q, const char *headline)
 	return headline;
 }
 
-/* Somebody was evicted for it, and has yet to go. */
-static void tell_nomination(const struct inquiry *q, struct shk_explanation *out)
-{
-	const char *node = shk_edition_nomination(q->edition, q->pod->uid);
-
-	if (node)
-		out->headline = shk_arena_printf(q->arena,
-						 "The pod is nominated for %s and starts when the "
-						 "preempted pods have terminated",
-						 node);
-}
-
 static void tell_no_node(const struct inquiry *q, struct shk_explanation *out)
 {
 	const struct shk_requirement *label = find_unknown_label(q);
@@ -476,7 +464,7 @@ static void tell_refusal(struct inquiry *q, struct shk_explanation *out)
 			    : shk_headline(&plight, q->arena);
 	if (shk_reason_row(q->decision.furthest)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED)
 		out->headline = tell_size(q, out->headline);
-	tell_nomination(q, out);
+	inquiry_tell_nomination(q, out);
 	if (q->n == 0 && q->decision.furthest == SHK_REASON_NODE_UNKNOWN)
 		tell_no_node(q, out);
 }
@@ -525,14 +513,11 @@ static void tell_obstacles(struct inquiry *q, struct shk_explanation *out)
 {
 	const char *group = inquiry_group_obstacle(q);
 	const char *setting = inquiry_group_setting(q);
-	const char *reclaim = inquiry_reclaim_note(q);
 
 	if (setting)
 		out->headline = shk_arena_printf(q->arena, "%s. %s", out->headline, setting);
 	if (group)
 		add_note(q, out, group);
-	if (reclaim)
-		add_note(q, out, reclaim);
 }
 
 /* A fix must not count on capacity that is set aside for another pod. */
@@ -551,6 +536,21 @@ static struct shk_plight plight_after_turns(struct inquiry *q)
 	return plight;
 }
 
+static void tell_reclaim(struct inquiry *q, const struct shk_plight *plight,
+			 struct shk_explanation *out)
+{
+	const struct shk_hindrances hindrances = inquiry_hindrances(q, plight);
+	const char *note = inquiry_reclaim_note(q, hindrances.needs_eviction);
+	const char *limit = inquiry_reclaim_limit(q);
+
+	if (note)
+		add_note(q, out, note);
+	if (limit)
+		add_note(q, out, limit);
+	for (size_t i = 0; i < hindrances.n; i++)
+		add_note(q, out, hindrances.sentences[i]);
+}
+
 static void find_help(struct inquiry *q, struct shk_explanation *out)
 {
 	const struct shk_plight plight = plight_after_turns(q);
@@ -563,12 +563,9 @@ static void find_help(struct inquiry *q, struct shk_explanation *out)
 
 	out->unblockers = found;
 	out->n_unblockers = n_first + n < SHK_UNBLOCKERS ? n_first + n : SHK_UNBLOCKERS;
+	tell_reclaim(q, &plight, out);
 	if (caveat && n > 0)
 		add_note(q, out, caveat);
-	if (shk_plight_is_blocked_by_pdb(&plight, q->arena))
-		add_note(q, out,
-			 "Reclaim cannot evict the borrowers, because a "
-			 "PodDisruptionBudget protects them");
 	shk_cooldown_explain(q->edition, q->pod, q->arena, out);
 	if (view_of(q)->tenancy->documents->n_mig_pools > 0)
 		shk_repartitions_explain(q->service, q->pod->uid, q->arena, out);

@@ -3,6 +3,7 @@
 #define SHIKIRI_APP_EXPLANATION_PRIV_H
 
 #include "service_priv.h"
+#include "shikiri/advice/unblock.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/core/peers.h"
 #include "shikiri/pending/gate.h"
@@ -60,8 +61,6 @@ void inquiry_withhold(const struct inquiry *q, struct shk_question *question);
 /* Whether the reason is such a rejection, and not that of a check. */
 bool inquiry_is_withheld(const struct inquiry *q, enum shk_reason reason);
 const char *inquiry_withheld_headline(const struct inquiry *q, enum shk_reason reason);
-/* What reclaim can do for a pod that lacks room, or why it does not yet; or NULL. */
-const char *inquiry_reclaim_note(const struct inquiry *q);
 /* What other than GPUs and quota keeps the pod's group from starting, or NULL. */
 const char *inquiry_group_obstacle(const struct inquiry *q);
 /* The setting that keeps the pod's group from being complete or from preempting, or NULL. */
@@ -75,5 +74,16 @@ const char *inquiry_advice_caveat(const struct inquiry *q);
 /* In arena, or borrowed from the edition: it outlives the plan. */
 struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in_list,
 					     struct shk_arena *arena);
+
+/* explanation_reclaim.c */
+
+/* Replaces the headline while the pod waits for the pods that were evicted for it. */
+void inquiry_tell_nomination(const struct inquiry *q, struct shk_explanation *out);
+/* The exceptions to the pod's guarantee. The plight has the turns that are ahead. */
+struct shk_hindrances inquiry_hindrances(const struct inquiry *q, const struct shk_plight *plight);
+/* What reclaim can do for a pod that lacks room, or why it does not yet; or NULL. */
+const char *inquiry_reclaim_note(const struct inquiry *q, bool needs_eviction);
+/* That the pod's group is too large for reclaim, or NULL. */
+const char *inquiry_reclaim_limit(const struct inquiry *q);
 
 #endif

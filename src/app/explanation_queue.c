@@ -3,9 +3,7 @@
 #include "explanation_priv.h"
 
 #include "shikiri/advice/unblock.h"
-#include "shikiri/base/clock.h"
 #include "shikiri/base/units.h"
-#include "shikiri/core/fair_share.h"
 #include "shikiri/core/pod_group.h"
 #include "shikiri/core/quota.h"
 
@@ -434,53 +432,6 @@ bool inquiry_advise_backfill(const struct inquiry *q, struct shk_unblocker *ret_
 	return q->decision.furthest == SHK_REASON_QUEUED && q->member &&
 	       entry_of(q)->backfill_deadline_s > 0 &&
 	       shk_unblock_deadline(q->pod, entry_of(q)->backfill_deadline_s, q->arena, ret_found);
-}
-
-static bool is_below_another_share(const struct inquiry *q)
-{
-	const struct shk_view *view = &q->edition->view;
-	const struct shk_entry *entry = entry_of(q);
-	double own = shk_present_share(view, entry->tenant, shk_entry_parts(entry));
-
-	for (size_t i = 0; i < view->books->n_tenants; i++) {
-		if (shk_present_share(view, view->books->tenants[i].name,
-				      -shk_entry_parts(entry)) >= own)
-			return true;
-	}
-	return false;
-}
-
-static const char *tell_fair_share(const struct inquiry *q, bool evicts)
-{
-	if (!q->member || entry_of(q)->state != SHK_ENTRY_BLOCKED || entry_of(q)->is_entitled ||
-	    entry_of(q)->behind == SHK_BEHIND_KEPT_QUOTA || q->pod->never_preempts ||
-	    shk_edition_nomination(q->edition, q->pod->uid))
-		return NULL;
-	if (!q->edition->view.policy->reclaim_fair_share)
-		return evicts && is_below_another_share(q)
-			   ? "Another tenant borrows more for its weight, but the policy's "
-			     "reclaim.fairShare is off"
-			   : NULL;
-	if (!evicts)
-		return "shikirid runs without --reclaim evict, so reclaim.fairShare evicts nothing";
-	if (!is_below_another_share(q))
-		return "reclaim.fairShare takes no GPUs for this pod from a tenant that would then "
-		       "borrow less for its weight";
-	return "Another tenant borrows more for its weight. reclaim.fairShare may evict its pods "
-	       "of at most this priority";
-}
-
-const char *inquiry_reclaim_note(const struct inquiry *q)
-{
-	bool evicts = q->service->config->reclaim == SHK_RECLAIM_EVICT;
-	const char *wait = shk_reclaims_explain_wait(q->service->reclaims, q->pod->uid,
-						     q->edition->view.policy->reclaim_per_minute,
-						     shk_clock_boot_ms());
-
-	if (!evicts && q->decision.furthest == SHK_REASON_RECLAIM_NEEDED)
-		return "shikirid runs without --reclaim evict, so it evicts no borrower for this "
-		       "pod";
-	return evicts && wait ? wait : tell_fair_share(q, evicts);
 }
 
 const char *inquiry_advice_caveat(const struct inquiry *q)

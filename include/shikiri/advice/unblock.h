@@ -36,8 +36,23 @@ struct shk_plight {
 /* Of the refusals that came furthest the one that lacks least. NULL: there is no node. */
 const struct shk_verdict *shk_plight_refusal(const struct shk_plight *plight, size_t *ret_index);
 
-/* Whether only PodDisruptionBudgets keep reclaim from freeing a node for the pod. */
+/* Whether any candidate is refused for that reason. */
+bool shk_plight_has_reason(const struct shk_plight *plight, enum shk_reason reason);
+
+/* Whether only PodDisruptionBudgets keep reclaim from making room for the pod. */
 bool shk_plight_is_blocked_by_pdb(const struct shk_plight *plight, struct shk_arena *arena);
+
+/* Why a pod within its guarantee does not get it. */
+struct shk_hindrances {
+	bool needs_eviction; /* borrowers have to leave */
+	const char *const
+	    *sentences; /* about what protects the pods in its way; they name no tenant */
+	size_t n;
+};
+
+/* Empty for a pod that is beyond its guarantee, or that only waits for terminating pods. */
+struct shk_hindrances shk_plight_hindrances(const struct shk_plight *plight,
+					    struct shk_arena *arena);
 
 /* Why the pod's scheduler wouldn't take it to the node, as half a sentence. */
 const char *shk_unblock_obstacle(const struct shk_claim *claim, const struct shk_node *node,
