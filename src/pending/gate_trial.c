@@ -40,8 +40,10 @@ static enum gate_outcome outcome_of(const struct shk_decision *decision)
 			   ? GATE_BORROWS
 			   : GATE_STARTS;
 	for (size_t i = 0; i < decision->n; i++) {
-		if (decision->verdicts[i].reasons == UINT64_C(1)
-							 << SHK_REASON_QUOTA_BORROW_UNAVAILABLE)
+		uint64_t reasons = decision->verdicts[i].reasons;
+
+		if (reasons == UINT64_C(1) << SHK_REASON_QUOTA_BORROW_UNAVAILABLE ||
+		    reasons == UINT64_C(1) << SHK_REASON_KEPT_FOR_OTHERS)
 			return GATE_FINDS_KEPT;
 	}
 	return GATE_WAITS;

@@ -126,7 +126,7 @@ const char *shk_outcome_name(enum shk_outcome outcome); /* "FitsByBorrowing" */
 	X(SHARES_BUSY, "SharesBusy", RESOLVABLE, NO_FIT, true, "insufficient free")                \
 	X(CARDS_BUSY, "CardsBusy", RESOLVABLE, NO_FIT, true, "insufficient free")                  \
 	X(RECLAIM_ELSEWHERE, "ReclaimNeeded", UNRESOLVABLE, NO_FIT, false,                         \
-	  "the free GPUs are kept for other tenants, so borrowed GPUs must be reclaimed first")    \
+	  "the free GPUs are kept for others; reclaim must evict borrowers")                       \
 	X(KEPT_FOR_OTHERS, "QuotaBorrowUnavailable", UNRESOLVABLE, QUOTA_EXCEEDED, false,          \
 	  "would take or close GPUs that are kept for a guarantee")                                \
 	X(FORCE_DELETED_POD, "ForceDeletedPod", UNRESOLVABLE, NO_FIT, true,                        \

@@ -21,6 +21,7 @@ static void every_text_is_fit_for_an_event(void **state)
 		assert_true(strlen(text) <= 80);
 		assert_null(strpbrk(text, "%0123456789\n"));
 		assert_memory_equal(text, row->code, strlen(row->code));
+		assert_non_null(strstr(text, row->sentence));
 		if (!row->has_subject)
 			continue;
 		shk_reason_text((enum shk_reason)i, longest, text);
