@@ -4,7 +4,7 @@
     differential.py [--seed N] [--count N] [--questions N] [--only] [--mutate NAME] [--self-test]
 
 One cluster a seed. --only replays one seed and prints all of it; --mutate puts a mistake into the
-model; --self-test proves that every one of the mistakes is noticed. The daemon is
+model; --self-test proves that every one of the mistakes is noticed, or that of --mutate. The daemon is
 $SHIKIRI_BUILD/cmd/shikirid/shikirid (default: build).
 """
 import argparse
@@ -19,13 +19,14 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "lib"))
 
+import lending
 import model
 import nodes
 import preempt
 import scheduler
 from daemon import API as ADMIN, Daemon
 from generate import Generator
-from model import OVER_QUOTA, REJECTED, RESOLVABLE, World
+from model import OVER_QUOTA, REJECTED, ROWS, World
 from nodes import MUTANT, UNITS
 
 SHOWN = 12
@@ -76,7 +77,7 @@ class Stop(Exception):
 # --- one seed -----------------------------------------------------------------------------------
 
 
-class Case(scheduler.Preempting):
+class Case(scheduler.Preempting, lending.Lending):
     def __init__(self, seed: int, questions: int):
         self.seed = seed
         self.generator = Generator(seed)
@@ -106,9 +107,9 @@ class Case(scheduler.Preempting):
                         json.dumps(self.policy) if self.policy else None, ["--log-level", "warn"]) as daemon:
                 self.daemon = Client(daemon)
                 for step in (self.compare_start, self.ask_all, self.preempt_some, self.ask_workload,
-                             self.ask_full_nodes, self.bind_some, self.preempt_some, self.hold_some,
-                             self.change_nodes, self.move_namespaces, self.change_guarantees,
-                             self.lower_limits):
+                             self.ask_full_nodes, self.lend_some, self.bind_some, self.preempt_some,
+                             self.hold_some, self.change_nodes, self.move_namespaces,
+                             self.change_guarantees, self.lower_limits):
                     self.phase = step.__name__
                     step()
                     self.compare_classes()
@@ -194,12 +195,13 @@ class Case(scheduler.Preempting):
     def ask(self, pod: dict, kinds=("filter", "dry run", "prioritize")) -> dict:
         names = [*self.world.nodes, "node-unknown"]
         self.random.shuffle(names)
-        expected = self.world.decide(pod, names)
+        alone = self.world.judge(pod, names)
+        expected = model.among(alone)
         good = self.filter(pod, names, expected)
         if good and self.random.random() < 0.2:
             self.filter(pod, self.random.sample(names, len(names)), expected)
         if good and "dry run" in kinds:
-            self.dry_run(pod, expected)
+            self.dry_run(pod, alone)
         if good and "prioritize" in kinds:
             self.prioritize(pod, expected)
         return expected
@@ -222,7 +224,7 @@ class Case(scheduler.Preempting):
         for name, verdict in expected.items():
             code, group = got.get(name, ("missing", ""))
             wanted = verdict.code if code not in verdict.codes else code
-            right = "fits" if verdict.fits else "F" if verdict.code in RESOLVABLE else "U"
+            right = "fits" if verdict.fits else "F" if verdict.is_resolvable else "U"
             good &= self.check("verdict", (wanted, right), (code, group), **self.context(pod, name))
         return good
 
@@ -273,7 +275,7 @@ class Case(scheduler.Preempting):
         furthest = max(v.row for v in expected.values())
         codes = {c for v in expected.values() if v.row == furthest for c in (v.codes or (v.code,))}
         large = [v for name, v in expected.items() if v.code in OVER_QUOTA and self.world.could_hold(name, pod)]
-        if large and codes <= {"NodeTooSmall", *OVER_QUOTA}:
+        if large and furthest <= ROWS.index(("NodeTooSmall",)):
             codes = {max(large, key=lambda v: v.row).code}
         fitting = told["code"] if told["code"] in codes else sorted(codes)
         self.check("dry run code", fitting, told["code"], pod=pod)
@@ -354,7 +356,7 @@ class Case(scheduler.Preempting):
         for i, told in enumerate(answer["pods"]):
             pod["metadata"] |= {"uid": f"dry-run-{i}", "name": f"many-{i}"}
             self.check("workload name", f"many-{i}", told["name"])
-            expected = world.decide(pod, list(world.nodes))
+            expected = world.judge(pod, list(world.nodes))
             before = len(self.failures)
             self.compare_plan(pod, told, expected)
             # Who makes way isn't told, so what comes after can't be judged.
@@ -372,9 +374,9 @@ class Case(scheduler.Preempting):
         liar = copy.deepcopy(original)
         liar["metadata"]["labels"]["nvidia.com/mig.config.state"] = "failed"
         for pod in self.random.sample(self.asked, min(2, len(self.asked))):
-            expected = self.world.decide(pod, [original["metadata"]["name"]])
+            expected = self.world.judge(pod, [original["metadata"]["name"]])
             self.world.nodes["template"] = self.world.read_node(template)
-            expected |= self.world.decide(pod, ["template"])
+            expected = model.among(expected | self.world.judge(pod, ["template"]))
             del self.world.nodes["template"]
             answer = self.daemon.verb("filter", {"Pod": pod, "Nodes": {"items": [template, liar]}})
             got = {n["metadata"]["name"]: "" for n in answer["Nodes"]["items"]}
@@ -464,7 +466,8 @@ class Case(scheduler.Preempting):
             self.forget(self.random.choice(sorted(self.world.allocations)))
 
     def split(self, pod: dict) -> tuple[list[str], list[str]]:
-        verdicts = self.world.decide(pod, list(self.world.nodes))
+        """The nodes on which a bind would succeed, and those on which it would fail."""
+        verdicts = self.world.judge(pod, list(self.world.nodes))
         fitting = [n for n, v in verdicts.items() if v.fits and v.charge]
         return fitting, [n for n, v in verdicts.items() if not v.fits]
 
@@ -657,18 +660,26 @@ def verdicts(seed: int, questions: int) -> list:
                    for p in places]
 
 
-def self_test(first: int, questions: int) -> int:
+def lending_verdicts(seed: int, questions: int) -> list:
+    case = Case(seed, questions)
+    documents, pods = case.lending_scene()
+    case.world.set_documents(documents)
+    return [[v.code for v in case.world.decide(pod, [*case.world.nodes]).values()] for pod in pods]
+
+
+def self_test(names: list[str], first: int, questions: int) -> int:
     """Each mistake in the model shows up as a difference to the daemon."""
     passed = failed = 0
-    right: dict[int, list] = {}
-    for name in nodes.MUTATIONS:
+    right: dict[tuple, list] = {}
+    for name in names:
+        answers = lending_verdicts if name in nodes.LENDING_MUTATIONS else verdicts
         noticed, tries, seed = False, 0, first
         while not noticed and tries < 100 and seed < first + 400:
             MUTANT.clear()
-            if seed not in right:
-                right[seed] = verdicts(seed, questions)
+            if (answers, seed) not in right:
+                right[answers, seed] = answers(seed, questions)
             MUTANT.add(name)
-            if name.startswith(("hold", "preempt")) or verdicts(seed, questions) != right[seed]:
+            if name.startswith(("hold", "preempt")) or answers(seed, questions) != right[answers, seed]:
                 tries += 1
                 noticed = bool(run(seed, questions).failures)
             seed += 1
@@ -690,7 +701,7 @@ def main() -> int:
     parser.add_argument("--self-test", action="store_true")
     args = parser.parse_args()
     if args.self_test:
-        return self_test(args.seed, args.questions)
+        return self_test([args.mutate] if args.mutate else list(nodes.MUTATIONS), args.seed, args.questions)
     if args.mutate:
         MUTANT.add(args.mutate)
     compared = passed = failed = 0

@@ -8,10 +8,11 @@ Left out: the packing key, the reserve for bands, live mode.
 import copy
 import itertools
 import time
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from fractions import Fraction
 
+from displacement import NOTHING, RECLAIMABLE, Displacement
 from nodes import (GPU, GPU_SHARED, LEVELS, MIG_NAME, MUTANT, PARTS, SLICED, SOFT, UNITS, WHOLE, Invalid,
                    Node, Policy, Pool, Request, annotation, matches, models, native_of, parts, priority_of,
                    request_of, seconds, strictest)
@@ -29,8 +30,11 @@ ROWS = (
     ("NodePoolNotAllowed",), ("DevicesGone",), ("NodeInconsistent",), ("ProfileUnknown",), ("SharedDisguised",),
     ("SharesPerContainer",), ("IsolationFloor",), ("TrustBoundary",), ("PoolLimit",),
     ("BudgetSpent",), ("QuotaCeiling",), ("BandMayNotBorrow",), ("QuotaBorrowUnavailable",), ("NodeTooSmall",),
-    ("ReclaimNeeded",), ("SlicesBusy", "SharesBusy", "CardsBusy"), ("Held",),
+    ("ReclaimNeeded",), ("SlicesBusy", "SharesBusy", "CardsBusy"),
+    ("ReclaimElsewhere",), ("KeptForOthers",), ("Held",),
 )
+# Checks of a node with room, which answer with the code of an earlier check.
+CODES = {"ReclaimElsewhere": "ReclaimNeeded", "KeptForOthers": "QuotaBorrowUnavailable"}
 RESOLVABLE = ("ReclaimNeeded", "SlicesBusy", "SharesBusy", "CardsBusy")
 REJECTED = ("TenantUnknown", "TenantSuspended", "Misconfigured", "PriorityNotAllowed",
             "IsolationNotAllowed", "ProfileUnknown", "SharedDisguised", "SharesPerContainer",
@@ -149,11 +153,13 @@ class Tenancy:
     def may_borrow(self, priority: int) -> bool:
         return self.band(priority)[1].get("mayBorrow", True)
 
+    def is_reclaimable(self, priority: int) -> bool:
+        return self.band(priority)[1].get("reclaimable", True)
+
     def may_lose(self, row) -> bool:
         """Whoever wants its place."""
-        band = self.band(row.priority)[1]
         return ((row.owner.kind != "infrastructure" or "pay-infrastructure" in MUTANT) and
-                (band.get("reclaimable", True) or "pay-reclaimable" in MUTANT) and
+                (self.is_reclaimable(row.priority) or "pay-reclaimable" in MUTANT) and
                 (row.age >= self.band_time(row.priority, "minRuntime") or "pay-min-runtime" in MUTANT))
 
     def band_time(self, priority: int, name: str) -> Fraction:
@@ -204,6 +210,16 @@ class Verdict:
     quota_class: str = ""
     isolation: str = ""
     charge: dict[str, int] = field(default_factory=dict)
+    is_inside: bool = False    # the pod stays within its guarantees
+    last_resort: str = ""      # the check that refuses the node if the call has a better one
+
+    @property
+    def is_resolvable(self) -> bool:
+        return bool(self.code) and ROWS[self.row][0] in RESOLVABLE
+
+    @property
+    def is_about_kept(self) -> bool:
+        return bool(self.last_resort) or (bool(self.code) and ROWS[self.row][0] in CODES)
 
     @property
     def fits(self) -> bool:
@@ -220,6 +236,7 @@ class Asking:
     wanted: str | None
     accepts_shared: bool
     room: Room | None = None
+    displacement: Displacement | None = None
 
 
 def moment(text: str) -> float:
@@ -410,6 +427,13 @@ class World:
         return {unit: limit.guaranteed for unit, limit in self.limits(owner).items()
                 if limit.guaranteed is not None and charge.get(unit, 0) > 0}
 
+    def is_inside(self, a: Asking, charge: dict[str, int], unlent: bool = False) -> bool:
+        """Within all guarantees that cover the pod, or within their parts that are not lendable."""
+        stated, limits = self.stated(a.owner, charge), self.limits(a.owner)
+        return bool(stated) and all(
+            self.used(a.owner.tenant, unit, a.uid) + charge[unit] <= amount - unlent * limits[unit].lendable
+            for unit, amount in stated.items())
+
     def limits(self, owner: Owner) -> dict[str, Limit]:
         return self.tenancy.quotas.get(owner.tenant, {}) if owner.kind == "tenant" else {}
 
@@ -465,11 +489,40 @@ class World:
         if (is_over or "pushed-out" not in MUTANT) and any(
                 charge[unit] > a.room.in_pool(Unit.of(unit), node.node_pool) for unit in over):
             return "QuotaBorrowUnavailable", ""
+        stays = not (self.tenancy.may_borrow(a.priority) or self.tenancy.is_reclaimable(a.priority))
+        if (stays and not stated and self.policy.protects_all and "unreclaimable" not in MUTANT
+                and a.room.takes_guaranteed(node.group, charge)):
+            return "BandMayNotBorrow", ""
         if self.policy.protects_all and a.room.refuses(node, a.request.vector, charge, [] if over else list(stated)):
             return "QuotaBorrowUnavailable", ""
         if not stated:
             return "", self.uncovered_class(a.owner)
         return "", "borrowed" if is_over else "guaranteed"
+
+    def displaces(self, a: Asking, node: Node, charge: dict[str, int]) -> tuple[str, bool]:
+        """On a node with room: the check that refuses the pod or "", and whether it yields as a last resort."""
+        if a.owner.kind == "infrastructure" or not self.policy.protects_all:
+            return "", False
+        a.displacement = a.displacement or Displacement(a.room)
+        row = Allocation(a.uid, "", "", a.owner, node.name, a.request.vector, charge, a.priority, a.wanted, "", "",
+                         kinds={r: node.pools[r].kind for r in a.request.vector})
+        has_right = is_inside = self.is_inside(a, charge)
+        takes_back = is_inside and "lender" not in MUTANT and (
+            "lender-unlent" in MUTANT or not self.is_inside(a, charge, unlent=True))
+        result = a.displacement.of(node, row, is_inside, takes_back)
+        if result == NOTHING:
+            return "", False
+        if is_inside and a.wanted and "closure-annotation" not in MUTANT:
+            plain = replace(row, wanted=None)
+            has_right = a.displacement.of(node, plain, is_inside, takes_back) == result and (
+                result == RECLAIMABLE or not a.displacement.closes_more(node, row, plain))
+        if has_right and result == RECLAIMABLE:
+            return "ReclaimElsewhere", False
+        return "KeptForOthers", has_right and "last-resort-never" not in MUTANT
+
+    def may_exceed_pools(self, a: Asking, charge: dict[str, int]) -> bool:
+        units = [Unit.of(text) for text, limit in self.limits(a.owner).items() if limit.guaranteed is not None]
+        return self.is_inside(a, charge) and any(u.model or u.pool for u in units) and "last-resort-pools" not in MUTANT
 
     # -- trust
 
@@ -493,9 +546,12 @@ class World:
 
     def crosses(self, a: Asking, node: Node) -> bool:
         mine = [node.pools[r] for r in a.request.vector]
-        level = self.tenancy.level(a.owner, a.wanted)
-        for other in self.residents(node.name):
-            if other.owner.kind == "infrastructure" or other.owner.domain == a.owner.domain:
+        return self.is_closed(node, mine, a.owner.domain, self.tenancy.level(a.owner, a.wanted), self.residents(node.name))
+
+    def is_closed(self, node: Node, mine: list[Pool], domain: str | None, level: str, rows: list[Allocation]) -> bool:
+        """Whether these pods on the node keep a pod of the domain and level from the pools."""
+        for other in rows:
+            if other.owner.kind == "infrastructure" or other.owner.domain == domain:
                 continue
             theirs = [Pool(r, kind, 0, 0) for r, kind in other.kinds.items()]
             wall = strictest(level, self.tenancy.level(other.owner, other.wanted))
@@ -541,6 +597,10 @@ class World:
     # -- verdicts
 
     def decide(self, pod: dict, names: list[str]) -> dict[str, Verdict]:
+        return among(self.judge(pod, names))
+
+    def judge(self, pod: dict, names: list[str]) -> dict[str, Verdict]:
+        """Each node as if it were the only candidate."""
         code = ""
         a = None
         try:
@@ -593,21 +653,23 @@ class World:
             return refusal(name, "NodeInconsistent")
         if any(p.weight is None for p in pools):
             return refusal(name, "ProfileUnknown")
-        if a.owner.kind != "infrastructure":
-            code = self.sharing_checks(a, node, pools)
-            if code:
-                return refusal(name, code)
+        last_resort = "" if a.owner.kind == "infrastructure" else self.sharing_checks(a, node, pools)
         charge = node.charge(vector)
+        if last_resort and not (last_resort == "PoolLimit" and self.may_exceed_pools(a, charge)):
+            return refusal(name, last_resort)
         code, quota_class = self.quota(a, node, charge)
         if code:
             return refusal(name, code)
         codes = self.count_checks(a, node, pools, charge)
         if codes:
             return refusal(name, *codes)
+        code, yields = self.displaces(a, node, charge)
+        if code and not yields:
+            return refusal(name, code)
         if a.owner.kind != "infrastructure" and any(self.is_marked(a, node, r) for r in vector):
             return refusal(name, "Held")
-        return Verdict(name, quota_class=quota_class, charge=charge,
-                       isolation=self.isolation_class(a, name))
+        return Verdict(name, quota_class=quota_class, charge=charge, isolation=self.isolation_class(a, name),
+                       is_inside=self.is_inside(a, charge), last_resort=last_resort or code)
 
     def sharing_checks(self, a: Asking, node: Node, pools: list[Pool]) -> str:
         if not (a.accepts_shared or self.policy.allows_disguised) and any(p.disguised for p in pools):
@@ -634,10 +696,7 @@ class World:
                 if vector[p.resource] > p.allocatable - self.taken(node.name, p.resource)]
         if not full:
             return ()
-        stated = self.stated(a.owner, charge)
-        inside = stated and all(self.used(a.owner.tenant, unit, a.uid) + charge[unit] <= amount
-                                for unit, amount in stated.items())
-        if inside and a.owner.kind == "tenant" and all(
+        if self.is_inside(a, charge) and all(
                 any((r.quota_class == "borrowed" or "reclaim" in MUTANT) and r.owner.tenant != a.owner.tenant
                     and self.tenancy.may_lose(r) and r.vector.get(p.resource) for r in self.residents(node.name)) for p in full):
             return ("ReclaimNeeded",)
@@ -648,7 +707,14 @@ class World:
 
 def refusal(name: str, *codes: str) -> Verdict:
     row = max(i for i, row in enumerate(ROWS) if codes[0] in row)
+    codes = tuple(CODES.get(code, code) for code in codes)
     return Verdict(name, codes[0], row, codes)
+
+
+def among(verdicts: dict[str, Verdict]) -> dict[str, Verdict]:
+    """The verdicts of one call: a last resort is refused if the pod can start within its guarantee elsewhere."""
+    has_better = any(v.is_inside and not v.last_resort for v in verdicts.values()) and "last-resort" not in MUTANT
+    return {name: refusal(name, v.last_resort) if has_better and v.last_resort else v for name, v in verdicts.items()}
 
 
 def is_apart(p: Pool, q: Pool, wall: str) -> bool:

@@ -6,6 +6,7 @@ import math
 import re
 from dataclasses import dataclass, field
 from fractions import Fraction
+from functools import cache
 from pathlib import Path
 
 PARTS = math.lcm(*range(1, 25))
@@ -20,6 +21,9 @@ SOFT = ("shared", "shared-mig")
 WHOLE, SLICED = ("card", "shared"), ("mig", "shared-mig")
 
 # Deliberate mistakes that the comparison has to notice: see differential.py --mutate.
+LENDING_MUTATIONS = ("lender", "lender-unlent", "lender-short", "lender-few", "kept-own", "closure",
+                     "closure-annotation", "last-resort", "last-resort-never", "last-resort-pools",
+                     "unreclaimable", "unreclaimable-lent")  # these need the quotas of lending.py
 MUTATIONS = ("sidecars", "init-sum", "overhead", "replicas", "disguise", "same-pool", "slices-wall",
              "spare", "ceiling", "room", "floor", "fences", "exact-name", "adoption-order", "count",
              "annotation-limit", "reclaim", "hold-marks", "hold-quota", "hold-pools",
@@ -29,7 +33,7 @@ MUTATIONS = ("sidecars", "init-sum", "overhead", "replicas", "disguise", "same-p
              "pay-min-runtime", "pay-infrastructure", "across", "whole-pool", "freed", "give-back",
              "give-back-order", "budget-first", "preempt-verdict", "models",
              "uncovered", "kept", "kept-units", "kept-narrow", "kept-overlap", "kept-elsewhere",
-             "isolate", "subtenant-override", "subtenant-usage")
+             "isolate", "subtenant-override", "subtenant-usage", *LENDING_MUTATIONS)
 MUTANT: set[str] = set()
 
 
@@ -48,7 +52,12 @@ QUANTITY = re.compile(r"([+-]?(?:\d+\.?\d*|\.\d+))(?:[eE]([+-]?\d+)|([KMGTPE]i|[
 def quantity(value) -> Fraction:
     if isinstance(value, bool) or not isinstance(value, (str, int, float)):
         raise Invalid
-    found = QUANTITY.fullmatch(value if isinstance(value, str) else repr(value))
+    return parse_quantity(value if isinstance(value, str) else repr(value))
+
+
+@cache
+def parse_quantity(text: str) -> Fraction:
+    found = QUANTITY.fullmatch(text)
     if not found:
         raise Invalid
     number, exponent, suffix = found.groups()
@@ -288,6 +297,10 @@ class Node:
         self.read_product()
         self.pools = {name: self.pool(name) for name in self.capacity}
         self.contradict()
+
+    @property
+    def group(self) -> tuple[str, str | None]:
+        return self.product, self.node_pool
 
     def label(self, name: str) -> str | None:
         return self.labels.get(PREFIX + name) or None  # empty is as good as absent

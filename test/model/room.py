@@ -3,8 +3,10 @@
 A group is the GPUs of one model in one node pool. Amounts are whole parts.
 """
 from collections import Counter, defaultdict
+from collections.abc import Callable
 from dataclasses import dataclass
 from fractions import Fraction
+from functools import cache
 from typing import Any
 
 from nodes import MUTANT, UNITS, Node, models
@@ -21,6 +23,7 @@ class Unit:
     pool: str
 
     @staticmethod
+    @cache
     def of(text: str) -> "Unit":
         rest, _, pool = text.partition("@")
         words = rest.split("/")
@@ -51,60 +54,76 @@ class Kept:
     amount: int
 
 
+@dataclass(frozen=True)
+class Enclosure:
+    """Free devices of a group that are in shared pools, or that isolation closes to some tenants."""
+    group: Group
+    resource: str
+    users: frozenset[str]
+
+    def serves(self, k: Kept) -> bool:
+        return k.tenant in self.users and (not k.unit.is_resource or k.unit.name == self.resource)
+
+
+Sink = Group | Enclosure
+
+
 class Matching:
     """Gives demands free capacity, and moves earlier ones aside where that helps."""
 
-    def __init__(self, free: dict[Group, int]) -> None:
-        self.free = {group: max(0, amount) for group, amount in free.items()}
-        self.unserved: list[list[Group]] = []
-        self.given: list[tuple[list[Group], Counter[Group]]] = []
+    def __init__(self, free: dict[Sink, int]) -> None:
+        self.free = {sink: max(0, amount) for sink, amount in free.items()}
+        self.unserved: list[Sink] = []  # the reach of the demands that lack capacity
+        self.given: list[tuple[list[Sink], Counter[Sink]]] = []
 
-    def vacate(self, group: Group, amount: int, seen: set[Group]) -> int:
-        """Takes up to amount of the group, along one path."""
-        if group in seen:
-            return 0
-        seen.add(group)
-        if self.free[group]:
-            amount = min(amount, self.free[group])
-            self.free[group] -= amount
-            return amount
-        for reach, held in self.given:
-            for other in reach if held[group] else ():
-                if moved := self.vacate(other, min(amount, held[group]), seen):
-                    held[group] -= moved
-                    held[other] += moved
-                    return moved
-        return 0
+    def paths(self, starts: list[Sink]) -> dict[Sink, list[tuple[Counter[Sink], Sink, Sink]]]:
+        """Where earlier demands could move to make room in one of the starts, each with the fewest moves."""
+        found: dict[Sink, list] = {sink: [] for sink in starts}
+        queue = list(found)
+        for sink in queue:
+            for reach, held in self.given:
+                for other in reach if held[sink] else ():
+                    if other not in found:
+                        found[other] = [*found[sink], (held, sink, other)]
+                        queue.append(other)
+        return found
 
-    def give(self, reach: list[Group], amount: int) -> int:
-        held: Counter[Group] = Counter()
-        for group in reach:
-            while held.total() < amount and (got := self.vacate(group, amount - held.total(), set())):
-                held[group] += got
-        self.given.append((reach, held))
-        if held.total() < amount:
-            self.unserved.append(reach)
-        return held.total()
+    def give(self, reach: list[Sink], amount: int) -> int:
+        mine: Counter[Sink] = Counter()
+        while mine.total() < amount:
+            end, moves = next(((sink, path) for sink, path in self.paths(reach).items() if self.free[sink]), (None, []))
+            if end is None:
+                self.unserved += reach
+                break
+            step = min(amount - mine.total(), self.free[end], *(held[old] for held, old, _ in moves))
+            for held, old, new in moves:
+                held[old] -= step
+                held[new] += step
+            self.free[end] -= step
+            mine[moves[0][1] if moves else end] += step
+        self.given.append((reach, mine))
+        return mine.total()
 
-    def wants(self, group: Group) -> bool:
-        """Whether more of the group would serve a demand better."""
-        seen: set[Group] = set()
-        for other in {other for reach in self.unserved for other in reach}:
-            self.vacate(other, 1, seen)
-        return group in seen
+    def wants(self, *sinks: Sink) -> bool:
+        """Whether more of one of them would serve a demand better."""
+        return not self.paths(self.unserved).keys().isdisjoint(sinks)
 
 
 class Room:
     """For one tenant, without the hold of the pod with this uid."""
 
     def __init__(self, world: Any, tenant: str, uid: str) -> None:
-        self.world, self.tenant = world, tenant
+        self.world, self.tenant, self.uid = world, tenant, uid
         self.stock: dict[str, Counter[Group]] = defaultdict(Counter)
         self.taken: dict[str, Counter[Group]] = defaultdict(Counter)
         self.borrowed: dict[str, Counter[Group]] = defaultdict(Counter)
+        self.held: dict[str, Counter[Group]] = defaultdict(Counter)  # a part of what is taken
+        self.for_good: dict[str, Counter[Group]] = defaultdict(Counter)  # the borrowed part that is not reclaimable
+        # An autoscaler's template adds no capacity.
+        self.nodes = [node for node in world.nodes.values() if node.in_service() and node.name != "template"]
         self.devices: dict[str, list[dict[str, int]]] = defaultdict(list)  # by model
         self.count_capacity(uid)
-        self.kept = self.find_kept(uid)
+        self.kept = self.find_kept()
         self.known: dict[Any, int] = {}
 
     def count_capacity(self, uid: str) -> None:
@@ -112,9 +131,7 @@ class Room:
             for name in charge.keys() & {*UNITS, *node.pools}:
                 sums[name][node.product, node.node_pool] += charge[name]
 
-        for node in self.world.nodes.values():
-            if not node.in_service() or node.name == "template":  # an autoscaler's, which adds no capacity
-                continue
+        for node in self.nodes:
             for pool in node.pools.values():
                 if pool.allocatable and pool.kind != "unknown":
                     self.devices[node.product].append(node.charge({pool.resource: pool.allocatable}))
@@ -124,6 +141,8 @@ class Room:
                     self.taken[name][node.product, node.node_pool] += row.charge.get(name, 0)
                     if row.quota_class == "borrowed":
                         self.borrowed[name][node.product, node.node_pool] += row.charge.get(name, 0)
+                        if not self.world.tenancy.is_reclaimable(row.priority):
+                            self.for_good[name][node.group] += row.charge.get(name, 0)
         for row in self.world.allocations.values():
             if row.node not in self.world.nodes or not self.world.nodes[row.node].in_service():
                 for name in {*UNITS, *row.vector}:  # capacity that is in use
@@ -132,19 +151,37 @@ class Room:
         for row, _ in self.world.holds.values():
             if row.uid != uid:
                 add(self.taken, self.world.nodes[row.node], row.charge)
+                add(self.held, self.world.nodes[row.node], row.charge)
 
-    def find_kept(self, uid: str) -> list[Kept]:
+    def find_kept(self) -> list[Kept]:
+        """Of the other tenants. Also finds the units in which something is kept."""
+        kept = [k for other in sorted(self.world.tenancy.quotas) if other != self.tenant and "room" not in MUTANT
+                for k in self.kept_by(other, {})]
+        own = self.in_order(self.kept_by(self.tenant, {})) if self.in_order(kept) else []
+        self.names = {k.unit.name for k in kept + own} | {EQUIVALENTS}
+        return self.in_order(kept)
+
+    def kept_by(self, tenant: str, charge: dict[str, int]) -> list[Kept]:
+        """Once it has got the charge too."""
+        return [Kept(tenant, Unit.of(text), max(0, limit.guaranteed - limit.lendable - charge.get(text, 0)
+                                                - self.world.used(tenant, text, self.uid)))
+                for text, limit in sorted(self.world.tenancy.quotas.get(tenant, {}).items())
+                if (limit.guaranteed or 0) > limit.lendable]
+
+    def kept_beside(self, charge: dict[str, int]) -> list[Kept]:
+        """Of all tenants, beside a new pod of this one."""
+        own = [] if "kept-own" in MUTANT else self.kept_by(self.tenant, charge)
+        return [k for k in self.in_order(self.kept + own) if k.amount]
+
+    def in_order(self, kept: list[Kept]) -> list[Kept]:
         """Narrow ones first, and of those the ones whose tenant has no other place."""
         tenancy = self.world.tenancy
-        kept = [Kept(other, Unit.of(text), max(0, limit.guaranteed - limit.lendable - self.world.used(other, text, uid)))
-                for other, quota in sorted(tenancy.quotas.items()) for text, limit in sorted(quota.items())
-                if other != self.tenant and (limit.guaranteed or 0) > limit.lendable and "room" not in MUTANT]
-        self.names = {k.unit.name for k in kept} | {EQUIVALENTS}
         kept = [k for k in kept if tenancy.admits(k.unit.pool or None, k.tenant)]
         listed = {tenant for pool in tenancy.node_pools.values() for tenant in pool.get("tenants", [])}
         counts = Counter(k.tenant for k in kept)
         return sorted(kept, key=lambda k: (not k.unit.pool, not k.unit.model, not k.unit.is_resource,
-                                           counts[k.tenant] > 1 or (k.tenant in listed and not k.unit.pool)))
+                                           counts[k.tenant] > 1 or k.tenant == self.tenant
+                                           or (k.tenant in listed and not k.unit.pool)))
 
     def free(self, name: str, reclaims: bool = False) -> dict[Group, int]:
         return {group: amount - self.taken[name][group] + reclaims * self.borrowed[name][group]
@@ -154,25 +191,31 @@ class Room:
         return [group for group in self.free(unit.name)
                 if unit.covers(group) and self.world.tenancy.admits(group[1], tenant)]
 
-    def least_worth(self, amount: int, unit: str, name: str, reach: list[Group]) -> int:
-        rates = [Fraction(charge.get(name, 0), charge[unit]) for model, _ in reach
-                 for charge in self.devices[model] if charge.get(unit)]
-        return 0 if "kept-units" in MUTANT else int(amount * min(rates, default=0))
+    def usable(self, k: Kept, name: str) -> tuple[list[Group], Fraction]:
+        """The groups that can serve the amount, and the least that it is worth there in another unit."""
+        key = (k.tenant, k.unit, name)
+        if key not in self.known:
+            groups = [group for group in self.reach(k.tenant, k.unit)
+                      if self.stock[name][group] or self.stock["computeSlices"][group]]
+            rates = [Fraction(charge.get(name, 0), charge[k.unit.name]) for model, _ in groups
+                     for charge in self.devices[model] if charge.get(k.unit.name) and "kept-units" not in MUTANT]
+            self.known[key] = [group for group in groups if self.stock[name][group]], min(rates, default=Fraction(0))
+        return self.known[key]
 
-    def assign(self, name: str, kept: list[Kept], reclaims: bool) -> tuple[Matching, dict[Kept, int]]:
-        """The matching in one unit, and how much of each guarantee it serves."""
-        matching = Matching(self.free(name, reclaims))
+    def assign(self, name: str, kept: list[Kept], free: Callable[[str], dict]) -> tuple[Matching, dict[Kept, int]]:
+        """The matching in one unit, and how much of each guarantee it serves. free: the capacity in a unit."""
+        matching = Matching(free(name))
         given: dict[Kept, int] = {}
         served: dict[Kept, int] = {}
         for k in kept:
-            usable = [group for group in self.reach(k.tenant, k.unit)
-                      if group in matching.free or self.stock["computeSlices"][group]]
-            reach = [group for group in usable if group in matching.free]
+            groups, rate = self.usable(k, name)
+            reach = groups + [sink for sink in matching.free
+                              if isinstance(sink, Enclosure) and sink.group in groups and sink.serves(k)]
             amount = k.amount
             if k.unit.name != name:
                 if k.unit.is_resource:  # only the devices that there are
-                    amount = self.assign(k.unit.name, kept, reclaims)[1][k] if name in UNITS else 0
-                amount = self.least_worth(amount, k.unit.name, name, usable)
+                    amount = self.assign(k.unit.name, kept, free)[1][k] if name in UNITS else 0
+                amount = int(amount * rate)
             within = sum(n for other, n in given.items()
                          if other.tenant == k.tenant and other.unit.overlaps(k.unit) and "kept-overlap" not in MUTANT)
             given[k] = matching.give(reach, amount - within)
@@ -183,7 +226,8 @@ class Room:
         key = (name, tuple(groups), tuple(kept), reclaims)
         if key not in self.known:
             deficit = sum(min(0, self.free(name)[group]) for group in groups)
-            self.known[key] = max(0, self.assign(name, kept, reclaims)[0].give(groups, ENDLESS) + deficit)
+            matching = self.assign(name, kept, lambda unit: self.free(unit, reclaims))[0]
+            self.known[key] = max(0, matching.give(groups, ENDLESS) + deficit)
         return self.known[key]
 
     def kept_from(self, unit: Unit) -> list[Kept]:
@@ -204,7 +248,7 @@ class Room:
         if self.left(name, [group], kept) < self.free(name)[group] and asked <= self.stock[name][group]:
             return True
         keepers = {k.tenant for k in self.kept}
-        return has_room and (self.assign(name, kept, False)[0].wants(group) or any(
+        return has_room and (self.assign(name, kept, self.free)[0].wants(group) or any(
             row.owner.tenant in keepers and row.group == group and row.charge.get(name)
             for row, _ in self.world.holds.values()))
 
@@ -231,3 +275,21 @@ class Room:
             if group in reach and 0 < asked <= free[group] and sum(max(0, free[g]) for g in reach) - asked < k.amount:
                 return False
         return True
+
+    def takes_guaranteed(self, group: Group, charge: dict[str, int]) -> bool:
+        """Whether the guarantees, lent or not, need the GPUs. They can count on what reclaim would free."""
+        def free(name: str) -> dict[Group, int]:
+            return {g: amount - self.for_good[name][g] for g, amount in self.free(name, True).items()}
+
+        def unfilled(tenant: str, text: str, limit: Any) -> int:
+            rows = [row for row in self.world.rows_of(tenant, self.uid)
+                    if row.quota_class != "borrowed" or row.uid in self.world.holds]
+            lent = limit.lendable if "unreclaimable-lent" in MUTANT else 0
+            return max(0, limit.guaranteed - lent - sum(row.charge.get(text, 0) for row in rows))
+
+        owed = [Kept(tenant, Unit.of(text), unfilled(tenant, text, limit))
+                for tenant, quota in sorted(self.world.tenancy.quotas.items())
+                for text, limit in sorted(quota.items()) if limit.guaranteed]
+        names, owed = {k.unit.name for k in owed} | {EQUIVALENTS}, self.in_order(owed)
+        return any(self.assign(name, owed, free)[0].give([group], ENDLESS) < min(charge[name], free(name)[group])
+                   for name in names if charge.get(name) and self.stock[name][group])

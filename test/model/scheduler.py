@@ -1,5 +1,5 @@
 """What kube-scheduler asks the preempt verb: victims by counts, CPU and memory, blind to tenants."""
-from model import ROWS, Verdict, World
+from model import ROWS, Verdict, World, among
 from nodes import Invalid, native_of
 from preempt import Place
 
@@ -46,11 +46,11 @@ def asks_for_other_devices(world: World, pod: dict) -> bool:
 
 
 def filter_first(world: World, pod: dict, verdicts: dict[str, Verdict]) -> dict[str, Verdict]:
-    """The verdicts of a dry run, given those of the filter verb."""
+    """The verdicts of a dry run, given those of each node alone."""
     def first(name: str) -> Verdict:
         code = verdicts[name].row > ROWS.index(("NodeUnknown",)) and excludes(world, pod, name)
         return Verdict(name, code, ROWS.index((code,))) if code else verdicts[name]
-    return {name: first(name) for name in verdicts if name in world.nodes}
+    return among({name: first(name) for name in verdicts if name in world.nodes})
 
 
 def could_preempt(world: World, pod: dict) -> set[bool]:
