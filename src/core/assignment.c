@@ -138,7 +138,7 @@ static bool is_same_protection(const struct protection *a, const struct protecti
 {
 	return a->reclaims == b->reclaims && a->ignores_promises == b->ignores_promises &&
 	       a->sees_closures == b->sees_closures && a->with_own == b->with_own &&
-	       !a->within == !b->within && !a->like == !b->like &&
+	       a->only_own == b->only_own && !a->within == !b->within && !a->like == !b->like &&
 	       (!a->within || memcmp(a->within, b->within, n_limits * sizeof *a->within) == 0) &&
 	       (!a->like || shk_measure_is_like(a->like, b->like));
 }
@@ -240,7 +240,7 @@ int64_t shk_room_demand(const struct shk_room *room, const struct protection *pr
 	int64_t converted = INT64_MAX;
 
 	if (!protection->is_safe[amount->scope] || reach->to <= 0 ||
-	    (at >= room->kept.n_of_others && !protection->with_own))
+	    (at < room->kept.n_of_others ? protection->only_own : !protection->with_own))
 		return 0;
 	if (own == unit)
 		return parts;

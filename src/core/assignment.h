@@ -37,6 +37,7 @@ struct protection {
 	bool ignores_promises;          /* and so does that of holds and reservations */
 	bool sees_closures;             /* otherwise all free capacity counts as open */
 	bool with_own;                  /* the asker's own amounts count too */
+	bool only_own;                  /* and those of the other tenants do not */
 	struct assignment *assignments; /* by unit */
 	size_t n_assignments;
 	size_t cap_assignments;

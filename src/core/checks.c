@@ -494,29 +494,25 @@ static bool reclaimable(struct shk_case *c, struct shk_look *look, struct shk_ve
 	return full && say(verdict, SHK_REASON_RECLAIM_NEEDED, NULL, 0, 0);
 }
 
-/* Only a tenant's own level gives it the right to close what others keep. */
 static bool displaces(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	struct shk_arrival arrival = {
+	const struct shk_arrival arrival = {
 	    .alloc = &look->estimate.alloc,
 	    .node = look->node,
 	    .real = look->real,
 	    .pod = {c->party, look->pools, look->asks, c->claim->resources.n}};
 	enum shk_displacement result;
-	bool has_right = look->is_inside;
+	bool has_right;
 
 	if (!c->limits.room || look->quota.reason != SHK_FITS || !has_free_devices(c, look))
 		return false;
 	result = shk_quota_displacement(&c->limits, &arrival);
 	if (result == SHK_DISPLACES_NOTHING)
 		return false;
-	if (has_right && c->party.level > c->identity->level) {
-		arrival.pod.party.level = c->identity->level;
-		has_right = shk_quota_displacement(&c->limits, &arrival) == result;
-	}
-	if (has_right && result == SHK_DISPLACES_RECLAIMABLE)
+	if (result == SHK_DISPLACES_RECLAIMABLE)
 		return !c->question->ignores_lending &&
 		       say(verdict, SHK_REASON_RECLAIM_ELSEWHERE, NULL, 0, 0);
+	has_right = look->is_inside && result == SHK_DISPLACES_KEPT;
 	look->is_last_resort |= has_right;
 	return (!has_right || c->has_better) &&
 	       say(verdict, SHK_REASON_KEPT_FOR_OTHERS, NULL, 0, 0);

@@ -104,8 +104,7 @@ static int64_t sum_served(struct shk_room *room, struct protection *protection, 
 }
 
 /* Tenants of the pod's own trust domain can still use what it closes, so only a trial tells. */
-static bool shrinks_assignment(const struct change *change, struct protection *protection,
-			       uint32_t unit)
+static int64_t loss_in(const struct change *change, struct protection *protection, uint32_t unit)
 {
 	int64_t before = sum_served(change->room, protection, unit);
 	int64_t after;
@@ -113,7 +112,18 @@ static bool shrinks_assignment(const struct change *change, struct protection *p
 	arrive(change, +1);
 	after = sum_served(change->room, protection, unit);
 	arrive(change, -1);
-	return after < before;
+	return before - after;
+}
+
+/* What only the asker's own amounts lose is its own affair. */
+static bool shrinks_assignment(const struct change *change, struct protection wanted, uint32_t unit)
+{
+	int64_t loss = loss_in(change, shk_room_protection(change->room, wanted), unit);
+
+	wanted.only_own = true;
+	return loss > 0 &&
+	       (!wanted.with_own ||
+		loss > loss_in(change, shk_room_protection(change->room, wanted), unit));
 }
 
 static bool is_short(const struct change *change, struct protection wanted)
@@ -135,7 +145,7 @@ static bool displaces(const struct change *change, struct protection wanted)
 		const struct draw draw = measure_draw(change, protection, unit);
 
 		if (draw.is_spent ||
-		    (draw.parts > draw.room && shrinks_assignment(change, protection, unit)))
+		    (draw.parts > draw.room && shrinks_assignment(change, wanted, unit)))
 			return true;
 	}
 	return false;
@@ -174,6 +184,30 @@ static struct shk_closure *list_closures(const struct change *change, const stru
 	return all;
 }
 
+/* Whether the guarantees would lose less to the same pod at its tenant's level. */
+static bool closes_by_annotation(const struct change *change, const struct shk_limits *limits)
+{
+	const struct shk_view *view = change->room->view;
+	struct protection *all = shk_room_protection(
+	    change->room, (struct protection){.sees_closures = true, .with_own = true});
+	struct shk_newcomer pod = change->arrival->pod;
+	struct change plain = *change;
+
+	if (change->n == 0 || !shk_quota_is_inside(limits, change->arrival->alloc))
+		return false;
+	pod.party.level =
+	    shk_tenancy_tenant_level(view->tenancy, view->policy, limits->asker.tenant);
+	if (pod.party.level >= change->arrival->pod.party.level)
+		return false;
+	plain.after = list_closures(change, change->arrival->node, &pod);
+	for (uint32_t unit = 0; unit < change->room->n_units; unit++) {
+		if (is_checked(change->room->units[unit]) &&
+		    loss_in(change, all, unit) > loss_in(&plain, all, unit))
+			return true;
+	}
+	return false;
+}
+
 enum shk_displacement shk_quota_displacement(const struct shk_limits *limits,
 					     const struct shk_arrival *arrival)
 {
@@ -197,6 +231,8 @@ enum shk_displacement shk_quota_displacement(const struct shk_limits *limits,
 		replace(room, real, change.before, change.n);
 	}
 	result = judge(&change, limits);
+	if (result != SHK_DISPLACES_NOTHING && closes_by_annotation(&change, limits))
+		result = SHK_DISPLACES_ANNOTATED;
 	if (real)
 		replace(room, change.before, real, change.n);
 	return result;

@@ -220,8 +220,9 @@ void shk_kept_init(struct shk_kept *kept, const struct shk_limits *limits,
 	};
 	shk_map_init(&kept->scope_by_unit, arena, 0);
 	/* By name, because the asker's document may be a copy. */
-	asker =
-	    limits->asker.tenant ? tenant_index(kept, limits->asker.tenant->name) : SHK_KEPT_NONE;
+	asker = limits->asker.tenant && !limits->ignores_lendable
+		    ? tenant_index(kept, limits->asker.tenant->name)
+		    : SHK_KEPT_NONE;
 	for (uint32_t i = 0; i < documents->n_tenants; i++) {
 		const struct shk_tenant *tenant = &documents->tenants[i];
 

@@ -228,12 +228,18 @@ static bool states_guarantee(const struct shk_limits *limits)
 	return false;
 }
 
-/* Such a pod would keep lent GPUs for good. */
-static bool is_unreclaimable_band(const struct shk_limits *limits)
+/* Such a pod would keep lent GPUs for good. A guarantee in plain gpuEquivalents covers every pod.
+ */
+static bool may_use_only_unguaranteed(const struct shk_limits *limits)
 {
 	const struct shk_band *band =
 	    shk_tenancy_band(limits->view->tenancy, limits->asker.priority);
 
+	for (size_t i = 0; i < limits->n; i++) {
+		if (limits->items[i].has_guaranteed &&
+		    strcmp(limits->items[i].unit, shk_unit_names[SHK_UNIT_GPU_EQUIVALENTS]) == 0)
+			return false;
+	}
 	return band && !band->may_borrow && !band->reclaimable;
 }
 
@@ -244,7 +250,7 @@ void shk_limits_build(const struct shk_view *view, const struct shk_moment *mome
 	shk_limits_build_own(view, moment, asker, arena, ret_limits);
 	if (protects_from_all(view, moment->now_s) || states_guarantee(ret_limits))
 		ret_limits->room = shk_room_new(ret_limits, arena);
-	if (protects_from_all(view, moment->now_s) && is_unreclaimable_band(ret_limits)) {
+	if (protects_from_all(view, moment->now_s) && may_use_only_unguaranteed(ret_limits)) {
 		struct shk_limits unlent = *ret_limits;
 
 		unlent.ignores_lendable = true;

@@ -40,22 +40,20 @@ static void take_holds(struct shk_vacancy *vacancy, const struct shk_books *hold
 }
 
 /* For a room that counts only what reclaim could take back. */
-static void drop_unreclaimable(struct shk_vacancy *vacancy, const struct shk_books_tenant *tenant)
+static void drop_unreclaimable(struct shk_vacancy *vacancy, const struct shk_node *node)
 {
-	const struct shk_books *books = vacancy->view->books;
-	size_t n;
-	const struct shk_account *accounts =
-	    shk_books_accounts(books, tenant, &vacancy->measure, &n);
+	const struct shk_node_base *base = node->base;
+	size_t group = shk_vacancy_group(vacancy, base->product, shk_node_pool_name(base));
 
-	for (size_t i = 0; i < n; i++) {
+	for (size_t i = 0; i < node->n_residents && shk_node_in_service(base); i++) {
+		const struct shk_alloc *alloc = node->residents[i].alloc;
 		const struct shk_band *band =
-		    shk_tenancy_band(vacancy->view->tenancy, accounts[i].priority);
+		    shk_tenancy_band(vacancy->view->tenancy, alloc->priority);
+		int64_t parts = shk_measure_take(&vacancy->measure, alloc);
 
-		if (band && !band->reclaimable)
-			add(&vacancy->borrowed[shk_vacancy_group(
-				vacancy, books->names[accounts[i].model],
-				shk_books_pool(books, &accounts[i]))],
-			    -accounts[i].borrowed);
+		if (alloc->quota_class == SHK_CLASS_BORROWED && parts > 0 && band &&
+		    !band->reclaimable)
+			add(&vacancy->borrowed[group], -parts);
 	}
 }
 
@@ -195,8 +193,9 @@ void shk_vacancy_init(struct shk_vacancy *vacancy, const struct shk_limits *limi
 			   shk_kept_has(kept, limits->others.tenants[i].name));
 	for (size_t i = 0; reserved && i < reserved->n_tenants; i++)
 		take_holds(vacancy, reserved, &reserved->tenants[i], false);
-	for (size_t i = 0; limits->ignores_lendable && i < books->n_tenants; i++)
-		drop_unreclaimable(vacancy, &books->tenants[i]);
+	for (size_t i = 0;
+	     limits->ignores_lendable && books->n_tenants > 0 && i < limits->view->n_nodes; i++)
+		drop_unreclaimable(vacancy, limits->view->nodes[i]);
 	open_enclosures(vacancy, kept, limits->asker.party.domain);
 }
 

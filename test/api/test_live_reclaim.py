@@ -119,6 +119,11 @@ def test_nobody_is_evicted_while_a_force_deleted_pod_frees_enough(world):
     assert daemon.passes(owed, NODES) and not world.api.journal.all("POST", "/eviction")
 
 
+def borrow_behind(daemon, pod):
+    eventually(lambda: daemon.passes(pod, ["cards-a"]), "the later pod may borrow")
+    assert daemon.bind_error(pod, "cards-a") == ""
+
+
 def test_a_later_pod_of_the_tenant_does_not_cancel_its_reclaim(world):
     daemon = world.start(documents=DOCUMENTS, args=EVICT)
     limit_evictions(daemon, 0)
@@ -127,13 +132,12 @@ def test_a_later_pod_of_the_tenant_does_not_cancel_its_reclaim(world):
         world.running(f"lent-{i}", node, {GPU: gpus}, ns="nlp")
     owed, later = world.pod("first", {GPU: 8}), world.pod("later", {GPU: 1})
     world.seen(daemon)
-    assert daemon.verdicts(later, ["cards-a"]) == {"cards-a": "Queued"}
+    borrow_behind(daemon, later)
     limit_evictions(daemon, 6)
     plan, = in_state(daemon, "carriedOut")
     eventually(lambda: daemon.passes(owed, NODES) == [plan["node"]], "the node is free")
-    assert daemon.verdicts(later, ["cards-a"]) == {"cards-a": "Queued"}
     assert daemon.bind_error(owed, plan["node"]) == ""
-    assert daemon.passes(later, ["cards-a"]) == ["cards-a"]
+    assert [daemon.allocation(pod)["quotaClass"] for pod in (owed, later)] == ["guaranteed", "borrowed"]
 
 
 def lenders(vision, late):
@@ -143,7 +147,7 @@ def lenders(vision, late):
 
 
 def test_a_later_pod_waits_until_its_tenants_whole_group_is_bound(world):
-    daemon = world.start(documents=lenders((16, 24), (0, 0)), args=EVICT)
+    daemon = world.start(documents=lenders((16, 16), (0, 0)), args=EVICT)
     limit_evictions(daemon, 0)
     for node, gpus, priority in [("cards-a", 7, 9), ("cards-b", 4, 0), ("cards-c", 4, 0)]:
         world.running(node, node, {GPU: gpus}, ns="nlp", priority=priority)
@@ -156,9 +160,9 @@ def test_a_later_pod_waits_until_its_tenants_whole_group_is_bound(world):
     limit_evictions(daemon, 6)
     for pod in members:
         nodes = eventually(lambda pod=pod: daemon.passes(pod, NODES), "the member has a node")
-        assert daemon.verdicts(later, ["cards-a"]) == {"cards-a": "Queued"}
+        assert daemon.passes(later, ["cards-a"]) == []
         assert daemon.bind_error(pod, nodes[0]) == ""
-    eventually(lambda: daemon.passes(later, ["cards-a"]), "the later pod may borrow")
+    assert daemon.verdicts(later, ["cards-a"]) == {"cards-a": "QuotaCeiling"}
 
 
 @pytest.mark.parametrize("is_forced", [False, True])

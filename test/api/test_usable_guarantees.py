@@ -123,8 +123,9 @@ def test_a_guaranteed_pod_closes_kept_gpus_only_as_a_last_resort(make_daemon):
     assert (passes(1), passes(3)) == (["held"], ["empty"])
 
 
-def test_an_annotation_gives_no_right_to_close_kept_gpus(make_daemon):
-    daemon = make_daemon([shapes.cards("n1")], listed(owner("a", 4), owner("x", 4, podIsolation="node")))
+@pytest.mark.parametrize("kept", [4, 8])
+def test_an_annotation_gives_no_right_to_close_kept_gpus(make_daemon, kept):
+    daemon = make_daemon([shapes.cards("n1")], listed(owner("a", kept), owner("x", 1, podIsolation="node")))
     body = shapes.args(pod("x", "p", 1, annotations={"shikiri.dev/isolation": "node"}), ["n1"])
     answer = daemon.extender.post("/scheduler/v1/filter", body).json()
     assert answer["FailedAndUnresolvableNodes"]["n1"].startswith("QuotaBorrowUnavailable:")

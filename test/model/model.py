@@ -513,9 +513,7 @@ class World:
         if result == NOTHING:
             return "", False
         if is_inside and a.wanted and "closure-annotation" not in MUTANT:
-            plain = replace(row, wanted=None)
-            has_right = a.displacement.of(node, plain, is_inside, takes_back) == result and (
-                result == RECLAIMABLE or not a.displacement.closes_more(node, row, plain))
+            has_right = not a.displacement.closes_more(node, row, replace(row, wanted=None))
         if has_right and result == RECLAIMABLE:
             return "ReclaimElsewhere", False
         return "KeptForOthers", has_right and "last-resort-never" not in MUTANT

@@ -149,6 +149,7 @@ enum shk_displacement {
 	SHK_DISPLACES_NOTHING = 0,
 	SHK_DISPLACES_KEPT,        /* it takes or closes GPUs that a tenant keeps and could use */
 	SHK_DISPLACES_RECLAIMABLE, /* the same of a lender, and the borrowers hold enough instead */
+	SHK_DISPLACES_ANNOTATED,   /* its annotation closes more than its tenant's level would */
 };
 
 /* shk_quota_check adds up the free GPUs of each model. This also knows which of them isolation
