@@ -123,6 +123,9 @@ void shk_vacancy_close(struct shk_vacancy *vacancy, const struct shk_closure *cl
 static void open_empty(struct shk_vacancy *vacancy, size_t group, const char *resource,
 		       const char *domain, struct shk_arena *arena)
 {
+	if (resource) /* for free replicas, which evictions can leave without a barrier */
+		open_enclosure(vacancy, group, (struct shk_barrier){SHK_LEVEL_NONE, NULL}, resource,
+			       arena);
 	for (enum shk_level level = SHK_LEVEL_MIG; level <= SHK_LEVEL_NODE; level++) {
 		open_enclosure(vacancy, group, (struct shk_barrier){level, NULL}, resource, arena);
 		open_enclosure(vacancy, group, (struct shk_barrier){level, domain}, resource,
@@ -156,7 +159,7 @@ static void open_enclosures(struct shk_vacancy *vacancy, const struct shk_kept *
 	for (size_t i = 0; i < closures->n; i++) {
 		const struct shk_closure *one = &closures->items[i];
 
-		if (by_resource || one->barrier.level != SHK_LEVEL_NONE)
+		if (one->barrier.level != SHK_LEVEL_NONE)
 			open_enclosure(
 			    vacancy, shk_vacancy_group(vacancy, one->model, one->node_pool),
 			    one->barrier, by_resource ? one->free.resource : NULL, kept->arena);

@@ -44,7 +44,8 @@ static void order_is_irrelevant(struct town *town, struct dice *dice, const stru
 	}
 }
 
-/* The plan of one pod says what filter says, and so does bind, node by node. */
+/* The plan of one pod says what filter says, and so does bind, node by node. Bind has no other
+ * candidate, so it accepts a last resort. */
 static void plan_filter_and_bind_agree(struct town *town, const struct shk_pod *pod)
 {
 	const struct shk_plan_order order = {
@@ -63,7 +64,9 @@ static void plan_filter_and_bind_agree(struct town *town, const struct shk_pod *
 
 		assert_true(shk_map_find(town->draft.view.node_index, name, &at));
 		assert_int_equal(plan.pods[0].nodes[i].verdict.reason, filter.verdicts[at].reason);
-		assert_int_equal(town_verdict(town, pod, name)->reason, filter.verdicts[at].reason);
+		assert_int_equal(town_verdict(town, pod, name)->reason,
+				 filter.verdicts[at].is_last_resort ? SHK_FITS
+								    : filter.verdicts[at].reason);
 	}
 	if (filter.n_feasible > 0)
 		assert_string_equal(plan.pods[0].node,
@@ -80,7 +83,8 @@ static uint64_t feasible(struct town *town, const struct shk_pod *pod)
 
 	town_decide(town, pod);
 	for (size_t i = 0; i < town->decision.n; i++) {
-		if (town->decision.verdicts[i].reason == SHK_FITS)
+		if (town->decision.verdicts[i].reason == SHK_FITS ||
+		    town->decision.verdicts[i].is_last_resort)
 			bits |= UINT64_C(1) << i;
 	}
 	return bits;
@@ -111,7 +115,13 @@ static void a_lower_ceiling_enables_nothing(struct town *town, struct dice *dice
 static bool was_kept_from_guarantee(const struct town *town, const struct shk_decision *earlier,
 				    size_t node)
 {
-	return earlier->verdicts[node].reason == SHK_REASON_QUOTA_BORROW_UNAVAILABLE &&
+	enum shk_reason reason = earlier->verdicts[node].reason;
+
+	if (reason ==
+	    SHK_REASON_KEPT_FOR_OTHERS) /* the stranger may have closed those GPUs itself */
+		return true;
+	return (reason == SHK_REASON_QUOTA_BORROW_UNAVAILABLE ||
+		reason == SHK_REASON_RECLAIM_ELSEWHERE) &&
 	       town->decision.verdicts[node].quota_class == SHK_CLASS_GUARANTEED;
 }
 
@@ -129,7 +139,8 @@ static void a_strangers_pod_enables_nothing(struct town *town, struct dice *dice
 	town_adopt(town, stranger,
 		   town->draft.view.nodes[pick(dice, (int64_t)town->draft.view.n_nodes)]
 		       ->base->facts->name);
-	/* A wide guarantee that has lost its room elsewhere may use what a narrower one keeps. */
+	/* A wide guarantee that has lost its room elsewhere may use what a narrower one keeps. And
+	 * once kept GPUs are short, they stop no pod within its guarantee. */
 	for (uint64_t enabled = feasible(town, pod) & ~before, i = 0; enabled >> i; i++)
 		assert_true(!(enabled >> i & 1) || was_kept_from_guarantee(town, &earlier, i));
 	town->draft = saved;

@@ -10,7 +10,7 @@
 #include "shikiri/core/victims.h"
 
 #define RESIDENTS 40
-#define URGENT    12
+#define URGENT    13
 
 /* The code once those evicted are gone, all but one. */
 static const char *ask_without(struct town *town, const struct shk_pod *pod, const char *node,
