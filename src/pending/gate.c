@@ -336,25 +336,6 @@ static bool fits_without_stuck(const struct account *account)
 	return true;
 }
 
-/* An ungated pod that cannot run still counts, because an autoscaler may add a node for it. But it
- * holds back no entry that could start now. */
-static bool passes_stuck_pods(struct round *round, struct account *account,
-			      const struct entry *entry)
-{
-	count_stuck(round, account);
-	if (!fits_without_stuck(account))
-		return false;
-	for (const struct waiter *member = entry->first; member != entry->end;
-	     member = member->next_member) {
-		if (!fits_without_stuck(member->subaccount))
-			return false;
-	}
-	place_admitted(round, account, entry->first);
-	return place_entry(round, entry);
-}
-
-/* --- other tenants' guarantees ---------------------------------------------------------------- */
-
 /* Whether the measure could count the pod on some node. */
 static bool might_count(struct shk_measure measure, const struct shk_alloc *least)
 {
@@ -384,6 +365,39 @@ static bool must_borrow(const struct account *account, const struct entry *entry
 	}
 	return !has_guarantee_left;
 }
+
+static bool can_run_together(struct round *round, const struct entry *entry)
+{
+	struct shk_pod_list pods = {
+	    .items = SHK_NEW_ARRAY(round->arena, (size_t)entry->n, const struct shk_pod *)};
+
+	if (entry->n == 1)
+		return can_run_alone(round, entry->first);
+	for (const struct waiter *member = entry->first; member != entry->end;
+	     member = member->next_member)
+		pods.items[pods.n++] = member->pod;
+	return gate_trial_can_run(&round->trial, &pods);
+}
+
+/* An ungated pod that cannot run still counts, because an autoscaler may add a node for it. But it
+ * holds back no entry that could start now, or that may reclaim or reserve by its guarantee. */
+static bool passes_stuck_pods(struct round *round, struct account *account,
+			      const struct entry *entry)
+{
+	count_stuck(round, account);
+	if (!fits_without_stuck(account))
+		return false;
+	for (const struct waiter *member = entry->first; member != entry->end;
+	     member = member->next_member) {
+		if (!fits_without_stuck(member->subaccount))
+			return false;
+	}
+	place_admitted(round, account, entry->first);
+	return place_entry(round, entry) ||
+	       (!must_borrow(account, entry) && can_run_together(round, entry));
+}
+
+/* --- other tenants' guarantees ---------------------------------------------------------------- */
 
 static bool could_preempt(struct round *round, const struct account *account,
 			  const struct entry *entry)
