@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "shikiri/core/fit.h"
+#include "shikiri/core/leaving.h"
 #include "shikiri/core/victims.h"
 
 static bool estimate_inside(const struct shk_limits *limits, const struct shk_claim *request,
@@ -111,7 +112,8 @@ static bool can_free(const struct shk_payee *preemptor, const struct shk_node *n
 		for (size_t i = 0; i < node->n_residents && left >= amount->count; i++) {
 			const struct shk_alloc *alloc = node->residents[i].alloc;
 
-			if (!shk_toll_is_due(shk_toll_of(preemptor, alloc)))
+			if (!shk_toll_is_due(shk_toll_of(preemptor, alloc)) ||
+			    shk_alloc_stuck(alloc, preemptor->view, preemptor->now_s))
 				left -= shk_vector_get(&alloc->resources, amount->resource);
 		}
 		if (left < amount->count)

@@ -162,7 +162,9 @@ static void place_on_first(struct planner *planner, struct demand *demand, size_
 	node->pods[node->n_pods++] = refer_to(alloc, draft->arena);
 }
 
-/* Uses either the changed nodes or the others, of which it spares the cheapest to change. */
+/* Uses either the changed nodes or the others, of which it spares the cheapest to change. A
+ * borrower takes the latest change first. Those slices may be what lets it borrow, so on an earlier
+ * node it would hold slices that a tenant keeps. */
 static void place(struct planner *planner, struct demand *demand, bool on_changed)
 {
 	const struct mig_cluster *cluster = &planner->cluster;
@@ -173,8 +175,8 @@ static void place(struct planner *planner, struct demand *demand, bool on_change
 	if (on_changed && is_barred(demand))
 		return;
 	for (size_t i = 0; i < total && !demand->is_placed; i++) {
-		struct mig_node *node =
-		    on_changed ? cluster->changed[i] : cluster->nodes[total - 1 - i];
+		size_t at = on_changed && planner->serves_entitled ? i : total - 1 - i;
+		struct mig_node *node = on_changed ? cluster->changed[at] : cluster->nodes[at];
 		const struct shk_node *current = cluster->draft.nodes[node->index];
 
 		if ((node->target != NULL) == on_changed &&
