@@ -1057,3 +1057,95 @@
   .workloads[2]={1, .tenant=1, .replicas=12, .amount=1, .arrival_s=20, .priority=100, .hidden_nodes=1,},
   .workloads[3]={1, .tenant=0, .replicas=1, .amount=1, .arrival_s=5,},
 },
+
+/* A lender leaves what a tenant that a node pool excludes keeps outside it. */
+{ .seed=208, .has_node_pool=1, .probes_small=1,
+  .nodes[0]={1, .gpus=4, .is_in_pool=1,},
+  .nodes[1]={1, .gpus=4,},
+  .nodes[2]={1, .gpus=4, .is_in_pool=1,},
+  .nodes[3]={1, .gpus=4, .is_in_pool=1,},
+  .nodes[4]={1, .gpus=4,},
+  .nodes[5]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=16,},},
+  .tenants[1]={1,},
+  .tenants[2]={1, .is_barred_from_pool=1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8, .unlent=4,},},
+  .workloads[10]={1, .tenant=1, .replicas=7, .amount=1,},
+  .workloads[11]={1, .tenant=0, .replicas=7, .amount=2,},
+},
+
+/* An ungated pod that cannot run does not keep a lender at the gate. */
+{ .seed=2810, .evicts=1, .has_gate=1, .probes_small=1,
+  .nodes[9]={1, .gpus=4,},
+  .nodes[10]={1, .gpus=4,},
+  .nodes[11]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=12, .is_capped=1,},},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=1, .replicas=1, .amount=1,},
+  .workloads[8]={1, .tenant=0, .replicas=1, .amount=1, .selector=MISTYPED,},
+},
+
+/* A lender gets a MIG layout change if the only victim that reclaim has is stuck. */
+{ .seed=4434, .evicts=1, .has_mig_pool=1, .applies_layouts=1, .probes_small=1,
+  .nodes[1]={1, .gpus=1, .hardware=H100_1G,},
+  .nodes[2]={1, .gpus=1, .hardware=H100_3G,},
+  .nodes[3]={1, .gpus=1, .hardware=H100_3G,},
+  .tenants[0]={1,  .limits[0]={1, .unit=UNIT_3G, .has_guarantee=1, .guaranteed=4,},},
+  .tenants[1]={1,},
+  .workloads[3]={1, .tenant=1, .replicas=1, .amount=1, .resource=MIG_3G, .hangs=1,},
+  .workloads[4]={1, .tenant=1, .replicas=1, .amount=1, .resource=MIG_1G,},
+},
+
+/* A borrower does not take kept GPUs on a node that has just been uncordoned. */
+{ .seed=2950, .probes_small=1,
+  .nodes[0]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .unlent=3,},},
+  .tenants[1]={1,},
+  .workloads[5]={1, .tenant=1, .replicas=1, .amount=2,},
+  .faults[0]={1, .kind=DRAIN, .at_s=9, .target=0, .for_s=120,},
+},
+
+/* A guaranteed pod with a selector leaves another tenant the only GPUs that it may use. */
+{ .seed=3013, .has_node_pool=1, .probes_small=1,
+  .nodes[0]={1, .gpus=4, .hardware=A100,},
+  .nodes[1]={1, .gpus=4, .is_in_pool=1,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .unlent=2,},},
+  .tenants[2]={1, .is_barred_from_pool=1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .workloads[11]={1, .tenant=0, .replicas=1, .amount=1, .selector=ON_A100,},
+},
+
+/* A borrower holds no kept MIG slices while the layout change that makes up for them goes on. */
+{ .seed=1360, .evicts=1, .has_mig_pool=1, .applies_layouts=1, .probes_small=1,
+  .nodes[1]={1, .gpus=2, .hardware=H100_1G,},
+  .nodes[2]={1, .gpus=1, .hardware=H100_3G,},
+  .nodes[3]={1, .gpus=1, .hardware=H100_1G,},
+  .tenants[0]={1,  .limits[0]={1, .unit=UNIT_3G, .has_guarantee=1, .guaranteed=6, .unlent=6,},},
+  .tenants[1]={1,},
+  .workloads[9]={1, .tenant=1, .replicas=2, .amount=1, .resource=MIG_3G,},
+},
+
+/* An undeclared group is not split because a node is closed for a MIG layout change. */
+{ .seed=2669, .has_mig_pool=1, .applies_layouts=1,
+  .nodes[0]={1, .gpus=2, .hardware=H100_3G,},
+  .nodes[1]={1, .gpus=1,},
+  .nodes[2]={1, .gpus=2, .hardware=H100_1G,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=1, .replicas=1, .amount=1, .resource=MIG_3G,},
+  .workloads[1]={1, .tenant=1, .replicas=2, .amount=2, .resource=MIG_1G, .arrival_s=7, .grouping=AS_JOB_SET,},
+},
+
+/* explain names a spent budget, although isolation closes every node too. */
+{ .seed=4365, .probes_stop=BUDGET_SPENT,
+  .nodes[2]={1, .gpus=2,},
+  .tenants[0]={1,},
+  .tenants[2]={1, .isolation=LEVEL_NODE,  .limits[0]={1, .has_guarantee=1, .guaranteed=2,},},
+  .workloads[4]={1, .tenant=0, .replicas=1, .amount=1,},
+},
+
+/* A lender that waits for a MIG layout change learns that eviction is off. */
+{ .seed=9000015, .has_mig_pool=1, .applies_layouts=1, .probes_small=1,
+  .nodes[0]={1, .gpus=1, .hardware=H100_3G,},
+  .tenants[0]={1,  .limits[0]={1, .unit=UNIT_1G, .has_guarantee=1, .guaranteed=4,},},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=1, .replicas=1, .amount=1, .resource=MIG_3G,},
+},

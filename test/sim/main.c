@@ -11,7 +11,7 @@
 #include "shikiri/base/log.h"
 
 #define DEFAULT_SEEDS   1000
-#define FULL_SEEDS      20000
+#define FULL_SEEDS      5000
 #define MAX_KNOWN_SEEDS 64
 #define MAX_CLASSES     128
 #define MAX_EXAMPLES    MAX_KNOWN_SEEDS

@@ -43,9 +43,11 @@ static struct {
 	int next;    /* round * N_GUARANTEES + guarantee */
 	struct probe probe;
 	struct ruling ruling;
-	int since_ms; /* of that ruling, or of the last reason to wait */
-	int kind;     /* of the probe's pods, the present one; n_pods: none is left to try */
-	int n_series; /* the guarantee's pods that have started */
+	int since_ms;       /* of that ruling, or of the last reason to wait */
+	int kind;           /* of the probe's pods, the present one; n_pods: none is left to try */
+	bool lacks_profile; /* when it was submitted, a node needed another MIG layout for it */
+	bool was_served_as_lent; /* pods were evicted for it while its GPUs did not count as kept */
+	int n_series;            /* the guarantee's pods that have started */
 	struct workload_spec
 	    specs[MAX_SMALL_PODS]; /* of the pods that have started, and the next */
 	int n_started;
@@ -66,6 +68,10 @@ static void submit(void)
 	pod = pod_create(PROBE, 0);
 	pod->spec = &state.specs[state.n_started];
 	state.probe.pod_id = pod->id;
+	state.lacks_profile = state.was_served_as_lent = false;
+	for (int node = 0; node < world.n_nodes; node++)
+		state.lacks_profile |= may_offer(node, pod->spec->resource) &&
+				       !node_capacity(node, pod->spec->resource);
 	state.since_ms = world.now_ms;
 	state.look_ms = world.now_ms + GLANCE_MS;
 }
@@ -106,7 +112,7 @@ static int eviction_bound_ms(void)
 
 	if (has_opaque_pod() || has_stubborn_victim())
 		return OUTWAITED_MS;
-	return bound_ms + (state.ruling.needs_layout ? 2 * (MIN_DWELL + DRAIN_TIMEOUT) : 0);
+	return bound_ms + (state.lacks_profile ? 2 * (MIN_DWELL + DRAIN_TIMEOUT) : 0);
 }
 
 /* A reservation may try every node in turn. */
@@ -206,10 +212,11 @@ static void go_on(void)
 static void watch(struct pod *pod)
 {
 	const struct ruling ruling = promise_judge(&state.probe);
-	bool has_evicted =
-	    pod->was_served && state.ruling.duty == AT_ONCE && ruling.duty == AT_ONCE;
+	bool is_kept = state.ruling.duty == AT_ONCE && ruling.duty == AT_ONCE;
+	bool has_evicted = pod->was_served && is_kept && !state.was_served_as_lent;
 	bool is_due = has_evicted || (is_waiting(pod) && is_worth_a_pod(&ruling));
 
+	state.was_served_as_lent |= pod->was_served && !is_kept;
 	if (ruling.duty != state.ruling.duty || (ruling.duty != AT_ONCE && awaits_victims()))
 		state.since_ms = world.now_ms;
 	state.ruling = ruling;

@@ -212,10 +212,12 @@ static bool has_room_on(struct layout *layout, const struct pod *pod, int node, 
 	return has_room;
 }
 
+/* shikirid lifts its own cordon when the change is done. */
 static bool has_room_after_change(struct layout *layout, const struct pod *pod, int node,
 				  int shortfall)
 {
 	int *hardware = &world.scene->nodes[node].hardware;
+	bool is_cordoned = world.nodes[node].is_cordoned;
 	int present = *hardware;
 	bool has_room = is_elastic(node);
 
@@ -223,7 +225,9 @@ static bool has_room_after_change(struct layout *layout, const struct pod *pod, 
 		has_room = has_room && (layout->items[i].node != node ||
 					layout->items[i].pod->spec->resource == NO_GPU);
 	*hardware = present == H100_1G ? H100_3G : H100_1G;
+	world.nodes[node].is_cordoned = is_cordoned && !world.nodes[node].has_own_cordon;
 	has_room = has_room && has_room_on(layout, pod, node, shortfall);
+	world.nodes[node].is_cordoned = is_cordoned;
 	*hardware = present;
 	return has_room;
 }
@@ -354,9 +358,7 @@ static struct ruling judge_lent(const struct probe *probe, struct layout *layout
 		return (struct ruling){.duty = NO_DUTY};
 	if (exceptions)
 		return excuse(exceptions);
-	return (struct ruling){.duty = AFTER_EVICTION,
-			       .needs_layout = scope_of(probe) !=
-					       find_scope(probe->tenant, limit_of(probe), KEPT)};
+	return (struct ruling){.duty = AFTER_EVICTION};
 }
 
 struct ruling promise_judge(const struct probe *probe)

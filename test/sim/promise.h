@@ -36,7 +36,6 @@ struct probe {
 struct ruling {
 	enum duty duty;
 	unsigned exceptions; /* bits; for EXPLANATION, those of which one applies */
-	bool needs_layout;   /* no node offers the pod's device now */
 };
 
 /* Sets the pods, the likeliest first. false: the guarantee has no room for such a pod. */

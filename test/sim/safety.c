@@ -382,6 +382,17 @@ static bool may_pass(const struct layout *layout, const struct pod *pod, int nod
 	return false;
 }
 
+/* The pods that have passed an entry of their tenant borrow, and leave the guarantee unused. */
+static bool may_fill_guarantee(const struct layout *now, const struct pod *pod, int node)
+{
+	struct layout layout;
+
+	layout_copy(&layout, now);
+	for (int i = 0; i < layout.n; i++)
+		layout.items[i].is_charged &= !layout.items[i].pod->may_have_passed;
+	return may_be_covered(&layout, pod, node);
+}
+
 void check_bind(struct pod *pod, int node)
 {
 	struct layout layout;
@@ -400,7 +411,8 @@ void check_bind(struct pod *pod, int node)
 		violate("node-pool", pod, "may not use n%d", node);
 	if (is_calm_since(world.now_ms) && !is_within_ceilings(&layout, pod, node))
 		violate("ceiling", pod, "exceeds a ceiling on n%d", node);
-	if (is_calm_since(world.now_ms) && !is_covered && !world.scene->protects_same_unit)
+	if (is_calm_since(world.now_ms) && !may_fill_guarantee(&layout, pod, node) &&
+	    !world.scene->protects_same_unit)
 		check_kept(pod, node, &layout);
 	if (is_calm_since(world.now_ms) && !has_claim_to_capacity(pod)) {
 		layout_now(&layout, true);

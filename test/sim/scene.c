@@ -423,6 +423,7 @@ static void add_protection(struct generator *g)
 		add_bands(g);
 	scene->reclaim_after_s = scene->evicts && chance(g, 6) ? 20 : 0;
 	scene->protects_same_unit = !scene->shares_fairly && chance(g, 3);
+	scene->reclaims_surplus = scene->evicts && chance(g, 30);
 }
 
 /* A small leader starts alone, and its tenant labels later pods as the workers. */
