@@ -162,6 +162,7 @@ bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk
 	struct shk_draft *draft = &cluster->draft;
 	struct search search = {.cluster = cluster,
 				.gang = {.view = &draft->view,
+					 .topology = cluster->topology,
 					 .follower = find_follower(cluster, running, pending),
 					 .place = place_member,
 					 .undo = undo_members,

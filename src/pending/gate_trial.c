@@ -10,6 +10,8 @@ bool gate_trial_can_run(struct gate_trial *trial, const struct shk_pod_list *pod
 		return true;
 	if (!trial->empty)
 		trial->empty = shk_empty_cluster_new(trial->view, trial->now_s, trial->arena);
+	trial->empty->topology =
+	    pods->n > 1 && pods->items[0]->group ? pods->items[0]->group->topology : NULL;
 	can_run = shk_empty_cluster_holds(trial->empty, &(struct shk_pod_list){0}, pods);
 	trial->empty_budget -= trial->empty->work;
 	return can_run && !shk_pod_unlisted_resource(trial->view, pods->items[0]);

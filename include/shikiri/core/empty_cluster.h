@@ -7,7 +7,8 @@
 struct shk_empty_cluster {
 	const struct shk_view *view;
 	struct shk_draft draft;
-	uint32_t *nodes; /* the index of each */
+	uint32_t *nodes;      /* the index of each */
+	const char *topology; /* the caller sets it if Pending pods must share this label's value */
 	int64_t now_s;
 	int64_t work; /* of the latest search, in node checks */
 };
