@@ -331,6 +331,17 @@ static void judge_last_resorts(struct shk_case *c, struct shk_look *look,
 	}
 }
 
+/* Ranks a feasible candidate, unless it is a last resort. look is NULL for a live allocation. */
+static void note_verdict(struct shk_ranking *ranking, const struct shk_look *look, size_t i,
+			 struct shk_verdict *verdict, bool *has_better)
+{
+	verdict->is_last_resort &= verdict->reason == SHK_FITS;
+	if (verdict->reason != SHK_FITS || verdict->is_last_resort)
+		return;
+	*has_better |= look && look->is_inside;
+	shk_ranking_add(ranking, look, i);
+}
+
 static void judge_all(struct shk_case *c, struct shk_ranking *ranking,
 		      struct shk_decision *decision)
 {
@@ -358,12 +369,8 @@ static void judge_all(struct shk_case *c, struct shk_ranking *ranking,
 		}
 		if (!live && question->is_withheld && question->is_withheld[i])
 			withhold(question->withheld_for, verdict);
-		verdict->is_last_resort &= verdict->reason == SHK_FITS;
+		note_verdict(ranking, live ? NULL : &look, i, verdict, &has_better);
 		has_last_resort |= verdict->is_last_resort;
-		if (verdict->reason != SHK_FITS || verdict->is_last_resort)
-			continue;
-		has_better |= look.is_inside;
-		shk_ranking_add(ranking, live ? NULL : &look, i);
 	}
 	c->has_better = has_better;
 	if (has_last_resort)

@@ -46,7 +46,9 @@ def main() -> int:
         return tidy(commands)
     recent = recently_changed(lint.TOP, commands, RECENT_FILES)
     print(f"clang-analyzer-* runs on the {len(recent)} most recently changed files; --full runs it on all")
-    status = tidy([command for command in commands if command not in recent], "--checks=-clang-analyzer-*")
+    # The analyzer turns -Werror off, so that the compiler's own warnings are no findings.
+    status = tidy([command for command in commands if command not in recent], "--checks=-clang-analyzer-*",
+                  "--extra-arg=-Wno-error")
     return max(status, tidy(recent)) if recent else status
 
 

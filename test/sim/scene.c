@@ -561,16 +561,21 @@ static void add_later_features(struct generator *g)
 
 #define NOMINATION_DRAWS 4300000 /* likewise */
 
-void scene_generate(int seed, struct scene *ret_scene)
+static void add_affinities(struct generator *g)
 {
-	struct generator generator = {.scene = ret_scene};
-	struct generator *g = &generator;
+	for (int i = 0; i < FORGER; i++) {
+		struct workload_spec *workload = &g->scene->workloads[i];
 
-	*ret_scene = (struct scene){.seed = seed};
-	choose_features(g);
-	sharpen_features(g);
+		workload->by_affinity = workload->topology && between(g, 0, 7) == 0;
+		workload->has_leader =
+		    workload->by_affinity && scene_hash(g->scene->seed, -42, i) % 2;
+	}
+}
+
+static void choose_sizes(struct generator *g)
+{
 	g->n_nodes = PICK(g, 1, 2, 2, 2, 3, 3, 3, 4, SMALL_CLUSTER);
-	if (scene_hash(seed, -51, 0) % 40 == 0)
+	if (scene_hash(g->scene->seed, -51, 0) % 40 == 0)
 		g->n_nodes = between(g, SMALL_CLUSTER + 1, MAX_NODES);
 	if (g->focus == ON_GROUPS && g->n_nodes < 3)
 		g->n_nodes = 3;
@@ -579,6 +584,17 @@ void scene_generate(int seed, struct scene *ret_scene)
 		g->n_tenants = between(g, 3, MAX_TENANTS);
 	g->n_workloads = between(g, 3, at_most(g->n_nodes + 5, FORGER));
 	g->node_gpus = PICK(g, 2, 4, 4, 8);
+}
+
+void scene_generate(int seed, struct scene *ret_scene)
+{
+	struct generator generator = {.scene = ret_scene};
+	struct generator *g = &generator;
+
+	*ret_scene = (struct scene){.seed = seed};
+	choose_features(g);
+	sharpen_features(g);
+	choose_sizes(g);
 	for (int i = 0; i < g->n_nodes; i++)
 		add_node(g, &ret_scene->nodes[i]);
 	for (int i = 0; i < g->n_tenants; i++)
@@ -592,12 +608,7 @@ void scene_generate(int seed, struct scene *ret_scene)
 	add_subtenants(g);
 	g->n_draws = NOMINATION_DRAWS;
 	ret_scene->nominates_turns = between(g, 0, 7) == 0;
-	for (int i = 0; i < FORGER; i++) {
-		struct workload_spec *workload = &ret_scene->workloads[i];
-
-		workload->by_affinity = workload->topology && between(g, 0, 7) == 0;
-		workload->has_leader = workload->by_affinity && scene_hash(seed, -42, i) % 2;
-	}
+	add_affinities(g);
 	scene_infer_groups(ret_scene);
 	add_protection(g);
 	add_later_features(g);

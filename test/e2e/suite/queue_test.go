@@ -137,7 +137,7 @@ func TestALargePodReservesANode(t *testing.T) {
 			}
 			b := bed.Make(t, bed.Setup{Direct: true, Args: []string{"--reclaim", mode}, Nodes: nodes("n", 2, gpu.Whole(8)),
 				Tenants: []bed.Tenant{lender, {Name: "red"},
-					{Name: "blue", Quota: map[string]bed.Limit{bed.Equivalents: {Guaranteed: "2"}}}}})
+					{Name: "blue", Quota: map[string]bed.Limit{bed.Equivalents: {Guaranteed: "2", Lendable: "2"}}}}})
 			b.GrantAlso("deploy/manifests/reclaim")
 			drainForLargePod(b)
 		})
