@@ -461,7 +461,7 @@ static bool is_first_of_tenant(int at)
 static bool could_share(int at)
 {
 	const struct entry *entry = &sample.entries[at];
-	struct layout layout;
+	static struct layout layout; /* too large for the stack */
 
 	for (int i = 0; i < sample.n; i++) {
 		if (sample.entries[i].spec->tenant == entry->spec->tenant

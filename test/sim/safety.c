@@ -385,7 +385,7 @@ static bool may_pass(const struct layout *layout, const struct pod *pod, int nod
 /* The pods that have passed an entry of their tenant borrow, and leave the guarantee unused. */
 static bool may_fill_guarantee(const struct layout *now, const struct pod *pod, int node)
 {
-	struct layout layout;
+	static struct layout layout; /* too large for the stack */
 
 	layout_copy(&layout, now);
 	for (int i = 0; i < layout.n; i++)
