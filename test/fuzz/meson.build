@@ -41,6 +41,8 @@ if get_option('tests')
   test('fuzz/work',
     executable('work', 'work.c', 'replay.c', include_directories: [inc, fuzz_inc['intake']], link_with: counted,
       dependencies: [wire]), # for the rest
+    # strict_string_checks reads the rest of a string at each call, which is quadratic in a megabyte.
+    env: {'ASAN_OPTIONS': 'detect_leaks=1:detect_stack_use_after_return=1'},
     args: [meson.current_source_dir() / 'corpus/intake'], suite: 'fuzz', timeout: 120)
   counted_dry_run = static_library('counted_dry_run', files(
       '../../src/dryrun/expansion_schema.c', '../../src/dryrun/gpu_search.c', '../../src/dryrun/inference.c',
