@@ -38,7 +38,7 @@ static const struct {
     {SAME_UNIT, "Pods that no guarantee covers use the GPUs. Reclaim cannot evict them, because "
 		"the policy sets quota.protect: sameUnit"},
     {SURPLUS, "Every node that could be freed runs a guaranteed pod of a tenant that also borrows. "
-	      "Reclaim evicts such a pod only if the policy sets reclaim.surplus, and the tenant's "
+	      "With the policy's reclaim.surplus, reclaim evicts such a pod if that tenant's "
 	      "borrowed pods can take its place"},
     {FOREIGN_GUARANTEE, "Guaranteed pods of another trust domain hold the shared pool or the node "
 			"that the pod needs"},
