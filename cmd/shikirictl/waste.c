@@ -35,7 +35,8 @@ static void print_table(struct cli *cli, const struct shk_value *items, size_t n
 		const char **cells = cli_table_cells(cli, &table, shk_value_at(items, i));
 
 		/* These rows differ only in columns that the narrow table hides. */
-		if (cli->format == CLI_TABLE && shk_str_equals(cells[KIND], "fragmented"))
+		if (cli->format == CLI_TABLE && n_columns > PROFILE &&
+		    shk_str_equals(cells[KIND], "fragmented"))
 			cells[SUBJECT] =
 			    shk_arena_printf(&cli->arena, "%s %s", cells[MODEL], cells[PROFILE]);
 		cli_table_row(cli, &table, cells[0], cells);
