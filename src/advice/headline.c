@@ -719,8 +719,7 @@ const char *shk_headline(const struct shk_plight *plight, struct shk_arena *aren
 		    arena,
 		    "Reclaim cannot free enough GPUs on any node, because it may not evict the "
 		    "guaranteed pods there. The pod is within the guarantee of tenant %s, but "
-		    "borrowed "
-		    "GPUs share their nodes with guaranteed pods",
+		    "borrowed GPUs share their nodes with guaranteed pods",
 		    tenant_of(&scene));
 	scene.verdict = shk_plight_refusal(plight, &at);
 	if (scene.verdict)

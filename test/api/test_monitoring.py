@@ -191,9 +191,10 @@ def test_prometheus_has_data_for_every_query_and_rule(world, tmp_path):
     scrape = start_scraped_daemon(world, tmp_path / "pki", objects["ServiceMonitor", "shikiri"]["spec"]["endpoints"][0])
     with prometheus(tmp_path, scrape) as query:
         eventually(lambda: query("count_over_time(shikiri_gpu_unhealthy[1m]) > 1"), "two scrapes", timeout=90)
-        # These have series only for what an exporter shows, as in test_breaches.py.
+        # These have series only while something is wrong: see test_guarantee_warnings.py and test_breaches.py.
         assert [text for text in queries + selectors if not query(text)] == [
-            "shikiri_gpus_missing", "shikiri_gpu_shared_across_domains", "shikiri_gpu_active_without_pod"]
+            "shikiri_reclaim_blocked_by_pdb", "shikiri_gpus_missing", "shikiri_gpu_shared_across_domains",
+            "shikiri_gpu_active_without_pod"]
         active = 'ALERTS{alertname!="ShikiriLedgerNearlyFull"}'  # that one depends on the machine
         eventually(lambda: {alert["metric"]["alertname"] for alert in query(active)} ==
                    {"ShikiriTrustConflict", "ShikiriGPUUnhealthy", "ShikiriPodsPendingWithFreeGPUs"},

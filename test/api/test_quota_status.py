@@ -139,11 +139,11 @@ def test_explanation_when_guaranteed_pods_block_reclaim(make_daemon, tmp_path):
                   running(f"lent-{node}", {GPU: 2}, node, ns="nlp")]
     daemon = make_daemon(items, text)
     big, small = (daemon.admin.get(f"{API}/pods/{MINE}/{pod}/explanation").json() for pod in ("big", "small"))
-    assert "never evicted" in big["headline"] and "never evicted" not in small["headline"]
+    assert "may not evict" in big["headline"] and "may not evict" not in small["headline"]
     [advice] = [one for one in big["unblockers"] if one["kind"] == "admin"]
     assert set(re.findall(r"delete pod (\S+)", advice["command"])) == {"kept-n1", "lent-n1"}
 
     write_tokens(tmp_path / "tokens", {"mia": []})
     daemon = make_daemon(items, text, None, ["--auth", "token", "--token-file", str(tmp_path / "tokens")])
     seen = daemon.admin.request("GET", f"{API}/pods/{MINE}/big/explanation", headers=bearer("mia")).text
-    assert "never evicted" in seen and "nlp" not in seen
+    assert "may not evict" in seen and "nlp" not in seen
