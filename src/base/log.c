@@ -16,8 +16,8 @@
 #define RESERVE       32 /* for the closing pair "cut" and the end of the line */
 
 static struct {
-	enum shk_log_level level;
-	bool is_json;
+	_Atomic enum shk_log_level level;
+	_Atomic bool is_json;
 } settings = {.level = SHK_LOG_INFO};
 
 static const char *const level_names[] = {"debug", "info", "warn", "error"};
