@@ -395,7 +395,7 @@ static bool may_fill_guarantee(const struct layout *now, const struct pod *pod, 
 
 void check_bind(struct pod *pod, int node)
 {
-	struct layout layout;
+	static struct layout layout; /* too large for the stack */
 	bool is_covered;
 
 	layout_now(&layout, false);
