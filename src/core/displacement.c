@@ -19,8 +19,7 @@ struct change {
 struct draw {
 	int64_t parts;
 	int64_t room;
-	uint32_t sink; /* the last one */
-	size_t n_sinks;
+	bool has_sink;
 	bool is_spent; /* an amount that is short could use one of them */
 };
 
@@ -36,8 +35,7 @@ static void draw_from(const struct change *change, struct protection *protection
 	int64_t room = shk_room_in_sink(change->room, protection, unit, sink);
 
 	draw->room = room < draw->room ? room : draw->room;
-	draw->n_sinks += draw->n_sinks == 0 || sink != draw->sink;
-	draw->sink = sink;
+	draw->has_sink = true;
 	draw->is_spent |= protection->assignments[unit].flow.is_spent[sink];
 }
 
@@ -65,7 +63,7 @@ static struct draw measure_draw(const struct change *change, struct protection *
 				  : shk_vacancy_sink(&unit->vacancy, unit->group, before),
 			  &draw);
 	}
-	if (draw.n_sinks == 0 && draw.parts > 0)
+	if (!draw.has_sink && draw.parts > 0)
 		draw_from(change, protection, at, (uint32_t)unit->group, &draw);
 	return draw;
 }
