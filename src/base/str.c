@@ -30,9 +30,7 @@ bool shk_sv_is(struct shk_sv a, const char *text)
 
 bool shk_str_equals(const char *a, const char *b)
 {
-	if (!a || !b)
-		return a == b;
-	return strcmp(a, b) == 0;
+	return a == b || (a && b && strcmp(a, b) == 0);
 }
 
 bool shk_str_starts(const char *text, const char *prefix)

@@ -102,15 +102,10 @@ void shk_room_shift(struct shk_room *room, const struct shk_alloc *alloc, int si
 		shk_vacancy_shift(&room->units[i]->vacancy, node->base, alloc, sign);
 }
 
-static bool is_same_name(const char *a, const char *b)
-{
-	return a == b || shk_str_equals(a, b);
-}
-
 void shk_room_locate(struct shk_room *room, const struct shk_alloc *alloc)
 {
-	if (room->last_model && is_same_name(room->last_model, alloc->model) &&
-	    is_same_name(room->last_pool, alloc->node_pool))
+	if (room->last_model && shk_str_equals(room->last_model, alloc->model) &&
+	    shk_str_equals(room->last_pool, alloc->node_pool))
 		return;
 	room->last_model = alloc->model;
 	room->last_pool = alloc->node_pool;

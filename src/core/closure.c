@@ -24,14 +24,9 @@ bool shk_barrier_admits(struct shk_barrier barrier, const char *domain, enum shk
 	       (domain && shk_str_equals(barrier.holder, domain));
 }
 
-static bool is_same_name(const char *a, const char *b)
-{
-	return a == b || shk_str_equals(a, b);
-}
-
 bool shk_barriers_are_equal(struct shk_barrier a, struct shk_barrier b)
 {
-	return a.level == b.level && is_same_name(a.holder, b.holder);
+	return a.level == b.level && shk_str_equals(a.holder, b.holder);
 }
 
 /* A barrier above this level keeps no tenant out. */
@@ -53,7 +48,7 @@ static void add_barrier(struct shk_closure *closure, enum shk_level level, const
 		    (struct shk_barrier){level, shk_domain_is_isolated(domain) ? NULL : domain};
 		closure->is_borrowed = is_borrowed;
 	} else if (level == barrier->level) {
-		if (!is_same_name(barrier->holder, domain))
+		if (!shk_str_equals(barrier->holder, domain))
 			barrier->holder = NULL;
 		closure->is_borrowed = closure->is_borrowed && is_borrowed;
 	}
@@ -141,8 +136,8 @@ int64_t shk_closure_take(const struct shk_measure *measure, const struct shk_clo
 static bool is_like(const struct shk_closure *a, const struct shk_closure *b)
 {
 	return a->is_borrowed == b->is_borrowed && shk_barriers_are_equal(a->barrier, b->barrier) &&
-	       is_same_name(a->free.resource, b->free.resource) &&
-	       is_same_name(a->model, b->model) && is_same_name(a->node_pool, b->node_pool) &&
+	       shk_str_equals(a->free.resource, b->free.resource) &&
+	       shk_str_equals(a->model, b->model) && shk_str_equals(a->node_pool, b->node_pool) &&
 	       memcmp(a->charge.known, b->charge.known, sizeof a->charge.known) == 0;
 }
 
