@@ -9,8 +9,8 @@ usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
   SHIKIRI_BUILD            build folder of meson, set up with -Dfailpoints=true (build-release)
   SHIKIRI_E2E_KUBERNETES   release to run with (1.36.3); 1.34.4 and 1.37.2 are known to work
   SHIKIRI_E2E_CHURN        duration of the churn test (30s)
-  SHIKIRI_E2E_PODS         backlog of the benchmark TestAThousandPods (1000)
-  SHIKIRI_E2E_ROUNDS       its rounds (9), those of TestSinglePodsBesideGroups (6), and the samples of TestFreedGPUDelay (at most 16)
+  SHIKIRI_E2E_PODS         backlog of the benchmarks TestAThousandPods (1000), TestDeepQueueDelay (2000) and TestDeepQueueOrder (10000)
+  SHIKIRI_E2E_ROUNDS       rounds of TestAThousandPods (9), TestSinglePodsBesideGroups (6) and TestDeepQueueDelay (at most 8)
   SHIKIRI_E2E_ROWS         regular expression that selects a benchmark's rows by name (all)
   SHIKIRI_E2E_BASELINE     absolute path of another build folder, for the row "baseline"
   SHIKIRI_E2E_PREVIOUS     checkout of the previous release, built in its folder build, for the upgrade test

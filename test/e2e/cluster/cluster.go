@@ -18,6 +18,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
+	"syscall"
 	"time"
 
 	"shikiri.dev/e2e/kube"
@@ -149,6 +151,25 @@ func (c *ControlPlane) StopControllers() { c.controllers.Stop(stopPatience) }
 
 // KillAPIServer ends it without a word.
 func (c *ControlPlane) KillAPIServer() { c.apiserver.Kill() }
+
+// SlowAPIServer lets it run only for that share of every 250 ms, until do returns.
+func (c *ControlPlane) SlowAPIServer(share float64, do func()) {
+	const period = 250 * time.Millisecond
+	running := time.Duration(share * float64(period))
+	ctx, stop := context.WithCancel(context.Background())
+	var pauses sync.WaitGroup
+	pauses.Go(func() {
+		for ctx.Err() == nil {
+			c.apiserver.Signal(syscall.SIGSTOP)
+			time.Sleep(period - running)
+			c.apiserver.Signal(syscall.SIGCONT)
+			time.Sleep(running)
+		}
+	})
+	defer pauses.Wait()
+	defer stop()
+	do()
+}
 
 // Stop ends what Start started.
 func (c *ControlPlane) Stop() {

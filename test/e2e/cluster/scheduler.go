@@ -1,8 +1,12 @@
 package cluster
 
 import (
+	"crypto/tls"
 	"encoding/json"
+	"io"
+	"net/http"
 	"os"
+	"regexp"
 	"syscall"
 
 	"shikiri.dev/e2e/proc"
@@ -62,6 +66,20 @@ func (s *Scheduler) Start() error {
 	return awaitOK(s.process, s.url+"/readyz")
 }
 
+var queuedPods = regexp.MustCompile(`(?m)^scheduler_pending_pods\{queue="(active|backoff)"\} [1-9]`)
+
+// IsIdle reports whether it has no pod to try.
+func (s *Scheduler) IsIdle() (bool, error) {
+	transport := &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}
+	response, err := (&http.Client{Transport: transport}).Get(s.url + "/metrics")
+	if err != nil {
+		return false, err
+	}
+	defer response.Body.Close()
+	metrics, err := io.ReadAll(response.Body)
+	return response.StatusCode == http.StatusOK && !queuedPods.Match(metrics), err
+}
+
 // Kill ends it without a word.
 func (s *Scheduler) Kill() { s.process.Kill() }
 
@@ -71,6 +89,9 @@ func (s *Scheduler) Stop() { s.process.Stop(stopPatience) }
 // Freeze keeps the scheduler stopped while do runs.
 func (s *Scheduler) Freeze(do func()) {
 	s.process.Signal(syscall.SIGSTOP)
-	defer s.process.Signal(syscall.SIGCONT)
+	defer s.Thaw()
 	do()
 }
+
+// Thaw ends a Freeze early.
+func (s *Scheduler) Thaw() { s.process.Signal(syscall.SIGCONT) }

@@ -118,15 +118,20 @@ func killBetweenBinds(b *bed.Bed, step string) {
 	}
 }
 
+// neverPreempting returns once pods of the namespace can have that priority with preemptionPolicy Never.
+func neverPreempting(b *bed.Bed, namespace string, priority int) bed.Option {
+	b.Must(b.Apply(object{"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass",
+		"metadata": object{"name": patientClass}, "value": priority, "preemptionPolicy": "Never"}, false))
+	option := func(pod *kube.Pod) { pod.Spec.PriorityClassName = patientClass }
+	bed.Await(b.T, "admission knows the PriorityClass", bed.Patience, func() bool {
+		return b.Admin.Create("/api/v1/namespaces/"+namespace+"/pods?dryRun=All", gpus(1, option).pod(namespace, "probe"), nil) == nil
+	})
+	return option
+}
+
 // The rival has a higher priority but never preempts, so it is first in line for any GPU that is not kept.
 func restartBesideRival(b *bed.Bed) podSet {
-	b.Must(b.Apply(object{"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass",
-		"metadata": object{"name": patientClass}, "value": 5, "preemptionPolicy": "Never"}, false))
-	patient := gpus(4, func(pod *kube.Pod) { pod.Spec.PriorityClassName = patientClass })
-	bed.Await(b.T, "admission knows the PriorityClass", bed.Patience, func() bool {
-		return b.Admin.Create("/api/v1/namespaces/blue/pods?dryRun=All", patient.pod("blue", "probe"), nil) == nil
-	})
-	rival := submitPods(b, "blue", "rival", 4, patient)
+	rival := submitPods(b, "blue", "rival", 4, gpus(4, neverPreempting(b, "blue", 5)))
 	b.Must(b.Daemon.Start())
 	return rival
 }

@@ -3,8 +3,8 @@
 package suite
 
 import (
+	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -21,17 +21,16 @@ import (
 
 // waitRow is one way to run shikirid and kube-scheduler.
 type waitRow struct {
-	name      string
-	shikirid  string   // the program
-	qps       int      // of the scheduler's API client; 0: as shikirictl configures it
-	flags     []string // of the scheduler
-	quotaGate bool
+	name     string
+	shikirid string // the program; empty: kube-scheduler runs alone
+	backlog  int    // Pending pods
+	depth    int    // queue.gateDepth; 0: there is no quota gate
 }
 
-// runWaitRows runs each selected row on a bed of its own, and logs the delays that measure returns.
-func runWaitRows(t *testing.T, rows []waitRow, measure func(t *testing.T, row waitRow) []float64) {
+// runWaitRows runs each selected row as a subtest. The baseline is like the first row.
+func runWaitRows(t *testing.T, rows []waitRow, measure func(t *testing.T, row waitRow)) {
 	if build := os.Getenv("SHIKIRI_E2E_BASELINE"); build != "" {
-		rows = append(rows, waitRow{name: "baseline", shikirid: filepath.Join(build, "cmd/shikirid/shikirid")})
+		rows = append(rows, waitRow{name: "baseline", shikirid: filepath.Join(build, "cmd/shikirid/shikirid"), backlog: rows[0].backlog})
 	}
 	selected, err := regexp.Compile(os.Getenv("SHIKIRI_E2E_ROWS"))
 	noError(t, err)
@@ -41,36 +40,51 @@ func runWaitRows(t *testing.T, rows []waitRow, measure func(t *testing.T, row wa
 	}
 	for _, row := range rows {
 		t.Run(row.name, func(t *testing.T) {
-			seconds := measure(t, row)
+			measure(t, row)
 			load, err := os.ReadFile("/proc/loadavg")
 			noError(t, err)
-			t.Logf("%s: median %.2f s, worst %.2f s of %d, load average %s", row.name, median(seconds), slices.Max(seconds),
-				len(seconds), strings.Fields(string(load))[0])
+			t.Logf("load average %s", strings.Fields(string(load))[0])
 		})
 	}
 }
 
-func (row waitRow) start(b *bed.Bed) {
-	b.Daemon.Binary = row.shikirid
+// start gives shikirid a policy with no other keys than these, so that an older build can read it.
+func (row waitRow) start(b *bed.Bed, policy object) {
+	text, err := json.Marshal(object{"apiVersion": "shikiri.dev/v1", "kind": "Policy", "metadata": object{"name": "delay"}, "spec": policy})
+	b.Must(err)
+	b.Daemon.Binary, b.Daemon.Policy = row.shikirid, filepath.Join(b.Folder, "policy.json")
+	b.Must(os.WriteFile(b.Daemon.Policy, text, 0o600))
 	b.Must(b.Daemon.Start())
-	config := b.SchedulerConfig("second", "--scheduler-name", bed.SchedulerName)
-	if row.qps > 0 {
-		config["clientConnection"] = object{"qps": row.qps, "burst": 2 * row.qps}
-	}
-	b.Scheduler = b.Schedule("scheduler", config, row.flags...)
 }
 
-// bindWatch reports when each pod is first seen with a node, and counts the updates of Pending pods.
+// delays are the samples of one measurement.
+type delays struct{ seconds, writes []float64 }
+
+func (d *delays) log(t *testing.T, what string) {
+	t.Logf("%s: median %.2f s, worst %.2f s of %d; status writes: median %.0f, most %.0f", what,
+		median(d.seconds), slices.Max(d.seconds), len(d.seconds), median(d.writes), slices.Max(d.writes))
+}
+
+// bind is the moment at which a pod is first seen with a node.
+type bind struct {
+	pod kube.Pod
+	at  time.Time
+}
+
+// bindWatch reports the binds, and counts the updates of Pending pods.
 type bindWatch struct {
 	b         *bed.Bed
-	binds     chan time.Time
+	binds     chan bind
 	mu        sync.Mutex
 	updates   int
 	updatedAt time.Time
 }
 
+// longPatience is for kube-scheduler's passes over a deep queue.
+const longPatience = 10 * time.Minute
+
 func watchBinds(b *bed.Bed) *bindWatch {
-	w := &bindWatch{b: b, binds: make(chan time.Time, 1000), updatedAt: time.Now()}
+	w := &bindWatch{b: b, binds: make(chan bind, 1000), updatedAt: time.Now()}
 	listed := make(chan struct{})
 	bound := map[string]bool{}
 	for _, pod := range b.Pods() {
@@ -84,103 +98,68 @@ func watchBinds(b *bed.Bed) *bindWatch {
 			w.updates++
 		} else if !bound[pod.Metadata.UID] {
 			bound[pod.Metadata.UID] = true
-			w.binds <- w.updatedAt
+			w.binds <- bind{pod, w.updatedAt}
 		}
 	})
 	<-listed
 	return w
 }
 
-func (w *bindWatch) read() (updates int, updatedAt time.Time) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.updates, w.updatedAt
+// awaitQuiet returns the number of updates so far, once no pod has changed for a second and kube-scheduler is idle.
+func (w *bindWatch) awaitQuiet() (updates int) {
+	for began := time.Now(); time.Since(began) < longPatience; time.Sleep(250 * time.Millisecond) {
+		w.mu.Lock()
+		updates, updatedAt := w.updates, w.updatedAt
+		w.mu.Unlock()
+		if time.Since(updatedAt) < time.Second {
+			continue
+		}
+		isIdle, err := w.b.Scheduler.IsIdle()
+		w.b.Must(err)
+		if isIdle {
+			return updates
+		}
+	}
+	w.b.T.Fatal("the pods keep changing")
+	return 0
 }
 
-// awaitQuiet returns once no pod has changed for a second.
-func (w *bindWatch) awaitQuiet() {
-	bed.Await(w.b.T, "no pod changes", 4*bed.Patience, func() bool {
-		_, updatedAt := w.read()
-		return time.Since(updatedAt) > time.Second
-	})
-}
-
-// timeToBind returns the seconds from the start of cause to the next bind.
-func (w *bindWatch) timeToBind(cause func()) float64 {
-	before, _ := w.read()
+// sample measures from the start of cause until n pods are bound, whose names must have the prefix. It counts the
+// updates until the cluster is quiet again.
+func (w *bindWatch) sample(d *delays, n int, prefix string, cause func()) {
+	before := w.awaitQuiet()
 	began := time.Now()
 	cause()
-	select {
-	case at := <-w.binds:
-		after, _ := w.read()
-		w.b.T.Logf("%.2f s, after %d updates of Pending pods", at.Sub(began).Seconds(), after-before)
-		return at.Sub(began).Seconds()
-	case <-time.After(2 * bed.Patience):
-		w.b.T.Fatal("no pod was bound")
-		return 0
+	var last bind
+	for range n {
+		select {
+		case last = <-w.binds:
+		case <-time.After(longPatience):
+			w.b.T.Fatal("no pod was bound")
+		}
+		if !strings.HasPrefix(last.pod.Metadata.Name, prefix) {
+			w.b.T.Fatalf("%s was bound out of turn after %s", last.pod.Key(), last.at.Sub(began))
+		}
 	}
+	d.seconds = append(d.seconds, last.at.Sub(began).Seconds())
+	d.writes = append(d.writes, float64(w.awaitQuiet()-before))
+	w.b.T.Logf("%.2f s, %.0f updates of Pending pods", latest(d.seconds), latest(d.writes))
 }
 
 // TestLenderDelay measures from the creation of a lender's pod to its bind, which takes one eviction.
 func TestLenderDelay(t *testing.T) {
-	runWaitRows(t, []waitRow{{name: "shikiri", shikirid: bed.Program("shikirid")}}, func(t *testing.T, row waitRow) (seconds []float64) {
+	runWaitRows(t, []waitRow{{name: "shikiri", shikirid: bed.Program("shikirid")}}, func(t *testing.T, row waitRow) {
 		b := bed.Make(t, bed.Setup{Idle: true, Direct: true, Args: []string{"--reclaim", "evict"},
 			Nodes: nodes("n", 2, gpu.Whole(8)), Tenants: []bed.Tenant{lender, borrower}})
-		// The policy has no other key, so an older build can read it.
-		b.Daemon.Policy = filepath.Join(b.Folder, "policy.yaml")
-		b.Must(os.WriteFile(b.Daemon.Policy, []byte(
-			"{apiVersion: shikiri.dev/v1, kind: Policy, metadata: {name: delay}, spec: {reclaim: {perMinute: 60}}}"), 0o600))
 		b.GrantAlso("deploy/manifests/reclaim")
-		row.start(b)
+		row.start(b, object{"reclaim": object{"perMinute": 60}})
+		b.Scheduler = b.StartScheduler("scheduler", "second", bed.SchedulerName)
 		runPods(b, borrower.Name, "borrowed", 16, gpus(1))
 		w := watchBinds(b)
+		var d delays
 		for i := range 8 {
-			w.awaitQuiet()
-			seconds = append(seconds, w.timeToBind(func() { b.Pod(lender.Name, fmt.Sprint("own-", i), gpu.Card, 1) }))
+			w.sample(&d, 1, "own", func() { b.Pod(lender.Name, fmt.Sprint("own-", i), gpu.Card, 1) })
 		}
-		return seconds
+		d.log(t, "a lender's pod")
 	})
-}
-
-// TestFreedGPUDelay measures from the deletion of a running pod to the next bind, while 300 borrowers are Pending.
-func TestFreedGPUDelay(t *testing.T) {
-	program := bed.Program("shikirid")
-	runWaitRows(t, []waitRow{
-		{name: "shikiri", shikirid: program},
-		{name: "50 QPS", shikirid: program, qps: 50},
-		{name: "async calls", shikirid: program, flags: []string{"--feature-gates=SchedulerAsyncAPICalls=true"}},
-		{name: "quota gate", shikirid: program, quotaGate: true},
-	}, func(t *testing.T, row waitRow) (seconds []float64) {
-		b := makeBorrowersBed(t, row)
-		running := runPods(b, "red", "running", 8, gpus(1)).bound()
-		running = append(running, runPods(b, "blue", "running", 8, gpus(1)).bound()...)
-		rand.New(rand.NewPCG(1, 1)).Shuffle(len(running), func(i, j int) { running[i], running[j] = running[j], running[i] })
-		w := watchBinds(b)
-		submitPods(b, "red", "pending", 150, gpus(1))
-		submitPods(b, "blue", "pending", 150, gpus(1))
-		for i := range min(len(running), positiveSetting("SHIKIRI_E2E_ROUNDS", "16")) {
-			w.awaitQuiet()
-			seconds = append(seconds, w.timeToBind(func() { b.AskDelete(&running[i]) }))
-		}
-		endPods(b, slices.DeleteFunc(b.Pods(), func(pod kube.Pod) bool { return pod.Spec.NodeName != "" })...)
-		return seconds
-	})
-}
-
-// Without a ceiling the quota gate would hold no pod, so with the gate each tenant may use the whole cluster and no more.
-func makeBorrowersBed(t *testing.T, row waitRow) *bed.Bed {
-	setup := bed.Setup{Idle: true, Direct: true, Nodes: nodes("n", 2, gpu.Whole(8)), Tenants: strangers()}
-	if row.quotaGate {
-		setup.Args = []string{"--quota-gate"}
-		for i := range setup.Tenants {
-			setup.Tenants[i].Quota = map[string]bed.Limit{bed.Equivalents: {Ceiling: "16"}}
-		}
-		setup.Tenants = append(setup.Tenants, bed.Tenant{Name: "gated"})
-	}
-	b := bed.Make(t, setup)
-	if row.quotaGate {
-		installQuotaGate(t, b)
-	}
-	row.start(b)
-	return b
 }
