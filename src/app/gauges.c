@@ -452,6 +452,9 @@ static void watches(struct shk_service *service, struct shk_buf *out)
 		    out, "shikiri_watch_failing",
 		    (struct labels){{"resource"}, {shk_kube_kind_name((enum shk_kube_kind)kind)}},
 		    health.kinds[kind].error[0] != '\0');
+	gauge(out, "shikiri_api_delay_seconds",
+	      "The longest that the API server has lately left a request unanswered.");
+	shk_buf_printf(out, "shikiri_api_delay_seconds %.3f\n", (double)health.delay_ms / 1000);
 }
 
 /* --- the process ---------------------------------------------------------------------------- */

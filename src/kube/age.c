@@ -1,5 +1,7 @@
 #include "shikiri/kube/kube.h"
 
+#include "latency.h"
+
 #define AWAY_MS INT64_C(2000) /* a bind has the patience for less */
 
 static int64_t age_of(const struct shk_kube_health *health)
@@ -11,6 +13,16 @@ static int64_t age_of(const struct shk_kube_health *health)
 			age_ms = health->kinds[kind].age_ms;
 	}
 	return age_ms;
+}
+
+int64_t shk_kube_slack_ms(struct shk_kube *kube)
+{
+	struct shk_kube_health health;
+
+	if (!kube)
+		return 0;
+	shk_kube_health(kube, &health);
+	return LATENCY_FACTOR * health.delay_ms;
 }
 
 int64_t shk_kube_age_ms(struct shk_kube *kube)

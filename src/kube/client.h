@@ -7,6 +7,7 @@
 #include "shikiri/wire/watch.h"
 
 #include "absence.h"
+#include "latency.h"
 #include "pace.h"
 #include "queue.h"
 #include "reflector.h"
@@ -46,6 +47,7 @@ struct exchange {
 	bool fresh_token;
 	unsigned attempts;
 	int retry_after_s;
+	int64_t began_ms;              /* of the last attempt */
 	int64_t retry_ms;              /* when call.easy is NULL */
 	enum shk_kube_outcome outcome; /* if there is no further attempt */
 	int status;
@@ -71,6 +73,7 @@ struct client {
 	size_t n_others;
 	size_t most_binds;
 	struct absence absence;
+	struct latency latency; /* of all requests but reviews */
 	struct pace review_pace;
 	struct pace pace;   /* of all but these and binds */
 	char instance[129]; /* of us, in events */
@@ -96,6 +99,8 @@ bool streams_ended(struct client *client, const CURL *easy, CURLcode code, int64
 void streams_fini(struct client *client);
 
 int64_t exchanges_tick(struct client *client, int64_t now_ms);
+/* As in shk_kube_health. */
+int64_t exchanges_delay_ms(const struct client *client, int64_t now_ms);
 void exchanges_hurry(struct client *client, int64_t now_ms);
 bool exchanges_ended(struct client *client, const CURL *easy, CURLcode code, int64_t now_ms);
 /* Ends what waits and what is under way. */

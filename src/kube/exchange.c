@@ -5,14 +5,16 @@
 #include <string.h>
 
 #include "shikiri/base/clock.h"
+#include "shikiri/base/units.h"
 #include "shikiri/wire/review.h"
 #include "shikiri/wire/value.h"
 
 #include "intake.h"
 #include "outcome.h"
 
-#define MOST_REVIEWS 32 /* at once */
-#define MOST_OTHERS  64 /* than these and binds */
+#define MOST_REVIEWS  32             /* at once */
+#define MOST_OTHERS   64             /* than these and binds */
+#define MOST_GRACE_MS INT64_C(16000) /* after its deadline, for a request that has been sent */
 
 /* --- how one ends ---------------------------------------------------------------------------- */
 
@@ -208,10 +210,10 @@ static const struct shape *shape_of(enum shk_kube_verb verb)
 
 static void attempt(struct client *client, struct exchange *exchange, int64_t now_ms)
 {
-	int64_t left_ms = exchange->request->ask.deadline_ms - now_ms;
 	CURL *easy;
 
 	exchange->attempts++;
+	exchange->began_ms = now_ms;
 	exchange->sent = 0;
 	exchange->body_taken = false;
 	exchange->retry_after_s = -1;
@@ -222,8 +224,6 @@ static void attempt(struct client *client, struct exchange *exchange, int64_t no
 	call_open(&exchange->call, &client->transport, exchange->message.path,
 		  exchange->message.content_type);
 	easy = exchange->call.easy;
-	(void)curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS,
-			       (long)(left_ms < INT32_MAX ? left_ms : INT32_MAX));
 	(void)curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, take_header);
 	(void)curl_easy_setopt(easy, CURLOPT_HEADERDATA, exchange);
 	(void)curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, take_answer);
@@ -295,6 +295,8 @@ static void conclude(struct client *client, struct exchange *exchange, CURLcode 
 	struct verdict verdict = judge(client, exchange, code);
 
 	absence_hear(&client->absence, exchange->status, false, now_ms);
+	if (exchange->request->ask.verb != SHK_KUBE_REVIEW)
+		latency_add(&client->latency, now_ms - exchange->began_ms, now_ms);
 	say_failure(exchange, code);
 	exchange->outcome = verdict.outcome;
 	exchange->retry_ms = now_ms + verdict.delay_ms;
@@ -366,6 +368,8 @@ static bool has_slot(const struct client *client, enum shk_kube_verb verb)
 		return client->n_binds < client->most_binds;
 	if (verb == SHK_KUBE_REVIEW)
 		return client->n_reviews < MOST_REVIEWS;
+	if (verb == SHK_KUBE_EVENT)
+		return client->n_others < MOST_OTHERS / 16;
 	if (shk_kube_is_for_gate(verb) || verb == SHK_KUBE_STATUS)
 		return client->n_others < MOST_OTHERS / 4;
 	return client->n_others < MOST_OTHERS;
@@ -436,6 +440,20 @@ static bool is_late(const struct exchange *exchange, int64_t now_ms)
 					leader_why_unsent(exchange->kube, &exchange->request->ask));
 }
 
+/* A slow API server has done most of the work by the deadline. Giving up would waste that, and
+ * the request would have to be sent again. Somebody waits for a review, and may not wait longer. */
+static int64_t expiry_ms(const struct client *client, const struct exchange *exchange,
+			 int64_t now_ms)
+{
+	const struct shk_kube_request *ask = &exchange->request->ask;
+	int64_t grace_ms = LATENCY_FACTOR * latency_peak_ms(&client->latency, now_ms);
+
+	if (ask->verb == SHK_KUBE_REVIEW)
+		return ask->deadline_ms;
+	return shk_add_saturated(ask->deadline_ms,
+				 grace_ms < MOST_GRACE_MS ? grace_ms : MOST_GRACE_MS);
+}
+
 static void end_late(struct client *client, int64_t now_ms)
 {
 	struct exchange *next;
@@ -445,6 +463,8 @@ static void end_late(struct client *client, int64_t now_ms)
 		next = at->next;
 		if (is_late(at, now_ms))
 			finish(client, at);
+		else if (at->call.easy && expiry_ms(client, at, now_ms) <= now_ms)
+			conclude(client, at, CURLE_OPERATION_TIMEDOUT, now_ms);
 	}
 	for (late = queue_pop_late(&client->queue, now_ms); late;
 	     late = queue_pop_late(&client->queue, now_ms))
@@ -463,7 +483,7 @@ static void start_waiting(struct client *client, int64_t now_ms)
 		begin(client, queue_pop(&client->queue, SHK_KUBE_REVIEW), now_ms);
 }
 
-static int64_t earliest(struct client *client)
+static int64_t earliest(struct client *client, int64_t now_ms)
 {
 	int64_t next = queue_first_deadline_ms(&client->queue);
 	enum shk_kube_verb verb;
@@ -476,8 +496,8 @@ static int64_t earliest(struct client *client)
 		int64_t at_ms = ready_ms(client, at->request->ask.verb);
 
 		at_ms = at_ms > at->retry_ms ? at_ms : at->retry_ms;
-		if (!at->call.easy && at_ms < next)
-			next = at_ms;
+		at_ms = at->call.easy ? expiry_ms(client, at, now_ms) : at_ms;
+		next = at_ms < next ? at_ms : next;
 	}
 	return next;
 }
@@ -487,7 +507,19 @@ int64_t exchanges_tick(struct client *client, int64_t now_ms)
 	end_late(client, now_ms);
 	retry_due(client, now_ms);
 	start_waiting(client, now_ms);
-	return earliest(client);
+	return earliest(client, now_ms);
+}
+
+int64_t exchanges_delay_ms(const struct client *client, int64_t now_ms)
+{
+	int64_t delay_ms = latency_peak_ms(&client->latency, now_ms);
+
+	for (const struct exchange *at = client->exchanges; at; at = at->next) {
+		if (at->request->ask.verb != SHK_KUBE_REVIEW &&
+		    now_ms - at->request->queued_ms > delay_ms)
+			delay_ms = now_ms - at->request->queued_ms;
+	}
+	return delay_ms;
 }
 
 void exchanges_hurry(struct client *client, int64_t now_ms)

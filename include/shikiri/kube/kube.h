@@ -189,7 +189,7 @@ struct shk_kube_request {
 	bool warning;        /* EVENT: of type Warning */
 	bool is_about_node;  /* EVENT: name and uid are a node's */
 	bool is_dry_run;     /* EVICT: only whether it would be done */
-	int64_t deadline_ms; /* boot clock: the reply comes by then */
+	int64_t deadline_ms; /* boot clock; once sent, it gets shk_kube_slack_ms more */
 };
 
 enum shk_kube_outcome {
@@ -288,6 +288,7 @@ struct shk_kube_health {
 	struct shk_kube_kind_health kinds[SHK_KUBE_MOST_KINDS];
 	int n_custom;      /* of these, so many after SHK_KUBE_KIND_COUNT are watched */
 	int64_t away_ms;   /* for so long nothing was answered; 0: the server is there */
+	int64_t delay_ms;  /* the longest that it has lately left a request unanswered */
 	uint64_t failures; /* of lists and watches since start */
 	char error[256];   /* of the last one; "" once all is well again */
 };
@@ -295,8 +296,11 @@ struct shk_kube_health {
 /* Any thread. */
 void shk_kube_health(struct shk_kube *kube, struct shk_kube_health *ret_health);
 
-/* Both accept NULL, an emulated cluster: what is known of it is never old. Any thread. */
+/* These three accept NULL, an emulated cluster: what is known of it is never old. Any thread. */
 
+/* How much longer than usual to wait for something that takes a few requests. It is near 0 unless
+ * the API server is slow. */
+int64_t shk_kube_slack_ms(struct shk_kube *kube);
 /* Since the API server said something of the kind that it has been silent about for longest. */
 int64_t shk_kube_age_ms(struct shk_kube *kube);
 /* Whether that is longer than limit_ms, or the API server can't be reached. For reports: code that

@@ -376,6 +376,29 @@ static void test_a_bind_that_queued_for_most_of_its_time_is_not_sent(void **stat
 	shk_kube_config_fini(&config);
 }
 
+/* The first request times out, which shows a slow server. The second is answered in about 3 s. */
+static void test_a_slow_server_may_answer_after_the_deadline(void **state)
+{
+	static const struct server_step steps[] = {{NULL, THEN_HANG, 0},
+						   {CREATED, THEN_CLOSE, 65000}};
+	struct shk_kube_config config = {.token = "sesame"};
+	struct server *server = server_start(steps, COUNT(steps), NULL);
+	struct shk_kube *kube = fixture_start(&config, server, 0);
+	struct shk_kube_request request = fixture_bind(SHORT_MS);
+
+	(void)state;
+	assert_true(shk_kube_send(kube, &request));
+	assert_int_equal(fixture_reply(0)->reply.outcome, SHK_KUBE_LOST);
+	request = fixture_bind(SHORT_MS);
+	assert_true(shk_kube_send(kube, &request));
+	assert_int_equal(fixture_reply(1)->reply.outcome, SHK_KUBE_OK);
+	assert_true(shk_kube_slack_ms(kube) > 0);
+	shk_kube_stop(kube);
+	shk_kube_free(kube);
+	server_stop(server);
+	shk_kube_config_fini(&config);
+}
+
 /* The first bind hangs; the second may not begin, the read may. */
 static void test_binds_in_flight_are_bounded(void **state)
 {
@@ -462,6 +485,7 @@ int main(void)
 	    TEST(test_answers_of_any_length),
 	    TEST(test_bad_names_are_not_sent),
 	    TEST(test_past_deadline_is_not_sent),
+	    TEST(test_a_slow_server_may_answer_after_the_deadline),
 	    TEST(test_a_bind_that_queued_for_most_of_its_time_is_not_sent),
 	    TEST(test_binds_in_flight_are_bounded),
 	    TEST(test_environment_names_no_proxy),
