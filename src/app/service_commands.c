@@ -48,6 +48,16 @@ void shk_service_bind(struct shk_service *service, const struct shk_bind_args *a
 	shk_loop_submit(service->loop, command);
 }
 
+bool shk_service_has_bind_backlog(struct shk_service *service)
+{
+	return shk_loop_health(service->loop).has_bind_backlog;
+}
+
+void shk_service_await_binds(struct shk_service *service, struct shk_answer *answer)
+{
+	shk_loop_submit(service->loop, shk_command_new(SHK_COMMAND_AWAIT_BINDS, NULL, answer));
+}
+
 /* Input that can't be read never reaches the queue. */
 static void answer_error(struct shk_command *command, const struct shk_error *err)
 {

@@ -59,12 +59,14 @@ static const struct shk_extender_args *read_args(struct shk_exchange *x)
 	return args;
 }
 
-void shk_handle_filter(struct shk_exchange *x)
+/* answer: whether the wait for binds ended well does not matter. */
+static void finish_filter(struct shk_exchange *x, struct shk_answer *answer)
 {
 	struct shk_buf *out = shk_reply_json(x, 200);
 	const struct shk_extender_args *args = read_args(x);
 	struct shk_filter_result result;
 
+	(void)answer;
 	if (args) {
 		shk_service_filter(x->service, args, &x->arena, &result);
 		shk_filter_result_encode(&result, out);
@@ -72,6 +74,19 @@ void shk_handle_filter(struct shk_exchange *x)
 		shk_filter_error_encode(x->error, out);
 	}
 	count(x, VERB_FILTER);
+}
+
+void shk_handle_filter(struct shk_exchange *x)
+{
+	struct shk_answer *answer;
+
+	if (!shk_service_has_bind_backlog(x->service)) {
+		finish_filter(x, NULL);
+		return;
+	}
+	answer = shk_exchange_wait(x, finish_filter);
+	if (answer)
+		shk_service_await_binds(x->service, answer);
 }
 
 void shk_handle_prioritize(struct shk_exchange *x)

@@ -4,6 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define FEWEST_BINDINGS ((size_t)4)   /* under way, however slow the API server is */
+#define LONGEST_WAIT_MS INT64_C(9000) /* for a slow one; kube-scheduler's httpTimeout is 10 s */
+
 struct shk_binding *shk_bindings_find(const struct shk_bindings *bindings, const char *uid)
 {
 	struct shk_binding *binding = bindings->first;
@@ -75,10 +78,19 @@ static void drop(struct shk_bindings *bindings, struct shk_binding *binding)
 
 /* --- waiters -------------------------------------------------------------------------------- */
 
+/* After a failed bind, kube-scheduler updates the pod's status. That also fails the Binding. */
+static int64_t patience_ms(const struct shk_bindings_env *env)
+{
+	int64_t extra_ms = env->slack_ms < env->timeout_ms ? env->slack_ms : env->timeout_ms;
+	int64_t most_ms = env->timeout_ms > LONGEST_WAIT_MS ? env->timeout_ms : LONGEST_WAIT_MS;
+
+	return env->timeout_ms + extra_ms < most_ms ? env->timeout_ms + extra_ms : most_ms;
+}
+
 static void wait_for(struct shk_binding *binding, struct shk_command *command,
 		     const struct shk_bindings_env *env)
 {
-	command->until_ms = env->now_ms + env->timeout_ms;
+	command->until_ms = env->now_ms + patience_ms(env);
 	command->next = binding->waiters;
 	binding->waiters = command;
 	binding->is_deferred = command->is_deferred;
@@ -137,6 +149,7 @@ static void send(struct shk_bindings *bindings, struct shk_binding *binding,
 	request.deadline_ms = env->now_ms + env->timeout_ms;
 	enter(binding, op->phase);
 	binding->request = request.id;
+	binding->sent_ms = env->now_ms;
 	binding->looks += op->phase == SHK_BINDING_LOOKING;
 	if (op->phase == SHK_BINDING_POSTING) {
 		binding->posts++;
@@ -152,6 +165,15 @@ static void send(struct shk_bindings *bindings, struct shk_binding *binding,
 	drop(bindings, binding);
 }
 
+/* The window of Bindings narrows with each one that is late, and widens with each that is not. */
+static void adjust_window(struct shk_bindings *bindings, bool was_late)
+{
+	if (was_late && bindings->n_withheld < SHK_MANY_BINDINGS - FEWEST_BINDINGS)
+		bindings->n_withheld++;
+	else if (!was_late && bindings->n_withheld > 0)
+		bindings->n_withheld--;
+}
+
 static void apply(struct shk_bindings *bindings, const struct shk_op *op,
 		  const struct shk_bindings_env *env, struct shk_command **answered)
 {
@@ -165,6 +187,9 @@ static void apply(struct shk_bindings *bindings, const struct shk_op *op,
 		return;
 	if (!binding)
 		binding = add(bindings, op);
+	if (binding->phase == SHK_BINDING_POSTING && op->kind != SHK_OP_JOIN &&
+	    op->kind != SHK_OP_TELL)
+		adjust_window(bindings, env->now_ms - binding->sent_ms >= env->timeout_ms);
 	binding->may_land = binding->may_land || op->may_land;
 	binding->in_vain += op->in_vain;
 	if (op->command)
@@ -200,6 +225,44 @@ void shk_bindings_apply(struct shk_bindings *bindings, const struct shk_op *ops,
 	}
 }
 
+/* --- backpressure ----------------------------------------------------------------------------- */
+
+bool shk_bindings_have_backlog(const struct shk_bindings *bindings)
+{
+	size_t window = SHK_MANY_BINDINGS - bindings->n_withheld;
+	size_t n = 0;
+
+	for (const struct shk_binding *at = bindings->first; at && n < window; at = at->next)
+		n += at->phase != SHK_BINDING_RESTING;
+	return n == window;
+}
+
+void shk_bindings_hold(struct shk_bindings *bindings, struct shk_command *command, int64_t until_ms)
+{
+	command->until_ms = until_ms;
+	command->next = bindings->held;
+	bindings->held = command;
+}
+
+void shk_bindings_release(struct shk_bindings *bindings, int64_t now_ms,
+			  struct shk_command **answered)
+{
+	bool has_backlog = bindings->held && shk_bindings_have_backlog(bindings);
+	struct shk_command **at = &bindings->held;
+
+	while (*at) {
+		struct shk_command *command = *at;
+
+		if (has_backlog && command->until_ms > now_ms) {
+			at = &command->next;
+			continue;
+		}
+		*at = command->next;
+		command->next = *answered;
+		*answered = command;
+	}
+}
+
 void shk_bindings_fini(struct shk_bindings *bindings, const struct shk_bind_end *end,
 		       struct shk_command **answered)
 {
@@ -207,4 +270,5 @@ void shk_bindings_fini(struct shk_bindings *bindings, const struct shk_bind_end 
 		tell_waiters(bindings->first, end, INT64_MAX, answered);
 		drop(bindings, bindings->first);
 	}
+	shk_bindings_release(bindings, INT64_MAX, answered);
 }

@@ -10,6 +10,9 @@
 #include "shikiri/kube/kube.h"
 #include "shikiri/state/command.h"
 
+/* As many as the API client posts at a time. The next Binding would have to queue. */
+#define SHK_MANY_BINDINGS ((size_t)32)
+
 enum shk_binding_phase {
 	SHK_BINDING_NONE = 0,
 	SHK_BINDING_LOOKING,  /* GET: a pod that no watch has shown yet, or what DRA gave it */
@@ -32,6 +35,7 @@ struct shk_binding {
 	bool is_plain;      /* a pod without managed resources: there is no row */
 	bool is_deferred;   /* as the latest command said, which may have been answered since */
 	bool may_land;      /* the answer to a POST was lost, whatever the row says of it */
+	int64_t sent_ms;    /* of the request */
 	int64_t resolve_ms; /* RESTING: then it is ours to find out */
 	struct shk_command *waiters;
 };
@@ -40,6 +44,8 @@ struct shk_bindings {
 	struct shk_binding *first;
 	size_t n;
 	uint64_t last_request;
+	size_t n_withheld;        /* of SHK_MANY_BINDINGS, because the API server is slow */
+	struct shk_command *held; /* SHK_COMMAND_AWAIT_BINDS */
 };
 
 enum shk_op_kind {
@@ -76,6 +82,7 @@ struct shk_op {
 struct shk_bindings_env {
 	int64_t now_ms;
 	int64_t timeout_ms; /* of a bind, and of each request */
+	int64_t slack_ms;   /* as shk_kube_slack_ms */
 	/* false: the queue is full. */
 	bool (*send)(void *context, const struct shk_kube_request *request);
 	void *context;
@@ -89,6 +96,13 @@ struct shk_binding *shk_bindings_asked(const struct shk_bindings *bindings, uint
  * be queued ends its waiters and leaves the binding resting. */
 void shk_bindings_apply(struct shk_bindings *bindings, const struct shk_op *ops, size_t n,
 			const struct shk_bindings_env *env, struct shk_command **answered);
+/* Whether as many Bindings are under way as the API server answers within the timeout. */
+bool shk_bindings_have_backlog(const struct shk_bindings *bindings);
+/* The command is answered by shk_bindings_release once the backlog has gone, or at until_ms. */
+void shk_bindings_hold(struct shk_bindings *bindings, struct shk_command *command,
+		       int64_t until_ms);
+void shk_bindings_release(struct shk_bindings *bindings, int64_t now_ms,
+			  struct shk_command **answered);
 /* The same end for everybody; all bindings go. */
 void shk_bindings_fini(struct shk_bindings *bindings, const struct shk_bind_end *end,
 		       struct shk_command **answered);

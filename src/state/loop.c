@@ -30,9 +30,6 @@
 #define PING_MS          INT64_C(1000)
 #define SPACE_MS         INT64_C(10000)
 
-/* As many as the API client posts at a time. The next Binding would have to queue anyway. */
-#define MANY_BINDINGS ((size_t)32)
-
 struct shk_loop {
 	pthread_t thread;
 	pthread_mutex_t published_lock; /* guards the pointer, and taking a reference through it */
@@ -60,6 +57,7 @@ struct shk_loop {
 
 	/* Written by the thread, read by anybody. */
 	_Atomic bool ledger_ok;
+	_Atomic bool has_bind_backlog;
 	_Atomic int64_t heartbeat_ms;
 	_Atomic int64_t file_bytes;
 	_Atomic int64_t wal_bytes;
@@ -111,6 +109,7 @@ struct shk_loop_health shk_loop_health(struct shk_loop *loop)
 	return (struct shk_loop_health){
 	    .ledger_ok = atomic_load(&loop->ledger_ok),
 	    .alive = shk_clock_boot_ms() - atomic_load(&loop->heartbeat_ms) < HEARTBEAT_MAX_MS,
+	    .has_bind_backlog = atomic_load(&loop->has_bind_backlog),
 	    .ledger_file_bytes = atomic_load(&loop->file_bytes),
 	    .ledger_wal_bytes = atomic_load(&loop->wal_bytes),
 	    .space = {.free_bytes = atomic_load(&loop->free_bytes),
@@ -184,7 +183,11 @@ static size_t set_jobs_aside(struct shk_loop *loop, struct shk_command **batch, 
 	for (size_t i = 0; i < n; i++) {
 		const struct shk_command_sort *sort = shk_command_sort(batch[i]);
 
-		if (!sort->run)
+		if (batch[i]->kind == SHK_COMMAND_AWAIT_BINDS)
+			shk_bindings_hold(&loop->state->bindings, batch[i],
+					  shk_clock_boot_ms() +
+					      loop->state->current->policy->policy.bind_timeout_ms);
+		else if (!sort->run)
 			shk_jobs_add(&loop->jobs, batch[i], sort->slice);
 		else
 			batch[kept++] = batch[i];
@@ -217,6 +220,7 @@ static void apply_ops(struct shk_loop *loop, const struct shk_step_effects *effe
 	const struct shk_bindings_env env = {
 	    .now_ms = loop->env.now_ms,
 	    .timeout_ms = loop->state->current->policy->policy.bind_timeout_ms,
+	    .slack_ms = effects->n_ops > 0 ? shk_kube_slack_ms(loop->options.kube) : 0,
 	    .send = loop->options.sink.send,
 	    .context = loop->options.sink.context,
 	};
@@ -232,6 +236,17 @@ static void apply_ops(struct shk_loop *loop, const struct shk_step_effects *effe
 	shk_command_answer_all(answered);
 	if (succeeds)
 		shk_failpoint("bind-answered");
+}
+
+/* kube-scheduler tries one pod at a time, so a filter call that waits stops the flow of binds. A
+ * bind that failed instead would cost the API server a status update, an event and a retry. */
+static void pace_scheduler(struct shk_loop *loop)
+{
+	struct shk_command *answered = NULL;
+
+	atomic_store(&loop->has_bind_backlog, shk_bindings_have_backlog(&loop->state->bindings));
+	shk_bindings_release(&loop->state->bindings, shk_clock_boot_ms(), &answered);
+	shk_command_answer_all(answered);
 }
 
 static void set_env(struct shk_loop *loop)
@@ -589,6 +604,7 @@ static int64_t wait_for(const struct shk_loop *loop)
 
 static void work_aside(struct shk_loop *loop)
 {
+	pace_scheduler(loop);
 	mend(loop);
 	if (loop->state->live)
 		shk_live_forget_buried(loop->state->live, shk_clock_boot_ms());
@@ -621,7 +637,7 @@ static size_t count_binds(struct shk_command *const *batch, size_t n)
 static size_t take_batch(struct shk_loop *loop, struct shk_command **batch, bool *ret_over)
 {
 	struct shk_queue *queue = loop->options.queue;
-	bool is_behind = loop->state->bindings.n >= MANY_BINDINGS;
+	bool is_behind = loop->state->bindings.n >= SHK_MANY_BINDINGS;
 	size_t n_binds;
 	size_t n;
 

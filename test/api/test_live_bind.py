@@ -1,5 +1,7 @@
 """Bind against an API server: what is sent, and every answer that may come."""
+import contextlib
 import re
+import time
 
 import pytest
 
@@ -271,6 +273,27 @@ def test_at_most_thirty_two_bindings_are_under_way(world):
     for thread in threads:
         thread.__exit__(None, None, None)
     assert answers == [[""]] * 40 and max(most) == 32
+    daemon.assert_settled()
+
+
+def test_filter_waits_while_the_api_server_is_behind_with_the_bindings(world):
+    world.api.create_all([shapes.cards("cards-d"), shapes.cards("cards-e")])
+    daemon = world.start(documents=shapes.ALL_LENT, policy=QUICK.replace("1s", "50s"))
+    pods = [world.aside(f"p-{i:02}", ns="nlp") for i in range(32)]
+    held = world.api.faults.arm("hold_before", path="/binding$", times=None)
+    with contextlib.ExitStack() as stack:
+        for i, pod in enumerate(pods):
+            stack.enter_context(background(daemon.bind, pod, f"cards-{'abcd'[i // 8]}"))
+        stack.callback(world.api.faults.clear, held)
+        world.api.wait_for(lambda: len(world.api.journal.binds()) == 32, "thirty-two bindings")
+        # The state thread answers this after it has noted the backlog.
+        daemon.apply(shapes.ALL_LENT)
+        with background(daemon.passes, shapes.pod("next", {GPU: 1}, ns="nlp"), ["cards-e"]) as answer:
+            assert daemon.is_ready()
+            time.sleep(0.5)
+            assert answer == []
+            world.api.faults.clear(held)
+    assert answer == [["cards-e"]]
     daemon.assert_settled()
 
 

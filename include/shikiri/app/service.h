@@ -97,6 +97,11 @@ void shk_service_preempt(struct shk_service *service, const struct shk_preempt_a
 void shk_service_bind(struct shk_service *service, const struct shk_bind_args *args,
 		      const struct shk_caller *caller, struct shk_answer *answer);
 
+/* While the API server is behind with the Bindings, filter should wait for shk_service_await_binds.
+ * That answers within limits.bindTimeout, with nothing. */
+bool shk_service_has_bind_backlog(struct shk_service *service);
+void shk_service_await_binds(struct shk_service *service, struct shk_answer *answer);
+
 /* Applies documents of text (JSON or YAML), all or nothing. Body: {"dryRun":bool,"changes":[
  * {"kind","name","operation":"created|updated|unchanged|deleted","before","after"}],"warnings":[...]},
  * the last two of a change as documents or null. prune deletes documents that text doesn't hold; a

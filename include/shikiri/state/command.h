@@ -43,6 +43,7 @@ enum shk_command_kind {
 	SHK_COMMAND_ACTIVITY,
 	SHK_COMMAND_REPARTITION,
 	SHK_COMMAND_RESOURCES,
+	SHK_COMMAND_AWAIT_BINDS, /* answered once few Bindings are under way */
 	SHK_COMMAND_KIND_COUNT,
 };
 

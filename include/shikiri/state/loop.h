@@ -38,7 +38,8 @@ struct shk_edition *shk_loop_edition(struct shk_loop *loop);
 
 struct shk_loop_health {
 	bool ledger_ok;
-	bool alive; /* the thread came round lately */
+	bool alive;            /* the thread came round lately */
+	bool has_bind_backlog; /* a further Binding would have to queue */
 	int64_t ledger_file_bytes;
 	int64_t ledger_wal_bytes;
 	struct shk_space space;
