@@ -43,14 +43,17 @@ void shk_nominator_send(struct shk_nominator *nominator, struct shk_feed *feed,
 
 		send_once(&nominator->withdrawals, feed, request, pod, now_ms);
 	}
-	for (size_t i = 0; i < plan->n_entries; i++) {
-		const struct shk_member *member = plan->entries[i]->members;
+	for (size_t i = 0; i < plan->n_entries && shk_feed_may_nominate(feed, now_ms); i++) {
+		const struct shk_entry *entry = plan->entries[i];
 
-		if (member->needs_nomination && shk_feed_may_nominate(feed, now_ms))
-			send_once(&nominator->nominations, feed,
-				  (struct shk_kube_request){.verb = SHK_KUBE_NOMINATE,
-							    .node = member->turn->node},
-				  member->pod, now_ms);
+		for (const struct shk_member *member = entry->members;
+		     member < entry->members + entry->n_members; member++) {
+			if (member->needs_nomination)
+				send_once(&nominator->nominations, feed,
+					  (struct shk_kube_request){.verb = SHK_KUBE_NOMINATE,
+								    .node = member->turn->node},
+					  member->pod, now_ms);
+		}
 	}
 }
 

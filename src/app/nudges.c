@@ -68,6 +68,14 @@ static void tell_of_group(struct shk_nudges *nudges, const struct shk_entry *ent
 		warn(nudges, pod, "PodGroupSplit", shk_group_fallback_text(entry->fallback));
 }
 
+/* Nudges compete with binds for a slow API server. */
+static int64_t batch_ms(const struct shk_nudges *nudges)
+{
+	int64_t slack_ms = shk_kube_slack_ms(shk_feed_kube(nudges->feed));
+
+	return slack_ms > BATCH_MS ? slack_ms : BATCH_MS;
+}
+
 int64_t shk_nudges_send(struct shk_nudges *nudges, const struct shk_pending_plan *plan)
 {
 	int64_t now_ms = shk_clock_boot_ms();
@@ -97,7 +105,7 @@ int64_t shk_nudges_send(struct shk_nudges *nudges, const struct shk_pending_plan
 		}
 	}
 	if (n_sent > 0)
-		nudges->next_ms = now_ms + BATCH_MS * n_sent / BATCH;
+		nudges->next_ms = now_ms + batch_ms(nudges) * n_sent / BATCH;
 	shk_pending_plan_unref(nudges->told);
 	nudges->told = shk_pending_plan_ref(plan);
 	return (has_rest || n_sent > 0) && nudges->next_ms < next_ms ? nudges->next_ms : next_ms;

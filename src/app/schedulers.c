@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "shikiri/base/clock.h"
 #include "shikiri/base/lock.h"
 
 #define MOST_NAMES 64
@@ -12,7 +11,7 @@
 
 struct shk_schedulers {
 	pthread_mutex_t lock; /* guards all */
-	int64_t called_ms;    /* boot clock */
+	struct shk_filter_call call;
 	size_t n;
 	char names[MOST_NAMES][NAME_SIZE];
 };
@@ -48,7 +47,6 @@ void shk_schedulers_learn(struct shk_schedulers *schedulers, const char *name)
 	if (!name || strlen(name) >= NAME_SIZE)
 		return;
 	shk_lock(&schedulers->lock);
-	schedulers->called_ms = shk_clock_boot_ms();
 	if (!knows(schedulers, name) && schedulers->n < MOST_NAMES)
 		(void)snprintf(schedulers->names[schedulers->n++], NAME_SIZE, "%s", name);
 	shk_unlock(&schedulers->lock);
@@ -88,12 +86,19 @@ bool shk_schedulers_has(struct shk_schedulers *schedulers, const char *name)
 	return has;
 }
 
-int64_t shk_schedulers_called_ms(struct shk_schedulers *schedulers)
+void shk_schedulers_note_call(struct shk_schedulers *schedulers, struct shk_filter_call call)
 {
-	int64_t called_ms;
+	shk_lock(&schedulers->lock);
+	schedulers->call = call;
+	shk_unlock(&schedulers->lock);
+}
+
+struct shk_filter_call shk_schedulers_last_call(struct shk_schedulers *schedulers)
+{
+	struct shk_filter_call call;
 
 	shk_lock(&schedulers->lock);
-	called_ms = schedulers->called_ms;
+	call = schedulers->call;
 	shk_unlock(&schedulers->lock);
-	return called_ms;
+	return call;
 }

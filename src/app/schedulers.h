@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "shikiri/base/arena.h"
+#include "shikiri/pending/plan.h"
 
 struct shk_schedulers; /* opaque */
 
@@ -14,8 +15,9 @@ struct shk_schedulers *shk_schedulers_new(void);
 void shk_schedulers_free(struct shk_schedulers *schedulers); /* accepts NULL */
 
 void shk_schedulers_learn(struct shk_schedulers *schedulers, const char *name);
-/* When _learn, which every filter request calls, last ran, on the boot clock; 0: never. */
-int64_t shk_schedulers_called_ms(struct shk_schedulers *schedulers);
+/* The latest filter call for a pod of the cluster. */
+void shk_schedulers_note_call(struct shk_schedulers *schedulers, struct shk_filter_call call);
+struct shk_filter_call shk_schedulers_last_call(struct shk_schedulers *schedulers);
 /* While none is known, after a restart, everybody's pods are. */
 bool shk_schedulers_has(struct shk_schedulers *schedulers, const char *name);
 /* The one that was met first, in arena; NULL: none is known. */

@@ -213,6 +213,22 @@ static void remember(struct shk_service *service, const struct shk_inquiry *call
 		shk_news_tell(service->news, SHK_TOPIC_WAITING);
 }
 
+/* kube-scheduler queues a pod at its creation and after each failed attempt. It may call filter
+ * twice in one attempt, first for a nominated node. */
+static void note_attempt(struct shk_service *service, const struct shk_pod *pod)
+{
+	int64_t now_ms = shk_clock_boot_ms();
+	int64_t age_s = shk_clock_wall_s() - pod->created_s;
+	int64_t rejected_ms = shk_waitlist_attempts(service->waitlist, pod->uid).rejected_ms;
+	struct shk_filter_call call = {.at_ms = now_ms, .priority = pod->priority};
+
+	if (rejected_ms > 0 && !pod->nominated_node && !pod->turn_node)
+		call.queued_ms = rejected_ms;
+	else if (age_s >= 0)
+		call.queued_ms = now_ms - (age_s + 1) * 1000;
+	shk_schedulers_note_call(service->schedulers, call);
+}
+
 void shk_service_filter(struct shk_service *service, const struct shk_extender_args *args,
 			struct shk_arena *arena, struct shk_filter_result *ret_result)
 {
@@ -223,12 +239,14 @@ void shk_service_filter(struct shk_service *service, const struct shk_extender_a
 	atomic_store(&service->last_call_s[SHK_CALL_FILTER], shk_clock_wall_s());
 	begin(service, args, arena, &call);
 	*ret_result = (struct shk_filter_result){.args = args};
+	pod = known_pod(&call);
+	if (pod)
+		note_attempt(service, &pod->pod);
 	if (!call.claim.managed) {
 		shk_inquiry_pass_all(&call, ret_result);
 		shk_service_edition_done(service, call.edition);
 		return;
 	}
-	pod = known_pod(&call);
 	if (pod)
 		shk_schedulers_learn(service->schedulers, pod->pod.scheduler_name);
 	instant = decide_in_turn(service, &call);

@@ -3,21 +3,14 @@
  * kube-scheduler may refuse a pod for a reason that shikiri cannot see. The pod then avoids the
  * nodes that it was not offered, or backs off if there are none.
  * Each lapse that kept others waiting also adds to a debt of its tenant, which time pays off. While
- * the debt is high, the tenant's turns take only what no other tenant wants. */
+ * the debt is high, the tenant's turns take only what no other tenant wants.
+ * A tenant can keep kube-scheduler busy, and so make its own turns long. Each long turn that is not
+ * used therefore shortens that tenant's next ones. */
 #include "planning.h"
 
-#define MOST_DOUBLINGS 6 /* of the backoff */
-#define RESERVED_TURNS 3 /* an entry that has drained nodes gets so many in a row */
-
-static int64_t later(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
-static struct shk_attempts attempts_of(const struct planning *p, const struct shk_member *member)
-{
-	return p->input->attempts(p->input->context, member->pod->uid);
-}
+#define MOST_DOUBLINGS 6  /* of the backoff */
+#define RESERVED_TURNS 3  /* an entry that has drained nodes gets so many in a row */
+#define WASTE_FACTOR   10 /* a turn's wasted time is paid off in so many times as long */
 
 bool shk_entry_backs_off(const struct planning *p, const struct entry *entry)
 {
@@ -48,18 +41,28 @@ static void charge(const struct planning *p, struct tenant *tenant, int64_t debt
 		tenant->debt_ms = now_ms + MOST_DEBT_MS;
 }
 
-static bool has_lapsed(const struct planning *p, const struct entry *entry)
+static void end_turn(struct entry_history *history)
 {
-	int64_t nudged_ms = entry->history.nudged_ms;
-	int64_t now_ms = p->input->now_ms;
-	int64_t busy_ms = later(p->input->filtered_ms, p->state->retried_ms);
+	history->began_ms = history->turn_ms = history->nudged_ms = 0;
+}
 
-	if (!entry->previous || nudged_ms == 0 || now_ms - nudged_ms < SHK_TURN_MS ||
-	    (!entry->pub.group && entry->history.held_ms > 0))
+static int64_t longest_turn_ms(const struct planning *p, const struct tenant *tenant)
+{
+	return SHK_LONGEST_TURN_MS - later(tenant->waste_ms - p->input->now_ms, 0) / WASTE_FACTOR;
+}
+
+static bool has_lapsed(struct planning *p, const struct entry *entry)
+{
+	const struct entry_history *history = &entry->history;
+	int64_t now_ms = p->input->now_ms;
+
+	if (history->began_ms == 0 || (!entry->pub.group && history->held_ms > 0))
 		return false;
-	return (now_ms - busy_ms >= QUIET_MS && !entry->is_partial) ||
-	       now_ms - nudged_ms >= LONGEST_TURN_MS ||
-	       attempts_of(p, &entry->members[0]).rejected_ms > nudged_ms;
+	if (now_ms - history->began_ms >= longest_turn_ms(p, entry->tenant))
+		return true;
+	return history->nudged_ms > 0 &&
+	       now_ms - history->nudged_ms >= SHK_TURN_MS + p->input->slack_ms &&
+	       shk_progress_has_failed(p, entry);
 }
 
 /* A partly bound group loses its turn only for nodes that it was not offered. */
@@ -75,7 +78,7 @@ static void lapse(struct planning *p, struct entry *entry)
 	p->plan->n_lapsed++;
 	if (entry->previous->force == FORCE_ON_ALL)
 		charge(p, entry->tenant, history->n_lapses == 0 ? FIRST_DEBT_MS : LATER_DEBT_MS);
-	history->turn_ms = history->nudged_ms = 0;
+	end_turn(history);
 	history->lapsed_ms = now_ms;
 	history->was_absent = history->held_ms == 0;
 	if (++history->n_lapses < RESERVED_TURNS && entry->reserving.is_active)
@@ -117,8 +120,10 @@ void shk_lapses_inherit_debts(struct planning *p)
 	for (size_t i = 0; i < previous->state->n_tenants; i++) {
 		const struct tenant *old = previous->state->tenants[i];
 
-		if (old->debt_ms > p->input->now_ms)
-			shk_entries_tenant(p, old->name)->debt_ms = old->debt_ms;
+		if (later(old->debt_ms, old->waste_ms) <= p->input->now_ms)
+			continue;
+		shk_entries_tenant(p, old->name)->debt_ms = old->debt_ms;
+		shk_entries_tenant(p, old->name)->waste_ms = old->waste_ms;
 	}
 	charge_deleted(p, previous->state);
 }
@@ -128,6 +133,8 @@ void shk_lapses_count(struct planning *p)
 	for (size_t i = 0; i < p->state->n_entries && p->state->has_scheduler; i++) {
 		struct entry *entry = &p->state->entries[i];
 
+		if (p->input->is_paused)
+			end_turn(&entry->history);
 		/* Filter has rejected the members so far, so their turn begins again. */
 		if (entry->previous && entry->previous->pub.awaits_offers &&
 		    !shk_refusals_await_offers(p, entry))
@@ -153,7 +160,8 @@ static int64_t first_nudge_ms(const struct planning *p, const struct entry *entr
 {
 	int64_t overdue_ms = entry->history.turn_ms + UNTRIED_MS;
 	bool is_new = (p->moment.now_s - member->pod->created_s) * 1000 < UNTRIED_MS;
-	int64_t quiet_ms = p->input->filtered_ms > 0 ? p->input->filtered_ms + BUSY_MS : 0;
+	int64_t busy_ms = p->state->busy_ms;
+	int64_t quiet_ms = busy_ms > 0 ? busy_ms + BUSY_MS + p->input->slack_ms : 0;
 
 	if (attempts->rejected_ms > 0 || attempts->nudged_ms > 0 || member->pod->scheduler_says)
 		return 0;
@@ -170,15 +178,17 @@ static int64_t schedule_nudge(struct planning *p, const struct entry *entry,
 	const struct entry_history *history = &entry->history;
 	int64_t now_ms = p->input->now_ms;
 	bool was_nudged = attempts.nudged_ms >= history->turn_ms;
+	int64_t slack_ms = p->input->slack_ms;
 	int64_t due_ms = INT64_MAX;
 
 	if (!was_nudged)
 		due_ms = first_nudge_ms(p, entry, member, &attempts);
 	else if (entry->is_partial) /* this turn rarely lapses */
-		due_ms = attempts.nudged_ms + 2 * SHK_TURN_MS;
+		due_ms = attempts.nudged_ms + 2 * SHK_TURN_MS + slack_ms;
 	else if (attempts.rejected_ms > attempts.nudged_ms &&
-		 (history->nudged_ms == 0 || now_ms - history->nudged_ms < SHK_TURN_MS / 2))
-		due_ms = attempts.nudged_ms + RETRY_MS; /* the attempt met an outdated view */
+		 (history->nudged_ms == 0 ||
+		  now_ms - history->nudged_ms < SHK_TURN_MS / 2 + slack_ms))
+		due_ms = attempts.nudged_ms + RETRY_MS + slack_ms / 2; /* it met an outdated view */
 	member->needs_nudge = now_ms >= due_ms;
 	shk_plan_expire_at(p, member->needs_nudge ? now_ms + RETRY_MS : due_ms);
 	return was_nudged ? attempts.nudged_ms : 0;
@@ -200,7 +210,7 @@ static void schedule_turn(struct planning *p, struct entry *entry)
 		last_ms = later(last_ms, nudged_ms);
 	}
 	if (!entry->pub.group && history->held_ms > 0) {
-		history->turn_ms = history->nudged_ms = 0; /* the next turn follows the hold */
+		end_turn(history); /* the next turn follows the hold */
 		shk_plan_expire_at(p, history->held_ms + SHK_TURN_MS);
 		return;
 	}
@@ -222,12 +232,52 @@ void shk_lapses_schedule(struct planning *p)
 		    entry->pub.state == SHK_ENTRY_TURN && shk_refusals_await_offers(p, entry);
 		if (entry->pub.awaits_offers) /* a filter call is no news for the planner */
 			shk_plan_expire_at(p, p->input->now_ms + RETRY_MS / 2);
+		if (entry->pub.state == SHK_ENTRY_BLOCKED)
+			entry->history.blocked_ms = p->input->now_ms;
 		if (entry->pub.state != SHK_ENTRY_TURN || shk_entry_is_awaited(p, entry)) {
-			entry->history.turn_ms = entry->history.nudged_ms = 0;
+			end_turn(&entry->history);
 			continue;
 		}
+		if (entry->history.began_ms == 0)
+			entry->history.began_ms = p->input->now_ms;
 		if (entry->history.turn_ms == 0)
 			entry->history.turn_ms = p->input->now_ms;
 		schedule_turn(p, entry);
+		shk_plan_expire_at(p, entry->history.began_ms + longest_turn_ms(p, entry->tenant));
+	}
+}
+
+/* Whether the entry of the previous plan still has its turn, or a member has passed filter. */
+static bool was_kept_or_used(const struct planning *p, const struct entry *old)
+{
+	for (size_t i = 0; i < old->pub.n_members; i++) {
+		const char *uid = old->members[i].pod->uid;
+		const struct shk_member *member = shk_pending_member(p->plan, uid);
+		const struct entry_history *history = member ? &entry_of(member)->history : NULL;
+
+		if (history ? history->began_ms == old->history.began_ms || history->held_ms > 0
+			    : shk_edition_alloc(p->input->edition, uid) != NULL)
+			return true;
+	}
+	return false;
+}
+
+void shk_lapses_charge_waste(struct planning *p)
+{
+	const struct shk_pending_plan *previous = p->input->previous;
+	int64_t now_ms = p->input->now_ms;
+
+	for (size_t i = 0; previous && !p->input->is_paused && i < previous->state->n_asides; i++) {
+		const struct entry *old = previous->state->asides[i].entry;
+		int64_t wasted_ms = now_ms - old->history.began_ms - SHORT_TURN_MS;
+		int64_t most_ms = now_ms + WASTE_FACTOR * (SHK_LONGEST_TURN_MS - SHORT_TURN_MS);
+		struct tenant *tenant;
+
+		if (old->history.began_ms == 0 || wasted_ms <= 0 || old->force != FORCE_ON_ALL ||
+		    was_kept_or_used(p, old))
+			continue;
+		tenant = shk_entries_tenant(p, old->tenant->name);
+		tenant->waste_ms = later(tenant->waste_ms, now_ms) + WASTE_FACTOR * wasted_ms;
+		tenant->waste_ms = tenant->waste_ms < most_ms ? tenant->waste_ms : most_ms;
 	}
 }

@@ -230,7 +230,7 @@ static void make(struct planning *p)
 	shk_plan_expire_at(p, p->input->now_ms + LONGEST_PLAN_MS);
 	begin_draft(p);
 	shk_refusals_inherit(p);
-	shk_turn_nominations_observe(p);
+	shk_progress_observe(p);
 	shk_lapses_count(p);
 	shk_refusals_apply(p);
 	shk_reserve_begin(p);
@@ -263,6 +263,7 @@ struct shk_pending_plan *shk_pending_plan_new(const struct shk_pending_input *in
 	shk_arena_init(&p.arena, 0);
 	shk_arena_init(&p.scratch, 0);
 	make(&p);
+	shk_lapses_charge_waste(&p);
 	shk_turn_nominations_plan(&p);
 	for (size_t i = 0; i < p.state->n_entries; i++)
 		finish_entry(p.state, &p.state->entries[i]);

@@ -18,11 +18,13 @@
 
 /* Of its turns. lapses.c owns it, except where a comment says otherwise. */
 struct entry_history {
-	int64_t turn_ms;           /* when its current turn began */
-	int64_t nudged_ms;         /* when all members had been nudged in that turn */
-	int64_t held_ms;           /* since when it has a hold; plan.c */
-	int64_t nominated_turn_ms; /* of the last turn with a nomination; turn_nominations.c */
+	int64_t began_ms;     /* since when it has had a turn, and has not passed filter */
+	int64_t turn_ms;      /* the same, or when its members could first pass filter */
+	int64_t nudged_ms;    /* when all members had been nudged in that turn */
+	int64_t held_ms;      /* since when it has a hold; plan.c */
+	int64_t nominated_ms; /* began_ms of the last turn with nominations; turn_nominations.c */
 	int64_t lapsed_ms;
+	int64_t blocked_ms; /* when it last lacked room */
 	int64_t single_ms;  /* when it left an incomplete group; entries.c */
 	int64_t backoff_ms; /* until then it gets no turn */
 	int64_t n_lapses;
@@ -91,8 +93,9 @@ struct tenant {
 	struct entry *entries; /* by priority, subtenant share and age */
 	size_t n;
 	struct shk_fair_share share;
-	int64_t debt_ms; /* lapses move this time into the future */
-	int64_t resume;  /* where the next plan continues a search that exceeded the budget */
+	int64_t debt_ms;  /* lapses move this time into the future */
+	int64_t waste_ms; /* likewise, by long turns that were not used */
+	int64_t resume;   /* where the next plan continues a search that exceeded the budget */
 	const struct entry *keeper; /* its one entry that keeps quota, or NULL */
 	bool has_blocked;
 
@@ -124,6 +127,7 @@ struct sightings {
 	uint32_t class_number;
 	bool is_sample; /* the offered nodes may not be all that it can use */
 	bool was_tried;
+	bool is_outdated; /* that was before its entry had room */
 	bool must_be_tried;
 };
 
@@ -152,8 +156,7 @@ struct shk_plan_state {
 	int64_t ready_ms; /* of the first plan since the cluster's state is known; 0: it is not */
 	int64_t borrowers_ms; /* before this time no further borrower reserves */
 	struct shk_reclaim_plan *reclaims;
-	int64_t retried_ms; /* when a pod's message last changed beside a turn's nomination */
-	bool has_turn_nomination;
+	int64_t busy_ms;   /* when kube-scheduler was last seen to try a pod */
 	bool starts_group; /* one has a firm turn that is too young to lapse */
 	bool has_scheduler;
 	bool has_offers;
@@ -248,6 +251,17 @@ __attribute__((always_inline)) static inline void prefetch(const void *memory, s
 {
 	for (size_t at = 0; at < size; at += CACHE_LINE)
 		__builtin_prefetch((const char *)memory + at);
+}
+
+static inline int64_t later(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+static inline struct shk_attempts attempts_of(const struct planning *p,
+					      const struct shk_member *member)
+{
+	return p->input->attempts(p->input->context, member->pod->uid);
 }
 
 static inline const struct entry *entry_of(const struct shk_member *member)
@@ -352,9 +366,6 @@ void shk_nominated_withhold(const struct shk_edition *edition, const struct shk_
 
 /* --- turn_nominations.c --- */
 
-/* Sets retried_ms. The pods that a nomination keeps out do not reach filter, so only their messages
- * show that kube-scheduler is still busy. */
-void shk_turn_nominations_observe(struct planning *p);
 /* Sets the plan's withdrawals, and each member's needs_nomination. */
 void shk_turn_nominations_plan(struct planning *p);
 /* Whether an outdated nomination may keep the member, which may be NULL, from its turn's node. */
@@ -396,6 +407,14 @@ void shk_budget_rotate(struct planning *p, struct tenant *tenant);
 
 void shk_turns_give(struct planning *p);
 
+/* --- progress.c --- */
+
+/* Sets busy_ms. */
+void shk_progress_observe(struct planning *p);
+/* For an entry whose members have been nudged in its turn: whether kube-scheduler has refused one,
+ * has passed them over, or is idle. */
+bool shk_progress_has_failed(struct planning *p, const struct entry *entry);
+
 /* --- lapses.c --- */
 
 void shk_lapses_inherit_debts(struct planning *p);
@@ -407,6 +426,8 @@ bool shk_entry_is_awaited(const struct planning *p, const struct entry *entry);
 bool shk_tenant_backs_off(const struct planning *p, const struct tenant *tenant);
 /* Once the turns are given: who needs a nudge, and when a turn can lapse. */
 void shk_lapses_schedule(struct planning *p);
+/* After that: charges the tenants whose long turns have ended unused, for whatever reason. */
+void shk_lapses_charge_waste(struct planning *p);
 
 /* --- refusals.c --- */
 
@@ -418,8 +439,11 @@ void shk_refusals_inherit(struct planning *p);
 bool shk_refusals_record(struct planning *p, const struct entry *entry);
 /* Gives each member with refused nodes a class that avoids them. */
 void shk_refusals_apply(struct planning *p);
-/* For the group's turn, or else its turn in the previous plan. Every group with a turn needs this
- * call before the next two. */
+/* Whether kube-scheduler can be expected to accept the node of the member's turn, or else of its
+ * turn in the previous plan. */
+bool shk_refusals_may_use(struct planning *p, const struct shk_member *member);
+/* The opposite of that for any member of a group that has not started. Every group with a turn
+ * needs this call before the next two. */
 bool shk_refusals_await_offers(struct planning *p, const struct entry *entry);
 /* Whether the member may be the first of its group to pass filter. */
 bool shk_refusals_allow_start(const struct shk_pending_plan *plan, const struct shk_member *member,
@@ -518,8 +542,6 @@ void shk_reserve_apply(struct shk_draft *draft, const struct shk_place *place);
 
 /* --- backfill.c --- */
 
-/* Its deadline and grace period add up to at most queue.backfill. */
-bool shk_pod_is_short(const struct shk_view *view, const struct shk_pod *pod);
 /* It is short, and has not outlived its deadline. */
 bool shk_pod_ends_soon(const struct planning *p, const struct shk_pod *pod);
 /* The node's reservation is on the draft, and admits backfill. */

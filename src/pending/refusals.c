@@ -30,6 +30,7 @@ static bool was_rejected(const struct shk_member *member)
 static struct sightings *sightings_of(struct planning *p, const struct shk_member *member)
 {
 	struct sightings **slot = &p->state->sightings[member - p->state->members];
+	const struct entry_history *history = &entry_of(member)->history;
 	struct sightings *seen = *slot;
 
 	if (seen)
@@ -43,6 +44,9 @@ static struct sightings *sightings_of(struct planning *p, const struct shk_membe
 	if (shk_member_awaits_leader(p, member))
 		return seen; /* kube-scheduler offers it at most the nodes near an earlier leader */
 	seen->was_tried = p->input->offered && (seen->offered.n_words > 0 || was_rejected(member));
+	seen->is_outdated =
+	    p->state->has_scheduler &&
+	    history->blocked_ms > later(history->lapsed_ms, attempts_of(p, member).rejected_ms);
 	seen->must_be_tried = p->input->offered && (shk_fit_unevaluated(p->view, member->pod) ||
 						    has_unlike_members(p, member->entry));
 	return seen;
@@ -59,12 +63,13 @@ static bool was_offered(const struct sightings *seen, const struct shk_edition *
 	return seen->is_sample || shk_node_set_has(&seen->offered, slot_of(edition, node));
 }
 
-/* The model speaks for a pod that kube-scheduler has not tried, if it covers all its needs and
- * the other members' offers can contradict it. */
+/* The model speaks for a pod that kube-scheduler has not tried since there is room, if it covers
+ * all its needs and the other members' offers can contradict it. */
 static bool may_use(const struct sightings *seen, const struct shk_edition *edition,
 		    const char *node)
 {
-	return was_offered(seen, edition, node) || (!seen->was_tried && !seen->must_be_tried);
+	return was_offered(seen, edition, node) ||
+	       ((!seen->was_tried || seen->is_outdated) && !seen->must_be_tried);
 }
 
 /* --- refused nodes ---------------------------------------------------------------------------- */
@@ -207,19 +212,20 @@ static bool must_confirm(const struct shk_plan_state *state, const struct shk_en
 	       !entry->has_started;
 }
 
+bool shk_refusals_may_use(struct planning *p, const struct shk_member *member)
+{
+	const struct shk_member *placed = member->turn ? member : shk_member_previous(p, member);
+	const struct sightings *seen = sightings_of(p, member);
+
+	return !placed || !placed->turn || may_use(seen, p->input->edition, placed->turn->node);
+}
+
 bool shk_refusals_await_offers(struct planning *p, const struct entry *entry)
 {
 	bool awaits = false;
 
-	for (size_t i = 0; i < entry->pub.n_members && entry->pub.group; i++) {
-		const struct shk_member *member = &entry->members[i];
-		const struct shk_member *placed =
-		    member->turn ? member : shk_member_previous(p, member);
-		const struct sightings *seen = sightings_of(p, member);
-
-		awaits |=
-		    placed && placed->turn && !may_use(seen, p->input->edition, placed->turn->node);
-	}
+	for (size_t i = 0; i < entry->pub.n_members && entry->pub.group; i++)
+		awaits |= !shk_refusals_may_use(p, &entry->members[i]);
 	return awaits && must_confirm(p->state, &entry->pub);
 }
 

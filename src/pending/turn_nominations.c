@@ -7,37 +7,54 @@
  * The pod's status is the only record of such a nomination, so a new leader withdraws it too. */
 #include "planning.h"
 
-void shk_turn_nominations_observe(struct planning *p)
+#include <string.h>
+
+/* kube-scheduler offers a nominated pod only its own node. That would not show whether a group may
+ * use its other nodes. */
+static bool is_on_one_node(const struct shk_entry *entry)
 {
-	const struct shk_pending_plan *previous = p->input->previous;
-
-	if (!previous)
-		return;
-	p->state->retried_ms = previous->state->retried_ms;
-	for (size_t i = 0; i < p->state->n_entries && previous->state->has_turn_nomination; i++) {
-		const struct entry *entry = &p->state->entries[i];
-		const struct shk_pod *pod = entry->members->pod;
-		const struct shk_pod *old = entry->previous ? entry->previous->members->pod : pod;
-
-		if (pod != old && !shk_str_equals(pod->scheduler_says, old->scheduler_says))
-			p->state->retried_ms = p->input->now_ms;
+	for (size_t i = 1; i < entry->n_members; i++) {
+		if (strcmp(entry->members[i].turn->node, entry->members->turn->node) != 0)
+			return false;
 	}
+	return true;
 }
 
-/* A turn gets one nomination, and only a pod's first turn does. */
+/* kube-scheduler itself never clears the nomination of a pod that may not preempt. It does not
+ * count a nominated pod's ResourceClaims. */
+static bool may_be_nominated(const struct planning *p, const struct shk_member *member)
+{
+	const struct shk_pod *pod = member->pod;
+
+	return pod->is_unschedulable && !pod->never_preempts && pod->n_claims == 0 &&
+	       !pod->turn_node && !pod->nominated_node && !class_of(p, member)->is_exempt &&
+	       !shk_edition_nomination(p->input->edition, pod->uid);
+}
+
+/* Only an entry's first turn gets nominations, and only one for each member. */
 static bool is_wanted(const struct planning *p, const struct entry *entry)
 {
-	const struct shk_member *member = entry->members;
 	const struct entry_history *history = &entry->history;
 
-	if (history->turn_ms == 0 || history->nominated_turn_ms == history->turn_ms ||
-	    history->n_lapses > 0 || history->held_ms > 0 || class_of(p, member)->is_exempt)
-		return false;
-	/* kube-scheduler itself never clears the nomination of a pod that may not preempt. It does
-	 * not count a nominated pod's ResourceClaims. */
-	return member->pod->is_unschedulable && !member->pod->never_preempts &&
-	       member->pod->n_claims == 0 &&
-	       shk_pending_last_room(p->plan, p->input->edition, member->pod);
+	return history->turn_ms > 0 && history->nominated_ms != history->began_ms &&
+	       history->n_lapses == 0 && history->held_ms == 0 && entry->force == FORCE_ON_ALL &&
+	       !p->view->policy->queue.is_off && !is_native_gang(&entry->pub) &&
+	       !entry->pub.awaits_offers && is_on_one_node(&entry->pub);
+}
+
+static void nominate(const struct planning *p, struct entry *entry, bool has_backlog)
+{
+	bool wants = has_backlog && is_wanted(p, entry);
+	bool has_all = true;
+
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		struct shk_member *member = &entry->members[i];
+
+		member->needs_nomination = wants && may_be_nominated(p, member);
+		has_all = has_all && member->pod->turn_node;
+	}
+	if (has_all)
+		entry->history.nominated_ms = entry->history.began_ms;
 }
 
 static bool is_outdated(const struct planning *p, const struct shk_pod *pod)
@@ -47,7 +64,7 @@ static bool is_outdated(const struct planning *p, const struct shk_pod *pod)
 	if (!pod->turn_node || shk_edition_holding(p->input->edition, pod->uid))
 		return false;
 	member = shk_pending_member(p->plan, pod->uid);
-	return !pod->is_turn_nominated || !member || !member->turn || member->entry->group ||
+	return !pod->is_turn_nominated || !member || !member->turn ||
 	       !shk_str_equals(member->turn->node, pod->turn_node);
 }
 
@@ -83,13 +100,8 @@ void shk_turn_nominations_plan(struct planning *p)
 		n_blocked += entry->state == SHK_ENTRY_BLOCKED ? entry->n_members : 0;
 	}
 	for (size_t i = 0; i < p->state->n_entries; i++) {
-		struct entry *entry = &p->state->entries[i];
-
-		p->state->has_turn_nomination |= entry->members->pod->is_turn_nominated;
-		if (entry->members->pod->turn_node)
-			entry->history.nominated_turn_ms = entry->history.turn_ms;
-		entry->members->needs_nomination =
-		    n_blocked >= p->input->long_backlog && is_wanted(p, entry);
+		if (p->state->entries[i].pub.state == SHK_ENTRY_TURN)
+			nominate(p, &p->state->entries[i], n_blocked >= p->input->long_backlog);
 	}
 }
 

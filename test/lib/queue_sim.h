@@ -131,7 +131,7 @@ struct qsim {
 	bool needs_plan;
 	bool is_plan_used; /* all its turns are, and it is otherwise current */
 	bool retries_all;  /* a pod has ended since the last round */
-	int64_t filtered_ms;
+	struct shk_filter_call filtered;
 	int64_t n_lapsed;
 };
 

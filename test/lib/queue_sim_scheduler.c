@@ -63,7 +63,7 @@ struct shk_pending_input qsim_input(struct qsim *sim, const struct shk_moment *m
 	    .moment = moment,
 	    .now_ms = sim->now_ms,
 	    .previous = sim->plan,
-	    .filtered_ms = sim->filtered_ms,
+	    .filtered = sim->filtered,
 	    .may_evict = sim->may_evict,
 	    .attempts = attempts_of,
 	    .context = sim,
@@ -105,7 +105,7 @@ void qsim_restart(struct qsim *sim)
 	}
 	shk_pending_plan_unref(sim->plan);
 	sim->plan = NULL;
-	sim->filtered_ms = 0;
+	sim->filtered = (struct shk_filter_call){0};
 	qsim_publish(sim);
 	qsim_plan(sim);
 }
@@ -162,7 +162,8 @@ static const struct shk_candidate *filter(struct qsim *sim, struct qsim_pod *pod
 
 	shk_claim_build(view, &pod->pod, &sim->scratch, &claim);
 	question.claim = &claim;
-	sim->filtered_ms = sim->now_ms;
+	sim->filtered =
+	    (struct shk_filter_call){sim->now_ms, pod->attempts.rejected_ms, claim.priority};
 	if (sim->fault == QSIM_FAULT_NO_CHECKS)
 		return question.candidates;
 	if (sim->fault != QSIM_FAULT_NO_WITHHOLD)

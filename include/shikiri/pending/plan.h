@@ -13,9 +13,10 @@
 #include "shikiri/mirror/node_set.h"
 #include "shikiri/pending/list.h"
 
-#define SHK_TURN_MS          INT64_C(2000)  /* from a nudge until the turn can lapse */
-#define SHK_RECLAIMS_AT_ONCE ((size_t)64)   /* in one plan */
-#define SHK_RECLAIM_LOOKS    INT64_C(10000) /* nodes that one plan searches for victims */
+#define SHK_TURN_MS          INT64_C(2000)   /* from a nudge until the turn can lapse */
+#define SHK_LONGEST_TURN_MS  INT64_C(300000) /* whatever kube-scheduler is doing */
+#define SHK_RECLAIMS_AT_ONCE ((size_t)64)    /* in one plan */
+#define SHK_RECLAIM_LOOKS    INT64_C(10000)  /* nodes that one plan searches for victims */
 
 enum shk_entry_state {
 	SHK_ENTRY_UNFIT = 0,  /* no node would take it, whichever pods ended */
@@ -118,6 +119,13 @@ struct shk_attempts {
 	bool was_queued;     /* and it did so because of the queue */
 };
 
+/* Where kube-scheduler was in its queue when it called filter. */
+struct shk_filter_call {
+	int64_t at_ms;     /* 0: it has not called */
+	int64_t queued_ms; /* the pod had entered that queue no earlier */
+	int64_t priority;
+};
+
 /* With this, a blocked entry gets victims instead of a reservation where it may evict. Such a plan
  * counts on those evictions, so it is for reclaim to carry out, and not for filter. */
 struct shk_reclaim_input {
@@ -138,7 +146,9 @@ struct shk_pending_input {
 	const struct shk_pending_plan *previous; /* NULL after a restart or failover */
 	const char *const *schedulers;           /* ours; none: every scheduler counts */
 	size_t n_schedulers;
-	int64_t filtered_ms; /* the latest filter call for any pod */
+	struct shk_filter_call filtered; /* the latest, for any pod */
+	int64_t slack_ms;    /* what a slow API server may add to the scheduler's response */
+	bool is_paused;      /* filter rejects every pod, so no turn can be used */
 	size_t long_backlog; /* with so many blocked pods, turns get nominations; 0: never */
 	bool may_evict;      /* --reclaim evict */
 	/* NULL: no scheduler places these pods, so none is nudged or `Queued`, and no turn lapses.
@@ -159,6 +169,9 @@ const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan,
 
 /* The GPU-equivalents that the entry requests; an estimate until it has a turn. */
 int64_t shk_entry_parts(const struct shk_entry *entry);
+
+/* Its deadline and grace period add up to at most queue.backfill. */
+bool shk_pod_is_short(const struct shk_view *view, const struct shk_pod *pod);
 
 /* Whether the pod is to be bound as a deferred allocation. plan may be NULL. */
 bool shk_pending_defers(const struct shk_pending_plan *plan, const char *uid);

@@ -36,13 +36,19 @@
 #define ZONAL_GROUP                                                                                \
 	",\"labels\":{\"shikiri.dev/pod-group\":\"g\"},\"annotations\":{"                          \
 	"\"shikiri.dev/pod-group-size\":\"2\",\"shikiri.dev/pod-group-topology\":\"zone\"}"
-#define CPUS(n) "\"overhead\":{\"cpu\":\"" n "\"},"
-#define HOUR_MS INT64_C(3600000)
+#define UNSCHEDULABLE(message) "\"reason\":\"Unschedulable\",\"message\":\"" message "\""
+#define CPUS(n)                "\"overhead\":{\"cpu\":\"" n "\"},"
+#define HOUR_MS                INT64_C(3600000)
 
 static struct live *live;
 static const struct shk_pending_plan *plan;
 static int64_t now_ms;
-static int64_t nudged_ms; /* of every pod */
+static int64_t nudged_ms;    /* of every pod */
+static int64_t rejected_ms;  /* likewise, */
+static const char *rejected; /* or only of this one */
+static struct shk_filter_call filtered;
+static int64_t slack_ms;
+static bool is_paused;
 static size_t long_backlog;
 static bool may_evict;
 static const char *scheduler;
@@ -57,9 +63,12 @@ static inline int set_up(void **state)
 
 	live = *state;
 	plan = NULL;
-	scheduler = queued = NULL;
+	scheduler = queued = rejected = NULL;
 	now_ms = 1000000;
-	nudged_ms = 0;
+	nudged_ms = slack_ms = 0;
+	rejected_ms = 1;
+	filtered = (struct shk_filter_call){0};
+	is_paused = false;
 	long_backlog = 0;
 	may_evict = false;
 	list_offered = NULL;
@@ -96,6 +105,25 @@ static inline void put(const char *name, int gpus, const char *node, const char 
 	put_with(name, gpus, node, phase, meta, "");
 }
 
+/* A pod of one GPU that kube-scheduler has tried, too young to reserve as a borrower. status has
+ * the rest of its PodScheduled condition, and may add further ones. */
+static inline void put_failed(const char *name, const char *meta, const char *nominated,
+			      const char *status)
+{
+	char json[1024];
+
+	(void)snprintf(json, sizeof json,
+		       "{\"metadata\":{\"name\":\"%s\",\"namespace\":\"a\",\"uid\":\"%s\","
+		       "\"creationTimestamp\":\"2100-01-01T00:00:00Z\"%s},"
+		       "\"spec\":{\"schedulerName\":\"s\",\"containers\":[{"
+		       "\"resources\":{\"limits\":{\"nvidia.com/gpu\":\"1\"}}}]},"
+		       "\"status\":{\"nominatedNodeName\":\"%s\",\"conditions\":["
+		       "{\"type\":\"PodScheduled\",%s}]}}",
+		       name, name, meta, nominated, status);
+	live_raw(live, SHK_KUBE_PODS, SHK_FACT_PUT, json);
+	live_deliver(live);
+}
+
 static inline void pend(const char *name, int gpus)
 {
 	put(name, gpus, "", "Pending", "");
@@ -110,7 +138,9 @@ static inline struct shk_attempts attempts(void *context, const char *uid)
 {
 	(void)context;
 	return (struct shk_attempts){
-	    .nudged_ms = nudged_ms, .rejected_ms = 1, .was_queued = shk_str_equals(uid, queued)};
+	    .nudged_ms = nudged_ms,
+	    .rejected_ms = !rejected || shk_str_equals(uid, rejected) ? rejected_ms : 1,
+	    .was_queued = shk_str_equals(uid, queued)};
 }
 
 static inline void replan(int64_t after_ms)
@@ -124,6 +154,9 @@ static inline void replan(int64_t after_ms)
 						.previous = plan,
 						.schedulers = &scheduler,
 						.n_schedulers = scheduler != NULL,
+						.filtered = filtered,
+						.slack_ms = slack_ms,
+						.is_paused = is_paused,
 						.long_backlog = long_backlog,
 						.may_evict = may_evict,
 						.reclaim = reclaim,

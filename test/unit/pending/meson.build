@@ -1,4 +1,4 @@
-foreach name : ['backfill', 'gate', 'guarantees', 'inferred_groups', 'limiter', 'plan', 'refusals',
+foreach name : ['backfill', 'gate', 'guarantees', 'inferred_groups', 'limiter', 'plan', 'progress', 'refusals',
                 'started_groups', 'turn_nominations']
   test('unit/pending/' + name,
     executable('test_pending' + '_' + name, 'test_' + name + '.c',

@@ -102,6 +102,43 @@ static void a_group_starts_only_when_each_member_was_offered_its_node(void **sta
 	assert_string_equal(filter("a1", "n1"), "");
 }
 
+/* Otherwise the first member would go to the back of kube-scheduler's queue, behind the backlog. */
+static void members_that_failed_before_there_was_room_count_as_untried(void **state)
+{
+	(void)state;
+	run("a-n1", 4, "n1");
+	run("a-n2", 4, "n2");
+	put_failed("a1", GROUP("2"), "", UNSCHEDULABLE("full"));
+	put_failed("a2", GROUP("2"), "", UNSCHEDULABLE("full"));
+	offer("a1", "");
+	replan(0);
+	put("a-n1", 4, "n1", "Succeeded", "");
+	replan(1);
+	assert_string_equal(filter("a1", "n1"), "");
+	rejected_ms = now_ms;
+	replan(1);
+	assert_string_equal(filter("a1", "n1"), "GroupDoesNotFit");
+}
+
+/* Its first member has been tried and offered its node. The other is further back in the queue. */
+static void a_rejection_that_waits_for_other_members_is_no_refusal(void **state)
+{
+	(void)state;
+	put("a1", 4, "", "Pending", GROUP("2"));
+	put("a2", 1, "", "Pending", GROUP("2"));
+	offer("a1", "n1 n2");
+	replan(0);
+	nudged_ms = now_ms;
+	replan(1);
+	rejected = "a1";
+	filtered.at_ms = rejected_ms = now_ms + 20000;
+	replan(20000);
+	assert_int_equal(plan->n_lapsed, 0);
+	rejected = "a2";
+	replan(1);
+	assert_int_equal(plan->n_lapsed, 1);
+}
+
 /* What kube-scheduler offers one member says nothing about a member unlike it. */
 static void unlike_members_all_have_to_be_tried(void **state)
 {
@@ -209,6 +246,8 @@ int main(void)
 	    TEST(a_pod_reserves_elsewhere_if_the_free_node_is_not_offered),
 	    TEST(a_group_moves_to_the_domain_that_was_offered),
 	    TEST(a_group_starts_only_when_each_member_was_offered_its_node),
+	    TEST(members_that_failed_before_there_was_room_count_as_untried),
+	    TEST(a_rejection_that_waits_for_other_members_is_no_refusal),
 	    TEST(unlike_members_all_have_to_be_tried),
 	    TEST(a_group_with_too_few_offered_nodes_frees_them),
 	    TEST(members_that_are_alike_trade_places),

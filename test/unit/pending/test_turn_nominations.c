@@ -1,25 +1,20 @@
 /* When a turn gets a nomination, and when that ends. */
 #include "fixture.h"
 
-/* An unschedulable pod of one GPU, too young to reserve. marked is the node of its condition, or
- * NULL. */
+/* marked is the node of the pod's condition, or NULL. */
+static void put_member(const char *name, const char *meta, const char *message,
+		       const char *nominated, const char *marked)
+{
+	put_failed(
+	    name, meta, nominated,
+	    shk_arena_printf(&texts, UNSCHEDULABLE("%s") "},{\"type\":\"%s\",\"message\":\"%s\"",
+			     message, marked ? SHK_NOMINATED : "Other", marked ? marked : ""));
+}
+
 static void put_tried(const char *name, const char *message, const char *nominated,
 		      const char *marked)
 {
-	char json[1024];
-
-	(void)snprintf(
-	    json, sizeof json,
-	    "{\"metadata\":{\"name\":\"%s\",\"namespace\":\"a\",\"uid\":\"%s\","
-	    "\"creationTimestamp\":\"2100-01-01T00:00:00Z\"},"
-	    "\"spec\":{\"schedulerName\":\"s\",\"containers\":[{"
-	    "\"resources\":{\"limits\":{\"nvidia.com/gpu\":\"1\"}}}]},"
-	    "\"status\":{\"nominatedNodeName\":\"%s\",\"conditions\":["
-	    "{\"type\":\"PodScheduled\",\"reason\":\"Unschedulable\",\"message\":\"%s\"},"
-	    "{\"type\":\"%s\",\"message\":\"%s\"}]}}",
-	    name, name, nominated, message, marked ? SHK_NOMINATED : "Other", marked ? marked : "");
-	live_raw(live, SHK_KUBE_PODS, SHK_FACT_PUT, json);
-	live_deliver(live);
+	put_member(name, "", message, nominated, marked);
 }
 
 /* a1 has a turn for the last GPU, on n2, and has been nudged and nominated. a2 is blocked. */
@@ -78,12 +73,52 @@ static void test_the_turn_lasts_while_the_scheduler_updates_other_pods(void **st
 	assert_true(entry("a1")->has_lapsed);
 }
 
+/* The group of a1 and a2 waits until so many GPUs of each node are freed. a3 stays blocked. */
+static void free_for_group(int on_n1, int on_n2)
+{
+	long_backlog = 1;
+	run("a-n1", 4, "n1");
+	run("a-n2", 4, "n2");
+	put_member("a1", GROUP("2"), "full", "", NULL);
+	put_member("a2", GROUP("2"), "full", "", NULL);
+	put_tried("a3", "full", "", NULL);
+	replan(0);
+	put("a-n1", 4, "n1", "Succeeded", "");
+	put("a-n2", 4, "n2", "Succeeded", "");
+	run("a-rest-n1", 4 - on_n1, "n1");
+	run("a-rest-n2", 4 - on_n2, "n2");
+	replan(1);
+	assert_int_equal(entry("a1")->state, SHK_ENTRY_TURN);
+}
+
+static void test_a_group_on_one_node_is_nominated_whole(void **state)
+{
+	(void)state;
+	free_for_group(0, 2);
+	assert_true(entry("a1")->members[0].needs_nomination);
+	put_member("a1", GROUP("2"), "full", "n2", "n2");
+	replan(1);
+	assert_false(entry("a1")->members[0].needs_nomination);
+	assert_true(entry("a1")->members[1].needs_nomination);
+	assert_int_equal(plan->withdrawals.n, 0);
+}
+
+static void test_a_group_on_several_nodes_is_not_nominated(void **state)
+{
+	(void)state;
+	free_for_group(1, 1);
+	assert_false(entry("a1")->members[0].needs_nomination);
+	assert_false(entry("a1")->members[1].needs_nomination);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    TEST(test_it_is_no_hold_and_ends_with_the_turn),
 	    TEST(test_a_turn_is_not_nominated_twice),
 	    TEST(test_the_turn_lasts_while_the_scheduler_updates_other_pods),
+	    TEST(test_a_group_on_one_node_is_nominated_whole),
+	    TEST(test_a_group_on_several_nodes_is_not_nominated),
 	};
 
 	return cmocka_run_group_tests_name("pending turn nominations", tests, NULL, NULL);
