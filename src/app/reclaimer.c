@@ -209,10 +209,14 @@ static bool confirm_idle(const struct shk_reclaimer_options *options,
 static void go_on(struct shk_reclaimer *reclaimer, const struct shk_edition *edition,
 		  int64_t now_ms)
 {
+	const struct shk_pending_plan *queue =
+	    shk_planner_latest(reclaimer->options.planner, edition);
 	struct shk_arena arena;
 	const struct shk_reclaim_act *acts;
 	size_t n;
 
+	shk_reclaims_note_turns(reclaimer->options.reclaims, queue);
+	shk_pending_plan_unref(queue);
 	shk_arena_init(&arena, 0);
 	acts = shk_reclaims_step(reclaimer->options.reclaims, edition, now_ms, shk_clock_wall_s(),
 				 &arena, &n);

@@ -71,6 +71,8 @@ void shk_reclaims_abandon(struct shk_reclaims *reclaims, int64_t now_ms);
 void shk_reclaims_answered(struct shk_reclaims *reclaims, uint64_t id,
 			   enum shk_kube_outcome outcome, int64_t now_ms);
 
+/* Before a step: which pods have a turn that kube-scheduler has yet to reach. */
+void shk_reclaims_note_turns(struct shk_reclaims *reclaims, const struct shk_pending_plan *queue);
 /* The pod has been bound. It may be gone again before a step could see that. */
 void shk_reclaims_note_bound(struct shk_reclaims *reclaims, const char *uid);
 

@@ -40,6 +40,7 @@ struct item {
 	int64_t phase_ms;     /* since when */
 	bool is_barred;       /* the node is out for the pod */
 	bool is_bound;        /* the pod */
+	bool has_turn;        /* the pod, and none has lapsed */
 	bool is_outdated;     /* it failed the check before its first eviction */
 };
 

@@ -228,6 +228,9 @@ static int64_t most_ms(const struct item *item)
 {
 	int64_t longest_s = 0;
 
+	/* Behind a backlog, failing would evict further pods for one that is about to start. */
+	if (item->phase == PHASE_FREE && item->has_turn)
+		return phases[PHASE_FREE].most_ms + SHK_LONGEST_TURN_MS;
 	for (size_t i = 0; i < item->plan.n_victims && item->phase == PHASE_LEAVING; i++) {
 		if (item->plan.victims[i].grace_s > longest_s)
 			longest_s = item->plan.victims[i].grace_s;
@@ -438,6 +441,19 @@ void shk_reclaims_answered(struct shk_reclaims *reclaims, uint64_t id,
 			if (item->progress[k].id == id)
 				answer(reclaims, item, &item->progress[k], outcome, now_ms);
 		}
+	}
+	shk_unlock(&reclaims->lock);
+}
+
+void shk_reclaims_note_turns(struct shk_reclaims *reclaims, const struct shk_pending_plan *queue)
+{
+	shk_lock(&reclaims->lock);
+	for (size_t i = 0; i < reclaims->n; i++) {
+		struct item *item = reclaims->items[i];
+		const struct shk_member *member = shk_pending_member(queue, item->plan.uid);
+
+		/* A pod that is being bound has left the queue. */
+		item->has_turn = !member || (member->turn && !member->entry->has_lapsed);
 	}
 	shk_unlock(&reclaims->lock);
 }

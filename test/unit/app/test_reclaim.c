@@ -282,6 +282,25 @@ static void an_outage_speaks_against_no_node(void **state)
 	assert_string_equal(tell(rig), "v1<-a1@n1 failed");
 }
 
+static void a_plan_waits_for_the_turn_of_its_pod(void **state)
+{
+	struct rig *rig = *state;
+	const struct shk_pending_plan *queue;
+
+	boot_lent(rig, "");
+	begin(rig);
+	go_on(rig, 5);
+	queue = shk_pending_plan_new(
+	    &(struct shk_pending_input){.edition = rig->f.boot.state->current,
+					.moment = &(struct shk_moment){.now_s = rig->f.env.now_s}});
+	shk_reclaims_note_turns(rig->reclaims, queue);
+	shk_pending_plan_unref(queue);
+	go_on(rig, 300);
+	assert_string_equal(tell(rig), "v1<-a1@n1 carriedOut");
+	go_on(rig, 60);
+	assert_string_equal(tell(rig), "v1<-a1@n1 failed");
+}
+
 static void a_place_is_given_back_in_the_end(void **state)
 {
 	struct rig *rig = *state;
@@ -743,6 +762,7 @@ int main(void)
 	    T(a_node_that_is_not_ready_is_no_free_capacity),
 	    T(nobody_is_evicted_for_a_pod_that_would_no_longer_pass),
 	    T(an_outage_speaks_against_no_node),
+	    T(a_plan_waits_for_the_turn_of_its_pod),
 	    T(a_place_is_given_back_in_the_end),
 	    T(a_late_answer_is_about_what_was_asked),
 	    T(plans_that_no_longer_fit_together_evict_for_one_pod),
