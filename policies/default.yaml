@@ -67,6 +67,7 @@ spec:
     reserveAfter: 6h              # wait before a pod beyond its guarantee may reserve nodes
     backfill: 1h                  # pods that end within this time may use reserved GPUs; 0s: none
     maxReserved: "0.25"           # of the GPUs, but always one pod or group
+    gateDepth: 0                  # with the quota gate: like pods that may wait ungated; 0: all
     groupTimeout: 5m              # a partly bound pod group then counts as stalled
     inferGroups: [LeaderWorkerSet, PodGroup, KubeflowJob, JobSet, IndexedJob]  # start whole without a declaration
   # Does who raises a tenant's limit have to say why?

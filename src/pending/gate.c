@@ -466,6 +466,25 @@ static void record(struct round *round, struct waiter *waiter, struct shk_gate_v
 	round->verdicts.items[round->verdicts.n++] = verdict;
 }
 
+/* A pod that could start, reclaim or reserve now is never too far back. */
+static bool is_too_deep(struct round *round, struct account *account, const struct entry *entry)
+{
+	struct gate_line *line = gate_line_of(round, entry->first);
+
+	if (!line)
+		return false;
+	if (line->n >= round->view->policy->queue.gate_depth && must_borrow(account, entry)) {
+		if (!line->is_blocked) {
+			place_admitted(round, account, entry->first);
+			line->is_blocked = !place_entry(round, entry);
+		}
+		if (line->is_blocked)
+			return true;
+	}
+	line->n++;
+	return false;
+}
+
 static struct shk_gate_verdict check_limits(struct round *round, struct account *account,
 					    const struct entry *entry)
 {
@@ -498,6 +517,8 @@ static void judge_entry(struct round *round, struct account *account, struct wai
 		verdict.by = SHK_GATED_BY_GROUP;
 	if (!verdict.by)
 		verdict = check_limits(round, account, &entry);
+	if (!verdict.by && is_too_deep(round, account, &entry))
+		verdict.by = SHK_GATED_BY_DEPTH;
 	close_entry(round, account, &entry, !verdict.by);
 	if (needed > 0 && verdict.by)
 		entry.end = NULL;
@@ -522,6 +543,12 @@ static void judge_member(struct round *round, struct account *account, struct wa
 static void judge(struct round *round, struct account *account, struct waiter *waiter)
 {
 	if (waiter->is_ungated) {
+		struct gate_line *line = gate_line_of(round, waiter);
+
+		if (line) {
+			line->n++;
+			line->is_blocked |= waiter->pod->is_unschedulable;
+		}
 		ask(round, account, waiter);
 		close_entry(round, account, &(struct entry){.first = waiter}, true);
 		return;
@@ -610,6 +637,7 @@ struct shk_gate_verdicts shk_gate_decide(const struct shk_edition *edition, int6
 	least_charges_init(&round.charges, round.view, arena);
 	shk_map_init(&round.can_run, arena, 0);
 	shk_map_init(&round.payers, arena, 0);
+	shk_map_init(&round.line_by_key, arena, 0);
 	round.is_admitted = SHK_NEW_ARRAY(arena, round.n, bool);
 	round.verdicts.items = SHK_NEW_ARRAY(arena, round.n, struct shk_gate_verdict);
 	round.trial = (struct gate_trial){.view = round.view, .now_s = now_s, .arena = arena};

@@ -32,6 +32,12 @@ struct group {
 	bool is_stuck;               /* its ungated members cannot run together */
 };
 
+/* Ungated single pods that are alike. */
+struct gate_line {
+	int64_t n;
+	bool is_blocked; /* one of them has found no node */
+};
+
 /* One run of the decision. */
 struct round {
 	const struct shk_edition *edition;
@@ -55,6 +61,9 @@ struct round {
 	size_t cap_paid_by;
 	bool *is_admitted; /* by the number of an entry */
 	uint32_t entry;    /* the current one */
+	struct shk_map line_by_key;
+	struct gate_line *lines;
+	size_t cap_lines;
 	struct shk_gate_verdicts verdicts;
 };
 
@@ -65,5 +74,7 @@ void gate_list_waiters(struct round *round, struct shk_object *const *unassigned
 enum shk_gated_by gate_own_obstacle(const struct round *round, const struct waiter *waiter);
 /* How many more members the pod's group needs. At most 0: the pod is an entry of its own. */
 int64_t gate_members_needed(const struct round *round, const struct waiter *waiter);
+/* Valid until the next call. NULL: queue.gateDepth does not apply to the pod. */
+struct gate_line *gate_line_of(struct round *round, const struct waiter *waiter);
 
 #endif

@@ -50,6 +50,9 @@ static const char *tell_cause(const struct shk_gate_verdict *verdict, struct shk
 		       "kept for guarantees that other tenants do not lend. In a cluster that "
 		       "scales "
 		       "down, make guarantees lendable";
+	case SHK_GATED_BY_DEPTH:
+		return "earlier pods like it are waiting for GPUs. It is ungated once fewer than "
+		       "queue.gateDepth of them are left";
 	case SHK_GATED_BY_OTHER_GATE:
 		break;
 	}

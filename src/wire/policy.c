@@ -349,6 +349,7 @@ static const struct field queue_fields[] = {
      AT(queue.group_timeout_ms),
      .min = 1000,
      .max = LONGEST_MS},
+    {.key = "gateDepth", .read = read_int, AT(queue.gate_depth), .max = 100000, .is_added = true},
 };
 
 /* A budget's period is a month at most, and its rows may be looked at until it ends. */

@@ -48,6 +48,7 @@ struct shk_queue_policy {
 	int64_t backfill_ms;        /* the longest that a pod on reserved GPUs may run */
 	int64_t max_reserved_micro; /* of the GPUs */
 	int64_t group_timeout_ms;
+	int64_t gate_depth; /* like Pending pods that the quota gate lets through; 0: any number */
 	unsigned infer_groups; /* bits of enum shk_group_kind */
 };
 

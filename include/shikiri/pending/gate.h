@@ -1,6 +1,7 @@
 /* gate.h - the quota gate: which gated pods their tenant's limits allow. Pure.
  *
- * A lack of free GPUs holds no pod, because such a pod must reach the autoscaler. */
+ * A lack of free GPUs holds no pod, because such a pod must reach the autoscaler. Only
+ * queue.gateDepth changes that. */
 #ifndef SHIKIRI_PENDING_GATE_H
 #define SHIKIRI_PENDING_GATE_H
 
@@ -14,7 +15,8 @@ enum shk_gated_by {
 	SHK_GATED_BY_SUSPENSION,
 	SHK_GATED_BY_BUDGET,
 	SHK_GATED_BY_CEILING,
-	SHK_GATED_BY_KEPT, /* the GPUs that it would get are kept for other tenants' guarantees */
+	SHK_GATED_BY_KEPT,  /* the GPUs that it would get are kept for other tenants' guarantees */
+	SHK_GATED_BY_DEPTH, /* queue.gateDepth pods like it are waiting */
 };
 
 struct shk_gate_verdict {

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "shikiri/mirror/world.h"
 #include "shikiri/pending/gate.h"
 
 #define VISION(spec)                                                                               \
@@ -145,6 +146,65 @@ static void ungated_pending_pods_count(void **state)
 	assert_string_equal(allowed(), "");
 	PUT('u', .count = 2, .is_ungated = true, .phase = "Failed");
 	assert_string_equal(allowed(), "a");
+}
+
+static void set_depth(int64_t depth)
+{
+	struct shk_state *state = live->f.boot.state;
+	struct shk_edition *old = state->current;
+	struct shk_policy policy = old->policy->policy;
+	struct shk_policy_object *object;
+	struct shk_world world;
+
+	policy.queue.gate_depth = depth;
+	object = shk_policy_object_new(&policy);
+	shk_world_begin(&world, state->current);
+	shk_world_policy(&world, object);
+	shk_object_unref(&object->head);
+	state->current = shk_world_publish(&world, old->view.ledger_seq);
+	shk_edition_unref(old);
+}
+
+static void the_depth_holds_only_pods_behind_others_like_them(void **state)
+{
+	(void)state;
+	apply(GPUS("100"));
+	set_depth(2);
+	PUT('r', .count = 4, .node = "n1");
+	PUT('s', .count = 4, .node = "n2");
+	PUT('u', .is_ungated = true);
+	PUT('a');
+	PUT('b');
+	PUT('c', .count = 2);
+	PUT('d', .priority = 1);
+	PUT('e', .meta = GROUP("2"));
+	PUT('f', .meta = GROUP("2"));
+	assert_string_equal(allowed(), "dacef");
+	assert_gated('b', "queue.gateDepth");
+}
+
+static void the_depth_holds_no_pod_that_could_start(void **state)
+{
+	(void)state;
+	apply(GPUS("100"));
+	set_depth(1);
+	PUT('r', .count = 4, .node = "n1");
+	PUT('s', .count = 1, .node = "n2");
+	for (char name = 'a'; name <= 'e'; name++)
+		PUT(name);
+	assert_string_equal(allowed(), "abc");
+}
+
+static void the_depth_holds_no_pod_within_its_guarantee(void **state)
+{
+	(void)state;
+	apply(VISION("quota: {gpuEquivalents: {guaranteed: \"11\", ceiling: \"20\"}}"));
+	set_depth(1);
+	PUT('r', .count = 4, .node = "n1");
+	PUT('s', .count = 4, .node = "n2");
+	for (char name = 'a'; name <= 'e'; name++)
+		PUT(name);
+	assert_string_equal(allowed(), "abc");
 }
 
 static void a_pod_that_cannot_run_holds_back_none_that_could_start(void **state)
@@ -396,6 +456,9 @@ int main(void)
 	    TEST(the_ceiling_is_filled_in_queue_order),
 	    TEST(free_gpus_play_no_part),
 	    TEST(ungated_pending_pods_count),
+	    TEST(the_depth_holds_only_pods_behind_others_like_them),
+	    TEST(the_depth_holds_no_pod_that_could_start),
+	    TEST(the_depth_holds_no_pod_within_its_guarantee),
 	    TEST(a_pod_that_cannot_run_holds_back_none_that_could_start),
 	    TEST(a_group_that_cannot_run_whole_holds_back_no_pod),
 	    TEST(unlike_members_that_never_fit_together_hold_back_no_pod),
