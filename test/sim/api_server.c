@@ -26,8 +26,8 @@ struct shk_kube {
 	struct client client;
 	struct watch watches[SHK_KUBE_KIND_COUNT];
 	struct request *requests[MAX_REQUESTS];
+	int due_ms[MAX_REQUESTS]; /* in order */
 	int n_requests;
-	int requests_ms;
 	bool is_listed;
 	bool is_stopped;
 };
@@ -38,6 +38,11 @@ static struct shk_buf text;
 static int latency_ms(int most_ms)
 {
 	return 1 + (int)(scene_hash(world.scene->seed, -2, world.now_ms) % (unsigned)most_ms);
+}
+
+int api_delay_ms(void)
+{
+	return world.now_ms < world.slow_ms ? world.api_latency_ms : 0;
 }
 
 /* --- what the daemon calls -------------------------------------------------------------------- */
@@ -90,17 +95,24 @@ struct client *client_of(struct shk_kube *kube)
 
 bool shk_kube_send(struct shk_kube *kube, const struct shk_kube_request *request)
 {
-	if (kube->is_stopped || kube->n_requests == MAX_REQUESTS)
+	int n = kube->n_requests;
+
+	if (kube->is_stopped || n == MAX_REQUESTS)
 		return false;
-	if (kube->n_requests == 0)
-		kube->requests_ms = world.now_ms + latency_ms(8);
+	kube->due_ms[n] = n > 0 ? later(kube->due_ms[n - 1], world.now_ms + api_delay_ms())
+				: world.now_ms + latency_ms(8) + api_delay_ms();
 	kube->requests[kube->n_requests++] = request_copy(request);
 	return true;
 }
 
 void shk_kube_health(struct shk_kube *kube, struct shk_kube_health *ret_health)
 {
+	int64_t now_ms = shk_clock_boot_ms();
+	int64_t age_ms = kube->n_requests > 0 ? now_ms - kube->requests[0]->queued_ms : 0;
+
 	ret_health->away_ms = 0;
+	ret_health->delay_ms =
+	    later((int)age_ms, (int)latency_peak_ms(&kube->client.latency, now_ms));
 	ret_health->failures = 0;
 	ret_health->n_custom = 0;
 	ret_health->error[0] = '\0';
@@ -364,15 +376,27 @@ static void answer(const struct shk_kube_request *ask)
 	world.active_ms = world.now_ms;
 }
 
+static void answer_until(int due_ms)
+{
+	struct shk_kube *kube = connection;
+	int64_t now_ms = shk_clock_boot_ms();
+	int n = 0;
+
+	for (; n < kube->n_requests && kube->due_ms[n] <= due_ms; n++) {
+		latency_add(&kube->client.latency, now_ms - kube->requests[n]->queued_ms, now_ms);
+		answer(&kube->requests[n]->ask);
+		request_free(kube->requests[n]);
+	}
+	kube->n_requests -= n;
+	memmove(kube->requests, &kube->requests[n], (size_t)kube->n_requests * sizeof(void *));
+	memmove(kube->due_ms, &kube->due_ms[n], (size_t)kube->n_requests * sizeof(int));
+}
+
 bool api_answer_requests(void)
 {
 	if (!connection || connection->n_requests == 0)
 		return false;
-	for (int i = 0; i < connection->n_requests; i++) {
-		answer(&connection->requests[i]->ask);
-		request_free(connection->requests[i]);
-	}
-	connection->n_requests = 0;
+	answer_until(NEVER);
 	return true;
 }
 
@@ -385,13 +409,12 @@ void api_step(void)
 			deliver(kind, &connection->watches[kind]);
 	}
 	connection->is_listed = true;
-	if (connection->requests_ms <= world.now_ms)
-		(void)api_answer_requests();
+	answer_until(world.now_ms);
 }
 
 int api_next_ms(void)
 {
-	int next_ms = connection && connection->n_requests ? connection->requests_ms : NEVER;
+	int next_ms = connection && connection->n_requests ? connection->due_ms[0] : NEVER;
 
 	for (int kind = 0; connection && kind < SHK_KUBE_KIND_COUNT; kind++)
 		next_ms = earlier(next_ms, watch_due_ms(&connection->watches[kind]));

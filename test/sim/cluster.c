@@ -371,6 +371,14 @@ static void restart(const struct fault_spec *fault, bool begins)
 	disturb(((begins ? fault->for_s : 0) + 12) * SECOND);
 }
 
+/* The requests that are under way at its end take their time too. */
+static void slow_down(const struct fault_spec *fault, int for_ms)
+{
+	world.slow_ms = world.now_ms + for_ms;
+	world.api_latency_ms = fault->amount * SECOND / 10;
+	world.disturbed_ms = later(world.disturbed_ms, world.slow_ms + world.api_latency_ms);
+}
+
 static void inject(const struct fault_spec *fault, bool begins)
 {
 	int for_ms = begins ? fault->for_s * SECOND : 0;
@@ -380,6 +388,10 @@ static void inject(const struct fault_spec *fault, bool begins)
 		scene_print_fault(fault);
 	}
 	note_change();
+	if (fault->kind == SLOW_API) {
+		slow_down(fault, for_ms);
+		return;
+	}
 	disturb(0);
 	world.has_shrunk =
 	    world.has_shrunk || (fault->kind >= FORCE_DELETE && fault->kind <= GRANT);

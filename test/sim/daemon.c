@@ -115,6 +115,19 @@ static void trace_plan(const struct shk_pending_plan *plan)
 	shk_buf_fini(&line);
 }
 
+static void check_lapses(const struct shk_pending_plan *plan,
+			 const struct shk_pending_plan *previous)
+{
+	for (size_t i = 0; i < plan->n_entries && plan->n_lapsed > 0; i++) {
+		const char *uid = plan->entries[i]->members->pod->uid;
+		const struct shk_member *old = shk_pending_member(previous, uid);
+
+		if (plan->entries[i]->has_lapsed && old && !old->entry->has_lapsed &&
+		    pod_by_uid(uid))
+			check_lapse(pod_by_uid(uid));
+	}
+}
+
 /* Few scenes have as many Pending pods as shikirid takes for a long backlog. */
 WRAP(struct shk_pending_plan *, shk_pending_plan_new, const struct shk_pending_input *input)
 {
@@ -126,6 +139,7 @@ WRAP(struct shk_pending_plan *, shk_pending_plan_new, const struct shk_pending_i
 	plan = REAL(shk_pending_plan_new)(&changed);
 	if (settings.traces && !input->reclaim)
 		trace_plan(plan);
+	check_lapses(plan, input->previous);
 	return plan;
 }
 

@@ -490,9 +490,9 @@ void write_policy(struct shk_buf *out)
 	begin_document(out, "Policy", "p", 0);
 	put(out,
 	    "'queue':{'reserveAfter':'%ds','groupTimeout':'%ds','maxReserved':'%s',"
-	    "'backfill':'%ds'},",
+	    "'backfill':'%ds','gateDepth':%d},",
 	    RESERVE_AFTER / SECOND, GROUP_TIMEOUT / SECOND,
-	    scene->limits_reservations ? "0.25" : "1", BACKFILL / SECOND);
+	    scene->limits_reservations ? "0.25" : "1", BACKFILL / SECOND, scene->gate_depth);
 	put(out, "'reclaim':{'perMinute':%d,'after':'%ds','fairShare':%s%s},", EVICTIONS_PER_MINUTE,
 	    scene->reclaim_after_s, boolean(scene->shares_fairly),
 	    scene->reclaims_surplus ? ",'surplus':true" : "");

@@ -427,6 +427,15 @@ void check_bind(struct pod *pod, int node)
 }
 
 /* The event counts from the group's first bind, or from the creation of a replacement. */
+/* Whatever the load, an entry keeps its turn until kube-scheduler has come to it. */
+void check_lapse(const struct pod *pod)
+{
+	if (pod->attempt_ms <= world.now_ms && !pod_is_opaque(pod) &&
+	    world.faulted_ms + NOTICE_MS < world.now_ms)
+		violate("early-lapse", pod,
+			"loses its turn while it waits in the scheduler's queue");
+}
+
 void check_stall(const struct pod *pod)
 {
 	int since_ms = world.now_ms;

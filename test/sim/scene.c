@@ -297,7 +297,7 @@ static void add_fault(struct generator *g, struct fault_spec *fault)
 	fault->exists = 1;
 	fault->kind = chance(g, 45)
 			  ? PICK(g, DELETE_POD, DELETE_POD, DELETE_POD, DELETE_WORKLOAD, GRANT)
-			  : between(g, 0, FAULT_KIND_COUNT - 1);
+			  : between(g, 0, RESTART);
 	fault->at_s = between(g, 5, 130);
 	if (fault->kind <= FORCE_DELETE) {
 		fault->target = choose_workload(g);
@@ -586,6 +586,24 @@ static void choose_sizes(struct generator *g)
 	g->node_gpus = PICK(g, 2, 4, 4, 8);
 }
 
+#define OVERLOAD_DRAWS 6100000 /* likewise */
+
+/* The API server is slow from about the time at which a workload arrives. */
+static void add_overload(struct generator *g)
+{
+	struct scene *scene = g->scene;
+	struct fault_spec *fault = &scene->faults[MAX_FAULTS - 2];
+
+	g->n_draws = OVERLOAD_DRAWS;
+	scene->gate_depth = scene->has_gate ? PICK(g, 0, 0, 1, 2) : 0;
+	if (fault->exists || !chance(g, 12))
+		return;
+	*fault = (struct fault_spec){.exists = 1, .kind = SLOW_API};
+	fault->at_s = 1 + scene->workloads[choose_workload(g)].arrival_s;
+	fault->amount = PICK(g, 5, 10, 20, 30);
+	fault->for_s = between(g, 30, 150);
+}
+
 void scene_generate(int seed, struct scene *ret_scene)
 {
 	struct generator generator = {.scene = ret_scene};
@@ -612,4 +630,5 @@ void scene_generate(int seed, struct scene *ret_scene)
 	scene_infer_groups(ret_scene);
 	add_protection(g);
 	add_later_features(g);
+	add_overload(g);
 }

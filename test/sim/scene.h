@@ -58,6 +58,7 @@ enum fault_kind {
 	LATE_NODES,
 	LOSE_RESPONSES, /* of Bindings */
 	RESTART,
+	SLOW_API, /* every request takes amount tenths of a second */
 	FAULT_KIND_COUNT,
 };
 
@@ -155,6 +156,7 @@ struct scene {
 	int seed;
 	int evicts;
 	int has_gate;
+	int gate_depth;
 	int has_node_pool;
 	int has_mig_pool;
 	int applies_layouts;     /* --repartition apply */

@@ -42,7 +42,8 @@ static const char *const volumes[] = {"NO_VOLUME",     "NFS",         "ONE_ZONAL
 				      "MISSING_CLAIM", "LAST_MISSING"};
 static const char *const faults[] = {"DELETE_POD", "DELETE_WORKLOAD", "FORCE_DELETE",   "CORDON",
 				     "DRAIN",      "LOSE_NODE",       "EDIT_QUOTA",     "GRANT",
-				     "LATE_PODS",  "LATE_NODES",      "LOSE_RESPONSES", "RESTART"};
+				     "LATE_PODS",  "LATE_NODES",      "LOSE_RESPONSES", "RESTART",
+				     "SLOW_API"};
 
 static const struct field scene_fields[] = {
     FIELD(scene, seed, FIXED, NULL),
@@ -53,6 +54,7 @@ static const struct field scene_fields[] = {
     FIELD(scene, limits_reservations, NUMBER, NULL),
     FIELD(scene, preempts_across_domains, NUMBER, NULL),
     FIELD(scene, shares_fairly, NUMBER, NULL),
+    FIELD(scene, gate_depth, NUMBER, NULL),
     FIELD(scene, nominates_turns, NUMBER, NULL),
     FIELD(scene, applies_layouts, NUMBER, NULL),
     FIELD(scene, reclaims_surplus, NUMBER, NULL),

@@ -10,6 +10,7 @@
 #define FLUSH_MS       (300 * SECOND)
 #define MAX_BACKOFF_MS (10 * SECOND)
 #define CYCLE_MS       2
+#define WRITE_MS       10 /* of a status update, for which the next cycle waits */
 
 /* One attempt to schedule a pod. */
 struct cycle {
@@ -351,6 +352,7 @@ static void schedule(struct pod *pod)
 {
 	static struct cycle cycle;
 	static struct shk_buf message;
+	int version = pod->version;
 	unsigned feasible = 0;
 
 	cycle.pod = pod;
@@ -377,6 +379,8 @@ static void schedule(struct pod *pod)
 		describe_failure(&cycle, &message);
 		fail(pod, message.data, preempt(&cycle));
 	}
+	if (!feasible && pod->version != version)
+		world.scheduler_ms += WRITE_MS + api_delay_ms();
 }
 
 void scheduler_step(void)

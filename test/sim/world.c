@@ -63,7 +63,8 @@ void note_change(void)
 
 void disturb(int for_ms)
 {
-	world.disturbed_ms = later(world.disturbed_ms, world.now_ms + for_ms);
+	world.faulted_ms = later(world.faulted_ms, world.now_ms + for_ms);
+	world.disturbed_ms = later(world.disturbed_ms, world.faulted_ms);
 }
 
 static bool is_over(void)

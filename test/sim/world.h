@@ -189,6 +189,9 @@ struct world {
 	int n_evictions;
 	int evicted_ms[EVICTIONS_PER_MINUTE]; /* the last ones, as a ring */
 	int loses_responses_ms;               /* until then */
+	int slow_ms;                          /* the API server is slow until then, */
+	int api_latency_ms;                   /* by so much */
+	int faulted_ms;                       /* as disturbed_ms, without that slowness */
 	int scheduler_ms;                     /* its next cycle begins no earlier */
 	int sample_ms;                        /* when the liveness oracles look next */
 	bool is_waiting_for_stream;           /* an oracle is: streams go on */
@@ -311,6 +314,7 @@ int node_by_name(const char *name);
 /* api_server.c */
 void api_step(void);
 int api_next_ms(void);
+int api_delay_ms(void);         /* what a request takes now, beyond the usual */
 bool api_answer_requests(void); /* at once; false: there are none */
 /* Where to write the object of a watch event, before api_end_event. */
 struct shk_buf *api_begin_event(const char *type);
@@ -346,6 +350,7 @@ int threads_next_ms(void);
 void check_bind(struct pod *pod, int node);
 void check_preemption(struct pod *preemptor, int node, struct pod *const *victims, int n);
 void check_eviction(const struct pod *victim);
+void check_lapse(const struct pod *pod);
 void check_stall(const struct pod *pod);
 void note_refused_eviction(void);
 void note_guarantees(bool was_explained);
