@@ -211,7 +211,8 @@ static enum shk_status ask_api(struct shk_step *step, const struct shk_bind_ask 
 	}
 	if (join_under_way(step, ask))
 		return SHK_OK;
-	if (pod)
+	/* A scheduler binds no gated pod, so its watch is probably ahead of ours. */
+	if (pod && !pod->pod.gated)
 		return shk_bind_pod(step, ask, pod, err);
 	if (shk_live_is_buried(step->live, ask->args->uid)) {
 		shk_bind_refuse(step, ask, SHK_BIND_POD_GONE);

@@ -130,6 +130,15 @@ def test_who_is_refused(world, who, codes, seen):
     assert bindings(world) == [] and daemon.state(pod) in ("", "foreign")
 
 
+def test_a_pod_whose_gate_was_removed_before_the_watch_shows_it(world):
+    daemon = world.start()
+    pod = gated(world)
+    world.seen(daemon)
+    world.deaf()
+    world.api.change("pods", "p", lambda value: value["spec"].update(schedulingGates=[]), "vision-train")
+    assert daemon.bind(pod, "cards-a") == ""
+
+
 # --- answers that are a no ----------------------------------------------------------------------
 
 
