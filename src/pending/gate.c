@@ -518,7 +518,8 @@ static void judge_entry(struct round *round, struct account *account, struct wai
 	if (!verdict.by)
 		verdict = check_limits(round, account, &entry);
 	if (!verdict.by && is_too_deep(round, account, &entry))
-		verdict.by = SHK_GATED_BY_DEPTH;
+		verdict = (struct shk_gate_verdict){.by = SHK_GATED_BY_DEPTH,
+						    .depth = round->view->policy->queue.gate_depth};
 	close_entry(round, account, &entry, !verdict.by);
 	if (needed > 0 && verdict.by)
 		entry.end = NULL;

@@ -51,8 +51,10 @@ static const char *tell_cause(const struct shk_gate_verdict *verdict, struct shk
 		       "scales "
 		       "down, make guarantees lendable";
 	case SHK_GATED_BY_DEPTH:
-		return "earlier pods like it are waiting for GPUs. It is ungated once fewer than "
-		       "queue.gateDepth of them are left";
+		return shk_arena_printf(arena,
+					"earlier pods like it are waiting for GPUs, and "
+					"queue.gateDepth lets only %lld of them wait ungated",
+					(long long)verdict->depth);
 	case SHK_GATED_BY_OTHER_GATE:
 		break;
 	}

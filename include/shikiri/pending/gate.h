@@ -28,6 +28,7 @@ struct shk_gate_verdict {
 	int64_t ceiling;               /* these three in parts */
 	int64_t used;                  /* by allocations and ungated Pending pods */
 	int64_t asked;                 /* by the pod or its group, at least */
+	int64_t depth;                 /* queue.gateDepth */
 	const struct shk_pod *pending; /* the largest ungated pod, if it would fit without those */
 };
 
