@@ -48,6 +48,20 @@ tests:
 
 - interval: 1m
   input_series:
+  - {series: 'shikiri_api_delay_seconds{instance="slow"}', values: '4x10'}
+  - {series: 'shikiri_api_delay_seconds{instance="once"}', values: '0 0 0 6 0x7'}
+  alert_rule_test:
+  - {alertname: ShikiriAPIServerSlow, eval_time: 4m, exp_alerts: []}
+  - alertname: ShikiriAPIServerSlow
+    eval_time: 8m
+    exp_alerts:
+    - exp_labels: {severity: warning, instance: slow}
+      exp_annotations:
+        summary: The API server is slow
+        description: Requests of shikirid take seconds, so it binds fewer pods at a time.
+
+- interval: 1m
+  input_series:
   - {series: 'shikiri_watch_age_seconds{resource="nodes"}', values: '45x10'}
   - {series: 'shikiri_watch_failing{resource="nodes"}', values: '0x10'}
   - {series: 'shikiri_watch_age_seconds{resource="pods"}', values: '0+60x10'}

@@ -36,6 +36,13 @@ groups:
     annotations:
       summary: A watch of the API server is stale
       description: shikirid gets no updates for {{ $labels.resource }}.
+  - alert: ShikiriAPIServerSlow
+    expr: avg_over_time(shikiri_api_delay_seconds[5m]) > 2 unless on (job, instance) shikiri_leader == 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: The API server is slow
+      description: Requests of shikirid take seconds, so it binds fewer pods at a time.
   - alert: ShikiriLedgerUnwritable
     expr: >-
       (shikiri_ledger_writable == 0
