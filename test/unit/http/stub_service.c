@@ -368,6 +368,18 @@ void shk_service_bind(struct shk_service *service, const struct shk_bind_args *a
 	command(answer);
 }
 
+bool shk_service_has_bind_backlog(struct shk_service *service)
+{
+	(void)service;
+	return false;
+}
+
+void shk_service_await_binds(struct shk_service *service, struct shk_answer *answer)
+{
+	(void)service;
+	command(answer);
+}
+
 void shk_service_apply(struct shk_service *service, struct shk_sv text, bool prune, bool dry_run,
 		       const struct shk_caller *caller, struct shk_answer *answer)
 {
