@@ -11,7 +11,7 @@ lib_core = static_library('core',
   'demand.c', 'ranking.c', 'score.c',
   'empty_cluster.c', 'evictions.c', 'fair_share.c', 'gang.c', 'group_census.c', 'pod_class.c', 'pod_group.c',
   'reclaim_plan.c', 'repartition.c', 'running_groups.c', 'site.c', 'surplus.c',
-  'allocator.c', 'shared_claims.c', 'stakes.c', 'subtenants.c',
+  'allocator.c', 'reassign.c', 'shared_claims.c', 'stakes.c', 'subtenants.c',
   geometry_c,
   'activity.c', 'gpu_count.c', 'gpu_fault.c', 'gpu_health.c', 'node_health.c',
   include_directories: inc)

@@ -4,6 +4,7 @@
 
 #include "owners.h"
 #include "policy.h"
+#include "reassign.h"
 #include "shikiri/base/hash.h"
 #include "shikiri/state/apply_files.h"
 
@@ -161,9 +162,9 @@ static enum shk_status edit_documents(struct shk_step *step, const struct shk_ch
 						   err);
 	if (status)
 		return status;
-	shk_world_documents(&step->world, documents);
+	status = shk_reassign_under(&step->world, step->env, documents, err);
 	shk_object_unref(&documents->head);
-	return SHK_OK;
+	return status;
 }
 
 static enum shk_status put_in_force(struct shk_step *step, struct shk_command *command,
@@ -239,7 +240,7 @@ enum shk_status shk_apply_run(struct shk_step *step, struct shk_command *command
 	}
 	input->policy = &edition->policy->policy;
 	input->owners = &edition->owners;
-	if (shk_changes_build(edition->documents, edition->is_known ? &edition->books : NULL, input,
+	if (shk_changes_build(edition->documents, edition->is_known ? edition : NULL, input,
 			      &step->arena, &changes, &refused)) {
 		command->result.status = refused.status;
 		command->result.error = refused;
@@ -307,9 +308,8 @@ static enum shk_status apply_resources(struct shk_step *step, struct shk_command
 	struct shk_changes changes;
 
 	input->apply.policy = &edition->policy->policy;
-	command->result.status =
-	    shk_changes_build(edition->documents, &edition->books, &input->apply, &step->arena,
-			      &changes, &command->result.error);
+	command->result.status = shk_changes_build(edition->documents, edition, &input->apply,
+						   &step->arena, &changes, &command->result.error);
 	if (command->result.status)
 		return SHK_OK;
 	count_takeovers(&changes);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "reassign.h"
 #include "shikiri/state/owners.h"
 
 static const char *operation_name(enum shk_change_operation operation)
@@ -158,21 +159,34 @@ static enum shk_status check_units(const struct shk_changes *changes,
 	return SHK_OK;
 }
 
-static enum shk_status check_deletions(const struct shk_changes *changes,
-				       const struct shk_books *books, struct shk_error *err)
+static bool deletes_tenant(const struct shk_change *change)
 {
-	for (size_t i = 0; i < changes->n; i++) {
-		const struct shk_change *change = &changes->items[i];
-		const struct shk_books_tenant *tenant;
+	return change->operation == SHK_CHANGE_DELETED && change->kind == SHK_DOCUMENT_TENANT;
+}
 
-		if (change->operation != SHK_CHANGE_DELETED || change->kind != SHK_DOCUMENT_TENANT)
-			continue;
-		if (!books)
-			return shk_error_set(err, SHK_E_UNAVAILABLE,
-					     "tenant %s can't be deleted until its usage is known",
-					     change->name);
-		tenant = shk_books_tenant(books, change->name);
-		if (tenant && tenant->n_allocs > 0)
+static enum shk_status check_deletions(const struct shk_changes *changes,
+				       const struct shk_edition *usage, struct shk_arena *arena,
+				       struct shk_error *err)
+{
+	struct shk_tenancy after;
+	struct shk_map needed;
+	size_t i = 0;
+
+	while (i < changes->n && !deletes_tenant(&changes->items[i]))
+		i++;
+	if (i == changes->n)
+		return SHK_OK;
+	if (!usage)
+		return shk_error_set(err, SHK_E_UNAVAILABLE,
+				     "tenant %s can't be deleted until its usage is known",
+				     changes->items[i].name);
+	shk_tenancy_build(arena, &changes->after, usage->view.tenancy->namespaces,
+			  usage->view.tenancy->n_namespaces, &after);
+	needed = shk_reassign_needed_tenants(usage, &after, arena);
+	for (; i < changes->n; i++) {
+		const struct shk_change *change = &changes->items[i];
+
+		if (deletes_tenant(change) && shk_map_find(&needed, change->name, NULL))
 			return shk_error_set(err, SHK_E_CONFLICT,
 					     "tenant %s has live allocations and can't be deleted",
 					     change->name);
@@ -222,7 +236,7 @@ static enum shk_status check_whole(const struct shk_changes *changes,
 }
 
 enum shk_status shk_changes_build(const struct shk_documents_object *current,
-				  const struct shk_books *books,
+				  const struct shk_edition *usage,
 				  const struct shk_apply_input *input, struct shk_arena *arena,
 				  struct shk_changes *ret_changes, struct shk_error *err)
 {
@@ -253,7 +267,7 @@ enum shk_status shk_changes_build(const struct shk_documents_object *current,
 	if (!status)
 		status = check_whole(&changes, current, arena, &changes, err);
 	if (!status)
-		status = check_deletions(&changes, books, err);
+		status = check_deletions(&changes, usage, arena, err);
 	if (!status)
 		*ret_changes = changes;
 	return status;

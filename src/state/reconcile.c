@@ -11,9 +11,9 @@
 #include "shikiri/core/given.h"
 #include "spending.h"
 #include "owners.h"
+#include "reassign.h"
 #include "repartitions.h"
 #include "shared_claims.h"
-#include "subtenants.h"
 
 #define WRITES_PER_TRANSACTION ((size_t)10000)
 
@@ -215,15 +215,23 @@ static void assign(struct shk_world *world, const struct shk_pod_object *pod, co
 	shk_object_unref(&bound->head);
 }
 
-/* Returns whether anything was added. The tenant may have got its subtenants during this start. */
-static bool complete(struct pass *pass, struct shk_alloc *alloc)
+/* The node and the documents may have changed since the row was written. */
+static enum shk_status update_row(struct pass *pass, struct shk_alloc *row, struct shk_error *err)
 {
-	bool is_amended = shk_alloc_complete(&pass->world->next->view, &pass->scratch, alloc);
+	const struct shk_edition *edition = pass->world->next;
+	enum shk_status status = SHK_OK;
 
-	if (alloc->subtenant)
-		return is_amended;
-	alloc->subtenant = shk_subtenants_find(pass->world->next, alloc, &pass->scratch);
-	return is_amended || alloc->subtenant;
+	if (shk_alloc_complete(&edition->view, &pass->scratch, row)) {
+		status = will_write(pass, err);
+		if (!status)
+			status = shk_ledger_alloc_amend(pass->env->ledger, row, err);
+	}
+	if (!status && shk_reassign_alloc(edition, &pass->scratch, row)) {
+		status = will_write(pass, err);
+		if (!status)
+			status = shk_charges_store(pass->env, row, err);
+	}
+	return status;
 }
 
 static enum shk_status take_row(struct pass *pass, const struct shk_alloc *row,
@@ -245,11 +253,8 @@ static enum shk_status take_row(struct pass *pass, const struct shk_alloc *row,
 			status =
 			    shk_ledger_alloc_move(pass->env->ledger, row->uid, kept.state, err);
 	}
-	if (!status && complete(pass, &kept)) {
-		status = will_write(pass, err);
-		if (!status)
-			status = shk_ledger_alloc_amend(pass->env->ledger, &kept, err);
-	}
+	if (!status)
+		status = update_row(pass, &kept, err);
 	if (status)
 		return status;
 	kept.is_force_deleted = !pod;

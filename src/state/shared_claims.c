@@ -22,16 +22,23 @@ static const struct shk_alloc **allocs_on(struct shk_world *world, const char *n
 	return allocs;
 }
 
+enum shk_status shk_charges_store(const struct shk_env *env, struct shk_alloc *alloc,
+				  struct shk_error *err)
+{
+	alloc->counted_s = env->now_s;
+	if (!env->ledger)
+		return SHK_OK;
+	/* Restating the class records the usage so far, at the old charge. */
+	if (shk_ledger_alloc_class(env->ledger, alloc->uid, alloc->quota_class, err))
+		return err->status;
+	return shk_ledger_alloc_amend(env->ledger, alloc, err);
+}
+
 enum shk_status shk_charges_replace(struct shk_world *world, const struct shk_env *env,
 				    struct shk_alloc alloc, struct shk_error *err)
 {
-	/* Restating the class records the usage so far, at the old charge. */
-	enum shk_status status =
-	    shk_ledger_alloc_class(env->ledger, alloc.uid, alloc.quota_class, err);
+	enum shk_status status = shk_charges_store(env, &alloc, err);
 
-	alloc.counted_s = env->now_s;
-	if (!status)
-		status = shk_ledger_alloc_amend(env->ledger, &alloc, err);
 	if (!status)
 		shk_world_alloc_charge(world, &alloc);
 	return status;

@@ -5,7 +5,11 @@
 
 #include "step.h"
 
-/* Replaces the allocation. What it has used so far stays with its old charge and subtenant. */
+/* Replaces the allocation's row. What it has used so far stays with its old charge, tenant and
+ * subtenant. */
+enum shk_status shk_charges_store(const struct shk_env *env, struct shk_alloc *alloc,
+				  struct shk_error *err) SHK_MUST_CHECK;
+/* Likewise, and also in the world. */
 enum shk_status shk_charges_replace(struct shk_world *world, const struct shk_env *env,
 				    struct shk_alloc alloc, struct shk_error *err) SHK_MUST_CHECK;
 /* Charges each claim on the node (NULL: on all nodes) to its oldest pod. */

@@ -5,11 +5,11 @@
 #include "classes.h"
 #include "commands.h"
 #include "devices.h"
+#include "reassign.h"
 #include "reconcile.h"
 #include "shikiri/base/failpoint.h"
 #include "shikiri/base/metrics.h"
 #include "shikiri/mirror/world.h"
-#include "subtenants.h"
 
 static enum shk_status run(struct shk_step *step, struct shk_command *command,
 			   struct shk_error *err)
@@ -171,12 +171,12 @@ static enum shk_status run_batch(struct shk_state *state, const struct shk_env *
 	if (batch->writes_nothing && !state->ledger_down)
 		shk_world_not_ready(&step.world, shk_live_cause(state->live));
 	status = run_all(&step, batch->commands, batch->n, &at, &err);
+	if (!status)
+		status = shk_reassign_settle(&step, &err);
 	if (!status) {
 		shk_world_review_losses(&step.world);
 		status = shk_classes_settle(&step, &err);
 	}
-	if (!status)
-		status = shk_subtenants_settle(&step, &err);
 	if (!status && step.writing) {
 		shk_failpoint("before-commit");
 		status = env->commit(env->ledger, &err);

@@ -1,6 +1,7 @@
 #include "shikiri/state/trial.h"
 
 #include "classes.h"
+#include "reassign.h"
 #include "reconcile.h"
 #include "shikiri/state/changes.h"
 
@@ -50,9 +51,9 @@ static enum shk_status edit_documents(struct trial *trial, const struct shk_chan
 	status = shk_documents_object_edit(before, rows, n, &documents, err);
 	if (status)
 		return status;
-	shk_world_documents(&trial->world, documents);
+	status = shk_reassign_under(&trial->world, &trial->env, documents, err);
 	shk_object_unref(&documents->head);
-	return SHK_OK;
+	return status;
 }
 
 static enum shk_status set_documents(struct trial *trial, const struct shk_rules *rules,
@@ -68,8 +69,8 @@ static enum shk_status set_documents(struct trial *trial, const struct shk_rules
 
 	for (size_t i = 0; i < rules->n_documents; i++)
 		items[i].document = &rules->documents[i];
-	status = shk_changes_build(edition->documents, &edition->books, &input, &trial->arena,
-				   &changes, err);
+	status =
+	    shk_changes_build(edition->documents, edition, &input, &trial->arena, &changes, err);
 	return status ? status : edit_documents(trial, &changes, err);
 }
 

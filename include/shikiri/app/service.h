@@ -105,7 +105,7 @@ void shk_service_await_binds(struct shk_service *service, struct shk_answer *ans
 /* Applies documents of text (JSON or YAML), all or nothing. Body: {"dryRun":bool,"changes":[
  * {"kind","name","operation":"created|updated|unchanged|deleted","before","after"}],"warnings":[...]},
  * the last two of a change as documents or null. prune deletes documents that text doesn't hold; a
- * tenant with live allocations isn't deleted (CONFLICT). */
+ * tenant with a pod that has no successor isn't deleted (CONFLICT). */
 void shk_service_apply(struct shk_service *service, struct shk_sv text, bool prune, bool dry_run,
 		       const struct shk_caller *caller, struct shk_answer *answer);
 

@@ -38,10 +38,10 @@ struct shk_changes {
 };
 
 /* INPUT: the documents contradict each other (pointer names the offender). CONFLICT: a tenant
- * with live allocations would be deleted. UNAVAILABLE: one would be, and books is NULL, as nobody
- * knows yet who uses what. */
+ * would be deleted that has a pod without a successor. UNAVAILABLE: one would be deleted, and usage
+ * is NULL, as nobody knows yet who uses what. */
 enum shk_status shk_changes_build(const struct shk_documents_object *current,
-				  const struct shk_books *books,
+				  const struct shk_edition *usage,
 				  const struct shk_apply_input *input, struct shk_arena *arena,
 				  struct shk_changes *ret_changes,
 				  struct shk_error *err) SHK_MUST_CHECK;
