@@ -49,11 +49,12 @@ static enum shk_status read_ledger(const char *path, struct shk_apply_input *fil
 	enum shk_status status = shk_ledger_peek_open(path, &ledger, err);
 
 	if (!status)
-		status = shk_apply_files_changed(ledger, files, arena, files, err);
-	if (!status)
 		status = shk_ledger_documents(ledger, arena, &rows, &n, err);
 	if (!status)
 		status = shk_documents_object_edit(none, rows, n, ret_stored, err);
+	if (!status)
+		status = shk_apply_files_changed(ledger, &(*ret_stored)->documents, files, arena,
+						 files, err);
 	shk_ledger_peek_close(ledger);
 	shk_object_unref(&none->head);
 	return status;

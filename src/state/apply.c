@@ -126,6 +126,14 @@ static enum shk_status remember_files(struct shk_step *step, const struct shk_ap
 		if (input->items[i].file)
 			status = remember_file(step, &input->items[i], err);
 	}
+	for (size_t i = 0; i < input->n_deletions && !status; i++) {
+		const struct shk_apply_target *target = &input->deletions[i];
+
+		if (target->file)
+			status = shk_ledger_applied_put(step->env->ledger, target->file,
+							shk_document_kind_name(target->kind),
+							target->name, SHK_APPLIED_NOTHING, err);
+	}
 	return status;
 }
 
@@ -355,7 +363,8 @@ static enum shk_status set_documents(struct shk_step *step, struct shk_command *
 
 	files->policy = command->reload.policy ? command->reload.policy : &edition->policy->policy;
 	files->owners = &edition->owners;
-	status = shk_apply_files_changed(step->env->ledger, files, &step->arena, &news, err);
+	status = shk_apply_files_changed(step->env->ledger, &edition->documents->documents, files,
+					 &step->arena, &news, err);
 	if (status)
 		return status;
 	if (shk_apply_files_plan(edition->documents, &news, &step->arena, &changes, &refused)) {

@@ -112,8 +112,10 @@ static void add_target(struct shk_changes *changes, const struct shk_documents_o
 	const struct shk_document *document =
 	    shk_documents_object_find(current, target->kind, target->name);
 
-	if (document)
-		changes->items[changes->n++] = deletion_of(document, arena);
+	if (!document)
+		return;
+	changes->items[changes->n] = deletion_of(document, arena);
+	changes->items[changes->n++].file = target->file;
 }
 
 static void add_deletions(struct shk_changes *changes, const struct shk_documents_object *current,
@@ -159,9 +161,11 @@ static enum shk_status check_units(const struct shk_changes *changes,
 	return SHK_OK;
 }
 
+/* Except for a file, which deletes a tenant only if others take all its namespaces. */
 static bool deletes_tenant(const struct shk_change *change)
 {
-	return change->operation == SHK_CHANGE_DELETED && change->kind == SHK_DOCUMENT_TENANT;
+	return change->operation == SHK_CHANGE_DELETED && change->kind == SHK_DOCUMENT_TENANT &&
+	       !change->file;
 }
 
 static enum shk_status check_deletions(const struct shk_changes *changes,

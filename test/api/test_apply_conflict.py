@@ -73,3 +73,24 @@ def test_file_that_contradicts_itself_stops_the_start(edited, tmp_path):
     file.write_text(listed(shapes.tenant("a", ["same"]), shapes.tenant("b", ["same"])))
     args = [*snapshot(tmp_path), *args]
     assert run(*defaults(args), *args)[0] == 65
+
+
+def test_a_file_renames_a_tenant_and_a_rollback_renames_it_back(make_daemon, tmp_path):
+    def start(*tenants):
+        file.write_text(listed(*tenants))
+        status = run("--check", *snapshot(tmp_path), *args)[0]
+        daemon = make_daemon([shapes.cards("n"), shapes.pod("runs", {shapes.N + "gpu": 1}, "x", uid="u", nodeName="n")],
+                             None, args=args)
+        names = [item["metadata"]["name"] for item in daemon.admin.get(f"{API}/tenants").json()["items"]]
+        (allocation,) = daemon.admin.get(f"{API}/allocations").json()["items"]
+        assert daemon.admin.post(f"{API}/apply", listed(shapes.tenant("by-api", ["z"]))).status == 200
+        daemon.stop()
+        return status, [name for name in names if name != "by-api"], allocation["tenant"]
+
+    file = tmp_path / "documents.yaml"
+    args = ["--ledger", str(tmp_path / "ledger.db"), "--apply", str(file)]
+    assert start(shapes.tenant("old", ["x", "y"])) == (0, ["old"], "old")
+    assert start(shapes.tenant("new", ["x", "y"])) == (0, ["new"], "new")
+    assert start(shapes.tenant("old", ["x", "y"])) == (0, ["old"], "old")
+    assert start(shapes.tenant("part", ["x"])) == (65, ["old"], "old")
+    assert start(shapes.tenant("thief", ["z"])) == (65, ["old"], "old")

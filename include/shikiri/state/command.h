@@ -60,6 +60,7 @@ struct shk_apply_target {
 	const char *name;
 	uint64_t version; /* 0: there was none */
 	bool goes;        /* it is deleted; else it is the only item */
+	const char *file; /* of a deletion: the --apply file whose tenants replace it; or NULL */
 };
 
 struct shk_index; /* mirror/index.h */
