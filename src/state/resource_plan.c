@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "reassign.h"
 #include "shikiri/state/changes.h"
 #include "shikiri/state/owners.h"
 #include "shikiri/wire/edit.h"
@@ -14,14 +15,23 @@ struct candidate {
 	bool is_rejected;
 };
 
+/* A tenant whose resource is gone, and that still has pods. */
+struct orphan {
+	const struct shk_document *document;
+	bool is_needed; /* one of its pods has no successor; else it is deleted */
+	bool yields;    /* another tenant claims one of its namespaces, so it gives up all */
+};
+
 struct planner {
 	const struct shk_edition *edition;
 	const struct shk_resource_set *set;
 	struct shk_arena *arena;
 	struct shk_map resources; /* by shk_document_key */
-	struct shk_map changing;  /* likewise: the candidates, and the documents that go */
+	struct shk_map changing;  /* likewise: the candidates, the orphans and what is deleted */
 	struct candidate *candidates;
 	size_t n_candidates;
+	struct orphan *orphans;
+	size_t n_orphans;
 	struct shk_apply_item *items;
 	struct shk_apply_target *deletions;
 	struct shk_owner_change *owners;
@@ -125,18 +135,83 @@ static bool has_pods(const struct planner *p, const struct shk_document *documen
 	return tenant && tenant->n_allocs > 0;
 }
 
-static void suspend(struct planner *p, const struct shk_document *tenant)
+static void delete_document(struct planner *p, const struct shk_document *document)
 {
+	p->deletions[p->plan.apply.n_deletions++] =
+	    (struct shk_apply_target){.kind = document->kind, .name = document->name, .goes = true};
+	add_owner(p, document, NULL);
+}
+
+/* Without namespaces, it keeps only the pods that have no successor. */
+static void suspend(struct planner *p, const struct orphan *orphan)
+{
+	const struct shk_document *tenant = orphan->document;
 	const struct shk_edit edit = {.kind = tenant->kind, .name = tenant->name, .before = tenant};
+	const char *patch =
+	    orphan->yields
+		? "{\"spec\":{\"suspended\":true,\"namespaces\":null,\"namespaceSelector\":null}}"
+		: "{\"spec\":{\"suspended\":true}}";
 	const struct shk_document *suspended;
 	struct shk_error err;
 
-	if (tenant->tenant.suspended ||
-	    shk_edit_merge(&edit, shk_sv("{\"spec\":{\"suspended\":true}}"), p->arena, &suspended,
-			   &err))
+	if ((tenant->tenant.suspended && !orphan->yields) ||
+	    shk_edit_merge(&edit, shk_sv(patch), p->arena, &suspended, &err))
 		return;
 	p->items[p->plan.apply.n++] = (struct shk_apply_item){.document = suspended};
 	add_owner(p, tenant, p->set->crd_uids[tenant->kind]);
+}
+
+static bool is_owned(const struct planner *p, const struct shk_tenancy *tenancy,
+		     const char *namespace_, struct shk_arena *arena)
+{
+	return has_key(&tenancy->tenant_by_namespace, namespace_) ||
+	       shk_tenancy_identify(tenancy, p->edition->view.policy, namespace_, "", arena).tenant;
+}
+
+/* Whether a tenant of others would own one of its namespaces. */
+static bool is_claimed(const struct planner *p, const struct shk_tenant *tenant,
+		       const struct shk_tenancy *others, struct shk_arena *arena)
+{
+	const struct shk_tenancy *before = p->edition->view.tenancy;
+
+	for (size_t i = 0; i < tenant->n_namespaces; i++) {
+		if (is_owned(p, others, tenant->namespaces[i], arena))
+			return true;
+	}
+	for (size_t i = 0; tenant->has_selector && i < before->n_namespaces; i++) {
+		const struct shk_namespace *namespace_ = &before->namespaces[i];
+
+		if (shk_selector_matches(&tenant->namespace_selector, &namespace_->labels) &&
+		    !has_key(&before->tenant_by_namespace, namespace_->name) &&
+		    is_owned(p, others, namespace_->name, arena))
+			return true;
+	}
+	return false;
+}
+
+/* Decides what becomes of each beside the n other documents, and appends those that stay. */
+static size_t add_orphans(const struct planner *p, struct shk_document *all, size_t n,
+			  struct shk_arena *arena)
+{
+	const struct shk_tenancy *before = p->edition->view.tenancy;
+	struct shk_documents documents;
+	struct shk_tenancy others;
+	struct shk_map needed;
+
+	if (p->n_orphans == 0)
+		return n;
+	shk_documents_collect(all, n, arena, &documents);
+	shk_tenancy_build(arena, &documents, before->namespaces, before->n_namespaces, &others);
+	needed = shk_reassign_needed_tenants(p->edition, &others, arena);
+	for (struct orphan *orphan = p->orphans; orphan < p->orphans + p->n_orphans; orphan++) {
+		orphan->is_needed = has_key(&needed, orphan->document->name);
+		orphan->yields = is_claimed(p, &orphan->document->tenant, &others, arena);
+		if (!orphan->is_needed)
+			continue;
+		all[n] = *orphan->document;
+		all[n++].tenant.n_namespaces = 0; /* only its trust domain can conflict */
+	}
+	return n;
 }
 
 /* Deleting a CRD deletes its resources too. So a missing resource counts as deleted only while the
@@ -153,16 +228,15 @@ static void review_document(struct planner *p, const struct shk_document *docume
 	if (strcmp(owner, crd_uid) != 0 ||
 	    shk_owners_is_in_file(p->edition, document->kind, document->name)) {
 		add_owner(p, document, NULL);
-	} else if (has_key(&p->resources, key) || !p->edition->is_known) {
 		return;
-	} else if (has_pods(p, document)) {
-		suspend(p, document);
-	} else {
-		(void)shk_map_add(&p->changing, key, 0);
-		p->deletions[p->plan.apply.n_deletions++] = (struct shk_apply_target){
-		    .kind = document->kind, .name = document->name, .goes = true};
-		add_owner(p, document, NULL);
 	}
+	if (has_key(&p->resources, key) || !p->edition->is_known)
+		return;
+	(void)shk_map_add(&p->changing, key, 0);
+	if (has_pods(p, document))
+		p->orphans[p->n_orphans++] = (struct orphan){.document = document};
+	else
+		delete_document(p, document);
 }
 
 /* --- conflicts ------------------------------------------------------------------------------ */
@@ -292,7 +366,7 @@ static bool reject_conflicting(struct planner *p)
 	shk_map_init(&pass.open, &pass.arena, p->n_candidates);
 	all = SHK_NEW_ARRAY(&pass.arena, p->edition->documents->n + p->n_candidates,
 			    struct shk_document);
-	n = list_documents(&pass, all);
+	n = add_orphans(p, all, list_documents(&pass, all), &pass.arena);
 	shk_documents_conflicts(all, n, &pass.arena, visit_conflict, &pass);
 	pass.decides_rivals = pass.n_rejected == 0;
 	if (pass.decides_rivals)
@@ -337,6 +411,7 @@ struct shk_resources_input shk_resource_plan(const struct shk_edition *edition,
 	    .set = set,
 	    .arena = arena,
 	    .candidates = SHK_NEW_ARRAY(arena, set->n, struct candidate),
+	    .orphans = SHK_NEW_ARRAY(arena, current->n, struct orphan),
 	    .items = SHK_NEW_ARRAY(arena, set->n + current->n, struct shk_apply_item),
 	    .deletions = SHK_NEW_ARRAY(arena, current->n, struct shk_apply_target),
 	    .owners = SHK_NEW_ARRAY(arena, set->n + current->n, struct shk_owner_change),
@@ -349,14 +424,20 @@ struct shk_resources_input shk_resource_plan(const struct shk_edition *edition,
 		review_resource(&p, set->entries[i]);
 	for (size_t i = 0; i < current->n; i++)
 		review_document(&p, &current->items[i]->document);
-	may_conflict = p.n_candidates > 0;
-	if (may_conflict)
+	may_conflict = p.n_candidates + p.n_orphans > 0;
+	if (p.n_candidates > 0)
 		qsort(p.candidates, p.n_candidates, sizeof *p.candidates, compare_ages);
 	while (may_conflict)
 		may_conflict = reject_conflicting(&p);
 	for (size_t i = 0; i < p.n_candidates; i++) {
 		if (!p.candidates[i].is_rejected)
 			accept_resource(&p, p.candidates[i].entry);
+	}
+	for (size_t i = 0; i < p.n_orphans; i++) {
+		if (p.orphans[i].is_needed)
+			suspend(&p, &p.orphans[i]);
+		else
+			delete_document(&p, p.orphans[i].document);
 	}
 	p.plan.apply.items = p.items;
 	p.plan.apply.deletions = p.deletions;
