@@ -428,10 +428,21 @@ static void check_rejected(struct doctor *doctor)
 	find_warned(doctor, "rejectedResources", "these custom resources are not in effect:");
 }
 
+static void check_stalled(struct doctor *doctor)
+{
+	const char *error = shk_value_string_at(doctor->facts.warnings, "resourcesError");
+
+	if (*error)
+		doctor_find(doctor, "shikirid cannot apply any change of the custom resources: %s",
+			    error);
+}
+
 const struct doctor_rule doctor_cluster_rules[] = {
     {"ApplyConflict", DOCTOR_ERROR, check_apply,
      "change the file or the stored document (`" CLI_NAME
      " export` prints it), then restart shikirid or send it SIGHUP"},
+    {"ResourcesStalled", DOCTOR_ERROR, check_stalled,
+     "correct what the error names, or undo the last change of a resource"},
     {"ResourcesUnreadable", DOCTOR_WARNING, check_unreadable,
      "upgrade the chart to restore the CRDs and permissions, or set its value customResources to "
      "false"},

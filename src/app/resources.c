@@ -46,6 +46,7 @@ struct shk_resources {
 	pthread_mutex_t lock;      /* of what follows */
 	struct shk_buf unreadable; /* JSON lists */
 	struct shk_buf rejected;
+	char failure[512]; /* why the last plan was refused, or "" */
 };
 
 struct round {
@@ -276,6 +277,7 @@ static void publish_warnings(struct shk_resources *resources, struct round *roun
 					     why_unreadable(resources, round, i));
 	}
 	shk_lock(&resources->lock);
+	memcpy(resources->failure, resources->last_failure, sizeof resources->failure);
 	print_list(rejected, n_rejected, &resources->rejected);
 	print_list(unreadable, n_unreadable, &resources->unreadable);
 	shk_unlock(&resources->lock);
@@ -292,9 +294,11 @@ static void run_round(struct shk_resources *resources, const struct shk_edition 
 	plan = shk_resource_plan(edition, &round.set, &round.arena);
 	plan.resync = round.resync;
 	plan.is_complete = round.is_complete;
-	publish_warnings(resources, &round);
 	if (plan.n_owners > 0 || edition->view.not_ready)
 		is_in_force = confirm_crds(resources, &plan) && submit(resources, &plan);
+	else
+		resources->last_failure[0] = '\0';
+	publish_warnings(resources, &round);
 	if (resources->last_failure[0] && edition->view.not_ready)
 		start_without(resources, &plan);
 	if (is_in_force)
@@ -380,5 +384,6 @@ void shk_resources_warnings(struct shk_resources *resources, struct shk_json *js
 	shk_json_raw(json, "unreadableResources", resources->unreadable.data,
 		     resources->unreadable.len);
 	shk_json_raw(json, "rejectedResources", resources->rejected.data, resources->rejected.len);
+	shk_json_string(json, "resourcesError", resources->failure);
 	shk_unlock(&resources->lock);
 }

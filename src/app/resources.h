@@ -18,8 +18,8 @@ struct shk_resources_options {
 struct shk_resources *shk_resources_new(const struct shk_resources_options *options);
 void shk_resources_free(struct shk_resources *resources); /* accepts NULL */
 
-/* Adds the lists unreadableResources and rejectedResources to an open object, unless resources is
- * NULL. Any thread. */
+/* Adds unreadableResources, rejectedResources and resourcesError to an open object, unless
+ * resources is NULL. Any thread. */
 void shk_resources_warnings(struct shk_resources *resources, struct shk_json *json);
 
 #endif

@@ -315,7 +315,8 @@ static enum shk_status apply_resources(struct shk_step *step, struct shk_command
 	enum shk_status status = SHK_OK;
 	struct shk_changes changes;
 
-	input->apply.policy = &edition->policy->policy;
+	/* No policy: the plan has checked the units of each resource. A tenant that it only
+	 * suspends may have a unit that the policy no longer knows. */
 	command->result.status = shk_changes_build(edition->documents, edition, &input->apply,
 						   &step->arena, &changes, &command->result.error);
 	if (command->result.status)

@@ -153,9 +153,12 @@ static void suspend(struct planner *p, const struct orphan *orphan)
 		: "{\"spec\":{\"suspended\":true}}";
 	const struct shk_document *suspended;
 	struct shk_error err;
+	size_t n;
 
+	/* The result is decoded again, because the ledger could not load one that is too large. */
 	if ((tenant->tenant.suspended && !orphan->yields) ||
-	    shk_edit_merge(&edit, shk_sv(patch), p->arena, &suspended, &err))
+	    shk_edit_merge(&edit, shk_sv(patch), p->arena, &suspended, &err) ||
+	    shk_documents_decode(shk_sv(suspended->canonical), p->arena, &suspended, &n, &err))
 		return;
 	p->items[p->plan.apply.n++] = (struct shk_apply_item){.document = suspended};
 	add_owner(p, tenant, p->set->crd_uids[tenant->kind]);

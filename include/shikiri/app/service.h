@@ -255,8 +255,8 @@ const char *shk_service_why_unknown(struct shk_service *service, struct shk_aren
  * carry our label), "unguarded" (tenants' namespaces), "command" (what guards them) and "workloads"
  * (GPU pods there that others placed). */
 void shk_service_doors(const struct shk_edition *edition, struct shk_buf *out);
-/* The members "unreadableResources" and "rejectedResources" of GET /warnings, with
- * --custom-resources. */
+/* The members "unreadableResources", "rejectedResources" and "resourcesError" of GET /warnings,
+ * with --custom-resources. */
 void shk_service_resource_warnings(struct shk_service *service, struct shk_json *json);
 /* The members "uncoveredPods", "waitingLenders" and "guarantees*" of GET /warnings. */
 void shk_service_guarantee_warnings(const struct shk_service *service,
