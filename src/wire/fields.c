@@ -107,6 +107,20 @@ const char *member_text(const json_t *object, const char *key)
 	return json_string_value(json_object_get(object, key));
 }
 
+/* %g would give numbers below 0.0001 an exponent, which no decimal field accepts. */
+static const char *real_text(struct shk_arena *arena, double number)
+{
+	const char *text = shk_arena_printf(arena, "%.15g", number);
+	size_t len;
+
+	if (!strstr(text, "e-0"))
+		return text;
+	text = shk_arena_printf(arena, "%.15f", number);
+	for (len = strlen(text); text[len - 1] == '0';)
+		len--;
+	return shk_arena_strndup(arena, text, len);
+}
+
 const char *scalar_text(struct shk_arena *arena, const json_t *value)
 {
 	if (json_is_boolean(value))
@@ -114,7 +128,7 @@ const char *scalar_text(struct shk_arena *arena, const json_t *value)
 	if (json_is_integer(value))
 		return shk_arena_printf(arena, "%" PRId64, (int64_t)json_integer_value(value));
 	if (json_is_real(value))
-		return shk_arena_printf(arena, "%.15g", json_real_value(value));
+		return real_text(arena, json_real_value(value));
 	return shk_arena_strdup(arena, json_string_value(value));
 }
 
