@@ -95,6 +95,8 @@ static const struct {
 	const char *name; /* parameter */
 } resources[] = {{"/tenants/{tenant}/quota", "quotas", "tenant"},
 		 {"/quotas", "quotas", NULL},
+		 {"/subtenants", "tenants", NULL},
+		 {"/events", "tenants", NULL},
 		 {"/namespaces", "tenants", NULL},
 		 {"/pods", "tenants", NULL},
 		 {"/waiting", "tenants", NULL},

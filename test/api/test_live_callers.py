@@ -1,6 +1,8 @@
 """Callers whom the API server knows: whose token it is, and what they may do."""
 import contextlib
 import http.client
+import json
+import re
 from concurrent.futures import ThreadPoolExecutor
 
 import harness
@@ -43,6 +45,30 @@ def test_roles(world, people):
     for user, read, write in (("root", 200, 200), ("eve", 200, 403), ("nobody", 403, 403)):
         assert ask(daemon, user, "/export").status == read
         assert ask(daemon, user, "/nodes/cards-a:cordon-gpu", "POST", b"").status == write
+
+
+def test_only_the_documented_routes_need_a_permission_on_all_resources(world, people):
+    """A route without a row in the table of resources falls back to that."""
+    daemon = world.start(args=KUBE)
+    needs_all = set()
+    for path, methods in daemon.admin.get("/openapi.json").json()["paths"].items():
+        for method in methods.keys() & {"get", "post", "put", "patch", "delete"} if path.startswith(API) else ():
+            user = f"user-{len(people.tokens)}"  # of its own, so that no review is cached
+            people.tokens[f"t-{user}"] = {"username": user, "uid": user, "groups": []}
+            seen = len(people.asked)
+            ask(daemon, user, re.sub(r"\{\w+\}", "x", path.removeprefix(API)) + "?unknown", method.upper(), b"")
+            first = next(review for review in people.asked[seen:] if "resourceAttributes" in review)
+            if first["resourceAttributes"]["resource"] == "*":
+                needs_all.add(path.removeprefix(API))
+    assert needs_all == {"/apply", "/export", "/audit", "/doors", "/warnings", "/whoami"}
+
+
+def test_a_read_only_role_lists_subtenants(world, people):
+    people.grants.add(("nobody", "list", "tenants", ""))
+    tenant = shapes.tenant("course", ["nlp"])
+    tenant["spec"]["subtenants"] = {"by": "namespace", "overrides": {"nlp": {}}}
+    daemon = world.daemon(args=KUBE, documents=json.dumps(tenant)).start()
+    assert [item["subtenant"] for item in ask(daemon, "nobody", "/subtenants").json()["items"]] == ["nlp"]
 
 
 def test_the_audit_names_whom_the_api_server_knows(world, people):
