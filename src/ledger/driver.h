@@ -11,7 +11,8 @@
 #include "shikiri/base/str.h"
 
 #define SHK_SQL_MAX_VALUES 32
-#define SHK_SQL_MAX_ROWS   ((size_t)4096) /* per query of a table that grows with history */
+#define SHK_SQL_MAX_ROWS   ((size_t)4096)     /* per query of a table that grows with history */
+#define SHK_SQL_MAX_BYTES  (INT64_C(2) << 20) /* likewise; the last row may exceed it */
 
 enum shk_sql_type { SHK_SQL_NULL, SHK_SQL_INT, SHK_SQL_TEXT, SHK_SQL_HASH };
 
@@ -64,6 +65,8 @@ struct shk_driver {
 	/* Queues a read. Starting the same reads in the same order takes one round trip in all. */
 	void (*prefetch)(void *handle, const struct shk_sql_value *values, size_t n);
 	void (*rewind)(void *handle);
+	/* Sets how many rows a cursor fetches at a time from now on. */
+	void (*set_batch)(void *handle, size_t rows);
 };
 
 extern const struct shk_driver shk_sqlite_driver;   /* sqlite3, sqlite3_stmt */

@@ -248,13 +248,14 @@ static enum shk_status fold_rows(struct shk_ledger *ledger, uint64_t end, int64_
 	struct increments all = {0};
 	struct shk_stmt *row = NULL;
 	bool more = true;
+	struct shk_sql_value bounds[] = {shk_sql_int((int64_t)folded->seq + 1),
+					 shk_sql_int((int64_t)(left < max ? left : max))};
 	enum shk_status status =
-	    shk_ledger_sql_start(ledger, SHK_SQL_JOURNAL_FROM,
-				 SHK_SQL_VALUES(shk_sql_int((int64_t)folded->seq + 1),
-						shk_sql_int((int64_t)(left < max ? left : max))),
-				 &row, err);
+	    shk_ledger_sql_bound(ledger, SHK_SQL_JOURNAL_FROM_SIZES, bounds, 2, err);
 
 	shk_map_init(&all.by_key, &ledger->batch, 0);
+	if (status == SHK_OK)
+		status = shk_ledger_sql_start(ledger, SHK_SQL_JOURNAL_FROM, bounds, 2, &row, err);
 	if (status == SHK_OK)
 		status = shk_ledger_sql_preview(ledger, row, prefetch_record, ledger, err);
 	for (; status == SHK_OK && all.work < max; all.work++) {

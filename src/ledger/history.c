@@ -79,17 +79,17 @@ enum shk_status shk_ledger_audits(struct shk_ledger *ledger, struct shk_ledger_s
 {
 	struct shk_ledger_audit_row *rows =
 	    SHK_NEW_ARRAY(arena, slice.max, struct shk_ledger_audit_row);
-	int64_t before = slice.seq == 0 ? INT64_MAX : seq_value(slice.seq);
+	struct shk_sql_value bounds[] = {
+	    shk_sql_int(slice.seq == 0 ? INT64_MAX : seq_value(slice.seq)),
+	    shk_sql_int((int64_t)slice.max)};
 	struct shk_stmt *stmt = NULL;
 	bool row = true;
 	size_t n = 0;
-	enum shk_status status = shk_ledger_readable(ledger, err);
+	enum shk_status status =
+	    shk_ledger_sql_bound(ledger, SHK_SQL_AUDIT_BEFORE_SIZES, bounds, 2, err);
 
 	if (status == SHK_OK)
-		status = shk_ledger_sql_start(
-		    ledger, SHK_SQL_AUDIT_BEFORE,
-		    SHK_SQL_VALUES(shk_sql_int(before), shk_sql_int((int64_t)slice.max)), &stmt,
-		    err);
+		status = shk_ledger_sql_start(ledger, SHK_SQL_AUDIT_BEFORE, bounds, 2, &stmt, err);
 	while (status == SHK_OK && row) {
 		status = shk_ledger_sql_next(ledger, stmt, &row, err);
 		if (status == SHK_OK && row)
@@ -101,5 +101,64 @@ enum shk_status shk_ledger_audits(struct shk_ledger *ledger, struct shk_ledger_s
 		return status;
 	*ret_rows = rows;
 	*ret_n = n;
+	return SHK_OK;
+}
+
+#define HEAD_ROWS 256
+
+/* Visits the rows of one query. Sets *below to the last one's seq, or to 0 at the end. */
+static enum shk_status visit_heads(struct shk_ledger *ledger, int64_t *below,
+				   shk_ledger_audit_visitor *visit, void *context,
+				   struct shk_error *err)
+{
+	struct shk_stmt *stmt = NULL;
+	bool is_done = false;
+	bool has_row = true;
+	enum shk_status status = shk_ledger_sql_start(
+	    ledger, SHK_SQL_AUDIT_HEADS,
+	    SHK_SQL_VALUES(shk_sql_int(*below), shk_sql_int(HEAD_ROWS)), &stmt, err);
+
+	*below = 0;
+	while (!status && !is_done) {
+		status = shk_ledger_sql_next(ledger, stmt, &has_row, err);
+		if (status || !has_row)
+			return status;
+		const struct shk_ledger_audit_head head = {
+		    .seq = (uint64_t)shk_column_int(stmt, 0),
+		    .ts = shk_column_int(stmt, 1),
+		    .verb = shk_ledger_sql_column(stmt, 2),
+		    .object = shk_ledger_sql_column(stmt, 3),
+		};
+
+		status = visit(context, &head, &is_done, err);
+		*below = is_done ? 0 : (int64_t)head.seq;
+	}
+	if (stmt)
+		shk_ledger_sql_end(stmt);
+	return status;
+}
+
+enum shk_status shk_ledger_audit_visit(struct shk_ledger *ledger, shk_ledger_audit_visitor *visit,
+				       void *context, struct shk_error *err)
+{
+	enum shk_status status = SHK_OK;
+
+	for (int64_t below = INT64_MAX; !status && below > 0;)
+		status = visit_heads(ledger, &below, visit, context, err);
+	return status;
+}
+
+enum shk_status shk_ledger_audit_before(struct shk_ledger *ledger, uint64_t seq,
+					struct shk_arena *arena, const char **ret_before,
+					struct shk_error *err)
+{
+	struct shk_stmt *stmt = NULL;
+
+	if (shk_ledger_sql_first(ledger, SHK_SQL_AUDIT_OLD_DOCUMENT,
+				 SHK_SQL_VALUES(shk_sql_int(seq_value(seq))), &stmt, err))
+		return err->status;
+	*ret_before = stmt ? column_copy(stmt, 0, arena) : NULL;
+	if (stmt)
+		shk_ledger_sql_end(stmt);
 	return SHK_OK;
 }

@@ -245,6 +245,13 @@ enum shk_status shk_ledger_sql_first(struct shk_ledger *ledger, enum shk_sql id,
 				     struct shk_stmt **ret_stmt,
 				     struct shk_error *err) SHK_MUST_CHECK;
 
+/* Lowers the limit of a scan, which is its last value, so that it reads about SHK_SQL_MAX_BYTES.
+ * sizes takes the same values, and returns the size of each row. PostgreSQL sends a whole result at
+ * once, so stopping early would not bound memory. */
+enum shk_status shk_ledger_sql_bound(struct shk_ledger *ledger, enum shk_sql sizes,
+				     struct shk_sql_value *values, size_t n,
+				     struct shk_error *err) SHK_MUST_CHECK;
+
 /* Maps SQLite's code; doesn't touch any handle. */
 enum shk_status shk_ledger_sql_error(sqlite3 *db, int rc, struct shk_error *err);
 /* Returns the status of a driver call. A failure marks the batch, or the handle for good. */

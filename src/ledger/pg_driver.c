@@ -18,6 +18,8 @@ struct statement {
 	struct shk_stmt local; /* the same statement on the cache; it also describes the columns */
 	bool writes_cache;
 	bool is_cursor;
+	int batch; /* rows of its next fetch, */
+	int asked; /* and of its last */
 	struct shk_buf key;
 	PGresult *result;
 	int row;
@@ -88,6 +90,7 @@ static struct statement *prepare_on_server(struct shk_pg *pg, const char *sql, b
 		abort();
 	stmt->pg = pg;
 	stmt->is_cursor = is_cursor;
+	stmt->batch = CURSOR_ROWS;
 	(void)snprintf(stmt->name, sizeof stmt->name, "s%u", pg->n_prepared++);
 	if (is_cursor)
 		shk_buf_printf(&text, "DECLARE %s NO SCROLL CURSOR FOR ", stmt->name);
@@ -178,6 +181,14 @@ static void rewind_rows(void *handle)
 	stmt->row = -1;
 }
 
+static void set_batch(void *handle, size_t rows)
+{
+	struct statement *stmt = handle;
+
+	assert(rows > 0 && rows <= SHK_SQL_MAX_ROWS);
+	stmt->batch = (int)rows;
+}
+
 static int columns(void *handle)
 {
 	const struct statement *stmt = handle;
@@ -189,7 +200,8 @@ static enum shk_status fetch(struct statement *stmt, struct shk_error *err)
 {
 	end(stmt);
 	rewind_rows(stmt);
-	shk_pg_send(stmt->pg, "FETCH %d FROM %s", CURSOR_ROWS, stmt->name);
+	stmt->asked = stmt->batch;
+	shk_pg_send(stmt->pg, "FETCH %d FROM %s", stmt->asked, stmt->name);
 	return shk_pg_take(stmt->pg, shk_pg_expect(stmt->pg, NULL), &stmt->result, err);
 }
 
@@ -205,7 +217,8 @@ static enum shk_status start(void *handle, const struct shk_sql_value *values, s
 		return err->status;
 	if (stmt->is_cursor || columns(stmt) == 0) {
 		send_values(stmt, values, n);
-		return stmt->is_cursor ? fetch(stmt, err) : SHK_OK;
+		stmt->asked = 0; /* a cursor fetches at its first row */
+		return SHK_OK;
 	}
 	reply = shk_pg_find(stmt->pg, key_of(stmt, values, n));
 	if (!reply) {
@@ -219,7 +232,7 @@ static enum shk_status next(void *handle, bool *ret_row, struct shk_error *err)
 {
 	struct statement *stmt = handle;
 
-	if (stmt->is_cursor && stmt->row + 1 == CURSOR_ROWS && fetch(stmt, err))
+	if (stmt->is_cursor && stmt->row + 1 == stmt->asked && fetch(stmt, err))
 		return err->status;
 	*ret_row = stmt->result && ++stmt->row < PQntuples(stmt->result);
 	if (stmt->is_cursor && !*ret_row)
@@ -291,4 +304,5 @@ const struct shk_driver shk_postgres_driver = {
     .flush = flush,
     .prefetch = prefetch,
     .rewind = rewind_rows,
+    .set_batch = set_batch,
 };

@@ -115,6 +115,27 @@ enum shk_status shk_ledger_sql_run(struct shk_ledger *ledger, enum shk_sql id,
 	return shk_ledger_sql_note(ledger, shk_stmt_run(&ledger->stmts[id], values, n, err), err);
 }
 
+enum shk_status shk_ledger_sql_bound(struct shk_ledger *ledger, enum shk_sql sizes,
+				     struct shk_sql_value *values, size_t n, struct shk_error *err)
+{
+	struct shk_stmt *stmt = NULL;
+	bool has_row = true;
+	int64_t n_rows = 0;
+
+	if (shk_ledger_sql_start(ledger, sizes, values, n, &stmt, err))
+		return err->status;
+	for (int64_t bytes = 0; bytes < SHK_SQL_MAX_BYTES; n_rows++) {
+		enum shk_status status = shk_ledger_sql_next(ledger, stmt, &has_row, err);
+
+		if (status || !has_row)
+			return status;
+		bytes += shk_column_int(stmt, 0);
+	}
+	shk_ledger_sql_end(stmt);
+	values[n - 1] = shk_sql_int(n_rows);
+	return SHK_OK;
+}
+
 void shk_ledger_sql_prefetch(struct shk_ledger *ledger, enum shk_sql id,
 			     const struct shk_sql_value *values, size_t n)
 {

@@ -24,6 +24,8 @@
 #define SHK_COLUMNS_AUDIT                                                                          \
 	"seq, ts, actor, source, verb, object, before, after, request_id, reason, groups, how, "   \
 	"tenant"
+/* Of the columns that may hold whole documents. */
+#define SHK_SIZE_AUDIT "coalesce(length(before), 0) + coalesce(length(after), 0)"
 /* Audit rows of release 63e0735 have no tenant column; the changed document names it. */
 #define SHK_AUDIT_TENANT                                                                           \
 	"CASE WHEN ?1 GLOB 'Tenant/*' THEN substr(?1, 8)"                                          \
@@ -59,6 +61,10 @@
 	X(JOURNAL_GET, "SELECT " SHK_COLUMNS_JOURNAL " FROM journal WHERE seq = ?1")               \
 	X(JOURNAL_FROM,                                                                            \
 	  "SELECT " SHK_COLUMNS_JOURNAL " FROM journal WHERE seq >= ?1 ORDER BY seq LIMIT ?2")     \
+	X(JOURNAL_FROM_SIZES,                                                                      \
+	  "SELECT length(body) + coalesce(CASE WHEN kind = 'audit' THEN"                           \
+	  " (SELECT " SHK_SIZE_AUDIT " FROM audit WHERE audit.seq = journal.seq) END, 0)"          \
+	  " FROM journal WHERE seq >= ?1 ORDER BY seq LIMIT ?2")                                   \
 	X(JOURNAL_CHECKPOINT, "SELECT max(seq) FROM journal WHERE kind = 'checkpoint'")            \
 	X(JOURNAL_FIRST, "SELECT seq, ts FROM journal ORDER BY seq LIMIT 1")                       \
 	X(CHECKPOINT_BEFORE, "SELECT seq, ts FROM journal WHERE kind = 'checkpoint' AND ts < ?1"   \
@@ -192,6 +198,13 @@
 	X(AUDIT_GET, "SELECT " SHK_COLUMNS_AUDIT " FROM audit WHERE seq = ?1")                     \
 	X(AUDIT_BEFORE, "SELECT " SHK_COLUMNS_AUDIT " FROM audit"                                  \
 			" WHERE seq < ?1 ORDER BY seq DESC LIMIT ?2")                              \
+	X(AUDIT_BEFORE_SIZES, "SELECT " SHK_SIZE_AUDIT " FROM audit"                               \
+			      " WHERE seq < ?1 ORDER BY seq DESC LIMIT ?2")                        \
+	X(AUDIT_HEADS, "SELECT seq, ts, verb, object FROM audit"                                   \
+		       " WHERE seq < ?1 ORDER BY seq DESC LIMIT ?2")                               \
+	X(AUDIT_OLD_DOCUMENT, "SELECT before FROM audit WHERE seq = ?1")                           \
+	X(AUDIT_SCAN_SIZES, "SELECT " SHK_SIZE_AUDIT " FROM audit"                                 \
+			    " WHERE seq > ?1 AND seq <= ?2 ORDER BY seq LIMIT ?3")                 \
 	X(AUDIT_SCAN, "SELECT " SHK_COLUMNS_AUDIT " FROM audit"                                    \
 		      " WHERE seq > ?1 AND seq <= ?2 ORDER BY seq LIMIT ?3")                       \
 	X(AUDIT_KEYS, "SELECT seq FROM audit WHERE seq > ?1 ORDER BY seq LIMIT ?2")                \

@@ -3,6 +3,8 @@
 #include <assert.h>
 #include <string.h>
 
+#define BATCH_ROWS ((size_t)256)
+
 static enum shk_status create_object(void *context, struct shk_stmt *object, struct shk_error *err)
 {
 	const struct shk_db *target = context;
@@ -30,6 +32,42 @@ static enum shk_status create_tables(struct shk_transfer *transfer, struct shk_e
 	    &transfer->tables, err);
 }
 
+/* Only these two tables hold every version of a document. */
+static enum shk_status open_sizes(struct shk_transfer *transfer, struct shk_error *err)
+{
+	const struct shk_driver *driver = transfer->source.driver;
+	const char *sql = NULL;
+
+	if (strcmp(transfer->table, "journal") == 0)
+		sql = "SELECT length(body) FROM journal ORDER BY seq";
+	if (strcmp(transfer->table, "audit") == 0)
+		sql = "SELECT " SHK_SIZE_AUDIT " FROM audit ORDER BY seq";
+	transfer->n_sized = 0;
+	if (!sql || !driver->set_batch)
+		return SHK_OK;
+	if (driver->prepare(transfer->source.connection, sql, SHK_STMT_CURSOR, &transfer->sizes,
+			    err))
+		return err->status;
+	return driver->start(transfer->sizes.handle, NULL, 0, err);
+}
+
+/* Limits the source's next batch in bytes. */
+static enum shk_status size_batch(struct shk_transfer *transfer, struct shk_error *err)
+{
+	struct shk_stmt *sizes = &transfer->sizes;
+	bool has_row = true;
+
+	for (int64_t bytes = 0;
+	     has_row && bytes < SHK_SQL_MAX_BYTES && transfer->n_sized < BATCH_ROWS;
+	     transfer->n_sized++) {
+		if (sizes->driver->next(sizes->handle, &has_row, err))
+			return err->status;
+		bytes += has_row ? shk_column_int(sizes, 0) : 0;
+	}
+	transfer->read.driver->set_batch(transfer->read.handle, transfer->n_sized);
+	return SHK_OK;
+}
+
 static enum shk_status open_table(struct shk_transfer *transfer, const char *table,
 				  struct shk_error *err)
 {
@@ -43,6 +81,8 @@ static enum shk_status open_table(struct shk_transfer *transfer, const char *tab
 						  SHK_STMT_CURSOR, &transfer->read, err);
 	if (!status)
 		status = transfer->read.driver->start(transfer->read.handle, NULL, 0, err);
+	if (!status)
+		status = open_sizes(transfer, err);
 	if (status || !transfer->target.driver)
 		return status;
 	shk_buf_clear(sql);
@@ -57,6 +97,7 @@ static enum shk_status open_table(struct shk_transfer *transfer, const char *tab
 static void close_table(struct shk_transfer *transfer)
 {
 	shk_stmt_finalize(&transfer->read);
+	shk_stmt_finalize(&transfer->sizes);
 	shk_stmt_finalize(&transfer->write);
 	transfer->table = NULL;
 }
@@ -104,14 +145,20 @@ static enum shk_status next_row(struct shk_transfer *transfer, struct shk_error 
 {
 	uint8_t digest[SHK_SHA256_SIZE];
 	bool has_row = false;
-	enum shk_status status = transfer->read.driver->next(transfer->read.handle, &has_row, err);
+	enum shk_status status = SHK_OK;
 
+	if (transfer->sizes.driver && transfer->n_sized == 0)
+		status = size_batch(transfer, err);
+	if (!status)
+		status = transfer->read.driver->next(transfer->read.handle, &has_row, err);
 	if (status || !has_row) {
 		close_table(transfer);
 		return status;
 	}
 	shk_ledger_row_hash(&transfer->scratch, transfer->table, &transfer->read, digest);
 	shk_ledger_sum(transfer->digest, digest, 1);
+	transfer->step_bytes += (int64_t)transfer->scratch.len;
+	transfer->n_sized -= transfer->n_sized > 0;
 	return transfer->target.driver ? write_row(transfer, err) : SHK_OK;
 }
 
@@ -121,7 +168,10 @@ enum shk_status shk_transfer_step(struct shk_transfer *transfer, size_t max_rows
 	const struct shk_db *target = &transfer->target;
 	enum shk_status status = transfer->reference ? SHK_OK : create_tables(transfer, err);
 
-	for (; !status && !transfer->is_done && max_rows > 0; max_rows--)
+	transfer->step_bytes = 0;
+	for (; !status && !transfer->is_done && max_rows > 0 &&
+	       transfer->step_bytes < SHK_SQL_MAX_BYTES;
+	     max_rows--)
 		status = transfer->table ? next_row(transfer, err) : next_table(transfer, err);
 	if (!status && target->driver && target->driver->flush)
 		status = target->driver->flush(target->connection, err);

@@ -18,10 +18,14 @@ struct shk_transfer {
 	struct shk_stmt tables;
 	const char *table;
 	struct shk_stmt read;
+	struct shk_stmt sizes; /* runs ahead of read, if the source sends rows in batches */
+	size_t n_sized;        /* rows that it is ahead */
+	int64_t step_bytes;    /* read in this step */
 	struct shk_stmt write;
 	struct shk_buf scratch;
 };
 
+/* Copies fewer rows if they are large. */
 enum shk_status shk_transfer_step(struct shk_transfer *transfer, size_t max_rows,
 				  struct shk_error *err) SHK_MUST_CHECK;
 /* Call it before either database is closed. */

@@ -106,11 +106,15 @@ enum shk_status shk_ledger_verify_chain(struct shk_ledger_verify *verify, size_t
 {
 	struct shk_stmt *row = NULL;
 	bool more = true;
-	enum shk_status status = shk_ledger_sql_start(
-	    verify->ledger, SHK_SQL_JOURNAL_FROM,
-	    SHK_SQL_VALUES(shk_sql_int((int64_t)verify->next_seq), shk_sql_int((int64_t)*budget)),
-	    &row, err);
+	struct shk_sql_value bounds[] = {shk_sql_int((int64_t)verify->next_seq),
+					 shk_sql_int((int64_t)*budget)};
+	enum shk_status status =
+	    shk_ledger_sql_bound(verify->ledger, SHK_SQL_JOURNAL_FROM_SIZES, bounds, 2, err);
 
+	*budget = (size_t)bounds[1].number;
+	if (status == SHK_OK)
+		status = shk_ledger_sql_start(verify->ledger, SHK_SQL_JOURNAL_FROM, bounds, 2, &row,
+					      err);
 	if (status == SHK_OK && verify->full)
 		status =
 		    shk_ledger_sql_preview(verify->ledger, row, prefetch_row, verify->ledger, err);

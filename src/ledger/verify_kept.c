@@ -38,11 +38,16 @@ enum shk_status shk_ledger_verify_kept(struct shk_ledger_verify *verify, size_t 
 	uint8_t digest[SHK_SHA256_SIZE];
 	struct shk_stmt *stmt = NULL;
 	bool row = true;
-	enum shk_status status;
+	enum shk_status status = SHK_OK;
 
 	bounds[kept->n_bounds] = shk_sql_int((int64_t)*budget);
-	status = shk_ledger_sql_start(verify->ledger, kept->scan, bounds, kept->n_bounds + 1, &stmt,
-				      err);
+	if (kept->scan == SHK_SQL_AUDIT_SCAN)
+		status =
+		    shk_ledger_sql_bound(verify->ledger, SHK_SQL_AUDIT_SCAN_SIZES, bounds, 3, err);
+	*budget = (size_t)bounds[kept->n_bounds].number;
+	if (status == SHK_OK)
+		status = shk_ledger_sql_start(verify->ledger, kept->scan, bounds,
+					      kept->n_bounds + 1, &stmt, err);
 	while (status == SHK_OK && row && *budget > 0) {
 		status = shk_ledger_sql_next(verify->ledger, stmt, &row, err);
 		if (status != SHK_OK || !row)

@@ -4,9 +4,7 @@
 
 #include "shikiri/core/fair_share.h"
 #include "shikiri/ledger/uses.h"
-#include "shikiri/wire/documents.h"
-
-#define AUDIT_SLICE ((size_t)256)
+#include "shikiri/wire/tenant_quota.h"
 
 /* A tenant without a guarantee borrows all that it uses, but the ledger classes that as guaranteed.
  * The audit log tells when a tenant gained or lost its guarantee. */
@@ -17,6 +15,7 @@ struct era {
 };
 
 struct rebuild {
+	struct shk_ledger *ledger;
 	struct shk_books *books;
 	const struct shk_view *view;
 	struct shk_period period; /* that still counts */
@@ -45,63 +44,44 @@ static struct era **first_era(struct rebuild *rebuild, const char *tenant)
 	return &rebuild->first_eras[at];
 }
 
-/* document NULL: the tenant did not exist. */
-static bool states_guarantee(const char *document, struct shk_arena *scratch)
+static enum shk_status had_guarantee(struct shk_ledger *ledger, uint64_t seq, bool *ret_had,
+				     struct shk_error *err)
 {
-	const struct shk_document *decoded = NULL;
-	struct shk_error err;
-	size_t n = 0;
+	struct shk_arena scratch = {0};
+	const char *before = NULL; /* stays so if the tenant did not exist */
+	struct shk_tenant tenant;
+	enum shk_status status = shk_ledger_audit_before(ledger, seq, &scratch, &before, err);
 
-	return document && !shk_documents_decode(shk_sv(document), scratch, &decoded, &n, &err) &&
-	       n == 1 && decoded->kind == SHK_DOCUMENT_TENANT &&
-	       shk_fair_share_has_guarantee(&decoded->tenant);
+	*ret_had = before && shk_tenant_decode_quota(shk_sv(before), &scratch, &tenant) &&
+		   shk_fair_share_has_guarantee(&tenant);
+	shk_arena_fini(&scratch);
+	return status;
 }
 
 /* Rows come newest first. */
-static void undo_change(struct rebuild *rebuild, const struct shk_ledger_audit_row *change,
-			struct shk_arena *scratch)
+static enum shk_status undo_row(void *context, const struct shk_ledger_audit_head *row,
+				bool *ret_is_done, struct shk_error *err)
 {
 	static const char prefix[] = "Tenant/";
-	const struct shk_ledger_audit *row = &change->row;
+	struct rebuild *rebuild = context;
 	struct era **first;
 	struct era *earlier;
-	bool had_guarantee;
+	bool has_guarantee;
 
-	if (!shk_str_starts(row->object, prefix) ||
+	*ret_is_done = row->ts <= rebuild->period.from_s;
+	if (*ret_is_done || !shk_str_starts(row->object, prefix) ||
 	    (strcmp(row->verb, "apply") != 0 && strcmp(row->verb, "delete") != 0))
-		return;
+		return SHK_OK;
+	if (had_guarantee(rebuild->ledger, row->seq, &has_guarantee, err))
+		return err->status;
 	first = first_era(rebuild, row->object + strlen(prefix));
-	had_guarantee = states_guarantee(row->before, scratch);
-	if (had_guarantee == (*first)->has_guarantee)
-		return;
+	if (has_guarantee == (*first)->has_guarantee)
+		return SHK_OK;
 	earlier = SHK_NEW(&rebuild->arena, struct era);
-	*earlier = (struct era){rebuild->period.from_s, had_guarantee, *first};
-	(*first)->from_s = change->ts;
+	*earlier = (struct era){rebuild->period.from_s, has_guarantee, *first};
+	(*first)->from_s = row->ts;
 	*first = earlier;
-}
-
-static enum shk_status read_eras(struct rebuild *rebuild, struct shk_ledger *ledger,
-				 struct shk_error *err)
-{
-	struct shk_ledger_slice slice = {.max = AUDIT_SLICE};
-	struct shk_arena scratch = {0};
-	enum shk_status status = SHK_OK;
-	size_t n_recent = AUDIT_SLICE;
-
-	while (!status && n_recent == AUDIT_SLICE) {
-		const struct shk_ledger_audit_row *rows = NULL;
-		size_t n = 0;
-
-		shk_arena_reset(&scratch);
-		status = shk_ledger_audits(ledger, slice, &scratch, &rows, &n, err);
-		for (n_recent = 0; n_recent < n && rows[n_recent].ts > rebuild->period.from_s;
-		     n_recent++) {
-			undo_change(rebuild, &rows[n_recent], &scratch);
-			slice.seq = rows[n_recent].seq;
-		}
-	}
-	shk_arena_fini(&scratch);
-	return status;
+	return SHK_OK;
 }
 
 static void add_subtenant_use(struct rebuild *rebuild, const struct shk_ledger_use *use)
@@ -164,6 +144,7 @@ enum shk_status shk_borrowing_load(struct shk_world *world, const struct shk_env
 {
 	const struct shk_view *view = shk_world_settle(world);
 	struct rebuild rebuild = {
+	    .ledger = env->ledger,
 	    .books = &world->next->books,
 	    .view = view,
 	    .period = {env->now_s - shk_borrowing_horizon_s(view->policy), env->now_s},
@@ -175,7 +156,7 @@ enum shk_status shk_borrowing_load(struct shk_world *world, const struct shk_env
 	if (view->policy->queue.half_life_ms == 0)
 		return SHK_OK;
 	shk_map_init(&rebuild.index, &rebuild.arena, 0);
-	status = read_eras(&rebuild, env->ledger, err);
+	status = shk_ledger_audit_visit(env->ledger, undo_row, &rebuild, err);
 	if (!status)
 		status = shk_ledger_uses_visit(env->ledger, rebuild.period.from_s, add_use,
 					       &rebuild, err);

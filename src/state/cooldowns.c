@@ -2,8 +2,7 @@
 
 #include "shikiri/mirror/cooldowns.h"
 
-#define VERB      "reclaim-idle" /* stored, and read back by later releases */
-#define PAGE_ROWS ((size_t)256)
+#define VERB "reclaim-idle" /* stored, and read back by later releases */
 
 enum shk_status shk_cooldown_run(struct shk_step *step, struct shk_command *command,
 				 struct shk_error *err)
@@ -28,29 +27,29 @@ enum shk_status shk_cooldown_run(struct shk_step *step, struct shk_command *comm
 	return shk_step_audit(step, command, &row, err);
 }
 
+struct loader {
+	struct shk_world *world;
+	int64_t since_s;
+	bool has_clock;
+};
+
+static enum shk_status load_row(void *context, const struct shk_ledger_audit_head *head,
+				bool *ret_is_done, struct shk_error *err)
+{
+	struct loader *loader = context;
+
+	(void)err;
+	if (!loader->has_clock) /* the newest row stands in for it */
+		loader->since_s = shk_world_expire_cooldowns(loader->world, head->ts);
+	loader->has_clock = true;
+	if (shk_str_equals(head->verb, VERB))
+		shk_world_cooldown(loader->world, head->object, head->ts);
+	*ret_is_done = head->ts < loader->since_s;
+	return SHK_OK;
+}
+
 enum shk_status shk_cooldowns_load(struct shk_world *world, struct shk_ledger *ledger,
 				   struct shk_error *err)
 {
-	int64_t since_s = 0;
-	struct shk_ledger_slice page = {.max = PAGE_ROWS};
-	enum shk_status status = SHK_OK;
-	bool has_more = true;
-
-	while (has_more) {
-		const struct shk_ledger_audit_row *rows = NULL;
-		struct shk_arena scratch = {0};
-		size_t n = 0;
-
-		status = shk_ledger_audits(ledger, page, &scratch, &rows, &n, err);
-		if (!status && n > 0 && page.seq == 0) /* the newest row stands in for the clock */
-			since_s = shk_world_expire_cooldowns(world, rows[0].ts);
-		for (size_t i = 0; !status && i < n; i++) {
-			if (shk_str_equals(rows[i].row.verb, VERB))
-				shk_world_cooldown(world, rows[i].row.object, rows[i].ts);
-			page.seq = rows[i].seq;
-		}
-		has_more = !status && n == PAGE_ROWS && rows[n - 1].ts >= since_s;
-		shk_arena_fini(&scratch);
-	}
-	return status;
+	return shk_ledger_audit_visit(ledger, load_row, &(struct loader){.world = world}, err);
 }

@@ -178,7 +178,7 @@ enum shk_status shk_job_audit(struct shk_job *job, struct shk_ledger *ledger, bo
 	status = shk_ledger_audits(ledger, (struct shk_ledger_slice){query->before, AUDIT_ROWS},
 				   &arena, &rows, &n, err);
 	if (!status) {
-		*ret_done = !shk_audit_write(query, rows, n, &result->body) || n < AUDIT_ROWS;
+		*ret_done = !shk_audit_write(query, rows, n, &result->body) || n == 0;
 		result->more = query->is_full ? query->before : 0;
 	}
 	shk_arena_fini(&arena);

@@ -212,7 +212,7 @@ struct shk_ledger_audit_row {
 
 struct shk_ledger_slice {
 	uint64_t seq;
-	size_t max; /* rows; when fewer come, there are no more */
+	size_t max; /* rows; fewer come if they are large, and none at the end */
 };
 
 /* The newest first, below slice.seq; 0 begins at the end. */
@@ -220,6 +220,26 @@ enum shk_status shk_ledger_audits(struct shk_ledger *ledger, struct shk_ledger_s
 				  struct shk_arena *arena,
 				  const struct shk_ledger_audit_row **ret_rows, size_t *ret_n,
 				  struct shk_error *err) SHK_MUST_CHECK;
+
+/* The part of an audit row that is small. */
+struct shk_ledger_audit_head {
+	uint64_t seq;
+	int64_t ts;
+	const char *verb;
+	const char *object;
+};
+
+/* Visits all rows, the newest first, until visit sets *ret_is_done or fails. The head is valid
+ * during the call, in which the ledger may be read. */
+typedef enum shk_status shk_ledger_audit_visitor(void *context,
+						 const struct shk_ledger_audit_head *head,
+						 bool *ret_is_done, struct shk_error *err);
+enum shk_status shk_ledger_audit_visit(struct shk_ledger *ledger, shk_ledger_audit_visitor *visit,
+				       void *context, struct shk_error *err) SHK_MUST_CHECK;
+/* The row's `before`, in arena; NULL if it has none. */
+enum shk_status shk_ledger_audit_before(struct shk_ledger *ledger, uint64_t seq,
+					struct shk_arena *arena, const char **ret_before,
+					struct shk_error *err) SHK_MUST_CHECK;
 
 /* --- accounts, in slices -----------------------------------------------------------------------
  */

@@ -82,6 +82,16 @@ static void see_owner(void *crd_uid, const struct shk_ledger_owner *row)
 	assert_string_equal(row->crd_uid, crd_uid);
 }
 
+static enum shk_status see_audit(void *fixture, const struct shk_ledger_audit_head *head,
+				 bool *ret_is_done, struct shk_error *ret_err)
+{
+	struct fixture *f = fixture;
+	const char *before;
+
+	*ret_is_done = false;
+	return shk_ledger_audit_before(f->ledger, head->seq, &f->arena, &before, ret_err);
+}
+
 static void read_records(struct fixture *f)
 {
 	const struct shk_ledger_slice slice = {.max = 2};
@@ -93,6 +103,7 @@ static void read_records(struct fixture *f)
 	size_t n;
 
 	expect(shk_ledger_audits(f->ledger, slice, &f->arena, &audits, &n, &err));
+	expect(shk_ledger_audit_visit(f->ledger, see_audit, f, &err));
 	expect(shk_ledger_audited(f->ledger, &(struct shk_ledger_audit){0}, 0, &is_known, &err));
 	expect(shk_ledger_policy_last(f->ledger, &f->arena, &policy[0], &policy[1], &err));
 	expect(shk_ledger_health_each(f->ledger, see_health, node, &err));

@@ -106,7 +106,8 @@ static void run(struct fixture *f, const char *path, struct shk_buf *log)
 	assert_string_equal(fixture_verify(f, 7), "");
 	fixture_begin(f);
 	tables.source = f->ledger->store;
-	assert_ok(shk_transfer_step(&tables, SIZE_MAX, &err), &err);
+	while (!tables.is_done)
+		assert_ok(shk_transfer_step(&tables, SIZE_MAX, &err), &err);
 	shk_buf_add(log, tables.digest, sizeof tables.digest);
 	shk_transfer_fini(&tables);
 	shk_ledger_close(f->ledger, NOW);

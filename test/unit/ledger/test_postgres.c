@@ -288,7 +288,7 @@ static void round_trips_do_not_grow_with_the_batch(void **state)
 		assert_ok(shk_ledger_begin(f->ledger, NOW + 100, &err), &err);
 		assert_ok(shk_ledger_fold(f->ledger, 1, 4000, &err), &err);
 		fixture_commit(f);
-		assert_in_range(round_trips(f, &trace), 3, 6);
+		assert_in_range(round_trips(f, &trace), 4, 7);
 	}
 	PQuntrace(f->ledger->pg->conn);
 	assert_int_equal(fclose(trace), 0);
