@@ -16,7 +16,9 @@ struct shk_ledger_usage {
 	enum phase phase;
 	struct shk_sql_value after[2]; /* the keys of the last row that was seen */
 	struct shk_arena arena;
-	struct shk_ledger_account *accounts; /* by id, of which 0 is none */
+	uint32_t *numbers; /* by id: 1 + its index in accounts, or 0. Owned */
+	size_t n_numbers;
+	struct shk_ledger_account *accounts; /* only those of the period */
 	size_t n_accounts;
 	size_t cap_accounts;
 	shk_ledger_use_visitor *visit; /* NULL: uses are added up */
@@ -48,6 +50,7 @@ void shk_ledger_usage_free(struct shk_ledger_usage *usage)
 		return;
 	usage->ledger->n_usages--;
 	shk_arena_fini(&usage->arena);
+	free(usage->numbers);
 	free(usage);
 }
 
@@ -55,21 +58,42 @@ const struct shk_ledger_account *shk_ledger_usage_accounts(const struct shk_ledg
 							   size_t *ret_n)
 {
 	assert(usage->phase == PHASE_DONE);
-	*ret_n = usage->n_accounts > 0 ? usage->n_accounts - 1 : 0;
-	return usage->accounts + (usage->n_accounts > 0);
+	*ret_n = usage->n_accounts;
+	return usage->accounts;
 }
 
 /* --- rows ------------------------------------------------------------------------------------- */
 
-/* Ids are dense: nothing is ever taken out of their table. */
+static bool is_open(const struct shk_ledger_usage *usage, int64_t id)
+{
+	return (size_t)id < usage->n_numbers && usage->numbers[id] > 0;
+}
+
+static void grow_numbers(struct shk_ledger_usage *usage, size_t n)
+{
+	uint32_t *numbers = calloc(n, sizeof *numbers);
+
+	if (!numbers)
+		abort();
+	if (usage->numbers)
+		memcpy(numbers, usage->numbers, usage->n_numbers * sizeof *numbers);
+	free(usage->numbers);
+	usage->numbers = numbers;
+	usage->n_numbers = n;
+}
+
+/* Ids are dense, and the table keeps every subtenant that there ever was. */
 static struct shk_ledger_account *open_account(struct shk_ledger_usage *usage, int64_t id)
 {
-	while (usage->n_accounts <= (size_t)id) {
+	if ((size_t)id >= usage->n_numbers)
+		grow_numbers(usage, 2 * (size_t)id + 1);
+	if (usage->numbers[id] == 0) {
 		usage->accounts = shk_arena_grow(&usage->arena, usage->accounts, usage->n_accounts,
 						 &usage->cap_accounts, sizeof(*usage->accounts));
 		usage->accounts[usage->n_accounts++] = (struct shk_ledger_account){.tenant = ""};
+		usage->numbers[id] = (uint32_t)usage->n_accounts;
 	}
-	return &usage->accounts[id];
+	return &usage->accounts[usage->numbers[id] - 1];
 }
 
 static void visit_use(const struct shk_ledger_usage *usage,
@@ -148,10 +172,14 @@ static const char *cut_at(char *text, char separator)
 static void see_name(struct shk_ledger_usage *usage, struct shk_stmt *row)
 {
 	int64_t id = shk_column_int(row, 0);
-	struct shk_ledger_account *account = open_account(usage, id);
-	char *class_ = shk_arena_strdup(&usage->arena, shk_ledger_sql_column(row, 5));
+	struct shk_ledger_account *account;
+	char *class_;
 
 	usage->after[0] = shk_sql_int(id);
+	if (!is_open(usage, id))
+		return;
+	account = open_account(usage, id);
+	class_ = shk_arena_strdup(&usage->arena, shk_ledger_sql_column(row, 5));
 	account->tenant = column_copy(usage, row, 1);
 	account->namespace_ = column_copy(usage, row, 2);
 	account->model = column_copy(usage, row, 3);
@@ -224,6 +252,7 @@ static enum shk_status run_phase(struct shk_ledger_usage *usage, enum phase phas
 
 	usage->phase = phase;
 	usage->after[0] = shk_sql_int(after);
+	usage->after[1] = shk_sql_int(INT64_MAX);
 	while (status == SHK_OK && usage->phase == phase)
 		status = step(usage, &budget, err);
 	return status;
@@ -236,8 +265,10 @@ enum shk_status shk_ledger_uses_visit(struct shk_ledger *ledger, int64_t since_s
 	const struct shk_period period = {since_s, INT64_MAX};
 	struct shk_ledger_usage *usage =
 	    shk_ledger_usage_new(ledger, &period, shk_ledger_seq(ledger));
-	enum shk_status status = run_phase(usage, PHASE_NAMES, 0, err);
+	enum shk_status status = run_phase(usage, PHASE_USES, since_s, err); /* opens accounts */
 
+	if (status == SHK_OK)
+		status = run_phase(usage, PHASE_NAMES, 0, err);
 	usage->visit = visit;
 	usage->context = context;
 	if (status == SHK_OK)
