@@ -166,19 +166,22 @@ static void write_page(struct shk_exchange *x, const struct shk_edition *edition
 	struct shk_explanation *pods = shk_service_waiting(edition, &reader, &x->arena, &n);
 	struct shk_explanation **shown = SHK_NEW_ARRAY(&x->arena, n, struct shk_explanation *);
 	size_t n_shown = 0;
+	struct shk_page by_count; /* the items' sizes are known only once they are explained */
 	struct shk_page page;
 	struct shk_json json;
 
 	if (!shk_page_begin(x, &page))
 		return;
+	by_count = page;
 	for (size_t i = 0; i < n; i++) {
-		if (is_wanted(x, &pods[i]) && shk_page_takes(&page, pods[i].key))
+		if (is_wanted(x, &pods[i]) && shk_page_takes(&by_count, pods[i].key))
 			shown[n_shown++] = &pods[i];
 	}
 	shk_service_explain_briefly(x->service, edition, &reader, &x->arena, shown, n_shown);
 	shk_page_open(x, &json);
-	for (size_t i = 0; i < n_shown; i++)
+	for (size_t i = 0; i < n_shown && shk_page_takes(&page, shown[i]->key); i++)
 		write_waiting(shown[i], &json);
+	page.has_more |= by_count.has_more;
 	shk_page_close(x, &page, &json);
 }
 

@@ -6,6 +6,7 @@
 #include "shikiri/base/units.h"
 
 #define MOST_ITEMS    10000
+#define MOST_BYTES    ((size_t)32 << 20) /* more than MOST_ITEMS nodes or pods take */
 #define LARGEST_LIMIT 1000
 #define LONGEST_NAME  ((size_t)512)
 #define TOKEN_VERSION "1"
@@ -68,7 +69,7 @@ bool shk_page_begin(struct shk_exchange *x, struct shk_page *ret_page)
 {
 	const char *limit = shk_exchange_query(x, "limit");
 	const char *token = shk_exchange_query(x, "continue");
-	struct shk_page page = {.room = MOST_ITEMS};
+	struct shk_page page = {.room = MOST_ITEMS, .body = &x->reply.body};
 	int64_t number = 0;
 
 	if (limit && (!shk_quantity_integer(shk_sv(limit), &number) || number < 1 ||
@@ -97,7 +98,7 @@ bool shk_page_takes(struct shk_page *page, const char *name)
 {
 	if (page->after && strcmp(name, page->after) <= 0)
 		return false;
-	if (page->room == 0) {
+	if (page->room == 0 || page->body->len >= MOST_BYTES) {
 		page->has_more = true;
 		return false;
 	}

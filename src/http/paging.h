@@ -7,7 +7,8 @@
 #include "shikiri/wire/selector.h"
 
 struct shk_page {
-	size_t room;       /* items that may still be written */
+	size_t room;                /* items that may still be written */
+	const struct shk_buf *body; /* of the reply; a page also ends when that is large */
 	const char *after; /* names up to this one were in earlier pages; NULL: none were */
 	const char *last;  /* written last */
 	bool has_more;
@@ -19,7 +20,8 @@ struct shk_page {
 /* Reads ?limit=, ?continue= and ?labelSelector=. false: the reply is a problem. */
 bool shk_page_begin(struct shk_exchange *x, struct shk_page *ret_page);
 bool shk_page_selects(const struct shk_page *page, const struct shk_labels *labels);
-/* Is the item of that name part of the page? Asked once for each item, in order. */
+/* Is the item of that name part of the page? Asked once for each item, in order, after the
+ * earlier ones were written. */
 bool shk_page_takes(struct shk_page *page, const char *name);
 /* {"items":[ and ],"metadata":{"continue":""}} around the items. */
 void shk_page_open(struct shk_exchange *x, struct shk_json *json);

@@ -4,6 +4,8 @@
 
 #include "shikiri/wire/json.h"
 
+#define PAGE_BYTES ((size_t)8 << 20) /* its last row may exceed that */
+
 static bool may_be_told(const struct shk_audit_query *query, const char *tenant)
 {
 	for (size_t i = 0; query->is_narrowed && tenant && i < query->n_tenants; i++) {
@@ -82,7 +84,7 @@ bool shk_audit_write(struct shk_audit_query *query, const struct shk_ledger_audi
 	for (size_t i = 0; i < n; i++) {
 		bool is_wanted = is_asked_for(query, &rows[i]);
 
-		if (is_wanted && query->room == 0) {
+		if (is_wanted && (query->room == 0 || out->len >= PAGE_BYTES)) {
 			query->is_full = true;
 			return false;
 		}
