@@ -148,17 +148,40 @@ enum shk_status shk_ledger_audit_visit(struct shk_ledger *ledger, shk_ledger_aud
 	return status;
 }
 
+/* The only column of a first row, which may be NULL. Ends the statement. */
+static const char *take_text(struct shk_stmt *stmt, struct shk_arena *arena)
+{
+	const char *text = stmt ? column_copy(stmt, 0, arena) : NULL;
+
+	if (stmt)
+		shk_ledger_sql_end(stmt);
+	return text;
+}
+
 enum shk_status shk_ledger_audit_before(struct shk_ledger *ledger, uint64_t seq,
 					struct shk_arena *arena, const char **ret_before,
 					struct shk_error *err)
 {
 	struct shk_stmt *stmt = NULL;
+	enum shk_status status =
+	    shk_ledger_sql_first(ledger, SHK_SQL_AUDIT_OLD_DOCUMENT,
+				 SHK_SQL_VALUES(shk_sql_int(seq_value(seq))), &stmt, err);
 
-	if (shk_ledger_sql_first(ledger, SHK_SQL_AUDIT_OLD_DOCUMENT,
-				 SHK_SQL_VALUES(shk_sql_int(seq_value(seq))), &stmt, err))
-		return err->status;
-	*ret_before = stmt ? column_copy(stmt, 0, arena) : NULL;
-	if (stmt)
-		shk_ledger_sql_end(stmt);
-	return SHK_OK;
+	if (!status)
+		*ret_before = take_text(stmt, arena);
+	return status;
+}
+
+enum shk_status shk_ledger_audit_reason(struct shk_ledger *ledger, const char *verb,
+					const char *object, struct shk_arena *arena,
+					const char **ret_reason, struct shk_error *err)
+{
+	struct shk_stmt *stmt = NULL;
+	enum shk_status status = shk_ledger_sql_first(
+	    ledger, SHK_SQL_AUDIT_REASON, SHK_SQL_VALUES(shk_sql_text(verb), shk_sql_text(object)),
+	    &stmt, err);
+
+	if (!status)
+		*ret_reason = take_text(stmt, arena);
+	return status;
 }

@@ -1,5 +1,5 @@
 lib_ledger = static_library('ledger',
-  'allocs.c', 'backup.c', 'copy.c', 'documents.c', 'fold.c', 'history.c', 'journal.c', 'ledger.c',
+  'allocs.c', 'backup.c', 'copy.c', 'documents.c', 'edits.c', 'fold.c', 'history.c', 'journal.c', 'ledger.c',
   'gpu_faults.c', 'legacy.c', 'open.c', 'owners.c', 'path.c', 'peek.c', 'records.c', 'retention.c',
   'room.c', 'rowhash.c', 'schema.c', 'sql.c', 'state.c', 'telemetry.c',
   'usage.c', 'uses.c', 'verify.c', 'verify_chain.c', 'verify_kept.c', 'verify_state.c',

@@ -8,9 +8,11 @@ static enum shk_status write_row(struct shk_ledger *ledger, const struct shk_led
 	if (!row->crd_uid)
 		return shk_ledger_sql_run(ledger, SHK_SQL_OWNER_DELETE,
 					  SHK_SQL_VALUES(shk_sql_text(row->document)), err);
-	return shk_ledger_sql_run(
-	    ledger, SHK_SQL_OWNER_PUT,
-	    SHK_SQL_VALUES(shk_sql_text(row->document), shk_sql_text(row->crd_uid)), err);
+	return shk_ledger_sql_run(ledger, SHK_SQL_OWNER_PUT,
+				  SHK_SQL_VALUES(shk_sql_text(row->document),
+						 shk_sql_text(row->crd_uid),
+						 shk_sql_text(row->reused_reason)),
+				  err);
 }
 
 enum shk_status shk_ledger_owner_put(struct shk_ledger *ledger, const struct shk_ledger_owner *row,
@@ -48,7 +50,8 @@ enum shk_status shk_ledger_owners(struct shk_ledger *ledger,
 		if (status || !has_row)
 			break;
 		const struct shk_ledger_owner row = {shk_ledger_sql_column(stmt, 0),
-						     shk_ledger_sql_column(stmt, 1)};
+						     shk_ledger_sql_column(stmt, 1),
+						     shk_column_text(stmt, 2)};
 
 		visit(context, &row);
 	}

@@ -79,15 +79,18 @@ void shk_ledger_row_columns(struct shk_buf *row, struct shk_stmt *stmt, int n)
 	}
 }
 
-/* An allocation hashes as it did before schemas 5, 6 and 8 added its last columns, while they are
- * NULL. */
+/* A row hashes as it did before migrations added its last columns, while they are NULL. */
 static int hashed_columns(const char *table, struct shk_stmt *stmt)
 {
-	enum { COL_NODE_POOL = 24 };
+	enum { COL_NODE_POOL = 24, COL_REUSED_REASON = 2 };
 	int n = shk_column_count(stmt);
+	int n_original = n;
 
-	while (n > COL_NODE_POOL && strcmp(table, "allocations") == 0 &&
-	       shk_column_type(stmt, n - 1) == SHK_SQL_NULL)
+	if (strcmp(table, "allocations") == 0)
+		n_original = COL_NODE_POOL;
+	if (strcmp(table, "owners") == 0)
+		n_original = COL_REUSED_REASON;
+	while (n > n_original && shk_column_type(stmt, n - 1) == SHK_SQL_NULL)
 		n--;
 	return n;
 }

@@ -237,6 +237,16 @@ static const char *const version_8[] = {
     NULL,
 };
 
+static const char *const version_9[] = {
+    /* What tenants' admins have written in the last day. hour: since 1970. */
+    "CREATE TABLE edit_bytes ("
+    "hour INTEGER NOT NULL, tenant TEXT NOT NULL, actor TEXT NOT NULL, "
+    "bytes INTEGER NOT NULL CHECK (bytes > 0), "
+    "PRIMARY KEY (hour, tenant, actor)) STRICT, WITHOUT ROWID",
+    "ALTER TABLE owners ADD COLUMN reused_reason TEXT CHECK (length(reused_reason) > 0)",
+    NULL,
+};
+
 static const struct shk_ledger_migration migrations[] = {
     {.sql = version_1, .changes_state = true},
     {.sql = version_2},
@@ -246,6 +256,7 @@ static const struct shk_ledger_migration migrations[] = {
     {.sql = version_6},
     {.sql = version_7},
     {.sql = version_8},
+    {.sql = version_9},
 };
 
 const struct shk_ledger_schema shk_ledger_schema = {

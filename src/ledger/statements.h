@@ -172,12 +172,18 @@
 	X(REPARTITION_PUT, "INSERT INTO repartitions(node, running, body) VALUES (?1, ?2, ?3)"     \
 			   " ON CONFLICT (node) DO UPDATE SET running = ?2, body = ?3")            \
 	X(REPARTITION_DELETE, "DELETE FROM repartitions WHERE node = ?1")                          \
-	X(OWNER_GET, "SELECT document, crd_uid FROM owners WHERE document = ?1")                   \
-	X(OWNER_SCAN,                                                                              \
-	  "SELECT document, crd_uid FROM owners WHERE document > ?1 ORDER BY document LIMIT ?2")   \
-	X(OWNER_PUT, "INSERT INTO owners(document, crd_uid) VALUES (?1, ?2)"                       \
-		     " ON CONFLICT (document) DO UPDATE SET crd_uid = ?2")                         \
+	X(OWNER_GET, "SELECT document, crd_uid, reused_reason FROM owners WHERE document = ?1")    \
+	X(OWNER_SCAN, "SELECT document, crd_uid, reused_reason FROM owners"                        \
+		      " WHERE document > ?1 ORDER BY document LIMIT ?2")                           \
+	X(OWNER_PUT, "INSERT INTO owners(document, crd_uid, reused_reason) VALUES (?1, ?2, ?3)"    \
+		     " ON CONFLICT (document) DO UPDATE SET crd_uid = ?2, reused_reason = ?3")     \
 	X(OWNER_DELETE, "DELETE FROM owners WHERE document = ?1")                                  \
+	X(EDIT_ADD,                                                                                \
+	  "INSERT INTO edit_bytes(hour, tenant, actor, bytes) VALUES (?1, ?2, ?3, ?4)"             \
+	  " ON CONFLICT (hour, tenant, actor) DO UPDATE SET bytes = edit_bytes.bytes + ?4")        \
+	X(EDIT_SCAN, "SELECT hour, bytes FROM edit_bytes WHERE hour BETWEEN ?1 AND ?2"             \
+		     " AND (tenant = ?3 OR actor = ?4) ORDER BY hour DESC")                        \
+	X(EDIT_EXPIRE, "DELETE FROM edit_bytes WHERE hour < ?1 OR hour > ?2")                      \
 	X(ACTIVITY_ADD,                                                                            \
 	  "INSERT INTO gpu_activity(id, " SHK_COLUMNS_ACTIVITY ")"                                 \
 	  " VALUES (NULL /* next id in gpu_activity */, ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, " \
@@ -211,6 +217,8 @@
 	X(AUDIT_TENANT, "SELECT " SHK_AUDIT_TENANT)                                                \
 	X(AUDIT_KNOWN, "SELECT seq FROM audit WHERE verb = ?1 AND object = ?2 AND reason = ?3"     \
 		       " AND ts >= ?4 LIMIT 1")                                                    \
+	X(AUDIT_REASON, "SELECT reason FROM audit WHERE verb = ?1 AND object = ?2"                 \
+			" ORDER BY seq DESC LIMIT 1")                                              \
 	X(POLICY_ADD, "INSERT INTO policy_revisions(seq, hash, body) VALUES (?1, ?2, ?3)")         \
 	X(POLICY_LAST, "SELECT seq, hash, body FROM policy_revisions ORDER BY seq DESC LIMIT 1")   \
 	X(POLICY_GET, "SELECT seq, hash, body FROM policy_revisions WHERE seq = ?1")               \

@@ -57,7 +57,7 @@ enum shk_status shk_owners_set(struct shk_step *step, const struct shk_owner_cha
 {
 	char key[KEY_SIZE];
 	const struct shk_ledger_owner row = {key_of(change->kind, change->name, key),
-					     change->crd_uid};
+					     change->crd_uid, NULL};
 	const char *old = shk_owners_find(&step->world.next->owners, change->kind, change->name);
 	enum shk_status status;
 

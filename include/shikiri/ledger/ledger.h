@@ -181,6 +181,12 @@ enum shk_status shk_ledger_audited(struct shk_ledger *ledger, const struct shk_l
 				   int64_t since_s, bool *ret_known,
 				   struct shk_error *err) SHK_MUST_CHECK;
 
+/* The reason of the last row of that verb and object, in arena; NULL if there is none. */
+enum shk_status shk_ledger_audit_reason(struct shk_ledger *ledger, const char *verb,
+					const char *object, struct shk_arena *arena,
+					const char **ret_reason,
+					struct shk_error *err) SHK_MUST_CHECK;
+
 /* The policy that decisions are made by from now on; equal to the last one is no change. */
 enum shk_status shk_ledger_policy(struct shk_ledger *ledger, const char *hash, const char *body,
 				  struct shk_error *err) SHK_MUST_CHECK;

@@ -5,8 +5,9 @@
 #include "shikiri/ledger/ledger.h"
 
 struct shk_ledger_owner {
-	const char *document; /* "Tenant/vision" */
-	const char *crd_uid;  /* of the CustomResourceDefinition that served the resource */
+	const char *document;      /* "Tenant/vision" */
+	const char *crd_uid;       /* of the CustomResourceDefinition that served the resource */
+	const char *reused_reason; /* see shk_owners_reused_reason; or NULL */
 };
 
 /* Replaces the document's row, or deletes it if crd_uid is NULL. */

@@ -2,6 +2,7 @@
 #include "fixture.h"
 
 #include "../../../src/ledger/ledger_priv.h"
+#include "shikiri/ledger/edits.h"
 #include "shikiri/ledger/owners.h"
 #include "shikiri/ledger/repartitions.h"
 #include "shikiri/ledger/telemetry.h"
@@ -63,8 +64,11 @@ static void write_all(struct shk_ledger *ledger)
 					  &err));
 	expect(shk_ledger_repartition_put(ledger, &(struct shk_ledger_repartition){.node = "m"},
 					  &err));
-	expect(shk_ledger_owner_put(ledger, &(struct shk_ledger_owner){"Tenant/t", "n"}, &err));
-	expect(shk_ledger_owner_put(ledger, &(struct shk_ledger_owner){"Tenant/u", NULL}, &err));
+	expect(
+	    shk_ledger_owner_put(ledger, &(struct shk_ledger_owner){"Tenant/t", "n", "r"}, &err));
+	expect(
+	    shk_ledger_owner_put(ledger, &(struct shk_ledger_owner){.document = "Tenant/u"}, &err));
+	expect(shk_ledger_edit_add(ledger, &(struct shk_ledger_edit){"t", "a", 1}, &err));
 }
 
 static void see_health(void *node, const struct shk_gpu_health *health)
@@ -100,10 +104,14 @@ static void read_records(struct fixture *f)
 	const char *policy[2];
 	char node[] = "n";
 	bool is_known;
+	int64_t wait_s;
 	size_t n;
 
 	expect(shk_ledger_audits(f->ledger, slice, &f->arena, &audits, &n, &err));
 	expect(shk_ledger_audit_visit(f->ledger, see_audit, f, &err));
+	expect(shk_ledger_edit_wait(f->ledger, &(struct shk_ledger_edit){"t", "a", 1}, 1, NOW,
+				    &wait_s, &err));
+	expect(shk_ledger_audit_reason(f->ledger, "v", "", &f->arena, &policy[0], &err));
 	expect(shk_ledger_audited(f->ledger, &(struct shk_ledger_audit){0}, 0, &is_known, &err));
 	expect(shk_ledger_policy_last(f->ledger, &f->arena, &policy[0], &policy[1], &err));
 	expect(shk_ledger_health_each(f->ledger, see_health, node, &err));

@@ -65,7 +65,8 @@ static enum shk_status change(struct shk_ledger *ledger, int64_t now_s)
 	case 8:
 		if (draw(2))
 			return shk_ledger_owner_put(
-			    ledger, &(struct shk_ledger_owner){name, draw(2) ? alloc.tenant : NULL},
+			    ledger,
+			    &(struct shk_ledger_owner){name, draw(2) ? alloc.tenant : NULL, NULL},
 			    &err);
 		return shk_ledger_repartition_put(
 		    ledger,
