@@ -123,6 +123,7 @@ void shk_service_edit(struct shk_service *service, const struct shk_document_edi
 	command->apply.target = target;
 	command->apply.lenders_wait = service->config->reclaim != SHK_RECLAIM_EVICT;
 	command->apply.dry_run = edit->dry_run;
+	command->apply.is_by_tenant_admin = edit->is_by_tenant_admin;
 	if (edit->canonical && read_items(command, shk_sv(edit->canonical), &err))
 		answer_error(command, &err);
 	else

@@ -285,6 +285,7 @@ static void submit(struct shk_exchange *x, const struct work *work, bool dry_run
 	    .canonical = work->goes ? NULL : work->after->canonical,
 	    .version = work->meta.resource_version,
 	    .dry_run = dry_run,
+	    .is_by_tenant_admin = !(x->rights.everywhere & SHK_MAY_EDIT),
 	};
 	struct work *kept = SHK_NEW(&x->arena, struct work);
 	struct shk_caller caller = shk_exchange_caller(x);

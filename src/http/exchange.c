@@ -196,6 +196,11 @@ void shk_reply_answer(struct shk_exchange *x, struct shk_answer *answer)
 		shk_reply_problem(x, SHK_PROBLEM_UNAVAILABLE, "the daemon is stopping");
 		return;
 	}
+	if (answer->retry_after_s > 0) {
+		shk_reply_problem(x, SHK_PROBLEM_TOO_MANY, "%s", answer->error.text);
+		x->reply.retry_after_s = answer->retry_after_s;
+		return;
+	}
 	if (answer->status != SHK_OK) {
 		shk_reply_error(x, &answer->error);
 		return;

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "edit_limit.h"
 #include "owners.h"
 #include "policy.h"
 #include "reassign.h"
@@ -106,7 +107,7 @@ static enum shk_status remember_file(struct shk_step *step, const struct shk_app
 				     struct shk_error *err)
 {
 	const struct shk_document *document = item->document;
-	const struct shk_owner_change release = {document->kind, document->name, NULL};
+	const struct shk_owner_change release = {.kind = document->kind, .name = document->name};
 	char hash[SHK_SHA256_HEX];
 
 	if (shk_owners_set(step, &release, err))
@@ -260,6 +261,10 @@ enum shk_status shk_apply_run(struct shk_step *step, struct shk_command *command
 	if (!input->dry_run && changes.n_real > 0) {
 		if (shk_step_is_blocked(step, command) || lacks_reason(edition, command, &changes))
 			return SHK_OK;
+		if (input->is_by_tenant_admin)
+			status = shk_edit_limit_take(step, command, changes.items, err);
+		if (status || command->result.status)
+			return status;
 		status = put_in_force(step, command, input, &changes, err);
 	}
 	if (!status)

@@ -76,6 +76,7 @@ void shk_command_answer(struct shk_command *command)
 		answer->outdated = command->result.outdated;
 		answer->resource_version = command->result.resource_version;
 		answer->more = command->result.more;
+		answer->retry_after_s = command->result.retry_after_s;
 		answer->file = command->result.file;
 		command->result.body = (struct shk_buf){0};
 	}

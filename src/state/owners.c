@@ -78,7 +78,8 @@ enum shk_status shk_owners_release_all(struct shk_step *step, struct shk_error *
 
 	for (size_t i = 0; i < documents->n && !status; i++) {
 		const struct shk_document *document = &documents->items[i]->document;
-		const struct shk_owner_change release = {document->kind, document->name, NULL};
+		const struct shk_owner_change release = {.kind = document->kind,
+							 .name = document->name};
 
 		status = shk_owners_set(step, &release, err);
 	}
@@ -122,6 +123,16 @@ bool shk_owners_refuse(const struct shk_edition *edition, const struct shk_chang
 		if (change->operation == SHK_CHANGE_NONE ||
 		    !shk_owners_find(&edition->owners, change->kind, change->name))
 			continue;
+		if (command->apply.is_by_tenant_admin) {
+			shk_command_fail(
+			    command, SHK_E_CONFLICT,
+			    "Tenant \"%s\" is owned by a custom resource, which tenant admins "
+			    "cannot "
+			    "edit here: ask a cluster administrator, or whoever maintains its "
+			    "manifest, to change %s/%s",
+			    change->name, shk_document_crd_name(change->kind), change->name);
+			return true;
+		}
 		shk_command_fail(command, SHK_E_CONFLICT,
 				 "%s \"%s\" is owned by a custom resource: use kubectl %s %s %s%s",
 				 shk_document_kind_name(change->kind), change->name,

@@ -53,8 +53,8 @@ static void set_verdict(struct shk_resource_entry *entry, const char *reason, co
 
 static void add_owner(struct planner *p, const struct shk_document *document, const char *crd_uid)
 {
-	p->owners[p->plan.n_owners++] =
-	    (struct shk_owner_change){document->kind, document->name, crd_uid};
+	p->owners[p->plan.n_owners++] = (struct shk_owner_change){
+	    .kind = document->kind, .name = document->name, .crd_uid = crd_uid};
 }
 
 /* --- each resource by itself ---------------------------------------------------------------- */

@@ -116,6 +116,7 @@ struct shk_document_edit {
 	const char *canonical; /* as it will be; NULL: it is deleted */
 	uint64_t version;      /* that he saw; 0: none was there */
 	bool dry_run;
+	bool is_by_tenant_admin; /* then it counts toward a daily limit */
 };
 /* Body: warnings as a list. Where the document has another version by now, nothing is done and the
  * answer is outdated. Otherwise as _apply. */

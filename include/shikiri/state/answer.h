@@ -21,7 +21,8 @@ struct shk_answer {
 	bool outdated; /* an edit came too late, and nothing was done */
 	uint64_t resource_version; /* of the document that an edit left; 0: none */
 	uint64_t more;             /* where the next page of a list goes on; 0: that was the last */
-	FILE *file;                /* the result instead of body, or NULL; the receiver closes it */
+	int retry_after_s; /* with SHK_E_LIMIT: the same request may pass after that long; or 0 */
+	FILE *file;        /* the result instead of body, or NULL; the receiver closes it */
 	void (*done)(struct shk_answer *answer);
 	void *context;
 };

@@ -70,7 +70,8 @@ struct shk_apply_input {
 	size_t n;
 	bool prune;
 	bool dry_run;
-	bool lenders_wait;                     /* --reclaim is not evict */
+	bool is_by_tenant_admin; /* of the target; the caller has no wider permission */
+	bool lenders_wait;       /* --reclaim is not evict */
 	const struct shk_apply_target *target; /* NULL: items are applied whatever there is */
 	const struct shk_policy *policy;       /* says which resources quotas can be about */
 	bool is_from_files;             /* the --apply files were read, even if they hold no item */
@@ -82,7 +83,8 @@ struct shk_apply_input {
 struct shk_owner_change {
 	enum shk_document_kind kind;
 	const char *name;
-	const char *crd_uid; /* NULL: no resource owns it any more */
+	const char *crd_uid;       /* NULL: no resource owns it any more */
+	const char *reused_reason; /* see shk_owners_reused_reason */
 };
 
 /* What the custom resources change. The command borrows all of it. */
