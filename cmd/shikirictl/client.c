@@ -4,6 +4,7 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include <curl/curl.h>
 
@@ -13,6 +14,7 @@
 #include "door.h"
 
 #define DEFAULT_TIMEOUT "30s"
+#define LONGEST_PAUSE_S 10
 #define MAX_REPLY       (64u << 20)
 #define STALLED_S       1800L /* shikirid sends nothing until its copy is complete */
 #define CONNECT_MS      5000L
@@ -228,6 +230,11 @@ static enum cli_exit perform(struct cli *cli, const struct cli_call *call,
 	if (code != CURLE_OK)
 		return tell_failure(cli, transfer, code);
 	transfer->reply->leader = read_header(cli, transfer->curl, "Shikiri-Leader");
+
+	curl_off_t retry_after_s = 0;
+
+	(void)curl_easy_getinfo(transfer->curl, CURLINFO_RETRY_AFTER, &retry_after_s);
+	transfer->reply->retry_after_s = (long)retry_after_s;
 	return CLI_OK;
 }
 
@@ -275,6 +282,18 @@ static enum cli_exit retry_at_leader(struct cli *cli, const struct cli_call *cal
 	return cli->door->exit == CLI_OK ? attempt(cli, call, reply) : cli->door->exit;
 }
 
+/* So that a script of many edits goes on at the pace that the daemon allows. */
+static enum cli_exit retry_later(struct cli *cli, const struct cli_call *call,
+				 struct cli_reply *reply)
+{
+	const struct timespec pause = {.tv_sec = reply->retry_after_s};
+
+	cli_say("rate limit exceeded: retrying in %ld s", reply->retry_after_s);
+	(void)nanosleep(&pause, NULL);
+	shk_buf_clear(&reply->body);
+	return attempt(cli, call, reply);
+}
+
 enum cli_exit cli_exchange(struct cli *cli, const struct cli_call *call,
 			   struct cli_reply *ret_reply)
 {
@@ -291,6 +310,9 @@ enum cli_exit cli_exchange(struct cli *cli, const struct cli_call *call,
 		exit = retry_at_leader(cli, call, ret_reply);
 	if (exit == CLI_OK && ret_reply->status == 401 && cli_login_is_renewable(cli->door))
 		exit = retry_renewed(cli, call, ret_reply);
+	if (exit == CLI_OK && ret_reply->status == 429 && strcmp(call->method, "PATCH") == 0 &&
+	    ret_reply->retry_after_s > 0 && ret_reply->retry_after_s <= LONGEST_PAUSE_S)
+		exit = retry_later(cli, call, ret_reply);
 	return exit;
 }
 

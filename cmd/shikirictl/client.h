@@ -21,6 +21,7 @@ struct cli_reply {
 	long status;
 	struct shk_buf body;
 	const char *leader; /* the pod that a standby referred to, or NULL */
+	long retry_after_s; /* 0: the reply does not say */
 };
 
 /* CLI_OK for an answer of any status; else the exit status that fits, already told. The caller

@@ -30,7 +30,7 @@ def fake():
             self.end_headers()
             self.wfile.write(body)
 
-        do_GET = do_POST = answer
+        do_GET = do_POST = do_PATCH = answer
 
         def log_message(self, *_):
             pass
@@ -304,3 +304,11 @@ def test_a_closed_stdout_is_a_failure():
     done = subprocess.run([str(CTL), "help"], stdout=writing, stderr=subprocess.PIPE, check=False)
     os.close(writing)
     assert done.returncode != 0
+
+
+@pytest.mark.parametrize("seconds, patches", [(1, 2), (3600, 1)])
+def test_an_edit_waits_out_a_short_rate_limit_once(fake, seconds, patches):
+    fake.reply = (429, {"Retry-After": str(seconds)}, b'{"detail": "limit exceeded"}')
+    result = ctl("suspend", "tenant", "vision", server=fake.url)
+    assert result.status != 0 and "limit exceeded" in result.err
+    assert [method for method, *_ in fake.asked] == ["PATCH"] * patches
