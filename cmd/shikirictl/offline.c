@@ -6,6 +6,7 @@
 #include "objects.h"
 #include "shikiri/advice/repartition.h"
 #include "shikiri/base/clock.h"
+#include "shikiri/core/document_check.h"
 #include "shikiri/core/group_census.h"
 #include "shikiri/core/limit_check.h"
 #include "shikiri/core/node_health.h"

@@ -10,6 +10,7 @@
 #include "shikiri/base/clock.h"
 #include "shikiri/base/log.h"
 #include "shikiri/base/memory.h"
+#include "shikiri/core/document_check.h"
 #include "shikiri/core/limit_check.h"
 
 #define REVIEW_MS ((int64_t)3000) /* so long a caller waits to be known */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "reassign.h"
+#include "shikiri/core/document_check.h"
 #include "shikiri/state/owners.h"
 
 static const char *operation_name(enum shk_change_operation operation)

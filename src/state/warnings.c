@@ -5,6 +5,7 @@
 
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/document_check.h"
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/guarantee_check.h"
 #include "shikiri/core/limit_check.h"

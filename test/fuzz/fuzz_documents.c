@@ -1,6 +1,7 @@
 /* fuzz_documents.c - any bytes as documents; the canonical form of each decodes to itself. */
 #include "fuzz.h"
 
+#include "shikiri/core/document_check.h"
 #include "shikiri/wire/documents.h"
 
 static void expect_stable(const struct shk_document *document, struct shk_arena *arena)

@@ -92,11 +92,6 @@ void shk_documents_conflicts(const struct shk_document *documents, size_t n,
 const char *shk_document_strange_unit(const struct shk_document *document,
 				      const struct shk_policy *policy);
 
-/* Sentences worth telling whoever applies these documents (a trust domain without a document, a
- * tenant looser than its domain, a grant on a unit without a limit). Returns how many. */
-size_t shk_documents_warnings(const struct shk_documents *documents, struct shk_arena *arena,
-			      const char *const **ret_warnings);
-
 /* The document as JSON (apiVersion, kind, metadata, spec) that decodes to itself. What equals its
  * default is left out, a ceiling that equals the guarantee too; selectors are sorted. */
 void shk_document_encode(const struct shk_document *document, struct shk_json *json);

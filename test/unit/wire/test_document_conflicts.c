@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "shikiri/core/document_check.h"
 #include "shikiri/wire/documents.h"
 
 static const char *conflict(struct town *town)

@@ -1,0 +1,12 @@
+/* document_check.h - finds valid documents that may not do what their author meant. Pure. */
+#ifndef SHIKIRI_CORE_DOCUMENT_CHECK_H
+#define SHIKIRI_CORE_DOCUMENT_CHECK_H
+
+#include "shikiri/core/tenancy.h"
+
+/* The warnings that need no cluster, such as a trust domain without a document. Each starts with
+ * "Kind/name: ". Returns how many. */
+size_t shk_documents_warnings(const struct shk_documents *documents, struct shk_arena *arena,
+			      const char *const **ret_warnings);
+
+#endif

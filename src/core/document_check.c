@@ -1,0 +1,149 @@
+#include "shikiri/core/document_check.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "shikiri/core/geometry.h"
+#include "shikiri/core/limit_check.h"
+
+struct warnings {
+	struct shk_arena *arena;
+	const char **items;
+	size_t n;
+	size_t cap;
+};
+
+static void warn(struct warnings *warnings, const char *text)
+{
+	warnings->items = shk_arena_grow(warnings->arena, warnings->items, warnings->n,
+					 &warnings->cap, sizeof *warnings->items);
+	warnings->items[warnings->n++] = text;
+}
+
+/* Lists are sorted, and each item begins with its name. */
+static int compare_name(const void *name, const void *item)
+{
+	return strcmp(name, *(const char *const *)item);
+}
+
+static const struct shk_trust_domain *find_domain(const struct shk_documents *documents,
+						  const char *name)
+{
+	return documents->n_domains == 0 ? NULL
+					 : bsearch(name, documents->domains, documents->n_domains,
+						   sizeof documents->domains[0], compare_name);
+}
+
+static const struct shk_tenant *find_tenant(const struct shk_documents *documents, const char *name)
+{
+	return documents->n_tenants == 0 ? NULL
+					 : bsearch(name, documents->tenants, documents->n_tenants,
+						   sizeof documents->tenants[0], compare_name);
+}
+
+/* The first label that the selector goes by and that isn't ours, or NULL. */
+static const char *foreign_label(const struct shk_tenant *tenant)
+{
+	for (size_t i = 0; i < tenant->namespace_selector.n; i++) {
+		if (!shk_str_starts(tenant->namespace_selector.items[i].key, "shikiri.dev/"))
+			return tenant->namespace_selector.items[i].key;
+	}
+	return NULL;
+}
+
+static void warn_about_tenant(struct warnings *warnings, const struct shk_documents *documents,
+			      const struct shk_tenant *tenant)
+{
+	const struct shk_trust_domain *domain = find_domain(documents, tenant->domain);
+
+	if (tenant->domain_stated && !domain)
+		warn(warnings, shk_arena_printf(warnings->arena,
+						"Tenant/%s: trust domain %s has no TrustDomain "
+						"document; the policy's defaults apply",
+						tenant->name, tenant->domain));
+	if (domain && tenant->isolation != SHK_LEVEL_NONE && tenant->isolation < domain->isolation)
+		warn(warnings, shk_arena_printf(warnings->arena,
+						"Tenant/%s: isolation %s is looser than domain "
+						"%s's %s, which still applies",
+						tenant->name, shk_level_name(tenant->isolation),
+						domain->name, shk_level_name(domain->isolation)));
+	if (foreign_label(tenant))
+		warn(warnings,
+		     shk_arena_printf(
+			 warnings->arena,
+			 "Tenant/%s: selects namespaces by %s: any user who can label a namespace "
+			 "can add it to the tenant; only labels under shikiri.dev/ are protected",
+			 tenant->name, foreign_label(tenant)));
+	if (tenant->n_namespaces == 0 && !tenant->has_selector)
+		warn(warnings, shk_arena_printf(warnings->arena,
+						"Tenant/%s: no namespaces and no selector, so no "
+						"pod belongs to it",
+						tenant->name));
+}
+
+static void warn_about_pool_units(struct warnings *warnings, const struct shk_documents *documents,
+				  const struct shk_tenant *tenant)
+{
+	for (size_t i = 0; i < tenant->n_quota; i++) {
+		const char *unit = tenant->quota[i].unit;
+		const char *name = shk_measure_read(unit).pool;
+		const struct shk_node_pool *pool = shk_node_pool_find(documents, name);
+
+		if (name && (!pool || !shk_node_pool_admits(pool, tenant->name)))
+			warn(warnings,
+			     shk_arena_printf(warnings->arena, "Tenant/%s: %s limits nothing: %s",
+					      tenant->name, unit,
+					      pool ? "the NodePool does not list the tenant"
+						   : "there is no such NodePool"));
+	}
+}
+
+static void warn_about_pool(struct warnings *warnings, const struct shk_documents *documents,
+			    const struct shk_node_pool *pool)
+{
+	for (size_t i = 0; i < pool->n_tenants; i++) {
+		if (!find_tenant(documents, pool->tenants[i]))
+			warn(warnings, shk_arena_printf(warnings->arena,
+							"NodePool/%s: tenant %s does not exist",
+							pool->name, pool->tenants[i]));
+	}
+}
+
+static void warn_about_grant(struct warnings *warnings, const struct shk_documents *documents,
+			     const struct shk_grant *grant)
+{
+	const char *text =
+	    shk_grant_warning(grant, find_tenant(documents, grant->tenant), warnings->arena);
+
+	if (text)
+		warn(warnings, text);
+}
+
+static void warn_about_facts(struct warnings *warnings, const struct shk_node_facts_doc *facts)
+{
+	if ((facts->memory_gib || facts->compute_slices || facts->memory_slices) &&
+	    facts->product && shk_product_find(facts->product))
+		warn(warnings, shk_arena_printf(warnings->arena,
+						"NodeFacts/%s: the geometry table knows %s, so its "
+						"memory and slices are taken from there",
+						facts->name, facts->product));
+}
+
+size_t shk_documents_warnings(const struct shk_documents *documents, struct shk_arena *arena,
+			      const char *const **ret_warnings)
+{
+	struct warnings warnings = {.arena = arena};
+
+	for (size_t i = 0; i < documents->n_tenants; i++) {
+		warn_about_tenant(&warnings, documents, &documents->tenants[i]);
+		warn_about_pool_units(&warnings, documents, &documents->tenants[i]);
+	}
+	for (size_t i = 0; i < documents->n_node_pools; i++)
+		warn_about_pool(&warnings, documents, &documents->node_pools[i]);
+	for (size_t i = 0; i < documents->n_grants; i++)
+		warn_about_grant(&warnings, documents, &documents->grants[i]);
+	for (size_t i = 0; i < documents->n_node_facts; i++)
+		warn_about_facts(&warnings, &documents->node_facts[i]);
+	*ret_warnings = warnings.items;
+	return warnings.n;
+}
