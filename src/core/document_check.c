@@ -6,6 +6,8 @@
 #include "shikiri/core/geometry.h"
 #include "shikiri/core/limit_check.h"
 
+#define MOST_OVERRIDE_WARNINGS 10 /* of one tenant */
+
 struct warnings {
 	struct shk_arena *arena;
 	const char **items;
@@ -98,6 +100,78 @@ static void warn_about_pool_units(struct warnings *warnings, const struct shk_do
 	}
 }
 
+/* A unit that the default limits and the override does not, or NULL. An empty quota is meant to
+ * lift all limits. */
+static const char *find_lifted_unit(const struct shk_tenant *defaults,
+				    const struct shk_tenant *override)
+{
+	for (size_t i = 0; i < defaults->n_quota && override->n_quota > 0; i++) {
+		const struct shk_quota_entry *entry = &defaults->quota[i];
+
+		if (!entry->unlimited && !shk_tenant_quota(override, entry->unit))
+			return entry->unit;
+	}
+	return NULL;
+}
+
+static void warn_about_overrides(struct warnings *warnings, const struct shk_tenant *tenant)
+{
+	const struct shk_subtenancy *all = &tenant->subtenants;
+	size_t most = warnings->n + MOST_OVERRIDE_WARNINGS;
+
+	for (size_t i = 0; all->defaults && i < all->n_overrides && warnings->n < most; i++) {
+		const struct shk_tenant *override = &all->overrides[i].limits;
+		const char *unit = find_lifted_unit(&all->defaults->limits, override);
+
+		if (unit)
+			warn(warnings,
+			     shk_arena_printf(
+				 warnings->arena,
+				 "Tenant/%s: subtenant %s has no ceiling in %s, because its "
+				 "override replaces the default's whole quota; repeat that unit "
+				 "in the override, with a ceiling or as unlimited",
+				 tenant->name, override->name, unit));
+	}
+}
+
+/* A pod outside every band may borrow, but most pods have the priority 0. */
+static bool forbids_borrowing(const struct shk_documents *documents)
+{
+	bool covers_zero = false;
+
+	for (size_t i = 0; i < documents->n_bands; i++) {
+		const struct shk_band *band = &documents->bands[i];
+
+		if (band->may_borrow)
+			return false;
+		covers_zero |= band->min_priority <= 0 && band->max_priority >= 0;
+	}
+	return covers_zero;
+}
+
+bool shk_tenant_lends(const struct shk_tenant *tenant)
+{
+	for (size_t i = 0; i < tenant->n_quota; i++) {
+		if (tenant->quota[i].lendable > 0)
+			return true;
+	}
+	return false;
+}
+
+static void warn_about_lenders(struct warnings *warnings, const struct shk_documents *documents)
+{
+	for (size_t i = 0; i < documents->n_tenants; i++) {
+		if (shk_tenant_lends(&documents->tenants[i]))
+			warn(warnings,
+			     shk_arena_printf(
+				 warnings->arena,
+				 "Tenant/%s: it lends GPUs, but every PriorityBand has mayBorrow: "
+				 "false, so no pod can exceed its tenant's guarantee to use them; "
+				 "allow borrowing in a band, or choose another preset",
+				 documents->tenants[i].name));
+	}
+}
+
 static void warn_about_pool(struct warnings *warnings, const struct shk_documents *documents,
 			    const struct shk_node_pool *pool)
 {
@@ -137,7 +211,10 @@ size_t shk_documents_warnings(const struct shk_documents *documents, struct shk_
 	for (size_t i = 0; i < documents->n_tenants; i++) {
 		warn_about_tenant(&warnings, documents, &documents->tenants[i]);
 		warn_about_pool_units(&warnings, documents, &documents->tenants[i]);
+		warn_about_overrides(&warnings, &documents->tenants[i]);
 	}
+	if (forbids_borrowing(documents))
+		warn_about_lenders(&warnings, documents);
 	for (size_t i = 0; i < documents->n_node_pools; i++)
 		warn_about_pool(&warnings, documents, &documents->node_pools[i]);
 	for (size_t i = 0; i < documents->n_grants; i++)

@@ -9,4 +9,6 @@
 size_t shk_documents_warnings(const struct shk_documents *documents, struct shk_arena *arena,
 			      const char *const **ret_warnings);
 
+bool shk_tenant_lends(const struct shk_tenant *tenant);
+
 #endif
