@@ -365,6 +365,11 @@ static void find_each(struct doctor *doctor, const char *key, const char *suffix
 		doctor_find(doctor, "%s%s", cli_scalar(doctor->cli, shk_value_at(list, i)), suffix);
 }
 
+static void check_documents(struct doctor *doctor)
+{
+	find_each(doctor, "documents", "");
+}
+
 static void check_risks(struct doctor *doctor)
 {
 	find_each(doctor, "guaranteesAtRisk", "");
@@ -451,6 +456,8 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"LimitIneffective", DOCTOR_WARNING, check_limits,
      "correct the name or the unit (`" CLI_NAME
      " get nodes` lists models and resources), or add the price to the policy"},
+    {"DocumentWarning", DOCTOR_NOTE, check_documents,
+     "correct the documents (`" CLI_NAME " export` prints them), unless they are meant so"},
     {"LendersWait", DOCTOR_NOTE, check_lenders,
      "set the chart's reclaim value to evict, or lower lendable"},
     {"ReclaimBlocked", DOCTOR_WARNING, check_protected_borrowers,

@@ -3,9 +3,10 @@
 #include "boot.h"
 #include "feed.h"
 #include "inputs.h"
-#include "shikiri/core/limit_check.h"
+#include "shikiri/base/clock.h"
 #include "shikiri/ledger/peek.h"
 #include "shikiri/state/apply_files.h"
+#include "shikiri/state/warnings.h"
 
 /* --check: everything that start reads, and nothing that it writes. */
 
@@ -16,10 +17,12 @@ static void finding(struct shk_buf *out, const struct shk_error *err)
 	shk_buf_printf(out, "%s\n", shk_error_print(err, text, sizeof text));
 }
 
-static void print_warnings(FILE *out, const char *const *warnings, size_t n)
+static void print_warnings(FILE *out, const struct shk_warnings *found, bool need_cluster)
 {
-	for (size_t i = 0; i < n; i++)
-		(void)fprintf(out, "warning: %s\n", warnings[i]);
+	for (size_t i = 0; i < found->n; i++) {
+		if (found->items[i].needs_cluster == need_cluster)
+			(void)fprintf(out, "warning: %s\n", found->items[i].text);
+	}
 }
 
 static void keep_first(enum shk_status *first, enum shk_status status)
@@ -61,11 +64,13 @@ static enum shk_status read_ledger(const char *path, struct shk_apply_input *fil
 }
 
 /* Against each other, then against the ledger if there is one. */
-static enum shk_status check_together(const char *ledger, struct shk_apply_input *files,
-				      struct shk_arena *arena, struct shk_buf *out, FILE *warnings)
+static enum shk_status check_together(const struct shk_config *config,
+				      struct shk_apply_input *files, struct shk_arena *arena,
+				      struct shk_buf *out, FILE *warnings)
 {
+	const char *ledger = config->ledger;
 	struct shk_documents_object *stored = NULL;
-	struct shk_changes changes = {.n_warnings = 0};
+	struct shk_changes changes;
 	char shown[1024];
 	struct shk_error err;
 	enum shk_status status = shk_apply_files_check(files, arena, &err);
@@ -82,14 +87,18 @@ static enum shk_status check_together(const char *ledger, struct shk_apply_input
 	}
 	if (!status && !stored)
 		stored = no_documents();
-	if (stored) {
+	if (!status)
 		status = shk_apply_files_plan(stored, files, arena, &changes, &err);
-		shk_object_unref(&stored->head);
-	}
-	if (status)
+	if (status) {
 		finding(out, &err);
-	else
-		print_warnings(warnings, changes.warnings, changes.n_warnings);
+	} else {
+		const struct shk_warnings found = shk_warnings_of_documents(
+		    &changes.after, config->reclaim != SHK_RECLAIM_EVICT, arena);
+
+		print_warnings(warnings, &found, false);
+	}
+	if (stored)
+		shk_object_unref(&stored->head);
 	return status;
 }
 
@@ -113,7 +122,7 @@ static enum shk_status check_documents(const struct shk_config *config,
 	}
 	if (!first && shk_inputs_applies(&config->applies, arena, &input, &err) == SHK_OK) {
 		input.policy = policy;
-		first = check_together(config->ledger, &input, arena, out, warnings);
+		first = check_together(config, &input, arena, out, warnings);
 	}
 	return first;
 }
@@ -130,7 +139,7 @@ static enum shk_status check_snapshots(const struct shk_config *config, struct s
 	return status;
 }
 
-/* Whether a limit can take effect depends on the nodes, so this starts on a ledger in memory. */
+/* The other warnings depend on the cluster, so this starts on a ledger in memory. */
 static enum shk_status check_limits(const struct shk_config *config, struct shk_arena *arena,
 				    struct shk_buf *out, FILE *warnings)
 {
@@ -146,10 +155,10 @@ static enum shk_status check_limits(const struct shk_config *config, struct shk_
 		return err.status;
 	}
 
-	const struct shk_limit_check check =
-	    shk_limit_check_tenants(shk_state_view(boot->state), arena);
+	const struct shk_warnings found = shk_edition_warnings(
+	    shk_state_edition(boot->state), false, NULL, shk_clock_wall_s(), arena);
 
-	print_warnings(warnings, check.warnings, check.n_warnings);
+	print_warnings(warnings, &found, true);
 	shk_boot_fini(boot);
 	return SHK_OK;
 }

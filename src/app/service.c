@@ -10,8 +10,7 @@
 #include "shikiri/base/clock.h"
 #include "shikiri/base/log.h"
 #include "shikiri/base/memory.h"
-#include "shikiri/core/document_check.h"
-#include "shikiri/core/limit_check.h"
+#include "shikiri/state/warnings.h"
 
 #define REVIEW_MS ((int64_t)3000) /* so long a caller waits to be known */
 
@@ -42,17 +41,15 @@ static void log_start(const struct shk_edition *edition, const struct shk_reconc
 		numbers[2], NULL);
 }
 
-static void log_document_warnings(const struct shk_view *view)
+static void log_document_warnings(const struct shk_edition *edition)
 {
-	static const char message[] = "a document may not have its intended effect";
 	struct shk_arena arena = {0};
-	const char *const *warnings;
-	size_t n = shk_documents_warnings(view->tenancy->documents, &arena, &warnings);
-	const struct shk_limit_check check = shk_limit_check_tenants(view, &arena);
+	const struct shk_warnings found =
+	    shk_edition_warnings(edition, false, NULL, shk_clock_wall_s(), &arena);
 
-	for (size_t i = 0; i < n + check.n_warnings; i++)
-		shk_log(SHK_LOG_WARN, message, "warning",
-			i < n ? warnings[i] : check.warnings[i - n], NULL);
+	for (size_t i = 0; i < found.n; i++)
+		shk_log(SHK_LOG_WARN, "a document may not have its intended effect", "warning",
+			found.items[i].text, NULL);
 	shk_arena_fini(&arena);
 }
 
@@ -138,7 +135,7 @@ static enum shk_status start_loop(struct shk_service *service, struct shk_error 
 		shk_log(SHK_LOG_WARN,
 			"--apply files conflict with the ledger, keeping its documents", "error",
 			edition->apply_conflict, NULL);
-	log_document_warnings(&edition->view);
+	log_document_warnings(edition);
 	if (!service->feed)
 		log_start(edition, &boot.report, shk_clock_boot_ms() - began_ms);
 	shk_edition_unref(edition);

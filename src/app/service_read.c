@@ -5,29 +5,16 @@
 #include <string.h>
 
 #include "shikiri/base/clock.h"
-#include "shikiri/core/guarantee_check.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/mirror/storage.h"
 #include "shikiri/state/causes.h"
 #include "shikiri/state/trial.h"
+#include "shikiri/state/warnings.h"
 #include "shikiri/wire/json.h"
 
 #define MOST_PLACES ((size_t)2000000) /* in one dry run, each pod on each node: some 200 MB */
 
-/* --- guarantees ----------------------------------------------------------------------------- */
-
-static void put_waiting_lenders(const struct shk_documents *documents, struct shk_json *json)
-{
-	for (size_t i = 0; i < documents->n_tenants; i++) {
-		const struct shk_tenant *tenant = &documents->tenants[i];
-		bool lends = false;
-
-		for (size_t k = 0; k < tenant->n_quota; k++)
-			lends = lends || tenant->quota[k].lendable > 0;
-		if (lends)
-			shk_json_string(json, NULL, tenant->name);
-	}
-}
+/* --- warnings ------------------------------------------------------------------------------- */
 
 /* Also under quota.protect: sameUnit, so that an administrator can see what `all` would change. */
 static void put_uncovered_pods(const struct shk_edition *edition, struct shk_arena *arena,
@@ -56,50 +43,59 @@ static void put_uncovered_pods(const struct shk_edition *edition, struct shk_are
 		shk_json_string(json, NULL, names[i]);
 }
 
-static void put_risks(const struct shk_guarantee_warnings *found, const char *key, bool is_blocking,
-		      struct shk_json *json)
+/* The list of GET /warnings that has it. */
+static const char *list_of(const struct shk_warning *warning)
+{
+	switch (warning->topic) {
+	case SHK_WARNING_DOCUMENT:
+		break;
+	case SHK_WARNING_LIMIT:
+		return "ineffectiveLimits";
+	case SHK_WARNING_GUARANTEE:
+		return warning->guarantee.is_blocking ? "guaranteesUnmet" : "guaranteesAtRisk";
+	case SHK_WARNING_LENDER:
+		return "waitingLenders";
+	}
+	return "documents";
+}
+
+static void put_list(const struct shk_warnings *found, const char *key, struct shk_json *json)
 {
 	shk_json_array(json, key);
 	for (size_t i = 0; i < found->n; i++) {
-		if (found->items[i].is_blocking == is_blocking)
-			shk_json_string(json, NULL, found->items[i].text);
+		const struct shk_warning *warning = &found->items[i];
+
+		if (strcmp(list_of(warning), key) == 0)
+			shk_json_string(json, NULL,
+					warning->topic == SHK_WARNING_LENDER
+					    ? warning->subjects[0] + strlen("Tenant/")
+					    : warning->text);
 	}
 	shk_json_array_end(json);
 }
 
-static void put_guarantee_risks(struct shk_planner *planner, const struct shk_edition *edition,
-				struct shk_arena *arena, struct shk_json *json)
+void shk_service_warnings(const struct shk_service *service, const struct shk_edition *edition,
+			  struct shk_arena *arena, struct shk_json *json)
 {
-	const struct shk_pending_plan *plan = shk_planner_current(planner, edition);
+	static const char *const lists[] = {"documents", "ineffectiveLimits", "waitingLenders",
+					    "guaranteesAtRisk", "guaranteesUnmet"};
+	const struct shk_pending_plan *plan = shk_planner_current(service->planner, edition);
+	struct shk_warnings found;
 	struct shk_map waiting;
-	const struct shk_guarantee_scope scope = {
-	    .view = &edition->view, .now_s = shk_clock_wall_s(), .waiting = &waiting};
-	struct shk_guarantee_warnings found = {0};
 
 	shk_map_init(&waiting, arena, 0);
 	for (size_t i = 0; i < plan->n_entries; i++) {
 		if (plan->entries[i]->is_entitled && plan->entries[i]->state == SHK_ENTRY_BLOCKED)
 			(void)shk_map_number(&waiting, plan->entries[i]->tenant);
 	}
-	if (edition->is_known)
-		found = shk_guarantee_check(&scope, arena);
-	put_risks(&found, "guaranteesAtRisk", false, json);
-	put_risks(&found, "guaranteesUnmet", true, json);
+	found = shk_edition_warnings(edition, service->config->reclaim != SHK_RECLAIM_EVICT,
+				     &waiting, shk_clock_wall_s(), arena);
+	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++)
+		put_list(&found, lists[i], json);
 	shk_pending_plan_unref(plan);
-}
-
-void shk_service_guarantee_warnings(const struct shk_service *service,
-				    const struct shk_edition *edition, struct shk_arena *arena,
-				    struct shk_json *json)
-{
 	shk_json_array(json, "uncoveredPods");
 	put_uncovered_pods(edition, arena, json);
 	shk_json_array_end(json);
-	shk_json_array(json, "waitingLenders");
-	if (service->config->reclaim != SHK_RECLAIM_EVICT)
-		put_waiting_lenders(edition->view.tenancy->documents, json);
-	shk_json_array_end(json);
-	put_guarantee_risks(service->planner, edition, arena, json);
 }
 
 /* --- dry run -------------------------------------------------------------------------------- */

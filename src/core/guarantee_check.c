@@ -4,6 +4,7 @@
 
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/fair_share.h"
 #include "shikiri/core/quota.h"
 
 /* The device pools of one resource, GPU model, node pool and kind, added up. */
@@ -22,6 +23,7 @@ struct domain {
 struct unit {
 	const char *name;
 	int64_t guaranteed;
+	int64_t unlent;
 	struct shk_map domain_by_name;
 	struct domain *domains;
 	size_t cap_domains;
@@ -140,6 +142,7 @@ static void count_guarantee(struct check *check, const struct shk_tenant *tenant
 	domain->needs_node |= shk_tenancy_alloc_level(check->view->tenancy, check->view->policy,
 						      &alloc) >= SHK_LEVEL_NODE;
 	add(&unit->guaranteed, guaranteed);
+	add(&unit->unlent, guaranteed - entry->lendable);
 	unit->is_in_scope |= is_in_scope(check, tenant);
 	unit->is_blocking |= is_blocking(check, tenant, entry);
 }
@@ -415,16 +418,40 @@ static void check_whole_gpus(struct check *check, const struct shk_tenant *tenan
 /* --- one tenant --------------------------------------------------------------------------------
  */
 
+/* Under quota.protect: sameUnit, the borrowing rule does not apply to a plain ceiling. */
+static void check_plain_ceiling(struct check *check, const struct shk_tenant *tenant,
+				const struct shk_quota_entry *entry)
+{
+	int64_t unlent = open_unit(check, entry->unit)->unlent;
+	int64_t capacity = shk_books_capacity(check->view->books, entry->unit);
+	int64_t ceiling = entry->unlimited ? INT64_MAX : entry->ceiling;
+	const char *text;
+
+	if (unlent == 0 || capacity == 0 || ceiling == 0 || ceiling <= capacity - unlent)
+		return;
+	text = shk_arena_printf(
+	    check->arena,
+	    "Tenant/%s: with only a ceiling in %s, it can fill other tenants' unused "
+	    "guarantees; add guaranteed: 0 to prevent that",
+	    tenant->name, entry->unit);
+	warn(check,
+	     (struct shk_guarantee_warning){SHK_RISK_PLAIN_CEILING, entry->unit, text, false});
+}
+
 /* unused: of the cluster without pods, so a limit's room is what the other guarantees leave. */
 static void check_tenant(struct check *check, struct shk_quota_totals *unused,
 			 const struct shk_tenant *tenant)
 {
 	const struct shk_limit *limits = shk_quota_totals_limits(unused, tenant);
+	bool is_plain =
+	    check->view->policy->protects_same_unit && !shk_fair_share_has_guarantee(tenant);
 
 	for (size_t i = 0; i < tenant->n_quota; i++) {
 		const struct shk_quota_entry *entry = &tenant->quota[i];
 		const char *text;
 
+		if (is_plain)
+			check_plain_ceiling(check, tenant, entry);
 		if (!limits[i].has_guaranteed || limits[i].guaranteed <= 0)
 			continue;
 		check_whole_gpus(check, tenant, entry);

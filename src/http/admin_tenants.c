@@ -1,7 +1,6 @@
 #include "handlers.h"
 #include "paging.h"
 #include "shikiri/base/clock.h"
-#include "shikiri/core/limit_check.h"
 #include "shikiri/base/names.h"
 #include "shikiri/wire/json.h"
 #include "shikiri/wire/report.h"
@@ -88,18 +87,12 @@ void shk_handle_doors(struct shk_exchange *x)
 void shk_handle_warnings(struct shk_exchange *x)
 {
 	const struct shk_edition *edition = shk_service_edition(x->service);
-	const struct shk_limit_check check =
-	    shk_limit_check_all(shk_service_view(edition), shk_clock_wall_s(), &x->arena);
 	struct shk_json json;
 
 	shk_json_begin(&json, shk_reply_json(x, 200));
 	shk_json_object(&json, NULL);
 	shk_json_string(&json, "applyConflict", shk_service_apply_conflict(edition));
-	shk_json_array(&json, "ineffectiveLimits");
-	for (size_t i = 0; i < check.n_warnings; i++)
-		shk_json_string(&json, NULL, check.warnings[i]);
-	shk_json_array_end(&json);
-	shk_service_guarantee_warnings(x->service, edition, &x->arena, &json);
+	shk_service_warnings(x->service, edition, &x->arena, &json);
 	shk_service_resource_warnings(x->service, &json);
 	shk_json_object_end(&json);
 	shk_service_edition_done(x->service, edition);

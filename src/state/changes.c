@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "reassign.h"
-#include "shikiri/core/document_check.h"
 #include "shikiri/state/owners.h"
 
 static const char *operation_name(enum shk_change_operation operation)
@@ -236,7 +235,6 @@ static enum shk_status check_whole(const struct shk_changes *changes,
 	collect_after(changes, current, arena, after);
 	if (shk_documents_conflict(after, arena, &object, &detail))
 		return shk_error_at(err, SHK_E_INPUT, object, "%s", detail);
-	ret_changes->n_warnings = shk_documents_warnings(after, arena, &ret_changes->warnings);
 	return SHK_OK;
 }
 

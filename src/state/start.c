@@ -29,9 +29,9 @@ void shk_state_free(struct shk_state *state)
 	free(state);
 }
 
-const struct shk_view *shk_state_view(const struct shk_state *state)
+const struct shk_edition *shk_state_edition(const struct shk_state *state)
 {
-	return &state->current->view;
+	return state->current;
 }
 
 static struct shk_live *new_live(bool awaits_resources)

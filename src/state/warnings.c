@@ -1,16 +1,30 @@
-/* warnings.c - what an edit's author should know, though nothing speaks against the edit. */
-#include "shikiri/state/changes.h"
+/* warnings.c - the warnings about an edition, and those that the author of an edit gets. */
+#include "shikiri/state/warnings.h"
 
 #include <string.h>
 
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
-#include "shikiri/core/document_check.h"
-#include "shikiri/core/fair_share.h"
-#include "shikiri/core/guarantee_check.h"
-#include "shikiri/core/limit_check.h"
 #include "shikiri/core/quota.h"
+#include "shikiri/state/changes.h"
+#include "shikiri/state/owners.h"
+#include "shikiri/wire/custom_resource.h"
 #include "shikiri/wire/report.h"
+
+struct shk_warnings shk_edition_warnings(const struct shk_edition *edition, bool lenders_wait,
+					 const struct shk_map *waiting, int64_t now_s,
+					 struct shk_arena *arena)
+{
+	const struct shk_warning_scope scope = {
+	    .guarantees = {.view = &edition->view, .now_s = now_s, .waiting = waiting},
+	    .knows_cluster = edition->is_known,
+	    .lenders_wait = lenders_wait};
+	struct shk_warnings found = shk_warnings_find(&scope, arena);
+
+	return found;
+}
+
+/* --- of an edit ------------------------------------------------------------------------------- */
 
 /* The tenant that comes or changes; NULL for other changes. */
 static const struct shk_tenant *new_tenant(const struct shk_change *change)
@@ -45,13 +59,6 @@ static bool is_selected(const struct shk_changes *changes, const struct shk_name
 	return false;
 }
 
-/* A snapshot may come without namespaces; then none is known to be missing. */
-static bool is_missing(const struct shk_tenancy *tenancy, const char *namespace_)
-{
-	return tenancy->n_namespaces > 0 &&
-	       !shk_map_find(&tenancy->namespace_by_name, namespace_, NULL);
-}
-
 /* Namespaces of new tenants whose doors are open. */
 static const char **open_to_news(const struct shk_changes *changes, const struct shk_view *view,
 				 struct shk_arena *arena, size_t *ret_n)
@@ -70,7 +77,7 @@ static const char **open_to_news(const struct shk_changes *changes, const struct
 		const struct shk_tenant *tenant = new_tenant(&changes->items[i]);
 
 		for (size_t k = 0; tenant && k < tenant->n_namespaces; k++) {
-			if (!is_missing(tenancy, tenant->namespaces[k]))
+			if (!shk_namespace_is_missing(tenancy, tenant->namespaces[k]))
 				names[n++] = tenant->namespaces[k];
 		}
 	}
@@ -82,81 +89,17 @@ static const char **open_to_news(const struct shk_changes *changes, const struct
 	return names;
 }
 
+static void add_text(struct shk_changes *changes, const char *text, struct shk_arena *arena)
+{
+	changes->warnings = shk_arena_grow(arena, changes->warnings, changes->n_warnings,
+					   &changes->cap_warnings, sizeof text);
+	changes->warnings[changes->n_warnings++] = text;
+}
+
 static void add_warning(struct shk_changes *changes, struct shk_buf *text, struct shk_arena *arena)
 {
-	const char **warnings = SHK_NEW_ARRAY(arena, changes->n_warnings + 1, const char *);
-
-	for (size_t i = 0; i < changes->n_warnings; i++)
-		warnings[i] = changes->warnings[i];
-	warnings[changes->n_warnings++] = shk_arena_strndup(arena, text->data, text->len);
-	changes->warnings = warnings;
+	add_text(changes, shk_arena_strndup(arena, text->data, text->len), arena);
 	shk_buf_fini(text);
-}
-
-/* Perhaps a slip, perhaps not made yet. */
-static void warn_of_missing(struct shk_changes *changes, const struct shk_tenancy *tenancy,
-			    struct shk_arena *arena)
-{
-	struct shk_buf text = {0};
-
-	for (size_t i = 0; i < changes->n; i++) {
-		const struct shk_tenant *tenant = new_tenant(&changes->items[i]);
-
-		for (size_t k = 0; tenant && k < tenant->n_namespaces; k++) {
-			if (is_missing(tenancy, tenant->namespaces[k]))
-				shk_buf_printf(&text, "%s%s",
-					       text.len > 0 ? ", "
-							    : "the cluster has no namespace ",
-					       tenant->namespaces[k]);
-		}
-	}
-	if (text.len > 0)
-		add_warning(changes, &text, arena);
-}
-
-static void warn_of_limits(struct shk_changes *changes, const struct shk_view *view,
-			   struct shk_arena *arena)
-{
-	struct shk_limit_check check;
-	const char **all;
-
-	shk_limit_check_init(&check, view, arena);
-	for (size_t i = 0; i < changes->n; i++) {
-		if (new_tenant(&changes->items[i]))
-			shk_limit_check_tenant(&check, new_tenant(&changes->items[i]));
-	}
-	all = SHK_NEW_ARRAY(arena, changes->n_warnings + check.n_warnings, const char *);
-	for (size_t i = 0; i < changes->n_warnings; i++)
-		all[i] = changes->warnings[i];
-	for (size_t i = 0; i < check.n_warnings; i++)
-		all[changes->n_warnings++] = check.warnings[i];
-	changes->warnings = all;
-}
-
-/* Who edits one document is told what is new, and what is about it. */
-static void narrow(struct shk_changes *changes, const struct shk_documents_object *current,
-		   struct shk_arena *arena)
-{
-	const struct shk_apply_target *target = changes->target;
-	const char *own =
-	    shk_arena_printf(arena, "%s/%s: ", shk_document_kind_name(target->kind), target->name);
-	const char **kept = SHK_NEW_ARRAY(arena, changes->n_warnings, const char *);
-	const char *const *old;
-	struct shk_map known;
-	size_t n_old = shk_documents_warnings(&current->documents, arena, &old);
-	size_t n = 0;
-
-	shk_map_init(&known, arena, n_old);
-	for (size_t i = 0; i < n_old; i++)
-		(void)shk_map_add(&known, old[i], 0); /* one that stands twice is known, too */
-	for (size_t i = 0; i < changes->n_warnings; i++) {
-		const char *warning = changes->warnings[i];
-
-		if (shk_str_starts(warning, own) || !shk_map_find(&known, warning, NULL))
-			kept[n++] = warning;
-	}
-	changes->warnings = kept;
-	changes->n_warnings = n;
 }
 
 static void warn_of_doors(struct shk_changes *changes, const struct shk_view *view,
@@ -173,8 +116,6 @@ static void warn_of_doors(struct shk_changes *changes, const struct shk_view *vi
 	add_warning(changes, &text, arena);
 }
 
-/* --- node pools ------------------------------------------------------------------------------- */
-
 static bool moves_pools(const struct shk_changes *changes)
 {
 	for (size_t i = 0; i < changes->n; i++) {
@@ -185,59 +126,11 @@ static bool moves_pools(const struct shk_changes *changes)
 	return false;
 }
 
-/* A mistyped selector leaves the intended nodes open to every tenant. */
-static void warn_of_empty_pools(struct shk_changes *changes, const struct shk_map *selecting,
-				struct shk_arena *arena)
-{
-	for (size_t i = 0; i < changes->n; i++) {
-		const struct shk_change *change = &changes->items[i];
-		struct shk_buf text = {0};
-
-		if (change->kind != SHK_DOCUMENT_NODE_POOL || !change->document ||
-		    change->operation == SHK_CHANGE_NONE ||
-		    shk_map_find(selecting, change->name, NULL))
-			continue;
-		shk_buf_printf(&text, "NodePool/%s: its nodeSelector selects no GPU node now",
-			       change->name);
-		add_warning(changes, &text, arena);
-	}
-}
-
-static void warn_of_selectors(struct shk_changes *changes, const struct shk_edition *edition,
-			      struct shk_arena *arena)
-{
-	struct shk_buf text = {0};
-	struct shk_map selecting; /* the pools that have a GPU node */
-	size_t n = 0;
-
-	shk_map_init(&selecting, arena, 0);
-	for (size_t i = 0; i < edition->view.n_nodes; i++) {
-		const struct shk_node_base *base = edition->view.nodes[i]->base;
-		struct shk_node_pool_match match =
-		    shk_node_pool_match(&changes->after, &base->facts->labels, arena);
-
-		if (!match.first || base->n_pools == 0)
-			continue;
-		(void)shk_map_add(&selecting, match.first->name, 0);
-		if (match.second && n++ == 0)
-			shk_buf_printf(&text, "NodePools %s and %s both select node %s",
-				       match.first->name, match.second->name, base->facts->name);
-	}
-	if (n > 0) {
-		shk_buf_printf(&text, "; overlapping pools close %zu node%s as NodeInconsistent", n,
-			       n == 1 ? "" : "s");
-		add_warning(changes, &text, arena);
-	} else if (edition->is_known) {
-		warn_of_empty_pools(changes, &selecting, arena);
-	}
-}
-
 /* --- guarantees ------------------------------------------------------------------------------- */
 
 /* One unit over all tenants, counted once for all who have changed. */
 struct unit_sum {
 	int64_t guaranteed;
-	int64_t unlent;
 	int64_t used;
 };
 
@@ -279,7 +172,6 @@ static struct unit_sum count(const struct unit_sums *sums, const struct shk_book
 			int64_t guaranteed = guarantee_with_grants(sums, tenant, entry);
 
 			sum.guaranteed = shk_add_saturated(sum.guaranteed, guaranteed);
-			sum.unlent = shk_add_saturated(sum.unlent, guaranteed - entry->lendable);
 		}
 	}
 	for (size_t i = 0; i < books->n_tenants; i++)
@@ -345,25 +237,6 @@ static void check_guarantee(struct shk_changes *changes, const struct shk_books 
 				  "the cluster, beside the other guarantees,", limit->room, arena);
 }
 
-/* Under quota.protect: sameUnit, the borrowing rule does not apply to a plain ceiling. */
-static void check_plain_cap(struct shk_changes *changes, const struct shk_books *books,
-			    struct unit_sums *sums, const struct shk_tenant *tenant,
-			    const struct shk_quota_entry *entry, struct shk_arena *arena)
-{
-	int64_t unlent = sum_of(sums, books, entry->unit, arena)->unlent;
-	int64_t capacity = shk_books_capacity(books, entry->unit);
-	int64_t ceiling = entry->unlimited ? INT64_MAX : entry->ceiling;
-	struct shk_buf text = {0};
-
-	if (unlent <= 0 || capacity == 0 || ceiling == 0 || ceiling <= capacity - unlent)
-		return;
-	shk_buf_printf(&text,
-		       "Tenant/%s: with only a ceiling in %s, it can fill other tenants' unused "
-		       "guarantees; add guaranteed: 0 to prevent that",
-		       tenant->name, entry->unit);
-	add_warning(changes, &text, arena);
-}
-
 static void warn_of_guarantees(struct shk_changes *changes, const struct shk_books *books,
 			       const struct shk_view *after, int64_t now_s, struct shk_arena *arena)
 {
@@ -381,49 +254,61 @@ static void warn_of_guarantees(struct shk_changes *changes, const struct shk_boo
 		for (size_t k = 0; tenant && k < tenant->n_quota; k++) {
 			if (tenant->quota[k].guaranteed > 0)
 				check_guarantee(changes, books, &sums, tenant, &limits[k], arena);
-			else if (after->policy->protects_same_unit &&
-				 !shk_fair_share_has_guarantee(tenant))
-				check_plain_cap(changes, books, &sums, tenant, &tenant->quota[k],
-						arena);
 		}
 	}
 }
 
-/* The counters and the nodes know only the old pools. */
-static bool is_outdated(const struct shk_guarantee_warning *warning)
+/* --- the edit's part of all warnings ---------------------------------------------------------- */
+
+/* What decides whether the author is told of a warning. */
+struct edit {
+	const struct shk_changes *changes;
+	const struct shk_tenancy *before;
+	struct shk_map changed; /* "Kind/name" -> index of its change */
+	struct shk_map tenants; /* the names of those whose guarantees may have changed */
+	struct shk_map known;   /* texts that were true before an edit of one document */
+	bool are_pools_new;
+};
+
+static struct edit edit_of(const struct shk_changes *changes, const struct shk_tenancy *before,
+			   int64_t now_s, struct shk_arena *arena)
 {
-	return warning->risk != SHK_RISK_OVERCOMMIT || shk_measure_read(warning->unit).pool;
+	struct edit edit = {
+	    .changes = changes, .before = before, .are_pools_new = moves_pools(changes)};
+	struct shk_warnings old = {0};
+
+	shk_map_init(&edit.changed, arena, changes->n_real);
+	shk_map_init(&edit.tenants, arena, 0);
+	for (uint32_t i = 0; i < changes->n; i++) {
+		const struct shk_change *change = &changes->items[i];
+		const struct shk_tenant *tenant = new_tenant(change);
+		const struct shk_grant *grant = new_guarantee_grant(change, now_s);
+
+		if (change->operation != SHK_CHANGE_NONE || changes->target) /* each comes once */
+			(void)shk_map_add(&edit.changed,
+					  shk_document_key(change->kind, change->name, arena), i);
+		if (tenant || grant)
+			(void)shk_map_number(&edit.tenants, tenant ? tenant->name : grant->tenant);
+	}
+	if (changes->target)
+		old = shk_warnings_of_documents(before->documents, false, arena);
+	shk_map_init(&edit.known, arena, old.n);
+	for (size_t i = 0; i < old.n; i++)
+		(void)shk_map_number(&edit.known, old.items[i].text);
+	return edit;
 }
 
-/* warn_of_guarantees tells of SHK_RISK_CROWDED, and counts the running pods too. */
-static void warn_of_risks(struct shk_changes *changes, const struct shk_view *after, int64_t now_s,
-			  struct shk_arena *arena)
+/* The change of a document that the warning is about, or NULL. */
+static const struct shk_change *find_change(const struct edit *edit,
+					    const struct shk_warning *warning)
 {
-	struct shk_map edited;
-	const struct shk_guarantee_scope scope = {
-	    .view = after, .now_s = now_s, .tenants = &edited};
-	bool are_pools_new = moves_pools(changes);
-	struct shk_guarantee_warnings found;
-	const char **all;
+	uint32_t at;
 
-	shk_map_init(&edited, arena, 0);
-	for (size_t i = 0; i < changes->n; i++) {
-		const struct shk_tenant *tenant = new_tenant(&changes->items[i]);
-		const struct shk_grant *grant = new_guarantee_grant(&changes->items[i], now_s);
-
-		if (tenant || grant)
-			(void)shk_map_number(&edited, tenant ? tenant->name : grant->tenant);
+	for (size_t i = 0; i < 2 && warning->subjects[i]; i++) {
+		if (shk_map_find(&edit->changed, warning->subjects[i], &at))
+			return &edit->changes->items[at];
 	}
-	found = shk_guarantee_check(&scope, arena);
-	all = SHK_NEW_ARRAY(arena, changes->n_warnings + found.n, const char *);
-	for (size_t i = 0; i < changes->n_warnings; i++)
-		all[i] = changes->warnings[i];
-	for (size_t i = 0; i < found.n; i++) {
-		if (found.items[i].risk != SHK_RISK_CROWDED &&
-		    !(are_pools_new && is_outdated(&found.items[i])))
-			all[changes->n_warnings++] = found.items[i].text;
-	}
-	changes->warnings = all;
+	return NULL;
 }
 
 static bool lends_more(const struct shk_tenant *tenant, const struct shk_tenant *before)
@@ -439,32 +324,44 @@ static bool lends_more(const struct shk_tenant *tenant, const struct shk_tenant 
 	return false;
 }
 
-static void warn_of_lending(struct shk_changes *changes, const struct shk_tenancy *before,
-			    struct shk_arena *arena)
+/* warn_of_guarantees tells of SHK_RISK_CROWDED, and counts the running pods too. The counters and
+ * the nodes know only the old pools. */
+static bool is_risk_told(const struct edit *edit, const struct shk_guarantee_warning *warning)
 {
-	struct shk_buf text = {0};
-
-	for (size_t i = 0; changes->lenders_wait && i < changes->n; i++) {
-		const struct shk_tenant *tenant = new_tenant(&changes->items[i]);
-
-		if (tenant && lends_more(tenant, shk_tenancy_tenant(before, tenant->name)))
-			shk_buf_printf(&text, "%s%s",
-				       text.len > 0 ? ", "
-						    : "without --reclaim evict, a tenant may wait "
-						      "for days to get back what it lends: ",
-				       tenant->name);
-	}
-	if (text.len > 0)
-		add_warning(changes, &text, arena);
+	return warning->risk != SHK_RISK_CROWDED &&
+	       (!edit->are_pools_new ||
+		(warning->risk == SHK_RISK_OVERCOMMIT && !shk_measure_read(warning->unit).pool));
 }
 
-static bool grants_guarantees(const struct shk_changes *changes, int64_t now_s)
+static bool is_told(const struct edit *edit, const struct shk_warning *warning)
 {
-	for (size_t i = 0; i < changes->n; i++) {
-		if (new_guarantee_grant(&changes->items[i], now_s))
-			return true;
+	const struct shk_change *change = find_change(edit, warning);
+
+	if (warning->topic == SHK_WARNING_GUARANTEE)
+		return is_risk_told(edit, &warning->guarantee);
+	if (warning->topic == SHK_WARNING_LENDER)
+		return change && lends_more(&change->document->tenant,
+					    shk_tenancy_tenant(edit->before, change->name));
+	if (warning->subjects[1]) /* only the first of all overlaps is named */
+		return edit->are_pools_new;
+	return change ||
+	       (!warning->needs_cluster && !shk_map_find(&edit->known, warning->text, NULL));
+}
+
+static void warn_of_result(struct shk_changes *changes, const struct shk_edition *edition,
+			   const struct shk_view *after, int64_t now_s, struct shk_arena *arena)
+{
+	const struct edit edit = edit_of(changes, edition->view.tenancy, now_s, arena);
+	const struct shk_warning_scope scope = {
+	    .guarantees = {.view = after, .now_s = now_s, .tenants = &edit.tenants},
+	    .knows_cluster = edition->is_known,
+	    .lenders_wait = changes->lenders_wait};
+	const struct shk_warnings found = shk_warnings_find(&scope, arena);
+
+	for (size_t i = 0; i < found.n; i++) {
+		if (is_told(&edit, &found.items[i]))
+			add_text(changes, found.items[i].text, arena);
 	}
-	return false;
 }
 
 /* --- pods of nobody --------------------------------------------------------------------------- */
@@ -560,23 +457,14 @@ void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edi
 	struct shk_view after = edition->view;
 	struct shk_tenancy tenancy;
 
-	if (changes->target)
-		narrow(changes, edition->documents, arena);
-	warn_of_missing(changes, edition->view.tenancy, arena);
-	warn_of_doors(changes, &edition->view, arena);
-	warn_of_lending(changes, before, arena);
-	if (moves_pools(changes))
-		warn_of_selectors(changes, edition, arena);
-	if (moves_tenants(changes))
-		warn_of_limits(changes, &edition->view, arena);
-	if (!edition->is_known || !(moves_tenants(changes) || grants_guarantees(changes, now_s)))
-		return;
 	shk_tenancy_build(arena, &changes->after, before->namespaces, before->n_namespaces,
 			  &tenancy);
 	after.tenancy = &tenancy;
+	warn_of_result(changes, edition, &after, now_s, arena);
+	warn_of_doors(changes, &edition->view, arena);
+	if (!edition->is_known || !moves_tenants(changes))
+		return;
 	warn_of_guarantees(changes, &edition->books, &after, now_s, arena);
-	warn_of_risks(changes, &after, now_s, arena);
 	warn_of_default(changes, edition, &tenancy, arena);
-	if (moves_tenants(changes))
-		warn_of_strays(changes, edition, &tenancy, arena);
+	warn_of_strays(changes, edition, &tenancy, arena);
 }

@@ -127,7 +127,8 @@ def test_check(tmp_path, snapshot):
     documents = tmp_path / "documents.yaml"
     documents.write_text(shapes.DOCUMENTS)
     code, out, err = serve("--snapshot", snapshot, "--apply", documents, "--check")
-    assert (code, err) == (0, ""), (out, err)
+    lender, whole_gpus = err.splitlines()
+    assert (code, out) == (0, "") and "what it lends: vision" in lender and "can take every whole GPU" in whole_gpus
     documents.write_text(shapes.DOCUMENTS.replace("[nlp]", "[vision-train]"))
     code, out, _ = serve("--snapshot", snapshot, "--apply", documents, "--check")
     assert code == 65 and "vision-train" in out

@@ -33,8 +33,9 @@ struct shk_changes {
 	const struct shk_apply_target *target; /* the input's */
 	bool lenders_wait;                     /* likewise */
 	struct shk_documents after;            /* what would be in force */
-	const char *const *warnings;
+	const char **warnings;                 /* see shk_changes_warn */
 	size_t n_warnings;
+	size_t cap_warnings;
 };
 
 /* INPUT: the documents contradict each other (pointer names the offender). CONFLICT: a tenant
@@ -50,9 +51,9 @@ enum shk_status shk_changes_build(const struct shk_documents_object *current,
 const char *shk_changes_raised(const struct shk_changes *changes,
 			       const struct shk_documents_object *current);
 
-/* Adds what the cluster has to say about tenants and grants that come, change or go. An edit of one
- * document loses the warnings that were due before, unless they are about that document: its author
- * isn't told of all others. */
+/* Adds the warnings (core/warnings.h) about the documents that change, and what only the change
+ * itself can show. Of those that need no cluster, an apply gets all, and an edit of one document
+ * gets the new ones too. */
 void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edition, int64_t now_s,
 		      struct shk_arena *arena);
 

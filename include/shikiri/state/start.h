@@ -3,8 +3,8 @@
 #ifndef SHIKIRI_STATE_START_H
 #define SHIKIRI_STATE_START_H
 
-#include "shikiri/core/view.h"
 #include "shikiri/ledger/ledger.h"
+#include "shikiri/mirror/edition.h"
 #include "shikiri/state/command.h"
 #include "shikiri/wire/cluster.h"
 
@@ -33,7 +33,7 @@ enum shk_status shk_state_start(const struct shk_start *start, struct shk_ledger
 				struct shk_reconcile_report *ret_report,
 				struct shk_error *err) SHK_MUST_CHECK;
 /* Valid until the state changes. */
-const struct shk_view *shk_state_view(const struct shk_state *state);
+const struct shk_edition *shk_state_edition(const struct shk_state *state);
 void shk_state_free(struct shk_state *state); /* accepts NULL */
 
 #endif

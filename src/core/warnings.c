@@ -1,0 +1,263 @@
+#include "shikiri/core/warnings.h"
+
+#include <string.h>
+
+#include "shikiri/core/document_check.h"
+#include "shikiri/core/limit_check.h"
+#include "shikiri/core/quota.h"
+
+#define MOST_NAMES    ((size_t)10)   /* in one text */
+#define INDEXED_BYTES ((size_t)4096) /* about one document; later texts are left out */
+
+static const char *tenant_key(const char *name, struct shk_arena *arena)
+{
+	return shk_arena_printf(arena, "Tenant/%s", name);
+}
+
+static const char *pool_key(const struct shk_node_pool *pool, struct shk_arena *arena)
+{
+	return shk_arena_printf(arena, "NodePool/%s", pool->name);
+}
+
+void shk_warnings_add(struct shk_warnings *warnings, struct shk_warning warning,
+		      struct shk_arena *arena)
+{
+	size_t len = strcspn(warning.text, " ");
+
+	if (!warning.subjects[0] && len > 0 && warning.text[len - 1] == ':')
+		warning.subjects[0] = shk_arena_strndup(arena, warning.text, len - 1);
+	warnings->items =
+	    shk_arena_grow(arena, warnings->items, warnings->n, &warnings->cap, sizeof warning);
+	warnings->items[warnings->n++] = warning;
+}
+
+struct shk_warnings shk_warnings_of_documents(const struct shk_documents *documents,
+					      bool lenders_wait, struct shk_arena *arena)
+{
+	struct shk_warnings found = {0};
+	const char *const *texts;
+	size_t n = shk_documents_warnings(documents, arena, &texts);
+
+	for (size_t i = 0; i < n; i++)
+		shk_warnings_add(&found, (struct shk_warning){.text = texts[i]}, arena);
+	for (size_t i = 0; lenders_wait && i < documents->n_tenants; i++) {
+		const char *name = documents->tenants[i].name;
+
+		if (!shk_tenant_lends(&documents->tenants[i]))
+			continue;
+		const char *text =
+		    shk_arena_printf(arena,
+				     "without --reclaim evict, a tenant may wait for "
+				     "days to get back what it lends: %s",
+				     name);
+
+		shk_warnings_add(&found,
+				 (struct shk_warning){.topic = SHK_WARNING_LENDER,
+						      .text = text,
+						      .subjects = {tenant_key(name, arena)}},
+				 arena);
+	}
+	return found;
+}
+
+/* --- against the cluster -------------------------------------------------------------------- */
+
+/* Perhaps a typing error, and perhaps not created yet. */
+static void check_namespaces(struct shk_warnings *found, const struct shk_tenancy *tenancy,
+			     const struct shk_tenant *tenant, struct shk_arena *arena)
+{
+	const char *text = "the cluster has no namespace";
+	size_t n = 0;
+
+	for (size_t i = 0; i < tenant->n_namespaces; i++) {
+		if (shk_namespace_is_missing(tenancy, tenant->namespaces[i]) && n++ < MOST_NAMES)
+			text = shk_arena_printf(arena, "%s%s %s", text, n > 1 ? "," : "",
+						tenant->namespaces[i]);
+	}
+	if (n > MOST_NAMES)
+		text = shk_arena_printf(arena, "%s and %zu more", text, n - MOST_NAMES);
+	if (n > 0)
+		shk_warnings_add(
+		    found,
+		    (struct shk_warning){.text = text,
+					 .needs_cluster = true,
+					 .subjects = {tenant_key(tenant->name, arena)}},
+		    arena);
+}
+
+bool shk_namespace_is_missing(const struct shk_tenancy *tenancy, const char *namespace_)
+{
+	return tenancy->n_namespaces > 0 &&
+	       !shk_map_find(&tenancy->namespace_by_name, namespace_, NULL);
+}
+
+/* A mistyped selector leaves the intended nodes open to every tenant. */
+static void add_empty_pools(struct shk_warnings *found, const struct shk_documents *documents,
+			    const struct shk_map *selecting, struct shk_arena *arena)
+{
+	for (size_t i = 0; i < documents->n_node_pools; i++) {
+		const char *name = documents->node_pools[i].name;
+
+		if (shk_map_find(selecting, name, NULL))
+			continue;
+		const char *text = shk_arena_printf(
+		    arena, "NodePool/%s: its nodeSelector selects no GPU node now", name);
+
+		shk_warnings_add(found, (struct shk_warning){.text = text, .needs_cluster = true},
+				 arena);
+	}
+}
+
+/* By the nodes' labels, because the view's nodes may still be in the pools of older documents. */
+static void check_pools(struct shk_warnings *found, const struct shk_warning_scope *scope,
+			struct shk_arena *arena)
+{
+	const struct shk_view *view = scope->guarantees.view;
+	struct shk_warning overlap = {.needs_cluster = true};
+	struct shk_map selecting; /* the pools that have a GPU node */
+	size_t n = 0;
+
+	shk_map_init(&selecting, arena, 0);
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_node_base *base = view->nodes[i]->base;
+		struct shk_node_pool_match match =
+		    shk_node_pool_match(view->tenancy->documents, &base->facts->labels, arena);
+
+		if (!match.first || base->n_pools == 0)
+			continue;
+		(void)shk_map_number(&selecting, match.first->name);
+		if (!match.second || n++ > 0)
+			continue;
+		overlap.text =
+		    shk_arena_printf(arena, "NodePools %s and %s both select node %s",
+				     match.first->name, match.second->name, base->facts->name);
+		overlap.subjects[0] = pool_key(match.first, arena);
+		overlap.subjects[1] = pool_key(match.second, arena);
+	}
+	if (n > 0) {
+		overlap.text = shk_arena_printf(
+		    arena, "%s; overlapping pools close %zu node%s as NodeInconsistent",
+		    overlap.text, n, n == 1 ? "" : "s");
+		shk_warnings_add(found, overlap, arena);
+	} else if (scope->knows_cluster) {
+		add_empty_pools(found, view->tenancy->documents, &selecting, arena);
+	}
+}
+
+/* The warning about an active grant is in the list already, and only gets its topic. */
+static void check_limits(struct shk_warnings *found, const struct shk_guarantee_scope *scope,
+			 struct shk_arena *arena)
+{
+	const struct shk_limit_check check = shk_limit_check_all(scope->view, scope->now_s, arena);
+	struct shk_map known;
+	uint32_t at;
+
+	shk_map_init(&known, arena, found->n);
+	for (uint32_t i = 0; i < found->n; i++)
+		(void)shk_map_add(&known, found->items[i].text, i); /* the first one counts */
+	for (size_t i = 0; i < check.n_warnings; i++) {
+		const struct shk_warning warning = {
+		    .topic = SHK_WARNING_LIMIT, .text = check.warnings[i], .needs_cluster = true};
+
+		if (found->n > 0 && shk_map_find(&known, warning.text, &at))
+			found->items[at].topic = SHK_WARNING_LIMIT;
+		else
+			shk_warnings_add(found, warning, arena);
+	}
+}
+
+static void check_guarantees(struct shk_warnings *found, const struct shk_guarantee_scope *scope,
+			     struct shk_arena *arena)
+{
+	const struct shk_guarantee_warnings risks = shk_guarantee_check(scope, arena);
+
+	for (size_t i = 0; i < risks.n; i++)
+		shk_warnings_add(found,
+				 (struct shk_warning){.topic = SHK_WARNING_GUARANTEE,
+						      .text = risks.items[i].text,
+						      .needs_cluster = true,
+						      .guarantee = risks.items[i]},
+				 arena);
+}
+
+struct shk_warnings shk_warnings_find(const struct shk_warning_scope *scope,
+				      struct shk_arena *arena)
+{
+	const struct shk_tenancy *tenancy = scope->guarantees.view->tenancy;
+	const struct shk_documents *documents = tenancy->documents;
+	struct shk_warnings found =
+	    shk_warnings_of_documents(documents, scope->lenders_wait, arena);
+
+	for (size_t i = 0; i < documents->n_tenants; i++)
+		check_namespaces(&found, tenancy, &documents->tenants[i], arena);
+	if (documents->n_node_pools > 0)
+		check_pools(&found, scope, arena);
+	check_limits(&found, &scope->guarantees, arena);
+	if (scope->knows_cluster)
+		check_guarantees(&found, &scope->guarantees, arena);
+	return found;
+}
+
+/* --- by document ---------------------------------------------------------------------------- */
+
+static void index_text(struct shk_warning_index *index, const char *subject, const char *text,
+		       struct shk_arena *arena)
+{
+	size_t n = index->numbers.n;
+	uint32_t at = shk_map_number(&index->numbers, subject);
+
+	if (at == n) {
+		index->texts = shk_arena_grow(arena, index->texts, n, &index->cap, sizeof text);
+		index->texts[at] = text;
+	} else if (strlen(index->texts[at]) < INDEXED_BYTES) {
+		index->texts[at] = shk_arena_printf(arena, "%s\n%s", index->texts[at], text);
+	}
+}
+
+static void index_by_unit(struct shk_warning_index *index, const struct shk_warning *warning,
+			  const struct shk_tenancy *tenancy, int64_t now_s, struct shk_arena *arena)
+{
+	const struct shk_documents *documents = tenancy->documents;
+	const char *unit = warning->guarantee.unit;
+
+	for (size_t i = 0; i < documents->n_tenants; i++) {
+		const struct shk_tenant *tenant = &documents->tenants[i];
+		const struct shk_quota_entry *entry = shk_tenant_quota(tenant, unit);
+
+		if (entry && shk_quota_guaranteed(tenancy, tenant, entry, now_s) > 0)
+			index_text(index, tenant_key(tenant->name, arena), warning->text, arena);
+	}
+	for (size_t i = 0; i < documents->n_grants; i++) {
+		const struct shk_grant *grant = &documents->grants[i];
+
+		if (grant->guaranteed > 0 && grant->until_s > now_s &&
+		    shk_unit_equals(grant->unit, unit))
+			index_text(index, shk_arena_printf(arena, "Grant/%s", grant->name),
+				   warning->text, arena);
+	}
+}
+
+struct shk_warning_index shk_warnings_index(const struct shk_warnings *warnings,
+					    const struct shk_tenancy *tenancy, int64_t now_s,
+					    struct shk_arena *arena)
+{
+	struct shk_warning_index index = {.texts = NULL};
+
+	shk_map_init(&index.numbers, arena, warnings->n);
+	for (size_t i = 0; i < warnings->n; i++) {
+		const struct shk_warning *warning = &warnings->items[i];
+
+		if (!warning->subjects[0])
+			index_by_unit(&index, warning, tenancy, now_s, arena);
+		for (size_t k = 0; k < 2 && warning->subjects[k]; k++)
+			index_text(&index, warning->subjects[k], warning->text, arena);
+	}
+	return index;
+}
+
+const char *shk_warning_index_find(const struct shk_warning_index *index, const char *subject)
+{
+	uint32_t at;
+
+	return shk_map_find(&index->numbers, subject, &at) ? index->texts[at] : NULL;
+}
