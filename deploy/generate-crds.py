@@ -104,7 +104,8 @@ def status_schema(kind: str) -> Schema:
     properties: Schema = {
         "observedGeneration": {"description": "The generation that the conditions describe.", "type": "integer"},
         "conditions": {
-            "description": "Ready is True while this generation is in effect. Stalled is True if only an edit can help.",
+            "description": "Ready is True while this generation is in effect. Stalled is True if only an edit can help. "
+                           "Warning is True while it may not have its intended effect.",
             "type": "array", "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["type"],
             "items": {"type": "object", "required": ["type", "status"], "properties": condition}}}
     if kind == "Tenant":
@@ -116,13 +117,15 @@ def status_schema(kind: str) -> Schema:
 
 def columns(kind: str) -> list[Schema]:
     ready = '.status.conditions[?(@.type=="Ready")].'
+    warning = '.status.conditions[?(@.type=="Warning")].'
     usage = [{"name": title, "type": type_, "jsonPath": f".status.{name}"}
              for name, (title, type_, _) in TENANT_STATUS.items() if kind == "Tenant"]
     return [*usage,
             {"name": "Ready", "type": "string", "jsonPath": ready + "status"},
             {"name": "Reason", "type": "string", "jsonPath": ready + "reason"},
             {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"},
-            {"name": "Message", "type": "string", "jsonPath": ready + "message", "priority": 1}]
+            {"name": "Message", "type": "string", "jsonPath": ready + "message", "priority": 1},
+            {"name": "Warning", "type": "string", "jsonPath": warning + "message", "priority": 1}]
 
 
 def definition(kind: str, plural: str, schemas: dict[str, Schema], manual: Manual) -> Schema:

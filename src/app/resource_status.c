@@ -7,6 +7,7 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/charge.h"
 #include "shikiri/core/quota.h"
+#include "shikiri/state/warnings.h"
 
 #define EVERY_MS  INT64_C(10000)
 #define TEXT_SIZE ((size_t)48) /* of an amount or a time */
@@ -16,6 +17,7 @@ struct writer {
 	struct shk_arena *arena;
 	struct shk_map tenants; /* name -> index into pending */
 	int64_t *pending;
+	struct shk_warning_index warnings;
 	int64_t now_s;
 };
 
@@ -37,6 +39,21 @@ static void count_pending(struct writer *writer)
 		writer->pending[shk_map_number(&writer->tenants, entry->tenant)] +=
 		    (int64_t)entry->n_members;
 	}
+}
+
+static void find_warnings(struct writer *writer)
+{
+	const struct shk_edition *edition = writer->round->edition;
+	const struct shk_warnings found = shk_edition_warnings(edition, writer->round->lenders_wait,
+							       NULL, writer->now_s, writer->arena);
+
+	writer->warnings =
+	    shk_warnings_index(&found, edition->view.tenancy, writer->now_s, writer->arena);
+}
+
+static const char *print_time(const struct writer *writer, int64_t time_s)
+{
+	return shk_time_print(time_s, SHK_NEW_ARRAY(writer->arena, TEXT_SIZE, char), TEXT_SIZE);
 }
 
 static const char *print_parts(const struct writer *writer, int64_t parts)
@@ -66,6 +83,22 @@ static void add_usage(const struct writer *writer, const struct shk_tenant *tena
 	status->ceiling = limit.unlimited ? "unlimited" : print_parts(writer, limit.ceiling);
 }
 
+/* Of a resource that is in effect. An expired Grant stays Ready, because Flux waits for that. */
+static void add_notes(const struct writer *writer, const struct shk_resource_entry *entry,
+		      struct shk_custom_status *status)
+{
+	const struct shk_custom_status *old = &entry->resource.status;
+
+	if (entry->kind == SHK_DOCUMENT_GRANT && entry->document->grant.until_s <= writer->now_s)
+		status->message =
+		    shk_arena_printf(writer->arena, "the grant expired at %s, and can be deleted",
+				     print_time(writer, entry->document->grant.until_s));
+	status->warning = shk_warning_index_find(
+	    &writer->warnings, shk_document_key(entry->kind, entry->resource.name, writer->arena));
+	status->warned_since =
+	    old->warned_since ? old->warned_since : print_time(writer, writer->now_s);
+}
+
 static struct shk_custom_status status_of(const struct writer *writer,
 					  const struct shk_resource_entry *entry)
 {
@@ -83,8 +116,9 @@ static struct shk_custom_status status_of(const struct writer *writer,
 
 	if (!old->since || shk_str_equals(old->reason, SHK_READY_APPLIED) !=
 			       shk_str_equals(entry->reason, SHK_READY_APPLIED))
-		status.since = shk_time_print(
-		    writer->now_s, SHK_NEW_ARRAY(writer->arena, TEXT_SIZE, char), TEXT_SIZE);
+		status.since = print_time(writer, writer->now_s);
+	if (shk_str_equals(entry->reason, SHK_READY_APPLIED))
+		add_notes(writer, entry, &status);
 	if (tenant)
 		add_usage(writer, tenant, &status);
 	return status;
@@ -143,6 +177,7 @@ void shk_resource_status_write(const struct shk_status_round *round, struct shk_
 	size_t n = 0;
 
 	count_pending(&writer);
+	find_warnings(&writer);
 	for (size_t i = 0; i < round->n; i++) {
 		struct shk_cached_resource *cached = round->resources[i];
 

@@ -12,6 +12,7 @@ struct shk_status_round {
 	const struct shk_pending_plan *queue;
 	struct shk_cached_resource *const *resources; /* with their verdicts */
 	size_t n;
+	bool lenders_wait; /* --reclaim is not evict */
 };
 
 /* Sends the statuses that have changed and are due, until the client has no more room. */

@@ -233,9 +233,10 @@ static void write_statuses(const struct shk_resources *resources, struct round *
 	    .queue = shk_planner_latest(resources->options.planner, edition),
 	    .resources = round->cached,
 	    .n = round->set.n,
+	    .lenders_wait = resources->options.lenders_wait,
 	};
 
-	if (!shk_leader_why_paused(resources->kube, &edition->view))
+	if (statuses.n > 0 && !shk_leader_why_paused(resources->kube, &edition->view))
 		shk_resource_status_write(&statuses, &round->arena);
 	shk_pending_plan_unref(statuses.queue);
 	shk_edition_unref(edition);

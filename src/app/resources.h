@@ -13,6 +13,7 @@ struct shk_resources_options {
 	struct shk_loop *loop;
 	struct shk_feed *feed;
 	struct shk_planner *planner;
+	bool lenders_wait; /* --reclaim is not evict */
 };
 
 struct shk_resources *shk_resources_new(const struct shk_resources_options *options);

@@ -241,6 +241,7 @@ static void start_resources(struct shk_service *service)
 	    .loop = service->loop,
 	    .feed = service->feed,
 	    .planner = service->planner,
+	    .lenders_wait = service->config->reclaim != SHK_RECLAIM_EVICT,
 	};
 
 	if (service->config->custom_resources)

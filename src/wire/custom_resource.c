@@ -88,20 +88,30 @@ static const char *find_manager(const json_t *entries)
 	return member_text(last, "manager");
 }
 
-static struct shk_custom_status read_status(const json_t *status, struct shk_arena *arena)
+static const json_t *find_condition(const json_t *status, const char *type)
 {
 	const json_t *conditions = json_object_get(status, "conditions");
-	const json_t *ready = NULL;
+	const json_t *found = NULL;
 
 	for (size_t i = 0; i < json_array_size(conditions); i++) {
-		if (shk_str_equals(member_text(json_array_get(conditions, i), "type"), "Ready"))
-			ready = json_array_get(conditions, i);
+		if (shk_str_equals(member_text(json_array_get(conditions, i), "type"), type))
+			found = json_array_get(conditions, i);
 	}
+	return found;
+}
+
+static struct shk_custom_status read_status(const json_t *status, struct shk_arena *arena)
+{
+	const json_t *ready = find_condition(status, "Ready");
+	const json_t *warning = find_condition(status, "Warning");
+
 	return (struct shk_custom_status){
 	    .generation = json_integer_value(json_object_get(status, "observedGeneration")),
 	    .reason = copy_member(arena, ready, "reason"),
 	    .message = copy_member(arena, ready, "message"),
 	    .since = copy_member(arena, ready, "lastTransitionTime"),
+	    .warning = copy_member(arena, warning, "message"),
+	    .warned_since = copy_member(arena, warning, "lastTransitionTime"),
 	    .guaranteed = copy_member(arena, status, "guaranteed"),
 	    .ceiling = copy_member(arena, status, "ceiling"),
 	    .used = copy_member(arena, status, "used"),
@@ -219,11 +229,23 @@ struct shk_custom_resource shk_custom_resource_copy(const struct shk_custom_reso
 {
 	struct shk_custom_resource copy = *from;
 	const char **const texts[] = {
-	    &copy.name,           &copy.uid,          &copy.resource_version,
-	    &copy.created,        &copy.manager,      &copy.reason,
-	    &copy.canonical,      &copy.fault,        &copy.status.reason,
-	    &copy.status.message, &copy.status.since, &copy.status.guaranteed,
-	    &copy.status.ceiling, &copy.status.used,  &copy.status.borrowed,
+	    &copy.name,
+	    &copy.uid,
+	    &copy.resource_version,
+	    &copy.created,
+	    &copy.manager,
+	    &copy.reason,
+	    &copy.canonical,
+	    &copy.fault,
+	    &copy.status.reason,
+	    &copy.status.message,
+	    &copy.status.since,
+	    &copy.status.guaranteed,
+	    &copy.status.ceiling,
+	    &copy.status.used,
+	    &copy.status.borrowed,
+	    &copy.status.warning,
+	    &copy.status.warned_since,
 	};
 
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
@@ -249,11 +271,18 @@ static void put_condition(const struct shk_custom_status *status, const char *ty
 /* Flux stops waiting for a resource that is Stalled. A conflict may end without an edit. */
 static void put_conditions(const struct shk_custom_status *status, struct shk_json *json)
 {
+	const struct shk_custom_status warning = {.generation = status->generation,
+						  .reason = "MayNotWorkAsIntended",
+						  .message = status->warning,
+						  .since = status->warned_since};
+
 	shk_json_array(json, "conditions");
 	put_condition(status, "Ready", shk_str_equals(status->reason, SHK_READY_APPLIED), json);
 	if (shk_str_equals(status->reason, SHK_READY_INVALID) ||
 	    shk_str_equals(status->reason, SHK_READY_REASON_REQUIRED))
 		put_condition(status, "Stalled", true, json);
+	if (status->warning)
+		put_condition(&warning, "Warning", true, json);
 	shk_json_array_end(json);
 }
 

@@ -20,6 +20,7 @@ spec:
         - {"name": "Reason", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].reason"}
         - {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"}
         - {"name": "Message", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].message", "priority": 1}
+        - {"name": "Warning", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Warning\")].message", "priority": 1}
       schema:
         openAPIV3Schema:
           description: "Describes nodes that lack GPU Feature Discovery labels. Only nodeSelector is required. Documents for the same node are merged. A conflict with such a label or another document makes the node NodeInconsistent. NodeFacts take precedence over a cloud provider's labels, so select only nodes with the same GPUs."
@@ -77,7 +78,7 @@ spec:
               properties:
                 observedGeneration: {"description": "The generation that the conditions describe.", "type": "integer"}
                 conditions:
-                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help."
+                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help. Warning is True while it may not have its intended effect."
                   type: "array"
                   x-kubernetes-list-type: "map"
                   x-kubernetes-list-map-keys: ["type"]

@@ -25,6 +25,7 @@ spec:
         - {"name": "Reason", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].reason"}
         - {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"}
         - {"name": "Message", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].message", "priority": 1}
+        - {"name": "Warning", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Warning\")].message", "priority": 1}
       schema:
         openAPIV3Schema:
           description: "A team or customer: its namespaces, its isolation from others and its GPU quota."
@@ -178,7 +179,7 @@ spec:
               properties:
                 observedGeneration: {"description": "The generation that the conditions describe.", "type": "integer"}
                 conditions:
-                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help."
+                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help. Warning is True while it may not have its intended effect."
                   type: "array"
                   x-kubernetes-list-type: "map"
                   x-kubernetes-list-map-keys: ["type"]

@@ -22,6 +22,7 @@ spec:
         - {"name": "Reason", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].reason"}
         - {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"}
         - {"name": "Message", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].message", "priority": 1}
+        - {"name": "Warning", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Warning\")].message", "priority": 1}
       schema:
         openAPIV3Schema:
           description: "Temporarily raises an existing quota limit."
@@ -49,7 +50,7 @@ spec:
               properties:
                 observedGeneration: {"description": "The generation that the conditions describe.", "type": "integer"}
                 conditions:
-                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help."
+                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help. Warning is True while it may not have its intended effect."
                   type: "array"
                   x-kubernetes-list-type: "map"
                   x-kubernetes-list-map-keys: ["type"]
@@ -86,6 +87,7 @@ spec:
         - {"name": "Reason", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].reason"}
         - {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"}
         - {"name": "Message", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].message", "priority": 1}
+        - {"name": "Warning", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Warning\")].message", "priority": 1}
       schema:
         openAPIV3Schema:
           description: "Nodes whose MIG layout may change. They should have the same GPU model and count."
@@ -141,7 +143,7 @@ spec:
               properties:
                 observedGeneration: {"description": "The generation that the conditions describe.", "type": "integer"}
                 conditions:
-                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help."
+                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help. Warning is True while it may not have its intended effect."
                   type: "array"
                   x-kubernetes-list-type: "map"
                   x-kubernetes-list-map-keys: ["type"]
@@ -178,6 +180,7 @@ spec:
         - {"name": "Reason", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].reason"}
         - {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"}
         - {"name": "Message", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].message", "priority": 1}
+        - {"name": "Warning", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Warning\")].message", "priority": 1}
       schema:
         openAPIV3Schema:
           description: "Describes nodes that lack GPU Feature Discovery labels. Only nodeSelector is required. Documents for the same node are merged. A conflict with such a label or another document makes the node NodeInconsistent. NodeFacts take precedence over a cloud provider's labels, so select only nodes with the same GPUs."
@@ -235,7 +238,7 @@ spec:
               properties:
                 observedGeneration: {"description": "The generation that the conditions describe.", "type": "integer"}
                 conditions:
-                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help."
+                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help. Warning is True while it may not have its intended effect."
                   type: "array"
                   x-kubernetes-list-type: "map"
                   x-kubernetes-list-map-keys: ["type"]
@@ -272,6 +275,7 @@ spec:
         - {"name": "Reason", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].reason"}
         - {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"}
         - {"name": "Message", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].message", "priority": 1}
+        - {"name": "Warning", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Warning\")].message", "priority": 1}
       schema:
         openAPIV3Schema:
           description: "A set of nodes with its own access and quota."
@@ -321,7 +325,7 @@ spec:
               properties:
                 observedGeneration: {"description": "The generation that the conditions describe.", "type": "integer"}
                 conditions:
-                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help."
+                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help. Warning is True while it may not have its intended effect."
                   type: "array"
                   x-kubernetes-list-type: "map"
                   x-kubernetes-list-map-keys: ["type"]
@@ -358,6 +362,7 @@ spec:
         - {"name": "Reason", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].reason"}
         - {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"}
         - {"name": "Message", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].message", "priority": 1}
+        - {"name": "Warning", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Warning\")].message", "priority": 1}
       schema:
         openAPIV3Schema:
           description: "Borrowing and preemption rules for a range of pod priorities. Bands must not overlap."
@@ -390,7 +395,7 @@ spec:
               properties:
                 observedGeneration: {"description": "The generation that the conditions describe.", "type": "integer"}
                 conditions:
-                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help."
+                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help. Warning is True while it may not have its intended effect."
                   type: "array"
                   x-kubernetes-list-type: "map"
                   x-kubernetes-list-map-keys: ["type"]
@@ -432,6 +437,7 @@ spec:
         - {"name": "Reason", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].reason"}
         - {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"}
         - {"name": "Message", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].message", "priority": 1}
+        - {"name": "Warning", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Warning\")].message", "priority": 1}
       schema:
         openAPIV3Schema:
           description: "A team or customer: its namespaces, its isolation from others and its GPU quota."
@@ -585,7 +591,7 @@ spec:
               properties:
                 observedGeneration: {"description": "The generation that the conditions describe.", "type": "integer"}
                 conditions:
-                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help."
+                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help. Warning is True while it may not have its intended effect."
                   type: "array"
                   x-kubernetes-list-type: "map"
                   x-kubernetes-list-map-keys: ["type"]
@@ -627,6 +633,7 @@ spec:
         - {"name": "Reason", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].reason"}
         - {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"}
         - {"name": "Message", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].message", "priority": 1}
+        - {"name": "Warning", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Warning\")].message", "priority": 1}
       schema:
         openAPIV3Schema:
           description: "A trust domain exists as soon as a tenant names it, so this document is optional."
@@ -648,7 +655,7 @@ spec:
               properties:
                 observedGeneration: {"description": "The generation that the conditions describe.", "type": "integer"}
                 conditions:
-                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help."
+                  description: "Ready is True while this generation is in effect. Stalled is True if only an edit can help. Warning is True while it may not have its intended effect."
                   type: "array"
                   x-kubernetes-list-type: "map"
                   x-kubernetes-list-map-keys: ["type"]

@@ -23,7 +23,9 @@ struct shk_custom_status {
 	int64_t generation;
 	const char *reason;
 	const char *message;
-	const char *since; /* lastTransitionTime */
+	const char *since;   /* lastTransitionTime */
+	const char *warning; /* the message of the condition Warning, which is absent without one */
+	const char *warned_since;
 	/* Of a tenant, in GPU-equivalents. pending_pods counts only if used is set. */
 	const char *guaranteed;
 	const char *ceiling;
