@@ -6,6 +6,7 @@
 #include "owners.h"
 #include "policy.h"
 #include "reassign.h"
+#include "reused_reasons.h"
 #include "shikiri/base/hash.h"
 #include "shikiri/state/apply_files.h"
 
@@ -317,8 +318,10 @@ static enum shk_status apply_resources(struct shk_step *step, struct shk_command
 {
 	const struct shk_edition *edition = step->world.next;
 	struct shk_resources_input *input = &command->resources;
-	enum shk_status status = SHK_OK;
+	struct shk_owner_change *owners =
+	    SHK_NEW_ARRAY(&step->arena, input->n_owners, struct shk_owner_change);
 	struct shk_changes changes;
+	enum shk_status status;
 
 	/* No policy: the plan has checked the units of each resource. A tenant that it only
 	 * suspends may have a unit that the policy no longer knows. */
@@ -326,11 +329,13 @@ static enum shk_status apply_resources(struct shk_step *step, struct shk_command
 						   &step->arena, &changes, &command->result.error);
 	if (command->result.status)
 		return SHK_OK;
+	memcpy(owners, input->owners, input->n_owners * sizeof *owners);
 	count_takeovers(&changes);
-	if (changes.n > 0)
+	status = shk_reused_reasons_mark(step, &changes, owners, input->n_owners, err);
+	if (!status && changes.n > 0)
 		status = put_in_force(step, command, &input->apply, &changes, err);
 	for (size_t i = 0; i < input->n_owners && !status; i++)
-		status = shk_owners_set(step, &input->owners[i], err);
+		status = shk_owners_set(step, &owners[i], err);
 	return status;
 }
 

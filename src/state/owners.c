@@ -1,10 +1,24 @@
 #include "owners.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "shikiri/ledger/owners.h"
 
-#define KEY_SIZE 320 /* a kind, and a name of at most 253 bytes */
+#define KEY_SIZE  320 /* a kind, and a name of at most 253 bytes */
+#define ROW_BYTES ((size_t)256)
+
+struct owner {
+	struct shk_object head;
+	struct shk_arena arena;
+	struct shk_ledger_owner row;
+};
+
+static void free_owner(struct shk_object *object)
+{
+	shk_arena_fini(&((struct owner *)object)->arena);
+	free(object);
+}
 
 static const char *key_of(enum shk_document_kind kind, const char *name, char key[KEY_SIZE])
 {
@@ -12,14 +26,26 @@ static const char *key_of(enum shk_document_kind kind, const char *name, char ke
 	return key;
 }
 
-const char *shk_owners_find(const struct shk_index *owners, enum shk_document_kind kind,
-			    const char *name)
+static struct shk_ledger_owner find_row(const struct shk_index *owners, enum shk_document_kind kind,
+					const char *name)
 {
 	char key[KEY_SIZE];
 	const struct shk_object *object =
 	    owners && owners->n > 0 ? shk_index_get(owners, key_of(kind, name, key)) : NULL;
 
-	return object ? ((const struct shk_mark_object *)object)->whom : NULL;
+	return object ? ((const struct owner *)object)->row : (struct shk_ledger_owner){0};
+}
+
+const char *shk_owners_find(const struct shk_index *owners, enum shk_document_kind kind,
+			    const char *name)
+{
+	return find_row(owners, kind, name).crd_uid;
+}
+
+const char *shk_owners_reused_reason(const struct shk_index *owners, enum shk_document_kind kind,
+				     const char *name)
+{
+	return find_row(owners, kind, name).reused_reason;
 }
 
 bool shk_owners_is_in_file(const struct shk_edition *edition, enum shk_document_kind kind,
@@ -33,15 +59,19 @@ bool shk_owners_is_in_file(const struct shk_edition *edition, enum shk_document_
 static void put_row(void *context, const struct shk_ledger_owner *row)
 {
 	struct shk_world *world = context;
-	struct shk_mark_object *owner;
+	struct owner *owner;
 
 	world->changed = true;
 	if (!row->crd_uid) {
 		(void)shk_index_remove(&world->next->owners, row->document);
 		return;
 	}
-	owner = shk_mark_object_new(row->document, row->crd_uid);
-	shk_index_put(&world->next->owners, owner->node, &owner->head);
+	owner = shk_object_alloc(sizeof *owner, free_owner);
+	shk_arena_init(&owner->arena, ROW_BYTES);
+	owner->row = (struct shk_ledger_owner){shk_arena_strdup(&owner->arena, row->document),
+					       shk_arena_strdup(&owner->arena, row->crd_uid),
+					       shk_arena_strdup(&owner->arena, row->reused_reason)};
+	shk_index_put(&world->next->owners, owner->row.document, &owner->head);
 	shk_object_unref(&owner->head);
 }
 
@@ -57,11 +87,13 @@ enum shk_status shk_owners_set(struct shk_step *step, const struct shk_owner_cha
 {
 	char key[KEY_SIZE];
 	const struct shk_ledger_owner row = {key_of(change->kind, change->name, key),
-					     change->crd_uid, NULL};
-	const char *old = shk_owners_find(&step->world.next->owners, change->kind, change->name);
+					     change->crd_uid, change->reused_reason};
+	const struct shk_ledger_owner old =
+	    find_row(&step->world.next->owners, change->kind, change->name);
 	enum shk_status status;
 
-	if (shk_str_equals(old, change->crd_uid))
+	if (shk_str_equals(old.crd_uid, row.crd_uid) &&
+	    shk_str_equals(old.reused_reason, row.reused_reason))
 		return SHK_OK;
 	status = shk_step_write(step, err);
 	if (!status)

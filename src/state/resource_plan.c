@@ -8,7 +8,8 @@
 #include "shikiri/state/owners.h"
 #include "shikiri/wire/edit.h"
 
-/* A valid resource that differs from its document, or does not own it yet. */
+/* A valid resource that differs from its document, does not own it yet, or has a new reason
+ * for its last raise. */
 struct candidate {
 	struct shk_resource_entry *entry;
 	const struct shk_document *before; /* in force, or NULL */
@@ -99,6 +100,7 @@ static void review_resource(struct planner *p, struct shk_resource_entry *entry)
 	const char *key = shk_document_key(entry->kind, name, p->arena);
 	const struct shk_document *before =
 	    shk_documents_object_find(p->edition->documents, entry->kind, name);
+	const char *reused = shk_owners_reused_reason(&p->edition->owners, entry->kind, name);
 	bool is_same;
 
 	(void)shk_map_add(&p->resources, key, 0);
@@ -114,8 +116,10 @@ static void review_resource(struct planner *p, struct shk_resource_entry *entry)
 	}
 	set_verdict(entry, SHK_READY_APPLIED, "the resource is in effect");
 	is_same = before && strcmp(before->canonical, entry->document->canonical) == 0;
-	if (is_same && shk_str_equals(shk_owners_find(&p->edition->owners, entry->kind, name),
-				      p->set->crd_uids[entry->kind]))
+	if (is_same &&
+	    shk_str_equals(shk_owners_find(&p->edition->owners, entry->kind, name),
+			   p->set->crd_uids[entry->kind]) &&
+	    (!reused || shk_str_equals(reused, entry->resource.reason)))
 		return;
 	if (!is_same && !check_change(p, entry, before != NULL))
 		return;

@@ -20,7 +20,22 @@ struct shk_warnings shk_edition_warnings(const struct shk_edition *edition, bool
 	    .knows_cluster = edition->is_known,
 	    .lenders_wait = lenders_wait};
 	struct shk_warnings found = shk_warnings_find(&scope, arena);
+	const struct shk_documents *documents = edition->view.tenancy->documents;
 
+	for (size_t i = 0; i < documents->n_tenants; i++) {
+		const char *name = documents->tenants[i].name;
+
+		if (!shk_owners_reused_reason(&edition->owners, SHK_DOCUMENT_TENANT, name))
+			continue;
+		const char *text = shk_arena_printf(
+		    arena,
+		    "Tenant/%s: a limit was raised with the reason of the previous change; "
+		    "update the annotation " SHK_REASON_ANNOTATION,
+		    name);
+
+		shk_warnings_add(&found, (struct shk_warning){.text = text, .needs_cluster = true},
+				 arena);
+	}
 	return found;
 }
 
