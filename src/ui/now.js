@@ -58,6 +58,21 @@ function troubles({ health, nodes, waiting, decisions, unread }) {
   ].filter(Boolean);
 }
 
+/**
+ * @param {Record<string, any>} found the response to GET /warnings
+ * @returns {{key: string, text: string}[]}
+ */
+const warningsOf = (found) =>
+  [...new Set([
+    found.applyConflict && `The --apply files were not applied: ${found.applyConflict}`,
+    found.resourcesError && `Changes of custom resources are not applied: ${found.resourcesError}`,
+    ...(found.unreadableResources ?? []).map((text) => `Cannot read ${text}`),
+    ...(found.rejectedResources ?? []).map((text) => `Not in effect: ${text}`),
+    ...found.guaranteesUnmet, ...found.ineffectiveLimits, ...found.guaranteesAtRisk, ...found.documents,
+    found.waitingLenders.length > 0 && "Without --reclaim evict, a tenant may wait for days to get back " +
+      `what it lends: ${found.waitingLenders.join(", ")}`,
+  ])].filter(Boolean).map((text) => ({ key: text, text }));
+
 const MOST_NAMED = 4;
 
 const troubleList = (all) =>
@@ -119,6 +134,7 @@ function show(context, facts) {
   const cards = nodes.reduce((total, node) => total + node.cards, 0);
   const open = nodes.reduce((total, node) => total + node.open, 0);
   const rows = sizes(nodes);
+  const warnings = facts.warnings ? warningsOf(facts.warnings) : [];
   return [
     rows.length > 0 && h("div", { class: "figures" },
       figure(amount(open), amount(cards), "GPUs are free"),
@@ -132,7 +148,9 @@ function show(context, facts) {
       h("div", {},
         rows.length > 0 ? section("Free", freeTable(rows)) : noGpus(),
         section("Problems",
-          broken.length > 0 ? troubleList(broken) : h("p", {}, "No problems found.")))),
+          broken.length > 0 ? troubleList(broken) : h("p", {}, "No problems found.")),
+        warnings.length > 0 &&
+          section("Warnings", troubleList(warnings.slice(0, MOST_SHOWN)), more(warnings.length)))),
     facts.repartitions.items.length > 0 &&
       section("MIG layout changes", h("ul", {}, facts.repartitions.items.slice(0, 10).map(layoutChange)),
         h("p", {}, h("code", {}, "shikirictl recommend layout"), " lists all changes.")),
@@ -142,10 +160,12 @@ function show(context, facts) {
 export function view(context) {
   const entries = ["/nodes", "/allocations", "/waiting", "/decisions?limit=1", "/unread-objects",
     "readyz?verbose", "/tenants", "/repartitions"].map(use);
+  const warnings = context.me.everywhere.includes("read") ? use("/warnings").data : null;
   return [
     h("h1", { class: "unseen" }, "Overview"),
     known(entries, (nodes, allocations, waiting, decisions, unread, health, tenants, repartitions) =>
       show({ ...context, namespaces: tenants.items.flatMap((tenant) => tenant.status.namespaces) },
-        { nodes: fleet(nodes.items, allocations.items), waiting, decisions, unread, health, repartitions })),
+        { nodes: fleet(nodes.items, allocations.items), waiting, decisions, unread, health, repartitions,
+          warnings })),
   ];
 }

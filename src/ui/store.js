@@ -6,7 +6,7 @@ import { ANYTHING, follow, now as latest } from "./news.js";
 const PAUSE_MS = { least: 300, most: 15000, failed: 5000 }; // between two questions for the same
 const MOST_KEPT = 200; // answers
 const FIRST_MS = 1000; // nobody waits longer for the first news
-const POLLED = /^\/(utilization|waste)/; // these change without an event
+const POLLED = /^\/(utilization|waste|warnings)/; // these change without an event
 const POLL_MS = 20000;
 
 // --- questions ------------------------------------------------------------------------------------
@@ -59,6 +59,7 @@ const TOPICS = {
   decisions: ["waiting"],
   readyz: ["nodes", "policy"],
   "unread-objects": ANYTHING,
+  warnings: ["tenants", "nodes", "policy"],
 };
 
 const entries = new Map();

@@ -7,6 +7,7 @@ import pytest
 from playwright.sync_api import expect
 
 import clusters
+import harness
 import mig
 import shapes
 import sight
@@ -142,3 +143,19 @@ def test_a_planned_layout_change_shows_its_command(world, window):
     world.pod("big", {mig.LARGE: 1})
     page = window(world.start(documents=mig.documents()))
     expect(page.get_by_text("m: small to large (planned), for vision-train/big")).to_contain_text("kubectl label node m")
+
+
+@pytest.fixture
+def mistyped(tmp_path):
+    pool = {"apiVersion": "shikiri.dev/v1", "kind": "NodePool", "metadata": {"name": "typo"},
+            "spec": {"nodeSelector": {"matchLabels": {"a": "b"}}}}
+    tenant = shapes.tenant("lab", ["lab"], {N + "gpu": {"guaranteed": 400}})
+    documents = json.dumps({"apiVersion": "v1", "kind": "List", "items": [pool, tenant]})
+    with harness.Daemon(tmp_path, [shapes.cards("n")], documents) as daemon:
+        yield daemon
+
+
+def test_warnings_are_listed(mistyped, window):
+    expect(window(mistyped).locator("section", has_text="Warnings").locator("li")).to_have_text([
+        "the guarantees in nvidia.com/gpu add up to 400, and the cluster has 8",
+        "NodePool/typo: its nodeSelector selects no GPU node now"])
