@@ -366,7 +366,7 @@ enum cli_exit cli_import_mig_config(struct cli *cli)
 
 	shk_map_init(&groups.names, &cli->arena, 0);
 	if (exit == CLI_OK)
-		exit = cli_read_nodes(cli, &nodes);
+		exit = cli_read_nodes(cli, &nodes, NULL);
 	for (size_t i = 0; exit == CLI_OK && i < shk_value_size(nodes); i++)
 		exit = add_node(cli, shk_value_at(nodes, i), &groups);
 	if (exit == CLI_OK && groups.n > 0)

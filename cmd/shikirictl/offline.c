@@ -349,7 +349,8 @@ enum cli_exit cli_offline_view(struct cli *cli, const struct shk_cluster *cluste
 	return CLI_OK;
 }
 
-enum cli_exit cli_read_nodes(struct cli *cli, const struct shk_value **ret_nodes)
+enum cli_exit cli_read_nodes(struct cli *cli, const struct shk_value **ret_nodes,
+			     const struct shk_view **ret_view)
 {
 	const struct shk_value *list = NULL;
 	const struct shk_view *view = NULL;
@@ -369,6 +370,8 @@ enum cli_exit cli_read_nodes(struct cli *cli, const struct shk_value **ret_nodes
 	}
 	if (exit == CLI_OK)
 		*ret_nodes = shk_value_get(list, "items");
+	if (exit == CLI_OK && ret_view)
+		*ret_view = view;
 	return exit;
 }
 

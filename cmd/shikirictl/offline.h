@@ -33,8 +33,10 @@ enum cli_exit cli_offline_view(struct cli *cli, const struct shk_cluster *cluste
 enum cli_exit cli_offline_dry_run(struct cli *cli, const struct shk_buf *manifests,
 				  struct shk_buf *ret_report);
 
-/* The items of GET /nodes, from --snapshot or else from shikirid. Prints errors. */
-enum cli_exit cli_read_nodes(struct cli *cli, const struct shk_value **ret_nodes);
+/* The items of GET /nodes, from --snapshot or else from shikirid. ret_view may be NULL, and gets
+ * NULL without --snapshot. Prints errors. */
+enum cli_exit cli_read_nodes(struct cli *cli, const struct shk_value **ret_nodes,
+			     const struct shk_view **ret_view);
 /* GET /repartitions for --snapshot, --apply and --policy. Prints errors. */
 enum cli_exit cli_offline_repartitions(struct cli *cli, const struct shk_value **ret_list);
 

@@ -5,6 +5,7 @@
 #include "client.h"
 #include "offline.h"
 #include "shikiri/advice/sharing.h"
+#include "shikiri/core/document_check.h"
 #include "verbs.h"
 
 #define MAX_NAMES         5 /* pods in one line */
@@ -123,6 +124,35 @@ static int64_t count_gpus(struct cli *cli, const struct shk_value *node)
 	return sum < SHK_NODE_DEVICES_MAX ? (int64_t)(sum + 0.75) : SHK_NODE_DEVICES_MAX;
 }
 
+static bool lends(struct cli *cli, const struct shk_value *quota)
+{
+	const struct shk_value *spec = shk_value_get(quota, "spec");
+	const char *const *units;
+	size_t n = shk_value_keys(spec, &cli->arena, &units);
+
+	for (size_t i = 0; i < n; i++) {
+		if (number_at(cli, shk_value_get(spec, units[i]), "lendable") > 0)
+			return true;
+	}
+	return false;
+}
+
+/* offline NULL: of shikirid's tenants. If they cannot be read, that is printed, and none lends. */
+static bool has_lender(struct cli *cli, const struct shk_view *offline)
+{
+	const struct shk_value *list = NULL;
+	bool is_found = false;
+
+	for (size_t i = 0; offline && i < offline->tenancy->documents->n_tenants; i++)
+		is_found |= shk_tenant_lends(&offline->tenancy->documents->tenants[i]);
+	if (offline || cli_get_list(cli, CLI_API "/quotas", &list) != CLI_OK)
+		return is_found;
+	list = shk_value_get(list, "items");
+	for (size_t i = 0; i < shk_value_size(list) && !is_found; i++)
+		is_found = lends(cli, shk_value_at(list, i));
+	return is_found;
+}
+
 static enum cli_exit print_preset(struct cli *cli, int64_t gpus, int64_t mig_gpus)
 {
 	const struct shk_preset *preset = shk_preset_recommend(gpus);
@@ -154,7 +184,8 @@ static enum cli_exit print_preset(struct cli *cli, int64_t gpus, int64_t mig_gpu
 static enum cli_exit recommend_preset(struct cli *cli)
 {
 	const struct shk_value *nodes = NULL;
-	enum cli_exit exit = cli_read_nodes(cli, &nodes);
+	const struct shk_view *offline = NULL;
+	enum cli_exit exit = cli_read_nodes(cli, &nodes, &offline);
 	int64_t gpus = 0;
 	int64_t mig_gpus = 0;
 
@@ -166,7 +197,13 @@ static enum cli_exit recommend_preset(struct cli *cli)
 		if (shk_product_find(shk_value_string_at(node, "status.product")))
 			mig_gpus += count;
 	}
-	return exit == CLI_OK ? print_preset(cli, gpus, mig_gpus) : exit;
+	if (exit != CLI_OK)
+		return exit;
+	if (!shk_preset_recommend(gpus)->allows_borrowing && has_lender(cli, offline))
+		cli_say(
+		    "warning: tenants lend GPUs, but this preset's PriorityBands forbid borrowing; "
+		    "replace one with a band of the same name that has mayBorrow: true");
+	return print_preset(cli, gpus, mig_gpus);
 }
 
 static enum cli_exit run(struct cli *cli)

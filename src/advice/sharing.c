@@ -186,10 +186,10 @@ struct shk_sharing_advice shk_sharing_recommend(const struct shk_workload_traits
 const struct shk_preset *shk_preset_recommend(int64_t gpus)
 {
 	static const struct shk_preset presets[] = {
-	    {"small", 7, "time-slicing"},
-	    {"medium", 32, "MIG and time-slicing"},
-	    {"large", 128, "MIG and priority bands"},
-	    {"xlarge", INT64_MAX, "time-slicing, priority bands, borrowing and elastic MIG"},
+	    {"small", 7, "time-slicing", false},
+	    {"medium", 32, "MIG and time-slicing", false},
+	    {"large", 128, "MIG and priority bands", false},
+	    {"xlarge", INT64_MAX, "time-slicing, priority bands, borrowing and elastic MIG", true},
 	};
 	const struct shk_preset *preset = presets;
 

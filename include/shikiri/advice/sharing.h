@@ -45,6 +45,7 @@ struct shk_preset {
 	const char *name; /* its directory in policies/presets */
 	int64_t max_gpus;
 	const char *setup;
+	bool allows_borrowing; /* in any of its bands */
 };
 
 const struct shk_preset *shk_preset_recommend(int64_t gpus);
