@@ -13,6 +13,7 @@ from fakeapi.store import CUSTOM_KINDS
 from harness import API, problem
 from live import eventually
 from postgres import Postgres
+from test_callers import bearer, write_tokens
 from test_cli import ctl
 
 ON = ("--custom-resources",)
@@ -92,7 +93,8 @@ def test_a_resource_is_applied_audited_and_gets_a_status(world):
     create(world, "vision", metadata={"managedFields": managers, "annotations": {"shikiri.dev/reason": "new team"}},
            namespaces=["vision-serve"], quota={"gpuEquivalents": {"guaranteed": 1, "ceiling": "2.5"}})
     status = status_of(world, "vision")
-    (ready,) = status.pop("conditions")
+    ready, warning = status.pop("conditions")
+    assert warning["type"] == "Warning" and "borrowers can take every whole GPU" in warning["message"]
     assert (ready["type"], ready["status"], ready["reason"], ready["observedGeneration"]) == ("Ready", "True", "Applied", 1)
     assert status == {"observedGeneration": 1, "guaranteed": "1", "ceiling": "2.5", "used": "0", "borrowed": "0",
                       "pendingPods": 0}
@@ -198,6 +200,120 @@ def test_a_deleted_tenant_goes_when_its_pods_have_ended(world):
     assert "or the resource is created again" in apply(daemon, resource("vision")).text
     world.api.kubelet.terminate("vision-train", "runs")
     wait_spec(daemon, "vision", None)
+
+
+def tenants_of(daemon):
+    return {row["name"]: (row["tenant"], row["trustDomain"]) for row in daemon.allocations().values()}
+
+
+def test_a_renamed_tenant_has_its_pods_and_one_ceiling(world):
+    """In Flux's order: the new resource first. It may even take the old name as its trust domain."""
+    spec = {"namespaces": ["vision-train"], "quota": {"gpuEquivalents": {"ceiling": 2}}}
+    create(world, "old", **spec)
+    daemon = start(world)
+    daemon.schedule(world.aside("runs"))
+    create(world, "new", trustDomain="old", **spec)
+    wait_rejected(daemon, "Tenant/new (Conflict)")
+    world.api.remove("tenants", "old")
+    wait_spec(daemon, "old", None)
+    assert tenants_of(daemon) == {"runs": ("new", "old")}
+    assert [daemon.verdicts(shapes.pod("next", {live.GPU: n}))["cards-a"] for n in (2, 1)] == ["QuotaCeiling", ""]
+
+
+def test_a_deleted_tenant_keeps_only_the_pods_that_nobody_takes(world):
+    create(world, "old", namespaces=["vision-train", "nlp"])
+    daemon = start(world)
+    daemon.schedule(world.aside("taken"))
+    daemon.schedule(world.aside("left", ns="nlp"))
+    world.api.remove("tenants", "old")
+    wait_spec(daemon, "old", {"namespaces": ["vision-train", "nlp"], "suspended": True})
+    create(world, "first", namespaces=["vision-train"])
+    wait_spec(daemon, "old", {"suspended": True})
+    assert tenants_of(daemon) == {"taken": ("first", "first"), "left": ("old", "old")}
+    create(world, "second", namespaceSelector={"matchLabels": {"shikiri.dev/team": "second"}})
+    settle(world, daemon)
+    world.api.change("namespaces", "nlp", lambda value: value["metadata"]["labels"].update({"shikiri.dev/team": "second"}))
+    wait_spec(daemon, "old", None)
+    assert tenants_of(daemon)["left"] == ("second", "second")
+
+
+def test_a_deleted_tenant_with_an_unknown_unit_stalls_nothing(world):
+    policy = "{apiVersion: shikiri.dev/v1, kind: Policy, metadata: {name: p}, spec: {resources: {cards: [%s]}}}"
+    create(world, "old", namespaces=["vision-train"], quota={"amd.com/gpu": {"ceiling": 1}})
+    daemon = start(world, policy=policy % "amd.com/gpu")
+    daemon.schedule(world.aside("runs"))
+    (daemon.directory / "policy.yaml").write_text(policy % "")
+    daemon.restart()
+    world.api.remove("tenants", "old")
+    settle(world, daemon)
+    assert spec_of(daemon, "old")["suspended"]
+
+
+def test_a_refused_plan_is_reported_until_it_passes(world):
+    def error():
+        return daemon.admin.get(API + "/warnings").json()["resourcesError"]
+
+    with Postgres() as server:
+        uri = server.database()
+        daemon = start(world, "--ledger", uri)
+        server.sql("ALTER TABLE tenants ADD CHECK (name <> 'refused')", uri)
+        create(world, "refused")
+        assert "refused a write" in eventually(error, "the error")
+        assert "ResourcesStalled" in ctl("doctor", "-o", "json", server=daemon.admin.url).out
+        world.api.remove("tenants", "refused")
+        eventually(lambda: not error(), "its end")
+        daemon.stop()
+
+
+def test_a_raise_with_the_previous_reason_is_applied_and_marked(world):
+    def change(weight, reason):
+        edit(world, "vision", {"annotations": {"shikiri.dev/reason": reason}}, weight=weight)
+        settle(world, daemon)
+        warnings = daemon.admin.get(API + "/warnings").json()["documents"]
+        return daemon.admin.get(API + "/audit?tenant=vision").json()["items"][0]["reason"], "previous change" in str(warnings)
+
+    create(world, "vision", metadata={"annotations": {"shikiri.dev/reason": "new team"}}, weight=3)
+    daemon = start(world, policy=WANTS_REASONS)
+    assert change(2, "new team") == ("new team", False)
+    assert change(600, "new team") == ("(previous reason) new team", True)
+    daemon.restart()
+    assert "update the annotation" in status_of(world, "vision")["conditions"][1]["message"]
+    assert change(500, "new team") == ("(previous reason) new team", True)
+    assert change(500, "deadline") == ("deadline", False)
+    assert change(700, "another deadline") == ("another deadline", False)
+    assert daemon.admin.get(API + "/ledger/verify").json()["sound"]
+
+
+def test_a_warning_is_a_condition_for_as_long_as_it_is_true(world):
+    create(world, "vision", namespaces=["vision-train"], quota={live.GPU: {"guaranteed": 400}})
+    create(world, "nlp", namespaces=["nlp"])
+    daemon = start(world)
+    ready, warning = status_of(world, "vision")["conditions"]
+    assert (ready["status"], warning["type"], warning["status"]) == ("True", "Warning", "True")
+    assert warning["message"] == "the guarantees in nvidia.com/gpu add up to 400, and the cluster has 24"
+    assert len(status_of(world, "nlp")["conditions"]) == 1
+    daemon.stop()
+    edit(world, "vision", namespaces=["vision-train"], quota={live.GPU: {"guaranteed": 4}})
+    daemon.start()
+    assert len(status_of(world, "vision")["conditions"]) == 1
+
+
+def test_an_expired_grant_stays_ready_and_says_so(world):
+    create(world, "vision", weight=0.000001, quota={"gpuEquivalents": {"ceiling": 1}})
+    create(world, "more", "Grant", tenant="vision", unit="gpuEquivalents", ceiling=1, until="2020-01-01T00:00:00Z", reason="r")
+    daemon = start(world)
+    (ready,) = eventually(lambda: world.api.get("grants", "more").get("status"), "a status")["conditions"]
+    assert (ready["status"], ready["message"]) == ("True", "the grant expired at 2020-01-01T00:00:00Z, and can be deleted")
+    assert spec_of(daemon, "vision")["weight"] == "0.000001"
+
+
+def test_the_admin_of_an_owned_tenant_is_told_whom_to_ask(world, tmp_path):
+    write_tokens(tmp_path / "tokens", {"lead": []})
+    create(world, "vision", admins={"users": ["lead"]}, subtenants={"by": "namespace"})
+    daemon = world.daemon(documents=IN_FILE, args=(*ON, "--auth", "token", "--token-file", str(tmp_path / "tokens"))).start()
+    answer = daemon.admin.patch(API + "/tenants/vision", {"spec": {"subtenants": {"default": {"weight": 2}}}},
+                                {**bearer("lead"), "If-Match": "*"})
+    assert "ask a cluster administrator" in problem(answer, 409)["detail"] and "kubectl" not in answer.text
 
 
 @pytest.mark.parametrize("how", ["terminating", "replaced while down", "option off"])

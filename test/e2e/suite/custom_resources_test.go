@@ -198,8 +198,9 @@ func (r *helmRelease) rejectedResources() {
 	r.applyTenant("c", "quota: {gpuEquivalents: {guaranteed: 2, ceiling: 1}}")
 	r.kubectlWith(tenantYAML("large", "displayName: "+strings.Repeat("x", 1100_000)), "create", "-f", "-")
 	r.kubectlWith(tenantYAML("null-limit", "quota: {gpuEquivalents: null}"), "create", "-f", "-")
-	r.applyTenant("unaffected", "")
+	r.applyTenant("unaffected", "weight: 0.000001")
 	r.waitReady(tenantResources, "unaffected")
+	expectText(r.t, r.kubectl("get", tenantResources, "unaffected", "-o", "wide"), "no pod belongs to it")
 	for name, reason := range map[string]string{"a": "Conflict", "c": "Invalid", "large": "Invalid", "null-limit": "Invalid"} {
 		r.waitReason(name, reason)
 	}

@@ -2,6 +2,7 @@
 #include "fixture.h"
 
 #include "../../../src/ledger/ledger_priv.h"
+#include "shikiri/ledger/edits.h"
 
 #define DAY    SHK_DAY_S
 #define KEEP   (400 * DAY)
@@ -310,10 +311,73 @@ static void changed_accounts_are_found(void **state)
 	}
 }
 
+static int64_t wait_at(struct fixture *f, int64_t now_s, int64_t bytes)
+{
+	struct shk_error err;
+	int64_t wait_s = -1;
+
+	assert_ok(shk_ledger_edit_wait(f->ledger, &(struct shk_ledger_edit){"t", "a", bytes}, 100,
+				       now_s, &wait_s, &err),
+		  &err);
+	return wait_s;
+}
+
+/* NOW begins an hour. */
+static void edits_count_for_a_day(void **state)
+{
+	const int64_t hour_s = 3600;
+	struct fixture *f = *state;
+	struct shk_error err;
+
+	fixture_open(f);
+	for (int i = 0; i < 3; i++) {
+		begin_at(f, NOW + i * hour_s);
+		assert_ok(
+		    shk_ledger_edit_add(f->ledger, &(struct shk_ledger_edit){"t", "a", 30}, &err),
+		    &err);
+		fixture_commit(f);
+	}
+	assert_int_equal(wait_at(f, NOW + DAY, 10), 0);
+	assert_int_equal(wait_at(f, NOW + DAY, 11), hour_s);
+	assert_int_equal(wait_at(f, NOW + DAY, 41), 2 * hour_s);
+	assert_int_equal(wait_at(f, NOW + DAY + hour_s, 40), 0);
+	assert_int_equal(wait_at(f, NOW - 2 * DAY, 100), 0); /* the clock was far ahead */
+}
+
+static void a_period_has_only_its_own_accounts(void **state)
+{
+	struct fixture *f = *state;
+	struct shk_ledger_usage *usage;
+	struct shk_error err;
+	bool done = false;
+	size_t n;
+
+	fixture_open(f);
+	for (int day = 0; day < 3; day++) {
+		struct shk_alloc alloc = fixture_alloc("a", 1, SHK_ALLOC_BOUND);
+
+		alloc.subtenant = shk_arena_printf(&f->arena, "t/user-%d", day);
+		alloc.counted_s = NOW + day * DAY;
+		begin_at(f, alloc.counted_s + 10);
+		assert_ok(shk_ledger_alloc_add(f->ledger, &alloc, &alloc.seq, &err), &err);
+		assert_ok(shk_ledger_alloc_end(f->ledger, "a", "deleted", &err), &err);
+		fixture_commit(f);
+	}
+	usage = shk_ledger_usage_new(f->ledger, &(struct shk_period){NOW + DAY, NOW + 2 * DAY},
+				     INT64_MAX);
+	assert_ok(shk_ledger_usage_step(usage, SIZE_MAX, &done, &err), &err);
+	assert_string_equal(shk_ledger_usage_accounts(usage, &n)->subtenant, "t/user-1");
+	assert_int_equal(n, 1);
+	shk_ledger_usage_free(usage);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test_setup_teardown(any_second_may_begin_a_period, fixture_setup,
+					    fixture_teardown),
+	    cmocka_unit_test_setup_teardown(edits_count_for_a_day, fixture_setup, fixture_teardown),
+	    cmocka_unit_test_setup_teardown(a_period_has_only_its_own_accounts, fixture_setup,
 					    fixture_teardown),
 	    cmocka_unit_test_setup_teardown(folding_changes_no_day, fixture_setup,
 					    fixture_teardown),
