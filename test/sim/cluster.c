@@ -401,6 +401,9 @@ static void inject(const struct fault_spec *fault, bool begins)
 		change_node(fault, begins);
 	} else if (fault->kind <= GRANT) {
 		change_quota(fault, begins);
+	} else if (fault->kind == RENAME) {
+		world.tenants[fault->target].n_renames++;
+		daemon_replace_documents();
 	} else if (fault->kind == RESTART) {
 		restart(fault, begins);
 	} else if (fault->kind == LOSE_RESPONSES) {

@@ -208,7 +208,7 @@ static void applied(struct shk_answer *answer)
 	shk_buf_fini(&answer->body);
 }
 
-void daemon_apply_documents(void)
+static void apply_documents(bool prunes)
 {
 	static struct shk_answer answer;
 
@@ -217,8 +217,18 @@ void daemon_apply_documents(void)
 	answer = (struct shk_answer){.done = applied};
 	shk_buf_clear(&text);
 	write_documents(&text);
-	shk_service_apply(service, begin_call(), false, false, &caller, &answer);
+	shk_service_apply(service, begin_call(), prunes, false, &caller, &answer);
 	threads_step();
+}
+
+void daemon_apply_documents(void)
+{
+	apply_documents(false);
+}
+
+void daemon_replace_documents(void)
+{
+	apply_documents(true);
 }
 
 /* --- the extender's verbs --------------------------------------------------------------------- */

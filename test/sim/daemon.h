@@ -24,6 +24,7 @@ void daemon_start(void);
 void daemon_stop(void);
 bool daemon_is_up(void);
 void daemon_apply_documents(void);
+void daemon_replace_documents(void); /* which also deletes the others */
 
 /* Return the nodes that pass. reasons gets the text for each other one, until the next call. */
 unsigned daemon_filter(const struct pod *pod, unsigned nodes, const char **reasons);

@@ -1,5 +1,29 @@
 /* Shrunk scenes that have shown a fault, as the simulator prints them. Each comment says what must hold. */
 
+/* A renamed tenant has its ceiling and its subtenants' ceilings once, also after a restart. */
+{ .seed=9000059,
+  .nodes[0]={1, .gpus=8,},
+  .nodes[1]={1, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2, .is_capped=1, .headroom=2,},},
+  .tenants[1]={1, .division=BY_USER, .subtenant_ceiling=2,},
+  .workloads[0]={1, .tenant=0, .replicas=6, .amount=1, .controller=STREAM, .duration_s=50,},
+  .workloads[1]={1, .tenant=1, .replicas=4, .amount=1, .controller=STREAM, .duration_s=50, .user=1,},
+  .faults[0]={1, .kind=RENAME, .at_s=20, .target=0,},
+  .faults[1]={1, .kind=RENAME, .at_s=30, .target=1,},
+  .faults[2]={1, .kind=RESTART, .at_s=70, .for_s=3,},
+},
+
+/* A renamed lender still takes its GPUs back, and a renamed tenant's guaranteed pods stay. */
+{ .seed=9000060, .evicts=1,
+  .nodes[0]={1, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .tenants[1]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .workloads[0]={1, .tenant=1, .replicas=4, .amount=2,},
+  .workloads[1]={1, .tenant=0, .replicas=3, .amount=2, .arrival_s=40,},
+  .faults[0]={1, .kind=RENAME, .at_s=20, .target=0,},
+  .faults[1]={1, .kind=RENAME, .at_s=30, .target=1,},
+},
+
 /* Preemption counts on no victim that is stuck. */
 { .seed=22367,
   .nodes[0]={1, .gpus=4,},

@@ -540,13 +540,19 @@ static void put_subtenants(struct shk_buf *out, const struct tenant_spec *spec)
 	    spec->division == BY_USER ? "'byLabel':'user'}," : "'by':'namespace','isolate':true},");
 }
 
+/* In its name. Its namespace keeps the index. */
+static int tenant_number(int index)
+{
+	return index + MAX_TENANTS * world.tenants[index].n_renames;
+}
+
 static void put_tenant(struct shk_buf *out, int index)
 {
 	static const char *const levels[] = {"mig", "card", "node"};
 	const struct tenant_spec *spec = &world.scene->tenants[index];
 	const struct tenant *tenant = &world.tenants[index];
 
-	begin_document(out, "Tenant", "t", index);
+	begin_document(out, "Tenant", "t", tenant_number(index));
 	if (spec->extra_weight)
 		put(out, "'weight':%d,", 1 + spec->extra_weight);
 	if (tenant->stop)
@@ -565,7 +571,8 @@ static void put_tenant(struct shk_buf *out, int index)
 	if (!tenant->granted)
 		return;
 	begin_document(out, "Grant", "g", index);
-	put(out, "'tenant':'t%d','reason':'test','guaranteed':%d,'unit':", index, tenant->granted);
+	put(out, "'tenant':'t%d','reason':'test','guaranteed':%d,'unit':", tenant_number(index),
+	    tenant->granted);
 	put_unit(out, &tenant->limits[0]);
 	put(out, ",");
 	put_time(out, "until", tenant->grant_end_ms);
@@ -589,7 +596,7 @@ static void put_pools(struct shk_buf *out)
 	put(out, "'nodeSelector':{'matchLabels':{'pool':'lab'}},'tenants':[");
 	for (int i = 0; i < MAX_TENANTS; i++) {
 		if (!world.scene->tenants[i].is_barred_from_pool)
-			put(out, "'t%d',", i);
+			put(out, "'t%d',", tenant_number(i));
 	}
 	drop_comma(out);
 	put(out, "]}},");

@@ -59,7 +59,7 @@ enum fault_kind {
 	LOSE_RESPONSES, /* of Bindings */
 	RESTART,
 	SLOW_API, /* every request takes amount tenths of a second */
-	FAULT_KIND_COUNT,
+	RENAME,   /* of a tenant. Only kept scenes have it, and not while the daemon is down */
 };
 
 struct node_spec {

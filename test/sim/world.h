@@ -148,6 +148,7 @@ struct tenant {
 	int n_failed_plans; /* reclaims whose pod did not start */
 	bool has_lost;      /* kept GPUs, with a node or by a change of quota */
 	enum stop stop;
+	int n_renames;
 };
 
 /* Pods were evicted for this one. */
