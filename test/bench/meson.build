@@ -6,6 +6,8 @@ benchmark('sizing', python, args: ['-B', files('sizing.py')], depends: shikirid_
   env: {'SHIKIRI_BUILD': meson.project_build_root()}, timeout: 900)
 benchmark('volumes', python, args: ['-B', files('volumes.py')], depends: shikirid_exe,
   env: {'SHIKIRI_BUILD': meson.project_build_root()}, timeout: 600)
+benchmark('edits', python, args: ['-B', files('edits.py')], depends: shikirid_exe,
+  env: {'SHIKIRI_BUILD': meson.project_build_root()}, timeout: 1200)
 benchmark('list',
   executable('bench_list', 'bench_list.c', dependencies: kube,
     include_directories: include_directories('../../src/kube')),
