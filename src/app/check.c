@@ -192,6 +192,9 @@ enum shk_status shk_service_check(const struct shk_config *config, struct shk_bu
 		finding(out, &err);
 		keep_first(&first, err.status);
 	}
+	if (shk_inputs_policy_warning(config, &policy))
+		(void)fprintf(warnings, "warning: %s\n",
+			      shk_inputs_policy_warning(config, &policy));
 	keep_first(&first, check_documents(config, &policy, &arena, out, warnings));
 	if (config->snapshots.n > 0)
 		keep_first(&first, check_snapshots(config, &arena, out));

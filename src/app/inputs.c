@@ -145,3 +145,11 @@ void shk_inputs_add_resources(const struct shk_cluster *cluster, struct shk_aren
 	}
 	input->items = all;
 }
+
+const char *shk_inputs_policy_warning(const struct shk_config *config,
+				      const struct shk_policy *policy)
+{
+	return policy->queue.gate_depth > 0 && !config->quota_gate
+		   ? "queue.gateDepth has no effect without --quota-gate (the chart's quotaGate)"
+		   : NULL;
+}

@@ -32,5 +32,8 @@ enum shk_status shk_inputs_snapshots(const struct shk_texts *paths, struct shk_a
  */
 void shk_inputs_add_resources(const struct shk_cluster *cluster, struct shk_arena *arena,
 			      struct shk_apply_input *input);
+/* A setting of the policy that has no effect with these flags, in a sentence; or NULL. */
+const char *shk_inputs_policy_warning(const struct shk_config *config,
+				      const struct shk_policy *policy);
 
 #endif

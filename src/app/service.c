@@ -7,6 +7,7 @@
 
 #include "boot.h"
 #include "ledger_record.h"
+#include "inputs.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/log.h"
 #include "shikiri/base/memory.h"
@@ -136,6 +137,9 @@ static enum shk_status start_loop(struct shk_service *service, struct shk_error 
 			"--apply files conflict with the ledger, keeping its documents", "error",
 			edition->apply_conflict, NULL);
 	log_document_warnings(edition);
+	if (shk_inputs_policy_warning(service->config, edition->view.policy))
+		shk_log(SHK_LOG_WARN, "the policy may not have its intended effect", "warning",
+			shk_inputs_policy_warning(service->config, edition->view.policy), NULL);
 	if (!service->feed)
 		log_start(edition, &boot.report, shk_clock_boot_ms() - began_ms);
 	shk_edition_unref(edition);

@@ -46,6 +46,15 @@ def test_a_warning_shows_everywhere(make_daemon, tmp_path, text, says):
     assert checked == (0, "", "".join(f"warning: {one}\n" for one in applied))
 
 
+def test_a_gate_depth_without_the_gate(make_daemon):
+    daemon = make_daemon(CLUSTER, None, policy=stream(document("Policy", "deep", queue={"gateDepth": 4})))
+    warning = "queue.gateDepth has no effect without --quota-gate"
+    assert warning in daemon.log()
+    status, _, errors = run("--check", "--ledger", ":memory:", "--snapshot", daemon.directory / "snapshot.json",
+                            "--policy", daemon.directory / "policy.yaml")
+    assert status == 0 and warning in errors
+
+
 @pytest.mark.parametrize("gpus, lends, warns", [(8, True, True), (8, False, False), (136, True, False)])
 def test_recommend_preset_warns_lenders(make_daemon, gpus, lends, warns):
     daemon = make_daemon([shapes.cards(f"n{i}") for i in range(gpus // 8)],
