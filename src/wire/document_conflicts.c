@@ -47,7 +47,7 @@ static void find_shared_namespaces(const struct search *search)
 			report(search, SHK_DOCUMENT_TENANT, tenant->name,
 			       documents->tenants[other].name,
 			       shk_arena_printf(
-				   search->arena, "namespace %s belongs to tenant %s already",
+				   search->arena, "namespace %s is also claimed by tenant %s",
 				   tenant->namespaces[i], documents->tenants[other].name));
 		}
 	}

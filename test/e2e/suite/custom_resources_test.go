@@ -204,7 +204,7 @@ func (r *helmRelease) rejectedResources() {
 	for name, reason := range map[string]string{"a": "Conflict", "c": "Invalid", "large": "Invalid", "null-limit": "Invalid"} {
 		r.waitReason(name, reason)
 	}
-	expectText(r.t, r.kubectl("get", tenantResources, "a", "-o", "wide"), "namespace z belongs to tenant b already")
+	expectText(r.t, r.kubectl("get", tenantResources, "a", "-o", "wide"), "namespace z is also claimed by tenant b")
 	r.awaitCtl(`"weight": "3"`, "get", "tenants", "c", "-o", "json")
 	r.awaitCtl("Tenant/a (Conflict)", "doctor")
 	r.applyTenant("b", "namespaces: [x]")

@@ -26,7 +26,7 @@ static void conflicts_are_named(void **state)
 	assert_string_equal(conflict(&town), "");
 	town_tenant(&town, "two", NULL, "ns");
 	assert_string_equal(conflict(&town),
-			    "Tenant/two: namespace ns belongs to tenant one already");
+			    "Tenant/two: namespace ns is also claimed by tenant one");
 	town.tenants[1]->tenant.n_namespaces = 0;
 	town.bands[town.n_bands++] =
 	    (struct shk_band){.name = "a", .min_priority = 0, .max_priority = 10};
