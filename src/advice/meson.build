@@ -1,7 +1,7 @@
 lib_advice = static_library('advice',
   'headline.c', 'hindrances.c', 'quantity.c', 'reclaim_blockers.c', 'unblock.c', 'unblock_changes.c', 'unblock_edit.c',
   'unblock_limits.c', 'unblock_placement.c', 'unblock_tenants.c', 'unblock_waits.c',
-  'layout.c', 'mig_config.c', 'repartition_groups.c', 'repartition_guarantee.c',
+  'mig_config.c', 'repartition_groups.c', 'repartition_guarantee.c',
   'repartition_kept.c', 'repartition_nodes.c', 'repartition_plan.c', 'repartition_steps.c', 'sharing.c',
   include_directories: inc)
 advice = declare_dependency(link_with: lib_advice, include_directories: inc, dependencies: [base, core])

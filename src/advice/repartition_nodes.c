@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "shikiri/advice/layout.h"
+#include "shikiri/core/layout.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/core/request.h"
 

@@ -7,7 +7,7 @@
 #include "repartition_guarantee.h"
 #include "repartition_kept.h"
 #include "repartition_nodes.h"
-#include "shikiri/advice/layout.h"
+#include "shikiri/core/layout.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/core/fit.h"

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "shikiri/advice/layout.h"
+#include "shikiri/core/layout.h"
 #include "shikiri/core/node_health.h"
 
 /* Lets other schedulers see the cordon, and their binds in flight arrive. */

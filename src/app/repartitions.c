@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "service_priv.h"
-#include "shikiri/advice/layout.h"
+#include "shikiri/core/layout.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/lock.h"
 #include "shikiri/base/sort.h"

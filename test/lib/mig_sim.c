@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "shikiri/advice/layout.h"
+#include "shikiri/core/layout.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/wire/documents.h"

@@ -1,4 +1,4 @@
-#include "shikiri/advice/layout.h"
+#include "shikiri/core/layout.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* layout.h - compares nodes with MIG layouts. Pure. */
-#ifndef SHIKIRI_ADVICE_LAYOUT_H
-#define SHIKIRI_ADVICE_LAYOUT_H
+#ifndef SHIKIRI_CORE_LAYOUT_H
+#define SHIKIRI_CORE_LAYOUT_H
 
 #include "shikiri/core/view.h"
 
