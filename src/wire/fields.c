@@ -485,3 +485,22 @@ enum shk_status read_later(const struct spot *spot, const struct field *field, c
 {
 	return read_ignored(spot, field, value, target);
 }
+
+enum shk_status read_last_match(const struct spot *spot, const struct field *field,
+				const json_t *value, void *target)
+{
+	return read_ignored(spot, field, value, target);
+}
+
+bool field_matches(const struct field *field, struct shk_sv item)
+{
+	const size_t longest = 4096;
+	const struct shk_sv text = shk_sv(field->rule);
+
+	for (size_t at = 0; item.len <= longest && at + text.len <= item.len; at++) {
+		if (item.data[at + 1] == text.data[1] &&
+		    memcmp(item.data + at, text.data, text.len) == 0)
+			return true;
+	}
+	return false;
+}

@@ -141,6 +141,12 @@ field_reader read_ignored;
 /* Kept in the tree for who decodes it with the shape under rule, which has the same key. */
 field_reader read_later;
 
+/* A list that is kept in the tree, for who reads it later. A shape keeps only the last item whose
+ * JSON contains the text under rule, which has at least two bytes. */
+field_reader read_last_match;
+/* Whether that field keeps the item. */
+bool field_matches(const struct field *field, struct shk_sv item);
+
 /* Walks an object's members; *iter starts as NULL. */
 bool object_next(const json_t *object, void **iter, const char **ret_key, const json_t **ret_value);
 

@@ -169,12 +169,16 @@ static void begin_token(struct sift *s, enum token token)
 
 static struct sift_worth worth_of(const struct field *field)
 {
+	static const struct shape no_fields;
 	const struct list_rule *list = field->rule;
 
 	if (field->read == read_object)
 		return (struct sift_worth){.is_kept = true, .shape = field->rule};
 	if (field->read == read_list)
 		return (struct sift_worth){.is_kept = true, .is_list = true, .shape = list->shape};
+	if (field->read == read_last_match)
+		return (struct sift_worth){
+		    .is_kept = true, .is_list = true, .shape = &no_fields, .matcher = field};
 	return (struct sift_worth){.is_kept = true};
 }
 
@@ -195,6 +199,21 @@ static void end_key(struct sift *s)
 		cut(s, s->start);
 }
 
+/* The item that has just ended takes the place of an earlier match, or is dropped. */
+static bool keep_match(struct sift *s)
+{
+	const struct shk_sv item = {s->text.data + s->start, s->text.len - s->start};
+	size_t first = innermost(s)->start + 1;
+
+	if (!field_matches(innermost(s)->matcher, item)) {
+		cut(s, s->start);
+		return false;
+	}
+	memmove(s->text.data + first, item.data, item.len);
+	cut(s, first + item.len);
+	return true;
+}
+
 static enum sift_result take_piece(struct sift *s, struct shk_sv *bytes)
 {
 	enum token token = s->token;
@@ -210,6 +229,8 @@ static enum sift_result take_piece(struct sift *s, struct shk_sv *bytes)
 		return SIFT_MORE;
 	s->token = TOKEN_NONE;
 	s->is_deep |= s->splitter.is_deep;
+	if (innermost(s)->matcher)
+		return end_value(s, keep_match(s));
 	if (token != TOKEN_KEY)
 		return end_value(s, token == TOKEN_KEPT);
 	end_key(s);
@@ -223,6 +244,8 @@ static struct sift_worth worth_of_item(const struct sift *s)
 	const struct shape *shape = innermost(s)->shape;
 	bool is_kept = s->place == PLACE_FIRST_ITEM || shape->items != ITEMS_FIRST;
 
+	if (innermost(s)->matcher)
+		return (struct sift_worth){.is_kept = true};
 	return (struct sift_worth){.is_kept = is_kept, .shape = is_kept ? shape : NULL};
 }
 

@@ -28,6 +28,7 @@ struct sift_worth {
 	bool is_kept;
 	bool is_list;
 	const struct shape *shape; /* of the object, or of the list's items; NULL: kept as it is */
+	const struct field *matcher; /* of a list for read_last_match; else NULL */
 };
 
 struct sift {

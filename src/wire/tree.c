@@ -115,6 +115,38 @@ static enum shk_status attach(struct builder *b, struct shk_sv key, json_t *valu
 	return SHK_OK;
 }
 
+/* Fills the list that was just opened, and closes it. The other items are checked, but not built.
+ */
+static enum shk_status take_last_match(struct builder *b)
+{
+	static const struct shk_scan_limits limits = {.max_bytes = UINT32_MAX,
+						      .max_depth = SCANNER_MAX_DEPTH,
+						      .max_depth_unread = SCANNER_MAX_DEPTH,
+						      .max_tokens = UINT32_MAX};
+	json_t *list = b->open[--b->n_open];
+	struct shk_sv match = {0};
+	json_t *item;
+	bool is_end;
+	enum shk_status status = scanner_item(b->s, &is_end);
+
+	while (!status && !is_end) {
+		struct shk_sv text = {.data = b->s->at};
+
+		status = scanner_skip(b->s);
+		text.len = (size_t)(b->s->at - text.data);
+		if (!status && field_matches(b->field, text))
+			match = text;
+		if (!status)
+			status = scanner_item(b->s, &is_end);
+	}
+	if (status || !match.data)
+		return status;
+	status = tree_parse_json(match, &limits, &item, b->s->err);
+	if (status)
+		return status;
+	return json_array_append_new(list, item) ? tree_no_memory(b->s->err) : SHK_OK;
+}
+
 static const struct shape *shape_below(const struct field *field)
 {
 	const struct list_rule *list = field->rule;
@@ -203,6 +235,8 @@ enum shk_status tree_build(struct scanner *s, const struct shape *shape, json_t 
 		status = make_value(&b, &value);
 		if (!status)
 			status = attach(&b, key, value);
+		if (!status && b.field && b.field->read == read_last_match && json_is_array(value))
+			status = take_last_match(&b);
 		if (!status)
 			status = step(&b, &key, &is_more);
 	}
