@@ -5,6 +5,8 @@
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/gang.h"
+#include "shikiri/core/layout.h"
+#include "shikiri/core/node_health.h"
 #include "shikiri/core/peers.h"
 
 #define TRY_WORK 8 /* in node checks */
@@ -22,8 +24,71 @@ struct search {
 	size_t n_checks;
 };
 
-struct shk_empty_cluster *shk_empty_cluster_new(const struct shk_view *view, int64_t now_s,
-						struct shk_arena *arena)
+/* --- nodes ------------------------------------------------------------------------------------ */
+
+static void raise_to(struct shk_basket *basket, const struct shk_vector *resources)
+{
+	for (size_t i = 0; i < resources->n; i++) {
+		const struct shk_amount *amount = &resources->items[i];
+		int64_t more =
+		    amount->count - shk_vector_get(&(struct shk_vector){basket->items, basket->n},
+						   amount->resource);
+
+		if (more > 0)
+			(void)shk_basket_put(basket, amount->resource, more);
+	}
+}
+
+/* As much of each resource as the node has in any of its layouts. No real layout has more. */
+static struct shk_mig_layout join_layouts(const struct shk_node_base *base,
+					  const struct shk_mig_pool *pool, struct shk_arena *arena)
+{
+	const struct shk_vector present = shk_layout_resources(base, arena);
+	size_t most = present.n;
+	struct shk_basket basket;
+
+	for (size_t i = 0; i < pool->n_layouts; i++)
+		most += pool->layouts[i].resources.n;
+	basket = shk_basket_new(most, arena);
+	raise_to(&basket, &present);
+	for (size_t i = 0; i < pool->n_layouts; i++) {
+		const struct shk_vector *resources = &pool->layouts[i].resources;
+
+		if (pool->allows_mode_change || shk_vector_get(resources, SHK_RESOURCE_GPU) ==
+						    shk_vector_get(&present, SHK_RESOURCE_GPU))
+			raise_to(&basket, resources);
+	}
+	return (struct shk_mig_layout){shk_layout_name(base->facts), {basket.items, basket.n}};
+}
+
+static const struct shk_node_base *
+restore(const struct shk_view *view, const struct shk_node_base *base, struct shk_arena *arena)
+{
+	const struct shk_mig_pool *pool = shk_layout_pool(view, base->facts);
+	struct shk_node_facts *facts;
+	struct shk_node_base *restored;
+
+	if (!pool && (base->n_pools == 0 || (shk_node_in_service(base) && !base->resting)))
+		return base;
+	facts = memcpy(SHK_NEW(arena, struct shk_node_facts), base->facts, sizeof *facts);
+	restored = memcpy(SHK_NEW(arena, struct shk_node_base), base, sizeof *base);
+	shk_node_make_healthy(facts, arena);
+	restored->facts = facts;
+	if (pool) {
+		const struct shk_mig_layout layout = join_layouts(base, pool, arena);
+
+		*restored =
+		    *shk_view_imagine(view, shk_layout_apply(facts, &layout, arena), NULL, 0, arena)
+			 ->base;
+		restored->contradiction = NULL;
+	}
+	restored->fence = SHK_FITS;
+	restored->resting = NULL;
+	return restored;
+}
+
+static struct shk_empty_cluster *build(const struct shk_view *view, int64_t now_s, bool is_restored,
+				       struct shk_arena *arena)
 {
 	struct shk_empty_cluster *cluster = SHK_NEW(arena, struct shk_empty_cluster);
 	struct shk_draft *draft = &cluster->draft;
@@ -31,18 +96,30 @@ struct shk_empty_cluster *shk_empty_cluster_new(const struct shk_view *view, int
 
 	cluster->view = view;
 	cluster->now_s = now_s;
+	cluster->is_restored = is_restored;
 	shk_draft_begin(draft, view, arena);
 	shk_books_init(&draft->books, arena);
 	cluster->nodes = SHK_NEW_ARRAY(arena, view->n_nodes, uint32_t);
 	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_node_base *base = view->nodes[i]->base;
+
 		cluster->nodes[i] = (uint32_t)i;
-		shk_node_build(arena, view->nodes[i]->base, view->tenancy, NULL, 0, &nodes[i]);
+		shk_node_build(arena, is_restored ? restore(view, base, arena) : base,
+			       view->tenancy, NULL, 0, &nodes[i]);
 		shk_books_node(&draft->books, nodes[i].base, +1);
 		draft->nodes[i] = &nodes[i];
 	}
 	draft->pods = shk_pod_index_new(&draft->view, NULL, 0, arena);
 	return cluster;
 }
+
+struct shk_empty_cluster *shk_empty_cluster_new(const struct shk_view *view, int64_t now_s,
+						struct shk_arena *arena)
+{
+	return build(view, now_s, false, arena);
+}
+
+/* --- the search ------------------------------------------------------------------------------- */
 
 static bool place_on(struct search *search, const struct shk_claim *claim,
 		     const struct shk_node *node)
@@ -117,6 +194,11 @@ static void undo_members(void *context)
 	search->n_passed = search->n_checks = 0;
 }
 
+static bool awaits_claim(const struct shk_volume_needs *needs)
+{
+	return needs->unready_claim || needs->is_provisioning;
+}
+
 static void form_sets(struct search *search, const struct shk_pod_list *pods)
 {
 	const struct shk_empty_cluster *cluster = search->cluster;
@@ -127,6 +209,8 @@ static void form_sets(struct search *search, const struct shk_pod_list *pods)
 	search->n_members = pods->n;
 	for (size_t i = 0; i < pods->n; i++) {
 		shk_claim_build(cluster->view, pods->items[i], arena, &claims[i]);
+		if (cluster->is_restored && awaits_claim(&claims[i].volumes))
+			claims[i].volumes = (struct shk_volume_needs){.is_unknown = true};
 		search->members[i] = (struct shk_gang_member){.claim = &claims[i], .index = i};
 	}
 	shk_gang_form(&search->gang, search->members, pods->n,
@@ -179,4 +263,42 @@ bool shk_empty_cluster_holds(struct shk_empty_cluster *cluster, const struct shk
 	shk_draft_undo(draft, 0);
 	draft->pods->log.n = draft->pods->anti_affinity_log.n = 0; /* or each search replays all */
 	return holds;
+}
+
+enum shk_obstacle shk_empty_cluster_obstacle(struct shk_empty_cluster *cluster,
+					     const struct shk_pod_list *running,
+					     const struct shk_pod_list *pending)
+{
+	struct shk_arena *arena = cluster->draft.arena;
+
+	if (shk_empty_cluster_holds(cluster, running, pending))
+		return SHK_OBSTACLE_NONE;
+	if (!cluster->restored)
+		cluster->restored = build(cluster->view, cluster->now_s, true, arena);
+	cluster->restored->topology = cluster->topology;
+	if (!shk_empty_cluster_holds(cluster->restored, running, pending))
+		return SHK_OBSTACLE_LASTING;
+	for (size_t i = 0; i < pending->n; i++) {
+		const struct shk_volume_needs needs =
+		    shk_volume_needs(cluster->view, pending->items[i], arena);
+
+		if (awaits_claim(&needs))
+			return SHK_OBSTACLE_CLAIM;
+	}
+	return SHK_OBSTACLE_NODES;
+}
+
+const char *shk_obstacle_text(enum shk_obstacle obstacle)
+{
+	switch (obstacle) {
+	case SHK_OBSTACLE_CLAIM:
+		return "a member's PersistentVolumeClaim is not bound yet";
+	case SHK_OBSTACLE_NODES:
+		return "it needs nodes that are out of service or have another MIG layout";
+	case SHK_OBSTACLE_LASTING:
+		return "together its pods would never fit the tenant's ceiling or the cluster";
+	case SHK_OBSTACLE_NONE:
+		break;
+	}
+	return NULL;
 }
