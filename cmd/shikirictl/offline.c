@@ -8,6 +8,7 @@
 #include "shikiri/base/clock.h"
 #include "shikiri/core/document_check.h"
 #include "shikiri/core/group_census.h"
+#include "shikiri/core/group_size.h"
 #include "shikiri/core/limit_check.h"
 #include "shikiri/core/node_health.h"
 #include "shikiri/core/pod_group.h"
@@ -375,38 +376,25 @@ enum cli_exit cli_read_nodes(struct cli *cli, const struct shk_value **ret_nodes
 	return exit;
 }
 
-/* The counter for the pod's group. */
-static int64_t *counter_of(struct shk_map *keys, int64_t *counters, const struct shk_pod *pod,
-			   struct shk_arena *arena)
-{
-	return &counters[shk_map_number(keys, shk_pod_group_key(pod, arena))];
-}
-
 /* There is no queue to form the groups, so each needs all the members that it lacks. */
 static void count_groups(struct world *world, struct shk_pending_pod *pods, size_t n)
 {
 	struct shk_view view = world->draft.view;
 	struct shk_group_census *census =
 	    shk_group_census_new(&view, world->moment.now_s, world->arena);
-	int64_t *n_without_gpus = SHK_NEW_ARRAY(world->arena, n, int64_t);
-	struct shk_map keys;
+	struct shk_group_totals *totals = shk_view_total_groups(&view, world->arena);
 
-	shk_map_init(&keys, world->arena, 0);
-	shk_view_add_native_groups(&view, world->cluster.native_groups,
-				   world->cluster.n_native_groups, world->arena);
 	for (size_t i = 0; i < n; i++) {
 		shk_group_census_add(census, pods[i].pod, pods[i].pod->node_name != NULL);
-		if (shk_pod_is_cpu_member(&view, pods[i].pod))
-			++*counter_of(&keys, n_without_gpus, pods[i].pod, world->arena);
+		shk_group_totals_add(totals, pods[i].pod, +1);
 	}
 	for (size_t i = 0; i < n; i++) {
 		const struct shk_pod *pod = pods[i].pod;
-		int64_t size = pod->node_name ? 0 : shk_pod_group_declared_size(&view, pod);
+		int64_t size = pod->node_name ? 0 : shk_pod_group_size(&view, pod);
 
-		if (size <= 1)
-			continue;
-		size -= *counter_of(&keys, n_without_gpus, pod, world->arena);
-		pods[i].n_together = shk_group_census_count(census, pod, size, size).n_missing;
+		if (size > 1)
+			pods[i].n_together =
+			    shk_group_census_count(census, pod, size, size).n_missing;
 	}
 }
 

@@ -9,6 +9,7 @@
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/leaving.h"
+#include "shikiri/core/pod_group.h"
 #include "shikiri/core/surplus.h"
 
 #define MOST_COUNTED 256 /* pods that are counted against the PodDisruptionBudgets together */
@@ -145,7 +146,9 @@ static unsigned judge_class(const struct survey *survey, const struct shk_node *
 		return SAME_UNIT;
 	if (closes_pool(survey, node, resident))
 		return FOREIGN_GUARANTEE;
-	return !pod->group && shk_surplus_may_cover(payee, alloc) ? LENT | SURPLUS : STAYS;
+	return !shk_pod_is_grouped(payee->view, pod) && shk_surplus_may_cover(payee, alloc)
+		   ? LENT | SURPLUS
+		   : STAYS;
 }
 
 static unsigned judge(struct survey *survey, const struct shk_node *node,

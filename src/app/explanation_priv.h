@@ -63,6 +63,8 @@ bool inquiry_is_withheld(const struct inquiry *q, enum shk_reason reason);
 const char *inquiry_withheld_headline(const struct inquiry *q, enum shk_reason reason);
 /* What other than GPUs and quota keeps the pod's group from starting, or NULL. */
 const char *inquiry_group_obstacle(const struct inquiry *q);
+/* What is wrong with the way in which the pod's job states its size, or NULL. */
+const char *inquiry_group_warning(const struct inquiry *q);
 /* The setting that keeps the pod's group from being complete or from preempting, or NULL. */
 const char *inquiry_group_setting(const struct inquiry *q);
 /* The view with the turns and reservations that are ahead of the pod, if filter enforces them. */

@@ -4,8 +4,9 @@
 
 #include "shikiri/advice/unblock.h"
 #include "shikiri/base/units.h"
-#include "shikiri/core/pod_group.h"
+#include "shikiri/core/group_size.h"
 #include "shikiri/core/quota.h"
+#include "shikiri/core/subtenants.h"
 
 /* A list repeats a group's nodes for each member, which is quadratic in the group's size. */
 #define MOST_LISTED_NODES ((size_t)16)
@@ -71,23 +72,31 @@ const struct shk_view *inquiry_view_after_turns(const struct inquiry *q)
 
 static const char *tell_incomplete(const struct inquiry *q)
 {
-	int64_t size = shk_pod_group_size(&q->edition->view, q->pod);
+	const struct shk_group_size size = shk_group_size_of(&q->edition->view, q->pod);
+	const char *name = q->pod->group->name;
+	int64_t n_started = q->member ? entry_of(q)->n_started : 0;
 
-	if (size == SHK_GROUP_SIZE_UNKNOWN)
-		return shk_arena_printf(q->arena,
-					"The size of group %s is unknown: shikirid has "
-					"not seen its PodGroup",
-					q->pod->group->name);
+	if (size.n == SHK_GROUP_SIZE_UNKNOWN)
+		return shk_arena_printf(
+		    q->arena, "The size of group %s is unknown: shikirid has not seen its PodGroup",
+		    name);
 	if (!q->member || entry_of(q)->is_forming)
 		return shk_arena_printf(q->arena, "The members of group %s are still being counted",
-					q->pod->group->name);
-	if (size == SHK_GROUP_SIZE_INFERRED)
+					name);
+	if (entry_of(q)->is_spare)
 		return shk_arena_printf(q->arena,
-					"Some members of group %s are not in the queue yet",
-					q->pod->group->name);
-	return shk_arena_printf(q->arena, "Group %s has %lld of %lld members", q->pod->group->name,
-				(long long)entry_of(q)->n_members + entry_of(q)->n_started,
-				(long long)size);
+					"The pod waits until the first %lld members of group %s "
+					"have started, because PET_NNODES needs that many",
+					(long long)size.n, name);
+	if (size.n_unschedulable > 0)
+		return shk_arena_printf(
+		    q->arena, "Group %s waits for a member without GPUs that is unschedulable",
+		    name);
+	return shk_arena_printf(q->arena, "Group %s has %lld of %lld members", name,
+				(long long)entry_of(q)->n_members + n_started,
+				(long long)(size.source == SHK_SIZE_COUNTED
+						? entry_of(q)->n_missing + n_started
+						: size.n));
 }
 
 static const char *tell_disagreement(const struct inquiry *q)
@@ -135,13 +144,11 @@ static int64_t need_above(const struct inquiry *q, int64_t n, const char *unit, 
 	return least > bound && least < INT64_MAX ? least : 0;
 }
 
-static const char *tell_over_ceiling(const struct inquiry *q, int64_t n, struct shk_arena *arena)
+/* tenant may be a subtenant, or NULL. */
+static const char *tell_over_ceiling(const struct inquiry *q, int64_t n, const char *noun,
+				     const struct shk_tenant *tenant, struct shk_arena *arena)
 {
 	const struct shk_view *view = &q->edition->view;
-	const struct shk_tenant *tenant =
-	    shk_tenancy_identify(view->tenancy, view->policy, q->pod->namespace_, q->pod->uid,
-				 q->arena)
-		.tenant;
 	char text[2][32];
 
 	for (size_t i = 0; tenant && i < tenant->n_quota; i++) {
@@ -152,10 +159,9 @@ static const char *tell_over_ceiling(const struct inquiry *q, int64_t n, struct 
 
 		if (need > 0)
 			return shk_arena_printf(
-			    arena,
-			    "Group %s needs at least %s %s, but the ceiling of tenant %s is %s",
+			    arena, "Group %s needs at least %s %s, but the ceiling of %s %s is %s",
 			    entry_of(q)->group->name,
-			    shk_parts_print(need, text[0], sizeof text[0]), limit.unit,
+			    shk_parts_print(need, text[0], sizeof text[0]), limit.unit, noun,
 			    tenant->name, shk_parts_print(limit.ceiling, text[1], sizeof text[1]));
 	}
 	return NULL;
@@ -166,14 +172,20 @@ static const char *tell_oversize(const struct inquiry *q, struct shk_arena *aren
 {
 	char text[2][32];
 
-	if (!q->member || !entry_of(q)->group || entry_of(q)->state != SHK_ENTRY_BLOCKED)
+	if (!q->member || !entry_of(q)->group || entry_of(q)->state != SHK_ENTRY_BLOCKED ||
+	    entry_of(q)->obstacle == SHK_OBSTACLE_NODES)
 		return NULL;
 	int64_t n = count_like_members(q);
 	int64_t capacity = shk_books_capacity(q->edition->view.books, "gpuEquivalents");
 	int64_t need = need_above(q, n, "gpuEquivalents", capacity);
 
-	if (need == 0)
-		return tell_over_ceiling(q, n, arena);
+	if (need == 0) {
+		const struct shk_identity who =
+		    shk_pod_identify(&q->edition->view, q->pod, q->arena);
+		const char *over = tell_over_ceiling(q, n, "tenant", who.tenant, arena);
+
+		return over ? over : tell_over_ceiling(q, n, "subtenant", who.subtenant, arena);
+	}
 	return shk_arena_printf(arena, "Group %s needs at least %s GPUs, but the cluster has %s",
 				entry_of(q)->group->name,
 				shk_parts_print(need, text[0], sizeof text[0]),
@@ -211,6 +223,9 @@ static const char *tell_misfit(const struct inquiry *q)
 
 	if (oversize)
 		return oversize;
+	if (q->member && entry_of(q)->obstacle)
+		return shk_arena_printf(q->arena, "%s, because %s", text,
+					shk_obstacle_text(entry_of(q)->obstacle));
 	if (q->member)
 		text = shk_arena_printf(q->arena, "%s. It needs GPUs and quota for %zu %s at once",
 					text, entry_of(q)->n_members,
@@ -227,14 +242,14 @@ static const char *tell_missing_setting(const struct inquiry *q)
 	const char *kind = q->pod->owner.kind;
 
 	if (!q->member || entry_of(q)->state != SHK_ENTRY_INCOMPLETE || entry_of(q)->is_forming ||
-	    !q->pod->group)
+	    !q->pod->group || shk_group_size_of(&q->edition->view, q->pod).n_unschedulable > 0)
 		return NULL;
 	if (shk_str_starts(q->pod->group->key, SHK_GROUP_KEY_REPLICA))
 		return "With startupPolicy: LeaderReady or exclusive placement, the workers are "
 		       "created "
 		       "after their leader. It then starts alone, after 30 s";
 	if (shk_pod_group_may_fall_back(q->pod->group))
-		return "If members are still missing after 30 s, the pods are scheduled one by one";
+		return "If members are still missing after 30 s, those that exist start together";
 	if (shk_str_equals(kind, "Deployment"))
 		return "A rolling update creates only some of the new pods before it waits for "
 		       "them. "
@@ -269,11 +284,56 @@ static const char *tell_no_preemption(const struct inquiry *q)
 	       "evict";
 }
 
+/* What becomes of a group that would not start even on an empty cluster, or NULL. */
+static const char *tell_outlook(const struct inquiry *q)
+{
+	const struct shk_entry *entry = q->member && q->pod->group ? entry_of(q) : NULL;
+
+	if (!entry || entry->is_forming ||
+	    (entry->state != SHK_ENTRY_INCOMPLETE && !entry->obstacle))
+		return NULL;
+	if (shk_group_size_of(&q->edition->view, q->pod).n_to_train > 0 &&
+	    shk_pod_group_may_fall_back(q->pod->group))
+		return "PET_NNODES says that the pods cannot work apart, so the job is never "
+		       "split. The annotation shikiri.dev/pod-group-size: \"1\" in its pod "
+		       "templates opts out";
+	return entry->obstacle ? "If that lasts for queue.reserveAfter, the pods are scheduled "
+				 "one by one"
+			       : NULL;
+}
+
 const char *inquiry_group_setting(const struct inquiry *q)
 {
-	const char *setting = tell_missing_setting(q);
+	const char *setting = tell_outlook(q);
 
+	if (!setting)
+		setting = tell_missing_setting(q);
 	return setting ? setting : tell_no_preemption(q);
+}
+
+/* Jobs may be missing for a moment while they are created, and the group is then still forming. */
+static bool starts_in_stages(const struct inquiry *q)
+{
+	const struct shk_group_source *source = &q->edition->view.groups;
+	const struct shk_group_size size = shk_group_size_of(&q->edition->view, q->pod);
+	const struct shk_group_history history = source->history(source->context, q->pod);
+
+	if (q->member && entry_of(q)->is_forming)
+		return false;
+	return size.lacks_jobs || (size.source == SHK_SIZE_JOBS && history.size > 0 &&
+				   history.size < size.n && !history.has_succeeded);
+}
+
+const char *inquiry_group_warning(const struct inquiry *q)
+{
+	const char *warning = shk_group_size_warning(&q->edition->view, q->pod);
+
+	if (warning || !q->pod->group || q->pod->group->inferred_from != SHK_GROUP_JOB_SET ||
+	    !shk_pod_is_managed(q->pod, &q->edition->view) || !starts_in_stages(q))
+		return warning;
+	return "the JobSet creates some of its Jobs only once others run. If those request GPUs, "
+	       "the job can start in part. To start it whole, remove dependsOn or startupPolicy "
+	       "from the JobSet, or from the TrainJob's runtime";
 }
 
 const char *inquiry_group_obstacle(const struct inquiry *q)
@@ -410,7 +470,7 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 					     struct shk_arena *arena)
 {
 	const struct shk_pod_group *group =
-	    shk_pod_group_is_ignored(&q->edition->view, q->pod) ? NULL : q->pod->group;
+	    shk_pod_is_grouped(&q->edition->view, q->pod) ? q->pod->group : NULL;
 	struct shk_queue_status status = {.group = group && *group->name ? group->name : NULL};
 	const char *oversize = tell_oversize(q, arena);
 

@@ -1,7 +1,6 @@
 #include "shikiri/core/group_census.h"
 
-#include "shikiri/core/empty_cluster.h"
-#include "shikiri/core/pod_group.h"
+#include "shikiri/core/group_size.h"
 #include "shikiri/core/pod_index.h"
 #include "shikiri/core/request.h"
 
@@ -17,10 +16,10 @@ struct tally {
 	struct shk_pod_list others; /* ended or terminating */
 	bool is_summed;             /* the following fields are up to date */
 	bool has_founder_running;
-	bool is_tried;            /* on the empty cluster, */
-	bool is_oversize;         /* with this result */
-	struct successes own;     /* of the controllers of running and Pending members */
-	struct successes related; /* the run's others */
+	bool is_tried;              /* on the empty cluster, */
+	enum shk_obstacle obstacle; /* with this result */
+	struct successes own;       /* of the controllers of running and Pending members */
+	struct successes related;   /* the run's others */
 };
 
 struct shk_group_census {
@@ -203,35 +202,57 @@ static int64_t infer_size(const struct tally *tally)
 	return tally->own.n == 0 && size <= SHK_GROUP_SIZE_MAX ? (int64_t)size : 0;
 }
 
-static bool is_oversize(struct shk_group_census *census, struct tally *tally)
+static enum shk_obstacle find_obstacle(struct shk_group_census *census, struct tally *tally)
 {
 	if (census->view->not_ready)
-		return false;
+		return SHK_OBSTACLE_NONE;
 	if (!census->empty)
 		census->empty = shk_empty_cluster_new(census->view, census->now_s, census->arena);
 	if (!tally->is_tried)
-		tally->is_oversize =
-		    !shk_empty_cluster_holds(census->empty, &tally->running, &tally->pending);
+		tally->obstacle =
+		    shk_empty_cluster_obstacle(census->empty, &tally->running, &tally->pending);
 	tally->is_tried = true;
-	return tally->is_oversize;
+	return tally->obstacle;
 }
 
-/* When the wait for further members ends; 0: it has ended. The clock has whole seconds. */
-static int64_t wait_until_s(const struct shk_group_census *census, const struct shk_pod *pod,
-			    bool is_forming)
+static int64_t larger(int64_t a, int64_t b)
 {
-	const struct shk_group_source *source = &census->view->groups;
-	struct shk_group_history history;
-	int64_t due_s;
+	return a > b ? a : b;
+}
 
-	if (!source->history)
-		return 0;
-	history = source->history(source->context, pod);
-	if (history.n_members == 0) /* the watch has not shown the pod yet */
-		history.appeared_s = history.changed_s = census->now_s;
-	due_s = 1 + (is_forming ? history.appeared_s + SHK_GROUP_QUIET_S
-				: history.changed_s + SHK_GROUP_MISSING_S);
-	return due_s > census->now_s ? due_s : 0;
+/* One group, while it is counted. */
+struct counting {
+	struct shk_group_census *census;
+	struct tally *tally;
+	struct shk_group_size stated;
+	struct shk_group_history history; /* zeroed if no member is still to come */
+	struct shk_group_count count;
+};
+
+/* Makes the count wait, and returns whether that time is still ahead. */
+static bool waits_until(struct counting *c, int64_t due_s)
+{
+	c->count.due_s = due_s > c->census->now_s ? due_s : 0;
+	return c->count.due_s > 0;
+}
+
+/* When no further member is expected. The clock has whole seconds. If the former size is unknown,
+ * each member that terminates may yet be replaced. */
+static int64_t quiet_at_s(const struct shk_group_history *history)
+{
+	int64_t at_s = larger(history->appeared_s + SHK_GROUP_QUIET_S + 1, history->jobs_due_s);
+
+	if (history->former_size > 0)
+		return at_s;
+	return larger(
+	    at_s, larger(history->leaving_until_s, history->departed_s + SHK_GROUP_QUIET_S + 1));
+}
+
+/* When missing members are given up. */
+static int64_t missed_at_s(const struct shk_group_history *history)
+{
+	return larger(larger(history->changed_s, history->departed_s) + SHK_GROUP_MISSING_S + 1,
+		      history->leaving_until_s);
 }
 
 /* Another controller's gate may stay until the first member runs. Ours never waits for that. */
@@ -247,62 +268,121 @@ static int64_t count_present(const struct shk_group_census *census, const struct
 	return n;
 }
 
-static void fall_back(struct shk_group_census *census, const struct shk_pod *pod,
-		      struct shk_group_count *count)
+/* An obstacle that may pass counts as lasting once the oldest Pending member has waited so long. */
+static int64_t lasts_at_s(const struct counting *c)
 {
-	struct tally *tally = find_tally(census, pod);
+	const struct shk_pod_list *pending = &c->tally->pending;
+	int64_t since_s = c->census->now_s;
 
-	if (!count->has_started && count->n_missing > count_present(census, tally)) {
-		count->due_s = wait_until_s(census, pod, false);
-		if (count->due_s == 0)
-			count->fallback = SHK_FALLBACK_INCOMPLETE;
-	} else if (shk_pod_group_declared_size(census->view, pod) == SHK_GROUP_SIZE_INFERRED &&
-		   is_oversize(census, tally)) {
-		count->fallback = SHK_FALLBACK_OVERSIZE;
+	for (size_t i = 0; i < pending->n; i++) {
+		if (pending->items[i]->created_s > 0 && pending->items[i]->created_s < since_s)
+			since_s = pending->items[i]->created_s;
 	}
-	if (count->fallback)
-		count->n_missing = 0;
+	return since_s + c->census->view->policy->queue.reserve_after_ms / 1000;
+}
+
+static void split_if_oversize(struct counting *c)
+{
+	struct shk_group_count *count = &c->count;
+
+	count->obstacle = find_obstacle(c->census, c->tally);
+	if (!count->obstacle || c->stated.n_to_train > 0 ||
+	    (count->obstacle != SHK_OBSTACLE_LASTING && waits_until(c, lasts_at_s(c))))
+		return;
+	count->fallback = SHK_FALLBACK_OVERSIZE;
+	count->n_missing = 0;
+}
+
+static void fall_back(struct counting *c)
+{
+	struct shk_group_count *count = &c->count;
+	int64_t n_present = count_present(c->census, c->tally);
+
+	if (!count->has_started && count->n_missing > n_present) {
+		if (c->stated.n_unschedulable > 0 || n_present < c->stated.n_to_train ||
+		    (c->census->view->groups.history && waits_until(c, missed_at_s(&c->history))))
+			return;
+		count->fallback = SHK_FALLBACK_INCOMPLETE;
+		count->n_missing = n_present > 1 ? n_present : 0;
+	} else if (c->stated.source == SHK_SIZE_DECLARED ||
+		   (count->is_torchrun && count->n_missing < n_present)) {
+		return;
+	}
+	if (count->n_missing > 0)
+		split_if_oversize(c);
+}
+
+static struct shk_group_history find_history(const struct shk_group_census *census,
+					     const struct shk_pod *pod)
+{
+	const struct shk_group_source *source = &census->view->groups;
+	struct shk_group_history history = {0};
+
+	if (!source->history)
+		return history;
+	history = source->history(source->context, pod);
+	if (history.n_members == 0) /* the watch has not shown the pod yet */
+		history.appeared_s = history.changed_s = census->now_s;
+	return history;
+}
+
+/* The size with which a group starts that has no declared or torchrun size. */
+static int64_t starting_size(const struct counting *c)
+{
+	int64_t size = c->stated.source == SHK_SIZE_JOBS ? c->stated.n : infer_size(c->tally);
+
+	if (size == 0 || c->stated.source == SHK_SIZE_JOBS)
+		return size;
+	size = larger(size, c->stated.n);
+	return c->history.former_size <= SHK_GROUP_SIZE_MAX ? larger(size, c->history.former_size)
+							    : size;
 }
 
 struct shk_group_count shk_group_census_count(struct shk_group_census *census,
 					      const struct shk_pod *pod, int64_t size,
 					      int64_t n_pending)
 {
-	struct tally *tally = find_tally(census, pod);
-	/* The caller may have subtracted members without GPUs from SHK_GROUP_SIZE_INFERRED. */
-	bool is_open = pod->group->inferred_from && size > SHK_GROUP_SIZE_MAX;
-	struct shk_group_count count;
+	struct counting c = {.census = census,
+			     .tally = find_tally(census, pod),
+			     .stated = shk_group_size_of(census->view, pod),
+			     .history = find_history(census, pod)};
+	bool is_counted = c.stated.source == SHK_SIZE_COUNTED;
+	bool is_open = size == SHK_GROUP_SIZE_INFERRED;
 
-	if (!tally->is_summed)
-		sum_up(census, tally);
-	count = count_missing(tally, is_open ? 0 : size, n_pending);
+	if (!c.tally->is_summed)
+		sum_up(census, c.tally);
+	c.count = count_missing(c.tally, is_open ? 0 : size, n_pending);
 	/* Without a trace of the members that fixed its size, the group forms again. */
-	is_open |= count.n_missing > 0 && !count.has_started &&
-		   shk_pod_group_declared_size(census->view, pod) == SHK_GROUP_SIZE_INFERRED;
+	is_open |= c.count.n_missing > 0 && !c.count.has_started &&
+		   (is_counted || c.stated.source == SHK_SIZE_JOBS);
 	if (is_open) {
-		size = infer_size(tally);
-		count = count_missing(tally, size, n_pending);
+		size = starting_size(&c);
+		c.count = count_missing(c.tally, size, n_pending);
 	}
-	if (is_open && size > 0 && !count.has_started)
-		count.due_s = wait_until_s(census, pod, true);
-	count.is_forming = count.due_s > 0;
-	if (count.is_forming)
-		count.n_missing = size + 1;
-	else if (count.n_missing > 0 && shk_pod_group_may_fall_back(pod->group))
-		fall_back(census, pod, &count);
-	return count;
+	c.count.is_torchrun = c.stated.source == SHK_SIZE_TORCHRUN;
+	if (!c.count.has_started && size > 0 && census->view->groups.history) {
+		if (is_open && is_counted)
+			c.count.is_forming = waits_until(&c, quiet_at_s(&c.history));
+		else if (c.stated.n_untried > 0 && c.count.n_missing > 0)
+			c.count.is_forming =
+			    waits_until(&c, c.history.appeared_s + SHK_GROUP_QUIET_S + 1);
+	}
+	if (c.count.is_forming)
+		c.count.n_missing = larger(size, n_pending) + 1;
+	else if (c.count.n_missing > 0 && shk_pod_group_may_fall_back(pod->group))
+		fall_back(&c);
+	return c.count;
 }
 
 const char *shk_group_fallback_text(enum shk_group_fallback fallback)
 {
 	switch (fallback) {
 	case SHK_FALLBACK_INCOMPLETE:
-		return "The group's pods are scheduled one by one, because members were still "
+		return "The group starts with the members that exist, because others were still "
 		       "missing after 30 s";
 	case SHK_FALLBACK_OVERSIZE:
 		return "The group's pods are scheduled one by one, because together they would "
-		       "never "
-		       "fit the tenant's ceiling or the cluster";
+		       "never fit the tenant's ceiling or the cluster";
 	case SHK_FALLBACK_NONE:
 		break;
 	}

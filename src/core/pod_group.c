@@ -75,6 +75,11 @@ bool shk_pod_group_is_ignored(const struct shk_view *view, const struct shk_pod 
 	       !(view->policy->queue.infer_groups & pod->group->inferred_from);
 }
 
+bool shk_pod_is_grouped(const struct shk_view *view, const struct shk_pod *pod)
+{
+	return pod->group && !shk_pod_group_is_ignored(view, pod);
+}
+
 bool shk_pod_group_may_fall_back(const struct shk_pod_group *group)
 {
 	return group->inferred_from || shk_str_starts(group->key, SHK_GROUP_KEY_KUEUE) ||
@@ -117,42 +122,11 @@ const char *shk_pod_group_fault(const struct shk_view *view, const struct shk_po
 		   : NULL;
 }
 
-static bool counts_cpu_members(const struct shk_pod_group *group)
-{
-	return shk_str_starts(group->key, SHK_GROUP_KEY_NATIVE) ||
-	       shk_str_starts(group->key, SHK_GROUP_KEY_KUEUE) ||
-	       shk_str_starts(group->key, SHK_GROUP_KEY_REPLICA) || group->api;
-}
-
-bool shk_pod_is_cpu_member(const struct shk_view *view, const struct shk_pod *pod)
-{
-	return pod->group && !pod->group->fault && counts_cpu_members(pod->group) &&
-	       !pod->deleting && pod->phase != SHK_PHASE_FAILED && !shk_pod_is_managed(pod, view);
-}
-
 int64_t shk_pod_group_declared_size(const struct shk_view *view, const struct shk_pod *pod)
 {
 	int64_t size = pod->group && !pod->group->fault ? stated_size(view, pod) : 0;
 
 	return is_too_large(size) ? 0 : size;
-}
-
-int64_t shk_pod_group_size(const struct shk_view *view, const struct shk_pod *pod)
-{
-	const struct shk_group_source *source = &view->groups;
-	int64_t size = shk_pod_group_declared_size(view, pod);
-
-	if (size == SHK_GROUP_SIZE_INFERRED) {
-		size = source->history ? source->history(source->context, pod).size : 0;
-		if (size == 0)
-			return SHK_GROUP_SIZE_INFERRED;
-		return is_too_large(size) ? 0 : size;
-	}
-	if (size == 0 || size == SHK_GROUP_SIZE_UNKNOWN || !source->n_cpu_members ||
-	    !counts_cpu_members(pod->group))
-		return size;
-	size -= source->n_cpu_members(source->context, pod);
-	return size > 1 ? size : 1;
 }
 
 const char *shk_pod_group_key(const struct shk_pod *pod, struct shk_arena *arena)

@@ -52,7 +52,7 @@ void shk_policy_default(struct shk_policy *ret_policy)
 		      .backfill_ms = 3600000,
 		      .max_reserved_micro = 250000,
 		      .group_timeout_ms = 300000,
-		      .infer_groups = SHK_GROUP_KINDS_ALL},
+		      .infer_groups = SHK_GROUP_KINDS_DEFAULT},
 	    .idle = {.below_micro = 10000, .after_ms = 1800000},
 	    .health = {.action = SHK_HEALTH_REPORT,
 		       .max_celsius = 90,

@@ -9,6 +9,7 @@
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/leaving.h"
+#include "shikiri/core/pod_group.h"
 #include "shikiri/core/shared_claims.h"
 #include "shikiri/core/surplus.h"
 
@@ -249,7 +250,8 @@ static void judge(const struct trial *trial, const struct shk_payee *payee,
 	candidate->resident = find_resident(trial->site->node, who->alloc->uid);
 	candidate->pool = foreign_pool(trial, candidate->resident);
 	candidate->eviction.toll = toll_of(trial, payee, who->alloc, who->is_idle);
-	if (trial->urgent->ask->takes_surplus && !who->pod->group &&
+	if (trial->urgent->ask->takes_surplus &&
+	    !shk_pod_is_grouped(trial->urgent->ask->view, who->pod) &&
 	    !shk_toll_is_due(candidate->eviction.toll) && shk_surplus_may_cover(payee, who->alloc))
 		candidate->eviction.toll = SHK_TOLL_SURPLUS;
 	candidate->pays = candidate->resident != NOBODY && candidate->pool != MANY &&

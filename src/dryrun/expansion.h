@@ -162,6 +162,8 @@ struct batch {
 	int64_t replica_size; /* a leader and its workers; 0 for other pods */
 };
 
+/* Adds the labels with which the operator names the pods' job and role. labels may be NULL. */
+void controller_label_pods(const struct batch *batch, json_t *labels, const struct expansion *x);
 /* Fills in the group of each unit's pods, as it would be read from the real pods. */
 enum shk_status controller_read_groups(const struct batch *batch, const json_t *template,
 				       const struct shk_pod_group **groups, struct expansion *x);
@@ -196,7 +198,7 @@ const char *expansion_runtime_refusal(struct expansion *x);
 
 /* --- expansion_schema.c: why the API server would refuse the current object, or NULL --------- */
 
-/* The apiVersion of a built-in workload. */
+/* The letter case of a known kind, and the apiVersion of a built-in workload. */
 const char *schema_check_version(const struct expansion *x);
 /* All of a built-in workload, and the metadata of another. */
 const char *schema_check_workload(struct expansion *x);

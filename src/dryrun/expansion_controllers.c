@@ -6,12 +6,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/base/names.h"
+
 #include "wire/objects.h"
 #include "wire/text.h"
 #include "wire/tree.h"
 
 #define LWS_PREFIX      "leaderworkerset.sigs.k8s.io/"
 #define KUBEFLOW_PREFIX "training.kubeflow.org/"
+#define RAY_PREFIX      "ray.io/"
 
 static bool has_text(const json_t *object, const char *path, const char *text)
 {
@@ -45,6 +48,66 @@ static const json_t *job_spec(const struct batch *batch)
 	if (is_job_set(batch))
 		return member_at(batch->value, "template.spec");
 	return shk_str_equals(batch->kind->group, "batch") ? batch->value : NULL;
+}
+
+static bool is_ray_head(const struct batch *batch)
+{
+	return shk_str_ends(batch->set->path ? batch->set->path : "", ".headGroupSpec");
+}
+
+static bool is_ray_worker(const struct batch *batch)
+{
+	return shk_str_ends(batch->set->path ? batch->set->path : "", ".workerGroupSpecs");
+}
+
+/* --- labels ---------------------------------------------------------------------------------- */
+
+/* A value that no label may have would make all of the pod's labels unreadable. */
+static void label(json_t *labels, const char *key, const char *value)
+{
+	if (value && shk_name_is_label_value(shk_sv(value)))
+		(void)json_object_set_new(labels, key, json_string(value));
+}
+
+static void label_kubeflow_pods(const struct batch *batch, json_t *labels,
+				const struct expansion *x)
+{
+	const char *kind = text_lower(text_clip(x->arena, batch->kind->kind));
+	const char *role = text_lower(text_clip(x->arena, batch->role));
+
+	label(labels, KUBEFLOW_PREFIX "job-name", x->object.name);
+	if (shk_str_equals(x->object.version, "kubeflow.org/v2beta1")) {
+		label(labels, KUBEFLOW_PREFIX "operator-name", "mpi-operator");
+		label(labels, KUBEFLOW_PREFIX "job-role", role);
+		return;
+	}
+	label(labels, KUBEFLOW_PREFIX "operator-name",
+	      shk_arena_printf(x->arena, "%s-controller", kind));
+	label(labels, KUBEFLOW_PREFIX "replica-type", role);
+	if (shk_str_equals(role, "master") || shk_str_equals(role, "chief") ||
+	    shk_str_equals(role, "launcher"))
+		label(labels, KUBEFLOW_PREFIX "job-role", "master");
+}
+
+void controller_label_pods(const struct batch *batch, json_t *labels, const struct expansion *x)
+{
+	const char *name = x->object.name;
+
+	if (batch->object && batch->role && shk_str_equals(batch->kind->group, "kubeflow.org"))
+		label_kubeflow_pods(batch, labels, x);
+	if (is_job_set(batch)) {
+		label(labels, JOB_SET_PREFIX "jobset-name", name);
+		label(labels, JOB_SET_PREFIX "replicatedjob-name", batch->role);
+	}
+	if (is_ray_head(batch) || is_ray_worker(batch)) {
+		label(labels, RAY_PREFIX "cluster", name);
+		label(labels, RAY_PREFIX "node-type", is_ray_head(batch) ? "head" : "worker");
+		label(labels, RAY_PREFIX "group", is_ray_head(batch) ? "headgroup" : batch->role);
+	}
+	if (batch->object && is_volcano_job(batch)) {
+		label(labels, "volcano.sh/job-name", name);
+		label(labels, "volcano.sh/task-spec", batch->role);
+	}
 }
 
 /* --- groups ---------------------------------------------------------------------------------- */
@@ -97,6 +160,16 @@ static enum shk_group_api created_group(const struct workload_kind *kind, const 
 								: SHK_GROUP_API_NATIVE;
 }
 
+/* JobSet's webhook admits a Job's other pods only once the first one has a node. */
+static bool is_placed_exclusively(const struct batch *batch)
+{
+	const json_t *job = member_at(batch->value, "template");
+	const json_t *holder = annotation(job, EXCLUSIVE_KEY) ? job : batch->object;
+
+	return is_job_set(batch) && annotation(holder, EXCLUSIVE_KEY) &&
+	       !annotation(holder, NODE_SELECTOR_KEY);
+}
+
 static void mark(const struct batch *batch, long long unit, struct marks *marks,
 		 struct expansion *x)
 {
@@ -109,17 +182,20 @@ static void mark(const struct batch *batch, long long unit, struct marks *marks,
 	if (is_job_set(batch)) {
 		marks->controller = (struct controller){
 		    "Job", shk_arena_printf(x->arena, "%s-%lld", batch->name, unit), NULL};
-		put(&marks->labels, "jobset.sigs.k8s.io/jobset-name", name);
+		put(&marks->labels, JOB_SET_PREFIX "jobset-name", name);
 	}
+	if (is_placed_exclusively(batch))
+		put(&marks->annotations, EXCLUSIVE_KEY, "");
+	if (is_ray_worker(batch) && batch->count > batch->n_units)
+		put(&marks->labels, RAY_PREFIX "worker-group-replica-name",
+		    shk_arena_printf(x->arena, "%.40s-%lld", batch->role ? batch->role : "w",
+				     unit));
 	if (shk_str_equals(x->object.kind, "CronJob"))
 		marks->controller = (struct controller){"Job", name, x->object.label};
 	if (has_text(job_spec(batch), "completionMode", "Indexed"))
 		put(&marks->annotations, "batch.kubernetes.io/job-completion-index", "0");
-	if (is_mpi_launcher(batch) && shk_str_equals(x->object.version, "kubeflow.org/v2beta1")) {
+	if (is_mpi_launcher(batch) && shk_str_equals(x->object.version, "kubeflow.org/v2beta1"))
 		marks->controller = (struct controller){"Job", batch->name, NULL};
-		put(&marks->labels, KUBEFLOW_PREFIX "operator-name", "mpi-operator");
-		put(&marks->labels, KUBEFLOW_PREFIX "job-name", name);
-	}
 	if (api == SHK_GROUP_API_COSCHEDULING)
 		put(&marks->labels, "scheduling.x-k8s.io/pod-group", name);
 	if (api == SHK_GROUP_API_VOLCANO)
@@ -133,11 +209,63 @@ static json_t *copy_map(const json_t *template, const char *path)
 	return json_is_object(map) ? json_copy(map) : json_object();
 }
 
+/* training-operator adds up the replicas, unless elasticPolicy has other numbers. */
+static const char *pytorch_nnodes(const json_t *spec, struct shk_arena *arena)
+{
+	const json_t *roles = member_at(spec, "pytorchReplicaSpecs");
+	const json_t *elastic = member_at(spec, "elasticPolicy");
+	const json_t *role;
+	const char *name;
+	void *iter = NULL;
+	int64_t n = 0;
+	int64_t least = -1;
+	int64_t most = -1;
+
+	/* There are only Master and Worker, and each batch asks. */
+	for (int i = 0; i < 2 && json_is_object(roles) && object_next(roles, &iter, &name, &role);
+	     i++) {
+		int64_t replicas = 1;
+
+		(void)amount_read(member_at(role, "replicas"), &replicas);
+		n += !elastic || same_in_any_case(shk_sv(name), "Worker") ? replicas : 0;
+	}
+	(void)amount_read(member_at(elastic, "minReplicas"), &least);
+	(void)amount_read(member_at(elastic, "maxReplicas"), &most);
+	if (least < 0)
+		least = most < 0 ? n : most;
+	return shk_arena_printf(arena, "%lld:%lld", (long long)least,
+				(long long)(most < 0 ? least : most));
+}
+
+/* The value of PET_NNODES that the pods get, or NULL. */
+static const char *find_nnodes(const struct batch *batch, const json_t *template,
+			       struct shk_arena *arena)
+{
+	if (batch->object && shk_str_equals(batch->kind->kind, "PyTorchJob"))
+		return pytorch_nnodes(member_at(batch->object, "spec"), arena);
+	if (is_job_set(batch) && json_is_true(member_at(batch->value, RUNS_TORCHRUN)))
+		return shk_arena_printf(arena, "%lld", (long long)(batch->count / batch->n_units));
+	return text_clip(arena, pod_spec_nnodes(member_at(template, "spec")));
+}
+
+static bool has_autoscaler(const struct batch *batch, struct shk_arena *arena)
+{
+	const char *path = batch->set->path;
+
+	return is_ray_head(batch) &&
+	       json_is_true(member_at(batch->object,
+				      shk_arena_printf(arena, "%.*s.enableInTreeAutoscaling",
+						       (int)(strrchr(path, '.') - path), path)));
+}
+
 enum shk_status controller_read_groups(const struct batch *batch, const json_t *template,
 				       const struct shk_pod_group **groups, struct expansion *x)
 {
 	struct marks marks = {.labels = copy_map(template, "metadata.labels"),
 			      .annotations = copy_map(template, "metadata.annotations")};
+	json_t *containers = json_pack(
+	    "[{sss[{ssss*}]}]", "name", has_autoscaler(batch, x->arena) ? "autoscaler" : "main",
+	    "env", "name", NNODES_KEY, "value", find_nnodes(batch, template, x->arena));
 	enum shk_status status = SHK_OK;
 
 	for (int64_t unit = 0; !status && unit < batch->n_units; unit++) {
@@ -145,16 +273,18 @@ enum shk_status controller_read_groups(const struct batch *batch, const json_t *
 
 		mark(batch, unit, &marks, x);
 
-		json_t *value = json_pack("{s{sOsO}s{sO*sO*}}", "metadata", "labels", marks.labels,
-					  "annotations", marks.annotations, "spec", "subdomain",
-					  member_at(template, "spec.subdomain"), "schedulingGroup",
-					  member_at(template, "spec.schedulingGroup"));
+		json_t *value =
+		    json_pack("{s{sOsO}s{sOsO*sO*}}", "metadata", "labels", marks.labels,
+			      "annotations", marks.annotations, "spec", "containers", containers,
+			      "subdomain", member_at(template, "spec.subdomain"), "schedulingGroup",
+			      member_at(template, "spec.schedulingGroup"));
 
 		status = value ? pod_read_template(batch->spot, value, &marks.controller, &pod)
 			       : tree_no_memory(batch->spot->err);
 		groups[unit] = pod.group;
 		json_decref(value);
 	}
+	json_decref(containers);
 	json_decref(marks.labels);
 	json_decref(marks.annotations);
 	return status;
@@ -223,7 +353,9 @@ static struct shk_creation order_role(const struct batch *batch, const struct ex
 	const json_t *spec = member_at(batch->object, "spec");
 	const json_t *dependencies =
 	    member_at(batch->value, is_volcano_job(batch) ? "dependsOn.name" : "dependsOn");
-	struct shk_creation creation = {.remedy = "remove dependsOn"};
+	struct shk_creation creation = {.remedy = shk_str_equals(batch->kind->kind, "TrainJob")
+						      ? "remove dependsOn from its runtime"
+						      : "remove dependsOn"};
 
 	if (batch->set->count[1].excludes_leader && has_text(spec, "startupPolicy", "LeaderReady"))
 		return (struct shk_creation){1, "set startupPolicy: LeaderCreated"};
@@ -280,17 +412,6 @@ bool deployment_needs_surge(const json_t *spec, int64_t replicas)
 	return !has_text(spec, "strategy.type", "Recreate") &&
 	       rolling_amount(spec, "maxSurge", replicas) > 0 &&
 	       rolling_amount(spec, "maxUnavailable", replicas) < 1;
-}
-
-/* JobSet's webhook admits a Job's other pods only once the first one has a node. */
-static bool is_placed_exclusively(const struct batch *batch)
-{
-	static const char key[] = "alpha.jobset.sigs.k8s.io/exclusive-topology";
-	const json_t *job = member_at(batch->value, "template");
-	const json_t *holder = annotation(job, key) ? job : batch->object;
-
-	return is_job_set(batch) && annotation(holder, key) &&
-	       !annotation(holder, "alpha.jobset.sigs.k8s.io/node-selector");
 }
 
 void controller_order_pod(const struct batch *batch, int64_t index,

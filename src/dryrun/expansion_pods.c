@@ -269,6 +269,7 @@ static json_t *pod_labels(const struct batch *in, const json_t *template, const 
 			    labels, controller_labels[i].key,
 			    json_string(x->object.name)); /* invalid labels stay as they are */
 	}
+	controller_label_pods(in, labels, x);
 	return labels;
 }
 

@@ -564,6 +564,7 @@ void shk_plan_run(const struct shk_view *view, const struct shk_moment *moment,
 		if (rows[i].outcome > plan.outcome)
 			plan.outcome = rows[i].outcome;
 	}
+	shk_planner_check_ray(&planner, rows);
 	list_quota(&planner, &plan);
 	plan.summary = summarize(&planner, &plan);
 	list_caveats(&planner, &plan);

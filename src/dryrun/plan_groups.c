@@ -3,8 +3,8 @@
 
 #include <string.h>
 
+#include "shikiri/base/sort.h"
 #include "shikiri/core/gang.h"
-#include "shikiri/core/pod_group.h"
 #include "shikiri/pending/plan.h"
 
 #define MOST_DOMAIN_WORK INT64_C(1000000) /* node checks in one plan, in search of domains */
@@ -23,11 +23,17 @@ struct plan_group {
 	struct member *late; /* pods that are created only once members run */
 	size_t n_late;
 	size_t cap_late;
+	struct member *without_gpus; /* the manifests' pods of the first wave */
+	size_t n_without_gpus;
+	size_t cap_without_gpus;
+	/* One of those that the size counts, and that fits nowhere. */
+	const struct shk_plan_pod *stuck;
+	size_t n_spare; /* pods behind the n members, that wait until those have started */
 	uint32_t first_wave;
-	int64_t size; /* as declared */
-	int64_t n_without_gpus;
+	int64_t size;           /* as declared */
 	const char *running_on; /* the node of a running member, or NULL */
 	bool disagrees;
+	bool is_planned;
 };
 
 /* --- members --------------------------------------------------------------------------------- */
@@ -71,15 +77,13 @@ static void add_member(const struct planner *planner, struct plan_group *group,
 
 static void count_cluster_pod(const struct planner *planner, const struct shk_pod *pod)
 {
-	const struct shk_view *view = &planner->draft.view;
 	struct plan_group *group = find_group(planner, pod);
 
-	if (!group || shk_map_find(&planner->replaced, pod->uid, NULL))
+	if (!pod->group || shk_map_find(&planner->replaced, pod->uid, NULL))
 		return;
-	if (!is_member(planner, pod)) {
-		group->n_without_gpus += shk_pod_is_cpu_member(view, pod);
+	shk_group_totals_add(planner->totals, pod, +1);
+	if (!group || !is_member(planner, pod))
 		return;
-	}
 	shk_group_census_add(planner->census, pod, pod->node_name != NULL);
 	if (pod->deleting || shk_pod_is_ended(pod))
 		return;
@@ -114,8 +118,11 @@ static void count_manifest_pod(struct planner *planner, size_t index, struct shk
 	const struct shk_pod *pod = planner->order->pods[index];
 	const struct member member = {.pod = pod, .row = row, .origin = origin_of(planner, index)};
 	struct plan_group *group = find_group(planner, pod);
+	bool is_late = group && member.origin->creation.wave > group->first_wave;
 
-	if (group && member.origin->creation.wave > group->first_wave) {
+	if (!is_late)
+		shk_group_totals_add(planner->totals, pod, +1);
+	if (is_late) {
 		group->late = shk_arena_grow(planner->arena, group->late, group->n_late,
 					     &group->cap_late, sizeof member);
 		group->late[group->n_late++] = member;
@@ -123,7 +130,10 @@ static void count_manifest_pod(struct planner *planner, size_t index, struct shk
 		shk_group_census_add(planner->census, pod, false);
 		add_member(planner, group, member);
 	} else if (group) {
-		group->n_without_gpus += shk_pod_is_cpu_member(view, pod);
+		group->without_gpus =
+		    shk_arena_grow(planner->arena, group->without_gpus, group->n_without_gpus,
+				   &group->cap_without_gpus, sizeof member);
+		group->without_gpus[group->n_without_gpus++] = member;
 	}
 	if (pod->group && !pod->group->inferred_from && !shk_pod_group_fault(view, pod) &&
 	    shk_pod_group_declared_size(view, pod) == 0)
@@ -142,8 +152,7 @@ void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
 	    shk_group_census_new(&planner->draft.view, planner->moment.now_s, planner->arena);
 	shk_view_add_native_groups(&planner->draft.view, order->native_groups,
 				   order->n_native_groups, planner->arena);
-	planner->draft.view.groups.history = NULL;
-	planner->running_groups = shk_running_groups_new(planner->draft.pods, planner->arena);
+	planner->totals = shk_view_total_groups(&planner->draft.view, planner->arena);
 	shk_map_init(index, planner->arena, 0);
 	planner->groups = SHK_NEW_ARRAY(planner->arena, order->n_pods, struct plan_group);
 	for (size_t i = 0; i < order->n_pods; i++) {
@@ -152,8 +161,9 @@ void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows)
 	}
 	for (size_t i = 0; i < order->n_pods; i++)
 		count_manifest_pod(planner, i, &rows[i]);
-	for (size_t i = 0; index->n > 0 && i < order->cluster.n_pods; i++)
+	for (size_t i = 0; i < order->cluster.n_pods; i++)
 		count_cluster_pod(planner, order->cluster.pods[i]);
+	planner->running_groups = shk_running_groups_new(planner->draft.pods, planner->arena);
 }
 
 /* --- trials ---------------------------------------------------------------------------------- */
@@ -262,13 +272,14 @@ static bool fits_topology(struct trial *trial)
 
 /* --- the verdict ----------------------------------------------------------------------------- */
 
-/* The late pods would never be created, so they share the verdict. */
+/* The late pods would never be created, and the spare ones wait, so they share the verdict. */
 static void reject(struct planner *planner, const struct plan_group *group, enum shk_reason reason,
 		   enum shk_outcome outcome, const char *detail)
 {
-	for (size_t i = 0; i < group->n + group->n_late; i++) {
-		const struct member member =
-		    i < group->n ? group->members[i] : group->late[i - group->n];
+	size_t n = group->n + group->n_spare;
+
+	for (size_t i = 0; i < n + group->n_late; i++) {
+		const struct member member = i < n ? group->members[i] : group->late[i - n];
 		struct shk_plan_pod *row = member.row;
 
 		shk_planner_describe_pod(planner, member.pod, row);
@@ -381,9 +392,17 @@ static const char *describe_incomplete(const struct planner *planner,
 		return shk_arena_printf(
 		    planner->arena, "PodGroup %s does not exist; add it to the manifests", name);
 
-	int64_t n_present = group->size - needed + (int64_t)group->n;
+	if (group->stuck)
+		return shk_arena_printf(planner->arena,
+					"group %s waits for its member %s, which has no GPUs and "
+					"fits no node",
+					name, group->stuck->name);
+
+	int64_t size =
+	    group->size == SHK_GROUP_SIZE_INFERRED ? group->first->group->min_nodes : group->size;
+	int64_t n_present = size - needed + (int64_t)group->n;
 	const char *count = shk_arena_printf(planner->arena, "group %s has %lld of %lld members",
-					     name, (long long)n_present, (long long)group->size);
+					     name, (long long)n_present, (long long)size);
 
 	if (group->n_late == 0)
 		return count;
@@ -410,11 +429,9 @@ static bool could_run_in_part(struct planner *planner, const struct plan_group *
 	return false;
 }
 
-static void explain_fallback(struct planner *planner, const struct plan_group *group, size_t index,
-			     enum shk_group_fallback fallback)
+static void explain_fallback(struct planner *planner, const struct plan_group *group,
+			     const char *workload, enum shk_group_fallback fallback)
 {
-	const char *workload = origin_of(planner, index)->workload;
-
 	if (fallback == SHK_FALLBACK_OVERSIZE && !could_run_in_part(planner, group))
 		return;
 	if (fallback == SHK_FALLBACK_OVERSIZE)
@@ -427,23 +444,23 @@ static void explain_fallback(struct planner *planner, const struct plan_group *g
 		shk_planner_caveat(
 		    planner,
 		    SHK_CAVEAT_WARNING
-		    "%s: its pods wait %d s and are then placed one by one, "
-		    "because some are created only once others run; to start them together, %s",
+		    "%s: its first pods wait %d s and then start without the others, which "
+		    "are created only once those run; to start them together, %s",
 		    workload, SHK_GROUP_MISSING_S, group->late[0].origin->creation.remedy);
 	else
 		shk_planner_caveat(planner,
 				   SHK_CAVEAT_WARNING
-				   "%s: its pods wait %d s and are then placed one by one, "
+				   "%s: its pods wait %d s and then start without the others, "
 				   "because their group lacks members",
 				   workload, SHK_GROUP_MISSING_S);
 }
 
-static void advise(struct planner *planner, const struct plan_group *group)
+static void advise(struct planner *planner, const struct plan_group *group, bool starts_whole)
 {
 	for (size_t i = 0; i < group->n; i++) {
 		const struct shk_pod_origin *origin = group->members[i].origin;
 
-		if (origin && group->first->group->inferred_from)
+		if (origin && group->first->group->inferred_from && starts_whole)
 			shk_planner_caveat(
 			    planner,
 			    "%s: shikiri infers a pod group, which starts whole or not at all",
@@ -459,21 +476,95 @@ static void advise(struct planner *planner, const struct plan_group *group)
 	}
 }
 
-void shk_planner_plan_group(struct planner *planner, size_t index)
+static void explain_obstacle(struct planner *planner, const struct plan_group *group,
+			     const char *workload, enum shk_obstacle obstacle)
 {
-	struct plan_group *group = &planner->groups[index];
+	bool is_torchrun = shk_group_size_of(&planner->draft.view, group->first).n_to_train > 0;
 
-	if (!group->first)
+	if (obstacle == SHK_OBSTACLE_LASTING && !could_run_in_part(planner, group))
 		return;
+	shk_planner_caveat(planner, SHK_CAVEAT_WARNING "%s: it waits as a whole, because %s; %s",
+			   workload, shk_obstacle_text(obstacle),
+			   is_torchrun
+			       ? "a torchrun job is never split, unless its pod templates "
+				 "have the annotation shikiri.dev/pod-group-size: \"1\""
+			       : "after queue.reserveAfter, its pods are placed one by one");
+}
 
+/* The first of the late pods that has GPUs, or NULL. */
+static const struct member *find_late_member(const struct planner *planner,
+					     const struct plan_group *group)
+{
+	for (size_t i = 0; i < group->n_late; i++) {
+		if (is_member(planner, group->late[i].pod))
+			return &group->late[i];
+	}
+	return NULL;
+}
+
+/* Returns whether the group starts whole or not at all. */
+static bool warn_of_start(struct planner *planner, const struct plan_group *group,
+			  const struct shk_group_count *count)
+{
+	const char *workload = origin_of(planner, (size_t)(group - planner->groups))->workload;
+	const char *warning = shk_group_size_warning(&planner->draft.view, group->first);
+	const struct member *late =
+	    group->size == SHK_GROUP_SIZE_INFERRED ? find_late_member(planner, group) : NULL;
+
+	if (warning)
+		shk_planner_caveat(planner, SHK_CAVEAT_WARNING "%s: %s", workload, warning);
+	if (count->fallback)
+		explain_fallback(planner, group, workload, count->fallback);
+	else if (count->obstacle)
+		explain_obstacle(planner, group, workload, count->obstacle);
+	if (late)
+		shk_planner_caveat(
+		    planner,
+		    SHK_CAVEAT_WARNING
+		    "%s: it can start in part, because %s is created only once other "
+		    "members run; to start them together, %s",
+		    workload, late->pod->name, late->origin->creation.remedy);
+	return !late && !count->fallback;
+}
+
+/* As kube-scheduler would, this tries them before the GPU members have a turn. */
+static void plan_without_gpus(struct planner *planner, struct plan_group *group)
+{
+	for (size_t i = 0; i < group->n_without_gpus; i++) {
+		const struct member *member = &group->without_gpus[i];
+		struct shk_pod tried = *member->pod;
+		int64_t before;
+
+		if (shk_pod_has_affinity(member->pod))
+			continue;
+		if (!member->row->name)
+			shk_planner_plan_pod(planner, member->pod, member->row);
+		if (member->row->outcome != SHK_OUTCOME_NO_FIT)
+			continue;
+		before = shk_group_size_of(&planner->draft.view, group->first).n_unschedulable;
+		tried.is_unschedulable = true;
+		shk_group_totals_add(planner->totals, member->pod, -1);
+		shk_group_totals_add(planner->totals, &tried, +1);
+		if (shk_group_size_of(&planner->draft.view, group->first).n_unschedulable > before)
+			group->stuck = member->row;
+	}
+}
+
+static int by_name(const void *a, const void *b)
+{
+	return strcmp(((const struct member *)a)->pod->name, ((const struct member *)b)->pod->name);
+}
+
+static void plan_members(struct planner *planner, struct plan_group *group)
+{
 	const struct shk_group_count count = shk_group_census_count(
-	    planner->census, group->first, group->size - group->n_without_gpus, (int64_t)group->n);
+	    planner->census, group->first, shk_pod_group_size(&planner->draft.view, group->first),
+	    (int64_t)group->n);
+	bool starts_whole = warn_of_start(planner, group, &count);
 
-	if (count.fallback)
-		explain_fallback(planner, group, index, count.fallback);
 	if (count.n_missing <= 0)
 		return;
-	advise(planner, group);
+	advise(planner, group, starts_whole);
 	if (group->disagrees) {
 		reject(planner, group, SHK_REASON_INVALID_REQUEST, SHK_OUTCOME_INVALID,
 		       shk_arena_printf(planner->arena,
@@ -483,7 +574,57 @@ void shk_planner_plan_group(struct planner *planner, size_t index)
 		reject(planner, group, SHK_REASON_GROUP_INCOMPLETE, SHK_OUTCOME_NO_FIT,
 		       describe_incomplete(planner, group, count.n_missing));
 	} else {
+		if (count.is_torchrun && !count.has_started) {
+			shk_sort(group->members, group->n, group->n, sizeof *group->members,
+				 by_name);
+			group->n_spare = group->n - (size_t)count.n_missing;
+		}
 		group->n = (size_t)count.n_missing; /* the others are single pods */
 		place_group_with_reclaim(planner, group);
+	}
+}
+
+void shk_planner_plan_group(struct planner *planner, size_t index)
+{
+	const struct shk_pod *pod = planner->order->pods[index];
+	struct plan_group *group = &planner->groups[index];
+
+	if (shk_pod_has_affinity(pod) && !shk_pod_is_managed(pod, &planner->draft.view))
+		group = find_group(planner, pod);
+	if (!group || !group->first || group->is_planned ||
+	    (group != &planner->groups[index] && !shk_pod_follows(&planner->draft.view, pod)))
+		return;
+	group->is_planned = true;
+	plan_without_gpus(planner, group);
+	plan_members(planner, group);
+}
+
+/* --- Ray ------------------------------------------------------------------------------------- */
+
+void shk_planner_check_ray(struct planner *planner, const struct shk_plan_pod *rows)
+{
+	const struct shk_view *view = &planner->draft.view;
+	unsigned *outcomes = SHK_NEW_ARRAY(planner->arena, planner->order->n_pods, unsigned);
+	enum { FITS = 1, WAITS = 2 };
+	struct shk_map groups;
+
+	shk_map_init(&groups, planner->arena, 0);
+	for (size_t i = 0; i < planner->order->n_pods; i++) {
+		const struct shk_pod *pod = planner->order->pods[i];
+		unsigned *seen;
+
+		if (!shk_pod_group_is_ignored(view, pod) ||
+		    pod->group->inferred_from != SHK_GROUP_RAY || !shk_pod_is_managed(pod, view) ||
+		    shk_group_autoscales(view, pod))
+			continue;
+		seen = &outcomes[shk_map_number(&groups, shk_pod_group_key(pod, planner->arena))];
+		*seen |= rows[i].outcome <= SHK_OUTCOME_FITS_WITH_PREEMPTION ? FITS : WAITS;
+		if (*seen == (FITS | WAITS))
+			shk_planner_caveat(
+			    planner,
+			    SHK_CAVEAT_WARNING
+			    "%s: it starts with only some of its GPU pods; if it needs "
+			    "them all, add Ray to the policy's queue.inferGroups",
+			    origin_of(planner, i)->workload);
 	}
 }

@@ -5,6 +5,7 @@
 #include "shikiri/core/draft.h"
 #include "shikiri/core/empty_cluster.h"
 #include "shikiri/core/group_census.h"
+#include "shikiri/core/group_size.h"
 #include "shikiri/core/victims.h"
 #include "shikiri/dryrun/manifest.h"
 #include "shikiri/dryrun/plan.h"
@@ -38,6 +39,7 @@ struct planner {
 	struct shk_map caveat_set;
 
 	struct shk_group_census *census;
+	struct shk_group_totals *totals;
 	const struct shk_running_groups *running_groups; /* of the cluster */
 	struct plan_group *groups;       /* each at the index of its first pod in the order */
 	struct shk_map group_index;      /* "namespace/key" into groups */
@@ -82,9 +84,11 @@ void shk_planner_check_resource_quotas(struct planner *planner);
 
 /* Call after shk_planner_load_pods. rows is parallel to the order's pods. */
 void shk_planner_load_groups(struct planner *planner, struct shk_plan_pod *rows);
-/* If the pod at that index is the first of a group, fills the rows of the members that must start
- * together. */
+/* If the pod at that index is the first of a group, or has affinity and no GPUs, fills the rows of
+ * the members that must start together. */
 void shk_planner_plan_group(struct planner *planner, size_t index);
+/* Warns of each Ray cluster of which only some GPU pods fit. */
+void shk_planner_check_ray(struct planner *planner, const struct shk_plan_pod *rows);
 
 /* plan.c */
 

@@ -315,6 +315,8 @@ static void apply_trainer(struct edit *e, const json_t *spec, const json_t *runt
 	set(e, job_spec(e, trainer), "parallelism", member_at(runtime, "mlPolicy.numNodes"));
 	set(e, job_spec(e, nodes), "parallelism", n_nodes);
 	set_node_resources(e, trainer, resources);
+	if (member_at(runtime, "mlPolicy.torch") && member_at(spec, "trainer"))
+		set(e, trainer, RUNS_TORCHRUN, json_true());
 	if (!json_is_true(member_at(mpi, "runLauncherAsNode")) || nodes == trainer)
 		return;
 	set_node_resources(e, nodes, resources);

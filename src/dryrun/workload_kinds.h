@@ -59,6 +59,8 @@ const struct gpu_kind *gpu_kind_find(const char *group, const char *kind); /* or
 
 /* NULL if the kind is not in the table. group NULL matches any. */
 const struct workload_kind *workload_kind_find(const char *group, const char *kind);
+/* The known kind that differs from this one only in letter case, or NULL. */
+const char *workload_kind_respell(const char *group, const char *kind);
 /* Whether objects of the kind are known to create no pods, even if they name GPUs. */
 bool workload_kind_is_passive(const char *kind);
 /* Whether the API group is defined outside Kubernetes. group may be NULL. */
@@ -73,6 +75,10 @@ bool is_kustomization(const json_t *value);
 bool is_chart_metadata(const json_t *value); /* Chart.yaml */
 
 /* workload_defaults.c */
+
+/* Marks the replicated job of a TrainJob to which the operator adds PET_NNODES. */
+#define RUNS_TORCHRUN "shikiriRunsTorchrun"
+
 workload_defaulter default_inference_service;
 workload_defaulter default_knative_service;
 workload_defaulter default_llm_inference_service;

@@ -25,6 +25,7 @@ const char *shk_kube_kind_name(enum shk_kube_kind kind)
 	    [SHK_KUBE_POD_GROUPS] = "podgroups",
 	    [SHK_KUBE_COSCHEDULING_GROUPS] = "podgroups.scheduling.x-k8s.io",
 	    [SHK_KUBE_VOLCANO_GROUPS] = "podgroups.scheduling.volcano.sh",
+	    [SHK_KUBE_JOBS] = "jobs",
 	    [SHK_KUBE_VOLUME_CLAIMS] = "persistentvolumeclaims",
 	    [SHK_KUBE_VOLUMES] = "persistentvolumes",
 	    [SHK_KUBE_STORAGE_CLASSES] = "storageclasses",

@@ -128,6 +128,19 @@ static enum shk_status decode_native_group(struct shk_sv text, struct shk_facts 
 	return SHK_OK;
 }
 
+static enum shk_status decode_job(struct shk_sv text, struct shk_facts *facts,
+				  struct shk_fact *fact, struct intake_object *object,
+				  struct shk_error *err)
+{
+	enum shk_status status = shk_job_decode(text, &facts->arena, &fact->job, err);
+
+	if (status)
+		return status;
+	object->key = full_key(fact->job.namespace_, fact->job.id, &facts->arena);
+	object->version = fact->job.resource_version;
+	return SHK_OK;
+}
+
 static enum shk_status decode_device_class(struct shk_sv text, struct shk_facts *facts,
 					   struct shk_fact *fact, struct intake_object *object,
 					   struct shk_error *err)
@@ -228,6 +241,7 @@ static const struct kind_row rows[SHK_KUBE_KIND_COUNT] = {
     [SHK_KUBE_POD_GROUPS] = {"PodGroup", GROUP},
     [SHK_KUBE_COSCHEDULING_GROUPS] = {"PodGroup", GROUP},
     [SHK_KUBE_VOLCANO_GROUPS] = {"PodGroup", GROUP},
+    [SHK_KUBE_JOBS] = {"Job", &shk_job_shape, decode_job, offsetof(struct shk_fact, job.fault)},
     [SHK_KUBE_DEVICE_CLASSES] = {"DeviceClass", &shk_device_class_shape, decode_device_class,
 				 offsetof(struct shk_fact, device_class.fault)},
     [SHK_KUBE_SLICES] = {"ResourceSlice", &shk_slice_shape, decode_slice,
@@ -317,6 +331,10 @@ static void fill_blind(const struct shk_object_id *id, struct shk_arena *arena,
 		fact->native_group =
 		    (struct shk_native_group){.namespace_ = id->namespace_, .name = id->name};
 		return;
+	case SHK_KUBE_JOBS: /* it states no size */
+		fact->job = (struct shk_batch_job){
+		    .namespace_ = id->namespace_, .name = id->name, .id = id->uid ? id->uid : ""};
+		return;
 	case SHK_KUBE_DEVICE_CLASSES: /* it may give out anything */
 		fact->device_class = (struct shk_device_class){
 		    .name = id->name,
@@ -354,7 +372,7 @@ static bool is_other(enum shk_kube_kind kind, const struct shk_object_id *id)
 static bool has_full_key(enum shk_kube_kind kind)
 {
 	return kind == SHK_KUBE_BUDGETS || kind == SHK_KUBE_CLAIMS || shk_kube_is_pod_group(kind) ||
-	       kind == SHK_KUBE_VOLUME_CLAIMS;
+	       kind == SHK_KUBE_VOLUME_CLAIMS || kind == SHK_KUBE_JOBS;
 }
 
 static bool is_known(enum shk_kube_kind kind, const struct shk_object_id *id)

@@ -27,6 +27,7 @@ static const char *const paths[SHK_KUBE_KIND_COUNT] = {
     [SHK_KUBE_POD_GROUPS] = "/apis/scheduling.k8s.io/v1beta1/podgroups",
     [SHK_KUBE_COSCHEDULING_GROUPS] = "/apis/scheduling.x-k8s.io/v1alpha1/podgroups",
     [SHK_KUBE_VOLCANO_GROUPS] = "/apis/scheduling.volcano.sh/v1beta1/podgroups",
+    [SHK_KUBE_JOBS] = "/apis/batch/v1/jobs",
     [SHK_KUBE_VOLUME_CLAIMS] = "/api/v1/persistentvolumeclaims",
     [SHK_KUBE_VOLUMES] = "/api/v1/persistentvolumes",
     [SHK_KUBE_STORAGE_CLASSES] = "/apis/storage.k8s.io/v1/storageclasses",

@@ -238,7 +238,7 @@ static void be_absent(struct reflector *reflector, int64_t now_ms, struct shk_fa
 
 /* After 404 Kubernetes' other API version is tried at once. Absence always empties the list: with a
  * stale one, the pods of every new PodGroup would wait for it for ever. Other schedulers' PodGroups
- * are not missed, because their sizes can be inferred. */
+ * are not missed, because their sizes can be inferred. Without Jobs, pods are counted. */
 static void lack_pod_groups(struct reflector *reflector, int64_t now_ms, struct shk_facts *facts)
 {
 	bool is_native = reflector->kind == SHK_KUBE_POD_GROUPS;
@@ -259,6 +259,9 @@ static void lack_pod_groups(struct reflector *reflector, int64_t now_ms, struct 
 		(void)snprintf(
 		    reflector->error, sizeof reflector->error,
 		    "answered with 403, so the pods of a PodGroup are queued one by one");
+	if (reflector->kind == SHK_KUBE_JOBS && is_forbidden)
+		(void)snprintf(reflector->error, sizeof reflector->error,
+			       "answered with 403, so the pods of a Job are counted for 2 s");
 }
 
 /* Never an empty list, which would delete the documents. */
@@ -284,7 +287,8 @@ static void refused(struct reflector *reflector, int64_t now_ms, struct shk_fact
 	int code = reflector->http_status;
 	char why[256];
 
-	if (shk_kube_is_pod_group(reflector->kind) && (code == 403 || code == 404)) {
+	if ((shk_kube_is_pod_group(reflector->kind) || reflector->kind == SHK_KUBE_JOBS) &&
+	    (code == 403 || code == 404)) {
 		lack_pod_groups(reflector, now_ms, facts);
 		shk_arena_fini(&arena);
 		return;

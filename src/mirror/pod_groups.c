@@ -4,16 +4,30 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/core/leaving.h"
 #include "shikiri/core/request.h"
+#include "shikiri/mirror/group_sums.h"
 
 #define KEY_SIZE    704            /* a namespace, a group's key and a controller */
 #define SWEEP_EVERY ((size_t)1024) /* new controllers with deleted Succeeded members */
 
-/* A number or a history for one group. */
+/* What a group remembers while its members terminate and are replaced. */
+struct lineage {
+	int64_t n_pods;    /* GPU members, with the terminating ones */
+	int64_t n_leaving; /* of those */
+	int64_t size;      /* these three as in struct shk_group_history */
+	int64_t leaving_until_s;
+	int64_t departed_s;
+};
+
+/* A number, a history or a lineage for one group. */
 struct group_object {
 	struct shk_object head;
 	int64_t n;
-	struct shk_group_history history;
+	union {
+		struct shk_group_history history;
+		struct lineage lineage;
+	};
 	bool is_orphan; /* of successes: the last sweep found no pod of the controller */
 	char key[];
 };
@@ -112,45 +126,69 @@ void shk_world_native_groups_hidden(struct shk_world *world, bool are_hidden)
 	note_change(world);
 }
 
-/* --- members without GPUs -------------------------------------------------------------------- */
+/* --- departures ------------------------------------------------------------------------------ */
 
-static void count_member(struct shk_world *world, const struct shk_pod *pod, int sign)
+/* Each restart attempt of a JobSet is a group, but it takes over from the one before. */
+static const char *lineage_key_of(char *key, const struct shk_pod *pod)
 {
-	struct shk_index *counts = &world->next->groups.cpu_counts;
-	char key[KEY_SIZE];
-	int64_t n = get(counts, key_of(key, pod->namespace_, pod->group->key), 0) + sign;
+	const struct shk_pod_group *group = pod->group;
 
-	if (n > 0)
-		put(counts, key, n);
-	else
-		(void)shk_index_remove(counts, key);
-	note_change(world);
+	return key_of(key, pod->namespace_,
+		      group->inferred_from == SHK_GROUP_JOB_SET ? group->name : group->key);
 }
 
-static void follow_cpu_member(struct shk_world *world, const char *uid, struct shk_pod_object *pod)
+static struct lineage find_lineage(const struct shk_edition_groups *groups,
+				   const struct shk_pod *pod)
 {
-	struct shk_index *members = &world->next->groups.cpu_members;
-	const struct shk_pod_object *old =
-	    members->n > 0 ? (struct shk_pod_object *)shk_index_get(members, uid) : NULL;
-	bool counts = pod && shk_pod_is_cpu_member(&world->next->view, &pod->pod);
+	char key[KEY_SIZE];
+	const struct group_object *object =
+	    (struct group_object *)shk_index_get(&groups->lineages, lineage_key_of(key, pod));
 
-	if (!old || !counts || strcmp(old->pod.group->key, pod->pod.group->key) != 0) {
-		if (old)
-			count_member(world, &old->pod, -1);
-		if (counts)
-			count_member(world, &pod->pod, +1);
-	}
-	if (counts)
-		shk_index_put(members, pod->pod.uid, &pod->head);
-	else if (old)
-		(void)shk_index_remove(members, uid);
+	return object ? object->lineage : (struct lineage){0};
+}
+
+static void store_lineage(struct shk_edition_groups *groups, const struct shk_pod *pod,
+			  struct lineage lineage)
+{
+	char key[KEY_SIZE];
+
+	if (lineage.n_pods > 0)
+		put(&groups->lineages, lineage_key_of(key, pod), 0)->lineage = lineage;
+	else
+		(void)shk_index_remove(&groups->lineages, lineage_key_of(key, pod));
+}
+
+static void count_in_lineage(struct shk_world *world, const struct shk_pod *pod, int sign)
+{
+	struct lineage lineage = find_lineage(&world->next->groups, pod);
+	int64_t overdue_s = pod->deletion_due_s + SHK_OVERDUE_AFTER_S;
+
+	lineage.n_pods += sign;
+	lineage.n_leaving += pod->deleting ? sign : 0;
+	if (pod->deleting && sign < 0)
+		lineage.departed_s = world->now_s;
+	if (pod->deleting && overdue_s > lineage.leaving_until_s)
+		lineage.leaving_until_s = overdue_s;
+	if (lineage.n_leaving == 0)
+		lineage.leaving_until_s = 0;
+	store_lineage(&world->next->groups, pod, lineage);
+}
+
+static void keep_size(struct shk_edition_groups *groups, const struct shk_pod *pod, int64_t size)
+{
+	struct lineage lineage = find_lineage(groups, pod);
+
+	if (lineage.size == size)
+		return;
+	lineage.size = size;
+	store_lineage(groups, pod, lineage);
 }
 
 /* --- histories ------------------------------------------------------------------------------- */
 
-static struct shk_group_history find_history(const void *context, const struct shk_pod *pod)
+static struct shk_group_history find_history(const struct shk_edition_groups *groups,
+					     const struct shk_pod *pod)
 {
-	const struct shk_edition_groups *groups = context;
 	char key[KEY_SIZE];
 	const struct group_object *object = (struct group_object *)shk_index_get(
 	    &groups->histories, key_of(key, pod->namespace_, pod->group->key));
@@ -171,11 +209,20 @@ static void store_history(struct shk_edition *edition, const struct shk_pod *mem
 		history.most_bound = history.size;
 	if (history.most_bound < history.n_bound)
 		history.most_bound = history.n_bound;
+	if (history.size > 0)
+		keep_size(&edition->groups, member, history.has_succeeded ? 0 : history.size);
 	key_of(key, member->namespace_, member->group->key);
 	if (history.n_members > 0)
 		put(&edition->groups.histories, key, 0)->history = history;
 	else
 		(void)shk_index_remove(&edition->groups.histories, key);
+}
+
+/* The first list after a start shows pods of any age. */
+static int64_t appeared_at_s(const struct shk_world *world, const struct shk_pod *pod)
+{
+	return !world->next->is_known && pod->created_s < world->now_s ? pod->created_s
+								       : world->now_s;
 }
 
 /* old NULL: the member is new. The first list after a start shows pods of any age in any order, so
@@ -184,8 +231,7 @@ static void note_member(struct shk_world *world, const struct shk_pod *old,
 			const struct shk_pod *pod)
 {
 	struct shk_group_history history = find_history(&world->next->groups, pod);
-	bool is_listed = !world->next->is_known && !old && pod->created_s < world->now_s;
-	int64_t at_s = is_listed ? pod->created_s : world->now_s;
+	int64_t at_s = old ? world->now_s : appeared_at_s(world, pod);
 
 	history.n_members += !old;
 	history.n_bound += (pod->node_name != NULL) - (old && old->node_name);
@@ -194,6 +240,8 @@ static void note_member(struct shk_world *world, const struct shk_pod *old,
 	if ((!old || strcmp(old->gate ? old->gate : "", pod->gate ? pod->gate : "") != 0) &&
 	    at_s > history.changed_s)
 		history.changed_s = at_s;
+	if (!world->next->is_known && world->next->groups.jobs_due_s == 0)
+		world->next->groups.jobs_due_s = world->now_s + SHK_GROUP_MISSING_S;
 	store_history(world->next, pod, history);
 }
 
@@ -210,10 +258,26 @@ static void note_departure(struct shk_world *world, const struct shk_pod *old, b
 	store_history(world->next, old, history);
 }
 
-static bool has_history(const struct shk_view *view, const struct shk_pod *pod)
+/* kube-scheduler gets a moment to try it, before the GPU members count on it. */
+static void note_cpu_member(struct shk_world *world, const struct shk_pod *pod)
+{
+	struct shk_group_history history;
+
+	if (!pod->group || pod->node_name || shk_pod_is_managed(pod, &world->next->view))
+		return;
+	history = find_history(&world->next->groups, pod);
+	if (history.n_members == 0 || history.appeared_s >= appeared_at_s(world, pod))
+		return;
+	history.appeared_s = appeared_at_s(world, pod);
+	store_history(world->next, pod, history);
+}
+
+/* One that terminates counts only in its lineage. */
+static bool is_followed(const struct shk_view *view, const struct shk_pod *pod)
 {
 	return pod->group && !pod->group->fault && shk_pod_group_may_fall_back(pod->group) &&
-	       !pod->deleting && !shk_pod_is_ended(pod) && shk_pod_is_managed(pod, view);
+	       (pod->deleting ? pod->node_name != NULL : !shk_pod_is_ended(pod)) &&
+	       shk_pod_is_managed(pod, view);
 }
 
 static void follow_gpu_member(struct shk_world *world, const char *uid, struct shk_pod_object *pod)
@@ -221,18 +285,23 @@ static void follow_gpu_member(struct shk_world *world, const char *uid, struct s
 	struct shk_index *members = &world->next->groups.members;
 	const struct shk_pod_object *old =
 	    members->n > 0 ? (struct shk_pod_object *)shk_index_get(members, uid) : NULL;
-	bool counts = pod && has_history(&world->next->view, &pod->pod);
-	bool stays = old && counts && strcmp(old->pod.group->key, pod->pod.group->key) == 0;
+	bool counts = pod && is_followed(&world->next->view, &pod->pod);
+	bool stays = old && counts && old->pod.deleting == pod->pod.deleting &&
+		     strcmp(old->pod.group->key, pod->pod.group->key) == 0;
 
-	if (old && !stays)
+	if (counts && !stays)
+		count_in_lineage(world, &pod->pod, +1);
+	if (old && !stays && !old->pod.deleting)
 		note_departure(world, &old->pod,
 			       pod && shk_pod_is_succeeded_member(&world->next->view, &pod->pod));
-	if (counts) {
+	if (old && !stays)
+		count_in_lineage(world, &old->pod, -1);
+	if (counts && !pod->pod.deleting)
 		note_member(world, stays ? &old->pod : NULL, &pod->pod);
+	if (counts)
 		shk_index_put(members, pod->pod.uid, &pod->head);
-	} else if (old) {
+	else if (old)
 		(void)shk_index_remove(members, uid);
-	}
 }
 
 /* --- Succeeded members that were deleted ----------------------------------------------------- */
@@ -306,7 +375,9 @@ void shk_world_group_member(struct shk_world *world, const struct shk_pod_object
 		remember_success(world->next, &old->pod);
 	else if (old && old != pod)
 		pod->pod.has_joined_late = joins_late(world->next, &old->pod, pod->pod.group);
-	follow_cpu_member(world, pod ? pod->pod.uid : old->pod.uid, pod);
+	if (pod && !old)
+		note_cpu_member(world, &pod->pod);
+	shk_world_sum_pod(world, pod ? pod->pod.uid : old->pod.uid, pod ? &pod->pod : NULL);
 	follow_gpu_member(world, pod ? pod->pod.uid : old->pod.uid, pod);
 }
 
@@ -322,12 +393,18 @@ static int64_t find_min_count(const void *context, const struct shk_pod *pod)
 		   groups->are_hidden ? 0 : SHK_GROUP_SIZE_UNKNOWN);
 }
 
-static int64_t count_cpu_members(const void *context, const struct shk_pod *pod)
+static struct shk_group_history find_whole_history(const void *context, const struct shk_pod *pod)
 {
 	const struct shk_edition_groups *groups = context;
-	char key[KEY_SIZE];
+	const struct lineage lineage = find_lineage(groups, pod);
+	struct shk_group_history history = find_history(groups, pod);
 
-	return get(&groups->cpu_counts, key_of(key, pod->namespace_, pod->group->key), 0);
+	history.former_size = lineage.size;
+	history.leaving_until_s = lineage.leaving_until_s;
+	history.departed_s = lineage.departed_s;
+	if (pod->group->is_of_job && !groups->are_jobs_listed)
+		history.jobs_due_s = groups->jobs_due_s;
+	return history;
 }
 
 static int64_t count_deleted_successes(const void *context, const struct shk_pod *pod)
@@ -355,28 +432,39 @@ struct shk_group_census *shk_edition_group_census(const struct shk_edition *edit
 
 struct shk_group_source shk_edition_groups_source(const struct shk_edition_groups *groups)
 {
-	return (struct shk_group_source){find_min_count, count_cpu_members, groups,
-					 count_deleted_successes, find_history};
+	return (struct shk_group_source){.min_count = find_min_count,
+					 .context = groups,
+					 .n_deleted_successes = count_deleted_successes,
+					 .history = find_whole_history,
+					 .sums = shk_edition_group_sums,
+					 .job = shk_edition_job_size,
+					 .sums_context = groups};
 }
 
 void shk_edition_groups_copy(struct shk_edition_groups *ret_copy,
 			     const struct shk_edition_groups *from)
 {
 	ret_copy->are_hidden = from->are_hidden;
+	ret_copy->are_jobs_listed = from->are_jobs_listed;
+	ret_copy->jobs_due_s = from->jobs_due_s;
 	ret_copy->n_successes_swept = from->n_successes_swept;
 	shk_index_copy(&ret_copy->members, &from->members);
 	shk_index_copy(&ret_copy->histories, &from->histories);
 	shk_index_copy(&ret_copy->successes, &from->successes);
 	shk_index_copy(&ret_copy->min_counts, &from->min_counts);
-	shk_index_copy(&ret_copy->cpu_members, &from->cpu_members);
-	shk_index_copy(&ret_copy->cpu_counts, &from->cpu_counts);
+	shk_index_copy(&ret_copy->parts, &from->parts);
+	shk_index_copy(&ret_copy->jobs, &from->jobs);
+	shk_index_copy(&ret_copy->sums, &from->sums);
+	shk_index_copy(&ret_copy->lineages, &from->lineages);
 }
 
 void shk_edition_groups_fini(struct shk_edition_groups *groups)
 {
 	shk_index_fini(&groups->min_counts);
-	shk_index_fini(&groups->cpu_members);
-	shk_index_fini(&groups->cpu_counts);
+	shk_index_fini(&groups->parts);
+	shk_index_fini(&groups->jobs);
+	shk_index_fini(&groups->sums);
+	shk_index_fini(&groups->lineages);
 	shk_index_fini(&groups->members);
 	shk_index_fini(&groups->histories);
 	shk_index_fini(&groups->successes);

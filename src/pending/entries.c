@@ -27,6 +27,7 @@ struct outline {
 	const struct candidate *members;
 	size_t n;
 	struct shk_group_count count; /* n_missing 0: a single pod */
+	bool is_spare;
 };
 
 struct gathering {
@@ -130,8 +131,17 @@ static bool agree(const struct shk_view *view, const struct shk_pod *a, const st
 	const char *x = a->group->topology;
 	const char *y = b->group->topology;
 
-	return shk_pod_group_size(view, a) == shk_pod_group_size(view, b) &&
+	/* Only a size that the pods declare can be contradicted. */
+	return ((a->group->size == SHK_GROUP_SIZE_INFERRED &&
+		 b->group->size == SHK_GROUP_SIZE_INFERRED) ||
+		shk_pod_group_size(view, a) == shk_pod_group_size(view, b)) &&
 	       strcmp(x ? x : "", y ? y : "") == 0;
+}
+
+static int by_name(const void *a, const void *b)
+{
+	return strcmp(((const struct candidate *)a)->pod->name,
+		      ((const struct candidate *)b)->pod->name);
 }
 
 /* Large members are placed first, and members of one class together. */
@@ -203,22 +213,28 @@ static void add_members(struct gathering *g, struct candidate *pods, size_t n,
 		add_outline(g, outline);
 }
 
-/* Returns how many of the pods, the oldest, the group takes. The others are single entries. */
+/* Returns how many of the pods, the oldest, the group takes. The others are single entries.
+ * torchrun's nodes meet at the first one, whatever its age, and no further one works alone. */
 static size_t add_group(struct gathering *g, struct candidate *pods, size_t n,
 			struct shk_group_count count)
 {
 	enum shk_entry_state state = SHK_ENTRY_UNFIT;
 	int64_t missing = count.n_missing;
 	size_t n_first = 0;
+	size_t n_spare = 0;
 
 	if (missing <= 0)
 		return 0;
+	if (count.is_torchrun)
+		shk_sort(pods, n, n, sizeof *pods, by_name);
 	if (missing > (int64_t)n)
 		state = SHK_ENTRY_INCOMPLETE;
 	for (size_t i = 1; i < n; i++) {
 		if (!agree(g->p->view, pods[0].pod, pods[i].pod))
 			state = SHK_ENTRY_INVALID;
 	}
+	if (state == SHK_ENTRY_UNFIT && count.is_torchrun && !count.has_started)
+		n_spare = n - (size_t)missing;
 	if (state == SHK_ENTRY_UNFIT)
 		n = (size_t)missing;
 	if (state == SHK_ENTRY_UNFIT && count.has_started)
@@ -226,7 +242,10 @@ static size_t add_group(struct gathering *g, struct candidate *pods, size_t n,
 	add_members(g, pods, n_first, (struct outline){.state = state, .count = count});
 	add_members(g, pods + n_first, n - n_first,
 		    (struct outline){.state = state, .count = count});
-	return n;
+	add_members(
+	    g, pods + n, n_spare,
+	    (struct outline){.state = SHK_ENTRY_INCOMPLETE, .count = count, .is_spare = true});
+	return n + n_spare;
 }
 
 static void add_outlines(struct gathering *g)
@@ -306,6 +325,9 @@ static void note_started(struct planning *p, struct entry *entry, const struct o
 	entry->pub.group = outline->members->pod->group;
 	entry->pub.state = outline->state;
 	entry->pub.n_started = outline->count.n_running;
+	entry->pub.n_missing = outline->count.n_missing;
+	entry->pub.obstacle = outline->count.obstacle;
+	entry->pub.is_spare = outline->is_spare;
 	entry->pub.is_forming = outline->count.is_forming;
 	entry->pub.has_started = outline->count.has_started;
 	entry->is_settled = outline->state != SHK_ENTRY_UNFIT;

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/mirror/group_sums.h"
 #include "shikiri/mirror/pod_groups.h"
 #include "shikiri/mirror/storage.h"
 
@@ -229,6 +230,22 @@ static enum shk_status take_pod_groups(struct shk_step *step, const struct shk_f
 	return SHK_OK;
 }
 
+static enum shk_status take_jobs(struct shk_step *step, const struct shk_fact *facts, size_t n,
+				 struct shk_error *err)
+{
+	(void)err;
+	for (size_t i = 0; i < n; i++) {
+		if (facts[i].op == SHK_FACT_LISTED)
+			shk_world_jobs_keep(&step->world, facts[i].listed.keys, facts[i].listed.n,
+					    &step->arena);
+		else if (facts[i].op == SHK_FACT_GONE)
+			shk_world_job_gone(&step->world, &facts[i].job);
+		else
+			shk_world_job(&step->world, &facts[i].job);
+	}
+	return SHK_OK;
+}
+
 static void put_storage(struct shk_step *step, const struct shk_storage *object)
 {
 	if (shk_world_storage(&step->world, object) && object->fault)
@@ -287,6 +304,7 @@ static taker *const takers[SHK_KUBE_KIND_COUNT] = {
     [SHK_KUBE_POD_GROUPS] = take_pod_groups,
     [SHK_KUBE_COSCHEDULING_GROUPS] = take_pod_groups,
     [SHK_KUBE_VOLCANO_GROUPS] = take_pod_groups,
+    [SHK_KUBE_JOBS] = take_jobs,
     [SHK_KUBE_VOLUME_CLAIMS] = take_storage,
     [SHK_KUBE_VOLUMES] = take_storage,
     [SHK_KUBE_STORAGE_CLASSES] = take_storage,

@@ -1,3 +1,4 @@
+#include "shikiri/mirror/group_sums.h"
 #include "shikiri/mirror/pod_groups.h"
 #include "shikiri/mirror/storage.h"
 #include "shikiri/state/start.h"
@@ -191,6 +192,9 @@ static void load_pod_groups(struct shk_world *world, const struct shk_cluster *c
 		has_native |= cluster->native_groups[i].api == SHK_GROUP_API_NATIVE;
 	}
 	shk_world_native_groups_hidden(world, !has_native);
+	for (size_t i = 0; i < cluster->n_jobs; i++)
+		shk_world_job(world, &cluster->jobs[i]);
+	world->next->groups.are_jobs_listed = true;
 }
 
 static void load_storage(struct shk_world *world, const struct shk_cluster *cluster)

@@ -238,6 +238,18 @@ static enum shk_status add_native_group(struct reader *r, const struct spot *spo
 			  native_group_id(item, spot->arena), NULL);
 }
 
+/* Without its Job a group is counted, so no Job fails a snapshot. */
+static enum shk_status add_job(struct reader *r, const struct spot *spot, const json_t *tree)
+{
+	struct shk_error unused;
+	const struct spot root = spot_root(spot->arena, &unused);
+	struct shk_batch_job item;
+
+	if (!job_read(&root, tree, &item))
+		memcpy(pile_push(&r->piles[KIND_JOB], sizeof item), &item, sizeof item);
+	return SHK_OK;
+}
+
 static enum shk_status add_device_class(struct reader *r, const struct spot *spot,
 					const json_t *tree)
 {
@@ -309,6 +321,7 @@ static adder *const adders[KIND_STORAGE] = {
     [KIND_RESOURCE_QUOTA] = add_resource_quota,
     [KIND_BUDGET] = add_budget,
     [KIND_NATIVE_GROUP] = add_native_group,
+    [KIND_JOB] = add_job,
     [KIND_DEVICE_CLASS] = add_device_class,
     [KIND_SLICE] = add_slice,
     [KIND_DOCUMENT] = add_document,
@@ -702,6 +715,7 @@ static void join(struct reader *r, struct shk_cluster *c)
 	c->budgets = joined(r, index, KIND_BUDGET, c->budgets, &c->n_budgets);
 	c->native_groups =
 	    joined(r, index, KIND_NATIVE_GROUP, c->native_groups, &c->n_native_groups);
+	c->jobs = joined(r, index, KIND_JOB, c->jobs, &c->n_jobs);
 	c->device_classes =
 	    joined(r, index, KIND_DEVICE_CLASS, c->device_classes, &c->n_device_classes);
 	c->slices = joined(r, index, KIND_SLICE, c->slices, &c->n_slices);

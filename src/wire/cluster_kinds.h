@@ -18,6 +18,7 @@ enum kind {
 	KIND_RESOURCE_QUOTA,
 	KIND_BUDGET,
 	KIND_NATIVE_GROUP,
+	KIND_JOB,
 	KIND_DEVICE_CLASS,
 	KIND_SLICE,
 	KIND_DOCUMENT, /* any custom resource of ours */
@@ -48,6 +49,7 @@ static const struct {
 		     &shk_budget_shape, sizeof(struct shk_budget)},
     [KIND_NATIVE_GROUP] = {"PodGroup", "PodGroupList", "scheduling.k8s.io/v1beta1",
 			   &shk_native_group_shape, sizeof(struct shk_native_group)},
+    [KIND_JOB] = {"Job", "JobList", "batch/v1", &shk_job_shape, sizeof(struct shk_batch_job)},
     [KIND_DEVICE_CLASS] = {"DeviceClass", "DeviceClassList", "resource.k8s.io/v1",
 			   &shk_device_class_shape, sizeof(struct shk_device_class)},
     [KIND_SLICE] = {"ResourceSlice", "ResourceSliceList", "resource.k8s.io/v1", &shk_slice_shape,

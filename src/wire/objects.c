@@ -121,6 +121,12 @@ static const struct field annotation_fields[] = {
     {.key = JOB_INDEX_KEY,
      .read = read_raw,
      .offset = offsetof(struct object_meta, group.job_index)},
+    {.key = EXCLUSIVE_KEY,
+     .read = read_raw,
+     .offset = offsetof(struct object_meta, group.exclusive)},
+    {.key = NODE_SELECTOR_KEY,
+     .read = read_raw,
+     .offset = offsetof(struct object_meta, group.node_selector)},
 };
 
 static const struct field misspelled_annotation = {.read = read_ignored};

@@ -20,6 +20,10 @@
 #define VOLCANO_NAME_KEY       "scheduling.k8s.io/group-name"
 #define VOLCANO_OTHER_NAME_KEY "scheduling.volcano.sh/group-name"
 #define JOB_INDEX_KEY          "batch.kubernetes.io/job-completion-index"
+#define JOB_SET_PREFIX         "jobset.sigs.k8s.io/"
+#define EXCLUSIVE_KEY          "alpha.jobset.sigs.k8s.io/exclusive-topology"
+#define NODE_SELECTOR_KEY      "alpha.jobset.sigs.k8s.io/node-selector"
+#define NNODES_KEY             "PET_NNODES"
 
 /* Borrowed from the tree; NULL where absent. */
 struct group_annotations {
@@ -33,6 +37,8 @@ struct group_annotations {
 	const json_t *volcano_name;
 	const json_t *volcano_other_name;
 	const json_t *job_index;
+	const json_t *exclusive;
+	const json_t *node_selector;
 };
 
 /* The object that created a pod: the ReplicaSet, not its Deployment. */
@@ -140,11 +146,21 @@ struct group_draft {
 	struct group_annotations annotations;
 	const char *native_name; /* spec.schedulingGroup.podGroupName, or NULL */
 	struct controller controller;
-	bool has_subdomain;
+	const json_t *spec; /* or NULL */
 };
 
 /* pod_group.c: call after placement_read. */
 void pod_group_read(struct shk_arena *arena, const struct group_draft *draft, struct shk_pod *pod);
+/* The literal value of PET_NNODES in the first container that has one, or NULL. Borrowed. */
+const char *pod_spec_nnodes(const json_t *spec);
+/* How a group names its pod's controller; NULL if it has none. */
+const char *controller_id(struct shk_arena *arena, const struct controller *controller);
+/* The group key of the pods of the JobSet that these labels name, or NULL. */
+const char *job_set_key(struct shk_arena *arena, const struct shk_labels *labels);
+
+/* job.c */
+enum shk_status job_read(const struct spot *spot, const json_t *value,
+			 struct shk_batch_job *ret_job);
 
 /* pod_volumes.c: NULL for a pod without claims. _plan is for dry runs: it adds the claims that the
  * ephemeral volumes and a StatefulSet's volumeClaimTemplates (a list, or NULL) would create. */

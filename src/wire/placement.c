@@ -476,6 +476,14 @@ static bool is_unready(struct shk_arena *arena, const json_t *status)
 	return true;
 }
 
+static bool is_unschedulable(struct shk_arena *arena, const json_t *status)
+{
+	struct shk_pod pod = {0};
+
+	read_saying(arena, status, &pod);
+	return pod.is_unschedulable;
+}
+
 static bool is_marked_within_quota(struct shk_arena *arena, const json_t *status)
 {
 	struct saying_draft draft = {.conditions = NULL};
@@ -507,4 +515,6 @@ void placement_read(struct shk_arena *arena, const json_t *value, struct shk_pod
 	pod->placement = placement;
 	if (!pod->node_name && pod->n_needs + pod->n_claims > 0)
 		read_saying(arena, json_object_get(value, "status"), pod);
+	else if (!pod->node_name) /* its group may wait for it */
+		pod->is_unschedulable = is_unschedulable(arena, json_object_get(value, "status"));
 }

@@ -50,7 +50,6 @@ struct spec_draft {
 	bool has_priority;
 	const char *preemption_policy;
 	const char *pod_group;
-	const json_t *subdomain;
 	int64_t grace_s;
 	int64_t deadline_s;
 	const struct gate_draft *gates;
@@ -194,6 +193,7 @@ static const struct field container_fields[] = {
      .rule = &probe_shape},
     {.key = "lifecycle", .read = read_object, .rule = &lifecycle_shape},
     {.key = "name", .read = read_text, .offset = offsetof(struct container_draft, name)},
+    {.key = "env", .read = read_last_match, .rule = "\"" NNODES_KEY "\""},
     {.key = "ports", .read = read_later, .rule = &ports_shape},
     {.key = "restartPolicy",
      .read = read_text,
@@ -250,7 +250,7 @@ static const struct field spec_fields[] = {
      .read = read_text,
      .offset = offsetof(struct spec_draft, preemption_policy)},
     {.key = "schedulingGroup", .read = read_object, .rule = &scheduling_group_shape},
-    {.key = "subdomain", .read = read_raw, .offset = offsetof(struct spec_draft, subdomain)},
+    {.key = "subdomain", .read = read_ignored}, /* pod_group_read looks at it */
     {.key = "nodeSelector", .read = read_later, .rule = &placement_shape},
     {.key = "affinity", .read = read_later, .rule = &placement_shape},
     {.key = "topologySpreadConstraints", .read = read_later, .rule = &pod_terms_shape},
@@ -743,6 +743,7 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 enum shk_status pod_read_template(const struct spot *spot, const json_t *value,
 				  const struct controller *controller, struct shk_pod *ret_pod)
 {
+	const json_t *spec = json_object_get(value, "spec");
 	struct pod_draft draft = {.spec.grace_s = DEFAULT_GRACE_S};
 	enum shk_status status = decode_object(spot, value, &shk_pod_shape, &draft);
 
@@ -750,15 +751,14 @@ enum shk_status pod_read_template(const struct spot *spot, const json_t *value,
 		return status;
 	draft.status.is_resize_infeasible = is_resize_infeasible(json_object_get(value, "status"));
 	fill_pod(spot->arena, &draft, ret_pod);
-	ret_pod->volumes = pod_volumes_read(spot->arena, json_object_get(value, "spec"));
+	ret_pod->volumes = pod_volumes_read(spot->arena, spec);
 	ret_pod->has_volumes = ret_pod->volumes || draft.spec.n_claims > 0;
 	placement_read(spot->arena, value, ret_pod);
 	pod_rules_read(spot->arena, value, ret_pod);
 
 	const struct controller owner = owner_read(spot->arena, value, ret_pod);
 	const struct group_draft group = {draft.meta.group, not_empty(draft.spec.pod_group),
-					  controller ? *controller : owner,
-					  json_string_length(draft.spec.subdomain) > 0};
+					  controller ? *controller : owner, spec};
 
 	pod_group_read(spot->arena, &group, ret_pod);
 	return SHK_OK;

@@ -10,7 +10,6 @@
 
 #define NAME_LABEL      "shikiri.dev/pod-group"
 #define LWS_PREFIX      "leaderworkerset.sigs.k8s.io/"
-#define JOB_SET_PREFIX  "jobset.sigs.k8s.io/"
 #define KUBEFLOW_PREFIX "training.kubeflow.org/"
 
 /* "" for a value that is not a string, which no check accepts. */
@@ -62,7 +61,7 @@ static void read_by_label(struct shk_arena *arena, const char *name, struct shk_
 }
 
 /* Only a manifest or a hand-written snapshot lacks the UID. */
-static const char *identify(struct shk_arena *arena, const struct controller *controller)
+const char *controller_id(struct shk_arena *arena, const struct controller *controller)
 {
 	if (!controller->kind)
 		return NULL;
@@ -80,16 +79,21 @@ static void read_by_controller(struct shk_arena *arena, const struct controller 
 		return;
 	}
 	group->name = shk_arena_printf(arena, "%s/%s", controller->kind, controller->name);
-	group->key = shk_arena_printf(arena, "controller/%s", identify(arena, controller));
+	group->key = shk_arena_printf(arena, "controller/%s", controller_id(arena, controller));
 	group->is_by_controller = true;
 }
 
-/* NULL if the pod lacks the label, or its value is empty or invalid. */
-static const char *label_of(const struct shk_pod *pod, const char *key)
+/* NULL if the label is absent, or its value is empty or invalid. */
+static const char *label_in(const struct shk_labels *labels, const char *key)
 {
-	const char *value = shk_labels_get(&pod->labels, key);
+	const char *value = shk_labels_get(labels, key);
 
 	return value && is_label_value(value) ? value : NULL;
+}
+
+static const char *label_of(const struct shk_pod *pod, const char *key)
+{
+	return label_in(&pod->labels, key);
 }
 
 /* The leader and the workers of a LeaderWorkerSet's replica have different controllers. */
@@ -217,27 +221,66 @@ static bool read_kubeflow_job(struct shk_arena *arena, const struct controller *
 }
 
 /* A restart creates new Jobs while the old pods may still run. */
+const char *job_set_key(struct shk_arena *arena, const struct shk_labels *labels)
+{
+	const char *name = label_in(labels, JOB_SET_PREFIX "jobset-name");
+	const char *attempt = label_in(labels, JOB_SET_PREFIX "restart-attempt");
+
+	return name ? shk_arena_printf(arena, "attempt/%s/JobSet/%s", attempt ? attempt : "0", name)
+		    : NULL;
+}
+
 static bool read_job_set(struct shk_arena *arena, const struct shk_pod *pod,
 			 struct shk_pod_group *group)
 {
-	const char *name = label_of(pod, JOB_SET_PREFIX "jobset-name");
-	const char *attempt = label_of(pod, JOB_SET_PREFIX "restart-attempt");
+	const char *key = job_set_key(arena, &pod->labels);
 
-	if (name)
-		set_name(arena, shk_arena_printf(arena, "attempt/%s/", attempt ? attempt : "0"),
-			 shk_arena_printf(arena, "JobSet/%s", name), group);
-	return name != NULL;
+	if (!key)
+		return false;
+	group->key = key;
+	group->name = strchr(key + strlen("attempt/"), '/') + 1;
+	return true;
 }
 
 /* The subdomain gives the pods DNS names, which only pods that talk to each other need. */
 static bool read_indexed_job(struct shk_arena *arena, const struct group_draft *draft,
 			     struct shk_pod_group *group)
 {
-	if (!draft->has_subdomain || !draft->annotations.job_index ||
-	    !shk_str_equals(draft->controller.kind, "Job"))
+	if (json_string_length(json_object_get(draft->spec, "subdomain")) == 0 ||
+	    !draft->annotations.job_index || !shk_str_equals(draft->controller.kind, "Job"))
 		return false;
 	group->name = shk_arena_printf(arena, "Job/%s", draft->controller.name);
-	group->key = shk_arena_printf(arena, "indexed/%s", identify(arena, &draft->controller));
+	group->key =
+	    shk_arena_printf(arena, "indexed/%s", controller_id(arena, &draft->controller));
+	return true;
+}
+
+static bool has_container(const json_t *spec, const char *name)
+{
+	const json_t *containers = json_object_get(spec, "containers");
+
+	for (size_t i = 0; i < json_array_size(containers); i++) {
+		if (shk_str_equals(member_text(json_array_get(containers, i), "name"), name))
+			return true;
+	}
+	return false;
+}
+
+/* Only the workers of a multi-host replica have its label. */
+static bool read_ray(struct shk_arena *arena, const struct group_draft *draft,
+		     const struct shk_pod *pod, struct shk_pod_group *group)
+{
+	const char *cluster = label_of(pod, "ray.io/cluster");
+	const char *replica = label_of(pod, "ray.io/worker-group-replica-name");
+
+	if (!cluster)
+		return false;
+	set_name(arena, "ray/",
+		 shk_arena_printf(arena, "RayCluster/%s%s%s", cluster, replica ? "/" : "",
+				  replica ? replica : ""),
+		 group);
+	group->has_autoscaler = shk_str_equals(label_of(pod, "ray.io/node-type"), "head") &&
+				has_container(draft->spec, "autoscaler");
 	return true;
 }
 
@@ -255,8 +298,65 @@ static bool infer(struct shk_arena *arena, const struct group_draft *draft,
 		group->inferred_from = SHK_GROUP_JOB_SET;
 	else if (read_indexed_job(arena, draft, group))
 		group->inferred_from = SHK_GROUP_INDEXED_JOB;
+	else if (read_ray(arena, draft, pod, group))
+		group->inferred_from = SHK_GROUP_RAY;
 	return group->inferred_from != SHK_GROUP_DECLARED;
 }
+
+/* --- torchrun -------------------------------------------------------------------------------- */
+
+/* Of equal names the last one counts. One that refers to another variable is not literal. */
+const char *pod_spec_nnodes(const json_t *spec)
+{
+	const json_t *containers = json_object_get(spec, "containers");
+	const char *value = NULL;
+
+	for (size_t i = 0; i < json_array_size(containers) && !value; i++) {
+		const json_t *env = json_object_get(json_array_get(containers, i), "env");
+
+		for (size_t k = 0; k < json_array_size(env); k++) {
+			if (shk_str_equals(member_text(json_array_get(env, k), "name"), NNODES_KEY))
+				value = member_text(json_array_get(env, k), "value");
+		}
+		value = value && !strstr(value, "$(") ? value : NULL;
+	}
+	return value;
+}
+
+/* Moves text past the digits. 0: there are none, or too many. */
+static int32_t take_number(const char **text)
+{
+	int32_t number = 0;
+
+	for (; **text >= '0' && **text <= '9'; ++*text) {
+		if (number >= INT32_MAX / 10)
+			return 0;
+		number = number * 10 + (**text - '0');
+	}
+	return number;
+}
+
+/* A StatefulSet may create each pod only once the previous one runs. */
+static void read_nnodes(const struct group_draft *draft, struct shk_pod_group *group)
+{
+	const char *text = pod_spec_nnodes(draft->spec);
+	int32_t least;
+	int32_t most;
+
+	if (!text || shk_str_equals(draft->controller.kind, "StatefulSet"))
+		return;
+	least = most = take_number(&text);
+	if (*text == ':') {
+		text++;
+		most = take_number(&text);
+	}
+	group->has_invalid_nnodes =
+	    *text != '\0' || least < 1 || least > most || least > SHK_GROUP_SIZE_MAX;
+	group->min_nodes = group->has_invalid_nnodes ? 0 : least;
+	group->max_nodes = group->has_invalid_nnodes ? 0 : most;
+}
+
+/* --- the whole ------------------------------------------------------------------------------- */
 
 void pod_group_read(struct shk_arena *arena, const struct group_draft *draft, struct shk_pod *pod)
 {
@@ -275,10 +375,13 @@ void pod_group_read(struct shk_arena *arena, const struct group_draft *draft, st
 		return;
 	if (annotations->topology)
 		read_topology(arena, annotations->topology, &group);
+	read_nnodes(draft, &group);
+	group.is_of_job = shk_str_equals(draft->controller.kind, "Job");
+	group.is_exclusive = annotations->exclusive && !annotations->node_selector;
 
 	struct shk_pod_group *copy = SHK_NEW(arena, struct shk_pod_group);
 
 	*copy = group;
-	copy->controller = identify(arena, &draft->controller);
+	copy->controller = controller_id(arena, &draft->controller);
 	pod->group = copy;
 }

@@ -301,8 +301,8 @@ static enum shk_status read_queue_mode(const struct spot *spot, const struct fie
 }
 
 /* In the order of their bits in enum shk_group_kind. */
-static const char *const group_kinds[] = {"LeaderWorkerSet", "PodGroup", "KubeflowJob", "JobSet",
-					  "IndexedJob"};
+static const char *const group_kinds[] = {"LeaderWorkerSet", "PodGroup",   "KubeflowJob",
+					  "JobSet",          "IndexedJob", "Ray"};
 
 #define N_GROUP_KINDS (sizeof group_kinds / sizeof group_kinds[0])
 
@@ -323,7 +323,7 @@ static enum shk_status read_group_kinds(const struct spot *spot, const struct fi
 			bit++;
 		if (bit == N_GROUP_KINDS)
 			return spot_fail(&here, "none of LeaderWorkerSet, PodGroup, KubeflowJob, "
-						"JobSet and IndexedJob");
+						"JobSet, IndexedJob and Ray");
 		*kinds |= 1U << bit;
 	}
 	return SHK_OK;

@@ -41,6 +41,7 @@ def rights(group, resources, verbs, name=None):
 
 LOOKING = (rights("", ["pods"], ["get", "list", "watch"]) | rights("", ["nodes", "namespaces"], ["list", "watch"])
            | rights("scheduling.k8s.io", ["priorityclasses", "podgroups"], ["list", "watch"])
+           | rights("batch", ["jobs"], ["list", "watch"])
            | rights("scheduling.x-k8s.io", ["podgroups"], ["list", "watch"])
            | rights("scheduling.volcano.sh", ["podgroups"], ["list", "watch"])
            | rights("", ["persistentvolumeclaims", "persistentvolumes"], ["list", "watch"])

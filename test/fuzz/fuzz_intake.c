@@ -56,6 +56,11 @@ static void check_fact(const struct shk_fact *fact, const struct intake_object *
 		expect(fact->native_group.name && fact->native_group.namespace_);
 		expect(fact->native_group.min_count >= 0 && strchr(object->key, '/'));
 		return;
+	case SHK_KUBE_JOBS:
+		expect(fact->job.name && fact->job.namespace_ && fact->job.id);
+		expect(fact->job.size >= 0 && fact->job.n_set_jobs >= 0 &&
+		       strchr(object->key, '/'));
+		return;
 	case SHK_KUBE_DEVICE_CLASSES:
 		expect(fact->device_class.name == object->key && fact->device_class.resource);
 		return;

@@ -24,7 +24,8 @@ static inline enum shk_kube_kind kind_of(uint8_t byte)
 								      SHK_KUBE_STORAGE_CLASSES,
 								      SHK_KUBE_CSI_DRIVERS,
 								      SHK_KUBE_COSCHEDULING_GROUPS,
-								      SHK_KUBE_VOLCANO_GROUPS};
+								      SHK_KUBE_VOLCANO_GROUPS,
+								      SHK_KUBE_JOBS};
 
 	return kinds[byte % SHK_KUBE_KIND_COUNT];
 }

@@ -6,18 +6,18 @@
 #ifndef SHIKIRI_CORE_GROUP_CENSUS_H
 #define SHIKIRI_CORE_GROUP_CENSUS_H
 
-#include "shikiri/core/view.h"
+#include "shikiri/core/empty_cluster.h"
 
-#define SHK_GROUP_QUIET_S   2  /* without a new member, before a size is inferred */
+#define SHK_GROUP_QUIET_S   2  /* without a new member, before the members are counted */
 #define SHK_GROUP_MISSING_S 30 /* without a change, before missing members are given up */
 
 struct shk_group_census; /* opaque */
 
-/* Why a group's Pending members are single pods (shk_pod_group_may_fall_back). */
+/* Why a group starts in part (shk_pod_group_may_fall_back). */
 enum shk_group_fallback {
 	SHK_FALLBACK_NONE = 0,
-	SHK_FALLBACK_INCOMPLETE, /* members have stayed missing */
-	SHK_FALLBACK_OVERSIZE,   /* its size is inferred, and it would not fit an empty cluster */
+	SHK_FALLBACK_INCOMPLETE, /* members have stayed missing, so the others start together */
+	SHK_FALLBACK_OVERSIZE,   /* it would not fit an empty cluster, so its pods are single */
 };
 
 /* A sentence without a full stop; NULL for SHK_FALLBACK_NONE. */
@@ -31,8 +31,11 @@ struct shk_group_count {
 	const struct shk_pod *const *running; /* bound, and not terminating */
 	bool has_started; /* a pod that was bound as a member runs or has succeeded */
 	bool is_forming;  /* it is incomplete only because more members may appear */
+	bool is_torchrun; /* its size is that of PET_NNODES,
+			   * so further pods need it to start first */
 	enum shk_group_fallback fallback;
-	int64_t due_s; /* when time alone changes this count; 0: never */
+	enum shk_obstacle obstacle; /* not examined for a declared size */
+	int64_t due_s;              /* when time alone changes this count; 0: never */
 };
 
 /* Borrows the view and each pod. */

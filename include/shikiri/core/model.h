@@ -158,9 +158,10 @@ enum shk_group_kind {
 	SHK_GROUP_KUBEFLOW_JOB = 4,
 	SHK_GROUP_JOB_SET = 8,
 	SHK_GROUP_INDEXED_JOB = 16,
+	SHK_GROUP_RAY = 32,
 };
 
-#define SHK_GROUP_KINDS_ALL 31U
+#define SHK_GROUP_KINDS_DEFAULT 31U /* all but Ray */
 
 /* The APIs that have a kind PodGroup. */
 enum shk_group_api { SHK_GROUP_API_NATIVE = 0, SHK_GROUP_API_COSCHEDULING, SHK_GROUP_API_VOLCANO };
@@ -175,7 +176,13 @@ struct shk_pod_group {
 	int64_t size;           /* 0: the PodGroup of that name states it */
 	enum shk_group_kind inferred_from;
 	enum shk_group_api api; /* of that PodGroup */
+	int32_t min_nodes; /* these two are torchrun's PET_NNODES; 0: it has none that counts */
+	int32_t max_nodes;
+	bool has_invalid_nnodes;
 	bool is_by_controller;
+	bool is_of_job;    /* its controller is a Job */
+	bool is_exclusive; /* JobSet creates its Job's other pods only once the first has a node */
+	bool has_autoscaler; /* it is the head of a Ray cluster that autoscales */
 };
 
 #define SHK_QUOTA_GATE "shikiri.dev/quota"

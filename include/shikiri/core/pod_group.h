@@ -25,8 +25,8 @@ struct shk_native_group {
 
 /* Its minCount, or its minMember but at least 1. One that cannot be read counts as too large. */
 int64_t shk_native_group_size(const struct shk_native_group *group);
-/* The view gets these PodGroups, before those that it had, and no longer counts members without
- * GPUs. The groups are copied. */
+/* The view gets these PodGroups, before those that it had. It loses its histories and sums. The
+ * groups are copied. */
 void shk_view_add_native_groups(struct shk_view *view, const struct shk_native_group *groups,
 				size_t n, struct shk_arena *arena);
 
@@ -34,15 +34,17 @@ void shk_view_add_native_groups(struct shk_view *view, const struct shk_native_g
 const char *shk_pod_group_fault(const struct shk_view *view, const struct shk_pod *pod);
 /* Whether the pod would be in a group if queue.inferGroups listed its kind. */
 bool shk_pod_group_is_ignored(const struct shk_view *view, const struct shk_pod *pod);
-/* Whether the members are scheduled one by one if some stay missing. That is so unless the user
+/* Whether the members that exist start if the others stay missing. That is so unless the user
  * has asked shikiri or Kubernetes for the group, and can choose how its pods are created. */
 bool shk_pod_group_may_fall_back(const struct shk_pod_group *group);
-/* Whether the pod requests no GPUs, but counts toward its group's declared size. */
-bool shk_pod_is_cpu_member(const struct shk_view *view, const struct shk_pod *pod);
-/* As shk_pod_group_size, without subtracting those pods. */
+/* Whether the pod declares a group, or is of a kind that queue.inferGroups lists. */
+bool shk_pod_is_grouped(const struct shk_view *view, const struct shk_pod *pod);
+/* The size in the pod's declaration or PodGroup, which may count members without GPUs. 0 as below;
+ * SHK_GROUP_SIZE_INFERRED if it has neither. */
 int64_t shk_pod_group_declared_size(const struct shk_view *view, const struct shk_pod *pod);
 /* How many GPU pods the pod's group needs. 0: the pod is in no group, or its declaration is
- * invalid. An inferred size is SHK_GROUP_SIZE_INFERRED until a member is bound. */
+ * invalid. A size that is counted (group_size.h) is SHK_GROUP_SIZE_INFERRED until a member is
+ * bound. */
 int64_t shk_pod_group_size(const struct shk_view *view, const struct shk_pod *pod);
 /* The same for all members of the pod's group, and for no other pod. The pod must declare one. */
 const char *shk_pod_group_key(const struct shk_pod *pod, struct shk_arena *arena);

@@ -23,18 +23,29 @@ struct shk_group_history {
 	int64_t changed_s;  /* when one last appeared, left or lost its scheduling gates */
 	int64_t most_bound; /* the highest n_bound since then */
 	bool has_succeeded; /* a member */
+	/* The next three also cover a JobSet's earlier restart attempts. */
+	int64_t former_size;     /* at its last start, unless a member has succeeded; or 0 */
+	int64_t leaving_until_s; /* when all terminating members are overdue; 0: there are none */
+	int64_t departed_s;      /* when the last of those was gone */
+	int64_t jobs_due_s;      /* until then the first list of Jobs is awaited; 0: it is not */
 };
+
+struct shk_group_sums; /* these two are in group_size.h */
+struct shk_job_size;
 
 /* What the cluster says about a pod's group (pod_group.h). Zeroed: PodGroups cannot be seen, and
  * their pods are in no group. */
 struct shk_group_source {
 	int64_t (*min_count)(const void *context, const struct shk_pod *pod);
-	int64_t (*n_cpu_members)(const void *context, const struct shk_pod *pod); /* may be NULL */
 	const void *context;
 	/* Succeeded members of the pod's controller that no longer exist. May be NULL. */
 	int64_t (*n_deleted_successes)(const void *context, const struct shk_pod *pod);
 	/* NULL: no member is still to come, as in a dry run. */
 	struct shk_group_history (*history)(const void *context, const struct shk_pod *pod);
+	/* These two may be NULL, and get sums_context. */
+	struct shk_group_sums (*sums)(const void *context, const struct shk_pod *pod);
+	struct shk_job_size (*job)(const void *context, const struct shk_pod *pod);
+	const void *sums_context;
 };
 
 struct shk_closure_cache; /* closure.h */

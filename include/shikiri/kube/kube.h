@@ -15,8 +15,8 @@
 #include "shikiri/base/error.h"
 #include "shikiri/base/str.h"
 #include "shikiri/core/doors.h"
+#include "shikiri/core/group_size.h"
 #include "shikiri/core/model.h"
-#include "shikiri/core/pod_group.h"
 #include "shikiri/core/volumes.h"
 #include "shikiri/kube/config.h"
 #include "shikiri/wire/custom_resource.h"
@@ -41,6 +41,7 @@ enum shk_kube_kind {
 	SHK_KUBE_POD_GROUPS,
 	SHK_KUBE_COSCHEDULING_GROUPS,
 	SHK_KUBE_VOLCANO_GROUPS,
+	SHK_KUBE_JOBS,
 	/* In the order of enum shk_storage_kind. */
 	SHK_KUBE_VOLUME_CLAIMS,
 	SHK_KUBE_VOLUMES,
@@ -102,8 +103,8 @@ enum shk_fact_op {
 	SHK_FACT_LISTED, /* a list is complete: whatever isn't named in it is gone */
 };
 
-/* What a complete list held: uids of pods, "namespace/name" of budgets and claims, names of the
- * others; sorted. */
+/* What a complete list held: uids of pods, "namespace/name" of budgets and claims, "namespace/id"
+ * of Jobs, names of the others; sorted. */
 struct shk_listed {
 	const char *const *keys;
 	size_t n;
@@ -121,6 +122,7 @@ struct shk_fact {
 		struct shk_door door;
 		struct shk_budget budget;
 		struct shk_native_group native_group;
+		struct shk_batch_job job;
 		struct shk_device_class device_class;
 		struct shk_slice slice;
 		struct shk_resource_claim claim;

@@ -30,15 +30,19 @@ struct shk_directory {
 	uint64_t changed; /* as a node's */
 };
 
-/* See pod_groups.h. */
+/* See pod_groups.h and group_sums.h. */
 struct shk_edition_groups {
-	struct shk_index min_counts;  /* api/namespace/name of a PodGroup -> its size */
-	struct shk_index cpu_members; /* uid -> pod object, for shk_pod_is_cpu_member */
-	struct shk_index cpu_counts;  /* namespace/key of a group -> how many of those it has */
-	struct shk_index members;     /* uid -> pod object, for the members that a history counts */
+	struct shk_index min_counts; /* api/namespace/name of a PodGroup -> its size */
+	struct shk_index parts;      /* uid -> what the pod adds to its group's sums */
+	struct shk_index jobs;       /* namespace/id -> likewise, and its size */
+	struct shk_index sums;       /* namespace/key of a group -> its sums */
+	struct shk_index lineages;   /* a group in all its restart attempts -> its departures */
+	struct shk_index members;    /* uid -> pod object, for the members that a history counts */
 	struct shk_index histories; /* namespace/key of a group that may fall back -> its history */
 	struct shk_index successes; /* namespace/key/controller -> its deleted Succeeded members */
 	size_t n_successes_swept;   /* how many entries the last sweep of those left */
+	int64_t jobs_due_s;         /* until then their first list is awaited; 0: not set yet */
+	bool are_jobs_listed;       /* or they cannot be read */
 	bool are_hidden;            /* native PodGroups are not served, or not readable */
 };
 

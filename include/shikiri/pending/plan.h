@@ -74,18 +74,21 @@ struct shk_entry {
 	const char *tenant;
 	const struct shk_pod_group *group; /* NULL: a single pod */
 	int64_t n_started;                 /* members of the group that have an allocation */
+	int64_t n_missing;                 /* members that must start together */
 	int64_t priority;                  /* the lowest of its members */
 	int64_t since_s;                   /* when its youngest member was created */
 	int64_t backfill_deadline_s; /* with this deadline it would backfill now; 0: with none */
 	enum shk_entry_state state;
 	enum shk_behind behind;
-	enum shk_group_fallback fallback; /* of a single pod */
-	uint32_t position;                /* from 1 */
-	bool is_entitled; /* within its tenant's guarantee, counting the entries ahead */
-	bool has_started; /* a pod that was bound as a member of the group runs or has succeeded */
-	bool is_forming;  /* an incomplete group whose size is being inferred */
-	bool is_refused;  /* kube-scheduler did not offer it nodes that have room */
-	bool has_lapsed;  /* a turn of its own, and not only of its tenant */
+	enum shk_group_fallback fallback;
+	enum shk_obstacle obstacle;
+	uint32_t position; /* from 1 */
+	bool is_entitled;  /* within its tenant's guarantee, counting the entries ahead */
+	bool has_started;  /* a pod that was bound as a member of the group runs or has succeeded */
+	bool is_forming;   /* an incomplete group whose size is being inferred */
+	bool is_spare;     /* an incomplete entry: pods beyond the size, until their group starts */
+	bool is_refused;   /* kube-scheduler did not offer it nodes that have room */
+	bool has_lapsed;   /* a turn of its own, and not only of its tenant */
 	bool awaits_offers; /* a group with a turn, whose members have not all been offered their
 			       nodes */
 	bool is_stalled;    /* a group that has been partly bound for queue.groupTimeout */
@@ -175,6 +178,10 @@ bool shk_pod_is_short(const struct shk_view *view, const struct shk_pod *pod);
 
 /* Whether the pod is to be bound as a deferred allocation. plan may be NULL. */
 bool shk_pending_defers(const struct shk_pending_plan *plan, const char *uid);
+
+/* Whether the pod has passed filter and then waited for its volumes, while its group has lost its
+ * turn. Binding it would start the group in part. plan may be NULL. */
+bool shk_pending_has_lost_group(const struct shk_pending_plan *plan, const char *uid);
 
 /* What its turn or its reservation sets aside for the member, or NULL. */
 const struct shk_alloc *shk_member_place(const struct shk_member *member);

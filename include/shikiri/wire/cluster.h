@@ -12,7 +12,7 @@
 #include "shikiri/base/error.h"
 #include "shikiri/core/doors.h"
 #include "shikiri/core/model.h"
-#include "shikiri/core/pod_group.h"
+#include "shikiri/core/group_size.h"
 #include "shikiri/core/volumes.h"
 #include "shikiri/wire/gpu_hints.h"
 #include "shikiri/wire/value.h"
@@ -37,6 +37,8 @@ enum shk_status shk_budget_decode(struct shk_sv text, struct shk_arena *arena,
 enum shk_status shk_native_group_decode(struct shk_sv text, struct shk_arena *arena,
 					struct shk_native_group *ret_group,
 					struct shk_error *err) SHK_MUST_CHECK;
+enum shk_status shk_job_decode(struct shk_sv text, struct shk_arena *arena,
+			       struct shk_batch_job *ret_job, struct shk_error *err) SHK_MUST_CHECK;
 /* ret_version gets its resourceVersion, or NULL. */
 enum shk_status shk_storage_decode(struct shk_sv text, enum shk_storage_kind kind,
 				   struct shk_arena *arena, struct shk_storage *ret_object,
@@ -72,6 +74,8 @@ struct shk_cluster {
 	size_t n_budgets;
 	const struct shk_native_group *native_groups;
 	size_t n_native_groups;
+	const struct shk_batch_job *jobs; /* without those that cannot be read */
+	size_t n_jobs;
 	const struct shk_device_class *device_classes;
 	size_t n_device_classes;
 	const struct shk_slice *slices;

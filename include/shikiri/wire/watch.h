@@ -30,6 +30,7 @@ extern const struct shape shk_priority_class_shape;
 extern const struct shape shk_door_shape;
 extern const struct shape shk_budget_shape;
 extern const struct shape shk_native_group_shape;
+extern const struct shape shk_job_shape;
 extern const struct shape shk_device_class_shape;
 extern const struct shape shk_slice_shape;
 extern const struct shape shk_claim_shape;

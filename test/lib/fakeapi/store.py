@@ -23,6 +23,7 @@ KINDS = {k.resource: k for k in (
     Kind("persistentvolumes", "", "v1", "PersistentVolume", False),
     Kind("storageclasses", "storage.k8s.io", "v1", "StorageClass", False),
     Kind("csidrivers", "storage.k8s.io", "v1", "CSIDriver", False),
+    Kind("jobs", "batch", "v1", "Job", True),
     Kind("priorityclasses", "scheduling.k8s.io", "v1", "PriorityClass", False),
     Kind("podgroups.scheduling.x-k8s.io", "scheduling.x-k8s.io", "v1alpha1", "PodGroup", True),
     Kind("podgroups.scheduling.volcano.sh", "scheduling.volcano.sh", "v1beta1", "PodGroup", True),

@@ -2,7 +2,7 @@
 #include "fixture.h"
 
 #include "shikiri/core/group_census.h"
-#include "shikiri/core/pod_group.h"
+#include "shikiri/core/group_size.h"
 #include "shikiri/core/running_groups.h"
 
 static const struct shk_pod_group native = {.key = SHK_GROUP_KEY_NATIVE "g", .name = "g"};
@@ -21,16 +21,22 @@ static int64_t six(const void *context, const struct shk_pod *pod)
 	return 6;
 }
 
-static int64_t count_in_context(const void *context, const struct shk_pod *pod)
+/* The group has so many pods like this one, which has no GPUs. */
+static struct shk_group_sums sum_copies(const void *context, const struct shk_pod *pod)
 {
-	(void)pod;
-	return *(const int64_t *)context;
+	const struct shk_group_sums part = shk_pod_sums(&(struct shk_view){0}, pod);
+	struct shk_group_sums sums = {{0}};
+
+	for (int64_t i = 0; i < *(const int64_t *)context; i++)
+		shk_group_sums_add(&sums, &part, +1);
+	return sums;
 }
 
 static void members_without_gpus_count_only_where_the_size_includes_them(void **state)
 {
 	int64_t n_without_gpus = 1;
-	const struct shk_view view = {.groups = {six, count_in_context, &n_without_gpus, NULL}};
+	const struct shk_view view = {
+	    .groups = {.min_count = six, .sums = sum_copies, .sums_context = &n_without_gpus}};
 
 	(void)state;
 	assert_int_equal(size_of(&view, &native), 5);

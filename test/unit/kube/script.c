@@ -75,6 +75,10 @@ static void put_object(struct shk_buf *out, const struct shk_fact *fact)
 			       fact->native_group.name, (long long)fact->native_group.min_count,
 			       mark(fact->native_group.fault));
 		break;
+	case SHK_KUBE_JOBS:
+		shk_buf_printf(out, "%s/%s=%lld%s", fact->job.namespace_, fact->job.name,
+			       (long long)fact->job.size, mark(fact->job.fault));
+		break;
 	case SHK_KUBE_DEVICE_CLASSES:
 		shk_buf_printf(out, "%s=%s", fact->device_class.name, fact->device_class.resource);
 		break;

@@ -265,7 +265,7 @@ static void missing_members_are_given_up_30_s_after_the_last_change(void **state
 	assert_int_equal(count_now().fallback, SHK_FALLBACK_NONE);
 	live->f.env.now_s += 1;
 	assert_int_equal(count_now().fallback, SHK_FALLBACK_INCOMPLETE);
-	assert_int_equal(count_now().n_missing, 0);
+	assert_int_equal(count_now().n_missing, 2);
 	PUT("r", .meta = BY_KUEUE);
 	assert_int_equal(count_now().n_missing, 3);
 }

@@ -186,7 +186,7 @@ static struct scene make_scene(const struct job *job, int number)
 static void compare(const struct job *job, int number, struct tally *tally)
 {
 	const struct scene scene = make_scene(job, number);
-	const struct scene with = play(scene, SHK_GROUP_KINDS_ALL);
+	const struct scene with = play(scene, SHK_GROUP_KINDS_DEFAULT);
 	const struct scene without = play(scene, 0);
 	int started_s = with.pods[SINGLE].started_s;
 	bool is_later = started_s > without.pods[SINGLE].started_s;

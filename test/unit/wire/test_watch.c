@@ -121,7 +121,10 @@ static void test_what_nobody_reads_is_passed_over(void **state)
 	    {"{\"spec\":{\"containers\":[{\"name\":\"a\",\"args\":[\"\",\"\"],\"env\":[{}]},{"
 	     "\"image\":"
 	     "\"x\"}],\"nodeName\":\"n\"}}",
-	     "{\"spec\":{\"containers\":[{\"name\":\"a\"},{}],\"nodeName\":\"n\"}}"},
+	     "{\"spec\":{\"containers\":[{\"name\":\"a\",\"env\":[]},{}],\"nodeName\":\"n\"}}"},
+	    {"{\"spec\":{\"containers\":[{\"env\":[{\"name\":\"A\"},{\"name\":\"PET_NNODES\"},7]}]}"
+	     "}",
+	     "{\"spec\":{\"containers\":[{\"env\":[{\"name\":\"PET_NNODES\"}]}]}}"},
 	    {"{\"k\\u0069nd\":[\"is kept\"],\"\\u0069\":0}",
 	     "{\"k\\u0069nd\":[\"is kept\"],\"\\u0069\":0}"},
 	    {"{\"spec\":[{\"a\":1}],\"status\":7,\"metadata\":null}",
