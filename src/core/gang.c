@@ -284,7 +284,7 @@ static enum shk_gang_result place_in_best(const struct search *search)
 	return domain < search->domains.n ? SHK_GANG_GAVE_UP : SHK_GANG_NO_FIT;
 }
 
-static enum shk_gang_result place_by_domain(struct search *search, const struct shk_pod *follower)
+static void divide_nodes(struct search *search, const struct shk_pod *follower)
 {
 	const struct shk_gang *gang = search->gang;
 
@@ -300,6 +300,11 @@ static enum shk_gang_result place_by_domain(struct search *search, const struct 
 	shk_map_init(&search->domains, search->arena, 0);
 	for (size_t set = 0; set < gang->n_sets; set++)
 		sort_by_domain(search, set);
+}
+
+static enum shk_gang_result place_by_domain(struct search *search, const struct shk_pod *follower)
+{
+	divide_nodes(search, follower);
 	return place_in_best(search);
 }
 
@@ -320,7 +325,7 @@ static size_t *order_by_affinity(const struct shk_gang *gang, struct shk_arena *
 	return order;
 }
 
-enum shk_gang_result shk_gang_place(const struct shk_gang *gang, struct shk_arena *arena)
+static struct search new_search(const struct shk_gang *gang, struct shk_arena *arena)
 {
 	struct search search = {
 	    .gang = gang,
@@ -330,6 +335,143 @@ enum shk_gang_result shk_gang_place(const struct shk_gang *gang, struct shk_aren
 	    .first_order = order_by_affinity(gang, arena),
 	    .order = SHK_NEW_ARRAY(arena, gang->n_sets, size_t),
 	};
+
+	shk_map_init(&search.domains, arena, 0);
+	return search;
+}
+
+/* --- a domain for each subgroup --------------------------------------------------------------- */
+
+/* The sets that have the same pod affinity, or none. */
+struct subgroup {
+	struct shk_gang gang; /* with only those sets */
+	struct search search;
+	size_t domain; /* the one that is tried, or that holds it */
+};
+
+static const char *affinity_of(const struct shk_pod_set *set)
+{
+	const struct shk_pod *pod = set->claim->pod;
+
+	return shk_pod_has_affinity(pod) ? pod->rules->digest : "";
+}
+
+static void open_subgroup(struct subgroup *subgroup, struct shk_arena *arena)
+{
+	const struct shk_gang *gang = &subgroup->gang;
+	const struct shk_pod *pod = gang->sets->claim->pod;
+
+	subgroup->search = new_search(gang, arena);
+	memcpy(subgroup->search.order, subgroup->search.first_order, gang->n_sets * sizeof(size_t));
+	if (shk_pod_has_affinity(pod))
+		divide_nodes(&subgroup->search, pod);
+	else /* all nodes are its one domain */
+		(void)shk_map_add(&subgroup->search.domains, "", 0);
+}
+
+/* Returns their number. They are in the search's first order. */
+static size_t form_subgroups(const struct search *search, struct subgroup *subgroups)
+{
+	const struct shk_gang *gang = search->gang;
+	struct shk_pod_set *sets = SHK_NEW_ARRAY(search->arena, gang->n_sets, struct shk_pod_set);
+	size_t *ends = SHK_NEW_ARRAY(search->arena, gang->n_sets + 1, size_t);
+	struct shk_map numbers;
+
+	shk_map_init(&numbers, search->arena, 0);
+	for (size_t i = 0; i < gang->n_sets; i++)
+		ends[shk_map_number(&numbers, affinity_of(&gang->sets[search->first_order[i]])) +
+		     1]++;
+	for (size_t i = 0; i < numbers.n; i++) {
+		subgroups[i].gang = *gang;
+		subgroups[i].gang.sets = &sets[ends[i]];
+		subgroups[i].gang.n_sets = ends[i + 1];
+		ends[i + 1] += ends[i];
+	}
+	for (size_t i = 0; i < gang->n_sets; i++)
+		sets[ends[shk_map_number(&numbers, affinity_of(&gang->sets[i]))]++] = gang->sets[i];
+	return numbers.n;
+}
+
+static bool place_subgroup(const struct subgroup *subgroup)
+{
+	return place_sets(&subgroup->search, subgroup->domain) == subgroup->gang.n_sets;
+}
+
+static bool is_as_large(const struct shk_claim *claim, const struct shk_claim *than)
+{
+	for (size_t i = 0; i < than->resources.n; i++) {
+		const struct shk_amount *ask = &than->resources.items[i];
+
+		if (shk_vector_get(&claim->resources, ask->resource) < ask->count)
+			return false;
+	}
+	return claim->pod->load.cpu_milli >= than->pod->load.cpu_milli && claim->pod->n_claims == 0;
+}
+
+/* Each pod of a LeaderWorkerSet is a set of its own, so the sets are added up. */
+static bool may_hold(const struct subgroup *subgroup)
+{
+	const struct shk_gang *gang = &subgroup->gang;
+	const struct shk_node_list nodes = nodes_in(&subgroup->search, 0, subgroup->domain);
+	struct shk_pod_set all = gang->sets[0];
+	int64_t room = 0;
+
+	for (size_t set = 1; set < gang->n_sets; set++)
+		all.n += is_as_large(gang->sets[set].claim, all.claim) ? gang->sets[set].n : 0;
+	for (size_t i = nodes.first; i < nodes.n && room < (int64_t)all.n; i++)
+		room += count_room(gang, &all, gang->view->nodes[nodes.items[i]]);
+	return room >= (int64_t)all.n;
+}
+
+/* Only everything can be undone, so each failure places the earlier subgroups again. */
+static bool place_next(struct subgroup *subgroups, size_t at, size_t *n_failures)
+{
+	struct subgroup *next = &subgroups[at];
+
+	for (; next->domain < next->search.domains.n && *n_failures < SHK_GANG_DOMAINS;
+	     next->domain++) {
+		if (!may_hold(next))
+			continue;
+		if (place_subgroup(next))
+			return true;
+		++*n_failures;
+		next->gang.undo(next->gang.context);
+		for (size_t i = 0; i < at; i++) {
+			if (!place_subgroup(&subgroups[i]))
+				return false;
+		}
+	}
+	return false;
+}
+
+static enum shk_gang_result place_subgroups(const struct search *search)
+{
+	const struct shk_gang *gang = search->gang;
+	struct subgroup *subgroups = SHK_NEW_ARRAY(search->arena, gang->n_sets, struct subgroup);
+	size_t n = form_subgroups(search, subgroups);
+	size_t n_failures = 0;
+	size_t at = 0;
+
+	/* One affinity has had its search already. */
+	if (n < 2 + (size_t)!shk_pod_has_affinity(subgroups->gang.sets->claim->pod) ||
+	    n > SHK_GANG_DOMAINS)
+		return SHK_GANG_NO_FIT;
+	for (; at < n; at++) {
+		open_subgroup(&subgroups[at], search->arena);
+		if (!place_next(subgroups, at, &n_failures))
+			break;
+	}
+	if (at == n && (!gang->cost || gang->cost(gang->context) >= 0))
+		return SHK_GANG_PLACED;
+	gang->undo(gang->context);
+	return n_failures < SHK_GANG_DOMAINS ? SHK_GANG_NO_FIT : SHK_GANG_GAVE_UP;
+}
+
+/* --- the whole search ------------------------------------------------------------------------- */
+
+enum shk_gang_result shk_gang_place(const struct shk_gang *gang, struct shk_arena *arena)
+{
+	struct search search = new_search(gang, arena);
 	enum shk_gang_result result = SHK_GANG_NO_FIT;
 
 	if (gang->topology)
@@ -339,5 +481,7 @@ enum shk_gang_result shk_gang_place(const struct shk_gang *gang, struct shk_aren
 	/* The first member may have drawn the others into a domain that is too small. */
 	if (result == SHK_GANG_NO_FIT && gang->follower)
 		result = place_by_domain(&search, gang->follower);
+	if (result == SHK_GANG_NO_FIT && gang->follower && !gang->topology)
+		result = place_subgroups(&search);
 	return result;
 }

@@ -2,7 +2,8 @@
  *
  * Turns, reservations, reclaim, dry runs and the empty cluster differ in how they make room for one
  * pod. This search decides in which topology domain and in which order the members are placed. It
- * is greedy: if a member finds no node, it starts again with that member's pod set first. */
+ * is greedy: if a member finds no node, it starts again with that member's pod set first.
+ * Last, members with different pod affinities each get a domain of their own. */
 #ifndef SHIKIRI_CORE_GANG_H
 #define SHIKIRI_CORE_GANG_H
 
