@@ -8,15 +8,25 @@
 #include "shikiri/base/names.h"
 #include "shikiri/wire/cluster.h"
 
-static bool is_deferred(struct shk_service *service, const char *uid)
+/* Sets is_deferred. false: the pod must not be bound, because of its group. */
+static bool ask_queue(struct shk_service *service, const char *uid, struct shk_command *command)
 {
 	struct shk_edition *edition = shk_loop_edition(service->loop);
 	const struct shk_pending_plan *plan = shk_planner_latest(service->planner, edition);
-	bool defers = shk_pending_defers(plan, uid);
+	bool may_bind = !shk_pending_has_lost_group(plan, uid);
 
+	command->is_deferred = shk_pending_defers(plan, uid);
 	shk_pending_plan_unref(plan);
 	shk_edition_unref(edition);
-	return defers;
+	return may_bind;
+}
+
+static void refuse_bind(struct shk_command *command, enum shk_reason reason, const char *subject)
+{
+	char text[SHK_REASON_TEXT_SIZE];
+
+	shk_buf_puts(&command->result.body, shk_reason_text(reason, subject, text));
+	shk_command_answer(command);
 }
 
 void shk_service_bind(struct shk_service *service, const struct shk_bind_args *args,
@@ -28,16 +38,15 @@ void shk_service_bind(struct shk_service *service, const struct shk_bind_args *a
 	    shk_waitlist_waited(service->waitlist, args->uid, shk_clock_wall_s());
 
 	if (shk_service_is_standby(service)) {
-		char text[SHK_REASON_TEXT_SIZE];
-
-		shk_buf_puts(&command->result.body,
-			     shk_reason_text(SHK_REASON_NOT_READY, SHK_CAUSE_STANDBY, text));
-		shk_command_answer(command);
+		refuse_bind(command, SHK_REASON_NOT_READY, SHK_CAUSE_STANDBY);
+		return;
+	}
+	if (!ask_queue(service, args->uid, command)) {
+		refuse_bind(command, SHK_REASON_GROUP_DOES_NOT_FIT, NULL);
 		return;
 	}
 	command->waited_s = wait.waited_s;
 	command->held_by = wait.held_by;
-	command->is_deferred = is_deferred(service, args->uid);
 	command->bind = (struct shk_bind_args){
 	    .name = shk_arena_strdup(arena, args->name),
 	    .namespace_ = shk_arena_strdup(arena, args->namespace_),

@@ -50,6 +50,7 @@ struct reduction {
 	const char *unready_state;
 	bool is_unknown;
 	bool is_exclusive;
+	bool is_provisioning;
 };
 
 static const struct reduction unknown = {.is_unknown = true};
@@ -140,8 +141,7 @@ static const char *claim_name(const struct shk_pod *pod, const struct shk_pod_vo
 static bool may_be_shared(const struct shk_view *view, const struct shk_pod *pod,
 			  const struct shk_pod_volume *volume)
 {
-	return pod->group && !shk_pod_group_is_ignored(view, pod) &&
-	       volume->naming == SHK_CLAIM_NAMED &&
+	return shk_pod_is_grouped(view, pod) && volume->naming == SHK_CLAIM_NAMED &&
 	       !(pod->name && shk_str_ends(volume->name, pod->name));
 }
 
@@ -167,6 +167,7 @@ static struct reduction reduce(const struct shk_view *view, const struct shk_pod
 	reduction = claim->is_bound ? reduce_bound(source, claim, is_ephemeral)
 				    : reduce_unbound(source, claim);
 	reduction.is_exclusive = claim->is_exclusive && !is_ephemeral;
+	reduction.is_provisioning = !claim->is_bound && claim->nodes;
 	if (!claim->is_bound && !claim->nodes && may_be_shared(view, pod, volume))
 		reduction.is_unknown = true;
 	return reduction;
@@ -238,6 +239,7 @@ struct shk_volume_needs shk_volume_needs(const struct shk_view *view, const stru
 		if (one.is_unknown && !needs.unknown_claim)
 			needs.unknown_claim = name;
 		needs.is_unknown = needs.is_unknown || one.is_unknown;
+		needs.is_provisioning = needs.is_provisioning || one.is_provisioning;
 	}
 	shk_sort(constraints, needs.n_constraints, needs.n_constraints, sizeof *constraints,
 		 by_digest);

@@ -234,7 +234,8 @@ void shk_lapses_schedule(struct planning *p)
 			shk_plan_expire_at(p, p->input->now_ms + RETRY_MS / 2);
 		if (entry->pub.state == SHK_ENTRY_BLOCKED)
 			entry->history.blocked_ms = p->input->now_ms;
-		if (entry->pub.state != SHK_ENTRY_TURN || shk_entry_is_awaited(p, entry)) {
+		if (entry->pub.state != SHK_ENTRY_TURN || shk_entry_is_awaited(p, entry) ||
+		    entry->awaits_claim) {
 			end_turn(&entry->history);
 			continue;
 		}

@@ -326,6 +326,33 @@ void shk_entry_examine(struct planning *p, const struct entry *entry)
 	}
 }
 
+/* While the first member's claim is provisioned, kube-scheduler offers the others that share it no
+ * other node. That ends when the claim is bound, so they keep the places of their turn. */
+static bool place_beside_claim(struct planning *p, struct entry *entry, const char *domain)
+{
+	bool is_placed = true;
+
+	entry->awaits_claim = false;
+	if (!entry->pub.group || entry->history.held_ms == 0)
+		return false;
+	for (size_t i = 0; i < entry->pub.n_members && is_placed; i++) {
+		struct shk_member *member = &entry->members[i];
+		const struct shk_claim *own = member->claim;
+		struct shk_claim untied = *own;
+
+		if (member->turn)
+			continue;
+		untied.volumes.n_constraints = 0;
+		member->claim = &untied;
+		if (own->volumes.is_provisioning)
+			place_on_kept_node(p, member, &domain);
+		member->claim = own;
+		is_placed = member->turn != NULL;
+	}
+	entry->awaits_claim = is_placed;
+	return is_placed;
+}
+
 bool shk_entry_place(struct planning *p, struct entry *entry, bool only_kept)
 {
 	const char *domain = find_domain(p, entry);
@@ -342,7 +369,8 @@ bool shk_entry_place(struct planning *p, struct entry *entry, bool only_kept)
 		place_on_kept_node(p, member, &domain);
 		is_placed = is_placed && member->turn;
 	}
-	if (is_placed || (!only_kept && place_rest(p, entry))) {
+	if (is_placed ||
+	    (!only_kept && (place_rest(p, entry) || place_beside_claim(p, entry, domain)))) {
 		if (is_nominated(p, entry))
 			shk_nominated_count(p, NULL);
 		return true;

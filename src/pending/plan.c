@@ -47,6 +47,16 @@ bool shk_pending_defers(const struct shk_pending_plan *plan, const char *uid)
 	return member && member->turn && member->turn->is_deferred && plan->state->has_scheduler;
 }
 
+bool shk_pending_has_lost_group(const struct shk_pending_plan *plan, const char *uid)
+{
+	const struct shk_member *member = plan ? shk_pending_member(plan, uid) : NULL;
+	const struct shk_entry *entry = member ? member->entry : NULL;
+
+	return entry && entry->group && member->pod->volumes && !entry->has_started &&
+	       !is_native_gang(entry) && entry_of(member)->history.held_ms > 0 &&
+	       (entry->state == SHK_ENTRY_BLOCKED || entry->state == SHK_ENTRY_UNFIT);
+}
+
 const struct shk_alloc *shk_member_place(const struct shk_member *member)
 {
 	const struct shk_entry *entry = member->entry;

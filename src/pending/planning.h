@@ -81,6 +81,7 @@ struct entry {
 	bool is_keeper; /* it got its turn before all reservations, on GPUs that its tenant keeps */
 	bool was_queued; /* it backs off with its tenant, although kube-scheduler would place it */
 	bool was_overtaken; /* by a younger entry, whose subtenant has a smaller share */
+	bool awaits_claim;  /* its turn cannot go on until a claim of its members is bound */
 	bool is_hopeless;   /* no nodes could hold it, whichever pods ended that may end */
 	bool is_settled;    /* no later pass looks at it */
 	bool is_budgeted;   /* the tenant's budget has been asked, */

@@ -114,6 +114,7 @@ struct shk_volume_needs {
 	size_t n_exclusive;
 	const char *unknown_claim; /* the first, if it was kept; or NULL */
 	bool is_unknown;           /* a claim may exclude more nodes than these constraints do */
+	bool is_provisioning;      /* a claim ties the pod to its selected node until it is bound */
 };
 
 /* Borrows from the view. A pod that has a node needs nothing. */
