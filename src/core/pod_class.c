@@ -81,6 +81,13 @@ static void put_volumes(struct key *key, const struct shk_volume_needs *needs)
 	put_number(key, needs->is_unknown);
 }
 
+static void put_rejections(struct key *key, const struct shk_rejections *rejections)
+{
+	put_number(key, rejections ? 2 * rejections->n_nodes + rejections->is_repeated : 0);
+	for (size_t i = 0; rejections && i < rejections->n_nodes; i++)
+		put_text(key, rejections->nodes[i]);
+}
+
 static void put_requests(struct key *key, const struct shk_claim *claim)
 {
 	const struct shk_pod *pod = claim->pod;
@@ -117,6 +124,7 @@ const char *shk_pod_class_key(const struct shk_claim *claim, bool with_labels,
 	put_text(&key, claim->valid ? NULL : claim->invalid_detail);
 	put_requests(&key, claim);
 	put_volumes(&key, &claim->volumes);
+	put_rejections(&key, claim->rejections);
 	put_text(&key, pod->rules ? pod->rules->digest : NULL);
 	put_number(&key, with_labels);
 	put_number(&key, pod->placement != NULL);

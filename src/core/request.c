@@ -550,6 +550,8 @@ void shk_claim_build(const struct shk_view *view, const struct shk_pod *pod,
 	    .priority = shk_pod_priority(pod, view),
 	};
 
+	if (view->rejections.find)
+		claim.rejections = view->rejections.find(view->rejections.context, pod);
 	take_resources(&claim, view, arena);
 	check_limits(&claim, view->policy, arena);
 	refuse(&claim, shk_pod_group_fault(view, pod));

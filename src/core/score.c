@@ -30,6 +30,17 @@ static int64_t clamp(int64_t value, int64_t low, int64_t high)
 
 /* --- preferences and quota ------------------------------------------------------------------- */
 
+/* If every node has rejected a pod, the one that did so longest ago is best. */
+static int64_t rejected(const struct site *site)
+{
+	const struct shk_rejections *rejections = site->scorer->c->claim->rejections;
+	size_t n = rejections ? rejections->n_nodes : 0;
+
+	while (n > 0 && strcmp(rejections->nodes[n - 1], site->node->base->facts->name) != 0)
+		n--;
+	return (int64_t)n;
+}
+
 static int64_t borrows(const struct site *site)
 {
 	return site->look->has_quota && site->look->quota.quota_class == SHK_CLASS_BORROWED;
@@ -230,6 +241,8 @@ static const struct {
 	const char *name;
 	const char *text;
 } terms[SHK_TERM_COUNT] = {
+    [SHK_TERM_REJECTED] = {rejected, "kubeletRejected",
+			   "the other node's kubelet has just rejected a pod of this workload"},
     [SHK_TERM_QUOTA_TIER] = {quota_tier, "quotaTier",
 			     "the pod stays within guaranteed quota there"},
     [SHK_TERM_TAINTS] = {taints, "preferNoSchedule",
@@ -265,17 +278,21 @@ struct shk_deciding_term shk_term_describe(enum shk_term term)
 	return (struct shk_deciding_term){terms[term].name, terms[term].text};
 }
 
+/* Packing would send a workload's retries to one fragmented node after another. And kube-scheduler
+ * knows nothing of rejections, so it must not have the choice. */
 struct shk_scorer shk_scorer_make(struct shk_case *c)
 {
 	const struct shk_policy *policy = c->view->policy;
 	const struct shk_placement *placement = c->claim->pod->placement;
+	const struct shk_rejections *rejections = c->claim->rejections;
 
 	return (struct shk_scorer){
 	    .c = c,
 	    .demand = shk_demand_read(c->view, c->claim, c->arena),
-	    .packs = policy->objective != SHK_OBJECTIVE_SPREAD,
-	    .is_tiered =
-		!policy->ignores_preferences && placement && placement->has_other_preferences,
+	    .packs = policy->objective != SHK_OBJECTIVE_SPREAD &&
+		     !(rejections && rejections->is_repeated),
+	    .is_tiered = !policy->ignores_preferences && !rejections && placement &&
+			 placement->has_other_preferences,
 	};
 }
 
@@ -307,7 +324,7 @@ bool shk_scorer_run(const struct shk_scorer *scorer, const struct shk_look *look
 	const struct site site = site_of(scorer, look);
 
 	/* Unrolled, the calls through the table are inlined. */
-#pragma GCC unroll 16
+#pragma GCC unroll 32
 	for (int term = 0; term < SHK_TERM_COUNT; term++) {
 		score->terms[term] = (int32_t)clamp(terms[term].value(&site), INT32_MIN, INT32_MAX);
 		if (!limit || score->terms[term] == limit->terms[term])

@@ -7,6 +7,7 @@
 #include "shikiri/base/news.h"
 #include "shikiri/core/leaving.h"
 #include "shikiri/mirror/pod_groups.h"
+#include "shikiri/mirror/rejections.h"
 #include "shikiri/mirror/storage.h"
 #include "shikiri/mirror/subtenants.h"
 
@@ -36,6 +37,7 @@ static void free_edition(struct shk_object *object)
 	shk_index_fini(&edition->barred);
 	shk_index_fini(&edition->gpu_health);
 	shk_index_fini(&edition->cooldowns);
+	shk_index_fini(&edition->rejections);
 	shk_index_fini(&edition->owners);
 	shk_index_fini(&edition->in_files);
 	shk_edition_groups_fini(&edition->groups);
@@ -130,6 +132,7 @@ struct shk_edition *shk_edition_next(const struct shk_edition *from)
 	shk_index_copy(&edition->barred, &from->barred);
 	shk_index_copy(&edition->gpu_health, &from->gpu_health);
 	shk_index_copy(&edition->cooldowns, &from->cooldowns);
+	shk_index_copy(&edition->rejections, &from->rejections);
 	shk_index_copy(&edition->owners, &from->owners);
 	shk_index_copy(&edition->in_files, &from->in_files);
 	shk_edition_groups_copy(&edition->groups, &from->groups);
@@ -243,6 +246,7 @@ void shk_edition_show(struct shk_edition *edition)
 	view->claims = (struct shk_claims){.find = find_claim, .context = edition};
 	view->groups = shk_edition_groups_source(&edition->groups);
 	view->storage = shk_edition_storage_source(&edition->storage);
+	view->rejections = shk_edition_rejection_source(edition);
 }
 
 struct shk_pod_object *shk_edition_pod(const struct shk_edition *edition, const char *uid)

@@ -8,6 +8,7 @@
 #include "devices.h"
 #include "reconcile.h"
 #include "shikiri/base/str.h"
+#include "shikiri/mirror/rejections.h"
 
 #define MOST_MISSING ((size_t)4096) /* in one transaction */
 #include "shikiri/core/request.h"
@@ -225,6 +226,8 @@ enum shk_status shk_pod_seen(struct shk_step *step, const struct shk_pod *pod,
 	row = shk_edition_alloc(step->world.next, pod->uid);
 	if (live->reconciled && row && !was_ended && speaks_against_node(pod, &row->alloc))
 		leave_alone(step, &row->alloc, pod->phase_reason);
+	if (live->reconciled && row && !was_ended && shk_pod_was_rejected(pod))
+		shk_world_rejection(&step->world, pod, step->env->now_ms);
 	if (live->reconciled)
 		status = settle(step, object, err);
 	shk_object_unref(&object->head);

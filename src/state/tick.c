@@ -3,6 +3,7 @@
 #include "nodes.h"
 #include "nominations.h"
 #include "pods.h"
+#include "shikiri/mirror/rejections.h"
 
 #include <stdlib.h>
 
@@ -135,6 +136,7 @@ enum shk_status shk_tick_run(struct shk_step *step, struct shk_command *command,
 	shk_nominations_tick(step);
 	shk_claims_tick(step);
 	end_bars(step);
+	shk_world_expire_rejections(&step->world, step->env->now_ms, &step->arena);
 	status = shk_pods_miss(step, err);
 	if (!status)
 		status = end_lingering(step, err);

@@ -88,6 +88,7 @@ struct shk_claim {
 	size_t n_requests;
 	struct shk_claim_charges allocated; /* from then on: one for each device */
 	struct shk_volume_needs volumes;
+	const struct shk_rejections *rejections; /* of its workload's pods; or NULL */
 	int64_t priority;
 };
 

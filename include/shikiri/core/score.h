@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 enum shk_term {
+	SHK_TERM_REJECTED,
 	SHK_TERM_QUOTA_TIER,
 	SHK_TERM_TAINTS,
 	SHK_TERM_NODE_AFFINITY,

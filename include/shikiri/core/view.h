@@ -48,6 +48,21 @@ struct shk_group_source {
 	const void *sums_context;
 };
 
+#define SHK_REJECTING_NODES 8
+
+/* The nodes whose kubelets have lately rejected pods of one workload. */
+struct shk_rejections {
+	const char *nodes[SHK_REJECTING_NODES]; /* each once; the latest is last */
+	size_t n_nodes;
+	bool is_repeated; /* more than one pod was rejected */
+};
+
+/* Zeroed: no pod was rejected. */
+struct shk_rejection_source {
+	const struct shk_rejections *(*find)(const void *context, const struct shk_pod *pod);
+	const void *context;
+};
+
 struct shk_closure_cache; /* closure.h */
 
 struct shk_view {
@@ -66,6 +81,7 @@ struct shk_view {
 	struct shk_claims claims; /* ResourceClaims; zeroed: there are none */
 	struct shk_group_source groups;
 	struct shk_storage_source storage;
+	struct shk_rejection_source rejections;
 	/* These two only on the queue's drafts; otherwise NULL. */
 	const struct shk_books *reserved; /* the free GPUs that reservations hold, by tenant */
 	struct shk_closure_cache *closures;

@@ -88,6 +88,7 @@ struct shk_edition {
 	struct shk_index barred;                /* uid of a pod -> bar object */
 	struct shk_index gpu_health;            /* node name -> health object */
 	struct shk_index cooldowns;             /* by workload; see cooldowns.h */
+	struct shk_index rejections;            /* by workload; see rejections.h */
 	struct shk_index owners;                /* by Kind/name; see state/owners.h */
 	struct shk_index in_files; /* Kind/name of each document in the --apply files */
 	struct shk_edition_groups groups;
