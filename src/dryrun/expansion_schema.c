@@ -276,8 +276,12 @@ const char *schema_check_version(const struct expansion *x)
 {
 	const struct manifest_object *object = &x->object;
 	const struct workload_kind *kind = workload_kind_find(NULL, object->kind);
+	const char *respelled = workload_kind_respell(object->group, object->kind);
 	const char *group = kind ? kind->group : strcmp(object->kind, "Pod") == 0 ? "" : NULL;
 
+	if (respelled)
+		return shk_arena_printf(x->arena, "kind %s is not served; use %s", object->kind,
+					respelled);
 	if (!object->version || !group || is_custom_group(group) || is_custom_group(object->group))
 		return NULL;
 

@@ -117,6 +117,22 @@ const struct workload_kind *workload_kind_find(const char *group, const char *ki
 	return NULL;
 }
 
+static bool is_misspelled(const char *group, const char *kind, const char *own_group,
+			  const char *own_kind)
+{
+	return (!group || strcmp(group, own_group) == 0) && strcmp(kind, own_kind) != 0 &&
+	       same_in_any_case(shk_sv(kind), own_kind);
+}
+
+const char *workload_kind_respell(const char *group, const char *kind)
+{
+	for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+		if (is_misspelled(group, kind, kinds[i].group, kinds[i].kind))
+			return kinds[i].kind;
+	}
+	return is_misspelled(group, kind, "", "Pod") ? "Pod" : NULL;
+}
+
 const struct gpu_kind *gpu_kind_find(const char *group, const char *kind)
 {
 	for (size_t i = 0; i < sizeof gpu_kinds / sizeof gpu_kinds[0]; i++) {
