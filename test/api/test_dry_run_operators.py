@@ -195,16 +195,73 @@ def test_only_an_unused_runtime_is_skipped(tmp_path, step):
 @pytest.mark.parametrize("manifest,words", [
     (lws(startupPolicy="LeaderReady"), "set startupPolicy: LeaderCreated"),
     (lws(annotations={LWS + "exclusive-topology": "zone"}), "remove the annotation exclusive-topology"),
-    (coscheduled(4), "lacks members")])
-def test_an_undeclared_group_that_stays_incomplete_is_given_up(tmp_path, manifest, words):
-    report = offline(tmp_path, BUSY, manifest)
-    assert codes(report) == ONE_BY_ONE and words in report["caveats"]
+    (coscheduled(4), "start without the others")])
+def test_an_undeclared_group_that_stays_incomplete_starts_with_the_members_that_exist(tmp_path, manifest, words):
+    report = offline(tmp_path, BUSY[:3], manifest)
+    assert codes(report) == ["Fits"] * 3 and words in report["caveats"]
+
+
+def test_the_members_that_exist_start_together(tmp_path):
+    assert codes(offline(tmp_path, BUSY, coscheduled(4))) == WHOLE
+    assert codes(offline(tmp_path, BUSY, lws(startupPolicy="LeaderReady")))[0] == "Fits"
 
 
 def test_only_the_pods_that_exist_together_form_an_inferred_group(tmp_path):
     manifest = job_set(role("a", 2), role("b", 1, dependsOn=[{"name": "a", "status": "Ready"}]))
-    assert codes(offline(tmp_path, BUSY, manifest)) == ONE_BY_ONE
+    report = offline(tmp_path, BUSY, manifest)
+    assert codes(report) == ONE_BY_ONE and "can start in part" in report["caveats"]
     assert codes(offline(tmp_path, BUSY[1:], manifest)) == WHOLE
+
+
+def test_a_torchrun_job_starts_with_the_nodes_that_it_needs(predict):
+    elastic = kubeflow("PyTorchJob", "pytorchReplicaSpecs", elasticPolicy={"minReplicas": 2, "maxReplicas": 4})
+    assert codes(predict(BUSY, elastic)) == ONE_BY_ONE
+    report = predict(BUSY[:2], INFERRED["PyTorchJob"])
+    assert codes(report) == WHOLE and "never split" in report["caveats"]
+
+
+def ray_cluster(head=None, pod=None, **spec):
+    return workload("ray.io/v1", "RayCluster", headGroupSpec={"template": head or template(0)},
+                    workerGroupSpecs=[{"groupName": "gpu", "replicas": 3, "template": pod or template()}], **spec)
+
+
+def test_a_ray_cluster_is_a_group_if_the_policy_says_so(tmp_path):
+    policy = {"queue": {"inferGroups": ["Ray"]}}
+    report = offline(tmp_path, BUSY, ray_cluster())
+    assert codes(report)[1:] == ONE_BY_ONE and "add Ray to" in report["caveats"]
+    assert codes(offline(tmp_path, BUSY, ray_cluster(), policy=policy))[1:] == WHOLE
+    assert codes(offline(tmp_path, BUSY, ray_cluster(enableInTreeAutoscaling=True), policy=policy))[1:] == ONE_BY_ONE
+
+
+def test_no_worker_starts_if_a_member_without_gpus_fits_no_node(tmp_path):
+    labels = {"scheduling.x-k8s.io/pod-group": "w"}
+    cluster = ray_cluster(template(0, labels=labels, nodeSelector={"no": "such"}), template(labels=labels))
+    report = offline(tmp_path, BUSY[:3], items(workload("scheduling.x-k8s.io/v1alpha1", "PodGroup", minMember=4), cluster))
+    assert "Fits" not in codes(report) and "has no GPUs" in report["pods"][1]["detail"]
+
+
+def test_the_operators_labels_count_for_anti_affinity(tmp_path):
+    term = {"topologyKey": "zone", "labelSelector": {"matchLabels": {"training.kubeflow.org/job-name": "w"}}}
+    pod = template(1, affinity={"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}})
+    report = offline(tmp_path, [zoned("a", "x"), zoned("b", "y")], kubeflow("PyTorchJob", "pytorchReplicaSpecs", pod=pod))
+    assert codes(report) == WHOLE
+
+
+def test_a_kind_in_the_wrong_case_is_invalid(tmp_path):
+    report = offline(tmp_path, BUSY, kubeflow("PytorchJob", "pytorchReplicaSpecs"))
+    assert report["verdict"] == "Invalid" and "PyTorchJob" in json.dumps(report)
+
+
+@pytest.mark.parametrize("busy", ["a", "h"])
+def test_each_subgroup_gets_a_domain_of_its_own(tmp_path, busy):
+    def subgroup(name):
+        others = [{"key": "app", "operator": "Exists"}, {"key": "app", "operator": "NotIn", "values": [name]}]
+        apart = {"requiredDuringSchedulingIgnoredDuringExecution": [
+            {"topologyKey": "zone", "labelSelector": {"matchExpressions": others}}]}
+        return role(name, 2, template(labels={"app": name}, affinity=beside(name, "zone") | {"podAntiAffinity": apart}))
+    nodes = [zoned(name, zone) for name, zone in zip("abcdefgh", "wwxxyyzz", strict=True)]
+    report = offline(tmp_path, [*nodes, shapes.pod("other", {GPU: 1}, nodeName=busy)], job_set(subgroup("p"), subgroup("q")))
+    assert codes(report) == ["Fits"] * 4
 
 
 SIZED = template(1, {SIZE: "3"})
