@@ -103,10 +103,17 @@ struct pod *pod_create(int workload, int index)
 	trace("create %s", pod->name);
 	if (is_static(pod))
 		start_static(pod);
+	controllers_note_creation(pod);
 	send_pod(pod, "ADDED");
 	scheduler_pod_updated(pod);
 	note_change();
 	return pod;
+}
+
+static bool is_replaced_late(const struct pod *pod)
+{
+	return pod->spec->controller == STATEFUL_SET ||
+	       (pod->spec->replaces_late && pod->phase != SUCCEEDED);
 }
 
 static void replace(const struct pod *pod)
@@ -115,7 +122,7 @@ static void replace(const struct pod *pod)
 
 	if (!workload->is_deleted && pod->spec->controller != BARE_PODS)
 		workload->create_ms[pod->index] =
-		    world.now_ms + 30 +
+		    world.now_ms + 30 + pod->spec->pause_s * SECOND +
 		    (int)(scene_hash(world.scene->seed, -3, world.now_ms) % 1000);
 }
 
@@ -147,7 +154,7 @@ static void remove_object(struct pod *pod)
 	if (pod->node != NO_NODE && may_go_unseen())
 		linger(pod);
 	world.tenants[pod->spec->tenant].freed_ms = world.now_ms;
-	if (pod->spec->controller == STATEFUL_SET)
+	if (is_replaced_late(pod))
 		replace(pod);
 	if (!pod->is_removed)
 		pod->id = 0;
@@ -190,6 +197,9 @@ void pod_bind(struct pod *pod, int node)
 	if (spec->deadline_s) /* kubelet stops it */
 		pod->due_ms = earlier(pod->due_ms,
 				      world.now_ms + (spec->deadline_s + spec->grace_s) * SECOND);
+	pod->is_rejected = kubelet_rejects(pod);
+	if (pod->is_rejected)
+		pod->due_ms = world.now_ms + SECOND;
 	bind_claim(pod);
 	create_workers(pod);
 	pod_publish(pod);
@@ -198,12 +208,20 @@ void pod_bind(struct pod *pod, int node)
 		disturb(0);
 }
 
+static int stop_ms(const struct pod *pod)
+{
+	const struct workload_spec *spec = pod->spec;
+
+	return spec->grace_s * SECOND * (spec->stops_in_turn ? pod->index + 1 : spec->replicas) /
+	       spec->replicas;
+}
+
 void pod_delete(struct pod *pod, const char *disruption)
 {
 	if (pod->deleted_ms)
 		return;
 	trace("delete %s%s%s", pod->name, disruption ? ": " : "", disruption ? disruption : "");
-	if (pod->phase <= RUNNING && pod->spec->controller != STATEFUL_SET)
+	if (pod->phase <= RUNNING && !is_replaced_late(pod))
 		replace(pod);
 	world.workloads[pod->workload].hit_ms = world.now_ms;
 	if (pod->phase != RUNNING) {
@@ -212,7 +230,7 @@ void pod_delete(struct pod *pod, const char *disruption)
 	}
 	pod->deleted_ms = world.now_ms;
 	pod->disruption = disruption;
-	pod->due_ms = pod->spec->hangs ? NEVER : world.now_ms + pod->spec->grace_s * SECOND + 300;
+	pod->due_ms = pod->spec->hangs ? NEVER : world.now_ms + stop_ms(pod) + 300;
 	pod_publish(pod);
 	note_change();
 }
@@ -248,6 +266,16 @@ static void succeed(struct pod *pod)
 	remove_object(pod);
 }
 
+static void reject(struct pod *pod)
+{
+	trace("kubelet rejects %s", pod->name);
+	world.workloads[pod->workload].rejected_on |= bit(pod->node);
+	pod->phase = FAILED;
+	pod_publish(pod);
+	replace(pod);
+	remove_object(pod);
+}
+
 /* A lost node's kubelet reports nothing. */
 static int pod_due_ms(const struct pod *pod)
 {
@@ -260,6 +288,8 @@ static void advance_pod(struct pod *pod)
 		pod->id = 0;
 		note_change();
 		disturb(0);
+	} else if (is_running(pod) && pod->is_rejected) {
+		reject(pod);
 	} else if (is_running(pod)) {
 		succeed(pod);
 	} else {
@@ -322,7 +352,7 @@ static void change_node(const struct fault_spec *fault, bool begins)
 		empty_node(fault->target, true);
 }
 
-static void delete_pods(const struct fault_spec *fault)
+void delete_pods(const struct fault_spec *fault)
 {
 	struct workload *workload = &world.workloads[fault->target];
 
@@ -332,7 +362,8 @@ static void delete_pods(const struct fault_spec *fault)
 	}
 	FOR_PODS(pod) {
 		if (pod->workload != fault->target || pod->is_removed ||
-		    (pod->index != fault->amount && fault->kind != DELETE_WORKLOAD))
+		    (pod->index != fault->amount && fault->amount != ALL_PODS &&
+		     fault->kind != DELETE_WORKLOAD))
 			continue;
 		if (fault->kind == FORCE_DELETE)
 			force_delete(pod);
@@ -438,7 +469,9 @@ void cluster_begin(void)
 	for (int i = 0; i < MAX_WORKLOADS; i++) {
 		const struct workload_spec *spec = &scene->workloads[i];
 		int first_ms = (spec->arrival_s + 1) * SECOND + 50 * i;
-		int gap_ms = (int)(scene_hash(scene->seed, -4, i) % 40);
+		int gap_ms = scene->compares_dry_runs ? 0
+						      : (int)(scene_hash(scene->seed, -4, i) % 40) +
+							    spec->pause_s * SECOND;
 
 		for (int k = 0; spec->exists && k < (spec->awaits_leader ? 1 : spec->replicas); k++)
 			world.workloads[i].create_ms[k] = first_ms + k * gap_ms;
@@ -476,11 +509,12 @@ void cluster_step(void)
 			(void)pod_create(i, k);
 		}
 	}
+	controllers_step();
 }
 
 int cluster_next_ms(void)
 {
-	int next_ms = NEVER;
+	int next_ms = controllers_next_ms();
 
 	for (int i = 0; i < MAX_FAULTS; i++)
 		next_ms = earlier(next_ms, fault_due_ms(&world.scene->faults[i]));
@@ -501,7 +535,7 @@ int cluster_next_ms(void)
 
 bool cluster_has_more_pods(void)
 {
-	bool has_more = false;
+	bool has_more = controllers_next_ms() != NEVER;
 
 	for (int i = 0; i < MAX_FAULTS; i++)
 		has_more = has_more || fault_due_ms(&world.scene->faults[i]) != NEVER;

@@ -379,6 +379,7 @@ static void note_explanation(struct pod *pod, const struct shk_explanation *expl
 		pod->reserved_ms = world.now_ms;
 	pod->reserved = reserved;
 	pod->is_split = queue->message && strstr(queue->message, "one by one");
+	pod->is_short = queue->message && strstr(queue->message, "the members that exist");
 	(void)snprintf(pod->code, sizeof pod->code, "%s", explanation->code);
 }
 
@@ -423,6 +424,38 @@ void daemon_explain_fully(const struct pod *pod, struct shk_buf *out)
 	for (size_t i = 0; i < told.n_elsewhere; i++)
 		shk_buf_printf(out, " | %s", told.elsewhere[i]);
 	shk_service_edition_done(service, edition);
+}
+
+int daemon_dry_run(int workload)
+{
+	const struct shk_edition *edition = shk_service_edition(service);
+	const char *comma = "";
+	struct shk_dry_run_request request;
+	struct shk_plan plan;
+	struct shk_error err;
+	int n = 0;
+
+	shk_buf_clear(&text);
+	put(&text, "{'apiVersion':'v1','kind':'List','items':[");
+	FOR_PODS(pod) {
+		if (pod->workload != workload)
+			continue;
+		put(&text, "%s", comma);
+		write_pod(&text, pod);
+		comma = ",";
+	}
+	put(&text, "]}");
+	must(shk_dry_run_decode(begin_call(), false, NULL, &arena, &request, &err), &err);
+	must(shk_service_dry_run(service, edition, &request, &arena, &plan, &err), &err);
+	for (size_t i = 0; i < plan.n_pods; i++) {
+		const struct shk_plan_pod *pod = &plan.pods[i];
+
+		trace("dry run %s: %s %s %s", pod->name, shk_outcome_name(pod->outcome), pod->node,
+		      pod->detail ? pod->detail : "");
+		n += pod->outcome <= SHK_OUTCOME_FITS_WITH_PREEMPTION;
+	}
+	shk_service_edition_done(service, edition);
+	return n;
 }
 
 int daemon_reclaims(struct reclaim *reclaims, int most)

@@ -37,6 +37,8 @@ void daemon_bind(const struct pod *pod, int node);
 void daemon_explain(void);
 /* All that `shikirictl explain pod` tells an administrator. */
 void daemon_explain_fully(const struct pod *pod, struct shk_buf *out);
+/* How many of the workload's pods would start. */
+int daemon_dry_run(int workload);
 int daemon_reclaims(struct reclaim *reclaims, int most);
 /* Whether a MIG layout change is planned or under way for the pod. Also sets is_changing of the
  * nodes and awaited of the pods. */

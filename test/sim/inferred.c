@@ -29,8 +29,8 @@ void put_group_labels(struct shk_buf *out, const struct pod *pod)
 {
 	if (pod->spec->grouping == AS_REPLICA)
 		put(out, ",'" LWS "group-key':'w%d'", pod->workload);
-	else
-		put(out, ",'jobset.sigs.k8s.io/jobset-name':'w%d'", pod->workload);
+	else if (pod->spec->size_source != BY_TORCHRUN)
+		put(out, ",'" JOB_SET "jobset-name':'w%d'", pod->workload);
 }
 
 void put_group_annotations(struct shk_buf *out, const struct pod *pod)
@@ -89,11 +89,55 @@ static bool could_start_whole(const struct entry *entry, int how)
 	return entry_fits(&layout, entry, how | VISIBLY);
 }
 
+static int oldest_ms(const struct entry *entry)
+{
+	int since_ms = world.now_ms;
+
+	for (int i = 0; i < entry->n; i++)
+		since_ms = earlier(since_ms, entry->pods[i]->created_ms);
+	return since_ms;
+}
+
+/* A group waits queue.reserveAfter for nodes that are out of service. */
+static bool surely_awaits_nodes(const struct entry *entry)
+{
+	struct node nodes[MAX_NODES];
+	bool could_start;
+
+	if (oldest_ms(entry) + RESERVE_AFTER < world.now_ms + 2 * SECOND)
+		return false;
+	memcpy(nodes, world.nodes, sizeof nodes);
+	for (struct node *node = world.nodes; node < world.nodes + MAX_NODES; node++) {
+		node->is_cordoned = false;
+		node->lost_ms = 0;
+	}
+	could_start = could_start_whole(entry, SURELY);
+	memcpy(world.nodes, nodes, sizeof nodes);
+	return could_start;
+}
+
+/* It also waits so long for claims and MIG layouts. */
+static bool may_await_change(const struct entry *entry)
+{
+	return oldest_ms(entry) + RESERVE_AFTER > world.now_ms &&
+	       (world.has_shrunk || world.scene->has_mig_pool ||
+		entry->spec->volume >= EACH_UNBOUND);
+}
+
+/* For 30 s, and so the others may start without them. */
+static bool has_missed_members(const struct entry *entry)
+{
+	return entry->n < entry->spec->replicas + entry->spec->absent_members &&
+	       world.now_ms > entry->created_ms + 30 * SECOND;
+}
+
 void check_split(const struct pod *pod)
 {
 	const struct entry entry = whole_group(pod->workload);
 	struct workload *workload = &world.workloads[pod->workload];
 
+	if (pod->spec->size_source == BY_TORCHRUN)
+		violate("false-split", pod, "is scheduled alone, but cannot work alone");
 	workload->was_split = true;
 	FOR_PODS(member) { /* the event is slower than the split's first bind */
 		if (member->workload == pod->workload && !is_waiting(member) &&
@@ -103,7 +147,9 @@ void check_split(const struct pod *pod)
 	if (!is_waiting(pod) || entry.created_ms + SECOND > world.now_ms ||
 	    world.now_ms < later(world.disturbed_ms, workload->hit_ms) + 3 * SECOND)
 		return;
-	if (!is_inferred(pod->spec) || could_start_whole(&entry, SURELY))
+	if (!is_inferred(pod->spec) ||
+	    (!has_missed_members(&entry) &&
+	     (could_start_whole(&entry, SURELY) || surely_awaits_nodes(&entry))))
 		violate("false-split", pod, "is scheduled alone, but its group could start whole");
 }
 
@@ -115,12 +161,12 @@ bool may_start_in_part(const struct pod *pod)
 	const struct workload *workload = &world.workloads[pod->workload];
 	const struct entry entry = whole_group(pod->workload);
 
-	if (workload->was_split)
-		return true;
+	if (workload->was_split || spec->size_source == BY_TORCHRUN)
+		return workload->was_split;
 	if (spec->grouping == AS_JOB_SET)
 		return ((spec->controller == BARE_PODS || spec->controller == STATEFUL_SET) &&
 			workload->hit_ms) ||
-		       !could_start_whole(&entry, SURELY);
+		       has_missed_members(&entry) || !could_start_whole(&entry, SURELY);
 	return spec->grouping == AS_REPLICA && world.now_ms > pod->created_ms + 30 * SECOND &&
 	       (spec->absent_members || workload->hit_ms ||
 		(spec->awaits_leader && !workload->has_workers));
@@ -156,6 +202,16 @@ static bool lacks_leader(const struct entry *entry)
 	return entry->spec->has_leader;
 }
 
+/* The 30 s for missing members run from when the last one has stopped, or is overdue. */
+static bool is_member_leaving(int workload)
+{
+	FOR_PODS(pod) {
+		if (pod->workload == workload && pod->deleted_ms && !pod_is_overdue(pod))
+			return true;
+	}
+	return false;
+}
+
 /* The pods of a split group are single entries, to which the other properties apply. */
 void check_hung_groups(void)
 {
@@ -164,7 +220,10 @@ void check_hung_groups(void)
 		bool waits = is_inferred(entry.spec) && entry.n > 0 && !entry.pods[0]->is_split &&
 			     !entry.pods[0]->is_gated && !world.workloads[i].n_succeeded &&
 			     entry.n > (entry.spec->grouping == AS_JOB_SET) &&
-			     !are_latecomers(&entry) && !lacks_leader(&entry);
+			     !are_latecomers(&entry) && !lacks_leader(&entry) &&
+			     !is_member_leaving(i) && entry.spec->size_source != BY_TORCHRUN &&
+			     !may_await_change(&entry) &&
+			     !(entry.pods[0]->is_short && entry.spec->grouping == AS_REPLICA);
 
 		if (world.workloads[i].hung_ms <=
 		    later(world.workloads[i].hit_ms, entry.created_ms))

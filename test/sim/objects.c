@@ -62,6 +62,11 @@ const char *node_name(int node)
 	return names[node];
 }
 
+const char *resource_name(int resource)
+{
+	return resources[resource];
+}
+
 int node_by_name(const char *name)
 {
 	return (int)strtol(name + 1, NULL, 10);
@@ -111,7 +116,9 @@ static void put_metadata(struct shk_buf *out, const struct pod *pod)
 		put(out,
 		    "'ownerReferences':[{'apiVersion':'%s','name':'w%d','uid':'owner-%d',"
 		    "'controller':true}],",
-		    owners[spec->controller], pod->workload, pod->workload);
+		    spec->size_source == BY_TORCHRUN ? "kubeflow.org/v1','kind':'PyTorchJob"
+						     : owners[spec->controller],
+		    pod->workload, pod->workload);
 	if (pod->deleted_ms) {
 		int grace_s = pod->is_removed ? 0 : spec->grace_s + 1;
 
@@ -202,7 +209,8 @@ static void put_status(struct shk_buf *out, const struct pod *pod)
 {
 	static const char *const phases[] = {"Pending", "Running", "Succeeded", "Failed"};
 
-	put(out, "'status':{'phase':'%s','conditions':[", phases[pod->phase]);
+	put(out, "'status':{'phase':'%s',%s'conditions':[", phases[pod->phase],
+	    pod->is_rejected && pod->phase == FAILED ? "'reason':'TopologyAffinityError'," : "");
 	if (pod->node != NO_NODE)
 		put_condition(out, "PodScheduled", "True", "", "", pod->bound_ms);
 	else if (pod->unschedulable_ms)
@@ -257,6 +265,8 @@ void write_pod(struct shk_buf *out, const struct pod *pod)
 		put(out, "'activeDeadlineSeconds':%d,", spec->deadline_s);
 	put_placement(out, pod);
 	put(out, "'containers':[{'name':'main',");
+	if (spec->size_source == BY_TORCHRUN)
+		put(out, "'env':[{'name':'PET_NNODES','value':'%d'}],", spec->replicas);
 	put_resources(out, pod, is_resizing(pod) ? NODE_CPUS : spec->cpus + 1);
 	put(out, "}]},");
 	put_status(out, pod);
@@ -466,6 +476,8 @@ void write_all(struct shk_buf *out, const char *resource)
 		list_storage(out, write_volume);
 	if (strcmp(resource, "poddisruptionbudgets") == 0)
 		list_budgets(out);
+	if (strcmp(resource, "jobs") == 0)
+		list_jobs(out);
 	list_fixed(out, resource);
 	drop_comma(out);
 }

@@ -521,7 +521,9 @@ static void describe_group(struct entry *entry)
 		}
 	}
 	entry->is_complete = n_members >= entry->spec->replicas + entry->spec->absent_members ||
-			     entry->spec->grouping == AS_JOB_SET ||
+			     entry->pods[0]->is_short ||
+			     (entry->spec->grouping == AS_JOB_SET && !entry->spec->size_source &&
+			      !workload->started_ms) ||
 			     (is_inferred(entry->spec) && entry->has_started);
 }
 

@@ -421,6 +421,7 @@ void check_bind(struct pod *pod, int node)
 	}
 	if (is_grouped(pod->spec) && !may_start_in_part(pod))
 		check_group(pod, node);
+	check_rejected(pod, node);
 	note_guarantees(false);
 	settle_debts(pod, is_covered);
 	liveness_note_bind(pod, is_covered);

@@ -631,4 +631,5 @@ void scene_generate(int seed, struct scene *ret_scene)
 	add_protection(g);
 	add_later_features(g);
 	add_overload(g);
+	scene_add_jobs(ret_scene);
 }

@@ -15,6 +15,7 @@
 #define MAX_FAULTS    5
 #define MAX_BANDS     3 /* of the priorities 0, 100 and 200 */
 #define MAX_REPLICAS  12
+#define ALL_PODS      MAX_REPLICAS /* as the index of the pod that a fault deletes */
 #define MAX_MEMBERS   4
 #define NODE_CPUS     64
 #define SHARES        4 /* time-sliced replicas of a GPU */
@@ -29,6 +30,7 @@ enum unit { EQUIVALENTS, COMPUTE_SLICES, UNIT_GPU, UNIT_1G, UNIT_3G };
 enum isolation { LEVEL_MIG, LEVEL_CARD, LEVEL_NODE };
 enum controller { BARE_PODS, JOB, DEPLOYMENT, STATEFUL_SET, STREAM, KUBELET };
 enum grouping { NO_GROUP, BY_CONTROLLER, BY_LABEL, AS_REPLICA, AS_JOB_SET };
+enum size_source { UNSTATED, BY_TORCHRUN, BY_JOB }; /* of a group AS_JOB_SET */
 enum topology { NO_TOPOLOGY, BY_ZONE, BY_HOST };
 enum division { UNDIVIDED, BY_USER, ISOLATED }; /* the last: by namespace, of which it has one */
 enum selector { ANY_NODE, IN_ZONE_A, IN_ZONE_B, ON_H100, ON_A100, MISTYPED };
@@ -141,6 +143,11 @@ struct workload_spec {
 	int is_collected;     /* Succeeded pods are deleted */
 	int has_refused_resize;
 	int user; /* 0: its pods have no such label */
+	int size_source;
+	int pause_s;         /* of its controller, between two pods */
+	int replaces_late;   /* a pod is replaced only once it is gone */
+	int stops_in_turn;   /* only its last pod needs all of grace_s */
+	int rejecting_nodes; /* bits: their kubelets reject its first pods */
 };
 
 struct fault_spec {
@@ -170,6 +177,7 @@ struct scene {
 	int probes_small;       /* each guarantee, once the scene has settled */
 	int probes_node;        /* one guarantee, with a pod that needs a whole node */
 	int probes_stop;        /* one guarantee, after its tenant was stopped in this way */
+	int compares_dry_runs;  /* with what then starts */
 	struct band_spec bands[MAX_BANDS];
 	struct node_spec nodes[MAX_NODES];
 	struct tenant_spec tenants[MAX_TENANTS];
@@ -182,6 +190,7 @@ uint32_t scene_hash(int seed, int a, int b);
 
 void scene_generate(int seed, struct scene *ret_scene);
 void scene_infer_groups(struct scene *scene); /* inferred.c */
+void scene_add_jobs(struct scene *scene);     /* controllers.c */
 /* As a C initializer. */
 void scene_print(const struct scene *scene);
 void scene_print_fault(const struct fault_spec *fault);

@@ -34,6 +34,7 @@ static const char *const stops[] = {"NOT_STOPPED", "SUSPENDED", "BUDGET_SPENT"};
 static const char *const resources[] = {"GPU", "MIG_1G", "MIG_3G", "SHARED", "NO_GPU"};
 static const char *const groupings[] = {"NO_GROUP", "BY_CONTROLLER", "BY_LABEL", "AS_REPLICA",
 					"AS_JOB_SET"};
+static const char *const sources[] = {"UNSTATED", "BY_TORCHRUN", "BY_JOB"};
 static const char *const topologies[] = {"NO_TOPOLOGY", "BY_ZONE", "BY_HOST"};
 static const char *const selectors[] = {"ANY_NODE", "IN_ZONE_A", "IN_ZONE_B",
 					"ON_H100",  "ON_A100",   "MISTYPED"};
@@ -63,6 +64,7 @@ static const struct field scene_fields[] = {
     FIELD(scene, probes_small, NUMBER, NULL),
     FIELD(scene, probes_node, NUMBER, NULL),
     FIELD(scene, probes_stop, NUMBER, stops),
+    FIELD(scene, compares_dry_runs, NUMBER, NULL),
     {0},
 };
 
@@ -139,6 +141,11 @@ static const struct field workload_fields[] = {
     FIELD(workload_spec, is_collected, NUMBER, NULL),
     FIELD(workload_spec, has_refused_resize, NUMBER, NULL),
     FIELD(workload_spec, user, NUMBER, NULL),
+    FIELD(workload_spec, size_source, NUMBER, sources),
+    FIELD(workload_spec, pause_s, NUMBER, NULL),
+    FIELD(workload_spec, replaces_late, NUMBER, NULL),
+    FIELD(workload_spec, stops_in_turn, NUMBER, NULL),
+    FIELD(workload_spec, rejecting_nodes, NUMBER, NULL),
     {0},
 };
 

@@ -24,6 +24,8 @@
 #define DRAIN_TIMEOUT   (120 * SECOND)
 #define NODE_LOST_AFTER (300 * SECOND)
 
+#define JOB_SET "jobset.sigs.k8s.io/"
+
 #define EVICTIONS_PER_MINUTE 60
 
 #define STREAMS_MS (150 * SECOND) /* they last so long, and then while an earlier pod waits */
@@ -77,6 +79,7 @@ struct pod {
 
 	/* kubelet. */
 	int due_ms; /* of its next change */
+	bool is_rejected;
 
 	/* kube-scheduler. */
 	int assumed; /* the node of a bind under way */
@@ -97,6 +100,7 @@ struct pod {
 	int reserving_ms;     /* since when any */
 	bool is_entitled;     /* its guarantee has had room for it ever since it was explained */
 	bool is_split;        /* as last explained: its group is scheduled one by one */
+	bool is_short;        /* likewise: its group starts without the missing members */
 	int fits_ms;
 	int repartition_ms;
 	int n_calls; /* nudges and filter calls since the cluster last changed */
@@ -128,6 +132,7 @@ struct workload {
 	int n_succeeded;
 	int succeeded_ms; /* of the first */
 	unsigned succeeded_on;
+	unsigned rejected_on;
 	int hit_ms;    /* when a member that had started was last deleted or ended */
 	int whole_ms;  /* when a group's first member was bound, until the last is */
 	int failed_ms; /* when a reclaim for it last failed */
@@ -296,6 +301,15 @@ void node_publish(int node);
 void pod_publish(struct pod *pod);
 void pod_bind(struct pod *pod, int node);
 void pod_delete(struct pod *pod, const char *disruption);
+void delete_pods(const struct fault_spec *fault);
+
+/* controllers.c */
+void controllers_step(void);
+int controllers_next_ms(void);
+void controllers_note_creation(const struct pod *pod);
+void list_jobs(struct shk_buf *out);
+bool kubelet_rejects(const struct pod *pod); /* It has just been bound */
+void check_rejected(struct pod *pod, int node);
 
 /* objects.c: JSON. */
 void put(struct shk_buf *out, const char *format, ...) SHK_PRINTF(2, 3); /* ' stands for " */
@@ -310,6 +324,7 @@ void write_all(struct shk_buf *out, const char *resource);
 void write_policy(struct shk_buf *out);
 void write_documents(struct shk_buf *out);
 const char *node_name(int node);
+const char *resource_name(int resource);
 int node_by_name(const char *name);
 
 /* api_server.c */
