@@ -14,7 +14,7 @@ usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
   SHIKIRI_E2E_ROWS         regular expression that selects a benchmark's rows by name (all)
   SHIKIRI_E2E_BASELINE     absolute path of another build folder, for the row "baseline"
   SHIKIRI_E2E_PREVIOUS     checkout of the previous release, built in its folder build, for the upgrade test
-  SHIKIRI_TEST_FULL        1 also runs the long tests, and builds Kueue and three operators for them
+  SHIKIRI_TEST_FULL        1 also runs the long tests, and builds Kueue and four operators for them
 
 The tests mostly wait, so they are divided between two control planes, unless flags are given.
 The last line is "N passed, N failed, N skipped". Programs and logs are in build-e2e.
@@ -72,11 +72,11 @@ build_kueue() {
 # Their versions are in operators/go.mod.
 build_operators() {
 	local bin=${XDG_CACHE_HOME:-$HOME/.cache}/shikiri/operators module=$TOP/test/e2e/operators
-	echo "building the operators of LeaderWorkerSet, JobSet and MPIJob"
+	echo "building the operators of LeaderWorkerSet, JobSet, MPIJob and PyTorchJob"
 	mkdir -p "$bin"
 	CGO_ENABLED=0 flock "$bin.lock" go build -C "$module" -o "$bin/" -ldflags "-s -w" tool
 	SHIKIRI_E2E_OPERATOR_SOURCES=$(go list -C "$module" -m -f '{{.Dir}}' \
-		sigs.k8s.io/lws sigs.k8s.io/jobset github.com/kubeflow/mpi-operator)
+		sigs.k8s.io/lws sigs.k8s.io/jobset github.com/kubeflow/mpi-operator github.com/kubeflow/training-operator)
 	export SHIKIRI_E2E_OPERATORS=$bin SHIKIRI_E2E_OPERATOR_SOURCES
 }
 

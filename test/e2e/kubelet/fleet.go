@@ -15,6 +15,7 @@ import (
 const (
 	RunFor   = "e2e.shikiri.dev/run-for"   // then it has Succeeded
 	StopTime = "e2e.shikiri.dev/stop-time" // from the deletion to the end of its containers
+	KillTime = "e2e.shikiri.dev/kill-time" // the same, but the pod has then Failed
 	Age      = "e2e.shikiri.dev/age"       // how long it has run already when it comes to its node
 )
 
@@ -74,7 +75,8 @@ func (f *Fleet) see(ctx context.Context, pod *kube.Pod, gone bool) {
 		r.gone.happen()
 		delete(f.runs, pod.Metadata.UID)
 	case pod.Metadata.DeletionTimestamp != nil && graceful(pod):
-		r.stopTime.Store(int64(duration(pod, StopTime)))
+		r.stopTime.Store(int64(max(duration(pod, StopTime), duration(pod, KillTime))))
+		r.isKilled.Store(duration(pod, KillTime) > 0)
 		r.deletion.happen()
 	}
 }

@@ -19,7 +19,8 @@ type run struct {
 	deletion signal       // somebody asked for the pod's deletion
 	gone     signal       // the pod is out of the API
 	stopTime atomic.Int64 // a time.Duration, from the pod as it was when it was deleted
-	stopsAt  time.Time    // when a deletion that is under way ends the containers
+	isKilled atomic.Bool
+	stopsAt  time.Time // when a deletion that is under way ends the containers
 }
 
 // signal is something that happens once.
@@ -69,7 +70,11 @@ func (r *run) live(ctx context.Context) {
 		return
 	}
 	r.fleet.takeBack(r.machine, holding)
-	r.report(ctx, succeeded())
+	status := succeeded()
+	if r.isKilled.Load() {
+		status.Phase = "Failed"
+	}
+	r.report(ctx, status)
 	r.bury(ctx)
 }
 

@@ -25,7 +25,8 @@ var (
 	lwsOperator    = operator{"lws", "cmd", "config/crd/bases/*.yaml", "config/webhook/manifests.yaml", "config.lws.x-k8s.io"}
 	jobSetOperator = operator{"jobset", "jobset", "config/components/crd/bases/*.yaml",
 		"config/components/webhook/manifests.yaml", "config.jobset.x-k8s.io"}
-	mpiOperator = operator{module: "mpi-operator", program: "mpi", crds: "manifests/base/kubeflow.org_mpijobs.yaml"}
+	mpiOperator     = operator{module: "mpi-operator", program: "mpi", crds: "manifests/base/kubeflow.org_mpijobs.yaml"}
+	pytorchOperator = operator{module: "training-operator", program: "pytorch", crds: "manifests/base/crds/kubeflow.org_pytorchjobs.yaml"}
 )
 
 // read returns the objects in files of the operator's own source.

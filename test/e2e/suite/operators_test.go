@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"shikiri.dev/e2e/bed"
 	"shikiri.dev/e2e/gpu"
@@ -22,7 +23,7 @@ func TestOperators(t *testing.T) {
 	b := bed.Make(t, bed.Setup{APIServer: []string{}, Nodes: nodes("n", 3, gpu.Whole(1)), Tenants: strangers()})
 	skipWithoutMutation(t, b.Admin)
 	installSchedulerName(b, "red")
-	for _, o := range []operator{lwsOperator, jobSetOperator, mpiOperator} {
+	for _, o := range []operator{lwsOperator, jobSetOperator, mpiOperator, pytorchOperator} {
 		o.installCRDs(b)
 	}
 	b.Must(b.StartControllers("job-controller,statefulset-controller,garbage-collector-controller"))
@@ -34,6 +35,9 @@ func TestOperators(t *testing.T) {
 	})
 	scenario(b, "MPIJob", func() {
 		competingJobs(b, mpiOperator, mpiOperator.read(b, "examples/v2beta1/tensorflow-benchmarks/tensorflow-benchmarks.yaml")[0])
+	})
+	scenario(b, "PyTorchJob", func() {
+		competingJobs(b, pytorchOperator, pytorchOperator.read(b, "examples/pytorch/mnist/v1/pytorch_job_mnist_nccl.yaml")[0])
 	})
 	scenario(b, "LeaderReady", func() { leaderStartsAlone(b) })
 }
@@ -102,7 +106,30 @@ func competingJobs(b *bed.Bed, o operator, job object) {
 	// The simulated kubelet reports a stopped pod as Succeeded. To replace it, the Job controller must see it terminating first.
 	b.Must(b.Admin.Merge(pathOfPod(&lost), object{"metadata": object{"annotations": object{kubelet.StopTime: "5s"}}}))
 	b.AskDelete(&lost)
-	awaitOneGroup(b, "a lost member is replaced", func(pod kube.Pod) bool { return pod.Metadata.UID == lost.Metadata.UID })
+	evictJob(b, awaitOneGroup(b, "a lost member is replaced", func(pod kube.Pod) bool { return pod.Metadata.UID == lost.Metadata.UID }))
+}
+
+// One member stops much later than the other. Some operators replace each pod only once it is gone.
+func evictJob(b *bed.Bed, old []kube.Pod) {
+	for i, after := range []string{"1s", "12s"} {
+		b.Must(b.Admin.Merge(pathOfPod(&old[i]), object{"metadata": object{"annotations": object{kubelet.KillTime: after}}}))
+	}
+	for _, pod := range old {
+		b.Must(b.Admin.Create(pathOfPod(&pod)+"/eviction",
+			object{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": object{"name": pod.Metadata.Name}}, nil))
+	}
+	noneBound := time.Now()
+	bed.Await(b.T, "the evicted job comes back", 8*bed.Patience, func() bool {
+		n := len(boundMembers(b))
+		if n == 0 {
+			noneBound = time.Now()
+		}
+		if n == 1 && time.Since(noneBound) > 5*time.Second {
+			b.T.Fatal("the evicted job has started in part")
+		}
+		return n >= 2
+	})
+	awaitOneGroup(b, "it is whole", func(kube.Pod) bool { return false })
 }
 
 // The operator creates the worker only once the leader is Ready. The project has no example with this policy.
