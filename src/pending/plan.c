@@ -156,14 +156,22 @@ static void find_kept_place(struct planning *p, struct entry *entry)
 void shk_plan_count_pods(const struct shk_edition *edition, bool has_peers, struct shk_draft *draft,
 			 struct shk_arena *arena)
 {
-	struct shk_object **unassigned = shk_index_all(&edition->unassigned, arena);
+	/* Such a pod is in both indexes. Filter calls this for each pod of a backlog. */
+	bool by_alloc = edition->allocs.n < edition->unassigned.n;
+	const struct shk_index *index = by_alloc ? &edition->allocs : &edition->unassigned;
+	struct shk_object **all = shk_index_all(index, arena);
 
 	if (has_peers)
 		draft->pods = shk_pod_index_new(&draft->view, shk_edition_pods(edition, arena),
 						edition->pods.n, arena);
-	for (size_t i = 0; i < edition->unassigned.n; i++) {
-		const struct shk_pod *pod = &((struct shk_pod_object *)unassigned[i])->pod;
-		const struct shk_alloc *alloc = shk_edition_holding(edition, pod->uid);
+	for (size_t i = 0; i < index->n; i++) {
+		const struct shk_object *object =
+		    by_alloc ? shk_index_get(&edition->unassigned,
+					     ((struct shk_alloc_object *)all[i])->alloc.uid)
+			     : all[i];
+		const struct shk_pod *pod =
+		    object ? &((const struct shk_pod_object *)object)->pod : NULL;
+		const struct shk_alloc *alloc = pod ? shk_edition_holding(edition, pod->uid) : NULL;
 
 		if (alloc)
 			shk_draft_add_pod(draft, pod, alloc->node, NULL);
