@@ -22,7 +22,9 @@ int64_t shk_kube_slack_ms(struct shk_kube *kube)
 	if (!kube)
 		return 0;
 	shk_kube_health(kube, &health);
-	return LATENCY_FACTOR * health.delay_ms;
+	/* Only a faster answer shows that the server has recovered. */
+	return LATENCY_FACTOR *
+	       (health.delay_ms > health.last_ms ? health.delay_ms : health.last_ms);
 }
 
 int64_t shk_kube_age_ms(struct shk_kube *kube)

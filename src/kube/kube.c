@@ -44,6 +44,7 @@ static void gather_health(const struct client *client, int64_t now_ms,
 
 	health->away_ms = since_ms > 0 ? now_ms - since_ms : 0;
 	health->delay_ms = exchanges_delay_ms(client, now_ms);
+	health->last_ms = client->latency.last_ms;
 	health->n_custom = (int)client->n_streams - SHK_KUBE_KIND_COUNT;
 	for (size_t i = 0; i < client->n_streams; i++) {
 		const struct stream *stream = &client->streams[i];

@@ -10,6 +10,7 @@
 struct latency {
 	int64_t peak_ms;
 	int64_t at_ms;
+	int64_t last_ms; /* what the latest request took */
 };
 
 void latency_add(struct latency *latency, int64_t took_ms, int64_t now_ms);

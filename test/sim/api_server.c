@@ -113,6 +113,7 @@ void shk_kube_health(struct shk_kube *kube, struct shk_kube_health *ret_health)
 	ret_health->away_ms = 0;
 	ret_health->delay_ms =
 	    later((int)age_ms, (int)latency_peak_ms(&kube->client.latency, now_ms));
+	ret_health->last_ms = kube->client.latency.last_ms;
 	ret_health->failures = 0;
 	ret_health->n_custom = 0;
 	ret_health->error[0] = '\0';

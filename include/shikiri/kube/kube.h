@@ -291,6 +291,7 @@ struct shk_kube_health {
 	int n_custom;      /* of these, so many after SHK_KUBE_KIND_COUNT are watched */
 	int64_t away_ms;   /* for so long nothing was answered; 0: the server is there */
 	int64_t delay_ms;  /* the longest that it has lately left a request unanswered */
+	int64_t last_ms;   /* what the latest request took, however long ago */
 	uint64_t failures; /* of lists and watches since start */
 	char error[256];   /* of the last one; "" once all is well again */
 };
