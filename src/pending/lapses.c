@@ -119,11 +119,14 @@ void shk_lapses_inherit_debts(struct planning *p)
 		return;
 	for (size_t i = 0; i < previous->state->n_tenants; i++) {
 		const struct tenant *old = previous->state->tenants[i];
+		struct tenant *tenant;
 
 		if (later(old->debt_ms, old->waste_ms) <= p->input->now_ms)
 			continue;
-		shk_entries_tenant(p, old->name)->debt_ms = old->debt_ms;
-		shk_entries_tenant(p, old->name)->waste_ms = old->waste_ms;
+		tenant = shk_entries_tenant(p, old->name);
+		tenant->debt_ms = old->debt_ms;
+		tenant->waste_ms = old->waste_ms;
+		tenant->wasted_ms = old->wasted_ms;
 	}
 	charge_deleted(p, previous->state);
 }
@@ -270,15 +273,18 @@ void shk_lapses_charge_waste(struct planning *p)
 
 	for (size_t i = 0; previous && !p->input->is_paused && i < previous->state->n_asides; i++) {
 		const struct entry *old = previous->state->asides[i].entry;
-		int64_t wasted_ms = now_ms - old->history.began_ms - SHORT_TURN_MS;
+		int64_t from_ms = old->history.began_ms + SHORT_TURN_MS;
 		int64_t most_ms = now_ms + WASTE_FACTOR * (SHK_LONGEST_TURN_MS - SHORT_TURN_MS);
 		struct tenant *tenant;
 
-		if (old->history.began_ms == 0 || wasted_ms <= 0 || old->force != FORCE_ON_ALL ||
+		if (old->history.began_ms == 0 || from_ms >= now_ms || old->force != FORCE_ON_ALL ||
 		    was_kept_or_used(p, old))
 			continue;
 		tenant = shk_entries_tenant(p, old->tenant->name);
-		tenant->waste_ms = later(tenant->waste_ms, now_ms) + WASTE_FACTOR * wasted_ms;
+		from_ms = later(from_ms, tenant->wasted_ms); /* turns that overlap count once */
+		tenant->wasted_ms = now_ms;
+		tenant->waste_ms =
+		    later(tenant->waste_ms, now_ms) + WASTE_FACTOR * (now_ms - from_ms);
 		tenant->waste_ms = tenant->waste_ms < most_ms ? tenant->waste_ms : most_ms;
 	}
 }

@@ -94,9 +94,10 @@ struct tenant {
 	struct entry *entries; /* by priority, subtenant share and age */
 	size_t n;
 	struct shk_fair_share share;
-	int64_t debt_ms;  /* lapses move this time into the future */
-	int64_t waste_ms; /* likewise, by long turns that were not used */
-	int64_t resume;   /* where the next plan continues a search that exceeded the budget */
+	int64_t debt_ms;   /* lapses move this time into the future */
+	int64_t waste_ms;  /* likewise, by long turns that were not used */
+	int64_t wasted_ms; /* when the last of those ended */
+	int64_t resume;    /* where the next plan continues a search that exceeded the budget */
 	const struct entry *keeper; /* its one entry that keeps quota, or NULL */
 	bool has_blocked;
 
