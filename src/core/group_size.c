@@ -212,7 +212,15 @@ const char *shk_group_size_warning(const struct shk_view *view, const struct shk
 	if (pod->group->has_invalid_nnodes)
 		return "shikiri ignores PET_NNODES, because it is not N or MIN:MAX with N or MIN "
 		       "from 1 to 1024";
-	return gather(view, pod).n_job_pods > SHK_GROUP_SIZE_MAX
+
+	const struct evidence found = gather(view, pod);
+
+	if (pod->group->min_nodes > 0 && !needs_nnodes(&found) &&
+	    (!pod->group->is_of_job || found.job.size > 0))
+		return "shikiri ignores PET_NNODES, because the GPU pods differ in it, or are not "
+		       "all "
+		       "of one Job that creates that many pods at once";
+	return found.n_job_pods > SHK_GROUP_SIZE_MAX
 		   ? "shikiri ignores the Jobs' parallelism, because a pod group has at most 1024 "
 		     "members"
 		   : NULL;

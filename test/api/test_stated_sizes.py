@@ -83,6 +83,11 @@ def test_a_malformed_size_is_counted_with_a_warning(world, nnodes):
     start(daemon, pods)
 
 
+def test_sizes_that_differ_are_counted_with_a_warning(world):
+    pods = job(world, "three", PYTORCH, **torchrun("3")) + job(world, "four", PYTORCH, **torchrun("4"))
+    assert "ignores PET_NNODES, because the GPU pods differ" in explain(serve(world), pods[0])
+
+
 def test_an_absurd_parallelism_is_counted_with_a_warning(world):
     pods = job(world, "train", create_job(world, "train", 100000))
     daemon = serve(world)
