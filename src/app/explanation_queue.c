@@ -295,8 +295,8 @@ static const char *tell_outlook(const struct inquiry *q)
 	if (shk_group_size_of(&q->edition->view, q->pod).n_to_train > 0 &&
 	    shk_pod_group_may_fall_back(q->pod->group))
 		return "PET_NNODES says that the pods cannot work apart, so the job is never "
-		       "split. The annotation shikiri.dev/pod-group-size: \"1\" in its pod "
-		       "templates opts out";
+		       "split. If they can, opt out with the annotation "
+		       "shikiri.dev/pod-group-size: \"1\" in its pod templates";
 	return entry->obstacle ? "If that lasts for queue.reserveAfter, the pods are scheduled "
 				 "one by one"
 			       : NULL;

@@ -435,11 +435,13 @@ static void explain_fallback(struct planner *planner, const struct plan_group *g
 	if (fallback == SHK_FALLBACK_OVERSIZE && !could_run_in_part(planner, group))
 		return;
 	if (fallback == SHK_FALLBACK_OVERSIZE)
-		shk_planner_caveat(planner,
-				   SHK_CAVEAT_WARNING
-				   "%s: its pods are placed one by one, because together "
-				   "they would never fit the tenant's ceiling or the cluster",
-				   workload);
+		shk_planner_caveat(
+		    planner,
+		    SHK_CAVEAT_WARNING
+		    "%s: its pods are placed one by one, because together "
+		    "they would never fit the tenant's ceiling or the cluster; to make it "
+		    "wait instead, declare its size with shikiri.dev/pod-group-size",
+		    workload);
 	else if (group->n_late > 0)
 		shk_planner_caveat(
 		    planner,
@@ -457,10 +459,19 @@ static void explain_fallback(struct planner *planner, const struct plan_group *g
 
 static void advise(struct planner *planner, const struct plan_group *group, bool starts_whole)
 {
+	const struct shk_group_size size = shk_group_size_of(&planner->draft.view, group->first);
+	bool is_elastic = size.source == SHK_SIZE_TORCHRUN && (size_t)size.n < group->n;
+
 	for (size_t i = 0; i < group->n; i++) {
 		const struct shk_pod_origin *origin = group->members[i].origin;
 
-		if (origin && group->first->group->inferred_from && starts_whole)
+		if (origin && is_elastic && starts_whole)
+			shk_planner_caveat(
+			    planner,
+			    "%s: shikiri infers a pod group, which starts once %lld of "
+			    "its GPU pods fit; the others follow one by one",
+			    origin->workload, (long long)size.n);
+		else if (origin && group->first->group->inferred_from && starts_whole)
 			shk_planner_caveat(
 			    planner,
 			    "%s: shikiri infers a pod group, which starts whole or not at all",

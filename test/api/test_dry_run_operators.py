@@ -215,7 +215,8 @@ def test_only_the_pods_that_exist_together_form_an_inferred_group(tmp_path):
 
 def test_a_torchrun_job_starts_with_the_nodes_that_it_needs(predict):
     elastic = kubeflow("PyTorchJob", "pytorchReplicaSpecs", elasticPolicy={"minReplicas": 2, "maxReplicas": 4})
-    assert codes(predict(BUSY, elastic)) == ONE_BY_ONE
+    report = predict(BUSY, elastic)
+    assert codes(report) == ONE_BY_ONE and "starts once 2 of its GPU pods fit" in report["caveats"]
     report = predict(BUSY[:2], INFERRED["PyTorchJob"])
     assert codes(report) == WHOLE and "never split" in report["caveats"]
 
