@@ -2,7 +2,7 @@
 
 A `yaml NAME` block is a file. A `console` block holds commands and their output, in which whitespace is
 flexible and an ellipsis matches any text.
-A page that does not start shikirid uses the quick start's cluster.
+A page that does not start shikirid uses the example cluster, which the quick start starts last.
 """
 import re
 import shlex
@@ -17,6 +17,7 @@ from test_cli import ctl
 DOCS = harness.ROOT / "docs"
 # Plans are made in the background, so these may not show the previous command's effect at once.
 READS_A_PLAN = re.compile(r"shikirictl (get waiting|explain pod|top)\b|curl .*/reclaims$")
+STARTS = re.compile(r"^shikirid (.*) &$", re.M)
 PAGES = sorted(str(path.relative_to(DOCS)) for path in DOCS.rglob("*.md") if "\n```console\n" in path.read_text())
 
 
@@ -25,8 +26,8 @@ def daemon(page, tmp_path, monkeypatch):
     """shikirid as the page runs it, but on free ports."""
     (tmp_path / "deploy").symlink_to(harness.ROOT / "deploy")
     monkeypatch.chdir(tmp_path)
-    text = (DOCS / page).read_text() + (DOCS / "quickstart.md").read_text()
-    flags = re.search(r"^shikirid (.*) &$", text, re.M)[1]
+    own = STARTS.findall((DOCS / page).read_text())
+    flags = own[0] if own else STARTS.findall((DOCS / "quickstart.md").read_text())[-1]
     with harness.Daemon(tmp_path, snapshot=None, args=shlex.split(flags)) as started:
         yield started
 
