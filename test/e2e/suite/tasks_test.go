@@ -61,7 +61,7 @@ func busy(b *bed.Bed) {
 	})
 }
 
-// TestTheTasksOfThePage runs the tasks of docs/tasks/manage-tenants.md, adapted to a real control plane.
+// TestTheTasksOfThePage runs an administrator's shikirictl commands from testdata/tasks.md on a real control plane.
 func TestTheTasksOfThePage(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join(os.Getenv("SHIKIRI_SOURCE"), "test/e2e/suite/testdata/tasks.md"))
 	if err != nil {
