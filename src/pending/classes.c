@@ -8,43 +8,13 @@
 #include "shikiri/core/pod_class.h"
 
 #define DECISION_WORK 32 /* the fixed cost of a decision, in node checks */
-/* Beyond these, kube-scheduler alone finds out that a pod is repelled. */
-#define MOST_REPELLER_CHECKS INT64_C(1000000)
 
 /* --- finding a pod's class -------------------------------------------------------------------- */
 
 void shk_classes_begin(struct planning *p)
 {
-	const struct shk_edition *edition = p->input->edition;
-	size_t n = edition->unassigned.n > 0 ? edition->repelling.n : 0;
-	struct shk_object **all = n > 0 ? shk_index_all(&edition->repelling, &p->arena) : NULL;
-	struct shk_map seen;
-
 	shk_map_init(&p->class_by_key, &p->arena, 0);
-	shk_map_init(&seen, &p->arena, 0);
-	p->repellers.items = SHK_NEW_ARRAY(&p->arena, n, const struct shk_pod *);
-	for (size_t i = 0; i < n; i++) {
-		const struct shk_pod *pod = &((struct shk_pod_object *)all[i])->pod;
-
-		if (!shk_pod_is_ended(pod) &&
-		    shk_map_add(
-			&seen,
-			shk_arena_printf(&p->arena, "%s/%s", pod->namespace_, pod->rules->digest),
-			0))
-			p->repellers.items[p->repellers.n++] = pod;
-	}
-	p->plan->work += (int64_t)n;
-}
-
-static bool is_repelled(struct planning *p, const struct shk_pod *pod)
-{
-	for (size_t i = 0; i < p->repellers.n && p->n_repeller_checks < MOST_REPELLER_CHECKS; i++) {
-		p->n_repeller_checks++;
-		p->plan->work++;
-		if (shk_pod_repels(p->view, p->repellers.items[i], pod))
-			return true;
-	}
-	return false;
+	p->repellers = repellers_find(p->input->edition, &p->arena);
 }
 
 /* A new class is a copy of the template. */
@@ -71,7 +41,7 @@ struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *cla
 	const char *subtenant = shk_subtenants_class_key(p, claim->pod);
 	const struct shk_edition *edition = p->input->edition;
 	const struct shk_pod *pod = claim->pod;
-	bool with_labels = is_repelled(p, pod);
+	bool with_labels = repellers_select(&p->repellers, p->view, pod);
 	const struct pod_class template = {
 	    .is_exempt = shk_policy_is_infrastructure(p->view->policy, pod->namespace_),
 	    .has_peers = with_labels || shk_pod_has_peers(p->view, pod)};

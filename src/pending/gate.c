@@ -639,6 +639,8 @@ struct shk_gate_verdicts shk_gate_decide(const struct shk_edition *edition, int6
 	shk_map_init(&round.can_run, arena, 0);
 	shk_map_init(&round.payers, arena, 0);
 	shk_map_init(&round.line_by_key, arena, 0);
+	if (round.view->policy->queue.gate_depth > 0)
+		round.repellers = repellers_find(edition, arena);
 	round.is_admitted = SHK_NEW_ARRAY(arena, round.n, bool);
 	round.verdicts.items = SHK_NEW_ARRAY(arena, round.n, struct shk_gate_verdict);
 	round.trial = (struct gate_trial){.view = round.view, .now_s = now_s, .arena = arena};

@@ -11,6 +11,7 @@ struct gate_line *gate_line_of(struct round *round, const struct waiter *waiter)
 {
 	const struct shk_tenant *subtenant = waiter->identity.subtenant;
 	size_t n = round->line_by_key.n;
+	bool with_labels;
 	const char *key;
 	uint32_t at;
 
@@ -18,11 +19,13 @@ struct gate_line *gate_line_of(struct round *round, const struct waiter *waiter)
 	if (round->view->policy->queue.gate_depth == 0 || waiter->group || !waiter->claim.managed ||
 	    shk_edition_nomination(round->edition, waiter->pod->uid))
 		return NULL;
-	key = shk_arena_printf(
-	    round->arena, "%s %s %s %d %d", shk_pod_class_key(&waiter->claim, false, round->arena),
-	    subtenant ? subtenant->name : "",
-	    waiter->pod->scheduler_name ? waiter->pod->scheduler_name : "",
-	    waiter->pod->never_preempts, shk_pod_is_short(round->view, waiter->pod));
+	with_labels = repellers_select(&round->repellers, round->view, waiter->pod);
+	key = shk_arena_printf(round->arena, "%s %s %s %d %d",
+			       shk_pod_class_key(&waiter->claim, with_labels, round->arena),
+			       subtenant ? subtenant->name : "",
+			       waiter->pod->scheduler_name ? waiter->pod->scheduler_name : "",
+			       waiter->pod->never_preempts,
+			       shk_pod_is_short(round->view, waiter->pod));
 	at = shk_map_number(&round->line_by_key, key);
 	if (at == n) {
 		round->lines = shk_arena_grow(round->arena, round->lines, n, &round->cap_lines,

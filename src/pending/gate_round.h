@@ -4,6 +4,7 @@
 
 #include "gate_trial.h"
 #include "least_charge.h"
+#include "repellers.h"
 #include "shikiri/pending/gate.h"
 
 struct waiter {
@@ -61,6 +62,7 @@ struct round {
 	size_t cap_paid_by;
 	bool *is_admitted; /* by the number of an entry */
 	uint32_t entry;    /* the current one */
+	struct repellers repellers;
 	struct shk_map line_by_key;
 	struct gate_line *lines;
 	size_t cap_lines;

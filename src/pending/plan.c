@@ -239,6 +239,7 @@ static void make(struct planning *p)
 	shk_map_init(&p->state->tenant_by_name, &p->state->arena, 0);
 	shk_subtenants_begin(p);
 	shk_entries_gather(p);
+	p->plan->work += p->repellers.work;
 	shk_subtenants_order(p);
 	for (size_t i = 0; i < p->state->n_entries; i++)
 		find_kept_place(p, &p->state->entries[i]);

@@ -3,6 +3,7 @@
 #define SHIKIRI_PENDING_PLANNING_H
 
 #include "rank.h"
+#include "repellers.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/gang.h"
@@ -225,8 +226,7 @@ struct planning {
 	struct shk_map class_by_key;
 	struct pod_class **class_list;
 	size_t cap_classes;
-	struct shk_pod_list repellers; /* one pod for each anti-affinity of each namespace */
-	int64_t n_repeller_checks;
+	struct repellers repellers;
 	bool has_peers;                   /* any class */
 	const struct entry **reserved_by; /* by node, in this plan */
 	bool *was_reserved;               /* by node, in the previous plan */

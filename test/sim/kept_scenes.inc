@@ -1173,3 +1173,14 @@
   .tenants[1]={1,},
   .workloads[0]={1, .tenant=1, .replicas=1, .amount=1, .resource=MIG_3G,},
 },
+
+/* The gate's depth held a pod behind one that differed only in a label, which another pod repels. */
+{ .seed=2453, .has_gate=1, .gate_depth=1,
+  .nodes[1]={1, .gpus=4,},
+  .tenants[0]={1,},
+  .tenants[1]={1,},
+  .workloads[3]={1, .tenant=0, .replicas=1, .amount=1, .anti_affinity=BY_ZONE, .avoids_next=1,},
+  .workloads[4]={1, .tenant=1, .replicas=1, .amount=1,},
+  .workloads[6]={1, .tenant=0, .replicas=1, .amount=1, .hidden_nodes=6,},
+  .workloads[9]={1, .tenant=1, .replicas=1, .amount=1,},
+},
