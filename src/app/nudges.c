@@ -5,8 +5,9 @@
 #include "shikiri/base/clock.h"
 #include "shikiri/base/metrics.h"
 
-#define BATCH    16
-#define BATCH_MS INT64_C(800) /* from one full batch to the next: the rate of the API client */
+#define BATCH            16
+#define BATCH_MS         INT64_C(800) /* from one full batch to the next: the rate of the API client */
+#define SLOWEST_BATCH_MS INT64_C(5000) /* the slack outlasts an outage */
 
 /* false: the API client takes no more requests now. */
 static bool nudge(struct shk_nudges *nudges, const struct shk_pending_plan *plan,
@@ -73,6 +74,8 @@ static int64_t batch_ms(const struct shk_nudges *nudges)
 {
 	int64_t slack_ms = shk_kube_slack_ms(shk_feed_kube(nudges->feed));
 
+	if (slack_ms > SLOWEST_BATCH_MS)
+		return SLOWEST_BATCH_MS;
 	return slack_ms > BATCH_MS ? slack_ms : BATCH_MS;
 }
 

@@ -47,6 +47,7 @@ struct exchange {
 	bool fresh_token;
 	unsigned attempts;
 	int retry_after_s;
+	int64_t first_ms;              /* of the first attempt */
 	int64_t began_ms;              /* of the last attempt */
 	int64_t retry_ms;              /* when call.easy is NULL */
 	enum shk_kube_outcome outcome; /* if there is no further attempt */

@@ -354,6 +354,7 @@ static void begin(struct client *client, struct request *request, int64_t now_ms
 		abort();
 	exchange->kube = client->kube;
 	exchange->request = request;
+	exchange->first_ms = now_ms;
 	message_build(&request->ask, client->instance, shk_clock_wall_s(), &request->arena,
 		      &exchange->message);
 	exchange->next = client->exchanges;
@@ -515,9 +516,8 @@ int64_t exchanges_delay_ms(const struct client *client, int64_t now_ms)
 	int64_t delay_ms = latency_peak_ms(&client->latency, now_ms);
 
 	for (const struct exchange *at = client->exchanges; at; at = at->next) {
-		if (at->request->ask.verb != SHK_KUBE_REVIEW &&
-		    now_ms - at->request->queued_ms > delay_ms)
-			delay_ms = now_ms - at->request->queued_ms;
+		if (at->request->ask.verb != SHK_KUBE_REVIEW && now_ms - at->first_ms > delay_ms)
+			delay_ms = now_ms - at->first_ms;
 	}
 	return delay_ms;
 }
