@@ -56,7 +56,8 @@ static bool has_lapsed(struct planning *p, const struct entry *entry)
 	const struct entry_history *history = &entry->history;
 	int64_t now_ms = p->input->now_ms;
 
-	if (history->began_ms == 0 || (!entry->pub.group && history->held_ms > 0))
+	if (!entry->previous || history->began_ms == 0 ||
+	    (!entry->pub.group && history->held_ms > 0))
 		return false;
 	if (now_ms - history->began_ms >= longest_turn_ms(p, entry->tenant))
 		return true;
