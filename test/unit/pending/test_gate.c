@@ -190,8 +190,8 @@ static void the_depth_holds_no_pod_that_could_start(void **state)
 	set_depth(1);
 	PUT('r', .count = 4, .node = "n1");
 	PUT('s', .count = 1, .node = "n2");
-	for (char name = 'a'; name <= 'e'; name++)
-		PUT(name);
+	for (const char *name = "abcde"; *name; name++)
+		PUT(*name);
 	assert_string_equal(allowed(), "abc");
 }
 
@@ -202,8 +202,8 @@ static void the_depth_holds_no_pod_within_its_guarantee(void **state)
 	set_depth(1);
 	PUT('r', .count = 4, .node = "n1");
 	PUT('s', .count = 4, .node = "n2");
-	for (char name = 'a'; name <= 'e'; name++)
-		PUT(name);
+	for (const char *name = "abcde"; *name; name++)
+		PUT(*name);
 	assert_string_equal(allowed(), "abc");
 }
 
