@@ -732,9 +732,11 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 	list_timeline(q, out);
 	if (q->pod->key_warning)
 		add_note(q, out, shk_arena_printf(q->arena, "Warning: %s", q->pod->key_warning));
-	if (inquiry_group_warning(q))
-		add_note(q, out,
-			 shk_arena_printf(q->arena, "Warning: %s", inquiry_group_warning(q)));
+
+	const char *group_warning = inquiry_group_warning(q);
+
+	if (group_warning)
+		add_note(q, out, shk_arena_printf(q->arena, "Warning: %s", group_warning));
 	if (inquiry_answer(q, out)) {
 		change_scheduler(q, out);
 		if (q->alloc)
