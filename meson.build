@@ -37,6 +37,7 @@ endif
 
 python = find_program('python3')
 dep_nettle = dependency('nettle')
+dep_pcre = dependency('libpcre2-8', version: '>=10.32')
 dep_jansson = dependency('jansson')
 dep_yaml = dependency('yaml-0.1')
 dep_sqlite = dependency('sqlite3')

@@ -69,12 +69,12 @@ print(*(f for m in sys.argv[2:] for f in sorted(glob.glob(f"{root}/src/{m}/*.c")
     c_args: ['-fsanitize=fuzzer-no-link,address,undefined', '-fno-sanitize-recover=undefined',
              '-U_FORTIFY_SOURCE'],
     include_directories: dryrun_inc,
-    dependencies: [dep_nettle, dep_jansson, dep_yaml, dep_sqlite, dep_pq, dep_curl, dep_threads, dep_m],
+    dependencies: [dep_nettle, dep_pcre, dep_jansson, dep_yaml, dep_sqlite, dep_pq, dep_curl, dep_threads, dep_m],
     build_by_default: true)
   foreach target : fuzz_targets
     executable('fuzz_' + target, 'fuzz_' + target + '.c',
       c_args: fuzz_args, link_args: fuzz_args,
       include_directories: [inc, fuzz_inc.get(target, [])], link_with: lib_fuzz,
-      dependencies: [dep_nettle, dep_jansson, dep_yaml, dep_sqlite, dep_pq, dep_curl, dep_threads, dep_m])
+      dependencies: [dep_nettle, dep_pcre, dep_jansson, dep_yaml, dep_sqlite, dep_pq, dep_curl, dep_threads, dep_m])
   endforeach
 endif
