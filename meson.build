@@ -7,6 +7,9 @@ project('shikiri', 'c',
 
 cc = meson.get_compiler('c')
 add_project_arguments('-D_POSIX_C_SOURCE=200809L', language: 'c')
+if host_machine.system() == 'darwin'
+  add_project_arguments('-D_DARWIN_C_SOURCE', '-Dst_mtim=st_mtimespec', language: 'c')
+endif
 add_project_arguments(cc.get_supported_arguments(
   '-Wshadow', '-Wconversion', '-Wsign-conversion', '-Wstrict-prototypes', '-Wmissing-prototypes',
   '-Wmissing-declarations', '-Wold-style-definition', '-Wredundant-decls', '-Wnested-externs',
@@ -40,12 +43,15 @@ dep_nettle = dependency('nettle')
 dep_pcre = dependency('libpcre2-8', version: '>=10.32')
 dep_jansson = dependency('jansson')
 dep_yaml = dependency('yaml-0.1')
-dep_sqlite = dependency('sqlite3')
-dep_pq = dependency('libpq', version: '>=14')
-dep_mhd = dependency('libmicrohttpd', version: '>=0.9.75')
 dep_gnutls = dependency('gnutls')
 dep_curl = dependency('libcurl')
 dep_threads = dependency('threads')
+with_daemon = get_option('daemon')
+if with_daemon
+  dep_sqlite = dependency('sqlite3')
+  dep_pq = dependency('libpq', version: '>=14')
+  dep_mhd = dependency('libmicrohttpd', version: '>=0.9.75')
+endif
 
 inc = include_directories('include')
 version_h = vcs_tag(
@@ -58,18 +64,22 @@ subdir('src/base')
 subdir('src/core')
 subdir('src/advice')
 subdir('src/wire')
-subdir('src/ledger')
 subdir('src/kube')
 subdir('src/mirror')
 subdir('src/pending')
 subdir('src/dryrun')
+subdir('cmd/shikirictl')
+if not with_daemon
+  subdir_done()
+endif
+
+subdir('src/ledger')
 subdir('src/state')
 subdir('src/telemetry')
 subdir('src/app')
 subdir('src/ui')
 subdir('src/http')
 subdir('cmd/shikirid')
-subdir('cmd/shikirictl')
 subdir('deploy')
 if get_option('tests') or get_option('fuzz')
   subdir('test')

@@ -17,7 +17,7 @@ shikirictl = executable('shikirictl',
   'set_tenant.c', 'show.c', 'sort.c', 'style.c', 'table.c', 'top.c', 'ui.c', 'url.c', 'usage.c',
   'ungate.c', 'version.c', 'top_pods.c', 'waste.c', 'watch.c', 'whoami.c', texts_c, reasons_c,
   'import_mig.c', 'recommend.c', 'recommend_sharing.c',
-  include_directories: inc, dependencies: [dryrun, kube, wire, advice, core, base, dep_curl, dep_gnutls], install: true)
+  include_directories: inc, dependencies: [dryrun, kube_client, wire, advice, core, base, dep_curl, dep_gnutls], install: true)
 
 if meson.can_run_host_binaries()
   custom_target('shikirictl.1', output: 'shikirictl.1', install: true, install_dir: get_option('mandir') / 'man1',

@@ -1,4 +1,4 @@
-#define _GNU_SOURCE /* pipe2 */
+#define _XOPEN_SOURCE 700 /* putenv */
 #include "program.h"
 
 #include <errno.h>
@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -34,14 +33,12 @@ static char **copy_of(const char *const *texts)
 	return copy;
 }
 
-/* In the child. The kernel ends it when we are gone; we may be already. */
-static _Noreturn void become(const char *const *argv, const char *const *environment, int out,
-			     pid_t parent)
+/* In the child. */
+static _Noreturn void become(const char *const *argv, const char *const *environment, int out)
 {
 	int nothing = isatty(STDIN_FILENO) ? STDIN_FILENO : open("/dev/null", O_RDONLY | O_CLOEXEC);
 
-	if (prctl(PR_SET_PDEATHSIG, SIGTERM) != 0 || getppid() != parent ||
-	    dup2(nothing, STDIN_FILENO) < 0 || dup2(out, STDOUT_FILENO) < 0)
+	if (dup2(nothing, STDIN_FILENO) < 0 || dup2(out, STDOUT_FILENO) < 0)
 		_exit(126);
 	for (char **line = copy_of(environment); *line; line++)
 		(void)putenv(*line); /* NOLINT(concurrency-mt-unsafe): one thread */
@@ -53,19 +50,19 @@ static void start(const char *const *argv, const char *const *environment, bool 
 		  struct cli_program *ret_program)
 {
 	int ends[2];
-	pid_t parent = getpid();
+	char pid[24];
 
-	/* As without memory: nothing else would work either. */
-	if (pipe2(ends, O_CLOEXEC) != 0)
-		abort();
+	shk_pipe_open(ends);
 	*ret_program = (struct cli_program){.pid = fork(), .out = ends[0]};
 	if (ret_program->pid < 0)
 		abort();
 	if (ret_program->pid == 0 && is_quiet && !freopen("/dev/null", "w", stderr))
 		_exit(126);
 	if (ret_program->pid == 0)
-		become(argv, environment, ends[1], parent);
+		become(argv, environment, ends[1]);
 	(void)close(ends[1]);
+	(void)snprintf(pid, sizeof pid, "%ld", (long)ret_program->pid);
+	shk_watchdog_start("kill \"$1\"", pid, &ret_program->watchdog);
 }
 
 void cli_program_start(const char *const *argv, const char *const *environment,
@@ -133,6 +130,7 @@ void cli_program_stop(const struct cli_program *program)
 		(void)kill(program->pid, SIGKILL);
 		(void)waitpid(program->pid, &status, 0);
 	}
+	shk_watchdog_cancel(&program->watchdog);
 	(void)close(program->out);
 }
 
@@ -177,6 +175,7 @@ static int run(const char *const *argv, const char *const *environment, bool is_
 		cli_program_stop(&program);
 		return CLI_PROGRAM_CUT;
 	}
+	shk_watchdog_cancel(&program.watchdog);
 	(void)close(program.out);
 	return WIFEXITED(status) ? WEXITSTATUS(status) : CLI_PROGRAM_CUT;
 }

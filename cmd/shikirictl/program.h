@@ -10,6 +10,7 @@
 #include <sys/types.h>
 
 #include "shikiri/base/str.h"
+#include "shikiri/base/watchdog.h"
 
 /* How cli_program_run ended if not by the program's own exit status. */
 enum { CLI_PROGRAM_MISSING = 127, CLI_PROGRAM_CUT = 256 };
@@ -17,6 +18,7 @@ enum { CLI_PROGRAM_MISSING = 127, CLI_PROGRAM_CUT = 256 };
 struct cli_program {
 	pid_t pid;
 	int out; /* what it prints */
+	struct shk_watchdog watchdog;
 };
 
 /* argv[0] is looked for in PATH. environment: "NAME=value" beside our own, then NULL; or NULL. */

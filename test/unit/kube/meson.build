@@ -21,3 +21,8 @@ foreach name : ['client_ca', 'send', 'streams', 'tls']
       dependencies: [kube, dep_gnutls, dep_threads, dep_cmocka]),
     suite: 'unit', timeout: 120)
 endforeach
+
+test('unit/kube/sealed',
+  executable('test_kube_sealed', 'test_sealed.c', '../../../src/kube/sealed.c', c_args: '-DSHK_NO_MEMFD',
+    include_directories: kube_test_inc, dependencies: [base, dep_cmocka]),
+  suite: 'unit')
