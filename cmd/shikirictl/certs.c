@@ -146,7 +146,7 @@ static struct certs_spec make_spec(const struct job *job)
 	struct certs_spec spec = {validity, validity, validity};
 	uint32_t random = 0;
 
-	if (getrandom(&random, sizeof random, 0) != (ssize_t)sizeof random)
+	if (getentropy(&random, sizeof random) != 0)
 		abort(); /* such a small read neither blocks nor fails after boot */
 	spec.ca.use = PKI_CA;
 	spec.ca.common_name = shk_arena_printf(&job->cli->arena, "shikiri CA %08" PRIx32, random);

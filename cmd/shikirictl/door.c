@@ -37,7 +37,7 @@ static bool is_anybody_here(void)
 	    .sin_port = htons(DEFAULT_PORT),
 	    .sin_addr = {htonl(INADDR_LOOPBACK)},
 	};
-	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	int fd = socket(AF_INET, SOCK_STREAM, 0);
 	bool is_refused;
 
 	(void)setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);

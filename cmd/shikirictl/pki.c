@@ -39,7 +39,7 @@ static int set_serial(gnutls_x509_crt_t certificate)
 {
 	unsigned char serial[SERIAL_BYTES];
 
-	if (getrandom(serial, sizeof serial, 0) != (ssize_t)sizeof serial)
+	if (getentropy(serial, sizeof serial) != 0)
 		return GNUTLS_E_RANDOM_FAILED;
 	/* A positive number that keeps its length. */
 	serial[0] = (unsigned char)((serial[0] & 0x3f) | 0x40);

@@ -57,10 +57,16 @@ static void tell_certificate(struct cli *cli)
 
 /* --- the browser ----------------------------------------------------------------------------- */
 
+#ifdef __APPLE__
+#define IS_MACOS true
+#else
+#define IS_MACOS false
+#endif
+
 static bool has_display(void)
 {
 	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread */
-	return getenv("DISPLAY") || getenv("WAYLAND_DISPLAY");
+	return IS_MACOS || getenv("DISPLAY") || getenv("WAYLAND_DISPLAY");
 }
 
 /* What a program is called with everybody on the machine may read. So the browser is given a file
@@ -87,7 +93,8 @@ static const char *write_guide(struct cli *cli, const char *address)
 
 static void open_browser(struct cli *cli, const char *address, bool is_secret)
 {
-	const char *argv[] = {"xdg-open", is_secret ? write_guide(cli, address) : address, NULL};
+	const char *argv[] = {IS_MACOS ? "open" : "xdg-open",
+			      is_secret ? write_guide(cli, address) : address, NULL};
 
 	if (argv[1])
 		cli_program_launch(argv);

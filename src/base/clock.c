@@ -3,6 +3,10 @@
 #include <stdlib.h>
 #include <time.h>
 
+#ifdef __APPLE__
+#define CLOCK_BOOTTIME CLOCK_MONOTONIC /* which counts suspended time there */
+#endif
+
 static struct timespec now(clockid_t clock)
 {
 	struct timespec time;
@@ -32,8 +36,7 @@ int64_t shk_clock_boot_ms(void)
 	return shk_clock_boot_us() / 1000;
 }
 
-/* Linux only, like the rest of what we run on: unlike CLOCK_MONOTONIC it counts suspended time,
- * so a deadline passes while a machine sleeps. */
+/* It counts suspended time, so a deadline passes while a machine sleeps. */
 int64_t shk_clock_boot_us(void)
 {
 	return in_us(now(CLOCK_BOOTTIME));

@@ -12,7 +12,7 @@ void shk_uuid(char ret_text[37])
 	uint8_t bytes[16];
 	char hex[33];
 
-	if (getrandom(bytes, sizeof bytes, 0) != (ssize_t)sizeof bytes)
+	if (getentropy(bytes, sizeof bytes) != 0)
 		abort();
 	bytes[6] = (uint8_t)((bytes[6] & 0x0f) | 0x40);
 	bytes[8] = (uint8_t)((bytes[8] & 0x3f) | 0x80);

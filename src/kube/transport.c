@@ -88,11 +88,14 @@ static const struct {
  * nine of the kernel. */
 static int limit_patience(void *context, curl_socket_t socket, curlsocktype purpose)
 {
-	const unsigned ms = 8000;
-
 	(void)context;
 	(void)purpose;
+	(void)socket;
+#ifdef TCP_USER_TIMEOUT /* not on macOS, where the CLI's requests have their own timeouts */
+	const unsigned ms = 8000;
+
 	(void)setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &ms, sizeof ms);
+#endif
 	return CURL_SOCKOPT_OK;
 }
 

@@ -19,6 +19,7 @@ static inline void shk_unlock(pthread_mutex_t *mutex)
 		abort();
 }
 
+#ifndef __APPLE__ /* it has no pthread_condattr_setclock, and only shikirid waits */
 /* For shk_condition_wait. */
 static inline void shk_condition_init(pthread_cond_t *condition)
 {
@@ -46,5 +47,6 @@ static inline void shk_condition_wait(pthread_cond_t *condition, pthread_mutex_t
 	}
 	(void)pthread_cond_timedwait(condition, mutex, &until); /* that it is late is no failure */
 }
+#endif
 
 #endif
