@@ -55,7 +55,8 @@ start_api_server() {
 		--service-account-signing-key-file pki/service-accounts.key --authorization-mode Node,RBAC \
 		--enable-admission-plugins NodeRestriction --requestheader-client-ca-file pki/ca.crt \
 		--requestheader-allowed-names front-proxy --requestheader-username-headers X-Remote-User \
-		--allow-privileged --feature-gates SizeBasedListCostEstimate=false &>log/apiserver &
+		--runtime-config admissionregistration.k8s.io/v1beta1=true --allow-privileged \
+		--feature-gates MutatingAdmissionPolicy=true,SizeBasedListCostEstimate=false &>log/apiserver &
 	timeout 300 sh -c 'until kubectl get --raw /readyz >/dev/null 2>&1; do sleep 1; done' ||
 		{ tail log/apiserver >&2 && echo "the API server did not start" >&2 && exit 1; }
 }

@@ -60,6 +60,7 @@ import_images() {
 	timeout 300 sh -c 'until ctr version >/dev/null 2>&1; do sleep 0.5; done'
 	import lab.invalid/shell
 	if [[ $node == gpu-* ]]; then
+		import lab.invalid/cuda
 		import nvcr.io/nvidia/k8s-device-plugin
 		ctr -n k8s.io images tag lab.invalid/shell:{1,2}
 	else

@@ -104,6 +104,12 @@ shell_image() {
 	pack_image "$work/shell" lab.invalid/shell 1 --config.cmd sh --config.cmd -c --config.cmd 'trap exit TERM; sleep 1d & wait'
 }
 
+# Like NVIDIA's CUDA images, it asks the container toolkit for every GPU.
+cuda_image() {
+	add_shell "$work/cuda"
+	pack_image "$work/cuda" lab.invalid/cuda 1 --config.env NVIDIA_VISIBLE_DEVICES=all
+}
+
 # The next two have the names that the charts ask for, so that nothing is pulled.
 scheduler_image() {
 	install -D conda/bin/kube-scheduler "$work/scheduler/usr/local/bin/kube-scheduler"
@@ -144,6 +150,7 @@ step device_plugin $PLUGIN_VERSION
 step dra_driver $PLUGIN_VERSION $DRA_VERSION $DRA_KUBERNETES
 step mock_nvml "$sources"
 step shell_image "$sources"
+step cuda_image "$sources"
 step scheduler_image "$sources"
 step nvidia_image "$sources"
 step released_shikiri $RELEASED
