@@ -5,10 +5,14 @@
  * form of sharing. A node whose number stays unknown is inconsistent. */
 #include "gpu_labels.h"
 
+#include <string.h>
+
 #include "shikiri/core/cloud_table.h"
 #include "shikiri/base/str.h"
+#include "shikiri/base/units.h"
 
-#define GKE "cloud.google.com/gke-"
+#define GKE     "cloud.google.com/gke-"
+#define ALIBABA "aliyun.accelerator/nvidia_"
 
 static const struct {
 	const char *name;
@@ -17,6 +21,7 @@ static const struct {
     {GKE "accelerator", GKE "accelerator-count"},
     {"eks.amazonaws.com/instance-gpu-name", "eks.amazonaws.com/instance-gpu-count"},
     {"karpenter.k8s.aws/instance-gpu-name", "karpenter.k8s.aws/instance-gpu-count"},
+    {"gpu.nvidia.com/class", "gpu.nvidia.com/count"}, /* CoreWeave */
 };
 
 /* The node's row or NULL. *ret_count is left alone if no label gives the number of GPUs. */
@@ -37,6 +42,21 @@ static const struct shk_cloud_gpus *identify(const struct shk_labels *labels, in
 		}
 	}
 	return NULL;
+}
+
+/* Alibaba Cloud copies nvidia-smi's answers into labels, so its nodes need no table. */
+static struct shk_cloud_gpus read_alibaba(const struct shk_labels *labels, int64_t *ret_count)
+{
+	struct shk_cloud_gpus row = {.product = shk_label_text(labels, ALIBABA "name")};
+	const char *memory = shk_label_text(labels, ALIBABA "mem"); /* "23028MiB" */
+	size_t n_digits = memory ? strspn(memory, "0123456789") : 0;
+	int64_t mib = 0;
+
+	if (n_digits > 0 && n_digits < 8 && strcmp(memory + n_digits, "MiB") == 0 &&
+	    shk_quantity_integer((struct shk_sv){memory, n_digits}, &mib))
+		row.memory_gib = (int)((mib + 1023) / 1024);
+	(void)shk_label_number(labels, ALIBABA "count", ret_count);
+	return row;
 }
 
 static bool runs_gke_plugin(const struct shk_labels *labels)
@@ -94,12 +114,17 @@ static void set_count(const struct shk_node_facts *facts, const struct shk_cloud
 void shk_cloud_apply(const struct shk_node_facts *facts, struct shk_gpu_labels *gpu)
 {
 	int64_t count = 0;
+	struct shk_cloud_gpus alibaba;
 	const struct shk_cloud_gpus *row;
 
 	if ((gpu->has_product && gpu->has_count) || gpu->disagreement)
 		return;
 	row = identify(gpu->labels, &count);
-	if (!row || !row->product)
+	if (!row) {
+		alibaba = read_alibaba(gpu->labels, &count);
+		row = &alibaba;
+	}
+	if (!row->product)
 		return;
 	if (!gpu->has_product) {
 		gpu->has_product = true;

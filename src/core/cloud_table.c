@@ -115,27 +115,35 @@ static const struct shk_cloud_gpus instance_types[] = {
     {"Standard_ND96isr_H200_v5", H200, 8},
 };
 
-/* Values of GKE's gke-accelerator (nvidia-...) and EKS's instance-gpu-name. EKS's "a100" and "v100"
- * each stand for two products, so those need the instance type. */
+/* Values of GKE's gke-accelerator (nvidia-...), EKS's instance-gpu-name and CoreWeave's class.
+ * EKS's "a100" and "v100" each stand for two products, so those need the instance type. */
 static const struct shk_cloud_gpus accelerators[] = {
     {"nvidia-tesla-p4", P4, 4},
     {"nvidia-tesla-p100", P100, 4},
-    {"nvidia-tesla-v100", V100_16, 8},
+    {"nvidia-tesla-v100 Tesla_V100_NVLINK", V100_16, 8},
     {"nvidia-tesla-t4", T4, 4},
     {"t4", T4, 8},
     {"t4g", T4G, 2},
     {"a10g", A10G, 8},
     {"nvidia-l4 l4", L4, 8},
     {"l40s", L40S, 8},
-    {"nvidia-tesla-a100", A100_40, 16},
-    {"nvidia-a100-80gb", A100_80, 8},
-    {"nvidia-h100-80gb nvidia-h100-mega-80gb h100", H100, 8},
+    {"nvidia-tesla-a100 A100_NVLINK", A100_40, 16},
+    {"nvidia-a100-80gb A100_NVLINK_80GB", A100_80, 8},
+    {"nvidia-h100-80gb nvidia-h100-mega-80gb h100 H100_NVLINK_80GB", H100, 8},
     {"nvidia-h200-141gb h200", H200, 8},
     {"nvidia-b200 b200", B200, 8},
     {"b300", B300, 8},
     {"nvidia-gb200", GB200, 4},
     {"rtx-pro-4500", RTX_4500, 8},
     {"nvidia-rtx-pro-6000 rtx-pro-server-6000", RTX_6000, 8},
+    {"H100_PCIE", "NVIDIA-H100-PCIe", 80, 8},
+    {"A100_PCIE_40GB", "NVIDIA-A100-PCIE-40GB", 40, 8},
+    {"A100_PCIE_80GB", A100_PCIE, 8},
+    {"L40", "NVIDIA-L40", 48, 8},
+    {"A40", "NVIDIA-A40", 48, 8},
+    {"RTX_A6000", "NVIDIA-RTX-A6000", 48, 8},
+    {"RTX_A5000", "NVIDIA-RTX-A5000", 24, 8},
+    {"RTX_A4000", "NVIDIA-RTX-A4000", 16, 7},
 };
 
 /* Azure's size names are not case-sensitive. */

@@ -108,11 +108,19 @@ static const struct {
 	const char *part;
 	enum shk_pinning pinning;
 } known_labels[] = {
-    {".product", SHK_PINNED_TO_MODEL},           {"/gpu.family", SHK_PINNED_TO_MODEL},
-    {"/gpu.memory", SHK_PINNED_TO_MODEL},        {"/gpu.compute.", SHK_PINNED_TO_MODEL},
-    {"/gke-accelerator", SHK_PINNED_TO_MODEL},   {"amazonaws.com/accelerator", SHK_PINNED_TO_MODEL},
-    {"/instance-gpu-name", SHK_PINNED_TO_MODEL}, {"/instance-type", SHK_PINNED_TO_MODEL},
-    {"kubernetes.io/", SHK_PINNED_NOT},          {"nvidia.com/", SHK_PINNED_NOT},
+    {".product", SHK_PINNED_TO_MODEL},
+    {"/gpu.family", SHK_PINNED_TO_MODEL},
+    {"/gpu.memory", SHK_PINNED_TO_MODEL},
+    {"/gpu.compute.", SHK_PINNED_TO_MODEL},
+    {"/gke-accelerator", SHK_PINNED_TO_MODEL},
+    {"amazonaws.com/accelerator", SHK_PINNED_TO_MODEL},
+    {"/instance-gpu-name", SHK_PINNED_TO_MODEL},
+    {"/instance-type", SHK_PINNED_TO_MODEL},
+    {"gpu.nvidia.com/class", SHK_PINNED_TO_MODEL},
+    {"gpu.nvidia.com/model", SHK_PINNED_TO_MODEL},
+    {"/nvidia_name", SHK_PINNED_TO_MODEL},
+    {"kubernetes.io/", SHK_PINNED_NOT},
+    {"nvidia.com/", SHK_PINNED_NOT},
 };
 
 static enum shk_pinning pinning_of(const struct shk_requirement *requirement)

@@ -21,6 +21,11 @@ nodes:
   - {is: cpu, name: eks-karpenter, labels: {karpenter.k8s.aws/instance-gpu-name: l4, karpenter.k8s.aws/instance-gpu-count: 4}, offers: {gpu: 4}, gives: {gpu: {isolation: card, gpuEquivalents: "1", memoryGiB: "24"}}}
   - {is: cpu, name: eks-count-unknown, labels: {eks.amazonaws.com/instance-gpu-name: l4}, offers: {gpu: 4}, gives: {gpu: NodeInconsistent}}
   - {is: cpu, name: eks-fraction, labels: {node.kubernetes.io/instance-type: g6f.large, eks.amazonaws.com/instance-gpu-name: l4, eks.amazonaws.com/instance-gpu-count: 1}, offers: {gpu: 1}, gives: {gpu: NodeInconsistent}}
+  - {is: cpu, name: coreweave, labels: {gpu.nvidia.com/class: H100_NVLINK_80GB, gpu.nvidia.com/count: 8}, offers: {gpu: 8}, gives: {gpu: {isolation: card, gpuEquivalents: "1", memoryGiB: "80"}}}
+  - {is: cpu, name: coreweave-count-unknown, labels: {gpu.nvidia.com/class: L40S}, offers: {gpu: 8}, gives: {gpu: NodeInconsistent}}
+  - {is: cpu, name: alibaba, labels: {aliyun.accelerator/nvidia_name: NVIDIA-A10, aliyun.accelerator/nvidia_count: 2, aliyun.accelerator/nvidia_mem: 24564MiB}, offers: {gpu: 2}, gives: {gpu: {isolation: card, gpuEquivalents: "1", memoryGiB: "24"}}}
+  - {is: cpu, name: alibaba-shared, labels: {aliyun.accelerator/nvidia_name: NVIDIA-A10, aliyun.accelerator/nvidia_count: 1, aliyun.accelerator/nvidia_mem: 23028MiB}, offers: {gpu: 10}, gives: {gpu: {code: SharedDisguised, gpuEquivalents: "0.1"}}}
+  - {is: cpu, name: alibaba-count-unknown, labels: {aliyun.accelerator/nvidia_name: NVIDIA-A10, aliyun.accelerator/nvidia_mem: 23028MiB}, offers: {gpu: 1}, gives: {gpu: NodeInconsistent}}
   - {is: cpu, name: hyperpod, labels: {node.kubernetes.io/instance-type: ml.p5.48xlarge}, offers: {gpu: 8}, gives: {gpu: {isolation: card, memoryGiB: "80"}}}
   - {is: cpu, name: aks, labels: {node.kubernetes.io/instance-type: Standard_NC48ads_A100_v4}, offers: {gpu: 2}, gives: {gpu: {isolation: card, gpuEquivalents: "1", memoryGiB: "80"}}}
   - {is: cpu, name: aks-mig-or-sliced, labels: {node.kubernetes.io/instance-type: Standard_NC24ads_A100_v4}, offers: {gpu: 7}, gives: {gpu: {code: SharedDisguised, gpuEquivalents: "0.143"}}}
