@@ -57,7 +57,7 @@ spec:
     mode: enforce                 # enforce | off
     halfLife: 24h                 # of a tenant's recent borrowing; 0s counts only the present
     reserveAfter: 6h              # wait before a pod beyond its guarantee may reserve nodes
-    backfill: 1h                  # pods that end within this time may use reserved GPUs; 0s: none
+    backfill: 1h5m                # pods that end within this time may use reserved GPUs; 0s: none
     maxReserved: "0.25"           # of the GPUs, but always one pod or group
     gateDepth: 0                  # with the quota gate: like pods that may wait ungated; 0: all
     groupTimeout: 5m              # a partly bound pod group then counts as stalled

@@ -49,7 +49,7 @@ void shk_policy_default(struct shk_policy *ret_policy)
 	    .max_grace_ms = 3600000,
 	    .queue = {.half_life_ms = INT64_C(24) * 3600 * 1000,
 		      .reserve_after_ms = INT64_C(6) * 3600 * 1000,
-		      .backfill_ms = 3600000,
+		      .backfill_ms = 3900000, /* an hour, and a grace period */
 		      .max_reserved_micro = 250000,
 		      .group_timeout_ms = 300000,
 		      .infer_groups = SHK_GROUP_KINDS_DEFAULT},

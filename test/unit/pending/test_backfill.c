@@ -2,7 +2,7 @@
 #include "fixture.h"
 
 #define DEADLINE(seconds) "\"activeDeadlineSeconds\":" #seconds ","
-#define SHORT             DEADLINE(3570)
+#define SHORT             DEADLINE(3600)
 
 /* v1 reserves n2, where three GPUs are free. */
 static void reserve_n2(void)
@@ -32,7 +32,7 @@ static void short_pods_fill_the_free_gpus_in_queue_order(void **state)
 	assert_string_equal(filter("a2", "n2"), "");
 	assert_string_equal(filter("a3", "n2"), "Queued");
 	assert_string_equal(filter("a4", "n2"), "");
-	assert_int_equal(entry("a1")->backfill_deadline_s, 3570);
+	assert_int_equal(entry("a1")->backfill_deadline_s, 3870);
 	assert_int_equal(entry("a5")->backfill_deadline_s, 0);
 }
 
@@ -40,14 +40,14 @@ static void the_grace_period_counts(void **state)
 {
 	(void)state;
 	reserve_n2();
-	pend_with("a1", 1, DEADLINE(3571));
-	pend_with("a2", 1, DEADLINE(1) "\"terminationGracePeriodSeconds\":3600,");
-	pend_with("a3", 1, DEADLINE(3600) "\"terminationGracePeriodSeconds\":0,");
+	pend_with("a1", 1, DEADLINE(3871));
+	pend_with("a2", 1, DEADLINE(301) "\"terminationGracePeriodSeconds\":3600,");
+	pend_with("a3", 1, DEADLINE(3900) "\"terminationGracePeriodSeconds\":0,");
 	replan(0);
 	assert_string_equal(filter("a1", "n2"), "Queued");
-	assert_int_equal(entry("a1")->backfill_deadline_s, 3570);
+	assert_int_equal(entry("a1")->backfill_deadline_s, 3870);
 	assert_string_equal(filter("a2", "n2"), "Queued");
-	assert_int_equal(entry("a2")->backfill_deadline_s, 0);
+	assert_int_equal(entry("a2")->backfill_deadline_s, 300);
 	assert_string_equal(filter("a3", "n2"), "");
 }
 
