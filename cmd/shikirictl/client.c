@@ -207,6 +207,17 @@ static const char *read_header(struct cli *cli, CURL *curl, const char *name)
 	return shk_arena_strdup(&cli->arena, header->value);
 }
 
+/* The header has the form `299 - "text"`. */
+static void tell_warning(struct cli *cli, const char *header)
+{
+	const char *text = header ? strchr(header, '"') : NULL;
+
+	if (!text || cli->door->has_warned)
+		return;
+	cli->door->has_warned = true;
+	cli_say("warning: %.*s", (int)strcspn(text + 1, "\""), text + 1);
+}
+
 static enum cli_exit perform(struct cli *cli, const struct cli_call *call,
 			     struct transfer *transfer)
 {
@@ -230,6 +241,7 @@ static enum cli_exit perform(struct cli *cli, const struct cli_call *call,
 	if (code != CURLE_OK)
 		return tell_failure(cli, transfer, code);
 	transfer->reply->leader = read_header(cli, transfer->curl, "Shikiri-Leader");
+	tell_warning(cli, read_header(cli, transfer->curl, "Warning"));
 
 	curl_off_t retry_after_s = 0;
 

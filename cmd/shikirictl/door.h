@@ -30,6 +30,7 @@ struct cli_door {
 	bool keeps_port;     /* a new port-forward listens on the previous one's port */
 	unsigned n_forwards; /* port-forwards opened so far */
 	bool has_responded;  /* the daemon has accepted our TLS handshake before */
+	bool has_warned;     /* it has said that the caller lacks access */
 };
 
 /* Finds it at the first call; cli->door is set then. What is wrong is told once. */

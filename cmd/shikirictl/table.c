@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "door.h"
 #include "style.h"
 
 #define GAP         2 /* between columns */
@@ -284,7 +285,8 @@ static void print_separated(struct cli *cli, const struct cli_table *table)
 void cli_table_print(struct cli *cli, const struct cli_table *table)
 {
 	if (table->n_rows == 0 && (cli->format == CLI_TABLE || cli->format == CLI_WIDE)) {
-		cli_say("no resources found");
+		if (!cli->door || !cli->door->has_warned)
+			cli_say("no resources found");
 		return;
 	}
 	if (cli->format == CLI_NAMES) {

@@ -8,7 +8,7 @@ lib_app = static_library('app',
   'subtenants.c', 'verbs.c', 'waiting.c',
   'waiting_holds.c', 'waiting_past.c',
   'edition.c', 'elector.c', 'blocked_lenders.c', 'free_gpus.c', 'queue_gauges.c', 'ledger_record.c',
-  'call.c', 'health_review.c', 'idle_reclaim.c', 'monitor.c', 'service_telemetry.c',
+  'memberships.c', 'call.c', 'health_review.c', 'idle_reclaim.c', 'monitor.c', 'service_telemetry.c',
   'resource_cache.c', 'resource_status.c', 'resources.c',
   'ungater.c', 'repartitioner.c', 'repartitions.c',
   include_directories: inc, dependencies: [base, core, advice, wire, ledger, kube, mirror, pending, dryrun, state, telemetry, dep_threads])

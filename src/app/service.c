@@ -8,6 +8,7 @@
 #include "boot.h"
 #include "ledger_record.h"
 #include "inputs.h"
+#include "shikiri/app/memberships.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/log.h"
 #include "shikiri/base/memory.h"
@@ -70,6 +71,7 @@ static struct shk_service *service_new(const struct shk_config *config)
 	service->recall = shk_recall_new(service->waitlist, SHK_RECALL_BYTES);
 	service->reclaims = shk_reclaims_new();
 	service->reviews = shk_reviews_new();
+	service->memberships = shk_memberships_new();
 	service->evicter = shk_evicter_new(config);
 	return service;
 }
@@ -329,6 +331,7 @@ void shk_service_stop(struct shk_service *service)
 	shk_feed_free(service->feed);
 	shk_decisions_free(service->decisions);
 	shk_schedulers_free(service->schedulers);
+	shk_memberships_free(service->memberships);
 	shk_reviews_free(service->reviews);
 	shk_reclaims_free(service->reclaims);
 	shk_evicter_free(service->evicter);

@@ -40,6 +40,7 @@ struct shk_service {
 	struct shk_recall *recall;
 	struct shk_reclaims *reclaims;
 	struct shk_reviews *reviews;
+	struct shk_memberships *memberships;
 	struct shk_evicter *evicter;
 	struct shk_monitor *monitor;
 	struct shk_feed *feed;           /* NULL: the cluster is emulated */

@@ -1,4 +1,5 @@
 #include "handlers.h"
+#include "permits.h"
 #include "shikiri/wire/json.h"
 
 static void write_may(unsigned may, struct shk_json *json, const char *key)
@@ -36,5 +37,7 @@ void shk_handle_whoami(struct shk_exchange *x)
 	for (size_t i = 0; i < rights->n_tenants; i++)
 		write_may(rights->tenants[i].may, &json, rights->tenants[i].tenant);
 	shk_json_object_end(&json);
+	if (!shk_permits_cover(x))
+		shk_json_string(&json, "advice", SHK_NO_ACCESS);
 	shk_json_object_end(&json);
 }

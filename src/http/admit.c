@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "callers.h"
+#include "permits.h"
 #include "router.h"
 #include "server.h"
 #include "shikiri/base/metrics.h"
@@ -147,6 +148,17 @@ static bool check_known(struct shk_exchange *x)
 	return check_name(x) && shk_callers_identify(x) && check_page(x);
 }
 
+/* Lists stay empty and other tenants stay absent, but the reply says why, as Kubernetes warns. */
+static bool check_member(struct shk_exchange *x)
+{
+	if (!check_known(x))
+		return false;
+	if (shk_str_starts(x->route->pattern, SHK_API) && !shk_permits_are_in_body(x) &&
+	    !shk_permits_cover(x))
+		shk_reply_header(x, "Warning", "299 - \"" SHK_NO_ACCESS "\"");
+	return true;
+}
+
 static bool check_caller(struct shk_exchange *x)
 {
 	switch (x->route->auth) {
@@ -156,7 +168,7 @@ static bool check_caller(struct shk_exchange *x)
 	case SHK_AUTH_VISITOR:
 		return check_name(x) && check_page(x);
 	case SHK_AUTH_KNOWN:
-		return check_known(x);
+		return check_member(x);
 	case SHK_AUTH_READER:
 		return check_known(x) && check_role(x, SHK_MAY_READ, "auditor");
 	case SHK_AUTH_TUNER:

@@ -4,6 +4,7 @@
 
 #include "callers.h"
 #include "router.h"
+#include "shikiri/app/memberships.h"
 #include "shikiri/core/document_kinds.h"
 
 #define GROUP          "shikiri.dev"
@@ -180,13 +181,6 @@ static unsigned to_find(const struct shk_exchange *x)
 	return x->route->auth == SHK_AUTH_TUNER ? SHK_MAY_READ | SHK_MAY_TUNE : SHK_MAY_READ;
 }
 
-/* Who may create pods in a namespace is a member of its tenant; others may be told to be. */
-static struct shk_access creating_pods(const char *namespace_)
-{
-	return (struct shk_access){
-	    .verb = "create", .group = "", .resource = "pods", .namespace_ = namespace_};
-}
-
 static struct shk_access doing(const char *verb, const char *tenant, const char *namespace_)
 {
 	return (struct shk_access){.verb = verb,
@@ -219,8 +213,8 @@ static bool names(const struct shk_exchange *x, const char *tenant, const char *
 static enum shk_told know_namespace(struct shk_exchange *x, const char *tenant,
 				    const char *namespace_)
 {
-	const struct shk_access reading[] = {creating_pods(namespace_),
-					     doing("get", tenant, namespace_)};
+	const struct shk_access reading[] = {shk_member_permission(0, tenant, namespace_),
+					     shk_member_permission(1, tenant, namespace_)};
 	const struct shk_access tuning[] = {doing("tune", tenant, namespace_),
 					    doing("tune", tenant, NULL)};
 	const struct shk_access *ways = to_find(x) & SHK_MAY_TUNE ? tuning : reading;
@@ -272,7 +266,25 @@ static bool add_named(struct shk_exchange *x, const struct shk_view *view)
 	return is_there || ask_in_vain(x, wanted ? wanted : said(x, "tenant")) != SHK_TOLD_NOTHING;
 }
 
-/* What isn't named is only remembered: a list asks nothing about each tenant that there is. */
+bool shk_permits_are_in_body(const struct shk_exchange *x)
+{
+	return strcmp(x->route->pattern, SHK_API "/dry-runs") == 0;
+}
+
+/* A request that names no tenant is about all of the caller's. false: as NOTHING. */
+static bool find_all(struct shk_exchange *x)
+{
+	struct shk_answer *answer;
+
+	if (x->has_failed_review || shk_permits_are_in_body(x) ||
+	    shk_memberships_are_known(x->service, &x->person))
+		return true;
+	answer = shk_exchange_ask(x, heard_optional);
+	if (answer)
+		shk_memberships_find(x->service, &x->person, answer);
+	return false;
+}
+
 static void add_remembered(struct shk_exchange *x, const struct shk_view *view)
 {
 	const char *const *namespaces;
@@ -307,7 +319,7 @@ enum shk_told shk_permits_namespace(struct shk_exchange *x, const struct shk_vie
 static bool add_own_tenants(struct shk_exchange *x)
 {
 	const struct shk_edition *edition = shk_service_edition(x->service);
-	bool is_whole = !names_any(x) || add_named(x, shk_service_view(edition));
+	bool is_whole = names_any(x) ? add_named(x, shk_service_view(edition)) : find_all(x);
 
 	if (is_whole)
 		add_remembered(x, shk_service_view(edition));
@@ -355,8 +367,7 @@ static bool has_rights_on(const struct shk_exchange *x, const char *tenant)
 	return (shk_rights_on(&x->rights, tenant) & to_find(x)) == to_find(x);
 }
 
-/* Whether the caller's rights cover the tenants that the request names, or any if it names none. */
-static bool is_approved(struct shk_exchange *x)
+bool shk_permits_cover(struct shk_exchange *x)
 {
 	const char *namespace_ = said(x, "namespace");
 	const struct shk_edition *edition;
@@ -380,7 +391,7 @@ bool shk_permits_add(struct shk_exchange *x)
 {
 	if (!add_rights(x))
 		return false;
-	if (!x->has_failed_review || is_approved(x))
+	if (!x->has_failed_review || shk_permits_cover(x))
 		return true;
 	reply_unavailable(x);
 	return false;

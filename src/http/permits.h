@@ -14,6 +14,16 @@ enum shk_told shk_permits_token(struct shk_exchange *x, const char *token);
  * NOTHING. */
 bool shk_permits_add(struct shk_exchange *x);
 
+/* Whether the caller's rights cover the tenants that the request names, or any if it names none. */
+bool shk_permits_cover(struct shk_exchange *x);
+/* Whether only the body, which is read later, names the namespaces. */
+bool shk_permits_are_in_body(const struct shk_exchange *x);
+
+#define SHK_NO_ACCESS                                                                              \
+	"you are not a member of the tenant, so nothing is shown. Ask an administrator for the "   \
+	"role edit in one of its namespaces, for a place among its members, or for the role "      \
+	"shikiri-auditor"
+
 /* Adds what comes of a namespace that only the body names. NOTHING: as above, and again is called
  * once that is known. */
 enum shk_told shk_permits_namespace(struct shk_exchange *x, const struct shk_view *view,

@@ -74,7 +74,9 @@ WHO = {
 @pytest.mark.parametrize("user", WHO)
 def test_whoami(daemon, user):
     admin, everywhere, tenants = WHO[user]
-    assert get(daemon, user, API + "/whoami").json() == {
+    answer = get(daemon, user, API + "/whoami").json()
+    assert bool(answer.pop("advice", None)) == (user == "nobody")
+    assert answer == {
         "user": user, "groups": PEOPLE[user], "how": "token", "admin": admin,
         "everywhere": everywhere, "tenants": tenants}
 

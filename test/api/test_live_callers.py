@@ -123,7 +123,6 @@ def names(reply):
 
 def test_who_may_create_pods_is_a_member(world, people):
     daemon = world.start(args=KUBE)
-    assert names(ask(daemon, "own", "/tenants")) == []  # nobody asks about each tenant that there is
     assert ask(daemon, "own", "/namespaces/vision-train/tenant").json()["tenant"] == "vision"
     assert names(ask(daemon, "own", "/tenants")) == ["vision"]
     assert ask(daemon, "own", "/tenants/vision").status == 200
@@ -132,6 +131,26 @@ def test_who_may_create_pods_is_a_member(world, people):
     assert ask(daemon, "own", "/dry-runs?namespace=vision-train", "POST", pod).status == 200
     assert ask(daemon, "lea", "/tenants/nlp").status == 200
     problem(ask(daemon, "lea", "/tenants/vision"), 404, "NotFound")
+
+
+def test_a_member_is_one_in_lists(world, people):
+    people.grants.add(("own", "get", "tenants", "nlp"))
+    daemon = world.start(args=KUBE)
+    assert names(ask(daemon, "own", "/tenants")) == ["nlp", "vision"]
+    assert ask(daemon, "lea", "/whoami").json()["tenants"] == {"nlp": ["read"]}
+    reply = ask(daemon, "lea", "/nodes")
+    assert reply.json()["items"] and not reply.header("Warning")
+    asked = [review for review in people.asked if review.get("resourceAttributes", {}).get("namespace")]
+    assert ask(daemon, "lea", "/quotas").status == 200
+    assert asked == [review for review in people.asked if review.get("resourceAttributes", {}).get("namespace")]
+
+
+def test_missing_access_names_the_role(world, people):
+    daemon = world.start(args=KUBE)
+    assert "shikiri-auditor" in ask(daemon, "nobody", "/whoami").json()["advice"]
+    for user, path in (("nobody", "/nodes"), ("nobody", "/usage"), ("lea", "/waiting?namespace=vision-train"),
+                       ("lea", "/waiting?namespace=absent")):
+        assert "the role edit" in ask(daemon, user, path).header("Warning")
 
 
 def test_questions_tell_nothing_of_others(world, people):

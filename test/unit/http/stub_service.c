@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "shikiri/app/memberships.h"
 #include "shikiri/base/clock.h"
 
 struct due {
@@ -664,6 +665,21 @@ size_t shk_service_namespaces_of(struct shk_service *service, const struct shk_p
 	(void)arena;
 	*ret_namespaces = NULL;
 	return 0;
+}
+
+bool shk_memberships_are_known(struct shk_service *service, const struct shk_person *person)
+{
+	(void)service;
+	(void)person;
+	return true;
+}
+
+void shk_memberships_find(struct shk_service *service, const struct shk_person *person,
+			  struct shk_answer *answer)
+{
+	(void)service;
+	(void)person;
+	answer->done(answer);
 }
 
 void shk_service_inquire(struct shk_service *service, const struct shk_caller_question *inquiry,
