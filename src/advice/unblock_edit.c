@@ -149,11 +149,13 @@ bool shk_unblock_edit(const struct shk_pod *pod, const struct shk_pod_edit *edit
 	return true;
 }
 
-/* The deadline is one of the few fields of a pod that can be changed in place. */
+/* The deadline is one of the few fields of a pod that can be changed in place. A service would
+ * only be stopped and recreated without it. */
 bool shk_unblock_deadline(const struct shk_pod *pod, int64_t deadline_s, struct shk_arena *arena,
 			  struct shk_unblocker *ret_found)
 {
-	if (!is_plain(pod->namespace_) || !is_plain(pod->name))
+	if (!is_plain(pod->namespace_) || !is_plain(pod->name) ||
+	    shk_unblock_has_mutable_template(pod))
 		return false;
 	*ret_found = (struct shk_unblocker){
 	    .help = SHK_HELP_CHANGE,

@@ -76,6 +76,19 @@ def test_explain_names_the_deadline_that_lets_a_queued_pod_backfill(world: live.
     assert daemon.schedule(world.now(small), ["cards-a"]) == "cards-a"
 
 
+def test_a_service_is_offered_no_deadline(world: live.World) -> None:
+    reserve_cards_a(world)
+    daemon = world.start()
+    for name, kind in (("job", "Job"), ("notebook", "StatefulSet")):
+        one = shapes.pod(name, {GPU: 1}, ns="nlp", nodeSelector=ON_A, schedulerName="shikiri")
+        one["metadata"]["ownerReferences"] = [{"apiVersion": "apps/v1", "kind": kind, "name": name, "uid": name, "controller": True}]
+        assert not daemon.passes(world.api.create(one), ["cards-a"])
+    world.seen(daemon)
+    live.eventually(lambda: "activeDeadlineSeconds" in ctl("explain", "pod", "nlp/job", server=daemon.admin.url).out, "the advice")
+    out = ctl("explain", "pod", "nlp/notebook", server=daemon.admin.url).out
+    assert "Queued" in out and "activeDeadlineSeconds" not in out
+
+
 def test_backfill_can_be_turned_off(world: live.World) -> None:
     reserve_cards_a(world)
     small = world.pod("small", {GPU: 1}, ns="nlp", nodeSelector=ON_A, activeDeadlineSeconds=1)
