@@ -554,44 +554,59 @@ static const char *say_reclaim_elsewhere(const struct scene *scene)
 	    tenant_of(scene));
 }
 
-/* On the nodes where nothing else speaks against the pod. */
-static int64_t count_devices(const struct scene *scene)
+/* The devices of the nodes that the pod could use if other pods left. */
+struct devices {
+	int64_t all;
+	int64_t free;
+	int64_t most_free; /* on one node */
+};
+
+static struct devices count_devices(const struct scene *scene)
 {
 	const struct shk_plight *plight = scene->plight;
-	int64_t n = 0;
+	struct devices n = {0};
 
 	for (size_t i = 0; i < plight->n; i++) {
 		const struct shk_node *node = plight->candidates[i].node;
+		const struct shk_pool *pool = shk_node_pool(node->base, subject_of(scene));
+		enum shk_reason reason = plight->decision->verdicts[i].reason;
+		int64_t n_free;
 
-		if (plight->decision->verdicts[i].reason == scene->verdict->reason)
-			n += shk_node_pool(node->base, subject_of(scene))->allocatable;
+		if (!pool || !shk_reason_is_curable(reason))
+			continue;
+		n_free = reason == scene->verdict->reason
+			     ? plight->decision->verdicts[i].available
+			     : shk_node_free(node, (size_t)(pool - node->base->pools));
+		n.all += pool->allocatable;
+		n.free += n_free;
+		n.most_free = n_free > n.most_free ? n_free : n.most_free;
 	}
 	return n;
 }
 
-static const char *say_all_busy(const struct scene *scene)
-{
-	int64_t all = count_devices(scene);
-
-	if (all == 1)
-		return shk_arena_printf(scene->arena, "The only eligible %s is in use",
-					subject_of(scene));
-	return shk_arena_printf(
-	    scene->arena, "All %lld eligible %s are in use, and the pod needs %lld", (long long)all,
-	    subject_of(scene), (long long)scene->verdict->asked);
-}
-
 static const char *say_busy(const struct scene *scene)
 {
-	const struct shk_verdict *verdict = scene->verdict;
+	const struct devices n = count_devices(scene);
+	long long asked = scene->verdict->asked;
 
-	if (verdict->available == 0)
-		return say_all_busy(scene);
-	return shk_arena_printf(
-	    scene->arena,
-	    "The pod needs %lld %s on one node, and no node has more than %lld free: %lld missing",
-	    (long long)verdict->asked, subject_of(scene), (long long)verdict->available,
-	    (long long)(verdict->asked - verdict->available));
+	if (n.most_free >= asked)
+		return shk_arena_printf(scene->arena,
+					"%lld of the %lld eligible %s are in use, and the pod may "
+					"not use the free ones",
+					(long long)(n.all - n.free), (long long)n.all,
+					subject_of(scene));
+	if (n.free > 0)
+		return shk_arena_printf(scene->arena,
+					"The pod needs %lld %s on one node, and no node has more "
+					"than %lld free: %lld missing",
+					asked, subject_of(scene), (long long)n.most_free,
+					asked - (long long)n.most_free);
+	if (n.all == 1)
+		return shk_arena_printf(scene->arena, "The only eligible %s is in use",
+					subject_of(scene));
+	return shk_arena_printf(scene->arena,
+				"All %lld eligible %s are in use, and the pod needs %lld",
+				(long long)n.all, subject_of(scene), asked);
 }
 
 static const char *say_held(const struct scene *scene)
