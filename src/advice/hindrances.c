@@ -6,6 +6,8 @@
 
 #include <string.h>
 
+#include "job.h"
+#include "shikiri/base/units.h"
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/leaving.h"
@@ -67,6 +69,7 @@ struct survey {
 	bool has_remote_victims;      /* a node has room, so any node's borrowers may do */
 	struct shk_running_group all; /* the borrowers that the budgets allow together */
 	size_t n_counted;
+	const struct shk_band *band; /* of the young pods, with the longest minRuntime */
 };
 
 /* --- the hindrances of one pod ---------------------------------------------------------------- */
@@ -155,6 +158,8 @@ static unsigned judge(struct survey *survey, const struct shk_node *node,
 		      const struct shk_resident *resident, const struct shk_pod *pod)
 {
 	enum shk_toll toll = shk_toll_of(&survey->payee, resident->alloc);
+	const struct shk_band *band =
+	    shk_tenancy_band(survey->plight->view->tenancy, resident->alloc->priority);
 	unsigned found;
 
 	if (resident->alloc->is_force_deleted)
@@ -166,6 +171,9 @@ static unsigned judge(struct survey *survey, const struct shk_node *node,
 	found = judge_class(survey, node, resident, pod);
 	if (found & (STAYS | FOREIGN_GUARANTEE))
 		return found;
+	if (toll == SHK_TOLL_YOUNG && band &&
+	    (!survey->band || band->min_runtime_ms > survey->band->min_runtime_ms))
+		survey->band = band;
 	if (toll == SHK_TOLL_BAND || toll == SHK_TOLL_YOUNG)
 		found |= toll == SHK_TOLL_BAND ? BAND : YOUNG;
 	if (!survey->payee.view->policy->preempt_across_domains &&
@@ -188,7 +196,9 @@ static void list_nodes(struct survey *survey)
 	shk_limits_build_own(plight->view, plight->moment, &asker, survey->arena, &limits);
 	survey->nodes = SHK_NEW_ARRAY(survey->arena, plight->n, struct shk_candidate);
 	for (size_t i = 0; i < plight->n; i++) {
-		if (!shk_reason_is_curable(plight->decision->verdicts[i].reason))
+		enum shk_reason reason = plight->decision->verdicts[i].reason;
+
+		if (reason != SHK_FITS && !shk_reason_is_curable(reason))
 			continue;
 		shk_estimate_on(&estimate, plight->candidates[i].node);
 		if (shk_estimate_price(&estimate) && shk_quota_is_inside(&limits, &estimate.alloc))
@@ -242,7 +252,8 @@ static bool open_survey(const struct shk_plight *plight, struct shk_arena *arena
 
 /* --- trials ----------------------------------------------------------------------------------- */
 
-static bool passes(const struct survey *survey, unsigned lifted)
+/* If it fails and ret_shortage is given, that says whether only CPU or memory is lacking. */
+static bool try_lifting(const struct survey *survey, unsigned lifted, const char **ret_shortage)
 {
 	const struct shk_plight *plight = survey->plight;
 	struct shk_question question = {.claim = plight->claim,
@@ -254,6 +265,7 @@ static bool passes(const struct survey *survey, unsigned lifted)
 	struct shk_arena scratch = {0};
 	struct shk_decision decision;
 	struct shk_draft draft;
+	bool fits;
 
 	shk_draft_begin(&draft, plight->view, &scratch);
 	for (size_t i = 0; i < survey->n_holders; i++) {
@@ -268,8 +280,17 @@ static bool passes(const struct survey *survey, unsigned lifted)
 	}
 	question.candidates = shk_candidates_in(&draft.view, survey->nodes, question.n, &scratch);
 	shk_decide(&draft.view, plight->moment, &question, &scratch, &decision);
+	fits = decision.n_feasible > 0 &&
+	       (plight->n_members == 0 || shk_job_fits(plight, &draft.view, &question));
+	if (!fits && ret_shortage)
+		*ret_shortage = shk_job_shortage(plight, &draft.view, &question);
 	shk_arena_fini(&scratch);
-	return decision.n_feasible > 0;
+	return fits;
+}
+
+static bool passes(const struct survey *survey, unsigned lifted)
+{
+	return try_lifting(survey, lifted, NULL);
 }
 
 /* A budget may allow each of a node's victims, and not all of them. */
@@ -280,11 +301,11 @@ static bool has_too_many_victims(const struct survey *survey)
 }
 
 /* A minimal set that has to be lifted, and each protection of borrowers that would do instead. */
-static unsigned find_needed(const struct survey *survey)
+static unsigned find_needed(const struct survey *survey, const char **ret_shortage)
 {
 	unsigned needed = survey->present;
 
-	if (needed == 0 || !passes(survey, needed))
+	if (needed == 0 || !try_lifting(survey, needed, ret_shortage))
 		return 0;
 	for (unsigned bit = FOREIGN_GUARANTEE; bit > 0; bit >>= 1) {
 		if (needed & bit && passes(survey, needed & ~bit))
@@ -308,21 +329,38 @@ bool shk_plight_is_blocked_by_pdb(const struct shk_plight *plight, struct shk_ar
 	       (survey.present & PDB && !passes(&survey, LENT) && passes(&survey, LENT | PDB));
 }
 
+static const char *tell(const struct survey *survey, size_t index)
+{
+	char text[32];
+
+	if (sentences[index].hindrance != YOUNG || !survey->band)
+		return sentences[index].sentence;
+	return shk_arena_printf(survey->arena, "%s. That is %s in the band %s",
+				sentences[index].sentence,
+				shk_duration_print(survey->band->min_runtime_ms, text, sizeof text),
+				survey->band->name);
+}
+
 struct shk_hindrances shk_plight_hindrances(const struct shk_plight *plight,
 					    struct shk_arena *arena)
 {
 	const char **found = SHK_NEW_ARRAY(arena, N_SENTENCES, const char *);
 	struct shk_hindrances result = {.sentences = found};
+	const char *shortage = NULL;
 	struct survey survey;
 	unsigned needed;
 
 	if (!open_survey(plight, arena, &survey))
 		return result;
-	needed = find_needed(&survey) | (has_too_many_victims(&survey) ? LENT | PDB : 0);
+	needed = find_needed(&survey, &shortage) | (has_too_many_victims(&survey) ? LENT | PDB : 0);
 	result.needs_eviction = needed & LENT;
+	result.is_guaranteed_too = needed & (SURPLUS | FOREIGN_GUARANTEE);
 	for (size_t i = 0; i < N_SENTENCES; i++) {
 		if (needed & sentences[i].hindrance)
-			found[result.n++] = sentences[i].sentence;
+			found[result.n++] = tell(&survey, i);
 	}
+	if (shortage && result.n == 0 && survey.present & LENT)
+		found[result.n++] = shk_arena_printf(
+		    arena, "The nodes would lack %s even if the borrowers left", shortage);
 	return result;
 }

@@ -2,11 +2,13 @@
 
 #include <string.h>
 
+#include "job.h"
 #include "reclaim_blockers.h"
 #include "shikiri/core/node_health.h"
 #include "shikiri/core/victims.h"
 
-#define MOST_LOOKS INT64_C(200000) /* at nodes, for one pod: some 50 ms */
+#define MOST_LOOKS  INT64_C(200000) /* at nodes, for one pod: some 50 ms */
+#define GROUP_LOOKS 8               /* a decision on one node costs about that many */
 
 const char *shk_help_name(enum shk_help help)
 {
@@ -61,6 +63,10 @@ bool search_passes(struct search *search, const struct shk_view *view,
 	if (way.n > 0)
 		way.node = candidates[decision.order[0]].name;
 	shk_arena_fini(&scratch);
+	if (way.n > 0 && search->plight->n_members > 0) {
+		search->looks -= (int64_t)(search->plight->n_members + view->n_nodes) * GROUP_LOOKS;
+		way.n = shk_job_fits(search->plight, view, question) ? way.n : 0;
+	}
 	if (ret_way)
 		*ret_way = way;
 	return way.n > 0;
@@ -290,7 +296,7 @@ static void search_victims(struct search *search)
 		node = plight->candidates[i].name;
 		best = evictions;
 	}
-	if (node && !are_terminating(&best))
+	if (node && !are_terminating(&best) && search_starts_group(search, &best))
 		evict(search, SHK_HELP_PREEMPT,
 		      best.n_protected > 0 || shk_plight_is_blocked_by_pdb(plight, search->arena)
 			  ? "overriding a PodDisruptionBudget and deleting"
@@ -303,7 +309,7 @@ static void search_blockers(struct search *search)
 	struct shk_evictions pods;
 	const char *node = shk_reclaim_blockers(search->plight, search->arena, &pods);
 
-	if (node && may_name(search, &pods) &&
+	if (node && may_name(search, &pods) && search_starts_group(search, &pods) &&
 	    !shk_fit_unevaluated(search->plight->view, search->plight->claim->pod))
 		evict(search, SHK_HELP_ADMIN, "overriding another tenant's guarantee and evicting",
 		      node, &pods);

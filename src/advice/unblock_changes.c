@@ -37,7 +37,8 @@ static void annotate(struct search *search, const char *text, const char *key, c
 	const struct shk_pod *pod = pod_of(search);
 	struct shk_arena *arena = search->arena;
 
-	if (shk_unblock_has_mutable_template(pod))
+	if (shk_unblock_has_mutable_template(pod) ||
+	    (pod->owner.kind && search->plight->n_members > 0))
 		search_merge(search, text,
 			     shk_arena_printf(
 				 arena, "{\"metadata\":{\"annotations\":{\"shikiri.dev/%s\":%s}}}",

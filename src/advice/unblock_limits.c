@@ -21,9 +21,10 @@ struct shortfall {
 
 /* So much of the unit is lacking; what the quota rules make of it is tried. */
 static struct shortfall lacking(const struct shk_limits *limits, const struct shk_limit *limit,
-				const struct shk_alloc *alloc, bool displaces)
+				const struct shk_alloc *alloc, int64_t n_pods, bool displaces)
 {
-	int64_t asked = shk_measure_take(&limit->measure, alloc);
+	int64_t each = shk_measure_take(&limit->measure, alloc);
+	int64_t asked = each > 0 && each < INT64_MAX / 2 / n_pods ? each * n_pods : each;
 	int64_t over = limit->unlimited ? 0 : limit->used + asked - limit->ceiling;
 	int64_t past = 0;
 
@@ -150,7 +151,8 @@ static void offer_units(struct search *search, const struct shk_node *node, stru
 	for (size_t i = 0; i < limits.n; i++) {
 		const struct shk_limit *limit = &limits.items[i];
 		struct shortfall shortfall = lacking(
-		    &limits, limit, &alloc, search->refusal->reason == SHK_REASON_KEPT_FOR_OTHERS);
+		    &limits, limit, &alloc, plight->n_members > 0 ? (int64_t)plight->n_members : 1,
+		    search->refusal->reason == SHK_REASON_KEPT_FOR_OTHERS);
 
 		if (shortfall.parts > 0 && is_plain(limit->unit))
 			offer_unit(search, limit, shortfall, offer);

@@ -3,6 +3,7 @@
 #define SHIKIRI_ADVICE_UNBLOCK_PRIV_H
 
 #include "shikiri/advice/unblock.h"
+#include "shikiri/core/victims.h"
 
 struct search {
 	const struct shk_plight *plight;
@@ -21,7 +22,7 @@ struct way {
 };
 
 /* Decides anew; question and view are the changed ones. Only nodes that also pass kube-scheduler's
- * resource and inter-pod filters count. false: it is refused
+ * resource and inter-pod filters count. false: it or its group is refused
  * still. ret_way may be NULL. */
 bool search_passes(struct search *search, const struct shk_view *view,
 		   const struct shk_question *question, struct way *ret_way);
@@ -34,6 +35,8 @@ bool is_plain(const char *text);
 /* unblock_waits.c: pods that hold what is lacking: of the own tenant, of others, vanished. */
 /* Whether advice may count on the pod's end, and how. */
 enum shk_known search_knows(const struct search *search, const struct shk_alloc *alloc);
+/* Whether the rest of the pod's group, if it has one, fits too once these pods are gone. */
+bool search_starts_group(struct search *search, const struct shk_evictions *evictions);
 void search_stuck(struct search *search);
 void search_rollout(struct search *search);
 void search_own_pods(struct search *search);

@@ -5,7 +5,6 @@
 
 #include "shikiri/advice/headline.h"
 #include "shikiri/advice/unblock.h"
-#include "shikiri/core/draft.h"
 #include "shikiri/core/leaving.h"
 
 static const struct shk_view *view_of(const struct inquiry *q)
@@ -203,8 +202,8 @@ static void list_candidates(struct inquiry *q)
 	}
 }
 
-static struct shk_question question_of(const struct inquiry *q,
-				       const struct shk_candidate *candidates, size_t n)
+struct shk_question inquiry_question(const struct inquiry *q,
+				     const struct shk_candidate *candidates, size_t n)
 {
 	struct shk_question question = {
 	    .claim = &q->claim, .candidates = candidates, .n = n, .n_ranked = 1, .peers = q->peers};
@@ -216,7 +215,7 @@ static struct shk_question question_of(const struct inquiry *q,
 static struct shk_decision decide(const struct inquiry *q, const struct shk_candidate *candidates,
 				  size_t n)
 {
-	struct shk_question question = question_of(q, candidates, n);
+	struct shk_question question = inquiry_question(q, candidates, n);
 	struct shk_decision decision;
 
 	/* A group that does not fit is withheld everywhere, which would hide the other nodes. */
@@ -230,47 +229,6 @@ static struct shk_decision decide(const struct inquiry *q, const struct shk_cand
 /* --- it is refused -----------------------------------------------------------------------------
  */
 
-static bool is_predecessor(const struct shk_pod *old, const struct shk_pod *pod)
-{
-	return shk_str_equals(pod->owner.kind, "Deployment") &&
-	       shk_str_equals(old->owner.kind, "Deployment") &&
-	       strcmp(old->owner.name, pod->owner.name) == 0 &&
-	       strcmp(old->namespace_, pod->namespace_) == 0 && !old->deleting &&
-	       old->created_s <= pod->created_s &&
-	       !shk_str_equals(shk_labels_get(&old->labels, "pod-template-hash"),
-			       shk_labels_get(&pod->labels, "pod-template-hash"));
-}
-
-static enum shk_known knows(void *context, const struct shk_alloc *alloc)
-{
-	const struct inquiry *q = context;
-	const struct shk_pod_object *holder = shk_edition_pod(q->edition, alloc->uid);
-
-	/* A turn or a reservation has an allocation only on a draft. */
-	if (!reader_sees(q->reader, q->edition, alloc->tenant) ||
-	    shk_pending_member(q->plan, alloc->uid))
-		return SHK_KNOWN_NOT;
-	if (!holder)
-		return SHK_KNOWN_VANISHED;
-	return is_predecessor(&holder->pod, q->pod) ? SHK_KNOWN_PREDECESSOR : SHK_KNOWN_THERE;
-}
-
-static struct shk_plight plight_of(struct inquiry *q)
-{
-	return (struct shk_plight){
-	    .view = view_of(q),
-	    .moment = &q->moment,
-	    .claim = &q->claim,
-	    .pods = q->pods,
-	    .peers = q->peers,
-	    .candidates = q->candidates,
-	    .n = q->n,
-	    .decision = &q->decision,
-	    .knows = knows,
-	    .context = q,
-	};
-}
-
 /* Whether any that is open to it has what it asks for. */
 static bool has_right_nodes(const struct inquiry *q)
 {
@@ -279,7 +237,7 @@ static bool has_right_nodes(const struct inquiry *q)
 
 static bool lacks_devices(struct inquiry *q)
 {
-	const struct shk_plight plight = plight_of(q);
+	const struct shk_plight plight = inquiry_plight(q);
 
 	return shk_plight_node_without_devices(&plight) != NULL;
 }
@@ -367,7 +325,7 @@ find_closest(const struct inquiry *q, const struct shk_decision *decision,
 	return best;
 }
 
-static void add_note(struct inquiry *q, struct shk_explanation *out, const char *text)
+void inquiry_note(struct inquiry *q, struct shk_explanation *out, const char *text)
 {
 	q->elsewhere = shk_arena_grow(q->arena, q->elsewhere, out->n_elsewhere, &q->cap_elsewhere,
 				      sizeof *q->elsewhere);
@@ -396,7 +354,7 @@ static void look_elsewhere(struct inquiry *q, struct shk_explanation *out)
 				n_alike > 1 ? " and others" : "",
 				shk_unblock_obstacle(&q->claim, best->node, q->arena));
 	if (has_right_nodes(q) || (!selects(q, best) && lacks_devices(q))) {
-		add_note(q, out, text);
+		inquiry_note(q, out, text);
 		text = shk_arena_printf(q->arena, "%s. Only %zu of %zu nodes %s eligible",
 					out->headline, q->n, q->n + q->n_others,
 					q->n == 1 ? "is" : "are");
@@ -404,7 +362,7 @@ static void look_elsewhere(struct inquiry *q, struct shk_explanation *out)
 		const char *cause = tell_selected(q);
 
 		if (cause) {
-			add_note(q, out, text);
+			inquiry_note(q, out, text);
 			text = cause;
 		}
 	}
@@ -456,7 +414,7 @@ static void tell_no_node(const struct inquiry *q, struct shk_explanation *out)
 
 static void tell_refusal(struct inquiry *q, struct shk_explanation *out)
 {
-	const struct shk_plight plight = plight_of(q);
+	const struct shk_plight plight = inquiry_plight(q);
 
 	out->code = shk_reason_row(q->decision.furthest)->code;
 	out->headline = inquiry_is_withheld(q, q->decision.furthest)
@@ -464,7 +422,7 @@ static void tell_refusal(struct inquiry *q, struct shk_explanation *out)
 			    : shk_headline(&plight, q->arena);
 	if (shk_reason_row(q->decision.furthest)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED)
 		out->headline = tell_size(q, out->headline);
-	inquiry_tell_nomination(q, out);
+	inquiry_tell_cause(q, out);
 	if (q->n == 0 && q->decision.furthest == SHK_REASON_NODE_UNKNOWN)
 		tell_no_node(q, out);
 }
@@ -478,25 +436,25 @@ static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
 	if (!shk_reason_is_curable(q->decision.furthest))
 		return;
 	if (doubt)
-		add_note(
+		inquiry_note(
 		    q, out,
 		    shk_arena_printf(q->arena,
 				     "shikiri cannot evaluate %s, and evicts no pod where that "
 				     "could keep this pod out",
 				     doubt));
 	else if (need)
-		add_note(q, out,
-			 shk_arena_printf(
-			     q->arena,
-			     "shikiri cannot evaluate the pod's %s, so reclaim evicts for "
-			     "it only on nodes that pass all of %s's filters%s",
-			     need, inquiry_scheduler(q),
-			     claim && !view_of(q)->policy->reclaim_ignores_volumes
-				 ? shk_arena_printf(q->arena,
-						    ". If every GPU node can mount claim %s, "
-						    "an admin can set reclaim.ignoreVolumes",
-						    claim)
-				 : ""));
+		inquiry_note(q, out,
+			     shk_arena_printf(
+				 q->arena,
+				 "shikiri cannot evaluate the pod's %s, so reclaim evicts for "
+				 "it only on nodes that pass all of %s's filters%s",
+				 need, inquiry_scheduler(q),
+				 claim && !view_of(q)->policy->reclaim_ignores_volumes
+				     ? shk_arena_printf(q->arena,
+							". If every GPU node can mount claim %s, "
+							"an admin can set reclaim.ignoreVolumes",
+							claim)
+				     : ""));
 }
 
 static void tell_unlisted(struct inquiry *q, struct shk_explanation *out)
@@ -504,7 +462,7 @@ static void tell_unlisted(struct inquiry *q, struct shk_explanation *out)
 	const char *name = shk_pod_unlisted_resource(view_of(q), q->pod);
 
 	if (name)
-		add_note(
+		inquiry_note(
 		    q, out,
 		    shk_arena_printf(q->arena, "The pod requests %s, which no node lists", name));
 }
@@ -517,58 +475,7 @@ static void tell_obstacles(struct inquiry *q, struct shk_explanation *out)
 	if (setting)
 		out->headline = shk_arena_printf(q->arena, "%s. %s", out->headline, setting);
 	if (group)
-		add_note(q, out, group);
-}
-
-/* A fix must not count on capacity that is set aside for another pod. */
-static struct shk_plight plight_after_turns(struct inquiry *q)
-{
-	struct shk_decision *decision = SHK_NEW(q->arena, struct shk_decision);
-	struct shk_plight plight = plight_of(q);
-	struct shk_question question;
-
-	plight.pdbs = shk_edition_budgets(q->edition, q->arena, &plight.n_pdbs);
-	plight.view = inquiry_view_after_turns(q);
-	plight.candidates = shk_candidates_in(plight.view, q->candidates, q->n, q->arena);
-	question = question_of(q, plight.candidates, q->n);
-	shk_decide(plight.view, &q->moment, &question, q->arena, decision);
-	plight.decision = decision;
-	return plight;
-}
-
-static void tell_reclaim(struct inquiry *q, const struct shk_plight *plight,
-			 struct shk_explanation *out)
-{
-	const struct shk_hindrances hindrances = inquiry_hindrances(q, plight);
-	const char *note = inquiry_reclaim_note(q, hindrances.needs_eviction);
-	const char *limit = inquiry_reclaim_limit(q);
-
-	if (note)
-		add_note(q, out, note);
-	if (limit)
-		add_note(q, out, limit);
-	for (size_t i = 0; i < hindrances.n; i++)
-		add_note(q, out, hindrances.sentences[i]);
-}
-
-static void find_help(struct inquiry *q, struct shk_explanation *out)
-{
-	const struct shk_plight plight = plight_after_turns(q);
-	struct shk_unblocker *found =
-	    SHK_NEW_ARRAY(q->arena, SHK_UNBLOCKERS + 1, struct shk_unblocker);
-	const char *caveat = inquiry_advice_caveat(q);
-	size_t n_first = inquiry_advise_backfill(q, found);
-	size_t n =
-	    plight.decision->n_feasible == 0 ? shk_unblock(&plight, q->arena, found + n_first) : 0;
-
-	out->unblockers = found;
-	out->n_unblockers = n_first + n < SHK_UNBLOCKERS ? n_first + n : SHK_UNBLOCKERS;
-	tell_reclaim(q, &plight, out);
-	if (caveat && n > 0)
-		add_note(q, out, caveat);
-	shk_cooldown_explain(q->edition, q->pod, q->arena, out);
-	if (view_of(q)->tenancy->documents->n_mig_pools > 0)
-		shk_repartitions_explain(q->service, q->pod->uid, q->arena, out);
+		inquiry_note(q, out, group);
 }
 
 /* --- what else there is to say -----------------------------------------------------------------
@@ -634,14 +541,15 @@ static void list_timeline(const struct inquiry *q, struct shk_explanation *out)
 static void quote_scheduler(struct inquiry *q, struct shk_explanation *out)
 {
 	if (q->service->config->mode == SHK_MODE_ADVISE)
-		add_note(q, out, "shikirid runs in advise mode and does not block pods");
+		inquiry_note(q, out, "shikirid runs in advise mode and does not block pods");
 	else if (q->member && view_of(q)->policy->queue.is_off)
-		add_note(q, out,
-			 "queue.mode is off, so kube-scheduler does not follow the queue's order");
+		inquiry_note(
+		    q, out,
+		    "queue.mode is off, so kube-scheduler does not follow the queue's order");
 	if (q->pod->scheduler_says)
-		add_note(q, out,
-			 shk_arena_printf(q->arena, "%s says: %s", inquiry_scheduler(q),
-					  q->pod->scheduler_says));
+		inquiry_note(q, out,
+			     shk_arena_printf(q->arena, "%s says: %s", inquiry_scheduler(q),
+					      q->pod->scheduler_says));
 }
 
 /* Its pod comes back under the scheduler that asks us. */
@@ -731,12 +639,13 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 	out->since_s = q->alloc ? q->alloc->since_s : q->pod->created_s;
 	list_timeline(q, out);
 	if (q->pod->key_warning)
-		add_note(q, out, shk_arena_printf(q->arena, "Warning: %s", q->pod->key_warning));
+		inquiry_note(q, out,
+			     shk_arena_printf(q->arena, "Warning: %s", q->pod->key_warning));
 
 	const char *group_warning = inquiry_group_warning(q);
 
 	if (group_warning)
-		add_note(q, out, shk_arena_printf(q->arena, "Warning: %s", group_warning));
+		inquiry_note(q, out, shk_arena_printf(q->arena, "Warning: %s", group_warning));
 	if (inquiry_answer(q, out)) {
 		change_scheduler(q, out);
 		if (q->alloc)
@@ -750,7 +659,7 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 			look_elsewhere(q, out);
 			tell_unevaluated(q, out);
 			tell_obstacles(q, out);
-			find_help(q, out);
+			inquiry_find_help(q, out);
 		}
 		tell_unlisted(q, out);
 	}

@@ -54,6 +54,7 @@ struct classes {
 	struct shk_pod_index *pods;
 	const struct shk_explanation **first; /* by number */
 	enum shk_reason *reasons;             /* by number */
+	bool *has_cause;                      /* by number */
 };
 
 /* All that a refusal depends on; in the arena of classes. */
@@ -64,6 +65,12 @@ static const char *class_of(const struct inquiry *q, struct classes *classes)
 	const char *key =
 	    shk_pod_class_key(&q->claim, classes->pods->anti_affinity_log.n > 0, &classes->arena);
 
+	/* The cause behind the refusal depends on the guarantee, and on the rest of a group. */
+	if (q->member && (q->member->entry->state == SHK_ENTRY_BLOCKED ||
+			  q->member->entry->state == SHK_ENTRY_UNFIT))
+		key = shk_arena_printf(&classes->arena, "%s %d %u", key,
+				       q->member->entry->is_entitled,
+				       q->member->entry->group ? q->member->entry->position : 0);
 	return subtenant && shk_subtenant_has_limits(subtenant)
 		   ? shk_arena_printf(&classes->arena, "%s %s", key, subtenant->name)
 		   : key;
@@ -105,9 +112,10 @@ static bool copy_verdict(const struct inquiry *q, const struct classes *classes,
 	if (!class_ || !shk_map_find(&classes->numbers, class_, &number))
 		return false;
 	out->code = classes->first[number]->code;
-	out->headline = inquiry_is_withheld(q, classes->reasons[number])
-			    ? inquiry_withheld_headline(q, classes->reasons[number])
-			    : classes->first[number]->headline;
+	out->headline =
+	    inquiry_is_withheld(q, classes->reasons[number]) && !classes->has_cause[number]
+		? inquiry_withheld_headline(q, classes->reasons[number])
+		: classes->first[number]->headline;
 	return true;
 }
 
@@ -134,6 +142,7 @@ static void judge(struct inquiry *q, struct classes *classes, struct shk_explana
 	if (class_ && shk_map_add(&classes->numbers, class_, number)) {
 		classes->first[number] = out;
 		classes->reasons[number] = q->decision.furthest;
+		classes->has_cause[number] = q->cause != NULL;
 	}
 }
 
@@ -152,6 +161,7 @@ void shk_service_explain_briefly(struct shk_service *service, const struct shk_e
 	shk_map_init(&classes.numbers, &classes.arena, 0);
 	classes.first = SHK_NEW_ARRAY(&classes.arena, n, const struct shk_explanation *);
 	classes.reasons = SHK_NEW_ARRAY(&classes.arena, n, enum shk_reason);
+	classes.has_cause = SHK_NEW_ARRAY(&classes.arena, n, bool);
 	for (size_t i = 0; i < n; i++) {
 		struct shk_arena scratch; /* verdicts on thousands of nodes, each time */
 		struct inquiry q = {.service = service,

@@ -31,6 +31,9 @@ struct inquiry {
 	struct shk_candidate *others;
 	size_t n_others;
 	struct shk_decision decision;
+	struct shk_plight after_turns;           /* made on demand */
+	const struct shk_hindrances *hindrances; /* likewise */
+	const char *cause;      /* what inquiry_tell_cause put before the headline, or NULL */
 	const char **elsewhere; /* the explanation's */
 	size_t cap_elsewhere;
 };
@@ -50,6 +53,20 @@ bool inquiry_answer(const struct inquiry *q, struct shk_explanation *out);
 void inquiry_judge(struct inquiry *q, struct shk_explanation *out);
 struct shk_verdict_then inquiry_recall(const struct inquiry *q, const struct shk_saying *saying);
 const char *inquiry_scheduler(const struct inquiry *q); /* the pod's, by name */
+struct shk_question inquiry_question(const struct inquiry *q,
+				     const struct shk_candidate *candidates, size_t n);
+void inquiry_note(struct inquiry *q, struct shk_explanation *out, const char *text);
+
+/* explanation_help.c */
+
+struct shk_plight inquiry_plight(struct inquiry *q);
+/* With the pod's group, and without the capacity that is set aside for the pods ahead. */
+const struct shk_plight *inquiry_plight_after_turns(struct inquiry *q);
+void inquiry_find_help(struct inquiry *q, struct shk_explanation *out);
+
+/* explanation_cause.c: starts the headline of a refusal with the cause behind it, if there is one.
+ */
+void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out);
 
 /* explanation_free.c: code and headline where the decision has a feasible node. */
 void inquiry_tell_free(const struct inquiry *q, struct shk_explanation *out);
@@ -79,10 +96,10 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 
 /* explanation_reclaim.c */
 
-/* Replaces the headline while the pod waits for the pods that were evicted for it. */
-void inquiry_tell_nomination(const struct inquiry *q, struct shk_explanation *out);
-/* The exceptions to the pod's guarantee. The plight has the turns that are ahead. */
-struct shk_hindrances inquiry_hindrances(const struct inquiry *q, const struct shk_plight *plight);
+/* The headline while the pod waits only for the pods that were evicted for it, or NULL. */
+const char *inquiry_nomination(const struct inquiry *q);
+/* The exceptions to the pod's guarantee. */
+struct shk_hindrances inquiry_hindrances(struct inquiry *q);
 /* What reclaim can do for a pod that lacks room, or why it does not yet; or NULL. */
 const char *inquiry_reclaim_note(const struct inquiry *q, bool needs_eviction);
 /* That the pod's group is too large for reclaim, or NULL. */

@@ -498,9 +498,6 @@ const char *inquiry_advice_caveat(const struct inquiry *q)
 {
 	if (!q->member)
 		return NULL;
-	if (entry_of(q)->n_members > 1 || entry_of(q)->state == SHK_ENTRY_INCOMPLETE)
-		return "The fixes were checked for this pod alone, but its group starts only as a "
-		       "whole";
 	if (is_enforced(q) && !q->edition->view.policy->queue.is_off &&
 	    entry_of(q)->behind != SHK_BEHIND_NOTHING)
 		return "Freed GPUs go first to the pods that are ahead in the queue";

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "shikiri/base/clock.h"
+#include "shikiri/core/draft.h"
 #include "shikiri/core/fair_share.h"
 
 static const struct shk_entry *entry_of(const struct inquiry *q)
@@ -14,46 +15,58 @@ static const struct shk_entry *entry_of(const struct inquiry *q)
 
 /* --- a nomination ----------------------------------------------------------------------------- */
 
-static bool has_terminating_pod(const struct inquiry *q, size_t index)
+/* Returns whether the node had such a pod. */
+static bool remove_terminating(const struct inquiry *q, size_t index, struct shk_draft *draft)
 {
 	const struct shk_node *node = q->edition->view.nodes[index];
 	const struct shk_pod_list *pods = &q->pods->by_node[index];
+	size_t n_before = draft->n_changes;
+	bool has_force_deleted = false;
 
 	for (size_t i = 0; i < pods->n; i++) {
 		if (pods->items[i]->deleting)
-			return true;
+			shk_draft_remove_pod(draft, pods->items[i], node->base->facts->name);
 	}
+	node = draft->nodes[index];
 	for (size_t i = 0; i < node->n_residents; i++) {
-		if (node->residents[i].alloc->is_force_deleted)
-			return true;
+		if (!node->residents[i].alloc->is_force_deleted)
+			continue;
+		shk_draft_release(draft, node->residents[i].alloc);
+		has_force_deleted = true;
 	}
-	return false;
+	return has_force_deleted || draft->n_changes > n_before;
 }
 
-/* Reclaim's victims may be on any node. */
+/* Reclaim's victims may be on any node. Another pod may have taken the room that they left. */
 static bool awaits_victims(const struct inquiry *q, const char *node)
 {
 	const struct shk_view *view = &q->edition->view;
-	uint32_t at;
+	bool is_anywhere = shk_edition_owed(q->edition, q->pod->uid);
+	struct shk_candidate candidate = {.name = node};
+	const struct shk_question question = {.claim = &q->claim, .candidates = &candidate, .n = 1};
+	struct shk_decision decision;
+	struct shk_draft draft;
+	bool has_victims = false;
 
-	if (!shk_edition_owed(q->edition, q->pod->uid))
-		return shk_map_find(view->node_index, node, &at) && has_terminating_pod(q, at);
+	shk_draft_begin(&draft, view, q->arena);
 	for (size_t i = 0; i < view->n_nodes; i++) {
-		if (has_terminating_pod(q, i))
-			return true;
+		if (is_anywhere || strcmp(view->nodes[i]->base->facts->name, node) == 0)
+			has_victims |= remove_terminating(q, i, &draft);
 	}
-	return false;
+	candidate.node = shk_view_node(&draft.view, node);
+	shk_decide(&draft.view, &q->moment, &question, q->arena, &decision);
+	return has_victims && decision.n_feasible > 0;
 }
 
-void inquiry_tell_nomination(const struct inquiry *q, struct shk_explanation *out)
+const char *inquiry_nomination(const struct inquiry *q)
 {
 	const char *node = shk_edition_nomination(q->edition, q->pod->uid);
 
-	if (node && awaits_victims(q, node))
-		out->headline = shk_arena_printf(q->arena,
-						 "The pod is nominated for %s and starts when the "
-						 "preempted pods have terminated",
-						 node);
+	if (!node || !awaits_victims(q, node))
+		return NULL;
+	return shk_arena_printf(
+	    q->arena,
+	    "The pod is nominated for %s and starts when the preempted pods have terminated", node);
 }
 
 /* --- reclaim ---------------------------------------------------------------------------------- */
@@ -119,12 +132,20 @@ static bool waits_for_borrowers(const struct inquiry *q)
 	       entry_of(q)->state == SHK_ENTRY_BLOCKED && has_other_borrower(q);
 }
 
-struct shk_hindrances inquiry_hindrances(const struct inquiry *q, const struct shk_plight *plight)
+/* A member may fit alone, or be within the guarantee alone, while its group is not. */
+struct shk_hindrances inquiry_hindrances(struct inquiry *q)
 {
-	if (plight->decision->n_feasible > 0 ||
-	    (q->member && entry_of(q)->behind == SHK_BEHIND_KEPT_QUOTA))
-		return (struct shk_hindrances){.n = 0};
-	return shk_plight_hindrances(plight, q->arena);
+	const struct shk_plight *plight = inquiry_plight_after_turns(q);
+	struct shk_hindrances *found;
+
+	if (q->hindrances)
+		return *q->hindrances;
+	q->hindrances = found = SHK_NEW(q->arena, struct shk_hindrances);
+	if ((plight->n_members > 0 ? entry_of(q)->is_entitled
+				   : plight->decision->n_feasible == 0) &&
+	    !(q->member && entry_of(q)->behind == SHK_BEHIND_KEPT_QUOTA))
+		*found = shk_plight_hindrances(plight, q->arena);
+	return *found;
 }
 
 const char *inquiry_reclaim_note(const struct inquiry *q, bool needs_eviction)

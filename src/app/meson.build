@@ -1,6 +1,7 @@
 lib_app = static_library('app',
   'boot.c', 'check.c', 'client_ca.c', 'config.c', 'config_check.c', 'decisions.c', 'evicter.c',
-  'explanation.c', 'explanation_free.c', 'explanation_list.c', 'explanation_queue.c',
+  'explanation.c', 'explanation_cause.c', 'explanation_help.c',
+  'explanation_free.c', 'explanation_list.c', 'explanation_queue.c',
   'explanation_reclaim.c', 'feed.c', 'gauges.c', 'inputs.c',
   'inquiry.c', 'nominator.c', 'notes.c', 'nudges.c', 'plan_log.c', 'planner.c', 'preempt.c', 'recall.c',
   'reclaim.c', 'reclaimer.c', 'reclaims.c', 'reclaims_step.c', 'replay.c', 'reviews.c', 'schedulers.c', 'scoring.c', 'service.c',

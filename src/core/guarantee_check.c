@@ -469,12 +469,11 @@ static void check_tenant(struct check *check, struct shk_quota_totals *unused,
 	}
 }
 
-struct shk_guarantee_warnings shk_guarantee_check(const struct shk_guarantee_scope *scope,
-						  struct shk_arena *arena)
+static struct check count_guarantees(const struct shk_guarantee_scope *scope,
+				     struct shk_arena *arena)
 {
 	const struct shk_documents *documents = scope->view->tenancy->documents;
 	struct check check = {.scope = scope, .view = scope->view, .arena = arena};
-	struct shk_quota_totals *unused;
 
 	shk_map_init(&check.unit_by_key, arena, 0);
 	shk_map_init(&check.offering_by_key, arena, 0);
@@ -483,6 +482,29 @@ struct shk_guarantee_warnings shk_guarantee_check(const struct shk_guarantee_sco
 			count_guarantee(&check, &documents->tenants[i],
 					&documents->tenants[i].quota[k]);
 	}
+	return check;
+}
+
+const char *shk_guarantee_overcommit(const struct shk_view *view, int64_t now_s, const char *unit,
+				     bool only_unlent, struct shk_arena *arena)
+{
+	const struct shk_guarantee_scope scope = {.view = view, .now_s = now_s};
+	struct check check = count_guarantees(&scope, arena);
+	struct unit *sum = open_unit(&check, unit);
+
+	if ((only_unlent ? sum->unlent : sum->guaranteed) <= shk_books_capacity(view->books, unit))
+		return NULL;
+	check_unit(&check, sum);
+	return check.found.n > 0 ? check.found.items[0].text : NULL;
+}
+
+struct shk_guarantee_warnings shk_guarantee_check(const struct shk_guarantee_scope *scope,
+						  struct shk_arena *arena)
+{
+	const struct shk_documents *documents = scope->view->tenancy->documents;
+	struct check check = count_guarantees(scope, arena);
+	struct shk_quota_totals *unused;
+
 	if (check.unit_by_key.n == 0)
 		return check.found;
 	for (size_t i = 0; i < check.unit_by_key.n; i++) {

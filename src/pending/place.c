@@ -21,6 +21,11 @@ const struct shk_hold *shk_moment_hold(const struct shk_moment *moment, const ch
 		   : NULL;
 }
 
+const char *shk_entry_settled_domain(const struct shk_entry *entry)
+{
+	return entry_of(entry->members)->domain;
+}
+
 const char *shk_entry_domain(const struct shk_entry *entry, const struct shk_node *node)
 {
 	return entry->group ? shk_node_label(node, entry->group->topology) : NULL;

@@ -188,12 +188,13 @@ def test_the_largest_group_that_reclaim_serves_is_named(make_daemon, size, verdi
     assert "without --reclaim evict" in text
 
 
-@pytest.mark.parametrize("has_victim, words", [(True, "The pod is nominated for n1"), (False, "Other tenants' unlent guarantees keep")])
-def test_a_pod_whose_victims_have_gone_is_told_what_it_lacks(make_daemon, has_victim, words):
+@pytest.mark.parametrize("has_victim, kept, words", [
+    (True, 2, "The pod is nominated for n1"), (True, 3, "unlent guarantees keep"), (False, 3, "unlent guarantees keep")])
+def test_a_pod_whose_victims_have_gone_is_told_what_it_lacks(make_daemon, has_victim, kept, words):
     victim, nominee = pod("c", "victim", 1, "n1"), pod("l", "p", 2)
     victim["metadata"] |= {"deletionTimestamp": "2100-01-01T00:00:00Z", "deletionGracePeriodSeconds": 30}
     nominee["status"]["nominatedNodeName"] = "n1"
     cluster = [shapes.cards("n1", 4), nominee, pod("l", "q", 2), *([victim] if has_victim else [])]
-    daemon = make_daemon(cluster, listed(owner("a", 3), tenant("l"), tenant("c")))
+    daemon = make_daemon(cluster, listed(owner("a", kept), tenant("l"), tenant("c")))
     eventually(lambda: words in explain(daemon).text, "the explanation")
     assert "nominated" not in waiting(daemon, "q")[0]["headline"]

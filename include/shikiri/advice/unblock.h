@@ -31,7 +31,13 @@ struct shk_plight {
 	const struct shk_decision *decision; /* refuses all of them */
 	enum shk_known (*knows)(void *context, const struct shk_alloc *alloc);
 	void *context;
+	const struct shk_claim *const *members; /* that must start together, with the pod itself */
+	size_t n_members;                       /* 0: the pod starts alone */
+	const char *domain; /* the topology domain of the members that have started, or NULL */
 };
+
+/* "CPU", "memory" or both, if that alone keeps the job from starting now; otherwise NULL. */
+const char *shk_plight_shortage(const struct shk_plight *plight);
 
 /* Of the refusals that came furthest the one that lacks least. NULL: there is no node. */
 const struct shk_verdict *shk_plight_refusal(const struct shk_plight *plight, size_t *ret_index);
@@ -44,7 +50,8 @@ bool shk_plight_is_blocked_by_pdb(const struct shk_plight *plight, struct shk_ar
 
 /* Why a pod within its guarantee does not get it. */
 struct shk_hindrances {
-	bool needs_eviction; /* borrowers have to leave */
+	bool needs_eviction;    /* borrowers have to leave */
+	bool is_guaranteed_too; /* and so do guaranteed pods */
 	const char *const
 	    *sentences; /* about what protects the pods in its way; they name no tenant */
 	size_t n;

@@ -37,4 +37,9 @@ struct shk_guarantee_scope {
 struct shk_guarantee_warnings shk_guarantee_check(const struct shk_guarantee_scope *scope,
 						  struct shk_arena *arena);
 
+/* How the guarantees in the unit exceed its capacity, or NULL. With only_unlent, also NULL unless
+ * their unlent parts alone do. */
+const char *shk_guarantee_overcommit(const struct shk_view *view, int64_t now_s, const char *unit,
+				     bool only_unlent, struct shk_arena *arena);
+
 #endif

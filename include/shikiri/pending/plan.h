@@ -173,6 +173,9 @@ const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan,
 /* The GPU-equivalents that the entry requests; an estimate until it has a turn. */
 int64_t shk_entry_parts(const struct shk_entry *entry);
 
+/* The topology domain of the group's members that are bound, or NULL. */
+const char *shk_entry_settled_domain(const struct shk_entry *entry);
+
 /* Its deadline and grace period add up to at most queue.backfill. */
 bool shk_pod_is_short(const struct shk_view *view, const struct shk_pod *pod);
 

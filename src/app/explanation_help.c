@@ -1,0 +1,121 @@
+/* explanation_help.c - what would start a pod that is refused. */
+#include "explanation_priv.h"
+
+#include <string.h>
+
+#include "shikiri/core/draft.h"
+
+static bool is_predecessor(const struct shk_pod *old, const struct shk_pod *pod)
+{
+	return shk_str_equals(pod->owner.kind, "Deployment") &&
+	       shk_str_equals(old->owner.kind, "Deployment") &&
+	       strcmp(old->owner.name, pod->owner.name) == 0 &&
+	       strcmp(old->namespace_, pod->namespace_) == 0 && !old->deleting &&
+	       old->created_s <= pod->created_s &&
+	       !shk_str_equals(shk_labels_get(&old->labels, "pod-template-hash"),
+			       shk_labels_get(&pod->labels, "pod-template-hash"));
+}
+
+static enum shk_known knows(void *context, const struct shk_alloc *alloc)
+{
+	const struct inquiry *q = context;
+	const struct shk_pod_object *holder = shk_edition_pod(q->edition, alloc->uid);
+
+	/* A turn or a reservation has an allocation only on a draft. */
+	if (!reader_sees(q->reader, q->edition, alloc->tenant) ||
+	    shk_pending_member(q->plan, alloc->uid))
+		return SHK_KNOWN_NOT;
+	if (!holder)
+		return SHK_KNOWN_VANISHED;
+	return is_predecessor(&holder->pod, q->pod) ? SHK_KNOWN_PREDECESSOR : SHK_KNOWN_THERE;
+}
+
+struct shk_plight inquiry_plight(struct inquiry *q)
+{
+	return (struct shk_plight){
+	    .view = &q->edition->view,
+	    .moment = &q->moment,
+	    .claim = &q->claim,
+	    .pods = q->pods,
+	    .peers = q->peers,
+	    .candidates = q->candidates,
+	    .n = q->n,
+	    .decision = &q->decision,
+	    .knows = knows,
+	    .context = q,
+	};
+}
+
+static void add_members(const struct inquiry *q, struct shk_plight *plight)
+{
+	const struct shk_entry *entry = q->member->entry;
+	const struct shk_claim **members =
+	    SHK_NEW_ARRAY(q->arena, entry->n_members, const struct shk_claim *);
+
+	for (size_t i = 0; i < entry->n_members; i++)
+		members[i] = entry->members[i].claim;
+	plight->members = members;
+	plight->n_members = entry->n_members;
+	plight->domain = shk_entry_settled_domain(entry);
+}
+
+const struct shk_plight *inquiry_plight_after_turns(struct inquiry *q)
+{
+	if (q->after_turns.view)
+		return &q->after_turns;
+
+	struct shk_decision *decision = SHK_NEW(q->arena, struct shk_decision);
+	struct shk_plight plight = inquiry_plight(q);
+	struct shk_question question;
+
+	plight.pdbs = shk_edition_budgets(q->edition, q->arena, &plight.n_pdbs);
+	plight.view = inquiry_view_after_turns(q);
+	plight.candidates = shk_candidates_in(plight.view, q->candidates, q->n, q->arena);
+	question = inquiry_question(q, plight.candidates, q->n);
+	shk_decide(plight.view, &q->moment, &question, q->arena, decision);
+	plight.decision = decision;
+	if (q->member && q->member->entry->group && q->member->entry->n_members > 1)
+		add_members(q, &plight);
+	q->after_turns = plight;
+	return &q->after_turns;
+}
+
+static void tell_reclaim(struct inquiry *q, struct shk_explanation *out)
+{
+	const struct shk_hindrances hindrances = inquiry_hindrances(q);
+	const char *note = inquiry_reclaim_note(q, hindrances.needs_eviction);
+	const char *limit = inquiry_reclaim_limit(q);
+
+	if (note)
+		inquiry_note(q, out, note);
+	if (limit)
+		inquiry_note(q, out, limit);
+	for (size_t i = 0; i < hindrances.n; i++) {
+		if (!shk_str_starts(out->headline, hindrances.sentences[i]))
+			inquiry_note(q, out, hindrances.sentences[i]);
+	}
+}
+
+void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
+{
+	const struct shk_plight *plight = inquiry_plight_after_turns(q);
+	bool lacks_members = q->member && !q->member->entry->is_forming &&
+			     (q->member->entry->state == SHK_ENTRY_INCOMPLETE ||
+			      q->member->entry->state == SHK_ENTRY_INVALID);
+	struct shk_unblocker *found =
+	    SHK_NEW_ARRAY(q->arena, SHK_UNBLOCKERS + 1, struct shk_unblocker);
+	const char *caveat = inquiry_advice_caveat(q);
+	size_t n_first = inquiry_advise_backfill(q, found);
+	size_t n = plight->decision->n_feasible == 0 && !lacks_members
+		       ? shk_unblock(plight, q->arena, found + n_first)
+		       : 0;
+
+	out->unblockers = found;
+	out->n_unblockers = n_first + n < SHK_UNBLOCKERS ? n_first + n : SHK_UNBLOCKERS;
+	tell_reclaim(q, out);
+	if (caveat && n > 0)
+		inquiry_note(q, out, caveat);
+	shk_cooldown_explain(q->edition, q->pod, q->arena, out);
+	if (q->edition->view.tenancy->documents->n_mig_pools > 0)
+		shk_repartitions_explain(q->service, q->pod->uid, q->arena, out);
+}

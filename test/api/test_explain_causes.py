@@ -1,0 +1,73 @@
+"""An explanation starts with the cause that matters, and offers only fixes that start the whole job."""
+import pytest
+import shapes
+from test_explain_guarantees import EVICT, explain
+from test_usable_guarantees import owned, owner, pod, tenant, waiting
+from town import band, listed
+
+LENT = "The guarantee of tenant l is lent out, and eviction is off"
+
+
+def group(ns, n, gpus):
+    return [owned(pod(ns, f"p{i or ''}", gpus, group=("g", n)), "Job") for i in range(n)]
+
+
+def cpu(one, cores):
+    one["spec"]["containers"][0]["resources"]["requests"]["cpu"] = str(cores)
+    return one
+
+
+def node(name, gpus, cores=16):
+    one = shapes.cards(name, gpus)
+    for amounts in one["status"]["allocatable"], one["status"]["capacity"]:
+        amounts["cpu"] = str(cores)
+    return one
+
+
+def headlines(daemon, ns="l"):
+    """In the explanation, and in the list."""
+    return {explain(daemon, ns=ns).json()["headline"], waiting(daemon, "p")[0]["headline"]}
+
+
+def test_a_lender_is_told_first_that_eviction_is_off(make_daemon):
+    cluster = [node("n1", 4), node("n2", 4), pod("a", "own", 4, "n1"), pod("b", "borrower", 4, "n2"), pod("l", "p", 1)]
+    daemon = make_daemon(cluster, listed(owner("a", 4), owner("l", 4, 4), tenant("b")))
+    assert headlines(daemon) == {LENT}
+    assert "All 8 eligible" in explain(daemon).json()["detail"]
+
+
+def test_so_is_each_member_of_its_group_although_one_would_fit(make_daemon):
+    cluster = [node("n1", 4), node("n2", 4), pod("b", "borrower", 4, "n2"), *group("l", 2, 4)]
+    daemon = make_daemon(cluster, listed(owner("l", 8, 8), tenant("b")))
+    assert headlines(daemon) == {LENT} == {waiting(daemon, "p1")[0]["headline"]}
+
+
+def test_a_min_runtime_comes_first_with_its_band(make_daemon):
+    cluster = [node("n1", 4), pod("b", "young", 4, "n1", priority=-5), pod("l", "p", 4)]
+    daemon = make_daemon(cluster, listed(owner("l", 4, 4), tenant("b"), band("low", -10, -1, minRuntime="1h")), args=EVICT)
+    answer = explain(daemon).json()
+    assert "minRuntime" in answer["headline"] and "in the band low" in answer["detail"]
+
+
+@pytest.mark.parametrize("pods, headline", [
+    ([cpu(pod("l", "p", 1), 64), pod("b", "x", 4, "n1"), pod("b", "y", 4, "n2")],
+     "The pod requests 64 CPU cores, and the largest node with its GPUs has 16"),
+    ([cpu(one, 10) for one in group("l", 3, 1)], "Enough GPUs are free, but their nodes lack CPU"),
+    ([cpu(pod("l", "p", 2), 10), pod("b", "x", 3, "n1"), cpu(pod("l", "own", 1, "n1"), 10), pod("l", "full", 4, "n2")],
+     "The nodes would lack CPU even if the borrowers left"),
+], ids=["too large", "group", "lender"])
+def test_a_lack_of_cpu_is_named(make_daemon, pods, headline):
+    assert headlines(make_daemon([node("n1", 4), node("n2", 4), *pods], listed(owner("l", 8, 8), tenant("b")))) == {headline}
+
+
+@pytest.mark.parametrize("ns, running", [("b", []), ("l", [pod("a", "own", 8, "n1")])], ids=["borrower", "guarantee"])
+def test_an_overcommitted_cluster_is_named(make_daemon, ns, running):
+    daemon = make_daemon([node("n1", 8), *running, pod(ns, "p", 1)], listed(owner("a", 80), owner("l", 4), tenant("b")))
+    assert headlines(daemon, ns) == {"The cluster is overcommitted: the guarantees in gpuEquivalents add up to 84, and the cluster has 8"}
+
+
+@pytest.mark.parametrize("size, fixes", [(2, {"waitFor", "preempt"}), (3, set())])
+def test_a_fix_must_start_the_whole_group(make_daemon, size, fixes):
+    cluster = [node("n1", 4), node("n2", 4), pod("l", "x", 4, "n1", priority=-1), pod("l", "y", 4, "n2", priority=-1), *group("l", size, 2)]
+    found = explain(make_daemon(cluster, listed(tenant("l")))).json()["unblockers"]
+    assert {fix["kind"] for fix in found} == fixes
