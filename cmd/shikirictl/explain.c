@@ -160,7 +160,8 @@ static void narrate(struct cli *cli, const struct cli_reason *reason)
 	cli_wrap(cli, reason->meaning, 2, cli->columns);
 	narrate_part(cli, "Example", reason->example);
 	narrate_part(cli, "What helps", reason->help);
-	narrate_part(cli, "What it isn't", reason->is_not);
+	if (*reason->is_not)
+		narrate_part(cli, "What it isn't", reason->is_not);
 	if (!row)
 		return;
 	narrate_messages(cli, reason->code);

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Make a table of the page about reason codes, or refuse it: each code needs its meaning, an example, what helps, and
-what it isn't.
+"""Make a table of the page about reason codes, or refuse it: each code needs its meaning, an example and what helps.
+It may add what it isn't.
 
     reasons.py reasons.md reasons.c
 """
@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 
 SECTION = re.compile(r"^## (\w+)\n\n(.*?)(?=^##? |\Z)", re.M | re.S)
-PARTS = re.compile(r"(.+?)\n\n```\n(.+?)\n```\n\nWhat helps: (.+?)\n\nWhat it isn't: (.+?)\n+", re.S)
+PARTS = re.compile(r"(.+?)\n\n```\n(.+?)\n```\n\nWhat helps: (.+?)(?:\n\nWhat it isn't: (.+?))?\n+", re.S)
 
 
 def plain(text: str) -> str:
@@ -29,10 +29,10 @@ def main(argv: list[str]) -> int:
         parts = PARTS.fullmatch(section[2])
         if not parts:
             line = text.count("\n", 0, section.start()) + 1
-            print(f"{argv[1]}:{line}: error: {section[1]} wants its meaning, an example in a block, \"What helps: ...\" and "
-                  "\"What it isn't: ...\", in this order", file=sys.stderr)
+            print(f"{argv[1]}:{line}: error: {section[1]} wants its meaning, an example in a block and "
+                  "\"What helps: ...\", in this order", file=sys.stderr)
             return 65
-        meaning, example, helps, is_not = parts.groups()
+        meaning, example, helps, is_not = parts.groups("")
         fields = (section[1], plain(meaning), " ".join(example.split()), plain(helps), plain(is_not))
         rows.append("    {" + ",\n     ".join(json.dumps(field, ensure_ascii=False) for field in fields) + "},\n")
     Path(argv[2]).write_text("/* Made by cmd/shikirictl/reasons.py from docs/reference/reasons.md. */\n"

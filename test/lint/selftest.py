@@ -280,7 +280,7 @@ class Docs(Planted):
         self.new("PoolLimit (NoFit, class U) is missing", "PoolLimit (Rejected, class U) is not in the code")
 
     def test_reason_without_a_part(self) -> None:
-        self.edit("docs/reference/reasons.md", "What it isn't: A full cluster.", "It is no full cluster.")
+        self.edit("docs/reference/reasons.md", "What helps: Wait for the tenant's oth", "Wait for the tenant's oth")
         self.new("QuotaCeiling wants its meaning")
 
     def test_what_a_bind_answers(self) -> None:
