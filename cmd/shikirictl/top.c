@@ -84,43 +84,19 @@ static int compare_plights(const void *a, const void *b)
 	return order ? order : strcmp(left->name, right->name);
 }
 
-/* The cluster owes it more in each unit that it has a guarantee of. */
-static bool is_owed(struct cli *cli, const struct shk_value *tenant)
+/* shikirid says a tenant's state. Other rows have no guarantee, so they neither starve nor borrow.
+ */
+static enum plight judge(const struct standing *standing)
 {
-	const struct shk_value *owed = shk_value_path(tenant, "status.deliverable");
-	const struct shk_value *used = shk_value_path(tenant, "status.used");
-	const char *const *units;
-	size_t n = shk_value_keys(owed, &cli->arena, &units);
-	bool is_owed = n > 0;
+	const char *state = shk_value_string(shk_value_path(standing->tenant, "status.state"));
 
-	for (size_t i = 0; i < n; i++)
-		is_owed = is_owed && cli_show_number(shk_value_get(used, units[i])) <
-					 cli_show_number(shk_value_get(owed, units[i]));
-	return is_owed;
-}
-
-static bool borrows(struct cli *cli, const struct shk_value *tenant)
-{
-	const struct shk_value *borrowed = shk_value_path(tenant, "status.borrowed");
-	const char *const *units;
-	size_t n = shk_value_keys(borrowed, &cli->arena, &units);
-
-	for (size_t i = 0; i < n; i++) {
-		if (cli_show_number(shk_value_get(borrowed, units[i])) > 0)
-			return true;
+	for (size_t i = 0; state && i < N(plights); i++) {
+		if (shk_str_equals(state, plights[i]))
+			return (enum plight)i;
 	}
-	return false;
-}
-
-static enum plight judge(struct cli *cli, const struct standing *standing)
-{
-	if (standing->oldest && is_owed(cli, standing->tenant))
-		return STARVED;
 	if (shk_value_bool(shk_value_path(standing->tenant, "status.overCeiling"), false))
 		return OVER;
-	if (standing->oldest)
-		return WAITS;
-	return borrows(cli, standing->tenant) ? BORROWS : WELL;
+	return standing->oldest ? WAITS : WELL;
 }
 
 /* The rows of a table, each under the name of its tenant or subtenant. */
@@ -170,7 +146,7 @@ static enum cli_exit stand(struct cli *cli, struct standings *all, const char *q
 			count_waiting(open_standing(cli, all, name), pod);
 	}
 	for (size_t i = 0; i < all->index.n; i++)
-		all->items[i].plight = judge(cli, &all->items[i]);
+		all->items[i].plight = judge(&all->items[i]);
 	shk_sort(all->items, all->index.n, all->index.n, sizeof *all->items, compare_plights);
 	return exit;
 }

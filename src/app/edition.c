@@ -1,10 +1,34 @@
 #include "shikiri/app/edition.h"
 
 #include "shikiri/mirror/edition.h"
+#include "shikiri/pending/list.h"
 
 const struct shk_view *shk_service_view(const struct shk_edition *edition)
 {
 	return &edition->view;
+}
+
+struct shk_pending_counts shk_service_pending_counts(const struct shk_edition *edition,
+						     struct shk_arena *arena)
+{
+	const struct shk_pending_list pending = shk_pending_list(edition, arena);
+	const struct shk_view *view = &edition->view;
+	struct shk_pending_counts counts = {
+	    .tenants = SHK_NEW_ARRAY(arena, pending.n_ungated, const char *),
+	    .pods = SHK_NEW_ARRAY(arena, pending.n_ungated, int64_t),
+	};
+
+	shk_map_init(&counts.index, arena, 0);
+	for (size_t i = 0; i < pending.n_ungated; i++) {
+		const struct shk_pod *pod = &pending.items[i]->pod;
+		const struct shk_identity identity = shk_tenancy_identify(
+		    view->tenancy, view->policy, pod->namespace_, pod->uid, arena);
+		uint32_t at = shk_map_number(&counts.index, identity.tenant_name);
+
+		counts.tenants[at] = identity.tenant_name;
+		counts.pods[at]++;
+	}
+	return counts;
 }
 
 const char *shk_service_apply_conflict(const struct shk_edition *edition)

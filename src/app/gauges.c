@@ -324,26 +324,12 @@ static void repartitions(struct shk_service *service, struct shk_arena *arena, s
 static void pending_pods(const struct shk_edition *edition, struct shk_arena *arena,
 			 struct shk_buf *out)
 {
-	const struct shk_pending_list pending = shk_pending_list(edition, arena);
-	const struct shk_view *view = &edition->view;
-	int64_t *counts = SHK_NEW_ARRAY(arena, pending.n_ungated, int64_t);
-	const char **tenants = SHK_NEW_ARRAY(arena, pending.n_ungated, const char *);
-	struct shk_map map;
+	const struct shk_pending_counts counts = shk_service_pending_counts(edition, arena);
 
-	shk_map_init(&map, arena, 0);
-	for (size_t i = 0; i < pending.n_ungated; i++) {
-		const struct shk_pod *pod = &pending.items[i]->pod;
-		const struct shk_identity identity = shk_tenancy_identify(
-		    view->tenancy, view->policy, pod->namespace_, pod->uid, arena);
-		uint32_t at = shk_map_number(&map, identity.tenant_name);
-
-		tenants[at] = identity.tenant_name;
-		counts[at]++;
-	}
 	gauge(out, "shikiri_pending_pods", "Pending GPU pods, by tenant.");
-	for (size_t i = 0; i < map.n; i++)
-		sample(out, "shikiri_pending_pods", (struct labels){{"tenant"}, {tenants[i]}},
-		       counts[i]);
+	for (size_t i = 0; i < counts.index.n; i++)
+		sample(out, "shikiri_pending_pods",
+		       (struct labels){{"tenant"}, {counts.tenants[i]}}, counts.pods[i]);
 }
 
 /* Without eviction, a lender waits whatever the budgets allow. */

@@ -47,6 +47,7 @@ struct scene {
 	struct shk_exchange *x;
 	const struct shk_edition *edition; /* reference */
 	struct shk_quota_totals *totals;   /* NULL: the cluster isn't known */
+	struct shk_pending_counts pending; /* only where tenants are shown */
 };
 
 static struct scene scene_open(struct shk_exchange *x)
@@ -57,7 +58,16 @@ static struct scene scene_open(struct shk_exchange *x)
 	if (!shk_service_why_unknown(x->service, &x->arena))
 		scene.totals =
 		    shk_quota_totals_new(shk_service_view(scene.edition), &moment, &x->arena);
+	if (strcmp(x->route->schema, "Tenant") == 0)
+		scene.pending = shk_service_pending_counts(scene.edition, &x->arena);
 	return scene;
+}
+
+static int64_t count_pending(const struct scene *scene, const char *tenant)
+{
+	uint32_t at;
+
+	return shk_map_find(&scene->pending.index, tenant, &at) ? scene->pending.pods[at] : 0;
 }
 
 static void scene_close(const struct scene *scene)
@@ -71,7 +81,8 @@ static void show(const struct scene *scene, const struct subject *subject,
 	if (subject->only_quota)
 		shk_report_quota(scene->totals, &document->tenant, json, NULL);
 	else if (subject->kind == SHK_DOCUMENT_TENANT)
-		shk_report_tenant(scene->totals, &document->tenant, json, NULL);
+		shk_report_tenant(scene->totals, &document->tenant,
+				  count_pending(scene, document->name), json, NULL);
 	else
 		shk_report_document(document, json, NULL);
 }

@@ -493,16 +493,53 @@ static void put_fair_share(const struct shk_fair_share share, struct shk_json *j
 	shk_json_object_end(json);
 }
 
+/* Whether the cluster could give the tenant more of every unit in which it has a guarantee. */
+static bool is_below_guarantee(const struct shk_books *books, const char *tenant,
+			       const struct standing *standings, size_t n)
+{
+	bool has_guarantee = false;
+
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_limit *limit = standings[i].limit;
+
+		if (!limit->has_guaranteed)
+			continue;
+		if (shk_books_get(books, tenant, limit->unit).used >= standings[i].deliverable)
+			return false;
+		has_guarantee = true;
+	}
+	return has_guarantee;
+}
+
+static bool is_borrowing(const struct shk_books *books, const char *tenant)
+{
+	for (size_t unit = 0; unit < books->n_names; unit++) {
+		if (shk_books_get(books, tenant, books->names[unit]).borrowed > 0)
+			return true;
+	}
+	return false;
+}
+
 static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_tenant *tenant,
-			      struct shk_json *json)
+			      int64_t pending_pods, struct shk_json *json)
 {
 	const struct shk_view *view = totals->common.view;
 	size_t n;
 	const struct standing *standings = stand_all(totals, tenant, &n);
+	const struct shk_books *books = shk_books_of(view->books, tenant->name);
 	bool over_ceiling = false;
+	const char *state = "";
 
 	for (size_t i = 0; i < n; i++)
 		over_ceiling = over_ceiling || standings[i].over_ceiling;
+	if (pending_pods > 0 && is_below_guarantee(books, tenant->name, standings, n))
+		state = "starved";
+	else if (over_ceiling)
+		state = "over ceiling";
+	else if (pending_pods > 0)
+		state = "waits";
+	else if (is_borrowing(books, tenant->name))
+		state = "borrows";
 	put_namespaces(view, tenant, totals->arena, json);
 	put_limits(standings, n, json);
 	put_use(view, tenant, false, json, "used");
@@ -511,12 +548,14 @@ static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_
 	put_standings(standings, n, offsetof(struct standing, deliverable), json, "deliverable");
 	shk_json_bool(json, "overCeiling", over_ceiling);
 	shk_json_int(json, "allocations", count_allocations(view->books, tenant->name));
+	shk_json_int(json, "pendingPods", pending_pods);
+	shk_json_string(json, "state", state);
 	put_fair_share(shk_fair_share_of(view, tenant->name, totals->moment->now_s), json);
 	put_budget(view, totals->moment, tenant, json);
 }
 
 void shk_report_tenant(struct shk_quota_totals *totals, const struct shk_tenant *tenant,
-		       struct shk_json *json, const char *key)
+		       int64_t pending_pods, struct shk_json *json, const char *key)
 {
 	shk_json_object(json, key);
 	put_document_metadata(tenant->name, &tenant->meta, &tenant->labels, json);
@@ -525,7 +564,7 @@ void shk_report_tenant(struct shk_quota_totals *totals, const struct shk_tenant 
 	shk_json_object_end(json);
 	shk_json_object(json, "status");
 	if (totals)
-		put_tenant_status(totals, tenant, json);
+		put_tenant_status(totals, tenant, pending_pods, json);
 	shk_json_object_end(json);
 	shk_json_object_end(json);
 }

@@ -497,6 +497,9 @@ def test_top(server):
         pod["tenant"] for pod in waiting)
     oldest = min(waiting, key=lambda pod: pod["since"])
     assert (rows[0]["STATE"], rows[0]["POD"]) == ("starved", f"{oldest['namespace']}/{oldest['name']}")
+    tenants = ctl("get", "tenants", "-o", "json", server=server).json()["items"]
+    assert {(item["metadata"]["name"], item["status"]["state"], item["status"]["pendingPods"]) for item in tenants} <= {
+        (row["TENANT"], row["STATE"], int(row["WAITING"])) for row in rows}
     items = ctl("top", "-o", "json", server=server).json()["items"]
     assert [(item["tenant"], str(item["waiting"])) for item in items] == [
         (row["TENANT"], row["WAITING"]) for row in rows]

@@ -2,6 +2,7 @@
 #ifndef SHIKIRI_APP_EDITION_H
 #define SHIKIRI_APP_EDITION_H
 
+#include "shikiri/base/map.h"
 #include "shikiri/core/view.h"
 
 struct shk_edition; /* opaque */
@@ -13,6 +14,16 @@ const struct shk_tenant **
 shk_service_subtenants(const struct shk_edition *edition,
 		       bool (*is_wanted)(void *context, const char *tenant), void *context,
 		       struct shk_arena *arena, size_t *ret_n);
+
+/* Pending GPU pods without a scheduling gate, by tenant. */
+struct shk_pending_counts {
+	struct shk_map index; /* of the arrays, by tenant */
+	const char **tenants;
+	int64_t *pods;
+};
+
+struct shk_pending_counts shk_service_pending_counts(const struct shk_edition *edition,
+						     struct shk_arena *arena);
 /* Why the --apply files were not applied, or "". */
 const char *shk_service_apply_conflict(const struct shk_edition *edition);
 /* NULL if the pod has no live allocation. */

@@ -284,7 +284,7 @@ const char *fixture_describe(const struct shk_edition *edition, struct shk_arena
 		struct shk_tenant tenant = documents->tenants[i];
 
 		tenant.meta = (struct shk_object_meta){0}; /* likewise */
-		shk_report_tenant(shk_quota_totals_new(&edition->view, &moment, arena), &tenant,
+		shk_report_tenant(shk_quota_totals_new(&edition->view, &moment, arena), &tenant, 0,
 				  &json, NULL);
 	}
 	shk_json_array_end(&json);
