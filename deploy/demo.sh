@@ -3,6 +3,7 @@
 #
 #   deploy/demo.sh           Run the demo, then stop shikirid and clean up
 #   deploy/demo.sh --keep    Leave shikirid running afterwards, with simulated dcgm-exporters
+#   deploy/demo.sh --large   Leave it running on 60 nodes with 15 tenants and 150 Pending pods instead
 #
 # Exit status 0 when every decision is as expected. An installed copy builds nothing.
 set -euo pipefail
@@ -12,11 +13,13 @@ top=$(dirname "$here")
 build=${SHIKIRI_BUILD:-$top/build}
 example=$here/example
 keep=false
+large=false
+tenants=$example/tenants.yaml
 daemon=
 work=
 
 usage() {
-	sed -n '2,7s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"
+	sed -n '2,8s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"
 }
 
 fail() {
@@ -59,6 +62,9 @@ find_programs() {
 		cd "$top"
 		mapfile -t packages < <(grep -v '^#' deploy/packages.txt)
 		deploy/install-packages.sh "${packages[@]}" || fail "packages are missing"
+		if $large; then
+			deploy/install-packages.sh libfaketime || true # only the history needs it
+		fi
 		build_programs
 		search=$build/cmd/shikirid:$build/cmd/shikirictl shown=deploy
 	else # installed in PREFIX/share/shikiri
@@ -71,16 +77,27 @@ find_programs() {
 
 # --- daemon ------------------------------------------------------------------------------------
 
+# Writes the snapshot, with pods whose ages count from now. Sets tenants.
+make_cluster() {
+	if $large; then
+		note "simulating the large cluster's past"
+		python3 -B "$example/large_demo.py" prepare "$shikirid" "$work"
+		tenants=$work/tenants.json
+	else
+		python3 "$example/make_cluster.py" --now >"$work/cluster.json"
+	fi
+}
+
 # Sets daemon, extender and admin.
 start_daemon() {
 	local line= i telemetry=()
 	: >"$work/ready"
 	if $keep; then
-		read -ra telemetry < <(exec nohup python3 "$example/exporters.py" "$example/cluster.json" \
+		read -ra telemetry < <(exec nohup python3 "$example/exporters.py" "$work/cluster.json" \
 			"$work/ready" </dev/null 2>"$work/exporters.log") || fail "cannot start the simulated exporters"
 	fi
-	nohup "$shikirid" --snapshot "$example/cluster.json" \
-		--apply "$example/tenants.yaml" --ledger "$work/ledger.db" \
+	nohup "$shikirid" --snapshot "$work/cluster.json" \
+		--apply "$tenants" --ledger "$work/ledger.db" \
 		--listen 127.0.0.1:0 --admin-listen 127.0.0.1:0 --log-format json "${telemetry[@]}" \
 		</dev/null >"$work/ready" 2>"$work/shikirid.log" &
 	daemon=$!
@@ -112,7 +129,12 @@ say_next() {
 	if $keep; then
 		echo "  $admin/ui/        # the dashboard"
 		echo "  export SHIKIRI_SERVER=$admin"
-		echo "  $ctl dry-run -f $shown/example/workloads/sweep-job.yaml"
+		if $large; then
+			echo "  $ctl top"
+			echo "  $ctl usage"
+		else
+			echo "  $ctl dry-run -f $shown/example/workloads/sweep-job.yaml"
+		fi
 		echo "  $ctl get waiting -o wide"
 		echo "  $ctl describe node gpu-l40s-01"
 		echo "  $ctl top pods        # simulated exporters: all GPU activity is invented"
@@ -126,6 +148,7 @@ say_next() {
 		echo "      --apply $shown/example/tenants.yaml -f $shown/example/workloads/sweep-job.yaml"
 		echo "  $ctl explain reason TrustBoundary"
 		echo "  $shown/demo.sh --keep        # keep shikirid running to explore the dashboard"
+		echo "  $shown/demo.sh --large       # the dashboard on 60 nodes"
 	fi
 }
 
@@ -134,6 +157,7 @@ main() {
 	for argument in "$@"; do
 		case $argument in
 		--keep) keep=true ;;
+		--large) keep=true large=true ;;
 		-h | --help)
 			usage
 			exit 0
@@ -149,10 +173,16 @@ main() {
 	trap 'exit 130' INT
 	trap 'exit 143' TERM
 	find_programs
+	make_cluster
 	start_daemon
-	timeout 60 python3 "$here/demo.py" --extender "$extender" --admin "$admin" \
-		--ctl "$shikirictl" --snapshot "$example/cluster.json" \
-		--expected "$example/expected.json" || status=$?
+	if $large; then
+		python3 -B "$example/large_demo.py" filter "$extender" "$work"
+		"$shikirictl" --server "$admin" top
+	else
+		timeout 60 python3 "$here/demo.py" --extender "$extender" --admin "$admin" \
+			--ctl "$shikirictl" --snapshot "$work/cluster.json" \
+			--expected "$example/expected.json" || status=$?
+	fi
 	if [ "$status" -ne 0 ]; then
 		note "the results differ from $shown/example/expected.json" >&2
 	fi

@@ -3,6 +3,8 @@
 resourcequotas -A -o json` prints it. Same output every time; needs Python 3.9 and nothing else.
 
     python3 deploy/example/make_cluster.py > deploy/example/cluster.json
+
+With --now, the pods have the same ages today as the file's had when it was taken.
 """
 
 import hashlib
@@ -573,4 +575,6 @@ def main():
 
 
 if __name__ == "__main__":
+    if sys.argv[1:] == ["--now"]:
+        NOW = datetime.now(timezone.utc)
     main()

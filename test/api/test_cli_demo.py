@@ -1,4 +1,5 @@
 """The example cluster and the demo's driver keep what their README promises."""
+import datetime
 import json
 import os
 import re
@@ -24,6 +25,15 @@ def test_cluster_file_is_what_its_generator_writes():
     done = subprocess.run([sys.executable, str(EXAMPLE / "make_cluster.py")], capture_output=True,
                           timeout=60, check=True)
     assert done.stdout == SNAPSHOT.read_bytes()
+
+
+def test_the_demos_pods_do_not_age_with_the_calendar():
+    done = subprocess.run([sys.executable, str(EXAMPLE / "make_cluster.py"), "--now"], capture_output=True,
+                          timeout=60, check=True)
+    created = [datetime.datetime.strptime(item["metadata"]["creationTimestamp"], "%Y-%m-%dT%H:%M:%S%z")
+               for item in json.loads(done.stdout)["items"] if item.get("status", {}).get("phase") == "Pending"]
+    now = datetime.datetime.now(datetime.timezone.utc)
+    assert len(created) == 10 and all(now - datetime.timedelta(hours=1) < time < now for time in created)
 
 
 def test_healthy_nodes_contradict_nothing(tmp_path):
