@@ -180,10 +180,13 @@ static enum cli_exit run(struct cli *cli)
 				 cli_has(cli, "tenants") ? "; --tenants prints to stdout" : "");
 	if (cli_has(cli, "namespace"))
 		return cli_usage("assess compares all namespaces; remove -n");
+	struct shk_policy policy;
 	enum cli_exit exit = read_cluster(cli, &a.cluster);
 
 	if (exit == CLI_OK)
-		exit = cli_offline_view(cli, &a.cluster, &a.view);
+		exit = cli_read_policy(cli, &policy);
+	if (exit == CLI_OK)
+		exit = cli_offline_view(cli, &a.cluster, &policy, &a.view);
 	if (exit == CLI_OK)
 		exit = compute(cli, &a, cli_assess_report, &report);
 	if (exit != CLI_OK)

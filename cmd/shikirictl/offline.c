@@ -5,6 +5,7 @@
 
 #include "objects.h"
 #include "shikiri/advice/repartition.h"
+#include "shikiri/base/bundle.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/core/document_check.h"
 #include "shikiri/core/group_census.h"
@@ -83,28 +84,40 @@ enum cli_exit cli_read_documents(struct cli *cli, const char *path,
 	return exit;
 }
 
-enum cli_exit cli_read_snapshots(struct cli *cli, struct shk_cluster *cluster)
+/* A support bundle brings its policy, which counts unless there is --policy. */
+static enum cli_exit read_snapshot(struct cli *cli, const char *path, struct shk_cluster *cluster,
+				   struct shk_policy *policy)
 {
+	struct shk_buf text = {0};
+	struct shk_buf bundled = {0};
+	struct shk_error err = {0};
+	enum cli_exit exit = cli_read_file(path, &text);
+
+	if (exit == CLI_OK && (shk_bundle_unpack(&text, CLI_MAX_INPUT, &bundled, &err) ||
+			       shk_cluster_read(text_of(&text), &cli->arena, cluster, &err) ||
+			       (bundled.len > 0 && !cli_has(cli, "policy") &&
+				shk_policy_decode(text_of(&bundled), &cli->arena, policy, &err))))
+		exit = cli_fail_in(path, &err);
+	shk_buf_fini(&bundled);
+	shk_buf_fini(&text);
+	return exit;
+}
+
+enum cli_exit cli_read_snapshots(struct cli *cli, struct shk_cluster *cluster,
+				 struct shk_policy *ret_policy)
+{
+	enum cli_exit exit = cli_read_policy(cli, ret_policy);
 	unsigned noted_kinds = 0;
 	size_t n = 0;
 	const char **paths = cli_values(cli, "snapshot", &n);
 
-	for (size_t i = 0; i < n; i++) {
-		struct shk_buf text = {0};
-		struct shk_error err = {0};
-		enum cli_exit exit = cli_read_file(paths[i], &text);
-
-		if (exit == CLI_OK &&
-		    shk_cluster_read(text_of(&text), &cli->arena, cluster, &err) != SHK_OK)
-			exit = cli_fail_in(paths[i], &err);
-		shk_buf_fini(&text);
-		if (exit != CLI_OK)
-			return exit;
-		if (cluster->warning)
+	for (size_t i = 0; i < n && exit == CLI_OK; i++) {
+		exit = read_snapshot(cli, paths[i], cluster, ret_policy);
+		if (exit == CLI_OK && cluster->warning)
 			cli_say("warning: %s: %s", paths[i], cluster->warning);
 	}
-	if (cluster->n_nodes > 0)
-		return CLI_OK;
+	if (exit != CLI_OK || cluster->n_nodes > 0)
+		return exit;
 	for (size_t i = 0; i < cluster->n_documents; i++) {
 		enum shk_document_kind kind = cluster->documents[i].kind;
 
@@ -332,17 +345,17 @@ static void build(struct world *world)
 }
 
 enum cli_exit cli_offline_view(struct cli *cli, const struct shk_cluster *cluster,
-			       const struct shk_view **ret_view)
+			       const struct shk_policy *policy, const struct shk_view **ret_view)
 {
 	struct world *world = SHK_NEW(&cli->arena, struct world);
-	enum cli_exit exit = cli_read_policy(cli, &world->policy);
+	enum cli_exit exit;
 
+	world->policy = *policy;
 	world->arena = &cli->arena;
 	world->cluster = *cluster;
 	world->moment.now_s = shk_clock_wall_s();
 	world->policy.allow_unmapped = true;
-	if (exit == CLI_OK)
-		exit = read_documents(cli, world, &(struct shk_rules){0});
+	exit = read_documents(cli, world, &(struct shk_rules){0});
 	if (exit != CLI_OK)
 		return exit;
 	build(world);
@@ -356,13 +369,14 @@ enum cli_exit cli_read_nodes(struct cli *cli, const struct shk_value **ret_nodes
 	const struct shk_value *list = NULL;
 	const struct shk_view *view = NULL;
 	struct shk_cluster cluster = {0};
+	struct shk_policy policy;
 	struct shk_buf text = {0};
 	struct shk_json json;
-	enum cli_exit exit = cli_has(cli, "snapshot") ? cli_read_snapshots(cli, &cluster)
+	enum cli_exit exit = cli_has(cli, "snapshot") ? cli_read_snapshots(cli, &cluster, &policy)
 						      : cli_get_list(cli, CLI_API "/nodes", &list);
 
-	if (exit == CLI_OK && !list)
-		exit = cli_offline_view(cli, &cluster, &view);
+	if (exit == CLI_OK && cli_has(cli, "snapshot"))
+		exit = cli_offline_view(cli, &cluster, &policy, &view);
 	if (view) {
 		cli_list_open(&json, &text);
 		for (size_t i = 0; i < view->n_nodes; i++)
@@ -406,10 +420,8 @@ enum cli_exit cli_offline_repartitions(struct cli *cli, const struct shk_value *
 	struct shk_pending_pod *pods;
 	struct shk_repartitions plans;
 	struct shk_buf text = {0};
-	enum cli_exit exit = cli_read_policy(cli, &world.policy);
+	enum cli_exit exit = cli_read_snapshots(cli, &world.cluster, &world.policy);
 
-	if (exit == CLI_OK)
-		exit = cli_read_snapshots(cli, &world.cluster);
 	if (exit == CLI_OK)
 		exit = read_documents(cli, &world, &(struct shk_rules){0});
 	if (exit != CLI_OK)
@@ -499,16 +511,15 @@ enum cli_exit cli_offline_dry_run(struct cli *cli, const struct shk_buf *manifes
 	struct world world = {.arena = &cli->arena, .moment = {.now_s = shk_clock_wall_s()}};
 	struct shk_dry_run_request request = {0};
 	struct shk_error err = {0};
-	enum cli_exit exit = cli_read_policy(cli, &world.policy);
+	enum cli_exit exit = CLI_OK;
 
-	if (exit == CLI_OK &&
-	    shk_dry_run_decode(text_of(manifests), true, cli_value(cli, "namespace"), world.arena,
+	if (shk_dry_run_decode(text_of(manifests), true, cli_value(cli, "namespace"), world.arena,
 			       &request, &err) != SHK_OK)
 		exit = cli_fail(&err);
+	if (exit == CLI_OK)
+		exit = cli_read_snapshots(cli, &world.cluster, &world.policy);
 	if (request.rules.policy)
 		world.policy = *request.rules.policy;
-	if (exit == CLI_OK)
-		exit = cli_read_snapshots(cli, &world.cluster);
 	if (exit == CLI_OK)
 		exit = read_documents(cli, &world, &request.rules);
 	if (exit != CLI_OK)

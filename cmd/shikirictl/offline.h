@@ -10,8 +10,10 @@
 #include "shikiri/wire/documents.h"
 
 /* All files of --snapshot, of which there is at least one, merged into the zeroed cluster; it has
- * nodes afterwards. Says on stderr what is wrong. */
-enum cli_exit cli_read_snapshots(struct cli *cli, struct shk_cluster *cluster);
+ * nodes afterwards. The policy is that of --policy, of a support bundle, or the built-in one. Says
+ * on stderr what is wrong. */
+enum cli_exit cli_read_snapshots(struct cli *cli, struct shk_cluster *cluster,
+				 struct shk_policy *ret_policy);
 
 /* The file of --policy, else the built-in one. Says on stderr what is wrong. */
 enum cli_exit cli_read_policy(struct cli *cli, struct shk_policy *ret_policy);
@@ -23,10 +25,10 @@ enum cli_exit cli_read_policy_text(struct cli *cli, struct shk_buf *ret_text);
 enum cli_exit cli_read_documents(struct cli *cli, const char *path,
 				 const struct shk_document **ret_documents, size_t *ret_n);
 
-/* The cluster under --apply and --policy, in the arena of cli. A namespace without a tenant is its
- * own trust domain. Prints errors. */
+/* The cluster under --apply and the policy, in the arena of cli. A namespace without a tenant is
+ * its own trust domain. Prints errors. */
 enum cli_exit cli_offline_view(struct cli *cli, const struct shk_cluster *cluster,
-			       const struct shk_view **ret_view);
+			       const struct shk_policy *policy, const struct shk_view **ret_view);
 
 /* --snapshot, --apply, --with and --policy of the command line, and what to dry-run. The report is
  * JSON. Says on stderr what is wrong. */

@@ -241,10 +241,8 @@ static enum cli_exit read_snapshot(struct cli *cli, struct offer *offer)
 {
 	struct shk_cluster cluster = {0};
 	struct shk_policy policy;
-	enum cli_exit exit = cli_read_policy(cli, &policy);
+	enum cli_exit exit = cli_read_snapshots(cli, &cluster, &policy);
 
-	if (exit == CLI_OK)
-		exit = cli_read_snapshots(cli, &cluster);
 	for (size_t i = 0; exit == CLI_OK && i < cluster.n_nodes; i++) {
 		add_addresses(cli, offer, cluster.nodes[i].control_plane);
 		for (size_t r = 0; r < cluster.nodes[i].n_resources; r++) {

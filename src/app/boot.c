@@ -88,12 +88,14 @@ static enum shk_status build(const struct shk_config *config, struct shk_arena *
 	if (!status)
 		status = shk_inputs_applies(&config->applies, arena, &start.apply, err);
 	if (!status && config->snapshots.n > 0)
-		status = shk_inputs_snapshots(&config->snapshots, arena, &cluster, err);
+		status =
+		    shk_inputs_snapshots(&config->snapshots, arena, &cluster, config->policy ? NULL : &start.policy, err);
 	if (status)
 		return status;
 	shk_inputs_add_resources(&cluster, arena, &start.apply);
 	keep_resource_quotas(&cluster, &boot->resource_quotas);
-	start.policy = config->policy ? &policy : NULL;
+	if (config->policy)
+		start.policy = &policy;
 	start.cluster = config->snapshots.n > 0 ? &cluster : NULL;
 	start.apply.policy = start.policy;
 	return start_state(config, &start, arena, boot, err);

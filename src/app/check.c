@@ -130,9 +130,11 @@ static enum shk_status check_documents(const struct shk_config *config,
 static enum shk_status check_snapshots(const struct shk_config *config, struct shk_arena *arena,
 				       struct shk_buf *out)
 {
+	const struct shk_policy *bundled;
 	struct shk_cluster cluster;
 	struct shk_error err;
-	enum shk_status status = shk_inputs_snapshots(&config->snapshots, arena, &cluster, &err);
+	enum shk_status status =
+	    shk_inputs_snapshots(&config->snapshots, arena, &cluster, config->policy ? NULL : &bundled, &err);
 
 	if (status)
 		finding(out, &err);

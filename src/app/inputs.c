@@ -1,5 +1,6 @@
 #include "inputs.h"
 
+#include "shikiri/base/bundle.h"
 #include "shikiri/base/file.h"
 #include "shikiri/base/log.h"
 
@@ -87,30 +88,41 @@ enum shk_status shk_inputs_applies(const struct shk_texts *paths, struct shk_are
 	return SHK_OK;
 }
 
-enum shk_status shk_inputs_snapshot(const char *path, struct shk_arena *arena,
-				    struct shk_cluster *cluster, struct shk_error *err)
+static enum shk_status add_snapshot(const char *path, struct shk_arena *arena,
+				    struct shk_cluster *cluster,
+				    const struct shk_policy **ret_policy, struct shk_error *err)
 {
 	struct shk_buf text = {0};
+	struct shk_buf bundled = {0};
+	struct shk_policy *policy = SHK_NEW(arena, struct shk_policy);
 	enum shk_status status = shk_file_read(path, MAX_SNAPSHOT_BYTES, &text, err);
 
 	if (status)
 		return status;
-	if (shk_cluster_read((struct shk_sv){text.data, text.len}, arena, cluster, err))
+	if (shk_bundle_unpack(&text, MAX_SNAPSHOT_BYTES, &bundled, err) ||
+	    shk_cluster_read((struct shk_sv){text.data, text.len}, arena, cluster, err) ||
+	    (ret_policy && bundled.len > 0 &&
+	     shk_policy_decode((struct shk_sv){bundled.data, bundled.len}, arena, policy, err)))
 		status = blame(path, err);
 	else if (cluster->warning)
 		shk_log(SHK_LOG_WARN, "snapshot read in part", "file", path, "detail",
 			cluster->warning, NULL);
+	if (!status && ret_policy && bundled.len > 0)
+		*ret_policy = policy;
+	shk_buf_fini(&bundled);
 	shk_buf_fini(&text);
 	return status;
 }
 
 enum shk_status shk_inputs_snapshots(const struct shk_texts *paths, struct shk_arena *arena,
-				     struct shk_cluster *ret_cluster, struct shk_error *err)
+				     struct shk_cluster *ret_cluster,
+				     const struct shk_policy **ret_policy, struct shk_error *err)
 {
 	struct shk_cluster cluster = {0};
 
 	for (size_t i = 0; i < paths->n; i++) {
-		enum shk_status status = shk_inputs_snapshot(paths->items[i], arena, &cluster, err);
+		enum shk_status status =
+		    add_snapshot(paths->items[i], arena, &cluster, ret_policy, err);
 
 		if (status)
 			return status;

@@ -19,13 +19,11 @@ enum shk_status shk_inputs_apply(const char *path, struct shk_arena *arena,
 enum shk_status shk_inputs_applies(const struct shk_texts *paths, struct shk_arena *arena,
 				   struct shk_apply_input *ret_input,
 				   struct shk_error *err) SHK_MUST_CHECK;
-/* Adds one snapshot file to cluster. */
-enum shk_status shk_inputs_snapshot(const char *path, struct shk_arena *arena,
-				    struct shk_cluster *cluster,
-				    struct shk_error *err) SHK_MUST_CHECK;
-/* All of them; INPUT when there is no node in them. */
+/* All snapshot files; INPUT when there is no node in them. Sets *ret_policy only if one is a
+ * support bundle with a policy. ret_policy NULL: that policy is not read. */
 enum shk_status shk_inputs_snapshots(const struct shk_texts *paths, struct shk_arena *arena,
 				     struct shk_cluster *ret_cluster,
+				     const struct shk_policy **ret_policy,
 				     struct shk_error *err) SHK_MUST_CHECK;
 
 /* Adds the snapshots' custom resources to the --apply files' documents, unless those have the name.
