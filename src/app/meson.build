@@ -1,5 +1,5 @@
 lib_app = static_library('app',
-  'boot.c', 'check.c', 'client_ca.c', 'config.c', 'config_check.c', 'decisions.c', 'evicter.c',
+  'boot.c', 'bypass_breaches.c', 'check.c', 'client_ca.c', 'config.c', 'config_check.c', 'decisions.c', 'evicter.c',
   'explanation.c', 'explanation_cause.c', 'explanation_help.c',
   'explanation_free.c', 'explanation_list.c', 'explanation_queue.c',
   'explanation_reclaim.c', 'feed.c', 'gauges.c', 'inputs.c',

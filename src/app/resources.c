@@ -10,6 +10,7 @@
 #include "shikiri/base/lock.h"
 #include "shikiri/base/log.h"
 #include "shikiri/base/patrol.h"
+#include "shikiri/state/owners.h"
 #include "shikiri/kube/object.h"
 
 #define PAUSE_MS      20
@@ -46,6 +47,7 @@ struct shk_resources {
 	pthread_mutex_t lock;      /* of what follows */
 	struct shk_buf unreadable; /* JSON lists */
 	struct shk_buf rejected;
+	struct shk_buf deleted;
 	char failure[512]; /* why the last plan was refused, or "" */
 };
 
@@ -256,8 +258,38 @@ static void print_list(const char **texts, size_t n, struct shk_buf *out)
 	shk_json_array_end(&json);
 }
 
-static void publish_warnings(struct shk_resources *resources, struct round *round)
+/* The tenants that are suspended, and not deleted with their resource, because they have pods. */
+static size_t find_deleted(const struct shk_edition *edition, struct round *round,
+			   const char **names)
 {
+	const struct shk_documents *documents = edition->view.tenancy->documents;
+	const char *crd_uid = round->set.crd_uids[SHK_DOCUMENT_TENANT];
+	struct shk_map existing;
+	size_t n = 0;
+
+	shk_map_init(&existing, &round->arena, round->set.n);
+	for (size_t i = 0; i < round->set.n; i++) {
+		if (round->set.entries[i]->kind == SHK_DOCUMENT_TENANT)
+			(void)shk_map_add(&existing, round->set.entries[i]->resource.name, 0);
+	}
+	for (size_t i = 0; crd_uid && i < documents->n_tenants; i++) {
+		const char *name = documents->tenants[i].name;
+
+		if (documents->tenants[i].suspended &&
+		    shk_str_equals(shk_owners_find(&edition->owners, SHK_DOCUMENT_TENANT, name),
+				   crd_uid) &&
+		    shk_map_add(&existing, name, 0))
+			names[n++] = name;
+	}
+	return n;
+}
+
+static void publish_warnings(struct shk_resources *resources, const struct shk_edition *edition,
+			     struct round *round)
+{
+	const char **deleted =
+	    SHK_NEW_ARRAY(&round->arena, edition->view.tenancy->documents->n_tenants, const char *);
+	size_t n_deleted = find_deleted(edition, round, deleted);
 	const char **rejected = SHK_NEW_ARRAY(&round->arena, round->set.n, const char *);
 	const char *unreadable[SHK_DOCUMENT_KIND_COUNT];
 	size_t n_rejected = 0;
@@ -280,6 +312,7 @@ static void publish_warnings(struct shk_resources *resources, struct round *roun
 	shk_lock(&resources->lock);
 	memcpy(resources->failure, resources->last_failure, sizeof resources->failure);
 	print_list(rejected, n_rejected, &resources->rejected);
+	print_list(deleted, n_deleted, &resources->deleted);
 	print_list(unreadable, n_unreadable, &resources->unreadable);
 	shk_unlock(&resources->lock);
 }
@@ -299,7 +332,7 @@ static void run_round(struct shk_resources *resources, const struct shk_edition 
 		is_in_force = confirm_crds(resources, &plan) && submit(resources, &plan);
 	else
 		resources->last_failure[0] = '\0';
-	publish_warnings(resources, &round);
+	publish_warnings(resources, edition, &round);
 	if (resources->last_failure[0] && edition->view.not_ready)
 		start_without(resources, &plan);
 	if (is_in_force)
@@ -360,6 +393,7 @@ struct shk_resources *shk_resources_new(const struct shk_resources_options *opti
 	resources->kube = shk_feed_kube(options->feed);
 	print_list(NULL, 0, &resources->unreadable);
 	print_list(NULL, 0, &resources->rejected);
+	print_list(NULL, 0, &resources->deleted);
 	resources->patrol = shk_patrol_new("resources", options->news, PAUSE_MS, look, resources);
 	return resources;
 }
@@ -373,6 +407,7 @@ void shk_resources_free(struct shk_resources *resources)
 		shk_index_fini(&resources->kinds[i].cache.resources);
 	shk_buf_fini(&resources->unreadable);
 	shk_buf_fini(&resources->rejected);
+	shk_buf_fini(&resources->deleted);
 	(void)pthread_mutex_destroy(&resources->lock);
 	free(resources);
 }
@@ -385,6 +420,7 @@ void shk_resources_warnings(struct shk_resources *resources, struct shk_json *js
 	shk_json_raw(json, "unreadableResources", resources->unreadable.data,
 		     resources->unreadable.len);
 	shk_json_raw(json, "rejectedResources", resources->rejected.data, resources->rejected.len);
+	shk_json_raw(json, "deletedTenants", resources->deleted.data, resources->deleted.len);
 	shk_json_string(json, "resourcesError", resources->failure);
 	shk_unlock(&resources->lock);
 }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "bypass_breaches.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/mirror/storage.h"
@@ -93,6 +94,7 @@ void shk_service_warnings(const struct shk_service *service, const struct shk_ed
 	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++)
 		put_list(&found, lists[i], json);
 	shk_pending_plan_unref(plan);
+	shk_bypass_breaches_write(&edition->view, arena, json);
 	shk_json_array(json, "uncoveredPods");
 	put_uncovered_pods(edition, arena, json);
 	shk_json_array_end(json);
