@@ -180,8 +180,14 @@ static void ask(struct doctor *doctor, const struct doctor_rule *rules, size_t n
 	doctor->n_rules += n;
 }
 
-static void ask_all(struct doctor *doctor)
+enum cli_exit doctor_examine(struct doctor *doctor, enum cli_exit *ret_call)
 {
+	enum cli_exit exit = doctor_gather(doctor, ret_call);
+
+	if (exit != CLI_OK)
+		return exit;
+	if (doctor->facts.chart.daemon || doctor->facts.chart.knows_scheduler)
+		ask(doctor, doctor_chart_rules, doctor_n_chart_rules);
 	if (doctor->facts.is_reached) {
 		ask(doctor, doctor_daemon_rules, doctor_n_daemon_rules);
 		ask(doctor, doctor_cluster_rules, doctor_n_cluster_rules);
@@ -195,6 +201,18 @@ static void ask_all(struct doctor *doctor)
 		ask(doctor, doctor_config_rules, doctor_n_config_rules);
 	if (doctor->facts.extender)
 		ask(doctor, doctor_extender_rules, doctor_n_extender_rules);
+	return CLI_OK;
+}
+
+const struct doctor_finding *doctor_finding_of(const struct doctor *doctor, const char *id)
+{
+	for (size_t i = 0; i < doctor->n_findings; i++) {
+		const struct doctor_finding *finding = &doctor->findings[i];
+
+		if (finding->severity != DOCTOR_UNKNOWN && shk_str_equals(finding->rule->id, id))
+			return finding;
+	}
+	return NULL;
 }
 
 static size_t count(const struct doctor *doctor, enum doctor_severity severity)
@@ -216,7 +234,7 @@ static const char *what_of(const struct doctor *doctor, const struct doctor_find
 				finding->n - SHOWN_NAMES);
 }
 
-static const char *fix_of(const struct doctor *doctor, const struct doctor_finding *finding)
+const char *doctor_fix_of(const struct doctor *doctor, const struct doctor_finding *finding)
 {
 	if (finding->severity == DOCTOR_UNKNOWN)
 		return "connect to a shikirid of this release that serves a live cluster, as a "
@@ -234,7 +252,7 @@ static void write_finding(const struct doctor *doctor, const struct doctor_findi
 	shk_json_string(json, "id", finding->rule->id);
 	shk_json_string(json, "severity", severities[finding->severity].name);
 	shk_json_string(json, "what", what_of(doctor, finding));
-	shk_json_string(json, "fix", fix_of(doctor, finding));
+	shk_json_string(json, "fix", doctor_fix_of(doctor, finding));
 	shk_json_object_end(json);
 }
 
@@ -253,7 +271,7 @@ static void write_bypass(const struct doctor *doctor, struct shk_json *json)
 	shk_buf_fini(&text);
 }
 
-static void write_report(const struct doctor *doctor, struct shk_buf *text)
+void doctor_write_report(const struct doctor *doctor, struct shk_buf *text)
 {
 	struct shk_json json;
 
@@ -282,7 +300,7 @@ static enum cli_exit print_structured(struct doctor *doctor)
 {
 	struct shk_buf text = {0};
 
-	write_report(doctor, &text);
+	doctor_write_report(doctor, &text);
 	return cli_print_json(doctor->cli, &text);
 }
 
@@ -374,10 +392,11 @@ static void print_report(struct doctor *doctor)
 				print_finding(doctor, i);
 		}
 	}
-	if (doctor->n_findings == 0 && doctor->n_rules > 0)
+	if (doctor->n_findings == 0 && doctor->n_rules > 0 &&
+	    (doctor->facts.is_reached || doctor->facts.config))
 		shk_buf_printf(&cli->out, CLI_GOOD "no problems found" CLI_PLAIN " by %zu rules\n",
 			       doctor->n_rules);
-	else if (doctor->n_rules > 0)
+	else if (doctor->n_findings > 0)
 		shk_buf_printf(
 		    &cli->out,
 		    "errors: %zu, warnings: %zu, unknown: %zu, notes: %zu, of %zu rules\n",
@@ -395,11 +414,10 @@ static enum cli_exit run(struct cli *cli)
 	if (cli->n_words > 0)
 		return cli_usage("doctor: unexpected argument \"%s\"", cli->words[0]);
 
-	enum cli_exit exit = doctor_gather(&doctor, &call);
+	enum cli_exit exit = doctor_examine(&doctor, &call);
 
 	if (exit != CLI_OK)
 		return exit;
-	ask_all(&doctor);
 	if (!doctor.facts.config)
 		cli_say(
 		    "note: pass --scheduler-config FILE to check the scheduler configuration too");

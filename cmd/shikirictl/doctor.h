@@ -25,12 +25,24 @@ struct doctor_certificate {
 
 #define DOCTOR_MAX_CERTIFICATES 2
 
+/* What kubectl shows of the chart's objects. */
+struct doctor_chart {
+	bool is_asked;                     /* the kubeconfig's context is shikirid's cluster */
+	const struct shk_value *daemon;    /* the Deployment; NULL: absent or not readable */
+	bool knows_scheduler;              /* what follows could be read */
+	const struct shk_value *scheduler; /* the second scheduler's Deployment, or NULL */
+	const char *cluster_version;
+	const char *lease_renewed; /* "": never */
+	bool is_lease_held;
+};
+
 /* NULL is not known, but for config: that is not given. */
 struct doctor_facts {
 	int64_t now_s;
 	bool is_reached;        /* the daemon answered; without it nothing below is known of it */
 	const char *ready_text; /* of /readyz?verbose */
 	bool is_ready;
+	const char *metrics_text;
 	const struct shk_scrape *metrics;
 	const struct shk_value *nodes; /* lists of the admin API */
 	const struct shk_value *quotas;
@@ -51,6 +63,7 @@ struct doctor_facts {
 	size_t n_ours;                    /* extenders that lead to us */
 	struct doctor_certificate certificates[DOCTOR_MAX_CERTIFICATES];
 	size_t n_certificates;
+	struct doctor_chart chart;
 };
 
 struct doctor;
@@ -82,6 +95,15 @@ struct doctor {
 	size_t n_rules; /* that were asked */
 };
 
+/* Gathers the facts as doctor_gather does, and asks all rules. */
+enum cli_exit doctor_examine(struct doctor *doctor, enum cli_exit *ret_call);
+/* What the rule with this ID found, or NULL. */
+const struct doctor_finding *doctor_finding_of(const struct doctor *doctor, const char *id);
+/* With its command. */
+const char *doctor_fix_of(const struct doctor *doctor, const struct doctor_finding *finding);
+/* As JSON. */
+void doctor_write_report(const struct doctor *doctor, struct shk_buf *text);
+
 /* The rule being asked found something. */
 void doctor_find(struct doctor *doctor, const char *fmt, ...) SHK_PRINTF(2, 3);
 /* It couldn't look: "fact" is what is missing. */
@@ -111,6 +133,8 @@ enum cli_exit doctor_gather(struct doctor *doctor, enum cli_exit *ret_call);
 /* Rules by what they need: an answering daemon for doctor_daemon.c and doctor_cluster.c, one that
  * knows of doors for doctor_doors.c, an API server that kubectl may ask for doctor_devices.c, the
  * configuration of a scheduler for doctor_config.c, our extender in it for doctor_extender.c. */
+extern const struct doctor_rule doctor_chart_rules[];
+extern const size_t doctor_n_chart_rules;
 extern const struct doctor_rule doctor_daemon_rules[];
 extern const size_t doctor_n_daemon_rules;
 extern const struct doctor_rule doctor_cluster_rules[];
@@ -123,6 +147,18 @@ extern const struct doctor_rule doctor_config_rules[];
 extern const size_t doctor_n_config_rules;
 extern const struct doctor_rule doctor_extender_rules[];
 extern const size_t doctor_n_extender_rules;
+
+/* doctor_chart.c: fills facts.chart. */
+void doctor_gather_chart(struct doctor *doctor);
+bool doctor_is_scaled_to_zero(const struct shk_value *deployment);
+/* The tag of the second scheduler's image, or "". */
+const char *doctor_scheduler_version(struct doctor *doctor);
+
+/* doctor_doors.c: the schedulerName of pods that shikiri schedules. */
+const char *doctor_scheduler_name(struct doctor *doctor);
+
+/* doctor_cluster.c: whether a device pool of GET /nodes offers replicas as exclusive devices. */
+bool doctor_is_disguised(const struct shk_value *pool);
 
 /* doctor_extender.c: the scheduler is known to ask for advice only. That others bind is then no
  * finding: it is what advice means. */

@@ -44,16 +44,18 @@ static void check_conflicts(struct doctor *doctor)
 
 /* --- nodes ----------------------------------------------------------------------------------- */
 
+bool doctor_is_disguised(const struct shk_value *pool)
+{
+	return cli_show_has_pool(pool) && shk_value_bool(shk_value_get(pool, "disguised"), false) &&
+	       !shk_str_equals(shk_value_string_at(pool, "kind"), "dra");
+}
+
 static bool has_disguised_pool(const struct shk_value *node)
 {
 	const struct shk_value *pools = shk_value_path(node, "status.pools");
 
 	for (size_t i = 0; i < shk_value_size(pools); i++) {
-		const struct shk_value *pool = shk_value_at(pools, i);
-
-		if (cli_show_has_pool(pool) &&
-		    shk_value_bool(shk_value_get(pool, "disguised"), false) &&
-		    !shk_str_equals(shk_value_string_at(pool, "kind"), "dra"))
+		if (doctor_is_disguised(shk_value_at(pools, i)))
 			return true;
 	}
 	return false;
@@ -370,6 +372,26 @@ static void check_documents(struct doctor *doctor)
 	find_each(doctor, "documents", "");
 }
 
+static void check_breaches(struct doctor *doctor)
+{
+	if (!doctor_is_adviser(doctor))
+		find_each(doctor, "bypassBreaches", "");
+}
+
+static void check_deleted_tenants(struct doctor *doctor)
+{
+	find_warned(
+	    doctor, "deletedTenants",
+	    "these Tenants were deleted, but keep their namespaces and guarantees while they "
+	    "have pods:");
+}
+
+static void check_prices(struct doctor *doctor)
+{
+	if (shk_value_bool(shk_value_get(doctor->facts.warnings, "examplePrices"), false))
+		doctor_find(doctor, "costs use the built-in example prices");
+}
+
 static void check_risks(struct doctor *doctor)
 {
 	find_each(doctor, "guaranteesAtRisk", "");
@@ -458,6 +480,11 @@ const struct doctor_rule doctor_cluster_rules[] = {
      " get nodes` lists models and resources), or add the price to the policy"},
     {"DocumentWarning", DOCTOR_NOTE, check_documents,
      "correct the documents (`" CLI_NAME " export` prints them), unless they are meant so"},
+    {"TenantDeleted", DOCTOR_NOTE, check_deleted_tenants,
+     "wait for the pods that `" CLI_NAME " get allocations --tenant NAME` lists, delete them, or "
+     "create the Tenant again"},
+    {"ExamplePrices", DOCTOR_NOTE, check_prices,
+     "set units.pricesPerHour in the policy; a pod keeps the price of its bind"},
     {"LendersWait", DOCTOR_NOTE, check_lenders,
      "set the chart's reclaim value to evict, or lower lendable"},
     {"ReclaimBlocked", DOCTOR_WARNING, check_protected_borrowers,
@@ -477,6 +504,8 @@ const struct doctor_rule doctor_cluster_rules[] = {
      " apply -f`:"},
     {"BoundByOthers", DOCTOR_WARNING, check_foreign,
      "list them with doctor --bypass; guard their namespaces to prevent more"},
+    {"BypassBreach", DOCTOR_WARNING, check_breaches,
+     "these pods started without shikiri's checks; let them finish, or delete them"},
     {"OtherScheduler", DOCTOR_WARNING, check_other_scheduler,
      "set their schedulerName to a scheduler that uses shikiri; guarded namespaces require it"},
     {"TrustConflict", DOCTOR_ERROR, check_conflicts,

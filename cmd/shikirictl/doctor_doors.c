@@ -6,6 +6,7 @@
 
 #include "shikiri/base/units.h"
 #include "shikiri/core/doors.h"
+#include "shikiri/dryrun/manifest.h"
 
 #define POLICIES   "validatingadmissionpolicies"
 #define BINDINGS   "validatingadmissionpolicybindings"
@@ -121,6 +122,16 @@ static const struct shk_value *variable(struct doctor *doctor, const char *polic
 			return shk_value_at(cli_keep(doctor->cli, documents), 0);
 	}
 	return NULL;
+}
+
+const char *doctor_scheduler_name(struct doctor *doctor)
+{
+	const char *admitted =
+	    shk_value_string(shk_value_at(variable(doctor, SHK_PODS_POLICY, "schedulers"), 0));
+
+	if (doctor->facts.chart.scheduler)
+		return SHK_SECOND_SCHEDULER;
+	return admitted ? admitted : "default-scheduler";
 }
 
 static bool has(const struct shk_value *list, const char *text)

@@ -63,6 +63,7 @@ static void gather_metrics(struct doctor *doctor)
 	if (get_text(doctor->cli, "/metrics", &status, &text) != CLI_OK || status != 200)
 		return;
 	shk_scrape_read(&doctor->cli->arena, text, scrape);
+	doctor->facts.metrics_text = text.data;
 	doctor->facts.metrics = scrape;
 }
 
@@ -116,7 +117,6 @@ static const char *served_kinds(const char *served)
 	return has_classes ? CLASSES : has_clusters ? CLUSTERS : NULL;
 }
 
-/* The daemon's cluster is known by the kubeconfig that led to it, or by what it was told. */
 static void gather_devices(struct doctor *doctor)
 {
 	struct cli *cli = doctor->cli;
@@ -126,7 +126,7 @@ static void gather_devices(struct doctor *doctor)
 	struct shk_value *devices = NULL;
 	struct shk_error err;
 
-	if (cli_has(cli, "context") || cli->door->config.server)
+	if (doctor->facts.chart.is_asked)
 		served = ask_cluster(cli, "api-resources", "--output=name", NULL);
 	doctor->facts.serves_pod_groups = served && strstr(served, "podgroups.scheduling.k8s.io");
 	kinds = served_kinds(served);
@@ -139,6 +139,26 @@ static void gather_devices(struct doctor *doctor)
 				"{.items[?(@.spec.driver==\"gpu.nvidia.com\")].spec.nodeName}");
 	if (text && shk_value_parse(shk_sv(text), &shk_scan_object, &devices, &err) == SHK_OK)
 		doctor->facts.devices = cli_keep(cli, devices);
+}
+
+/* The daemon's cluster is known by the kubeconfig that leads to it, or by what it was told. kubectl
+ * port-forward would wait in vain for a Deployment without replicas. */
+static enum cli_exit gather_chart_and_health(struct doctor *doctor)
+{
+	struct cli *cli = doctor->cli;
+	enum cli_exit exit;
+
+	if (cli_door_leads_to_cluster(cli)) {
+		doctor_gather_chart(doctor);
+		if (!doctor_is_scaled_to_zero(doctor->facts.chart.daemon))
+			return gather_health(doctor);
+		cli_say("error: shikirid is not running");
+		return CLI_UNREACHABLE;
+	}
+	exit = gather_health(doctor);
+	if (cli_has(cli, "context") || cli->door->config.server)
+		doctor_gather_chart(doctor);
+	return exit;
 }
 
 /* --- files ----------------------------------------------------------------------------------- */
@@ -201,7 +221,7 @@ enum cli_exit doctor_gather(struct doctor *doctor, enum cli_exit *ret_call)
 		return exit;
 	doctor->facts.now_s = shk_clock_wall_s();
 	doctor_find_extender(doctor);
-	*ret_call = gather_health(doctor);
+	*ret_call = gather_chart_and_health(doctor);
 	if (!doctor->facts.is_reached)
 		return CLI_OK;
 	gather_metrics(doctor);

@@ -60,6 +60,11 @@ static bool is_for_cluster(struct cli *cli)
 	       (cli_context_is_there(cli) && (says_who(cli) || !is_anybody_here()));
 }
 
+bool cli_door_leads_to_cluster(struct cli *cli)
+{
+	return !named_server(cli) && is_for_cluster(cli);
+}
+
 /* A pair may be in one file. */
 static void take_flags(const struct cli *cli, struct shk_kube_config *config)
 {
@@ -140,7 +145,7 @@ enum cli_exit cli_door_open(struct cli *cli)
 		return door->exit;
 	door = cli->door = SHK_NEW(&cli->arena, struct cli_door);
 	door->server = named_server(cli);
-	if (!door->server && is_for_cluster(cli)) {
+	if (cli_door_leads_to_cluster(cli)) {
 		door->exit = go_to_cluster(cli, door);
 	} else {
 		door->server = door->server ? door->server : DEFAULT_SERVER;

@@ -36,6 +36,8 @@ struct cli_door {
 /* Finds it at the first call; cli->door is set then. What is wrong is told once. */
 enum cli_exit cli_door_open(struct cli *cli);
 void cli_door_close(struct cli *cli);
+/* Whether it is a port-forward in the kubeconfig's cluster. Opens nothing. */
+bool cli_door_leads_to_cluster(struct cli *cli);
 
 /* forward.c: by a port that kubectl forwards to the daemon of the context's cluster. With several
  * replicas, that is the holder of the Lease. */

@@ -198,6 +198,7 @@ def test_a_deleted_tenant_goes_when_its_pods_have_ended(world):
     assert spec_of(daemon, "idle") is None
     assert set(daemon.verdicts(world.aside("new")).values()) == {"TenantSuspended"}
     assert "or the resource is created again" in apply(daemon, resource("vision")).text
+    eventually(lambda: "while they have pods: vision" in ctl("doctor", "-o", "json", server=daemon.admin.url).out, "doctor")
     world.api.kubelet.terminate("vision-train", "runs")
     wait_spec(daemon, "vision", None)
 
