@@ -33,6 +33,7 @@ extern const struct cli_verb cli_verb_replay;
 extern const struct cli_verb cli_verb_resume;
 extern const struct cli_verb cli_verb_scheduler_config;
 extern const struct cli_verb cli_verb_set;
+extern const struct cli_verb cli_verb_support_bundle;
 extern const struct cli_verb cli_verb_suspend;
 extern const struct cli_verb cli_verb_top;
 extern const struct cli_verb cli_verb_ui;
