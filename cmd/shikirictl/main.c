@@ -46,6 +46,7 @@ static const struct cli_verb *const verbs[] = {
     &cli_verb_certs,
     &cli_verb_ungate,
     &cli_verb_doctor,
+    &cli_verb_selftest,
     &cli_verb_support_bundle,
     &cli_verb_whoami,
     &cli_verb_probe,

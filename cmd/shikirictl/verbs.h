@@ -32,6 +32,7 @@ extern const struct cli_verb cli_verb_release;
 extern const struct cli_verb cli_verb_replay;
 extern const struct cli_verb cli_verb_resume;
 extern const struct cli_verb cli_verb_scheduler_config;
+extern const struct cli_verb cli_verb_selftest;
 extern const struct cli_verb cli_verb_set;
 extern const struct cli_verb cli_verb_support_bundle;
 extern const struct cli_verb cli_verb_suspend;

@@ -3,13 +3,15 @@
 fuzz_targets = [
   'bind', 'cluster', 'daemon_configuration', 'dcgm', 'documents', 'edit', 'extender_args', 'intake', 'kubeconfig', 'list',
   'node', 'pod', 'policy', 'preempt', 'review', 'scan', 'scrape', 'selector', 'value_yaml', 'watch_event', 'workload',
-  'custom_resource', 'mig_config', 'repartition',
+  'custom_resource', 'mig_config', 'repartition', 'selftest_probe',
 ]
 fuzz_deps = {'intake': [kube], 'kubeconfig': [kube], 'mig_config': [advice], 'workload': [dryrun]}
+fuzz_files = {'selftest_probe': files('../../cmd/shikirictl/selftest_probe.c')}
 fuzz_inc = {
   'intake': [include_directories('../../src/kube')],
   'kubeconfig': [include_directories('../../src/kube')],
   'scan': [include_directories('../../src/wire')],
+  'selftest_probe': [include_directories('../../cmd/shikirictl')],
 }
 if is_variable('ledger')
   fuzz_targets += ['gpu_faults', 'ledger_file']
@@ -19,7 +21,7 @@ endif
 if get_option('tests')
   foreach target : fuzz_targets
     test('fuzz/' + target,
-      executable('replay_' + target, 'fuzz_' + target + '.c', 'replay.c',
+      executable('replay_' + target, 'fuzz_' + target + '.c', 'replay.c', fuzz_files.get(target, []),
         include_directories: fuzz_inc.get(target, []),
         dependencies: [wire, fuzz_deps.get(target, [])]),
       args: [meson.current_source_dir() / 'corpus' / target], suite: 'fuzz', timeout: 120)
@@ -72,7 +74,7 @@ print(*(f for m in sys.argv[2:] for f in sorted(glob.glob(f"{root}/src/{m}/*.c")
     dependencies: [dep_nettle, dep_pcre, dep_jansson, dep_yaml, dep_sqlite, dep_pq, dep_curl, dep_threads, dep_m],
     build_by_default: true)
   foreach target : fuzz_targets
-    executable('fuzz_' + target, 'fuzz_' + target + '.c',
+    executable('fuzz_' + target, 'fuzz_' + target + '.c', fuzz_files.get(target, []),
       c_args: fuzz_args, link_args: fuzz_args,
       include_directories: [inc, fuzz_inc.get(target, [])], link_with: lib_fuzz,
       dependencies: [dep_nettle, dep_pcre, dep_jansson, dep_yaml, dep_sqlite, dep_pq, dep_curl, dep_threads, dep_m])
