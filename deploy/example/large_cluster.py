@@ -7,7 +7,7 @@ import itertools
 import random
 from collections.abc import Iterator
 from datetime import datetime, timedelta
-from typing import Any, Optional
+from typing import Any
 
 import make_cluster  # type: ignore[import-not-found]
 
@@ -28,7 +28,7 @@ class Tenant:
     ceiling: int
     whole_gpus: int  # in use now
     jobs: str
-    domain: Optional[str] = None
+    domain: str | None = None
 
     @property
     def lends(self) -> bool:
@@ -87,12 +87,12 @@ class Job:
     name: str
     resource: str
     each: int
-    nodes: list[Optional[str]]  # one for each pod; None while it is Pending
+    nodes: list[str | None]  # one for each pod; None while it is Pending
     created: float
-    started: Optional[float] = None
-    ended: Optional[float] = None
+    started: float | None = None
+    ended: float | None = None
     is_group: bool = False
-    student: Optional[str] = None
+    student: str | None = None
 
     def pods(self, now: datetime, is_bound: bool) -> Iterator[Object]:
         for i, node in enumerate(self.nodes):
@@ -183,7 +183,7 @@ def mig_jobs(dice: random.Random) -> Iterator[Job]:
 
 
 def shared_services(dice: random.Random) -> Iterator[Job]:
-    for node, tenant in zip(node_names("L40S")[4:], ["inference", "inference", "economics", "medical"]):
+    for node, tenant in zip(node_names("L40S")[4:], ["inference", "inference", "economics", "medical"], strict=False):
         age = dice.uniform(30, 300)
         yield Job(tenant, "", "gpu.shared", 4, [node] * dice.randint(3, 6), age, age)
 

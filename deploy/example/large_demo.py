@@ -11,9 +11,9 @@ import os
 import subprocess
 import sys
 import urllib.parse
-from datetime import datetime, timedelta, timezone
+from datetime import datetime, timedelta, UTC
 from pathlib import Path
-from typing import Any, Optional
+from typing import Any
 
 import large_cluster  # type: ignore[import-not-found]
 
@@ -26,7 +26,7 @@ class Client:
     def __init__(self, url: str) -> None:
         self.connection = http.client.HTTPConnection(urllib.parse.urlsplit(url).netloc, timeout=60)
 
-    def call(self, method: str, path: str, body: Optional[object] = None) -> Any:
+    def call(self, method: str, path: str, body: object | None = None) -> Any:
         self.connection.request(method, path, None if body is None else json.dumps(body).encode(),
                                 {} if body is None else {"Content-Type": "application/json"})
         response = self.connection.getresponse()
@@ -49,7 +49,7 @@ def replay(jobs: list[Any], now: datetime, folder: Path, extender: Client, admin
     bound = set()
     for hours, job, is_start in sorted(events, key=lambda event: -event[0]):
         set_clock(folder, now - timedelta(hours=hours))
-        for pod, node in zip(job.pods(now, is_bound=False), job.nodes):
+        for pod, node in zip(job.pods(now, is_bound=False), job.nodes, strict=True):
             meta = pod["metadata"]
             if is_start:
                 admin.call("POST", f"{API}/emulate/pods", pod)
@@ -87,7 +87,7 @@ def record_history(shikirid: str, library: Path, jobs: list[Any], now: datetime,
 
 
 def prepare(shikirid: str, folder: Path) -> None:
-    now = datetime.now(timezone.utc)
+    now = datetime.now(UTC)
     jobs = large_cluster.jobs()
     library = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
     if library:

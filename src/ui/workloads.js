@@ -1,0 +1,138 @@
+// Workloads: the Pending, running and recently ended jobs in one table.
+
+import { h } from "./dom.js";
+import { compare } from "./fleet.js";
+import { grid, rowsOf } from "./grid.js";
+import { badge, known, link, search, searchBox, table, tenantChoice } from "./parts.js";
+import { use } from "./store.js";
+import { amount, code, moment, precise, sentence, since, span } from "./words.js";
+
+export const title = "Workloads";
+
+/**
+ * @typedef {{namespace: string, kind: string, name: string, tenant: string, subtenant?: string, pod: string,
+ *   state: string, pods: {pending: number, running: number, ended: number}, gpuEquivalents: string,
+ *   borrowed: boolean, position: ?number, code: ?string, headline: ?string, created: ?string,
+ *   started: ?string, ended: ?string, pendingSeconds: ?number, endReason: ?string, endMessage: ?string,
+ *   evicted: boolean}} Workload
+ * @typedef {import("./grid.js").Column<Workload>} Column
+ */
+
+const STATES = ["Pending", "Running", "Ended"];
+const QUEUE_HEAD_ROWS = 5;
+
+/** A running workload may have Pending pods too. @type {[string, (workload: Workload) => boolean][]} */
+const FILTERS = [
+  ["", () => true],
+  ["pending", ({ pods }) => pods.pending > 0],
+  ["running", ({ state }) => state === "Running"],
+  ["borrowing", ({ state, borrowed }) => state === "Running" && borrowed],
+  ["ended", ({ state }) => state === "Ended"],
+  ["evicted", ({ evicted }) => evicted],
+];
+
+/** @param {Workload} workload */
+const idOf = ({ namespace, kind, name, state }) => `${namespace}/${kind}/${name} ${state}`;
+
+/** @param {string} from @param {?string} [to] */
+const seconds = (from, to) => ((to ? Date.parse(to) : Date.now()) - Date.parse(from)) / 1000;
+
+/** @param {Workload} workload */
+const waited = ({ state, created, pendingSeconds }) =>
+  (state === "Pending" && created ? seconds(created) : pendingSeconds);
+
+/** @param {Workload} workload */
+const runtime = ({ state, started, ended }) =>
+  (state !== "Pending" && started ? seconds(started, state === "Ended" ? ended : null) : null);
+
+/** @param {string} id @param {string} head @param {(workload: Workload) => ?number} key @returns {Column} */
+const duration = (id, head, key) =>
+  ({ id, head, key, cell: (workload) => (key(workload) === null ? "" : span(key(workload))) });
+
+/** @param {Workload} workload */
+function stateCell({ state, borrowed, evicted, endReason }) {
+  if (state === "Pending") return badge(state, "wait");
+  if (state === "Running") return [badge(state, "good"), borrowed && [" ", badge("borrowed", "borrowed")]];
+  return evicted ? badge("Evicted", "wrong") : badge(endReason === "Failed" ? "Failed" : state);
+}
+
+/** @param {Workload} workload */
+function podsCell({ state, pods }) {
+  if (state === "Ended") return amount(pods.ended);
+  if (state === "Pending") return amount(pods.pending);
+  return pods.pending > 0 ? `${amount(pods.running)} of ${amount(pods.running + pods.pending)}`
+    : amount(pods.running);
+}
+
+/** @param {Workload} workload */
+const details = ({ state, headline, evicted, ended, endMessage }) =>
+  h("span", { class: "prose quiet" }, headline,
+    state === "Ended" && ended && h("time", { datetime: ended, title: moment(ended) }, `${since(ended)} ago: `),
+    state !== "Ended" && evicted && `${headline ? ". " : ""}Evicted earlier: `,
+    (state === "Ended" || evicted) && endMessage);
+
+/** @type {Record<string, Column>} */
+const COLUMNS = {
+  name: { id: "name", head: "Workload", key: ({ namespace, name }) => `${namespace}/${name}`,
+    cell: ({ namespace, name, pod }) =>
+      link(`pod/${namespace}/${pod}`, h("span", { class: "quiet" }, `${namespace}/`), name) },
+  kind: { id: "kind", head: "Kind", key: ({ kind }) => kind,
+    cell: ({ kind }) => h("small", { class: "quiet" }, kind) },
+  tenant: { id: "tenant", head: "Tenant",
+    key: ({ tenant, subtenant }) => [tenant, subtenant].filter(Boolean).join("/") },
+  state: { id: "state", head: "State", key: ({ state }) => STATES.indexOf(state), cell: stateCell },
+  position: { id: "position", head: "#Position", key: ({ position }) => position },
+  pods: { id: "pods", head: "#Pods", cell: podsCell,
+    key: ({ pods }) => pods.pending + pods.running || pods.ended },
+  gpus: { id: "gpus", head: "#GPUs", key: ({ gpuEquivalents }) => Number(gpuEquivalents),
+    cell: ({ gpuEquivalents }) => precise(Number(gpuEquivalents).toFixed(2)) },
+  waited: duration("waited", "#Waited", waited),
+  runtime: duration("runtime", "#Runtime", runtime),
+  details: { head: "Details", cell: details },
+};
+
+/** In queue order, and then the newest first. @param {Workload[]} items */
+const inOrder = (items) => [...items].sort((a, b) =>
+  compare(a.position ?? Infinity, b.position ?? Infinity) ||
+  compare(b.ended ?? b.started ?? "", a.ended ?? a.started ?? ""));
+
+/** The first Pending workloads, for the overview. */
+export function queueHead() {
+  const { position, name, tenant, pods, gpus, waited: wait, details: reason } = COLUMNS;
+  const columns = [position, name, tenant, pods, gpus, wait, { ...reason, head: "Reason" }];
+  return known([use("/workloads?state=Pending")], (/** @type {{items: Workload[]}} */ { items }) =>
+    table("Next in the queue", columns.map(({ head }) => head),
+      rowsOf(columns, inOrder(items).slice(0, QUEUE_HEAD_ROWS), idOf)));
+}
+
+/** @param {Workload} item */
+const textOf = (item) => [`${item.namespace}/${item.name}`, item.kind, item.tenant, item.subtenant, item.pod,
+  item.code, item.code && code(item.code), item.headline, item.endReason].join("\n");
+
+/** @param {Workload[]} items @param {import("./grid.js").Context} context */
+function show(items, context) {
+  const { params, turn } = context;
+  /** @type {Workload[]} */
+  const found = search(items.filter(({ tenant }) => !params.tenant || tenant === params.tenant),
+    params.find, textOf);
+  const [state, isWanted] = FILTERS.find(([name]) => name === params.state) ?? FILTERS[0];
+  return [
+    h("div", { class: "head" },
+      h("div", { class: "tabs", role: "group", "aria-label": "State" }, FILTERS.map(([name, test]) =>
+        h("button", { type: "button", "aria-pressed": String(name === state),
+          onclick: () => turn({ state: name, page: "" }) },
+        `${sentence(name) || "All"} `, h("b", {}, amount(found.filter(test).length))))),
+      h("div", { class: "tools" },
+        searchBox("Find a workload", "name, namespace, reason", context),
+        tenantChoice(items, context))),
+    grid({ caption: title, columns: Object.values(COLUMNS), idOf, sort: "state",
+      none: items.length === 0 ? "No GPU workloads." : "No matching workload." },
+    inOrder(found.filter(isWanted)), context),
+  ];
+}
+
+/** @param {import("./grid.js").Context} context */
+export const view = (context) => [
+  h("h1", {}, title),
+  known([use("/workloads")], (/** @type {{items: Workload[]}} */ { items }) => show(items, context)),
+];
