@@ -190,6 +190,13 @@ const struct shk_view *shk_service_view(const struct shk_edition *edition)
 	return &edition->view;
 }
 
+struct shk_pending_counts shk_service_pending_counts(const struct shk_edition *edition,
+						     struct shk_arena *arena)
+{
+	(void)edition;
+	return (struct shk_pending_counts){.index.arena = arena};
+}
+
 const char *shk_service_apply_conflict(const struct shk_edition *edition)
 {
 	(void)edition;
