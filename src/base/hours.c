@@ -59,19 +59,37 @@ int64_t shk_hours_percent(const struct shk_hours *used, const struct shk_hours *
 	return percent < 99 ? percent : 99;
 }
 
-const char *shk_hours_print(const struct shk_hours *sum, char *buf, size_t size)
+static int64_t rounded_milli(const struct shk_hours *sum)
 {
 	int64_t milli = sum->units % HOUR_S * 1000 + sum->rest * 1000 / SHK_PARTS;
-	int64_t hours = sum->units / HOUR_S;
+
+	return sum->units / HOUR_S * 1000 + (milli + HOUR_S / 2) / HOUR_S;
+}
+
+static const char *print_milli(int64_t milli, char *buf, size_t size)
+{
 	size_t len;
 
-	milli = (milli + HOUR_S / 2) / HOUR_S;
-	(void)snprintf(buf, size, "%" PRId64 ".%03" PRId64, hours + milli / 1000, milli % 1000);
+	(void)snprintf(buf, size, "%" PRId64 ".%03" PRId64, milli / 1000, milli % 1000);
 	len = strlen(buf);
 	while (buf[len - 1] == '0')
 		len--;
 	buf[buf[len - 1] == '.' ? len - 1 : len] = '\0';
 	return buf;
+}
+
+const char *shk_hours_print(const struct shk_hours *sum, char *buf, size_t size)
+{
+	return print_milli(rounded_milli(sum), buf, size);
+}
+
+const char *shk_hours_print_item(struct shk_hours *running, const struct shk_hours *item, char *buf,
+				 size_t size)
+{
+	int64_t before = rounded_milli(running);
+
+	shk_hours_join(running, item);
+	return print_milli(rounded_milli(running) - before, buf, size);
 }
 
 /* --- periods ---------------------------------------------------------------------------------- */

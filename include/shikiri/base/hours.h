@@ -20,6 +20,10 @@ int shk_hours_compare(const struct shk_hours *a, const struct shk_hours *b); /* 
 int64_t shk_hours_percent(const struct shk_hours *used, const struct shk_hours *whole);
 /* In hours, rounded half up to three decimals ("12.5"). buf >= 32. */
 const char *shk_hours_print(const struct shk_hours *sum, char *buf, size_t size);
+/* Adds item to *running, and prints by how much that raised the rounded sum. What is printed for a
+ * series of items thus adds up exactly to what is printed for their sum. */
+const char *shk_hours_print_item(struct shk_hours *running, const struct shk_hours *item, char *buf,
+				 size_t size);
 
 /* Wall clock; the first second is in it, the last one isn't. */
 struct shk_period {
