@@ -13,6 +13,6 @@ lib_core = static_library('core',
   'reclaim_plan.c', 'repartition.c', 'running_groups.c', 'site.c', 'surplus.c',
   'allocator.c', 'reassign.c', 'shared_claims.c', 'stakes.c', 'subtenants.c',
   geometry_c,
-  'activity.c', 'gpu_count.c', 'gpu_fault.c', 'gpu_health.c', 'layout.c', 'node_health.c',
+  'activity.c', 'end_reason.c', 'workload.c', 'gpu_count.c', 'gpu_fault.c', 'gpu_health.c', 'layout.c', 'node_health.c',
   include_directories: inc)
 core = declare_dependency(link_with: lib_core, include_directories: inc, dependencies: base)

@@ -18,6 +18,8 @@ static const struct shk_named_micro default_prices[] = {
     {"NVIDIA-L40S", 1500000},
 };
 
+#define N_DEFAULT_PRICES (sizeof default_prices / sizeof default_prices[0])
+
 static const int default_xids[] = {48, 62, 64, 74, 79, 95, 140, 143};
 
 void shk_policy_default(struct shk_policy *ret_policy)
@@ -36,7 +38,7 @@ void shk_policy_default(struct shk_policy *ret_policy)
 	    .spare_soft_pools = 2,
 	    .mig_charge = SHK_MIG_CHARGE_DOMINANT,
 	    .prices = default_prices,
-	    .n_prices = sizeof(default_prices) / sizeof(default_prices[0]),
+	    .n_prices = N_DEFAULT_PRICES,
 	    .objective = SHK_OBJECTIVE_PACK,
 	    .export_form = SHK_EXPORT_RANK,
 	    .quantum_milli = 40,
@@ -82,4 +84,39 @@ bool shk_policy_has_driver(const struct shk_policy *policy, const char *driver)
 bool shk_policy_has_class(const struct shk_policy *policy, const char *device_class)
 {
 	return has(policy->gpu_classes, policy->n_gpu_classes, device_class);
+}
+
+int64_t shk_named_micro(const struct shk_named_micro *rows, size_t n, const char *name,
+			int64_t otherwise)
+{
+	for (size_t i = 0; i < n; i++) {
+		if (strcmp(rows[i].name, name) == 0)
+			return rows[i].micro;
+	}
+	return otherwise;
+}
+
+bool shk_policy_has_example_prices(const struct shk_policy *policy)
+{
+	for (size_t i = 0; i < N_DEFAULT_PRICES; i++) {
+		if (shk_named_micro(policy->prices, policy->n_prices, default_prices[i].name, -1) !=
+		    default_prices[i].micro)
+			return false;
+	}
+	return true;
+}
+
+bool shk_policy_is_example_rate(const struct shk_policy *policy, const char *model, double rate)
+{
+	int64_t example = shk_named_micro(default_prices, N_DEFAULT_PRICES, model, 0);
+	double micro = rate * (double)shk_named_micro(policy->model_factors,
+						      policy->n_model_factors, model, 1000000);
+
+	if (example == 0 || rate <= 0)
+		return false;
+	if (shk_policy_has_example_prices(policy))
+		return true;
+	/* A real price may equal the example. Charges are rounded, so the rate is not exact. */
+	return shk_named_micro(policy->prices, policy->n_prices, model, -1) != example &&
+	       micro > (double)(example - 10) && micro < (double)(example + 10);
 }

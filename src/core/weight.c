@@ -1,21 +1,9 @@
 #include "weight.h"
 
-#include <string.h>
-
 #define MICRO 1000000
 /* More than any device has; so that no product below passes 63 bits. */
 #define MOST_REPLICAS   100000
 #define MOST_MEMORY_MIB (1 << 24)
-
-static int64_t named_micro(const struct shk_named_micro *rows, size_t n, const char *name,
-			   int64_t otherwise)
-{
-	for (size_t i = 0; i < n; i++) {
-		if (strcmp(rows[i].name, name) == 0)
-			return rows[i].micro;
-	}
-	return otherwise;
-}
 
 static struct shk_weight blank(const struct shk_scale *scale, int64_t replicas)
 {
@@ -27,8 +15,8 @@ static struct shk_weight blank(const struct shk_scale *scale, int64_t replicas)
 	    .share_den = 1,
 	    .replicas = replicas < 1 ? 1 : replicas,
 	    .factor_micro =
-		named_micro(policy->model_factors, policy->n_model_factors, product, MICRO),
-	    .price_micro = named_micro(policy->prices, policy->n_prices, product, -1),
+		shk_named_micro(policy->model_factors, policy->n_model_factors, product, MICRO),
+	    .price_micro = shk_named_micro(policy->prices, policy->n_prices, product, -1),
 	};
 }
 

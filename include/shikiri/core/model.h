@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "shikiri/core/devices.h"
+#include "shikiri/core/end_reason.h"
 #include "shikiri/core/labels.h"
 #include "shikiri/core/placement.h"
 #include "shikiri/core/pod_rules.h"
@@ -236,6 +237,7 @@ struct shk_pod {
 	enum shk_phase phase;
 	enum shk_level isolation; /* annotation shikiri.dev/isolation */
 	enum shk_pinning pinning;
+	enum shk_end_reason disruption; /* what its status says is ending it; only of GPU pods */
 	bool has_priority;
 	bool blames_devices;   /* status.message is an error of kubelet's device manager */
 	bool is_unready;       /* assigned to a node, and its Ready condition is not True */
@@ -369,6 +371,8 @@ struct shk_alloc {
 	const char *model;     /* the product of its cards; "" where nobody says */
 	const char *profile;   /* of its MIG slices, several kinds joined by '+'; "" for cards */
 	const char *node_pool; /* the NodePool that it was bound in; or NULL */
+	const char
+	    *workload; /* workload.h; NULL in a draft, or if an earlier release lost the pod */
 	const struct shk_device *devices; /* that DRA gave it */
 	size_t n_devices;
 	struct shk_claim_charges claims; /* parallel to devices, or empty */
@@ -378,10 +382,12 @@ struct shk_alloc {
 	enum shk_alloc_state state;
 	enum shk_quota_class quota_class;
 	enum shk_isolation_class isolation;
-	enum shk_level annotation; /* what the pod asked for, cut to what its tenant may ask */
-	enum shk_pinning pinning;  /* these two are the pod's, for node scoring. Not stored */
+	enum shk_level annotation;      /* what the pod asked for, cut to what its tenant may ask */
+	enum shk_end_reason end_reason; /* NONE unless the pod is being evicted, or is gone */
+	enum shk_pinning pinning;       /* these two are the pod's, for node scoring. Not stored */
 	struct shk_load load;
 	uint64_t seq;           /* ledger sequence of the grant */
+	int64_t created_s;      /* the pod's; 0 if its wait is unknown, as for an adopted pod */
 	int64_t since_s;        /* wall clock */
 	int64_t started_s;      /* since when it runs; while nobody says: since_s. Not stored */
 	int64_t counted_s;      /* when it was bound or adopted: usage counts from here */

@@ -123,4 +123,12 @@ bool shk_policy_is_infrastructure(const struct shk_policy *policy, const char *n
 bool shk_policy_has_driver(const struct shk_policy *policy, const char *driver);
 bool shk_policy_has_class(const struct shk_policy *policy, const char *device_class);
 
+int64_t shk_named_micro(const struct shk_named_micro *rows, size_t n, const char *name,
+			int64_t otherwise);
+/* Whether all the built-in example prices are among the policy's. */
+bool shk_policy_has_example_prices(const struct shk_policy *policy);
+/* Whether a pod on that model, which costs rate per GPU-equivalent hour, pays an example price. It
+ * may have been bound under an earlier policy. */
+bool shk_policy_is_example_rate(const struct shk_policy *policy, const char *model, double rate);
+
 #endif

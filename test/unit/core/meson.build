@@ -6,7 +6,7 @@ town = declare_dependency(link_with: lib_town, include_directories: test_inc,
 foreach name : ['books', 'classes', 'decide', 'devices', 'shared_claims',
               'geometry', 'guarantee_check', 'health', 'model', 'node', 'node_facts',
               'placement', 'policy', 'quota', 'reason', 'request', 'resource', 'tenancy',
-              'score', 'selector_index', 'toll', 'trust', 'victims', 'warnings', 'weight',
+              'score', 'selector_index', 'toll', 'trust', 'victims', 'warnings', 'weight', 'workload',
               'accounting', 'allocator', 'fit', 'gpu_count', 'gpu_health', 'gpu_selector', 'pod_group']
   test('unit/core/' + name,
     executable('test_core_' + name, 'test_' + name + '.c', dependencies: [town, dryrun]),

@@ -1,0 +1,40 @@
+/* workload.h - the workload that a pod belongs to, and the record of a pod that has ended. Pure. */
+#ifndef SHIKIRI_CORE_WORKLOAD_H
+#define SHIKIRI_CORE_WORKLOAD_H
+
+#include "shikiri/base/arena.h"
+#include "shikiri/core/model.h"
+
+/* "Kind/name" of the pod's group, or else of its controller, or else of the pod itself. It is
+ * unique within the namespace. Only the kind can contain a slash. In arena. */
+const char *shk_pod_workload(const struct shk_pod *pod, struct shk_arena *arena);
+/* The stored one. An allocation of an earlier release whose pod is gone counts as a bare pod. */
+const char *shk_alloc_workload(const struct shk_alloc *alloc, struct shk_arena *arena);
+/* Sets the allocation's workload and created_s. */
+void shk_alloc_set_origin(struct shk_alloc *alloc, const struct shk_pod *pod,
+			  struct shk_arena *arena);
+/* From creation to bind. -1 if created_s is 0; at most ten years, whatever a clock said. */
+int64_t shk_pending_seconds(int64_t created_s, int64_t bound_s);
+
+struct shk_ended_pod {
+	const char *namespace_;
+	const char *name;
+	const char *workload;
+	const char *tenant;
+	const char *subtenant; /* as in an allocation */
+	const char *node;
+	int64_t parts;     /* GPU-equivalents */
+	int64_t created_s; /* as in an allocation */
+	int64_t bound_s;   /* of an adopted pod, its creation */
+	int64_t ended_s;   /* when its GPUs were released */
+	enum shk_end_reason reason;
+	bool was_borrowed;
+};
+
+/* Borrows from the allocation. */
+struct shk_ended_pod shk_ended_pod_of(const struct shk_alloc *alloc, enum shk_end_reason reason,
+				      int64_t ended_s, struct shk_arena *arena);
+/* When the pod was created; for a pod of an earlier release, when it was bound. */
+int64_t shk_ended_pod_birth_s(const struct shk_ended_pod *pod);
+
+#endif

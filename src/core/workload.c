@@ -1,0 +1,64 @@
+#include "shikiri/core/workload.h"
+
+#include <string.h>
+
+#include "shikiri/base/hours.h"
+
+const char *shk_pod_workload(const struct shk_pod *pod, struct shk_arena *arena)
+{
+	const struct shk_pod_group *group = pod->group;
+
+	/* An MPIJob's launcher belongs to a Job, so only its group names the MPIJob. */
+	if (group && group->inferred_from == SHK_GROUP_KUBEFLOW_JOB)
+		return shk_arena_strdup(arena, group->name);
+	/* A name with a slash was derived from the controller. */
+	if (group && *group->name && !strchr(group->name, '/'))
+		return shk_arena_printf(arena, "PodGroup/%s", group->name);
+	if (pod->owner.kind)
+		return shk_arena_printf(arena, "%s/%s", pod->owner.kind, pod->owner.name);
+	return shk_arena_printf(arena, "Pod/%s", pod->name);
+}
+
+const char *shk_alloc_workload(const struct shk_alloc *alloc, struct shk_arena *arena)
+{
+	return alloc->workload ? alloc->workload : shk_arena_printf(arena, "Pod/%s", alloc->name);
+}
+
+void shk_alloc_set_origin(struct shk_alloc *alloc, const struct shk_pod *pod,
+			  struct shk_arena *arena)
+{
+	alloc->workload = shk_pod_workload(pod, arena);
+	alloc->created_s =
+	    alloc->state != SHK_ALLOC_FOREIGN && pod->created_s > 0 ? pod->created_s : 0;
+}
+
+int64_t shk_pending_seconds(int64_t created_s, int64_t bound_s)
+{
+	const struct shk_period ever = {0, INT64_MAX};
+
+	return created_s > 0 ? shk_period_share(&ever, created_s, bound_s) : -1;
+}
+
+struct shk_ended_pod shk_ended_pod_of(const struct shk_alloc *alloc, enum shk_end_reason reason,
+				      int64_t ended_s, struct shk_arena *arena)
+{
+	return (struct shk_ended_pod){
+	    .namespace_ = alloc->namespace_,
+	    .name = alloc->name,
+	    .workload = shk_alloc_workload(alloc, arena),
+	    .tenant = alloc->tenant,
+	    .subtenant = alloc->subtenant,
+	    .node = alloc->node,
+	    .parts = alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS],
+	    .created_s = alloc->created_s,
+	    .bound_s = alloc->since_s,
+	    .ended_s = ended_s,
+	    .reason = reason,
+	    .was_borrowed = alloc->quota_class == SHK_CLASS_BORROWED,
+	};
+}
+
+int64_t shk_ended_pod_birth_s(const struct shk_ended_pod *pod)
+{
+	return pod->created_s > 0 ? pod->created_s : pod->bound_s;
+}
