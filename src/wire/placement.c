@@ -476,6 +476,41 @@ static bool is_unready(struct shk_arena *arena, const json_t *status)
 	return true;
 }
 
+/* kubelet sets status.reason, and whoever evicts a pod sets the condition DisruptionTarget. */
+static enum shk_end_reason read_disruption(struct shk_arena *arena, const json_t *status,
+					   const struct shk_pod *pod)
+{
+	static const struct {
+		const char *word;
+		enum shk_end_reason reason;
+	} words[] = {
+	    {"PreemptionByScheduler", SHK_END_PREEMPTED},
+	    {"DeletionByPodGC", SHK_END_NODE_LOST},
+	    {"TerminationByKubelet", SHK_END_KUBELET},
+	};
+	struct saying_draft draft = {.conditions = NULL};
+
+	if (shk_str_equals(pod->phase_reason, "DeadlineExceeded"))
+		return SHK_END_DEADLINE;
+	if (shk_str_equals(pod->phase_reason, "Evicted"))
+		return SHK_END_KUBELET;
+	if (!read_part(arena, status, &pod_saying_shape, &draft))
+		return SHK_END_NONE;
+	for (size_t i = 0; i < draft.n_conditions; i++) {
+		const struct condition_draft *condition = &draft.conditions[i];
+
+		if (!shk_str_equals(condition->type, "DisruptionTarget") ||
+		    !shk_str_equals(condition->status, "True"))
+			continue;
+		for (size_t k = 0; k < sizeof words / sizeof words[0]; k++) {
+			if (shk_str_equals(condition->reason, words[k].word))
+				return words[k].reason;
+		}
+		return SHK_END_EVICTED;
+	}
+	return SHK_END_NONE;
+}
+
 static bool is_unschedulable(struct shk_arena *arena, const json_t *status)
 {
 	struct shk_pod pod = {0};
@@ -510,6 +545,8 @@ void placement_read(struct shk_arena *arena, const json_t *value, struct shk_pod
 	    pod->has_quota_gate && is_marked_within_quota(arena, json_object_get(value, "status"));
 	if (pod->node_name && pod->n_needs + pod->n_claims == 0)
 		return;
+	if (pod->node_name)
+		pod->disruption = read_disruption(arena, json_object_get(value, "status"), pod);
 	placement = make_placement(arena, json_object_get(value, "spec"));
 	pod->pinning = shk_placement_pinning(placement);
 	pod->placement = placement;
