@@ -37,6 +37,8 @@ static void free_edition(struct shk_object *object)
 	shk_index_fini(&edition->barred);
 	shk_index_fini(&edition->gpu_health);
 	shk_index_fini(&edition->cooldowns);
+	shk_index_fini(&edition->evictions);
+	shk_index_fini(&edition->ended_workloads);
 	shk_index_fini(&edition->rejections);
 	shk_index_fini(&edition->owners);
 	shk_index_fini(&edition->in_files);
@@ -133,6 +135,8 @@ struct shk_edition *shk_edition_next(const struct shk_edition *from)
 	shk_index_copy(&edition->gpu_health, &from->gpu_health);
 	shk_index_copy(&edition->cooldowns, &from->cooldowns);
 	shk_index_copy(&edition->rejections, &from->rejections);
+	shk_index_copy(&edition->evictions, &from->evictions);
+	shk_index_copy(&edition->ended_workloads, &from->ended_workloads);
 	shk_index_copy(&edition->owners, &from->owners);
 	shk_index_copy(&edition->in_files, &from->in_files);
 	shk_edition_groups_copy(&edition->groups, &from->groups);

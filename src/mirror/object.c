@@ -188,6 +188,7 @@ static void copy_alloc(struct shk_block *block, const struct shk_alloc *from, st
 	to->name = shk_block_text(block, from->name);
 	to->tenant = shk_block_word(block, from->tenant);
 	to->subtenant = shk_block_text(block, from->subtenant);
+	to->workload = shk_block_text(block, from->workload);
 	to->domain = shk_block_word(block, from->domain);
 	to->node = shk_block_word(block, from->node);
 	to->model = shk_block_word(block, from->model);

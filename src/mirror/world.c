@@ -459,6 +459,17 @@ void shk_world_alloc_pod(struct shk_world *world, const struct shk_pod *pod)
 	replace(world, old, &alloc);
 }
 
+void shk_world_alloc_ending(struct shk_world *world, const char *uid, enum shk_end_reason reason)
+{
+	struct shk_alloc_object *old = shk_edition_alloc(world->next, uid);
+	struct shk_alloc alloc;
+
+	assert(old);
+	alloc = old->alloc;
+	alloc.end_reason = reason;
+	replace(world, old, &alloc);
+}
+
 void shk_world_alloc_class(struct shk_world *world, const char *uid,
 			   enum shk_quota_class quota_class)
 {

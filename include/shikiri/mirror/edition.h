@@ -89,7 +89,9 @@ struct shk_edition {
 	struct shk_index gpu_health;            /* node name -> health object */
 	struct shk_index cooldowns;             /* by workload; see cooldowns.h */
 	struct shk_index rejections;            /* by workload; see rejections.h */
-	struct shk_index owners;                /* by Kind/name; see state/owners.h */
+	struct shk_index evictions;             /* these two by namespace; see history.h */
+	struct shk_index ended_workloads;
+	struct shk_index owners;   /* by Kind/name; see state/owners.h */
 	struct shk_index in_files; /* Kind/name of each document in the --apply files */
 	struct shk_edition_groups groups;
 	struct shk_edition_storage storage;

@@ -84,6 +84,8 @@ void shk_world_alloc_move(struct shk_world *world, const char *uid, enum shk_all
 /* What its pod says by now: since when it runs, and that it may take longer to end than was known
  * when it was placed; never less long. */
 void shk_world_alloc_pod(struct shk_world *world, const struct shk_pod *pod);
+/* Sets the end_reason of a live allocation. */
+void shk_world_alloc_ending(struct shk_world *world, const char *uid, enum shk_end_reason reason);
 /* From now on; what it used until then was counted. It is no longer deferred. */
 void shk_world_alloc_class(struct shk_world *world, const char *uid,
 			   enum shk_quota_class quota_class);

@@ -1,0 +1,117 @@
+/* test_history.c - recent evictions and ended workloads. */
+#include "../state/fixture.h"
+#include "shikiri/mirror/history.h"
+
+#define THEN INT64_C(1800000000)
+
+struct rig {
+	struct fixture f;
+	struct shk_world world;
+	struct shk_arena arena;
+};
+
+static int set_up(void **state)
+{
+	static struct rig rig;
+
+	fixture_init(&rig.f);
+	fixture_cards(&rig.f, "n1", 8);
+	fixture_boot(&rig.f);
+	shk_world_begin(&rig.world, rig.f.boot.state->current);
+	*state = &rig;
+	return 0;
+}
+
+static int tear_down(void **state)
+{
+	struct rig *rig = *state;
+
+	shk_arena_fini(&rig->arena);
+	shk_world_drop(&rig->world);
+	fixture_fini(&rig->f);
+	return 0;
+}
+
+/* A pod of Job/train with one part of a GPU. Times count from THEN. */
+static void end(struct rig *rig, const char *namespace_, const char *name, struct shk_period ran,
+		enum shk_end_reason reason)
+{
+	const struct shk_ended_pod pod = {.namespace_ = namespace_,
+					  .name = name,
+					  .workload = "Job/train",
+					  .tenant = "vision",
+					  .node = "n1",
+					  .parts = 1,
+					  .bound_s = THEN + ran.from_s,
+					  .ended_s = THEN + ran.to_s,
+					  .reason = reason};
+
+	shk_world_pod_ended(&rig->world, &pod, pod.ended_s);
+}
+
+static const struct shk_ended_workload *only_workload(struct rig *rig)
+{
+	size_t n;
+	const struct shk_ended_workload *const *all =
+	    shk_edition_ended_workloads(rig->world.next, THEN, &rig->arena, &n);
+
+	assert_int_equal(n, 1);
+	return all[0];
+}
+
+static void an_eviction_explains_its_wave_only(void **state)
+{
+	struct rig *rig = *state;
+
+	end(rig, "v", "a", (struct shk_period){0, 50}, SHK_END_FAILED);
+	end(rig, "v", "b", (struct shk_period){1, 60}, SHK_END_PREEMPTED);
+	end(rig, "v", "c", (struct shk_period){1, 70}, SHK_END_DELETED);
+	assert_string_equal(only_workload(rig)->pod.name, "b");
+	end(rig, "v", "d", (struct shk_period){80, 90}, SHK_END_COMPLETED);
+	assert_string_equal(only_workload(rig)->pod.name, "d");
+	assert_int_equal(only_workload(rig)->n_pods, 4);
+	assert_int_equal(only_workload(rig)->parts, 3);
+	assert_int_equal(only_workload(rig)->bound_s, THEN);
+	assert_int_equal(shk_edition_evictions(rig->world.next, "v").n, 1);
+}
+
+static void one_namespace_displaces_only_its_own(void **state)
+{
+	struct rig *rig = *state;
+
+	end(rig, "quiet", "p", (struct shk_period){0, 1}, SHK_END_IDLE);
+	for (int64_t i = 1; i <= 150; i++)
+		end(rig, "busy", "p", (struct shk_period){0, i}, SHK_END_EVICTED);
+	assert_int_equal(shk_edition_evictions(rig->world.next, "busy").n, SHK_HISTORY_MOST);
+	assert_int_equal(shk_edition_evictions(rig->world.next, "busy").items[0]->ended_s,
+			 THEN + 150);
+	assert_int_equal(shk_edition_evictions(rig->world.next, "quiet").n, 1);
+	assert_int_equal(shk_edition_evictions(rig->world.next, "other").n, 0);
+	assert_int_equal(shk_edition_all_evictions(
+			     rig->world.next, THEN + SHK_HISTORY_EVICTIONS_S + 150, &rig->arena)
+			     .n,
+			 1);
+}
+
+static void deleted_namespaces_are_forgotten(void **state)
+{
+	struct rig *rig = *state;
+
+	for (int64_t day = 0; day < 500; day++)
+		end(rig, shk_arena_printf(&rig->arena, "ci-%d", (int)day), "p",
+		    (struct shk_period){0, day * SHK_DAY_S}, SHK_END_EVICTED);
+	assert_in_range(rig->world.next->evictions.n, 8, 64);
+	assert_in_range(rig->world.next->ended_workloads.n, 2, 64);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test_setup_teardown(an_eviction_explains_its_wave_only, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(one_namespace_displaces_only_its_own, set_up,
+					    tear_down),
+	    cmocka_unit_test_setup_teardown(deleted_namespaces_are_forgotten, set_up, tear_down),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
