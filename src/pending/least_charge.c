@@ -11,7 +11,8 @@
 
 struct least_offer {
 	struct shk_charge charge;
-	int64_t most; /* devices on one node */
+	int64_t most;       /* devices on one node */
+	int64_t most_parts; /* GPU-equivalents of one device, in the pool where that is highest */
 };
 
 static void lower(struct shk_charge *least, const struct shk_charge *charge)
@@ -38,17 +39,20 @@ static void add_offer(struct least_charges *charges, const struct shk_pool *pool
 		      const struct shk_charge *charge)
 {
 	const char *resource = pool->resource;
+	int64_t parts = charge->parts[SHK_UNIT_GPU_EQUIVALENTS];
 	uint32_t at = (uint32_t)charges->index.n;
 
 	if (find(charges, resource, model, &at)) {
 		lower(&charges->items[at].charge, charge);
 		if (charges->items[at].most < pool->capacity)
 			charges->items[at].most = pool->capacity;
+		if (charges->items[at].most_parts < parts)
+			charges->items[at].most_parts = parts;
 		return;
 	}
 	charges->items = shk_arena_grow(charges->arena, charges->items, at, &charges->cap,
 					sizeof *charges->items);
-	charges->items[at] = (struct least_offer){*charge, pool->capacity};
+	charges->items[at] = (struct least_offer){*charge, pool->capacity, parts};
 	(void)shk_map_add(&charges->index,
 			  shk_arena_printf(charges->arena, "%s %s", resource, model), at);
 }
@@ -81,6 +85,13 @@ void least_charges_init(struct least_charges *charges, const struct shk_view *vi
 		for (size_t p = 0; p < base->n_pools; p++)
 			add_pool(charges, base, &base->pools[p]);
 	}
+}
+
+void least_charges_take_largest(struct least_charges *charges)
+{
+	for (size_t i = 0; i < charges->index.n; i++)
+		charges->items[i].charge.parts[SHK_UNIT_GPU_EQUIVALENTS] =
+		    charges->items[i].most_parts;
 }
 
 /* For a resource that no node offers. A slice is at least a seventh of a GPU, whichever way the

@@ -15,6 +15,8 @@ struct least_charges {
 
 void least_charges_init(struct least_charges *charges, const struct shk_view *view,
 			struct shk_arena *arena);
+/* Makes each resource count as many GPU-equivalents as on the nodes where it counts most. */
+void least_charges_take_largest(struct least_charges *charges);
 /* An allocation for shk_measure_take. Its model is "" unless the pod's selectors fix it. Devices of
  * a ResourceClaim that other pods may share count only if pays_for returns true for its key. */
 struct shk_alloc least_charge(const struct least_charges *charges, const struct shk_claim *claim,

@@ -1,5 +1,6 @@
 #include "shikiri/pending/list.h"
 
+#include "least_charge.h"
 #include "shikiri/core/request.h"
 
 static bool is_pending(const struct shk_edition *edition, const struct shk_pod *pod)
@@ -26,4 +27,34 @@ struct shk_pending_list shk_pending_list(const struct shk_edition *edition, stru
 		}
 	}
 	return list;
+}
+
+static bool is_first_user(void *paid, const char *key)
+{
+	return shk_map_add(paid, key, 0);
+}
+
+const int64_t *shk_pending_requested_gpus(const struct shk_view *view,
+					  const struct shk_pod *const *pods, size_t n,
+					  struct shk_arena *arena)
+{
+	int64_t *parts = SHK_NEW_ARRAY(arena, n, int64_t);
+	struct shk_arena scratch = {0};
+	struct least_charges charges;
+	struct shk_map paid;
+
+	if (n == 0)
+		return parts;
+	least_charges_init(&charges, view, &scratch);
+	least_charges_take_largest(&charges);
+	shk_map_init(&paid, &scratch, 0);
+	for (size_t i = 0; i < n; i++) {
+		struct shk_claim claim;
+
+		shk_claim_build(view, pods[i], &scratch, &claim);
+		parts[i] = least_charge(&charges, &claim, is_first_user, &paid)
+			       .charge.parts[SHK_UNIT_GPU_EQUIVALENTS];
+	}
+	shk_arena_fini(&scratch);
+	return parts;
 }

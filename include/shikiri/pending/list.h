@@ -15,4 +15,10 @@ struct shk_pending_list {
 struct shk_pending_list shk_pending_list(const struct shk_edition *edition,
 					 struct shk_arena *arena);
 
+/* What each of the pods requests, in parts of GPU-equivalents, on the nodes where that is most. Of
+ * the pods that share a ResourceClaim, the first pays for it. In arena. */
+const int64_t *shk_pending_requested_gpus(const struct shk_view *view,
+					  const struct shk_pod *const *pods, size_t n,
+					  struct shk_arena *arena);
+
 #endif
