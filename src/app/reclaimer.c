@@ -39,6 +39,23 @@ static void claim(struct shk_reclaimer *reclaimer, const struct shk_reclaim_plan
 	shk_loop_submit(reclaimer->options.loop, command);
 }
 
+static enum shk_end_reason end_reason_of(const struct shk_reclaim_victim *victim)
+{
+	if (victim->why == SHK_TOLL_IDLE)
+		return SHK_END_IDLE;
+	return victim->why == SHK_TOLL_CHEAPER ? SHK_END_PREEMPTED : SHK_END_RECLAIMED;
+}
+
+/* The state thread must know the reason before the watch shows the deletion. */
+static void announce(struct shk_reclaimer *reclaimer, const struct shk_reclaim_victim *victim)
+{
+	struct shk_command *command = shk_command_new(SHK_COMMAND_EVICTING, NULL, NULL);
+
+	command->release.uid = shk_arena_strdup(&command->arena, victim->uid);
+	command->release.end_reason = end_reason_of(victim);
+	shk_loop_submit(reclaimer->options.loop, command);
+}
+
 /* In a cluster from files there is nobody to ask: the pod is gone at once. */
 static void emulate(struct shk_reclaimer *reclaimer, const struct shk_reclaim_act *act)
 {
@@ -49,6 +66,7 @@ static void emulate(struct shk_reclaimer *reclaimer, const struct shk_reclaim_ac
 		command->gone.namespace_ =
 		    shk_arena_strdup(&command->arena, act->victim->namespace_);
 		command->gone.name = shk_arena_strdup(&command->arena, act->victim->name);
+		command->gone.end_reason = end_reason_of(act->victim);
 		shk_loop_submit(reclaimer->options.loop, command);
 	}
 	shk_reclaims_answered(reclaimer->options.reclaims, act->id, SHK_KUBE_OK,
@@ -65,6 +83,8 @@ static void evict(struct shk_reclaimer *reclaimer, const struct shk_reclaim_act 
 	    .is_dry_run = act->kind == SHK_ACT_TRY,
 	};
 
+	if (reclaimer->options.feed && act->kind == SHK_ACT_EVICT)
+		announce(reclaimer, act->victim);
 	if (!reclaimer->options.feed)
 		emulate(reclaimer, act);
 	else if (!shk_feed_evict(reclaimer->options.feed, &request))

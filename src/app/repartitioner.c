@@ -223,6 +223,7 @@ static bool evict(struct round *round, const struct shk_alloc *alloc,
 	command->release = (struct shk_release_input){
 	    .uid = shk_arena_strdup(&command->arena, alloc->uid),
 	    .reason = shk_arena_strdup(&command->arena, reason),
+	    .end_reason = SHK_END_MIG_LAYOUT,
 	    .dry_run = is_dry_run,
 	};
 	shk_evicter_begin(options->evicter, options->loop, options->feed, alloc, command);

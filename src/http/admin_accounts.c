@@ -66,14 +66,18 @@ static bool read_keys(struct shk_exchange *x, bool ret_by[SHK_USAGE_KEY_COUNT])
 		size_t len = strcspn(at, ",");
 
 		if (!take_key((struct shk_sv){at, len}, ret_by)) {
-			shk_reply_problem(x, SHK_PROBLEM_BAD_REQUEST,
-					  "by must be a comma-separated list of tenant, namespace, "
-					  "model, profile, class, nodePool and subtenant");
+			shk_reply_problem(
+			    x, SHK_PROBLEM_BAD_REQUEST,
+			    "by must be a comma-separated list of tenant, namespace, "
+			    "model, profile, class, nodePool, subtenant, workload, pod and day");
 			return false;
 		}
 		at = at[len] ? at + len + 1 : NULL;
 	}
-	ret_by[SHK_USAGE_TENANT] |= ret_by[SHK_USAGE_SUBTENANT]; /* two tenants may have one name */
+	/* Names are unique only within a namespace or a tenant. */
+	ret_by[SHK_USAGE_NAMESPACE] |= ret_by[SHK_USAGE_WORKLOAD] || ret_by[SHK_USAGE_POD];
+	ret_by[SHK_USAGE_TENANT] |=
+	    ret_by[SHK_USAGE_SUBTENANT] || ret_by[SHK_USAGE_WORKLOAD] || ret_by[SHK_USAGE_POD];
 	return true;
 }
 
@@ -96,16 +100,25 @@ static bool sees_all(struct shk_exchange *x, const char *const **ret_tenants, si
 	return all;
 }
 
+static void finish_report(struct shk_exchange *x, struct shk_answer *answer)
+{
+	if (answer && answer->status == SHK_E_LIMIT)
+		shk_reply_problem(x, SHK_PROBLEM_BAD_REQUEST, "%s", answer->error.text);
+	else
+		shk_reply_answer(x, answer);
+}
+
 static void report(struct shk_exchange *x, bool is_waste)
 {
 	struct shk_usage_query query = {.is_waste = is_waste,
+					.tenant = shk_exchange_query(x, "tenant"),
 					.namespace_ = shk_exchange_query(x, "namespace")};
 	struct shk_answer *answer;
 
 	if (!read_period(x, &query.period) || !read_keys(x, query.by))
 		return;
 	query.is_narrowed = !sees_all(x, &query.tenants, &query.n_tenants);
-	answer = shk_exchange_wait(x, shk_reply_answer);
+	answer = shk_exchange_wait(x, finish_report);
 	if (answer)
 		shk_service_usage(x->service, &query, answer);
 }

@@ -1,9 +1,11 @@
 /* allocs.c - live allocations: rows to structs and back, and the moves they may make. */
 #include "ledger_priv.h"
 
+#include <assert.h>
 #include <string.h>
 
 #include "shikiri/base/units.h"
+#include "shikiri/core/workload.h"
 
 #define DEVICE_PARTS ((size_t)6)
 #define MOST_TOLD    ((size_t)32) /* resource names in a journal row */
@@ -33,6 +35,9 @@ enum {
 	COL_NODE_POOL,
 	COL_SUBTENANT,
 	COL_DEFERRED,
+	COL_WORKLOAD,
+	COL_CREATED,
+	COL_END_REASON,
 };
 
 /* --- rows --------------------------------------------------------------------------------- */
@@ -226,6 +231,9 @@ enum shk_status shk_ledger_alloc_read(struct shk_stmt *stmt, struct shk_arena *a
 	    .counted_s = shk_column_int(stmt, COL_COUNTED),
 	    .grace_s = shk_column_int(stmt, COL_GRACE),
 	    .is_deferred = shk_column_int(stmt, COL_DEFERRED) != 0,
+	    .workload = text_or_null(column_copy(stmt, COL_WORKLOAD, arena)),
+	    .created_s = shk_column_int(stmt, COL_CREATED),
+	    .end_reason = shk_end_reason_parse(shk_column_text(stmt, COL_END_REASON)),
 	};
 
 	if (!resources_read(shk_ledger_sql_column(stmt, COL_RESOURCES), arena, &alloc.resources) ||
@@ -302,7 +310,10 @@ static enum shk_status alloc_insert(struct shk_ledger *ledger, const struct shk_
 		shk_sql_int(alloc->since_s), shk_sql_int(alloc->counted_s),
 		shk_sql_int(alloc->grace_s), shk_sql_int((int64_t)ledger->head.seq + 1),
 		shk_sql_text(alloc->node_pool), shk_sql_text(alloc->subtenant),
-		alloc->is_deferred ? shk_sql_int(1) : shk_sql_text(NULL)),
+		alloc->is_deferred ? shk_sql_int(1) : shk_sql_text(NULL),
+		shk_sql_text(alloc->workload),
+		alloc->created_s > 0 ? shk_sql_int(alloc->created_s) : shk_sql_text(NULL),
+		shk_sql_text(shk_end_reason_name(alloc->end_reason))),
 	    err);
 }
 
@@ -317,6 +328,8 @@ static void account_text(struct shk_buf *out, const struct shk_alloc *alloc)
 		shk_ledger_json_member(out, "nodePool", alloc->node_pool);
 	if (alloc->subtenant)
 		shk_ledger_json_member(out, "subtenant", alloc->subtenant);
+	if (alloc->workload)
+		shk_ledger_json_member(out, "workload", alloc->workload);
 	shk_ledger_json_member(out, "class", shk_quota_class_name(alloc->quota_class));
 	shk_buf_printf(out, ",\"counted\":%lld,\"parts\":[", (long long)alloc->counted_s);
 	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++) {
@@ -357,6 +370,10 @@ void shk_ledger_alloc_text(struct shk_buf *out, const struct shk_alloc *alloc)
 	}
 	if (alloc->is_deferred)
 		shk_buf_puts(out, ",\"deferred\":true");
+	if (alloc->created_s > 0)
+		shk_buf_printf(out, ",\"created\":%lld", (long long)alloc->created_s);
+	if (alloc->end_reason)
+		shk_ledger_json_member(out, "ending", shk_end_reason_name(alloc->end_reason));
 	shk_ledger_json_member(out, "isolation", shk_isolation_class_name(alloc->isolation));
 	shk_ledger_json_member(out, "annotation", annotation ? annotation : "");
 }
@@ -381,6 +398,31 @@ static enum shk_status alloc_store(struct shk_ledger *ledger, const struct shk_a
 	return status;
 }
 
+/* Completes and writes the journal row in ledger->text, with how long the pod waited. The time from
+ * its creation counts only once the bind is confirmed, because a failed bind is repeated. */
+static enum shk_status tell_with_wait(struct shk_ledger *ledger, const char *kind,
+				      const struct shk_alloc *alloc, struct shk_error *err)
+{
+	int64_t pending_s = alloc->state == SHK_ALLOC_BOUND
+				? shk_pending_seconds(alloc->created_s, alloc->since_s)
+				: 0;
+	bool has_waited = alloc->waited_s > 0 || pending_s > 0;
+	enum shk_status status;
+
+	if (alloc->waited_s > 0) {
+		shk_buf_printf(&ledger->text, ",\"waited\":%lld", (long long)alloc->waited_s);
+		shk_ledger_json_member(&ledger->text, "heldBy", alloc->held_by);
+	}
+	if (pending_s > 0)
+		shk_buf_printf(&ledger->text, ",\"pending\":%lld", (long long)pending_s);
+	if (has_waited)
+		shk_ledger_json_member(&ledger->text, "pod", shk_ledger_pod_key(ledger, alloc));
+	shk_buf_putc(&ledger->text, '}');
+	status = shk_ledger_journal_add(ledger, kind, alloc->uid, ledger->text.data, err);
+	return status == SHK_OK && has_waited ? shk_ledger_wait_add(ledger, alloc, pending_s, err)
+					      : status;
+}
+
 static enum shk_status alloc_write(struct shk_ledger *ledger, const struct shk_alloc *alloc,
 				   struct shk_error *err)
 {
@@ -390,14 +432,7 @@ static enum shk_status alloc_write(struct shk_ledger *ledger, const struct shk_a
 		return status;
 	shk_ledger_alloc_text(&ledger->text, alloc);
 	shk_ledger_json_member(&ledger->text, "state", shk_alloc_state_name(alloc->state));
-	if (alloc->waited_s > 0) {
-		shk_buf_printf(&ledger->text, ",\"waited\":%lld", (long long)alloc->waited_s);
-		shk_ledger_json_member(&ledger->text, "heldBy", alloc->held_by);
-	}
-	shk_buf_putc(&ledger->text, '}');
-	status = shk_ledger_journal_add(ledger, "alloc-add", alloc->uid, ledger->text.data, err);
-	return status == SHK_OK && alloc->waited_s > 0 ? shk_ledger_wait_add(ledger, alloc, err)
-						       : status;
+	return tell_with_wait(ledger, "alloc-add", alloc, err);
 }
 
 enum shk_status shk_ledger_alloc_add(struct shk_ledger *ledger, const struct shk_alloc *alloc,
@@ -478,8 +513,10 @@ enum shk_status shk_ledger_alloc_move(struct shk_ledger *ledger, const char *uid
 	shk_buf_putc(&ledger->text, '{');
 	shk_ledger_json_member(&ledger->text, "from", shk_alloc_state_name(alloc.state));
 	shk_ledger_json_member(&ledger->text, "to", word);
-	shk_buf_putc(&ledger->text, '}');
-	return shk_ledger_journal_add(ledger, "alloc-move", uid, ledger->text.data, err);
+	alloc.state = state;
+	if (shk_pending_seconds(alloc.created_s, alloc.since_s) > 0)
+		account_text(&ledger->text, &alloc);
+	return tell_with_wait(ledger, "alloc-move", &alloc, err);
 }
 
 /* Says all of the row as it is now, and what it was until then, which is a part of its use. */
@@ -491,10 +528,13 @@ static enum shk_status tell_class(struct shk_ledger *ledger, const struct shk_al
 
 	shk_ledger_alloc_text(&ledger->text, alloc);
 	shk_ledger_json_member(&ledger->text, "cause", used ? "classed" : "voided");
+	shk_ledger_json_member(&ledger->text, "pod", shk_ledger_pod_key(ledger, alloc));
 	shk_ledger_json_member(&ledger->text, "was", shk_quota_class_name(before->quota_class));
 	shk_buf_printf(&ledger->text, ",\"from\":%lld}", (long long)before->counted_s);
 	status = shk_ledger_journal_add(ledger, "alloc-class", alloc->uid, ledger->text.data, err);
-	return status == SHK_OK && used ? shk_ledger_use_add(ledger, before, err) : status;
+	return status == SHK_OK && used
+		   ? shk_ledger_use_add(ledger, before, ledger->now_s, SHK_END_NONE, err)
+		   : status;
 }
 
 enum shk_status shk_ledger_alloc_class(struct shk_ledger *ledger, const char *uid,
@@ -570,28 +610,67 @@ enum shk_status shk_ledger_alloc_backfill(struct shk_ledger *ledger, const struc
 	account_text(&ledger->text, alloc);
 	shk_buf_putc(&ledger->text, '}');
 	status = shk_ledger_journal_add(ledger, "alloc-usage", alloc->uid, ledger->text.data, err);
-	return status == SHK_OK ? shk_ledger_use_add_until(ledger, alloc, to_s, err) : status;
+	return status == SHK_OK ? shk_ledger_use_add(ledger, alloc, to_s, SHK_END_NONE, err)
+				: status;
 }
 
-enum shk_status shk_ledger_alloc_end(struct shk_ledger *ledger, const char *uid, const char *cause,
-				     struct shk_error *err)
+enum shk_status shk_ledger_alloc_ending(struct shk_ledger *ledger, const char *uid,
+					enum shk_end_reason reason, struct shk_error *err)
 {
 	struct shk_alloc alloc = {0};
 	enum shk_status status = alloc_find(ledger, uid, &alloc, err);
 
+	alloc.end_reason = reason;
+	return status == SHK_OK ? shk_ledger_alloc_replace(ledger, &alloc, err) : status;
+}
+
+/* The journal's word, which is coarser than the reason. */
+static const char *cause_of(enum shk_end_reason reason)
+{
+	static const char *const causes[SHK_END_VOIDED + 1] = {
+	    [SHK_END_COMPLETED] = "succeeded", [SHK_END_FAILED] = "failed",
+	    [SHK_END_DEADLINE] = "failed",     [SHK_END_KUBELET] = "failed",
+	    [SHK_END_RELEASED] = "released",   [SHK_END_VOIDED] = "voided",
+	};
+
+	return causes[reason] ? causes[reason] : "deleted";
+}
+
+static void end_text(struct shk_ledger *ledger, const struct shk_alloc *alloc,
+		     enum shk_end_reason reason)
+{
+	struct shk_buf *out = &ledger->text;
+
+	shk_ledger_json_member(out, "pod", shk_ledger_pod_key(ledger, alloc));
+	shk_buf_printf(out, ",\"end\":{\"created\":%lld,\"bound\":%lld",
+		       (long long)alloc->created_s, (long long)alloc->since_s);
+	shk_ledger_json_member(out, "node", alloc->node);
+	shk_ledger_json_member(out, "reason", shk_end_reason_name(reason));
+	shk_buf_putc(out, '}');
+}
+
+enum shk_status shk_ledger_alloc_end(struct shk_ledger *ledger, const char *uid,
+				     enum shk_end_reason reason, struct shk_error *err)
+{
+	struct shk_alloc alloc = {0};
+	enum shk_status status = alloc_find(ledger, uid, &alloc, err);
+
+	assert(reason != SHK_END_NONE);
 	if (status == SHK_OK)
 		status = alloc_delete(ledger, uid, err);
 	if (status != SHK_OK)
 		return status;
 	shk_buf_clear(&ledger->text);
 	shk_buf_putc(&ledger->text, '{');
-	shk_ledger_json_member(&ledger->text, "cause", cause);
+	shk_ledger_json_member(&ledger->text, "cause", cause_of(reason));
 	account_text(&ledger->text, &alloc);
+	if (reason != SHK_END_VOIDED)
+		end_text(ledger, &alloc, reason);
 	shk_buf_putc(&ledger->text, '}');
 	status = shk_ledger_journal_add(ledger, "alloc-end", uid, ledger->text.data, err);
-	if (status != SHK_OK || strcmp(cause, "voided") == 0)
+	if (status != SHK_OK || reason == SHK_END_VOIDED)
 		return status;
-	return shk_ledger_use_add(ledger, &alloc, err);
+	return shk_ledger_use_add(ledger, &alloc, ledger->now_s, reason, err);
 }
 
 /* --- listing ------------------------------------------------------------------------------ */

@@ -34,6 +34,12 @@ struct shk_ledger_migration {
 enum shk_status shk_ledger_health_convert(struct shk_ledger *ledger,
 					  struct shk_error *err) SHK_MUST_CHECK;
 
+/* Notes when the ledger began to record workloads, and reads that time (ended_pods.c). */
+enum shk_status shk_ledger_pods_convert(struct shk_ledger *ledger,
+					struct shk_error *err) SHK_MUST_CHECK;
+enum shk_status shk_ledger_pods_load(struct shk_ledger *ledger,
+				     struct shk_error *err) SHK_MUST_CHECK;
+
 struct shk_ledger_schema {
 	const struct shk_ledger_migration *steps; /* steps[i] leads from version i to i + 1 */
 	int version;                              /* of this program: the number of steps */
@@ -144,6 +150,7 @@ struct shk_ledger {
 	struct shk_buf migration_backup; /* its path, if this open migrated */
 	char cluster_id[37];
 	uint64_t epoch;
+	int64_t pods_since_s;
 	struct shk_ledger_head head;
 	struct shk_ledger_head saved; /* as of begin */
 	int64_t now_s;                /* the newest time we were told */
@@ -407,15 +414,21 @@ enum shk_status shk_ledger_record_of(struct shk_ledger *ledger, struct shk_stmt 
 
 /* --- uses.c ------------------------------------------------------------------------------- */
 
-/* What the newest journal row says of the use of alloc, which ends now, as accounts read it. */
+/* What the newest journal row says of the use of alloc up to to_s, as accounts read it. reason is
+ * NONE unless the pod has ended. */
 enum shk_status shk_ledger_use_add(struct shk_ledger *ledger, const struct shk_alloc *alloc,
+				   int64_t to_s, enum shk_end_reason reason,
 				   struct shk_error *err) SHK_MUST_CHECK;
-enum shk_status shk_ledger_use_add_until(struct shk_ledger *ledger, const struct shk_alloc *alloc,
-					 int64_t to_s, struct shk_error *err) SHK_MUST_CHECK;
-/* The same of how long it had waited. That counts in the second before the bind, so that no sum of
- * an earlier period grows, as whole units of the first kind, under "<class> <reason>". */
+/* The same of how long it had waited. That counts in the second before now, so that no
+ * sum of an earlier period grows, under "<class> <reason>". See struct shk_ledger_account. */
 enum shk_status shk_ledger_wait_add(struct shk_ledger *ledger, const struct shk_alloc *alloc,
-				    struct shk_error *err) SHK_MUST_CHECK;
+				    int64_t pending_s, struct shk_error *err) SHK_MUST_CHECK;
+/* "namespace/name" in the batch's arena, as uses store it; and the name in such a key. */
+const char *shk_ledger_pod_key(struct shk_ledger *ledger, const struct shk_alloc *alloc);
+const char *shk_ledger_pod_name(const char *key);
+/* Fills the account from a stored class, "CLASS[@POOL][/SUBTENANT][ REASON]". */
+void shk_ledger_class_read(const char *text, struct shk_arena *arena,
+			   struct shk_ledger_account *account);
 /* What a journal row says of a use or wait: until when, since when, the keys of its account, parts.
  * *ret_stmt NULL when it says nothing. */
 enum shk_status shk_ledger_receipt(struct shk_ledger *ledger, struct shk_stmt *row,

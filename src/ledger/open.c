@@ -82,6 +82,8 @@ static enum shk_status load_ledger(struct shk_ledger *ledger, int version, bool 
 		if (schema->steps[step].convert)
 			status = schema->steps[step].convert(ledger, err);
 	}
+	if (status == SHK_OK)
+		status = shk_ledger_pods_load(ledger, err);
 	if (status == SHK_OK && (is_legacy || version < schema->version))
 		status = note_migration(ledger, version, err);
 	return status;

@@ -247,6 +247,25 @@ static const char *const version_9[] = {
     NULL,
 };
 
+/* A use names its pod as "namespace/name". The last four of its columns are set in the pod's last
+ * use. Existing rows keep their hashes. */
+static const char *const version_10[] = {
+    "ALTER TABLE meta ADD COLUMN pods_since_s INTEGER",
+    "ALTER TABLE allocations ADD COLUMN workload TEXT CHECK (length(workload) > 0)",
+    "ALTER TABLE allocations ADD COLUMN created_s INTEGER CHECK (created_s > 0)",
+    "ALTER TABLE allocations ADD COLUMN end_reason TEXT CHECK (length(end_reason) > 0)",
+    "CREATE TRIGGER allocations_workload_fixed BEFORE UPDATE OF workload, created_s, end_reason "
+    "ON allocations BEGIN SELECT RAISE(ABORT, 'only state and class of an allocation change'); END",
+    "ALTER TABLE uses ADD COLUMN pod TEXT",
+    "ALTER TABLE uses ADD COLUMN workload TEXT",
+    "ALTER TABLE uses ADD COLUMN node TEXT",
+    "ALTER TABLE uses ADD COLUMN created_s INTEGER",
+    "ALTER TABLE uses ADD COLUMN bound_s INTEGER",
+    "ALTER TABLE uses ADD COLUMN end_reason TEXT",
+    "CREATE INDEX uses_ended ON uses(pod, to_s, seq) WHERE end_reason IS NOT NULL",
+    NULL,
+};
+
 static const struct shk_ledger_migration migrations[] = {
     {.sql = version_1, .changes_state = true},
     {.sql = version_2},
@@ -257,6 +276,7 @@ static const struct shk_ledger_migration migrations[] = {
     {.sql = version_7},
     {.sql = version_8},
     {.sql = version_9},
+    {.sql = version_10, .convert = shk_ledger_pods_convert},
 };
 
 const struct shk_ledger_schema shk_ledger_schema = {

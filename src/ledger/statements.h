@@ -15,12 +15,20 @@
 	"pod_uid, namespace, name, tenant, domain, node, model, profile, resources, devices, "     \
 	"gpu_equivalents, compute_slices, memory_gib, cost_per_hour, priority, state, "            \
 	"quota_class, isolation, annotation, seq, since_s, counted_s, grace_s, told_seq, "         \
-	"node_pool, subtenant, is_deferred"
+	"node_pool, subtenant, is_deferred, workload, created_s, end_reason"
 #define SHK_COLUMNS_TOTAL                                                                          \
 	"id, day, tenant, namespace, model, profile, class, gpu_equivalents, "                     \
 	"gpu_equivalents_rest, compute_slices, compute_slices_rest, memory_gib, "                  \
 	"memory_gib_rest, cost_per_hour, cost_per_hour_rest"
 #define SHK_COLUMNS_PARTS "gpu_equivalents, compute_slices, memory_gib, cost_per_hour"
+#define SHK_COLUMNS_POD   "pod, workload, node, created_s, bound_s, end_reason"
+/* The same from a journal row. */
+#define SHK_JOURNAL_POD                                                                            \
+	"?2 ->> 'pod', ?2 ->> 'workload', ?2 ->> '$.end.node', ?2 ->> '$.end.created',"            \
+	" ?2 ->> '$.end.bound', ?2 ->> '$.end.reason'"
+#define SHK_SELECT_ENDED                                                                           \
+	"SELECT to_s, seq, tenant, namespace, class, gpu_equivalents, " SHK_COLUMNS_POD            \
+	" FROM uses LEFT JOIN accounts ON id = account WHERE end_reason IS NOT NULL"
 #define SHK_COLUMNS_AUDIT                                                                          \
 	"seq, ts, actor, source, verb, object, before, after, request_id, reason, groups, how, "   \
 	"tenant"
@@ -55,6 +63,8 @@
 	X(META, "SELECT cluster_id, schema FROM meta WHERE id = 1")                                \
 	X(META_MAKE, "INSERT INTO meta(id, cluster_id, schema) VALUES (1, ?1, ?2)")                \
 	X(META_SCHEMA, "UPDATE meta SET schema = ?1 WHERE id = 1")                                 \
+	X(PODS_SINCE_GET, "SELECT pods_since_s FROM meta WHERE id = 1")                            \
+	X(PODS_SINCE_PUT, "UPDATE meta SET pods_since_s = ?1 WHERE id = 1")                        \
 	X(JOURNAL_ADD, "INSERT INTO journal(" SHK_COLUMNS_JOURNAL                                  \
 		       ") VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)")                       \
 	X(JOURNAL_LAST, "SELECT " SHK_COLUMNS_JOURNAL " FROM journal ORDER BY seq DESC LIMIT 1")   \
@@ -86,15 +96,15 @@
 		       " ?2 ->> 'model', ?2 ->> 'profile',"                                        \
 		       " coalesce(?2 ->> 'was', ?2 ->> 'class')" SHK_CLASS_SUFFIX ","              \
 		       " ?2 ->> '$.parts[0]', ?2 ->> '$.parts[1]', ?2 ->> '$.parts[2]',"           \
-		       " ?2 ->> '$.parts[3]'"                                                      \
-		       " WHERE CASE WHEN json_valid(?2)"                                           \
+		       " ?2 ->> '$.parts[3]', " SHK_JOURNAL_POD " WHERE CASE WHEN json_valid(?2)"  \
 		       " THEN ?2 ->> 'cause' <> 'voided'"                                          \
 		       " AND ?2 ->> 'tenant' IS NOT NULL END")                                     \
 	X(WAIT_GET,                                                                                \
 	  "SELECT ?1, ?1 - 1, ?2 ->> 'tenant', ?2 ->> 'namespace', ?2 ->> 'model',"                \
-	  " ?2 ->> 'profile', (?2 ->> 'class')" SHK_CLASS_SUFFIX " || ' ' || (?2 ->> 'heldBy'),"   \
-	  " (?2 ->> 'waited') * 5354228880, NULL, NULL, NULL"                                      \
-	  " WHERE CASE WHEN json_valid(?2) THEN ?2 ->> 'waited' > 0 END")                          \
+	  " ?2 ->> 'profile', (?2 ->> 'class')" SHK_CLASS_SUFFIX                                   \
+	  " || ' ' || coalesce(?2 ->> 'heldBy', ''), (?2 ->> 'waited') * 5354228880,"              \
+	  " (?2 ->> 'pending') * 5354228880, NULL, NULL, " SHK_JOURNAL_POD                         \
+	  " WHERE CASE WHEN json_valid(?2) THEN ?2 ->> 'waited' > 0 OR ?2 ->> 'pending' > 0 END")  \
 	X(TOTAL_GET, "SELECT " SHK_COLUMNS_TOTAL " FROM totals WHERE day = ?1 AND tenant = ?2"     \
 		     " AND namespace = ?3 AND model = ?4 AND profile = ?5 AND class = ?6")         \
 	X(TOTAL_ADD, "INSERT INTO totals(" SHK_COLUMNS_TOTAL ")"                                   \
@@ -108,15 +118,20 @@
 		       " ON CONFLICT DO NOTHING")                                                  \
 	X(ACCOUNT_SCAN, "SELECT id, tenant, namespace, model, profile, class FROM accounts"        \
 			" WHERE id > ?1 ORDER BY id LIMIT ?2")                                     \
-	X(USE_ADD, "INSERT INTO uses(to_s, seq, from_s, account, " SHK_COLUMNS_PARTS ")"           \
-		   " SELECT ?6, ?7, ?8, id, ?9, ?10, ?11, ?12 FROM accounts WHERE tenant = ?1"     \
+	X(USE_ADD, "INSERT INTO uses(to_s, seq, from_s, account, " SHK_COLUMNS_PARTS               \
+		   ", " SHK_COLUMNS_POD ") SELECT ?6, ?7, ?8, id, ?9, ?10, ?11, ?12,"              \
+		   " ?13, ?14, ?15, ?16, ?17, ?18 FROM accounts WHERE tenant = ?1"                 \
 		   " AND namespace = ?2 AND model = ?3 AND profile = ?4 AND class = ?5")           \
 	X(USE_GET,                                                                                 \
 	  "SELECT to_s, from_s, tenant, namespace, model, profile, class, " SHK_COLUMNS_PARTS      \
-	  " FROM uses LEFT JOIN accounts ON id = account"                                          \
+	  ", " SHK_COLUMNS_POD " FROM uses LEFT JOIN accounts ON id = account"                     \
 	  " WHERE to_s = ?1 AND seq = ?2")                                                         \
 	X(USE_SCAN, "SELECT to_s, seq, from_s, account, " SHK_COLUMNS_PARTS " FROM uses"           \
 		    " WHERE (to_s, seq) > (?1, ?2) ORDER BY to_s, seq LIMIT ?3")                   \
+	X(USE_ITEMS, "SELECT to_s, seq, from_s, account, " SHK_COLUMNS_PARTS ", pod, workload"     \
+		     " FROM uses WHERE (to_s, seq) > (?1, ?2) ORDER BY to_s, seq LIMIT ?3")        \
+	X(ENDED_GET, SHK_SELECT_ENDED " AND pod = ?1 ORDER BY to_s DESC, seq DESC LIMIT 1")        \
+	X(ENDED_SCAN, SHK_SELECT_ENDED " AND (to_s, seq) > (?1, ?2) ORDER BY to_s, seq LIMIT ?3")  \
 	X(USE_DROP, "DELETE FROM uses WHERE to_s = ?1 AND seq = ?2")                               \
 	X(TOTAL_USES,                                                                              \
 	  "SELECT totals.id, day, accounts.id, gpu_equivalents, gpu_equivalents_rest, "            \
@@ -129,7 +144,7 @@
 		      " FROM allocations WHERE pod_uid > ?1 ORDER BY pod_uid LIMIT ?2")            \
 	X(ALLOC_ADD, "INSERT INTO allocations(" SHK_COLUMNS_ALLOC ") VALUES (?1, ?2, ?3, ?4, ?5, " \
 		     "?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, "     \
-		     "?21, ?22, ?23, ?24, ?25, ?26, ?27)")                                         \
+		     "?21, ?22, ?23, ?24, ?25, ?26, ?27, ?28, ?29, ?30)")                          \
 	X(ALLOC_MOVE, "UPDATE allocations SET state = ?2 WHERE pod_uid = ?1")                      \
 	X(ALLOC_CLASS, "UPDATE allocations SET quota_class = ?2, counted_s = ?3, told_seq = ?4,"   \
 		       " is_deferred = NULL WHERE pod_uid = ?1")                                   \

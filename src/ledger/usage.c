@@ -5,9 +5,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/base/units.h"
 #include "shikiri/ledger/uses.h"
 
-enum phase { PHASE_USES, PHASE_TOTALS, PHASE_NAMES, PHASE_DONE };
+#define ITEM_COST 4 /* visiting a record takes about as long as adding up this many */
+
+/* Records are visited in a second pass, once their accounts have names. */
+enum phase {
+	PHASE_USES,
+	PHASE_TOTALS,
+	PHASE_NAMES,
+	PHASE_USE_ITEMS,
+	PHASE_TOTAL_ITEMS,
+	PHASE_DONE
+};
 
 struct shk_ledger_usage {
 	struct shk_ledger *ledger;
@@ -21,7 +32,9 @@ struct shk_ledger_usage {
 	struct shk_ledger_account *accounts; /* only those of the period */
 	size_t n_accounts;
 	size_t cap_accounts;
-	shk_ledger_use_visitor *visit; /* NULL: uses are added up */
+	int64_t last_s;                 /* when the last use that counts ended */
+	bool has_totals;                /* some of them count */
+	shk_ledger_item_visitor *visit; /* or NULL */
 	void *context;
 };
 
@@ -42,6 +55,13 @@ struct shk_ledger_usage *shk_ledger_usage_new(struct shk_ledger *ledger,
 	shk_arena_init(&usage->arena, 16384);
 	ledger->n_usages++;
 	return usage;
+}
+
+void shk_ledger_usage_itemize(struct shk_ledger_usage *usage, shk_ledger_item_visitor *visit,
+			      void *context)
+{
+	usage->visit = visit;
+	usage->context = context;
 }
 
 void shk_ledger_usage_free(struct shk_ledger_usage *usage)
@@ -96,29 +116,23 @@ static struct shk_ledger_account *open_account(struct shk_ledger_usage *usage, i
 	return &usage->accounts[usage->numbers[id] - 1];
 }
 
-static void visit_use(const struct shk_ledger_usage *usage,
-		      const struct shk_ledger_account *account, struct shk_period period,
-		      int64_t parts)
+static void note_rate(struct shk_ledger_account *account, double cost, double gpus)
 {
-	const struct shk_ledger_use use = {
-	    .tenant = account->tenant,
-	    .subtenant = account->subtenant,
-	    .is_borrowed =
-		shk_str_equals(account->quota_class, shk_quota_class_name(SHK_CLASS_BORROWED)),
-	    .period = period,
-	    .parts = parts,
-	};
-
-	if (!account->held_by) /* such rows count waiting pods */
-		usage->visit(usage->context, &use);
+	if (cost <= 0 || gpus <= 0)
+		return;
+	if (account->least_rate <= 0 || cost / gpus < account->least_rate)
+		account->least_rate = cost / gpus;
+	if (cost / gpus > account->most_rate)
+		account->most_rate = cost / gpus;
 }
 
 static void see_use(struct shk_ledger_usage *usage, struct shk_stmt *row)
 {
 	int64_t to_s = shk_column_int(row, 0);
 	int64_t seq = shk_column_int(row, 1);
-	int64_t from_s = shk_column_int(row, 2);
-	int64_t seconds = shk_period_share(&usage->period, from_s, to_s);
+	int64_t seconds = shk_period_share(&usage->period, shk_column_int(row, 2), to_s);
+	struct shk_ledger_item item = {.period.to_s =
+					   to_s < usage->period.to_s ? to_s : usage->period.to_s};
 	struct shk_ledger_account *account;
 
 	usage->after[0] = shk_sql_int(to_s);
@@ -126,30 +140,54 @@ static void see_use(struct shk_ledger_usage *usage, struct shk_stmt *row)
 	if (seq > usage->seq || seconds == 0)
 		return;
 	account = open_account(usage, shk_column_int(row, 3));
-	if (usage->visit) {
-		visit_use(usage, account, (struct shk_period){from_s, to_s},
-			  shk_column_int(row, 4 + SHK_UNIT_GPU_EQUIVALENTS));
+	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
+		item.parts[unit] = shk_column_int(row, 4 + unit);
+	if (usage->phase == PHASE_USE_ITEMS) {
+		item.account = account;
+		item.pod = shk_ledger_pod_name(shk_column_text(row, 8));
+		item.workload = shk_column_text(row, 9);
+		item.period.from_s = item.period.to_s - seconds;
+		usage->visit(usage->context, &item);
 		return;
 	}
+	usage->last_s = to_s;
 	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
-		shk_hours_add(&account->used[unit], shk_column_int(row, 4 + unit), seconds);
+		shk_hours_add(&account->used[unit], item.parts[unit], seconds);
+	note_rate(account, (double)item.parts[SHK_UNIT_COST_PER_HOUR],
+		  (double)item.parts[SHK_UNIT_GPU_EQUIVALENTS]);
+}
+
+static double in_parts(const struct shk_hours *hours)
+{
+	return (double)hours->units * (double)SHK_PARTS + (double)hours->rest;
 }
 
 static void see_total(struct shk_ledger_usage *usage, struct shk_stmt *row)
 {
 	int64_t begins_s = shk_column_int(row, 1) * SHK_DAY_S;
+	struct shk_hours used[SHK_UNIT_COUNT];
 	struct shk_ledger_account *account;
 
 	usage->after[0] = shk_sql_int(shk_column_int(row, 0));
 	if (begins_s < usage->period.from_s || begins_s >= usage->period.to_s)
 		return;
 	account = open_account(usage, shk_column_int(row, 2));
-	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++) {
-		const struct shk_hours day = {shk_column_int(row, 3 + 2 * unit),
-					      shk_column_int(row, 4 + 2 * unit)};
+	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
+		used[unit] = (struct shk_hours){shk_column_int(row, 3 + 2 * unit),
+						shk_column_int(row, 4 + 2 * unit)};
+	if (usage->phase == PHASE_TOTAL_ITEMS) {
+		const struct shk_ledger_item item = {.account = account,
+						     .period = {begins_s, begins_s + SHK_DAY_S},
+						     .compacted = used};
 
-		shk_hours_join(&account->used[unit], &day);
+		usage->visit(usage->context, &item);
+		return;
 	}
+	usage->has_totals = true;
+	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
+		shk_hours_join(&account->used[unit], &used[unit]);
+	note_rate(account, in_parts(&used[SHK_UNIT_COST_PER_HOUR]),
+		  in_parts(&used[SHK_UNIT_GPU_EQUIVALENTS]));
 }
 
 static const char *column_copy(struct shk_ledger_usage *usage, struct shk_stmt *row, int column)
@@ -157,37 +195,20 @@ static const char *column_copy(struct shk_ledger_usage *usage, struct shk_stmt *
 	return shk_arena_strdup(&usage->arena, shk_ledger_sql_column(row, column));
 }
 
-/* Ends text at the separator, and returns what follows it; NULL without one. */
-static const char *cut_at(char *text, char separator)
-{
-	char *at = strchr(text, separator);
-
-	if (!at)
-		return NULL;
-	*at = '\0';
-	return at + 1;
-}
-
-/* The class reads "CLASS[@POOL][/SUBTENANT][ REASON]". */
 static void see_name(struct shk_ledger_usage *usage, struct shk_stmt *row)
 {
 	int64_t id = shk_column_int(row, 0);
 	struct shk_ledger_account *account;
-	char *class_;
 
 	usage->after[0] = shk_sql_int(id);
 	if (!is_open(usage, id))
 		return;
 	account = open_account(usage, id);
-	class_ = shk_arena_strdup(&usage->arena, shk_ledger_sql_column(row, 5));
 	account->tenant = column_copy(usage, row, 1);
 	account->namespace_ = column_copy(usage, row, 2);
 	account->model = column_copy(usage, row, 3);
 	account->profile = column_copy(usage, row, 4);
-	account->quota_class = class_;
-	account->held_by = cut_at(class_, ' ');
-	account->subtenant = cut_at(class_, '/');
-	account->node_pool = cut_at(class_, '@');
+	shk_ledger_class_read(shk_ledger_sql_column(row, 5), &usage->arena, account);
 }
 
 /* --- steps ------------------------------------------------------------------------------------ */
@@ -200,12 +221,26 @@ static const struct {
     [PHASE_USES] = {SHK_SQL_USE_SCAN, 2, see_use},
     [PHASE_TOTALS] = {SHK_SQL_TOTAL_USES, 1, see_total},
     [PHASE_NAMES] = {SHK_SQL_ACCOUNT_SCAN, 1, see_name},
+    [PHASE_USE_ITEMS] = {SHK_SQL_USE_ITEMS, 2, see_use},
+    [PHASE_TOTAL_ITEMS] = {SHK_SQL_TOTAL_USES, 1, see_total},
 };
+
+static void next_phase(struct shk_ledger_usage *usage)
+{
+	usage->phase++;
+	if ((usage->phase == PHASE_USE_ITEMS && !usage->visit) ||
+	    (usage->phase == PHASE_TOTAL_ITEMS && !usage->has_totals))
+		usage->phase = PHASE_DONE;
+	usage->after[0] = shk_sql_int(usage->phase == PHASE_USE_ITEMS ? usage->period.from_s : 0);
+	usage->after[1] = shk_sql_int(INT64_MAX);
+}
 
 static enum shk_status step(struct shk_ledger_usage *usage, size_t *budget, struct shk_error *err)
 {
 	enum phase phase = usage->phase;
-	size_t limit = *budget < SHK_SQL_MAX_ROWS ? *budget : SHK_SQL_MAX_ROWS;
+	size_t cost = phase >= PHASE_USE_ITEMS ? ITEM_COST : 1;
+	size_t limit =
+	    (*budget - 1) / cost < SHK_SQL_MAX_ROWS ? (*budget - 1) / cost + 1 : SHK_SQL_MAX_ROWS;
 	struct shk_sql_value from[3] = {usage->after[0], usage->after[1]};
 	struct shk_stmt *row = NULL;
 	bool more = true;
@@ -218,16 +253,14 @@ static enum shk_status step(struct shk_ledger_usage *usage, size_t *budget, stru
 		status = shk_ledger_sql_next(usage->ledger, row, &more, err);
 		if (status == SHK_OK && more)
 			phases[phase].see(usage, row);
-		--*budget;
+		*budget -= cost < *budget ? cost : *budget;
 	}
 	if (status != SHK_OK)
 		return status;
-	if (more) {
+	if (more)
 		shk_ledger_sql_end(row);
-		return SHK_OK;
-	}
-	usage->after[0] = shk_sql_int(0);
-	usage->phase++;
+	if (!more || (phase == PHASE_USE_ITEMS && usage->after[0].number > usage->last_s))
+		next_phase(usage);
 	return SHK_OK;
 }
 
@@ -244,18 +277,25 @@ enum shk_status shk_ledger_usage_step(struct shk_ledger_usage *usage, size_t max
 	return status;
 }
 
-static enum shk_status run_phase(struct shk_ledger_usage *usage, enum phase phase, int64_t after,
-				 struct shk_error *err)
-{
-	enum shk_status status = shk_ledger_readable(usage->ledger, err);
-	size_t budget = SIZE_MAX;
+struct use_reader {
+	shk_ledger_use_visitor *visit;
+	void *context;
+};
 
-	usage->phase = phase;
-	usage->after[0] = shk_sql_int(after);
-	usage->after[1] = shk_sql_int(INT64_MAX);
-	while (status == SHK_OK && usage->phase == phase)
-		status = step(usage, &budget, err);
-	return status;
+static void visit_use(void *context, const struct shk_ledger_item *item)
+{
+	const struct use_reader *reader = context;
+	const struct shk_ledger_use use = {
+	    .tenant = item->account->tenant,
+	    .subtenant = item->account->subtenant,
+	    .is_borrowed = shk_str_equals(item->account->quota_class,
+					  shk_quota_class_name(SHK_CLASS_BORROWED)),
+	    .period = item->period,
+	    .parts = item->parts[SHK_UNIT_GPU_EQUIVALENTS],
+	};
+
+	if (!item->account->held_by && !item->compacted)
+		reader->visit(reader->context, &use);
 }
 
 enum shk_status shk_ledger_uses_visit(struct shk_ledger *ledger, int64_t since_s,
@@ -265,14 +305,12 @@ enum shk_status shk_ledger_uses_visit(struct shk_ledger *ledger, int64_t since_s
 	const struct shk_period period = {since_s, INT64_MAX};
 	struct shk_ledger_usage *usage =
 	    shk_ledger_usage_new(ledger, &period, shk_ledger_seq(ledger));
-	enum shk_status status = run_phase(usage, PHASE_USES, since_s, err); /* opens accounts */
+	struct use_reader reader = {visit, context};
+	bool is_done = false;
+	enum shk_status status;
 
-	if (status == SHK_OK)
-		status = run_phase(usage, PHASE_NAMES, 0, err);
-	usage->visit = visit;
-	usage->context = context;
-	if (status == SHK_OK)
-		status = run_phase(usage, PHASE_USES, since_s, err);
+	shk_ledger_usage_itemize(usage, visit_use, &reader);
+	status = shk_ledger_usage_step(usage, SIZE_MAX, &is_done, err);
 	shk_ledger_usage_free(usage);
 	return status;
 }

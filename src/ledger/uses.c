@@ -1,6 +1,6 @@
 /* uses.c - what ended allocations used, in a form that a year of them can be added up in.
  *
- * The journal says it all, in rows of a kilobyte between many others. `uses` has some fifty bytes
+ * The journal says it all, in rows of a kilobyte between many others. `uses` has a short row
  * for each that counts. It is written with them, compared with them by a verification, and goes
  * when they are folded. */
 #include "ledger_priv.h"
@@ -25,24 +25,71 @@ static const char *class_of(struct shk_ledger *ledger, const struct shk_alloc *a
 				: name;
 }
 
-/* For that period, by the newest journal row. */
-static enum shk_status add(struct shk_ledger *ledger, const struct shk_alloc *alloc,
-			   const char *class_, struct shk_period period,
-			   const struct shk_charge *charge, struct shk_error *err)
+/* Ends text at the separator, and returns what follows it; NULL without one. */
+static const char *cut_at(char *text, char separator)
 {
+	char *at = strchr(text, separator);
+
+	if (!at)
+		return NULL;
+	*at = '\0';
+	return at + 1;
+}
+
+void shk_ledger_class_read(const char *text, struct shk_arena *arena,
+			   struct shk_ledger_account *account)
+{
+	char *class_ = shk_arena_strdup(arena, text);
+
+	account->quota_class = class_;
+	account->held_by = cut_at(class_, ' ');
+	account->subtenant = cut_at(class_, '/');
+	account->node_pool = cut_at(class_, '@');
+}
+
+const char *shk_ledger_pod_key(struct shk_ledger *ledger, const struct shk_alloc *alloc)
+{
+	return shk_arena_printf(&ledger->batch, "%s/%s", alloc->namespace_, alloc->name);
+}
+
+const char *shk_ledger_pod_name(const char *key)
+{
+	const char *slash = key ? strchr(key, '/') : NULL;
+
+	return slash ? slash + 1 : key;
+}
+
+struct use {
+	const char *class_;
+	struct shk_period period;
+	struct shk_charge charge;
+	enum shk_end_reason reason;
+};
+
+/* By the newest journal row. The ended pods of release 63e0735 have no name. */
+static enum shk_status add(struct shk_ledger *ledger, const struct shk_alloc *alloc,
+			   const struct use *use, struct shk_error *err)
+{
+	const struct shk_sql_value null = shk_sql_text(NULL);
 	const struct shk_sql_value values[] = {
 	    shk_sql_text(alloc->tenant),
 	    shk_sql_text(alloc->namespace_),
 	    shk_sql_text(alloc->model),
 	    shk_sql_text(alloc->profile),
-	    shk_sql_text(class_),
-	    shk_sql_int(period.to_s),
+	    shk_sql_text(use->class_),
+	    shk_sql_int(use->period.to_s),
 	    shk_sql_int((int64_t)ledger->head.seq),
-	    shk_sql_int(period.from_s),
-	    parts_value(charge, SHK_UNIT_GPU_EQUIVALENTS),
-	    parts_value(charge, SHK_UNIT_COMPUTE_SLICES),
-	    parts_value(charge, SHK_UNIT_MEMORY_GIB),
-	    parts_value(charge, SHK_UNIT_COST_PER_HOUR),
+	    shk_sql_int(use->period.from_s),
+	    parts_value(&use->charge, SHK_UNIT_GPU_EQUIVALENTS),
+	    parts_value(&use->charge, SHK_UNIT_COMPUTE_SLICES),
+	    parts_value(&use->charge, SHK_UNIT_MEMORY_GIB),
+	    parts_value(&use->charge, SHK_UNIT_COST_PER_HOUR),
+	    *alloc->name ? shk_sql_text(shk_ledger_pod_key(ledger, alloc)) : null,
+	    shk_sql_text(alloc->workload),
+	    use->reason ? shk_sql_text(alloc->node) : null,
+	    use->reason ? shk_sql_int(alloc->created_s) : null,
+	    use->reason ? shk_sql_int(alloc->since_s) : null,
+	    shk_sql_text(shk_end_reason_name(use->reason)),
 	};
 	enum shk_status status = shk_ledger_sql_run(ledger, SHK_SQL_ACCOUNT_ADD, values, 5, err);
 
@@ -53,30 +100,28 @@ static enum shk_status add(struct shk_ledger *ledger, const struct shk_alloc *al
 }
 
 enum shk_status shk_ledger_use_add(struct shk_ledger *ledger, const struct shk_alloc *alloc,
-				   struct shk_error *err)
+				   int64_t to_s, enum shk_end_reason reason, struct shk_error *err)
 {
-	return shk_ledger_use_add_until(ledger, alloc, ledger->now_s, err);
-}
+	const struct use use = {
+	    class_of(ledger, alloc), {alloc->counted_s, to_s}, alloc->charge, reason};
 
-enum shk_status shk_ledger_use_add_until(struct shk_ledger *ledger, const struct shk_alloc *alloc,
-					 int64_t to_s, struct shk_error *err)
-{
-	return add(ledger, alloc, class_of(ledger, alloc),
-		   (struct shk_period){alloc->counted_s, to_s}, &alloc->charge, err);
+	return add(ledger, alloc, &use, err);
 }
 
 enum shk_status shk_ledger_wait_add(struct shk_ledger *ledger, const struct shk_alloc *alloc,
-				    struct shk_error *err)
+				    int64_t pending_s, struct shk_error *err)
 {
-	const struct shk_charge waited = {
-	    .parts = {[SHK_UNIT_GPU_EQUIVALENTS] = alloc->waited_s * SHK_PARTS},
-	    .known = {[SHK_UNIT_GPU_EQUIVALENTS] = true},
+	const struct use use = {
+	    .class_ = shk_arena_printf(&ledger->batch, "%s %s", class_of(ledger, alloc),
+				       alloc->waited_s > 0 ? alloc->held_by : ""),
+	    .period = {ledger->now_s - 1, ledger->now_s},
+	    .charge.parts = {[SHK_ACCOUNT_WAITED] = alloc->waited_s * SHK_PARTS,
+			     [SHK_ACCOUNT_PENDING] = pending_s * SHK_PARTS},
+	    .charge.known =
+		{[SHK_ACCOUNT_WAITED] = alloc->waited_s > 0, [SHK_ACCOUNT_PENDING] = pending_s > 0},
 	};
-	const char *class_ =
-	    shk_arena_printf(&ledger->batch, "%s %s", class_of(ledger, alloc), alloc->held_by);
 
-	return add(ledger, alloc, class_, (struct shk_period){ledger->now_s - 1, ledger->now_s},
-		   &waited, err);
+	return add(ledger, alloc, &use, err);
 }
 
 enum shk_status shk_ledger_receipt(struct shk_ledger *ledger, struct shk_stmt *row,
@@ -86,9 +131,8 @@ enum shk_status shk_ledger_receipt(struct shk_ledger *ledger, struct shk_stmt *r
 		const char *kind;
 		enum shk_sql get;
 	} kinds[] = {
-	    {"alloc-add", SHK_SQL_WAIT_GET},
-	    {"alloc-class", SHK_SQL_RECEIPT_GET},
-	    {"alloc-end", SHK_SQL_RECEIPT_GET},
+	    {"alloc-add", SHK_SQL_WAIT_GET},      {"alloc-move", SHK_SQL_WAIT_GET},
+	    {"alloc-class", SHK_SQL_RECEIPT_GET}, {"alloc-end", SHK_SQL_RECEIPT_GET},
 	    {"alloc-usage", SHK_SQL_RECEIPT_GET},
 	};
 	const char *kind = shk_ledger_sql_column(row, SHK_JOURNAL_KIND);

@@ -1,5 +1,6 @@
 #include "commands.h"
 #include "cooldowns.h"
+#include "endings.h"
 #include "gpu_health.h"
 #include "repartitions.h"
 #include "spending.h"
@@ -63,6 +64,8 @@ static const struct shk_command_sort sorts[SHK_COMMAND_KIND_COUNT] = {
     [SHK_COMMAND_SPENDING] = {.run = shk_spending_run},
     [SHK_COMMAND_FOLD] = {.run = fold, .writes = true},
     [SHK_COMMAND_COOLDOWN] = {.run = shk_cooldown_run, .writes = true},
+    [SHK_COMMAND_EVICTING] = {.run = shk_evicting_run},
+    [SHK_COMMAND_ENDED_POD] = {.run = shk_ended_pod_run},
     [SHK_COMMAND_HEALTH] = {.run = shk_health_run, .writes = true},
     [SHK_COMMAND_ACTIVITY] = {.run = add_activity, .writes = true},
     [SHK_COMMAND_FACTS] = {.run = shk_facts_run, .is_news = true},

@@ -338,7 +338,7 @@ static enum shk_status give_up(const struct turn *turn, enum shk_bind_refusal re
 	end(turn, refusal);
 	if (!turn->row || shk_alloc_is_confirmed(turn->row))
 		return SHK_OK;
-	return shk_step_alloc_end(turn->step, turn->row, "voided", err);
+	return shk_step_alloc_end(turn->step, turn->row, SHK_END_VOIDED, err);
 }
 
 /* The answer to a POST is lost, which the row can't say while the ledger fails. */
@@ -378,7 +378,7 @@ static enum shk_status pod_is_gone(const struct turn *turn, struct shk_error *er
 	if (!turn->row || shk_alloc_is_confirmed(turn->row))
 		return SHK_OK;
 	if (!may_land(turn))
-		return shk_step_alloc_end(turn->step, turn->row, "voided", err);
+		return shk_step_alloc_end(turn->step, turn->row, SHK_END_VOIDED, err);
 	shk_step_linger(turn->step, turn->row);
 	return SHK_OK;
 }
@@ -590,7 +590,7 @@ static enum shk_status take_back(const struct turn *turn, struct shk_error *err)
 	if (!turn->row || shk_alloc_is_confirmed(turn->row))
 		return SHK_OK;
 	shk_step_note(turn->step, SHK_NOTE_VOIDED, turn->row, "the pod is still unassigned");
-	return shk_step_alloc_end(turn->step, turn->row, "voided", err);
+	return shk_step_alloc_end(turn->step, turn->row, SHK_END_VOIDED, err);
 }
 
 /* The resourceVersion has moved, if the write was taken. A conflict says that the pod is busy, or

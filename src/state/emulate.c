@@ -122,13 +122,13 @@ enum shk_status shk_pod_run(struct shk_step *step, struct shk_command *command,
 }
 
 enum shk_status shk_emulated_end(struct shk_step *step, struct shk_pod_object *pod,
-				 struct shk_error *err)
+				 enum shk_end_reason reason, struct shk_error *err)
 {
 	const struct shk_alloc_object *row = shk_edition_alloc(step->world.next, pod->pod.uid);
 	enum shk_status status = row ? shk_step_write(step, err) : SHK_OK;
 
 	if (row && !status)
-		status = shk_charges_end(step, &row->alloc, "deleted", err);
+		status = shk_charges_end(step, &row->alloc, reason, err);
 	if (status)
 		return status;
 	shk_step_end_hold(step, pod->pod.uid);
@@ -152,7 +152,8 @@ enum shk_status shk_pod_gone_run(struct shk_step *step, struct shk_command *comm
 		return SHK_OK;
 	command->changed = true;
 	write_pod(&pod->pod, &command->result.body);
-	return shk_emulated_end(step, pod, err);
+	return shk_emulated_end(step, pod, name->end_reason ? name->end_reason : SHK_END_DELETED,
+				err);
 }
 
 /* --- binds ---------------------------------------------------------------------------------- */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "shikiri/ledger/ended_pods.h"
 #include "shikiri/wire/json.h"
 #include "waste.h"
 
@@ -134,7 +135,7 @@ static void take_accounts(const struct shk_job *job, struct shk_usage *usage)
 
 	for (size_t i = 0; i < n; i++)
 		shk_usage_add(usage, &accounts[i]);
-	shk_usage_sort(usage);
+	usage->is_counted = true;
 }
 
 enum shk_status shk_job_usage(struct shk_job *job, struct shk_ledger *ledger, bool *ret_done,
@@ -151,12 +152,21 @@ enum shk_status shk_job_usage(struct shk_job *job, struct shk_ledger *ledger, bo
 		*ret_done = true;
 		return SHK_OK;
 	}
+	if (usage->is_too_large)
+		return shk_error_set(err, SHK_E_LIMIT,
+				     "the report has more than %zu rows; ask for one tenant or "
+				     "namespace, or for a shorter period",
+				     SHK_USAGE_MOST_ROWS);
 	if (usage->is_counted) {
 		*ret_done = !shk_usage_write(usage, USAGE_ITEMS, &job->command->result.body);
 		return SHK_OK;
 	}
-	if (!job->usage)
+	if (!job->usage) {
 		job->usage = shk_ledger_usage_new(ledger, &usage->query.period, usage->seq);
+		usage->lacks_pending = usage->query.period.from_s < shk_ledger_pods_since_s(ledger);
+		if (shk_usage_is_itemized(usage))
+			shk_ledger_usage_itemize(job->usage, shk_usage_add_item, usage);
+	}
 	status = shk_ledger_usage_step(job->usage, USAGE_ROWS, &is_read, err);
 	if (!status && is_read)
 		take_accounts(job, usage);

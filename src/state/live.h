@@ -61,10 +61,11 @@ struct shk_live {
 	int64_t next_burial_ms; /* when the older ones are forgotten */
 	/* Uids of rows that are over while the ledger can't say so; their pods may go meanwhile. */
 	struct shk_index unwritten_ends;
-	unsigned listed; /* bit 1 << kind for each kind with a complete list */
-	uint64_t resync; /* lists from before this one don't count */
-	bool reconciled; /* the ledger was brought together with the lists */
-	bool owes;       /* and has to be again: something could not be written */
+	struct shk_index evictions; /* uid -> why shikirid evicts the pod; see endings.h */
+	unsigned listed;            /* bit 1 << kind for each kind with a complete list */
+	uint64_t resync;            /* lists from before this one don't count */
+	bool reconciled;            /* the ledger was brought together with the lists */
+	bool owes;                  /* and has to be again: something could not be written */
 	enum shk_resource_wait awaited;
 	bool reviewed;       /* rows without a pod, and open ones, are looked after */
 	int64_t reviewed_ms; /* since then */

@@ -6,6 +6,7 @@
 #include "conversation.h"
 #include "nominations.h"
 #include "devices.h"
+#include "endings.h"
 #include "reconcile.h"
 #include "shikiri/base/str.h"
 #include "shikiri/mirror/rejections.h"
@@ -15,9 +16,22 @@
 
 /* --- what a pod's row makes of the news ------------------------------------------------------ */
 
-static const char *end_cause(const struct shk_pod *pod)
+static enum shk_status end_row(struct shk_step *step, const struct shk_alloc *row,
+			       const struct shk_pod *last, struct shk_error *err)
 {
-	return pod->phase == SHK_PHASE_SUCCEEDED ? "succeeded" : "failed";
+	return shk_step_alloc_end(step, row, shk_step_ending_reason(step, row, last), err);
+}
+
+/* The reason of an eviction may be forgotten by the time the pod has stopped. */
+static enum shk_status note_eviction(struct shk_step *step, const struct shk_pod *pod,
+				     struct shk_error *err)
+{
+	const struct shk_alloc *row =
+	    pod->deleting ? shk_edition_holding(step->world.next, pod->uid) : NULL;
+	enum shk_end_reason reason = row ? shk_step_ending_reason(step, row, pod) : SHK_END_NONE;
+
+	return shk_end_reason_is_eviction(reason) ? shk_ending_keep(step, pod->uid, reason, err)
+						  : SHK_OK;
 }
 
 /* What the cluster shows of a pod, against its row. */
@@ -40,14 +54,14 @@ static enum shk_status settle(struct shk_step *step, struct shk_pod_object *pod,
 	shk_binding_shown(step, &pod->pod, true);
 	shk_step_end_hold(step, pod->pod.uid);
 	if (row && is_ended)
-		return shk_step_alloc_end(step, row, end_cause(&pod->pod), err);
+		return end_row(step, row, &pod->pod, err);
 	if (row && shk_reconcile_agrees(step->world.next, row, &pod->pod)) {
 		status = shk_step_confirm(step, row, err);
 		shk_world_alloc_pod(&step->world, &pod->pod);
-		return status;
+		return status ? status : note_eviction(step, &pod->pod, err);
 	}
 	if (row)
-		status = shk_step_alloc_end(step, row, "voided", err);
+		status = shk_step_alloc_end(step, row, SHK_END_VOIDED, err);
 	if (!status && shk_pod_is_holder(&pod->pod, &step->world.next->view))
 		status = shk_step_adopt(step, pod, err);
 	return status;
@@ -133,20 +147,23 @@ static int64_t kept_s(const struct shk_step *step, const struct shk_alloc *row,
 static enum shk_status linger(struct shk_step *step, const struct shk_alloc *row,
 			      const struct shk_pod *last, struct shk_error *err)
 {
+	enum shk_end_reason reason = shk_step_ending_reason(step, row, last);
+	const char *uid = shk_arena_strdup(&step->arena, row->uid);
+
 	if (shk_edition_node_index(step->world.next, row->node) < 0)
-		return shk_step_alloc_end(step, row, "deleted", err);
+		return shk_step_alloc_end(step, row, reason, err);
 	shk_step_note(step, SHK_NOTE_LINGERS, row, "");
 	shk_step_linger_for(step, row, kept_s(step, row, last));
-	return SHK_OK;
+	return shk_ending_keep(step, uid, reason, err);
 }
 
 static enum shk_status release(struct shk_step *step, const struct shk_alloc *row,
 			       const struct shk_pod *last, struct shk_error *err)
 {
 	if (last && shk_pod_is_ended(last))
-		return shk_step_alloc_end(step, row, end_cause(last), err);
+		return end_row(step, row, last, err);
 	if (last && !last->node_name && !shk_alloc_is_confirmed(row))
-		return shk_step_alloc_end(step, row, "voided", err);
+		return shk_step_alloc_end(step, row, SHK_END_VOIDED, err);
 	return linger(step, row, last, err);
 }
 
@@ -165,6 +182,7 @@ static enum shk_status pod_went(struct shk_step *step, const char *uid, const st
 	row = shk_edition_alloc(step->world.next, uid);
 	if (row && step->live->reconciled)
 		status = release(step, &row->alloc, last, err);
+	(void)shk_index_remove(&step->live->evictions, uid); /* it seldom was */
 	/* Without this, a pod that ends during a failover would look force-deleted. */
 	if (!step->live->reconciled && last && shk_pod_is_ended(last) &&
 	    (last->n_needs > 0 || last->n_claims > 0))

@@ -25,7 +25,7 @@ struct shk_port {
 
 /* A pod of the emulated cluster is gone, and its place is free. */
 enum shk_status shk_emulated_end(struct shk_step *step, struct shk_pod_object *pod,
-				 struct shk_error *err);
+				 enum shk_end_reason reason, struct shk_error *err);
 
 extern const struct shk_port shk_port_api;      /* conversation.c */
 extern const struct shk_port shk_port_emulated; /* emulate.c */

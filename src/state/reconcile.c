@@ -6,9 +6,11 @@
 #include "borrowing.h"
 #include "classes.h"
 #include "cooldowns.h"
+#include "endings.h"
 #include "gpu_health.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/core/given.h"
+#include "shikiri/core/workload.h"
 #include "spending.h"
 #include "owners.h"
 #include "reassign.h"
@@ -104,14 +106,14 @@ static enum shk_status will_write(struct pass *pass, struct shk_error *err)
 	return status;
 }
 
-static enum shk_status end_row(struct pass *pass, const struct shk_alloc *row, const char *cause,
-			       struct shk_error *err)
+static enum shk_status end_row(struct pass *pass, const struct shk_alloc *row,
+			       enum shk_end_reason reason, struct shk_error *err)
 {
 	enum shk_status status = will_write(pass, err);
 
 	pass->report->ended++;
 	if (!status)
-		status = shk_ledger_alloc_end(pass->env->ledger, row->uid, cause, err);
+		status = shk_ledger_alloc_end(pass->env->ledger, row->uid, reason, err);
 	return status;
 }
 
@@ -187,24 +189,24 @@ bool shk_reconcile_agrees(const struct shk_edition *edition, const struct shk_al
 	       (pod->phase == SHK_PHASE_PENDING || !has_more_by_now(edition, row));
 }
 
-/* Why the row can't stand, or NULL. In a live cluster a row whose pod is missing stays for a while,
+/* Why the row can't stand, or NONE. In a live cluster a row whose pod is missing stays for a while,
  * as its processes may; and one that isn't confirmed stays until the API server was asked, as a
  * POST may still be under way. */
-static const char *row_cause(const struct pass *pass, const struct shk_alloc *row,
-			     const struct shk_pod_object *pod)
+static enum shk_end_reason row_cause(const struct pass *pass, const struct shk_alloc *row,
+				     const struct shk_pod_object *pod)
 {
-	if (!pod)
-		return pass->live && !shk_index_get(&pass->live->unwritten_ends, row->uid)
-			   ? NULL
-			   : "deleted";
-	if (pod->pod.phase == SHK_PHASE_SUCCEEDED)
-		return "succeeded";
-	if (pod->pod.phase == SHK_PHASE_FAILED)
-		return "failed";
+	const struct shk_edition *edition = pass->world->next;
+
+	if (!pod && pass->live && !shk_index_get(&pass->live->unwritten_ends, row->uid))
+		return SHK_END_NONE;
+	if (!pod || shk_pod_is_ended(&pod->pod))
+		return shk_ending_reason(edition, pass->live, pass->env->now_ms, row,
+					 pod ? &pod->pod : NULL);
 	if (pod->pod.node_name)
-		return shk_reconcile_agrees(pass->world->next, row, &pod->pod) ? NULL : "voided";
+		return shk_reconcile_agrees(edition, row, &pod->pod) ? SHK_END_NONE
+								     : SHK_END_VOIDED;
 	/* A Binding that was never confirmed, and the file says that it didn't happen. */
-	return shk_alloc_is_confirmed(row) || pass->live ? NULL : "voided";
+	return shk_alloc_is_confirmed(row) || pass->live ? SHK_END_NONE : SHK_END_VOIDED;
 }
 
 static void assign(struct shk_world *world, const struct shk_pod_object *pod, const char *node)
@@ -219,9 +221,13 @@ static void assign(struct shk_world *world, const struct shk_pod_object *pod, co
 static enum shk_status update_row(struct pass *pass, struct shk_alloc *row, struct shk_error *err)
 {
 	const struct shk_edition *edition = pass->world->next;
+	const struct shk_pod_object *pod = shk_edition_pod(edition, row->uid);
+	bool lacks_origin = pod && !row->workload; /* an earlier release wrote it */
 	enum shk_status status = SHK_OK;
 
-	if (shk_alloc_complete(&edition->view, &pass->scratch, row)) {
+	if (lacks_origin)
+		shk_alloc_set_origin(row, &pod->pod, &pass->scratch);
+	if (shk_alloc_complete(&edition->view, &pass->scratch, row) || lacks_origin) {
 		status = will_write(pass, err);
 		if (!status)
 			status = shk_ledger_alloc_amend(pass->env->ledger, row, err);
@@ -238,14 +244,14 @@ static enum shk_status take_row(struct pass *pass, const struct shk_alloc *row,
 				struct shk_error *err)
 {
 	struct shk_pod_object *pod = shk_edition_pod(pass->world->next, row->uid);
-	const char *cause = row_cause(pass, row, pod);
+	enum shk_end_reason reason = row_cause(pass, row, pod);
 	bool is_placed = pod && pod->pod.node_name;
 	enum shk_status status = SHK_OK;
 	struct shk_alloc kept = *row;
 	struct shk_alloc_object *alloc;
 
-	if (cause)
-		return end_row(pass, row, cause, err);
+	if (reason)
+		return end_row(pass, row, reason, err);
 	if (!shk_alloc_is_confirmed(row) && (is_placed || !pass->live)) {
 		kept.state = SHK_ALLOC_BOUND;
 		status = will_write(pass, err);
@@ -332,6 +338,7 @@ enum shk_status shk_reconcile_adopt(struct shk_world *world, const struct shk_en
 	enum shk_status status;
 
 	shk_alloc_adopt(view, &pod->pod, is_new, env->now_s, scratch, &alloc);
+	shk_alloc_set_origin(&alloc, &pod->pod, scratch);
 	status = shk_reconcile_add(world, env, &alloc, err);
 	return status ? shk_error_wrap(err, "adopting %s", pod->key) : SHK_OK;
 }
@@ -437,6 +444,8 @@ enum shk_status shk_reconcile_allocs(struct shk_world *world, const struct shk_e
 		status = shk_spending_load(world, env, err);
 	if (!status)
 		status = shk_borrowing_load(world, env, err);
+	if (!status)
+		status = shk_history_load(world, env, err);
 	shk_arena_fini(&pass.scratch);
 	return status;
 }

@@ -2,6 +2,7 @@
  * have the pod evicted. */
 #include "bind.h"
 
+#include "endings.h"
 #include "port.h"
 #include "shikiri/wire/report.h"
 
@@ -18,7 +19,7 @@ struct deed {
 	const char *verb;
 	const char *(*objection)(const struct shk_step *step, const struct shk_alloc *row);
 	enum shk_status (*run)(struct shk_step *step, const struct shk_alloc *row,
-			       struct shk_error *err);
+			       const struct shk_release_input *input, struct shk_error *err);
 };
 
 /* --- the place of a ghost --- */
@@ -42,14 +43,17 @@ static const char *is_no_ghost(const struct shk_step *step, const struct shk_all
 }
 
 static enum shk_status free_place(struct shk_step *step, const struct shk_alloc *row,
-				  struct shk_error *err)
+				  const struct shk_release_input *input, struct shk_error *err)
 {
 	const struct shk_binding *binding = binding_of(step, row->uid);
 
+	(void)input;
 	if (binding)
 		shk_bind_refuse(step, &(struct shk_bind_ask){.args = &binding->args},
 				SHK_BIND_API_UNCERTAIN);
-	return shk_step_alloc_end(step, row, "released", err);
+	return shk_step_alloc_end(
+	    step, row,
+	    shk_end_reason_is_eviction(row->end_reason) ? row->end_reason : SHK_END_RELEASED, err);
 }
 
 static const struct deed release = {"release", is_no_ghost, free_place};
@@ -64,11 +68,15 @@ static const char *is_not_there(const struct shk_step *step, const struct shk_al
 }
 
 static enum shk_status end_pod(struct shk_step *step, const struct shk_alloc *row,
-			       struct shk_error *err)
+			       const struct shk_release_input *input, struct shk_error *err)
 {
-	return step->live
-		   ? SHK_OK
-		   : shk_emulated_end(step, shk_edition_pod(step->world.next, row->uid), err);
+	enum shk_end_reason reason = input->end_reason ? input->end_reason : SHK_END_ADMIN;
+
+	if (!step->live)
+		return shk_emulated_end(step, shk_edition_pod(step->world.next, row->uid), reason,
+					err);
+	shk_ending_expect(step, row->uid, reason);
+	return SHK_OK;
 }
 
 static const struct deed evict = {"evict", is_not_there, end_pod};
@@ -101,7 +109,7 @@ static enum shk_status carry_out(struct shk_step *step, struct shk_command *comm
 	command->changed = true;
 	if (!status)
 		status = shk_step_audit(step, command, &audit, err);
-	return status ? status : deed->run(step, row, err);
+	return status ? status : deed->run(step, row, &command->release, err);
 }
 
 static enum shk_status run(struct shk_step *step, struct shk_command *command,

@@ -1,6 +1,7 @@
 #include "shared_claims.h"
 
 #include "shikiri/core/shared_claims.h"
+#include "shikiri/mirror/history.h"
 
 /* Allocations outlive their Node object; without one, this returns all of them. */
 static const struct shk_alloc **allocs_on(struct shk_world *world, const char *name,
@@ -65,13 +66,19 @@ enum shk_status shk_charges_move(struct shk_world *world, const struct shk_env *
 }
 
 enum shk_status shk_charges_end(struct shk_step *step, const struct shk_alloc *alloc,
-				const char *cause, struct shk_error *err)
+				enum shk_end_reason reason, struct shk_error *err)
 {
 	const char *node = alloc->claims.n > 0 ? shk_arena_strdup(&step->arena, alloc->node) : NULL;
-	enum shk_status status = shk_ledger_alloc_end(step->env->ledger, alloc->uid, cause, err);
+	enum shk_status status = shk_ledger_alloc_end(step->env->ledger, alloc->uid, reason, err);
 
 	if (status)
 		return status;
+	if (reason != SHK_END_VOIDED) {
+		const struct shk_ended_pod pod =
+		    shk_ended_pod_of(alloc, reason, step->env->now_s, &step->arena);
+
+		shk_world_pod_ended(&step->world, &pod, step->env->now_s);
+	}
 	(void)shk_world_alloc_end(&step->world, alloc->uid); /* it was there a moment ago */
 	return node ? shk_charges_move(&step->world, step->env, node, err) : SHK_OK;
 }

@@ -17,6 +17,6 @@ enum shk_status shk_charges_move(struct shk_world *world, const struct shk_env *
 				 const char *node, struct shk_error *err) SHK_MUST_CHECK;
 /* Ends the allocation, then moves the charges of its claims. */
 enum shk_status shk_charges_end(struct shk_step *step, const struct shk_alloc *alloc,
-				const char *cause, struct shk_error *err) SHK_MUST_CHECK;
+				enum shk_end_reason reason, struct shk_error *err) SHK_MUST_CHECK;
 
 #endif

@@ -166,7 +166,7 @@ enum shk_status shk_step_alloc_move(struct shk_step *step, const struct shk_allo
 }
 
 enum shk_status shk_step_alloc_end(struct shk_step *step, const struct shk_alloc *alloc,
-				   const char *cause, struct shk_error *err)
+				   enum shk_end_reason reason, struct shk_error *err)
 {
 	enum shk_status status;
 
@@ -175,7 +175,7 @@ enum shk_status shk_step_alloc_end(struct shk_step *step, const struct shk_alloc
 		return SHK_OK;
 	}
 	status = shk_step_write(step, err);
-	return status ? status : shk_charges_end(step, alloc, cause, err);
+	return status ? status : shk_charges_end(step, alloc, reason, err);
 }
 
 static const char *describe(struct shk_step *step, const struct shk_alloc *alloc)

@@ -1,5 +1,6 @@
 #include "conversation.h"
 #include "devices.h"
+#include "endings.h"
 #include "nodes.h"
 #include "nominations.h"
 #include "pods.h"
@@ -34,7 +35,8 @@ static enum shk_status look_after(struct shk_step *step, const struct shk_linger
 	node = shk_edition_node_facts(step->world.next, row->alloc.node);
 	end_ms = end_of(linger, node);
 	if (end_ms <= step->env->now_ms)
-		return shk_step_alloc_end(step, &row->alloc, "deleted", err);
+		return shk_step_alloc_end(step, &row->alloc,
+					  shk_step_ending_reason(step, &row->alloc, NULL), err);
 	if (node->ready != (linger->end_ms >= 0))
 		shk_step_linger(step, &row->alloc);
 	else if (end_ms < live->next_look_ms)

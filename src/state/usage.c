@@ -4,24 +4,8 @@
 #include <string.h>
 
 #include "mig_offers.h"
-#include "shikiri/base/sort.h"
+#include "shikiri/base/units.h"
 #include "shikiri/core/subtenants.h"
-
-static const char *const key_names[] = {
-#define X(symbol, name) name,
-    SHK_USAGE_KEYS(X)
-#undef X
-};
-
-/* Of what accounts name. */
-static const struct {
-	const char *name;
-	enum shk_unit unit;
-} sums[] = {
-    {"gpuEquivalentHours", SHK_UNIT_GPU_EQUIVALENTS},
-    {"memoryGiBHours", SHK_UNIT_MEMORY_GIB},
-    {"cost", SHK_UNIT_COST_PER_HOUR},
-};
 
 static void add_activity(void *context, const struct shk_activity *activity);
 
@@ -34,6 +18,7 @@ struct shk_usage *shk_usage_new(struct shk_arena *arena, const struct shk_usage_
 		tenants[i] = shk_arena_strdup(arena, query->tenants[i]);
 	*usage = (struct shk_usage){.arena = arena, .query = *query};
 	usage->query.tenants = tenants;
+	usage->query.tenant = shk_arena_strdup(arena, query->tenant);
 	usage->query.namespace_ = shk_arena_strdup(arena, query->namespace_);
 	usage->scan = (struct shk_activity_scan){
 	    .period = query->period, .visit = add_activity, .context = usage};
@@ -48,7 +33,8 @@ struct shk_usage *shk_usage_new(struct shk_arena *arena, const struct shk_usage_
 static bool is_asked_for(const struct shk_usage_query *query, const char *tenant,
 			 const char *namespace_)
 {
-	if (query->namespace_ && !shk_str_equals(query->namespace_, namespace_))
+	if ((query->tenant && !shk_str_equals(query->tenant, tenant)) ||
+	    (query->namespace_ && !shk_str_equals(query->namespace_, namespace_)))
 		return false;
 	for (size_t i = 0; query->is_narrowed && i < query->n_tenants; i++) {
 		if (strcmp(query->tenants[i], tenant) == 0)
@@ -57,58 +43,87 @@ static bool is_asked_for(const struct shk_usage_query *query, const char *tenant
 	return !query->is_narrowed;
 }
 
-static struct shk_usage_row *open_row(struct shk_usage *usage, const char *const *keys)
+bool shk_usage_is_itemized(const struct shk_usage *usage)
+{
+	const bool *by = usage->query.by;
+
+	return by[SHK_USAGE_WORKLOAD] || by[SHK_USAGE_POD] || by[SHK_USAGE_DAY];
+}
+
+/* A key that is NULL was not recorded. */
+static struct shk_usage_row *new_row(struct shk_usage *usage, const char *const *keys,
+				     const char *name)
 {
 	struct shk_arena *arena = usage->arena;
-	struct shk_usage_row row = {.keys = {NULL}};
-	struct shk_buf name = {0};
-	uint32_t at = (uint32_t)usage->n_rows;
+	struct shk_usage_row *row = SHK_NEW(arena, struct shk_usage_row);
+	size_t n = usage->index.n;
 
+	row->name = shk_arena_strdup(arena, name);
 	for (int i = 0; i < SHK_USAGE_KEY_COUNT; i++) {
-		if (usage->query.by[i])
-			shk_buf_printf(&name, "%s\n", keys[i]);
+		if (!usage->query.by[i])
+			continue;
+		row->keys[i] = keys[i] ? shk_arena_strdup(arena, keys[i]) : "";
+		usage->lacks[i] |= !keys[i];
 	}
-	if (!shk_map_find_sv(&usage->index, (struct shk_sv){name.data, name.len}, &at)) {
-		for (int i = 0; i < SHK_USAGE_KEY_COUNT; i++)
-			row.keys[i] = usage->query.by[i] ? shk_arena_strdup(arena, keys[i]) : NULL;
-		usage->rows = shk_arena_grow(arena, usage->rows, usage->n_rows, &usage->cap_rows,
-					     sizeof *usage->rows);
-		usage->rows[usage->n_rows++] = row;
-		(void)shk_map_add(&usage->index, shk_arena_strndup(arena, name.data, name.len), at);
+	usage->rows = shk_arena_grow(arena, usage->rows, n, &usage->cap_rows, sizeof(void *));
+	usage->rows[n] = row;
+	(void)shk_map_add(&usage->index, row->name, (uint32_t)n); /* it is new */
+	shk_usage_push(usage, row);
+	return row;
+}
+
+/* A report that is too large is refused, so its further rows all go to the total. */
+static struct shk_usage_row *open_row(struct shk_usage *usage, const char *const *keys)
+{
+	struct shk_usage_row *row = &usage->total;
+	struct shk_buf name = {0};
+	uint32_t at = 0;
+
+	shk_buf_puts(&name, "");
+	for (int i = 0; i < SHK_USAGE_KEY_COUNT; i++) {
+		if (!usage->query.by[i])
+			continue;
+		shk_buf_puts(&name, keys[i] ? keys[i] : "");
+		shk_buf_putc(&name, '\n');
 	}
+	if (shk_map_find(&usage->index, name.data, &at))
+		row = usage->rows[at];
+	else if (usage->index.n < SHK_USAGE_MOST_ROWS)
+		row = new_row(usage, keys, name.data);
+	else
+		usage->is_too_large = true;
 	shk_buf_fini(&name);
-	return &usage->rows[at];
+	return row;
 }
 
 /* The row's sum for that code; codes are few. */
 static struct shk_hours *open_wait(struct shk_usage *usage, struct shk_usage_row *row,
 				   const char *code)
 {
-	size_t at = 0;
+	struct shk_usage_wait **at = &row->waits;
+	struct shk_usage_wait *added;
 
-	while (at < row->n_waits && strcmp(row->waits[at].code, code) < 0)
-		at++;
-	if (at < row->n_waits && strcmp(row->waits[at].code, code) == 0)
-		return &row->waits[at].waited;
-	row->waits = shk_arena_grow(usage->arena, row->waits, row->n_waits, &row->cap_waits,
-				    sizeof *row->waits);
-	memmove(&row->waits[at + 1], &row->waits[at], (row->n_waits++ - at) * sizeof *row->waits);
-	row->waits[at] = (struct shk_usage_wait){.code = shk_arena_strdup(usage->arena, code)};
-	return &row->waits[at].waited;
+	while (*at && strcmp((*at)->code, code) < 0)
+		at = &(*at)->next;
+	if (*at && strcmp((*at)->code, code) == 0)
+		return &(*at)->waited;
+	added = SHK_NEW(usage->arena, struct shk_usage_wait);
+	*added = (struct shk_usage_wait){.next = *at, .code = shk_arena_strdup(usage->arena, code)};
+	*at = added;
+	return &added->waited;
 }
 
-static void add_account(struct shk_usage *usage, struct shk_usage_row *row,
-			const struct shk_ledger_account *account)
+static void add_to_row(struct shk_usage *usage, struct shk_usage_row *row, const char *held_by,
+		       const struct shk_hours *used)
 {
-	const struct shk_hours *waited = &account->used[SHK_UNIT_GPU_EQUIVALENTS];
-
-	if (account->held_by) {
-		shk_hours_join(&row->waited, waited);
-		shk_hours_join(open_wait(usage, row, account->held_by), waited);
+	for (int unit = 0; !held_by && unit < SHK_UNIT_COUNT; unit++)
+		shk_hours_join(&row->used[unit], &used[unit]);
+	if (!held_by)
 		return;
-	}
-	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
-		shk_hours_join(&row->used[unit], &account->used[unit]);
+	shk_hours_join(&row->pending, &used[SHK_ACCOUNT_PENDING]);
+	shk_hours_join(&row->waited, &used[SHK_ACCOUNT_WAITED]);
+	if (*held_by)
+		shk_hours_join(open_wait(usage, row, held_by), &used[SHK_ACCOUNT_WAITED]);
 }
 
 static void note_unpriced(struct shk_usage *usage, const struct shk_ledger_account *account)
@@ -125,8 +140,36 @@ static void note_unpriced(struct shk_usage *usage, const struct shk_ledger_accou
 	usage->unpriced[usage->n_unpriced++] = model;
 }
 
-void shk_usage_add(struct shk_usage *usage, const struct shk_ledger_account *account)
+static bool is_zero(const struct shk_hours *hours)
 {
+	return hours->units == 0 && hours->rest == 0;
+}
+
+static bool is_empty(const struct shk_hours *used)
+{
+	int unit = 0;
+
+	while (unit < SHK_UNIT_COUNT && is_zero(&used[unit]))
+		unit++;
+	return unit == SHK_UNIT_COUNT;
+}
+
+/* "2026-12-01"; only if the report is by day. */
+static const char *day_of(const struct shk_usage *usage, int64_t at_s, char text[32])
+{
+	if (!usage->query.by[SHK_USAGE_DAY])
+		return NULL;
+	(void)shk_time_print(at_s, text, 32);
+	text[strcspn(text, "T")] = '\0';
+	return text;
+}
+
+/* Adds what the item used on the day on which its period begins. */
+static void add_to_its_row(struct shk_usage *usage, const struct shk_ledger_item *item,
+			   const struct shk_hours *used)
+{
+	const struct shk_ledger_account *account = item->account;
+	char day[32];
 	const char *const keys[SHK_USAGE_KEY_COUNT] = {
 	    [SHK_USAGE_TENANT] = account->tenant,
 	    [SHK_USAGE_SUBTENANT] = shk_subtenant_short_name(account->subtenant),
@@ -135,28 +178,73 @@ void shk_usage_add(struct shk_usage *usage, const struct shk_ledger_account *acc
 	    [SHK_USAGE_PROFILE] = account->profile,
 	    [SHK_USAGE_CLASS] = account->quota_class,
 	    [SHK_USAGE_NODE_POOL] = account->node_pool ? account->node_pool : "",
+	    [SHK_USAGE_WORKLOAD] = item->workload,
+	    [SHK_USAGE_POD] = item->pod,
+	    [SHK_USAGE_DAY] = day_of(usage, item->period.from_s, day),
 	};
-	const struct shk_hours nothing = {0, 0};
-	bool is_empty = true;
 
-	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
-		is_empty = is_empty && shk_hours_compare(&account->used[unit], &nothing) == 0;
-	if (is_empty || !is_asked_for(&usage->query, account->tenant, account->namespace_))
-		return;
-	add_account(usage, open_row(usage, keys), account);
-	add_account(usage, &usage->total, account);
-	if (!account->held_by &&
-	    shk_hours_compare(&account->used[SHK_UNIT_COST_PER_HOUR], &nothing) == 0)
-		note_unpriced(usage, account);
+	if (!is_empty(used))
+		add_to_row(usage, open_row(usage, keys), account->held_by, used);
 }
 
-/* The subject of measured time reads "CLASS[@POOL][/SUBTENANT]". */
+void shk_usage_add(struct shk_usage *usage, const struct shk_ledger_account *account)
+{
+	if (is_empty(account->used) ||
+	    !is_asked_for(&usage->query, account->tenant, account->namespace_))
+		return;
+	if (!shk_usage_is_itemized(usage))
+		add_to_its_row(usage, &(struct shk_ledger_item){.account = account}, account->used);
+	add_to_row(usage, &usage->total, account->held_by, account->used);
+	if (!account->held_by && is_zero(&account->used[SHK_UNIT_COST_PER_HOUR]))
+		note_unpriced(usage, account);
+	if (shk_policy_is_example_rate(&usage->prices, account->model, account->least_rate) ||
+	    shk_policy_is_example_rate(&usage->prices, account->model, account->most_rate))
+		usage->has_example_prices = true;
+}
+
+void shk_usage_add_item(void *context, const struct shk_ledger_item *item)
+{
+	struct shk_usage *usage = context;
+	struct shk_ledger_item rest = *item;
+
+	if (!is_asked_for(&usage->query, item->account->tenant, item->account->namespace_))
+		return;
+	if (item->compacted) {
+		add_to_its_row(usage, item, item->compacted);
+		return;
+	}
+	while (rest.period.from_s < rest.period.to_s) {
+		int64_t seconds = rest.period.to_s - rest.period.from_s;
+		int64_t to_midnight_s = SHK_DAY_S - rest.period.from_s % SHK_DAY_S;
+		struct shk_hours used[SHK_UNIT_COUNT] = {{0, 0}};
+
+		if (usage->query.by[SHK_USAGE_DAY] && to_midnight_s < seconds)
+			seconds = to_midnight_s;
+		for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
+			shk_hours_add(&used[unit], item->parts[unit], seconds);
+		add_to_its_row(usage, &rest, used);
+		rest.period.from_s += seconds;
+	}
+}
+
+static void add_measured(struct shk_usage_row *row, const struct shk_activity *activity)
+{
+	row->measured_us = shk_add_saturated(row->measured_us, activity->gpu_us);
+	row->active_us = shk_add_saturated(row->active_us, activity->active_us);
+}
+
+/* The subject of measured time reads "CLASS[@POOL][/SUBTENANT]". It names no pod or workload. */
 static void add_activity(void *context, const struct shk_activity *activity)
 {
+	struct shk_usage *usage = context;
+	const struct shk_usage_query *query = &usage->query;
 	const char *subject = activity->subject;
 	const char *subtenant = strchr(subject, '/');
+	int64_t to_s =
+	    activity->span.to_s < query->period.to_s ? activity->span.to_s : query->period.to_s;
 	char quota_class[16] = "";
 	char pool[64] = "";
+	char day[32];
 	const char *const keys[SHK_USAGE_KEY_COUNT] = {
 	    [SHK_USAGE_TENANT] = activity->tenant,
 	    [SHK_USAGE_NAMESPACE] = activity->namespace_,
@@ -165,23 +253,26 @@ static void add_activity(void *context, const struct shk_activity *activity)
 	    [SHK_USAGE_CLASS] = quota_class,
 	    [SHK_USAGE_NODE_POOL] = pool,
 	    [SHK_USAGE_SUBTENANT] = shk_subtenant_short_name(subtenant ? subtenant + 1 : NULL),
+	    [SHK_USAGE_DAY] = day_of(usage, to_s - 1, day),
 	};
-	struct shk_usage *usage = context;
 
-	if (!is_asked_for(&usage->query, activity->tenant, activity->namespace_))
+	if (!is_asked_for(query, activity->tenant, activity->namespace_))
 		return;
-	if (activity->kind == SHK_ACTIVITY_MEASURED) {
+	if (activity->kind != SHK_ACTIVITY_MEASURED) {
+		if (query->is_waste)
+			shk_activities_add(&usage->waste, activity);
+	} else if (!query->by[SHK_USAGE_WORKLOAD] && !query->by[SHK_USAGE_POD]) {
 		(void)sscanf(subject, "%15[^@/]@%63[^/]", quota_class, pool);
-		shk_activity_join(&open_row(usage, keys)->measured, activity);
-		shk_activity_join(&usage->total.measured, activity);
-	} else if (usage->query.is_waste) {
-		shk_activities_add(&usage->waste, activity);
+		add_measured(open_row(usage, keys), activity);
+		add_measured(&usage->total, activity);
 	}
 }
 
 static void add_alloc(struct shk_usage *usage, const struct shk_alloc *alloc, int64_t now_s)
 {
-	int64_t seconds = shk_period_share(&usage->query.period, alloc->counted_s, now_s);
+	const struct shk_period *period = &usage->query.period;
+	int64_t seconds = shk_period_share(period, alloc->counted_s, now_s);
+	int64_t to_s = now_s < period->to_s ? now_s : period->to_s;
 	struct shk_ledger_account account = {
 	    .tenant = alloc->tenant,
 	    .namespace_ = alloc->namespace_,
@@ -191,108 +282,58 @@ static void add_alloc(struct shk_usage *usage, const struct shk_alloc *alloc, in
 	    .subtenant = alloc->subtenant,
 	    .quota_class = shk_quota_class_name(alloc->quota_class),
 	};
+	struct shk_ledger_item item = {.account = &account,
+				       .pod = alloc->name,
+				       .workload = alloc->workload,
+				       .period = {to_s - seconds, to_s}};
 
 	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++) {
-		if (alloc->charge.known[unit])
-			shk_hours_add(&account.used[unit], alloc->charge.parts[unit], seconds);
+		item.parts[unit] = alloc->charge.known[unit] ? alloc->charge.parts[unit] : 0;
+		shk_hours_add(&account.used[unit], item.parts[unit], seconds);
 	}
+	if (item.parts[SHK_UNIT_GPU_EQUIVALENTS] > 0)
+		account.least_rate = (double)item.parts[SHK_UNIT_COST_PER_HOUR] /
+				     (double)item.parts[SHK_UNIT_GPU_EQUIVALENTS];
 	shk_usage_add(usage, &account);
+	if (shk_usage_is_itemized(usage))
+		shk_usage_add_item(usage, &item);
 	/* Also in its first second, when it has used nothing yet. */
-	if (!alloc->charge.known[SHK_UNIT_COST_PER_HOUR] && usage->query.period.from_s <= now_s &&
-	    now_s <= usage->query.period.to_s)
+	if (!alloc->charge.known[SHK_UNIT_COST_PER_HOUR] && period->from_s <= now_s &&
+	    now_s <= period->to_s)
 		note_unpriced(usage, &account);
+}
+
+static const struct shk_named_micro *copy_micros(const struct shk_named_micro *from, size_t n,
+						 struct shk_arena *arena)
+{
+	struct shk_named_micro *copy = SHK_NEW_ARRAY(arena, n, struct shk_named_micro);
+
+	for (size_t i = 0; i < n; i++)
+		copy[i] =
+		    (struct shk_named_micro){shk_arena_strdup(arena, from[i].name), from[i].micro};
+	return copy;
 }
 
 void shk_usage_live(struct shk_usage *usage, const struct shk_edition *edition, int64_t now_s)
 {
+	const struct shk_policy *policy = edition->view.policy;
 	size_t n;
 	const struct shk_alloc *const *allocs = shk_edition_holdings(edition, usage->arena, &n);
 
 	usage->seq = edition->view.ledger_seq;
 	if (usage->query.is_waste)
 		usage->mig_offers = shk_mig_offers_new(&edition->view, usage->arena);
-	for (size_t i = 0; i < edition->view.policy->n_prices; i++) {
-		const struct shk_named_micro *price = &edition->view.policy->prices[i];
-
-		if (price->micro == 0)
-			(void)shk_map_add(&usage->noted_models,
-					  shk_arena_strdup(usage->arena, price->name), 0);
+	usage->prices.prices = copy_micros(policy->prices, policy->n_prices, usage->arena);
+	usage->prices.n_prices = policy->n_prices;
+	usage->prices.model_factors =
+	    copy_micros(policy->model_factors, policy->n_model_factors, usage->arena);
+	usage->prices.n_model_factors = policy->n_model_factors;
+	for (size_t i = 0; i < policy->n_prices; i++) {
+		if (policy->prices[i].micro == 0)
+			(void)shk_map_add(&usage->noted_models, usage->prices.prices[i].name, 0);
 	}
 	for (size_t i = 0; i < n; i++) {
 		if (shk_alloc_is_confirmed(allocs[i]))
 			add_alloc(usage, allocs[i], now_s);
 	}
-}
-
-/* --- writing ---------------------------------------------------------------------------------- */
-
-static int compare_rows(const void *a, const void *b)
-{
-	const struct shk_usage_row *left = a;
-	const struct shk_usage_row *right = b;
-	int order = 0;
-
-	for (int i = 0; order == 0 && i < SHK_USAGE_KEY_COUNT; i++)
-		order = left->keys[i] ? strcmp(left->keys[i], right->keys[i]) : 0;
-	return order;
-}
-
-void shk_usage_sort(struct shk_usage *usage)
-{
-	shk_sort(usage->rows, usage->n_rows, usage->n_rows, sizeof *usage->rows, compare_rows);
-	shk_sort(usage->unpriced, usage->n_unpriced, usage->n_unpriced, sizeof *usage->unpriced,
-		 shk_str_compare);
-	usage->is_counted = true;
-}
-
-static void write_row(struct shk_json *json, const char *key, const struct shk_usage_row *row)
-{
-	char text[32];
-
-	shk_json_object(json, key);
-	for (int i = 0; i < SHK_USAGE_KEY_COUNT; i++) {
-		if (row->keys[i])
-			shk_json_string(json, key_names[i], row->keys[i]);
-	}
-	for (size_t i = 0; i < sizeof sums / sizeof sums[0]; i++)
-		shk_json_string(json, sums[i].name,
-				shk_hours_print(&row->used[sums[i].unit], text, sizeof text));
-	if (row->measured.gpu_us > 0) {
-		shk_json_string(json, "measuredGpuHours",
-				shk_activity_hours(row->measured.gpu_us, text, sizeof text));
-		shk_json_string(json, "activeGpuHours",
-				shk_activity_hours(row->measured.active_us, text, sizeof text));
-	}
-	shk_json_string(json, "waitedHours", shk_hours_print(&row->waited, text, sizeof text));
-	shk_json_object(json, "heldBy");
-	for (size_t i = 0; i < row->n_waits; i++)
-		shk_json_string(json, row->waits[i].code,
-				shk_hours_print(&row->waits[i].waited, text, sizeof text));
-	shk_json_object_end(json);
-	shk_json_object_end(json);
-}
-
-bool shk_usage_write(struct shk_usage *usage, size_t max, struct shk_buf *out)
-{
-	struct shk_json *json = &usage->json;
-
-	if (usage->n_written == 0) {
-		shk_json_begin(json, out);
-		shk_json_object(json, NULL);
-		shk_json_time(json, "from", usage->query.period.from_s);
-		shk_json_time(json, "to", usage->query.period.to_s);
-		shk_json_array(json, "items");
-	}
-	for (size_t i = 0; i < max && usage->n_written < usage->n_rows; i++)
-		write_row(json, NULL, &usage->rows[usage->n_written++]);
-	if (usage->n_written < usage->n_rows)
-		return true;
-	shk_json_array_end(json);
-	write_row(json, "total", &usage->total);
-	shk_json_array(json, "unpricedModels");
-	for (size_t i = 0; i < usage->n_unpriced; i++)
-		shk_json_string(json, NULL, usage->unpriced[i]);
-	shk_json_array_end(json);
-	shk_json_object_end(json);
-	return false;
 }

@@ -139,7 +139,7 @@ void shk_waste_write(const struct shk_usage *usage, struct shk_buf *out)
 	shk_json_object(&json, NULL);
 	shk_json_time(&json, "from", usage->query.period.from_s);
 	shk_json_time(&json, "to", usage->query.period.to_s);
-	shk_json_bool(&json, "measured", usage->total.measured.gpu_us > 0);
+	shk_json_bool(&json, "measured", usage->total.measured_us > 0);
 	shk_json_array(&json, "items");
 	/* cppcheck-suppress knownConditionTrueFalse ; it misses that the first loop counts n */
 	for (size_t i = 0; i < shown; i++)

@@ -7,7 +7,7 @@ import harness
 import shapes
 from harness import API, problem
 
-SUMS = {"gpuEquivalentHours", "memoryGiBHours", "cost", "waitedHours", "heldBy"}
+SUMS = {"gpuEquivalentHours", "memoryGiBHours", "cost", "pendingHours", "waitedHours", "heldBy"}
 
 
 def usage(daemon, query=""):
@@ -31,7 +31,8 @@ def busy(tmp_path_factory):
 
 def test_live_pods_count(busy):
     answer = usage(busy)
-    assert set(answer) == {"from", "to", "items", "total", "unpricedModels"} and set(answer["total"]) == SUMS
+    assert set(answer) == {"from", "to", "items", "total", "unpricedModels", "examplePrices", "unrecorded"}
+    assert set(answer["total"]) == SUMS
     assert [item["tenant"] for item in answer["items"]] == ["nlp", "vision"]
     assert float(answer["items"][1]["gpuEquivalentHours"]) >= 6 * 3 / 3600 - 0.0006
     assert answer["from"].endswith("-01T00:00:00Z")
@@ -52,7 +53,7 @@ def test_periods(busy):
     assert (answer["from"], answer["to"]) == ("2020-01-01T00:00:00Z", "2020-02-01T00:00:00Z")
 
 
-@pytest.mark.parametrize("query", ["by=", "by=pod", "by=tenant,", "from=yesterday", "to=2026-13-01",
+@pytest.mark.parametrize("query", ["by=", "by=node", "by=tenant,", "from=yesterday", "to=2026-13-01",
                                    "from=2026-02-01&to=2026-02-01", "from=2999-01-01"])
 def test_bad_questions(busy, query):
     problem(busy.admin.get(f"{API}/usage?{query}"), 400, "BadRequest")

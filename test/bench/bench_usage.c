@@ -71,7 +71,7 @@ static void live_and_end(struct shk_ledger *ledger, int i, int64_t now_s)
 	(void)snprintf(names[1], sizeof names[1], "namespace-%d", i % 60);
 	(void)snprintf(names[2], sizeof names[2], "tenant-%d", i % 20);
 	check(shk_ledger_alloc_add(ledger, &alloc, &alloc.seq, &err), &err);
-	check(shk_ledger_alloc_end(ledger, alloc.uid, "succeeded", &err), &err);
+	check(shk_ledger_alloc_end(ledger, alloc.uid, SHK_END_COMPLETED, &err), &err);
 }
 
 static void make(const char *path, int pods)

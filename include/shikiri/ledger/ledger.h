@@ -107,9 +107,13 @@ enum shk_status shk_ledger_alloc_class(struct shk_ledger *ledger, const char *ui
 /* Replaces a live row with a more complete description. It keeps its seq and its usage so far. */
 enum shk_status shk_ledger_alloc_amend(struct shk_ledger *ledger, const struct shk_alloc *alloc,
 				       struct shk_error *err) SHK_MUST_CHECK;
-/* Ends a live row; cause is a word for the journal ("deleted", "succeeded", "failed", "released";
- * "voided" for one whose pod was never bound, and used nothing). */
-enum shk_status shk_ledger_alloc_end(struct shk_ledger *ledger, const char *uid, const char *cause,
+/* Sets the end_reason of a live row. */
+enum shk_status shk_ledger_alloc_ending(struct shk_ledger *ledger, const char *uid,
+					enum shk_end_reason reason,
+					struct shk_error *err) SHK_MUST_CHECK;
+/* Ends a live row, and records its pod (ended_pods.h) unless the reason is VOIDED. */
+enum shk_status shk_ledger_alloc_end(struct shk_ledger *ledger, const char *uid,
+				     enum shk_end_reason reason,
 				     struct shk_error *err) SHK_MUST_CHECK;
 /* All live rows by uid, made in arena. */
 enum shk_status shk_ledger_allocs(struct shk_ledger *ledger, struct shk_arena *arena,
@@ -259,9 +263,29 @@ struct shk_ledger_account {
 	const char *quota_class;
 	const char *node_pool; /* NULL: none */
 	const char *subtenant; /* as in an allocation */
-	const char *held_by;   /* code of a reason: the first unit counts pods that waited for it */
+	const char *held_by;   /* NULL, or this is an account of waits: a reason's code, or "" */
 	struct shk_hours used[SHK_UNIT_COUNT];
+	double least_rate; /* these two bound the cost per GPU-equivalent hour; 0 without cost */
+	double most_rate;
 };
+
+/* What the units count in an account of waits: the time that pods were rejected, and the time from
+ * their creation to their bind. */
+#define SHK_ACCOUNT_WAITED  SHK_UNIT_GPU_EQUIVALENTS
+#define SHK_ACCOUNT_PENDING SHK_UNIT_COMPUTE_SLICES
+
+/* One of the records that an account sums up: an interval of one pod, or a compacted day. */
+struct shk_ledger_item {
+	const struct shk_ledger_account *account;
+	const char *pod; /* these two are NULL if the record lacks them */
+	const char *workload;
+	struct shk_period period; /* an interval is cut to the period that was asked for */
+	int64_t parts[SHK_UNIT_COUNT];
+	const struct shk_hours *compacted; /* of each unit, instead of parts; or NULL */
+};
+
+/* Must not call the ledger. The item is valid during the call. */
+typedef void shk_ledger_item_visitor(void *context, const struct shk_ledger_item *item);
 
 /* Counts what allocations used in a period that ended, or changed their class, up to journal row
  * seq: who has the live ones as of that row has everything. To the second, but for what was folded:
@@ -272,6 +296,9 @@ struct shk_ledger_usage; /* opaque */
 
 struct shk_ledger_usage *shk_ledger_usage_new(struct shk_ledger *ledger,
 					      const struct shk_period *period, uint64_t seq);
+/* Makes the last steps visit each record. Call it before the first step. */
+void shk_ledger_usage_itemize(struct shk_ledger_usage *usage, shk_ledger_item_visitor *visit,
+			      void *context);
 enum shk_status shk_ledger_usage_step(struct shk_ledger_usage *usage, size_t max_rows,
 				      bool *ret_done, struct shk_error *err) SHK_MUST_CHECK;
 /* Once it is done, and until it is freed; some may have used nothing. */

@@ -16,8 +16,8 @@ struct shk_ledger_use {
 /* Must not call the ledger. The use is valid during the call. */
 typedef void shk_ledger_use_visitor(void *context, const struct shk_ledger_use *use);
 
-/* Visits the intervals that ended after since_s, except those that were compacted into daily
- * totals. Call it outside of batches. */
+/* Visits the intervals from since_s on, except those that were compacted into daily totals.
+ * Call it outside of batches. */
 enum shk_status shk_ledger_uses_visit(struct shk_ledger *ledger, int64_t since_s,
 				      shk_ledger_use_visitor *visit, void *context,
 				      struct shk_error *err) SHK_MUST_CHECK;

@@ -39,6 +39,8 @@ enum shk_command_kind {
 	SHK_COMMAND_SPENDING, /* a budget is nearly used up, or a month has ended */
 	SHK_COMMAND_FOLD,     /* and rows of the ledger are old */
 	SHK_COMMAND_COOLDOWN,
+	SHK_COMMAND_EVICTING,  /* reclaim is about to evict a pod */
+	SHK_COMMAND_ENDED_POD, /* looks one up by name */
 	SHK_COMMAND_HEALTH,
 	SHK_COMMAND_ACTIVITY,
 	SHK_COMMAND_REPARTITION,
@@ -106,6 +108,7 @@ struct shk_cordon_input {
 struct shk_release_input {
 	const char *uid;
 	const char *reason;
+	enum shk_end_reason end_reason; /* of an eviction; NONE means ADMIN */
 	bool dry_run;
 };
 
@@ -118,6 +121,7 @@ struct shk_owe_input {
 struct shk_pod_name_input {
 	const char *namespace_;
 	const char *name;
+	enum shk_end_reason end_reason; /* of POD_GONE; NONE means DELETED */
 };
 
 struct shk_reload_input {

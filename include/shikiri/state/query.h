@@ -15,7 +15,10 @@
 	X(MODEL, "model")                                                                          \
 	X(PROFILE, "profile")                                                                      \
 	X(CLASS, "class")                                                                          \
-	X(NODE_POOL, "nodePool")
+	X(NODE_POOL, "nodePool")                                                                   \
+	X(WORKLOAD, "workload")                                                                    \
+	X(POD, "pod")                                                                              \
+	X(DAY, "day")
 
 enum shk_usage_key {
 #define X(symbol, name) SHK_USAGE_##symbol,
@@ -27,9 +30,10 @@ enum shk_usage_key {
 struct shk_usage_query {
 	struct shk_period period;
 	bool by[SHK_USAGE_KEY_COUNT];
-	const char *namespace_; /* NULL: all */
-	bool is_waste;          /* the waste report instead of usage; by is ignored */
-	bool is_narrowed;       /* to these tenants, which the asker may know of */
+	const char *tenant; /* of these two, NULL means all */
+	const char *namespace_;
+	bool is_waste;    /* the waste report instead of usage; by is ignored */
+	bool is_narrowed; /* to these tenants, which the asker may know of */
 	const char *const *tenants;
 	size_t n_tenants;
 };

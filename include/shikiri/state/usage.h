@@ -9,20 +9,24 @@
 #include "shikiri/mirror/edition.h"
 #include "shikiri/wire/json.h"
 
+#define SHK_USAGE_MOST_ROWS ((size_t)100000) /* some 40 MB, and 25 MB of JSON */
+
 /* Of pods that waited mostly for one reason. */
 struct shk_usage_wait {
+	struct shk_usage_wait *next;
 	const char *code;
 	struct shk_hours waited;
 };
 
 struct shk_usage_row {
+	const char *name;                      /* its keys, one a line */
 	const char *keys[SHK_USAGE_KEY_COUNT]; /* NULL: not asked for */
 	struct shk_hours used[SHK_UNIT_COUNT];
-	struct shk_hours waited;      /* by pods, until they were bound */
+	struct shk_hours pending;     /* from the creation of pods to their bind */
+	struct shk_hours waited;      /* the part of it in which filter rejected them */
 	struct shk_usage_wait *waits; /* the same by code, in its order */
-	size_t n_waits;
-	size_t cap_waits;
-	struct shk_activity measured; /* only its amounts */
+	int64_t measured_us;          /* these two as in struct shk_activity */
+	int64_t active_us;
 };
 
 struct shk_mig_offers;
@@ -30,21 +34,28 @@ struct shk_mig_offers;
 struct shk_usage {
 	struct shk_arena *arena;
 	struct shk_usage_query query;
-	uint64_t seq; /* the last journal row that the live allocations know of */
-	struct shk_map index;
-	struct shk_usage_row *rows;
-	size_t n_rows;
+	uint64_t seq;             /* the last journal row that the live allocations know of */
+	struct shk_policy prices; /* has only the policy's prices and model factors */
+	struct shk_map index;     /* name -> index into rows */
+	struct shk_usage_row **rows;
 	size_t cap_rows;
+	struct shk_usage_row **heap; /* the rows that are not written yet */
+	size_t n_heap;
+	size_t cap_heap;
 	struct shk_usage_row total;
-	struct shk_map noted_models; /* in unpriced, or free of charge by the policy */
-	const char **unpriced;       /* models with use that cost leaves out */
+	struct shk_usage_row running; /* the sums of the written rows that must add up */
+	struct shk_map noted_models;  /* in unpriced, or free of charge by the policy */
+	const char **unpriced;        /* models with use that cost leaves out */
 	size_t n_unpriced;
 	size_t cap_unpriced;
 	struct shk_activity_scan scan; /* adds measured time to the rows, or fills waste */
 	struct shk_activities waste;
 	struct shk_mig_offers *mig_offers; /* for the waste report */
-	bool is_counted;                   /* nothing is added any more, and rows are sorted */
-	size_t n_written;
+	bool lacks[SHK_USAGE_KEY_COUNT];   /* some records do not have that key */
+	bool lacks_pending;
+	bool has_example_prices;
+	bool is_too_large; /* it has more than SHK_USAGE_MOST_ROWS */
+	bool is_counted;   /* nothing is added any more */
 	struct shk_json json;
 };
 
@@ -52,8 +63,13 @@ struct shk_usage {
 struct shk_usage *shk_usage_new(struct shk_arena *arena, const struct shk_usage_query *query);
 /* What is live in the edition, and has used something up to now. */
 void shk_usage_live(struct shk_usage *usage, const struct shk_edition *edition, int64_t now_s);
+/* Whether it has a key that accounts lack. It then needs each of their items too. */
+bool shk_usage_is_itemized(const struct shk_usage *usage);
 void shk_usage_add(struct shk_usage *usage, const struct shk_ledger_account *account);
-void shk_usage_sort(struct shk_usage *usage);
+shk_ledger_item_visitor shk_usage_add_item; /* the context is the usage */
+
+/* Lists a new row for shk_usage_write. */
+void shk_usage_push(struct shk_usage *usage, struct shk_usage_row *row);
 /* The next so many rows as JSON; false once all of it is there. */
 bool shk_usage_write(struct shk_usage *usage, size_t max, struct shk_buf *out);
 

@@ -4,7 +4,7 @@ ledger_fixture = static_library('ledger_fixture', 'fixture.c', 'fixture_pg.c', '
 legacy_ledger = custom_target(input: '../../data/ledgers/63e0735.tar.gz', output: 'legacy.db',
   command: ['tar', '-xzOf', '@INPUT@', 'stopped.db'], capture: true, build_by_default: true)
 
-ledger_on_both = ['life', 'telemetry', 'damage', 'fold', 'usage', 'verify']
+ledger_on_both = ['life', 'telemetry', 'damage', 'ended_pods', 'fold', 'usage', 'verify']
 ledger_on_sqlite = ['open', 'faults', 'lost_statements', 'migration']
 ledger_on_postgres = ['postgres', 'copy', 'parity']
 

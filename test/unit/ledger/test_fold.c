@@ -37,18 +37,18 @@ static void add_at(struct fixture *f, int64_t now_s, const char *uid, int64_t co
 	fixture_commit(f);
 }
 
-static void end_for(struct fixture *f, int64_t now_s, const char *uid, const char *cause)
+static void end_for(struct fixture *f, int64_t now_s, const char *uid, enum shk_end_reason reason)
 {
 	struct shk_error err;
 
 	begin_at(f, now_s);
-	assert_ok(shk_ledger_alloc_end(f->ledger, uid, cause, &err), &err);
+	assert_ok(shk_ledger_alloc_end(f->ledger, uid, reason, &err), &err);
 	fixture_commit(f);
 }
 
 static void end_at(struct fixture *f, int64_t now_s, const char *uid)
 {
-	end_for(f, now_s, uid, "deleted");
+	end_for(f, now_s, uid, SHK_END_DELETED);
 }
 
 /* Rows before a checkpoint can go. */
@@ -130,7 +130,7 @@ static void ended_allocations_become_daily_totals(void **state)
 	add_at(f, THEN + DAY - 100, "u1", 2, SHK_ALLOC_BOUND);
 	add_at(f, THEN + DAY - 50, "u2", 1, SHK_ALLOC_FOREIGN);
 	add_at(f, THEN + DAY, "never-bound", 4, SHK_ALLOC_RESERVED);
-	end_for(f, THEN + DAY + 10, "never-bound", "voided");
+	end_for(f, THEN + DAY + 10, "never-bound", SHK_END_VOIDED);
 	end_at(f, THEN + 3 * DAY + 5, "u1");
 	end_at(f, THEN + 3 * DAY + 5, "u2");
 	checkpoint_at(f, THEN + 4 * DAY);
@@ -584,7 +584,7 @@ static void time_counts_in_the_class_that_it_was_spent_in(void **state)
 	end_at(f, THEN + 135, "u1");
 	add_at(f, THEN + 200, "never-bound", 4, SHK_ALLOC_RESERVED);
 	class_at(f, THEN + 210, "never-bound", SHK_CLASS_BORROWED);
-	end_for(f, THEN + 220, "never-bound", "voided");
+	end_for(f, THEN + 220, "never-bound", SHK_END_VOIDED);
 	checkpoint_at(f, THEN + DAY);
 	assert_int_equal(fold_all(f, 1000), 1);
 	assert_int_equal(number(f, "SELECT gpu_equivalents FROM totals WHERE class = 'borrowed'"),

@@ -20,6 +20,7 @@ static void migrations_are_unchanged(void **state)
 	    "83ec33d67788d3cca643d826d462b3009bc4006a3d5067063a33887e3701fc80",
 	    "b5412ec3b4aaf10afdc596082db0a383e0c9ce853b8f58a079b5f617cbf235b0",
 	    "02098ccbacd309b31335b75008623b3c24b561c51db6cc72b8fb0fdc6331a79d",
+	    "cbe0641b817d480990482fe215cf54772a170d7e691d0abc9f7772844a33bbbe",
 	};
 
 	(void)state;

@@ -51,7 +51,7 @@ static enum shk_status change(struct shk_ledger *ledger, int64_t now_s)
 	case 1:
 		return shk_ledger_alloc_class(ledger, name, SHK_CLASS_BORROWED, &err);
 	case 2:
-		return shk_ledger_alloc_end(ledger, name, "deleted", &err);
+		return shk_ledger_alloc_end(ledger, name, SHK_END_DELETED, &err);
 	case 3:
 		return shk_ledger_cordon(ledger, name, draw(2), &err);
 	case 4:

@@ -54,10 +54,11 @@ static int set_up(void **state)
 	return 0;
 }
 
-#define END ",\"unpricedModels\":[]}"
+#define END       ",\"unpricedModels\":[],\"examplePrices\":true,\"unrecorded\":[]}"
+#define EMPTY_END ",\"unpricedModels\":[],\"examplePrices\":false,\"unrecorded\":[]}"
 #define SUMS(gpus, gib, cost)                                                                      \
 	"\"gpuEquivalentHours\":\"" gpus "\",\"memoryGiBHours\":\"" gib "\",\"cost\":\"" cost "\"" \
-	",\"waitedHours\":\"0\",\"heldBy\":{}}"
+	",\"pendingHours\":\"0\",\"waitedHours\":\"0\",\"heldBy\":{}}"
 
 static void hours_count_in_the_class_of_their_time(void **state)
 {
@@ -77,7 +78,7 @@ static void hours_count_in_the_class_of_their_time(void **state)
 				"1", "80", "3.5") "],"
 						  "\"total\":{" SUMS("1", "80", "3.5") END);
 	assert_string_equal(said(l, query, now_s, now_s + HOUR),
-			    "\"items\":[],\"total\":{" SUMS("0", "0", "0") END);
+			    "\"items\":[],\"total\":{" SUMS("0", "0", "0") EMPTY_END);
 }
 
 static void a_restart_changes_nothing(void **state)
@@ -97,6 +98,54 @@ static void a_restart_changes_nothing(void **state)
 	assert_string_equal(said(l, query, 0, now_s), before);
 }
 
+/* Of the two pods that run through midnight, one has ended. */
+static void days_end_at_midnight(void **state)
+{
+	const struct shk_usage_query query = {.by = {[SHK_USAGE_DAY] = true}};
+	struct live *l = *state;
+	int64_t midnight_s = (l->f.env.now_s / SHK_DAY_S + 2) * SHK_DAY_S;
+	const char *text;
+
+	l->f.env.now_s = midnight_s + 2 * HOUR;
+	live_pod(l, SHK_FACT_PUT, "p2", GPU, "n1", "Succeeded");
+	live_deliver(l);
+	text = said(l, query, midnight_s - HOUR, midnight_s + 3 * HOUR);
+	assert_non_null(strstr(text, "\"," SUMS("2", "160", "7") ",{\"day\":"));
+	assert_non_null(strstr(text, "\"," SUMS("4", "320", "14") "]"));
+}
+
+/* One second is 0.000278 hours, so neither row would have a thousandth by itself. */
+static void rounded_items_add_up(void **state)
+{
+	const struct shk_usage_query query = {.by = {[SHK_USAGE_POD] = true}};
+	struct live *l = *state;
+
+	assert_string_equal(
+	    said(l, query, l->f.env.now_s - 1, l->f.env.now_s),
+	    "\"items\":[{\"pod\":\"p2\"," SUMS("0", "0.022", "0.001") ",{\"pod\":\"p3\"," SUMS(
+		"0.001", "0.022", "0.001") "],\"total\":{" SUMS("0.001", "0.044", "0.002") END);
+}
+
+static void too_many_rows_are_refused(void **state)
+{
+	const struct shk_usage_query query = {.by = {[SHK_USAGE_POD] = true}};
+	const struct shk_ledger_account account = {.tenant = "vision", .namespace_ = "v"};
+	struct shk_arena arena = {0};
+	struct shk_usage *usage = shk_usage_new(&arena, &query);
+	char name[24];
+
+	(void)state;
+	for (size_t i = 0; i <= SHK_USAGE_MOST_ROWS; i++) {
+		assert_false(usage->is_too_large);
+		(void)snprintf(name, sizeof name, "%zu", i);
+		shk_usage_add_item(
+		    usage, &(struct shk_ledger_item){
+			       .account = &account, .pod = name, .period = {0, 1}, .parts = {1}});
+	}
+	assert_true(usage->is_too_large);
+	shk_arena_fini(&arena);
+}
+
 /* Who may know of no tenant is told of none, not even in the sum. */
 static void others_are_left_out(void **state)
 {
@@ -106,7 +155,7 @@ static void others_are_left_out(void **state)
 	int64_t now_s = l->f.env.now_s;
 
 	assert_string_equal(said(l, query, 0, now_s),
-			    "\"items\":[],\"total\":{" SUMS("0", "0", "0") END);
+			    "\"items\":[],\"total\":{" SUMS("0", "0", "0") EMPTY_END);
 	query.n_tenants = 2;
 	assert_string_equal(
 	    said(l, query, 0, now_s),
@@ -120,6 +169,9 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(hours_count_in_the_class_of_their_time, set_up,
 					    live_tear_down),
 	    cmocka_unit_test_setup_teardown(a_restart_changes_nothing, set_up, live_tear_down),
+	    cmocka_unit_test_setup_teardown(days_end_at_midnight, set_up, live_tear_down),
+	    cmocka_unit_test_setup_teardown(rounded_items_add_up, set_up, live_tear_down),
+	    cmocka_unit_test(too_many_rows_are_refused),
 	    cmocka_unit_test_setup_teardown(others_are_left_out, set_up, live_tear_down),
 	};
 
