@@ -11,6 +11,7 @@ lib_app = static_library('app',
   'edition.c', 'elector.c', 'blocked_lenders.c', 'free_gpus.c', 'queue_gauges.c', 'ledger_record.c',
   'memberships.c', 'call.c', 'health_review.c', 'idle_reclaim.c', 'monitor.c', 'service_telemetry.c',
   'resource_cache.c', 'resource_status.c', 'resources.c',
+  'ended_pods.c', 'workloads.c',
   'ungater.c', 'repartitioner.c', 'repartitions.c',
   include_directories: inc, dependencies: [base, core, advice, wire, ledger, kube, mirror, pending, dryrun, state, telemetry, dep_threads])
 app = declare_dependency(link_with: lib_app, include_directories: inc,

@@ -95,6 +95,7 @@ void shk_service_warnings(const struct shk_service *service, const struct shk_ed
 		put_list(&found, lists[i], json);
 	shk_pending_plan_unref(plan);
 	shk_bypass_breaches_write(&edition->view, arena, json);
+	shk_json_bool(json, "examplePrices", shk_policy_has_example_prices(edition->view.policy));
 	shk_json_array(json, "uncoveredPods");
 	put_uncovered_pods(edition, arena, json);
 	shk_json_array_end(json);

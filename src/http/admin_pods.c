@@ -1,6 +1,7 @@
 #include "handlers.h"
 
 #include "shikiri/advice/headline.h"
+#include "shikiri/app/workloads.h"
 #include "shikiri/wire/report.h"
 
 #include "paging.h"
@@ -11,6 +12,11 @@
 static bool sees(const void *context, const char *tenant)
 {
 	return shk_exchange_sees(context, tenant);
+}
+
+struct shk_reader shk_list_reader(const struct shk_exchange *x)
+{
+	return (struct shk_reader){.sees = sees, .context = x, .looks = MOST_LOOKS};
 }
 
 /* --- one pod -----------------------------------------------------------------------------------
@@ -114,15 +120,17 @@ static void write_explanation(const struct shk_explanation *explanation, struct 
 	shk_json_object_end(json);
 }
 
-void shk_handle_explanation(struct shk_exchange *x)
+/* Returns whether the ledger may know more. */
+static bool explain_present(struct shk_exchange *x)
 {
 	const struct shk_edition *edition = shk_service_edition(x->service);
 	struct shk_reader reader = {.sees = sees, .context = x};
 	struct shk_explanation explanation = {.namespace_ = shk_exchange_param(x, "namespace"),
 					      .name = shk_exchange_param(x, "name")};
+	bool is_found = shk_service_explain(x->service, edition, &reader, &x->arena, &explanation);
 	struct shk_json json;
 
-	if (shk_service_explain(x->service, edition, &reader, &x->arena, &explanation)) {
+	if (is_found) {
 		shk_json_begin(&json, shk_reply_json(x, 200));
 		write_explanation(&explanation, &json);
 	} else {
@@ -130,6 +138,52 @@ void shk_handle_explanation(struct shk_exchange *x)
 				  explanation.namespace_, explanation.name);
 	}
 	shk_service_edition_done(x->service, edition);
+	return !is_found || shk_str_equals(explanation.code, "Ended");
+}
+
+static bool explain_ended(struct shk_exchange *x, const struct shk_ended_pod *pod)
+{
+	const struct shk_edition *edition = shk_service_edition(x->service);
+	struct shk_explanation explanation;
+	bool is_same = shk_service_explain_ended(edition, pod, &x->arena, &explanation);
+	struct shk_buf record = {0};
+	struct shk_json json;
+
+	shk_service_edition_done(x->service, edition);
+	if (!is_same)
+		return false;
+	shk_json_begin(&json, shk_reply_json(x, 200));
+	write_explanation(&explanation, &json);
+	shk_json_begin(&json, &record);
+	shk_write_ended_pod(pod, &json);
+	shk_reply_add(x, "ended", &record);
+	shk_buf_fini(&record);
+	return true;
+}
+
+static void finish_explanation(struct shk_exchange *x, struct shk_answer *answer)
+{
+	const struct shk_ended_pod *pod =
+	    answer && answer->body.len > 0 ? (const void *)answer->body.data : NULL;
+
+	if (pod && shk_exchange_sees(x, pod->tenant) && explain_ended(x, pod))
+		return;
+	(void)explain_present(x);
+	if (x->reply.status != 200 && (!answer || answer->status))
+		shk_reply_answer(x, answer);
+}
+
+void shk_handle_explanation(struct shk_exchange *x)
+{
+	struct shk_answer *answer;
+
+	if (!explain_present(x))
+		return;
+	x->error = NULL; /* the reply is made anew */
+	answer = shk_exchange_wait(x, finish_explanation);
+	if (answer)
+		shk_service_find_ended_pod(x->service, shk_exchange_param(x, "namespace"),
+					   shk_exchange_param(x, "name"), answer);
 }
 
 /* --- all that wait -----------------------------------------------------------------------------
@@ -161,7 +215,7 @@ static bool is_wanted(const struct shk_exchange *x, const struct shk_explanation
 
 static void write_page(struct shk_exchange *x, const struct shk_edition *edition)
 {
-	struct shk_reader reader = {.sees = sees, .context = x, .looks = MOST_LOOKS};
+	struct shk_reader reader = shk_list_reader(x);
 	size_t n;
 	struct shk_explanation *pods = shk_service_waiting(edition, &reader, &x->arena, &n);
 	struct shk_explanation **shown = SHK_NEW_ARRAY(&x->arena, n, struct shk_explanation *);

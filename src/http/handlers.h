@@ -62,6 +62,14 @@ void shk_handle_allocation_evict(struct shk_exchange *x);
 
 /* admin_pods.c */
 void shk_handle_waiting(struct shk_exchange *x);
+/* The caller, who may have a list of Pending pods explained. */
+struct shk_reader shk_list_reader(const struct shk_exchange *x);
+
+/* admin_workloads.c */
+struct shk_ended_pod;
+void shk_handle_workloads(struct shk_exchange *x);
+void shk_handle_evictions(struct shk_exchange *x);
+void shk_write_ended_pod(const struct shk_ended_pod *pod, struct shk_json *json);
 void shk_handle_explanation(struct shk_exchange *x);
 
 /* admin_decisions.c */

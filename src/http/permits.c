@@ -101,6 +101,8 @@ static const struct {
 		 {"/namespaces", "tenants", NULL},
 		 {"/pods", "tenants", NULL},
 		 {"/waiting", "tenants", NULL},
+		 {"/workloads", "tenants", NULL},
+		 {"/evictions", "tenants", NULL},
 		 {"/allocations", "tenants", NULL},
 		 {"/reclaims", "tenants", NULL},
 		 {"/repartitions", "tenants", NULL},

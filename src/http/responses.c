@@ -42,6 +42,8 @@ const struct shk_response shk_responses[] = {
     {shk_handle_allocation_release, 200, {JSON}, "Allocation"},
     {shk_handle_allocation_evict, 200, {JSON}, "Allocation"},
     {shk_handle_waiting, 200, {JSON}, "PendingPod"},
+    {shk_handle_workloads, 200, {JSON}, "Workload"},
+    {shk_handle_evictions, 200, {JSON}, "EndedPod"},
     {shk_handle_explanation, 200, {JSON}, "Explanation"},
     {shk_handle_decisions, 200, {JSON}, "Decision"},
     {shk_handle_decision, 200, {JSON}, "Decision"},

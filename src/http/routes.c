@@ -156,6 +156,8 @@ const struct shk_route shk_routes[] = {
     OWN("/repartitions", shk_handle_repartitions, NULL, CLUSTER),
 
     OWN("/waiting", shk_handle_waiting, "tenant|namespace|limit|continue", CLUSTER),
+    OWN("/workloads", shk_handle_workloads, "tenant|namespace|state|limit|continue", CLUSTER),
+    OWN("/evictions", shk_handle_evictions, "tenant|namespace|limit|continue", CLUSTER),
     /* That the cluster can't be read is an answer here. */
     OWN("/pods/{namespace}/{name}/explanation", shk_handle_explanation, NULL, LEDGER),
 
@@ -181,7 +183,7 @@ const struct shk_route shk_routes[] = {
 	  LEDGER),
 
     OWN("/audit", shk_handle_audit, "tenant|user|since|limit|continue", LEDGER),
-    OWN("/usage", shk_handle_usage, "from|to|by|namespace", CLUSTER),
+    OWN("/usage", shk_handle_usage, "from|to|by|tenant|namespace", CLUSTER),
     OWN("/waste", shk_handle_waste, "from|to|namespace", CLUSTER),
     OWN("/utilization", shk_handle_utilization, "tenant|namespace|node|limit|continue", CLUSTER),
 

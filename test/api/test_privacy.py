@@ -102,6 +102,8 @@ def daemon(tmp_path_factory):
     place(one, shapes.pod("canary-stray", {N + "gpu.shared": 1}, "canary-unmapped", nodeName="shared"), None)
     place(one, shapes.pod("owed", {N + "gpu": 8}, "own-ns", uid="own-uid"), None)
     place(one, shapes.pod("soft", {N + "gpu.shared": 1}, "own-ns", uid="own-uid-s"), None)
+    place(one, shapes.pod("canary-evicted", {N + "gpu.shared": 1}, "canary-ns", uid="canary-uid-e"), "shared")
+    assert ask(one, "admin", "POST", API + "/allocations/canary-uid-e:evict?reason=canary-reason", b"").status == 200
     change(one)
     end = time.monotonic() + 20
     while not ask(one, "admin", "GET", API + "/reclaims").json()["items"]:
@@ -114,11 +116,12 @@ def daemon(tmp_path_factory):
 PATHS = {
     "tenant": ["own", "canary-tenant"], "domain": ["canary-domain"], "grant": ["canary-grant"],
     "namespace": ["own-ns", "canary-ns", "canary-selected", "torn"], "node": ["cards-a", "shared"],
-    "uid": ["own-uid", "canary-uid-0"], "name": ["owed", "soft", "canary-pod-0", "canary-pod-3"],
+    "uid": ["own-uid", "canary-uid-0"], "name": ["owed", "soft", "canary-pod-0", "canary-pod-3", "canary-evicted"],
 }
 QUERIES = {
     "tenant": ["own", "canary-tenant"], "namespace": ["own-ns", "canary-ns"], "since": ["2020-01-01"],
-    "from": ["2020-01-01"], "by": ["tenant,namespace,model,profile,class"], "limit": ["1", "many"],
+    "from": ["2020-01-01"], "by": ["tenant,namespace,model,profile,class", "workload,pod,day"],
+    "limit": ["1", "many"],
     "labelSelector": ["team=canary-label", "canary-key=canary-value", "a=("], "dryRun": ["All"], "prune": ["true"],
 }
 PODS = [shapes.pod("mine", {N + "gpu": 1}, "own-ns"), shapes.pod("soft", {N + "gpu.shared": 1}, "own-ns"),
@@ -177,7 +180,7 @@ def test_the_words_are_there_for_who_may_see_them(daemon):
         "/tenants", "/tenants/{tenant}", "/tenants/{tenant}/quota", "/quotas", "/trust-domains", "/grants",
         "/namespaces/{namespace}/tenant", "/nodes", "/nodes/{node}", "/allocations", "/allocations/{uid}", "/reclaims",
         "/waiting", "/pods/{namespace}/{name}/explanation", "/audit", "/usage", "/export", "/metrics", "/decisions",
-        "/decisions/{decision}"}
+        "/decisions/{decision}", "/workloads", "/evictions"}
 
 
 def documents(daemon):
@@ -231,7 +234,8 @@ def test_own_side_of_the_rest(daemon):
     """So that none of it is empty."""
     def names(path, key="name"):
         return {item[key] for item in ask(daemon, "member", "GET", API + path).json()["items"]}
-    assert names("/waiting") == {"owed", "soft"}
+    assert names("/waiting") == names("/workloads") == {"owed", "soft"}
+    assert ask(daemon, "member", "GET", API + "/pods/canary-ns/canary-evicted/explanation").status == 404
     assert names("/audit", "reason") == {"", "own-reason"}
     assert ask(daemon, "member", "GET", API + "/pods/own-ns/soft/explanation").json()["code"] == "TrustBoundary"
 

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "shikiri/app/workloads.h"
 #include "shikiri/app/memberships.h"
 #include "shikiri/base/clock.h"
 
@@ -513,6 +514,45 @@ void shk_service_utilization(struct shk_service *service, const struct shk_alloc
 {
 	(void)service;
 	shk_json_string(json, NULL, alloc->uid);
+}
+
+struct shk_workload_status *shk_service_workloads(struct shk_service *service,
+						  const struct shk_edition *edition,
+						  const struct shk_reader *reader,
+						  struct shk_arena *arena, size_t *ret_n)
+{
+	(void)service;
+	(void)edition;
+	(void)reader;
+	*ret_n = 0;
+	return SHK_NEW(arena, struct shk_workload_status);
+}
+
+const struct shk_ended_pod *const *shk_service_evictions(const struct shk_edition *edition,
+							 struct shk_arena *arena, size_t *ret_n)
+{
+	(void)edition;
+	*ret_n = 0;
+	return SHK_NEW(arena, const struct shk_ended_pod *);
+}
+
+void shk_service_find_ended_pod(struct shk_service *service, const char *namespace_,
+				const char *name, struct shk_answer *answer)
+{
+	(void)service;
+	(void)namespace_;
+	(void)name;
+	answer->done(answer);
+}
+
+bool shk_service_explain_ended(const struct shk_edition *edition, const struct shk_ended_pod *pod,
+			       struct shk_arena *arena, struct shk_explanation *ret_explanation)
+{
+	(void)edition;
+	(void)pod;
+	(void)arena;
+	(void)ret_explanation;
+	return false;
 }
 
 void shk_service_usage(struct shk_service *service, const struct shk_usage_query *query,
