@@ -1,3 +1,5 @@
+#include <string.h>
+
 #include "objects.h"
 #include "shikiri/base/sort.h"
 #include "show.h"
@@ -10,13 +12,16 @@
 #define LISTINGS                                                                                   \
 	"nodes, tenants, quotas, trust-domains, priority-bands, grants, node-facts, mig-pools, "   \
 	"node-pools, allocations, "                                                                \
-	"waiting or decisions"
+	"waiting, workloads, evictions, reclaims or decisions"
 
 static const struct cli_option options[] = {
-    {"tenant", 0, "TENANT", "Filter allocations, waiting pods or decisions by tenant"},
+    {"tenant", 0, "TENANT",
+     "Filter allocations, waiting pods, workloads, evictions or decisions by tenant"},
     {"code", 0, "CODE", "Filter decisions by reason code"},
     {"node", 0, "NODE", "Filter allocations by node"},
-    {"state", 0, "STATE", "Filter allocations by state: reserved, unknown, bound or foreign"},
+    {"state", 0, "STATE",
+     "Filter allocations (reserved, unknown, bound, foreign) or workloads (Pending, Running, "
+     "Ended)"},
     {"sort-by", 0, "COLUMN", "Sort rows by this column"},
     {"watch", 'w', NULL, "Refresh every two seconds"},
 };
@@ -331,6 +336,123 @@ static int by_position(const void *a, const void *b)
 	return order != 0 ? order : cli_show_compare_names(a, b);
 }
 
+/* --- workloads ------------------------------------------------------------------------------- */
+
+static const char *workload_name(struct cli *cli, const struct shk_value *workload)
+{
+	return shk_arena_printf(&cli->arena, "%s/%s", cli_scalar_at(cli, workload, "kind"),
+				cli_scalar_at(cli, workload, "name"));
+}
+
+/* "3 of 4" run, or "4" have ended. */
+static const char *workload_pods(struct cli *cli, const struct shk_value *workload)
+{
+	long long running = shk_value_int(shk_value_path(workload, "pods.running"), 0);
+	long long all = running + shk_value_int(shk_value_path(workload, "pods.pending"), 0);
+
+	return all > 0 ? shk_arena_printf(&cli->arena, "%lld of %lld", running, all)
+		       : cli_scalar_at(cli, workload, "pods.ended");
+}
+
+static const char *workload_why(struct cli *cli, const struct shk_value *workload)
+{
+	const char *headline = cli_scalar_at(cli, workload, "headline");
+
+	if (*headline || !shk_value_string(shk_value_get(workload, "ended")))
+		return headline;
+	return cli_scalar_at(cli, workload, "endReason");
+}
+
+static const char *seconds_text(struct cli *cli, const struct shk_value *seconds)
+{
+	int64_t n = shk_value_int(seconds, -1);
+
+	return n >= 0 ? cli_show_duration(cli, n) : "";
+}
+
+static const struct cli_column workload_columns[] = {
+    {.title = "NAMESPACE", .path = "namespace"},
+    {.title = "WORKLOAD", .show = workload_name},
+    {.title = "TENANT", .show = cli_show_tenant, .wide = true},
+    {.title = "STATE", .path = "state"},
+    {.title = "PODS", .show = workload_pods, .right = true},
+    {.title = "GPUS", .path = "gpuEquivalents", .right = true},
+    {.title = "BORROWED", .path = "borrowed", .show = unless_false},
+    {.title = "POSITION", .path = "position", .right = true},
+    {.title = "PENDING", .path = "pendingSeconds", .show = seconds_text, .right = true},
+    {.title = "AGE", .path = "created", .show = cli_show_age, .right = true},
+    {.title = "STARTED", .path = "started", .wide = true},
+    {.title = "ENDED", .path = "ended", .wide = true},
+    {.title = "LAST END", .path = "endReason", .wide = true},
+    {.title = "CODE", .path = "code", .wide = true},
+    {.title = "POD", .path = "pod", .wide = true},
+    {.title = "WHY", .show = workload_why},
+};
+
+/* The queue's order, then the others that have not ended, then the latest end first. */
+static int by_progress(const void *a, const void *b)
+{
+	const struct shk_value *x = *(const struct shk_value *const *)a;
+	const struct shk_value *y = *(const struct shk_value *const *)b;
+	const char *x_end = shk_value_string(shk_value_get(x, "ended"));
+	const char *y_end = shk_value_string(shk_value_get(y, "ended"));
+	int order = x_end && y_end ? strcmp(y_end, x_end) : !y_end - !x_end;
+
+	return order != 0 ? order : by_position(a, b);
+}
+
+static void add_workload(struct cli *cli, struct cli_table *table, const struct shk_value *workload)
+{
+	const char **cells = cli_table_cells(cli, table, workload);
+
+	cli_table_row(cli, table, shk_arena_printf(&cli->arena, "%s/%s", cells[0], cells[1]),
+		      cells);
+}
+
+/* --- evictions and reclaim plans ------------------------------------------------------------- */
+
+static const struct cli_column eviction_columns[] = {
+    {.title = "TIME", .path = "ended"},
+    {.title = "NAMESPACE", .path = "namespace"},
+    {.title = "NAME", .path = "name"},
+    {.title = "WORKLOAD", .path = "workload"},
+    {.title = "TENANT", .show = cli_show_tenant, .wide = true},
+    {.title = "NODE", .path = "node"},
+    {.title = "GPUS", .path = "gpuEquivalents", .right = true},
+    {.title = "REASON", .path = "reason"},
+    {.title = "BORROWED", .path = "borrowed", .show = unless_false, .wide = true},
+    {.title = "STARTED", .path = "started", .wide = true},
+    {.title = "MESSAGE", .path = "message", .wide = true},
+};
+
+/* The pods of other tenants are one item, without a name. */
+static const char *victim_names(struct cli *cli, const struct shk_value *victims)
+{
+	struct shk_buf text = {0};
+	const char *copy;
+
+	shk_buf_puts(&text, "");
+	for (size_t i = 0; i < shk_value_size(victims); i++) {
+		const struct shk_value *victim = shk_value_at(victims, i);
+
+		shk_buf_printf(&text, "%s%s", i > 0 ? "," : "",
+			       *cli_scalar_at(cli, victim, "name")
+				   ? cli_show_pod(cli, victim)
+				   : cli_scalar_at(cli, victim, "tenant"));
+	}
+	copy = shk_arena_strdup(&cli->arena, text.data);
+	shk_buf_fini(&text);
+	return copy;
+}
+
+static const struct cli_column reclaim_columns[] = {
+    {.title = "FOR POD", .path = "pod"},
+    {.title = "NODE", .path = "node"},
+    {.title = "STATE", .path = "state"},
+    {.title = "AGE", .path = "since", .show = cli_show_age, .right = true},
+    {.title = "VICTIMS", .path = "victims", .show = victim_names},
+};
+
 /* --- decisions ------------------------------------------------------------------------------- */
 
 /* The node that was the best, or why none was. */
@@ -384,6 +506,12 @@ static const struct listing listings[] = {
      allocation_columns, N(allocation_columns), add_pod},
     {"waiting", "pod", CLI_API "/waiting", NULL, NULL, waiting_columns, N(waiting_columns),
      add_pod},
+    {"workloads", "workload", CLI_API "/workloads", NULL, NULL, workload_columns,
+     N(workload_columns), add_workload},
+    {"evictions", "eviction", CLI_API "/evictions", NULL, NULL, eviction_columns,
+     N(eviction_columns), add_pod},
+    {"reclaims", "reclaim", CLI_API "/reclaims", NULL, NULL, reclaim_columns, N(reclaim_columns),
+     cli_table_add},
     {"decisions", "decision", CLI_API "/decisions", CLI_API "/decisions/", "", decision_columns,
      N(decision_columns), cli_table_add},
 };
@@ -449,17 +577,21 @@ static const char *narrow_path(struct cli *cli, const char *path)
 	return shk_arena_strndup(&cli->arena, query, shk_sv(query).len - 1);
 }
 
-/* The API's order, except for allocations (by name) and Pending pods (by position). */
+/* The API's order, except for allocations (by name), Pending pods and workloads. */
 static void add_all(struct cli *cli, const struct listing *listing, struct cli_table *table,
 		    const struct shk_value *answer)
 {
 	size_t n = 0;
 	const struct shk_value **sorted = cli_show_by_name(cli, answer, &n);
 	const struct shk_value *items = shk_value_get(answer, "items");
-	bool is_sorted = listing->add == add_pod;
+	bool is_sorted = listing->columns == allocation_columns ||
+			 listing->columns == waiting_columns ||
+			 listing->columns == workload_columns;
 
 	if (listing->columns == waiting_columns)
 		shk_sort(sorted, n, n, sizeof(const struct shk_value *), by_position);
+	if (listing->columns == workload_columns)
+		shk_sort(sorted, n, n, sizeof(const struct shk_value *), by_progress);
 	for (size_t i = 0; i < n; i++)
 		listing->add(cli, table, is_sorted ? sorted[i] : shk_value_at(items, i));
 }
@@ -503,15 +635,14 @@ static enum cli_exit show(struct cli *cli)
 		return cli_usage("get takes one name, not \"%s\" too", cli->words[2]);
 
 	bool is_list = cli->n_words == 1;
-	bool is_of_pods = listing->columns == allocation_columns ||
-			  listing->columns == waiting_columns ||
+	bool is_of_pods = listing->add == add_pod || listing->add == add_workload ||
 			  listing->columns == decision_columns;
 
 	if (!is_list && !listing->one)
 		return cli_usage("get %s takes no name; use `%s explain pod` for one pod",
 				 listing->plural, CLI_NAME);
 	if ((cli_has(cli, "tenant") && !is_of_pods) ||
-	    ((cli_has(cli, "node") || cli_has(cli, "state")) &&
+	    ((cli_has(cli, "node") || (cli_has(cli, "state") && listing->add != add_workload)) &&
 	     listing->columns != allocation_columns))
 		return cli_usage("--tenant, --node and --state filter allocations, not %s",
 				 listing->plural);
@@ -536,10 +667,11 @@ static enum cli_exit run(struct cli *cli)
 const struct cli_verb cli_verb_get = {
     .name = "get",
     .arguments = "KIND [NAME]",
-    .summary = "List nodes, allocations, quotas, documents, Pending pods or decisions",
+    .summary = "List nodes, allocations, quotas, documents, workloads or evictions",
     .more = "Kinds: " LISTINGS ". An allocation is named by its pod's UID. -n filters allocations, "
-	    "waiting (Pending) pods and decisions by namespace.",
+	    "waiting (Pending) pods, workloads, evictions and decisions by namespace.",
     .examples = "get quotas\n"
+		"get workloads -n vision-train\n"
 		"get waiting -n vision-train\n"
 		"get allocations --node gpu-01 -o wide",
     .options = options,

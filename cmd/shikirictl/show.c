@@ -305,6 +305,19 @@ double cli_show_number(const struct shk_value *value)
 	return text ? strtod(text, NULL) : (double)shk_value_int(value, 0);
 }
 
+const char *cli_show_duration(struct cli *cli, int64_t seconds)
+{
+	long long age = seconds > 0 ? seconds : 0;
+
+	if (age < 60)
+		return shk_arena_printf(&cli->arena, "%llds", age);
+	if (age < 3600)
+		return shk_arena_printf(&cli->arena, "%lldm", age / 60);
+	if (age < 86400)
+		return shk_arena_printf(&cli->arena, "%lldh%lldm", age / 3600, age % 3600 / 60);
+	return shk_arena_printf(&cli->arena, "%lldd%lldh", age / 86400, age % 86400 / 3600);
+}
+
 const char *cli_show_age(struct cli *cli, const struct shk_value *since)
 {
 	const char *text = shk_value_string(since);
@@ -312,18 +325,5 @@ const char *cli_show_age(struct cli *cli, const struct shk_value *since)
 
 	if (!text || !shk_time_parse(shk_sv(text), &then))
 		return "";
-
-	int64_t age = shk_clock_wall_s() - then;
-
-	if (age < 0)
-		age = 0;
-	if (age < 60)
-		return shk_arena_printf(&cli->arena, "%llds", (long long)age);
-	if (age < 3600)
-		return shk_arena_printf(&cli->arena, "%lldm", (long long)(age / 60));
-	if (age < 86400)
-		return shk_arena_printf(&cli->arena, "%lldh%lldm", (long long)(age / 3600),
-					(long long)(age % 3600 / 60));
-	return shk_arena_printf(&cli->arena, "%lldd%lldh", (long long)(age / 86400),
-				(long long)(age % 86400 / 3600));
+	return cli_show_duration(cli, shk_clock_wall_s() - then);
 }

@@ -45,7 +45,9 @@ const struct shk_value **cli_show_by_name(struct cli *cli, const struct shk_valu
 					  size_t *ret_n);
 /* A decimal string or number; 0 for anything else ("unlimited"). */
 double cli_show_number(const struct shk_value *value);
-/* "3d4h" since an RFC 3339 time; "" when it is none. */
+/* "3d4h" */
+const char *cli_show_duration(struct cli *cli, int64_t seconds);
+/* The same since an RFC 3339 time; "" when it is none. */
 const char *cli_show_age(struct cli *cli, const struct shk_value *since);
 
 #endif

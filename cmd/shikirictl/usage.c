@@ -10,7 +10,9 @@
 #define N(array) (sizeof(array) / sizeof(array)[0])
 
 static const struct cli_option options[] = {
-    {"by", 0, "KEYS", "Keys: tenant, subtenant, namespace, model, profile, class, nodePool"},
+    {"by", 0, "KEYS",
+     "Keys: tenant, subtenant, namespace, workload, pod, day, model, profile, class, nodePool"},
+    {"tenant", 0, "TENANT", "Report only this tenant"},
     {"from", 0, "TIME", "Start date or time, inclusive. Default: the start of this month"},
     {"to", 0, "TIME", "End date or time, exclusive. Default: now"},
     {"month", 0, "MONTH", "Report one calendar month, such as 2026-12"},
@@ -35,7 +37,13 @@ static const char *longest(struct cli *cli, const struct shk_value *held_by)
 	return code;
 }
 
-/* A column for each key that was asked for, then the sums. */
+static const char *recorded(struct cli *cli, const struct shk_value *name)
+{
+	return shk_str_equals(shk_value_string(name), "") ? "(not recorded)"
+							  : cli_scalar(cli, name);
+}
+
+/* The keys, then the sums. A column is shown if the report has its field. */
 static const struct cli_column columns[] = {
     {.title = "TENANT", .path = "tenant"},
     {.title = "SUBTENANT", .path = "subtenant"},
@@ -44,6 +52,9 @@ static const struct cli_column columns[] = {
     {.title = "PROFILE", .path = "profile"},
     {.title = "CLASS", .path = "class"},
     {.title = "NODE POOL", .path = "nodePool"},
+    {.title = "WORKLOAD", .path = "workload", .show = recorded},
+    {.title = "POD", .path = "pod", .show = recorded},
+    {.title = "DAY", .path = "day"},
     {.title = "GPU HOURS", .path = "gpuEquivalentHours", .right = true},
     {.title = "GIB HOURS", .path = "memoryGiBHours", .right = true},
     {.title = "COST", .path = "cost", .right = true},
@@ -51,10 +62,10 @@ static const struct cli_column columns[] = {
     {.title = "MOSTLY FOR", .path = "heldBy", .show = longest},
     {.title = "MEASURED", .path = "measuredGpuHours", .right = true},
     {.title = "ACTIVE", .path = "activeGpuHours", .right = true},
+    {.title = "PENDING", .path = "pendingHours", .right = true},
 };
 
-#define N_KEYS      7
-#define N_TELEMETRY 2 /* the last columns, shown only if something was measured */
+#define N_KEYS 10
 
 /* --month as a period. */
 static enum cli_exit read_month(struct cli *cli, const char **from, const char **to)
@@ -110,42 +121,75 @@ static bool is_asked_for(const char *by, const char *key)
 	return false;
 }
 
+/* The daemon adds the keys without which a name is ambiguous. */
+static bool is_implied(const char *by, const char *key)
+{
+	bool is_in_namespace = is_asked_for(by, "workload") || is_asked_for(by, "pod");
+
+	if (strcmp(key, "tenant") == 0)
+		return is_in_namespace || is_asked_for(by, "subtenant");
+	return is_in_namespace && strcmp(key, "namespace") == 0;
+}
+
+static void warn(struct cli *cli, const struct shk_value *answer)
+{
+	const struct shk_value *unpriced = shk_value_get(answer, "unpricedModels");
+	const struct shk_value *unrecorded = shk_value_get(answer, "unrecorded");
+
+	if (shk_value_size(unpriced) > 0)
+		cli_say("warning: COST leaves out GPUs that had no price in the policy's "
+			"pricesPerHour: %s",
+			cli_show_list(cli, unpriced, ", "));
+	if (shk_value_bool(shk_value_get(answer, "examplePrices"), false))
+		cli_say("warning: COST uses the built-in example prices; prices in the policy's "
+			"pricesPerHour apply to pods that are bound after you set them");
+	for (size_t i = 0; i < shk_value_size(unrecorded); i++) {
+		const char *field = cli_scalar(cli, shk_value_at(unrecorded, i));
+
+		if (strcmp(field, "pendingHours") == 0)
+			cli_say("warning: PENDING leaves out pods that an earlier release bound");
+		else
+			cli_say(
+			    "warning: compacted records, and those of earlier releases, name no %s",
+			    field);
+	}
+}
+
 static void print(struct cli *cli, const char *by, const struct shk_value *answer)
 {
 	const struct shk_value *items = shk_value_get(answer, "items");
-	const struct shk_value *unpriced = shk_value_get(answer, "unpricedModels");
+	const struct shk_value *total = shk_value_get(answer, "total");
 	struct cli_column shown[N(columns)];
 	struct cli_table table = {.kind = "usage", .columns = shown};
-	size_t n =
-	    N(columns) - (shk_value_path(answer, "total.measuredGpuHours") ? 0 : N_TELEMETRY);
 
-	for (size_t i = 0; i < n; i++) {
-		if (i >= N_KEYS || is_asked_for(by, columns[i].path) ||
-		    (i == 0 && is_asked_for(by, "subtenant")))
+	for (size_t i = 0; i < N(columns); i++) {
+		const char *path = columns[i].path;
+
+		if (i < N_KEYS ? is_asked_for(by, path) || is_implied(by, path)
+			       : shk_value_get(total, path) != NULL)
 			shown[table.n_columns++] = columns[i];
 	}
 	for (size_t i = 0; i < shk_value_size(items); i++)
 		cli_table_add(cli, &table, shk_value_at(items, i));
 	/* Programs add up by themselves. */
 	if (shk_value_size(items) > 1 && cli->format & (CLI_TABLE | CLI_WIDE))
-		cli_table_add(cli, &table, shk_value_get(answer, "total"));
+		cli_table_add(cli, &table, total);
 	cli_table_print(cli, &table);
-	if (shk_value_size(unpriced) > 0)
-		cli_say("warning: COST leaves out GPUs that had no price in the policy's "
-			"pricesPerHour: %s",
-			cli_show_list(cli, unpriced, ", "));
+	warn(cli, answer);
 }
 
 static enum cli_exit run(struct cli *cli)
 {
 	const char *by = cli_has(cli, "by") ? cli_value(cli, "by") : "tenant";
+	const char *path = with_parameter(cli, CLI_API "/usage", "by", by);
 	const struct shk_value *answer = NULL;
 	enum cli_exit exit;
 
 	if (cli->n_words > 0)
 		return cli_usage("usage: unexpected argument \"%s\"; did you mean --by %s?",
 				 cli->words[0], cli->words[0]);
-	exit = cli_get_for_period(cli, with_parameter(cli, CLI_API "/usage", "by", by), &answer);
+	exit = cli_get_for_period(
+	    cli, with_parameter(cli, path, "tenant", cli_value(cli, "tenant")), &answer);
 	if (exit != CLI_OK)
 		return exit;
 	if (cli->format & CLI_STRUCTURED)
@@ -159,10 +203,12 @@ const struct cli_verb cli_verb_usage = {
     .name = "usage",
     .arguments = "",
     .summary = "Report GPU hours, GiB hours and cost for a period",
-    .more =
-	"GPU HOURS counts GPU-equivalents, and GIB HOURS counts GPU memory. WAITED is the time in "
-	"hours that pods were Pending. Tables end with a total; machine-readable formats omit it.",
-    .examples = "usage --month 2026-12 --by tenant,model -o csv",
+    .more = "GPU HOURS counts GPU-equivalents, and GIB HOURS counts GPU memory. PENDING is the "
+	    "hours from the creation of pods to their bind, and "
+	    "WAITED is the hours in which shikiri rejected them. Tables end with a total; "
+	    "machine-readable formats omit it.",
+    .examples = "usage --month 2026-12 --by tenant,model -o csv\n"
+		"usage --tenant vision --by workload",
     .options = options,
     .n_options = N(options),
     .formats = (CLI_TABLES & ~CLI_NAMES) | CLI_STRUCTURED,

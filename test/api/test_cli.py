@@ -479,7 +479,7 @@ def test_version_of_both(server):
 
 def test_usage(server):
     result = ctl("usage", "--by", "namespace,tenant", "-o", "csv", server=server)
-    assert result.status == 0 and result.lines()[0] == "TENANT,NAMESPACE,GPU HOURS,GIB HOURS,COST,WAITED,MOSTLY FOR"
+    assert result.status == 0 and result.lines()[0] == "TENANT,NAMESPACE,GPU HOURS,GIB HOURS,COST,WAITED,MOSTLY FOR,PENDING"
     month = ctl("usage", "--month", "2024-02", "-o", "json", server=server).json()
     assert (month["from"], month["to"]) == ("2024-02-01T00:00:00Z", "2024-03-01T00:00:00Z")
     assert ctl("usage", "--month", "2024-13", server=server).status == 64

@@ -16,7 +16,7 @@ from test_cli import ctl
 
 DOCS = harness.ROOT / "docs"
 # Plans are made in the background, so these may not show the previous command's effect at once.
-READS_A_PLAN = re.compile(r"shikirictl (get waiting|explain pod|top)\b|curl .*/reclaims$")
+READS_A_PLAN = re.compile(r"shikirictl (get (waiting|reclaims|workloads)|explain pod|top)\b")
 STARTS = re.compile(r"^shikirid (.*) &$", re.M)
 PAGES = sorted(str(path.relative_to(DOCS)) for path in DOCS.rglob("*.md") if "\n```console\n" in path.read_text())
 
