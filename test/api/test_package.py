@@ -1,11 +1,14 @@
-"""`meson install`, the Debian package and the release workflow."""
+"""`meson install`, the Debian package, the image's files and the workflows."""
+import json
 import os
 import subprocess
 
 import pytest
 
 import harness
+from daemon import BUILD
 
+IMAGE = harness.ROOT / "deploy" / "image"
 BUILD_DEB = harness.ROOT / "deploy" / "deb" / "build.sh"
 FILES = ["sbin/shikirid", "bin/shikirictl", "bin/kubectl-shikiri", "share/man/man1/shikirictl.1*",
          "share/man/man8/shikirid.8*", "share/bash-completion/completions/shikirictl", "share/zsh/*/_shikirictl",
@@ -57,3 +60,47 @@ def test_workflows_pass_actionlint():
     actionlint = run(harness.ROOT / "test" / "tool.sh", "actionlint").strip()
     workflows = list((harness.ROOT / ".github" / "workflows").iterdir())
     assert workflows and run(actionlint, *workflows) == ""
+
+
+def make_rootfs(root, tmp_path, offered):
+    """Runs rootfs.sh with an apt whose only source offers this version of SQLite. Returns stderr."""
+    arch = run("dpkg", "--print-architecture").strip()
+    for name in ("apt.conf.d", "preferences.d", "sources.list.d", "lists/partial"):
+        (tmp_path / name).mkdir(parents=True, exist_ok=True)
+    repository = tmp_path / f"repository-{offered}"
+    repository.mkdir()
+    (repository / "Packages").write_text(
+        f"Package: libsqlite3-0\nVersion: {offered}\nArchitecture: {arch}\nFilename: x.deb\nSize: 1\n")
+    (tmp_path / "sources.list").write_text(f"deb [trusted=yes] file:{repository} ./\n")
+    (tmp_path / "apt.conf").write_text(
+        f'Dir::Etc "{tmp_path}"; Dir::Cache "{tmp_path}"; Dir::State::Lists "{tmp_path}/lists";')
+    env = os.environ | {"APT_CONFIG": str(tmp_path / "apt.conf")}
+    run("apt-get", "update", env=env)
+    result = subprocess.run([IMAGE / "rootfs.sh", root, BUILD], capture_output=True, text=True, check=False, env=env)
+    assert result.returncode == 0, result.stderr
+    return result.stderr
+
+
+def test_the_image_lists_its_packages_and_warns_of_updates(tmp_path):
+    version, source = run("dpkg-query", "-Wf", "${Version} ${source:Package}=${source:Version}", "libsqlite3-0").split()
+    assert make_rootfs(tmp_path / "current", tmp_path, "1") == ""
+    assert f"libsqlite3-0: {version} -> 99\n" in make_rootfs(tmp_path / "stale", tmp_path, "99")
+
+    doc = tmp_path / "current/usr/share/doc/shikiri"
+    components = json.loads((doc / "sbom.cdx.json").read_text())["components"]
+    libraries = {one["name"]: one for one in components if one["type"] == "library"}
+    assert set(libraries) == {path.name for path in (tmp_path / "current/var/lib/dpkg/status.d").iterdir()}
+    assert libraries["libsqlite3-0"]["version"] == version
+    assert "&upstream=sqlite3%40" in libraries["libsqlite3-0"]["purl"]
+    assert source in (doc / "SOURCES").read_text().splitlines()
+
+
+@pytest.mark.parametrize("args, status, text", [
+    (["--arch", "riscv64"], 64, "amd64 or arm64"),
+    (["--arch", "arm64", "--build", "build"], 64, "leave out --arch"),
+    (["--sbom", "missing"], 73, "does not exist"),
+])
+def test_the_image_script_checks_its_arguments_first(tmp_path, args, status, text):
+    result = subprocess.run([IMAGE / "build.sh", "out.tar", *args], capture_output=True, text=True, check=False,
+                            cwd=tmp_path)
+    assert result.returncode == status and text in result.stderr

@@ -67,6 +67,7 @@ func imageArchive(t *testing.T) string {
 type imageConfig struct {
 	User            string
 	Env, Entrypoint []string
+	Labels          map[string]string
 }
 
 func unpackImage(t *testing.T) (image sandbox.Image, tag string, config imageConfig) {
@@ -112,6 +113,7 @@ func TestImage(t *testing.T) {
 	}
 	expectText(t, contentOf(t, image.Root+"/etc/os-release"), "VERSION_ID=")
 	expectText(t, contentOf(t, image.Root+"/var/lib/dpkg/status.d/libsqlite3-0"), "\nVersion: ")
+	expectText(t, config.Labels["org.opencontainers.image.version"], tag)
 	expectText(t, contentOf(t, inSource("deploy/chart/Chart.yaml")), "appVersion: "+tag+"\n")
 	expectText(t, contentOf(t, inSource("deploy/image/Containerfile")),
 		fmt.Sprintf("USER %s\nENV %s\nENTRYPOINT %q\n", config.User, config.Env[0], config.Entrypoint))
