@@ -14,7 +14,7 @@ the daemon and the CLI over HTTP.
   --ci              Also run the sanitizers, all API tests, PostgreSQL, a real control plane, the
                     dashboard and the linters.
   --full            Also run random fuzzing, coverage, the long tests, other Kubernetes versions,
-                    the other libmicrohttpd series and real kubelets.
+                    the other libmicrohttpd series, real kubelets, arm64 and a build for macOS.
   --suite NAME      Run only this suite. bench runs only when it is named.
   --skip NAME       Skip this suite. "--skip e2e" skips all Kubernetes versions.
   --fuzz-seconds N  Time for each fuzz target. Default: 20
@@ -324,7 +324,7 @@ QUICK=(unit prop scenario lint)
 PLAIN=(http sim unit scenario prop)
 CI=(e2e api ui unit-asan sim-asan scenario-asan prop-asan tsan model crash "${PLAIN[@]}" lint fuzz-replay linters cppcheck
 	clang-tidy)
-FULL=(nodes "${CI[@]}" coverage libmicrohttpd e2e-1.34.4 e2e-1.37.2 fuzz postgres)
+FULL=(nodes "${CI[@]}" coverage arm64 libmicrohttpd e2e-1.34.4 e2e-1.37.2 fuzz postgres macos)
 # The API tests that show the main features, and need no other program.
 HTTP=(test/api/test_{admin_reads,apply,cli,cli_demo,dry_run,extender_captures,guarantees,health,ledger_upgrade}.py
 	test/api/test_live_{bind,pod_groups,preempt,reclaim}.py)
@@ -364,6 +364,8 @@ run_suite() {
 		run_counted sim 21600 build-release/test/sim/sim
 	fi ;;
 	nodes) run_with release nodes 5400 test/nodes/run.sh ;;
+	arm64) run_counted arm64 7200 test/arm64.sh -j "$JOBS" ;;
+	macos) run_counted macos 3600 test/macos.sh ;;
 	linters) run_counted linters 3600 python3 "${PYTEST[@]}" test/lint ;;
 	cppcheck | clang-tidy)
 		build clang version.h || return 0
