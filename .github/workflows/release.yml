@@ -1,5 +1,5 @@
 # A tag vX.Y.Z publishes the image and the chart to the registry in the repository variable
-# REGISTRY, and attaches them and the Debian package to a GitHub release. See CONTRIBUTING.md.
+# REGISTRY, and attaches them, the SBOMs and the Debian package to a GitHub release. See CONTRIBUTING.md.
 name: release
 
 on:
@@ -19,11 +19,13 @@ env:
 jobs:
   build:
     runs-on: ubuntu-24.04
-    container: debian:12
-    timeout-minutes: 60
+    container:
+      image: debian:12 # for the package; the image gets Debian 13's libraries on any build machine
+      options: --init
+    timeout-minutes: 90
     steps:
     - name: Install git, so that the checkout has its history
-      run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      run: apt-get update && apt-get install -y --no-install-recommends ca-certificates debhelper git
     - uses: actions/checkout@v5
       with:
         fetch-depth: 0
@@ -38,11 +40,11 @@ jobs:
         grep -Fx "version: $version" deploy/chart/Chart.yaml
         grep -Fx "appVersion: $version" deploy/chart/Chart.yaml
     - name: Install the build tools and test
-      run: test/run.sh --quick
+      run: test/run.sh --quick && test/run.sh --suite arm64
     - name: Build the package and the image
       run: |
         deploy/deb/build.sh dist
-        deploy/image/build.sh dist/shikiri-image.tar
+        deploy/image/build.sh dist/shikiri-image.tar --sbom dist --source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
     - name: Run the example from the installed package
       run: apt-get install -y ./dist/*.deb && /usr/share/shikiri/demo.sh
     - uses: actions/upload-artifact@v4
@@ -74,7 +76,7 @@ jobs:
         helm registry login --username "$USERNAME" --password-stdin "${REGISTRY%%/*}" <<<"$PASSWORD"
     - name: Push the image, and a chart that defaults to it
       run: |
-        skopeo copy oci-archive:dist/shikiri-image.tar "docker://$REGISTRY/shikiri:${GITHUB_REF_NAME#v}"
+        skopeo copy --all oci-archive:dist/shikiri-image.tar "docker://$REGISTRY/shikiri:${GITHUB_REF_NAME#v}"
         yq --inplace '.image.repository = strenv(REGISTRY) + "/shikiri"' deploy/chart/values.yaml
         helm package deploy/chart --destination dist
         helm push dist/shikiri-*.tgz "oci://$REGISTRY/charts"
@@ -84,5 +86,7 @@ jobs:
         PRERELEASE: ${{ contains(github.ref_name, '-') }}
       working-directory: dist
       run: |
+        # GitHub would replace the "~" in a release candidate's name, after the checksums are made.
+        for file in ./*~*; do [[ ! -e $file ]] || mv "$file" "${file//\~/.}"; done
         sha256sum shikiri* >SHA256SUMS
         gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes --prerelease="$PRERELEASE" ./*
