@@ -80,6 +80,7 @@ write_cross_file() {
 		c = ['$triplet-gcc', '--sysroot=$sysroot', '-B$lib', '-Wl,-rpath-link,$lib',
 		     '-isystem', '$sysroot/usr/include/$triplet', '-isystem', '$sysroot/usr/include']
 		ar = '$triplet-ar'
+		strip = '$triplet-strip'
 		pkgconfig = 'pkg-config'
 		pkg-config = 'pkg-config'
 		[properties]
