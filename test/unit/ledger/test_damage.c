@@ -57,9 +57,10 @@ static void refused_by_triggers(void **state)
 	    {"UPDATE allocations SET state = 'bound' WHERE state = 'foreign'", "cannot move so"},
 	    {"UPDATE allocations SET tenant = 'x'", "only state and class"},
 	    {"UPDATE allocations SET gpu_equivalents = 0", "only state and class"},
+	    {"UPDATE allocations SET workload = 'Job/x'", "only state and class"},
 	    {"INSERT INTO allocations SELECT * FROM allocations", "UNIQUE"},
 	    {"UPDATE quotas SET guaranteed = 1", "CHECK"},
-	    {"INSERT INTO meta VALUES (2, 'x', 1)", "CHECK"},
+	    {"INSERT INTO meta VALUES (2, 'x', 1, NULL)", "CHECK"},
 	    {"PRAGMA foreign_keys = ON; DELETE FROM tenants", "FOREIGN KEY"},
 	    {"INSERT INTO cordons VALUES (x'00')", "cannot store BLOB"},
 	};

@@ -296,7 +296,8 @@ static void changed_accounts_are_found(void **state)
 	    "UPDATE uses SET gpu_equivalents = 0 WHERE seq = (SELECT max(seq) FROM uses)",
 	    "DELETE FROM uses WHERE seq = (SELECT min(seq) FROM uses)",
 	    "UPDATE accounts SET tenant = 'green' WHERE tenant = 'red'",
-	    "INSERT INTO uses SELECT to_s + 1, seq, from_s, account, 1, 1, 1, 1 FROM uses LIMIT 1",
+	    "INSERT INTO uses(to_s, seq, from_s, account) SELECT to_s + 1, seq, 0, 1 FROM uses "
+	    "LIMIT 1",
 	};
 
 	for (size_t i = 0; i < sizeof changes / sizeof changes[0];

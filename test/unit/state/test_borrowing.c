@@ -43,7 +43,7 @@ static void end(struct fixture *f, const char *tenant, const char *pod)
 {
 	struct shk_command *gone = shk_command_new(SHK_COMMAND_POD_GONE, NULL, NULL);
 
-	gone->gone = (struct shk_pod_name_input){tenant, pod};
+	gone->gone = (struct shk_pod_name_input){.namespace_ = tenant, .name = pod};
 	fixture_run(f, gone);
 	assert_null(fixture_alloc(f, pod));
 }

@@ -45,7 +45,7 @@ static void go(struct fixture *f, const char *namespace_, const char *name)
 {
 	struct shk_command *command = shk_command_new(SHK_COMMAND_POD_GONE, NULL, NULL);
 
-	command->gone = (struct shk_pod_name_input){namespace_, name};
+	command->gone = (struct shk_pod_name_input){.namespace_ = namespace_, .name = name};
 	fixture_run(f, command);
 }
 

@@ -107,7 +107,7 @@ static void ended_pods_stay_on_the_bill(void **state)
 	struct shk_error err;
 
 	f->env.now_s += 3 * HOUR;
-	gone->gone = (struct shk_pod_name_input){"v", "p1"};
+	gone->gone = (struct shk_pod_name_input){.namespace_ = "v", .name = "p1"};
 	fixture_run(f, gone);
 	for (int i = 0; i < 2; i++) {
 		assert_string_not_equal(fixture_bind(f, "v", "p3", "u3", "n1"), "");
