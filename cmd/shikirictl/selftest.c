@@ -14,6 +14,7 @@
 #include "shikiri/wire/json.h"
 
 #include "client.h"
+#include "door.h"
 #include "style.h"
 #include "verbs.h"
 
@@ -198,8 +199,10 @@ static void print_report(struct selftest *test, const char *server)
 static void print_plan(const struct selftest *test)
 {
 	const struct selftest_plan *plan = &test->plan;
+	const char *server = test->cli->door->config.server;
 
-	cli_say("\nselftest will create these objects in the cluster, and delete them again:");
+	cli_say("\nselftest will create these objects in %s, and delete them again:",
+		server ? server : cli_value(test->cli, "context"));
 	cli_say("  the tenants and guarded namespaces %s and %s", test->tenants[0],
 		test->tenants[1]);
 	cli_say("  the PriorityClass %s, whose pods never preempt", test->name);

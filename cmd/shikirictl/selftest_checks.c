@@ -158,6 +158,11 @@ static bool is_bound(const struct shk_value *pod)
 	return *shk_value_string_at(pod, "spec.nodeName") != '\0';
 }
 
+static bool is_running(const struct shk_value *pod)
+{
+	return shk_str_equals(shk_value_string_at(pod, "status.phase"), "Running");
+}
+
 /* kube-scheduler's last word on the pod, or "". */
 static const char *scheduler_message(const struct shk_value *pod)
 {
@@ -234,8 +239,7 @@ static bool await_probe(struct selftest *test, enum selftest_check check,
 		const struct shk_value *value = get(test, pod);
 
 		fault = find_fault(test, value);
-		if (shk_str_equals(shk_value_string_at(value, "status.phase"), "Running") &&
-		    read_log(test, pod, ret_probe, &why))
+		if (is_running(value) && read_log(test, pod, ret_probe, &why))
 			return true;
 	} while (!fault && selftest_retry(&wait));
 	return selftest_fail(
@@ -496,8 +500,12 @@ static bool check_isolation(struct selftest *test, const struct selftest_probe *
 		return selftest_fail(test, SELFTEST_ISOLATION,
 				     "pods of two trust domains were bound to one shared pool",
 				     "report this with `" CLI_NAME " support-bundle`");
-	return await_probe(test, SELFTEST_ISOLATION, &second, &probe) &&
-	       compare_devices(test, first, &probe);
+	if (!await_probe(test, SELFTEST_ISOLATION, &second, &probe))
+		return false;
+	/* The second pod may rightly have the GPU of a first one that was preempted. */
+	if (!is_running(get(test, &first_pod)))
+		return SKIP(test, SELFTEST_ISOLATION, "the first pod ended too early");
+	return compare_devices(test, first, &probe);
 }
 
 /* --- GPUs without a request ------------------------------------------------------------------ */

@@ -167,6 +167,15 @@ def test_what_a_pod_sees_is_wrong(cluster, pod, output, check, cause):
     assert status == 1 and checks[check].startswith("failed") and cause in checks[check]
 
 
+def test_the_gpu_of_a_preempted_pod_is_not_shared(cluster):
+    def preempt_first(words, *rest):
+        if words[0] == "second":
+            cluster.api.kubelet.terminate(words[1][:-1] + "a", "first")
+        return Cluster.logs(cluster, words, *rest)
+    cluster.logs, cluster.smi["second"] = preempt_first, cluster.smi["first"]
+    assert cluster.selftest() == (0, {"Isolation": "skipped: the first pod ended too early"})
+
+
 def test_a_scheduler_that_tries_no_pod(cluster):
     cluster.schedules = False
     status, checks = cluster.selftest("--wait", "1s")

@@ -56,7 +56,13 @@ def selftest(*words):
                              for check in json.loads(done.stdout)["checks"] if check["result"] != "passed"}
 
 
+def await_untainted(node):
+    """A restart of kubelet taints the node as not ready for a moment."""
+    until(lambda: [taint["key"] for taint in node.get()["spec"]["taints"]] == ["nvidia.com/gpu"], "the taints to go")
+
+
 def test_whole_gpus(shikiri, node):
+    await_untainted(node)
     assert selftest() == (0, {})
 
 
@@ -108,6 +114,7 @@ def test_missing_admission_policy(shikiri, node):
 def test_gpus_that_are_shared_in_secret(shikiri, spare):
     """The labels first admit the sharing, and then claim eight whole GPUs."""
     spare.reshape("disguised", [a100(), a100()], {"gpu": 8})
+    await_untainted(spare)
     status, checks = selftest("--node", spare.name)
     assert status == 1 and list(checks) == ["Sharing"] and f"{spare.name} advertises shared GPUs" in checks["Sharing"]
 
@@ -124,6 +131,7 @@ def test_gpus_that_are_shared_in_secret(shikiri, spare):
 
 def test_mig(shikiri, spare):
     spare.reshape("mixed", [a100("1g " * 7)], {"mig-1g.5gb": 7})
+    await_untainted(spare)
     assert selftest("--node", spare.name) == (0, {})
 
 
@@ -136,3 +144,12 @@ def test_dra(shikiri, spare):
         until(lambda: "dra" in shikiri.node_row(spare), "the ResourceSlices", lambda: shikiri.node_row(spare), interval_s=2)
         status, checks = selftest("--node", spare.name, "--image", "lab.invalid/shell:1")
     assert status == 0 and list(checks) == ["Devices", "Isolation", "UnrequestedGPUs"]
+
+
+def test_quota_gate_and_bypass(uninstalled, node):
+    settings = ("quotaGate=true", "admission.hideUnrequestedGPUs=true")
+    uninstalled.install(*settings)
+    assert selftest("--node", node.name) == (0, {})
+    uninstalled.upgrade(*settings, "bypass=true")
+    assert [finding["id"] for finding in uninstalled.findings()] == ["DaemonOff"]
+    assert "the chart's bypass is on" in ctl("selftest", check=False)
