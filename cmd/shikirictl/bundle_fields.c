@@ -232,7 +232,7 @@ bool bundle_allows_setting(struct shk_sv name)
 
 	for (size_t i = 0; i < name.len && n + 1 < sizeof plain; i++) {
 		if (name.data[i] != '-')
-			plain[n++] = (char)tolower((unsigned char)name.data[i]);
+			plain[n++] = (char)(tolower)((unsigned char)name.data[i]);
 	}
 	return has_key(settings, plain);
 }

@@ -97,7 +97,6 @@ static void add_explanations(struct bundle *bundle, const struct shk_value *item
 	struct cli *cli = bundle->cli;
 	size_t n = shk_value_size(items);
 	const struct shk_value **pods = SHK_NEW_ARRAY(&cli->arena, n, const struct shk_value *);
-	enum cli_exit exit = CLI_OK;
 	struct shk_json json;
 	size_t i;
 
@@ -113,10 +112,10 @@ static void add_explanations(struct bundle *bundle, const struct shk_value *item
 				     cli_escape(cli, shk_value_string_at(pods[i], "namespace")),
 				     cli_escape(cli, shk_value_string_at(pods[i], "name")));
 		const struct shk_value *answer = NULL;
+		enum cli_exit exit = cli_get(
+		    cli, shk_arena_printf(&cli->arena, CLI_API "/pods/%s/explanation", name),
+		    &answer);
 
-		exit = cli_get(cli,
-			       shk_arena_printf(&cli->arena, CLI_API "/pods/%s/explanation", name),
-			       &answer);
 		if (exit != CLI_OK && exit != CLI_NOT_FOUND)
 			break;
 		put_value(&json, name, answer);

@@ -105,8 +105,9 @@ static enum shk_status run(const struct shk_subprocess *call, const struct strea
 	status = read_output(call, streams->output[0], out, err);
 	if (status)
 		(void)kill(pid, SIGKILL);
-	while (waitpid(pid, &exit_status, 0) < 0 && errno == EINTR)
-		continue;
+	do
+		code = waitpid(pid, &exit_status, 0) < 0 ? errno : 0;
+	while (code == EINTR);
 	if (status || exit_status == 0)
 		return status;
 	return report_failure(call->argv[0], streams->errors, err);

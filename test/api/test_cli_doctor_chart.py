@@ -93,3 +93,9 @@ def test_what_pods_breached_during_a_bypass(world):
         "nlp/b on cards-a is not isolated from vision-train/a", "vision-train/a on cards-a is not isolated from nlp/b",
         "vision-train/c on cards-b runs on a node that shikiri has cordoned"]
     assert "tenant vision" in found["QuotaOverCeiling"]
+
+
+def test_example_prices_get_a_note(make_daemon):
+    policy = "{apiVersion: shikiri.dev/v1, kind: Policy, metadata: {name: p}, spec: {units: {pricesPerHour: {T4: '1'}}}}"
+    assert ["ExamplePrices" in findings(ctl("doctor", "-o", "json", server=make_daemon(policy=text).admin.url))
+            for text in (None, policy)] == [True, False]
