@@ -91,6 +91,7 @@ static void copy_namespaces(struct shk_cluster_object *cluster, const struct shk
 		items[i].name = shk_arena_strdup(&cluster->arena, from[i].name);
 		items[i].labels = copy_labels(&from[i].labels, &cluster->arena);
 		items[i].fault = shk_arena_strdup(&cluster->arena, from[i].fault);
+		items[i].is_terminating = from[i].is_terminating;
 	}
 	cluster->namespaces = items;
 	cluster->n_namespaces = n;

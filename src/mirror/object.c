@@ -327,6 +327,24 @@ static const struct shk_pod_group *copy_group(struct shk_block *block,
 	return group;
 }
 
+static const struct shk_controller *copy_controller(struct shk_block *block,
+						    const struct shk_controller *from)
+{
+	if (!from)
+		return NULL;
+
+	struct shk_controller *controller = shk_block_copy(block, from, sizeof *from);
+	struct shk_controller inside;
+
+	inside.api_version = shk_block_text(block, from->api_version);
+	inside.kind = shk_block_text(block, from->kind);
+	inside.name = shk_block_text(block, from->name);
+	inside.uid = shk_block_text(block, from->uid);
+	if (controller)
+		*controller = inside;
+	return controller;
+}
+
 /* Without the planned claims, which only the pods of a dry run have. */
 static const struct shk_pod_volumes *copy_volumes(struct shk_block *block,
 						  const struct shk_pod_volumes *from)
@@ -367,6 +385,7 @@ static void copy_pod(struct shk_block *block, const struct shk_pod *from, struct
 	to->pod.owner.kind = shk_block_word(block, from->owner.kind);
 	to->pod.owner.name = shk_block_text(block, from->owner.name);
 	to->pod.owner.group = shk_block_word(block, from->owner.group);
+	to->pod.controller = from->node_name ? NULL : copy_controller(block, from->controller);
 	to->pod.nominated_node = shk_block_text(block, from->nominated_node);
 	to->pod.turn_node = shk_block_text(block, from->turn_node);
 	to->pod.placement = from->node_name ? NULL : copy_placement(block, from->placement);

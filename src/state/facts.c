@@ -81,6 +81,7 @@ static void put_namespace(struct draft *draft, const struct shk_namespace *names
 		i++;
 	if (i < draft->n_namespaces &&
 	    shk_labels_are_same(&draft->namespaces[i].labels, &namespace_->labels) &&
+	    draft->namespaces[i].is_terminating == namespace_->is_terminating &&
 	    shk_str_equals(draft->namespaces[i].fault, namespace_->fault))
 		return;
 	if (namespace_->fault)

@@ -39,6 +39,7 @@ enum shk_status namespace_read(const struct spot *spot, const json_t *value,
 	*ret_namespace = (struct shk_namespace){
 	    .name = draft.meta.name,
 	    .labels = draft.meta.labels,
+	    .is_terminating = draft.meta.deleting,
 	};
 	return SHK_OK;
 }

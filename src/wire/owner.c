@@ -5,8 +5,9 @@
 
 #include "shikiri/base/names.h"
 
-#define MOST_OWNERS  ((size_t)16)
-#define LONGEST_KIND ((size_t)63)
+#define MOST_OWNERS         ((size_t)16)
+#define LONGEST_KIND        ((size_t)63)
+#define LONGEST_API_VERSION ((size_t)317)
 
 struct reference_draft {
 	struct shk_owner owner;
@@ -101,6 +102,21 @@ static struct shk_owner top_owner(struct shk_arena *arena, const struct referenc
 	return owner;
 }
 
+/* NULL unless an event could refer to it. */
+static const struct shk_controller *keep_controller(struct shk_arena *arena,
+						    const struct controller *controller,
+						    const char *api_version)
+{
+	struct shk_controller *kept;
+
+	if (!controller->uid || !api_version || strlen(api_version) > LONGEST_API_VERSION)
+		return NULL;
+	kept = SHK_NEW(arena, struct shk_controller);
+	*kept = (struct shk_controller){api_version, controller->kind, controller->name,
+					controller->uid};
+	return kept;
+}
+
 struct controller owner_read(struct shk_arena *arena, const json_t *value, struct shk_pod *pod)
 {
 	const json_t *metadata = json_object_get(value, "metadata");
@@ -122,6 +138,9 @@ struct controller owner_read(struct shk_arena *arena, const json_t *value, struc
 		    (struct controller){reference->owner.kind, reference->owner.name, NULL};
 		if (reference->uid && shk_name_is_uid(shk_sv(reference->uid)))
 			controller.uid = reference->uid;
+		if (!pod->node_name)
+			pod->controller =
+			    keep_controller(arena, &controller, reference->api_version);
 	}
 	return controller;
 }

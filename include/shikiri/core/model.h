@@ -151,6 +151,14 @@ struct shk_owner {
 	const char *group; /* the API group of a custom resource, else NULL */
 };
 
+/* The object that created a pod: the ReplicaSet, not its Deployment. */
+struct shk_controller {
+	const char *api_version;
+	const char *kind;
+	const char *name;
+	const char *uid;
+};
+
 /* The kinds of workload whose pods are a group without a declaration. Each is one bit. */
 enum shk_group_kind {
 	SHK_GROUP_DECLARED = 0,
@@ -219,6 +227,7 @@ struct shk_pod {
 	struct shk_load load;
 	struct shk_labels labels;
 	struct shk_owner owner;
+	const struct shk_controller *controller; /* only while it has no node; or NULL */
 	const char *nominated_node; /* where somebody was evicted for it; NULL: nowhere */
 	const char *turn_node;      /* of its condition SHK_NOMINATED while it waits; or NULL */
 	int64_t started_s;          /* since when kubelet has it; 0: it hasn't */
@@ -310,6 +319,7 @@ struct shk_namespace {
 	const char *name;
 	struct shk_labels labels;
 	const char *fault;
+	bool is_terminating;
 };
 
 struct shk_priority_class {
