@@ -33,6 +33,8 @@ const char *shk_kube_kind_name(enum shk_kube_kind kind)
 	};
 
 	assert((int)kind < SHK_KUBE_MOST_KINDS);
+	if (shk_kube_is_gpu_quota(kind))
+		return SHK_GPU_QUOTA_PLURAL ".shikiri.dev";
 	return shk_kube_is_custom(kind) ? shk_document_crd_name(shk_kube_document_kind(kind))
 					: names[kind];
 }

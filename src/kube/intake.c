@@ -210,6 +210,20 @@ static enum shk_status decode_custom(struct shk_sv text, struct shk_facts *facts
 	return status;
 }
 
+static enum shk_status decode_gpu_quota(struct shk_sv text, struct shk_facts *facts,
+					struct shk_fact *fact, struct intake_object *object,
+					struct shk_error *err)
+{
+	struct shk_gpu_quota *quota = &fact->gpu_quota;
+	enum shk_status status = shk_gpu_quota_decode(text, &facts->arena, quota, err);
+
+	if (status)
+		return status;
+	object->key = full_key(quota->namespace_, quota->name, &facts->arena);
+	object->version = quota->resource_version;
+	return SHK_OK;
+}
+
 struct kind_row {
 	const char *name;
 	const struct shape *shape;
@@ -258,6 +272,9 @@ static struct kind_row row_of(enum shk_kube_kind kind)
 {
 	if (!shk_kube_is_custom(kind))
 		return rows[kind];
+	if (shk_kube_is_gpu_quota(kind))
+		return (struct kind_row){"GPUQuota", &shk_gpu_quota_shape, decode_gpu_quota,
+					 offsetof(struct shk_fact, gpu_quota.fault)};
 	return (struct kind_row){shk_document_kind_name(shk_kube_document_kind(kind)),
 				 &shk_custom_resource_shape, decode_custom,
 				 offsetof(struct shk_fact, custom.fault)};
@@ -361,7 +378,11 @@ static void fill_blind(const struct shk_object_id *id, struct shk_arena *arena,
 	case SHK_KUBE_KIND_COUNT:
 		break;
 	}
-	fact->custom = (struct shk_custom_resource){.name = id->name, .created = ""};
+	if (shk_kube_is_gpu_quota(fact->kind))
+		fact->gpu_quota =
+		    (struct shk_gpu_quota){.namespace_ = id->namespace_, .name = id->name};
+	else
+		fact->custom = (struct shk_custom_resource){.name = id->name, .created = ""};
 }
 
 static bool is_other(enum shk_kube_kind kind, const struct shk_object_id *id)
@@ -372,7 +393,8 @@ static bool is_other(enum shk_kube_kind kind, const struct shk_object_id *id)
 static bool has_full_key(enum shk_kube_kind kind)
 {
 	return kind == SHK_KUBE_BUDGETS || kind == SHK_KUBE_CLAIMS || shk_kube_is_pod_group(kind) ||
-	       kind == SHK_KUBE_VOLUME_CLAIMS || kind == SHK_KUBE_JOBS;
+	       kind == SHK_KUBE_VOLUME_CLAIMS || kind == SHK_KUBE_JOBS ||
+	       shk_kube_is_gpu_quota(kind);
 }
 
 static bool is_known(enum shk_kube_kind kind, const struct shk_object_id *id)

@@ -216,7 +216,9 @@ static void init_client(struct client *client, const struct shk_kube_options *op
 			struct credentials *credentials, int64_t now_ms)
 {
 	client->sink = options->sink;
-	client->n_streams = options->watches_custom ? SHK_KUBE_MOST_KINDS : SHK_KUBE_KIND_COUNT;
+	client->n_streams = options->watches_custom ? SHK_KUBE_GPU_QUOTAS : SHK_KUBE_KIND_COUNT;
+	if (options->watches_gpu_quotas)
+		client->n_streams = SHK_KUBE_MOST_KINDS;
 	client->credentials = credentials;
 	client->most_age_ms = REFLECTOR_MOST_AGE_MS;
 	client->most_binds = options->binds_in_flight ? options->binds_in_flight : DEFAULT_BINDS;

@@ -103,7 +103,9 @@ static void put_watch_query(struct reflector *reflector)
 void reflector_make_path(struct reflector *reflector)
 {
 	shk_buf_clear(&reflector->path);
-	if (shk_kube_is_custom(reflector->kind))
+	if (shk_kube_is_gpu_quota(reflector->kind))
+		shk_buf_puts(&reflector->path, SHK_KUBE_CUSTOM_API SHK_GPU_QUOTA_PLURAL);
+	else if (shk_kube_is_custom(reflector->kind))
 		shk_buf_printf(&reflector->path, SHK_KUBE_CUSTOM_API "%s",
 			       shk_document_plural(shk_kube_document_kind(reflector->kind)));
 	else

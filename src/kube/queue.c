@@ -65,6 +65,8 @@ static enum shk_kube_verb lane_verb(const struct shk_kube_request *ask)
 		return SHK_KUBE_BIND;
 	if (shk_kube_is_for_gate(ask->verb))
 		return SHK_KUBE_UNGATE;
+	if (shk_kube_is_for_status(ask->verb))
+		return SHK_KUBE_STATUS;
 	if (ask->verb == SHK_KUBE_FREE_CLAIM || shk_kube_is_nomination(ask->verb))
 		return SHK_KUBE_TOUCH_POD;
 	return decides ? SHK_KUBE_GET_POD : ask->verb;

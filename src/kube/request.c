@@ -60,6 +60,8 @@ struct request *request_copy(const struct shk_kube_request *ask)
 	request->ask.message = copy_text(arena, ask->message, MAX_TEXT);
 	request->ask.path = shk_arena_strdup(arena, ask->path);
 	request->ask.text = shk_arena_strdup(arena, ask->text);
+	request->ask.api_version = shk_arena_strdup(arena, ask->api_version);
+	request->ask.kind = shk_arena_strdup(arena, ask->kind);
 	return request;
 }
 
@@ -113,7 +115,7 @@ const char *request_fault(const struct shk_kube_request *ask)
 
 	if (!is_known)
 		return "not sent: no such verb";
-	if (ask->verb == SHK_KUBE_REVIEW || ask->verb == SHK_KUBE_STATUS)
+	if (ask->verb == SHK_KUBE_REVIEW || shk_kube_is_for_status(ask->verb))
 		return ask->path && ask->text ? NULL : "not sent: it lacks a path and a body";
 	fault = pod_fault(ask);
 	if (fault || shk_kube_reads(ask->verb))
@@ -242,9 +244,11 @@ static void write_micro_time(struct shk_json *json, const char *key, int64_t wal
 
 static void write_regarding(const struct shk_kube_request *ask, struct shk_json *json)
 {
+	const char *core_kind = ask->is_about_node ? "Node" : "Pod";
+
 	shk_json_object(json, "regarding");
-	shk_json_string(json, "apiVersion", "v1");
-	shk_json_string(json, "kind", ask->is_about_node ? "Node" : "Pod");
+	shk_json_string(json, "apiVersion", ask->kind ? ask->api_version : "v1");
+	shk_json_string(json, "kind", ask->kind ? ask->kind : core_kind);
 	if (!ask->is_about_node)
 		shk_json_string(json, "namespace", ask->namespace_);
 	shk_json_string(json, "name", ask->name);
@@ -286,6 +290,25 @@ static void write_without(const struct shk_kube_request *ask, const char *key,
 			  ask->resource_version, key);
 }
 
+/* The request brings its own path and body. */
+static void build_verbatim(const struct shk_kube_request *ask, struct message *message)
+{
+	static const struct {
+		const char *method;
+		const char *content_type;
+	} forms[] = {
+	    [SHK_KUBE_REVIEW] = {"POST", "application/json"},
+	    [SHK_KUBE_STATUS] = {"PATCH", "application/merge-patch+json"},
+	    [SHK_KUBE_APPLY] = {"PATCH", "application/apply-patch+yaml"},
+	    [SHK_KUBE_DELETE] = {"DELETE", "application/json"},
+	};
+
+	message->method = forms[ask->verb].method;
+	message->path = ask->path;
+	message->content_type = forms[ask->verb].content_type;
+	shk_buf_puts(&message->body, ask->text);
+}
+
 void message_build(const struct shk_kube_request *ask, const char *instance, int64_t wall_s,
 		   struct shk_arena *arena, struct message *ret_message)
 {
@@ -303,13 +326,10 @@ void message_build(const struct shk_kube_request *ask, const char *instance, int
 		message.path = claim_path(ask, "", arena);
 		break;
 	case SHK_KUBE_REVIEW:
-		message = (struct message){"POST", ask->path, json_type, message.body};
-		shk_buf_puts(&message.body, ask->text);
-		break;
 	case SHK_KUBE_STATUS:
-		message = (struct message){"PATCH", ask->path, "application/merge-patch+json",
-					   message.body};
-		shk_buf_puts(&message.body, ask->text);
+	case SHK_KUBE_APPLY:
+	case SHK_KUBE_DELETE:
+		build_verbatim(ask, &message);
 		break;
 	case SHK_KUBE_BIND:
 		message = (struct message){"POST", pod_path(ask, "/binding", arena), json_type,

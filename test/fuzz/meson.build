@@ -3,7 +3,7 @@
 fuzz_targets = [
   'bind', 'cluster', 'daemon_configuration', 'dcgm', 'documents', 'edit', 'extender_args', 'intake', 'kubeconfig', 'list',
   'node', 'pod', 'policy', 'preempt', 'review', 'scan', 'scrape', 'selector', 'value_yaml', 'watch_event', 'workload',
-  'custom_resource', 'mig_config', 'repartition', 'selftest_probe',
+  'custom_resource', 'gpu_quota', 'mig_config', 'repartition', 'selftest_probe',
 ]
 fuzz_deps = {'intake': [kube], 'kubeconfig': [kube], 'mig_config': [advice], 'workload': [dryrun]}
 fuzz_files = {'selftest_probe': files('../../cmd/shikirictl/selftest_probe.c')}

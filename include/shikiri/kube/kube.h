@@ -21,6 +21,7 @@
 #include "shikiri/kube/config.h"
 #include "shikiri/wire/custom_resource.h"
 #include "shikiri/wire/documents.h"
+#include "shikiri/wire/gpu_quota.h"
 
 enum shk_kube_kind {
 	SHK_KUBE_NODES,
@@ -50,9 +51,10 @@ enum shk_kube_kind {
 	SHK_KUBE_KIND_COUNT,
 };
 
-/* The custom resources follow, one kind for each kind of document. */
+/* The custom resources follow, one kind for each kind of document, and then GPUQuota. */
 #define SHK_KUBE_CUSTOM_COUNT ((int)SHK_DOCUMENT_KIND_COUNT - 1)
-#define SHK_KUBE_MOST_KINDS   ((int)SHK_KUBE_KIND_COUNT + SHK_KUBE_CUSTOM_COUNT)
+#define SHK_KUBE_GPU_QUOTAS   ((int)SHK_KUBE_KIND_COUNT + SHK_KUBE_CUSTOM_COUNT)
+#define SHK_KUBE_MOST_KINDS   (SHK_KUBE_GPU_QUOTAS + 1)
 #define SHK_KUBE_CUSTOM_API   "/apis/shikiri.dev/v1/"
 
 _Static_assert(SHK_KUBE_MOST_KINDS <= 32, "a set of kinds is an unsigned");
@@ -60,6 +62,11 @@ _Static_assert(SHK_KUBE_MOST_KINDS <= 32, "a set of kinds is an unsigned");
 static inline bool shk_kube_is_custom(enum shk_kube_kind kind)
 {
 	return kind >= SHK_KUBE_KIND_COUNT;
+}
+
+static inline bool shk_kube_is_gpu_quota(enum shk_kube_kind kind)
+{
+	return (int)kind == SHK_KUBE_GPU_QUOTAS;
 }
 
 static inline enum shk_kube_kind shk_kube_custom_kind(enum shk_document_kind kind)
@@ -103,8 +110,8 @@ enum shk_fact_op {
 	SHK_FACT_LISTED, /* a list is complete: whatever isn't named in it is gone */
 };
 
-/* What a complete list held: uids of pods, "namespace/name" of budgets and claims, "namespace/id"
- * of Jobs, names of the others; sorted. */
+/* What a complete list held: uids of pods, "namespace/name" of budgets, claims and GPUQuotas,
+ * "namespace/id" of Jobs, names of the others; sorted. */
 struct shk_listed {
 	const char *const *keys;
 	size_t n;
@@ -128,6 +135,7 @@ struct shk_fact {
 		struct shk_resource_claim claim;
 		struct shk_storage storage;
 		struct shk_custom_resource custom;
+		struct shk_gpu_quota gpu_quota;
 		struct shk_listed listed;
 	};
 };
@@ -170,6 +178,8 @@ enum shk_kube_verb {
 	SHK_KUBE_WITHDRAW,  /* or removed; both in the lane of TOUCH, and as of resource_version */
 	SHK_KUBE_REVIEW,    /* POST a question about a person; so many a second of their own */
 	SHK_KUBE_STATUS,    /* PATCH the status of a custom resource; after all others */
+	SHK_KUBE_APPLY,     /* PATCH: a server-side apply, in the lane of STATUS */
+	SHK_KUBE_DELETE,    /* likewise */
 	SHK_KUBE_EVENT,     /* POST an event about the pod */
 };
 
@@ -186,8 +196,10 @@ struct shk_kube_request {
 	const char *reason;            /* TOUCH: of the condition; EVENT: CamelCase */
 	const char
 	    *message; /* TOUCH and EVENT: a sentence; a touch changes the pod only if it is new */
-	const char *path;    /* REVIEW and STATUS: where it is put, and */
-	const char *text;    /* its body as JSON; nothing else is needed then */
+	const char *path;        /* REVIEW, and in the lane of STATUS: where it is put, and */
+	const char *text;        /* its body as JSON; nothing else is needed then */
+	const char *api_version; /* EVENT: these two are of the object, if it is no pod or node */
+	const char *kind;
 	bool warning;        /* EVENT: of type Warning */
 	bool is_about_node;  /* EVENT: name and uid are a node's */
 	bool is_dry_run;     /* EVICT: only whether it would be done */
@@ -235,6 +247,7 @@ struct shk_kube_options {
 	unsigned binds_in_flight; /* 0: 32 */
 	bool needs_lease;         /* nothing is written until shk_leader_set_lease */
 	bool watches_custom;      /* the custom resources too */
+	bool watches_gpu_quotas;  /* only with those */
 };
 
 /* Whether it changes nothing; a REVIEW isn't among them. */
@@ -245,6 +258,11 @@ bool shk_kube_is_bind(enum shk_kube_verb verb);
 static inline bool shk_kube_is_for_gate(enum shk_kube_verb verb)
 {
 	return verb == SHK_KUBE_MARK_POD || verb == SHK_KUBE_UNGATE;
+}
+
+static inline bool shk_kube_is_for_status(enum shk_kube_verb verb)
+{
+	return verb == SHK_KUBE_STATUS || verb == SHK_KUBE_APPLY || verb == SHK_KUBE_DELETE;
 }
 
 static inline bool shk_kube_is_nomination(enum shk_kube_verb verb)

@@ -35,6 +35,7 @@ extern const struct shape shk_device_class_shape;
 extern const struct shape shk_slice_shape;
 extern const struct shape shk_claim_shape;
 extern const struct shape shk_custom_resource_shape;
+extern const struct shape shk_gpu_quota_shape;
 extern const struct shape shk_storage_shape; /* of each shk_storage_kind */
 
 /* An object without what nobody reads. */
