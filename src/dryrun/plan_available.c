@@ -1,0 +1,331 @@
+#include "shikiri/dryrun/available.h"
+
+#include <string.h>
+
+#include "plan_priv.h"
+#include "shikiri/base/sort.h"
+#include "shikiri/base/units.h"
+
+#define MOST_MODELS ((size_t)32)
+
+/* A node's pool that has free devices. */
+struct spot {
+	size_t node; /* its index in the view */
+	size_t pool;
+	int64_t n_free;
+};
+
+struct model {
+	struct shk_available_model found;
+	struct spot *spots;
+	size_t n_spots;
+	size_t cap_spots;
+};
+
+struct search {
+	struct planner planner;
+	const char *namespace_;
+	struct model models[MOST_MODELS];
+	size_t n_models;
+	size_t n_pods; /* made so far */
+	int64_t parts; /* of the pods on the draft */
+};
+
+/* --- the nodes that count --------------------------------------------------------------------- */
+
+static bool is_usable(const struct shk_node_base *base, const char *tenant)
+{
+	return shk_node_in_service(base) && shk_node_pool_admits(base->node_pool, tenant);
+}
+
+static bool has_taint(const struct shk_node_facts *node, const char *key)
+{
+	for (size_t i = 0; i < node->n_taints; i++) {
+		if (strcmp(node->taints[i].key, key) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool is_on_all(const struct shk_view *view, const char *tenant, const char *key)
+{
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_node_base *base = view->nodes[i]->base;
+
+		if (is_usable(base, tenant) && !has_taint(base->facts, key))
+			return false;
+	}
+	return true;
+}
+
+/* Tolerates the taints that only keep pods without GPUs away. */
+static struct shk_placement usual_placement(const struct shk_view *view, const char *tenant,
+					    struct shk_arena *arena)
+{
+	const struct shk_node_facts *first = NULL;
+	struct shk_toleration *items;
+	size_t n = 0;
+
+	for (size_t i = 0; i < view->n_nodes && !first; i++) {
+		if (is_usable(view->nodes[i]->base, tenant))
+			first = view->nodes[i]->base->facts;
+	}
+	items = SHK_NEW_ARRAY(arena, 1 + (first ? first->n_taints : 0), struct shk_toleration);
+	items[n++] = (struct shk_toleration){.key = SHK_RESOURCE_GPU, .any_value = true};
+	for (size_t i = 0; first && i < first->n_taints; i++) {
+		if (is_on_all(view, tenant, first->taints[i].key))
+			items[n++] =
+			    (struct shk_toleration){.key = first->taints[i].key, .any_value = true};
+	}
+	return (struct shk_placement){.tolerations = items, .n_tolerations = n};
+}
+
+static bool is_tolerated(const struct shk_node_base *base, const struct shk_placement *usual)
+{
+	if (base->node_pool && base->node_pool->n_tenants > 0)
+		return true;
+	for (size_t i = 0; i < base->facts->n_taints; i++) {
+		if (shk_taint_keeps_off(&base->facts->taints[i], usual))
+			return false;
+	}
+	return true;
+}
+
+static int compare_models(const void *a, const void *b)
+{
+	const struct shk_available_model *x = &((const struct model *)a)->found;
+	const struct shk_available_model *y = &((const struct model *)b)->found;
+	int order = (int)x->kind - (int)y->kind;
+
+	if (order == 0)
+		order = strcmp(x->product, y->product);
+	if (order == 0)
+		order = strcmp(x->resource, y->resource);
+	return order ? order : strcmp(x->profile, y->profile);
+}
+
+/* NULL if there are too many. */
+static struct model *open_model(struct search *search, const struct shk_node_base *base,
+				const struct shk_pool *pool)
+{
+	const struct model wanted = {.found = {.product = base->product,
+					       .profile = base->profile,
+					       .resource = pool->resource,
+					       .kind = pool->kind}};
+
+	for (size_t i = 0; i < search->n_models; i++) {
+		if (compare_models(&search->models[i], &wanted) == 0)
+			return &search->models[i];
+	}
+	if (search->n_models == MOST_MODELS)
+		return NULL;
+	search->models[search->n_models] = wanted;
+	return &search->models[search->n_models++];
+}
+
+static void add_node(struct search *search, size_t index)
+{
+	const struct shk_node *node = search->planner.start->nodes[index];
+
+	for (size_t i = 0; i < node->base->n_pools; i++) {
+		const struct shk_pool *pool = &node->base->pools[i];
+		struct model *model = pool->allocatable > 0 && pool->kind != SHK_POOL_UNKNOWN
+					  ? open_model(search, node->base, pool)
+					  : NULL;
+
+		if (!model || shk_node_free(node, i) == 0)
+			continue;
+		model->spots = shk_arena_grow(search->planner.arena, model->spots, model->n_spots,
+					      &model->cap_spots, sizeof *model->spots);
+		model->spots[model->n_spots++] = (struct spot){index, i, shk_node_free(node, i)};
+	}
+}
+
+/* The emptiest first, so that the largest pod is tried while no quota is used up. */
+static int compare_spots(const void *a, const void *b)
+{
+	const struct spot *x = a;
+	const struct spot *y = b;
+
+	if (x->n_free != y->n_free)
+		return x->n_free > y->n_free ? -1 : 1;
+	return (x->node > y->node) - (x->node < y->node);
+}
+
+static void find_models(struct search *search)
+{
+	const struct shk_view *view = search->planner.start;
+	struct shk_arena *arena = search->planner.arena;
+	const char *tenant =
+	    shk_tenancy_identify(view->tenancy, view->policy, search->namespace_, "", arena)
+		.tenant_name;
+	const struct shk_placement usual = usual_placement(view, tenant, arena);
+
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_node_base *base = view->nodes[i]->base;
+
+		if (is_usable(base, tenant) && is_tolerated(base, &usual))
+			add_node(search, i);
+	}
+	shk_sort(search->models, search->n_models, search->n_models, sizeof *search->models,
+		 compare_models);
+	for (struct model *model = search->models; model < search->models + search->n_models;
+	     model++)
+		shk_sort(model->spots, model->n_spots, model->n_spots, sizeof *model->spots,
+			 compare_spots);
+}
+
+/* --- filling them ----------------------------------------------------------------------------- */
+
+static const struct shk_claim *make_pod(struct search *search, const struct model *model,
+					int64_t count)
+{
+	static const struct shk_toleration any = {.any_value = true};
+	static const struct shk_placement anywhere = {.tolerations = &any, .n_tolerations = 1};
+	struct shk_arena *arena = search->planner.arena;
+	struct shk_need *need = SHK_NEW(arena, struct shk_need);
+	const char *name = shk_arena_printf(arena, "available-%zu", search->n_pods++);
+	const struct shk_pod pod = {.uid = name,
+				    .namespace_ = search->namespace_,
+				    .name = name,
+				    .needs = need,
+				    .n_needs = 1,
+				    .load.pods = 1,
+				    .placement = &anywhere,
+				    .accept_shared = shk_pool_is_soft(model->found.kind)};
+
+	*need = (struct shk_need){.resource = model->found.resource,
+				  .count = count,
+				  .in_container = count,
+				  .is_meant = true};
+	return shk_planner_admit(&search->planner, &pod);
+}
+
+/* The first of the n spots on which a pod with count devices fits, or n. With `places`, it stays
+ * there. */
+static size_t try_pod(struct search *search, const struct model *model, const struct spot *spots,
+		      size_t n, int64_t count, bool places)
+{
+	struct planner *planner = &search->planner;
+	struct shk_arena scratch = {0};
+	struct shk_candidate *candidates = SHK_NEW_ARRAY(&scratch, n, struct shk_candidate);
+	struct shk_question question = {.claim = make_pod(search, model, count),
+					.candidates = candidates,
+					.n = n,
+					.n_ranked = 1,
+					.checks_fit = true,
+					.ignores_reclaim = true};
+	struct shk_decision decision;
+	size_t at = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_node *node = planner->draft.view.nodes[spots[i].node];
+
+		candidates[i] = (struct shk_candidate){node->base->facts->name, node};
+	}
+	planner->queue_work = 0; /* at its limit, the queue would be ignored */
+	shk_planner_withhold_queued(planner, &question);
+	shk_decide(&planner->draft.view, &planner->moment, &question, &scratch, &decision);
+	while (at < n && decision.verdicts[at].reason != SHK_FITS)
+		at++;
+	if (at < n && places) {
+		const struct shk_alloc *alloc = shk_draft_place(
+		    &planner->draft, &question, &decision, at, planner->moment.now_s);
+
+		search->parts =
+		    shk_add_saturated(search->parts, alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS]);
+	}
+	shk_arena_fini(&scratch);
+	return at;
+}
+
+/* Places the largest pod of at most `most` devices that fits. Returns their number. */
+static int64_t place_largest(struct search *search, const struct model *model,
+			     const struct spot *spot, int64_t most)
+{
+	int64_t fits = 0;
+
+	if (try_pod(search, model, spot, 1, most, true) == 0)
+		return most;
+	while (fits + 1 < most) {
+		int64_t middle = (fits + most) / 2;
+
+		if (try_pod(search, model, spot, 1, middle, false) == 0)
+			fits = middle;
+		else
+			most = middle;
+	}
+	return fits > 0 && try_pod(search, model, spot, 1, fits, true) == 0 ? fits : 0;
+}
+
+static int64_t least(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+/* Returns false if the spot has free devices left that no pod may take. */
+static bool fill_spot(struct search *search, const struct model *model, const struct spot *spot,
+		      struct shk_available_model *found)
+{
+	for (int64_t size = INT64_MAX; size > 0;) {
+		const struct shk_node *node = search->planner.draft.view.nodes[spot->node];
+
+		size = least(size, shk_node_free(node, spot->pool));
+		size = least(size, SHK_AVAILABLE_MAX - found->count);
+		if (size == 0)
+			return true;
+		size = place_largest(search, model, spot, size);
+		found->count += size;
+		if (size > found->per_pod)
+			found->per_pod = size;
+	}
+	return false;
+}
+
+static struct shk_available_model fill_model(struct search *search, const struct model *model)
+{
+	struct shk_available_model found = model->found;
+
+	for (size_t at = 0; at < model->n_spots && found.count < SHK_AVAILABLE_MAX;) {
+		bool is_full = fill_spot(search, model, &model->spots[at++], &found);
+
+		/* What stopped it is usually a quota, and then one decision rules out the rest. */
+		if (!is_full && at < model->n_spots)
+			at += try_pod(search, model, &model->spots[at], model->n_spots - at, 1,
+				      false);
+	}
+	return found;
+}
+
+static void empty_draft(struct search *search)
+{
+	shk_draft_begin(&search->planner.draft, search->planner.start, search->planner.arena);
+	search->parts = 0;
+}
+
+struct shk_available shk_available_count(const struct shk_view *view,
+					 const struct shk_moment *moment,
+					 const struct shk_plan_cluster *cluster,
+					 const char *namespace_, struct shk_arena *arena)
+{
+	const struct shk_plan_order order = {.cluster = *cluster};
+	struct shk_arena scratch = {0};
+	struct search search = {
+	    .planner = {.order = &order, .start = view, .arena = &scratch, .moment = *moment},
+	    .namespace_ = namespace_};
+	struct shk_available_model *models;
+
+	find_models(&search);
+	models = SHK_NEW_ARRAY(arena, search.n_models, struct shk_available_model);
+	for (size_t i = search.n_models; i-- > 0;) {
+		empty_draft(&search);
+		models[i] = fill_model(&search, &search.models[i]);
+	}
+	/* The models share quota, so their counts do not add up. The first is on the draft. */
+	for (size_t i = 1; i < search.n_models; i++) {
+		if (models[i].count > 0)
+			(void)fill_model(&search, &search.models[i]);
+	}
+	shk_arena_fini(&scratch);
+	return (struct shk_available){models, search.n_models, search.parts};
+}
