@@ -6,6 +6,7 @@
 #include "shikiri/advice/headline.h"
 #include "shikiri/advice/unblock.h"
 #include "shikiri/core/leaving.h"
+#include "shikiri/core/subtenants.h"
 
 static const struct shk_view *view_of(const struct inquiry *q)
 {
@@ -112,8 +113,10 @@ static const char *tell_quota_gate(const struct inquiry *q)
 {
 	const struct shk_gate_verdicts verdicts =
 	    q->gate ? *q->gate : shk_gate_decide(q->edition, q->moment.now_s, NULL, q->arena);
+	const char *tenant = shk_pod_identify(view_of(q), q->pod, q->arena).tenant_name;
 
-	return shk_gate_explain(&verdicts, q->pod->uid, q->arena);
+	return shk_gate_explain(&verdicts, q->pod->uid, reader_sees(q->reader, q->edition, tenant),
+				q->arena);
 }
 
 static const char *tell_gates(const struct inquiry *q)

@@ -23,7 +23,8 @@ static const char *tell_ceiling(const struct shk_gate_verdict *verdict, struct s
 	    shk_parts_print(verdict->asked, text[2], sizeof text[2]));
 }
 
-static const char *tell_cause(const struct shk_gate_verdict *verdict, struct shk_arena *arena)
+static const char *tell_cause(const struct shk_gate_verdict *verdict, bool sees_tenant,
+			      struct shk_arena *arena)
 {
 	switch (verdict->by) {
 	case SHK_GATED_BY_NOTHING:
@@ -39,7 +40,9 @@ static const char *tell_cause(const struct shk_gate_verdict *verdict, struct shk
 		return shk_arena_printf(arena, "%s has spent its %s budget",
 					tell_whose(verdict, arena), verdict->unit);
 	case SHK_GATED_BY_CEILING:
-		if (!verdict->pending)
+		if (!verdict->pending ||
+		    (!sees_tenant &&
+		     !shk_str_equals(verdict->pending->namespace_, verdict->pod->namespace_)))
 			return tell_ceiling(verdict, arena);
 		return shk_arena_printf(arena, "%s. The largest ungated Pending pod is %s/%s",
 					tell_ceiling(verdict, arena), verdict->pending->namespace_,
@@ -62,11 +65,11 @@ static const char *tell_cause(const struct shk_gate_verdict *verdict, struct shk
 }
 
 const char *shk_gate_explain(const struct shk_gate_verdicts *verdicts, const char *uid,
-			     struct shk_arena *arena)
+			     bool sees_tenant, struct shk_arena *arena)
 {
 	uint32_t at = 0;
 	const char *cause = shk_map_find(&verdicts->by_uid, uid, &at)
-				? tell_cause(&verdicts->items[at], arena)
+				? tell_cause(&verdicts->items[at], sees_tenant, arena)
 				: NULL;
 
 	return cause ? shk_arena_printf(arena, "The quota gate holds the pod because %s", cause)

@@ -43,8 +43,9 @@ struct shk_gate_verdicts {
 struct shk_gate_verdicts shk_gate_decide(const struct shk_edition *edition, int64_t now_s,
 					 const struct shk_index *released, struct shk_arena *arena);
 
-/* Why the pod stays gated, in a sentence. NULL if it has no verdict, or waits for another gate. */
+/* Why the pod stays gated, in a sentence. NULL if it has no verdict, or waits for another gate.
+ * Only with sees_tenant may it name a pod of another of the tenant's namespaces. */
 const char *shk_gate_explain(const struct shk_gate_verdicts *verdicts, const char *uid,
-			     struct shk_arena *arena);
+			     bool sees_tenant, struct shk_arena *arena);
 
 #endif

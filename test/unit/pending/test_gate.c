@@ -108,7 +108,7 @@ static const char *allowed(void)
 /* As of the last call of allowed(). */
 static void assert_gated(char name, const char *cause)
 {
-	const char *text = shk_gate_explain(&verdicts, uid_of(name), &arena);
+	const char *text = shk_gate_explain(&verdicts, uid_of(name), true, &arena);
 
 	if (!text || !strstr(text, cause))
 		fail_msg("\"%s\" lacks \"%s\"", text ? text : "", cause);
