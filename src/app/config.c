@@ -71,6 +71,8 @@ static const struct setting settings[] = {
      "Apply the resources in FILE at startup (repeatable)"},
     {"--custom-resources", "customResources", SETTING_SWITCH, AT(custom_resources), NULL, NULL,
      "Apply the cluster's custom resources of shikiri.dev, and write their status"},
+    {"--namespace-status", "namespaceStatus", SETTING_SWITCH, AT(namespace_status), NULL, NULL,
+     "Publish a GPUQuota in each namespace of a tenant"},
     {"--mode", "mode", SETTING_MODE, AT(mode), "enforce", "MODE",
      "Enforce decisions, or only record them (advise: pass every node, bind nothing)"},
     {"--reclaim", "reclaim", SETTING_RECLAIM, AT(reclaim), "report", "off|report|evict",

@@ -99,6 +99,9 @@ static enum shk_status check_advise_mode(const struct shk_config *config, struct
 		return shk_error_set(err, SHK_E_CONFIG,
 				     "--custom-resources writes statuses, so it needs --mode "
 				     "enforce and a live cluster");
+	if (config->namespace_status && !config->custom_resources)
+		return shk_error_set(err, SHK_E_CONFIG,
+				     "--namespace-status needs --custom-resources");
 	if (config->mode == SHK_MODE_ADVISE && config->repartition == SHK_REPARTITION_APPLY)
 		return shk_error_set(err, SHK_E_CONFIG,
 				     "--repartition apply: --mode advise never changes nodes; use "

@@ -18,6 +18,11 @@
 #define TELL_AGAIN_MS     INT64_C(60000)
 #define NOMINATE_AGAIN_MS INT64_C(600000) /* after a refusal */
 
+struct inbox {
+	struct shk_facts *batches[SHK_FEED_BATCHES];
+	size_t n;
+};
+
 struct shk_feed {
 	const struct shk_config *config; /* borrowed */
 	struct shk_kube_config kube_config;
@@ -27,9 +32,8 @@ struct shk_feed {
 	int64_t refused_ms; /* the client's thread: when it told of a refused eviction; 0: never */
 	_Atomic int64_t nominates_ms; /* no pod is nominated before */
 
-	pthread_mutex_t lock;                        /* of what follows */
-	struct shk_facts *batches[SHK_FEED_BATCHES]; /* about custom resources */
-	size_t n_batches;
+	pthread_mutex_t lock; /* of what follows */
+	struct inbox inboxes[SHK_INBOX_COUNT];
 };
 
 enum shk_status shk_feed_new(const struct shk_config *config, struct shk_feed **ret_feed,
@@ -60,25 +64,29 @@ enum shk_status shk_feed_new(const struct shk_config *config, struct shk_feed **
 
 static bool keep_resources(struct shk_feed *feed, struct shk_facts *facts)
 {
+	bool is_gpu_quota = shk_kube_is_gpu_quota(facts->items[0].kind);
+	struct inbox *inbox =
+	    &feed->inboxes[is_gpu_quota ? SHK_INBOX_GPU_QUOTAS : SHK_INBOX_DOCUMENTS];
 	bool has_room;
 
 	shk_lock(&feed->lock);
-	has_room = feed->n_batches < SHK_FEED_BATCHES;
+	has_room = inbox->n < SHK_FEED_BATCHES;
 	if (has_room)
-		feed->batches[feed->n_batches++] = facts;
+		inbox->batches[inbox->n++] = facts;
 	shk_unlock(&feed->lock);
 	return has_room;
 }
 
-size_t shk_feed_take_resources(struct shk_feed *feed,
+size_t shk_feed_take_resources(struct shk_feed *feed, enum shk_feed_inbox which,
 			       struct shk_facts *ret_batches[SHK_FEED_BATCHES])
 {
+	struct inbox *inbox = &feed->inboxes[which];
 	size_t n;
 
 	shk_lock(&feed->lock);
-	for (n = 0; n < feed->n_batches; n++)
-		ret_batches[n] = feed->batches[n];
-	feed->n_batches = 0;
+	for (n = 0; n < inbox->n; n++)
+		ret_batches[n] = inbox->batches[n];
+	inbox->n = 0;
 	shk_unlock(&feed->lock);
 	return n;
 }
@@ -147,7 +155,7 @@ static void take_reply(void *context, const struct shk_kube_reply *reply)
 			     "the API server refuses to remove the quota gate");
 		return;
 	}
-	if (reply->verb == SHK_KUBE_STATUS) { /* likewise */
+	if (shk_kube_is_for_status(reply->verb)) { /* likewise */
 		tell_refused(feed, reply, now_ms,
 			     "the API server refuses the status of a custom resource");
 		return;
@@ -178,6 +186,7 @@ enum shk_status shk_feed_start(struct shk_feed *feed, const struct shk_feed_read
 	    .user_agent = feed->user_agent,
 	    .needs_lease = feed->config->lease != NULL,
 	    .watches_custom = feed->config->custom_resources,
+	    .watches_gpu_quotas = feed->config->namespace_status,
 	};
 
 	feed->readers = *readers;
@@ -196,8 +205,10 @@ void shk_feed_free(struct shk_feed *feed)
 		return;
 	shk_kube_free(feed->kube);
 	shk_kube_config_fini(&feed->kube_config);
-	for (size_t i = 0; i < feed->n_batches; i++)
-		shk_facts_free(feed->batches[i]);
+	for (size_t which = 0; which < SHK_INBOX_COUNT; which++) {
+		for (size_t i = 0; i < feed->inboxes[which].n; i++)
+			shk_facts_free(feed->inboxes[which].batches[i]);
+	}
 	(void)pthread_mutex_destroy(&feed->lock);
 	free(feed);
 }

@@ -42,9 +42,11 @@ const char *shk_feed_user_agent(const struct shk_feed *feed);
 
 #define SHK_FEED_BATCHES ((size_t)64)
 
-/* Hands over the facts about custom resources, oldest first. Each batch is of one kind and is not
- * empty. Returns their number. feed is not NULL. */
-size_t shk_feed_take_resources(struct shk_feed *feed,
+enum shk_feed_inbox { SHK_INBOX_DOCUMENTS, SHK_INBOX_GPU_QUOTAS, SHK_INBOX_COUNT };
+
+/* Hands over the facts about such custom resources, oldest first. Each batch is of one kind and is
+ * not empty. Returns their number. feed is not NULL. */
+size_t shk_feed_take_resources(struct shk_feed *feed, enum shk_feed_inbox which,
 			       struct shk_facts *ret_batches[SHK_FEED_BATCHES]);
 
 /* false: it can't be sent, and there will be no reply. */

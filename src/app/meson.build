@@ -12,6 +12,7 @@ lib_app = static_library('app',
   'memberships.c', 'call.c', 'health_review.c', 'idle_reclaim.c', 'monitor.c', 'service_telemetry.c',
   'resource_cache.c', 'resource_status.c', 'resources.c',
   'ended_pods.c', 'workloads.c',
+  'gpu_quota_manifest.c', 'gpu_quotas.c', 'pending_events.c', 'pending_workloads.c', 'publisher.c', 'rotation.c',
   'ungater.c', 'repartitioner.c', 'repartitions.c',
   include_directories: inc, dependencies: [base, core, advice, wire, ledger, kube, mirror, pending, dryrun, state, telemetry, dep_threads])
 app = declare_dependency(link_with: lib_app, include_directories: inc,

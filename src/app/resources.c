@@ -345,7 +345,7 @@ static void run_round(struct shk_resources *resources, const struct shk_edition 
 static void take_facts(struct shk_resources *resources)
 {
 	struct shk_facts *batches[SHK_FEED_BATCHES];
-	size_t n = shk_feed_take_resources(resources->options.feed, batches);
+	size_t n = shk_feed_take_resources(resources->options.feed, SHK_INBOX_DOCUMENTS, batches);
 
 	for (size_t i = 0; i < n; i++) {
 		enum shk_document_kind kind = shk_kube_document_kind(batches[i]->items[0].kind);

@@ -293,6 +293,8 @@ enum shk_status shk_service_start(const struct shk_config *config, struct shk_se
 	start_repartitioner(service);
 	start_ungater(service);
 	start_resources(service);
+	if (service->feed && config->mode != SHK_MODE_ADVISE)
+		service->publisher = shk_publisher_new(service);
 	*ret_service = service;
 	return SHK_OK;
 }
@@ -316,6 +318,7 @@ void shk_service_stop(struct shk_service *service)
 {
 	if (!service)
 		return;
+	shk_publisher_free(service->publisher);
 	shk_resources_free(service->resources);
 	shk_ungater_free(service->ungater);
 	shk_repartitioner_free(service->repartitioner);

@@ -12,6 +12,7 @@
 #include "feed.h"
 #include "monitor.h"
 #include "planner.h"
+#include "publisher.h"
 #include "recall.h"
 #include "reclaim.h"
 #include "repartitioner.h"
@@ -50,6 +51,7 @@ struct shk_service {
 	struct shk_reclaimer *reclaimer;         /* NULL: nothing is taken back, nor planned */
 	struct shk_ungater *ungater;             /* NULL without --quota-gate */
 	struct shk_resources *resources;         /* NULL without --custom-resources */
+	struct shk_publisher *publisher;         /* NULL: nothing is written to the cluster */
 	struct shk_repartitioner *repartitioner; /* or NULL */
 	struct shk_connector *connector;         /* NULL: the ledger is a file */
 	struct shk_elector *elector;             /* NULL: there is no Lease */

@@ -139,32 +139,6 @@ static void keep_hold(struct shk_service *service, const struct shk_inquiry *cal
 				now_ms); /* without one the pod may still be bound */
 }
 
-/* One event for each change of the reason that came furthest. */
-static void tell_waiting(struct shk_service *service, const struct shk_inquiry *call,
-			 const char *uid)
-{
-	const struct shk_decision *decision = &call->decision;
-	enum shk_reason reason = decision->furthest;
-	const char *subject = decision->furthest_index < decision->n
-				  ? decision->verdicts[decision->furthest_index].subject
-				  : NULL;
-	char text[SHK_REASON_TEXT_SIZE];
-	const struct shk_kube_request event = {
-	    .namespace_ = call->args->pod.namespace_,
-	    .name = call->args->pod.name,
-	    .uid = uid,
-	    .reason = "GPUWaiting",
-	    .message = shk_reason_text(reason, subject, text),
-	    .warning = true,
-	};
-
-	if (service->feed && call->decision.n_feasible == 0 && !call->view.not_ready &&
-	    service->config->mode != SHK_MODE_ADVISE &&
-	    shk_waitlist_tells(service->waitlist, uid, reason, shk_clock_boot_ms()) &&
-	    !shk_feed_event(service->feed, &event))
-		shk_waitlist_untold(service->waitlist, uid); /* the next refusal will */
-}
-
 static int compare_names(const void *a, const void *b)
 {
 	return strcmp(a, *(const char *const *)b);
@@ -205,7 +179,6 @@ static void remember(struct shk_service *service, const struct shk_inquiry *call
 	note_nominated(service, call, pod->pod.uid);
 	is_new = shk_waitlist_said(service->waitlist, pod->pod.uid, reason,
 				   shk_inquiry_subject(call), shk_clock_wall_s());
-	tell_waiting(service, call, pod->pod.uid);
 	if (service->config->mode != SHK_MODE_ADVISE)
 		keep_hold(service, call, pod);
 	end_if_over(service, pod->pod.uid);

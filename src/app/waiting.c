@@ -9,9 +9,6 @@
 #include "shikiri/base/str.h"
 
 #define MOST_PODS ((size_t)2048) /* of one tenant */
-#define TURNS_MS  INT64_C(60000)
-#define TELL_MS   INT64_C(250) /* a tenant's pods are told so often, */
-#define TELLS     64           /* and so many at once */
 #define YEAR_S    (366 * SHK_DAY_S)
 
 /* --- the list --- */
@@ -146,54 +143,6 @@ void shk_waitlist_asked(struct shk_waitlist *list, const char *uid, const char *
 			entry->waiting.attempts.was_queued = reason >= SHK_REASON_GROUP_INCOMPLETE;
 		}
 	}
-	shk_unlock(&list->lock);
-}
-
-/* --- what it was told --- */
-
-static bool is_news(const struct entry *entry, enum shk_reason reason, int64_t now_ms)
-{
-	return reason != entry->told &&
-	       (reason != entry->told_before || now_ms - entry->told_ms >= TURNS_MS);
-}
-
-/* One tenant's news don't fill the queue for all. */
-static bool has_turn(struct group *group, int64_t now_ms)
-{
-	int64_t from_ms = group->telling_ms > now_ms ? group->telling_ms : now_ms;
-
-	if (from_ms >= now_ms + TELLS * TELL_MS)
-		return false;
-	group->telling_ms = from_ms + TELL_MS;
-	return true;
-}
-
-bool shk_waitlist_tells(struct shk_waitlist *list, const char *uid, enum shk_reason reason,
-			int64_t now_ms)
-{
-	struct entry *entry;
-	bool tells;
-
-	shk_lock(&list->lock);
-	entry = waitlist_find(list, uid);
-	tells = entry && is_news(entry, reason, now_ms) && has_turn(entry->group, now_ms);
-	if (tells) {
-		entry->told_before = entry->told;
-		entry->told = reason;
-		entry->told_ms = now_ms;
-	}
-	shk_unlock(&list->lock);
-	return tells;
-}
-
-void shk_waitlist_untold(struct shk_waitlist *list, const char *uid)
-{
-	struct entry *entry;
-
-	shk_lock(&list->lock);
-	entry = waitlist_find(list, uid);
-	if (entry)
-		entry->told = entry->told_before = SHK_UNDECIDED;
 	shk_unlock(&list->lock);
 }
 

@@ -3,7 +3,7 @@
  * told, when it was nudged.
  *
  * Any thread; times are milliseconds of the boot clock. A group has room for so many pods; one
- * that finds none is known as little as one that nobody asked about, and is told nothing. */
+ * that finds none is known as little as one that nobody asked about. */
 #ifndef SHIKIRI_APP_WAITING_H
 #define SHIKIRI_APP_WAITING_H
 
@@ -35,12 +35,6 @@ const char *shk_waitlist_group(const struct shk_identity *identity);
 /* Its scheduler wanted to know about these nodes. reason: the furthest, or SHK_FITS. */
 void shk_waitlist_asked(struct shk_waitlist *list, const char *uid, const char *group_name,
 			const struct shk_node_set *nodes, enum shk_reason reason, int64_t now_ms);
-/* true: the reason is news to the pod. That of before isn't within a minute: two that take turns
- * would be told without end. */
-bool shk_waitlist_tells(struct shk_waitlist *list, const char *uid, enum shk_reason reason,
-			int64_t now_ms);
-/* It could not be told after all. */
-void shk_waitlist_untold(struct shk_waitlist *list, const char *uid);
 /* The pod is bound or gone: nothing of it stays. */
 void shk_waitlist_end(struct shk_waitlist *list, const char *uid);
 

@@ -13,7 +13,6 @@
 struct group {
 	struct shk_object head;
 	size_t n;
-	int64_t telling_ms; /* until when what was told already counts */
 	char name[];
 };
 
@@ -32,11 +31,8 @@ struct entry {
 	struct shk_object head;
 	struct group *group; /* reference */
 	struct shk_waiting waiting;
-	struct held *held;      /* owned; NULL: none */
-	int64_t turned_away_ms; /* from its nominated node; 0: it wasn't */
-	enum shk_reason told;   /* SHK_UNDECIDED: nothing yet */
-	enum shk_reason told_before;
-	int64_t told_ms;
+	struct held *held;                      /* owned; NULL: none */
+	int64_t turned_away_ms;                 /* from its nominated node; 0: it wasn't */
 	struct shk_saying sayings[SHK_SAYINGS]; /* the oldest first */
 	size_t n_sayings;
 	int64_t refused_s[SHK_REASON_COUNT]; /* for each reason, until the last of these */

@@ -232,6 +232,15 @@ class World:
         amounts = {GPU: 1} if resources is None else resources
         return self.api.create(shapes.pod(name, amounts, ns, **spec))
 
+    def waiting(self, name, resources=None, ns="vision-train", controller=None, **spec):
+        """A pod that has been Pending for 10 s, so that its first event is due. controller: a Job's name."""
+        value = shapes.pod(name, {GPU: 1} if resources is None else resources, ns, **{"schedulerName": "shikiri", **spec})
+        value["metadata"]["creationTimestamp"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 10))
+        if controller:
+            value["metadata"]["ownerReferences"] = [
+                {"apiVersion": "batch/v1", "kind": "Job", "name": controller, "uid": f"uid-{controller}", "controller": True}]
+        return self.api.create(value)
+
     def running(self, name, node, resources=None, ns="vision-train", **spec):
         """A pod that somebody else bound."""
         value = self.pod(name, resources, ns, nodeName=node, **spec)

@@ -1,8 +1,9 @@
 """Events on pods: few, to the point, and never in anybody's way."""
+import calendar
 import time
 
-import shapes
-from live import GPU, eventually
+from harness import API
+from live import GPU, NODES, eventually
 
 
 def reasons(world, pod):
@@ -22,31 +23,44 @@ def test_that_a_pod_was_placed_says_the_scheduler(world):
     assert [reasons(world, pod) for pod in pods] == [[]] * 5
 
 
-def test_a_waiting_pod_is_told_why_once(world):
+def notes(world):
+    return {f"{one['regarding']['kind']}/{one['regarding']['name']}": one["note"]
+            for one in world.api.objects("events") if one["reason"] == "GPUWaiting"}
+
+
+def test_a_waiting_job_is_told_why_once_although_filter_was_never_called(world):
     daemon = world.start()
-    pod, other = world.pod("p", {GPU: 21}), world.pod("other", {GPU: 9})
+    for node in NODES[:3]:
+        world.running(f"secret-{node}", node, {GPU: 8}, ns="nlp")
     world.seen(daemon)
-    for _ in range(5):
-        assert daemon.passes(pod) == []
-    event, = told(world, pod, "GPUWaiting")
-    assert event["regarding"]["uid"] == pod["metadata"]["uid"] and event["note"]
-    daemon.passes(other)
-    told(world, other, "GPUWaiting")
-    assert reasons(world, pod) == ["GPUWaiting"]
+    world.waiting("gated", ns="nobodys", schedulingGates=[{"name": "another-queue"}])
+    pods = [world.waiting(f"train-{i}", {GPU: 2}, controller="train") for i in range(5)]
+    eventually(lambda: len(notes(world)) == 4, lambda: notes(world))
+    listed = {one["name"]: one for one in daemon.admin.get(API + "/waiting").json()["items"]}
+    first = listed["train-0"]
+    assert notes(world)["Pod/train-0"].startswith(f"{first['code']}: {first['headline']}")
+    assert notes(world)["Pod/train-0"].endswith(f". Position in the queue: {first['position']}")
+    assert notes(world)["Job/train"] == notes(world)["Pod/train-0"] + ". This is about pod train-0 (5 Pending)"
+    job, = world.events({"metadata": {"uid": "uid-train"}})
+    assert (job["regarding"]["apiVersion"], job["regarding"]["namespace"]) == ("batch/v1", "vision-train")
+    assert not [name for name in ("secret", "nlp") if name in str(notes(world))]
+    assert not [pod for pod in pods if world.nudges(pod)]
+
+    eventually(lambda: int(time.time()) > calendar.timegm(time.strptime(job["eventTime"][:19], "%Y-%m-%dT%H:%M:%S")), "the next second")
+    daemon.restart()
+    told(world, world.waiting("later", {GPU: 9}), "GPUWaiting")
+    assert sorted(one["regarding"]["name"] for one in world.api.objects("events") if one["reason"] == "GPUWaiting") == [
+        "later", "train", "train-0", "train-1", "train-2"]
 
 
-def test_a_new_reason_is_told_anew(world):
-    daemon = world.start(documents=shapes.DOCUMENTS.replace('"20"', '"12"'))
-    pod = world.pod("p", {GPU: 13})
-    world.seen(daemon)
-    assert set(daemon.verdicts(pod, ["cards-a"]).values()) == {"QuotaCeiling"}
-    first, = told(world, pod, "GPUWaiting")
-    daemon.apply(shapes.DOCUMENTS)
-    assert daemon.verdicts(pod, ["cards-a"]) != {"cards-a": "QuotaCeiling"}
-
-    def notes():
-        return {event["note"] for event in world.events(pod, "GPUWaiting")} - {first["note"]}
-    assert eventually(notes, "the new reason is told")
+def test_the_quota_gate_names_no_pod_of_another_namespace(world):
+    daemon = world.start(args=["--quota-gate"])
+    for name, count in (("secret", 8), ("secret-b", 6), ("secret-c", 6)):
+        world.pod(name, {GPU: count}, ns="vision-serve")
+    gated = world.waiting("p", schedulingGates=[{"name": "shikiri.dev/quota"}])
+    event, = told(world, gated, "GPUWaiting")
+    assert event["note"].startswith("PodGated: ") and "ceiling of 20" in event["note"] and "secret" not in event["note"]
+    assert "vision-serve/secret" in daemon.admin.get(API + "/pods/vision-train/p/explanation").text
 
 
 def test_an_adopted_pod_is_told_of(world):
@@ -74,7 +88,7 @@ def test_borrowing_is_told_of(world):
 def test_events_hold_up_nothing(world):
     held = world.api.faults.arm("hold_before", path="/events$", times=None)
     daemon = world.start()
-    waiting = world.pod("waits", {GPU: 9})
+    waiting = world.waiting("waits", {GPU: 9})
     world.seen(daemon)
     assert daemon.passes(waiting) == []
     for i in range(6):
@@ -84,21 +98,18 @@ def test_events_hold_up_nothing(world):
     told(world, waiting, "GPUWaiting")
 
 
-def test_binds_do_not_wait_for_their_turn_and_all_else_does(world):
+def test_a_flood_of_pods_delays_neither_binds_nor_another_tenants_event(world):
     daemon = world.start()
-    pods = [world.pod(f"w-{i}", {GPU: 9}) for i in range(60)]
-    world.seen(daemon)
-    begun = time.monotonic()
-    for pod in pods:
-        assert daemon.passes(pod) == []
+    for i in range(200):
+        world.waiting(f"w-{i}", {GPU: 9})
+    eventually(lambda: notes(world), "the flood has begun")
+    other = world.waiting("other", {GPU: 9}, ns="nlp")
     daemon.schedule(world.pod("p"))
-
-    def posted():
-        events = world.api.journal.all("POST", "/events")
-        return events if len(events) >= 50 else None  # on a slow day some are too late to be sent
-    events = eventually(posted, "most are told")
-    assert world.api.journal.binds()[0].number < events[-1].number
-    assert events[-1].at - begun > 1  # 20 a second, and as many at once
+    told(world, other, "GPUWaiting")
+    eventually(lambda: len(notes(world)) >= 12, "three rounds")
+    events = world.api.journal.all("POST", "/events")
+    assert len(events) < 100
+    assert len(events) <= 4 * (time.monotonic() - world.api.journal.all()[0].at + 1)
 
 
 def test_events_that_fail_are_let_be(world):

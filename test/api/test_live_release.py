@@ -82,8 +82,8 @@ def test_a_force_deletion_closes_only_its_own_pool(world):
     assert daemon.passes(waiting) == ["cards-b", "cards-c"]
     assert daemon.admin.get(f"{API}/nodes/cards-a").json()["status"]["pools"][0]["usable"] == 0
     assert "closed by a force deletion" in ctl("describe", "node", "cards-a", server=daemon.admin.url).out
-    event, = eventually(lambda: daemon.passes(waiting, ["cards-a"]) or world.events(waiting, "GPUWaiting"), "it is told")
-    assert event["note"].endswith("may still use " + GPU)
+    answer = daemon.ask("filter", shapes.args(waiting, ["cards-a"]))
+    assert (answer["FailedNodes"] | answer["FailedAndUnresolvableNodes"])["cards-a"].endswith("may still use " + GPU)
     assert release(daemon, pod).status == 200
     assert daemon.bind(waiting, "cards-a") == ""
 

@@ -88,7 +88,8 @@ struct shk_patrol *shk_patrol_new(const char *name, struct shk_news *news, int p
 {
 	struct shk_patrol *patrol = patrols;
 
-	if (strcmp(name, "monitor") == 0) /* the world has no telemetry */
+	/* The world has no telemetry, and what the publisher writes affects no scheduling. */
+	if (strcmp(name, "monitor") == 0 || strcmp(name, "publisher") == 0)
 		return NULL;
 	while (patrol->look)
 		patrol++;

@@ -50,6 +50,7 @@ struct shk_config {
 	bool pod_metrics;
 	bool quota_gate;
 	bool custom_resources;
+	bool namespace_status;
 	const char *listen;
 	const char *admin_listen;
 	const char *tls_cert, *tls_key, *client_ca;

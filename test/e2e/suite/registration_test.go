@@ -101,11 +101,7 @@ func TestNothingItDoesIsForbidden(t *testing.T) {
 		Tenants: []bed.Tenant{{Name: "red", Quota: map[string]bed.Limit{gpu.Card: {Ceiling: "0"}}}}})
 	pod := b.Pod("red", "waits", gpu.Card, 1)
 	b.WaitingFor(pod, "QuotaCeiling")
-	// An attempt that comes before shikirid's watch shows the pod causes no event. A changed label causes another.
-	attempt := ""
-	bed.Await(t, "shikiri's event on the pod", bed.Patience, func() bool {
-		attempt = map[string]string{"": "a", "a": "b", "b": "a"}[attempt]
-		b.Must(b.Admin.Merge("/api/v1/namespaces/red/pods/waits", object{"metadata": object{"labels": object{"attempt": attempt}}}))
+	bed.Await(t, "shikiri's event on the pod", 2*bed.Patience, func() bool {
 		return strings.Contains(strings.Join(b.Events(pod), "\n"), "GPUWaiting")
 	})
 	b.Change(bed.Tenant{Name: "red", Quota: map[string]bed.Limit{gpu.Card: {Ceiling: "1"}}})

@@ -1,5 +1,5 @@
 foreach name : ['config', 'explanation', 'holds', 'preempt', 'recall', 'reclaim', 'reviews',
-  'reclaim_fit', 'reclaim_groups', 'reclaim_shares', 'reclaim_timing', 'service', 'waiting']
+  'reclaim_fit', 'reclaim_groups', 'reclaim_shares', 'reclaim_timing', 'publisher', 'service', 'waiting']
   test('unit/app/' + name,
     executable('test_app' + '_' + name, 'test_' + name + '.c',
       include_directories: test_inc, link_with: state_fixture, dependencies: [app, dep_cmocka]),

@@ -16,44 +16,6 @@ static void ask(struct shk_waitlist *list, const char *uid, const char *tenant)
 	shk_waitlist_asked(list, uid, tenant, &none, SHK_REASON_CARDS_BUSY, 1);
 }
 
-static void a_pod_hears_of_changes_only(void **state)
-{
-	struct shk_waitlist *list = shk_waitlist_new();
-
-	(void)state;
-	ask(list, "u1", "a");
-	ask(list, "u2", "a");
-	assert_true(shk_waitlist_tells(list, "u1", SHK_REASON_CARDS_BUSY, 0));
-	assert_false(shk_waitlist_tells(list, "u1", SHK_REASON_CARDS_BUSY, 0));
-	assert_true(shk_waitlist_tells(list, "u2", SHK_REASON_CARDS_BUSY, 0));
-	assert_true(shk_waitlist_tells(list, "u1", SHK_REASON_QUOTA_CEILING, 0));
-	assert_true(shk_waitlist_tells(list, "u1", SHK_REASON_HELD, 0));
-	shk_waitlist_untold(list, "u1");
-	assert_true(shk_waitlist_tells(list, "u1", SHK_REASON_HELD, 0));
-	shk_waitlist_end(list, "u1");
-	shk_waitlist_end(list, "never there");
-	assert_false(
-	    shk_waitlist_tells(list, "u1", SHK_REASON_CARDS_BUSY, 0)); /* it waits no more */
-	assert_false(shk_waitlist_tells(list, "u2", SHK_REASON_CARDS_BUSY, 0));
-	shk_waitlist_free(list);
-}
-
-static void reasons_that_take_turns_are_told_once_a_minute(void **state)
-{
-	struct shk_waitlist *list = shk_waitlist_new();
-
-	(void)state;
-	ask(list, "u1", "a");
-	assert_true(shk_waitlist_tells(list, "u1", SHK_REASON_CARDS_BUSY, 1000));
-	assert_true(shk_waitlist_tells(list, "u1", SHK_REASON_HELD, 2000));
-	for (int64_t at_ms = 2000; at_ms < 62000; at_ms += 1000) {
-		assert_false(shk_waitlist_tells(list, "u1", SHK_REASON_CARDS_BUSY, at_ms));
-		assert_false(shk_waitlist_tells(list, "u1", SHK_REASON_HELD, at_ms));
-	}
-	assert_true(shk_waitlist_tells(list, "u1", SHK_REASON_CARDS_BUSY, 62000));
-	shk_waitlist_free(list);
-}
-
 static struct shk_waiting look_up(struct shk_waitlist *list, const char *uid,
 				  struct shk_arena *arena)
 {
@@ -85,25 +47,6 @@ static void a_tenant_fills_its_own_room_only(void **state)
 	ask(list, uid, "a");
 	assert_true(look_up(list, uid, &arena).attempts.rejected_ms > 0);
 	shk_arena_fini(&arena);
-	shk_waitlist_free(list);
-}
-
-static void a_tenant_has_its_turn_of_news_only(void **state)
-{
-	struct shk_waitlist *list = shk_waitlist_new();
-	char uid[16];
-	int n_told = 0;
-
-	(void)state;
-	for (int i = 0; i < 200; i++) {
-		(void)snprintf(uid, sizeof uid, "u%d", i);
-		ask(list, uid, "a");
-		n_told += shk_waitlist_tells(list, uid, SHK_REASON_HELD, 1000);
-	}
-	assert_int_equal(n_told, 64);
-	ask(list, "other", "b");
-	assert_true(shk_waitlist_tells(list, "other", SHK_REASON_HELD, 1000));
-	assert_true(shk_waitlist_tells(list, "u199", SHK_REASON_HELD, 2000)); /* time has passed */
 	shk_waitlist_free(list);
 }
 
@@ -258,10 +201,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(pods_of_nobody_s_namespaces_share_no_room),
-	    cmocka_unit_test(a_pod_hears_of_changes_only),
-	    cmocka_unit_test(reasons_that_take_turns_are_told_once_a_minute),
 	    cmocka_unit_test(a_tenant_fills_its_own_room_only),
-	    cmocka_unit_test(a_tenant_has_its_turn_of_news_only),
 	    cmocka_unit_test(the_last_question_counts),
 	    cmocka_unit_test(nudges_and_rejections_are_recorded),
 	    cmocka_unit_test(the_latest_changes_are_remembered),

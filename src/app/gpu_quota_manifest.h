@@ -1,0 +1,24 @@
+/* gpu_quota_manifest.h - the GPUQuota of one namespace, as JSON. */
+#ifndef SHIKIRI_APP_GPU_QUOTA_MANIFEST_H
+#define SHIKIRI_APP_GPU_QUOTA_MANIFEST_H
+
+#include "pending_workloads.h"
+#include "shikiri/app/explanation.h"
+#include "shikiri/dryrun/available.h"
+
+#define SHK_GPU_QUOTA_LISTED ((size_t)20) /* workloads, and evictions */
+
+struct shk_gpu_quota_content {
+	const struct shk_edition *edition;
+	int64_t now_s;
+	const struct shk_tenant *tenant;
+	struct shk_pending_namespace namespace_;
+	const struct shk_explanation *whys; /* of the first pod of each listed workload */
+	const struct shk_available *available;
+};
+
+/* In arena. It has no current time, so it changes only when the cluster does. */
+const char *shk_gpu_quota_manifest(const struct shk_gpu_quota_content *content,
+				   struct shk_arena *arena);
+
+#endif
