@@ -350,7 +350,7 @@ void live_init(struct live *l)
 {
 	static char ledger[sizeof l->f.directory + 16];
 
-	*l = (struct live){.n_asked = 0};
+	memset(l, 0, sizeof *l);
 	fixture_init(&l->f);
 	fixture_apply_file(&l->f, "tenants.yaml", TENANTS);
 	(void)snprintf(ledger, sizeof ledger, "%s/ledger.db", l->f.directory);
