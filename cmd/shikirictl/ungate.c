@@ -15,9 +15,12 @@
 #define PAGE         "20" /* of the largest pods, still within the response limit */
 #define PAUSE_S      2
 #define QUIET_PASSES 5 /* API servers add the gate for a moment after the policy is deleted */
+#define IDLE_S 10 /* during a bypass, after a pass that found no gate */
+
+enum gate_state { GATE_ON, GATE_BYPASSED, GATE_GONE };
 
 static const struct cli_option options[] = {
-    {"after", 0, "PATH", "Wait until the gate's policy, at this API path, is gone"},
+    {"after", 0, "PATH", "Wait until the gate's policy, at this API path, is gone or bypassed"},
 };
 
 /* ret_object NULL: the response is not needed. Reports all errors but NOT_FOUND. */
@@ -46,6 +49,22 @@ static bool is_gone(const struct shk_kube_config *config, const char *path)
 {
 	return call(config, (struct shk_kube_object_request){.path = path}, NULL) ==
 	       SHK_E_NOT_FOUND;
+}
+
+/* A binding that cannot be read counts as on. */
+static enum gate_state read_gate_state(const struct shk_kube_config *config, const char *path)
+{
+	struct shk_value *binding = NULL;
+	enum shk_status status =
+	    call(config, (struct shk_kube_object_request){.path = path}, &binding);
+	const struct shk_value *annotations = shk_value_path(binding, "metadata.annotations");
+	bool is_bypassed = shk_str_equals(
+	    shk_value_string(shk_value_get(annotations, "shikiri.dev/bypass")), "true");
+
+	shk_value_free(binding);
+	if (status == SHK_E_NOT_FOUND)
+		return GATE_GONE;
+	return is_bypassed ? GATE_BYPASSED : GATE_ON;
 }
 
 /* A merge patch replaces the list, so the version is a precondition. false: no quota gate. */
@@ -157,10 +176,14 @@ static void await_removal(const struct shk_kube_config *config, const char *bind
 {
 	for (int quiet = 0; quiet < QUIET_PASSES;) {
 		(void)sleep(PAUSE_S); /* NOLINT(concurrency-mt-unsafe): one thread */
-		bool is_quiet = is_gone(config, binding) && ungate_all(config) &&
+		enum gate_state state = read_gate_state(config, binding);
+		bool is_clean = state != GATE_ON && ungate_all(config);
+		bool is_quiet = is_clean && state == GATE_GONE &&
 				is_gone(config, RBAC "clusterroles/shikirid-quota-gate");
 
 		quiet = is_quiet ? quiet + 1 : 0;
+		if (is_clean && state == GATE_BYPASSED)
+			(void)sleep(IDLE_S); /* NOLINT(concurrency-mt-unsafe): one thread */
 	}
 }
 

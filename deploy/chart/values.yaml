@@ -3,6 +3,10 @@
 # advise:  shikirid only reads the cluster. No scheduler, admission policies or certificates.
 topology: second
 
+# The emergency switch: stop shikirid, and schedule pods without quota or isolation
+# (docs/operations/emergencies.md).
+bypass: false
+
 # shikirid pods. More than one needs postgresql.existingSecret and a node for each
 # (docs/operations/high-availability.md).
 replicas: 1

@@ -3,6 +3,20 @@ rule_files: [../../deploy/chart/monitoring/alerts.yaml]
 tests:
 - interval: 1m
   input_series:
+  - {series: 'kube_deployment_annotations{namespace="shikiri-system", annotation_shikiri_dev_bypass="true"}', values: '1x9 stale'}
+  alert_rule_test:
+  - alertname: ShikiriBypassed
+    eval_time: 1m
+    exp_alerts:
+    - exp_labels: {severity: critical}
+      exp_annotations:
+        summary: shikiri is bypassed
+        description: GPU pods start without quota or isolation checks.
+  - {alertname: ShikiriNotReady, eval_time: 9m, exp_alerts: []}
+  - {alertname: ShikiriBypassed, eval_time: 10m, exp_alerts: []}
+
+- interval: 1m
+  input_series:
   - {series: 'shikiri_ready', values: '1x9 0x9 1x9 stale'}
   alert_rule_test:
   - {alertname: ShikiriNotReady, eval_time: 14m, exp_alerts: []}

@@ -3,8 +3,16 @@
 groups:
 - name: shikiri
   rules:
+  # While bypass is on, the chart's PrometheusRule has vector(1) here, and needs no kube-state-metrics.
+  - alert: ShikiriBypassed
+    expr: count(kube_deployment_annotations{namespace="shikiri-system", annotation_shikiri_dev_bypass="true"})
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: shikiri is bypassed
+      description: GPU pods start without quota or isolation checks.
   - alert: ShikiriNotReady
-    expr: absent(shikiri_ready == 1)
+    expr: absent(shikiri_ready == 1) unless on () ALERTS{alertname="ShikiriBypassed"}
     for: 5m
     labels: {severity: critical}
     annotations:

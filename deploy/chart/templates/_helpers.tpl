@@ -6,6 +6,9 @@
 {{- if and (eq .Values.topology "advise") (eq (toString .Values.reclaim) "evict") }}
 {{- fail "reclaim: evict needs topology second or default" }}
 {{- end }}
+{{- if and (eq .Values.topology "advise") .Values.bypass }}
+{{- fail "bypass needs topology second or default: with advise, no pod waits for shikirid" }}
+{{- end }}
 {{- range $name, $spec := .Values.tenants }}
 {{- range $unit, $_ := ($spec).quota }}
 {{- if not (regexMatch "^(gpuEquivalents|computeSlices|memoryGiB|costPerHour)($|@)|/" $unit) }}

@@ -67,6 +67,9 @@ spec:
     rules:
     {{- range $rule := $group.rules }}
     {{- $unknown = without $unknown $rule.alert }}
+    {{- if and $.Values.bypass (eq $rule.alert "ShikiriBypassed") }}
+    {{- $_ := set $rule "expr" "vector(1)" }}
+    {{- end }}
     {{- with $values.alerts.runbookUrl }}
     {{- $_ := set $rule.annotations "runbook_url" (printf "%s#%s" . (lower $rule.alert)) }}
     {{- end }}

@@ -38,11 +38,24 @@ spec:
 ---
 apiVersion: {{ $version }}
 kind: MutatingAdmissionPolicyBinding
-metadata: {name: shikiri-quota-gate, {{ $labels }}}
+metadata:
+  name: shikiri-quota-gate
+  {{ $labels }}
+  {{- if .Values.bypass }}
+  # Tells shikiri-ungate to remove the gates.
+  annotations: {shikiri.dev/bypass: "true"}
+  {{- end }}
 spec:
   policyName: shikiri-quota-gate
   matchResources:
+    {{- if .Values.bypass }}
+    # Matches no namespace. The binding stays, because Argo CD does not prune by default.
+    namespaceSelector:
+      matchExpressions:
+      - {key: kubernetes.io/metadata.name, operator: DoesNotExist}
+    {{- else }}
     {{- include "shikiri.guardedNamespaces" . }}
+    {{- end }}
 ---
 # Tenants may not remove the gate themselves.
 apiVersion: admissionregistration.k8s.io/v1

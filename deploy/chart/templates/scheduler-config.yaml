@@ -25,6 +25,13 @@ data:
     profiles:
     - schedulerName: "shikiri-scheduler"
       plugins:
+        {{- if .Values.bypass }}
+        # Without the extender's veto, preemption would evict guaranteed pods. With no postFilter
+        # plugin at all, kube-scheduler 1.35 or later also clears the nomination of a pod that does not fit.
+        postFilter:
+          disabled:
+          - name: "*"
+        {{- end }}
         score:
           disabled:
           - name: NodeResourcesBalancedAllocation
@@ -44,6 +51,7 @@ data:
         args:
           defaultingType: List
           defaultConstraints: []
+      {{- if not .Values.bypass }}
       - name: DefaultPreemption
         args:
           # Search every node for victims, not only a sample.
@@ -67,4 +75,5 @@ data:
         keyFile: "/etc/shikiri/tls/tls.key"
       # An empty list sends every pod, so new MIG profiles are covered.
       managedResources: []
+      {{- end }}
 {{- end }}

@@ -59,16 +59,20 @@ spec:
         - name: config
           mountPath: /etc/shikiri/config
           readOnly: true
+        {{- if not .Values.bypass }}
         - name: tls
           mountPath: /etc/shikiri/tls
           readOnly: true
+        {{- end }}
       volumes:
       - name: config
         configMap:
           name: shikiri-scheduler
+      {{- if not .Values.bypass }}
       - name: tls
         secret:
           {{- include "shikiri.tlsVolume" (list . .Values.certificates.clientSecret) | nindent 10 }}
+      {{- end }}
 {{- if .Values.networkPolicy.enabled }}
 ---
 # Opens the extender port to this scheduler, and the admin port to labelled namespaces.

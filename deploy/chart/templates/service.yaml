@@ -6,7 +6,16 @@ metadata:
   labels:
     app.kubernetes.io/part-of: shikiri
 {{- $needsVolume := or (not (.Values.postgresql).existingSecret) (.Values.postgresql).copy }}
-{{- if and $needsVolume (not .Values.storage.existingClaim) }}
+{{- $hasClaim := and $needsVolume (not .Values.storage.existingClaim) }}
+{{- /* `helm template` finds nothing, not even kube-system. */}}
+{{- if and $hasClaim (lookup "v1" "Namespace" "" "kube-system") }}
+{{- $live := lookup "v1" "PersistentVolumeClaim" "shikiri-system" "shikiri-ledger" }}
+{{- if .Values.bypass }}
+{{- /* --wait would wait for an unbound claim. Helm keeps a claim that is left out. */}}
+{{- $hasClaim = eq (toString ($live.status).phase) "Bound" }}
+{{- end }}
+{{- end }}
+{{- if $hasClaim }}
 ---
 # The ledger needs local or block storage: SQLite's locks are unreliable on network file systems.
 apiVersion: v1

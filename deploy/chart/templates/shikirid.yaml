@@ -10,8 +10,11 @@ metadata:
   labels:
     app.kubernetes.io/name: shikirid
     app.kubernetes.io/part-of: shikiri
+  {{- if .Values.bypass }}
+  annotations: {shikiri.dev/bypass: "true"}
+  {{- end }}
 spec:
-  replicas: {{ include "shikiri.replicas" . }}
+  replicas: {{ if .Values.bypass }}0{{ else }}{{ include "shikiri.replicas" . }}{{ end }}
   {{- if $elects }}
   strategy:
     type: RollingUpdate
