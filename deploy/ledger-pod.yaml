@@ -1,4 +1,5 @@
 # Mounts the ledger's volume for an hour, to restore a backup or remove files: docs/operations/backup.md.
+# On OpenShift, leave out the fixed IDs: grep -v 65532 ledger-pod.yaml | kubectl apply -f -
 apiVersion: v1
 kind: Pod
 metadata:
@@ -6,7 +7,11 @@ metadata:
   namespace: shikiri-system
   labels:
     app.kubernetes.io/name: shikiri-ledger
+  annotations:
+    # The same user as shikirid, even if an administrator creates the pod.
+    openshift.io/required-scc: restricted-v2
 spec:
+  nodeSelector: {kubernetes.io/os: linux}
   restartPolicy: Never
   automountServiceAccountToken: false
   terminationGracePeriodSeconds: 1

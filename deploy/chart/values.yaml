@@ -112,6 +112,8 @@ storage:
   size: 2Gi
   # Default: the cluster's default StorageClass.
   storageClassName: ""
+  # Bind to this PersistentVolume. If it has a class, also set storageClassName.
+  volumeName: ""
   # Use this claim instead of creating shikiri-ledger.
   existingClaim: ""
 
@@ -141,7 +143,7 @@ monitoring:
     # Labels by which the Grafana sidecar selects ConfigMaps.
     labels: {grafana_dashboard: "1"}
 
-# For all pods. On OpenShift, set the three IDs to null.
+# For all pods. On OpenShift, the chart leaves out each ID that is 65532.
 priorityClassName: system-cluster-critical
 podSecurityContext:
   runAsNonRoot: true
@@ -158,7 +160,7 @@ daemon:
     requests: {cpu: 100m, memory: 64Mi}
     limits: {memory: 1Gi}
   # The Jobs also use the next five.
-  nodeSelector: {}
+  nodeSelector: {kubernetes.io/os: linux}
   tolerations:
   - {key: node-role.kubernetes.io/control-plane, operator: Exists, effect: NoSchedule}
   affinity:
@@ -178,7 +180,7 @@ scheduler:
     tag: ""
   resources:
     requests: {cpu: 100m, memory: 128Mi}
-  nodeSelector: {}
+  nodeSelector: {kubernetes.io/os: linux}
   tolerations:
   - {key: node-role.kubernetes.io/control-plane, operator: Exists, effect: NoSchedule}
   affinity: {}

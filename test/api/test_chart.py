@@ -144,7 +144,7 @@ def test_admission_policies_follow_the_values():
 
 
 def test_pod_and_storage_settings():
-    settings = {"nodeSelector": {"pool": "system"}, "tolerations": [{"operator": "Exists"}]}
+    settings = {"nodeSelector": {"pool": "system", "kubernetes.io/os": "linux"}, "tolerations": [{"operator": "Exists"}]}
     both = settings | {"podLabels": {"a": "b"}, "podAnnotations": {"c": "d"}}
     common = {"imagePullSecrets": [{"name": "pull"}], "priorityClassName": "high"}
     objects = render(daemon=both | {"config": {"logLevel": "debug"}}, scheduler=both, reclaim=False,

@@ -1,9 +1,11 @@
 """The chart's life cycle, with pods running throughout."""
 import re
 
+import pytest
+
 from kube import apply, run, until
 from pods import STUBBORN, Pod
-from release import CURRENT, NAMESPACE, RELEASED, ctl
+from release import CURRENT, NAMESPACE, RELEASED, ctl, provide_volume
 
 
 def test_upgrade_and_rollback(shikiri, node):
@@ -65,3 +67,13 @@ def test_host_path_ledger_explains_itself(uninstalled):
     command = "kubectl", "-n", NAMESPACE, "logs", "deployment/shikirid"
     log = until(lambda: re.search(".*not writable.*", run(*command, check=False)), "shikirid to fail")[0]
     assert "by user 65532; the directory has owner 0:0 and mode 0755" in log
+
+
+def test_a_static_volume_without_a_default_storage_class(uninstalled):
+    run("kubectl", "delete", "storageclass", "local", "--ignore-not-found")
+    with pytest.raises(AssertionError, match=r"no default StorageClass.*\(found: none\)"):
+        uninstalled.helm("install")
+    provide_volume("local")
+    run("kubectl", "patch", "persistentvolume", "ledger", "--type=merge", "-p", '{"spec": {"storageClassName": null}}')
+    uninstalled.helm("install", "storage.volumeName=ledger")
+    ctl("ledger", "verify")

@@ -49,6 +49,24 @@
 {{- end }}
 {{- end }}
 
+{{/* Fails if nothing could bind a claim that names no class. */}}
+{{- define "shikiri.requireDefaultStorage" -}}
+{{- $names := list }}
+{{- $canBind := false }}
+{{- range (lookup "storage.k8s.io/v1" "StorageClass" "" "").items }}
+{{- $names = append $names .metadata.name }}
+{{- if toJson .metadata.annotations | contains "kubernetes.io/is-default-class\":\"true\"" }}{{ $canBind = true }}{{ end }}
+{{- end }}
+{{- if not $canBind }}
+{{- range (lookup "v1" "PersistentVolume" "" "").items }}
+{{- if and (not .spec.storageClassName) (has (.spec.claimRef).name (list nil "shikiri-ledger")) }}{{ $canBind = true }}{{ end }}
+{{- end }}
+{{- end }}
+{{- if not $canBind }}
+{{- fail (printf "the ledger needs a volume, and the cluster has no default StorageClass: set storage.storageClassName (found: %s), storage.volumeName or storage.existingClaim" (join ", " $names | default "none")) }}
+{{- end }}
+{{- end }}
+
 {{/* libpq's environment variables. These three templates take .Values.postgresql. */}}
 {{- define "shikiri.postgresqlEnv" -}}
 {{- $keys := dict "PGHOST" "host" "PGPORT" "port" "PGDATABASE" "dbname" "PGUSER" "user" "PGPASSWORD" "password" "PGSSLMODE" "sslmode" }}

@@ -1,5 +1,8 @@
 {{/* Checks that values.schema.json cannot make, or cannot explain. */}}
 {{- define "shikiri.validate" -}}
+{{- if eq (toString .Values.enabled) "false" }}
+{{- fail "enabled: false needs a parent chart whose dependency has condition: shikiri.enabled" }}
+{{- end }}
 {{- if ne .Release.Namespace "shikiri-system" }}
 {{- fail "use --namespace shikiri-system: shikirictl and shikirid expect that namespace" }}
 {{- end }}
@@ -55,7 +58,14 @@ imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{/* (list ROOT VALUES): the fields that all pods have. They must not depend on the second scheduler. */}}
 {{- define "shikiri.podSpec" -}}
 {{- $values := (first .).Values -}}
-{{- $common := dict "securityContext" $values.podSecurityContext "priorityClassName" $values.priorityClassName "imagePullSecrets" $values.imagePullSecrets -}}
+{{- $security := $values.podSecurityContext | default dict -}}
+{{- /* OpenShift assigns the IDs from the namespace's range, and rejects others. */ -}}
+{{- if (first .).Capabilities.APIVersions.Has "security.openshift.io/v1" -}}
+{{- range list "runAsUser" "runAsGroup" "fsGroup" -}}
+{{- if eq (get $security . | int) 65532 }}{{ $security = omit $security . }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- $common := dict "securityContext" $security "priorityClassName" $values.priorityClassName "imagePullSecrets" $values.imagePullSecrets -}}
 schedulerName: default-scheduler
 {{- range $key, $value := merge $common (pick (last .) "nodeSelector" "tolerations" "affinity") }}
 {{- if $value }}

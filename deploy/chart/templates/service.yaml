@@ -13,6 +13,8 @@ metadata:
 {{- if .Values.bypass }}
 {{- /* --wait would wait for an unbound claim. Helm keeps a claim that is left out. */}}
 {{- $hasClaim = eq (toString ($live.status).phase) "Bound" }}
+{{- else if not (or $live .Values.storage.storageClassName .Values.storage.volumeName) }}
+{{- include "shikiri.requireDefaultStorage" . }}
 {{- end }}
 {{- end }}
 {{- if $hasClaim }}
@@ -29,8 +31,11 @@ metadata:
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Delete=false,Prune=false
 spec:
-  {{- with .Values.storage.storageClassName }}
-  storageClassName: {{ quote . }}
+  {{- if or .Values.storage.storageClassName .Values.storage.volumeName }}
+  storageClassName: {{ .Values.storage.storageClassName | default "" | quote }}
+  {{- end }}
+  {{- with .Values.storage.volumeName }}
+  volumeName: {{ quote . }}
   {{- end }}
   accessModes: [ReadWriteOnce]
   resources:

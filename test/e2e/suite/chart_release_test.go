@@ -78,6 +78,9 @@ func newHelmRelease(t *testing.T) *helmRelease {
 		labels := map[string]string{"pod-security.kubernetes.io/enforce": level}
 		noError(t, r.Admin.Create("/api/v1/namespaces", object{"metadata": kube.Meta{Name: name, Labels: labels}}, nil))
 	}
+	isDefault := object{"storageclass.kubernetes.io/is-default-class": "true"}
+	noError(t, r.Admin.Create("/apis/storage.k8s.io/v1/storageclasses",
+		object{"metadata": object{"name": "standard", "annotations": isDefault}, "provisioner": "example.com/none"}, nil))
 	return r
 }
 
