@@ -11,7 +11,8 @@ spec:
     # A virtual GPU has neighbours in other virtual machines: take it as shared, or as a card.
     vgpu: shared
     # Pods from here are nobody's: they pass the trust rule and count against no tenant.
-    infrastructureNamespaces: [gpu-operator, nvidia-gpu-operator, gpu-operator-resources, kube-system]
+    infrastructureNamespaces: [gpu-operator, nvidia-gpu-operator, gpu-operator-resources, kube-system,
+                               nvidia-dra-driver-gpu, dra-driver-nvidia-gpu]
     # A namespace of no tenant: deny its GPU pods, or allow them (tenant "default", unlimited; each
     # such namespace is a trust domain of its own).
     unmappedNamespace: deny

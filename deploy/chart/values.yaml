@@ -53,7 +53,8 @@ documents: []
 # packing.narrow is true with the second scheduler. The admission policies also use these four.
 policy:
   isolation:
-    infrastructureNamespaces: [gpu-operator, nvidia-gpu-operator, gpu-operator-resources, kube-system]
+    infrastructureNamespaces: [gpu-operator, nvidia-gpu-operator, gpu-operator-resources, kube-system,
+                               nvidia-dra-driver-gpu, dra-driver-nvidia-gpu]
   resources:
     cards: []
   dra:

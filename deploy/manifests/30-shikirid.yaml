@@ -22,7 +22,7 @@ spec:
         app.kubernetes.io/name: shikirid
         app.kubernetes.io/part-of: shikiri
       annotations:
-        checksum/config: fc18236adec898f869ccbde0890fe246531928b2c9b72960dfde58ad0d09d502
+        checksum/config: cc72e4bfea6b633e6424d1465f778053b843d7c54604bf6ae475781244c740d2
     spec:
       serviceAccountName: shikirid
       terminationGracePeriodSeconds: 20
@@ -37,6 +37,8 @@ spec:
                 values:
                 - "true"
             weight: 100
+      nodeSelector:
+        kubernetes.io/os: linux
       priorityClassName: system-cluster-critical
       securityContext:
         fsGroup: 65532

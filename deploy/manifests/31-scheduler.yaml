@@ -53,6 +53,8 @@ spec:
     spec:
       serviceAccountName: shikiri-scheduler
       schedulerName: default-scheduler
+      nodeSelector:
+        kubernetes.io/os: linux
       priorityClassName: system-cluster-critical
       securityContext:
         fsGroup: 65532

@@ -43,6 +43,8 @@ data:
         - nvidia-gpu-operator
         - gpu-operator-resources
         - kube-system
+        - nvidia-dra-driver-gpu
+        - dra-driver-nvidia-gpu
       limits:
         maxGrace: 1h
       resources:

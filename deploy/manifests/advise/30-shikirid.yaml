@@ -22,7 +22,7 @@ spec:
         app.kubernetes.io/name: shikirid
         app.kubernetes.io/part-of: shikiri
       annotations:
-        checksum/config: 00e485baadb797a6ec29c2fd1ccbb44f74f033d489c3f31a99012b27bdf43e6e
+        checksum/config: e59fda31a759c6363d96f5e4fef9d2ce18486383a0c9ee63d100038f9f80aedd
     spec:
       serviceAccountName: shikirid
       terminationGracePeriodSeconds: 20
@@ -37,6 +37,8 @@ spec:
                 values:
                 - "true"
             weight: 100
+      nodeSelector:
+        kubernetes.io/os: linux
       priorityClassName: system-cluster-critical
       securityContext:
         fsGroup: 65532
