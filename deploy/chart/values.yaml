@@ -94,6 +94,9 @@ admission:
   guardAllNamespaces: false
   # Send GPU pods in guarded namespaces to the second scheduler, if the cluster has MutatingAdmissionPolicy.
   setSchedulerName: true
+  # Keep containers in guarded namespaces from getting GPUs through NVIDIA_VISIBLE_DEVICES
+  # (docs/operations/security.md).
+  hideUnrequestedGPUs: false
 
 certificates:
   # job, cert-manager or existing (docs/operations/certificates.md).

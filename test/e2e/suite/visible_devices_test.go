@@ -1,0 +1,82 @@
+package suite
+
+import (
+	"testing"
+
+	"shikiri.dev/e2e/bed"
+	"shikiri.dev/e2e/gpu"
+)
+
+const visibleDevices = "NVIDIA_VISIBLE_DEVICES"
+
+// admittedDevices is the variable's value after admission, for a pod with one container in that list.
+func admittedDevices(b *bed.Bed, list string, only object) string {
+	var admitted struct {
+		Spec struct {
+			Containers, InitContainers []struct {
+				Env []struct{ Name, Value string }
+			}
+		}
+	}
+	if b.Admin.Create("/api/v1/namespaces/red/pods?dryRun=All", podWith(object{}, object{list: []object{only}}), &admitted) != nil {
+		return "rejected"
+	}
+	for _, variable := range append(admitted.Spec.InitContainers, admitted.Spec.Containers...)[0].Env {
+		if variable.Name == visibleDevices {
+			return variable.Value
+		}
+	}
+	return "unset"
+}
+
+func TestUnrequestedGPUsAreHidden(t *testing.T) {
+	b := bed.Make(t, bed.Setup{Idle: true, Tenants: strangers()})
+	b.Guard("red", true)
+	objects, err := b.Documents([]byte(outputOf(t, outputOf(t, inSource("test/tool.sh"), "helm"),
+		"template", inSource("deploy/chart"), "--namespace=shikiri-system", "--kube-version=1.36.3",
+		"--set=image.repository=shikiri,admission.hideUnrequestedGPUs=true,policy.resources.cards={nvidia.com/GA102*}",
+		"--show-only=templates/visible-devices.yaml")))
+	b.Must(err)
+	hidden := "void"
+	if b.Admin.Get("/apis/admissionregistration.k8s.io/v1/mutatingadmissionpolicies", nil) != nil {
+		objects, hidden = objects[:2], "unset"
+	}
+	with := func(resources object, env ...object) object { return container("c", resources, "env", env) }
+	set := func(value string) object { return object{"name": visibleDevices, "value": value} }
+	await := func(plain, all string) {
+		bed.Await(t, "admission gives "+plain+" and "+all, bed.Patience, func() bool {
+			return admittedDevices(b, "containers", with(nil)) == plain && admittedDevices(b, "containers", with(nil, set("all"))) == all
+		})
+	}
+	t.Cleanup(func() { await("unset", "all") })
+	b.ApplyForTest(objects)
+	await(hidden, "rejected")
+
+	fromField := object{"name": visibleDevices, "valueFrom": object{"fieldRef": object{"fieldPath": "metadata.name"}}}
+	for _, c := range []struct {
+		container object
+		wanted    string
+	}{
+		{with(nil, object{"name": "OTHER", "value": "all"}), hidden},
+		{with(limits(gpu.Card, 0)), hidden},
+		{with(limits("nvidia.com/hostdev", 1)), hidden},
+		{with(limits(implicit+"gpu.nvidia.com", 1)), hidden},
+		{with(limits(gpu.Card, 1)), "unset"},
+		{with(limits("nvidia.com/gpu.shared", 1)), "unset"},
+		{with(limits(gpu.Slice("1g.10gb"), 1)), "unset"},
+		{with(limits("nvidia.com/GA102GL_A10", 1)), "unset"},
+		{with(nil, set("none")), "none"},
+		{with(nil, set("void"), set("0")), "rejected"},
+		{with(nil, set("$(OTHER)")), "rejected"},
+		{with(nil, fromField), "rejected"},
+		{with(limits(gpu.Card, 1), set("all")), "rejected"},
+	} {
+		for _, list := range []string{"containers", "initContainers"} {
+			if got := admittedDevices(b, list, c.container); got != c.wanted {
+				t.Errorf("%s %v: %s, not %s", list, c.container, got, c.wanted)
+			}
+		}
+	}
+	unguarded := podWith(nil, object{"containers": []object{with(nil, set("all"))}})
+	attempt{"an unguarded namespace", b.Admin, create, "/api/v1/namespaces/default/pods", unguarded, ""}.try(t)
+}
