@@ -19,6 +19,10 @@ actionlint)
 	oldest=1.7.7 version=1.7.12 version_args=(-version)
 	conda_package=actionlint go_package=github.com/rhysd/actionlint/cmd/actionlint
 	;;
+kyverno)
+	oldest=1.17.0 version=1.17.1 version_args=(version)
+	conda_package=kyverno-cli go_package=
+	;;
 *) echo "tool.sh: unknown tool \"$name\"" >&2 && exit 64 ;;
 esac
 

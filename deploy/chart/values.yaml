@@ -94,6 +94,8 @@ admission:
   guardAllNamespaces: false
   # Send GPU pods in guarded namespaces to the second scheduler, if the cluster has MutatingAdmissionPolicy.
   setSchedulerName: true
+  # If it has none, do that with a policy for Kyverno 1.17 or later, which must be installed.
+  kyverno: false
   # Keep containers in guarded namespaces from getting GPUs through NVIDIA_VISIBLE_DEVICES
   # (docs/operations/security.md).
   hideUnrequestedGPUs: false

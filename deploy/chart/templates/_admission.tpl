@@ -11,7 +11,7 @@
 {{/* The apiVersion of the policy that sets the scheduler name, or nothing if it is not installed. */}}
 {{- define "shikiri.mutatingPolicyVersion" -}}
 {{- if and (eq .Values.topology "second") .Values.admission.setSchedulerName -}}
-{{ include "shikiri.mutatingApi" . }}
+{{ include "shikiri.mutatingApi" . | default (empty .Values.admission.kyverno | ternary "" "policies.kyverno.io/v1") }}
 {{- end }}
 {{- end }}
 

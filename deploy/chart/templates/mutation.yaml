@@ -1,13 +1,21 @@
 {{- with $version := include "shikiri.mutatingPolicyVersion" . }}
+{{- $isKyverno := hasPrefix "policies.kyverno.io/" $version }}
 # Sends new GPU pods that name the default scheduler to the second scheduler.
 apiVersion: {{ $version }}
-kind: MutatingAdmissionPolicy
+kind: {{ $isKyverno | ternary "MutatingPolicy" "MutatingAdmissionPolicy" }}
 metadata:
   name: shikiri-scheduler-name
   labels:
     app.kubernetes.io/part-of: shikiri
 spec:
+  {{- if $isKyverno }}
+  # While Kyverno is down, other pods still start, and shikiri-pods rejects GPU pods without the name.
+  failurePolicy: Ignore
+  # A changed pod template would be drift for GitOps tools.
+  autogen: {podControllers: {controllers: []}}
+  {{- else }}
   failurePolicy: Fail
+  {{- end }}
   # A webhook may add a GPU request later.
   reinvocationPolicy: IfNeeded
   matchConstraints:
@@ -16,6 +24,7 @@ spec:
       apiVersions: [v1]
       operations: [CREATE]
       resources: [pods]
+    {{- if $isKyverno }}{{ include "shikiri.guardedNamespaces" $ }}{{ end }}
   matchConditions:
   - name: default-scheduler
     expression: "object.spec.schedulerName == 'default-scheduler' && object.spec.?nodeName.orValue('') == ''"
@@ -31,6 +40,7 @@ spec:
       expression: >-
         variables.mayHoldGPUs ?
         [JSONPatch{op: 'replace', path: '/spec/schedulerName', value: 'shikiri-scheduler'}] : []
+{{- if not $isKyverno }}
 ---
 apiVersion: {{ $version }}
 kind: MutatingAdmissionPolicyBinding
@@ -42,4 +52,5 @@ spec:
   policyName: shikiri-scheduler-name
   matchResources:
     {{- include "shikiri.guardedNamespaces" $ }}
+{{- end }}
 {{- end }}
