@@ -127,6 +127,17 @@ service:
   # A fixed address for topology default. It is added to the serving certificate.
   clusterIP: ""
 
+# Publish the dashboard and the admin API (docs/operations/install.md#publish-the-dashboard).
+ingress:
+  enabled: false
+  host: ""
+  className: ""
+  # A Secret with the certificate for host. Default: the controller's certificate.
+  tlsSecret: ""
+  # The controller must connect to shikirid with TLS. Some read that from the Ingress, others from the Service.
+  annotations: {}
+  serviceAnnotations: {}
+
 networkPolicy:
   # With the second scheduler: restrict which pods can connect to shikirid.
   enabled: true

@@ -57,6 +57,10 @@ metadata:
   namespace: shikiri-system
   labels:
     app.kubernetes.io/part-of: shikiri
+  {{- with and (.Values.ingress).enabled .Values.ingress.serviceAnnotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   {{- with .Values.service.clusterIP }}
   clusterIP: {{ quote . }}
