@@ -187,7 +187,7 @@ def test_prometheus_has_data_for_every_query_and_rule(world, tmp_path):
     objects = render(monitoring=ENABLED)
     assert rules_of(objects) == RULES
     queries = dashboard_queries(json.loads(objects["ConfigMap", "shikiri-dashboard"]["data"]["shikiri.json"]))
-    selectors = re.findall(r"shikiri_\w+(?:\{.*?\})?", " ".join(queries + [rule["expr"] for rule in RULES]))
+    selectors = re.findall(r"\bshikiri_\w+(?:\{.*?\})?", " ".join(queries + [rule["expr"] for rule in RULES]))
     scrape = start_scraped_daemon(world, tmp_path / "pki", objects["ServiceMonitor", "shikiri"]["spec"]["endpoints"][0])
     with prometheus(tmp_path, scrape) as query:
         eventually(lambda: query("count_over_time(shikiri_gpu_unhealthy[1m]) > 1"), "two scrapes", timeout=90)

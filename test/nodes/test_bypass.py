@@ -9,7 +9,7 @@ import pytest
 
 from kube import apply, call, find, run, until
 from pods import Pod
-from release import CURRENT, NAMESPACE
+from release import CURRENT, NAMESPACE, ctl
 
 MANUAL = Path("/mnt/src/docs/operations/emergencies.md")
 GATED = ("quotaGate=true", "tenants.blue.quota.gpuEquivalents.guaranteed=1")
@@ -75,6 +75,7 @@ def test_bypass_while_shikirid_is_down(uninstalled, node, spare):
     finally:
         run("kubectl", "uncordon", "cpu-1")
     assert "deletionTimestamp" not in guaranteed.get()["metadata"] and preemptor.phase() == "Pending"
+    assert "bypass is on" in ctl("doctor", check=False)
     assert not gates(new := Pod("red", spare))
     new.delete()
     preemptor.delete()
