@@ -1,6 +1,8 @@
 """The chart's Kyverno policy, applied by the real Kyverno CLI."""
+import shutil
 import subprocess
 
+import pytest
 import yaml
 
 import harness
@@ -32,7 +34,16 @@ PODS = {
 }
 
 
-def test_kyverno_names_the_scheduler_of_gpu_pods_in_guarded_namespaces(tmp_path):
+@pytest.fixture
+def kyverno():
+    found = subprocess.run([harness.ROOT / "test" / "tool.sh", "kyverno"], stdout=subprocess.PIPE, text=True, check=False)
+    if found.returncode != 0 and not shutil.which("micromamba"):
+        pytest.skip("needs the Kyverno CLI, or micromamba to install it")
+    found.check_returncode()
+    return found.stdout.strip()
+
+
+def test_kyverno_names_the_scheduler_of_gpu_pods_in_guarded_namespaces(kyverno, tmp_path):
     objects = render("--kube-version=1.34.4", **KYVERNO)
     assert "shikiri.dev/sets-scheduler-name" in objects[BINDING]["metadata"]["labels"]
     assert not {"MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding"} & kinds(objects)
@@ -45,7 +56,6 @@ def test_kyverno_names_the_scheduler_of_gpu_pods_in_guarded_namespaces(tmp_path)
                                     {"name": "open", "labels": {"team": "open"}}]}
     for name, documents in {"policy": [objects["MutatingPolicy", MUTATION[1]]], "pods": resources, "values": [values]}.items():
         (tmp_path / f"{name}.yaml").write_text(yaml.safe_dump_all(documents))
-    kyverno = subprocess.check_output([harness.ROOT / "test" / "tool.sh", "kyverno"], text=True).strip()
     subprocess.run([kyverno, "apply", "policy.yaml", "--resource=pods.yaml", "--values-file=values.yaml", "--output=out"],
                    cwd=tmp_path, check=True, timeout=120)
     before = {o["metadata"]["name"]: o["spec"] for o in resources}

@@ -2,6 +2,7 @@ package suite
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 
 	"shikiri.dev/e2e/bed"
@@ -43,9 +44,10 @@ func (r *helmRelease) waitForOneGPU(namespace, scheduler string) (expectStart fu
 func (r *helmRelease) bypassedDefaultConfig() object {
 	manual := contentOf(r.t, inSource("docs/operations/emergencies.md"))
 	block := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(manual)[1]
-	added, err := r.Documents([]byte("apiVersion: v1\nkind: Profile\n" + block))
+	added, err := r.Documents([]byte(strings.ReplaceAll("apiVersion: v1\nkind: Profile\n"+block, "\n   ", "\n")))
 	noError(r.t, err)
-	generated, err := r.Documents(bed.Ctl(r.t, "scheduler-config", "--topology", "default", "--url-prefix", "http://127.0.0.1:8443/scheduler/v1"))
+	generated, err := r.Documents(bed.Ctl(r.t, "scheduler-config", "--snapshot", inSource("deploy/example/cluster.json"),
+		"--topology", "default", "--url-prefix", "http://127.0.0.1:8443/scheduler/v1"))
 	noError(r.t, err)
 	delete(generated[0], "extenders")
 	generated[0]["profiles"].([]any)[0].(object)["plugins"] = added[0]["plugins"]
