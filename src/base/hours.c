@@ -1,7 +1,6 @@
 #include "shikiri/base/hours.h"
 
-#include <inttypes.h>
-#include <stdio.h>
+#include <assert.h>
 #include <string.h>
 
 #include "shikiri/base/sort.h"
@@ -66,16 +65,23 @@ static int64_t rounded_milli(const struct shk_hours *sum)
 	return sum->units / HOUR_S * 1000 + (milli + HOUR_S / 2) / HOUR_S;
 }
 
+/* By hand, because a bill has up to a million numbers. */
 static const char *print_milli(int64_t milli, char *buf, size_t size)
 {
-	size_t len;
+	char digits[24];
+	size_t at = sizeof digits;
+	int n_decimals = 3;
 
-	(void)snprintf(buf, size, "%" PRId64 ".%03" PRId64, milli / 1000, milli % 1000);
-	len = strlen(buf);
-	while (buf[len - 1] == '0')
-		len--;
-	buf[buf[len - 1] == '.' ? len - 1 : len] = '\0';
-	return buf;
+	for (; n_decimals > 0 && milli % 10 == 0; n_decimals--)
+		milli /= 10;
+	digits[--at] = '\0';
+	for (int i = 0; milli > 0 || i <= n_decimals; i++, milli /= 10) {
+		if (i > 0 && i == n_decimals)
+			digits[--at] = '.';
+		digits[--at] = (char)('0' + milli % 10);
+	}
+	assert(size >= sizeof digits);
+	return memcpy(buf, &digits[at], sizeof digits - at);
 }
 
 const char *shk_hours_print(const struct shk_hours *sum, char *buf, size_t size)

@@ -49,6 +49,9 @@ void shk_command_free(struct shk_command *command)
 		return;
 	if (command->kind == SHK_COMMAND_FACTS)
 		shk_facts_free(command->facts);
+	while (command->kind == SHK_COMMAND_USAGE && command->usage &&
+	       shk_usage_free_some(command->usage))
+		continue;
 	shk_buf_fini(&command->result.body);
 	shk_arena_fini(&command->arena);
 	free(command);

@@ -158,7 +158,11 @@ enum shk_status shk_job_usage(struct shk_job *job, struct shk_ledger *ledger, bo
 				     "namespace, or for a shorter period",
 				     SHK_USAGE_MOST_ROWS);
 	if (usage->is_counted) {
-		*ret_done = !shk_usage_write(usage, USAGE_ITEMS, &job->command->result.body);
+		if (usage->is_written)
+			*ret_done = !shk_usage_free_some(usage);
+		else
+			usage->is_written =
+			    !shk_usage_write(usage, USAGE_ITEMS, &job->command->result.body);
 		return SHK_OK;
 	}
 	if (!job->usage) {

@@ -7,6 +7,8 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/subtenants.h"
 
+#define FREED_BYTES ((size_t)2 << 20)
+
 static void add_activity(void *context, const struct shk_activity *activity);
 
 struct shk_usage *shk_usage_new(struct shk_arena *arena, const struct shk_usage_query *query)
@@ -23,9 +25,22 @@ struct shk_usage *shk_usage_new(struct shk_arena *arena, const struct shk_usage_
 	usage->scan = (struct shk_activity_scan){
 	    .period = query->period, .visit = add_activity, .context = usage};
 	shk_activities_init(&usage->waste, arena);
-	shk_map_init(&usage->index, arena, 64);
+	for (size_t i = 0; i < SHK_USAGE_SHARDS; i++)
+		shk_map_init(&usage->shards[i].index, &usage->shards[i].arena, 0);
 	shk_map_init(&usage->noted_models, arena, 0);
 	return usage;
+}
+
+bool shk_usage_free_some(struct shk_usage *usage)
+{
+	size_t freed = 0;
+
+	shk_buf_fini(&usage->name);
+	for (size_t i = 0; i < SHK_USAGE_SHARDS && freed < FREED_BYTES; i++) {
+		freed += shk_arena_size(&usage->shards[i].arena);
+		shk_arena_fini(&usage->shards[i].arena);
+	}
+	return freed >= FREED_BYTES;
 }
 
 /* --- counting --------------------------------------------------------------------------------- */
@@ -51,49 +66,49 @@ bool shk_usage_is_itemized(const struct shk_usage *usage)
 }
 
 /* A key that is NULL was not recorded. */
-static struct shk_usage_row *new_row(struct shk_usage *usage, const char *const *keys,
-				     const char *name)
+static struct shk_usage_row *new_row(struct shk_usage *usage, struct shk_usage_shard *shard,
+				     const char *const *keys)
 {
-	struct shk_arena *arena = usage->arena;
+	struct shk_arena *arena = &shard->arena;
+	const char *name = shk_arena_strdup(arena, usage->name.data);
 	struct shk_usage_row *row = SHK_NEW(arena, struct shk_usage_row);
-	size_t n = usage->index.n;
+	size_t n = shard->index.n;
 
-	row->name = shk_arena_strdup(arena, name);
 	for (int i = 0; i < SHK_USAGE_KEY_COUNT; i++) {
 		if (!usage->query.by[i])
 			continue;
 		row->keys[i] = keys[i] ? shk_arena_strdup(arena, keys[i]) : "";
 		usage->lacks[i] |= !keys[i];
 	}
-	usage->rows = shk_arena_grow(arena, usage->rows, n, &usage->cap_rows, sizeof(void *));
-	usage->rows[n] = row;
-	(void)shk_map_add(&usage->index, row->name, (uint32_t)n); /* it is new */
-	shk_usage_push(usage, row);
+	shard->rows = shk_arena_grow(arena, shard->rows, n, &shard->cap_rows, sizeof(void *));
+	shard->rows[n] = row;
+	(void)shk_map_add(&shard->index, name, (uint32_t)n); /* it is new */
+	shk_usage_push(usage, (struct shk_usage_named_row){name, row});
 	return row;
 }
 
 /* A report that is too large is refused, so its further rows all go to the total. */
 static struct shk_usage_row *open_row(struct shk_usage *usage, const char *const *keys)
 {
-	struct shk_usage_row *row = &usage->total;
-	struct shk_buf name = {0};
+	struct shk_buf *name = &usage->name;
+	struct shk_usage_shard *shard;
 	uint32_t at = 0;
 
-	shk_buf_puts(&name, "");
+	shk_buf_clear(name);
+	shk_buf_puts(name, "");
 	for (int i = 0; i < SHK_USAGE_KEY_COUNT; i++) {
 		if (!usage->query.by[i])
 			continue;
-		shk_buf_puts(&name, keys[i] ? keys[i] : "");
-		shk_buf_putc(&name, '\n');
+		shk_buf_puts(name, keys[i] ? keys[i] : "");
+		shk_buf_putc(name, '\n');
 	}
-	if (shk_map_find(&usage->index, name.data, &at))
-		row = usage->rows[at];
-	else if (usage->index.n < SHK_USAGE_MOST_ROWS)
-		row = new_row(usage, keys, name.data);
-	else
-		usage->is_too_large = true;
-	shk_buf_fini(&name);
-	return row;
+	shard = &usage->shards[(shk_str_hash(name->data) >> 32) % SHK_USAGE_SHARDS];
+	if (shk_map_find(&shard->index, name->data, &at))
+		return shard->rows[at];
+	if (usage->n_heap < SHK_USAGE_MOST_ROWS)
+		return new_row(usage, shard, keys);
+	usage->is_too_large = true;
+	return &usage->total;
 }
 
 /* The row's sum for that code; codes are few. */
@@ -154,13 +169,16 @@ static bool is_empty(const struct shk_hours *used)
 	return unit == SHK_UNIT_COUNT;
 }
 
-/* "2026-12-01"; only if the report is by day. */
-static const char *day_of(const struct shk_usage *usage, int64_t at_s, char text[32])
+/* "2026-12-01", until the next call. Most records are of the same day as the one before. */
+static const char *day_of(struct shk_usage *usage, int64_t at_s)
 {
-	if (!usage->query.by[SHK_USAGE_DAY])
-		return NULL;
-	(void)shk_time_print(at_s, text, 32);
-	text[strcspn(text, "T")] = '\0';
+	char *text = usage->day_text;
+
+	if (!*text || usage->day != at_s / SHK_DAY_S) {
+		usage->day = at_s / SHK_DAY_S;
+		(void)shk_time_print(at_s, text, sizeof usage->day_text);
+		text[strcspn(text, "T")] = '\0';
+	}
 	return text;
 }
 
@@ -169,7 +187,6 @@ static void add_to_its_row(struct shk_usage *usage, const struct shk_ledger_item
 			   const struct shk_hours *used)
 {
 	const struct shk_ledger_account *account = item->account;
-	char day[32];
 	const char *const keys[SHK_USAGE_KEY_COUNT] = {
 	    [SHK_USAGE_TENANT] = account->tenant,
 	    [SHK_USAGE_SUBTENANT] = shk_subtenant_short_name(account->subtenant),
@@ -180,7 +197,7 @@ static void add_to_its_row(struct shk_usage *usage, const struct shk_ledger_item
 	    [SHK_USAGE_NODE_POOL] = account->node_pool ? account->node_pool : "",
 	    [SHK_USAGE_WORKLOAD] = item->workload,
 	    [SHK_USAGE_POD] = item->pod,
-	    [SHK_USAGE_DAY] = day_of(usage, item->period.from_s, day),
+	    [SHK_USAGE_DAY] = day_of(usage, item->period.from_s),
 	};
 
 	if (!is_empty(used))
@@ -244,7 +261,6 @@ static void add_activity(void *context, const struct shk_activity *activity)
 	    activity->span.to_s < query->period.to_s ? activity->span.to_s : query->period.to_s;
 	char quota_class[16] = "";
 	char pool[64] = "";
-	char day[32];
 	const char *const keys[SHK_USAGE_KEY_COUNT] = {
 	    [SHK_USAGE_TENANT] = activity->tenant,
 	    [SHK_USAGE_NAMESPACE] = activity->namespace_,
@@ -253,7 +269,7 @@ static void add_activity(void *context, const struct shk_activity *activity)
 	    [SHK_USAGE_CLASS] = quota_class,
 	    [SHK_USAGE_NODE_POOL] = pool,
 	    [SHK_USAGE_SUBTENANT] = shk_subtenant_short_name(subtenant ? subtenant + 1 : NULL),
-	    [SHK_USAGE_DAY] = day_of(usage, to_s - 1, day),
+	    [SHK_USAGE_DAY] = day_of(usage, to_s - 1),
 	};
 
 	if (!is_asked_for(query, activity->tenant, activity->namespace_))

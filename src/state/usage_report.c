@@ -15,17 +15,17 @@ static const char *const key_names[] = {
 
 /* A binary heap spreads the sorting over the slices, so that none of them delays a bind. */
 
-static bool is_before(const struct shk_usage_row *a, const struct shk_usage_row *b)
+static bool is_before(struct shk_usage_named_row a, struct shk_usage_named_row b)
 {
-	return strcmp(a->name, b->name) < 0;
+	return strcmp(a.name, b.name) < 0;
 }
 
-void shk_usage_push(struct shk_usage *usage, struct shk_usage_row *row)
+void shk_usage_push(struct shk_usage *usage, struct shk_usage_named_row row)
 {
 	size_t at = usage->n_heap;
 
 	usage->heap = shk_arena_grow(usage->arena, usage->heap, usage->n_heap++, &usage->cap_heap,
-				     sizeof(void *));
+				     sizeof row);
 	for (; at > 0 && is_before(row, usage->heap[(at - 1) / 2]); at = (at - 1) / 2)
 		usage->heap[at] = usage->heap[(at - 1) / 2];
 	usage->heap[at] = row;
@@ -33,8 +33,8 @@ void shk_usage_push(struct shk_usage *usage, struct shk_usage_row *row)
 
 static const struct shk_usage_row *pop(struct shk_usage *usage)
 {
-	struct shk_usage_row **heap = usage->heap;
-	const struct shk_usage_row *first = heap[0];
+	struct shk_usage_named_row *heap = usage->heap;
+	const struct shk_usage_row *first = heap[0].row;
 	size_t n = --usage->n_heap;
 	size_t at = 0;
 
@@ -140,7 +140,7 @@ bool shk_usage_write(struct shk_usage *usage, size_t max, struct shk_buf *out)
 	if (usage->n_heap > 0)
 		return true;
 	shk_json_array_end(json);
-	write_row(json, "total", &usage->total, &(struct shk_usage_row){.name = NULL});
+	write_row(json, "total", &usage->total, &(struct shk_usage_row){.waits = NULL});
 	write_caveats(usage);
 	shk_json_object_end(json);
 	return false;

@@ -9,7 +9,7 @@
 #include "shikiri/mirror/edition.h"
 #include "shikiri/wire/json.h"
 
-#define SHK_USAGE_MOST_ROWS ((size_t)100000) /* some 40 MB, and 25 MB of JSON */
+#define SHK_USAGE_MOST_ROWS ((size_t)200000) /* some 80 MB, and 45 MB of JSON */
 
 /* Of pods that waited mostly for one reason. */
 struct shk_usage_wait {
@@ -19,7 +19,6 @@ struct shk_usage_wait {
 };
 
 struct shk_usage_row {
-	const char *name;                      /* its keys, one a line */
 	const char *keys[SHK_USAGE_KEY_COUNT]; /* NULL: not asked for */
 	struct shk_hours used[SHK_UNIT_COUNT];
 	struct shk_hours pending;     /* from the creation of pods to their bind */
@@ -29,6 +28,21 @@ struct shk_usage_row {
 	int64_t active_us;
 };
 
+/* The rows whose names have one hash. Growing or freeing all rows at once would delay binds. */
+struct shk_usage_shard {
+	struct shk_arena arena;
+	struct shk_map index; /* name -> index into rows */
+	struct shk_usage_row **rows;
+	size_t cap_rows;
+};
+
+#define SHK_USAGE_SHARDS 32
+
+struct shk_usage_named_row {
+	const char *name; /* its keys, one a line */
+	const struct shk_usage_row *row;
+};
+
 struct shk_mig_offers;
 
 struct shk_usage {
@@ -36,10 +50,11 @@ struct shk_usage {
 	struct shk_usage_query query;
 	uint64_t seq;             /* the last journal row that the live allocations know of */
 	struct shk_policy prices; /* has only the policy's prices and model factors */
-	struct shk_map index;     /* name -> index into rows */
-	struct shk_usage_row **rows;
-	size_t cap_rows;
-	struct shk_usage_row **heap; /* the rows that are not written yet */
+	struct shk_usage_shard shards[SHK_USAGE_SHARDS];
+	struct shk_buf name; /* scratch */
+	int64_t day;         /* since 1970, of the next */
+	char day_text[32];
+	struct shk_usage_named_row *heap; /* the rows that are not written yet */
 	size_t n_heap;
 	size_t cap_heap;
 	struct shk_usage_row total;
@@ -56,11 +71,14 @@ struct shk_usage {
 	bool has_example_prices;
 	bool is_too_large; /* it has more than SHK_USAGE_MOST_ROWS */
 	bool is_counted;   /* nothing is added any more */
+	bool is_written;
 	struct shk_json json;
 };
 
 /* In arena, with the query copied. */
 struct shk_usage *shk_usage_new(struct shk_arena *arena, const struct shk_usage_query *query);
+/* Frees a few megabytes of what is not in that arena. Call it until it returns false. */
+bool shk_usage_free_some(struct shk_usage *usage);
 /* What is live in the edition, and has used something up to now. */
 void shk_usage_live(struct shk_usage *usage, const struct shk_edition *edition, int64_t now_s);
 /* Whether it has a key that accounts lack. It then needs each of their items too. */
@@ -69,7 +87,7 @@ void shk_usage_add(struct shk_usage *usage, const struct shk_ledger_account *acc
 shk_ledger_item_visitor shk_usage_add_item; /* the context is the usage */
 
 /* Lists a new row for shk_usage_write. */
-void shk_usage_push(struct shk_usage *usage, struct shk_usage_row *row);
+void shk_usage_push(struct shk_usage *usage, struct shk_usage_named_row row);
 /* The next so many rows as JSON; false once all of it is there. */
 bool shk_usage_write(struct shk_usage *usage, size_t max, struct shk_buf *out);
 

@@ -130,11 +130,12 @@ static void too_many_rows_are_refused(void **state)
 {
 	const struct shk_usage_query query = {.by = {[SHK_USAGE_POD] = true}};
 	const struct shk_ledger_account account = {.tenant = "vision", .namespace_ = "v"};
-	struct shk_arena arena = {0};
-	struct shk_usage *usage = shk_usage_new(&arena, &query);
+	struct shk_command *command = shk_command_new(SHK_COMMAND_USAGE, NULL, NULL);
+	struct shk_usage *usage = shk_usage_new(&command->arena, &query);
 	char name[24];
 
 	(void)state;
+	command->usage = usage;
 	for (size_t i = 0; i <= SHK_USAGE_MOST_ROWS; i++) {
 		assert_false(usage->is_too_large);
 		(void)snprintf(name, sizeof name, "%zu", i);
@@ -143,7 +144,7 @@ static void too_many_rows_are_refused(void **state)
 			       .account = &account, .pod = name, .period = {0, 1}, .parts = {1}});
 	}
 	assert_true(usage->is_too_large);
-	shk_arena_fini(&arena);
+	shk_command_free(command);
 }
 
 /* Who may know of no tenant is told of none, not even in the sum. */
