@@ -96,14 +96,14 @@ def daemon(tmp_path_factory):
     write_tokens(directory / "tokens", {f"{role}-{i}": groups for role, groups in GROUPS.items() for i in range(EACH)})
     one = harness.Daemon(directory, town(), DOCUMENTS,
                          args=["--auth", "token", "--token-file", str(directory / "tokens")]).start()
+    place(one, shapes.pod("canary-evicted", {N + "gpu.shared": 1}, "canary-ns", uid="canary-uid-e"), "shared")
+    assert ask(one, "admin", "POST", API + "/allocations/canary-uid-e:evict?reason=canary-reason", b"").status == 200
     for i, node in enumerate(["cards-a", "cards-b", "cards-c", None]):
         place(one, shapes.pod(f"canary-pod-{i}", {N + "gpu": 8}, "canary-ns", uid=f"canary-uid-{i}"), node)
     place(one, shapes.pod("canary-share", {N + "gpu.shared": 1}, "canary-ns", uid="canary-uid-s"), "shared")
     place(one, shapes.pod("canary-stray", {N + "gpu.shared": 1}, "canary-unmapped", nodeName="shared"), None)
     place(one, shapes.pod("owed", {N + "gpu": 8}, "own-ns", uid="own-uid"), None)
     place(one, shapes.pod("soft", {N + "gpu.shared": 1}, "own-ns", uid="own-uid-s"), None)
-    place(one, shapes.pod("canary-evicted", {N + "gpu.shared": 1}, "canary-ns", uid="canary-uid-e"), "shared")
-    assert ask(one, "admin", "POST", API + "/allocations/canary-uid-e:evict?reason=canary-reason", b"").status == 200
     change(one)
     end = time.monotonic() + 20
     while not ask(one, "admin", "GET", API + "/reclaims").json()["items"]:
