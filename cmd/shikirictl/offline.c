@@ -324,6 +324,9 @@ static void build(struct world *world)
 
 	const struct shk_slice **slices = sort_slices(world);
 
+	rules.network_slices = slices; /* they are sorted first */
+	while (rules.n_network_slices < cluster->n_slices && !*slices[rules.n_network_slices]->node)
+		rules.n_network_slices++;
 	shk_view_add_claims(&rules, cluster->claims, cluster->n_claims, world->arena);
 	shk_view_add_native_groups(&rules, cluster->native_groups, cluster->n_native_groups,
 				   world->arena);

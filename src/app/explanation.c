@@ -7,6 +7,7 @@
 #include "shikiri/advice/unblock.h"
 #include "shikiri/core/leaving.h"
 #include "shikiri/core/subtenants.h"
+#include "shikiri/core/unknown_claims.h"
 
 static const struct shk_view *view_of(const struct inquiry *q)
 {
@@ -430,6 +431,26 @@ static void tell_refusal(struct inquiry *q, struct shk_explanation *out)
 		tell_no_node(q, out);
 }
 
+/* Returns whether a selector is unknown. */
+static bool tell_claims(struct inquiry *q, struct shk_explanation *out)
+{
+	const char *cause = shk_pod_unknown_selector(view_of(q), q->pod, q->arena, NULL);
+
+	if (cause)
+		inquiry_note(
+		    q, out,
+		    shk_arena_printf(q->arena,
+				     "The pod's devices are unknown, so shikiri evicts and "
+				     "reserves nothing for it: %s",
+				     cause));
+	else if (q->claim.has_constraints)
+		inquiry_note(
+		    q, out,
+		    "shikiri does not solve the constraints of a ResourceClaim, and counts "
+		    "a node only if all its matching devices are free");
+	return cause != NULL;
+}
+
 static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
 {
 	const char *doubt = shk_peers_doubt(q->peers);
@@ -658,9 +679,13 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 		inquiry_judge(q, out);
 		count_nodes(q, out);
 		out->scoring = score_now(q);
+
+		bool has_unknown_claim = tell_claims(q, out);
+
 		if (q->decision.n_feasible == 0) {
 			look_elsewhere(q, out);
-			tell_unevaluated(q, out);
+			if (!has_unknown_claim)
+				tell_unevaluated(q, out);
 			tell_obstacles(q, out);
 			inquiry_find_help(q, out);
 		}

@@ -2,78 +2,189 @@
 
 #include <string.h>
 
+#include "matcher.h"
 #include "offers.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/resource.h"
 #include "shikiri/core/shared_claims.h"
 
 #define MAX_COUNT (INT64_C(1) << 31) /* keeps products within 63 bits */
 
+/* An alternative of a request that asks for GPUs. */
+struct option {
+	const struct shk_device_ask *ask;
+	const char *resource; /* as which it counts */
+	struct shk_ask_filter filter;
+	const struct shk_pool *pool;    /* these three on the estimate's node; may be NULL */
+	struct shk_device_set selected; /* of the pool's devices, tainted or not */
+	size_t n_selected;
+};
+
+struct shk_choice {
+	struct option *options; /* at least one */
+	size_t n;
+	const struct option *chosen;
+};
+
 /* --- devices that match a request ------------------------------------------------------------- */
 
-static bool selects(const struct shk_device_ask *ask, const struct shk_device *device)
+/* A pool that only one class feeds needs no second look at that class. */
+static bool has_twin(const struct shk_policy *policy, const char *resource)
 {
-	return (!ask->selector.type || strcmp(ask->selector.type, device->type) == 0) &&
-	       (!ask->selector.profile || strcmp(ask->selector.profile, device->profile) == 0);
+	size_t n = 0;
+
+	for (size_t i = 0; i < policy->n_device_classes; i++)
+		n += strcmp(policy->device_classes[i].resource, resource) == 0;
+	return n > 1;
 }
 
-static bool tolerates(const struct shk_device_ask *ask, const struct shk_device *device)
+static void open_choice(struct shk_matcher *matcher, const struct shk_policy *policy,
+			const struct shk_device_request *request, struct shk_choice *choice)
 {
-	const struct shk_placement placement = {.tolerations = ask->tolerations,
-						.n_tolerations = ask->n_tolerations};
-
-	for (size_t i = 0; i < device->n_taints; i++) {
-		if (shk_taint_keeps_off(&device->taints[i], &placement))
-			return false;
-	}
-	return true;
-}
-
-static bool any_selects(const struct shk_device_request *request, const struct shk_device *device)
-{
+	choice->options = SHK_NEW_ARRAY(matcher->arena, request->n_asks, struct option);
 	for (size_t i = 0; i < request->n_asks; i++) {
-		if (selects(&request->asks[i], device))
-			return true;
+		const struct shk_device_ask *ask = &request->asks[i];
+
+		if (!shk_resource_is_managed(ask->resource, policy))
+			continue;
+
+		struct option *option = &choice->options[choice->n++];
+
+		option->ask = ask;
+		option->resource = shk_resource_counted(ask->resource, policy);
+		if (has_twin(policy, option->resource))
+			option->filter = shk_matcher_ask(matcher, policy, ask);
+		else
+			option->filter.own = shk_matcher_filter(matcher, ask->selectors);
 	}
-	return false;
 }
 
-/* How many can be allocated together, tainted or not. Stops at the limit. */
-static int64_t count_selected(const struct shk_node_base *base,
-			      const struct shk_device_request *request, int64_t limit)
+static void select_devices(const struct shk_node_base *base, struct option *option)
 {
-	const struct shk_pool *pool = shk_node_pool(base, request->resource);
-	struct shk_device_set taken = {{0}};
+	const struct shk_pool *pool = shk_node_pool(base, option->resource);
+	bool selects_all = !option->filter.of_class && !option->filter.own;
+
+	option->pool = pool;
+	option->selected = (struct shk_device_set){{0}};
+	option->n_selected = 0;
+	for (size_t i = 0; pool && i < pool->n_devices; i++) {
+		if (!selects_all &&
+		    !shk_ask_filter_admits(&option->filter, base->devices.items[pool->devices[i]]))
+			continue;
+		shk_device_set_add(&option->selected, pool->devices[i]);
+		option->n_selected++;
+	}
+}
+
+/* Takes up to `limit` selected devices that can be allocated together, and returns their number.
+ * Taints count only if `heeds_taints`. */
+static int64_t take_selected(const struct shk_node_devices *devices, const struct option *option,
+			     int64_t limit, bool heeds_taints, struct shk_device_set *taken)
+{
 	int64_t n = 0;
 
-	for (size_t i = 0; pool && i < pool->n_devices && n < limit; i++) {
-		if (shk_device_set_has(&taken, pool->devices[i]) ||
-		    !any_selects(request, base->devices.items[pool->devices[i]]))
+	for (size_t i = 0; option->pool && i < option->pool->n_devices && n < limit; i++) {
+		uint16_t device = option->pool->devices[i];
+
+		if (shk_device_set_has(taken, device) ||
+		    !shk_device_set_has(&option->selected, device) ||
+		    (heeds_taints && !shk_ask_tolerates(option->ask, devices->items[device])))
 			continue;
-		shk_offers_take(&base->devices, pool->devices[i], &taken);
+		shk_offers_take(devices, device, taken);
 		n++;
 	}
 	return n;
 }
 
-/* That of the most expensive device that the request selects, or the pool's if it selects all. */
-static const struct shk_weight *weight_of(const struct shk_node_base *base,
-					  const struct shk_device_request *request)
+static int64_t count_of(const struct shk_node_base *base, const struct option *option)
 {
-	const struct shk_pool *pool = shk_node_pool(base, request->resource);
-	const struct shk_weight *weight = NULL;
-	bool selects_all = true;
+	int64_t count = option->ask->count;
 
-	for (size_t i = 0; pool && i < pool->n_devices; i++) {
+	if (count == 0)
+		count = take_selected(&base->devices, option, INT64_MAX, false,
+				      &(struct shk_device_set){{0}});
+	if (count < 1)
+		return 1;
+	return count > MAX_COUNT ? MAX_COUNT : count;
+}
+
+/* That of the most expensive device that the option selects, or the pool's if it selects all. */
+static const struct shk_weight *weight_of(const struct shk_node_base *base,
+					  const struct option *option)
+{
+	const struct shk_pool *pool = option->pool;
+	bool selects_all = pool && option->n_selected == pool->n_devices;
+	const struct shk_weight *weight = selects_all ? &pool->weight : NULL;
+
+	for (size_t i = 0; pool && !selects_all && i < pool->n_devices; i++) {
 		const struct shk_weight *one = &base->devices.weights[pool->devices[i]];
 
-		if (!any_selects(request, base->devices.items[pool->devices[i]]))
-			selects_all = false;
-		else if (!weight || shk_offers_price(one) > shk_offers_price(weight))
+		if (shk_device_set_has(&option->selected, pool->devices[i]) &&
+		    (!weight || shk_offers_price(one) > shk_offers_price(weight)))
 			weight = one;
 	}
-	if (pool && selects_all)
-		weight = &pool->weight;
 	return weight && weight->known ? weight : &base->card;
+}
+
+/* --- alternatives ----------------------------------------------------------------------------- */
+
+/* The first option that fits beside the taken devices, which it then takes too; or NULL. With
+ * counts_replicas, a shared pool must have free ones. */
+static const struct option *first_fit(const struct shk_node *node, const struct shk_choice *choice,
+				      bool counts_replicas, struct shk_device_set *taken)
+{
+	for (const struct option *one = choice->options; one < choice->options + choice->n; one++) {
+		struct shk_device_set after = *taken;
+		int64_t count = count_of(node->base, one);
+
+		if (take_selected(&node->base->devices, one, count, true, &after) < count ||
+		    (counts_replicas && shk_pool_is_soft(one->pool->kind) &&
+		     shk_node_free(node, (size_t)(one->pool - node->base->pools)) < count))
+			continue;
+		*taken = after;
+		return one;
+	}
+	return NULL;
+}
+
+static struct shk_device_set all_but_results(const struct shk_node_devices *devices,
+					     const struct shk_resource_claim *claim)
+{
+	struct shk_device_set set = {{0}};
+
+	for (size_t i = 0; i < claim->n_results; i++) {
+		const struct shk_device_result *result = &claim->results[i];
+		size_t at = shk_offers_find(devices, result->driver, result->pool, result->device);
+
+		if (at < devices->n)
+			shk_device_set_add(&set, at);
+	}
+	for (size_t i = 0; i < SHK_NODE_DEVICES_MAX / 64; i++)
+		set.bits[i] = ~set.bits[i];
+	return set;
+}
+
+/* What kube-scheduler has taken or would take now, or else what it would on the empty node. */
+static const struct option *choose(const struct shk_node *node,
+				   const struct shk_resource_claim *from,
+				   const struct shk_choice *choice, struct shk_device_set *taken)
+{
+	const struct option *chosen;
+
+	if (from->is_allocated) {
+		struct shk_device_set others = all_but_results(&node->base->devices, from);
+
+		chosen = first_fit(node, choice, false, &others);
+	} else {
+		chosen = first_fit(node, choice, true, taken);
+	}
+	if (!chosen)
+		chosen = first_fit(node, choice, false, &(struct shk_device_set){{0}});
+	for (size_t i = choice->n; !chosen && i-- > 0;) {
+		if (choice->options[i].n_selected > 0)
+			chosen = &choice->options[i];
+	}
+	return chosen ? chosen : choice->options;
 }
 
 /* --- cost ------------------------------------------------------------------------------------- */
@@ -83,75 +194,97 @@ struct shk_estimate shk_estimate_new(const struct shk_claim *claim, struct shk_a
 	struct shk_estimate estimate = {
 	    .claim = claim,
 	    .alloc = {.resources = claim->resources, .claims = claim->allocated},
-	    .amounts = SHK_NEW_ARRAY(arena, claim->resources.n, struct shk_amount),
-	    .named = SHK_NEW_ARRAY(arena, claim->resources.n, struct shk_amount),
-	    .charges = SHK_NEW_ARRAY(arena, claim->n_requests, struct shk_claim_charge),
+	    .terms = claim->terms,
+	    .most_resources = claim->resources.n + claim->n_requests,
+	    .named = claim->resources,
 	};
+	struct shk_amount *named;
 
+	if (claim->n_requests == 0)
+		return estimate;
+	named = SHK_NEW_ARRAY(arena, claim->resources.n, struct shk_amount);
 	for (size_t i = 0; i < claim->resources.n; i++) {
-		estimate.named[i] = claim->resources.items[i];
-		if (claim->n_requests > 0)
-			estimate.named[i].count -= claim->terms[i].by_claims;
+		named[i] = claim->resources.items[i];
+		named[i].count -= claim->terms[i].by_claims;
 	}
-	if (claim->n_requests > 0) {
-		estimate.alloc.resources.items = estimate.amounts;
-		estimate.alloc.claims =
-		    (struct shk_claim_charges){estimate.charges, claim->n_requests};
-	}
+	estimate.named.items = named;
+	estimate.basket = shk_basket_new(estimate.most_resources, arena);
+	estimate.terms = estimate.basket.terms;
+	estimate.charges = SHK_NEW_ARRAY(arena, claim->n_requests, struct shk_claim_charge);
+	estimate.alloc.claims = (struct shk_claim_charges){estimate.charges, claim->n_requests};
+	estimate.choices = SHK_NEW_ARRAY(arena, claim->n_requests, struct shk_choice);
+	estimate.matcher = shk_matcher_new(arena);
 	return estimate;
 }
 
-static void add_request(struct shk_estimate *estimate, size_t index)
+static void add_request(struct shk_estimate *estimate, size_t index, struct shk_device_set *taken)
 {
 	const struct shk_device_request *request = &estimate->claim->requests[index];
+	struct shk_choice *choice = &estimate->choices[index];
 	const struct shk_node *node = estimate->node;
-	int64_t count =
-	    request->count > 0 ? request->count : count_selected(node->base, request, INT64_MAX);
+	struct shk_amount amount = {.count = 0};
 
-	count = count < 1 ? 1 : count;
-	count = count > MAX_COUNT ? MAX_COUNT : count;
+	if (!choice->options)
+		open_choice(estimate->matcher, node->base->policy, request, choice);
+	for (size_t i = 0; i < choice->n; i++)
+		select_devices(node->base, &choice->options[i]);
+	choice->chosen = estimate->claim->has_choice ? choose(node, request->from, choice, taken)
+						     : choice->options;
+	estimate->n_skipped += choice->chosen - choice->options;
+	amount.resource = choice->chosen->resource;
+	amount.count = count_of(node->base, choice->chosen);
 	estimate->charges[index] = (struct shk_claim_charge){
 	    .claim = request->key,
-	    .amount = {.resource = request->resource, .count = count},
+	    .amount = amount,
 	    .is_waived = shk_claims_user(node->residents, node->n_residents, request->key) != NULL,
 	};
-	for (size_t i = 0; i < estimate->claim->resources.n; i++) {
-		struct shk_amount *amount = &estimate->amounts[i];
+	shk_basket_put(&estimate->basket, amount.resource, amount.count)->by_device = true;
+}
 
-		if (strcmp(amount->resource, request->resource) == 0)
-			amount->count = shk_add_saturated(amount->count, count);
+static void add_requests(struct shk_estimate *estimate)
+{
+	const struct shk_claim *claim = estimate->claim;
+	const struct shk_node *node = estimate->node;
+	struct shk_basket *basket = &estimate->basket;
+	struct shk_device_set taken = {{0}};
+
+	basket->n = 0;
+	estimate->n_skipped = 0;
+	for (size_t i = 0; i < estimate->named.n; i++) {
+		const struct shk_amount *named = &estimate->named.items[i];
+
+		if (named->count > 0)
+			*shk_basket_put(basket, named->resource, named->count) = claim->terms[i];
 	}
+	if (claim->has_choice)
+		taken = shk_offers_taken(&node->base->devices, node->residents, node->n_residents);
+	for (size_t i = 0; i < claim->n_requests; i++)
+		add_request(estimate, i, &taken);
+	estimate->alloc.resources = (struct shk_vector){basket->items, basket->n};
 }
 
 void shk_estimate_on(struct shk_estimate *estimate, const struct shk_node *node)
 {
-	const struct shk_claim *claim = estimate->claim;
-
 	estimate->node = node;
 	estimate->alloc.model = node->base->product;
 	estimate->alloc.node_pool = shk_node_pool_name(node->base);
-	if (claim->n_requests > 0)
-		memcpy(estimate->amounts, estimate->named,
-		       claim->resources.n * sizeof *estimate->named);
-	for (size_t i = 0; i < claim->n_requests; i++)
-		add_request(estimate, i);
+	if (estimate->claim->n_requests > 0)
+		add_requests(estimate);
 }
 
 bool shk_estimate_price(struct shk_estimate *estimate)
 {
-	const struct shk_claim *claim = estimate->claim;
 	const struct shk_node_base *base = estimate->node->base;
-	const struct shk_vector named = {estimate->named, claim->resources.n};
 	struct shk_charge sum;
 
-	if (!shk_charge_vector(base, &named, &sum))
+	if (!shk_charge_vector(base, &estimate->named, &sum))
 		return false;
-	for (size_t i = 0; i < claim->n_requests; i++) {
+	for (size_t i = 0; i < estimate->claim->n_requests; i++) {
 		struct shk_claim_charge *item = &estimate->charges[i];
 		struct shk_charge charge;
 
-		if (!shk_charge_weight(weight_of(base, &claim->requests[i]), item->amount.count,
-				       &charge) ||
+		if (!shk_charge_weight(weight_of(base, estimate->choices[i].chosen),
+				       item->amount.count, &charge) ||
 		    !shk_charge_add(&sum, &charge))
 			return false;
 		memcpy(item->parts, charge.parts, sizeof item->parts);
@@ -178,7 +311,6 @@ bool shk_estimate_cost(const struct shk_claim *claim, const struct shk_node *nod
 /* Depth first, like kube-scheduler: a device that suits one request may block another. */
 struct search {
 	const struct shk_estimate *estimate;
-	size_t resource;
 	const struct shk_pool *pool;
 	struct shk_pick *picks; /* may be NULL */
 	int64_t wanted;
@@ -189,38 +321,37 @@ struct search {
 struct position {
 	size_t request; /* after the claim's requests comes what containers name */
 	int64_t picked; /* for that request */
-	size_t next;    /* candidate: alternative x devices of the pool + device */
+	size_t next;    /* of the pool's devices */
 	int64_t depth;
 	struct shk_device_set taken;
 };
 
-static const struct shk_device_request *request_at(const struct search *search, size_t index)
-{
-	static const struct shk_device_ask any;
-	static const struct shk_device_request named = {.asks = &any, .n_asks = 1};
-	const struct shk_claim *claim = search->estimate->claim;
-
-	return index < claim->n_requests ? &claim->requests[index] : &named;
-}
-
 static int64_t wanted_by(const struct search *search, size_t index)
 {
 	const struct shk_estimate *estimate = search->estimate;
-	const struct shk_device_request *request = request_at(search, index);
 
-	if (!request->from)
-		return estimate->named[search->resource].count;
-	if (request->from->is_allocated || estimate->charges[index].is_waived ||
-	    strcmp(request->resource, search->pool->resource) != 0)
+	if (index == estimate->claim->n_requests)
+		return shk_vector_get(&estimate->named, search->pool->resource);
+	if (estimate->claim->requests[index].from->is_allocated ||
+	    estimate->charges[index].is_waived ||
+	    estimate->choices[index].chosen->pool != search->pool)
 		return 0;
 	return estimate->charges[index].amount.count;
+}
+
+static bool suits(const struct shk_estimate *estimate, size_t request, uint16_t device)
+{
+	const struct shk_device *listed = estimate->node->base->devices.items[device];
+
+	if (request == estimate->claim->n_requests)
+		return listed->n_taints == 0;
+	return shk_device_set_has(&estimate->choices[request].chosen->selected, device) &&
+	       shk_ask_tolerates(estimate->choices[request].chosen->ask, listed);
 }
 
 static bool pick_from(struct search *search, struct position at)
 {
 	const struct shk_node_devices *devices = &search->estimate->node->base->devices;
-	const struct shk_device_request *request;
-	size_t n = search->pool->n_devices;
 
 	if (at.depth > search->found)
 		search->found = at.depth;
@@ -229,14 +360,12 @@ static bool pick_from(struct search *search, struct position at)
 	while (at.picked == wanted_by(search, at.request))
 		at = (struct position){
 		    .request = at.request + 1, .depth = at.depth, .taken = at.taken};
-	request = request_at(search, at.request);
-	for (size_t i = at.next; i < request->n_asks * n && search->steps < SHK_NODE_DEVICES_MAX;
-	     i++) {
-		uint16_t device = search->pool->devices[i % n];
+	for (size_t i = at.next;
+	     i < search->pool->n_devices && search->steps < SHK_NODE_DEVICES_MAX; i++) {
+		uint16_t device = search->pool->devices[i];
 
 		if (shk_device_set_has(&at.taken, device) ||
-		    !selects(&request->asks[i / n], devices->items[device]) ||
-		    !tolerates(&request->asks[i / n], devices->items[device]))
+		    !suits(search->estimate, at.request, device))
 			continue;
 
 		struct position next = {at.request, at.picked + 1, i + 1, at.depth + 1, at.taken};
@@ -268,10 +397,10 @@ static int64_t run(struct search *search, size_t n_residents)
 	return search->wanted - search->found;
 }
 
-bool shk_estimate_pick(const struct shk_estimate *estimate, size_t resource,
-		       const struct shk_pool *pool, struct shk_pick *ret_picks, size_t *ret_n)
+bool shk_estimate_pick(const struct shk_estimate *estimate, const struct shk_pool *pool,
+		       struct shk_pick *ret_picks, size_t *ret_n)
 {
-	struct search search = {estimate, resource, pool, .picks = ret_picks};
+	struct search search = {estimate, pool, .picks = ret_picks};
 
 	if (run(&search, estimate->node->n_residents) > 0)
 		return false;
@@ -283,17 +412,37 @@ static bool offers_each_request(const struct search *search)
 {
 	for (size_t i = 0; i < search->estimate->claim->n_requests; i++) {
 		if (wanted_by(search, i) > 0 &&
-		    count_selected(search->estimate->node->base, request_at(search, i), 1) == 0)
+		    search->estimate->choices[i].chosen->n_selected == 0)
 			return false;
 	}
 	return true;
+}
+
+/* Any of its devices may be the one that a constraint needs. */
+static bool may_miss_constraint(const struct search *search)
+{
+	const struct shk_estimate *estimate = search->estimate;
+	const struct shk_node *node = estimate->node;
+	const struct shk_device_set taken =
+	    shk_offers_taken(&node->base->devices, node->residents, node->n_residents);
+
+	for (size_t i = 0; i < estimate->claim->n_requests; i++) {
+		if (!estimate->claim->requests[i].from->has_constraints ||
+		    wanted_by(search, i) == 0)
+			continue;
+		for (size_t k = 0; k < SHK_NODE_DEVICES_MAX / 64; k++) {
+			if (estimate->choices[i].chosen->selected.bits[k] & taken.bits[k])
+				return true;
+		}
+	}
+	return false;
 }
 
 struct shk_supply shk_estimate_supply(const struct shk_estimate *estimate, size_t resource,
 				      const struct shk_pool *pool)
 {
 	const struct shk_node *node = estimate->node;
-	struct search search = {estimate, resource, .pool = pool};
+	struct search search = {estimate, .pool = pool};
 	struct shk_supply supply = {0};
 	int64_t count;
 
@@ -301,17 +450,17 @@ struct shk_supply shk_estimate_supply(const struct shk_estimate *estimate, size_
 		return supply;
 	supply = (struct shk_supply){pool->capacity, pool->allocatable,
 				     shk_node_free(node, (size_t)(pool - node->base->pools))};
-	if (estimate->claim->n_requests == 0 || !pool->devices ||
-	    strcmp(pool->resource, estimate->named[resource].resource) != 0)
+	if (estimate->claim->n_requests == 0 || !pool->devices)
 		return supply;
-	/* An alternative may be served by another pool. */
 	if (!offers_each_request(&search))
-		return estimate->claim->has_choice ? supply : (struct shk_supply){0};
+		return (struct shk_supply){0};
 	count = shk_alloc_charged(&estimate->alloc, resource);
 	supply.allocatable = count - run(&search, 0);
 	/* Replicas are counted for the whole pool. */
 	if (!shk_pool_is_soft(pool->kind) || pool->allocatable == 0)
 		supply.free = count - run(&search, node->n_residents);
+	if (estimate->claim->has_constraints && may_miss_constraint(&search))
+		supply.free = 0;
 	return supply;
 }
 

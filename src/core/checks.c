@@ -47,7 +47,8 @@ static bool fenced(struct shk_case *c, struct shk_look *look, struct shk_verdict
 
 static bool not_offered(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	(void)c;
+	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_amount *ask = &look->asks[i];
 
 		if (look->supply[i].capacity <= 0)
@@ -67,7 +68,8 @@ static bool not_in_pool(struct shk_case *c, struct shk_look *look, struct shk_ve
 
 static bool devices_gone(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	(void)c;
+	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_amount *ask = &look->asks[i];
 
 		if (ask->count > 0 && look->supply[i].capacity > 0 &&
@@ -89,7 +91,8 @@ static bool inconsistent(struct shk_case *c, struct shk_look *look, struct shk_v
 
 static bool unweighable(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	(void)c;
+	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_amount *ask = &look->asks[i];
 
 		if (look->pools[i] && !look->pools[i]->weight.known)
@@ -105,7 +108,7 @@ static bool disguised(struct shk_case *c, struct shk_look *look, struct shk_verd
 {
 	if (c->claim->pod->accept_shared || c->view->policy->allow_disguised)
 		return false;
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_amount *ask = &look->asks[i];
 
 		if (look->pools[i] && look->pools[i]->disguised)
@@ -119,9 +122,9 @@ static bool too_many_shares(struct shk_case *c, struct shk_look *look, struct sh
 {
 	const struct shk_policy *policy = c->view->policy;
 
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_pool *pool = look->pools[i];
-		int64_t most = c->claim->terms[i].in_container;
+		int64_t most = look->estimate.terms[i].in_container;
 
 		if (!is_soft(pool))
 			continue;
@@ -138,7 +141,7 @@ static bool below_floor(struct shk_case *c, struct shk_look *look, struct shk_ve
 {
 	if (c->claim->pod->isolation == SHK_LEVEL_NONE)
 		return false;
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	for (size_t i = 0; i < look->n; i++) {
 		if (is_soft(look->pools[i]))
 			return say(verdict, SHK_REASON_ISOLATION_FLOOR, look->pools[i]->resource, 0,
 				   0);
@@ -169,7 +172,7 @@ static bool lacks_other_resources(struct shk_case *c, struct shk_look *look,
 
 static bool untrusted(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	if (!shk_trust_blocker(look->node, look->pools, c->claim->resources.n, &c->party))
+	if (!shk_trust_blocker(look->node, look->pools, look->n, &c->party))
 		return false;
 	return say(verdict, SHK_REASON_TRUST_BOUNDARY, NULL, 0, 0);
 }
@@ -230,7 +233,7 @@ static bool needs_own_pool(struct shk_case *c, struct shk_look *look)
 
 static bool squats(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_pool *pool = look->pools[i];
 
 		if (!is_soft(pool) || pool->capacity <= 0 || !pool_is_empty(look, pool) ||
@@ -350,7 +353,7 @@ static bool is_full(const struct shk_case *c, const struct shk_look *look, size_
 
 static bool has_free_devices(const struct shk_case *c, const struct shk_look *look)
 {
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	for (size_t i = 0; i < look->n; i++) {
 		if (is_full(c, look, i))
 			return false;
 	}
@@ -428,7 +431,7 @@ static int64_t cards_kept(const struct shk_case *c)
 
 static bool reserved(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_amount *ask = &look->asks[i];
 		const struct shk_pool *pool = look->pools[i];
 
@@ -449,7 +452,7 @@ static bool reserved(struct shk_case *c, struct shk_look *look, struct shk_verdi
 
 static bool too_small(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_amount *ask = &look->asks[i];
 
 		if (!has_no_say(c, look->pools[i]) && ask->count > look->supply[i].allocatable)
@@ -484,7 +487,7 @@ static bool reclaimable(struct shk_case *c, struct shk_look *look, struct shk_ve
 	if (c->question->ignores_reclaim || !look->has_quota || look->quota.reason != SHK_FITS ||
 	    !look->is_inside)
 		return false;
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	for (size_t i = 0; i < look->n; i++) {
 		if (!is_full(c, look, i))
 			continue;
 		full = true;
@@ -496,11 +499,10 @@ static bool reclaimable(struct shk_case *c, struct shk_look *look, struct shk_ve
 
 static bool displaces(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	const struct shk_arrival arrival = {
-	    .alloc = &look->estimate.alloc,
-	    .node = look->node,
-	    .real = look->real,
-	    .pod = {c->party, look->pools, look->asks, c->claim->resources.n}};
+	const struct shk_arrival arrival = {.alloc = &look->estimate.alloc,
+					    .node = look->node,
+					    .real = look->real,
+					    .pod = {c->party, look->pools, look->asks, look->n}};
 	enum shk_displacement result;
 	bool has_right;
 
@@ -527,7 +529,7 @@ static enum shk_reason busy_code(enum shk_pool_kind kind)
 
 static bool busy(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_amount *ask = &look->asks[i];
 		const struct shk_pool *pool = look->pools[i];
 
@@ -543,7 +545,8 @@ static bool awaits_stop(struct shk_case *c, struct shk_look *look, struct shk_ve
 {
 	const char *whom = look->node->base->resting;
 
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	(void)c;
+	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_pool *pool = look->pools[i];
 
 		if (pool && whom && strcmp(whom, SHK_TENANT_UNKNOWN) == 0)
@@ -557,7 +560,7 @@ static bool awaits_stop(struct shk_case *c, struct shk_look *look, struct shk_ve
 
 static bool held(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_pool *pool = look->pools[i];
 
 		if (is_soft(pool) && pool_is_empty(look, pool) &&
@@ -633,7 +636,7 @@ static bool may_run_beside(const struct shk_case *c, const struct shk_look *look
 		const struct shk_pool *pool =
 		    shk_node_pool(look->node->base, hold->resources.items[i].resource);
 
-		for (size_t k = 0; pool && k < c->claim->resources.n; k++) {
+		for (size_t k = 0; pool && k < look->n; k++) {
 			if (look->pools[k] && !shk_trust_pair(look->pools[k]->kind, pool->kind,
 							      look->pools[k] == pool, level))
 				return false;
@@ -655,7 +658,7 @@ static bool isolation_held(struct shk_case *c, struct shk_look *look, struct shk
 
 static bool promised(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	for (size_t i = 0; i < c->claim->resources.n; i++) {
+	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_amount *ask = &look->asks[i];
 		/* New pods must not keep a borrowed claim in use while it is being reclaimed. */
 		bool applies = ask->count > 0 ? !has_no_say(c, look->pools[i])

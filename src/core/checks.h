@@ -11,6 +11,7 @@
 
 /* What one asked resource means to the pod's domain, over all nodes; the pod's own hold aside. */
 struct shk_stake {
+	const char *resource;
 	int64_t own_pools;  /* soft pools of that name that are the domain's, or marked for it */
 	int64_t own_shares; /* the domain's live and held shares in soft pools of that name */
 };
@@ -32,10 +33,12 @@ struct shk_case {
 	struct shk_arena *arena;
 	struct shk_party party;
 	struct shk_limits limits;
-	struct shk_stake *stakes; /* parallel to the claim's resources; NULL until needed */
-	struct shk_map marks;     /* node name -> a hold of somebody who is on his way there */
-	uint32_t *next_mark;      /* by hold index: the next one on the same node, or UINT32_MAX */
-	int64_t cards_total;      /* over unfenced, consistent card pools; -1 until needed */
+	struct shk_stake *stakes; /* of the resources that were needed so far */
+	size_t n_stakes;
+	size_t cap_stakes;
+	struct shk_map marks; /* node name -> a hold of somebody who is on his way there */
+	uint32_t *next_mark;  /* by hold index: the next one on the same node, or UINT32_MAX */
+	int64_t cards_total;  /* over unfenced, consistent card pools; -1 until needed */
 	int64_t cards_free;
 	const char *claims_node; /* shk_claims_node; NULL: any node */
 	bool has_better; /* a candidate has passed within the guarantee, and not as a last resort */
@@ -57,8 +60,9 @@ struct shk_quota_memo {
 /* One candidate under examination. */
 struct shk_look {
 	const struct shk_node *node;
-	const struct shk_node *real;   /* as the view has it, while some are imagined gone */
-	struct shk_amount *asks;       /* the claim's resources that no resident has for it */
+	const struct shk_node *real; /* as the view has it, while some are imagined gone */
+	struct shk_amount *asks;     /* the estimate's resources that no resident has for it */
+	size_t n;
 	const struct shk_pool **pools; /* parallel to them; NULL: no such pool */
 	struct shk_supply *supply;     /* likewise */
 	struct shk_estimate estimate;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "checks.h"
+#include "matcher.h"
 #include "scorer.h"
 #include "shikiri/core/charge.h"
 #include "shikiri/core/fit.h"
@@ -157,7 +158,8 @@ static void admit(struct shk_case *c, const struct shk_look *look, struct shk_ve
 
 	verdict->quota_class = look->has_quota ? look->quota.quota_class : SHK_CLASS_GUARANTEED;
 	verdict->is_last_resort = look->is_last_resort;
-	verdict->isolation = isolation_of(node->base, &c->claim->resources, c->party.level);
+	verdict->isolation =
+	    isolation_of(node->base, &look->estimate.alloc.resources, c->party.level);
 }
 
 struct shk_payee shk_case_payee(const struct shk_case *c, bool takes_back)
@@ -172,21 +174,6 @@ struct shk_payee shk_case_payee(const struct shk_case *c, bool takes_back)
 	};
 }
 
-/* Who takes one of several things may get any that DRA has there, so that the one with the thinnest
- * wall speaks for all. */
-static const struct shk_pool *any_pool(const struct shk_node_base *base)
-{
-	const struct shk_pool *any = NULL;
-
-	for (size_t i = 0; i < base->n_pools; i++) {
-		const struct shk_pool *pool = &base->pools[i];
-
-		if (pool->devices && (!any || shk_pool_is_soft(pool->kind)))
-			any = pool;
-	}
-	return any;
-}
-
 /* A claim with devices ties its pods to their node. kube-scheduler's allocator checks that itself.
  */
 static bool is_tied_elsewhere(const struct shk_case *c, const struct shk_look *look)
@@ -199,19 +186,20 @@ static bool is_tied_elsewhere(const struct shk_case *c, const struct shk_look *l
 
 void shk_case_look(const struct shk_case *c, const struct shk_node *node, struct shk_look *look)
 {
-	const struct shk_vector *asked = &c->claim->resources;
+	const struct shk_vector *asked = &look->estimate.alloc.resources;
 
 	look->node = node;
 	look->real = node;
 	look->has_quota = false;
 	look->is_last_resort = false;
 	shk_estimate_on(&look->estimate, node);
+	look->n = asked->n;
 	for (size_t i = 0; i < asked->n; i++) {
 		const struct shk_pool *pool = shk_node_pool(node->base, asked->items[i].resource);
 
-		if (pool && !pool->devices && c->claim->terms[i].by_device)
+		if (pool && !pool->devices && look->estimate.terms[i].by_device)
 			pool = NULL; /* what the device plugin gives nobody gets by a claim */
-		look->pools[i] = pool || !c->claim->has_choice ? pool : any_pool(node->base);
+		look->pools[i] = pool;
 		look->asks[i] = asked->items[i];
 		if (look->estimate.alloc.claims.n > 0)
 			look->asks[i].count = shk_alloc_charged(&look->estimate.alloc, i);
@@ -223,11 +211,12 @@ void shk_case_look(const struct shk_case *c, const struct shk_node *node, struct
 
 struct shk_look shk_look_new(const struct shk_claim *claim, struct shk_arena *arena)
 {
-	size_t n = claim->resources.n;
+	const struct shk_estimate estimate = shk_estimate_new(claim, arena);
+	size_t n = estimate.most_resources;
 
 	return (struct shk_look){.asks = SHK_NEW_ARRAY(arena, n, struct shk_amount),
 				 .supply = SHK_NEW_ARRAY(arena, n, struct shk_supply),
-				 .estimate = shk_estimate_new(claim, arena),
+				 .estimate = estimate,
 				 .pools = SHK_NEW_ARRAY(arena, n, const struct shk_pool *)};
 }
 
@@ -375,6 +364,7 @@ static void judge_all(struct shk_case *c, struct shk_ranking *ranking,
 	c->has_better = has_better;
 	if (has_last_resort)
 		judge_last_resorts(c, &look, ranking, decision->verdicts);
+	decision->selector_work = shk_matcher_work(look.estimate.matcher);
 }
 
 /* The order of checks, except that a quota refusal on a node that could hold the pod ranks just
@@ -588,9 +578,9 @@ struct shk_hold shk_hold_make(const struct shk_claim *claim, const struct shk_id
 	hold.resources = cost.resources;
 	hold.claims = cost.claims;
 	hold.charge = cost.charge;
-	for (size_t i = 0; i < claim->resources.n && !identity->infrastructure; i++) {
+	for (size_t i = 0; i < cost.resources.n && !identity->infrastructure; i++) {
 		const struct shk_pool *pool =
-		    shk_node_pool(node->base, claim->resources.items[i].resource);
+		    shk_node_pool(node->base, cost.resources.items[i].resource);
 
 		if (pool && shk_pool_is_soft(pool->kind) && !hold.pool_resource)
 			hold.pool_resource = pool->resource;

@@ -12,7 +12,7 @@ struct model_usage {
 
 enum shk_pinning shk_demand_pinning(const struct shk_claim *claim)
 {
-	if (claim->is_choosy && claim->pod->pinning == SHK_PINNED_NOT)
+	if (claim->has_selectors && claim->pod->pinning == SHK_PINNED_NOT)
 		return SHK_PINNED_PERHAPS;
 	return claim->pod->pinning;
 }

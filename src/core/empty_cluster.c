@@ -209,6 +209,7 @@ static void form_sets(struct search *search, const struct shk_pod_list *pods)
 	search->n_members = pods->n;
 	for (size_t i = 0; i < pods->n; i++) {
 		shk_claim_build(cluster->view, pods->items[i], arena, &claims[i]);
+		claims[i].has_constraints = false; /* a guess must not keep the pods from running */
 		if (cluster->is_restored && awaits_claim(&claims[i].volumes))
 			claims[i].volumes = (struct shk_volume_needs){.is_unknown = true};
 		search->members[i] = (struct shk_gang_member){.claim = &claims[i], .index = i};

@@ -4,6 +4,7 @@
 
 #include "shikiri/base/str.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/unknown_claims.h"
 
 static const struct shk_taint cordon = {"node.kubernetes.io/unschedulable", "", "NoSchedule"};
 static const struct shk_taint not_ready = {"node.kubernetes.io/not-ready", "", "NoSchedule"};
@@ -87,16 +88,21 @@ bool shk_fit_admits_without(const struct shk_pod *pod, struct shk_peers *peers,
 	return is_admitted;
 }
 
+static bool has_unknown_selector(const struct shk_view *view, const struct shk_pod *pod)
+{
+	struct shk_arena scratch = {0};
+	bool is_unknown = shk_pod_unknown_selector(view, pod, &scratch, NULL) != NULL;
+
+	shk_arena_fini(&scratch);
+	return is_unknown;
+}
+
 const char *shk_fit_unevaluated(const struct shk_view *view, const struct shk_pod *pod)
 {
-	for (size_t i = 0; i < pod->n_claims && i < SHK_CLAIMS_MAX; i++) {
-		const struct shk_resource_claim *claim = shk_pod_claim(view, pod, i);
-
-		for (size_t k = 0; claim && k < claim->n_asks; k++) {
-			if (!shk_resource_is_managed(claim->asks[k].resource, view->policy))
-				return "ResourceClaims for devices other than GPUs";
-		}
-	}
+	if (has_unknown_selector(view, pod))
+		return "device selectors";
+	if (shk_pod_uncounted_class(view, pod))
+		return "ResourceClaims for devices that are shared or on no single node";
 	if (!view->policy->reclaim_ignores_volumes && shk_pod_has_unknown_volume(view, pod))
 		return "PersistentVolumeClaims";
 	if (shk_pod_unlisted_resource(view, pod))

@@ -193,13 +193,14 @@ static void add_existing(struct gift_list *list, const struct shk_node *node,
 
 static bool add_picked(struct gift_list *list, const struct shk_estimate *estimate, size_t resource)
 {
-	const struct shk_pool *pool = shk_node_pool(list->base, estimate->named[resource].resource);
+	const struct shk_pool *pool =
+	    shk_node_pool(list->base, estimate->alloc.resources.items[resource].resource);
 	struct shk_pick picks[SHK_NODE_DEVICES_MAX];
 	size_t n;
 
 	if (!pool || !pool->devices)
-		return !estimate->claim->terms[resource].by_device;
-	if (!shk_estimate_pick(estimate, resource, pool, picks, &n))
+		return !estimate->terms[resource].by_device;
+	if (!shk_estimate_pick(estimate, pool, picks, &n))
 		return false;
 	for (size_t i = 0; i < n; i++)
 		add_device(list, list->base->devices.items[picks[i].device], pool->resource,
@@ -222,7 +223,7 @@ struct shk_gifts shk_gifts_pick(const struct shk_claim *claim, const struct shk_
 		if (i == 0 || claim->requests[i].from != claim->requests[i - 1].from)
 			add_existing(&list, node, &claim->requests[i]);
 	}
-	for (size_t i = 0; i < claim->resources.n; i++)
+	for (size_t i = 0; i < estimate.alloc.resources.n; i++)
 		is_whole = add_picked(&list, &estimate, i) && is_whole;
 	return (struct shk_gifts){
 	    .items = list.items, .n = list.n, .is_whole = is_whole, .are_picked = true};

@@ -12,6 +12,7 @@ lib_core = static_library('core',
   'empty_cluster.c', 'evictions.c', 'fair_share.c', 'gang.c', 'group_census.c', 'group_size.c', 'pod_class.c', 'pod_group.c',
   'reclaim_plan.c', 'repartition.c', 'running_groups.c', 'site.c', 'surplus.c',
   'allocator.c', 'reassign.c', 'shared_claims.c', 'stakes.c', 'subtenants.c',
+  'cel_evaluate.c', 'cel_functions.c', 'cel_parse.c', 'matcher.c', 'other_devices.c', 'unknown_claims.c',
   geometry_c,
   'activity.c', 'end_reason.c', 'workload.c', 'gpu_count.c', 'gpu_fault.c', 'gpu_health.c', 'layout.c', 'node_health.c',
   include_directories: inc)

@@ -238,6 +238,7 @@ void shk_node_base_build(struct shk_arena *arena, const struct shk_node_facts *f
 	    .slices = context->slices,
 	    .n_slices = context->n_slices,
 	    .devices = devices,
+	    .other_devices = shk_offers_other_devices(context, arena),
 	    .card = shk_weigh_card(&scale, 1),
 	    .sharing_lags = devices.n == 0 && shk_health_sharing_lags(&gpu, pools, n_pools),
 	    .offered = offered_kinds(pools, n_pools),

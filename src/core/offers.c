@@ -2,12 +2,13 @@
 
 #include <string.h>
 
+#include "matcher.h"
 #include "shikiri/base/map.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/core/charge.h"
 #include "shikiri/core/shared_claims.h"
 
-#define MOST_SLICES    ((size_t)128) /* of one node */
+#define MOST_SLICES    ((size_t)128) /* of one node, with GPUs or without */
 #define UNCOUNTED_ROOM 1000          /* for how many a device has room that counts no shares */
 
 /* --- devices -------------------------------------------------------------------------------- */
@@ -27,7 +28,7 @@ size_t shk_offers_find(const struct shk_node_devices *devices, const char *drive
 /* A pool's slices are replaced one by one: until all are, some tell of yesterday. */
 static bool is_outdated(const struct shk_node_context *context, const struct shk_slice *slice)
 {
-	for (size_t i = 0; i < context->n_slices && i < MOST_SLICES; i++) {
+	for (size_t i = 0; i < context->n_slices; i++) {
 		const struct shk_slice *other = context->slices[i];
 
 		if (other->generation > slice->generation &&
@@ -38,29 +39,37 @@ static bool is_outdated(const struct shk_node_context *context, const struct shk
 	return false;
 }
 
-static size_t gather(const struct shk_node_context *context, const struct shk_device **ret_devices)
+/* Returns their number. ret_devices may be NULL. */
+static size_t list_devices(const struct shk_node_context *context, bool are_gpus,
+			   const struct shk_device **ret_devices)
 {
+	size_t n_slices = 0;
 	size_t n = 0;
 
-	for (size_t i = 0; i < context->n_slices && i < MOST_SLICES; i++) {
+	for (size_t i = 0; i < context->n_slices && n_slices < MOST_SLICES; i++) {
 		const struct shk_slice *slice = context->slices[i];
 
-		if (!shk_policy_has_driver(context->policy, slice->driver) ||
-		    is_outdated(context, slice))
+		if (shk_policy_has_driver(context->policy, slice->driver) != are_gpus)
 			continue;
-		for (size_t k = 0; k < slice->n_devices && n < SHK_NODE_DEVICES_MAX; k++)
-			ret_devices[n++] = &slice->devices[k];
+		n_slices++;
+		if (is_outdated(context, slice))
+			continue;
+		for (size_t k = 0; k < slice->n_devices && n < SHK_NODE_DEVICES_MAX; k++, n++) {
+			if (ret_devices)
+				ret_devices[n] = &slice->devices[k];
+		}
 	}
 	return n;
 }
 
-static size_t count_devices(const struct shk_node_context *context)
+struct shk_node_devices shk_offers_other_devices(const struct shk_node_context *context,
+						 struct shk_arena *arena)
 {
-	size_t n = 0;
+	size_t n = list_devices(context, false, NULL);
+	const struct shk_device **items =
+	    n > 0 ? SHK_NEW_ARRAY(arena, n, const struct shk_device *) : NULL;
 
-	for (size_t i = 0; i < context->n_slices && i < MOST_SLICES; i++)
-		n += context->slices[i]->n_devices;
-	return n < SHK_NODE_DEVICES_MAX ? n : SHK_NODE_DEVICES_MAX;
+	return (struct shk_node_devices){.items = items, .n = list_devices(context, false, items)};
 }
 
 static bool is_vfio(const struct shk_device *device)
@@ -120,12 +129,13 @@ struct shk_node_devices shk_offers_devices(const struct shk_scale *scale,
 					   const struct shk_node_context *context,
 					   struct shk_arena *arena)
 {
-	if (context->n_slices == 0)
+	size_t most = list_devices(context, true, NULL);
+
+	if (most == 0)
 		return (struct shk_node_devices){.n = 0};
 
-	size_t most = count_devices(context);
 	const struct shk_device **items = SHK_NEW_ARRAY(arena, most, const struct shk_device *);
-	size_t n = gather(context, items);
+	size_t n = list_devices(context, true, items);
 	struct shk_weight *weights = SHK_NEW_ARRAY(arena, n, struct shk_weight);
 	uint16_t *cards = SHK_NEW_ARRAY(arena, n, uint16_t);
 
@@ -152,11 +162,6 @@ void shk_offers_describe(const struct shk_node_devices *devices, struct shk_gpu_
 
 /* --- what excludes what ---------------------------------------------------------------------- */
 
-bool shk_device_set_has(const struct shk_device_set *taken, size_t device)
-{
-	return taken->bits[device / 64] >> device % 64 & 1;
-}
-
 bool shk_offers_is_whole(const struct shk_device *device)
 {
 	return *device->profile == '\0' && strcmp(device->uuid, device->card) == 0;
@@ -175,7 +180,7 @@ static void add_overlapping(const struct shk_node_devices *devices, size_t devic
 	for (size_t i = 0; i < devices->n; i++) {
 		if (i == device || (devices->cards[i] == devices->cards[device] &&
 				    shk_offers_overlap(devices->items[i], devices->items[device])))
-			taken->bits[i / 64] |= UINT64_C(1) << i % 64;
+			shk_device_set_add(taken, i);
 	}
 }
 
@@ -303,12 +308,6 @@ void shk_offers_occupy(const struct shk_node_base *base, const struct shk_reside
 
 /* --- pools ---------------------------------------------------------------------------------- */
 
-static bool covers(const struct shk_device_class *device_class, const struct shk_device *device)
-{
-	return (!device_class->type || strcmp(device_class->type, device->type) == 0) &&
-	       (!device_class->profile || strcmp(device_class->profile, device->profile) == 0);
-}
-
 int64_t shk_offers_price(const struct shk_weight *weight)
 {
 	struct shk_charge charge;
@@ -418,29 +417,38 @@ static struct shk_pool *open_pool(const char *resource, const struct shk_policy 
 	return pool;
 }
 
+/* The devices that the class may give out. Returns whether there are any. */
+static bool find_covered(const struct shk_node_devices *devices,
+			 const struct shk_device_class *device_class,
+			 struct shk_device_set *covered)
+{
+	struct shk_arena scratch = {0};
+	struct shk_filter *filter =
+	    shk_matcher_filter(shk_matcher_new(&scratch), device_class->selectors);
+	bool has_any = false;
+
+	for (size_t i = 0; i < devices->n; i++) {
+		if (!shk_filter_admits(filter, devices->items[i]))
+			continue;
+		shk_device_set_add(covered, i);
+		has_any = true;
+	}
+	shk_arena_fini(&scratch);
+	return has_any;
+}
+
 /* Several classes may stand for one resource. */
-static void add_class(const struct shk_node_devices *devices,
-		      const struct shk_device_class *device_class, uint16_t *places,
-		      struct shk_pool *pool)
+static void add_class(const struct shk_node_devices *devices, const struct shk_device_set *covered,
+		      uint16_t *places, struct shk_pool *pool)
 {
 	for (size_t i = 0; i < devices->n; i++) {
 		size_t at = 0;
 
 		while (at < pool->n_devices && places[at] != i)
 			at++;
-		if (at == pool->n_devices && covers(device_class, devices->items[i]))
+		if (at == pool->n_devices && shk_device_set_has(covered, i))
 			places[pool->n_devices++] = (uint16_t)i;
 	}
-}
-
-static bool has_covered(const struct shk_node_devices *devices,
-			const struct shk_device_class *device_class)
-{
-	size_t i = 0;
-
-	while (i < devices->n && !covers(device_class, devices->items[i]))
-		i++;
-	return i < devices->n;
 }
 
 size_t shk_offers_add(const struct shk_node_devices *devices, const struct shk_policy *policy,
@@ -450,10 +458,11 @@ size_t shk_offers_add(const struct shk_node_devices *devices, const struct shk_p
 
 	for (size_t i = 0; i < policy->n_device_classes && devices->n > 0; i++) {
 		const struct shk_device_class *device_class = &policy->device_classes[i];
+		struct shk_device_set covered = {{0}};
 		struct shk_pool *pool = NULL;
 
 		if (shk_resource_is_managed(device_class->resource, policy) &&
-		    has_covered(devices, device_class))
+		    find_covered(devices, device_class, &covered))
 			pool = open_pool(device_class->resource, policy, pools, &n_pools);
 		if (!pool)
 			continue;
@@ -463,7 +472,7 @@ size_t shk_offers_add(const struct shk_node_devices *devices, const struct shk_p
 		if (pool->devices)
 			memcpy(places, pool->devices, pool->n_devices * sizeof *places);
 		pool->devices = places;
-		add_class(devices, device_class, places, pool);
+		add_class(devices, &covered, places, pool);
 	}
 	for (size_t i = 0; i < n_pools; i++) {
 		struct shk_pool *pool = &pools[i];

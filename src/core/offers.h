@@ -12,7 +12,16 @@ struct shk_device_set {
 	uint64_t bits[SHK_NODE_DEVICES_MAX / 64];
 };
 
-bool shk_device_set_has(const struct shk_device_set *set, size_t device);
+static inline bool shk_device_set_has(const struct shk_device_set *set, size_t device)
+{
+	return set->bits[device / 64] >> device % 64 & 1;
+}
+
+static inline void shk_device_set_add(struct shk_device_set *set, size_t device)
+{
+	set->bits[device / 64] |= UINT64_C(1) << device % 64;
+}
+
 /* Whether the device is a whole GPU, not a MIG slice. */
 bool shk_offers_is_whole(const struct shk_device *device);
 /* Of two devices of one GPU: whether they share hardware. */
@@ -28,6 +37,9 @@ struct shk_device_set shk_offers_taken(const struct shk_node_devices *devices,
 struct shk_node_devices shk_offers_devices(const struct shk_scale *scale,
 					   const struct shk_node_context *context,
 					   struct shk_arena *arena);
+/* The same of all other drivers. */
+struct shk_node_devices shk_offers_other_devices(const struct shk_node_context *context,
+						 struct shk_arena *arena);
 /* The node as its devices tell, where no labels do. */
 void shk_offers_describe(const struct shk_node_devices *devices, struct shk_gpu_labels *gpu);
 /* A pool for each name that DRA serves there: where the device plugin has any of it, it doesn't.

@@ -1,7 +1,8 @@
 /* The rules are those of kube-scheduler's InterPodAffinity, PodTopologySpread, NodePorts,
- * VolumeRestrictions and NodeResourcesFit. */
+ * VolumeRestrictions, NodeResourcesFit and DynamicResources. */
 #include "shikiri/core/peers.h"
 
+#include "other_devices.h"
 #include "pod_terms.h"
 #include "shikiri/core/resource.h"
 
@@ -49,6 +50,7 @@ struct shk_peers {
 	int64_t *used;  /* by node, of other extended resources; NULL: none is requested */
 	size_t *others; /* those among the pod's needs */
 	size_t n_others;
+	struct shk_other_devices *devices;
 	const char *const *exclusive; /* the pod's ReadWriteOncePod claims */
 	size_t n_exclusive;
 	int32_t *n_users;       /* parallel to them */
@@ -198,6 +200,7 @@ static void count(struct shk_peers *peers, const struct shk_pod_change *change)
 	count_affinity(peers, change);
 	count_spread(peers, change);
 	count_volume_users(peers, change);
+	shk_other_devices_count(peers->devices, change->pod, change->sign);
 	if (conflict == SHK_MATCH_YES)
 		peers->port_conflicts[change->node] += change->sign;
 	if (conflict == SHK_MATCH_UNKNOWN) {
@@ -233,8 +236,10 @@ void shk_peers_assume(struct shk_peers *peers, const struct shk_pod *other,
 {
 	struct shk_pod_change change = {.pod = other, .sign = sign};
 
-	if (locate(peers, node, &change.node))
-		count(peers, &change);
+	if (!locate(peers, node, &change.node))
+		return;
+	count(peers, &change);
+	shk_other_devices_assume(peers->devices, other, sign);
 }
 
 /* --- setting up ------------------------------------------------------------------------------ */
@@ -372,7 +377,7 @@ const char *shk_pod_unlisted_resource(const struct shk_view *view, const struct 
 bool shk_pod_has_peers(const struct shk_view *view, const struct shk_pod *pod)
 {
 	return pod->rules || count_other_resources(view, pod) > 0 ||
-	       shk_pod_has_exclusive_volume(view, pod);
+	       shk_pod_has_exclusive_volume(view, pod) || shk_pod_count_other_asks(view, pod) > 0;
 }
 
 static void set_up_volumes(struct shk_peers *peers)
@@ -423,6 +428,7 @@ struct shk_peers *shk_peers_new(struct shk_pod_index *index, const struct shk_po
 	set_up_spread(peers);
 	set_up_nodes(peers);
 	set_up_volumes(peers);
+	peers->devices = shk_other_devices_new(index->view, pod, arena);
 	peers->log = shk_pod_has_peers(index->view, pod) ? &index->log : &index->anti_affinity_log;
 	return peers;
 }
@@ -432,7 +438,8 @@ int64_t shk_peers_cost(const struct shk_pod_index *index, const struct shk_pod *
 	const struct shk_pod_rules *rules = shk_pod_rules_of(pod);
 	size_t n_others = count_other_resources(index->view, pod);
 	size_t n_terms = rules->affinity.n + rules->anti_affinity.n + rules->spread.n +
-			 (n_others < MOST_OTHERS ? n_others : MOST_OTHERS);
+			 (n_others < MOST_OTHERS ? n_others : MOST_OTHERS) +
+			 shk_pod_count_other_asks(index->view, pod) * TERMS_PER_CHECK;
 	size_t n_volumes = shk_pod_has_exclusive_volume(index->view, pod) ? pod->volumes->n : 0;
 	size_t each = rules->n_comparisons + (pod->n_needs > 1 ? pod->n_needs : 0) + n_volumes;
 
@@ -506,6 +513,27 @@ static struct failure check_spread(const struct shk_peers *peers, uint32_t node)
 	return no_failure;
 }
 
+static const char *find_lacking_class(const struct shk_peers *peers, uint32_t node, bool is_empty,
+				      bool is_strict)
+{
+	return shk_other_devices_lack(peers->devices, peers->index->view->nodes[node]->base,
+				      is_empty ? NULL : &peers->index->by_node[node], is_strict);
+}
+
+static struct failure check_devices(const struct shk_peers *peers, uint32_t node, bool is_empty)
+{
+	const char *class_ = find_lacking_class(peers, node, is_empty, false);
+
+	if (!class_)
+		return no_failure;
+	if (is_empty)
+		return (struct failure){SHK_REASON_NOT_ALLOCATABLE,
+					"the node has too few matching devices of the DeviceClass ",
+					class_};
+	return (struct failure){SHK_REASON_INSUFFICIENT_RESOURCES,
+				"other pods leave too few devices of the DeviceClass ", class_};
+}
+
 /* With other pods, or on the empty node. */
 static struct failure check_resources(const struct shk_peers *peers, uint32_t node, bool is_empty)
 {
@@ -524,7 +552,7 @@ static struct failure check_resources(const struct shk_peers *peers, uint32_t no
 		return (struct failure){SHK_REASON_INSUFFICIENT_RESOURCES,
 					"other pods leave too little ", need->resource};
 	}
-	return no_failure;
+	return peers->devices ? check_devices(peers, node, is_empty) : no_failure;
 }
 
 static struct failure check_volumes(const struct shk_peers *peers)
@@ -583,7 +611,15 @@ bool shk_peers_admit(struct shk_peers *peers, const struct shk_node *node)
 		return true;
 	return !peers->is_unreadable && peers->n_wide_doubts == 0 && !any_at(&peers->doubts, at) &&
 	       (peers->rules.n_ports == 0 || peers->node_doubts[at] == 0) &&
-	       find_failure(peers, at).reason == SHK_FITS;
+	       find_failure(peers, at).reason == SHK_FITS &&
+	       !find_lacking_class(peers, at, false, true);
+}
+
+bool shk_peers_hold_devices(struct shk_peers *peers, const struct shk_node *node)
+{
+	uint32_t at;
+
+	return locate(peers, node, &at) && find_lacking_class(peers, at, false, false);
 }
 
 const char *shk_peers_doubt(struct shk_peers *peers)

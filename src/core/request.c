@@ -404,7 +404,7 @@ static bool is_larger(const struct shk_device_ask *ask, const struct shk_device_
 	return !than || (than->count > 0 && (ask->count == 0 || ask->count > than->count));
 }
 
-/* Of alternatives the largest: too much rather than nothing. */
+/* Until a node is chosen, the largest alternative stands for a request. */
 static void take_asks(struct shk_claim *claim, const struct shk_resource_claim *from,
 		      const struct shk_policy *policy, struct shk_device_request *requests)
 {
@@ -419,8 +419,10 @@ static void take_asks(struct shk_claim *claim, const struct shk_resource_claim *
 			largest = NULL;
 			first = i;
 		}
-		if (shk_resource_is_managed(ask->resource, policy) && is_larger(ask, largest))
-			largest = ask;
+		if (shk_resource_is_managed(ask->resource, policy)) {
+			claim->has_selectors = claim->has_selectors || ask->selectors;
+			largest = is_larger(ask, largest) ? ask : largest;
+		}
 		if (!largest || (i + 1 < from->n_asks && from->asks[i + 1].is_alternative))
 			continue;
 		requests[claim->n_requests++] = (struct shk_device_request){
@@ -449,7 +451,7 @@ static void take_claims(struct shk_claim *claim, const struct shk_view *view,
 		}
 		if (from->has_more_asks)
 			refuse(claim, "a ResourceClaim of the pod names too many DeviceClasses");
-		claim->is_choosy = claim->is_choosy || from->is_choosy;
+		claim->has_constraints = claim->has_constraints || from->has_constraints;
 		take_asks(claim, from, view->policy, requests);
 	}
 }

@@ -124,14 +124,18 @@ static int compare_classes(const void *name, const void *device_class)
 	return strcmp(name, ((const struct shk_device_class *)device_class)->name);
 }
 
+const struct shk_device_class *shk_resource_class(const char *name, const struct shk_policy *policy)
+{
+	if (policy->n_device_classes == 0 || !shk_str_starts(name, SHK_CLASS_PREFIX))
+		return NULL;
+	return bsearch(name + strlen(SHK_CLASS_PREFIX), policy->device_classes,
+		       policy->n_device_classes, sizeof *policy->device_classes, compare_classes);
+}
+
 const char *shk_resource_counted(const char *name, const struct shk_policy *policy)
 {
-	const struct shk_device_class *found = NULL;
+	const struct shk_device_class *found = shk_resource_class(name, policy);
 
-	if (policy->n_device_classes > 0 && shk_str_starts(name, SHK_CLASS_PREFIX))
-		found = bsearch(name + strlen(SHK_CLASS_PREFIX), policy->device_classes,
-				policy->n_device_classes, sizeof *policy->device_classes,
-				compare_classes);
 	return found ? found->resource : name;
 }
 

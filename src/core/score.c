@@ -65,6 +65,11 @@ static int64_t node_affinity(const struct site *site)
 	return shk_placement_unmet_weight(site->pod->placement, site->node->base->facts);
 }
 
+static int64_t alternative(const struct site *site)
+{
+	return site->look->estimate.n_skipped;
+}
+
 /* --- devices and shared pools ---------------------------------------------------------------- */
 
 static int64_t device_kind(const struct site *site)
@@ -74,7 +79,7 @@ static int64_t device_kind(const struct site *site)
 
 static int64_t opens_pool(const struct site *site)
 {
-	for (size_t i = 0; i < site->scorer->c->claim->resources.n; i++) {
+	for (size_t i = 0; i < site->look->n; i++) {
 		const struct shk_pool *pool = site->look->pools[i];
 
 		if (pool && shk_pool_is_soft(pool->kind) &&
@@ -212,7 +217,7 @@ static int64_t free_slices(const struct site *site)
 		const struct shk_weight *weight = &base->pools[p].weight;
 		int64_t left = shk_node_free(site->node, p);
 
-		for (size_t i = 0; left > 0 && i < site->scorer->c->claim->resources.n; i++)
+		for (size_t i = 0; left > 0 && i < site->look->n; i++)
 			left -=
 			    site->look->pools[i] == &base->pools[p] ? site->look->asks[i].count : 0;
 		if (weight->known && left > 0)
@@ -249,6 +254,8 @@ static const struct {
 			 "it has fewer untolerated PreferNoSchedule taints"},
     [SHK_TERM_NODE_AFFINITY] = {node_affinity, "nodeAffinity",
 				"it matches more of the pod's preferred node affinity"},
+    [SHK_TERM_ALTERNATIVE] = {alternative, "deviceAlternative",
+			      "it has an earlier alternative of the pod's ResourceClaim"},
     [SHK_TERM_BORROWS] = {borrows, "borrows", "the pod stays within guaranteed quota there"},
     [SHK_TERM_DEVICE_KIND] =
 	{device_kind, "deviceKind",
@@ -307,7 +314,7 @@ static struct site site_of(const struct shk_scorer *scorer, const struct shk_loo
 			    .pod = claim->pod,
 			    .pool = &no_pool};
 
-	for (size_t i = 0; i < claim->resources.n; i++) {
+	for (size_t i = 0; i < look->n; i++) {
 		if (!look->pools[i] || look->pools[i]->kind <= site.pool->kind)
 			continue;
 		site.pool = look->pools[i];

@@ -15,10 +15,9 @@ static int64_t shares_in_mixed(const struct shk_node *node, const char *domain,
 	return shares;
 }
 
-static struct shk_stake stake_in(struct shk_case *c, const struct shk_node *node, size_t resource)
+static struct shk_stake stake_in(struct shk_case *c, const struct shk_node *node, const char *name)
 {
-	struct shk_stake stake = {.own_pools = 0};
-	const char *name = c->claim->resources.items[resource].resource;
+	struct shk_stake stake = {.resource = name};
 	const struct shk_pool *pool = shk_node_pool(node->base, name);
 
 	if (!is_soft(pool))
@@ -40,47 +39,44 @@ static void add_stake(struct shk_stake *sum, const struct shk_stake *stake, int 
 }
 
 /* A hold that marks a pool takes its shares on that node. */
-static void add_held_shares(struct shk_case *c, const struct shk_hold *hold)
+static int64_t held_shares(const struct shk_case *c, const struct shk_hold *hold, const char *name)
 {
-	const struct shk_vector *resources = &c->claim->resources;
 	const struct shk_node *node = hold->node ? shk_view_node(c->view, hold->node) : NULL;
 
-	if (!node || marker_of(c, hold) != SHK_MARKER_DOMAIN)
-		return;
-	for (size_t i = 0; i < resources->n; i++) {
-		const char *name = resources->items[i].resource;
-
-		if (is_soft(shk_node_pool(node->base, name)))
-			c->stakes[i].own_shares += shk_vector_get(&hold->resources, name);
-	}
+	if (!node || marker_of(c, hold) != SHK_MARKER_DOMAIN ||
+	    !is_soft(shk_node_pool(node->base, name)))
+		return 0;
+	return shk_vector_get(&hold->resources, name);
 }
 
-static void gather_stakes(struct shk_case *c)
+static struct shk_stake find_stake(struct shk_case *c, const char *name)
 {
-	size_t n = c->claim->resources.n;
+	struct shk_stake sum = {.resource = name};
 
-	c->stakes = SHK_NEW_ARRAY(c->arena, n, struct shk_stake);
+	for (size_t i = 0; i < c->n_stakes; i++) {
+		if (c->stakes[i].resource == name || strcmp(c->stakes[i].resource, name) == 0)
+			return c->stakes[i];
+	}
 	for (size_t i = 0; i < c->view->n_nodes; i++) {
-		for (size_t resource = 0; resource < n; resource++) {
-			struct shk_stake stake = stake_in(c, c->view->nodes[i], resource);
+		struct shk_stake stake = stake_in(c, c->view->nodes[i], name);
 
-			add_stake(&c->stakes[resource], &stake, +1);
-		}
+		add_stake(&sum, &stake, +1);
 	}
 	for (size_t i = 0; i < c->moment->n_holds; i++)
-		add_held_shares(c, &c->moment->holds[i]);
+		sum.own_shares += held_shares(c, &c->moment->holds[i], name);
+	c->stakes = shk_arena_grow(c->arena, c->stakes, c->n_stakes, &c->cap_stakes, sizeof sum);
+	c->stakes[c->n_stakes++] = sum;
+	return sum;
 }
 
 struct shk_stake shk_case_stake(struct shk_case *c, const struct shk_look *look, size_t resource)
 {
-	struct shk_stake sum;
+	const char *name = look->asks[resource].resource;
+	struct shk_stake sum = find_stake(c, name);
 
-	if (!c->stakes)
-		gather_stakes(c);
-	sum = c->stakes[resource];
 	if (look->node != look->real) {
-		struct shk_stake real = stake_in(c, look->real, resource);
-		struct shk_stake imagined = stake_in(c, look->node, resource);
+		struct shk_stake real = stake_in(c, look->real, name);
+		struct shk_stake imagined = stake_in(c, look->node, name);
 
 		add_stake(&sum, &real, -1);
 		add_stake(&sum, &imagined, +1);

@@ -21,6 +21,7 @@
 struct shk_urgent {
 	const struct shk_need_ask *ask;
 	struct shk_arena *arena;
+	struct shk_claim claim;
 	struct shk_identity identity;
 	struct shk_question question;
 	struct shk_case c;
@@ -37,17 +38,19 @@ struct shk_urgent *shk_urgent_new(const struct shk_need_ask *ask, struct shk_are
 
 	urgent->ask = ask;
 	urgent->arena = arena;
-	urgent->question.claim = ask->claim;
+	urgent->claim = *ask->claim;
+	urgent->claim.has_constraints &= ask->takes_back; /* or kube-scheduler has solved them */
+	urgent->question.claim = &urgent->claim;
 	urgent->question.ignores_lending = ask->ignores_lending;
 	urgent->c = (struct shk_case){
 	    .view = ask->view,
 	    .moment = ask->moment,
 	    .question = &urgent->question,
-	    .claim = ask->claim,
+	    .claim = &urgent->claim,
 	    .arena = arena,
 	};
 	shk_case_open(&urgent->c, &urgent->identity);
-	urgent->look = shk_look_new(ask->claim, arena);
+	urgent->look = shk_look_new(&urgent->claim, arena);
 	urgent->may_fit = !ask->claim->managed || shk_case_judge(&urgent->c, &reasons) == SHK_FITS;
 	urgent->spent = SHK_NEW_ARRAY(arena, ask->n_budgets, int64_t);
 	return urgent;

@@ -283,8 +283,7 @@ static bool add_selector(json_t *selectors, const char *expression)
 				     json_pack("{s{ss*}}", "cel", "expression", expression)) == 0;
 }
 
-/* A dry run evaluates only selectors for a type or profile, and has a caveat for the others. So the
- * key is enough to stand for one of those. */
+/* The key of a structured selector is no expression, so the dry run warns that it is unknown. */
 static bool add_selectors(struct scope *scope, json_t *selectors, const json_t *list)
 {
 	bool is_built = true;

@@ -6,6 +6,7 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/explain.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/core/unknown_claims.h"
 #include "shikiri/core/limit_check.h"
 
 static const char not_evaluated[] = "is not evaluated; kube-scheduler decides";
@@ -15,8 +16,10 @@ static const char bypasses_scheduler[] =
 static const char autoscalers[] =
     "cluster autoscalers do not call shikiri: they may add no node for a pod blocked by isolation, "
     "or a useless one for a pod blocked by quota";
-static const char picked_elsewhere[] = "with DRA, kube-scheduler picks the devices: only type and "
-				       "profile selectors are evaluated here";
+static const char picked_elsewhere[] =
+    "with DRA, kube-scheduler picks the devices, and may pick others";
+static const char unsolved_constraints[] = "a ResourceClaim's constraints are not solved: a node "
+					   "counts only if all its matching GPUs are free";
 
 #define MOST_LISTED     ((size_t)50000)  /* nodes in one plan, shared out among its pods */
 #define MOST_PEERS_COST INT64_C(2000000) /* in one plan */
@@ -459,16 +462,21 @@ void shk_planner_caveat(struct planner *planner, const char *format, ...)
 	planner->caveats[planner->n_caveats++] = text;
 }
 
-static void list_other_devices(struct planner *planner, const struct shk_resource_claim *claim)
+static void check_devices(struct planner *planner, const struct shk_pod *pod)
 {
-	for (size_t i = 0; i < claim->n_asks; i++) {
-		const char *resource = claim->asks[i].resource;
+	const struct shk_view *view = &planner->draft.view;
+	struct shk_arena scratch = {0};
+	const char *unknown = shk_pod_unknown_selector(view, pod, &scratch, &planner->peers_cost);
+	const char *class_ = shk_pod_uncounted_class(view, pod);
 
-		if (!shk_resource_is_managed(resource, planner->draft.view.policy))
-			shk_planner_caveat(planner,
-					   "DeviceClass %.253s is not a known class of GPUs and %s",
-					   resource + strlen(SHK_CLASS_PREFIX), not_evaluated);
-	}
+	if (unknown)
+		shk_planner_caveat(planner, SHK_CAVEAT_WARNING "%s, so the verdict may be wrong",
+				   unknown);
+	if (class_)
+		shk_planner_caveat(planner,
+				   "DeviceClass %.253s is not a known class of GPUs and %s", class_,
+				   not_evaluated);
+	shk_arena_fini(&scratch);
 }
 
 static void check_claims(struct planner *planner, const struct shk_pod *pod)
@@ -478,9 +486,9 @@ static void check_claims(struct planner *planner, const struct shk_pod *pod)
 		    shk_pod_claim(&planner->draft.view, pod, i);
 		bool is_template = shk_str_starts(pod->claims[i], "template/");
 
-		if (claim && !claim->is_hidden)
-			list_other_devices(planner, claim);
-		else
+		if (claim && claim->has_constraints)
+			shk_planner_caveat(planner, "%s", unsolved_constraints);
+		if (!claim || claim->is_hidden)
 			shk_planner_caveat(
 			    planner,
 			    SHK_CAVEAT_WARNING
@@ -504,6 +512,9 @@ static void list_unevaluated(struct planner *planner)
 		if (pod->node_name)
 			shk_planner_caveat(planner, "%s", bypasses_scheduler);
 		check_claims(planner, pod);
+		if ((i == 0 || !shk_pods_are_replicas(order->pods[i - 1], pod)) &&
+		    planner->peers_cost <= MOST_PEERS_COST)
+			check_devices(planner, pod);
 		if (shk_pod_has_unknown_volume(&planner->draft.view, pod))
 			shk_planner_caveat(planner, "the binding of PersistentVolumeClaims %s",
 					   not_evaluated);

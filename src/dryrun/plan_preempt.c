@@ -167,6 +167,7 @@ static bool try_preemption(struct search *search, size_t index, struct shk_evict
 	struct shk_evictions others;
 
 	if (lacks_dra_devices(search->ask.claim, site.node) ||
+	    shk_peers_hold_devices(count.peers, site.node) ||
 	    !name_victims(search, &count, pods, site.n))
 		return false;
 	for (size_t i = 0; i < site.n; i++)
@@ -335,7 +336,7 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 		return NULL;
 	if (planner->evictions == EVICT_BY_ANY)
 		find_node(&search);
-	if (!search.node && cluster->reclaim_evicts && claim->managed && !claim->is_choosy &&
+	if (!search.node && cluster->reclaim_evicts && claim->managed &&
 	    !shk_fit_unevaluated(search.ask.view, claim->pod))
 		find_node_by_reclaim(&search);
 	if (!search.node) {

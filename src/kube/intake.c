@@ -355,7 +355,8 @@ static void fill_blind(const struct shk_object_id *id, struct shk_arena *arena,
 	case SHK_KUBE_DEVICE_CLASSES: /* it may give out anything */
 		fact->device_class = (struct shk_device_class){
 		    .name = id->name,
-		    .resource = shk_arena_printf(arena, SHK_CLASS_PREFIX "%s", id->name)};
+		    .resource = shk_arena_printf(arena, SHK_CLASS_PREFIX "%s", id->name),
+		    .selectors = ""};
 		return;
 	case SHK_KUBE_SLICES:
 		fact->slice =

@@ -31,8 +31,7 @@ static const struct shk_device_ask *copy_asks(struct shk_block *block,
 		struct shk_device_ask ask = from->asks[i];
 
 		ask.resource = shk_block_text(block, ask.resource);
-		ask.selector.type = shk_block_text(block, ask.selector.type);
-		ask.selector.profile = shk_block_text(block, ask.selector.profile);
+		ask.selectors = shk_block_text(block, ask.selectors);
 		ask.tolerations = shk_block_tolerations(block, ask.tolerations, ask.n_tolerations);
 		if (asks)
 			asks[i] = ask;
@@ -128,6 +127,30 @@ static const struct shk_taint *copy_taints(struct shk_block *block, const struct
 	return taints;
 }
 
+/* copied is parallel to the attributes of the device before, or NULL while measuring. */
+static const struct shk_attribute *copy_attributes(struct shk_block *block,
+						   const struct shk_device *from,
+						   const struct shk_device *before,
+						   const struct shk_attribute *copied)
+{
+	static const struct shk_attribute nothing;
+	struct shk_attribute *items =
+	    shk_block_copy(block, from->attributes, from->n_attributes * sizeof *items);
+
+	for (size_t i = 0; i < from->n_attributes; i++) {
+		bool has_like = i < before->n_attributes;
+		const struct shk_attribute *like = has_like ? &before->attributes[i] : &nothing;
+		const struct shk_attribute *last = has_like && copied ? &copied[i] : &nothing;
+		struct shk_attribute item = from->attributes[i];
+
+		item.name = copy_word(block, item.name, like->name, last->name);
+		item.value = copy_word(block, item.value, like->value, last->value);
+		if (items)
+			items[i] = item;
+	}
+	return items;
+}
+
 static const struct shk_device *copy_devices(struct shk_block *block, const struct shk_slice *from,
 					     const struct shk_slice *to)
 {
@@ -150,6 +173,7 @@ static const struct shk_device *copy_devices(struct shk_block *block, const stru
 		device.card = copy_word(block, device.card, before->card, last.card);
 		device.pci_bus_id = shk_block_text(block, device.pci_bus_id);
 		device.taints = copy_taints(block, &device);
+		device.attributes = copy_attributes(block, &device, before, last.attributes);
 		if (devices)
 			devices[i] = device;
 		last = device;

@@ -26,8 +26,8 @@ static void copy_device_classes(const struct shk_policy *from, struct shk_policy
 		classes[i] = (struct shk_device_class){
 		    .name = shk_arena_strdup(&object->arena, from->device_classes[i].name),
 		    .resource = shk_arena_strdup(&object->arena, from->device_classes[i].resource),
-		    .type = shk_arena_strdup(&object->arena, from->device_classes[i].type),
-		    .profile = shk_arena_strdup(&object->arena, from->device_classes[i].profile),
+		    .selectors =
+			shk_arena_strdup(&object->arena, from->device_classes[i].selectors),
 		    .fault = shk_arena_strdup(&object->arena, from->device_classes[i].fault),
 		};
 	object->policy.device_classes = classes;

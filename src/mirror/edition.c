@@ -233,6 +233,15 @@ static const struct shk_resource_claim *find_claim(const void *context, const ch
 	return found ? &found->claim : NULL;
 }
 
+static void show_network_slices(struct shk_edition *edition)
+{
+	const struct shk_slices_object *slices =
+	    (struct shk_slices_object *)shk_index_get(&edition->slices, "");
+
+	edition->view.network_slices = slices ? slices->items : NULL;
+	edition->view.n_network_slices = slices ? slices->n : 0;
+}
+
 void shk_edition_show(struct shk_edition *edition)
 {
 	struct shk_view *view = &edition->view;
@@ -248,6 +257,7 @@ void shk_edition_show(struct shk_edition *edition)
 	view->priority_classes = edition->documents->cluster->classes;
 	view->n_priority_classes = edition->documents->cluster->n_classes;
 	view->claims = (struct shk_claims){.find = find_claim, .context = edition};
+	show_network_slices(edition);
 	view->groups = shk_edition_groups_source(&edition->groups);
 	view->storage = shk_edition_storage_source(&edition->storage);
 	view->rejections = shk_edition_rejection_source(edition);

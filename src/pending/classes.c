@@ -6,6 +6,7 @@
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/pod_class.h"
+#include "shikiri/core/unknown_claims.h"
 
 #define DECISION_WORK 32 /* the fixed cost of a decision, in node checks */
 
@@ -131,7 +132,9 @@ static const bool *find_withheld(struct planning *p, const struct shk_draft *dra
 {
 	const struct entry *keeper = entry_of(member)->keeper;
 	struct pod_class *class_ = class_of(p, member);
-	bool is_restricted = class_->refused.n_words > 0;
+	/* kube-scheduler may accept a node for a constraint once all its devices are free. */
+	bool is_restricted =
+	    class_->refused.n_words > 0 && (draft == &p->draft || !member->claim->has_constraints);
 	bool *is_withheld;
 
 	if (!draft || (!keeper && !is_restricted))
@@ -147,6 +150,20 @@ static const bool *find_withheld(struct planning *p, const struct shk_draft *dra
 					      &p->scratch, is_withheld))
 		class_->meets_kept_quota = class_->lacks_kept_nodes = true;
 	return is_withheld;
+}
+
+/* A turn takes nothing from anybody for long, so kube-scheduler may try to solve the constraints.
+ */
+static const struct shk_claim *claim_on(struct planning *p, const struct shk_draft *draft,
+					const struct shk_claim *claim)
+{
+	struct shk_claim *relaxed;
+
+	if (!claim->has_constraints || draft != &p->draft || !p->state->has_scheduler)
+		return claim;
+	relaxed = memcpy(SHK_NEW(&p->scratch, struct shk_claim), claim, sizeof *claim);
+	relaxed->has_constraints = false;
+	return relaxed;
 }
 
 struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft *draft,
@@ -165,7 +182,7 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft 
 		candidates[i] = (struct shk_candidate){node->base->facts->name, node};
 	}
 	*ret_question = (struct shk_question){
-	    .claim = member->claim,
+	    .claim = claim_on(p, draft, member->claim),
 	    .candidates = candidates,
 	    .n = n,
 	    .n_ranked = nodes && !p->avoids_nodes ? 1 : 0,
@@ -183,7 +200,7 @@ struct shk_decision shk_class_decide(struct planning *p, const struct shk_draft 
 	ret_question->is_withheld = find_withheld(p, draft, member, nodes, ret_question);
 	shk_edition_bars(p->input->edition, member->pod->uid, ret_question);
 	shk_decide(view, &p->moment, ret_question, &p->scratch, &decision);
-	p->plan->work += DECISION_WORK + (int64_t)n;
+	p->plan->work += DECISION_WORK + (int64_t)n + decision.selector_work;
 	return decision;
 }
 
@@ -218,6 +235,24 @@ bool shk_member_is_oversized(struct planning *p, const struct shk_member *member
 	class_->is_sized = true;
 	class_->is_oversized = at == p->view->n_nodes;
 	return class_->is_oversized;
+}
+
+bool shk_entry_has_unknown_selector(struct planning *p, const struct entry *entry)
+{
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		struct pod_class *class_ = class_of(p, &entry->members[i]);
+
+		if (!class_->are_selectors_checked) {
+			shk_arena_reset(&p->scratch);
+			class_->are_selectors_checked = true;
+			class_->has_unknown_selector =
+			    shk_pod_unknown_selector(p->view, entry->members[i].pod, &p->scratch,
+						     &p->plan->work) != NULL;
+		}
+		if (class_->has_unknown_selector)
+			return true;
+	}
+	return false;
 }
 
 bool shk_costs_are_equal(const struct shk_alloc *a, const struct shk_alloc *b)

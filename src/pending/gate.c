@@ -121,12 +121,25 @@ static void count_preemptible(const struct round *round, struct account *account
 	}
 }
 
+/* kube-scheduler reserves a claim before the bind, so only an allocation shows that it is paid. */
+static bool is_charged(const struct round *round, const struct shk_resource_claim *claim)
+{
+	for (size_t i = 0; i < claim->n_users; i++) {
+		if (shk_edition_alloc(round->edition, claim->users[i]))
+			return true;
+	}
+	return false;
+}
+
 /* The first admitted entry that names a shared ResourceClaim pays for it, once. */
-static bool pays_for(void *context, const char *key)
+static bool pays_for(void *context, const struct shk_device_request *request)
 {
 	struct round *round = context;
 	uint32_t at = (uint32_t)round->payers.n;
+	const char *key = request->key;
 
+	if (*key == '\0' || is_charged(round, request->from))
+		return *key == '\0';
 	if (shk_map_add(&round->payers, key, at))
 		round->paid_by = shk_arena_grow(round->arena, round->paid_by, at,
 						&round->cap_paid_by, sizeof *round->paid_by);

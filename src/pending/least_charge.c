@@ -180,8 +180,42 @@ static void add_amount(const struct least_charges *charges, const struct shk_amo
 	}
 }
 
+/* The least in each unit. A resource name counts only if every alternative has it. */
+static void add_request(const struct least_charges *charges,
+			const struct shk_device_request *request, struct shk_amount *items,
+			struct shk_alloc *alloc)
+{
+	const struct shk_policy *policy = charges->view->policy;
+	struct shk_charge least = {.known = {false}};
+	int64_t fewest = INT64_MAX;
+
+	for (size_t i = 0; i < request->n_asks; i++) {
+		const struct shk_device_ask *ask = &request->asks[i];
+		const struct shk_amount amount = {.resource =
+						      shk_resource_counted(ask->resource, policy),
+						  .count = ask->count > 0 ? ask->count : 1};
+		struct shk_alloc one = {.model = alloc->model,
+					.charge.known = {true, true, true, true}};
+
+		add_amount(charges, &amount, &one);
+		lower(&least, &one.charge);
+		if (strcmp(amount.resource, request->resource) != 0)
+			fewest = 0;
+		fewest = amount.count < fewest ? amount.count : fewest;
+	}
+	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
+		alloc->charge.parts[unit] =
+		    shk_add_saturated(alloc->charge.parts[unit], least.parts[unit]);
+	for (size_t i = 0; i < alloc->resources.n; i++) {
+		if (strcmp(items[i].resource, request->resource) == 0)
+			items[i].count = shk_add_saturated(items[i].count, fewest);
+	}
+}
+
 struct shk_alloc least_charge(const struct least_charges *charges, const struct shk_claim *claim,
-			      bool (*pays_for)(void *context, const char *key), void *context)
+			      bool (*pays_for)(void *context,
+					       const struct shk_device_request *request),
+			      void *context)
 {
 	const struct shk_node_base *base = selected_node(charges, claim->pod->placement);
 	struct shk_amount *items =
@@ -190,18 +224,20 @@ struct shk_alloc least_charge(const struct least_charges *charges, const struct 
 				  .node_pool = base ? shk_node_pool_name(base) : NULL,
 				  .resources = {items, claim->resources.n},
 				  .charge.known = {true, true, true, true}};
+	bool pays = false;
 
 	for (size_t i = 0; i < claim->resources.n; i++) {
 		items[i] = claim->resources.items[i];
-		for (size_t r = 0; r < claim->n_requests; r++) {
-			const struct shk_device_request *request = &claim->requests[r];
-
-			if (strcmp(request->resource, items[i].resource) == 0 &&
-			    (request->n_asks > 1 || request->from->n_users > 0 ||
-			     (*request->key && !pays_for(context, request->key))))
-				items[i].count -= request->count > 0 ? request->count : 1;
-		}
+		items[i].count -= claim->terms[i].by_claims;
 		add_amount(charges, &items[i], &alloc);
+	}
+	for (size_t i = 0; i < claim->n_requests; i++) {
+		const struct shk_device_request *request = &claim->requests[i];
+
+		if (i == 0 || request->from != request[-1].from)
+			pays = pays_for(context, request);
+		if (pays)
+			add_request(charges, request, items, &alloc);
 	}
 	return alloc;
 }

@@ -17,10 +17,13 @@ void least_charges_init(struct least_charges *charges, const struct shk_view *vi
 			struct shk_arena *arena);
 /* Makes each resource count as many GPU-equivalents as on the nodes where it counts most. */
 void least_charges_take_largest(struct least_charges *charges);
-/* An allocation for shk_measure_take. Its model is "" unless the pod's selectors fix it. Devices of
- * a ResourceClaim that other pods may share count only if pays_for returns true for its key. */
+/* An allocation for shk_measure_take. Its model is "" unless the pod's selectors fix it. A
+ * request counts with its cheapest alternative, and only if pays_for, which is asked once for each
+ * ResourceClaim, returns true. */
 struct shk_alloc least_charge(const struct least_charges *charges, const struct shk_claim *claim,
-			      bool (*pays_for)(void *context, const char *key), void *context);
+			      bool (*pays_for)(void *context,
+					       const struct shk_device_request *request),
+			      void *context);
 /* What n such allocations leave free on new nodes like the largest that there is, or else nothing.
  */
 struct shk_alloc least_spare(const struct least_charges *charges, const struct shk_alloc *alloc,

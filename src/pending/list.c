@@ -29,9 +29,9 @@ struct shk_pending_list shk_pending_list(const struct shk_edition *edition, stru
 	return list;
 }
 
-static bool is_first_user(void *paid, const char *key)
+static bool is_first_user(void *paid, const struct shk_device_request *request)
 {
-	return shk_map_add(paid, key, 0);
+	return *request->key == '\0' || shk_map_add(paid, request->key, 0);
 }
 
 const int64_t *shk_pending_requested_gpus(const struct shk_view *view,

@@ -177,6 +177,8 @@ struct pod_class {
 	bool is_sized;
 	bool is_oversized; /* no node is large enough */
 	bool is_examined;
+	bool are_selectors_checked;
+	bool has_unknown_selector;
 	bool lacks_room;            /* and not only quota of its own */
 	struct shk_node_list nodes; /* feasible when it was examined, and not found full since */
 	struct shk_alloc *costs;    /* each different charge on a node that could take it */
@@ -352,6 +354,8 @@ bool shk_reason_is_lack_of_room(enum shk_reason reason);
 bool shk_member_awaits_leader(const struct planning *p, const struct shk_member *member);
 /* Whether every limit counts the two alike. */
 bool shk_costs_are_equal(const struct shk_alloc *a, const struct shk_alloc *b);
+/* Whether it is unknown which DRA devices some member could get. */
+bool shk_entry_has_unknown_selector(struct planning *p, const struct entry *entry);
 /* Whether no node is large enough for the pod. */
 bool shk_member_is_oversized(struct planning *p, const struct shk_member *member);
 /* Whether the node is large enough for the pod. */

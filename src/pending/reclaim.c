@@ -123,8 +123,8 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 	const struct shk_decision decision =
 	    shk_class_decide(search->p, &search->forecast->draft, member, NULL, n, &question);
 	const struct shk_node_set *offered = shk_refusals_offered(search->p, member);
-	bool needs_offer =
-	    search->entry->pub.is_refused || shk_fit_unevaluated(search->p->view, member->pod);
+	bool needs_offer = (search->entry->pub.is_refused && !member->claim->has_constraints) ||
+			   shk_fit_unevaluated(search->p->view, member->pod);
 	struct shk_node_list nodes = {.items = SHK_NEW_ARRAY(&search->p->arena, n, uint32_t)};
 	size_t first = n > looks_per_member(search) ? search->input->round * STRIDE % n : 0;
 
@@ -439,7 +439,6 @@ static bool find_victims(struct search *search)
 
 /* --- who may evict ---------------------------------------------------------------------------- */
 
-/* For a choosy pod, others would be evicted from devices that it may not take. */
 static bool may_reclaim(struct planning *p, const struct shk_member *member)
 {
 	const struct shk_edition *edition = p->input->edition;
@@ -451,8 +450,7 @@ static bool may_reclaim(struct planning *p, const struct shk_member *member)
 	/* A filter call is not enough: kube-scheduler may be about to preempt for the pod. */
 	if (age_s >= 0 && age_s * 1000 < UNTRIED_MS && !pod->is_unschedulable)
 		return false;
-	return !pod->never_preempts && !member->claim->is_choosy &&
-	       (after_s == 0 || age_s >= after_s) &&
+	return !pod->never_preempts && (after_s == 0 || age_s >= after_s) &&
 	       p->moment.now_s >= shk_edition_cooldown_end_s(edition, pod) &&
 	       !shk_edition_nomination(edition, pod->uid) &&
 	       !shk_map_find(&input->served, pod->uid, NULL);

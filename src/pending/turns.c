@@ -145,6 +145,10 @@ static bool block(struct planning *p, struct entry *entry)
 	weigh(p, entry);
 	if (entry->pub.state != SHK_ENTRY_BLOCKED || !entry->is_settled)
 		return false;
+	if (shk_entry_has_unknown_selector(p, entry)) {
+		entry->is_hopeless = true;
+		return false;
+	}
 	if (shk_reclaim_for(p, entry))
 		return true;
 	shk_reserve_for(p, entry);

@@ -334,6 +334,7 @@ static struct shk_decision decide_behind(struct call *call, const struct places 
 	struct shk_map placed;
 
 	memset(&claim.volumes, 0, sizeof claim.volumes);
+	claim.has_constraints = false;
 	shk_draft_begin(&draft, &call->edition->view, call->arena);
 	count_pods(call, places, &draft);
 	if (draft.pods)

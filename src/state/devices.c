@@ -60,8 +60,8 @@ static void drop_class(struct draft *draft, size_t at)
 
 static bool is_same_class(const struct shk_device_class *a, const struct shk_device_class *b)
 {
-	return strcmp(a->resource, b->resource) == 0 && shk_str_equals(a->type, b->type) &&
-	       shk_str_equals(a->profile, b->profile) && shk_str_equals(a->fault, b->fault);
+	return strcmp(a->resource, b->resource) == 0 &&
+	       shk_str_equals(a->selectors, b->selectors) && shk_str_equals(a->fault, b->fault);
 }
 
 static void put_class(struct shk_step *step, struct draft *draft,
@@ -132,7 +132,7 @@ static const struct shk_slice *find_slice(const struct shk_edition *edition,
 	return NULL;
 }
 
-/* Devices that aren't on a node are a network's, say. */
+/* Returns whether it is a new slice of GPUs. */
 static bool put_slice(struct shk_step *step, const struct shk_slice *slice)
 {
 	const struct shk_slice *known = find_slice(step->world.next, slice);
@@ -141,13 +141,10 @@ static bool put_slice(struct shk_step *step, const struct shk_slice *slice)
 	if (known && shk_str_equals(known->resource_version, slice->resource_version))
 		return false;
 	note_fault(step, "ResourceSlice", slice->name, slice->fault);
-	if (*slice->node == '\0' ||
-	    !shk_policy_has_driver(&step->world.next->policy->policy, slice->driver))
-		return false;
 	object = shk_slice_object_new(slice);
 	shk_world_slice(&step->world, object);
 	shk_object_unref(&object->head);
-	return !known;
+	return !known && shk_policy_has_driver(&step->world.next->policy->policy, slice->driver);
 }
 
 static void slices_listed(struct shk_step *step, const struct shk_listed *listed)

@@ -159,8 +159,7 @@ static void load_devices(struct shk_world *world, const struct shk_cluster *clus
 	for (size_t i = 0; i < cluster->n_slices; i++) {
 		struct shk_slice_object *slice = shk_slice_object_new(&cluster->slices[i]);
 
-		if (*slice->slice.node)
-			shk_world_slice(world, slice);
+		shk_world_slice(world, slice);
 		shk_object_unref(&slice->head);
 	}
 	for (size_t i = 0; i < cluster->n_claims; i++) {

@@ -2,81 +2,101 @@
 
 #include <string.h>
 
+#include "shikiri/core/cel.h"
 #include "tree.h"
 
-#define BLANKS     " \t\r\n"
-#define MAX_TAINTS ((size_t)16) /* the API's limit, for tolerations too */
+#define MAX_TAINTS         ((size_t)16)    /* the API's limit, for tolerations too */
+#define MAX_SELECTOR_BYTES ((size_t)32768) /* of one list */
 
-/* These two return the rest of the text, or NULL if it starts differently. They accept NULL. */
-static const char *skip_token(const char *text, const char *token)
+static void add_selector(struct shk_buf *all, size_t n_before, const char *expression)
 {
-	if (!text)
+	shk_buf_puts(all, n_before > 0 ? SHK_NEXT_SELECTOR : "");
+	shk_buf_puts(all, expression && !strstr(expression, SHK_NEXT_SELECTOR) ? expression : "");
+}
+
+/* kube-scheduler passes over a device that lacks the capacity, or has too little. */
+static const char *require_capacity(struct shk_arena *arena, const char *name, const json_t *amount)
+{
+	const char *slash = strchr(name, '/');
+	const char *quantity = scalar_text(arena, amount);
+
+	if (!quantity)
 		return NULL;
-	text += strspn(text, BLANKS);
-	return shk_str_starts(text, token) ? text + strlen(token) : NULL;
+	return shk_arena_printf(
+	    arena,
+	    "cel.bind(c, device.capacity[%s], '%s' in c && !c['%s'].isLessThan(quantity('%s')))",
+	    slash ? shk_arena_printf(arena, "'%.*s'", (int)(slash - name), name) : "device.driver",
+	    slash ? slash + 1 : name, slash ? slash + 1 : name, quantity);
 }
 
-static const char *skip_string(const char *text, struct shk_sv *ret_value)
+const char *device_selectors_read(struct shk_arena *arena, const json_t *selectors,
+				  const json_t *capacity)
 {
-	text = skip_token(text, "");
-	if (!text || (*text != '\'' && *text != '"'))
-		return NULL;
-	*ret_value = (struct shk_sv){text + 1, strcspn(text + 1, "'\"")};
-	return text[ret_value->len + 1] == *text ? text + ret_value->len + 2 : NULL;
+	const json_t *amounts = json_object_get(capacity, "requests");
+	struct shk_buf all = {0};
+	const json_t *amount;
+	const char *text;
+	void *iter = NULL;
+	size_t n = 0;
+
+	for (; n < json_array_size(selectors) && all.len <= MAX_SELECTOR_BYTES; n++)
+		add_selector(&all, n,
+			     member_text(json_object_get(json_array_get(selectors, n), "cel"),
+					 "expression"));
+	while (json_is_object(amounts) && all.len <= MAX_SELECTOR_BYTES &&
+	       object_next(amounts, &iter, &text, &amount))
+		add_selector(&all, n++, require_capacity(arena, text, amount));
+	text = all.len > MAX_SELECTOR_BYTES ? "" : shk_arena_strdup(arena, all.data);
+	shk_buf_fini(&all);
+	return text;
 }
 
-/* Reads "== 'value'" and the end of the term. A second, different value is an error. */
-static bool read_comparison(struct shk_arena *arena, const char *text, const char **value)
+static bool is_printable(const char *text)
 {
-	struct shk_sv found = {0};
-
-	text = skip_token(skip_string(skip_token(text, "=="), &found), "");
-	if (!text || (*text != '\0' && !shk_str_starts(text, "&&")))
-		return false;
-	if (!*value)
-		*value = shk_arena_strndup(arena, found.data, found.len);
-	return shk_sv_is(found, *value);
+	while (*text >= ' ' && *text <= '~')
+		text++;
+	return *text == '\0';
 }
 
-static bool read_term(struct shk_arena *arena, const char *term,
-		      struct shk_device_selector *selector)
+static struct shk_attribute read_attribute(struct shk_arena *arena, const char *name,
+					   const json_t *value, bool is_capacity)
 {
-	struct shk_sv domain;
-	const char *attribute =
-	    skip_token(skip_string(skip_token(term, "device.attributes["), &domain), "]");
-	const char *driver = NULL;
+	static const char *const keys[] = {[SHK_ATTRIBUTE_BOOL] = "bool",
+					   [SHK_ATTRIBUTE_INT] = "int",
+					   [SHK_ATTRIBUTE_STRING] = "string",
+					   [SHK_ATTRIBUTE_VERSION] = "version",
+					   [SHK_ATTRIBUTE_CAPACITY] = "value"};
+	struct shk_attribute attribute = {shk_arena_strdup(arena, name), "",
+					  is_capacity ? SHK_ATTRIBUTE_CAPACITY
+						      : SHK_ATTRIBUTE_UNKNOWN};
 
-	return read_comparison(arena, skip_token(attribute, ".type"), &selector->type) ||
-	       read_comparison(arena, skip_token(attribute, ".profile"), &selector->profile) ||
-	       read_comparison(arena, skip_token(term, "device.driver"), &driver);
-}
+	for (enum shk_attribute_type type = SHK_ATTRIBUTE_BOOL; type <= SHK_ATTRIBUTE_CAPACITY;
+	     type++) {
+		const json_t *member = json_object_get(value, keys[type]);
+		const char *text = member ? scalar_text(arena, member) : NULL;
 
-static bool read_expression(struct shk_arena *arena, const char *text,
-			    struct shk_device_selector *selector)
-{
-	bool is_plain = true;
-
-	/* With any other operator, a term may not have to hold. */
-	if (!text || strpbrk(text, "|?!{\\"))
-		return false;
-	for (; text; text = skip_token(strchr(text, '&'), "&&"))
-		is_plain = read_term(arena, text, selector) && is_plain;
-	return is_plain;
-}
-
-bool device_selectors_read(struct shk_arena *arena, const json_t *selectors,
-			   struct shk_device_selector *ret_selector)
-{
-	bool is_plain = true;
-
-	*ret_selector = (struct shk_device_selector){0};
-	for (size_t i = 0; i < json_array_size(selectors); i++) {
-		const json_t *cel = json_object_get(json_array_get(selectors, i), "cel");
-
-		is_plain = read_expression(arena, member_text(cel, "expression"), ret_selector) &&
-			   is_plain;
+		if (text && is_printable(text) && is_capacity == (type == SHK_ATTRIBUTE_CAPACITY)) {
+			attribute.value = text;
+			attribute.type = type;
+		}
 	}
-	return is_plain;
+	return attribute;
+}
+
+void device_attributes_read(struct shk_arena *arena, const json_t *attributes,
+			    const json_t *capacity, struct shk_device *device)
+{
+	struct shk_attribute *items = SHK_NEW_ARRAY(
+	    arena, json_object_size(attributes) + json_object_size(capacity), struct shk_attribute);
+	const json_t *value;
+	const char *name;
+
+	for (void *iter = NULL; attributes && object_next(attributes, &iter, &name, &value);)
+		items[device->n_attributes++] = read_attribute(arena, name, value, false);
+	for (void *iter = NULL; capacity && object_next(capacity, &iter, &name, &value);)
+		items[device->n_attributes++] = read_attribute(arena, name, value, true);
+	device->attributes = items;
+	device->digest = shk_cel_digest(device);
 }
 
 static const char *copy_member(struct shk_arena *arena, const json_t *object, const char *key,

@@ -1,5 +1,5 @@
-/* device_selectors.h - which DRA devices a request can get: CEL selectors, taints and tolerations.
- * Private to wire. */
+/* device_selectors.h - which DRA devices a request can get: CEL selectors, attributes, taints and
+ * tolerations. Private to wire. */
 #ifndef SHIKIRI_WIRE_DEVICE_SELECTORS_H
 #define SHIKIRI_WIRE_DEVICE_SELECTORS_H
 
@@ -9,10 +9,13 @@
 
 /* Each function takes the JSON list of that name, or NULL. */
 
-/* Reads terms like device.attributes['gpu.nvidia.com'].type == 'gpu', joined by &&. Returns false
- * if the selectors require more than a driver, a type and a profile. */
-bool device_selectors_read(struct shk_arena *arena, const json_t *selectors,
-			   struct shk_device_selector *ret_selector);
+/* As in struct shk_device_class. capacity is a request's object of that name, or NULL: each of its
+ * amounts becomes one more selector. */
+const char *device_selectors_read(struct shk_arena *arena, const json_t *selectors,
+				  const json_t *capacity);
+/* These two are objects. The device's driver and is_shared must be set. */
+void device_attributes_read(struct shk_arena *arena, const json_t *attributes,
+			    const json_t *capacity, struct shk_device *device);
 void device_taints_read(struct shk_arena *arena, const json_t *taints, struct shk_device *device);
 void device_tolerations_read(struct shk_arena *arena, const json_t *tolerations,
 			     struct shk_device_ask *ask);

@@ -10,7 +10,7 @@
 #include "tree.h"
 
 #define MIB       (INT64_C(1) << 20)
-#define MOST_ASKS ((size_t)16) /* sorts of devices in one claim */
+#define MOST_ASKS ((size_t)64) /* sorts of devices in one claim */
 
 /* Names become parts of rows and lists, whoever wrote them; blanks become dashes, as in labels. */
 static const char *plain_word(struct shk_arena *arena, const char *text)
@@ -68,20 +68,17 @@ enum shk_status device_class_read(const struct spot *spot, const json_t *value,
 {
 	struct class_draft draft = {.extended = NULL};
 	enum shk_status status = decode_object(spot, value, &shk_device_class_shape, &draft);
-	struct shk_device_selector selector;
 
 	if (!status)
 		status = object_require(spot, "name", draft.meta.name);
 	if (status)
 		return status;
-	(void)device_selectors_read(spot->arena, draft.selectors, &selector);
 	*ret_class = (struct shk_device_class){
 	    .name = draft.meta.name,
 	    .resource = draft.extended && *draft.extended
 			    ? draft.extended
 			    : shk_arena_printf(spot->arena, SHK_CLASS_PREFIX "%s", draft.meta.name),
-	    .type = selector.type,
-	    .profile = selector.profile ? profile_word(spot->arena, selector.profile) : NULL,
+	    .selectors = device_selectors_read(spot->arena, draft.selectors, NULL),
 	};
 	return SHK_OK;
 }
@@ -90,12 +87,7 @@ enum shk_status device_class_read(const struct spot *spot, const json_t *value,
 
 struct device_draft {
 	const char *name;
-	const char *uuid;
-	const char *parent;
-	const char *product;
-	const char *profile;
-	const char *type;
-	const char *pci_bus_id;
+	const json_t *attributes;
 	const json_t *taints;
 	const json_t *capacity;
 	const json_t *counters;
@@ -112,33 +104,11 @@ struct slice_draft {
 	size_t n_devices;
 };
 
-/* {"string": "gpu"}; other types of values are none of these. */
-static enum shk_status read_attribute(const struct spot *spot, const struct field *field,
-				      const json_t *value, void *target)
-{
-	const char **text = field_at(field, target);
-
-	*text = shk_arena_strdup(spot->arena, member_text(value, "string"));
-	return SHK_OK;
-}
-
-static const struct field attribute_fields[] = {
-    {.key = "uuid", .read = read_attribute, .offset = offsetof(struct device_draft, uuid)},
-    {.key = "parentUUID", .read = read_attribute, .offset = offsetof(struct device_draft, parent)},
-    {.key = "productName",
-     .read = read_attribute,
-     .offset = offsetof(struct device_draft, product)},
-    {.key = "profile", .read = read_attribute, .offset = offsetof(struct device_draft, profile)},
-    {.key = "type", .read = read_attribute, .offset = offsetof(struct device_draft, type)},
-    {.key = "resource.kubernetes.io/pciBusID",
-     .read = read_attribute,
-     .offset = offsetof(struct device_draft, pci_bus_id)},
-};
-static const struct shape attributes_shape = {SHAPE_FIELDS(attribute_fields)};
-
 static const struct field device_fields[] = {
     {.key = "name", .read = read_text, .offset = offsetof(struct device_draft, name)},
-    {.key = "attributes", .read = read_object, .rule = &attributes_shape},
+    {.key = "attributes",
+     .read = read_members,
+     .offset = offsetof(struct device_draft, attributes)},
     {.key = "taints", .read = read_raw, .offset = offsetof(struct device_draft, taints)},
     {.key = "capacity", .read = read_members, .offset = offsetof(struct device_draft, capacity)},
     {.key = "consumesCounters",
@@ -212,6 +182,12 @@ static uint32_t numbered(const json_t *members, const char *prefix)
 	return bits;
 }
 
+/* NULL unless it is a string. Borrowed from the tree. */
+static const char *string_of(const struct device_draft *draft, const char *attribute)
+{
+	return member_text(json_object_get(draft->attributes, attribute), "string");
+}
+
 /* A card that says nothing of its parts has all of them. */
 static uint32_t units_of(const struct device_draft *draft)
 {
@@ -220,12 +196,14 @@ static uint32_t units_of(const struct device_draft *draft)
 	for (size_t i = 0; i < json_array_size(draft->counters); i++)
 		units |= numbered(json_object_get(json_array_get(draft->counters, i), "counters"),
 				  "memory-slice-");
-	return units == 0 && !draft->parent ? UINT32_MAX : units;
+	return units == 0 && !string_of(draft, "parentUUID") ? UINT32_MAX : units;
 }
 
 static struct shk_device make_device(struct shk_arena *arena, const struct device_draft *draft)
 {
-	const char *uuid = plain_word(arena, draft->uuid ? draft->uuid : draft->parent);
+	const char *parent = string_of(draft, "parentUUID");
+	const char *own = string_of(draft, "uuid");
+	const char *uuid = plain_word(arena, own ? own : parent);
 	int64_t memory = capacity_of(draft->capacity, "memory");
 
 	if (memory == 0) /* a VFIO device publishes only this upper bound */
@@ -234,15 +212,17 @@ static struct shk_device make_device(struct shk_arena *arena, const struct devic
 	return (struct shk_device){
 	    .name = plain_word(arena, draft->name),
 	    .uuid = uuid,
-	    .product = plain_word(arena, draft->product),
-	    .profile = profile_word(arena, draft->profile),
-	    .type = plain_word(arena, draft->type),
-	    .card = draft->parent ? plain_word(arena, draft->parent) : uuid,
-	    .pci_bus_id = draft->pci_bus_id,
+	    .product = plain_word(arena, string_of(draft, "productName")),
+	    .profile = profile_word(arena, string_of(draft, "profile")),
+	    .type = plain_word(arena, string_of(draft, "type")),
+	    .card = parent ? plain_word(arena, parent) : uuid,
+	    .pci_bus_id =
+		shk_arena_strdup(arena, string_of(draft, "resource.kubernetes.io/pciBusID")),
 	    .memory_mib = memory / MIB,
 	    .shares = draft->is_shared ? capacity_of(draft->capacity, "shares") : 0,
 	    .units = units_of(draft),
 	    .is_shared = draft->is_shared,
+	    .has_counters = json_array_size(draft->counters) > 0,
 	};
 }
 
@@ -273,6 +253,8 @@ enum shk_status slice_read(const struct spot *spot, const json_t *value,
 		devices[i].driver = ret_slice->driver;
 		devices[i].pool = ret_slice->pool;
 		device_taints_read(spot->arena, draft.devices[i].taints, &devices[i]);
+		device_attributes_read(spot->arena, draft.devices[i].attributes,
+				       draft.devices[i].capacity, &devices[i]);
 	}
 	return SHK_OK;
 }
@@ -286,6 +268,7 @@ struct want_draft {
 	int64_t count;
 	bool is_admin;
 	const json_t *selectors;
+	const json_t *capacity;
 	const json_t *tolerations;
 };
 
@@ -332,6 +315,7 @@ static const struct field want_fields[] = {
      .max = INT64_MAX},
     {.key = "adminAccess", .read = read_bool, .offset = offsetof(struct want_draft, is_admin)},
     {.key = "selectors", .read = read_raw, .offset = offsetof(struct want_draft, selectors)},
+    {.key = "capacity", .read = read_raw, .offset = offsetof(struct want_draft, capacity)},
     {.key = "tolerations", .read = read_raw, .offset = offsetof(struct want_draft, tolerations)},
 };
 static const struct shape want_shape = {SHAPE_FIELDS(want_fields)};
@@ -476,16 +460,13 @@ static int64_t want_count(const struct want_draft *want)
 	return want->count > 0 ? want->count : 1;
 }
 
-/* Without a count. */
-static struct shk_device_ask make_ask(struct shk_arena *arena, const struct want_draft *want,
-				      struct shk_resource_claim *claim)
+static struct shk_device_ask make_ask(struct shk_arena *arena, const struct want_draft *want)
 {
-	struct shk_device_ask ask = {.resource = class_name(arena, want)};
+	struct shk_device_ask ask = {
+	    .resource = class_name(arena, want),
+	    .count = want_count(want),
+	    .selectors = device_selectors_read(arena, want->selectors, want->capacity)};
 
-	if (!device_selectors_read(arena, want->selectors, &ask.selector))
-		claim->is_choosy = true;
-	if (ask.selector.profile)
-		ask.selector.profile = profile_word(arena, ask.selector.profile);
 	device_tolerations_read(arena, want->tolerations, &ask);
 	return ask;
 }
@@ -493,77 +474,61 @@ static struct shk_device_ask make_ask(struct shk_arena *arena, const struct want
 static bool can_merge(const struct shk_device_ask *a, const struct shk_device_ask *b)
 {
 	return strcmp(a->resource, b->resource) == 0 &&
-	       shk_str_equals(a->selector.type, b->selector.type) &&
-	       shk_str_equals(a->selector.profile, b->selector.profile) &&
+	       shk_str_equals(a->selectors, b->selectors) &&
 	       a->n_tolerations + b->n_tolerations == 0;
 }
 
-/* One more sort among those since first; returns where it stands. */
-static size_t find_ask(struct shk_resource_claim *claim, struct shk_device_ask *asks, size_t first,
-		       struct shk_device_ask ask)
+static void add_ask(struct shk_resource_claim *claim, struct shk_device_ask *asks,
+		    struct shk_device_ask ask)
 {
-	size_t at = first;
-
-	while (at < claim->n_asks && !can_merge(&asks[at], &ask))
-		at++;
-	if (at == MOST_ASKS) {
-		claim->has_more_asks = true;
-		return MOST_ASKS - 1;
-	}
-	if (at == claim->n_asks) {
+	if (claim->n_asks < MOST_ASKS)
 		asks[claim->n_asks++] = ask;
-		return at;
-	}
-	return at;
+	else
+		claim->has_more_asks = true;
 }
 
 /* What is asked exactly adds up. */
-static void add_exact(struct shk_arena *arena, const struct want_draft *want,
-		      struct shk_resource_claim *claim, struct shk_device_ask *asks)
+static void add_exact(struct shk_resource_claim *claim, struct shk_device_ask *asks,
+		      struct shk_device_ask ask)
 {
-	size_t n = claim->n_asks;
-	size_t at = find_ask(claim, asks, 0, make_ask(arena, want, claim));
-	int64_t count = want_count(want);
+	size_t at = 0;
 
-	if (at == n || (asks[at].count > 0 && count > 0))
-		asks[at].count = shk_add_saturated(asks[at].count, count);
+	while (at < claim->n_asks && !can_merge(&asks[at], &ask))
+		at++;
+	if (at == claim->n_asks)
+		add_ask(claim, asks, ask);
+	else if (asks[at].count > 0 && ask.count > 0)
+		asks[at].count = shk_add_saturated(asks[at].count, ask.count);
 	else
 		asks[at].count = 0;
-}
-
-/* Of alternatives of one sort the largest counts. */
-static void add_alternatives(struct shk_arena *arena, const struct request_draft *request,
-			     struct shk_resource_claim *claim, struct shk_device_ask *asks)
-{
-	size_t first = claim->n_asks;
-
-	for (size_t k = 0; k < request->n_alternatives; k++) {
-		const struct want_draft *want = &request->alternatives[k];
-		size_t n = claim->n_asks;
-		size_t at = find_ask(claim, asks, first, make_ask(arena, want, claim));
-		int64_t count = want_count(want);
-
-		if (at == n || count == 0 || (asks[at].count > 0 && asks[at].count < count))
-			asks[at].count = count;
-		asks[at].is_alternative = at > first;
-	}
 }
 
 static void make_asks(struct shk_arena *arena, const struct claim_draft *draft,
 		      struct shk_resource_claim *claim)
 {
-	struct shk_device_ask *asks = SHK_NEW_ARRAY(arena, MOST_ASKS, struct shk_device_ask);
+	struct shk_device_ask *asks;
+	size_t most = 0;
 
+	for (size_t i = 0; i < draft->n_requests; i++)
+		most += 1 + draft->requests[i].n_alternatives;
+	asks = SHK_NEW_ARRAY(arena, most < MOST_ASKS ? most : MOST_ASKS, struct shk_device_ask);
 	claim->asks = asks;
-	claim->is_choosy = json_array_size(draft->constraints) > 0;
+	claim->has_constraints = json_array_size(draft->constraints) > 0;
 	for (size_t i = 0; i < draft->n_requests; i++) {
 		const struct want_draft *want = &draft->requests[i].exactly;
 
 		if (want->device_class && !want->is_admin)
-			add_exact(arena, want, claim, asks);
+			add_exact(claim, asks, make_ask(arena, want));
 	}
-	for (size_t i = 0; i < draft->n_requests; i++)
-		add_alternatives(arena, &draft->requests[i], claim, asks);
+	for (size_t i = 0; i < draft->n_requests; i++) {
+		for (size_t k = 0; k < draft->requests[i].n_alternatives; k++) {
+			struct shk_device_ask ask =
+			    make_ask(arena, &draft->requests[i].alternatives[k]);
+
+			ask.is_alternative = k > 0;
+			add_ask(claim, asks, ask);
+		}
+	}
 }
 
 /* "gpu", or "gpu/small" for an alternative. */

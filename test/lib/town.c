@@ -161,6 +161,28 @@ struct town_node *town_single(struct town *town, const char *name, int64_t cards
 
 /* --- tenants --------------------------------------------------------------------------------- */
 
+/* Selectors see the type and the profile of each device. */
+static const struct shk_slice *publish(struct town *town, const struct shk_slice *slice)
+{
+	struct shk_slice *copy = SHK_NEW(&town->arena, struct shk_slice);
+	struct shk_device *devices =
+	    SHK_NEW_ARRAY(&town->arena, slice->n_devices, struct shk_device);
+
+	*copy = *slice;
+	copy->devices = devices;
+	for (size_t i = 0; i < slice->n_devices; i++) {
+		struct shk_attribute *items = SHK_NEW_ARRAY(&town->arena, 2, struct shk_attribute);
+
+		devices[i] = slice->devices[i];
+		items[0] = (struct shk_attribute){"type", devices[i].type, SHK_ATTRIBUTE_STRING};
+		items[1] =
+		    (struct shk_attribute){"profile", devices[i].profile, SHK_ATTRIBUTE_STRING};
+		devices[i].attributes = items;
+		devices[i].n_attributes = 2;
+	}
+	return copy;
+}
+
 void town_slice(struct town *town, struct town_node *node, const struct shk_slice *slice)
 {
 	struct shk_slice *copy = SHK_NEW(&town->arena, struct shk_slice);
@@ -250,6 +272,8 @@ void town_settle(struct town *town)
 		    .cordoned = town->nodes[i]->cordoned,
 		};
 
+		for (size_t k = 0; k < context.n_slices; k++)
+			town->nodes[i]->slices[k] = publish(town, town->nodes[i]->slices[k]);
 		shk_node_base_build(&town->arena, &town->nodes[i]->facts, &context, base);
 		shk_node_build(&town->arena, base, &town->tenancy, NULL, 0, node);
 		nodes[i] = node;

@@ -33,6 +33,10 @@
 #define TOWN_MAX 64
 #define TOWN_FEW 8
 
+/* Device selectors. */
+#define OF_TYPE(type)       "device.attributes[device.driver].type == '" type "'"
+#define OF_PROFILE(profile) "device.attributes[device.driver].profile == '" profile "'"
+
 struct town_node {
 	struct shk_node_facts facts;
 	struct shk_pair labels[TOWN_MAX];

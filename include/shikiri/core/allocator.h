@@ -1,18 +1,28 @@
 /* allocator.h - what a pod would get on a node before kube-scheduler has allocated its DRA devices:
- * the cost, and which devices. Evaluates plain type and profile selectors and taints. Pure. */
+ * which alternative of each request, the cost, and which devices. Pure. */
 #ifndef SHIKIRI_CORE_ALLOCATOR_H
 #define SHIKIRI_CORE_ALLOCATOR_H
 
 #include "shikiri/core/request.h"
 
-/* Made once for a pod, and filled for one node after another. */
+struct shk_matcher; /* these two are private to core */
+struct shk_choice;
+
+/* Made once for a pod, and filled for one node after another. One thread at a time. */
 struct shk_estimate {
 	const struct shk_claim *claim;
 	const struct shk_node *node;
-	struct shk_alloc alloc;     /* only resources, claims, model and, once priced, charge */
-	struct shk_amount *amounts; /* parallel to the claim's resources */
-	struct shk_amount *named; /* likewise: the part that containers request by resource name */
-	struct shk_claim_charge *charges; /* parallel to its requests */
+	/* Only resources, claims, model and, once priced, charge. The resources are those of the
+	 * alternatives that the pod gets on the node. */
+	struct shk_alloc alloc;
+	const struct shk_terms *terms; /* parallel to them */
+	size_t most_resources;         /* on any node */
+	int64_t n_skipped;             /* alternatives before the chosen ones */
+	struct shk_vector named;       /* what containers request by resource name */
+	struct shk_basket basket;
+	struct shk_claim_charge *charges; /* these two are parallel to the claim's requests */
+	struct shk_choice *choices;
+	struct shk_matcher *matcher; /* NULL without requests */
 };
 
 struct shk_estimate shk_estimate_new(const struct shk_claim *claim, struct shk_arena *arena);
@@ -30,7 +40,7 @@ struct shk_supply {
 	int64_t free;
 };
 
-/* resource is an index into the claim's resources; pool may be NULL. */
+/* resource is an index into alloc.resources; pool may be NULL. */
 struct shk_supply shk_estimate_supply(const struct shk_estimate *estimate, size_t resource,
 				      const struct shk_pool *pool);
 /* Whether the node lacks the devices of a claim that is allocated already. */
@@ -43,7 +53,7 @@ struct shk_pick {
 
 /* Picks free devices of a DRA pool, except for claims that have theirs. ret_picks has room for
  * SHK_NODE_DEVICES_MAX. Returns false if too few are free. */
-bool shk_estimate_pick(const struct shk_estimate *estimate, size_t resource,
-		       const struct shk_pool *pool, struct shk_pick *ret_picks, size_t *ret_n);
+bool shk_estimate_pick(const struct shk_estimate *estimate, const struct shk_pool *pool,
+		       struct shk_pick *ret_picks, size_t *ret_n);
 
 #endif

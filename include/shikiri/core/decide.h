@@ -70,6 +70,7 @@ struct shk_decision {
 				     preferences */
 	enum shk_reason furthest; /* no node feasible: the reason furthest in the order of checks */
 	size_t furthest_index;    /* a candidate that has it */
+	int64_t selector_work;    /* what DRA selectors have cost, in node checks */
 };
 
 /* The claim must be managed (request.h); a pod without GPUs isn't our business. */

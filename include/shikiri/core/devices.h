@@ -1,8 +1,5 @@
 /* devices.h - GPUs that DRA gives out (Dynamic Resource Allocation): what DeviceClasses name,
- * ResourceSlices list and ResourceClaims hold. Plain data.
- *
- * Which devices a class covers its expressions say, and only the scheduler runs them. We read the
- * plain ones (of this type, with that profile), and take a class to cover whatever they leave. */
+ * ResourceSlices list and ResourceClaims hold. Plain data; cel.h evaluates the selectors. */
 #ifndef SHIKIRI_CORE_DEVICES_H
 #define SHIKIRI_CORE_DEVICES_H
 
@@ -15,14 +12,31 @@
 #define SHK_CLASS_PREFIX "deviceclass.resource.kubernetes.io/"
 #define SHK_CLAIMS_MAX   32  /* of a pod that can be valid */
 #define SHK_CLAIMS_KEPT  256 /* what runs may have more */
+/* Separates the CEL expressions of a list of selectors, which is kept as one string. */
+#define SHK_NEXT_SELECTOR "\x1e"
 
 /* A DeviceClass. All names by which pods ask for it are one: that under which it counts. */
 struct shk_device_class {
 	const char *name;
-	const char *resource; /* extendedResourceName, else the prefix and its name */
-	const char *type;     /* of its devices, "gpu" or "mig"; NULL: who knows */
-	const char *profile;  /* likewise, in resource spelling */
+	const char *resource;  /* extendedResourceName, else the prefix and its name */
+	const char *selectors; /* NULL: none; "": they cannot be read */
 	const char *fault;
+};
+
+enum shk_attribute_type {
+	SHK_ATTRIBUTE_UNKNOWN = 0, /* a list, or text that is not printable ASCII */
+	SHK_ATTRIBUTE_BOOL,
+	SHK_ATTRIBUTE_INT,
+	SHK_ATTRIBUTE_STRING,
+	SHK_ATTRIBUTE_VERSION,
+	SHK_ATTRIBUTE_CAPACITY,
+};
+
+/* An attribute or a capacity of a device, as it is published. */
+struct shk_attribute {
+	const char *name;
+	const char *value;
+	enum shk_attribute_type type;
 };
 
 /* One device of a ResourceSlice; of an allocation what the ledger keeps: the first six. */
@@ -39,9 +53,13 @@ struct shk_device {
 	const struct shk_taint *taints; /* only those that prevent allocation */
 	size_t n_taints;
 	int64_t memory_mib;
-	int64_t shares; /* so many may be had of it; 0: nobody counts them */
-	uint32_t units; /* of the card's memory, a bit each: who shares one excludes the other */
-	bool is_shared; /* by several at once, without a wall */
+	int64_t shares;    /* so many may be had of it; 0: nobody counts them */
+	uint32_t units;    /* of the card's memory, a bit each: who shares one excludes the other */
+	bool is_shared;    /* by several at once, without a wall */
+	bool has_counters; /* it may overlap with other devices */
+	uint64_t digest;   /* shk_cel_digest; 0: it is like no other device */
+	const struct shk_attribute *attributes;
+	size_t n_attributes;
 };
 
 struct shk_slice {
@@ -58,20 +76,13 @@ struct shk_slice {
 
 /* --- ResourceClaims -------------------------------------------------------------------------- */
 
-/* What the CEL selectors of a DeviceClass or a request require of a device. NULL: any. */
-struct shk_device_selector {
-	const char *type;
-	const char *profile; /* in resource spelling */
-};
-
-/* One request, or one of its alternatives; those for the same devices are merged. Those that only
- * look at devices (adminAccess) are left out, here and below: they cost nothing and hold nothing.
- */
+/* One request, or one of its alternatives. Exact requests for the same devices are merged. Those
+ * with adminAccess are left out, here and below: they cost nothing and hold nothing. */
 struct shk_device_ask {
-	const char *resource; /* the prefix and the class */
-	int64_t count;        /* 0: all that the node has */
-	bool is_alternative;  /* to the one before it */
-	struct shk_device_selector selector;
+	const char *resource;  /* the prefix and the class */
+	int64_t count;         /* 0: all that the node has */
+	bool is_alternative;   /* to the one before it */
+	const char *selectors; /* as in a class */
 	const struct shk_toleration *tolerations;
 	size_t n_tolerations;
 };
@@ -93,10 +104,10 @@ struct shk_resource_claim {
 	const char *resource_version;
 	const struct shk_device_ask *asks;
 	size_t n_asks;
-	bool is_template;   /* each pod that names it gets a claim of its own */
-	bool is_choosy;     /* has constraints or selectors that only kube-scheduler can evaluate */
-	bool has_more_asks; /* than can be kept: nobody needs so many sorts */
-	bool is_hidden;     /* all are, from us: this stands for any of them, and has nothing */
+	bool is_template;     /* each pod that names it gets a claim of its own */
+	bool has_constraints; /* such as matchAttribute */
+	bool has_more_asks;   /* than can be kept: nobody needs so many sorts */
+	bool is_hidden;       /* all are, from us: this stands for any of them, and has nothing */
 	bool is_allocated;
 	const struct shk_device_result *results;
 	size_t n_results;

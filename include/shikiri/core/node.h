@@ -86,8 +86,9 @@ struct shk_node_base {
 	const struct shk_slice *const *slices; /* these two as in the context */
 	size_t n_slices;
 	struct shk_node_devices devices;
-	struct shk_weight card; /* a whole one, for what no pool can weigh */
-	bool sharing_lags;      /* capacity and labels state different numbers of replicas */
+	struct shk_node_devices other_devices; /* of drivers without GPUs; only items and n */
+	struct shk_weight card;                /* a whole one, for what no pool can weigh */
+	bool sharing_lags; /* capacity and labels state different numbers of replicas */
 };
 
 static inline const char *shk_node_pool_name(const struct shk_node_base *base)

@@ -1,6 +1,6 @@
 /* peers.h - kube-scheduler's filters that depend on other pods: required pod affinity and
- * anti-affinity, DoNotSchedule topology spreading, host ports, ReadWriteOncePod claims, huge pages
- * and extended resources besides GPUs. fit.h has the others. Pure.
+ * anti-affinity, DoNotSchedule topology spreading, host ports, ReadWriteOncePod claims, huge pages,
+ * and extended resources and DRA devices besides GPUs. fit.h has the others. Pure.
  *
  * Like the scheduler's PreFilter, a shk_peers counts the matching pods in each topology domain once
  * for one incoming pod. It follows later changes of its pod index. NULL means no constraints. */
@@ -34,6 +34,9 @@ const char *shk_peers_explain(struct shk_peers *peers, const struct shk_node *no
 			      struct shk_arena *arena);
 /* The stricter test before an eviction: the check passes, and nothing is in doubt on the node. */
 bool shk_peers_admit(struct shk_peers *peers, const struct shk_node *node);
+/* Whether other pods hold DRA devices that the pod needs. kube-scheduler never preempts for those.
+ */
+bool shk_peers_hold_devices(struct shk_peers *peers, const struct shk_node *node);
 /* What cannot be evaluated on some nodes, as a noun phrase; or NULL. */
 const char *shk_peers_doubt(struct shk_peers *peers);
 

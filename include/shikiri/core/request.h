@@ -82,7 +82,8 @@ struct shk_claim {
 	struct shk_vector resources; /* the managed ones */
 	const struct shk_terms *terms; /* parallel to resources */
 	bool has_choice;               /* of several things, of which resources name the largest */
-	bool is_choosy;                /* perhaps none would do */
+	bool has_selectors;            /* in a request for GPUs */
+	bool has_constraints;          /* these are not solved: all matching devices must be free */
 	bool has_devices;              /* resources are the devices that it was allocated */
 	const struct shk_device_request *requests; /* until it has devices */
 	size_t n_requests;

@@ -60,4 +60,8 @@ int shk_resource_rank(const char *name);
  * compute and gib. */
 bool shk_profile_parse(const char *text, struct shk_resource *ret_profile);
 
+/* The DeviceClass that a name with SHK_CLASS_PREFIX stands for, or NULL. */
+const struct shk_device_class *shk_resource_class(const char *name,
+						  const struct shk_policy *policy);
+
 #endif

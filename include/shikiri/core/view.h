@@ -78,7 +78,9 @@ struct shk_view {
 	const struct shk_doors *doors; /* NULL: nobody can say. Decisions don't look at it */
 	const struct shk_priority_class *priority_classes;
 	size_t n_priority_classes;
-	struct shk_claims claims; /* ResourceClaims; zeroed: there are none */
+	struct shk_claims claims;                      /* ResourceClaims; zeroed: there are none */
+	const struct shk_slice *const *network_slices; /* the ResourceSlices without a nodeName */
+	size_t n_network_slices;
 	struct shk_group_source groups;
 	struct shk_storage_source storage;
 	struct shk_rejection_source rejections;

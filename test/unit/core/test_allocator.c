@@ -29,7 +29,8 @@ static struct shk_device device(const char *name, const char *gpu, const char *p
 static struct shk_device *add_node(void)
 {
 	static const struct shk_device_class classes[] = {
-	    {DRIVER, GPU, .type = "gpu"}, {"mig.nvidia.com", SLICES, .type = "mig"}};
+	    {DRIVER, GPU, .selectors = OF_TYPE("gpu")},
+	    {"mig.nvidia.com", SLICES, .selectors = OF_TYPE("mig")}};
 	static struct shk_device devices[5];
 
 	devices[0] = device("gpu-0", "0", "", UINT32_MAX);
@@ -62,14 +63,14 @@ static void requests_get_devices_that_do_not_overlap(void **state)
 		size_t n_devices; /* 0: does not fit */
 	} rows[] = {
 	    {{{GPUS, .count = 1}, {SLICES, .count = 1}}, 2},
-	    {{{SLICES, 2, .selector.profile = "3g.40gb"}}, 2},
-	    {{{SLICES, 1, .selector.profile = "3g.40gb"},
-	      {SLICES, 1, .selector.profile = "1g.10gb"}},
+	    {{{SLICES, 2, .selectors = OF_PROFILE("3g.40gb")}}, 2},
+	    {{{SLICES, 1, .selectors = OF_PROFILE("3g.40gb")},
+	      {SLICES, 1, .selectors = OF_PROFILE("1g.10gb")}},
 	     2},
-	    {{{SLICES, 2, .selector.profile = "3g.40gb"},
-	      {SLICES, 1, .selector.profile = "1g.10gb"}},
+	    {{{SLICES, 2, .selectors = OF_PROFILE("3g.40gb")},
+	      {SLICES, 1, .selectors = OF_PROFILE("1g.10gb")}},
 	     0},
-	    {{{SLICES, 1, .selector.profile = "2g.20gb"}}, 0},
+	    {{{SLICES, 1, .selectors = OF_PROFILE("2g.20gb")}}, 0},
 	    {{{SLICES, .count = 3}}, 0},
 	    {{{GPUS, .count = 0}}, 2},
 	};

@@ -9,10 +9,10 @@
 #define N(list) (sizeof(list) / sizeof((list)[0]))
 
 static const struct shk_device_class classes[] = {
-    {.name = "gpu.nvidia.com", .resource = GPU, .type = "gpu"},
-    {.name = "mig.nvidia.com", .resource = CLASS "mig.nvidia.com", .type = "mig"},
+    {.name = "gpu.nvidia.com", .resource = GPU, .selectors = OF_TYPE("gpu")},
+    {.name = "mig.nvidia.com", .resource = CLASS "mig.nvidia.com", .selectors = OF_TYPE("mig")},
     {.name = "nic.example.com", .resource = CLASS "nic.example.com"},
-    {.name = "small", .resource = MIG1, .type = "mig", .profile = "1g.10gb"},
+    {.name = "small", .resource = MIG1, .selectors = OF_PROFILE("1g.10gb")},
 };
 
 static struct shk_device device(const char *pool, const char *name, const char *card,
@@ -382,13 +382,13 @@ static void what_speaks_against_a_claim(void **state)
 		claim = town_claim(&town, pod, &ask, 1);
 		claim->fault = rows[i].fault;
 		claim->has_more_asks = rows[i].has_more_asks;
-		claim->is_choosy = true;
+		claim->has_constraints = true;
 		pod->claims = names;
 		pod->n_claims = rows[i].n_claims;
 		town_settle(&town);
 		print_message("%zu\n", i);
 		assert_string_equal(town_ask(&town, pod, "n"), rows[i].verdict);
-		assert_int_equal(town.claim.is_choosy, i != 1);
+		assert_int_equal(town.claim.has_constraints, i != 1);
 		town_close(&town);
 	}
 }
@@ -429,8 +429,8 @@ static void who_runs_with_a_claim_has_something(void **state)
 static void a_shared_slice_is_one_whoever_asks(void **state)
 {
 	static const struct shk_device_class both[] = {
-	    {.name = "large", .resource = MIG1 ".shared", .type = "mig", .profile = "3g.40gb"},
-	    {.name = "mig.nvidia.com", .resource = MIG1 ".shared", .type = "mig"},
+	    {.name = "large", .resource = MIG1 ".shared", .selectors = OF_PROFILE("3g.40gb")},
+	    {.name = "mig.nvidia.com", .resource = MIG1 ".shared", .selectors = OF_TYPE("mig")},
 	};
 	struct shk_device slices[] = {device("n", "mig-0", "0", "1g.10gb", 1),
 				      device("n", "mig-1", "0", "3g.40gb", 0xf0),

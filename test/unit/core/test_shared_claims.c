@@ -34,12 +34,13 @@ static const struct {
 	int64_t slices;
 	struct shk_device_ask ask;
 } claims[N_CLAIMS] = {
-    {"all-small", 2, {CLASS, 0, .selector.profile = "1g.10gb"}},
-    {"big", 3, {CLASS, 1, .selector.profile = "3g.40gb"}},
+    {"all-small", 2, {CLASS, 0, .selectors = OF_PROFILE("1g.10gb")}},
+    {"big", 3, {CLASS, 1, .selectors = OF_PROFILE("3g.40gb")}},
     {"tolerant",
      3,
-     {CLASS, 1, .selector.profile = "3g.40gb", .tolerations = &toleration, .n_tolerations = 1}},
-    {"whole", 7, {CLASS, 1, .selector.type = "gpu"}},
+     {CLASS, 1, .selectors = OF_PROFILE("3g.40gb"), .tolerations = &toleration,
+      .n_tolerations = 1}},
+    {"whole", 7, {CLASS, 1, .selectors = OF_TYPE("gpu")}},
 };
 
 struct history {

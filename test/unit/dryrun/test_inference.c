@@ -214,7 +214,7 @@ static void test_details(void **state)
 	    decode(DEVICES("{name: a, count: 3, attributeSelectors: [{key: brand}]}"), &arena);
 	assert_string_equal(request.order.claims[0].name, request.order.pods[0]->claims[0]);
 	assert_int_equal(request.order.claims[0].asks[0].count, 3);
-	assert_true(request.order.claims[0].is_choosy);
+	assert_string_equal(request.order.claims[0].asks[0].selectors, "brand");
 	request =
 	    decode(SPEC("activeDeadlineSeconds: 60, containers: [{name: c, " GPUS(1) "}]"), &arena);
 	assert_int_equal(request.order.pods[0]->deadline_s, 60);

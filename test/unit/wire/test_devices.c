@@ -36,44 +36,13 @@ static struct shk_device_class class_with(struct scene *scene, const char *spec)
 	return device_class;
 }
 
-#define ATTRIBUTE "device.attributes['gpu.nvidia.com']"
-
-/* Only what can't be turned by what stands beside it. */
-static void selectors_tell_type_and_profile(void **state)
+static void selectors_stay_apart_and_unreadable_ones_are_empty(void **state)
 {
-	static const struct {
-		const char *expression;
-		const char *type;
-		const char *profile;
-	} rows[] = {
-	    {ATTRIBUTE ".type == 'gpu'", "gpu", NULL},
-	    {"device.driver == 'gpu.nvidia.com' && " ATTRIBUTE ".type == 'mig' && " ATTRIBUTE
-	     ".profile == '1g.10gb+me'",
-	     "mig", "1g.10gb.me"},
-	    {ATTRIBUTE ".type=='gpu'", "gpu", NULL},
-	    {ATTRIBUTE ".type != 'gpu'", NULL, NULL},
-	    {ATTRIBUTE ".type == 'gpu' || true", NULL, NULL},
-	    {"!(" ATTRIBUTE ".type == 'gpu')", NULL, NULL},
-	    {"false == " ATTRIBUTE ".type == 'gpu'", NULL, NULL},
-	    {ATTRIBUTE ".type == 'gpu' == false", NULL, NULL},
-	    {ATTRIBUTE ".type == 'g\\\\u0070u'", NULL, NULL},
-	    {ATTRIBUTE ".type == 'gpu", NULL, NULL},
-	    {ATTRIBUTE ".type == gpu", NULL, NULL},
-	    {ATTRIBUTE ".productName == 'type'", NULL, NULL},
-	    {"", NULL, NULL},
-	};
-
-	for (size_t i = 0; i < N(rows); i++) {
-		struct scene *scene = *state;
-		struct shk_device_class read = class_with(
-		    scene, shk_arena_printf(&scene->arena,
-					    "\"selectors\":[{},{\"cel\":{\"expression\":\"%s\"}}]",
-					    rows[i].expression));
-
-		if (!shk_str_equals(read.type, rows[i].type) ||
-		    !shk_str_equals(read.profile, rows[i].profile))
-			fail_msg("%s: %s, %s", rows[i].expression, read.type, read.profile);
-	}
+	assert_null(class_with(*state, "\"selectors\":[]").selectors);
+	assert_string_equal(class_with(*state, "\"selectors\":[{\"cel\":{\"expression\":\"x\"}},{},"
+					       "{\"cel\":{\"expression\":\"x\\u001ey\"}}]")
+				.selectors,
+			    "x" SHK_NEXT_SELECTOR SHK_NEXT_SELECTOR);
 }
 
 static void a_class_stands_for_a_resource(void **state)
@@ -178,7 +147,7 @@ static void a_claim_says_what_is_asked_and_given(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    TEST(selectors_tell_type_and_profile),
+	    TEST(selectors_stay_apart_and_unreadable_ones_are_empty),
 	    TEST(a_class_stands_for_a_resource),
 	    TEST(a_slice_lists_cards_and_parts_of_cards),
 	    TEST(a_claim_says_what_is_asked_and_given),
