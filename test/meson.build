@@ -6,7 +6,7 @@ mig_sim = declare_dependency(include_directories: test_inc, dependencies: [advic
 queue_sim = declare_dependency(include_directories: test_inc, dependencies: [pending, state],
   link_with: static_library('queue_sim', 'lib/queue_sim.c', 'lib/queue_sim_scheduler.c',
     dependencies: [pending, state], build_by_default: false))
-suites = ['scenario', 'sim', 'model', 'api', 'crash', 'fuzz', 'bench', 'lint']
+suites = ['scenario', 'sim', 'model', 'api', 'crash', 'cel', 'fuzz', 'bench', 'lint']
 
 if not dep_cmocka.found()
   warning('cmocka is missing (libcmocka-dev): unit and property tests are not built')

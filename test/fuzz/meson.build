@@ -1,7 +1,7 @@
 # Every target as a program that runs its corpus once; with -Dfuzz=true (clang) also as a libFuzzer
 # program, with the code under test instrumented.
 fuzz_targets = [
-  'bind', 'cluster', 'daemon_configuration', 'dcgm', 'documents', 'edit', 'extender_args', 'intake', 'kubeconfig', 'list',
+  'bind', 'cel', 'cluster', 'daemon_configuration', 'dcgm', 'documents', 'edit', 'extender_args', 'intake', 'kubeconfig', 'list',
   'node', 'pod', 'policy', 'preempt', 'review', 'scan', 'scrape', 'selector', 'value_yaml', 'watch_event', 'workload',
   'custom_resource', 'gpu_quota', 'mig_config', 'repartition', 'selftest_probe',
 ]
