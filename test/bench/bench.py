@@ -138,6 +138,48 @@ def bench_filter(folder: str, rounds: int) -> None:
                       f"request {len(body)} B, answer {len(answer)} B")
 
 
+def dra_node(index: int) -> list[dict]:
+    name = f"dra-{index:04}"
+    attributes = {"type": {"string": "gpu"}, "productName": {"string": PRODUCT.replace("-", " ")}}
+    devices = [{"name": f"gpu-{i}", "capacity": {"memory": {"value": "81559Mi"}},
+                "attributes": {**attributes, "uuid": {"string": f"GPU-{index}-{i}"}}} for i in range(8)]
+    return [{"apiVersion": "v1", "kind": "Node", "metadata": {"name": name},
+             "status": {"allocatable": {"cpu": "64", "memory": "512Gi"}}},
+            {"apiVersion": "resource.k8s.io/v1", "kind": "ResourceSlice", "metadata": {"name": name},
+             "spec": {"driver": "gpu.nvidia.com", "nodeName": name, "pool": {"name": name}, "devices": devices}}]
+
+
+def bench_selectors(folder: str, rounds: int) -> None:
+    """Every selector matches all GPUs, so the answers are equal. The calls take turns."""
+    gpu = "device.attributes['gpu.nvidia.com']"
+    selectors = {"none": [], "uuid": [f"{gpu}.uuid != 'GPU-x'"], "model": [
+        f"{gpu}.productName.lowerAscii().matches('^.*h100.*$')",
+        "device.capacity['gpu.nvidia.com'].memory.compareTo(quantity('70Gi')) >= 0"]}
+    items = [item for i in range(1000) for item in dra_node(i)]
+    names = [item["metadata"]["name"] for item in items[::2]]
+    items.append({"apiVersion": "resource.k8s.io/v1", "kind": "DeviceClass", "metadata": {"name": "gpu.nvidia.com"},
+                  "spec": {"selectors": [{"cel": {"expression": f"{gpu}.type == 'gpu'"}}]}})
+    bodies = {}
+    for name, expressions in selectors.items():
+        request = {"deviceClassName": "gpu.nvidia.com", "selectors": [{"cel": {"expression": text}} for text in expressions]}
+        items.append({"apiVersion": "resource.k8s.io/v1", "kind": "ResourceClaim",
+                      "metadata": {"name": name, "namespace": "team-0"},
+                      "spec": {"devices": {"requests": [{"name": "gpu", "exactly": request}]}}})
+        asking = pod(0, "cpu")
+        asking["spec"]["resourceClaims"] = [{"name": "gpu", "resourceClaimName": name}]
+        bodies[name] = json.dumps({"Pod": asking, "Nodes": None, "NodeNames": names}).encode()
+    write_files(folder, items, {"gpuEquivalents": {"ceiling": 100}})
+    samples: dict[str, list[float]] = {name: [] for name in selectors}
+    with serve(folder, ":memory:") as daemon:
+        connection = http.client.HTTPConnection(daemon.extender.host, timeout=30)
+        for name, body in list(bodies.items()) * rounds:
+            seconds, answer = timed(connection, "/scheduler/v1/filter", body)
+            assert len(json.loads(answer)["NodeNames"]) == len(names)
+            samples[name].append(seconds)
+    for name, times in samples.items():
+        print(f"filter, 1000 DRA nodes, selector {name:<6} {percentiles(times)}   fastest {min(times) * 1e3:.2f} ms")
+
+
 def bench_preempt(folder: str, rounds: int) -> None:
     """Full nodes with 110 pods, of which 8 have a card; what the scheduler names will do, or won't."""
     nodes = [gpu_node(2 * i) for i in range(100)]
@@ -277,10 +319,11 @@ def bench_start(folder: str) -> None:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--only", default="filter,preempt,dry-run,bind,postgres,events,start")
+    parser.add_argument("--only", default="filter,selectors,preempt,dry-run,bind,postgres,events,start")
     parser.add_argument("--rounds", type=int, default=200)
     arguments = parser.parse_args()
     benches = {"filter": lambda folder: bench_filter(folder, arguments.rounds),
+               "selectors": lambda folder: bench_selectors(folder, arguments.rounds),
                "preempt": lambda folder: bench_preempt(folder, arguments.rounds),
                "dry-run": bench_dry_run, "bind": bench_bind, "start": bench_start,
                "postgres": bench_postgres,
