@@ -92,6 +92,7 @@ class Job:
     started: float | None = None
     ended: float | None = None
     is_group: bool = False
+    is_borrowed: bool = False
     student: str | None = None
 
     def pods(self, now: datetime, is_bound: bool) -> Iterator[Object]:
@@ -156,12 +157,14 @@ def whole_gpu_jobs(dice: random.Random) -> list[Job]:
     jobs = []
     for name, tenant in TENANTS.items():
         own = min(tenant.whole_gpus, tenant.guaranteed)
-        for left, ages in ((own, (40, 130)), (tenant.whole_gpus - own, (12, 36))):
+        borrowed = tenant.whole_gpus - own
+        for left, ages, is_borrowed in ((own, (16 if borrowed else 6, 70), False), (borrowed, (6, 16), True)):
             while left:
                 gpus = dice.choice([size for size in (16, 8, 8, 4, 4, 2) if size <= left] or [1])
                 left -= gpus
                 age = dice.uniform(*ages)
-                jobs.append(Job(name, "", "gpu", min(gpus, 8), [None] * max(1, gpus // 8), age, age, is_group=gpus > 8))
+                jobs.append(Job(name, "", "gpu", min(gpus, 8), [None] * max(1, gpus // 8), age, age,
+                                is_group=gpus > 8, is_borrowed=is_borrowed))
     names = [name for name in node_names("H100") + node_names("H200") if name != BROKEN_NODE]
     dice.shuffle(names)
     dice.shuffle(jobs)
@@ -201,13 +204,12 @@ def notebooks(dice: random.Random) -> Iterator[Job]:
 def predecessors(job: Job, dice: random.Random) -> Iterator[Job]:
     """The jobs that had the same GPUs before. Those that are borrowed now mostly ran their lenders' jobs."""
     lenders = [name for name, tenant in TENANTS.items() if tenant.lends]
-    is_borrowed = job.resource == "gpu" and job.created < 40
-    runtime, pause = ((4, 60), (20, 200)) if job.student else ((20, 160), (0.1, 30)) if job.resource == "gpu" \
-        else ((200, 500), (0.1, 30))
-    ended = job.created + dice.uniform(*pause)
+    runtime = (4, 60) if job.student else (20, 160) if job.resource == "gpu" else (200, 500)
+    pause = (50, 400) if job.student else (0.1, 30)
+    ended = job.created + pause[0]
     while ended < HISTORY_HOURS - 1:
         started = min(ended + dice.uniform(*runtime), HISTORY_HOURS)
-        tenant = dice.choice([job.tenant, job.tenant, *lenders]) if is_borrowed else job.tenant
+        tenant = dice.choice([job.tenant, job.tenant, *lenders]) if job.is_borrowed else job.tenant
         yield dataclasses.replace(job, tenant=tenant, created=started, started=started, ended=ended)
         ended = started + dice.uniform(*pause)
 
