@@ -6,8 +6,9 @@ import { observe } from "./lazy.js";
 import { notice } from "./parts.js";
 import { signIn, signInByLink, sessionIsOver } from "./signin.js";
 import { begin, oldest } from "./store.js";
-import { since } from "./words.js";
+import { sentence, since } from "./words.js";
 import * as now from "./now.js";
+import * as workloads from "./workloads.js";
 import * as cards from "./cards.js";
 import * as tenants from "./tenants.js";
 import * as pod from "./pod.js";
@@ -15,8 +16,8 @@ import * as trial from "./trial.js";
 import * as history from "./history.js";
 import * as waste from "./waste.js";
 
-const views = { now, cards, tenants, pod, try: trial, history, waste };
-const menu = ["now", "cards", "tenants", "try", "history", "waste"];
+const views = { now, workloads, cards, tenants, pod, try: trial, history, waste };
+const menu = ["now", "workloads", "cards", "tenants", "try", "history", "waste"];
 const REDRAW_MS = 15000; // "3 min" becomes "4 min"
 
 const top = document.getElementById("top");
@@ -82,9 +83,9 @@ function state() {
 
 const header = (name) => [
   h("a", { class: "logo", href: "#now" }, "shikiri"),
-  me && h("nav", { "aria-label": "Views" }, menu.map((view) =>
+  me && !me.advice && h("nav", { "aria-label": "Views" }, menu.map((view) =>
     h("a", { href: `#${view}`, "aria-current": view === name ? "page" : null }, views[view].title))),
-  me && state(),
+  me && !me.advice && state(),
   me && person(),
 ];
 
@@ -102,8 +103,16 @@ function arrive({ name, rest }) {
   scrollTo(0, 0);
 }
 
+// For this user every list is empty, which would look like an empty cluster.
+const noAccess = () =>
+  h("section", { class: "notice" }, h("h1", {}, "You have no access yet"),
+    h("p", {}, `You are signed in as ${me.user}.`),
+    h("p", {}, sentence(me.advice)),
+    h("button", { type: "button", onclick: () => location.reload() }, "Check again"));
+
 function content({ name, rest, params }) {
   if (!me) return trouble ? notice("Waiting for shikirid", trouble.message) : signIn(enter);
+  if (me.advice) return noAccess();
   try {
     return views[name].view({ rest, params, turn, me, redraw: draw });
   } catch (error) {

@@ -2,19 +2,20 @@
 
 import { activityText, simulationNote, useSamples } from "./activity.js";
 import { h } from "./dom.js";
-import { drawPool } from "./draw.js";
+import { drawPool, tenantsOf } from "./draw.js";
 import { compare, fleet, fold, groupBy, hueOf, palette } from "./fleet.js";
 import { hint } from "./hint.js";
 import { lazy } from "./lazy.js";
 import { list } from "./list.js";
-import { age, choice, command, known, podLink, table } from "./parts.js";
+import { age, badge, choice, command, known, podLink, quotaClass, search, searchBox,
+  table } from "./parts.js";
 import { use } from "./store.js";
-import { amount, code, count, holds, model, resource, wall } from "./words.js";
+import { amount, code, count, holds, model, wall } from "./words.js";
 
 export const title = "GPUs";
 
 const PART = 24; // nodes that come and go together: whole rows, whatever the width
-const ROW_PX = 170;
+const ROW_PX = 110;
 const FOLD_FROM = 40; // nodes in the cluster
 const FEWEST_ALIKE = 3;
 
@@ -40,14 +41,9 @@ const GROUPS = {
 
 const textOf = (node) => node.text ??= [
   node.name, node.product,
-  ...node.held.flatMap((alloc) => [`${alloc.namespace}/${alloc.name}`, alloc.tenant, alloc.trustDomain]),
-].join("\n").toLowerCase();
-
-function search(nodes, find) {
-  const words = (find ?? "").toLowerCase().split(/\s+/).filter(Boolean);
-  if (words.length === 0) return nodes;
-  return nodes.filter((node) => words.every((word) => textOf(node).includes(word)));
-}
+  ...node.held.flatMap((alloc) =>
+    [`${alloc.namespace}/${alloc.name}`, alloc.tenant, alloc.trustDomain, alloc.quotaClass]),
+].join("\n");
 
 // --- one node -------------------------------------------------------------------------------------
 
@@ -57,14 +53,15 @@ const lock = (domain, hue) =>
       h("path", { d: "M2 6V4a4 4 0 0 1 8 0v2h1v8H1V6zM4 6h4V4a2 2 0 0 0-4 0z" })),
     domain);
 
-const poolRow = (pool, { colours, samples }) =>
+const poolRow = (pool, { colours, samples, chosen }) =>
   h("div", { key: pool.resource, class: "pool" },
-    h("div", { class: "size" }, pool.name.replace(", shared", ""),
+    h("div", { class: "size" }, h("b", {}, pool.name.replace(", shared", "")),
+      h("span", { class: "quiet" }, tenantsOf(pool).join(", ")),
       pool.disguised && h("em", { title: `Shared, but advertised as ${pool.resource}` },
         "disguised sharing"),
       pool.sharing !== "none" && pool.owner && lock(pool.owner, hueOf(colours, pool.owner))),
-    drawPool(pool, colours, samples),
-    h("b", { class: "left", "aria-hidden": "true" }, pool.closed + pool.out > 0 ? "–" : amount(pool.open)));
+    h("span", { class: "left", "aria-hidden": "true" }, pool.open > 0 ? `${amount(pool.open)} free` : ""),
+    drawPool(pool, colours, samples, chosen));
 
 const details = (node, { me, samples, reserved }) =>
   h("div", { class: "details" },
@@ -74,7 +71,7 @@ const details = (node, { me, samples, reserved }) =>
       : table(`Pods on ${node.name}`, ["Pod", "Tenant", "Resources", "Isolation", "Quota", "Since",
         ...(samples.size > 0 ? ["Activity"] : [])],
         node.held.map((alloc) => ({ key: alloc.uid, cells: [podLink(alloc), alloc.tenant, holds(alloc),
-          wall(alloc.isolation), alloc.quotaClass, age(alloc.since),
+          wall(alloc.isolation), quotaClass(alloc), age(alloc.since),
           ...(samples.size > 0 ? [activityText(samples.get(alloc.uid))] : [])] }))),
     command(`shikirictl describe node ${node.name}`),
     me.admin && command(`shikirictl ${node.faults || node.troubles.some(({ code: why }) => why === "GpuCordoned")
@@ -90,7 +87,7 @@ function tile(node, context, alike = 1) {
         onclick: () => turn({ node: isOpen ? "" : node.name }) }, node.name),
       alike > 1 && h("button", { type: "button", class: "alike",
         onclick: () => { unfolded.add(context.look); turn({}); } }, `and ${alike - 1} identical`),
-      context.reserved.has(node.name) && h("span", { class: "quiet" }, "reserved"),
+      context.reserved.has(node.name) && badge("reserved", "wait"),
       idle > 0 && h("span", { class: "quiet" }, `${idle} idle`),
       node.troubles.map((trouble) =>
         h("span", { class: "trouble" }, trouble.text ?? code(trouble.code)))),
@@ -134,28 +131,33 @@ function group(name, nodes, context) {
 const hasOthers = (nodes, me) => !me.everywhere.includes("read") &&
   nodes.some((node) => node.pools.some((pool) => pool.hidden > 0));
 
-const legend = (colours, nodes, { params, turn, me }) =>
+const tenantButton = ([tenant, { hue, shade, tag }], { params, turn }) =>
+  h("button", { key: tenant, type: "button", class: "plain tenant", style: { "--hue": hue },
+    "aria-pressed": String(params.find === tenant),
+    onclick: () => turn({ find: params.find === tenant ? "" : tenant, page: "" }) },
+  h("span", { class: `swatch tagged shade${shade}`, "aria-hidden": "true" }, tag), tenant);
+
+const key = (kind, text) => h("span", {}, h("span", { class: `swatch ${kind}` }), text);
+
+// A trust domain that has only the tenant of its name is not named twice.
+const legend = (colours, nodes, context) =>
   h("ul", { class: "legend", "aria-label": "Trust domains and their tenants" },
-    [...groupBy([...colours], ([, { domain }]) => domain)].map(([domain, tenants]) =>
-      h("li", { key: domain }, h("span", { class: "quiet" }, domain),
-        tenants.map(([tenant, { hue, shade }]) =>
-          h("button", { key: tenant, type: "button", class: "plain tenant", style: { "--hue": hue },
-            "aria-pressed": String(params.find === tenant),
-            onclick: () => turn({ find: params.find === tenant ? "" : tenant }) },
-          h("span", { class: `swatch shade${shade}` }), tenant)))),
-    h("li", { key: "" }, hasOthers(nodes, me) && [h("span", { class: "swatch others" }), "others "],
-      h("span", { class: "swatch free" }), "free",
-      h("span", { class: "swatch out" }), "unavailable"));
+    [...groupBy([...colours], ([, { domain }]) => domain)].map(([domain, tenants]) => {
+      const isNamed = tenants.some(([tenant]) => tenant !== domain);
+      return h("li", { key: domain, class: isNamed ? "domain" : null },
+        isNamed && h("span", { class: "quiet" }, domain),
+        tenants.map((tenant) => tenantButton(tenant, context)));
+    }),
+    h("li", { key: "", class: "kinds" }, hasOthers(nodes, context.me) && key("others", "others"),
+      key("borrowed", "borrowed"), key("free", "free"), key("out", "unavailable")));
 
 const tools = ({ params, turn }) =>
   h("div", { class: "tools" },
-    h("label", { class: "search" }, h("span", { class: "unseen" }, "Find a pod, node or tenant"),
-      h("input", { type: "search", placeholder: "pod, node, tenant", value: params.find ?? "",
-        oninput: (event) => turn({ find: event.target.value }) })),
-    choice("by", params.by ?? "model", GROUPS,
+    searchBox("Find a pod, node or tenant", "pod, node, tenant", { params, turn }),
+    choice("by", GROUPS[params.by] ? params.by : "model", GROUPS,
       (by) => turn({ by: by === "model" ? "" : by })),
     h("button", { type: "button", "aria-pressed": String(params.as === "list"),
-      onclick: () => turn({ as: params.as === "list" ? "" : "list" }) }, "List view"));
+      onclick: () => turn({ as: params.as === "list" ? "" : "list", page: "" }) }, "List view"));
 
 // A Pending pod for each reserved node. The view does not wait for this list.
 const useReserved = () =>
@@ -164,10 +166,12 @@ const useReserved = () =>
 function show(nodes, allocations, tenants, context) {
   const colours = palette(tenants.items, allocations.items);
   const all = fleet(nodes.items, allocations.items);
-  const found = search(all, context.params.find);
+  const found = search(all, context.params.find, textOf);
   const [, keyOf] = GROUPS[context.params.by] ?? GROUPS.model;
   const samples = useSamples();
-  const inner = { ...context, colours, samples, reserved: useReserved(), folds: all.length >= FOLD_FROM };
+  const chosen = colours.has(context.params.find) ? context.params.find : null;
+  const inner = { ...context, colours, samples, chosen, reserved: useReserved(),
+    folds: all.length >= FOLD_FROM };
   const groups = [...groupBy(found, keyOf)].sort(([a], [b]) => compare(a, b));
   if (all.length === 0) return h("p", {}, "No node advertises GPUs.");
   return [

@@ -28,7 +28,8 @@ function poolOf(pool, node, held) {
     .map((alloc) => ({ alloc, n: charged(alloc, pool.resource) }))
     .filter((holder) => holder.n > 0)
     .sort((a, b) => compare(a.alloc.trustDomain, b.alloc.trustDomain) ||
-      compare(a.alloc.tenant, b.alloc.tenant) || compare(a.alloc.uid, b.alloc.uid));
+      compare(a.alloc.tenant, b.alloc.tenant) || compare(b.alloc.quotaClass, a.alloc.quotaClass) ||
+      compare(a.alloc.uid, b.alloc.uid));
   const seen = holders.reduce((sum, holder) => sum + holder.n, 0);
   const size = sizeOf(pool, node.status.card);
   return {
@@ -82,6 +83,7 @@ function nodeOf(node, held) {
     troubles: troublesOf(node),
     faults: node.status.gpuFaults,
     cards: inCards(pools, "capacity"),
+    whole: inCards(pools.filter((pool) => pool.sharing === "none" && pool.size.compute === 1), "open"),
     open: inCards(pools, "open"),
     held,
     nodePool: node.status.nodePool,
@@ -117,6 +119,7 @@ const goneNode = ([name, held]) => ({
   pools: [],
   troubles: [{ text: "deleted, but still has pods" }],
   cards: 0,
+  whole: 0,
   open: 0,
   held,
 });
@@ -137,14 +140,31 @@ const GOLDEN_ANGLE = 137.5; // of more domains none has quite the colour of anot
 
 const hueAt = (i) => HUES[i] ?? Math.round(i * GOLDEN_ANGLE) % 360;
 
+// Three characters or so for each tenant, all different: "phy" for physics, "t12" for team-12.
+function tagsOf(names) {
+  const alike = groupBy(names, (name) => name.slice(0, 3));
+  const taken = new Set();
+  return new Map([...names].sort(compare).map((name) => {
+    const last = name.split("-").at(-1);
+    let tag = name.slice(0, 3);
+    if (alike.get(tag).length > 1)
+      tag = name[0] + (last === name || /\d$/.test(last) ? last.slice(-2) : last.slice(0, 2));
+    for (let n = taken.size; taken.has(tag); n++) tag = name[0] + n;
+    taken.add(tag);
+    return [name, tag];
+  }));
+}
+
 // By tenant. They are numbered whether they have pods or not, so that no colour moves when one ends.
 export const palette = remembered((tenants, allocations) => {
   const domains = new Map(allocations.map((alloc) => [alloc.tenant, alloc.trustDomain]));
   for (const { metadata, spec } of tenants) domains.set(metadata.name, spec.trustDomain ?? metadata.name);
   const known = [...groupBy([...domains], ([, domain]) => domain)].sort(([a], [b]) => compare(a, b));
+  const tags = tagsOf([...domains.keys()]);
   return new Map(known.flatMap(([domain, some], i) =>
     some.map(([tenant]) => tenant).sort(compare).map((tenant, k) =>
-      [tenant, { domain, hue: hueAt(i), shade: k % SHADES }])));
+      [tenant, { domain, hue: hueAt(i), shade: (k + Math.floor(i / HUES.length)) % SHADES,
+        tag: tags.get(tenant) }])));
 });
 
 export const hueOf = (colours, domain) =>
@@ -157,7 +177,7 @@ const lookOf = (node) => node.look ??= JSON.stringify([
   node.product,
   node.troubles,
   node.pools.map((pool) => [pool.resource, pool.capacity, pool.allocatable, pool.used, pool.hidden,
-    [...groupBy(pool.holders, (holder) => holder.alloc.tenant)]
+    [...groupBy(pool.holders, ({ alloc }) => `${alloc.tenant} ${alloc.quotaClass}`)]
       .map(([tenant, holders]) => [tenant, holders.reduce((sum, holder) => sum + holder.n, 0)])]),
 ]);
 

@@ -13,7 +13,7 @@ addEventListener("keydown", (event) => event.key === "Escape" && (box.hidden = t
 const say = (alloc, sample) => [
   h("b", {}, `${alloc.namespace}/${alloc.name}`),
   h("span", {}, `${alloc.tenant}, for ${since(alloc.since)}`),
-  h("span", {}, holds(alloc)),
+  h("span", {}, `${holds(alloc)}${alloc.quotaClass === "borrowed" ? ", borrowed" : ""}`),
   h("span", {}, wall(alloc.isolation)),
   ...(sample ? [h("span", {}, activityText(sample))] : []),
 ];

@@ -1,43 +1,22 @@
 // The cards as a list, for those who read rather than look: the same pods, in any order.
 
-import { h } from "./dom.js";
-import { compare } from "./fleet.js";
-import { age, choice, podLink, table } from "./parts.js";
+import { grid } from "./grid.js";
+import { age, podLink, quotaClass } from "./parts.js";
 import { amount, holds, wall } from "./words.js";
 
-const PAGE = 100;
+const gpus = (alloc) => Number(alloc.charge.gpuEquivalents ?? 0);
 
-const ORDERS = {
-  __proto__: null,
-  pod: ["pod", (alloc) => `${alloc.namespace}/${alloc.name}`],
-  tenant: ["tenant", (alloc) => alloc.tenant],
-  node: ["node", (alloc) => alloc.node],
-  since: ["age", (alloc) => alloc.since],
-  size: ["size", (alloc) => -Number(alloc.charge.gpuEquivalents ?? 0)],
-};
+const COLUMNS = [
+  { id: "pod", head: "Pod", cell: podLink, key: (alloc) => `${alloc.namespace}/${alloc.name}` },
+  { id: "tenant", head: "Tenant", key: (alloc) => alloc.tenant },
+  { id: "node", head: "Node", key: (alloc) => alloc.node },
+  { head: "Resources", cell: holds },
+  { id: "gpus", head: "#GPUs", cell: (alloc) => amount(gpus(alloc)), key: gpus },
+  { id: "quota", head: "Quota", cell: quotaClass, key: (alloc) => alloc.quotaClass },
+  { head: "Isolation", cell: (alloc) => wall(alloc.isolation) },
+  { id: "age", head: "#Age", cell: (alloc) => age(alloc.since), key: (alloc) => -Date.parse(alloc.since) },
+];
 
-const row = (alloc) => ({
-  key: alloc.uid,
-  cells: [podLink(alloc), alloc.tenant, alloc.node,
-    holds(alloc),
-    amount(alloc.charge.gpuEquivalents ?? 0), wall(alloc.isolation),
-    age(alloc.since)],
-});
-
-export function list(nodes, { params, turn }) {
-  const [, keyOf] = ORDERS[params.order] ?? ORDERS.pod;
-  const all = nodes.flatMap((node) => node.held).sort((a, b) => compare(keyOf(a), keyOf(b)));
-  const last = Math.max(0, Math.ceil(all.length / PAGE) - 1);
-  const page = Math.min(Number(params.page) || 0, last);
-  const step = (by, text) =>
-    h("button", { type: "button", disabled: page + by < 0 || page + by > last,
-      onclick: () => turn({ page: String(page + by) }) }, text);
-  return [
-    h("div", { class: "tools" },
-      choice("sort by", params.order ?? "pod", ORDERS,
-        (order) => turn({ order, page: "" })),
-      last > 0 && [step(-1, "Previous"), h("span", {}, `page ${page + 1} of ${last + 1}`), step(1, "Next")]),
-    table("Pods with GPUs", ["Pod", "Tenant", "Node", "Resources", "#GPUs", "Isolation", "Since"],
-      all.slice(page * PAGE, (page + 1) * PAGE).map(row)),
-  ];
-}
+export const list = (nodes, context) =>
+  grid({ caption: "Pods with GPUs", columns: COLUMNS, idOf: (alloc) => alloc.uid, sort: "pod" },
+    nodes.flatMap((node) => node.held), context);

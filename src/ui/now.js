@@ -3,9 +3,11 @@
 import { h } from "./dom.js";
 import { compare, fleet, groupBy } from "./fleet.js";
 import { question } from "./question.js";
-import { command, firstOf, known, nodeLink, podLink, queueNotes, table } from "./parts.js";
+import { command, figure, firstOf, known, link, nodeLink, table } from "./parts.js";
+import { briefStandings, tenantProblems } from "./standings.js";
 import { use } from "./store.js";
 import { amount, code, count, model, since } from "./words.js";
+import { queueHead } from "./workloads.js";
 
 export const title = "Overview";
 
@@ -31,10 +33,11 @@ export function sizes(nodes) {
 const sum = (all, what) => all.reduce((total, { pool }) => total + pool[what], 0);
 
 const freeTable = (rows) =>
-  table("Free GPUs", ["Model", "Size", "#Free", "#Total", "#Most on one node"], rows.map((row) => ({
+  table("Free GPUs", ["Model", "Size", "#Free", "#Total", "#On one node"], rows.map((row) => ({
     key: row.key,
     cells: [model(row.product), row.size, h("b", {}, amount(row.open)), amount(row.all),
-      row.open > 0 ? [`${amount(row.most.pool.open)} `, nodeLink(row.most.node.name)] : "–"],
+      row.open > 0 ? h("a", { href: `#cards?node=${encodeURIComponent(row.most.node.name)}`,
+        title: `On ${row.most.node.name}` }, `up to ${amount(row.most.pool.open)}`) : "–"],
   })));
 
 // --- what needs somebody --------------------------------------------------------------------------
@@ -47,13 +50,14 @@ const nodeTroubles = (nodes) =>
     ({ trouble }) => trouble.text ?? code(trouble.code))]
     .map(([text, all]) => ({ key: text, text, nodes: all.map(({ node }) => node.name) }));
 
-function troubles({ health, nodes, waiting, decisions, unread }) {
+function troubles({ health, nodes, waiting, decisions, unread, tenants }) {
   const isUnasked = waiting.items.length > 0 && decisions.items.length === 0;
   return [
     ...failedChecks(health),
     isUnasked && { key: "unasked", text: "Pods are Pending, but no scheduler has called shikirid" },
     unread.items.length > 0 && { key: "unread",
       text: `${count(unread.items.length, "object")} of the cluster can't be read` },
+    ...tenantProblems(tenants.items),
     ...nodeTroubles(nodes),
   ].filter(Boolean);
 }
@@ -75,47 +79,27 @@ const warningsOf = (found) =>
 
 const MOST_NAMED = 4;
 
-const troubleList = (all) =>
-  h("ul", { class: "troubles" }, all.map(({ key, text, nodes = [] }) =>
-    h("li", { key },
-      firstOf(nodes, MOST_NAMED, nodeLink),
-      nodes.length > 0 && ": ", text)));
-
-// --- who waits ------------------------------------------------------------------------------------
-
 const MOST_SHOWN = 100;
 
-const more = (n) => n > MOST_SHOWN && h("p", { class: "quiet" }, `and ${amount(n - MOST_SHOWN)} more`);
+const troubleList = (all, kind) => [
+  h("ul", { class: `troubles ${kind}` }, all.slice(0, MOST_SHOWN).map(({ key, text, nodes = [] }) =>
+    h("li", { key },
+      firstOf(nodes, MOST_NAMED, nodeLink),
+      nodes.length > 0 && ": ", text))),
+  all.length > MOST_SHOWN && h("p", { class: "quiet" }, `and ${amount(all.length - MOST_SHOWN)} more`),
+];
 
-const waits = (pod) =>
-  h("div", { key: `${pod.namespace}/${pod.name}`, class: "who" },
-    h("span", {}, pod.position !== null && `${amount(pod.position)}. `, podLink(pod)),
-    h("span", { class: "quiet" }, pod.since ? `for ${since(pod.since)}` : ""));
+// --- the page -------------------------------------------------------------------------------------
 
-const byPosition = (a, b) => compare(a.position ?? Infinity, b.position ?? Infinity);
-
-// In queue order. Pods of one tenant that wait for the same reason are listed with the first of them.
-function queue(items) {
-  const groups = [...groupBy([...items].sort(byPosition),
-    (pod) => `${pod.tenant} ${pod.headline} ${pod.queueMessage}`)];
-  return [h("ol", { class: "queue" },
-    groups.slice(0, MOST_SHOWN)
-      .map(([key, [first, ...others]]) =>
-        h("li", { key }, waits(first), h("p", {}, first.headline), queueNotes(first),
-          others.length > 0 && h("details", {}, h("summary", {}, `and ${count(others.length, "more pod")}`),
-            others.slice(0, MOST_SHOWN).map(waits), more(others.length))))), more(groups.length)];
-}
+// Its content scrolls by itself, so that the page fits one screen.
+const panel = (name, more, ...content) =>
+  h("section", { key: name, class: "panel" }, h("div", { class: "head" }, h("h2", {}, name), more), content);
 
 const noGpus = () =>
-  section("No GPUs yet",
+  panel("No GPUs yet", null,
     h("p", {}, "No node advertises GPUs. They appear here when a device plugin or DRA driver " +
       "runs on a node."),
     h("p", {}, h("code", {}, "shikirictl doctor"), " checks the installation."));
-
-const section = (name, ...content) => h("section", { key: name }, h("h2", {}, name), content);
-
-const figure = (value, of, text) =>
-  h("div", { class: "figure" }, h("b", {}, value), of && h("span", {}, ` of ${of}`), h("p", {}, text));
 
 const podNames = (pods) => firstOf(pods, 3, String);
 
@@ -128,33 +112,49 @@ const layoutChange = (change) =>
       ? ["Blocked by ", podNames(change.blockedBy), "."]
       : change.command && command(change.command));
 
+const total = (items, of) => items.reduce((all, item) => all + of(item), 0);
+
+function figures({ nodes, waiting, tenants }, problems, warnings) {
+  const oldest = waiting.items.map((pod) => pod.since).filter(Boolean).sort()[0];
+  const borrowed = tenants.items.map(({ status }) => Number(status.borrowed.gpuEquivalents)).filter(Boolean);
+  const starved = tenants.items.filter(({ status }) => status.state === "starved");
+  const whole = total(nodes, (node) => node.whole);
+  return h("div", { class: "figures" },
+    figure("Free GPUs", [amount(total(nodes, (node) => node.open)),
+      h("small", {}, ` of ${amount(total(nodes, (node) => node.cards))}`)],
+    `${whole > 0 ? amount(whole) : "none"} of them whole`),
+    figure("Pending pods", amount(waiting.items.length), oldest ? `the oldest for ${since(oldest)}` : ""),
+    figure("Borrowed GPUs", amount(total(borrowed, Number)),
+      borrowed.length > 0 ? `by ${count(borrowed.length, "tenant")}` : ""),
+    figure("Problems", amount(problems.length), [
+      starved.length > 0 && count(starved.length, "starved tenant"),
+      warnings.length > 0 && count(warnings.length, "warning"),
+    ].filter(Boolean).join(" · "), problems.length > 0 ? "alarm" : ""));
+}
+
+const attention = (problems, warnings, changes) =>
+  h("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Problems and warnings" },
+    problems.length > 0 ? troubleList(problems, "problems") : h("p", {}, "No problems found."),
+    changes.length > 0 && h("section", { key: "changes" }, h("h3", {}, "MIG layout changes"),
+      h("ul", { class: "troubles" }, changes.slice(0, 10).map(layoutChange)),
+      h("p", {}, h("code", {}, "shikirictl recommend layout"), " lists all changes.")),
+    warnings.length > 0 && h("section", { key: "warnings" }, h("h3", {}, "Warnings"),
+      troubleList(warnings, "warnings")));
+
 function show(context, facts) {
-  const { nodes, waiting } = facts;
-  const broken = troubles(facts);
-  const cards = nodes.reduce((total, node) => total + node.cards, 0);
-  const open = nodes.reduce((total, node) => total + node.open, 0);
-  const rows = sizes(nodes);
+  const problems = troubles(facts);
+  const rows = sizes(facts.nodes);
   const warnings = facts.warnings ? warningsOf(facts.warnings) : [];
-  return [
-    rows.length > 0 && h("div", { class: "figures" },
-      figure(amount(open), amount(cards), "GPUs are free"),
-      figure(amount(waiting.items.length), null, waiting.items.length === 1 ? "Pending pod" : "Pending pods"),
-      figure(amount(broken.length), null,
-        broken.length === 1 ? "problem" : "problems")),
-    rows.length > 0 && question(rows, context),
-    h("div", { class: "columns" },
-      section("Pending pods",
-        waiting.items.length > 0 ? queue(waiting.items) : h("p", {}, "No GPU pods are Pending.")),
-      h("div", {},
-        rows.length > 0 ? section("Free", freeTable(rows)) : noGpus(),
-        section("Problems",
-          broken.length > 0 ? troubleList(broken) : h("p", {}, "No problems found.")),
-        warnings.length > 0 &&
-          section("Warnings", troubleList(warnings.slice(0, MOST_SHOWN)), more(warnings.length)))),
-    facts.repartitions.items.length > 0 &&
-      section("MIG layout changes", h("ul", {}, facts.repartitions.items.slice(0, 10).map(layoutChange)),
-        h("p", {}, h("code", {}, "shikirictl recommend layout"), " lists all changes.")),
-  ];
+  const tenants = facts.tenants.items;
+  return h("div", { class: "overview" },
+    rows.length > 0 && figures(facts, problems, warnings),
+    h("div", { class: "panels" },
+      panel("Problems", null, attention(problems, warnings, facts.repartitions.items)),
+      tenants.length > 0 && panel("Tenants", link("tenants", "All tenants"), briefStandings(tenants)),
+      rows.length === 0 ? noGpus()
+        : panel("Free GPUs", link("cards", "Map"), freeTable(rows), question(rows, context))),
+    panel("Next in the queue", link("workloads?state=pending", "All Pending workloads"),
+      facts.waiting.items.length > 0 ? queueHead() : h("p", {}, "No GPU pods are Pending.")));
 }
 
 export function view(context) {
@@ -165,7 +165,7 @@ export function view(context) {
     h("h1", { class: "unseen" }, "Overview"),
     known(entries, (nodes, allocations, waiting, decisions, unread, health, tenants, repartitions) =>
       show({ ...context, namespaces: tenants.items.flatMap((tenant) => tenant.status.namespaces) },
-        { nodes: fleet(nodes.items, allocations.items), waiting, decisions, unread, health, repartitions,
-          warnings })),
+        { nodes: fleet(nodes.items, allocations.items), waiting, decisions, unread, health, tenants,
+          repartitions, warnings })),
   ];
 }

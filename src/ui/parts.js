@@ -7,6 +7,8 @@ export const link = (address, ...children) => h("a", { href: `#${address}` }, ch
 
 export const nodeLink = (name) => link(`cards?node=${encodeURIComponent(name)}`, name);
 
+export const tenantLink = (name) => link(`tenants/${encodeURIComponent(name)}`, name);
+
 export const podLink = ({ namespace, name }) =>
   link(`pod/${namespace}/${name}`, h("span", { class: "quiet" }, `${namespace}/`), name);
 
@@ -28,6 +30,31 @@ export const command = (text) =>
   h("div", { class: "command" },
     h("code", { tabindex: 0, role: "textbox", "aria-readonly": "true", "aria-label": "command" }, text),
     h("button", { type: "button", onclick: copy, "aria-label": `Copy: ${text}` }, "Copy"));
+
+// kind: "wrong", "wait", "good" or "borrowed".
+export const badge = (text, kind = "") => h("span", { class: `badge ${kind}` }, text);
+
+export const quotaClass = (alloc) =>
+  (alloc.quotaClass === "borrowed" ? badge("borrowed", "borrowed") : alloc.quotaClass);
+
+export const figure = (label, value, note, kind = "") =>
+  h("div", { key: label, class: `figure ${kind}` },
+    h("span", {}, label), h("b", {}, value), h("span", {}, note));
+
+export const searchBox = (label, placeholder, { params, turn }) =>
+  h("label", { class: "search" }, h("span", { class: "unseen" }, label),
+    h("input", { type: "search", placeholder, value: params.find ?? "",
+      oninput: (event) => turn({ find: event.target.value, page: "" }) }));
+
+// The items whose text has all of the words.
+export function search(items, find, textOf) {
+  const words = (find ?? "").toLowerCase().split(/\s+/).filter(Boolean);
+  if (words.length === 0) return items;
+  return items.filter((item) => {
+    const text = textOf(item).toLowerCase();
+    return words.every((word) => text.includes(word));
+  });
+}
 
 export const notice = (title, ...text) =>
   h("section", { class: "notice" }, h("h2", {}, title), h("p", {}, text));
@@ -51,14 +78,22 @@ export function known(entries, show) {
   return show(...entries.map((entry) => entry.data));
 }
 
-export const table = (caption, heads, rows, props = {}) =>
-  h("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": caption, ...props },
+// A head that starts with # is that of numbers. options: foot, the cells of a last row; and
+// dress(text, i), which returns the props and the content of a head.
+export const table = (caption, heads, rows, options = {}) => {
+  const { dress = (text) => [{}, text], foot } = options;
+  const align = (i) => (heads[i].startsWith("#") ? "number" : null);
+  const row = ({ key, cells }) =>
+    h("tr", { key }, cells.map((cell, i) => h("td", { class: align(i) }, cell)));
+  return h("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": caption },
     h("table", {},
-      h("thead", {}, h("tr", {}, heads.map((head) =>
-        h("th", { scope: "col", class: head.startsWith("#") ? "number" : null }, head.replace("#", ""))))),
-      h("tbody", {}, rows.map(({ key, cells }) =>
-        h("tr", { key }, cells.map((cell, i) =>
-          h("td", { class: heads[i].startsWith("#") ? "number" : null }, cell)))))));
+      h("thead", {}, h("tr", {}, heads.map((head, i) => {
+        const [props, content] = dress(head.replace("#", ""), i);
+        return h("th", { scope: "col", class: align(i), ...props }, content);
+      }))),
+      h("tbody", {}, rows.map(row)),
+      foot && h("tfoot", {}, row({ cells: foot }))));
+};
 
 // For how long, and since when.
 export const age = (time) => h("time", { datetime: time, title: moment(time) }, since(time));
@@ -78,6 +113,13 @@ export const queueNotes = ({ headline, queueMessage, reservedNodes }) => [
 // A choice that stands in the address, of a table whose rows are texts or begin with one.
 export const choice = (label, value, table, onchange) =>
   h("label", {}, h("span", {}, label),
-    h("select", { onchange: (event) => onchange(event.target.value) },
-      Object.entries(table).map(([name, row]) =>
-        h("option", { value: name, selected: name === value }, [row].flat()[0]))));
+    h("select", { value, onchange: (event) => onchange(event.target.value) },
+      (table instanceof Map ? [...table] : Object.entries(table)).map(([name, row]) =>
+        h("option", { key: name, value: name, selected: name === value }, [row].flat()[0]))));
+
+// Among the tenants that the items name.
+export function tenantChoice(items, { params, turn }) {
+  const names = [...items.map((item) => item.tenant), params.tenant].filter(Boolean).sort();
+  return choice("tenant", params.tenant ?? "", new Map([["", "all"], ...names.map((name) => [name, name])]),
+    (tenant) => turn({ tenant, page: "" }));
+}

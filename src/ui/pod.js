@@ -2,10 +2,10 @@
 
 import { activityText, useSamples } from "./activity.js";
 import { h } from "./dom.js";
-import { command, known, link, nodeLink, queueNotes } from "./parts.js";
+import { command, known, nodeLink, queueNotes, tenantLink } from "./parts.js";
 import { scoring } from "./scoring.js";
 import { use } from "./store.js";
-import { amount, code, count, moment, precise, resource, since, unit, wall } from "./words.js";
+import { amount, code, count, moment, precise, resource, sentence, since, unit, wall } from "./words.js";
 
 export const title = "Pod";
 export const titleOf = ([namespace, name]) => `${namespace}/${name}`;
@@ -13,8 +13,6 @@ export const titleOf = ([namespace, name]) => `${namespace}/${name}`;
 const unblocker = (help, i) =>
   h("li", { key: `${i} ${help.text}` }, h("p", {}, sentence(help.text)),
     help.command && command(help.command));
-
-const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
 const helpful = (unblockers) =>
   unblockers.length > 0 && h("section", {}, h("h2", {}, "What would help"),
@@ -52,7 +50,7 @@ const placed = (alloc) =>
     h("dd", {}, activityText(useSamples(`?node=${encodeURIComponent(alloc.node)}`).get(alloc.uid))),
     h("dt", {}, "Quota"),
     h("dd", {}, alloc.quotaClass === "borrowed" ? "borrowed (can be reclaimed)" : alloc.quotaClass),
-    h("dt", {}, "Tenant"), h("dd", {}, link("tenants", alloc.tenant)),
+    h("dt", {}, "Tenant"), h("dd", {}, tenantLink(alloc.tenant)),
     alloc.subtenant && [h("dt", {}, "Subtenant"), h("dd", {}, alloc.subtenant)],
     h("dt", {}, "Since"), h("dd", {}, moment(alloc.since))));
 
@@ -68,7 +66,8 @@ function show(explanation, allocations, [namespace, name]) {
   return [
     h("p", { class: "headline" }, headline),
     Boolean(detail) && h("p", {}, detail),
-    from && !alloc && h("p", { class: "quiet" }, `Pending for ${since(from)}.`),
+    from && !alloc && explanation.code !== "Ended" &&
+      h("p", { class: "quiet" }, `Pending for ${since(from)}.`),
     alloc && placed(alloc),
     queued(explanation),
     helpful(unblockers),

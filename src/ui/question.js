@@ -80,9 +80,9 @@ export const question = (rows, { redraw, namespaces }) =>
     h("select", { name: "what", "aria-label": "GPU type" }, rows.map((row) =>
       h("option", { key: row.key, value: row.key }, `${model(row.product)} · ${row.size}`))),
     h("label", {}, " in namespace ",
-      h("input", { name: "namespace", required: true, list: "namespaces", size: 16, autocomplete: "off",
+      h("input", { name: "namespace", required: true, list: "namespaces", size: 14, autocomplete: "off",
         value: namespaces[0] ?? "" })),
     h("datalist", { id: "namespaces" }, namespaces.map((name) => h("option", { value: name }))),
     h("button", { type: "submit" }, "Check"),
-    h("output", { class: answer?.isYes ? "yes" : "no" }, answer?.text ?? ""),
-    h("span", { class: "quiet" }, "For a full manifest: ", link("try", "Dry run")));
+    h("output", { class: answer?.isYes ? "yes" : "no" },
+      answer?.text ?? h("span", { class: "quiet" }, "For a full manifest: ", link("try", "Dry run"))));

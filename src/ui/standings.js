@@ -101,7 +101,8 @@ function amountColumn(id, head) {
   const key = (tenant) => Number(mainLimit(tenant)[id]) || (mainLimit(tenant)[id] === "0" ? 0 : null);
   return { id, head, key, cell: (tenant) => {
     const value = key(tenant);
-    return value === null || (value === 0 && (id === "borrowed" || id === "lent")) ? nothing() : amount(value);
+    return value === null || (value === 0 && (id === "borrowed" || id === "lent"))
+      ? nothing() : amount(value);
   } };
 }
 
@@ -109,7 +110,8 @@ function amountColumn(id, head) {
 const nameOf = (tenant) => tenant.metadata.name;
 
 /** @type {Column} */
-const STATE = { id: "state", head: "State", cell: stateBadge, key: ({ status }) => RANKS.indexOf(status.state) };
+const STATE = { id: "state", head: "State", cell: stateBadge,
+  key: ({ status }) => RANKS.indexOf(status.state) };
 
 /** @type {Column} */
 const PENDING = { id: "pending", head: "#Pending", key: ({ status }) => status.pendingPods,

@@ -1,6 +1,6 @@
 // What the daemon said, for as long as somebody looks at it, and asked again when it has changed.
 
-import { ask } from "./api.js";
+import { Refusal, ask } from "./api.js";
 import { ANYTHING, follow, now as latest } from "./news.js";
 
 const PAUSE_MS = { least: 300, most: 15000, failed: 5000 }; // between two questions for the same
@@ -14,6 +14,8 @@ const POLL_MS = 20000;
 // Lists come in parts when they are long. Who sets a limit wants no more.
 async function askAll(path) {
   const all = await ask(path);
+  if (path === "/tenants" && all.items.some(({ status }) => !status.used))
+    throw new Refusal(503, { detail: "shikirid does not know the tenants' usage at the moment." });
   let next = !path.includes("limit=") && all.metadata?.continue;
   while (next) {
     const part = await ask(`${path}${path.includes("?") ? "&" : "?"}continue=${next}`);
@@ -51,8 +53,9 @@ const TOPICS = {
   allocations: ["allocations"],
   waiting: ANYTHING, // its sentences are made from all of that
   pods: ANYTHING,
+  workloads: ANYTHING,
   quotas: ["tenants", "allocations", "nodes"],
-  tenants: ["tenants", "allocations"],
+  tenants: ["tenants", "allocations", "nodes", "waiting"],
   subtenants: ["tenants", "allocations", "waiting"],
   reclaims: ["reclaims"],
   repartitions: ANYTHING,
@@ -90,7 +93,7 @@ async function load(entry) {
   entry.isOld = false;
   try {
     entry.data = await askAgain(entry);
-    Object.assign(entry, { seq, error: null, at: Date.now() });
+    Object.assign(entry, { seq, error: null, at: Date.now(), received: Date.now() });
     entry.next = performance.now() + pauseAfter(performance.now() - begun, isFirst);
   } catch (error) {
     fail(entry, error);
@@ -99,7 +102,7 @@ async function load(entry) {
   changed(entry.error?.status);
 }
 
-// {data, error, at}; data is undefined until it is there.
+// {data, error, at, received}; data is undefined until it is there, and was last known to be true at `at`.
 export function use(path) {
   const entry = entries.get(path) ?? { path, isOld: true, next: 0, timer: 0 };
   entries.delete(path);

@@ -1,51 +1,34 @@
-// Tenants: what each may use, uses, borrows and lends, as one bar for each limit.
+// Tenants: all of them in a table, and one with a bar for each limit, its subtenants and borrowed pods.
 
 import { h } from "./dom.js";
-import { compare, groupBy, palette } from "./fleet.js";
-import { command, firstOf, known, podLink, table } from "./parts.js";
+import { compare, groupBy } from "./fleet.js";
+import { grid } from "./grid.js";
+import { age, badge, command, known, link, nodeLink, notice, podLink, search, searchBox,
+  table } from "./parts.js";
+import { budgetCell, budgetPercent, isLimited, measure, standings, stateBadge, track } from "./standings.js";
 import { use } from "./store.js";
-import { count, moment, precise, since, unit } from "./words.js";
+import { amount, count, holds, moment, precise, unit } from "./words.js";
 
 export const title = "Tenants";
-
-const isLimited = (limit) => limit.ceiling !== "unlimited";
+export const titleOf = ([name]) => name || title;
 
 // --- a limit --------------------------------------------------------------------------------------
-
-const piece = (name, from, to, most) =>
-  to > from && h("span", { key: name, class: name,
-    style: { "--from": from / most, "--part": (to - from) / most } });
-
-function measure(status) {
-  const used = Number(status.used ?? 0);
-  const borrowed = Number(status.borrowed ?? 0);
-  const guaranteed = Number(status.guaranteed ?? 0);
-  const most = isLimited(status) ? Number(status.ceiling) : Math.max(used, guaranteed) * 1.25;
-  const lent = Number(status.lent ?? 0);
-  return { used, borrowed, guaranteed, lent, most: Math.max(most, used, guaranteed) || 1 };
-}
 
 function words(limit, { used, borrowed, guaranteed, lent }) {
   return [
     borrowed > 0 ? `${precise(used)} used, ${precise(borrowed)} of it borrowed` : `${precise(used)} used`,
     limit.guaranteed !== undefined && `${precise(guaranteed)} guaranteed`,
-    lent > 0 && `${precise(lent)} free to borrow`,
+    lent > 0 && `${precise(lent)} lent`,
     isLimited(limit) ? `${precise(limit.ceiling)} at most` : "no ceiling",
   ].filter(Boolean).join(" · ");
 }
 
 function bar(name, limit, status, tenant) {
-  const sizes = measure(status);
-  const { used, borrowed, guaranteed, lent, most } = sizes;
   const isOver = status.overCeiling;
   return h("div", { key: name, class: isOver ? "limit over" : "limit" },
-    h("h3", {}, unit(name), isOver && h("span", { class: "trouble" }, "over its ceiling")),
-    h("div", { class: "track", "aria-hidden": "true" },
-      piece("own", 0, used - borrowed, most),
-      piece("borrowed", used - borrowed, used, most),
-      piece("lent", Math.max(used, guaranteed - lent), guaranteed, most),
-      guaranteed > 0 && h("span", { class: "mark", style: { "--from": guaranteed / most } })),
-    h("p", {}, words(status, sizes)),
+    h("h2", {}, unit(name), isOver && h("span", { class: "trouble" }, "over its ceiling")),
+    track(status),
+    h("p", {}, words(status, measure(status))),
     h("details", {}, h("summary", {}, "Change"),
       command(`shikirictl set quota ${tenant} --unit ${name} ` +
         `${limit.guaranteed === undefined ? "" : `--guaranteed ${limit.guaranteed} `}` +
@@ -66,7 +49,7 @@ function burn(name, budget, { metadata, spec }) {
   const text = `${part.percent} % of the ${BUDGETS[name]} used; ` +
     `${part.forecastPercent} % by ${moment(budget.to)}`;
   return h("div", { key: name, class: "limit" },
-    h("h3", {}, `Budget: ${BUDGETS[name]}`,
+    h("h2", {}, `Budget: ${BUDGETS[name]}`,
       part.forecastPercent > 100 && h("span", { class: "trouble" }, "overrun forecast")),
     h("svg", { class: "burn", role: "img", "aria-label": text, ...BURN,
       viewBox: `0 -2 ${BURN.width} ${BURN.height + 4}` },
@@ -82,116 +65,128 @@ const budgets = (budget, tenant) =>
   budget && Object.keys(BUDGETS).filter((name) => budget[name])
     .map((name) => burn(name, budget, tenant));
 
-// --- a tenant -------------------------------------------------------------------------------------
-
-const MOST_BARS = 6;
-
-function card(tenant, quota, colours) {
-  const { name } = tenant.metadata;
-  const { budget, ...limits } = quota?.status ?? {};
-  const { fairShare } = tenant.status;
-  const colour = colours.get(name);
-  const bars = Object.entries(quota?.spec ?? {})
-    .map(([what, limit]) => bar(what, limit, limits[what] ?? limit, name));
-  return h("section", { key: name, class: `tenant-card shade${colour?.shade ?? 0}`,
-    style: { "--hue": colour?.hue } },
-    h("h2", {}, h("span", { class: "swatch held", "aria-hidden": "true" }), name,
-      h("span", { class: "quiet" }, tenant.spec.displayName ?? ""),
-      tenant.spec.suspended && h("span", { class: "trouble" }, "suspended")),
-    h("p", { class: "quiet" }, (tenant.spec.subtenants?.isolate ? "A trust domain for each namespace · "
-      : `Trust domain ${tenant.spec.trustDomain ?? name} · `) +
-      `${count(tenant.status.allocations, "pod")} with GPUs`),
-    fairShare && h("p", { class: "quiet" },
-      `Weight ${fairShare.weight} · share ${precise(fairShare.share)} (the smallest goes first)`),
-    bars.length === 0 && h("p", {}, "No quota: limited only by cluster capacity."),
-    bars.slice(0, MOST_BARS),
-    bars.length > MOST_BARS && h("details", {},
-      h("summary", {}, `and ${count(bars.length - MOST_BARS, "more limit")}`), bars.slice(MOST_BARS)),
-    budgets(budget, tenant));
-}
-
 // --- subtenants -----------------------------------------------------------------------------------
-
-const MOST_SUBTENANTS = 50;
 
 const ceilings = ({ spec, status }) => Object.entries(spec.quota ?? {})
   .filter(([, limit]) => isLimited(limit))
   .map(([name, limit]) => `${unit(name)}: ${precise(status.used[name] ?? 0)} of ${precise(limit.ceiling)}`);
 
-const spent = ({ budget }) => Object.keys(BUDGETS).filter((name) => budget?.[name])
-  .map((name) => `${budget[name].percent} % of the ${BUDGETS[name]}`);
+const numbers = (id, head, key) => ({ id, head, key, cell: (item) => precise(key(item)) });
 
-const subtenantRow = (item) => ({
-  key: item.subtenant,
-  cells: [item.subtenant, precise(item.status.used.gpuEquivalents), ceilings(item).join(", ") || "none",
-    spent(item.status).join(", ") || "none", item.status.fairShare.weight,
-    precise(item.status.fairShare.share)],
-});
+const SUBTENANT_COLUMNS = [
+  { id: "name", head: "Subtenant", key: (item) => item.subtenant,
+    cell: ({ tenant, subtenant }) =>
+      link(`workloads?${new URLSearchParams({ tenant, find: subtenant })}`, subtenant) },
+  numbers("gpus", "#GPUs", (item) => Number(item.status.used.gpuEquivalents)),
+  { head: "Ceilings", cell: (item) =>
+    [ceilings(item).join(", ") || "none", item.status.overCeiling && [" ", badge("over ceiling", "wrong")]] },
+  numbers("pending", "#Pending pods", (item) => item.pending),
+  { id: "budget", head: "#Budget used", key: budgetPercent, cell: budgetCell },
+  numbers("weight", "#Weight", (item) => Number(item.status.fairShare.weight)),
+  numbers("share", "#Share", (item) => Number(item.status.fairShare.share)),
+];
 
-const subtenants = ({ items }) => [...groupBy(items, (item) => item.tenant)].map(([tenant, all]) =>
-  h("section", { key: tenant }, h("h2", {}, `Subtenants of ${tenant}`),
-    table(`Subtenants of ${tenant}`, ["Subtenant", "#GPUs", "Ceilings", "Budget used", "#Weight", "#Share"],
-      all.sort((a, b) => b.status.fairShare.share - a.status.fairShare.share)
-        .slice(0, MOST_SUBTENANTS).map(subtenantRow)),
-    all.length > MOST_SUBTENANTS && [h("p", { class: "quiet" }, `These have the largest shares of ` +
-      `${count(all.length, "subtenant")}.`), command(`shikirictl top subtenants ${tenant}`)]));
+function subtenants(name, context) {
+  const entries = ["/subtenants", "/waiting"]
+    .map((path) => use(`${path}?tenant=${encodeURIComponent(name)}`));
+  return h("section", { key: "subtenants" },
+    h("div", { class: "head" }, h("h2", {}, "Subtenants"),
+      searchBox("Find a subtenant", "subtenant", context)),
+    known(entries, ({ items }, waiting) => {
+      const pending = groupBy(waiting.items.filter((pod) => pod.code !== "PodGated"), (pod) => pod.subtenant);
+      return grid({ caption: `Subtenants of ${name}`, columns: SUBTENANT_COLUMNS, sort: "-share",
+        idOf: (item) => item.subtenant, none: "No matching subtenant." },
+      search(items, context.params.find, (item) => item.subtenant)
+        .map((item) => ({ ...item, pending: pending.get(item.subtenant)?.length ?? 0 })), context);
+    }));
+}
 
-// --- who borrows ----------------------------------------------------------------------------------
+// --- borrowing ------------------------------------------------------------------------------------
 
-const lenders = (quotas, borrower) =>
-  quotas.items.filter(({ metadata, status }) => metadata.name !== borrower &&
-    Object.values(status).some((part) => Number(part.lent) > 0)).map(({ metadata }) => metadata.name);
+const MOST_SHOWN = 20;
 
-const MOST_NAMED = 5;
+const lenders = (tenants, borrower) =>
+  tenants.items.filter(({ metadata, status }) => metadata.name !== borrower &&
+    Object.values(status.lent).some((lent) => Number(lent) > 0)).map(({ metadata }) => metadata.name);
 
-const borrower = (quotas) => ([tenant, allocs]) => {
-  const gpus = allocs.reduce((sum, alloc) => sum + Number(alloc.charge.gpuEquivalents ?? 0), 0);
-  return {
-    key: tenant,
-    cells: [tenant, precise(gpus), lenders(quotas, tenant).join(", ") || "others", since(allocs[0].since),
-      firstOf(allocs, MOST_NAMED, podLink)],
-  };
-};
-
-function borrowing(allocations, quotas) {
-  const all = allocations.items.filter((alloc) => alloc.quotaClass === "borrowed")
+function borrowing(name, tenants, allocations) {
+  const all = allocations.items.filter((alloc) => alloc.tenant === name && alloc.quotaClass === "borrowed")
     .sort((a, b) => compare(a.since, b.since));
-  return all.length > 0 && h("section", {}, h("h2", {}, "Borrowing"),
-    table("Borrowed GPUs", ["Tenant", "#GPUs", "Lenders", "Age", "Pods, oldest first"],
-      [...groupBy(all, (alloc) => alloc.tenant)].map(borrower(quotas))));
+  const from = lenders(tenants, name);
+  return all.length > 0 && h("section", { key: "borrowing" }, h("h2", {}, "Pods on borrowed GPUs"),
+    from.length > 0 && h("p", { class: "quiet" }, `Lenders: ${from.join(", ")}`),
+    table("Borrowed GPUs", ["Pod", "Node", "Resources", "#Age"], all.slice(0, MOST_SHOWN).map((alloc) =>
+      ({ key: alloc.uid, cells: [podLink(alloc), nodeLink(alloc.node), holds(alloc), age(alloc.since)] }))),
+    all.length > MOST_SHOWN && h("p", {}, link(`workloads?state=borrowing&tenant=${name}`,
+      `and ${amount(all.length - MOST_SHOWN)} more`)));
 }
 
 const PLANS = {
   __proto__: null,
   planned: "would be evicted",
-  carriedOut: "are being evicted",
-  placed: "were evicted",
+  carriedOut: "being evicted",
+  placed: "evicted",
   failed: "could not be evicted",
 };
 
 const reclaiming = (reclaims) =>
-  reclaims.items.length > 0 && h("section", {}, h("h2", {}, "Reclaims"),
-    h("ul", {}, reclaims.items.map((plan) =>
-      h("li", { key: plan.pod + plan.since }, `For ${plan.pod}, on ${plan.node}: `,
+  reclaims.items.length > 0 && h("section", { key: "reclaims" }, h("h2", {}, "Reclaims"),
+    table("Reclaims", ["For the pod", "Node", "Victims", "State"], reclaims.items.map((plan) => ({
+      key: plan.pod + plan.since,
+      cells: [plan.pod, plan.node,
         plan.victims.map((pod) => (pod.name ? `${pod.namespace}/${pod.name}` : pod.tenant)).join(", "),
-        ` ${PLANS[plan.state] ?? plan.state}`))));
+        PLANS[plan.state] ?? plan.state],
+    }))));
 
-const show = (tenants, quotas, allocations, reclaims) => {
-  const colours = palette(tenants.items, allocations.items);
-  const quotaOf = new Map(quotas.items.map((quota) => [quota.metadata.name, quota]));
+// --- one tenant -----------------------------------------------------------------------------------
+
+const facts = ({ metadata: { name }, spec, status }) => [
+  spec.subtenants?.isolate ? "A trust domain for each namespace" : `Trust domain ${spec.trustDomain ?? name}`,
+  `${count(status.allocations, "pod")} with GPUs`,
+  `${amount(status.pendingPods)} Pending`,
+  `weight ${status.fairShare.weight}`,
+  `share ${precise(status.fairShare.share)} (the smallest goes first)`,
+].join(" · ");
+
+function showOne(name, context, tenants, quotas, allocations) {
+  const tenant = tenants.items.find(({ metadata }) => metadata.name === name);
+  const quota = quotas.items.find(({ metadata }) => metadata.name === name);
+  if (!tenant) return notice("Not found", "No tenant that you may see has this name.");
+  const { budget, ...limits } = quota?.status ?? {};
+  const bars = Object.entries(quota?.spec ?? {})
+    .map(([what, limit]) => bar(what, limit, limits[what] ?? limit, name));
+  return [
+    h("p", { class: "subtitle" }, tenant.spec.displayName, " ", stateBadge(tenant)),
+    h("p", { class: "quiet" }, facts(tenant)),
+    bars.length === 0 && h("p", {}, "No quota: limited only by cluster capacity."),
+    h("div", { class: "limits" }, bars, budgets(budget, tenant)),
+    tenant.spec.subtenants && subtenants(name, context),
+    borrowing(name, tenants, allocations),
+  ];
+}
+
+const viewOne = (name, context) => [
+  h("div", { class: "head" }, h("h1", {}, link("tenants", title), h("span", { class: "quiet" }, " / "), name),
+    h("div", { class: "tools" }, ["Workloads", "History"].map((view) =>
+      link(`${view.toLowerCase()}?tenant=${encodeURIComponent(name)}`, `${view} of ${name}`)))),
+  known(["/tenants", "/quotas", "/allocations"].map(use), (...all) => showOne(name, context, ...all)),
+];
+
+// --- all tenants ----------------------------------------------------------------------------------
+
+function showAll(context, tenants, reclaims) {
   if (tenants.items.length === 0)
     return h("p", {}, "No tenants yet. ", h("code", {}, "shikirictl create tenant"),
       " creates one from namespaces.");
-  return [
-    h("div", { class: "tenant-cards" }, tenants.items.map((tenant) =>
-      card(tenant, quotaOf.get(tenant.metadata.name), colours))),
-    tenants.items.some((tenant) => tenant.spec.subtenants) && known([use("/subtenants")], subtenants),
-    borrowing(allocations, quotas),
-    reclaiming(reclaims),
-  ];
-};
+  const isSearched = context.params.find && tenants.items.some((tenant) => tenant.spec.subtenants);
+  const parts = groupBy((isSearched && use("/subtenants").data?.items) || [], (item) => item.tenant);
+  const textOf = ({ metadata: { name }, spec, status }) => [name, spec.displayName, status.state,
+    ...status.namespaces, ...(parts.get(name) ?? []).map((item) => item.subtenant)].join("\n");
+  return [standings(search(tenants.items, context.params.find, textOf), context), reclaiming(reclaims)];
+}
 
-export const view = () => [
-  h("h1", {}, "Tenants"),
-  known(["/tenants", "/quotas", "/allocations", "/reclaims"].map(use), show),
-];
+export const view = (context) => (context.rest[0] ? viewOne(context.rest[0], context) : [
+  h("div", { class: "head" }, h("h1", {}, title),
+    searchBox("Find a tenant", "tenant, namespace, subtenant", context)),
+  known(["/tenants", "/reclaims"].map(use), (...all) => showAll(context, ...all)),
+]);

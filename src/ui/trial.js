@@ -88,8 +88,8 @@ const place = (node, pods, colours) =>
   h("article", { key: node.name, class: "node" },
     h("h3", {}, node.name, h("span", { class: "quiet" }, model(node.product))),
     node.pools.map((pool) => h("div", { key: pool.resource, class: "pool" },
-      h("div", { class: "size" }, pool.name), drawPool(pool, colours),
-      h("b", { class: "left" }, pool.placed > 0 ? `+${pool.placed}` : ""))),
+      h("div", { class: "size" }, pool.name),
+      h("b", { class: "left" }, pool.placed > 0 ? `+${pool.placed}` : ""), drawPool(pool, colours))),
     h("p", { class: "quiet" },
       pods.length > 4 ? count(pods.length, "pod") : pods.map((pod) => pod.name).join(", ")));
 

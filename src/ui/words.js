@@ -8,6 +8,8 @@ export const amount = (value) => amounts.format(Number(value));
 export const precise = (value) => exact.format(Number(value));
 export const count = (n, one, many = `${one}s`) => `${amount(n)} ${n === 1 ? one : many}`;
 
+export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
 const STEPS = [
   [86400, "d"],
   [3600, "h"],
@@ -49,11 +51,12 @@ export function unit(name) {
   if (pool) return `${unit(plain)} in node pool ${pool}`;
   const [what, card] = name.split(/\/(?=[^/]*$)/);
   const isOfModel = UNITS[what] || what.includes("/"); // nvidia.com/gpu/L40S
-  return isOfModel && card ? `${unit(what)} on ${card}` : UNITS[name] ?? resource(name);
+  return isOfModel && card ? `${unit(what)} on ${card}` : UNITS[name] ?? name;
 }
 
 const CODES = {
   __proto__: null,
+  CardsBusy: "GPUs busy",
   GpuCordoned: "cordoned for GPU pods",
   GpuUnhealthy: "cordoned for an unhealthy GPU",
   MigFailed: "the last MIG change failed",

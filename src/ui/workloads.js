@@ -67,7 +67,8 @@ function podsCell({ state, pods }) {
 /** @param {Workload} workload */
 const details = ({ state, headline, evicted, ended, endMessage }) =>
   h("span", { class: "prose quiet" }, headline,
-    state === "Ended" && ended && h("time", { datetime: ended, title: moment(ended) }, `${since(ended)} ago: `),
+    state === "Ended" && ended &&
+      h("time", { datetime: ended, title: moment(ended) }, `${since(ended)} ago: `),
     state !== "Ended" && evicted && `${headline ? ". " : ""}Evicted earlier: `,
     (state === "Ended" || evicted) && endMessage);
 
@@ -76,11 +77,11 @@ const COLUMNS = {
   name: { id: "name", head: "Workload", key: ({ namespace, name }) => `${namespace}/${name}`,
     cell: ({ namespace, name, pod }) =>
       link(`pod/${namespace}/${pod}`, h("span", { class: "quiet" }, `${namespace}/`), name) },
+  state: { id: "state", head: "State", key: ({ state }) => STATES.indexOf(state), cell: stateCell },
   kind: { id: "kind", head: "Kind", key: ({ kind }) => kind,
     cell: ({ kind }) => h("small", { class: "quiet" }, kind) },
   tenant: { id: "tenant", head: "Tenant",
     key: ({ tenant, subtenant }) => [tenant, subtenant].filter(Boolean).join("/") },
-  state: { id: "state", head: "State", key: ({ state }) => STATES.indexOf(state), cell: stateCell },
   position: { id: "position", head: "#Position", key: ({ position }) => position },
   pods: { id: "pods", head: "#Pods", cell: podsCell,
     key: ({ pods }) => pods.pending + pods.running || pods.ended },

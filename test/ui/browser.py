@@ -7,7 +7,7 @@ import shutil
 
 FLAGS = ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync"]
-DESK, PHONE, WALL = (1440, 1000), (390, 844), (2560, 1440)
+DESK, LAPTOP, PHONE, WALL = (1440, 1000), (1440, 790), (390, 844), (2560, 1440)
 
 TELL_VIOLATIONS = """
 document.addEventListener("securitypolicyviolation", event =>

@@ -4,6 +4,7 @@ import json
 import pathlib
 import random
 import signal
+import subprocess
 import sys
 import tempfile
 import urllib.parse
@@ -19,7 +20,7 @@ from shapes import N
 
 EXAMPLE = ROOT / "deploy" / "example"
 
-VIEWS = ["now", "cards", "tenants", "pod", "try", "history", "waste"]
+VIEWS = ["now", "workloads", "cards", "tenants", "tenants/vision", "pod", "try", "history", "waste"]
 
 
 def address(daemon, view):
@@ -81,6 +82,21 @@ def empty(directory):
     daemon = harness.Daemon(directory, [shapes.node("cpu-01", {}, {}), shapes.namespace("default")]).start()
     daemon.waiting = "default/trainer"
     ask(daemon, shapes.pod("trainer", {N + "gpu": 1}, "default"), ["cpu-01"])
+    return daemon
+
+
+def university(directory):
+    """The cluster of `demo.sh --large`, with its history."""
+    def run(command, argument):
+        subprocess.run([sys.executable, "-B", EXAMPLE / "large_demo.py", command, argument, directory],
+                       check=True, timeout=600)
+
+    run("prepare", harness.PROGRAM)
+    daemon = harness.Daemon(directory, None, args=[
+        "--snapshot", f"{directory}/cluster.json", "--apply", f"{directory}/tenants.json",
+        "--ledger", f"{directory}/ledger.db"]).start()
+    run("filter", daemon.extender.url)
+    daemon.waiting = "physics/lattice-large-0"
     return daemon
 
 
@@ -246,7 +262,8 @@ def strained(directory):
     return daemon
 
 
-ALL = {"example": example, "empty": empty, "large": large, "hostile": hostile, "strained": strained}
+ALL = {"example": example, "empty": empty, "large": large, "hostile": hostile, "strained": strained,
+       "university": university}
 
 
 def main():

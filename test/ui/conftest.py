@@ -52,6 +52,7 @@ def shared(name):
 
 
 example, empty, large, hostile, strained = map(shared, ["example", "empty", "large", "hostile", "strained"])
+university = shared("university")
 
 
 @pytest.fixture

@@ -16,7 +16,7 @@ from playwright.sync_api import sync_playwright
 import browser
 import clusters
 
-SIZES = {"desk": browser.DESK, "phone": browser.PHONE, "wall": browser.WALL}
+SIZES = {"desk": browser.DESK, "laptop": browser.LAPTOP, "phone": browser.PHONE, "wall": browser.WALL}
 THEMES = ["light", "dark"]
 
 

@@ -10,6 +10,12 @@ def table(page, name):
     return page.get_by_role("region", name=name).locator("tbody tr").evaluate_all(CELLS)
 
 
+def figures(page):
+    """{label: [value, note]} of the large numbers."""
+    rows = page.locator(".figure").evaluate_all("all => all.map(one => [...one.children].map(part => part.innerText))")
+    return {label: rest for label, *rest in rows}
+
+
 def tile(page, node):
     """That of one node."""
     return page.get_by_role("article").filter(has=page.get_by_role("heading", name=re.compile(rf"^{node}(\s|$)")))

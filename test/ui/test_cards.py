@@ -48,6 +48,40 @@ def test_a_domain_has_one_hue_and_each_tenant_its_shade(window, example):
     assert len({(hue, light) for _, hue, light in shades}) == 3
 
 
+def test_tenants_differ_without_colour(window, university):
+    page = window(university, "cards?find=gpu-h200")
+    tags = dict(page.locator(".legend button").evaluate_all(
+        "all => all.map(one => [one.lastChild.data, one.firstChild.textContent])"))
+    assert len(set(tags.values())) == len(tags) == 15
+    tiles = page.get_by_role("article").all()
+    assert len(tiles) >= 5
+    for tile in tiles:
+        pods = told(university, f"/allocations?node={tile.get_by_role('button').first.inner_text()}")
+        assert sorted(tile.locator(".tag").all_text_contents()) == sorted(
+            tags[pod["tenant"]] for pod in pods for _ in range(pod["resources"]["nvidia.com/gpu"]))
+        assert all(pod["tenant"] in tile.locator(".size").inner_text() for pod in pods)
+
+
+def test_similar_names_get_different_tags(window, tmp_path):
+    names = ["team-1", "team-11", "team-111", "team-alpha", "team-alps", "tea", "team", "t11"]
+    tenants = [shapes.tenant(name, [name]) for name in names]
+    documents = json.dumps({"apiVersion": "v1", "kind": "List", "items": tenants})
+    with harness.Daemon(tmp_path, [shapes.cards("n")], documents) as daemon:
+        page = window(daemon, "cards", forgive="ERR_")
+        assert len(set(page.locator(".legend .tagged").all_inner_texts())) == len(names)
+
+
+def test_borrowed_pods_are_marked(window, example):
+    page = window(example, "cards")
+    expect(sight.tile(page, "gpu-h200-01")).to_contain_text("8 language (2 borrowed)")
+    striped = page.locator(".stripes").evaluate_all("all => all.map(one => one.getAttribute('d'))")
+    assert "".join(striped).count("M") == 2
+    page.get_by_role("button", name="List view").click()
+    settle(page)
+    assert [row[0] for row in sight.table(page, "Pods with GPUs") if "borrowed" in row] == [
+        "language-train/pretrain-tail"]
+
+
 def test_who_may_share_a_card_is_said(window, example):
     page = window(example, "cards")
     locks = {name: sight.tile(page, name).get_by_title("Locked to trust domain research")
@@ -174,7 +208,7 @@ def test_groups_by_node_pool(pooled, window):
 
 
 def test_units_name_their_node_pool(pooled, window):
-    page = window(pooled, "tenants")
+    page = window(pooled, "tenants/vision")
     for name in ("GPUs in node pool lab", "GPUs on H100 in node pool lab"):
         expect(page.get_by_role("heading", name=name, exact=True)).to_be_visible()
 
@@ -195,14 +229,12 @@ def test_alike_nodes_fold(window, large):
 def test_the_list_has_pages_and_an_order(window, large):
     page = window(large, "cards")
     page.get_by_role("button", name="List view").click()
-    page.get_by_label("sort by").select_option("node")
+    page.get_by_role("button", name="Node", exact=True).click()
     page.get_by_role("button", name="Next").click()
-    expect(page.get_by_text(re.compile(r"^page 2 of \d+$"))).to_be_visible()
     nodes = sorted(pod["node"] for pod in told(large, "/allocations"))
     for _ in range(2):
-        settle(page)
+        expect(page.get_by_text(f"101–200 of {len(nodes):,}")).to_be_visible()
         assert [row[2] for row in sight.table(page, "Pods with GPUs")] == nodes[100:200]
         page.reload()
-    expect(page.get_by_text(f"page 2 of {-(-len(nodes) // 100)}")).to_be_visible()
-    page.get_by_label("sort by").select_option("pod")
-    expect(page.get_by_text("page 1 of")).to_be_visible()
+    page.get_by_role("button", name="Pod", exact=True).click()
+    expect(page.get_by_text(re.compile("^1–100 of"))).to_be_visible()

@@ -36,8 +36,9 @@ def test_markup_in_names_stays_text(window, hostile, view):
         assert page.locator("[href^='javascript:' i], [src^='javascript:' i]").count() == 0, state
 
 
-def test_markup_in_names_is_shown(window, hostile):
-    page = window(hostile, "tenants")
+@pytest.mark.parametrize("view", ["tenants", "tenants/vision"])
+def test_markup_in_names_is_shown(window, hostile, view):
+    page = window(hostile, view)
     assert clusters.CANARY in page.locator("main").inner_text()
 
 

@@ -21,7 +21,7 @@ def newcomer(example):
 
 
 def test_a_pod_waits_until_it_has_a_place(window, example, request):
-    page = window(example, "now")
+    page = window(example, "workloads?state=pending")
     link = page.get_by_role("link", name="newcomer")
     expect(link).to_have_count(0)
     pod = request.getfixturevalue("newcomer")
@@ -95,7 +95,7 @@ def test_an_update_takes_no_words_away(window, example, request):
     page.get_by_label("GPU count").fill("7")
     field.press("End")
     request.getfixturevalue("newcomer")
-    expect(page.get_by_role("link", name="newcomer")).to_be_visible()
+    expect(page.locator(".figure", has_text="Pending pods").locator("b")).to_have_text("6")
     expect(field).to_be_focused()
     page.keyboard.type("uage-lab")
     expect(field).to_have_value("language-lab")

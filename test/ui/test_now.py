@@ -11,8 +11,11 @@ import harness
 import mig
 import shapes
 import sight
+from browser import LAPTOP
 from clusters import told
 from shapes import N
+from sight import figures
+from test_cli import ctl
 
 
 def amounts(daemon):
@@ -44,25 +47,43 @@ def test_sizes_have_their_true_names(window, example):
     rows = sight.table(window(example), "Free GPUs")
     assert [row[1] for row in rows] == [
         "3g.40gb", "2g.20gb", "1g.10gb", "1/4 GPU, shared", "1/7 GPU", "GPU", "1/4 GPU, shared", "1/8 GPU, shared"]
-    assert [row[4] for row in rows][5] == "4 gpu-h200-02"
+    assert [row[4] for row in rows][5] == "up to 4"
+
+
+def test_free_gpus_say_how_many_are_whole(window, example):
+    """The slices of gpu-h100-01 and the replicas of gpu-rtx-01 are called GPUs too."""
+    assert figures(window(example))["Free GPUs"][1] == "4 of them whole"
 
 
 def test_each_waits_with_its_sentence(window, example):
-    page = window(example)
-    pods = told(example, "/waiting")
-    assert len(pods) == 5
-    for pod in pods:
-        link = page.get_by_role("link", name=f"{pod['namespace']}/{pod['name']}")
-        expect(page.get_by_role("listitem").filter(has=link)).to_contain_text(pod["headline"])
+    rows = sight.table(window(example), "Next in the queue")
+    assert len(rows) == 5
+    assert {row[1]: row[-1] for row in rows} == {
+        f"{pod['namespace']}/{pod['name']}": pod["headline"] for pod in told(example, "/waiting")}
 
 
-def test_who_waits_for_the_same_shares_a_sentence(window, large):
-    page = window(large)
-    pods = told(large, "/waiting")
-    links = page.get_by_role("link", name="waiting-", include_hidden=True)
-    assert links.count() == len(pods) == 40
-    sentences = {(pod["tenant"], pod["headline"], pod["queueMessage"]) for pod in pods}
-    assert page.get_by_role("listitem").filter(has=links).count() == len(sentences) < 10
+@pytest.mark.parametrize("cluster", ["university", "large", "example"], indirect=True)
+def test_it_fits_one_screen(window, cluster):
+    page = window(cluster, size=LAPTOP)
+    assert page.evaluate("[document.scrollingElement.scrollWidth, document.scrollingElement.scrollHeight]") == [*LAPTOP]
+    expect(page.get_by_role("button", name="Check")).to_be_in_viewport(ratio=1)
+
+
+def test_it_agrees_with_top(window, university):
+    page = window(university)
+    top = ctl("top", "-o", "json", server=university.admin.url).json()["items"]
+    assert {row[0]: (row[1], int(row[3].split()[0].replace("–", "0"))) for row in sight.table(page, "Tenants")} == {
+        item["tenant"]: (item["state"], item["waiting"]) for item in top}
+    problems = page.locator(".problems li").all_inner_texts()
+    assert {text.split()[0] for text in problems if " is starved: " in text} == {
+        item["tenant"] for item in top if item["state"] == "starved"} == {"climate", "genomics", "physics"}
+    assert figures(page)["Pending pods"][0] == "150"
+
+
+def test_the_large_demo_is_as_documented(university):
+    assert [len(told(university, path)) for path in ("/nodes", "/tenants", "/subtenants", "/waiting")] == [
+        60, 15, 90, 150]
+    assert {pod["state"] for pod in told(university, "/allocations")} == {"bound"}
 
 
 # --- Can I start four H200? ---------------------------------------------------------------------
@@ -114,7 +135,8 @@ def test_what_needs_somebody(window, strained):
     for text in ("gpu-02: cordoned for GPU pods", f"gpu-odd: {nodes['gpu-odd']['contradiction']}",
                  "no scheduler has called shikirid"):
         expect(page.get_by_role("listitem").filter(has_text=text)).to_be_visible()
-    expect(page.get_by_text(re.compile("^3 *problems$"))).to_be_visible()
+    expect(page.get_by_text(re.compile("^vision is over its ceiling$"))).to_be_visible()
+    assert figures(page)["Problems"][0] == str(page.locator(".problems li").count())
 
 
 def test_what_has_been_asked_needs_nobody(window, example):
@@ -129,6 +151,20 @@ def test_what_cant_be_read_needs_somebody(world, window):
     expect(page.get_by_text("No problems found.")).to_be_visible()
     world.api.change("nodes", "cards-a", lambda node: node["status"]["allocatable"].update({N + "gpu": "many"}))
     expect(page.get_by_role("listitem").filter(has_text="1 object of the cluster can't be read")).to_be_visible()
+
+
+@pytest.mark.parametrize("percent, problems", [(89, []), (98, ["vision has spent 98 % of its budget"]),
+                                               (100, ["vision has spent its budget, so its new pods stay Pending"])])
+def test_a_nearly_spent_budget_is_a_problem(window, example, percent, problems):
+    page = window(example, "try")
+    tenants = told(example, "/tenants")
+    tenants[-1]["status"]["budget"] = {"cost": {"percent": percent}, "gpuHours": {"percent": 1}}
+    page.route("**/v1/tenants", lambda route: route.fulfill(json={"items": tenants}))
+    page.goto(page.url.replace("#try", "#now"))
+    page.reload()
+    expect(page.locator(".problems li").first).to_be_visible()
+    expect(page.locator(".problems li", has_text="budget")).to_have_text(problems)
+    page.unroute("**/v1/tenants")
 
 
 def test_the_first_day(window, empty):
@@ -156,6 +192,6 @@ def mistyped(tmp_path):
 
 
 def test_warnings_are_listed(mistyped, window):
-    expect(window(mistyped).locator("section", has_text="Warnings").locator("li")).to_have_text([
+    expect(window(mistyped).locator(".warnings li")).to_have_text([
         "the guarantees in nvidia.com/gpu add up to 400, and the cluster has 8",
         "NodePool/typo: its nodeSelector selects no GPU node now"])

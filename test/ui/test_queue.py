@@ -4,6 +4,7 @@ from playwright.sync_api import expect
 
 import harness
 import shapes
+import sight
 from shapes import N
 from town import documents, member, running
 
@@ -20,14 +21,14 @@ def queued(tmp_path_factory):
     daemon.stop()
 
 
-def test_pending_pods_are_in_queue_order(window, queued):
-    expect(window(queued).locator(".queue > li")).to_contain_text(
-        ["1. vision-train/large", "2. nlp/small", "3. nlp/worker"])
+def test_pending_workloads_are_in_queue_order(window, queued):
+    assert [row[:2] for row in sight.table(window(queued), "Next in the queue")] == [
+        ["1", "vision-train/large"], ["2", "nlp/small"], ["3", "nlp/train"]]
 
 
-def test_the_overview_says_why_a_pod_is_behind(window, queued):
-    expect(window(queued).locator(".queue > li")).to_contain_text(
-        ["Reserved: n1", "under a reservation", "Group train has 1 of 2 members"])
+@pytest.mark.parametrize("pod, text", [("vision-train/large", "Reserved: n1"), ("nlp/small", "under a reservation")])
+def test_a_pod_says_why_it_is_behind(window, queued, pod, text):
+    expect(window(queued, f"pod/{pod}").get_by_role("main")).to_contain_text(text)
 
 
 def test_a_pod_has_its_position_and_group(window, queued):

@@ -11,11 +11,12 @@ import harness
 import pki
 import shapes
 import walk
+from browser import settle
 from live import eventually
 from shapes import N
 from test_callers import bearer, secret, write_tokens
 
-PEOPLE = {"root": ["shikiri:admins"], "mia": [], "late": ["shikiri:admins"]}
+PEOPLE = {"root": ["shikiri:admins"], "mia": [], "guest": [], "late": ["shikiri:admins"]}
 REFUSED = "status of 401"
 CANARY = "canary"
 
@@ -84,9 +85,20 @@ def test_with_a_token(window, daemon):
     expect(page.get_by_role("navigation")).to_have_count(0)
     sign_in(page, "mia")
     expect(page.get_by_role("banner")).to_contain_text("mia")
-    expect(page.get_by_role("heading", level=2, name="vision")).to_be_visible()
+    expect(page.get_by_role("link", name="vision", exact=True)).to_be_visible()
     page.reload()
     expect(page.get_by_role("banner")).to_contain_text("mia")
+
+
+def test_missing_access_is_not_an_empty_cluster(window, daemon):
+    advice = daemon.admin.request("GET", f"{harness.API}/whoami", headers=bearer("guest")).json()["advice"]
+    page = window(daemon, forgive=REFUSED)
+    sign_in(page, "guest")
+    for view in clusters.VIEWS:
+        page.evaluate("view => { location.hash = view }", view)
+        settle(page)
+        expect(page.get_by_role("heading")).to_have_text(["You have no access yet"])
+        expect(page.get_by_role("main")).to_contain_text(advice[1:])
 
 
 def test_a_wrong_token(window, daemon):
@@ -169,7 +181,7 @@ def test_a_restart_asks_again(window, authority, tmp_path):
     expect(page.get_by_role("heading", name="Sign in to shikiri")).to_be_visible()
     assert page.url.endswith("#tenants")
     sign_in(page, "mia")
-    expect(page.get_by_role("heading", level=2, name="vision")).to_be_visible()
+    expect(page.get_by_role("link", name="vision", exact=True)).to_be_visible()
     second.stop()
 
 
@@ -198,7 +210,7 @@ def test_members_see_nothing_of_others(window, daemon, view):
     assert len(answers) > 1 and not any(CANARY in text.lower() for text in answers)
 
 
-@pytest.mark.parametrize("view", ["now", "cards", "tenants"])
+@pytest.mark.parametrize("view", ["now", "workloads", "cards", "tenants"])
 def test_admins_see_them(window, daemon, view):
     page = window(daemon, view, forgive=REFUSED)
     sign_in(page, "root")

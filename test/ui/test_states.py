@@ -64,10 +64,11 @@ spec: {limits: {staleness: 3s}}
 """
 
 
-def test_a_cluster_that_cant_be_read_is_said(world, window):
+@pytest.mark.parametrize("view", ["cards", "now"])
+def test_a_cluster_that_cant_be_read_is_said(world, window, view):
     """Nobody can be placed then, so nothing may look as if all were well."""
     daemon = world.start(policy=STALE)
-    page = window(daemon, "cards", forgive="status of 503")
+    page = window(daemon, view, forgive="status of 503")
     expect(page.get_by_text("Live", exact=True)).to_be_visible()
     world.api.stop()
     doubt = page.get_by_text(re.compile("^Cluster unavailable: updated "))
@@ -82,7 +83,7 @@ def test_many_tabs_share_one_line(later, example):
     for tab in tabs:
         tab.goto(f"{example.admin.url}/ui/#tenants")
     for tab in tabs:
-        expect(tab.get_by_role("heading", name="hosting")).to_be_visible()
+        expect(tab.get_by_role("link", name="hosting")).to_be_visible()
 
 
 def test_what_takes_time_says_so(window, example):

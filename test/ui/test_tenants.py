@@ -1,4 +1,5 @@
 """Tenants: what each may use, uses, borrows and lends."""
+import itertools
 import json
 import re
 
@@ -8,6 +9,7 @@ from playwright.sync_api import expect
 import harness
 import shapes
 import sight
+from browser import settle
 from clusters import told
 from test_cli import ctl
 from test_subtenants import ONE_GPU, USER, course, pod
@@ -24,16 +26,13 @@ track => {
 """
 
 
-def card(page, tenant):
-    """All that is said of one."""
-    heading = page.get_by_role("heading", level=2, name=re.compile(f"^{tenant}\\b"))
-    return page.locator("main section").filter(has=heading)
-
-
 def limits(page, daemon):
     """Each with what is drawn of it, in the same order."""
     for quota in told(daemon, "/quotas"):
-        parts = card(page, quota["metadata"]["name"]).locator(".limit:has(.track)").all()
+        page.get_by_role("navigation").get_by_role("link", name="Tenants").click()
+        page.get_by_role("link", name=quota["metadata"]["name"], exact=True).click()
+        settle(page)
+        parts = page.locator(".limit:has(.track)").all()
         assert len(parts) == len(quota["spec"]) > 0
         for part, (unit, limit) in zip(parts, quota["spec"].items()):
             status = {key: float(value) for key, value in quota["status"][unit].items() if key != "ceiling"}
@@ -59,7 +58,7 @@ def test_amounts_are_said(window, cluster):
         text = part.inner_text().replace(",", "")
         assert f"{status['used']:g} used" in text.replace("used of", "used")
         assert ("no ceiling" if ceiling == "unlimited" else f"{ceiling} at most") in text
-        for amount, words in ((status["borrowed"], "of it borrowed"), (status.get("lent"), "free to borrow"),
+        for amount, words in ((status["borrowed"], "of it borrowed"), (status.get("lent"), "lent"),
                               (limit.get("guaranteed"), "guaranteed")):
             assert (f"{float(amount or 0):g} {words}" in text) == bool(amount)
         assert ("over its ceiling" in text) == bool(status["overCeiling"])
@@ -70,19 +69,46 @@ def test_grant_raises_the_ceiling(world, window):
     quota = ("set", "quota", "nlp", "--unit", "gpuEquivalents", "--ceiling")
     assert ctl(*quota, "20", server=daemon.admin.url).status == 0
     assert ctl(*quota, "40", "--for", "8h", "--reason", "launch", server=daemon.admin.url).status == 0
-    expect(card(window(daemon, "tenants"), "nlp").locator(".limit > p").filter(has_text="40")).to_be_visible()
+    expect(window(daemon, "tenants/nlp").locator(".limit > p").filter(has_text="40")).to_be_visible()
 
 
 def test_units_have_names(window, strained):
-    page = window(strained, "tenants")
-    assert card(page, "vision").get_by_role("heading", level=3).all_inner_texts() == [
-        "GPUs\nover its ceiling", "GPUs on H100", "GPU on H100", "Budget: GPU hours\noverrun forecast", "Budget: cost"]
+    page = window(strained, "tenants/vision")
+    assert page.locator(".limit h2").all_inner_texts() == [
+        "GPUs\nover its ceiling", "GPUs on H100", "nvidia.com/gpu on H100", "Budget: GPU hours\noverrun forecast",
+        "Budget: cost"]
 
 
 def test_who_borrows_from_whom(window, example):
-    page = window(example, "tenants")
+    page = window(example, "tenants/language")
     (row,) = sight.table(page, "Borrowed GPUs")
-    assert row[:3] == ["language", "2", "vision"] and row[4] == "language-train/pretrain-tail"
+    assert row[:3] == ["language-train/pretrain-tail", "gpu-h200-01", "2 × GPU"]
+    expect(page.get_by_text("Lenders: vision")).to_be_visible()
+
+
+def names(page):
+    settle(page)
+    return [row[0].split()[0] for row in sight.table(page, "Tenants")]
+
+
+def test_the_worst_come_first(window, university):
+    page = window(university, "tenants")
+    rows = sight.table(page, "Tenants")
+    assert [state for state, _ in itertools.groupby(row[1] for row in rows)] == ["starved", "waits", "borrows", ""]
+    assert rows[names(page).index("physics")][3:9] == ["16", "48", "64", "–", "32", "5 pods"]
+    page.get_by_role("button", name="Borrowed").click()
+    page.reload()
+    assert names(page)[:3] == ["language", "vision", "robotics"]
+
+
+def test_search_finds_a_tenant_by_its_subtenant(window, university):
+    page = window(university, "tenants?find=STARVED+particle")
+    assert names(page) == ["physics"]
+    page.get_by_role("searchbox").fill("noor-k")
+    page.get_by_role("link", name="course", exact=True).click()
+    page.get_by_role("searchbox", name="Find a subtenant").fill("ada-k")
+    expect(page.get_by_role("region", name="Subtenants").locator("tbody tr")).to_have_count(1)
+    assert sight.table(page, "Subtenants")[0][:4] == ["ada-k", "0.25", "GPUs: 0.25 of 0.25", "1"]
 
 
 def percents(daemon):
@@ -91,7 +117,7 @@ def percents(daemon):
 
 def test_a_budget_says_where_it_leads(window, strained):
     before = percents(strained)["gpuHours"]["percent"]
-    page = window(strained, "tenants")
+    page = window(strained, "tenants/vision")
     text = page.get_by_text("of the GPU hours used").inner_text().replace(",", "")
     now, forecast = map(int, re.search(r"^(\d+) % .* (\d+) % by", text).groups())
     assert before <= now <= percents(strained)["gpuHours"]["percent"] and forecast >= now
@@ -102,9 +128,9 @@ def test_a_budget_says_where_it_leads(window, strained):
 @each_cluster
 def test_limits_change_by_their_commands(window, cluster):
     """As they are copied: with the amounts that hold, for somebody to change them."""
-    page = window(cluster, "tenants")
+    page = window(cluster, "tenants/vision")
     changes = page.get_by_text("Change", exact=True).all()
-    assert len(changes) >= 5
+    assert len(changes) >= 3
     for number, change in enumerate(changes):
         change.click()
         program, *words = sight.copied(page, page.get_by_role("button", name="Copy: ").nth(number))
@@ -121,7 +147,7 @@ def divided(tmp_path):
 
 
 def test_subtenants_are_listed_by_share(divided, window):
-    page = window(divided, "tenants")
+    page = window(divided, "tenants/course")
     expect(page.get_by_role("region", name="Subtenants of course")).to_be_visible()
     assert [row[:5] for row in sight.table(page, "Subtenants of course")][-2:] == [
-        ["bob", "2", "GPUs: 2 of 1", "none", "1"], ["ann", "1", "GPUs: 1 of 1", "0 % of the GPU hours", "1"]]
+        ["bob", "2", "GPUs: 2 of 1 over ceiling", "0", "–"], ["ann", "1", "GPUs: 1 of 1", "0", "0 %"]]
