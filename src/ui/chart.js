@@ -12,7 +12,7 @@ const TREND = { width: 150, height: 20 };
 /** @param {Bar} bar */
 const heightOf = ({ own, borrowed }) => own + borrowed;
 
-/** The smallest of 1, 2 or 5 times a power of ten with which few steps reach the value. @param {number} most */
+/** The distance of the ticks: 1, 2 or 5 times a power of ten. @param {number} most */
 function stepFor(most) {
   const power = 10 ** Math.floor(Math.log10(most / MOST_STEPS));
   return power * ([1, 2, 5].find((factor) => factor * power * MOST_STEPS >= most) ?? 10);
@@ -45,6 +45,7 @@ export function trend(name, bars) {
     const height = Math.max(1, (TREND.height * value) / most);
     return value > 0 ? `M${i * width} ${TREND.height}v${-height}h${width - 1}v${height}z` : "";
   }).join("");
-  return h("svg", { class: "trend", role: "img", "aria-label": `${name}: up to ${amount(most)} GPUs`, ...TREND },
-    h("path", { d: path }));
+  return h("svg", { class: "trend", role: "img", "aria-label": `${name}: up to ${amount(most)} GPUs`,
+    ...TREND, viewBox: `0 0 ${TREND.width} ${TREND.height}`, preserveAspectRatio: "none" },
+  h("path", { d: path }));
 }

@@ -1,113 +1,181 @@
-// History: what was used, and what pods waited for, from the ledger's own accounts.
+// History: what was used, what it cost and how long pods waited, from the ledger's own accounts.
 
+import { chart, trend } from "./chart.js";
+import { download } from "./csv.js";
 import { h } from "./dom.js";
-import { compare } from "./fleet.js";
-import { choice, known, table } from "./parts.js";
+import { groupBy } from "./fleet.js";
+import { grid } from "./grid.js";
+import { choice, figure, known, tenantChoice } from "./parts.js";
 import { use } from "./store.js";
-import { amount, code, moment } from "./words.js";
+import { amount, code, model, sentence } from "./words.js";
 
 export const title = "History";
 
 const HOUR = 3600000;
-const PERIODS = {
+const DAY = 24 * HOUR;
+const FRESH_MS = 300000; // a period that isn't over is asked for anew so often
+const MONTHS = 13;
+const RECENT = {
   __proto__: null,
-  day: ["the last day", HOUR, 24],
-  week: ["the last week", 12 * HOUR, 14],
-  month: ["the last month", 24 * HOUR, 30],
+  day: ["the last 24 hours", HOUR, 24],
+  week: ["the last 7 days", DAY, 7],
+  month: ["the last 30 days", DAY, 30],
 };
+// Its name, and the fields that identify a row.
 const KEYS = {
   __proto__: null,
-  tenant: "tenant",
-  subtenant: "subtenant",
-  namespace: "namespace",
-  model: "model",
-  profile: "size",
-  class: "quota class",
+  tenant: ["tenant", "tenant"],
+  subtenant: ["subtenant", "tenant", "subtenant"],
+  namespace: ["namespace", "namespace"],
+  workload: ["workload", "namespace", "workload"],
+  model: ["model", "model"],
+  profile: ["size", "profile"],
+  class: ["quota class", "class"],
+  day: ["day", "day"],
 };
-const FRESH_MS = 300000;
+const AMOUNTS = ["gpuEquivalentHours", "memoryGiBHours", "cost", "pendingHours", "waitedHours"];
 
-// The last part isn't over: it is asked for anew every five minutes.
-function partsOf([, step, n]) {
-  const now = Math.ceil(Date.now() / FRESH_MS) * FRESH_MS;
-  const end = Math.ceil(now / step) * step;
-  return Array.from({ length: n }, (_, i) => {
-    const from = end - (n - i) * step;
-    const to = Math.min(from + step, now);
-    return { from, to, hours: (to - from) / HOUR };
-  });
-}
+// --- periods, in UTC as on the bill ---------------------------------------------------------------
 
 const stamp = (ms) => new Date(ms).toISOString().replace(".000", "");
+const format = (options) => new Intl.DateTimeFormat("en-GB", { timeZone: "UTC", ...options }).format;
+const monthName = format({ month: "long", year: "numeric" });
+const dayName = format({ day: "numeric", month: "short" });
+const hourName = format({ timeStyle: "short" });
 
-// By key: the sums, and what each part has of them.
-function accounts(by, parts, answers) {
-  const rows = new Map();
-  answers.forEach((answer, i) => {
-    for (const item of answer.items) {
-      const key = by === "subtenant" ? [item.tenant, item[by]].filter(Boolean).join("/") : item[by];
-      const row = rows.get(key) ?? { name: key, hours: 0, used: parts.map(() => 0),
-        waited: parts.map(() => 0), cost: 0, heldBy: new Map() };
-      rows.set(key, row);
-      row.hours += Number(item.gpuEquivalentHours);
-      row.used[i] = Number(item.gpuEquivalentHours) / parts[i].hours; // GPUs, on average
-      row.waited[i] = Number(item.waitedHours);
-      row.cost += Number(item.cost);
-      for (const [name, hours] of Object.entries(item.heldBy))
-        row.heldBy.set(name, (row.heldBy.get(name) ?? 0) + Number(hours));
-    }
+function monthStart(ms, later) {
+  const date = new Date(ms);
+  return Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + later);
+}
+
+// of: a key of RECENT or a month such as 2026-11. Anything else is this month.
+function periodOf(of) {
+  const now = (Math.floor(Date.now() / FRESH_MS) + 1) * FRESH_MS;
+  if (RECENT[of]) {
+    const [, step, n] = RECENT[of];
+    const end = Math.ceil(now / step) * step;
+    return { of, from: end - n * step, to: now, end, step };
+  }
+  const asked = /^2\d{3}-(0[1-9]|1[0-2])$/.test(of) ? Date.parse(`${of}-01`) : Infinity;
+  const from = monthStart(Math.min(asked, Date.now()), 0);
+  const end = monthStart(from, 1);
+  return { of: stamp(from).slice(0, 7), from, to: Math.min(end, now), end, step: DAY };
+}
+
+function periodNames({ of, from }) {
+  const months = Array.from({ length: MONTHS }, (_, i) => monthStart(Date.now(), -i));
+  return new Map([...Object.entries(RECENT),
+    ...[...months, ...(RECENT[of] ? [] : [from])].map((ms) => [stamp(ms).slice(0, 7), monthName(ms)])]);
+}
+
+const startsOf = ({ from, end, step }) =>
+  Array.from({ length: (end - from) / step }, (_, i) => from + i * step);
+
+const useUsage = ({ from, to }, by, tenant) => use(`/usage?from=${stamp(from)}&to=${stamp(to)}&by=${by}` +
+  (tenant ? `&tenant=${encodeURIComponent(tenant)}` : ""));
+
+// --- GPUs over time -------------------------------------------------------------------------------
+
+// The API divides a period into days, so each hour takes a request.
+const useSeries = (period) => (period.step === DAY ? [useUsage(period, "tenant,class,day")]
+  : startsOf(period).map((from) => useUsage({ from, to: Math.min(from + HOUR, period.to) }, "tenant,class")));
+
+const pointsOf = (reports) => reports.flatMap(({ from, items }) =>
+  items.map((item) => ({ ...item, at: Date.parse(item.day ?? from) })));
+
+// The average number of GPUs in use, over the part of each step that has passed.
+function barsOf(period, points, until) {
+  const byStart = groupBy(points, (point) => point.at);
+  return startsOf(period).map((at) => {
+    const bar = { label: (period.step === DAY ? dayName : hourName)(at), own: 0, borrowed: 0 };
+    const hours = Math.max(1000, Math.min(period.step, until - at)) / HOUR;
+    for (const point of byStart.get(at) ?? [])
+      bar[point.class === "borrowed" ? "borrowed" : "own"] += Number(point.gpuEquivalentHours) / hours;
+    return bar;
   });
-  return [...rows.values()].sort((a, b) => b.hours - a.hours || compare(a.name, b.name));
 }
 
-const total = (values) => values.reduce((sum, value) => sum + value, 0);
+// --- the bill -------------------------------------------------------------------------------------
 
-const PICTURE = { width: 240, height: 36 };
+const money = new Intl.NumberFormat("en", { minimumFractionDigits: 2, maximumFractionDigits: 2 }).format;
+const hours = new Intl.NumberFormat("en", { minimumFractionDigits: 1, maximumFractionDigits: 1 }).format;
 
-function picture(values, most, kind, text) {
-  const step = PICTURE.width / values.length;
-  const path = values.map((value, i) => {
-    const height = Math.max(1, (PICTURE.height * value) / (most || 1));
-    return value > 0 ? `M${i * step} ${PICTURE.height}v${-height}h${step - 1.5}v${height}z` : "";
-  }).join("");
-  return h("svg", { class: `history ${kind}`, role: "img", "aria-label": text, ...PICTURE,
-    viewBox: `0 0 ${PICTURE.width} ${PICTURE.height}` },
-  h("path", { class: "ground", d: `M0 ${PICTURE.height - 0.5}h${PICTURE.width}` }), h("path", { d: path }));
+const reasons = ({ heldBy }) => h("small", { class: "quiet" },
+  Object.entries(heldBy).sort(([, a], [, b]) => b - a).slice(0, 2)
+    .map(([name, waited]) => `${code(name)} (${amount(waited)} h)`).join(", "));
+
+const NUMBERS = [["hours", "#GPU hours", "gpuEquivalentHours", hours], ["cost", "#Cost", "cost", money],
+  ["pending", "#Hours Pending", "pendingHours", hours]];
+
+function bill(by, { items, total }, trendOf, context) {
+  const [name, ...fields] = KEYS[by];
+  const idOf = (item) => fields.map((field) => item[field]).filter(Boolean).join("/");
+  const columns = [
+    { id: "name", head: sentence(name), key: idOf,
+      cell: (item) => (by === "model" ? model(item.model) : idOf(item) || "–") },
+    by === "tenant" && { head: "Trend", cell: (item) => trend(item.tenant, trendOf(item.tenant)) },
+    ...NUMBERS.map(([id, head, field, say]) =>
+      ({ id, head, key: (item) => Number(item[field]), cell: (item) => say(item[field]), isSummed: true })),
+    items.some((item) => Number(item.waitedHours) > 0) && { head: "Rejected for", cell: reasons },
+  ].filter(Boolean);
+  return grid({ caption: "Usage and wait time", columns, sort: by === "day" ? "name" : "-hours",
+    idOf: (item) => `${item.tenant} ${idOf(item)}`,
+    foot: columns.map(({ isSummed, cell }, i) => (isSummed ? cell(total) : i === 0 && "Total")) },
+  items, context);
 }
 
-function reasons(heldBy) {
-  const all = [...heldBy].sort(([, a], [, b]) => b - a).slice(0, 3);
-  return all.map(([name, hours]) => `${code(name)} (${amount(hours)} h)`).join(", ") || "–";
+function save(by, period, { items, from, to, examplePrices }) {
+  const fields = [...new Set(["tenant", ...KEYS[by].slice(1), ...AMOUNTS])].filter((key) => key in items[0]);
+  download(`shikiri-usage-${period.of}-by-${by}.csv`, [["from", "to", ...fields, "examplePrices"],
+    ...items.map((item) => [from, to, ...fields.map((field) => item[field] ?? ""), String(examplePrices)])]);
 }
 
-function show(by, parts, answers) {
-  const rows = accounts(by, parts, answers);
-  const most = Math.max(...rows.flatMap((row) => row.used));
-  const longest = Math.max(...rows.flatMap((row) => row.waited));
-  if (rows.length === 0) return h("p", {}, "No GPU usage in this period.");
+const notes = ({ examplePrices, unpricedModels, unrecorded }) => [
+  examplePrices && h("p", {}, h("strong", {}, "Example prices:"),
+    " the cost uses shikiri's built-in example prices. Set your own in the policy."),
+  unpricedModels.length > 0 &&
+    h("p", {}, `The cost omits GPUs without a price: ${unpricedModels.join(", ")}.`),
+  unrecorded.length > 0 && h("p", {}, `Older records of this period lack: ${unrecorded.join(", ")}.`),
+];
+
+function show({ by, period, until }, report, points, context) {
+  const { total } = report;
+  if (report.items.length === 0) return h("p", {}, "No GPU usage in this period.");
+  const borrowed = points.filter((point) => point.class === "borrowed")
+    .reduce((sum, point) => sum + Number(point.gpuEquivalentHours), 0);
+  const byTenant = groupBy(points, (point) => point.tenant);
   return [
-    table("Usage and wait time",
-      [KEYS[by], "In use", "#GPU hours", "#Cost", "Pending", "#Hours waited", "Reasons"],
-      rows.map((row) => ({ key: row.name, cells: [row.name || "–",
-        picture(row.used, most, "used", `${row.name}: up to ${amount(Math.max(...row.used))} GPUs`),
-        amount(row.hours), amount(row.cost),
-        picture(row.waited, longest, "waited", `${row.name}: ${amount(total(row.waited))} hours waited`),
-        amount(total(row.waited)), reasons(row.heldBy)] }))),
-    h("p", { class: "quiet" }, `From ${moment(parts[0].from)} to now. Bars in a column share one scale: ` +
-      `the tallest is an average of ${amount(most)} GPUs. A pod's wait time is counted when it ` +
-      "is bound."),
+    h("div", { class: "figures" },
+      figure("GPU hours", amount(total.gpuEquivalentHours), `${amount(borrowed)} of them borrowed`),
+      figure("Cost", money(total.cost), report.examplePrices ? "at example prices" : "at the prices at bind"),
+      figure("Hours Pending", amount(total.pendingHours), "from creation to bind, summed over pods")),
+    h("div", { class: "panel" },
+      h("div", { class: "head" },
+        h("h2", {}, `GPUs in use, ${period.step === DAY ? "daily" : "hourly"} average (UTC)`),
+        h("p", { class: "keys" }, [["own", "not borrowed"], ["borrowed", "borrowed"]].map(
+          ([kind, text]) => h("span", {}, h("span", { class: `swatch ${kind}` }), text)))),
+      chart(barsOf(period, points, until))),
+    bill(by, report, (tenant) => barsOf(period, byTenant.get(tenant) ?? [], until), context),
+    notes(report),
   ];
 }
 
-export function view({ params, turn }) {
-  const period = PERIODS[params.of] ?? PERIODS.day;
+export function view(context) {
+  const { params, turn } = context;
+  const period = periodOf(params.of);
   const by = KEYS[params.by] ? params.by : "tenant";
-  const parts = partsOf(period);
-  const entries = parts.map(({ from, to }) => use(`/usage?from=${stamp(from)}&to=${stamp(to)}&by=${by}`));
+  const report = useUsage(period, by, params.tenant);
+  const series = useSeries(period);
+  const points = pointsOf(series.map(({ data }) => data).filter(Boolean));
+  const until = series.at(-1).received;
   return [
-    h("div", { class: "head" }, h("h1", {}, "History"), h("div", { class: "tools" },
-      choice("of", params.of ?? "day", PERIODS,
-        (of) => turn({ of: of === "day" ? "" : of })),
-      choice("by", by, KEYS, (key) => turn({ by: key === "tenant" ? "" : key })))),
-    known(entries, (...answers) => show(by, parts, answers)),
+    h("div", { class: "head" }, h("h1", {}, title), h("div", { class: "tools" },
+      choice("of", period.of, periodNames(period), (of) => turn({ of, page: "" })),
+      tenantChoice(points, context),
+      choice("by", by, KEYS, (key) => turn({ by: key === "tenant" ? "" : key, page: "" })),
+      h("button", { type: "button", disabled: !report.data?.items.length,
+        onclick: () => save(by, period, report.data) }, "Download CSV"))),
+    known([report, ...series], (data) => show({ by, period, until }, data,
+      points.filter(({ tenant }) => !params.tenant || tenant === params.tenant), context)),
   ];
 }

@@ -4,6 +4,8 @@ page_files = files(
   'api.js',
   'app.js',
   'cards.js',
+  'chart.js',
+  'csv.js',
   'dom.js',
   'draw.js',
   'fleet.js',

@@ -1,58 +1,97 @@
 """History: what was used, from the ledger's accounts."""
+import csv
+import datetime
 import re
 
 import pytest
 from playwright.sync_api import expect
 
+import harness
 import sight
+from axe import violations
 from browser import settle
 from clusters import told
 
-KEYS = {"tenant": "tenant", "namespace": "namespace", "model": "model", "size": "profile", "quota class": "class"}
+TABLE = "Usage and wait time"
 
 
-def hours(daemon, by):
-    """{key: GPU hours} of all times."""
-    items = told(daemon, f"/usage?from=2020-01-01&by={by}")
-    return {item[by] or "–": float(item["gpuEquivalentHours"]) for item in items}
+@pytest.fixture
+def month():
+    """The last one, which is over: (2026-11, the query for it, its days)."""
+    end = datetime.datetime.now(datetime.UTC).date().replace(day=1)
+    last = end - datetime.timedelta(days=1)
+    return f"{last:%Y-%m}", f"/usage?from={last:%Y-%m}-01&to={end}", last.day
 
 
-def shown(page):
-    return {row[0]: float(row[2].replace(",", "")) for row in sight.table(page, "Usage and wait time")}
+def number(text):
+    return float(text.replace(",", ""))
 
 
-def test_sums_are_the_accounts(window, large):
-    """They grow while one looks: what is shown is between what holds before and after."""
-    before = {by: hours(large, key) for by, key in KEYS.items()}
-    page = window(large, "history")
-    for by, key in KEYS.items():
+def downloaded(page):
+    with page.expect_download() as download:
+        page.get_by_role("button", name="Download CSV").click()
+    with open(download.value.path(), encoding="utf-8", newline="") as stream:
+        return list(csv.DictReader(stream))
+
+
+def test_a_month_is_its_bill(window, university, month):
+    name, query, _ = month
+    page = window(university, "history")
+    page.get_by_role("combobox", name="of", exact=True).select_option(name)
+    for by in ("tenant", "namespace", "class", "day"):
         page.get_by_role("combobox", name="by", exact=True).select_option(by)
         settle(page)
-        found, after = shown(page), hours(large, key)
-        assert found.keys() == after.keys()
-        for name, value in found.items():
-            assert 0 < before[by][name] - 0.1 <= value <= after[name] + 0.1, name
+        report = university.admin.get(f"{harness.API}{query}&by={by}").json()
+        assert len(report["items"]) > 1
+        assert {row[0]: number(row[-2]) for row in sight.table(page, TABLE)} == pytest.approx(
+            {item[by]: float(item["cost"]) for item in report["items"]}, abs=0.006)
+        assert [number(text) for text in page.locator("tfoot td").all_inner_texts()[-3:]] == pytest.approx(
+            [float(report["total"][key]) for key in ("gpuEquivalentHours", "cost", "pendingHours")], abs=0.06)
+    expect(page.get_by_text("Example prices:")).to_be_visible()
+    assert violations(page) == []
 
 
-@pytest.mark.parametrize("period, parts", [("the last day", 24), ("the last month", 30)])
-def test_periods(window, large, period, parts):
-    page = window(large, "history")
-    asked = []
-    page.on("request", lambda request: asked.extend(re.findall(r"/usage\?from=([^&]+)", request.url)))
-    page.get_by_role("combobox", name="of", exact=True).select_option(period)
+def test_bars_are_as_high_as_the_axis_says(window, university, month):
+    name, query, days = month
+    page = window(university, f"history?of={name}&tenant=language")
+    top = number(page.locator(".ticks span").last.inner_text())
+    heights = page.locator(".column").evaluate_all("""all => all.map(one => [...one.querySelectorAll("span")]
+        .reduce((sum, part) => sum + part.getBoundingClientRect().height / one.clientHeight, 0))""")
+    used = {int(item["day"][-2:]): float(item["gpuEquivalentHours"]) / 24
+            for item in told(university, f"{query}&by=day&tenant=language")}
+    assert [top * height for height in heights] == pytest.approx([used.get(day + 1, 0) for day in range(days)], abs=0.5)
+    assert [row[0] for row in sight.table(page, TABLE)] == ["language"]
+
+
+@pytest.mark.parametrize("period, bars", [("day", 24), ("week", 7), ("month", 30)])
+def test_recent_periods(window, university, period, bars):
+    page = window(university, f"history?of={period}")
+    expect(page.locator(".column")).to_have_count(bars)
+    expect(page.get_by_role("img", name=re.compile(r"^physics: up to [1-9]"))).to_be_visible()
+
+
+def test_the_file_has_every_row(window, university, month):
+    name, query, _ = month
+    rows = downloaded(window(university, f"history?of={name}&by=workload"))
+    fields = ("tenant", "namespace", "workload", "gpuEquivalentHours", "cost", "pendingHours")
+    assert len(rows) > 100 and {row["examplePrices"] for row in rows} == {"true"}
+    assert [[row[key] for key in fields] for row in rows] == [
+        [item[key] for key in fields] for item in told(university, f"{query}&by=workload")]
+
+
+def test_names_are_no_formulas_in_the_file(window, university, month):
+    names = ["=1+1", "+1", "-1+1", "@SUM(A1)", "\t=1", " =1", 'a,"b"\n=1', "a;=1"]
+    report = university.admin.get(f"{harness.API}{month[1]}&by=model").json()
+    report.update(items=[{**report["items"][0], "model": name} for name in names], examplePrices=False)
+    page = window(university, f"history?of={month[0]}")
+    page.route("**/usage?*by=model", lambda route: route.fulfill(json=report))
+    page.get_by_role("combobox", name="by", exact=True).select_option("model")
     settle(page)
-    page.reload()
-    settle(page)
-    assert len(set(asked)) == parts
-    expect(page.get_by_role("combobox", name="of", exact=True).locator("option:checked")).to_have_text(period)
-    assert shown(page).keys() == hours(large, "tenant").keys()
+    page.unroute("**/usage?*by=model")
+    assert [row["model"] for row in downloaded(page)] == [f"'{name}" for name in names[:6]] + names[6:]
+    expect(page.get_by_role("main")).not_to_contain_text("example prices")
 
 
-def test_what_it_is_asked_for(window, large):
-    page = window(large, "history?by=model")
-    expect(page.get_by_role("columnheader", name="model")).to_be_visible()
-    expect(page.get_by_role("img", name=re.compile(r"^NVIDIA-H200: up to \d"))).to_be_visible()
-
-
-def test_nothing_was_used(window, empty):
-    expect(window(empty, "history").get_by_text("No GPU usage in this period.")).to_be_visible()
+@pytest.mark.parametrize("query", ["", "?of=2099-01&by=constructor&page=x", "?of=2026-13&sort=nothing"])
+def test_nothing_was_used(window, empty, query):
+    expect(window(empty, f"history{query}").get_by_text("No GPU usage in this period.")).to_be_visible()
