@@ -32,7 +32,7 @@ def test_the_demos_pods_do_not_age_with_the_calendar():
                           timeout=60, check=True)
     created = [datetime.datetime.strptime(item["metadata"]["creationTimestamp"], "%Y-%m-%dT%H:%M:%S%z")
                for item in json.loads(done.stdout)["items"] if item.get("status", {}).get("phase") == "Pending"]
-    now = datetime.datetime.now(datetime.timezone.utc)
+    now = datetime.datetime.now(datetime.UTC)
     assert len(created) == 10 and all(now - datetime.timedelta(hours=1) < time < now for time in created)
 
 
