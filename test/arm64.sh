@@ -27,4 +27,5 @@ for program in shikirid shikirictl; do
 	wrap amd64 x86_64 $program
 	wrap arm64 aarch64 $program
 done
-SHIKIRI_BUILD=$work/arm64-build python3 "$top/test/scenario/run.py" "$@"
+# Graviton2's core. qemu's default has pointer authentication, which is slow to emulate.
+QEMU_CPU=neoverse-n1 SHIKIRI_BUILD=$work/arm64-build python3 "$top/test/scenario/run.py" "$@"
