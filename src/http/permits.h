@@ -20,8 +20,9 @@ bool shk_permits_cover(struct shk_exchange *x);
 bool shk_permits_are_in_body(const struct shk_exchange *x);
 
 #define SHK_NO_ACCESS                                                                              \
-	"you are not a member of the tenant, so nothing is shown. Ask an administrator for the "   \
-	"role edit in one of its namespaces, for a place among its members, or for the role "      \
+	"you are not a member of any tenant in this request, so nothing is shown. Ask an "         \
+	"administrator for the "                                                                   \
+	"role edit in a namespace, for a place among a tenant's members, or for the role "         \
 	"shikiri-auditor"
 
 /* Adds what comes of a namespace that only the body names. NOTHING: as above, and again is called
