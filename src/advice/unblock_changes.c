@@ -164,18 +164,20 @@ static int64_t asked_size(const struct search *search, const char *resource)
 	return size_by_name(resource, search->plight->view->policy);
 }
 
-/* Whoever spreads over several cards has no use for as many slices. */
+/* Whoever spreads over several cards has no use for as many slices or replicas. */
 static bool is_option(const struct search *search, const struct shk_node_base *base,
 		      const struct shk_pool *pool)
 {
 	const struct shk_amount *asked = &search->plight->claim->resources.items[0];
-	const struct shk_policy *policy = search->plight->view->policy;
+	const struct shk_resource name =
+	    shk_resource_parse(asked->resource, search->plight->view->policy);
+	bool is_alike = name.kind == (shk_pool_is_unnamed_mig(base, pool) ? SHK_RESOURCE_IS_MIG
+									  : pool->name.kind) &&
+			(name.shared || !shk_pool_is_soft(pool->kind));
 
 	return pool->allocatable > 0 && pool->weight.known && !pool->disguised &&
 	       strcmp(pool->resource, asked->resource) != 0 && is_plain(pool->resource) &&
-	       (asked->count == 1 ||
-		shk_resource_parse(asked->resource, policy).kind ==
-		    (shk_pool_is_unnamed_mig(base, pool) ? SHK_RESOURCE_IS_MIG : pool->name.kind));
+	       (is_alike || (asked->count == 1 && search->plight->n_members == 0));
 }
 
 static int by_name(const struct option *x, const struct option *y)

@@ -71,3 +71,9 @@ def test_a_fix_must_start_the_whole_group(make_daemon, size, fixes):
     cluster = [node("n1", 4), node("n2", 4), pod("l", "x", 4, "n1", priority=-1), pod("l", "y", 4, "n2", priority=-1), *group("l", size, 2)]
     found = explain(make_daemon(cluster, listed(tenant("l")))).json()["unblockers"]
     assert {fix["kind"] for fix in found} == fixes
+
+
+@pytest.mark.parametrize("pods, is_offered", [([pod("l", "p", 1)], True), (group("l", 2, 1), False)], ids=["pod", "group"])
+def test_only_a_single_gpu_is_offered_a_replica_instead(make_daemon, pods, is_offered):
+    daemon = make_daemon([node("n1", 4), pod("b", "x", 4, "n1"), shapes.time_sliced("n2", 4), *pods], listed(tenant("l"), tenant("b")))
+    assert ("gpu.shared instead" in explain(daemon).text) == is_offered
