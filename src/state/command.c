@@ -49,9 +49,8 @@ void shk_command_free(struct shk_command *command)
 		return;
 	if (command->kind == SHK_COMMAND_FACTS)
 		shk_facts_free(command->facts);
-	while (command->kind == SHK_COMMAND_USAGE && command->usage &&
-	       shk_usage_free_some(command->usage))
-		continue;
+	for (bool has_more = command->kind == SHK_COMMAND_USAGE && command->usage; has_more;)
+		has_more = shk_usage_free_some(command->usage);
 	shk_buf_fini(&command->result.body);
 	shk_arena_fini(&command->arena);
 	free(command);
