@@ -52,6 +52,7 @@ def test_a_node_is_drained_changed_and_reserved_across_a_crash(world):
     assert daemon.passes(pod, ["m"]) == ["m"]
     audit = [row["reason"].split(":")[0] for row in daemon.admin.get(API + "/audit").json()["items"] if row["verb"] == "repartition"]
     assert audit[::-1] == ["draining", "cordoning", "relabeling", "verifying", "uncordoning", "finished"]
+    assert [item["reason"] for item in daemon.admin.get(API + "/evictions").json()["items"]] == ["MIGLayoutChange"]
     daemon.assert_settled()
 
 
