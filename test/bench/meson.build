@@ -16,8 +16,9 @@ benchmark('state',
   executable('bench_state', 'bench_state.c', dependencies: state,
     include_directories: include_directories('../../src/state')),
   timeout: 600)
-# Takes a file that it fills with a year first: some minutes.
-executable('bench_usage', 'bench_usage.c', dependencies: ledger, build_by_default: false)
+# Takes a ledger, which it fills first.
+executable('bench_usage', 'bench_usage.c', dependencies: state, build_by_default: false,
+  include_directories: include_directories('../../src/state'))
 bench_packing = executable('bench_packing',
   'packing/cluster.c', 'packing/main.c', 'packing/strategies.c', 'packing/workload.c',
   dependencies: core)
