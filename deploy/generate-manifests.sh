@@ -73,3 +73,4 @@ write repartition 10-rights rbac-repartition
 
 render custom-resources --set customResources=true
 write custom-resources 10-custom-resources custom-resources
+write custom-resources 11-gpu-quota gpu-quota

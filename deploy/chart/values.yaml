@@ -36,6 +36,9 @@ imagePullSecrets: []
 # Install CRDs, so that tenants and the other documents can be managed with kubectl and GitOps
 # (docs/tasks/gitops.md). The CRDs stay if you turn this off or uninstall. Ignored with topology advise.
 customResources: true
+# Publish a GPUQuota in each namespace of a tenant, from which users read their quota, the available
+# GPUs and why their jobs wait (docs/tasks/run-gpu-workload.md). Needs customResources.
+namespaceStatus: true
 
 # Tenant specs by name (docs/reference/resources.md). GPU pods without a tenant stay Pending.
 # A tenant that you remove here stays in the ledger until you run `shikirictl delete tenant NAME`.

@@ -270,8 +270,20 @@ def test_presets_match_the_policies_directory_and_can_be_overridden(preset):
         "spareSoftPools": 9, "maxSharesPerContainer": {"timeSlicing": 1}}
 
 
+def test_gpu_quotas_are_on_unless_turned_off():
+    for objects in (render(), render(namespaceStatus=None)):
+        crd = objects["CustomResourceDefinition", "gpuquotas.shikiri.dev"]
+        assert "categories" not in crd["spec"]["names"] and "annotations" not in crd["metadata"]
+        assert grants(objects["ClusterRole", "shikiri-gpu-quota-view"]) == rights("shikiri.dev", ["gpuquotas"], ["get", "list", "watch"])
+        assert daemon_file(objects, "config.yaml")["namespaceStatus"] is True
+    for values in [{"namespaceStatus": False}, {"customResources": False}, {"topology": "advise"}]:
+        without = render(**values)
+        assert not [name for _, name in without if "gpuquota" in name.replace("-", "")]
+        assert "namespaceStatus" not in daemon_file(without, "config.yaml")
+
+
 def test_custom_resources_are_on_unless_turned_off():
-    objects = render()
+    objects = render(namespaceStatus=False)
     plurals = sorted(CUSTOM_KINDS)
     crds = [o for o in objects.values() if o["kind"] == "CustomResourceDefinition"]
     assert {crd["spec"]["names"]["plural"]: crd["spec"]["names"]["kind"] for crd in crds} == CUSTOM_KINDS

@@ -22,6 +22,9 @@ repartition: {{ .Values.repartition | default "off" | quote }}
 {{- if include "shikiri.customResources" . }}
 customResources: true
 {{- end }}
+{{- if include "shikiri.namespaceStatus" . }}
+namespaceStatus: true
+{{- end }}
 {{- if .Values.quotaGate }}
 quotaGate: true
 {{- end }}

@@ -61,6 +61,7 @@ spec:
       apiVersions: [v1]
       operations: [CREATE, UPDATE, DELETE]
       resources: ["*"]
+      scope: Cluster
   variables:
   - name: access
     expression: >-
