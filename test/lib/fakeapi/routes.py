@@ -107,6 +107,28 @@ def custom_status(api, request, target, plan, wire):
     return 200, [to_bytes(value)]
 
 
+def server_side_apply(api, request, target, plan, wire):
+    """For an object with one manager, and an atomic status."""
+    if request.headers.get("content-type") != "application/apply-patch+yaml" or "fieldManager" not in request.query:
+        raise Refusal(415)
+    with api.store.changed:
+        old = api.store.get(target.resource, target.key)
+        if old is None:
+            api.authorize(request.user, "create", target)
+            value = api.create(request.value)
+        else:
+            value = api.store.put(target.resource, {**request.value, "metadata": old["metadata"] | request.value["metadata"]})
+    request.committed = True
+    return 200 if old else 201, [with_type(target.resource, to_bytes(value))]
+
+
+def delete(api, request, target, plan, wire):
+    if api.store.remove(target.resource, target.key) is None:
+        raise not_found(target.resource, target.name)
+    request.committed = True
+    return 200, [to_bytes(SUCCESS)]
+
+
 def node_patch(api, request, target, plan, wire):
     with api.store.changed:
         node = pods.patched(api.store, "nodes", target.key, request.headers.get("content-type", ""), request.value)
@@ -154,6 +176,7 @@ ROUTES = {("GET", "", False, ""): collection, ("GET", "", True, ""): single,
           ("PATCH", "nodes", True, ""): node_patch,
           ("PATCH", "resourceclaims", True, "status"): claim_status,
           **{("PATCH", plural, True, "status"): custom_status for plural in CUSTOM_KINDS},
+          ("PATCH", "gpuquotas", True, ""): server_side_apply, ("DELETE", "gpuquotas", True, ""): delete,
           ("POST", "leases", False, ""): create, ("PUT", "leases", True, ""): update,
           ("POST", "endpointslices", False, ""): create, ("PUT", "endpointslices", True, ""): update,
           ("POST", "events", False, ""): new_event}

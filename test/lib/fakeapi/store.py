@@ -14,6 +14,7 @@ CUSTOM_KINDS = {"trustdomains": "TrustDomain", "tenants": "Tenant", "priorityban
                 "nodefacts": "NodeFacts", "grants": "Grant", "migpools": "MigPool", "nodepools": "NodePool"}
 KINDS = {k.resource: k for k in (
     *(Kind(plural, "shikiri.dev", "v1", kind, False) for plural, kind in CUSTOM_KINDS.items()),
+    Kind("gpuquotas", "shikiri.dev", "v1", "GPUQuota", True),
     Kind("customresourcedefinitions", "apiextensions.k8s.io", "v1", "CustomResourceDefinition", False),
     Kind("nodes", "", "v1", "Node", False),
     Kind("pods", "", "v1", "Pod", True),

@@ -1,0 +1,200 @@
+"""The GPUQuota of each namespace, on the fake API server. test/e2e has kubectl, RBAC and the CRD's schema."""
+import json
+import time
+
+import pytest
+import yaml
+
+import harness
+import shapes
+from fakeapi.store import CUSTOM_KINDS
+from harness import API
+from live import GPU, NODES, PROBE, SHARED, eventually
+from test_live_reclaim import DOCUMENTS as ALL_LENT
+from test_live_reclaim import EVICT, fill
+from test_live_resources import install_crd
+
+ON = ("--custom-resources", "--namespace-status")
+CRD, *_ = filter(None, yaml.safe_load_all((harness.ROOT / "deploy/manifests/custom-resources/11-gpu-quota.yaml").read_text()))
+
+
+@pytest.fixture
+def world(world):
+    for plural in CUSTOM_KINDS:
+        install_crd(world, plural)
+    yield world
+    for write in writes(world):
+        if write.method == "PATCH":
+            assert_in_schema(write.value["status"], CRD["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["status"])
+
+
+def assert_in_schema(value, schema):
+    """The API server would reject any other field."""
+    assert isinstance(value, {"object": dict, "array": list, "string": str, "integer": int, "boolean": bool}[schema["type"]])
+    for name, part in value.items() if isinstance(value, dict) else ():
+        assert_in_schema(part, schema["properties"][name])
+    for item in value if isinstance(value, list) else ():
+        assert_in_schema(item, schema["items"])
+
+
+def tenant(name, **spec):
+    return "---\n" + json.dumps({"apiVersion": "shikiri.dev/v1", "kind": "Tenant", "metadata": {"name": name}, "spec": spec}) + "\n"
+
+
+def writes(world, after=0):
+    return [one for one in world.api.journal.writes(after) if "/gpuquotas/" in one.path]
+
+
+def status(world, namespace, **expected):
+    """The status, once it has these fields."""
+    def now():
+        return (world.api.get("gpuquotas", "shikiri", namespace) or {}).get("status", {})
+    return eventually(lambda: (found := now()) and expected.items() <= found.items() and found, lambda: f"{expected} in {now()}")
+
+
+def namespaces(world):
+    return {one["metadata"]["namespace"] for one in world.api.objects("gpuquotas")}
+
+
+def available(found):
+    return {(row["resource"], row["type"]): (row["count"], row["perPod"]) for row in found["availableByModel"]}
+
+
+def test_it_has_the_quota_what_can_start_and_why_pods_wait(world):
+    world.running("secret", "cards-a", {GPU: 8}, ns="nlp")
+    world.running("sibling", "cards-b", {GPU: 3}, ns="vision-serve")
+    for i in range(22):
+        world.waiting(f"large-{i:02}", {GPU: 9})
+    for i in range(2):
+        world.waiting(f"a-train-{i}", {GPU: 21}, controller="train", priority=1)
+    daemon = world.daemon(args=ON).start()
+    found = status(world, "vision-train")
+    assert {"tenant": "vision", "guaranteed": "12", "ceiling": "20", "used": "3", "borrowed": "0", "pendingPods": 24}.items() <= found.items()
+    assert available(found) == {(GPU, "whole GPU"): (13, 8), (PROBE, "MIG slice"): (7, 7), (SHARED, "shared GPU"): (8, 8)}
+    assert found["available"] == "16" and found["availableByModel"][0]["model"] == shapes.H100
+
+    listed = {one["name"]: one for one in daemon.admin.get(API + "/waiting").json()["items"]}
+    job, *others = found["pendingWorkloads"]
+    first = min(listed["a-train-0"], listed["a-train-1"], key=lambda one: one["position"])
+    assert (job["workload"], job["pods"], job["position"], job["reason"]) == ("Job/train", 2, first["position"], first["code"])
+    assert job["message"].startswith(first["headline"])
+    assert [one["position"] for one in others] == sorted(one["position"] for name, one in listed.items() if "large" in name)[:19]
+    assert not [name for name in ("secret", "nlp", "sibling", "vision-serve") if name in json.dumps(found)]
+
+    assert status(world, "vision-serve")["pendingWorkloads"] == []
+    assert "ceiling" not in status(world, "nlp")
+    assert namespaces(world) == {"vision-train", "vision-serve", "nlp"}
+    meta = world.api.get("gpuquotas", "shikiri", "nlp")["metadata"]
+    assert meta["labels"]["velero.io/exclude-from-backup"] == "true" and "finalizers" not in meta
+
+
+def test_exactly_the_available_gpus_can_be_started(world):
+    """Another tenant keeps 6, and a pod with a turn takes 4."""
+    daemon = world.start(args=ON, documents=shapes.DOCUMENTS.replace("gpuEquivalents", "gpuEquivalents/H100"))
+    world.pod("ahead", {GPU: 4}, ns="nlp")
+    count, per_pod = available(status(world, "nlp", pendingPods=1))[GPU, "whole GPU"]
+    assert (count, per_pod) == (14, 8)
+    daemon.schedule(world.api.get("pods", "ahead", "nlp"))
+    pods = [shapes.pod(f"p-{i}", {GPU: 1}, "nlp") for i in range(count + 1)]
+    report = daemon.admin.post(API + "/dry-runs", {"namespace": "nlp", "manifests": pods}).json()
+    assert [bool(pod["node"]) for pod in report["pods"]] == [True] * count + [False]
+
+
+def test_a_subtenant_has_its_own_limits(world):
+    course = tenant("course", namespaces=["vision-train", "nlp"], budget={"period": "month", "cost": 100000},
+                    quota={"gpuEquivalents": {"ceiling": "unlimited"}, SHARED: {"ceiling": 3}},
+                    subtenants={"by": "namespace", "default": {"quota": {"gpuEquivalents": {"ceiling": 2}}},
+                                "overrides": {"nlp": {"budget": {"period": "week", "gpuHours": 0}}}})
+    world.running("notebook", "cards-a")
+    world.daemon(args=ON, documents=course).start()
+    found = status(world, "vision-train")
+    assert (found["ceiling"], found["available"], found["subtenant"]) == ("unlimited", "1", {"used": "1", "ceiling": "2"})
+    assert found["otherLimits"] == [{"unit": SHARED, "ceiling": "3", "used": "0", "borrowed": "0"}]
+    assert [(one["unit"], one["limit"], one["usedPercent"]) for one in found["budgets"]] == [("cost", "100000", 0)]
+    assert available(found) == {(GPU, "whole GPU"): (1, 1), (PROBE, "MIG slice"): (7, 7), (SHARED, "shared GPU"): (3, 3)}
+    spent = status(world, "nlp")
+    assert spent["available"] == "0" and spent["subtenant"]["budgets"][0]["usedPercent"] >= 100
+
+
+def test_taints_node_pools_and_dra_decide_what_is_available(world):
+    world.api.create_all([shapes.node("dra", {}, {}), shapes.device_class(),
+                          shapes.resource_slice("dra", [shapes.device(i, "NVIDIA H200") for i in range(3)])])
+    for node in world.api.objects("nodes"):
+        name = node["metadata"]["name"]
+        keys = ["sku", *(["dedicated"] if name in ("cards-a", "cards-b") else [])]
+        world.api.change("nodes", name, lambda now, keys=keys: now["spec"].update(taints=[{"key": key, "effect": "NoSchedule"} for key in keys]))
+    pool = {"apiVersion": "shikiri.dev/v1", "kind": "NodePool", "metadata": {"name": "lab"},
+            "spec": {"nodeSelector": {"matchLabels": {"kubernetes.io/hostname": "cards-a"}}, "tenants": ["lab"]}}
+    world.daemon(args=ON, documents=f"{tenant('lab', namespaces=['vision-train'])}{tenant('nlp', namespaces=['nlp'])}---\n{json.dumps(pool)}").start()
+    for namespace, expected in (("vision-train", [3, 16]), ("nlp", [3, 8])):
+        rows = status(world, namespace)["availableByModel"]
+        assert sorted(row["count"] for row in rows if row["type"] == "whole GPU") == expected, rows
+
+
+def test_it_comes_back_follows_its_tenant_and_leaves_a_terminating_namespace(world):
+    daemon = world.start(args=ON)
+    eventually(lambda: len(namespaces(world)) == 3, "all are there")
+    world.api.change("namespaces", "vision-serve", lambda now: now["metadata"].update(deletionTimestamp="2026-01-02T00:00:00Z"))
+    world.api.create(shapes.namespace("new"))
+    daemon.apply(tenant("nlp", namespaces=["new"]))
+    status(world, "new", tenant="nlp")  # so the earlier change has been seen too
+    world.api.remove("gpuquotas", "shikiri", "vision-serve")
+    world.api.remove("gpuquotas", "shikiri", "vision-train")
+    world.api.change("gpuquotas", "shikiri", lambda now: now["status"].update(tenant="vision", ceiling="99"), "new")
+    assert "ceiling" not in status(world, "new", tenant="nlp")
+    eventually(lambda: namespaces(world) == {"vision-train", "new"}, lambda: namespaces(world))
+    assert "quota" not in daemon.admin.get(API + "/tenants/nlp").json()["spec"]
+
+
+def test_an_eviction_is_listed_and_a_restart_writes_nothing(world):
+    daemon = world.start(documents=ALL_LENT, args=(*ON, *EVICT))
+    fill(world, daemon)
+    owed = world.pod("owed", {GPU: 4})
+    daemon.schedule(owed, eventually(lambda: daemon.passes(owed, NODES), "a borrower has been evicted"))
+    world.pod("again", {GPU: 4}, ns="nlp")
+    found = status(world, "nlp", used="20", pendingPods=1)
+    evicted, = found["evictions"]
+    assert (evicted["workload"], evicted["pod"], evicted["reason"]) == ("Pod/lent-5", "lent-5", "Reclaimed")
+    assert not [name for name in ("vision", "owed") if name in json.dumps(found).replace("borrowed", "")]
+    for namespace in ("vision-train", "vision-serve"):
+        assert status(world, namespace, used="4", pendingPods=0)["evictions"] == []
+
+    daemon.stop()
+    mark = world.api.journal.last
+    world.api.change("gpuquotas", "shikiri", lambda now: now["status"].update(used="7"), "vision-serve")
+    daemon.start()
+    status(world, "vision-serve", used="4")
+    world.api.remove("gpuquotas", "shikiri", "vision-serve")
+    status(world, "vision-serve")  # in a later round
+    assert [one.path.split("/")[5] for one in writes(world, mark)] == ["vision-serve"] * 2
+
+
+def test_writes_are_few_and_pending_pods_and_small_tenants_go_first(world):
+    world.api.create_all([shapes.namespace(f"student-{i}", course="ml") for i in range(300)])
+    world.pod("p", {GPU: 9}, ns="student-299")
+    began = time.monotonic()
+    world.daemon(args=ON, documents=tenant("course", namespaceSelector={"matchLabels": {"course": "ml"}}) + tenant("nlp", namespaces=["nlp"])).start()
+    eventually(lambda: len(writes(world)) >= 12, "three rounds")
+    assert len(writes(world)) <= 4 * (time.monotonic() - began + 1)
+    assert {"student-299", "nlp"} <= {one.path.split("/")[5] for one in writes(world)[:8]}
+
+
+def test_without_the_crd_or_a_permission_pods_are_scheduled(world):
+    missing = world.api.faults.arm("status", path="/gpuquotas$", code=404, times=None)
+    forbidden = world.api.faults.arm("status", path="/nlp/gpuquotas/shikiri$", code=403, times=None)
+    daemon = world.start(args=ON)
+    daemon.schedule(world.pod("p"))
+    eventually(lambda: "cannot read gpuquotas.shikiri.dev" in daemon.admin.get("/readyz?verbose").text, "it is reported")
+    assert writes(world) == []
+    world.api.faults.clear(missing)
+    status(world, "vision-train", used="1")
+    eventually(lambda: daemon.events("the API server refuses the status of a custom resource"), "it is logged")
+    world.api.faults.clear(forbidden)
+    status(world, "nlp")
+
+
+def test_it_is_off_without_the_flag(world):
+    daemon = world.start(args=ON[:1])
+    pod = world.waiting("p", {GPU: 9})
+    eventually(lambda: world.events(pod, "GPUWaiting"), "a round has run")
+    assert not [one for one in world.api.journal.all() if "gpuquotas" in one.path] and daemon.is_ready()
