@@ -611,7 +611,8 @@ static uint32_t next_ahead(const struct shk_case *c, const struct shk_look *look
 }
 
 /* What is kept on the node for others who are on their way there. */
-static int64_t claimed(const struct shk_case *c, const struct shk_look *look, const char *resource)
+static int64_t claimed(const struct shk_case *c, const struct shk_look *look,
+		       const struct shk_pool *pool)
 {
 	int64_t sum = 0;
 
@@ -619,8 +620,15 @@ static int64_t claimed(const struct shk_case *c, const struct shk_look *look, co
 	     at = next_ahead(c, look, c->next_mark[at])) {
 		const struct shk_hold *hold = &c->moment->holds[at];
 
-		sum = shk_add_saturated(sum, shk_vector_get(&hold->resources, resource) -
-						 shk_claims_waived(&hold->claims, resource));
+		for (size_t i = 0; i < hold->resources.n; i++) {
+			const struct shk_amount *held = &hold->resources.items[i];
+
+			if (shk_offers_share_devices(
+				pool, shk_node_pool(look->node->base, held->resource)))
+				sum = shk_add_saturated(
+				    sum,
+				    held->count - shk_claims_waived(&hold->claims, held->resource));
+		}
 	}
 	return sum;
 }
@@ -656,14 +664,15 @@ static bool isolation_held(struct shk_case *c, struct shk_look *look, struct shk
 	return false;
 }
 
+/* Also in filter, because kube-scheduler keeps no DRA devices for a nominated pod. */
 static bool promised(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
 	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_amount *ask = &look->asks[i];
 		/* New pods must not keep a borrowed claim in use while it is being reclaimed. */
-		bool applies = ask->count > 0 ? !has_no_say(c, look->pools[i])
-					      : look->pools[i] && joins_borrower(look);
-		int64_t others = applies ? claimed(c, look, ask->resource) : 0;
+		bool applies = look->pools[i] &&
+			       (ask->count > 0 ? !look->pools[i]->is_given : joins_borrower(look));
+		int64_t others = applies ? claimed(c, look, look->pools[i]) : 0;
 
 		if (others > 0 &&
 		    shk_node_free(look->node, pool_index(look, look->pools[i])) - others <

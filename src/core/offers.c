@@ -308,6 +308,21 @@ void shk_offers_occupy(const struct shk_node_base *base, const struct shk_reside
 
 /* --- pools ---------------------------------------------------------------------------------- */
 
+bool shk_offers_share_devices(const struct shk_pool *a, const struct shk_pool *b)
+{
+	struct shk_device_set of_a = {{0}};
+
+	if (a == b || !b || !a->devices || !b->devices)
+		return a == b;
+	for (size_t i = 0; i < a->n_devices; i++)
+		shk_device_set_add(&of_a, a->devices[i]);
+	for (size_t i = 0; i < b->n_devices; i++) {
+		if (shk_device_set_has(&of_a, b->devices[i]))
+			return true;
+	}
+	return false;
+}
+
 int64_t shk_offers_price(const struct shk_weight *weight)
 {
 	struct shk_charge charge;

@@ -53,6 +53,8 @@ void shk_offers_occupy(const struct shk_node_base *base, const struct shk_reside
 /* Where the device stands in the base; n when it isn't there. */
 size_t shk_offers_find(const struct shk_node_devices *devices, const char *driver, const char *pool,
 		       const char *name);
+/* Whether they are one pool, or two DRA pools with a device in common. b may be NULL. */
+bool shk_offers_share_devices(const struct shk_pool *a, const struct shk_pool *b);
 /* Kind, weight and whether it is what its name promises, from its devices. */
 void shk_offers_judge(const struct shk_node_devices *devices, struct shk_pool *pool);
 /* The GPU-equivalents of one unit, in parts. */
