@@ -361,6 +361,7 @@ run_suite() {
 	sim) if build release test/sim/sim; then
 		run_counted sim-kept 600 build-release/test/sim/sim --kept
 		run_counted sim-jobs 600 build-release/test/sim/sim --first 2000001 --seeds 200
+		run_counted sim-dra 600 build-release/test/sim/sim --first 3000001 --seeds 200
 		run_counted sim 21600 build-release/test/sim/sim
 	fi ;;
 	nodes) run_with release nodes 5400 test/nodes/run.sh ;;

@@ -320,7 +320,8 @@ static enum shk_kube_outcome nominate_pod(struct pod *pod, const struct shk_kube
 static struct pod *find_pod(const struct shk_kube_request *ask)
 {
 	FOR_PODS(pod) {
-		if (!pod->is_removed && strcmp(pod->name, ask->name) == 0)
+		if (!pod->is_removed &&
+		    strcmp(ask->verb == SHK_KUBE_READ_CLAIM ? pod->uid : pod->name, ask->name) == 0)
 			return pod;
 	}
 	return NULL;
@@ -360,12 +361,19 @@ static void answer(const struct shk_kube_request *ask)
 	struct shk_kube_reply reply = {
 	    .id = ask->id, .verb = ask->verb, .outcome = perform(pod, ask), .message = ""};
 	struct shk_arena arena = {0};
+	struct shk_resource_claim claim;
 	struct shk_pod decoded;
 	struct shk_error err;
 
 	reply.http_status = statuses[reply.outcome];
-	if (reply.outcome == SHK_KUBE_OK &&
-	    (shk_kube_reads(ask->verb) || ask->verb == SHK_KUBE_TOUCH_POD)) {
+	if (reply.outcome == SHK_KUBE_OK && ask->verb == SHK_KUBE_READ_CLAIM) {
+		shk_buf_clear(&text);
+		write_resource_claim(&text, pod);
+		if (shk_claim_decode((struct shk_sv){text.data, text.len}, &arena, &claim, &err))
+			abort();
+		reply.claim = &claim;
+	} else if (reply.outcome == SHK_KUBE_OK &&
+		   (shk_kube_reads(ask->verb) || ask->verb == SHK_KUBE_TOUCH_POD)) {
 		shk_buf_clear(&text);
 		write_pod(&text, pod);
 		if (shk_pod_decode((struct shk_sv){text.data, text.len}, &arena, &decoded, &err))

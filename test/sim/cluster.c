@@ -104,6 +104,7 @@ struct pod *pod_create(int workload, int index)
 	if (is_static(pod))
 		start_static(pod);
 	controllers_note_creation(pod);
+	claim_send(pod, "ADDED");
 	send_pod(pod, "ADDED");
 	scheduler_pod_updated(pod);
 	note_change();
@@ -151,6 +152,8 @@ static bool may_go_unseen(void)
 static void remove_object(struct pod *pod)
 {
 	send_pod(pod, "DELETED");
+	pod->gpus = pod->adapters = 0;
+	claim_send(pod, "DELETED");
 	if (pod->node != NO_NODE && may_go_unseen())
 		linger(pod);
 	world.tenants[pod->spec->tenant].freed_ms = world.now_ms;
@@ -257,6 +260,7 @@ static void succeed(struct pod *pod)
 	pod->due_ms = pod->spec->is_collected ? world.now_ms + 3 * SECOND : NEVER;
 	if (pod->spec->controller != STREAM) {
 		pod_publish(pod);
+		claim_allocate(pod, NO_NODE);
 		scheduler_cluster_changed();
 		note_change();
 		return;

@@ -544,7 +544,8 @@ static void check_starvation(int at)
 	bool could_reclaim = is_owed && world.scene->evicts && !pod->was_served &&
 			     fits_after(at, may_be_reclaimed, 0, COVERED);
 	bool could_preempt = is_owed && entry->n == 1 && entry->spec->priority > 0 &&
-			     !find_taken(at, true) && fits_after(at, may_be_preempted, 0, 0) &&
+			     !has_resource_claim(entry->spec) && !find_taken(at, true) &&
+			     fits_after(at, may_be_preempted, 0, 0) &&
 			     fits_outside(&sample.layout, entry, 0, ONLY_QUOTA);
 	bool could_outwait = is_known && !exceeds_subtenant(entry) && is_first_of_tenant(at) &&
 			     fits_after(at, ends_by_itself, 0, COVERED) &&

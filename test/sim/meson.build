@@ -8,7 +8,7 @@ foreach name : ['malloc_trim', 'prctl', 'pthread_create', 'pthread_join', 'sem_w
 endforeach
 
 sim = executable('sim',
-  'api_server.c', 'backfill.c', 'cluster.c', 'controllers.c', 'daemon.c', 'fair_share.c', 'inferred.c', 'keeping.c',
+  'api_server.c', 'backfill.c', 'cluster.c', 'controllers.c', 'daemon.c', 'dra.c', 'fair_share.c', 'inferred.c', 'keeping.c',
   'liveness.c', 'main.c', 'mig_manager.c', 'objects.c', 'probe.c', 'promise.c', 'rules.c', 'safety.c',
   'scene.c', 'scene_fields.c', 'scheduler.c', 'threads.c', 'world.c',
   include_directories: include_directories('../../src/kube'),
@@ -16,4 +16,5 @@ sim = executable('sim',
 
 test('sim', sim, suite: 'sim', timeout: 0)
 test('sim/jobs', sim, args: ['--first', '2000001', '--seeds', '200'], suite: 'sim', timeout: 0)
+test('sim/dra', sim, args: ['--first', '3000001', '--seeds', '200'], suite: 'sim', timeout: 0)
 test('sim/kept', sim, args: '--kept', suite: 'sim')

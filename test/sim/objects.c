@@ -47,7 +47,7 @@ static void put_time(struct shk_buf *out, const char *key, int at_ms)
 	put(out, "'%s':'2026-01-01T%02d:%02d:%02dZ'", key, s / 3600, s / 60 % 60, s % 60);
 }
 
-static void drop_comma(struct shk_buf *out)
+void drop_comma(struct shk_buf *out)
 {
 	if (out->data[out->len - 1] == ',')
 		out->data[--out->len] = '\0';
@@ -146,14 +146,16 @@ static void put_term(struct shk_buf *out, const char *kind, int topology, const 
 
 static void put_selector(struct shk_buf *out, const struct pod *pod)
 {
-	if (!pod->selector && !pod->spec->selects_pool)
+	int selector = claim_selects_model(pod) ? ANY_NODE : pod->selector;
+
+	if (!selector && !pod->spec->selects_pool)
 		return;
 	put(out, "'nodeSelector':{%s", pod->spec->selects_pool ? "'pool':'lab'," : "");
-	if (pod->selector == ON_H100 || pod->selector == ON_A100)
+	if (selector == ON_H100 || selector == ON_A100)
 		put(out, "'nvidia.com/gpu.product':'%s'",
-		    products[pod->selector == ON_H100 ? MODEL_H100 : MODEL_A100]);
-	else if (pod->selector)
-		put(out, "'" ZONE_KEY "':'%c'", 'a' + pod->selector - IN_ZONE_A);
+		    products[selector == ON_H100 ? MODEL_H100 : MODEL_A100]);
+	else if (selector)
+		put(out, "'" ZONE_KEY "':'%c'", 'a' + selector - IN_ZONE_A);
 	drop_comma(out);
 	put(out, "},");
 }
@@ -173,6 +175,8 @@ static void put_placement(struct shk_buf *out, const struct pod *pod)
 		put(out,
 		    "'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'w%d-%d'}}],",
 		    pod->workload, claim_index(spec, pod->index));
+	if (has_resource_claim(spec))
+		put(out, "'resourceClaims':[{'name':'c','resourceClaimName':'%s'}],", pod->uid);
 	if (pod->is_gated)
 		put(out, "'schedulingGates':[{'name':'shikiri.dev/quota'}],");
 	if (pod->node != NO_NODE)
@@ -181,14 +185,14 @@ static void put_placement(struct shk_buf *out, const struct pod *pod)
 
 static void put_resources(struct shk_buf *out, const struct pod *pod, int cpus)
 {
+	const char *adapter = pod->spec->rdma && !claims_adapter(pod->spec) ? ",'rdma/ib':'1'" : "";
 	char devices[96] = "";
 
-	if (pod->spec->resource != NO_GPU)
+	if (pod->spec->resource != NO_GPU && !claims_gpus(pod->spec))
 		(void)snprintf(devices, sizeof devices, ",'%s':'%d'",
 			       resources[pod->spec->resource], pod->amount);
 	put(out, "'resources':{'limits':{'cpu':'%d'%s%s},'requests':{'cpu':'%d'%s%s}}", cpus,
-	    devices, pod->spec->rdma ? ",'rdma/ib':'1'" : "", cpus, devices,
-	    pod->spec->rdma ? ",'rdma/ib':'1'" : "");
+	    devices, adapter, cpus, devices, adapter);
 }
 
 static bool is_resizing(const struct pod *pod)
@@ -305,10 +309,12 @@ static void put_capacity(struct shk_buf *out, const char *key, int node)
 {
 	put(out, "'%s':{'cpu':'%d','memory':'512Gi','pods':'110'", key, NODE_CPUS);
 	for (int resource = 0; resource < RESOURCE_COUNT; resource++) {
-		if (node_capacity(node, resource))
+		if (node_capacity(node, resource) &&
+		    !(resource == GPU && world.scene->has_dra_gpus))
 			put(out, ",'%s':'%d'", resources[resource], node_capacity(node, resource));
 	}
-	put(out, ",'rdma/ib':'%d'},", world.scene->nodes[node].rdma);
+	put(out, ",'rdma/ib':'%d'},",
+	    world.scene->has_dra_adapters ? 0 : world.scene->nodes[node].rdma);
 }
 
 void write_node(struct shk_buf *out, int node)
@@ -479,6 +485,7 @@ void write_all(struct shk_buf *out, const char *resource)
 	if (strcmp(resource, "jobs") == 0)
 		list_jobs(out);
 	list_fixed(out, resource);
+	list_dra_objects(out, resource);
 	drop_comma(out);
 }
 

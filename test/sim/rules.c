@@ -279,9 +279,12 @@ enum obstacle find_obstacle(const struct layout *layout, const struct pod *pod, 
 		has_conflict = has_conflict || is_repelled(pod, node, other);
 		if (other->node != node || other->is_victim)
 			continue;
-		gpus += other->pod->spec->resource == pod->spec->resource ? other->pod->amount : 0;
+		if (other->pod->spec->resource == pod->spec->resource &&
+		    !(other->is_nominated && claims_gpus(pod->spec)))
+			gpus += other->pod->amount;
 		cpus += other->pod->spec->cpus + 1;
-		adapters += other->pod->spec->rdma;
+		if (!(other->is_nominated && claims_adapter(pod->spec)))
+			adapters += other->pod->spec->rdma;
 	}
 	if (pod->amount > 0 && gpus > node_capacity(node, pod->spec->resource))
 		return TOO_FEW_GPUS;

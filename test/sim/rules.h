@@ -20,6 +20,7 @@ enum obstacle {
 	HIDDEN,
 	AFFINITY,
 	TOO_SMALL,
+	CLAIM_UNALLOCATABLE,
 	TOO_FEW_GPUS,
 	TOO_FEW_CPUS,
 	TOO_FEW_ADAPTERS,
@@ -31,6 +32,7 @@ struct occupant {
 	const struct pod *pod;
 	int node;
 	bool is_charged;
+	bool is_nominated; /* kube-scheduler keeps no DRA devices for it */
 	bool is_victim; /* its resources are free, but it still counts as a peer on other nodes */
 };
 

@@ -632,4 +632,5 @@ void scene_generate(int seed, struct scene *ret_scene)
 	add_later_features(g);
 	add_overload(g);
 	scene_add_jobs(ret_scene);
+	scene_add_dra(ret_scene);
 }

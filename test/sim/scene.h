@@ -178,6 +178,8 @@ struct scene {
 	int probes_node;        /* one guarantee, with a pod that needs a whole node */
 	int probes_stop;        /* one guarantee, after its tenant was stopped in this way */
 	int compares_dry_runs;  /* with what then starts */
+	int has_dra_gpus;       /* pods claim whole GPUs, and select their model in the claim */
+	int has_dra_adapters;   /* likewise RDMA adapters, from another driver */
 	struct band_spec bands[MAX_BANDS];
 	struct node_spec nodes[MAX_NODES];
 	struct tenant_spec tenants[MAX_TENANTS];
@@ -191,6 +193,7 @@ uint32_t scene_hash(int seed, int a, int b);
 void scene_generate(int seed, struct scene *ret_scene);
 void scene_infer_groups(struct scene *scene); /* inferred.c */
 void scene_add_jobs(struct scene *scene);     /* controllers.c */
+void scene_add_dra(struct scene *scene);      /* dra.c */
 /* As a C initializer. */
 void scene_print(const struct scene *scene);
 void scene_print_fault(const struct fault_spec *fault);

@@ -65,6 +65,8 @@ static const struct field scene_fields[] = {
     FIELD(scene, probes_node, NUMBER, NULL),
     FIELD(scene, probes_stop, NUMBER, stops),
     FIELD(scene, compares_dry_runs, NUMBER, NULL),
+    FIELD(scene, has_dra_gpus, NUMBER, NULL),
+    FIELD(scene, has_dra_adapters, NUMBER, NULL),
     {0},
 };
 

@@ -118,12 +118,16 @@ static enum obstacle filter_node(struct layout *layout, const struct pod *pod, i
 	enum obstacle obstacle;
 
 	FOR_PODS(other) {
-		if (other != pod && nominated_node(other) == node && is_waiting(other) &&
-		    other->spec->priority >= pod->spec->priority)
-			layout_add(layout, other, node);
+		if (other == pod || nominated_node(other) != node || !is_waiting(other) ||
+		    other->spec->priority < pod->spec->priority)
+			continue;
+		layout_add(layout, other, node);
+		layout->items[layout->n - 1].is_nominated = true;
 	}
 	obstacle = find_obstacle(layout, pod, node, 0);
 	layout->n = n;
+	if ((!obstacle || obstacle >= TOO_FEW_GPUS) && !claim_fits(pod, node))
+		return CLAIM_UNALLOCATABLE;
 	return obstacle;
 }
 
@@ -168,6 +172,7 @@ static const char *describe_node(const struct cycle *cycle, int node)
 	    [HIDDEN] = "node(s) didn t match scheduler-enforced node affinity",
 	    [AFFINITY] = "node(s) didn t match pod affinity rules",
 	    [TOO_SMALL] = "Insufficient nvidia.com/gpu",
+	    [CLAIM_UNALLOCATABLE] = "cannot allocate all claims",
 	    [TOO_FEW_GPUS] = "Insufficient nvidia.com/gpu",
 	    [TOO_FEW_CPUS] = "Insufficient cpu",
 	    [TOO_FEW_ADAPTERS] = "Insufficient rdma/ib",
@@ -343,6 +348,7 @@ void scheduler_bind_ended(struct pod *pod, const char *error)
 		return;
 	trace("bind of %s failed: %s", pod->name, error);
 	pod->assumed = NO_NODE;
+	claim_allocate(pod, NO_NODE);
 	scheduler_cluster_changed();
 	pod->had_error = true;
 	fail(pod, "binding rejected", NO_NODE);
@@ -366,10 +372,12 @@ static void schedule(struct pod *pod)
 	if (!feasible)
 		feasible = find_feasible(&cycle, ~0U);
 	if (feasible && pod->spec->resource == NO_GPU) {
+		claim_allocate(pod, choose_node(pod, feasible));
 		pod_bind(pod, choose_node(pod, feasible));
 	} else if (feasible) {
 		pod->assumed = choose_node(pod, feasible);
 		pod->assumed_ms = world.now_ms;
+		claim_allocate(pod, pod->assumed);
 		daemon_bind(pod, pod->assumed);
 	} else if (cycle.has_error) {
 		pod->had_error = true;

@@ -77,6 +77,12 @@ struct pod {
 	char scheduler_message[512];
 	char annotations[512]; /* from the Binding, as JSON members */
 
+	/* Its ResourceClaim. Devices are bits, and 0 while it is not allocated. */
+	int claim_version;
+	int claim_node;
+	unsigned gpus;
+	unsigned adapters;
+
 	/* kubelet. */
 	int due_ms; /* of its next change */
 	bool is_rejected;
@@ -311,7 +317,19 @@ void list_jobs(struct shk_buf *out);
 bool kubelet_rejects(const struct pod *pod); /* It has just been bound */
 void check_rejected(struct pod *pod, int node);
 
+/* dra.c */
+bool claims_gpus(const struct workload_spec *spec);
+bool claims_adapter(const struct workload_spec *spec);
+bool has_resource_claim(const struct workload_spec *spec);
+bool claim_selects_model(const struct pod *pod);
+void write_resource_claim(struct shk_buf *out, const struct pod *pod);
+void list_dra_objects(struct shk_buf *out, const char *resource);
+void claim_send(struct pod *pod, const char *type);
+bool claim_fits(const struct pod *pod, int node);
+void claim_allocate(struct pod *pod, int node); /* NO_NODE deallocates it */
+
 /* objects.c: JSON. */
+void drop_comma(struct shk_buf *out);
 void put(struct shk_buf *out, const char *format, ...) SHK_PRINTF(2, 3); /* ' stands for " */
 void remove_quotes(char *text); /* so that put can write it */
 void write_pod(struct shk_buf *out, const struct pod *pod);
