@@ -161,6 +161,13 @@ static bool compile_pattern(struct parser *p, struct cel_node *node)
 	return node->regex != NULL;
 }
 
+/* Kubernetes converts such a constant once, and rejects the whole selector if that fails. */
+static bool is_folded(const struct cel_node *node)
+{
+	return node->op == CEL_OP_LITERAL ||
+	       (node->op == CEL_OP_CALL && strcmp(node->function->name, "string") == 0);
+}
+
 static struct cel_node *new_call(struct parser *p, const char *name,
 				 const struct cel_node *const *args, size_t n)
 {
@@ -180,12 +187,11 @@ static struct cel_node *new_call(struct parser *p, const char *name,
 	node->function = first;
 	if (found->result == CEL_DYN)
 		node->type = args[0]->item_type;
-	if (shk_str_equals(found[1].name, name)) {
-		const struct cel_function *other = shk_cel_overload(found + 1, types);
-
-		if (other && other->result != found->result)
-			node->type = CEL_DYN;
-	}
+	/* Arithmetic on attributes alone could also be that of doubles. */
+	if (strchr("+-*/%", *name) && types[0] == CEL_DYN && types[n - 1] == CEL_DYN)
+		node->type = CEL_DYN;
+	if (strcmp(name, "int") == 0 && types[0] == CEL_STRING && is_folded(args[0]))
+		return unsupported(p);
 	return strcmp(name, ".matches") != 0 || compile_pattern(p, node) ? node : unsupported(p);
 }
 

@@ -148,17 +148,19 @@ static enum shk_cel_answer look_up(struct shk_filter *filter, const struct shk_d
 {
 	struct shk_cel_run *run = &filter->matcher->run;
 	struct slot slot = *find_slot(filter, device->digest);
+	uint64_t identity;
 
 	if (slot.key != 0) {
 		filter->last = slot;
 		return slot.answer;
 	}
-	slot = *find_slot(filter, identity_of(device));
+	identity = identity_of(device);
+	slot = *find_slot(filter, identity);
 	if (slot.key != 0 || run->steps_left <= 0)
 		return slot.answer;
 	run->is_individual = device->digest == 0;
 	slot.answer = evaluate(filter, device);
-	slot.key = run->is_individual ? identity_of(device) : device->digest;
+	slot.key = run->is_individual ? identity : device->digest;
 	remember(filter, slot);
 	return slot.answer;
 }
