@@ -236,6 +236,8 @@ static struct shk_resource_claim *new_claim(struct expansion *x)
 /* NVIDIA's driver creates a template for the IMEX channel of a ComputeDomain. It has no GPUs. */
 static void add_channel_template(struct expansion *x)
 {
+	static const struct shk_device_ask channel = {
+	    .resource = SHK_CLASS_PREFIX "compute-domain-default-channel.nvidia.com", .count = 1};
 	const char *name = json_string_value(
 	    member_at(x->object.value, "spec.channel.resourceClaimTemplate.name"));
 
@@ -243,6 +245,8 @@ static void add_channel_template(struct expansion *x)
 		*new_claim(x) = (struct shk_resource_claim){
 		    .namespace_ = x->object.namespace_,
 		    .name = shk_arena_printf(x->arena, "template/%s", name),
+		    .asks = &channel,
+		    .n_asks = 1,
 		    .is_template = true,
 		};
 }
