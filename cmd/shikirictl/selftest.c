@@ -210,8 +210,8 @@ static void print_plan(const struct selftest *test)
 		cli_say("It will run no pod, because %s.", plan->obstacle);
 		return;
 	}
-	cli_say("  two pods on %s, which request 1 and %lld of %s", plan->node_name,
-		(long long)plan->n_second, plan->resource);
+	cli_say("  two pods on %s: one requests 1 %s, and the other %lld", plan->node_name,
+		plan->resource, (long long)plan->n_second);
 	if (plan->is_idle)
 		cli_say("  one pod there with NVIDIA_VISIBLE_DEVICES=all and no GPU request");
 	cli_say("The pods run the image %s. No other pod is evicted.", selftest_image(test));

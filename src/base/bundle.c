@@ -53,7 +53,10 @@ enum shk_status shk_bundle_unpack(struct shk_buf *file, size_t max_bytes, struct
 		return SHK_OK;
 	status = extract(file, CLUSTER, max_bytes, &cluster, err);
 	if (!status && cluster.len == 0)
-		status = shk_error_set(err, SHK_E_INPUT, "the archive has no " CLUSTER);
+		status = shk_error_set(
+		    err, SHK_E_INPUT,
+		    "the archive has no " CLUSTER
+		    ": it is no support bundle, or was written without access to the cluster");
 	if (!status)
 		status = extract(file, POLICY, SMALL, policy, err);
 	shk_buf_fini(file);
