@@ -100,7 +100,8 @@ admission:
   # If it has none, do that with a policy for Kyverno 1.17 or later, which must be installed.
   kyverno: false
   # Keep containers in guarded namespaces from getting GPUs through NVIDIA_VISIBLE_DEVICES
-  # (docs/operations/security.md).
+  # (docs/operations/security.md). An image that sets the variable is covered only where the cluster
+  # has MutatingAdmissionPolicy, as Kubernetes 1.36 does.
   hideUnrequestedGPUs: false
 
 certificates:
