@@ -55,6 +55,11 @@ func TestPreemptAtTheCeiling(t *testing.T) {
 	own := resident(b, "red", "own", gpu.Card, 1, cheap)
 	b.Running(b.Pod("red", "urgent", gpu.Card, 1, bed.WithPriority(urgent)))
 	onlyEvicted(b, []*kube.Pod{other, own}, own)
+	var explanation struct{ Ended struct{ Reason string } }
+	b.Must(b.Daemon.Get("/pods/"+own.Key()+"/explanation", &explanation))
+	if explanation.Ended.Reason != "Preempted" {
+		t.Errorf("the victim's end reason is %q", explanation.Ended.Reason)
+	}
 }
 
 func TestPreemptSparesWhomABudgetProtects(t *testing.T) {
