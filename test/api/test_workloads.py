@@ -34,7 +34,7 @@ def explain(daemon, name, ns=NS):
 
 def of_job(name, job, gpus, kind="Job", age_s=0):
     pod = shapes.pod(name, {GPU: gpus})
-    created = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(seconds=age_s)
+    created = datetime.datetime.now(datetime.UTC) - datetime.timedelta(seconds=age_s)
     pod["metadata"].update(creationTimestamp=created.strftime("%Y-%m-%dT%H:%M:%SZ"),
                            ownerReferences=[{"kind": kind, "name": job, "controller": True}])
     return pod
