@@ -99,7 +99,7 @@ def cluster(tmp_path, world):
 def test_it_asks_first(cluster):
     for answer in ("", "n\n", "yellow\n"):
         result = cluster.ctl("selftest", server=cluster.daemon.admin.url, stdin=answer)
-        assert result.status == 1 and "two pods on cards-a, which request 1 and 7 of nvidia.com/gpu" in result.err
+        assert result.status == 1 and "two pods on cards-a: one requests 1 nvidia.com/gpu, and the other 7" in result.err
     assert cluster.created == [] and "selftest" not in cluster.daemon.admin.get(API + "/audit").text
     result = cluster.ctl("selftest", server=cluster.daemon.admin.url, stdin="y\n")
     assert result.status == 0 and "passed: 9, failed: 0, skipped: 0" in result.out, result
