@@ -451,6 +451,10 @@ static const char *say_band(const struct scene *scene)
 
 static const char *say_exceeded(const struct scene *scene)
 {
+	if (guarantee_of(scene) == 0)
+		return shk_arena_printf(scene->arena, "The pod must borrow %s, with %s available",
+					quantity(scene, scene->verdict->asked),
+					amount(scene, scene->verdict->available));
 	return shk_arena_printf(scene->arena,
 				"The pod would exceed the %s guaranteed to tenant %s and cannot "
 				"borrow enough: it needs %s, with %s available",
