@@ -55,12 +55,13 @@ type Bed struct {
 	Trust     *oracle.Trust
 	Quota     *oracle.Quota
 
-	schedulers []*cluster.Scheduler
-	stopFleet  context.CancelFunc
-	byClaim    bool // DRA gives out devices of some nodes
-	oldToken   string
-	mu         sync.Mutex
-	tenants    map[string]Tenant
+	schedulers  []*cluster.Scheduler
+	stopFleet   context.CancelFunc
+	byClaim     bool // DRA gives out devices of some nodes
+	hasChannels bool
+	oldToken    string
+	mu          sync.Mutex
+	tenants     map[string]Tenant
 }
 
 // Make builds it and has it taken down at the test's end.

@@ -50,9 +50,18 @@ func (b *Bed) serveClaims() {
 	}
 }
 
+// ServeChannels gives these nodes a ComputeDomain channel. It adds no class for nvidia.com/gpu, with which
+// kube-scheduler 1.36.3 fails to bind a pod that has both a claim and a GPU of the device plugin.
+func (b *Bed) ServeChannels(nodes ...string) {
+	b.T.Helper()
+	b.hasChannels = true
+	b.Must(b.claimController())
+	b.ApplyForTest(gpu.Channels(nodes...))
+}
+
 // forgetClaims takes away what isn't a pod's own. Classes would change what other tests' names mean.
 func (b *Bed) forgetClaims() {
-	if !b.byClaim {
+	if !b.byClaim && !b.hasChannels {
 		return
 	}
 	for name := range b.tenants {
@@ -60,6 +69,9 @@ func (b *Bed) forgetClaims() {
 		b.Must(b.Admin.Delete(strings.TrimSuffix(kube.ClaimsPath(name), "s") + "templates"))
 	}
 	Await(b.T, "all claims are gone", Patience, func() bool { return len(b.Claims()) == 0 })
+	if !b.byClaim {
+		return
+	}
 	for _, class := range gpu.Classes() {
 		path, err := kube.PathOf(class)
 		b.Must(err)
@@ -71,7 +83,7 @@ func (b *Bed) forgetClaims() {
 func (b *Bed) Claims() []kube.ResourceClaim {
 	b.T.Helper()
 	var all kube.List[kube.ResourceClaim]
-	if b.byClaim {
+	if b.byClaim || b.hasChannels {
 		b.Must(b.Admin.Get(kube.ClaimsPath(""), &all))
 	}
 	return all.Items

@@ -23,6 +23,26 @@ func Classes() []map[string]any {
 	return []map[string]any{cards, class(ClassMIG, "mig")}
 }
 
+// The driver and the DeviceClass of a ComputeDomain's IMEX channel.
+const (
+	ChannelDriver = "compute-domain.nvidia.com"
+	ClassChannel  = "compute-domain-default-channel.nvidia.com"
+)
+
+// Channels are that class, and the ResourceSlice with the one channel of each node.
+func Channels(nodes ...string) []map[string]any {
+	rule := fmt.Sprintf("device.driver == '%[1]s' && device.attributes['%[1]s'].type == 'channel' && device.attributes['%[1]s'].id == 0", ChannelDriver)
+	all := []map[string]any{{"apiVersion": resourceAPI, "kind": "DeviceClass", "metadata": object{"name": ClassChannel},
+		"spec": object{"selectors": []any{object{"cel": object{"expression": rule}}}}}}
+	for _, node := range nodes {
+		channel := object{"name": "channel-0", "attributes": object{"type": object{"string": "channel"}, "id": object{"int": 0}}}
+		all = append(all, object{"apiVersion": resourceAPI, "kind": "ResourceSlice", "metadata": object{"name": node + "-" + ChannelDriver},
+			"spec": object{"driver": ChannelDriver, "nodeName": node, "devices": []any{channel},
+				"pool": object{"name": node, "generation": 1, "resourceSliceCount": 1}}})
+	}
+	return all
+}
+
 // ResourceSlices are what the driver on that node publishes. The counters of cards that are cut on demand have
 // a slice of their own, and each such card has one.
 func (s Shape) ResourceSlices(node string) []map[string]any {

@@ -17,6 +17,7 @@ var plurals = map[string]struct {
 	"ClusterRole": {"clusterroles", false}, "ClusterRoleBinding": {"clusterrolebindings", false},
 	"PriorityClass": {"priorityclasses", false}, "PodDisruptionBudget": {"poddisruptionbudgets", true},
 	"NetworkPolicy": {"networkpolicies", true}, "DeviceClass": {"deviceclasses", false},
+	"ResourceSlice": {"resourceslices", false},
 	"ResourceClaim": {"resourceclaims", true}, "ResourceClaimTemplate": {"resourceclaimtemplates", true},
 	"MutatingAdmissionPolicy":          {"mutatingadmissionpolicies", false},
 	"MutatingAdmissionPolicyBinding":   {"mutatingadmissionpolicybindings", false},

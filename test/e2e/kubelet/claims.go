@@ -48,6 +48,9 @@ func (m *machine) prepare(pod *kube.Pod, claims []kube.ResourceClaim) (devices [
 				pod.Metadata.Name, pod.Metadata.UID, claims[i].Metadata.Name, claims[i].Metadata.UID)
 		}
 		for _, result := range claims[i].Allocated() {
+			if result.Driver == gpu.ChannelDriver && result.Pool == m.name {
+				continue
+			}
 			device, here := m.claimable[result.Device]
 			if !here || result.Driver != gpu.Driver || result.Pool != m.name {
 				return nil, unprepared("%s of %s isn't here", result.Device, result.Pool)

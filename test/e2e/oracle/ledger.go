@@ -47,13 +47,15 @@ func Compare(rows []Row, pods []kube.Pod, claims []kube.ResourceClaim) []string 
 	return differences
 }
 
-// allocated lists the devices of each pod's claims, as "pool/device", by the pod's UID.
+// allocated lists the GPUs of each pod's claims, as "pool/device", by the pod's UID.
 func allocated(claims []kube.ResourceClaim) map[string][]string {
 	all := map[string][]string{}
 	for _, claim := range claims {
 		for _, user := range claim.Status.ReservedFor {
 			for _, device := range claim.Allocated() {
-				all[user.UID] = append(all[user.UID], device.Pool+"/"+device.Device)
+				if device.Driver != gpu.ChannelDriver {
+					all[user.UID] = append(all[user.UID], device.Pool+"/"+device.Device)
+				}
 			}
 		}
 	}
