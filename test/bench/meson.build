@@ -33,7 +33,7 @@ foreach name : ['elastic', 'presets']
 endforeach
 benchmark('queue', executable('bench_queue', 'bench_queue.c', dependencies: queue_sim), timeout: 600)
 benchmark('subtenants', executable('bench_subtenants', 'bench_subtenants.c', dependencies: queue_sim), timeout: 600)
-# Takes the directory of a trace that is not in this repository: see docs/benchmarks.md.
+# Takes the directory of a trace that is not in this repository: see README.md.
 bench_trace = executable('bench_trace', 'bench_trace.c', 'trace/read.c', 'trace/reclaimer.c', 'trace/replay.c',
   dependencies: [queue_sim, app, dep_m])
 test('prop/trace', python, suite: 'prop', depends: bench_trace,

@@ -1,4 +1,4 @@
-/* read.c - reads a trace's directory. docs/benchmarks.md describes the files. */
+/* read.c - reads a trace's directory. test/bench/README.md describes the files. */
 #include "trace.h"
 
 #include <stdio.h>
