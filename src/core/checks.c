@@ -621,13 +621,13 @@ static int64_t claimed(const struct shk_case *c, const struct shk_look *look,
 		const struct shk_hold *hold = &c->moment->holds[at];
 
 		for (size_t i = 0; i < hold->resources.n; i++) {
-			const struct shk_amount *held = &hold->resources.items[i];
+			const struct shk_amount *kept = &hold->resources.items[i];
 
 			if (shk_offers_share_devices(
-				pool, shk_node_pool(look->node->base, held->resource)))
+				pool, shk_node_pool(look->node->base, kept->resource)))
 				sum = shk_add_saturated(
 				    sum,
-				    held->count - shk_claims_waived(&hold->claims, held->resource));
+				    kept->count - shk_claims_waived(&hold->claims, kept->resource));
 		}
 	}
 	return sum;
