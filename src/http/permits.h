@@ -21,9 +21,8 @@ bool shk_permits_are_in_body(const struct shk_exchange *x);
 
 #define SHK_NO_ACCESS                                                                              \
 	"you are not a member of any tenant in this request, so nothing is shown. Ask an "         \
-	"administrator for the "                                                                   \
-	"role edit in a namespace, for a place among a tenant's members, or for the role "         \
-	"shikiri-auditor"
+	"administrator for a place among the tenant's members. With Kubernetes credentials, the "  \
+	"role edit in one of its namespaces or the role shikiri-auditor works too"
 
 /* Adds what comes of a namespace that only the body names. NOTHING: as above, and again is called
  * once that is known. */
