@@ -474,8 +474,9 @@ static void check_devices(struct planner *planner, const struct shk_pod *pod)
 				   unknown);
 	if (class_)
 		shk_planner_caveat(planner,
-				   "DeviceClass %.253s is not a known class of GPUs and %s", class_,
-				   not_evaluated);
+				   "DeviceClass %.253s is not a known class of GPUs and %s. If it "
+				   "selects GPUs, add it to the policy's dra.classes",
+				   class_, not_evaluated);
 	shk_arena_fini(&scratch);
 }
 
