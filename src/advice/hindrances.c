@@ -11,6 +11,7 @@
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/leaving.h"
+#include "shikiri/core/peers.h"
 #include "shikiri/core/pod_group.h"
 #include "shikiri/core/surplus.h"
 
@@ -252,6 +253,14 @@ static bool open_survey(const struct shk_plight *plight, struct shk_arena *arena
 
 /* --- trials ----------------------------------------------------------------------------------- */
 
+/* The drafts share the plight's peers, which must be told of each removed pod. */
+static void assume(const struct shk_plight *plight, const struct shk_draft *draft, int sign)
+{
+	for (size_t i = 0; i < draft->n_changes; i++)
+		shk_peers_assume(plight->peers, draft->changes[i].pod,
+				 shk_view_node(plight->view, draft->changes[i].node), sign);
+}
+
 /* If it fails and ret_shortage is given, that says whether only CPU or memory is lacking. */
 static bool try_lifting(const struct survey *survey, unsigned lifted, const char **ret_shortage)
 {
@@ -278,12 +287,14 @@ static bool try_lifting(const struct survey *survey, unsigned lifted, const char
 		else
 			shk_draft_release(&draft, one->alloc);
 	}
+	assume(plight, &draft, -1);
 	question.candidates = shk_candidates_in(&draft.view, survey->nodes, question.n, &scratch);
 	shk_decide(&draft.view, plight->moment, &question, &scratch, &decision);
 	fits = decision.n_feasible > 0 &&
 	       (plight->n_members == 0 || shk_job_fits(plight, &draft.view, &question));
 	if (!fits && ret_shortage)
 		*ret_shortage = shk_job_shortage(plight, &draft.view, &question);
+	assume(plight, &draft, +1);
 	shk_arena_fini(&scratch);
 	return fits;
 }

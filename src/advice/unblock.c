@@ -337,6 +337,12 @@ size_t shk_unblock(const struct shk_plight *plight, struct shk_arena *arena,
 		search.refusal = &nowhere;
 	if (!is_plain(plight->claim->pod->namespace_) || !is_plain(plight->claim->pod->name))
 		return 0;
+	if (plight->decision->n_feasible > 0) { /* only its group is refused, perhaps by quota */
+		search.refusal_at = plight->decision->order[0];
+		search.refusal = &plight->decision->verdicts[search.refusal_at];
+		search_grants(&search);
+		return search.n;
+	}
 	for (size_t i = 0; i < sizeof ways / sizeof ways[0] && search.n < SHK_UNBLOCKERS; i++)
 		ways[i](&search);
 	return search.n;

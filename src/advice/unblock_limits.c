@@ -209,8 +209,9 @@ void search_grants(struct search *search)
 	struct offer offer = {.text = "", .items = ""};
 	struct shk_grant *grants;
 
-	if (shk_reason_row(search->refusal->reason)->outcome != SHK_OUTCOME_QUOTA_EXCEEDED ||
-	    plight->n == 0)
+	if ((search->refusal->reason != SHK_FITS &&
+	     shk_reason_row(search->refusal->reason)->outcome != SHK_OUTCOME_QUOTA_EXCEEDED) ||
+	    !plight->decision->identity.tenant || plight->n == 0)
 		return;
 	offer_units(search, plight->candidates[search->refusal_at].node, &offer);
 	grants = SHK_NEW_ARRAY(search->arena, documents.n_grants + offer.n, struct shk_grant);

@@ -7,7 +7,6 @@
 #include "shikiri/advice/unblock.h"
 #include "shikiri/core/leaving.h"
 #include "shikiri/core/subtenants.h"
-#include "shikiri/core/unknown_claims.h"
 
 static const struct shk_view *view_of(const struct inquiry *q)
 {
@@ -426,29 +425,17 @@ static void tell_refusal(struct inquiry *q, struct shk_explanation *out)
 			    : shk_headline(&plight, q->arena);
 	if (shk_reason_row(q->decision.furthest)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED)
 		out->headline = tell_size(q, out->headline);
-	inquiry_tell_cause(q, out);
 	if (q->n == 0 && q->decision.furthest == SHK_REASON_NODE_UNKNOWN)
 		tell_no_node(q, out);
 }
 
-/* Returns whether a selector is unknown. */
-static bool tell_claims(struct inquiry *q, struct shk_explanation *out)
+static void tell_constraints(struct inquiry *q, struct shk_explanation *out)
 {
-	const char *cause = shk_pod_unknown_selector(view_of(q), q->pod, q->arena, NULL);
-
-	if (cause)
-		inquiry_note(
-		    q, out,
-		    shk_arena_printf(q->arena,
-				     "The pod's devices are unknown, so shikiri evicts and "
-				     "reserves nothing for it: %s",
-				     cause));
-	else if (q->claim.has_constraints)
+	if (q->claim.has_constraints)
 		inquiry_note(
 		    q, out,
 		    "shikiri does not solve the constraints of a ResourceClaim, and counts "
 		    "a node only if all its matching devices are free");
-	return cause != NULL;
 }
 
 static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
@@ -624,6 +611,7 @@ void inquiry_judge(struct inquiry *q, struct shk_explanation *out)
 		inquiry_tell_free(q, out);
 	else
 		tell_refusal(q, out);
+	inquiry_tell_cause(q, out);
 }
 
 const char *pod_state(const struct shk_pod *pod)
@@ -679,13 +667,10 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 		inquiry_judge(q, out);
 		count_nodes(q, out);
 		out->scoring = score_now(q);
-
-		bool has_unknown_claim = tell_claims(q, out);
-
-		if (q->decision.n_feasible == 0) {
+		tell_constraints(q, out);
+		if (q->decision.n_feasible == 0 && !q->has_unknown_selector) {
 			look_elsewhere(q, out);
-			if (!has_unknown_claim)
-				tell_unevaluated(q, out);
+			tell_unevaluated(q, out);
 			tell_obstacles(q, out);
 			inquiry_find_help(q, out);
 		}

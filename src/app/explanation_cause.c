@@ -3,6 +3,7 @@
 #include "explanation_priv.h"
 
 #include "shikiri/core/guarantee_check.h"
+#include "shikiri/core/unknown_claims.h"
 
 #define SEARCH_LOOKS 32 /* for each node: the trials remove and place pods on all of them */
 
@@ -13,8 +14,9 @@ static bool is_blocked(const struct inquiry *q)
 
 static bool needs_reclaim(const struct inquiry *q)
 {
-	return q->decision.furthest == SHK_REASON_RECLAIM_NEEDED ||
-	       q->decision.furthest == SHK_REASON_RECLAIM_ELSEWHERE;
+	return q->decision.n_feasible == 0 &&
+	       (q->decision.furthest == SHK_REASON_RECLAIM_NEEDED ||
+		q->decision.furthest == SHK_REASON_RECLAIM_ELSEWHERE);
 }
 
 /* Waiting for GPUs would be in vain. */
@@ -57,63 +59,94 @@ static const char *tell_overcommit(const struct inquiry *q, const char *unit, bo
 	return text ? shk_arena_printf(q->arena, "The cluster is overcommitted: %s", text) : NULL;
 }
 
-static const char *tell_guarantee(struct inquiry *q)
+static const char *tell_borrowers(struct inquiry *q)
 {
-	const struct shk_tenant *tenant = q->decision.identity.tenant;
 	const struct shk_hindrances hindrances = inquiry_hindrances(q);
-	const char *cause = NULL;
+	const char *tenant = q->decision.identity.tenant_name;
 
-	if (hindrances.needs_eviction && q->service->config->reclaim != SHK_RECLAIM_EVICT &&
-	    !hindrances.is_guaranteed_too)
+	if (hindrances.is_guaranteed_too)
+		return NULL;
+	if (hindrances.needs_eviction && q->service->config->reclaim != SHK_RECLAIM_EVICT)
 		return shk_arena_printf(
 		    q->arena, "The guarantee of tenant %s is lent out, and eviction is off",
-		    tenant->name);
+		    tenant);
 	if (hindrances.n > 0)
-		return hindrances.is_guaranteed_too ? NULL : hindrances.sentences[0];
-	if (hindrances.needs_eviction)
-		return needs_reclaim(q)
-			   ? NULL
-			   : shk_arena_printf(q->arena,
-					      "The guarantee of tenant %s is lent out, and "
-					      "must be reclaimed first",
-					      tenant->name);
+		return hindrances.sentences[0];
+	if (!hindrances.needs_eviction || needs_reclaim(q))
+		return NULL;
+	return shk_arena_printf(
+	    q->arena, "The guarantee of tenant %s is lent out, and must be reclaimed first",
+	    tenant);
+}
+
+static const char *tell_own_overcommit(struct inquiry *q)
+{
+	const struct shk_tenant *tenant = q->decision.identity.tenant;
+	const char *cause = NULL;
+
 	for (size_t i = 0; tenant && i < tenant->n_quota && !cause; i++) {
 		if (tenant->quota[i].guaranteed > 0)
 			cause = tell_overcommit(q, tenant->quota[i].unit, false);
 	}
-	return cause;
+	return inquiry_hindrances(q).needs_eviction ? NULL : cause;
 }
 
+static const char *tell_shortage(struct inquiry *q)
+{
+	const char *lack = shk_plight_shortage(inquiry_plight_after_turns(q));
+
+	return lack ? shk_arena_printf(q->arena, "Enough GPUs are free, but their nodes lack %s",
+				       lack)
+		    : NULL;
+}
+
+static const char *tell_unknown_selector(struct inquiry *q)
+{
+	int64_t work = 0;
+	const char *cause = shk_pod_unknown_selector(&q->edition->view, q->pod, q->arena, &work);
+
+	q->reader->looks -= work;
+	q->has_unknown_selector = cause != NULL;
+	if (!cause)
+		return NULL;
+	return shk_arena_printf(q->arena,
+				"The pod's devices are unknown, because %s. shikiri evicts and "
+				"reserves nothing for it",
+				cause);
+}
+
+/* If the pod has feasible nodes, its headline already says what those lack. */
 static const char *find_cause(struct inquiry *q)
 {
 	enum shk_reason reason = q->decision.furthest;
-	bool is_group = q->member && reason == SHK_REASON_GROUP_DOES_NOT_FIT;
+	bool is_refused = q->decision.n_feasible == 0;
+	bool is_group = is_refused && q->member && reason == SHK_REASON_GROUP_DOES_NOT_FIT;
 	bool is_entitled = needs_reclaim(q) || (is_blocked(q) && q->member->entry->is_entitled);
-	const char *cause = tell_small_nodes(q);
+	const char *cause = is_refused ? tell_small_nodes(q) : NULL;
 
-	if (!cause && (is_group || is_entitled)) {
-		const char *lack = shk_plight_shortage(inquiry_plight_after_turns(q));
-
+	if (is_group || is_entitled)
 		q->reader->looks -= (int64_t)q->edition->view.n_nodes * SEARCH_LOOKS;
-		if (lack)
-			return shk_arena_printf(
-			    q->arena, "Enough GPUs are free, but their nodes lack %s", lack);
-	}
-	if (cause || is_entitled)
-		return cause ? cause : tell_guarantee(q);
-	if (reason == SHK_REASON_QUOTA_BORROW_UNAVAILABLE || reason == SHK_REASON_KEPT_FOR_OTHERS) {
-		const char *unit = q->decision.verdicts[q->decision.furthest_index].subject;
-
-		return tell_overcommit(q, unit, true);
-	}
-	return NULL;
+	if (!cause && is_entitled)
+		cause = tell_borrowers(q);
+	if (cause || !is_refused)
+		return cause;
+	if (is_group || is_entitled)
+		cause = tell_shortage(q);
+	if (!cause && is_entitled)
+		return tell_own_overcommit(q);
+	if (reason == SHK_REASON_QUOTA_BORROW_UNAVAILABLE || reason == SHK_REASON_KEPT_FOR_OTHERS)
+		return tell_overcommit(q, q->decision.verdicts[q->decision.furthest_index].subject,
+				       true);
+	return cause;
 }
 
 void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out)
 {
-	const char *nomination = inquiry_nomination(q);
+	const char *nomination = q->decision.n_feasible == 0 ? inquiry_nomination(q) : NULL;
 
-	q->cause = nomination || q->n == 0 ? NULL : find_cause(q);
+	q->cause = tell_unknown_selector(q);
+	if (!q->cause && !nomination && q->n > 0)
+		q->cause = find_cause(q);
 	if (nomination)
 		out->headline = nomination;
 	else if (q->cause)

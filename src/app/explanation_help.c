@@ -99,6 +99,9 @@ static void tell_reclaim(struct inquiry *q, struct shk_explanation *out)
 void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 {
 	const struct shk_plight *plight = inquiry_plight_after_turns(q);
+	bool is_refused =
+	    plight->decision->n_feasible == 0 ||
+	    (plight->n_members > 0 && q->decision.furthest == SHK_REASON_GROUP_DOES_NOT_FIT);
 	bool lacks_members = q->member && !q->member->entry->is_forming &&
 			     (q->member->entry->state == SHK_ENTRY_INCOMPLETE ||
 			      q->member->entry->state == SHK_ENTRY_INVALID);
@@ -106,9 +109,8 @@ void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 	    SHK_NEW_ARRAY(q->arena, SHK_UNBLOCKERS + 1, struct shk_unblocker);
 	const char *caveat = inquiry_advice_caveat(q);
 	size_t n_first = inquiry_advise_backfill(q, found);
-	size_t n = plight->decision->n_feasible == 0 && !lacks_members
-		       ? shk_unblock(plight, q->arena, found + n_first)
-		       : 0;
+	size_t n =
+	    is_refused && !lacks_members ? shk_unblock(plight, q->arena, found + n_first) : 0;
 
 	out->unblockers = found;
 	out->n_unblockers = n_first + n < SHK_UNBLOCKERS ? n_first + n : SHK_UNBLOCKERS;

@@ -33,6 +33,7 @@ struct inquiry {
 	struct shk_decision decision;
 	struct shk_plight after_turns;           /* made on demand */
 	const struct shk_hindrances *hindrances; /* likewise */
+	bool has_unknown_selector;               /* then no trial says anything about the pod */
 	const char *cause;      /* what inquiry_tell_cause put before the headline, or NULL */
 	const char **elsewhere; /* the explanation's */
 	size_t cap_elsewhere;
@@ -64,7 +65,7 @@ struct shk_plight inquiry_plight(struct inquiry *q);
 const struct shk_plight *inquiry_plight_after_turns(struct inquiry *q);
 void inquiry_find_help(struct inquiry *q, struct shk_explanation *out);
 
-/* explanation_cause.c: starts the headline of a refusal with the cause behind it, if there is one.
+/* explanation_cause.c: starts the headline with the cause behind it, if there is one.
  */
 void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out);
 

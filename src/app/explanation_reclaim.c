@@ -132,7 +132,7 @@ static bool waits_for_borrowers(const struct inquiry *q)
 	       entry_of(q)->state == SHK_ENTRY_BLOCKED && has_other_borrower(q);
 }
 
-/* A member may fit alone, or be within the guarantee alone, while its group is not. */
+/* A pod whose GPUs are free may still need a borrower's node, for its group or for CPU. */
 struct shk_hindrances inquiry_hindrances(struct inquiry *q)
 {
 	const struct shk_plight *plight = inquiry_plight_after_turns(q);
@@ -141,9 +141,10 @@ struct shk_hindrances inquiry_hindrances(struct inquiry *q)
 	if (q->hindrances)
 		return *q->hindrances;
 	q->hindrances = found = SHK_NEW(q->arena, struct shk_hindrances);
-	if ((plight->n_members > 0 ? entry_of(q)->is_entitled
-				   : plight->decision->n_feasible == 0) &&
-	    !(q->member && entry_of(q)->behind == SHK_BEHIND_KEPT_QUOTA))
+	if (q->member && entry_of(q)->behind == SHK_BEHIND_KEPT_QUOTA)
+		return *found;
+	if ((q->member && entry_of(q)->is_entitled) ||
+	    (plight->n_members == 0 && plight->decision->n_feasible == 0))
 		*found = shk_plight_hindrances(plight, q->arena);
 	return *found;
 }

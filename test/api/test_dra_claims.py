@@ -74,7 +74,8 @@ def test_reclaim_evicts_only_on_the_selected_model(make_daemon, request_):
 def test_an_unknown_selector_evicts_and_reserves_nothing(make_daemon, items, words):
     daemon = make_daemon(lent(*WITNESS, *items), tenants(owed=3))
     assert (victims(daemon), reserved(daemon)) == ([["last-victim"]], [])
-    assert words in explain(daemon).text
+    answer = explain(daemon).json()
+    assert words in answer["headline"] and not answer["unblockers"]
     assert words in str(plan(daemon, {**items[-1], "metadata": {"name": "new", "namespace": "blue"}})["caveats"])
 
 

@@ -77,3 +77,15 @@ def test_a_fix_must_start_the_whole_group(make_daemon, size, fixes):
 def test_only_a_single_gpu_is_offered_a_replica_instead(make_daemon, pods, is_offered):
     daemon = make_daemon([node("n1", 4), pod("b", "x", 4, "n1"), shapes.time_sliced("n2", 4), *pods], listed(tenant("l"), tenant("b")))
     assert ("gpu.shared instead" in explain(daemon).text) == is_offered
+
+
+def test_free_gpus_without_cpu_do_not_hide_a_lent_guarantee(make_daemon):
+    cluster = [node("n1", 4, cores=4), node("n2", 4), pod("b", "borrower", 4, "n2"), cpu(pod("l", "p", 4), 10)]
+    assert headlines(make_daemon(cluster, listed(owner("l", 8, 8), tenant("b")))) == {LENT}
+
+
+def test_a_group_above_the_ceiling_is_offered_a_grant_for_all_members(make_daemon):
+    limited = tenant("l")
+    limited["spec"]["quota"] = {"gpuEquivalents": {"ceiling": "6"}}
+    fix, = explain(make_daemon([node("n1", 4), node("n2", 4), *group("l", 2, 4)], listed(limited))).json()["unblockers"]
+    assert "--ceiling 8 " in fix["command"]
