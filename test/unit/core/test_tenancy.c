@@ -38,12 +38,13 @@ static void namespaces_map_by_name_then_by_selector(void **state)
 	other->tenant.has_selector = true;
 	other->tenant.namespace_selector = (struct shk_selector){&shared_exists, 1};
 	town.namespaces[town.n_namespaces++] =
-	    (struct shk_namespace){"v1", {vision_labels, 1}, NULL};
+	    (struct shk_namespace){"v1", {vision_labels, 1}, NULL, false};
 	town.namespaces[town.n_namespaces++] =
-	    (struct shk_namespace){"both", {both_labels, 2}, NULL};
+	    (struct shk_namespace){"both", {both_labels, 2}, NULL, false};
 	town.namespaces[town.n_namespaces++] =
-	    (struct shk_namespace){"ns-named", {vision_labels, 1}, NULL};
-	town.namespaces[town.n_namespaces++] = (struct shk_namespace){"plain", {NULL, 0}, NULL};
+	    (struct shk_namespace){"ns-named", {vision_labels, 1}, NULL, false};
+	town.namespaces[town.n_namespaces++] =
+	    (struct shk_namespace){"plain", {NULL, 0}, NULL, false};
 	town_settle(&town);
 
 	assert_string_equal(identify(&town, "ns-named").tenant_name, "named");
@@ -78,8 +79,9 @@ static void a_tenant_lists_what_its_selector_gives_it(void **state)
 	vision->tenant.has_selector = true;
 	vision->tenant.namespace_selector = (struct shk_selector){&team_vision, 1};
 	town.namespaces[town.n_namespaces++] =
-	    (struct shk_namespace){"v1", {vision_labels, 1}, NULL};
-	town.namespaces[town.n_namespaces++] = (struct shk_namespace){"plain", {NULL, 0}, NULL};
+	    (struct shk_namespace){"v1", {vision_labels, 1}, NULL, false};
+	town.namespaces[town.n_namespaces++] =
+	    (struct shk_namespace){"plain", {NULL, 0}, NULL, false};
 	town_settle(&town);
 	as_stored = vision->tenant;
 	names = shk_tenancy_namespaces(&town.tenancy, &town.policy, &as_stored, &town.arena, &n);

@@ -312,9 +312,12 @@ static void test_namespaces_by_selector(void **state)
 
 	tenant->tenant.has_selector = true;
 	tenant->tenant.namespace_selector = (struct shk_selector){items, 1};
-	town->namespaces[town->n_namespaces++] = (struct shk_namespace){"a-ns", {labels, 1}, NULL};
-	town->namespaces[town->n_namespaces++] = (struct shk_namespace){"z-ns", {labels, 1}, NULL};
-	town->namespaces[town->n_namespaces++] = (struct shk_namespace){"other", {NULL, 0}, NULL};
+	town->namespaces[town->n_namespaces++] =
+	    (struct shk_namespace){"a-ns", {labels, 1}, NULL, false};
+	town->namespaces[town->n_namespaces++] =
+	    (struct shk_namespace){"z-ns", {labels, 1}, NULL, false};
+	town->namespaces[town->n_namespaces++] =
+	    (struct shk_namespace){"other", {NULL, 0}, NULL, false};
 	town_settle(town);
 	moment = moment_of(scene);
 	begin(scene);
