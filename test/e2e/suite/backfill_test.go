@@ -21,14 +21,14 @@ func TestBackfill(t *testing.T) {
 	large.awaitRejection("")
 	small := submitPods(b, "red", "small", 2, gpus(1, bed.WithGrace(10)))
 	small.awaitRejection("Queued")
-	if advice := string(b.Ctl("explain", "pod", "red/small-0")); !strings.Contains(advice, `"activeDeadlineSeconds":3590`) {
+	if advice := string(b.Ctl("explain", "pod", "red/small-0")); !strings.Contains(advice, `"activeDeadlineSeconds":3890`) {
 		t.Errorf("explain names no deadline:\n%s", advice)
 	}
-	b.Must(setDeadline("small-1", 3591))
-	b.Must(setDeadline("small-0", 3590))
+	b.Must(setDeadline("small-1", 3891))
+	b.Must(setDeadline("small-0", 3890))
 	awaitBound(1, small)
 	small.expectBound(1)
-	for _, seconds := range []any{3591, nil} {
+	for _, seconds := range []any{3891, nil} {
 		if err := setDeadline("small-0", seconds); !kube.Refused(err, http.StatusUnprocessableEntity) {
 			t.Errorf("changing the deadline to %v: %v", seconds, err)
 		}

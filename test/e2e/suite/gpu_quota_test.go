@@ -80,7 +80,7 @@ spec:
 	// Why does my job wait?
 	for _, command := range []string{"-n borrower describe job train", "-n borrower describe pods"} {
 		events := user.awaitKubectl(command, ". Position in the queue: 1")
-		expectText(t, events, "needs 4")
+		expectText(t, events, "must borrow 4 GPUs")
 		expectText(t, events, "QuotaBorrowUnavailable: ")
 	}
 
@@ -89,7 +89,7 @@ spec:
 	admin.kubectl("-n", "borrower", "delete", "gpuquota", "shikiri", "--wait=false")
 	user.awaitKubectl("-n borrower get gpuquota", "shikiri borrower 0 32 4 4 0 1")
 	described := user.awaitKubectl("-n borrower describe gpuquota", "Reason: Reclaimed")
-	expectText(t, described, "needs 4")
+	expectText(t, described, "must borrow 4 GPUs")
 	expectText(t, described, "Pods: 1 Position: 1 Reason: QuotaBorrowUnavailable")
 	if strings.Count(described, "Workload: Job/train") != 2 || strings.Contains(described, "lender") || strings.Contains(described, "secret") {
 		t.Error("the job is not listed twice, or another tenant is named")
