@@ -15,13 +15,10 @@
 	"waiting, workloads, evictions, reclaims or decisions"
 
 static const struct cli_option options[] = {
-    {"tenant", 0, "TENANT",
-     "Filter allocations, waiting pods, workloads, evictions or decisions by tenant"},
+    {"tenant", 0, "TENANT", "Filter pods, workloads, evictions or decisions by tenant"},
     {"code", 0, "CODE", "Filter decisions by reason code"},
     {"node", 0, "NODE", "Filter allocations by node"},
-    {"state", 0, "STATE",
-     "Filter allocations (reserved, unknown, bound, foreign) or workloads (Pending, Running, "
-     "Ended)"},
+    {"state", 0, "STATE", "Filter allocations or workloads by state"},
     {"sort-by", 0, "COLUMN", "Sort rows by this column"},
     {"watch", 'w', NULL, "Refresh every two seconds"},
 };
@@ -668,8 +665,10 @@ const struct cli_verb cli_verb_get = {
     .name = "get",
     .arguments = "KIND [NAME]",
     .summary = "List nodes, allocations, quotas, documents, workloads or evictions",
-    .more = "Kinds: " LISTINGS ". An allocation is named by its pod's UID. -n filters allocations, "
-	    "waiting (Pending) pods, workloads, evictions and decisions by namespace.",
+    .more =
+	"Kinds: " LISTINGS ". An allocation is named by its pod's UID. -n filters allocations, "
+	"waiting (Pending) pods, workloads, evictions and decisions by namespace. An allocation is "
+	"reserved, unknown, bound or foreign, and a workload Pending, Running or Ended.",
     .examples = "get quotas\n"
 		"get workloads -n vision-train\n"
 		"get waiting -n vision-train\n"

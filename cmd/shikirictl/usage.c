@@ -10,8 +10,7 @@
 #define N(array) (sizeof(array) / sizeof(array)[0])
 
 static const struct cli_option options[] = {
-    {"by", 0, "KEYS",
-     "Keys: tenant, subtenant, namespace, workload, pod, day, model, profile, class, nodePool"},
+    {"by", 0, "KEYS", "Keys to group by, separated by commas"},
     {"tenant", 0, "TENANT", "Report only this tenant"},
     {"from", 0, "TIME", "Start date or time, inclusive. Default: the start of this month"},
     {"to", 0, "TIME", "End date or time, exclusive. Default: now"},
@@ -203,10 +202,12 @@ const struct cli_verb cli_verb_usage = {
     .name = "usage",
     .arguments = "",
     .summary = "Report GPU hours, GiB hours and cost for a period",
-    .more = "GPU HOURS counts GPU-equivalents, and GIB HOURS counts GPU memory. PENDING is the "
-	    "hours from the creation of pods to their bind, and "
-	    "WAITED is the hours in which shikiri rejected them. Tables end with a total; "
-	    "machine-readable formats omit it.",
+    .more =
+	"Keys: tenant, subtenant, namespace, workload, pod, day, model, profile, class, nodePool. "
+	"GPU HOURS counts GPU-equivalents, and GIB HOURS counts GPU memory. PENDING is the "
+	"hours from the creation of pods to their bind, and "
+	"WAITED is the hours in which shikiri rejected them. Tables end with a total; "
+	"machine-readable formats omit it.",
     .examples = "usage --month 2026-12 --by tenant,model -o csv\n"
 		"usage --tenant vision --by workload",
     .options = options,

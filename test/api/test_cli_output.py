@@ -33,7 +33,7 @@ spec: {{tenant: sly, unit: gpuEquivalents, ceiling: 1, until: "2036-01-01T00:00:
 HARMFUL = re.compile("[\x00-\x09\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]")
 DRY = ["--reason", "why not", "--dry-run"]
 LISTS = ["nodes", "tenants", "quotas", "trust-domains", "priority-bands", "grants", "node-facts", "allocations", "waiting",
-         "decisions", "mig-pools"]
+         "decisions", "mig-pools", "workloads", "evictions", "reclaims"]
 # verb: (further words, exit status); several where they print different things
 RUNS = {
     "apply": [(["-f", "DOCUMENTS", "--dry-run"], 0)],
@@ -75,8 +75,10 @@ RUNS = {
     "waste": [([], 0)],
     "audit": [([], 0)],
     "ungate": [([], 64)],
+    "selftest": [(["now"], 64)],  # this and the next need kubectl, and have tests of their own
+    "support-bundle": [([], 64)],
 }
-ONE_FORM = {"probe", "completion", "ui", "ungate"}
+ONE_FORM = {"probe", "completion", "ui", "ungate", "support-bundle"}
 
 
 @pytest.fixture(scope="module")
