@@ -166,7 +166,12 @@ def test_policy_check_prints_every_default_and_keeps_the_hash(tmp_path):
     documented = yaml.safe_load((harness.ROOT / "policies" / "default.yaml").read_text())
     assert keys(yaml.safe_load(whole.read_text())) == keys(documented)
     stored_hash = "sha256:8634c22e43701385dc427c194a268033813eeb28858afd01f73172e92e0d78ae"
-    assert [ctl("policy", "check", file).out.splitlines()[1] for file in (empty, whole)] == [stored_hash] * 2
+    # A stored policy lists its infrastructure namespaces, so a longer default list does not change its hash.
+    stored = tmp_path / "stored.yaml"
+    stored.write_text(empty.read_text().replace("{}", "{isolation: {infrastructureNamespaces: "
+                                                "[gpu-operator, gpu-operator-resources, kube-system, nvidia-gpu-operator]}}"))
+    hashes = [ctl("policy", "check", file).out.splitlines()[1] for file in (stored, empty, whole)]
+    assert hashes[0] == stored_hash and hashes[1] == hashes[2]
 
 
 def test_the_list_of_codes_shows_where_a_subject_follows():
