@@ -14,8 +14,8 @@
 #define OWN_NAME     "shikiri-ungate"
 #define PAGE         "20" /* of the largest pods, still within the response limit */
 #define PAUSE_S      2
-#define QUIET_PASSES 5 /* API servers add the gate for a moment after the policy is deleted */
-#define IDLE_S 10 /* during a bypass, after a pass that found no gate */
+#define QUIET_PASSES 5  /* API servers add the gate for a moment after the policy is deleted */
+#define IDLE_S       10 /* during a bypass, after a pass that found no gate */
 
 enum gate_state { GATE_ON, GATE_BYPASSED, GATE_GONE };
 

@@ -88,8 +88,8 @@ static enum shk_status build(const struct shk_config *config, struct shk_arena *
 	if (!status)
 		status = shk_inputs_applies(&config->applies, arena, &start.apply, err);
 	if (!status && config->snapshots.n > 0)
-		status =
-		    shk_inputs_snapshots(&config->snapshots, arena, &cluster, config->policy ? NULL : &start.policy, err);
+		status = shk_inputs_snapshots(&config->snapshots, arena, &cluster,
+					      config->policy ? NULL : &start.policy, err);
 	if (status)
 		return status;
 	shk_inputs_add_resources(&cluster, arena, &start.apply);

@@ -133,8 +133,8 @@ static enum shk_status check_snapshots(const struct shk_config *config, struct s
 	const struct shk_policy *bundled;
 	struct shk_cluster cluster;
 	struct shk_error err;
-	enum shk_status status =
-	    shk_inputs_snapshots(&config->snapshots, arena, &cluster, config->policy ? NULL : &bundled, &err);
+	enum shk_status status = shk_inputs_snapshots(&config->snapshots, arena, &cluster,
+						      config->policy ? NULL : &bundled, &err);
 
 	if (status)
 		finding(out, &err);
