@@ -254,8 +254,9 @@ static const char *const version_10[] = {
     "ALTER TABLE allocations ADD COLUMN workload TEXT CHECK (length(workload) > 0)",
     "ALTER TABLE allocations ADD COLUMN created_s INTEGER CHECK (created_s > 0)",
     "ALTER TABLE allocations ADD COLUMN end_reason TEXT CHECK (length(end_reason) > 0)",
-    "CREATE TRIGGER allocations_workload_fixed BEFORE UPDATE OF workload, created_s, end_reason "
-    "ON allocations BEGIN SELECT RAISE(ABORT, 'only state and class of an allocation change'); END",
+    ("CREATE TRIGGER allocations_workload_fixed BEFORE UPDATE OF workload, created_s, end_reason "
+     "ON allocations BEGIN SELECT RAISE(ABORT, 'only state and class of an allocation change'); "
+     "END"),
     "ALTER TABLE uses ADD COLUMN pod TEXT",
     "ALTER TABLE uses ADD COLUMN workload TEXT",
     "ALTER TABLE uses ADD COLUMN node TEXT",

@@ -262,6 +262,12 @@ static enum obstacle find_fixed_obstacle(const struct pod *pod, int node, int ho
 	return pod->amount > node_capacity(node, pod->spec->resource) ? TOO_SMALL : NO_OBSTACLE;
 }
 
+/* kube-scheduler keeps no DRA devices for a nominated pod. */
+static int count_held(const struct occupant *other, bool is_claimed, int amount)
+{
+	return other->is_nominated && is_claimed ? 0 : amount;
+}
+
 enum obstacle find_obstacle(const struct layout *layout, const struct pod *pod, int node, int how)
 {
 	enum obstacle fixed = find_fixed_obstacle(pod, node, how);
@@ -279,12 +285,10 @@ enum obstacle find_obstacle(const struct layout *layout, const struct pod *pod, 
 		has_conflict = has_conflict || is_repelled(pod, node, other);
 		if (other->node != node || other->is_victim)
 			continue;
-		if (other->pod->spec->resource == pod->spec->resource &&
-		    !(other->is_nominated && claims_gpus(pod->spec)))
-			gpus += other->pod->amount;
+		if (other->pod->spec->resource == pod->spec->resource)
+			gpus += count_held(other, claims_gpus(pod->spec), other->pod->amount);
 		cpus += other->pod->spec->cpus + 1;
-		if (!(other->is_nominated && claims_adapter(pod->spec)))
-			adapters += other->pod->spec->rdma;
+		adapters += count_held(other, claims_adapter(pod->spec), other->pod->spec->rdma);
 	}
 	if (pod->amount > 0 && gpus > node_capacity(node, pod->spec->resource))
 		return TOO_FEW_GPUS;
