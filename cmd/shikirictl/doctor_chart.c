@@ -12,7 +12,7 @@
 #include "door.h"
 
 #define KUBECTL_MS 30000
-#define RENEWAL_S  3 /* kube-scheduler renews its Lease every 2 s */
+#define RENEWAL_S  5 /* kube-scheduler renews every 2 s, and tries to acquire within 4.4 s */
 
 /* --- facts ----------------------------------------------------------------------------------- */
 
@@ -50,7 +50,13 @@ static const char *renewal_of(const struct shk_value *lease)
 	return shk_value_string_at(lease, "spec.renewTime");
 }
 
-/* This machine's clock may be ahead, so a Lease that looks expired is read a second time. */
+static bool has_holder(const struct shk_value *lease)
+{
+	return *shk_value_string_at(lease, "spec.holderIdentity") != '\0';
+}
+
+/* A Lease that looks expired or free is read a second time. This machine's clock may be ahead, and
+ * after a rollout the new scheduler takes a moment to acquire it. */
 static bool read_lease(struct cli *cli, struct doctor_chart *chart)
 {
 	static const char name[] = "leases.coordination.k8s.io/" SHK_SECOND_SCHEDULER;
@@ -61,17 +67,19 @@ static bool read_lease(struct cli *cli, struct doctor_chart *chart)
 	if (!get(cli, name, &first))
 		return false;
 	chart->lease_renewed = renewal_of(first);
-	if (!*shk_value_string_at(first, "spec.holderIdentity") ||
-	    !shk_time_parse(shk_sv(chart->lease_renewed), &renewed_s))
+	if (!shk_time_parse(shk_sv(chart->lease_renewed), &renewed_s))
 		return true;
-	chart->is_lease_held = shk_clock_wall_s() - renewed_s <=
-			       shk_value_int(shk_value_path(first, "spec.leaseDurationSeconds"), 0);
+	chart->is_lease_held =
+	    has_holder(first) &&
+	    shk_clock_wall_s() - renewed_s <=
+		shk_value_int(shk_value_path(first, "spec.leaseDurationSeconds"), 0);
 	if (chart->is_lease_held)
 		return true;
 	(void)nanosleep(&(struct timespec){.tv_sec = RENEWAL_S}, NULL);
 	if (!get(cli, name, &second))
 		return false;
-	chart->is_lease_held = second && strcmp(renewal_of(second), chart->lease_renewed) != 0;
+	chart->is_lease_held =
+	    second && has_holder(second) && strcmp(renewal_of(second), chart->lease_renewed) != 0;
 	return true;
 }
 
