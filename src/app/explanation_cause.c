@@ -84,11 +84,13 @@ static const char *tell_own_overcommit(struct inquiry *q)
 	const struct shk_tenant *tenant = q->decision.identity.tenant;
 	const char *cause = NULL;
 
+	if (inquiry_hindrances(q).needs_eviction)
+		return NULL;
 	for (size_t i = 0; tenant && i < tenant->n_quota && !cause; i++) {
 		if (tenant->quota[i].guaranteed > 0)
 			cause = tell_overcommit(q, tenant->quota[i].unit, false);
 	}
-	return inquiry_hindrances(q).needs_eviction ? NULL : cause;
+	return cause;
 }
 
 static const char *tell_shortage(struct inquiry *q)

@@ -53,9 +53,11 @@ static bool awaits_victims(const struct inquiry *q, const char *node)
 		if (is_anywhere || strcmp(view->nodes[i]->base->facts->name, node) == 0)
 			has_victims |= remove_terminating(q, i, &draft);
 	}
+	if (!has_victims)
+		return false;
 	candidate.node = shk_view_node(&draft.view, node);
 	shk_decide(&draft.view, &q->moment, &question, q->arena, &decision);
-	return has_victims && decision.n_feasible > 0;
+	return decision.n_feasible > 0;
 }
 
 const char *inquiry_nomination(const struct inquiry *q)
