@@ -154,6 +154,16 @@ def test_without_nvidia_smi_three_checks_are_skipped(cluster):
         ("Devices", "Isolation", "UnrequestedGPUs"), "skipped")
 
 
+def test_the_runtime_class_gives_the_pods_nvidia_smi(cluster):
+    def logs(words, *rest):
+        has_runtime = cluster.pods()[words[0]].get("runtimeClassName") == "nvidia"
+        return Cluster.logs(cluster, words, *rest) if has_runtime else "#env \n\n#end\n"
+    cluster.logs = logs
+    assert "pass --runtime-class" in cluster.selftest()[1]["Devices"]
+    assert cluster.selftest("--runtime-class", "nvidia") == (0, {})
+    assert {name: spec["runtimeClassName"] for name, spec in cluster.pods().items()} == dict.fromkeys(cluster.smi, "nvidia")
+
+
 @pytest.mark.parametrize("pod,output,check,cause", [
     ("first", "GPU 0: Tesla T4 (UUID: GPU-0)\n", "Devices", "the ledger has the model H100-80GB-HBM3, but the pod sees Tesla-T4"),
     ("first", H100.format(0) + H100.format(8), "Devices", "it sees 2 GPUs"),
