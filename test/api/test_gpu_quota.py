@@ -149,6 +149,7 @@ def test_it_comes_back_follows_its_tenant_and_leaves_a_terminating_namespace(wor
 def test_an_eviction_is_listed_and_a_restart_writes_nothing(world):
     daemon = world.start(documents=ALL_LENT, args=(*ON, *EVICT))
     fill(world, daemon)
+    status(world, "nlp", used="24")  # before the last bind, it had the amounts that are expected below
     owed = world.pod("owed", {GPU: 4})
     daemon.schedule(owed, eventually(lambda: daemon.passes(owed, NODES), "a borrower has been evicted"))
     world.pod("again", {GPU: 4}, ns="nlp")
