@@ -161,6 +161,50 @@ def test_a_lender_with_a_channel_reclaims_where_it_gets_one(make_daemon, items, 
     assert victims(daemon) == [["last-victim"], *evicted]
 
 
+def nic(*expressions, **more):
+    return want(*expressions, a_class="nic", **more)
+
+
+def nic_node(*devices):
+    """One node with four GPUs, and with these devices of another driver."""
+    adapters = channels("a")
+    adapters["spec"]["devices"] = [{"name": f"nic-{i}", "attributes": {"id": {"int": i}}, **more}
+                                   for i, more in enumerate(devices)]
+    return [device_class("nic", f"device.driver == '{CHANNELS}'"), shapes.cards("a", 4), adapters]
+
+
+FIRST, NONE = (f"device.attributes['{CHANNELS}'].id == {i}" for i in (0, 9))
+TAINTED = {"taints": [{"key": "k", "effect": "NoSchedule"}]}
+
+
+@pytest.mark.parametrize("devices, wants, n_placed", [
+    ([{}, {}], [nic()], 2),
+    ([{}, {}], [nic(FIRST)], 1),
+    ([{}, {}], [nic(), nic()], 1),
+    ([{}], [nic(), nic()], 0),
+    ([{}, {}], [nic(allocationMode="All")], 1),
+    ([{}, {}, {}], [[nic(count=2), nic()]], 2),
+    ([{}, {}], [[nic(NONE), nic()]], 2),
+    ([{}, {}], [[nic(NONE, allocationMode="All"), nic(), nic(count=2)]], 2),
+    ([TAINTED, {}], [nic()], 1),
+    ([TAINTED, {}], [nic(tolerations=[{"key": "k", "operator": "Exists"}])], 2),
+    ([{"allowMultipleAllocations": True}], [nic()], 3),
+], ids=["one each", "selected", "two requests", "two requests for one device", "all", "a smaller alternative",
+        "a later alternative", "all of none", "tainted", "tolerated", "shared"])
+def test_a_dry_run_counts_the_devices_of_other_drivers(make_daemon, devices, wants, n_placed):
+    daemon = make_daemon(nic_node(*devices), tenants())
+    items = [item for name in "pqr" for item in (
+        claim_of(*wants, name=name), shapes.pod(name, {GPU: 1}, "red", resourceClaims=[{"name": "c", "resourceClaimName": name}]))]
+    assert [pod.get("node", "") for pod in dry_run(daemon, *items)] == ["a"] * n_placed + [""] * (3 - n_placed)
+
+
+def test_a_claim_that_has_its_channel_stays_on_that_node(make_daemon):
+    daemon = make_daemon([*plugin_nodes("a", "b"), channels("a"), channels("b"), borrower("packs", 3, "a"),
+                          *with_channel("first", 1, node="b")], tenants())
+    second, _ = with_channel("second", 1, claim="first")
+    assert dry_run(daemon, second)[0]["node"] == "b"
+
+
 @pytest.mark.parametrize("nodes, claim, placed", [("a", None, ["", ""]), ("ab", None, ["a", "b"]), ("a", "both", ["a", "a"])])
 def test_a_group_needs_a_channel_for_each_claim(make_daemon, nodes, claim, placed):
     daemon = make_daemon([*plugin_nodes(*nodes), *map(channels, nodes)], tenants())

@@ -253,16 +253,28 @@ def test_a_kind_in_the_wrong_case_is_invalid(tmp_path):
     assert report["verdict"] == "Invalid" and "PyTorchJob" in json.dumps(report)
 
 
+def subgroup(app, name=None, n=2, gpus=4):
+    """A role whose pods need a zone for their app alone."""
+    others = [{"key": "app", "operator": "Exists"}, {"key": "app", "operator": "NotIn", "values": [app]}]
+    apart = {"requiredDuringSchedulingIgnoredDuringExecution": [
+        {"topologyKey": "zone", "labelSelector": {"matchExpressions": others}}]}
+    return role(name or app, n, template(gpus, labels={"app": app}, affinity=beside(app, "zone") | {"podAntiAffinity": apart}))
+
+
 @pytest.mark.parametrize("busy", ["a", "h"])
 def test_each_subgroup_gets_a_domain_of_its_own(tmp_path, busy):
-    def subgroup(name):
-        others = [{"key": "app", "operator": "Exists"}, {"key": "app", "operator": "NotIn", "values": [name]}]
-        apart = {"requiredDuringSchedulingIgnoredDuringExecution": [
-            {"topologyKey": "zone", "labelSelector": {"matchExpressions": others}}]}
-        return role(name, 2, template(labels={"app": name}, affinity=beside(name, "zone") | {"podAntiAffinity": apart}))
     nodes = [zoned(name, zone) for name, zone in zip("abcdefgh", "wwxxyyzz", strict=True)]
     report = offline(tmp_path, [*nodes, shapes.pod("other", {GPU: 1}, nodeName=busy)], job_set(subgroup("p"), subgroup("q")))
     assert codes(report) == ["Fits"] * 4
+
+
+@pytest.mark.parametrize("busy, code", [("a", "Fits"), ("e", "GroupDoesNotFit")])
+@pytest.mark.parametrize("leader_gpus, worker_gpus", [(4, 4), (4, 1), (1, 4)])
+def test_a_subgroup_of_several_roles_needs_a_domain_for_all(tmp_path, busy, code, leader_gpus, worker_gpus):
+    nodes = [zoned(name, zone) for name, zone in zip("abcde", "wxxyy", strict=True)]
+    roles = [subgroup(app, app + name, 1, gpus) for app in "pq" for name, gpus in (("l", leader_gpus), ("w", worker_gpus))]
+    report = offline(tmp_path, [*nodes, shapes.pod("other", {GPU: 4}, nodeName=busy)], job_set(*roles))
+    assert codes(report) == [code] * 4
 
 
 SIZED = template(1, {SIZE: "3"})
