@@ -159,7 +159,7 @@ record_durations() { # NAME LOG
 
 # NAME TIMEOUT COMMAND...: counts what the command prints.
 run_counted() {
-	local name=$1 limit=$2 log="$LOGS/$1.log" started=$EPOCHREALTIME status=0
+	local name=$1 limit=$(($2 * PATIENCE)) log="$LOGS/$1.log" started=$EPOCHREALTIME status=0
 	shift 2
 	run_logged "$name" "$log" timeout --kill-after=10 "$limit" "$@" || status=$?
 	((status != 124 && status != 137)) || echo "stopped after $limit s" >>"$log"
@@ -171,7 +171,7 @@ run_counted() {
 
 # NAME KIND PREFIX...: builds and runs the meson tests that test/targets.py selects.
 run_meson() {
-	local name=$1 kind=$2 build="build-$2" limit=3600 log="$LOGS/$1.log" status=0
+	local name=$1 kind=$2 build="build-$2" limit=$((3600 * PATIENCE)) log="$LOGS/$1.log" status=0
 	shift 2
 	local -a targets tests wrapper=()
 	build "$kind" build.ninja || return 0
@@ -317,6 +317,9 @@ export PYTHONDONTWRITEBYTECODE=1
 export CCACHE_NOHASHDIR=1 # other checkouts reuse the objects
 [[ $MODE != quick ]] || export SHK_PROP_CASES="${SHK_PROP_CASES:-200}"
 [[ $MODE != full ]] || export SHIKIRI_TEST_FULL=1 SHIKIRI_E2E_CHURN="${SHIKIRI_E2E_CHURN:-2m}"
+# Multiplies the time limits, which only end a suite that hangs. The long tests need more time.
+PATIENCE=1
+[[ $MODE != full ]] || PATIENCE=2
 export TSAN_OPTIONS="halt_on_error=1:second_deadlock_stack=1"
 
 QUICK=(unit prop scenario lint)
@@ -352,7 +355,7 @@ run_suite() {
 	libmicrohttpd) run_with asan "$1" 3600 test/api/libmicrohttpd.sh -n "$((3 * JOBS))" ;;
 	ui) run_with release ui 3600 test/ui/python "${PYTEST[@]}" -n "$JOBS" test/ui ;;
 	model) run_with release model 3600 python3 test/model/differential.py ;;
-	# Go stops the tests after 70 minutes. The rest is for building a control plane on a busy machine.
+	# Go stops the tests sooner. The rest is for building a control plane on a busy machine.
 	e2e) run_with release e2e 7200 test/e2e/run.sh ;;
 	e2e-*) # the long tests run on the default version only
 		run_with release "$1" 7200 env -u SHIKIRI_TEST_FULL -u SHIKIRI_E2E_CHURN \

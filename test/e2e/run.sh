@@ -28,6 +28,8 @@ PINNED=1.36.3
 KUEUE=v0.17.8
 RELEASE="${SHIKIRI_E2E_KUBERNETES:-$PINNED}"
 OUT="$TOP/build-e2e/$RELEASE"
+TIMEOUT=70m
+[[ ${SHIKIRI_TEST_FULL:-} != 1 ]] || TIMEOUT=140m
 
 export GOTOOLCHAIN=local GOFLAGS="-buildvcs=false -trimpath"
 export SHIKIRI_SOURCE="$TOP"
@@ -85,7 +87,7 @@ run_shard() {
 	local names
 	names=$("$OUT/suite.test" -test.list '^Test' | awk -v i="$1" -v n="$2" 'NR % n == i' | paste -sd '|')
 	mkdir "$SHIKIRI_E2E_FOLDER/$1"
-	SHIKIRI_E2E_FOLDER=$SHIKIRI_E2E_FOLDER/$1 "$OUT/suite.test" -test.v -test.timeout 70m -test.run "^($names)\$"
+	SHIKIRI_E2E_FOLDER=$SHIKIRI_E2E_FOLDER/$1 "$OUT/suite.test" -test.v -test.timeout "$TIMEOUT" -test.run "^($names)\$"
 }
 
 # A pipeline keeps both shards in the foreground, where Ctrl-C reaches them.
@@ -124,7 +126,7 @@ status=0
 	# The suite comes by itself, or Go would keep its words back until all is over.
 	go test -count=1 -v -timeout 10m "$@" "${tools[@]}" || status=$?
 	if (($#)); then
-		go test -count=1 -v -timeout 70m "$@" ./suite || status=$?
+		go test -count=1 -v -timeout "$TIMEOUT" "$@" ./suite || status=$?
 	else
 		run_shards || status=$?
 	fi
