@@ -285,13 +285,17 @@ COVERAGE_API=(test/api/test_{dry_run,dry_run_decisions,dry_run_groups,node_pools
 	test/api/test_live_{group_victims,pod_groups,queue_reports,devices,reclaim,preempt,quota_gate,explain}.py
 	test/api/test_{dry_run_{operators,reclaim,volumes},inferred_groups,queue_volumes,stuck_pods,subtenants}.py
 	test/api/test_{guarantees,explain_fit,quota_status}.py
-	test/api/test_live_{unknown,repartition,volumes,explain_blockers}.py)
+	test/api/test_live_{unknown,repartition,volumes,explain_blockers}.py
+	test/api/test_{dra_claims,gpu_quota,stated_sizes,explain_{causes,grants,guarantees},import_mig}.py
+	test/api/test_{guarantee_warnings,usable_guarantees,document_warnings}.py)
 
 run_coverage() {
 	local log="$LOGS/coverage.log" started=$EPOCHREALTIME folder wanted passed=0 failed=0 summary=""
 	build coverage build.ninja || return 0
 	find build-coverage -name '*.gcda' -delete
 	SHIKIRI_TEST_FULL=1 run_meson coverage-tests coverage unit/ prop/ scenario sim/kept
+	run_counted coverage-jobs 1800 build-coverage/test/sim/sim --first 2000001 --seeds 50
+	run_counted coverage-dra 1800 build-coverage/test/sim/sim --first 3000001 --seeds 50
 	run_with coverage coverage-api 3600 python3 "${PYTEST[@]}" -n "$((3 * JOBS))" "${COVERAGE_API[@]}"
 	: >"$log"
 	while read -r folder wanted; do
