@@ -187,11 +187,13 @@ func (r clientRequest) replay(b *bed.Bed, client *kube.Client, pods []*subjectPo
 	}
 }
 
-// installQuotaGateRules applies the quota gate without its mutation, which Kubernetes 1.34 lacks.
+// withoutMutation leaves out the mutating policies, which Kubernetes 1.34 lacks.
+func withoutMutation(objects []object) []object {
+	return slices.DeleteFunc(objects, func(o object) bool { return strings.HasPrefix(o["kind"].(string), "Mutating") })
+}
+
 func installQuotaGateRules(b *bed.Bed, gated string) {
-	b.ApplyForTest(slices.DeleteFunc(renderQuotaGate(b), func(o object) bool {
-		return strings.HasPrefix(o["kind"].(string), "Mutating")
-	}))
+	b.ApplyForTest(withoutMutation(renderQuotaGate(b)))
 	bed.Await(b.T, "the policy shikiri-ungate is in force", bed.Patience, func() bool {
 		err := b.Admin.As(daemonUser).Merge(gated+"?dryRun=All", object{"spec": object{"activeDeadlineSeconds": 1}})
 		return err != nil && strings.Contains(err.Error(), "shikiri-ungate")

@@ -39,7 +39,7 @@ func TestUnrequestedGPUsAreHidden(t *testing.T) {
 	b.Must(err)
 	hidden := "void"
 	if b.Admin.Get("/apis/admissionregistration.k8s.io/v1/mutatingadmissionpolicies", nil) != nil {
-		objects, hidden = objects[:2], "unset"
+		objects, hidden = withoutMutation(objects), "unset"
 	}
 	with := func(resources object, env ...object) object { return container("c", resources, "env", env) }
 	set := func(value string) object { return object{"name": visibleDevices, "value": value} }
