@@ -268,13 +268,23 @@ def test_each_subgroup_gets_a_domain_of_its_own(tmp_path, busy):
     assert codes(report) == ["Fits"] * 4
 
 
+def two_subgroups(leader_gpus, worker_gpus):
+    return job_set(*(subgroup(app, app + name, 1, gpus) for app in "pq" for name, gpus in (("l", leader_gpus), ("w", worker_gpus))))
+
+
 @pytest.mark.parametrize("busy, code", [("a", "Fits"), ("e", "GroupDoesNotFit")])
-@pytest.mark.parametrize("leader_gpus, worker_gpus", [(4, 4), (4, 1), (1, 4)])
-def test_a_subgroup_of_several_roles_needs_a_domain_for_all(tmp_path, busy, code, leader_gpus, worker_gpus):
+@pytest.mark.parametrize("gpus", [(4, 4), (4, 1), (1, 4)])
+def test_a_subgroup_of_several_roles_needs_a_domain_for_all(tmp_path, busy, code, gpus):
     nodes = [zoned(name, zone) for name, zone in zip("abcde", "wxxyy", strict=True)]
-    roles = [subgroup(app, app + name, 1, gpus) for app in "pq" for name, gpus in (("l", leader_gpus), ("w", worker_gpus))]
-    report = offline(tmp_path, [*nodes, shapes.pod("other", {GPU: 4}, nodeName=busy)], job_set(*roles))
+    report = offline(tmp_path, [*nodes, shapes.pod("other", {GPU: 4}, nodeName=busy)], two_subgroups(*gpus))
     assert codes(report) == [code] * 4
+
+
+@pytest.mark.parametrize("zones", ["wxxy", "wwww"])
+@pytest.mark.parametrize("gpus", [(4, 4), (4, 1), (1, 4)])
+def test_subgroups_that_could_never_have_their_domains_start_in_part(tmp_path, zones, gpus):
+    found = codes(offline(tmp_path, [zoned(name, zone) for name, zone in zip("abcd", zones, strict=True)], two_subgroups(*gpus)))
+    assert 0 < found.count("Fits") < 4 and "GroupDoesNotFit" not in found
 
 
 SIZED = template(1, {SIZE: "3"})
