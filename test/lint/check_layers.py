@@ -65,7 +65,9 @@ def judge(layers: Layers, root: Path, path: Path, mark: str, header: str) -> str
         generated = header == "version.h"
         if header in layers.sees[module] and (root / "src" / header).is_file():
             return None
-        if "/" in header or not (generated or (root / path.parent / header).is_file()):
+        # A topic's folder, such as src/core/fit, also sees the private headers of its module.
+        folders = (path.parent, Path(*path.parts[:2]))
+        if "/" in header or not (generated or any((root / folder / header).is_file() for folder in folders)):
             return f"reaches out of its folder ({header})"
     elif header in layers.guarded() - layers.libraries[module]:
         return f"<{header}> has another home than {module}"

@@ -83,6 +83,11 @@ class Layers(Planted):
         self.put("src/core/fit.c", '#include "../wire/private.h"\n')
         self.found(check_layers, "src/core/fit.c:1:", "out of its folder")
 
+    def test_a_topic_sees_its_module_but_no_other_topic(self) -> None:
+        self.put("src/core/cel/tree.h", "")
+        self.put("src/core/groups/gang.c", '#include "own.h"\n#include "tree.h"\n')
+        self.found(check_layers, "src/core/groups/gang.c:2:", "out of its folder")
+
     def test_private_header_of_another_module(self) -> None:
         self.put("src/wire/json.c", '#include "core/own.h"\n')
         self.found(check_layers, "src/wire/json.c:1:", "out of its folder")
