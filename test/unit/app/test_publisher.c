@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "../../../src/app/pending_events.h"
+#include "../../../src/app/publisher/pending_events.h"
 
 #define BUSY    1
 #define CEILING 2
