@@ -17,6 +17,7 @@ static const char usage[] =
     "  --first-day N      Skip the jobs before this day. Default: 0\n"
     "  --days N           Replay the jobs of so many days. Default: all\n"
     "  --declare PERCENT  Give so many of the jobs a deadline. Default: 100\n"
+    "  --lend-every N     Every Nth tenant lends all, and the others nothing. Default: 1\n"
     "  --seeds N          Default: 5\n"
     "Modes (default: the first four):\n"
     "  random   No queue. kube-scheduler retries pods in random order\n"
@@ -61,6 +62,7 @@ static bool read_option(struct options *options, const char *name, const char *v
 	    {"--first-day", &options->source.first_day, 0, 366},
 	    {"--days", &options->source.n_days, 1, 367},
 	    {"--declare", &options->declaring_percent, 0, 100},
+	    {"--lend-every", &options->source.lend_every, 1, QSIM_TENANTS_MAX},
 	    {"--seeds", &options->n_seeds, 1, MOST_SEEDS},
 	};
 
@@ -163,7 +165,8 @@ static bool report_mode(const struct trace *trace, const struct options *options
 
 int main(int argc, char **argv)
 {
-	struct options options = {.source.n_days = 367, .declaring_percent = 100, .n_seeds = 5};
+	struct options options = {
+	    .source = {.n_days = 367, .lend_every = 1}, .declaring_percent = 100, .n_seeds = 5};
 	struct trace trace = {0};
 	int status = 2;
 

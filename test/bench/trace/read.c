@@ -105,6 +105,7 @@ static const char *add_tenant(const struct table *table, const struct shk_sv *fi
 	struct trace *trace = table->trace;
 	const struct table jobs = {table->source, trace, "job_id,submission_time,duration,num_gpu",
 				   add_job};
+	bool lends = (int64_t)trace->n_tenants % table->source->lend_every == 0;
 	int64_t number;
 	int64_t gpus;
 
@@ -118,7 +119,7 @@ static const char *add_tenant(const struct table *table, const struct shk_sv *fi
 						table->source->directory, (int)number)))
 		return "cannot read this tenant's jobs";
 	trace->tenants[trace->n_tenants++] =
-	    (struct qsim_tenant){.guaranteed = gpus, .lendable = gpus};
+	    (struct qsim_tenant){.guaranteed = gpus, .lendable = lends ? gpus : 0};
 	trace->gpus += gpus;
 	return NULL;
 }

@@ -19,8 +19,8 @@ def run(directory, *args, files=()):
     return subprocess.run([PROGRAM, directory, *args], capture_output=True, text=True, check=False)
 
 
-def medians(directory, *args):
-    result = run(directory, *args)
+def medians(directory, *args, files=()):
+    result = run(directory, *args, files=files)
     assert result.returncode == 0, result.stderr
     header, *rows = [[cell.strip() for cell in line.split("|")[3:-1]] for line in result.stdout.splitlines()
                      if "| Seed |" in line or "| median |" in line]
@@ -40,6 +40,13 @@ def test_an_eviction_loses_the_work_since_the_last_full_hour(tmp_path):
     result = medians(tmp_path, "evict")
     assert result["Guaranteed, 8+ GPUs: mean, min"] == pytest.approx(0.5, abs=0.1)
     assert result["Lost work, %"] == pytest.approx(100 * 0.5 / 11.35, abs=0.4)
+
+
+@pytest.mark.parametrize("every,longest_h", [("1", 0), ("2", 8.5)])
+def test_a_lender_waits_beside_a_free_node_that_another_tenant_keeps(tmp_path, every, longest_h):
+    files = {"tenants.csv": "cluster,name,guaranteed\n1,a,8\n2,c,8\n7,b,0\n", "cluster02.csv": JOBS}
+    result = medians(tmp_path, "queue", "--lend-every", every, files=files)
+    assert result["Guaranteed: longest, h"] == pytest.approx(longest_h, abs=0.05)
 
 
 def test_a_job_that_never_runs_is_a_failure_except_on_private_clusters(tmp_path):

@@ -29,6 +29,7 @@ struct trace_source {
 	const char *tenants; /* a path; NULL: tenants.csv in the directory */
 	int64_t first_day;
 	int64_t n_days;
+	int64_t lend_every; /* the first tenant lends, and then every so many tenants */
 };
 
 enum mode {
