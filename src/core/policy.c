@@ -21,6 +21,28 @@ static const struct shk_named_micro default_prices[] = {
 
 #define N_DEFAULT_PRICES (sizeof default_prices / sizeof default_prices[0])
 
+/* Topograph also runs on clouds that set labels of their own, so the families are interleaved. */
+static const char *const default_levels[] = {
+    SHK_ZONE_LABEL,
+    "fabric.topograph.run/tier-3",
+    "topology.k8s.aws/network-node-layer-1",
+    "fabric.topograph.run/tier-2",
+    "network.topology.nvidia.com/core",
+    "topology.k8s.aws/network-node-layer-2",
+    "cloud.google.com/gce-topology-block",
+    "fabric.topograph.run/tier-1",
+    "network.topology.nvidia.com/spine",
+    "topology.k8s.aws/network-node-layer-3",
+    "cloud.google.com/gce-topology-subblock",
+    "network.topology.nvidia.com/leaf",
+    "topology.k8s.aws/network-node-layer-4",
+    "fabric.topograph.run/tier-0",
+    "network.topology.nvidia.com/accelerator",
+    "accelerator.topograph.run/domain",
+    "accelerator.topograph.run/sub-domain",
+    "nvidia.com/gpu.clique",
+};
+
 static const int default_xids[] = {48, 62, 64, 74, 79, 95, 140, 143};
 
 void shk_policy_default(struct shk_policy *ret_policy)
@@ -43,6 +65,8 @@ void shk_policy_default(struct shk_policy *ret_policy)
 	    .objective = SHK_OBJECTIVE_PACK,
 	    .export_form = SHK_EXPORT_RANK,
 	    .quantum_milli = 40,
+	    .topology_levels = default_levels,
+	    .n_topology_levels = sizeof default_levels / sizeof default_levels[0],
 	    .reclaim_per_minute = 6,
 	    .ledger_keep_ms = INT64_C(9600) * 3600 * 1000,
 	    .hold_ttl_ms = 30000,

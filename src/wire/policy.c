@@ -263,6 +263,17 @@ static const struct field packing_fields[] = {
      .max = MICRO},
 };
 
+static const struct text_rule level_key = {shk_name_is_label_key, "the key of a node label"};
+
+static const struct field topology_fields[] = {
+    {.key = "levels",
+     .read = read_texts,
+     AT(topology_levels),
+     .count = offsetof(struct shk_policy, n_topology_levels),
+     .most = SHK_TOPOLOGY_LEVELS_MAX,
+     .rule = &level_key},
+};
+
 static const struct field preemption_fields[] = {
     {.key = "askedForOurRefusals", .read = read_bool, AT(preempt_for_our_refusals)},
     {.key = "acrossDomains", .read = read_bool, AT(preempt_across_domains)},
@@ -410,6 +421,7 @@ static const struct shape resources_shape = {SHAPE_FIELDS(resources_fields), .is
 static const struct shape sharing_shape = {SHAPE_FIELDS(sharing_fields), .is_closed = true};
 static const struct shape units_shape = {SHAPE_FIELDS(units_fields), .is_closed = true};
 static const struct shape packing_shape = {SHAPE_FIELDS(packing_fields), .is_closed = true};
+static const struct shape topology_shape = {SHAPE_FIELDS(topology_fields), .is_closed = true};
 static const struct shape preemption_shape = {SHAPE_FIELDS(preemption_fields), .is_closed = true};
 static const struct shape reclaim_shape = {SHAPE_FIELDS(reclaim_fields), .is_closed = true};
 static const struct shape queue_shape = {SHAPE_FIELDS(queue_fields), .is_closed = true};
@@ -424,6 +436,7 @@ static const struct field spec_fields[] = {
     {.key = "sharing", .read = read_object, .rule = &sharing_shape},
     {.key = "units", .read = read_object, .rule = &units_shape},
     {.key = "packing", .read = read_object, .rule = &packing_shape},
+    {.key = "topology", .read = read_object, .rule = &topology_shape, .is_added = true},
     {.key = "preemption", .read = read_object, .rule = &preemption_shape},
     {.key = "reclaim", .read = read_object, .rule = &reclaim_shape},
     {.key = "queue", .read = read_object, .rule = &queue_shape, .is_added = true},
@@ -567,7 +580,7 @@ static void put_value(struct field field, const struct shk_policy *policy, struc
 	field.read = field.read == read_action ? read_word : field.read;
 	if (field.read == read_choice || field.read == read_queue_mode)
 		shk_json_string(json, field.key, *(const bool *)value ? choice->yes : choice->no);
-	else if (field.read == read_sorted_texts)
+	else if (field.read == read_sorted_texts || field.read == read_texts)
 		put_texts(*(const char *const *const *)value,
 			  *(const size_t *)value_at(policy, field.count), json, field.key);
 	else if (field.read == read_micros)

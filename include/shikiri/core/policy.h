@@ -52,6 +52,9 @@ struct shk_queue_policy {
 	unsigned infer_groups; /* bits of enum shk_group_kind */
 };
 
+#define SHK_TOPOLOGY_LEVELS_MAX 32
+#define SHK_ZONE_LABEL          "topology.kubernetes.io/zone"
+
 struct shk_policy {
 	const char *name;
 	char hash[72]; /* "sha256:<64 hex>" of its canonical JSON */
@@ -92,6 +95,9 @@ struct shk_policy {
 	int64_t quantum_milli;                 /* deprecated, without effect */
 	const struct shk_named_micro *reserve; /* by band: share of the cards kept for it */
 	size_t n_reserve;
+
+	const char *const *topology_levels; /* keys of node labels, the widest first */
+	size_t n_topology_levels;
 
 	bool protects_same_unit; /* quota.protect: sameUnit */
 

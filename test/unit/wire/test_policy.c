@@ -195,6 +195,7 @@ static void test_default_queue_settings_are_not_encoded(void **state)
 	struct shk_buf text = encode(&scene->policy);
 
 	assert_null(strstr(text.data, "queue"));
+	assert_null(strstr(text.data, "topology"));
 	assert_null(strstr(text.data, "after"));
 	shk_buf_fini(&text);
 }
@@ -222,6 +223,9 @@ static void test_any_change_changes_the_hash(void **state)
 	    "  queue: {backfill: 0s}\n",
 	    "  queue: {groupTimeout: 1m}\n",
 	    "  queue: {gateDepth: 8}\n",
+	    "  topology: {levels: []}\n",
+	    "  topology: {levels: [row, rack]}\n",
+	    "  topology: {levels: [rack, row]}\n",
 	    "  holds: {ttl: 31s}\n",
 	    "  limits: {bindTimeout: 5s}\n",
 	    "  limits: {maxGrace: 2h}\n",
@@ -313,6 +317,12 @@ static void test_bad_policies(void **state)
 	    {POLICY("  queue: {inferGroups: [Job]}\n"), "/spec/queue/inferGroups/0", "none of"},
 	    {POLICY("  queue: {inferGroups: JobSet}\n"), "/spec/queue/inferGroups", "not a list"},
 	    {POLICY("  queue: {groupTimeout: 0s}\n"), "/spec/queue/groupTimeout", "not in 1s.."},
+	    {POLICY("  topology: {levels: rack}\n"), "/spec/topology/levels", "not a list"},
+	    {POLICY("  topology: {levels: [a, b=c]}\n"), "/spec/topology/levels/1", "node label"},
+	    {POLICY("  topology: {levels: [a, a]}\n"), "/spec/topology/levels", "twice"},
+	    {POLICY("  topology: {levels: [a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,u,v,w,x,y,z,\n"
+		    "    A,B,C,D,E,F,G]}\n"),
+	     "/spec/topology/levels", "more than 32"},
 	    {POLICY("  queue: {gateDepth: -1}\n"), "/spec/queue/gateDepth", "0..100000"},
 	    {POLICY("  holds: {ttl: 30}\n"), "/spec/holds/ttl", "not a duration"},
 	    {POLICY("  holds: {ttl: 169h}\n"), "/spec/holds/ttl", "not in 0s..168h"},
