@@ -7,50 +7,38 @@
 #include "service_priv.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/lock.h"
+#include "survey.h"
 
-#define N_SURVEYS    ((size_t)1024) /* users who are remembered */
-#define MOST_RUNNING ((size_t)16)   /* each has one review open, so logins wait behind few */
-#define VALID_MS     INT64_C(50000) /* ends before the approvals in the cache do */
-#define WAIT_MS      INT64_C(5000)  /* of one request */
-#define REST_MS      INT64_C(2000)  /* for each review, until all namespaces are searched again */
+#define N_USERS     ((size_t)1024) /* who are remembered */
+#define MOST_OPEN   ((size_t)16)   /* reviews of searches, so that logins wait behind few */
+#define MOST_HELD   ((size_t)16)   /* users whose requests hold a connection during their search */
+#define PATIENCE_MS INT64_C(5000)  /* for how long they do */
 
 struct waiter {
 	struct waiter *next;
 	struct shk_answer *answer;
-	int64_t until_ms;
 };
 
-struct review {
-	struct shk_access access;
-	uint32_t tenant; /* its number in this survey */
-};
-
-struct survey {
+struct user {
 	struct shk_service *service;
 	struct shk_arena arena;
-	const char *key; /* the person as a review names it; NULL: the slot is free */
+	const char *key; /* the person as a review names it */
 	struct shk_person person;
-	struct review *reviews;
-	size_t n_reviews;
-	size_t cap_reviews;
-	size_t n_awaited; /* requests wait for these first reviews, if one is approved */
-	size_t next;
-	size_t n_sent;
-	bool *is_member;         /* by tenant */
-	const char **namespaces; /* in which a review was approved */
-	size_t n_namespaces;
-	bool is_running;
-	bool searches_all;
-	int64_t started_ms;
-	int64_t known_until_ms;
-	int64_t searches_at_ms;
+	struct shk_survey survey;
+	bool is_open;    /* a review is under way */
+	bool is_urgent;  /* and the user could not be served when it was sent */
+	bool has_failed; /* the survey rests until the user's next request */
+	int64_t asked_ms;
+	int64_t held_until_ms;
 	struct shk_answer reply;
 	struct waiter *waiters;
 };
 
 struct shk_memberships {
-	pthread_mutex_t lock; /* guards the surveys */
-	struct survey surveys[N_SURVEYS];
+	pthread_mutex_t lock; /* guards all that follows */
+	bool is_dispatching;
+	struct user users[N_USERS];
+	size_t n_users;
 };
 
 struct shk_memberships *shk_memberships_new(void)
@@ -62,177 +50,201 @@ struct shk_memberships *shk_memberships_new(void)
 	return memberships;
 }
 
+static void user_fini(struct user *user)
+{
+	shk_survey_fini(&user->survey);
+	shk_arena_fini(&user->arena);
+}
+
 void shk_memberships_free(struct shk_memberships *memberships)
 {
 	if (!memberships)
 		return;
-	for (size_t i = 0; i < N_SURVEYS; i++)
-		shk_arena_fini(&memberships->surveys[i].arena);
+	for (size_t i = 0; i < memberships->n_users; i++)
+		user_fini(&memberships->users[i]);
 	(void)pthread_mutex_destroy(&memberships->lock);
 	free(memberships);
 }
 
-/* --- planning a survey ------------------------------------------------------------------------ */
-
-static void add_reviews(struct survey *survey, const struct shk_view *view,
-			const char *const *namespaces, size_t n, struct shk_map *tenants)
+static bool is_held(const struct user *user, int64_t now_ms)
 {
-	struct shk_arena *arena = &survey->arena;
+	return user->survey.is_searching && now_ms < user->held_until_ms;
+}
 
-	for (size_t i = 0; i < SHK_MEMBER_PERMISSIONS * n; i++) {
-		const char *namespace_ = shk_arena_strdup(arena, namespaces[i % n]);
-		const struct shk_tenant *tenant =
-		    shk_tenancy_identify(view->tenancy, view->policy, namespace_, "", arena).tenant;
-		const char *name = tenant ? shk_arena_strdup(arena, tenant->name) : NULL;
+/* A small cluster is searched whole before the first answer. On a large one, one tenant will do. */
+static bool needs_search(const struct user *user, int64_t now_ms)
+{
+	return is_held(user, now_ms) || (user->survey.n_found == 0 && !user->survey.has_searched);
+}
 
-		if (!name)
+static bool is_known(const struct user *user, int64_t now_ms)
+{
+	return now_ms < user->survey.valid_until_ms && !needs_search(user, now_ms);
+}
+
+static bool is_same_party(const struct shk_person *a, const struct shk_person *b)
+{
+	return shk_sv_equals(shk_person_party(a), shk_person_party(b));
+}
+
+/* --- whose review is next --------------------------------------------------------------------- */
+
+struct open_searches {
+	const struct user *urgent[MOST_OPEN];
+	size_t n_urgent;
+	bool has_background;
+};
+
+static struct open_searches open_searches_of(const struct shk_memberships *memberships)
+{
+	struct open_searches open = {.n_urgent = 0};
+
+	for (size_t i = 0; i < memberships->n_users; i++) {
+		const struct user *user = &memberships->users[i];
+
+		if (!user->is_open || user->survey.asks_renewal)
 			continue;
-		survey->reviews = shk_arena_grow(arena, survey->reviews, survey->n_reviews,
-						 &survey->cap_reviews, sizeof *survey->reviews);
-		survey->reviews[survey->n_reviews++] = (struct review){
-		    shk_member_permission(i / n, name, namespace_), shk_map_number(tenants, name)};
+		if (!user->is_urgent)
+			open.has_background = true;
+		else if (open.n_urgent < MOST_OPEN)
+			open.urgent[open.n_urgent++] = user;
 	}
+	return open;
 }
 
-/* The namespaces that were approved before come first. The others follow when a search is due. */
-static void plan(struct survey *survey, const struct survey *previous, struct shk_arena *scratch)
+/* A namespace can have any number of service accounts, so they share a few of the places. */
+static bool has_place(const struct open_searches *open, const struct user *user, int64_t now_ms)
 {
-	const struct shk_edition *edition = shk_service_edition(survey->service);
-	const struct shk_view *view = shk_service_view(edition);
-	const char **all = SHK_NEW_ARRAY(scratch, view->tenancy->n_namespaces, const char *);
-	const char *const *cached;
-	size_t n = shk_service_namespaces_of(survey->service, &survey->person, scratch, &cached);
-	struct shk_map tenants;
+	size_t n_own = 0;
 
-	shk_map_init(&tenants, scratch, 0);
-	add_reviews(survey, view, previous->namespaces, previous->n_namespaces, &tenants);
-	add_reviews(survey, view, cached, n, &tenants);
-	survey->n_awaited = survey->n_reviews;
-	for (size_t i = 0; i < view->tenancy->n_namespaces; i++)
-		all[i] = view->tenancy->namespaces[i].name;
-	if (survey->searches_all)
-		add_reviews(survey, view, all, view->tenancy->n_namespaces, &tenants);
-	if (previous->searches_at_ms == 0)
-		survey->n_awaited = survey->n_reviews;
-	survey->is_member = SHK_NEW_ARRAY(&survey->arena, tenants.n, bool);
-	survey->namespaces = SHK_NEW_ARRAY(&survey->arena, tenants.n, const char *);
-	shk_service_edition_done(survey->service, edition);
+	if (!needs_search(user, now_ms))
+		return !open->has_background;
+	if (open->n_urgent == MOST_OPEN)
+		return false;
+	for (size_t i = 0; i < open->n_urgent; i++)
+		n_own += is_same_party(&open->urgent[i]->person, &user->person);
+	return n_own < MOST_OPEN / 4;
 }
 
-static void begin(struct survey *survey, struct shk_service *service,
-		  const struct shk_person *person, const char *key)
+/* Most members may create pods, so nobody's first permission waits for another's second. */
+static bool goes_before(const struct shk_survey *a, const struct shk_survey *b)
 {
-	struct shk_arena scratch = survey->arena;
-	const struct survey previous =
-	    shk_str_equals(survey->key, key) ? *survey : (struct survey){.key = NULL};
-	int64_t now_ms = shk_clock_boot_ms();
-
-	*survey = (struct survey){.service = service,
-				  .is_running = true,
-				  .searches_all = now_ms >= previous.searches_at_ms,
-				  .started_ms = now_ms,
-				  .searches_at_ms = previous.searches_at_ms};
-	survey->key = shk_arena_strdup(&survey->arena, key);
-	survey->person = shk_person_copy(person, &survey->arena);
-	plan(survey, &previous, &scratch);
-	shk_arena_fini(&scratch);
+	if (a->has_searched != b->has_searched)
+		return b->has_searched;
+	if (!a->has_searched && a->permission != b->permission)
+		return a->permission < b->permission;
+	return a->began_ms < b->began_ms;
 }
 
-/* Only what the next survey needs is kept. */
-static void end(struct survey *survey, bool has_failed, int64_t now_ms)
+/* A renewal needs no place, so others' searches lock nobody out. */
+static struct user *next_user(struct shk_memberships *memberships, int64_t now_ms)
 {
-	struct shk_arena old = survey->arena;
-	const char **found = survey->namespaces;
+	const struct open_searches open = open_searches_of(memberships);
+	struct user *next = NULL;
 
-	survey->is_running = false;
-	if (has_failed)
-		survey->searches_at_ms = 0;
-	else if (survey->searches_all)
-		survey->searches_at_ms = now_ms + WAIT_MS + (int64_t)survey->n_sent * REST_MS;
-	if (!has_failed && survey->known_until_ms > survey->searches_at_ms)
-		survey->known_until_ms = survey->searches_at_ms;
-	survey->arena = (struct shk_arena){0};
-	survey->key = shk_arena_strdup(&survey->arena, survey->key);
-	survey->namespaces = SHK_NEW_ARRAY(&survey->arena, survey->n_namespaces, const char *);
-	for (size_t i = 0; i < survey->n_namespaces; i++)
-		survey->namespaces[i] = shk_arena_strdup(&survey->arena, found[i]);
-	shk_arena_fini(&old);
+	for (size_t i = 0; i < memberships->n_users; i++) {
+		struct user *user = &memberships->users[i];
+
+		if (user->is_open || user->has_failed)
+			continue;
+		if (user->survey.is_renewing)
+			return user;
+		if (user->survey.is_searching &&
+		    (!next || goes_before(&user->survey, &next->survey)) &&
+		    has_place(&open, user, now_ms))
+			next = user;
+	}
+	return next;
 }
 
-/* --- running it ------------------------------------------------------------------------------- */
+/* --- sending reviews -------------------------------------------------------------------------- */
 
-static void answer_with(struct shk_answer *answer, bool is_known)
+static void answer_with(struct shk_answer *answer, enum shk_status status)
 {
-	if (!is_known)
-		answer->status = shk_error_set(&answer->error, SHK_E_UNAVAILABLE,
+	if (status != SHK_OK)
+		answer->status = shk_error_set(&answer->error, status,
 					       "the search for the caller's tenants is incomplete");
 	answer->done(answer);
 }
 
-static void release_waiters(struct survey *survey, bool is_known, int64_t now_ms)
+static void release_waiters(struct user *user, int64_t now_ms)
 {
-	for (struct waiter **at = &survey->waiters; *at;) {
-		struct waiter *waiter = *at;
+	enum shk_status status = SHK_E_BUSY;
 
-		if (!is_known && survey->is_running && now_ms < waiter->until_ms) {
-			at = &waiter->next;
-			continue;
-		}
-		*at = waiter->next;
-		answer_with(waiter->answer, is_known);
+	if (is_known(user, now_ms))
+		status = SHK_OK;
+	else if (user->has_failed)
+		status = SHK_E_UNAVAILABLE;
+	else if (user->survey.is_renewing || is_held(user, now_ms))
+		return;
+	while (user->waiters) {
+		struct waiter *waiter = user->waiters;
+
+		user->waiters = waiter->next;
+		answer_with(waiter->answer, status);
 		free(waiter);
 	}
 }
 
 static void on_reply(struct shk_answer *reply);
 
-/* Called with the lock, which it releases. The next review is sent without it, because one that
- * cannot be queued is answered at once. */
-static void advance(struct survey *survey, bool has_failed)
+/* The lock is released meanwhile, because a review that cannot be queued is answered at once. */
+static void send_review(struct user *user, int64_t now_ms)
 {
-	struct shk_caller_question question = {.person = NULL};
-	int64_t now_ms = shk_clock_boot_ms();
-	bool is_known;
+	struct shk_service *service = user->service;
+	const struct shk_edition *edition = shk_service_edition(service);
 
-	while (survey->next < survey->n_reviews &&
-	       survey->is_member[survey->reviews[survey->next].tenant])
-		survey->next++;
-	is_known = survey->next == survey->n_reviews ||
-		   (survey->next >= survey->n_awaited && survey->n_namespaces > 0);
-	if (is_known)
-		survey->known_until_ms = survey->started_ms + VALID_MS;
-	if (has_failed || survey->next == survey->n_reviews) {
-		end(survey, has_failed, now_ms);
-	} else {
-		question.person = &survey->person;
-		question.access = survey->reviews[survey->next].access;
-		survey->reply = (struct shk_answer){.done = on_reply, .context = survey};
-		survey->n_sent++;
+	user->is_open = shk_survey_next(&user->survey, shk_service_view(edition), now_ms);
+	shk_service_edition_done(service, edition);
+	if (!user->is_open)
+		return;
+
+	const struct shk_caller_question question = {.person = &user->person,
+						     .access = user->survey.access};
+
+	user->is_urgent = needs_search(user, now_ms);
+	user->reply = (struct shk_answer){.done = on_reply, .context = user};
+	shk_unlock(&service->memberships->lock);
+	shk_service_inquire(service, &question, &user->reply);
+	shk_lock(&service->memberships->lock);
+}
+
+/* Called with the lock. If a call is under way, that one sees the change. */
+static void dispatch(struct shk_memberships *memberships)
+{
+	if (memberships->is_dispatching)
+		return;
+	memberships->is_dispatching = true;
+	for (;;) {
+		int64_t now_ms = shk_clock_boot_ms();
+		struct user *user = next_user(memberships, now_ms);
+
+		for (size_t i = 0; i < memberships->n_users; i++)
+			release_waiters(&memberships->users[i], now_ms);
+		if (!user)
+			break;
+		send_review(user, now_ms);
 	}
-	release_waiters(survey, is_known, now_ms);
-	shk_unlock(&survey->service->memberships->lock);
-	if (question.person)
-		shk_service_inquire(survey->service, &question, &survey->reply);
+	memberships->is_dispatching = false;
 }
 
 static void on_reply(struct shk_answer *reply)
 {
-	struct survey *survey = reply->context;
-	bool has_failed = reply->status != SHK_OK;
+	struct user *user = reply->context;
+	struct shk_service *service = user->service;
 
-	shk_lock(&survey->service->memberships->lock);
+	shk_lock(&service->memberships->lock);
 
-	const struct review *review = &survey->reviews[survey->next];
-	const struct shk_caller_question question = {.person = &survey->person,
-						     .access = review->access};
+	const struct shk_caller_question question = {.person = &user->person,
+						     .access = user->survey.access};
 
-	if (!has_failed &&
-	    shk_service_told(survey->service, &question, NULL, NULL) == SHK_TOLD_YES) {
-		survey->is_member[review->tenant] = true;
-		survey->namespaces[survey->n_namespaces++] = review->access.namespace_;
-	}
-	survey->next += !has_failed;
-	advance(survey, has_failed);
+	user->is_open = false;
+	user->has_failed = reply->status != SHK_OK;
+	if (!user->has_failed)
+		shk_survey_record(&user->survey,
+				  shk_service_told(service, &question, NULL, NULL) == SHK_TOLD_YES);
+	dispatch(service->memberships);
+	shk_unlock(&service->memberships->lock);
 }
 
 /* --- requests --------------------------------------------------------------------------------- */
@@ -243,62 +255,96 @@ static const char *key_of(const struct shk_person *person, struct shk_buf *text)
 	return text->data;
 }
 
-/* The user's survey, or else the idle one that began first. */
-static struct survey *find_slot(struct shk_memberships *memberships, const char *key)
+static struct user *find_user(struct shk_memberships *memberships, const char *key)
 {
-	struct survey *oldest = memberships->surveys;
-
-	for (struct survey *one = oldest; one < memberships->surveys + N_SURVEYS; one++) {
-		if (shk_str_equals(one->key, key))
-			return one;
-		if (oldest->is_running ||
-		    (!one->is_running && one->started_ms < oldest->started_ms))
-			oldest = one;
+	for (size_t i = 0; i < memberships->n_users; i++) {
+		if (shk_str_equals(memberships->users[i].key, key))
+			return &memberships->users[i];
 	}
-	return oldest;
+	return NULL;
 }
 
-/* A namespace can have any number of service accounts, so they share a few of the places. */
-static bool may_begin(const struct shk_memberships *memberships, const struct shk_person *person)
+/* In a full table, the newcomer's own party gives way first. NULL: every slot is in use. */
+static struct user *free_slot(struct shk_memberships *memberships, const struct shk_person *person)
 {
-	const struct shk_sv own = shk_person_party(person);
-	size_t n_running = 0;
-	size_t n_own = 0;
+	struct user *oldest[2] = {NULL, NULL}; /* of other parties, and of the same */
 
-	for (size_t i = 0; i < N_SURVEYS; i++) {
-		if (!memberships->surveys[i].is_running)
-			continue;
-		const struct shk_sv party = shk_person_party(&memberships->surveys[i].person);
+	if (memberships->n_users < N_USERS)
+		return &memberships->users[memberships->n_users++];
+	for (struct user *user = memberships->users; user < memberships->users + N_USERS; user++) {
+		struct user **best = &oldest[is_same_party(&user->person, person)];
 
-		n_running++;
-		n_own += party.len == own.len && memcmp(party.data, own.data, own.len) == 0;
+		if (!user->is_open && !user->waiters &&
+		    (!*best || user->asked_ms < (*best)->asked_ms))
+			*best = user;
 	}
-	return n_running < MOST_RUNNING && n_own < MOST_RUNNING / 4;
+	return oldest[1] ? oldest[1] : oldest[0];
+}
+
+static struct user *add_user(struct shk_service *service, const struct shk_person *person,
+			     const char *key)
+{
+	struct user *user = free_slot(service->memberships, person);
+
+	if (!user)
+		return NULL;
+	user_fini(user);
+	*user = (struct user){.service = service};
+	user->key = shk_arena_strdup(&user->arena, key);
+	user->person = shk_person_copy(person, &user->arena);
+	return user;
+}
+
+static bool may_hold(const struct shk_memberships *memberships, int64_t now_ms)
+{
+	size_t n_held = 0;
+
+	for (size_t i = 0; i < memberships->n_users; i++)
+		n_held += is_held(&memberships->users[i], now_ms);
+	return n_held < MOST_HELD;
+}
+
+static void resume(struct user *user, int64_t now_ms)
+{
+	struct shk_survey *survey = &user->survey;
+	struct shk_arena scratch = {0};
+	const char *const *cached;
+	size_t n = shk_service_namespaces_of(user->service, &user->person, &scratch, &cached);
+
+	if (!survey->is_renewing || user->has_failed)
+		shk_survey_renew(survey, cached, n, now_ms);
+	if (shk_survey_search_if_due(survey, now_ms) &&
+	    (!survey->has_searched || survey->n_candidates == 0) &&
+	    may_hold(user->service->memberships, now_ms))
+		user->held_until_ms = now_ms + PATIENCE_MS;
+	user->has_failed = false;
+	user->asked_ms = now_ms;
+	shk_arena_fini(&scratch);
 }
 
 bool shk_memberships_are_known(struct shk_service *service, const struct shk_person *person)
 {
 	struct shk_buf text = {0};
 	const char *key = key_of(person, &text);
-	const struct survey *survey;
-	bool is_known;
+	const struct user *user;
+	bool are_known;
 
 	shk_lock(&service->memberships->lock);
-	survey = find_slot(service->memberships, key);
-	is_known = shk_str_equals(survey->key, key) && shk_clock_boot_ms() < survey->known_until_ms;
+	user = find_user(service->memberships, key);
+	are_known = user && is_known(user, shk_clock_boot_ms());
 	shk_unlock(&service->memberships->lock);
 	shk_buf_fini(&text);
-	return is_known;
+	return are_known;
 }
 
-static void add_waiter(struct survey *survey, struct shk_answer *answer)
+static void add_waiter(struct user *user, struct shk_answer *answer)
 {
 	struct waiter *waiter = malloc(sizeof *waiter);
 
 	if (!waiter)
 		abort();
-	*waiter = (struct waiter){survey->waiters, answer, shk_clock_boot_ms() + WAIT_MS};
-	survey->waiters = waiter;
+	*waiter = (struct waiter){user->waiters, answer};
+	user->waiters = waiter;
 }
 
 void shk_memberships_find(struct shk_service *service, const struct shk_person *person,
@@ -307,20 +353,19 @@ void shk_memberships_find(struct shk_service *service, const struct shk_person *
 	struct shk_memberships *memberships = service->memberships;
 	struct shk_buf text = {0};
 	const char *key = key_of(person, &text);
-	struct survey *survey;
+	struct user *user;
 
 	shk_lock(&memberships->lock);
-	survey = find_slot(memberships, key);
-	if (survey->is_running) {
-		add_waiter(survey, answer);
-		shk_unlock(&memberships->lock);
-	} else if (may_begin(memberships, person)) {
-		begin(survey, service, person, key);
-		add_waiter(survey, answer);
-		advance(survey, false);
+	user = find_user(memberships, key);
+	if (!user)
+		user = add_user(service, person, key);
+	if (user) {
+		resume(user, shk_clock_boot_ms());
+		add_waiter(user, answer);
+		dispatch(memberships);
 	} else {
-		shk_unlock(&memberships->lock);
-		answer_with(answer, false);
+		answer_with(answer, SHK_E_BUSY);
 	}
+	shk_unlock(&memberships->lock);
 	shk_buf_fini(&text);
 }

@@ -87,6 +87,7 @@ struct shk_exchange {
 	struct shk_rights rights;
 	unsigned n_questions;   /* that had to be asked about him */
 	bool has_failed_review; /* so admission uses cached approvals only */
+	bool is_search_pending; /* for the caller's tenants, which is why */
 	bool is_counted;        /* among his requests */
 	bool has_length;
 	uint64_t length;   /* of the body, as stated */

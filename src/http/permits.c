@@ -14,8 +14,12 @@
 
 static void reply_unavailable(struct shk_exchange *x)
 {
-	shk_reply_problem(x, SHK_PROBLEM_REVIEW_UNAVAILABLE,
-			  "authentication is temporarily unavailable");
+	shk_reply_problem(
+	    x, SHK_PROBLEM_REVIEW_UNAVAILABLE, "%s",
+	    x->is_search_pending
+		? "shikirid is still searching for your tenants: try again in a minute, or name "
+		  "one of your namespaces once, as in `shikirictl get workloads -n NAME`"
+		: "authentication is temporarily unavailable");
 }
 
 /* The answer itself is remembered by the service. */
@@ -37,6 +41,7 @@ static void heard_optional(struct shk_exchange *x, struct shk_answer *answer)
 		reply_unavailable(x);
 	} else if (answer->status != SHK_OK) {
 		x->has_failed_review = true;
+		x->is_search_pending = answer->status == SHK_E_BUSY;
 		x->error = shk_arena_strdup(&x->arena, answer->error.text);
 	}
 }
@@ -321,10 +326,12 @@ enum shk_told shk_permits_namespace(struct shk_exchange *x, const struct shk_vie
 static bool add_own_tenants(struct shk_exchange *x)
 {
 	const struct shk_edition *edition = shk_service_edition(x->service);
-	bool is_whole = names_any(x) ? add_named(x, shk_service_view(edition)) : find_all(x);
+	bool is_whole = names_any(x) || find_all(x);
 
 	if (is_whole)
 		add_remembered(x, shk_service_view(edition));
+	if (names_any(x))
+		is_whole = add_named(x, shk_service_view(edition));
 	shk_service_edition_done(x->service, edition);
 	return is_whole;
 }

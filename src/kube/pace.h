@@ -7,7 +7,7 @@
 #include <stdint.h>
 
 #define PACE_A_SECOND         20
-#define PACE_REVIEWS_A_SECOND 100 /* no pace is faster */
+#define PACE_REVIEWS_A_SECOND 500 /* no pace is faster */
 
 /* Zeroed: nothing went yet. */
 struct pace {

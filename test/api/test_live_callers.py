@@ -3,6 +3,7 @@ import contextlib
 import http.client
 import json
 import re
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import harness
@@ -353,3 +354,46 @@ def test_missing_right_of_our_own(world, people):
     daemon = world.start(args=KUBE)
     world.api.allow = set()
     problem(ask(daemon, "root", "/export"), 503, "ReviewUnavailable")
+
+
+def add_tenant(world, n_namespaces):
+    """The documents, with a tenant whose namespaces are searched after `nlp` and before `vision-train`."""
+    namespaces = [f"project-{number:03}" for number in range(n_namespaces)]
+    world.api.create_all([shapes.namespace(name) for name in namespaces])
+    return shapes.DOCUMENTS + "---\n" + json.dumps(shapes.tenant("projects", namespaces))
+
+
+def test_new_users_get_their_lists_before_any_search_is_finished(world, people):
+    users = [f"new-{number}" for number in range(40)]
+    people.tokens.update({f"t-{user}": {"username": user, "uid": user, "groups": []} for user in users})
+    people.grants |= {(user, "create", "pods", "nlp") for user in users}
+    daemon = world.start(args=KUBE, documents=add_tenant(world, 500))
+
+    def tenants_of(user):
+        with contextlib.closing(harness.Listener(daemon.admin.url)) as listener:
+            def listed():
+                reply = listener.request("GET", API + "/tenants", headers={"Authorization": f"Bearer t-{user}"})
+                if reply.status == 503:
+                    time.sleep(int(reply.header("Retry-After")))
+                return reply.status == 200 and names(reply)
+            return eventually(listed, f"the list of {user}")
+    with ThreadPoolExecutor(len(users)) as pool:
+        assert list(pool.map(tenants_of, users)) == [["nlp"]] * len(users)
+    assert len(people.asked) < 16 * 1000
+
+
+def test_a_long_search_asks_for_a_namespace(world, people):
+    """The rate limit makes 4,000 reviews take longer than a request waits."""
+    people.grants.add(("nobody", "get", "tenants", "vision-train"))
+    daemon = world.start(args=KUBE, documents=add_tenant(world, 2000))
+    assert "name one of your namespaces" in problem(ask(daemon, "nobody", "/tenants"), 503, "ReviewUnavailable")["detail"]
+    assert ask(daemon, "nobody", "/waiting?namespace=vision-train").status == 200
+    assert names(ask(daemon, "nobody", "/tenants")) == ["vision"]
+
+
+def test_a_known_member_needs_no_review_of_the_other_namespaces(world, people):
+    people.grants.add(("nobody", "create", "pods", "project-049"))
+    daemon = world.start(args=KUBE, documents=add_tenant(world, 50))
+    assert ask(daemon, "nobody", "/waiting?namespace=project-049").status == 200
+    assert ask(daemon, "nobody", "/tenants/projects").status == 200
+    assert {review.get("resourceAttributes", {}).get("namespace") or None for review in people.asked} == {None, "project-049"}

@@ -25,7 +25,7 @@ static inline struct shk_access shk_member_permission(size_t index, const char *
 
 /* Whether the cached approvals are enough to answer a list. */
 bool shk_memberships_are_known(struct shk_service *service, const struct shk_person *person);
-/* Answers once they are. UNAVAILABLE if a review fails, or if the survey goes on for too long. */
+/* Answers once they are. UNAVAILABLE if a review fails, and BUSY if the search takes too long. */
 void shk_memberships_find(struct shk_service *service, const struct shk_person *person,
 			  struct shk_answer *answer);
 
