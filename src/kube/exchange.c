@@ -289,13 +289,21 @@ static struct verdict judge(struct client *client, struct exchange *exchange, CU
 	return outcome_judge(&facts);
 }
 
+/* A webhook or a rate limit may hold up events and statuses alone, and no pod waits for those. */
+static bool shows_latency(const struct exchange *exchange)
+{
+	enum shk_kube_verb verb = exchange->request->ask.verb;
+
+	return verb != SHK_KUBE_REVIEW && verb != SHK_KUBE_EVENT && !shk_kube_is_for_status(verb);
+}
+
 static void conclude(struct client *client, struct exchange *exchange, CURLcode code,
 		     int64_t now_ms)
 {
 	struct verdict verdict = judge(client, exchange, code);
 
 	absence_hear(&client->absence, exchange->status, false, now_ms);
-	if (exchange->request->ask.verb != SHK_KUBE_REVIEW)
+	if (shows_latency(exchange))
 		latency_add(&client->latency, now_ms - exchange->began_ms, now_ms);
 	say_failure(exchange, code);
 	exchange->outcome = verdict.outcome;
@@ -371,7 +379,9 @@ static bool has_slot(const struct client *client, enum shk_kube_verb verb)
 		return client->n_reviews < MOST_REVIEWS;
 	if (verb == SHK_KUBE_EVENT)
 		return client->n_others < MOST_OTHERS / 16;
-	if (shk_kube_is_for_gate(verb) || verb == SHK_KUBE_STATUS)
+	if (verb == SHK_KUBE_STATUS) /* if these hang, the quota gate still has slots */
+		return client->n_others < MOST_OTHERS / 8;
+	if (shk_kube_is_for_gate(verb))
 		return client->n_others < MOST_OTHERS / 4;
 	return client->n_others < MOST_OTHERS;
 }
@@ -516,7 +526,7 @@ int64_t exchanges_delay_ms(const struct client *client, int64_t now_ms)
 	int64_t delay_ms = latency_peak_ms(&client->latency, now_ms);
 
 	for (const struct exchange *at = client->exchanges; at; at = at->next) {
-		if (at->request->ask.verb != SHK_KUBE_REVIEW && now_ms - at->first_ms > delay_ms)
+		if (shows_latency(at) && now_ms - at->first_ms > delay_ms)
 			delay_ms = now_ms - at->first_ms;
 	}
 	return delay_ms;

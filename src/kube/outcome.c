@@ -42,6 +42,9 @@ static int backoff_ms(unsigned number)
  * it surely wasn't done. Nobody waits for an event. */
 static bool may_repeat(const struct attempt *attempt, enum shk_kube_outcome outcome)
 {
+	/* A later round writes it again. Retries would use up the request rate that nudges need. */
+	if (shk_kube_is_for_status(attempt->verb))
+		return false;
 	if (outcome == SHK_KUBE_LOST)
 		return attempt->verb != SHK_KUBE_BIND && attempt->verb != SHK_KUBE_EVENT;
 	return outcome == SHK_KUBE_UNSENT && attempt->verb != SHK_KUBE_EVENT;
@@ -62,7 +65,7 @@ static struct verdict judge_too_many(const struct attempt *attempt)
 
 	return (struct verdict){
 	    .outcome = SHK_KUBE_UNSENT,
-	    .again = true,
+	    .again = !shk_kube_is_for_status(attempt->verb),
 	    .delay_ms = wait_ms > LEAST_DELAY_MS ? wait_ms : LEAST_DELAY_MS,
 	};
 }

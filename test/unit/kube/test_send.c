@@ -399,6 +399,57 @@ static void test_a_slow_server_may_answer_after_the_deadline(void **state)
 	shk_kube_config_fini(&config);
 }
 
+static struct shk_kube_request status_request(void)
+{
+	return (struct shk_kube_request){.id = 1,
+					 .verb = SHK_KUBE_APPLY,
+					 .path = SHK_KUBE_CUSTOM_API
+					 "namespaces/vision/gpuquotas/shikiri",
+					 .text = "{}",
+					 .deadline_ms = shk_clock_boot_ms() + LONG_MS};
+}
+
+static void test_a_refused_status_is_not_retried(void **state)
+{
+	static const struct server_step steps[] = {{STATUS("500", "webhook"), THEN_CLOSE, 0},
+						   {BUSY, THEN_CLOSE, 0},
+						   {CREATED, THEN_CLOSE, 0}};
+	struct shk_kube_request request = status_request();
+	size_t asked;
+
+	(void)state;
+	for (size_t i = 0; i < 2; i++) {
+		fixture_reset();
+		assert_int_not_equal(
+		    ask(steps + i, COUNT(steps) - i, &request, &asked)->reply.outcome, SHK_KUBE_OK);
+		assert_int_equal(asked, 1);
+	}
+}
+
+static void test_slow_statuses_and_events_add_no_slack(void **state)
+{
+	static const struct server_step steps[] = {
+	    {CREATED, THEN_CLOSE, 1000}, {CREATED, THEN_CLOSE, 1000}, {CREATED, THEN_CLOSE, 1000}};
+	struct shk_kube_config config = {.token = "sesame"};
+	struct server *server = server_start(steps, COUNT(steps), NULL);
+	struct shk_kube *kube = fixture_start(&config, server, 0);
+	struct shk_kube_request requests[] = {status_request(), fixture_bind(LONG_MS),
+					      status_request()};
+
+	(void)state;
+	requests[1].verb = SHK_KUBE_EVENT;
+	requests[1].reason = requests[1].message = "GPUWaiting";
+	for (size_t i = 0; i < COUNT(requests); i++) {
+		assert_true(shk_kube_send(kube, &requests[i]));
+		assert_int_equal(fixture_reply(i)->reply.outcome, SHK_KUBE_OK);
+		assert_int_equal(shk_kube_slack_ms(kube), 0);
+	}
+	shk_kube_stop(kube);
+	shk_kube_free(kube);
+	server_stop(server);
+	shk_kube_config_fini(&config);
+}
+
 /* The first bind hangs; the second may not begin, the read may. */
 static void test_binds_in_flight_are_bounded(void **state)
 {
@@ -487,6 +538,8 @@ int main(void)
 	    TEST(test_past_deadline_is_not_sent),
 	    TEST(test_a_slow_server_may_answer_after_the_deadline),
 	    TEST(test_a_bind_that_queued_for_most_of_its_time_is_not_sent),
+	    TEST(test_a_refused_status_is_not_retried),
+	    TEST(test_slow_statuses_and_events_add_no_slack),
 	    TEST(test_binds_in_flight_are_bounded),
 	    TEST(test_environment_names_no_proxy),
 	    TEST(test_configured_proxy_is_used),
