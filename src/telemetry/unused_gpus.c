@@ -5,6 +5,7 @@
 #include "shikiri/pending/list.h"
 
 #define MAX_VERDICTS ((size_t)200000) /* per call; further Pending pods are not counted */
+#define ROUNDING     1e-9             /* of a device */
 
 struct survey {
 	const struct shk_view *view;
@@ -15,6 +16,7 @@ struct survey {
 	struct shk_candidate *nodes; /* in service, with a free device */
 	size_t n;
 	enum shk_reason **unusable; /* by node and pool: why its free devices are; else zero */
+	double **counted; /* likewise: the fraction of them that Pending pods have counted */
 };
 
 static void add_node(struct survey *survey, const struct shk_node *node, struct shk_arena *arena)
@@ -31,6 +33,7 @@ static void add_node(struct survey *survey, const struct shk_node *node, struct 
 	if (!has_free || !shk_node_in_service(node->base))
 		return;
 	survey->unusable[survey->n] = unusable;
+	survey->counted[survey->n] = SHK_NEW_ARRAY(arena, node->base->n_pools, double);
 	survey->nodes[survey->n++] = (struct shk_candidate){node->base->facts->name, node};
 }
 
@@ -61,9 +64,9 @@ static bool fits_when_empty(const struct shk_node *node, const struct shk_pod *p
 }
 
 /* Adds up the free capacity that the pod's node selection allows. With marks, notes the pools that
- * have the wrong shape for it. ret_charge: of the request at the rate of one such pool. */
+ * have the wrong shape for it. */
 static double find_free(struct survey *survey, const struct shk_claim *claim,
-			const struct shk_verdict *marks, struct shk_charge *ret_charge)
+			const struct shk_verdict *marks)
 {
 	const struct shk_amount *asked = &claim->resources.items[0];
 	int compute = shk_resource_parse(asked->resource, survey->view->policy).compute;
@@ -77,13 +80,6 @@ static double find_free(struct survey *survey, const struct shk_claim *claim,
 		for (size_t k = 0; k < node->base->n_pools; k++) {
 			double units = free_units(node, k, asked->resource, compute);
 
-			if (units > 0 && sum <= 0) /* an overflow leaves the charge unknown */
-				(void)shk_charge_weight(
-				    &node->base->pools[k].weight,
-				    (int64_t)((double)asked->count *
-						  (double)shk_node_free(node, k) / units +
-					      0.99),
-				    ret_charge);
 			if (units > 0 && marks && is_about_shape(marks[i].reason) &&
 			    fits_when_empty(node, claim->pod))
 				survey->unusable[i][k] = marks[i].reason;
@@ -91,6 +87,43 @@ static double find_free(struct survey *survey, const struct shk_claim *claim,
 		}
 	}
 	return sum;
+}
+
+static void add_fraction(const struct survey *survey, struct shk_activity row,
+			 const struct shk_charge *charge, double fraction)
+{
+	shk_activity_charge(&row, charge, survey->ms, survey->moment->now_s);
+	row.gpu_us = (int64_t)((double)row.gpu_us * fraction);
+	row.cost_us = (int64_t)((double)row.cost_us * fraction);
+	shk_activities_add(survey->sums, &row);
+}
+
+/* Counts free devices up to the pod's request, but none that an earlier pod has counted. */
+static void count_free_devices(struct survey *survey, const struct shk_claim *claim,
+			       const struct shk_activity *row)
+{
+	const struct shk_amount *asked = &claim->resources.items[0];
+	int compute = shk_resource_parse(asked->resource, survey->view->policy).compute;
+	double wanted = (double)asked->count;
+
+	for (size_t i = 0; i < survey->n; i++) {
+		const struct shk_node *node = survey->nodes[i].node;
+
+		for (size_t k = 0; k < node->base->n_pools; k++) {
+			double units = free_units(node, k, asked->resource, compute);
+			double left = units * (1 - survey->counted[i][k]);
+			double taken = left < wanted ? left : wanted;
+			struct shk_charge charge;
+
+			if (taken < ROUNDING || !shk_fit_is_eligible(claim, node) ||
+			    !shk_charge_weight(&node->base->pools[k].weight, shk_node_free(node, k),
+					       &charge))
+				continue;
+			add_fraction(survey, *row, &charge, taken / units);
+			survey->counted[i][k] += taken / units;
+			wanted -= taken;
+		}
+	}
 }
 
 static void count_pod(struct survey *survey, const struct shk_pod *pod)
@@ -106,24 +139,21 @@ static void count_pod(struct survey *survey, const struct shk_pod *pod)
 				   .model = "",
 				   .profile = "",
 				   .subject = "Fits"};
-	struct shk_charge charge = {.known = {false}};
 	struct shk_decision decision;
 
 	shk_arena_reset(&survey->scratch);
 	shk_claim_build(survey->view, pod, &survey->scratch, &claim);
 	if (!claim.valid || claim.resources.n == 0 ||
-	    find_free(survey, &claim, NULL, &charge) + 1e-9 <
-		(double)claim.resources.items[0].count)
+	    find_free(survey, &claim, NULL) + ROUNDING < (double)claim.resources.items[0].count)
 		return;
 	shk_decide(survey->view, survey->moment, &question, &survey->scratch, &decision);
 	if (decision.n_feasible == 0) {
 		row.subject = shk_reason_row(decision.furthest)->code;
 		if (is_about_shape(decision.furthest))
-			(void)find_free(survey, &claim, decision.verdicts, &charge);
+			(void)find_free(survey, &claim, decision.verdicts);
 	}
 	row.tenant = decision.identity.tenant ? decision.identity.tenant->name : SHK_TENANT_UNKNOWN;
-	shk_activity_charge(&row, &charge, survey->ms, survey->moment->now_s);
-	shk_activities_add(survey->sums, &row);
+	count_free_devices(survey, &claim, &row);
 }
 
 static void count_unusable(const struct survey *survey, size_t at)
@@ -162,10 +192,7 @@ static void count_reservation(const struct survey *survey, const struct shk_entr
 					   .profile = "",
 					   .subject = shk_reason_row(SHK_REASON_QUEUED)->code};
 
-		shk_activity_charge(&row, &place->alloc->charge, survey->ms, survey->moment->now_s);
-		row.gpu_us = (int64_t)((double)row.gpu_us * idle);
-		row.cost_us = (int64_t)((double)row.cost_us * idle);
-		shk_activities_add(survey->sums, &row);
+		add_fraction(survey, row, &place->alloc->charge, idle);
 	}
 }
 
@@ -187,6 +214,7 @@ void shk_unused_gpus_count(const struct shk_edition *edition, const struct shk_p
 
 	survey.nodes = SHK_NEW_ARRAY(&arena, edition->view.n_nodes, struct shk_candidate);
 	survey.unusable = SHK_NEW_ARRAY(&arena, edition->view.n_nodes, enum shk_reason *);
+	survey.counted = SHK_NEW_ARRAY(&arena, edition->view.n_nodes, double *);
 	for (size_t i = 0; i < edition->view.n_nodes; i++)
 		add_node(&survey, edition->view.nodes[i], &arena);
 	for (size_t i = 0; i < pending.n_ungated && survey.n > 0 && n_verdicts < MAX_VERDICTS;

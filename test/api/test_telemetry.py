@@ -150,6 +150,18 @@ def test_bad_policies_are_rejected(daemon):
         assert daemon.admin.post(API + "/policy:validate", policy(spec), "application/yaml").status in (400, 422), spec
 
 
+def test_pending_pods_count_each_free_gpu_once(make_daemon):
+    """Three GPUs are free on three nodes, and fifty pods need two on one node."""
+    cluster = [*(one for node in "abc" for one in (shapes.cards(node, 2), on(node, f"on-{node}"))),
+               *(shapes.pod(f"wide-{i}", {GPU: 2}, "nlp") for i in range(50))]
+    with Exporter({"a": ""}) as exporter:
+        daemon = make_daemon(cluster, json.dumps(shapes.tenant("all", []) | {"spec": {"namespaces": ["nlp", "vision-train"]}}),
+                             policy(f"units: {{modelFactors: {{{shapes.H100}: 1000}}}}"), exporter.flags())
+        totals = eventually(lambda: get(daemon, "/waste")["totals"], "waste has been counted")
+    hours = {total["kind"]: float(total["gpuEquivalentHours"]) for total in totals}
+    assert hours["fragmented"] > 0 and hours["pending"] == pytest.approx(hours["fragmented"], abs=0.002)
+
+
 def test_waste_and_hours_are_private_and_survive_a_restart(make_daemon, tmp_path):
     cluster = [shapes.cards("a", 4), shapes.cards("b", 1), on("a", "lab", ns="nlp"), on("a", "small"), on("a", "right"),
                shapes.pod("wide", {GPU: 2})]
