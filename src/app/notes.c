@@ -16,7 +16,7 @@ static const struct note_row rows[SHK_NOTE_KIND_COUNT] = {
     [SHK_NOTE_PLACED] = {"pod placed", NULL, NULL, SHK_LOG_DEBUG, false},
     [SHK_NOTE_BORROWING] =
 	{"pod uses borrowed quota", "GPUBorrowing",
-	 "the pod exceeds the tenant's guarantee: its GPUs are borrowed and can be reclaimed",
+	 "the pod is outside the tenant's guarantee: its GPUs are borrowed and can be reclaimed",
 	 SHK_LOG_DEBUG, false},
     [SHK_NOTE_ADOPTED] =
 	{"adopted a pod bound without shikiri", "GPUAdopted",

@@ -141,6 +141,17 @@ enum shk_status shk_classes_change(struct shk_world *world, const struct shk_env
 
 /* --- in a batch ----------------------------------------------------------------------------- */
 
+/* A pod that is still being bound gets its event when the bind is confirmed. */
+static void note_new_borrower(struct shk_step *step, const struct shk_class_change *change)
+{
+	const struct shk_alloc *alloc = shk_edition_holding(step->world.next, change->uid);
+
+	if (alloc && change->quota_class == SHK_CLASS_BORROWED &&
+	    alloc->quota_class != SHK_CLASS_BORROWED && shk_alloc_is_confirmed(alloc) &&
+	    alloc->deletion_due_s == 0 && !alloc->is_force_deleted)
+		shk_step_note_borrowing(step, alloc);
+}
+
 enum shk_status shk_classes_settle(struct shk_step *step, struct shk_error *err)
 {
 	const struct shk_edition *next = step->world.next;
@@ -159,8 +170,10 @@ enum shk_status shk_classes_settle(struct shk_step *step, struct shk_error *err)
 				&changes);
 	if (n > 0)
 		status = shk_step_write(step, err);
-	for (size_t i = 0; i < n && !status; i++)
+	for (size_t i = 0; i < n && !status; i++) {
+		note_new_borrower(step, &changes[i]);
 		status = shk_classes_change(&step->world, step->env, &changes[i], err);
+	}
 	return status;
 }
 

@@ -192,6 +192,11 @@ static const char *describe(struct shk_step *step, const struct shk_alloc *alloc
 	return kept;
 }
 
+void shk_step_note_borrowing(struct shk_step *step, const struct shk_alloc *alloc)
+{
+	shk_step_note(step, SHK_NOTE_BORROWING, alloc, describe(step, alloc));
+}
+
 enum shk_status shk_step_confirm(struct shk_step *step, const struct shk_alloc *alloc,
 				 struct shk_error *err)
 {
@@ -200,7 +205,7 @@ enum shk_status shk_step_confirm(struct shk_step *step, const struct shk_alloc *
 	if (!step->state->ledger_down)
 		shk_step_note(step, SHK_NOTE_PLACED, alloc, describe(step, alloc));
 	if (!step->state->ledger_down && alloc->quota_class == SHK_CLASS_BORROWED)
-		shk_step_note(step, SHK_NOTE_BORROWING, alloc, describe(step, alloc));
+		shk_step_note_borrowing(step, alloc);
 	return shk_step_alloc_move(step, alloc, SHK_ALLOC_BOUND, err);
 }
 

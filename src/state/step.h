@@ -52,6 +52,7 @@ enum shk_status shk_step_alloc_move(struct shk_step *step, const struct shk_allo
 enum shk_status shk_step_alloc_end(struct shk_step *step, const struct shk_alloc *alloc,
 				   enum shk_end_reason reason,
 				   struct shk_error *err) SHK_MUST_CHECK;
+void shk_step_note_borrowing(struct shk_step *step, const struct shk_alloc *alloc);
 /* The pod is bound as its row says: reserved or unknown becomes bound. */
 enum shk_status shk_step_confirm(struct shk_step *step, const struct shk_alloc *alloc,
 				 struct shk_error *err) SHK_MUST_CHECK;

@@ -85,6 +85,16 @@ def test_borrowing_is_told_of(world):
     assert [reasons(world, pod) for pod in pods] == [[], ["GPUBorrowing"]]
 
 
+def test_a_running_pod_is_told_when_it_starts_to_borrow(world):
+    daemon = world.start()
+    pods = [world.pod("thesis", {GPU: 8})]
+    daemon.schedule(pods[0])
+    pods.append(world.pod("colleague", {GPU: 8}, priority=9))
+    daemon.schedule(pods[1])
+    told(world, pods[0], "GPUBorrowing")
+    assert [reasons(world, pod) for pod in pods] == [["GPUBorrowing"], []]
+
+
 def test_events_hold_up_nothing(world):
     held = world.api.faults.arm("hold_before", path="/events$", times=None)
     daemon = world.start()
