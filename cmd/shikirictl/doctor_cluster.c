@@ -5,6 +5,7 @@
 
 #include "shikiri/base/map.h"
 #include "shikiri/base/names.h"
+#include "shikiri/base/setting_names.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/core/leaving.h"
 #include "shikiri/core/node.h"
@@ -99,7 +100,8 @@ static void check_disguised(struct doctor *doctor)
 		    shk_arena_printf(
 			&doctor->cli->arena,
 			"on vGPU nodes, annotate pods with shikiri.dev/accept-shared=true, or set "
-			"isolation.vgpu: card in the policy to treat a vGPU as a whole GPU%s%s",
+			"isolation.vgpu: card in the policy (chart value policy.isolation.vgpu) "
+			"to treat a vGPU as a whole GPU%s%s",
 			n_vgpu < n ? ". On the others, " : "",
 			n_vgpu < n ? doctor->rule->fix : ""));
 }
@@ -354,9 +356,9 @@ static void find_warned(struct doctor *doctor, const char *key, const char *text
 
 static void check_lenders(struct doctor *doctor)
 {
-	find_warned(
-	    doctor, "waitingLenders",
-	    "without --reclaim evict, a tenant may wait for days to get back what it lends:");
+	find_warned(doctor, "waitingLenders",
+		    "without " SHK_EVICTION_SETTING
+		    ", a tenant may wait for days to get back what it lends:");
 }
 
 static void find_each(struct doctor *doctor, const char *key, const char *suffix)
@@ -484,7 +486,7 @@ const struct doctor_rule doctor_cluster_rules[] = {
      "wait for the pods that `" CLI_NAME " get allocations --tenant NAME` lists, delete them, or "
      "create the Tenant again"},
     {"ExamplePrices", DOCTOR_NOTE, check_prices,
-     "set units.pricesPerHour in the policy; a pod keeps the price of its bind"},
+     "set the policy's " SHK_PRICES_SETTING "; a pod keeps the price of its bind"},
     {"LendersWait", DOCTOR_NOTE, check_lenders,
      "set the chart's reclaim value to evict, or lower lendable"},
     {"ReclaimBlocked", DOCTOR_WARNING, check_protected_borrowers,
@@ -517,8 +519,8 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"ObjectUnread", DOCTOR_WARNING, check_unread,
      "fix the object, or delete it if it is unused; other workloads are not affected"},
     {"ResourcesUnclassified", DOCTOR_NOTE, check_unclassified,
-     "ignore NICs and other non-GPU devices; add names of whole GPUs to the policy's "
-     "resources.cards"},
+     "ignore NICs and other non-GPU devices; add names of whole GPUs to the "
+     "policy's " SHK_POLICY_SETTING("resources.cards")},
     {"NodeInconsistent", DOCTOR_ERROR, check_contradictions,
      "restart GPU Feature Discovery and the device plugin on the node; without GPU Feature "
      "Discovery, or with several GPU models, add a NodeFacts document"},

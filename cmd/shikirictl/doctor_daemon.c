@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "shikiri/base/setting_names.h"
 #include "shikiri/base/units.h"
 
 #include "url.h"
@@ -403,8 +404,8 @@ const struct doctor_rule doctor_daemon_rules[] = {
      "check the --ledger volume for free space and I/O errors; it must not be a network file "
      "system"},
     {"LedgerFillsUp", DOCTOR_ERROR, check_ledger_space,
-     "enlarge the --ledger volume or lower the policy's ledger.keep; GPU scheduling stops when the "
-     "volume is full"},
+     "enlarge the --ledger volume (chart value storage.size) or lower the policy's "
+     "ledger.keep (chart value policy.ledger.keep); GPU scheduling stops when the volume is full"},
     {"NeverCalled", DOCTOR_ERROR, check_called,
      "configure kube-scheduler with the output of `" CLI_NAME
      " scheduler-config`, restart it and submit a GPU pod; its log shows connection errors"},
@@ -413,7 +414,8 @@ const struct doctor_rule doctor_daemon_rules[] = {
     {"BindNotCalled", DOCTOR_ERROR, check_bind_called,
      "set bindVerb: bind on the shikiri extender only; pods bound without it bypass quota"},
     {"CallsUnreadable", DOCTOR_WARNING, check_unreadable,
-     "raise --max-body if pods are large; look for a proxy between scheduler and daemon"},
+     "raise --max-body (chart value daemon.config.maxBody) if pods are large; look for a proxy "
+     "between scheduler and daemon"},
     {"WatchStale", DOCTOR_ERROR, check_watches,
      "check the API server and shikirid's RBAC permissions (docs/operations/rbac.md)"},
     {"WatchFailing", DOCTOR_WARNING, check_failing_watches,
@@ -437,7 +439,7 @@ const struct doctor_rule doctor_daemon_rules[] = {
     {"ExporterFailing", DOCTOR_WARNING, check_failing_exporters,
      "check dcgm-exporter on these nodes, and that NetworkPolicies let shikirid reach it"},
     {"ExporterMissing", DOCTOR_NOTE, check_missing_exporters,
-     "install dcgm-exporter, or correct --dcgm-pods or the node names of --dcgm-url"},
+     "install dcgm-exporter, or correct " SHK_EXPORTERS_SETTING " or the node names of --dcgm-url"},
     {"CertificateEnded", DOCTOR_ERROR, check_ended,
      "replace the certificate; shikirid reloads it without a restart"},
     {"CertificateEnding", DOCTOR_WARNING, check_ending,

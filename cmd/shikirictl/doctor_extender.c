@@ -192,8 +192,8 @@ static void check_ignored(struct doctor *doctor)
 
 const struct doctor_rule doctor_extender_rules[] = {
     {"AdviceOnly", DOCTOR_WARNING, check_adviser,
-     "when the recorded decisions look right, use --mode enforce and register all verbs (`" CLI_NAME
-     " scheduler-config`)"},
+     "when the recorded decisions look right, use --mode enforce (chart value topology: second or "
+     "default) and register all verbs (`" CLI_NAME " scheduler-config`)"},
     {"VerbMissing", DOCTOR_ERROR, check_verbs,
      "set filterVerb, prioritizeVerb, preemptVerb and bindVerb; without bind no quota is "
      "committed, and without preempt pods are evicted from nodes that shikiri rejects"},

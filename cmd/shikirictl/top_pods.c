@@ -1,6 +1,8 @@
 /* top_pods.c - the measured GPU activity of each pod. */
 #include <stdlib.h>
 
+#include "shikiri/base/setting_names.h"
+
 #include "client.h"
 #include "show.h"
 #include "table.h"
@@ -43,8 +45,8 @@ static void print(struct cli *cli, const struct shk_value *list)
 	}
 	cli_table_print(cli, &table);
 	if (n > 0 && n_known == 0)
-		cli_say("no activity is known: that needs shikirid's --dcgm-pods, an exporter that "
-			"labels pods, and GPUs that are not shared");
+		cli_say("no activity is known: that needs shikirid's " SHK_EXPORTERS_SETTING
+			", an exporter that labels pods, and GPUs that are not shared");
 }
 
 enum cli_exit cli_top_pods(struct cli *cli)

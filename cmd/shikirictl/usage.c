@@ -2,6 +2,7 @@
 
 #include "client.h"
 #include "shikiri/base/hours.h"
+#include "shikiri/base/setting_names.h"
 #include "shikiri/base/units.h"
 #include "show.h"
 #include "table.h"
@@ -140,8 +141,9 @@ static void warn(struct cli *cli, const struct shk_value *answer)
 			"pricesPerHour: %s",
 			cli_show_list(cli, unpriced, ", "));
 	if (shk_value_bool(shk_value_get(answer, "examplePrices"), false))
-		cli_say("warning: COST uses the built-in example prices; prices in the policy's "
-			"pricesPerHour apply to pods that are bound after you set them");
+		cli_say("warning: COST uses the built-in example prices; prices in the "
+			"policy's " SHK_PRICES_SETTING
+			" apply to pods that are bound after you set them");
 	for (size_t i = 0; i < shk_value_size(unrecorded); i++) {
 		const char *field = cli_scalar(cli, shk_value_at(unrecorded, i));
 

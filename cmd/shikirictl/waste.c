@@ -1,5 +1,7 @@
 /* waste.c - wasted GPU hours, and what to do about them. */
 #include "client.h"
+
+#include "shikiri/base/setting_names.h"
 #include "table.h"
 #include "verbs.h"
 
@@ -60,7 +62,8 @@ static void print(struct cli *cli, const struct shk_value *report)
 			cli_scalar_at(cli, report, "omitted"));
 	if (!shk_value_bool(shk_value_get(report, "measured"), false))
 		cli_say("no activity was measured in this period; finding idle and oversized "
-			"workloads needs shikirid's --dcgm-pods and an exporter that labels pods");
+			"workloads needs shikirid's " SHK_EXPORTERS_SETTING
+			" and an exporter that labels pods");
 }
 
 static enum cli_exit run(struct cli *cli)

@@ -4,6 +4,7 @@
 
 #include "quantity.h"
 #include "reclaim_blockers.h"
+#include "shikiri/base/setting_names.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/explain.h"
@@ -554,7 +555,8 @@ static const char *say_reclaim_elsewhere(const struct scene *scene)
 	    "The free GPUs are kept for other tenants, so tenant %s must reclaim the GPUs that it "
 	    "has "
 	    "lent. On a node with room, kube-scheduler cannot preempt for the pod, whatever its "
-	    "priority. The pod needs --reclaim evict, or waits until the borrowers' pods end",
+	    "priority. The pod needs " SHK_EVICTION_SETTING
+	    ", or waits until the borrowers' pods end",
 	    tenant_of(scene));
 }
 

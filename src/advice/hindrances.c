@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "job.h"
+#include "shikiri/base/setting_names.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/draft.h"
@@ -38,12 +39,12 @@ static const struct {
     {PDB, "Reclaim cannot evict the borrowers, because a PodDisruptionBudget protects them"},
     {BAND, "Reclaim cannot evict the borrowers, because their band has reclaimable: false"},
     {FOREIGN_POOL, "The borrowers use a shared pool of another trust domain, which reclaim empties "
-		   "only if the policy sets preemption.acrossDomains"},
+		   "only if the policy sets " SHK_POLICY_SETTING("preemption.acrossDomains")},
     {SAME_UNIT, "Pods that no guarantee covers use the GPUs. Reclaim cannot evict them, because "
 		"the policy sets quota.protect: sameUnit"},
     {SURPLUS, "Every node that could be freed runs a guaranteed pod of a tenant that also borrows. "
-	      "With the policy's reclaim.surplus, reclaim evicts such a pod if that tenant's "
-	      "borrowed pods can take its place"},
+	      "With the policy's reclaim.surplus (chart value policy.reclaim.surplus), reclaim "
+	      "evicts such a pod if that tenant's borrowed pods can take its place"},
     {FOREIGN_GUARANTEE, "Guaranteed pods of another trust domain hold the shared pool or the node "
 			"that the pod needs"},
 };

@@ -454,18 +454,20 @@ static void tell_unevaluated(struct inquiry *q, struct shk_explanation *out)
 				     "could keep this pod out",
 				     doubt));
 	else if (need)
-		inquiry_note(q, out,
-			     shk_arena_printf(
-				 q->arena,
-				 "shikiri cannot evaluate the pod's %s, so reclaim evicts for "
-				 "it only on nodes that pass all of %s's filters%s",
-				 need, inquiry_scheduler(q),
-				 claim && !view_of(q)->policy->reclaim_ignores_volumes
-				     ? shk_arena_printf(q->arena,
-							". If every GPU node can mount claim %s, "
-							"an admin can set reclaim.ignoreVolumes",
-							claim)
-				     : ""));
+		inquiry_note(
+		    q, out,
+		    shk_arena_printf(
+			q->arena,
+			"shikiri cannot evaluate the pod's %s, so reclaim evicts for "
+			"it only on nodes that pass all of %s's filters%s",
+			need, inquiry_scheduler(q),
+			claim && !view_of(q)->policy->reclaim_ignores_volumes
+			    ? shk_arena_printf(q->arena,
+					       ". If every GPU node can mount claim %s, "
+					       "an admin can set reclaim.ignoreVolumes "
+					       "(chart value policy.reclaim.ignoreVolumes)",
+					       claim)
+			    : ""));
 }
 
 static void tell_unlisted(struct inquiry *q, struct shk_explanation *out)

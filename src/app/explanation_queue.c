@@ -3,6 +3,7 @@
 #include "explanation_priv.h"
 
 #include "shikiri/advice/unblock.h"
+#include "shikiri/base/setting_names.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/group_size.h"
 #include "shikiri/core/quota.h"
@@ -280,8 +281,8 @@ static const char *tell_no_preemption(const struct inquiry *q)
 	    q->service->config->reclaim == SHK_RECLAIM_EVICT || q->pod->never_preempts ||
 	    !outranks_a_pod(&q->edition->view, entry_of(q)->priority))
 		return NULL;
-	return "A pod group preempts lower-priority pods only if shikirid runs with --reclaim "
-	       "evict";
+	return "A pod group preempts lower-priority pods only if shikirid runs "
+	       "with " SHK_EVICTION_SETTING;
 }
 
 /* What becomes of a group that would not start even on an empty cluster, or NULL. */

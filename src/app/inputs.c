@@ -3,6 +3,7 @@
 #include "shikiri/base/bundle.h"
 #include "shikiri/base/file.h"
 #include "shikiri/base/log.h"
+#include "shikiri/base/setting_names.h"
 
 #define MAX_DOCUMENT_BYTES ((size_t)1 << 20)
 #define MAX_SNAPSHOT_BYTES ((size_t)64 << 20)
@@ -162,6 +163,6 @@ const char *shk_inputs_policy_warning(const struct shk_config *config,
 				      const struct shk_policy *policy)
 {
 	return policy->queue.gate_depth > 0 && !config->quota_gate
-		   ? "queue.gateDepth has no effect without --quota-gate (the chart's quotaGate)"
+		   ? "queue.gateDepth has no effect without " SHK_QUOTA_GATE_SETTING
 		   : NULL;
 }

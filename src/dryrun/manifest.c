@@ -61,7 +61,8 @@ static void check_resources(struct warnings *w, const struct shk_pod_origin *ori
 				 w->arena,
 				 "%s is not a GPU resource that shikiri manages and "
 				 "is not counted; did you mean %s? If the name is right and "
-				 "counts whole GPUs, add it to the policy's resources.cards",
+				 "counts whole GPUs, add it to the policy's resources.cards "
+				 "(chart value policy.resources.cards)",
 				 name, suggest_resource(name)));
 	}
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "plan_priv.h"
+#include "shikiri/base/setting_names.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/explain.h"
 #include "shikiri/core/fit.h"
@@ -473,10 +474,11 @@ static void check_devices(struct planner *planner, const struct shk_pod *pod)
 		shk_planner_caveat(planner, SHK_CAVEAT_WARNING "%s, so the verdict may be wrong",
 				   unknown);
 	if (class_)
-		shk_planner_caveat(planner,
-				   "DeviceClass %.253s is not a known class of GPUs and %s. If it "
-				   "selects GPUs, add it to the policy's dra.classes",
-				   class_, not_evaluated);
+		shk_planner_caveat(
+		    planner,
+		    "DeviceClass %.253s is not a known class of GPUs and %s. If it "
+		    "selects GPUs, add it to the policy's " SHK_POLICY_SETTING("dra.classes"),
+		    class_, not_evaluated);
 	shk_arena_fini(&scratch);
 }
 

@@ -635,7 +635,8 @@ void shk_planner_check_ray(struct planner *planner, const struct shk_plan_pod *r
 			    planner,
 			    SHK_CAVEAT_WARNING
 			    "%s: it starts with only some of its GPU pods; if it needs "
-			    "them all, add Ray to the policy's queue.inferGroups",
+			    "them all, add Ray to the policy's queue.inferGroups "
+			    "(chart value policy.queue.inferGroups)",
 			    origin_of(planner, i)->workload);
 	}
 }

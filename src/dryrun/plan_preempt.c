@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "shikiri/base/setting_names.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/allocator.h"
@@ -285,8 +286,8 @@ static void warn_of_remote_victims(const struct search *search)
 	    search->planner->order->cluster.reclaim_evicts
 		? "reclaim may evict borrowers on other nodes instead; a dry run does "
 		  "not predict that, so a pod with ReclaimNeeded may still start"
-		: "kube-scheduler cannot preempt on a node with room; the pod needs "
-		  "--reclaim evict, or the borrowers' pods to end");
+		: "kube-scheduler cannot preempt on a node with room; the pod "
+		  "needs " SHK_EVICTION_SETTING ", or the borrowers' pods to end");
 }
 
 /* Names only the victims in the pod's namespace: the caller may not see the others. */

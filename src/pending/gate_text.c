@@ -1,6 +1,7 @@
 /* gate_text.c - the sentences of the quota gate's verdicts. */
 #include "shikiri/pending/gate.h"
 
+#include "shikiri/base/setting_names.h"
 #include "shikiri/base/units.h"
 
 static const char *tell_whose(const struct shk_gate_verdict *verdict, struct shk_arena *arena)
@@ -29,7 +30,7 @@ static const char *tell_cause(const struct shk_gate_verdict *verdict, bool sees_
 	switch (verdict->by) {
 	case SHK_GATED_BY_NOTHING:
 		return "shikirid has not ungated it yet. The tenant's limits allow the pod, so "
-		       "check that shikirid runs with --quota-gate";
+		       "check that shikirid runs with " SHK_QUOTA_GATE_SETTING;
 	case SHK_GATED_BY_CLAIM:
 		return "one of its ResourceClaims does not exist yet";
 	case SHK_GATED_BY_GROUP:

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "mig_offers.h"
+#include "shikiri/base/setting_names.h"
 #include "shikiri/base/sort.h"
 
 #define MAX_ITEMS ((size_t)1000)
@@ -38,8 +39,8 @@ static const char *action(const struct item *item, const struct shk_usage *usage
 	if (row->kind == SHK_ACTIVITY_IDLE)
 		return "Stop or scale down the workload, or set maxIdle on its priority band";
 	if (row->kind == SHK_ACTIVITY_RESERVED)
-		return "Submit smaller pods, reclaim with --reclaim evict, or lower "
-		       "queue.maxReserved";
+		return "Submit smaller pods, reclaim with " SHK_EVICTION_SETTING
+		       ", or lower " SHK_POLICY_SETTING("queue.maxReserved");
 	if (row->kind == SHK_ACTIVITY_SIZED)
 		return shk_arena_printf(
 		    arena, "%s: memory peaked at %lld MiB",

@@ -73,8 +73,8 @@ const warningsOf = (found) =>
     ...(found.unreadableResources ?? []).map((text) => `Cannot read ${text}`),
     ...(found.rejectedResources ?? []).map((text) => `Not in effect: ${text}`),
     ...found.guaranteesUnmet, ...found.ineffectiveLimits, ...found.guaranteesAtRisk, ...found.documents,
-    found.waitingLenders.length > 0 && "Without --reclaim evict, a tenant may wait for days to get back " +
-      `what it lends: ${found.waitingLenders.join(", ")}`,
+    found.waitingLenders.length > 0 && "Without --reclaim evict (chart value reclaim: evict), a tenant " +
+      `may wait for days to get back what it lends: ${found.waitingLenders.join(", ")}`,
   ])].filter(Boolean).map((text) => ({ key: text, text }));
 
 const MOST_NAMED = 4;

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "shikiri/base/setting_names.h"
 #include "shikiri/core/document_check.h"
 #include "shikiri/core/limit_check.h"
 #include "shikiri/core/quota.h"
@@ -47,7 +48,7 @@ struct shk_warnings shk_warnings_of_documents(const struct shk_documents *docume
 			continue;
 		const char *text =
 		    shk_arena_printf(arena,
-				     "without --reclaim evict, a tenant may wait for "
+				     "without " SHK_EVICTION_SETTING ", a tenant may wait for "
 				     "days to get back what it lends: %s",
 				     name);
 
