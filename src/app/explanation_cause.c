@@ -2,6 +2,7 @@
  * sentence names another tenant or its pods. */
 #include "explanation_priv.h"
 
+#include "shikiri/base/setting_names.h"
 #include "shikiri/core/guarantee_check.h"
 #include "shikiri/core/unknown_claims.h"
 
@@ -153,4 +154,10 @@ void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out)
 		out->headline = nomination;
 	else if (q->cause)
 		out->headline = shk_arena_printf(q->arena, "%s. %s", q->cause, out->headline);
+	else if (inquiry_is_only_planned(q))
+		out->headline = shk_arena_printf(
+		    q->arena,
+		    "%s. Evicting other pods would let it start, but eviction is off: "
+		    "shikirid runs without " SHK_EVICTION_SETTING,
+		    out->headline);
 }

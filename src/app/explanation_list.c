@@ -125,7 +125,8 @@ static void judge(struct inquiry *q, struct classes *classes, struct shk_explana
 	const char *queue_class = queue_class_of(q, class_, classes);
 	uint32_t number = (uint32_t)classes->numbers.n;
 
-	if (shk_edition_nomination(q->edition, q->pod->uid)) /* its headline is its own */
+	/* Such a pod's headline is its own. */
+	if (shk_edition_nomination(q->edition, q->pod->uid) || inquiry_is_only_planned(q))
 		class_ = queue_class = NULL;
 	if (copy_verdict(q, classes, class_, out) || copy_verdict(q, classes, queue_class, out))
 		return;

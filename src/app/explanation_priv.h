@@ -99,6 +99,8 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 
 /* The headline while the pod waits only for the pods that were evicted for it, or NULL. */
 const char *inquiry_nomination(const struct inquiry *q);
+/* Whether reclaim has a plan for the pod, and may not carry it out. */
+bool inquiry_is_only_planned(const struct inquiry *q);
 /* The exceptions to the pod's guarantee. */
 struct shk_hindrances inquiry_hindrances(struct inquiry *q);
 /* What reclaim can do for a pod that lacks room, or why it does not yet; or NULL. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "shikiri/base/clock.h"
+#include "shikiri/base/setting_names.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fair_share.h"
 
@@ -73,6 +74,12 @@ const char *inquiry_nomination(const struct inquiry *q)
 
 /* --- reclaim ---------------------------------------------------------------------------------- */
 
+bool inquiry_is_only_planned(const struct inquiry *q)
+{
+	return q->service->config->reclaim != SHK_RECLAIM_EVICT &&
+	       shk_reclaims_is_planned(q->service->reclaims, q->pod->uid);
+}
+
 static bool is_below_another_share(const struct inquiry *q)
 {
 	const struct shk_view *view = &q->edition->view;
@@ -95,11 +102,13 @@ static const char *tell_fair_share(const struct inquiry *q, bool evicts)
 		return NULL;
 	if (!q->edition->view.policy->reclaim_fair_share)
 		return evicts && is_below_another_share(q)
-			   ? "Another tenant borrows more for its weight, but the policy's "
-			     "reclaim.fairShare is off"
+			   ? "Another tenant borrows more for its weight, but the "
+			     "policy's reclaim.fairShare is off (chart value "
+			     "policy.reclaim.fairShare)"
 			   : NULL;
 	if (!evicts)
-		return "shikirid runs without --reclaim evict, so reclaim.fairShare evicts nothing";
+		return "shikirid runs without " SHK_EVICTION_SETTING
+		       ", so reclaim.fairShare evicts nothing";
 	if (!is_below_another_share(q))
 		return "reclaim.fairShare takes no GPUs for this pod from a tenant that would then "
 		       "borrow less for its weight";
@@ -159,8 +168,8 @@ const char *inquiry_reclaim_note(const struct inquiry *q, bool needs_eviction)
 						     shk_clock_boot_ms());
 
 	if (!evicts && (needs_eviction || waits_for_borrowers(q)))
-		return "shikirid runs without --reclaim evict, so it evicts no borrower for this "
-		       "pod";
+		return "shikirid runs without " SHK_EVICTION_SETTING
+		       ", so it evicts no borrower for this pod";
 	return evicts && wait ? wait : tell_fair_share(q, evicts);
 }
 

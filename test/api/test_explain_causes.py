@@ -2,7 +2,7 @@
 import pytest
 import shapes
 from test_explain_guarantees import EVICT, explain
-from test_usable_guarantees import owned, owner, pod, tenant, waiting
+from test_usable_guarantees import owned, owner, pod, tenant, victims, waiting
 from town import band, listed
 
 LENT = "The guarantee of tenant l is lent out, and eviction is off"
@@ -89,3 +89,14 @@ def test_a_group_above_the_ceiling_is_offered_a_grant_for_all_members(make_daemo
     limited["spec"]["quota"] = {"gpuEquivalents": {"ceiling": "6"}}
     fix, = explain(make_daemon([node("n1", 4), node("n2", 4), *group("l", 2, 4)], listed(limited))).json()["unblockers"]
     assert "--ceiling 8 " in fix["command"]
+
+
+def test_a_higher_priority_at_the_ceiling_is_told_that_eviction_is_off(make_daemon):
+    cluster = [node("n1", 8), pod("l", "low", 2, "n1"), pod("l", "p", 2, priority=10), pod("l", "equal", 2)]
+    daemon = make_daemon(cluster, listed(tenant("l", {"nvidia.com/gpu": {"ceiling": 3}})))
+    assert victims(daemon) == ["low"]
+    urgent, equal = waiting(daemon, "p", "equal")
+    for answer in urgent, explain(daemon).json():
+        assert answer["code"] == "QuotaCeiling"
+        assert "eviction is off: shikirid runs without --reclaim evict (chart value reclaim: evict)" in answer["detail"]
+    assert "eviction" not in str(equal)

@@ -88,6 +88,13 @@ def test_it_has_the_quota_what_can_start_and_why_pods_wait(world):
     assert meta["labels"]["velero.io/exclude-from-backup"] == "true" and "finalizers" not in meta
 
 
+def test_a_higher_priority_at_the_ceiling_reads_that_eviction_is_off(world):
+    world.running("low", "cards-a", {GPU: 2}, ns="nlp")
+    world.waiting("urgent", {GPU: 2}, ns="nlp", priority=10)
+    world.daemon(args=ON, documents=tenant("nlp", namespaces=["nlp"], quota={GPU: {"ceiling": 3}})).start()
+    eventually(lambda: "eviction is off" in str(status(world, "nlp")["pendingWorkloads"]), "the message has the cause")
+
+
 def test_exactly_the_available_gpus_can_be_started(world):
     """Another tenant keeps 6, and a pod with a turn takes 4."""
     daemon = world.start(args=ON, documents=shapes.DOCUMENTS.replace("gpuEquivalents", "gpuEquivalents/H100"))
