@@ -27,15 +27,6 @@ func scenario(b *bed.Bed, name string, run func()) {
 	})
 }
 
-// skipIfLapsed excuses a wrong order. A starved kube-scheduler misses turns, and their GPUs then rightly go to others.
-func skipIfLapsed(b *bed.Bed) {
-	n, err := b.Daemon.Metric("shikiri_queue_lapsed_turns_total", "")
-	b.Must(err)
-	if n > 0 {
-		b.T.Skipf("the machine is too busy to judge the order: kube-scheduler missed %.0f turns", n)
-	}
-}
-
 func (r request) with(options ...bed.Option) request {
 	return request{r.resource, r.count, slices.Concat(r.options, options)}
 }
@@ -73,7 +64,6 @@ func (c contest) expectSplit() {
 	got := len(c.late.bound())
 	t.Logf("%s has %d, %s has %d", c.early.tenant, c.capacity-got, c.late.tenant, got)
 	if got < c.lateShare-1 || got > c.lateShare+1 {
-		skipIfLapsed(c.late.b)
 		t.Fatalf("%s should have %d", c.late.tenant, c.lateShare)
 	}
 }
@@ -91,7 +81,6 @@ func lenderComesFirst(b *bed.Bed) {
 		endPods(b, ending.bound()[:4]...)
 		awaitBound(16, borrowed, waiting, own)
 		if taken := len(waiting.bound()); taken > 0 {
-			skipIfLapsed(b)
 			b.T.Fatalf("the borrower got %d of %d freed GPUs", taken, freed)
 		}
 	}
@@ -110,19 +99,12 @@ func unplaceablePodsLapse(b *bed.Bed) {
 	other.awaitRejection("")
 	endPods(b, filler.bound()...)
 	began := time.Now()
-	otherLapsed := false
 	bed.Await(b.T, "the other tenant has every GPU", 2*bed.Patience, func() bool {
-		var waiting kube.List[struct{ Behind string }]
-		b.Must(b.Daemon.Get("/waiting?namespace=blue&limit=1", &waiting))
-		otherLapsed = otherLapsed || len(waiting.Items) > 0 && waiting.Items[0].Behind == "lapsedTurn"
 		return len(other.bound()) == capacity
 	})
 	took := time.Since(began)
 	turns := len(slices.DeleteFunc(stuck.all(), func(pod kube.Pod) bool { return pod.Condition("shikiri.dev/Nudged") == nil }))
 	b.T.Logf("the other tenant waited %.1f s, while %d stuck pods had a turn", took.Seconds(), turns)
-	if turns > mostRounds*capacity && otherLapsed {
-		b.T.Skip("the machine is too busy to count rounds: kube-scheduler missed the other tenant's turns too")
-	}
 	if turns == 0 || turns > mostRounds*capacity {
 		b.T.Errorf("want 1 to %d rounds", mostRounds)
 	}
@@ -186,7 +168,6 @@ func TestClusterSizedPodsAlternate(t *testing.T) {
 	endPods(b, filler.bound()...)
 	bed.Await(t, "every pod has started", 3*bed.Patience, func() bool { return len(starts.tenants()) == 1+2*each })
 	if order := starts.tenants(); len(slices.Compact(slices.Clone(order))) != len(order) {
-		skipIfLapsed(b)
 		t.Errorf("the pods started in this order: %v", order)
 	}
 }
