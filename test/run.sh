@@ -278,17 +278,6 @@ gate() {
 		--exclude-branches-by-pattern '.*\bassert\(.*' --fail-under-branch "$2" build-coverage
 }
 
-# These API tests stand in for unit tests: they are the only ones of some pure code, such as groups in dry runs.
-COVERAGE_API=(test/api/test_{dry_run,dry_run_decisions,dry_run_groups,node_pools,queue_views,telemetry,inter_pod}.py
-	test/api/test_{dra_devices,unusable_devices,shared_claims,explanations,situations,cli_assess,breaches,scoring}.py
-	test/api/test_{recommend,cli_doctor_devices,disruption_budgets,explain_owners,fair_share}.py
-	test/api/test_live_{group_victims,pod_groups,queue_reports,devices,reclaim,preempt,quota_gate,explain}.py
-	test/api/test_{dry_run_{operators,reclaim,volumes},inferred_groups,queue_volumes,stuck_pods,subtenants}.py
-	test/api/test_{guarantees,explain_fit,quota_status}.py
-	test/api/test_live_{unknown,repartition,volumes,explain_blockers}.py
-	test/api/test_{dra_claims,gpu_quota,stated_sizes,explain_{causes,grants,guarantees},import_mig}.py
-	test/api/test_{guarantee_warnings,usable_guarantees,document_warnings}.py)
-
 run_coverage() {
 	local log="$LOGS/coverage.log" started=$EPOCHREALTIME folder wanted passed=0 failed=0 summary=""
 	build coverage build.ninja || return 0
@@ -296,7 +285,7 @@ run_coverage() {
 	SHIKIRI_TEST_FULL=1 run_meson coverage-tests coverage unit/ prop/ scenario sim/kept
 	run_counted coverage-jobs 1800 build-coverage/test/sim/sim --first 2000001 --seeds 50
 	run_counted coverage-dra 1800 build-coverage/test/sim/sim --first 3000001 --seeds 50
-	run_with coverage coverage-api 3600 python3 "${PYTEST[@]}" -n "$((3 * JOBS))" "${COVERAGE_API[@]}"
+	run_with coverage coverage-api 4500 python3 "${PYTEST[@]}" -n "$((3 * JOBS))" test/api
 	: >"$log"
 	while read -r folder wanted; do
 		[[ -n "$(find "$folder" -name '*.c' -print -quit 2>/dev/null)" ]] || continue
