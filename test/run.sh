@@ -20,8 +20,9 @@ the daemon and the CLI over HTTP.
   --fuzz-seconds N  Time for each fuzz target. Default: 20
   --list            Print the selected suites and exit.
 
-Prints its progress, one line per suite, the ten slowest tests, then "N passed, N failed". Exits with 1
-if a test failed. Installs the packages that the selected suites need with apt-get (root or sudo).
+Prints its progress, one line per suite, the ten slowest tests, each suite's CPU time, and then
+"N passed, N failed". Exits with 1 if a test failed.
+Installs the packages that the selected suites need with apt-get (root or sudo).
 Builds are in build-*, logs in build-logs, and caches in ~/.cache.
 TEXT
 }
@@ -95,8 +96,10 @@ choose_python() {
 
 # --- running one thing and telling of it --------------------------------------------------------
 
-# Suites run in several processes, and each appends "PASSED FAILED" to $RUN/counts.
+# Suites run in several processes. Each appends "PASSED FAILED" to $RUN/$SUITE/counts, and each of its
+# commands appends "NAME USER-SECONDS SYSTEM-SECONDS" to $RUN/cpu.
 RUN=
+SUITE=
 
 seconds_since() {
 	local now=${EPOCHREALTIME/./} then=${1/./}
@@ -105,9 +108,9 @@ seconds_since() {
 
 # NAME LOG COMMAND...: runs the command with its output in the log, from which show_progress reads.
 run_logged() {
-	local marker="$RUN/running/$1" log=$2 status=0
+	local marker="$RUN/running/$1" log=$2 status=0 TIMEFORMAT="$1 %U %S"
 	ln -sf "$log" "$marker"
-	"${@:3}" >"$log" 2>&1 </dev/null || status=$?
+	{ time "${@:3}" >"$log" 2>&1 </dev/null || status=$?; } 2>>"$RUN/cpu"
 	rm -f "$marker"
 	return "$status"
 }
@@ -142,7 +145,7 @@ tell() {
 		failed=1
 		echo "the suite ran no test" >>"$log"
 	fi
-	echo "$passed $failed" >>"$RUN/counts"
+	echo "$passed $failed" >>"$RUN/$SUITE/counts"
 	((skipped == 0)) || note=", $skipped skipped"
 	((passed != 1)) || word=test
 	if ((failed)); then
@@ -151,6 +154,13 @@ tell() {
 		echo "$name … ok ($passed $word$note, $(seconds_since "$started") s)"
 	fi
 	((skipped == 0)) || grep -hE '^skipped: |^SKIPPED |^ *--- SKIP' "$log" | sort -u | sed 's/^/    /' || true
+}
+
+tell_cpu_time() {
+	echo "CPU time of each suite and build:"
+	awk 'NF == 3 {sum[$1] += $2 + $3} END {for (name in sum) printf "%8.0f s  %s\n", sum[name], name}' "$RUN/cpu" |
+		sort -rn | awk -v wall="$SECONDS" -v cores="$(nproc)" '{print; all += $1}
+			END {printf "%8d s  in all, of %d s on each of %d cores\n", all, wall, cores}'
 }
 
 record_durations() { # NAME LOG
@@ -225,7 +235,7 @@ make_build() { # KIND TARGET...
 build() { # KIND TARGET...: one process at a time builds in a folder
 	local log="$LOGS/build-$1.log"
 	(flock 9 && run_logged "build-$1" "$log" make_build "$@") 9>"$RUN/$1.lock" && return
-	echo "0 1" >>"$RUN/counts"
+	echo "0 1" >>"$RUN/$SUITE/counts"
 	tell_failure "build $1" "$log" 5
 	grep -E 'error:|ERROR:|undefined reference|warning:' "$log" | head -n 20 | sed 's/^/    /' || true
 	return 1
@@ -253,17 +263,21 @@ fuzz_one() { # NAME
 }
 
 # All targets, as many at a time as there are processors. What they find new stays in build-logs.
+fuzz_all() {
+	local name
+	for name in $(fuzz_targets); do
+		while (($(jobs -rp | wc -l) >= $(nproc))); do wait -n || true; done
+		fuzz_one "$name" &
+	done
+	wait
+}
+
 run_fuzz() {
-	local name log="$LOGS/fuzz.log" started=$EPOCHREALTIME
+	local log="$LOGS/fuzz.log" started=$EPOCHREALTIME
 	local -a targets
 	mapfile -t targets < <(fuzz_targets | sed 's|^|test/fuzz/fuzz_|')
 	build clang "${targets[@]}" || return 0
-	: >"$log"
-	for name in $(fuzz_targets); do
-		while (($(jobs -rp | wc -l) >= $(nproc))); do wait -n || true; done
-		fuzz_one "$name" >>"$log" &
-	done
-	wait
+	run_logged fuzz "$log" fuzz_all
 	tell fuzz "$(grep -c '^ok ' "$log")" "$(grep -c '^not ok ' "$log")" 0 0 "$log" "$started"
 }
 
@@ -418,9 +432,10 @@ jobs_per_suite() {
 
 # Takes each suite that no other worker has taken.
 worker() {
-	local suite
-	for suite in "${SUITES[@]}"; do
-		if mkdir "$RUN/$suite" 2>/dev/null; then run_suite "$suite"; fi
+	for SUITE in "${SUITES[@]}"; do
+		mkdir "$RUN/$SUITE" 2>/dev/null || continue
+		: >"$RUN/$SUITE/counts"
+		run_suite "$SUITE"
 	done >&3
 }
 
@@ -437,14 +452,16 @@ main() {
 	JOBS=$(jobs_per_suite)
 	RUN=$(mktemp -d)
 	trap 'rm -rf "$RUN"' EXIT
-	: >"$RUN/counts"
+	: >"$RUN/cpu"
 	mkdir "$RUN/running"
 	echo "suites: ${SUITES[*]}"
 	# A pipeline keeps the workers in the foreground, where Ctrl-C reaches them.
 	{ { worker | worker | worker; } | show_progress; } 3>&1
 	find "$RUN" -name '*.durations' -exec cat {} + | sort -rn | awk 'NR == 1 {print "slowest tests:"} NR <= 10 {print "    " $0}'
+	tell_cpu_time
 	((${#ONLY[@]})) || tell_left_out
-	awk '{p += $1; f += $2} END {printf "%d passed, %d failed\n", p, f; exit f > 0}' "$RUN/counts"
+	find "$RUN" -name counts -exec cat {} + |
+		awk '{p += $1; f += $2} END {printf "%d passed, %d failed\n", p, f; exit f > 0}'
 }
 
 main
