@@ -15,6 +15,8 @@ the daemon and the CLI over HTTP.
                     dashboard and the linters.
   --full            Also run random fuzzing, coverage, the long tests, other Kubernetes versions,
                     the other libmicrohttpd series, real kubelets, arm64 and a build for macOS.
+                    Reuses each suite that --full has passed for the same sources, unless the
+                    variable CI is set. Delete build-logs/passed to start over.
   --suite NAME      Run only this suite. bench runs only when it is named.
   --skip NAME       Skip this suite. "--skip e2e" skips all Kubernetes versions.
   --fuzz-seconds N  Time for each fuzz target. Default: 20
@@ -430,12 +432,42 @@ jobs_per_suite() {
 	if ((${#SUITES[@]} > ${#PLAIN[@]})); then echo $((($(nproc) + 1) / 2)); else nproc; fi
 }
 
+# The folder for the results of these sources and settings. Fails outside a Git checkout.
+records_folder() {
+	local digest
+	digest=$({
+		echo "$FUZZ_SECONDS"
+		env | grep -E '^(SHIKIRI|SHK)_' | sort
+		git ls-files -z --cached --others --exclude-standard | sort -z |
+			find -files0-from - -maxdepth 0 -printf '%m %l %p\n' -type f -exec sha256sum {} + 2>&1 || true
+		git rev-parse --is-inside-work-tree
+	} 2>/dev/null | sha256sum) || return
+	echo "$LOGS/passed/${digest:0:32}"
+}
+
+# Reuses the result of $SUITE, or else runs it and records a pass.
+resume_suite() {
+	local record=$RECORDS/$SUITE result=$RUN/$SUITE
+	if [[ -f $record/counts ]]; then
+		cp "$record/counts" "$result"
+		sed "s/ … ok / … reused from $(date -r "$record/counts" '+%F %R') /" "$record/report"
+		echo "$SUITE" >>"$RUN/reused"
+		return
+	fi
+	run_suite "$SUITE" | tee "$result/report"
+	# Sources that were edited meanwhile are not the ones that were tested.
+	if ! grep -qv ' 0$' "$result/counts" && [[ $(records_folder) == "$RECORDS" ]]; then
+		mkdir -p "$record"
+		cp "$result/report" "$result/counts" "$record"
+	fi
+}
+
 # Takes each suite that no other worker has taken.
 worker() {
 	for SUITE in "${SUITES[@]}"; do
 		mkdir "$RUN/$SUITE" 2>/dev/null || continue
 		: >"$RUN/$SUITE/counts"
-		run_suite "$SUITE"
+		if [[ $RECORDS && $SUITE != bench ]]; then resume_suite; else run_suite "$SUITE"; fi
 	done >&3
 }
 
@@ -454,11 +486,14 @@ main() {
 	trap 'rm -rf "$RUN"' EXIT
 	: >"$RUN/cpu"
 	mkdir "$RUN/running"
+	RECORDS=
+	[[ $MODE != full || ${CI:-} ]] || RECORDS=$(records_folder) || echo "no Git checkout, so this run cannot resume"
 	echo "suites: ${SUITES[*]}"
 	# A pipeline keeps the workers in the foreground, where Ctrl-C reaches them.
 	{ { worker | worker | worker; } | show_progress; } 3>&1
 	find "$RUN" -name '*.durations' -exec cat {} + | sort -rn | awk 'NR == 1 {print "slowest tests:"} NR <= 10 {print "    " $0}'
 	tell_cpu_time
+	[[ ! -f $RUN/reused ]] || echo "reused, because they passed for the same sources: $(xargs <"$RUN/reused")"
 	((${#ONLY[@]})) || tell_left_out
 	find "$RUN" -name counts -exec cat {} + |
 		awk '{p += $1; f += $2} END {printf "%d passed, %d failed\n", p, f; exit f > 0}'

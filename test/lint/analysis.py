@@ -75,9 +75,12 @@ def run(tool: str, settings: list[Path], commands: list[dict], arguments: Callab
             passed.touch()
         return ""
 
+    results = []
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        results = list(pool.map(analyse, commands))
-    findings = "".join(filter(None, results)).replace(f"{lint.TOP}/", "")
+        for findings in pool.map(analyse, commands):
+            results.append(findings)
+            print((findings or "").replace(f"{lint.TOP}/", ""), end="", flush=True)
     print(f"{len(results)} files, {results.count(None)} of them unchanged since their last pass")
-    print(findings or "nothing to report")
-    return bool(findings) or not results
+    if not any(results):
+        print("nothing to report")
+    return any(results) or not results

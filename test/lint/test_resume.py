@@ -1,0 +1,56 @@
+"""test/run.sh --full reuses only what passed for the same sources. Two suites are scripts that log their runs."""
+import os
+import re
+import shutil
+import subprocess
+
+import lint
+import pytest
+
+
+@pytest.fixture
+def checkout(tmp_path):
+    for name in (".ci/run", ".gitignore", "deploy/packages.txt", "test/packages.txt", "test/run.sh", "test/tally.py",
+                 "test/durations.py"):
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        shutil.copy(lint.TOP / name, tmp_path / name)
+    for name, body in (("deploy/install-packages.sh", ""), ("test/arm64.sh", "echo arm64 >>build-logs/ran"),
+                       ("test/macos.sh", 'echo macos >>build-logs/ran; eval "$THEN"')):
+        (tmp_path / name).write_text(f"#!/bin/sh\n{body}\n")
+        (tmp_path / name).chmod(0o755)
+    (tmp_path / "build-logs").mkdir()
+    subprocess.run(["git", "init", "-q"], cwd=tmp_path, check=True)
+    return tmp_path
+
+
+def run(checkout, program="test/run.sh", mode="--full", **env):
+    """The suites that ran, and the output."""
+    ran = checkout / "build-logs/ran"
+    ran.write_text("")
+    done = subprocess.run([program, mode, "--suite", "arm64", "--suite", "macos"], cwd=checkout, text=True, check=False,
+                          env={"PATH": os.environ["PATH"], **env}, stdout=subprocess.PIPE)
+    assert (done.returncode == 0) == done.stdout.endswith("2 passed, 0 failed\n"), done.stdout
+    return sorted(ran.read_text().split()), done.stdout
+
+
+def test_a_failed_suite_runs_again_and_a_passed_one_is_named(checkout):
+    ran, printed = run(checkout, THEN="exit 1")
+    assert ran == ["arm64", "macos"] and printed.endswith("1 passed, 1 failed\n")
+    assert re.search(r"^ +\d+ s  macos$", printed, re.M)
+    ran, printed = run(checkout)
+    assert ran == ["macos"] and "same sources: arm64\n" in printed and printed.endswith("2 passed, 0 failed\n")
+
+
+def test_nothing_is_reused_in_ci_or_after_a_change(checkout):
+    assert [run(checkout)[0], run(checkout)[0]] == [["arm64", "macos"], []]
+    for other in ({"program": ".ci/run"}, {"mode": "--ci"}, {"SHIKIRI_E2E_CHURN": "1s"}):
+        assert run(checkout, **other)[0] == ["arm64", "macos"]
+    for content in ("new", "edited"):
+        (checkout / "a.c").write_text(content)
+        assert run(checkout)[0] == ["arm64", "macos"]
+
+
+def test_a_pass_during_an_edit_is_not_recorded(checkout):
+    run(checkout, THEN="touch a.c")
+    (checkout / "a.c").unlink()
+    assert "macos" in run(checkout)[0]
