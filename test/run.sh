@@ -357,7 +357,13 @@ run_suite() {
 	fi ;;
 	*-asan) run_meson "$1" asan "${1%-asan}" ;;
 	fuzz-replay) run_meson "$1" asan fuzz/ ;;
-	tsan) run_meson tsan tsan unit/{base,kube,mirror,state,telemetry,app,http}/ ;;
+	tsan)
+		run_meson tsan tsan unit/{base,kube,mirror,state,telemetry,app,http}/
+		# No unit test starts the publisher or the search for a user's tenants.
+		build tsan cmd/shikirid/shikirid || return 0
+		SHIKIRI_BUILD="$TOP/build-tsan" run_counted tsan-api 3600 setarch -R python3 "${PYTEST[@]}" -n "$JOBS" \
+			test/api/test_{gpu_quota,live_callers}.py
+		;;
 	# An API test waits for about two thirds of its time.
 	api) run_with asan api 4500 python3 "${PYTEST[@]}" -n "$((3 * JOBS))" test/api ;;
 	http) run_with release http 3600 python3 "${PYTEST[@]}" -n "$((2 * JOBS))" "${HTTP[@]}" ;;
