@@ -11,7 +11,7 @@ Without a flag, makes one build and runs the unit, property, scenario and simula
 the daemon and the CLI over HTTP.
 
   --quick           Run only unit, prop (fewer cases), scenario and lint.
-  --ci              Also run the sanitizers, all API tests, PostgreSQL, a real control plane, the
+  --ci              Also run sanitizers, all API tests, PostgreSQL, a real control plane, the
                     dashboard and the linters.
   --full            Also run random fuzzing, coverage, the long tests, other Kubernetes versions,
                     the other libmicrohttpd series, real kubelets, arm64 and a build for macOS.
@@ -72,7 +72,7 @@ needed_packages() {
 	! is_selected nodes || grep -v '^#' test/nodes/packages.txt
 	command -v npm >/dev/null || ! is_selected linters || echo npm
 	# Without micromamba, the API tests build Helm with Go.
-	command -v go >/dev/null || ! is_selected api 'e2e*' nodes || echo golang-go
+	command -v go >/dev/null || ! is_selected 'api*' coverage 'e2e*' nodes || echo golang-go
 }
 
 install_packages() {
@@ -206,7 +206,8 @@ run_meson() {
 
 # --- builds -------------------------------------------------------------------------------------
 
-SANITIZE=(-Doptimization=2 -Db_lundef=false)
+# The sanitized builds take longer to compile than their tests take to run.
+SANITIZE=(-Doptimization=g -Db_lundef=false)
 PROGRAMS=(cmd/shikirid/shikirid cmd/shikirictl/shikirictl)
 
 setup_options() {
@@ -214,7 +215,7 @@ setup_options() {
 	release) printf '%s\n' --buildtype=release -Dfailpoints=true ;;
 	asan) printf '%s\n' "${SANITIZE[@]}" -Db_sanitize=address,undefined '-Dc_args=-g1 -fno-sanitize-recover=all' ;;
 	tsan) printf '%s\n' "${SANITIZE[@]}" -Db_sanitize=thread -Dc_args=-g1 ;;
-	clang) printf '%s\n' "${SANITIZE[@]}" -Dfuzz=true ;;
+	clang) printf '%s\n' -Doptimization=2 -Db_lundef=false -Dfuzz=true ;;
 	coverage) printf '%s\n' --buildtype=debug -Db_coverage=true ;;
 	esac
 }
@@ -231,7 +232,7 @@ make_build() { # KIND TARGET...
 		CC=$compiler meson setup "$folder" --werror "${options[@]}" || return
 		echo "$compiler ${options[*]}" >"$folder/options"
 	fi
-	ninja -C "$folder" -k 0 -j "$(nproc)" "${@:2}"
+	nice ninja -C "$folder" -k 0 -j "$(nproc)" "${@:2}"
 }
 
 build() { # KIND TARGET...: one process at a time builds in a folder
@@ -301,7 +302,7 @@ run_coverage() {
 	SHIKIRI_TEST_FULL=1 run_meson coverage-tests coverage unit/ prop/ scenario sim/kept
 	run_counted coverage-jobs 1800 build-coverage/test/sim/sim --first 2000001 --seeds 50
 	run_counted coverage-dra 1800 build-coverage/test/sim/sim --first 3000001 --seeds 50
-	run_with coverage coverage-api 4500 python3 "${PYTEST[@]}" -n "$((3 * JOBS))" test/api
+	run_with coverage coverage-api 4500 python3 "${PYTEST[@]}" -n "$((2 * JOBS))" test/api
 	: >"$log"
 	while read -r folder wanted; do
 		[[ -n "$(find "$folder" -name '*.c' -print -quit 2>/dev/null)" ]] || continue
@@ -334,12 +335,13 @@ export TSAN_OPTIONS="halt_on_error=1:second_deadlock_stack=1"
 QUICK=(unit prop scenario lint)
 # Longest first, so that the workers finish together.
 PLAIN=(http sim unit scenario prop)
-CI=(e2e api ui unit-asan sim-asan scenario-asan prop-asan tsan model crash "${PLAIN[@]}" lint fuzz-replay linters cppcheck
-	clang-tidy)
-FULL=(nodes "${CI[@]}" coverage arm64 libmicrohttpd e2e-1.34.4 e2e-1.37.2 fuzz postgres macos)
+CI=(e2e api clang-tidy unit-asan tsan ui cppcheck http-asan sim-asan postgres model crash "${PLAIN[@]}" fuzz-replay linters lint)
+FULL=(nodes "${CI[@]}" api-asan ledger-asan scenario-asan prop-asan coverage arm64 libmicrohttpd e2e-1.34.4 e2e-1.37.2 fuzz macos)
 # The API tests that show the main features, and need no other program.
 HTTP=(test/api/test_{admin_reads,apply,cli,cli_demo,dry_run,extender_captures,guarantees,health,ledger_upgrade}.py
 	test/api/test_live_{bind,pod_groups,preempt,reclaim}.py)
+# Those, and the tests of what the listeners and the parsers accept.
+HTTP_ASAN=("${HTTP[@]}" test/api/test_http_*.py test/api/test_{extender_wire,input_files,live_hostile,tls}.py)
 PYTEST=(-m pytest -q -rfEs --durations=30 -p no:cacheprovider)
 
 run_with() { # KIND NAME TIMEOUT COMMAND...: a suite that needs the two programs
@@ -355,7 +357,9 @@ run_suite() {
 	sim-asan) if build asan test/sim/sim; then
 		run_counted sim-asan 3600 build-asan/test/sim/sim --first 1000001 --seeds 100
 	fi ;;
-	*-asan) run_meson "$1" asan "${1%-asan}" ;;
+	unit-asan) run_meson "$1" asan unit '!unit/ledger/' ;;
+	ledger-asan) run_meson "$1" asan unit/ledger/ ;;
+	scenario-asan | prop-asan) run_meson "$1" asan "${1%-asan}" ;;
 	fuzz-replay) run_meson "$1" asan fuzz/ ;;
 	tsan)
 		run_meson tsan tsan unit/{base,kube,mirror,state,telemetry,app,http}/
@@ -365,9 +369,11 @@ run_suite() {
 			test/api/test_{gpu_quota,live_callers}.py
 		;;
 	# An API test waits for about two thirds of its time.
-	api) run_with asan api 4500 python3 "${PYTEST[@]}" -n "$((3 * JOBS))" test/api ;;
+	api) run_with release api 4500 python3 "${PYTEST[@]}" -n "$((2 * JOBS))" "${HTTP[@]/#/--ignore=}" test/api ;;
+	api-asan) run_with asan "$1" 4500 python3 "${PYTEST[@]}" -n "$((2 * JOBS))" "${HTTP_ASAN[@]/#/--ignore=}" test/api ;;
+	http-asan) run_with asan "$1" 3600 python3 "${PYTEST[@]}" -n "$JOBS" "${HTTP_ASAN[@]}" ;;
 	http) run_with release http 3600 python3 "${PYTEST[@]}" -n "$((2 * JOBS))" "${HTTP[@]}" ;;
-	libmicrohttpd) run_with asan "$1" 3600 test/api/libmicrohttpd.sh -n "$((3 * JOBS))" ;;
+	libmicrohttpd) run_with asan "$1" 3600 test/api/libmicrohttpd.sh -n "$((2 * JOBS))" ;;
 	ui) run_with release ui 3600 test/ui/python "${PYTEST[@]}" -n "$JOBS" test/ui ;;
 	model) run_with release model 3600 python3 test/model/differential.py ;;
 	# Go stops the tests sooner. The rest is for building a control plane on a busy machine.
@@ -388,7 +394,7 @@ run_suite() {
 	linters) run_counted linters 3600 python3 "${PYTEST[@]}" test/lint ;;
 	cppcheck | clang-tidy)
 		build clang version.h || return 0
-		run_counted "$1" 7200 python3 "test/lint/run_${1/-/_}.py" build-clang
+		run_counted "$1" 7200 nice python3 "test/lint/run_${1/-/_}.py" build-clang
 		;;
 	fuzz) run_fuzz ;;
 	coverage) run_coverage ;;
@@ -430,12 +436,6 @@ tell_left_out() {
 		[[ -z $left ]] || echo "left out, and run by --$tier:$left"
 		unset -n of_tier
 	done
-}
-
-# Three workers run suites at once, each on half of the processors: together they keep the machine
-# busy, because tests also wait. A few suites alone would leave it idle, so each gets all of it.
-jobs_per_suite() {
-	if ((${#SUITES[@]} > ${#PLAIN[@]})); then echo $((($(nproc) + 1) / 2)); else nproc; fi
 }
 
 # The folder for the results of these sources and settings. Fails outside a Git checkout.
@@ -487,7 +487,7 @@ main() {
 	install_packages
 	choose_python
 	! is_selected 'e2e*' || test/e2e/go.sh >/dev/null
-	JOBS=$(jobs_per_suite)
+	JOBS=$(nproc)
 	RUN=$(mktemp -d)
 	trap 'rm -rf "$RUN"' EXIT
 	: >"$RUN/cpu"
@@ -495,8 +495,9 @@ main() {
 	RECORDS=
 	[[ $MODE != full || ${CI:-} ]] || RECORDS=$(records_folder) || echo "no Git checkout, so this run cannot resume"
 	echo "suites: ${SUITES[*]}"
+	# Many tests mostly wait, so four suites run at once. Builds and analysers take the time that they leave.
 	# A pipeline keeps the workers in the foreground, where Ctrl-C reaches them.
-	{ { worker | worker | worker; } | show_progress; } 3>&1
+	{ { worker | worker | worker | worker; } | show_progress; } 3>&1
 	find "$RUN" -name '*.durations' -exec cat {} + | sort -rn | awk 'NR == 1 {print "slowest tests:"} NR <= 10 {print "    " $0}'
 	tell_cpu_time
 	[[ ! -f $RUN/reused ]] || echo "reused, because they passed for the same sources: $(xargs <"$RUN/reused")"

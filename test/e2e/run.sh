@@ -16,7 +16,7 @@ usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
   SHIKIRI_E2E_PREVIOUS     checkout of the previous release, built in its folder build, for the upgrade test
   SHIKIRI_TEST_FULL        1 also runs the long tests, and builds Kueue and four operators for them
 
-The tests mostly wait, so they are divided between two control planes, unless flags are given.
+The tests mostly wait, so they are divided between three control planes, unless flags are given.
 The last line is "N passed, N failed, N skipped". Programs and logs are in build-e2e.
 TEXT
 }
@@ -90,13 +90,13 @@ run_shard() {
 	SHIKIRI_E2E_FOLDER=$SHIKIRI_E2E_FOLDER/$1 "$OUT/suite.test" -test.v -test.timeout "$TIMEOUT" -test.run "^($names)\$"
 }
 
-# A pipeline keeps both shards in the foreground, where Ctrl-C reaches them.
+# A pipeline keeps the shards in the foreground, where Ctrl-C reaches them.
 run_shards() {
 	local status=0
 	go test -c -o "$OUT/suite.test" ./suite || return
 	cd suite
-	{ run_shard 0 2 >"$OUT/shard-0.log" 2>&1 | run_shard 1 2 >&3; } 3>&1 || status=$?
-	cat "$OUT/shard-0.log"
+	{ run_shard 0 3 >"$OUT/shard-0.log" 2>&1 | run_shard 1 3 >"$OUT/shard-1.log" 2>&1 | run_shard 2 3 >&3; } 3>&1 || status=$?
+	cat "$OUT"/shard-[01].log
 	return "$status"
 }
 
