@@ -37,6 +37,7 @@ SKIP=()
 LIST=false
 ONLY=()
 FUZZ_SECONDS=20
+IN_CI=${CI:-} # below, CI is a list of suites
 
 while (($#)); do
 	case "$1" in
@@ -493,7 +494,7 @@ main() {
 	: >"$RUN/cpu"
 	mkdir "$RUN/running"
 	RECORDS=
-	[[ $MODE != full || ${CI:-} ]] || RECORDS=$(records_folder) || echo "no Git checkout, so this run cannot resume"
+	[[ $MODE != full || $IN_CI ]] || RECORDS=$(records_folder) || echo "no Git checkout, so this run cannot resume"
 	echo "suites: ${SUITES[*]}"
 	# Many tests mostly wait, so four suites run at once. Builds and analysers take the time that they leave.
 	# A pipeline keeps the workers in the foreground, where Ctrl-C reaches them.
