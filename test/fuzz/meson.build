@@ -39,7 +39,7 @@ if get_option('tests')
       '../../src/wire/scanner.c', '../../src/wire/sift.c', '../../src/wire/split.c', '../../src/wire/tenant.c', '../../src/wire/text.c',
       '../../src/wire/pod_volumes.c', '../../src/wire/storage.c',
       '../../src/wire/tree.c', '../../src/wire/watch.c'),
-    c_args: '-fsanitize-coverage=trace-pc', include_directories: inc, dependencies: [dep_jansson, dep_threads])
+    c_args: ['-O2', '-fsanitize-coverage=trace-pc'], include_directories: inc, dependencies: [dep_jansson, dep_threads])
   test('fuzz/work',
     executable('work', 'work.c', 'replay.c', include_directories: [inc, fuzz_inc['intake']], link_with: counted,
       dependencies: [wire]), # for the rest
@@ -49,7 +49,7 @@ if get_option('tests')
   counted_dry_run = static_library('counted_dry_run', files(
       '../../src/dryrun/expansion_schema.c', '../../src/dryrun/gpu_search.c', '../../src/dryrun/inference.c',
       '../../src/dryrun/inference_counts.c', '../../src/dryrun/inference_specs.c'),
-    c_args: '-fsanitize-coverage=trace-pc', include_directories: dryrun_inc, dependencies: dep_jansson)
+    c_args: ['-O2', '-fsanitize-coverage=trace-pc'], include_directories: dryrun_inc, dependencies: dep_jansson)
   test('fuzz/work_dry_run',
     executable('work_dry_run', 'work_dry_run.c', link_whole: counted_dry_run, dependencies: dryrun), suite: 'fuzz')
 endif
