@@ -1,4 +1,5 @@
 /* import.c - the limits on GPUs that a cluster has, as documents to look at and apply. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -72,6 +73,19 @@ static bool is_about_gpus(const char *resource)
 	       shk_resource_resembles_gpu(resource);
 }
 
+/* Whether the key that Kubernetes does enforce is at least as strict. */
+static bool is_enforced_by_requests(const struct shk_resource_quota *quota,
+				    const struct limit *limit)
+{
+	char key[512];
+	const char *value;
+	int64_t most;
+
+	(void)snprintf(key, sizeof key, "requests.%.400s", limit->resource);
+	value = shk_labels_get(&quota->hard, key);
+	return value && shk_quantity_integer(shk_sv(value), &most) && most <= limit->most;
+}
+
 static enum cli_exit add_limit(const struct shk_resource_quota *quota, const struct shk_pair *hard,
 			       struct limits *limits)
 {
@@ -93,7 +107,7 @@ static enum cli_exit add_limit(const struct shk_resource_quota *quota, const str
 			quota->name, hard->key, hard->value);
 		return CLI_DATA;
 	}
-	if (!is_enforced)
+	if (!is_enforced && !is_enforced_by_requests(quota, limit))
 		cli_say("note: %s/%s: %s: Kubernetes never enforced it, shikiri will",
 			quota->namespace_, quota->name, hard->key);
 	limits->n++;

@@ -46,6 +46,12 @@ def test_what_kubernetes_never_enforced():
         "note: audio/q: nvidia.com/gpu.shared: Kubernetes never enforced it, shikiri will"]
 
 
+@pytest.mark.parametrize("requests,has_note", [(4, False), (8, False), (9, True)])
+def test_a_limit_that_requests_enforced_needs_no_note(requests, has_note):
+    result = load(quota("audio", "q", {"requests.nvidia.com/gpu": requests, "limits.nvidia.com/gpu": 8}))
+    assert ("never enforced" in result.err) == has_note
+
+
 @pytest.mark.parametrize("hard,spec,why", [
     ({"requests.nvidia.com/gpu": "8"}, {"scopes": ["BestEffort"]}, "scopes"),
     ({"requests.nvidia.com/gpu": "8"}, {"scopeSelector": {"matchExpressions": [
