@@ -47,6 +47,8 @@ void cli_print_scoring(struct cli *cli, const struct shk_value *scoring)
 		     &cli->arena, "%s ranks above %s: %s", cli_scalar_at(cli, first, "name"),
 		     cli_scalar_at(cli, second, "name"), cli_scalar_at(cli, decided, "text")),
 		 2, cli->columns);
+	if (cli->format != CLI_WIDE && strcmp(cli_scalar_at(cli, decided, "term"), "nameHash") == 0)
+		return; /* a tie */
 	print_terms(cli, shk_value_get(first, "terms"), shk_value_get(second, "terms"),
 		    cli_scalar_at(cli, decided, "term"));
 }
