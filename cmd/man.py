@@ -10,7 +10,7 @@ from pathlib import Path
 
 FLAG = re.compile(r"^ +(?:-(\w), )?--([a-z-]+)(?: (\S+))? +(.*)")
 COMMAND = re.compile(r"^  ([a-z][a-z-]*) +\S")
-HELP = re.compile(r"(.*?)\n\nUsage: (.*?)\n(?:\nCommands:\n(.*?)\n)?\nFlags:\n(.*?)\n(?:\n(.*))?", re.S)
+HELP = re.compile(r"(.*?)\n\nUsage: (.*?)\n(?:\n(?!Flags:)([A-Z][a-z ]+:\n.*?)\n)?\nFlags:\n(.*?)\n(?:\n(.*))?", re.S)
 # What the help leaves to the manual.
 MORE = {
     "shikirictl": "",

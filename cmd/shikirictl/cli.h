@@ -131,7 +131,14 @@ bool cli_find_pod(struct cli *cli, const char *word, const char **ret_namespace,
 
 /* --- help.c ---------------------------------------------------------------------------------- */
 
-void cli_help(struct cli *cli, const struct cli_verb *const *verbs, size_t n_verbs);
+/* Starts a group of commands in the help. A zeroed one ends the list. */
+struct cli_heading {
+	const struct cli_verb *first;
+	const char *title;
+};
+
+void cli_help(struct cli *cli, const struct cli_verb *const *verbs, size_t n_verbs,
+	      const struct cli_heading *headings);
 void cli_help_verb(struct cli *cli, const struct cli_verb *verb);
 
 /* --- output.c -------------------------------------------------------------------------------- */

@@ -35,13 +35,17 @@ static void print_examples(struct cli *cli, const char *lines)
 	}
 }
 
-void cli_help(struct cli *cli, const struct cli_verb *const *verbs, size_t n_verbs)
+void cli_help(struct cli *cli, const struct cli_verb *const *verbs, size_t n_verbs,
+	      const struct cli_heading *headings)
 {
 	shk_buf_puts(&cli->out,
 		     CLI_NAME " manages GPU quotas, tenants and trust domains in shikirid.\n\n"
-			      "Usage: " CLI_NAME " [flags] COMMAND [arguments]\n\nCommands:\n");
-	for (size_t i = 0; i < n_verbs; i++)
+			      "Usage: " CLI_NAME " [flags] COMMAND [arguments]\n");
+	for (size_t i = 0; i < n_verbs; i++) {
+		if (headings->first == verbs[i])
+			shk_buf_printf(&cli->out, "\n%s:\n", (headings++)->title);
 		shk_buf_printf(&cli->out, "  %-16s %s\n", verbs[i]->name, verbs[i]->summary);
+	}
 	shk_buf_puts(&cli->out,
 		     "  help             Show help and examples for a command\n\nFlags:\n");
 	print_options(cli, cli_global_options, cli_n_global_options);

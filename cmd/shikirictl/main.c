@@ -9,49 +9,60 @@
 #include "door.h"
 #include "verbs.h"
 
+/* In the order of the help, and so of the headings. */
 static const struct cli_verb *const verbs[] = {
-    /* documents */
+    &cli_verb_get,
+    &cli_verb_describe,
+    &cli_verb_top,
+    &cli_verb_map,
+    &cli_verb_ui,
+    &cli_verb_dry_run,
+    &cli_verb_explain,
+    &cli_verb_recommend,
+    &cli_verb_assess,
+    &cli_verb_replay,
+    &cli_verb_usage,
+    &cli_verb_waste,
+    &cli_verb_audit,
     &cli_verb_apply,
     &cli_verb_diff,
     &cli_verb_export,
     &cli_verb_import,
-    &cli_verb_edit,
     &cli_verb_create,
+    &cli_verb_edit,
     &cli_verb_set,
     &cli_verb_move,
     &cli_verb_delete,
     &cli_verb_suspend,
     &cli_verb_resume,
-    &cli_verb_audit,
-    /* the cluster, and how shikiri is wired */
-    &cli_verb_ui,
-    &cli_verb_get,
-    &cli_verb_describe,
-    &cli_verb_map,
-    &cli_verb_top,
-    &cli_verb_usage,
-    &cli_verb_waste,
-    &cli_verb_assess,
-    &cli_verb_dry_run,
-    &cli_verb_explain,
-    &cli_verb_recommend,
-    &cli_verb_replay,
     &cli_verb_cordon,
     &cli_verb_uncordon,
-    &cli_verb_release,
     &cli_verb_evict,
-    &cli_verb_policy,
-    &cli_verb_ledger,
+    &cli_verb_release,
     &cli_verb_scheduler_config,
     &cli_verb_certs,
-    &cli_verb_ungate,
+    &cli_verb_policy,
+    &cli_verb_ledger,
     &cli_verb_doctor,
     &cli_verb_selftest,
     &cli_verb_support_bundle,
-    &cli_verb_whoami,
     &cli_verb_probe,
+    &cli_verb_ungate,
+    &cli_verb_whoami,
     &cli_verb_version,
     &cli_verb_completion,
+};
+
+static const struct cli_heading headings[] = {
+    {&cli_verb_get, "Inspect the cluster"},
+    {&cli_verb_dry_run, "Plan and explain"},
+    {&cli_verb_usage, "Reports"},
+    {&cli_verb_apply, "Tenants and quota"},
+    {&cli_verb_cordon, "Nodes and pods"},
+    {&cli_verb_scheduler_config, "Install and maintain"},
+    {&cli_verb_probe, "Run by the chart"},
+    {&cli_verb_whoami, "Other"},
+    {NULL, NULL},
 };
 
 #define N_VERBS (sizeof verbs / sizeof verbs[0])
@@ -101,7 +112,7 @@ static enum cli_exit run_without_verb(struct cli *cli, const char *name, int arg
 		return CLI_OK;
 	}
 	if (cli->n_words == 0) {
-		cli_help(cli, verbs, N_VERBS);
+		cli_help(cli, verbs, N_VERBS, headings);
 		return CLI_OK;
 	}
 

@@ -7,7 +7,7 @@
 #include "cli.h"
 
 const struct cli_option cli_global_options[] = {
-    {"server", 0, "URL", "Admin API URL. Default: SHIKIRI_SERVER or http://127.0.0.1:8444"},
+    {"server", 0, "URL", "Admin API. Default: SHIKIRI_SERVER, 127.0.0.1:8444, or kubeconfig"},
     {"context", 0, "NAME", "Use this kubeconfig context. Default: the current context"},
     {"token-file", 0, "FILE", "Send the bearer token in FILE (https:// only)"},
     {"ca", 0, "FILE", "Verify shikirid's certificate with this CA"},

@@ -39,7 +39,7 @@ def complete(*words, server=None):
 @pytest.mark.parametrize("words,choices", [
     (["ge"], ["get"]),
     (["help", "unc"], ["uncordon"]),
-    (["--server", "http://x:1", "exp"], ["export", "explain"]),
+    (["--server", "http://x:1", "exp"], ["explain", "export"]),
     (["get", "t"], ["tenants", "trust-domains"]),
     (["get", "nodes", "--no"], ["--node", "--no-headers"]),
     (["get", "nodes", "-o", "j"], ["json"]),

@@ -99,7 +99,10 @@ def test_help_for_everything():
     top = ctl("help")
     assert top.status == 0 and top.err == ""
     assert ctl().out == ctl("--help").out == top.out
-    verbs = [line.split()[0] for line in top.out.split("Commands:\n")[1].split("\n\n")[0].splitlines()]
+    blocks = [block.splitlines() for block in top.out.split("\nFlags:")[0].split("\n\n")[2:]]
+    groups = {title: [line.split()[0] for line in lines] for title, *lines in blocks}
+    assert groups["Run by the chart:"] == ["probe", "ungate"] and max(map(len, groups.values())) < 12
+    verbs = [verb for group in groups.values() for verb in group]
     assert {"get", "dry-run", "map", "version", "uncordon"} <= set(verbs)
     for verb in set(verbs) - {"help"}:
         text = ctl("help", verb).out
