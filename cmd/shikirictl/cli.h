@@ -166,13 +166,8 @@ const char *cli_scalar_at(struct cli *cli, const struct shk_value *value, const 
 void cli_wrap(struct cli *cli, const char *text, size_t indent, size_t width);
 /* Columns that text takes: UTF-8, style bytes take none. */
 size_t cli_width(const char *text);
-/* The same of its longest part, when it may be parted after each of ends. */
-size_t cli_longest(const char *text, const char *ends);
-/* How many bytes of text go on a line of so many columns: whole words, or names up to a joint, or
- * whatever there is room for. */
+/* How many bytes of text fit in so many columns: whole words, unless the first is too long. */
 size_t cli_fit(const char *text, size_t width);
-#define CLI_WORD_ENDS " ,"
-#define CLI_JOINTS    " ,/-"
 /* "nvidia.com/gpu" -> "gpu" */
 const char *cli_short_resource(const char *resource);
 

@@ -106,7 +106,7 @@ static enum cli_exit list_reasons(struct cli *cli, const struct cli_reason *only
 	    {.title = "CODE"},
 	    {.title = "CLASS", .wide = true},
 	    {.title = "VERDICT"},
-	    {.title = "SENTENCE"},
+	    {.title = "SENTENCE", .prose = true},
 	};
 	struct cli_table table = {.kind = "reason", .columns = columns, .n_columns = 4};
 

@@ -78,10 +78,10 @@ static const char *node_state(struct cli *cli, const struct shk_value *node)
 
 static const struct cli_column node_columns[] = {
     {.title = "NAME", .path = "metadata.name"},
-    {.title = "PRODUCT", .show = cli_show_product},
-    {.title = "KIND", .show = cli_show_kinds},
-    {.title = "POOLS free/all", .show = pools_of},
-    {.title = "OWNER", .show = cli_show_owners},
+    {.title = "PRODUCT", .show = cli_show_product, .optional = 1},
+    {.title = "KIND", .show = cli_show_kinds, .optional = 3},
+    {.title = "POOLS free/all", .show = pools_of, .prose = true},
+    {.title = "OWNER", .show = cli_show_owners, .optional = 2, .prose = true},
     {.title = "STATE", .show = node_state},
     {.title = "STRATEGY", .path = "status.strategy", .wide = true},
     {.title = "DETAIL", .path = "status.contradiction", .wide = true},
@@ -168,8 +168,8 @@ static const char *domain_of(struct cli *cli, const struct shk_value *tenant)
 static const struct cli_column tenant_columns[] = {
     {.title = "NAME", .path = "metadata.name"},
     {.title = "TRUST DOMAIN", .show = domain_of},
-    {.title = "NAMESPACES", .path = "status.namespaces", .show = cli_show_commas},
-    {.title = "GUARDED", .show = guarded_of},
+    {.title = "NAMESPACES", .path = "status.namespaces", .show = cli_show_commas, .prose = true},
+    {.title = "GUARDED", .show = guarded_of, .optional = 1},
     {.title = "PODS", .path = "status.allocations", .right = true},
     {.title = "GPUS", .path = "status.used.gpuEquivalents", .right = true},
     {.title = "STATE", .show = tenant_state},
@@ -204,12 +204,12 @@ static const struct cli_column band_columns[] = {
 
 static const struct cli_column grant_columns[] = {
     {.title = "NAME", .path = "metadata.name"},
-    {.title = "TENANT", .path = "spec.tenant"},
+    {.title = "TENANT", .path = "spec.tenant", .optional = 2},
     {.title = "UNIT", .path = "spec.unit"},
     {.title = "GUARANTEED", .path = "spec.guaranteed", .right = true},
     {.title = "CEILING", .path = "spec.ceiling", .right = true},
-    {.title = "UNTIL", .path = "spec.until"},
-    {.title = "REASON", .path = "spec.reason"},
+    {.title = "UNTIL", .path = "spec.until", .optional = 1},
+    {.title = "REASON", .path = "spec.reason", .optional = 3, .prose = true},
 };
 
 static const struct cli_column facts_columns[] = {
@@ -257,8 +257,8 @@ static const char *tenants_text(struct cli *cli, const struct shk_value *tenants
 
 static const struct cli_column node_pool_columns[] = {
     {.title = "NAME", .path = "metadata.name"},
-    {.title = "TENANTS", .path = "spec.tenants", .show = tenants_text},
-    {.title = "SELECTOR", .path = "spec.nodeSelector", .show = selector_text},
+    {.title = "TENANTS", .path = "spec.tenants", .show = tenants_text, .prose = true},
+    {.title = "SELECTOR", .path = "spec.nodeSelector", .show = selector_text, .prose = true},
 };
 
 /* --- allocations ----------------------------------------------------------------------------- */
@@ -291,13 +291,13 @@ static const char *class_of(struct cli *cli, const struct shk_value *alloc)
 static const struct cli_column allocation_columns[] = {
     {.title = "NAMESPACE", .path = "namespace"},
     {.title = "NAME", .path = "name"},
-    {.title = "TENANT", .path = "tenant"},
-    {.title = "NODE", .path = "node"},
-    {.title = "RESOURCES", .path = "resources", .show = cli_show_resources},
+    {.title = "TENANT", .path = "tenant", .optional = 3},
+    {.title = "NODE", .path = "node", .optional = 1},
+    {.title = "RESOURCES", .path = "resources", .show = cli_show_resources, .optional = 1},
     {.title = "CLASS", .show = class_of},
-    {.title = "ISOLATION", .path = "isolation"},
-    {.title = "STATE", .path = "state"},
-    {.title = "UNTIL", .show = kept_until},
+    {.title = "ISOLATION", .path = "isolation", .optional = 3},
+    {.title = "STATE", .path = "state", .optional = 2},
+    {.title = "UNTIL", .show = kept_until, .optional = 2},
     {.title = "TRUST DOMAIN", .path = "trustDomain", .wide = true},
     {.title = "GPUS", .path = "charge.gpuEquivalents", .wide = true, .right = true},
     {.title = "PRIORITY", .path = "priority", .wide = true, .right = true},
@@ -311,15 +311,15 @@ static const struct cli_column allocation_columns[] = {
 static const struct cli_column waiting_columns[] = {
     {.title = "NAMESPACE", .path = "namespace"},
     {.title = "NAME", .path = "name"},
-    {.title = "TENANT", .path = "tenant"},
+    {.title = "TENANT", .path = "tenant", .optional = 3},
     {.title = "PRIORITY", .path = "priority", .wide = true, .right = true},
     {.title = "CODE", .path = "code"},
-    {.title = "AGE", .path = "since", .show = cli_show_age, .right = true},
-    {.title = "POSITION", .path = "position", .right = true},
-    {.title = "BEHIND", .path = "behind"},
+    {.title = "AGE", .path = "since", .show = cli_show_age, .right = true, .optional = 1},
+    {.title = "POSITION", .path = "position", .right = true, .optional = 1},
+    {.title = "BEHIND", .path = "behind", .optional = 3},
     {.title = "GROUP", .path = "group", .wide = true},
     {.title = "RESERVED", .path = "reservedNodes", .show = cli_show_commas, .wide = true},
-    {.title = "WHY", .path = "headline"},
+    {.title = "WHY", .path = "headline", .optional = 2, .prose = true},
 };
 
 /* Pods outside the queue come last. The members of a group share a position. */
@@ -372,18 +372,22 @@ static const struct cli_column workload_columns[] = {
     {.title = "WORKLOAD", .show = workload_name},
     {.title = "TENANT", .show = cli_show_tenant, .wide = true},
     {.title = "STATE", .path = "state"},
-    {.title = "PODS", .show = workload_pods, .right = true},
-    {.title = "GPUS", .path = "gpuEquivalents", .right = true},
-    {.title = "BORROWED", .path = "borrowed", .show = unless_false},
-    {.title = "POSITION", .path = "position", .right = true},
-    {.title = "PENDING", .path = "pendingSeconds", .show = seconds_text, .right = true},
-    {.title = "AGE", .path = "created", .show = cli_show_age, .right = true},
+    {.title = "PODS", .show = workload_pods, .right = true, .optional = 2},
+    {.title = "GPUS", .path = "gpuEquivalents", .right = true, .optional = 1},
+    {.title = "BORROWED", .path = "borrowed", .show = unless_false, .optional = 1},
+    {.title = "POSITION", .path = "position", .right = true, .optional = 1},
+    {.title = "PENDING",
+     .path = "pendingSeconds",
+     .show = seconds_text,
+     .right = true,
+     .optional = 3},
+    {.title = "AGE", .path = "created", .show = cli_show_age, .right = true, .optional = 3},
     {.title = "STARTED", .path = "started", .wide = true},
     {.title = "ENDED", .path = "ended", .wide = true},
     {.title = "LAST END", .path = "endReason", .wide = true},
     {.title = "CODE", .path = "code", .wide = true},
     {.title = "POD", .path = "pod", .wide = true},
-    {.title = "WHY", .show = workload_why},
+    {.title = "WHY", .show = workload_why, .optional = 2, .prose = true},
 };
 
 /* The queue's order, then the others that have not ended, then the latest end first. */
@@ -412,10 +416,10 @@ static const struct cli_column eviction_columns[] = {
     {.title = "TIME", .path = "ended"},
     {.title = "NAMESPACE", .path = "namespace"},
     {.title = "NAME", .path = "name"},
-    {.title = "WORKLOAD", .path = "workload"},
+    {.title = "WORKLOAD", .path = "workload", .optional = 3},
     {.title = "TENANT", .show = cli_show_tenant, .wide = true},
-    {.title = "NODE", .path = "node"},
-    {.title = "GPUS", .path = "gpuEquivalents", .right = true},
+    {.title = "NODE", .path = "node", .optional = 2},
+    {.title = "GPUS", .path = "gpuEquivalents", .right = true, .optional = 1},
     {.title = "REASON", .path = "reason"},
     {.title = "BORROWED", .path = "borrowed", .show = unless_false, .wide = true},
     {.title = "STARTED", .path = "started", .wide = true},
@@ -447,7 +451,7 @@ static const struct cli_column reclaim_columns[] = {
     {.title = "NODE", .path = "node"},
     {.title = "STATE", .path = "state"},
     {.title = "AGE", .path = "since", .show = cli_show_age, .right = true},
-    {.title = "VICTIMS", .path = "victims", .show = victim_names},
+    {.title = "VICTIMS", .path = "victims", .show = victim_names, .prose = true},
 };
 
 /* --- decisions ------------------------------------------------------------------------------- */
@@ -462,13 +466,13 @@ static const char *answer_of(struct cli *cli, const struct shk_value *decision)
 
 static const struct cli_column decision_columns[] = {
     {.title = "ID", .path = "id"},
-    {.title = "AGE", .path = "at", .show = cli_show_age, .right = true},
+    {.title = "AGE", .path = "at", .show = cli_show_age, .right = true, .optional = 1},
     {.title = "NAMESPACE", .path = "namespace"},
     {.title = "NAME", .path = "name"},
-    {.title = "TENANT", .path = "tenant"},
-    {.title = "PASSED", .path = "passed", .right = true},
+    {.title = "TENANT", .path = "tenant", .optional = 3},
+    {.title = "PASSED", .path = "passed", .right = true, .optional = 2},
     {.title = "ASKED", .path = "asked", .right = true, .wide = true},
-    {.title = "ANSWER", .show = answer_of},
+    {.title = "ANSWER", .show = answer_of, .prose = true},
     {.title = "POLICY", .path = "policy", .wide = true},
     {.title = "UID", .path = "uid", .wide = true},
 };

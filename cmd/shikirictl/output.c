@@ -71,46 +71,25 @@ static size_t glyph_width(const char *text)
 
 size_t cli_width(const char *text)
 {
-	return cli_longest(text, "");
-}
-
-size_t cli_longest(const char *text, const char *ends)
-{
-	size_t longest = 0;
 	size_t width = 0;
 
-	for (; *text != '\0'; text += next_glyph(text).len) {
-		bool is_end = strchr(ends, *text) != NULL;
-
-		width += is_end && *text == ' ' ? 0 : glyph_width(text);
-		if (width > longest)
-			longest = width;
-		if (is_end)
-			width = 0;
-	}
-	return longest;
+	for (; *text != '\0'; text += next_glyph(text).len)
+		width += glyph_width(text);
+	return width;
 }
 
 size_t cli_fit(const char *text, size_t width)
 {
 	size_t column = 0;
-	size_t word = 0;
-	size_t joint = 0;
+	size_t word_end = 0;
 	size_t at = 0;
 
-	while (text[at] != '\0') {
-		size_t len = next_glyph(text + at).len;
-
+	for (; text[at] != '\0'; at += next_glyph(text + at).len) {
+		if (text[at] == ' ' || text[at] == ',')
+			word_end = at;
 		column += glyph_width(text + at);
-		if (column > width && (text[at] == ' ' || word + joint == 0))
-			return at > 0 ? at : len;
 		if (column > width)
-			return word > 0 ? word : joint;
-		at += len;
-		if (strchr(CLI_WORD_ENDS, text[at - 1]))
-			word = at;
-		if (strchr(CLI_JOINTS, text[at - 1]))
-			joint = at;
+			return word_end > 0 ? word_end : at;
 	}
 	return at;
 }

@@ -5,8 +5,10 @@
 #include "door.h"
 #include "style.h"
 
-#define GAP         2 /* between columns */
-#define LEAST_WIDTH 6 /* an escaped character */
+#define GAP           2  /* between columns */
+#define LEAST_PROSE   20 /* columns of a text that is cut */
+#define LAST_OPTIONAL 3
+#define ELLIPSIS      "..."
 
 void cli_table_row(struct cli *cli, struct cli_table *table, const char *name,
 		   const char *const *cells)
@@ -57,6 +59,8 @@ static bool is_shown(const struct cli *cli, const struct cli_column *column)
 
 	if (column->picture && !for_people)
 		return false;
+	if (column->terminal)
+		return for_people && cli->is_narrow;
 	return !column->wide || cli->format == CLI_WIDE || cli->format == CLI_CSV;
 }
 
@@ -77,16 +81,14 @@ static bool is_empty(const struct cli_table *table, size_t column)
 	return true;
 }
 
-/* Of the title and all cells, when they may be parted after each of ends. */
-static size_t column_width(const struct cli *cli, const struct cli_table *table, size_t column,
-			   const char *ends)
+static size_t column_width(const struct cli *cli, const struct cli_table *table, size_t column)
 {
-	size_t width = cli->no_headers ? 0 : cli_longest(table->columns[column].title, ends);
+	size_t width = cli->no_headers ? 0 : cli_width(table->columns[column].title);
 
 	if (width == 0)
 		width = 1; /* for the dash of an empty cell */
 	for (size_t row = 0; row < table->n_rows; row++) {
-		size_t cell = cli_longest(cell_at(table, row, column), ends);
+		size_t cell = cli_width(cell_at(table, row, column));
 
 		if (cell > width)
 			width = cell;
@@ -103,83 +105,78 @@ static size_t total_width(const struct cli_table *table, const size_t *widths)
 	return total > 0 ? total - GAP : 0;
 }
 
-/* The widest column gives way first, as long as it has more than least. */
-static void narrow(const struct cli *cli, const struct cli_table *table, size_t *widths,
-		   const size_t *least)
+static size_t least_width(const struct cli_column *column, size_t wanted)
 {
-	for (size_t total = total_width(table, widths); total > cli->columns; total--) {
-		size_t widest = table->n_columns;
+	return column->prose && wanted > LEAST_PROSE ? LEAST_PROSE : wanted;
+}
 
-		for (size_t i = 0; i < table->n_columns; i++) {
-			if (widths[i] > least[i] &&
-			    (widest == table->n_columns || widths[i] > widths[widest]))
-				widest = i;
+/* Shares the rest of the line among the prose columns. */
+static void widen(const struct cli *cli, const struct cli_table *table, size_t *widths,
+		  const size_t *wanted)
+{
+	for (size_t before = 0, total = total_width(table, widths); total > before;) {
+		before = total;
+		for (size_t i = 0; i < table->n_columns && total < cli->columns; i++) {
+			if (widths[i] > 0 && widths[i] < wanted[i]) {
+				widths[i]++;
+				total++;
+			}
 		}
-		if (widest == table->n_columns)
-			return;
-		widths[widest]--;
 	}
 }
 
-/* Where there is too little room, columns go that say nothing; then words are put on several lines,
- * then names are parted at their joints, and then anywhere. */
-static void fit(struct cli *cli, const struct cli_table *table, size_t *widths)
+/* Leaves out columns and cuts prose. Names stay whole, so a row may still be too wide. */
+static size_t *fit(struct cli *cli, const struct cli_table *table, size_t *wanted)
 {
-	static const char *const ends[] = {CLI_WORD_ENDS, CLI_JOINTS, NULL};
-	size_t *least = SHK_NEW_ARRAY(&cli->arena, table->n_columns, size_t);
+	size_t *widths = SHK_NEW_ARRAY(&cli->arena, table->n_columns, size_t);
 
 	for (size_t i = 0; i < table->n_columns; i++) {
-		if (total_width(table, widths) > cli->columns &&
+		if (total_width(table, wanted) > cli->columns &&
 		    (table->columns[i].picture || is_empty(table, i)))
-			widths[i] = 0;
+			wanted[i] = 0;
 	}
-	for (size_t step = 0; step < sizeof ends / sizeof ends[0]; step++) {
-		for (size_t i = 0; i < table->n_columns; i++)
-			least[i] =
-			    ends[step] ? column_width(cli, table, i, ends[step]) : LEAST_WIDTH;
-		narrow(cli, table, widths, least);
+	for (unsigned rank = 0; rank <= LAST_OPTIONAL; rank++) {
+		for (size_t i = 0; i < table->n_columns; i++) {
+			if (table->columns[i].optional != rank)
+				continue;
+			widths[i] = least_width(&table->columns[i], wanted[i]);
+			if (rank > 0 && total_width(table, widths) > cli->columns)
+				widths[i] = 0;
+		}
 	}
+	widen(cli, table, widths, wanted);
+	return widths;
 }
 
-/* Takes from each cell what goes on one line; false when nothing was left. */
-static bool print_line(struct cli *cli, const struct cli_table *table, const size_t *widths,
-		       const char **cells)
+static const char *shorten(struct cli *cli, const char *cell, size_t width)
 {
-	size_t left = 0;
-
-	for (size_t i = 0; i < table->n_columns; i++)
-		left += widths[i] > 0 ? strlen(cells[i]) : 0;
-	if (left == 0)
-		return false;
-	for (size_t i = 0; i < table->n_columns; i++) {
-		if (widths[i] == 0)
-			continue;
-
-		size_t len = cli_fit(cells[i], widths[i]);
-		const char *part = shk_arena_strndup(&cli->arena, cells[i], len);
-		size_t space = widths[i] - cli_width(part);
-		bool is_right = table->columns[i].right;
-
-		pad(&cli->out, is_right ? space : 0);
-		shk_buf_puts(&cli->out, part);
-		pad(&cli->out, (is_right ? 0 : space) + GAP);
-		cells[i] += len + strspn(cells[i] + len, " ");
-	}
-	while (cli->out.data[cli->out.len - 1] == ' ')
-		cli->out.len--;
-	shk_buf_putc(&cli->out, '\n');
-	return true;
+	if (cli_width(cell) <= width)
+		return cell;
+	return shk_arena_printf(&cli->arena, "%.*s" ELLIPSIS,
+				(int)cli_fit(cell, width - strlen(ELLIPSIS)), cell);
 }
 
 static void print_aligned_row(struct cli *cli, const struct cli_table *table, const size_t *widths,
 			      const char *const *cells, const char *absent)
 {
-	const char **rest = SHK_NEW_ARRAY(&cli->arena, table->n_columns, const char *);
+	size_t start = cli->out.len;
 
-	for (size_t i = 0; i < table->n_columns; i++)
-		rest[i] = cells[i] && cells[i][0] != '\0' ? cells[i] : absent;
-	while (print_line(cli, table, widths, rest)) {
+	for (size_t i = 0; i < table->n_columns; i++) {
+		if (widths[i] == 0)
+			continue;
+
+		const char *cell =
+		    shorten(cli, cells[i] && *cells[i] ? cells[i] : absent, widths[i]);
+		size_t space = widths[i] - cli_width(cell);
+		bool is_right = table->columns[i].right;
+
+		pad(&cli->out, is_right ? space : 0);
+		shk_buf_puts(&cli->out, cell);
+		pad(&cli->out, (is_right ? 0 : space) + GAP);
 	}
+	while (cli->out.len > start && cli->out.data[cli->out.len - 1] == ' ')
+		cli->out.len--;
+	shk_buf_putc(&cli->out, '\n');
 }
 
 static void print_aligned(struct cli *cli, const struct cli_table *table)
@@ -188,11 +185,11 @@ static void print_aligned(struct cli *cli, const struct cli_table *table)
 	const char **titles = SHK_NEW_ARRAY(&cli->arena, table->n_columns, const char *);
 
 	for (size_t i = 0; i < table->n_columns; i++) {
-		widths[i] = is_shown(cli, &table->columns[i]) ? column_width(cli, table, i, "") : 0;
+		widths[i] = is_shown(cli, &table->columns[i]) ? column_width(cli, table, i) : 0;
 		titles[i] = table->columns[i].title;
 	}
 	if (cli->is_narrow && cli->format == CLI_TABLE)
-		fit(cli, table, widths);
+		widths = fit(cli, table, widths);
 	if (!cli->no_headers) {
 		shk_buf_puts(&cli->out, CLI_BOLD);
 		print_aligned_row(cli, table, widths, titles, "");

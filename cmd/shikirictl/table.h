@@ -9,9 +9,13 @@ struct cli_column {
 	/* For rows that are made of a JSON item. */
 	const char *path; /* dotted, to the cell's value; NULL: the item itself */
 	const char *(*show)(struct cli *cli, const struct shk_value *value); /* NULL: cli_scalar */
-	bool wide;    /* in -o wide and csv only */
-	bool right;   /* numbers */
-	bool picture; /* for people only */
+	/* A terminal shows it only if there is room: first those with 1, then 2, then 3. */
+	unsigned optional;
+	bool prose;    /* a terminal may cut its end; the verb must have -o wide */
+	bool terminal; /* never in redirected output, whose columns scripts rely on */
+	bool wide;     /* in -o wide and csv only */
+	bool right;    /* numbers */
+	bool picture;  /* for people only */
 };
 
 struct cli_table {

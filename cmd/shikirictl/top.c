@@ -324,8 +324,8 @@ struct load {
 
 static const struct cli_column node_columns[] = {
     {.title = "NODE"},
-    {.title = "PRODUCT"},
-    {.title = "KIND"},
+    {.title = "PRODUCT", .optional = 1},
+    {.title = "KIND", .optional = 2},
     {.title = "USED %", .right = true},
     {.title = "", .picture = true},
     {.title = "STATE"},

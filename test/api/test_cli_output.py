@@ -141,14 +141,24 @@ def test_it_fits(server, words, columns):
     assert result.status == 0 and max(map(len, result.lines()), default=0) <= columns, result
 
 
-def test_nothing_is_lost_where_it_is_narrow(server):
-    """A cell goes on below itself."""
-    def whys(**env):
-        out = ctl("get", "waiting", "-n", "vision-lab", server=server, env=env).lines()
-        at = out[0].index("WHY")
-        return " ".join(line[at:].strip() for line in out)
+@pytest.mark.parametrize("columns", [40, 80, 120])
+@pytest.mark.parametrize("kind", ["waiting", "workloads", "allocations"])
+def test_a_row_is_one_line_and_names_stay_whole(server, kind, columns):
+    def names(**env):
+        return [line.split()[:2] for line in ctl("get", kind, server=server, env=env).lines()]
 
-    assert whys(COLUMNS="90") == whys()
+    assert len(names()) > 2 and names(COLUMNS=str(columns)) == names()
+
+
+def test_only_a_terminal_cuts_sentences(server):
+    def whys(*words, **env):
+        head, *rows = ctl("get", "waiting", *words, server=server, env=env).lines()
+        return [row[head.index("WHY"):] for row in rows]
+
+    whole, short = whys(), whys(COLUMNS="120")
+    assert short != whole == whys("-o", "wide", COLUMNS="120")
+    assert all(cut == text or (cut.endswith("...") and text.startswith(cut[:-3])) for cut, text in zip(short, whole, strict=True))
+    assert ctl("get", "waiting", server=server).lines()[0].split() == "NAMESPACE NAME TENANT CODE AGE POSITION BEHIND WHY".split()
 
 
 def test_a_terminal_is_asked_for_its_width(server):
@@ -161,4 +171,4 @@ def test_a_terminal_is_asked_for_its_width(server):
     os.close(follower)
     lines = os.read(leader, 1 << 16).decode().splitlines()
     os.close(leader)
-    assert len(lines) > 3 and 60 < max(map(len, lines)) <= 70
+    assert len(lines) > 1 and 50 < max(map(len, lines)) <= 70
