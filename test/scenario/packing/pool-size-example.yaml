@@ -1,4 +1,4 @@
-title: The example of poolSize in src/README.md
+title: The example of poolSize in src/core/scoring/README.md
 documents: strangers
 nodes:
   - {is: t4-shared, name: of-4}

@@ -1,4 +1,4 @@
-title: The example of waste in src/README.md
+title: The example of waste in src/core/scoring/README.md
 documents: strangers
 nodes:
   - {is: h100, name: a-small, labels: {nvidia.com/gpu.count: 2}, offers: {gpu: 2}}
