@@ -370,7 +370,8 @@ static void warn_of_result(struct shk_changes *changes, const struct shk_edition
 	const struct shk_warning_scope scope = {
 	    .guarantees = {.view = after, .now_s = now_s, .tenants = &edit.tenants},
 	    .knows_cluster = edition->is_known,
-	    .lenders_wait = changes->lenders_wait};
+	    .lenders_wait = changes->lenders_wait,
+	    .before = edit.before};
 	const struct shk_warnings found = shk_warnings_find(&scope, arena);
 
 	for (size_t i = 0; i < found.n; i++) {

@@ -16,8 +16,19 @@ def test_the_advised_quota_keeps_whole_gpus_and_ends_the_warning(make_daemon):
     warning, = [text for text in apply(daemon, tenants(None, quota))["warnings"] if "every whole GPU" in text]
     finding = findings(daemon)["GuaranteeAtRisk"]
     assert (finding["severity"], finding["what"]) == ("note", warning) and most(daemon) == 8
-    answer = apply(daemon, tenants(None, quota | yaml.safe_load(warning.partition("add the quota ")[2])))
+    answer = apply(daemon, tenants(None, yaml.safe_load(warning.partition("replace that entry with ")[2])))
     assert "whole GPU" not in str(answer) and "GuaranteeAtRisk" not in findings(daemon) and most(daemon) == 6
+
+
+@pytest.mark.parametrize("general, text, lasts", [
+    ({"guaranteed": 5, "ceiling": 6}, "guarantee of 5 gpuEquivalents is capped for whole GPUs by the tenant's guarantee of 4", False),
+    ({"guaranteed": 4, "ceiling": 7}, "ceiling of 7 gpuEquivalents is capped for whole GPUs by the tenant's ceiling of 6", False),
+    ({"guaranteed": 0, "ceiling": 6}, f"guarantee of 4 {GPU} is capped by the tenant's guarantee of 0", True)])
+def test_an_edit_is_capped_by_another_unit(make_daemon, general, text, lasts):
+    entry = {"guaranteed": 4, "ceiling": 6}
+    daemon = make_daemon([shapes.cards("n1"), shapes.time_sliced("soft")], tenants(None, {GPU: entry, "gpuEquivalents": dict(entry)}))
+    assert text in " ".join(apply(daemon, tenants(None, {GPU: entry, "gpuEquivalents": general}))["warnings"])
+    assert ("is capped" in str(findings(daemon))) == lasts
 
 
 def test_two_trust_domains_are_guaranteed_one_shared_pool(make_daemon):

@@ -8,7 +8,7 @@ enum shk_guarantee_risk {
 	SHK_RISK_OVERCOMMIT,    /* the guarantees in one unit exceed its capacity */
 	SHK_RISK_CROWDED,       /* they do not, but one exceeds what the other units leave */
 	SHK_RISK_ISOLATION,     /* trust domains would have to share a shared pool or a node */
-	SHK_RISK_NO_WHOLE_GPU,  /* all that a tenant keeps could be slices or replicas */
+	SHK_RISK_NO_WHOLE_GPU,  /* what a tenant keeps could be slices or replicas */
 	SHK_RISK_PLAIN_CEILING, /* under quota.protect: sameUnit, it can fill what others keep */
 };
 

@@ -32,6 +32,7 @@ struct shk_warning_scope {
 	struct shk_guarantee_scope guarantees; /* its view and time serve all warnings */
 	bool knows_cluster;                    /* the view has all nodes */
 	bool lenders_wait;                     /* --reclaim is not evict */
+	const struct shk_tenancy *before;      /* of an edit, or NULL */
 };
 
 /* The results are in arena, and borrow from the documents. */
@@ -47,6 +48,12 @@ void shk_warnings_add(struct shk_warnings *warnings, struct shk_warning warning,
 
 /* A snapshot may come without namespaces. Then none is known to be missing. */
 bool shk_namespace_is_missing(const struct shk_tenancy *tenancy, const char *namespace_);
+
+/* Kubernetes reserves the higher values for its two system classes. */
+static inline bool shk_priority_is_user_defined(int64_t value)
+{
+	return value <= 1000000000;
+}
 
 /* The texts about each document, one a line. */
 struct shk_warning_index {

@@ -1,18 +1,10 @@
 #include "shikiri/core/guarantee_check.h"
 
-#include <string.h>
-
+#include "mixed_units.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/quota.h"
-
-/* The device pools of one resource, GPU model, node pool and kind, added up. */
-struct offering {
-	struct shk_alloc all;
-	struct shk_amount amount;
-	const struct shk_node_pool *node_pool;
-};
 
 struct domain {
 	int64_t guaranteed;
@@ -48,9 +40,7 @@ struct check {
 	struct shk_map unit_by_key;
 	struct unit *units;
 	size_t cap_units;
-	struct shk_map offering_by_key;
-	struct offering *offerings;
-	size_t cap_offerings;
+	struct shk_inventory inventory;
 	struct shk_guarantee_warnings found;
 };
 
@@ -65,9 +55,7 @@ static void warn(struct check *check, struct shk_guarantee_warning warning)
 
 static const char *print(const struct check *check, int64_t parts)
 {
-	char text[32];
-
-	return shk_arena_strdup(check->arena, shk_parts_print(parts, text, sizeof text));
+	return shk_parts_text(parts, check->arena);
 }
 
 static void add(int64_t *sum, int64_t amount)
@@ -275,148 +263,21 @@ static void check_unit(struct check *check, struct unit *unit)
 	}
 }
 
-/* --- whole GPUs --------------------------------------------------------------------------------
+/* --- one tenant --------------------------------------------------------------------------------
  */
-
-static void add_offering(struct check *check, const struct shk_node_base *base,
-			 const struct shk_pool *pool)
-{
-	const char *node_pool = shk_node_pool_name(base);
-	size_t n = check->offering_by_key.n;
-	uint32_t at = shk_map_number(&check->offering_by_key,
-				     shk_arena_printf(check->arena, "%s %s %s %d", pool->resource,
-						      base->product, node_pool ? node_pool : "",
-						      pool->kind == SHK_POOL_CARD));
-
-	if (at == n) {
-		check->offerings = shk_arena_grow(check->arena, check->offerings, n,
-						  &check->cap_offerings, sizeof *check->offerings);
-		check->offerings[at] = (struct offering){
-		    .all = {.model = base->product, .node_pool = node_pool, .charge = pool->stock},
-		    .amount = {pool->resource, pool->allocatable, pool->kind},
-		    .node_pool = base->node_pool};
-	} else if (shk_charge_add(&check->offerings[at].all.charge, &pool->stock)) {
-		add(&check->offerings[at].amount.count, pool->allocatable);
-	}
-}
-
-static void list_offerings(struct check *check)
-{
-	for (size_t i = 0; i < check->view->n_nodes; i++) {
-		const struct shk_node_base *base = check->view->nodes[i]->base;
-
-		for (size_t k = 0; k < base->n_pools && shk_node_in_service(base); k++) {
-			if (base->pools[k].allocatable > 0 &&
-			    base->pools[k].kind != SHK_POOL_UNKNOWN)
-				add_offering(check, base, &base->pools[k]);
-		}
-	}
-	for (size_t i = 0; i < check->offering_by_key.n; i++)
-		check->offerings[i].all.resources =
-		    (struct shk_vector){&check->offerings[i].amount, 1};
-}
-
-/* The devices on which one guarantee can be kept. */
-struct mix {
-	const struct offering *whole; /* with the most whole GPUs; or NULL */
-	int64_t gpu;                  /* what one of those counts */
-	int64_t partial;              /* slices and replicas */
-	bool shares_name;             /* some of them have the resource name of those GPUs, */
-	bool shares_model;            /* and also their model */
-};
-
-static int64_t usable_parts(const struct offering *offering, const struct shk_tenant *tenant,
-			    const struct shk_measure *measure)
-{
-	return shk_node_pool_admits(offering->node_pool, tenant->name)
-		   ? shk_measure_take(measure, &offering->all)
-		   : 0;
-}
-
-static struct mix mix_of(const struct check *check, const struct shk_tenant *tenant,
-			 const char *unit)
-{
-	const struct shk_measure measure = shk_measure_read(unit);
-	const struct offering *end = check->offerings + check->offering_by_key.n;
-	struct mix mix = {0};
-
-	for (const struct offering *one = check->offerings; one < end; one++) {
-		int64_t parts = usable_parts(one, tenant, &measure);
-
-		if (one->amount.kind != SHK_POOL_CARD) {
-			add(&mix.partial, parts);
-		} else if (parts >= one->amount.count &&
-			   (!mix.whole || one->amount.count > mix.whole->amount.count)) {
-			mix.whole = one;
-			mix.gpu = parts / one->amount.count;
-		}
-	}
-	for (const struct offering *one = check->offerings; one < end && mix.whole; one++) {
-		if (one->amount.kind == SHK_POOL_CARD || usable_parts(one, tenant, &measure) <= 0 ||
-		    strcmp(one->amount.resource, mix.whole->amount.resource) != 0)
-			continue;
-		mix.shares_name = true;
-		mix.shares_model |= strcmp(one->all.model, mix.whole->all.model) == 0;
-	}
-	return mix;
-}
-
-/* Whether its quota makes sure of a whole GPU for the tenant, or allows it none. */
-static bool settles_whole_gpus(const struct check *check, const struct shk_tenant *tenant)
-{
-	for (size_t i = 0; i < tenant->n_quota; i++) {
-		const struct shk_quota_entry *entry = &tenant->quota[i];
-		const struct mix mix = mix_of(check, tenant, entry->unit);
-		int64_t kept = guarantee_of(check, tenant, entry) - entry->lendable;
-
-		if (mix.whole && (kept > mix.partial ? kept - mix.partial >= mix.gpu
-						     : !entry->unlimited && entry->ceiling == 0))
-			return true;
-	}
-	return false;
-}
-
-/* A guarantee for the whole GPUs, which counts toward the general one. */
-static const char *advise_quota(const struct check *check, const struct shk_quota_entry *entry,
-				const struct mix *mix)
-{
-	const struct shk_measure measure = shk_measure_read(entry->unit);
-	const struct offering *whole = mix->whole;
-	bool names_model = (mix->shares_name || measure.model.len > 0) && *whole->all.model;
-	int64_t guaranteed = entry->guaranteed / mix->gpu;
-	int64_t kept = (entry->guaranteed - entry->lendable) / mix->gpu;
-
-	if (mix->shares_model || (mix->shares_name && !names_model))
-		return "put the nodes with whole GPUs in a NodePool, and guarantee GPUs in that";
-	if (guaranteed > whole->amount.count)
-		guaranteed = whole->amount.count;
-	return shk_arena_printf(
-	    check->arena,
-	    "add the quota %s%s%s%s%s: {guaranteed: %lld, lendable: %lld, ceiling: unlimited}",
-	    whole->amount.resource, names_model ? "/" : "", names_model ? whole->all.model : "",
-	    measure.pool ? "@" : "", measure.pool ? measure.pool : "", (long long)guaranteed,
-	    (long long)(guaranteed > kept ? guaranteed - kept : 0));
-}
 
 static void check_whole_gpus(struct check *check, const struct shk_tenant *tenant,
 			     const struct shk_quota_entry *entry)
 {
-	const struct mix mix = mix_of(check, tenant, entry->unit);
-	const char *text;
+	bool keeps_none = false;
+	const char *text = shk_general_guarantee_warning(&check->inventory, tenant, entry,
+							 check->arena, &keeps_none);
 
-	if (shk_measure_read(entry->unit).unit == SHK_UNIT_COUNT || !mix.whole ||
-	    entry->guaranteed - entry->lendable < mix.gpu || settles_whole_gpus(check, tenant))
-		return;
-	text = shk_arena_printf(check->arena,
-				"Tenant/%s: borrowers can take every whole GPU, because MIG slices "
-				"or replicas can make up its %s; to keep whole GPUs, %s",
-				tenant->name, entry->unit, advise_quota(check, entry, &mix));
-	warn(check, (struct shk_guarantee_warning){SHK_RISK_NO_WHOLE_GPU, entry->unit, text,
-						   is_blocking(check, tenant, entry)});
+	if (text)
+		warn(check, (struct shk_guarantee_warning){SHK_RISK_NO_WHOLE_GPU, entry->unit, text,
+							   keeps_none &&
+							       is_blocking(check, tenant, entry)});
 }
-
-/* --- one tenant --------------------------------------------------------------------------------
- */
 
 /* Under quota.protect: sameUnit, the borrowing rule does not apply to a plain ceiling. */
 static void check_plain_ceiling(struct check *check, const struct shk_tenant *tenant,
@@ -476,7 +337,6 @@ static struct check count_guarantees(const struct shk_guarantee_scope *scope,
 	struct check check = {.scope = scope, .view = scope->view, .arena = arena};
 
 	shk_map_init(&check.unit_by_key, arena, 0);
-	shk_map_init(&check.offering_by_key, arena, 0);
 	for (size_t i = 0; i < documents->n_tenants; i++) {
 		for (size_t k = 0; k < documents->tenants[i].n_quota; k++)
 			count_guarantee(&check, &documents->tenants[i],
@@ -511,7 +371,7 @@ struct shk_guarantee_warnings shk_guarantee_check(const struct shk_guarantee_sco
 		if (check.units[i].is_in_scope)
 			check_unit(&check, &check.units[i]);
 	}
-	list_offerings(&check);
+	check.inventory = shk_inventory_of(scope->view, arena);
 	unused = shk_quota_totals_unused(scope->view, scope->now_s, arena);
 	for (size_t i = 0; i < documents->n_tenants; i++) {
 		if (is_in_scope(&check, &documents->tenants[i]))

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "cap_check.h"
+#include "mixed_units.h"
 #include "shikiri/base/setting_names.h"
 #include "shikiri/core/document_check.h"
 #include "shikiri/core/limit_check.h"
@@ -181,6 +183,56 @@ static void check_guarantees(struct shk_warnings *found, const struct shk_guaran
 				 arena);
 }
 
+static void check_units(struct shk_warnings *found, const struct shk_warning_scope *scope,
+			struct shk_arena *arena)
+{
+	const struct shk_documents *documents = scope->guarantees.view->tenancy->documents;
+	const struct shk_inventory inventory = shk_inventory_of(scope->guarantees.view, arena);
+
+	for (size_t i = 0; i < documents->n_tenants; i++) {
+		const struct shk_tenant *tenant = &documents->tenants[i];
+
+		for (size_t k = 0; k < tenant->n_quota; k++) {
+			const struct shk_warning warning = {
+			    .text = shk_plain_resource_warning(&inventory, tenant,
+							       &tenant->quota[k], arena),
+			    .needs_cluster = true};
+
+			if (warning.text)
+				shk_warnings_add(found, warning, arena);
+		}
+		shk_cap_check(found, scope, &inventory, tenant, arena);
+	}
+}
+
+/* Within a band that is not reclaimable, priority preempts nothing. */
+static void check_band(struct shk_warnings *found, const struct shk_view *view,
+		       const struct shk_band *band, struct shk_arena *arena)
+{
+	const struct shk_priority_class *low = NULL;
+	const struct shk_priority_class *high = NULL;
+	const char *text;
+
+	for (size_t i = 0; i < view->n_priority_classes && !band->reclaimable; i++) {
+		const struct shk_priority_class *one = &view->priority_classes[i];
+
+		if (!shk_priority_is_user_defined(one->value) || one->value < band->min_priority ||
+		    one->value > band->max_priority)
+			continue;
+		low = !low || one->value < low->value ? one : low;
+		high = !high || one->value > high->value ? one : high;
+	}
+	if (!low || low == high)
+		return;
+	text = shk_arena_printf(
+	    arena,
+	    "PriorityBand/%s: it is not reclaimable and holds the PriorityClasses from %s to %s, "
+	    "so "
+	    "none of them can preempt another; `shikirictl recommend preset` prints bands that fit",
+	    band->name, low->name, high->name);
+	shk_warnings_add(found, (struct shk_warning){.text = text, .needs_cluster = true}, arena);
+}
+
 struct shk_warnings shk_warnings_find(const struct shk_warning_scope *scope,
 				      struct shk_arena *arena)
 {
@@ -194,8 +246,12 @@ struct shk_warnings shk_warnings_find(const struct shk_warning_scope *scope,
 	if (documents->n_node_pools > 0)
 		check_pools(&found, scope, arena);
 	check_limits(&found, &scope->guarantees, arena);
-	if (scope->knows_cluster)
+	for (size_t i = 0; i < documents->n_bands; i++)
+		check_band(&found, scope->guarantees.view, &documents->bands[i], arena);
+	if (scope->knows_cluster) {
+		check_units(&found, scope, arena);
 		check_guarantees(&found, &scope->guarantees, arena);
+	}
 	return found;
 }
 

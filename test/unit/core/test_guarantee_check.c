@@ -150,10 +150,13 @@ static void a_general_guarantee_may_be_kept_on_replicas(void **state)
 	tenant->quota[0].lendable = UNITS(4);
 	expect(&town, SHK_RISK_NO_WHOLE_GPU, NULL);
 	town_shared(&town, "s0", 7, 4);
-	expect(&town, SHK_RISK_NO_WHOLE_GPU, NULL);
+	expect(&town, SHK_RISK_NO_WHOLE_GPU,
+	       "that it needs, and an idle shared pool may stay closed");
 	town_shared(&town, "s1", 1, 4);
 	expect(&town, SHK_RISK_NO_WHOLE_GPU,
-	       "add the quota nvidia.com/gpu: {guaranteed: 12, lendable: 4, ceiling: unlimited}");
+	       "with {gpuEquivalents: {ceiling: 99}, nvidia.com/gpu/NVIDIA-H100-80GB-HBM3: "
+	       "{guaranteed: 12, lendable: 4, ceiling: unlimited}}");
+	expect(&town, SHK_RISK_NO_WHOLE_GPU, "can take every whole GPU");
 	tenant->quota[0].lendable = UNITS(12);
 	expect(&town, SHK_RISK_NO_WHOLE_GPU, NULL);
 	tenant->quota[0].lendable = UNITS(4);
@@ -181,6 +184,27 @@ static void the_advice_tells_whole_gpus_from_slices_of_the_same_name(void **stat
 	town_close(&town);
 }
 
+static void a_large_guarantee_moves_to_several_models(void **state)
+{
+	struct town town;
+	struct town_tenant *tenant;
+
+	(void)state;
+	town_open(&town);
+	town_label(&town, town_cards(&town, "few", 2), GPU ".product", "A10");
+	town_label(&town, town_cards(&town, "many", 4), GPU ".product", "L4");
+	town_label(&town, town_cards(&town, "more", 4), GPU ".product", "L4");
+	town_shared(&town, "shared", 4, 4);
+	tenant = guarantee(&town, "a", "a", GENERAL, 12);
+	tenant->quota[0].lendable = UNITS(3);
+	tenant->quota[0].ceiling = UNITS(25) / 2;
+	expect(&town, SHK_RISK_NO_WHOLE_GPU,
+	       "{gpuEquivalents: {ceiling: \"12.5\"}, nvidia.com/gpu/L4: {guaranteed: 8, ceiling: "
+	       "unlimited}, nvidia.com/gpu/A10: {guaranteed: 2, lendable: 1, ceiling: unlimited}}, "
+	       "and guarantee the other 2 as");
+	town_close(&town);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -190,6 +214,7 @@ int main(void)
 	    cmocka_unit_test(an_isolated_tenant_needs_nodes_of_its_own),
 	    cmocka_unit_test(a_general_guarantee_may_be_kept_on_replicas),
 	    cmocka_unit_test(the_advice_tells_whole_gpus_from_slices_of_the_same_name),
+	    cmocka_unit_test(a_large_guarantee_moves_to_several_models),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,81 @@
+#include "inventory.h"
+
+#include <string.h>
+
+#include "shikiri/base/sort.h"
+#include "shikiri/base/units.h"
+
+struct tally {
+	struct shk_map by_key;
+	struct shk_devices *items;
+	size_t cap;
+};
+
+static void add_pool(struct tally *tally, const struct shk_node_base *base,
+		     const struct shk_pool *pool, struct shk_arena *arena)
+{
+	const char *node_pool = shk_node_pool_name(base);
+	const char *key = shk_arena_printf(arena, "%s %s %s %d", pool->resource, base->product,
+					   node_pool ? node_pool : "", (int)pool->kind);
+	size_t n = tally->by_key.n;
+	uint32_t at = shk_map_number(&tally->by_key, key);
+
+	tally->items = shk_arena_grow(arena, tally->items, n, &tally->cap, sizeof *tally->items);
+	if (at == n)
+		tally->items[at] = (struct shk_devices){
+		    .all = {.model = base->product, .node_pool = node_pool, .charge = pool->stock},
+		    .amount = {pool->resource, pool->allocatable, pool->kind},
+		    .node_pool = base->node_pool,
+		    .replicas = pool->weight.replicas};
+	else if (shk_charge_add(&tally->items[at].all.charge, &pool->stock))
+		tally->items[at].amount.count =
+		    shk_add_saturated(tally->items[at].amount.count, pool->allocatable);
+}
+
+static int by_model(const void *left, const void *right)
+{
+	const struct shk_devices *a = left;
+	const struct shk_devices *b = right;
+	int order = strcmp(a->all.model, b->all.model);
+
+	if (order == 0)
+		order = strcmp(a->amount.resource, b->amount.resource);
+	return order != 0 ? order : shk_compare(a->amount.kind, b->amount.kind);
+}
+
+struct shk_inventory shk_inventory_of(const struct shk_view *view, struct shk_arena *arena)
+{
+	struct tally tally = {.items = NULL};
+
+	shk_map_init(&tally.by_key, arena, 0);
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_node_base *base = view->nodes[i]->base;
+
+		for (size_t k = 0; k < base->n_pools && shk_node_in_service(base); k++) {
+			if (base->pools[k].allocatable > 0 &&
+			    base->pools[k].kind != SHK_POOL_UNKNOWN)
+				add_pool(&tally, base, &base->pools[k], arena);
+		}
+	}
+	if (!tally.items)
+		return (struct shk_inventory){NULL, 0};
+	shk_sort(tally.items, tally.by_key.n, tally.by_key.n, sizeof *tally.items, by_model);
+	for (size_t i = 0; i < tally.by_key.n; i++)
+		tally.items[i].all.resources = (struct shk_vector){&tally.items[i].amount, 1};
+	return (struct shk_inventory){tally.items, tally.by_key.n};
+}
+
+int64_t shk_devices_count(const struct shk_devices *devices, const struct shk_tenant *tenant,
+			  const struct shk_measure *measure)
+{
+	int64_t parts = shk_measure_take(measure, &devices->all);
+
+	return parts > 0 && shk_node_pool_admits(devices->node_pool, tenant->name) ? parts : 0;
+}
+
+const char *shk_parts_text(int64_t parts, struct shk_arena *arena)
+{
+	char text[32];
+
+	return shk_arena_strdup(arena, shk_parts_print(parts, text, sizeof text));
+}
