@@ -9,8 +9,9 @@
 #include "shikiri/core/resource.h"
 #include "tree.h"
 
-#define MIB       (INT64_C(1) << 20)
-#define MOST_ASKS ((size_t)64) /* sorts of devices in one claim */
+#define DIGEST_FACTOR UINT64_C(0x9e3779b97f4a7c15)
+#define MIB           (INT64_C(1) << 20)
+#define MOST_ASKS     ((size_t)64) /* sorts of devices in one claim */
 
 /* Names become parts of rows and lists, whoever wrote them; blanks become dashes, as in labels. */
 static const char *plain_word(struct shk_arena *arena, const char *text)
@@ -503,6 +504,37 @@ static void add_exact(struct shk_resource_claim *claim, struct shk_device_ask *a
 		asks[at].count = 0;
 }
 
+static uint64_t mix(uint64_t digest, uint64_t value)
+{
+	return (digest ^ digest >> 32 ^ value) * DIGEST_FACTOR + 1;
+}
+
+static uint64_t mix_text(uint64_t digest, const char *text)
+{
+	return mix(digest, text ? shk_str_hash(text) : 0);
+}
+
+static int mix_json(const char *text, size_t len, void *context)
+{
+	uint64_t *digest = context;
+
+	*digest = mix(*digest, shk_sv_hash((struct shk_sv){text, len}));
+	return 0;
+}
+
+static uint64_t mix_ask(uint64_t digest, const struct shk_device_ask *ask)
+{
+	digest = mix_text(mix_text(digest, ask->resource), ask->selectors);
+	digest = mix(mix(digest, (uint64_t)ask->count), ask->is_alternative);
+	for (size_t i = 0; i < ask->n_tolerations; i++) {
+		const struct shk_toleration *item = &ask->tolerations[i];
+
+		digest = mix_text(mix_text(digest, item->key), item->value);
+		digest = mix(mix_text(digest, item->effect), item->any_value);
+	}
+	return digest;
+}
+
 static void make_asks(struct shk_arena *arena, const struct claim_draft *draft,
 		      struct shk_resource_claim *claim)
 {
@@ -529,6 +561,13 @@ static void make_asks(struct shk_arena *arena, const struct claim_draft *draft,
 			add_ask(claim, asks, ask);
 		}
 	}
+	/* Constraints are not solved, but kube-scheduler may refuse a pod for its own. */
+	claim->digest = 1;
+	if (claim->has_constraints)
+		(void)json_dump_callback(draft->constraints, mix_json, &claim->digest,
+					 JSON_COMPACT);
+	for (size_t i = 0; i < claim->n_asks; i++)
+		claim->digest = mix_ask(claim->digest, &asks[i]);
 }
 
 /* "gpu", or "gpu/small" for an alternative. */

@@ -681,9 +681,11 @@ static void fill_claims(struct shk_arena *arena, const struct pod_draft *draft, 
 	const struct spec_draft *spec = &draft->spec;
 	const char **claims = SHK_NEW_ARRAY(arena, spec->n_claims, const char *);
 
+	pod->has_own_claims = spec->n_claims > 0;
 	for (size_t i = 0; i < spec->n_claims && i < SHK_CLAIMS_KEPT; i++) {
 		const char *name = claim_name(arena, &draft->status, &spec->claims[i]);
 
+		pod->has_own_claims = pod->has_own_claims && !spec->claims[i].claim;
 		if (name && (spec->claims[i].template || !has_claim(pod, claims, name)))
 			claims[pod->n_claims++] = name;
 	}

@@ -104,6 +104,7 @@ struct shk_resource_claim {
 	const char *resource_version;
 	const struct shk_device_ask *asks;
 	size_t n_asks;
+	uint64_t digest;      /* of the asks; 0: they are like no others */
 	bool is_template;     /* each pod that names it gets a claim of its own */
 	bool has_constraints; /* such as matchAttribute */
 	bool has_more_asks;   /* than can be kept: nobody needs so many sorts */

@@ -269,6 +269,7 @@ struct shk_pod {
 	bool is_ungating;        /* has that gate, and is marked SHK_WITHIN_QUOTA */
 	bool is_turn_nominated;  /* nominatedNodeName is turn_node, so nominated_node is NULL */
 	bool has_unknown_labels; /* they are invalid or too many, so labels is empty */
+	bool has_own_claims; /* it has ResourceClaims, and each is made for it from a template */
 };
 
 /* How much of an extended resource the pod requests. */
