@@ -41,7 +41,6 @@ static bool has_twin(const struct shk_policy *policy, const char *resource)
 static void open_choice(struct shk_matcher *matcher, const struct shk_policy *policy,
 			const struct shk_device_request *request, struct shk_choice *choice)
 {
-	choice->options = SHK_NEW_ARRAY(matcher->arena, request->n_asks, struct option);
 	for (size_t i = 0; i < request->n_asks; i++) {
 		const struct shk_device_ask *ask = &request->asks[i];
 
@@ -213,7 +212,10 @@ struct shk_estimate shk_estimate_new(const struct shk_claim *claim, struct shk_a
 	estimate.charges = SHK_NEW_ARRAY(arena, claim->n_requests, struct shk_claim_charge);
 	estimate.alloc.claims = (struct shk_claim_charges){estimate.charges, claim->n_requests};
 	estimate.choices = SHK_NEW_ARRAY(arena, claim->n_requests, struct shk_choice);
-	estimate.matcher = shk_matcher_new(arena);
+	for (size_t i = 0; i < claim->n_requests; i++)
+		estimate.choices[i].options =
+		    SHK_NEW_ARRAY(arena, claim->requests[i].n_asks, struct option);
+	estimate.matcher = claim->matcher ? claim->matcher : shk_matcher_new(arena);
 	return estimate;
 }
 
@@ -224,7 +226,7 @@ static void add_request(struct shk_estimate *estimate, size_t index, struct shk_
 	const struct shk_node *node = estimate->node;
 	struct shk_amount amount = {.count = 0};
 
-	if (!choice->options)
+	if (choice->n == 0)
 		open_choice(estimate->matcher, node->base->policy, request, choice);
 	for (size_t i = 0; i < choice->n; i++)
 		select_devices(node->base, &choice->options[i]);

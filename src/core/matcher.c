@@ -33,10 +33,33 @@ struct shk_matcher *shk_matcher_new(struct shk_arena *arena)
 	return matcher;
 }
 
+struct shk_matcher *shk_matcher_new_shared(struct shk_arena *arena)
+{
+	struct shk_matcher *matcher = shk_matcher_new(arena);
+
+	matcher->is_shared = true;
+	return matcher;
+}
+
+static int64_t count_work(const struct shk_matcher *matcher)
+{
+	return (MOST_STEPS - matcher->run.steps_left + matcher->n_tests) / STEPS_PER_CHECK;
+}
+
 int64_t shk_matcher_work(const struct shk_matcher *matcher)
 {
-	return matcher ? (MOST_STEPS - matcher->run.steps_left + matcher->n_tests) / STEPS_PER_CHECK
-		       : 0;
+	return matcher && !matcher->is_shared ? count_work(matcher) : 0;
+}
+
+int64_t shk_matcher_take_work(struct shk_matcher *matcher)
+{
+	int64_t work;
+
+	if (!matcher)
+		return 0;
+	work = count_work(matcher) - matcher->taken_work;
+	matcher->taken_work += work;
+	return work;
 }
 
 /* --- compiling -------------------------------------------------------------------------------- */
@@ -67,6 +90,11 @@ struct shk_filter *shk_matcher_filter(struct shk_matcher *matcher, const char *s
 
 	if (!selectors)
 		return NULL;
+	/* No number of decisions may turn a known answer into an unknown one. */
+	if (matcher->is_shared && shk_map_find(&matcher->index, selectors, &at)) {
+		matcher->n_tests += (int64_t)strlen(selectors) / STEPS_PER_CHECK;
+		return matcher->filters[at];
+	}
 	if (matcher->run.steps_left <= 0)
 		selectors = "";
 	matcher->run.steps_left -= (int64_t)strlen(selectors) / STEPS_PER_CHECK;

@@ -5,12 +5,15 @@
 #include "shikiri/base/map.h"
 #include "shikiri/core/cel.h"
 #include "shikiri/core/policy.h"
+#include "shikiri/core/selector_cache.h"
 
 /* Once its steps are spent, all answers that it has not given before are unknown. */
 struct shk_matcher {
 	struct shk_arena *arena;
 	struct shk_cel_run run;
 	int64_t n_tests;
+	int64_t taken_work;
+	bool is_shared;
 	struct shk_map index; /* selectors -> index into filters */
 	struct shk_filter **filters;
 	size_t cap;
@@ -26,7 +29,7 @@ struct shk_ask_filter {
 };
 
 struct shk_matcher *shk_matcher_new(struct shk_arena *arena);
-/* What it has cost so far, in node checks. Accepts NULL. */
+/* What it has cost so far, in node checks. 0 for NULL, and for a shared one. */
 int64_t shk_matcher_work(const struct shk_matcher *matcher);
 /* selectors is borrowed, and may be NULL. */
 struct shk_filter *shk_matcher_filter(struct shk_matcher *matcher, const char *selectors);

@@ -91,7 +91,7 @@ static void put_rejections(struct key *key, const struct shk_rejections *rejecti
 static void put_requests(struct key *key, const struct shk_claim *claim)
 {
 	const struct shk_pod *pod = claim->pod;
-	size_t n_needs = pod->n_needs > claim->resources.n ? pod->n_needs : 0;
+	size_t n_needs = pod->n_needs > claim->resources.n || pod->n_claims > 0 ? pod->n_needs : 0;
 
 	put_number(key, (uint64_t)pod->load.cpu_milli);
 	put_number(key, (uint64_t)pod->load.memory_bytes);
@@ -107,8 +107,9 @@ static void put_requests(struct key *key, const struct shk_claim *claim)
 		put_text(key, pod->needs[i].resource);
 		put_number(key, (uint64_t)pod->needs[i].count);
 	}
-	/* The selectors and the other users of its ResourceClaims matter too. */
-	put_text(key, pod->n_claims > 0 ? pod->uid : NULL);
+	put_number(key, claim->claims_digest);
+	/* The devices and the other users of its ResourceClaims matter too. */
+	put_text(key, pod->n_claims > 0 && claim->claims_digest == 0 ? pod->uid : NULL);
 }
 
 const char *shk_pod_class_key(const struct shk_claim *claim, bool with_labels,

@@ -422,6 +422,8 @@ static void take_asks(struct shk_claim *claim, const struct shk_resource_claim *
 		if (shk_resource_is_managed(ask->resource, policy)) {
 			claim->has_selectors = claim->has_selectors || ask->selectors;
 			largest = is_larger(ask, largest) ? ask : largest;
+		} else if (ask->selectors) {
+			claim->has_other_selectors = true;
 		}
 		if (!largest || (i + 1 < from->n_asks && from->asks[i + 1].is_alternative))
 			continue;
@@ -439,10 +441,13 @@ static void take_claims(struct shk_claim *claim, const struct shk_view *view,
 			struct shk_device_request *requests)
 {
 	const struct shk_pod *pod = claim->pod;
+	bool has_digest = pod->has_own_claims;
+	uint64_t digest = 1;
 
 	for (size_t i = 0; i < pod->n_claims && i < SHK_CLAIMS_MAX; i++) {
 		const struct shk_resource_claim *from = shk_pod_claim(view, pod, i);
 
+		has_digest = has_digest && from && from->digest != 0 && !from->is_allocated;
 		if (!from || from->fault) {
 			claim->unseen =
 			    from ? "a ResourceClaim of the pod can't be read"
@@ -453,7 +458,9 @@ static void take_claims(struct shk_claim *claim, const struct shk_view *view,
 			refuse(claim, "a ResourceClaim of the pod names too many DeviceClasses");
 		claim->has_constraints = claim->has_constraints || from->has_constraints;
 		take_asks(claim, from, view->policy, requests);
+		digest = digest * 31 + from->digest;
 	}
+	claim->claims_digest = has_digest ? digest : 0;
 }
 
 static void take_resources(struct shk_claim *claim, const struct shk_view *view,
@@ -478,7 +485,8 @@ static void take_resources(struct shk_claim *claim, const struct shk_view *view,
 
 		terms->by_claims = shk_add_saturated(terms->by_claims, count);
 		terms->by_device = true;
-		requests[i].key = shk_claims_key(requests[i].from, arena);
+		requests[i].key =
+		    claim->claims_digest != 0 ? "" : shk_claims_key(requests[i].from, arena);
 	}
 	claim->requests = requests;
 	claim->resources = (struct shk_vector){.items = basket.items, .n = basket.n};

@@ -103,7 +103,7 @@ static bool uses(const struct shk_alloc *alloc, const char *key)
 const struct shk_alloc *shk_claims_user(const struct shk_resident *residents, size_t n,
 					const char *key)
 {
-	for (size_t i = 0; i < n; i++) {
+	for (size_t i = 0; i < n && *key; i++) {
 		if (uses(residents[i].alloc, key))
 			return residents[i].alloc;
 	}

@@ -468,7 +468,7 @@ static void check_devices(struct planner *planner, const struct shk_pod *pod)
 	const struct shk_view *view = &planner->draft.view;
 	struct shk_arena scratch = {0};
 	const char *unknown = shk_pod_unknown_selector(view, pod, &scratch, &planner->peers_cost);
-	const char *class_ = shk_pod_uncounted_class(view, pod);
+	const char *class_ = shk_pod_uncounted_class(view, pod, NULL);
 
 	if (unknown)
 		shk_planner_caveat(planner, SHK_CAVEAT_WARNING "%s, so the verdict may be wrong",

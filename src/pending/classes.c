@@ -57,6 +57,29 @@ struct pod_class *shk_class_find(struct planning *p, const struct shk_claim *cla
 	return find_or_add(p, key, &template);
 }
 
+void shk_class_lend_matcher(struct planning *p, struct pod_class *class_, struct shk_claim *claim,
+			    struct shk_matcher **of_entry)
+{
+	if (claim->pod->n_claims == 0)
+		return;
+	if (!class_->matcher && !*of_entry)
+		*of_entry = shk_matcher_new_shared(&p->arena);
+	if (!class_->matcher)
+		class_->matcher = *of_entry;
+	claim->matcher = class_->matcher;
+	p->matched =
+	    shk_arena_grow(&p->arena, p->matched, p->n_matched, &p->cap_matched, sizeof(void *));
+	p->matched[p->n_matched++] = claim;
+}
+
+void shk_classes_end(struct planning *p)
+{
+	for (size_t i = 0; i < p->n_matched; i++) {
+		p->plan->work += shk_matcher_take_work(p->matched[i]->matcher);
+		p->matched[i]->matcher = NULL;
+	}
+}
+
 struct pod_class *shk_class_restrict(struct planning *p, const struct pod_class *class_,
 				     struct shk_node_set usable, struct shk_node_set refused)
 {
@@ -119,7 +142,8 @@ static struct shk_peers *peers_of(struct planning *p, const struct shk_draft *dr
 	struct shk_peers **peers = draft == &p->draft ? &class_->peers : &class_->forecast_peers;
 
 	if (!*peers && (class_->has_peers || draft != &p->draft)) {
-		*peers = shk_peers_new(draft->pods, member->pod, &p->arena);
+		*peers = shk_peers_new_cached(draft->pods, member->pod, member->claim->matcher,
+					      &p->arena);
 		p->plan->work += shk_peers_cost(draft->pods, member->pod);
 	}
 	return *peers;
@@ -240,19 +264,33 @@ bool shk_member_is_oversized(struct planning *p, const struct shk_member *member
 bool shk_entry_has_unknown_selector(struct planning *p, const struct entry *entry)
 {
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		const struct shk_claim *claim = entry->members[i].claim;
 		struct pod_class *class_ = class_of(p, &entry->members[i]);
 
 		if (!class_->are_selectors_checked) {
 			shk_arena_reset(&p->scratch);
 			class_->are_selectors_checked = true;
 			class_->has_unknown_selector =
-			    shk_pod_unknown_selector(p->view, entry->members[i].pod, &p->scratch,
-						     &p->plan->work) != NULL;
+			    (claim->matcher
+				 ? shk_matcher_unknown_selector(claim->matcher, p->view, claim->pod)
+				 : shk_pod_unknown_selector(p->view, claim->pod, &p->scratch,
+							    &p->plan->work)) != NULL;
 		}
 		if (class_->has_unknown_selector)
 			return true;
 	}
 	return false;
+}
+
+bool shk_member_is_unevaluated(const struct planning *p, const struct shk_member *member)
+{
+	struct pod_class *class_ = class_of(p, member);
+
+	if (!class_->are_needs_checked)
+		class_->is_unevaluated = shk_fit_unevaluated_cached(p->view, member->pod,
+								    member->claim->matcher) != NULL;
+	class_->are_needs_checked = true;
+	return class_->is_unevaluated;
 }
 
 bool shk_costs_are_equal(const struct shk_alloc *a, const struct shk_alloc *b)

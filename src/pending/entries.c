@@ -159,6 +159,11 @@ static int by_size(const void *a, const void *b)
 /* A group has the priority of its lowest member, and the age of its youngest. */
 static void add_outline(struct gathering *g, struct outline outline)
 {
+	struct shk_matcher *matcher = NULL;
+
+	for (size_t i = 0; i < outline.n; i++)
+		shk_class_lend_matcher(g->p, outline.members[i].class_, outline.members[i].claim,
+				       &matcher);
 	outline.tenant = outline.members->tenant->number;
 	outline.rank = outline.members->rank;
 	for (size_t i = 1; i < outline.n; i++) {

@@ -77,6 +77,7 @@ enum gate_outcome gate_trial_start(struct gate_trial *trial, const struct shk_cl
 	trial->budget -= (int64_t)(question.n + view->tenancy->documents->n_tenants);
 	shk_decide(view, &(struct shk_moment){.now_s = trial->now_s}, &question, &scratch,
 		   &decision);
+	trial->budget -= decision.selector_work;
 	outcome = outcome_of(&decision);
 	if (decision.n_feasible > 0 && ret_node)
 		*ret_node = shk_draft_place(trial->draft, &question, &decision, decision.order[0],

@@ -284,6 +284,7 @@ struct shk_pending_plan *shk_pending_plan_new(const struct shk_pending_input *in
 	make(&p);
 	shk_lapses_charge_waste(&p);
 	shk_turn_nominations_plan(&p);
+	shk_classes_end(&p);
 	for (size_t i = 0; i < p.state->n_entries; i++)
 		finish_entry(p.state, &p.state->entries[i]);
 	plan->n_bytes =

@@ -45,6 +45,14 @@ struct reservation_history {
 	bool is_resumed; /* the reservation only stands in for evictions from before a restart */
 };
 
+/* What a tenant's DRA selectors cost in a plan, in node checks. */
+struct selector_budget {
+	int64_t spent;
+	int64_t window_end; /* what may be spent in all; 0 until the moving half begins */
+	size_t first;       /* the entry at which that half begins, */
+	size_t next;        /* and at which it will in the next plan */
+};
+
 /* Who must respect a turn. */
 enum turn_force {
 	FORCE_NONE = 0,
@@ -101,6 +109,7 @@ struct tenant {
 	int64_t resume;    /* where the next plan continues a search that exceeded the budget */
 	const struct entry *keeper; /* its one entry that keeps quota, or NULL */
 	bool has_blocked;
+	struct selector_budget selectors;
 
 	/* Valid only while the plan is made. */
 	size_t next;              /* of the entries, in the current pass */
@@ -179,11 +188,14 @@ struct pod_class {
 	bool is_examined;
 	bool are_selectors_checked;
 	bool has_unknown_selector;
+	bool are_needs_checked;
+	bool is_unevaluated;
 	bool lacks_room;            /* and not only quota of its own */
 	struct shk_node_list nodes; /* feasible when it was examined, and not found full since */
 	struct shk_alloc *costs;    /* each different charge on a node that could take it */
 	size_t n_costs;
 	size_t cap_costs;
+	struct shk_matcher *matcher;      /* NULL without ResourceClaims */
 	struct shk_peers *peers;          /* on the draft, */
 	struct shk_peers *forecast_peers; /* and on the forecast */
 	enum turn_force force;            /* of its turns; FORCE_NONE until that is known */
@@ -228,6 +240,9 @@ struct planning {
 	struct shk_map class_by_key;
 	struct pod_class **class_list;
 	size_t cap_classes;
+	struct shk_claim **matched; /* those that have a matcher */
+	size_t n_matched;
+	size_t cap_matched;
 	struct repellers repellers;
 	bool has_peers;                   /* any class */
 	const struct entry **reserved_by; /* by node, in this plan */
@@ -356,6 +371,13 @@ bool shk_member_awaits_leader(const struct planning *p, const struct shk_member 
 bool shk_costs_are_equal(const struct shk_alloc *a, const struct shk_alloc *b);
 /* Whether it is unknown which DRA devices some member could get. */
 bool shk_entry_has_unknown_selector(struct planning *p, const struct entry *entry);
+/* shk_fit_unevaluated, once for each class. */
+bool shk_member_is_unevaluated(const struct planning *p, const struct shk_member *member);
+/* Lets a pod use its class's matcher. An entry's new classes share one, which bounds its cost. */
+void shk_class_lend_matcher(struct planning *p, struct pod_class *class_, struct shk_claim *claim,
+			    struct shk_matcher **of_entry);
+/* Takes the matchers back, before other threads see the plan. */
+void shk_classes_end(struct planning *p);
 /* Whether no node is large enough for the pod. */
 bool shk_member_is_oversized(struct planning *p, const struct shk_member *member);
 /* Whether the node is large enough for the pod. */
@@ -400,6 +422,8 @@ const char *shk_entry_domain(const struct shk_entry *entry, const struct shk_nod
 
 /* --- budget.c --- */
 
+/* Before the first pass. previous is the same tenant in the last plan. */
+void shk_budget_inherit(struct tenant *tenant, const struct tenant *previous);
 /* Whether the entry's search has to wait for a later plan. It is then blocked. */
 bool shk_budget_skips(struct planning *p, struct entry *entry);
 /* What the plan has cost so far, in node checks. Memory counts too. */

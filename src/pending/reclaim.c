@@ -124,7 +124,7 @@ static struct shk_node_list list_nodes(void *context, const struct shk_member *m
 	    shk_class_decide(search->p, &search->forecast->draft, member, NULL, n, &question);
 	const struct shk_node_set *offered = shk_refusals_offered(search->p, member);
 	bool needs_offer = (search->entry->pub.is_refused && !member->claim->has_constraints) ||
-			   shk_fit_unevaluated(search->p->view, member->pod);
+			   shk_member_is_unevaluated(search->p, member);
 	struct shk_node_list nodes = {.items = SHK_NEW_ARRAY(&search->p->arena, n, uint32_t)};
 	size_t first = n > looks_per_member(search) ? search->input->round * STRIDE % n : 0;
 

@@ -4,8 +4,6 @@
  * model and was not sent, kube-scheduler knows something that we do not. */
 #include "planning.h"
 
-#include "shikiri/core/fit.h"
-
 #define SAMPLE_SIZE 100 /* kube-scheduler may stop once it has found so many feasible nodes */
 
 static uint32_t slot_of(const struct shk_edition *edition, const char *node)
@@ -47,8 +45,10 @@ static struct sightings *sightings_of(struct planning *p, const struct shk_membe
 	seen->is_outdated =
 	    p->state->has_scheduler &&
 	    history->blocked_ms > later(history->lapsed_ms, attempts_of(p, member).rejected_ms);
-	seen->must_be_tried = p->input->offered && (shk_fit_unevaluated(p->view, member->pod) ||
-						    has_unlike_members(p, member->entry));
+	seen->must_be_tried = p->input->offered &&
+			      (shk_member_is_unevaluated(p, member) ||
+			       (member->claim->has_constraints && member->entry->n_members > 1) ||
+			       has_unlike_members(p, member->entry));
 	return seen;
 }
 

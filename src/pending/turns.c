@@ -359,7 +359,7 @@ static void open_tenant(struct planning *p, struct tenant *tenant)
 			     &p->arena, &tenant->limits);
 	tenant->has_guarantee = shk_fair_share_has_guarantee(asker.tenant);
 	if (previous && shk_map_find(&previous->state->tenant_by_name, tenant->name, &at))
-		tenant->resume = previous->state->tenants[at]->resume;
+		shk_budget_inherit(tenant, previous->state->tenants[at]);
 }
 
 /* With room for one more such pod, a turn can move, and need not narrow another pod's choice. */

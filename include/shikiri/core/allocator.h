@@ -5,8 +5,7 @@
 
 #include "shikiri/core/request.h"
 
-struct shk_matcher; /* these two are private to core */
-struct shk_choice;
+struct shk_choice; /* private to core */
 
 /* Made once for a pod, and filled for one node after another. One thread at a time. */
 struct shk_estimate {

@@ -10,6 +10,9 @@ struct shk_empty_cluster {
 	uint32_t *nodes;      /* the index of each */
 	const char *topology; /* the caller sets it if Pending pods must share this label's value */
 	int64_t now_s;
+	struct shk_map matcher_index; /* tenant -> index into matchers */
+	struct shk_matcher **matchers;
+	size_t cap_matchers;
 	int64_t work; /* of the latest search, in node checks */
 	/* The same with every node in service, in any MIG layout, and with every claim bound. NULL
 	 * until it is needed. */

@@ -22,6 +22,9 @@ bool shk_fit_admits_without(const struct shk_pod *pod, struct shk_peers *peers,
 			    const struct shk_node *node, const struct shk_pod_list *gone);
 /* A need of the pod that only kube-scheduler can check on a node, as a plural noun; or NULL. */
 const char *shk_fit_unevaluated(const struct shk_view *view, const struct shk_pod *pod);
+/* The same with a matcher for the pod's selectors, which may be NULL. */
+const char *shk_fit_unevaluated_cached(const struct shk_view *view, const struct shk_pod *pod,
+				       struct shk_matcher *matcher);
 
 /* The load that must be freed on the node for these requests. */
 struct shk_load shk_node_lacks(const struct shk_node *node, const struct shk_load *requests);

@@ -8,6 +8,7 @@
 #define SHIKIRI_CORE_PEERS_H
 
 #include "shikiri/core/pod_index.h"
+#include "shikiri/core/selector_cache.h"
 
 struct shk_peers; /* opaque */
 
@@ -20,6 +21,9 @@ const char *shk_pod_unlisted_resource(const struct shk_view *view, const struct 
 /* Borrows both. The pod must not be in the index while it is checked. */
 struct shk_peers *shk_peers_new(struct shk_pod_index *index, const struct shk_pod *pod,
 				struct shk_arena *arena);
+/* The same with a matcher for the pod's selectors, which may be NULL. */
+struct shk_peers *shk_peers_new_cached(struct shk_pod_index *index, const struct shk_pod *pod,
+				       struct shk_matcher *matcher, struct shk_arena *arena);
 /* An upper bound on the work of counting for the pod, in node checks, for callers' budgets. */
 int64_t shk_peers_cost(const struct shk_pod_index *index, const struct shk_pod *pod);
 

@@ -65,12 +65,14 @@ struct shk_terms {
 /* A request for GPUs in one of the pod's ResourceClaims. */
 struct shk_device_request {
 	const struct shk_resource_claim *from;
-	const char *key;      /* shk_claims_key of from */
+	const char *key; /* shk_claims_key of from; "" if it is the pod's own, and unallocated */
 	const char *resource; /* as which it counts */
 	int64_t count;        /* of the largest alternative; 0: all that the node has */
 	const struct shk_device_ask *asks; /* the alternatives, preferred first */
 	size_t n_asks;
 };
+
+struct shk_matcher; /* selector_cache.h */
 
 struct shk_claim {
 	const struct shk_pod *pod; /* borrowed */
@@ -83,10 +85,14 @@ struct shk_claim {
 	const struct shk_terms *terms; /* parallel to resources */
 	bool has_choice;               /* of several things, of which resources name the largest */
 	bool has_selectors;            /* in a request for GPUs */
+	bool has_other_selectors;      /* in a request for other devices */
 	bool has_constraints;          /* these are not solved: all matching devices must be free */
 	bool has_devices;              /* resources are the devices that it was allocated */
 	const struct shk_device_request *requests; /* until it has devices */
 	size_t n_requests;
+	/* Of what its ResourceClaims request. 0: one is allocated, or other pods may name it. */
+	uint64_t claims_digest;
+	struct shk_matcher *matcher; /* optional; with it, only one thread may use this struct */
 	struct shk_claim_charges allocated; /* from then on: one for each device */
 	struct shk_volume_needs volumes;
 	const struct shk_rejections *rejections; /* of its workload's pods; or NULL */

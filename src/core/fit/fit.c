@@ -99,9 +99,16 @@ static bool has_unknown_selector(const struct shk_view *view, const struct shk_p
 
 const char *shk_fit_unevaluated(const struct shk_view *view, const struct shk_pod *pod)
 {
-	if (has_unknown_selector(view, pod))
+	return shk_fit_unevaluated_cached(view, pod, NULL);
+}
+
+const char *shk_fit_unevaluated_cached(const struct shk_view *view, const struct shk_pod *pod,
+				       struct shk_matcher *matcher)
+{
+	if (matcher ? shk_matcher_unknown_selector(matcher, view, pod) != NULL
+		    : has_unknown_selector(view, pod))
 		return "device selectors";
-	if (shk_pod_uncounted_class(view, pod))
+	if (shk_pod_uncounted_class(view, pod, matcher))
 		return "ResourceClaims for devices that are shared or on no single node";
 	if (!view->policy->reclaim_ignores_volumes && shk_pod_has_unknown_volume(view, pod))
 		return "PersistentVolumeClaims";

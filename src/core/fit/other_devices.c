@@ -24,6 +24,7 @@ struct shk_other_devices {
 	size_t n;
 	const char *uncounted;
 	struct shk_pod_list gone;
+	bool has_own_claims; /* the counts then also serve the pods that are like this one */
 };
 
 static const char *class_of(const struct shk_device_ask *ask)
@@ -115,7 +116,9 @@ static void add_request(struct shk_other_devices *devices, struct request reques
 }
 
 struct shk_other_devices *shk_other_devices_new(const struct shk_view *view,
-						const struct shk_pod *pod, struct shk_arena *arena)
+						const struct shk_pod *pod,
+						struct shk_matcher *matcher,
+						struct shk_arena *arena)
 {
 	size_t most = shk_pod_count_other_asks(view, pod);
 	struct shk_other_devices *devices;
@@ -124,8 +127,12 @@ struct shk_other_devices *shk_other_devices_new(const struct shk_view *view,
 		return NULL;
 	devices = SHK_NEW(arena, struct shk_other_devices);
 	*devices =
-	    (struct shk_other_devices){view, arena, shk_matcher_new(arena), shk_matcher_new(arena),
-				       .requests = SHK_NEW_ARRAY(arena, most, struct request)};
+	    (struct shk_other_devices){view,
+				       arena,
+				       matcher ? matcher : shk_matcher_new(arena),
+				       shk_matcher_new(arena),
+				       .requests = SHK_NEW_ARRAY(arena, most, struct request),
+				       .has_own_claims = pod->has_own_claims};
 	for (size_t i = 0; i < pod->n_claims && i < SHK_CLAIMS_MAX; i++) {
 		const struct shk_resource_claim *claim = shk_pod_claim(view, pod, i);
 
@@ -155,7 +162,7 @@ static bool shares(const struct shk_pod *pod, const struct shk_resource_claim *c
 void shk_other_devices_count(struct shk_other_devices *devices, const struct shk_pod *other,
 			     int sign)
 {
-	for (size_t i = 0; devices && i < devices->n; i++)
+	for (size_t i = 0; devices && !devices->has_own_claims && i < devices->n; i++)
 		devices->requests[i].n_sharers +=
 		    shares(other, devices->requests[i].claim) ? sign : 0;
 }

@@ -10,9 +10,11 @@ struct shk_other_devices; /* opaque. Every function accepts NULL */
 
 /* How many requests for such devices the pod has, counting each alternative. */
 size_t shk_pod_count_other_asks(const struct shk_view *view, const struct shk_pod *pod);
-/* NULL if there are none. Borrows the view and the pod. */
+/* NULL if there are none. Borrows the view, the pod and the matcher, which may be NULL. */
 struct shk_other_devices *shk_other_devices_new(const struct shk_view *view,
-						const struct shk_pod *pod, struct shk_arena *arena);
+						const struct shk_pod *pod,
+						struct shk_matcher *matcher,
+						struct shk_arena *arena);
 /* The first DeviceClass that has no local device, or has one that is not local or not exclusive;
  * or NULL. The name is borrowed from the view. */
 const char *shk_other_devices_uncounted(const struct shk_other_devices *devices);

@@ -409,8 +409,8 @@ static void set_up_nodes(struct shk_peers *peers)
 	peers->used = SHK_NEW_ARRAY(peers->arena, view->n_nodes * peers->n_others, int64_t);
 }
 
-struct shk_peers *shk_peers_new(struct shk_pod_index *index, const struct shk_pod *pod,
-				struct shk_arena *arena)
+struct shk_peers *shk_peers_new_cached(struct shk_pod_index *index, const struct shk_pod *pod,
+				       struct shk_matcher *matcher, struct shk_arena *arena)
 {
 	struct shk_peers *peers = SHK_NEW(arena, struct shk_peers);
 
@@ -428,9 +428,15 @@ struct shk_peers *shk_peers_new(struct shk_pod_index *index, const struct shk_po
 	set_up_spread(peers);
 	set_up_nodes(peers);
 	set_up_volumes(peers);
-	peers->devices = shk_other_devices_new(index->view, pod, arena);
+	peers->devices = shk_other_devices_new(index->view, pod, matcher, arena);
 	peers->log = shk_pod_has_peers(index->view, pod) ? &index->log : &index->anti_affinity_log;
 	return peers;
+}
+
+struct shk_peers *shk_peers_new(struct shk_pod_index *index, const struct shk_pod *pod,
+				struct shk_arena *arena)
+{
+	return shk_peers_new_cached(index, pod, NULL, arena);
 }
 
 int64_t shk_peers_cost(const struct shk_pod_index *index, const struct shk_pod *pod)

@@ -8,11 +8,11 @@
 
 struct survey {
 	const struct shk_view *view;
-	const struct shk_placement *placement;
+	const struct shk_pod *pod;
 	struct shk_matcher *matcher;
 	struct shk_ask_filter filter;
 	const char *class_; /* these two are names */
-	const char *claim;
+	const char *claim;  /* NULL if it is generated, so that like pods get the same text */
 	const char *found;
 };
 
@@ -20,9 +20,11 @@ static const char *describe(const struct survey *survey, enum shk_cel_answer ans
 {
 	struct shk_arena *arena = survey->matcher->arena;
 	const char *missing = survey->matcher->run.missing;
-	const char *selector = shk_arena_printf(arena, "a selector of the %s %.262s",
-						is_class ? "DeviceClass" : "ResourceClaim",
-						is_class ? survey->class_ : survey->claim);
+	const char *name = is_class ? survey->class_ : survey->claim;
+	const char *selector =
+	    name ? shk_arena_printf(arena, "a selector of the %s %.262s",
+				    is_class ? "DeviceClass" : "ResourceClaim", name)
+		 : "a selector of the pod's ResourceClaim";
 
 	if (answer != SHK_CEL_ERROR)
 		return shk_arena_printf(
@@ -55,8 +57,8 @@ static void test_cluster(struct survey *survey, const char *resource)
 		const struct shk_pool *pool = resource ? shk_node_pool(base, resource) : NULL;
 
 		if ((pool && !pool->devices) ||
-		    (resource && survey->placement &&
-		     !shk_placement_selects(survey->placement, base->facts)))
+		    (resource && survey->pod->placement &&
+		     !shk_placement_selects(survey->pod->placement, base->facts)))
 			continue;
 		for (size_t k = 0; k < base->devices.n; k++)
 			test_device(survey, base->devices.items[k]);
@@ -75,7 +77,8 @@ static void test_claim(struct survey *survey, const struct shk_resource_claim *c
 		survey->filter =
 		    shk_matcher_ask(survey->matcher, survey->view->policy, &claim->asks[i]);
 		survey->class_ = claim->asks[i].resource + strlen(SHK_CLASS_PREFIX);
-		survey->claim = claim->name;
+		survey->claim =
+		    survey->pod->has_own_claims && !claim->is_template ? NULL : claim->name;
 		if (!survey->filter.lacks_class)
 			test_cluster(survey, NULL);
 	}
@@ -99,14 +102,10 @@ static void test_need(struct survey *survey, const struct shk_need *need)
 	}
 }
 
-const char *shk_pod_unknown_selector(const struct shk_view *view, const struct shk_pod *pod,
-				     struct shk_arena *arena, int64_t *work)
+const char *shk_matcher_unknown_selector(struct shk_matcher *matcher, const struct shk_view *view,
+					 const struct shk_pod *pod)
 {
-	if (view->policy->n_device_classes == 0)
-		return NULL;
-
-	struct survey survey = {
-	    .view = view, .placement = pod->placement, .matcher = shk_matcher_new(arena)};
+	struct survey survey = {.view = view, .pod = pod, .matcher = matcher};
 
 	for (size_t i = 0; i < pod->n_claims && i < SHK_CLAIMS_MAX; i++) {
 		const struct shk_resource_claim *claim = shk_pod_claim(view, pod, i);
@@ -116,15 +115,29 @@ const char *shk_pod_unknown_selector(const struct shk_view *view, const struct s
 	}
 	for (size_t i = 0; i < pod->n_needs; i++)
 		test_need(&survey, &pod->needs[i]);
-	if (work)
-		*work += shk_matcher_work(survey.matcher);
 	return survey.found;
 }
 
-const char *shk_pod_uncounted_class(const struct shk_view *view, const struct shk_pod *pod)
+const char *shk_pod_unknown_selector(const struct shk_view *view, const struct shk_pod *pod,
+				     struct shk_arena *arena, int64_t *work)
+{
+	if (view->policy->n_device_classes == 0)
+		return NULL;
+
+	struct shk_matcher *matcher = shk_matcher_new(arena);
+	const char *cause = shk_matcher_unknown_selector(matcher, view, pod);
+
+	if (work)
+		*work += shk_matcher_work(matcher);
+	return cause;
+}
+
+const char *shk_pod_uncounted_class(const struct shk_view *view, const struct shk_pod *pod,
+				    struct shk_matcher *matcher)
 {
 	struct shk_arena scratch = {0};
-	const char *name = shk_other_devices_uncounted(shk_other_devices_new(view, pod, &scratch));
+	const char *name =
+	    shk_other_devices_uncounted(shk_other_devices_new(view, pod, matcher, &scratch));
 
 	shk_arena_fini(&scratch);
 	return name;

@@ -165,7 +165,8 @@ static void count_peers(struct search *search, const struct shk_gang_member *mem
 	pod = without_affinity_to_others(&search->gang, member->claim->pod, &search->peers_arena);
 	search->cluster->work += shk_peers_cost(draft->pods, pod);
 	search->peers = shk_pod_has_peers(&draft->view, pod)
-			    ? shk_peers_new(draft->pods, pod, &search->peers_arena)
+			    ? shk_peers_new_cached(draft->pods, pod, member->claim->matcher,
+						   &search->peers_arena)
 			    : NULL;
 }
 
@@ -199,9 +200,30 @@ static bool awaits_claim(const struct shk_volume_needs *needs)
 	return needs->unready_claim || needs->is_provisioning;
 }
 
+/* However many groups a tenant has, their selectors share one limit. */
+static struct shk_matcher *matcher_for(struct shk_empty_cluster *cluster, const struct shk_pod *pod)
+{
+	const struct shk_view *view = cluster->view;
+	struct shk_arena *arena = cluster->draft.arena;
+	const struct shk_identity identity =
+	    shk_tenancy_identify(view->tenancy, view->policy, pod->namespace_, pod->uid, arena);
+	size_t n = cluster->matcher_index.n;
+	uint32_t at;
+
+	if (n == 0)
+		shk_map_init(&cluster->matcher_index, arena, 0);
+	at = shk_map_number(&cluster->matcher_index, identity.tenant_name);
+	if (at == n) {
+		cluster->matchers = shk_arena_grow(arena, cluster->matchers, n,
+						   &cluster->cap_matchers, sizeof(void *));
+		cluster->matchers[at] = shk_matcher_new_shared(arena);
+	}
+	return cluster->matchers[at];
+}
+
 static void form_sets(struct search *search, const struct shk_pod_list *pods)
 {
-	const struct shk_empty_cluster *cluster = search->cluster;
+	struct shk_empty_cluster *cluster = search->cluster;
 	struct shk_arena *arena = cluster->draft.arena;
 	struct shk_claim *claims = SHK_NEW_ARRAY(arena, pods->n, struct shk_claim);
 
@@ -210,6 +232,8 @@ static void form_sets(struct search *search, const struct shk_pod_list *pods)
 	for (size_t i = 0; i < pods->n; i++) {
 		shk_claim_build(cluster->view, pods->items[i], arena, &claims[i]);
 		claims[i].has_constraints = false; /* a guess must not keep the pods from running */
+		if (pods->items[i]->n_claims > 0)
+			claims[i].matcher = matcher_for(cluster, pods->items[i]);
 		if (cluster->is_restored && awaits_claim(&claims[i].volumes))
 			claims[i].volumes = (struct shk_volume_needs){.is_unknown = true};
 		search->members[i] = (struct shk_gang_member){.claim = &claims[i], .index = i};
