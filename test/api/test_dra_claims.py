@@ -7,6 +7,7 @@ from live import GPU
 from test_dra_devices import MIG, allocated, claim_of, cluster, dry_run, mig, running, tenants, user, victims
 from test_dry_run import plan
 from test_live_quota_gate import GATE, expect, start
+from town import documents
 
 ATTRIBUTES = "device.attributes['gpu.nvidia.com']"
 H100, L40S = (f"{ATTRIBUTES}.productName.matches('{model}')" for model in ("H100", "L40S"))
@@ -226,3 +227,36 @@ def test_the_gate_counts_a_claim_until_its_pod_is_bound(world, request_):
     world.api.create_all(cluster(a=[shapes.device(i) for i in range(4)]))
     start(world, 2)
     expect(world, {"p", "q"})
+
+
+# --- claims from a template ---
+
+def generated(name, *wants, ns="red", **spec):
+    """A pod, and the claim that was made for it."""
+    pod = shapes.pod(name, {}, ns, resourceClaims=[{"name": "c", "resourceClaimTemplateName": "t"}], **spec)
+    pod["status"]["resourceClaimStatuses"] = [{"name": "c", "resourceClaimName": name}]
+    return [claim_of(*wants, name=name, ns=ns), pod]
+
+
+def test_every_pod_of_a_sweep_is_explained(make_daemon):
+    nodes = cluster(**{f"n{i}": [shapes.device(0)] for i in range(63)})
+    daemon = make_daemon([*nodes, *(item for i in range(600) for item in generated(f"p{i}", want(count=2)))], tenants())
+    items = daemon.admin.get(API + "/waiting?limit=1000").json()["items"]
+    assert [item["code"] for item in items] == ["NodeTooSmall"] * 600
+
+
+def test_like_pods_reclaim_a_channel_each(make_daemon):
+    pods = [item for name in "pq" for item in generated(name, want(), want(a_class="channel"), ns="blue")]
+    daemon = make_daemon(lent(*plugin_nodes(), channels("h100"), channels("l40s"), *pods), tenants(owed=2))
+    assert sorted(victims(daemon)) == [["on-h100"], ["on-l40s"]]
+
+
+def test_the_gate_depth_counts_pods_with_like_claims(world):
+    world.api.create_all([*cluster(a=[shapes.device(0)]), *running("full", "a", "gpu-0", ns="vision-train")])
+    for name, request_ in ("p", want()), ("q", want()), ("r", want()), ("s", want(H100)):
+        world.api.create_all(generated(name, request_, ns="vision-train", schedulingGates=[GATE],
+                                       schedulerName="shikiri-scheduler"))
+    policy = "apiVersion: shikiri.dev/v1\nkind: Policy\nmetadata: {name: p}\nspec: {queue: {gateDepth: 1}}\n"
+    borrows = documents({"gpuEquivalents": {"guaranteed": 0, "ceiling": 9}})
+    world.daemon(documents=borrows, policy=policy, args=["--quota-gate"]).start()
+    expect(world, {"full", "p", "s"})

@@ -1,6 +1,6 @@
 /* bench_queue.c - what a plan costs as the cluster and the queue grow, and what it adds to filter.
  * Times are CPU time of the thread. Exits with 1 if ten times the pods and nodes cost more than
- * MAX_GROWTH times as much. */
+ * MAX_GROWTH times as much, or DRA more than MAX_DRA_RATIO times as much as the device plugin. */
 #include "queue_sim.h"
 
 #include <malloc.h>
@@ -17,6 +17,9 @@
 #define PAIRS         31
 #define FILTER_CALLS  16 /* for pods from the front to the back of the queue */
 #define MAX_GROWTH    13
+#define MAX_DRA_RATIO 3
+#define SITE_NODES    63
+#define SITE_PODS     2000
 
 struct pair {
 	double small_ms;
@@ -60,7 +63,13 @@ static void submit_host_groups(struct qsim *sim)
 						.topology = "kubernetes.io/hostname"});
 }
 
-static void open_cluster(struct qsim *sim, size_t n_nodes, bool is_full, bool has_topology)
+struct setup {
+	bool is_full;
+	bool has_topology;
+	bool has_dra;
+};
+
+static void open_cluster(struct qsim *sim, size_t n_nodes, size_t n_pending, struct setup setup)
 {
 	static const int64_t sizes[] = {1, 1, 1, 1, 2, 4, 8};
 	struct qsim_tenant tenants[TENANTS] = {0};
@@ -69,12 +78,13 @@ static void open_cluster(struct qsim *sim, size_t n_nodes, bool is_full, bool ha
 		tenants[i].guaranteed = tenants[i].lendable =
 		    (int64_t)n_nodes * NODE_GPUS / TENANTS;
 	qsim_init(sim, NULL, tenants, TENANTS);
+	sim->has_dra = setup.has_dra;
 	qsim_add_nodes(sim, n_nodes, QSIM_WHOLE, NODE_GPUS);
-	if (is_full)
+	if (setup.is_full)
 		fill(sim);
-	if (has_topology)
+	if (setup.has_topology)
 		submit_host_groups(sim);
-	for (size_t i = 0, n_pods = 0; n_pods < n_nodes * PODS_PER_NODE; i++) {
+	for (size_t i = 0, n_pods = 0; n_pods < n_pending; i++) {
 		const struct qsim_request request = {
 		    .tenant = i % TENANTS, .devices = sizes[i % 7], .n_pods = i % 47 == 46 ? 4 : 1};
 
@@ -157,32 +167,57 @@ static int by_growth(const void *a, const void *b)
 }
 
 /* The machine's speed drifts, so the sizes are timed in pairs, and the median ratio counts. */
-static bool compare(const char *name, bool is_full, bool has_topology)
+static struct pair time_pair(struct qsim sims[2])
 {
 	struct pair pairs[PAIRS];
-	const struct pair *median = &pairs[PAIRS / 2];
-	struct qsim sims[2];
-	struct cost cost;
-	double growth;
 
-	open_cluster(&sims[0], 100, is_full, has_topology);
-	open_cluster(&sims[1], 1000, is_full, has_topology);
 	for (size_t i = 0; i < PAIRS; i++) {
 		pairs[i].small_ms = time_plan(&sims[0]);
 		pairs[i].large_ms = time_plan(&sims[1]);
 	}
 	qsort(pairs, PAIRS, sizeof *pairs, by_growth);
+	return pairs[PAIRS / 2];
+}
+
+static bool compare(const char *name, bool is_full, bool has_topology)
+{
+	const struct setup setup = {.is_full = is_full, .has_topology = has_topology};
+	struct pair median;
+	struct qsim sims[2];
+	struct cost cost;
+	double growth;
+
+	open_cluster(&sims[0], 100, (size_t)100 * PODS_PER_NODE, setup);
+	open_cluster(&sims[1], 1000, (size_t)1000 * PODS_PER_NODE, setup);
+	median = time_pair(sims);
 	time_filter(&sims[1], &cost);
-	growth = median->large_ms / median->small_ms;
-	printf("| %s | %.1f ms | %.1f ms | %.1f | %.2f ms | %.2f ms |\n", name, median->small_ms,
-	       median->large_ms, growth, cost.withhold_ms, cost.stale_ms);
+	growth = median.large_ms / median.small_ms;
+	printf("| %s | %.1f ms | %.1f ms | %.1f | %.2f ms | %.2f ms |\n", name, median.small_ms,
+	       median.large_ms, growth, cost.withhold_ms, cost.stale_ms);
 	qsim_fini(&sims[0]);
 	qsim_fini(&sims[1]);
 	return growth <= MAX_GROWTH;
 }
 
+static bool compare_dra(const char *name, bool is_full)
+{
+	struct pair median;
+	struct qsim sims[2];
+
+	for (int i = 0; i < 2; i++)
+		open_cluster(&sims[i], SITE_NODES, SITE_PODS,
+			     (struct setup){.is_full = is_full, .has_dra = i == 1});
+	median = time_pair(sims);
+	printf("| %s | %.1f ms | %.1f ms | %.1f |\n", name, median.small_ms, median.large_ms,
+	       median.large_ms / median.small_ms);
+	qsim_fini(&sims[0]);
+	qsim_fini(&sims[1]);
+	return median.large_ms <= MAX_DRA_RATIO * median.small_ms;
+}
+
 int main(void)
 {
+	bool is_dra_cheap;
 	bool is_linear;
 
 	/* As in shikirid, a large plan reuses the memory of the one before. There is one thread.
@@ -190,6 +225,12 @@ int main(void)
 	(void)mallopt(M_MMAP_THRESHOLD, 32 << 20);
 	(void)mallopt(M_TRIM_THRESHOLD, 64 << 20);
 	/* NOLINTEND(concurrency-mt-unsafe) */
+	printf("| 2,000 pods, 63 nodes | Device plugin | DRA | Ratio |\n|---|---|---|---|\n");
+	is_dra_cheap = compare_dra("Empty", false);
+	is_dra_cheap &= compare_dra("Full", true);
+	if (!is_dra_cheap)
+		printf("MISSED: a ratio of at most %d\n", MAX_DRA_RATIO);
+	printf("\n");
 	printf("| Cluster | Plan: 1,000 pods, 100 nodes | 10,000 pods, 1,000 nodes | Ratio | "
 	       "Added to filter | With a stale plan |\n|---|---|---|---|---|---|\n");
 	is_linear = compare("Empty", false, false);
@@ -198,5 +239,5 @@ int main(void)
 	is_linear &= compare("Full, with a hostname topology", true, true);
 	if (!is_linear)
 		printf("MISSED: a ratio of at most %d\n", MAX_GROWTH);
-	return !is_linear;
+	return !is_linear || !is_dra_cheap;
 }

@@ -5,7 +5,10 @@
 #include <string.h>
 
 #include "../../src/state/classes.h"
+#include "shikiri/core/cel.h"
+#include "shikiri/core/given.h"
 
+#define DRIVER  "gpu.nvidia.com"
 #define EPOCH_S INT64_C(1790000000)
 
 const int64_t qsim_devices_per_gpu[QSIM_KINDS] = {1, 7, 4};
@@ -168,10 +171,55 @@ static struct shk_facts_object *describe_node(struct qsim *sim, const struct qsi
 	    .uid = node->name,
 	    .labels = {labels, node->kind == QSIM_MIG ? sizeof labels / sizeof *labels : 6},
 	    .resources = &offer,
-	    .n_resources = 1,
+	    .n_resources = !sim->has_dra,
 	    .load.cpu_milli = 128000,
 	    .ready = true,
 	});
+}
+
+static struct shk_device describe_gpu(struct qsim *sim, const char *node, int index)
+{
+	struct shk_attribute *uuid = SHK_NEW(&sim->arena, struct shk_attribute);
+	struct shk_device gpu = {.driver = DRIVER,
+				 .pool = node,
+				 .name = shk_arena_printf(&sim->arena, "gpu-%d", index),
+				 .product = "NVIDIA-H100-80GB-HBM3",
+				 .profile = "",
+				 .type = "gpu",
+				 .memory_mib = 81559,
+				 .units = UINT32_MAX,
+				 .attributes = uuid,
+				 .n_attributes = 1};
+
+	gpu.uuid = gpu.card = shk_arena_printf(&sim->arena, "GPU-%s-%029d", node, index);
+	*uuid = (struct shk_attribute){"uuid", gpu.uuid, SHK_ATTRIBUTE_STRING};
+	gpu.digest = shk_cel_digest(&gpu);
+	return gpu;
+}
+
+static void publish_slices(struct qsim *sim)
+{
+	static const struct shk_device_class gpus = {.name = DRIVER,
+						     .resource = "nvidia.com/gpu",
+						     .selectors = "device.driver == '" DRIVER "'"};
+
+	shk_world_device_classes(qsim_world(sim), &gpus, 1);
+	for (const struct qsim_node *node = sim->nodes; node < sim->nodes + sim->n_nodes; node++) {
+		size_t n = (size_t)node->devices;
+		struct shk_device *devices = SHK_NEW_ARRAY(&sim->arena, n, struct shk_device);
+		struct shk_slice_object *slice;
+
+		for (size_t i = 0; i < n; i++)
+			devices[i] = describe_gpu(sim, node->name, (int)i);
+		slice = shk_slice_object_new(&(struct shk_slice){.name = node->name,
+								 .node = node->name,
+								 .driver = DRIVER,
+								 .pool = node->name,
+								 .devices = devices,
+								 .n_devices = n});
+		shk_world_slice(qsim_world(sim), slice);
+		shk_object_unref(&slice->head);
+	}
 }
 
 void qsim_add_nodes(struct qsim *sim, size_t n, enum qsim_kind kind, int64_t gpus)
@@ -187,6 +235,8 @@ void qsim_add_nodes(struct qsim *sim, size_t n, enum qsim_kind kind, int64_t gpu
 		    .devices = gpus * qsim_devices_per_gpu[kind]};
 		facts[i] = describe_node(sim, &sim->nodes[sim->n_nodes++], gpus);
 	}
+	if (sim->has_dra)
+		publish_slices(sim);
 	shk_world_nodes(qsim_world(sim), facts, n);
 	for (size_t i = 0; i < n; i++)
 		shk_object_unref(&facts[i]->head);
@@ -240,6 +290,28 @@ static struct shk_pod describe_pods(struct qsim *sim, const struct qsim_request 
 	};
 }
 
+/* As from a template. */
+static void claim_gpus(struct qsim *sim, const struct qsim_request *request, struct shk_pod *pod)
+{
+	const struct shk_device_ask ask = {.resource = SHK_CLASS_PREFIX DRIVER,
+					   .count = request->devices,
+					   .selectors = request->selector};
+	struct shk_claim_object *claim = shk_claim_object_new(&(struct shk_resource_claim){
+	    .uid = pod->uid,
+	    .namespace_ = pod->namespace_,
+	    .name = pod->name,
+	    .asks = &ask,
+	    .n_asks = 1,
+	    .digest = (uint64_t)ask.count + (ask.selectors ? shk_str_hash(ask.selectors) : 0)});
+
+	pod->n_needs = 0;
+	pod->claims = &pod->name;
+	pod->n_claims = 1;
+	pod->has_own_claims = pod->has_volumes = true;
+	shk_world_claim(qsim_world(sim), claim);
+	shk_object_unref(&claim->head);
+}
+
 struct qsim_job *qsim_submit(struct qsim *sim, const struct qsim_request *request)
 {
 	struct qsim_job *job = SHK_NEW(&sim->arena, struct qsim_job);
@@ -254,6 +326,8 @@ struct qsim_job *qsim_submit(struct qsim *sim, const struct qsim_request *reques
 
 		*pod = (struct qsim_pod){.pod = template, .job = job, .is_active = true};
 		pod->pod.uid = pod->pod.name = shk_arena_printf(&sim->arena, "p%07zu", sim->pods.n);
+		if (sim->has_dra)
+			claim_gpus(sim, request, &pod->pod);
 		qsim_list_add(sim, &sim->pods, pod);
 		qsim_list_add(sim, &sim->pending, pod);
 		put_pod(sim, shk_pod_object_new(&pod->pod));
@@ -286,7 +360,7 @@ static bool allocate(struct qsim *sim, const struct qsim_pod *pod, const char *n
 {
 	const struct shk_view *view = shk_world_settle(qsim_world(sim));
 	const struct shk_moment moment = {.now_s = qsim_wall_s(sim)};
-	const struct shk_candidate candidate = {node, shk_view_node(view, node)};
+	struct shk_candidate candidate = {node, shk_view_node(view, node)};
 	struct shk_claim claim;
 	const struct shk_question question = {.claim = &claim,
 					      .candidates = &candidate,
@@ -301,6 +375,13 @@ static bool allocate(struct qsim *sim, const struct qsim_pod *pod, const char *n
 	shk_decide(view, &moment, &question, &sim->scratch, &decision);
 	if (decision.n_feasible == 0 && sim->fault != QSIM_FAULT_NO_CHECKS)
 		return false;
+	if (sim->has_dra) {
+		const struct shk_gifts devices =
+		    shk_gifts_pick(&claim, candidate.node, &sim->scratch);
+
+		candidate.node =
+		    shk_gifts_apply(&devices, view, candidate.node, &sim->scratch, &claim);
+	}
 	shk_alloc_make(&decision, &claim, candidate.node, decision.verdicts, &sim->scratch, &alloc);
 	alloc.state = SHK_ALLOC_BOUND;
 	alloc.seq = view->version;

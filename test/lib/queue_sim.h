@@ -50,6 +50,7 @@ struct qsim_request {
 	int64_t devices;      /* for each pod */
 	size_t n_pods;        /* above 1: a pod group */
 	const char *topology; /* of that group; or NULL */
+	const char *selector; /* with has_dra: in CEL; or NULL */
 	int64_t priority;
 	int64_t duration_ms;
 	int64_t deadline_s;  /* activeDeadlineSeconds; 0: none */
@@ -100,6 +101,8 @@ struct qsim {
 	struct qsim_noise noise;
 	enum qsim_fault fault;
 	bool may_evict;
+	bool has_dra; /* whole GPUs are in ResourceSlices, and pods claim them. Set before the nodes
+		       */
 	bool retries_oldest_first; /* and not in random order */
 	int64_t refresh_ms;        /* time alone renews a plan without turns at most so often */
 	/* For long replays; 0: off. Jobs end on multiples of this, pods are Unschedulable from

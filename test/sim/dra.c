@@ -46,6 +46,11 @@ bool has_resource_claim(const struct workload_spec *spec)
 	return claims_gpus(spec) || claims_adapter(spec);
 }
 
+bool has_claim_template(const struct workload_spec *spec)
+{
+	return has_resource_claim(spec) && world.scene->seed % 4 != 0;
+}
+
 bool claim_selects_model(const struct pod *pod)
 {
 	return claims_gpus(pod->spec) && (pod->selector == ON_H100 || pod->selector == ON_A100);

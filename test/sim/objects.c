@@ -175,7 +175,10 @@ static void put_placement(struct shk_buf *out, const struct pod *pod)
 		put(out,
 		    "'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'w%d-%d'}}],",
 		    pod->workload, claim_index(spec, pod->index));
-	if (has_resource_claim(spec))
+	if (has_claim_template(spec))
+		put(out, "'resourceClaims':[{'name':'c','resourceClaimTemplateName':'%s'}],",
+		    pod->uid);
+	else if (has_resource_claim(spec))
 		put(out, "'resourceClaims':[{'name':'c','resourceClaimName':'%s'}],", pod->uid);
 	if (pod->is_gated)
 		put(out, "'schedulingGates':[{'name':'shikiri.dev/quota'}],");
@@ -213,7 +216,11 @@ static void put_status(struct shk_buf *out, const struct pod *pod)
 {
 	static const char *const phases[] = {"Pending", "Running", "Succeeded", "Failed"};
 
-	put(out, "'status':{'phase':'%s',%s'conditions':[", phases[pod->phase],
+	put(out, "'status':{");
+	if (has_claim_template(pod->spec))
+		put(out, "'resourceClaimStatuses':[{'name':'c','resourceClaimName':'%s'}],",
+		    pod->uid);
+	put(out, "'phase':'%s',%s'conditions':[", phases[pod->phase],
 	    pod->is_rejected && pod->phase == FAILED ? "'reason':'TopologyAffinityError'," : "");
 	if (pod->node != NO_NODE)
 		put_condition(out, "PodScheduled", "True", "", "", pod->bound_ms);

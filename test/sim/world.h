@@ -320,6 +320,7 @@ void check_rejected(struct pod *pod, int node);
 /* dra.c */
 bool claims_gpus(const struct workload_spec *spec);
 bool claims_adapter(const struct workload_spec *spec);
+bool has_claim_template(const struct workload_spec *spec);
 bool has_resource_claim(const struct workload_spec *spec);
 bool claim_selects_model(const struct pod *pod);
 void write_resource_claim(struct shk_buf *out, const struct pod *pod);

@@ -5,3 +5,5 @@ foreach name : ['backfill', 'gate', 'guarantees', 'inferred_groups', 'limiter', 
       include_directories: test_inc, link_with: state_fixture, dependencies: [app, dep_cmocka]),
     suite: 'unit')
 endforeach
+test('unit/pending/budget', executable('test_pending_budget', 'test_budget.c', dependencies: [queue_sim, dep_cmocka]),
+  suite: 'unit')
