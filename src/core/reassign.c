@@ -25,6 +25,15 @@ struct shk_identity shk_alloc_successor(const struct shk_tenancy *tenancy,
 	return shk_tenancy_identify(tenancy, policy, alloc->namespace_, alloc->uid, arena);
 }
 
+const char *shk_alloc_domain(const struct shk_tenancy *tenancy, const struct shk_alloc *alloc)
+{
+	const struct shk_tenant *tenant = shk_tenancy_tenant(tenancy, alloc->tenant);
+
+	return tenant && had_tenant(alloc) && !shk_domain_is_isolated(alloc->domain)
+		   ? tenant->domain
+		   : alloc->domain;
+}
+
 static const char *division_of(const struct shk_tenant *tenant)
 {
 	if (!tenant || tenant->subtenants.by == SHK_SUBTENANTS_NONE)
@@ -56,12 +65,15 @@ bool shk_alloc_reassign(const struct shk_view *view, const struct shk_pod *pod,
 	const struct shk_identity successor =
 	    shk_alloc_successor(view->tenancy, view->policy, alloc, arena);
 	const char *before = alloc->subtenant;
+	const char *domain = alloc->domain;
 
+	alloc->domain = shk_alloc_domain(view->tenancy, alloc);
 	if (successor.tenant) {
 		alloc->tenant = successor.tenant_name;
 		alloc->domain = successor.domain;
 		alloc->subtenant = NULL;
 	}
 	alloc->subtenant = subtenant_of(view, pod, alloc, arena);
-	return successor.tenant || !shk_str_equals(before, alloc->subtenant);
+	return successor.tenant || strcmp(domain, alloc->domain) != 0 ||
+	       !shk_str_equals(before, alloc->subtenant);
 }

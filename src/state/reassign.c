@@ -32,7 +32,11 @@ static bool is_redivided(const struct pass *pass, const char *tenant)
 
 static bool is_affected(const struct pass *pass, const char *tenant)
 {
-	return shk_tenant_is_retired(find_tenant(pass, tenant)) || is_redivided(pass, tenant);
+	const struct shk_tenant *before = shk_tenancy_tenant(pass->before, tenant);
+	const struct shk_tenant *after = find_tenant(pass, tenant);
+
+	return shk_tenant_is_retired(after) || is_redivided(pass, tenant) || !before ||
+	       !shk_str_equals(before->domain, after->domain);
 }
 
 /* Saves a pass over the allocations for most changes. A name with "_" never had a document. */

@@ -6,6 +6,7 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/quota.h"
+#include "shikiri/core/reassign.h"
 #include "shikiri/state/changes.h"
 #include "shikiri/state/owners.h"
 #include "shikiri/wire/custom_resource.h"
@@ -466,6 +467,51 @@ static void warn_of_default(struct shk_changes *changes, const struct shk_editio
 	add_warning(changes, &text, arena);
 }
 
+/* --- trust domains ---------------------------------------------------------------------------- */
+
+static bool becomes_mixed(const struct shk_node *node, size_t at, const struct shk_tenancy *after)
+{
+	const struct shk_pool *pool = &node->base->pools[at];
+	const char *domain = NULL;
+
+	if (!shk_pool_is_soft(pool->kind) || node->pools[at].mixed)
+		return false;
+	for (size_t i = 0; i < node->n_residents; i++) {
+		const struct shk_alloc *alloc = node->residents[i].alloc;
+
+		if (node->residents[i].infrastructure ||
+		    shk_vector_get(&alloc->resources, pool->resource) <= 0)
+			continue;
+		if (domain && strcmp(domain, shk_alloc_domain(after, alloc)) != 0)
+			return true;
+		domain = shk_alloc_domain(after, alloc);
+	}
+	return false;
+}
+
+static void warn_of_mixed_pools(struct shk_changes *changes, const struct shk_view *after,
+				struct shk_arena *arena)
+{
+	struct shk_buf text = {0};
+
+	for (size_t i = 0; i < after->n_nodes; i++) {
+		const struct shk_node_base *base = after->nodes[i]->base;
+
+		for (size_t k = 0; k < base->n_pools; k++) {
+			if (becomes_mixed(after->nodes[i], k, after->tenancy))
+				shk_buf_printf(
+				    &text, "%s%s on %s",
+				    text.len > 0
+					? ", "
+					: "these shared pools now hold pods of several trust "
+					  "domains, and accept no new pod until only one is left: ",
+				    base->pools[k].resource, base->facts->name);
+		}
+	}
+	if (text.len > 0)
+		add_warning(changes, &text, arena);
+}
+
 void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edition, int64_t now_s,
 		      struct shk_arena *arena)
 {
@@ -483,4 +529,5 @@ void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edi
 	warn_of_guarantees(changes, &edition->books, &after, now_s, arena);
 	warn_of_default(changes, edition, &tenancy, arena);
 	warn_of_strays(changes, edition, &tenancy, arena);
+	warn_of_mixed_pools(changes, &after, arena);
 }

@@ -23,4 +23,7 @@ bool shk_tenant_is_redivided(const struct shk_tenant *before, const struct shk_t
 bool shk_alloc_reassign(const struct shk_view *view, const struct shk_pod *pod,
 			struct shk_arena *arena, struct shk_alloc *alloc);
 
+/* The trust domain of a running pod follows its tenant's. An isolated subtenant keeps its own. */
+const char *shk_alloc_domain(const struct shk_tenancy *tenancy, const struct shk_alloc *alloc);
+
 #endif
