@@ -6,6 +6,7 @@
 
 #include "shikiri/core/leaving.h"
 #include "shikiri/core/request.h"
+#include "shikiri/mirror/group_losses.h"
 #include "shikiri/mirror/group_sums.h"
 
 #define KEY_SIZE    704            /* a namespace, a group's key and a controller */
@@ -377,6 +378,7 @@ void shk_world_group_member(struct shk_world *world, const struct shk_pod_object
 		pod->pod.has_joined_late = joins_late(world->next, &old->pod, pod->pod.group);
 	if (pod && !old)
 		note_cpu_member(world, &pod->pod);
+	shk_world_count_loss(world, old ? &old->pod : NULL, pod ? &pod->pod : NULL);
 	shk_world_sum_pod(world, pod ? pod->pod.uid : old->pod.uid, pod ? &pod->pod : NULL);
 	follow_gpu_member(world, pod ? pod->pod.uid : old->pod.uid, pod);
 }
@@ -456,6 +458,7 @@ void shk_edition_groups_copy(struct shk_edition_groups *ret_copy,
 	shk_index_copy(&ret_copy->jobs, &from->jobs);
 	shk_index_copy(&ret_copy->sums, &from->sums);
 	shk_index_copy(&ret_copy->lineages, &from->lineages);
+	shk_index_copy(&ret_copy->losses, &from->losses);
 }
 
 void shk_edition_groups_fini(struct shk_edition_groups *groups)
@@ -465,6 +468,7 @@ void shk_edition_groups_fini(struct shk_edition_groups *groups)
 	shk_index_fini(&groups->jobs);
 	shk_index_fini(&groups->sums);
 	shk_index_fini(&groups->lineages);
+	shk_index_fini(&groups->losses);
 	shk_index_fini(&groups->members);
 	shk_index_fini(&groups->histories);
 	shk_index_fini(&groups->successes);

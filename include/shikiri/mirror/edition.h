@@ -37,6 +37,7 @@ struct shk_edition_groups {
 	struct shk_index jobs;       /* namespace/id -> likewise, and its size */
 	struct shk_index sums;       /* namespace/key of a group -> its sums */
 	struct shk_index lineages;   /* a group in all its restart attempts -> its departures */
+	struct shk_index losses;     /* a running group -> what it has lost (group_losses.h) */
 	struct shk_index members;    /* uid -> pod object, for the members that a history counts */
 	struct shk_index histories; /* namespace/key of a group that may fall back -> its history */
 	struct shk_index successes; /* namespace/key/controller -> its deleted Succeeded members */
