@@ -1,6 +1,7 @@
 /* service_sink.c - what the state thread tells, and whom it concerns. */
 #include "notes.h"
 #include "service_priv.h"
+#include "shikiri/base/clock.h"
 #include "shikiri/base/log.h"
 
 static bool send(void *context, const struct shk_kube_request *request)
@@ -33,6 +34,8 @@ static void decided(void *context, const struct shk_command *bind)
 			    bind->result.body.len == 0 ? SHK_FITS : reason);
 	if (bind->result.body.len == 0)
 		shk_reclaims_note_bound(service->reclaims, bind->bind.uid);
+	if (shk_str_equals(bind->code, shk_bind_refusal_code(SHK_BIND_API_REFUSED)))
+		shk_waitlist_denied(service->waitlist, bind->bind.uid, shk_clock_boot_ms());
 	shk_log(SHK_LOG_INFO, "bind", "request_id", bind->caller.request_id, "namespace",
 		bind->bind.namespace_, "pod", bind->bind.name, "uid", bind->bind.uid, "node",
 		bind->bind.node, "result", result_of(bind), NULL);

@@ -34,6 +34,7 @@ void shk_waitlist_free(struct shk_waitlist *list)
 		return;
 	shk_index_fini(&list->pods);
 	shk_index_fini(&list->groups);
+	shk_index_fini(&list->denials);
 	free(list->held);
 	shk_waitlist_forget(list, UINT64_MAX);
 	(void)pthread_mutex_destroy(&list->lock); /* nobody holds it any more */
@@ -319,15 +320,57 @@ void shk_waitlist_nudged(struct shk_waitlist *list, const char *uid, const char 
 	shk_unlock(&list->lock);
 }
 
+/* --- Bindings that the API server refused --- */
+
+#define MOST_DENIALS ((size_t)4096) /* pods; one more makes the list forget them all */
+
+/* Apart from the pod's entry, which ends with each bind. */
+struct denial {
+	struct shk_object head;
+	int64_t n;
+	int64_t last_ms;
+	char uid[];
+};
+
+static void free_denial(struct shk_object *object)
+{
+	free(object);
+}
+
+void shk_waitlist_denied(struct shk_waitlist *list, const char *uid, int64_t now_ms)
+{
+	struct denial *denial = shk_object_alloc(sizeof *denial + strlen(uid) + 1, free_denial);
+	const struct denial *old;
+
+	memcpy(denial->uid, uid, strlen(uid) + 1);
+	denial->last_ms = now_ms;
+	shk_lock(&list->lock);
+	old = (const struct denial *)shk_index_get(&list->denials, uid);
+	denial->n = old ? old->n + 1 : 1;
+	if (!old && list->denials.n == MOST_DENIALS) {
+		shk_index_fini(&list->denials);
+		list->denials = (struct shk_index){0};
+	}
+	shk_index_put(&list->denials, denial->uid, &denial->head);
+	shk_unlock(&list->lock);
+	shk_object_unref(&denial->head);
+}
+
 struct shk_attempts shk_waitlist_attempts(struct shk_waitlist *list, const char *uid)
 {
 	struct shk_attempts attempts = {0};
+	const struct denial *denial;
 	const struct entry *entry;
 
 	shk_lock(&list->lock);
 	entry = waitlist_find(list, uid);
 	if (entry)
 		attempts = entry->waiting.attempts;
+	denial = (const struct denial *)shk_index_get(&list->denials, uid);
+	if (denial) {
+		attempts.n_denials = denial->n;
+		attempts.denied_ms = denial->last_ms;
+	}
 	shk_unlock(&list->lock);
 	return attempts;
 }

@@ -37,6 +37,8 @@ void shk_waitlist_asked(struct shk_waitlist *list, const char *uid, const char *
 			const struct shk_node_set *nodes, enum shk_reason reason, int64_t now_ms);
 /* The pod is bound or gone: nothing of it stays. */
 void shk_waitlist_end(struct shk_waitlist *list, const char *uid);
+/* The API server has refused the pod's Binding. */
+void shk_waitlist_denied(struct shk_waitlist *list, const char *uid, int64_t now_ms);
 
 /* --- what filter said of it: the latest changes --------------------------------------------- */
 

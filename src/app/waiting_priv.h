@@ -42,6 +42,7 @@ struct entry {
 struct shk_waitlist {
 	pthread_mutex_t lock; /* guards all */
 	struct shk_index pods;
+	struct shk_index denials; /* by uid */
 	struct shk_index groups;
 	struct entry **held; /* those with a hold, sorted by uid */
 	size_t n_held;

@@ -330,6 +330,7 @@ static void note_started(struct planning *p, struct entry *entry, const struct o
 	entry->pub.group = outline->members->pod->group;
 	entry->pub.state = outline->state;
 	entry->pub.n_started = outline->count.n_running;
+	entry->running = outline->count.running;
 	entry->pub.n_missing = outline->count.n_missing;
 	entry->pub.obstacle = outline->count.obstacle;
 	entry->pub.is_spare = outline->is_spare;

@@ -14,15 +14,17 @@
 
 bool shk_entry_backs_off(const struct planning *p, const struct entry *entry)
 {
-	return p->input->now_ms < entry->history.backoff_ms;
+	return entry->is_denied || p->input->now_ms < entry->history.backoff_ms;
 }
 
 /* kube-scheduler 1.37 retries a native gang only when its own backoff ends, whatever the nudges.
- * Filter passes no group without a turn, so the attempts could miss every turn. */
+ * Filter passes no group without a turn, so the attempts could miss every turn. A group whose
+ * Bindings were refused needs a turn too, to find out whether they still are. */
 bool shk_entry_is_awaited(const struct planning *p, const struct entry *entry)
 {
-	return shk_entry_backs_off(p, entry) && entry->history.was_absent &&
-	       is_native_gang(&entry->pub);
+	return (entry->is_denied && entry->pub.group) ||
+	       (shk_entry_backs_off(p, entry) && entry->history.was_absent &&
+		is_native_gang(&entry->pub));
 }
 
 bool shk_tenant_backs_off(const struct planning *p, const struct tenant *tenant)
@@ -132,11 +134,25 @@ void shk_lapses_inherit_debts(struct planning *p)
 	charge_deleted(p, previous->state);
 }
 
+/* Such a pod passes filter in each turn, so none of its turns lapses. */
+static bool is_denied(const struct planning *p, const struct entry *entry)
+{
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		const struct shk_attempts attempts = attempts_of(p, &entry->members[i]);
+
+		if (attempts.n_denials >= RESERVED_TURNS &&
+		    p->input->now_ms - attempts.denied_ms < DENIED_MS)
+			return true;
+	}
+	return false;
+}
+
 void shk_lapses_count(struct planning *p)
 {
 	for (size_t i = 0; i < p->state->n_entries && p->state->has_scheduler; i++) {
 		struct entry *entry = &p->state->entries[i];
 
+		entry->is_denied = is_denied(p, entry);
 		if (p->input->is_paused)
 			end_turn(&entry->history);
 		/* Filter has rejected the members so far, so their turn begins again. */
@@ -150,7 +166,7 @@ void shk_lapses_count(struct planning *p)
 		if (shk_entry_is_awaited(p, entry) &&
 		    (entry->history.held_ms > 0 || entry->is_partial))
 			entry->history.backoff_ms = 0;
-		entry->pub.has_lapsed = entry->history.n_lapses > 0;
+		entry->pub.has_lapsed = entry->is_denied || entry->history.n_lapses > 0;
 	}
 }
 

@@ -124,6 +124,8 @@ static void judge_started(struct planning *p, struct entry *entry)
 	entry->is_whole = previous && previous->is_whole && previous->members->turn;
 	entry->is_whole |= has_just_restarted(p) && entry->pub.since_s <= entry->started_s &&
 			   (!previous || previous->pub.state == SHK_ENTRY_UNFIT);
+	entry->is_replacement = replaces_members(p, entry) && shk_entry_restores_group(p, entry);
+	p->has_replacements |= entry->is_replacement;
 	if (entry->pub.since_s <= entry->started_s || replaces_members(p, entry))
 		return;
 	entry->is_late = left_ms <= 0;

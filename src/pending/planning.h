@@ -81,7 +81,12 @@ struct entry {
 	const struct entry *keeper; /* of its tenant, and ahead: it keeps quota from this entry */
 	const struct shk_alloc **kept;  /* by member: the charges that this entry would keep */
 	const struct shk_pod *follower; /* a member with required affinity to another; or NULL */
+	const struct shk_pod *const *running; /* pub.n_started members, while the plan is made */
 	enum turn_force force;
+	bool awaits_borrowers; /* as its reservation's sites say */
+	bool is_replacement;   /* of lost members, and no larger than those */
+	bool is_denied;        /* the API server keeps refusing its Bindings */
+
 	bool is_partial; /* a group that has started, and has not stalled */
 	bool is_whole;   /* a group that has had a turn ever since it got one as a whole */
 	bool is_late;   /* members that joined a started group, too late to go first by borrowing */
@@ -259,6 +264,9 @@ struct planning {
 	struct shk_map busy_subtenants; /* those with several Pending pods */
 	bool has_subtenants;            /* any tenant */
 	int64_t reserved_parts;
+	const struct shk_budget *const *pdbs; /* once a lender asks */
+	size_t n_pdbs;
+	bool has_replacements;
 	bool ignores_lending; /* as in a question, while a search counts on borrowers elsewhere */
 	bool has_reserving;   /* an entry that is no partly bound group */
 };
@@ -436,6 +444,9 @@ void shk_budget_rotate(struct planning *p, struct tenant *tenant);
 /* --- turns.c --- */
 
 void shk_turns_give(struct planning *p);
+/* Before the lender's reservation takes effect: serves the replacements of the groups that it waits
+ * for, because those cannot end without them. */
+void shk_turns_restore_groups(struct planning *p, const struct entry *lender);
 
 /* --- progress.c --- */
 
@@ -501,7 +512,12 @@ struct sites {
 	bool awaits_long_pod;     /* one that does not end soon */
 	bool is_contended;        /* a node was left alone only because of a reservation */
 	bool has_left_out;        /* a node or pod was left alone that might serve later */
+	bool awaits_borrowers;    /* on other nodes, because it would take GPUs that others keep */
+	struct shk_pod_list endless_borrowers; /* as in an entry; there are then no places */
 };
+
+/* It belongs to a job, or has a deadline. A service's pod or a bare pod may never end. */
+bool shk_pod_will_end(const struct planning *p, const struct shk_pod *pod);
 
 /* Marks the named nodes in an array by node. With marks NULL it makes one. */
 bool *shk_sites_mark(struct planning *p, const char *const *names, size_t n, bool *marks);
@@ -512,6 +528,16 @@ struct sites shk_sites_find(struct planning *p, const struct entry *entry,
 struct sites shk_sites_find_vacated(struct planning *p, const struct entry *entry);
 /* The same, had all of the tenant's pods ended that may end. */
 struct sites shk_sites_find_with_quota(struct planning *p, const struct entry *entry);
+
+/* --- lenders.c --- */
+
+/* Sets what the sites say of borrowers. Their places are on the forecast, which the caller must
+ * undo. */
+void shk_lender_examine(struct planning *p, const struct entry *entry, struct sites *sites);
+/* Whether a reserving entry waits for running members of the group, and cannot evict them. */
+bool shk_lender_awaits(struct planning *p, const struct entry *lender, const struct entry *group);
+/* Whether the missing members of a started group request no more than it has lost. */
+bool shk_entry_restores_group(struct planning *p, const struct entry *entry);
 
 /* --- kept_quota.c --- */
 

@@ -119,6 +119,8 @@ static void put_on_draft(struct planning *p, struct entry *entry)
 	struct shk_reservation *reservation = &entry->pub.reservation;
 	int64_t gained_parts = 0;
 
+	if (entry->pub.is_entitled)
+		shk_turns_restore_groups(p, entry);
 	for (size_t i = 0; i < reservation->n; i++) {
 		const struct shk_place *place = &reservation->places[i];
 		const struct shk_node *node = p->draft.view.nodes[node_of(p, place->alloc->node)];
@@ -167,6 +169,7 @@ static void commit(struct planning *p, struct entry *entry, const struct sites *
 		p->reserved_by[at] = entry;
 		reservation->parts += alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS];
 	}
+	entry->awaits_borrowers = sites->awaits_borrowers;
 	p->avoids_nodes = true;
 	p->reserved_parts += reservation->parts;
 	entry->tenant->has_reserved |= entry->pub.is_entitled && !entry->is_partial;
@@ -350,6 +353,7 @@ void shk_reserve_for(struct planning *p, struct entry *entry)
 			shk_kept_quota_claim(p, entry, sites.places);
 		return;
 	}
+	entry->pub.endless_borrowers = sites.endless_borrowers;
 	entry->is_hopeless = !sites.is_contended;
 	if (sites.is_contended)
 		go_on_keeping_quota(p, entry);

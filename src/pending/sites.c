@@ -73,6 +73,13 @@ static enum outlook own_outlook(const struct planning *p, const struct shk_pod *
 		   : OUTLOOK_ENDS;
 }
 
+bool shk_pod_will_end(const struct planning *p, const struct shk_pod *pod)
+{
+	enum outlook outlook = own_outlook(p, pod);
+
+	return outlook <= OUTLOOK_ENDS && (pod->deadline_s > 0 || pod->owner.kind);
+}
+
 /* A service may be scaled down or rolled, but an entry does not wait for one of its own namespace.
  */
 static enum outlook outlook_of(const struct planning *p, const struct entry *entry,
@@ -345,6 +352,8 @@ static bool find_places(struct search *search, enum outlook worst)
 	search->p->ignores_lending = true;
 	result = shk_entry_search(search->p, search->entry, gang, list_sites);
 	search->p->ignores_lending = false;
+	if (result == SHK_GANG_PLACED && search->entry->pub.is_entitled)
+		shk_lender_examine(search->p, search->entry, &search->found);
 	undo_members(search);
 	search->found.has_left_out |= result == SHK_GANG_GAVE_UP || search->n_misses > 0;
 	for (size_t i = 0; i < search->entry->pub.n_members && result == SHK_GANG_PLACED; i++)
@@ -375,7 +384,9 @@ static struct sites prefer_short_pods(struct search *search)
 		return found;
 	search->found =
 	    (struct sites){.places = SHK_NEW_ARRAY(&search->p->arena, n, struct shk_place)};
-	return find_places(search, OUTLOOK_ENDS_SOON) ? search->found : found;
+	return find_places(search, OUTLOOK_ENDS_SOON) && search->found.endless_borrowers.n == 0
+		   ? search->found
+		   : found;
 }
 
 static struct search open_search(struct planning *p, const struct entry *entry,
@@ -409,8 +420,13 @@ static struct sites search_sites(struct planning *p, const struct entry *entry,
 struct sites shk_sites_find(struct planning *p, const struct entry *entry,
 			    const struct shk_reservation *before)
 {
+	struct sites sites;
+
 	(void)shk_forecast_update(p);
-	return search_sites(p, entry, before, entry->reserving.n_stuck);
+	sites = search_sites(p, entry, before, entry->reserving.n_stuck);
+	if (sites.endless_borrowers.n == 0)
+		return sites;
+	return (struct sites){.has_left_out = true, .endless_borrowers = sites.endless_borrowers};
 }
 
 struct sites shk_sites_find_vacated(struct planning *p, const struct entry *entry)

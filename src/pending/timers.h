@@ -21,6 +21,7 @@
 #define SHORT_TURN_MS INT64_C(15000)   /* any tenant's turn may wait so long for the scheduler */
 #define BACKOFF_MS    INT64_C(4000)    /* after a lapse; it doubles with each further one */
 #define REFUSED_MS    INT64_C(3600000) /* a node that was not offered is avoided for so long */
+#define DENIED_MS     INT64_C(300000)  /* an entry backs off so long after refused Bindings */
 
 /* kube-scheduler. A slow API server adds the input's slack_ms to the first three. */
 #define QUIET_MS             INT64_C(1500)  /* without an attempt: it has nothing to try */

@@ -145,7 +145,7 @@ static bool block(struct planning *p, struct entry *entry)
 	weigh(p, entry);
 	if (entry->pub.state != SHK_ENTRY_BLOCKED || !entry->is_settled)
 		return false;
-	if (shk_entry_has_unknown_selector(p, entry)) {
+	if (entry->is_denied || shk_entry_has_unknown_selector(p, entry)) {
 		entry->is_hopeless = true;
 		return false;
 	}
@@ -225,7 +225,7 @@ static bool lacks_members(const struct entry *entry)
 /* After the first pass, so that its reservation takes nothing from a nominated entry. */
 static void serve_partial(struct planning *p, struct entry *entry)
 {
-	if (must_yield(p, entry))
+	if (!is_open(entry) || must_yield(p, entry))
 		return;
 	entry->n_ahead = p->state->n_asides;
 	entry->is_first = entry->is_settled = true;
@@ -241,6 +241,21 @@ static void serve_partial_borrower(struct planning *p, struct entry *entry)
 		give_turn(p, entry, FORCE_ON_ALL);
 	else
 		(void)block(p, entry);
+}
+
+void shk_turns_restore_groups(struct planning *p, const struct entry *lender)
+{
+	for (size_t i = 0; i < p->state->n_entries && p->has_replacements; i++) {
+		struct entry *entry = &p->state->entries[i];
+
+		if (!entry->is_replacement || !is_open(entry) || shk_entry_backs_off(p, entry) ||
+		    !shk_lender_awaits(p, lender, entry) || shk_budget_skips(p, entry) ||
+		    !must_yield(p, entry))
+			continue;
+		line_up(p, entry);
+		if (shk_entry_place(p, entry, false) || place_deferred(p, entry))
+			give_turn(p, entry, FORCE_ON_ALL);
+	}
 }
 
 static bool may_be_entitled(const struct entry *entry)
@@ -282,7 +297,7 @@ static void serve_entitled(struct planning *p, struct entry *entry)
 
 	if (p->n_yielding > 0 && entry->pub.priority < p->yielding[0]->pub.priority)
 		shk_reserve_close(p);
-	if (shk_budget_skips(p, entry))
+	if (!is_open(entry) || shk_budget_skips(p, entry))
 		return;
 	shk_entry_examine(p, entry);
 	if (!fits_guarantee(p, entry, false)) {

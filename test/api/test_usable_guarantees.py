@@ -75,7 +75,7 @@ def test_a_lender_reclaims_on_other_nodes(make_daemon):
 
 
 def test_nobody_borrows_what_a_waiting_lender_needs(make_daemon):
-    cluster = [shapes.cards("n1", 4), shapes.cards("n2", 4), pod("b", "borrower", 3, "n2"), pod("l", "back", 4),
+    cluster = [shapes.cards("n1", 4), shapes.cards("n2", 4), owned(pod("b", "borrower", 3, "n2"), "Job"), pod("l", "back", 4),
                pod("b", "next", 1, age=600), pod("a", "kept", 1)]
     daemon = make_daemon(cluster, KEEPER_AND_LENDER)
     back, later, kept = waiting(daemon, "back", "next", "kept")

@@ -283,6 +283,7 @@ static struct shk_pod describe_pods(struct qsim *sim, const struct qsim_request 
 	    .n_needs = 1,
 	    .load.cpu_milli = 1000,
 	    .group = group,
+	    .owner = {.kind = "Job", .name = "job"},
 	    .phase = SHK_PHASE_PENDING,
 	    .scheduler_says = sim->step_ms > 0 ? "no node fits" : NULL,
 	    .is_unschedulable = sim->step_ms > 0,

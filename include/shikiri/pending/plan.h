@@ -93,6 +93,8 @@ struct shk_entry {
 			       nodes */
 	bool is_stalled;    /* a group that has been partly bound for queue.groupTimeout */
 	struct shk_reservation reservation;
+	/* A lender reserves nothing while it needs the GPUs of these pods, which may never end. */
+	struct shk_pod_list endless_borrowers;
 };
 
 struct shk_plan_state; /* private */
@@ -120,6 +122,8 @@ struct shk_attempts {
 	int64_t nudged_ms;   /* the latest nudge */
 	int64_t rejected_ms; /* when filter last rejected every node */
 	bool was_queued;     /* and it did so because of the queue */
+	int64_t denied_ms;   /* when the API server last refused its Binding, */
+	int64_t n_denials;   /* and how often it has */
 };
 
 /* Where kube-scheduler was in its queue when it called filter. */

@@ -47,6 +47,7 @@ static int64_t nudged_ms;    /* of every pod */
 static int64_t rejected_ms;  /* likewise, */
 static const char *rejected; /* or only of this one */
 static struct shk_filter_call filtered;
+static const char *denied; /* the pod whose Binding has just been refused for the third time */
 static int64_t slack_ms;
 static bool is_paused;
 static size_t long_backlog;
@@ -63,7 +64,7 @@ static inline int set_up(void **state)
 
 	live = *state;
 	plan = NULL;
-	scheduler = queued = rejected = NULL;
+	scheduler = queued = rejected = denied = NULL;
 	now_ms = 1000000;
 	nudged_ms = slack_ms = 0;
 	rejected_ms = 1;
@@ -140,6 +141,8 @@ static inline struct shk_attempts attempts(void *context, const char *uid)
 	return (struct shk_attempts){
 	    .nudged_ms = nudged_ms,
 	    .rejected_ms = !rejected || shk_str_equals(uid, rejected) ? rejected_ms : 1,
+	    .denied_ms = now_ms,
+	    .n_denials = shk_str_equals(uid, denied) ? 3 : 0,
 	    .was_queued = shk_str_equals(uid, queued)};
 }
 

@@ -141,6 +141,66 @@ static void a_late_member_goes_before_borrowers_only_soon_after_the_start(void *
 	assert_int_equal(entry("a-late")->reservation.n, 0);
 }
 
+#define JOB_MEMBER                                                                                 \
+	GROUP("2")                                                                                 \
+	",\"ownerReferences\":[{\"apiVersion\":\"batch/"                                           \
+	"v1\",\"kind\":\"Job\",\"name\":\"j\",\"uid\":\"j\",\"controller\":true}]"
+
+/* The group on n1 loses a member of two GPUs, while a lender waits for it. */
+static void replace_member(const char *reserved)
+{
+	put("a-0", 1, "n1", "Running", JOB_MEMBER);
+	put("a-1", 2, "n1", "Running", JOB_MEMBER);
+	pend("v1", 4);
+	replan(0);
+	wait_s(60);
+	put("a-1", 2, "n1", "Failed", JOB_MEMBER);
+	put("a-larger", 3, "", "Pending", JOB_MEMBER);
+	wait_s(5);
+	assert_string_equal(filter("a-larger", "n1"), "Queued");
+	put("a-larger", 3, "", "Failed", JOB_MEMBER);
+	put("a-2", 2, "", "Pending", JOB_MEMBER);
+	pend("a-other", 1);
+	wait_s(5);
+	assert_string_equal(entry("v1")->reservation.nodes[0], reserved);
+	assert_string_equal(filter("a-2", "n1"), "");
+	assert_string_equal(filter("a-other", "n1"), "Queued");
+}
+
+static void a_lender_lets_a_group_on_its_node_replace_what_it_lost(void **state)
+{
+	(void)state;
+	live_node(live, "n2", "", 0);
+	replace_member("n1");
+}
+
+static void a_lender_lets_a_group_elsewhere_replace_what_it_lost(void **state)
+{
+	(void)state;
+	fixture_apply(
+	    &live->f,
+	    TENANT("keeper", "{namespaces: [k], quota: {gpuEquivalents: {guaranteed: \"4\"}}}"),
+	    false, false);
+	replace_member("n2");
+}
+
+static void a_pod_whose_bindings_are_refused_holds_nothing(void **state)
+{
+	(void)state;
+	live_node(live, "n2", "", 0);
+	pend("v1", 4);
+	pend("a1", 1);
+	replan(0);
+	assert_string_equal(filter("a1", "n1"), "Queued");
+	denied = "v1";
+	replan(100);
+	assert_string_equal(filter("a1", "n1"), "");
+	assert_string_equal(filter("v1", "n1"), "");
+	run("a1", 1, "n1");
+	replan(100);
+	assert_int_equal(entry("v1")->reservation.n, 0);
+}
+
 /* The subtenant's ceiling stops only the last member, on each of the nodes. */
 static void groups_that_never_fit_cost_a_bounded_plan(void **state)
 {
@@ -178,6 +238,9 @@ int main(void)
 	    TEST(a_plan_that_cannot_begin_hides_no_victim),
 	    TEST(a_restart_keeps_the_nodes_that_evictions_are_freeing),
 	    TEST(a_late_member_goes_before_borrowers_only_soon_after_the_start),
+	    TEST(a_lender_lets_a_group_on_its_node_replace_what_it_lost),
+	    TEST(a_lender_lets_a_group_elsewhere_replace_what_it_lost),
+	    TEST(a_pod_whose_bindings_are_refused_holds_nothing),
 	    TEST(groups_that_never_fit_cost_a_bounded_plan),
 	};
 
