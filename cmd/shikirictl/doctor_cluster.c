@@ -37,10 +37,38 @@ static void check_other_scheduler(struct doctor *doctor)
 			"shikiri_bypass_pods", "kind", "other_scheduler");
 }
 
+static const char *name_mixed_pools(struct doctor *doctor)
+{
+	const struct shk_value *nodes = shk_value_get(doctor->facts.nodes, "items");
+	struct shk_buf text = {0};
+	const char *names;
+
+	for (size_t i = 0; i < shk_value_size(nodes); i++) {
+		const struct shk_value *node = shk_value_at(nodes, i);
+		const struct shk_value *pools = shk_value_path(node, "status.pools");
+
+		for (size_t k = 0; k < shk_value_size(pools); k++) {
+			const struct shk_value *pool = shk_value_at(pools, k);
+
+			if (shk_value_bool(shk_value_get(pool, "mixed"), false) &&
+			    shk_str_starts(cli_scalar_at(doctor->cli, pool, "kind"), "shared"))
+				shk_buf_printf(&text, "%s%s on %s", text.len > 0 ? ", " : "",
+					       cli_scalar_at(doctor->cli, pool, "resource"),
+					       cli_scalar_at(doctor->cli, node, "metadata.name"));
+		}
+	}
+	names = text.len > 0 ? shk_arena_printf(&doctor->cli->arena, " (%s)", text.data) : "";
+	shk_buf_fini(&text);
+	return names;
+}
+
 static void check_conflicts(struct doctor *doctor)
 {
-	doctor_find_sum(doctor, "shared pools with pods of several trust domains",
-			"shikiri_trust_conflicts", NULL, NULL);
+	double sum;
+
+	if (doctor_sum(doctor, "shikiri_trust_conflicts", NULL, NULL, &sum) && sum > 0)
+		doctor_find(doctor, "shared pools with pods of several trust domains: %.0f%s", sum,
+			    name_mixed_pools(doctor));
 }
 
 /* --- nodes ----------------------------------------------------------------------------------- */
@@ -369,6 +397,11 @@ static void find_each(struct doctor *doctor, const char *key, const char *suffix
 		doctor_find(doctor, "%s%s", cli_scalar(doctor->cli, shk_value_at(list, i)), suffix);
 }
 
+static void check_stuck_lenders(struct doctor *doctor)
+{
+	find_each(doctor, "stuckLenders", "");
+}
+
 static void check_documents(struct doctor *doctor)
 {
 	find_each(doctor, "documents", "");
@@ -492,6 +525,8 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"ReclaimBlocked", DOCTOR_WARNING, check_protected_borrowers,
      "find the pod with `" CLI_NAME " get waiting`, and the borrowers with `" CLI_NAME
      " explain pod`; relax their budget, or delete them"},
+    {"LenderStuck", DOCTOR_WARNING, check_stuck_lenders,
+     "delete enough of those pods, or let reclaim evict them (the chart's reclaim: evict)"},
     {"GuaranteeUnmet", DOCTOR_WARNING, check_unmet,
      "change the guarantees (`" CLI_NAME " get quotas` lists them), or return nodes to service"},
     {"GuaranteeAtRisk", DOCTOR_NOTE, check_risks,
