@@ -159,6 +159,8 @@ const char *doctor_scheduler_name(struct doctor *doctor);
 
 /* doctor_cluster.c: whether a device pool of GET /nodes offers replicas as exclusive devices. */
 bool doctor_is_disguised(const struct shk_value *pool);
+/* Whether the node's device plugin could give its shared GPUs a name of their own. */
+bool doctor_can_rename(const struct shk_value *node);
 
 /* doctor_extender.c: the scheduler is known to ask for advice only. That others bind is then no
  * finding: it is what advice means. */

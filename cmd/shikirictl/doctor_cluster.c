@@ -101,6 +101,12 @@ static bool is_plain_vgpu(const struct shk_value *node)
 	       (!replicas || shk_str_equals(replicas, "1"));
 }
 
+bool doctor_can_rename(const struct shk_value *node)
+{
+	return !is_plain_vgpu(node) && !shk_value_get(shk_value_path(node, "metadata.labels"),
+						      "cloud.google.com/gke-gpu-sharing-strategy");
+}
+
 static void check_disguised(struct doctor *doctor)
 {
 	const struct shk_value *nodes = shk_value_get(doctor->facts.nodes, "items");

@@ -29,6 +29,7 @@ struct selftest_plan {
 	bool is_shared; /* the resource's devices are replicas */
 	bool is_mig;
 	bool is_disguised;
+	bool is_tainted;  /* otherwise than GPU nodes usually are */
 	int64_t n_second; /* the devices that the second pod requests */
 	bool second_fits;
 	const char *obstacle; /* why there is no node */
@@ -36,8 +37,10 @@ struct selftest_plan {
 
 struct selftest_pod {
 	const char *name;
-	size_t tenant;     /* 0 or 1 */
-	int64_t n_devices; /* 0: it sets NVIDIA_VISIBLE_DEVICES=all instead */
+	size_t tenant; /* 0 or 1 */
+	int64_t n_devices;
+	const char *runtime_class; /* NULL: that of --runtime-class */
+	bool asks_for_all;         /* with NVIDIA_VISIBLE_DEVICES=all */
 	bool sets_node_name;
 	bool uses_default_scheduler;
 };
@@ -105,7 +108,8 @@ void selftest_clean_up(struct selftest *test);
 
 /* What a container found. */
 struct selftest_probe {
-	bool has_smi;       /* nvidia-smi exists; otherwise the UUIDs are from the environment */
+	bool has_smi;       /* nvidia-smi exists */
+	bool asks_for_all;  /* it has NVIDIA_VISIBLE_DEVICES=all, perhaps from its image */
 	const char *model;  /* of the first GPU, as in a product label; or NULL */
 	const char *other;  /* the first line that is no device, or "" */
 	bool is_mig;        /* the UUIDs are those of MIG slices */

@@ -21,6 +21,9 @@
 	"set renameByDefault: true in the device plugin's sharing configuration, and check that "  \
 	"GPU Feature Discovery runs and that no NodeFacts overrides it"
 
+#define TOOLKIT_FIX                                                                                \
+	"follow all steps of \"Restrict the container toolkit\" in docs/operations/security.md"
+
 static const struct selftest_pod first_pod = {.name = "first", .n_devices = 1};
 
 /* --- checks that create nothing -------------------------------------------------------------- */
@@ -70,16 +73,11 @@ static void check_scheduler(struct selftest *test)
 			   name);
 }
 
-static void check_sharing(struct selftest *test)
+/* Describes the first such pool, or returns NULL. */
+static const char *find_disguised(struct selftest *test, bool can_rename)
 {
-	const struct doctor_facts *facts = &test->doctor.facts;
-	const struct shk_value *nodes = shk_value_get(facts->nodes, "items");
+	const struct shk_value *nodes = shk_value_get(test->doctor.facts.nodes, "items");
 
-	if (shk_str_equals(shk_value_string_at(facts->policy, "spec.isolation.sharedDisguised"),
-			   "allow")) {
-		(void)SKIP(test, SELFTEST_SHARING, "the policy allows disguised sharing");
-		return;
-	}
 	for (size_t i = 0; i < shk_value_size(nodes); i++) {
 		const struct shk_value *node = shk_value_at(nodes, i);
 		const struct shk_value *pools = shk_value_path(node, "status.pools");
@@ -87,23 +85,38 @@ static void check_sharing(struct selftest *test)
 		for (size_t k = 0; k < shk_value_size(pools); k++) {
 			const struct shk_value *pool = shk_value_at(pools, k);
 
-			if (!doctor_is_disguised(pool) || !selftest_is_selected(test, node, pool))
-				continue;
-			(void)selftest_fail(
-			    test, SELFTEST_SHARING,
-			    TEXT(test,
-				 "%s advertises shared GPUs as %s, so pods that request a whole "
-				 "one get SharedDisguised there",
-				 shk_value_string_at(node, "metadata.name"),
-				 shk_value_string_at(pool, "resource")),
-			    "`" CLI_NAME
-			    " doctor` lists all such nodes, and says how to rename the "
-			    "resource");
-			return;
+			if (doctor_is_disguised(pool) && selftest_is_selected(test, node, pool) &&
+			    doctor_can_rename(node) == can_rename)
+				return TEXT(test,
+					    "%s advertises shared GPUs as %s, so pods that request "
+					    "a whole one get SharedDisguised there",
+					    shk_value_string_at(node, "metadata.name"),
+					    shk_value_string_at(pool, "resource"));
 		}
 	}
-	(void)PASS(test, SELFTEST_SHARING,
-		   "no node's labels show shared GPUs under a whole GPU's name");
+	return NULL;
+}
+
+static bool check_sharing(struct selftest *test)
+{
+	const struct doctor_finding *finding = doctor_finding_of(&test->doctor, "SharedDisguised");
+	const char *avoidable = find_disguised(test, true);
+	const char *unavoidable = find_disguised(test, false);
+
+	if (shk_str_equals(
+		shk_value_string_at(test->doctor.facts.policy, "spec.isolation.sharedDisguised"),
+		"allow"))
+		return SKIP(test, SELFTEST_SHARING, "the policy allows disguised sharing");
+	if (avoidable)
+		return selftest_fail(test, SELFTEST_SHARING, avoidable,
+				     finding ? doctor_fix_of(&test->doctor, finding) : NULL);
+	if (unavoidable)
+		return SKIP(test, SELFTEST_SHARING,
+			    "%s. Its device plugin cannot rename them, so annotate its pods with "
+			    "shikiri.dev/accept-shared=true",
+			    unavoidable);
+	return PASS(test, SELFTEST_SHARING,
+		    "no node's labels show shared GPUs under a whole GPU's name");
 }
 
 bool selftest_check_installation(struct selftest *test)
@@ -111,7 +124,7 @@ bool selftest_check_installation(struct selftest *test)
 	if (!check_daemon(test))
 		return false;
 	check_scheduler(test);
-	check_sharing(test);
+	(void)check_sharing(test);
 	return true;
 }
 
@@ -409,10 +422,12 @@ static bool check_devices(struct selftest *test, const struct selftest_probe *pr
 		    "the ledger does not show that shikirid bound the pod to one device",
 		    "set bindVerb: bind on the extender");
 	if (!probe->has_smi)
-		return SKIP(
+		return selftest_fail(
 		    test, SELFTEST_DEVICES,
-		    "the container has no nvidia-smi. If NVIDIA's runtime is not the node's "
-		    "default, pass --runtime-class");
+		    "the container has no nvidia-smi, so its runtime did not set up the GPU",
+		    "if NVIDIA's runtime is not the node's default, pass --runtime-class. "
+		    "Otherwise check that the container toolkit accepts the device plugin's "
+		    "deviceListStrategy (docs/operations/security.md)");
 	if (probe->n_uuids == 0)
 		return selftest_fail(test, SELFTEST_DEVICES,
 				     TEXT(test, "nvidia-smi lists no GPU: %s", probe->other),
@@ -459,9 +474,8 @@ static bool compare_devices(struct selftest *test, const struct selftest_probe *
 					  (long long)plan->n_second, plan->resource,
 					  second->n_uuids, plan->node_name),
 				     SHARING_FIX);
-	return PASS(test, SELFTEST_ISOLATION,
-		    "another trust domain's pod got other devices (%zu)%s", second->n_uuids,
-		    second->has_smi ? "" : ", by NVIDIA_VISIBLE_DEVICES");
+	return PASS(test, SELFTEST_ISOLATION, "another trust domain's pod got other devices (%zu)",
+		    second->n_uuids);
 }
 
 static bool check_isolation(struct selftest *test, const struct selftest_probe *first)
@@ -510,44 +524,112 @@ static bool check_isolation(struct selftest *test, const struct selftest_probe *
 
 /* --- GPUs without a request ------------------------------------------------------------------ */
 
-/* By now the node has the image, so a tenant's pod has little time to arrive beside this one. */
-static bool check_unrequested(struct selftest *test, const struct selftest_probe *first)
+/* Any pod may name NVIDIA's runtime, even where it is not the default. Its variants, such as
+ * nvidia-cdi, read the same configuration. */
+static enum shk_status choose_runtime(struct selftest *test, struct selftest_pod *pod,
+				      struct shk_error *err)
 {
-	const struct selftest_pod pod = {.name = "unrequested"};
-	const struct shk_value *allocations = NULL;
-	struct selftest_probe probe = {0};
-	struct shk_error err;
-	bool is_idle;
+	const struct shk_value *list = NULL;
+	enum shk_status status;
 
-	if (!create(test, &pod, true, &err) && is_denial(&err))
-		return PASS(test, SELFTEST_UNREQUESTED,
-			    "admission rejects a pod with NVIDIA_VISIBLE_DEVICES=all");
-	if (!test->has_run_pod)
-		return SKIP(test, SELFTEST_UNREQUESTED, "no GPU pod ran");
-	if (test->plan.is_idle && selftest_delete_pods(test))
-		allocations = get_allocations(test);
-	is_idle = allocations != NULL;
+	pod->runtime_class = cli_value(test->cli, "runtime-class");
+	if (pod->runtime_class)
+		return SHK_OK;
+	status = cli_kubectl_value(test->cli,
+				   CLI_ARGS("get", "runtimeclasses.node.k8s.io", "--output=json"),
+				   NULL, &list, err);
+	list = shk_value_get(list, "items");
+	for (size_t i = 0; i < shk_value_size(list) && !pod->runtime_class; i++) {
+		const struct shk_value *item = shk_value_at(list, i);
+
+		if (shk_str_starts(shk_value_string_at(item, "handler"), "nvidia"))
+			pod->runtime_class = shk_value_string_at(item, "metadata.name");
+	}
+	return status;
+}
+
+/* Whether admission overrides the value of the pod's image. */
+static bool gets_void(struct selftest *test, const struct selftest_pod *pod)
+{
+	struct shk_error err;
+	const struct shk_value *containers =
+	    shk_value_path(create(test, pod, true, &err), "spec.containers");
+	const struct shk_value *env = shk_value_get(shk_value_at(containers, 0), "env");
+
+	for (size_t i = 0; i < shk_value_size(env); i++) {
+		const struct shk_value *variable = shk_value_at(env, i);
+
+		if (shk_str_equals(shk_value_string_at(variable, "name"), "NVIDIA_VISIBLE_DEVICES"))
+			return shk_str_equals(shk_value_string_at(variable, "value"), "void");
+	}
+	return false;
+}
+
+/* Deletes the test's pods. false: the node may have other GPU pods. */
+static bool vacate_node(struct selftest *test)
+{
+	const struct shk_value *allocations =
+	    test->plan.is_idle && selftest_delete_pods(test) ? get_allocations(test) : NULL;
+	bool is_idle = allocations != NULL;
+
 	for (size_t i = 0; i < shk_value_size(allocations); i++)
 		is_idle &= shk_str_starts(
 		    shk_value_string_at(shk_value_at(allocations, i), "tenant"), test->name);
-	if (!is_idle)
-		return SKIP(test, SELFTEST_UNREQUESTED, "it needs a node without GPU pods");
-	if (!create(test, &pod, false, &err))
-		return SKIP(test, SELFTEST_UNREQUESTED, "cannot create a pod: %s", err.text);
-	if (!await_probe(test, SELFTEST_UNREQUESTED, &pod, &probe))
-		return false;
-	if (probe.n_uuids + probe.n_device_files > 0)
+	return is_idle;
+}
+
+static bool judge_unrequested(struct selftest *test, const struct selftest_pod *pod,
+			      const struct selftest_probe *probe,
+			      const struct selftest_probe *first)
+{
+	const char *runtime =
+	    pod->runtime_class ? TEXT(test, " and runtimeClassName: %s", pod->runtime_class) : "";
+
+	if (probe->n_uuids + probe->n_device_files > 0)
 		return selftest_fail(
 		    test, SELFTEST_UNREQUESTED,
-		    "a pod without a GPU request gets GPUs with NVIDIA_VISIBLE_DEVICES=all, which "
-		    "bypasses quota and isolation",
-		    "configure the container toolkit as in docs/operations/security.md, or set the "
-		    "chart's admission.hideUnrequestedGPUs");
-	if (!first->has_smi || first->n_uuids == 0)
+		    TEXT(test,
+			 "a pod without a GPU request gets GPUs with NVIDIA_VISIBLE_DEVICES=all%s, "
+			 "which bypasses quota and isolation",
+			 runtime),
+		    TOOLKIT_FIX ". On Kubernetes 1.36 or later, the chart value "
+				"admission.hideUnrequestedGPUs: true stops accidents");
+	if (!pod->asks_for_all && !probe->asks_for_all)
+		return selftest_fail(
+		    test, SELFTEST_UNREQUESTED,
+		    "admission rejects NVIDIA_VISIBLE_DEVICES=all in a pod, but does not override "
+		    "it in an image, so a CUDA image may get every GPU",
+		    TOOLKIT_FIX ", and test that by passing a CUDA image to --image");
+	if (first->n_uuids == 0)
 		return SKIP(test, SELFTEST_UNREQUESTED,
 			    "nvidia-smi showed no GPU even in the pod that requested one");
 	return PASS(test, SELFTEST_UNREQUESTED,
-		    "a pod with NVIDIA_VISIBLE_DEVICES=all sees no GPU");
+		    "a pod with NVIDIA_VISIBLE_DEVICES=all%s sees no GPU", runtime);
+}
+
+/* By now the node has the image, so a tenant's pod has little time to arrive beside this one. */
+static bool check_unrequested(struct selftest *test, const struct selftest_probe *first)
+{
+	struct selftest_pod pod = {.name = "unrequested", .asks_for_all = true};
+	struct selftest_probe probe = {0};
+	struct shk_error err;
+
+	if (!create(test, &pod, true, &err) && is_denial(&err))
+		pod.asks_for_all = false;
+	if (!pod.asks_for_all && gets_void(test, &pod))
+		return PASS(test, SELFTEST_UNREQUESTED,
+			    "admission rejects NVIDIA_VISIBLE_DEVICES=all in a pod, and overrides "
+			    "it in an image");
+	if (!test->has_run_pod)
+		return SKIP(test, SELFTEST_UNREQUESTED, "no GPU pod ran");
+	if (choose_runtime(test, &pod, &err))
+		return SKIP(test, SELFTEST_UNREQUESTED, "cannot list RuntimeClasses: %s", err.text);
+	if (!vacate_node(test))
+		return SKIP(test, SELFTEST_UNREQUESTED, "it needs a node without GPU pods");
+	if (!create(test, &pod, false, &err))
+		return SKIP(test, SELFTEST_UNREQUESTED, "cannot create a pod: %s", err.text);
+	return await_probe(test, SELFTEST_UNREQUESTED, &pod, &probe) &&
+	       judge_unrequested(test, &pod, &probe, first);
 }
 
 void selftest_check_pods(struct selftest *test)

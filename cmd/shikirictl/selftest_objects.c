@@ -16,6 +16,9 @@
 #define LABELS        "'labels':{'shikiri.dev/selftest':'true'}"
 #define REASON        "?reason=selftest"
 #define RELEASE_MS    30000 /* until shikirid has seen that the pods are gone */
+/* A kuberc can make kubectl delete ask first. Without an answer it does nothing, and exits with 0.
+ */
+#define NO_PROMPT "--interactive=false"
 
 const char *selftest_image(const struct selftest *test)
 {
@@ -52,7 +55,7 @@ static void write_container(const struct selftest *test, const struct selftest_p
 	SHK_JSON_TEMPLATE(json, "command", "['sh','-c',?]", selftest_probe_script);
 	SHK_JSON_TEMPLATE(json, "securityContext",
 			  "{'allowPrivilegeEscalation':false,'capabilities':{'drop':[?]}}", "ALL");
-	if (pod->n_devices == 0)
+	if (pod->asks_for_all)
 		SHK_JSON_TEMPLATE(json, "env", "[{'name':'NVIDIA_VISIBLE_DEVICES','value':?}]",
 				  "all");
 	shk_json_object(json, "resources");
@@ -71,7 +74,8 @@ static void write_container(const struct selftest *test, const struct selftest_p
 /* The deadline frees the GPUs even if this process is killed. */
 static void write_pod(struct selftest *test, const struct selftest_pod *pod, struct shk_json *json)
 {
-	const char *runtime_class = cli_value(test->cli, "runtime-class");
+	const char *runtime_class =
+	    pod->runtime_class ? pod->runtime_class : cli_value(test->cli, "runtime-class");
 
 	shk_json_object(json, NULL);
 	shk_json_string(json, "apiVersion", "v1");
@@ -265,7 +269,7 @@ bool selftest_delete_pods(struct selftest *test)
 	for (size_t i = 0; i < 2; i++)
 		are_gone &= !run_kubectl(test,
 					 CLI_ARGS("delete", "pods", "--all", "--namespace",
-						  test->tenants[i], "--timeout=60s"),
+						  test->tenants[i], "--timeout=60s", NO_PROMPT),
 					 NULL);
 	return are_gone;
 }
@@ -298,7 +302,7 @@ void selftest_clean_up(struct selftest *test)
 
 	is_clean &= !run_kubectl(test,
 				 CLI_ARGS("delete", namespaces[0], namespaces[1], priority_class,
-					  "--ignore-not-found", "--wait=false"),
+					  "--ignore-not-found", "--wait=false", NO_PROMPT),
 				 NULL);
 	/* Ctrl-C also ends kubectl port-forward. */
 	cli_forward_renew(cli, cli->door, NULL);

@@ -6,7 +6,7 @@
 #include "client.h"
 
 #define MOST_DRY_RUNS 20
-#define N_RANKS       8
+#define N_RANKS       16
 
 static int64_t count(const struct shk_value *pool, const char *key)
 {
@@ -35,6 +35,21 @@ static bool is_idle(const struct shk_value *node)
 	return n_used == 0;
 }
 
+/* Each is KEY:EFFECT or KEY=VALUE:EFFECT. */
+static bool has_unusual_taint(const struct shk_value *node)
+{
+	const struct shk_value *taints = shk_value_path(node, "status.taints");
+
+	for (size_t i = 0; i < shk_value_size(taints); i++) {
+		const char *taint = shk_value_string(shk_value_at(taints, i));
+
+		if (taint && !shk_str_starts(taint, "nvidia.com/gpu:") &&
+		    !shk_str_starts(taint, "nvidia.com/gpu="))
+			return true;
+	}
+	return false;
+}
+
 /* The plan for one device pool; without a node if a test pod may not run there. A shared pool must
  * be empty, so that no tenant's GPU is shared even if shikirid does not work. */
 static struct selftest_plan consider(const struct shk_value *node, const struct shk_value *pool)
@@ -51,6 +66,7 @@ static struct selftest_plan consider(const struct shk_value *node, const struct 
 	    .is_shared = shk_pool_is_soft(kind),
 	    .is_mig = kind == SHK_POOL_MIG || kind == SHK_POOL_SHARED_MIG,
 	    .is_disguised = shk_value_bool(shk_value_get(pool, "disguised"), false),
+	    .is_tainted = has_unusual_taint(node),
 	    .n_second = 1,
 	};
 
@@ -62,10 +78,21 @@ static struct selftest_plan consider(const struct shk_value *node, const struct 
 	return plan;
 }
 
-/* Lower is better: an idle node allows all checks, and whole GPUs are what most pods request. */
+/* Lower is better. A tainted node may be under repair, an idle node allows all checks, and whole
+ * GPUs are what most pods request. */
 static int rank_of(const struct selftest_plan *plan)
 {
-	return 4 * !plan->is_idle + 2 * plan->is_shared + plan->is_mig;
+	return 8 * plan->is_tainted + 4 * !plan->is_idle + 2 * plan->is_shared + plan->is_mig;
+}
+
+static const char *describe_refusal(const struct selftest *test, const char *code)
+{
+	bool is_kept =
+	    shk_str_equals(code, "QuotaBorrowUnavailable") || shk_str_equals(code, "KeptForOthers");
+
+	return shk_arena_printf(
+	    &test->cli->arena, "a test pod would get %s on %s%s", code, test->plan.node_name,
+	    is_kept ? ". A tenant must lend a GPU: raise lendable in its quota" : "");
 }
 
 /* Whether the plan's pods would start at once. Sets *ret_why if not. */
@@ -85,10 +112,8 @@ static bool fits(struct selftest *test, const char **ret_why)
 	shk_buf_fini(&body);
 	verdict = shk_value_string_at(report, "verdict");
 	pod = shk_value_at(shk_value_get(report, "pods"), 0);
-	*ret_why = !report
-		       ? "shikirid refused the dry run"
-		       : shk_arena_printf(&test->cli->arena, "a test pod would get %s on %s",
-					  shk_value_string_at(pod, "code"), test->plan.node_name);
+	*ret_why = report ? describe_refusal(test, shk_value_string_at(pod, "code"))
+			  : "shikirid refused the dry run";
 	return shk_str_equals(verdict, "Fits") || shk_str_equals(verdict, "FitsByBorrowing");
 }
 

@@ -11,7 +11,7 @@
 /* GKE mounts the driver under /usr/local/nvidia. */
 const char selftest_probe_script[] =
     "export PATH=$PATH:/usr/local/nvidia/bin LD_LIBRARY_PATH=/usr/local/nvidia/lib64\n"
-    "echo \"#env $NVIDIA_VISIBLE_DEVICES\"\n"
+    "[ \"$NVIDIA_VISIBLE_DEVICES\" != all ] || echo '#all'\n"
     "for file in /dev/nvidia[0-9]*; do [ ! -e \"$file\" ] || echo '#file'; done\n"
     "if command -v nvidia-smi >/dev/null; then echo '#smi'; nvidia-smi -L 2>&1; fi\n"
     "echo; echo '#end'\n"
@@ -78,7 +78,6 @@ static void read_smi_line(struct reader *r, const char *line)
 bool selftest_probe_read(const char *log, struct shk_arena *arena, struct selftest_probe *ret_probe)
 {
 	struct reader r = {.arena = arena, .probe.other = ""};
-	const char *variable = "";
 	const char *line = "";
 
 	shk_map_init(&r.seen, arena, 0);
@@ -89,18 +88,11 @@ bool selftest_probe_read(const char *log, struct shk_arena *arena, struct selfte
 			return false;
 		line = shk_arena_strndup(arena, log, len);
 		log += len + 1;
-		if (shk_str_starts(line, "#env "))
-			variable = line + strlen("#env ");
+		r.probe.asks_for_all |= strcmp(line, "#all") == 0;
 		r.probe.n_device_files += strcmp(line, "#file") == 0;
 		r.probe.has_smi |= strcmp(line, "#smi") == 0;
 		if (*line != '#')
 			read_smi_line(&r, line);
-	}
-	while (!r.probe.has_smi && *variable) {
-		size_t len = strcspn(variable, ",");
-
-		add_uuid(&r, variable, len);
-		variable += len + (variable[len] == ',');
 	}
 	*ret_probe = r.probe;
 	return true;

@@ -17,6 +17,7 @@ from harness import API
 from live import GPU, SHARED
 from test_cli import CTL
 
+RUNTIME_CLASSES = "runtimeclasses.node.k8s.io"
 H100 = "GPU {0}: NVIDIA H100 80GB HBM3 (UUID: GPU-{0})\n"
 
 
@@ -27,11 +28,15 @@ class Cluster(Kubectl):
         self.daemon = world.start()
         self.created = []
         self.schedules = True
+        self.rejects_variable = self.sets_void = False
+        self.objects[RUNTIME_CLASSES] = {"items": []}
         self.has_pod = threading.Event()
         self.smi = {"first": H100.format(0), "second": "".join(map(H100.format, range(1, 8))), "unrequested": None}
 
     def create(self, _, flags, stdin):
         manifest = json.loads(stdin)
+        if manifest["kind"] == "Pod":
+            self.hide_gpus(manifest["spec"]["containers"][0])
         if flags.get("--dry-run") == "server":
             if "nodeName" in manifest["spec"] or "schedulerName" not in manifest["spec"]:
                 raise Refusal("ValidatingAdmissionPolicy 'shikiri-pods' with binding 'shikiri-pods' denied request")
@@ -43,6 +48,19 @@ class Cluster(Kubectl):
         if manifest["kind"] == "Pod":
             self.has_pod.set()
         return manifest
+
+    def hide_gpus(self, container):
+        if self.rejects_variable and "env" in container:
+            raise Refusal("ValidatingAdmissionPolicy 'shikiri-visible-devices' denied request")
+        if self.sets_void and "limits" not in container["resources"]:
+            container["env"] = [{"name": "NVIDIA_VISIBLE_DEVICES", "value": "void"}]
+
+    def add_node(self, node):
+        self.api.create(node)
+        live.eventually(lambda: self.daemon.admin.get(f"{API}/nodes/{node['metadata']['name']}").status == 200, "the node is seen")
+
+    def add_runtime_classes(self, **handlers):
+        self.objects[RUNTIME_CLASSES]["items"] = [{"metadata": {"name": name}, "handler": one} for name, one in handlers.items()]
 
     def get(self, words, flags, stdin):
         if words[:1] != ["pod"]:
@@ -61,9 +79,11 @@ class Cluster(Kubectl):
 
     def logs(self, words, *_):
         smi = self.smi[words[0]]
-        return "#env \n" + ("" if smi is None else f"#smi\n{smi}") + "\n#end\n"
+        return ("" if smi is None else f"#smi\n{smi}") + "\n#end\n"
 
-    def delete(self, words, *_):
+    def delete(self, words, flags, _):
+        if flags.get("--interactive") != "false":  # as with a kuberc that asks before deleting
+            return "deletion is cancelled"
         if words[0] == "pods":
             for pod in self.api.objects("pods"):
                 if pod["metadata"]["namespace"] == words[1]:
@@ -83,7 +103,7 @@ class Cluster(Kubectl):
         """The exit status, and the checks that did not pass."""
         result = self.ctl("selftest", "--yes", "-o", "json", *args, server=self.daemon.admin.url)
         assert not self.leftovers(), result
-        return result.status, {check["id"]: f"{check['result']}: {check['detail']}"
+        return result.status, {check["id"]: f"{check['result']}: {check['detail']}" + (f"; {check['fix']}" if check.get("fix") else "")
                                for check in result.json()["checks"] if check["result"] != "passed"}
 
     def pods(self):
@@ -147,17 +167,64 @@ def test_a_mig_slice(cluster):
     assert cluster.selftest("--node", live.PROBES) == (0, {})
 
 
-def test_without_nvidia_smi_three_checks_are_skipped(cluster):
+def test_a_pod_that_gets_no_gpu_fails(cluster):
     cluster.smi = dict.fromkeys(cluster.smi)
     status, checks = cluster.selftest()
-    assert status == 0 and {name: text[:7] for name, text in checks.items()} == dict.fromkeys(
-        ("Devices", "Isolation", "UnrequestedGPUs"), "skipped")
+    assert status == 1 and "deviceListStrategy" in checks["Devices"]
+    assert {name: text.split(":")[0] for name, text in checks.items()} == {
+        "Devices": "failed", "Isolation": "skipped", "UnrequestedGPUs": "skipped"}
+
+
+def test_gpus_through_a_runtime_class_of_nvidia_are_found(cluster):
+    def logs(words, *rest):
+        has_runtime = cluster.pods()[words[0]].get("runtimeClassName") == "gpu"
+        return Cluster.logs(cluster, ["first"] if has_runtime else words, *rest)
+    cluster.logs = logs
+    cluster.add_runtime_classes(kata="kata-qemu-nvidia-gpu", gpu="nvidia", legacy="nvidia-legacy")
+    status, checks = cluster.selftest()
+    assert status == 1 and list(checks) == ["UnrequestedGPUs"] and "runtimeClassName: gpu" in checks["UnrequestedGPUs"]
+    assert "runtimeClassName" not in cluster.pods()["first"]
+
+
+def test_unknown_runtime_classes_prove_nothing(cluster):
+    del cluster.objects[RUNTIME_CLASSES]
+    assert cluster.selftest()[1]["UnrequestedGPUs"].startswith("skipped: cannot list RuntimeClasses")
+
+
+def test_admission_must_also_override_the_images_variable(cluster):
+    cluster.rejects_variable = True
+    status, checks = cluster.selftest()
+    assert status == 1 and list(checks) == ["UnrequestedGPUs"] and "--image" in checks["UnrequestedGPUs"]
+    cluster.sets_void = True
+    assert cluster.selftest() == (0, {})
+
+
+@pytest.mark.parametrize("smi, failed", [(None, []), (H100.format(0), ["UnrequestedGPUs"])])
+def test_an_image_with_the_variable_tests_the_toolkit_behind_admission(cluster, smi, failed):
+    cluster.rejects_variable, cluster.smi["unrequested"] = True, smi
+    cluster.logs = lambda *args: "#all\n" + Cluster.logs(cluster, *args)
+    assert list(cluster.selftest("--image", "cuda")[1]) == failed
+
+
+def test_a_node_with_an_unusual_taint_comes_last(cluster):
+    for name, key in ("a-broken", "repair"), ("b-healthy", GPU):
+        node = shapes.cards(name, 8)
+        node.setdefault("spec", {})["taints"] = [{"key": key, "value": "x", "effect": "NoSchedule"}]
+        cluster.add_node(node)
+    assert "two pods on b-healthy" in cluster.ctl("selftest", server=cluster.daemon.admin.url, stdin="n\n").err
+
+
+def test_it_says_what_to_do_if_every_gpu_is_kept(cluster):
+    keeper = shapes.tenant("keeper", ["keeper"], {"gpuEquivalents/H100": {"guaranteed": 24, "lendable": 0}})
+    assert cluster.daemon.admin.post(API + "/tenants", keeper).status == 201
+    status, checks = cluster.selftest("--node", "cards-a")
+    assert status == 4 and "must lend a GPU" in checks["Devices"]
 
 
 def test_the_runtime_class_gives_the_pods_nvidia_smi(cluster):
     def logs(words, *rest):
         has_runtime = cluster.pods()[words[0]].get("runtimeClassName") == "nvidia"
-        return Cluster.logs(cluster, words, *rest) if has_runtime else "#env \n\n#end\n"
+        return Cluster.logs(cluster, words, *rest) if has_runtime else "\n#end\n"
     cluster.logs = logs
     assert "pass --runtime-class" in cluster.selftest()[1]["Devices"]
     assert cluster.selftest("--runtime-class", "nvidia") == (0, {})
@@ -192,8 +259,12 @@ def test_a_scheduler_that_tries_no_pod(cluster):
     assert status == 1 and "shikiri-scheduler has not tried it" in checks["Ceiling"]
 
 
-def test_disguised_sharing_fails(cluster, world):
-    world.api.create(shapes.disguised("disguised"))
-    live.eventually(lambda: cluster.daemon.admin.get(API + "/nodes/disguised").status == 200, "the node is seen")
+def test_disguised_sharing_fails_where_the_resource_can_be_renamed(cluster):
+    gke = {"accelerator": "nvidia-l4", "gpu-sharing-strategy": "time-sharing", "max-shared-clients-per-gpu": "4"}
+    cluster.add_node(shapes.node("a-gke", {GPU: 4}, {f"cloud.google.com/gke-{key}": value for key, value in gke.items()}))
+    status, checks = cluster.selftest()
+    assert status == 0 and checks["Sharing"].startswith("skipped: a-gke") and "accept-shared" in checks["Sharing"]
+    cluster.add_node(shapes.disguised("disguised"))
     status, checks = cluster.selftest()
     assert status == 1 and list(checks) == ["Sharing"] and "disguised advertises shared GPUs" in checks["Sharing"]
+    assert "renameByDefault" in checks["Sharing"]

@@ -143,7 +143,8 @@ def test_dra(shikiri, spare):
     with nvidia.dra_driver(spare):
         until(lambda: "dra" in shikiri.node_row(spare), "the ResourceSlices", lambda: shikiri.node_row(spare), interval_s=2)
         status, checks = selftest("--node", spare.name, "--image", "lab.invalid/shell:1")
-    assert status == 0 and list(checks) == ["Devices", "Isolation", "UnrequestedGPUs"]
+    assert status == 1 and list(checks) == ["Devices", "Isolation", "UnrequestedGPUs"]
+    assert "no nvidia-smi" in checks["Devices"]
 
 
 def test_quota_gate_and_bypass(uninstalled, node):
