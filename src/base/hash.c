@@ -1,6 +1,7 @@
 #include "shikiri/base/hash.h"
 
 #include <nettle/sha2.h>
+#include <nettle/version.h>
 
 _Static_assert(SHK_SHA256_SIZE == SHA256_DIGEST_SIZE, "one digest");
 _Static_assert(SHK_SHA256_HEX == 2 * SHA256_DIGEST_SIZE + 1, "two digits a byte");
@@ -15,7 +16,11 @@ void shk_sha256(const void *a, size_t a_len, const void *b, size_t b_len,
 		sha256_update(&ctx, a_len, a);
 	if (b_len > 0)
 		sha256_update(&ctx, b_len, b);
+#if NETTLE_VERSION_MAJOR >= 4
+	sha256_digest(&ctx, ret_digest);
+#else
 	sha256_digest(&ctx, SHA256_DIGEST_SIZE, ret_digest);
+#endif
 }
 
 void shk_sha256_hex(const void *data, size_t len, char ret_hex[SHK_SHA256_HEX])
