@@ -13,7 +13,7 @@ spec:
     vgpu: shared
     # Pods from here are nobody's: they pass the trust rule and count against no tenant.
     infrastructureNamespaces: [gpu-operator, nvidia-gpu-operator, gpu-operator-resources, kube-system,
-                               nvidia-dra-driver-gpu, dra-driver-nvidia-gpu]
+                               nvidia-dra-driver-gpu, dra-driver-nvidia-gpu, nvidia-device-plugin]
     # A namespace of no tenant: deny its GPU pods, or allow them (tenant "default", unlimited; each
     # such namespace is a trust domain of its own).
     unmappedNamespace: allow

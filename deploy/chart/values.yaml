@@ -57,7 +57,7 @@ documents: []
 policy:
   isolation:
     infrastructureNamespaces: [gpu-operator, nvidia-gpu-operator, gpu-operator-resources, kube-system,
-                               nvidia-dra-driver-gpu, dra-driver-nvidia-gpu]
+                               nvidia-dra-driver-gpu, dra-driver-nvidia-gpu, nvidia-device-plugin]
   resources:
     cards: []
   dra:

@@ -239,7 +239,7 @@ spec:
       resources: [namespaces, namespaces/*]
   variables:
   - name: infrastructure # isolation.infrastructureNamespaces
-    expression: "['gpu-operator', 'nvidia-gpu-operator', 'gpu-operator-resources', 'kube-system', 'nvidia-dra-driver-gpu', 'dra-driver-nvidia-gpu']"
+    expression: "['gpu-operator', 'nvidia-gpu-operator', 'gpu-operator-resources', 'kube-system', 'nvidia-dra-driver-gpu', 'dra-driver-nvidia-gpu', 'nvidia-device-plugin']"
   - name: labels
     expression: "object.metadata.?labels.orValue({})"
   - name: labelsBefore
@@ -355,7 +355,7 @@ spec:
       matchExpressions:
       # To guard all namespaces, use the second line instead of the first.
       - {key: shikiri.dev/guarded, operator: In, values: ["true"]}
-      # - {key: kubernetes.io/metadata.name, operator: NotIn, values: ["gpu-operator","nvidia-gpu-operator","gpu-operator-resources","kube-system","nvidia-dra-driver-gpu","dra-driver-nvidia-gpu"]}
+      # - {key: kubernetes.io/metadata.name, operator: NotIn, values: ["gpu-operator","nvidia-gpu-operator","gpu-operator-resources","kube-system","nvidia-dra-driver-gpu","dra-driver-nvidia-gpu","nvidia-device-plugin"]}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -54,6 +54,7 @@ data:
         - kube-system
         - nvidia-dra-driver-gpu
         - dra-driver-nvidia-gpu
+        - nvidia-device-plugin
       limits:
         maxGrace: 1h
       packing:

@@ -22,7 +22,7 @@ spec:
         app.kubernetes.io/name: shikirid
         app.kubernetes.io/part-of: shikiri
       annotations:
-        checksum/config: cc72e4bfea6b633e6424d1465f778053b843d7c54604bf6ae475781244c740d2
+        checksum/config: be2926692c2a142cf29b7088742557b47c804722b9d7fadca1182b199803c1bf
     spec:
       serviceAccountName: shikirid
       terminationGracePeriodSeconds: 20

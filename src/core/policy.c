@@ -6,8 +6,8 @@
 #include "shikiri/base/str.h"
 
 static const char *const default_infrastructure[] = {
-    "dra-driver-nvidia-gpu", "gpu-operator",          "gpu-operator-resources",
-    "kube-system",           "nvidia-dra-driver-gpu", "nvidia-gpu-operator"};
+    "dra-driver-nvidia-gpu", "gpu-operator",          "gpu-operator-resources", "kube-system",
+    "nvidia-device-plugin",  "nvidia-dra-driver-gpu", "nvidia-gpu-operator"};
 
 static const char *const default_drivers[] = {"gpu.nvidia.com"};
 static const char *const default_classes[] = {"gpu.nvidia.com", "mig.nvidia.com",

@@ -205,7 +205,7 @@ class Policy:
         self.vgpu_is_shared = isolation.get("vgpu", "shared") == "shared"
         self.infrastructure = isolation.get("infrastructureNamespaces", [
             "dra-driver-nvidia-gpu", "gpu-operator", "gpu-operator-resources", "kube-system",
-            "nvidia-dra-driver-gpu", "nvidia-gpu-operator"])
+            "nvidia-device-plugin", "nvidia-dra-driver-gpu", "nvidia-gpu-operator"])
         self.cards = spec.get("resources", {}).get("cards", [])
         self.max_grace = seconds(spec.get("limits", {}).get("maxGrace", "1h"))
         self.allows_unmapped = isolation.get("unmappedNamespace", "deny") == "allow"

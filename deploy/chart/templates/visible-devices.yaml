@@ -31,7 +31,8 @@ spec:
     expression: >-
       (dyn(object.spec).containers + dyn(object.spec).?initContainers.orValue([]) +
       dyn(object.spec).?ephemeralContainers.orValue([])).filter(c, !(c.name in variables.existing) &&
-      c.?env.orValue([]).exists(e, e.name == 'NVIDIA_VISIBLE_DEVICES' && !(e.?value.orValue('') in ['void', 'none'])))
+      c.?env.orValue([]).exists(e, e.name == 'NVIDIA_VISIBLE_DEVICES' &&
+      (has(e.valueFrom) || !(e.?value.orValue('') in ['', 'void', 'none']))))
   validations:
   - expression: "size(variables.offenders) == 0"
     messageExpression: >-

@@ -22,7 +22,7 @@ spec:
         app.kubernetes.io/name: shikirid
         app.kubernetes.io/part-of: shikiri
       annotations:
-        checksum/config: e59fda31a759c6363d96f5e4fef9d2ce18486383a0c9ee63d100038f9f80aedd
+        checksum/config: facd209a6c6af95099336720f97cdeb25b8e431aee60ddbecf90654b4aa5f2f1
     spec:
       serviceAccountName: shikirid
       terminationGracePeriodSeconds: 20

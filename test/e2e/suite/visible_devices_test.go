@@ -66,6 +66,7 @@ func TestUnrequestedGPUsAreHidden(t *testing.T) {
 		{with(limits(gpu.Slice("1g.10gb"), 1)), "unset"},
 		{with(limits("nvidia.com/GA102GL_A10", 1)), "unset"},
 		{with(nil, set("none")), "none"},
+		{with(nil, set("")), ""},
 		{with(nil, set("void"), set("0")), "rejected"},
 		{with(nil, set("$(OTHER)")), "rejected"},
 		{with(nil, fromField), "rejected"},

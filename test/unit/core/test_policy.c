@@ -36,6 +36,7 @@ static void infrastructure_namespaces_are_exact(void **state)
 	assert_true(shk_policy_is_infrastructure(&policy, "nvidia-gpu-operator"));
 	assert_true(shk_policy_is_infrastructure(&policy, "nvidia-dra-driver-gpu"));
 	assert_true(shk_policy_is_infrastructure(&policy, "dra-driver-nvidia-gpu"));
+	assert_true(shk_policy_is_infrastructure(&policy, "nvidia-device-plugin"));
 	assert_false(shk_policy_is_infrastructure(&policy, "gpu-operator-x"));
 	policy.n_infrastructure_namespaces = 0;
 	assert_false(shk_policy_is_infrastructure(&policy, "kube-system"));
