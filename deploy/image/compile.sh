@@ -37,7 +37,11 @@ mirror_of() {
 configure_apt() {
 	local main security options='[target=Packages signed-by=/usr/share/keyrings/debian-archive-keyring.gpg]'
 	main=$(mirror_of Debian) security=$(mirror_of Debian-Security)
-	[[ $main ]] || { echo "compile.sh: apt knows no Debian mirror; run: apt-get update" >&2 && exit 69; }
+	if [[ -z $main ]]; then
+		echo "compile.sh: apt knows no Debian mirror. On Debian, run apt-get update." \
+			"On Ubuntu and other systems, use deploy/image/Containerfile" >&2
+		exit 69
+	fi
 	mkdir -p "$dir"/apt/{lists,archives}/partial "$dir/apt/empty"
 	echo "deb $options $main $SUITE main" >"$dir/apt/sources.list"
 	if [[ $security ]]; then
