@@ -8,6 +8,7 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/explain.h"
+#include "shikiri/core/low_ceiling.h"
 #include "shikiri/core/node_health.h"
 
 #define MOST_NAMES ((size_t)8) /* of resources, in one sentence */
@@ -370,13 +371,11 @@ static const struct shk_limit *limit_of(const struct scene *scene)
 	return NULL;
 }
 
-static const char *missing(const struct scene *scene)
-{
-	return amount(scene, scene->verdict->asked - scene->verdict->available);
-}
-
 static const char *say_ceiling(const struct scene *scene)
 {
+	const struct shk_plight *plight = scene->plight;
+	const struct shk_low_ceiling low = shk_low_ceiling_find(
+	    plight->view, plight->claim, 1, plight->moment->now_s, scene->arena);
 	const struct shk_limit *limit = limit_of(scene);
 
 	if (!limit)
@@ -385,17 +384,20 @@ static const char *say_ceiling(const struct scene *scene)
 		return shk_arena_printf(scene->arena,
 					"%s has a cost limit, but the policy has no price for %s",
 					name_limited(scene), scene->candidate->node->base->product);
-	if (limit->used == 0)
-		return shk_arena_printf(scene->arena,
-					"%s may use %s at most, and the pod needs %s: %s %s",
+	if (low.unit)
+		return shk_arena_printf(
+		    scene->arena,
+		    "The pod needs %s, and can never fit while the ceiling of %s %s is %s",
+		    shk_quantity(low.unit, low.need, scene->arena), low.kind, low.owner,
+		    amount(scene, low.ceiling));
+	if (scene->verdict->asked > limit->ceiling)
+		return shk_arena_printf(scene->arena, "%s may use %s at most, and the pod needs %s",
 					name_limited(scene), quantity(scene, limit->ceiling),
-					amount(scene, scene->verdict->asked), missing(scene),
-					shk_quantity_excess(subject_of(scene)));
-	return shk_arena_printf(scene->arena, "%s uses %s of its %s, and the pod needs %s: %s %s",
+					amount(scene, scene->verdict->asked));
+	return shk_arena_printf(scene->arena, "%s uses %s of its %s, and the pod needs %s",
 				name_limited(scene), amount(scene, limit->used),
 				quantity(scene, limit->ceiling),
-				amount(scene, scene->verdict->asked), missing(scene),
-				shk_quantity_excess(subject_of(scene)));
+				amount(scene, scene->verdict->asked));
 }
 
 static const char *say_budget(const struct scene *scene)

@@ -10,16 +10,15 @@ struct wording {
 	const char *before;
 	const char *one;
 	const char *many;
-	const char *excess;
 };
 
 /* Of a resource there is only its name. */
 static const struct wording wordings[SHK_UNIT_COUNT + 1] = {
-    [SHK_UNIT_GPU_EQUIVALENTS] = {"", "GPU", "GPUs", "too many"},
-    [SHK_UNIT_COMPUTE_SLICES] = {"", "compute slice", "compute slices", "too many"},
-    [SHK_UNIT_MEMORY_GIB] = {"GiB of ", "GPU memory", "GPU memory", "too much"},
-    [SHK_UNIT_COST_PER_HOUR] = {"in ", "GPU cost per hour", "GPU cost per hour", "too much"},
-    [SHK_UNIT_COUNT] = {"", NULL, NULL, "too many"},
+    [SHK_UNIT_GPU_EQUIVALENTS] = {"", "GPU", "GPUs"},
+    [SHK_UNIT_COMPUTE_SLICES] = {"", "compute slice", "compute slices"},
+    [SHK_UNIT_MEMORY_GIB] = {"GiB of ", "GPU memory", "GPU memory"},
+    [SHK_UNIT_COST_PER_HOUR] = {"in ", "GPU cost per hour", "GPU cost per hour"},
+    [SHK_UNIT_COUNT] = {"", NULL, NULL},
 };
 
 const char *shk_quantity(const char *unit, int64_t parts, struct shk_arena *arena)
@@ -35,11 +34,6 @@ const char *shk_quantity(const char *unit, int64_t parts, struct shk_arena *aren
 	    measure.model.len > 0 ? " " : "", noun ? (int)strlen(noun) : (int)measure.name.len,
 	    noun ? noun : measure.name.data, measure.pool ? " in node pool " : "",
 	    measure.pool ? measure.pool : "");
-}
-
-const char *shk_quantity_excess(const char *unit)
-{
-	return wordings[shk_measure_read(unit).unit].excess;
 }
 
 const char *shk_quantity_spent(enum shk_spending what, int64_t parts, struct shk_arena *arena)

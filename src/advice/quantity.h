@@ -9,8 +9,6 @@
 
 /* In arena. */
 const char *shk_quantity(const char *unit, int64_t parts, struct shk_arena *arena);
-/* "too many" of what can be counted, "too much" of the rest. */
-const char *shk_quantity_excess(const char *unit);
 /* "100 GPU hours" of a budget. */
 const char *shk_quantity_spent(enum shk_spending what, int64_t parts, struct shk_arena *arena);
 

@@ -418,11 +418,14 @@ static void tell_no_node(const struct inquiry *q, struct shk_explanation *out)
 static void tell_refusal(struct inquiry *q, struct shk_explanation *out)
 {
 	const struct shk_plight plight = inquiry_plight(q);
+	const char *oversize = inquiry_group_oversize(q, q->arena);
 
 	out->code = shk_reason_row(q->decision.furthest)->code;
 	out->headline = inquiry_is_withheld(q, q->decision.furthest)
 			    ? inquiry_withheld_headline(q, q->decision.furthest)
 			    : shk_headline(&plight, q->arena);
+	if (oversize && !inquiry_is_withheld(q, q->decision.furthest))
+		out->headline = shk_arena_printf(q->arena, "%s. %s", oversize, out->headline);
 	if (shk_reason_row(q->decision.furthest)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED)
 		out->headline = tell_size(q, out->headline);
 	if (q->n == 0 && q->decision.furthest == SHK_REASON_NODE_UNKNOWN)

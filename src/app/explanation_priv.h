@@ -79,6 +79,8 @@ void inquiry_withhold(const struct inquiry *q, struct shk_question *question);
 /* Whether the reason is such a rejection, and not that of a check. */
 bool inquiry_is_withheld(const struct inquiry *q, enum shk_reason reason);
 const char *inquiry_withheld_headline(const struct inquiry *q, enum shk_reason reason);
+/* Why the group would not start even if every other pod ended, or NULL. */
+const char *inquiry_group_oversize(const struct inquiry *q, struct shk_arena *arena);
 /* What other than GPUs and quota keeps the pod's group from starting, or NULL. */
 const char *inquiry_group_obstacle(const struct inquiry *q);
 /* What is wrong with the way in which the pod's job states its size, or NULL. */

@@ -6,6 +6,7 @@
 #include "shikiri/base/setting_names.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/group_size.h"
+#include "shikiri/core/low_ceiling.h"
 #include "shikiri/core/quota.h"
 #include "shikiri/core/subtenants.h"
 
@@ -145,31 +146,21 @@ static int64_t need_above(const struct inquiry *q, int64_t n, const char *unit, 
 	return least > bound && least < INT64_MAX ? least : 0;
 }
 
-/* tenant may be a subtenant, or NULL. */
-static const char *tell_over_ceiling(const struct inquiry *q, int64_t n, const char *noun,
-				     const struct shk_tenant *tenant, struct shk_arena *arena)
+static const char *tell_over_ceiling(const struct inquiry *q, int64_t n, struct shk_arena *arena)
 {
-	const struct shk_view *view = &q->edition->view;
+	const struct shk_low_ceiling low =
+	    shk_low_ceiling_find(&q->edition->view, q->member->claim, n, q->moment.now_s, q->arena);
 	char text[2][32];
 
-	for (size_t i = 0; tenant && i < tenant->n_quota; i++) {
-		const struct shk_limit limit =
-		    shk_limit_stated(view, tenant, &tenant->quota[i], q->moment.now_s);
-		bool always_applies = !limit.unlimited && !shk_unit_is_narrowed(limit.unit);
-		int64_t need = always_applies ? need_above(q, n, limit.unit, limit.ceiling) : 0;
-
-		if (need > 0)
-			return shk_arena_printf(
-			    arena, "Group %s needs at least %s %s, but the ceiling of %s %s is %s",
-			    entry_of(q)->group->name,
-			    shk_parts_print(need, text[0], sizeof text[0]), limit.unit, noun,
-			    tenant->name, shk_parts_print(limit.ceiling, text[1], sizeof text[1]));
-	}
-	return NULL;
+	if (!low.unit)
+		return NULL;
+	return shk_arena_printf(
+	    arena, "Group %s needs at least %s %s, but the ceiling of %s %s is %s",
+	    entry_of(q)->group->name, shk_parts_print(low.need, text[0], sizeof text[0]), low.unit,
+	    low.kind, low.owner, shk_parts_print(low.ceiling, text[1], sizeof text[1]));
 }
 
-/* Why the group would not start even if every other pod ended, or NULL. */
-static const char *tell_oversize(const struct inquiry *q, struct shk_arena *arena)
+const char *inquiry_group_oversize(const struct inquiry *q, struct shk_arena *arena)
 {
 	char text[2][32];
 
@@ -180,13 +171,8 @@ static const char *tell_oversize(const struct inquiry *q, struct shk_arena *aren
 	int64_t capacity = shk_books_capacity(q->edition->view.books, "gpuEquivalents");
 	int64_t need = need_above(q, n, "gpuEquivalents", capacity);
 
-	if (need == 0) {
-		const struct shk_identity who =
-		    shk_pod_identify(&q->edition->view, q->pod, q->arena);
-		const char *over = tell_over_ceiling(q, n, "tenant", who.tenant, arena);
-
-		return over ? over : tell_over_ceiling(q, n, "subtenant", who.subtenant, arena);
-	}
+	if (need == 0)
+		return tell_over_ceiling(q, n, arena);
 	return shk_arena_printf(arena, "Group %s needs at least %s GPUs, but the cluster has %s",
 				entry_of(q)->group->name,
 				shk_parts_print(need, text[0], sizeof text[0]),
@@ -217,7 +203,7 @@ static const char *name_other_need(const struct shk_entry *entry)
 static const char *tell_misfit(const struct inquiry *q)
 {
 	const struct shk_pod_group *group = q->pod->group;
-	const char *oversize = tell_oversize(q, q->arena);
+	const char *oversize = inquiry_group_oversize(q, q->arena);
 	const char *need = q->member ? name_other_need(entry_of(q)) : NULL;
 	const char *text =
 	    shk_arena_printf(q->arena, "Group %s does not fit as a whole", group->name);
@@ -473,7 +459,7 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 	const struct shk_pod_group *group =
 	    shk_pod_is_grouped(&q->edition->view, q->pod) ? q->pod->group : NULL;
 	struct shk_queue_status status = {.group = group && *group->name ? group->name : NULL};
-	const char *oversize = tell_oversize(q, arena);
+	const char *oversize = inquiry_group_oversize(q, arena);
 
 	if (!q->member)
 		return status;

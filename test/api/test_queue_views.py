@@ -191,3 +191,20 @@ def test_a_stalled_group(world):
     eventually(lambda: daemon.passes(first), "the group is complete")
     daemon.schedule(first)
     eventually(lambda: "stalled: only 1 of 2 members" in explain(daemon, "second")["queueMessage"], "it stalls")
+
+
+ON_H100 = {"nodeSelector": {"nvidia.com/gpu.product": shapes.H100}}
+
+
+def test_a_job_that_can_never_fit_under_a_ceiling_is_told_so(make_daemon):
+    """The general ceiling refuses them first, but only for now."""
+    quota = {"gpuEquivalents": {"ceiling": "8"}, f"{GPU}/H100": {"ceiling": "4"}}
+    pair = [member(f"m{i}", {GPU: 3}, "pair", 2) for i in range(2)]
+    for pod in pair:
+        pod["spec"].update(ON_H100)
+    daemon = make_daemon([shapes.cards("n1"), shapes.cards("n2", 8, "NVIDIA-L40S"), running("busy", {GPU: 8}, "n2"),
+                          shapes.pod("never", {GPU: 8}, **ON_H100), shapes.pod("later", {GPU: 8}), *pair], documents(quota))
+    items = planned(daemon, 4)
+    assert items["never"]["headline"] == f"The pod needs 8 H100 {GPU}, and can never fit while the ceiling of tenant vision is 4"
+    assert items["later"]["headline"] == "Tenant vision uses 8 of its 8 GPUs, and the pod needs 8"
+    assert items["m0"]["headline"] == f"Group pair needs at least 6 {GPU}/H100, but the ceiling of tenant vision is 4"

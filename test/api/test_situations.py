@@ -54,32 +54,32 @@ QUOTA = {
     "a ceiling": Situation(
         [shapes.cards("n1", 4)], documents({"gpuEquivalents": {"ceiling": "2"}}),
         [running("a", {GPU: 2}, "n1")], shapes.pod("p", {GPU: 1}), "QuotaCeiling",
-        "Tenant vision uses 2 of its 2 GPUs, and the pod needs 1: 1 too many", "waitFor grant"),
+        "Tenant vision uses 2 of its 2 GPUs, and the pod needs 1", "waitFor grant"),
     "a ceiling that small pods fill": Situation(
         [shapes.cards("n1", 4), shapes.cards("n2", 4)], documents({"gpuEquivalents": {"ceiling": "3"}}),
         [running("a", {GPU: 1}, "n1"), running("b", {GPU: 1}, "n2"), running("c", {GPU: 1}, "n2")],
         shapes.pod("p", {GPU: 2}), "QuotaCeiling",
-        "Tenant vision uses 3 of its 3 GPUs, and the pod needs 2: 2 too many", "waitFor grant"),
+        "Tenant vision uses 3 of its 3 GPUs, and the pod needs 2", "waitFor grant"),
     "more than a tenant may ever have": Situation(
         [shapes.cards("n1", 4)], documents({"gpuEquivalents": {"ceiling": "1"}}), [],
         shapes.pod("p", {GPU: 2}), "QuotaCeiling",
-        "Tenant vision may use 1 GPU at most, and the pod needs 2: 1 too many", "change grant"),
+        "The pod needs 2 GPUs, and can never fit while the ceiling of tenant vision is 1", "change grant"),
     "a ceiling, and no node is so large": Situation(
         [shapes.cards("n1", 4)], documents({"gpuEquivalents": {"ceiling": "2"}}), [],
         shapes.pod("p", {GPU: 8}), "QuotaCeiling",
-        "Tenant vision may use 2 GPUs at most, and the pod needs 8: 6 too many. Also, no node has 8 of nvidia.com/gpu", "change"),
+        "The pod needs 8 GPUs, and can never fit while the ceiling of tenant vision is 2. Also, no node has 8 of nvidia.com/gpu", "change"),
     "a ceiling for one model": Situation(
         [shapes.cards("n1", 4)], documents({"gpuEquivalents/H100": {"ceiling": "1"}}),
         [running("a", {GPU: 1}, "n1")], shapes.pod("p", {GPU: 1}), "QuotaCeiling",
-        "Tenant vision uses 1 of its 1 H100 GPU, and the pod needs 1: 1 too many", "waitFor grant"),
+        "Tenant vision uses 1 of its 1 H100 GPU, and the pod needs 1", "waitFor grant"),
     "a ceiling for memory": Situation(
         [shapes.cards("n1", 4)], documents({"memoryGiB": {"ceiling": "100"}}),
         [running("a", {GPU: 1}, "n1")], shapes.pod("p", {GPU: 1}), "QuotaCeiling",
-        "Tenant vision uses 80 of its 100 GiB of GPU memory, and the pod needs 80: 60 too much", "waitFor grant"),
+        "Tenant vision uses 80 of its 100 GiB of GPU memory, and the pod needs 80", "waitFor grant"),
     "a ceiling for cost": Situation(
         [shapes.cards("n1", 4)], documents({"costPerHour": {"ceiling": "5"}}),
         [running("a", {GPU: 1}, "n1")], shapes.pod("p", {GPU: 1}), "QuotaCeiling",
-        "Tenant vision uses 4.5 of its 5 in GPU cost per hour, and the pod needs 4.5: 4 too much", "waitFor grant"),
+        "Tenant vision uses 4.5 of its 5 in GPU cost per hour, and the pod needs 4.5", "waitFor grant"),
     "a ceiling for cost, and no price": Situation(
         [shapes.cards("n1", 4, "NVIDIA-RTX-A2000")], documents({"costPerHour": {"ceiling": "5"}}), [],
         shapes.pod("p", {GPU: 1}), "QuotaCeiling",
@@ -87,7 +87,7 @@ QUOTA = {
     "a ceiling for one resource": Situation(
         [shapes.mixed("m1", {"3g.40gb": 4})], documents({MIG: {"ceiling": "1"}}),
         [running("a", {MIG: 1}, "m1")], shapes.pod("p", {MIG: 1}), "QuotaCeiling",
-        "Tenant vision uses 1 of its 1 nvidia.com/mig-3g.40gb, and the pod needs 1: 1 too many", "waitFor grant"),
+        "Tenant vision uses 1 of its 1 nvidia.com/mig-3g.40gb, and the pod needs 1", "waitFor grant"),
     "a budget": Situation(
         [shapes.cards("n1", 4)], documents(budget={"gpuHours": "0", "cost": "100", "period": "month"}), [],
         shapes.pod("p", {GPU: 1}), "BudgetSpent",

@@ -9,16 +9,15 @@ static void amounts_are_said_as_people_do(void **state)
 		const char *unit;
 		int64_t parts;
 		const char *said;
-		const char *excess;
 	} rows[] = {
-	    {"gpuEquivalents", SHK_PARTS, "1 GPU", "too many"},
-	    {"gpuEquivalents", 0, "0 GPUs", "too many"},
-	    {"gpuEquivalents/H100", 2 * SHK_PARTS, "2 H100 GPUs", "too many"},
-	    {"computeSlices", 7 * SHK_PARTS, "7 compute slices", "too many"},
-	    {"memoryGiB/L4", SHK_PARTS / 2, "0.5 GiB of L4 GPU memory", "too much"},
-	    {"costPerHour", SHK_PARTS, "1 in GPU cost per hour", "too much"},
-	    {"nvidia.com/gpu.shared", SHK_PARTS, "1 nvidia.com/gpu.shared", "too many"},
-	    {"nvidia.com/gpu/L4", 3 * SHK_PARTS, "3 L4 nvidia.com/gpu", "too many"},
+	    {"gpuEquivalents", SHK_PARTS, "1 GPU"},
+	    {"gpuEquivalents", 0, "0 GPUs"},
+	    {"gpuEquivalents/H100", 2 * SHK_PARTS, "2 H100 GPUs"},
+	    {"computeSlices", 7 * SHK_PARTS, "7 compute slices"},
+	    {"memoryGiB/L4", SHK_PARTS / 2, "0.5 GiB of L4 GPU memory"},
+	    {"costPerHour", SHK_PARTS, "1 in GPU cost per hour"},
+	    {"nvidia.com/gpu.shared", SHK_PARTS, "1 nvidia.com/gpu.shared"},
+	    {"nvidia.com/gpu/L4", 3 * SHK_PARTS, "3 L4 nvidia.com/gpu"},
 	};
 	struct shk_arena arena;
 
@@ -27,7 +26,6 @@ static void amounts_are_said_as_people_do(void **state)
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		assert_string_equal(shk_quantity(rows[i].unit, rows[i].parts, &arena),
 				    rows[i].said);
-		assert_string_equal(shk_quantity_excess(rows[i].unit), rows[i].excess);
 	}
 	shk_arena_fini(&arena);
 }

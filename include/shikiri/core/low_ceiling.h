@@ -1,0 +1,22 @@
+/* low_ceiling.h - a ceiling that pods would exceed even if their tenant ran nothing else. Pure. */
+#ifndef SHIKIRI_CORE_LOW_CEILING_H
+#define SHIKIRI_CORE_LOW_CEILING_H
+
+#include "shikiri/core/request.h"
+#include "shikiri/core/view.h"
+
+struct shk_low_ceiling {
+	const char *unit; /* NULL: there is none */
+	const char *kind; /* "tenant" or "subtenant" */
+	const char *owner;
+	int64_t ceiling; /* in parts, with active grants */
+	int64_t need;    /* on the node that charges least */
+};
+
+/* For n such pods together, on any nodes that they select. It finds none for ResourceClaims, whose
+ * charge depends on the devices. */
+struct shk_low_ceiling shk_low_ceiling_find(const struct shk_view *view,
+					    const struct shk_claim *claim, int64_t n, int64_t now_s,
+					    struct shk_arena *arena);
+
+#endif

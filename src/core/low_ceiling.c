@@ -1,0 +1,77 @@
+#include "shikiri/core/low_ceiling.h"
+
+#include "shikiri/base/units.h"
+#include "shikiri/core/decide.h"
+#include "shikiri/core/quota.h"
+#include "shikiri/core/subtenants.h"
+
+/* Cordons and taints come and go, so they rule out no node. */
+static bool may_use(const struct shk_view *view, const struct shk_claim *claim,
+		    const struct shk_node_base *base)
+{
+	const struct shk_pod *pod = claim->pod;
+
+	for (size_t i = 0; i < claim->resources.n; i++) {
+		const struct shk_pool *pool =
+		    shk_node_pool(base, claim->resources.items[i].resource);
+
+		if (!pool ||
+		    (pool->disguised && !pod->accept_shared && !view->policy->allow_disguised))
+			return false;
+	}
+	return !pod->placement || shk_placement_selects(pod->placement, base->facts);
+}
+
+static struct shk_low_ceiling find_on_node(const struct shk_limits *limits,
+					   const struct shk_claim *claim, int64_t n,
+					   const struct shk_node_base *base)
+{
+	struct shk_alloc alloc = {.model = base->product,
+				  .node_pool = shk_node_pool_name(base),
+				  .resources = claim->resources};
+	bool is_charged = shk_charge_vector(base, &alloc.resources, &alloc.charge);
+
+	for (size_t i = 0; is_charged && i < limits->n; i++) {
+		const struct shk_limit *limit = &limits->items[i];
+		const struct shk_tenant *owner =
+		    limit->is_of_subtenant ? limits->asker.subtenant : limits->asker.tenant;
+		int64_t need = shk_measure_take(&limit->measure, &alloc);
+
+		if (!limit->unlimited && need > 0 && shk_muldiv(need, n, 1, 1, &need) &&
+		    need > limit->ceiling)
+			return (struct shk_low_ceiling){
+			    limit->unit, limit->is_of_subtenant ? "subtenant" : "tenant",
+			    owner->name, limit->ceiling, need};
+	}
+	return (struct shk_low_ceiling){.unit = NULL};
+}
+
+struct shk_low_ceiling shk_low_ceiling_find(const struct shk_view *view,
+					    const struct shk_claim *claim, int64_t n, int64_t now_s,
+					    struct shk_arena *arena)
+{
+	const struct shk_identity who = shk_pod_identify(view, claim->pod, arena);
+	const struct shk_asker asker = {.tenant = who.tenant, .subtenant = who.subtenant};
+	struct shk_low_ceiling closest = {.unit = NULL};
+	struct shk_limits limits;
+
+	if (!who.tenant || claim->n_requests > 0 || claim->has_devices)
+		return closest;
+	shk_limits_build_own(view, &(struct shk_moment){.now_s = now_s}, &asker, arena, &limits);
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_node_base *base = view->nodes[i]->base;
+		struct shk_low_ceiling found;
+
+		if (!may_use(view, claim, base) ||
+		    !shk_node_pool_admits(base->node_pool, who.tenant_name))
+			continue;
+		found = find_on_node(&limits, claim, n, base);
+		/* Several pods could spread over the ceilings of two models. */
+		if (!found.unit ||
+		    (n > 1 && closest.unit && !shk_str_equals(closest.unit, found.unit)))
+			return (struct shk_low_ceiling){.unit = NULL};
+		if (!closest.unit || found.need - found.ceiling < closest.need - closest.ceiling)
+			closest = found;
+	}
+	return closest;
+}
