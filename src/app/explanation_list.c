@@ -1,4 +1,5 @@
 /* explanation_list.c - all pods that wait for GPUs, each with its sentence. */
+#include "explainer.h"
 #include "explanation_priv.h"
 #include "shikiri/core/pod_class.h"
 #include "shikiri/core/subtenants.h"
@@ -47,14 +48,19 @@ struct shk_explanation *shk_service_waiting(const struct shk_edition *edition,
 /* --- pods that are alike -----------------------------------------------------------------------
  */
 
+struct verdict {
+	const struct shk_explanation *first;
+	enum shk_reason reason;
+	bool has_cause;
+};
+
 /* Those of one Job or Deployment are refused for the same reason: one is judged for all. */
 struct classes {
 	struct shk_arena arena;
 	struct shk_map numbers;
 	struct shk_pod_index *pods;
-	const struct shk_explanation **first; /* by number */
-	enum shk_reason *reasons;             /* by number */
-	bool *has_cause;                      /* by number */
+	struct verdict *verdicts; /* by number */
+	size_t cap;
 };
 
 /* All that a refusal depends on; in the arena of classes. */
@@ -107,15 +113,16 @@ static const char *queue_class_of(const struct inquiry *q, const char *class_,
 static bool copy_verdict(const struct inquiry *q, const struct classes *classes, const char *class_,
 			 struct shk_explanation *out)
 {
+	const struct verdict *verdict;
 	uint32_t number;
 
 	if (!class_ || !shk_map_find(&classes->numbers, class_, &number))
 		return false;
-	out->code = classes->first[number]->code;
-	out->headline =
-	    inquiry_is_withheld(q, classes->reasons[number]) && !classes->has_cause[number]
-		? inquiry_withheld_headline(q, classes->reasons[number])
-		: classes->first[number]->headline;
+	verdict = &classes->verdicts[number];
+	out->code = verdict->first->code;
+	out->headline = inquiry_is_withheld(q, verdict->reason) && !verdict->has_cause
+			    ? inquiry_withheld_headline(q, verdict->reason)
+			    : verdict->first->headline;
 	return true;
 }
 
@@ -141,48 +148,71 @@ static void judge(struct inquiry *q, struct classes *classes, struct shk_explana
 	if (inquiry_is_withheld(q, q->decision.furthest))
 		class_ = queue_class;
 	if (class_ && shk_map_add(&classes->numbers, class_, number)) {
-		classes->first[number] = out;
-		classes->reasons[number] = q->decision.furthest;
-		classes->has_cause[number] = q->cause != NULL;
+		classes->verdicts = shk_arena_grow(&classes->arena, classes->verdicts, number,
+						   &classes->cap, sizeof *classes->verdicts);
+		classes->verdicts[number] =
+		    (struct verdict){out, q->decision.furthest, q->cause != NULL};
 	}
+}
+
+struct shk_explainer {
+	struct inquiry shared; /* what all pods have in common */
+	struct shk_gate_verdicts gate;
+	struct classes classes;
+};
+
+struct shk_explainer *shk_explainer_open(struct shk_service *service,
+					 const struct shk_edition *edition,
+					 struct shk_reader *reader, struct shk_arena *arena)
+{
+	struct shk_explainer *explainer = SHK_NEW(arena, struct shk_explainer);
+	struct classes *classes = &explainer->classes;
+
+	shk_map_init(&classes->numbers, &classes->arena, 0);
+	classes->pods = inquiry_index_pods(edition, &classes->arena);
+	explainer->shared = (struct inquiry){.service = service,
+					     .edition = edition,
+					     .reader = reader,
+					     .arena = arena,
+					     .pods = classes->pods,
+					     .gate = &explainer->gate,
+					     .moment = shk_service_moment(service, edition, arena),
+					     .plan = shk_service_plan(service, edition)};
+	explainer->gate = shk_gate_decide(edition, explainer->shared.moment.now_s, NULL, arena);
+	return explainer;
+}
+
+void shk_explainer_explain(struct shk_explainer *explainer, struct shk_explanation *pod)
+{
+	struct shk_arena scratch = {0}; /* verdicts on thousands of nodes, each time */
+	struct inquiry q = explainer->shared;
+
+	q.arena = &scratch;
+	q.pod = &shk_edition_pod_named(q.edition, pod->namespace_, pod->name)->pod;
+	inquiry_open(&q);
+	if (!inquiry_answer(&q, pod))
+		judge(&q, &explainer->classes, pod);
+	pod->headline = shk_arena_strdup(explainer->shared.arena, pod->headline);
+	pod->queue = inquiry_queue_status(&q, true, explainer->shared.arena);
+	shk_arena_fini(&scratch);
+}
+
+void shk_explainer_close(struct shk_explainer *explainer)
+{
+	if (!explainer)
+		return;
+	shk_arena_fini(&explainer->classes.arena);
+	shk_pending_plan_unref(explainer->shared.plan);
 }
 
 void shk_service_explain_briefly(struct shk_service *service, const struct shk_edition *edition,
 				 struct shk_reader *reader, struct shk_arena *arena,
 				 struct shk_explanation *const *pods, size_t n)
 {
-	struct shk_moment moment = shk_service_moment(service, edition, arena);
-	const struct shk_gate_verdicts gate = shk_gate_decide(edition, moment.now_s, NULL, arena);
-	const struct shk_pending_plan *plan = shk_service_plan(service, edition);
-	struct classes classes = {.pods = NULL};
+	struct shk_explainer *explainer =
+	    n > 0 ? shk_explainer_open(service, edition, reader, arena) : NULL;
 
-	shk_arena_init(&classes.arena, 0);
-	if (n > 0)
-		classes.pods = inquiry_index_pods(edition, &classes.arena);
-	shk_map_init(&classes.numbers, &classes.arena, 0);
-	classes.first = SHK_NEW_ARRAY(&classes.arena, n, const struct shk_explanation *);
-	classes.reasons = SHK_NEW_ARRAY(&classes.arena, n, enum shk_reason);
-	classes.has_cause = SHK_NEW_ARRAY(&classes.arena, n, bool);
-	for (size_t i = 0; i < n; i++) {
-		struct shk_arena scratch; /* verdicts on thousands of nodes, each time */
-		struct inquiry q = {.service = service,
-				    .edition = edition,
-				    .reader = reader,
-				    .arena = &scratch,
-				    .pods = classes.pods,
-				    .gate = &gate,
-				    .moment = moment,
-				    .plan = plan};
-
-		shk_arena_init(&scratch, 0);
-		q.pod = &shk_edition_pod_named(edition, pods[i]->namespace_, pods[i]->name)->pod;
-		inquiry_open(&q);
-		if (!inquiry_answer(&q, pods[i]))
-			judge(&q, &classes, pods[i]);
-		pods[i]->headline = shk_arena_strdup(arena, pods[i]->headline);
-		pods[i]->queue = inquiry_queue_status(&q, true, arena);
-		shk_arena_fini(&scratch);
-	}
-	shk_arena_fini(&classes.arena);
-	shk_pending_plan_unref(plan);
+	for (size_t i = 0; i < n; i++)
+		shk_explainer_explain(explainer, pods[i]);
+	shk_explainer_close(explainer);
 }

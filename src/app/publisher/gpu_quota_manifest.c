@@ -122,7 +122,7 @@ static void put_pending(const struct shk_gpu_quota_content *content, struct shk_
 	shk_json_array(json, "pendingWorkloads");
 	for (size_t i = 0; i < content->namespace_.n_workloads && i < SHK_GPU_QUOTA_LISTED; i++) {
 		const struct shk_pending_workload *workload = &content->namespace_.workloads[i];
-		const struct shk_explanation *why = &content->whys[i];
+		const struct shk_explanation *why = content->whys[i];
 
 		shk_json_object(json, NULL);
 		shk_json_string(json, "workload", workload->name);

@@ -13,7 +13,7 @@ struct shk_gpu_quota_content {
 	int64_t now_s;
 	const struct shk_tenant *tenant;
 	struct shk_pending_namespace namespace_;
-	const struct shk_explanation *whys; /* of the first pod of each listed workload */
+	const struct shk_explanation *whys[SHK_GPU_QUOTA_LISTED]; /* of each one's first pod */
 	const struct shk_available *available;
 };
 

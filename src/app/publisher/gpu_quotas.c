@@ -10,10 +10,6 @@
 #define LONGEST_RETRY_MS INT64_C(300000)
 #define SETTLE_MS        INT64_C(5000) /* a new leader's first plans may differ from its later ones */
 
-/* Of one call: */
-#define MOST_EXPLAINED ((size_t)256) /* workloads */
-#define MOST_WORK_US   INT64_C(10000)
-
 #define PATH SHK_KUBE_CUSTOM_API "namespaces/%s/" SHK_GPU_QUOTA_PLURAL "/" SHK_GPU_QUOTA_NAME
 
 /* Stands for the digest of an object that does not exist. */
@@ -171,30 +167,15 @@ static void add_if_due(struct batch *batch, struct record *record, bool is_urgen
 	    .tenant = who.tenant_name, .namespace_ = record->namespace_, .subject = task};
 }
 
-/* Also ends the batch before the first namespace with too many workloads for it. */
-static void explain_workloads(struct batch *batch)
-{
-	const struct shk_pod *pods[MOST_EXPLAINED] = {NULL};
-	size_t *offsets = SHK_NEW_ARRAY(batch->round->arena, batch->n, size_t);
-	const struct shk_explanation *whys;
-	size_t n_tasks = 0;
-	size_t n = 0;
-
-	for (; n_tasks < batch->n && n + SHK_GPU_QUOTA_LISTED <= MOST_EXPLAINED; n_tasks++) {
-		const struct task *task = batch->items[n_tasks].subject;
-		const struct shk_pending_namespace *pending = &task->content.namespace_;
-
-		offsets[n_tasks] = n;
-		for (size_t k = 0; k < pending->n_workloads && k < SHK_GPU_QUOTA_LISTED; k++)
-			pods[n++] = pending->workloads[k].first[0];
-	}
-	batch->n = n_tasks;
-	whys = shk_publisher_explain(batch->round, pods, n);
-	for (size_t i = 0; i < batch->n; i++)
-		((struct task *)batch->items[i].subject)->content.whys = &whys[offsets[i]];
-}
-
 /* --- writing ---------------------------------------------------------------------------------- */
+
+static void explain_workloads(const struct shk_publisher_round *round,
+			      struct shk_gpu_quota_content *content)
+{
+	for (size_t i = 0; i < content->namespace_.n_workloads && i < SHK_GPU_QUOTA_LISTED; i++)
+		content->whys[i] =
+		    shk_publisher_explain(round, content->namespace_.workloads[i].first[0]);
+}
 
 /* A tenant's namespaces have the same answer, unless they are subtenants. */
 static const struct shk_available *find_available(struct batch *batch,
@@ -233,6 +214,7 @@ static uint64_t make_request(struct batch *batch, struct task *task,
 					      .text = "{}"};
 		return ABSENT;
 	}
+	explain_workloads(batch->round, &task->content);
 	task->content.available = find_available(batch, &task->content);
 	*ret_request = (struct shk_kube_request){
 	    .verb = SHK_KUBE_APPLY,
@@ -293,11 +275,12 @@ void shk_gpu_quotas_write(struct shk_gpu_quotas *quotas, const struct shk_publis
 			add_if_due(&batch, open_record(quotas, tenancy->namespaces[i].name),
 				   is_urgent);
 	}
+	if (batch.n == 0)
+		return;
 	shk_rotation_sort(rotation, batch.items, batch.n);
-	explain_workloads(&batch);
 	shk_map_init(&batch.availabilities, round->arena, 0);
 	batch.available = SHK_NEW_ARRAY(round->arena, batch.n, struct shk_available);
-	until_us = shk_clock_thread_us() + MOST_WORK_US;
+	until_us = shk_publisher_begin_checks(round);
 	for (size_t i = 0; i < batch.n && check_object(&batch, batch.items[i].subject, budget);
 	     i++) {
 		shk_rotation_serve(rotation, &batch.items[i]);

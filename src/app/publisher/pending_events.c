@@ -3,10 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FIRST_S     INT64_C(10)
-#define APART_S     INT64_C(60)
-#define REPEAT_S    INT64_C(1800) /* half of the time for which the API server keeps an event */
-#define MOST_CHECKS ((size_t)64)  /* in a round */
+#include "shikiri/base/clock.h"
+
+#define FIRST_S  INT64_C(10)
+#define APART_S  INT64_C(60)
+#define REPEAT_S INT64_C(1800) /* half of the time for which the API server keeps an event */
 
 /* --- when an event is due --------------------------------------------------------------------- */
 
@@ -193,8 +194,9 @@ make_event(const struct target *target, const struct shk_explanation *why, struc
 
 /* false: its event has to wait. */
 static bool check_target(const struct shk_publisher_round *round, const struct target *target,
-			 const struct shk_explanation *why, struct shk_write_budget *budget)
+			 struct shk_write_budget *budget)
 {
+	const struct shk_explanation *why = shk_publisher_explain(round, target->pod);
 	struct shk_event_history *history = &target->record->history;
 
 	if (shk_event_history_see(history, shk_str_hash(why->code), round->moment.now_s)) {
@@ -213,9 +215,7 @@ void shk_pending_events_write(struct shk_pending_events *events,
 			      struct shk_write_budget *budget)
 {
 	struct targets targets = {.events = events, .round = round};
-	const struct shk_pod *pods[MOST_CHECKS];
-	const struct shk_explanation *whys;
-	size_t n;
+	int64_t until_us;
 
 	for (size_t i = 0; i < round->pending.by_name.n; i++)
 		add_namespace(&targets, &round->pending.namespaces[i]);
@@ -223,12 +223,13 @@ void shk_pending_events_write(struct shk_pending_events *events,
 	if (targets.n == 0)
 		return;
 	shk_rotation_sort(&events->rotation, targets.items, targets.n);
-	for (n = 0; n < targets.n && n < MOST_CHECKS; n++)
-		pods[n] = ((const struct target *)targets.items[n].subject)->pod;
-	whys = shk_publisher_explain(round, pods, n);
-	for (size_t i = 0; i < n && check_target(round, targets.items[i].subject, &whys[i], budget);
-	     i++)
+	until_us = shk_publisher_begin_checks(round);
+	for (size_t i = 0; i < targets.n && check_target(round, targets.items[i].subject, budget);
+	     i++) {
 		shk_rotation_serve(&events->rotation, &targets.items[i]);
+		if (shk_clock_thread_us() > until_us)
+			break;
+	}
 }
 
 void shk_pending_events_fini(struct shk_pending_events *events)

@@ -14,6 +14,7 @@
 #define REST_FACTOR 20             /* the thread rests so many times as long as it has worked */
 #define RECHECK_MS  INT64_C(10000) /* plans, grants and budgets change with time alone */
 #define DEADLINE_MS INT64_C(10000)
+#define CHECKS_US   INT64_C(10000) /* of CPU time, for each writer in a round */
 /* In a round. The API client sends 20 requests a second, and a batch of nudges takes 16. */
 #define MOST_WRITES ((size_t)4)
 
@@ -47,7 +48,7 @@ bool shk_publisher_send(const struct shk_publisher_round *round, struct shk_writ
 {
 	struct shk_kube_request timed = *request;
 
-	timed.deadline_ms = round->now_ms + DEADLINE_MS;
+	timed.deadline_ms = shk_clock_boot_ms() + DEADLINE_MS;
 	budget->wants_more = budget->n_left == 0 || !shk_feed_send(round->feed, &timed);
 	if (!budget->wants_more)
 		budget->n_left--;
@@ -61,22 +62,27 @@ static bool sees_no_tenant(const void *context, const char *tenant)
 	return false;
 }
 
-const struct shk_explanation *shk_publisher_explain(const struct shk_publisher_round *round,
-						    const struct shk_pod *const *pods, size_t n)
+int64_t shk_publisher_begin_checks(const struct shk_publisher_round *round)
 {
-	struct shk_reader reader = {.sees = sees_no_tenant, .looks = INT64_MAX};
-	struct shk_explanation *answers = SHK_NEW_ARRAY(round->arena, n, struct shk_explanation);
-	struct shk_explanation **each = SHK_NEW_ARRAY(round->arena, n, struct shk_explanation *);
+	if (!*round->explainer && round->pending.by_name.n > 0) {
+		struct shk_reader *reader = SHK_NEW(round->arena, struct shk_reader);
 
-	for (size_t i = 0; i < n; i++) {
-		answers[i].namespace_ = pods[i]->namespace_;
-		answers[i].name = pods[i]->name;
-		each[i] = &answers[i];
+		*reader = (struct shk_reader){.sees = sees_no_tenant, .looks = INT64_MAX};
+		*round->explainer =
+		    shk_explainer_open(round->service, round->plan->edition, reader, round->arena);
 	}
-	if (n > 0)
-		shk_service_explain_briefly(round->service, round->plan->edition, &reader,
-					    round->arena, each, n);
-	return answers;
+	return shk_clock_thread_us() + CHECKS_US;
+}
+
+const struct shk_explanation *shk_publisher_explain(const struct shk_publisher_round *round,
+						    const struct shk_pod *pod)
+{
+	struct shk_explanation *answer = SHK_NEW(round->arena, struct shk_explanation);
+
+	answer->namespace_ = pod->namespace_;
+	answer->name = pod->name;
+	shk_explainer_explain(*round->explainer, answer);
+	return answer;
 }
 
 /* --- rounds ----------------------------------------------------------------------------------- */
@@ -108,6 +114,7 @@ static void run_round(struct shk_publisher *publisher, const struct shk_pending_
 		      int64_t now_ms)
 {
 	struct shk_arena arena = {0};
+	struct shk_explainer *explainer = NULL;
 	const struct shk_publisher_round round = {
 	    .service = publisher->service,
 	    .feed = publisher->service->feed,
@@ -119,10 +126,12 @@ static void run_round(struct shk_publisher *publisher, const struct shk_pending_
 	    .first_ms = publisher->first_ms ? publisher->first_ms : now_ms,
 	    .leads_since_s = publisher->leads_since_s,
 	    .arena = &arena,
+	    .explainer = &explainer,
 	};
 
 	publisher->first_ms = round.first_ms;
 	run_writers(publisher, &round);
+	shk_explainer_close(explainer);
 	shk_arena_fini(&arena);
 }
 

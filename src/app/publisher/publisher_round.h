@@ -2,6 +2,7 @@
 #ifndef SHIKIRI_APP_PUBLISHER_ROUND_H
 #define SHIKIRI_APP_PUBLISHER_ROUND_H
 
+#include "explainer.h"
 #include "feed.h"
 #include "pending_workloads.h"
 #include "shikiri/app/explanation.h"
@@ -19,6 +20,7 @@ struct shk_publisher_round {
 	int64_t first_ms; /* of this leader's first round */
 	int64_t leads_since_s;
 	struct shk_arena *arena;
+	struct shk_explainer **explainer; /* opened for the first writer that has work */
 };
 
 /* One writer's part of the round's writes. */
@@ -44,9 +46,12 @@ static inline struct shk_last_check shk_publisher_check(const struct shk_publish
 bool shk_publisher_send(const struct shk_publisher_round *round, struct shk_write_budget *budget,
 			const struct shk_kube_request *request);
 
-/* The code, headline and position of each Pending pod, as anybody in its namespace may read them.
+/* Call before a writer's checks. Returns the thread's CPU time after which it should begin no more.
+ */
+int64_t shk_publisher_begin_checks(const struct shk_publisher_round *round);
+/* The code, headline and queue status of a Pending pod, as anybody in its namespace may read them.
  */
 const struct shk_explanation *shk_publisher_explain(const struct shk_publisher_round *round,
-						    const struct shk_pod *const *pods, size_t n);
+						    const struct shk_pod *pod);
 
 #endif
