@@ -29,6 +29,7 @@ static void print_help(struct cli *cli, const struct shk_value *help)
 static void print_queue(struct cli *cli, const struct shk_value *answer)
 {
 	const char *position = cli_scalar_at(cli, answer, "position");
+	const char *ahead = cli_scalar_at(cli, answer, "jobsAhead");
 	const char *group = cli_scalar_at(cli, answer, "group");
 	const char *message = cli_scalar_at(cli, answer, "queueMessage");
 	const char *reserved = cli_show_list(cli, shk_value_get(answer, "reservedNodes"), ", ");
@@ -37,6 +38,8 @@ static void print_queue(struct cli *cli, const struct shk_value *answer)
 		return;
 	shk_buf_printf(&cli->out, "\n" CLI_BOLD "Queue" CLI_PLAIN "  position %s%s%s\n", position,
 		       *group ? ", group " : "", group);
+	if (*ahead && strcmp(position, "1") != 0)
+		shk_buf_printf(&cli->out, "  Jobs ahead for the same GPUs: %s\n", ahead);
 	if (*message && strcmp(message, cli_scalar_at(cli, answer, "headline")) != 0)
 		cli_wrap(cli, message, 2, cli->columns);
 	if (*reserved)

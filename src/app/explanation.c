@@ -650,6 +650,7 @@ static const struct shk_scoring *score_now(const struct inquiry *q)
 static void explain(struct inquiry *q, struct shk_explanation *out)
 {
 	q->plan = shk_service_plan(q->service, q->edition);
+	q->jobs_ahead = shk_jobs_ahead_new(q->plan, q->moment.now_s, q->arena);
 	inquiry_open(q);
 	out->queue = inquiry_queue_status(q, false, q->arena);
 	out->priority = q->claim.priority;

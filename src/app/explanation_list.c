@@ -179,6 +179,8 @@ struct shk_explainer *shk_explainer_open(struct shk_service *service,
 					     .moment = shk_service_moment(service, edition, arena),
 					     .plan = shk_service_plan(service, edition)};
 	explainer->gate = shk_gate_decide(edition, explainer->shared.moment.now_s, NULL, arena);
+	explainer->shared.jobs_ahead = shk_jobs_ahead_new(
+	    explainer->shared.plan, explainer->shared.moment.now_s, &classes->arena);
 	return explainer;
 }
 

@@ -7,6 +7,7 @@
 #include "shikiri/core/decide.h"
 #include "shikiri/core/peers.h"
 #include "shikiri/pending/gate.h"
+#include "shikiri/pending/jobs_ahead.h"
 #include "shikiri/pending/plan.h"
 
 struct inquiry {
@@ -17,6 +18,8 @@ struct inquiry {
 	const char *unknown; /* why nothing can be said of the cluster, or NULL */
 	struct shk_moment moment;
 	const struct shk_pending_plan *plan;
+	struct shk_jobs_ahead *jobs_ahead; /* of that plan */
+
 	const struct shk_pod *pod; /* NULL: none is known by that name */
 	const struct shk_alloc *alloc;
 	const struct shk_member *member; /* NULL: the pod is not in the queue */

@@ -108,21 +108,12 @@ static const char *tell_disagreement(const struct inquiry *q)
 				q->pod->group->name);
 }
 
-/* Members that request at least what this pod does. Those with ResourceClaims may share devices. */
 static int64_t count_like_members(const struct inquiry *q)
 {
-	const struct shk_vector *own = &q->member->claim->resources;
 	int64_t n = 0;
 
-	for (size_t i = 0; i < entry_of(q)->n_members; i++) {
-		const struct shk_claim *claim = entry_of(q)->members[i].claim;
-		bool counts = claim->n_requests == 0 && !claim->has_devices;
-
-		for (size_t k = 0; counts && k < own->n; k++)
-			counts = shk_vector_get(&claim->resources, own->items[k].resource) >=
-				 own->items[k].count;
-		n += counts;
-	}
+	for (size_t i = 0; i < entry_of(q)->n_members; i++)
+		n += shk_low_ceiling_counts(q->member->claim, entry_of(q)->members[i].claim);
 	return n;
 }
 
@@ -464,6 +455,8 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 	if (!q->member)
 		return status;
 	status.position = entry_of(q)->position;
+	status.has_jobs_ahead =
+	    shk_jobs_ahead_count(q->jobs_ahead, entry_of(q), &status.jobs_ahead);
 	if (entry_of(q)->state == SHK_ENTRY_BACKOFF ||
 	    (entry_of(q)->state == SHK_ENTRY_BLOCKED && entry_of(q)->is_refused))
 		status.behind = "lapsedTurn";

@@ -75,3 +75,47 @@ struct shk_low_ceiling shk_low_ceiling_find(const struct shk_view *view,
 	}
 	return closest;
 }
+
+static bool is_same_selector(const struct shk_selector *a, const struct shk_selector *b)
+{
+	bool is_same = a->n == b->n;
+
+	for (size_t i = 0; is_same && i < a->n; i++) {
+		const struct shk_requirement *x = &a->items[i];
+		const struct shk_requirement *y = &b->items[i];
+
+		is_same =
+		    x->op == y->op && x->n_values == y->n_values && shk_str_equals(x->key, y->key);
+		for (size_t k = 0; is_same && k < x->n_values; k++)
+			is_same = shk_str_equals(x->values[k], y->values[k]);
+	}
+	return is_same;
+}
+
+static bool selects_no_more(const struct shk_placement *own, const struct shk_placement *other)
+{
+	if (!own || (own->selector.n == 0 && !own->has_terms))
+		return true;
+	if (!other || other->n_terms != own->n_terms)
+		return false;
+	for (size_t i = 0; i < own->n_terms; i++) {
+		if (!is_same_selector(&own->terms[i].labels, &other->terms[i].labels) ||
+		    !is_same_selector(&own->terms[i].fields, &other->terms[i].fields))
+			return false;
+	}
+	return is_same_selector(&own->selector, &other->selector);
+}
+
+bool shk_low_ceiling_counts(const struct shk_claim *claim, const struct shk_claim *other)
+{
+	if (other->n_requests > 0 || other->has_devices ||
+	    (other->pod->accept_shared && !claim->pod->accept_shared))
+		return false;
+	for (size_t i = 0; i < claim->resources.n; i++) {
+		const struct shk_amount *asked = &claim->resources.items[i];
+
+		if (shk_vector_get(&other->resources, asked->resource) < asked->count)
+			return false;
+	}
+	return selects_no_more(claim->pod->placement, other->pod->placement);
+}

@@ -92,6 +92,10 @@ static void write_queue(const struct shk_queue_status *queue, struct shk_json *j
 		shk_json_int(json, "position", queue->position);
 	else
 		shk_json_null(json, "position");
+	if (queue->has_jobs_ahead)
+		shk_json_int(json, "jobsAhead", queue->jobs_ahead);
+	else
+		shk_json_null(json, "jobsAhead");
 	write_text_or_null(json, "group", queue->group);
 	write_text_or_null(json, "behind", queue->behind);
 	shk_json_string(json, "queueMessage", queue->message ? queue->message : "");

@@ -48,6 +48,10 @@ static void write_wait(const struct shk_explanation *pod, struct shk_arena *aren
 		shk_json_int(json, "position", pod->queue.position);
 	else
 		shk_json_null(json, "position");
+	if (pod && pod->queue.has_jobs_ahead)
+		shk_json_int(json, "jobsAhead", pod->queue.jobs_ahead);
+	else
+		shk_json_null(json, "jobsAhead");
 	shk_json_string(json, "code", pod ? pod->code : NULL);
 	shk_json_string(json, "headline",
 			pod ? shk_headline_split(pod->headline, arena, &detail) : NULL);

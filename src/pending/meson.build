@@ -1,5 +1,5 @@
 lib_pending = static_library('pending',
-  'gate.c', 'gate_depth.c', 'gate_text.c', 'gate_trial.c', 'gate_waiters.c', 'least_charge.c',
+  'gate.c', 'gate_depth.c', 'gate_text.c', 'gate_trial.c', 'gate_waiters.c', 'jobs_ahead.c', 'least_charge.c',
   'backfill.c', 'budget.c', 'lenders.c', 'limiter.c',
   'subtenant_shares.c', 'subtenants.c', 'turn_nominations.c',
   'classes.c', 'entries.c', 'lapses.c', 'list.c', 'order.c', 'place.c', 'plan.c', 'progress.c', 'reserve.c', 'sites.c',

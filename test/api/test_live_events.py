@@ -39,7 +39,7 @@ def test_a_waiting_job_is_told_why_once_although_filter_was_never_called(world):
     listed = {one["name"]: one for one in daemon.admin.get(API + "/waiting").json()["items"]}
     first = listed["train-0"]
     assert notes(world)["Pod/train-0"].startswith(f"{first['code']}: {first['headline']}")
-    assert notes(world)["Pod/train-0"].endswith(f". Position in the queue: {first['position']}")
+    assert notes(world)["Pod/train-0"].endswith(f". Jobs ahead for the same GPUs: {first['jobsAhead']}")
     assert notes(world)["Job/train"] == notes(world)["Pod/train-0"] + ". This is about pod train-0 (5 Pending)"
     job, = world.events({"metadata": {"uid": "uid-train"}})
     assert (job["regarding"]["apiVersion"], job["regarding"]["namespace"]) == ("batch/v1", "vision-train")

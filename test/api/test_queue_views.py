@@ -13,7 +13,7 @@ from test_cli import ctl
 from town import MINE, documents, listed, member, running
 
 GUARANTEED = {"gpuEquivalents": {"guaranteed": "8", "ceiling": "24", "lendable": "8"}}
-QUEUE_FIELDS = ("position", "group", "behind", "queueMessage", "reservedNodes")
+QUEUE_FIELDS = ("position", "jobsAhead", "group", "behind", "queueMessage", "reservedNodes")
 
 
 def waiting(daemon, query="", **options):
@@ -78,7 +78,7 @@ def test_the_api_pages_by_name_and_the_terminal_shows_queue_order(make_daemon):
     daemon = crowded(make_daemon, "reservation", shapes.pod("gated", {GPU: 1}, "nlp", schedulingGates=[{"name": "x"}]))
     items = planned(daemon, 2)
     assert list(items) == ["a", "gated", "z"]
-    assert [items["gated"][key] for key in QUEUE_FIELDS] == [None, None, None, "", []]
+    assert [items["gated"][key] for key in QUEUE_FIELDS] == [None, None, None, None, "", []]
     assert waiting(daemon, "?limit=1")["a"]["position"] == 2
     rows = ctl("get", "waiting", "-o", "csv", server=daemon.admin.url).rows()
     assert [(row["NAME"], row["POSITION"], row["BEHIND"], row["RESERVED"]) for row in rows] == [
@@ -199,12 +199,38 @@ ON_H100 = {"nodeSelector": {"nvidia.com/gpu.product": shapes.H100}}
 def test_a_job_that_can_never_fit_under_a_ceiling_is_told_so(make_daemon):
     """The general ceiling refuses them first, but only for now."""
     quota = {"gpuEquivalents": {"ceiling": "8"}, f"{GPU}/H100": {"ceiling": "4"}}
-    pair = [member(f"m{i}", {GPU: 3}, "pair", 2) for i in range(2)]
-    for pod in pair:
-        pod["spec"].update(ON_H100)
+    pair = [member(f"m{i}", 2, 3, "pair", **ON_H100) for i in range(2)]
+    mixed = [member("x0", 2, 3, "mixed", **ON_H100), member("x1", 2, 3, "mixed", nodeSelector={"kubernetes.io/hostname": "n2"})]
     daemon = make_daemon([shapes.cards("n1"), shapes.cards("n2", 8, "NVIDIA-L40S"), running("busy", {GPU: 8}, "n2"),
-                          shapes.pod("never", {GPU: 8}, **ON_H100), shapes.pod("later", {GPU: 8}), *pair], documents(quota))
-    items = planned(daemon, 4)
+                          shapes.pod("never", {GPU: 8}, **ON_H100), shapes.pod("later", {GPU: 8}), *pair, *mixed], documents(quota))
+    items = planned(daemon, 6)
+    assert "needs at least" not in items["x0"]["headline"]
     assert items["never"]["headline"] == f"The pod needs 8 H100 {GPU}, and can never fit while the ceiling of tenant vision is 4"
     assert items["later"]["headline"] == "Tenant vision uses 8 of its 8 GPUs, and the pod needs 8"
     assert items["m0"]["headline"] == f"Group pair needs at least 6 {GPU}/H100, but the ceiling of tenant vision is 4"
+    assert [items[name]["jobsAhead"] for name in ("never", "later", "m0")] == [None, 0, None]
+
+
+def test_only_jobs_that_want_the_same_gpus_count_as_ahead(make_daemon):
+    slices = {"nvidia.com/mig-3g.40gb": 1}
+    queue = [  # name, namespace, request, selector, jobs ahead
+        ("at-ceiling", MINE, {GPU: 1}, {}, 0),
+        ("sweep-0", "nlp", {GPU: 1}, ON_H100, 0),
+        ("sweep-1", "nlp", {GPU: 1}, ON_H100, 0),
+        ("slice", "nlp", slices, {}, 0),
+        ("l40s", "nlp", {GPU: 1}, {"nodeSelector": {"nvidia.com/gpu.product": "NVIDIA-L40S"}}, 0),
+        ("h100", "nlp", {GPU: 2}, ON_H100, 1),
+        ("any", "nlp", {GPU: 1}, {}, 3),
+        ("colleague", MINE, {GPU: 1}, {}, 5),
+        ("too-large", "nlp", {GPU: 9}, {}, None),
+    ]
+    pods = [aged(1, shapes.pod(name, request, ns, priority=20 - i, **spec)) for i, (name, ns, request, spec, _) in enumerate(queue)]
+    for pod in pods[1:3]:
+        pod["metadata"]["ownerReferences"] = [{"apiVersion": "batch/v1", "kind": "Job", "name": "sweep", "uid": "u", "controller": True}]
+    daemon = make_daemon([shapes.cards("n1"), shapes.cards("n2", 8, "NVIDIA-L40S"), shapes.mixed("m1", {"3g.40gb": 1}),
+                          running("a", {GPU: 8}, "n1"), running("b", {GPU: 8}, "n2", ns="nlp"), running("c", slices, "m1", ns="nlp"),
+                          *pods], documents({GPU: {"ceiling": "8"}}))
+    assert {name: item["jobsAhead"] for name, item in planned(daemon, len(queue)).items()} == {row[0]: row[-1] for row in queue}
+    assert "Jobs ahead for the same GPUs: 3\n" in ctl("explain", "pod", "nlp/any", server=daemon.admin.url).out
+    head, *rows = ctl("get", "workloads", server=daemon.admin.url, env={"COLUMNS": "80"}).lines()
+    assert [row[head.index("AHEAD"):][:5] for row in rows if "Pod/any" in row] == ["    3"]

@@ -23,6 +23,8 @@ struct shk_verdict_then {
 /* A Pending pod's place in the queue. */
 struct shk_queue_status {
 	uint32_t position;   /* from 1, across the cluster; 0: it is not in the queue */
+	uint32_t jobs_ahead; /* that want the same GPUs */
+	bool has_jobs_ahead; /* they were counted */
 	const char *group;   /* NULL: it declares none */
 	const char *behind;  /* why other pods come first, as the API names it; or NULL */
 	const char *message; /* that and the state of its group and reservation; may be NULL */

@@ -19,4 +19,8 @@ struct shk_low_ceiling shk_low_ceiling_find(const struct shk_view *view,
 					    const struct shk_claim *claim, int64_t n, int64_t now_s,
 					    struct shk_arena *arena);
 
+/* Whether other counts among those n pods: it requests at least as much, and selects no further
+ * node. Pods with ResourceClaims do not count, because they may share devices. */
+bool shk_low_ceiling_counts(const struct shk_claim *claim, const struct shk_claim *other);
+
 #endif

@@ -178,9 +178,9 @@ make_event(const struct target *target, const struct shk_explanation *why, struc
 	    .warning = true,
 	};
 
-	if (why->queue.position > 0)
-		event.message = shk_arena_printf(arena, "%s. Position in the queue: %u",
-						 event.message, (unsigned)why->queue.position);
+	if (why->queue.has_jobs_ahead)
+		event.message = shk_arena_printf(arena, "%s. Jobs ahead for the same GPUs: %u",
+						 event.message, (unsigned)why->queue.jobs_ahead);
 	if (!target->is_controller)
 		return event;
 	event.api_version = pod->controller->api_version;

@@ -79,7 +79,7 @@ spec:
 
 	// Why does my job wait?
 	for _, command := range []string{"-n borrower describe job train", "-n borrower describe pods"} {
-		events := user.awaitKubectl(command, ". Position in the queue: 1")
+		events := user.awaitKubectl(command, ". Jobs ahead for the same GPUs: 0")
 		expectText(t, events, "must borrow 4 GPUs")
 		expectText(t, events, "QuotaBorrowUnavailable: ")
 	}
