@@ -377,6 +377,9 @@ void pod_group_read(struct shk_arena *arena, const struct group_draft *draft, st
 		read_topology(arena, annotations->topology, &group);
 	read_nnodes(draft, &group);
 	group.is_of_job = shk_str_equals(draft->controller.kind, "Job");
+	group.is_of_deployment =
+	    shk_str_equals(draft->controller.kind, "ReplicaSet") ||
+	    shk_str_equals(draft->controller.kind, "Deployment"); /* in a manifest */
 	group.is_exclusive = annotations->exclusive && !annotations->node_selector;
 
 	struct shk_pod_group *copy = SHK_NEW(arena, struct shk_pod_group);

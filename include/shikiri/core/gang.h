@@ -68,6 +68,13 @@ const struct shk_pod *shk_gang_follower(const struct shk_view *view,
 const char *shk_gang_domain(const char *topology, const struct shk_pod *follower,
 			    const struct shk_node *node, struct shk_arena *arena);
 
+/* That set, with the pods of all sets that are at least as large counted in. Each pod of a
+ * LeaderWorkerSet is a set of its own, so one set alone says little. */
+struct shk_pod_set shk_gang_add_up(const struct shk_gang *gang, size_t set);
+/* An upper bound on the pods of the set that the node holds. */
+int64_t shk_gang_count_room(const struct shk_gang *gang, const struct shk_pod_set *set,
+			    const struct shk_node *node);
+
 /* Unless it returns SHK_GANG_PLACED, everything has been undone. */
 enum shk_gang_result shk_gang_place(const struct shk_gang *gang, struct shk_arena *arena);
 

@@ -189,7 +189,8 @@ struct shk_pod_group {
 	int32_t max_nodes;
 	bool has_invalid_nnodes;
 	bool is_by_controller;
-	bool is_of_job;    /* its controller is a Job */
+	bool is_of_job;        /* its controller is a Job */
+	bool is_of_deployment; /* or of a bare ReplicaSet */
 	bool is_exclusive; /* JobSet creates its Job's other pods only once the first has a node */
 	bool has_autoscaler; /* it is the head of a Ray cluster that autoscales */
 };

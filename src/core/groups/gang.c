@@ -159,9 +159,9 @@ static int64_t at_most(int64_t n, int64_t available, int64_t each)
 	return each > 0 && available / each < n ? available / each : n;
 }
 
-/* An upper bound on the pods of the set that the node holds. Those with DRA may share devices. */
-static int64_t count_room(const struct shk_gang *gang, const struct shk_pod_set *set,
-			  const struct shk_node *node)
+/* Pods with DRA may share devices. */
+int64_t shk_gang_count_room(const struct shk_gang *gang, const struct shk_pod_set *set,
+			    const struct shk_node *node)
 {
 	const struct shk_claim *claim = set->claim;
 	int64_t used_milli = gang->removes_pods ? 0 : node->load.cpu_milli;
@@ -190,8 +190,8 @@ static bool is_large_enough(const struct search *search, size_t domain)
 		int64_t missing = (int64_t)gang->sets[set].n;
 
 		for (size_t i = nodes.first; i < nodes.n && missing > 0; i++)
-			missing -=
-			    count_room(gang, &gang->sets[set], gang->view->nodes[nodes.items[i]]);
+			missing -= shk_gang_count_room(gang, &gang->sets[set],
+						       gang->view->nodes[nodes.items[i]]);
 		if (missing > 0)
 			return false;
 	}
@@ -408,18 +408,26 @@ static bool is_as_large(const struct shk_claim *claim, const struct shk_claim *t
 	return claim->pod->load.cpu_milli >= than->pod->load.cpu_milli && claim->pod->n_claims == 0;
 }
 
-/* Each pod of a LeaderWorkerSet is a set of its own, so the sets are added up. */
+struct shk_pod_set shk_gang_add_up(const struct shk_gang *gang, size_t set)
+{
+	struct shk_pod_set all = gang->sets[set];
+
+	for (size_t other = 0; other < gang->n_sets; other++) {
+		if (other != set && is_as_large(gang->sets[other].claim, all.claim))
+			all.n += gang->sets[other].n;
+	}
+	return all;
+}
+
 static bool may_hold(const struct subgroup *subgroup)
 {
 	const struct shk_gang *gang = &subgroup->gang;
 	const struct shk_node_list nodes = nodes_in(&subgroup->search, 0, subgroup->domain);
-	struct shk_pod_set all = gang->sets[0];
+	const struct shk_pod_set all = shk_gang_add_up(gang, 0);
 	int64_t room = 0;
 
-	for (size_t set = 1; set < gang->n_sets; set++)
-		all.n += is_as_large(gang->sets[set].claim, all.claim) ? gang->sets[set].n : 0;
 	for (size_t i = nodes.first; i < nodes.n && room < (int64_t)all.n; i++)
-		room += count_room(gang, &all, gang->view->nodes[nodes.items[i]]);
+		room += shk_gang_count_room(gang, &all, gang->view->nodes[nodes.items[i]]);
 	return room >= (int64_t)all.n;
 }
 
