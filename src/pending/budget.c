@@ -128,7 +128,8 @@ void shk_budget_rotate(struct planning *p, struct tenant *tenant)
 
 int64_t shk_budget_read(const struct planning *p)
 {
-	return p->plan->work + (int64_t)((p->arena.used + p->state->arena.used) / BYTES_PER_CHECK);
+	return p->plan->work - p->unbudgeted +
+	       (int64_t)((p->arena.used + p->state->arena.used) / BYTES_PER_CHECK);
 }
 
 static void charge_selectors(const struct planning *p, const struct entry *entry, int64_t excess)

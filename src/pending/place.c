@@ -60,16 +60,27 @@ static void drop_rejected(struct shk_node_list *nodes, const struct shk_decision
 	nodes->first += kept;
 }
 
-static size_t choose(const struct planning *p, const uint32_t *window,
+static bool is_reserved(const struct planning *p, uint32_t node)
+{
+	return p->was_reserved[node] || p->reserved_by[node];
+}
+
+/* Sets p->choice. */
+static size_t choose(struct planning *p, const uint32_t *window,
 		     const struct shk_decision *decision)
 {
-	for (size_t i = 0; i < decision->n_feasible; i++) {
-		uint32_t node = window[decision->order[i]];
+	size_t rank = 0;
+	size_t at;
 
-		if (!p->was_reserved[node] && !p->reserved_by[node])
-			return decision->order[i];
-	}
-	return decision->order[0];
+	while (rank < decision->n_feasible && is_reserved(p, window[decision->order[rank]]))
+		rank++;
+	at = decision->order[rank < decision->n_feasible ? rank : 0];
+	p->choice =
+	    (struct shk_node_choice){.node = window[at],
+				     .score = *decision->verdicts[at].score,
+				     .is_last_resort = decision->verdicts[at].is_last_resort,
+				     .is_reserved = is_reserved(p, window[at])};
+	return at;
 }
 
 /* With ret_alloc NULL it only looks. */
@@ -154,9 +165,9 @@ bool shk_member_has_slack(struct planning *p, const struct shk_member *member)
 
 /* --- an entry --------------------------------------------------------------------------------- */
 
-enum shk_gang_result
-shk_entry_search(struct planning *p, const struct entry *entry, struct shk_gang gang,
-		 struct shk_node_list (*list)(void *context, const struct shk_member *member))
+static struct shk_gang
+complete_gang(struct planning *p, const struct entry *entry, struct shk_gang gang,
+	      struct shk_node_list (*list)(void *context, const struct shk_member *member))
 {
 	struct shk_pod_set *sets =
 	    SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, struct shk_pod_set);
@@ -182,6 +193,14 @@ shk_entry_search(struct planning *p, const struct entry *entry, struct shk_gang 
 	}
 	p->plan->work +=
 	    gang.topology || gang.follower ? (int64_t)(gang.n_sets * p->view->n_nodes) : 0;
+	return gang;
+}
+
+enum shk_gang_result
+shk_entry_search(struct planning *p, const struct entry *entry, struct shk_gang gang,
+		 struct shk_node_list (*list)(void *context, const struct shk_member *member))
+{
+	gang = complete_gang(p, entry, gang, list);
 	return gang.n_sets > 0 ? shk_gang_place(&gang, &p->arena) : SHK_GANG_PLACED;
 }
 
@@ -291,7 +310,7 @@ static bool place_rest(struct planning *p, struct entry *entry)
 {
 	struct shk_member *first = &entry->members[0];
 	struct trial trial = {.p = p, .entry = entry};
-	const struct shk_gang gang = {
+	struct shk_gang gang = {
 	    .view = &p->draft.view, .place = place_member, .undo = undo_members, .context = &trial};
 
 	if (!entry->pub.group && !first->pod->rules)
@@ -299,7 +318,8 @@ static bool place_rest(struct planning *p, struct entry *entry)
 	if (entry->pub.group && exceeds_ceiling(p, entry))
 		return false;
 	trial.placed = SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, struct shk_member *);
-	return shk_entry_search(p, entry, gang, list_free) == SHK_GANG_PLACED;
+	gang = complete_gang(p, entry, gang, list_free);
+	return shk_entry_place_gang(p, entry, &gang);
 }
 
 void shk_entry_unplace(struct planning *p, struct entry *entry)

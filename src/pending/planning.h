@@ -6,7 +6,7 @@
 #include "repellers.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fair_share.h"
-#include "shikiri/core/gang.h"
+#include "shikiri/core/preferred_topology.h"
 #include "shikiri/core/victims.h"
 #include "shikiri/pending/plan.h"
 #include "timers.h"
@@ -121,6 +121,7 @@ struct tenant {
 	struct shk_limits limits; /* with the entitled entries so far */
 	int64_t spent;            /* of its budget, as estimated in advance */
 	int64_t excess;           /* of its entries, as counted */
+	int64_t topology_work;    /* of its groups' preference, which has a budget of its own */
 	size_t n_turns;           /* that have no position yet */
 	int64_t n_looks[2];       /* for victims: of its first entries, and of those in rotation */
 	size_t n_reclaims;
@@ -261,8 +262,11 @@ struct planning {
 	struct shk_limits **subtenant_limits; /* by member, with the entitled so far; or NULL */
 	struct shk_limits **subtenant_list;   /* each of those once, by its number */
 	struct shk_map subtenant_numbers;
-	struct shk_map busy_subtenants; /* those with several Pending pods */
-	bool has_subtenants;            /* any tenant */
+	struct shk_map busy_subtenants;              /* those with several Pending pods */
+	bool has_subtenants;                         /* any tenant */
+	const struct shk_cluster_topology *topology; /* NULL until a group needs it */
+	struct shk_node_choice choice;               /* of the latest search for a pod's node */
+	int64_t unbudgeted; /* of the plan's cost: spent on preferences, so no entry waits for it */
 	int64_t reserved_parts;
 	const struct shk_budget *const *pdbs; /* once a lender asks */
 	size_t n_pdbs;
@@ -427,6 +431,17 @@ shk_entry_search(struct planning *p, const struct entry *entry, struct shk_gang 
 bool shk_member_has_slack(struct planning *p, const struct shk_member *member);
 /* The node's value of the group's topology label, or NULL. */
 const char *shk_entry_domain(const struct shk_entry *entry, const struct shk_node *node);
+
+/* --- topology.c --- */
+
+/* As shk_gang_place for the entry's turn, but close together if it is a group that prefers that. */
+bool shk_entry_place_gang(struct planning *p, const struct entry *entry,
+			  const struct shk_gang *gang);
+/* Marks the candidates outside the domain of the member's turn, which is the candidate at `turn`.
+ */
+void shk_member_withhold_distant(const struct shk_member *member, const struct shk_view *view,
+				 const struct shk_moment *moment, struct shk_question question,
+				 size_t turn, bool *is_withheld);
 
 /* --- budget.c --- */
 
