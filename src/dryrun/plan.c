@@ -50,7 +50,10 @@ static struct shk_plan_node describe_node(const struct planner *planner,
 	return (struct shk_plan_node){
 	    .name = candidate->name,
 	    .verdict = *verdict,
-	    .detail = shk_explain_verdict(view, question, candidate, verdict, planner->arena),
+	    .detail = verdict->reason == SHK_REASON_GROUP_DOES_NOT_FIT && planner->is_outside &&
+			      planner->is_outside[index]
+			  ? "the pod is placed close to the other pods of its group instead"
+			  : shk_explain_verdict(view, question, candidate, verdict, planner->arena),
 	    .score = shk_extender_score(view->policy, decision, index),
 	    .terms = verdict->score ? *verdict->score : (struct shk_node_score){{0}},
 	};
@@ -89,6 +92,7 @@ static void place(struct planner *planner, const struct shk_question *question,
 
 	if (alloc->n_devices > 0)
 		shk_planner_caveat(planner, "%s", picked_elsewhere);
+	planner->placed = verdict;
 	pod->node = alloc->node;
 	pod->isolation = verdict->isolation;
 	pod->quota_class = verdict->quota_class;
@@ -281,6 +285,25 @@ bool shk_planner_fits(struct planner *planner, const struct shk_pod *pod)
 	}
 	shk_decide(view, &planner->moment, &question, planner->arena, &decision);
 	return decision.n_feasible > 0;
+}
+
+struct shk_node_list shk_planner_rank_nodes(struct planner *planner, const struct shk_pod *spec)
+{
+	struct shk_question question = question_for(planner, spec);
+	struct shk_node_list nodes = {.items = SHK_NEW_ARRAY(planner->arena, question.n, uint32_t)};
+	struct shk_decision decision;
+
+	shk_planner_withhold_queued(planner, &question);
+	shk_decide(&planner->draft.view, &planner->moment, &question, planner->arena, &decision);
+	for (; nodes.n < decision.n_feasible; nodes.n++)
+		nodes.items[nodes.n] = decision.order[nodes.n];
+	for (uint32_t i = 0; i < decision.n; i++) {
+		const struct shk_verdict *verdict = &decision.verdicts[i];
+
+		if (verdict->reason != SHK_FITS && (spec->rules || verdict->is_last_resort))
+			nodes.items[nodes.n++] = i;
+	}
+	return nodes;
 }
 
 static struct shk_plan_pod blank_row(const struct shk_claim *claim,

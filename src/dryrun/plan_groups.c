@@ -196,17 +196,10 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 	struct trial *trial = context;
 	struct planner *planner = trial->planner;
 	const struct member *member = &trial->group->members[trial->order[index].index];
-	size_t n = planner->draft.view.n_nodes;
-	bool *is_outside =
-	    nodes->n - nodes->first < n ? SHK_NEW_ARRAY(planner->arena, n, bool) : NULL;
 
 	if (planner->domain_work > MOST_DOMAIN_WORK && trial->refused.name)
 		return false;
-	for (size_t i = 0; is_outside && i < n; i++)
-		is_outside[i] = true;
-	for (size_t i = nodes->first; is_outside && i < nodes->n; i++)
-		is_outside[nodes->items[i]] = false;
-	planner->is_outside = is_outside;
+	planner->is_outside = shk_planner_mark_outside(planner, nodes);
 	planner->n_later_members = (int64_t)(trial->group->n - trial->n_placed) - 1;
 	shk_planner_plan_pod(planner, member->pod, member->row);
 	planner->is_outside = NULL;
@@ -566,6 +559,24 @@ static int by_name(const void *a, const void *b)
 	return strcmp(((const struct member *)a)->pod->name, ((const struct member *)b)->pod->name);
 }
 
+static void plan_topology(struct planner *planner, const struct plan_group *group,
+			  const struct shk_group_count *count)
+{
+	struct shk_arena *arena = planner->arena;
+	struct plan_job job = {
+	    .pods = SHK_NEW_ARRAY(arena, group->n, const struct shk_pod *),
+	    .rows = SHK_NEW_ARRAY(arena, group->n, struct shk_plan_pod *),
+	    .nodes = SHK_NEW_ARRAY(arena, (size_t)count->n_running + group->n, const char *)};
+
+	for (; job.n < group->n; job.n++) {
+		job.pods[job.n] = group->members[job.n].pod;
+		job.rows[job.n] = group->members[job.n].row;
+	}
+	for (int64_t i = 0; i < count->n_running; i++)
+		job.nodes[job.n_running++] = count->running[i]->node_name;
+	shk_planner_plan_topology(planner, &job);
+}
+
 static void plan_members(struct planner *planner, struct plan_group *group)
 {
 	const struct shk_group_count count = shk_group_census_count(
@@ -592,6 +603,7 @@ static void plan_members(struct planner *planner, struct plan_group *group)
 		}
 		group->n = (size_t)count.n_missing; /* the others are single pods */
 		place_group_with_reclaim(planner, group);
+		plan_topology(planner, group, &count);
 	}
 }
 

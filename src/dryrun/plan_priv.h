@@ -4,6 +4,7 @@
 
 #include "shikiri/core/draft.h"
 #include "shikiri/core/empty_cluster.h"
+#include "shikiri/core/gang.h"
 #include "shikiri/core/group_census.h"
 #include "shikiri/core/group_size.h"
 #include "shikiri/core/victims.h"
@@ -45,6 +46,9 @@ struct planner {
 	struct shk_map group_index;      /* "namespace/key" into groups */
 	const bool *is_outside;          /* by node: not in the group's topology domain; or NULL */
 	struct shk_empty_cluster *empty; /* NULL until it is needed */
+	const struct shk_cluster_topology *topology; /* likewise */
+	const struct shk_verdict *placed; /* of the node on which the latest GPU pod was placed */
+	int64_t topology_work;
 	int64_t domain_work;
 	int64_t n_later_members; /* of the current pod's group, that are not placed yet */
 	enum plan_evictions evictions;
@@ -90,8 +94,27 @@ void shk_planner_plan_group(struct planner *planner, size_t index);
 /* Warns of each Ray cluster of which only some GPU pods fit. */
 void shk_planner_check_ray(struct planner *planner, const struct shk_plan_pod *rows);
 
+/* plan_topology.c */
+
+/* The members of a group that must start together. */
+struct plan_job {
+	const struct shk_pod **pods;
+	struct shk_plan_pod **rows;
+	size_t n;
+	const char **nodes; /* of the running members, with room for n more */
+	size_t n_running;
+};
+
+/* Call right after the group's verdict. If it fits, this moves it to the domain that it prefers,
+ * and names its domain in a caveat. */
+void shk_planner_plan_topology(struct planner *planner, const struct plan_job *job);
+/* For is_outside. NULL if the list has all nodes. */
+const bool *shk_planner_mark_outside(struct planner *planner, const struct shk_node_list *nodes);
+
 /* plan.c */
 
+/* The nodes that a member can use, best first. With rules on other pods, all others follow. */
+struct shk_node_list shk_planner_rank_nodes(struct planner *planner, const struct shk_pod *spec);
 /* Replicas of one template share everything that their peers depend on. */
 bool shk_pods_are_replicas(const struct shk_pod *a, const struct shk_pod *b);
 /* Places the pod if it fits, and fills its row. */
