@@ -682,6 +682,7 @@ static void explain(struct inquiry *q, struct shk_explanation *out)
 		}
 		tell_unlisted(q, out);
 	}
+	inquiry_tell_topology(q, out);
 	quote_scheduler(q, out);
 	shk_pending_plan_unref(q->plan);
 }

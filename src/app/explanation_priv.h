@@ -75,6 +75,9 @@ void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out);
 /* explanation_free.c: code and headline where the decision has a feasible node. */
 void inquiry_tell_free(const struct inquiry *q, struct shk_explanation *out);
 
+/* explanation_topology.c: notes where the group is, if the pod is bound or has a turn. */
+void inquiry_tell_topology(struct inquiry *q, struct shk_explanation *out);
+
 /* explanation_queue.c */
 
 /* Makes the question reject what filter rejects because of the queue or the pod's group. */

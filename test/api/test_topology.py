@@ -1,0 +1,122 @@
+"""A group's pods run close together, unless something matters more."""
+import pytest
+
+import live
+import shapes
+import test_dry_run_decisions as decisions
+import test_inferred_groups as inferred
+from live import GPU
+from test_dry_run_groups import GROUP, codes, job, member
+from test_dry_run_operators import offline
+from test_inferred_groups import CARDS, JOB_SET, NS
+from town import MINE
+
+ZONE, CLIQUE, PRODUCT = "topology.kubernetes.io/zone", "nvidia.com/gpu.clique", "nvidia.com/gpu.product"
+H100, L40S = "NVIDIA-H100-80GB-HBM3", "NVIDIA-L40S"
+OFF = {"topology": {"levels": []}}
+predict = decisions.predict
+
+
+def cluster(names, cheap=""):
+    """Nodes of two GPUs. A name is a zone, a clique and a number, and x stands for no label."""
+    nodes = [shapes.cards(name, 2) for name in names.split()]
+    for node, name in zip(nodes, names.split(), strict=True):
+        node["metadata"]["labels"] |= {key: value for key, value in zip((ZONE, CLIQUE), name, strict=False) if value != "x"}
+        node["metadata"]["labels"] |= {PRODUCT: L40S if name in cheap.split() else H100, "number": name[2]}
+    return nodes
+
+
+def nodes_of(report):
+    return " ".join(sorted(pod["node"] for pod in report["pods"]))
+
+
+SITE = "ap0 ap1 aq0 aq1 ar0 bp0 bp1 bp2 cp0 cq0"
+
+
+@pytest.mark.parametrize("names,expected,where", [
+    (SITE, "bp0 bp1 bp2", f"in {CLIQUE}=p"),
+    (SITE, "ap0 ap1 aq0 aq1", f"in {ZONE}=a, across 2 domains of {CLIQUE}"),
+    (SITE, "ap0 ap1 aq0 aq1 ar0 bp0 bp1 bp2", f"across 2 domains of {ZONE}"),
+    ("ap0 ax0 bp0 xx0 xx1", "ap0 ax0", f"in {ZONE}=a, partly on nodes without {CLIQUE}"),
+    ("ap0 xx0 xx1", "ap0 xx0 xx1", f"partly on nodes without {ZONE}")])
+def test_a_dry_run_finds_and_names_the_narrowest_domain(predict, names, expected, where):
+    n = len(expected.split())
+    report = predict(cluster(names), job(n, str(n)))
+    assert nodes_of(report) == expected and f"group Job/train would run {where}" in report["caveats"]
+
+
+@pytest.mark.parametrize("cheap,expected", [("cp0 cq0 ar0", "ar0 cp0 cq0"), ("cp0 cq0", "bp0 bp1 bp2")])
+def test_scoring_first_chooses_a_model_that_holds_the_whole_group(tmp_path, cheap, expected):
+    assert nodes_of(offline(tmp_path, cluster(SITE, cheap), job(3, "3"))) == expected
+
+
+def test_models_mix_if_none_holds_the_group(tmp_path):
+    assert nodes_of(offline(tmp_path, cluster("ap0 ap1 ap2 bp0", "ap0 bp0"), job(3, "3"))) == "ap0 ap1 ap2"
+
+
+def test_no_member_borrows_for_a_narrower_domain(tmp_path):
+    quota = {f"{GPU}/{model}": {"guaranteed": gpus, "ceiling": "unlimited"} for model, gpus in (("L40S", "2"), ("H100", "4"))}
+    assert offline(tmp_path, cluster(SITE, "cp0"), job(3, "3"), quota)["verdict"] == "Fits"
+
+
+def test_preferred_node_affinity_comes_first(tmp_path):
+    affinity = {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [
+        {"weight": 1, "preference": {"matchExpressions": [{"key": "number", "operator": "In", "values": ["0"]}]}}]}}
+    assert nodes_of(offline(tmp_path, cluster(SITE), job(3, "3", affinity=affinity))) == "ap0 aq0 ar0"
+
+
+def test_a_required_zone_leaves_the_choice_of_a_clique(tmp_path):
+    assert nodes_of(offline(tmp_path, cluster(SITE), job(3, "3", topology=ZONE))) == "bp0 bp1 bp2"
+
+
+def test_the_policy_names_the_levels(tmp_path):
+    assert nodes_of(offline(tmp_path, cluster(SITE), job(3, "3"), policy={"topology": {"levels": ["number"]}})) == "ap0 aq0 ar0"
+
+
+def test_deployments_and_pods_that_ask_to_be_spread_are_not_moved(tmp_path):
+    deployment = shapes.deployment("web", 3, {GPU: 2}, MINE)
+    deployment["spec"]["template"].setdefault("metadata", {})["annotations"] = {f"{GROUP}-size": "3"}
+    deployment["spec"]["strategy"] = {"type": "Recreate"}
+    spread = job(3, "3", topologySpreadConstraints=[{"maxSkew": 1, "topologyKey": ZONE, "whenUnsatisfiable": "ScheduleAnyway"}])
+    for manifest in deployment, spread:
+        on, off = (offline(tmp_path, cluster(SITE), manifest, policy=policy) for policy in (None, OFF))
+        assert codes(on) == ["Fits"] * 3 and nodes_of(on) == nodes_of(off) != "bp0 bp1 bp2"
+
+
+@pytest.mark.parametrize("running,expected", [("ap0", "ap1"), ("aq1", "aq0"), ("cp0", "cq0")])
+def test_a_replacement_joins_the_running_members(tmp_path, running, expected):
+    survivor = member("old", 2, nodeName=running) | {"status": {"phase": "Running"}}
+    assert nodes_of(offline(tmp_path, [*cluster(SITE), survivor], member("new", 2))) == expected
+
+
+def set_zones(world, zones):
+    for name, zone in zip(CARDS, zones, strict=True):
+        world.api.change("nodes", name, lambda node, zone=zone: node["metadata"]["labels"].update({ZONE: zone}))
+
+
+@pytest.mark.parametrize("zones", ["aab", "baa"])
+def test_filter_keeps_members_and_replacements_in_the_domain_that_explain_names(world, zones):
+    set_zones(world, zones)
+    pods = inferred.job(world, "train", JOB_SET("train"))
+    daemon = inferred.serve(world)
+    inferred.wait_code(daemon, pods[0], "Fits")
+    assert f"JobSet/train are planned in {ZONE}=a" in inferred.explain(daemon, pods[0])
+    inferred.start(daemon, pods)
+    assert f"JobSet/train run in {ZONE}=a" in inferred.explain(daemon, pods[0])
+    freed = world.node_of(pods[1])
+    world.api.kubelet.terminate(NS, "train-1")
+    replacement = inferred.create(world, "train-2", JOB_SET("train"))
+    live.eventually(lambda: daemon.passes(replacement, CARDS) == [freed], "only the freed node passes")
+
+
+@pytest.mark.parametrize("refused", CARDS[:2])
+def test_a_group_starts_elsewhere_if_kube_scheduler_refuses_a_node(world, refused):
+    set_zones(world, "aab")
+    pods = inferred.job(world, "train", JOB_SET("train"))
+    daemon = inferred.serve(world)
+    offered = [node for node in CARDS if node != refused]
+    live.eventually(lambda: min(len(daemon.passes(pod, offered)) for pod in pods), "both members pass")
+    for pod in pods:
+        live.eventually(lambda pod=pod: daemon.passes(pod, offered), "the member passes")
+        offered.remove(daemon.schedule(pod, offered))
+    assert f"run across 2 domains of {ZONE}" in inferred.explain(daemon, pods[0])
