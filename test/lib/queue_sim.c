@@ -143,6 +143,23 @@ void qsim_fini(struct qsim *sim)
 
 /* --- nodes ---------------------------------------------------------------------------------- */
 
+static struct shk_labels with_topology(struct qsim *sim, const struct qsim_node *node,
+				       const struct shk_pair *labels, size_t n)
+{
+	struct shk_pair *all = SHK_NEW_ARRAY(&sim->arena, n + 2, struct shk_pair);
+	size_t at = (size_t)(node - sim->nodes);
+
+	memcpy(all, labels, n * sizeof *all);
+	if (sim->rack_nodes > 0)
+		all[n++] = (struct shk_pair){
+		    QSIM_RACK_LABEL, shk_arena_printf(&sim->arena, "r%zu", at / sim->rack_nodes)};
+	if (sim->zone_nodes > 0)
+		all[n++] = (struct shk_pair){
+		    SHK_ZONE_LABEL, shk_arena_printf(&sim->arena, "z%zu", at / sim->zone_nodes)};
+	qsort(all, n, sizeof *all, shk_str_compare);
+	return (struct shk_labels){all, n};
+}
+
 static struct shk_facts_object *describe_node(struct qsim *sim, const struct qsim_node *node,
 					      int64_t gpus)
 {
@@ -169,7 +186,8 @@ static struct shk_facts_object *describe_node(struct qsim *sim, const struct qsi
 	return shk_facts_object_new(&(struct shk_node_facts){
 	    .name = node->name,
 	    .uid = node->name,
-	    .labels = {labels, node->kind == QSIM_MIG ? sizeof labels / sizeof *labels : 6},
+	    .labels = with_topology(sim, node, labels,
+				    node->kind == QSIM_MIG ? sizeof labels / sizeof *labels : 6),
 	    .resources = &offer,
 	    .n_resources = !sim->has_dra,
 	    .load.cpu_milli = 128000,

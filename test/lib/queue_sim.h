@@ -10,6 +10,7 @@
 #include "shikiri/pending/plan.h"
 
 #define QSIM_TENANTS_MAX 16
+#define QSIM_RACK_LABEL  "nvidia.com/gpu.clique"
 #define QSIM_GRACE_S     INT64_C(30)
 #define QSIM_MINUTE_MS   INT64_C(60000)
 #define QSIM_HOUR_MS     (60 * QSIM_MINUTE_MS)
@@ -123,6 +124,9 @@ struct qsim {
 	struct qsim_node *nodes; /* in the order of the view */
 	size_t n_nodes;
 	size_t cap_nodes;
+	size_t
+	    rack_nodes; /* so many consecutive nodes form a rack; 0: new nodes get no such label */
+	size_t zone_nodes;        /* likewise */
 	struct qsim_list pods;    /* all, by the number in their uid */
 	struct qsim_list pending; /* pods that have not passed filter */
 	struct qsim_list binding; /* pods that have, and are not bound yet */
@@ -136,6 +140,8 @@ struct qsim {
 	bool retries_all;  /* a pod has ended since the last round */
 	struct shk_filter_call filtered;
 	int64_t n_lapsed;
+	int64_t n_plans;
+	int64_t planning_us; /* CPU time */
 };
 
 void qsim_init(struct qsim *sim, const struct shk_policy *policy, const struct qsim_tenant *tenants,

@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/base/clock.h"
+
 #define ROUND_MS 10
 
 static int by_uid(const void *a, const void *b)
@@ -74,8 +76,11 @@ void qsim_plan(struct qsim *sim)
 {
 	const struct shk_moment moment = qsim_moment(sim);
 	const struct shk_pending_input input = qsim_input(sim, &moment);
+	int64_t from_us = shk_clock_thread_us();
 
 	sim->plan = shk_pending_plan_new(&input);
+	sim->planning_us += shk_clock_thread_us() - from_us;
+	sim->n_plans++;
 	shk_pending_plan_unref(input.previous);
 	sim->needs_plan = sim->is_plan_used = false;
 	sim->n_lapsed += sim->plan->n_lapsed;

@@ -7,9 +7,11 @@ foreach name : ['core', 'guarantees', 'node_pools', 'preempt', 'switch']
 endforeach
 test('prop/repartition', executable('prop_repartition', 'prop_repartition.c', dependencies: [town, mig_sim]),
   suite: 'prop', timeout: 300)
-test('prop/queue',
-  executable('prop_queue', 'prop_queue.c', dependencies: [town, queue_sim], link_with: lib_random),
-  suite: 'prop', timeout: 300)
+foreach name : ['queue', 'topology']
+  test('prop/' + name,
+    executable('prop_' + name, 'prop_' + name + '.c', dependencies: [town, queue_sim], link_with: lib_random),
+    suite: 'prop', timeout: 300)
+endforeach
 test('prop/reclaim',
   executable('prop_reclaim', 'prop_reclaim.c', dependencies: [town, queue_sim, app], link_with: lib_random),
   suite: 'prop', timeout: 300)
