@@ -18,6 +18,9 @@ static const char usage[] =
     "  --days N           Replay the jobs of so many days. Default: all\n"
     "  --declare PERCENT  Give so many of the jobs a deadline. Default: 100\n"
     "  --lend-every N     Every Nth tenant lends all, and the others nothing. Default: 1\n"
+    "  --rack-nodes N     Put so many nodes in a rack, and report on topology. Default: no racks\n"
+    "  --zone-racks N     Put so many racks in a zone. Default: 3\n"
+    "  --topology 0|1     With 0, the policy has no topology.levels. Default: 1\n"
     "  --seeds N          Default: 5\n"
     "Modes (default: the first four):\n"
     "  random   No queue. kube-scheduler retries pods in random order\n"
@@ -39,11 +42,19 @@ static const char *const measure_names[MEASURE_COUNT] = {
     [MEASURE_IDLE_PERCENT] = "Idle reserved, %",
     [MEASURE_LOST_PERCENT] = "Lost work, %",
     [MEASURE_UNFINISHED] = "Unfinished jobs",
+    [MEASURE_GROUPS] = "Multi-node jobs",
+    [MEASURE_ONE_ZONE_PERCENT] = "Multi-node: one zone, %",
+    [MEASURE_ONE_RACK_PERCENT] = "Multi-node: one rack, %",
+    [MEASURE_GROUP_MEAN_MIN] = "Multi-node: mean, min",
+    [MEASURE_WAITED_GROUPS] = "Multi-node jobs that waited",
+    [MEASURE_WAITED_ONE_RACK_PERCENT] = "Waited: one rack, %",
+    [MEASURE_WAITED_MEAN_MIN] = "Waited: mean, min",
+    [MEASURE_PLAN_US] = "CPU time of a plan, us",
 };
 
 struct options {
 	struct trace_source source;
-	int64_t declaring_percent;
+	struct setup setup;
 	int64_t n_seeds;
 	bool has_mode[MODE_COUNT];
 	bool has_any_mode;
@@ -61,7 +72,10 @@ static bool read_option(struct options *options, const char *name, const char *v
 	} numbers[] = {
 	    {"--first-day", &options->source.first_day, 0, 366},
 	    {"--days", &options->source.n_days, 1, 367},
-	    {"--declare", &options->declaring_percent, 0, 100},
+	    {"--declare", &options->setup.declaring_percent, 0, 100},
+	    {"--rack-nodes", &options->setup.rack_nodes, 1, 10000},
+	    {"--zone-racks", &options->setup.zone_racks, 1, 10000},
+	    {"--topology", &options->setup.prefers_topology, 0, 1},
 	    {"--lend-every", &options->source.lend_every, 1, QSIM_TENANTS_MAX},
 	    {"--seeds", &options->n_seeds, 1, MOST_SEEDS},
 	};
@@ -108,21 +122,26 @@ static bool read_arguments(struct options *options, int argc, char **argv)
 
 /* --- the report ------------------------------------------------------------------------------- */
 
-static void print_header(const struct trace *trace)
+static size_t count_columns(const struct options *options)
+{
+	return options->setup.rack_nodes > 0 ? MEASURE_COUNT : MEASURE_GROUPS;
+}
+
+static void print_header(const struct trace *trace, const struct options *options)
 {
 	printf("%zu jobs of %zu tenants on %lld GPUs\n\n| Mode | Seed |", trace->n_jobs,
 	       trace->n_tenants, (long long)trace->gpus);
-	for (size_t i = 0; i < MEASURE_COUNT; i++)
+	for (size_t i = 0; i < count_columns(options); i++)
 		printf(" %s |", measure_names[i]);
 	printf("\n|---|---|");
-	for (size_t i = 0; i < MEASURE_COUNT; i++)
+	for (size_t i = 0; i < count_columns(options); i++)
 		printf("---|");
 	printf("\n");
 }
 
-static void print_values(const struct measures *measures)
+static void print_values(const struct measures *measures, const struct options *options)
 {
-	for (size_t i = 0; i < MEASURE_COUNT; i++)
+	for (size_t i = 0; i < count_columns(options); i++)
 		printf(" %.*f |", i == MEASURE_UNFINISHED ? 0 : 2, measures->values[i]);
 	printf("\n");
 	(void)fflush(stdout);
@@ -148,25 +167,30 @@ static bool report_mode(const struct trace *trace, const struct options *options
 	bool has_finished = true;
 
 	for (int64_t seed = 1; seed <= options->n_seeds; seed++) {
-		measures =
-		    trace_replay(trace, (struct setup){mode, options->declaring_percent, seed});
+		struct setup setup = options->setup;
+
+		setup.mode = mode;
+		setup.seed = seed;
+		measures = trace_replay(trace, setup);
 		for (size_t i = 0; i < MEASURE_COUNT; i++)
 			values[i][seed - 1] = measures.values[i];
 		has_finished &= measures.values[MEASURE_UNFINISHED] < 1;
 		printf("| %s | %d |", mode_names[mode], (int)seed);
-		print_values(&measures);
+		print_values(&measures, options);
 	}
 	for (size_t i = 0; i < MEASURE_COUNT; i++)
 		measures.values[i] = median(values[i], (size_t)options->n_seeds);
 	printf("| %s | median |", mode_names[mode]);
-	print_values(&measures);
+	print_values(&measures, options);
 	return has_finished;
 }
 
 int main(int argc, char **argv)
 {
 	struct options options = {
-	    .source = {.n_days = 367, .lend_every = 1}, .declaring_percent = 100, .n_seeds = 5};
+	    .source = {.n_days = 367, .lend_every = 1},
+	    .setup = {.declaring_percent = 100, .zone_racks = 3, .prefers_topology = 1},
+	    .n_seeds = 5};
 	struct trace trace = {0};
 	int status = 2;
 
@@ -176,7 +200,7 @@ int main(int argc, char **argv)
 	}
 	if (trace_read(&options.source, &trace)) {
 		status = 0;
-		print_header(&trace);
+		print_header(&trace, &options);
 	}
 	for (enum mode mode = 0; mode < MODE_COUNT && status < 2; mode++) {
 		if (options.has_mode[mode] && !report_mode(&trace, &options, mode) &&

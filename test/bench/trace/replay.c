@@ -30,6 +30,13 @@ struct waits {
 	double n;
 };
 
+/* Multi-node jobs, at their first start. */
+struct groups {
+	struct waits waits;
+	double n_in_one_rack;
+	double n_in_one_zone;
+};
+
 struct replay {
 	const struct trace *trace;
 	struct setup setup;
@@ -39,6 +46,10 @@ struct replay {
 	struct waits all;
 	struct waits by_class[2]; /* these two by is_entitled */
 	struct waits large[2];
+	struct groups groups;
+	struct groups waited_groups; /* for a step or longer */
+	double n_plans;
+	double planning_us;
 	double work_gpu_h;
 	double idle_gpu_h; /* free under a reservation */
 	double lost_gpu_h;
@@ -155,6 +166,36 @@ static void count_finished(struct replay *replay, const struct job *job, int64_t
 		add_wait(&replay->large[job->is_entitled], wait_ms);
 }
 
+static bool is_in_one_domain(const struct qsim *sim, const struct qsim_job *pods, size_t size)
+{
+	for (size_t i = 1; i < pods->request.n_pods; i++) {
+		if ((size_t)(pods->pods[i].node - sim->nodes) / size !=
+		    (size_t)(pods->pods[0].node - sim->nodes) / size)
+			return false;
+	}
+	return true;
+}
+
+static void add_group(const struct qsim *sim, const struct qsim_job *pods, struct groups *groups)
+{
+	add_wait(&groups->waits, ((const struct job *)pods->request.context)->first_wait_ms);
+	groups->n_in_one_rack += is_in_one_domain(sim, pods, sim->rack_nodes);
+	groups->n_in_one_zone += is_in_one_domain(sim, pods, sim->zone_nodes);
+}
+
+static void count_first_start(const struct qsim *sim, const struct qsim_job *pods)
+{
+	struct replay *replay = sim->context;
+	struct job *job = pods->request.context;
+
+	job->first_wait_ms = pods->started_ms - job->submitted_ms;
+	if (pods->request.n_pods == 1 || sim->rack_nodes == 0)
+		return;
+	add_group(sim, pods, &replay->groups);
+	if (job->first_wait_ms >= sim->step_ms)
+		add_group(sim, pods, &replay->waited_groups);
+}
+
 /* An evicted job gets new pods, and resumes from its last checkpoint. */
 static void on_end(struct qsim *sim, const struct qsim_job *pods)
 {
@@ -163,7 +204,7 @@ static void on_end(struct qsim *sim, const struct qsim_job *pods)
 	int64_t ran_ms = pods->started_ms > 0 ? pods->request.duration_ms : 0;
 
 	if (job->first_wait_ms < 0 && pods->started_ms > 0)
-		job->first_wait_ms = pods->started_ms - job->submitted_ms;
+		count_first_start(sim, pods);
 	if (ran_ms == job->left_ms) {
 		count_finished(replay, job, pods->started_ms + ran_ms);
 		return;
@@ -198,7 +239,11 @@ static void open_cluster(struct qsim *sim, struct replay *replay, int64_t gpus)
 	shk_policy_default(&policy);
 	policy.queue.is_off = mode != MODE_QUEUE && mode != MODE_EVICT && mode != MODE_SURPLUS;
 	policy.reclaims_surplus = mode == MODE_SURPLUS;
+	if (!replay->setup.prefers_topology)
+		policy.n_topology_levels = 0;
 	qsim_init(sim, &policy, replay->trace->tenants, replay->trace->n_tenants);
+	sim->rack_nodes = (size_t)replay->setup.rack_nodes;
+	sim->zone_nodes = sim->rack_nodes * (size_t)replay->setup.zone_racks;
 	qsim_add_nodes(sim, (size_t)(gpus / NODE_GPUS), QSIM_WHOLE, NODE_GPUS);
 	sim->seed = (unsigned)replay->setup.seed;
 	sim->retries_oldest_first = mode == MODE_OLDEST;
@@ -224,6 +269,8 @@ static void run_cluster(struct replay *replay, size_t tenant, int64_t gpus)
 	}
 	for (int day = 0; day < 2 * 366 && sim.pending.n + sim.running.n > 0; day++)
 		qsim_run(&sim, sim.now_ms + 24 * QSIM_HOUR_MS);
+	replay->n_plans += (double)sim.n_plans;
+	replay->planning_us += (double)sim.planning_us;
 	qsim_fini(&sim);
 }
 
@@ -260,5 +307,16 @@ struct measures trace_replay(const struct trace *trace, struct setup setup)
 	    [MEASURE_IDLE_PERCENT] = 100 * ratio(replay.idle_gpu_h, replay.work_gpu_h),
 	    [MEASURE_LOST_PERCENT] = 100 * ratio(replay.lost_gpu_h, replay.work_gpu_h),
 	    [MEASURE_UNFINISHED] = (double)trace->n_jobs - replay.all.n,
+	    [MEASURE_GROUPS] = replay.groups.waits.n,
+	    [MEASURE_ONE_ZONE_PERCENT] =
+		100 * ratio(replay.groups.n_in_one_zone, replay.groups.waits.n),
+	    [MEASURE_ONE_RACK_PERCENT] =
+		100 * ratio(replay.groups.n_in_one_rack, replay.groups.waits.n),
+	    [MEASURE_GROUP_MEAN_MIN] = mean_min(&replay.groups.waits),
+	    [MEASURE_WAITED_GROUPS] = replay.waited_groups.waits.n,
+	    [MEASURE_WAITED_ONE_RACK_PERCENT] =
+		100 * ratio(replay.waited_groups.n_in_one_rack, replay.waited_groups.waits.n),
+	    [MEASURE_WAITED_MEAN_MIN] = mean_min(&replay.waited_groups.waits),
+	    [MEASURE_PLAN_US] = ratio(replay.planning_us, replay.n_plans),
 	}};
 }

@@ -49,6 +49,13 @@ def test_a_lender_waits_beside_a_free_node_that_another_tenant_keeps(tmp_path, e
     assert result["Guaranteed: longest, h"] == pytest.approx(longest_h, abs=0.05)
 
 
+def test_racks_are_reported_separately_for_the_jobs_that_waited(tmp_path):
+    files = {"tenants.csv": "cluster,name,guaranteed\n1,a,192\n", "cluster01.csv": JOBS + "all,0,3600,192\nnext,600,60,88\n"}
+    on, off = (medians(tmp_path, "queue", "--rack-nodes", "11", "--topology", flag, files=files) for flag in "10")
+    assert (on["Multi-node jobs"], on["Multi-node jobs that waited"]) == (2, 1)
+    assert (on["Multi-node: one rack, %"], on["Waited: one rack, %"], off["Waited: one rack, %"]) == (50, 100, 0)
+
+
 def test_a_job_that_never_runs_is_a_failure_except_on_private_clusters(tmp_path):
     assert medians(tmp_path, "private")["Unfinished jobs"] == 2
     assert run(tmp_path, "queue", files={"cluster01.csv": JOBS + "huge,0,60,16\n"}).returncode == 1

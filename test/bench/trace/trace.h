@@ -46,6 +46,9 @@ struct setup {
 	enum mode mode;
 	int64_t declaring_percent; /* of the jobs have a deadline */
 	int64_t seed;
+	int64_t rack_nodes; /* 0: nodes have neither racks nor zones */
+	int64_t zone_racks;
+	int64_t prefers_topology; /* 0 or 1 */
 };
 
 enum measure {
@@ -57,6 +60,14 @@ enum measure {
 	MEASURE_IDLE_PERCENT,
 	MEASURE_LOST_PERCENT,
 	MEASURE_UNFINISHED,
+	MEASURE_GROUPS, /* this and the rest are reported only with racks */
+	MEASURE_ONE_ZONE_PERCENT,
+	MEASURE_ONE_RACK_PERCENT,
+	MEASURE_GROUP_MEAN_MIN,
+	MEASURE_WAITED_GROUPS,
+	MEASURE_WAITED_ONE_RACK_PERCENT,
+	MEASURE_WAITED_MEAN_MIN,
+	MEASURE_PLAN_US,
 	MEASURE_COUNT,
 };
 
