@@ -23,6 +23,7 @@ def cluster(names, cheap=""):
     for node, name in zip(nodes, names.split(), strict=True):
         node["metadata"]["labels"] |= {key: value for key, value in zip((ZONE, CLIQUE), name, strict=False) if value != "x"}
         node["metadata"]["labels"] |= {PRODUCT: L40S if name in cheap.split() else H100, "number": name[2]}
+        node["status"]["allocatable"]["cpu"] = f"3{name[2]}"  # so packing alone goes by number, and scatters a group
     return nodes
 
 
