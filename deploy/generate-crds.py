@@ -96,6 +96,7 @@ TENANT_STATUS = {
     "borrowed": ("Borrowed", "string", "The part of used that is borrowed."),
     "pendingPods": ("Pending", "integer", "The tenant's pods in the queue."),
 }
+QUOTA_COLUMN = {"name": "Quota(used/guaranteed/ceiling)", "type": "string", "jsonPath": ".status.quota"}
 
 
 def status_schema(kind: str) -> Schema:
@@ -110,6 +111,7 @@ def status_schema(kind: str) -> Schema:
             "items": {"type": "object", "required": ["type", "status"], "properties": condition}}}
     if kind == "Tenant":
         properties |= {name: {"description": text, "type": type_} for name, (_, type_, text) in TENANT_STATUS.items()}
+        properties["quota"] = {"description": "Used/guaranteed/ceiling in each unit, for people to read.", "type": "string"}
     # Without a default, Flux would take a resource that shikirid has not seen yet for healthy.
     return {"description": "Written by shikirid.", "type": "object", "default": {"observedGeneration": -1},
             "properties": properties}
@@ -125,7 +127,8 @@ def columns(kind: str) -> list[Schema]:
             {"name": "Reason", "type": "string", "jsonPath": ready + "reason"},
             {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"},
             {"name": "Message", "type": "string", "jsonPath": ready + "message", "priority": 1},
-            {"name": "Warning", "type": "string", "jsonPath": warning + "message", "priority": 1}]
+            {"name": "Warning", "type": "string", "jsonPath": warning + "message", "priority": 1},
+            *([QUOTA_COLUMN] if kind == "Tenant" else [])]
 
 
 def definition(kind: str, plural: str, schemas: dict[str, Schema], manual: Manual) -> Schema:

@@ -11,6 +11,7 @@ lib_app = static_library('app',
   'service.c', 'service_commands.c', 'service_doors.c', 'service_read.c', 'service_sink.c',
   'service_telemetry.c', 'subtenants.c', 'survey.c', 'ungater.c', 'verbs.c', 'waiting.c', 'waiting_holds.c',
   'waiting_past.c', 'workloads.c',
+  'quota_text.c', 'publisher/borrowing_workloads.c', 'publisher/gpu_quota_text.c',
   'publisher/gpu_quota_manifest.c', 'publisher/gpu_quotas.c', 'publisher/pending_events.c',
   'publisher/pending_workloads.c', 'publisher/publisher.c', 'publisher/rotation.c',
   include_directories: inc, dependencies: [base, core, advice, wire, ledger, kube, mirror, pending, dryrun, state, telemetry, dep_threads])

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "quota_text.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/charge.h"
@@ -71,6 +72,7 @@ static void add_usage(const struct writer *writer, const struct shk_tenant *tena
 	struct shk_limit limit;
 	uint32_t at;
 
+	status->quota = shk_quota_column(view, tenant, writer->now_s, writer->arena);
 	status->used = print_parts(writer, account.used);
 	status->borrowed = print_parts(writer, account.borrowed);
 	if (shk_map_find(&writer->tenants, tenant->name, &at))

@@ -24,6 +24,19 @@ static const struct {
     {"gpu.nvidia.com/class", "gpu.nvidia.com/count"}, /* CoreWeave */
 };
 
+struct shk_pair shk_model_label(const struct shk_labels *labels)
+{
+	const char *key = "nvidia.com/gpu.product";
+
+	for (size_t i = 0; i < sizeof accelerator_labels / sizeof accelerator_labels[0]; i++) {
+		if (!shk_label_text(labels, key))
+			key = accelerator_labels[i].name;
+	}
+	if (!shk_label_text(labels, key))
+		key = ALIBABA "name";
+	return (struct shk_pair){key, shk_label_text(labels, key)};
+}
+
 /* The node's row or NULL. *ret_count is left alone if no label gives the number of GPUs. */
 static const struct shk_cloud_gpus *identify(const struct shk_labels *labels, int64_t *ret_count)
 {

@@ -5,6 +5,7 @@
 #include "plan_priv.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/cloud_table.h"
 
 #define MOST_MODELS ((size_t)32)
 
@@ -111,11 +112,18 @@ static struct model *open_model(struct search *search, const struct shk_node_bas
 	const struct model wanted = {.found = {.product = base->product,
 					       .profile = base->profile,
 					       .resource = pool->resource,
+					       .label = shk_model_label(&base->facts->labels),
 					       .kind = pool->kind}};
 
 	for (size_t i = 0; i < search->n_models; i++) {
-		if (compare_models(&search->models[i], &wanted) == 0)
-			return &search->models[i];
+		struct shk_pair *label = &search->models[i].found.label;
+
+		if (compare_models(&search->models[i], &wanted) != 0)
+			continue;
+		if (strcmp(label->key, wanted.found.label.key) != 0 ||
+		    !shk_str_equals(label->value, wanted.found.label.value))
+			label->value = NULL;
+		return &search->models[i];
 	}
 	if (search->n_models == MOST_MODELS)
 		return NULL;

@@ -116,6 +116,7 @@ static struct shk_custom_status read_status(const json_t *status, struct shk_are
 	    .ceiling = copy_member(arena, status, "ceiling"),
 	    .used = copy_member(arena, status, "used"),
 	    .borrowed = copy_member(arena, status, "borrowed"),
+	    .quota = copy_member(arena, status, "quota"),
 	    .pending_pods = json_integer_value(json_object_get(status, "pendingPods")),
 	};
 }
@@ -244,6 +245,7 @@ struct shk_custom_resource shk_custom_resource_copy(const struct shk_custom_reso
 	    &copy.status.ceiling,
 	    &copy.status.used,
 	    &copy.status.borrowed,
+	    &copy.status.quota,
 	    &copy.status.warning,
 	    &copy.status.warned_since,
 	};
@@ -303,6 +305,7 @@ const char *shk_custom_status_patch(const struct shk_custom_status *status, cons
 	shk_json_string(&json, "ceiling", status->ceiling);
 	shk_json_string(&json, "used", status->used);
 	shk_json_string(&json, "borrowed", status->borrowed);
+	shk_json_string(&json, "quota", status->quota);
 	if (status->used)
 		shk_json_int(&json, "pendingPods", status->pending_pods);
 	else

@@ -72,6 +72,8 @@ def test_it_has_the_quota_what_can_start_and_why_pods_wait(world):
     assert {"tenant": "vision", "guaranteed": "12", "ceiling": "20", "used": "3", "borrowed": "0", "pendingPods": 24}.items() <= found.items()
     assert available(found) == {(GPU, "whole GPU"): (13, 8), (PROBE, "MIG slice"): (7, 7), (SHARED, "shared GPU"): (8, 8)}
     assert found["available"] == "16" and found["availableByModel"][0]["model"] == shapes.H100
+    assert found["canStart"] == "13 x H100-80GB-HBM3, 7 x mig-1g.10gb, 8 x shared A100-SXM4-80GB"
+    assert f"Available: 13 whole GPUs as {GPU}, 8 for one pod, on nvidia.com/gpu.product={shapes.H100}" in found["summary"]
 
     listed = {one["name"]: one for one in daemon.admin.get(API + "/waiting").json()["items"]}
     job, *others = found["pendingWorkloads"]
@@ -93,6 +95,31 @@ def test_a_higher_priority_at_the_ceiling_reads_that_eviction_is_off(world):
     world.waiting("urgent", {GPU: 2}, ns="nlp", priority=10)
     world.daemon(args=ON, documents=tenant("nlp", namespaces=["nlp"], quota={GPU: {"ceiling": 3}})).start()
     eventually(lambda: "eviction is off" in str(status(world, "nlp")["pendingWorkloads"]), "the message has the cause")
+
+
+def test_it_says_in_words_what_is_guaranteed_available_borrowed_and_pending(world):
+    product = "nvidia.com/gpu.product"
+    quota = {"gpuEquivalents": {"ceiling": 20}, f"{GPU}/H100": {"guaranteed": 8, "ceiling": "unlimited"}, PROBE: {"ceiling": 2}}
+    world.running("thesis", "cards-a", {GPU: 8})
+    world.running("colleague", "cards-b", {GPU: 8}, priority=9)
+    world.running("sibling", "cards-c", ns="vision-serve")
+    world.waiting("next", {GPU: 8})
+    world.waiting("never", {PROBE: 3})
+    shared, = [node["metadata"] for node in world.api.objects("nodes") if SHARED in node["status"]["allocatable"]]
+    world.api.set_node(shared["name"], labels={product: "NVIDIA-L4-SHARED"})
+    world.daemon(args=ON, documents=tenant("vision", namespaces=["vision-train", "vision-serve"], quota=quota)).start()
+    found = status(world, "vision-train", pendingPods=2)
+    assert found["quota"] == "total 17/-/20, gpu/H100 17/8/-, mig-1g.10gb 0/-/2"
+    assert found["borrowingWorkloads"] == [{"workload": "Pod/thesis", "pods": 1, "borrowed": "8"}]
+    assert [row["nodeLabel"] for row in found["availableByModel"] if row["resource"] == SHARED] == [f"{product}=NVIDIA-L4-SHARED"]
+    assert {
+        "Quota gpuEquivalents: 17 used, none guaranteed, at most 20",
+        f"Quota {GPU}/H100: 17 used, 8 guaranteed",
+        "Borrowing: Pod/thesis, with 1 pod",
+        "Pending: Pod/next, with 0 jobs ahead. QuotaCeiling: Tenant vision uses 17 of its 20 GPUs, and the pod needs 8",
+        f"Pending: Pod/never. QuotaCeiling: The pod needs 3 {PROBE}, and can never fit while the ceiling of tenant vision is 2",
+    } <= set(found["summary"]), found["summary"]
+    assert [one["workload"] for one in status(world, "vision-serve")["borrowingWorkloads"]] == ["Pod/sibling"]
 
 
 def test_exactly_the_available_gpus_can_be_started(world):

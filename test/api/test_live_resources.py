@@ -97,7 +97,7 @@ def test_a_resource_is_applied_audited_and_gets_a_status(world):
     assert warning["type"] == "Warning" and "borrowers can take every whole GPU" in warning["message"]
     assert (ready["type"], ready["status"], ready["reason"], ready["observedGeneration"]) == ("Ready", "True", "Applied", 1)
     assert status == {"observedGeneration": 1, "guaranteed": "1", "ceiling": "2.5", "used": "0", "borrowed": "0",
-                      "pendingPods": 0}
+                      "pendingPods": 0, "quota": "total 0/1/2.5"}
     row = daemon.admin.get(API + "/audit?tenant=vision").json()["items"][0]
     assert (row["user"], row["how"], row["address"], row["reason"]) == ("flux", "field-manager", "tenants.shikiri.dev", "new team")
     assert daemon.admin.get(API + "/ledger/verify").json()["sound"]

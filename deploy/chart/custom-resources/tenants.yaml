@@ -26,6 +26,7 @@ spec:
         - {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"}
         - {"name": "Message", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].message", "priority": 1}
         - {"name": "Warning", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Warning\")].message", "priority": 1}
+        - {"name": "Quota(used/guaranteed/ceiling)", "type": "string", "jsonPath": ".status.quota"}
       schema:
         openAPIV3Schema:
           description: "A team or customer: its namespaces, its isolation from others and its GPU quota."
@@ -198,3 +199,4 @@ spec:
                 used: {"description": "GPU-equivalents that the tenant's pods use.", "type": "string"}
                 borrowed: {"description": "The part of used that is borrowed.", "type": "string"}
                 pendingPods: {"description": "The tenant's pods in the queue.", "type": "integer"}
+                quota: {"description": "Used/guaranteed/ceiling in each unit, for people to read.", "type": "string"}

@@ -25,6 +25,8 @@ spec:
     - {name: Pending, type: integer, jsonPath: .status.pendingPods}
     - {name: Namespace-Ceiling, type: string, jsonPath: .status.subtenant.ceiling, priority: 1}
     - {name: Namespace-Used, type: string, jsonPath: .status.subtenant.used, priority: 1}
+    - {name: Quota(used/guaranteed/ceiling), type: string, jsonPath: .status.quota}
+    - {name: Can-Start, type: string, jsonPath: .status.canStart}
     schema:
       openAPIV3Schema:
         description: >-
@@ -44,6 +46,12 @@ spec:
             x-kubernetes-map-type: atomic
             properties:
               tenant: {type: string}
+              quota: {type: string, description: "Used/guaranteed/ceiling in each unit, for people to read."}
+              canStart: {type: string, description: "The counts of availableByModel, for people to read."}
+              summary:
+                description: A line for each limit, GPU model, borrowing workload and Pending workload, for people to read.
+                type: array
+                items: {type: string}
               suspended: {type: boolean, description: "The tenant's new pods get no GPUs."}
               guaranteed: {type: string, description: "The protected amount, with active grants. Absent if there is none."}
               ceiling: {type: string, description: "The most that may be used, with active grants. Absent if this unit is not limited."}
@@ -109,11 +117,21 @@ spec:
                   type: object
                   properties:
                     model: {type: string}
+                    nodeLabel: {type: string, description: "KEY=VALUE for a nodeSelector. Absent unless all these nodes have the same."}
                     profile: {type: string, description: "The MIG profile, if the resource's name does not state it."}
                     resource: {type: string, description: "The resource to request."}
                     type: {type: string, description: "whole GPU, MIG slice, shared GPU or shared MIG slice."}
                     count: {type: integer, description: "Devices in all, up to 1000."}
                     perPod: {type: integer, description: "The most that one pod could get."}
+              borrowingWorkloads:
+                description: This namespace's running workloads that borrow now, up to 100, by name.
+                type: array
+                items:
+                  type: object
+                  properties:
+                    workload: {type: string}
+                    pods: {type: integer, description: "Its pods that borrow."}
+                    borrowed: {type: string, description: "What those pods use."}
               pendingPods: {type: integer, description: "This namespace's pods that wait for GPUs."}
               pendingWorkloads:
                 description: This namespace's first 20 Pending workloads, in the order of the queue.
@@ -125,6 +143,7 @@ spec:
                     pods: {type: integer, description: "Its Pending pods. The position, reason and message are those of the first."}
                     since: {type: string, format: date-time}
                     position: {type: integer, description: "In the cluster's queue, from 1. Absent for a gated pod."}
+                    jobsAhead: {type: integer, description: "Workloads that are ahead in the queue and want the same GPUs."}
                     reason: {type: string}
                     message: {type: string}
               evictions:

@@ -16,6 +16,7 @@ struct shk_available_model {
 	const char *product; /* "" if it is not known */
 	const char *profile; /* of MIG slices whose resource name does not say it; or "" */
 	const char *resource;
+	struct shk_pair label; /* selects the model on all these nodes; else its value is NULL */
 	enum shk_pool_kind kind;
 	int64_t count;   /* if the namespace starts nothing else */
 	int64_t per_pod; /* the most of them that one pod could get */

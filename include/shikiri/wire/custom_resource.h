@@ -32,6 +32,7 @@ struct shk_custom_status {
 	const char *used;
 	const char *borrowed;
 	int64_t pending_pods;
+	const char *quota; /* in all its units, as one line */
 };
 
 struct shk_custom_resource {

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "gpu_quota_text.h"
 #include "shikiri/core/subtenants.h"
 #include "shikiri/mirror/history.h"
 #include "shikiri/wire/gpu_quota.h"
@@ -88,15 +89,9 @@ static void put_subtenant(const struct shk_gpu_quota_content *content, struct sh
 	shk_json_object_end(json);
 }
 
-static void put_available(const struct shk_available *available, struct shk_json *json)
+static void put_available(const struct shk_available *available, struct shk_arena *arena,
+			  struct shk_json *json)
 {
-	static const char *const types[SHK_POOL_NONE] = {
-	    [SHK_POOL_CARD] = "whole GPU",
-	    [SHK_POOL_MIG] = "MIG slice",
-	    [SHK_POOL_SHARED] = "shared GPU",
-	    [SHK_POOL_SHARED_MIG] = "shared MIG slice",
-	};
-
 	shk_json_parts(json, "available", available->parts);
 	shk_json_array(json, "availableByModel");
 	for (size_t i = 0; i < available->n_models; i++) {
@@ -107,10 +102,27 @@ static void put_available(const struct shk_available *available, struct shk_json
 			shk_json_string(json, "model", model->product);
 		if (*model->profile)
 			shk_json_string(json, "profile", model->profile);
+		if (model->label.value)
+			shk_json_string(
+			    json, "nodeLabel",
+			    shk_arena_printf(arena, "%s=%s", model->label.key, model->label.value));
 		shk_json_string(json, "resource", model->resource);
-		shk_json_string(json, "type", types[model->kind]);
+		shk_json_string(json, "type", shk_gpu_quota_device_type(model->kind));
 		shk_json_int(json, "count", model->count);
 		shk_json_int(json, "perPod", model->per_pod);
+		shk_json_object_end(json);
+	}
+	shk_json_array_end(json);
+}
+
+static void put_borrowing(struct shk_borrowing_workloads borrowing, struct shk_json *json)
+{
+	shk_json_array(json, "borrowingWorkloads");
+	for (size_t i = 0; i < borrowing.n && i < SHK_GPU_QUOTA_BORROWERS; i++) {
+		shk_json_object(json, NULL);
+		shk_json_string(json, "workload", borrowing.items[i].name);
+		shk_json_int(json, "pods", borrowing.items[i].n_pods);
+		shk_json_parts(json, "borrowed", borrowing.items[i].parts);
 		shk_json_object_end(json);
 	}
 	shk_json_array_end(json);
@@ -130,6 +142,8 @@ static void put_pending(const struct shk_gpu_quota_content *content, struct shk_
 		shk_json_time(json, "since", workload->since_s);
 		if (why->queue.position > 0)
 			shk_json_int(json, "position", why->queue.position);
+		if (why->queue.has_jobs_ahead)
+			shk_json_int(json, "jobsAhead", why->queue.jobs_ahead);
 		shk_json_string(json, "reason", why->code);
 		shk_json_string(json, "message", why->headline);
 		shk_json_object_end(json);
@@ -197,9 +211,11 @@ const char *shk_gpu_quota_manifest(const struct shk_gpu_quota_content *content,
 		shk_json_bool(&json, "suspended", true);
 	put_limits(content, content->tenant, &json);
 	put_subtenant(content, arena, &json);
-	put_available(content->available, &json);
+	put_available(content->available, arena, &json);
+	put_borrowing(content->borrowing, &json);
 	put_pending(content, &json);
 	put_evictions(content, &json);
+	shk_gpu_quota_put_text(content, arena, &json);
 	shk_json_object_end(&json);
 	shk_json_object_end(&json);
 	manifest = copy_as_ascii(&text, arena);

@@ -128,6 +128,7 @@ struct batch {
 	size_t n;
 	struct shk_map availabilities; /* index into available */
 	struct shk_available *available;
+	struct shk_borrowing_workloads borrowing;
 };
 
 static bool is_due(const struct shk_publisher_round *round, const struct record *record)
@@ -215,6 +216,7 @@ static uint64_t make_request(struct batch *batch, struct task *task,
 		return ABSENT;
 	}
 	explain_workloads(batch->round, &task->content);
+	task->content.borrowing = shk_borrowing_workloads_in(batch->borrowing, namespace_);
 	task->content.available = find_available(batch, &task->content);
 	*ret_request = (struct shk_kube_request){
 	    .verb = SHK_KUBE_APPLY,
@@ -280,6 +282,7 @@ void shk_gpu_quotas_write(struct shk_gpu_quotas *quotas, const struct shk_publis
 	shk_rotation_sort(rotation, batch.items, batch.n);
 	shk_map_init(&batch.availabilities, round->arena, 0);
 	batch.available = SHK_NEW_ARRAY(round->arena, batch.n, struct shk_available);
+	batch.borrowing = shk_borrowing_workloads_list(round->plan->edition, round->arena);
 	until_us = shk_publisher_begin_checks(round);
 	for (size_t i = 0; i < batch.n && check_object(&batch, batch.items[i].subject, budget);
 	     i++) {

@@ -54,7 +54,8 @@ func TestAnswersWithKubectlAlone(t *testing.T) {
 	user := kubectlAs(b, b.Person("borrower", "researcher", "view"))
 
 	// How much may I use, and what can I start now?
-	user.awaitKubectl("-n borrower get gpuquota", "NAME TENANT GUARANTEED CEILING USED BORROWED AVAILABLE PENDING shikiri borrower 0 32 0 0 8 0")
+	user.awaitKubectl("-n borrower get gpuquota", "NAME TENANT GUARANTEED CEILING USED BORROWED AVAILABLE PENDING QUOTA(USED/GUARANTEED/CEILING) CAN-START "+
+		"shikiri borrower 0 32 0 0 8 0 total 0/0/32 8 x ")
 	user.awaitKubectl("-n borrower describe gpuquota", "Per Pod: 8 Resource: nvidia.com/gpu")
 	user.expectKubectlFails("", "Forbidden", "-n", "lender", "get", "gpuquota")
 	user.expectKubectlFails("", "Forbidden", "-n", "borrower", "delete", "gpuquota", "shikiri")
@@ -91,8 +92,9 @@ spec:
 	described := user.awaitKubectl("-n borrower describe gpuquota", "Reason: Reclaimed")
 	expectText(t, described, "must borrow 4 GPUs")
 	expectText(t, described, "Pods: 1 Position: 1 Reason: QuotaBorrowUnavailable")
-	if strings.Count(described, "Workload: Job/train") != 2 || strings.Contains(described, "lender") || strings.Contains(described, "secret") {
-		t.Error("the job is not listed twice, or another tenant is named")
+	expectText(t, described, "Borrowing: Job/train, with 1 pod Pending: Job/train, with 0 jobs ahead. QuotaBorrowUnavailable: ")
+	if strings.Count(described, "Workload: Job/train") != 3 || strings.Contains(described, "lender") || strings.Contains(described, "secret") {
+		t.Error("the job is not listed as borrowing, Pending and evicted, or another tenant is named")
 	}
 
 	admin.kubectl("wait", "--for=delete", "--timeout=60s", "namespace/leaving")
