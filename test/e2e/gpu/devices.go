@@ -1,6 +1,9 @@
 package gpu
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // Device is one thing that the kubelet can give to a container: a card, a MIG device, or a replica of
 // either.
@@ -39,6 +42,9 @@ func (d Device) ID() string {
 
 // Devices lists all that a node of this shape offers.
 func (s Shape) Devices() []Device {
+	if s.devices != nil {
+		return slices.Clone(s.devices)
+	}
 	var all []Device
 	for card := range s.Cards {
 		if !s.mig() {

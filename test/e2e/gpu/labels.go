@@ -10,6 +10,9 @@ const cardMemoryMiB = 81559
 // Labels are those that GPU Feature Discovery and the GPU Operator leave on a node of this shape. Where DRA
 // gives the devices out, their slices say it all.
 func (s Shape) Labels() map[string]string {
+	if s.labels != nil {
+		return maps.Clone(s.labels)
+	}
 	if s.Claimed {
 		return map[string]string{}
 	}

@@ -48,6 +48,9 @@ type Shape struct {
 
 	Claimed  bool // DRA gives the devices out, and no device plugin
 	OnDemand bool // so it does, and makes MIG devices when somebody wants them
+
+	labels  map[string]string // these two only of a Described shape
+	devices []Device
 }
 
 // Whole is a node of unshared cards, under the strategy with which operators label every node.

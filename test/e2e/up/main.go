@@ -1,8 +1,9 @@
 // Command up runs a control plane with fake GPU nodes by hand, until it is interrupted:
 //
-//	up --controlplane BINARY --folder D [--scheduler-config FILE] [--packed] [KIND=COUNT]...
+//	up --controlplane BINARY --folder D [--scheduler-config FILE] [--packed] [--site FOLDER] [KIND=COUNT]...
 //
 // It writes D/kubeconfig for an administrator. Kinds of nodes: card, mixed, single, sliced, mps, disguised.
+// --site adds the nodes of deploy/example/site/rename-off or rename-on, and the workload controllers.
 package main
 
 import (
@@ -19,6 +20,7 @@ import (
 	"shikiri.dev/e2e/cluster"
 	"shikiri.dev/e2e/gpu"
 	"shikiri.dev/e2e/kubelet"
+	"shikiri.dev/e2e/site"
 )
 
 var shapes = map[string]gpu.Shape{
@@ -31,9 +33,9 @@ var shapes = map[string]gpu.Shape{
 }
 
 type options struct {
-	binary, folder, config string
-	policy                 kubelet.Policy
-	nodes                  []kubelet.Node
+	binary, folder, config, site string
+	policy                       kubelet.Policy
+	nodes                        []kubelet.Node
 }
 
 func main() {
@@ -55,6 +57,7 @@ func parse(args []string) (o options, err error) {
 	flags.StringVar(&o.binary, "controlplane", "", "the built command controlplane")
 	flags.StringVar(&o.folder, "folder", "", "for data, logs and kubeconfig")
 	flags.StringVar(&o.config, "scheduler-config", "", "KubeSchedulerConfiguration; without one no scheduler runs")
+	flags.StringVar(&o.site, "site", "", "the reference site's folder rename-off or rename-on")
 	packed := flags.Bool("packed", false, "the device plugin's policy is packed")
 	if err := flags.Parse(args); err != nil {
 		return o, err
@@ -85,6 +88,16 @@ func run(ctx context.Context, o options) error {
 	kubeconfig := filepath.Join(o.folder, "kubeconfig")
 	if err := (cluster.Kubeconfig{Server: plane.Server, CA: plane.CA.PEM, Token: plane.AdminToken}).Write(kubeconfig); err != nil {
 		return err
+	}
+	if o.site != "" {
+		nodes, err := site.Nodes(plane, o.site)
+		if err != nil {
+			return err
+		}
+		o.nodes = append(o.nodes, nodes...)
+		if err := plane.StartControllers(site.Controllers); err != nil {
+			return err
+		}
 	}
 	fleet := kubelet.Start(ctx, plane.Admin, o.policy, 1)
 	for _, node := range o.nodes {

@@ -1,0 +1,33 @@
+# The namespaces and PriorityClasses.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: team-a
+  labels: {shikiri.dev/guarded: "true"}
+---
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: team-b
+  labels: {shikiri.dev/guarded: "true"}
+---
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: inference
+  labels: {shikiri.dev/guarded: "true"}
+---
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata: {name: gpu-low}
+value: 100000
+---
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata: {name: gpu-high}
+value: 900000
+---
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata: {name: gpu-critical}
+value: 1000000

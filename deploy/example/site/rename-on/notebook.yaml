@@ -1,0 +1,13 @@
+# A notebook on a time-sliced GPU.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: notebook
+  labels: {app: notebook}
+spec:
+  schedulerName: shikiri-scheduler
+  containers:
+  - name: main
+    image: registry.example.com/notebook
+    resources:
+      limits: {nvidia.com/gpu.shared: 1}
