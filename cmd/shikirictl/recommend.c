@@ -4,6 +4,7 @@
 
 #include "client.h"
 #include "offline.h"
+#include "preset_bands.h"
 #include "shikiri/advice/sharing.h"
 #include "shikiri/core/document_check.h"
 #include "verbs.h"
@@ -153,9 +154,24 @@ static bool has_lender(struct cli *cli, const struct shk_view *offline)
 	return is_found;
 }
 
-static enum cli_exit print_preset(struct cli *cli, int64_t gpus, int64_t mig_gpus)
+/* Takes the JSON text. */
+static enum cli_exit print_values(struct cli *cli, struct shk_buf *text)
+{
+	const struct shk_value *values = NULL;
+	enum cli_exit exit = cli_read_back(cli, text, &values);
+
+	if (exit == CLI_OK && shk_value_get(values, "documents")) {
+		shk_buf_puts(&cli->out, "\n# Chart values, with bands that fit this cluster:\n");
+		shk_value_print_yaml(values, &cli->out);
+	}
+	return exit;
+}
+
+static enum cli_exit print_preset(struct cli *cli, const struct shk_view *offline, int64_t gpus,
+				  int64_t mig_gpus)
 {
 	const struct shk_preset *preset = shk_preset_recommend(gpus);
+	bool must_allow_borrowing = !preset->allows_borrowing && has_lender(cli, offline);
 	struct shk_buf text = {0};
 	struct shk_json json;
 
@@ -163,22 +179,28 @@ static enum cli_exit print_preset(struct cli *cli, int64_t gpus, int64_t mig_gpu
 		cli_say(
 		    "warning: no GPU is known to support MIG; use the small preset's time-slicing "
 		    "configuration");
-	if (!(cli->format & CLI_STRUCTURED)) {
-		shk_buf_printf(&cli->out,
-			       "GPUs: %lld, MIG-capable: %lld\nPreset: %s (%s)\nChart value: "
-			       "preset=%s\nFiles: policies/presets/%s\n",
-			       (long long)gpus, (long long)mig_gpus, preset->name, preset->setup,
-			       preset->name, preset->name);
-		return CLI_OK;
-	}
+	if (must_allow_borrowing)
+		cli_say(
+		    "warning: tenants lend GPUs, but this preset's PriorityBands forbid borrowing; "
+		    "replace them with the printed documents, which allow it");
 	shk_json_begin(&json, &text);
 	shk_json_object(&json, NULL);
 	shk_json_string(&json, "preset", preset->name);
-	shk_json_string(&json, "setup", preset->setup);
-	shk_json_int(&json, "gpus", gpus);
-	shk_json_int(&json, "migCapableGpus", mig_gpus);
+	if (cli->format & CLI_STRUCTURED) {
+		shk_json_string(&json, "setup", preset->setup);
+		shk_json_int(&json, "gpus", gpus);
+		shk_json_int(&json, "migCapableGpus", mig_gpus);
+	}
+	cli_put_preset_bands(cli, offline, preset, must_allow_borrowing, &json);
 	shk_json_object_end(&json);
-	return cli_print_json(cli, &text);
+	if (cli->format & CLI_STRUCTURED)
+		return cli_print_json(cli, &text);
+	shk_buf_printf(&cli->out,
+		       "GPUs: %lld, MIG-capable: %lld\nPreset: %s (%s)\nChart value: "
+		       "preset=%s\nFiles: policies/presets/%s\n",
+		       (long long)gpus, (long long)mig_gpus, preset->name, preset->setup,
+		       preset->name, preset->name);
+	return print_values(cli, &text);
 }
 
 static enum cli_exit recommend_preset(struct cli *cli)
@@ -199,11 +221,7 @@ static enum cli_exit recommend_preset(struct cli *cli)
 	}
 	if (exit != CLI_OK)
 		return exit;
-	if (!shk_preset_recommend(gpus)->allows_borrowing && has_lender(cli, offline))
-		cli_say(
-		    "warning: tenants lend GPUs, but this preset's PriorityBands forbid borrowing; "
-		    "replace one with a band of the same name that has mayBorrow: true");
-	return print_preset(cli, gpus, mig_gpus);
+	return print_preset(cli, offline, gpus, mig_gpus);
 }
 
 static enum cli_exit run(struct cli *cli)

@@ -77,7 +77,8 @@ repartition: report
 quotaGate: false
 
 # Policy defaults and priority bands by cluster size: small, medium, large or xlarge
-# (docs/tasks/choose-sharing.md). `shikirictl recommend preset` picks one.
+# (docs/tasks/choose-sharing.md). `shikirictl recommend preset` picks one, and prints the documents
+# that fit its bands to your PriorityClasses. Without those, it can switch preemption off.
 preset: ""
 
 # See docs/concepts/telemetry.md.

@@ -186,10 +186,11 @@ struct shk_sharing_advice shk_sharing_recommend(const struct shk_workload_traits
 const struct shk_preset *shk_preset_recommend(int64_t gpus)
 {
 	static const struct shk_preset presets[] = {
-	    {"small", 7, "time-slicing", false},
-	    {"medium", 32, "MIG and time-slicing", false},
-	    {"large", 128, "MIG and priority bands", false},
-	    {"xlarge", INT64_MAX, "time-slicing, priority bands, borrowing and elastic MIG", true},
+	    {"small", 7, "time-slicing", false, false},
+	    {"medium", 32, "MIG and time-slicing", false, false},
+	    {"large", 128, "MIG and priority bands", false, true},
+	    {"xlarge", INT64_MAX, "time-slicing, priority bands, borrowing and elastic MIG", true,
+	     true},
 	};
 	const struct shk_preset *preset = presets;
 

@@ -76,6 +76,29 @@ void shk_handle_subtenants(struct shk_exchange *x)
 	shk_service_edition_done(x->service, edition);
 }
 
+void shk_handle_priority_classes(struct shk_exchange *x)
+{
+	const struct shk_edition *edition = shk_service_edition(x->service);
+	const struct shk_view *view = shk_service_view(edition);
+	struct shk_json json;
+
+	shk_json_begin(&json, shk_reply_json(x, 200));
+	shk_json_object(&json, NULL);
+	shk_json_array(&json, "items");
+	for (size_t i = 0; i < view->n_priority_classes; i++) {
+		const struct shk_priority_class *one = &view->priority_classes[i];
+
+		shk_json_object(&json, NULL);
+		shk_json_string(&json, "name", one->name);
+		shk_json_int(&json, "value", one->value);
+		shk_json_bool(&json, "globalDefault", one->global_default);
+		shk_json_object_end(&json);
+	}
+	shk_json_array_end(&json);
+	shk_json_object_end(&json);
+	shk_service_edition_done(x->service, edition);
+}
+
 void shk_handle_doors(struct shk_exchange *x)
 {
 	const struct shk_edition *edition = shk_service_edition(x->service);

@@ -43,6 +43,7 @@ void shk_handle_whoami(struct shk_exchange *x);
 /* admin_tenants.c */
 void shk_handle_namespace_tenant(struct shk_exchange *x);
 void shk_handle_subtenants(struct shk_exchange *x);
+void shk_handle_priority_classes(struct shk_exchange *x);
 void shk_handle_doors(struct shk_exchange *x);
 void shk_handle_warnings(struct shk_exchange *x);
 

@@ -118,6 +118,7 @@ static const struct {
 		 {"/dry-runs", "tenants", NULL},
 		 {"/decisions", "tenants", NULL},
 		 {"/nodes", "nodes", "node"},
+		 {"/priority-classes", "prioritybands", NULL},
 		 {"/policy", "policies", NULL},
 		 {"/ledger", "ledgers", NULL},
 #define X(symbol, kind, table, schema, type, member, list, singular, plural, parameter, resource,  \

@@ -28,6 +28,7 @@ const struct shk_response shk_responses[] = {
     {shk_handle_whoami, 200, {JSON}, "Caller"},
     {shk_handle_namespace_tenant, 200, {JSON}, "NamespaceTenant"},
     {shk_handle_subtenants, 200, {JSON}, "Subtenant"},
+    {shk_handle_priority_classes, 200, {JSON}, "PriorityClasses"},
     {shk_handle_doors, 200, {JSON}, "Doors"},
     {shk_handle_warnings, 200, {JSON}, "ConfigurationWarnings"},
     {shk_handle_nodes, 200, {JSON}, "Node"},

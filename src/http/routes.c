@@ -138,6 +138,7 @@ const struct shk_route shk_routes[] = {
     OWN("/subtenants", shk_handle_subtenants, "tenant|limit|continue", CLUSTER),
     OWN("/whoami", shk_handle_whoami, NULL, LEDGER),
     OWN("/namespaces/{namespace}/tenant", shk_handle_namespace_tenant, NULL, CLUSTER),
+    READ("/priority-classes", shk_handle_priority_classes, NULL, CLUSTER),
     READ("/doors", shk_handle_doors, NULL, CLUSTER),
     READ("/warnings", shk_handle_warnings, NULL, false),
 

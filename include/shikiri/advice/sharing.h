@@ -46,6 +46,7 @@ struct shk_preset {
 	int64_t max_gpus;
 	const char *setup;
 	bool allows_borrowing; /* in any of its bands */
+	bool has_serving_band; /* and `batch`; otherwise only `standard` */
 };
 
 const struct shk_preset *shk_preset_recommend(int64_t gpus);
