@@ -558,11 +558,36 @@ static void warn_of_limits(struct planner *planner)
 		shk_planner_caveat(planner, SHK_CAVEAT_WARNING "%s", check.warnings[i]);
 }
 
+static void warn_of_whole_gpus(struct planner *planner, const struct shk_plan *plan)
+{
+	for (size_t i = 0; i < plan->n_pods; i++) {
+		const struct shk_plan_pod *row = &plan->pods[i];
+		const struct shk_node *node = planner->order->pods[i]->accept_shared && row->node
+						  ? shk_view_node(&planner->draft.view, row->node)
+						  : NULL;
+		const struct shk_pool *pool =
+		    node ? shk_node_pool(node->base, SHK_RESOURCE_GPU) : NULL;
+
+		if (!pool || pool->kind != SHK_POOL_CARD ||
+		    shk_vector_get(&row->request, SHK_RESOURCE_GPU) <= 0)
+			continue;
+		shk_planner_caveat(
+		    planner,
+		    SHK_CAVEAT_WARNING
+		    "%s/%s would get a whole GPU, because shikiri.dev/accept-shared only permits a "
+		    "replica; to get one, select the shared nodes, as with nodeSelector: "
+		    "{nvidia.com/gpu.sharing-strategy: time-slicing}",
+		    row->namespace_, row->name);
+		return;
+	}
+}
+
 static void list_caveats(struct planner *planner, struct shk_plan *plan)
 {
 	if (planner->order->options.checks_limits)
 		warn_of_limits(planner);
 	shk_planner_check_resource_quotas(planner);
+	warn_of_whole_gpus(planner, plan);
 	list_unevaluated(planner);
 	if (plan->outcome == SHK_OUTCOME_QUOTA_EXCEEDED || plan->outcome == SHK_OUTCOME_REJECTED)
 		shk_planner_caveat(planner, "%s", autoscalers);
