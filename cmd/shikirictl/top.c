@@ -193,6 +193,8 @@ static void add_standing(struct cli *cli, struct cli_table *table, const struct 
 	    shk_value_path(standing->tenant, "status.used.gpuEquivalents");
 	const struct shk_value *quota =
 	    shk_value_path(standing->tenant, "status.limits.gpuEquivalents");
+	const struct shk_value *total = shk_value_path(standing->tenant, "status.total");
+	const struct shk_value *guaranteed = shk_value_get(total ? total : quota, "guaranteed");
 	const struct shk_value *fair = shk_value_path(standing->tenant, "status.fairShare");
 	const struct shk_value *pod = standing->oldest;
 	const char *cells[] = {
@@ -200,9 +202,9 @@ static void add_standing(struct cli *cli, struct cli_table *table, const struct 
 	    plights[standing->plight],
 	    standing->unmapped > 0 ? shk_arena_printf(&cli->arena, "%g", standing->unmapped)
 				   : cli_scalar(cli, used),
-	    cli_scalar_at(cli, quota, "guaranteed"),
+	    cli_scalar(cli, guaranteed),
 	    cli_scalar_at(cli, quota, "ceiling"),
-	    cli_bar(cli, cli_show_number(used), cli_show_number(shk_value_get(quota, "guaranteed")),
+	    cli_bar(cli, cli_show_number(used), cli_show_number(guaranteed),
 		    cli_show_number(shk_value_get(quota, "ceiling")), BAR_CELLS),
 	    shk_arena_printf(&cli->arena, "%zu", standing->n_waiting),
 	    cli_show_age(cli, shk_value_get(pod, "since")),

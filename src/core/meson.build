@@ -16,6 +16,7 @@ lib_core = static_library('core',
   'guarantees/kept.c', 'guarantees/room.c', 'guarantees/vacancy.c',
   'scoring/demand.c', 'scoring/ranking.c', 'scoring/score.c', 'scoring/stakes.c',
   'warnings/document_check.c', 'warnings/guarantee_check.c', 'warnings/limit_check.c', 'warnings/warnings.c',
+  'guarantees/guarantee_total.c',
   'warnings/cap_check.c', 'warnings/inventory.c', 'warnings/mixed_units.c',
   geometry_c,
   include_directories: inc)

@@ -43,15 +43,15 @@ export function track(limit) {
 }
 
 /**
- * GPU-equivalents, unless only another unit has a guarantee.
+ * GPU-equivalents, unless the guarantees are in other units and have no total.
  * @param {Tenant} tenant
  * @returns {Limit & {name: string}}
  */
 function mainLimit({ status }) {
-  const name = [GPUS, ...Object.keys(status.limits)]
+  const name = status.total ? GPUS : [GPUS, ...Object.keys(status.limits)]
     .find((one) => status.limits[one]?.guaranteed !== undefined) ?? GPUS;
   return { name, ...status.limits[name], used: status.used[name] ?? "0", borrowed: status.borrowed[name],
-    lent: status.lent[name] };
+    lent: status.lent[name], ...status.total };
 }
 
 /** Of the budget that is spent the most, or null. @param {{status: Record<string, any>}} tenant */

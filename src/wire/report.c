@@ -8,6 +8,7 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/doors.h"
 #include "shikiri/core/fair_share.h"
+#include "shikiri/core/guarantee_total.h"
 #include "shikiri/core/gpu_fault.h"
 #include "shikiri/core/quota.h"
 #include "shikiri/wire/documents.h"
@@ -306,7 +307,7 @@ static struct standing stand(struct shk_quota_totals *totals, const struct shk_t
 	return (struct standing){
 	    .limit = limit,
 	    .capacity = capacity,
-	    .lent = at_least_zero(smaller(limit->lendable, limit->guaranteed - limit->used)),
+	    .lent = shk_limit_lent(limit),
 	    .deliverable = smaller(limit->guaranteed, at_least_zero(capacity - closed - others)),
 	    .over_ceiling = !limit->unlimited && limit->used > limit->ceiling,
 	};
@@ -520,6 +521,16 @@ static bool is_borrowing(const struct shk_books *books, const char *tenant)
 	return false;
 }
 
+static void put_total(const struct shk_guarantee_total total, struct shk_json *json)
+{
+	if (total.guaranteed == 0)
+		return;
+	shk_json_object(json, "total");
+	shk_json_parts(json, "guaranteed", total.guaranteed);
+	shk_json_parts(json, "lent", total.lent);
+	shk_json_object_end(json);
+}
+
 static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_tenant *tenant,
 			      int64_t pending_pods, struct shk_json *json)
 {
@@ -542,6 +553,9 @@ static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_
 		state = "borrows";
 	put_namespaces(view, tenant, totals->arena, json);
 	put_limits(standings, n, json);
+	if (n > 1)
+		put_total(shk_guarantee_total(view->books, standings[0].limit, n, totals->arena),
+			  json);
 	put_use(view, tenant, false, json, "used");
 	put_use(view, tenant, true, json, "borrowed");
 	put_standings(standings, n, offsetof(struct standing, lent), json, "lent");
