@@ -73,6 +73,22 @@ static void check_conflicts(struct doctor *doctor)
 
 /* --- nodes ----------------------------------------------------------------------------------- */
 
+static void check_rejecting(struct doctor *doctor)
+{
+	const struct shk_value *nodes = shk_value_get(doctor->facts.nodes, "items");
+
+	if (!nodes)
+		doctor_unknown(doctor, "nodes");
+	for (size_t i = 0; i < shk_value_size(nodes); i++) {
+		const struct shk_value *node = shk_value_at(nodes, i);
+
+		if (shk_value_bool(shk_value_path(node, "status.kubeletRejected"), false))
+			doctor_find(doctor,
+				    "the kubelet on %s has recently failed to give a pod its GPUs",
+				    shk_value_string_at(node, "metadata.name"));
+	}
+}
+
 bool doctor_is_disguised(const struct shk_value *pool)
 {
 	return cli_show_has_pool(pool) && shk_value_bool(shk_value_get(pool, "disguised"), false) &&
@@ -568,6 +584,8 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"DevicesUnhealthy", DOCTOR_WARNING, check_unhealthy_devices,
      "look for an XID in the device plugin's log on the node; repair the GPU, then restart the "
      "plugin"},
+    {"KubeletRejects", DOCTOR_WARNING, check_rejecting,
+     "read the failed pod's status and the device plugin's log; if a GPU is lost, cordon the node"},
     {"ProfileUnknown", DOCTOR_WARNING, check_unknown_profiles,
      "use a MIG layout without compute instances such as 1c.3g.20gb; describe a new GPU model in a "
      "NodeFacts document"},

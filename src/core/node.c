@@ -245,6 +245,7 @@ void shk_node_base_build(struct shk_arena *arena, const struct shk_node_facts *f
 	    .fence = shk_health_fence(&facts->labels, context),
 	    .contradiction = contradiction,
 	    .resting = context->resting,
+	    .rejecting = context->rejecting,
 	    .node_pool = match.second ? NULL : match.first,
 	    .gpu_faults =
 		context->policy->health.action == SHK_HEALTH_OFF ? NULL : context->gpu_faults,

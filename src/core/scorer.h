@@ -14,6 +14,8 @@ struct shk_scorer {
 };
 
 struct shk_scorer shk_scorer_make(struct shk_case *c);
+/* Whether the node ranks last for the pod's tenant, because its kubelet has lacked devices. */
+bool shk_scorer_avoids(const struct shk_scorer *scorer, const struct shk_node *node);
 /* Scores a feasible node. Returns false, with *score incomplete, as soon as the node is known to be
  * worse than limit (which may be NULL). */
 bool shk_scorer_run(const struct shk_scorer *scorer, const struct shk_look *look,

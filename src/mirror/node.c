@@ -48,6 +48,7 @@ shk_base_object_new(struct shk_facts_object *facts, struct shk_policy_object *po
 	shk_arena_init(&base->arena,
 		       BASE_BYTES + facts->facts.n_resources * sizeof(struct shk_pool));
 	context.resting = shk_arena_strdup(&base->arena, marks[SHK_MARK_RESTING]);
+	context.rejecting = shk_arena_strdup(&base->arena, marks[SHK_MARK_REJECTING]);
 	context.gpu_faults = shk_gpu_faults_copy(gpu_faults, &base->arena);
 	shk_node_base_build(&base->arena, &facts->facts, &context, &base->base);
 	return base;

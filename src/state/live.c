@@ -14,7 +14,7 @@ static const size_t indexes[] = {
     offsetof(struct shk_live, tombstones[0]),   offsetof(struct shk_live, tombstones[1]),
     offsetof(struct shk_live, unwritten_ends),  offsetof(struct shk_live, stuck),
     offsetof(struct shk_live, sharing_changes), offsetof(struct shk_live, deleted_nodes),
-    offsetof(struct shk_live, evictions),
+    offsetof(struct shk_live, evictions),       offsetof(struct shk_live, rejecting),
 };
 
 #define N_INDEXES (sizeof indexes / sizeof indexes[0])

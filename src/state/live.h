@@ -49,6 +49,7 @@ struct shk_live {
 	int64_t next_look_ms;        /* at pods that vanished */
 	int64_t next_nominations_ms; /* when the withdrawn ones are reviewed */
 	struct shk_index resting;
+	struct shk_index rejecting;
 	struct shk_index blamed; /* "<tenant> on <node>": closed it to everybody lately */
 	struct shk_index reshaping;
 	struct shk_index sharing_changes;

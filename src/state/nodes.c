@@ -6,6 +6,7 @@
 #include "shikiri/base/map.h"
 #include "shikiri/base/str.h"
 #include "shikiri/core/gpu_fault.h"
+#include "shikiri/mirror/rejections.h"
 
 /* --- a changed mig.config -------------------------------------------------------------------- */
 
@@ -207,9 +208,11 @@ static void end_changes(struct shk_step *step)
 	look_at_all(step, &step->live->deleted_nodes, look_at_return);
 }
 
+#define NO_MARK SHK_MARK_COUNT
+
 /* Forgets what began so long ago; with a mark, that goes from the node, too. */
 static void end_old(struct shk_step *step, struct shk_index *index, int64_t after_ms,
-		    bool is_marked)
+		    enum shk_mark mark)
 {
 	size_t n = index->n;
 	struct shk_object **all = shk_index_all(index, &step->arena);
@@ -219,16 +222,17 @@ static void end_old(struct shk_step *step, struct shk_index *index, int64_t afte
 
 		if (step->env->now_ms - since->ms < after_ms)
 			continue;
-		if (is_marked)
-			shk_world_mark(&step->world, SHK_MARK_RESTING, since->name, NULL);
+		if (mark != NO_MARK)
+			shk_world_mark(&step->world, mark, since->name, NULL);
 		(void)shk_index_remove(index, since->name); /* it is in it */
 	}
 }
 
 void shk_nodes_tick(struct shk_step *step)
 {
-	end_old(step, &step->live->resting, SHK_REST_MS, true);
-	end_old(step, &step->live->blamed, SHK_BLAME_MS, false);
+	end_old(step, &step->live->resting, SHK_REST_MS, SHK_MARK_RESTING);
+	end_old(step, &step->live->rejecting, SHK_REJECTION_MS, SHK_MARK_REJECTING);
+	end_old(step, &step->live->blamed, SHK_BLAME_MS, NO_MARK);
 	end_changes(step);
 }
 

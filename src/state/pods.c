@@ -102,6 +102,18 @@ static void leave_alone(struct shk_step *step, const struct shk_alloc *row, cons
 	shk_world_mark(&step->world, SHK_MARK_RESTING, row->node, is_again ? row->tenant : "");
 }
 
+/* A tenant can provoke such a rejection, for example by requesting two replicas of a GPU. So it
+ * takes a second tenant to steer the others away. */
+static void rank_last(struct shk_step *step, const struct shk_alloc *row)
+{
+	const char *whom = shk_edition_mark(step->world.next, SHK_MARK_REJECTING, row->node);
+	const struct shk_since_object since = {.ms = step->env->now_ms};
+	bool is_alone = !whom || strcmp(whom, row->tenant) == 0;
+
+	shk_live_since(&step->live->rejecting, &since, row->node);
+	shk_world_mark(&step->world, SHK_MARK_REJECTING, row->node, is_alone ? row->tenant : "");
+}
+
 /* --- news ------------------------------------------------------------------------------------ */
 
 bool shk_version_is_older(const char *version, const char *known)
@@ -242,8 +254,10 @@ enum shk_status shk_pod_seen(struct shk_step *step, const struct shk_pod *pod,
 	(void)shk_index_remove(&live->missing, pod->uid); /* it seldom was */
 	/* What a first list shows of refusals may be hours old. */
 	row = shk_edition_alloc(step->world.next, pod->uid);
-	if (live->reconciled && row && !was_ended && speaks_against_node(pod, &row->alloc))
+	if (live->reconciled && row && !was_ended && speaks_against_node(pod, &row->alloc)) {
 		leave_alone(step, &row->alloc, pod->phase_reason);
+		rank_last(step, &row->alloc);
+	}
 	if (live->reconciled && row && !was_ended && shk_pod_was_rejected(pod))
 		shk_world_rejection(&step->world, pod, step->env->now_ms);
 	if (live->reconciled)

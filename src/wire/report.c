@@ -240,6 +240,8 @@ static void put_node_status(const struct shk_node *node, struct shk_json *json)
 	shk_json_string(json, "fence", reason_code(base->fence));
 	shk_json_string(json, "contradiction", or_empty(base->contradiction));
 	put_taints(base->facts, json);
+	if (base->rejecting)
+		shk_json_bool(json, "kubeletRejected", true);
 	if (base->node_pool)
 		shk_json_string(json, "nodePool", base->node_pool->name);
 	if (base->gpu_faults)

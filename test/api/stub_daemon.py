@@ -16,10 +16,10 @@ def pool(resource, **changes):
             **changes}
 
 
-def node(name, *pools, contradiction="", unclassified=()):
+def node(name, *pools, contradiction="", unclassified=(), **status):
     return {"metadata": {"name": name},
             "status": {"fence": "", "contradiction": contradiction, "pools": list(pools),
-                       "unclassified": list(unclassified)}}
+                       "unclassified": list(unclassified), **status}}
 
 
 def quota(name, over=False):

@@ -180,6 +180,7 @@ def test_what_all_requests_meet_is_said_once(stub, facts):
      "ResourcesUnclassified", "note", "as GPUs: nvidia.com/hostdev"),
     (attribute("nodes", [stub_daemon.node("gpu-9", contradiction="gpu.replicas is 0")]),
      "NodeInconsistent", "error", "gpu-9 accepts no GPU pods: gpu.replicas is 0"),
+    (attribute("nodes", [stub_daemon.node("gpu-9", kubeletRejected=True)]), "KubeletRejects", "warning", "on gpu-9"),
     (unread, "ObjectUnread", "warning", "pods nlp/long: longer than 1 MiB"),
     (metric("shikiri_deficit_units", "", 2), "MoreUsedThanOffered", "warning", "nodes offer: 2"),
     (metric("shikiri_pod_groups_stalled", "", 2), "PodGroupStalled", "warning", "only partly bound: 2"),
@@ -261,7 +262,7 @@ def test_a_missing_watch_is_not_known(stub, facts, name, rule, resource):
 @pytest.mark.parametrize("path,rules", [
     ("/readyz?verbose", {"NotReady"}), (f"{API}/quotas", {"QuotaOverCeiling"}),
     (f"{API}/nodes", {"SharedDisguised", "ResourcesUnclassified", "NodeInconsistent", "DevicesUnhealthy",
-                      "ProfileUnknown", "MigManagerStalled"}),
+                      "KubeletRejects", "ProfileUnknown", "MigManagerStalled"}),
     (f"{API}/allocations?state=foreign", {"BoundByOthers"}),
     (f"{API}/ledger/verify", {"LedgerUnsound"})])
 def test_an_answer_refused_is_not_known(stub, facts, path, rules):

@@ -244,6 +244,25 @@ def test_a_tenant_closes_a_node_to_the_others_once(world):
     assert refused("second") == ("Held", "")
 
 
+def test_a_node_with_a_lost_gpu_ranks_last(world):
+    world.running("packed", "cards-a", {GPU: 4})
+    daemon = world.start()
+    spread = [{"maxSkew": 1, "topologyKey": "kubernetes.io/hostname", "whenUnsatisfiable": "ScheduleAnyway"}]
+
+    def avoids(ns, **spec):
+        pod = shapes.pod("next", {GPU: 1}, ns, **spec)
+        scores = {one["Host"]: one["Score"] for one in daemon.ask("prioritize", shapes.args(pod, ["cards-a", "cards-b"]))}
+        return scores["cards-a"] < scores["cards-b"]
+    world.api.kubelet.refuse_next(message="Allocate failed due to rpc error: GPU is lost")
+    daemon.wait_state(bound(world, daemon, resources={GPU: 1}), "")
+    probe = world.aside("probe")
+    eventually(lambda: "cards-a" in daemon.passes(probe), "ten seconds pass")
+    assert avoids("vision-serve") and avoids("vision-serve", topologySpreadConstraints=spread)
+    assert not avoids("nlp", topologySpreadConstraints=spread)
+    findings = ctl("doctor", "-o", "json", server=daemon.admin.url).json()["findings"]
+    assert ["cards-a" in one["what"] for one in findings if one["id"] == "KubeletRejects"] == [True]
+
+
 def test_a_pod_that_failed_by_itself_holds_nothing(world):
     daemon = world.start()
     pod = bound(world, daemon, resources={GPU: 1})

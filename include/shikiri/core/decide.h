@@ -54,6 +54,7 @@ struct shk_verdict {
 	/* The pod is within its guarantee, but would take GPUs that others keep. That is feasible
 	 * only if it is within its guarantee on no other feasible candidate. */
 	bool is_last_resort;
+	bool is_avoided; /* in a tiered decision: the node's kubelet has lacked devices */
 	const struct shk_node_score *score; /* feasible and ranked; else NULL */
 	uint32_t rank;                      /* feasible and ranked: 1 is best; else 0 */
 };

@@ -76,6 +76,7 @@ struct shk_node_base {
 	enum shk_reason fence;     /* SHK_FITS when there is none */
 	const char *contradiction; /* one sentence, or NULL */
 	const char *resting;       /* who keeps off: a tenant, "" everybody, NULL nobody */
+	const char *rejecting;     /* likewise: for whom it ranks last */
 	uint64_t name_hash;
 	const struct shk_node_pool *node_pool;  /* NULL: none, or several (a contradiction) */
 	const struct shk_gpu_fault *gpu_faults; /* the evidence (gpu_fault.h); NULL: healthy */
@@ -104,9 +105,10 @@ struct shk_node_context {
 	size_t n_slices;
 	bool cordoned;
 	bool is_auto_cordoned;
-	bool reconfiguring;   /* live mode saw mig.config change and not yet settle */
-	bool sharing_changes; /* live mode saw a sharing change begin, and not yet end */
-	const char *resting;  /* live mode saw kubelet refuse pods there; as in the base */
+	bool reconfiguring;    /* live mode saw mig.config change and not yet settle */
+	bool sharing_changes;  /* live mode saw a sharing change begin, and not yet end */
+	const char *resting;   /* live mode saw kubelet refuse pods there; as in the base */
+	const char *rejecting; /* likewise */
 	const struct shk_gpu_fault *gpu_faults;
 };
 

@@ -35,6 +35,7 @@ enum shk_mark {
 	SHK_MARK_RECONFIGURING,  /* mig.config changed, and the change isn't seen through yet */
 	SHK_MARK_SHARING,        /* its GPU sharing is being changed */
 	SHK_MARK_RESTING,        /* kubelet refused a pod */
+	SHK_MARK_REJECTING,      /* kubelet lacked devices for a pod; it only ranks last */
 	SHK_MARK_UNHEALTHY,      /* keeps no pod off */
 	SHK_MARK_AUTO_CORDONED,  /* for unhealthy GPUs */
 	SHK_MARK_REPARTITIONING, /* we are changing its MIG layout */

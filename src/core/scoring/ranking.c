@@ -79,8 +79,21 @@ static struct shk_deciding_term deciding_term(const struct shk_ranking *ranking)
 	    "it packs better, but kube-scheduler makes the choice by the pod's preferences"};
 	enum shk_term term = first_difference(&ranking->items[0], &ranking->items[1]);
 
-	return ranking->scorer.is_tiered && term != SHK_TERM_QUOTA_TIER ? tie
-									: shk_term_describe(term);
+	return ranking->scorer.is_tiered && term > SHK_TERM_QUOTA_TIER ? tie
+								       : shk_term_describe(term);
+}
+
+/* Tiers also score the nodes that have no rank. */
+static void mark_avoided(const struct shk_scorer *scorer, struct shk_verdict *verdicts)
+{
+	const struct shk_question *question = scorer->c->question;
+
+	for (size_t i = 0; i < question->n; i++) {
+		const struct shk_node *node = question->candidates[i].node;
+
+		verdicts[i].is_avoided =
+		    node && verdicts[i].reason == SHK_FITS && shk_scorer_avoids(scorer, node);
+	}
 }
 
 void shk_ranking_finish(struct shk_ranking *ranking, struct shk_decision *decision)
@@ -103,6 +116,8 @@ void shk_ranking_finish(struct shk_ranking *ranking, struct shk_decision *decisi
 	decision->order = order;
 	decision->n_feasible = ranking->n_feasible;
 	decision->is_tiered = ranking->scorer.is_tiered;
+	if (decision->is_tiered)
+		mark_avoided(&ranking->scorer, decision->verdicts);
 	if (ranking->n > 1)
 		decision->decided_by = deciding_term(ranking);
 }
@@ -112,6 +127,8 @@ int shk_extender_score(const struct shk_policy *policy, const struct shk_decisio
 {
 	const struct shk_verdict *verdict = &decision->verdicts[index];
 
+	if (verdict->is_avoided)
+		return 0;
 	if (decision->is_tiered && verdict->reason == SHK_FITS)
 		return verdict->quota_class == SHK_CLASS_BORROWED ? BORROWED_SCORE : TOP_SCORE;
 	if (verdict->rank == 0)

@@ -30,6 +30,13 @@ static int64_t clamp(int64_t value, int64_t low, int64_t high)
 
 /* --- preferences and quota ------------------------------------------------------------------- */
 
+bool shk_scorer_avoids(const struct shk_scorer *scorer, const struct shk_node *node)
+{
+	const char *whom = node->base->rejecting;
+
+	return whom && (*whom == '\0' || strcmp(whom, scorer->c->identity->tenant_name) == 0);
+}
+
 /* If every node has rejected a pod, the one that did so longest ago is best. */
 static int64_t rejected(const struct site *site)
 {
@@ -38,6 +45,8 @@ static int64_t rejected(const struct site *site)
 
 	while (n > 0 && strcmp(rejections->nodes[n - 1], site->node->base->facts->name) != 0)
 		n--;
+	if (shk_scorer_avoids(site->scorer, site->node))
+		n += SHK_REJECTING_NODES + 1;
 	return (int64_t)n;
 }
 
@@ -247,7 +256,7 @@ static const struct {
 	const char *text;
 } terms[SHK_TERM_COUNT] = {
     [SHK_TERM_REJECTED] = {rejected, "kubeletRejected",
-			   "the other node's kubelet has just rejected a pod of this workload"},
+			   "the other node's kubelet has recently rejected a pod"},
     [SHK_TERM_QUOTA_TIER] = {quota_tier, "quotaTier",
 			     "the pod stays within guaranteed quota there"},
     [SHK_TERM_TAINTS] = {taints, "preferNoSchedule",

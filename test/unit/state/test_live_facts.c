@@ -378,6 +378,28 @@ static void a_node_that_refused_a_pod_rests(void **state)
 	assert_null(live_bind(l, "p9", "n1"));
 }
 
+static const char *who_avoids_n1(const struct live *l)
+{
+	return shk_view_node(&l->f.boot.state->current->view, "n1")->base->rejecting;
+}
+
+static void it_takes_two_tenants_to_rank_a_node_last_for_all(void **state)
+{
+	static const char *const uids[] = {"v1", "v2", "a1"};
+	struct live *l = *state;
+
+	live_ready(l);
+	for (size_t i = 0; i < N(uids); i++) {
+		refuse(l, uids[i], GPU, "UnexpectedAdmissionError", NO_DEVICES);
+		live_tick(l, 10000);
+		assert_string_equal(who_avoids_n1(l), *uids[i] == 'v' ? "vision" : "");
+	}
+	live_tick(l, 1789999);
+	assert_non_null(who_avoids_n1(l));
+	live_tick(l, 1);
+	assert_null(who_avoids_n1(l));
+}
+
 /* What is between the pod and kubelet, and what others placed, closes the node to nobody. */
 static void other_refusals_rest_no_node(void **state)
 {
@@ -706,6 +728,7 @@ int main(void)
 	    TEST(a_list_tells_who_is_gone),
 	    TEST(a_name_with_another_uid_is_another_pod),
 	    TEST(a_node_that_refused_a_pod_rests),
+	    TEST(it_takes_two_tenants_to_rank_a_node_last_for_all),
 	    TEST(other_refusals_rest_no_node),
 	    TEST(a_tenant_closes_a_node_to_others_once),
 	    TEST(a_changed_layout_fences_until_it_is_seen_through),
