@@ -7,7 +7,10 @@
 
 #define FIRST_JOB_SEED 2000001
 #define LAST_JOB_SEED  3000000
-#define MOST_REJECTED  2 /* pods of one workload */
+#define MOST_REJECTED  2             /* pods of one workload */
+#define MOST_LOST      4             /* pods on a node with a lost GPU */
+#define RESTS_MS       (12 * SECOND) /* from a bind there, until the node is open again */
+#define REMEMBERS_MS   (1800 * SECOND)
 #define ARRIVAL_GAP_S  20
 #define STARTS_MS      (15 * SECOND) /* after a dry run that says so */
 
@@ -19,6 +22,13 @@ static struct {
 	int n_predicted; /* pods that start, by the dry run */
 	int compare_ms;
 } states[MAX_WORKLOADS];
+
+/* The pods that have failed for a node's lost GPU. */
+static struct {
+	int n;
+	unsigned tenants;
+	int first_ms;
+} losses[MAX_NODES];
 
 /* --- scenes ----------------------------------------------------------------------------------- */
 
@@ -91,6 +101,7 @@ void scene_add_jobs(struct scene *scene)
 		else if (spec->controller == JOB && spec->replicas == 1)
 			spec->rejecting_nodes = draw(scene, i, 8, 4);
 	}
+	scene->nodes[0].has_lost_gpu = scene->seed % 6 == 1;
 	if (scene->seed % 3 == 0)
 		make_quiet(scene);
 }
@@ -150,29 +161,78 @@ static bool has_other_waiting_pod(const struct pod *pod)
 	return world.changed_ms > pod->created_ms;
 }
 
-void check_rejected(struct pod *pod, int node)
+/* On a node that has rejected neither its workload nor any pod for a lost GPU. */
+static bool fits_elsewhere(struct pod *pod)
 {
 	const struct entry entry = {
 	    .pods = {pod}, .n = 1, .workload = pod->workload, .spec = pod->spec};
-	int since_ms = states[pod->workload].rejected_ms;
 	static struct layout layout;
 
-	if (!(world.workloads[pod->workload].rejected_on & bit(node)) || pod_is_opaque(pod) ||
-	    later(world.disturbed_ms, world.restarted_ms) + 3 * SECOND > since_ms ||
-	    has_other_waiting_pod(pod))
-		return;
+	if (pod_is_opaque(pod) || has_other_waiting_pod(pod))
+		return false;
 	layout_now(&layout, true);
 	for (int i = layout.n - 1; i >= 0; i--) {
 		if (layout.items[i].pod == pod)
 			layout_remove(&layout, i);
 	}
 	layout.closed |= world.workloads[pod->workload].rejected_on;
-	if (entry_fits(&layout, &entry, SURELY))
+	for (int node = 0; node < MAX_NODES; node++)
+		layout.closed |= losses[node].n > 0 ? bit(node) : 0;
+	return entry_fits(&layout, &entry, SURELY);
+}
+
+/* The rules for probes and groups assume that a bound pod runs. */
+static bool meets_lost_gpu(const struct pod *pod, int node)
+{
+	return world.scene->nodes[node].has_lost_gpu && pod->workload < FORGER &&
+	       pod->spec->resource != NO_GPU && !pod->spec->grouping;
+}
+
+/* Pods of the same tenant, or of two others, have failed there. */
+static bool is_loss_known(const struct pod *pod, int node)
+{
+	unsigned tenants = losses[node].tenants;
+
+	return ((tenants & bit(pod->spec->tenant)) || (tenants & (tenants - 1))) &&
+	       world.disturbed_ms < pod->created_ms &&
+	       world.restarted_ms + 3 * SECOND <= losses[node].first_ms &&
+	       world.now_ms < losses[node].first_ms + REMEMBERS_MS;
+}
+
+void check_rejected(struct pod *pod, int node)
+{
+	int since_ms = states[pod->workload].rejected_ms;
+
+	if ((world.workloads[pod->workload].rejected_on & bit(node)) &&
+	    later(world.disturbed_ms, world.restarted_ms) + 3 * SECOND <= since_ms &&
+	    fits_elsewhere(pod))
 		violate("rejected-again", pod, "returns to n%d, although another node fits", node);
+	if (meets_lost_gpu(pod, node) && is_loss_known(pod, node) && fits_elsewhere(pod))
+		violate("lost-gpu", pod, "goes to n%d, although another node fits", node);
+}
+
+const char *rejection_status(const struct pod *pod)
+{
+	return meets_lost_gpu(pod, pod->node)
+		   ? "'reason':'UnexpectedAdmissionError','message':'rpc error: GPU is lost',"
+		   : "'reason':'TopologyAffinityError',";
+}
+
+static bool plugin_fails(const struct pod *pod)
+{
+	if (losses[pod->node].n == MOST_LOST)
+		return false;
+	if (losses[pod->node].n++ == 0)
+		losses[pod->node].first_ms = world.now_ms;
+	losses[pod->node].tenants |= bit(pod->spec->tenant);
+	disturb(RESTS_MS);
+	return true;
 }
 
 bool kubelet_rejects(const struct pod *pod)
 {
+	if (meets_lost_gpu(pod, pod->node))
+		return plugin_fails(pod);
 	if (!((unsigned)pod->spec->rejecting_nodes & bit(pod->node)) ||
 	    states[pod->workload].n_rejected == MOST_REJECTED)
 		return false;

@@ -1174,6 +1174,18 @@
   .workloads[0]={1, .tenant=1, .replicas=1, .amount=1, .resource=MIG_3G,},
 },
 
+/* Packing sent every new workload to the node with a lost GPU. */
+{ .seed=2000005,
+  .nodes[0]={1, .gpus=2, .has_lost_gpu=1,},
+  .nodes[1]={1, .gpus=8,},
+  .tenants[0]={1,},
+  .tenants[1]={1,},
+  .tenants[2]={1,},
+  .workloads[0]={1, .tenant=0, .replicas=1, .amount=2, .arrival_s=20, .controller=BARE_PODS,},
+  .workloads[1]={1, .tenant=1, .replicas=1, .amount=2, .arrival_s=40, .controller=BARE_PODS,},
+  .workloads[2]={1, .tenant=2, .replicas=1, .amount=2, .arrival_s=60, .controller=BARE_PODS,},
+},
+
 /* The gate's depth held a pod behind one that differed only in a label, which another pod repels. */
 { .seed=2453, .has_gate=1, .gate_depth=1,
   .nodes[1]={1, .gpus=4,},

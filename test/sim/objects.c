@@ -221,7 +221,7 @@ static void put_status(struct shk_buf *out, const struct pod *pod)
 		put(out, "'resourceClaimStatuses':[{'name':'c','resourceClaimName':'%s'}],",
 		    pod->uid);
 	put(out, "'phase':'%s',%s'conditions':[", phases[pod->phase],
-	    pod->is_rejected && pod->phase == FAILED ? "'reason':'TopologyAffinityError'," : "");
+	    pod->is_rejected && pod->phase == FAILED ? rejection_status(pod) : "");
 	if (pod->node != NO_NODE)
 		put_condition(out, "PodScheduled", "True", "", "", pod->bound_ms);
 	else if (pod->unschedulable_ms)

@@ -71,6 +71,7 @@ struct node_spec {
 	int zone;
 	int rdma;
 	int is_in_pool;
+	int has_lost_gpu; /* its device plugin fails for its first pods */
 };
 
 struct limit_spec {

@@ -78,9 +78,13 @@ static const struct field band_fields[] = {
 };
 
 static const struct field node_fields[] = {
-    FIELD(node_spec, gpus, FIXED, NULL),        FIELD(node_spec, hardware, NUMBER, hardware),
-    FIELD(node_spec, zone, NUMBER, NULL),       FIELD(node_spec, rdma, NUMBER, NULL),
-    FIELD(node_spec, is_in_pool, NUMBER, NULL), {0},
+    FIELD(node_spec, gpus, FIXED, NULL),
+    FIELD(node_spec, hardware, NUMBER, hardware),
+    FIELD(node_spec, zone, NUMBER, NULL),
+    FIELD(node_spec, rdma, NUMBER, NULL),
+    FIELD(node_spec, is_in_pool, NUMBER, NULL),
+    FIELD(node_spec, has_lost_gpu, NUMBER, NULL),
+    {0},
 };
 
 static const struct field tenant_fields[] = {

@@ -314,7 +314,8 @@ void controllers_step(void);
 int controllers_next_ms(void);
 void controllers_note_creation(const struct pod *pod);
 void list_jobs(struct shk_buf *out);
-bool kubelet_rejects(const struct pod *pod); /* It has just been bound */
+bool kubelet_rejects(const struct pod *pod);         /* It has just been bound */
+const char *rejection_status(const struct pod *pod); /* Fields for put() */
 void check_rejected(struct pod *pod, int node);
 
 /* dra.c */
