@@ -52,7 +52,7 @@ type helmRelease struct {
 	pods                  map[string]deployedPod
 }
 
-func newHelmRelease(t *testing.T) *helmRelease {
+func newHelmRelease(t *testing.T, moreNodes ...kubelet.Node) *helmRelease {
 	if out, err := exec.Command("unshare", "--user", "--map-root-user", "--mount", "true").CombinedOutput(); err != nil {
 		t.Skipf("running the image needs user namespaces: %s", out)
 	}
@@ -73,7 +73,10 @@ func newHelmRelease(t *testing.T) *helmRelease {
 	outputOf(t, "cp", plane.Binary, r.schedulerImage.Root+"/controlplane")
 	t.Cleanup(r.stopPods)
 
-	noError(t, kubelet.Start(t.Context(), r.Admin, kubelet.Distributed, 1).Add(node("gpu", gpu.Whole(8))))
+	fleet := kubelet.Start(t.Context(), r.Admin, kubelet.Distributed, 1)
+	for _, one := range append(moreNodes, node("gpu", gpu.Whole(8))) {
+		noError(t, fleet.Add(one))
+	}
 	for name, level := range map[string]string{"research": "baseline", "restricted": "restricted"} {
 		labels := map[string]string{"pod-security.kubernetes.io/enforce": level}
 		noError(t, r.Admin.Create("/api/v1/namespaces", object{"metadata": kube.Meta{Name: name, Labels: labels}}, nil))
