@@ -81,7 +81,8 @@ static enum cli_exit recommend_layout(struct cli *cli)
 		    "  - a healthy node in exactly one MigPool, with the MIG strategy mixed\n"
 		    "  - no Pending pod of equal or higher priority that needs the node\n"
 		    "  - allowModeChange, to turn MIG on or off for a GPU\n"
-		    "  - minDwell since the node's last change, and --repartition not off\n");
+		    "  - minDwell since the node's last change\n"
+		    "  - --repartition (chart value repartition) other than off\n");
 	for (size_t i = 0; i < shk_value_size(items); i++)
 		print_change(cli, shk_value_at(items, i));
 	return CLI_OK;

@@ -132,7 +132,8 @@ function save(by, period, { items, from, to, examplePrices }) {
 
 const notes = ({ examplePrices, unpricedModels, unrecorded }) => [
   examplePrices && h("p", {}, h("strong", {}, "Example prices:"),
-    " the cost uses shikiri's built-in example prices. Set your own in the policy."),
+    " the cost uses shikiri's built-in example prices. Set your own in the policy " +
+    "(chart value policy.units.pricesPerHour)."),
   unpricedModels.length > 0 &&
     h("p", {}, `The cost omits GPUs without a price: ${unpricedModels.join(", ")}.`),
   unrecorded.length > 0 && h("p", {}, `Older records of this period lack: ${unrecorded.join(", ")}.`),
