@@ -148,7 +148,7 @@ def test_a_lender_reserves_no_node_that_a_budget_protects(make_daemon):
               "spec": {"selector": {}}, "status": {"disruptionsAllowed": 0}}
     cluster = [shapes.cards("n1"), shapes.cards("n2"), budget, owned(pod("b", "service", 8, "n1"), "ReplicaSet"),
                pod("c", "small", 1, "n2"), pod("l", "big", 8)]
-    daemon = make_daemon(cluster, listed(owner("l", 8, 8), owner("c", 1), tenant("b")), args=["--reclaim", "evict"])
+    daemon = make_daemon(cluster, listed(owner("l", 8, 8), owner("c", 1, 1), tenant("b")), args=["--reclaim", "evict"])
     assert waiting(daemon, "big")[0]["reservedNodes"] == ["n2"]
 
 

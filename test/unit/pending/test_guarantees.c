@@ -157,7 +157,7 @@ static void replace_member(const char *reserved)
 	put("a-1", 2, "n1", "Failed", JOB_MEMBER);
 	put("a-larger", 3, "", "Pending", JOB_MEMBER);
 	wait_s(5);
-	assert_string_equal(filter("a-larger", "n1"), "Queued");
+	assert_string_equal(filter("a-larger", "n1"), "GroupDoesNotFit");
 	put("a-larger", 3, "", "Failed", JOB_MEMBER);
 	put("a-2", 2, "", "Pending", JOB_MEMBER);
 	pend("a-other", 1);
@@ -179,7 +179,13 @@ static void a_lender_lets_a_group_elsewhere_replace_what_it_lost(void **state)
 	(void)state;
 	fixture_apply(
 	    &live->f,
-	    TENANT("keeper", "{namespaces: [k], quota: {gpuEquivalents: {guaranteed: \"4\"}}}"),
+	    TENANT("keeper", "{namespaces: [k], quota: {nvidia.com/gpu: {guaranteed: \"4\"}}}"),
+	    false, false);
+	fixture_apply(
+	    &live->f,
+	    TENANT(
+		"vision",
+		"{namespaces: [v], quota: {nvidia.com/gpu: {guaranteed: \"4\", lendable: \"4\"}}}"),
 	    false, false);
 	replace_member("n2");
 }
