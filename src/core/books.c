@@ -193,6 +193,7 @@ void shk_books_copy(struct shk_books *ret_copy, struct shk_arena *arena,
 	move_accounts(&move, &from->stock, &copy.stock);
 	move_accounts(&move, &from->vacant, &copy.vacant);
 	move_accounts(&move, &from->devices, &copy.devices);
+	move_accounts(&move, &from->by_disguise, &copy.by_disguise);
 	move_accounts(&move, &from->by_pinning, &copy.by_pinning);
 	copy.load = from->load;
 	for (size_t i = 0; i < from->n_tenants; i++) {
@@ -438,6 +439,16 @@ const char *shk_books_overflow(const struct shk_books *books, const struct shk_a
 	return NULL;
 }
 
+static void book_disguise(struct shk_books *books, const struct shk_alloc *alloc,
+			  const struct shk_pool *pool, int sign)
+{
+	struct shk_account like = account_for(books, alloc);
+
+	like.unit = open_name(books, pool->resource);
+	like.priority = pool->disguised;
+	add(&open_account(books->arena, &books->by_disguise, like)->used, pool->allocatable, sign);
+}
+
 void shk_books_node(struct shk_books *books, const struct shk_node_base *base, int sign)
 {
 	if (!shk_node_in_service(base))
@@ -456,6 +467,7 @@ void shk_books_node(struct shk_books *books, const struct shk_node_base *base, i
 		book_vacant(books, &alloc, sign);
 		if (pool->allocatable <= 0)
 			continue;
+		book_disguise(books, &alloc, pool, sign);
 		alloc.node_pool = pool->resource;
 		alloc.priority = pool->stock.parts[SHK_UNIT_GPU_EQUIVALENTS] / pool->allocatable;
 		book(books, &books->devices, &alloc, sign);

@@ -215,20 +215,14 @@ bool shk_case_opens_pool(const struct shk_case *c, const struct shk_look *look,
 
 static void ask_quota(struct shk_case *c, struct shk_look *look);
 
-/* The pools that the trust domain holds may be of models or node pools that the guarantee is not
- * about. */
+/* The pools that the trust domain holds may lack CPU, or be outside the guarantee. */
 static bool needs_own_pool(struct shk_case *c, struct shk_look *look)
 {
-	bool is_narrowed = false;
-
 	ask_quota(c, look);
-	for (size_t i = 0; i < c->limits.n && look->is_inside; i++) {
-		const struct shk_limit *limit = &c->limits.items[i];
-
-		is_narrowed |= limit->has_guaranteed && shk_unit_is_narrowed(limit->unit);
-	}
-	look->is_last_resort = is_narrowed && !c->has_better;
-	return look->is_last_resort;
+	if (shk_case_pool_right(c, look) == SHK_POOL_RIGHT_NONE)
+		return false;
+	look->resort = SHK_RESORT_LAST;
+	return c->best_resort == SHK_RESORT_LAST;
 }
 
 static bool squats(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
@@ -499,24 +493,24 @@ static bool reclaimable(struct shk_case *c, struct shk_look *look, struct shk_ve
 
 static bool displaces(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	const struct shk_arrival arrival = {.alloc = &look->estimate.alloc,
-					    .node = look->node,
-					    .real = look->real,
-					    .pod = {c->party, look->pools, look->asks, look->n}};
+	struct shk_arrival arrival = {.alloc = &look->estimate.alloc,
+				      .node = look->node,
+				      .real = look->real,
+				      .pod = {c->party, look->pools, look->asks, look->n}};
 	enum shk_displacement result;
-	bool has_right;
 
 	if (!c->limits.room || look->quota.reason != SHK_FITS || !has_free_devices(c, look))
 		return false;
+	arrival.pool_right = shk_case_pool_right(c, look);
 	result = shk_quota_displacement(&c->limits, &arrival);
-	if (result == SHK_DISPLACES_NOTHING)
-		return false;
 	if (result == SHK_DISPLACES_RECLAIMABLE)
 		return !c->question->ignores_lending &&
 		       say(verdict, SHK_REASON_RECLAIM_ELSEWHERE, NULL, 0, 0);
-	has_right = look->is_inside && result == SHK_DISPLACES_KEPT;
-	look->is_last_resort |= has_right;
-	return (!has_right || c->has_better) &&
+	if (result == SHK_DISPLACES_KEPT)
+		look->resort = SHK_RESORT_LAST;
+	else if (look->resort == SHK_RESORT_FIRST && shk_case_takes_lent(c, look))
+		look->resort = SHK_RESORT_LENT;
+	return (result == SHK_DISPLACES_WITHOUT_RIGHT || look->resort < c->best_resort) &&
 	       say(verdict, SHK_REASON_KEPT_FOR_OTHERS, NULL, 0, 0);
 }
 

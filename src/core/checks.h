@@ -23,6 +23,14 @@ enum shk_marker {
 	SHK_MARKER_SELF = 4,
 };
 
+/* What a pod within its guarantee costs others on a node. Only the mildest kind that is offered is
+ * feasible. */
+enum shk_resort {
+	SHK_RESORT_LAST = 0, /* it takes or closes kept GPUs, or exceeds PoolLimit */
+	SHK_RESORT_LENT,     /* it takes GPUs that a lender needs, and cannot be reclaimed */
+	SHK_RESORT_FIRST,
+};
+
 /* Everything that is the same for all candidates of one question. */
 struct shk_case {
 	const struct shk_view *view;
@@ -40,8 +48,11 @@ struct shk_case {
 	uint32_t *next_mark;  /* by hold index: the next one on the same node, or UINT32_MAX */
 	int64_t cards_total;  /* over unfenced, consistent card pools; -1 until needed */
 	int64_t cards_free;
-	const char *claims_node; /* shk_claims_node; NULL: any node */
-	bool has_better; /* a candidate has passed within the guarantee, and not as a last resort */
+	const char *claims_node;            /* shk_claims_node; NULL: any node */
+	enum shk_resort best_resort;        /* of the candidates that passed within the guarantee */
+	int64_t *idle_replicas;             /* by limit, in the tenant's pools; NULL until needed */
+	struct shk_room *beside_guarantees; /* once knows_lenders; NULL: no lender is at risk */
+	bool knows_lenders;
 	const char *spent;            /* which of its budgets the tenant has used up; NULL: none */
 	enum shk_reason spent_reason; /* whether that is the tenant's or the subtenant's */
 };
@@ -72,7 +83,7 @@ struct shk_look {
 	struct shk_quota_verdict quota; /* these two are filled by the quota check */
 	bool is_inside;                 /* the pod stays within its tenant's guarantee */
 	bool has_quota;
-	bool is_last_resort; /* as in a verdict */
+	enum shk_resort resort;
 };
 
 /* Fills in what follows from view, moment, question, claim and arena. identity is written, and
@@ -90,6 +101,10 @@ struct shk_payee shk_case_payee(const struct shk_case *c, bool takes_back);
 /* Whether the shared pool is empty, and no other pod of the trust domain holds it. */
 bool shk_case_opens_pool(const struct shk_case *c, const struct shk_look *look,
 			 const struct shk_pool *pool);
+/* These two after the quota check. */
+enum shk_pool_right shk_case_pool_right(struct shk_case *c, const struct shk_look *look);
+/* It only decides between candidates, so it is false if there is one. */
+bool shk_case_takes_lent(struct shk_case *c, const struct shk_look *look);
 /* With what the look imagines. */
 struct shk_stake shk_case_stake(struct shk_case *c, const struct shk_look *look, size_t resource);
 

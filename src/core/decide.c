@@ -157,7 +157,7 @@ static void admit(struct shk_case *c, const struct shk_look *look, struct shk_ve
 	const struct shk_node *node = look->node;
 
 	verdict->quota_class = look->has_quota ? look->quota.quota_class : SHK_CLASS_GUARANTEED;
-	verdict->is_last_resort = look->is_last_resort;
+	verdict->is_last_resort = look->resort != SHK_RESORT_FIRST;
 	verdict->isolation =
 	    isolation_of(node->base, &look->estimate.alloc.resources, c->party.level);
 }
@@ -191,7 +191,7 @@ void shk_case_look(const struct shk_case *c, const struct shk_node *node, struct
 	look->node = node;
 	look->real = node;
 	look->has_quota = false;
-	look->is_last_resort = false;
+	look->resort = SHK_RESORT_FIRST;
 	shk_estimate_on(&look->estimate, node);
 	look->n = asked->n;
 	for (size_t i = 0; i < asked->n; i++) {
@@ -322,13 +322,15 @@ static void judge_last_resorts(struct shk_case *c, struct shk_look *look,
 
 /* Ranks a feasible candidate, unless it is a last resort. look is NULL for a live allocation. */
 static void note_verdict(struct shk_ranking *ranking, const struct shk_look *look, size_t i,
-			 struct shk_verdict *verdict, bool *has_better)
+			 struct shk_verdict *verdict, enum shk_resort *best)
 {
 	verdict->is_last_resort &= verdict->reason == SHK_FITS;
-	if (verdict->reason != SHK_FITS || verdict->is_last_resort)
+	if (verdict->reason != SHK_FITS)
 		return;
-	*has_better |= look && look->is_inside;
-	shk_ranking_add(ranking, look, i);
+	if (look && look->is_inside && look->resort > *best)
+		*best = look->resort;
+	if (!verdict->is_last_resort)
+		shk_ranking_add(ranking, look, i);
 }
 
 static void judge_all(struct shk_case *c, struct shk_ranking *ranking,
@@ -340,7 +342,7 @@ static void judge_all(struct shk_case *c, struct shk_ranking *ranking,
 	struct shk_look look = shk_look_new(c->claim, c->arena);
 	bool live = question->live && pod_wide != SHK_REASON_NOT_READY;
 	bool has_last_resort = false;
-	bool has_better = false;
+	enum shk_resort best = SHK_RESORT_LAST;
 
 	decision->furthest = pod_wide == SHK_FITS ? SHK_REASON_NODE_UNKNOWN : pod_wide;
 	for (size_t i = 0; i < question->n; i++) {
@@ -358,10 +360,10 @@ static void judge_all(struct shk_case *c, struct shk_ranking *ranking,
 		}
 		if (!live && question->is_withheld && question->is_withheld[i])
 			withhold(question->withheld_for, verdict);
-		note_verdict(ranking, live ? NULL : &look, i, verdict, &has_better);
+		note_verdict(ranking, live ? NULL : &look, i, verdict, &best);
 		has_last_resort |= verdict->is_last_resort;
 	}
-	c->has_better = has_better;
+	c->best_resort = best;
 	if (has_last_resort)
 		judge_last_resorts(c, &look, ranking, decision->verdicts);
 	decision->selector_work = shk_matcher_work(look.estimate.matcher);

@@ -7,9 +7,9 @@ from collections import Counter
 from typing import Any
 
 from nodes import MUTANT, PARTS, UNITS, Node, parts, strictest
-from room import Enclosure, Group, Kept, Room, Sink
+from room import Enclosure, Kept, Room, Sink, Unit, group_of
 
-NOTHING, RECLAIMABLE, KEPT = "nothing", "reclaimable", "kept"
+NOTHING, RECLAIMABLE, KEPT, FORBIDDEN = "nothing", "reclaimable", "kept", "forbidden"
 STRANGER = ""  # stands for every tenant that keeps nothing
 
 Free = dict[str, tuple[Enclosure, int]]  # a node's free devices, by resource
@@ -25,6 +25,7 @@ class Vacancy:
         levels = {name: tenancy.level(owner, None) for name, owner in owners.items()}
         self.parties = {name: (owners[name].domain, levels[name]) for name in {room.tenant, *(k.tenant for k in room.kept)}
                         if name in owners} | {STRANGER: (STRANGER, strictest(*levels.values()))}
+        self.splits_groups = room.splits_groups()
         self.nodes = [(node, self.on(node)) for node in room.nodes]
         self.sums: dict[str, Counter[Sink]] = {}
 
@@ -37,16 +38,16 @@ class Vacancy:
             if count > 0 and pool.kind != "unknown":
                 users = frozenset(name for name, (domain, level) in self.parties.items()
                                   if "closure" in MUTANT or not self.world.is_closed(node, [pool], domain, level, rows))
-                found[resource] = Enclosure(node.group, resource, users), count
+                found[resource] = Enclosure(node.group, resource, users, pool.disguised and self.room.has_unshared), count
         return found
 
     def worth(self, node: Node, free: Free, name: str) -> Counter[Sink]:
         """What is open to all tenants counts for its group. A guarantee for a resource tells shared pools apart."""
-        by_resource = name in UNITS and not self.room.names <= set(UNITS)
+        by_resource = self.room.has_unshared or (name in UNITS and (self.splits_groups or not self.room.names <= set(UNITS)))
         sums: Counter[Sink] = Counter()
         for resource, (enclosure, count) in free.items():
             pool = node.pools[resource]
-            is_open = len(enclosure.users) == len(self.parties) and not (pool.soft and by_resource)
+            is_open = len(enclosure.users) == len(self.parties) and not ((pool.soft or self.splits_groups) and by_resource)
             amount = count * PARTS if name == resource else parts(count * (pool.weight or {}).get(name, 0))
             sums[node.group if is_open else enclosure] += amount
         return +sums
@@ -71,10 +72,6 @@ class Vacancy:
                 taken = min(held, max(0, left[sink]))
                 left[sink], held = left[sink] - taken, held - taken
         return left
-
-
-def group_of(sink: Sink) -> Group:
-    return sink.group if isinstance(sink, Enclosure) else sink
 
 
 class Trial:
@@ -126,18 +123,24 @@ class Displacement:
             self.vacancies[key] = Vacancy(self.room, *key)
         return Trial(self.vacancies[key], node, row)
 
-    def of(self, node: Node, row: Any, is_inside: bool, takes_back: bool) -> str:
+    def of(self, node: Node, row: Any, is_inside: bool, takes_back: bool, opens_within: list[Unit] | None) -> str:
+        """opens_within: the kept guarantees by which the pod opens a shared pool. None: it opens none."""
         others = [k for k in self.room.kept if k.amount]
         if not others:
             return NOTHING
         trial, kept = self.trial(node, row, holds=True), self.room.kept_beside(row.charge)
         if not is_inside and trial.displaces(others):
             return KEPT
+        if self.room.has_unshared and self.trial(node, row).is_short(kept):
+            kept = [k for k in kept if not k.is_unshared]
         if not trial.displaces(kept) or ("lender-short" not in MUTANT and self.trial(node, row).is_short(kept)):
             return NOTHING
         if takes_back and ("lender-few" in MUTANT or not self.trial(node, row, reclaims=True).displaces(kept)):
             return RECLAIMABLE
-        return KEPT
+        if opens_within is None:
+            return KEPT
+        narrower = [k for k in others if k.unit.is_resource and not any(unit.is_as_narrow_as(k.unit) for unit in opens_within)]
+        return FORBIDDEN if self.trial(node, row).displaces(narrower) else KEPT
 
     def closes_more(self, node: Node, row: Any, plain: Any) -> bool:
         kept = self.room.kept_beside(row.charge)

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from fractions import Fraction
 
-from displacement import NOTHING, RECLAIMABLE, Displacement
+from displacement import FORBIDDEN, NOTHING, RECLAIMABLE, Displacement
 from nodes import (GPU, GPU_SHARED, LEVELS, MIG_NAME, MUTANT, PARTS, SLICED, SOFT, UNITS, WHOLE, Invalid,
                    Node, Policy, Pool, Request, annotation, matches, models, native_of, parts, priority_of,
                    request_of, seconds, strictest)
@@ -212,6 +212,7 @@ class Verdict:
     charge: dict[str, int] = field(default_factory=dict)
     is_inside: bool = False    # the pod stays within its guarantees
     last_resort: str = ""      # the check that refuses the node if the call has a better one
+    takes_lent: bool = False   # a milder last resort
 
     @property
     def is_resolvable(self) -> bool:
@@ -506,21 +507,38 @@ class World:
         a.displacement = a.displacement or Displacement(a.room)
         row = Allocation(a.uid, "", "", a.owner, node.name, a.request.vector, charge, a.priority, a.wanted, "", "",
                          kinds={r: node.pools[r].kind for r in a.request.vector})
-        has_right = is_inside = self.is_inside(a, charge)
-        takes_back = is_inside and "lender" not in MUTANT and (
-            "lender-unlent" in MUTANT or not self.is_inside(a, charge, unlent=True))
-        result = a.displacement.of(node, row, is_inside, takes_back)
+        is_inside = self.is_inside(a, charge)
+        opens = any(node.pools[r].soft and not self.holders(node.name, r) for r in a.request.vector)
+        has_right = self.may_open_pool(a, charge) if opens else is_inside
+        keeps_pool = not opens or self.may_open_pool(a, charge, unlent=True)
+        is_kept = self.is_inside(a, charge, unlent=True) and keeps_pool
+        takes_back = has_right and "lender" not in MUTANT and ("lender-unlent" in MUTANT or not is_kept)
+        within = [Unit.of(unit) for unit in self.stated(a.owner, charge) if keeps_pool]
+        result = a.displacement.of(node, row, has_right, takes_back, within if opens else None)
         if result == NOTHING:
             return "", False
-        if is_inside and a.wanted and "closure-annotation" not in MUTANT:
+        if has_right and a.wanted and "closure-annotation" not in MUTANT:
             has_right = not a.displacement.closes_more(node, row, replace(row, wanted=None))
         if has_right and result == RECLAIMABLE:
             return "ReclaimElsewhere", False
-        return "KeptForOthers", has_right and "last-resort-never" not in MUTANT
+        return "KeptForOthers", has_right and result != FORBIDDEN and "last-resort-never" not in MUTANT
 
-    def may_exceed_pools(self, a: Asking, charge: dict[str, int]) -> bool:
-        units = [Unit.of(text) for text, limit in self.limits(a.owner).items() if limit.guaranteed is not None]
-        return self.is_inside(a, charge) and any(u.model or u.pool for u in units) and "last-resort-pools" not in MUTANT
+    def may_open_pool(self, a: Asking, charge: dict[str, int], unlent: bool = False) -> bool:
+        """Whether the tenant is below its guarantees, if the shared pools that it holds count as full."""
+        idle = [node.charge({r: max(0, pool.allocatable - self.taken(name, r))})
+                for name, node in self.nodes.items() for r, pool in node.pools.items()
+                if pool.soft and node.in_service() and len({row.owner.domain for row in self.holders(name, r)}) == 1
+                and any(row.owner.tenant == a.owner.tenant for row in self.holders(name, r))]
+        return self.is_inside(a, charge) and all(
+            self.used(a.owner.tenant, unit, a.uid) + sum(one.get(unit, 0) for one in idle)
+            < amount - unlent * self.limits(a.owner)[unit].lendable for unit, amount in self.stated(a.owner, charge).items())
+
+    def takes_lent(self, a: Asking, node: Node, charge: dict[str, int]) -> bool:
+        is_confined = any(limit.lendable and (len(quota) > 1 or self.tenancy.node_pools or Unit.of(unit).name != unit)
+                          for tenant, quota in self.tenancy.quotas.items() if tenant != a.owner.tenant
+                          for unit, limit in quota.items())
+        return (is_confined and self.policy.protects_all and self.is_inside(a, charge)
+                and a.room.takes_guaranteed(node.group, charge, but=a.owner.tenant))
 
     # -- trust
 
@@ -653,7 +671,7 @@ class World:
             return refusal(name, "ProfileUnknown")
         last_resort = "" if a.owner.kind == "infrastructure" else self.sharing_checks(a, node, pools)
         charge = node.charge(vector)
-        if last_resort and not (last_resort == "PoolLimit" and self.may_exceed_pools(a, charge)):
+        if last_resort and not (last_resort == "PoolLimit" and self.may_open_pool(a, charge) and "last-resort-pools" not in MUTANT):
             return refusal(name, last_resort)
         code, quota_class = self.quota(a, node, charge)
         if code:
@@ -667,7 +685,7 @@ class World:
         if a.owner.kind != "infrastructure" and any(self.is_marked(a, node, r) for r in vector):
             return refusal(name, "Held")
         return Verdict(name, quota_class=quota_class, charge=charge, isolation=self.isolation_class(a, name),
-                       is_inside=self.is_inside(a, charge), last_resort=last_resort or code)
+                       is_inside=self.is_inside(a, charge), last_resort=last_resort or code, takes_lent=self.takes_lent(a, node, charge))
 
     def sharing_checks(self, a: Asking, node: Node, pools: list[Pool]) -> str:
         if not (a.accepts_shared or self.policy.allows_disguised) and any(p.disguised for p in pools):
@@ -711,8 +729,11 @@ def refusal(name: str, *codes: str) -> Verdict:
 
 def among(verdicts: dict[str, Verdict]) -> dict[str, Verdict]:
     """The verdicts of one call: a last resort is refused if the pod can start within its guarantee elsewhere."""
-    has_better = any(v.is_inside and not v.last_resort for v in verdicts.values()) and "last-resort" not in MUTANT
-    return {name: refusal(name, v.last_resort) if has_better and v.last_resort else v for name, v in verdicts.items()}
+    def harm(v: Verdict) -> int:
+        return 2 if v.last_resort else int(v.takes_lent)
+
+    least = min((harm(v) for v in verdicts.values() if v.is_inside and "last-resort" not in MUTANT), default=2)
+    return {name: refusal(name, v.last_resort or "KeptForOthers") if harm(v) > least else v for name, v in verdicts.items()}
 
 
 def is_apart(p: Pool, q: Pool, wall: str) -> bool:

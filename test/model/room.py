@@ -6,7 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable
 from dataclasses import dataclass
 from fractions import Fraction
-from functools import cache
+from functools import cache, partial
 from typing import Any
 
 from nodes import MUTANT, UNITS, Node, models
@@ -34,6 +34,10 @@ class Unit:
     def is_resource(self) -> bool:
         return self.name not in UNITS
 
+    @property
+    def narrowness(self) -> int:
+        return self.is_resource + bool(self.model) + bool(self.pool)
+
     def covers(self, group: Group) -> bool:
         return (not self.model or self.model in models(group[0])) and self.pool in ("", group[1])
 
@@ -52,6 +56,8 @@ class Kept:
     tenant: str
     unit: Unit
     amount: int
+    ceilings: tuple[tuple[Unit, int], ...]  # of its tenant, with their headroom
+    is_unshared: bool
 
 
 @dataclass(frozen=True)
@@ -60,12 +66,21 @@ class Enclosure:
     group: Group
     resource: str
     users: frozenset[str]
+    is_disguised: bool
 
     def serves(self, k: Kept) -> bool:
-        return k.tenant in self.users and (not k.unit.is_resource or k.unit.name == self.resource)
+        return (k.tenant in self.users and (not k.unit.is_resource or k.unit.name == self.resource)
+                and not (k.is_unshared and self.is_disguised))
 
 
 Sink = Group | Enclosure
+
+
+def group_of(sink: Sink) -> Group:
+    return sink.group if isinstance(sink, Enclosure) else sink
+
+
+Ceilings = Callable[[Sink], list[tuple[Any, int]]]  # those that a sink is under, the widest first, with their headroom
 
 
 class Matching:
@@ -73,36 +88,40 @@ class Matching:
 
     def __init__(self, free: dict[Sink, int]) -> None:
         self.free = {sink: max(0, amount) for sink, amount in free.items()}
-        self.unserved: list[Sink] = []  # the reach of the demands that lack capacity
-        self.given: list[tuple[list[Sink], Counter[Sink]]] = []
+        self.unserved: list[Any] = []
+        self.residual: dict[Any, Counter[Any]] = defaultdict(Counter)
 
-    def paths(self, starts: list[Sink]) -> dict[Sink, list[tuple[Counter[Sink], Sink, Sink]]]:
-        """Where earlier demands could move to make room in one of the starts, each with the fewest moves."""
-        found: dict[Sink, list] = {sink: [] for sink in starts}
+    def paths(self, starts: list[Any]) -> dict[Any, list[tuple[Any, Any]]]:
+        """What the demands can reach if earlier ones move, each by the fewest steps."""
+        found: dict[Any, list] = {start: [] for start in starts}
         queue = list(found)
-        for sink in queue:
-            for reach, held in self.given:
-                for other in reach if held[sink] else ():
-                    if other not in found:
-                        found[other] = [*found[sink], (held, sink, other)]
-                        queue.append(other)
+        for here in queue:
+            for there, left in self.residual[here].items():
+                if left > 0 and there not in found:
+                    found[there] = [*found[here], (here, there)]
+                    queue.append(there)
         return found
 
-    def give(self, reach: list[Sink], amount: int) -> int:
-        mine: Counter[Sink] = Counter()
-        while mine.total() < amount:
-            end, moves = next(((sink, path) for sink, path in self.paths(reach).items() if self.free[sink]), (None, []))
+    def give(self, reach: list[Any], amount: int, ceilings: Ceilings = lambda _: []) -> int:
+        demand, given = object(), 0
+        for sink in reach:
+            here = demand
+            for ceiling, headroom in ceilings(sink):
+                self.residual[here][here, ceiling] = max(headroom, self.residual[here][here, ceiling])
+                here = (here, ceiling)
+            self.residual[here][sink] = ENDLESS
+        while given < amount:
+            end, steps = next(((sink, path) for sink, path in self.paths([demand]).items() if self.free.get(sink)), (None, []))
             if end is None:
-                self.unserved += reach
+                self.unserved.append(demand)
                 break
-            step = min(amount - mine.total(), self.free[end], *(held[old] for held, old, _ in moves))
-            for held, old, new in moves:
-                held[old] -= step
-                held[new] += step
-            self.free[end] -= step
-            mine[moves[0][1] if moves else end] += step
-        self.given.append((reach, mine))
-        return mine.total()
+            moved = min(amount - given, self.free[end], *(self.residual[a][b] for a, b in steps))
+            for a, b in steps:
+                self.residual[a][b] -= moved
+                self.residual[b][a] += moved
+            self.free[end] -= moved
+            given += moved
+        return given
 
     def wants(self, *sinks: Sink) -> bool:
         """Whether more of one of them would serve a demand better."""
@@ -122,6 +141,8 @@ class Room:
         # An autoscaler's template adds no capacity.
         self.nodes = [node for node in world.nodes.values() if node.in_service() and node.name != "template"]
         self.devices: dict[str, list[dict[str, int]]] = defaultdict(list)  # by model
+        self.offers = {(node.group, pool.resource, bool(pool.disguised)) for node in self.nodes
+                       for pool in node.pools.values() if pool.allocatable and pool.kind != "unknown"}
         self.count_capacity(uid)
         self.kept = self.find_kept()
         self.known: dict[Any, int] = {}
@@ -158,15 +179,48 @@ class Room:
         kept = [k for other in sorted(self.world.tenancy.quotas) if other != self.tenant and "room" not in MUTANT
                 for k in self.kept_by(other, {})]
         own = self.in_order(self.kept_by(self.tenant, {})) if self.in_order(kept) else []
+        self.has_unshared = any(k.is_unshared for k in kept + own)
         self.names = {k.unit.name for k in kept + own} | {EQUIVALENTS}
         return self.in_order(kept)
 
     def kept_by(self, tenant: str, charge: dict[str, int]) -> list[Kept]:
         """Once it has got the charge too."""
-        return [Kept(tenant, Unit.of(text), max(0, limit.guaranteed - limit.lendable - charge.get(text, 0)
-                                                - self.world.used(tenant, text, self.uid)))
-                for text, limit in sorted(self.world.tenancy.quotas.get(tenant, {}).items())
-                if (limit.guaranteed or 0) > limit.lendable]
+        return self.promised_to(tenant, lambda text: charge.get(text, 0) + self.world.used(tenant, text, self.uid), True)
+
+    def promised_to(self, tenant: str, used: Callable[[str], int], lends: bool) -> list[Kept]:
+        """A guarantee that disguised replicas could meet is also kept on the unshared devices alone."""
+        quota = [(Unit.of(text), text, limit) for text, limit in sorted(self.world.tenancy.quotas.get(tenant, {}).items())]
+        ceilings = tuple((unit, limit.ceiling - used(text)) for unit, text, limit in sorted(quota, key=lambda q: q[0].narrowness)
+                         if limit.ceiling is not None and unit.narrowness and len(quota) > 1)
+        return [Kept(tenant, unit, max(0, limit.guaranteed - lends * limit.lendable - used(text)), ceilings, is_unshared)
+                for unit, text, limit in quota if (limit.guaranteed or 0) > lends * limit.lendable
+                for is_unshared in sorted({False, self.hides_replicas(unit)})]
+
+    def hides_replicas(self, unit: Unit) -> bool:
+        kinds = {disguised for group, resource, disguised in self.offers if resource == unit.name and unit.covers(group)}
+        return len(kinds) == 2 and not self.world.policy.allows_disguised
+
+    def resources_of(self, group: Group) -> set[str]:
+        return {resource for other, resource, _ in self.offers if other == group}
+
+    def splits_groups(self) -> bool:
+        """Whether a ceiling keeps a general guarantee off one of several resources of a group."""
+        return any(resource == unit.name and unit.covers(group) and len(self.resources_of(group)) > 1
+                   for k in self.kept if not k.unit.is_resource for unit, _ in k.ceilings for group, resource, _ in self.offers)
+
+    def ceilings_over(self, k: Kept, name: str, given: dict[Kept, int], sink: Sink) -> list[tuple[Any, int]]:
+        """In the unit of that name, less what the tenant's narrower guarantees have been given under them."""
+        group, found = group_of(sink), []
+        for unit, headroom in k.ceilings:
+            resources = {name} if name not in UNITS else {sink.resource} if isinstance(sink, Enclosure) else self.resources_of(group)
+            if k.unit.is_as_narrow_as(unit) or not unit.covers(group) or (unit.is_resource and (
+                    resources != {unit.name} or k.unit.name not in (*UNITS, unit.name))):
+                continue
+            rate = max((Fraction(charge.get(name, 0), charge[unit.name]) for charge in self.devices[group[0]]
+                        if charge.get(unit.name)), default=0)
+            within = sum(n for other, n in given.items() if other.tenant == k.tenant and other.unit.is_as_narrow_as(unit))
+            found.append((unit, int(max(0, headroom) * rate) - within))
+        return found
 
     def kept_beside(self, charge: dict[str, int]) -> list[Kept]:
         """Of all tenants, beside a new pod of this one."""
@@ -179,8 +233,8 @@ class Room:
         kept = [k for k in kept if tenancy.admits(k.unit.pool or None, k.tenant)]
         listed = {tenant for pool in tenancy.node_pools.values() for tenant in pool.get("tenants", [])}
         counts = Counter(k.tenant for k in kept)
-        return sorted(kept, key=lambda k: (not k.unit.pool, not k.unit.model, not k.unit.is_resource,
-                                           counts[k.tenant] > 1 or k.tenant == self.tenant
+        return sorted(kept, key=lambda k: (not k.unit.pool, not k.unit.model, not k.unit.is_resource, not k.is_unshared,
+                                           counts[k.tenant] > 1 or k.tenant == self.tenant or bool(k.ceilings)
                                            or (k.tenant in listed and not k.unit.pool)))
 
     def free(self, name: str, reclaims: bool = False) -> dict[Group, int]:
@@ -193,10 +247,11 @@ class Room:
 
     def usable(self, k: Kept, name: str) -> tuple[list[Group], Fraction]:
         """The groups that can serve the amount, and the least that it is worth there in another unit."""
-        key = (k.tenant, k.unit, name)
+        key = (k.tenant, k.unit, k.is_unshared, name)
         if key not in self.known:
             groups = [group for group in self.reach(k.tenant, k.unit)
-                      if self.stock[name][group] or self.stock["computeSlices"][group]]
+                      if (self.stock[name][group] or self.stock["computeSlices"][group])
+                      and (not k.is_unshared or (group, k.unit.name, False) in self.offers)]
             rates = [Fraction(charge.get(name, 0), charge[k.unit.name]) for model, _ in groups
                      for charge in self.devices[model] if charge.get(k.unit.name) and "kept-units" not in MUTANT]
             self.known[key] = [group for group in groups if self.stock[name][group]], min(rates, default=Fraction(0))
@@ -218,7 +273,7 @@ class Room:
                 amount = int(amount * rate)
             within = sum(n for other, n in given.items()
                          if other.tenant == k.tenant and other.unit.overlaps(k.unit) and "kept-overlap" not in MUTANT)
-            given[k] = matching.give(reach, amount - within)
+            given[k] = matching.give(reach, amount - within, partial(self.ceilings_over, k, name, given))
             served[k] = min(amount, within + given[k])
         return matching, served
 
@@ -268,28 +323,25 @@ class Room:
             for text, unit in ((text, Unit.of(text)) for text in within))
 
     def spares_each(self, group: Group, charge: dict[str, int]) -> bool:
-        """The promise itself, without any matching: each guarantee is as deliverable afterwards as before."""
-        for k in self.kept:
+        """The promise itself, without any matching: a guarantee that no ceiling confines stays as deliverable."""
+        for k in (k for k in self.kept if all(k.unit.is_as_narrow_as(unit) for unit, _ in k.ceilings)):
             free, reach = self.free(k.unit.name), self.reach(k.tenant, k.unit)
             asked = charge.get(k.unit.name, 0)
             if group in reach and 0 < asked <= free[group] and sum(max(0, free[g]) for g in reach) - asked < k.amount:
                 return False
         return True
 
-    def takes_guaranteed(self, group: Group, charge: dict[str, int]) -> bool:
+    def takes_guaranteed(self, group: Group, charge: dict[str, int], but: str = "") -> bool:
         """Whether the guarantees, lent or not, need the GPUs. They can count on what reclaim would free."""
         def free(name: str) -> dict[Group, int]:
             return {g: amount - self.for_good[name][g] for g, amount in self.free(name, True).items()}
 
-        def unfilled(tenant: str, text: str, limit: Any) -> int:
-            rows = [row for row in self.world.rows_of(tenant, self.uid)
-                    if row.quota_class != "borrowed" or row.uid in self.world.holds]
-            lent = limit.lendable if "unreclaimable-lent" in MUTANT else 0
-            return max(0, limit.guaranteed - lent - sum(row.charge.get(text, 0) for row in rows))
+        def filled(tenant: str, text: str) -> int:
+            return sum(row.charge.get(text, 0) for row in self.world.rows_of(tenant, self.uid)
+                       if row.quota_class != "borrowed" or row.uid in self.world.holds)
 
-        owed = [Kept(tenant, Unit.of(text), unfilled(tenant, text, limit))
-                for tenant, quota in sorted(self.world.tenancy.quotas.items())
-                for text, limit in sorted(quota.items()) if limit.guaranteed]
-        names, owed = {k.unit.name for k in owed} | {EQUIVALENTS}, self.in_order(owed)
+        owed = [k for tenant in sorted(self.world.tenancy.quotas)
+                for k in self.promised_to(tenant, partial(filled, tenant), "unreclaimable-lent" in MUTANT)]
+        names, owed = {k.unit.name for k in owed} | {EQUIVALENTS}, self.in_order([k for k in owed if k.tenant != but])
         return any(self.assign(name, owed, free)[0].give([group], ENDLESS) < min(charge[name], free(name)[group])
                    for name in names if charge.get(name) and self.stock[name][group])

@@ -81,6 +81,9 @@ struct shk_books {
 	/* Capacity of the nodes in service, with the resource in place of the pool, and the
 	 * GPU-equivalents of one device in place of the priority. It tells how units convert. */
 	struct shk_books_tenant devices;
+	/* Devices of the nodes in service, by resource. The priority is 1 for disguised replicas.
+	 */
+	struct shk_books_tenant by_disguise;
 	struct shk_load load; /* of all allocations */
 	struct shk_books_tenant *tenants;
 	size_t n_tenants;

@@ -20,6 +20,8 @@ struct shk_barrier {
 struct shk_closure {
 	struct shk_barrier barrier;
 	bool is_borrowed; /* only borrowed pods cause the barrier */
+	bool is_disguised;
+	bool is_by_dra; /* which may offer one GPU as several resources */
 	const char *model;
 	const char *node_pool;
 	struct shk_amount free;
@@ -30,6 +32,7 @@ struct shk_closures {
 	struct shk_closure *items;
 	size_t n;
 	size_t cap;
+	bool lists_open;
 	bool can_exist; /* the cluster has shared pools, or a tenant or pod has a level above `mig`
 			 */
 };
@@ -51,8 +54,10 @@ struct shk_closure shk_pool_closure(const struct shk_view *view, const struct sh
 /* As shk_measure_take. */
 int64_t shk_closure_take(const struct shk_measure *measure, const struct shk_closure *closure);
 
-/* Of all nodes in service. This reads each node, unless the view has a cache. */
-struct shk_closures shk_closures_find(const struct shk_view *view, struct shk_arena *arena);
+/* Of all nodes in service. This reads each node, unless the view has a cache. with_open also lists
+ * the unshared devices that are closed to nobody; a cache may list those anyway. */
+struct shk_closures shk_closures_find(const struct shk_view *view, bool with_open,
+				      struct shk_arena *arena);
 /* For a draft that is asked often: only the nodes that were replaced are read again. The draft must
  * keep its number of nodes, and no other thread may read its view. */
 void shk_closures_cache(struct shk_draft *draft);

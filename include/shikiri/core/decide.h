@@ -51,8 +51,8 @@ struct shk_verdict {
 	int64_t asked;       /* with subject: how much of it, and what was there: */
 	int64_t available;   /* items for resources, parts for units; -1 not known */
 	uint64_t reasons;    /* with all_reasons: bit 1 << reason for each that speaks against it */
-	/* The pod is within its guarantee, but would take GPUs that others keep. That is feasible
-	 * only if it is within its guarantee on no other feasible candidate. */
+	/* The pod is within its guarantee, but would take GPUs that others keep or lend. That is
+	 * feasible only if no other candidate within its guarantee costs them less. */
 	bool is_last_resort;
 	bool is_avoided; /* in a tiered decision: the node's kubelet has lacked devices */
 	const struct shk_node_score *score; /* feasible and ranked; else NULL */

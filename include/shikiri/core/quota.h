@@ -137,19 +137,29 @@ bool shk_quota_is_inside(const struct shk_limits *limits, const struct shk_alloc
 /* Whether it is inside, and needs nothing that its tenant lends. */
 bool shk_quota_is_kept(const struct shk_limits *limits, const struct shk_alloc *alloc);
 
+/* Where the tenant of a pod that opens a shared pool stands, if the pools that it holds count as
+ * full. */
+enum shk_pool_right {
+	SHK_POOL_RIGHT_NONE = 0, /* at or above a guarantee, or the pod borrows */
+	SHK_POOL_RIGHT_LENT,     /* below its guarantees, but only by what it lends */
+	SHK_POOL_RIGHT_KEPT,
+	SHK_POOL_RIGHT_NOT_NEEDED, /* the pod opens no pool */
+};
+
 /* A pod that passes shk_quota_check, on one node that has room for it. */
 struct shk_arrival {
 	const struct shk_alloc *alloc;
 	const struct shk_node *node;
 	const struct shk_node *real; /* as the view has it, if `node` imagines pods gone */
 	struct shk_newcomer pod;
+	enum shk_pool_right pool_right;
 };
 
 enum shk_displacement {
 	SHK_DISPLACES_NOTHING = 0,
 	SHK_DISPLACES_KEPT,        /* it takes or closes GPUs that a tenant keeps and could use */
 	SHK_DISPLACES_RECLAIMABLE, /* the same of a lender, and the borrowers hold enough instead */
-	SHK_DISPLACES_ANNOTATED,   /* its annotation closes more than its tenant's level would */
+	SHK_DISPLACES_WITHOUT_RIGHT, /* no guarantee allows that, even as a last resort */
 };
 
 /* shk_quota_check adds up the free GPUs of each model. This also knows which of them isolation

@@ -4,21 +4,6 @@
 
 #include "shikiri/base/units.h"
 
-/* Whether inner has the model and the pool that outer names. */
-static bool lies_within(const struct shk_measure *inner, const struct shk_measure *outer)
-{
-	const struct shk_measure renamed = {.name = outer->name, .model = inner->model};
-
-	return (outer->model.len == 0 || shk_measure_is_like(&renamed, outer)) &&
-	       (!outer->pool || shk_str_equals(inner->pool, outer->pool));
-}
-
-static bool is_as_narrow(const struct shk_measure *inner, const struct shk_measure *outer)
-{
-	return lies_within(inner, outer) &&
-	       (!is_resource(outer) || shk_sv_equals(inner->name, outer->name));
-}
-
 /* --- units ------------------------------------------------------------------------------------ */
 
 uint32_t shk_room_unit(struct shk_room *room, const struct shk_limits *limits,
@@ -61,7 +46,7 @@ static void open_units(struct shk_room *room, const struct shk_limits *limits)
 		const struct shk_measure *measure = &room->kept.scopes[i].measure;
 
 		room->unit_of_scope[i] = keep_unit(room, limits, measure);
-		room->has_narrow_scopes |= !is_as_narrow(&equivalents, measure);
+		room->has_narrow_scopes |= !shk_scope_is_as_narrow(&equivalents, measure);
 	}
 	if (room->kept.n_scopes > 0)
 		(void)keep_unit(room, limits, &equivalents);
@@ -116,13 +101,27 @@ void shk_room_locate(struct shk_room *room, const struct shk_alloc *alloc)
 
 /* --- which scopes are safe -------------------------------------------------------------------- */
 
-static bool is_safe_from(const struct protection *protection, const struct shk_room *room,
-			 const struct shk_measure *scope)
+const bool *shk_room_within(struct shk_room *room, const struct shk_alloc *alloc)
 {
+	for (size_t i = 0; i < room->n_limits; i++)
+		room->within[i] = room->limits[i].has_guaranteed &&
+				  shk_measure_take(&room->limits[i].measure, alloc) > 0;
+	return room->within;
+}
+
+static bool is_safe_from(const struct protection *protection, const struct shk_room *room,
+			 const struct shk_kept_scope *kept)
+{
+	const struct shk_measure *scope = &kept->measure;
+
+	if ((protection->ignores_unshared && kept->is_unshared) ||
+	    (protection->only_resources && !is_resource(scope)))
+		return false;
 	if (protection->like)
 		return shk_measure_is_like(scope, protection->like);
 	for (size_t i = 0; protection->within && i < room->n_limits; i++) {
-		if (protection->within[i] && is_as_narrow(&room->limits[i].measure, scope))
+		if (protection->within[i] &&
+		    shk_scope_is_as_narrow(&room->limits[i].measure, scope))
 			return false;
 	}
 	return true;
@@ -133,7 +132,9 @@ static bool is_same_protection(const struct protection *a, const struct protecti
 {
 	return a->reclaims == b->reclaims && a->ignores_promises == b->ignores_promises &&
 	       a->sees_closures == b->sees_closures && a->with_own == b->with_own &&
-	       a->only_own == b->only_own && !a->within == !b->within && !a->like == !b->like &&
+	       a->only_resources == b->only_resources &&
+	       a->ignores_unshared == b->ignores_unshared && a->only_own == b->only_own &&
+	       !a->within == !b->within && !a->like == !b->like &&
 	       (!a->within || memcmp(a->within, b->within, n_limits * sizeof *a->within) == 0) &&
 	       (!a->like || shk_measure_is_like(a->like, b->like));
 }
@@ -154,7 +155,7 @@ struct protection *shk_room_protection(struct shk_room *room, struct protection 
 	found->is_safe = SHK_NEW_ARRAY(room->arena, room->kept.n_scopes, bool);
 	found->is_empty = true;
 	for (size_t i = 0; i < room->kept.n_scopes; i++) {
-		found->is_safe[i] = is_safe_from(found, room, &room->kept.scopes[i].measure);
+		found->is_safe[i] = is_safe_from(found, room, &room->kept.scopes[i]);
 		found->is_empty = found->is_empty && !found->is_safe[i];
 	}
 	found->next = room->protections;
@@ -234,7 +235,7 @@ int64_t shk_room_demand(const struct shk_room *room, const struct protection *pr
 	int64_t parts = amount->parts;
 	int64_t converted = INT64_MAX;
 
-	if (!protection->is_safe[amount->scope] || reach->to <= 0 ||
+	if (!protection->is_safe[amount->scope] || reach->rate.to <= 0 ||
 	    (at < room->kept.n_of_others ? protection->only_own : !protection->with_own))
 		return 0;
 	if (own == unit)
@@ -243,16 +244,17 @@ int64_t shk_room_demand(const struct shk_room *room, const struct protection *pr
 		parts = protection->assignments[own].served
 			    ? protection->assignments[own].served[at]
 			    : 0;
-	(void)shk_muldiv(parts, reach->to, 1, reach->from, &converted);
+	(void)shk_muldiv(parts, reach->rate.to, 1, reach->rate.from, &converted);
 	return converted;
 }
 
-/* What is assigned for a tenant's narrower guarantees also counts toward this one. The chain has
- * the last such amount by each tenant's eldest, and then the previous one by each amount. */
-static int64_t assigned_within(const struct shk_room *room, const struct shk_kept_amount *amount)
+/* What is assigned for a tenant's narrower guarantees also counts toward a wider guarantee or
+ * ceiling. The chain has the last such amount by each tenant's eldest, and then the previous one by
+ * each amount. */
+static int64_t assigned_within(const struct shk_room *room, const struct shk_kept_amount *amount,
+			       const struct shk_measure *outer, bool is_ceiling)
 {
 	const struct shk_kept *kept = &room->kept;
-	const struct shk_measure *outer = &kept->scopes[amount->scope].measure;
 	int64_t sum = 0;
 
 	for (uint32_t at = room->chain[amount->eldest]; at > 0;
@@ -260,10 +262,27 @@ static int64_t assigned_within(const struct shk_room *room, const struct shk_kep
 		const struct shk_measure *inner =
 		    &kept->scopes[kept->amounts[at - 1].scope].measure;
 
-		if (is_resource(inner) ? is_as_narrow(inner, outer) : lies_within(inner, outer))
+		if (is_ceiling || is_resource(inner) ? shk_scope_is_as_narrow(inner, outer)
+						     : shk_scope_lies_within(inner, outer))
 			sum += room->assigned[at - 1];
 	}
 	return sum;
+}
+
+static void apply_ceilings(const struct shk_room *room, const struct shk_kept_amount *amount,
+			   const struct shk_reach *reach, struct shk_flow *flow)
+{
+	for (size_t i = 0; i < reach->n_bottlenecks; i++) {
+		const struct shk_bottleneck *one = &reach->bottlenecks[i];
+		int64_t headroom =
+		    shk_add_saturated(one->ceiling->headroom, -one->ceiling->arriving);
+		int64_t limit = headroom > 0 && one->rate.to > 0 ? INT64_MAX : 0;
+
+		if (limit > 0)
+			(void)shk_muldiv(headroom, one->rate.to, 1, one->rate.from, &limit);
+		flow->limits[one->edge] =
+		    limit - assigned_within(room, amount, &one->ceiling->measure, true);
+	}
 }
 
 static void assign(struct shk_room *room, struct protection *protection, uint32_t unit)
@@ -278,11 +297,15 @@ static void assign(struct shk_room *room, struct protection *protection, uint32_
 		uint32_t at = kept->order[i];
 		const struct shk_kept_amount *amount = &kept->amounts[at];
 		int64_t asked = shk_room_demand(room, protection, unit, at);
-		int64_t within = asked > 0 ? assigned_within(room, amount) : 0;
+		int64_t within =
+		    asked > 0
+			? assigned_within(room, amount, &kept->scopes[amount->scope].measure, false)
+			: 0;
+		const struct shk_reach *reach = &room->units[unit]->vacancy.reaches[at];
 
+		apply_ceilings(room, amount, reach, &assignment->flow);
 		room->assigned[at] =
-		    shk_flow_assign(&assignment->flow,
-				    room->units[unit]->vacancy.reaches[at].vertex, asked - within);
+		    shk_flow_assign(&assignment->flow, reach->vertex, asked - within);
 		assignment->served[at] = within < asked ? within + room->assigned[at] : asked;
 		if (room->assigned[at] == 0)
 			continue;

@@ -32,6 +32,8 @@ struct protection {
 	const bool *within;             /* by limit: the guarantees that it stays within; or NULL */
 	const struct shk_measure *like; /* only scopes like this one; or NULL */
 	bool *is_safe;                  /* by scope */
+	bool only_resources;            /* and no scopes in general units */
+	bool ignores_unshared;          /* a disguised replica is as good as a whole GPU */
 	bool is_empty;
 	bool reclaims;                  /* borrowed capacity counts as free */
 	bool ignores_promises;          /* and so does that of holds and reservations */
@@ -67,11 +69,6 @@ struct shk_room {
 	uint32_t *chain;
 };
 
-static inline bool is_resource(const struct shk_measure *measure)
-{
-	return measure->unit == SHK_UNIT_COUNT;
-}
-
 static inline bool is_same_unit_only(const struct shk_room *room)
 {
 	return room->view->policy->protects_same_unit;
@@ -93,6 +90,8 @@ uint32_t shk_room_unit(struct shk_room *room, const struct shk_limits *limits,
 		       const struct shk_measure *measure);
 /* Sets each unit's group to that of the allocation. */
 void shk_room_locate(struct shk_room *room, const struct shk_alloc *alloc);
+/* For a protection: the guarantees that the allocation is charged in. Valid until the next call. */
+const bool *shk_room_within(struct shk_room *room, const struct shk_alloc *alloc);
 /* The room's one protection with these settings. */
 struct protection *shk_room_protection(struct shk_room *room, struct protection wanted);
 struct assignment *shk_room_assignment(struct shk_room *room, struct protection *protection,

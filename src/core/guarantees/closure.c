@@ -96,7 +96,9 @@ struct shk_closure shk_pool_closure(const struct shk_view *view, const struct sh
 {
 	const struct shk_pool *own = &node->base->pools[pool];
 	enum shk_level strictest = strictest_tenant(view);
-	struct shk_closure closure = {.model = node->base->product,
+	struct shk_closure closure = {.is_disguised = own->disguised,
+				      .is_by_dra = own->devices != NULL,
+				      .model = node->base->product,
 				      .node_pool = shk_node_pool_name(node->base),
 				      .free = {own->resource, 0, own->kind}};
 
@@ -135,7 +137,8 @@ int64_t shk_closure_take(const struct shk_measure *measure, const struct shk_clo
 
 static bool is_like(const struct shk_closure *a, const struct shk_closure *b)
 {
-	return a->is_borrowed == b->is_borrowed && shk_barriers_are_equal(a->barrier, b->barrier) &&
+	return a->is_borrowed == b->is_borrowed && a->is_disguised == b->is_disguised &&
+	       a->is_by_dra == b->is_by_dra && shk_barriers_are_equal(a->barrier, b->barrier) &&
 	       shk_str_equals(a->free.resource, b->free.resource) &&
 	       shk_str_equals(a->model, b->model) && shk_str_equals(a->node_pool, b->node_pool) &&
 	       memcmp(a->charge.known, b->charge.known, sizeof a->charge.known) == 0;
@@ -168,16 +171,18 @@ static void add_node(struct shk_closures *sums, const struct shk_view *view,
 {
 	const unsigned shared = 1U << SHK_POOL_SHARED | 1U << SHK_POOL_SHARED_MIG;
 	const struct shk_node_base *base = node->base;
+	bool can_close = base->offered & shared || !node->is_exclusive ||
+			 node->strictest > SHK_LEVEL_MIG || strictest_tenant(view) > SHK_LEVEL_MIG;
 
-	if (!(base->offered & shared) && node->is_exclusive && node->strictest <= SHK_LEVEL_MIG &&
-	    strictest_tenant(view) <= SHK_LEVEL_MIG)
+	if (!can_close && !sums->lists_open)
 		return;
-	sums->can_exist = true;
+	sums->can_exist |= can_close;
 	for (size_t i = 0; i < base->n_pools && shk_node_in_service(base); i++) {
 		const struct shk_closure one = shk_pool_closure(view, node, i, NULL);
 
 		if (one.free.count == 0 ||
-		    (one.barrier.level == SHK_LEVEL_NONE && !shk_pool_is_soft(one.free.kind)))
+		    (!sums->lists_open && one.barrier.level == SHK_LEVEL_NONE &&
+		     !shk_pool_is_soft(one.free.kind)))
 			continue;
 		add_closure(sums, &one, +1, arena);
 		if (cached && !cached->items)
@@ -187,12 +192,15 @@ static void add_node(struct shk_closures *sums, const struct shk_view *view,
 	}
 }
 
-static void refresh(struct shk_closure_cache *cache, const struct shk_view *view)
+static void refresh(struct shk_closure_cache *cache, const struct shk_view *view, bool with_open)
 {
+	bool reads_all = with_open && !cache->sums.lists_open;
+
+	cache->sums.lists_open |= with_open;
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		struct cached_node *cached = &cache->by_node[i];
 
-		if (cache->nodes[i] == view->nodes[i])
+		if (cache->nodes[i] == view->nodes[i] && !reads_all)
 			continue;
 		while (cached->n > 0)
 			add_closure(&cache->sums, &cached->items[--cached->n], -1, cache->arena);
@@ -201,12 +209,13 @@ static void refresh(struct shk_closure_cache *cache, const struct shk_view *view
 	}
 }
 
-struct shk_closures shk_closures_find(const struct shk_view *view, struct shk_arena *arena)
+struct shk_closures shk_closures_find(const struct shk_view *view, bool with_open,
+				      struct shk_arena *arena)
 {
-	struct shk_closures sums = {.n = 0};
+	struct shk_closures sums = {.lists_open = with_open};
 
 	if (view->closures) {
-		refresh(view->closures, view);
+		refresh(view->closures, view, with_open);
 		sums = view->closures->sums;
 		sums.cap = sums.n;
 		sums.items = SHK_NEW_ARRAY(arena, sums.n, struct shk_closure);

@@ -149,27 +149,47 @@ static bool displaces(const struct change *change, struct protection wanted)
 	return false;
 }
 
+/* A guarantee of replicas yields only to another that is as narrow, and is kept too. A tenant with
+ * a wider one can use other devices, and a lender bears the risk of lending. */
+static bool closes_kept_replicas(const struct change *change)
+{
+	enum shk_pool_right right = change->arrival->pool_right;
+	struct protection replicas = {
+	    .only_resources = true, .ignores_promises = true, .sees_closures = true};
+
+	if (right == SHK_POOL_RIGHT_KEPT)
+		replicas.within = shk_room_within(change->room, change->arrival->alloc);
+	return right != SHK_POOL_RIGHT_NOT_NEEDED && displaces(change, replicas);
+}
+
 /* A shortage that exists already, as after the loss of a node, stops only borrowers. What a
- * borrower's own tenant is short of does not stop it. */
+ * borrower's own tenant is short of does not stop it. A lack of unshared devices is no shortage
+ * while replicas make up for it. */
 static enum shk_displacement judge(const struct change *change, const struct shk_limits *limits)
 {
 	const struct shk_alloc *alloc = change->arrival->alloc;
 	const struct shk_kept *kept = &change->room->kept;
-	const struct protection all = {.sees_closures = true, .with_own = true};
+	enum shk_pool_right pool_right = change->arrival->pool_right;
+	struct protection all = {.sees_closures = true, .with_own = true};
 	struct protection settled = all;
-	bool is_inside = shk_quota_is_inside(limits, alloc);
+	bool has_right = shk_quota_is_inside(limits, alloc) && pool_right != SHK_POOL_RIGHT_NONE;
 
 	settled.ignores_promises = true;
-	if (!is_inside && change->n > 0 &&
+	if (!has_right && change->n > 0 &&
 	    displaces(change, (struct protection){.sees_closures = true}))
-		return SHK_DISPLACES_KEPT;
-	if ((!is_inside && kept->n_amounts == kept->n_of_others) || !displaces(change, all) ||
+		return SHK_DISPLACES_WITHOUT_RIGHT;
+	if (kept->has_unshared && is_short(change, settled))
+		all.ignores_unshared = settled.ignores_unshared = true;
+	if ((!has_right && kept->n_amounts == kept->n_of_others) || !displaces(change, all) ||
 	    is_short(change, settled))
 		return SHK_DISPLACES_NOTHING;
+	if (!has_right)
+		return SHK_DISPLACES_WITHOUT_RIGHT;
 	settled.reclaims = true;
-	return is_inside && !shk_quota_is_kept(limits, alloc) && !displaces(change, settled)
-		   ? SHK_DISPLACES_RECLAIMABLE
-		   : SHK_DISPLACES_KEPT;
+	if ((pool_right == SHK_POOL_RIGHT_LENT || !shk_quota_is_kept(limits, alloc)) &&
+	    !displaces(change, settled))
+		return SHK_DISPLACES_RECLAIMABLE;
+	return closes_kept_replicas(change) ? SHK_DISPLACES_WITHOUT_RIGHT : SHK_DISPLACES_KEPT;
 }
 
 static struct shk_closure *list_closures(const struct change *change, const struct shk_node *node,
@@ -230,7 +250,7 @@ enum shk_displacement shk_quota_displacement(const struct shk_limits *limits,
 	}
 	result = judge(&change, limits);
 	if (result != SHK_DISPLACES_NOTHING && closes_by_annotation(&change, limits))
-		result = SHK_DISPLACES_ANNOTATED;
+		result = SHK_DISPLACES_WITHOUT_RIGHT;
 	if (real)
 		replace(room, change.before, real, change.n);
 	return result;

@@ -23,7 +23,7 @@ uint32_t shk_graph_add_vertex(struct shk_graph *graph)
 	return graph->n_vertices++;
 }
 
-void shk_graph_add_edge(struct shk_graph *graph, uint32_t from, uint32_t to)
+uint32_t shk_graph_add_edge(struct shk_graph *graph, uint32_t from, uint32_t to)
 {
 	const uint32_t ends[] = {from, to};
 
@@ -34,6 +34,7 @@ void shk_graph_add_edge(struct shk_graph *graph, uint32_t from, uint32_t to)
 		    (struct shk_edge){ends[1 - i], graph->first[ends[i]]};
 		graph->first[ends[i]] = graph->n_edges++;
 	}
+	return graph->n_edges / 2 - 1;
 }
 
 /* --- the flow --------------------------------------------------------------------------------- */
@@ -41,8 +42,12 @@ void shk_graph_add_edge(struct shk_graph *graph, uint32_t from, uint32_t to)
 struct shk_flow shk_flow_new(const struct shk_graph *graph)
 {
 	struct shk_arena *arena = graph->arena;
+	int64_t *limits = SHK_NEW_ARRAY(arena, graph->n_edges / 2, int64_t);
 
+	for (uint32_t i = 0; i < graph->n_edges / 2; i++)
+		limits[i] = INT64_MAX;
 	return (struct shk_flow){
+	    .limits = limits,
 	    .graph = graph,
 	    .spare = SHK_NEW_ARRAY(arena, graph->n_vertices, int64_t),
 	    .carried = SHK_NEW_ARRAY(arena, graph->n_edges / 2, int64_t),
@@ -72,17 +77,24 @@ void shk_flow_copy(struct shk_flow *to, const struct shk_flow *from)
 {
 	const struct shk_graph *graph = from->graph;
 
+	to->limits = from->limits;
 	memcpy(to->spare, from->spare, graph->n_vertices * sizeof *to->spare);
 	memcpy(to->carried, from->carried, graph->n_edges / 2 * sizeof *to->carried);
 	memcpy(to->is_spent, from->is_spent, graph->n_vertices * sizeof *to->is_spent);
+}
+
+static int64_t residual(const struct shk_flow *flow, uint32_t edge)
+{
+	int64_t carried = flow->carried[edge / 2];
+
+	return edge % 2 == 0 ? flow->limits[edge / 2] - carried : carried;
 }
 
 static bool can_follow(const struct shk_flow *flow, uint32_t edge)
 {
 	uint32_t to = flow->graph->edges[edge].to;
 
-	return !flow->is_seen[to] && !flow->is_spent[to] &&
-	       (edge % 2 == 0 || flow->carried[edge / 2] > 0);
+	return !flow->is_seen[to] && !flow->is_spent[to] && residual(flow, edge) > 0;
 }
 
 /* Finds the nearest vertex with spare capacity, and leaves the path in via. What a failed search
@@ -124,8 +136,8 @@ static int64_t augment(struct shk_flow *flow, uint32_t start, uint32_t end, int6
 	if (amount > flow->spare[end])
 		amount = flow->spare[end];
 	for (uint32_t at = end; at != start; at = edges[flow->via[at] ^ 1].to) {
-		if (flow->via[at] % 2 == 1 && amount > flow->carried[flow->via[at] / 2])
-			amount = flow->carried[flow->via[at] / 2];
+		if (amount > residual(flow, flow->via[at]))
+			amount = residual(flow, flow->via[at]);
 	}
 	for (uint32_t at = end; at != start; at = edges[flow->via[at] ^ 1].to)
 		flow->carried[flow->via[at] / 2] += flow->via[at] % 2 == 0 ? amount : -amount;

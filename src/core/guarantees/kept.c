@@ -2,7 +2,8 @@
 
 #include "shikiri/base/units.h"
 
-#define N_RANKS 16
+#define N_RANKS    32
+#define MOST_UNITS 64 /* of a tenant whose ceilings count */
 
 /* One that is not all lendable. */
 struct shk_guarantee {
@@ -28,17 +29,29 @@ static void count(struct shk_kept *kept, const struct shk_guarantee *guarantee, 
 		*parts = shk_add_saturated(*parts, sign * guarantee->unused);
 }
 
+static uint32_t add_scope(struct shk_kept *kept, const char *unit, bool is_unshared)
+{
+	kept->scopes = shk_arena_grow(kept->arena, kept->scopes, kept->n_scopes, &kept->cap_scopes,
+				      sizeof *kept->scopes);
+	kept->scopes[kept->n_scopes] = (struct shk_kept_scope){
+	    shk_measure_read(unit), SHK_KEPT_NONE, SHK_KEPT_NONE, is_unshared};
+	kept->has_unshared |= is_unshared;
+	return (uint32_t)kept->n_scopes++;
+}
+
 static uint32_t open_scope(struct shk_kept *kept, const char *unit)
 {
-	uint32_t at = (uint32_t)kept->n_scopes;
+	uint32_t at = 0;
 
 	if (shk_map_find(&kept->scope_by_unit, unit, &at))
 		return at;
+	at = add_scope(kept, unit, false);
 	(void)shk_map_add(&kept->scope_by_unit, unit, at);
-	kept->scopes =
-	    shk_arena_grow(kept->arena, kept->scopes, at, &kept->cap_scopes, sizeof *kept->scopes);
-	kept->scopes[kept->n_scopes++] =
-	    (struct shk_kept_scope){shk_measure_read(unit), SHK_KEPT_NONE};
+	if (shk_scope_hides_replicas(kept->view, &kept->scopes[at].measure)) {
+		uint32_t unshared = add_scope(kept, unit, true);
+
+		kept->scopes[at].unshared = unshared;
+	}
 	return at;
 }
 
@@ -63,6 +76,17 @@ static int64_t used_in(const struct shk_limits *limits, const struct shk_books *
 	return sum.used - (limits->ignores_lendable ? sum.borrowed : sum.deferred);
 }
 
+static int64_t left_of(const struct shk_limits *limits, const char *tenant,
+		       const struct shk_measure *measure, int64_t amount)
+{
+	const struct shk_books *all[] = {limits->view->books, &limits->others,
+					 limits->view->reserved};
+
+	for (size_t i = 0; i < sizeof all / sizeof all[0]; i++)
+		amount = shk_add_saturated(amount, -used_in(limits, all[i], tenant, measure));
+	return amount;
+}
+
 static bool can_use(const struct shk_kept *kept, const char *tenant, const char *name)
 {
 	const struct shk_node_pool *pool = shk_node_pool_find(kept->tenancy->documents, name);
@@ -75,8 +99,6 @@ static void add_guarantee(struct shk_kept *kept, const struct shk_limits *limits
 {
 	int64_t unused = shk_quota_guaranteed(kept->tenancy, tenant, entry, limits->now_s) -
 			 (limits->ignores_lendable ? 0 : entry->lendable);
-	const struct shk_books *all[] = {limits->view->books, &limits->others,
-					 limits->view->reserved};
 	const struct shk_measure *measure;
 	uint32_t scope;
 
@@ -86,13 +108,64 @@ static void add_guarantee(struct shk_kept *kept, const struct shk_limits *limits
 	measure = &kept->scopes[scope].measure;
 	if (measure->pool && !can_use(kept, tenant->name, measure->pool))
 		return;
-	for (size_t i = 0; i < sizeof all / sizeof all[0]; i++)
-		unused = shk_add_saturated(unused, -used_in(limits, all[i], tenant->name, measure));
-	kept->guarantees = shk_arena_grow(kept->arena, kept->guarantees, kept->n_guarantees,
-					  &kept->cap_guarantees, sizeof *kept->guarantees);
-	kept->guarantees[kept->n_guarantees++] = (struct shk_guarantee){scope, 0, unused};
+	unused = left_of(limits, tenant->name, measure, unused);
+	for (; scope != SHK_KEPT_NONE; scope = kept->scopes[scope].unshared) {
+		kept->guarantees = shk_arena_grow(kept->arena, kept->guarantees, kept->n_guarantees,
+						  &kept->cap_guarantees, sizeof *kept->guarantees);
+		kept->guarantees[kept->n_guarantees++] = (struct shk_guarantee){scope, 0, unused};
+	}
 }
 
+static int narrowness(const struct shk_measure *measure)
+{
+	return (measure->pool != NULL) + (measure->model.len > 0) + is_resource(measure);
+}
+
+/* Each amount checks each ceiling, so their number is bounded. */
+static void add_ceilings(struct shk_kept *kept, const struct shk_limits *limits,
+			 const struct shk_tenant *tenant, struct shk_kept_ceilings *list)
+{
+	if (tenant->n_quota < 2 || tenant->n_quota > MOST_UNITS)
+		return;
+	list->items = SHK_NEW_ARRAY(kept->arena, tenant->n_quota, struct shk_kept_ceiling);
+	for (size_t i = 0; i < tenant->n_quota; i++) {
+		struct shk_limit limit;
+		size_t at;
+
+		if (tenant->quota[i].unlimited)
+			continue;
+		limit = shk_limit_stated(kept->view, tenant, &tenant->quota[i], limits->now_s);
+		if (narrowness(&limit.measure) == 0)
+			continue;
+		for (at = list->n++; at > 0 && narrowness(&list->items[at - 1].measure) >
+						   narrowness(&limit.measure);
+		     at--)
+			list->items[at] = list->items[at - 1];
+		list->items[at] = (struct shk_kept_ceiling){
+		    .measure = limit.measure,
+		    .headroom = left_of(limits, tenant->name, &limit.measure, limit.ceiling)};
+	}
+}
+
+static void add_tenant(struct shk_kept *kept, const struct shk_limits *limits, uint32_t at)
+{
+	const struct shk_tenant *tenant = &kept->tenancy->documents->tenants[at];
+	struct shk_kept_ceilings *ceilings = &kept->ceilings[at];
+	bool is_general = false;
+
+	for (size_t i = 0; i < tenant->n_quota; i++)
+		add_guarantee(kept, limits, tenant, &tenant->quota[i]);
+	if (kept->n_guarantees == kept->first_guarantee[at])
+		return;
+	add_ceilings(kept, limits, tenant, ceilings);
+	for (size_t i = kept->first_guarantee[at]; i < kept->n_guarantees; i++)
+		is_general |= !is_resource(&kept->scopes[kept->guarantees[i].scope].measure);
+	for (size_t i = 0; i < ceilings->n && is_general && !kept->splits_groups; i++)
+		kept->splits_groups =
+		    shk_scope_splits_group(kept->view->books, &ceilings->items[i].measure);
+}
+
+/* The pods of isolated subtenants are not in their tenant's trust domain. */
 static struct shk_party party_of(const struct shk_kept *kept, const struct shk_limits *limits,
 				 const struct shk_tenant *tenant)
 {
@@ -104,7 +177,7 @@ static struct shk_party party_of(const struct shk_kept *kept, const struct shk_l
 	for (size_t i = 0; i < kept->closures->n && !is_holder; i++)
 		is_holder = shk_str_equals(tenant->domain, kept->closures->items[i].barrier.holder);
 	party.level = shk_tenancy_tenant_level(kept->tenancy, limits->view->policy, tenant);
-	party.domain = is_holder ? tenant->domain : NULL;
+	party.domain = is_holder && !tenant->subtenants.isolates ? tenant->domain : NULL;
 	return party;
 }
 
@@ -122,8 +195,8 @@ static void add_amounts(struct shk_kept *kept, const struct shk_limits *limits, 
 	for (size_t i = first; i < end; i++) {
 		struct shk_guarantee *guarantee = &kept->guarantees[i];
 		struct shk_kept_scope *scope = &kept->scopes[guarantee->scope];
-		bool is_shared = end == first + 1 && !party.domain &&
-				 party.level <= SHK_LEVEL_MIG &&
+		bool is_shared = end == first + 1 && kept->ceilings[tenant].n == 0 &&
+				 !party.domain && party.level <= SHK_LEVEL_MIG &&
 				 (scope->measure.pool || kept->tenancy->first_listing[tenant] == 0);
 
 		if (is_shared && scope->shared == SHK_KEPT_NONE)
@@ -140,35 +213,51 @@ static void add_own_amounts(struct shk_kept *kept, const struct shk_limits *limi
 	const struct shk_tenant *tenant = limits->asker.tenant;
 	uint32_t eldest = (uint32_t)kept->n_amounts;
 
-	kept->own_amounts = SHK_NEW_ARRAY(kept->arena, limits->n, uint32_t);
-	for (size_t i = 0; i < limits->n; i++) {
+	for (size_t i = 0; i < limits->n && kept->n_of_others > 0 && asker != SHK_KEPT_NONE; i++) {
 		const struct shk_limit *limit = &limits->items[i];
 
-		kept->own_amounts[i] = SHK_KEPT_NONE;
-		if (kept->n_of_others == 0 || asker == SHK_KEPT_NONE || !limit->has_guaranteed ||
-		    limit->guaranteed <= limit->lendable ||
+		if (!limit->has_guaranteed || limit->guaranteed <= limit->lendable ||
 		    (limit->measure.pool && !can_use(kept, tenant->name, limit->measure.pool)))
 			continue;
-		kept->own_amounts[i] =
-		    add_amount(kept, open_scope(kept, limit->unit), asker, eldest);
-		kept->amounts[kept->own_amounts[i]].party = party_of(kept, limits, tenant);
+		for (uint32_t scope = open_scope(kept, limit->unit); scope != SHK_KEPT_NONE;
+		     scope = kept->scopes[scope].unshared) {
+			uint32_t at = add_amount(kept, scope, asker, eldest);
+
+			kept->amounts[at].own = limit;
+			kept->amounts[at].party = party_of(kept, limits, tenant);
+		}
 	}
+	if (kept->n_amounts > eldest)
+		add_ceilings(kept, limits, tenant, &kept->ceilings[asker]);
+}
+
+static bool set_arriving(const struct shk_kept_ceilings *ceilings, const struct shk_alloc *alloc)
+{
+	bool has_changed = false;
+
+	for (size_t i = 0; i < ceilings->n; i++) {
+		int64_t parts =
+		    alloc->is_deferred ? 0 : shk_measure_take(&ceilings->items[i].measure, alloc);
+
+		has_changed |= parts != ceilings->items[i].arriving;
+		ceilings->items[i].arriving = parts;
+	}
+	return has_changed;
 }
 
 bool shk_kept_set_own(struct shk_kept *kept, const struct shk_limits *limits,
 		      const struct shk_alloc *alloc)
 {
-	bool has_changed = false;
+	bool has_changed =
+	    kept->n_amounts > kept->n_of_others &&
+	    set_arriving(&kept->ceilings[kept->amounts[kept->n_of_others].tenant], alloc);
 
-	for (size_t i = 0; i < limits->n; i++) {
-		const struct shk_limit *limit = &limits->items[i];
-		int64_t *parts;
+	for (size_t i = kept->n_of_others; i < kept->n_amounts; i++) {
+		const struct shk_limit *limit = kept->amounts[i].own;
+		int64_t *parts = &kept->amounts[i].parts;
 		int64_t used;
 		int64_t left;
 
-		if (kept->own_amounts[i] == SHK_KEPT_NONE)
-			continue;
-		parts = &kept->amounts[kept->own_amounts[i]].parts;
 		used = shk_add_saturated(limit->used - limit->deferred,
 					 used_in(limits, limits->view->reserved,
 						 limits->asker.tenant->name, &limit->measure));
@@ -188,8 +277,8 @@ static int rank_of(const struct shk_kept *kept, const struct shk_kept_amount *am
 {
 	const struct shk_measure *measure = &kept->scopes[amount->scope].measure;
 
-	return 8 * !measure->pool + 4 * (measure->model.len == 0) +
-	       2 * (measure->unit < SHK_UNIT_COUNT) + (amount->tenant != SHK_KEPT_NONE);
+	return 16 * !measure->pool + 8 * (measure->model.len == 0) + 4 * !is_resource(measure) +
+	       2 * !kept->scopes[amount->scope].is_unshared + (amount->tenant != SHK_KEPT_NONE);
 }
 
 static void sort_amounts(struct shk_kept *kept)
@@ -215,6 +304,8 @@ void shk_kept_init(struct shk_kept *kept, const struct shk_limits *limits,
 	    .tenancy = limits->view->tenancy,
 	    .arena = arena,
 	    .closures = closures,
+	    .ceilings = SHK_NEW_ARRAY(arena, documents->n_tenants, struct shk_kept_ceilings),
+	    .view = limits->view,
 	    .first_guarantee = SHK_NEW_ARRAY(arena, documents->n_tenants + 1, uint32_t),
 	    .excluded = SHK_KEPT_NONE,
 	};
@@ -224,15 +315,14 @@ void shk_kept_init(struct shk_kept *kept, const struct shk_limits *limits,
 		    ? tenant_index(kept, limits->asker.tenant->name)
 		    : SHK_KEPT_NONE;
 	for (uint32_t i = 0; i < documents->n_tenants; i++) {
-		const struct shk_tenant *tenant = &documents->tenants[i];
-
-		for (size_t k = 0; i != asker && k < tenant->n_quota; k++)
-			add_guarantee(kept, limits, tenant, &tenant->quota[k]);
+		if (i != asker)
+			add_tenant(kept, limits, i);
 		kept->first_guarantee[i + 1] = (uint32_t)kept->n_guarantees;
 	}
 	if (kept->n_guarantees > 0 && limits->asker.party.domain && !limits->ignores_lendable) {
-		*closures = shk_closures_find(limits->view, arena);
-		closures->can_exist |= limits->asker.party.level > SHK_LEVEL_MIG;
+		*closures = shk_closures_find(limits->view, kept->splits_groups, arena);
+		closures->can_exist |=
+		    kept->splits_groups || limits->asker.party.level > SHK_LEVEL_MIG;
 	}
 	for (uint32_t i = 0; i < documents->n_tenants; i++)
 		add_amounts(kept, limits, i);
@@ -275,6 +365,13 @@ void shk_kept_shift(struct shk_kept *kept, const struct shk_alloc *alloc, int si
 
 	if (tenant == SHK_KEPT_NONE || tenant == kept->excluded || alloc->is_deferred)
 		return;
+	for (size_t i = 0; i < kept->ceilings[tenant].n; i++) {
+		struct shk_kept_ceiling *ceiling = &kept->ceilings[tenant].items[i];
+		int64_t parts = shk_measure_take(&ceiling->measure, alloc);
+
+		if (parts > 0)
+			ceiling->headroom = shk_add_saturated(ceiling->headroom, -sign * parts);
+	}
 	for (size_t i = kept->first_guarantee[tenant]; i < kept->first_guarantee[tenant + 1]; i++) {
 		struct shk_guarantee *guarantee = &kept->guarantees[i];
 		int64_t parts = shk_measure_take(&kept->scopes[guarantee->scope].measure, alloc);

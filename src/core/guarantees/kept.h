@@ -2,6 +2,7 @@
 #ifndef SHIKIRI_CORE_KEPT_H
 #define SHIKIRI_CORE_KEPT_H
 
+#include "scopes.h"
 #include "shikiri/core/quota.h"
 
 #define SHK_KEPT_NONE UINT32_MAX
@@ -10,6 +11,23 @@
 struct shk_kept_scope {
 	struct shk_measure measure;
 	uint32_t shared; /* the amount that its tenants have in common, or SHK_KEPT_NONE */
+	/* A unit that hides replicas has a second scope, of its unshared devices. A guarantee is
+	 * kept in both, and what the narrower one gets counts toward the other. */
+	uint32_t unshared; /* that scope, or SHK_KEPT_NONE */
+	bool is_unshared;
+};
+
+/* A ceiling that limits where its tenant can use a guarantee. */
+struct shk_kept_ceiling {
+	struct shk_measure measure;
+	int64_t headroom; /* negative above the ceiling */
+	int64_t arriving; /* of the asker's: what its pod would take of that */
+};
+
+/* A tenant's. A wide one comes before those within it. */
+struct shk_kept_ceilings {
+	struct shk_kept_ceiling *items;
+	size_t n;
 };
 
 /* What one tenant keeps in one scope. Tenants with a single guarantee and access to the same
@@ -17,8 +35,9 @@ struct shk_kept_scope {
  */
 struct shk_kept_amount {
 	uint32_t scope;
-	uint32_t tenant; /* its index in the documents; SHK_KEPT_NONE: several */
-	uint32_t eldest; /* the first amount of the same tenant */
+	uint32_t tenant;             /* its index in the documents; SHK_KEPT_NONE: several */
+	uint32_t eldest;             /* the first amount of the same tenant */
+	const struct shk_limit *own; /* the asker's guarantee; NULL: it is another tenant's */
 	int64_t parts;
 	struct shk_party party; /* for closures; no domain if they exempt it nowhere */
 };
@@ -33,8 +52,11 @@ struct shk_kept {
 	uint32_t *order;    /* of the amounts: a narrow one comes before any that contains it */
 	struct shk_arena *arena;
 	const struct shk_closures *closures;
+	struct shk_kept_ceilings *ceilings; /* by tenant */
+	bool has_unshared;                  /* a scope is */
+	bool splits_groups; /* a ceiling tells the resources of one model and node pool apart */
 	/* The rest is private. */
-	uint32_t *own_amounts; /* by the asker's limit; SHK_KEPT_NONE: it has none */
+	const struct shk_view *view;
 	struct shk_map scope_by_unit;
 	struct shk_guarantee *guarantees; /* by tenant */
 	size_t n_guarantees;

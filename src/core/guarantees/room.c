@@ -152,13 +152,11 @@ struct shk_quota_verdict shk_room_check(const struct shk_limits *limits,
 	if (!room || room->kept.n_of_others == 0 || is_same_unit_only(room) ||
 	    (is_inside && !room->has_narrow_scopes))
 		return fits;
-	for (size_t i = 0; is_inside && i < limits->n; i++)
-		room->within[i] = limits->items[i].has_guaranteed &&
-				  shk_measure_take(&limits->items[i].measure, alloc) > 0;
 	verdict = check_units(
 	    room,
-	    shk_room_protection(limits->room,
-				(struct protection){.within = is_inside ? room->within : NULL}),
+	    shk_room_protection(
+		limits->room,
+		(struct protection){.within = is_inside ? shk_room_within(room, alloc) : NULL}),
 	    alloc);
 	return is_inside && verdict.unit && !has_room_elsewhere(limits, alloc) ? fits : verdict;
 }
@@ -189,6 +187,20 @@ struct shk_quota_verdict shk_room_check_unguaranteed(struct shk_room *room,
 
 /* --- a new node ------------------------------------------------------------------------------- */
 
+static bool is_at_ceiling(const struct shk_room *room, const struct shk_kept_amount *amount,
+			  const struct shk_alloc *alloc)
+{
+	for (size_t i = 0;
+	     amount->tenant != SHK_KEPT_NONE && i < room->kept.ceilings[amount->tenant].n; i++) {
+		const struct shk_kept_ceiling *ceiling =
+		    &room->kept.ceilings[amount->tenant].items[i];
+
+		if (ceiling->headroom <= 0 && shk_measure_take(&ceiling->measure, alloc) > 0)
+			return true;
+	}
+	return false;
+}
+
 static bool could_use(const struct shk_room *room, const struct shk_kept_amount *amount,
 		      const struct shk_alloc *alloc)
 {
@@ -199,7 +211,8 @@ static bool could_use(const struct shk_room *room, const struct shk_kept_amount 
 
 	if (is_resource(measure) && shk_measure_take(measure, alloc) <= 0)
 		return false;
-	if (!shk_measure_covers(measure, alloc->model))
+	if (!shk_measure_covers(measure, alloc->model) || is_at_ceiling(room, amount, alloc) ||
+	    room->kept.scopes[amount->scope].is_unshared)
 		return false;
 	return measure->pool ? shk_str_equals(measure->pool, alloc->node_pool)
 			     : may_use(room, tenant, alloc->node_pool);

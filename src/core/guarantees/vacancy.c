@@ -59,50 +59,58 @@ static void drop_unreclaimable(struct shk_vacancy *vacancy, const struct shk_nod
 
 /* --- enclosures ------------------------------------------------------------------------------- */
 
-/* From 1; 0 if there is none. */
-static uint32_t find_enclosure(const struct shk_vacancy *vacancy, size_t group,
-			       struct shk_barrier barrier, const char *resource)
+/* Of the one with the key's group, barrier and devices, from 1; 0 if there is none. */
+static uint32_t find_enclosure(const struct shk_vacancy *vacancy, const struct shk_enclosure *key)
 {
-	uint32_t at = vacancy->first_enclosure[group];
+	uint32_t at = vacancy->first_enclosure[key->group];
 
 	for (; at > 0; at = vacancy->enclosures[at - 1].next) {
 		const struct shk_enclosure *one = &vacancy->enclosures[at - 1];
 
-		if (shk_barriers_are_equal(one->barrier, barrier) &&
-		    (!one->resource || shk_str_equals(one->resource, resource)))
+		if (shk_barriers_are_equal(one->barrier, key->barrier) &&
+		    one->is_disguised == key->is_disguised &&
+		    (!one->resource || shk_str_equals(one->resource, key->resource)))
 			break;
 	}
 	return at;
 }
 
-static void open_enclosure(struct shk_vacancy *vacancy, size_t group, struct shk_barrier barrier,
-			   const char *resource, struct shk_arena *arena)
+static void open_enclosure(struct shk_vacancy *vacancy, struct shk_enclosure key)
 {
-	if (group == vacancy->n_groups || find_enclosure(vacancy, group, barrier, resource) > 0)
+	if (key.group == vacancy->n_groups || find_enclosure(vacancy, &key) > 0)
 		return;
-	vacancy->enclosures = shk_arena_grow(arena, vacancy->enclosures, vacancy->n_enclosures,
-					     &vacancy->cap_enclosures, sizeof *vacancy->enclosures);
-	vacancy->enclosures[vacancy->n_enclosures++] =
-	    (struct shk_enclosure){.barrier = barrier,
-				   .resource = resource,
-				   .group = (uint32_t)group,
-				   .next = vacancy->first_enclosure[group]};
-	vacancy->first_enclosure[group] = (uint32_t)vacancy->n_enclosures;
+	vacancy->enclosures =
+	    shk_arena_grow(vacancy->kept->arena, vacancy->enclosures, vacancy->n_enclosures,
+			   &vacancy->cap_enclosures, sizeof *vacancy->enclosures);
+	key.next = vacancy->first_enclosure[key.group];
+	vacancy->enclosures[vacancy->n_enclosures++] = key;
+	vacancy->first_enclosure[key.group] = (uint32_t)vacancy->n_enclosures;
+}
+
+static struct shk_enclosure key_of(const struct shk_vacancy *vacancy, size_t group,
+				   const struct shk_closure *closure)
+{
+	return (struct shk_enclosure){.barrier = closure->barrier,
+				      .resource = closure->free.resource,
+				      .is_disguised =
+					  closure->is_disguised && vacancy->kept->has_unshared,
+				      .group = (uint32_t)group};
 }
 
 /* A holder that only imagined evictions bring about has no enclosure of its own. */
 uint32_t shk_vacancy_sink(const struct shk_vacancy *vacancy, size_t group,
 			  const struct shk_closure *closure)
 {
-	struct shk_barrier barrier = closure->barrier;
+	struct shk_enclosure key = key_of(vacancy, group, closure);
 	uint32_t at;
 
-	if (barrier.level == SHK_LEVEL_NONE && !shk_pool_is_soft(closure->free.kind))
+	if (key.barrier.level == SHK_LEVEL_NONE && !shk_pool_is_soft(closure->free.kind) &&
+	    (!vacancy->kept->splits_groups || closure->is_by_dra))
 		return (uint32_t)group;
-	at = find_enclosure(vacancy, group, barrier, closure->free.resource);
-	barrier.holder = NULL;
+	at = find_enclosure(vacancy, &key);
+	key.barrier.holder = NULL;
 	if (at == 0)
-		at = find_enclosure(vacancy, group, barrier, closure->free.resource);
+		at = find_enclosure(vacancy, &key);
 	return at > 0 ? (uint32_t)vacancy->n_groups + at - 1 : (uint32_t)group;
 }
 
@@ -120,17 +128,26 @@ void shk_vacancy_close(struct shk_vacancy *vacancy, const struct shk_closure *cl
 }
 
 /* The enclosures that the asker's pod could fill. */
-static void open_empty(struct shk_vacancy *vacancy, size_t group, const char *resource,
-		       const char *domain, struct shk_arena *arena)
+static void open_empty(struct shk_vacancy *vacancy, struct shk_enclosure key, const char *domain)
 {
-	if (resource) /* for free replicas, which evictions can leave without a barrier */
-		open_enclosure(vacancy, group, (struct shk_barrier){SHK_LEVEL_NONE, NULL}, resource,
-			       arena);
+	if (key.resource) /* for free devices without a barrier */
+		open_enclosure(vacancy, key);
 	for (enum shk_level level = SHK_LEVEL_MIG; level <= SHK_LEVEL_NODE; level++) {
-		open_enclosure(vacancy, group, (struct shk_barrier){level, NULL}, resource, arena);
-		open_enclosure(vacancy, group, (struct shk_barrier){level, domain}, resource,
-			       arena);
+		key.barrier = (struct shk_barrier){level, NULL};
+		open_enclosure(vacancy, key);
+		key.barrier.holder = domain;
+		open_enclosure(vacancy, key);
 	}
+}
+
+static bool tells_resources_apart(const struct shk_vacancy *vacancy)
+{
+	const struct shk_kept *kept = vacancy->kept;
+	bool names_resource = kept->splits_groups;
+
+	for (size_t i = 0; i < kept->n_scopes; i++)
+		names_resource |= is_resource(&kept->scopes[i].measure);
+	return kept->has_unshared || (names_resource && !is_resource(&vacancy->measure));
 }
 
 static void open_enclosures(struct shk_vacancy *vacancy, const struct shk_kept *kept,
@@ -138,31 +155,31 @@ static void open_enclosures(struct shk_vacancy *vacancy, const struct shk_kept *
 {
 	const struct shk_closures *closures = kept->closures;
 	const struct shk_books *books = vacancy->view->books;
-	bool by_resource = false;
+	bool by_resource;
 
 	vacancy->first_enclosure = SHK_NEW_ARRAY(kept->arena, vacancy->n_groups + 1, uint32_t);
 	if (!closures->can_exist)
 		return;
-	for (size_t i = 0; i < kept->n_scopes && vacancy->measure.unit < SHK_UNIT_COUNT; i++)
-		by_resource |= kept->scopes[i].measure.unit == SHK_UNIT_COUNT;
-	for (size_t i = 0; i < vacancy->n_groups && !by_resource; i++)
-		open_empty(vacancy, i, NULL, domain, kept->arena);
-	for (size_t i = 0; i < books->stock.n_accounts && by_resource; i++) {
-		const struct shk_account *stock = &books->stock.accounts[i];
+	by_resource = tells_resources_apart(vacancy);
+	for (uint32_t i = 0; i < vacancy->n_groups && !by_resource; i++)
+		open_empty(vacancy, (struct shk_enclosure){.group = i}, domain);
+	for (size_t i = 0; i < books->by_disguise.n_accounts && by_resource; i++) {
+		const struct shk_account *stock = &books->by_disguise.accounts[i];
+		size_t group = shk_vacancy_group(vacancy, books->names[stock->model],
+						 shk_books_pool(books, stock));
+		const struct shk_closure open = {.is_disguised = stock->priority > 0,
+						 .free.resource = books->names[stock->unit]};
 
-		if (stock->unit >= SHK_UNIT_COUNT)
-			open_empty(vacancy,
-				   shk_vacancy_group(vacancy, books->names[stock->model],
-						     shk_books_pool(books, stock)),
-				   books->names[stock->unit], domain, kept->arena);
+		open_empty(vacancy, key_of(vacancy, group, &open), domain);
 	}
 	for (size_t i = 0; i < closures->n; i++) {
 		const struct shk_closure *one = &closures->items[i];
+		struct shk_enclosure key =
+		    key_of(vacancy, shk_vacancy_group(vacancy, one->model, one->node_pool), one);
 
+		key.resource = by_resource ? key.resource : NULL;
 		if (one->barrier.level != SHK_LEVEL_NONE)
-			open_enclosure(
-			    vacancy, shk_vacancy_group(vacancy, one->model, one->node_pool),
-			    one->barrier, by_resource ? one->free.resource : NULL, kept->arena);
+			open_enclosure(vacancy, key);
 		shk_vacancy_close(vacancy, one, +1);
 	}
 }
@@ -175,8 +192,11 @@ void shk_vacancy_init(struct shk_vacancy *vacancy, const struct shk_limits *limi
 	const struct shk_books *books = limits->view->books;
 	const struct shk_books *reserved = limits->view->reserved;
 	struct shk_arena *arena = kept->arena;
+	bool drops_unreclaimable = limits->ignores_lendable && books->n_tenants > 0 &&
+				   kept->tenancy->documents->n_bands > 0;
 
 	*vacancy = (struct shk_vacancy){.view = limits->view,
+					.kept = kept,
 					.measure = {.unit = measure->unit, .name = measure->name}};
 	vacancy->groups = shk_books_accounts(books, &books->stock, measure, &vacancy->n_groups);
 	/* One more takes what belongs to no group. */
@@ -196,8 +216,7 @@ void shk_vacancy_init(struct shk_vacancy *vacancy, const struct shk_limits *limi
 			   shk_kept_has(kept, limits->others.tenants[i].name));
 	for (size_t i = 0; reserved && i < reserved->n_tenants; i++)
 		take_holds(vacancy, reserved, &reserved->tenants[i], false);
-	for (size_t i = 0;
-	     limits->ignores_lendable && books->n_tenants > 0 && i < limits->view->n_nodes; i++)
+	for (size_t i = 0; drops_unreclaimable && i < limits->view->n_nodes; i++)
 		drop_unreclaimable(vacancy, limits->view->nodes[i]);
 	open_enclosures(vacancy, kept, limits->asker.party.domain);
 }

@@ -8,17 +8,35 @@
 #include "flow.h"
 #include "kept.h"
 
+/* An amount in another unit is worth to / from of it in the vacancy's. */
+struct shk_rate {
+	int64_t to;
+	int64_t from;
+};
+
+/* The edge that leads one amount to the capacity under one of its tenant's ceilings. */
+struct shk_bottleneck {
+	const struct shk_kept_ceiling *ceiling;
+	struct shk_rate rate; /* the most that the ceiling is worth there */
+	uint32_t parent;
+	uint32_t vertex;
+	uint32_t edge;
+};
+
 /* The groups that a kept amount may be assigned to. */
 struct shk_reach {
 	uint32_t vertex;
-	int64_t to;   /* an amount is worth at least to / from of it in this unit */
-	int64_t from; /* 0: it reaches no group, and is in another unit */
+	struct shk_rate rate; /* the least; 0: it reaches no group, and is in another unit */
+	struct shk_bottleneck *bottlenecks;
+	size_t n_bottlenecks;
+	size_t cap_bottlenecks;
 };
 
 /* The part of a group's free capacity that is behind one barrier. */
 struct shk_enclosure {
 	struct shk_barrier barrier;
 	const char *resource; /* NULL: any, because no guarantee here tells resources apart */
+	bool is_disguised;    /* only if a scope is unshared */
 	uint32_t group;
 	uint32_t next; /* in the same group, from 1; 0 ends the chain */
 	int64_t free;
@@ -38,6 +56,7 @@ struct shk_vacancy {
 	size_t n_enclosures;
 	size_t cap_enclosures;
 	uint32_t *first_enclosure; /* by group, from 1 */
+	const struct shk_kept *kept;
 	/* The rest is set by _link. */
 	struct shk_graph graph;    /* its sinks are the groups, and then the enclosures */
 	struct shk_reach *reaches; /* by kept amount */
