@@ -4,8 +4,6 @@
  * Each guarantee is made from nodes of its own, so that all of them can be used together. */
 #include "random_town.h"
 
-#include "shikiri/core/classes.h"
-
 #define N_TENANTS 4
 #define N_STEPS   40
 
@@ -86,33 +84,6 @@ static void open_scene(struct scene *scene, uint64_t seed, bool isolates)
 	town_settle(town);
 }
 
-/* As the state thread does after each change. */
-static void reclassify(struct scene *scene, const struct shk_tenant *tenant)
-{
-	struct town *town = &scene->town;
-	const struct shk_alloc *own[N_STEPS];
-	const enum shk_quota_class *classes;
-	size_t n_others = 0;
-	size_t n = 0;
-
-	for (size_t i = 0; i < scene->n_running; i++) {
-		if (shk_str_equals(scene->running[i]->tenant, tenant->name))
-			own[n++] = scene->running[i];
-		else
-			scene->running[n_others++] = scene->running[i];
-	}
-	classes = shk_classes_find(&town->draft.view, tenant, town->now_s, own, n, &town->arena);
-	for (size_t i = 0; i < n; i++) {
-		struct shk_alloc *alloc = SHK_NEW(&town->arena, struct shk_alloc);
-
-		*alloc = *own[i];
-		alloc->quota_class = classes[i];
-		shk_draft_release(&town->draft, own[i]);
-		shk_draft_alloc(&town->draft, alloc, NULL);
-		scene->running[n_others + i] = alloc;
-	}
-}
-
 static void end_pod(struct scene *scene)
 {
 	size_t at = (size_t)pick(&scene->dice, (int64_t)scene->n_running);
@@ -120,7 +91,7 @@ static void end_pod(struct scene *scene)
 
 	scene->running[at] = scene->running[--scene->n_running];
 	shk_draft_release(&scene->town.draft, alloc);
-	reclassify(scene, shk_tenancy_tenant(&scene->town.tenancy, alloc->tenant));
+	reclassify(&scene->town, alloc->tenant, scene->running, scene->n_running);
 }
 
 /* kube-scheduler may choose any node that filter passes. As the last resort, a pod within its
@@ -142,7 +113,7 @@ static void start_pod(struct scene *scene, int step)
 		return;
 	scene->running[scene->n_running++] =
 	    town_bind(town, pod, town->draft.view.nodes[node]->base->facts->name);
-	reclassify(scene, shk_tenancy_tenant(&town->tenancy, tenant));
+	reclassify(town, tenant, scene->running, scene->n_running);
 }
 
 static bool starts_guaranteed(struct town *town, const char *tenant, const char *resource)

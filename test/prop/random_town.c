@@ -2,6 +2,9 @@
 
 #include <stdlib.h>
 
+#include "shikiri/core/classes.h"
+#include "shikiri/core/reassign.h"
+
 #define HOUR_MS INT64_C(3600000)
 
 uint64_t number_from(const char *variable, uint64_t otherwise)
@@ -174,5 +177,34 @@ void random_town(struct town *town, struct dice *dice)
 		struct shk_pod *pod = random_pod(town, dice, 900 + (int)i);
 
 		town_adopt(town, pod, town->draft.view.nodes[pick(dice, nodes)]->base->facts->name);
+	}
+}
+
+void reclassify(struct town *town, const char *tenant, const struct shk_alloc **running,
+		size_t n_running)
+{
+	const struct shk_alloc **own =
+	    SHK_NEW_ARRAY(&town->arena, n_running, const struct shk_alloc *);
+	const enum shk_quota_class *classes;
+	size_t n_others = 0;
+	size_t n = 0;
+
+	for (size_t i = 0; i < n_running; i++) {
+		if (shk_str_equals(running[i]->tenant, tenant))
+			own[n++] = running[i];
+		else
+			running[n_others++] = running[i];
+	}
+	classes = shk_classes_find(&town->draft.view, shk_tenancy_tenant(&town->tenancy, tenant),
+				   town->now_s, own, n, &town->arena);
+	for (size_t i = 0; i < n; i++) {
+		struct shk_alloc *alloc = SHK_NEW(&town->arena, struct shk_alloc);
+
+		*alloc = *own[i];
+		alloc->quota_class = classes[i];
+		(void)shk_alloc_reassign(&town->draft.view, NULL, &town->arena, alloc);
+		shk_draft_release(&town->draft, own[i]);
+		shk_draft_alloc(&town->draft, alloc, NULL);
+		running[n_others + i] = alloc;
 	}
 }

@@ -18,4 +18,8 @@ struct shk_pod *random_pod(struct town *town, struct dice *dice, int number);
 /* What the environment says, or otherwise. */
 uint64_t number_from(const char *variable, uint64_t otherwise);
 
+/* Corrects the class and trust domain of the tenant's pods, as the state thread does. */
+void reclassify(struct town *town, const char *tenant, const struct shk_alloc **running,
+		size_t n_running);
+
 #endif
