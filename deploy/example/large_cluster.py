@@ -18,44 +18,48 @@ USER_LABEL = "hub.jupyter.org/username"
 STUDENTS = [f"{first}-{last}" for first in "ada ben chen dara eli fay gus hana ivo jun kai lea mia noor omar".split()
             for last in "bkmrst"]
 NEARLY_SPENT = "chemistry"  # the tenant whose budget is
+PARTS = ["gpu.shared", "mig-1g.10gb", "mig-2g.20gb", "mig-3g.40gb"]
 BROKEN_NODE = "gpu-h100-17"
 
 
 @dataclasses.dataclass
 class Tenant:
     title: str
-    guaranteed: int
+    guaranteed: int  # whole GPUs of its model
     ceiling: int
     whole_gpus: int  # in use now
     jobs: str
     domain: str | None = None
+    model: str = "H100"
+    parts: tuple[int, ...] = ()  # its guarantees of PARTS
 
     @property
     def lends(self) -> bool:
         return 0 < self.whole_gpus < self.guaranteed
 
     def quota(self) -> Object:
-        limit = {"guaranteed": self.guaranteed, "lendable": self.guaranteed if self.lends else 0}
-        return {"gpuEquivalents": {**limit, "ceiling": self.ceiling},
-                "nvidia.com/gpu": {**limit, "ceiling": "unlimited"} if self.whole_gpus else {"ceiling": 0}}
+        guarantees = {f"gpu/{self.model}": self.guaranteed, **dict(zip(PARTS, self.parts, strict=False))}
+        return {"gpuEquivalents": {"ceiling": self.ceiling}} | {
+            f"nvidia.com/{unit}": {"guaranteed": count, "lendable": count if self.lends else 0, "ceiling": "unlimited"}
+            for unit, count in guarantees.items() if count}
 
 
 TENANTS = {
     "astronomy": Tenant("Astronomy", 16, 24, 16, "lensing survey-stack transients"),
     "chemistry": Tenant("Computational chemistry", 24, 32, 24, "dft-scan docking force-field"),
-    "climate": Tenant("Climate modelling", 32, 48, 16, "downscale ensemble ocean-model"),
-    "course": Tenant("Deep learning course", 12, 20, 0, "jupyter"),
-    "economics": Tenant("Economics", 16, 20, 0, "agents forecast"),
+    "climate": Tenant("Climate modelling", 32, 48, 16, "downscale ensemble ocean-model", model="H200"),
+    "course": Tenant("Deep learning course", 0, 20, 0, "jupyter", parts=(96,)),
+    "economics": Tenant("Economics", 0, 20, 0, "agents forecast", parts=(32, 21, 7, 16)),
     "genomics": Tenant("Genomics", 24, 32, 12, "assembly basecall fold"),
-    "inference": Tenant("Campus inference service", 36, 44, 0, "chat embed rerank transcribe"),
+    "inference": Tenant("Campus inference service", 0, 48, 0, "chat embed rerank transcribe", parts=(64, 42, 35, 40)),
     "language": Tenant("Language models", 64, 128, 96, "distil pretrain reward sft", "ai-lab"),
     "materials": Tenant("Materials science", 24, 32, 25, "alloy-search phonons"),
-    "medical": Tenant("Medical imaging", 8, 20, 0, "ct-denoise segment triage"),
-    "neuro": Tenant("Neuroscience", 16, 24, 17, "connectome spike-sort"),
+    "medical": Tenant("Medical imaging", 0, 20, 0, "ct-denoise segment triage", parts=(32, 21, 14, 8)),
+    "neuro": Tenant("Neuroscience", 16, 24, 18, "connectome spike-sort"),
     "physics": Tenant("Particle physics", 48, 64, 16, "jet-tagger lattice unfolding"),
     "robotics": Tenant("Robotics", 24, 48, 32, "grasp policy sim2real", "ai-lab"),
     "speech": Tenant("Speech", 16, 16, 16, "asr codec tts", "ai-lab"),
-    "vision": Tenant("Computer vision", 40, 80, 56, "detector diffusion video", "ai-lab"),
+    "vision": Tenant("Computer vision", 40, 80, 55, "detector diffusion video", "ai-lab", model="H200"),
 }
 
 # Tenant, job, pods, resource, units for each pod, hours waited, and whether the pods start together.
@@ -109,7 +113,7 @@ class Job:
 
 
 def node_names(model: str) -> list[str]:
-    return [f"gpu-{model.lower()}-{i + 1:02}" for i in range({"H100": 32, "H200": 10, "A100": 8, "L40S": 10}[model])]
+    return [f"gpu-{model.lower()}-{i + 1:02}" for i in range({"H100": 33, "H200": 9, "A100": 8, "L40S": 10}[model])]
 
 
 def nodes() -> list[Object]:
@@ -168,10 +172,11 @@ def whole_gpu_jobs(dice: random.Random) -> list[Job]:
     names = [name for name in node_names("H100") + node_names("H200") if name != BROKEN_NODE]
     dice.shuffle(names)
     dice.shuffle(jobs)
-    free = {name: 7 if i < 2 else 8 for i, name in enumerate(names)}
+    free = {name: 7 if name in ("gpu-h100-01", "gpu-h200-01") else 8 for name in names}
     for job in sorted(jobs, key=lambda job: -job.each):
+        of_model = node_names(TENANTS[job.tenant].model)
         for i in range(len(job.nodes)):
-            node = job.nodes[i] = next(name for name in names if free[name] >= job.each)
+            node = job.nodes[i] = next(name for name in names if name in of_model and free[name] >= job.each)
             free[node] -= job.each
     return jobs
 
@@ -203,7 +208,7 @@ def notebooks(dice: random.Random) -> Iterator[Job]:
 
 def predecessors(job: Job, dice: random.Random) -> Iterator[Job]:
     """The jobs that had the same GPUs before. Those that are borrowed now mostly ran their lenders' jobs."""
-    lenders = [name for name, tenant in TENANTS.items() if tenant.lends]
+    lenders = [name for name, tenant in TENANTS.items() if tenant.lends and tenant.model == TENANTS[job.tenant].model]
     runtime = (4, 60) if job.student else (20, 160) if job.resource == "gpu" else (200, 500)
     pause = (50, 400) if job.student else (0.1, 30)
     ended = job.created + pause[0]
