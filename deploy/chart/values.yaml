@@ -47,7 +47,8 @@ tenants: {}
 #    namespaces: [research-train, research-notebooks]
 #    weight: 2
 #    quota:
-#      gpuEquivalents: {guaranteed: 8, ceiling: 12, lendable: 4}
+#      nvidia.com/gpu/H100: {guaranteed: 8, lendable: 4, ceiling: unlimited}
+#      gpuEquivalents: {ceiling: 12}
 
 # Other complete documents: TrustDomain, PriorityBand, NodeFacts, Grant, MigPool or NodePool.
 documents: []
