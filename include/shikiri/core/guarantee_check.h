@@ -10,6 +10,8 @@ enum shk_guarantee_risk {
 	SHK_RISK_ISOLATION,     /* trust domains would have to share a shared pool or a node */
 	SHK_RISK_NO_WHOLE_GPU,  /* what a tenant keeps could be slices or replicas */
 	SHK_RISK_PLAIN_CEILING, /* under quota.protect: sameUnit, it can fill what others keep */
+	SHK_RISK_OVERLAP,       /* its pods can take the only GPUs that another guarantee can use */
+	SHK_RISK_CLOSURE,       /* pods can close the shared pool or node that a guarantee needs */
 };
 
 struct shk_guarantee_warning {

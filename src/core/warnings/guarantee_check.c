@@ -1,6 +1,8 @@
 #include "shikiri/core/guarantee_check.h"
 
 #include "mixed_units.h"
+#include "overlaps.h"
+#include "shikiri/base/setting_names.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/fair_share.h"
@@ -8,6 +10,7 @@
 
 struct domain {
 	int64_t guaranteed;
+	int64_t unlent;
 	bool needs_node; /* its isolation level is node */
 };
 
@@ -41,6 +44,7 @@ struct check {
 	struct unit *units;
 	size_t cap_units;
 	struct shk_inventory inventory;
+	const struct shk_overlaps *overlaps;
 	struct shk_guarantee_warnings found;
 };
 
@@ -127,6 +131,7 @@ static void count_guarantee(struct check *check, const struct shk_tenant *tenant
 				       &unit->cap_domains, sizeof *unit->domains);
 	domain = &unit->domains[shk_map_number(&unit->domain_by_name, tenant->domain)];
 	add(&domain->guaranteed, guaranteed);
+	add(&domain->unlent, guaranteed - entry->lendable);
 	domain->needs_node |= shk_tenancy_alloc_level(check->view->tenancy, check->view->policy,
 						      &alloc) >= SHK_LEVEL_NODE;
 	add(&unit->guaranteed, guaranteed);
@@ -222,15 +227,51 @@ static void warn_of_isolation(struct check *check, const struct unit *unit, cons
 	    "domains apart, so they need at least %lld %s, and the cluster has %lld",
 	    unit->name, unit->domain_by_name.n, (long long)needed, what, (long long)present);
 
-	if (needed > present)
+	if (needed > present && unit->domain_by_name.n > 1)
 		warn(check, (struct shk_guarantee_warning){SHK_RISK_ISOLATION, unit->name, text,
 							   unit->is_blocking});
+}
+
+/* Kept amounts are added up, so the parts that two trust domains keep can count on one pool or
+ * node. */
+static const char *find_closure(const struct check *check, const struct unit *unit,
+				const struct capacity *capacity)
+{
+	bool is_shared = capacity->n_shared_pools > 0 && capacity->exclusive == 0;
+	int64_t size = is_shared ? capacity->largest_pool : capacity->largest_node;
+	bool is_closed = is_shared;
+	bool lends_node = false;
+	size_t n_parts = 0;
+
+	for (size_t i = 0; i < unit->domain_by_name.n && size > 0; i++) {
+		const struct domain *domain = &unit->domains[i];
+
+		n_parts += domain->unlent % size > 0;
+		is_closed |= domain->needs_node && domain->unlent % size > 0;
+		lends_node |= domain->needs_node && domain->unlent < domain->guaranteed;
+	}
+	if (is_closed && n_parts > 1)
+		return shk_arena_printf(
+		    check->arena,
+		    "trust domains keep parts of a %s, and borrowers may leave them only one "
+		    "between them; guarantee and lend multiples of %s",
+		    is_shared ? "shared pool" : "node", shk_parts_text(size, check->arena));
+	if (lends_node && unit->domain_by_name.n > 1)
+		return "a tenant with isolation: node lends, and other tenants' guaranteed pods "
+		       "may leave it no empty node; set its lendable to 0";
+	if (is_shared && unit->unlent < unit->guaranteed &&
+	    !check->view->policy->preempt_across_domains)
+		return "replicas are lent, and reclaim empties another trust domain's shared pool "
+		       "only with " SHK_POLICY_SETTING("preemption.acrossDomains");
+	return NULL;
 }
 
 static void check_isolation(struct check *check, const struct unit *unit)
 {
 	const struct shk_measure measure = shk_measure_read(unit->name);
 	struct capacity capacity = {0};
+	size_t n_warnings = check->found.n;
+	const char *risk;
 
 	for (size_t i = 0; i < check->view->n_nodes; i++) {
 		if (shk_node_in_service(check->view->nodes[i]->base))
@@ -243,6 +284,14 @@ static void check_isolation(struct check *check, const struct unit *unit)
 	if (capacity.n_nodes > 0)
 		warn_of_isolation(check, unit, "nodes", count_needed_nodes(unit, &capacity),
 				  capacity.n_nodes);
+	risk = check->found.n == n_warnings ? find_closure(check, unit, &capacity) : NULL;
+	if (risk)
+		warn(check,
+		     (struct shk_guarantee_warning){
+			 SHK_RISK_CLOSURE, unit->name,
+			 shk_arena_printf(check->arena, "the guarantees in %s are at risk: %s",
+					  unit->name, risk),
+			 false});
 }
 
 static void check_unit(struct check *check, struct unit *unit)
@@ -258,7 +307,7 @@ static void check_unit(struct check *check, struct unit *unit)
 
 		warn(check, (struct shk_guarantee_warning){SHK_RISK_OVERCOMMIT, unit->name, text,
 							   unit->is_blocking});
-	} else if (unit->domain_by_name.n > 1) {
+	} else {
 		check_isolation(check, unit);
 	}
 }
@@ -316,6 +365,10 @@ static void check_tenant(struct check *check, struct shk_quota_totals *unused,
 		if (!limits[i].has_guaranteed || limits[i].guaranteed <= 0)
 			continue;
 		check_whole_gpus(check, tenant, entry);
+		text = shk_overlap_warning(check->overlaps, tenant, entry);
+		if (text)
+			warn(check, (struct shk_guarantee_warning){SHK_RISK_OVERLAP, entry->unit,
+								   text, false});
 		if (limits[i].guaranteed <= limits[i].room ||
 		    open_unit(check, entry->unit)->is_overcommitted)
 			continue;
@@ -372,6 +425,7 @@ struct shk_guarantee_warnings shk_guarantee_check(const struct shk_guarantee_sco
 			check_unit(&check, &check.units[i]);
 	}
 	check.inventory = shk_inventory_of(scope->view, arena);
+	check.overlaps = shk_overlaps_new(scope->view, &check.inventory, scope->now_s, arena);
 	unused = shk_quota_totals_unused(scope->view, scope->now_s, arena);
 	for (size_t i = 0; i < documents->n_tenants; i++) {
 		if (is_in_scope(&check, &documents->tenants[i]))

@@ -191,6 +191,15 @@ static const char *move_guarantee(const struct models *models, const struct shk_
 	return advise(models, text, &left, arena);
 }
 
+const char *shk_guarantee_by_model(const struct shk_inventory *inventory,
+				   const struct shk_tenant *tenant,
+				   const struct shk_quota_entry *entry, struct shk_arena *arena)
+{
+	const struct models models = list_models(inventory, tenant, entry->unit);
+
+	return move_guarantee(&models, entry, arena);
+}
+
 const char *shk_general_guarantee_warning(const struct shk_inventory *inventory,
 					  const struct shk_tenant *tenant,
 					  const struct shk_quota_entry *entry,

@@ -19,4 +19,9 @@ const char *shk_plain_resource_warning(const struct shk_inventory *inventory,
 				       const struct shk_quota_entry *entry,
 				       struct shk_arena *arena);
 
+/* Advice that moves the entry's guarantee to the models of these whole GPUs. */
+const char *shk_guarantee_by_model(const struct shk_inventory *inventory,
+				   const struct shk_tenant *tenant,
+				   const struct shk_quota_entry *entry, struct shk_arena *arena);
+
 #endif

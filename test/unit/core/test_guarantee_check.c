@@ -205,9 +205,87 @@ static void a_large_guarantee_moves_to_several_models(void **state)
 	town_close(&town);
 }
 
+static void a_general_guarantee_overlaps_a_lent_model(void **state)
+{
+	struct town town;
+	struct town_tenant *lab;
+	struct town_tenant *any;
+
+	(void)state;
+	town_open(&town);
+	town_cards(&town, "n1", 8);
+	town_label(&town, town_cards(&town, "n2", 8), "gpu.product", "NVIDIA-A100");
+	lab = guarantee(&town, "lab", "lab", GPU "/H100", 6);
+	any = guarantee(&town, "any", "any", GENERAL, 8);
+	expect(&town, SHK_RISK_OVERLAP, NULL);
+	lab->quota->lendable = UNITS(6);
+	expect(&town, SHK_RISK_OVERLAP,
+	       "{gpuEquivalents: {ceiling: 99}, " GPU
+	       "/NVIDIA-A100: {guaranteed: 8, ceiling: unlimited}}");
+	any->quota->guaranteed = UNITS(2);
+	expect(&town, SHK_RISK_OVERLAP, NULL);
+	any->quota->guaranteed = UNITS(8);
+	any->quota->unit = GPU "/NVIDIA-A100";
+	expect(&town, SHK_RISK_OVERLAP, NULL);
+	town_close(&town);
+}
+
+static void a_general_guarantee_overlaps_the_nodes_outside_its_pool(void **state)
+{
+	static const char *const lab = "lab";
+	static const struct shk_requirement label = {
+	    .key = "example.com/pool", .op = SHK_SELECTOR_IN, .values = &lab, .n_values = 1};
+	struct town town;
+
+	(void)state;
+	town_open(&town);
+	town.node_pools[town.n_node_pools++] =
+	    (struct shk_node_pool){.name = lab,
+				   .node_selector = {.items = &label, .n = 1},
+				   .tenants = &lab,
+				   .n_tenants = 1};
+	town_cards(&town, "n1", 8);
+	town_label(&town, town_cards(&town, "n2", 8), label.key, lab);
+	guarantee(&town, lab, lab, GENERAL, 8);
+	guarantee(&town, "other", "other", GENERAL, 8);
+	expect(&town, SHK_RISK_OVERLAP, "move the guarantee to gpuEquivalents@lab");
+	town_close(&town);
+}
+
+static void pods_can_close_a_pool_or_node_that_a_guarantee_needs(void **state)
+{
+	struct town town;
+	struct town_tenant *a;
+	struct town_tenant *b;
+
+	(void)state;
+	town_open(&town);
+	town_shared(&town, "s1", 2, 4);
+	town_shared(&town, "s2", 2, 4);
+	town_cards(&town, "n1", 8);
+	town_cards(&town, "n2", 8);
+	a = guarantee(&town, "a", "a", SHARED, 8);
+	b = guarantee(&town, "b", "b", SHARED, 4);
+	expect(&town, SHK_RISK_CLOSURE, NULL);
+	a->quota->lendable = UNITS(8);
+	expect(&town, SHK_RISK_CLOSURE, "preemption.acrossDomains");
+	a->quota->lendable = UNITS(4);
+	expect(&town, SHK_RISK_CLOSURE, "guarantee and lend multiples of 8");
+	a->quota->unit = b->quota->unit = GPU;
+	expect(&town, SHK_RISK_CLOSURE, NULL);
+	a->tenant.isolation = SHK_LEVEL_NODE;
+	expect(&town, SHK_RISK_CLOSURE, "keep parts of a node");
+	a->quota->lendable = UNITS(8);
+	expect(&town, SHK_RISK_CLOSURE, "no empty node");
+	town_close(&town);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_general_guarantee_overlaps_a_lent_model),
+	    cmocka_unit_test(a_general_guarantee_overlaps_the_nodes_outside_its_pool),
+	    cmocka_unit_test(pods_can_close_a_pool_or_node_that_a_guarantee_needs),
 	    cmocka_unit_test(guarantees_exceed_the_nodes_in_service),
 	    cmocka_unit_test(guarantees_in_different_units_exceed_them_together),
 	    cmocka_unit_test(trust_domains_need_shared_pools_of_their_own),
