@@ -59,28 +59,67 @@ static bool preempts(const struct shk_band *band, const struct shk_band *other)
 	return false;
 }
 
-enum shk_toll shk_toll_of(const struct shk_payee *payee, const struct shk_alloc *alloc)
+static bool is_own(const struct shk_payee *payee, const struct shk_alloc *alloc)
+{
+	return payee->tenant && strcmp(payee->tenant->name, alloc->tenant) == 0;
+}
+
+static unsigned band_hindrances(const struct shk_payee *payee, const struct shk_alloc *alloc,
+				const struct shk_band *band)
+{
+	unsigned found = band && !band->reclaimable ? SHK_HINDRANCE_BAND : 0;
+
+	return band && runtime_ms(alloc, payee->now_s) < band->min_runtime_ms
+		   ? found | SHK_HINDRANCE_MIN_RUNTIME
+		   : found;
+}
+
+/* If its band did not protect it. */
+static enum shk_toll toll_by_class(const struct shk_payee *payee, const struct shk_alloc *alloc,
+				   const struct shk_band *band)
 {
 	const struct shk_tenancy *tenancy = payee->view->tenancy;
-	const struct shk_band *band = shk_tenancy_band(tenancy, alloc->priority);
-	bool is_own = payee->tenant && strcmp(payee->tenant->name, alloc->tenant) == 0;
 	bool is_lent = shk_alloc_class(tenancy, alloc, payee->now_s) == SHK_CLASS_BORROWED;
 
-	if (*alloc->domain == '\0')
-		return SHK_TOLL_INFRASTRUCTURE;
-	if (band && !band->reclaimable)
-		return SHK_TOLL_BAND;
-	if (band && runtime_ms(alloc, payee->now_s) < band->min_runtime_ms)
-		return SHK_TOLL_YOUNG;
 	if (is_lent && payee->takes_back)
 		return SHK_TOLL_BORROWED;
 	if (alloc->priority >= payee->priority)
 		return SHK_TOLL_PRIORITY;
-	if (is_own)
+	if (is_own(payee, alloc))
 		return preempts(payee->band, band) ? SHK_TOLL_CHEAPER : SHK_TOLL_UNLISTED;
 	return is_lent || !shk_quota_covers(shk_tenancy_tenant(tenancy, alloc->tenant), alloc)
 		   ? SHK_TOLL_CHEAPER
 		   : SHK_TOLL_GUARANTEED;
+}
+
+enum shk_toll shk_toll_of(const struct shk_payee *payee, const struct shk_alloc *alloc)
+{
+	const struct shk_band *band = shk_tenancy_band(payee->view->tenancy, alloc->priority);
+	unsigned by_band = band_hindrances(payee, alloc, band);
+
+	if (*alloc->domain == '\0')
+		return SHK_TOLL_INFRASTRUCTURE;
+	if (by_band)
+		return by_band & SHK_HINDRANCE_BAND ? SHK_TOLL_BAND : SHK_TOLL_YOUNG;
+	return toll_by_class(payee, alloc, band);
+}
+
+unsigned shk_toll_hindrances(const struct shk_payee *payee, const struct shk_alloc *alloc)
+{
+	const struct shk_tenancy *tenancy = payee->view->tenancy;
+	const struct shk_band *band = shk_tenancy_band(tenancy, alloc->priority);
+	unsigned by_band = band_hindrances(payee, alloc, band);
+
+	if (*alloc->domain == '\0')
+		return SHK_HINDRANCE_NO_RIGHT;
+	if (shk_toll_is_due(toll_by_class(payee, alloc, band)))
+		return by_band;
+	if (!payee->takes_back || is_own(payee, alloc))
+		return SHK_HINDRANCE_NO_RIGHT;
+	if (payee->view->policy->protects_same_unit &&
+	    !shk_quota_covers(shk_tenancy_tenant(tenancy, alloc->tenant), alloc))
+		return by_band | SHK_HINDRANCE_SAME_UNIT;
+	return SHK_HINDRANCE_GUARANTEE;
 }
 
 enum shk_toll shk_toll_of_idle(const struct shk_payee *payee, const struct shk_alloc *alloc)

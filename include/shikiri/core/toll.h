@@ -5,6 +5,7 @@
 #ifndef SHIKIRI_CORE_TOLL_H
 #define SHIKIRI_CORE_TOLL_H
 
+#include "shikiri/core/hindrance.h"
 #include "shikiri/core/view.h"
 
 /* X(symbol, whether it pays, why, for people: "the pod ...") */
@@ -45,7 +46,9 @@ struct shk_payee {
 };
 
 enum shk_toll shk_toll_of(const struct shk_payee *payee, const struct shk_alloc *alloc);
-/* The same for a pod past its band's maxIdle, which counts as borrowed. */
+/* All that keeps the toll from being due, as bits of enum shk_hindrance. */
+unsigned shk_toll_hindrances(const struct shk_payee *payee, const struct shk_alloc *alloc);
+/* shk_toll_of for a pod past its band's maxIdle, which counts as borrowed. */
 enum shk_toll shk_toll_of_idle(const struct shk_payee *payee, const struct shk_alloc *alloc);
 
 /* It has run for longer than its band lets a pod keep its guarantee. */
