@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/core/closure.h"
 #include "shikiri/core/given.h"
 
 static int by_uid(const void *uid, const void *resident)
@@ -22,6 +23,15 @@ const struct shk_alloc *shk_node_alloc_of(const struct shk_node *node, const str
 	const struct shk_resident *found = shk_node_resident(node, pod->uid);
 
 	return found ? found->alloc : NULL;
+}
+
+struct shk_candidate *shk_view_candidates(const struct shk_view *view, struct shk_arena *arena)
+{
+	struct shk_candidate *all = SHK_NEW_ARRAY(arena, view->n_nodes, struct shk_candidate);
+
+	for (size_t i = 0; i < view->n_nodes; i++)
+		all[i] = (struct shk_candidate){view->nodes[i]->base->facts->name, view->nodes[i]};
+	return all;
 }
 
 const struct shk_candidate *shk_candidates_in(const struct shk_view *view,
@@ -83,6 +93,21 @@ void shk_draft_undo(struct shk_draft *draft, size_t n_changes)
 		if (change.alloc && change.sign > 0)
 			shk_draft_assign_payers(draft, change.alloc);
 	}
+}
+
+void shk_draft_fork(struct shk_draft *draft, const struct shk_draft *parent,
+		    struct shk_arena *arena)
+{
+	shk_draft_begin(draft, &parent->view, arena);
+	shk_closures_cache(draft);
+	draft->pods = parent->pods;
+}
+
+void shk_draft_drop(const struct shk_draft *draft)
+{
+	for (size_t i = draft->n_changes; i-- > 0;)
+		shk_pod_index_update(draft->pods, draft->changes[i].pod, draft->changes[i].node,
+				     -draft->changes[i].sign);
 }
 
 const struct shk_alloc *shk_draft_place(struct shk_draft *draft,

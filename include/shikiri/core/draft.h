@@ -30,6 +30,14 @@ void shk_draft_remove_pod(struct shk_draft *draft, const struct shk_pod *pod, co
 /* Keeps only the first n_changes of these operations. */
 void shk_draft_undo(struct shk_draft *draft, size_t n_changes);
 
+/* A draft of another, whose pod index it shares. The parent must not be used until the drop. */
+void shk_draft_fork(struct shk_draft *draft, const struct shk_draft *parent,
+		    struct shk_arena *arena);
+/* Restores that index. */
+void shk_draft_drop(const struct shk_draft *draft);
+
+/* One for each node, in order. */
+struct shk_candidate *shk_view_candidates(const struct shk_view *view, struct shk_arena *arena);
 /* The candidates of the same names, with their nodes in that view, such as a draft's. */
 const struct shk_candidate *shk_candidates_in(const struct shk_view *view,
 					      const struct shk_candidate *candidates, size_t n,
