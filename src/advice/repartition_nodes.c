@@ -112,8 +112,20 @@ static bool is_supported(const struct shk_node_base *base)
 	       base->devices.n == 0 && !base->facts->fault && !base->gpu_faults;
 }
 
-static bool may_take(const struct mig_node *node, size_t index,
-		     const struct shk_repartitions *records)
+static enum shk_layout_obstacle judge_node(const struct mig_node *node, int64_t now_s)
+{
+	if (!has_dwelled(node, now_s))
+		return awaits_admin(node->record, node->pool) ? SHK_LAYOUT_FAILED
+							      : SHK_LAYOUT_DWELLS;
+	if (!is_supported(node->before->base))
+		return SHK_LAYOUT_UNSUPPORTED;
+	if (node->before->n_residents > 0 && node->pool->drain_timeout_ms <= 0)
+		return SHK_LAYOUT_NO_DRAIN;
+	return node->is_kept ? SHK_LAYOUT_NEEDED : SHK_LAYOUT_NO_OBSTACLE;
+}
+
+static enum shk_layout_obstacle judge_layout(const struct mig_node *node, size_t index,
+					     const struct shk_repartitions *records)
 {
 	const struct shk_mig_layout *layout = &node->pool->layouts[index];
 	const struct shk_node_base *base = node->before->base;
@@ -122,10 +134,14 @@ static bool may_take(const struct mig_node *node, size_t index,
 	for (size_t i = 0; i < records->n; i++)
 		n_failed += awaits_admin(&records->items[i], node->pool) &&
 			    strcmp(records->items[i].to, layout->name) == 0;
-	return n_failed < MAX_FAILED_NODES &&
-	       strcmp(layout->name, shk_layout_name(base->facts)) != 0 &&
-	       (node->pool->allows_mode_change || !shk_mig_node_changes_mode(node, index)) &&
-	       shk_layout_is_plausible(base, &layout->resources);
+	if (n_failed >= MAX_FAILED_NODES)
+		return SHK_LAYOUT_FAILED;
+	if (!node->pool->allows_mode_change && shk_mig_node_changes_mode(node, index))
+		return SHK_LAYOUT_MODE_CHANGE;
+	return strcmp(layout->name, shk_layout_name(base->facts)) != 0 &&
+		       shk_layout_is_plausible(base, &layout->resources)
+		   ? SHK_LAYOUT_NO_OBSTACLE
+		   : SHK_LAYOUT_IMPLAUSIBLE;
 }
 
 /* A drain is planned again in every round, as if the node were still open. */
@@ -199,21 +215,26 @@ static bool is_changing_to(const struct shk_repartition *record, const char *lay
 
 static void prepare(struct mig_cluster *cluster, struct mig_node *node)
 {
+	enum shk_layout_obstacle obstacle;
+
 	node->is_draining = node->record && node->record->step == SHK_STEP_DRAINING;
 	if (node->is_draining)
 		lift_fence(cluster, node);
 	build_emptied(cluster, node);
 	node->variants =
 	    SHK_NEW_ARRAY(cluster->draft.arena, node->pool->n_layouts, const struct shk_node *);
-	node->may_change = !node->is_kept && is_supported(node->before->base) &&
-			   has_dwelled(node, cluster->input->now_s) &&
-			   (node->before->n_residents == 0 || node->pool->drain_timeout_ms > 0);
+	node->obstacles =
+	    SHK_NEW_ARRAY(cluster->draft.arena, node->pool->n_layouts, enum shk_layout_obstacle);
+	obstacle = judge_node(node, cluster->input->now_s);
+	node->may_change = !obstacle;
 	if (node->may_change)
 		assign_group(cluster, node);
 	for (size_t i = 0; i < node->pool->n_layouts; i++) {
+		node->obstacles[i] =
+		    obstacle ? obstacle : judge_layout(node, i, &cluster->input->records);
 		if (is_changing_to(node->record, node->pool->layouts[i].name))
 			shk_mig_cluster_change(cluster, node, i);
-		else if (node->may_change && may_take(node, i, &cluster->input->records))
+		else if (node->may_change && !node->obstacles[i])
 			node->layouts |= UINT64_C(1) << i;
 	}
 }

@@ -13,7 +13,8 @@ struct mig_node {
 	bool is_draining;
 	bool is_kept; /* by the queue, for a guaranteed pod */
 	bool may_change;
-	int64_t standing; /* of the pod that is hardest to evict */
+	enum shk_layout_obstacle *obstacles; /* by layout, before any pod is planned */
+	int64_t standing;                    /* of the pod that is hardest to evict */
 	uint32_t group;   /* the same for nodes of equal pools, GPUs and layout */
 	uint32_t kind;    /* and, within a group, for those with as many pods of each class */
 	uint64_t layouts; /* bit i: may take the pool's layout i */

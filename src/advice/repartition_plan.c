@@ -598,6 +598,61 @@ static struct shk_repartition describe(const struct mig_node *node, struct shk_a
 	};
 }
 
+static enum shk_layout_obstacle obstacle_on(const struct planner *planner,
+					    const struct demand *demand,
+					    const struct mig_node *node, size_t layout)
+{
+	if (node->obstacles[layout])
+		return node->obstacles[layout];
+	if (!node->may_change)
+		return SHK_LAYOUT_NEEDED;
+	return shk_mig_kept_has_refused(&planner->kept, node, layout, demand->tenant)
+		   ? SHK_LAYOUT_KEPT
+		   : SHK_LAYOUT_USELESS;
+}
+
+/* None if a node has, or gets, a layout that could hold the pod. */
+static enum shk_layout_obstacle find_obstacle(const struct planner *planner,
+					      const struct demand *demand)
+{
+	const struct shk_claim *request = &demand->request;
+	enum shk_layout_obstacle closest = SHK_LAYOUT_NO_OBSTACLE;
+
+	for (size_t i = 0; i < planner->cluster.n_nodes; i++) {
+		const struct mig_node *node = planner->cluster.nodes[i];
+		const struct shk_node *planned = planner->cluster.draft.nodes[node->index];
+
+		if (shk_node_is_large_enough(planned, &request->resources) &&
+		    shk_fit_is_eligible(request, planned))
+			return SHK_LAYOUT_NO_OBSTACLE;
+		for (size_t k = 0; node->pool && k < node->pool->n_layouts; k++) {
+			enum shk_layout_obstacle obstacle = obstacle_on(planner, demand, node, k);
+
+			if (obstacle > closest &&
+			    shk_mig_covers(&node->pool->layouts[k].resources,
+					   &request->resources) &&
+			    shk_fit_is_eligible(request, planned))
+				closest = obstacle;
+		}
+	}
+	return closest;
+}
+
+static void list_unserved(const struct planner *planner, struct shk_repartitions *plans,
+			  struct shk_arena *arena)
+{
+	plans->unserved = SHK_NEW_ARRAY(arena, planner->n_demands, struct shk_unserved_pod);
+	for (size_t i = 0; i < planner->n_demands; i++) {
+		const struct demand *demand = &planner->demands[i];
+		struct shk_unserved_pod pod = {.uid = demand->request.pod->uid};
+
+		if (!demand->is_placed && !shk_map_find(&planner->served, pod.uid, NULL))
+			pod.obstacle = find_obstacle(planner, demand);
+		if (pod.obstacle)
+			plans->unserved[plans->n_unserved++] = pod;
+	}
+}
+
 /* Returns the first group that makes another attempt necessary, or NULL. */
 static struct mig_group *attempt(struct planner *planner, const struct shk_repartition_input *input,
 				 const struct mig_groups *groups, struct shk_arena *arena)
@@ -652,5 +707,6 @@ struct shk_repartitions shk_repartition_plan(const struct shk_repartition_input 
 		if (planner.cluster.changed[i]->n_pods > 0)
 			plans.items[plans.n++] = describe(planner.cluster.changed[i], arena);
 	}
+	list_unserved(&planner, &plans, arena);
 	return plans;
 }

@@ -138,7 +138,9 @@ static struct shk_repartitions merge(const struct shk_edition *edition,
 {
 	const struct shk_repartitions records = shk_repartitions_stored(edition, arena);
 	struct shk_repartitions list = {
-	    .items = SHK_NEW_ARRAY(arena, records.n + plans->n, struct shk_repartition)};
+	    .items = SHK_NEW_ARRAY(arena, records.n + plans->n, struct shk_repartition),
+	    .unserved = plans->unserved,
+	    .n_unserved = plans->n_unserved};
 
 	for (size_t i = 0; i < records.n; i++) {
 		struct shk_repartition *record = &records.items[i];
@@ -148,6 +150,7 @@ static struct shk_repartitions merge(const struct shk_edition *edition,
 			record->to = plan->to;
 			record->pods = plan->pods;
 			record->blockers = plan->blockers;
+			record->is_entitled = plan->is_entitled;
 		}
 		if (is_listed(record, &edition->view))
 			list.items[list.n++] = *record;
@@ -162,11 +165,16 @@ static struct shk_repartitions merge(const struct shk_edition *edition,
 static struct shk_repartitions copy_list(const struct shk_repartitions *from,
 					 struct shk_arena *arena)
 {
-	struct shk_repartitions list = {SHK_NEW_ARRAY(arena, from->n, struct shk_repartition),
-					from->n};
+	struct shk_repartitions list = *from;
 
+	list.items = SHK_NEW_ARRAY(arena, from->n, struct shk_repartition);
 	for (size_t i = 0; i < from->n; i++)
 		list.items[i] = shk_repartition_copy(&from->items[i], arena);
+	list.unserved = SHK_NEW_ARRAY(arena, from->n_unserved, struct shk_unserved_pod);
+	for (size_t i = 0; i < from->n_unserved; i++) {
+		list.unserved[i] = from->unserved[i];
+		list.unserved[i].uid = shk_arena_strdup(arena, from->unserved[i].uid);
+	}
 	return list;
 }
 

@@ -1,5 +1,26 @@
 #include "shikiri/core/repartition.h"
 
+const char *shk_layout_obstacle_text(enum shk_layout_obstacle obstacle)
+{
+	static const char *const texts[] = {
+	    [SHK_LAYOUT_NO_OBSTACLE] = "",
+	    [SHK_LAYOUT_UNSUPPORTED] = "its nodes are out of service, lack the mixed MIG strategy, "
+				       "or have shared, faulty or DRA devices",
+	    [SHK_LAYOUT_IMPLAUSIBLE] = "the layout's resources do not match its nodes' GPUs",
+	    [SHK_LAYOUT_MODE_CHANGE] = "the MigPool does not set allowModeChange",
+	    [SHK_LAYOUT_FAILED] =
+		"an earlier change has failed, and is retried only after the MigPool is edited",
+	    [SHK_LAYOUT_NO_DRAIN] = "its nodes run GPU pods, and the MigPool's drainTimeout is 0s",
+	    [SHK_LAYOUT_DWELLS] = "its nodes have not kept their layout for the MigPool's minDwell",
+	    [SHK_LAYOUT_NEEDED] = "other Pending pods need its nodes",
+	    [SHK_LAYOUT_KEPT] = "a guarantee keeps the devices of the present layout",
+	    [SHK_LAYOUT_USELESS] = "quota, the pod's other requirements or its group would still "
+				   "keep it from starting",
+	};
+
+	return texts[obstacle];
+}
+
 static struct shk_vector copy_resources(const struct shk_vector *from, struct shk_arena *arena)
 {
 	struct shk_amount *items = SHK_NEW_ARRAY(arena, from->n, struct shk_amount);

@@ -56,9 +56,34 @@ struct shk_repartition {
 	bool is_entitled;    /* its first pod is within its guarantee. Not stored */
 };
 
+/* Why a node does not get a layout. A later one is closer to a change. */
+enum shk_layout_obstacle {
+	SHK_LAYOUT_NO_OBSTACLE = 0,
+	SHK_LAYOUT_UNSUPPORTED,
+	SHK_LAYOUT_IMPLAUSIBLE,
+	SHK_LAYOUT_MODE_CHANGE,
+	SHK_LAYOUT_FAILED,
+	SHK_LAYOUT_NO_DRAIN,
+	SHK_LAYOUT_DWELLS,
+	SHK_LAYOUT_NEEDED,
+	SHK_LAYOUT_KEPT,
+	SHK_LAYOUT_USELESS,
+};
+
+/* A clause that follows "because". It names no tenant and no pod. */
+const char *shk_layout_obstacle_text(enum shk_layout_obstacle obstacle);
+
+/* A Pending pod that needs another layout, and gets none. */
+struct shk_unserved_pod {
+	const char *uid;
+	enum shk_layout_obstacle obstacle; /* of the node that came closest */
+};
+
 struct shk_repartitions {
 	struct shk_repartition *items;
 	size_t n;
+	struct shk_unserved_pod *unserved;
+	size_t n_unserved;
 };
 
 /* The copy borrows nothing. */

@@ -90,7 +90,7 @@ static void requests_read_a_slow_plan_that_the_thread_renews(void **state)
 	shk_repartitioner_free(service->repartitioner);
 	edition = shk_service_edition(service);
 	shk_repartitions_publish(&service->repartitions, edition,
-				 &(struct shk_repartitions){&plan, 1}, 60000);
+				 &(struct shk_repartitions){.items = &plan, .n = 1}, 60000);
 	shk_service_edition_done(service, edition);
 	service->repartitions.version--;
 	assert_int_equal(shk_service_repartitions(service, &arena).n, 1);
