@@ -12,6 +12,7 @@
 #include "shikiri/core/node_health.h"
 
 #include "show.h"
+#include "shikiri/core/hindrance.h"
 
 /* --- pods past us ---------------------------------------------------------------------------- */
 
@@ -465,15 +466,17 @@ static void check_protected_borrowers(struct doctor *doctor)
 	size_t at = 0;
 
 	while (doctor->facts.metrics &&
-	       (sample = shk_scrape_next(doctor->facts.metrics, "shikiri_reclaim_blocked_by_pdb",
-					 &at)) != NULL) {
+	       (sample = shk_scrape_next(doctor->facts.metrics, "shikiri_reclaim_blocked", &at)) !=
+		   NULL) {
 		struct shk_sv tenant = shk_sample_label(sample, "tenant");
 
-		if (tenant.data && sample->value > 0)
-			doctor_find(doctor,
-				    "tenant %.*s waits for GPUs whose borrowers a "
-				    "PodDisruptionBudget protects",
-				    (int)tenant.len, tenant.data);
+		for (const struct shk_hindrance_row *row = shk_hindrance_rows; row->sentence;
+		     row++) {
+			if (tenant.data && row->label &&
+			    shk_sv_is(shk_sample_label(sample, "reason"), row->label))
+				doctor_find(doctor, "tenant %.*s waits for its guarantee. %s",
+					    (int)tenant.len, tenant.data, row->sentence);
+		}
 	}
 }
 
@@ -546,7 +549,7 @@ const struct doctor_rule doctor_cluster_rules[] = {
      "set the chart's reclaim value to evict, or lower lendable"},
     {"ReclaimBlocked", DOCTOR_WARNING, check_protected_borrowers,
      "find the pod with `" CLI_NAME " get waiting`, and the borrowers with `" CLI_NAME
-     " explain pod`; relax their budget, or delete them"},
+     " explain pod`; remove what protects them, or delete them"},
     {"LenderStuck", DOCTOR_WARNING, check_stuck_lenders,
      "delete enough of those pods, or let reclaim evict them (the chart's reclaim: evict)"},
     {"GuaranteeUnmet", DOCTOR_WARNING, check_unmet,

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "quantity.h"
-#include "reclaim_blockers.h"
 #include "shikiri/base/setting_names.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/allocator.h"
@@ -706,16 +705,6 @@ static const char *explain_amount(const struct scene *scene, const char *sentenc
 				shk_pool_is_soft(pool->kind) ? "shared replica" : "MIG slice");
 }
 
-static bool is_reclaim_blocked(const struct shk_plight *plight)
-{
-	struct shk_arena scratch = {0};
-	bool is_blocked =
-	    shk_reclaim_blockers(plight, &scratch, &(struct shk_evictions){0}) != NULL;
-
-	shk_arena_fini(&scratch);
-	return is_blocked;
-}
-
 const char *shk_headline_split(const char *text, struct shk_arena *arena, const char **ret_detail)
 {
 	const char *stop = strstr(text, ". ");
@@ -737,13 +726,6 @@ const char *shk_headline(const struct shk_plight *plight, struct shk_arena *aren
 	struct scene scene = {.plight = plight, .candidate = &nowhere, .arena = arena};
 	size_t at;
 
-	if (is_reclaim_blocked(plight))
-		return shk_arena_printf(
-		    arena,
-		    "Reclaim cannot free enough GPUs on any node, because it may not evict the "
-		    "guaranteed pods there. The pod is within the guarantee of tenant %s, but "
-		    "borrowed GPUs share their nodes with guaranteed pods",
-		    tenant_of(&scene));
 	scene.verdict = shk_plight_refusal(plight, &at);
 	if (scene.verdict)
 		scene.candidate = &plight->candidates[at];

@@ -189,21 +189,15 @@ bool shk_job_fits(const struct shk_plight *plight, const struct shk_view *view,
 	return fits(plight, view, question, 0);
 }
 
-const char *shk_job_shortage(const struct shk_plight *plight, const struct shk_view *view,
-			     const struct shk_question *question)
-{
-	if (!fits(plight, view, question, IGNORES_CPU | IGNORES_MEMORY) ||
-	    fits(plight, view, question, 0))
-		return NULL;
-	if (fits(plight, view, question, IGNORES_CPU))
-		return "CPU";
-	return fits(plight, view, question, IGNORES_MEMORY) ? "memory" : "CPU and memory";
-}
-
 const char *shk_plight_shortage(const struct shk_plight *plight)
 {
 	const struct shk_question question = {
 	    .claim = plight->claim, .candidates = plight->candidates, .n = plight->n};
 
-	return shk_job_shortage(plight, plight->view, &question);
+	if (!fits(plight, plight->view, &question, IGNORES_CPU | IGNORES_MEMORY) ||
+	    fits(plight, plight->view, &question, 0))
+		return NULL;
+	if (fits(plight, plight->view, &question, IGNORES_CPU))
+		return "CPU";
+	return fits(plight, plight->view, &question, IGNORES_MEMORY) ? "memory" : "CPU and memory";
 }

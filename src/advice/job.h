@@ -9,8 +9,4 @@
 bool shk_job_fits(const struct shk_plight *plight, const struct shk_view *view,
 		  const struct shk_question *question);
 
-/* As shk_plight_shortage, on that view. */
-const char *shk_job_shortage(const struct shk_plight *plight, const struct shk_view *view,
-			     const struct shk_question *question);
-
 #endif

@@ -3,12 +3,11 @@
 #include <string.h>
 
 #include "job.h"
-#include "reclaim_blockers.h"
 #include "shikiri/core/node_health.h"
-#include "shikiri/core/victims.h"
 
-#define MOST_LOOKS  INT64_C(200000) /* at nodes, for one pod: some 50 ms */
-#define GROUP_LOOKS 8               /* a decision on one node costs about that many */
+#define MOST_LOOKS   INT64_C(200000) /* at nodes, for one pod: some 50 ms */
+#define GROUP_LOOKS  8               /* a decision on one node costs about that many */
+#define MOST_VICTIMS ((size_t)128)   /* in one command */
 
 const char *shk_help_name(enum shk_help help)
 {
@@ -222,100 +221,76 @@ static void search_cordons(struct search *search)
 
 /* --- who could be evicted --------------------------------------------------------------------- */
 
-/* Only whom the reader may know. */
-static bool may_name(const struct search *search, const struct shk_evictions *evictions)
+/* Only if the reader may know all victims. */
+static void evict(struct search *search, enum shk_help help, const char *how)
 {
-	for (size_t i = 0; i < evictions->n; i++) {
-		const struct shk_alloc *alloc = evictions->items[i].who->alloc;
-
-		if (search_knows(search, alloc) != SHK_KNOWN_THERE ||
-		    !is_plain(alloc->namespace_) || !is_plain(alloc->name))
-			return false;
-	}
-	return true;
-}
-
-static void evict(struct search *search, enum shk_help help, const char *how, const char *node,
-		  const struct shk_evictions *evictions)
-{
+	const struct shk_reclaim_result *found = &search->plight->reclaim;
+	const char *node = NULL;
+	const char *others = "";
 	const char *names = "";
 	const char *command = "";
 
-	for (size_t i = 0; i < evictions->n; i++) {
-		const struct shk_alloc *alloc = evictions->items[i].who->alloc;
+	if (found->n_victims > MOST_VICTIMS ||
+	    shk_fit_unevaluated(search->plight->view, search->plight->claim->pod))
+		return;
+	for (size_t i = 0; i < found->n_steps; i++) {
+		for (size_t k = 0; k < found->steps[i].n_victims; k++) {
+			const struct shk_alloc *alloc = found->steps[i].victims[k].alloc;
 
-		names = shk_arena_printf(search->arena, "%s%s%s/%s", names, i > 0 ? ", " : "",
-					 alloc->namespace_, alloc->name);
-		command =
-		    shk_arena_printf(search->arena, "%s%skubectl -n %s delete pod %s", command,
-				     i > 0 ? " && " : "", alloc->namespace_, alloc->name);
+			if (search_knows(search, alloc) != SHK_KNOWN_THERE ||
+			    !is_plain(alloc->namespace_) || !is_plain(alloc->name))
+				return;
+			names = shk_arena_printf(search->arena, "%s%s%s/%s", names,
+						 node ? ", " : "", alloc->namespace_, alloc->name);
+			command = shk_arena_printf(search->arena, "%s%skubectl -n %s delete pod %s",
+						   command, node ? " && " : "", alloc->namespace_,
+						   alloc->name);
+			node = node ? node : alloc->node;
+			others = strcmp(node, alloc->node) == 0 ? others : " and other nodes";
+		}
 	}
-	search_add(search, help,
-		   shk_arena_printf(search->arena, "free GPUs on %s by %s %s", node, how, names),
-		   command);
+	if (node)
+		search_add(search, help,
+			   shk_arena_printf(search->arena, "free GPUs on %s%s by %s %s", node,
+					    others, how, names),
+			   command);
 }
 
-/* Deleting these again would change nothing. */
-static bool are_terminating(const struct shk_evictions *evictions)
+/* What keeps reclaim from evicting for this pod does not keep an administrator from it. */
+static unsigned protections_of(const struct search *search)
 {
-	for (size_t i = 0; i < evictions->n; i++) {
-		if (!evictions->items[i].who->pod->deleting)
-			return false;
-	}
-	return true;
+	return search->plight->reclaim.hindrances & ~SHK_HINDRANCES_OF_POD;
 }
 
 static void search_victims(struct search *search)
 {
-	const struct shk_plight *plight = search->plight;
-	const struct shk_need_ask ask = {.view = plight->view,
-					 .moment = plight->moment,
-					 .claim = plight->claim,
-					 .peers = plight->peers,
-					 .budgets = plight->pdbs,
-					 .n_budgets = plight->n_pdbs,
-					 .takes_back = true};
-	struct shk_urgent *urgent = shk_urgent_new(&ask, search->arena);
-	struct shk_evictions best = {0};
-	const char *node = NULL;
-
-	if (shk_fit_unevaluated(plight->view, plight->claim->pod))
-		return;
-	for (size_t i = 0; i < plight->n && search->looks > 0; i++) {
-		struct shk_evictions evictions;
-		struct shk_site site;
-
-		if (!shk_reason_is_curable(plight->decision->verdicts[i].reason))
-			continue;
-		site = shk_site_for(plight->claim->pod, plight->candidates[i].node, plight->pods,
-				    search->arena);
-		search->looks -= 1 + (int64_t)site.n;
-		if (!shk_urgent_clear(urgent, &site, &evictions) || !may_name(search, &evictions) ||
-		    (node && shk_evictions_compare(&evictions, &best) >= 0))
-			continue;
-		node = plight->candidates[i].name;
-		best = evictions;
-	}
-	if (node && !are_terminating(&best) && search_starts_group(search, &best))
-		evict(search, SHK_HELP_PREEMPT,
-		      best.n_protected > 0 || shk_plight_is_blocked_by_pdb(plight, search->arena)
-			  ? "overriding a PodDisruptionBudget and deleting"
-			  : "preempting",
-		      node, &best);
+	if (protections_of(search) == 0)
+		evict(search, SHK_HELP_PREEMPT, "preempting");
+	else if (protections_of(search) == SHK_HINDRANCE_PDB)
+		evict(search, SHK_HELP_PREEMPT, "overriding a PodDisruptionBudget and deleting");
 }
 
 static void search_blockers(struct search *search)
 {
-	struct shk_evictions pods;
-	const char *node = shk_reclaim_blockers(search->plight, search->arena, &pods);
+	unsigned rest = protections_of(search) & ~(unsigned)SHK_HINDRANCE_MIN_RUNTIME;
 
-	if (node && may_name(search, &pods) && search_starts_group(search, &pods) &&
-	    !shk_fit_unevaluated(search->plight->view, search->plight->claim->pod))
-		evict(search, SHK_HELP_ADMIN, "overriding another tenant's guarantee and evicting",
-		      node, &pods);
+	if (rest == SHK_HINDRANCE_GUARANTEE || rest == SHK_HINDRANCE_SURPLUS_OFF)
+		evict(search, SHK_HELP_ADMIN, "overriding another tenant's guarantee and evicting");
 }
 
 /* --- the whole -------------------------------------------------------------------------------- */
+
+bool shk_plight_awaits_rollout(const struct shk_plight *plight, struct shk_arena *arena)
+{
+	struct shk_unblocker found[SHK_UNBLOCKERS];
+	struct search search = {
+	    .plight = plight, .arena = arena, .found = found, .looks = MOST_LOOKS};
+
+	search.refusal = shk_plight_refusal(plight, &search.refusal_at);
+	if (search.refusal)
+		search_rollout(&search);
+	return search.n > 0;
+}
 
 size_t shk_unblock(const struct shk_plight *plight, struct shk_arena *arena,
 		   struct shk_unblocker ret_found[SHK_UNBLOCKERS])
@@ -341,6 +316,7 @@ size_t shk_unblock(const struct shk_plight *plight, struct shk_arena *arena,
 		search.refusal_at = plight->decision->order[0];
 		search.refusal = &plight->decision->verdicts[search.refusal_at];
 		search_grants(&search);
+		search_victims(&search);
 		return search.n;
 	}
 	for (size_t i = 0; i < sizeof ways / sizeof ways[0] && search.n < SHK_UNBLOCKERS; i++)

@@ -35,8 +35,6 @@ bool is_plain(const char *text);
 /* unblock_waits.c: pods that hold what is lacking: of the own tenant, of others, vanished. */
 /* Whether advice may count on the pod's end, and how. */
 enum shk_known search_knows(const struct search *search, const struct shk_alloc *alloc);
-/* Whether the rest of the pod's group, if it has one, fits too once these pods are gone. */
-bool search_starts_group(struct search *search, const struct shk_evictions *evictions);
 void search_stuck(struct search *search);
 void search_rollout(struct search *search);
 void search_own_pods(struct search *search);

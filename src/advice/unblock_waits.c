@@ -155,18 +155,6 @@ static bool passes_without(struct search *search, const struct own_pods *gone,
 	return passes;
 }
 
-bool search_starts_group(struct search *search, const struct shk_evictions *evictions)
-{
-	struct own_pods gone = {.n = evictions->n};
-
-	if (search->plight->n_members == 0)
-		return true;
-	gone.items = SHK_NEW_ARRAY(search->arena, gone.n, const struct shk_alloc *);
-	for (size_t i = 0; i < gone.n; i++)
-		gone.items[i] = evictions->items[i].who->alloc;
-	return passes_without(search, &gone, search->plight->candidates, search->plight->n);
-}
-
 static bool has_own_pods(const struct search *search)
 {
 	return shk_reason_is_curable(search->refusal->reason) &&

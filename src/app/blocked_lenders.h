@@ -1,18 +1,24 @@
-/* blocked_lenders.h - finds the tenants that wait only because of PodDisruptionBudgets. */
+/* blocked_lenders.h - finds the tenants for whose guarantee reclaim can evict nothing. */
 #ifndef SHIKIRI_APP_BLOCKED_LENDERS_H
 #define SHIKIRI_APP_BLOCKED_LENDERS_H
 
-#include "shikiri/pending/plan.h"
+#include "reclaim_preview.h"
+
+struct shk_blocked_lender {
+	const char *tenant; /* borrowed from the plan */
+	unsigned hindrances;
+	bool is_only_by_pdb; /* for some entry, nothing else is in the way */
+};
 
 struct shk_blocked_lenders {
-	const char **tenants; /* borrowed from the plan */
+	struct shk_blocked_lender *items; /* some may have no hindrances */
 	size_t n;
 };
 
-/* Those with an entry within its guarantee, for whose first pod every node that reclaim could free
- * has a protected victim. The work is bounded, so it may miss some: it tries the first entry of
- * each tenant, then the second, and so on. */
-struct shk_blocked_lenders shk_blocked_lenders_find(const struct shk_pending_plan *plan,
+/* The work is bounded, so it may miss some: it tries the first entry of each tenant, then the
+ * second, and so on. */
+struct shk_blocked_lenders shk_blocked_lenders_find(const struct shk_service *service,
+						    const struct shk_pending_plan *plan,
 						    int64_t now_s, struct shk_arena *arena);
 
 #endif

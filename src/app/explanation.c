@@ -606,8 +606,12 @@ struct shk_pod_index *inquiry_index_pods(const struct shk_edition *edition, stru
 
 void inquiry_judge(struct inquiry *q, struct shk_explanation *out)
 {
-	if (!q->pods)
+	if (!q->is_in_list) {
 		q->pods = inquiry_index_pods(q->edition, q->arena);
+		q->preview =
+		    shk_reclaim_preview_new(q->service, q->edition, q->plan, q->moment, q->arena);
+		q->layouts = inquiry_open_layouts(q, q->arena);
+	}
 	q->peers = shk_peers_new(q->pods, q->pod, q->arena);
 	q->reader->looks -= shk_peers_cost(q->pods, q->pod);
 	list_candidates(q);

@@ -2,7 +2,6 @@
  * sentence names another tenant or its pods. */
 #include "explanation_priv.h"
 
-#include "shikiri/base/setting_names.h"
 #include "shikiri/core/guarantee_check.h"
 #include "shikiri/core/unknown_claims.h"
 
@@ -13,11 +12,15 @@ static bool is_blocked(const struct inquiry *q)
 	return q->member && q->member->entry->state == SHK_ENTRY_BLOCKED;
 }
 
-static bool needs_reclaim(const struct inquiry *q)
+/* An entry that waits only for pods that never end is unfit, whatever its guarantee. */
+static bool awaits_guarantee(struct inquiry *q)
 {
-	return q->decision.n_feasible == 0 &&
-	       (q->decision.furthest == SHK_REASON_RECLAIM_NEEDED ||
-		q->decision.furthest == SHK_REASON_RECLAIM_ELSEWHERE);
+	bool is_unfit = q->member && q->member->entry->state == SHK_ENTRY_UNFIT &&
+			shk_reason_is_curable(q->decision.furthest);
+
+	return inquiry_needs_reclaim(q) || inquiry_layout_change(q) ||
+	       (is_blocked(q) && q->member->entry->is_entitled) ||
+	       (is_unfit && inquiry_reclaim(q)->is_entitled);
 }
 
 /* Waiting for GPUs would be in vain. */
@@ -60,24 +63,40 @@ static const char *tell_overcommit(const struct inquiry *q, const char *unit, bo
 	return text ? shk_arena_printf(q->arena, "The cluster is overcommitted: %s", text) : NULL;
 }
 
-static const char *tell_borrowers(struct inquiry *q)
+/* The checks of isolation come first, and so can hide it. */
+static const char *tell_spent_budget(const struct inquiry *q)
 {
-	const struct shk_hindrances hindrances = inquiry_hindrances(q);
-	const char *tenant = q->decision.identity.tenant_name;
+	const uint64_t spent =
+	    UINT64_C(1) << SHK_REASON_BUDGET_SPENT | UINT64_C(1) << SHK_REASON_SUBTENANT_BUDGET;
+	struct shk_question question =
+	    inquiry_question(q, &q->candidates[q->decision.furthest_index], 1);
+	struct shk_decision decision;
 
-	if (hindrances.is_guaranteed_too)
+	if (!shk_reason_is_curable(q->decision.furthest) ||
+	    q->decision.furthest > SHK_REASON_BUDGET_SPENT)
 		return NULL;
-	if (hindrances.needs_eviction && q->service->config->reclaim != SHK_RECLAIM_EVICT)
-		return shk_arena_printf(
-		    q->arena, "The guarantee of tenant %s is lent out, and eviction is off",
-		    tenant);
-	if (hindrances.n > 0)
-		return hindrances.sentences[0];
-	if (!hindrances.needs_eviction || needs_reclaim(q))
+	question.all_reasons = true;
+	shk_decide(&q->edition->view, &q->moment, &question, q->arena, &decision);
+	return decision.verdicts->reasons & spent
+		   ? "A spent budget would stop the pod even on an empty node (BudgetSpent)"
+		   : NULL;
+}
+
+/* Unless reclaim makes room, the Deployment and the pod wait for each other. */
+static const char *tell_rollout(struct inquiry *q)
+{
+	if (!shk_str_equals(q->pod->owner.kind, "Deployment") ||
+	    inquiry_plight_after_turns(q)->decision->n_feasible > 0 ||
+	    !shk_plight_awaits_rollout(inquiry_plight_after_turns(q), q->arena))
+		return NULL;
+	if (q->service->config->reclaim == SHK_RECLAIM_EVICT &&
+	    inquiry_reclaim(q)->result.n_steps > 0 && !inquiry_reclaim(q)->result.hindrances)
 		return NULL;
 	return shk_arena_printf(
-	    q->arena, "The guarantee of tenant %s is lent out, and must be reclaimed first",
-	    tenant);
+	    q->arena,
+	    "The rollout of Deployment %s waits for GPUs that its old pods hold. They stay until "
+	    "this pod runs, unless you raise maxUnavailable or use the Recreate strategy",
+	    q->pod->owner.name);
 }
 
 static const char *tell_own_overcommit(struct inquiry *q)
@@ -85,7 +104,7 @@ static const char *tell_own_overcommit(struct inquiry *q)
 	const struct shk_tenant *tenant = q->decision.identity.tenant;
 	const char *cause = NULL;
 
-	if (inquiry_hindrances(q).needs_eviction)
+	if (inquiry_reclaim(q)->has_borrower)
 		return NULL;
 	for (size_t i = 0; tenant && i < tenant->n_quota && !cause; i++) {
 		if (tenant->quota[i].guaranteed > 0)
@@ -124,13 +143,17 @@ static const char *find_cause(struct inquiry *q)
 	enum shk_reason reason = q->decision.furthest;
 	bool is_refused = q->decision.n_feasible == 0;
 	bool is_group = is_refused && q->member && reason == SHK_REASON_GROUP_DOES_NOT_FIT;
-	bool is_entitled = needs_reclaim(q) || (is_blocked(q) && q->member->entry->is_entitled);
+	bool is_entitled = awaits_guarantee(q);
 	const char *cause = is_refused ? tell_small_nodes(q) : NULL;
 
 	if (is_group || is_entitled)
 		q->reader->looks -= (int64_t)q->edition->view.n_nodes * SEARCH_LOOKS;
+	if (!cause && is_refused)
+		cause = tell_spent_budget(q);
+	if (!cause && is_refused)
+		cause = tell_rollout(q);
 	if (!cause && is_entitled)
-		cause = tell_borrowers(q);
+		cause = inquiry_reclaim_cause(q);
 	if (cause || !is_refused)
 		return cause;
 	if (is_group || is_entitled)
@@ -141,6 +164,18 @@ static const char *find_cause(struct inquiry *q)
 		return tell_overcommit(q, q->decision.verdicts[q->decision.furthest_index].subject,
 				       true);
 	return cause;
+}
+
+/* Why shikirid does not make room for the pod; or NULL. */
+static const char *tell_inaction(struct inquiry *q)
+{
+	enum shk_layout_obstacle obstacle = inquiry_layout_obstacle(q);
+
+	if (!obstacle)
+		return inquiry_eviction_off(q);
+	return shk_arena_printf(
+	    q->arena, "A MigPool has a layout for the pod, but no change is planned, because %s",
+	    shk_layout_obstacle_text(obstacle));
 }
 
 void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out)
@@ -154,10 +189,9 @@ void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out)
 		out->headline = nomination;
 	else if (q->cause)
 		out->headline = shk_arena_printf(q->arena, "%s. %s", q->cause, out->headline);
-	else if (inquiry_is_only_planned(q))
-		out->headline = shk_arena_printf(
-		    q->arena,
-		    "%s. Evicting other pods would let it start, but eviction is off: "
-		    "shikirid runs without " SHK_EVICTION_SETTING,
-		    out->headline);
+	if (nomination || q->cause)
+		return;
+	q->cause = tell_inaction(q);
+	if (q->cause)
+		out->headline = shk_arena_printf(q->arena, "%s. %s", out->headline, q->cause);
 }

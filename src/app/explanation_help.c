@@ -21,13 +21,14 @@ static enum shk_known knows(void *context, const struct shk_alloc *alloc)
 	const struct inquiry *q = context;
 	const struct shk_pod_object *holder = shk_edition_pod(q->edition, alloc->uid);
 
+	/* Whoever may ask about the pod may see the rest of its Deployment. */
+	if (holder && holder->pod.node_name && is_predecessor(&holder->pod, q->pod))
+		return SHK_KNOWN_PREDECESSOR;
 	/* A turn or a reservation has an allocation only on a draft. */
 	if (!reader_sees(q->reader, q->edition, alloc->tenant) ||
 	    shk_pending_member(q->plan, alloc->uid))
 		return SHK_KNOWN_NOT;
-	if (!holder)
-		return SHK_KNOWN_VANISHED;
-	return is_predecessor(&holder->pod, q->pod) ? SHK_KNOWN_PREDECESSOR : SHK_KNOWN_THERE;
+	return holder ? SHK_KNOWN_THERE : SHK_KNOWN_VANISHED;
 }
 
 struct shk_plight inquiry_plight(struct inquiry *q)
@@ -68,32 +69,17 @@ const struct shk_plight *inquiry_plight_after_turns(struct inquiry *q)
 	struct shk_plight plight = inquiry_plight(q);
 	struct shk_question question;
 
-	plight.pdbs = shk_edition_budgets(q->edition, q->arena, &plight.n_pdbs);
 	plight.view = inquiry_view_after_turns(q);
 	plight.candidates = shk_candidates_in(plight.view, q->candidates, q->n, q->arena);
 	question = inquiry_question(q, plight.candidates, q->n);
 	shk_decide(plight.view, &q->moment, &question, q->arena, decision);
 	plight.decision = decision;
+	if (!q->is_in_list)
+		plight.reclaim = inquiry_reclaim(q)->result;
 	if (q->member && q->member->entry->group && q->member->entry->n_members > 1)
 		add_members(q, &plight);
 	q->after_turns = plight;
 	return &q->after_turns;
-}
-
-static void tell_reclaim(struct inquiry *q, struct shk_explanation *out)
-{
-	const struct shk_hindrances hindrances = inquiry_hindrances(q);
-	const char *note = inquiry_reclaim_note(q, hindrances.needs_eviction);
-	const char *limit = inquiry_reclaim_limit(q);
-
-	if (note)
-		inquiry_note(q, out, note);
-	if (limit)
-		inquiry_note(q, out, limit);
-	for (size_t i = 0; i < hindrances.n; i++) {
-		if (!shk_str_starts(out->headline, hindrances.sentences[i]))
-			inquiry_note(q, out, hindrances.sentences[i]);
-	}
 }
 
 void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
@@ -114,7 +100,7 @@ void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 
 	out->unblockers = found;
 	out->n_unblockers = n_first + n < SHK_UNBLOCKERS ? n_first + n : SHK_UNBLOCKERS;
-	tell_reclaim(q, out);
+	inquiry_tell_reclaim(q, out);
 	if (caveat && n > 0)
 		inquiry_note(q, out, caveat);
 	shk_cooldown_explain(q->edition, q->pod, q->arena, out);

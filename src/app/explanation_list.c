@@ -59,9 +59,36 @@ struct classes {
 	struct shk_arena arena;
 	struct shk_map numbers;
 	struct shk_pod_index *pods;
+	struct shk_reclaim_preview *preview; /* these two from the first pod that is judged */
+	struct layout_answers *layouts;
 	struct verdict *verdicts; /* by number */
 	size_t cap;
 };
+
+static void share(struct inquiry *q, struct classes *classes)
+{
+	if (!classes->preview) {
+		classes->preview = shk_reclaim_preview_new(q->service, q->edition, q->plan,
+							   q->moment, &classes->arena);
+		classes->layouts = inquiry_open_layouts(q, &classes->arena);
+	}
+	q->preview = classes->preview;
+	q->layouts = classes->layouts;
+	q->is_in_list = true;
+}
+
+/* What the cause behind a refusal depends on, apart from the checks and the queue. */
+static const char *cause_key(const struct inquiry *q)
+{
+	const struct shk_repartition *change = inquiry_layout_change(q);
+	const char *revision = shk_labels_get(&q->pod->labels, "pod-template-hash");
+	bool rolls_out = revision && shk_str_equals(q->pod->owner.kind, "Deployment");
+
+	return shk_arena_printf(q->arena, "%u %d %s %s %s",
+				shk_pod_hindrances(q->edition, q->pod, q->moment.now_s),
+				(int)inquiry_layout_obstacle(q), change ? change->node : "",
+				rolls_out ? q->pod->owner.name : "", rolls_out ? revision : "");
+}
 
 /* All that a refusal depends on; in the arena of classes. */
 static const char *class_of(const struct inquiry *q, struct classes *classes)
@@ -74,7 +101,7 @@ static const char *class_of(const struct inquiry *q, struct classes *classes)
 	/* The cause behind the refusal depends on the guarantee, and on the rest of a group. */
 	if (q->member && (q->member->entry->state == SHK_ENTRY_BLOCKED ||
 			  q->member->entry->state == SHK_ENTRY_UNFIT))
-		key = shk_arena_printf(&classes->arena, "%s %d %u", key,
+		key = shk_arena_printf(&classes->arena, "%s %s %d %u", key, cause_key(q),
 				       q->member->entry->is_entitled,
 				       q->member->entry->group ? q->member->entry->position : 0);
 	return subtenant && shk_subtenant_has_limits(subtenant)
@@ -128,12 +155,14 @@ static bool copy_verdict(const struct inquiry *q, const struct classes *classes,
 
 static void judge(struct inquiry *q, struct classes *classes, struct shk_explanation *out)
 {
+	share(q, classes);
+
 	const char *class_ = class_of(q, classes);
 	const char *queue_class = queue_class_of(q, class_, classes);
 	uint32_t number = (uint32_t)classes->numbers.n;
 
 	/* Such a pod's headline is its own. */
-	if (shk_edition_nomination(q->edition, q->pod->uid) || inquiry_is_only_planned(q))
+	if (shk_edition_nomination(q->edition, q->pod->uid))
 		class_ = queue_class = NULL;
 	if (copy_verdict(q, classes, class_, out) || copy_verdict(q, classes, queue_class, out))
 		return;

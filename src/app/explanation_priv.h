@@ -2,6 +2,8 @@
 #ifndef SHIKIRI_APP_EXPLANATION_PRIV_H
 #define SHIKIRI_APP_EXPLANATION_PRIV_H
 
+#include "drain.h"
+#include "reclaim_preview.h"
 #include "service_priv.h"
 #include "shikiri/advice/unblock.h"
 #include "shikiri/core/decide.h"
@@ -9,6 +11,15 @@
 #include "shikiri/pending/gate.h"
 #include "shikiri/pending/jobs_ahead.h"
 #include "shikiri/pending/plan.h"
+
+/* What reclaim, or the drain of a MIG layout change, does for the pod. */
+struct reclaim_answer {
+	struct shk_reclaim_result result;
+	bool is_entitled;
+	bool has_borrower;                     /* among the victims */
+	const struct shk_band *young_band;     /* of those victims, with the longest minRuntime */
+	const struct shk_band *protected_band; /* of one of them, with reclaimable: false */
+};
 
 struct inquiry {
 	struct shk_service *service;
@@ -25,6 +36,9 @@ struct inquiry {
 	const struct shk_member *member; /* NULL: the pod is not in the queue */
 	struct shk_claim claim;
 	struct shk_pod_index *pods; /* inquiry_judge builds it, unless the caller shares one */
+	struct shk_reclaim_preview *preview;  /* likewise */
+	struct layout_answers *layouts;       /* likewise */
+	bool is_in_list;                      /* only the code and the headline are wanted */
 	const struct shk_gate_verdicts *gate; /* NULL unless the caller shares them */
 	struct shk_peers *peers;
 	struct shk_waiting waiting;
@@ -34,10 +48,10 @@ struct inquiry {
 	struct shk_candidate *others;
 	size_t n_others;
 	struct shk_decision decision;
-	struct shk_plight after_turns;           /* made on demand */
-	const struct shk_hindrances *hindrances; /* likewise */
-	bool has_unknown_selector;               /* then no trial says anything about the pod */
-	const char *cause;      /* what inquiry_tell_cause put before the headline, or NULL */
+	struct shk_plight after_turns;        /* made on demand */
+	const struct reclaim_answer *reclaim; /* likewise */
+	bool has_unknown_selector;            /* then no trial says anything about the pod */
+	const char *cause;      /* what inquiry_tell_cause added to the headline, or NULL */
 	const char **elsewhere; /* the explanation's */
 	size_t cap_elsewhere;
 };
@@ -91,7 +105,7 @@ const char *inquiry_group_oversize(const struct inquiry *q, struct shk_arena *ar
 const char *inquiry_group_obstacle(const struct inquiry *q);
 /* What is wrong with the way in which the pod's job states its size, or NULL. */
 const char *inquiry_group_warning(const struct inquiry *q);
-/* The setting that keeps the pod's group from being complete or from preempting, or NULL. */
+/* The setting that keeps the pod's group from being complete, or NULL. */
 const char *inquiry_group_setting(const struct inquiry *q);
 /* The view with the turns and reservations that are ahead of the pod, if filter enforces them. */
 const struct shk_view *inquiry_view_after_turns(const struct inquiry *q);
@@ -107,13 +121,22 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 
 /* The headline while the pod waits only for the pods that were evicted for it, or NULL. */
 const char *inquiry_nomination(const struct inquiry *q);
-/* Whether reclaim has a plan for the pod, and may not carry it out. */
-bool inquiry_is_only_planned(const struct inquiry *q);
-/* The exceptions to the pod's guarantee. */
-struct shk_hindrances inquiry_hindrances(struct inquiry *q);
-/* What reclaim can do for a pod that lacks room, or why it does not yet; or NULL. */
-const char *inquiry_reclaim_note(const struct inquiry *q, bool needs_eviction);
-/* That the pod's group is too large for reclaim, or NULL. */
-const char *inquiry_reclaim_limit(const struct inquiry *q);
+/* Whether its reason code is ReclaimNeeded. */
+bool inquiry_needs_reclaim(const struct inquiry *q);
+const struct reclaim_answer *inquiry_reclaim(struct inquiry *q);
+/* Why a pod within its guarantee does not get its GPUs back, or NULL. */
+const char *inquiry_reclaim_cause(struct inquiry *q);
+/* That lower-priority pods would be evicted for the pod if eviction were on; or NULL. */
+const char *inquiry_eviction_off(struct inquiry *q);
+/* Notes what the headline does not say of reclaim. */
+void inquiry_tell_reclaim(struct inquiry *q, struct shk_explanation *out);
+
+/* explanation_layout.c */
+
+struct layout_answers *inquiry_open_layouts(const struct inquiry *q, struct shk_arena *arena);
+/* The change that drains a node for the pod's guarantee, or NULL. */
+const struct shk_repartition *inquiry_layout_change(const struct inquiry *q);
+struct shk_drain inquiry_drain(const struct inquiry *q); /* of that change */
+enum shk_layout_obstacle inquiry_layout_obstacle(const struct inquiry *q);
 
 #endif

@@ -3,7 +3,6 @@
 #include "explanation_priv.h"
 
 #include "shikiri/advice/unblock.h"
-#include "shikiri/base/setting_names.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/group_size.h"
 #include "shikiri/core/low_ceiling.h"
@@ -241,27 +240,6 @@ static const char *tell_missing_setting(const struct inquiry *q)
 	return NULL;
 }
 
-static bool outranks_a_pod(const struct shk_view *view, int64_t priority)
-{
-	for (size_t i = 0; i < view->n_nodes; i++) {
-		for (size_t k = 0; k < view->nodes[i]->n_residents; k++) {
-			if (view->nodes[i]->residents[k].alloc->priority < priority)
-				return true;
-		}
-	}
-	return false;
-}
-
-static const char *tell_no_preemption(const struct inquiry *q)
-{
-	if (!q->member || entry_of(q)->n_members < 2 || entry_of(q)->state != SHK_ENTRY_BLOCKED ||
-	    q->service->config->reclaim == SHK_RECLAIM_EVICT || q->pod->never_preempts ||
-	    !outranks_a_pod(&q->edition->view, entry_of(q)->priority))
-		return NULL;
-	return "A pod group preempts lower-priority pods only if shikirid runs "
-	       "with " SHK_EVICTION_SETTING;
-}
-
 /* What becomes of a group that would not start even on an empty cluster, or NULL. */
 static const char *tell_outlook(const struct inquiry *q)
 {
@@ -284,9 +262,7 @@ const char *inquiry_group_setting(const struct inquiry *q)
 {
 	const char *setting = tell_outlook(q);
 
-	if (!setting)
-		setting = tell_missing_setting(q);
-	return setting ? setting : tell_no_preemption(q);
+	return setting ? setting : tell_missing_setting(q);
 }
 
 /* Jobs may be missing for a moment while they are created, and the group is then still forming. */

@@ -6,8 +6,13 @@
 
 #include "shikiri/base/clock.h"
 #include "shikiri/base/setting_names.h"
+#include "shikiri/base/units.h"
+#include "shikiri/core/document_check.h"
 #include "shikiri/core/draft.h"
-#include "shikiri/core/fair_share.h"
+
+/* With these, turning eviction on would not help. */
+#define BEYOND_EVICTION (SHK_HINDRANCE_STUCK | SHK_HINDRANCE_FOREIGN_GUARANTEE | SHORTAGE)
+#define SHORTAGE        (SHK_HINDRANCE_CPU | SHK_HINDRANCE_MEMORY)
 
 static const struct shk_entry *entry_of(const struct inquiry *q)
 {
@@ -72,115 +77,237 @@ const char *inquiry_nomination(const struct inquiry *q)
 	    "The pod is nominated for %s and starts when the preempted pods have terminated", node);
 }
 
-/* --- reclaim ---------------------------------------------------------------------------------- */
+/* --- reclaim's answer ------------------------------------------------------------------------- */
 
-bool inquiry_is_only_planned(const struct inquiry *q)
+static bool evicts(const struct inquiry *q)
 {
-	return q->service->config->reclaim != SHK_RECLAIM_EVICT &&
-	       shk_reclaims_is_planned(q->service->reclaims, q->pod->uid);
+	return q->service->config->reclaim == SHK_RECLAIM_EVICT;
 }
 
-static bool is_below_another_share(const struct inquiry *q)
+static void note_victims(const struct inquiry *q, const struct shk_victim *victims, size_t n,
+			 struct reclaim_answer *answer)
 {
-	const struct shk_view *view = &q->edition->view;
-	const struct shk_entry *entry = entry_of(q);
-	double own = shk_present_share(view, entry->tenant, shk_entry_parts(entry));
+	const struct shk_tenancy *tenancy = q->edition->view.tenancy;
 
-	for (size_t i = 0; i < view->books->n_tenants; i++) {
-		if (shk_present_share(view, view->books->tenants[i].name,
-				      -shk_entry_parts(entry)) >= own)
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_band *band = shk_tenancy_band(tenancy, victims[i].alloc->priority);
+
+		answer->has_borrower |= victims[i].why == SHK_TOLL_SURPLUS ||
+					shk_alloc_class(tenancy, victims[i].alloc,
+							q->moment.now_s) == SHK_CLASS_BORROWED;
+		if (victims[i].hindrances & SHK_HINDRANCE_MIN_RUNTIME && band &&
+		    (!answer->young_band ||
+		     band->min_runtime_ms > answer->young_band->min_runtime_ms))
+			answer->young_band = band;
+		if (victims[i].hindrances & SHK_HINDRANCE_BAND)
+			answer->protected_band = band;
+	}
+}
+
+static bool has_borrowed_node(const struct inquiry *q)
+{
+	for (size_t i = 0; i < q->decision.n; i++) {
+		if (q->decision.verdicts[i].reason == SHK_REASON_RECLAIM_NEEDED)
 			return true;
 	}
 	return false;
 }
 
-static const char *tell_fair_share(const struct inquiry *q, bool evicts)
+static void ask_reclaim(const struct inquiry *q, struct reclaim_answer *answer)
 {
-	if (!q->member || entry_of(q)->state != SHK_ENTRY_BLOCKED || entry_of(q)->is_entitled ||
-	    entry_of(q)->behind == SHK_BEHIND_KEPT_QUOTA || q->pod->never_preempts ||
-	    shk_edition_nomination(q->edition, q->pod->uid))
-		return NULL;
-	if (!q->edition->view.policy->reclaim_fair_share)
-		return evicts && is_below_another_share(q)
-			   ? "Another tenant borrows more for its weight, but the "
-			     "policy's reclaim.fairShare is off (chart value "
-			     "policy.reclaim.fairShare)"
-			   : NULL;
-	if (!evicts)
-		return "shikirid runs without " SHK_EVICTION_SETTING
-		       ", so reclaim.fairShare evicts nothing";
-	if (!is_below_another_share(q))
-		return "reclaim.fairShare takes no GPUs for this pod from a tenant that would then "
-		       "borrow less for its weight";
-	return "Another tenant borrows more for its weight. reclaim.fairShare may evict its pods "
-	       "of at most this priority";
+	const struct shk_reclaim_outlook outlook =
+	    shk_reclaim_preview_ask(q->preview, &q->claim, !q->is_in_list, q->arena);
+
+	answer->result = outlook.result;
+	answer->is_entitled = outlook.is_entitled;
+	for (size_t i = 0; i < outlook.result.n_steps; i++)
+		note_victims(q, outlook.result.steps[i].victims, outlook.result.steps[i].n_victims,
+			     answer);
+	/* Without a borrower in the way, these say nothing about reclaim. */
+	if (!answer->has_borrower &&
+	    (outlook.result.hindrances & SHORTAGE ||
+	     (outlook.result.hindrances & SHK_HINDRANCE_GUARANTEE && !has_borrowed_node(q))))
+		answer->result = (struct shk_reclaim_result){0};
 }
 
-static bool has_other_borrower(const struct inquiry *q)
+static bool lacks_room(const struct inquiry *q)
 {
-	const struct shk_books *books = q->edition->view.books;
+	return !q->member || entry_of(q)->state == SHK_ENTRY_UNFIT ||
+	       (entry_of(q)->state == SHK_ENTRY_BLOCKED &&
+		entry_of(q)->behind != SHK_BEHIND_KEPT_QUOTA);
+}
 
-	for (size_t i = 0; i < books->n_tenants; i++) {
-		const struct shk_books_tenant *tenant = &books->tenants[i];
+const struct reclaim_answer *inquiry_reclaim(struct inquiry *q)
+{
+	struct reclaim_answer *answer;
 
-		for (size_t k = 0; k < tenant->n_accounts; k++) {
-			if (tenant->accounts[k].borrowed > 0 &&
-			    strcmp(tenant->name, entry_of(q)->tenant) != 0)
+	if (q->reclaim)
+		return q->reclaim;
+	q->reclaim = answer = SHK_NEW(q->arena, struct reclaim_answer);
+	if (inquiry_layout_change(q)) {
+		const struct shk_drain drain = inquiry_drain(q);
+
+		answer->is_entitled = true;
+		answer->result.hindrances = drain.hindrances;
+		note_victims(q, drain.victims, drain.n, answer);
+	} else if (q->claim.valid && lacks_room(q)) {
+		ask_reclaim(q, answer);
+	}
+	return answer;
+}
+
+/* --- its sentences ---------------------------------------------------------------------------- */
+
+/* A full explanation has a sentence of its own about a cooldown, with its end. */
+static const char *tell_hindrance(const struct inquiry *q, unsigned hindrances)
+{
+	const char *sentence = shk_hindrances_sentence(
+	    q->is_in_list ? hindrances : hindrances & ~(unsigned)SHK_HINDRANCE_COOLDOWN);
+	const struct shk_band *band = q->reclaim->young_band;
+	char text[32];
+
+	if (q->reclaim->protected_band && sentence == shk_hindrances_sentence(SHK_HINDRANCE_BAND))
+		return shk_arena_printf(q->arena, "%s. That is the band %s", sentence,
+					q->reclaim->protected_band->name);
+	if (!band || sentence != shk_hindrances_sentence(SHK_HINDRANCE_MIN_RUNTIME))
+		return sentence;
+	return shk_arena_printf(q->arena, "%s. That is %s in the band %s", sentence,
+				shk_duration_print(band->min_runtime_ms, text, sizeof text),
+				band->name);
+}
+
+/* A tenant that lends nothing can lose GPUs with a node, or get its guarantee while borrowers run.
+ */
+static const char *tell_borrowed(const struct inquiry *q)
+{
+	const struct shk_identity *who = &q->decision.identity;
+
+	if (who->tenant && shk_tenant_lends(who->tenant))
+		return shk_arena_printf(q->arena, "The guarantee of tenant %s is lent out, and %s",
+					who->tenant_name,
+					evicts(q) ? "must be reclaimed first" : "eviction is off");
+	return shk_arena_printf(
+	    q->arena, "Borrowers hold GPUs that the guarantee of tenant %s needs, and %s",
+	    who->tenant_name, evicts(q) ? "must be evicted first" : "eviction is off");
+}
+
+bool inquiry_needs_reclaim(const struct inquiry *q)
+{
+	return q->decision.n_feasible == 0 &&
+	       (q->decision.furthest == SHK_REASON_RECLAIM_NEEDED ||
+		q->decision.furthest == SHK_REASON_RECLAIM_ELSEWHERE);
+}
+
+const char *inquiry_reclaim_cause(struct inquiry *q)
+{
+	const struct reclaim_answer *answer = inquiry_reclaim(q);
+	unsigned hindrances = answer->result.hindrances;
+
+	if (!answer->is_entitled) /* on the nodes that are left to it */
+		return tell_hindrance(q, hindrances & SHK_HINDRANCE_FREED_IN_VAIN);
+	if (hindrances & SHK_HINDRANCE_GUARANTEE)
+		return tell_hindrance(q, SHK_HINDRANCE_GUARANTEE);
+	if (hindrances & SHK_HINDRANCE_SURPLUS_OFF)
+		return shk_arena_printf(q->arena, "%s. %s",
+					tell_hindrance(q, SHK_HINDRANCE_GUARANTEE),
+					tell_hindrance(q, SHK_HINDRANCE_SURPLUS_OFF));
+	if (hindrances & BEYOND_EVICTION)
+		return tell_hindrance(q, hindrances & BEYOND_EVICTION);
+	if (answer->has_borrower && (!evicts(q) || (!hindrances && !inquiry_needs_reclaim(q))))
+		return tell_borrowed(q);
+	return tell_hindrance(q, hindrances);
+}
+
+static bool outranks_a_pod(const struct shk_view *view, int64_t priority)
+{
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		for (size_t k = 0; k < view->nodes[i]->n_residents; k++) {
+			if (view->nodes[i]->residents[k].alloc->priority < priority)
 				return true;
 		}
 	}
 	return false;
 }
 
-/* The pod alone may have room, and lack it with its group or after the entries ahead. */
-static bool waits_for_borrowers(const struct inquiry *q)
+static bool has_victim(const struct shk_reclaim_result *result, enum shk_toll why)
 {
-	enum shk_reason reason = q->decision.furthest;
-
-	if (reason == SHK_REASON_RECLAIM_NEEDED || reason == SHK_REASON_RECLAIM_ELSEWHERE)
-		return true;
-	return inquiry_is_withheld(q, reason) && q->member && entry_of(q)->is_entitled &&
-	       entry_of(q)->state == SHK_ENTRY_BLOCKED && has_other_borrower(q);
+	for (size_t i = 0;
+	     i < result->n_steps && !(result->hindrances & ~(unsigned)SHK_HINDRANCE_DELAY); i++) {
+		for (size_t k = 0; k < result->steps[i].n_victims; k++) {
+			if (result->steps[i].victims[k].why == why)
+				return true;
+		}
+	}
+	return false;
 }
 
-/* A pod whose GPUs are free may still need a borrower's node, for its group or for CPU. */
-struct shk_hindrances inquiry_hindrances(struct inquiry *q)
+/* On a full node, kube-scheduler preempts for a single pod by itself. Most pods outrank none, and
+ * so need no search. */
+const char *inquiry_eviction_off(struct inquiry *q)
 {
-	const struct shk_plight *plight = inquiry_plight_after_turns(q);
-	struct shk_hindrances *found;
-
-	if (q->hindrances)
-		return *q->hindrances;
-	q->hindrances = found = SHK_NEW(q->arena, struct shk_hindrances);
-	if (q->member && entry_of(q)->behind == SHK_BEHIND_KEPT_QUOTA)
-		return *found;
-	if ((q->member && entry_of(q)->is_entitled) ||
-	    (plight->n_members == 0 && plight->decision->n_feasible == 0))
-		*found = shk_plight_hindrances(plight, q->arena);
-	return *found;
+	if (evicts(q) || !q->member ||
+	    (entry_of(q)->n_members == 1 && !shk_reason_invites_preemption(q->decision.furthest)) ||
+	    !outranks_a_pod(&q->edition->view, entry_of(q)->priority) ||
+	    !has_victim(&inquiry_reclaim(q)->result, SHK_TOLL_CHEAPER))
+		return NULL;
+	if (entry_of(q)->n_members > 1)
+		return "A pod group preempts lower-priority pods only if shikirid runs "
+		       "with " SHK_EVICTION_SETTING;
+	return "Evicting other pods would let it start, but eviction is off: shikirid runs "
+	       "without " SHK_EVICTION_SETTING;
 }
 
-const char *inquiry_reclaim_note(const struct inquiry *q, bool needs_eviction)
+static const char *tell_fair_share(const struct inquiry *q)
 {
-	bool evicts = q->service->config->reclaim == SHK_RECLAIM_EVICT;
+	const struct shk_reclaim_result *result = &q->reclaim->result;
+
+	if (!q->member || entry_of(q)->state != SHK_ENTRY_BLOCKED || q->reclaim->is_entitled ||
+	    !lacks_room(q) || q->pod->never_preempts ||
+	    shk_edition_nomination(q->edition, q->pod->uid))
+		return NULL;
+	if (!q->edition->view.policy->reclaim_fair_share)
+		return evicts(q)
+			   ? tell_hindrance(q, result->hindrances & SHK_HINDRANCE_FAIR_SHARE_OFF)
+			   : NULL;
+	if (!evicts(q))
+		return "shikirid runs without " SHK_EVICTION_SETTING
+		       ", so reclaim.fairShare evicts nothing";
+	if (result->n_steps == 0)
+		return "reclaim.fairShare takes no GPUs for this pod from a tenant that would then "
+		       "borrow less for its weight";
+	if (has_victim(result, SHK_TOLL_FAIR_SHARE))
+		return "Another tenant borrows more for its weight. reclaim.fairShare may evict "
+		       "its pods of at most this priority";
+	return tell_hindrance(q, result->hindrances & SHK_HINDRANCE_PDB);
+}
+
+static const char *tell_progress(const struct inquiry *q)
+{
 	const char *wait = shk_reclaims_explain_wait(q->service->reclaims, q->pod->uid,
 						     q->edition->view.policy->reclaim_per_minute,
 						     shk_clock_boot_ms());
 
-	if (!evicts && (needs_eviction || waits_for_borrowers(q)))
+	if (!evicts(q) &&
+	    ((q->reclaim->is_entitled && q->reclaim->has_borrower) || inquiry_needs_reclaim(q)))
 		return "shikirid runs without " SHK_EVICTION_SETTING
 		       ", so it evicts no borrower for this pod";
-	return evicts && wait ? wait : tell_fair_share(q, evicts);
+	return evicts(q) && wait ? wait : tell_fair_share(q);
 }
 
-const char *inquiry_reclaim_limit(const struct inquiry *q)
+void inquiry_tell_reclaim(struct inquiry *q, struct shk_explanation *out)
 {
-	if (!q->member || entry_of(q)->state != SHK_ENTRY_BLOCKED ||
-	    entry_of(q)->n_members <= SHK_RECLAIMS_AT_ONCE)
-		return NULL;
-	return shk_arena_printf(
-	    q->arena,
-	    "Reclaim evicts nothing for a group of more than %zu Pending members, "
-	    "and this one has %zu",
-	    SHK_RECLAIMS_AT_ONCE, entry_of(q)->n_members);
+	const struct reclaim_answer *answer = inquiry_reclaim(q);
+	unsigned hindrances = answer->result.hindrances | answer->result.alternatives;
+	const char *progress = tell_progress(q);
+
+	if (progress)
+		inquiry_note(q, out, progress);
+	if (!answer->is_entitled)
+		hindrances &= hindrances & SHK_HINDRANCE_FAIR_SHARE_OFF ? 0 : SHK_HINDRANCES_OF_POD;
+	for (const struct shk_hindrance_row *row = shk_hindrance_rows; row->sentence; row++) {
+		const char *sentence = tell_hindrance(q, hindrances & row->hindrance);
+
+		if (sentence && !strstr(out->headline, sentence))
+			inquiry_note(q, out, sentence);
+	}
 }

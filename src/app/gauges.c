@@ -337,14 +337,32 @@ static void blocked_lenders(const struct shk_service *service, const struct shk_
 			    struct shk_arena *arena, struct shk_buf *out)
 {
 	static const char name[] = "shikiri_reclaim_blocked_by_pdb";
+	static const char by_reason[] = "shikiri_reclaim_blocked";
 	struct shk_blocked_lenders lenders = {0};
 
 	if (service->config->reclaim == SHK_RECLAIM_EVICT)
-		lenders = shk_blocked_lenders_find(plan, shk_clock_wall_s(), arena);
+		lenders = shk_blocked_lenders_find(service, plan, shk_clock_wall_s(), arena);
 	gauge(out, name,
 	      "1 while PodDisruptionBudgets keep reclaim from serving a tenant's guaranteed pod.");
-	for (size_t i = 0; i < lenders.n; i++)
-		sample(out, name, (struct labels){{"tenant"}, {lenders.tenants[i]}}, 1);
+	for (size_t i = 0; i < lenders.n; i++) {
+		if (lenders.items[i].is_only_by_pdb)
+			sample(out, name, (struct labels){{"tenant"}, {lenders.items[i].tenant}},
+			       1);
+	}
+	gauge(out, by_reason,
+	      "1 for each reason why reclaim cannot serve a tenant's guaranteed pod.");
+	for (size_t i = 0; i < lenders.n; i++) {
+		const struct shk_blocked_lender *lender = &lenders.items[i];
+
+		for (const struct shk_hindrance_row *row = shk_hindrance_rows; row->sentence;
+		     row++) {
+			if (row->label && lender->hindrances & row->hindrance)
+				sample(out, by_reason,
+				       (struct labels){{"tenant", "reason"},
+						       {lender->tenant, row->label}},
+				       1);
+		}
+	}
 }
 
 static void gated_pods(const struct shk_edition *edition, struct shk_arena *arena,

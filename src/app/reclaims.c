@@ -254,18 +254,6 @@ bool shk_reclaims_is_under_way(struct shk_reclaims *reclaims, const char *uid)
 	return found;
 }
 
-bool shk_reclaims_is_planned(struct shk_reclaims *reclaims, const char *uid)
-{
-	bool found = false;
-
-	shk_lock(&reclaims->lock);
-	for (size_t i = 0; i < reclaims->n && !found; i++)
-		found = reclaims->items[i]->phase == PHASE_PLANNED &&
-			strcmp(reclaims->items[i]->plan.uid, uid) == 0;
-	shk_unlock(&reclaims->lock);
-	return found;
-}
-
 const char *shk_reclaims_explain_wait(struct shk_reclaims *reclaims, const char *uid,
 				      int64_t per_minute, int64_t now_ms)
 {

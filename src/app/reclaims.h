@@ -39,8 +39,6 @@ bool shk_reclaims_take_evictions(struct shk_reclaims *reclaims, int64_t n, int64
 void shk_reclaims_snapshot(struct shk_reclaims *reclaims, int64_t now_ms, struct shk_arena *arena,
 			   struct shk_reclaim_input *input);
 bool shk_reclaims_is_under_way(struct shk_reclaims *reclaims, const char *uid);
-/* Whether the pod has a plan that has not begun. */
-bool shk_reclaims_is_planned(struct shk_reclaims *reclaims, const char *uid);
 /* Why the pod's plan cannot begin now, as a sentence; NULL if it can, or if there is none. */
 const char *shk_reclaims_explain_wait(struct shk_reclaims *reclaims, const char *uid,
 				      int64_t per_minute, int64_t now_ms);

@@ -4,16 +4,13 @@
 #include <string.h>
 
 #include "call.h"
+#include "drain.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/failpoint.h"
 #include "shikiri/base/log.h"
 #include "shikiri/base/patrol.h"
-#include "shikiri/core/fit.h"
-#include "shikiri/core/victims.h"
 #include "shikiri/kube/leader.h"
 #include "shikiri/kube/node.h"
-#include "shikiri/mirror/cooldowns.h"
-#include "shikiri/mirror/pod_groups.h"
 #include "shikiri/wire/repartition.h"
 
 #define PAUSE_MS       100
@@ -109,105 +106,6 @@ static void reserve_slices(struct round *round, const struct shk_repartition *re
 	}
 }
 
-/* The pods that a drain evicts. */
-struct victims {
-	const struct shk_alloc **items;
-	size_t n;
-	size_t cap;
-	struct shk_map uids;
-};
-
-static void add_victim(struct round *round, struct victims *victims, const struct shk_alloc *alloc)
-{
-	if (!shk_map_add(&victims->uids, alloc->uid, 0))
-		return;
-	victims->items = shk_arena_grow(&round->arena, victims->items, victims->n, &victims->cap,
-					sizeof(void *));
-	victims->items[victims->n++] = alloc;
-}
-
-/* As in reclaim, a lender evicts single members of a group that it can never evict whole. */
-static bool is_split(const struct shk_payee *preemptor, const struct shk_running_group *group)
-{
-	for (size_t i = 0; preemptor->takes_back && i < group->n; i++) {
-		enum shk_toll toll = shk_toll_of(preemptor, group->members[i].alloc);
-
-		if (!shk_toll_is_due(toll) && toll != SHK_TOLL_YOUNG)
-			return true;
-	}
-	return false;
-}
-
-/* Members on other nodes come first, so that a retry after a refusal still finds their group.
- * false: a PodDisruptionBudget forbids evicting a whole group. */
-static bool list_victims(struct round *round, const struct shk_repartition *plan,
-			 const struct shk_payee *preemptor, const struct shk_running_groups *groups,
-			 struct victims *victims)
-{
-	size_t n_budgets;
-	const struct shk_budget *const *budgets =
-	    shk_edition_budgets(round->edition, &round->arena, &n_budgets);
-
-	shk_map_init(&victims->uids, &round->arena, 0);
-	for (size_t i = 0; i < plan->blockers.n; i++) {
-		const struct shk_pod_object *pod =
-		    shk_edition_pod(round->edition, plan->blockers.items[i].uid);
-		const struct shk_running_group *group =
-		    pod ? shk_running_group_of(groups, &pod->pod) : NULL;
-
-		if (!group || is_split(preemptor, group))
-			continue;
-		if (shk_running_group_is_protected(group, budgets, n_budgets, &round->arena))
-			return false;
-		for (size_t k = 0; k < group->n; k++) {
-			if (strcmp(group->members[k].alloc->node, plan->node) != 0)
-				add_victim(round, victims, group->members[k].alloc);
-		}
-	}
-	for (size_t i = 0; i < plan->blockers.n; i++)
-		add_victim(round, victims,
-			   shk_edition_holding(round->edition, plan->blockers.items[i].uid));
-	return true;
-}
-
-static bool may_preempt(const struct round *round, const struct shk_pod *pod)
-{
-	const struct shk_view *view = &round->edition->view;
-	int64_t after_ms = view->policy->reclaim_after_ms;
-	int64_t now_s = shk_clock_wall_s();
-
-	return !pod->never_preempts && !shk_fit_unevaluated(view, pod) &&
-	       !shk_reclaims_is_under_way(round->options->reclaims, pod->uid) &&
-	       (after_ms == 0 || now_s - pod->created_s >= after_ms / 1000) &&
-	       now_s >= shk_edition_cooldown_end_s(round->edition, pod);
-}
-
-static bool may_preempt_all(struct round *round, const struct shk_repartition *plan,
-			    struct victims *victims)
-{
-	const struct shk_view *view = &round->edition->view;
-	const struct shk_pod *pod = &shk_edition_pod(round->edition, plan->pods.items[0].uid)->pod;
-	const struct shk_payee preemptor = shk_repartition_preemptor(
-	    view, shk_clock_wall_s(), shk_tenancy_tenant(view->tenancy, plan->pods.items[0].tenant),
-	    shk_pod_priority(pod, view), plan->is_entitled);
-	const struct shk_running_groups *groups = shk_running_groups_new(
-	    shk_pod_index_new(view, shk_edition_pods(round->edition, &round->arena),
-			      round->edition->pods.n, &round->arena),
-	    &round->arena);
-
-	if (!may_preempt(round, pod) ||
-	    !shk_group_is_whole_with(
-		shk_edition_group_census(round->edition, shk_clock_wall_s(), &round->arena), pod,
-		shk_view_node(view, plan->node)) ||
-	    !list_victims(round, plan, &preemptor, groups, victims))
-		return false;
-	for (size_t i = 0; i < victims->n; i++) {
-		if (!shk_toll_is_due(shk_toll_of(&preemptor, victims->items[i])))
-			return false;
-	}
-	return true;
-}
-
 static bool evict(struct round *round, const struct shk_alloc *alloc,
 		  const struct shk_repartition *plan, bool is_dry_run)
 {
@@ -230,26 +128,12 @@ static bool evict(struct round *round, const struct shk_alloc *alloc,
 	return finish_call(&call, plan->node);
 }
 
-static void drop_terminating(const struct round *round, struct victims *victims)
-{
-	size_t n = 0;
-
-	for (size_t i = 0; i < victims->n; i++) {
-		const struct shk_pod_object *pod =
-		    shk_edition_pod(round->edition, victims->items[i]->uid);
-
-		if (pod && !pod->pod.deleting)
-			victims->items[n++] = victims->items[i];
-	}
-	victims->n = n;
-}
-
 /* Stops at the first refusal. */
-static bool evict_all(struct round *round, const struct victims *victims,
+static bool evict_all(struct round *round, const struct shk_drain *drain,
 		      const struct shk_repartition *plan, bool is_dry_run)
 {
-	for (size_t i = 0; i < victims->n; i++) {
-		if (!evict(round, victims->items[i], plan, is_dry_run))
+	for (size_t i = 0; i < drain->n; i++) {
+		if (!evict(round, drain->victims[i].alloc, plan, is_dry_run))
 			return false;
 	}
 	return true;
@@ -264,15 +148,22 @@ static bool take_evictions(const struct round *round, size_t n)
 
 static void preempt(struct round *round, const struct shk_repartition *plan)
 {
-	struct victims victims = {0};
+	const struct shk_edition *edition = round->edition;
+	const struct shk_pod_index *pods;
+	struct shk_drain drain;
 
 	if (round->options->config->reclaim != SHK_RECLAIM_EVICT ||
 	    shk_clock_boot_ms() < round->owner->next_eviction_ms || !take_evictions(round, 0) ||
-	    !may_preempt_all(round, plan, &victims))
+	    shk_reclaims_is_under_way(round->options->reclaims, plan->pods.items[0].uid))
 		return;
-	drop_terminating(round, &victims);
-	if (evict_all(round, &victims, plan, true) && take_evictions(round, victims.n))
-		(void)evict_all(round, &victims, plan, false); /* logged and retried */
+	pods = shk_pod_index_new(&edition->view, shk_edition_pods(edition, &round->arena),
+				 edition->pods.n, &round->arena);
+	drain = shk_drain_plan(edition, plan, shk_running_groups_new(pods, &round->arena),
+			       shk_clock_wall_s(), &round->arena);
+	if (drain.hindrances)
+		return;
+	if (evict_all(round, &drain, plan, true) && take_evictions(round, drain.n))
+		(void)evict_all(round, &drain, plan, false); /* logged and retried */
 	round->owner->next_eviction_ms = shk_clock_boot_ms() + RETRY_MS;
 }
 

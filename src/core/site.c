@@ -20,21 +20,6 @@ struct shk_site shk_site_of(const struct shk_node *node, struct shk_arena *arena
 	return (struct shk_site){.node = node, .pods = pods, .n = node->n_residents};
 }
 
-struct shk_site shk_site_for(const struct shk_pod *pod, const struct shk_node *node,
-			     const struct shk_pod_index *index, struct shk_arena *arena)
-{
-	struct shk_occupant *pods = SHK_NEW_ARRAY(arena, node->n_residents, struct shk_occupant);
-	struct shk_site site = {
-	    .node = node, .pods = pods, .need = shk_node_lacks(node, &pod->load)};
-
-	for (size_t i = 0; i < node->n_residents; i++) {
-		pods[site.n].alloc = node->residents[i].alloc;
-		pods[site.n].pod = shk_pod_index_find(index, pods[site.n].alloc);
-		site.n += pods[site.n].pod != NULL;
-	}
-	return site;
-}
-
 struct shk_load shk_site_named_load(const struct shk_site *site, const struct shk_load *requests)
 {
 	struct shk_load load = {0};

@@ -199,19 +199,31 @@ static enum shk_toll toll_of(const struct trial *trial, const struct shk_payee *
 	return toll;
 }
 
+/* Notes them, unless no waiver would help. */
+static bool are_waived(const struct trial *trial, unsigned hindrances)
+{
+	const struct shk_need_ask *ask = trial->urgent->ask;
+
+	if (ask->met && !(hindrances & SHK_HINDRANCE_NO_RIGHT))
+		*ask->met |= hindrances;
+	return !(hindrances & ~ask->waived);
+}
+
 static bool is_group_eligible(const struct trial *trial, const struct shk_payee *payee,
 			      const struct shk_running_group *group)
 {
 	for (size_t i = 0; group && i < group->n; i++) {
-		if (!shk_toll_is_due(toll_of(trial, payee, group->members[i].alloc, false)))
+		const struct shk_alloc *alloc = group->members[i].alloc;
+
+		if (!shk_toll_is_due(toll_of(trial, payee, alloc, false)) &&
+		    !are_waived(trial, shk_toll_hindrances(payee, alloc)))
 			return false;
 	}
 	return true;
 }
 
-/* Waiting cures only minRuntime. */
-static bool has_shielding_member(const struct shk_payee *payee,
-				 const struct shk_running_group *group)
+bool shk_running_group_is_shielded(const struct shk_running_group *group,
+				   const struct shk_payee *payee)
 {
 	for (size_t i = 0; i < group->n; i++) {
 		enum shk_toll toll = shk_toll_of(payee, group->members[i].alloc);
@@ -222,14 +234,35 @@ static bool has_shielding_member(const struct shk_payee *payee,
 	return false;
 }
 
-static bool override_protection(struct shk_payee payee, struct shk_eviction *eviction)
+static bool closes_pool(const struct trial *trial, const struct shk_resident *resident)
 {
-	const struct shk_alloc *alloc = eviction->who->alloc;
+	const struct shk_vector *asked = &trial->urgent->claim.resources;
+	const struct shk_node *node = trial->site->node;
 
-	payee.priority = INT64_MAX;
-	eviction->is_protected = shk_toll_of(&payee, alloc) == SHK_TOLL_GUARANTEED;
-	return eviction->is_protected ||
-	       (eviction->toll == SHK_TOLL_YOUNG && alloc->quota_class == SHK_CLASS_BORROWED);
+	for (size_t i = 0; i < asked->n && is_foreign(trial, resident); i++) {
+		const struct shk_pool *pool = shk_node_pool(node->base, asked->items[i].resource);
+
+		if (pool && !shk_trust_admits(node, resident, pool, trial->urgent->c.party.level))
+			return true;
+	}
+	return false;
+}
+
+static unsigned find_hindrances(const struct trial *trial, const struct shk_payee *payee,
+				const struct candidate *candidate)
+{
+	const struct shk_need_ask *ask = trial->urgent->ask;
+	const struct shk_alloc *alloc = candidate->eviction.who->alloc;
+	unsigned found =
+	    shk_toll_is_due(candidate->eviction.toll) ? 0 : shk_toll_hindrances(payee, alloc);
+
+	if (found != SHK_HINDRANCE_GUARANTEE)
+		return is_kept(trial, candidate->pool) ? found | SHK_HINDRANCE_FOREIGN_POOL : found;
+	if (closes_pool(trial, &trial->site->node->residents[candidate->resident]))
+		return SHK_HINDRANCE_FOREIGN_GUARANTEE;
+	if (ask->met && !ask->view->policy->reclaims_surplus && shk_surplus_may_cover(payee, alloc))
+		*ask->met |= SHK_HINDRANCE_SURPLUS_OFF;
+	return found;
 }
 
 /* Those without devices are the scheduler's affair: any that it names, and all that are cheaper. */
@@ -237,10 +270,12 @@ static void judge(const struct trial *trial, const struct shk_payee *payee,
 		  const struct shk_occupant *who, struct candidate *candidate)
 {
 	const struct shk_view *view = trial->urgent->ask->view;
+	bool is_stuck =
+	    who->pod->deleting &&
+	    !shk_pod_leaves_at_s(who->pod, trial->site->node->base->facts, payee->now_s);
 
 	*candidate = (struct candidate){.eviction.who = who, .resident = NOBODY, .pool = NOBODY};
-	if (who->pod->deleting &&
-	    !shk_pod_leaves_at_s(who->pod, trial->site->node->base->facts, payee->now_s))
+	if (is_stuck && !are_waived(trial, SHK_HINDRANCE_STUCK))
 		return; /* it is stuck, and would free nothing */
 	if (!who->alloc) {
 		candidate->eviction.priority = shk_pod_priority(who->pod, view);
@@ -257,15 +292,17 @@ static void judge(const struct trial *trial, const struct shk_payee *payee,
 	    !shk_pod_is_grouped(trial->urgent->ask->view, who->pod) &&
 	    !shk_toll_is_due(candidate->eviction.toll) && shk_surplus_may_cover(payee, who->alloc))
 		candidate->eviction.toll = SHK_TOLL_SURPLUS;
-	candidate->pays = candidate->resident != NOBODY && candidate->pool != MANY &&
-			  !is_kept(trial, candidate->pool) &&
-			  (shk_toll_is_due(candidate->eviction.toll) ||
-			   (trial->urgent->ask->overrides_guarantees &&
-			    override_protection(*payee, &candidate->eviction)));
+	if (candidate->resident != NOBODY && candidate->pool != MANY) {
+		candidate->eviction.hindrances =
+		    is_stuck ? SHK_HINDRANCE_STUCK : find_hindrances(trial, payee, candidate);
+		candidate->pays = are_waived(trial, candidate->eviction.hindrances);
+	}
+	if (candidate->pays && !shk_toll_is_due(candidate->eviction.toll))
+		candidate->eviction.toll = SHK_TOLL_BORROWED;
 	candidate->eviction.group = shk_running_group_of(trial->urgent->ask->groups, who->pod);
 	if (trial->urgent->ask->splits_groups && candidate->eviction.group &&
 	    candidate->eviction.toll == SHK_TOLL_BORROWED &&
-	    has_shielding_member(payee, candidate->eviction.group))
+	    shk_running_group_is_shielded(candidate->eviction.group, payee))
 		candidate->eviction.group = NULL;
 	/* kube-scheduler preempts on one node only, so there a group must not shield its members.
 	 */
@@ -382,6 +419,19 @@ static void spend_budgets(struct trial *trial)
 
 		if (candidate->pays)
 			candidate->eviction.is_protected = spend_for(trial, candidate);
+	}
+}
+
+static void enforce_budgets(struct trial *trial)
+{
+	for (size_t i = 0; i < trial->n && trial->urgent->ask->met; i++) {
+		struct shk_eviction *eviction = &trial->candidates[i].eviction;
+
+		if (eviction->is_protected && !(eviction->hindrances & SHK_HINDRANCES_GUARANTEED)) {
+			eviction->hindrances |= SHK_HINDRANCE_PDB;
+			trial->candidates[i].pays = are_waived(trial, SHK_HINDRANCE_PDB);
+		}
+		eviction->is_protected = eviction->hindrances != 0;
 	}
 }
 
@@ -710,6 +760,7 @@ bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 	if (!urgent->may_fit)
 		return false;
 	begin(urgent, site, takes_back(urgent, site->node), &trial);
+	enforce_budgets(&trial);
 	shift(&trial, site->is_gone, true);
 	has_room = take_named(&trial) || (are_named_all_needed(&trial) && take_fewest(&trial));
 	has_room = has_room && is_fair(&trial, &share_left);
@@ -733,7 +784,9 @@ struct shk_evictions shk_urgent_borrowers(struct shk_urgent *urgent, const struc
 	for (size_t i = 0; i < trial.n; i++) {
 		struct candidate *one = &trial.candidates[i];
 
-		move(&trial, one, one->pays && one->eviction.toll == SHK_TOLL_BORROWED);
+		move(&trial, one,
+		     one->pays && one->eviction.toll == SHK_TOLL_BORROWED &&
+			 !(one->eviction.hindrances & SHK_HINDRANCES_GUARANTEED));
 	}
 	end(&trial, &evictions);
 	return evictions;

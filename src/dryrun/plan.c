@@ -27,18 +27,6 @@ static const char unsolved_constraints[] = "a ResourceClaim's constraints are no
 
 /* --- nodes of one pod ------------------------------------------------------------------------ */
 
-static const struct shk_candidate *all_nodes(const struct planner *planner)
-{
-	const struct shk_view *view = &planner->draft.view;
-	struct shk_candidate *candidates =
-	    SHK_NEW_ARRAY(planner->arena, view->n_nodes, struct shk_candidate);
-
-	for (size_t i = 0; i < view->n_nodes; i++)
-		candidates[i] = (struct shk_candidate){.name = view->nodes[i]->base->facts->name,
-						       .node = view->nodes[i]};
-	return candidates;
-}
-
 static struct shk_plan_node describe_node(const struct planner *planner,
 					  const struct shk_question *question,
 					  const struct shk_decision *decision, size_t index)
@@ -162,7 +150,9 @@ static void preempt(struct planner *planner, const struct shk_claim *claim,
 	if (decision.n_feasible == 0)
 		return; /* never: the same checks have just passed */
 	place(planner, &question, &decision, pod);
-	pod->reason = refusal->furthest;
+	if (planner->step && planner->step->n_victims == 0)
+		return;
+	pod->reason = refusal->n_feasible > 0 ? SHK_REASON_GROUP_DOES_NOT_FIT : refusal->furthest;
 	pod->outcome = SHK_OUTCOME_FITS_WITH_PREEMPTION;
 }
 
@@ -263,7 +253,7 @@ static struct shk_question question_for(struct planner *planner, const struct sh
 	return (struct shk_question){
 	    .claim = claim,
 	    .peers = planner->peers,
-	    .candidates = all_nodes(planner),
+	    .candidates = shk_view_candidates(&planner->draft.view, planner->arena),
 	    .n = planner->draft.view.n_nodes,
 	    .all_reasons = planner->order->options.all_reasons,
 	    .checks_fit = true,
@@ -347,6 +337,10 @@ void shk_planner_plan_pod(struct planner *planner, const struct shk_pod *spec,
 		return;
 	}
 	list_nodes(planner, &question, &decision, pod);
+	if (planner->step) {
+		preempt(planner, claim, &decision, pod);
+		return;
+	}
 	if (decision.n_feasible > 0) {
 		place(planner, &question, &decision, pod);
 		return;

@@ -5,7 +5,6 @@
 
 #include "shikiri/base/sort.h"
 #include "shikiri/core/gang.h"
-#include "shikiri/pending/plan.h"
 
 #define MOST_DOMAIN_WORK INT64_C(1000000) /* node checks in one plan, in search of domains */
 
@@ -200,10 +199,8 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 	if (planner->domain_work > MOST_DOMAIN_WORK && trial->refused.name)
 		return false;
 	planner->is_outside = shk_planner_mark_outside(planner, nodes);
-	planner->n_later_members = (int64_t)(trial->group->n - trial->n_placed) - 1;
 	shk_planner_plan_pod(planner, member->pod, member->row);
 	planner->is_outside = NULL;
-	planner->n_later_members = 0;
 	if (member->row->outcome <= SHK_OUTCOME_FITS_WITH_PREEMPTION) {
 		trial->n_placed++;
 		return true;
@@ -236,27 +233,30 @@ static void form_sets(struct trial *trial)
 	    shk_gang_follower(trial->gang.view, &(struct shk_pod_list){pods, n, n});
 }
 
-/* A domain with room is better than one where reclaim must evict. Running members decide it. */
-static bool fits_topology(struct trial *trial)
+/* Running members decide the domain. false: they are in none. */
+static bool require_topology(struct trial *trial)
 {
 	struct planner *planner = trial->planner;
 	const struct plan_group *group = trial->group;
 	const struct shk_node *node =
 	    group->running_on ? shk_view_node(&planner->draft.view, group->running_on) : NULL;
-	enum shk_gang_result result = SHK_GANG_NO_FIT;
 
 	trial->gang.topology = group->first->group->topology;
-	if (node)
-		trial->gang.domain = shk_node_label(node, trial->gang.topology);
-	if (node && !trial->gang.domain)
-		return false;
-	for (int evicts = 0; evicts < (planner->order->cluster.reclaim_evicts ? 2 : 1); evicts++) {
-		planner->evictions = evicts ? EVICT_BY_RECLAIM : EVICT_NOBODY;
-		trial->gang.removes_pods = evicts;
-		result = shk_gang_place(&trial->gang, planner->arena);
-		if (result == SHK_GANG_PLACED)
-			return true;
-	}
+	if (!node || !trial->gang.topology)
+		return true;
+	trial->gang.domain = shk_node_label(node, trial->gang.topology);
+	return trial->gang.domain != NULL;
+}
+
+static bool fits_topology(struct trial *trial)
+{
+	struct planner *planner = trial->planner;
+	enum shk_gang_result result = require_topology(trial)
+					  ? shk_gang_place(&trial->gang, planner->arena)
+					  : SHK_GANG_NO_FIT;
+
+	if (result == SHK_GANG_PLACED)
+		return true;
 	if (result == SHK_GANG_GAVE_UP || planner->domain_work > MOST_DOMAIN_WORK)
 		shk_planner_caveat(planner, SHK_CAVEAT_WARNING
 				   "too many topology domains: not all were tried");
@@ -314,66 +314,73 @@ static void reject_for_member(struct planner *planner, const struct plan_group *
 				row.detail, list_other_reasons(&row, planner->arena)));
 }
 
-static void place_group(struct planner *planner, struct plan_group *group)
+static bool place_on_free_gpus(struct trial *trial)
 {
-	const struct shk_pod_group *declared = group->first->group;
-	struct trial trial = {.planner = planner,
-			      .group = group,
-			      .gang = {.view = &planner->draft.view,
-				       .place = place_member,
-				       .undo = roll_back,
-				       .context = &trial},
-			      .n_changes = planner->draft.n_changes};
+	struct planner *planner = trial->planner;
+	const struct shk_pod_group *declared = trial->group->first->group;
 
-	planner->evictions = EVICT_BY_RECLAIM;
-	form_sets(&trial);
-	if (shk_gang_place(&trial.gang, planner->arena) != SHK_GANG_PLACED) {
-		reject_for_member(planner, group, &trial);
-		return;
+	if (shk_gang_place(&trial->gang, planner->arena) != SHK_GANG_PLACED) {
+		reject_for_member(planner, trial->group, trial);
+		return false;
 	}
 	if (!declared->topology)
-		return;
-	roll_back(&trial);
-	if (!fits_topology(&trial))
-		reject(planner, group, SHK_REASON_GROUP_DOES_NOT_FIT, SHK_OUTCOME_NO_FIT,
-		       shk_arena_printf(
-			   planner->arena,
-			   "the pods of group %s do not fit on nodes with one value of %s",
-			   declared->name, declared->topology));
-}
-
-static bool has_victims(const struct plan_group *group)
-{
-	for (size_t i = 0; i < group->n; i++) {
-		if (group->members[i].row->outcome == SHK_OUTCOME_FITS_WITH_PREEMPTION)
-			return true;
-	}
+		return true;
+	roll_back(trial);
+	if (fits_topology(trial))
+		return true;
+	reject(planner, trial->group, SHK_REASON_GROUP_DOES_NOT_FIT, SHK_OUTCOME_NO_FIT,
+	       shk_arena_printf(planner->arena,
+				"the pods of group %s do not fit on nodes with one value of %s",
+				declared->name, declared->topology));
 	return false;
 }
 
-/* If any member would borrow, none may evict by the guarantee. */
-static void place_group_with_reclaim(struct planner *planner, struct plan_group *group)
+static void place_by_reclaim(const struct trial *trial)
 {
-	size_t n_changes = planner->draft.n_changes;
+	struct planner *planner = trial->planner;
+	const struct plan_group *group = trial->group;
+	struct shk_reclaim_job job = {
+	    .members = trial->order,
+	    .n_members = group->n,
+	    .gang = {.topology = trial->gang.topology, .domain = trial->gang.domain},
+	    .is_group = true};
+	const struct shk_reclaim_result result = shk_planner_reclaim(planner, &job);
 
-	place_group(planner, group);
-	for (size_t i = 0; i < group->n; i++)
-		planner->is_borrower |= group->members[i].row->quota_class == SHK_CLASS_BORROWED;
-	if (has_victims(group) && planner->is_borrower) {
-		shk_draft_undo(&planner->draft, n_changes);
-		place_group(planner, group);
+	for (size_t i = 0; i < result.n_steps; i++) {
+		const struct member *member = &group->members[result.steps[i].member->index];
+
+		planner->step = &result.steps[i];
+		shk_planner_plan_pod(planner, member->pod, member->row);
 	}
-	if (has_victims(group) && group->n > SHK_RECLAIMS_AT_ONCE) {
-		shk_draft_undo(&planner->draft, n_changes);
+	planner->step = NULL;
+	if (result.hindrances == SHK_HINDRANCE_GROUP_SIZE)
 		reject(planner, group, SHK_REASON_GROUP_DOES_NOT_FIT, SHK_OUTCOME_NO_FIT,
 		       shk_arena_printf(
 			   planner->arena,
 			   "group %s fits only after evictions, but reclaim evicts nothing "
 			   "for a group of more than %zu Pending members",
 			   group->first->group->name, SHK_RECLAIMS_AT_ONCE));
-	}
-	planner->is_borrower = false;
-	planner->evictions = EVICT_BY_ANY;
+}
+
+static void place_group_with_reclaim(struct planner *planner, struct plan_group *group)
+{
+	const struct shk_view *view = &planner->draft.view;
+	const struct shk_question anywhere = {
+	    .candidates = shk_view_candidates(view, planner->arena), .n = view->n_nodes};
+	struct trial trial = {
+	    .planner = planner,
+	    .group = group,
+	    .gang = {.view = view, .place = place_member, .undo = roll_back, .context = &trial},
+	    .n_changes = planner->draft.n_changes};
+
+	form_sets(&trial);
+	planner->is_in_group = true;
+	planner->group_entitlement =
+	    shk_job_coverage(view, planner->moment.now_s, trial.order, group->n, &anywhere)
+		.entitlement;
+	if (!place_on_free_gpus(&trial) && require_topology(&trial))
+		place_by_reclaim(&trial);
+	planner->is_in_group = false;
 }
 
 static const char *describe_incomplete(const struct planner *planner,

@@ -8,14 +8,9 @@
 
 #include "shikiri/base/setting_names.h"
 #include "shikiri/base/sort.h"
-#include "shikiri/base/units.h"
-#include "shikiri/core/allocator.h"
-#include "shikiri/core/fair_share.h"
 #include "shikiri/core/fit.h"
-#include "shikiri/core/subtenants.h"
 
-#define MOST_EXAMINED ((size_t)1000000) /* pods in one plan */
-#define MOST_NAMED    ((size_t)8)       /* victims in one sentence */
+#define MOST_NAMED ((size_t)8) /* victims in one sentence */
 
 struct search {
 	struct planner *planner;
@@ -24,7 +19,7 @@ struct search {
 	struct shk_urgent *urgent;
 	const struct shk_node *node; /* the best so far, or NULL */
 	struct shk_evictions victims;
-	bool has_met_group;
+	bool is_by_reclaim;
 };
 
 /* kube-scheduler's count for one node, with the named pods removed. */
@@ -138,7 +133,6 @@ static bool is_offered(const struct search *search, size_t index)
 		shk_reason_row(reason)->class_ == SHK_RESOLVABLE);
 }
 
-/* Reclaim evicts only pods that hold GPUs. */
 static struct shk_occupant *list_pods(const struct search *search, size_t index,
 				      struct shk_site *ret_site)
 {
@@ -147,13 +141,9 @@ static struct shk_occupant *list_pods(const struct search *search, size_t index,
 	    SHK_NEW_ARRAY(search->planner->arena, list->n, struct shk_occupant);
 	struct shk_site site = {.node = search->ask.view->nodes[index], .pods = pods};
 
-	for (size_t i = 0; i < list->n; i++) {
-		const struct shk_alloc *alloc = shk_node_alloc_of(site.node, list->items[i]);
-
-		if (alloc || !search->ask.takes_back)
-			pods[site.n++] =
-			    (struct shk_occupant){.pod = list->items[i], .alloc = alloc};
-	}
+	for (size_t i = 0; i < list->n; i++)
+		pods[site.n++] = (struct shk_occupant){
+		    .pod = list->items[i], .alloc = shk_node_alloc_of(site.node, list->items[i])};
 	*ret_site = site;
 	return pods;
 }
@@ -184,18 +174,6 @@ static bool try_preemption(struct search *search, size_t index, struct shk_evict
 	return true;
 }
 
-static bool try_reclaim(struct search *search, size_t index, struct shk_evictions *ret_victims)
-{
-	struct shk_site site;
-
-	(void)list_pods(search, index, &site);
-	for (size_t i = 0; i < site.n; i++)
-		search->has_met_group |= site.pods[i].pod->group != NULL;
-	site.need = shk_node_lacks(site.node, &search->ask.claim->pod->load);
-	return shk_urgent_clear(search->urgent, &site, ret_victims) &&
-	       ret_victims->n_protected == 0;
-}
-
 static bool may_help(const struct search *search, size_t index)
 {
 	enum shk_reason reason =
@@ -204,6 +182,16 @@ static bool may_help(const struct search *search, size_t index)
 		: shk_fit_check(search->ask.claim, search->ask.view->nodes[index], NULL);
 
 	return reason != SHK_REASON_QUEUED && shk_reason_is_curable(reason);
+}
+
+bool shk_planner_examine(struct planner *planner, int64_t n)
+{
+	planner->n_examined += n;
+	if (planner->n_examined >= MOST_EXAMINED)
+		shk_planner_caveat(
+		    planner,
+		    "too many pods do not fit: preemption was not evaluated for all of them");
+	return planner->n_examined < MOST_EXAMINED;
 }
 
 static void find_node(struct search *search)
@@ -215,15 +203,11 @@ static void find_node(struct search *search)
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		struct shk_evictions victims;
 
-		if (!may_help(search, i) || (planner->is_outside && planner->is_outside[i]))
+		if (!may_help(search, i))
 			continue;
-		planner->n_examined += 1 + planner->draft.pods->by_node[i].n;
-		if (planner->n_examined > MOST_EXAMINED) {
-			shk_planner_caveat(planner, "too many pods do not fit: preemption was not "
-						    "evaluated for all of them");
+		if (!shk_planner_examine(planner, 1 + (int64_t)planner->draft.pods->by_node[i].n))
 			return;
-		}
-		if (!(search->ask.takes_back ? try_reclaim : try_preemption)(search, i, &victims) ||
+		if (!try_preemption(search, i, &victims) ||
 		    (search->node && shk_evictions_compare(&victims, &search->victims) >= 0))
 			continue;
 		search->node = view->nodes[i];
@@ -231,63 +215,40 @@ static void find_node(struct search *search)
 	}
 }
 
-/* As in the queue, a pod that its guarantee would cover on some node evicts nobody by fair share.
- * A group's later members are taken to be as large as this one. */
-static double find_fair_share(const struct search *search)
+/* Evicts the victims of the pod's step, if it has one. */
+static void reclaim(struct search *search)
 {
-	const struct shk_need_ask *ask = &search->ask;
-	struct shk_arena *arena = search->planner->arena;
-	const struct shk_identity identity = shk_pod_identify(ask->view, ask->claim->pod, arena);
-	struct shk_estimate estimate = shk_estimate_new(ask->claim, arena);
-	struct shk_limits limits;
-	int64_t parts = 0;
+	struct planner *planner = search->planner;
+	const struct shk_reclaim_step *step = planner->step;
+	struct shk_gang_member member = {.claim = search->ask.claim};
+	struct shk_reclaim_job job = {.members = &member, .n_members = 1};
 
-	shk_limits_build_own(ask->view, ask->moment, &(struct shk_asker){.tenant = identity.tenant},
-			     arena, &limits);
-	for (size_t i = 0; i < ask->view->n_nodes; i++) {
-		shk_estimate_on(&estimate, ask->view->nodes[i]);
-		if (!may_help(search, i) || !shk_estimate_price(&estimate))
-			continue;
-		if (!ask->is_borrower && shk_quota_is_inside(&limits, &estimate.alloc))
-			return 0;
-		parts = parts > 0 ? parts : estimate.alloc.charge.parts[SHK_UNIT_GPU_EQUIVALENTS];
+	if (!planner->is_in_group) {
+		const struct shk_reclaim_result result = shk_planner_reclaim(planner, &job);
+
+		step = result.n_steps > 0 ? result.steps : NULL;
 	}
-	return shk_muldiv(parts, 1 + search->planner->n_later_members, 1, 1, &parts)
-		   ? shk_present_share(ask->view, identity.tenant_name, parts)
-		   : 0;
+	if (!step)
+		return;
+	for (size_t i = 0; i < step->n_victims; i++)
+		shk_draft_remove_pod(&planner->draft, step->victims[i].pod,
+				     step->victims[i].alloc->node);
+	search->node = shk_view_node(&planner->draft.view, step->alloc->node);
+	search->is_by_reclaim = true;
 }
 
-/* Evicting part of a group is the last resort. */
-static void find_node_by_reclaim(struct search *search)
-{
-	struct shk_need_ask *ask = &search->ask;
-
-	ask->takes_back = true;
-	ask->is_borrower = search->planner->is_borrower;
-	ask->only_lent = shk_priority_preempts_nothing(ask->view, ask->claim->priority);
-	ask->fair_share = ask->view->policy->reclaim_fair_share ? find_fair_share(search) : 0;
-	find_node(search);
-	ask->splits_groups = true;
-	if (!search->node && search->has_met_group)
-		find_node(search);
-}
-
-/* Only the queue searches for victims on other nodes than the one that the pod takes. */
 static void warn_of_remote_victims(const struct search *search)
 {
 	bool has_met_kept = search->urgent && shk_urgent_has_met_kept(search->urgent);
 
 	for (size_t i = 0; search->verdicts && i < search->ask.view->n_nodes; i++)
 		has_met_kept |= search->verdicts[i].reason == SHK_REASON_RECLAIM_ELSEWHERE;
-	if (!has_met_kept)
-		return;
-	shk_planner_caveat(
-	    search->planner, "the free GPUs are kept for other tenants, and %s",
-	    search->planner->order->cluster.reclaim_evicts
-		? "reclaim may evict borrowers on other nodes instead; a dry run does "
-		  "not predict that, so a pod with ReclaimNeeded may still start"
-		: "kube-scheduler cannot preempt on a node with room; the pod "
-		  "needs " SHK_EVICTION_SETTING ", or the borrowers' pods to end");
+	if (has_met_kept && !search->planner->order->cluster.reclaim_evicts)
+		shk_planner_caveat(
+		    search->planner,
+		    "the free GPUs are kept for other tenants, and kube-scheduler cannot preempt "
+		    "on a node with room; the pod needs " SHK_EVICTION_SETTING
+		    ", or the borrowers' pods to end");
 }
 
 /* Names only the victims in the pod's namespace: the caller may not see the others. */
@@ -298,7 +259,7 @@ static const char *describe(const struct search *search, const struct shk_draft_
 	size_t n_named = 0;
 	const char *text = shk_arena_printf(
 	    arena, "fits on %s after %s %zu pod%s", search->node->base->facts->name,
-	    search->ask.takes_back ? "reclaim evicts" : "preempting", n, n == 1 ? "" : "s");
+	    search->is_by_reclaim ? "reclaim evicts" : "preempting", n, n == 1 ? "" : "s");
 
 	for (size_t i = 0; i < n && n_named < MOST_NAMED; i++) {
 		const struct shk_pod *victim = victims[i].pod;
@@ -330,22 +291,21 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 	};
 	struct shk_draft *draft = &planner->draft;
 	size_t first = draft->n_changes;
-	const char *node;
 
-	if (claim->pod->never_preempts || claim->pod->node_name ||
-	    planner->evictions == EVICT_NOBODY)
+	if (claim->pod->never_preempts || claim->pod->node_name)
 		return NULL;
-	if (planner->evictions == EVICT_BY_ANY)
+	if (!planner->is_in_group)
 		find_node(&search);
-	if (!search.node && cluster->reclaim_evicts && claim->managed &&
-	    !shk_fit_unevaluated(search.ask.view, claim->pod))
-		find_node_by_reclaim(&search);
+	if (search.node)
+		shk_evictions_apply(&search.victims, search.node->base->facts->name, false, draft);
+	else
+		reclaim(&search);
 	if (!search.node) {
 		warn_of_remote_victims(&search);
 		return NULL;
 	}
-	node = search.node->base->facts->name;
-	shk_evictions_apply(&search.victims, node, search.ask.takes_back, draft);
-	*ret_detail = describe(&search, &draft->changes[first], draft->n_changes - first);
-	return shk_view_node(&draft->view, node);
+	*ret_detail = draft->n_changes > first
+			  ? describe(&search, &draft->changes[first], draft->n_changes - first)
+			  : "";
+	return shk_view_node(&draft->view, search.node->base->facts->name);
 }

@@ -4,19 +4,15 @@
 
 #include "shikiri/core/draft.h"
 #include "shikiri/core/empty_cluster.h"
+#include "shikiri/core/entitlement.h"
 #include "shikiri/core/gang.h"
 #include "shikiri/core/group_census.h"
 #include "shikiri/core/group_size.h"
-#include "shikiri/core/victims.h"
+#include "shikiri/core/reclaim.h"
 #include "shikiri/dryrun/manifest.h"
 #include "shikiri/dryrun/plan.h"
 
-/* How room may be made for the current pod. */
-enum plan_evictions {
-	EVICT_BY_ANY = 0,
-	EVICT_BY_RECLAIM, /* kube-scheduler's preemption evicts nobody for a group */
-	EVICT_NOBODY,
-};
+#define MOST_EXAMINED INT64_C(1000000) /* pods, in all searches for victims of one plan */
 
 struct plan_group; /* plan_groups.c */
 
@@ -31,7 +27,7 @@ struct planner {
 	int64_t peers_cost;              /* of all pods so far */
 	struct shk_map replaced;         /* UIDs of the pods that the manifests replace */
 	size_t max_nodes;                /* listed for a pod */
-	size_t n_examined;               /* pods, in all searches for victims */
+	int64_t n_examined;              /* pods, in all searches for victims */
 	int64_t queue_work;              /* Pending pods considered so far */
 	bool adds_tolerations;           /* the API server runs ExtendedResourceToleration */
 	const char **caveats;
@@ -50,9 +46,9 @@ struct planner {
 	const struct shk_verdict *placed; /* of the node on which the latest GPU pod was placed */
 	int64_t topology_work;
 	int64_t domain_work;
-	int64_t n_later_members; /* of the current pod's group, that are not placed yet */
-	enum plan_evictions evictions;
-	bool is_borrower; /* the current group is beyond its guarantee */
+	bool is_in_group; /* the current pod: nothing is evicted for it alone */
+	enum shk_entitlement group_entitlement; /* then that of all members together */
+	const struct shk_reclaim_step *step; /* that reclaim has found for that member, or NULL */
 };
 
 /* plan_pods.c: which pods run on which node. */
@@ -68,8 +64,20 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 					   const struct shk_verdict *verdicts,
 					   const char **ret_detail);
 
+/* Counts pods that a search examines. false, with a caveat: they are too many. */
+bool shk_planner_examine(struct planner *planner, int64_t n);
+
+/* plan_reclaim.c */
+
+/* Completes the job, as shk_reclaim_job_form does. The result has steps only if reclaim would evict
+ * for it. The draft is unchanged. */
+struct shk_reclaim_result shk_planner_reclaim(struct planner *planner, struct shk_reclaim_job *job);
+
 /* plan_queue.c */
 
+/* As shk_pending_set_aside, if the question's pod has to respect the queue. */
+void shk_planner_set_aside(struct planner *planner, enum shk_entitlement entitlement,
+			   struct shk_question *question, struct shk_draft *draft);
 /* Withholds the nodes on which the pod fits only by taking from a turn or a reservation. The
  * question's candidates are all nodes of the draft. Defers the pod if the queue would. */
 void shk_planner_withhold_queued(struct planner *planner, struct shk_question *question);

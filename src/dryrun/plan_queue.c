@@ -1,6 +1,8 @@
 /* plan_queue.c - the nodes that the queue withholds from a pod of a dry run. */
 #include "plan_priv.h"
 
+#include <string.h>
+
 #include "shikiri/pending/plan.h"
 
 #define MOST_QUEUE_WORK INT64_C(500000) /* Pending pods considered in one plan */
@@ -32,36 +34,89 @@ static const struct shk_entry *find_position(struct planner *planner)
 	return first;
 }
 
-static const bool *find_withheld(struct planner *planner, struct shk_question *question,
-				 struct shk_draft *behind)
+void shk_planner_set_aside(struct planner *planner, enum shk_entitlement entitlement,
+			   struct shk_question *question, struct shk_draft *draft)
 {
 	const struct shk_plan_cluster *cluster = &planner->order->cluster;
-	bool *is_withheld = SHK_NEW_ARRAY(planner->arena, question->n, bool);
+	const struct shk_entry *position;
+
+	if (!waits_in_queue(planner, question->claim) || planner->queue_work > MOST_QUEUE_WORK)
+		return;
+	position = find_position(planner);
+	if (position)
+		shk_pending_set_aside(cluster->queue, cluster->edition, &planner->moment, position,
+				      question, draft);
+	else
+		shk_pending_set_aside_new(cluster->queue, cluster->edition, &planner->moment,
+					  entitlement, question, draft);
+}
+
+/* On the n candidates from `first` on. */
+static enum shk_entitlement find_entitlement(const struct planner *planner,
+					     struct shk_question question, size_t first, size_t n)
+{
+	const struct shk_gang_member member = {.claim = question.claim};
+	enum shk_entitlement own;
+
+	question.candidates += first;
+	question.n = n;
+	own = shk_job_coverage(&planner->draft.view, planner->moment.now_s, &member, 1, &question)
+		  .entitlement;
+	return planner->is_in_group && planner->group_entitlement < own ? planner->group_entitlement
+									: own;
+}
+
+/* Opens the nodes on which the pod has that entitlement, and fits behind what is then ahead of it.
+ * Returns whether it would be deferred. */
+static bool open_nodes(struct planner *planner, const struct shk_question *question,
+		       enum shk_entitlement entitlement, bool *is_withheld)
+{
 	struct shk_question later = {.claim = question->claim,
 				     .candidates = question->candidates,
 				     .n = question->n,
 				     .n_ranked = 1,
 				     .checks_fit = true,
 				     .withheld_for = SHK_REASON_QUEUED};
+	struct shk_arena scratch = {0};
 	struct shk_decision decision;
+	struct shk_draft behind;
 
-	shk_pending_set_aside(cluster->queue, cluster->edition, &planner->moment,
-			      find_position(planner), &later, behind);
-	question->is_deferred = later.is_deferred;
+	shk_draft_begin(&behind, &planner->draft.view, &scratch);
+	shk_planner_set_aside(planner, entitlement, &later, &behind);
 	later.candidates =
-	    shk_candidates_in(&behind->view, question->candidates, question->n, behind->arena);
-	shk_decide(&behind->view, &planner->moment, &later, behind->arena, &decision);
-	for (size_t i = 0; i < question->n; i++)
-		is_withheld[i] = decision.verdicts[i].reason != SHK_FITS ||
-				 (question->is_withheld && question->is_withheld[i]);
+	    shk_candidates_in(&behind.view, question->candidates, question->n, &scratch);
+	shk_decide(&behind.view, &planner->moment, &later, &scratch, &decision);
+	for (size_t i = 0; i < question->n; i++) {
+		const struct shk_verdict *verdict = &decision.verdicts[i];
+
+		if (verdict->reason != SHK_FITS ||
+		    (question->is_withheld && question->is_withheld[i]))
+			continue;
+		is_withheld[i] = entitlement != SHK_ENTITLED_NOT &&
+				 (verdict->quota_class == SHK_CLASS_BORROWED ||
+				  find_entitlement(planner, later, i, 1) < entitlement);
+	}
+	shk_arena_fini(&scratch);
+	return later.is_deferred;
+}
+
+/* As in the queue, a pod passes a reservation only if it has no other node. */
+static const bool *find_withheld(struct planner *planner, struct shk_question *question)
+{
+	bool *is_withheld = SHK_NEW_ARRAY(planner->arena, question->n, bool);
+	enum shk_entitlement entitlement = SHK_ENTITLED_NOT;
+
+	memset(is_withheld, true, question->n);
+	question->is_deferred = open_nodes(planner, question, entitlement, is_withheld);
+	if (!memchr(is_withheld, false, question->n))
+		entitlement = find_entitlement(planner, *question, 0, question->n);
+	if (entitlement != SHK_ENTITLED_NOT)
+		(void)open_nodes(planner, question, entitlement, is_withheld);
 	return is_withheld;
 }
 
 void shk_planner_withhold_queued(struct planner *planner, struct shk_question *question)
 {
-	struct shk_arena scratch = {0};
-	struct shk_draft behind;
-
 	if (!waits_in_queue(planner, question->claim))
 		return;
 	if (planner->queue_work > MOST_QUEUE_WORK) {
@@ -69,9 +124,7 @@ void shk_planner_withhold_queued(struct planner *planner, struct shk_question *q
 				   "too many pods: the queue was not evaluated for all of them");
 		return;
 	}
-	shk_draft_begin(&behind, &planner->draft.view, &scratch);
-	question->is_withheld = find_withheld(planner, question, &behind);
+	question->is_withheld = find_withheld(planner, question);
 	if (!planner->is_outside)
 		question->withheld_for = SHK_REASON_QUEUED;
-	shk_arena_fini(&scratch);
 }

@@ -124,9 +124,9 @@ static bool search(struct planner *planner, const struct plan_job *job, int64_t 
 	const struct shk_gang gang = form_gang(&trial);
 	bool is_placed;
 
-	planner->evictions = EVICT_NOBODY;
+	planner->is_in_group = true;
 	is_placed = shk_gang_place_preferred(&gang, &preferred, planner->arena);
-	planner->evictions = EVICT_BY_ANY;
+	planner->is_in_group = false;
 	return is_placed;
 }
 

@@ -5,21 +5,6 @@
 
 #include "shikiri/mirror/forecast.h"
 
-static bool has_affinity(const struct shk_pod *pod)
-{
-	return pod->rules && pod->rules->affinity.n > 0;
-}
-
-static void note_arrival(struct planning *p, const struct shk_pod *pod)
-{
-	struct shk_pod_list *list = &p->forecast->followers;
-
-	if (!has_affinity(pod))
-		return;
-	list->items = shk_arena_grow(&p->arena, list->items, list->n, &list->cap, sizeof(void *));
-	list->items[list->n++] = pod;
-}
-
 /* --- making it -------------------------------------------------------------------------------- */
 
 /* A pod that is being bound or is nominated. Its allocation or hold counts its devices already. */
@@ -36,7 +21,6 @@ static void expect(struct planning *p, const struct shk_pod *pod)
 	if (!node || (member && member->turn))
 		return;
 	shk_draft_add_pod(&p->forecast->draft, pod, node, NULL);
-	note_arrival(p, pod);
 }
 
 static void begin(struct planning *p)
@@ -68,7 +52,6 @@ static void add_aside(struct planning *p, const struct aside *aside)
 		}
 		shk_draft_add_pod(&p->forecast->draft, member->pod, member->turn->node,
 				  member->turn);
-		note_arrival(p, member->pod);
 	}
 }
 
@@ -99,16 +82,10 @@ const struct shk_alloc *shk_forecast_place(struct planning *p, const struct shk_
 	if (decision.n_feasible == 0)
 		return NULL;
 	p->plan->work += CHANGE_WORK;
-	note_arrival(p, member->pod);
 	return shk_draft_place(&p->forecast->draft, &question, &decision, 0, p->moment.now_s);
 }
 
 void shk_forecast_undo(struct planning *p, size_t n_changes)
 {
-	struct shk_draft *draft = &p->forecast->draft;
-
-	for (size_t i = n_changes; i < draft->n_changes; i++)
-		p->forecast->followers.n -=
-		    draft->changes[i].sign > 0 && has_affinity(draft->changes[i].pod);
-	shk_draft_undo(draft, n_changes);
+	shk_draft_undo(&p->forecast->draft, n_changes);
 }

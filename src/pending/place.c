@@ -165,9 +165,9 @@ bool shk_member_has_slack(struct planning *p, const struct shk_member *member)
 
 /* --- an entry --------------------------------------------------------------------------------- */
 
-static struct shk_gang
-complete_gang(struct planning *p, const struct entry *entry, struct shk_gang gang,
-	      struct shk_node_list (*list)(void *context, const struct shk_member *member))
+struct shk_gang shk_entry_gang(struct planning *p, const struct entry *entry, struct shk_gang gang,
+			       struct shk_node_list (*list)(void *context,
+							    const struct shk_member *member))
 {
 	struct shk_pod_set *sets =
 	    SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, struct shk_pod_set);
@@ -200,7 +200,7 @@ enum shk_gang_result
 shk_entry_search(struct planning *p, const struct entry *entry, struct shk_gang gang,
 		 struct shk_node_list (*list)(void *context, const struct shk_member *member))
 {
-	gang = complete_gang(p, entry, gang, list);
+	gang = shk_entry_gang(p, entry, gang, list);
 	return gang.n_sets > 0 ? shk_gang_place(&gang, &p->arena) : SHK_GANG_PLACED;
 }
 
@@ -318,7 +318,7 @@ static bool place_rest(struct planning *p, struct entry *entry)
 	if (entry->pub.group && exceeds_ceiling(p, entry))
 		return false;
 	trial.placed = SHK_NEW_ARRAY(&p->arena, entry->pub.n_members, struct shk_member *);
-	gang = complete_gang(p, entry, gang, list_free);
+	gang = shk_entry_gang(p, entry, gang, list_free);
 	return shk_entry_place_gang(p, entry, &gang);
 }
 

@@ -114,6 +114,8 @@ struct tenant {
 	int64_t resume;    /* where the next plan continues a search that exceeded the budget */
 	const struct entry *keeper; /* its one entry that keeps quota, or NULL */
 	bool has_blocked;
+	bool has_waiting; /* an entry within its guarantee got no turn as a keeper */
+	bool has_reserved;
 	struct selector_budget selectors;
 
 	/* Valid only while the plan is made. */
@@ -128,8 +130,6 @@ struct tenant {
 	int n_reserve_attempts;
 	int n_keep_attempts;
 	bool has_guarantee;
-	bool has_waiting; /* an entry within its guarantee got no turn as a keeper */
-	bool has_reserved;
 };
 
 /* A turn or a reservation. */
@@ -221,7 +221,6 @@ struct pod_class {
 struct forecast {
 	struct shk_draft draft;
 	size_t n_asides;                         /* of the plan, that are on it */
-	struct shk_pod_list followers;           /* Pending pods on it that have pod affinity */
 	struct holders *holders;                 /* by node, once a reservation asks */
 	const struct shk_running_groups *groups; /* these three for reclaim, once it asks */
 	const struct shk_budget *const *budgets;
@@ -422,8 +421,12 @@ const struct shk_hold *shk_moment_hold(const struct shk_moment *moment, const ch
  * of its hold or nomination. */
 bool shk_entry_place(struct planning *p, struct entry *entry, bool only_kept);
 void shk_entry_unplace(struct planning *p, struct entry *entry);
-/* Completes the gang with the entry's members that have no turn, and searches. list gives the nodes
- * for a member, and for those like it. */
+/* Completes the gang with the entry's members that have no turn. list gives the nodes for a member,
+ * and for those like it. */
+struct shk_gang shk_entry_gang(struct planning *p, const struct entry *entry, struct shk_gang gang,
+			       struct shk_node_list (*list)(void *context,
+							    const struct shk_member *member));
+/* The same, and searches. */
 enum shk_gang_result
 shk_entry_search(struct planning *p, const struct entry *entry, struct shk_gang gang,
 		 struct shk_node_list (*list)(void *context, const struct shk_member *member));
@@ -575,22 +578,6 @@ bool shk_kept_quota_withhold(const struct entry *keeper, const struct shk_view *
 /* Finds victims for a blocked entry, if the input asks for that and it may evict. true: it has its
  * places on the forecast, possibly with no victim but pods that are leaving anyway. */
 bool shk_reclaim_for(struct planning *p, struct entry *entry);
-
-/* --- remote_victims.c --- */
-
-/* The pods on any node that a search may evict, with their node's site. */
-struct remote_search {
-	struct shk_urgent *urgent;
-	struct shk_site (*site_of)(void *context, const struct shk_node *node);
-	void *context;
-	struct shk_arena *arena;
-};
-
-/* The fewest borrowed pods, on any nodes, without which a lender takes nothing that others keep by
- * starting on this node of the forecast. false: there are not enough. The forecast is unchanged. */
-bool shk_remote_victims_find(struct planning *p, const struct shk_member *member, uint32_t node,
-			     const struct remote_search *search,
-			     struct shk_evictions *ret_evictions);
 
 /* --- reserve.c --- */
 

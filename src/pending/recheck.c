@@ -69,7 +69,8 @@ static bool spare_guarantees(const struct shk_edition *edition, const struct shk
 	return shk_surplus_covers(view, now_s, victims, n, arena);
 }
 
-bool shk_reclaim_plans_are_fair(const struct shk_view *view, struct shk_reclaim_plans plans)
+/* In the view, the victims are gone and the plans' pods run. */
+static bool are_fair(const struct shk_view *view, struct shk_reclaim_plans plans)
 {
 	for (const struct shk_reclaim_plan *plan = plans.items; plan < plans.items + plans.n;
 	     plan++) {
@@ -110,7 +111,6 @@ bool shk_reclaim_plans_hold(const struct shk_edition *edition, int64_t now_s,
 		borrows |= alloc->quota_class == SHK_CLASS_BORROWED;
 		by_guarantee |= needs_guarantee(edition, plan, alloc->priority, &is_protected);
 	}
-	return !is_protected && !(by_guarantee && borrows) &&
-	       shk_reclaim_plans_are_fair(&draft.view, plans) &&
+	return !is_protected && !(by_guarantee && borrows) && are_fair(&draft.view, plans) &&
 	       spare_guarantees(edition, &draft.view, now_s, plans, arena);
 }

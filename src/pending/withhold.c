@@ -28,6 +28,7 @@ struct call {
 	bool *is_withheld;
 	bool is_turn_offered; /* the node of the pod's turn is a candidate */
 	bool preempts;
+	enum shk_entitlement entitlement; /* of a pod that the plan lacks, if that is known */
 	bool may_backfill; /* false in filter, where only a turn opens a reserved node */
 };
 
@@ -52,6 +53,13 @@ static bool is_unused(const struct call *call, const struct shk_place *place)
 	       shk_view_node(&call->edition->view, place->alloc->node);
 }
 
+/* As in the passes of turns.c. */
+static bool precedes_reservation(const struct call *call, const struct entry *owner)
+{
+	return call->entitlement == SHK_ENTITLED_KEPT ||
+	       (call->entitlement == SHK_ENTITLED_LENT && !owner->pub.is_entitled);
+}
+
 static bool binds(const struct call *call, const struct aside *aside)
 {
 	const struct entry *owner = aside->entry;
@@ -62,7 +70,8 @@ static bool binds(const struct call *call, const struct aside *aside)
 	if (call->edition->view.policy->queue.is_off && !owner->pub.group)
 		return false;
 	if (aside->is_reservation)
-		return !call->may_backfill || !owner->pub.reservation.admits_backfill;
+		return !precedes_reservation(call, owner) &&
+		       (!call->may_backfill || !owner->pub.reservation.admits_backfill);
 	return owner->force == FORCE_ON_ALL || (owner->force == FORCE_ON_BLOCKED && is_strict);
 }
 
@@ -280,28 +289,55 @@ static void try_deferred(struct call *call, const struct shk_view *view)
 	question->is_withheld = is_withheld;
 }
 
+static void set_aside(struct call *call, struct shk_question *question, struct shk_draft *draft)
+{
+	const struct shk_view *view = &call->edition->view;
+	const struct shk_pod *pod = question->claim->pod;
+	struct places places;
+
+	call->may_backfill = shk_pod_is_short(view, pod) && shk_pod_group_size(view, pod) <= 1;
+	call->question = NULL; /* or list_places would take it for filter's */
+	places = list_places(call);
+	for (size_t i = 0; i < places.n; i++) {
+		if (!shk_moment_hold(call->moment, places.items[i].pod->uid))
+			apply(&places, i, draft);
+	}
+	call->question = question;
+	withhold_kept_quota(call, &draft->view);
+	question->is_withheld = call->is_withheld;
+	try_deferred(call, &draft->view);
+}
+
 void shk_pending_set_aside(const struct shk_pending_plan *plan, const struct shk_edition *edition,
 			   const struct shk_moment *moment, const struct shk_entry *entry,
 			   struct shk_question *question, struct shk_draft *draft)
 {
-	const struct shk_pod *pod = question->claim->pod;
 	struct call call = {.state = plan->state,
 			    .edition = edition,
 			    .moment = moment,
 			    .entry = (const struct entry *)entry,
-			    .arena = draft->arena,
-			    .may_backfill = shk_pod_is_short(&edition->view, pod) &&
-					    shk_pod_group_size(&edition->view, pod) <= 1};
-	const struct places places = list_places(&call);
+			    .arena = draft->arena};
 
-	for (size_t i = 0; i < places.n; i++) {
-		if (!shk_moment_hold(moment, places.items[i].pod->uid))
-			apply(&places, i, draft);
-	}
-	call.question = question; /* only now, because list_places would take it for filter's */
-	withhold_kept_quota(&call, &draft->view);
-	question->is_withheld = call.is_withheld;
-	try_deferred(&call, &draft->view);
+	set_aside(&call, question, draft);
+}
+
+void shk_pending_set_aside_new(const struct shk_pending_plan *plan,
+			       const struct shk_edition *edition, const struct shk_moment *moment,
+			       enum shk_entitlement entitlement, struct shk_question *question,
+			       struct shk_draft *draft)
+{
+	struct call call = {.state = plan->state,
+			    .edition = edition,
+			    .moment = moment,
+			    .arena = draft->arena,
+			    .question = question,
+			    .entitlement = entitlement};
+	const struct tenant *tenant = tenant_of(&call);
+
+	if (entitlement == SHK_ENTITLED_KEPT && tenant &&
+	    (tenant->has_waiting || tenant->has_reserved))
+		call.entitlement = SHK_ENTITLED_LENT; /* within a tenant, the order stays */
+	set_aside(&call, question, draft);
 }
 
 /* The view has only the GPUs of the pods that are being bound. The rest costs a pass over the

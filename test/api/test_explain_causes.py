@@ -66,7 +66,7 @@ def test_an_overcommitted_cluster_is_named(make_daemon, ns, running):
     assert headlines(daemon, ns) == {"The cluster is overcommitted: the guarantees in gpuEquivalents add up to 84, and the cluster has 8"}
 
 
-@pytest.mark.parametrize("size, fixes", [(2, {"waitFor", "preempt"}), (3, set())])
+@pytest.mark.parametrize("size, fixes", [(2, {"waitFor", "preempt"}), (3, {"preempt"}), (5, set())])
 def test_a_fix_must_start_the_whole_group(make_daemon, size, fixes):
     cluster = [node("n1", 4), node("n2", 4), pod("l", "x", 4, "n1", priority=-1), pod("l", "y", 4, "n2", priority=-1), *group("l", size, 2)]
     found = explain(make_daemon(cluster, listed(tenant("l")))).json()["unblockers"]

@@ -106,10 +106,10 @@ def test_a_borrower_is_told_of_no_exception(make_daemon):
     assert named(make_daemon([*local(), budget(0), pod("l", "p", 4)], listed(owner("l", 2, 2), tenant("b")))) == set()
 
 
-@pytest.mark.parametrize("borrowed, surplus, is_blocked", [(1, False, True), (1, True, False), (2, True, True)])
-def test_surplus_is_named(make_daemon, borrowed, surplus, is_blocked):
+@pytest.mark.parametrize("borrowed, surplus, is_blocked", [(1, False, True), (2, False, True), (1, True, False), (2, True, True)])
+def test_surplus_is_named_if_it_would_help(make_daemon, borrowed, surplus, is_blocked):
     daemon = make_daemon(surplus_cluster(borrowed), SURPLUS_TENANTS, policy(reclaim={"surplus": surplus}))
-    assert "reclaim.surplus" in named(daemon, "whole")
+    assert ("reclaim.surplus" in named(daemon, "whole")) == (borrowed == 1 and not surplus)
     assert ("Reclaim cannot free" in explain(daemon, "whole").text) == is_blocked
 
 
@@ -156,10 +156,14 @@ def test_explain_reason_prints_each_message_of_a_code(make_daemon):
     assert "(FailedNodes)" in text and "(FailedAndUnresolvableNodes)" in text
 
 
-@pytest.mark.parametrize("args, words", [(EVICT, "may evict borrowers on other nodes"), ([], "needs --reclaim evict")])
-def test_a_dry_run_warns_of_victims_on_other_nodes(make_daemon, args, words):
-    report = plan(make_daemon(remote(), KEEPER_AND_LENDER, args=args), pod("l", "p", 4))
-    assert report["pods"][0]["code"] == "ReclaimNeeded" and any(words in caveat for caveat in report["caveats"])
+def test_a_dry_run_warns_that_only_reclaim_evicts_on_other_nodes(make_daemon):
+    report = plan(make_daemon(remote(), KEEPER_AND_LENDER), pod("l", "p", 4))
+    assert report["pods"][0]["code"] == "ReclaimNeeded" and any("needs --reclaim evict" in caveat for caveat in report["caveats"])
+
+
+def test_a_dry_run_predicts_the_victims_on_other_nodes(make_daemon):
+    report = plan(make_daemon(remote(), KEEPER_AND_LENDER, args=EVICT), pod("l", "p", 4))
+    assert (report["pods"][0]["detail"], report["caveats"]) == ("fits on n0 after reclaim evicts 2 pods", [])
 
 
 def test_a_dry_run_predicts_the_victims_on_a_node_with_room(make_daemon):

@@ -10,6 +10,8 @@ import shapes
 from fakeapi.store import CUSTOM_KINDS
 from harness import API
 from live import GPU, NODES, PROBE, SHARED, eventually
+from test_dry_run import plan
+from test_dry_run_decisions import replica
 from test_live_reclaim import DOCUMENTS as ALL_LENT
 from test_live_reclaim import EVICT, fill
 from test_live_resources import install_crd
@@ -132,6 +134,29 @@ def test_exactly_the_available_gpus_can_be_started(world):
     pods = [shapes.pod(f"p-{i}", {GPU: 1}, "nlp") for i in range(count + 1)]
     report = daemon.admin.post(API + "/dry-runs", {"namespace": "nlp", "manifests": pods}).json()
     assert [bool(pod["node"]) for pod in report["pods"]] == [True] * count + [False]
+
+
+def test_kept_gpus_are_available_beside_another_tenants_reservation(world):
+    def guarantee(name, namespace, gpus, lendable):
+        return tenant(name, namespaces=[namespace], quota={"gpuEquivalents/H100": {"guaranteed": gpus, "lendable": lendable}})
+    for node, gpus in ("cards-a", 4), ("cards-b", 8), ("cards-c", 8):
+        world.running(node, node, {GPU: gpus}, ns="guest")
+    world.waiting("lender", {GPU: 8})
+    documents = guarantee("vision", "vision-train", 8, 8) + guarantee("nlp", "nlp", 4, 0) + tenant("guest", namespaces=["guest"])
+    daemon = world.daemon(args=ON, documents=documents)
+    daemon.start()
+    eventually(lambda: '"reservedNodes":["cards-a"]' in daemon.admin.get(API + "/waiting").text, "the reservation")
+    assert available(status(world, "nlp"))[GPU, "whole GPU"] == (4, 4)
+    assert plan(daemon, shapes.pod("p", {GPU: 4}, "nlp"))["verdict"] == "Fits"
+
+
+@pytest.mark.parametrize("quota", [{}, {GPU: {"ceiling": 8}}], ids=["busy", "ceiling"])
+def test_a_rollout_that_waits_for_its_old_pod_is_named(world, quota):
+    spec = {"nodeSelector": {"kubernetes.io/hostname": "cards-a"}}
+    world.api.create(replica(shapes.pod("old", {GPU: 8}, "nlp", nodeName="cards-a")))
+    world.api.create(replica(shapes.pod("new", {GPU: 8}, "nlp", **spec), revision="bbb"))
+    world.start(args=ON, documents=tenant("nlp", namespaces=["nlp"], quota=quota))
+    eventually(lambda: "The rollout of Deployment web waits" in str(status(world, "nlp")["pendingWorkloads"]), "the message")
 
 
 def test_a_subtenant_has_its_own_limits(world):

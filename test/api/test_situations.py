@@ -117,7 +117,7 @@ QUOTA = {
         listed(shapes.tenant("vision", [MINE], {"gpuEquivalents": {"guaranteed": "2"}}),
                shapes.tenant("nlp", ["nlp"], {"gpuEquivalents": {"guaranteed": "0", "ceiling": "2"}})),
         borrowers(2, "n1"), shapes.pod("p", {GPU: 1}), "ReclaimNeeded",
-        "The guarantee of tenant vision is lent out, and eviction is off. "
+        "Borrowers hold GPUs that the guarantee of tenant vision needs, and eviction is off. "
         "Other tenants have borrowed GPUs that are guaranteed to tenant vision; they must be reclaimed first", "preempt"),
 }
 

@@ -209,6 +209,16 @@ static void go_on(void)
 		state.kind = state.probe.n_pods;
 }
 
+/* shikirid counts whole seconds, so for a moment it is unknown whether the exception applies. */
+static bool is_min_runtime_ending(const struct ruling *ruling)
+{
+	FOR_PODS(pod) {
+		if (is_running(pod) && is_young(pod, 2 * SECOND) && !is_young(pod, -SECOND))
+			return ruling->exceptions & bit(MIN_RUNTIME);
+	}
+	return false;
+}
+
 static void watch(struct pod *pod)
 {
 	const struct ruling ruling = promise_judge(&state.probe);
@@ -220,7 +230,8 @@ static void watch(struct pod *pod)
 	if (ruling.duty != state.ruling.duty || (ruling.duty != AT_ONCE && awaits_victims()))
 		state.since_ms = world.now_ms;
 	state.ruling = ruling;
-	if (is_due && !has_evicted && world.now_ms <= state.since_ms + bound_ms())
+	if (is_due && !has_evicted &&
+	    (world.now_ms <= state.since_ms + bound_ms() || is_min_runtime_ending(&ruling)))
 		return;
 	state.probe.pod_id = 0;
 	if (!is_due && !is_waiting(pod)) {

@@ -8,6 +8,7 @@
 #include "shikiri/advice/unblocker.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/core/reclaim.h"
 
 /* Who may be named to the reader, and how. */
 enum shk_known {
@@ -24,8 +25,7 @@ struct shk_plight {
 	const struct shk_claim *claim;
 	struct shk_pod_index *pods;
 	struct shk_peers *peers;
-	const struct shk_budget *const *pdbs; /* sorted by namespace */
-	size_t n_pdbs;
+	struct shk_reclaim_result reclaim;      /* what its search has found for the job */
 	const struct shk_candidate *candidates; /* nodes that are open to it */
 	size_t n;
 	const struct shk_decision *decision; /* refuses all of them */
@@ -42,24 +42,8 @@ const char *shk_plight_shortage(const struct shk_plight *plight);
 /* Of the refusals that came furthest the one that lacks least. NULL: there is no node. */
 const struct shk_verdict *shk_plight_refusal(const struct shk_plight *plight, size_t *ret_index);
 
-/* Whether any candidate is refused for that reason. */
-bool shk_plight_has_reason(const struct shk_plight *plight, enum shk_reason reason);
-
-/* Whether only PodDisruptionBudgets keep reclaim from making room for the pod. */
-bool shk_plight_is_blocked_by_pdb(const struct shk_plight *plight, struct shk_arena *arena);
-
-/* Why a pod within its guarantee does not get it. */
-struct shk_hindrances {
-	bool needs_eviction;    /* borrowers have to leave */
-	bool is_guaranteed_too; /* and so do guaranteed pods */
-	const char *const
-	    *sentences; /* about what protects the pods in its way; they name no tenant */
-	size_t n;
-};
-
-/* Empty for a pod that is beyond its guarantee, or that only waits for terminating pods. */
-struct shk_hindrances shk_plight_hindrances(const struct shk_plight *plight,
-					    struct shk_arena *arena);
+/* Whether the pod needs old pods of its own Deployment to end. */
+bool shk_plight_awaits_rollout(const struct shk_plight *plight, struct shk_arena *arena);
 
 /* Why the pod's scheduler wouldn't take it to the node, as half a sentence. */
 const char *shk_unblock_obstacle(const struct shk_claim *claim, const struct shk_node *node,

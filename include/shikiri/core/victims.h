@@ -54,9 +54,10 @@ struct shk_need_ask {
 	bool only_lent;       /* and nothing else, however cheap */
 	/* The borrowed members of a group that can never be evicted whole count as single pods. */
 	bool splits_groups;
-	/* For advice, without budgets: minRuntime protects no borrowed pod, and other tenants'
-	 * guaranteed pods may be victims too. Those count as protected. */
-	bool overrides_guarantees;
+	/* For reclaim; otherwise NULL. It gets the hindrances that protect any pod. A
+	 * PodDisruptionBudget is then one of them, and not only a preference. */
+	unsigned *met;
+	unsigned waived; /* hindrances that do not stop an eviction. Such a victim is_protected */
 	/* If above 0, the shk_present_share that the pod's tenant will have. Other tenants'
 	 * borrowed pods of at most its priority may then be evicted, as long as those keep at least
 	 * as much. */
@@ -73,6 +74,7 @@ struct shk_eviction {
 	int64_t priority;
 	enum shk_toll toll;                    /* UNKNOWN for who holds no devices */
 	bool is_protected;                     /* by a PodDisruptionBudget that allows no more */
+	unsigned hindrances;                   /* that were waived */
 	const struct shk_running_group *group; /* or NULL; it may have members on other nodes */
 };
 
@@ -98,6 +100,9 @@ bool shk_urgent_has_met_kept(const struct shk_urgent *urgent);
  */
 struct shk_evictions shk_urgent_borrowers(struct shk_urgent *urgent, const struct shk_site *site);
 
+/* Whether some member may never be evicted. Waiting cures only minRuntime. */
+bool shk_running_group_is_shielded(const struct shk_running_group *group,
+				   const struct shk_payee *payee);
 /* Whether the budgets forbid evicting all members. The Eviction API checks one pod at a time. */
 bool shk_running_group_is_protected(const struct shk_running_group *group,
 				    const struct shk_budget *const *budgets, size_t n_budgets,
@@ -112,10 +117,6 @@ void shk_evictions_apply(const struct shk_evictions *evictions, const char *node
 
 /* Everybody who holds devices on the node, for who knows nothing else of the pods. */
 struct shk_site shk_site_of(const struct shk_node *node, struct shk_arena *arena);
-
-/* The same with the real pods, for those that are in the index, and with what the pod lacks. */
-struct shk_site shk_site_for(const struct shk_pod *pod, const struct shk_node *node,
-			     const struct shk_pod_index *index, struct shk_arena *arena);
 
 /* Whether the pod passes there once those are gone, whoever they are; is_gone: by resident, or NULL
  * for none. */

@@ -7,16 +7,17 @@
 #define SHIKIRI_PENDING_PLAN_H
 
 #include "shikiri/core/decide.h"
+#include "shikiri/core/entitlement.h"
 #include "shikiri/core/group_census.h"
 #include "shikiri/core/pod_index.h"
+#include "shikiri/core/reclaim.h"
 #include "shikiri/core/reclaim_plan.h"
 #include "shikiri/mirror/node_set.h"
 #include "shikiri/pending/list.h"
 
-#define SHK_TURN_MS          INT64_C(2000)   /* from a nudge until the turn can lapse */
-#define SHK_LONGEST_TURN_MS  INT64_C(300000) /* whatever kube-scheduler is doing */
-#define SHK_RECLAIMS_AT_ONCE ((size_t)64)    /* in one plan */
-#define SHK_RECLAIM_LOOKS    INT64_C(10000)  /* nodes that one plan searches for victims */
+#define SHK_TURN_MS         INT64_C(2000)   /* from a nudge until the turn can lapse */
+#define SHK_LONGEST_TURN_MS INT64_C(300000) /* whatever kube-scheduler is doing */
+#define SHK_RECLAIM_LOOKS   INT64_C(10000)  /* nodes that one plan searches for victims */
 
 enum shk_entry_state {
 	SHK_ENTRY_UNFIT = 0,  /* no node would take it, whichever pods ended */
@@ -146,6 +147,12 @@ struct shk_reclaim_input {
 	void *context;
 };
 
+bool shk_reclaim_is_barred(const struct shk_reclaim_input *input, const struct shk_pod *pod,
+			   const char *node, struct shk_arena *arena);
+/* Why nothing may be evicted for the pod now, as bits of enum shk_hindrance. */
+unsigned shk_pod_hindrances(const struct shk_edition *edition, const struct shk_pod *pod,
+			    int64_t now_s);
+
 struct shk_pending_input {
 	const struct shk_edition *edition;
 	const struct shk_moment *moment; /* with holds sorted by uid */
@@ -223,5 +230,10 @@ bool shk_pending_is_doubtful(const struct shk_pending_plan *plan, const struct s
 void shk_pending_set_aside(const struct shk_pending_plan *plan, const struct shk_edition *edition,
 			   const struct shk_moment *moment, const struct shk_entry *entry,
 			   struct shk_question *question, struct shk_draft *draft);
+/* The same for a pod that is not in the plan, without the reservations that it would pass. */
+void shk_pending_set_aside_new(const struct shk_pending_plan *plan,
+			       const struct shk_edition *edition, const struct shk_moment *moment,
+			       enum shk_entitlement entitlement, struct shk_question *question,
+			       struct shk_draft *draft);
 
 #endif

@@ -10,10 +10,6 @@ struct shk_reclaim_plans {
 	size_t n;
 };
 
-/* Whether each tenant that loses pods by fair share borrows at least as much for its weight as the
- * plans' tenant. In the view, the victims are gone and the plans' pods run. */
-bool shk_reclaim_plans_are_fair(const struct shk_view *view, struct shk_reclaim_plans plans);
-
 /* The plans are those of one pod or group. They hold if filter would pass every pod once all
  * victims and leaving pods are gone and the pods of the plans ahead run, and if no quota has
  * changed the right to their victims. */

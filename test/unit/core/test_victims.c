@@ -477,10 +477,11 @@ static void the_lesser_evil_is_the_schedulers(void **state)
 	static const struct shk_pod young = {.started_s = 20};
 	static const struct shk_pod old = {.created_s = 10};
 	static const struct shk_occupant who[] = {{.pod = &young}, {.pod = &old}};
-	static const struct shk_eviction dear[] = {{&who[0], 9, SHK_TOLL_CHEAPER, false, NULL}};
-	static const struct shk_eviction cheap[] = {{&who[1], 5, SHK_TOLL_CHEAPER, false, NULL},
-						    {&who[1], -7, SHK_TOLL_CHEAPER, false, NULL}};
-	static const struct shk_eviction late[] = {{&who[0], 5, SHK_TOLL_CHEAPER, false, NULL}};
+	static const struct shk_eviction dear[] = {{&who[0], 9, SHK_TOLL_CHEAPER, false, 0, NULL}};
+	static const struct shk_eviction cheap[] = {
+	    {&who[1], 5, SHK_TOLL_CHEAPER, false, 0, NULL},
+	    {&who[1], -7, SHK_TOLL_CHEAPER, false, 0, NULL}};
+	static const struct shk_eviction late[] = {{&who[0], 5, SHK_TOLL_CHEAPER, false, 0, NULL}};
 	static const struct {
 		struct shk_evictions lesser, greater;
 	} cases[] = {

@@ -1,8 +1,8 @@
 /* remote_victims.c - victims on any node, for a lender that would take GPUs that others keep.
  *
- * The least important borrowers leave the forecast until the lender passes on its node. Those that
+ * The least important borrowers leave the draft until the lender passes on its node. Those that
  * it does not need then return, the most important first. */
-#include "planning.h"
+#include "search.h"
 
 #include <string.h>
 
@@ -18,8 +18,7 @@ struct candidate {
 };
 
 struct trial {
-	struct planning *p;
-	const struct shk_member *member;
+	struct search *search;
 	uint32_t node;
 	struct candidate *items; /* the least important first */
 	size_t n;
@@ -49,18 +48,20 @@ static int by_cost(const void *a, const void *b)
 	return order != 0 ? order : strcmp(x->alone.pod->uid, y->alone.pod->uid);
 }
 
-static void list_candidates(struct trial *trial, const struct remote_search *search)
+static void list_candidates(struct trial *trial)
 {
-	const struct shk_view *view = &trial->p->forecast->draft.view;
+	struct search *search = trial->search;
+	struct shk_urgent *urgent = shk_reclaim_preemptor(search, NULL);
+	const struct shk_view *view = &trial->search->draft->view;
 	const struct shk_node_base *own = view->nodes[trial->node]->base;
 
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		const struct shk_node_base *base = view->nodes[i]->base;
-		const struct shk_site site = search->site_of(search->context, view->nodes[i]);
-		const struct shk_evictions found = shk_urgent_borrowers(search->urgent, &site);
+		const struct shk_site site = shk_reclaim_site(search, i);
+		const struct shk_evictions found = shk_urgent_borrowers(urgent, &site);
 
 		for (size_t k = 0; k < found.n && shk_node_in_service(base); k++) {
-			trial->items = shk_arena_grow(search->arena, trial->items, trial->n,
+			trial->items = shk_arena_grow(&search->member_arena, trial->items, trial->n,
 						      &trial->cap, sizeof *trial->items);
 			trial->items[trial->n++] = (struct candidate){
 			    .eviction = found.items[k],
@@ -73,23 +74,23 @@ static void list_candidates(struct trial *trial, const struct remote_search *sea
 	shk_sort(trial->items, trial->n, trial->n, sizeof *trial->items, by_cost);
 }
 
-static bool is_on_forecast(const struct trial *trial, const struct shk_running_member *one)
+static bool is_on_draft(const struct trial *trial, const struct shk_running_member *one)
 {
-	return shk_node_alloc_of(shk_view_node(&trial->p->forecast->draft.view, one->alloc->node),
+	return shk_node_alloc_of(shk_view_node(&trial->search->draft->view, one->alloc->node),
 				 one->pod) != NULL;
 }
 
 static void move(struct trial *trial, struct candidate *candidate, bool is_away)
 {
 	const struct shk_running_group pods = pods_of(candidate);
-	struct shk_draft *draft = &trial->p->forecast->draft;
+	struct shk_draft *draft = trial->search->draft;
 
 	for (size_t i = 0; i < pods.n; i++) {
 		const struct shk_running_member *one = &pods.members[i];
 
-		if (is_away && is_on_forecast(trial, one))
-			shk_forecast_remove(trial->p, one->pod, one->alloc->node);
-		else if (!is_away && !is_on_forecast(trial, one))
+		if (is_away && is_on_draft(trial, one))
+			shk_draft_remove_pod(draft, one->pod, one->alloc->node);
+		else if (!is_away && !is_on_draft(trial, one))
 			shk_draft_add_pod(draft, one->pod, one->alloc->node, one->alloc);
 	}
 	candidate->is_away = is_away;
@@ -99,15 +100,12 @@ static bool passes(const struct trial *trial)
 {
 	struct shk_question question;
 
-	return shk_class_decide(trial->p, &trial->p->forecast->draft, trial->member, &trial->node,
-				1, &question)
-		   .n_feasible > 0;
+	return shk_reclaim_decide(trial->search, &trial->node, 1, &question).n_feasible > 0;
 }
 
 /* Counts the candidate against the PodDisruptionBudgets, unless they forbid that. */
 static bool spend_budgets(struct trial *trial, struct candidate *candidate, struct shk_arena *arena)
 {
-	const struct forecast *forecast = trial->p->forecast;
 	const struct shk_running_group pods = pods_of(candidate);
 	struct shk_running_group *away = &trial->away;
 
@@ -116,9 +114,7 @@ static bool spend_budgets(struct trial *trial, struct candidate *candidate, stru
 					       sizeof *away->members);
 		away->members[away->n++] = pods.members[i];
 	}
-	shk_arena_reset(&trial->p->scratch);
-	if (!shk_running_group_is_protected(away, forecast->budgets, forecast->n_budgets,
-					    &trial->p->scratch))
+	if (shk_reclaim_spares_budgets(trial->search, away))
 		return true;
 	away->n -= pods.n;
 	return false;
@@ -129,7 +125,7 @@ static bool remove_enough(struct trial *trial, struct shk_arena *arena)
 	for (size_t i = 0, n_tried = 0; i < trial->n && n_tried < MOST_VICTIMS; i++) {
 		struct candidate *candidate = &trial->items[i];
 
-		if (!is_on_forecast(trial, &candidate->alone) ||
+		if (!is_on_draft(trial, &candidate->alone) ||
 		    !spend_budgets(trial, candidate, arena))
 			continue;
 		n_tried++;
@@ -140,18 +136,17 @@ static bool remove_enough(struct trial *trial, struct shk_arena *arena)
 	return false;
 }
 
-bool shk_remote_victims_find(struct planning *p, const struct shk_member *member, uint32_t node,
-			     const struct remote_search *search,
+bool shk_remote_victims_find(struct search *search, uint32_t node,
 			     struct shk_evictions *ret_evictions)
 {
-	struct trial trial = {.p = p, .member = member, .node = node};
-	size_t n_changes = p->forecast->draft.n_changes;
+	struct trial trial = {.search = search, .node = node};
+	size_t n_changes = search->draft->n_changes;
 	struct shk_eviction *victims;
 	bool is_found;
 
-	list_candidates(&trial, search);
-	is_found = passes(&trial) || remove_enough(&trial, search->arena);
-	victims = SHK_NEW_ARRAY(search->arena, trial.n, struct shk_eviction);
+	list_candidates(&trial);
+	is_found = passes(&trial) || remove_enough(&trial, &search->member_arena);
+	victims = SHK_NEW_ARRAY(&search->member_arena, trial.n, struct shk_eviction);
 	*ret_evictions = (struct shk_evictions){.items = victims};
 	for (size_t i = trial.n; i-- > 0 && is_found;) {
 		if (!trial.items[i].is_away)
@@ -162,6 +157,6 @@ bool shk_remote_victims_find(struct planning *p, const struct shk_member *member
 		move(&trial, &trial.items[i], true);
 		victims[ret_evictions->n++] = trial.items[i].eviction;
 	}
-	shk_draft_undo(&p->forecast->draft, n_changes);
+	shk_draft_undo(search->draft, n_changes);
 	return is_found;
 }

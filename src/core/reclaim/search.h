@@ -1,0 +1,76 @@
+/* search.h - one search for victims, for the files that share it. */
+#ifndef SHIKIRI_CORE_RECLAIM_SEARCH_H
+#define SHIKIRI_CORE_RECLAIM_SEARCH_H
+
+#include "shikiri/core/reclaim.h"
+
+#define CHECKS_PER_LOOK 100 /* node checks in the time of one node's search for victims */
+
+struct search {
+	const struct shk_reclaim_cluster *cluster;
+	const struct shk_reclaim_job *job;
+	struct shk_reclaim_limits limits;
+	struct shk_arena *arena;
+	unsigned waived; /* hindrances */
+	unsigned met;    /* those that have protected a pod or excluded a node */
+	struct shk_reclaim_result result;
+
+	struct shk_draft *draft;
+	size_t n_changes;              /* of the draft, before the search */
+	struct shk_pod_list followers; /* Pending pods on the draft that have pod affinity */
+	size_t n_other_followers;      /* of those, before the search */
+	struct shk_peers **peers;      /* by pod set, on demand */
+	struct shk_reclaim_step *steps;
+	struct shk_evictions presumed; /* groups that are evicted before any member is placed */
+	double fair_share;             /* as in shk_need_ask */
+	bool has_met_group;            /* among the possible victims */
+	bool splits_groups;
+	bool takes_surplus;
+
+	/* Of the member that is being placed. */
+	size_t member;
+	struct shk_arena member_arena;
+	struct shk_arena scratch; /* of one decision */
+	bool has_met_kept;        /* only GPUs that others keep stood in the way on some node */
+	bool ignores_lending;
+};
+
+static inline bool has_given_up(const struct search *search)
+{
+	return search->limits.most_work > 0 && search->result.work >= search->limits.most_work;
+}
+
+static inline unsigned size_hindrance(const struct shk_reclaim_result *result)
+{
+	return result->n_victims > 0 && result->n_steps > SHK_RECLAIMS_AT_ONCE
+		   ? SHK_HINDRANCE_GROUP_SIZE
+		   : 0;
+}
+
+/* search.c: sets met and result from the fields before them. */
+void shk_reclaim_run(struct search *search);
+
+/* node_victims.c */
+
+/* On these nodes of the draft. Valid until the next call. */
+struct shk_decision shk_reclaim_decide(struct search *search, const uint32_t *nodes, size_t n,
+				       struct shk_question *ret_question);
+/* The node's pods that the search may consider. */
+struct shk_site shk_reclaim_site(struct search *search, size_t node);
+struct shk_urgent *shk_reclaim_preemptor(struct search *search, struct shk_peers *peers);
+/* Whether no tenant would be left with less of its guarantee in use. */
+bool shk_reclaim_spares_guarantees(struct search *search, const struct shk_evictions *evictions);
+/* Whether the PodDisruptionBudgets allow evicting all these pods. */
+bool shk_reclaim_spares_budgets(struct search *search, const struct shk_running_group *pods);
+/* Returns the node that takes the member as it is, or else where the victims cost least; or -1. */
+int64_t shk_node_victims_find(struct search *search, const struct shk_node_list *nodes,
+			      struct shk_evictions *ret_evictions);
+
+/* remote_victims.c */
+
+/* The fewest borrowed pods, on any nodes, without which a lender takes nothing that others keep by
+ * starting on this node. false: there are not enough. The draft is unchanged. */
+bool shk_remote_victims_find(struct search *search, uint32_t node,
+			     struct shk_evictions *ret_evictions);
+
+#endif
