@@ -264,7 +264,8 @@ static size_t merge(const struct shk_hold *claims, size_t n_claims, const struct
 			    : claim == n_claims ? 1
 						: strcmp(claims[claim].uid, holds[hold].uid);
 
-		merged[n++] = order <= 0 ? claims[claim] : holds[hold];
+		merged[n] = order <= 0 ? claims[claim] : holds[hold];
+		merged[n++].has_passed = order == 0;
 		claim += order <= 0;
 		hold += order >= 0;
 	}

@@ -223,8 +223,9 @@ static void schedule_turn(struct planning *p, struct entry *entry)
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
 		struct shk_member *member = &entry->members[i];
 		const struct shk_hold *hold = shk_moment_hold(p->input->moment, member->pod->uid);
-		int64_t nudged_ms =
-		    hold && !hold->is_claim ? history->held_ms : schedule_nudge(p, entry, member);
+		int64_t nudged_ms = has_passed_filter(member, hold)
+					? history->held_ms
+					: schedule_nudge(p, entry, member);
 
 		are_all_nudged = are_all_nudged && nudged_ms > 0;
 		last_ms = later(last_ms, nudged_ms);

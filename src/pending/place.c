@@ -130,7 +130,7 @@ static const char *find_domain(const struct planning *p, const struct entry *ent
 		const struct shk_hold *hold =
 		    shk_moment_hold(p->input->moment, entry->members[i].pod->uid);
 
-		if (hold && hold->node && !hold->is_claim)
+		if (has_passed_filter(&entry->members[i], hold) && hold->node)
 			domain = shk_entry_domain(&entry->pub, shk_view_node(p->view, hold->node));
 	}
 	return domain;

@@ -47,13 +47,15 @@ bool shk_pending_defers(const struct shk_pending_plan *plan, const char *uid)
 	return member && member->turn && member->turn->is_deferred && plan->state->has_scheduler;
 }
 
+/* After a restart, only its nomination shows that the pod has passed filter. */
 bool shk_pending_has_lost_group(const struct shk_pending_plan *plan, const char *uid)
 {
 	const struct shk_member *member = plan ? shk_pending_member(plan, uid) : NULL;
 	const struct shk_entry *entry = member ? member->entry : NULL;
 
 	return entry && entry->group && member->pod->volumes && !entry->has_started &&
-	       !is_native_gang(entry) && entry_of(member)->history.held_ms > 0 &&
+	       !is_native_gang(entry) &&
+	       (entry_of(member)->history.held_ms > 0 || member->pod->nominated_node) &&
 	       (entry->state == SHK_ENTRY_BLOCKED || entry->state == SHK_ENTRY_UNFIT);
 }
 
@@ -143,7 +145,7 @@ static void find_kept_place(struct planning *p, struct entry *entry)
 		    shk_moment_hold(p->input->moment, entry->members[i].pod->uid);
 
 		is_nominated |= hold && hold->is_claim;
-		is_held |= hold && !hold->is_claim;
+		is_held |= has_passed_filter(&entry->members[i], hold);
 	}
 	if (!is_held || history->held_ms == 0)
 		history->held_ms = is_held ? p->input->now_ms : 0;

@@ -304,6 +304,14 @@ static inline struct pod_class *class_of(const struct planning *p, const struct 
 	return p->classes[member - p->state->members];
 }
 
+/* hold is the member's, or NULL. kube-scheduler also nominates a pod that has passed filter while
+ * it binds the pod's claims, and the pod's group has then begun. */
+static inline bool has_passed_filter(const struct shk_member *member, const struct shk_hold *hold)
+{
+	return hold && (!hold->is_claim ||
+			(hold->has_passed && member->entry->group && member->pod->has_volumes));
+}
+
 static inline bool is_native_gang(const struct shk_entry *entry)
 {
 	return entry->group && entry->group->size == 0;

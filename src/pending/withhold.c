@@ -101,12 +101,12 @@ static int64_t find_candidate(const struct call *call, const char *node)
 	return -1;
 }
 
-/* A nomination is a hold too, but its pod has yet to pass filter. */
 static bool has_passed(const struct call *call, const struct shk_member *member)
 {
 	const struct shk_hold *hold = shk_moment_hold(call->moment, member->pod->uid);
 
-	return (hold && !hold->is_claim) || shk_edition_holding(call->edition, member->pod->uid);
+	return has_passed_filter(member, hold) ||
+	       shk_edition_holding(call->edition, member->pod->uid);
 }
 
 /* With `by_nomination`, a nominated member counts too. */
@@ -581,7 +581,7 @@ static const char *leading_node(const struct call *call)
 
 		if (alloc)
 			node = alloc->node;
-		else if (hold && hold->node && !hold->is_claim &&
+		else if (has_passed_filter(&entry->members[i], hold) && hold->node &&
 			 &entry->members[i] != call->member)
 			node = hold->node;
 	}

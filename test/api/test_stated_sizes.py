@@ -134,18 +134,38 @@ def test_a_claim_that_is_not_bound_yet_splits_no_group(world):
     assert codes(daemon, pods[0]) == "GroupDoesNotFit"
 
 
-def test_a_group_keeps_its_nodes_while_its_shared_claim_is_provisioned(world):
+def share_a_new_claim(world):
     late = storage_class("late", "x")
     del late["allowedTopologies"]
     world.api.create_all([late, claim("data", NS, storageClassName="late", accessModes=["ReadWriteMany"])])
     world.running("other", "cards-c", {GPU: 8}, ns=NS)
-    pods = job(world, "train", JOB_SET("train"), volumes=mounts("data"))
+    return job(world, "train", JOB_SET("train"), volumes=mounts("data"))
+
+
+def select_node(world, node, nominates):
+    if nominates:
+        world.api.change("pods", "train-0", lambda value: value["status"].update(nominatedNodeName=node), NS)
+    world.api.change("persistentvolumeclaims", "data", lambda value: value["metadata"]["annotations"].update(
+        {"volume.kubernetes.io/selected-node": node}), NS)
+
+
+def test_no_member_is_bound_if_a_node_was_lost_in_a_restart_during_provisioning(world):
+    pods = share_a_new_claim(world)
+    select_node(world, "cards-a", nominates=True)
+    world.running("later", "cards-b", {GPU: 1}, ns=NS)
+    daemon = serve(world)
+    wait_code(daemon, pods[0], "GroupDoesNotFit")
+    assert "GroupDoesNotFit" in daemon.bind_error(pods[0], "cards-a")
+
+
+@pytest.mark.parametrize("nominates", [False, True])
+def test_a_group_keeps_its_nodes_while_its_shared_claim_is_provisioned(world, nominates):
+    pods = share_a_new_claim(world)
     daemon = serve(world)
     for pod in pods:
         codes(daemon, pod)
     node = live.eventually(lambda: daemon.passes(pods[0], CARDS), "the group's turn")[0]
-    world.api.change("persistentvolumeclaims", "data", lambda value: value["metadata"]["annotations"].update(
-        {"volume.kubernetes.io/selected-node": node}), NS)
+    select_node(world, node, nominates)
     later = create(world, "later", {}, gpus=1)
     world.seen(daemon)
     live.eventually(lambda: '"position":2' in explain(daemon, later), "it is in the queue")

@@ -439,7 +439,7 @@ struct shk_hold {
 	enum shk_level level;      /* the pod's isolation level, if is_claim */
 	bool is_claim;             /* what it asks for is kept for it there, against pods of */
 	int64_t against;           /* this priority and all below */
-	bool has_passed; /* of a nomination: its pod has since passed filter for that node */
+	bool has_passed;           /* of a nomination: its pod also has a hold from filter */
 };
 
 #endif

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"testing"
+	"time"
 
 	"shikiri.dev/e2e/bed"
 	"shikiri.dev/e2e/kube"
@@ -73,6 +74,27 @@ func newVolumeBed(t *testing.T) *bed.Bed {
 	return b
 }
 
+// provisionSlowly acts as a provisioner that needs six seconds, which is longer than an unused turn lasts.
+func provisionSlowly(b *bed.Bed, namespace, name string, meanwhile func()) {
+	createForTest(b, "/apis/storage.k8s.io/v1/storageclasses", name,
+		object{"provisioner": "files.example.com", "volumeBindingMode": "WaitForFirstConsumer"})
+	modes, size := []string{"ReadWriteMany"}, object{"storage": "1Gi"}
+	claim := createForTest(b, "/api/v1/namespaces/"+namespace+"/persistentvolumeclaims", name,
+		object{"spec": object{"storageClassName": name, "accessModes": modes, "resources": object{"requests": size}}})
+	bed.Await(b.T, "kube-scheduler selects a node for the claim", bed.Patience, func() bool {
+		var now struct{ Metadata kube.Meta }
+		b.Must(b.Admin.Get(claim, &now))
+		return now.Metadata.Annotations["volume.kubernetes.io/selected-node"] != ""
+	})
+	time.Sleep(2 * time.Second)
+	meanwhile()
+	time.Sleep(4 * time.Second)
+	createForTest(b, "/api/v1/persistentvolumes", name, object{"spec": object{"accessModes": modes, "capacity": size,
+		"csi": object{"driver": "files.example.com", "volumeHandle": name}, "claimRef": object{"namespace": namespace, "name": name}}})
+	b.Must(b.Admin.Merge(claim, object{"spec": object{"volumeName": name},
+		"metadata": object{"annotations": object{"pv.kubernetes.io/bind-completed": "yes"}}}))
+}
+
 // The groups run in both zones, so that one of them is not the planner's first choice.
 func TestVolumes(t *testing.T) {
 	b := newVolumeBed(t)
@@ -94,6 +116,13 @@ func TestVolumes(t *testing.T) {
 	}
 	scenario(b, "a group that is too large for its zone", func() {
 		expectNoPartialStart(submitPods(b, "red", "group", 2, gpus(8, pair, mounting("zonal-a-0"))), 2)
+	})
+	scenario(b, "a group whose shared claim is being provisioned", func() {
+		group := submitPods(b, "red", "group", 2, gpus(8, pair, mounting("shared")))
+		var other podSet
+		provisionSlowly(b, "red", "shared", func() { other = submitPods(b, "blue", "other", 1, gpus(1)) })
+		awaitBound(2, group, other)
+		group.expectBound(2)
 	})
 	scenario(b, "reclaim beside an empty node", func() {
 		runPods(b, borrower.Name, "victim", 1, gpus(8, on("b-0")))
