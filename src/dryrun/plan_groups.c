@@ -496,9 +496,10 @@ static void explain_obstacle(struct planner *planner, const struct plan_group *g
 		return;
 	shk_planner_caveat(planner, SHK_CAVEAT_WARNING "%s: it waits as a whole, because %s; %s",
 			   workload, shk_obstacle_text(obstacle),
-			   is_torchrun
-			       ? "a torchrun job is never split, unless its pod templates "
-				 "have the annotation shikiri.dev/pod-group-size: \"1\""
+			   is_torchrun ? "a torchrun job is never split, unless its pod templates "
+					 "have the annotation shikiri.dev/pod-group-size: \"1\""
+			   : group->first->group->inferred_from && group->first->group->topology
+			       ? "a job that requires a topology is never split"
 			       : "after queue.reserveAfter, its pods are placed one by one");
 }
 

@@ -362,6 +362,7 @@ void pod_group_read(struct shk_arena *arena, const struct group_draft *draft, st
 {
 	const struct group_annotations *annotations = &draft->annotations;
 	struct shk_pod_group group = {.key = "", .name = ""};
+	bool is_single = false;
 
 	if (annotations->size || shk_labels_get(&pod->labels, NAME_LABEL))
 		read_own(arena, draft, pod, &group);
@@ -369,10 +370,14 @@ void pod_group_read(struct shk_arena *arena, const struct group_draft *draft, st
 		read_native(arena, draft->native_name, &group);
 	else if (is_kueue_group(annotations, pod))
 		read_kueue(arena, annotations, pod, &group);
-	else if (annotations->topology)
-		group.fault = "annotation " GROUP_TOPOLOGY_KEY " needs " GROUP_SIZE_KEY;
 	else if (!infer(arena, draft, pod, &group))
+		is_single = true;
+	if (is_single && !annotations->topology)
 		return;
+	if (is_single) {
+		group.size = 0;
+		group.fault = "annotation " GROUP_TOPOLOGY_KEY " needs " GROUP_SIZE_KEY;
+	}
 	if (annotations->topology)
 		read_topology(arena, annotations->topology, &group);
 	read_nnodes(draft, &group);

@@ -70,6 +70,25 @@ def test_a_required_zone_leaves_the_choice_of_a_clique(tmp_path):
     assert nodes_of(offline(tmp_path, cluster(SITE), job(3, "3", topology=ZONE))) == "bp0 bp1 bp2"
 
 
+def indexed_job(n, topology):
+    manifest = job(n, "", topology=topology, subdomain="peers")
+    manifest["spec"]["completionMode"] = "Indexed"
+    del manifest["spec"]["template"]["metadata"]["annotations"][f"{GROUP}-size"]
+    return manifest
+
+
+def test_an_inferred_group_can_require_a_level_and_is_then_never_split(tmp_path):
+    assert nodes_of(offline(tmp_path, cluster(SITE), indexed_job(5, ZONE), policy=OFF)) == "ap0 ap1 aq0 aq1 ar0"
+    assert codes(offline(tmp_path, cluster(SITE), indexed_job(6, ZONE))) == ["GroupDoesNotFit"] * 6
+    report = offline(tmp_path, cluster(SITE), indexed_job(11, ZONE))
+    assert codes(report) == ["GroupDoesNotFit"] * 11 and "is never split" in report["caveats"]
+
+
+def test_a_required_level_is_invalid_if_no_group_is_inferred(tmp_path):
+    report = offline(tmp_path, cluster(SITE), indexed_job(2, ZONE), policy={"queue": {"inferGroups": []}})
+    assert codes(report) == ["InvalidRequest"] * 2 and "queue.inferGroups" in report["pods"][0]["detail"]
+
+
 def test_the_policy_names_the_levels(tmp_path):
     assert nodes_of(offline(tmp_path, cluster(SITE), job(3, "3"), policy={"topology": {"levels": ["number"]}})) == "ap0 aq0 ar0"
 
@@ -121,3 +140,13 @@ def test_a_group_starts_elsewhere_if_kube_scheduler_refuses_a_node(world, refuse
         live.eventually(lambda pod=pod: daemon.passes(pod, offered), "the member passes")
         offered.remove(daemon.schedule(pod, offered))
     assert f"run across 2 domains of {ZONE}" in inferred.explain(daemon, pods[0])
+
+
+def test_an_inferred_group_waits_for_the_level_that_it_requires(world):
+    set_zones(world, "abc")
+    pods = inferred.job(world, "train", JOB_SET("train") | {"annotations": {f"{GROUP}-topology": ZONE}})
+    daemon = inferred.serve(world)
+    assert inferred.codes(daemon, pods[0]) == "GroupDoesNotFit"
+    set_zones(world, "aba")
+    inferred.start(daemon, pods)
+    assert sorted(map(world.node_of, pods)) == ["cards-a", "cards-c"]

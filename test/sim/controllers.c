@@ -45,9 +45,10 @@ static void make_job(struct scene *scene, int i)
 		spec->replicas = 2 + draw(scene, i, 1, MAX_MEMBERS - 1);
 	spec->controller = JOB;
 	spec->grouping = AS_JOB_SET;
-	spec->topology = has_affinity(spec) ? spec->topology : NO_TOPOLOGY;
 	spec->absent_members = spec->awaits_leader = 0;
 	spec->size_source = draw(scene, i, 2, 2) ? BY_TORCHRUN : BY_JOB;
+	if (!has_affinity(spec) && spec->size_source != BY_TORCHRUN)
+		spec->topology = NO_TOPOLOGY;
 	spec->is_collected = spec->is_collected && spec->size_source == BY_JOB;
 	spec->replaces_late = spec->size_source == BY_TORCHRUN || draw(scene, i, 3, 2);
 	spec->pause_s = 4 * draw(scene, i, 4, 3);

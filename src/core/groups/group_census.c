@@ -227,6 +227,7 @@ struct counting {
 	struct shk_group_size stated;
 	struct shk_group_history history; /* zeroed if no member is still to come */
 	struct shk_group_count count;
+	bool requires_topology; /* which single pods would ignore */
 };
 
 /* Makes the count wait, and returns whether that time is still ahead. */
@@ -286,7 +287,7 @@ static void split_if_oversize(struct counting *c)
 	struct shk_group_count *count = &c->count;
 
 	count->obstacle = find_obstacle(c->census, c->tally);
-	if (!count->obstacle || c->stated.n_to_train > 0 ||
+	if (!count->obstacle || c->stated.n_to_train > 0 || c->requires_topology ||
 	    (count->obstacle != SHK_OBSTACLE_LASTING && waits_until(c, lasts_at_s(c))))
 		return;
 	count->fallback = SHK_FALLBACK_OVERSIZE;
@@ -345,7 +346,9 @@ struct shk_group_count shk_group_census_count(struct shk_group_census *census,
 	struct counting c = {.census = census,
 			     .tally = find_tally(census, pod),
 			     .stated = shk_group_size_of(census->view, pod),
-			     .history = find_history(census, pod)};
+			     .history = find_history(census, pod),
+			     .requires_topology =
+				 pod->group->inferred_from && pod->group->topology};
 	bool is_counted = c.stated.source == SHK_SIZE_COUNTED;
 	bool is_open = size == SHK_GROUP_SIZE_INFERRED;
 

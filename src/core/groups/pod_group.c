@@ -117,6 +117,10 @@ const char *shk_pod_group_fault(const struct shk_view *view, const struct shk_po
 		return NULL;
 	if (pod->group->fault)
 		return pod->group->fault;
+	if (pod->group->topology && shk_pod_group_is_ignored(view, pod))
+		return "annotation shikiri.dev/pod-group-topology needs "
+		       "shikiri.dev/pod-group-size, "
+		       "because the policy's queue.inferGroups does not list this kind of workload";
 	return is_too_large(stated_size(view, pod))
 		   ? "the pod's PodGroup cannot be read, or its minCount is above 1024"
 		   : NULL;
