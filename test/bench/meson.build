@@ -35,6 +35,7 @@ foreach name : ['elastic', 'presets']
 endforeach
 benchmark('queue', executable('bench_queue', 'bench_queue.c', dependencies: queue_sim), timeout: 600)
 benchmark('subtenants', executable('bench_subtenants', 'bench_subtenants.c', dependencies: queue_sim), timeout: 600)
+benchmark('topology', executable('bench_topology', 'bench_topology.c', dependencies: [queue_sim, dep_m]), timeout: 600)
 # Takes the directory of a trace that is not in this repository: see README.md.
 bench_trace = executable('bench_trace', 'bench_trace.c', 'trace/read.c', 'trace/reclaimer.c', 'trace/replay.c',
   dependencies: [queue_sim, app, dep_m])
