@@ -4,6 +4,7 @@
 
 #include "matcher.h"
 #include "offers.h"
+#include "shared_devices.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/resource.h"
 #include "shikiri/core/shared_claims.h"
@@ -67,8 +68,13 @@ static void select_devices(const struct shk_node_base *base, struct option *opti
 	option->selected = (struct shk_device_set){{0}};
 	option->n_selected = 0;
 	for (size_t i = 0; pool && i < pool->n_devices; i++) {
+		const struct shk_device *device = base->devices.items[pool->devices[i]];
+		struct shk_consumption taken;
+
 		if (!selects_all &&
-		    !shk_ask_filter_admits(&option->filter, base->devices.items[pool->devices[i]]))
+		    (!shk_ask_filter_admits(&option->filter, device) ||
+		     (device->is_shared &&
+		      !shk_device_consumption(device, option->ask->capacity, &taken))))
 			continue;
 		shk_device_set_add(&option->selected, pool->devices[i]);
 		option->n_selected++;
@@ -125,7 +131,57 @@ static const struct shk_weight *weight_of(const struct shk_node_base *base,
 	return weight && weight->known ? weight : &base->card;
 }
 
+/* For one device of a shared pool: the most that the option would cost on any that it selects. */
+static struct shk_charge charge_share(const struct shk_node_base *base, const struct option *option)
+{
+	struct shk_charge most = {.parts[SHK_UNIT_GPU_EQUIVALENTS] = -1};
+
+	for (size_t i = 0; i < base->devices.n; i++) {
+		const struct shk_device *device = base->devices.items[i];
+		const struct shk_weight *weight = &base->devices.weights[i];
+		struct shk_consumption taken = {0};
+		struct shk_charge one;
+
+		if (!shk_device_set_has(&option->selected, i))
+			continue;
+		(void)shk_device_consumption(device, option->ask->capacity,
+					     &taken); /* it is selected */
+		one = shk_device_charge(device, weight->known ? weight : &base->card, taken);
+		if (one.parts[SHK_UNIT_GPU_EQUIVALENTS] > most.parts[SHK_UNIT_GPU_EQUIVALENTS])
+			most = one;
+	}
+	return most;
+}
+
+/* Returns false on overflow. */
+static bool charge_option(const struct shk_node_base *base, const struct option *option,
+			  int64_t count, struct shk_charge *ret_charge)
+{
+	if (!shk_charge_weight(weight_of(base, option), count, ret_charge))
+		return false;
+	if (option->n_selected > 0 && shk_pool_is_soft(option->pool->kind))
+		*ret_charge = shk_charge_fraction(charge_share(base, option), count, 1);
+	return true;
+}
+
 /* --- alternatives ----------------------------------------------------------------------------- */
+
+/* How many selected devices of a shared pool have enough left for the option. */
+static int64_t count_with_capacity(const struct shk_node *node, const struct option *option)
+{
+	const struct shk_node_devices *devices = &node->base->devices;
+	struct shk_consumption used[SHK_NODE_DEVICES_MAX];
+	struct shk_consumption taken;
+	int64_t n = 0;
+
+	shk_devices_consumed(devices, node->residents, node->n_residents, used);
+	for (size_t i = 0; i < devices->n; i++)
+		n += shk_device_set_has(&option->selected, i) &&
+		     shk_ask_tolerates(option->ask, devices->items[i]) &&
+		     shk_device_consumption(devices->items[i], option->ask->capacity, &taken) &&
+		     shk_device_consume(devices->items[i], taken, &used[i]);
+	return n;
+}
 
 /* The first option that fits beside the taken devices, which it then takes too; or NULL. With
  * counts_replicas, a shared pool must have free ones. */
@@ -138,7 +194,7 @@ static const struct option *first_fit(const struct shk_node *node, const struct 
 
 		if (take_selected(&node->base->devices, one, count, true, &after) < count ||
 		    (counts_replicas && shk_pool_is_soft(one->pool->kind) &&
-		     shk_node_free(node, (size_t)(one->pool - node->base->pools)) < count))
+		     count_with_capacity(node, one) < count))
 			continue;
 		*taken = after;
 		return one;
@@ -285,8 +341,8 @@ bool shk_estimate_price(struct shk_estimate *estimate)
 		struct shk_claim_charge *item = &estimate->charges[i];
 		struct shk_charge charge;
 
-		if (!shk_charge_weight(weight_of(base, estimate->choices[i].chosen),
-				       item->amount.count, &charge) ||
+		if (!charge_option(base, estimate->choices[i].chosen, item->amount.count,
+				   &charge) ||
 		    !shk_charge_add(&sum, &charge))
 			return false;
 		memcpy(item->parts, charge.parts, sizeof item->parts);
@@ -318,6 +374,7 @@ struct search {
 	int64_t wanted;
 	int64_t found; /* the most devices that fitted together */
 	size_t steps;
+	struct shk_consumption *used; /* by device; NULL unless the pool is shared */
 };
 
 struct position {
@@ -351,6 +408,46 @@ static bool suits(const struct shk_estimate *estimate, size_t request, uint16_t 
 	       shk_ask_tolerates(estimate->choices[request].chosen->ask, listed);
 }
 
+struct shk_consumption shk_estimate_consumption(const struct shk_estimate *estimate,
+						struct shk_pick pick)
+{
+	const struct shk_device *device = estimate->node->base->devices.items[pick.device];
+	struct shk_consumption asked = {0};
+	struct shk_consumption taken = {0};
+
+	if (pick.request < estimate->claim->n_requests)
+		asked = estimate->choices[pick.request].chosen->ask->capacity;
+	if (device->is_shared)
+		(void)shk_device_consumption(device, asked, &taken); /* it is selected */
+	return taken;
+}
+
+/* Takes the pick's part of a shared device, if that much is left. */
+static bool consume(struct search *search, struct shk_pick pick, struct shk_consumption *ret_before)
+{
+	const struct shk_device *device = search->estimate->node->base->devices.items[pick.device];
+	struct shk_consumption after = search->used[pick.device];
+
+	if (!shk_device_consume(device, shk_estimate_consumption(search->estimate, pick), &after))
+		return false;
+	*ret_before = search->used[pick.device];
+	search->used[pick.device] = after;
+	return true;
+}
+
+/* One request gets different devices. Each container makes a request of its own. */
+static bool begins_container(const struct search *search, const struct position *at)
+{
+	const struct shk_claim *claim = search->estimate->claim;
+
+	for (size_t i = 0; i < claim->resources.n && at->request == claim->n_requests; i++) {
+		if (strcmp(claim->resources.items[i].resource, search->pool->resource) == 0)
+			return claim->terms[i].in_container > 0 &&
+			       at->picked % claim->terms[i].in_container == 0;
+	}
+	return false;
+}
+
 static bool pick_from(struct search *search, struct position at)
 {
 	const struct shk_node_devices *devices = &search->estimate->node->base->devices;
@@ -362,12 +459,17 @@ static bool pick_from(struct search *search, struct position at)
 	while (at.picked == wanted_by(search, at.request))
 		at = (struct position){
 		    .request = at.request + 1, .depth = at.depth, .taken = at.taken};
+	if (search->used && begins_container(search, &at))
+		at.next = 0;
 	for (size_t i = at.next;
 	     i < search->pool->n_devices && search->steps < SHK_NODE_DEVICES_MAX; i++) {
 		uint16_t device = search->pool->devices[i];
+		const struct shk_pick pick = {device, (uint16_t)at.request};
+		struct shk_consumption before = {0};
 
 		if (shk_device_set_has(&at.taken, device) ||
-		    !suits(search->estimate, at.request, device))
+		    !suits(search->estimate, at.request, device) ||
+		    (search->used && !consume(search, pick, &before)))
 			continue;
 
 		struct position next = {at.request, at.picked + 1, i + 1, at.depth + 1, at.taken};
@@ -375,9 +477,11 @@ static bool pick_from(struct search *search, struct position at)
 		search->steps++;
 		shk_offers_take(devices, device, &next.taken);
 		if (search->picks)
-			search->picks[at.depth] = (struct shk_pick){device, (uint16_t)at.request};
+			search->picks[at.depth] = pick;
 		if (pick_from(search, next))
 			return true;
+		if (search->used)
+			search->used[device] = before;
 		if (wanted_by(search, at.request) == search->wanted)
 			break; /* a single request takes the first that fit */
 	}
@@ -388,7 +492,12 @@ static bool pick_from(struct search *search, struct position at)
 static int64_t run(struct search *search, size_t n_residents)
 {
 	const struct shk_node *node = search->estimate->node;
+	struct shk_consumption used[SHK_NODE_DEVICES_MAX];
 
+	if (shk_pool_is_soft(search->pool->kind)) {
+		shk_devices_consumed(&node->base->devices, node->residents, n_residents, used);
+		search->used = used;
+	}
 	search->wanted = search->found = 0;
 	search->steps = 0;
 	for (size_t i = 0; i <= search->estimate->claim->n_requests; i++)
@@ -396,6 +505,7 @@ static int64_t run(struct search *search, size_t n_residents)
 	(void)pick_from(search,
 			(struct position){.taken = shk_offers_taken(&node->base->devices,
 								    node->residents, n_residents)});
+	search->used = NULL;
 	return search->wanted - search->found;
 }
 
@@ -452,15 +562,14 @@ struct shk_supply shk_estimate_supply(const struct shk_estimate *estimate, size_
 		return supply;
 	supply = (struct shk_supply){pool->capacity, pool->allocatable,
 				     shk_node_free(node, (size_t)(pool - node->base->pools))};
-	if (estimate->claim->n_requests == 0 || !pool->devices)
+	if (!pool->devices || pool->is_given ||
+	    (estimate->claim->n_requests == 0 && !shk_pool_is_soft(pool->kind)))
 		return supply;
 	if (!offers_each_request(&search))
 		return (struct shk_supply){0};
 	count = shk_alloc_charged(&estimate->alloc, resource);
 	supply.allocatable = count - run(&search, 0);
-	/* Replicas are counted for the whole pool. */
-	if (!shk_pool_is_soft(pool->kind) || pool->allocatable == 0)
-		supply.free = count - run(&search, node->n_residents);
+	supply.free = count - run(&search, node->n_residents);
 	if (estimate->claim->has_constraints && may_miss_constraint(&search))
 		supply.free = 0;
 	return supply;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "offers.h"
+#include "shared_devices.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/charge.h"
 #include "shikiri/core/fit.h"
@@ -493,10 +494,11 @@ static bool reclaimable(struct shk_case *c, struct shk_look *look, struct shk_ve
 
 static bool displaces(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	struct shk_arrival arrival = {.alloc = &look->estimate.alloc,
-				      .node = look->node,
-				      .real = look->real,
-				      .pod = {c->party, look->pools, look->asks, look->n}};
+	struct shk_arrival arrival = {
+	    .alloc = &look->estimate.alloc,
+	    .node = look->node,
+	    .real = look->real,
+	    .pod = {c->party, look->pools, look->asks, look->n, &look->estimate.alloc.charge}};
 	enum shk_displacement result;
 
 	if (!c->limits.room || look->quota.reason != SHK_FITS || !has_free_devices(c, look))
@@ -616,12 +618,13 @@ static int64_t claimed(const struct shk_case *c, const struct shk_look *look,
 
 		for (size_t i = 0; i < hold->resources.n; i++) {
 			const struct shk_amount *kept = &hold->resources.items[i];
+			int64_t count =
+			    kept->count - shk_claims_waived(&hold->claims, kept->resource);
 
 			if (shk_offers_share_devices(
 				pool, shk_node_pool(look->node->base, kept->resource)))
 				sum = shk_add_saturated(
-				    sum,
-				    kept->count - shk_claims_waived(&hold->claims, kept->resource));
+				    sum, shk_pool_replicas_taken(pool, count, &hold->charge));
 		}
 	}
 	return sum;
@@ -670,7 +673,8 @@ static bool promised(struct shk_case *c, struct shk_look *look, struct shk_verdi
 
 		if (others > 0 &&
 		    shk_node_free(look->node, pool_index(look, look->pools[i])) - others <
-			ask->count)
+			shk_pool_replicas_taken(look->pools[i], ask->count,
+						&look->estimate.alloc.charge))
 			return say(verdict, SHK_REASON_HELD, NULL, 0, 0);
 	}
 	return false;

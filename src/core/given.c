@@ -3,47 +3,27 @@
 #include <string.h>
 
 #include "offers.h"
+#include "shared_devices.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/core/charge.h"
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/shared_claims.h"
 
-#define THOUSANDTHS 1024 /* of a card's memory, rounded up */
-
 /* --- what claims say -------------------------------------------------------------------------- */
-
-/* What was taken of a device that several share: its shares, or of its memory so many thousandths;
- * who says neither may take all of it. */
-static struct shk_charge charge_of(const struct shk_weight *weight, const struct shk_device *device,
-				   const struct shk_device_result *result)
-{
-	struct shk_weight share = *weight;
-	struct shk_charge charge = {.known = {false}};
-	int64_t count = 1;
-
-	if (device->is_shared && device->shares > 0) {
-		count = result->shares > 0 ? result->shares : 1;
-	} else if (device->is_shared && result->memory_mib > 0 &&
-		   result->memory_mib < device->memory_mib) {
-		share.replicas = THOUSANDTHS;
-		count = (result->memory_mib * THOUSANDTHS + device->memory_mib - 1) /
-			device->memory_mib;
-	}
-	(void)shk_charge_weight(&share, count, &charge); /* one device fits */
-	return charge;
-}
 
 static struct shk_gift known_gift(const struct shk_device_result *result,
 				  const struct shk_node_base *base, size_t at)
 {
 	const struct shk_weight *weight = &base->devices.weights[at];
 	const struct shk_device *device = base->devices.items[at];
+	const struct shk_consumption consumed = shk_result_consumption(result);
 
 	return (struct shk_gift){
 	    .resource = result->resource,
 	    .device = device,
 	    .weight = *weight,
-	    .charge = charge_of(weight->known ? weight : &base->card, device, result),
+	    .charge = shk_device_charge(device, weight->known ? weight : &base->card, consumed),
+	    .consumed = consumed,
 	};
 }
 
@@ -160,15 +140,49 @@ struct shk_gifts shk_gifts_find(const struct shk_view *view, const struct shk_po
 	return gifts;
 }
 
+/* An allocation lists its devices in the order of the claims' results. */
+bool shk_alloc_read_consumption(const struct shk_view *view, const struct shk_pod *pod,
+				struct shk_arena *arena, struct shk_alloc *alloc)
+{
+	struct shk_claim_charge *items = NULL;
+	size_t at = 0;
+
+	for (size_t i = 0; i <= pod->n_claims && at < alloc->claims.n; i++) {
+		const struct shk_resource_claim *claim = shk_pod_claim(view, pod, i);
+
+		for (size_t k = 0; claim && k < claim->n_results && at < alloc->claims.n; k++) {
+			const struct shk_device_result *result = &claim->results[k];
+			const struct shk_consumption consumed = shk_result_consumption(result);
+
+			if (strcmp(result->driver, alloc->devices[at].driver) != 0 ||
+			    strcmp(result->device, alloc->devices[at].name) != 0)
+				continue;
+			if (!items && memcmp(&consumed, &alloc->claims.items[at].consumed,
+					     sizeof consumed) != 0) {
+				items =
+				    SHK_NEW_ARRAY(arena, alloc->claims.n, struct shk_claim_charge);
+				alloc->claims.items = memcpy(items, alloc->claims.items,
+							     alloc->claims.n * sizeof *items);
+			}
+			if (items)
+				items[at].consumed = consumed;
+			at++;
+		}
+	}
+	return items != NULL;
+}
+
 /* --- in the place of the allocator ------------------------------------------------------------ */
 
 static void add_device(struct gift_list *list, const struct shk_device *device,
-		       const char *resource, const char *claim)
+		       struct shk_consumption consumed, const char *resource, const char *claim)
 {
 	const struct shk_device_result result = {.resource = resource,
 						 .driver = device->driver,
 						 .pool = device->pool,
-						 .device = device->name};
+						 .device = device->name,
+						 .shares = consumed.shares,
+						 .memory_mib = consumed.memory_mib};
 
 	add_gift(list, &result, claim);
 }
@@ -186,8 +200,8 @@ static void add_existing(struct gift_list *list, const struct shk_node *node,
 	}
 	for (size_t i = 0; user && i < user->claims.n; i++) {
 		if (strcmp(user->claims.items[i].claim, request->key) == 0)
-			add_device(list, &user->devices[i], user->claims.items[i].amount.resource,
-				   request->key);
+			add_device(list, &user->devices[i], user->claims.items[i].consumed,
+				   user->claims.items[i].amount.resource, request->key);
 	}
 }
 
@@ -203,7 +217,8 @@ static bool add_picked(struct gift_list *list, const struct shk_estimate *estima
 	if (!shk_estimate_pick(estimate, pool, picks, &n))
 		return false;
 	for (size_t i = 0; i < n; i++)
-		add_device(list, list->base->devices.items[picks[i].device], pool->resource,
+		add_device(list, list->base->devices.items[picks[i].device],
+			   shk_estimate_consumption(estimate, picks[i]), pool->resource,
 			   picks[i].request < estimate->claim->n_requests
 			       ? estimate->claim->requests[picks[i].request].key
 			       : "");
@@ -280,6 +295,7 @@ static struct shk_claim_charges given_charges(const struct shk_gifts *gifts,
 
 		items[i] = (struct shk_claim_charge){
 		    .claim = gift->claim,
+		    .consumed = gift->consumed,
 		    .amount = {.resource = gift->resource, .count = 1},
 		    .is_waived =
 			shk_claims_user(node->residents, node->n_residents, gift->claim) != NULL,

@@ -241,3 +241,9 @@ struct shk_pair shk_gpu_selector(const struct shk_node_base *base)
 	}
 	return (struct shk_pair){0};
 }
+
+bool shk_gpu_labels_share_vgpu(const struct shk_gpu_labels *gpu, const struct shk_policy *policy)
+{
+	return !policy->vgpu_is_card &&
+	       shk_str_equals(shk_labels_get(gpu->labels, "nvidia.com/vgpu.present"), "true");
+}

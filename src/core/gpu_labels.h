@@ -67,4 +67,7 @@ int64_t shk_devices_per_card(const struct shk_gpu_labels *gpu);
 /* Fills in from the cloud provider's labels what labels and NodeFacts left open (cloud.c). */
 void shk_cloud_apply(const struct shk_node_facts *facts, struct shk_gpu_labels *gpu);
 
+/* Whether the node has vGPUs, and the policy counts those as shared. */
+bool shk_gpu_labels_share_vgpu(const struct shk_gpu_labels *gpu, const struct shk_policy *policy);
+
 #endif

@@ -26,11 +26,10 @@ static bool gke_shares(const struct shk_labels *labels)
 
 static bool labels_share(const struct shk_gpu_labels *gpu, const struct shk_policy *policy)
 {
-	bool vgpu = shk_str_equals(shk_labels_get(gpu->labels, "nvidia.com/vgpu.present"), "true");
-
 	return (gpu->has_replicas && gpu->replicas > 1) ||
 	       gpu->sharing == SHK_SHARING_TIME_SLICING || gpu->sharing == SHK_SHARING_MPS ||
-	       gpu->product_shared || gke_shares(gpu->labels) || (vgpu && !policy->vgpu_is_card);
+	       gpu->product_shared || gke_shares(gpu->labels) ||
+	       shk_gpu_labels_share_vgpu(gpu, policy);
 }
 
 /* GPU Feature Discovery counts only one of a node's GPU models. So where its labels deny sharing, a
@@ -320,7 +319,7 @@ static bool lists_devices(const struct shk_node_base *base, const struct shk_all
 
 		if (at == base->devices.n)
 			return false;
-		is_same = is_same || base->devices.items[at]->is_shared == are_shared;
+		is_same = is_same || shk_offers_is_soft(base->devices.items[at]) == are_shared;
 	}
 	return is_same;
 }

@@ -3,13 +3,13 @@
 #include <string.h>
 
 #include "matcher.h"
+#include "shared_devices.h"
 #include "shikiri/base/map.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/core/charge.h"
-#include "shikiri/core/shared_claims.h"
+#include "shikiri/core/request.h"
 
-#define MOST_SLICES    ((size_t)128) /* of one node, with GPUs or without */
-#define UNCOUNTED_ROOM 1000          /* for how many a device has room that counts no shares */
+#define MOST_SLICES ((size_t)128) /* of one node, with GPUs or without */
 
 /* --- devices -------------------------------------------------------------------------------- */
 
@@ -125,6 +125,18 @@ static void join_vfio(const struct shk_gpu_labels *labels, const struct shk_devi
 	}
 }
 
+/* No attribute says that a device is a vGPU. As with the device plugin, a MIG slice stays one. */
+static void mark_virtual(const struct shk_device **items, size_t n, struct shk_arena *arena)
+{
+	for (size_t i = 0; i < n; i++) {
+		struct shk_device *marked = SHK_NEW(arena, struct shk_device);
+
+		*marked = *items[i];
+		marked->is_virtual = *marked->profile == '\0';
+		items[i] = marked;
+	}
+}
+
 struct shk_node_devices shk_offers_devices(const struct shk_scale *scale,
 					   const struct shk_node_context *context,
 					   struct shk_arena *arena)
@@ -140,6 +152,8 @@ struct shk_node_devices shk_offers_devices(const struct shk_scale *scale,
 	uint16_t *cards = SHK_NEW_ARRAY(arena, n, uint16_t);
 
 	join_vfio(scale->gpu, items, n, arena);
+	if (shk_gpu_labels_share_vgpu(scale->gpu, scale->policy))
+		mark_virtual(items, n, arena);
 	for (size_t i = 0; i < n; i++) {
 		size_t card = 0;
 
@@ -260,28 +274,25 @@ bool shk_offers_are_tainted(const struct shk_node_devices *devices, const struct
 	return alloc->n_devices > 0;
 }
 
-/* A replica counts once for all pods of its claim, and not at all on a tainted device. */
-static void discount_replicas(const struct shk_node_devices *devices, const char *resource,
-			      const struct shk_resident *residents, size_t n,
-			      struct shk_occupancy *pool)
+/* A claim counts once for all its pods, whichever class it names, and not on a tainted device. */
+static int64_t count_replicas(const struct shk_node_devices *devices, const struct shk_pool *pool,
+			      const struct shk_resident *residents, size_t n)
 {
-	bool are_shared = shk_claims_are_shared(residents, n);
+	struct shk_consumption used[SHK_NODE_DEVICES_MAX];
+	int64_t sum = 0;
 
-	for (size_t i = 0; i < n; i++) {
-		const struct shk_alloc *alloc = residents[i].alloc;
+	shk_devices_consumed(devices, residents, n, used);
+	for (size_t i = 0; i < pool->n_devices; i++) {
+		const struct shk_device *device = devices->items[pool->devices[i]];
 
-		for (size_t k = 0; k < alloc->claims.n; k++) {
-			const struct shk_claim_charge *item = &alloc->claims.items[k];
-
-			if (strcmp(item->amount.resource, resource) != 0)
-				continue;
-
-			bool is_repeated = are_shared && shk_claims_user(residents, i, item->claim);
-
-			pool->used -= is_repeated || is_tainted(devices, &alloc->devices[k]);
-			pool->owner_shares -= is_repeated && !residents[i].infrastructure;
-		}
+		if (device->n_taints == 0)
+			sum += shk_device_replicas_used(device, used[pool->devices[i]]);
 	}
+	for (size_t i = 0; i < n; i++) { /* pods whose claims have not been seen */
+		if (residents[i].alloc->n_devices == 0)
+			sum += shk_vector_get(&residents[i].alloc->resources, pool->resource);
+	}
+	return sum;
 }
 
 void shk_offers_occupy(const struct shk_node_base *base, const struct shk_resident *residents,
@@ -297,12 +308,17 @@ void shk_offers_occupy(const struct shk_node_base *base, const struct shk_reside
 
 		if (!pool->devices || pool->is_given)
 			continue;
-		if (shk_pool_is_soft(pool->kind))
-			discount_replicas(&base->devices, pool->resource, residents, n_residents,
-					  &pools[i]);
-		else
+		if (!shk_pool_is_soft(pool->kind)) {
 			pools[i].used =
 			    pool->allocatable - (int64_t)count_free(&base->devices, pool, taken);
+			continue;
+		}
+
+		int64_t of_infrastructure = pools[i].used - pools[i].owner_shares;
+
+		pools[i].used = count_replicas(&base->devices, pool, residents, n_residents);
+		pools[i].owner_shares =
+		    pools[i].used > of_infrastructure ? pools[i].used - of_infrastructure : 0;
 	}
 }
 
@@ -353,7 +369,7 @@ void shk_offers_judge(const struct shk_node_devices *devices, struct shk_pool *p
 	for (size_t i = 0; i < pool->n_devices; i++) {
 		const struct shk_device *device = devices->items[pool->devices[i]];
 
-		is_soft = is_soft || device->is_shared;
+		is_soft = is_soft || shk_offers_is_soft(device);
 		is_slice = is_slice || *device->profile;
 		if (is_dearer(devices, pool, pool->devices[i], dearest))
 			dearest = pool->devices[i];
@@ -379,7 +395,7 @@ static int64_t size_without(const struct shk_node_devices *devices, const struct
 		const struct shk_device *device = devices->items[pool->devices[i]];
 
 		if (!shk_device_set_has(&excluded, pool->devices[i]))
-			shares += device->shares > 0 ? device->shares : UNCOUNTED_ROOM;
+			shares += shk_device_replicas(device);
 	}
 	return shares;
 }

@@ -22,6 +22,12 @@ static inline void shk_device_set_add(struct shk_device_set *set, size_t device)
 	set->bits[device / 64] |= UINT64_C(1) << device % 64;
 }
 
+/* Whether its user shares hardware with others, on this node or on the same host. */
+static inline bool shk_offers_is_soft(const struct shk_device *device)
+{
+	return device->is_shared || device->is_virtual;
+}
+
 /* Whether the device is a whole GPU, not a MIG slice. */
 bool shk_offers_is_whole(const struct shk_device *device);
 /* Of two devices of one GPU: whether they share hardware. */

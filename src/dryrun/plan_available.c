@@ -209,6 +209,27 @@ static const struct shk_claim *make_pod(struct search *search, const struct mode
 	return shk_planner_admit(&search->planner, &pod);
 }
 
+/* A DRA device that is shared without limit charges each pod in full. No more than the node's GPUs
+ * are available all the same. */
+static int64_t count_parts(const struct shk_node *before, size_t pool,
+			   const struct shk_alloc *alloc)
+{
+	const struct shk_node_base *base = before->base;
+	int64_t parts = alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS];
+	int64_t left = 0;
+
+	if (!base->pools[pool].devices || !shk_pool_is_soft(base->pools[pool].kind))
+		return parts;
+	for (size_t i = 0; i < base->n_pools; i++)
+		left =
+		    shk_add_saturated(left, base->pools[i].stock.parts[SHK_UNIT_GPU_EQUIVALENTS]);
+	for (size_t i = 0; i < before->n_residents && left > 0; i++)
+		left -= before->residents[i].alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS];
+	if (left < 0)
+		return 0;
+	return parts < left ? parts : left;
+}
+
 /* The first of the n spots on which a pod with count devices fits, or n. With `places`, it stays
  * there. */
 static size_t try_pod(struct search *search, const struct model *model, const struct spot *spots,
@@ -240,8 +261,8 @@ static size_t try_pod(struct search *search, const struct model *model, const st
 		const struct shk_alloc *alloc = shk_draft_place(
 		    &planner->draft, &question, &decision, at, planner->moment.now_s);
 
-		search->parts =
-		    shk_add_saturated(search->parts, alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS]);
+		search->parts = shk_add_saturated(
+		    search->parts, count_parts(candidates[at].node, spots[at].pool, alloc));
 	}
 	shk_arena_fini(&scratch);
 	return at;

@@ -173,6 +173,9 @@ static const struct shk_device *copy_devices(struct shk_block *block, const stru
 		device.card = copy_word(block, device.card, before->card, last.card);
 		device.pci_bus_id = shk_block_text(block, device.pci_bus_id);
 		device.taints = copy_taints(block, &device);
+		if (device.policies)
+			device.policies =
+			    shk_block_copy(block, device.policies, sizeof *device.policies);
 		device.attributes = copy_attributes(block, &device, before, last.attributes);
 		if (devices)
 			devices[i] = device;

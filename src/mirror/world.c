@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/core/given.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/leaving.h"
@@ -432,6 +433,17 @@ void shk_world_alloc_move(struct shk_world *world, const char *uid, enum shk_all
 	replace(world, old, &alloc);
 }
 
+static void read_consumption(struct shk_world *world, const struct shk_pod *pod)
+{
+	struct shk_alloc_object *old = shk_edition_alloc(world->next, pod->uid);
+	struct shk_arena scratch = {0};
+	struct shk_alloc alloc = old->alloc;
+
+	if (shk_alloc_read_consumption(&world->next->view, pod, &scratch, &alloc))
+		replace(world, old, &alloc);
+	shk_arena_fini(&scratch);
+}
+
 void shk_world_alloc_pod(struct shk_world *world, const struct shk_pod *pod)
 {
 	struct shk_alloc_object *old = shk_edition_alloc(world->next, pod->uid);
@@ -439,6 +451,10 @@ void shk_world_alloc_pod(struct shk_world *world, const struct shk_pod *pod)
 
 	if (!old)
 		return;
+	if (old->alloc.claims.n > 0) {
+		read_consumption(world, pod);
+		old = shk_edition_alloc(world->next, pod->uid);
+	}
 	alloc = old->alloc;
 	if (pod->grace_s > alloc.grace_s)
 		alloc.grace_s = pod->grace_s;

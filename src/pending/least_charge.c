@@ -13,6 +13,7 @@ struct least_offer {
 	struct shk_charge charge;
 	int64_t most;       /* devices on one node */
 	int64_t most_parts; /* GPU-equivalents of one device, in the pool where that is highest */
+	int64_t shared_mib; /* of the largest device that is charged by memory; or 0 */
 };
 
 static void lower(struct shk_charge *least, const struct shk_charge *charge)
@@ -41,9 +42,14 @@ static void add_offer(struct least_charges *charges, const struct shk_pool *pool
 	const char *resource = pool->resource;
 	int64_t parts = charge->parts[SHK_UNIT_GPU_EQUIVALENTS];
 	uint32_t at = (uint32_t)charges->index.n;
+	bool is_divisible =
+	    pool->devices && shk_pool_is_soft(pool->kind) && pool->weight.replicas == 1;
+	int64_t shared_mib = is_divisible ? pool->weight.gib * 1024 : 0;
 
 	if (find(charges, resource, model, &at)) {
 		lower(&charges->items[at].charge, charge);
+		if (charges->items[at].shared_mib < shared_mib)
+			charges->items[at].shared_mib = shared_mib;
 		if (charges->items[at].most < pool->capacity)
 			charges->items[at].most = pool->capacity;
 		if (charges->items[at].most_parts < parts)
@@ -52,7 +58,7 @@ static void add_offer(struct least_charges *charges, const struct shk_pool *pool
 	}
 	charges->items = shk_arena_grow(charges->arena, charges->items, at, &charges->cap,
 					sizeof *charges->items);
-	charges->items[at] = (struct least_offer){*charge, pool->capacity, parts};
+	charges->items[at] = (struct least_offer){*charge, pool->capacity, parts, shared_mib};
 	(void)shk_map_add(&charges->index,
 			  shk_arena_printf(charges->arena, "%s %s", resource, model), at);
 }
@@ -180,6 +186,19 @@ static void add_amount(const struct least_charges *charges, const struct shk_amo
 	}
 }
 
+/* A request for memory costs at least its part of the largest shared device. */
+static void reduce_to_share(const struct least_charges *charges, const struct shk_device_ask *ask,
+			    const char *resource, struct shk_alloc *alloc)
+{
+	int64_t memory_mib = ask->capacity.memory_mib;
+	uint32_t at = 0;
+
+	if (memory_mib > 0 && find(charges, resource, alloc->model, &at) &&
+	    memory_mib < charges->items[at].shared_mib)
+		alloc->charge =
+		    shk_charge_fraction(alloc->charge, memory_mib, charges->items[at].shared_mib);
+}
+
 /* The least in each unit. A resource name counts only if every alternative has it. */
 static void add_request(const struct least_charges *charges,
 			const struct shk_device_request *request, struct shk_amount *items,
@@ -198,6 +217,7 @@ static void add_request(const struct least_charges *charges,
 					.charge.known = {true, true, true, true}};
 
 		add_amount(charges, &amount, &one);
+		reduce_to_share(charges, ask, amount.resource, &one);
 		lower(&least, &one.charge);
 		if (strcmp(amount.resource, request->resource) != 0)
 			fewest = 0;

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "device_capacity.h"
 #include "device_selectors.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/resource.h"
@@ -223,6 +224,7 @@ static struct shk_device make_device(struct shk_arena *arena, const struct devic
 	    .shares = draft->is_shared ? capacity_of(draft->capacity, "shares") : 0,
 	    .units = units_of(draft),
 	    .is_shared = draft->is_shared,
+	    .policies = draft->is_shared ? device_policies_read(arena, draft->capacity) : NULL,
 	    .has_counters = json_array_size(draft->counters) > 0,
 	};
 }
@@ -466,17 +468,20 @@ static struct shk_device_ask make_ask(struct shk_arena *arena, const struct want
 	struct shk_device_ask ask = {
 	    .resource = class_name(arena, want),
 	    .count = want_count(want),
+	    .capacity = device_capacity_requests_read(want->capacity),
 	    .selectors = device_selectors_read(arena, want->selectors, want->capacity)};
 
 	device_tolerations_read(arena, want->tolerations, &ask);
 	return ask;
 }
 
+/* Two requests for a share may get the same device, unlike one request for two. */
 static bool can_merge(const struct shk_device_ask *a, const struct shk_device_ask *b)
 {
 	return strcmp(a->resource, b->resource) == 0 &&
 	       shk_str_equals(a->selectors, b->selectors) &&
-	       a->n_tolerations + b->n_tolerations == 0;
+	       a->n_tolerations + b->n_tolerations == 0 && a->capacity.shares == 0 &&
+	       a->capacity.memory_mib == 0;
 }
 
 static void add_ask(struct shk_resource_claim *claim, struct shk_device_ask *asks,

@@ -1,7 +1,7 @@
 dep_m = cc.find_library('m', required: false)
 lib_wire = static_library('wire',
   'body.c', 'budget.c', 'cluster.c', 'configuration.c', 'custom_resource.c', 'gpu_hints.c',
-  'device_selectors.c', 'devices.c', 'document_conflicts.c',
+  'device_capacity.c', 'device_selectors.c', 'devices.c', 'document_conflicts.c',
   'document_encode.c', 'document_kinds.c', 'documents.c', 'doors.c', 'edit.c', 'extender.c',
   'extender_encode.c', 'fields.c', 'items.c', 'json.c', 'lex.c', 'list.c', 'locate.c', 'node.c',
   'objects.c', 'owner.c', 'placement.c', 'pod.c', 'policy.c', 'preempt.c', 'preferences.c', 'quota.c', 'report.c',

@@ -91,7 +91,10 @@ def device(name: str, attributes: dict, capacity: dict, short: dict) -> dict:
         capacity = {**capacity, "shares": short["shares"]}
     made = {"name": name, "attributes": {k: {"string": v} for k, v in attributes.items()},
             "capacity": {k: {"value": text(v)} for k, v in capacity.items()}}
-    return {**made, "allowMultipleAllocations": True} if "shares" in short else made
+    if "shares" not in short:
+        return made
+    return {**made, "allowMultipleAllocations": True, "capacity": {
+        k: {"value": text(v), "requestPolicy": {"default": "1" if k == "shares" else "0"}} for k, v in capacity.items()}}
 
 
 def devices(node_name: str, short: dict) -> list[dict]:

@@ -50,6 +50,9 @@ struct shk_pick {
 	uint16_t request; /* index into the claim's requests; n_requests: named by a container */
 };
 
+/* What the pick takes of its device, if that is shared. */
+struct shk_consumption shk_estimate_consumption(const struct shk_estimate *estimate,
+						struct shk_pick pick);
 /* Picks free devices of a DRA pool, except for claims that have theirs. ret_picks has room for
  * SHK_NODE_DEVICES_MAX. Returns false if too few are free. */
 bool shk_estimate_pick(const struct shk_estimate *estimate, const struct shk_pool *pool,

@@ -43,6 +43,7 @@ struct shk_newcomer {
 	const struct shk_pool *const *pools; /* NULL among them: not offered */
 	const struct shk_amount *asks;       /* parallel to the pools */
 	size_t n;
+	const struct shk_charge *charge; /* tells its part of a shared DRA device; may be NULL */
 };
 
 bool shk_barrier_admits(struct shk_barrier barrier, const char *domain, enum shk_level level);

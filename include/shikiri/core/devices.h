@@ -39,6 +39,29 @@ struct shk_attribute {
 	enum shk_attribute_type type;
 };
 
+#define SHK_VALID_VALUES_MAX 10 /* as in the API */
+
+/* The requestPolicy of one capacity of a shared device. Zeroed, it accepts any amount. */
+struct shk_request_policy {
+	int64_t default_amount;
+	int64_t min;
+	int64_t max; /* these two: 0 if there is none */
+	int64_t step;
+	int64_t values[SHK_VALID_VALUES_MAX]; /* ascending */
+	size_t n_values;
+};
+
+struct shk_request_policies {
+	struct shk_request_policy shares;
+	struct shk_request_policy memory_mib;
+};
+
+/* What a request takes of a shared device. */
+struct shk_consumption {
+	int32_t shares;
+	int32_t memory_mib;
+};
+
 /* One device of a ResourceSlice; of an allocation what the ledger keeps: the first six. */
 struct shk_device {
 	const char *driver;
@@ -56,10 +79,12 @@ struct shk_device {
 	int64_t shares;    /* so many may be had of it; 0: nobody counts them */
 	uint32_t units;    /* of the card's memory, a bit each: who shares one excludes the other */
 	bool is_shared;    /* by several at once, without a wall */
+	bool is_virtual;   /* a vGPU that counts as shared; set only among a node's devices */
 	bool has_counters; /* it may overlap with other devices */
 	uint64_t digest;   /* shk_cel_digest; 0: it is like no other device */
 	const struct shk_attribute *attributes;
 	size_t n_attributes;
+	const struct shk_request_policies *policies; /* of a shared device; NULL: both are zeroed */
 };
 
 struct shk_slice {
@@ -85,6 +110,7 @@ struct shk_device_ask {
 	const char *selectors; /* as in a class */
 	const struct shk_toleration *tolerations;
 	size_t n_tolerations;
+	struct shk_consumption capacity; /* capacity.requests; 0: not stated */
 };
 
 /* A device that was given for a request. */

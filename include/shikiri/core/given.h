@@ -16,6 +16,7 @@ struct shk_gift {
 	const struct shk_device *device;
 	struct shk_weight weight; /* of all of it, and */
 	struct shk_charge charge; /* what was taken */
+	struct shk_consumption consumed;
 };
 
 struct shk_gifts {
@@ -38,6 +39,11 @@ struct shk_gifts shk_gifts_pick(const struct shk_claim *claim, const struct shk_
 const struct shk_node *shk_gifts_apply(const struct shk_gifts *gifts, const struct shk_view *view,
 				       const struct shk_node *node, struct shk_arena *arena,
 				       struct shk_claim *claim);
+
+/* The ledger does not store what a claim takes of a shared device, so this reads it from the pod's
+ * claims. Returns whether the allocation has changed. */
+bool shk_alloc_read_consumption(const struct shk_view *view, const struct shk_pod *pod,
+				struct shk_arena *arena, struct shk_alloc *alloc);
 
 /* The devices of such a node, for the allocation. */
 const struct shk_device *shk_gifts_devices(const struct shk_node_base *base,

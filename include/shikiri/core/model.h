@@ -363,6 +363,7 @@ struct shk_claim_charge {
 	const char *claim; /* its UID; "" if no other pod can share it */
 	struct shk_amount amount;
 	int64_t parts[SHK_UNIT_COUNT];
+	struct shk_consumption consumed; /* of an allocated device that is shared. Not stored */
 	bool is_waived; /* another pod pays for the claim; the parts are not in this pod's charge */
 };
 

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "offers.h"
+#include "shared_devices.h"
 #include "shikiri/base/units.h"
 
 struct cached_node {
@@ -80,8 +82,9 @@ static void add_newcomer(struct shk_closure *closure, const struct shk_newcomer 
 	enum shk_level level = SHK_LEVEL_MIG;
 
 	for (size_t i = 0; i < newcomer->n; i++) {
-		if (newcomer->pools[i] == pool)
-			closure->free.count -= newcomer->asks[i].count;
+		if (shk_offers_share_devices(pool, newcomer->pools[i]))
+			closure->free.count -= shk_pool_replicas_taken(
+			    pool, newcomer->asks[i].count, newcomer->charge);
 	}
 	if (closure->free.count < 0)
 		closure->free.count = 0;
