@@ -7,6 +7,7 @@
 #include "shikiri/advice/repartition.h"
 #include "shikiri/base/bundle.h"
 #include "shikiri/base/clock.h"
+#include "shikiri/core/device_classes.h"
 #include "shikiri/core/document_check.h"
 #include "shikiri/core/group_census.h"
 #include "shikiri/core/group_size.h"
@@ -336,6 +337,7 @@ static void build(struct world *world)
 		    shk_snapshot_lists(cluster->storage, cluster->n_storage, kind);
 	world->policy.device_classes = cluster->device_classes;
 	world->policy.n_device_classes = cluster->n_device_classes;
+	(void)shk_device_classes_learn(&world->policy, slices, cluster->n_slices, world->arena);
 	shk_tenancy_build(world->arena, &world->documents, cluster->namespaces,
 			  cluster->n_namespaces, &world->tenancy);
 	for (size_t i = 0; i < cluster->n_nodes; i++)

@@ -459,7 +459,7 @@ static bool too_small(struct shk_case *c, struct shk_look *look, struct shk_verd
 
 /* Whether somebody else's borrowed allocation sits in a pool, and can be taken back. */
 static bool has_borrower(const struct shk_case *c, const struct shk_look *look,
-			 const char *resource)
+			 const struct shk_pool *pool)
 {
 	const struct shk_payee payee = shk_case_payee(c, true);
 
@@ -467,7 +467,7 @@ static bool has_borrower(const struct shk_case *c, const struct shk_look *look,
 		const struct shk_alloc *alloc = look->node->residents[i].alloc;
 
 		if (strcmp(alloc->tenant, c->identity->tenant_name) != 0 &&
-		    shk_vector_get(&alloc->resources, resource) > 0 &&
+		    shk_offers_is_held_by(look->node->base, pool, alloc) &&
 		    !shk_offers_are_tainted(&look->node->base->devices, alloc) &&
 		    shk_toll_of(&payee, alloc) == SHK_TOLL_BORROWED)
 			return true;
@@ -486,7 +486,7 @@ static bool reclaimable(struct shk_case *c, struct shk_look *look, struct shk_ve
 		if (!is_full(c, look, i))
 			continue;
 		full = true;
-		if (!has_borrower(c, look, look->asks[i].resource))
+		if (!has_borrower(c, look, look->pools[i]))
 			return false;
 	}
 	return full && say(verdict, SHK_REASON_RECLAIM_NEEDED, NULL, 0, 0);

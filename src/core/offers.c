@@ -9,6 +9,7 @@
 #include "shikiri/core/charge.h"
 #include "shikiri/core/request.h"
 
+#define STOCK_RANKS 4
 #define MOST_SLICES ((size_t)128) /* of one node, with GPUs or without */
 
 /* --- devices -------------------------------------------------------------------------------- */
@@ -339,6 +340,19 @@ bool shk_offers_share_devices(const struct shk_pool *a, const struct shk_pool *b
 	return false;
 }
 
+bool shk_offers_is_held_by(const struct shk_node_base *base, const struct shk_pool *pool,
+			   const struct shk_alloc *alloc)
+{
+	for (size_t i = 0; i < alloc->resources.n; i++) {
+		const struct shk_amount *held = &alloc->resources.items[i];
+
+		if (held->count > 0 &&
+		    shk_offers_share_devices(pool, shk_node_pool(base, held->resource)))
+			return true;
+	}
+	return false;
+}
+
 int64_t shk_offers_price(const struct shk_weight *weight)
 {
 	struct shk_charge charge;
@@ -420,9 +434,12 @@ static void stock(const struct shk_node_devices *devices, struct shk_pool *pool,
 	}
 }
 
-static bool has_slices(const struct shk_pool *pool)
+/* A GPU counts before its slices, and under a device plugin's name before that of a class. */
+static int stock_rank(const struct shk_pool *pool)
 {
-	return pool->kind == SHK_POOL_MIG || pool->kind == SHK_POOL_SHARED_MIG;
+	bool has_slices = pool->kind == SHK_POOL_MIG || pool->kind == SHK_POOL_SHARED_MIG;
+
+	return 2 * has_slices + (pool->name.kind == SHK_RESOURCE_IS_DEVICE);
 }
 
 static int by_resource(const void *a, const void *b)
@@ -515,12 +532,12 @@ size_t shk_offers_add(const struct shk_node_devices *devices, const struct shk_p
 		pool->allocatable = size_without(devices, pool, tainted(devices));
 		if (pool->capacity < pool->allocatable) /* a tainted device hid smaller ones */
 			pool->capacity = pool->allocatable;
-		if (!has_slices(pool))
-			stock(devices, pool, &counted);
 	}
-	for (size_t i = 0; i < n_pools; i++) { /* a GPU counts before its slices */
-		if (pools[i].devices && has_slices(&pools[i]))
-			stock(devices, &pools[i], &counted);
+	for (int rank = 0; rank < STOCK_RANKS; rank++) {
+		for (size_t i = 0; i < n_pools; i++) {
+			if (pools[i].devices && stock_rank(&pools[i]) == rank)
+				stock(devices, &pools[i], &counted);
+		}
 	}
 	shk_sort(pools, n_pools, n_pools, sizeof *pools, by_resource);
 	return n_pools;

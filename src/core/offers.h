@@ -61,6 +61,9 @@ size_t shk_offers_find(const struct shk_node_devices *devices, const char *drive
 		       const char *name);
 /* Whether they are one pool, or two DRA pools with a device in common. b may be NULL. */
 bool shk_offers_share_devices(const struct shk_pool *a, const struct shk_pool *b);
+/* Whether the allocation is in the pool, or in one that shares devices with it. */
+bool shk_offers_is_held_by(const struct shk_node_base *base, const struct shk_pool *pool,
+			   const struct shk_alloc *alloc);
 /* Kind, weight and whether it is what its name promises, from its devices. */
 void shk_offers_judge(const struct shk_node_devices *devices, struct shk_pool *pool);
 /* The GPU-equivalents of one unit, in parts. */

@@ -76,6 +76,9 @@ const char *shk_reason_text(enum shk_reason reason, const char *subject,
 	const struct shk_reason_row *row = shk_reason_row(reason);
 	const char *shown = row->has_subject ? subject : NULL;
 
+	/* A node that bind has refused keeps only the reason. */
+	if (!shown && shk_str_ends(row->sentence, " for"))
+		shown = "these GPUs";
 	if (put_text(row, shown, buf) >= SHK_REASON_TEXT_SIZE && shown &&
 	    shk_str_starts(shown, SHK_RESOURCE_PREFIX))
 		(void)put_text(row, shown + strlen(SHK_RESOURCE_PREFIX), buf);

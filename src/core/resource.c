@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "shikiri/base/str.h"
+#include "shikiri/core/device_classes.h"
 #include "shikiri/core/geometry.h"
 
 #define MIG_PREFIX    SHK_RESOURCE_PREFIX "mig-"
@@ -149,16 +150,21 @@ bool shk_resource_names_class(const char *name, const struct shk_policy *policy)
 	return i < policy->n_device_classes || shk_str_starts(name, SHK_CLASS_PREFIX);
 }
 
-/* By the name of a class that the policy lists, or by a resource that one of these stands for. */
+/* By the name of a class of GPUs, or by a resource that one of these stands for. */
 static bool is_device(const char *name, const struct shk_policy *policy)
 {
 	if (!policy)
 		return false;
+
+	const struct shk_device_class *named = shk_resource_class(name, policy);
+
+	if (named)
+		return shk_device_class_has_gpus(named, policy);
 	if (shk_str_starts(name, SHK_CLASS_PREFIX))
 		return shk_policy_has_class(policy, name + strlen(SHK_CLASS_PREFIX));
 	for (size_t i = 0; i < policy->n_device_classes; i++) {
 		if (strcmp(policy->device_classes[i].resource, name) == 0 &&
-		    shk_policy_has_class(policy, policy->device_classes[i].name))
+		    shk_device_class_has_gpus(&policy->device_classes[i], policy))
 			return true;
 	}
 	return false;

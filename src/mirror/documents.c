@@ -29,6 +29,8 @@ static void copy_device_classes(const struct shk_policy *from, struct shk_policy
 		    .selectors =
 			shk_arena_strdup(&object->arena, from->device_classes[i].selectors),
 		    .fault = shk_arena_strdup(&object->arena, from->device_classes[i].fault),
+		    .matches_gpu = from->device_classes[i].matches_gpu,
+		    .matches_other = from->device_classes[i].matches_other,
 		};
 	object->policy.device_classes = classes;
 	object->policy.n_device_classes = n;

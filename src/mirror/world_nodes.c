@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/core/device_classes.h"
 #include "shikiri/core/selector_index.h"
 #include "shikiri/mirror/gpu_health.h"
 
@@ -103,18 +104,33 @@ static void judge_all(struct shk_world *world)
 	shk_world_recount(world);
 }
 
+static void learn_classes(const struct shk_edition *edition, struct shk_policy *policy,
+			  struct shk_arena *arena)
+{
+	struct shk_object **all = shk_index_all(&edition->slices, arena);
+
+	for (size_t i = 0; i < edition->slices.n; i++) {
+		const struct shk_slices_object *slices = (struct shk_slices_object *)all[i];
+
+		(void)shk_device_classes_learn(policy, slices->items, slices->n, arena);
+	}
+}
+
 static void rule(struct shk_world *world, const struct shk_policy *policy,
 		 const struct shk_device_class *classes, size_t n_classes)
 {
 	struct shk_edition *edition = world->next;
 	struct shk_policy_object *old = edition->policy;
 	struct shk_policy next = *policy;
+	struct shk_arena scratch = {0};
 
 	next.device_classes = classes;
 	next.n_device_classes = n_classes;
+	learn_classes(edition, &next, &scratch);
 	world->changed = true;
 	world->loosened = true;
 	edition->policy = shk_policy_object_new(&next);
+	shk_arena_fini(&scratch);
 	shk_object_unref(&old->head);
 	judge_all(world);
 }
@@ -123,8 +139,16 @@ static void rule(struct shk_world *world, const struct shk_policy *policy,
 void shk_world_policy(struct shk_world *world, struct shk_policy_object *policy)
 {
 	const struct shk_policy *now = &world->next->policy->policy;
+	struct shk_arena scratch = {0};
+	struct shk_device_class *classes =
+	    SHK_NEW_ARRAY(&scratch, now->n_device_classes, struct shk_device_class);
 
-	rule(world, &policy->policy, now->device_classes, now->n_device_classes);
+	for (size_t i = 0; i < now->n_device_classes; i++) { /* dra.drivers may have changed */
+		classes[i] = now->device_classes[i];
+		classes[i].matches_gpu = classes[i].matches_other = false;
+	}
+	rule(world, &policy->policy, classes, now->n_device_classes);
+	shk_arena_fini(&scratch);
 }
 
 void shk_world_device_classes(struct shk_world *world, const struct shk_device_class *classes,

@@ -6,6 +6,7 @@
 #include "pods.h"
 #include "policy.h"
 #include "reconcile.h"
+#include "shikiri/core/device_classes.h"
 
 #define FREE_AGAIN_MS INT64_C(5000)
 
@@ -168,6 +169,9 @@ static void slices_listed(struct shk_step *step, const struct shk_listed *listed
 enum shk_status shk_slices_take(struct shk_step *step, const struct shk_fact *facts, size_t n,
 				struct shk_error *err)
 {
+	struct shk_policy policy = step->world.next->policy->policy;
+	const struct shk_slice **put = SHK_NEW_ARRAY(&step->arena, n, const struct shk_slice *);
+	size_t n_put = 0;
 	bool are_new = false;
 
 	for (size_t i = 0; i < n; i++) {
@@ -179,6 +183,13 @@ enum shk_status shk_slices_take(struct shk_step *step, const struct shk_fact *fa
 			shk_world_slice_gone(&step->world, fact->slice.node, fact->slice.name);
 		else
 			are_new = put_slice(step, &fact->slice) || are_new;
+		if (fact->op == SHK_FACT_PUT)
+			put[n_put++] = &fact->slice;
+	}
+	if (shk_device_classes_learn(&policy, put, n_put, &step->arena)) {
+		shk_world_device_classes(&step->world, policy.device_classes,
+					 policy.n_device_classes);
+		return shk_policy_adopt(step, err);
 	}
 	return are_new ? shk_devices_review(step, err) : SHK_OK;
 }

@@ -32,7 +32,9 @@ def test_dra_drivers_selects_the_devices_that_are_gpus(make_daemon):
 
 
 def test_dra_classes_selects_the_claims_that_are_charged(make_daemon):
-    daemon = make_daemon([shapes.device_class("fast", None), shapes.claim("c", "nlp", "fast"),
+    fast = shapes.device_class("fast", None)
+    fast["spec"]["selectors"] = [{"cel": {"expression": "1.5 > 1.0"}}]  # outside the supported CEL
+    daemon = make_daemon([fast, shapes.claim("c", "nlp", "fast"),
                           shapes.node("n", {}, {}), shapes.resource_slice("n", [shapes.device(0)])], shapes.ALL_LENT)
     for classes, charge in ([], None), (["fast"], "1"):
         set_policy(daemon, dra={"classes": classes})

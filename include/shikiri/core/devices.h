@@ -21,6 +21,8 @@ struct shk_device_class {
 	const char *resource;  /* extendedResourceName, else the prefix and its name */
 	const char *selectors; /* NULL: none; "": they cannot be read */
 	const char *fault;
+	bool matches_gpu; /* these two: among the devices seen so far (device_classes.h) */
+	bool matches_other;
 };
 
 enum shk_attribute_type {
