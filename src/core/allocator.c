@@ -299,6 +299,16 @@ static void add_request(struct shk_estimate *estimate, size_t index, struct shk_
 	shk_basket_put(&estimate->basket, amount.resource, amount.count)->by_device = true;
 }
 
+/* A node is known by its first GPU's model, but bind charges the model that the pod gets. */
+static const char *model_of(const struct shk_node_base *base, const struct option *option)
+{
+	for (size_t i = 0; i < base->devices.n; i++) {
+		if (shk_device_set_has(&option->selected, i) && *base->devices.items[i]->product)
+			return base->devices.items[i]->product;
+	}
+	return base->product;
+}
+
 static void add_requests(struct shk_estimate *estimate)
 {
 	const struct shk_claim *claim = estimate->claim;
@@ -318,6 +328,7 @@ static void add_requests(struct shk_estimate *estimate)
 		taken = shk_offers_taken(&node->base->devices, node->residents, node->n_residents);
 	for (size_t i = 0; i < claim->n_requests; i++)
 		add_request(estimate, i, &taken);
+	estimate->alloc.model = model_of(node->base, estimate->choices->chosen);
 	estimate->alloc.resources = (struct shk_vector){basket->items, basket->n};
 }
 

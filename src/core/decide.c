@@ -570,13 +570,13 @@ struct shk_hold shk_hold_make(const struct shk_claim *claim, const struct shk_id
 	    .subtenant = subtenant_name(identity),
 	    .domain = identity->domain,
 	    .priority = claim->priority,
-	    .model = node->base->product,
 	    .node_pool = shk_node_pool_name(node->base),
 	    .node = node->base->facts->name,
 	};
 
 	/* An amount that can't be counted fits nowhere, and takes nothing from anybody. */
 	(void)shk_estimate_cost(claim, node, arena, &cost);
+	hold.model = cost.model;
 	hold.resources = cost.resources;
 	hold.claims = cost.claims;
 	hold.charge = cost.charge;
