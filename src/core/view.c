@@ -23,6 +23,7 @@ const struct shk_node *shk_view_node(const struct shk_view *view, const char *na
 /* Some claims in front of others. */
 struct claim_list {
 	const struct shk_resource_claim *items;
+	size_t n;
 	struct shk_map index; /* by key */
 	struct shk_claims rest;
 };
@@ -50,12 +51,22 @@ static const struct shk_resource_claim *find_listed(const void *context, const c
 										 : existing;
 }
 
+static void visit_listed(const void *context, shk_claim_visitor *visit, void *visitor)
+{
+	const struct claim_list *list = context;
+
+	for (size_t i = 0; i < list->n; i++)
+		visit(visitor, &list->items[i]);
+	if (list->rest.each)
+		list->rest.each(list->rest.context, visit, visitor);
+}
+
 void shk_view_add_claims(struct shk_view *view, const struct shk_resource_claim *claims, size_t n,
 			 struct shk_arena *arena)
 {
 	struct claim_list *list = SHK_NEW(arena, struct claim_list);
 
-	*list = (struct claim_list){.items = claims, .rest = view->claims};
+	*list = (struct claim_list){.items = claims, .n = n, .rest = view->claims};
 	shk_map_init(&list->index, arena, n);
 	for (size_t i = 0; i < n; i++) {
 		char key[CLAIM_KEY_SIZE];
@@ -65,7 +76,8 @@ void shk_view_add_claims(struct shk_view *view, const struct shk_resource_claim 
 		    shk_arena_strdup(arena, claim_key(key, claims[i].namespace_, claims[i].name)),
 		    (uint32_t)i); /* of two the first */
 	}
-	view->claims = (struct shk_claims){.find = find_listed, .context = list};
+	view->claims =
+	    (struct shk_claims){.find = find_listed, .each = visit_listed, .context = list};
 }
 
 const struct shk_resource_claim *shk_view_claim(const struct shk_view *view, const char *namespace_,

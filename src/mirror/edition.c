@@ -233,6 +233,17 @@ static const struct shk_resource_claim *find_claim(const void *context, const ch
 	return found ? &found->claim : NULL;
 }
 
+static void visit_claims(const void *context, shk_claim_visitor *visit, void *visitor)
+{
+	const struct shk_edition *edition = context;
+	struct shk_arena scratch = {0};
+	struct shk_object **all = shk_index_all(&edition->resource_claims, &scratch);
+
+	for (size_t i = 0; i < edition->resource_claims.n; i++)
+		visit(visitor, &((struct shk_claim_object *)all[i])->claim);
+	shk_arena_fini(&scratch);
+}
+
 static void show_network_slices(struct shk_edition *edition)
 {
 	const struct shk_slices_object *slices =
@@ -256,7 +267,8 @@ void shk_edition_show(struct shk_edition *edition)
 	view->doors = edition->doors ? &edition->doors->doors : NULL;
 	view->priority_classes = edition->documents->cluster->classes;
 	view->n_priority_classes = edition->documents->cluster->n_classes;
-	view->claims = (struct shk_claims){.find = find_claim, .context = edition};
+	view->claims =
+	    (struct shk_claims){.find = find_claim, .each = visit_claims, .context = edition};
 	show_network_slices(edition);
 	view->groups = shk_edition_groups_source(&edition->groups);
 	view->storage = shk_edition_storage_source(&edition->storage);

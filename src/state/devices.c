@@ -7,6 +7,7 @@
 #include "policy.h"
 #include "reconcile.h"
 #include "shikiri/core/device_classes.h"
+#include "shikiri/core/held_devices.h"
 
 #define FREE_AGAIN_MS INT64_C(5000)
 
@@ -134,15 +135,18 @@ static const struct shk_slice *find_slice(const struct shk_edition *edition,
 }
 
 /* Returns whether it is a new slice of GPUs. */
-static bool put_slice(struct shk_step *step, const struct shk_slice *slice)
+static bool put_slice(struct shk_step *step, struct shk_held_devices *held,
+		      const struct shk_slice *slice)
 {
 	const struct shk_slice *known = find_slice(step->world.next, slice);
 	struct shk_slice_object *object;
+	struct shk_slice kept;
 
 	if (known && shk_str_equals(known->resource_version, slice->resource_version))
 		return false;
 	note_fault(step, "ResourceSlice", slice->name, slice->fault);
-	object = shk_slice_object_new(slice);
+	kept = known ? shk_held_devices_keep_attributes(held, slice, known) : *slice;
+	object = shk_slice_object_new(&kept);
 	shk_world_slice(&step->world, object);
 	shk_object_unref(&object->head);
 	return !known && shk_policy_has_driver(&step->world.next->policy->policy, slice->driver);
@@ -171,6 +175,7 @@ enum shk_status shk_slices_take(struct shk_step *step, const struct shk_fact *fa
 {
 	struct shk_policy policy = step->world.next->policy->policy;
 	const struct shk_slice **put = SHK_NEW_ARRAY(&step->arena, n, const struct shk_slice *);
+	struct shk_held_devices held = {.view = &step->world.next->view, .arena = &step->arena};
 	size_t n_put = 0;
 	bool are_new = false;
 
@@ -182,7 +187,7 @@ enum shk_status shk_slices_take(struct shk_step *step, const struct shk_fact *fa
 		else if (fact->op == SHK_FACT_GONE)
 			shk_world_slice_gone(&step->world, fact->slice.node, fact->slice.name);
 		else
-			are_new = put_slice(step, &fact->slice) || are_new;
+			are_new = put_slice(step, &held, &fact->slice) || are_new;
 		if (fact->op == SHK_FACT_PUT)
 			put[n_put++] = &fact->slice;
 	}

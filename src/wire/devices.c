@@ -12,6 +12,7 @@
 
 #define DIGEST_FACTOR UINT64_C(0x9e3779b97f4a7c15)
 #define MIB           (INT64_C(1) << 20)
+#define MOST_RESULTS  ((size_t)32) /* of one claim, as in the API */
 #define MOST_ASKS     ((size_t)64) /* sorts of devices in one claim */
 
 /* Names become parts of rows and lists, whoever wrote them; blanks become dashes, as in labels. */
@@ -575,9 +576,8 @@ static void make_asks(struct shk_arena *arena, const struct claim_draft *draft,
 		claim->digest = mix_ask(claim->digest, &asks[i]);
 }
 
-/* "gpu", or "gpu/small" for an alternative. */
-static const char *class_of(struct shk_arena *arena, const struct claim_draft *draft,
-			    const char *name)
+/* "gpu", or "gpu/small" for an alternative. NULL if there is none. */
+static const struct want_draft *find_want(const struct claim_draft *draft, const char *name)
 {
 	size_t len = strcspn(name, "/");
 
@@ -588,13 +588,23 @@ static const char *class_of(struct shk_arena *arena, const struct claim_draft *d
 		    memcmp(request->name, name, len) != 0)
 			continue;
 		if (request->n_alternatives == 0)
-			return class_name(arena, &request->exactly);
+			return &request->exactly;
 		for (size_t k = 0; k < request->n_alternatives && name[len]; k++) {
 			if (shk_str_equals(request->alternatives[k].name, name + len + 1))
-				return class_name(arena, &request->alternatives[k]);
+				return &request->alternatives[k];
 		}
 	}
-	return SHK_RESOURCE_GPU;
+	return NULL;
+}
+
+static uint64_t hash_selectors(const struct want_draft *want)
+{
+	struct shk_arena scratch = {0};
+	const char *text = device_selectors_read(&scratch, want->selectors, want->capacity);
+	uint64_t hash = text && *text ? shk_str_hash(text) : 0;
+
+	shk_arena_fini(&scratch);
+	return hash;
 }
 
 static void make_results(struct shk_arena *arena, const struct claim_draft *draft,
@@ -605,11 +615,13 @@ static void make_results(struct shk_arena *arena, const struct claim_draft *draf
 
 	for (size_t i = 0; i < draft->n_results; i++) {
 		const struct result_draft *result = &draft->results[i];
+		const struct want_draft *want = find_want(draft, or_empty(result->request));
 
 		if (result->is_admin)
 			continue;
 		results[claim->n_results++] = (struct shk_device_result){
-		    .resource = class_of(arena, draft, or_empty(result->request)),
+		    .resource = want ? class_name(arena, want) : SHK_RESOURCE_GPU,
+		    .selectors_hash = want && i < MOST_RESULTS ? hash_selectors(want) : 0,
 		    .driver = plain_word(arena, result->driver),
 		    .pool = plain_word(arena, result->pool),
 		    .device = plain_word(arena, result->device),

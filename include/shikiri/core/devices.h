@@ -123,6 +123,7 @@ struct shk_device_result {
 	const char *device;
 	int64_t shares; /* these two of one that is shared; 0 not stated */
 	int64_t memory_mib;
+	uint64_t selectors_hash; /* shk_str_hash of the request's; 0: none, or unknown */
 };
 
 struct shk_resource_claim {
@@ -145,11 +146,15 @@ struct shk_resource_claim {
 	const char *fault;
 };
 
+typedef void shk_claim_visitor(void *visitor, const struct shk_resource_claim *claim);
+
 /* Where a view has them. */
 struct shk_claims {
 	/* NULL: none of that name was shown. */
 	const struct shk_resource_claim *(*find)(const void *context, const char *namespace_,
 						 const char *name);
+	/* Visits each claim, in any order. */
+	void (*each)(const void *context, shk_claim_visitor *visit, void *visitor);
 	const void *context;
 };
 

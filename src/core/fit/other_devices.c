@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "offers.h"
+#include "shikiri/core/held_devices.h"
 #include "shikiri/core/request.h"
 #include "shikiri/core/resource.h"
 
@@ -24,6 +25,8 @@ struct shk_other_devices {
 	size_t n;
 	const char *uncounted;
 	struct shk_pod_list gone;
+	struct shk_held_devices held;
+	const struct shk_placement *placement;
 	bool has_own_claims; /* the counts then also serve the pods that are like this one */
 };
 
@@ -54,16 +57,41 @@ size_t shk_pod_count_other_asks(const struct shk_view *view, const struct shk_po
 	return n;
 }
 
+/* A device that lacks an attribute while it is in use has matched the selectors that it was
+ * allocated for. */
+static bool matches(struct shk_other_devices *devices, const struct shk_device_ask *ask,
+		    const struct shk_ask_filter *filter, const struct shk_device *device)
+{
+	const struct shk_device_result *result;
+	enum shk_cel_answer of_class;
+	enum shk_cel_answer own;
+
+	if (filter->lacks_class)
+		return false;
+	of_class = shk_filter_test(filter->of_class, device);
+	own = of_class == SHK_CEL_FALSE ? SHK_CEL_FALSE : shk_filter_test(filter->own, device);
+	if (own == SHK_CEL_FALSE)
+		return false;
+	if (of_class != SHK_CEL_ERROR && own != SHK_CEL_ERROR)
+		return of_class != SHK_CEL_NOT_TRUE && own != SHK_CEL_NOT_TRUE;
+	result = shk_held_devices_find(&devices->held, device);
+	return result &&
+	       (of_class == SHK_CEL_TRUE || strcmp(result->resource, ask->resource) == 0) &&
+	       (own == SHK_CEL_TRUE || result->selectors_hash == shk_str_hash(ask->selectors));
+}
+
 /* --- what can be counted ---------------------------------------------------------------------- */
 
 struct reach {
 	bool has_local;
-	bool has_shared; /* among the local ones */
+	bool has_shared; /* among those of the nodes that the pod selects */
 	bool has_others; /* GPUs, or devices that no single node has */
 };
 
-static struct reach find_reach(const struct shk_view *view, const struct shk_ask_filter *filter)
+static struct reach find_reach(struct shk_other_devices *devices, const struct shk_device_ask *ask,
+			       const struct shk_ask_filter *filter)
 {
+	const struct shk_view *view = devices->view;
 	struct reach reach = {.has_local = false};
 
 	for (size_t i = 0; i < view->n_nodes; i++) {
@@ -74,10 +102,13 @@ static struct reach find_reach(const struct shk_view *view, const struct shk_ask
 		for (size_t k = 0; k < base->other_devices.n; k++) {
 			const struct shk_device *device = base->other_devices.items[k];
 
-			if (!shk_ask_filter_admits(filter, device))
+			if (!matches(devices, ask, filter, device))
 				continue;
 			reach.has_local = true;
-			reach.has_shared |= device->is_shared || device->has_counters;
+			reach.has_shared |=
+			    (device->is_shared || device->has_counters) &&
+			    (!devices->placement ||
+			     shk_placement_selects(devices->placement, base->facts));
 		}
 	}
 	for (size_t i = 0; i < view->n_network_slices; i++) {
@@ -103,7 +134,7 @@ static void add_request(struct shk_other_devices *devices, struct request reques
 			name = name ? name : class_of(&request.asks[i]);
 			request.filters[i] =
 			    shk_matcher_ask(devices->matcher, policy, &request.asks[i]);
-			one = find_reach(devices->view, &request.filters[i]);
+			one = find_reach(devices, &request.asks[i], &request.filters[i]);
 		}
 		all.has_local |= one.has_local;
 		all.has_shared |= one.has_shared;
@@ -132,6 +163,8 @@ struct shk_other_devices *shk_other_devices_new(const struct shk_view *view,
 				       matcher ? matcher : shk_matcher_new(arena),
 				       shk_matcher_new(arena),
 				       .requests = SHK_NEW_ARRAY(arena, most, struct request),
+				       .held = {.view = view, .arena = arena},
+				       .placement = pod->placement,
 				       .has_own_claims = pod->has_own_claims};
 	for (size_t i = 0; i < pod->n_claims && i < SHK_CLAIMS_MAX; i++) {
 		const struct shk_resource_claim *claim = shk_pod_claim(view, pod, i);
@@ -215,7 +248,8 @@ struct candidates {
 	bool are_all_free;
 };
 
-static struct candidates list_candidates(const struct shk_node_devices *listed,
+static struct candidates list_candidates(struct shk_other_devices *devices,
+					 const struct shk_node_devices *listed,
 					 const struct shk_device_ask *ask,
 					 const struct shk_ask_filter *filter,
 					 const struct shk_device_set *taken)
@@ -224,7 +258,7 @@ static struct candidates list_candidates(const struct shk_node_devices *listed,
 	int64_t n_matching = 0;
 
 	for (size_t i = 0; i < listed->n; i++) {
-		if (!shk_ask_filter_admits(filter, listed->items[i]))
+		if (!matches(devices, ask, filter, listed->items[i]))
 			continue;
 		n_matching++;
 		found.are_all_free &= !shk_device_set_has(taken, i);
@@ -264,7 +298,7 @@ static void pick(struct shk_other_devices *devices, const struct shk_node_device
 
 		const struct shk_ask_filter filter =
 		    shk_matcher_ask(devices->their_matcher, policy, ask);
-		struct candidates found = list_candidates(listed, ask, &filter, taken);
+		struct candidates found = list_candidates(devices, listed, ask, &filter, taken);
 
 		is_served = found.n_free >= found.n_wanted;
 		for (size_t i = 0; is_served && found.n_wanted > 0; i++) {
@@ -315,14 +349,15 @@ static bool is_allocated_on(const struct shk_node_devices *listed, const struct 
 }
 
 /* Adds the devices that the request could use, and the fewest that it would, to the sum. */
-static bool add_needs(const struct shk_node_devices *listed, const struct request *request,
-		      const struct shk_device_set *taken, bool is_strict, struct candidates *sum)
+static bool add_needs(struct shk_other_devices *devices, const struct shk_node_devices *listed,
+		      const struct request *request, const struct shk_device_set *taken,
+		      bool is_strict, struct candidates *sum)
 {
 	int64_t fewest = INT64_MAX;
 
 	for (size_t i = 0; i < request->n; i++) {
-		const struct candidates found =
-		    list_candidates(listed, &request->asks[i], &request->filters[i], taken);
+		const struct candidates found = list_candidates(devices, listed, &request->asks[i],
+								&request->filters[i], taken);
 
 		if (found.n_free < found.n_wanted ||
 		    (is_strict && request->claim->has_constraints && !found.are_all_free))
@@ -368,7 +403,7 @@ const char *shk_other_devices_lack(struct shk_other_devices *devices,
 		else if (pods && request->n_sharers > 0)
 			fits = is_used(devices, pods, pods->n, request->claim);
 		else
-			fits = add_needs(listed, request, &taken, is_strict, &sum);
+			fits = add_needs(devices, listed, request, &taken, is_strict, &sum);
 		if (!fits)
 			return class_of(request->asks);
 	}

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "other_devices.h"
+#include "shikiri/core/held_devices.h"
 #include "shikiri/core/request.h"
 #include "shikiri/core/resource.h"
 
@@ -14,6 +15,9 @@ struct survey {
 	const char *class_; /* these two are names */
 	const char *claim;  /* NULL if it is generated, so that like pods get the same text */
 	const char *found;
+	struct shk_held_devices held;
+	bool tests_held;     /* as kube-scheduler does for allocationMode All */
+	bool needs_gpu_node; /* on other nodes, kube-scheduler gives up before this request */
 };
 
 static const char *describe(const struct survey *survey, enum shk_cel_answer answer, bool is_class)
@@ -42,12 +46,23 @@ static void test_device(struct survey *survey, const struct shk_device *device)
 
 	if (!is_class)
 		answer = shk_filter_test(survey->filter.own, device);
+	if (answer == SHK_CEL_ERROR && !survey->tests_held &&
+	    shk_held_devices_find(&survey->held, device))
+		return;
 	if (answer != SHK_CEL_TRUE && answer != SHK_CEL_FALSE && !survey->found)
 		survey->found = describe(survey, answer, is_class);
 }
 
+static bool may_try(const struct survey *survey, const struct shk_node_base *base)
+{
+	const struct shk_placement *placement = survey->pod->placement;
+
+	return (base->n_pools > 0 || !survey->needs_gpu_node) &&
+	       (!placement || shk_placement_selects(placement, base->facts));
+}
+
 /* kube-scheduler tries the devices of every driver. A container's resource, which may be NULL,
- * needs none on nodes that a device plugin serves, or that the pod does not select. */
+ * needs none on nodes that a device plugin serves. */
 static void test_cluster(struct survey *survey, const char *resource)
 {
 	const struct shk_view *view = survey->view;
@@ -56,9 +71,7 @@ static void test_cluster(struct survey *survey, const char *resource)
 		const struct shk_node_base *base = view->nodes[i]->base;
 		const struct shk_pool *pool = resource ? shk_node_pool(base, resource) : NULL;
 
-		if ((pool && !pool->devices) ||
-		    (resource && survey->pod->placement &&
-		     !shk_placement_selects(survey->pod->placement, base->facts)))
+		if ((pool && !pool->devices) || !may_try(survey, base))
 			continue;
 		for (size_t k = 0; k < base->devices.n; k++)
 			test_device(survey, base->devices.items[k]);
@@ -79,8 +92,13 @@ static void test_claim(struct survey *survey, const struct shk_resource_claim *c
 		survey->class_ = claim->asks[i].resource + strlen(SHK_CLASS_PREFIX);
 		survey->claim =
 		    survey->pod->has_own_claims && !claim->is_template ? NULL : claim->name;
+		survey->tests_held = claim->asks[i].count == 0;
 		if (!survey->filter.lacks_class)
 			test_cluster(survey, NULL);
+		if (!claim->asks[i].is_alternative &&
+		    (i + 1 == claim->n_asks || !claim->asks[i + 1].is_alternative))
+			survey->needs_gpu_node |=
+			    shk_resource_is_managed(claim->asks[i].resource, survey->view->policy);
 	}
 }
 
@@ -105,7 +123,17 @@ static void test_need(struct survey *survey, const struct shk_need *need)
 const char *shk_matcher_unknown_selector(struct shk_matcher *matcher, const struct shk_view *view,
 					 const struct shk_pod *pod)
 {
-	struct survey survey = {.view = view, .pod = pod, .matcher = matcher};
+	struct survey survey = {.view = view,
+				.pod = pod,
+				.matcher = matcher,
+				.held = {.view = view, .arena = matcher->arena}};
+
+	for (size_t i = 0; i < pod->n_needs; i++) {
+		test_need(&survey, &pod->needs[i]);
+		survey.needs_gpu_node |=
+		    pod->needs[i].count > 0 &&
+		    shk_resource_is_managed(pod->needs[i].resource, view->policy);
+	}
 
 	for (size_t i = 0; i < pod->n_claims && i < SHK_CLAIMS_MAX; i++) {
 		const struct shk_resource_claim *claim = shk_pod_claim(view, pod, i);
@@ -113,8 +141,6 @@ const char *shk_matcher_unknown_selector(struct shk_matcher *matcher, const stru
 		if (claim && !claim->is_allocated)
 			test_claim(&survey, claim);
 	}
-	for (size_t i = 0; i < pod->n_needs; i++)
-		test_need(&survey, &pod->needs[i]);
 	return survey.found;
 }
 
