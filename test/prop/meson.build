@@ -1,6 +1,6 @@
 lib_random = static_library('random_town', 'random_town.c', dependencies: town)
 
-foreach name : ['core', 'guarantees', 'mixed_guarantees', 'node_pools', 'preempt', 'switch']
+foreach name : ['core', 'dra', 'guarantees', 'mixed_guarantees', 'node_pools', 'preempt', 'switch']
   test('prop/' + name,
     executable('prop_' + name, 'prop_' + name + '.c', dependencies: [town, dryrun], link_with: lib_random),
     suite: 'prop', timeout: 300)
