@@ -214,6 +214,8 @@ static void add_node(struct node_sums *sums, const struct shk_node *node)
 		struct pool_sums *kind = &sums->kinds[pool->kind];
 
 		kind->pools++;
+		if (pool->is_repeated)
+			continue;
 		kind->capacity += pool->is_dropped ? 0 : pool->capacity;
 		kind->allocatable += pool->allocatable;
 		kind->used += node->pools[i].used;

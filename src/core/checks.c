@@ -373,7 +373,7 @@ static int64_t free_cards(const struct shk_node *node)
 	int64_t n = 0;
 
 	for (size_t p = 0; p < node->base->n_pools; p++) {
-		if (node->base->pools[p].kind == SHK_POOL_CARD)
+		if (node->base->pools[p].kind == SHK_POOL_CARD && !node->base->pools[p].is_repeated)
 			n += shk_node_free(node, p);
 	}
 	return n;
@@ -389,7 +389,8 @@ static void count_cards(struct shk_case *c)
 		if (node->base->fence != SHK_FITS || node->base->contradiction)
 			continue;
 		for (size_t p = 0; p < node->base->n_pools; p++) {
-			if (node->base->pools[p].kind == SHK_POOL_CARD)
+			if (node->base->pools[p].kind == SHK_POOL_CARD &&
+			    !node->base->pools[p].is_repeated)
 				c->cards_total += node->base->pools[p].allocatable;
 		}
 		c->cards_free += free_cards(node);

@@ -428,7 +428,9 @@ static void stock(const struct shk_node_devices *devices, struct shk_pool *pool,
 		if (shk_device_set_has(counted, device))
 			continue;
 		add_overlapping(devices, device, counted);
-		pool->overlap -= pool->overlap > 0;
+		pool->overlap -= shk_device_replicas(devices->items[device]);
+		if (pool->overlap < 0)
+			pool->overlap = 0;
 		if (shk_charge_weight(weight, weight->replicas, &charge))
 			(void)shk_charge_add(&pool->stock, &charge); /* far below the top */
 	}
@@ -440,6 +442,34 @@ static int stock_rank(const struct shk_pool *pool)
 	bool has_slices = pool->kind == SHK_POOL_MIG || pool->kind == SHK_POOL_SHARED_MIG;
 
 	return 2 * has_slices + (pool->name.kind == SHK_RESOURCE_IS_DEVICE);
+}
+
+/* Slices that could be cut from GPUs have no stock either, but are of another kind. */
+static bool is_repeated(const struct shk_pool *pool, const struct shk_pool *pools, size_t n)
+{
+	if (!pool->devices || pool->name.kind != SHK_RESOURCE_IS_DEVICE || pool->allocatable == 0 ||
+	    pool->stock.parts[SHK_UNIT_COMPUTE_SLICES] > 0)
+		return false;
+	for (size_t i = 0; i < n; i++) {
+		if (pools[i].kind == pool->kind &&
+		    pools[i].stock.parts[SHK_UNIT_COMPUTE_SLICES] > 0)
+			return true;
+	}
+	return false;
+}
+
+static void stock_pools(const struct shk_node_devices *devices, struct shk_pool *pools, size_t n)
+{
+	struct shk_device_set counted = tainted(devices);
+
+	for (int rank = 0; rank < STOCK_RANKS; rank++) {
+		for (size_t i = 0; i < n; i++) {
+			if (pools[i].devices && stock_rank(&pools[i]) == rank)
+				stock(devices, &pools[i], &counted);
+		}
+	}
+	for (size_t i = 0; i < n; i++)
+		pools[i].is_repeated = is_repeated(&pools[i], pools, n);
 }
 
 static int by_resource(const void *a, const void *b)
@@ -502,8 +532,6 @@ static void add_class(const struct shk_node_devices *devices, const struct shk_d
 size_t shk_offers_add(const struct shk_node_devices *devices, const struct shk_policy *policy,
 		      struct shk_arena *arena, struct shk_pool *pools, size_t n_pools)
 {
-	struct shk_device_set counted = tainted(devices);
-
 	for (size_t i = 0; i < policy->n_device_classes && devices->n > 0; i++) {
 		const struct shk_device_class *device_class = &policy->device_classes[i];
 		struct shk_device_set covered = {{0}};
@@ -533,12 +561,7 @@ size_t shk_offers_add(const struct shk_node_devices *devices, const struct shk_p
 		if (pool->capacity < pool->allocatable) /* a tainted device hid smaller ones */
 			pool->capacity = pool->allocatable;
 	}
-	for (int rank = 0; rank < STOCK_RANKS; rank++) {
-		for (size_t i = 0; i < n_pools; i++) {
-			if (pools[i].devices && stock_rank(&pools[i]) == rank)
-				stock(devices, &pools[i], &counted);
-		}
-	}
+	stock_pools(devices, pools, n_pools);
 	shk_sort(pools, n_pools, n_pools, sizeof *pools, by_resource);
 	return n_pools;
 }

@@ -41,6 +41,16 @@ int64_t shk_device_replicas_used(const struct shk_device *device, struct shk_con
 	return larger(used.shares, divide_up(used.memory_mib * THOUSANDTHS, device->memory_mib));
 }
 
+struct shk_weight shk_pool_unit_weight(const struct shk_pool *pool)
+{
+	struct shk_weight weight = pool->weight;
+
+	if (pool->n_devices > 0 && shk_pool_is_soft(pool->kind) && weight.replicas == 1)
+		weight.replicas =
+		    at_most(larger(pool->capacity / (int64_t)pool->n_devices, 1), THOUSANDTHS);
+	return weight;
+}
+
 int64_t shk_pool_replicas_taken(const struct shk_pool *pool, int64_t count,
 				const struct shk_charge *charge)
 {

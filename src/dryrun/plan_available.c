@@ -131,30 +131,16 @@ static struct model *open_model(struct search *search, const struct shk_node_bas
 	return &search->models[search->n_models++];
 }
 
-/* A class whose GPUs all count under another name is no further model. Slices of them are. */
-static bool is_repeated(const struct shk_node_base *base, const struct shk_pool *pool)
-{
-	if (pool->name.kind != SHK_RESOURCE_IS_DEVICE ||
-	    pool->stock.parts[SHK_UNIT_COMPUTE_SLICES] > 0)
-		return false;
-	for (const struct shk_pool *other = base->pools; other < base->pools + base->n_pools;
-	     other++) {
-		if (other->kind == pool->kind && other->stock.parts[SHK_UNIT_COMPUTE_SLICES] > 0)
-			return true;
-	}
-	return false;
-}
-
 static void add_node(struct search *search, size_t index)
 {
 	const struct shk_node *node = search->planner.start->nodes[index];
 
 	for (size_t i = 0; i < node->base->n_pools; i++) {
 		const struct shk_pool *pool = &node->base->pools[i];
-		struct model *model = pool->allocatable > 0 && pool->kind != SHK_POOL_UNKNOWN &&
-					      !is_repeated(node->base, pool)
-					  ? open_model(search, node->base, pool)
-					  : NULL;
+		struct model *model =
+		    pool->allocatable > 0 && pool->kind != SHK_POOL_UNKNOWN && !pool->is_repeated
+			? open_model(search, node->base, pool)
+			: NULL;
 
 		if (!model || shk_node_free(node, i) == 0)
 			continue;

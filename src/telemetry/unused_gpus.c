@@ -2,12 +2,14 @@
 
 #include "shikiri/core/charge.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/core/selector_cache.h"
 #include "shikiri/pending/list.h"
 
 #define MAX_VERDICTS ((size_t)200000) /* per call; further Pending pods are not counted */
 #define ROUNDING     1e-9             /* of a device */
 
 struct survey {
+	struct shk_matcher *matcher;
 	const struct shk_view *view;
 	const struct shk_moment *moment;
 	int64_t ms;
@@ -35,6 +37,13 @@ static void add_node(struct survey *survey, const struct shk_node *node, struct 
 	survey->unusable[survey->n] = unusable;
 	survey->counted[survey->n] = SHK_NEW_ARRAY(arena, node->base->n_pools, double);
 	survey->nodes[survey->n++] = (struct shk_candidate){node->base->facts->name, node};
+}
+
+static bool weigh_free(const struct shk_node *node, size_t at, struct shk_charge *ret_charge)
+{
+	const struct shk_weight weight = shk_pool_unit_weight(&node->base->pools[at]);
+
+	return shk_charge_weight(&weight, shk_node_free(node, at), ret_charge);
 }
 
 /* How many of the requested devices the pool's free ones amount to. */
@@ -116,8 +125,7 @@ static void count_free_devices(struct survey *survey, const struct shk_claim *cl
 			struct shk_charge charge;
 
 			if (taken < ROUNDING || !shk_fit_is_eligible(claim, node) ||
-			    !shk_charge_weight(&node->base->pools[k].weight, shk_node_free(node, k),
-					       &charge))
+			    !weigh_free(node, k, &charge))
 				continue;
 			add_fraction(survey, *row, &charge, taken / units);
 			survey->counted[i][k] += taken / units;
@@ -143,6 +151,8 @@ static void count_pod(struct survey *survey, const struct shk_pod *pod)
 
 	shk_arena_reset(&survey->scratch);
 	shk_claim_build(survey->view, pod, &survey->scratch, &claim);
+	if (pod->n_claims > 0) /* one limit on selectors for the whole survey */
+		claim.matcher = survey->matcher;
 	if (!claim.valid || claim.resources.n == 0 ||
 	    find_free(survey, &claim, NULL) + ROUNDING < (double)claim.resources.items[0].count)
 		return;
@@ -167,8 +177,7 @@ static void count_unusable(const struct survey *survey, size_t at)
 
 	for (size_t i = 0; i < node->base->n_pools; i++) {
 		if (survey->unusable[at][i] == SHK_UNDECIDED || shk_node_free(node, i) == 0 ||
-		    !shk_charge_weight(&node->base->pools[i].weight, shk_node_free(node, i),
-				       &charge))
+		    node->base->pools[i].is_repeated || !weigh_free(node, i, &charge))
 			continue;
 		row.profile = node->base->pools[i].name.profile;
 		row.subject = shk_reason_row(survey->unusable[at][i])->code;
@@ -212,6 +221,7 @@ void shk_unused_gpus_count(const struct shk_edition *edition, const struct shk_p
 	const struct shk_pending_list pending = shk_pending_list(edition, &arena);
 	size_t n_verdicts = 0;
 
+	survey.matcher = shk_matcher_new_shared(&arena);
 	survey.nodes = SHK_NEW_ARRAY(&arena, edition->view.n_nodes, struct shk_candidate);
 	survey.unusable = SHK_NEW_ARRAY(&arena, edition->view.n_nodes, enum shk_reason *);
 	survey.counted = SHK_NEW_ARRAY(&arena, edition->view.n_nodes, double *);

@@ -97,6 +97,7 @@ static void put_pool(const struct shk_node *node, size_t i, struct shk_json *jso
 {
 	const struct shk_pool *pool = &node->base->pools[i];
 	const struct shk_occupancy *occupancy = &node->pools[i];
+	const struct shk_weight each = shk_pool_unit_weight(pool);
 	bool is_open =
 	    shk_node_in_service(node->base) && pool->weight.known && !shk_node_awaits_stop(node, i);
 
@@ -108,7 +109,7 @@ static void put_pool(const struct shk_node *node, size_t i, struct shk_json *jso
 	shk_json_int(json, "capacity", pool->is_dropped ? 0 : pool->capacity);
 	shk_json_int(json, "allocatable", pool->allocatable);
 	/* A GPU that several DeviceClasses cover is in the stock of only one pool. */
-	if (pool->devices && !shk_pool_is_soft(pool->kind))
+	if (pool->devices)
 		shk_json_int(json, "overlap", pool->overlap);
 	shk_json_int(json, "used", occupancy->used);
 	shk_json_int(json, "free", shk_node_free(node, i));
@@ -116,7 +117,7 @@ static void put_pool(const struct shk_node *node, size_t i, struct shk_json *jso
 	shk_json_int(json, "deficit", shk_node_deficit(node, i));
 	shk_json_string(json, "owner", or_empty(occupancy->owner));
 	shk_json_bool(json, "mixed", occupancy->mixed);
-	put_weight(&pool->weight, json, "each");
+	put_weight(&each, json, "each");
 	shk_json_object_end(json);
 }
 

@@ -118,6 +118,13 @@ def test_the_gate_counts_a_share_of_memory(world):
 
 # --- classes and models ---
 
+def test_totals_count_a_shared_gpu_once(make_daemon):
+    daemon = make_daemon([*cluster(a=[shared()]), device_class("any", "true")], tenants())
+    pools = daemon.admin.get(API + "/nodes/a").json()["status"]["pools"]
+    assert [(pool["capacity"] - pool["overlap"], pool["each"]["gpuEquivalents"]) for pool in pools] == [
+        (0, "0.001"), (1000, "0.001")]
+
+
 def test_a_lender_reclaims_through_a_class_that_is_not_listed(make_daemon):
     daemon = make_daemon(lent(device_class("training", H100), *lender(want(a_class="training"))), tenants(owed=2))
     assert victims(daemon) == [["on-h100"]]

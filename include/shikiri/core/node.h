@@ -51,7 +51,12 @@ struct shk_pool {
 	struct shk_resource name;
 	struct shk_charge stock; /* of all that is allocatable, and counts in no pool before it */
 	int64_t overlap; /* DRA: allocatable devices whose hardware is in another pool's stock */
+	bool
+	    is_repeated; /* a DeviceClass whose devices all count in other pools of the same kind */
 };
+
+/* Of one unit of the pool's capacity. A DRA device without shares is counted in thousandths. */
+struct shk_weight shk_pool_unit_weight(const struct shk_pool *pool);
 
 #define SHK_NODE_DEVICES_MAX 1024 /* what DRA gives out beyond that is as if it weren't there */
 
