@@ -87,6 +87,11 @@ func (s Shape) publish(node string, d Device) object {
 		device["allowMultipleAllocations"] = true
 		device["capacity"] = object{"memory": divisible("0", d.memory(), "1Mi"), "shares": divisible("1", strconv.Itoa(d.Replicas), "1")}
 	}
+	if s.ByMemory {
+		memory := divisible("1Mi", d.memory(), "1Mi")
+		memory["requestPolicy"].(object)["default"] = d.memory()
+		device["capacity"] = object{"memory": memory}
+	}
 	if s.OnDemand {
 		device["consumesCounters"] = []any{object{"counterSet": counterSet(d.Card), "counters": d.counters()}}
 	}

@@ -48,6 +48,7 @@ type Shape struct {
 
 	Claimed  bool // DRA gives the devices out, and no device plugin
 	OnDemand bool // so it does, and makes MIG devices when somebody wants them
+	ByMemory bool // shared devices have no shares, and a claim takes all their memory by default
 
 	labels  map[string]string // these two only of a Described shape
 	devices []Device
