@@ -152,8 +152,7 @@ static bool may_go_unseen(void)
 static void remove_object(struct pod *pod)
 {
 	send_pod(pod, "DELETED");
-	pod->gpus = pod->adapters = 0;
-	claim_send(pod, "DELETED");
+	claim_delete(pod);
 	if (pod->node != NO_NODE && may_go_unseen())
 		linger(pod);
 	world.tenants[pod->spec->tenant].freed_ms = world.now_ms;

@@ -86,8 +86,10 @@ void write_resource_claim(struct shk_buf *out, const struct pod *pod)
 		put(out, "]}},");
 	}
 	if (claims_adapter(pod->spec))
-		put(out, "{'name':'" ADAPTER_DRIVER
-			 "','exactly':{'deviceClassName':'" ADAPTER_DRIVER "'}}");
+		put(out,
+		    "{'name':'" ADAPTER_DRIVER "','exactly':{'deviceClassName':'" ADAPTER_DRIVER
+		    "','selectors':[{'cel':{'expression':"
+		    "'device.attributes[device.driver].rdma'}}]}}");
 	drop_comma(out);
 	put(out, "]}}");
 	if (pod->gpus || pod->adapters) {
@@ -102,6 +104,19 @@ void write_resource_claim(struct shk_buf *out, const struct pod *pod)
 	put(out, "}");
 }
 
+/* As bits. */
+static unsigned find_taken(int node, bool are_gpus)
+{
+	unsigned taken = 0;
+
+	FOR_PODS(other) {
+		if (other->claim_node == node)
+			taken |= are_gpus ? other->gpus : other->adapters;
+	}
+	return taken;
+}
+
+/* As with DRANET, an adapter has no attributes while a pod has it. */
 static void put_slice(struct shk_buf *out, int node, const char *driver, int n_devices)
 {
 	bool is_hopper = node_model(node) == MODEL_H100;
@@ -109,9 +124,9 @@ static void put_slice(struct shk_buf *out, int node, const char *driver, int n_d
 	if (n_devices == 0)
 		return;
 	put(out,
-	    "{" API ",'kind':'ResourceSlice','metadata':{'name':'n%d-%s','resourceVersion':'1'},"
+	    "{" API ",'kind':'ResourceSlice','metadata':{'name':'n%d-%s','resourceVersion':'%d'},"
 	    "'spec':{'driver':'%s','nodeName':'n%d','pool':{'name':'n%d'},'devices':[",
-	    node, driver, driver, node, node);
+	    node, driver, world.version, driver, node, node);
 	for (int i = 0; i < n_devices; i++) {
 		put(out, "{'name':'d%d'", i);
 		if (strcmp(driver, GPU_DRIVER) == 0)
@@ -122,6 +137,8 @@ static void put_slice(struct shk_buf *out, int node, const char *driver, int n_d
 			    "'architecture':{'string':'%s'}}",
 			    node, i, is_hopper ? "NVIDIA H100 80GB HBM3" : "NVIDIA A100-SXM4-80GB",
 			    is_hopper ? "Hopper" : "Ampere");
+		else if (!(find_taken(node, false) & bit(i)))
+			put(out, ",'attributes':{'rdma':{'bool':true}}");
 		put(out, "},");
 	}
 	drop_comma(out);
@@ -177,13 +194,9 @@ void claim_send(struct pod *pod, const char *type)
 static unsigned pick(int node, bool are_gpus, int n)
 {
 	int capacity = are_gpus ? node_capacity(node, GPU) : world.scene->nodes[node].rdma;
-	unsigned taken = 0;
+	unsigned taken = find_taken(node, are_gpus);
 	unsigned picked = 0;
 
-	FOR_PODS(other) {
-		if (other->claim_node == node)
-			taken |= are_gpus ? other->gpus : other->adapters;
-	}
 	for (int i = 0; i < capacity && n > 0; i++) {
 		n -= !(taken & bit(i));
 		picked |= bit(i) & ~taken;
@@ -197,8 +210,22 @@ bool claim_fits(const struct pod *pod, int node)
 	       (!claims_adapter(pod->spec) || pick(node, false, 1));
 }
 
+static void publish_adapters(int node)
+{
+	struct shk_buf *out;
+
+	if (node == NO_NODE || world.scene->nodes[node].rdma == 0)
+		return;
+	out = api_begin_event("MODIFIED");
+	put_slice(out, node, ADAPTER_DRIVER, world.scene->nodes[node].rdma);
+	drop_comma(out);
+	api_end_event("resourceslices");
+}
+
 void claim_allocate(struct pod *pod, int node)
 {
+	int former = pod->adapters ? pod->claim_node : NO_NODE;
+
 	if (!has_resource_claim(pod->spec))
 		return;
 	pod->gpus = pod->adapters = 0;
@@ -207,5 +234,16 @@ void claim_allocate(struct pod *pod, int node)
 	if (node != NO_NODE && claims_adapter(pod->spec))
 		pod->adapters = pick(node, false, 1);
 	pod->claim_node = node;
+	publish_adapters(former);
 	claim_send(pod, "MODIFIED");
+	publish_adapters(pod->adapters ? node : NO_NODE);
+}
+
+void claim_delete(struct pod *pod)
+{
+	int former = pod->adapters ? pod->claim_node : NO_NODE;
+
+	pod->gpus = pod->adapters = 0;
+	publish_adapters(former);
+	claim_send(pod, "DELETED");
 }

@@ -326,6 +326,7 @@ bool has_resource_claim(const struct workload_spec *spec);
 bool claim_selects_model(const struct pod *pod);
 void write_resource_claim(struct shk_buf *out, const struct pod *pod);
 void list_dra_objects(struct shk_buf *out, const char *resource);
+void claim_delete(struct pod *pod);
 void claim_send(struct pod *pod, const char *type);
 bool claim_fits(const struct pod *pod, int node);
 void claim_allocate(struct pod *pod, int node); /* NO_NODE deallocates it */
