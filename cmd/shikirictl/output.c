@@ -85,7 +85,7 @@ size_t cli_fit(const char *text, size_t width)
 	size_t at = 0;
 
 	for (; text[at] != '\0'; at += next_glyph(text + at).len) {
-		if (text[at] == ' ' || text[at] == ',')
+		if (text[at] == ',' || (text[at] == ' ' && word_end + 1 != at))
 			word_end = at;
 		column += glyph_width(text + at);
 		if (column > width)

@@ -7,6 +7,7 @@
 
 #define GAP           2  /* between columns */
 #define LEAST_PROSE   20 /* columns of a text that is cut */
+#define AMPLE_PROSE   48 /* it gets so many before the last optional columns get any */
 #define LAST_OPTIONAL 3
 #define ELLIPSIS      "..."
 
@@ -112,12 +113,12 @@ static size_t least_width(const struct cli_column *column, size_t wanted)
 
 /* Shares the rest of the line among the prose columns. */
 static void widen(const struct cli *cli, const struct cli_table *table, size_t *widths,
-		  const size_t *wanted)
+		  const size_t *wanted, size_t most)
 {
 	for (size_t before = 0, total = total_width(table, widths); total > before;) {
 		before = total;
 		for (size_t i = 0; i < table->n_columns && total < cli->columns; i++) {
-			if (widths[i] > 0 && widths[i] < wanted[i]) {
+			if (widths[i] > 0 && widths[i] < wanted[i] && widths[i] < most) {
 				widths[i]++;
 				total++;
 			}
@@ -136,6 +137,8 @@ static size_t *fit(struct cli *cli, const struct cli_table *table, size_t *wante
 			wanted[i] = 0;
 	}
 	for (unsigned rank = 0; rank <= LAST_OPTIONAL; rank++) {
+		if (rank == LAST_OPTIONAL)
+			widen(cli, table, widths, wanted, AMPLE_PROSE);
 		for (size_t i = 0; i < table->n_columns; i++) {
 			if (table->columns[i].optional != rank)
 				continue;
@@ -144,7 +147,7 @@ static size_t *fit(struct cli *cli, const struct cli_table *table, size_t *wante
 				widths[i] = 0;
 		}
 	}
-	widen(cli, table, widths, wanted);
+	widen(cli, table, widths, wanted, cli->columns);
 	return widths;
 }
 

@@ -19,12 +19,12 @@ static const struct cli_column columns[] = {
     {.title = "KIND", .path = "kind"},
     {.title = "GPU HOURS", .path = "gpuEquivalentHours", .right = true},
     {.title = "COST", .path = "cost", .right = true},
-    {.title = "NAMESPACE", .path = "namespace"},
+    {.title = "NAMESPACE", .path = "namespace", .optional = 2},
     {.title = "SUBJECT", .path = "subject"},
     {.title = "MODEL", .path = "model", .wide = true},
     {.title = "PROFILE", .path = "profile", .wide = true},
     {.title = "LAST SEEN", .path = "lastSeen", .wide = true},
-    {.title = "ACTION", .path = "action"},
+    {.title = "ACTION", .path = "action", .prose = true, .optional = 1},
 };
 
 enum { KIND = 1, SUBJECT = 5, MODEL, PROFILE };
