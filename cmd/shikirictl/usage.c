@@ -56,7 +56,7 @@ static const struct cli_column columns[] = {
     {.title = "POD", .path = "pod", .show = recorded},
     {.title = "DAY", .path = "day"},
     {.title = "GPU HOURS", .path = "gpuEquivalentHours", .right = true},
-    {.title = "GIB HOURS", .path = "memoryGiBHours", .right = true},
+    {.title = "GIB HOURS", .path = "memoryGiBHours", .right = true, .optional = 1},
     {.title = "COST", .path = "cost", .right = true},
     {.title = "WAITED", .path = "waitedHours", .right = true},
     {.title = "MOSTLY FOR", .path = "heldBy", .show = longest},
@@ -156,6 +156,28 @@ static void warn(struct cli *cli, const struct shk_value *answer)
 	}
 }
 
+/* One waiting time, with its unit. Other output keeps the columns that scripts know. */
+static struct cli_column for_terminal(struct cli_column column)
+{
+	column.wide = strcmp(column.path, "waitedHours") == 0 || strcmp(column.path, "heldBy") == 0;
+	if (strcmp(column.path, "pendingHours") == 0)
+		column.title = "HOURS PENDING";
+	return column;
+}
+
+/* Only a warning: a tenant that has been deleted may have usage in another period. */
+static void warn_of_unknown_tenant(struct cli *cli, const char *tenant)
+{
+	const struct cli_call call = {
+	    .method = "GET",
+	    .path = shk_arena_printf(&cli->arena, CLI_API "/tenants/%s", cli_escape(cli, tenant))};
+	struct cli_reply reply = {.status = 0};
+
+	if (cli_exchange(cli, &call, &reply) == CLI_OK && reply.status == 404)
+		cli_say("warning: there is no tenant \"%s\" that you may see", tenant);
+	shk_buf_fini(&reply.body);
+}
+
 static void print(struct cli *cli, const char *by, const struct shk_value *answer)
 {
 	const struct shk_value *items = shk_value_get(answer, "items");
@@ -168,7 +190,9 @@ static void print(struct cli *cli, const char *by, const struct shk_value *answe
 
 		if (i < N_KEYS ? is_asked_for(by, path) || is_implied(by, path)
 			       : shk_value_get(total, path) != NULL)
-			shown[table.n_columns++] = columns[i];
+			shown[table.n_columns++] = cli->is_narrow && cli->format == CLI_TABLE
+						       ? for_terminal(columns[i])
+						       : columns[i];
 	}
 	for (size_t i = 0; i < shk_value_size(items); i++)
 		cli_table_add(cli, &table, shk_value_at(items, i));
@@ -193,6 +217,8 @@ static enum cli_exit run(struct cli *cli)
 	    cli, with_parameter(cli, path, "tenant", cli_value(cli, "tenant")), &answer);
 	if (exit != CLI_OK)
 		return exit;
+	if (cli_has(cli, "tenant") && shk_value_size(shk_value_get(answer, "items")) == 0)
+		warn_of_unknown_tenant(cli, cli_value(cli, "tenant"));
 	if (cli->format & CLI_STRUCTURED)
 		cli_print_value(cli, answer);
 	else
@@ -208,7 +234,8 @@ const struct cli_verb cli_verb_usage = {
 	"Keys: tenant, subtenant, namespace, workload, pod, day, model, profile, class, nodePool. "
 	"GPU HOURS counts GPU-equivalents, and GIB HOURS counts GPU memory. PENDING is the "
 	"hours from the creation of pods to their bind, and "
-	"WAITED is the hours in which shikiri rejected them. Tables end with a total; "
+	"WAITED, which a terminal shows with -o wide, is the hours in which shikiri rejected them. "
+	"Tables end with a total; "
 	"machine-readable formats omit it.",
     .examples = "usage --month 2026-12 --by tenant,model -o csv\n"
 		"usage --tenant vision --by workload",

@@ -172,3 +172,10 @@ def test_a_terminal_is_asked_for_its_width(server):
     lines = os.read(leader, 1 << 16).decode().splitlines()
     os.close(leader)
     assert len(lines) > 1 and 50 < max(map(len, lines)) <= 70
+
+
+def test_usage_names_its_unit_and_an_unknown_tenant(server):
+    assert ctl("usage", "--from", "2020-01-01", server=server, env={"COLUMNS": "120"}).lines()[0].endswith("COST  HOURS PENDING")
+    for tenant, is_unknown in (("sly", False), ("phyiscs", True)):
+        result = ctl("usage", "--tenant", tenant, server=server)
+        assert (result.status, "there is no tenant" in result.err) == (0, is_unknown)
