@@ -57,6 +57,7 @@ const placed = (alloc) =>
 const queued = (pod) =>
   pod.position !== null && h("section", {}, h("h2", {}, "Queue"),
     h("p", {}, `Position ${amount(pod.position)}`, pod.group !== null && `, with its group ${pod.group}`),
+    pod.jobsAhead !== null && h("p", {}, `Jobs ahead for the same GPUs: ${amount(pod.jobsAhead)}`),
     queueNotes(pod));
 
 function show(explanation, allocations, [namespace, name]) {

@@ -8,6 +8,7 @@ import { age, badge, command, known, link, nodeLink, notice, podLink, search, se
 import { budgetCell, budgetPercent, isLimited, measure, standings, stateBadge, track } from "./standings.js";
 import { use } from "./store.js";
 import { amount, count, holds, moment, precise, unit } from "./words.js";
+import { workloadsOf } from "./workloads.js";
 
 export const title = "Tenants";
 export const titleOf = ([name]) => name || title;
@@ -160,6 +161,7 @@ function showOne(name, context, tenants, quotas, allocations) {
     h("p", { class: "quiet" }, facts(tenant)),
     bars.length === 0 && h("p", {}, "No quota: limited only by cluster capacity."),
     h("div", { class: "limits" }, bars, budgets(budget, tenant)),
+    workloadsOf(name),
     tenant.spec.subtenants && subtenants(name, context),
     borrowing(name, tenants, allocations),
   ];

@@ -70,7 +70,7 @@ const form = ({ params, redraw }, namespaces) =>
     h("div", { class: "tools" },
       h("label", {}, "Default namespace ",
         h("input", { name: "namespace", list: "namespaces", autocomplete: "off",
-          value: params.namespace ?? "" })),
+          value: params.namespace ?? namespaces[0] ?? "" })),
       h("datalist", { id: "namespaces" }, namespaces.map((name) => h("option", { value: name }))),
       h("button", { type: "submit", disabled: isAsking }, isAsking ? "Running…" : "Run")),
     h("p", { role: "alert", class: "wrong" }, problem));

@@ -12,7 +12,8 @@ export const title = "Workloads";
 /**
  * @typedef {{namespace: string, kind: string, name: string, tenant: string, subtenant?: string, pod: string,
  *   state: string, pods: {pending: number, running: number, ended: number}, gpuEquivalents: string,
- *   borrowed: boolean, position: ?number, code: ?string, headline: ?string, created: ?string,
+ *   borrowed: boolean, position: ?number, jobsAhead: ?number,
+ *   code: ?string, headline: ?string, created: ?string,
  *   started: ?string, ended: ?string, pendingSeconds: ?number, endReason: ?string, endMessage: ?string,
  *   evicted: boolean}} Workload
  * @typedef {import("./grid.js").Column<Workload>} Column
@@ -20,6 +21,7 @@ export const title = "Workloads";
 
 const STATES = ["Pending", "Running", "Ended"];
 const QUEUE_HEAD_ROWS = 5;
+const TENANT_ROWS = 10;
 
 /** A running workload may have Pending pods too. @type {[string, (workload: Workload) => boolean][]} */
 const FILTERS = [
@@ -72,17 +74,22 @@ const details = ({ state, headline, evicted, ended, endMessage }) =>
     state !== "Ended" && evicted && `${headline ? ". " : ""}Evicted earlier: `,
     (state === "Ended" || evicted) && endMessage);
 
+/** On a phone, the style sheet repeats the reason under the name. @param {Workload} workload */
+const nameCell = ({ namespace, name, pod, headline, evicted, endMessage }) =>
+  h("span", { "data-reason": headline ?? (evicted ? endMessage : null) },
+    link(`pod/${namespace}/${pod}`, h("span", { class: "quiet" }, `${namespace}/`), name));
+
 /** @type {Record<string, Column>} */
 const COLUMNS = {
   name: { id: "name", head: "Workload", key: ({ namespace, name }) => `${namespace}/${name}`,
-    cell: ({ namespace, name, pod }) =>
-      link(`pod/${namespace}/${pod}`, h("span", { class: "quiet" }, `${namespace}/`), name) },
+    cell: nameCell },
   state: { id: "state", head: "State", key: ({ state }) => STATES.indexOf(state), cell: stateCell },
   kind: { id: "kind", head: "Kind", key: ({ kind }) => kind,
     cell: ({ kind }) => h("small", { class: "quiet" }, kind) },
   tenant: { id: "tenant", head: "Tenant",
     key: ({ tenant, subtenant }) => [tenant, subtenant].filter(Boolean).join("/") },
   position: { id: "position", head: "#Position", key: ({ position }) => position },
+  ahead: { id: "ahead", head: "#Jobs ahead", key: ({ jobsAhead }) => jobsAhead },
   pods: { id: "pods", head: "#Pods", cell: podsCell,
     key: ({ pods }) => pods.pending + pods.running || pods.ended },
   gpus: { id: "gpus", head: "#GPUs", key: ({ gpuEquivalents }) => Number(gpuEquivalents),
@@ -104,6 +111,23 @@ export function queueHead() {
   return known([use("/workloads?state=Pending")], (/** @type {{items: Workload[]}} */ { items }) =>
     table("Next in the queue", columns.map(({ head }) => head),
       rowsOf(columns, inOrder(items).slice(0, QUEUE_HEAD_ROWS), idOf)));
+}
+
+/** The first Pending and running workloads, for a tenant's page. @param {string} tenant */
+export function workloadsOf(tenant) {
+  const { name, state, ahead, pods, gpus, waited: wait, details: reason } = COLUMNS;
+  const columns = [name, state, ahead, pods, gpus, wait, reason];
+  const address = `workloads?tenant=${encodeURIComponent(tenant)}`;
+  return h("section", { key: "workloads" }, h("h2", {}, title),
+    known([use(`/${address}`)], (/** @type {{items: Workload[]}} */ { items }) => {
+      const live = inOrder(items.filter((item) => item.state !== "Ended"));
+      return live.length === 0 ? h("p", {}, "None is Pending or running.") : [
+        h("div", { class: "grid" },
+          table(title, columns.map(({ head }) => head), rowsOf(columns, live.slice(0, TENANT_ROWS), idOf))),
+        live.length > TENANT_ROWS &&
+          h("p", {}, link(address, `and ${amount(live.length - TENANT_ROWS)} more`)),
+      ];
+    }));
 }
 
 /** @param {Workload} item */

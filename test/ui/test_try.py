@@ -141,3 +141,9 @@ def test_what_must_be_rendered_first(window, example):
     expect(page.get_by_role("alert")).to_contain_text("kubectl kustomize DIR | shikirictl dry-run -f -")
     give(page, "{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: chat}}", "language-lab")
     expect(page.get_by_text("argocd app manifests chat | shikirictl dry-run -f -").first).to_be_visible()
+
+
+def test_the_example_has_a_tenants_namespace(window, example):
+    page = window(example, "try")
+    page.get_by_role("button", name="Run").click()
+    expect(page.locator(".answer")).to_contain_text("Fits")

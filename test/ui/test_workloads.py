@@ -9,7 +9,7 @@ from axe import violations
 from browser import settle
 from clusters import told
 
-NAME, STATE, POSITION, PODS, GPUS, DETAILS = 0, 1, 4, 5, 6, 9
+NAME, STATE, POSITION, PODS, GPUS, DETAILS = 0, 1, 4, 6, 7, 10
 
 
 def rows(page):
@@ -69,3 +69,12 @@ def test_an_ended_job_says_why(window, university):
     page.get_by_role("link", name=item["name"]).click()
     expect(page.locator(".headline")).to_be_visible()
     expect(page.get_by_text(re.compile("^Pending for"))).to_have_count(0)
+
+
+def test_a_tenants_page_says_why_its_jobs_wait_on_a_phone_too(window, university):
+    first = min(told(university, "/workloads?tenant=physics&state=Pending"), key=lambda item: item["position"])
+    page = window(university, "tenants/physics")
+    row = rows(page)[0]
+    assert (row[NAME], row[-1]) == (f"{first['namespace']}/{first['name']}", first["headline"])
+    page.set_viewport_size({"width": 390, "height": 800})
+    assert first["headline"] in page.locator("[data-reason]").first.evaluate("name => getComputedStyle(name, '::after').content")
