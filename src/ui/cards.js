@@ -88,7 +88,7 @@ function tile(node, context, alike = 1) {
       alike > 1 && h("button", { type: "button", class: "alike",
         onclick: () => { unfolded.add(context.look); turn({}); } }, `and ${alike - 1} identical`),
       context.reserved.has(node.name) && badge("reserved", "wait"),
-      idle > 0 && h("span", { class: "quiet" }, `${idle} idle`),
+      idle > 0 && h("span", { class: "quiet" }, count(idle, "idle pod")),
       node.troubles.map((trouble) =>
         h("span", { class: "trouble" }, trouble.text ?? code(trouble.code)))),
     node.pools.map((pool) => poolRow(pool, context)),
@@ -149,7 +149,8 @@ const legend = (colours, nodes, context) =>
         tenants.map((tenant) => tenantButton(tenant, context)));
     }),
     h("li", { key: "", class: "kinds" }, hasOthers(nodes, context.me) && key("others", "others"),
-      key("borrowed", "borrowed"), key("free", "free"), key("out", "unavailable")));
+      key("borrowed", "borrowed"), key("free", "free"), key("out", "unavailable"),
+      context.samples.size > 0 && key("activity", "measured activity")));
 
 const tools = ({ params, turn }) =>
   h("div", { class: "tools" },
@@ -175,7 +176,7 @@ function show(nodes, allocations, tenants, context) {
   const groups = [...groupBy(found, keyOf)].sort(([a], [b]) => compare(a, b));
   if (all.length === 0) return h("p", {}, "No node advertises GPUs.");
   return [
-    legend(colours, all, context),
+    legend(colours, all, inner),
     found.length === 0 && h("p", {}, "No matching pod, node or tenant."),
     context.params.as === "list" ? list(found, context)
       : h("div", { class: "groups", ...hint(all, samples) },
@@ -189,5 +190,5 @@ export const view = (context) => [
   known(["/nodes", "/allocations", "/tenants"].map(use), (...all) => show(...all, context)),
   h("p", { class: "quiet" }, "Each trust domain has a colour family. A MIG slice's width is its compute " +
     "and its height is its memory. A dot is a time-sliced or MPS replica, which is not isolated. " +
-    "The white part of a bar is the pod's measured activity."),
+    "The filled part of a bar is the pod's measured activity."),
 ];

@@ -18,11 +18,11 @@ function stepFor(most) {
   return power * ([1, 2, 5].find((factor) => factor * power * MOST_STEPS >= most) ?? 10);
 }
 
-/** @param {Bar[]} bars */
-export function chart(bars) {
+/** @param {Bar[]} bars @param {number} capacity 0: no line */
+export function chart(bars, capacity) {
   const most = Math.max(0.01, ...bars.map(heightOf));
-  const step = stepFor(most);
-  const steps = Math.ceil(most / step);
+  const step = stepFor(Math.max(most, capacity));
+  const steps = Math.ceil(Math.max(most, capacity) / step);
   const every = Math.ceil(bars.length / MOST_LABELS);
   /** @param {string} kind @param {number} value */
   const piece = (kind, value) => h("span", { class: kind, style: { "--part": value / (step * steps) } });
@@ -34,7 +34,8 @@ export function chart(bars) {
     h("div", { class: "column",
       title: `${bar.label}: ${amount(heightOf(bar))} GPUs, ${amount(bar.borrowed)} of them borrowed` },
     piece("own", bar.own), piece("borrowed", bar.borrowed),
-    i % every === 0 && h("time", { class: i % (3 * every) === 0 ? null : "minor" }, bar.label)))));
+    i % every === 0 && h("time", { class: i % (3 * every) === 0 ? null : "minor" }, bar.label))),
+  capacity > 0 && h("div", { class: "capacity", style: { "--at": capacity / (step * steps) } })));
 }
 
 /** The same in a table's cell, on a scale of its own. @param {string} name @param {Bar[]} bars */

@@ -76,7 +76,7 @@ function describe(pool) {
 // A bar at the foot of each cell, filled to the pod's activity.
 function meter(activity, from, n, cell, columns) {
   const inset = Math.min(3, cell.width / 8);
-  const height = Math.min(3, cell.height / 4);
+  const height = Math.min(4, cell.height / 4);
   const bars = (part) => Array.from({ length: n }, (_, k) => {
     const x = ((from + k) % columns) * (cell.width + cell.gap) + inset;
     const y = Math.floor((from + k) / columns) * (cell.height + cell.gap) + cell.height - inset;
@@ -87,11 +87,16 @@ function meter(activity, from, n, cell, columns) {
 }
 
 const tags = (run, cell, columns) =>
-  Array.from({ length: run.n }, (_, k) =>
-    h("text", { class: `tag ${run.look}`, style: { "--hue": run.hue },
-      x: tenths(((run.from + k) % columns) * (cell.width + cell.gap) + cell.width / 2),
-      y: tenths(Math.floor((run.from + k) / columns) * (cell.height + cell.gap) + cell.height / 2 + 3) },
-    run.tag));
+  Array.from({ length: run.n }, (_, k) => {
+    const left = tenths(((run.from + k) % columns) * (cell.width + cell.gap));
+    const y = tenths(Math.floor((run.from + k) / columns) * (cell.height + cell.gap) + cell.height / 2 + 3);
+    const style = { "--hue": run.hue };
+    return [
+      run.isBorrowed && // keeps the stripes off the tag
+        h("rect", { class: `plate ${run.look}`, style, x: left, y: y - 10, width: cell.width, height: 13 }),
+      h("text", { class: `tag ${run.look}`, style, x: tenths(left + cell.width / 2), y }, run.tag),
+    ];
+  });
 
 // chosen: a tenant that is to stand out.
 export function drawPool(pool, colours, samples, chosen) {
@@ -112,6 +117,7 @@ export function drawPool(pool, colours, samples, chosen) {
     hasTags && all.filter((run) => run.tag).map((run) => tags(run, cell, columns))),
   h("g", { class: "marks" }, all.map((run) => {
     const activity = samples?.get(run.uid)?.activity ?? null;
-    return activity !== null && meter(activity, run.from, run.n, cell, columns);
+    return activity !== null && h("g", { class: run.look, style: { "--hue": run.hue } },
+      meter(activity, run.from, run.n, cell, columns));
   })));
 }

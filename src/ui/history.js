@@ -3,7 +3,7 @@
 import { chart, trend } from "./chart.js";
 import { download } from "./csv.js";
 import { h } from "./dom.js";
-import { groupBy } from "./fleet.js";
+import { fleet, groupBy } from "./fleet.js";
 import { grid } from "./grid.js";
 import { choice, figure, known, tenantChoice } from "./parts.js";
 import { use } from "./store.js";
@@ -95,6 +95,15 @@ function barsOf(period, points, until) {
   });
 }
 
+// Today's, because the ledger keeps no earlier one. A quota has it weighted by model, as the usage is.
+function useCapacity({ me, params }) {
+  if (params.tenant || !me.everywhere.includes("read")) return 0;
+  const quotas = use("/quotas").data?.items;
+  if (!quotas) return 0;
+  return Math.max(0, ...quotas.map(({ status }) => Number(status?.gpuEquivalents?.capacity ?? 0))) ||
+    fleet(use("/nodes").data?.items ?? [], []).reduce((sum, node) => sum + node.cards, 0);
+}
+
 // --- the bill -------------------------------------------------------------------------------------
 
 const money = new Intl.NumberFormat("en", { minimumFractionDigits: 2, maximumFractionDigits: 2 }).format;
@@ -144,6 +153,9 @@ function show({ by, period, until }, report, points, context) {
   if (report.items.length === 0) return h("p", {}, "No GPU usage in this period.");
   const borrowed = points.filter((point) => point.class === "borrowed")
     .reduce((sum, point) => sum + Number(point.gpuEquivalentHours), 0);
+  const capacity = useCapacity(context);
+  const keys = [["own", "not borrowed"], ["borrowed", "borrowed"],
+    ...(capacity > 0 ? [["capacity", `capacity today: ${amount(capacity)}`]] : [])];
   const byTenant = groupBy(points, (point) => point.tenant);
   return [
     h("div", { class: "figures" },
@@ -153,9 +165,9 @@ function show({ by, period, until }, report, points, context) {
     h("div", { class: "panel" },
       h("div", { class: "head" },
         h("h2", {}, `GPUs in use, ${period.step === DAY ? "daily" : "hourly"} average (UTC)`),
-        h("p", { class: "keys" }, [["own", "not borrowed"], ["borrowed", "borrowed"]].map(
+        h("p", { class: "keys" }, keys.map(
           ([kind, text]) => h("span", {}, h("span", { class: `swatch ${kind}` }), text)))),
-      chart(barsOf(period, points, until))),
+      chart(barsOf(period, points, until), capacity)),
     bill(by, report, (tenant) => barsOf(period, byTenant.get(tenant) ?? [], until), context),
     notes(report),
   ];

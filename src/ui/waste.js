@@ -2,7 +2,7 @@
 
 import { simulationNote } from "./activity.js";
 import { h } from "./dom.js";
-import { command, known, table } from "./parts.js";
+import { command, figure, known, table } from "./parts.js";
 import { use } from "./store.js";
 import { amount, code, model, moment, precise } from "./words.js";
 
@@ -15,8 +15,19 @@ const MAX_ROWS = 100;
 const KINDS = { idle: "Idle", oversized: "Oversized", fragmented: "Fragmented", pending: "Pending",
   reserved: "Reserved" };
 
-/** @param {string} text */
+/** @param {string | number} text */
 const number = (text) => (Number(text) < 1 ? precise : amount)(Number(text));
+
+/** The kinds overlap, so there is no sum of all. @param {Item[]} totals @param {boolean} measured */
+const figures = (totals, measured) =>
+  h("div", { class: "figures" }, Object.entries(KINDS).map(([kind, label]) => {
+    if (!measured && ["idle", "oversized"].includes(kind)) return figure(label, "–", "not measured");
+    /** @param {string} field */
+    const sum = (field) =>
+      totals.filter((item) => item.kind === kind).reduce((all, item) => all + Number(item[field]), 0);
+    return figure(label, [number(sum("gpuEquivalentHours")), h("small", {}, " GPU hours")],
+      `at a cost of ${number(sum("cost"))}`);
+  }));
 
 /** @param {Item[]} totals */
 function byTenant(totals) {
@@ -25,7 +36,7 @@ function byTenant(totals) {
     key: tenant,
     cells: [tenant || "no tenant", ...Object.keys(KINDS).map((kind) => {
       const item = found.get(`${kind} ${tenant}`);
-      return item ? `${number(item.gpuEquivalentHours)} h (${number(item.cost)})` : "–";
+      return item ? number(item.gpuEquivalentHours) : "–";
     })],
   }));
   return table("Waste by tenant", ["Tenant", ...Object.values(KINDS).map((kind) => `#${kind}`)], rows);
@@ -44,7 +55,8 @@ const show = ({ from, measured, items, totals }) => [
     ? "Fragmented, Pending and reserved hours can describe the same free GPUs."
     : "No GPU activity was measured. Finding idle and oversized workloads needs dcgm-exporter."),
   items.length === 0 ? h("p", {}, "No waste was recorded.") : [
-    h("section", {}, h("h2", {}, "GPU hours (and cost) by tenant"), byTenant(totals)),
+    figures(totals, measured),
+    h("section", {}, h("h2", {}, "GPU hours by tenant"), byTenant(totals)),
     h("section", {}, h("h2", {}, "Largest items"),
       table("Waste items", ["Kind", "Tenant", "Subject", "#GPU hours", "#Cost", "Action"],
         items.slice(0, MAX_ROWS).map((item, i) => ({ key: String(i), cells: [KINDS[item.kind],

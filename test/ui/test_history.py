@@ -95,3 +95,12 @@ def test_names_are_no_formulas_in_the_file(window, university, month):
 @pytest.mark.parametrize("query", ["", "?of=2099-01&by=constructor&page=x", "?of=2026-13&sort=nothing"])
 def test_nothing_was_used(window, empty, query):
     expect(window(empty, f"history{query}").get_by_text("No GPU usage in this period.")).to_be_visible()
+
+
+def test_the_whole_cluster_has_a_capacity_line(window, university):
+    page = window(university, "history?of=week")
+    capacity = number(page.get_by_text("capacity today").inner_text().split()[-1])
+    plot, line = (page.locator(name).bounding_box() for name in (".plot", ".plot .capacity"))
+    top = number(page.locator(".ticks span").last.inner_text())
+    assert 1 - (line["y"] - plot["y"]) / plot["height"] == pytest.approx(capacity / top, abs=0.02)
+    expect(window(university, "history?of=week&tenant=physics").locator(".capacity")).to_have_count(0)

@@ -29,7 +29,7 @@ def measured(tmp_path_factory):
 def test_the_map_shows_activity_and_faults(window, measured):
     page = window(measured, "cards?node=n")
     expect(page.locator(".meter-track")).to_have_count(2)
-    for text in ("1 idle", "10% active, 2 GiB", "unknown", "GPU 1 (GPU-1): XID 79"):
+    for text in ("1 idle pod", "measured activity", "10% active, 2 GiB", "unknown", "GPU 1 (GPU-1): XID 79"):
         expect(page.get_by_text(text, exact=True)).to_be_visible()
     assert violations(page) == []
 
@@ -47,5 +47,7 @@ def test_only_simulated_exporters_are_labelled(world, window, measured):
 def test_each_waste_item_has_an_action(window, measured):
     page = window(measured, "waste")
     actions = {row[0]: row[-1] for row in sight.table(page, "Waste items")}
+    expect(page.locator(".figure > span:first-child")).to_have_text(["Idle", "Oversized", "Fragmented", "Pending", "Reserved"])
+    assert sight.table(page, "Waste by tenant")[0][1] + " GPU hours" == page.locator(".figure b").first.inner_text()
     assert "maxIdle" in actions["Idle"] and "mig-1g.10gb" in actions["Oversized"]
     assert violations(page) == []
