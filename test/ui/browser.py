@@ -15,6 +15,7 @@ document.addEventListener("securitypolicyviolation", event =>
 """
 
 # True once nothing says that it is busy, and the page has been left alone for a moment.
+# The first drawing removes the noscript element.
 # It looks in an animation frame, so a drawing that the page has requested comes first.
 SETTLED = """
 ([quiet, most]) => new Promise(resolve => {
@@ -25,7 +26,7 @@ SETTLED = """
     const poll = () => setTimeout(() => requestAnimationFrame(look), 20);
     const look = () => {
         const now = performance.now();
-        const isBusy = document.querySelector("[aria-busy=true]") !== null || now - changed < quiet;
+        const isBusy = document.querySelector("[aria-busy=true], main > noscript") !== null || now - changed < quiet;
         if (isBusy && now - begin < most) return poll();
         observer.disconnect();
         resolve(!isBusy);
