@@ -18,6 +18,8 @@ benchmark('state',
   executable('bench_state', 'bench_state.c', dependencies: state,
     include_directories: include_directories('../../src/state')),
   timeout: 600)
+executable('make_ledger', 'make_ledger.c', dependencies: ledger,
+  include_directories: include_directories('../../src/ledger'))
 # Takes a ledger, which it fills first.
 executable('bench_usage', 'bench_usage.c', dependencies: state, build_by_default: false,
   include_directories: include_directories('../../src/state'))
