@@ -129,8 +129,7 @@ void shk_ledger_rollback(struct shk_ledger *ledger)
 		ledger->dead = ignored;
 	ledger->head = ledger->saved;
 	end_batch(ledger);
-	if (ledger->verify)
-		shk_ledger_verify_rolled_back(ledger->verify);
+	shk_ledger_verify_rolled_back(ledger);
 }
 
 enum shk_status shk_ledger_ping(struct shk_ledger *ledger, struct shk_error *err)

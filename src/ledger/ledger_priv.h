@@ -164,9 +164,9 @@ struct shk_ledger {
 	struct shk_buf text;    /* scratch for journal bodies */
 	struct shk_arena batch; /* what lives until commit or rollback */
 	struct shk_ledger_derived *derived;
-	struct shk_ledger_verify *verify; /* at most one of each under way */
-	struct shk_ledger_backup *backup;
-	unsigned n_usages; /* being counted: no row is folded meanwhile */
+	struct shk_ledger_verify *verify; /* a list of those under way */
+	struct shk_ledger_backup *backup; /* at most one */
+	unsigned n_usages;                /* being counted: no row is folded meanwhile */
 };
 
 /* Refuses when the handle is dead or the batch can't be committed any more. Asserts a batch. */
@@ -457,7 +457,7 @@ enum shk_status shk_ledger_verify_start(struct shk_ledger *ledger, bool recount,
 /* A state row changes: one that was scanned already is counted anew. */
 void shk_ledger_verify_saw(struct shk_ledger *ledger, enum shk_state_table table,
 			   struct shk_stmt *stmt, const uint8_t digest[SHK_SHA256_SIZE], int sign);
-void shk_ledger_verify_rolled_back(struct shk_ledger_verify *verify);
+void shk_ledger_verify_rolled_back(struct shk_ledger *ledger);
 /* The ledger goes away first. */
 void shk_ledger_verify_detach(struct shk_ledger_verify *verify);
 void shk_ledger_backup_detach(struct shk_ledger_backup *backup);

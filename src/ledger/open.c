@@ -240,7 +240,7 @@ void shk_ledger_close(struct shk_ledger *ledger, int64_t now_s)
 {
 	if (!ledger)
 		return;
-	if (ledger->verify)
+	while (ledger->verify)
 		shk_ledger_verify_detach(ledger->verify);
 	if (ledger->backup)
 		shk_ledger_backup_detach(ledger->backup);

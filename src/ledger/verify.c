@@ -53,6 +53,7 @@ static struct shk_ledger_verify *verify_make(struct shk_ledger *ledger)
 	shk_arena_init(&verify->row, 0);
 	shk_ledger_verify_tables(verify);
 	verify->phase = SHK_PHASE_STORE;
+	verify->next = ledger->verify;
 	ledger->verify = verify;
 	return verify;
 }
@@ -67,20 +68,30 @@ static void begin_chain(struct shk_ledger_verify *verify)
 
 struct shk_ledger_verify *shk_ledger_verify_new(struct shk_ledger *ledger)
 {
-	struct shk_ledger_verify *verify;
+	struct shk_ledger_verify *verify = verify_make(ledger);
 
-	if (ledger->verify)
-		return NULL;
-	verify = verify_make(ledger);
 	verify->full = true;
 	verify->compare = true;
 	begin_chain(verify);
 	return verify;
 }
 
+void shk_ledger_verify_limit(struct shk_ledger_verify *verify, uint64_t n_rows)
+{
+	if (verify->next_seq + n_rows > verify->target_seq)
+		return;
+	verify->skips_history = true;
+	verify->next_seq = verify->target_seq - n_rows + 1;
+	verify->has_prev = false;
+}
+
 void shk_ledger_verify_detach(struct shk_ledger_verify *verify)
 {
-	verify->ledger->verify = NULL;
+	struct shk_ledger_verify **link = &verify->ledger->verify;
+
+	while (*link != verify)
+		link = &(*link)->next;
+	*link = verify->next;
 	verify->ledger = NULL;
 }
 
@@ -94,6 +105,7 @@ void shk_ledger_verify_free(struct shk_ledger_verify *verify)
 		shk_buf_fini(&verify->keys[i]);
 		shk_buf_fini(&verify->from[i]);
 	}
+	shk_buf_fini(&verify->tree_key);
 	shk_buf_fini(&verify->bytes);
 	shk_buf_fini(&verify->text);
 	shk_arena_fini(&verify->row);
@@ -116,6 +128,9 @@ static enum shk_status step_store(struct shk_ledger_verify *verify, struct shk_e
 
 	if (status != SHK_OK || done)
 		verify->phase = SHK_PHASE_CHAIN;
+	/* A store that takes several steps has checked only its state tables. */
+	if (status == SHK_OK && done && verify->table > 1 && !verify->skips_history)
+		verify->phase = SHK_PHASE_PAGES;
 	if (status != SHK_E_CORRUPT)
 		return status;
 	shk_ledger_verify_finding(verify, "%s", err->text);
@@ -141,7 +156,7 @@ static void step_sums(struct shk_ledger_verify *verify)
 		    verify, "the tables don't have the state hash of journal row %llu",
 		    (unsigned long long)ledger->head.seq);
 	}
-	if (verify->full)
+	if (verify->full && !verify->skips_history)
 		shk_ledger_verify_compare_counts(verify);
 	verify->phase = SHK_PHASE_DONE;
 }
@@ -154,6 +169,9 @@ static enum shk_status step(struct shk_ledger_verify *verify, size_t *budget, st
 	case SHK_PHASE_STORE:
 		*budget = 0; /* takes long enough by itself */
 		return step_store(verify, err);
+	case SHK_PHASE_PAGES:
+		*budget = 0;
+		return shk_ledger_verify_pages(verify, err);
 	case SHK_PHASE_CHAIN:
 		return shk_ledger_verify_chain(verify, budget, err);
 	case SHK_PHASE_KEPT:

@@ -136,7 +136,7 @@ enum shk_status shk_ledger_verify_chain(struct shk_ledger_verify *verify, size_t
 					  (unsigned long long)verify->next_seq);
 	if (!more || verify->next_seq > verify->target_seq) {
 		shk_ledger_verify_tables(verify);
-		if (verify->full)
+		if (verify->full && !verify->skips_history)
 			verify->phase = SHK_PHASE_KEPT;
 	}
 	return SHK_OK;

@@ -6,6 +6,7 @@
 
 enum shk_ledger_phase {
 	SHK_PHASE_STORE,
+	SHK_PHASE_PAGES,
 	SHK_PHASE_CHAIN,
 	SHK_PHASE_KEPT,
 	SHK_PHASE_COUNTS,
@@ -17,12 +18,17 @@ enum shk_ledger_phase {
 #define SHK_COUNTED_TABLES 3
 
 struct shk_ledger_verify {
-	struct shk_ledger *ledger; /* NULL once it was closed */
+	struct shk_ledger *ledger;      /* NULL once it was closed */
+	struct shk_ledger_verify *next; /* of the same ledger */
 	struct shk_ledger_report report;
 	enum shk_ledger_phase phase;
-	bool full;    /* else as an open does it */
-	bool recount; /* the sum is the new state hash */
-	bool compare; /* rows with the journal's words about them */
+	bool full;          /* else as an open does it */
+	bool recount;       /* the sum is the new state hash */
+	bool compare;       /* rows with the journal's words about them */
+	bool skips_history; /* the older journal rows, and what belongs to them */
+
+	size_t tree; /* the position of verify_pages.c */
+	struct shk_buf tree_key;
 
 	uint64_t next_seq;
 	uint64_t target_seq; /* the chain's end when we began */
@@ -60,6 +66,9 @@ void shk_ledger_verify_tables(struct shk_ledger_verify *verify);
 
 void shk_ledger_verify_count_from(struct shk_ledger_verify *verify, size_t table);
 void shk_ledger_verify_compare_counts(struct shk_ledger_verify *verify);
+
+enum shk_status shk_ledger_verify_pages(struct shk_ledger_verify *verify,
+					struct shk_error *err) SHK_MUST_CHECK;
 
 /* At most *budget rows, which becomes less. */
 enum shk_status shk_ledger_verify_chain(struct shk_ledger_verify *verify, size_t *budget,

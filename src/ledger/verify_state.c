@@ -174,18 +174,20 @@ static bool passed(const struct shk_ledger_verify *verify, enum shk_state_table 
 void shk_ledger_verify_saw(struct shk_ledger *ledger, enum shk_state_table table,
 			   struct shk_stmt *stmt, const uint8_t digest[SHK_SHA256_SIZE], int sign)
 {
-	struct shk_ledger_verify *verify = ledger->verify;
-
-	if (!verify || !passed(verify, table, stmt))
-		return;
-	shk_ledger_sum(verify->sum, digest, sign);
-	if (table == SHK_STATE_ALLOCATIONS)
-		verify->report.allocations += (uint64_t)(int64_t)sign;
+	for (struct shk_ledger_verify *verify = ledger->verify; verify; verify = verify->next) {
+		if (!passed(verify, table, stmt))
+			continue;
+		shk_ledger_sum(verify->sum, digest, sign);
+		if (table == SHK_STATE_ALLOCATIONS)
+			verify->report.allocations += (uint64_t)(int64_t)sign;
+	}
 }
 
-void shk_ledger_verify_rolled_back(struct shk_ledger_verify *verify)
+void shk_ledger_verify_rolled_back(struct shk_ledger *ledger)
 {
 	/* What was seen of the batch can't be taken back one by one. */
-	if (verify->phase == SHK_PHASE_STATE || verify->phase == SHK_PHASE_SUMS)
-		shk_ledger_verify_tables(verify);
+	for (struct shk_ledger_verify *verify = ledger->verify; verify; verify = verify->next) {
+		if (verify->phase == SHK_PHASE_STATE || verify->phase == SHK_PHASE_SUMS)
+			shk_ledger_verify_tables(verify);
+	}
 }

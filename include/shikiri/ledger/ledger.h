@@ -325,8 +325,9 @@ struct shk_ledger_report {
 
 struct shk_ledger_verify; /* opaque */
 
-/* NULL while another one is under way. */
 struct shk_ledger_verify *shk_ledger_verify_new(struct shk_ledger *ledger);
+/* Checks only the current state and the newest journal rows. Call it before the first step. */
+void shk_ledger_verify_limit(struct shk_ledger_verify *verify, uint64_t n_rows);
 enum shk_status shk_ledger_verify_step(struct shk_ledger_verify *verify, size_t max_rows,
 				       bool *ret_done, struct shk_error *err) SHK_MUST_CHECK;
 const struct shk_ledger_report *shk_ledger_verify_report(const struct shk_ledger_verify *verify);

@@ -77,7 +77,7 @@ static void written_between_slices(void **state)
 	add_many(f, 0, 300 * scale);
 	last = shk_ledger_seq(f->ledger);
 	verify = shk_ledger_verify_new(f->ledger);
-	assert_null(shk_ledger_verify_new(f->ledger));
+	assert_string_equal(fixture_verify(f, 1000), ""); /* a second one beside it */
 	while (!done) {
 		assert_ok(shk_ledger_verify_step(verify, 13, &done, &err), &err);
 		/* Rollbacks start the tables anew, so let it end some day. */
