@@ -118,6 +118,15 @@ static enum shk_status check_pages(sqlite3 *db, const char *pragma, const char *
 	return status;
 }
 
+static enum shk_status check_state_tables(sqlite3 *db, struct shk_error *err)
+{
+	enum shk_status status = SHK_OK;
+
+	for (size_t i = 0; status == SHK_OK && i < SHK_STATE_COUNT; i++)
+		status = check_pages(db, "integrity_check", shk_ledger_state_tables[i].name, err);
+	return status;
+}
+
 /* A newer program keeps meta.schema, so that a damaged header isn't taken for a newer one. */
 static enum shk_status refuse_newer(struct shk_ledger *ledger, int64_t version,
 				    struct shk_error *err)
@@ -167,11 +176,14 @@ static enum shk_status back_up(struct shk_ledger *ledger, struct shk_error *err)
 	return status == SHK_OK ? shk_ledger_sql_exec(ledger->db, "BEGIN IMMEDIATE", err) : status;
 }
 
+/* The history in a large file is left to a verification: reading it can take minutes. */
 static enum shk_status update_tables(struct shk_ledger *ledger, int version, bool is_legacy,
 				     struct shk_error *err)
 {
 	const struct shk_ledger_schema *schema = ledger->schema;
-	enum shk_status status = check_pages(ledger->db, "quick_check", NULL, err);
+	bool is_small = shk_ledger_file_bytes(ledger) <= SMALL_FILE_BYTES;
+	enum shk_status status =
+	    is_small ? check_pages(ledger->db, "quick_check", NULL, err) : SHK_OK;
 
 	if (status == SHK_OK && is_legacy)
 		status = back_up(ledger, err);
@@ -186,7 +198,7 @@ static enum shk_status update_tables(struct shk_ledger *ledger, int version, boo
 		    shk_ledger_schema_run(ledger->store, schema, version, schema->version, err);
 	if (status == SHK_OK && version < schema->version)
 		status = shk_ledger_schema_stamp(ledger->db, schema, err);
-	return status;
+	return status || is_small ? status : check_state_tables(ledger->db, err);
 }
 
 static int authorize(void *context, int action, const char *a, const char *b, const char *c,

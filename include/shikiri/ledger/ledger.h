@@ -68,7 +68,8 @@ enum shk_status shk_ledger_probe(const char *uri, int timeout_ms,
 				 struct shk_error *err) SHK_MUST_CHECK;
 
 /* Opens or makes the file, migrates an older schema, verifies (quick_check, foreign keys, chain
- * since the last checkpoint, state hash), and starts a new epoch. A broken file stays as it is. */
+ * since the last checkpoint, state hash), and starts a new epoch. A broken file stays as it is.
+ * Above 16 MiB, only the pages of the state tables are checked. */
 enum shk_status shk_ledger_open(const struct shk_ledger_options *options,
 				struct shk_ledger **ret_ledger,
 				struct shk_error *err) SHK_MUST_CHECK;
