@@ -299,9 +299,8 @@ static enum shk_status note_folded(struct shk_ledger *ledger, struct shk_error *
 	return shk_ledger_journal_add(ledger, "fold", "", ledger->text.data, err);
 }
 
-/* The next checkpoint that was made before that time; 0 when there is none. */
-static enum shk_status find_checkpoint(struct shk_ledger *ledger, int64_t before_s,
-				       uint64_t *ret_seq, struct shk_error *err)
+enum shk_status shk_ledger_fold_end(struct shk_ledger *ledger, int64_t before_s, uint64_t *ret_seq,
+				    struct shk_error *err)
 {
 	struct shk_stmt *stmt = NULL;
 	enum shk_status status =
@@ -328,7 +327,7 @@ enum shk_status shk_ledger_fold(struct shk_ledger *ledger, int64_t keep_s, size_
 
 	/* A verification walks through the rows that would go, and so does who counts them. */
 	if (status == SHK_OK && !ledger->verify && ledger->n_usages == 0)
-		status = find_checkpoint(ledger, before_s, &end, err);
+		status = shk_ledger_fold_end(ledger, before_s, &end, err);
 	if (status == SHK_OK && end > 0)
 		status = fold_rows(ledger, end, before_s, max, err);
 	if (status == SHK_OK && ledger->head.folded.seq > folded)

@@ -167,6 +167,8 @@ struct shk_ledger {
 	struct shk_ledger_verify *verify; /* a list of those under way */
 	struct shk_ledger_backup *backup; /* at most one */
 	unsigned n_usages;                /* being counted: no row is folded meanwhile */
+	int64_t horizon_s;                /* as retention.c last found it, for that retention */
+	int64_t horizon_keep_s;
 };
 
 /* Refuses when the handle is dead or the batch can't be committed any more. Asserts a batch. */
@@ -411,6 +413,12 @@ void shk_ledger_record_prefetch(struct shk_ledger *ledger, struct shk_stmt *row)
 enum shk_status shk_ledger_record_of(struct shk_ledger *ledger, struct shk_stmt *row,
 				     struct shk_ledger_record *ret_record,
 				     struct shk_error *err) SHK_MUST_CHECK;
+
+/* --- fold.c ------------------------------------------------------------------------------- */
+
+/* The next checkpoint that was made before that time; 0 when there is none. */
+enum shk_status shk_ledger_fold_end(struct shk_ledger *ledger, int64_t before_s, uint64_t *ret_seq,
+				    struct shk_error *err) SHK_MUST_CHECK;
 
 /* --- uses.c ------------------------------------------------------------------------------- */
 

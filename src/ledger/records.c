@@ -195,7 +195,7 @@ enum shk_status shk_ledger_audited(struct shk_ledger *ledger, const struct shk_l
 		    &stmt, err);
 	if (status != SHK_OK)
 		return status;
-	*ret_known = stmt != NULL;
+	*ret_known = stmt && shk_column_int(stmt, 0) >= since_s;
 	if (stmt)
 		shk_ledger_sql_end(stmt);
 	return SHK_OK;

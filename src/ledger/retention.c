@@ -52,19 +52,34 @@ static enum shk_status find_horizon(struct shk_ledger *ledger, int64_t keep_s, i
 	return SHK_OK;
 }
 
+static enum shk_status fold_to_horizon(struct shk_ledger *ledger, size_t max, struct shk_error *err)
+{
+	int64_t age_s = ledger->now_s - ledger->horizon_s;
+	int64_t keep_s = ledger->horizon_keep_s;
+
+	if (ledger->horizon_s == 0)
+		return SHK_OK;
+	return shk_ledger_fold(ledger, age_s > keep_s ? age_s - 1 : keep_s, max, err);
+}
+
+/* Finding the horizon reads every checkpoint within the retention. So the last horizon is used up
+ * first, and the next is sought only if a checkpoint is old enough by the clock. */
 enum shk_status shk_ledger_expire(struct shk_ledger *ledger, int64_t keep_s, size_t max,
 				  struct shk_error *err)
 {
-	int64_t horizon_s = 0;
+	uint64_t folded = ledger->head.folded.seq;
+	uint64_t end = 0;
 	enum shk_status status = shk_ledger_writable(ledger, err);
 
 	if (status == SHK_OK)
 		status = daily_checkpoint(ledger, err);
-	if (status == SHK_OK)
-		status = find_horizon(ledger, keep_s, &horizon_s, err);
-	if (status != SHK_OK || horizon_s == 0)
+	if (status == SHK_OK && ledger->horizon_keep_s == keep_s)
+		status = fold_to_horizon(ledger, max, err);
+	if (status == SHK_OK && ledger->head.folded.seq == folded)
+		status = shk_ledger_fold_end(ledger, ledger->now_s - keep_s, &end, err);
+	if (status != SHK_OK || end == 0)
 		return status;
-	if (ledger->now_s - horizon_s > keep_s)
-		keep_s = ledger->now_s - horizon_s - 1;
-	return shk_ledger_fold(ledger, keep_s, max, err);
+	ledger->horizon_keep_s = keep_s;
+	status = find_horizon(ledger, keep_s, &ledger->horizon_s, err);
+	return status ? status : fold_to_horizon(ledger, max, err);
 }

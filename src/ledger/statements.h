@@ -110,6 +110,7 @@
 	X(TOTAL_ADD, "INSERT INTO totals(" SHK_COLUMNS_TOTAL ")"                                   \
 		     " VALUES (coalesce(?1, NULL /* next id in totals */), ?2, ?3, ?4, ?5, ?6,"    \
 		     " ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15)")                                 \
+	X(TOTAL_DAY, "SELECT day FROM totals WHERE day >= ?1 ORDER BY day LIMIT 1")                \
 	X(TOTAL_DROP, "DELETE FROM totals WHERE id = ?1")                                          \
 	X(TOTAL_SCAN,                                                                              \
 	  "SELECT " SHK_COLUMNS_TOTAL " FROM totals WHERE id > ?1 ORDER BY id LIMIT ?2")           \
@@ -230,8 +231,8 @@
 		      " WHERE seq > ?1 AND seq <= ?2 ORDER BY seq LIMIT ?3")                       \
 	X(AUDIT_KEYS, "SELECT seq FROM audit WHERE seq > ?1 ORDER BY seq LIMIT ?2")                \
 	X(AUDIT_TENANT, "SELECT " SHK_AUDIT_TENANT)                                                \
-	X(AUDIT_KNOWN, "SELECT seq FROM audit WHERE verb = ?1 AND object = ?2 AND reason = ?3"     \
-		       " AND ts >= ?4 LIMIT 1")                                                    \
+	X(AUDIT_KNOWN, "SELECT ts FROM audit WHERE (verb = ?1 AND object = ?2 AND reason = ?3)"    \
+		       " OR ts < ?4 ORDER BY seq DESC LIMIT 1")                                    \
 	X(AUDIT_REASON, "SELECT reason FROM audit WHERE verb = ?1 AND object = ?2"                 \
 			" ORDER BY seq DESC LIMIT 1")                                              \
 	X(POLICY_ADD, "INSERT INTO policy_revisions(seq, hash, body) VALUES (?1, ?2, ?3)")         \

@@ -235,6 +235,22 @@ static void next_phase(struct shk_ledger_usage *usage)
 	usage->after[1] = shk_sql_int(INT64_MAX);
 }
 
+/* Daily totals are kept forever, and most periods begin after the last of them. */
+static enum shk_status skip_older_totals(struct shk_ledger_usage *usage, struct shk_error *err)
+{
+	struct shk_stmt *row = NULL;
+
+	if (shk_ledger_sql_first(usage->ledger, SHK_SQL_TOTAL_DAY,
+				 SHK_SQL_VALUES(shk_sql_int(usage->period.from_s / SHK_DAY_S)),
+				 &row, err))
+		return err->status;
+	if (row)
+		shk_ledger_sql_end(row);
+	else
+		next_phase(usage);
+	return SHK_OK;
+}
+
 static enum shk_status step(struct shk_ledger_usage *usage, size_t *budget, struct shk_error *err)
 {
 	enum phase phase = usage->phase;
@@ -261,7 +277,7 @@ static enum shk_status step(struct shk_ledger_usage *usage, size_t *budget, stru
 		shk_ledger_sql_end(row);
 	if (!more || (phase == PHASE_USE_ITEMS && usage->after[0].number > usage->last_s))
 		next_phase(usage);
-	return SHK_OK;
+	return phase == PHASE_USES && !more ? skip_older_totals(usage, err) : SHK_OK;
 }
 
 enum shk_status shk_ledger_usage_step(struct shk_ledger_usage *usage, size_t max_rows,

@@ -181,7 +181,7 @@ struct shk_ledger_audit {
 enum shk_status shk_ledger_audit(struct shk_ledger *ledger, const struct shk_ledger_audit *row,
 				 struct shk_error *err) SHK_MUST_CHECK;
 
-/* Whether a row of that verb, object and reason was written since then. Reads them all. */
+/* Whether a row of that verb, object and reason was written since then. */
 enum shk_status shk_ledger_audited(struct shk_ledger *ledger, const struct shk_ledger_audit *row,
 				   int64_t since_s, bool *ret_known,
 				   struct shk_error *err) SHK_MUST_CHECK;
