@@ -69,7 +69,7 @@ spec:
             scheme: HTTPS
           periodSeconds: 5
           timeoutSeconds: 5
-          failureThreshold: 60
+          failureThreshold: 17280 # a day, because a ledger migration that is killed starts over
         livenessProbe:
           httpGet:
             path: /livez

@@ -45,7 +45,8 @@ static enum shk_status open_and_start(const struct shk_config *config,
 				      struct shk_error *err)
 {
 	const struct shk_ledger_options options = {.path = config->ledger,
-						   .now_s = shk_clock_wall_s()};
+						   .now_s = shk_clock_wall_s(),
+						   .on_migration = shk_state_log_migration};
 	enum shk_status status = shk_ledger_open(&options, &boot->ledger, err);
 
 	if (status)

@@ -4,7 +4,6 @@
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +14,8 @@
 #include "transfer.h"
 
 #define ROWS_PER_PAGE 4
+#define MIGRATION_MIB 256 /* copied between two reports of progress */
+#define PAGES_PER_MIB 256
 #define SPARE_BYTES   (INT64_C(16) << 20) /* for what the ledger writes meanwhile */
 
 struct shk_ledger_backup {
@@ -304,8 +305,13 @@ enum shk_status shk_ledger_backup_for_migration(struct shk_ledger *ledger, struc
 		return shk_ledger_path_sync_directory(path->data, err);
 	(void)unlink(shk_arena_printf(&ledger->batch, "%s.part", path->data)); /* usually absent */
 	status = shk_ledger_backup_new(ledger, path->data, &backup, err);
-	while (status == SHK_OK && backup && !done)
-		status = shk_ledger_backup_step(backup, INT_MAX, &done, err);
+	for (int mib = 0; status == SHK_OK && backup && !done; mib += MIGRATION_MIB) {
+		if (ledger->on_migration)
+			ledger->on_migration(
+			    shk_arena_printf(&ledger->batch, "backup, %d of %lld MiB", mib,
+					     (long long)(shk_ledger_file_bytes(ledger) >> 20) + 1));
+		status = shk_ledger_backup_step(backup, MIGRATION_MIB * PAGES_PER_MIB, &done, err);
+	}
 	shk_ledger_backup_free(backup);
 	return status == SHK_OK ? SHK_OK : shk_error_wrap(err, "backup before migration");
 }

@@ -49,6 +49,9 @@ extern const struct shk_ledger_schema shk_ledger_schema;
 
 enum shk_status shk_ledger_schema_run(struct shk_db db, const struct shk_ledger_schema *schema,
 				      int from, int to, struct shk_error *err) SHK_MUST_CHECK;
+/* Runs the steps from that version to the ledger's, and reports each unless the ledger is new. */
+enum shk_status shk_ledger_schema_migrate(struct shk_ledger *ledger, int from,
+					  struct shk_error *err) SHK_MUST_CHECK;
 /* An empty database of that version in memory. The caller closes it, also after a failure. */
 enum shk_status shk_ledger_schema_reference(const struct shk_ledger_schema *schema, int version,
 					    sqlite3 **ours, struct shk_error *err) SHK_MUST_CHECK;
@@ -147,7 +150,8 @@ struct shk_ledger {
 	struct shk_stmt stmts[SHK_SQL_COUNT];
 	char *path; /* NULL unless it is a file */
 	char *vfs;
-	struct shk_buf migration_backup; /* its path, if this open migrated */
+	struct shk_buf migration_backup;        /* its path, if this open migrated */
+	void (*on_migration)(const char *step); /* or NULL */
 	char cluster_id[37];
 	uint64_t epoch;
 	int64_t pods_since_s;

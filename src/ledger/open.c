@@ -157,6 +157,7 @@ struct shk_ledger *shk_ledger_new(const struct shk_ledger_options *options,
 		abort();
 	ledger->schema = schema;
 	ledger->now_s = options->now_s;
+	ledger->on_migration = options->on_migration;
 	ledger->vfs = copy_text(options->vfs);
 	ledger->backend = &shk_sqlite_backend;
 	if (shk_ledger_is_uri(options->path))

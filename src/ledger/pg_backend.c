@@ -122,8 +122,7 @@ static enum shk_status enter(struct shk_ledger *ledger, const struct shk_ledger_
 	if (!status && exists && found->version < ledger->schema->version)
 		shk_pg_extend_timeouts(ledger->pg);
 	if (!status)
-		status = shk_ledger_schema_run(ledger->store, ledger->schema, found->version,
-					       ledger->schema->version, err);
+		status = shk_ledger_schema_migrate(ledger, found->version, err);
 	if (!status)
 		status = check_schema(ledger, err);
 	return status ? status : load_cache(ledger, err);

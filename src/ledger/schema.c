@@ -299,6 +299,21 @@ enum shk_status shk_ledger_schema_run(struct shk_db db, const struct shk_ledger_
 	return SHK_OK;
 }
 
+enum shk_status shk_ledger_schema_migrate(struct shk_ledger *ledger, int from,
+					  struct shk_error *err)
+{
+	int last = ledger->schema->version;
+	enum shk_status status = SHK_OK;
+
+	for (int to = from + 1; status == SHK_OK && to <= last; to++) {
+		if (from > 0 && ledger->on_migration)
+			ledger->on_migration(
+			    shk_arena_printf(&ledger->batch, "schema %d of %d", to, last));
+		status = shk_ledger_schema_run(ledger->store, ledger->schema, to - 1, to, err);
+	}
+	return status;
+}
+
 enum shk_status shk_ledger_schema_stamp(sqlite3 *db, const struct shk_ledger_schema *schema,
 					struct shk_error *err)
 {

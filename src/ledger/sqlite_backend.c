@@ -194,8 +194,7 @@ static enum shk_status update_tables(struct shk_ledger *ledger, int version, boo
 	if (status == SHK_OK && !is_legacy && version < schema->version)
 		status = back_up(ledger, err);
 	if (status == SHK_OK)
-		status =
-		    shk_ledger_schema_run(ledger->store, schema, version, schema->version, err);
+		status = shk_ledger_schema_migrate(ledger, version, err);
 	if (status == SHK_OK && version < schema->version)
 		status = shk_ledger_schema_stamp(ledger->db, schema, err);
 	return status || is_small ? status : check_state_tables(ledger->db, err);

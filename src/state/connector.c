@@ -11,6 +11,7 @@
 #include "shikiri/kube/leader.h"
 #include "shikiri/kube/lease.h"
 #include "shikiri/ledger/peek.h"
+#include "shikiri/state/start.h"
 
 #define POLL_MS   INT64_C(50)
 #define RETRY_MS  INT64_C(500)
@@ -172,6 +173,7 @@ static void open_ledger(struct shk_connector *connector, uint64_t term)
 	    .take_over = connector->options.lease != NULL,
 	    .is_leader = is_leader,
 	    .context = &attempt,
+	    .on_migration = shk_state_log_migration,
 	};
 	struct shk_error err = {.status = SHK_OK};
 	struct shk_error mismatch;

@@ -35,6 +35,11 @@ const struct shk_edition *shk_state_edition(const struct shk_state *state)
 	return state->current;
 }
 
+void shk_state_log_migration(const char *step)
+{
+	shk_log(SHK_LOG_INFO, "migrating the ledger", "step", step, NULL);
+}
+
 static struct shk_live *new_live(bool awaits_resources)
 {
 	struct shk_live *live = calloc(1, sizeof *live);

@@ -149,6 +149,8 @@ def test_a_backup_comes_first(serve, tmp_path):
     daemon = serve(tmp_path / "killed.db")
     backup, = tmp_path.glob("killed.db.pre-migration-*")
     assert str(backup) in daemon.log()
+    steps = [event["step"] for event in daemon.events("migrating the ledger")]
+    assert steps[0] == "backup, 0 of 1 MiB" and steps[1].startswith("schema 2 of ")
     unpack("63e0735", tmp_path / "original")
     for table in ("sqlite_schema", "journal", "allocations"):
         query = f"SELECT * FROM {table}"

@@ -74,7 +74,7 @@ spec:
           {{- include "shikiri.probe" (list . "livez") | nindent 10 }}
           periodSeconds: 5
           timeoutSeconds: 5
-          failureThreshold: 60
+          failureThreshold: 17280 # a day, because a ledger migration that is killed starts over
         livenessProbe:
           {{- include "shikiri.probe" (list . "livez") | nindent 10 }}
           periodSeconds: 10

@@ -65,7 +65,7 @@ spec:
             command: [shikirictl, probe, livez, --timeout, 4s]
           periodSeconds: 5
           timeoutSeconds: 5
-          failureThreshold: 60
+          failureThreshold: 17280 # a day, because a ledger migration that is killed starts over
         livenessProbe:
           exec:
             command: [shikirictl, probe, livez, --timeout, 4s]

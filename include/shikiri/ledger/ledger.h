@@ -56,6 +56,8 @@ struct shk_ledger_options {
 	bool (*is_leader)(void *context);
 	void *context;
 	int timeout_ms; /* PostgreSQL: how long the server may take to respond; 0 is 5 s */
+	/* Optional. Called before each step of a migration, with its description. */
+	void (*on_migration)(const char *step);
 };
 
 /* Also true for a malformed URI, which open refuses with CONFIG. */

@@ -27,6 +27,9 @@ struct shk_reconcile_report {
 	size_t uncounted; /* placed GPU pods that can't be counted */
 };
 
+/* For the on_migration of a ledger's options. */
+void shk_state_log_migration(const char *step);
+
 /* ledger stays the caller's. If it is NULL, the state starts with its ledger down. */
 enum shk_status shk_state_start(const struct shk_start *start, struct shk_ledger *ledger,
 				struct shk_state **ret_state,
