@@ -1,6 +1,7 @@
 #include "shikiri/core/activity.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "shikiri/base/units.h"
 #include "shikiri/core/geometry.h"
@@ -35,6 +36,17 @@ struct shk_activity shk_activity_copy(const struct shk_activity *row, struct shk
 	copy.profile = shk_arena_strdup(arena, row->profile);
 	copy.subject = shk_arena_strdup(arena, row->subject);
 	return copy;
+}
+
+int shk_activity_compare(const struct shk_activity *a, const struct shk_activity *b)
+{
+	const char *const left[] = {a->tenant, a->namespace_, a->model, a->profile, a->subject};
+	const char *const right[] = {b->tenant, b->namespace_, b->model, b->profile, b->subject};
+	int order = (int)a->kind - (int)b->kind;
+
+	for (size_t i = 0; order == 0 && i < sizeof left / sizeof left[0]; i++)
+		order = strcmp(left[i], right[i]);
+	return order;
 }
 
 void shk_activity_join(struct shk_activity *sum, const struct shk_activity *row)

@@ -210,8 +210,11 @@
 	  " active_us = MIN(gpu_activity.active_us, " SHK_MAX_SUM " - ?11) + ?11,"                 \
 	  " cost_us = MIN(gpu_activity.cost_us, " SHK_MAX_SUM " - ?12) + ?12,"                     \
 	  " peak_mib = MAX(gpu_activity.peak_mib, ?13)")                                           \
-	X(ACTIVITY_SCAN, "SELECT " SHK_COLUMNS_ACTIVITY ", id FROM gpu_activity"                   \
-			 " WHERE (day, id) > (?1, ?2) AND day <= ?3 ORDER BY day, id LIMIT ?4")    \
+	X(ACTIVITY_DAY, "SELECT day FROM gpu_activity WHERE day >= ?1 ORDER BY day LIMIT 1")       \
+	X(ACTIVITY_SCAN,                                                                           \
+	  "SELECT " SHK_COLUMNS_ACTIVITY " FROM gpu_activity WHERE day = ?1"                       \
+	  " AND (kind, tenant, namespace, model, profile, subject) > (?2, ?3, ?4, ?5, ?6, ?7)"     \
+	  " AND kind <= ?8 ORDER BY " SHK_KEYS_ACTIVITY " LIMIT ?9")                               \
 	X(ACTIVITY_EXPIRE,                                                                         \
 	  "DELETE FROM gpu_activity WHERE id IN (SELECT id FROM gpu_activity"                      \
 	  " WHERE day < (SELECT ts / 86400 FROM journal ORDER BY seq LIMIT 1) LIMIT ?1)")          \

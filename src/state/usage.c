@@ -6,6 +6,7 @@
 #include "mig_offers.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/subtenants.h"
+#include "waste.h"
 
 #define FREED_BYTES ((size_t)2 << 20)
 
@@ -24,7 +25,10 @@ struct shk_usage *shk_usage_new(struct shk_arena *arena, const struct shk_usage_
 	usage->query.namespace_ = shk_arena_strdup(arena, query->namespace_);
 	usage->scan = (struct shk_activity_scan){
 	    .period = query->period, .visit = add_activity, .context = usage};
-	shk_activities_init(&usage->waste, arena);
+	if (query->is_waste) {
+		usage->scan.last_kind = SHK_ACTIVITY_KIND_COUNT - 1;
+		usage->waste = shk_waste_new(arena);
+	}
 	for (size_t i = 0; i < SHK_USAGE_SHARDS; i++)
 		shk_map_init(&usage->shards[i].index, &usage->shards[i].arena, 0);
 	shk_map_init(&usage->noted_models, arena, 0);
@@ -36,6 +40,8 @@ bool shk_usage_free_some(struct shk_usage *usage)
 	size_t freed = 0;
 
 	shk_buf_fini(&usage->name);
+	shk_activity_scan_fini(&usage->scan);
+	shk_waste_fini(usage->waste);
 	for (size_t i = 0; i < SHK_USAGE_SHARDS && freed < FREED_BYTES; i++) {
 		freed += shk_arena_size(&usage->shards[i].arena);
 		shk_arena_fini(&usage->shards[i].arena);
@@ -251,9 +257,8 @@ static void add_measured(struct shk_usage_row *row, const struct shk_activity *a
 }
 
 /* The subject of measured time reads "CLASS[@POOL][/SUBTENANT]". It names no pod or workload. */
-static void add_activity(void *context, const struct shk_activity *activity)
+static void add_measured_time(struct shk_usage *usage, const struct shk_activity *activity)
 {
-	struct shk_usage *usage = context;
 	const struct shk_usage_query *query = &usage->query;
 	const char *subject = activity->subject;
 	const char *subtenant = strchr(subject, '/');
@@ -272,16 +277,22 @@ static void add_activity(void *context, const struct shk_activity *activity)
 	    [SHK_USAGE_DAY] = day_of(usage, to_s - 1),
 	};
 
+	(void)sscanf(subject, "%15[^@/]@%63[^/]", quota_class, pool);
+	add_measured(open_row(usage, keys), activity);
+	add_measured(&usage->total, activity);
+}
+
+static void add_activity(void *context, const struct shk_activity *activity)
+{
+	struct shk_usage *usage = context;
+	const struct shk_usage_query *query = &usage->query;
+
 	if (!is_asked_for(query, activity->tenant, activity->namespace_))
 		return;
-	if (activity->kind != SHK_ACTIVITY_MEASURED) {
-		if (query->is_waste)
-			shk_activities_add(&usage->waste, activity);
-	} else if (!query->by[SHK_USAGE_WORKLOAD] && !query->by[SHK_USAGE_POD]) {
-		(void)sscanf(subject, "%15[^@/]@%63[^/]", quota_class, pool);
-		add_measured(open_row(usage, keys), activity);
-		add_measured(&usage->total, activity);
-	}
+	if (activity->kind != SHK_ACTIVITY_MEASURED)
+		shk_waste_add(usage->waste, activity);
+	else if (!query->by[SHK_USAGE_WORKLOAD] && !query->by[SHK_USAGE_POD])
+		add_measured_time(usage, activity);
 }
 
 static void add_alloc(struct shk_usage *usage, const struct shk_alloc *alloc, int64_t now_s)

@@ -19,7 +19,16 @@ static const char *const kind_names[SHK_ACTIVITY_KIND_COUNT] = {
 struct item {
 	struct shk_activity row;
 	const char *suggested; /* MIG profile of an oversized workload */
-	int64_t order;
+};
+
+struct shk_waste {
+	struct shk_activity sum; /* of the current key; its tenant is NULL before the first */
+	struct shk_arena sum_strings;
+	struct item items[2 * MAX_ITEMS]; /* among them are the largest so far */
+	struct shk_arena item_strings;
+	size_t n_items;
+	size_t n_found;
+	struct shk_activities totals;
 };
 
 static int largest_first(const void *a, const void *b)
@@ -28,7 +37,23 @@ static int largest_first(const void *a, const void *b)
 	const struct item *right = b;
 	int order = shk_compare(right->row.gpu_us, left->row.gpu_us);
 
-	return order != 0 ? order : shk_compare(left->order, right->order);
+	return order != 0 ? order : shk_activity_compare(&left->row, &right->row);
+}
+
+struct shk_waste *shk_waste_new(struct shk_arena *arena)
+{
+	struct shk_waste *waste = SHK_NEW(arena, struct shk_waste);
+
+	shk_activities_init(&waste->totals, arena);
+	return waste;
+}
+
+void shk_waste_fini(struct shk_waste *waste)
+{
+	if (!waste)
+		return;
+	shk_arena_fini(&waste->sum_strings);
+	shk_arena_fini(&waste->item_strings);
 }
 
 static const char *action(const struct item *item, const struct shk_usage *usage)
@@ -90,18 +115,27 @@ static void write_item(const struct item *item, const struct shk_usage *usage,
 	shk_json_object_end(json);
 }
 
-static void write_totals(const struct item *items, size_t n, struct shk_arena *arena,
+static void add_to_totals(struct shk_activities *totals, struct shk_activity row)
+{
+	row.namespace_ = row.model = row.profile = row.subject = "";
+	shk_activities_add(totals, &row);
+}
+
+/* In the order of their largest items. */
+static void write_totals(const struct shk_waste *waste, struct shk_arena *arena,
 			 struct shk_json *json)
 {
 	struct shk_activities totals;
 
 	shk_activities_init(&totals, arena);
-	for (size_t i = 0; i < n; i++) {
-		struct shk_activity row = items[i].row;
+	for (size_t i = 0; i < waste->n_items; i++) {
+		const struct shk_activity *row = &waste->items[i].row;
 
-		row.namespace_ = row.model = row.profile = row.subject = "";
-		shk_activities_add(&totals, &row);
+		add_to_totals(&totals,
+			      (struct shk_activity){.kind = row->kind, .tenant = row->tenant});
 	}
+	for (size_t i = 0; i < waste->totals.n; i++)
+		add_to_totals(&totals, waste->totals.items[i]);
 	shk_json_array(json, "totals");
 	for (size_t i = 0; i < totals.n; i++) {
 		shk_json_object(json, NULL);
@@ -122,31 +156,64 @@ static bool reduce_to_excess(struct item *item)
 	return item->suggested != NULL;
 }
 
+static void keep_largest(struct shk_waste *waste)
+{
+	size_t n = waste->n_items < MAX_ITEMS ? waste->n_items : MAX_ITEMS;
+	struct shk_arena strings = {0};
+
+	shk_sort(waste->items, waste->n_items, n, sizeof *waste->items, largest_first);
+	for (size_t i = 0; i < n; i++)
+		waste->items[i].row = shk_activity_copy(&waste->items[i].row, &strings);
+	shk_arena_fini(&waste->item_strings);
+	waste->item_strings = strings;
+	waste->n_items = n;
+}
+
+static void finish_sum(struct shk_waste *waste)
+{
+	struct item item = {.row = waste->sum};
+	bool has_dropped_items = waste->n_found > waste->n_items;
+
+	if (!item.row.tenant || (item.row.kind == SHK_ACTIVITY_SIZED && !reduce_to_excess(&item)))
+		return;
+	waste->n_found++;
+	add_to_totals(&waste->totals, item.row);
+	if (has_dropped_items && largest_first(&item, &waste->items[MAX_ITEMS - 1]) > 0)
+		return;
+	item.row = shk_activity_copy(&item.row, &waste->item_strings);
+	waste->items[waste->n_items++] = item;
+	if (waste->n_items == 2 * MAX_ITEMS)
+		keep_largest(waste);
+}
+
+void shk_waste_add(struct shk_waste *waste, const struct shk_activity *row)
+{
+	if (waste->sum.tenant && shk_activity_compare(&waste->sum, row) == 0) {
+		shk_activity_join(&waste->sum, row);
+		return;
+	}
+	finish_sum(waste);
+	shk_arena_reset(&waste->sum_strings);
+	waste->sum = shk_activity_copy(row, &waste->sum_strings);
+}
+
 void shk_waste_write(const struct shk_usage *usage, struct shk_buf *out)
 {
-	struct item *items = SHK_NEW_ARRAY(usage->arena, usage->waste.n, struct item);
+	struct shk_waste *waste = usage->waste;
 	struct shk_json json;
-	size_t n = 0;
 
-	for (size_t i = 0; i < usage->waste.n; i++) {
-		items[n] = (struct item){.row = usage->waste.items[i], .order = (int64_t)i};
-		if (items[n].row.kind != SHK_ACTIVITY_SIZED || reduce_to_excess(&items[n]))
-			n++;
-	}
-	size_t shown = n < MAX_ITEMS ? n : MAX_ITEMS;
-
-	shk_sort(items, n, shown, sizeof *items, largest_first);
+	finish_sum(waste);
+	keep_largest(waste);
 	shk_json_begin(&json, out);
 	shk_json_object(&json, NULL);
 	shk_json_time(&json, "from", usage->query.period.from_s);
 	shk_json_time(&json, "to", usage->query.period.to_s);
 	shk_json_bool(&json, "measured", usage->total.measured_us > 0);
 	shk_json_array(&json, "items");
-	/* cppcheck-suppress knownConditionTrueFalse ; it misses that the first loop counts n */
-	for (size_t i = 0; i < shown; i++)
-		write_item(&items[i], usage, &json);
+	for (size_t i = 0; i < waste->n_items; i++)
+		write_item(&waste->items[i], usage, &json);
 	shk_json_array_end(&json);
-	shk_json_int(&json, "omitted", (int64_t)(n - shown));
-	write_totals(items, n, usage->arena, &json);
+	shk_json_int(&json, "omitted", (int64_t)(waste->n_found - waste->n_items));
+	write_totals(waste, usage->arena, &json);
 	shk_json_object_end(&json);
 }

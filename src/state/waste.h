@@ -4,6 +4,13 @@
 
 #include "shikiri/state/usage.h"
 
+/* Exact totals and the largest items, in memory that does not grow with the number of items. */
+struct shk_waste *shk_waste_new(struct shk_arena *arena);
+/* Frees what is not in that arena. Accepts NULL, and a second call. */
+void shk_waste_fini(struct shk_waste *waste);
+/* Rows with the same key must follow each other. */
+void shk_waste_add(struct shk_waste *waste, const struct shk_activity *row);
+
 /* The body of GET /waste, once the activity scan is done. */
 void shk_waste_write(const struct shk_usage *usage, struct shk_buf *out);
 

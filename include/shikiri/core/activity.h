@@ -36,6 +36,8 @@ struct shk_activity {
 void shk_activity_charge(struct shk_activity *row, const struct shk_charge *charge, int64_t ms,
 			 int64_t to_s);
 struct shk_activity shk_activity_copy(const struct shk_activity *row, struct shk_arena *arena);
+/* Compares the keys, in the order of their fields. */
+int shk_activity_compare(const struct shk_activity *a, const struct shk_activity *b);
 void shk_activity_join(struct shk_activity *sum, const struct shk_activity *row);
 /* An amount as decimal hours. buf >= 32. */
 const char *shk_activity_hours(int64_t us, char *buf, size_t size);

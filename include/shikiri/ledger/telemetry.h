@@ -19,17 +19,28 @@ enum shk_status shk_ledger_health_each(struct shk_ledger *ledger, shk_health_vis
 enum shk_status shk_ledger_activity_add(struct shk_ledger *ledger, const struct shk_activity *rows,
 					size_t n, struct shk_error *err) SHK_MUST_CHECK;
 
-/* Visits the daily sums of a period. One that lies partly outside is prorated. */
+/* Visits the daily sums of a period in the order of their keys, so that the days of one key follow
+ * each other. One that lies partly outside is prorated. */
 struct shk_activity_scan {
 	struct shk_period period;
+	enum shk_activity_kind last_kind; /* later kinds are not read */
 	void (*visit)(void *context, const struct shk_activity *row);
 	void *context;
-	int64_t day; /* the position; zero at first */
-	int64_t id;
 	bool is_done;
+	size_t bytes; /* of the rows that are read ahead */
+
+	/* The position; zero at first. */
+	struct shk_arena arena;
+	struct shk_activity_cursor **cursors; /* one for each day; the last has the least key */
+	size_t n_cursors;
+	size_t cap_cursors;
+	int64_t next_day;
+	bool has_all_days;
 };
 
 enum shk_status shk_ledger_activity_step(struct shk_ledger *ledger, struct shk_activity_scan *scan,
 					 size_t max_rows, struct shk_error *err) SHK_MUST_CHECK;
+/* Needed only if the scan has neither ended nor failed. */
+void shk_activity_scan_fini(struct shk_activity_scan *scan);
 
 #endif

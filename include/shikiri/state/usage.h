@@ -44,6 +44,7 @@ struct shk_usage_named_row {
 };
 
 struct shk_mig_offers;
+struct shk_waste;
 
 struct shk_usage {
 	struct shk_arena *arena;
@@ -63,8 +64,8 @@ struct shk_usage {
 	const char **unpriced;        /* models with use that cost leaves out */
 	size_t n_unpriced;
 	size_t cap_unpriced;
-	struct shk_activity_scan scan; /* adds measured time to the rows, or fills waste */
-	struct shk_activities waste;
+	struct shk_activity_scan scan;     /* adds measured time to the rows, or fills waste */
+	struct shk_waste *waste;           /* NULL in a usage report */
 	struct shk_mig_offers *mig_offers; /* for the waste report */
 	bool lacks[SHK_USAGE_KEY_COUNT];   /* some records do not have that key */
 	bool lacks_pending;
