@@ -296,9 +296,13 @@ void shk_service_emulate_node(struct shk_service *service, const char *name, str
 
 /* --- the ledger ----------------------------------------------------------------------------- */
 
-void shk_service_ledger_verify(struct shk_service *service, struct shk_answer *answer)
+void shk_service_ledger_verify(struct shk_service *service, bool only_recent,
+			       const struct shk_caller *caller, struct shk_answer *answer)
 {
-	shk_loop_submit(service->loop, shk_command_new(SHK_COMMAND_VERIFY, NULL, answer));
+	struct shk_command *command = shk_command_new(SHK_COMMAND_VERIFY, caller, answer);
+
+	command->only_recent = only_recent;
+	shk_loop_submit(service->loop, command);
 }
 
 void shk_service_ledger_backup(struct shk_service *service, const char *path,
@@ -311,9 +315,9 @@ void shk_service_ledger_backup(struct shk_service *service, const char *path,
 }
 
 void shk_service_usage(struct shk_service *service, const struct shk_usage_query *query,
-		       struct shk_answer *answer)
+		       const struct shk_caller *caller, struct shk_answer *answer)
 {
-	struct shk_command *command = shk_command_new(SHK_COMMAND_USAGE, NULL, answer);
+	struct shk_command *command = shk_command_new(SHK_COMMAND_USAGE, caller, answer);
 	const struct shk_edition *edition = shk_service_edition(service);
 
 	command->usage = shk_usage_new(&command->arena, query);
@@ -323,9 +327,9 @@ void shk_service_usage(struct shk_service *service, const struct shk_usage_query
 }
 
 void shk_service_audit(struct shk_service *service, const struct shk_audit_query *query,
-		       struct shk_answer *answer)
+		       const struct shk_caller *caller, struct shk_answer *answer)
 {
-	struct shk_command *command = shk_command_new(SHK_COMMAND_AUDIT, NULL, answer);
+	struct shk_command *command = shk_command_new(SHK_COMMAND_AUDIT, caller, answer);
 	struct shk_arena *arena = &command->arena;
 	const char **tenants = SHK_NEW_ARRAY(arena, query->n_tenants, const char *);
 

@@ -113,6 +113,7 @@ static void report(struct shk_exchange *x, bool is_waste)
 	struct shk_usage_query query = {.is_waste = is_waste,
 					.tenant = shk_exchange_query(x, "tenant"),
 					.namespace_ = shk_exchange_query(x, "namespace")};
+	const struct shk_caller caller = shk_exchange_caller(x);
 	struct shk_answer *answer;
 
 	if (!read_period(x, &query.period) || !read_keys(x, query.by))
@@ -120,7 +121,7 @@ static void report(struct shk_exchange *x, bool is_waste)
 	query.is_narrowed = !sees_all(x, &query.tenants, &query.n_tenants);
 	answer = shk_exchange_wait(x, finish_report);
 	if (answer)
-		shk_service_usage(x->service, &query, answer);
+		shk_service_usage(x->service, &query, &caller, answer);
 }
 
 void shk_handle_usage(struct shk_exchange *x)
@@ -158,6 +159,7 @@ void shk_handle_audit(struct shk_exchange *x)
 	    .tenant = shk_exchange_query(x, "tenant"),
 	    .user = shk_exchange_query(x, "user"),
 	};
+	const struct shk_caller caller = shk_exchange_caller(x);
 	struct shk_answer *answer;
 	struct shk_page page;
 	int64_t before = 0;
@@ -174,5 +176,5 @@ void shk_handle_audit(struct shk_exchange *x)
 	query.is_narrowed = !sees_all(x, &query.tenants, &query.n_tenants);
 	answer = shk_exchange_wait(x, finish_audit);
 	if (answer)
-		shk_service_audit(x->service, &query, answer);
+		shk_service_audit(x->service, &query, &caller, answer);
 }

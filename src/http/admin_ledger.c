@@ -3,10 +3,15 @@
 
 void shk_handle_ledger_verify(struct shk_exchange *x)
 {
-	struct shk_answer *answer = shk_exchange_wait(x, shk_reply_answer);
+	const struct shk_caller caller = shk_exchange_caller(x);
+	struct shk_answer *answer;
+	bool only_recent = false;
 
+	if (!shk_exchange_flag(x, "recent", &only_recent))
+		return;
+	answer = shk_exchange_wait(x, shk_reply_answer);
 	if (answer)
-		shk_service_ledger_verify(x->service, answer);
+		shk_service_ledger_verify(x->service, only_recent, &caller, answer);
 }
 
 /* The only member of {"path": "/..."}; NULL: the reply is a problem. */

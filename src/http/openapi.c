@@ -32,6 +32,7 @@ static const struct parameter {
 } parameters[] = {
     {"dryRun", "{\"enum\":[\"All\"]}"},
     {"limit", "{\"type\":\"integer\",\"minimum\":1,\"maximum\":1000}"},
+    {"recent", "{\"type\":\"boolean\"}"},
     {"prune", "{\"type\":\"boolean\"}"},
 };
 

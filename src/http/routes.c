@@ -188,7 +188,7 @@ const struct shk_route shk_routes[] = {
     OWN("/waste", shk_handle_waste, "from|to|namespace", CLUSTER),
     OWN("/utilization", shk_handle_utilization, "tenant|namespace|node|limit|continue", CLUSTER),
 
-    READ("/ledger/verify", shk_handle_ledger_verify, NULL, LEDGER),
+    READ("/ledger/verify", shk_handle_ledger_verify, "recent", LEDGER),
     WRITE("POST", "/ledger:backup", shk_handle_ledger_backup, NULL, SHK_BODY_JSON, 64 * KIB,
 	  LEDGER),
     WRITE("POST", "/ledger:download", shk_handle_ledger_download, NULL, SHK_BODY_NONE, KIB, LEDGER),

@@ -1,5 +1,7 @@
+#define _GNU_SOURCE /* POLLRDHUP */
 #include "waiting.h"
 
+#include <poll.h>
 #include <pthread.h>
 #include <stdlib.h>
 
@@ -18,6 +20,7 @@ struct shk_waiting {
 	struct shk_answer answer; /* the service's until is_answered, then the exchange's */
 	struct shk_gate *gate;
 	struct MHD_Connection *connection;
+	int fd; /* the connection's, or -1 */
 	struct shk_waiting *prev;
 	struct shk_waiting *next;
 	unsigned holders;
@@ -108,14 +111,32 @@ static void answered(struct shk_answer *answer)
 		waiting_free(waiting);
 }
 
+/* The library does not watch a suspended connection. Peeking would miss the end of a TLS
+ * connection, because an unread alert comes before it. */
+static bool is_abandoned(const struct shk_answer *answer)
+{
+	const struct shk_waiting *waiting = answer->context;
+	struct pollfd socket = {.fd = waiting->fd, .events = POLLRDHUP};
+	bool is_gone;
+
+	shk_lock(&waiting->gate->lock);
+	is_gone = waiting->is_resumed || poll(&socket, 1, 0) > 0;
+	shk_unlock(&waiting->gate->lock);
+	return is_gone;
+}
+
 struct shk_waiting *shk_gate_wait(struct shk_gate *gate, struct MHD_Connection *connection)
 {
 	struct shk_waiting *waiting = calloc(1, sizeof *waiting);
+	const union MHD_ConnectionInfo *info =
+	    MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
 
 	if (!waiting)
 		abort();
 	waiting->answer.done = answered;
 	waiting->answer.context = waiting;
+	waiting->answer.is_abandoned = is_abandoned;
+	waiting->fd = info ? info->connect_fd : -1;
 	waiting->gate = gate;
 	waiting->connection = connection;
 	waiting->holders = 2;

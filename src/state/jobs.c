@@ -1,70 +1,17 @@
 #include "jobs.h"
 
-#include <stdlib.h>
 #include <sys/stat.h>
 
 #include "shikiri/ledger/ended_pods.h"
 #include "shikiri/wire/json.h"
 #include "waste.h"
 
-#define MOST_JOBS    ((size_t)16)
+#define RECENT_ROWS  5000
 #define VERIFY_ROWS  ((size_t)200)
 #define BACKUP_PAGES 64
 #define USAGE_ROWS   ((size_t)2000)
 #define USAGE_ITEMS  ((size_t)500)
 #define AUDIT_ROWS   ((size_t)100)
-
-struct shk_job {
-	struct shk_job *next;
-	struct shk_command *command;
-	shk_job_slice *slice;
-	struct shk_ledger_verify *verify;
-	struct shk_ledger_backup *backup;
-	struct shk_ledger_usage *usage;
-};
-
-void shk_jobs_add(struct shk_jobs *jobs, struct shk_command *command, shk_job_slice *slice)
-{
-	struct shk_job **end = &jobs->first;
-	struct shk_job *job;
-
-	if (jobs->n >= MOST_JOBS) {
-		shk_command_fail(command, SHK_E_UNAVAILABLE,
-				 "busy: too many ledger jobs are queued");
-		shk_command_answer(command);
-		return;
-	}
-	job = calloc(1, sizeof *job);
-	if (!job)
-		abort();
-	job->command = command;
-	job->slice = slice;
-	while (*end)
-		end = &(*end)->next;
-	*end = job;
-	jobs->n++;
-}
-
-static void finish_first(struct shk_jobs *jobs)
-{
-	struct shk_job *job = jobs->first;
-
-	jobs->first = job->next;
-	jobs->n--;
-	shk_ledger_verify_free(job->verify);
-	shk_ledger_backup_free(job->backup);
-	shk_ledger_usage_free(job->usage);
-	shk_command_answer(job->command);
-	free(job);
-}
-
-void shk_jobs_cancel(struct shk_jobs *jobs, const char *cause)
-{
-	while (jobs->first) {
-		shk_command_fail(jobs->first->command, SHK_E_UNAVAILABLE, "%s", cause);
-		finish_first(jobs);
-	}
-}
 
 static void write_report(const struct shk_ledger_report *report, struct shk_buf *out)
 {
@@ -101,14 +48,24 @@ static void write_backup(const char *path, struct shk_buf *out)
 enum shk_status shk_job_verify(struct shk_job *job, struct shk_ledger *ledger, bool *ret_done,
 			       struct shk_error *err)
 {
+	struct shk_ledger_report report;
 	enum shk_status status;
 
-	if (!job->verify)
+	if (!job->verify) {
 		job->verify = shk_ledger_verify_new(ledger);
+		if (job->command->only_recent)
+			shk_ledger_verify_limit(job->verify, RECENT_ROWS);
+	}
 	status = shk_ledger_verify_step(job->verify, VERIFY_ROWS, ret_done, err);
-	if (!status && *ret_done)
-		write_report(shk_ledger_verify_report(job->verify), &job->command->result.body);
-	return status;
+	if (status != SHK_E_CORRUPT && (status || !*ret_done))
+		return status;
+	report = *shk_ledger_verify_report(job->verify);
+	/* A page that cannot be read is a finding, and the last one. */
+	if (status && report.n_findings < sizeof report.findings / sizeof report.findings[0])
+		report.findings[report.n_findings++] = err->text;
+	write_report(&report, &job->command->result.body);
+	*ret_done = true;
+	return SHK_OK;
 }
 
 enum shk_status shk_job_backup(struct shk_job *job, struct shk_ledger *ledger, bool *ret_done,
@@ -156,7 +113,7 @@ enum shk_status shk_job_usage(struct shk_job *job, struct shk_ledger *ledger, bo
 		return shk_error_set(err, SHK_E_LIMIT,
 				     "the report has more than %zu rows; ask for one tenant or "
 				     "namespace, or for a shorter period",
-				     SHK_USAGE_MOST_ROWS);
+				     usage->n_heap);
 	if (usage->is_counted) {
 		if (usage->is_written)
 			*ret_done = !shk_usage_free_some(usage);
@@ -197,22 +154,4 @@ enum shk_status shk_job_audit(struct shk_job *job, struct shk_ledger *ledger, bo
 	}
 	shk_arena_fini(&arena);
 	return status;
-}
-
-void shk_jobs_step(struct shk_jobs *jobs, struct shk_ledger *ledger)
-{
-	struct shk_job *job = jobs->first;
-	struct shk_error err;
-	enum shk_status status;
-	bool done = false;
-
-	if (!job)
-		return;
-	status = job->slice(job, ledger, &done, &err);
-	if (status) {
-		job->command->result.status = status;
-		job->command->result.error = err;
-	}
-	if (status || done)
-		finish_first(jobs);
 }

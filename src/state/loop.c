@@ -602,6 +602,25 @@ static int64_t wait_for(const struct shk_loop *loop)
 	return shk_state_waits(loop->state) ? LIVE_TICK_MS : TICK_MS;
 }
 
+static void step_jobs(struct shk_loop *loop)
+{
+	struct shk_error err;
+
+	if (loop->state->ledger_down)
+		shk_jobs_cancel(&loop->jobs, SHK_CAUSE_LEDGER);
+	if (loop->jobs.n == 0)
+		return;
+	shk_jobs_step(&loop->jobs, loop->env.ledger);
+	/* A read that met a damaged page ends the handle, and the next bind must not pay for that.
+	 */
+	if (!loop->options.connector && shk_ledger_ping(loop->env.ledger, &err)) {
+		note_failure(loop, "cannot read the ledger", &err);
+		shk_state_fail(loop->state, err.status);
+		publish(loop);
+		mend(loop);
+	}
+}
+
 static void work_aside(struct shk_loop *loop)
 {
 	pace_scheduler(loop);
@@ -616,9 +635,7 @@ static void work_aside(struct shk_loop *loop)
 	spending(loop);
 	fold(loop);
 	look_for_space(loop);
-	if (loop->jobs.n > 0 && loop->state->ledger_down)
-		shk_jobs_cancel(&loop->jobs, SHK_CAUSE_LEDGER);
-	shk_jobs_step(&loop->jobs, loop->env.ledger);
+	step_jobs(loop);
 	note_health(loop);
 }
 

@@ -7,7 +7,7 @@ lib_state = static_library('state',
   'step.c', 'tick.c', 'trial.c', 'usage.c', 'warnings.c',
   'apply_files.c', 'endings.c', 'usage_report.c', 'connector.c',
   'borrowing.c', 'cooldowns.c', 'deferrals.c', 'edit_limit.c', 'gpu_health.c', 'waste.c',
-  'owners.c', 'repartitions.c', 'resource_plan.c', 'reused_reasons.c',
+  'job_queue.c', 'owners.c', 'repartitions.c', 'resource_plan.c', 'reused_reasons.c',
   include_directories: inc, dependencies: [base, core, wire, ledger, kube, mirror, dep_threads])
 state = declare_dependency(link_with: lib_state, include_directories: inc,
   dependencies: [base, core, wire, ledger, kube, mirror, dep_threads])

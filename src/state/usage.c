@@ -9,6 +9,8 @@
 #include "waste.h"
 
 #define FREED_BYTES ((size_t)2 << 20)
+#define ROW_BYTES   ((size_t)640) /* with its indexes and its JSON, but without its keys */
+#define KEY_COPIES  3             /* in the name, the row and the JSON */
 
 static void add_activity(void *context, const struct shk_activity *activity);
 
@@ -88,6 +90,7 @@ static struct shk_usage_row *new_row(struct shk_usage *usage, struct shk_usage_s
 	}
 	shard->rows = shk_arena_grow(arena, shard->rows, n, &shard->cap_rows, sizeof(void *));
 	shard->rows[n] = row;
+	usage->bytes += ROW_BYTES + KEY_COPIES * usage->name.len;
 	(void)shk_map_add(&shard->index, name, (uint32_t)n); /* it is new */
 	shk_usage_push(usage, (struct shk_usage_named_row){name, row});
 	return row;
@@ -111,7 +114,7 @@ static struct shk_usage_row *open_row(struct shk_usage *usage, const char *const
 	shard = &usage->shards[(shk_str_hash(name->data) >> 32) % SHK_USAGE_SHARDS];
 	if (shk_map_find(&shard->index, name->data, &at))
 		return shard->rows[at];
-	if (usage->n_heap < SHK_USAGE_MOST_ROWS)
+	if (usage->n_heap < SHK_USAGE_MOST_ROWS && usage->bytes < SHK_USAGE_MOST_BYTES)
 		return new_row(usage, shard, keys);
 	usage->is_too_large = true;
 	return &usage->total;

@@ -158,9 +158,10 @@ void shk_service_emulate_pod_gone(struct shk_service *service, const char *names
 void shk_service_emulate_node(struct shk_service *service, const char *name, struct shk_sv text,
 			      const struct shk_caller *caller, struct shk_answer *answer);
 
-/* Full verification in slices between batches; body {"sound":bool,"findings":[],"rows":n,
+/* Verification in slices between batches; body {"sound":bool,"findings":[],"rows":n,
  * "firstSeq":n,"lastSeq":n,"allocations":n}. */
-void shk_service_ledger_verify(struct shk_service *service, struct shk_answer *answer);
+void shk_service_ledger_verify(struct shk_service *service, bool only_recent,
+			       const struct shk_caller *caller, struct shk_answer *answer);
 /* Copy to a file on the daemon's machine; body {"path","bytes"}. Without a path, the answer has the
  * copy as its file. */
 void shk_service_ledger_backup(struct shk_service *service, const char *path,
@@ -170,12 +171,12 @@ void shk_service_ledger_backup(struct shk_service *service, const char *path,
  * copied.
  */
 void shk_service_usage(struct shk_service *service, const struct shk_usage_query *query,
-		       struct shk_answer *answer);
+		       const struct shk_caller *caller, struct shk_answer *answer);
 
 /* Who changed what: the items of a list, with commas, and where its next page goes on. The query is
  * copied. */
 void shk_service_audit(struct shk_service *service, const struct shk_audit_query *query,
-		       struct shk_answer *answer);
+		       const struct shk_caller *caller, struct shk_answer *answer);
 
 /* --- reading --------------------------------------------------------------------------------- */
 

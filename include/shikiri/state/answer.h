@@ -24,6 +24,8 @@ struct shk_answer {
 	int retry_after_s; /* with SHK_E_LIMIT: the same request may pass after that long; or 0 */
 	FILE *file;        /* the result instead of body, or NULL; the receiver closes it */
 	void (*done)(struct shk_answer *answer);
+	/* Optional: whether the caller has gone. For any thread, before done. */
+	bool (*is_abandoned)(const struct shk_answer *answer);
 	void *context;
 };
 

@@ -182,6 +182,7 @@ struct shk_command {
 		struct shk_facts *facts;     /* owned */
 		struct shk_kube_reply reply; /* in the arena */
 		const char *path;
+		bool only_recent;        /* of a verification */
 		struct shk_usage *usage; /* in the arena */
 		struct shk_audit_query audit;
 		struct shk_health_input health;

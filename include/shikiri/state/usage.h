@@ -9,7 +9,8 @@
 #include "shikiri/mirror/edition.h"
 #include "shikiri/wire/json.h"
 
-#define SHK_USAGE_MOST_ROWS ((size_t)200000) /* some 80 MB, and 45 MB of JSON */
+#define SHK_USAGE_MOST_ROWS  ((size_t)200000)    /* some 80 MB, and 45 MB of JSON */
+#define SHK_USAGE_MOST_BYTES ((size_t)192 << 20) /* long names reach this first */
 
 /* Of pods that waited mostly for one reason. */
 struct shk_usage_wait {
@@ -58,6 +59,7 @@ struct shk_usage {
 	struct shk_usage_named_row *heap; /* the rows that are not written yet */
 	size_t n_heap;
 	size_t cap_heap;
+	size_t bytes; /* an estimate for all rows, with their JSON */
 	struct shk_usage_row total;
 	struct shk_usage_row running; /* the sums of the written rows that must add up */
 	struct shk_map noted_models;  /* in unpriced, or free of charge by the policy */
@@ -70,7 +72,7 @@ struct shk_usage {
 	bool lacks[SHK_USAGE_KEY_COUNT];   /* some records do not have that key */
 	bool lacks_pending;
 	bool has_example_prices;
-	bool is_too_large; /* it has more than SHK_USAGE_MOST_ROWS */
+	bool is_too_large; /* it exceeds one of the two limits */
 	bool is_counted;   /* nothing is added any more */
 	bool is_written;
 	struct shk_json json;

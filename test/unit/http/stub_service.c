@@ -503,9 +503,12 @@ void shk_service_emulate_node(struct shk_service *service, const char *name, str
 	command(answer);
 }
 
-void shk_service_ledger_verify(struct shk_service *service, struct shk_answer *answer)
+void shk_service_ledger_verify(struct shk_service *service, bool only_recent,
+			       const struct shk_caller *caller, struct shk_answer *answer)
 {
 	(void)service;
+	(void)caller;
+	(void)only_recent;
 	command(answer);
 }
 
@@ -556,17 +559,19 @@ bool shk_service_explain_ended(const struct shk_edition *edition, const struct s
 }
 
 void shk_service_usage(struct shk_service *service, const struct shk_usage_query *query,
-		       struct shk_answer *answer)
+		       const struct shk_caller *caller, struct shk_answer *answer)
 {
 	(void)service;
+	(void)caller;
 	(void)query;
 	command(answer);
 }
 
 void shk_service_audit(struct shk_service *service, const struct shk_audit_query *query,
-		       struct shk_answer *answer)
+		       const struct shk_caller *caller, struct shk_answer *answer)
 {
 	(void)service;
+	(void)caller;
 	(void)query;
 	command(answer);
 }
