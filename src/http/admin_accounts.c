@@ -2,10 +2,13 @@
 
 #include "handlers.h"
 #include "paging.h"
+#include "server.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/units.h"
 
 #define MOST_CHANGES ((size_t)1000) /* in a page: each has two documents */
+#define LARGE_BYTES  ((size_t)1 << 20)
+#define UNSENT_BYTES ((size_t)96 << 20) /* of large reports; the last one may exceed it */
 
 static const char *const keys[] = {
 #define X(symbol, name) name,
@@ -100,11 +103,23 @@ static bool sees_all(struct shk_exchange *x, const char *const **ret_tenants, si
 	return all;
 }
 
+/* A response stays in memory until its client has read it. false: the reply is a problem. */
+static bool admit_report(struct shk_exchange *x, size_t bytes)
+{
+	if (bytes < LARGE_BYTES)
+		return true;
+	x->report_bytes = bytes;
+	if (atomic_fetch_add(&x->server->report_bytes, bytes) < UNSENT_BYTES)
+		return true;
+	shk_reply_problem(x, SHK_PROBLEM_TOO_MANY, "too many large reports are being downloaded");
+	return false;
+}
+
 static void finish_report(struct shk_exchange *x, struct shk_answer *answer)
 {
 	if (answer && answer->status == SHK_E_LIMIT)
 		shk_reply_problem(x, SHK_PROBLEM_BAD_REQUEST, "%s", answer->error.text);
-	else
+	else if (!answer || admit_report(x, answer->body.len))
 		shk_reply_answer(x, answer);
 }
 

@@ -97,7 +97,8 @@ struct shk_exchange {
 	struct shk_reply reply;
 	struct shk_follower *follower; /* whose events the reply goes on with; NULL: it is whole */
 	size_t reply_bytes;
-	bool is_active; /* counted among those that a drain waits for */
+	size_t report_bytes; /* its part of the server's */
+	bool is_active;      /* counted among those that a drain waits for */
 	bool is_stopping;
 
 	int64_t started_us; /* the header was complete */

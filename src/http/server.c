@@ -297,6 +297,7 @@ static void on_completed(void *context, struct MHD_Connection *connection, void 
 		atomic_fetch_sub(&server->n_active, 1);
 	else
 		shk_count_refusal(x);
+	atomic_fetch_sub(&server->report_bytes, x->report_bytes);
 	shk_spares_drop(&server->spares, x);
 }
 

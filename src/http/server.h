@@ -40,8 +40,9 @@ struct shk_server {
 	struct shk_gate *gate;
 	struct shk_conns conns;
 	struct shk_spares spares;
-	_Atomic size_t reserved; /* of the budget */
-	_Atomic size_t n_active; /* requests between header and the end of the reply */
+	_Atomic size_t reserved;     /* of the budget */
+	_Atomic size_t report_bytes; /* of the large reports that are being sent */
+	_Atomic size_t n_active;     /* requests between header and the end of the reply */
 	_Atomic bool is_stopping;
 };
 
