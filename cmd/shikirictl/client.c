@@ -225,7 +225,7 @@ static enum cli_exit perform(struct cli *cli, const struct cli_call *call,
 
 	if (exit != CLI_OK)
 		return exit;
-	if (call->download && !cli_has(cli, "timeout")) {
+	if (call->is_long && !cli_has(cli, "timeout")) {
 		(void)curl_easy_setopt(transfer->curl, CURLOPT_TIMEOUT_MS, 0L);
 		(void)curl_easy_setopt(transfer->curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
 		(void)curl_easy_setopt(transfer->curl, CURLOPT_LOW_SPEED_TIME, STALLED_S);

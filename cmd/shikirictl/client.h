@@ -15,6 +15,7 @@ struct cli_call {
 	const struct shk_buf *body;
 	const char *if_match; /* NULL: whatever there is, or nothing */
 	FILE *download;       /* receives the body of a 200, of any size; or NULL */
+	bool is_long;         /* it grows with the ledger, so the default timeout does not apply */
 };
 
 struct cli_reply {

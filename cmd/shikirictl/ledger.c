@@ -18,7 +18,9 @@ static const struct cli_option options[] = {
 static enum cli_exit verify(struct cli *cli)
 {
 	const struct shk_value *answer = NULL;
-	enum cli_exit exit = cli_get(cli, CLI_API "/ledger/verify", &answer);
+	const struct cli_call call = {
+	    .method = "GET", .path = CLI_API "/ledger/verify", .is_long = true};
+	enum cli_exit exit = cli_request_value(cli, &call, &answer);
 
 	if (exit != CLI_OK)
 		return exit;
@@ -66,6 +68,7 @@ static enum cli_exit backup(struct cli *cli, const char *path)
 	    .path = CLI_API "/ledger:backup",
 	    .content_type = "application/json",
 	    .body = &body,
+	    .is_long = true,
 	};
 	enum cli_exit exit = absolute(cli, path, &path);
 
@@ -116,8 +119,10 @@ static bool is_complete(FILE *file, int64_t bytes)
 
 static enum cli_exit receive(struct cli *cli, const char *path, FILE *file, int64_t *ret_bytes)
 {
-	const struct cli_call call = {
-	    .method = "POST", .path = CLI_API "/ledger:download", .download = file};
+	const struct cli_call call = {.method = "POST",
+				      .path = CLI_API "/ledger:download",
+				      .download = file,
+				      .is_long = true};
 	struct cli_reply reply = {0};
 	enum cli_exit exit = cli_request(cli, &call, &reply);
 
@@ -220,10 +225,11 @@ const struct cli_verb cli_verb_ledger = {
     .name = "ledger",
     .arguments = "verify | backup --to FILE | backup FILE",
     .summary = "Verify the ledger's integrity, or back it up while it is in use",
-    .more = "verify exits with 65 if the ledger is corrupt. backup --to downloads a SQLite file, "
-	    "also from a PostgreSQL ledger; only an explicit --timeout limits its duration. "
-	    "Without --to, shikirid writes FILE on its own host or in its pod. A relative path is "
-	    "resolved against your working directory.",
+    .more =
+	"verify exits with 65 if the ledger is corrupt. backup --to downloads a SQLite file, "
+	"also from a PostgreSQL ledger. Both wait 30 minutes for data, unless you pass --timeout. "
+	"Without --to, shikirid writes FILE on its own host or in its pod. A relative path is "
+	"resolved against your working directory.",
     .examples = "ledger verify\n"
 		"ledger backup --to before-upgrade.db",
     .options = options,

@@ -73,6 +73,8 @@ class Facts:
         lists = {"/nodes": self.nodes, "/quotas": self.quotas,
                  "/allocations?state=foreign": self.foreign, "/unread-objects": self.unread}
         objects = {"/ledger/verify": self.verify, "/policy": self.policy}
+        if path.endswith("?recent=true"):  # like an older daemon
+            return 400, json.dumps({"detail": "unknown query parameter"})
         if path in self.status:
             return self.status[path], json.dumps({"title": "no", "detail": "not today"})
         if path == "/livez":
