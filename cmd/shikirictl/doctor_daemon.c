@@ -76,12 +76,20 @@ static void check_ledger_writes(struct doctor *doctor)
 
 static void check_ledger_space(struct doctor *doctor)
 {
+	double gib =
+	    doctor_sum_of_any(doctor, "shikiri_ledger_recommended_volume_bytes") / (1 << 30);
+	const char *advice = ""; /* an older daemon has none */
 	double low = 0;
 
-	if (doctor_sum(doctor, "shikiri_ledger_space_low", NULL, NULL, &low) && low > 0)
-		doctor_find(doctor, "the ledger is low on disk space: %.0f MiB left, %.0f days",
-			    doctor_sum_of_any(doctor, "shikiri_ledger_free_bytes") / (1 << 20),
-			    doctor_sum_of_any(doctor, "shikiri_ledger_days_left"));
+	if (!doctor_sum(doctor, "shikiri_ledger_space_low", NULL, NULL, &low) || low <= 0)
+		return;
+	if (gib > 0)
+		advice =
+		    shk_arena_printf(&doctor->cli->arena,
+				     "; the ledger and its backups need a volume of %.0fGi", gib);
+	doctor_find(doctor, "the ledger is low on disk space: %.0f MiB left, %.0f days%s",
+		    doctor_sum_of_any(doctor, "shikiri_ledger_free_bytes") / (1 << 20),
+		    doctor_sum_of_any(doctor, "shikiri_ledger_days_left"), advice);
 }
 
 /* --- does the scheduler call us? ------------------------------------------------------------- */
@@ -405,7 +413,8 @@ const struct doctor_rule doctor_daemon_rules[] = {
      "system"},
     {"LedgerFillsUp", DOCTOR_ERROR, check_ledger_space,
      "enlarge the --ledger volume (chart value storage.size) or lower the policy's "
-     "ledger.keep (chart value policy.ledger.keep); GPU scheduling stops when the volume is full"},
+     "ledger.keep (chart value policy.ledger.keep); backups and migrations stop when the ledger "
+     "fills half of the volume, and GPU scheduling stops when the volume is full"},
     {"NeverCalled", DOCTOR_ERROR, check_called,
      "configure kube-scheduler with the output of `" CLI_NAME
      " scheduler-config`, restart it and submit a GPU pod; its log shows connection errors"},

@@ -516,6 +516,9 @@ static void ledger(struct shk_service *service, const struct shk_view *view, str
 		plain(out, "shikiri_ledger_days_left",
 		      "Days until the ledger's volume is full, at last week's growth rate.",
 		      health.space.days);
+		plain(out, "shikiri_ledger_recommended_volume_bytes",
+		      "Size of a volume that holds the whole retention and its backups.",
+		      health.space.recommended_bytes);
 	}
 	plain(out, "shikiri_leader", "1 on the leader or without --lease, 0 on a standby.",
 	      !shk_service_is_standby(service));

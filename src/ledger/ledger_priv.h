@@ -209,6 +209,13 @@ enum shk_status shk_ledger_path_sync_directory(const char *path,
 enum shk_status shk_ledger_path_check_directory(const char *path,
 						struct shk_error *err) SHK_MUST_CHECK;
 int64_t shk_ledger_path_bytes(const char *path, const char *suffix); /* 0 where there is none */
+/* Both are 0 if the file is gone, or if its file system does not report them. */
+struct shk_ledger_volume {
+	int64_t bytes;
+	int64_t free_bytes;
+};
+
+struct shk_ledger_volume shk_ledger_path_volume(const char *path);
 enum shk_status shk_ledger_path_free(const char *path, int64_t *ret_bytes,
 				     struct shk_error *err) SHK_MUST_CHECK;
 

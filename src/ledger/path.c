@@ -113,6 +113,16 @@ static enum shk_status make_file(const char *path, struct shk_error *err)
 	return shk_ledger_path_errno(path, errno, err);
 }
 
+struct shk_ledger_volume shk_ledger_path_volume(const char *path)
+{
+	struct statvfs volume;
+
+	if (statvfs(path, &volume) != 0)
+		return (struct shk_ledger_volume){0, 0};
+	return (struct shk_ledger_volume){(int64_t)volume.f_blocks * (int64_t)volume.f_frsize,
+					  (int64_t)volume.f_bavail * (int64_t)volume.f_frsize};
+}
+
 enum shk_status shk_ledger_path_free(const char *path, int64_t *ret_bytes, struct shk_error *err)
 {
 	struct statvfs volume;

@@ -24,6 +24,15 @@ static enum shk_status find_week(struct shk_ledger *ledger, int64_t now_s, int64
 	return SHK_OK;
 }
 
+static void measure_volume(const struct shk_ledger *ledger, struct shk_ledger_room *room)
+{
+	struct shk_ledger_volume volume = shk_ledger_path_volume(ledger->path);
+
+	room->volume_bytes = volume.bytes;
+	room->volume_free_bytes = volume.free_bytes;
+	room->file_bytes = shk_ledger_file_bytes(ledger);
+}
+
 enum shk_status shk_ledger_room(struct shk_ledger *ledger, int64_t now_s,
 				struct shk_ledger_room *ret_room, struct shk_error *err)
 {
@@ -45,9 +54,12 @@ enum shk_status shk_ledger_room(struct shk_ledger *ledger, int64_t now_s,
 		since_s = now_s - DAY_S;
 	*ret_room = (struct shk_ledger_room){
 	    .free_bytes = unused,
-	    .day_bytes = used / rows * ((int64_t)ledger->head.seq - seq) /
-			 ((now_s - since_s + DAY_S - 1) / DAY_S),
+	    .day_bytes =
+		used / rows * ((int64_t)ledger->head.seq - seq) * DAY_S / (now_s - since_s),
+	    .used_bytes = used,
 	};
+	if (ledger->path)
+		measure_volume(ledger, ret_room);
 	return SHK_OK;
 }
 

@@ -63,6 +63,7 @@ struct shk_loop {
 	_Atomic int64_t wal_bytes;
 	_Atomic int64_t free_bytes;
 	_Atomic int64_t days_left;
+	_Atomic int64_t recommended_bytes;
 	_Atomic bool space_is_low;
 	_Atomic bool ledger_has_moved;
 };
@@ -114,6 +115,7 @@ struct shk_loop_health shk_loop_health(struct shk_loop *loop)
 	    .ledger_wal_bytes = atomic_load(&loop->wal_bytes),
 	    .space = {.free_bytes = atomic_load(&loop->free_bytes),
 		      .days = atomic_load(&loop->days_left),
+		      .recommended_bytes = atomic_load(&loop->recommended_bytes),
 		      .is_low = atomic_load(&loop->space_is_low)},
 	    .ledger_has_moved = atomic_load(&loop->ledger_has_moved),
 	};
@@ -404,6 +406,11 @@ static void spending(struct shk_loop *loop)
 	run(loop, &command, 1);
 }
 
+static int64_t keep_s(const struct shk_loop *loop)
+{
+	return loop->state->current->policy->policy.ledger_keep_ms / 1000;
+}
+
 /* Old rows of the journal, a few at a time. */
 static void fold(struct shk_loop *loop)
 {
@@ -443,7 +450,8 @@ static void look_for_space(struct shk_loop *loop)
 	look_for_file(loop);
 	atomic_store(&loop->file_bytes, shk_ledger_file_bytes(loop->env.ledger));
 	atomic_store(&loop->wal_bytes, shk_ledger_wal_bytes(loop->env.ledger));
-	shk_space_look(&loop->space, loop->env.ledger, shk_clock_wall_s());
+	shk_space_look(&loop->space, loop->env.ledger, shk_clock_wall_s(), keep_s(loop));
+	atomic_store(&loop->recommended_bytes, loop->space.recommended_bytes);
 	atomic_store(&loop->free_bytes, loop->space.free_bytes);
 	atomic_store(&loop->days_left, loop->space.days);
 	atomic_store(&loop->space_is_low, loop->space.is_low);

@@ -119,6 +119,7 @@ tests:
 
 - interval: 1m
   input_series:
+  - {series: 'shikiri_ledger_recommended_volume_bytes', values: '17179869184x25'}
   - {series: 'shikiri_ledger_space_low', values: '0x4 1x20'}
   alert_rule_test:
   - {alertname: ShikiriLedgerNearlyFull, eval_time: 19m, exp_alerts: []}
@@ -127,8 +128,8 @@ tests:
     exp_alerts:
     - exp_labels: {severity: warning}
       exp_annotations:
-        summary: The ledger's volume is nearly full
-        description: Less than 256 MiB or 14 days of growth remain.
+        summary: The ledger's volume is too small
+        description: Backups or GPU scheduling will stop for lack of space. Set storage.size to 16Gi.
 
 - interval: 1m
   input_series:

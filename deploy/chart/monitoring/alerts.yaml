@@ -62,12 +62,12 @@ groups:
       summary: Ledger writes fail
       description: shikirid cannot bind GPU pods without its ledger.
   - alert: ShikiriLedgerNearlyFull
-    expr: shikiri_ledger_space_low == 1
+    expr: shikiri_ledger_recommended_volume_bytes and shikiri_ledger_space_low == 1
     for: 15m
     labels: {severity: warning}
     annotations:
-      summary: The ledger's volume is nearly full
-      description: Less than 256 MiB or 14 days of growth remain.
+      summary: The ledger's volume is too small
+      description: Backups or GPU scheduling will stop for lack of space. Set storage.size to {{ $value | humanize1024 }}.
   - alert: ShikiriTrustConflict
     expr: shikiri_trust_conflicts > 0
     for: 5m

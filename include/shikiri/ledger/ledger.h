@@ -371,6 +371,11 @@ bool shk_ledger_has_moved(struct shk_ledger *ledger);
 struct shk_ledger_room {
 	int64_t free_bytes; /* on its volume, and in the file; INT64_MAX without a file */
 	int64_t day_bytes;  /* what it wrote a day, on the average of about the last week */
+	int64_t used_bytes;
+	/* These three are 0 without a file. */
+	int64_t volume_bytes;
+	int64_t volume_free_bytes;
+	int64_t file_bytes;
 };
 
 enum shk_status shk_ledger_room(struct shk_ledger *ledger, int64_t now_s,

@@ -4,18 +4,17 @@
 
 #include "shikiri/ledger/ledger.h"
 
-#define SHK_SPACE_DAYS  INT64_C(14) /* low below one of these, */
-#define SHK_SPACE_BYTES (INT64_C(256) << 20)
-
 struct shk_space {
-	int64_t free_bytes; /* on the volume and in the file; INT64_MAX in memory */
-	int64_t days;       /* until that is full at the pace of the last week */
-	bool is_low;
+	int64_t free_bytes;        /* on the volume and in the file; INT64_MAX in memory */
+	int64_t days;              /* until that is full at the pace of the last week */
+	bool is_low;               /* the volume is nearly full, or a backup will soon not fit */
+	int64_t recommended_bytes; /* the volume's size for the whole retention, in whole GiB */
 };
 
-/* What is low is so until there is half as much more than that. */
-bool shk_space_is_low(const struct shk_space *space);
+/* keep_s is the retention. What is low stays so until its margins are half as large again. */
+void shk_space_assess(struct shk_space *space, const struct shk_ledger_room *room, int64_t keep_s);
 /* Measures, and logs when it gets low or isn't any more. What can't be measured stays. */
-void shk_space_look(struct shk_space *space, struct shk_ledger *ledger, int64_t now_s);
+void shk_space_look(struct shk_space *space, struct shk_ledger *ledger, int64_t now_s,
+		    int64_t keep_s);
 
 #endif

@@ -7,22 +7,54 @@
 
 #include "shikiri/state/space.h"
 
-#define MIB INT64_C(1048576)
+#define MIB    INT64_C(1048576)
+#define KEEP_S (400 * SHK_DAY_S)
 
-static void low_by_bytes_or_by_days(void **state)
+static struct shk_space assess(int64_t volume_mib, int64_t file_mib, int64_t day_mib, bool was_low)
 {
-	const struct {
-		struct shk_space space;
-		bool is_low;
-	} cases[] = {
-	    {{256 * MIB, 14, false}, false}, {{256 * MIB - 1, 999, false}, true},
-	    {{999 * MIB, 13, false}, true},  {{300 * MIB, 999, true}, true},
-	    {{999 * MIB, 20, true}, true},   {{384 * MIB, 21, true}, false},
+	const struct shk_ledger_room room = {
+	    .free_bytes = (volume_mib - file_mib) * MIB,
+	    .day_bytes = day_mib * MIB,
+	    .used_bytes = file_mib * MIB,
+	    .volume_bytes = volume_mib * MIB,
+	    .volume_free_bytes = (volume_mib - file_mib) * MIB,
+	    .file_bytes = file_mib * MIB,
 	};
+	struct shk_space space = {.is_low = was_low};
 
+	shk_space_assess(&space, &room, KEEP_S);
+	return space;
+}
+
+static void low_by_bytes(void **state)
+{
 	(void)state;
-	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
-		assert_int_equal(shk_space_is_low(&cases[i].space), cases[i].is_low);
+	assert_false(assess(257, 1, 0, false).is_low);
+	assert_true(assess(256, 1, 0, false).is_low);
+	assert_true(assess(384, 1, 0, true).is_low);
+	assert_false(assess(385, 1, 0, true).is_low);
+}
+
+/* At 13 MiB a day, the last backup fits 2Gi on day 78. */
+static void low_a_month_before_backups_stop(void **state)
+{
+	(void)state;
+	assert_false(assess(2048, 45 * 13, 13, false).is_low);
+	assert_true(assess(2048, 46 * 13, 13, false).is_low);
+	assert_true(assess(2048, 46 * 13, 13, false).recommended_bytes == 16384 * MIB);
+	/* A ledger that holds its whole retention does not grow. */
+	assert_false(assess(10500, 400 * 13, 13, false).is_low);
+}
+
+static void the_recommended_size_lasts(void **state)
+{
+	(void)state;
+	for (int64_t day_mib = 1; day_mib < 300; day_mib += 7) {
+		int64_t volume_mib = assess(2048, day_mib, day_mib, false).recommended_bytes / MIB;
+
+		for (int64_t day = 1; day <= 400; day++)
+			assert_false(assess(volume_mib, day * day_mib, day_mib, true).is_low);
+	}
 }
 
 static void memory_has_room(void **state)
@@ -34,7 +66,7 @@ static void memory_has_room(void **state)
 
 	(void)state;
 	assert_int_equal(shk_ledger_open(&options, &ledger, &err), SHK_OK);
-	shk_space_look(&space, ledger, 1800000001);
+	shk_space_look(&space, ledger, 1800000001, KEEP_S);
 	assert_true(space.free_bytes == INT64_MAX);
 	assert_false(space.is_low);
 	shk_ledger_close(ledger, 1800000001);
@@ -43,7 +75,9 @@ static void memory_has_room(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(low_by_bytes_or_by_days),
+	    cmocka_unit_test(low_by_bytes),
+	    cmocka_unit_test(low_a_month_before_backups_stop),
+	    cmocka_unit_test(the_recommended_size_lasts),
 	    cmocka_unit_test(memory_has_room),
 	};
 
