@@ -59,7 +59,7 @@ static enum shk_status make_part_beside(struct shk_ledger *ledger, struct shk_bu
 	int64_t needed = shk_ledger_file_bytes(ledger) + shk_ledger_wal_bytes(ledger) + SPARE_BYTES;
 	int64_t free_bytes = 0;
 
-	shk_buf_printf(part, "%s.download.part", ledger->path);
+	shk_buf_printf(part, "%s" SHK_LEDGER_DOWNLOAD_SUFFIX, ledger->path);
 	(void)unlink(part->data); /* usually absent */
 	/* Binds fail on a full volume. If the file was removed, the copy is tried in any case. */
 	if (!shk_ledger_path_free(ledger->path, &free_bytes, err) && free_bytes < needed)

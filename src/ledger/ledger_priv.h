@@ -146,6 +146,7 @@ struct shk_ledger {
 	int64_t pg_bytes; /* as last measured */
 	bool is_source;   /* of a copy: the opening transaction is never committed */
 	bool keeps_wal;   /* closing must not checkpoint the write-ahead log */
+	bool has_reserve; /* see reserve.c */
 	const struct shk_ledger_schema *schema;
 	struct shk_stmt stmts[SHK_SQL_COUNT];
 	char *path; /* NULL unless it is a file */
@@ -218,6 +219,14 @@ struct shk_ledger_volume {
 struct shk_ledger_volume shk_ledger_path_volume(const char *path);
 enum shk_status shk_ledger_path_free(const char *path, int64_t *ret_bytes,
 				     struct shk_error *err) SHK_MUST_CHECK;
+
+/* --- reserve.c ---------------------------------------------------------------------------- */
+
+#define SHK_LEDGER_DOWNLOAD_SUFFIX ".download.part"
+
+/* Frees disk space for the opening transaction, also that of a download which a crash left. Call it
+ * with the file locked. */
+void shk_ledger_reserve_open(struct shk_ledger *ledger);
 
 /* --- sql.c -------------------------------------------------------------------------------- */
 

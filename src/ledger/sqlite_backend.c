@@ -285,6 +285,8 @@ static enum shk_status enter(struct shk_ledger *ledger, const struct shk_ledger_
 	if (pages == 0)
 		return create_tables(ledger, err);
 	status = identify(ledger, &found->version, err);
+	if (status == SHK_OK && !ledger->is_source)
+		shk_ledger_reserve_open(ledger);
 	if (status == SHK_OK && found->version == 1)
 		status = shk_ledger_legacy_detect(ledger->db, &found->is_legacy, err);
 	return status ? status : update_tables(ledger, found->version, found->is_legacy, err);

@@ -42,6 +42,8 @@ struct shk_loop {
 	struct shk_jobs jobs;
 	bool quiet; /* idle work is done */
 	bool expects_bind;
+	bool is_full;   /* the ledger is down only for lack of space, and can use its reserve */
+	int64_t keep_s; /* the retention at the last compaction */
 	int64_t next_mend_ms;
 	int64_t next_tick_ms;
 	int64_t next_fold_ms;
@@ -294,7 +296,7 @@ static void answer(struct shk_loop *loop, struct shk_command *command)
 		return; /* a Binding has it */
 	note(loop, command);
 	if (command->kind == SHK_COMMAND_RELOAD && loop->state->ledger_down &&
-	    !loop->options.connector) {
+	    !loop->options.connector && (!loop->is_full || command->result.status)) {
 		shk_command_free(loop->reload);
 		loop->reload = command;
 		return;
@@ -303,6 +305,20 @@ static void answer(struct shk_loop *loop, struct shk_command *command)
 		shk_jobs_add(&loop->jobs, command, slice);
 	else
 		shk_command_answer(command);
+}
+
+static void step(struct shk_loop *loop, struct shk_command **batch, size_t n,
+		 struct shk_step_effects *effects)
+{
+	if (!loop->is_full) {
+		shk_state_step(loop->state, &loop->env, batch, n, effects);
+		return;
+	}
+	for (size_t i = 0; i < n; i++) {
+		loop->state->ledger_down = !shk_command_sort(batch[i])->uses_reserve;
+		shk_state_step(loop->state, &loop->env, &batch[i], 1, effects);
+	}
+	loop->state->ledger_down = true;
 }
 
 static void run(struct shk_loop *loop, struct shk_command **batch, size_t n)
@@ -317,7 +333,7 @@ static void run(struct shk_loop *loop, struct shk_command **batch, size_t n)
 
 	shk_step_effects_init(&effects);
 	set_env(loop);
-	shk_state_step(loop->state, &loop->env, batch, n, &effects);
+	step(loop, batch, n, &effects);
 	tell_of_ledger(loop, &effects, &outcome);
 	publish(loop);
 	note_health(loop);
@@ -417,9 +433,10 @@ static void fold(struct shk_loop *loop)
 	uint64_t seq = loop->state->current->view.ledger_seq;
 	struct shk_command *command;
 
-	if (loop->state->ledger_down || loop->jobs.n > 0 ||
-	    shk_clock_boot_ms() < loop->next_fold_ms)
+	if ((loop->state->ledger_down && !loop->is_full) || loop->jobs.n > 0 ||
+	    (shk_clock_boot_ms() < loop->next_fold_ms && loop->keep_s == keep_s(loop)))
 		return;
+	loop->keep_s = keep_s(loop);
 	command = shk_command_new(SHK_COMMAND_FOLD, NULL, NULL);
 	run(loop, &command, 1);
 	loop->next_fold_ms =
@@ -486,6 +503,23 @@ static enum shk_status reopen(struct shk_loop *loop, struct shk_error *err)
 	return status;
 }
 
+static void make_room(struct shk_loop *loop)
+{
+	bool was_full = loop->is_full;
+
+	loop->is_full = loop->env.ledger && !loop->state->needs_reopen &&
+			!shk_ledger_make_room(loop->env.ledger);
+	if (!loop->is_full || was_full)
+		return;
+	shk_log(SHK_LOG_ERROR,
+		"the ledger's volume is full, denying GPU pods; enlarge it, or lower the policy's "
+		"ledger.keep",
+		NULL);
+	shk_state_fail(loop->state, SHK_E_FULL);
+	loop->next_fold_ms = loop->next_space_ms = 0;
+	publish(loop);
+}
+
 /* A ledger that failed is tried again every second. What an I/O error left behind is only known
  * once the file was opened and verified again. */
 static void mend(struct shk_loop *loop)
@@ -494,7 +528,8 @@ static void mend(struct shk_loop *loop)
 	struct shk_error err;
 	enum shk_status status;
 
-	if (!loop->state->ledger_down || loop->options.connector || now_ms < loop->next_mend_ms)
+	if (!loop->state->ledger_down || loop->is_full || loop->options.connector ||
+	    now_ms < loop->next_mend_ms)
 		return;
 	loop->next_mend_ms = now_ms + MEND_EVERY_MS;
 	loop->env.now_s = shk_clock_wall_s();
@@ -607,6 +642,8 @@ static int64_t wait_for(const struct shk_loop *loop)
 		return LIVE_TICK_MS;
 	if (!loop->quiet || (loop->state->live && !loop->state->live->ready))
 		return QUIET_MS;
+	if (loop->space.is_low && loop->next_fold_ms <= shk_clock_boot_ms() + FOLD_MS)
+		return LIVE_TICK_MS;
 	return shk_state_waits(loop->state) ? LIVE_TICK_MS : TICK_MS;
 }
 
@@ -614,7 +651,7 @@ static void step_jobs(struct shk_loop *loop)
 {
 	struct shk_error err;
 
-	if (loop->state->ledger_down)
+	if (loop->state->ledger_down && !loop->is_full)
 		shk_jobs_cancel(&loop->jobs, SHK_CAUSE_LEDGER);
 	if (loop->jobs.n == 0)
 		return;
@@ -632,6 +669,7 @@ static void step_jobs(struct shk_loop *loop)
 static void work_aside(struct shk_loop *loop)
 {
 	pace_scheduler(loop);
+	make_room(loop);
 	mend(loop);
 	if (loop->state->live)
 		shk_live_forget_buried(loop->state->live, shk_clock_boot_ms());
@@ -721,6 +759,7 @@ struct shk_loop *shk_loop_new(struct shk_state *state, struct shk_ledger *ledger
 		       ledger ? shk_ledger_cluster_id(ledger) : "");
 	if (pthread_mutex_init(&loop->published_lock, NULL) != 0)
 		abort();
+	make_room(loop);
 	publish(loop);
 	note_health(loop);
 	if (pthread_create(&loop->thread, NULL, loop_main, loop) != 0)

@@ -368,6 +368,10 @@ int64_t shk_ledger_wal_bytes(const struct shk_ledger *ledger);
  */
 bool shk_ledger_has_moved(struct shk_ledger *ledger);
 
+/* Takes or releases the space that a file keeps in reserve. Call it between batches.
+ * false: the volume is full, and only what leads to compaction should be written. */
+bool shk_ledger_make_room(struct shk_ledger *ledger);
+
 struct shk_ledger_room {
 	int64_t free_bytes; /* on its volume, and in the file; INT64_MAX without a file */
 	int64_t day_bytes;  /* what it wrote a day, on the average of about the last week */
