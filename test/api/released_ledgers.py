@@ -114,7 +114,7 @@ def record(folder, ledger, exporter):
     accepted(admin.post(f"{API}/nodes/gpu-mps:cordon-gpu"))
     accepted(admin.put(f"{API}/policy", POLICY, {"If-Match": admin.get(f"{API}/policy").header("ETag")}))
     lists = ("allocations", "tenants", "node-pools")
-    return daemon, {"hasPolicy": True, "health": record_health(daemon, exporter.pages),
+    return daemon, {"hasPolicy": True, "hasPods": True, "health": record_health(daemon, exporter.pages),
                     **{name: admin.get(f"{API}/{name}").json()["items"] for name in lists}}
 
 

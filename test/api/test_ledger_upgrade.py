@@ -71,11 +71,15 @@ def assert_whole(serve, ledger, served):
         assert "GpuCordoned" in json.dumps(get(daemon, "/nodes/gpu-mps"))
         # Ended: 2.5 GPUs for 2 hours. Running for 4 hours: 3 + 4/7 + 2/4 GPUs, and 1.
         assert hours(daemon, "namespace") == {"vision-serve": "5", "vision-train": "16.286", "nlp": "4"}
-        # Running pods get their workload at the upgrade. The records of ended ones lack it.
-        assert hours(daemon, "pod")[""] == hours(daemon, "workload")[""] == "5"
+        unrecorded = get(daemon, f"/usage?from={DAY}&by=pod,workload")["unrecorded"]
+        if served.get("hasPods"):
+            assert hours(daemon, "pod")["done-cards"] == hours(daemon, "workload")["Pod/done-cards"] == "4"
+            assert unrecorded == []
+        else:  # Running pods get their workload at the upgrade. The records of ended ones lack it.
+            assert hours(daemon, "pod")[""] == hours(daemon, "workload")[""] == "5"
+            assert unrecorded == ["workload", "pod", "pendingHours"]
         assert hours(daemon, "workload")["Pod/cards"] == hours(daemon, "pod")["cards"] == "12"
         assert hours(daemon, "day") == {DAY: "25.286"}
-        assert get(daemon, f"/usage?from={DAY}&by=pod,workload")["unrecorded"] == ["workload", "pod", "pendingHours"]
         assert hours(daemon, "profile")["3g.40gb"] == "1"
         assert '"name":"vision"' in daemon.admin.get(f"{API}/audit?tenant=vision").text
         assert ('"spareSoftPools": 7' in json.dumps(get(daemon, "/policy"))) == served["hasPolicy"]
