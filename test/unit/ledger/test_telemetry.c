@@ -103,6 +103,49 @@ static void activity_is_summed_prorated_and_expired(void **state)
 	assert_int_equal(total(f, day_s + 150, day_s + 900).gpu_us, 500);
 }
 
+#define N_SUBJECTS 150
+#define N_DAYS     3
+
+static void expect_next(void *context, const struct shk_activity *row)
+{
+	int *n = context;
+
+	assert_int_equal(row->peak_mib, (*n)++ / N_DAYS);
+}
+
+static void the_days_of_a_key_follow_each_other(void **state)
+{
+	struct fixture *f = *state;
+	int n = 0;
+	struct shk_activity_scan scan = {.period = {0, 2 * NOW},
+					 .last_kind = SHK_ACTIVITY_IDLE,
+					 .visit = expect_next,
+					 .context = &n};
+	struct shk_error err;
+
+	fixture_open(f);
+	fixture_begin(f);
+	for (int i = 0; i < N_DAYS * N_SUBJECTS; i++) {
+		int subject = i * 7 % N_SUBJECTS;
+		int64_t from_s = NOW + i / N_SUBJECTS * 2 * SHK_DAY_S;
+		const struct shk_activity row = {
+		    .kind = subject < 128 ? SHK_ACTIVITY_IDLE : SHK_ACTIVITY_SIZED,
+		    .tenant = subject < 70 ? "Z" : "a",
+		    .namespace_ = "",
+		    .model = "",
+		    .profile = "",
+		    .subject = shk_arena_printf(&f->arena, "%03d", subject % 70),
+		    .span = {from_s, from_s + 1},
+		    .peak_mib = subject};
+
+		assert_int_equal(shk_ledger_activity_add(f->ledger, &row, 1, &err), SHK_OK);
+	}
+	fixture_commit(f);
+	while (!scan.is_done)
+		assert_int_equal(shk_ledger_activity_step(f->ledger, &scan, 10, &err), SHK_OK);
+	assert_int_equal(n, 128 * N_DAYS);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
 
 int main(void)
@@ -111,6 +154,7 @@ int main(void)
 	    TEST(health_is_stored_and_verified),
 	    TEST(faults_are_read_from_english_lines),
 	    TEST(activity_is_summed_prorated_and_expired),
+	    TEST(the_days_of_a_key_follow_each_other),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -147,6 +147,26 @@ static void too_many_rows_are_refused(void **state)
 	shk_command_free(command);
 }
 
+static void long_names_lower_the_limit(void **state)
+{
+	const struct shk_usage_query query = {
+	    .by = {[SHK_USAGE_POD] = true, [SHK_USAGE_WORKLOAD] = true}};
+	const struct shk_ledger_account account = {.tenant = "vision", .namespace_ = "v"};
+	struct shk_command *command = shk_command_new(SHK_COMMAND_USAGE, NULL, NULL);
+	char name[254];
+	const struct shk_ledger_item item = {
+	    .account = &account, .pod = name, .workload = name, .period = {0, 1}, .parts = {1}};
+
+	(void)state;
+	command->usage = shk_usage_new(&command->arena, &query);
+	for (size_t i = 0; i < SHK_USAGE_MOST_ROWS / 2; i++) {
+		(void)snprintf(name, sizeof name, "%-253zu", i);
+		shk_usage_add_item(command->usage, &item);
+	}
+	assert_true(command->usage->is_too_large);
+	shk_command_free(command);
+}
+
 /* Who may know of no tenant is told of none, not even in the sum. */
 static void others_are_left_out(void **state)
 {
@@ -173,6 +193,7 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(days_end_at_midnight, set_up, live_tear_down),
 	    cmocka_unit_test_setup_teardown(rounded_items_add_up, set_up, live_tear_down),
 	    cmocka_unit_test(too_many_rows_are_refused),
+	    cmocka_unit_test(long_names_lower_the_limit),
 	    cmocka_unit_test_setup_teardown(others_are_left_out, set_up, live_tear_down),
 	};
 
