@@ -215,9 +215,12 @@
 	  "SELECT " SHK_COLUMNS_ACTIVITY " FROM gpu_activity WHERE day = ?1"                       \
 	  " AND (kind, tenant, namespace, model, profile, subject) > (?2, ?3, ?4, ?5, ?6, ?7)"     \
 	  " AND kind <= ?8 ORDER BY " SHK_KEYS_ACTIVITY " LIMIT ?9")                               \
+	/* Without the first condition, PostgreSQL joins the whole table. */                       \
 	X(ACTIVITY_EXPIRE,                                                                         \
-	  "DELETE FROM gpu_activity WHERE id IN (SELECT id FROM gpu_activity"                      \
-	  " WHERE day < (SELECT ts / 86400 FROM journal ORDER BY seq LIMIT 1) LIMIT ?1)")          \
+	  "DELETE FROM gpu_activity WHERE day = (SELECT min(day) FROM gpu_activity)"               \
+	  " AND id IN (SELECT id FROM gpu_activity"                                                \
+	  " WHERE day < (SELECT ts / 86400 FROM journal ORDER BY seq LIMIT 1)"                     \
+	  " ORDER BY day LIMIT ?1)")                                                               \
 	X(AUDIT_ADD, "INSERT INTO audit(" SHK_COLUMNS_AUDIT                                        \
 		     ") VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13)")          \
 	X(AUDIT_GET, "SELECT " SHK_COLUMNS_AUDIT " FROM audit WHERE seq = ?1")                     \
