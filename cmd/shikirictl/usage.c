@@ -105,7 +105,10 @@ enum cli_exit cli_get_for_period(struct cli *cli, const char *path,
 	path = with_parameter(cli, with_parameter(cli, path, "from", from), "to", to);
 	if (!cli_has(cli, "all-namespaces"))
 		path = with_parameter(cli, path, "namespace", cli_value(cli, "namespace"));
-	return exit == CLI_OK ? cli_get(cli, path, ret_answer) : exit;
+
+	const struct cli_call call = {.method = "GET", .path = path, .is_long = true};
+
+	return exit == CLI_OK ? cli_request_value(cli, &call, ret_answer) : exit;
 }
 
 static bool is_asked_for(const char *by, const char *key)
