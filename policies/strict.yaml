@@ -56,25 +56,25 @@ spec:
   reclaim: {perMinute: 6, ignoreVolumes: false, after: 0s, fairShare: false, surplus: false}
   topology:
     # Node labels from the widest to the narrowest. A pod group prefers the narrowest that has room.
-    levels:
-      - topology.kubernetes.io/zone
-      - fabric.topograph.run/tier-3
-      - topology.k8s.aws/network-node-layer-1
-      - fabric.topograph.run/tier-2
-      - network.topology.nvidia.com/core
-      - topology.k8s.aws/network-node-layer-2
-      - cloud.google.com/gce-topology-block
-      - fabric.topograph.run/tier-1
-      - network.topology.nvidia.com/spine
-      - topology.k8s.aws/network-node-layer-3
-      - cloud.google.com/gce-topology-subblock
-      - network.topology.nvidia.com/leaf
-      - topology.k8s.aws/network-node-layer-4
-      - fabric.topograph.run/tier-0
-      - network.topology.nvidia.com/accelerator
-      - accelerator.topograph.run/domain
-      - accelerator.topograph.run/sub-domain
-      - nvidia.com/gpu.clique
+    levels: [
+      topology.kubernetes.io/zone,
+      fabric.topograph.run/tier-3,
+      topology.k8s.aws/network-node-layer-1,
+      fabric.topograph.run/tier-2,
+      network.topology.nvidia.com/core,
+      topology.k8s.aws/network-node-layer-2,
+      cloud.google.com/gce-topology-block,
+      fabric.topograph.run/tier-1,
+      network.topology.nvidia.com/spine,
+      topology.k8s.aws/network-node-layer-3,
+      cloud.google.com/gce-topology-subblock,
+      network.topology.nvidia.com/leaf,
+      topology.k8s.aws/network-node-layer-4,
+      fabric.topograph.run/tier-0,
+      network.topology.nvidia.com/accelerator,
+      accelerator.topograph.run/domain,
+      accelerator.topograph.run/sub-domain,
+      nvidia.com/gpu.clique]
   queue:
     mode: enforce                 # enforce | off
     halfLife: 24h                 # of a tenant's recent borrowing; 0s counts only the present
