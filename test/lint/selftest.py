@@ -208,6 +208,14 @@ class Links(Planted):
                 self.put("README.md", "fine\n" + text + "\n")
                 self.found(check_links, "README.md:2:")
 
+    def test_page_that_a_message_names(self) -> None:
+        self.put("cmd/a.c", 'puts("see \\"Use\\" in docs/a.md, or docs/a.md#why-x.");\n')
+        self.clean(check_links)
+        for text in ("(docs/b.md)", "docs/a.md#none", 'see "None" in docs/a.md', 'see \\"None\\" in docs/a.md'):
+            with self.subTest(text=text):
+                self.put("deploy/chart/templates/NOTES.txt", "fine\n" + text + "\n")
+                self.found(check_links, "NOTES.txt:2:")
+
     def test_page_missing_from_the_index(self) -> None:
         self.put("docs/tasks/b.md", "# B\n")
         self.found(check_links, "docs/tasks/b.md", "not listed")
