@@ -76,3 +76,10 @@ def test_commands_print_what_the_page_shows(page, daemon, tmp_path):
             time.sleep(0.05)
             printed = run(command, daemon)
         assert matches(shown, printed), f"$ {command}\n{printed}"
+
+
+def test_reference_of_commands_is_current():
+    generated = subprocess.run([DOCS / "generate-commands.py", harness.BUILD], capture_output=True, text=True,
+                               check=True, timeout=600).stdout
+    assert "\n### dry-run\n" in generated
+    assert (DOCS / "reference/commands.md").read_text() == generated, "run the command in the page's first line"

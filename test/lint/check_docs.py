@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """docs/reference says what the tables in the code say, both ways: reason codes, flags and keys,
-fields of policy and documents, metrics, routes, verbs and options of the CLI.
+fields of policy and documents, metrics, routes.
 
 The code's tables are read by eye, so to speak: with regular expressions that know how each table
 is written. A table that can't be found although its file exists is a finding, not a pass.
@@ -102,11 +102,11 @@ def configuration(root: Path) -> list[str]:
     if source is None:
         return []
     rows = re.findall(r'\{"(--[a-z-]+)",\s*(?:"(\w+)"|NULL),\s*SETTING_\w+', source)
-    table = page(root, "configuration.md").partition("## Flags and keys")[2].partition("\n## ")[0]
-    told = re.findall(r"^\| `(--[a-z-]+)", table, re.M)
-    # The page derives the keys from the flags, except for its last four.
+    table = page(root, "commands.md").partition("\n## shikirid\n")[2].partition("\n## ")[0]
+    told = re.findall(r"^  (--[a-z-]+)", table, re.M)
+    # configuration.md derives the keys from the flags, except for the last four.
     keys = [re.sub(r"-(\w)", lambda part: part[1].upper(), flag[2:]) for flag in told[:-4]]
-    return (compare("configuration.md", "flag", [r[0] for r in rows], told)
+    return (compare("commands.md", "flag", [r[0] for r in rows], told)
             + compare("configuration.md", "key", [r[1] for r in rows if r[1]], keys))
 
 
@@ -225,30 +225,8 @@ def routes(root: Path) -> list[str]:
     return findings
 
 
-# --- the CLI ---------------------------------------------------------------------------------
-
-
-def command_line(root: Path) -> list[str]:
-    folder = root / "cmd/shikirictl"
-    sources = [code(root, str(p.relative_to(root))) or "" for p in lint.files(root, (".c",),
-               ("cmd/shikirictl",))] if folder.is_dir() else []
-    verbs = {name for s in sources for name in
-             re.findall(r'struct cli_verb cli_verb_\w+ = \{\s*\.name = "([a-z-]+)"', s)}
-    if not verbs:
-        return []
-    option = r'\{"([a-z][a-z-]*)",\s*(?:\'\w\'|0),\s*(?:"[^"]*"|NULL),'
-    options = {"--" + name for s in sources for name in re.findall(option, s)}
-    text = page(root, "cli.md")
-    told_verbs = re.findall(r"^### ([a-z-]+)$", text, re.M)
-    synopses = re.findall(rf"`(?:{'|'.join(verbs)}) [^`]*`", text)
-    told_options = re.findall(r"--[a-z-]+", " ".join(synopses + re.findall(r"^\| (`--.*?) \| ", text, re.M)))
-    return (compare("cli.md", "verb", verbs, told_verbs)
-            + compare("cli.md", "option", options, told_options))
-
-
 def check(root: Path) -> list[str]:
-    parts = (reasons, reason_parts, other_codes, configuration, policy_keys, document_fields, metrics, routes,
-             command_line)
+    parts = (reasons, reason_parts, other_codes, configuration, policy_keys, document_fields, metrics, routes)
     return [finding for part in parts for finding in part(root)]
 
 

@@ -337,10 +337,6 @@ class Docs(Planted):
         self.edit("docs/reference/api.md", "`/grants`", "`/gifts`")
         self.new("route PATCH /grants/{name} is missing", "POST /gifts is not in the code")
 
-    def test_option_in_a_synopsis(self) -> None:
-        self.edit("docs/reference/cli.md", "[--no-browser]", "[--headless]")
-        self.new("option --no-browser is missing", "option --headless is not in the code")
-
     def test_parameter_of_a_route(self) -> None:
         self.edit("src/http/routes.c", '"prune|dryRun|reason"', '"prune|dryRun|reason|force"')
         self.new("lacks its parameter `force`")
