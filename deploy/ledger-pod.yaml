@@ -1,4 +1,4 @@
-# Mounts the ledger's volume for an hour, to restore a backup or remove files: docs/operations/backup.md.
+# Mounts the ledger's volume for an hour, to restore a backup or remove files: docs/guide/upgrade.md.
 # On OpenShift, leave out the fixed IDs: grep -v 65532 ledger-pod.yaml | kubectl apply -f -
 apiVersion: v1
 kind: Pod

@@ -57,7 +57,7 @@ jobs:
     - uses: actions/checkout@v5
       with:
         persist-credentials: false
-    - name: Build the CLI as docs/operations/install.md says
+    - name: Build the CLI as docs/reference/installation.md says
       run: |
         brew bundle --file deploy/Brewfile
         meson setup build -Ddaemon=false --prefix ~/.local --pkg-config-path "$(brew --prefix curl)/lib/pkgconfig"

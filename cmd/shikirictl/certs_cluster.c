@@ -15,7 +15,7 @@
 #define CA_NAME      "shikiri-ca"
 #define TIMEOUT_MS   30000L
 #define CA_WARNING_S (INT64_C(30) * 86400)
-#define REPLACE_CA   "next: see \"Replace the CA\" in docs/operations/certificates.md"
+#define REPLACE_CA   "next: see \"Replace the CA\" in docs/reference/certificates.md"
 
 struct session {
 	struct cli *cli;

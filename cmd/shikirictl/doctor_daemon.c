@@ -426,9 +426,9 @@ const struct doctor_rule doctor_daemon_rules[] = {
      "raise --max-body (chart value daemon.config.maxBody) if pods are large; look for a proxy "
      "between scheduler and daemon"},
     {"WatchStale", DOCTOR_ERROR, check_watches,
-     "check the API server and shikirid's RBAC permissions (docs/operations/rbac.md)"},
+     "check the API server and shikirid's RBAC permissions (deploy/chart/README.md)"},
     {"WatchFailing", DOCTOR_WARNING, check_failing_watches,
-     "read the error in /readyz?verbose and check RBAC permissions (docs/operations/rbac.md)"},
+     "read the error in /readyz?verbose and check RBAC permissions (deploy/chart/README.md)"},
     {"WatchRelisting", DOCTOR_WARNING, check_relists,
      "check for a proxy that closes long-lived connections to the API server, or frequent etcd "
      "compaction"},

@@ -22,7 +22,7 @@
 	"GPU Feature Discovery runs and that no NodeFacts overrides it"
 
 #define TOOLKIT_FIX                                                                                \
-	"follow all steps of \"Restrict the container toolkit\" in docs/operations/security.md"
+	"follow all steps of \"Restrict the container toolkit\" in docs/guide/security.md"
 
 static const struct selftest_pod first_pod = {.name = "first", .n_devices = 1};
 
@@ -427,7 +427,7 @@ static bool check_devices(struct selftest *test, const struct selftest_probe *pr
 		    "the container has no nvidia-smi, so its runtime did not set up the GPU",
 		    "if NVIDIA's runtime is not the node's default, pass --runtime-class. "
 		    "Otherwise check that the container toolkit accepts the device plugin's "
-		    "deviceListStrategy (docs/operations/security.md)");
+		    "deviceListStrategy (docs/guide/security.md)");
 	if (probe->n_uuids == 0)
 		return selftest_fail(test, SELFTEST_DEVICES,
 				     TEXT(test, "nvidia-smi lists no GPU: %s", probe->other),

@@ -1,5 +1,5 @@
 # The recommended values for a new installation: helm install -f values-recommended.yaml
-# If GPU pods already run, add --set reclaim=report at first (docs/operations/rollout.md).
+# If GPU pods already run, add --set reclaim=report at first (docs/guide/rollout.md).
 
 # Evict borrowers when a lender needs its GPUs, and a tenant's lower-priority pods when it is at its ceiling.
 reclaim: evict
@@ -31,7 +31,7 @@ policy:
   #   pricesPerHour: {NVIDIA-H100-80GB-HBM3: "4.50", NVIDIA-L40S: "1.50"}
 
 # Keeps containers from getting GPUs through NVIDIA_VISIBLE_DEVICES. Pods that rely on that
-# variable lose their GPUs (docs/operations/security.md).
+# variable lose their GPUs (docs/guide/security.md).
 # admission:
 #   hideUnrequestedGPUs: true
 

@@ -1,5 +1,5 @@
 # second:  run a second kube-scheduler that calls shikirid. Works on any cluster.
-# default: you register shikirid with the cluster's own scheduler (docs/operations/install.md).
+# default: you register shikirid with the cluster's own scheduler (docs/reference/installation.md).
 # advise:  shikirid only reads the cluster. No scheduler, admission policies or certificates.
 topology: second
 
@@ -8,7 +8,7 @@ topology: second
 bypass: false
 
 # shikirid pods. More than one needs postgresql.existingSecret and a node for each
-# (docs/operations/high-availability.md).
+# (docs/reference/high-availability.md).
 replicas: 1
 
 # Keep the ledger in PostgreSQL instead of on a volume.
@@ -34,10 +34,10 @@ image:
 imagePullSecrets: []
 
 # Install CRDs, so that tenants and the other documents can be managed with kubectl and GitOps
-# (docs/tasks/gitops.md). The CRDs stay if you turn this off or uninstall. Ignored with topology advise.
+# (docs/guide/tenants.md). The CRDs stay if you turn this off or uninstall. Ignored with topology advise.
 customResources: true
 # Publish a GPUQuota in each namespace of a tenant, from which users read their quota, the available
-# GPUs and why their jobs wait (docs/tasks/run-gpu-workload.md). Needs customResources.
+# GPUs and why their jobs wait (docs/guide/jobs.md). Needs customResources.
 namespaceStatus: true
 
 # Tenant specs by name (docs/reference/resources.md). GPU pods without a tenant stay Pending.
@@ -70,26 +70,26 @@ policy:
 reclaim: report
 
 # Change MIG layouts for Pending pods: off, report (plan only) or apply, which grants the permission
-# to cordon and relabel nodes. Needs a MigPool (docs/concepts/elastic-mig.md).
+# to cordon and relabel nodes. Needs a MigPool (docs/reference/elastic-mig.md).
 repartition: report
 
 # Keep GPU pods beyond their tenant's limits behind a scheduling gate, so that autoscalers add no nodes
-# for them. Needs MutatingAdmissionPolicy (docs/operations/quota-gate.md).
+# for them. Needs MutatingAdmissionPolicy (docs/guide/integrations.md#cluster-autoscalers).
 quotaGate: false
 
 # Policy defaults and priority bands by cluster size: small, medium, large or xlarge
-# (docs/tasks/choose-sharing.md). `shikirictl recommend preset` picks one, and prints the documents
+# (policies/README.md#use-a-preset). `shikirictl recommend preset` picks one, and prints the documents
 # that fit its bands to your PriorityClasses. Without those, it can switch preemption off.
 preset: ""
 
-# See docs/concepts/telemetry.md.
+# See docs/guide/monitoring.md#idle-gpus.
 telemetry:
   # dcgm-exporter pods as NAMESPACE/SELECTOR; by default the GPU Operator's. [] turns scraping off.
   exporters:
   - gpu-operator/app in (nvidia-dcgm-exporter,nvidia-dcgm-exporter-dra)
   - nvidia-gpu-operator/app in (nvidia-dcgm-exporter,nvidia-dcgm-exporter-dra)
   interval: 30s
-  # Export each pod's GPU utilization (docs/tasks/autoscale.md).
+  # Export each pod's GPU utilization (docs/guide/integrations.md#autoscale-on-gpu-utilization).
   podMetrics: false
 
 admission:
@@ -102,12 +102,12 @@ admission:
   # If it has none, do that with a policy for Kyverno 1.17 or later, which must be installed.
   kyverno: false
   # Keep containers in guarded namespaces from getting GPUs through NVIDIA_VISIBLE_DEVICES
-  # (docs/operations/security.md). An image that sets the variable is covered only where the cluster
+  # (docs/guide/security.md). An image that sets the variable is covered only where the cluster
   # has MutatingAdmissionPolicy, as Kubernetes 1.36 does.
   hideUnrequestedGPUs: false
 
 certificates:
-  # job, cert-manager or existing (docs/operations/certificates.md).
+  # job, cert-manager or existing (docs/reference/certificates.md).
   source: job
   # Lifetime of the serving and client certificates. They are renewed after two thirds of it.
   days: 365
@@ -133,7 +133,7 @@ service:
   # A fixed address for topology default. It is added to the serving certificate.
   clusterIP: ""
 
-# Publish the dashboard and the admin API (docs/operations/install.md#publish-the-dashboard).
+# Publish the dashboard and the admin API (docs/reference/installation.md#publish-the-dashboard).
 ingress:
   enabled: false
   host: ""
@@ -148,7 +148,7 @@ networkPolicy:
   # With the second scheduler: restrict which pods can connect to shikirid.
   enabled: true
 
-# See docs/operations/monitoring.md. The ServiceMonitor and the alerts need the Prometheus Operator.
+# See docs/guide/monitoring.md#prometheus-and-alerts. The ServiceMonitor and the alerts need the Prometheus Operator.
 monitoring:
   # Labels by which your Prometheus selects ServiceMonitors and PrometheusRules.
   labels: {}

@@ -1,4 +1,4 @@
-# The cluster of docs/tasks/failed-node.md. gpu-1 is unreachable, and a pod on gpu-2 does not terminate.
+# The cluster of docs/reference/failures.md. gpu-1 is unreachable, and a pod on gpu-2 does not terminate.
 apiVersion: v1
 kind: Node
 metadata:

@@ -1,4 +1,4 @@
-# The cluster of docs/quickstart.md: one node with eight GPUs, and three Pending pods.
+# The cluster of docs/guide/quickstart.md: one node with eight GPUs, and three Pending pods.
 apiVersion: v1
 kind: Node
 metadata:

@@ -1,6 +1,6 @@
 # Generated from deploy/chart by deploy/generate-manifests.sh.
 ---
-# shikirid's permissions. docs/operations/rbac.md explains each.
+# shikirid's permissions. deploy/chart/README.md explains each.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,6 +1,6 @@
 # Generated from deploy/chart by deploy/generate-manifests.sh.
 ---
-# Prevents GPU pods in guarded namespaces from bypassing shikiri: docs/operations/admission-policies.md.
+# Prevents GPU pods in guarded namespaces from bypassing shikiri: docs/reference/admission.md.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,6 +1,6 @@
 # Generated from deploy/chart by deploy/generate-manifests.sh.
 ---
-# Permissions to authenticate admin API callers, and unbound roles for users: docs/operations/rbac.md.
+# Permissions to authenticate admin API callers, and unbound roles for users: deploy/chart/README.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

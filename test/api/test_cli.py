@@ -302,8 +302,8 @@ def test_dry_run_tells_where_and_why(server):
 
 
 def test_dry_run_says_that_somebody_would_have_to_go():
-    """As docs/concepts/preemption.md shows it."""
-    page = (harness.ROOT / "docs" / "concepts" / "preemption.md").read_text()
+    """As docs/reference/dry-runs.md shows it."""
+    page = (harness.ROOT / "docs" / "reference" / "dry-runs.md").read_text()
     table = offline("-f", WORKLOADS / "demo-job.yaml").out.split("\n\n")[0]
     assert table.count("FitsWithPreemption") == 1 and f"```\n{table}\n```" in page
 

@@ -483,10 +483,10 @@ def test_what_cannot_be_read(stub, tmp_path, args, status, word):
     assert word in result.err
 
 
-def test_every_finding_has_its_row():
+def test_every_finding_is_listed():
     page = (harness.ROOT / "docs" / "reference" / "cli.md").read_text()
-    tables = re.findall(r"^\| (Error|Warning|Note) \| Condition \|\n((?:\|.*\n)+)", page, re.M)
-    told = {finding: severity.lower() for severity, table in tables for finding in re.findall(r"^\| (\w+) \|", table, re.M)}
+    lists = re.findall(r"^\*\*(Error|Warning|Note)s:\*\* ([^.]+)", page, re.M)
+    told = {finding: severity.lower() for severity, names in lists for finding in re.findall(r"`(\w+)`", names)}
     rows = {}
     for path in (harness.ROOT / "cmd" / "shikirictl").glob("doctor_*.c"):
         rows.update(re.findall(r'\{"(\w+)", DOCTOR_(\w+), (?:doctor_)?check_', path.read_text()))

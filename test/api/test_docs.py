@@ -2,7 +2,7 @@
 
 A `yaml NAME` block is a file. A `console` block holds commands and their output, in which whitespace is
 flexible and an ellipsis matches any text.
-A page that does not start shikirid uses the example cluster, which the quick start starts last.
+A page that does not start shikirid uses the reference site, which the quick start starts last.
 """
 import re
 import shlex
@@ -17,7 +17,7 @@ from test_cli import ctl
 DOCS = harness.ROOT / "docs"
 # Plans are made in the background, so these may not show the previous command's effect at once.
 READS_A_PLAN = re.compile(r"shikirictl (get (waiting|reclaims|workloads)|explain pod|top)\b")
-STARTS = re.compile(r"^shikirid (.*) &$", re.M)
+STARTS = re.compile(r"^shikirid ((?:.*\\\n)*.*) &$", re.M)
 PAGES = sorted(str(path.relative_to(DOCS)) for path in DOCS.rglob("*.md") if "\n```console\n" in path.read_text())
 
 
@@ -27,8 +27,8 @@ def daemon(page, tmp_path, monkeypatch):
     (tmp_path / "deploy").symlink_to(harness.ROOT / "deploy")
     monkeypatch.chdir(tmp_path)
     own = STARTS.findall((DOCS / page).read_text())
-    flags = own[0] if own else STARTS.findall((DOCS / "quickstart.md").read_text())[-1]
-    with harness.Daemon(tmp_path, snapshot=None, args=shlex.split(flags)) as started:
+    flags = own[0] if own else STARTS.findall((DOCS / "guide/quickstart.md").read_text())[-1]
+    with harness.Daemon(tmp_path, snapshot=None, args=shlex.split(flags.replace("\\\n", ""))) as started:
         yield started
 
 
@@ -62,12 +62,13 @@ def run(command, daemon):
     return result.out
 
 
-@pytest.mark.parametrize("page", PAGES)
+@pytest.mark.parametrize("page", ["../README.md", *PAGES])
 def test_commands_print_what_the_page_shows(page, daemon, tmp_path):
     text = (DOCS / page).read_text()
     for name, content in re.findall(r"^```yaml (\S+)\n(.*?)^```", text, re.M | re.S):
         (tmp_path / name).write_text(content)
-    examples = re.findall(r"^\$ (.*?)\n(.*?)(?=^\$ |^```)", text, re.M | re.S)
+    consoles = "\n".join(re.findall(r"^```console\n.*?^```", text, re.M | re.S))
+    examples = re.findall(r"^\$ (.*?)\n(.*?)(?=^\$ |^```)", consoles, re.M | re.S)
     assert examples
     for command, shown in examples:
         printed = run(command, daemon)

@@ -12,7 +12,8 @@ from test_cli import SNAPSHOT, ctl
 MANIFESTS = harness.ROOT / "deploy" / "manifests"
 ADVISE = MANIFESTS / "advise"
 RECLAIM = MANIFESTS / "reclaim"
-RIGHTS = harness.ROOT / "docs" / "operations" / "rbac.md"
+RIGHTS = harness.ROOT / "deploy" / "chart" / "README.md"
+USER_ROLES = harness.ROOT / "docs" / "guide" / "security.md"
 
 
 def objects(folder):
@@ -90,7 +91,7 @@ def test_roles_for_people_are_explained_and_nobodys():
     assert sorted(role["metadata"]["name"] for role in roles) == PEOPLE
     for role in roles:
         name = role["metadata"]["name"]
-        assert re.search(rf"^\| `{name}` \|", RIGHTS.read_text(), re.M)
+        assert re.search(rf"^\| `{name}` \|", USER_ROLES.read_text(), re.M)
         groups = {group for rule in role["rules"] for group in rule.get("apiGroups", [])}
         assert name == "shikiri-connect" or groups <= {"shikiri.dev"}
 

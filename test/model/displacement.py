@@ -1,4 +1,4 @@
-"""Whether a pod on one node leaves less for what other tenants keep, from docs/concepts/quota.md.
+"""Whether a pod on one node leaves less for what other tenants keep, from src/core/guarantees/README.md.
 
 room.py counts the free capacity of whole groups. Here, free devices serve only the tenants that isolation admits
 to them. The kept amounts are matched to them twice: before the pod's arrival and after it.

@@ -1,4 +1,4 @@
-"""Borrowable room, from docs/concepts/quota.md: what the other tenants' unlent guarantees leave.
+"""Borrowable room, from docs/reference/quota.md: what the other tenants' unlent guarantees leave.
 
 A group is the GPUs of one model in one node pool. Amounts are whole parts.
 """

@@ -88,7 +88,7 @@ static int64_t capacity_of(const struct qsim *sim)
 	return parts;
 }
 
-/* Whether the tenant may use that much more, as docs/concepts/quota.md states it. */
+/* Whether the tenant may use that much more, as docs/reference/quota.md states it. */
 static bool is_within_quota(const struct qsim *sim, size_t tenant, int64_t more)
 {
 	const struct qsim_tenant *own = &sim->tenants[tenant];

@@ -22,7 +22,7 @@
 {{- fail "more than one replica needs topology second or default: with advise, shikirid cannot write a Lease" }}
 {{- end }}
 {{- if and (gt $replicas 1) (not $database.existingSecret) }}
-{{- fail "more than one replica needs a PostgreSQL ledger: set postgresql.existingSecret (docs/operations/high-availability.md)" }}
+{{- fail "more than one replica needs a PostgreSQL ledger: set postgresql.existingSecret (docs/reference/high-availability.md)" }}
 {{- end }}
 {{- if and (or $database.caSecret $database.copy) (not $database.existingSecret) }}
 {{- fail "postgresql.caSecret and postgresql.copy need postgresql.existingSecret" }}
@@ -44,7 +44,7 @@
 {{- if ($live.spec).replicas }}
 {{- $hadDatabase := toJson $live.spec.template.spec.containers | contains "\"PGHOST\"" }}
 {{- if or $database.copy (eq $hadDatabase (empty $database.existingSecret)) }}
-{{- fail "stop shikirid before you change or copy its ledger: upgrade with only replicas=0 first (docs/operations/high-availability.md)" }}
+{{- fail "stop shikirid before you change or copy its ledger: upgrade with only replicas=0 first (docs/reference/high-availability.md)" }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,6 +1,6 @@
 {{- if ne .Values.topology "advise" }}
 {{- $actions := eq .Values.admission.action "Deny" | ternary "[Deny]" "[Warn, Audit]" }}
-# Prevents GPU pods in guarded namespaces from bypassing shikiri: docs/operations/admission-policies.md.
+# Prevents GPU pods in guarded namespaces from bypassing shikiri: docs/reference/admission.md.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -2,7 +2,7 @@
 {{- $version := include "shikiri.mutatingApi" . }}
 {{- if eq .Values.topology "advise" }}{{ fail "quotaGate needs topology second or default" }}{{ end }}
 {{- if not $version }}
-{{- fail "quotaGate needs MutatingAdmissionPolicy to add the gate: use Kubernetes 1.36 or later, or enable its v1beta1 API (docs/operations/admission-policies.md)" }}
+{{- fail "quotaGate needs MutatingAdmissionPolicy to add the gate: use Kubernetes 1.36 or later, or enable its v1beta1 API (docs/reference/admission.md)" }}
 {{- end }}
 {{- if hasKey (.Values.daemon.config | default dict) "quotaGate" }}{{ fail "remove daemon.config.quotaGate: quotaGate sets it" }}{{ end }}
 {{- $labels := "labels: {app.kubernetes.io/part-of: shikiri}" }}

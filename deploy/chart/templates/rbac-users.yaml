@@ -1,5 +1,5 @@
 {{- if ne .Values.topology "advise" }}
-# Permissions to authenticate admin API callers, and unbound roles for users: docs/operations/rbac.md.
+# Permissions to authenticate admin API callers, and unbound roles for users: deploy/chart/README.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -141,7 +141,7 @@ func (r *helmRelease) firstTenant() {
 	expectText(r.t, r.deployWithoutTenants("install", "--create-namespace"), "kubectl get tenants.shikiri.dev")
 	r.kubectl("label", "namespace", "research", "shikiri.dev/guarded=true")
 	r.kubectl("wait", "--for=condition=Established", "crd", "--all")
-	manifest := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(contentOf(r.t, inSource("docs/tasks/gitops.md")))[1]
+	manifest := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(contentOf(r.t, inSource("docs/reference/custom-resources.md")))[1]
 	r.kubectlWith(manifest, "apply", "-f", "-")
 	r.kubectlWith(regexp.MustCompile(`(?s)<<EOF\n(.*?)EOF`).FindStringSubmatch(contentOf(r.t, inSource("README.md")))[1], "apply", "--dry-run=server", "-f", "-")
 	r.waitStatus("research", "observedGeneration", "-1")

@@ -17,15 +17,16 @@ const (
 	productLabel = "nvidia.com/gpu.product"
 )
 
-// kueuePage is the YAML blocks of docs/tasks/kueue.md.
+// kueuePage is the YAML blocks of docs/guide/integrations.md#kueue.
 type kueuePage struct {
 	values, queues, configuration, job string
 }
 
 func readKueuePage(t *testing.T) kueuePage {
-	text, err := os.ReadFile(inSource("docs/tasks/kueue.md"))
+	text, err := os.ReadFile(inSource("docs/guide/integrations.md"))
 	noError(t, err)
-	blocks := fence.FindAllStringSubmatch(string(text), -1)
+	_, section, _ := strings.Cut(string(text), "\n## Kueue\n")
+	blocks := fence.FindAllStringSubmatch(section, -1)
 	if len(blocks) != 4 {
 		t.Fatalf("the page has %d blocks, and this test knows 4", len(blocks))
 	}
@@ -46,7 +47,7 @@ func within(o object, keys ...string) object {
 	return o
 }
 
-// TestKueue follows docs/tasks/kueue.md with Kueue's controller and the Job controller. The page's Job needs 8 of
+// TestKueue follows docs/guide/integrations.md#kueue with Kueue's controller and the Job controller. The page's Job needs 8 of
 // the 16 GPUs of its flavor.
 func TestKueue(t *testing.T) {
 	bed.FullOnly(t)

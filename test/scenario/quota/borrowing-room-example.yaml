@@ -1,4 +1,4 @@
-title: The example of borrowing in docs/concepts/quota.md
+title: The example of borrowing in docs/reference/quota.md
 documents:
   - {kind: Tenant, name: speech, namespaces: [speech], quota: {gpuEquivalents: {guaranteed: "6", lendable: "4"}}}
   - {kind: Tenant, name: search, namespaces: [search], quota: {gpuEquivalents: {guaranteed: "6", lendable: "4"}}}

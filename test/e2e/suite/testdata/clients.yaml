@@ -24,7 +24,7 @@ pods:
   succeeded: {state: Succeeded, spec: *sidecar}
 
 # The GPU pods about which a request is rejected, each with a part of the message.
-# docs/operations/admission-policies.md tells the users of these clients what to do.
+# docs/reference/admission.md tells the users of these clients what to do.
 rejections:
   create: &create
     grace-86400: set terminationGracePeriodSeconds to at most 3600
