@@ -28,7 +28,8 @@ static struct shk_peers *peers_of(struct search *search)
 	while (search->member >= sets[at].first + sets[at].n)
 		at++;
 	if (!search->peers[at]) {
-		search->peers[at] = shk_peers_new(search->draft->pods, pod, search->arena);
+		search->peers[at] = shk_peers_new_cached(search->draft->pods, pod,
+							 claim_of(search)->matcher, search->arena);
 		search->result.work += shk_peers_cost(search->draft->pods, pod);
 	}
 	return search->peers[at];
