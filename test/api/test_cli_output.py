@@ -176,6 +176,6 @@ def test_a_terminal_is_asked_for_its_width(server):
 
 def test_usage_names_its_unit_and_an_unknown_tenant(server):
     assert ctl("usage", "--from", "2020-01-01", server=server, env={"COLUMNS": "120"}).lines()[0].endswith("COST  HOURS PENDING")
-    for tenant, is_unknown in (("sly", False), ("phyiscs", True)):
+    for tenant, is_unknown in (("sly", False), ("nobody", True)):
         result = ctl("usage", "--tenant", tenant, server=server)
         assert (result.status, "there is no tenant" in result.err) == (0, is_unknown)
