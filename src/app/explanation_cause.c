@@ -192,6 +192,10 @@ void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out)
 	if (nomination || q->cause)
 		return;
 	q->cause = tell_inaction(q);
+	if (!q->cause)
+		q->cause = inquiry_protecting_band(q);
+	if (!q->cause)
+		q->cause = inquiry_closed_pool(q);
 	if (q->cause)
 		out->headline = shk_arena_printf(q->arena, "%s. %s", out->headline, q->cause);
 }

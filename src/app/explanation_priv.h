@@ -128,6 +128,8 @@ const struct reclaim_answer *inquiry_reclaim(struct inquiry *q);
 const char *inquiry_reclaim_cause(struct inquiry *q);
 /* That lower-priority pods would be evicted for the pod if eviction were on; or NULL. */
 const char *inquiry_eviction_off(struct inquiry *q);
+/* Names the band that keeps the pod from preempting; or NULL. */
+const char *inquiry_protecting_band(struct inquiry *q);
 /* Notes what the headline does not say of reclaim. */
 void inquiry_tell_reclaim(struct inquiry *q, struct shk_explanation *out);
 
@@ -138,5 +140,9 @@ struct layout_answers *inquiry_open_layouts(const struct inquiry *q, struct shk_
 const struct shk_repartition *inquiry_layout_change(const struct inquiry *q);
 struct shk_drain inquiry_drain(const struct inquiry *q); /* of that change */
 enum shk_layout_obstacle inquiry_layout_obstacle(const struct inquiry *q);
+
+/* explanation_pool.c: NULL unless only guarantees in general units keep an idle shared pool from
+ * the pod. */
+const char *inquiry_closed_pool(struct inquiry *q);
 
 #endif

@@ -257,6 +257,25 @@ const char *inquiry_eviction_off(struct inquiry *q)
 	       "without " SHK_EVICTION_SETTING;
 }
 
+const char *inquiry_protecting_band(struct inquiry *q)
+{
+	const unsigned of_bands = SHK_HINDRANCE_BAND | SHK_HINDRANCE_MIN_RUNTIME;
+	const struct reclaim_answer *answer;
+
+	if (q->edition->view.tenancy->documents->n_bands == 0 ||
+	    !outranks_a_pod(&q->edition->view, q->claim.priority))
+		return NULL;
+	answer = inquiry_reclaim(q);
+	if (answer->result.hindrances & ~of_bands ||
+	    !(answer->protected_band || answer->young_band))
+		return NULL;
+	return shk_arena_printf(
+	    q->arena, "The pods that it would preempt are in the PriorityBand %s, %s",
+	    (answer->protected_band ? answer->protected_band : answer->young_band)->name,
+	    answer->protected_band ? "which has reclaimable: false"
+				   : "and have not yet run for its minRuntime");
+}
+
 static const char *tell_fair_share(const struct inquiry *q)
 {
 	const struct shk_reclaim_result *result = &q->reclaim->result;

@@ -1,0 +1,84 @@
+/* explanation_pool.c - an idle shared pool that is kept for guarantees in a general unit. */
+#include "explanation_priv.h"
+
+#include "shikiri/core/quota.h"
+
+static bool is_kept_pool(const struct inquiry *q, size_t at)
+{
+	enum shk_reason reason = q->decision.verdicts[at].reason;
+	const struct shk_node *node = q->candidates[at].node;
+
+	if (reason != SHK_REASON_KEPT_FOR_OTHERS && reason != SHK_REASON_QUOTA_BORROW_UNAVAILABLE)
+		return false;
+	for (size_t i = 0; i < node->base->n_pools; i++) {
+		const struct shk_pool *pool = &node->base->pools[i];
+
+		if (shk_pool_is_soft(pool->kind) && node->pools[i].used == 0 &&
+		    shk_vector_get(&q->claim.resources, pool->resource) > 0)
+			return true;
+	}
+	return false;
+}
+
+static bool has_whole_gpus(const struct shk_view *view)
+{
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		if (view->nodes[i]->base->offered & 1U << SHK_POOL_CARD)
+			return true;
+	}
+	return false;
+}
+
+/* A unit that names a model or a node pool may be meant for the replicas. */
+static struct shk_tenant lend_general_units(const struct inquiry *q,
+					    const struct shk_tenant *tenant)
+{
+	struct shk_quota_entry *quota =
+	    SHK_NEW_ARRAY(q->arena, tenant->n_quota, struct shk_quota_entry);
+	struct shk_tenant copy = *tenant;
+
+	for (size_t i = 0; i < tenant->n_quota; i++) {
+		quota[i] = tenant->quota[i];
+		if (shk_measure_read(quota[i].unit).unit < SHK_UNIT_COUNT &&
+		    !shk_unit_is_narrowed(quota[i].unit))
+			quota[i].lendable = shk_quota_guaranteed(
+			    q->edition->view.tenancy, tenant, &tenant->quota[i], q->moment.now_s);
+	}
+	copy.quota = quota;
+	return copy;
+}
+
+static bool fits_if_lent(const struct inquiry *q, const struct shk_candidate *candidate)
+{
+	const struct shk_question question = {.claim = &q->claim, .candidates = candidate, .n = 1};
+	struct shk_view view = q->edition->view;
+	struct shk_tenancy tenancy = *view.tenancy;
+	struct shk_documents documents = *tenancy.documents;
+	struct shk_tenant *tenants =
+	    SHK_NEW_ARRAY(q->arena, documents.n_tenants, struct shk_tenant);
+	struct shk_decision decision;
+
+	for (size_t i = 0; i < documents.n_tenants; i++)
+		tenants[i] = lend_general_units(q, &documents.tenants[i]);
+	documents.tenants = tenants;
+	tenancy.documents = &documents;
+	view.tenancy = &tenancy;
+	shk_decide(&view, &q->moment, &question, q->arena, &decision);
+	return decision.n_feasible > 0;
+}
+
+const char *inquiry_closed_pool(struct inquiry *q)
+{
+	size_t at = 0;
+
+	while (at < q->n && !is_kept_pool(q, at))
+		at++;
+	if (at == q->n || q->decision.n_feasible > 0 || !has_whole_gpus(&q->edition->view))
+		return NULL;
+	q->reader->looks -= (int64_t)q->edition->view.tenancy->documents->n_tenants;
+	if (!fits_if_lent(q, &q->candidates[at]))
+		return NULL;
+	return "An idle shared pool is kept for guarantees in a general unit, such as "
+	       "gpuEquivalents. An administrator can open it by moving those guarantees to a GPU "
+	       "model, as `shikirictl doctor` shows";
+}
