@@ -775,7 +775,7 @@ bool shk_urgent_has_met_kept(const struct shk_urgent *urgent)
 	return urgent->has_met_kept;
 }
 
-struct shk_evictions shk_urgent_borrowers(struct shk_urgent *urgent, const struct shk_site *site)
+struct shk_evictions shk_urgent_eligible(struct shk_urgent *urgent, const struct shk_site *site)
 {
 	struct shk_evictions evictions;
 	struct trial trial;
@@ -785,8 +785,7 @@ struct shk_evictions shk_urgent_borrowers(struct shk_urgent *urgent, const struc
 		struct candidate *one = &trial.candidates[i];
 
 		move(&trial, one,
-		     one->pays && one->eviction.toll == SHK_TOLL_BORROWED &&
-			 !(one->eviction.hindrances & SHK_HINDRANCES_GUARANTEED));
+		     one->pays && !(one->eviction.hindrances & SHK_HINDRANCES_GUARANTEED));
 	}
 	end(&trial, &evictions);
 	return evictions;

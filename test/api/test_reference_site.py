@@ -4,7 +4,10 @@ import yaml
 
 import harness
 import shapes
+from test_explain_guarantees import EVICT, explain
 from test_quota_status import cli
+from test_usable_guarantees import pod, tenant, victims
+from town import band, listed
 
 SITE = harness.ROOT / "deploy/example/site"
 
@@ -57,3 +60,35 @@ def test_guarantees_are_added_up_unless_they_overlap(make_daemon, more, total):
     assert daemon.admin.get(harness.API + "/tenants/team-a").json()["status"].get("total") == total
     row, = cli(daemon, "top", "-o", "json").json()["items"]
     assert (row["guaranteed"] or None, row["ceiling"]) == (total and "16", "24")
+
+
+@pytest.mark.parametrize("priority, evicted", [(10, ["low", "lowest"]), (2, [])])
+def test_a_pod_at_its_ceiling_evicts_its_tenants_pods_on_other_nodes(make_daemon, priority, evicted):
+    running = {"lowest": 1, "low": 2, "middle": 3}
+    cluster = [shapes.cards("free", 2), *(shapes.cards(name, 1) for name in [*running, "other"]),
+               *(pod("l", name, 1, name, priority=value) for name, value in running.items()),
+               pod("b", "other", 1, "other"), pod("l", "p", 2, priority=priority)]
+    daemon = make_daemon(cluster, listed(tenant("l", {"gpuEquivalents": {"ceiling": 3}}), tenant("b")))
+    assert ("eviction is off" in explain(daemon).json()["detail"]) == bool(evicted)
+    if evicted:
+        assert sorted(victims(daemon)) == evicted
+
+
+@pytest.mark.parametrize("quota", [None, {"nvidia.com/gpu": {"guaranteed": 4}}])
+@pytest.mark.parametrize("rule", [{"reclaimable": False}, {"minRuntime": "1h"}])
+def test_explain_names_the_band_that_protects_the_victims(make_daemon, quota, rule):
+    cluster = [shapes.cards("n", 4), pod("l", "low", 4, "n", priority=1000), pod("l", "p", 1, priority=2000)]
+    daemon = make_daemon(cluster, listed(tenant("l", quota), band("serving", 1000, 9000, **rule)), args=EVICT)
+    detail = explain(daemon).json()["detail"]
+    assert "PriorityBand serving" in detail and next(iter(rule)) in detail
+
+
+@pytest.mark.parametrize("unit, amount", [("gpuEquivalents", 9), ("nvidia.com/gpu.shared", 1)])
+def test_explain_says_that_a_general_guarantee_closes_a_pool(make_daemon, unit, amount):
+    notebook = pod("l", "p", 1)
+    notebook["spec"]["containers"][0]["resources"] = {"limits": {"nvidia.com/gpu.shared": "1"}}
+    daemon = make_daemon([shapes.cards("n", 8), shapes.time_sliced("shared"), notebook],
+                         listed(tenant("keeper", {unit: {"guaranteed": amount}}), tenant("l")))
+    answer = explain(daemon).json()
+    assert answer["code"] == "QuotaBorrowUnavailable" and "keeper" not in answer["detail"]
+    assert ("moving those guarantees" in answer["detail"]) == (unit == "gpuEquivalents")

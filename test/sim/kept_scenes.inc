@@ -73,6 +73,15 @@
   .workloads[1]={1, .tenant=1, .replicas=4, .amount=1, .arrival_s=6, .cpus=24, .grouping=BY_LABEL, .first_selector=IN_ZONE_B,},
 },
 
+/* A pod at its tenant's ceiling needs victims on two nodes. */
+{ .seed=9000170, .evicts=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .is_capped=1, .headroom=6,},},
+  .workloads[0]={1, .tenant=0, .replicas=2, .amount=3,},
+  .workloads[1]={1, .tenant=0, .replicas=1, .amount=4, .priority=100, .arrival_s=10,},
+},
+
 /* An ungated group that exceeds its ceiling keeps no other pod gated. */
 { .seed=56922, .has_gate=1,
   .nodes[2]={1, .gpus=8,},

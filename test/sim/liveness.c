@@ -412,6 +412,12 @@ static bool may_be_preempted(const struct entry *entry, const struct pod *pod)
 	       (pod->spec->tenant == entry->spec->tenant || is_surely_borrowed(pod));
 }
 
+static bool yields_to_colleague(const struct entry *entry, const struct pod *pod)
+{
+	return pod->spec->tenant == entry->spec->tenant && !pod->spec->refuses_eviction &&
+	       may_be_preempted(entry, pod);
+}
+
 /* A reservation may run out on a stream's long pods each time. */
 static bool ends_by_itself(const struct entry *entry, const struct pod *pod)
 {
@@ -532,6 +538,18 @@ static bool group_awaits_endless_pod(const struct entry *entry)
 	return false;
 }
 
+/* The pod exceeds a ceiling on every node, and would fit without its tenant's lower priorities. */
+static bool could_free_ceiling(int at)
+{
+	const struct entry *entry = &sample.entries[at];
+
+	for (int node = 0; node < world.n_nodes; node++) {
+		if (is_within_ceilings(&sample.layout, entry->pods[0], node))
+			return false;
+	}
+	return entry->n == 1 && !find_taken(at, true) && fits_after(at, yields_to_colleague, 0, 0);
+}
+
 static void check_starvation(int at)
 {
 	const struct entry *entry = &sample.entries[at];
@@ -541,8 +559,9 @@ static void check_starvation(int at)
 			!has_split_pod(entry->spec->tenant);
 	bool is_owed = is_known && !sample.promised[at] && is_first_of_tenant(at) &&
 		       !fits_outside(&sample.layout, entry, 0, 0);
-	bool could_reclaim = is_owed && world.scene->evicts && !pod->was_served &&
-			     fits_after(at, may_be_reclaimed, 0, COVERED);
+	bool could_reclaim =
+	    is_owed && world.scene->evicts && !pod->was_served &&
+	    (fits_after(at, may_be_reclaimed, 0, COVERED) || could_free_ceiling(at));
 	bool could_preempt = is_owed && entry->n == 1 && entry->spec->priority > 0 &&
 			     !has_resource_claim(entry->spec) && !find_taken(at, true) &&
 			     fits_after(at, may_be_preempted, 0, 0) &&

@@ -211,6 +211,9 @@ int64_t shk_node_victims_find(struct search *search, const struct shk_node_list 
 		    shk_peers_admit(question.peers, question.candidates[i].node))
 			return items[i];
 		search->has_met_kept |= decision.verdicts[i].reason == SHK_REASON_RECLAIM_ELSEWHERE;
+		search->has_met_ceiling |=
+		    decision.verdicts[i].reason == SHK_REASON_QUOTA_CEILING ||
+		    decision.verdicts[i].reason == SHK_REASON_SUBTENANT_CEILING;
 	}
 	urgent = shk_reclaim_preemptor(search, question.peers);
 	for (size_t i = 0; i < decision.n && should_go_on(search, i, best >= 0); i++) {

@@ -1,6 +1,7 @@
-/* remote_victims.c - victims on any node, for a lender that would take GPUs that others keep.
+/* remote_victims.c - victims on any node: borrowers for a lender that would take GPUs that others
+ * keep, or the tenant's own pods for a pod at its ceiling.
  *
- * The least important borrowers leave the draft until the lender passes on its node. Those that
+ * The least important candidates leave the draft until the pod passes on its node. Those that
  * it does not need then return, the most important first. */
 #include "search.h"
 
@@ -19,6 +20,7 @@ struct candidate {
 
 struct trial {
 	struct search *search;
+	const char *own_tenant; /* NULL: the candidates are borrowers */
 	uint32_t node;
 	struct candidate *items; /* the least important first */
 	size_t n;
@@ -48,6 +50,21 @@ static int by_cost(const void *a, const void *b)
 	return order != 0 ? order : strcmp(x->alone.pod->uid, y->alone.pod->uid);
 }
 
+static int64_t priority_of(const struct search *search)
+{
+	return search->job->members[search->member].claim->priority;
+}
+
+static bool is_candidate(const struct trial *trial, const struct shk_eviction *eviction)
+{
+	const struct shk_alloc *alloc = eviction->who->alloc;
+
+	if (!trial->own_tenant)
+		return eviction->toll == SHK_TOLL_BORROWED;
+	return shk_str_equals(alloc->tenant, trial->own_tenant) &&
+	       alloc->priority < priority_of(trial->search);
+}
+
 static void list_candidates(struct trial *trial)
 {
 	struct search *search = trial->search;
@@ -58,16 +75,18 @@ static void list_candidates(struct trial *trial)
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		const struct shk_node_base *base = view->nodes[i]->base;
 		const struct shk_site site = shk_reclaim_site(search, i);
-		const struct shk_evictions found = shk_urgent_borrowers(urgent, &site);
+		const struct shk_evictions found = shk_urgent_eligible(urgent, &site);
 
 		for (size_t k = 0; k < found.n && shk_node_in_service(base); k++) {
+			if (!is_candidate(trial, &found.items[k]))
+				continue;
 			trial->items = shk_arena_grow(&search->member_arena, trial->items, trial->n,
 						      &trial->cap, sizeof *trial->items);
 			trial->items[trial->n++] = (struct candidate){
 			    .eviction = found.items[k],
 			    .alone = {.pod = found.items[k].who->pod,
 				      .alloc = found.items[k].who->alloc},
-			    .is_alike = base->node_pool == own->node_pool &&
+			    .is_alike = !trial->own_tenant && base->node_pool == own->node_pool &&
 					strcmp(base->product, own->product) == 0};
 		}
 	}
@@ -120,6 +139,7 @@ static bool spend_budgets(struct trial *trial, struct candidate *candidate, stru
 	return false;
 }
 
+/* At a ceiling, the node is chosen afterwards, so all candidates leave. */
 static bool remove_enough(struct trial *trial, struct shk_arena *arena)
 {
 	for (size_t i = 0, n_tried = 0; i < trial->n && n_tried < MOST_VICTIMS; i++) {
@@ -130,10 +150,28 @@ static bool remove_enough(struct trial *trial, struct shk_arena *arena)
 			continue;
 		n_tried++;
 		move(trial, candidate, true);
-		if (passes(trial))
+		if (!trial->own_tenant && passes(trial))
 			return true;
 	}
 	return false;
+}
+
+static struct shk_evictions return_unneeded(struct trial *trial)
+{
+	struct shk_eviction *victims =
+	    SHK_NEW_ARRAY(&trial->search->member_arena, trial->n, struct shk_eviction);
+	struct shk_evictions needed = {.items = victims};
+
+	for (size_t i = trial->n; i-- > 0;) {
+		if (!trial->items[i].is_away)
+			continue;
+		move(trial, &trial->items[i], false);
+		if (passes(trial))
+			continue;
+		move(trial, &trial->items[i], true);
+		victims[needed.n++] = trial->items[i].eviction;
+	}
+	return needed;
 }
 
 bool shk_remote_victims_find(struct search *search, uint32_t node,
@@ -141,22 +179,56 @@ bool shk_remote_victims_find(struct search *search, uint32_t node,
 {
 	struct trial trial = {.search = search, .node = node};
 	size_t n_changes = search->draft->n_changes;
-	struct shk_eviction *victims;
 	bool is_found;
 
 	list_candidates(&trial);
 	is_found = passes(&trial) || remove_enough(&trial, &search->member_arena);
-	victims = SHK_NEW_ARRAY(&search->member_arena, trial.n, struct shk_eviction);
-	*ret_evictions = (struct shk_evictions){.items = victims};
-	for (size_t i = trial.n; i-- > 0 && is_found;) {
-		if (!trial.items[i].is_away)
-			continue;
-		move(&trial, &trial.items[i], false);
-		if (passes(&trial))
-			continue;
-		move(&trial, &trial.items[i], true);
-		victims[ret_evictions->n++] = trial.items[i].eviction;
-	}
+	if (is_found)
+		*ret_evictions = return_unneeded(&trial);
 	shk_draft_undo(search->draft, n_changes);
 	return is_found;
+}
+
+/* --- at a ceiling ----------------------------------------------------------------------------- */
+
+/* Most pods at a ceiling outrank none of their tenant's, and so need no search. */
+static bool outranks_own_pod(const struct search *search)
+{
+	const struct shk_books_tenant *own =
+	    shk_books_tenant(search->draft->view.books, search->job->tenant);
+	int64_t priority = priority_of(search);
+
+	for (size_t i = 0; own && i < own->n_accounts; i++) {
+		if (own->accounts[i].used > 0 && own->accounts[i].priority < priority)
+			return true;
+	}
+	return false;
+}
+
+int64_t shk_ceiling_victims_find(struct search *search, const struct shk_node_list *nodes,
+				 struct shk_evictions *ret_evictions)
+{
+	struct trial trial = {.search = search, .own_tenant = search->job->tenant};
+	const uint32_t *items = &nodes->items[nodes->first];
+	size_t n_changes = search->draft->n_changes;
+	struct shk_question question;
+	struct shk_decision decision;
+	int64_t node = -1;
+
+	if (!outranks_own_pod(search))
+		return -1;
+	list_candidates(&trial);
+	(void)remove_enough(&trial, &search->member_arena); /* the decision below says whether */
+	decision = shk_reclaim_decide(search, items, nodes->n - nodes->first, &question);
+	for (size_t i = 0; i < decision.n && node < 0; i++) {
+		if (decision.verdicts[i].reason == SHK_FITS &&
+		    shk_peers_admit(question.peers, question.candidates[i].node))
+			node = items[i];
+	}
+	if (node >= 0) {
+		trial.node = (uint32_t)node;
+		*ret_evictions = return_unneeded(&trial);
+	}
+	shk_draft_undo(search->draft, n_changes);
+	return node >= 0 && shk_reclaim_spares_guarantees(search, ret_evictions) ? node : -1;
 }

@@ -60,12 +60,16 @@ static int64_t make_room(struct search *search, const struct shk_node_list *node
 	bool needs_more = false;
 	int64_t node;
 
-	search->has_met_kept = false;
+	search->has_met_kept = search->has_met_ceiling = false;
 	node = shk_node_victims_find(search, nodes, &evictions);
 	if (node < 0 && search->has_met_kept && search->job->is_entitled) {
 		search->ignores_lending = needs_more = true;
 		node = shk_node_victims_find(search, nodes, &evictions);
 		search->ignores_lending = false;
+	}
+	if (node < 0 && search->has_met_ceiling) {
+		needs_more = false;
+		node = shk_ceiling_victims_find(search, nodes, &evictions);
 	}
 	if (node >= 0)
 		evict(search, &evictions, step);

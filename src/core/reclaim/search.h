@@ -32,6 +32,7 @@ struct search {
 	struct shk_arena member_arena;
 	struct shk_arena scratch; /* of one decision */
 	bool has_met_kept;        /* only GPUs that others keep stood in the way on some node */
+	bool has_met_ceiling;
 	bool ignores_lending;
 };
 
@@ -72,5 +73,9 @@ int64_t shk_node_victims_find(struct search *search, const struct shk_node_list 
  * starting on this node. false: there are not enough. The draft is unchanged. */
 bool shk_remote_victims_find(struct search *search, uint32_t node,
 			     struct shk_evictions *ret_evictions);
+/* The same for a member at a ceiling, among its own tenant's pods. Returns a node that has room
+ * without them, or -1. */
+int64_t shk_ceiling_victims_find(struct search *search, const struct shk_node_list *nodes,
+				 struct shk_evictions *ret_evictions);
 
 #endif

@@ -25,12 +25,12 @@ func (s *referenceSite) preemptOnAFullNode() {
 	s.awaitPods("team-b", "batch", "Running", 2)
 }
 
-// The nodes have room, so kube-scheduler alone would preempt nothing.
+// The nodes have room, so kube-scheduler alone would preempt nothing. The victim is on another GPU model.
 func (s *referenceSite) preemptAtTheCeiling() {
 	s.curl("PATCH", "/tenants/team-b/quota", `{"spec": {"gpuEquivalents": {"ceiling": 4}}}`)
 	s.submit("team-b", "offline")
 	s.awaitPods("team-b", "offline", "Running", 1)
-	s.submit("team-b", "online", "mig-3g.40gb", "gpu")
+	s.submit("team-b", "online")
 	s.awaitPods("team-b", "online", "Running", 1)
 	s.awaitPods("team-b", "offline", "Running", 0)
 }
