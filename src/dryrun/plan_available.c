@@ -5,6 +5,7 @@
 #include "plan_priv.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
+#include "shikiri/pending/plan.h"
 #include "shikiri/core/cloud_table.h"
 
 #define MOST_MODELS ((size_t)32)
@@ -28,8 +29,9 @@ struct search {
 	const char *namespace_;
 	struct model models[MOST_MODELS];
 	size_t n_models;
-	size_t n_pods; /* made so far */
-	int64_t parts; /* of the pods on the draft */
+	size_t n_pods;     /* made so far */
+	int64_t parts;     /* of the pods on the draft */
+	bool has_deferred; /* one of them. Smaller pods would have used up the guarantee instead */
 };
 
 /* --- the nodes that count --------------------------------------------------------------------- */
@@ -262,6 +264,7 @@ static size_t try_pod(struct search *search, const struct model *model, const st
 		const struct shk_alloc *alloc = shk_draft_place(
 		    &planner->draft, &question, &decision, at, planner->moment.now_s);
 
+		search->has_deferred |= alloc->is_deferred;
 		search->parts = shk_add_saturated(
 		    search->parts, count_parts(candidates[at].node, spots[at].pool, alloc));
 	}
@@ -312,10 +315,9 @@ static bool fill_spot(struct search *search, const struct model *model, const st
 	return false;
 }
 
-static struct shk_available_model fill_model(struct search *search, const struct model *model)
+static struct shk_available_model fill_spots(struct search *search, const struct model *model,
+					     struct shk_available_model found)
 {
-	struct shk_available_model found = model->found;
-
 	for (size_t at = 0; at < model->n_spots && found.count < SHK_AVAILABLE_MAX;) {
 		bool is_full = fill_spot(search, model, &model->spots[at++], &found);
 
@@ -327,10 +329,49 @@ static struct shk_available_model fill_model(struct search *search, const struct
 	return found;
 }
 
+static bool may_have_reservations(const struct search *search)
+{
+	const struct shk_pending_plan *queue = search->planner.order->cluster.queue;
+
+	return queue && queue->has_blocked;
+}
+
+/* The queue uses reserved nodes last, when the other nodes may have used up the guarantee. */
+static struct shk_available_model fill_model(struct search *search, const struct model *model)
+{
+	struct shk_available_model found;
+
+	search->planner.passes_no_reservation = true;
+	found = fill_spots(search, model, model->found);
+	search->planner.passes_no_reservation = false;
+	return may_have_reservations(search) && !search->has_deferred
+		   ? fill_spots(search, model, found)
+		   : found;
+}
+
+/* A pod that comes alone has the whole guarantee for a reserved node. The draft stays empty. */
+static int64_t find_largest_pod(struct search *search, const struct model *model)
+{
+	int64_t fits = 0;
+
+	for (int64_t most = model->n_spots > 0 ? model->spots->n_free : 0; fits < most;) {
+		int64_t middle = (fits + most + 1) / 2;
+
+		if (middle <= SHK_AVAILABLE_MAX &&
+		    try_pod(search, model, model->spots, model->n_spots, middle, false) <
+			model->n_spots)
+			fits = middle;
+		else
+			most = middle - 1;
+	}
+	return fits;
+}
+
 static void empty_draft(struct search *search)
 {
 	shk_draft_begin(&search->planner.draft, search->planner.start, search->planner.arena);
 	search->parts = 0;
+	search->has_deferred = false;
 }
 
 struct shk_available shk_available_count(const struct shk_view *view,
@@ -349,6 +390,9 @@ struct shk_available shk_available_count(const struct shk_view *view,
 	models = SHK_NEW_ARRAY(arena, search.n_models, struct shk_available_model);
 	for (size_t i = search.n_models; i-- > 0;) {
 		empty_draft(&search);
+		if (may_have_reservations(&search))
+			search.models[i].found.per_pod =
+			    find_largest_pod(&search, &search.models[i]);
 		models[i] = fill_model(&search, &search.models[i]);
 	}
 	/* The models share quota, so their counts do not add up. The first is on the draft. */

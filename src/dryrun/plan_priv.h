@@ -46,7 +46,8 @@ struct planner {
 	const struct shk_verdict *placed; /* of the node on which the latest GPU pod was placed */
 	int64_t topology_work;
 	int64_t domain_work;
-	bool is_in_group; /* the current pod: nothing is evicted for it alone */
+	bool passes_no_reservation; /* whatever the guarantee */
+	bool is_in_group;           /* the current pod: nothing is evicted for it alone */
 	enum shk_entitlement group_entitlement; /* then that of all members together */
 	const struct shk_reclaim_step *step; /* that reclaim has found for that member, or NULL */
 };

@@ -51,8 +51,28 @@ void shk_planner_set_aside(struct planner *planner, enum shk_entitlement entitle
 					  entitlement, question, draft);
 }
 
+/* An entry that reserves within its guarantee has used up that part of it for later pods. */
+static const struct shk_view *charge_reservations(const struct planner *planner, int64_t priority,
+						  struct shk_arena *arena)
+{
+	const struct shk_pending_plan *queue = planner->order->cluster.queue;
+	struct shk_draft *draft = SHK_NEW(arena, struct shk_draft);
+
+	shk_draft_begin(draft, &planner->draft.view, arena);
+	for (size_t i = 0; i < queue->n_entries; i++) {
+		const struct shk_entry *entry = queue->entries[i];
+
+		if (!entry->is_entitled || entry->priority < priority)
+			continue;
+		for (size_t k = 0; k < entry->reservation.n; k++)
+			shk_books_alloc(&draft->books, entry->reservation.places[k].alloc, +1);
+	}
+	return &draft->view;
+}
+
 /* On the n candidates from `first` on. */
 static enum shk_entitlement find_entitlement(const struct planner *planner,
+					     const struct shk_view *view,
 					     struct shk_question question, size_t first, size_t n)
 {
 	const struct shk_gang_member member = {.claim = question.claim};
@@ -60,14 +80,13 @@ static enum shk_entitlement find_entitlement(const struct planner *planner,
 
 	question.candidates += first;
 	question.n = n;
-	own = shk_job_coverage(&planner->draft.view, planner->moment.now_s, &member, 1, &question)
-		  .entitlement;
+	own = shk_job_coverage(view, planner->moment.now_s, &member, 1, &question).entitlement;
 	return planner->is_in_group && planner->group_entitlement < own ? planner->group_entitlement
 									: own;
 }
 
-/* Opens the nodes on which the pod has that entitlement, and fits behind what is then ahead of it.
- * Returns whether it would be deferred. */
+/* Opens the nodes on which the pod fits behind what is ahead of it with that entitlement. Returns
+ * whether it would be deferred. */
 static bool open_nodes(struct planner *planner, const struct shk_question *question,
 		       enum shk_entitlement entitlement, bool *is_withheld)
 {
@@ -86,32 +105,38 @@ static bool open_nodes(struct planner *planner, const struct shk_question *quest
 	later.candidates =
 	    shk_candidates_in(&behind.view, question->candidates, question->n, &scratch);
 	shk_decide(&behind.view, &planner->moment, &later, &scratch, &decision);
-	for (size_t i = 0; i < question->n; i++) {
-		const struct shk_verdict *verdict = &decision.verdicts[i];
-
-		if (verdict->reason != SHK_FITS ||
-		    (question->is_withheld && question->is_withheld[i]))
-			continue;
-		is_withheld[i] = entitlement != SHK_ENTITLED_NOT &&
-				 (verdict->quota_class == SHK_CLASS_BORROWED ||
-				  find_entitlement(planner, later, i, 1) < entitlement);
-	}
+	for (size_t i = 0; i < question->n; i++)
+		is_withheld[i] = decision.verdicts[i].reason != SHK_FITS ||
+				 (question->is_withheld && question->is_withheld[i]);
 	shk_arena_fini(&scratch);
 	return later.is_deferred;
+}
+
+/* The guarantee may cover the pod on some nodes only. */
+static void open_reserved_nodes(struct planner *planner, const struct shk_question *question,
+				bool *is_withheld)
+{
+	struct shk_arena scratch = {0};
+	const struct shk_view *view =
+	    charge_reservations(planner, question->claim->priority, &scratch);
+	enum shk_entitlement best = find_entitlement(planner, view, *question, 0, question->n);
+
+	if (best != SHK_ENTITLED_NOT && open_nodes(planner, question, best, is_withheld))
+		memset(is_withheld, true, question->n); /* a deferred pod borrows */
+	for (size_t i = 0; i < question->n; i++)
+		is_withheld[i] =
+		    is_withheld[i] || find_entitlement(planner, view, *question, i, 1) < best;
+	shk_arena_fini(&scratch);
 }
 
 /* As in the queue, a pod passes a reservation only if it has no other node. */
 static const bool *find_withheld(struct planner *planner, struct shk_question *question)
 {
 	bool *is_withheld = SHK_NEW_ARRAY(planner->arena, question->n, bool);
-	enum shk_entitlement entitlement = SHK_ENTITLED_NOT;
 
-	memset(is_withheld, true, question->n);
-	question->is_deferred = open_nodes(planner, question, entitlement, is_withheld);
-	if (!memchr(is_withheld, false, question->n))
-		entitlement = find_entitlement(planner, *question, 0, question->n);
-	if (entitlement != SHK_ENTITLED_NOT)
-		(void)open_nodes(planner, question, entitlement, is_withheld);
+	question->is_deferred = open_nodes(planner, question, SHK_ENTITLED_NOT, is_withheld);
+	if (!planner->passes_no_reservation && !memchr(is_withheld, false, question->n))
+		open_reserved_nodes(planner, question, is_withheld);
 	return is_withheld;
 }
 

@@ -29,6 +29,7 @@ struct call {
 	bool is_turn_offered; /* the node of the pod's turn is a candidate */
 	bool preempts;
 	enum shk_entitlement entitlement; /* of a pod that the plan lacks, if that is known */
+	int64_t priority;                 /* likewise */
 	bool may_backfill; /* false in filter, where only a turn opens a reserved node */
 };
 
@@ -56,8 +57,13 @@ static bool is_unused(const struct call *call, const struct shk_place *place)
 /* As in the passes of turns.c. */
 static bool precedes_reservation(const struct call *call, const struct entry *owner)
 {
-	return call->entitlement == SHK_ENTITLED_KEPT ||
-	       (call->entitlement == SHK_ENTITLED_LENT && !owner->pub.is_entitled);
+	if (call->entitlement != SHK_ENTITLED_LENT)
+		return call->entitlement == SHK_ENTITLED_KEPT;
+	if (!owner->pub.is_entitled || owner->pub.has_started)
+		return !owner->pub.is_entitled;
+	return call->priority > owner->pub.priority ||
+	       (call->priority == owner->pub.priority &&
+		call->plan->made_ms < owner->reserving.firm_ms);
 }
 
 static bool binds(const struct call *call, const struct aside *aside)
@@ -331,7 +337,9 @@ void shk_pending_set_aside_new(const struct shk_pending_plan *plan,
 			    .moment = moment,
 			    .arena = draft->arena,
 			    .question = question,
-			    .entitlement = entitlement};
+			    .plan = plan,
+			    .entitlement = entitlement,
+			    .priority = question->claim->priority};
 	const struct tenant *tenant = tenant_of(&call);
 
 	if (entitlement == SHK_ENTITLED_KEPT && tenant &&

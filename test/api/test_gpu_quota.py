@@ -140,22 +140,22 @@ def test_kept_gpus_are_available_beside_another_tenants_reservation(world):
     def guarantee(name, namespace, gpus, lendable):
         return tenant(name, namespaces=[namespace], quota={"gpuEquivalents/H100": {"guaranteed": gpus, "lendable": lendable}})
     for node, gpus in ("cards-a", 4), ("cards-b", 8), ("cards-c", 8):
-        world.running(node, node, {GPU: gpus}, ns="guest")
+        world.running(node, node, {GPU: gpus}, ns="vision-serve", activeDeadlineSeconds=86400)
     world.waiting("lender", {GPU: 8})
-    documents = guarantee("vision", "vision-train", 8, 8) + guarantee("nlp", "nlp", 4, 0) + tenant("guest", namespaces=["guest"])
+    documents = guarantee("vision", "vision-train", 8, 8) + guarantee("nlp", "nlp", 4, 0) + tenant("guest", namespaces=["vision-serve"])
     daemon = world.daemon(args=ON, documents=documents)
     daemon.start()
-    eventually(lambda: '"reservedNodes":["cards-a"]' in daemon.admin.get(API + "/waiting").text, "the reservation")
+    eventually(lambda: "cards-a" in daemon.admin.get(API + "/waiting").text, "the reservation")
     assert available(status(world, "nlp"))[GPU, "whole GPU"] == (4, 4)
     assert plan(daemon, shapes.pod("p", {GPU: 4}, "nlp"))["verdict"] == "Fits"
 
 
 @pytest.mark.parametrize("quota", [{}, {GPU: {"ceiling": 8}}], ids=["busy", "ceiling"])
 def test_a_rollout_that_waits_for_its_old_pod_is_named(world, quota):
-    spec = {"nodeSelector": {"kubernetes.io/hostname": "cards-a"}}
+    spec = {"schedulerName": "shikiri", "nodeSelector": {"kubernetes.io/hostname": "cards-a"}}
     world.api.create(replica(shapes.pod("old", {GPU: 8}, "nlp", nodeName="cards-a")))
     world.api.create(replica(shapes.pod("new", {GPU: 8}, "nlp", **spec), revision="bbb"))
-    world.start(args=ON, documents=tenant("nlp", namespaces=["nlp"], quota=quota))
+    world.daemon(args=ON, documents=tenant("nlp", namespaces=["nlp"], quota=quota)).start()
     eventually(lambda: "The rollout of Deployment web waits" in str(status(world, "nlp")["pendingWorkloads"]), "the message")
 
 

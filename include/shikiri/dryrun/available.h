@@ -1,7 +1,7 @@
 /* available.h - how many GPUs a namespace could start now: a dry run that adds pods until none
  * fits. Pure.
  *
- * The pods have the default priority, request nothing but GPUs, come last in the queue and evict
+ * The pods have the default priority, request nothing but GPUs, wait behind all turns and evict
  * nobody. They tolerate the taint nvidia.com/gpu, the taints that all the tenant's GPU nodes have,
  * and those of nodes in a NodePool that lists the tenant. */
 #ifndef SHIKIRI_DRYRUN_AVAILABLE_H
