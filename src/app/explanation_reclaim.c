@@ -292,8 +292,9 @@ static const char *tell_fair_share(const struct inquiry *q)
 		return "shikirid runs without " SHK_EVICTION_SETTING
 		       ", so reclaim.fairShare evicts nothing";
 	if (result->n_steps == 0)
-		return "reclaim.fairShare takes no GPUs for this pod from a tenant that would then "
-		       "borrow less for its weight";
+		return "reclaim.fairShare finds no victims for this pod. It evicts pods of at most "
+		       "this priority, and none from a tenant that would then borrow less for its "
+		       "weight";
 	if (has_victim(result, SHK_TOLL_FAIR_SHARE))
 		return "Another tenant borrows more for its weight. reclaim.fairShare may evict "
 		       "its pods of at most this priority";

@@ -235,7 +235,7 @@ def test_equal_tenants_evict_down_to_equal_shares(world):
     assert "from a tenant that would then borrow less" in notes(daemon, "late-3")
 
 
-@pytest.mark.parametrize("args, note", [((), "without --reclaim evict"), (EVICT, "Another tenant borrows more")])
+@pytest.mark.parametrize("args, note", [((), "without --reclaim evict"), (EVICT, "pods of at most this priority")])
 def test_explain_says_what_fair_share_can_do(world, args, note):
     daemon, _, _ = start_rivals(world, args)
     world.pod("low", {GPU: 4}, ns="late", priority=-1)

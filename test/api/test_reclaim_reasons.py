@@ -87,6 +87,6 @@ def test_every_report_gives_the_same_reason(make_daemon, objects, bands, reason)
 
 @pytest.mark.parametrize("spec, words", [({"drainTimeout": "0s"}, "no change is planned, because its nodes run GPU pods"), ({}, None)])
 def test_the_mig_planner_says_why_it_plans_no_change(make_daemon, spec, words):
-    cluster = [mig.node("m"), pod("nlp", "small", 1, "m", mig.SMALL), pod("nlp", "p", 1, resource=mig.LARGE)]
+    cluster = [mig.node("m"), pod("nlp", "small", 1, "m", mig.SMALL), pod("vision-train", "p", 1, resource=mig.LARGE)]
     text = str(waiting(make_daemon(cluster, mig.documents(**spec)), "p"))
-    assert words in text if words else "no change" not in text
+    assert words in text if words else "no change" not in text, text
