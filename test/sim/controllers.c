@@ -1,8 +1,6 @@
 /* controllers.c - jobs that state their size, and kubelets that reject pods. Only the scenes from
  * FIRST_JOB_SEED on have them. */
-#include <string.h>
-
-#include "daemon.h"
+#include "predictions.h"
 #include "rules.h"
 
 #define FIRST_JOB_SEED 2000001
@@ -11,16 +9,12 @@
 #define MOST_LOST      4             /* pods on a node with a lost GPU */
 #define RESTS_MS       (12 * SECOND) /* from a bind there, until the node is open again */
 #define REMEMBERS_MS   (1800 * SECOND)
-#define ARRIVAL_GAP_S  20
-#define STARTS_MS      (15 * SECOND) /* after a dry run that says so */
 
 static struct {
 	bool has_job;    /* as last published, */
 	int n_succeeded; /* and its status */
 	int n_rejected;
 	int rejected_ms;
-	int n_predicted; /* pods that start, by the dry run */
-	int compare_ms;
 } states[MAX_WORKLOADS];
 
 /* The pods that have failed for a node's lost GPU. */
@@ -62,34 +56,9 @@ static void make_job(struct scene *scene, int i)
 					.amount = ALL_PODS};
 }
 
-/* The workloads come one by one and stay, and nothing else happens. */
-static void make_quiet(struct scene *scene)
-{
-	int n = 0;
-
-	scene->compares_dry_runs = 1;
-	scene->evicts = scene->shares_fairly = scene->reclaims_surplus = 0;
-	scene->reclaim_after_s = scene->has_gate = scene->has_mig_pool = scene->applies_layouts = 0;
-	scene->probes_small = scene->probes_node = scene->probes_stop = scene->gate_depth = 0;
-	memset(scene->faults, 0, sizeof scene->faults);
-	for (int i = 0; i < STATIC_PODS; i++) {
-		struct workload_spec *spec = &scene->workloads[i];
-
-		if (!spec->exists || spec->resource == NO_GPU || spec->controller == STREAM ||
-		    spec->awaits_leader || spec->absent_members) {
-			*spec = (struct workload_spec){0};
-			continue;
-		}
-		spec->arrival_s = ARRIVAL_GAP_S * n++;
-		spec->duration_s = spec->deadline_s = spec->priority = spec->pause_s = 0;
-		spec->grace_s = spec->hangs = spec->hidden_nodes = spec->rejecting_nodes = 0;
-		spec->rdma = 0;
-		spec->volume = spec->volume < EACH_UNBOUND ? spec->volume : NO_VOLUME;
-	}
-}
-
 void scene_add_jobs(struct scene *scene)
 {
+	scene_add_predictions(scene);
 	if (scene->seed < FIRST_JOB_SEED || scene->seed > LAST_JOB_SEED)
 		return;
 	for (int i = 0; i < FORGER; i++) {
@@ -104,7 +73,7 @@ void scene_add_jobs(struct scene *scene)
 	}
 	scene->nodes[0].has_lost_gpu = scene->seed % 6 == 1;
 	if (scene->seed % 3 == 0)
-		make_quiet(scene);
+		scene_make_quiet(scene, COMPARES_DRY_RUNS);
 }
 
 /* --- objects ---------------------------------------------------------------------------------- */
@@ -242,28 +211,7 @@ bool kubelet_rejects(const struct pod *pod)
 	return true;
 }
 
-/* --- dry runs --------------------------------------------------------------------------------- */
-
-/* The user gives up on a workload that has not started whole, so that none waits for the next. */
-static void compare(int workload)
-{
-	const struct fault_spec deletion = {.kind = DELETE_WORKLOAD, .target = workload};
-	const struct pod *last = NULL;
-	int n_started = 0;
-
-	states[workload].compare_ms = 0;
-	FOR_PODS(pod) {
-		if (pod->workload != workload)
-			continue;
-		n_started += is_running(pod);
-		last = pod;
-	}
-	if (n_started != states[workload].n_predicted)
-		violate("false-dry-run", last, "is of a workload that starts %d pods, not %d",
-			n_started, states[workload].n_predicted);
-	if (n_started < world.scene->workloads[workload].replicas)
-		delete_pods(&deletion);
-}
+/* --- steps ------------------------------------------------------------------------------------ */
 
 void controllers_note_creation(const struct pod *pod)
 {
@@ -271,32 +219,19 @@ void controllers_note_creation(const struct pod *pod)
 
 	if (spec->size_source == BY_JOB)
 		publish_job(pod->workload, true);
-	if (!world.scene->compares_dry_runs || is_static(pod) || pod->index + 1 < spec->replicas)
-		return;
-	/* The watch has shown none of its pods yet. */
-	states[pod->workload].n_predicted = daemon_dry_run(pod->workload);
-	states[pod->workload].compare_ms = world.now_ms + STARTS_MS;
+	predictions_note_creation(pod);
 }
-
-/* --- steps ------------------------------------------------------------------------------------ */
 
 void controllers_step(void)
 {
 	for (int i = 0; i < MAX_WORKLOADS; i++) {
 		if (states[i].has_job)
 			publish_job(i, !world.workloads[i].is_deleted);
-		if (states[i].compare_ms == world.now_ms)
-			compare(i);
 	}
+	predictions_step();
 }
 
 int controllers_next_ms(void)
 {
-	int next_ms = NEVER;
-
-	for (int i = 0; i < MAX_WORKLOADS; i++) {
-		if (states[i].compare_ms)
-			next_ms = earlier(next_ms, states[i].compare_ms);
-	}
-	return next_ms;
+	return predictions_next_ms();
 }

@@ -5,8 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "rules.h"
 #include "shikiri/app/service.h"
 #include "shikiri/base/file.h"
+#include "shikiri/dryrun/available.h"
 #include "shikiri/kube/config.h"
 #include "shikiri/ledger/ledger.h"
 #include "shikiri/pending/plan.h"
@@ -23,6 +25,7 @@ static const struct shk_caller caller = {
 static struct shk_config config;
 static struct shk_service *service;
 static struct shk_ledger *ledger;
+static const struct shk_pending_plan *latest_plan; /* a reference, or NULL */
 static struct bind binds[MAX_PODS];
 static struct shk_buf text;
 static struct shk_arena arena; /* of the last call */
@@ -140,6 +143,10 @@ WRAP(struct shk_pending_plan *, shk_pending_plan_new, const struct shk_pending_i
 	if (settings.traces && !input->reclaim)
 		trace_plan(plan);
 	check_lapses(plan, input->previous);
+	if (!input->reclaim) {
+		shk_pending_plan_unref(latest_plan);
+		latest_plan = shk_pending_plan_ref(plan);
+	}
 	return plan;
 }
 
@@ -181,6 +188,8 @@ void daemon_stop(void)
 	if (service) {
 		shk_service_stop(service);
 		service = NULL;
+		shk_pending_plan_unref(latest_plan);
+		latest_plan = NULL;
 		shk_config_fini(&config);
 	}
 	for (int i = 0; i < MAX_PODS; i++) {
@@ -456,6 +465,52 @@ int daemon_dry_run(int workload)
 	}
 	shk_service_edition_done(service, edition);
 	return n;
+}
+
+int daemon_available(struct workload_spec *spec)
+{
+	const struct shk_plan_cluster cluster = {.queue = latest_plan,
+						 .edition = latest_plan->edition};
+	struct shk_available available;
+	struct shk_moment moment;
+
+	(void)begin_call();
+	moment = shk_service_moment(service, cluster.edition, &arena);
+	available = shk_available_count(&cluster.edition->view, &moment, &cluster,
+					shk_arena_printf(&arena, "t%d", spec->tenant), &arena);
+	for (size_t i = 0; i < available.n_models; i++) {
+		const struct shk_available_model *model = &available.models[i];
+
+		if (strcmp(model->resource, resource_name(spec->resource)) != 0)
+			continue;
+		if (spec->resource == GPU) /* each other resource is on one model */
+			spec->selector = strstr(model->product, "H100") ? ON_H100 : ON_A100;
+		return (int)model->count;
+	}
+	return -1;
+}
+
+bool daemon_fix(const struct pod *pod, int choice, struct shk_buf *out)
+{
+	struct shk_reader reader = {.sees = sees_all, .looks = INT_MAX};
+	const struct shk_edition *edition = shk_service_edition(service);
+	struct shk_explanation told = {.namespace_ = pod->namespace_, .name = pod->name};
+	const char *commands[SHK_UNBLOCKERS];
+	int n = 0;
+
+	(void)begin_call();
+	if (!shk_service_explain(service, edition, &reader, &arena, &told))
+		abort();
+	for (size_t i = 0; i < told.n_unblockers; i++) {
+		const struct shk_unblocker *fix = &told.unblockers[i];
+
+		if (shk_str_starts(fix->text, "free GPUs") || strstr(fix->command, "--for=delete"))
+			commands[n++] = fix->command;
+	}
+	if (n > 0)
+		shk_buf_printf(out, "%s", commands[choice % n]);
+	shk_service_edition_done(service, edition);
+	return n > 0;
 }
 
 int daemon_reclaims(struct reclaim *reclaims, int most)

@@ -39,6 +39,11 @@ void daemon_explain(void);
 void daemon_explain_fully(const struct pod *pod, struct shk_buf *out);
 /* How many of the workload's pods would start. */
 int daemon_dry_run(int workload);
+/* What a GPUQuota would show for the tenant and resource of the spec, on one GPU model, which the
+ * spec then selects. -1: no node has that resource. */
+int daemon_available(struct workload_spec *spec);
+/* The command of one of the fixes that have pods end. false: explain offers none. */
+bool daemon_fix(const struct pod *pod, int choice, struct shk_buf *out);
 int daemon_reclaims(struct reclaim *reclaims, int most);
 /* Whether a MIG layout change is planned or under way for the pod. Also sets is_changing of the
  * nodes and awaited of the pods. */
