@@ -386,6 +386,7 @@ run_suite() {
 		;;
 	sim) if build release test/sim/sim; then
 		run_counted sim-kept 600 build-release/test/sim/sim --kept
+		run_counted sim-predictions 600 build-release/test/sim/sim --first 7000001 --seeds 100
 		run_counted sim-jobs 600 build-release/test/sim/sim --first 2000001 --seeds 200
 		run_counted sim-dra 600 build-release/test/sim/sim --first 3000001 --seeds 200
 		run_counted sim 21600 build-release/test/sim/sim
