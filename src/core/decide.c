@@ -193,6 +193,7 @@ void shk_case_look(const struct shk_case *c, const struct shk_node *node, struct
 	look->has_quota = false;
 	look->resort = SHK_RESORT_FIRST;
 	shk_estimate_on(&look->estimate, node);
+	look->estimate.alloc.node = node->base->facts->name;
 	look->n = asked->n;
 	for (size_t i = 0; i < asked->n; i++) {
 		const struct shk_pool *pool = shk_node_pool(node->base, asked->items[i].resource);

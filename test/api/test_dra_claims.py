@@ -7,7 +7,7 @@ from live import GPU
 from test_dra_devices import MIG, allocated, claim_of, cluster, dry_run, mig, running, tenants, user, victims
 from test_dry_run import plan
 from test_live_quota_gate import GATE, expect, start
-from town import documents
+from town import documents, listed
 
 ATTRIBUTES = "device.attributes['gpu.nvidia.com']"
 H100, L40S = (f"{ATTRIBUTES}.productName.matches('{model}')" for model in ("H100", "L40S"))
@@ -95,6 +95,16 @@ def test_a_claim_with_constraints_needs_all_its_matching_devices(make_daemon):
                           *running("q", "a", "gpu-1"), claim, pod], tenants(owed=3))
     assert victims(daemon) == [["p", "q"]]
     assert "constraints" in explain(daemon).text
+
+
+@pytest.mark.parametrize("model", [H100, L40S])
+@pytest.mark.parametrize("lendable, code", [("0", "QuotaBorrowUnavailable"), ("1", "")])
+def test_a_guarantee_keeps_each_model_of_a_mixed_node(make_daemon, model, lendable, code):
+    mixed = cluster(a=[shapes.device(0), shapes.device(1, "NVIDIA L40S", "46068Mi")])
+    quotas = listed(shapes.tenant("blue", ["blue"], {"gpuEquivalents": {"guaranteed": "2", "lendable": lendable}}),
+                    shapes.tenant("red", ["red"], {"gpuEquivalents": {"ceiling": "2"}}))
+    pod, = dry_run(make_daemon([*mixed, claim_of([want(model)])], quotas), user("p", "c"))
+    assert pod["code"] == code
 
 
 @pytest.mark.parametrize("first, second, node", [(H100, L40S, "h100"), (L40S, H100, "l40s")])

@@ -87,16 +87,27 @@ void shk_room_shift(struct shk_room *room, const struct shk_alloc *alloc, int si
 		shk_vacancy_shift(&room->units[i]->vacancy, node->base, alloc, sign);
 }
 
+/* A claim is charged under its device's model, but all capacity counts under the node's. */
+static const char *capacity_model(const struct shk_room *room, const struct shk_alloc *alloc)
+{
+	const struct shk_node *node =
+	    alloc->claims.n > 0 && alloc->node ? shk_view_node(room->view, alloc->node) : NULL;
+
+	return node ? node->base->product : alloc->model;
+}
+
 void shk_room_locate(struct shk_room *room, const struct shk_alloc *alloc)
 {
-	if (room->last_model && shk_str_equals(room->last_model, alloc->model) &&
+	const char *model = capacity_model(room, alloc);
+
+	if (room->last_model && shk_str_equals(room->last_model, model) &&
 	    shk_str_equals(room->last_pool, alloc->node_pool))
 		return;
-	room->last_model = alloc->model;
+	room->last_model = model;
 	room->last_pool = alloc->node_pool;
 	for (size_t i = 0; i < room->n_units; i++)
 		room->units[i]->group =
-		    shk_vacancy_group(&room->units[i]->vacancy, alloc->model, alloc->node_pool);
+		    shk_vacancy_group(&room->units[i]->vacancy, model, alloc->node_pool);
 }
 
 /* --- which scopes are safe -------------------------------------------------------------------- */
