@@ -314,28 +314,8 @@ static void reject_for_member(struct planner *planner, const struct plan_group *
 				row.detail, list_other_reasons(&row, planner->arena)));
 }
 
-static bool place_on_free_gpus(struct trial *trial)
-{
-	struct planner *planner = trial->planner;
-	const struct shk_pod_group *declared = trial->group->first->group;
-
-	if (shk_gang_place(&trial->gang, planner->arena) != SHK_GANG_PLACED) {
-		reject_for_member(planner, trial->group, trial);
-		return false;
-	}
-	if (!declared->topology)
-		return true;
-	roll_back(trial);
-	if (fits_topology(trial))
-		return true;
-	reject(planner, trial->group, SHK_REASON_GROUP_DOES_NOT_FIT, SHK_OUTCOME_NO_FIT,
-	       shk_arena_printf(planner->arena,
-				"the pods of group %s do not fit on nodes with one value of %s",
-				declared->name, declared->topology));
-	return false;
-}
-
-static void place_by_reclaim(const struct trial *trial)
+/* Returns whether the group has its verdict. */
+static bool place_by_reclaim(const struct trial *trial)
 {
 	struct planner *planner = trial->planner;
 	const struct plan_group *group = trial->group;
@@ -360,6 +340,31 @@ static void place_by_reclaim(const struct trial *trial)
 			   "group %s fits only after evictions, but reclaim evicts nothing "
 			   "for a group of more than %zu Pending members",
 			   group->first->group->name, SHK_RECLAIMS_AT_ONCE));
+	return result.n_steps > 0 || result.hindrances == SHK_HINDRANCE_GROUP_SIZE;
+}
+
+/* A rejection comes last, because it also settles the late and the spare pods. */
+static void place_or_reject(struct trial *trial)
+{
+	struct planner *planner = trial->planner;
+	const struct shk_pod_group *declared = trial->group->first->group;
+	bool has_room = shk_gang_place(&trial->gang, planner->arena) == SHK_GANG_PLACED;
+	bool fits = has_room;
+
+	if (has_room && declared->topology) {
+		roll_back(trial);
+		fits = fits_topology(trial);
+	}
+	if (fits || (require_topology(trial) && place_by_reclaim(trial)))
+		return;
+	if (!has_room) {
+		reject_for_member(planner, trial->group, trial);
+		return;
+	}
+	reject(planner, trial->group, SHK_REASON_GROUP_DOES_NOT_FIT, SHK_OUTCOME_NO_FIT,
+	       shk_arena_printf(planner->arena,
+				"the pods of group %s do not fit on nodes with one value of %s",
+				declared->name, declared->topology));
 }
 
 static void place_group_with_reclaim(struct planner *planner, struct plan_group *group)
@@ -378,8 +383,7 @@ static void place_group_with_reclaim(struct planner *planner, struct plan_group 
 	planner->group_entitlement =
 	    shk_job_coverage(view, planner->moment.now_s, trial.order, group->n, &anywhere)
 		.entitlement;
-	if (!place_on_free_gpus(&trial) && require_topology(&trial))
-		place_by_reclaim(&trial);
+	place_or_reject(&trial);
 	planner->is_in_group = false;
 }
 

@@ -6,9 +6,10 @@ import pytest
 import shapes
 import test_dry_run_decisions as decisions
 from test_cli import ctl
+from test_dry_run import plan
 from test_dry_run_decisions import CEILING, GPU, node
 from test_dry_run_groups import beside, codes, items, zoned
-from town import documents, listed
+from town import MINE, documents, listed, running
 
 predict = decisions.predict
 SIZE = "shikiri.dev/pod-group-size"
@@ -219,6 +220,17 @@ def test_a_torchrun_job_starts_with_the_nodes_that_it_needs(predict):
     assert codes(report) == ONE_BY_ONE and "starts once 2 of its GPU pods fit" in report["caveats"]
     report = predict(BUSY[:2], INFERRED["PyTorchJob"])
     assert codes(report) == WHOLE and "never split" in report["caveats"]
+
+
+@pytest.mark.parametrize("manifest", [
+    job_set(role("a", 2), role("b", 1, dependsOn=[{"name": "a", "status": "Ready"}])),
+    kubeflow("PyTorchJob", "pytorchReplicaSpecs", elasticPolicy={"minReplicas": 2, "maxReplicas": 4})])
+def test_later_pods_follow_a_group_that_reclaim_starts(make_daemon, manifest):
+    tenants = listed(shapes.tenant("vision", [MINE], {"gpuEquivalents": {"guaranteed": "12", "lendable": "12"}}),
+                     shapes.tenant("nlp", ["nlp"], {"gpuEquivalents": {"guaranteed": "0", "ceiling": "12"}}))
+    cluster = [*map(node, "abc"), *(running(name, {GPU: 4}, name, ns="nlp") for name in "abc")]
+    report = plan(make_daemon(cluster, tenants, args=["--reclaim", "evict"]), manifest)
+    assert [pod["verdict"] for pod in report["pods"]] == ["FitsWithPreemption"] * 3
 
 
 def ray_cluster(head=None, pod=None, **spec):
