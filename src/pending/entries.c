@@ -337,7 +337,6 @@ static void note_started(struct planning *p, struct entry *entry, const struct o
 	entry->pub.is_forming = outline->count.is_forming;
 	entry->pub.has_started = outline->count.has_started;
 	entry->is_settled = outline->state != SHK_ENTRY_UNFIT;
-	entry->running = outline->count.running;
 	entry->follower = find_follower(p, outline);
 	entry->started_s = first ? first->since_s : 0;
 	entry->domain =
