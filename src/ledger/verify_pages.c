@@ -33,7 +33,7 @@ static enum shk_status read_entries(struct shk_ledger_verify *verify, const char
 				? shk_arena_printf(arena, "AND k > %s", verify->tree_key.data)
 				: "";
 	const char *next = shk_arena_printf(
-	    arena, "SELECT quote(max(k)) FROM (%s %s ORDER BY k LIMIT 2000)", select, after);
+	    arena, "SELECT quote(max(k)) FROM (%s %s ORDER BY k LIMIT 250)", select, after);
 	int64_t n = 0;
 
 	if (shk_ledger_sql_query(verify->ledger->db, next, arena, ret_key, err))
