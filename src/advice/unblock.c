@@ -221,39 +221,51 @@ static void search_cordons(struct search *search)
 
 /* --- who could be evicted --------------------------------------------------------------------- */
 
-/* Only if the reader may know all victims. */
-static void evict(struct search *search, enum shk_help help, const char *how)
+/* Returns their number, or 0 unless the reader may know them all. */
+static size_t list_victims(const struct search *search,
+			   const struct shk_alloc *victims[MOST_VICTIMS])
 {
 	const struct shk_reclaim_result *found = &search->plight->reclaim;
-	const char *node = NULL;
-	const char *others = "";
-	const char *names = "";
-	const char *command = "";
+	size_t n = 0;
 
-	if (found->n_victims > MOST_VICTIMS ||
-	    shk_fit_unevaluated(search->plight->view, search->plight->claim->pod))
-		return;
 	for (size_t i = 0; i < found->n_steps; i++) {
 		for (size_t k = 0; k < found->steps[i].n_victims; k++) {
 			const struct shk_alloc *alloc = found->steps[i].victims[k].alloc;
 
-			if (search_knows(search, alloc) != SHK_KNOWN_THERE ||
+			if (n == MOST_VICTIMS || search_knows(search, alloc) != SHK_KNOWN_THERE ||
 			    !is_plain(alloc->namespace_) || !is_plain(alloc->name))
-				return;
-			names = shk_arena_printf(search->arena, "%s%s%s/%s", names,
-						 node ? ", " : "", alloc->namespace_, alloc->name);
-			command = shk_arena_printf(search->arena, "%s%skubectl -n %s delete pod %s",
-						   command, node ? " && " : "", alloc->namespace_,
-						   alloc->name);
-			node = node ? node : alloc->node;
-			others = strcmp(node, alloc->node) == 0 ? others : " and other nodes";
+				return 0;
+			victims[n++] = alloc;
 		}
 	}
-	if (node)
-		search_add(search, help,
-			   shk_arena_printf(search->arena, "free GPUs on %s%s by %s %s", node,
-					    others, how, names),
-			   command);
+	return n;
+}
+
+static void evict(struct search *search, enum shk_help help, const char *how)
+{
+	const struct shk_alloc *victims[MOST_VICTIMS] = {NULL};
+	size_t n = list_victims(search, victims);
+	const char *others = "";
+	const char *names = "";
+	const char *command = "";
+
+	if (n == 0 || shk_fit_unevaluated(search->plight->view, search->plight->claim->pod))
+		return;
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_alloc *alloc = victims[i];
+
+		names = shk_arena_printf(search->arena, "%s%s%s/%s", names, i > 0 ? ", " : "",
+					 alloc->namespace_, alloc->name);
+		command =
+		    shk_arena_printf(search->arena, "%s%skubectl -n %s delete pod %s", command,
+				     i > 0 ? " && " : "", alloc->namespace_, alloc->name);
+		if (strcmp(alloc->node, victims[0]->node) != 0)
+			others = " and other nodes";
+	}
+	search_add(search, help,
+		   shk_arena_printf(search->arena, "free GPUs on %s%s by %s %s", victims[0]->node,
+				    others, how, names),
+		   command);
 }
 
 /* What keeps reclaim from evicting for this pod does not keep an administrator from it. */
