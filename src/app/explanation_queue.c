@@ -4,6 +4,7 @@
 
 #include "shikiri/advice/unblock.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/allocator.h"
 #include "shikiri/core/group_size.h"
 #include "shikiri/core/low_ceiling.h"
 #include "shikiri/core/quota.h"
@@ -121,15 +122,16 @@ static int64_t need_above(const struct inquiry *q, int64_t n, const char *unit, 
 {
 	const struct shk_view *view = &q->edition->view;
 	const struct shk_measure measure = shk_measure_read(unit);
-	struct shk_alloc alloc = {.model = "", .resources = q->member->claim->resources};
+	struct shk_estimate estimate = shk_estimate_new(q->member->claim, q->arena);
 	int64_t least = INT64_MAX;
 
 	for (size_t i = 0; i < view->n_nodes && least > bound; i++) {
 		int64_t parts;
 
-		if (!shk_charge_vector(view->nodes[i]->base, &alloc.resources, &alloc.charge))
+		shk_estimate_on(&estimate, view->nodes[i]);
+		if (!shk_estimate_price(&estimate))
 			continue;
-		parts = shk_measure_take(&measure, &alloc);
+		parts = shk_measure_take(&measure, &estimate.alloc);
 		if (parts >= 0 && shk_muldiv(parts, n, 1, 1, &parts) && parts < least)
 			least = parts;
 	}

@@ -1,6 +1,7 @@
 #include "shikiri/core/low_ceiling.h"
 
 #include "shikiri/base/units.h"
+#include "shikiri/core/allocator.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/core/quota.h"
 #include "shikiri/core/subtenants.h"
@@ -22,20 +23,42 @@ static bool may_use(const struct shk_view *view, const struct shk_claim *claim,
 	return !pod->placement || shk_placement_selects(pod->placement, base->facts);
 }
 
-static struct shk_low_ceiling find_on_node(const struct shk_limits *limits,
-					   const struct shk_claim *claim, int64_t n,
-					   const struct shk_node_base *base)
+static bool selects_devices(const struct shk_estimate *estimate)
 {
-	struct shk_alloc alloc = {.model = base->product,
-				  .node_pool = shk_node_pool_name(base),
-				  .resources = claim->resources};
-	bool is_charged = shk_charge_vector(base, &alloc.resources, &alloc.charge);
+	const struct shk_vector *resources = &estimate->alloc.resources;
+
+	for (size_t i = 0; i < resources->n; i++) {
+		const struct shk_pool *pool =
+		    shk_node_pool(estimate->node->base, resources->items[i].resource);
+
+		if (estimate->terms[i].by_device &&
+		    (!pool || !pool->devices ||
+		     shk_estimate_supply(estimate, i, pool).capacity == 0))
+			return false;
+	}
+	return true;
+}
+
+/* Which alternative a claim gets depends on the devices that are free. */
+static bool has_fixed_charge(const struct shk_claim *claim)
+{
+	for (size_t i = 0; i < claim->n_requests; i++) {
+		if (claim->requests[i].n_asks > 1 || claim->requests[i].from->is_allocated)
+			return false;
+	}
+	return !claim->has_devices;
+}
+
+static struct shk_low_ceiling find_on_node(const struct shk_limits *limits,
+					   struct shk_estimate *estimate, int64_t n)
+{
+	bool is_charged = shk_estimate_price(estimate);
 
 	for (size_t i = 0; is_charged && i < limits->n; i++) {
 		const struct shk_limit *limit = &limits->items[i];
 		const struct shk_tenant *owner =
 		    limit->is_of_subtenant ? limits->asker.subtenant : limits->asker.tenant;
-		int64_t need = shk_measure_take(&limit->measure, &alloc);
+		int64_t need = shk_measure_take(&limit->measure, &estimate->alloc);
 
 		if (!limit->unlimited && need > 0 && shk_muldiv(need, n, 1, 1, &need) &&
 		    need > limit->ceiling)
@@ -53,9 +76,10 @@ struct shk_low_ceiling shk_low_ceiling_find(const struct shk_view *view,
 	const struct shk_identity who = shk_pod_identify(view, claim->pod, arena);
 	const struct shk_asker asker = {.tenant = who.tenant, .subtenant = who.subtenant};
 	struct shk_low_ceiling closest = {.unit = NULL};
+	struct shk_estimate estimate = shk_estimate_new(claim, arena);
 	struct shk_limits limits;
 
-	if (!who.tenant || claim->n_requests > 0 || claim->has_devices)
+	if (!who.tenant || !has_fixed_charge(claim))
 		return closest;
 	shk_limits_build_own(view, &(struct shk_moment){.now_s = now_s}, &asker, arena, &limits);
 	for (size_t i = 0; i < view->n_nodes; i++) {
@@ -65,7 +89,10 @@ struct shk_low_ceiling shk_low_ceiling_find(const struct shk_view *view,
 		if (!may_use(view, claim, base) ||
 		    !shk_node_pool_admits(base->node_pool, who.tenant_name))
 			continue;
-		found = find_on_node(&limits, claim, n, base);
+		shk_estimate_on(&estimate, view->nodes[i]);
+		if (!selects_devices(&estimate))
+			continue;
+		found = find_on_node(&limits, &estimate, n);
 		/* Several pods could spread over the ceilings of two models. */
 		if (!found.unit ||
 		    (n > 1 && closest.unit && !shk_str_equals(closest.unit, found.unit)))
@@ -106,9 +133,15 @@ static bool selects_no_more(const struct shk_placement *own, const struct shk_pl
 	return is_same_selector(&own->selector, &other->selector);
 }
 
+static bool claims_the_same(const struct shk_claim *a, const struct shk_claim *b)
+{
+	return (a->n_requests == 0 && b->n_requests == 0) ||
+	       (a->claims_digest != 0 && a->claims_digest == b->claims_digest);
+}
+
 bool shk_low_ceiling_counts(const struct shk_claim *claim, const struct shk_claim *other)
 {
-	if (other->n_requests > 0 || other->has_devices ||
+	if (!has_fixed_charge(other) || !claims_the_same(claim, other) ||
 	    (other->pod->accept_shared && !claim->pod->accept_shared))
 		return false;
 	for (size_t i = 0; i < claim->resources.n; i++) {

@@ -7,9 +7,10 @@ import shapes
 from harness import API
 from live import GPU, eventually
 from test_dra_claims import (CHANNELS, H100, L40S, WITNESS, borrower, channels, device_class, generated, lender, lent, nic,
-                             want)
+                             two_models, want)
 from test_dra_devices import allocated, claim_of, cluster, dry_run, running, tenants, user, victims
 from test_live_quota_gate import GATE, expect
+from test_queue_views import planned
 from town import documents
 
 ACCEPTS = {"shikiri.dev/accept-shared": "true"}
@@ -205,3 +206,40 @@ def test_an_adapter_keeps_its_attributes_while_it_is_allocated(world):
     pod["status"]["conditions"] = [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}]
     world.api.create_all([claim, pod])
     assert victims(daemon) == [["q"]]
+
+
+# --- ceilings ---
+
+NEVER = "can never fit while the ceiling of tenant red is"
+
+
+def headlines(make_daemon, items, quota, n):
+    daemon = make_daemon(items, json.dumps(shapes.tenant("red", ["red"], quota)))
+    return {name: item.get("headline", "") for name, item in planned(daemon, n).items()}
+
+
+def group(name, n, request):
+    annotations = {**ACCEPTS, "shikiri.dev/pod-group-size": str(n)}
+    items = [item for i in range(n) for item in generated(f"{name}{i}", request, annotations=annotations)]
+    for pod in items[1::2]:
+        pod["metadata"]["labels"] = {"shikiri.dev/pod-group": name}
+    return items
+
+
+def test_a_claim_that_can_never_fit_under_a_ceiling_is_told_so(make_daemon):
+    """The general ceiling refuses them first, but only for now."""
+    busy = [item for i in range(4) for item in running(f"busy{i}", "l40s", f"gpu-{i}")]
+    pods = [*generated("never", want(H100, count=3)), *generated("later", want(count=3)),
+            *generated("either", [want(H100, count=3), want(H100)]),
+            *group("pair", 2, want(H100, count=2))]
+    told = headlines(make_daemon, two_models(4) + busy + pods, {"gpuEquivalents": {"ceiling": 4}, f"{GPU}/H100": {"ceiling": 2}}, 5)
+    assert told["never"] == f"The pod needs 3 H100 {GPU}, and {NEVER} 2"
+    assert told["later"] == "Tenant red uses 4 of its 4 GPUs, and the pod needs 3"
+    assert NEVER not in told["either"]
+    assert told["pair0"] == f"Group pair needs at least 4 {GPU}/H100, but the ceiling of tenant red is 2"
+
+
+def test_a_group_needs_only_its_shares_of_memory(make_daemon):
+    items = cluster(a=[shared(0), shared(1)]) + group("trio", 3, part(memory="40Gi"))
+    told = headlines(make_daemon, items, {"gpuEquivalents": {"ceiling": 1}}, 3)
+    assert told["trio0"] == "Group trio needs at least 1.5 gpuEquivalents, but the ceiling of tenant red is 1"

@@ -13,14 +13,14 @@ struct shk_low_ceiling {
 	int64_t need;    /* on the node that charges least */
 };
 
-/* For n such pods together, on any nodes that they select. It finds none for ResourceClaims, whose
- * charge depends on the devices. */
+/* For n such pods together, on any nodes that they select. It finds none for a ResourceClaim that
+ * has alternatives or is allocated. */
 struct shk_low_ceiling shk_low_ceiling_find(const struct shk_view *view,
 					    const struct shk_claim *claim, int64_t n, int64_t now_s,
 					    struct shk_arena *arena);
 
 /* Whether other counts among those n pods: it requests at least as much, and selects no further
- * node. Pods with ResourceClaims do not count, because they may share devices. */
+ * node. ResourceClaims must be alike and from a template, because pods may share any other. */
 bool shk_low_ceiling_counts(const struct shk_claim *claim, const struct shk_claim *other);
 
 #endif
