@@ -6,6 +6,7 @@
 #include "shikiri/core/fit.h"
 #include "shikiri/core/low_ceiling.h"
 #include "shikiri/core/pod_class.h"
+#include "shikiri/core/selector_cache.h"
 #include "shikiri/core/subtenants.h"
 #include "shikiri/core/workload.h"
 
@@ -95,6 +96,7 @@ static struct demand *open_demand(struct shk_jobs_ahead *ahead, const struct shk
 	int64_t n = count_like_first(entry);
 	const char *key = shk_arena_printf(scratch, "%s %lld %s", payer, (long long)n,
 					   shk_pod_class_key(claim, false, scratch));
+	struct shk_claim matched = *claim;
 	struct demand *demand;
 	uint32_t at;
 
@@ -105,9 +107,11 @@ static struct demand *open_demand(struct shk_jobs_ahead *ahead, const struct shk
 				  .payer = shk_arena_strdup(ahead->arena, payer),
 				  .wanted = shk_node_set_new(ahead->arena, view->n_nodes),
 				  .allowed = shk_node_set_new(ahead->arena, view->n_nodes)};
-	if (!shk_low_ceiling_find(view, claim, n, ahead->moment.now_s, scratch).unit)
-		find_nodes(ahead, claim, demand, scratch);
-	ahead->work += view->n_nodes + DECISION_WORK;
+	matched.matcher = shk_matcher_new_shared(scratch);
+	if (!shk_low_ceiling_find(view, &matched, n, ahead->moment.now_s, scratch).unit)
+		find_nodes(ahead, &matched, demand, scratch);
+	ahead->work +=
+	    view->n_nodes + DECISION_WORK + (size_t)shk_matcher_take_work(matched.matcher);
 	ahead->demands[shk_map_number(&ahead->classes, shk_arena_strdup(ahead->arena, key))] =
 	    demand;
 	return demand;
