@@ -332,6 +332,26 @@ static bool is_on_one_node(const struct search *search)
 	return search->preferred->n_anchors == 0;
 }
 
+static bool is_in_one_domain(const struct shk_node_list *nodes,
+			     const struct shk_topology_level *level)
+{
+	for (size_t i = 1; i < nodes->n; i++) {
+		if (level->domains[nodes->items[i]] != level->domains[nodes->items[0]])
+			return false;
+	}
+	return true;
+}
+
+/* The search would try these domains first, and end on the same nodes. */
+static bool is_narrowest(const struct search *search, const struct shk_cluster_topology *topology)
+{
+	const struct shk_node_list *nodes = &search->current.nodes;
+
+	return search->preferred->n_anchors == 0 && is_in_one_domain(nodes, &topology->models) &&
+	       (topology->n_levels == 0 ||
+		is_in_one_domain(nodes, &topology->levels[topology->n_levels - 1]));
+}
+
 bool shk_gang_place_preferred(const struct shk_gang *gang,
 			      const struct shk_preferred_topology *preferred,
 			      struct shk_arena *arena)
@@ -353,7 +373,7 @@ bool shk_gang_place_preferred(const struct shk_gang *gang,
 	if (!*preferred->topology)
 		*preferred->topology = shk_cluster_topology_new(
 		    view->policy, view->nodes, view->n_nodes, preferred->topology_arena);
-	if (!(*preferred->topology)->is_flat)
+	if (!(*preferred->topology)->is_flat && !is_narrowest(&search, *preferred->topology))
 		narrow(&search, *preferred->topology);
 	if (restore_best(&search))
 		return true;
