@@ -26,6 +26,7 @@ struct placement {
 struct domain {
 	uint32_t number;
 	uint32_t rank; /* by its best node */
+	uint32_t last; /* its last node, as a position in the list, from 1 */
 	int64_t room;
 };
 
@@ -39,8 +40,9 @@ struct search {
 	int64_t most_drawbacks[N_DRAWBACKS];
 	int64_t member_work;        /* 0 during the first placement, which is needed anyway */
 	struct shk_node_list scope; /* the nodes that are still considered, best first */
-	int64_t *room;              /* by node: an upper bound, in members */
-	int64_t n_needed;           /* of that room */
+	int64_t *room;              /* by node: 1 + an upper bound, in members; 0: not counted */
+	struct shk_pod_set counted; /* those members */
+	uint32_t *previous;         /* by position: the one before it in its domain, or 0 */
 	bool *is_chosen;            /* by domain of the level that is being tried */
 };
 
@@ -137,6 +139,25 @@ static struct shk_node_list list_chosen(const struct search *search,
 	return chosen;
 }
 
+/* A node must first be counted while no member is on it. */
+static int64_t room_on(const struct search *search, uint32_t node)
+{
+	const struct shk_gang *gang = search->gang;
+
+	if (search->room[node] == 0)
+		search->room[node] =
+		    1 + shk_gang_count_room(gang, &search->counted, gang->view->nodes[node]);
+	return search->room[node] - 1;
+}
+
+static void count_before_placing(const struct search *search, const struct shk_gang *gang)
+{
+	for (size_t set = 0; set < gang->n_sets; set++) {
+		for (size_t i = 0; i < gang->sets[set].nodes.n; i++)
+			(void)room_on(search, gang->sets[set].nodes.items[i]);
+	}
+}
+
 /* If the group fits in the chosen domains, the rest of the search stays within them. */
 static bool try_chosen(struct search *search, const struct shk_topology_level *level)
 {
@@ -150,6 +171,7 @@ static bool try_chosen(struct search *search, const struct shk_topology_level *l
 	gang.sets = sets;
 	if (list_chosen(search, level, &search->best.nodes).n < search->best.nodes.n) {
 		undo_members(search);
+		count_before_placing(search, &gang);
 		if (gang.topology || gang.follower)
 			*search->preferred->work += (int64_t)gang.view->n_nodes;
 		if (shk_gang_place(&gang, search->arena) != SHK_GANG_PLACED)
@@ -169,34 +191,48 @@ static void choose_none(struct search *search)
 /* --- one level -------------------------------------------------------------------------------- */
 
 /* In the order of the nodes. A node without the label is listed by itself. */
-static size_t list_domains(const struct search *search, const struct shk_topology_level *level,
+static size_t list_domains(struct search *search, const struct shk_topology_level *level,
 			   const struct shk_node_list *nodes, struct domain **ret_domains)
 {
 	uint32_t *ranks = SHK_NEW_ARRAY(search->arena, search->gang->view->n_nodes, uint32_t);
 	struct domain *domains = SHK_NEW_ARRAY(search->arena, nodes->n, struct domain);
 	uint32_t n = 0;
 
-	for (size_t i = 0; i < nodes->n; i++) {
+	search->previous = SHK_NEW_ARRAY(search->arena, nodes->n + 1, uint32_t);
+	for (uint32_t i = 0; i < nodes->n; i++) {
 		uint32_t number = level->domains[nodes->items[i]];
 
 		if (ranks[number] == 0) {
 			ranks[number] = ++n;
 			domains[n - 1] = (struct domain){.number = number, .rank = n};
 		}
-		domains[ranks[number] - 1].room += search->room[nodes->items[i]];
+		search->previous[i + 1] = domains[ranks[number] - 1].last;
+		domains[ranks[number] - 1].last = i + 1;
 	}
 	*ret_domains = domains;
 	return n;
+}
+
+/* Of a domain that was just listed from the scope. It stops counting at `enough`. */
+static int64_t room_in(const struct search *search, const struct domain *domain, int64_t enough)
+{
+	int64_t room = 0;
+
+	for (uint32_t at = domain->last; at > 0 && room < enough; at = search->previous[at])
+		room += room_on(search, search->scope.items[at - 1]);
+	return room;
 }
 
 static bool try_each_domain(struct search *search, const struct shk_topology_level *level)
 {
 	struct domain *domains;
 	size_t n = list_domains(search, level, &search->scope, &domains);
+	int64_t n_needed = (int64_t)search->counted.n;
 	size_t n_tried = 0;
 
 	for (size_t i = 0; i < n && n_tried < SHK_GANG_DOMAINS && has_budget(search); i++) {
-		if (!level->values[domains[i].number] || domains[i].room < search->n_needed)
+		if (!level->values[domains[i].number] ||
+		    room_in(search, &domains[i], n_needed) < n_needed)
 			continue;
 		n_tried++;
 		choose_none(search);
@@ -243,12 +279,14 @@ static void try_fewest_domains(struct search *search, const struct shk_topology_
 	size_t n = list_domains(search, level, &search->scope, &domains);
 	int64_t room = 0;
 
+	for (size_t i = 0; i < n; i++)
+		domains[i].room = room_in(search, &domains[i], INT64_MAX);
 	shk_sort(domains, n, n_used, sizeof *domains, by_room);
 	choose_none(search);
 	for (size_t i = 0; i + 1 < n_used && has_budget(search); i++) {
 		search->is_chosen[domains[i].number] = true;
 		room += domains[i].room;
-		if (room >= search->n_needed && try_chosen(search, level))
+		if (room >= (int64_t)search->counted.n && try_chosen(search, level))
 			return;
 	}
 }
@@ -272,7 +310,6 @@ static void open_scope(struct search *search)
 	const struct shk_gang *gang = search->gang;
 	size_t n_nodes = gang->view->n_nodes;
 	bool *is_listed = SHK_NEW_ARRAY(search->arena, n_nodes, bool);
-	struct shk_pod_set counted;
 	size_t largest = 0;
 
 	search->scope.items = SHK_NEW_ARRAY(search->arena, n_nodes, uint32_t);
@@ -283,13 +320,7 @@ static void open_scope(struct search *search)
 		add_to_scope(search, &gang->sets[i].nodes, is_listed);
 		largest = gang->sets[i].n >= gang->sets[largest].n ? i : largest;
 	}
-	counted = shk_gang_add_up(gang, largest);
-	search->n_needed = (int64_t)counted.n;
-	for (size_t i = 0; i < search->scope.n; i++) {
-		uint32_t node = search->scope.items[i];
-
-		search->room[node] = shk_gang_count_room(gang, &counted, gang->view->nodes[node]);
-	}
+	search->counted = shk_gang_add_up(gang, largest);
 }
 
 static bool is_in_scope(const struct search *search, const struct shk_topology_level *level)
@@ -299,6 +330,16 @@ static bool is_in_scope(const struct search *search, const struct shk_topology_l
 			return true;
 	}
 	return false;
+}
+
+static bool is_in_one_domain(const struct shk_node_list *nodes,
+			     const struct shk_topology_level *level)
+{
+	for (size_t i = 1; i < nodes->n; i++) {
+		if (level->domains[nodes->items[i]] != level->domains[nodes->items[0]])
+			return false;
+	}
+	return true;
 }
 
 static void narrow(struct search *search, const struct shk_cluster_topology *topology)
@@ -312,7 +353,8 @@ static void narrow(struct search *search, const struct shk_cluster_topology *top
 	keep_as_best(search);
 	undo_members(search);
 	open_scope(search);
-	(void)try_level(search, &topology->models); /* otherwise they mix */
+	if (!is_in_one_domain(&search->scope, &topology->models))
+		(void)try_level(search, &topology->models); /* if that fails, they mix */
 	while (next > 0 && !try_level(search, &topology->levels[next - 1]))
 		next--;
 	while (next < topology->n_levels && !is_in_scope(search, &topology->levels[next]))
@@ -330,16 +372,6 @@ static bool is_on_one_node(const struct search *search)
 			return false;
 	}
 	return search->preferred->n_anchors == 0;
-}
-
-static bool is_in_one_domain(const struct shk_node_list *nodes,
-			     const struct shk_topology_level *level)
-{
-	for (size_t i = 1; i < nodes->n; i++) {
-		if (level->domains[nodes->items[i]] != level->domains[nodes->items[0]])
-			return false;
-	}
-	return true;
 }
 
 /* The search would try these domains first, and end on the same nodes. */
