@@ -14,16 +14,20 @@ struct load {
 	size_t group_every; /* so many jobs; the others are single pods of one GPU */
 };
 
-static void open_cluster(struct qsim *sim, const struct load *load, bool has_levels)
+/* Ties go by name, so packing alone fills a rack whose nodes have consecutive names. */
+enum variant { NO_LEVELS, ORDERED, SHUFFLED, N_VARIANTS };
+
+static void open_cluster(struct qsim *sim, const struct load *load, enum variant variant)
 {
 	struct shk_policy policy;
 
 	shk_policy_default(&policy);
-	if (!has_levels)
+	if (variant == NO_LEVELS)
 		policy.n_topology_levels = 0;
 	qsim_init(sim, &policy, &(struct qsim_tenant){0}, 1);
 	sim->rack_nodes = 8;
 	sim->zone_nodes = 24;
+	sim->shuffled_nodes = variant == SHUFFLED ? load->n_nodes : 0;
 	qsim_add_nodes(sim, load->n_nodes, QSIM_WHOLE, 8);
 	for (size_t i = 0; i < load->n_jobs; i++) {
 		bool is_group = i % load->group_every == 0;
@@ -36,20 +40,23 @@ static void open_cluster(struct qsim *sim, const struct load *load, bool has_lev
 
 static void compare(const struct load *load)
 {
-	double least_ms[2] = {INFINITY, INFINITY};
-	struct qsim sims[2];
+	double least_ms[N_VARIANTS] = {INFINITY, INFINITY, INFINITY};
+	struct qsim sims[N_VARIANTS];
 
-	open_cluster(&sims[0], load, false);
-	open_cluster(&sims[1], load, true);
-	for (int i = 0; i < 2 * RUNS; i++) {
-		sims[i % 2].planning_us = 0;
-		qsim_plan(&sims[i % 2]);
-		least_ms[i % 2] = fmin(least_ms[i % 2], (double)sims[i % 2].planning_us / 1000);
+	for (enum variant i = 0; i < N_VARIANTS; i++)
+		open_cluster(&sims[i], load, i);
+	for (int i = 0; i < N_VARIANTS * RUNS; i++) {
+		int at = i % N_VARIANTS;
+
+		sims[at].planning_us = 0;
+		qsim_plan(&sims[at]);
+		least_ms[at] = fmin(least_ms[at], (double)sims[at].planning_us / 1000);
 	}
-	printf("| %s | %zu | %.3f | %.3f | %.2f |\n", load->name, load->n_nodes, least_ms[0],
-	       least_ms[1], least_ms[1] / least_ms[0]);
-	qsim_fini(&sims[0]);
-	qsim_fini(&sims[1]);
+	printf("| %s | %zu | %.3f | %.2f | %.2f |\n", load->name, load->n_nodes,
+	       least_ms[NO_LEVELS], least_ms[ORDERED] / least_ms[NO_LEVELS],
+	       least_ms[SHUFFLED] / least_ms[NO_LEVELS]);
+	for (enum variant i = 0; i < N_VARIANTS; i++)
+		qsim_fini(&sims[i]);
 }
 
 int main(void)
@@ -62,7 +69,7 @@ int main(void)
 	    {"250 groups", 1000, 250, 1},
 	};
 
-	printf("| Queue | Nodes | Without levels, ms | With levels, ms | Ratio "
+	printf("| Queue | Nodes | Without levels, ms | Ratio, ordered | Ratio, shuffled "
 	       "|\n|---|---|---|---|---|\n");
 	for (size_t i = 0; i < sizeof loads / sizeof loads[0]; i++)
 		compare(&loads[i]);

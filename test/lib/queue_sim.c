@@ -149,6 +149,8 @@ static struct shk_labels with_topology(struct qsim *sim, const struct qsim_node 
 	struct shk_pair *all = SHK_NEW_ARRAY(&sim->arena, n + 2, struct shk_pair);
 	size_t at = (size_t)(node - sim->nodes);
 
+	if (at < sim->shuffled_nodes)
+		at = at * 7919 % sim->shuffled_nodes; /* a prime, so no two collide */
 	memcpy(all, labels, n * sizeof *all);
 	if (sim->rack_nodes > 0)
 		all[n++] = (struct shk_pair){

@@ -127,6 +127,7 @@ struct qsim {
 	size_t
 	    rack_nodes; /* so many consecutive nodes form a rack; 0: new nodes get no such label */
 	size_t zone_nodes;        /* likewise */
+	size_t shuffled_nodes;    /* so many get their racks and zones out of the order of names */
 	struct qsim_list pods;    /* all, by the number in their uid */
 	struct qsim_list pending; /* pods that have not passed filter */
 	struct qsim_list binding; /* pods that have, and are not bound yet */
