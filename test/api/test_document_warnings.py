@@ -62,3 +62,15 @@ def test_recommend_preset_warns_lenders(make_daemon, gpus, lends, warns):
     offline = ("--snapshot", daemon.directory / "snapshot.json", "--apply", daemon.directory / "apply.yaml")
     for flags in ((), offline):
         assert ("forbid borrowing" in cli(daemon, "recommend", "preset", *flags).err) == warns
+
+
+@pytest.mark.parametrize("unit, extended, kind, missed", [
+    (f"{GPU}/H100", None, "gpu", "deviceclass.resource.kubernetes.io/own"),
+    (GPU, "example.com/h100", "gpu", "example.com/h100"),
+    (GPU, GPU, "gpu", None), (GPU, None, "mig", None), (f"{GPU}/A100", None, "gpu", None), ("gpuEquivalents/H100", None, "gpu", None)])
+def test_a_unit_that_misses_another_class_of_its_gpus(make_daemon, unit, extended, kind, missed):
+    daemon = make_daemon([shapes.node("n", {}, {}), shapes.resource_slice("n", [shapes.device(0)]), shapes.namespace("lab"),
+                          shapes.device_class(), shapes.device_class("own", extended, kind)], None)
+    text = stream(document("Tenant", "lab", namespaces=["lab"], quota={unit: {"ceiling": 0}}))
+    found = [one for one in daemon.admin.post(f"{API}/apply", text, "application/yaml").json()["warnings"] if "DeviceClass" in one]
+    assert [one.startswith(f"Tenant/lab: {unit} does not count") and missed in one for one in found] == [True] * bool(missed)

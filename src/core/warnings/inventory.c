@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "offers.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 
@@ -10,6 +11,16 @@ struct tally {
 	struct shk_devices *items;
 	size_t cap;
 };
+
+static const char *find_other_resource(const struct shk_node_base *base,
+				       const struct shk_pool *pool)
+{
+	for (size_t i = 0; i < base->n_pools; i++) {
+		if (&base->pools[i] != pool && shk_offers_share_devices(pool, &base->pools[i]))
+			return base->pools[i].resource;
+	}
+	return NULL;
+}
 
 static void add_pool(struct tally *tally, const struct shk_node_base *base,
 		     const struct shk_pool *pool, struct shk_arena *arena)
@@ -30,6 +41,8 @@ static void add_pool(struct tally *tally, const struct shk_node_base *base,
 	else if (shk_charge_add(&tally->items[at].all.charge, &pool->stock))
 		tally->items[at].amount.count =
 		    shk_add_saturated(tally->items[at].amount.count, pool->allocatable);
+	if (!tally->items[at].other_resource)
+		tally->items[at].other_resource = find_other_resource(base, pool);
 }
 
 static int by_model(const void *left, const void *right)

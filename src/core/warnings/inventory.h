@@ -10,6 +10,8 @@ struct shk_devices {
 	struct shk_amount amount;
 	const struct shk_node_pool *node_pool;
 	int64_t replicas; /* of each GPU or slice, on the first node */
+	/* Another name under which a DeviceClass offers some of them, or NULL. */
+	const char *other_resource;
 };
 
 /* Sorted by model, resource and kind. */

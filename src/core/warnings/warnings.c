@@ -183,6 +183,30 @@ static void check_guarantees(struct shk_warnings *found, const struct shk_guaran
 				 arena);
 }
 
+/* A pod is charged under the resource name of the DeviceClass that it requests, and no other. */
+static void check_classes(struct shk_warnings *found, const struct shk_inventory *inventory,
+			  const struct shk_tenant *tenant, const char *unit,
+			  struct shk_arena *arena)
+{
+	const struct shk_measure measure = shk_measure_read(unit);
+
+	for (size_t i = 0; i < inventory->n && measure.unit == SHK_UNIT_COUNT; i++) {
+		const struct shk_devices *devices = &inventory->items[i];
+
+		if (!devices->other_resource || shk_devices_count(devices, tenant, &measure) == 0)
+			continue;
+		const char *text = shk_arena_printf(
+		    arena,
+		    "Tenant/%s: %s does not count pods that get the same devices through another "
+		    "DeviceClass, as %s; to cover them, use the unit gpuEquivalents%s instead",
+		    tenant->name, unit, devices->other_resource, unit + measure.name.len);
+
+		shk_warnings_add(found, (struct shk_warning){.text = text, .needs_cluster = true},
+				 arena);
+		return;
+	}
+}
+
 static void check_units(struct shk_warnings *found, const struct shk_warning_scope *scope,
 			struct shk_arena *arena)
 {
@@ -200,6 +224,7 @@ static void check_units(struct shk_warnings *found, const struct shk_warning_sco
 
 			if (warning.text)
 				shk_warnings_add(found, warning, arena);
+			check_classes(found, &inventory, tenant, tenant->quota[k].unit, arena);
 		}
 		shk_cap_check(found, scope, &inventory, tenant, arena);
 	}
