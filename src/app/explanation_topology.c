@@ -16,12 +16,28 @@ static const char *node_of(const struct inquiry *q, const struct shk_pod *pod)
 	return alloc && !pod->deleting ? alloc->node : NULL;
 }
 
+static void tell_missing_label(struct inquiry *q, struct shk_explanation *out)
+{
+	const struct shk_pod_group *group = q->pod->group;
+
+	if (shk_topology_lacks_label(&q->edition->view, group->topology))
+		inquiry_note(q, out,
+			     shk_arena_printf(
+				 q->arena,
+				 "Group %s requires a topology, but no GPU node has the label %s",
+				 group->name, group->topology));
+}
+
 void inquiry_tell_topology(struct inquiry *q, struct shk_explanation *out)
 {
 	const struct shk_edition *edition = q->edition;
 
-	if (shk_pod_group_declared_size(&edition->view, q->pod) <= 1 || !node_of(q, q->pod))
+	if (shk_pod_group_declared_size(&edition->view, q->pod) <= 1)
 		return;
+	if (!node_of(q, q->pod)) {
+		tell_missing_label(q, out);
+		return;
+	}
 
 	const struct shk_pod *const *pods = shk_edition_pods(edition, q->arena);
 	const char **nodes = SHK_NEW_ARRAY(q->arena, edition->pods.n, const char *);

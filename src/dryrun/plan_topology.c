@@ -179,9 +179,14 @@ static void apply_preference(struct planner *planner, const struct plan_job *job
 
 void shk_planner_plan_topology(struct planner *planner, const struct plan_job *job)
 {
+	const struct shk_pod_group *group = job->n > 0 ? job->pods[0]->group : NULL;
 	bool evicts = false;
 	const char *where;
 
+	if (group && shk_topology_lacks_label(&planner->draft.view, group->topology))
+		shk_planner_caveat(planner,
+				   "group %s requires a topology, but no GPU node has the label %s",
+				   group->name, group->topology);
 	for (size_t i = 0; i < job->n; i++) {
 		if (!job->rows[i]->node[0])
 			return;

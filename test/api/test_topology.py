@@ -35,7 +35,7 @@ SITE = "ap0 ap1 aq0 aq1 ar0 bp0 bp1 bp2 cp0 cq0"
 
 
 @pytest.mark.parametrize("names,expected,where", [
-    (SITE, "bp0 bp1 bp2", f"in {CLIQUE}=p"),
+    (SITE, "bp0 bp1 bp2", f"in {CLIQUE}=p of zone b"),
     (SITE, "ap0 ap1 aq0 aq1", f"in {ZONE}=a, across 2 domains of {CLIQUE}"),
     (SITE, "ap0 ap1 aq0 aq1 ar0 bp0 bp1 bp2", f"across 2 domains of {ZONE}"),
     ("ap0 ax0 bp0 xx0 xx1", "ap0 ax0", f"in {ZONE}=a, partly on nodes without {CLIQUE}"),
@@ -150,3 +150,13 @@ def test_an_inferred_group_waits_for_the_level_that_it_requires(world):
     set_zones(world, "aba")
     inferred.start(daemon, pods)
     assert sorted(map(world.node_of, pods)) == ["cards-a", "cards-c"]
+
+
+@pytest.mark.parametrize("label", [ZONE, "example.com/rack"])
+def test_a_required_label_that_no_node_has_is_named(world, tmp_path, label):
+    says = f"no GPU node has the label {label}"
+    assert (says in offline(tmp_path, cluster(SITE), indexed_job(6, label))["caveats"]) == (label != ZONE)
+    set_zones(world, "abc")
+    pods = inferred.job(world, "train", JOB_SET("train") | {"annotations": {f"{GROUP}-topology": label}})
+    daemon = inferred.serve(world)
+    assert (says in inferred.explain(daemon, pods[0])) == (label != ZONE)

@@ -32,6 +32,9 @@ bool shk_topology_is_same(const struct shk_policy *policy, const struct shk_node
 /* A group prefers to run close together if all its Pending members do. */
 bool shk_pod_prefers_topology(const struct shk_policy *policy, const struct shk_pod *member);
 
+/* Whether it is known that no GPU node has the label. False for NULL. */
+bool shk_topology_lacks_label(const struct shk_view *view, const char *label);
+
 /* Where the named nodes are, such as "in zone=a, across 2 domains of rack". NULL if they are all
  * the same node, or none has a level's label. Unknown names are skipped. */
 const char *shk_topology_describe(const struct shk_view *view, const char *const *names, size_t n,

@@ -99,7 +99,25 @@ bool shk_pod_prefers_topology(const struct shk_policy *policy, const struct shk_
 	       !member->placement->has_other_preferences;
 }
 
-static const char *describe_levels(const struct shk_cluster_topology *topology, size_t n_nodes,
+bool shk_topology_lacks_label(const struct shk_view *view, const char *label)
+{
+	return label && !view->not_ready && !is_used(view->nodes, view->n_nodes, label);
+}
+
+/* Racks of different zones can have the same name. */
+static const char *name_domain(const struct shk_topology_level *level, const struct shk_node *first,
+			       struct shk_arena *arena)
+{
+	const char *name = shk_arena_printf(arena, "%s=%s", level->label, level->values[0]);
+	const char *zone = value_of(first, SHK_ZONE_LABEL);
+
+	if (!zone || shk_str_equals(level->label, SHK_ZONE_LABEL))
+		return name;
+	return shk_arena_printf(arena, "%s of zone %s", name, zone);
+}
+
+static const char *describe_levels(const struct shk_cluster_topology *topology,
+				   const struct shk_node *first, size_t n_nodes,
 				   struct shk_arena *arena)
 {
 	const char *across = NULL;
@@ -114,9 +132,9 @@ static const char *describe_levels(const struct shk_cluster_topology *topology, 
 			lacks_label |= !level->values[i];
 		}
 		if (n_domains == 1)
-			return shk_arena_printf(arena, "in %s=%s%s%s", level->label,
-						level->values[0], across ? ", " : "",
-						across ? across : "");
+			return shk_arena_printf(arena, "in %s%s%s",
+						name_domain(level, first, arena),
+						across ? ", " : "", across ? across : "");
 		across = lacks_label
 			     ? shk_arena_printf(arena, "partly on nodes without %s", level->label)
 			     : shk_arena_printf(arena, "across %zu domains of %s", n_domains,
@@ -140,6 +158,6 @@ const char *shk_topology_describe(const struct shk_view *view, const char *const
 	}
 	if (seen.n < 2)
 		return NULL;
-	return describe_levels(shk_cluster_topology_new(view->policy, nodes, seen.n, arena), seen.n,
-			       arena);
+	return describe_levels(shk_cluster_topology_new(view->policy, nodes, seen.n, arena),
+			       nodes[0], seen.n, arena);
 }
