@@ -413,8 +413,9 @@ const struct doctor_rule doctor_daemon_rules[] = {
      "system"},
     {"LedgerFillsUp", DOCTOR_ERROR, check_ledger_space,
      "enlarge the --ledger volume (chart value storage.size) or lower the policy's "
-     "ledger.keep (chart value policy.ledger.keep); backups and migrations stop when the ledger "
-     "fills half of the volume, and GPU scheduling stops when the volume is full"},
+     "ledger.keep (chart value policy.ledger.keep) to no less than 744h; backups and migrations "
+     "stop when the ledger fills half of the volume, and GPU scheduling stops when the volume is "
+     "full"},
     {"NeverCalled", DOCTOR_ERROR, check_called,
      "configure kube-scheduler with the output of `" CLI_NAME
      " scheduler-config`, restart it and submit a GPU pod; its log shows connection errors"},
