@@ -435,6 +435,10 @@ static void inject(const struct fault_spec *fault, bool begins)
 		change_node(fault, begins);
 	} else if (fault->kind <= GRANT) {
 		change_quota(fault, begins);
+	} else if (fault->kind == EDIT_DOMAIN) {
+		world.scene->tenants[fault->target].joins_first_domain ^= 1;
+		note_losses(true);
+		daemon_apply_documents();
 	} else if (fault->kind == RENAME) {
 		world.tenants[fault->target].n_renames++;
 		daemon_replace_documents();

@@ -26,13 +26,25 @@ static bool offers(int node, int resource, enum promised what)
 	return what == GUARANTEED ? may_offer(node, resource) : node_capacity(node, resource) > 0;
 }
 
+/* A guarantee of nvidia.com/gpu is owed whole GPUs, and none is owed what its tenant may not use.
+ */
+static bool serves(int tenant, const struct limit_spec *limit, int resource, int node)
+{
+	const struct limit_spec *ceiling = &world.tenants[tenant].limits[1];
+
+	return device_charge(limit, resource, node) &&
+	       !(limit->unit == UNIT_GPU && resource == SHARED) &&
+	       !(device_charge(ceiling, resource, node) && !ceiling->has_guarantee &&
+		 limit_ceiling(tenant, 1) == 0);
+}
+
 unsigned find_scope(int tenant, const struct limit_spec *limit, enum promised what)
 {
 	unsigned scope = 0;
 
 	for (int node = 0; node < world.n_nodes; node++) {
 		for (int resource = 0; resource < RESOURCE_COUNT; resource++) {
-			if (offers(node, resource, what) && device_charge(limit, resource, node) &&
+			if (offers(node, resource, what) && serves(tenant, limit, resource, node) &&
 			    may_use_node(tenant, node))
 				scope |= bit(node);
 		}
@@ -272,6 +284,11 @@ struct kept {
 	unsigned open;     /* the nodes that isolation leaves to all of them */
 };
 
+static bool is_narrow_ceiling(const struct limit_spec *limit)
+{
+	return limit->exists && limit->is_capped && (limit->model || limit->unit >= UNIT_GPU);
+}
+
 static void add_kept(const struct layout *layout, int tenant, struct kept *kept)
 {
 	for (int k = 0; k < MAX_LIMITS; k++) {
@@ -282,9 +299,17 @@ static void add_kept(const struct layout *layout, int tenant, struct kept *kept)
 			continue;
 		kept->amount += amount;
 		kept->is_intricate = kept->is_intricate || limit->unit || limit->model ||
-				     limit->is_for_pool || world.scene->has_node_pool;
+				     limit->is_for_pool || world.scene->has_node_pool ||
+				     is_narrow_ceiling(&world.tenants[tenant].limits[1 - k]);
 		kept->open &= ~find_closed_to(layout, tenant);
 	}
+}
+
+bool surely_takes_kept(const struct layout *layout, int tenant, int charge)
+{
+	int kept = sum_kept(layout, tenant, EQUIVALENTS, ~0U);
+
+	return kept > 0 && count_free(layout, &plain, ~0U) - charge < kept;
 }
 
 static bool is_within_kept(const struct layout *layout, const struct pod *pod, int node)

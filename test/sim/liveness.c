@@ -75,6 +75,28 @@ static bool may_reserve(const struct entry *entry)
 	return false;
 }
 
+static bool may_never_end(const struct pod *pod)
+{
+	return pod->spec->controller != JOB && pod->spec->controller != STREAM &&
+	       !pod->spec->deadline_s && !pod->deleted_ms;
+}
+
+/* A lender beside free nodes, which would take kept GPUs even after all jobs had ended. */
+static bool is_stuck_lender(const struct entry *entry)
+{
+	struct layout layout;
+
+	if (world.scene->evicts || !entry->pods[0]->is_entitled ||
+	    !entry_fits(&sample.layout, entry, NO_QUOTA))
+		return false;
+	layout_copy(&layout, &sample.layout);
+	for (int i = layout.n - 1; i >= 0; i--) {
+		if (!may_never_end(layout.items[i].pod))
+			layout_remove(&layout, i);
+	}
+	return surely_takes_kept(&layout, entry->spec->tenant, entry_charge(entry));
+}
+
 /* A group that has started reserves for the members that the gate has let through. */
 static bool has_earned(int at)
 {
@@ -85,7 +107,7 @@ static bool has_earned(int at)
 			entry.pods[i] = entry.pods[--entry.n];
 	}
 	return entry.reserved && entry.n > 0 && fits_without(&entry, ~0U, 0) &&
-	       may_reserve(&entry) &&
+	       may_reserve(&entry) && !is_stuck_lender(&entry) &&
 	       fits_without(&entry, entry.reserved | sample.promised[at], NO_QUOTA);
 }
 
@@ -121,7 +143,7 @@ static void hold_for_lenders(void)
 	for (const struct entry *entry = sample.entries; entry < sample.entries + sample.n;
 	     entry++) {
 		if (entry->is_complete && entry_fits(&sample.layout, entry, COVERED | VISIBLY) &&
-		    !entry_fits(&sample.layout, entry, SURELY | VISIBLY))
+		    !entry_fits(&sample.layout, entry, SURELY | VISIBLY) && !is_stuck_lender(entry))
 			held += entry_charge(entry);
 	}
 	sample.layout.held += held;
@@ -358,6 +380,40 @@ static void check_reservation(int at)
 	if (lasts(since_ms, blocks, RESERVE_AFTER + SOON_MS))
 		violate("endless-reservation", entry->pods[0], "has kept others waiting since %d s",
 			*since_ms / SECOND);
+}
+
+static bool awaits_group(const struct entry *lender, int workload)
+{
+	FOR_PODS(pod) {
+		if (pod->workload == workload && is_running(pod) &&
+		    (lender->reserved & bit(pod->node) ||
+		     (has_no_guarantee(pod, pod->node) &&
+		      entry_fits(&sample.layout, lender, NO_QUOTA))))
+			return lender->pods[0]->is_entitled;
+	}
+	return false;
+}
+
+/* A group's replacement could start but for the reservations of lenders that wait for the group. */
+static void check_mutual_wait(int at)
+{
+	const struct entry *entry = &sample.entries[at];
+	bool holds = !world.scene->evicts && !sample.has_opaque && entry->has_started &&
+		     entry->is_complete && !is_inferred(entry->spec) && !entry->pods[0]->is_gated &&
+		     find_taken(at, true) && !find_promised(at);
+	struct layout layout;
+
+	for (const struct entry *other = sample.entries; other < sample.entries + sample.n && holds;
+	     other++)
+		holds = other == entry || !other->reserved ||
+			(other->spec->tenant != entry->spec->tenant &&
+			 awaits_group(other, entry->workload));
+	layout_copy(&layout, &sample.layout);
+	layout.held = 0;
+	if (lasts(&entry->timers->awaits_lender, holds && entry_fits(&layout, entry, SURELY),
+		  SOON_MS))
+		violate("mutual-wait", entry->pods[0],
+			"waits for a lender that waits for its group");
 }
 
 /* --- a guaranteed entry starts ---------------------------------------------------------------- */
@@ -682,6 +738,7 @@ void liveness_step(void)
 	for (int i = 0; i < sample.n; i++) {
 		check_idle(i);
 		check_reservation(i);
+		check_mutual_wait(i);
 		check_starvation(i);
 		check_backfill(&sample.layout, &sample.entries[i]);
 		check_fair_share(i);

@@ -9,7 +9,7 @@ endforeach
 
 sim = executable('sim',
   'api_server.c', 'backfill.c', 'cluster.c', 'controllers.c', 'daemon.c', 'dra.c', 'fair_share.c', 'inferred.c', 'keeping.c',
-  'liveness.c', 'main.c', 'mig_manager.c', 'objects.c', 'predictions.c', 'probe.c', 'promise.c', 'rules.c', 'safety.c',
+  'liveness.c', 'main.c', 'mig_manager.c', 'mixed.c', 'objects.c', 'predictions.c', 'probe.c', 'promise.c', 'rules.c', 'safety.c',
   'scene.c', 'scene_fields.c', 'scheduler.c', 'threads.c', 'world.c',
   include_directories: include_directories('../../src/kube'),
   dependencies: app, link_args: wrapped)
@@ -17,5 +17,6 @@ sim = executable('sim',
 test('sim', sim, suite: 'sim', timeout: 0)
 test('sim/jobs', sim, args: ['--first', '2000001', '--seeds', '200'], suite: 'sim', timeout: 0)
 test('sim/dra', sim, args: ['--first', '3000001', '--seeds', '200'], suite: 'sim', timeout: 0)
+test('sim/mixed', sim, args: ['--first', '4000001', '--seeds', '60'], suite: 'sim', timeout: 0)
 test('sim/kept', sim, args: '--kept', suite: 'sim')
 test('sim/predictions', sim, args: ['--first', '7000001', '--seeds', '100'], suite: 'sim', timeout: 0)

@@ -64,7 +64,7 @@ const char *node_name(int node)
 
 const char *resource_name(int resource)
 {
-	return resources[resource];
+	return resources[resource == SHARED && world.scene->disguises ? GPU : resource];
 }
 
 int node_by_name(const char *name)
@@ -73,6 +73,11 @@ int node_by_name(const char *name)
 }
 
 /* --- pods ------------------------------------------------------------------------------------- */
+
+static bool accepts_disguise(const struct workload_spec *spec)
+{
+	return spec->resource == SHARED && world.scene->disguises;
+}
 
 static void put_metadata(struct shk_buf *out, const struct pod *pod)
 {
@@ -96,6 +101,8 @@ static void put_metadata(struct shk_buf *out, const struct pod *pod)
 	if (spec->user)
 		put(out, ",'user':'u%d'", spec->user);
 	put(out, "},'annotations':{%s", pod->annotations);
+	if (accepts_disguise(spec))
+		put(out, "'shikiri.dev/accept-shared':'true',");
 	if (is_static(pod))
 		put(out, "'kubernetes.io/config.mirror':'0',");
 	if (is_inferred(spec))
@@ -148,9 +155,11 @@ static void put_selector(struct shk_buf *out, const struct pod *pod)
 {
 	int selector = claim_selects_model(pod) ? ANY_NODE : pod->selector;
 
-	if (!selector && !pod->spec->selects_pool)
+	if (!selector && !pod->spec->selects_pool && !accepts_disguise(pod->spec))
 		return;
 	put(out, "'nodeSelector':{%s", pod->spec->selects_pool ? "'pool':'lab'," : "");
+	if (accepts_disguise(pod->spec))
+		put(out, "'nvidia.com/gpu.sharing-strategy':'time-slicing',");
 	if (selector == ON_H100 || selector == ON_A100)
 		put(out, "'nvidia.com/gpu.product':'%s'",
 		    products[selector == ON_H100 ? MODEL_H100 : MODEL_A100]);
@@ -193,7 +202,7 @@ static void put_resources(struct shk_buf *out, const struct pod *pod, int cpus)
 
 	if (pod->spec->resource != NO_GPU && !claims_gpus(pod->spec))
 		(void)snprintf(devices, sizeof devices, ",'%s':'%d'",
-			       resources[pod->spec->resource], pod->amount);
+			       resource_name(pod->spec->resource), pod->amount);
 	put(out, "'resources':{'limits':{'cpu':'%d'%s%s},'requests':{'cpu':'%d'%s%s}}", cpus,
 	    devices, adapter, cpus, devices, adapter);
 }
@@ -318,7 +327,8 @@ static void put_capacity(struct shk_buf *out, const char *key, int node)
 	for (int resource = 0; resource < RESOURCE_COUNT; resource++) {
 		if (node_capacity(node, resource) &&
 		    !(resource == GPU && world.scene->has_dra_gpus))
-			put(out, ",'%s':'%d'", resources[resource], node_capacity(node, resource));
+			put(out, ",'%s':'%d'", resource_name(resource),
+			    node_capacity(node, resource));
 	}
 	put(out, ",'rdma/ib':'%d'},",
 	    world.scene->has_dra_adapters ? 0 : world.scene->nodes[node].rdma);
@@ -534,7 +544,7 @@ static void put_unit(struct shk_buf *out, const struct limit_spec *limit)
 	static const char *const models[] = {"", "/H100", "/A100", "/L40S"};
 	const char *unit = limit->unit == EQUIVALENTS ? "gpuEquivalents" : "computeSlices";
 
-	put(out, "'%s%s%s'", limit->unit >= UNIT_GPU ? resources[limit->unit - UNIT_GPU] : unit,
+	put(out, "'%s%s%s'", limit->unit >= UNIT_GPU ? resource_name(limit->unit - UNIT_GPU) : unit,
 	    models[limit->model], limit->is_for_pool ? "@lab0" : "");
 }
 

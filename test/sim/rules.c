@@ -342,11 +342,14 @@ int device_charge(const struct limit_spec *limit, int resource, int node)
 	    [UNIT_GPU] = {[GPU] = PARTS},
 	    [UNIT_1G] = {[MIG_1G] = PARTS},
 	    [UNIT_3G] = {[MIG_3G] = PARTS},
+	    [UNIT_SHARED] = {[SHARED] = PARTS},
 	};
 
 	if (!limit->exists || resource == NO_GPU || (limit->is_for_pool && !is_in_pool(node)) ||
 	    (limit->model && limit->model != (int)node_model(node)))
 		return 0;
+	if (limit->unit == UNIT_GPU && resource == SHARED && world.scene->disguises)
+		return PARTS;
 	return charges[limit->unit][resource];
 }
 

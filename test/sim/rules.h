@@ -130,6 +130,8 @@ void note_losses(bool is_requoted);
 bool keeps_guarantee(int tenant); /* it does not lend all of one */
 /* The tenant whose unlent guarantee would then lack room, or -1. */
 int find_deprived(const struct layout *layout, const struct pod *pod, int node);
+/* Whether so many more GPU-equivalents for the tenant would leave too few for what others keep. */
+bool surely_takes_kept(const struct layout *layout, int tenant, int charge);
 bool surely_has_room(const struct layout *layout, const struct pod *pod, int node, int how);
 
 int list_entries(struct entry *entries); /* of GPU pods; at most MAX_PODS */

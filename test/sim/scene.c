@@ -610,6 +610,8 @@ void scene_generate(int seed, struct scene *ret_scene)
 	struct generator *g = &generator;
 
 	*ret_scene = (struct scene){.seed = seed};
+	if (scene_make_mixed(ret_scene))
+		return;
 	choose_features(g);
 	sharpen_features(g);
 	choose_sizes(g);

@@ -26,7 +26,7 @@ enum { FORGER = MAX_WORKLOADS - 3, STATIC_PODS, PROBE };
 enum resource { GPU, MIG_1G, MIG_3G, SHARED, RESOURCE_COUNT, NO_GPU = RESOURCE_COUNT };
 enum hardware { H100, A100, H100_1G, H100_3G, L40S_SHARED };
 enum model { ANY_MODEL, MODEL_H100, MODEL_A100, MODEL_L40S };
-enum unit { EQUIVALENTS, COMPUTE_SLICES, UNIT_GPU, UNIT_1G, UNIT_3G };
+enum unit { EQUIVALENTS, COMPUTE_SLICES, UNIT_GPU, UNIT_1G, UNIT_3G, UNIT_SHARED };
 enum isolation { LEVEL_MIG, LEVEL_CARD, LEVEL_NODE };
 enum controller { BARE_PODS, JOB, DEPLOYMENT, STATEFUL_SET, STREAM, KUBELET };
 enum grouping { NO_GROUP, BY_CONTROLLER, BY_LABEL, AS_REPLICA, AS_JOB_SET };
@@ -60,8 +60,9 @@ enum fault_kind {
 	LATE_NODES,
 	LOSE_RESPONSES, /* of Bindings */
 	RESTART,
-	SLOW_API, /* every request takes amount tenths of a second */
-	RENAME,   /* of a tenant. Only kept scenes have it, and not while the daemon is down */
+	SLOW_API,    /* every request takes amount tenths of a second */
+	RENAME,      /* of a tenant. Only kept scenes have it, and not while the daemon is down */
+	EDIT_DOMAIN, /* a tenant joins or leaves the first trust domain */
 };
 
 struct node_spec {
@@ -173,6 +174,7 @@ struct scene {
 	int shares_fairly;   /* reclaim.fairShare */
 	int nominates_turns; /* behind one blocked pod already */
 	int reclaims_surplus;
+	int disguises; /* replicas are advertised as nvidia.com/gpu */
 	int reclaim_after_s;
 	int protects_same_unit; /* quota.protect */
 	int probes_small;       /* each guarantee, once the scene has settled */
@@ -195,6 +197,8 @@ void scene_generate(int seed, struct scene *ret_scene);
 void scene_infer_groups(struct scene *scene); /* inferred.c */
 void scene_add_jobs(struct scene *scene);     /* controllers.c */
 void scene_add_dra(struct scene *scene);      /* dra.c */
+/* mixed.c. Returns false, and adds nothing, if the seed is not one of its own. */
+bool scene_make_mixed(struct scene *scene);
 /* As a C initializer. */
 void scene_print(const struct scene *scene);
 void scene_print_fault(const struct fault_spec *fault);

@@ -25,8 +25,8 @@ struct field {
 static const char *const hardware[] = {"H100", "A100", "H100_1G", "H100_3G", "L40S_SHARED"};
 static const char *const levels[] = {"LEVEL_MIG", "LEVEL_CARD", "LEVEL_NODE"};
 static const char *const divisions[] = {"UNDIVIDED", "BY_USER", "ISOLATED"};
-static const char *const units[] = {"EQUIVALENTS", "COMPUTE_SLICES", "UNIT_GPU", "UNIT_1G",
-				    "UNIT_3G"};
+static const char *const units[] = {"EQUIVALENTS", "COMPUTE_SLICES", "UNIT_GPU",
+				    "UNIT_1G",     "UNIT_3G",        "UNIT_SHARED"};
 static const char *const models[] = {"ANY_MODEL", "MODEL_H100", "MODEL_A100", "MODEL_L40S"};
 static const char *const controllers[] = {"BARE_PODS",    "JOB",    "DEPLOYMENT",
 					  "STATEFUL_SET", "STREAM", "KUBELET"};
@@ -44,7 +44,7 @@ static const char *const volumes[] = {"NO_VOLUME",     "NFS",         "ONE_ZONAL
 static const char *const faults[] = {"DELETE_POD", "DELETE_WORKLOAD", "FORCE_DELETE",   "CORDON",
 				     "DRAIN",      "LOSE_NODE",       "EDIT_QUOTA",     "GRANT",
 				     "LATE_PODS",  "LATE_NODES",      "LOSE_RESPONSES", "RESTART",
-				     "SLOW_API",   "RENAME"};
+				     "SLOW_API",   "RENAME",          "EDIT_DOMAIN"};
 
 static const struct field scene_fields[] = {
     FIELD(scene, seed, FIXED, NULL),
@@ -59,6 +59,7 @@ static const struct field scene_fields[] = {
     FIELD(scene, nominates_turns, NUMBER, NULL),
     FIELD(scene, applies_layouts, NUMBER, NULL),
     FIELD(scene, reclaims_surplus, NUMBER, NULL),
+    FIELD(scene, disguises, NUMBER, NULL),
     FIELD(scene, reclaim_after_s, NUMBER, NULL),
     FIELD(scene, protects_same_unit, NUMBER, NULL),
     FIELD(scene, probes_small, NUMBER, NULL),

@@ -42,6 +42,7 @@ struct timers {
 	int could_reserve;
 	int could_outwait;
 	int blocks_others;
+	int awaits_lender;
 	int is_delayed; /* by backfill */
 };
 
