@@ -5,7 +5,7 @@
 {"probe-kept", "A borrower takes kept GPUs before shikirid sees that their only node was uncordoned",
   .kept={2950}},
 {"probe-lent", "A pod within a general guarantee takes the only GPUs that a lender can use",
-  .seeds={775, 1504, 1733}, .kept={1504, 1733}},
+  .seeds={775, 1504}, .kept={1504}},
 {"probe-lent", "kube-scheduler's nomination of a borrower beside a stuck pod holds a lender's GPUs for good",
   .seeds={1616}, .kept={1616}},
 {"false-split", "A group that has waited for queue.reserveAfter is split as soon as a MIG layout change closes a node",
