@@ -82,7 +82,7 @@ def test_guarantees_of_different_tenants_add_up_across_units(make_daemon):
 
 
 def test_guarantees_of_one_tenant_overlap(make_daemon):
-    quota = {unit: {"guaranteed": (5 if unit == GPU else 2) * size} for unit, size in UNITS.items()}
+    quota = {unit: {"guaranteed": (5 if unit == GPU else 2) * size, "ceiling": "unlimited"} for unit, size in UNITS.items()}
     assert most(make_daemon([shapes.cards("n1")], tenants(None, quota))) == 3
 
 

@@ -30,12 +30,13 @@ static bool offers(int node, int resource, enum promised what)
  */
 static bool serves(int tenant, const struct limit_spec *limit, int resource, int node)
 {
-	const struct limit_spec *ceiling = &world.tenants[tenant].limits[1];
-
+	for (int k = 0; k < MAX_LIMITS; k++) {
+		if (device_charge(&world.tenants[tenant].limits[k], resource, node) &&
+		    limit_ceiling(tenant, k) == 0)
+			return false;
+	}
 	return device_charge(limit, resource, node) &&
-	       !(limit->unit == UNIT_GPU && resource == SHARED) &&
-	       !(device_charge(ceiling, resource, node) && !ceiling->has_guarantee &&
-		 limit_ceiling(tenant, 1) == 0);
+	       !(limit->unit == UNIT_GPU && resource == SHARED);
 }
 
 unsigned find_scope(int tenant, const struct limit_spec *limit, enum promised what)
