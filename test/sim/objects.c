@@ -298,7 +298,7 @@ void write_pod(struct shk_buf *out, const struct pod *pod)
 static void put_gpu_labels(struct shk_buf *out, int node)
 {
 	const struct node_spec *spec = &world.scene->nodes[node];
-	bool is_shared = spec->hardware == L40S_SHARED;
+	bool is_shared = spec->hardware == L40S_SHARED && !is_from_dra(SHARED);
 	const struct node *state = &world.nodes[node];
 	int slice = spec->hardware == H100_1G ? MIG_1G : MIG_3G;
 	int next = state->wanted == H100_1G ? MIG_1G : MIG_3G;
@@ -310,6 +310,8 @@ static void put_gpu_labels(struct shk_buf *out, int node)
 	    "'nvidia.com/gpu.sharing-strategy':'%s'",
 	    products[node_model(node)], spec->gpus, is_shared ? SHARES : 1,
 	    is_shared ? "time-slicing" : "none");
+	if (node_capacity(node, SHARED) && is_vgpu(SHARED))
+		put(out, ",'nvidia.com/vgpu.present':'true'");
 	if (node_capacity(node, slice) == 0)
 		return;
 	put(out,
@@ -325,8 +327,7 @@ static void put_capacity(struct shk_buf *out, const char *key, int node)
 {
 	put(out, "'%s':{'cpu':'%d','memory':'512Gi','pods':'110'", key, NODE_CPUS);
 	for (int resource = 0; resource < RESOURCE_COUNT; resource++) {
-		if (node_capacity(node, resource) &&
-		    !(resource == GPU && world.scene->has_dra_gpus))
+		if (node_capacity(node, resource) && !is_from_dra(resource))
 			put(out, ",'%s':'%d'", resource_name(resource),
 			    node_capacity(node, resource));
 	}

@@ -21,7 +21,7 @@ int node_capacity(int node, int resource)
 
 	if (!spec->exists || offers[spec->hardware].resource != resource)
 		return 0;
-	return spec->gpus * offers[spec->hardware].per_gpu;
+	return spec->gpus * (is_vgpu(resource) ? 1 : offers[spec->hardware].per_gpu);
 }
 
 enum model node_model(int node)
@@ -350,7 +350,7 @@ int device_charge(const struct limit_spec *limit, int resource, int node)
 		return 0;
 	if (limit->unit == UNIT_GPU && resource == SHARED && world.scene->disguises)
 		return PARTS;
-	return charges[limit->unit][resource];
+	return charges[limit->unit][is_vgpu(resource) && limit->unit < UNIT_GPU ? GPU : resource];
 }
 
 int limit_charge(const struct limit_spec *limit, const struct pod *pod, int node)

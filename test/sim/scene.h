@@ -183,6 +183,9 @@ struct scene {
 	int compares_dry_runs;  /* with what then starts */
 	int has_dra_gpus;       /* pods claim whole GPUs, and select their model in the claim */
 	int has_dra_adapters;   /* likewise RDMA adapters, from another driver */
+	int has_dra_shares;     /* a replica is a claim on a quarter of a GPU's memory */
+	int has_vgpus;          /* a replica is a vGPU instead, and counts as a whole GPU */
+	int has_own_class;      /* every other workload names a DeviceClass of the site */
 	struct band_spec bands[MAX_BANDS];
 	struct node_spec nodes[MAX_NODES];
 	struct tenant_spec tenants[MAX_TENANTS];

@@ -68,6 +68,9 @@ static const struct field scene_fields[] = {
     FIELD(scene, compares_dry_runs, NUMBER, NULL),
     FIELD(scene, has_dra_gpus, NUMBER, NULL),
     FIELD(scene, has_dra_adapters, NUMBER, NULL),
+    FIELD(scene, has_dra_shares, NUMBER, NULL),
+    FIELD(scene, has_vgpus, NUMBER, NULL),
+    FIELD(scene, has_own_class, NUMBER, NULL),
     {0},
 };
 

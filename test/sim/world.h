@@ -320,6 +320,8 @@ const char *rejection_status(const struct pod *pod); /* Fields for put() */
 void check_rejected(struct pod *pod, int node);
 
 /* dra.c */
+bool is_from_dra(int resource);
+bool is_vgpu(int resource);
 bool claims_gpus(const struct workload_spec *spec);
 bool claims_adapter(const struct workload_spec *spec);
 bool has_claim_template(const struct workload_spec *spec);
