@@ -258,10 +258,10 @@ static unsigned find_hindrances(const struct trial *trial, const struct shk_paye
 
 	if (found != SHK_HINDRANCE_GUARANTEE)
 		return is_kept(trial, candidate->pool) ? found | SHK_HINDRANCE_FOREIGN_POOL : found;
-	if (closes_pool(trial, &trial->site->node->residents[candidate->resident]))
-		return SHK_HINDRANCE_FOREIGN_GUARANTEE;
 	if (ask->met && !ask->view->policy->reclaims_surplus && shk_surplus_may_cover(payee, alloc))
 		*ask->met |= SHK_HINDRANCE_SURPLUS_OFF;
+	if (closes_pool(trial, &trial->site->node->residents[candidate->resident]))
+		return SHK_HINDRANCE_FOREIGN_GUARANTEE;
 	return found;
 }
 

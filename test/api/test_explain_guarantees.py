@@ -97,6 +97,23 @@ def test_a_shared_pool_of_another_trust_domain_is_named(make_daemon, other, acro
     assert named(make_daemon(cluster, listed(owner("l", 3, 3), other), policy(preemption={"acrossDomains": across}))) == words
 
 
+@pytest.mark.parametrize("borrower_node, across, surplus, words", [
+    ("n1", True, False, {"reclaim.surplus"}), ("n1", True, True, set()),
+    ("n1", False, False, {"reclaim.surplus", "preemption.acrossDomains"}),
+    (None, True, False, {"Guaranteed pods of another trust domain"}),
+])
+def test_surplus_is_named_for_a_lent_shared_pool(make_daemon, borrower_node, across, surplus, words):
+    """The guaranteed pods of b would fit in one pool, but one of them runs in the other."""
+    cluster = [shapes.time_sliced("n1", 1), shapes.time_sliced("n2", 1), pod("l", "p", 1, resource=SHARED),
+               *(pod("b", f"old-{i}", 1, node, SHARED, age=600) for i, node in enumerate(["n1", "n1", "n1", "n2"])),
+               *([pod("b", "young", 1, borrower_node, SHARED)] if borrower_node else [])]
+    rules = policy(preemption={"acrossDomains": across}, reclaim={"surplus": surplus})
+    daemon = make_daemon(cluster, listed(owner("l", 1, 1), owner("b", 1)), rules, args=EVICT)
+    assert named(daemon) == words
+    report = plan(daemon, pod("l", "p", 1, resource=SHARED))
+    assert (report["verdict"] == "FitsWithPreemption") == surplus
+
+
 def test_same_unit_is_named(make_daemon):
     daemon = make_daemon([*local(), pod("l", "p", 1)], listed(owner("l", 4), tenant("b")), policy(quota={"protect": "sameUnit"}))
     assert named(daemon) == {"quota.protect"}
