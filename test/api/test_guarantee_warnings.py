@@ -31,6 +31,15 @@ def test_an_edit_is_capped_by_another_unit(make_daemon, general, text, lasts):
     assert ("is capped" in str(findings(daemon))) == lasts
 
 
+@pytest.mark.parametrize("flag, warns", [("--ceiling", True), ("--guaranteed", False)])
+def test_a_grant_cannot_raise_an_unlimited_ceiling(make_daemon, flag, warns):
+    quota = {GPU: {"guaranteed": 2, "ceiling": "unlimited"}, "gpuEquivalents": {"ceiling": 6}}
+    daemon = make_daemon([shapes.cards("n1")], yaml.safe_dump(shapes.tenant("vision", ["vision"], quota)))
+    done = cli(daemon, "set", "quota", "vision", "--unit", GPU, flag, "4", "--for", "1h", "--reason", "deadline")
+    assert (f"has no ceiling in {GPU}, so the grant adds nothing" in done.err) == warns
+    assert ("LimitIneffective" in findings(daemon)) == warns
+
+
 def test_two_trust_domains_are_guaranteed_one_shared_pool(make_daemon):
     daemon = make_daemon([shapes.time_sliced("soft")], tenants(None))
     text = "need at least 2 shared pools, and the cluster has 1"

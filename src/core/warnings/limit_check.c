@@ -202,6 +202,10 @@ const char *shk_grant_warning(const struct shk_grant *grant, const struct shk_te
 		return shk_arena_printf(arena, "Grant/%s: tenant %s %s, so the grant adds nothing",
 					grant->name, grant->tenant,
 					tenant ? "has no limit in that unit" : "does not exist");
+	if (entry->unlimited && (grant->guaranteed == 0 || !entry->has_guaranteed))
+		return shk_arena_printf(
+		    arena, "Grant/%s: tenant %s has no ceiling in %s, so the grant adds nothing",
+		    grant->name, grant->tenant, grant->unit);
 	if (grant->guaranteed > 0 && !entry->has_guaranteed)
 		return shk_arena_printf(arena,
 					"Grant/%s: tenant %s has no guarantee in %s, so the grant "
