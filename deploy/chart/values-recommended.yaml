@@ -18,8 +18,8 @@ policy:
 
     # The remaining choices are yours.
     #
-    # Frees a whole node for a lender sooner. A pod that shows as guaranteed can then be evicted
-    # while its tenant borrows.
+    # Frees a whole node or shared pool for a lender sooner, so set it if tenants lend replicas.
+    # A pod that shows as guaranteed can then be evicted while its tenant borrows.
     # surplus: true
     #
     # Evens out what the tenants borrow, at the cost of more evictions.
