@@ -116,7 +116,7 @@ def test_fix_for_disguised_sharing_suits_vgpus(make_daemon, replicas, fixes):
     daemon = make_daemon([
         shapes.node(f"vm-{n}", {GPU: n}, shapes.gpu_labels("NVIDIA-A40-48Q", 1, n) | {shapes.N + "vgpu.present": "true"})
         for n in replicas])
-    assert re.findall("isolation.vgpu|renameByDefault", findings(daemon)["SharedDisguised"]["fix"]) == fixes
+    assert re.findall(r"(?<!policy\.)isolation\.vgpu|renameByDefault", findings(daemon)["SharedDisguised"]["fix"]) == fixes
     assert ("NVIDIA_RESOURCE_NAMES" in findings(daemon)["SharedDisguised"]["fix"]) == ("renameByDefault" in fixes)
     assert "isolation.vgpu" in ctl("explain", "reason", "SharedDisguised").out
 
