@@ -18,7 +18,7 @@ policy:
 
     # The remaining choices are yours.
     #
-    # Frees a whole node or shared pool for a lender sooner, so set it if tenants lend replicas.
+    # Frees a whole node or shared pool for a lender sooner.
     # A pod that shows as guaranteed can then be evicted while its tenant borrows.
     # surplus: true
     #
