@@ -110,6 +110,7 @@ def test_surplus_is_named_for_a_lent_shared_pool(make_daemon, borrower_node, acr
     rules = policy(preemption={"acrossDomains": across}, reclaim={"surplus": surplus})
     daemon = make_daemon(cluster, listed(owner("l", 1, 1), owner("b", 1)), rules, args=EVICT)
     assert named(daemon) == words
+    assert surplus or "trust domain" in explain(daemon).text
     report = plan(daemon, pod("l", "p", 1, resource=SHARED))
     assert (report["verdict"] == "FitsWithPreemption") == surplus
 
