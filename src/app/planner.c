@@ -8,6 +8,7 @@
 #include "shikiri/base/lock.h"
 #include "shikiri/base/metrics.h"
 #include "shikiri/base/patrol.h"
+#include "shikiri/base/units.h"
 
 #define PAUSE_MS   25
 #define STALE_MS   INT64_C(1000)  /* between two looks at whether the view has become stale */
@@ -181,16 +182,11 @@ static void learn_schedulers(struct shk_planner *planner, const struct shk_editi
 	shk_arena_fini(&arena);
 }
 
-static int64_t earlier(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
 static int64_t rest_after_ms(const struct shk_pending_plan *plan, int64_t worked_us)
 {
 	if (plan->has_blocked)
 		return worked_us * REST_IF_BLOCKED / 1000;
-	return earlier(worked_us * REST_OTHERWISE / 1000, LONGEST_REST_MS);
+	return shk_min(worked_us * REST_OTHERWISE / 1000, LONGEST_REST_MS);
 }
 
 /* Returns when to run again. */
@@ -206,9 +202,9 @@ static int64_t run_round(struct shk_planner *planner, const struct shk_edition *
 	shk_pending_plan_unref(plan);
 	plan = take(planner);
 	next_ms =
-	    earlier(plan->next_ms, shk_waitlist_next_end_ms(planner->options.waitlist, now_ms));
+	    shk_min(plan->next_ms, shk_waitlist_next_end_ms(planner->options.waitlist, now_ms));
 	if (planner->options.feed && !shk_leader_why_paused(planner->options.kube, &edition->view))
-		next_ms = earlier(next_ms, shk_nudges_send(&planner->nudges, plan));
+		next_ms = shk_min(next_ms, shk_nudges_send(&planner->nudges, plan));
 	shk_pending_plan_unref(plan);
 	return next_ms;
 }
@@ -232,7 +228,7 @@ static int64_t look(void *context)
 	if (now_ms >= planner->rest_ms)
 		next_ms = run_round(planner, edition, now_ms);
 	shk_edition_unref(edition);
-	return earlier(next_ms, now_ms + (is_stale ? STALE_MS / 10 : STALE_MS));
+	return shk_min(next_ms, now_ms + (is_stale ? STALE_MS / 10 : STALE_MS));
 }
 
 struct shk_planner *shk_planner_new(const struct shk_planner_options *options)

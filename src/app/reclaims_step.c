@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "shikiri/base/metrics.h"
+#include "shikiri/base/units.h"
 #include "shikiri/core/request.h"
 #include "shikiri/pending/recheck.h"
 
@@ -344,11 +345,6 @@ static void tell_all(struct turn *turn, struct item *item)
 	}
 }
 
-static int64_t lesser(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
 /* While the cluster can't be read its scheduler binds nobody, so that time speaks against no node.
  */
 static void skip_pause(struct shk_reclaims *reclaims, int64_t now_ms)
@@ -360,7 +356,7 @@ static void skip_pause(struct shk_reclaims *reclaims, int64_t now_ms)
 		struct item *item = reclaims->items[i];
 
 		if (is_under_way(item))
-			item->phase_ms = lesser(item->phase_ms + pause_ms, now_ms);
+			item->phase_ms = shk_min(item->phase_ms + pause_ms, now_ms);
 	}
 	reclaims->stepped_ms = now_ms;
 }

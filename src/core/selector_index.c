@@ -101,11 +101,6 @@ static void try_bucket(const struct shk_selector_index *index, const struct buck
 	}
 }
 
-static int ascending(const void *a, const void *b)
-{
-	return shk_compare(*(const int64_t *)a, *(const int64_t *)b);
-}
-
 struct shk_selector_hits shk_selector_index_find(const struct shk_selector_index *index,
 						 const struct shk_labels *labels,
 						 struct shk_arena *arena)
@@ -121,7 +116,7 @@ struct shk_selector_hits shk_selector_index_find(const struct shk_selector_index
 		if (shk_map_find(&index->by_value, labels->items[i].value, &at))
 			try_bucket(index, &index->buckets[at], labels, arena, &hits);
 	}
-	shk_sort(hits.positions, hits.n, hits.n, sizeof *hits.positions, ascending);
+	shk_sort(hits.positions, hits.n, hits.n, sizeof *hits.positions, shk_compare_int64);
 	for (size_t i = 0; i < hits.n; i++) { /* two labels may have the same value */
 		if (n == 0 || hits.positions[n - 1] != hits.positions[i])
 			hits.positions[n++] = hits.positions[i];

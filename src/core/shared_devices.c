@@ -9,20 +9,10 @@
 
 #define THOUSANDTHS INT64_C(1000)
 
-static int64_t larger(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
 static int32_t at_most(int64_t amount, int64_t limit)
 {
 	limit = limit < INT32_MAX ? limit : INT32_MAX;
 	return (int32_t)(amount < limit ? amount : limit);
-}
-
-static int64_t divide_up(int64_t amount, int64_t by)
-{
-	return amount / by + (amount % by > 0);
 }
 
 /* --- replicas --------------------------------------------------------------------------------- */
@@ -38,7 +28,8 @@ int64_t shk_device_replicas_used(const struct shk_device *device, struct shk_con
 {
 	if (!device->is_shared || device->shares > 0 || device->memory_mib <= 0)
 		return used.shares;
-	return larger(used.shares, divide_up(used.memory_mib * THOUSANDTHS, device->memory_mib));
+	return shk_max(used.shares,
+		       shk_divide_up(used.memory_mib * THOUSANDTHS, device->memory_mib));
 }
 
 struct shk_weight shk_pool_unit_weight(const struct shk_pool *pool)
@@ -47,7 +38,7 @@ struct shk_weight shk_pool_unit_weight(const struct shk_pool *pool)
 
 	if (pool->n_devices > 0 && shk_pool_is_soft(pool->kind) && weight.replicas == 1)
 		weight.replicas =
-		    at_most(larger(pool->capacity / (int64_t)pool->n_devices, 1), THOUSANDTHS);
+		    at_most(shk_max(pool->capacity / (int64_t)pool->n_devices, 1), THOUSANDTHS);
 	return weight;
 }
 
@@ -61,7 +52,7 @@ int64_t shk_pool_replicas_taken(const struct shk_pool *pool, int64_t count,
 	    !shk_muldiv(charge->parts[SHK_UNIT_COMPUTE_SLICES], pool->capacity, 1,
 			pool->weight.slices * (int64_t)pool->n_devices, &parts))
 		return count;
-	return larger(count, divide_up(parts, SHK_PARTS));
+	return shk_max(count, shk_divide_up(parts, SHK_PARTS));
 }
 
 /* --- one claim -------------------------------------------------------------------------------- */
@@ -69,7 +60,7 @@ int64_t shk_pool_replicas_taken(const struct shk_pool *pool, int64_t count,
 /* -1 if the policy allows nothing as large. */
 static int64_t round_up(const struct shk_request_policy *policy, int64_t asked)
 {
-	int64_t amount = larger(asked, policy->min);
+	int64_t amount = shk_max(asked, policy->min);
 
 	if (asked == 0)
 		return policy->default_amount;
@@ -78,7 +69,8 @@ static int64_t round_up(const struct shk_request_policy *policy, int64_t asked)
 			return policy->values[i];
 	}
 	if (policy->step > 0)
-		amount = policy->min + divide_up(amount - policy->min, policy->step) * policy->step;
+		amount =
+		    policy->min + shk_divide_up(amount - policy->min, policy->step) * policy->step;
 	return policy->n_values > 0 || (policy->max > 0 && amount > policy->max) ? -1 : amount;
 }
 
@@ -107,7 +99,7 @@ struct shk_consumption shk_result_consumption(const struct shk_device_result *re
 bool shk_device_consume(const struct shk_device *device, struct shk_consumption taken,
 			struct shk_consumption *used)
 {
-	used->shares = at_most(used->shares + larger(taken.shares, 1), INT32_MAX);
+	used->shares = at_most(used->shares + shk_max(taken.shares, 1), INT32_MAX);
 	used->memory_mib = at_most((int64_t)used->memory_mib + taken.memory_mib, INT32_MAX);
 	return used->shares <= shk_device_replicas(device) &&
 	       used->memory_mib <= device->memory_mib;
@@ -120,7 +112,7 @@ struct shk_charge shk_device_charge(const struct shk_device *device,
 	struct shk_charge charge = {.known = {false}};
 
 	/* One device does not overflow. */
-	(void)shk_charge_weight(weight, has_shares ? larger(taken.shares, 1) : 1, &charge);
+	(void)shk_charge_weight(weight, has_shares ? shk_max(taken.shares, 1) : 1, &charge);
 	if (device->is_shared && !has_shares && taken.memory_mib > 0 &&
 	    taken.memory_mib < device->memory_mib)
 		return shk_charge_fraction(charge, taken.memory_mib, device->memory_mib);

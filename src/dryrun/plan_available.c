@@ -291,11 +291,6 @@ static int64_t place_largest(struct search *search, const struct model *model,
 	return fits > 0 && try_pod(search, model, spot, 1, fits, true) == 0 ? fits : 0;
 }
 
-static int64_t least(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
 /* Returns false if the spot has free devices left that no pod may take. */
 static bool fill_spot(struct search *search, const struct model *model, const struct spot *spot,
 		      struct shk_available_model *found)
@@ -303,8 +298,8 @@ static bool fill_spot(struct search *search, const struct model *model, const st
 	for (int64_t size = INT64_MAX; size > 0;) {
 		const struct shk_node *node = search->planner.draft.view.nodes[spot->node];
 
-		size = least(size, shk_node_free(node, spot->pool));
-		size = least(size, SHK_AVAILABLE_MAX - found->count);
+		size = shk_min(size, shk_node_free(node, spot->pool));
+		size = shk_min(size, SHK_AVAILABLE_MAX - found->count);
 		if (size == 0)
 			return true;
 		size = place_largest(search, model, spot, size);

@@ -38,7 +38,7 @@ static void charge(const struct planning *p, struct tenant *tenant, int64_t debt
 {
 	int64_t now_ms = p->input->now_ms;
 
-	tenant->debt_ms = later(tenant->debt_ms, now_ms) + debt_ms;
+	tenant->debt_ms = shk_max(tenant->debt_ms, now_ms) + debt_ms;
 	if (tenant->debt_ms > now_ms + MOST_DEBT_MS)
 		tenant->debt_ms = now_ms + MOST_DEBT_MS;
 }
@@ -50,7 +50,7 @@ static void end_turn(struct entry_history *history)
 
 static int64_t longest_turn_ms(const struct planning *p, const struct tenant *tenant)
 {
-	return SHK_LONGEST_TURN_MS - later(tenant->waste_ms - p->input->now_ms, 0) / WASTE_FACTOR;
+	return SHK_LONGEST_TURN_MS - shk_max(tenant->waste_ms - p->input->now_ms, 0) / WASTE_FACTOR;
 }
 
 static bool has_lapsed(struct planning *p, const struct entry *entry)
@@ -124,7 +124,7 @@ void shk_lapses_inherit_debts(struct planning *p)
 		const struct tenant *old = previous->state->tenants[i];
 		struct tenant *tenant;
 
-		if (later(old->debt_ms, old->waste_ms) <= p->input->now_ms)
+		if (shk_max(old->debt_ms, old->waste_ms) <= p->input->now_ms)
 			continue;
 		tenant = shk_entries_tenant(p, old->name);
 		tenant->debt_ms = old->debt_ms;
@@ -187,7 +187,7 @@ static int64_t first_nudge_ms(const struct planning *p, const struct entry *entr
 		return 0;
 	if (entry->force == FORCE_ON_ALL && p->plan->has_blocked && quiet_ms > overdue_ms)
 		return overdue_ms;
-	return later(quiet_ms, is_new ? overdue_ms : 0);
+	return shk_max(quiet_ms, is_new ? overdue_ms : 0);
 }
 
 /* Returns when the member was last nudged in this turn; 0: it was not. */
@@ -228,7 +228,7 @@ static void schedule_turn(struct planning *p, struct entry *entry)
 					: schedule_nudge(p, entry, member);
 
 		are_all_nudged = are_all_nudged && nudged_ms > 0;
-		last_ms = later(last_ms, nudged_ms);
+		last_ms = shk_max(last_ms, nudged_ms);
 	}
 	if (!entry->pub.group && history->held_ms > 0) {
 		end_turn(history); /* the next turn follows the hold */
@@ -239,7 +239,7 @@ static void schedule_turn(struct planning *p, struct entry *entry)
 		history->nudged_ms = last_ms;
 	if (history->nudged_ms > 0)
 		shk_plan_expire_at(
-		    p, later(history->nudged_ms + SHK_TURN_MS, p->input->now_ms + RETRY_MS / 2));
+		    p, shk_max(history->nudged_ms + SHK_TURN_MS, p->input->now_ms + RETRY_MS / 2));
 }
 
 void shk_lapses_schedule(struct planning *p)
@@ -299,10 +299,10 @@ void shk_lapses_charge_waste(struct planning *p)
 		    was_kept_or_used(p, old))
 			continue;
 		tenant = shk_entries_tenant(p, old->tenant->name);
-		from_ms = later(from_ms, tenant->wasted_ms); /* turns that overlap count once */
+		from_ms = shk_max(from_ms, tenant->wasted_ms); /* turns that overlap count once */
 		tenant->wasted_ms = now_ms;
 		tenant->waste_ms =
-		    later(tenant->waste_ms, now_ms) + WASTE_FACTOR * (now_ms - from_ms);
+		    shk_max(tenant->waste_ms, now_ms) + WASTE_FACTOR * (now_ms - from_ms);
 		tenant->waste_ms = tenant->waste_ms < most_ms ? tenant->waste_ms : most_ms;
 	}
 }

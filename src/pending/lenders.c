@@ -159,11 +159,11 @@ bool shk_entry_restores_group(struct planning *p, const struct entry *entry)
 		struct shk_claim claim;
 
 		shk_claim_build(p->view, entry->running[i], &p->arena, &claim);
-		largest = later(largest, shk_gang_member_size(&claim));
+		largest = shk_max(largest, shk_gang_member_size(&claim));
 	}
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
 		asked = shk_add_saturated(asked, shk_gang_member_size(entry->members[i].claim));
 		assumed = shk_add_saturated(assumed, largest);
 	}
-	return asked <= later(lost, assumed);
+	return asked <= shk_max(lost, assumed);
 }

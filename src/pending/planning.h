@@ -4,6 +4,7 @@
 
 #include "rank.h"
 #include "repellers.h"
+#include "shikiri/base/units.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/preferred_topology.h"
@@ -281,11 +282,6 @@ __attribute__((always_inline)) static inline void prefetch(const void *memory, s
 {
 	for (size_t at = 0; at < size; at += CACHE_LINE)
 		__builtin_prefetch((const char *)memory + at);
-}
-
-static inline int64_t later(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
 }
 
 static inline struct shk_attempts attempts_of(const struct planning *p,

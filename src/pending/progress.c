@@ -23,7 +23,7 @@ void shk_progress_observe(struct planning *p)
 	    p->input->previous ? p->input->previous->state : NULL;
 	bool has_turns = previous && previous->n_asides > previous->n_reservations;
 
-	p->state->busy_ms = later(p->input->filtered.at_ms, previous ? previous->busy_ms : 0);
+	p->state->busy_ms = shk_max(p->input->filtered.at_ms, previous ? previous->busy_ms : 0);
 	for (size_t i = 0; i < p->state->n_members && has_turns; i++) {
 		if (has_new_message(p, &p->state->members[i])) {
 			p->state->busy_ms = p->input->now_ms;
@@ -48,7 +48,7 @@ static bool was_refused(struct planning *p, const struct shk_member *member,
 	if (attempts->rejected_ms < history->began_ms)
 		return member->pod->is_unschedulable && has_new_message(p, member) &&
 		       !waits_for_members(p, member);
-	return attempts->rejected_ms > later(attempts->nudged_ms, history->nudged_ms) &&
+	return attempts->rejected_ms > shk_max(attempts->nudged_ms, history->nudged_ms) &&
 	       !waits_for_members(p, member);
 }
 
@@ -65,7 +65,7 @@ static bool was_passed_over(const struct planning *p, const struct entry *entry,
 /* An attempt that changes no message and does not reach filter cannot be seen. */
 static bool is_idle(const struct planning *p, int64_t since_ms)
 {
-	return p->input->now_ms - later(since_ms, p->state->busy_ms) >=
+	return p->input->now_ms - shk_max(since_ms, p->state->busy_ms) >=
 	       QUIET_MS + p->input->slack_ms + SILENT_ATTEMPT_MS * (int64_t)p->state->n_members;
 }
 
@@ -81,10 +81,10 @@ bool shk_progress_has_failed(struct planning *p, const struct entry *entry)
 
 		if (was_refused(p, member, &attempts))
 			return true;
-		queued_ms = later(queued_ms, attempts.rejected_ms);
+		queued_ms = shk_max(queued_ms, attempts.rejected_ms);
 		/* After an error, kube-scheduler waits out the backoff even if it is idle. */
 		if (member->pod->has_scheduler_error)
-			patience_ms = later(patience_ms, SCHEDULER_BACKOFF_MS);
+			patience_ms = shk_max(patience_ms, SCHEDULER_BACKOFF_MS);
 	}
 	return was_passed_over(p, entry, queued_ms) ||
 	       (is_idle(p, entry->history.nudged_ms) &&

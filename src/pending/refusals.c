@@ -44,7 +44,7 @@ static struct sightings *sightings_of(struct planning *p, const struct shk_membe
 	seen->was_tried = p->input->offered && (seen->offered.n_words > 0 || was_rejected(member));
 	seen->is_outdated =
 	    p->state->has_scheduler &&
-	    history->blocked_ms > later(history->lapsed_ms, attempts_of(p, member).rejected_ms);
+	    history->blocked_ms > shk_max(history->lapsed_ms, attempts_of(p, member).rejected_ms);
 	seen->must_be_tried = p->input->offered &&
 			      (shk_member_is_unevaluated(p, member) ||
 			       (member->claim->has_constraints && member->entry->n_members > 1) ||

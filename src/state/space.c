@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "shikiri/base/log.h"
+#include "shikiri/base/units.h"
 
 #define MOST_DAYS INT64_C(36500)
 #define GIB       (INT64_C(1) << 30)
@@ -16,18 +17,13 @@ static const struct margins {
 } to_warn = {INT64_C(256) << 20, 14, 30, INT64_C(96) << 20},
   to_recover = {INT64_C(384) << 20, 21, 45, INT64_C(144) << 20};
 
-static int64_t larger(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
 /* The file grows until it holds the whole retention, and never shrinks. */
 static int64_t file_bytes_in(const struct shk_ledger_room *room, int64_t days, int64_t keep_s)
 {
 	int64_t grown = room->used_bytes + days * room->day_bytes;
 	int64_t full = keep_s / SHK_DAY_S * room->day_bytes;
 
-	return larger(room->file_bytes, grown < full ? grown : full);
+	return shk_max(room->file_bytes, grown < full ? grown : full);
 }
 
 void shk_space_assess(struct shk_space *space, const struct shk_ledger_room *room, int64_t keep_s)
@@ -38,7 +34,7 @@ void shk_space_assess(struct shk_space *space, const struct shk_ledger_room *roo
 	    2 * file_bytes_in(room, margins->backup_days, keep_s) + margins->backup_bytes;
 	/* The ledger, a download and the backup of a migration, beside what else is there. */
 	int64_t recommended = 3 * file_bytes_in(room, MOST_DAYS, keep_s) + to_recover.bytes +
-			      larger(room->volume_bytes - available, 0);
+			      shk_max(room->volume_bytes - available, 0);
 
 	space->free_bytes = room->free_bytes;
 	space->days = room->free_bytes / (room->day_bytes + 1);

@@ -20,4 +20,10 @@ void shk_sort(void *items, size_t n, size_t n_first, size_t size,
 void shk_merge_sort(void *items, size_t n, size_t size,
 		    int (*compare)(const void *a, const void *b), void *spare);
 
+/* The ascending order of an array of int64_t. */
+static inline int shk_compare_int64(const void *a, const void *b)
+{
+	return shk_compare(*(const int64_t *)a, *(const int64_t *)b);
+}
+
 #endif

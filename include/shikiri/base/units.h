@@ -38,6 +38,22 @@ const char *shk_parts_print(int64_t parts, char *buf, size_t size);
 /* floor(a x b x c / d) with a 128-bit product; false on overflow of the product or the result.
  * All >= 0, d > 0. */
 bool shk_muldiv(int64_t a, int64_t b, int64_t c, int64_t d, int64_t *ret_value);
+static inline int64_t shk_min(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+static inline int64_t shk_max(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+/* a / b, rounded up. b > 0. */
+static inline int64_t shk_divide_up(int64_t a, int64_t b)
+{
+	return a / b + (a % b > 0);
+}
+
 /* a + b; false on overflow, *ret_sum untouched. */
 static inline bool shk_add(int64_t a, int64_t b, int64_t *ret_sum)
 {

@@ -1,5 +1,6 @@
 #include "shikiri/core/group_census.h"
 
+#include "shikiri/base/units.h"
 #include "shikiri/core/group_size.h"
 #include "shikiri/core/pod_index.h"
 #include "shikiri/core/request.h"
@@ -215,11 +216,6 @@ static enum shk_obstacle find_obstacle(struct shk_group_census *census, struct t
 	return tally->obstacle;
 }
 
-static int64_t larger(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
 /* One group, while it is counted. */
 struct counting {
 	struct shk_group_census *census;
@@ -241,19 +237,19 @@ static bool waits_until(struct counting *c, int64_t due_s)
  * each member that terminates may yet be replaced. */
 static int64_t quiet_at_s(const struct shk_group_history *history)
 {
-	int64_t at_s = larger(history->appeared_s + SHK_GROUP_QUIET_S + 1, history->jobs_due_s);
+	int64_t at_s = shk_max(history->appeared_s + SHK_GROUP_QUIET_S + 1, history->jobs_due_s);
 
 	if (history->former_size > 0)
 		return at_s;
-	return larger(
-	    at_s, larger(history->leaving_until_s, history->departed_s + SHK_GROUP_QUIET_S + 1));
+	return shk_max(
+	    at_s, shk_max(history->leaving_until_s, history->departed_s + SHK_GROUP_QUIET_S + 1));
 }
 
 /* When missing members are given up. */
 static int64_t missed_at_s(const struct shk_group_history *history)
 {
-	return larger(larger(history->changed_s, history->departed_s) + SHK_GROUP_MISSING_S + 1,
-		      history->leaving_until_s);
+	return shk_max(shk_max(history->changed_s, history->departed_s) + SHK_GROUP_MISSING_S + 1,
+		       history->leaving_until_s);
 }
 
 /* Another controller's gate may stay until the first member runs. Ours never waits for that. */
@@ -334,8 +330,8 @@ static int64_t starting_size(const struct counting *c)
 
 	if (size == 0 || c->stated.source == SHK_SIZE_JOBS)
 		return size;
-	size = larger(size, c->stated.n);
-	return c->history.former_size <= SHK_GROUP_SIZE_MAX ? larger(size, c->history.former_size)
+	size = shk_max(size, c->stated.n);
+	return c->history.former_size <= SHK_GROUP_SIZE_MAX ? shk_max(size, c->history.former_size)
 							    : size;
 }
 
@@ -371,7 +367,7 @@ struct shk_group_count shk_group_census_count(struct shk_group_census *census,
 			    waits_until(&c, c.history.appeared_s + SHK_GROUP_QUIET_S + 1);
 	}
 	if (c.count.is_forming)
-		c.count.n_missing = larger(size, n_pending) + 1;
+		c.count.n_missing = shk_max(size, n_pending) + 1;
 	else if (c.count.n_missing > 0 && shk_pod_group_may_fall_back(pod->group))
 		fall_back(&c);
 	return c.count;

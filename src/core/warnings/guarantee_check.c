@@ -169,16 +169,6 @@ static void add_node(struct capacity *capacity, const struct shk_measure *measur
 		capacity->largest_node = on_node;
 }
 
-static int64_t divide_up(int64_t parts, int64_t size)
-{
-	return parts / size + (parts % size > 0);
-}
-
-static int by_value(const void *a, const void *b)
-{
-	return shk_compare(*(const int64_t *)a, *(const int64_t *)b);
-}
-
 /* A lower bound: every pool counts as the largest, and the exclusive devices go where they save the
  * most pools, which is to the smallest remainders first. */
 static int64_t count_needed_pools(const struct check *check, const struct unit *unit,
@@ -193,7 +183,7 @@ static int64_t count_needed_pools(const struct check *check, const struct unit *
 		needed += unit->domains[i].guaranteed / capacity->largest_pool;
 		remainders[i] = unit->domains[i].guaranteed % capacity->largest_pool;
 	}
-	shk_sort(remainders, n, n, sizeof *remainders, by_value);
+	shk_sort(remainders, n, n, sizeof *remainders, shk_compare_int64);
 	for (size_t i = 0; i < n; i++) {
 		if (remainders[i] <= exclusive)
 			exclusive -= remainders[i];
@@ -211,11 +201,12 @@ static int64_t count_needed_nodes(const struct unit *unit, const struct capacity
 
 	for (size_t i = 0; i < unit->domain_by_name.n; i++) {
 		if (unit->domains[i].needs_node)
-			needed += divide_up(unit->domains[i].guaranteed, capacity->largest_node);
+			needed +=
+			    shk_divide_up(unit->domains[i].guaranteed, capacity->largest_node);
 		else
 			add(&together, unit->domains[i].guaranteed);
 	}
-	return needed > 0 ? needed + divide_up(together, capacity->largest_node) : 0;
+	return needed > 0 ? needed + shk_divide_up(together, capacity->largest_node) : 0;
 }
 
 static void warn_of_isolation(struct check *check, const struct unit *unit, const char *what,
