@@ -31,15 +31,10 @@ struct shk_ungater {
 	int64_t unmark_ms;         /* when stray marks are next removed */
 };
 
-static void free_release(struct shk_object *object)
-{
-	free(object);
-}
-
 static void add_release(struct shk_ungater *ungater, const char *uid)
 {
 	size_t size = strlen(uid) + 1;
-	struct release *release = shk_object_alloc(sizeof *release + size, free_release);
+	struct release *release = shk_object_alloc(sizeof *release + size, shk_object_free);
 
 	memcpy(release->uid, uid, size);
 	shk_index_put(&ungater->releases, release->uid, &release->head);

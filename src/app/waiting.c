@@ -332,14 +332,9 @@ struct denial {
 	char uid[];
 };
 
-static void free_denial(struct shk_object *object)
-{
-	free(object);
-}
-
 void shk_waitlist_denied(struct shk_waitlist *list, const char *uid, int64_t now_ms)
 {
-	struct denial *denial = shk_object_alloc(sizeof *denial + strlen(uid) + 1, free_denial);
+	struct denial *denial = shk_object_alloc(sizeof *denial + strlen(uid) + 1, shk_object_free);
 	const struct denial *old;
 
 	memcpy(denial->uid, uid, strlen(uid) + 1);

@@ -44,11 +44,6 @@ int64_t shk_edition_cooldown_end_s(const struct shk_edition *edition, const stru
 	       (pod->grace_s < MAX_GRACE_S ? pod->grace_s : MAX_GRACE_S);
 }
 
-static void free_cooldown(struct shk_object *object)
-{
-	free(object);
-}
-
 void shk_world_cooldown(struct shk_world *world, const char *workload, int64_t evicted_s)
 {
 	const struct cooldown *known = find(world->next, workload);
@@ -56,7 +51,7 @@ void shk_world_cooldown(struct shk_world *world, const char *workload, int64_t e
 
 	if (known && known->evicted_s >= evicted_s)
 		return;
-	added = shk_object_alloc(sizeof *added, free_cooldown);
+	added = shk_object_alloc(sizeof *added, shk_object_free);
 	added->evicted_s = evicted_s;
 	(void)snprintf(added->workload.text, sizeof added->workload.text, "%s", workload);
 	shk_index_put(&world->next->cooldowns, added->workload.text, &added->head);

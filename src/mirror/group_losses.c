@@ -15,11 +15,6 @@ struct loss {
 	char key[];
 };
 
-static void free_loss(struct shk_object *object)
-{
-	free(object);
-}
-
 static bool runs_as_member(const struct shk_pod *pod)
 {
 	return pod && pod->group && !pod->group->fault && pod->node_name && !pod->deleting &&
@@ -32,7 +27,7 @@ static void count(struct shk_edition *edition, const struct shk_pod *pod, int si
 	struct shk_arena arena = {0};
 	const char *key = shk_pod_group_key(pod, &arena);
 	const struct loss *old = (struct loss *)shk_index_get(&edition->groups.losses, key);
-	struct loss *loss = shk_object_alloc(sizeof *loss + strlen(key) + 1, free_loss);
+	struct loss *loss = shk_object_alloc(sizeof *loss + strlen(key) + 1, shk_object_free);
 	struct shk_claim claim;
 
 	shk_claim_build(&edition->view, pod, &arena, &claim);

@@ -24,11 +24,6 @@ struct job_object {
 	char key[];
 };
 
-static void free_object(struct shk_object *object)
-{
-	free(object);
-}
-
 static const char *key_of(char *key, const char *namespace_, const char *name)
 {
 	(void)snprintf(key, KEY_SIZE, "%s/%s", namespace_, name);
@@ -54,7 +49,8 @@ static void store(struct shk_index *index, const char *key, const char *group,
 		(void)shk_index_remove(index, key);
 		return;
 	}
-	object = shk_object_alloc(sizeof *object + strlen(key) + strlen(group) + 2, free_object);
+	object =
+	    shk_object_alloc(sizeof *object + strlen(key) + strlen(group) + 2, shk_object_free);
 	object->sums = *sums;
 	object->group = copy_keys(object->key, key, group);
 	shk_index_put(index, object->key, &object->head);
@@ -146,7 +142,7 @@ static struct job_object *new_job(const struct shk_view *view, const char *key,
 	char text[KEY_SIZE];
 	const char *group = from->set_key ? key_of(text, from->namespace_, from->set_key) : "";
 	struct job_object *job =
-	    shk_object_alloc(sizeof *job + strlen(key) + strlen(group) + 2, free_object);
+	    shk_object_alloc(sizeof *job + strlen(key) + strlen(group) + 2, shk_object_free);
 
 	job->group = copy_keys(job->key, key, group);
 	job->size = (int32_t)from->size;

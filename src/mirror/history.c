@@ -34,18 +34,13 @@ struct shk_ended_pod shk_block_ended_pod(struct shk_block *block, const struct s
 	return pod;
 }
 
-static void free_record(struct shk_object *object)
-{
-	free(object);
-}
-
 static struct record *new_record(const struct shk_ended_workload *workload)
 {
 	struct shk_block block = {0};
 	struct record *record;
 
 	(void)shk_block_ended_pod(&block, &workload->pod);
-	record = shk_object_alloc(sizeof *record + block.used, free_record);
+	record = shk_object_alloc(sizeof *record + block.used, shk_object_free);
 	block = (struct shk_block){.base = (char *)(record + 1)};
 	record->workload = *workload;
 	record->workload.pod = shk_block_ended_pod(&block, &workload->pod);

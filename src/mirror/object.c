@@ -48,7 +48,7 @@ void *shk_object_alloc(size_t size, void (*free_)(struct shk_object *object))
 	return object;
 }
 
-static void free_block(struct shk_object *object)
+void shk_object_free(struct shk_object *object)
 {
 	free(object);
 }
@@ -56,7 +56,7 @@ static void free_block(struct shk_object *object)
 struct shk_name_object *shk_name_object_new(const char *name)
 {
 	size_t size = strlen(name) + 1;
-	struct shk_name_object *object = shk_object_alloc(sizeof *object + size, free_block);
+	struct shk_name_object *object = shk_object_alloc(sizeof *object + size, shk_object_free);
 
 	memcpy(object->name, name, size);
 	return object;
@@ -65,7 +65,7 @@ struct shk_name_object *shk_name_object_new(const char *name)
 struct shk_mark_object *shk_mark_object_new(const char *node, const char *whom)
 {
 	size_t size = strlen(node) + 1 + strlen(whom) + 1;
-	struct shk_mark_object *object = shk_object_alloc(sizeof *object + size, free_block);
+	struct shk_mark_object *object = shk_object_alloc(sizeof *object + size, shk_object_free);
 	struct shk_block block = {.base = (char *)(object + 1)};
 
 	object->node = shk_block_text(&block, node);
@@ -231,7 +231,7 @@ struct shk_alloc_object *shk_alloc_object_new(const struct shk_alloc *alloc)
 struct shk_linger_object *shk_linger_object_new(const struct shk_linger_object *linger)
 {
 	size_t size = strlen(linger->uid) + 1 + strlen(linger->node_uid) + 1;
-	struct shk_linger_object *object = shk_object_alloc(sizeof *object + size, free_block);
+	struct shk_linger_object *object = shk_object_alloc(sizeof *object + size, shk_object_free);
 	struct shk_block block = {.base = (char *)(object + 1)};
 
 	object->uid = shk_block_text(&block, linger->uid);
@@ -245,7 +245,8 @@ struct shk_nomination_object *
 shk_nomination_object_new(const struct shk_nomination_object *nomination)
 {
 	size_t size = strlen(nomination->uid) + 1 + strlen(nomination->node) + 1;
-	struct shk_nomination_object *object = shk_object_alloc(sizeof *object + size, free_block);
+	struct shk_nomination_object *object =
+	    shk_object_alloc(sizeof *object + size, shk_object_free);
 	struct shk_block block = {.base = (char *)(object + 1)};
 
 	object->uid = shk_block_text(&block, nomination->uid);
@@ -485,7 +486,7 @@ struct shk_budget_object *shk_budget_object_new(const struct shk_budget *budget)
 	struct shk_budget_object *object;
 
 	copy_budget(&block, budget, &measured);
-	object = shk_object_alloc(sizeof *object + block.used, free_block);
+	object = shk_object_alloc(sizeof *object + block.used, shk_object_free);
 	block = (struct shk_block){.base = (char *)(object + 1)};
 	copy_budget(&block, budget, object);
 	return object;

@@ -33,15 +33,10 @@ struct group_object {
 	char key[];
 };
 
-static void free_group(struct shk_object *object)
-{
-	free(object);
-}
-
 static struct group_object *put(struct shk_index *index, const char *key, int64_t n)
 {
 	size_t size = strlen(key) + 1;
-	struct group_object *object = shk_object_alloc(sizeof *object + size, free_group);
+	struct group_object *object = shk_object_alloc(sizeof *object + size, shk_object_free);
 
 	object->n = n;
 	memcpy(object->key, key, size);

@@ -16,11 +16,6 @@ struct expected_eviction {
 	char uid[];
 };
 
-static void free_expected(struct shk_object *object)
-{
-	free(object);
-}
-
 void shk_ending_expect(struct shk_step *step, const char *uid, enum shk_end_reason reason)
 {
 	size_t size = strlen(uid) + 1;
@@ -28,7 +23,7 @@ void shk_ending_expect(struct shk_step *step, const char *uid, enum shk_end_reas
 
 	if (!step->live || !shk_edition_pod(step->world.next, uid))
 		return; /* only the pod's removal clears the entry */
-	expected = shk_object_alloc(sizeof *expected + size, free_expected);
+	expected = shk_object_alloc(sizeof *expected + size, shk_object_free);
 	expected->reason = reason;
 	expected->until_ms = step->env->now_ms + EXPECTED_MS;
 	memcpy(expected->uid, uid, size);

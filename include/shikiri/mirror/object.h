@@ -24,6 +24,8 @@ struct shk_object {
 void shk_object_init(struct shk_object *object, void (*free_)(struct shk_object *object));
 /* size zeroed bytes that begin with an object. */
 void *shk_object_alloc(size_t size, void (*free_)(struct shk_object *object));
+/* The free_ of an object that owns no other memory. */
+void shk_object_free(struct shk_object *object);
 struct shk_object *shk_object_ref(struct shk_object *object);
 void shk_object_unref(struct shk_object *object); /* accepts NULL */
 /* true when the caller's reference is the only one, so that the object is its own to change. */

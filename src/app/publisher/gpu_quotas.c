@@ -29,11 +29,6 @@ struct record {
 
 /* --- what exists ------------------------------------------------------------------------------ */
 
-static void free_record(struct shk_object *object)
-{
-	free(object);
-}
-
 static struct record *open_record(struct shk_gpu_quotas *quotas, const char *namespace_)
 {
 	struct record *record = (struct record *)shk_index_get(&quotas->records, namespace_);
@@ -41,7 +36,7 @@ static struct record *open_record(struct shk_gpu_quotas *quotas, const char *nam
 
 	if (record)
 		return record;
-	record = shk_object_alloc(sizeof *record + size, free_record);
+	record = shk_object_alloc(sizeof *record + size, shk_object_free);
 	record->digest = ABSENT;
 	memcpy(record->namespace_, namespace_, size);
 	shk_index_put(&quotas->records, record->namespace_, &record->head);

@@ -72,11 +72,6 @@ struct targets {
 	size_t cap;
 };
 
-static void free_record(struct shk_object *object)
-{
-	free(object);
-}
-
 static struct record *open_record(struct targets *targets, const char *key, int64_t since_s)
 {
 	struct record *record = (struct record *)shk_index_get(&targets->events->records, key);
@@ -84,7 +79,7 @@ static struct record *open_record(struct targets *targets, const char *key, int6
 
 	if (record)
 		return record;
-	record = shk_object_alloc(sizeof *record + size, free_record);
+	record = shk_object_alloc(sizeof *record + size, shk_object_free);
 	record->history = shk_event_history_new(since_s, targets->round->leads_since_s);
 	memcpy(record->key, key, size);
 	shk_index_put(&targets->events->records, record->key, &record->head);

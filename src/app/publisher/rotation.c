@@ -61,15 +61,10 @@ void shk_rotation_sort(const struct shk_rotation *rotation, struct shk_rotation_
 	qsort(items, n, sizeof *items, compare_items);
 }
 
-static void free_stamp(struct shk_object *object)
-{
-	free(object);
-}
-
 static void put_stamp(struct shk_index *stamps, const char *name, uint64_t served)
 {
 	size_t size = strlen(name) + 1;
-	struct stamp *stamp = shk_object_alloc(sizeof *stamp + size, free_stamp);
+	struct stamp *stamp = shk_object_alloc(sizeof *stamp + size, shk_object_free);
 
 	if (stamps->n > MOST_NAMES)
 		shk_index_fini(stamps);
