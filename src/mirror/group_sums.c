@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define KEY_SIZE 704 /* a namespace, and a group's key or a controller */
+#include "group_tables.h"
 
 /* A group's sums, or what one pod adds to them. */
 struct sums_object {
@@ -23,12 +23,6 @@ struct job_object {
 	bool is_in_sum;
 	char key[];
 };
-
-static const char *key_of(char *key, const char *namespace_, const char *name)
-{
-	(void)snprintf(key, KEY_SIZE, "%s/%s", namespace_, name);
-	return key;
-}
 
 /* Writes both texts, and returns the second. */
 static const char *copy_keys(char *to, const char *key, const char *group)
@@ -71,13 +65,6 @@ static void add(struct shk_world *world, const char *group, const struct shk_gro
 
 	shk_group_sums_add(&sums, part, sign);
 	store(&world->next->groups.sums, group, "", &sums);
-}
-
-/* A group that was incomplete may be complete now. */
-static void note_change(struct shk_world *world)
-{
-	world->changed = true;
-	world->loosened = true;
 }
 
 /* --- pods ------------------------------------------------------------------------------------- */

@@ -4,12 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "group_tables.h"
 #include "shikiri/core/leaving.h"
 #include "shikiri/core/request.h"
 #include "shikiri/mirror/group_losses.h"
 #include "shikiri/mirror/group_sums.h"
 
-#define KEY_SIZE    704            /* a namespace, a group's key and a controller */
 #define SWEEP_EVERY ((size_t)1024) /* new controllers with deleted Succeeded members */
 
 /* What a group remembers while its members terminate and are replaced. */
@@ -50,19 +50,6 @@ static int64_t get(const struct shk_index *index, const char *key, int64_t other
 	const struct group_object *object = (struct group_object *)shk_index_get(index, key);
 
 	return object ? object->n : otherwise;
-}
-
-static const char *key_of(char *key, const char *namespace_, const char *name)
-{
-	(void)snprintf(key, KEY_SIZE, "%s/%s", namespace_, name);
-	return key;
-}
-
-/* A group that was incomplete may be complete now. */
-static void note_change(struct shk_world *world)
-{
-	world->changed = true;
-	world->loosened = true;
 }
 
 /* --- PodGroups ------------------------------------------------------------------------------- */
