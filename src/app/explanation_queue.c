@@ -31,11 +31,6 @@ static const struct {
 			       "The tenant's remaining quota is kept for its pod that is ahead"},
 };
 
-static const struct shk_entry *entry_of(const struct inquiry *q)
-{
-	return q->member->entry;
-}
-
 /* --- the decision ----------------------------------------------------------------------------- */
 
 static bool is_enforced(const struct inquiry *q)
@@ -47,7 +42,7 @@ void inquiry_withhold(const struct inquiry *q, struct shk_question *question)
 {
 	shk_pending_withhold(q->plan, q->edition, &q->moment, q->arena, question);
 	if (q->member)
-		q->reader->looks -= entry_of(q)->position;
+		q->reader->looks -= q->member->entry->position;
 }
 
 bool inquiry_is_withheld(const struct inquiry *q, enum shk_reason reason)
@@ -65,7 +60,7 @@ const struct shk_view *inquiry_view_after_turns(const struct inquiry *q)
 		return &q->edition->view;
 	draft = SHK_NEW(q->arena, struct shk_draft);
 	shk_draft_begin(draft, &q->edition->view, q->arena);
-	shk_pending_set_aside(q->plan, q->edition, &q->moment, q->member ? entry_of(q) : NULL,
+	shk_pending_set_aside(q->plan, q->edition, &q->moment, q->member ? q->member->entry : NULL,
 			      &(struct shk_question){.claim = &q->claim}, draft);
 	return &draft->view;
 }
@@ -76,16 +71,16 @@ static const char *tell_incomplete(const struct inquiry *q)
 {
 	const struct shk_group_size size = shk_group_size_of(&q->edition->view, q->pod);
 	const char *name = q->pod->group->name;
-	int64_t n_started = q->member ? entry_of(q)->n_started : 0;
+	int64_t n_started = q->member ? q->member->entry->n_started : 0;
 
 	if (size.n == SHK_GROUP_SIZE_UNKNOWN)
 		return shk_arena_printf(
 		    q->arena, "The size of group %s is unknown: shikirid has not seen its PodGroup",
 		    name);
-	if (!q->member || entry_of(q)->is_forming)
+	if (!q->member || q->member->entry->is_forming)
 		return shk_arena_printf(q->arena, "The members of group %s are still being counted",
 					name);
-	if (entry_of(q)->is_spare)
+	if (q->member->entry->is_spare)
 		return shk_arena_printf(q->arena,
 					"The pod waits until the first %lld members of group %s "
 					"have started, because PET_NNODES needs that many",
@@ -95,9 +90,9 @@ static const char *tell_incomplete(const struct inquiry *q)
 		    q->arena, "Group %s waits for a member without GPUs that is unschedulable",
 		    name);
 	return shk_arena_printf(q->arena, "Group %s has %lld of %lld members", name,
-				(long long)entry_of(q)->n_members + n_started,
+				(long long)q->member->entry->n_members + n_started,
 				(long long)(size.source == SHK_SIZE_COUNTED
-						? entry_of(q)->n_missing + n_started
+						? q->member->entry->n_missing + n_started
 						: size.n));
 }
 
@@ -112,8 +107,8 @@ static int64_t count_like_members(const struct inquiry *q)
 {
 	int64_t n = 0;
 
-	for (size_t i = 0; i < entry_of(q)->n_members; i++)
-		n += shk_low_ceiling_counts(q->member->claim, entry_of(q)->members[i].claim);
+	for (size_t i = 0; i < q->member->entry->n_members; i++)
+		n += shk_low_ceiling_counts(q->member->claim, q->member->entry->members[i].claim);
 	return n;
 }
 
@@ -148,16 +143,17 @@ static const char *tell_over_ceiling(const struct inquiry *q, int64_t n, struct 
 		return NULL;
 	return shk_arena_printf(
 	    arena, "Group %s needs at least %s %s, but the ceiling of %s %s is %s",
-	    entry_of(q)->group->name, shk_parts_print(low.need, text[0], sizeof text[0]), low.unit,
-	    low.kind, low.owner, shk_parts_print(low.ceiling, text[1], sizeof text[1]));
+	    q->member->entry->group->name, shk_parts_print(low.need, text[0], sizeof text[0]),
+	    low.unit, low.kind, low.owner, shk_parts_print(low.ceiling, text[1], sizeof text[1]));
 }
 
 const char *inquiry_group_oversize(const struct inquiry *q, struct shk_arena *arena)
 {
 	char text[2][32];
 
-	if (!q->member || !entry_of(q)->group || entry_of(q)->state != SHK_ENTRY_BLOCKED ||
-	    entry_of(q)->obstacle == SHK_OBSTACLE_NODES)
+	if (!q->member || !q->member->entry->group ||
+	    q->member->entry->state != SHK_ENTRY_BLOCKED ||
+	    q->member->entry->obstacle == SHK_OBSTACLE_NODES)
 		return NULL;
 	int64_t n = count_like_members(q);
 	int64_t capacity = shk_books_capacity(q->edition->view.books, "gpuEquivalents");
@@ -166,7 +162,7 @@ const char *inquiry_group_oversize(const struct inquiry *q, struct shk_arena *ar
 	if (need == 0)
 		return tell_over_ceiling(q, n, arena);
 	return shk_arena_printf(arena, "Group %s needs at least %s GPUs, but the cluster has %s",
-				entry_of(q)->group->name,
+				q->member->entry->group->name,
 				shk_parts_print(need, text[0], sizeof text[0]),
 				shk_parts_print(capacity, text[1], sizeof text[1]));
 }
@@ -196,19 +192,19 @@ static const char *tell_misfit(const struct inquiry *q)
 {
 	const struct shk_pod_group *group = q->pod->group;
 	const char *oversize = inquiry_group_oversize(q, q->arena);
-	const char *need = q->member ? name_other_need(entry_of(q)) : NULL;
+	const char *need = q->member ? name_other_need(q->member->entry) : NULL;
 	const char *text =
 	    shk_arena_printf(q->arena, "Group %s does not fit as a whole", group->name);
 
 	if (oversize)
 		return oversize;
-	if (q->member && entry_of(q)->obstacle)
+	if (q->member && q->member->entry->obstacle)
 		return shk_arena_printf(q->arena, "%s, because %s", text,
-					shk_obstacle_text(entry_of(q)->obstacle));
+					shk_obstacle_text(q->member->entry->obstacle));
 	if (q->member)
 		text = shk_arena_printf(q->arena, "%s. It needs GPUs and quota for %zu %s at once",
-					text, entry_of(q)->n_members,
-					entry_of(q)->n_members == 1 ? "more pod" : "pods");
+					text, q->member->entry->n_members,
+					q->member->entry->n_members == 1 ? "more pod" : "pods");
 	if (q->member && group->topology)
 		text = shk_arena_printf(q->arena, "%s, on nodes with the same %s", text,
 					group->topology);
@@ -220,8 +216,9 @@ static const char *tell_missing_setting(const struct inquiry *q)
 {
 	const char *kind = q->pod->owner.kind;
 
-	if (!q->member || entry_of(q)->state != SHK_ENTRY_INCOMPLETE || entry_of(q)->is_forming ||
-	    !q->pod->group || shk_group_size_of(&q->edition->view, q->pod).n_unschedulable > 0)
+	if (!q->member || q->member->entry->state != SHK_ENTRY_INCOMPLETE ||
+	    q->member->entry->is_forming || !q->pod->group ||
+	    shk_group_size_of(&q->edition->view, q->pod).n_unschedulable > 0)
 		return NULL;
 	if (shk_str_starts(q->pod->group->key, SHK_GROUP_KEY_REPLICA))
 		return "With startupPolicy: LeaderReady or exclusive placement, the workers are "
@@ -245,7 +242,7 @@ static const char *tell_missing_setting(const struct inquiry *q)
 /* What becomes of a group that would not start even on an empty cluster, or NULL. */
 static const char *tell_outlook(const struct inquiry *q)
 {
-	const struct shk_entry *entry = q->member && q->pod->group ? entry_of(q) : NULL;
+	const struct shk_entry *entry = q->member && q->pod->group ? q->member->entry : NULL;
 
 	if (!entry || entry->is_forming ||
 	    (entry->state != SHK_ENTRY_INCOMPLETE && !entry->obstacle))
@@ -274,7 +271,7 @@ static bool starts_in_stages(const struct inquiry *q)
 	const struct shk_group_size size = shk_group_size_of(&q->edition->view, q->pod);
 	const struct shk_group_history history = source->history(source->context, q->pod);
 
-	if (q->member && entry_of(q)->is_forming)
+	if (q->member && q->member->entry->is_forming)
 		return false;
 	return size.lacks_jobs || (size.source == SHK_SIZE_JOBS && history.size > 0 &&
 				   history.size < size.n && !history.has_succeeded);
@@ -294,8 +291,8 @@ const char *inquiry_group_warning(const struct inquiry *q)
 
 const char *inquiry_group_obstacle(const struct inquiry *q)
 {
-	for (size_t i = 0; q->member && i < entry_of(q)->n_members; i++) {
-		const struct shk_member *member = &entry_of(q)->members[i];
+	for (size_t i = 0; q->member && i < q->member->entry->n_members; i++) {
+		const struct shk_member *member = &q->member->entry->members[i];
 		const char *volume = shk_volume_explain(&member->claim->volumes, NULL, q->arena);
 
 		if (volume)
@@ -333,7 +330,7 @@ const char *inquiry_withheld_headline(const struct inquiry *q, enum shk_reason r
 
 static const char *tell_state(const struct inquiry *q)
 {
-	const struct shk_entry *entry = entry_of(q);
+	const struct shk_entry *entry = q->member->entry;
 
 	switch (entry->state) {
 	case SHK_ENTRY_INCOMPLETE:
@@ -363,7 +360,7 @@ static const char *tell_state(const struct inquiry *q)
 
 static const char *tell_stall(const struct inquiry *q)
 {
-	const struct shk_entry *entry = entry_of(q);
+	const struct shk_entry *entry = q->member->entry;
 	int64_t size = shk_pod_group_size(&q->edition->view, q->pod);
 
 	if (!entry->is_stalled)
@@ -378,7 +375,7 @@ static const char *tell_stall(const struct inquiry *q)
 
 static const char *tell_reservation(const struct inquiry *q)
 {
-	const struct shk_reservation *reservation = &entry_of(q)->reservation;
+	const struct shk_reservation *reservation = &q->member->entry->reservation;
 	char idle[32];
 	char all[32];
 
@@ -391,7 +388,7 @@ static const char *tell_reservation(const struct inquiry *q)
 
 static const char *tell_queue(const struct inquiry *q, struct shk_arena *arena)
 {
-	const char *const sentences[] = {shk_group_fallback_text(entry_of(q)->fallback),
+	const char *const sentences[] = {shk_group_fallback_text(q->member->entry->fallback),
 					 tell_stall(q), tell_state(q), tell_reservation(q)};
 	const char *text = "";
 
@@ -406,7 +403,7 @@ static const char *tell_queue(const struct inquiry *q, struct shk_arena *arena)
 static void list_reserved_nodes(const struct inquiry *q, bool is_in_list, struct shk_arena *arena,
 				struct shk_queue_status *out)
 {
-	const struct shk_entry *entry = entry_of(q);
+	const struct shk_entry *entry = q->member->entry;
 	const char *const *nodes = entry->reservation.nodes;
 	size_t n = entry->reservation.n > 0 ? entry->reservation.n_nodes : 0;
 	const char **copies;
@@ -432,15 +429,16 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 
 	if (!q->member)
 		return status;
-	status.position = entry_of(q)->position;
+	status.position = q->member->entry->position;
 	status.has_jobs_ahead =
-	    shk_jobs_ahead_count(q->jobs_ahead, entry_of(q), &status.jobs_ahead);
-	if (entry_of(q)->state == SHK_ENTRY_BACKOFF ||
-	    (entry_of(q)->state == SHK_ENTRY_BLOCKED && entry_of(q)->is_refused))
+	    shk_jobs_ahead_count(q->jobs_ahead, q->member->entry, &status.jobs_ahead);
+	if (q->member->entry->state == SHK_ENTRY_BACKOFF ||
+	    (q->member->entry->state == SHK_ENTRY_BLOCKED && q->member->entry->is_refused))
 		status.behind = "lapsedTurn";
-	else if (entry_of(q)->state == SHK_ENTRY_BLOCKED && !oversize)
-		status.behind = causes[entry_of(q)->behind].name;
-	status.message = oversize && !entry_of(q)->is_stalled ? oversize : tell_queue(q, arena);
+	else if (q->member->entry->state == SHK_ENTRY_BLOCKED && !oversize)
+		status.behind = causes[q->member->entry->behind].name;
+	status.message =
+	    oversize && !q->member->entry->is_stalled ? oversize : tell_queue(q, arena);
 	list_reserved_nodes(q, is_in_list, arena, &status);
 	return status;
 }
@@ -448,8 +446,9 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 bool inquiry_advise_backfill(const struct inquiry *q, struct shk_unblocker *ret_found)
 {
 	return q->decision.furthest == SHK_REASON_QUEUED && q->member &&
-	       entry_of(q)->backfill_deadline_s > 0 &&
-	       shk_unblock_deadline(q->pod, entry_of(q)->backfill_deadline_s, q->arena, ret_found);
+	       q->member->entry->backfill_deadline_s > 0 &&
+	       shk_unblock_deadline(q->pod, q->member->entry->backfill_deadline_s, q->arena,
+				    ret_found);
 }
 
 const char *inquiry_advice_caveat(const struct inquiry *q)
@@ -457,7 +456,7 @@ const char *inquiry_advice_caveat(const struct inquiry *q)
 	if (!q->member)
 		return NULL;
 	if (is_enforced(q) && !q->edition->view.policy->queue.is_off &&
-	    entry_of(q)->behind != SHK_BEHIND_NOTHING)
+	    q->member->entry->behind != SHK_BEHIND_NOTHING)
 		return "Freed GPUs go first to the pods that are ahead in the queue";
 	return NULL;
 }

@@ -14,11 +14,6 @@
 #define BEYOND_EVICTION (SHK_HINDRANCE_STUCK | SHK_HINDRANCE_FOREIGN_GUARANTEE | SHORTAGE)
 #define SHORTAGE        (SHK_HINDRANCE_CPU | SHK_HINDRANCE_MEMORY)
 
-static const struct shk_entry *entry_of(const struct inquiry *q)
-{
-	return q->member->entry;
-}
-
 /* --- a nomination ----------------------------------------------------------------------------- */
 
 /* Returns whether the node had such a pod. */
@@ -132,9 +127,9 @@ static void ask_reclaim(const struct inquiry *q, struct reclaim_answer *answer)
 
 static bool lacks_room(const struct inquiry *q)
 {
-	return !q->member || entry_of(q)->state == SHK_ENTRY_UNFIT ||
-	       (entry_of(q)->state == SHK_ENTRY_BLOCKED &&
-		entry_of(q)->behind != SHK_BEHIND_KEPT_QUOTA);
+	return !q->member || q->member->entry->state == SHK_ENTRY_UNFIT ||
+	       (q->member->entry->state == SHK_ENTRY_BLOCKED &&
+		q->member->entry->behind != SHK_BEHIND_KEPT_QUOTA);
 }
 
 const struct reclaim_answer *inquiry_reclaim(struct inquiry *q)
@@ -246,11 +241,12 @@ static bool has_victim(const struct shk_reclaim_result *result, enum shk_toll wh
 const char *inquiry_eviction_off(struct inquiry *q)
 {
 	if (evicts(q) || !q->member ||
-	    (entry_of(q)->n_members == 1 && !shk_reason_invites_preemption(q->decision.furthest)) ||
-	    !outranks_a_pod(&q->edition->view, entry_of(q)->priority) ||
+	    (q->member->entry->n_members == 1 &&
+	     !shk_reason_invites_preemption(q->decision.furthest)) ||
+	    !outranks_a_pod(&q->edition->view, q->member->entry->priority) ||
 	    !has_victim(&inquiry_reclaim(q)->result, SHK_TOLL_CHEAPER))
 		return NULL;
-	if (entry_of(q)->n_members > 1)
+	if (q->member->entry->n_members > 1)
 		return "A pod group preempts lower-priority pods only if shikirid runs "
 		       "with " SHK_EVICTION_SETTING;
 	return "Evicting other pods would let it start, but eviction is off: shikirid runs "
@@ -280,7 +276,7 @@ static const char *tell_fair_share(const struct inquiry *q)
 {
 	const struct shk_reclaim_result *result = &q->reclaim->result;
 
-	if (!q->member || entry_of(q)->state != SHK_ENTRY_BLOCKED || q->reclaim->is_entitled ||
+	if (!q->member || q->member->entry->state != SHK_ENTRY_BLOCKED || q->reclaim->is_entitled ||
 	    !lacks_room(q) || q->pod->never_preempts ||
 	    shk_edition_nomination(q->edition, q->pod->uid))
 		return NULL;

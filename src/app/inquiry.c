@@ -174,11 +174,6 @@ struct texts {
 	size_t n;
 };
 
-static bool is_same_subject(const char *a, const char *b)
-{
-	return a == b || (a && b && strcmp(a, b) == 0);
-}
-
 static const char *text_of(struct texts *texts, const struct shk_verdict *verdict,
 			   struct shk_arena *arena)
 {
@@ -187,7 +182,7 @@ static const char *text_of(struct texts *texts, const struct shk_verdict *verdic
 
 	for (size_t i = 0; i < texts->n; i++) {
 		if (texts->rows[i].reason == verdict->reason &&
-		    is_same_subject(texts->rows[i].subject, verdict->subject))
+		    shk_str_equals(texts->rows[i].subject, verdict->subject))
 			return texts->rows[i].text;
 	}
 	text = shk_arena_strdup(arena, shk_reason_text(verdict->reason, verdict->subject, buf));

@@ -45,11 +45,6 @@ static struct standing standing_of(const struct shk_entry *entry, struct shk_are
 				 .backs_off = entry->state == SHK_ENTRY_BACKOFF};
 }
 
-static bool is_same_text(const char *a, const char *b)
-{
-	return a == b || shk_str_equals(a, b);
-}
-
 /* One of the two entries may be NULL. */
 static void log_change(const struct shk_entry *before, const struct shk_entry *after,
 		       struct shk_arena *arena)
@@ -58,8 +53,9 @@ static void log_change(const struct shk_entry *before, const struct shk_entry *a
 	const struct standing was = standing_of(before, arena);
 	const struct standing is = standing_of(after, arena);
 
-	if (!entry || (is_same_text(was.turn, is.turn) && is_same_text(was.reserved, is.reserved) &&
-		       was.has_lapsed == is.has_lapsed && was.backs_off == is.backs_off))
+	if (!entry ||
+	    (shk_str_equals(was.turn, is.turn) && shk_str_equals(was.reserved, is.reserved) &&
+	     was.has_lapsed == is.has_lapsed && was.backs_off == is.backs_off))
 		return;
 	shk_log(SHK_LOG_DEBUG, "queue entry changed", "namespace", entry->members->pod->namespace_,
 		"pod", entry->members->pod->name, "tenant", entry->tenant, "#position",
