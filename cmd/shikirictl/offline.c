@@ -198,17 +198,17 @@ static enum cli_exit check_documents(struct world *world)
 {
 	const char *object = NULL;
 	const char *detail = NULL;
-	const char *const *warnings = NULL;
 
 	if (shk_documents_conflict(&world->documents, world->arena, &object, &detail)) {
 		cli_say("error: %s: %s", object, detail);
 		return CLI_DATA;
 	}
 
-	size_t n = shk_documents_warnings(&world->documents, world->arena, &warnings);
+	const struct shk_warnings warnings =
+	    shk_documents_warnings(&world->documents, world->arena);
 
-	for (size_t i = 0; i < n; i++)
-		cli_say("warning: %s", warnings[i]);
+	for (size_t i = 0; i < warnings.n; i++)
+		cli_say("warning: %s", warnings.items[i].text);
 	return CLI_OK;
 }
 

@@ -23,7 +23,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct shk_arena arena = {0};
 	const struct shk_document *documents = NULL;
-	const char *const *warnings;
 	const char *object;
 	const char *detail;
 	struct shk_documents all;
@@ -44,7 +43,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		   all.n_mig_pools ==
 	       n);
 	(void)shk_documents_conflict(&all, &arena, &object, &detail);
-	(void)shk_documents_warnings(&all, &arena, &warnings);
+	(void)shk_documents_warnings(&all, &arena);
 	shk_arena_fini(&arena);
 	return 0;
 }

@@ -10,16 +10,12 @@
 
 struct warnings {
 	struct shk_arena *arena;
-	const char **items;
-	size_t n;
-	size_t cap;
+	struct shk_warnings found;
 };
 
 static void warn(struct warnings *warnings, const char *text)
 {
-	warnings->items = shk_arena_grow(warnings->arena, warnings->items, warnings->n,
-					 &warnings->cap, sizeof *warnings->items);
-	warnings->items[warnings->n++] = text;
+	shk_warnings_add(&warnings->found, (struct shk_warning){.text = text}, warnings->arena);
 }
 
 /* Lists are sorted, and each item begins with its name. */
@@ -117,9 +113,9 @@ static const char *find_lifted_unit(const struct shk_tenant *defaults,
 static void warn_about_overrides(struct warnings *warnings, const struct shk_tenant *tenant)
 {
 	const struct shk_subtenancy *all = &tenant->subtenants;
-	size_t most = warnings->n + MOST_OVERRIDE_WARNINGS;
+	size_t most = warnings->found.n + MOST_OVERRIDE_WARNINGS;
 
-	for (size_t i = 0; all->defaults && i < all->n_overrides && warnings->n < most; i++) {
+	for (size_t i = 0; all->defaults && i < all->n_overrides && warnings->found.n < most; i++) {
 		const struct shk_tenant *override = &all->overrides[i].limits;
 		const char *unit = find_lifted_unit(&all->defaults->limits, override);
 
@@ -203,8 +199,8 @@ static void warn_about_facts(struct warnings *warnings, const struct shk_node_fa
 						facts->name, facts->product));
 }
 
-size_t shk_documents_warnings(const struct shk_documents *documents, struct shk_arena *arena,
-			      const char *const **ret_warnings)
+struct shk_warnings shk_documents_warnings(const struct shk_documents *documents,
+					   struct shk_arena *arena)
 {
 	struct warnings warnings = {.arena = arena};
 
@@ -221,6 +217,5 @@ size_t shk_documents_warnings(const struct shk_documents *documents, struct shk_
 		warn_about_grant(&warnings, documents, &documents->grants[i]);
 	for (size_t i = 0; i < documents->n_node_facts; i++)
 		warn_about_facts(&warnings, &documents->node_facts[i]);
-	*ret_warnings = warnings.items;
-	return warnings.n;
+	return warnings.found;
 }

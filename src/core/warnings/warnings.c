@@ -37,12 +37,8 @@ void shk_warnings_add(struct shk_warnings *warnings, struct shk_warning warning,
 struct shk_warnings shk_warnings_of_documents(const struct shk_documents *documents,
 					      bool lenders_wait, struct shk_arena *arena)
 {
-	struct shk_warnings found = {0};
-	const char *const *texts;
-	size_t n = shk_documents_warnings(documents, arena, &texts);
+	struct shk_warnings found = shk_documents_warnings(documents, arena);
 
-	for (size_t i = 0; i < n; i++)
-		shk_warnings_add(&found, (struct shk_warning){.text = texts[i]}, arena);
 	for (size_t i = 0; lenders_wait && i < documents->n_tenants; i++) {
 		const char *name = documents->tenants[i].name;
 

@@ -51,7 +51,7 @@ static void selectors_go_by_protected_labels(void **state)
 	static const struct shk_requirement theirs[] = {
 	    {.key = "shikiri.dev/team", .op = SHK_SELECTOR_EXISTS},
 	    {.key = "team", .op = SHK_SELECTOR_EXISTS}};
-	const char *const *warnings = NULL;
+	struct shk_warnings warnings;
 	struct town town;
 	struct town_tenant *tenant;
 
@@ -61,17 +61,20 @@ static void selectors_go_by_protected_labels(void **state)
 	tenant->tenant.has_selector = true;
 	tenant->tenant.namespace_selector = (struct shk_selector){&ours, 1};
 	town_settle(&town);
-	assert_int_equal(shk_documents_warnings(&town.documents, &town.arena, &warnings), 0);
+	warnings = shk_documents_warnings(&town.documents, &town.arena);
+	assert_int_equal(warnings.n, 0);
 	tenant->tenant.namespace_selector = (struct shk_selector){theirs, 2};
 	town_settle(&town);
-	assert_int_equal(shk_documents_warnings(&town.documents, &town.arena, &warnings), 1);
-	assert_non_null(strstr(warnings[0], "Tenant/vision: selects namespaces by team: any user"));
+	warnings = shk_documents_warnings(&town.documents, &town.arena);
+	assert_int_equal(warnings.n, 1);
+	assert_non_null(
+	    strstr(warnings.items[0].text, "Tenant/vision: selects namespaces by team: any user"));
 	town_close(&town);
 }
 
 static void oddities_are_worth_a_warning(void **state)
 {
-	const char *const *warnings = NULL;
+	struct shk_warnings warnings;
 	struct town town;
 	struct town_tenant *tenant;
 
@@ -94,18 +97,23 @@ static void oddities_are_worth_a_warning(void **state)
 	town.node_facts[town.n_node_facts++] =
 	    (struct shk_node_facts_doc){.name = "new", .product = "NVIDIA-NEXT", .memory_gib = 40};
 	town_settle(&town);
-	assert_int_equal(shk_documents_warnings(&town.documents, &town.arena, &warnings), 6);
-	assert_string_equal(warnings[0], "Tenant/vision: isolation mig is looser than domain "
-					 "research's card, which still applies");
-	assert_string_equal(warnings[1], "Tenant/vision: no namespaces and no selector, so no pod "
-					 "belongs to it");
-	assert_string_equal(warnings[2], "Tenant/wild: trust domain nowhere has no TrustDomain "
-					 "document; the policy's defaults apply");
-	assert_string_equal(warnings[3], "Grant/g2: tenant vision has no limit in that unit, so "
-					 "the grant adds nothing");
-	assert_string_equal(warnings[4],
+	warnings = shk_documents_warnings(&town.documents, &town.arena);
+	assert_int_equal(warnings.n, 6);
+	assert_string_equal(warnings.items[0].text,
+			    "Tenant/vision: isolation mig is looser than domain "
+			    "research's card, which still applies");
+	assert_string_equal(warnings.items[1].text,
+			    "Tenant/vision: no namespaces and no selector, so no pod "
+			    "belongs to it");
+	assert_string_equal(warnings.items[2].text,
+			    "Tenant/wild: trust domain nowhere has no TrustDomain "
+			    "document; the policy's defaults apply");
+	assert_string_equal(warnings.items[3].text,
+			    "Grant/g2: tenant vision has no limit in that unit, so "
+			    "the grant adds nothing");
+	assert_string_equal(warnings.items[4].text,
 			    "Grant/g3: tenant ghost does not exist, so the grant adds nothing");
-	assert_string_equal(warnings[5],
+	assert_string_equal(warnings.items[5].text,
 			    "NodeFacts/known: the geometry table knows NVIDIA-A100-SXM4-80GB, so "
 			    "its memory and slices are taken from there");
 	town_close(&town);
