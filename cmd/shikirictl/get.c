@@ -323,17 +323,6 @@ static const struct cli_column waiting_columns[] = {
     {.title = "WHY", .path = "headline", .optional = 2, .prose = true},
 };
 
-/* Pods outside the queue come last. The members of a group share a position. */
-static int by_position(const void *a, const void *b)
-{
-	const struct shk_value *x = *(const struct shk_value *const *)a;
-	const struct shk_value *y = *(const struct shk_value *const *)b;
-	int order = shk_compare(shk_value_int(shk_value_get(x, "position"), INT64_MAX),
-				shk_value_int(shk_value_get(y, "position"), INT64_MAX));
-
-	return order != 0 ? order : cli_show_compare_names(a, b);
-}
-
 /* --- workloads ------------------------------------------------------------------------------- */
 
 static const char *workload_name(struct cli *cli, const struct shk_value *workload)
@@ -401,7 +390,7 @@ static int by_progress(const void *a, const void *b)
 	const char *y_end = shk_value_string(shk_value_get(y, "ended"));
 	int order = x_end && y_end ? strcmp(y_end, x_end) : !y_end - !x_end;
 
-	return order != 0 ? order : by_position(a, b);
+	return order != 0 ? order : cli_show_compare_positions(a, b);
 }
 
 static void add_workload(struct cli *cli, struct cli_table *table, const struct shk_value *workload)
@@ -592,7 +581,8 @@ static void add_all(struct cli *cli, const struct listing *listing, struct cli_t
 			 listing->columns == workload_columns;
 
 	if (listing->columns == waiting_columns)
-		shk_sort(sorted, n, n, sizeof(const struct shk_value *), by_position);
+		shk_sort(sorted, n, n, sizeof(const struct shk_value *),
+			 cli_show_compare_positions);
 	if (listing->columns == workload_columns)
 		shk_sort(sorted, n, n, sizeof(const struct shk_value *), by_progress);
 	for (size_t i = 0; i < n; i++)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "shikiri/base/clock.h"
+#include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/geometry.h"
 #include "shikiri/core/resource.h"
@@ -280,6 +281,16 @@ int cli_show_compare_names(const void *a, const void *b)
 
 	return order ? order
 		     : strcmp(shk_value_string_at(x, "name"), shk_value_string_at(y, "name"));
+}
+
+int cli_show_compare_positions(const void *a, const void *b)
+{
+	const struct shk_value *x = *(const struct shk_value *const *)a;
+	const struct shk_value *y = *(const struct shk_value *const *)b;
+	int order = shk_compare(shk_value_int(shk_value_get(x, "position"), INT64_MAX),
+				shk_value_int(shk_value_get(y, "position"), INT64_MAX));
+
+	return order != 0 ? order : cli_show_compare_names(a, b);
 }
 
 const struct shk_value **cli_show_by_name(struct cli *cli, const struct shk_value *list,

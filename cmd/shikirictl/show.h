@@ -40,6 +40,8 @@ const char *cli_show_pod(struct cli *cli, const struct shk_value *pod);
 const char *cli_show_resources(struct cli *cli, const struct shk_value *resources);
 /* For sorting pointers to items by namespace and name. */
 int cli_show_compare_names(const void *a, const void *b);
+/* By position in the queue, and then as above. */
+int cli_show_compare_positions(const void *a, const void *b);
 /* The items of a list of allocations by namespace and name; n pointers in the arena. */
 const struct shk_value **cli_show_by_name(struct cli *cli, const struct shk_value *list,
 					  size_t *ret_n);

@@ -15,6 +15,7 @@
 #include "client.h"
 #include "doctor.h"
 #include "kubectl.h"
+#include "show.h"
 #include "verbs.h"
 
 #define MAX_FILES         24
@@ -82,16 +83,6 @@ static void add_text(struct bundle *bundle, const char *name, const char *text)
 		add_value(bundle, name, NULL);
 }
 
-static int compare_positions(const void *a, const void *b)
-{
-	int64_t x = shk_value_int(shk_value_get(*(const struct shk_value *const *)a, "position"),
-				  INT64_MAX);
-	int64_t y = shk_value_int(shk_value_get(*(const struct shk_value *const *)b, "position"),
-				  INT64_MAX);
-
-	return (x > y) - (x < y);
-}
-
 static void add_explanations(struct bundle *bundle, const struct shk_value *items)
 {
 	struct cli *cli = bundle->cli;
@@ -103,7 +94,7 @@ static void add_explanations(struct bundle *bundle, const struct shk_value *item
 	for (i = 0; i < n; i++)
 		pods[i] = shk_value_at(items, i);
 	if (n > 0)
-		qsort(pods, n, sizeof(void *), compare_positions);
+		qsort(pods, n, sizeof(void *), cli_show_compare_positions);
 	shk_json_begin(&json, add_file(bundle, "explanations.json"));
 	shk_json_object(&json, NULL);
 	for (i = 0; i < n && i < MOST_EXPLANATIONS; i++) {
