@@ -82,28 +82,18 @@ static const struct field job_fields[] = {
 
 const struct shape shk_job_shape = {SHAPE_FIELDS(job_fields)};
 
-/* Moves text past a number. 0 for one that no Job has. */
-static int64_t take_number(const char **text)
-{
-	char *end;
-	long long number = strtoll(*text, &end, 10);
-
-	*text = end;
-	return number > 0 && number <= INT32_MAX ? number : 0;
-}
-
 /* Of a list such as "1,3-5". */
 static int64_t count_indexes(const char *text)
 {
 	int64_t n = 0;
 
 	while (text && *text >= '0' && *text <= '9') {
-		int64_t first = take_number(&text);
+		int64_t first = take_count(&text);
 		int64_t last = first;
 
 		if (*text == '-') {
 			text++;
-			last = take_number(&text);
+			last = take_count(&text);
 		}
 		n += last >= first ? last - first + 1 : 0;
 		text += *text == ',';
@@ -178,7 +168,7 @@ enum shk_status job_read(const struct spot *spot, const json_t *value,
 	    .resource_version = meta->resource_version,
 	    .set_key = job_set_key(spot->arena, &meta->labels),
 	    .size = count_pods(&draft, json_object_get(value, "status")),
-	    .n_set_jobs = n_jobs ? take_number(&n_jobs) : 0,
+	    .n_set_jobs = n_jobs ? take_count(&n_jobs) : 0,
 	    .is_indexed = shk_str_equals(draft.completion_mode, "Indexed"),
 	};
 	if (ret_job->set_key)

@@ -214,4 +214,17 @@ enum shk_status claim_template_read(const struct spot *spot, const json_t *value
 enum shk_status resource_quota_read(const struct spot *spot, const json_t *value,
 				    struct shk_resource_quota *ret_quota);
 
+/* Moves text past the digits. 0: there are none, or too many. */
+static inline int32_t take_count(const char **text)
+{
+	int32_t number = 0;
+
+	for (; **text >= '0' && **text <= '9'; ++*text) {
+		if (number >= INT32_MAX / 10)
+			return 0;
+		number = number * 10 + (**text - '0');
+	}
+	return number;
+}
+
 #endif

@@ -323,19 +323,6 @@ const char *pod_spec_nnodes(const json_t *spec)
 	return value;
 }
 
-/* Moves text past the digits. 0: there are none, or too many. */
-static int32_t take_number(const char **text)
-{
-	int32_t number = 0;
-
-	for (; **text >= '0' && **text <= '9'; ++*text) {
-		if (number >= INT32_MAX / 10)
-			return 0;
-		number = number * 10 + (**text - '0');
-	}
-	return number;
-}
-
 /* A StatefulSet may create each pod only once the previous one runs. */
 static void read_nnodes(const struct group_draft *draft, struct shk_pod_group *group)
 {
@@ -345,10 +332,10 @@ static void read_nnodes(const struct group_draft *draft, struct shk_pod_group *g
 
 	if (!text || shk_str_equals(draft->controller.kind, "StatefulSet"))
 		return;
-	least = most = take_number(&text);
+	least = most = take_count(&text);
 	if (*text == ':') {
 		text++;
-		most = take_number(&text);
+		most = take_count(&text);
 	}
 	group->has_invalid_nnodes =
 	    *text != '\0' || least < 1 || least > most || least > SHK_GROUP_SIZE_MAX;
