@@ -2,6 +2,7 @@ foreach name : ['config', 'explanation', 'holds', 'preempt', 'recall', 'reclaim'
   'reclaim_fit', 'reclaim_groups', 'reclaim_shares', 'reclaim_timing', 'publisher', 'service', 'waiting']
   test('unit/app/' + name,
     executable('test_app' + '_' + name, 'test_' + name + '.c',
-      include_directories: test_inc, link_with: state_fixture, dependencies: [app, dep_cmocka]),
+      include_directories: [test_inc, include_directories('../../../src/app')],
+      link_with: state_fixture, dependencies: [app, dep_cmocka]),
     suite: 'unit')
 endforeach

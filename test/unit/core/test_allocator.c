@@ -51,7 +51,7 @@ static struct shk_pod *holder(const char *name, const char *namespace_, const ch
 	struct shk_pod *pod = gpu_pod(name, namespace_, 0);
 
 	*result = (struct shk_device_result){
-	    strstr(device_name, "gpu") ? GPUS : SLICES, DRIVER, "n", device_name, 0, 0};
+	    strstr(device_name, "gpu") ? GPUS : SLICES, DRIVER, "n", device_name, 0, 0, 0};
 	town_give(&town, pod, result, 1);
 	return pod;
 }
