@@ -1,6 +1,7 @@
 """A guarantee is kept on GPUs that its owner can use, in clusters of several models, slices and replicas."""
 import pytest
 import shapes
+from test_dry_run import plan
 from test_guarantees import GPU, SLICE, policy, verdict
 from test_usable_guarantees import H200, SHARED, owner, pod, tenant
 from town import listed
@@ -74,3 +75,15 @@ def test_a_tenant_with_isolated_subtenants_shares_no_pool_with_its_trust_domain(
     keeper = owner("a", 3, trustDomain="d", subtenants={"by": "namespace", "isolate": True})
     daemon = make_daemon([shapes.time_sliced("n1", 4)], listed(keeper, tenant("b", trustDomain="d")))
     assert verdict(daemon, {SHARED: 1}, ns="b") == KEPT
+
+
+@pytest.mark.parametrize("guaranteed_on, evicts", [("2222", True), ("2223", False)])
+def test_replicas_on_other_nodes_are_evicted_only_if_that_opens_their_pool(make_daemon, guaranteed_on, evicts):
+    """The lender wants t0, whose free replicas k keeps. The only borrowed pod runs on t3."""
+    running = [pod(ns, f"{ns}{i}", 1, f"t{node}", SHARED, priority=1)
+               for ns, nodes in (("k", "0"), ("l", "1111"), ("b", guaranteed_on)) for i, node in enumerate(nodes)]
+    documents = listed(owner("k", 4, 0, SHARED, trustDomain="d"), owner("l", 8, 4, SHARED, trustDomain="d"), owner("b", 4, 0, SHARED))
+    daemon = make_daemon([*pools(4), *running, pod("b", "borrower", 1, "t3", SHARED)], documents,
+                         policy(preemption={"acrossDomains": True}), args=["--reclaim", "evict"])
+    report = plan(daemon, pod("l", "p", 1, resource=SHARED, nodeSelector={"kubernetes.io/hostname": "t0"}))
+    assert report["verdict"] == ("FitsWithPreemption" if evicts else "NoFit"), report

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "shikiri/base/sort.h"
+#include "shikiri/core/closure.h"
 
 #define MOST_VICTIMS ((size_t)256) /* that are tried, each with the rest of its group */
 
@@ -174,6 +175,33 @@ static struct shk_evictions return_unneeded(struct trial *trial)
 	return needed;
 }
 
+/* Whether the pods that remain keep every other trust domain off the victim's devices. */
+static bool stays_closed(const struct shk_view *view, const struct shk_alloc *victim)
+{
+	const struct shk_node *node = shk_view_node(view, victim->node);
+
+	for (size_t i = 0; i < node->base->n_pools; i++) {
+		if (shk_vector_get(&victim->resources, node->base->pools[i].resource) > 0 &&
+		    shk_pool_closure(view, node, i, NULL).barrier.level == SHK_LEVEL_MIG)
+			return true;
+	}
+	return false;
+}
+
+/* Once no borrower is left, a lender passes as a last resort, although it still takes what others
+ * keep. The victims' replacements could then return to the closed devices, and be evicted again. */
+static bool is_futile(const struct trial *trial, const struct shk_evictions *victims)
+{
+	struct shk_question question;
+
+	for (size_t i = 0; i < victims->n; i++) {
+		if (stays_closed(&trial->search->draft->view, victims->items[i].who->alloc))
+			return shk_reclaim_decide(trial->search, &trial->node, 1, &question)
+			    .verdicts->is_last_resort;
+	}
+	return false;
+}
+
 bool shk_remote_victims_find(struct search *search, uint32_t node,
 			     struct shk_evictions *ret_evictions)
 {
@@ -183,8 +211,13 @@ bool shk_remote_victims_find(struct search *search, uint32_t node,
 
 	list_candidates(&trial);
 	is_found = passes(&trial) || remove_enough(&trial, &search->member_arena);
-	if (is_found)
-		*ret_evictions = return_unneeded(&trial);
+	if (is_found) {
+		const struct shk_evictions victims = return_unneeded(&trial);
+
+		is_found = !is_futile(&trial, &victims);
+		if (is_found)
+			*ret_evictions = victims;
+	}
 	shk_draft_undo(search->draft, n_changes);
 	return is_found;
 }
