@@ -250,6 +250,9 @@ static const char *find_closure(const struct check *check, const struct unit *un
 	if (lends_node && unit->domain_by_name.n > 1)
 		return "a tenant with isolation: node lends, and other tenants' guaranteed pods "
 		       "may leave it no empty node; set its lendable to 0";
+	if (is_shared && unit->unlent < unit->guaranteed && unit->domain_by_name.n > 1)
+		return "replicas are lent, and a shared pool may not come back once a guaranteed "
+		       "pod of another trust domain runs in it; set lendable to 0";
 	if (is_shared && unit->unlent < unit->guaranteed &&
 	    !check->view->policy->preempt_across_domains)
 		return "replicas are lent, and reclaim empties another trust domain's shared pool "

@@ -70,13 +70,18 @@ func (s *referenceSite) grantAGuarantee() {
 	s.awaitBorrowed("team-b", "0")
 }
 
-// team-a has borrowed the second of the pool's nodes. The bed's oracle checks every device that a kubelet assigns.
+// inference keeps the second of its nodes until it lends it, and then takes it back from team-a.
+// The bed's oracle checks every device that a kubelet assigns.
 func (s *referenceSite) scaleThePool() {
 	s.submit("inference", "pool")
 	s.submit("team-b", "notebook")
 	s.submit("team-a", "pool", "replicas: 2", "replicas: 16")
 	s.awaitPods("team-a", "pool", "Running", 16)
 	s.submit("team-a", "notebook")
+	s.awaitWaiting("QuotaBorrowUnavailable")
+	unit := map[string]string{"rename-off": "nvidia.com/gpu/L40S", "rename-on": "nvidia.com/gpu.shared"}[s.variant]
+	s.curl("PATCH", "/tenants/inference/quota?reason=test", fmt.Sprintf(`{"spec": {%q: {"lendable": 16}}}`, unit))
+	expectText(s.T, s.warnings(), "may not come back")
 	s.awaitPods("team-a", "notebook", "Running", 1)
 	s.kubectl("-n", "inference", "scale", "deployment", "pool", "--replicas=20")
 	s.awaitPods("inference", "pool", "Running", 20)

@@ -268,7 +268,10 @@ static void pods_can_close_a_pool_or_node_that_a_guarantee_needs(void **state)
 	b = guarantee(&town, "b", "b", SHARED, 4);
 	expect(&town, SHK_RISK_CLOSURE, NULL);
 	a->quota->lendable = UNITS(8);
+	expect(&town, SHK_RISK_CLOSURE, "may not come back");
+	b->quota->guaranteed = 0;
 	expect(&town, SHK_RISK_CLOSURE, "preemption.acrossDomains");
+	b->quota->guaranteed = UNITS(4);
 	a->quota->lendable = UNITS(4);
 	expect(&town, SHK_RISK_CLOSURE, "guarantee and lend multiples of 8");
 	a->quota->unit = b->quota->unit = GPU;

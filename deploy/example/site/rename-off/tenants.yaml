@@ -1,6 +1,6 @@
 # Each guarantee names one kind of device, and one ceiling above their sum limits the total.
 # Replicas are guaranteed in whole nodes of 16, because each tenant is its own trust domain.
-# inference can count only on the 16 that it does not lend (docs/guide/tenants.md#limits).
+# No tenant lends replicas, because a lent shared pool may not come back (docs/guide/tenants.md#limits).
 apiVersion: shikiri.dev/v1
 kind: Tenant
 metadata: {name: team-a}
@@ -31,4 +31,4 @@ spec:
   namespaces: [inference]
   quota:
     gpuEquivalents: {ceiling: 12}
-    nvidia.com/gpu/L40S: {guaranteed: 32, lendable: 16, ceiling: unlimited}
+    nvidia.com/gpu/L40S: {guaranteed: 32, ceiling: unlimited}
