@@ -201,7 +201,8 @@ def test_an_adapter_keeps_its_attributes_while_it_is_allocated(world):
     daemon = world.start(documents=tenants(owed=1))
     world.api.change("resourceslices", "b-channels", withdraw)
     world.api.create(shapes.resource_slice("later", [shapes.device(0)]))
-    eventually(lambda: daemon.admin.get(API + "/nodes/later").json()["status"]["pools"], "both slices were seen")
+    eventually(lambda: (node := daemon.admin.get(API + "/nodes/later")).status == 200 and node.json()["status"]["pools"],
+               "both slices were seen")
     pod, claim = with_adapter("owed", "blue", f"has(device.attributes['{CHANNELS}'].id) && {NAMED}", schedulerName="shikiri")
     pod["status"]["conditions"] = [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}]
     world.api.create_all([claim, pod])

@@ -110,6 +110,7 @@ def test_it_says_in_words_what_is_guaranteed_available_borrowed_and_pending(worl
     shared, = [node["metadata"] for node in world.api.objects("nodes") if SHARED in node["status"]["allocatable"]]
     world.api.set_node(shared["name"], labels={product: "NVIDIA-L4-SHARED"})
     world.daemon(args=ON, documents=tenant("vision", namespaces=["vision-train", "vision-serve"], quota=quota)).start()
+    eventually(lambda: "jobs ahead" in str(status(world, "vision-train")["summary"]), "the pods are in the queue")
     found = status(world, "vision-train", pendingPods=2)
     assert found["quota"] == "total 17/-/20, gpu/H100 17/8/-, mig-1g.10gb 0/-/2"
     assert found["borrowingWorkloads"] == [{"workload": "Pod/thesis", "pods": 1, "borrowed": "8"}]

@@ -95,7 +95,8 @@ def test_a_full_volume_accepts_only_a_policy(world, volume, two_days):
     assert daemon.admin.post(API + "/apply", DOMAIN, "application/yaml").status == 503
     assert resize(64).returncode == 0
     daemon.wait_ready()
-    assert (folder / "ledger.db.reserve").stat().st_size == 16 << 20
+    reserve = folder / "ledger.db.reserve"
+    eventually(lambda: reserve.exists() and reserve.stat().st_size == 16 << 20, "the reserve is restored")
     assert get(daemon, "/policy")["spec"]["ledger"]["keep"] == "744h"
 
 

@@ -109,6 +109,10 @@ def test_a_replacement_joins_the_running_members(tmp_path, running, expected):
     assert nodes_of(offline(tmp_path, [*cluster(SITE), survivor], member("new", 2))) == expected
 
 
+def wait_explained(daemon, pod, words):
+    live.eventually(lambda: words in inferred.explain(daemon, pod), lambda: f"{words} in {inferred.explain(daemon, pod)}")
+
+
 def set_zones(world, zones):
     for name, zone in zip(CARDS, zones, strict=True):
         world.api.change("nodes", name, lambda node, zone=zone: node["metadata"]["labels"].update({ZONE: zone}))
@@ -120,9 +124,9 @@ def test_filter_keeps_members_and_replacements_in_the_domain_that_explain_names(
     pods = inferred.job(world, "train", JOB_SET("train"))
     daemon = inferred.serve(world)
     inferred.wait_code(daemon, pods[0], "Fits")
-    assert f"JobSet/train are planned in {ZONE}=a" in inferred.explain(daemon, pods[0])
+    wait_explained(daemon, pods[0], f"JobSet/train are planned in {ZONE}=a")
     inferred.start(daemon, pods)
-    assert f"JobSet/train run in {ZONE}=a" in inferred.explain(daemon, pods[0])
+    wait_explained(daemon, pods[0], f"JobSet/train run in {ZONE}=a")
     freed = world.node_of(pods[1])
     world.api.kubelet.terminate(NS, "train-1")
     replacement = inferred.create(world, "train-2", JOB_SET("train"))
@@ -139,14 +143,14 @@ def test_a_group_starts_elsewhere_if_kube_scheduler_refuses_a_node(world, refuse
     for pod in pods:
         live.eventually(lambda pod=pod: daemon.passes(pod, offered), "the member passes")
         offered.remove(daemon.schedule(pod, offered))
-    assert f"run across 2 domains of {ZONE}" in inferred.explain(daemon, pods[0])
+    wait_explained(daemon, pods[0], f"run across 2 domains of {ZONE}")
 
 
 def test_an_inferred_group_waits_for_the_level_that_it_requires(world):
     set_zones(world, "abc")
     pods = inferred.job(world, "train", JOB_SET("train") | {"annotations": {f"{GROUP}-topology": ZONE}})
     daemon = inferred.serve(world)
-    assert inferred.codes(daemon, pods[0]) == "GroupDoesNotFit"
+    inferred.wait_code(daemon, pods[0], "GroupDoesNotFit")
     set_zones(world, "aba")
     inferred.start(daemon, pods)
     assert sorted(map(world.node_of, pods)) == ["cards-a", "cards-c"]
@@ -159,4 +163,5 @@ def test_a_required_label_that_no_node_has_is_named(world, tmp_path, label):
     set_zones(world, "abc")
     pods = inferred.job(world, "train", JOB_SET("train") | {"annotations": {f"{GROUP}-topology": label}})
     daemon = inferred.serve(world)
+    inferred.wait_code(daemon, pods[0], "GroupDoesNotFit")
     assert (says in inferred.explain(daemon, pods[0])) == (label != ZONE)

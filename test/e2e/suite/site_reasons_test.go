@@ -17,6 +17,7 @@ func (s *referenceSite) giveOneReason() {
 	s.awaitPods("team-b", "offline", "Running", 1)
 	s.submit("team-b", "large")
 	s.awaitPods("team-b", "large", "Running", 1)
+	s.JudgeLedger()
 	expectText(s.T, s.curl("POST", "/dry-runs?namespace=team-a", s.manifest("large")), "after reclaim evicts 1 pod")
 
 	s.curl("POST", "/priority-bands", "{metadata: {name: all}, spec: {minPriority: 0, maxPriority: 1000000000, reclaimable: false}}")
