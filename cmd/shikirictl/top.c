@@ -429,7 +429,8 @@ const struct cli_verb cli_verb_top = {
     .arguments = "[tenants|nodes|pods] | subtenants [TENANT]",
     .summary = "Show GPU usage by tenant, subtenant or node, or measured activity by pod",
     .more = "Tenants that need attention come first. A tenant is starved if it has Pending pods "
-	    "and uses less than its deliverable guarantee.",
+	    "and uses less than its deliverable guarantee, or if a pod within its guarantee lacks "
+	    "room.",
     .examples = "top\n"
 		"top subtenants course\n"
 		"top nodes --watch",

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "bypass_breaches.h"
+#include "shikiri/app/workloads.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/mirror/storage.h"
@@ -106,20 +107,41 @@ static void put_list(const struct shk_warnings *found, const char *key, struct s
 	shk_json_array_end(json);
 }
 
+static struct shk_map list_blocked_tenants(const struct shk_pending_plan *plan,
+					   struct shk_arena *arena)
+{
+	struct shk_map tenants;
+
+	shk_map_init(&tenants, arena, 0);
+	for (size_t i = 0; i < plan->n_entries; i++) {
+		const struct shk_entry *entry = plan->entries[i];
+
+		if (entry->is_entitled && entry->state == SHK_ENTRY_BLOCKED)
+			(void)shk_map_number(&tenants, shk_arena_strdup(arena, entry->tenant));
+	}
+	return tenants;
+}
+
+struct shk_map shk_service_blocked_tenants(const struct shk_service *service,
+					   const struct shk_edition *edition,
+					   struct shk_arena *arena)
+{
+	const struct shk_pending_plan *plan = shk_planner_current(service->planner, edition);
+	const struct shk_map tenants = list_blocked_tenants(plan, arena);
+
+	shk_pending_plan_unref(plan);
+	return tenants;
+}
+
 void shk_service_warnings(const struct shk_service *service, const struct shk_edition *edition,
 			  struct shk_arena *arena, struct shk_json *json)
 {
 	static const char *const lists[] = {"documents", "ineffectiveLimits", "waitingLenders",
 					    "guaranteesAtRisk", "guaranteesUnmet"};
 	const struct shk_pending_plan *plan = shk_planner_current(service->planner, edition);
+	const struct shk_map waiting = list_blocked_tenants(plan, arena);
 	struct shk_warnings found;
-	struct shk_map waiting;
 
-	shk_map_init(&waiting, arena, 0);
-	for (size_t i = 0; i < plan->n_entries; i++) {
-		if (plan->entries[i]->is_entitled && plan->entries[i]->state == SHK_ENTRY_BLOCKED)
-			(void)shk_map_number(&waiting, plan->entries[i]->tenant);
-	}
 	found = shk_edition_warnings(edition, service->config->reclaim != SHK_RECLAIM_EVICT,
 				     &waiting, shk_clock_wall_s(), arena);
 	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++)

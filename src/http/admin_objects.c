@@ -7,6 +7,7 @@
 #include "handlers.h"
 #include "paging.h"
 #include "router.h"
+#include "shikiri/app/workloads.h"
 #include "shikiri/wire/edit.h"
 #include "shikiri/wire/report.h"
 
@@ -48,6 +49,7 @@ struct scene {
 	const struct shk_edition *edition; /* reference */
 	struct shk_quota_totals *totals;   /* NULL: the cluster isn't known */
 	struct shk_pending_counts pending; /* only where tenants are shown */
+	struct shk_map blocked;            /* likewise */
 };
 
 static struct scene scene_open(struct shk_exchange *x)
@@ -60,6 +62,8 @@ static struct scene scene_open(struct shk_exchange *x)
 		    shk_quota_totals_new(shk_service_view(scene.edition), &moment, &x->arena);
 	if (strcmp(x->route->schema, "Tenant") == 0)
 		scene.pending = shk_service_pending_counts(scene.edition, &x->arena);
+	if (scene.totals && scene.pending.index.n > 0)
+		scene.blocked = shk_service_blocked_tenants(x->service, scene.edition, &x->arena);
 	return scene;
 }
 
@@ -82,7 +86,8 @@ static void show(const struct scene *scene, const struct subject *subject,
 		shk_report_quota(scene->totals, &document->tenant, json, NULL);
 	else if (subject->kind == SHK_DOCUMENT_TENANT)
 		shk_report_tenant(scene->totals, &document->tenant,
-				  count_pending(scene, document->name), json, NULL);
+				  count_pending(scene, document->name),
+				  shk_map_find(&scene->blocked, document->name, NULL), json, NULL);
 	else
 		shk_report_document(document, json, NULL);
 }

@@ -82,9 +82,11 @@ function problemsOf(tenant) {
   const { state, pendingPods, overCeiling } = tenant.status;
   const { name, used, guaranteed } = mainLimit(tenant);
   const percent = budgetPercent(tenant) ?? 0;
+  const usage = Number(used) < Number(guaranteed)
+    ? `${amount(used)} of its ${amount(guaranteed)} guaranteed ${unit(name)}`
+    : "less than one of its guarantees";
   return [
-    state === "starved" && ` is starved: it uses ${amount(used)} of its ${amount(guaranteed)} guaranteed ` +
-      `${unit(name)}, and has ${count(pendingPods, "Pending pod")}`,
+    state === "starved" && ` is starved: it uses ${usage}, and has ${count(pendingPods, "Pending pod")}`,
     overCeiling && " is over its ceiling",
     percent >= 100 ? " has spent its budget, so its new pods stay Pending"
       : percent >= NEARLY_SPENT_PERCENT && ` has spent ${percent} % of its budget`,

@@ -535,7 +535,7 @@ static void put_total(const struct shk_guarantee_total total, struct shk_json *j
 }
 
 static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_tenant *tenant,
-			      int64_t pending_pods, struct shk_json *json)
+			      int64_t pending_pods, bool is_blocked, struct shk_json *json)
 {
 	const struct shk_view *view = totals->common.view;
 	size_t n;
@@ -546,7 +546,8 @@ static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_
 
 	for (size_t i = 0; i < n; i++)
 		over_ceiling = over_ceiling || standings[i].over_ceiling;
-	if (pending_pods > 0 && is_below_guarantee(books, tenant->name, standings, n))
+	if (pending_pods > 0 &&
+	    (is_blocked || is_below_guarantee(books, tenant->name, standings, n)))
 		state = "starved";
 	else if (over_ceiling)
 		state = "over ceiling";
@@ -572,7 +573,8 @@ static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_
 }
 
 void shk_report_tenant(struct shk_quota_totals *totals, const struct shk_tenant *tenant,
-		       int64_t pending_pods, struct shk_json *json, const char *key)
+		       int64_t pending_pods, bool is_blocked, struct shk_json *json,
+		       const char *key)
 {
 	shk_json_object(json, key);
 	put_document_metadata(tenant->name, &tenant->meta, &tenant->labels, json);
@@ -581,7 +583,7 @@ void shk_report_tenant(struct shk_quota_totals *totals, const struct shk_tenant 
 	shk_json_object_end(json);
 	shk_json_object(json, "status");
 	if (totals)
-		put_tenant_status(totals, tenant, pending_pods, json);
+		put_tenant_status(totals, tenant, pending_pods, is_blocked, json);
 	shk_json_object_end(json);
 	shk_json_object_end(json);
 }

@@ -6,7 +6,7 @@ import harness
 import shapes
 from test_explain_guarantees import EVICT, explain
 from test_quota_status import cli
-from test_usable_guarantees import pod, tenant, victims
+from test_usable_guarantees import pod, tenant, victims, waiting
 from town import band, listed
 
 SITE = harness.ROOT / "deploy/example/site"
@@ -92,3 +92,13 @@ def test_explain_says_that_a_general_guarantee_closes_a_pool(make_daemon, unit, 
     answer = explain(daemon).json()
     assert answer["code"] == "QuotaBorrowUnavailable" and "keeper" not in answer["detail"]
     assert ("moving those guarantees" in answer["detail"]) == (unit == "gpuEquivalents")
+
+
+@pytest.mark.parametrize("node, state", [("h100", "starved"), ("a100", "waits")])
+def test_a_tenant_is_starved_of_one_of_its_guarantees(make_daemon, node, state):
+    quota = {f"nvidia.com/gpu/{model}": {"guaranteed": 8, "lendable": 8, "ceiling": "unlimited"} for model in ("H100", "A100")}
+    cluster = [shapes.cards("h100"), shapes.cards("a100", 8, shapes.A100), pod("l", "own", 8, "a100"), pod("b", "borrower", 8, "h100"),
+               pod("l", "p", 1, nodeSelector={"kubernetes.io/hostname": node})]
+    daemon = make_daemon(cluster, listed(tenant("l", quota), tenant("b")))
+    waiting(daemon, "p")
+    assert daemon.admin.get(harness.API + "/tenants/l").json()["status"]["state"] == state

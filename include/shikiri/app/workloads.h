@@ -46,4 +46,9 @@ void shk_service_find_ended_pod(struct shk_service *service, const char *namespa
 bool shk_service_explain_ended(const struct shk_edition *edition, const struct shk_ended_pod *pod,
 			       struct shk_arena *arena, struct shk_explanation *ret_explanation);
 
+/* The names of the tenants that have a Pending workload within their guarantee that lacks room. */
+struct shk_map shk_service_blocked_tenants(const struct shk_service *service,
+					   const struct shk_edition *edition,
+					   struct shk_arena *arena);
+
 #endif

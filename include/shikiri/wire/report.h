@@ -29,9 +29,11 @@ void shk_report_document(const struct shk_document *document, struct shk_json *j
 
 /* metadata, spec, status (namespaces, unguarded, used, borrowed, lent, overCeiling, deliverable,
  * allocations, pendingPods, state); used, borrowed, lent and deliverable are objects by unit.
+ * is_blocked: one of its Pending pods is within its guarantee, and lacks room.
  * totals NULL, here and below: it isn't known who uses what, and status has nothing in it. */
 void shk_report_tenant(struct shk_quota_totals *totals, const struct shk_tenant *tenant,
-		       int64_t pending_pods, struct shk_json *json, const char *key);
+		       int64_t pending_pods, bool is_blocked, struct shk_json *json,
+		       const char *key);
 /* metadata, spec {unit: {guaranteed, ceiling, lendable}}, status {unit: {used, borrowed, lent,
  * overCeiling, deliverable, room}}. */
 void shk_report_quota(struct shk_quota_totals *totals, const struct shk_tenant *tenant,

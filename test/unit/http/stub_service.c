@@ -198,6 +198,15 @@ struct shk_pending_counts shk_service_pending_counts(const struct shk_edition *e
 	return (struct shk_pending_counts){.index.arena = arena};
 }
 
+struct shk_map shk_service_blocked_tenants(const struct shk_service *service,
+					   const struct shk_edition *edition,
+					   struct shk_arena *arena)
+{
+	(void)service;
+	(void)edition;
+	return (struct shk_map){.arena = arena};
+}
+
 const char *shk_service_apply_conflict(const struct shk_edition *edition)
 {
 	(void)edition;

@@ -285,7 +285,7 @@ const char *fixture_describe(const struct shk_edition *edition, struct shk_arena
 
 		tenant.meta = (struct shk_object_meta){0}; /* likewise */
 		shk_report_tenant(shk_quota_totals_new(&edition->view, &moment, arena), &tenant, 0,
-				  &json, NULL);
+				  false, &json, NULL);
 	}
 	shk_json_array_end(&json);
 	text = shk_arena_strdup(arena, out.data);

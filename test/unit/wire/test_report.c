@@ -257,7 +257,8 @@ static void test_tenant(void **state)
 	moment = moment_of(scene);
 	begin(scene);
 	shk_report_tenant(shk_quota_totals_new(&town->draft.view, &moment, &scene->arena),
-			  shk_tenancy_tenant(&town->tenancy, "speech"), 0, &scene->json, NULL);
+			  shk_tenancy_tenant(&town->tenancy, "speech"), 0, false, &scene->json,
+			  NULL);
 
 	const struct shk_value *root = read_back(scene);
 
@@ -291,7 +292,8 @@ static void test_use_at_several_priorities(void **state)
 	moment = moment_of(scene);
 	begin(scene);
 	shk_report_tenant(shk_quota_totals_new(&town->draft.view, &moment, &scene->arena),
-			  shk_tenancy_tenant(&town->tenancy, "speech"), 0, &scene->json, NULL);
+			  shk_tenancy_tenant(&town->tenancy, "speech"), 0, false, &scene->json,
+			  NULL);
 
 	const struct shk_value *used = shk_value_path(read_back(scene), "status.used");
 
@@ -322,7 +324,8 @@ static void test_namespaces_by_selector(void **state)
 	moment = moment_of(scene);
 	begin(scene);
 	shk_report_tenant(shk_quota_totals_new(&town->draft.view, &moment, &scene->arena),
-			  shk_tenancy_tenant(&town->tenancy, "vision"), 0, &scene->json, NULL);
+			  shk_tenancy_tenant(&town->tenancy, "vision"), 0, false, &scene->json,
+			  NULL);
 	expect_json(shk_value_path(read_back(scene), "status.namespaces"), "[\"a-ns\",\"z-ns\"]");
 }
 
