@@ -4,8 +4,9 @@ const char *shk_layout_obstacle_text(enum shk_layout_obstacle obstacle)
 {
 	static const char *const texts[] = {
 	    [SHK_LAYOUT_NO_OBSTACLE] = "",
-	    [SHK_LAYOUT_UNSUPPORTED] = "its nodes are out of service, lack the mixed MIG strategy, "
-				       "or have shared, faulty or DRA devices",
+	    [SHK_LAYOUT_UNSUPPORTED] =
+		("its nodes are out of service, lack the mixed MIG strategy, "
+		 "or have shared, faulty or DRA devices"),
 	    [SHK_LAYOUT_IMPLAUSIBLE] = "the layout's resources do not match its nodes' GPUs",
 	    [SHK_LAYOUT_MODE_CHANGE] = "the MigPool does not set allowModeChange",
 	    [SHK_LAYOUT_FAILED] =
@@ -14,8 +15,8 @@ const char *shk_layout_obstacle_text(enum shk_layout_obstacle obstacle)
 	    [SHK_LAYOUT_DWELLS] = "its nodes have not kept their layout for the MigPool's minDwell",
 	    [SHK_LAYOUT_NEEDED] = "other Pending pods need its nodes",
 	    [SHK_LAYOUT_KEPT] = "a guarantee keeps the devices of the present layout",
-	    [SHK_LAYOUT_USELESS] = "quota, the pod's other requirements or its group would still "
-				   "keep it from starting",
+	    [SHK_LAYOUT_USELESS] = ("quota, the pod's other requirements or its group would still "
+				    "keep it from starting"),
 	};
 
 	return texts[obstacle];

@@ -150,6 +150,18 @@ static bool tells_resources_apart(const struct shk_vacancy *vacancy)
 	return kept->has_unshared || (names_resource && !is_resource(&vacancy->measure));
 }
 
+static void open_stock(struct shk_vacancy *vacancy, const struct shk_account *stock,
+		       const char *domain)
+{
+	const struct shk_books *books = vacancy->view->books;
+	size_t group =
+	    shk_vacancy_group(vacancy, books->names[stock->model], shk_books_pool(books, stock));
+	const struct shk_closure open = {.is_disguised = stock->priority > 0,
+					 .free.resource = books->names[stock->unit]};
+
+	open_empty(vacancy, key_of(vacancy, group, &open), domain);
+}
+
 static void open_enclosures(struct shk_vacancy *vacancy, const struct shk_kept *kept,
 			    const char *domain)
 {
@@ -163,15 +175,8 @@ static void open_enclosures(struct shk_vacancy *vacancy, const struct shk_kept *
 	by_resource = tells_resources_apart(vacancy);
 	for (uint32_t i = 0; i < vacancy->n_groups && !by_resource; i++)
 		open_empty(vacancy, (struct shk_enclosure){.group = i}, domain);
-	for (size_t i = 0; i < books->by_disguise.n_accounts && by_resource; i++) {
-		const struct shk_account *stock = &books->by_disguise.accounts[i];
-		size_t group = shk_vacancy_group(vacancy, books->names[stock->model],
-						 shk_books_pool(books, stock));
-		const struct shk_closure open = {.is_disguised = stock->priority > 0,
-						 .free.resource = books->names[stock->unit]};
-
-		open_empty(vacancy, key_of(vacancy, group, &open), domain);
-	}
+	for (size_t i = 0; i < books->by_disguise.n_accounts && by_resource; i++)
+		open_stock(vacancy, &books->by_disguise.accounts[i], domain);
 	for (size_t i = 0; i < closures->n; i++) {
 		const struct shk_closure *one = &closures->items[i];
 		struct shk_enclosure key =
