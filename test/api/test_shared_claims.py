@@ -52,7 +52,8 @@ def test_a_trial_that_is_undone_charges_a_claim_once(make_daemon):
     daemon = make_daemon(cluster(a=[shapes.device(0)]) + group(0, 0), limited(9), args=["--reclaim", "evict"])
     pods = [member(name, 2, ns="red", priority=9) for name in "pq"]
     report = plan(daemon, {"apiVersion": "v1", "kind": "List", "items": pods})
-    assert "only 1 of 2 pods" in report["pods"][0]["detail"]
+    assert plan(daemon, member("p", 1, ns="red", priority=9))["pods"][0]["verdict"] == "FitsWithPreemption"
+    assert "only 0 of 2 pods" in report["pods"][0]["detail"]
     assert {row["after"] for row in report["quota"]} == {"1"}
 
 
