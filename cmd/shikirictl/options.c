@@ -19,7 +19,7 @@ const struct cli_option cli_global_options[] = {
     {"no-headers", 0, NULL, "Omit table headers"},
     {"color", 0, "WHEN", "Use color: auto, always or never. NO_COLOR is honored"},
     {"timeout", 0, "DURATION",
-     "Time limit for each request. Default: 30s, except for ledger, usage and waste"},
+     "Limit each request. Default: 30s; none for ledger, usage and waste"},
     {"help", 'h', NULL, "Show help for the command"},
     {"version", 0, NULL, "Print the version"},
 };
