@@ -91,8 +91,8 @@ static void many_tenants_and_units_grow_the_books(void **state)
 {
 	struct shk_arena arena;
 	struct shk_books books;
-	char tenant[50][8];
-	char resource[50][32];
+	char tenant[50][16];
+	char resource[50][40];
 
 	(void)state;
 	shk_arena_init(&arena, 0);

@@ -440,7 +440,7 @@ static void other_refusals_rest_no_node(void **state)
 static void a_tenant_closes_a_node_to_others_once(void **state)
 {
 	struct live *l = *state;
-	char uid[8];
+	char uid[16];
 
 	live_pod(l, SHK_FACT_PUT, "a9", GPU, NULL, NULL); /* of audio; the refused are of vision */
 	live_pod(l, SHK_FACT_PUT, "p9", GPU, NULL, NULL);
