@@ -26,7 +26,7 @@ static void check(enum shk_status status, const struct shk_error *err)
 	if (status == SHK_OK)
 		return;
 	(void)fprintf(stderr, "make_ledger: %s\n", err->text);
-	exit(1);
+	_Exit(1);
 }
 
 /* Twenty tenants with three namespaces each. The first tenant has 30 % of the pods. */

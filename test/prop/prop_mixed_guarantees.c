@@ -210,6 +210,23 @@ static int64_t unused_of(const struct scene *scene, const struct usage *usage, i
 	return unused;
 }
 
+/* What is free for the tenant on those kinds of node. No node is counted twice. */
+static int64_t count_room(const struct scene *scene, const struct usage *usage, int tenant,
+			  unsigned kinds, unsigned *counted)
+{
+	int64_t sum = 0;
+
+	for (size_t k = 0; k < scene->town.n_nodes; k++) {
+		int64_t room = kinds & 1U << scene->nodes[k] && !(*counted & 1U << k)
+				   ? free_for(scene, usage, tenant, k)
+				   : 0;
+
+		sum += room;
+		*counted |= room > 0 ? 1U << k : 0;
+	}
+	return sum;
+}
+
 /* Each digit of the cut leaves a tenant out (0), takes it (1), or takes what exceeds its ceiling
  * (2). */
 static int64_t shortfall_of(const struct scene *scene, const struct usage *usage, int cut,
@@ -230,14 +247,7 @@ static int64_t shortfall_of(const struct scene *scene, const struct usage *usage
 		       (with_lent && owner->own != REPLICAS ? 0 : owner->lendable);
 		if (cut % 3 == 2)
 			sum -= owner->ceiling - used_on(scene, usage, i, owner->capped);
-		for (size_t k = 0; k < scene->town.n_nodes; k++) {
-			int64_t room = kinds & 1U << scene->nodes[k] && !(counted & 1U << k)
-					   ? free_for(scene, usage, i, k)
-					   : 0;
-
-			sum -= room;
-			counted |= room > 0 ? 1U << k : 0;
-		}
+		sum -= count_room(scene, usage, i, kinds, &counted);
 	}
 	return sum;
 }

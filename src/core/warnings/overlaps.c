@@ -108,7 +108,7 @@ static void add_tenant(struct shk_overlaps *overlaps, const struct shk_view *vie
 		const struct shk_quota_entry *entry = &tenant->quota[i];
 		int64_t amount = shk_quota_guaranteed(view->tenancy, tenant, entry, now_s);
 		uint64_t covered = amount > 0 ? covered_by(inventory, entry->unit) : 0;
-		struct set *set = covered & usable ? open_set(overlaps, covered & usable) : NULL;
+		struct set *set = (covered & usable) ? open_set(overlaps, covered & usable) : NULL;
 
 		if (!set)
 			continue;

@@ -127,7 +127,7 @@ static void the_days_of_a_key_follow_each_other(void **state)
 	fixture_begin(f);
 	for (int i = 0; i < N_DAYS * N_SUBJECTS; i++) {
 		int subject = i * 7 % N_SUBJECTS;
-		int64_t from_s = NOW + i / N_SUBJECTS * 2 * SHK_DAY_S;
+		int64_t from_s = NOW + (int64_t)(i / N_SUBJECTS) * 2 * SHK_DAY_S;
 		const struct shk_activity row = {
 		    .kind = subject < 128 ? SHK_ACTIVITY_IDLE : SHK_ACTIVITY_SIZED,
 		    .tenant = subject < 70 ? "Z" : "a",
