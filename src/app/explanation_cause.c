@@ -77,7 +77,7 @@ static const char *tell_spent_budget(const struct inquiry *q)
 		return NULL;
 	question.all_reasons = true;
 	shk_decide(&q->edition->view, &q->moment, &question, q->arena, &decision);
-	return decision.verdicts->reasons & spent
+	return (decision.verdicts->reasons & spent)
 		   ? "A spent budget would stop the pod even on an empty node (BudgetSpent)"
 		   : NULL;
 }

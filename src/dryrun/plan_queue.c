@@ -135,7 +135,7 @@ static const bool *find_withheld(struct planner *planner, struct shk_question *q
 	bool *is_withheld = SHK_NEW_ARRAY(planner->arena, question->n, bool);
 
 	question->is_deferred = open_nodes(planner, question, SHK_ENTITLED_NOT, is_withheld);
-	if (!planner->passes_no_reservation && !memchr(is_withheld, false, question->n))
+	if (!planner->passes_no_reservation && !memchr(is_withheld, 0, question->n))
 		open_reserved_nodes(planner, question, is_withheld);
 	return is_withheld;
 }

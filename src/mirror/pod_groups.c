@@ -354,6 +354,8 @@ static bool joins_late(const struct shk_edition *edition, const struct shk_pod *
 void shk_world_group_member(struct shk_world *world, const struct shk_pod_object *old,
 			    struct shk_pod_object *pod)
 {
+	const char *uid = pod ? pod->pod.uid : old->pod.uid;
+
 	if (!pod)
 		remember_success(world->next, &old->pod);
 	else if (old && old != pod)
@@ -361,8 +363,8 @@ void shk_world_group_member(struct shk_world *world, const struct shk_pod_object
 	if (pod && !old)
 		note_cpu_member(world, &pod->pod);
 	shk_world_count_loss(world, old ? &old->pod : NULL, pod ? &pod->pod : NULL);
-	shk_world_sum_pod(world, pod ? pod->pod.uid : old->pod.uid, pod ? &pod->pod : NULL);
-	follow_gpu_member(world, pod ? pod->pod.uid : old->pod.uid, pod);
+	shk_world_sum_pod(world, uid, pod ? &pod->pod : NULL);
+	follow_gpu_member(world, uid, pod);
 }
 
 /* --- in the edition -------------------------------------------------------------------------- */

@@ -5,6 +5,7 @@
 #include "mig_offers.h"
 #include "shikiri/base/setting_names.h"
 #include "shikiri/base/sort.h"
+#include "shikiri/base/units.h"
 
 #define MAX_ITEMS ((size_t)1000)
 
@@ -158,7 +159,7 @@ static bool reduce_to_excess(struct item *item)
 
 static void keep_largest(struct shk_waste *waste)
 {
-	size_t n = waste->n_items < MAX_ITEMS ? waste->n_items : MAX_ITEMS;
+	size_t n = (size_t)shk_min((int64_t)waste->n_items, MAX_ITEMS);
 	struct shk_arena strings = {0};
 
 	shk_sort(waste->items, waste->n_items, n, sizeof *waste->items, largest_first);

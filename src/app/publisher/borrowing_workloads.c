@@ -61,5 +61,7 @@ struct shk_borrowing_workloads shk_borrowing_workloads_in(struct shk_borrowing_w
 	}
 	while (to < all.n && strcmp(all.items[to].namespace_, namespace_) == 0)
 		to++;
-	return (struct shk_borrowing_workloads){&all.items[from], to - from};
+	all.items += from;
+	all.n = to - from;
+	return all;
 }
