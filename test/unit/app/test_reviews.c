@@ -148,7 +148,7 @@ static void rights_are_remembered_with_their_namespace(void **state)
 static void what_is_needed_at_once_stays(void **state)
 {
 	struct shk_reviews *reviews = shk_reviews_new();
-	char token[16];
+	char token[24];
 	const struct shk_caller_question asked = {.token = token};
 
 	(void)state;

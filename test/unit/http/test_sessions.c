@@ -144,7 +144,7 @@ static void the_oldest_of_a_thousand_goes(void **state)
 {
 	struct shk_sessions *sessions = shk_sessions_new();
 	static char names[1001][SHK_SESSION_NAME_SIZE];
-	char user[16];
+	char user[24];
 
 	(void)state;
 	for (int i = 0; i < 1001; i++) {
