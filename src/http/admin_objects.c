@@ -71,7 +71,9 @@ static int64_t count_pending(const struct scene *scene, const char *tenant)
 {
 	uint32_t at;
 
-	return shk_map_find(&scene->pending.index, tenant, &at) ? scene->pending.pods[at] : 0;
+	if (!scene->pending.pods || !shk_map_find(&scene->pending.index, tenant, &at))
+		return 0;
+	return scene->pending.pods[at];
 }
 
 static void scene_close(const struct scene *scene)

@@ -354,10 +354,11 @@ static bool joins_late(const struct shk_edition *edition, const struct shk_pod *
 void shk_world_group_member(struct shk_world *world, const struct shk_pod_object *old,
 			    struct shk_pod_object *pod)
 {
-	const char *uid = pod ? pod->pod.uid : old->pod.uid;
+	const struct shk_pod *latest = &(pod ? pod : old)->pod;
+	const char *uid = latest->uid;
 
 	if (!pod)
-		remember_success(world->next, &old->pod);
+		remember_success(world->next, latest);
 	else if (old && old != pod)
 		pod->pod.has_joined_late = joins_late(world->next, &old->pod, pod->pod.group);
 	if (pod && !old)
