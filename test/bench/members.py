@@ -56,7 +56,7 @@ def main() -> int:
         api.people.tokens = {user: {"username": user, "uid": user, "groups": []} for user in users}
         api.people.grants = {(user, "create", "pods", random.Random(i).choice(NAMESPACES)) for i, user in enumerate(users)}
         flags = ["--kubeconfig", str(api.write_kubeconfig(f"{folder}/kubeconfig")), "--auth", "kube", "--ledger", ":memory:"]
-        with Daemon(folder, None, "\n---\n".join(map(json.dumps, tenants)), args=flags) as daemon, ThreadPoolExecutor(len(users)) as pool:
+        with Daemon(folder, None, "".join(f"---\n{json.dumps(one)}\n" for one in tenants), args=flags) as daemon, ThreadPoolExecutor(len(users)) as pool:
             for _ in range(60):
                 if is_served(daemon, users[0]):
                     break
