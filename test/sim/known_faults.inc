@@ -10,3 +10,5 @@
   .seeds={1616}, .kept={1616}},
 {"false-split", "A group that has waited for queue.reserveAfter is split as soon as a MIG layout change closes a node",
   .seeds={1379}},
+{"kept-guarantee", "The oracle expects a guarantee to be kept beyond its tenant's ceiling in another unit",
+  .seeds={3267}},
