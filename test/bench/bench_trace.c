@@ -18,13 +18,14 @@ static const char usage[] =
     "  --days N           Replay the jobs of so many days. Default: all\n"
     "  --declare PERCENT  Give so many of the jobs a deadline. Default: 100\n"
     "  --lend-every N     Every Nth tenant lends all, and the others nothing. Default: 1\n"
+    "  --per-minute N     Set the policy's reclaim.perMinute\n"
     "  --rack-nodes N     Put so many nodes in a rack, and report on topology. Default: no racks\n"
     "  --zone-racks N     Put so many racks in a zone. Default: 3\n"
     "  --topology 0|1     With 0, the policy has no topology.levels. Default: 1\n"
     "  --seeds N          Default: 5\n"
     "Modes (default: the first four):\n"
     "  random   No queue. kube-scheduler retries pods in random order\n"
-    "  oldest   No queue. kube-scheduler retries the oldest pod first\n"
+    "  oldest   No queue. kube-scheduler retries by age, but groups still go by guarantee\n"
     "  queue    The queue\n"
     "  evict    The queue and --reclaim evict\n"
     "  private  Each tenant has a cluster of the size of its guarantee, without the queue\n"
@@ -73,6 +74,7 @@ static bool read_option(struct options *options, const char *name, const char *v
 	    {"--first-day", &options->source.first_day, 0, 366},
 	    {"--days", &options->source.n_days, 1, 367},
 	    {"--declare", &options->setup.declaring_percent, 0, 100},
+	    {"--per-minute", &options->setup.evictions_per_minute, 1, 1000},
 	    {"--rack-nodes", &options->setup.rack_nodes, 1, 10000},
 	    {"--zone-racks", &options->setup.zone_racks, 1, 10000},
 	    {"--topology", &options->setup.prefers_topology, 0, 1},

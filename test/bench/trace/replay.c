@@ -239,6 +239,8 @@ static void open_cluster(struct qsim *sim, struct replay *replay, int64_t gpus)
 	shk_policy_default(&policy);
 	policy.queue.is_off = mode != MODE_QUEUE && mode != MODE_EVICT && mode != MODE_SURPLUS;
 	policy.reclaims_surplus = mode == MODE_SURPLUS;
+	if (replay->setup.evictions_per_minute > 0)
+		policy.reclaim_per_minute = replay->setup.evictions_per_minute;
 	if (!replay->setup.prefers_topology)
 		policy.n_topology_levels = 0;
 	qsim_init(sim, &policy, replay->trace->tenants, replay->trace->n_tenants);

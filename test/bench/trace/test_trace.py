@@ -42,6 +42,12 @@ def test_an_eviction_loses_the_work_since_the_last_full_hour(tmp_path):
     assert result["Lost work, %"] == pytest.approx(100 * 0.5 / 11.35, abs=0.4)
 
 
+def test_the_rate_of_evictions_decides_how_long_a_lender_waits(tmp_path):
+    files = {"cluster01.csv": JOBS + "own,5400,3600,1\n" * 8, "cluster07.csv": JOBS + "borrowed,0,36000,1\n" * 8}
+    slow, fast = (medians(tmp_path, "evict", "--per-minute", n, files=files)["Guaranteed: longest, h"] for n in ("1", "60"))
+    assert slow > 5 / 60 and fast < 2 / 60
+
+
 @pytest.mark.parametrize("every,longest_h", [("1", 0), ("2", 8.5)])
 def test_a_lender_waits_beside_a_free_node_that_another_tenant_keeps(tmp_path, every, longest_h):
     files = {"tenants.csv": "cluster,name,guaranteed\n1,a,8\n2,c,8\n7,b,0\n", "cluster02.csv": JOBS}

@@ -44,7 +44,8 @@ enum mode {
 
 struct setup {
 	enum mode mode;
-	int64_t declaring_percent; /* of the jobs have a deadline */
+	int64_t declaring_percent;    /* of the jobs have a deadline */
+	int64_t evictions_per_minute; /* 0: the policy's default */
 	int64_t seed;
 	int64_t rack_nodes; /* 0: nodes have neither racks nor zones */
 	int64_t zone_racks;
