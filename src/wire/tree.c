@@ -313,15 +313,10 @@ enum shk_status tree_parse_json_list(struct shk_sv text, const struct shk_scan_l
 	return status;
 }
 
-enum shk_status tree_parse_documents(struct shk_sv text, const struct shk_scan_limits *limits,
-				     json_t **ret_list, struct shk_error *err)
-{
-	if (tree_is_json(text))
-		return tree_parse_json_list(text, limits, ret_list, err);
-	return tree_parse_yaml(text, YAML_STRICT, ret_list, err);
-}
-
-static enum shk_status parse_json_stream(struct shk_sv text, json_t **ret_list,
+/* One value or several, as jq prints them. If "---" or a comment follows them,
+ * the text is YAML. */
+static enum shk_status parse_json_stream(struct shk_sv text, const struct shk_scan_limits *limits,
+					 enum yaml_dialect dialect, json_t **ret_list,
 					 struct shk_error *err)
 {
 	struct scanner s;
@@ -330,23 +325,38 @@ static enum shk_status parse_json_stream(struct shk_sv text, json_t **ret_list,
 	if (!list)
 		return tree_no_memory(err);
 
-	enum shk_status status = scanner_init(&s, text, &tree_manifest_limits, err);
+	enum shk_status status = scanner_init(&s, text, limits, err);
+	char next = '{';
 
-	while (!status && scanner_peek(&s) != '\0') {
+	while (!status && (next == '{' || next == '[')) {
 		json_t *document = NULL;
 
 		status = tree_build(&s, NULL, &document);
 		if (!status && json_array_append_new(list, document) != 0)
 			status = tree_no_memory(err);
+		next = scanner_peek(&s);
 	}
-	if (!status)
+	if (!status && (next == '-' || next == '#')) {
+		json_decref(list);
+		list = NULL;
+		status = tree_parse_yaml(text, dialect, &list, err);
+	} else if (!status) {
 		status = scanner_end(&s);
+	}
 	scanner_fini(&s);
 	if (status)
 		json_decref(list);
 	else
 		*ret_list = list;
 	return status;
+}
+
+enum shk_status tree_parse_documents(struct shk_sv text, const struct shk_scan_limits *limits,
+				     json_t **ret_list, struct shk_error *err)
+{
+	if (tree_is_json(text))
+		return parse_json_stream(text, limits, YAML_STRICT, ret_list, err);
+	return tree_parse_yaml(text, YAML_STRICT, ret_list, err);
 }
 
 enum shk_status tree_parse_manifests(struct shk_sv text, json_t **ret_list, struct shk_error *err)
@@ -356,9 +366,10 @@ enum shk_status tree_parse_manifests(struct shk_sv text, json_t **ret_list, stru
 	if (!tree_is_json(text))
 		return tree_parse_yaml(text, YAML_KUBECTL, ret_list, err);
 
-	enum shk_status status = parse_json_stream(text, ret_list, err);
+	enum shk_status status =
+	    parse_json_stream(text, &tree_manifest_limits, YAML_KUBECTL, ret_list, err);
 
-	/* JSON with duplicate keys, comments or "---" between the objects is valid YAML. */
+	/* JSON with duplicate keys or comments is valid YAML. */
 	if (status == SHK_E_INPUT && !tree_parse_yaml(text, YAML_KUBECTL, ret_list, &as_yaml))
 		return SHK_OK;
 	return status;

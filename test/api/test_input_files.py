@@ -125,6 +125,16 @@ def test_errors_name_the_file_and_its_line(dry_run, tmp_path, text):
     assert result.status == 65 and "b.yaml: " in result.err and "line 3" in result.err
 
 
+@pytest.mark.parametrize("separator", ["\n", "\n---\n", "\r\n---\r\n", "\n# the next one\n---\n"])
+def test_apply_takes_several_json_documents_in_one_file(daemon, tmp_path, separator):
+    audio = json.dumps(yaml.safe_load(TENANT))
+    apply = functools.partial(ctl, "apply", "--dry-run", "-f", tmp_path / "a.json", server=daemon.admin.url)
+    (tmp_path / "a.json").write_text(audio + separator + audio.replace("audio", "video"))
+    assert [line.split()[0] for line in apply().lines()] == ["Tenant/audio", "Tenant/video"]
+    (tmp_path / "a.json").write_text(audio + separator + audio.replace("audio", "video")[:-1])
+    assert apply().status != 0
+
+
 def test_apply_names_files(daemon, tmp_path):
     apply = functools.partial(ctl, "apply", "--dry-run", "-f", tmp_path, server=daemon.admin.url)
     (tmp_path / "a.json").write_text(json.dumps(yaml.safe_load(TENANT)))
