@@ -554,10 +554,8 @@ static const char *say_reclaim_elsewhere(const struct scene *scene)
 	return shk_arena_printf(
 	    scene->arena,
 	    "The free GPUs are kept for other tenants, so tenant %s must reclaim the GPUs that it "
-	    "has "
-	    "lent. On a node with room, kube-scheduler cannot preempt for the pod, whatever its "
-	    "priority. The pod needs " SHK_EVICTION_SETTING
-	    ", or waits until the borrowers' pods end",
+	    "has lent. On a node with room, kube-scheduler cannot preempt for the pod, whatever "
+	    "its priority. It waits until the borrowers' pods end or shikirid evicts them",
 	    tenant_of(scene));
 }
 

@@ -63,6 +63,7 @@ def test_a_lender_is_told_that_only_reclaim_evicts_for_it(make_daemon):
     assert answer.json()["code"] == "ReclaimNeeded"
     for words in ("kept for other tenants", "cannot preempt for the pod, whatever its priority", "the borrowers' pods end"):
         assert words in answer.text
+    assert "--reclaim evict" in answer.text and "needs --reclaim" not in answer.text  # only said while eviction is off
 
 
 @pytest.mark.parametrize("scene", [local, remote])
