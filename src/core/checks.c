@@ -107,12 +107,12 @@ static bool unweighable(struct shk_case *c, struct shk_look *look, struct shk_ve
 
 static bool disguised(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
-	if (c->claim->pod->accept_shared || c->view->policy->allow_disguised)
+	if (c->claim->pod->accept_shared)
 		return false;
 	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_amount *ask = &look->asks[i];
 
-		if (look->pools[i] && look->pools[i]->disguised)
+		if (look->pools[i] && shk_pool_needs_opt_in(look->pools[i], c->view->policy))
 			return say(verdict, SHK_REASON_SHARED_DISGUISED, ask->resource, ask->count,
 				   0);
 	}

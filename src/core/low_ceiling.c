@@ -3,6 +3,7 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/decide.h"
+#include "shikiri/core/fit.h"
 #include "shikiri/core/quota.h"
 #include "shikiri/core/subtenants.h"
 
@@ -12,15 +13,8 @@ static bool may_use(const struct shk_view *view, const struct shk_claim *claim,
 {
 	const struct shk_pod *pod = claim->pod;
 
-	for (size_t i = 0; i < claim->resources.n; i++) {
-		const struct shk_pool *pool =
-		    shk_node_pool(base, claim->resources.items[i].resource);
-
-		if (!pool ||
-		    (pool->disguised && !pod->accept_shared && !view->policy->allow_disguised))
-			return false;
-	}
-	return !pod->placement || shk_placement_selects(pod->placement, base->facts);
+	return shk_node_offers_to(base, claim, view->policy) &&
+	       (!pod->placement || shk_placement_selects(pod->placement, base->facts));
 }
 
 static bool selects_devices(const struct shk_estimate *estimate)

@@ -29,6 +29,11 @@ const char *shk_fit_unevaluated_cached(const struct shk_view *view, const struct
 /* The load that must be freed on the node for these requests. */
 struct shk_load shk_node_lacks(const struct shk_node *node, const struct shk_load *requests);
 bool shk_node_has_room(const struct shk_node *node, const struct shk_load *requests);
+/* Whether only a pod with the annotation accept-shared may use the pool. */
+bool shk_pool_needs_opt_in(const struct shk_pool *pool, const struct shk_policy *policy);
+/* Whether the node has each of the claim's resources, in a pool whose sharing the pod accepts. */
+bool shk_node_offers_to(const struct shk_node_base *base, const struct shk_claim *claim,
+			const struct shk_policy *policy);
 /* Whether the node's device pools have that many devices in all, or that many free. */
 bool shk_node_is_large_enough(const struct shk_node *node, const struct shk_vector *request);
 bool shk_node_has_free(const struct shk_node *node, const struct shk_vector *request);

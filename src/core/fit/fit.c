@@ -35,6 +35,24 @@ struct shk_load shk_node_lacks(const struct shk_node *node, const struct shk_loa
 	    stated_shortfall(requests->pods, node->load.pods, allocatable->pods)};
 }
 
+bool shk_pool_needs_opt_in(const struct shk_pool *pool, const struct shk_policy *policy)
+{
+	return pool->disguised && !policy->allow_disguised;
+}
+
+bool shk_node_offers_to(const struct shk_node_base *base, const struct shk_claim *claim,
+			const struct shk_policy *policy)
+{
+	for (size_t i = 0; i < claim->resources.n; i++) {
+		const struct shk_pool *pool =
+		    shk_node_pool(base, claim->resources.items[i].resource);
+
+		if (!pool || (shk_pool_needs_opt_in(pool, policy) && !claim->pod->accept_shared))
+			return false;
+	}
+	return true;
+}
+
 bool shk_node_is_large_enough(const struct shk_node *node, const struct shk_vector *request)
 {
 	for (size_t i = 0; i < request->n; i++) {
