@@ -47,11 +47,14 @@ static bool weigh_free(const struct shk_node *node, size_t at, struct shk_charge
 }
 
 /* How many of the requested devices the pool's free ones amount to. */
-static double free_units(const struct shk_node *node, size_t at, const char *resource, int compute)
+static double free_units(const struct survey *survey, const struct shk_claim *claim,
+			 const struct shk_node *node, size_t at, int compute)
 {
 	const struct shk_pool *pool = &node->base->pools[at];
 
-	if (shk_str_equals(pool->resource, resource))
+	if (shk_pool_needs_opt_in(pool, survey->view->policy) && !claim->pod->accept_shared)
+		return 0;
+	if (shk_str_equals(pool->resource, claim->resources.items[0].resource))
 		return (double)shk_node_free(node, at);
 	if (compute > 0 && pool->name.kind == SHK_RESOURCE_IS_MIG && pool->kind == SHK_POOL_MIG)
 		return (double)(shk_node_free(node, at) * pool->name.compute) / compute;
@@ -87,7 +90,7 @@ static double find_free(struct survey *survey, const struct shk_claim *claim,
 		if (!shk_fit_is_eligible(claim, node))
 			continue;
 		for (size_t k = 0; k < node->base->n_pools; k++) {
-			double units = free_units(node, k, asked->resource, compute);
+			double units = free_units(survey, claim, node, k, compute);
 
 			if (units > 0 && marks && is_about_shape(marks[i].reason) &&
 			    fits_when_empty(node, claim->pod))
@@ -119,7 +122,7 @@ static void count_free_devices(struct survey *survey, const struct shk_claim *cl
 		const struct shk_node *node = survey->nodes[i].node;
 
 		for (size_t k = 0; k < node->base->n_pools; k++) {
-			double units = free_units(node, k, asked->resource, compute);
+			double units = free_units(survey, claim, node, k, compute);
 			double left = units * (1 - survey->counted[i][k]);
 			double taken = left < wanted ? left : wanted;
 			struct shk_charge charge;

@@ -150,10 +150,11 @@ def test_bad_policies_are_rejected(daemon):
         assert daemon.admin.post(API + "/policy:validate", policy(spec), "application/yaml").status in (400, 422), spec
 
 
-def test_pending_pods_count_each_free_gpu_once(make_daemon):
+@pytest.mark.parametrize("unusable", [[], [shapes.disguised("replicas", product=shapes.H100)]])
+def test_pending_pods_count_each_free_gpu_once(make_daemon, unusable):
     """Three GPUs are free on three nodes, and fifty pods need two on one node."""
     cluster = [*(one for node in "abc" for one in (shapes.cards(node, 2), on(node, f"on-{node}"))),
-               *(shapes.pod(f"wide-{i}", {GPU: 2}, "nlp") for i in range(50))]
+               *(shapes.pod(f"wide-{i}", {GPU: 2}, "nlp") for i in range(50)), *unusable]
     with Exporter({"a": ""}) as exporter:
         daemon = make_daemon(cluster, json.dumps(shapes.tenant("all", []) | {"spec": {"namespaces": ["nlp", "vision-train"]}}),
                              policy(f"units: {{modelFactors: {{{shapes.H100}: 1000}}}}"), exporter.flags())
