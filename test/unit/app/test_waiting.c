@@ -182,6 +182,8 @@ static void what_refused_a_pod_longest_held_it(void **state)
 	assert_waited(list, 100, 0, SHK_UNDECIDED);
 	ask(list, "u1", "a");
 	assert_waited(list, 100, 0, SHK_UNDECIDED);
+	shk_waitlist_said(list, "u1", SHK_REASON_SHARED_DISGUISED, "x", 10);
+	assert_waited(list, 100, 0, SHK_UNDECIDED);
 	shk_waitlist_said(list, "u1", SHK_REASON_CARDS_BUSY, "x", 100);
 	shk_waitlist_said(list, "u1", SHK_REASON_QUOTA_CEILING, "y", 110);
 	shk_waitlist_said(list, "u1", SHK_REASON_QUOTA_CEILING, "z", 116);
