@@ -7,6 +7,7 @@
 #include "shikiri/base/units.h"
 #include "shikiri/pending/plan.h"
 #include "shikiri/core/cloud_table.h"
+#include "shikiri/core/fit.h"
 
 #define MOST_MODELS ((size_t)32)
 
@@ -111,11 +112,13 @@ static int compare_models(const void *a, const void *b)
 static struct model *open_model(struct search *search, const struct shk_node_base *base,
 				const struct shk_pool *pool)
 {
-	const struct model wanted = {.found = {.product = base->product,
-					       .profile = base->profile,
-					       .resource = pool->resource,
-					       .label = shk_model_label(&base->facts->labels),
-					       .kind = pool->kind}};
+	const struct model wanted = {
+	    .found = {.product = base->product,
+		      .profile = base->profile,
+		      .resource = pool->resource,
+		      .label = shk_model_label(&base->facts->labels),
+		      .kind = pool->kind,
+		      .needs_opt_in = shk_pool_needs_opt_in(pool, search->planner.start->policy)}};
 
 	for (size_t i = 0; i < search->n_models; i++) {
 		struct shk_pair *label = &search->models[i].found.label;
@@ -125,6 +128,7 @@ static struct model *open_model(struct search *search, const struct shk_node_bas
 		if (strcmp(label->key, wanted.found.label.key) != 0 ||
 		    !shk_str_equals(label->value, wanted.found.label.value))
 			label->value = NULL;
+		search->models[i].found.needs_opt_in |= wanted.found.needs_opt_in;
 		return &search->models[i];
 	}
 	if (search->n_models == MOST_MODELS)

@@ -259,3 +259,10 @@ def test_it_is_off_without_the_flag(world):
     pod = world.waiting("p", {GPU: 9})
     eventually(lambda: world.events(pod, "GPUWaiting"), "a round has run")
     assert not [one for one in world.api.journal.all() if "gpuquotas" in one.path] and daemon.is_ready()
+
+
+def test_the_summary_names_the_annotation_that_disguised_replicas_need(world):
+    world.api.create(shapes.disguised("disguised", product="NVIDIA-L40S"))
+    world.daemon(args=ON).start()
+    line, = (line for line in status(world, "vision-train")["summary"] if "shikiri.dev/accept-shared=true" in line)
+    assert line.startswith(f"Available: 8 shared GPUs as {GPU},")
