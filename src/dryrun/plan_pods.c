@@ -79,15 +79,16 @@ static bool find_workload(const struct shk_map *index, const struct shk_pod *pod
 	return false;
 }
 
+/* The running pods have left the draft. lacks_surge: no new pod fit beside them. */
 static void report_replacement(struct planner *planner, const struct shk_workload *workload,
-			       size_t n_running)
+			       size_t n_running, bool lacks_surge)
 {
 	if (n_running == 0)
 		return;
 	shk_planner_caveat(planner, "%s %s/%s replaces %zu running pod%s not counted",
 			   workload->kind, workload->namespace_, workload->name, n_running,
 			   n_running == 1 ? ", which is" : "s, which are");
-	if (workload->surge_pod && !shk_planner_fits(planner, workload->surge_pod))
+	if (lacks_surge && shk_planner_fits(planner, workload->surge_pod))
 		shk_planner_caveat(
 		    planner,
 		    SHK_CAVEAT_WARNING
@@ -114,6 +115,7 @@ void shk_planner_load_pods(struct planner *planner)
 {
 	const struct shk_plan_order *order = planner->order;
 	size_t *n_running = SHK_NEW_ARRAY(planner->arena, order->n_workloads, size_t);
+	bool *lacks_surge = SHK_NEW_ARRAY(planner->arena, order->n_workloads, bool);
 	const struct shk_pod **running =
 	    SHK_NEW_ARRAY(planner->arena, order->cluster.n_pods, const struct shk_pod *);
 	size_t n = 0;
@@ -137,7 +139,10 @@ void shk_planner_load_pods(struct planner *planner)
 	}
 	drop_replaced_holds(planner);
 	for (size_t i = 0; i < order->n_workloads; i++)
-		report_replacement(planner, &order->workloads[i], n_running[i]);
+		lacks_surge[i] = n_running[i] > 0 && order->workloads[i].surge_pod &&
+				 !shk_planner_fits(planner, order->workloads[i].surge_pod);
 	for (size_t i = 0; i < n; i++)
 		shk_draft_remove_pod(&planner->draft, running[i], running[i]->node_name);
+	for (size_t i = 0; i < order->n_workloads; i++)
+		report_replacement(planner, &order->workloads[i], n_running[i], lacks_surge[i]);
 }

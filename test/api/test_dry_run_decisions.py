@@ -204,6 +204,11 @@ def test_a_rolling_update_without_room_is_reported(predict, strategy, spare, sta
     assert report["verdict"] == "Fits" and ("may stall" in report["caveats"]) == stalls
 
 
+def test_stopping_the_old_pods_is_not_advised_if_no_new_pod_would_start(predict):
+    report = predict([node() | {"spec": {"unschedulable": True}}, replica(old())], WEB)
+    assert report["verdict"] == "NoFit" and "may stall" not in report["caveats"]
+
+
 @pytest.mark.parametrize("manifest, detail", [
     (pod({GPU: 1, "memory": "16GB"}), "limits.memory of container main is not a valid quantity"),
     (pod({"cpu": "-1"}), "limits.cpu of container main is not a valid quantity"),
