@@ -7,12 +7,17 @@
 #include "shikiri/core/peers.h"
 #include "shikiri/core/pod_class.h"
 
+#define KEPT_REASONS                                                                               \
+	(UINT64_C(1) << SHK_REASON_QUOTA_BORROW_UNAVAILABLE | UINT64_C(1)                          \
+								  << SHK_REASON_KEPT_FOR_OTHERS)
+
 enum ignored { IGNORES_CPU = 1 << 0, IGNORES_MEMORY = 1 << 1 };
 
 struct trial {
 	const struct shk_plight *plight;
 	const struct shk_question *question;
 	unsigned ignored;
+	bool *has_met_kept; /* may be NULL */
 	struct shk_arena arena;
 	struct shk_draft draft;
 	struct shk_gang gang;
@@ -110,6 +115,7 @@ static bool place_on(struct trial *trial, size_t index, const struct shk_node *n
 	struct shk_question question = {.claim = trial->members[index].claim,
 					.candidates = &candidate,
 					.n = 1,
+					.all_reasons = trial->has_met_kept != NULL,
 					.ignores_reclaim = true};
 	struct shk_arena scratch = {0};
 	struct shk_decision decision;
@@ -120,6 +126,10 @@ static bool place_on(struct trial *trial, size_t index, const struct shk_node *n
 	if (decision.n_feasible > 0) {
 		(void)shk_draft_place(&trial->draft, &question, &decision, 0, moment->now_s);
 		assume(trial, &trial->draft.changes[trial->draft.n_changes - 1], +1);
+	} else if (trial->has_met_kept) {
+		uint64_t reasons = decision.verdicts->reasons;
+
+		*trial->has_met_kept |= (reasons & KEPT_REASONS) && !(reasons & ~KEPT_REASONS);
 	}
 	shk_arena_fini(&scratch);
 	return decision.n_feasible > 0;
@@ -149,7 +159,7 @@ static void undo_members(void *context)
 }
 
 static bool fits(const struct shk_plight *plight, const struct shk_view *view,
-		 const struct shk_question *question, unsigned ignored)
+		 const struct shk_question *question, unsigned ignored, bool *has_met_kept)
 {
 	const struct shk_pod_group *group =
 	    plight->n_members > 0 ? plight->claim->pod->group : NULL;
@@ -158,6 +168,7 @@ static bool fits(const struct shk_plight *plight, const struct shk_view *view,
 				      view->n_nodes, 0};
 	bool is_placed;
 
+	trial.has_met_kept = has_met_kept;
 	shk_draft_begin(&trial.draft, view, &trial.arena);
 	trial.is_asked = SHK_NEW_ARRAY(&trial.arena, view->n_nodes, bool);
 	for (size_t i = 0; i < view->n_nodes; i++)
@@ -186,7 +197,7 @@ static bool fits(const struct shk_plight *plight, const struct shk_view *view,
 bool shk_job_fits(const struct shk_plight *plight, const struct shk_view *view,
 		  const struct shk_question *question)
 {
-	return fits(plight, view, question, 0);
+	return fits(plight, view, question, 0, NULL);
 }
 
 const char *shk_plight_shortage(const struct shk_plight *plight)
@@ -194,10 +205,20 @@ const char *shk_plight_shortage(const struct shk_plight *plight)
 	const struct shk_question question = {
 	    .claim = plight->claim, .candidates = plight->candidates, .n = plight->n};
 
-	if (!fits(plight, plight->view, &question, IGNORES_CPU | IGNORES_MEMORY) ||
-	    fits(plight, plight->view, &question, 0))
+	if (!fits(plight, plight->view, &question, IGNORES_CPU | IGNORES_MEMORY, NULL) ||
+	    fits(plight, plight->view, &question, 0, NULL))
 		return NULL;
-	if (fits(plight, plight->view, &question, IGNORES_CPU))
+	if (fits(plight, plight->view, &question, IGNORES_CPU, NULL))
 		return "CPU";
-	return fits(plight, plight->view, &question, IGNORES_MEMORY) ? "memory" : "CPU and memory";
+	return fits(plight, plight->view, &question, IGNORES_MEMORY, NULL) ? "memory"
+									   : "CPU and memory";
+}
+
+bool shk_plight_meets_kept(const struct shk_plight *plight)
+{
+	const struct shk_question question = {
+	    .claim = plight->claim, .candidates = plight->candidates, .n = plight->n};
+	bool has_met_kept = false;
+
+	return !fits(plight, plight->view, &question, 0, &has_met_kept) && has_met_kept;
 }

@@ -271,6 +271,22 @@ static const char *find_excluding_claim(const struct inquiry *q)
 	return claim;
 }
 
+/* Why the first selected node that has the pod's GPUs is not eligible; NULL if there is none. */
+static const char *tell_closed_node(const struct inquiry *q)
+{
+	for (size_t i = 0; i < q->n_others; i++) {
+		const struct shk_node *node = q->others[i].node;
+
+		if (selects(q, &q->others[i]) && node->base->n_pools > 0 &&
+		    shk_node_offers_to(node->base, &q->claim, view_of(q)->policy) &&
+		    shk_node_is_large_enough(node, &q->claim.resources))
+			return shk_arena_printf(q->arena, "Node %s has the pod's GPUs, but %s",
+						q->others[i].name,
+						shk_unblock_obstacle(&q->claim, node, q->arena));
+	}
+	return NULL;
+}
+
 /* Why the first GPU node that the pod selects is not eligible; NULL if it selects none. */
 static const char *tell_selected(const struct inquiry *q)
 {
@@ -419,6 +435,10 @@ static void tell_refusal(struct inquiry *q, struct shk_explanation *out)
 {
 	const struct shk_plight plight = inquiry_plight(q);
 	const char *oversize = inquiry_group_oversize(q, q->arena);
+	bool has_no_node = q->n == 0 && q->decision.furthest == SHK_REASON_NODE_UNKNOWN;
+	const char *closed = has_no_node || q->decision.furthest == SHK_REASON_RESOURCE_NOT_OFFERED
+				 ? tell_closed_node(q)
+				 : NULL;
 
 	out->code = shk_reason_row(q->decision.furthest)->code;
 	out->headline = inquiry_is_withheld(q, q->decision.furthest)
@@ -428,8 +448,10 @@ static void tell_refusal(struct inquiry *q, struct shk_explanation *out)
 		out->headline = shk_arena_printf(q->arena, "%s. %s", oversize, out->headline);
 	if (shk_reason_row(q->decision.furthest)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED)
 		out->headline = tell_size(q, out->headline);
-	if (q->n == 0 && q->decision.furthest == SHK_REASON_NODE_UNKNOWN)
+	if (has_no_node)
 		tell_no_node(q, out);
+	if (closed)
+		out->headline = closed;
 }
 
 static void tell_constraints(struct inquiry *q, struct shk_explanation *out)

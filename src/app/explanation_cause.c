@@ -178,6 +178,17 @@ static const char *tell_inaction(struct inquiry *q)
 	    shk_layout_obstacle_text(obstacle));
 }
 
+/* A single pod gets QuotaBorrowUnavailable instead. */
+static const char *tell_kept_from_group(struct inquiry *q)
+{
+	if (q->decision.n_feasible > 0 || !q->member ||
+	    q->decision.furthest != SHK_REASON_GROUP_DOES_NOT_FIT ||
+	    !shk_plight_meets_kept(inquiry_plight_after_turns(q)))
+		return NULL;
+	return "The group cannot borrow some of the free GPUs, because they are kept for "
+	       "guarantees and not lent";
+}
+
 void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out)
 {
 	const char *nomination = q->decision.n_feasible == 0 ? inquiry_nomination(q) : NULL;
@@ -196,6 +207,8 @@ void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out)
 		q->cause = inquiry_protecting_band(q);
 	if (!q->cause)
 		q->cause = inquiry_closed_pool(q);
+	if (!q->cause)
+		q->cause = tell_kept_from_group(q);
 	if (q->cause)
 		out->headline = shk_arena_printf(q->arena, "%s. %s", out->headline, q->cause);
 }

@@ -102,3 +102,21 @@ def test_a_tenant_is_starved_of_one_of_its_guarantees(make_daemon, node, state):
     daemon = make_daemon(cluster, listed(tenant("l", quota), tenant("b")))
     waiting(daemon, "p")
     assert daemon.admin.get(harness.API + "/tenants/l").json()["status"]["state"] == state
+
+
+@pytest.mark.parametrize("spec, words", [({"taints": [{"key": "nvidia.com/gpu", "effect": "NoSchedule"}]}, "taint nvidia.com/gpu"),
+                                         ({"unschedulable": True}, "cordoned")])
+@pytest.mark.parametrize("is_full", [False, True])
+@pytest.mark.parametrize("others", [[], [shapes.node("cpu", {}, {})]])
+def test_the_list_of_waiting_pods_says_what_closes_the_gpu_nodes(make_daemon, spec, words, is_full, others):
+    nodes = [node | {"spec": spec} for node in (shapes.disguised("a"), shapes.cards("b", 1), shapes.cards("c", 2))]
+    daemon = make_daemon([*nodes, *others, pod("l", "p", 2), *[pod("l", "old", 2, "c")] * is_full], listed(tenant("l")))
+    row, = waiting(daemon, "p")
+    assert row["headline"].startswith("Node c ") and words in row["headline"]
+
+
+@pytest.mark.parametrize("running, is_kept", [([], True), ([pod("team-b", "own", 4, "h100-2")], False)])
+def test_a_group_is_told_that_free_gpus_are_kept(make_daemon, running, is_kept):
+    daemon = start(make_daemon, [*running, *(pod("team-a", f"p{i}", 8, group=("train", 2)) for i in range(2))])
+    row, _ = waiting(daemon, "p0", "p1")
+    assert row["code"] == "GroupDoesNotFit" and ("kept for guarantees" in row["detail"]) == is_kept

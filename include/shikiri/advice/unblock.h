@@ -38,6 +38,8 @@ struct shk_plight {
 
 /* "CPU", "memory" or both, if that alone keeps the job from starting now; otherwise NULL. */
 const char *shk_plight_shortage(const struct shk_plight *plight);
+/* Whether the job does not fit, and a member is refused a node only because its GPUs are kept. */
+bool shk_plight_meets_kept(const struct shk_plight *plight);
 
 /* Of the refusals that came furthest the one that lacks least. NULL: there is no node. */
 const struct shk_verdict *shk_plight_refusal(const struct shk_plight *plight, size_t *ret_index);
