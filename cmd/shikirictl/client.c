@@ -193,6 +193,9 @@ static enum cli_exit tell_failure(const struct cli *cli, const struct transfer *
 		return CLI_FORBIDDEN;
 	}
 	cli_say("error: can't reach %s: %s", server, why);
+	if (is_broken_off(code) && !cli->door->is_https && !cli->door->has_responded)
+		cli_say("next: if that port expects TLS, use https://; if kubectl forwards it, "
+			"stop that or pass --context");
 	cli_say("next: check that shikirid is running; set its address with --server URL or "
 		"SHIKIRI_SERVER");
 	return CLI_UNREACHABLE;

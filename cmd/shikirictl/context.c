@@ -139,11 +139,7 @@ enum cli_exit cli_context_ca(struct cli *cli, const struct shk_kube_config *conf
 	if (!why)
 		return CLI_OK;
 	cli_say("error: cannot find the CA of the daemon's certificate: %s", why);
-	if (strstr(why, "orbidden"))
-		cli_say(
-		    "next: ask an administrator for the role shikiri-connect in shikiri-system");
-	else
-		cli_say("next: pass it with --ca FILE; it is in the ConfigMap "
-			"shikiri-system/shikiri-ca");
+	cli_say("next: ask an administrator for the role shikiri-connect in shikiri-system, or "
+		"pass the CA with --ca FILE; it is in the ConfigMap shikiri-system/shikiri-ca");
 	return CLI_UNREACHABLE;
 }

@@ -574,8 +574,8 @@ const struct doctor_rule doctor_cluster_rules[] = {
      "delete or move the pods of all trust domains but one (`" CLI_NAME " map` shows them)"},
     {"SharedDisguised", DOCTOR_WARNING, check_disguised,
      "set renameByDefault: true in the device plugin's sharing configuration, and "
-     "NVIDIA_RESOURCE_NAMES=nvidia.com/gpu.shared in dcgm-exporter; GKE's plugin and the DRA "
-     "driver cannot rename, so there annotate pods with shikiri.dev/accept-shared=true"},
+     "NVIDIA_RESOURCE_NAMES=nvidia.com/gpu.shared in dcgm-exporter; or keep the name, as GKE's "
+     "plugin and the DRA driver must, and annotate pods with shikiri.dev/accept-shared=true"},
     {"ObjectUnread", DOCTOR_WARNING, check_unread,
      "fix the object, or delete it if it is unused; other workloads are not affected"},
     {"ResourcesUnclassified", DOCTOR_NOTE, check_unclassified,

@@ -98,7 +98,9 @@ static enum cli_exit forward_to(struct cli *cli, struct cli_door *door, const ch
 	if (!is_open && !start_kubectl(cli, door, "deployment/shikirid")) {
 		cli_say("error: kubectl port-forward to shikirid failed: check that kubectl is in "
 			"PATH and that you have permission");
-		cli_say("next: the ClusterRole shikiri-connect grants the RBAC permissions");
+		cli_say("next: the ClusterRole shikiri-connect grants the RBAC permissions; if the "
+			"pod is not running, wait with: kubectl -n shikiri-system rollout status "
+			"deployment/shikirid");
 		return CLI_UNREACHABLE;
 	}
 	door->server = SERVER;

@@ -339,7 +339,8 @@ def test_whom_to_trust_is_not_asked_of_strangers(server, home, cluster, authorit
 def test_without_a_ca(server, home):
     home.kubeconfig(token=TOKEN)
     home.program("kubectl", "exit 1")
-    assert "--ca FILE" in home.ctl(server=server.url).err
+    advice = home.ctl(server=server.url).err
+    assert "--ca FILE" in advice and "shikiri-connect" in advice
     result = home.ctl(server=server.url, PATH="/nowhere")
     assert "kubectl isn't in PATH" in failed(result, 6)
     assert server.asked == []
@@ -476,7 +477,12 @@ def test_the_port_is_closed_when_we_are_killed(inside, tmp_path):
 def test_no_port(home, script):
     home.kubeconfig(token=TOKEN)
     home.program("forward", script)
-    assert "shikiri-connect" in failed(home.ctl("--context", "here"), 6)
+    advice = failed(home.ctl("--context", "here"), 6)
+    assert "shikiri-connect" in advice and "rollout status" in advice
+
+
+def test_plain_http_to_a_tls_port_is_explained(server, home):
+    assert "expects TLS" in failed(home.ctl(server=server.url.replace("https:", "http:")), 6)
 
 
 def test_the_cluster_is_asked_when_nobody_is_here(home):
