@@ -13,6 +13,7 @@ spec:
       annotations: {shikiri.dev/accept-shared: "true"}
     spec:
       schedulerName: shikiri-scheduler
+      tolerations: [{key: nvidia.com/gpu, operator: Exists}]
       nodeSelector: {nvidia.com/gpu.sharing-strategy: time-slicing}
       containers:
       - name: main

@@ -6,6 +6,7 @@ metadata:
   labels: {app: notebook}
 spec:
   schedulerName: shikiri-scheduler
+  tolerations: [{key: nvidia.com/gpu, operator: Exists}]
   containers:
   - name: main
     image: registry.example.com/notebook

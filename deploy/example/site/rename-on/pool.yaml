@@ -11,6 +11,7 @@ spec:
       labels: {app: pool}
     spec:
       schedulerName: shikiri-scheduler
+      tolerations: [{key: nvidia.com/gpu, operator: Exists}]
       containers:
       - name: main
         image: registry.example.com/pool

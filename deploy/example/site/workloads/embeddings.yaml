@@ -11,6 +11,7 @@ spec:
       labels: {app: embeddings}
     spec:
       schedulerName: shikiri-scheduler
+      tolerations: [{key: nvidia.com/gpu, operator: Exists}]
       priorityClassName: gpu-high
       containers:
       - name: main

@@ -10,6 +10,7 @@ spec:
       labels: {app: large}
     spec:
       schedulerName: shikiri-scheduler
+      tolerations: [{key: nvidia.com/gpu, operator: Exists}]
       priorityClassName: gpu-high
       restartPolicy: Never
       nodeSelector: {nvidia.com/gpu.product: NVIDIA-H100-80GB-HBM3}

@@ -10,6 +10,7 @@ spec:
       labels: {app: offline}
     spec:
       schedulerName: shikiri-scheduler
+      tolerations: [{key: nvidia.com/gpu, operator: Exists}]
       priorityClassName: gpu-low
       restartPolicy: Never
       containers:

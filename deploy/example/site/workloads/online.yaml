@@ -11,6 +11,7 @@ spec:
       labels: {app: online}
     spec:
       schedulerName: shikiri-scheduler
+      tolerations: [{key: nvidia.com/gpu, operator: Exists}]
       priorityClassName: gpu-critical
       containers:
       - name: main
