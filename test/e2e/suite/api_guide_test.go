@@ -23,7 +23,7 @@ func (r *helmRelease) expectSchedulerConfig(text string) {
 // runInOneShell returns the output of each script. The pod's address stands in for a forwarded port.
 func (r *helmRelease) runInOneShell(scripts []string) []string {
 	all := strings.Join(scripts, "printf '\\f'\n")
-	command := exec.Command("bash", "-euo", "pipefail", "-c", strings.ReplaceAll(all, "127.0.0.1", r.podIP))
+	command := exec.Command("bash", "-euo", "pipefail", "-c", strings.ReplaceAll(all, "127.0.0.1:9444", r.podIP+":8444"))
 	command.Dir = r.t.TempDir()
 	command.Env = append(os.Environ(), "PATH="+filepath.Dir(r.kubectlPath)+":"+os.Getenv("PATH"),
 		"KUBECONFIG="+r.Folder+"/kubeconfig", "no_proxy=*")
