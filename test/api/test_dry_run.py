@@ -247,3 +247,5 @@ def test_users_take_turns(make_daemon, tmp_path):
     assert len(select.select([raw.sock for raw in asked], [], [], 0)[0]) < 5
     for raw in asked:
         raw.sock.close()
+    # A dry run that has begun goes on without its caller, and would use up the time that the daemon has to stop.
+    assert daemon.admin.request("POST", API + "/dry-runs", many(1), bearer("mia"), timeout=300).status == 200
