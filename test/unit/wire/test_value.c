@@ -223,6 +223,7 @@ static void test_yaml_documents(void **state)
 	    {"a: 1\n---\nb: 2\n...\n---\n- c\n", "[{\"a\":1},{\"b\":2},[\"c\"]]"},
 	    {"%YAML 1.1\n---\na: 1\n", "[{\"a\":1}]"},
 	    {"{\"a\": 1}", "[{\"a\":1}]"},
+	    {"{\"a\":1}\n---\n{\"a\":2}", "[{\"a\":1},{\"a\":2}]"},
 	    {"[1]\n", "[[1]]"},
 	    {"{a: 1}", "[{\"a\":1}]"},
 	    {"\xEF\xBB\xBF"
@@ -269,7 +270,7 @@ static void test_yaml_refuses(void **state)
 	    {"a:\n\t- b", "line 2", "not valid YAML"},
 	    {"\"\\ud800\"", "line 1", "not valid YAML"},
 	    {"{\"a\":1,}", "line 1 column 8", "a key in quotes"},
-	    {"{\"a\":1}\n---\n{\"a\":2}", "line 2 column 1", "the end of the text"},
+	    {"{\"a\":1}\nmore", "line 2 column 1", "the end of the text"},
 	};
 
 	(void)state;
