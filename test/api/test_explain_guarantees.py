@@ -112,6 +112,9 @@ def test_surplus_is_named_for_a_lent_shared_pool(make_daemon, borrower_node, acr
     daemon = make_daemon(cluster, listed(owner("l", 1, 1), owner("b", 1)), rules, args=EVICT)
     assert named(daemon) == words
     assert surplus or "trust domain" in explain(daemon).text
+    # With the Pending pod, reclaim could empty the pool before the dry run.
+    daemon = make_daemon([one for one in cluster if one["metadata"]["name"] != "p"],
+                         listed(owner("l", 1, 1), owner("b", 1)), rules, args=EVICT)
     report = plan(daemon, pod("l", "p", 1, resource=SHARED))
     assert (report["verdict"] == "FitsWithPreemption") == surplus
 
