@@ -280,7 +280,7 @@ static const char *tell_closed_node(const struct inquiry *q)
 		if (selects(q, &q->others[i]) && node->base->n_pools > 0 &&
 		    shk_node_offers_to(node->base, &q->claim, view_of(q)->policy) &&
 		    shk_node_is_large_enough(node, &q->claim.resources))
-			return shk_arena_printf(q->arena, "Node %s has the pod's GPUs, but %s",
+			return shk_arena_printf(q->arena, "The pod needs a node like %s, but %s",
 						q->others[i].name,
 						shk_unblock_obstacle(&q->claim, node, q->arena));
 	}

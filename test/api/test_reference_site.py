@@ -112,7 +112,7 @@ def test_the_list_of_waiting_pods_says_what_closes_the_gpu_nodes(make_daemon, sp
     nodes = [node | {"spec": spec} for node in (shapes.disguised("a"), shapes.cards("b", 1), shapes.cards("c", 2))]
     daemon = make_daemon([*nodes, *others, pod("l", "p", 2), *[pod("l", "old", 2, "c")] * is_full], listed(tenant("l")))
     row, = waiting(daemon, "p")
-    assert row["headline"].startswith("Node c ") and words in row["headline"]
+    assert row["headline"].startswith("The pod needs a node like c,") and words in row["headline"]
 
 
 @pytest.mark.parametrize("running, is_kept", [([], True), ([pod("team-b", "own", 4, "h100-2")], False)])
