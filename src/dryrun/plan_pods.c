@@ -111,11 +111,26 @@ static void drop_replaced_holds(struct planner *planner)
 	moment->n_holds = n;
 }
 
+/* n_running counts these n pods by workload. */
+static void remove_replaced(struct planner *planner, const struct shk_pod *const *running, size_t n,
+			    const size_t *n_running)
+{
+	const struct shk_plan_order *order = planner->order;
+	bool *lacks_surge = SHK_NEW_ARRAY(planner->arena, order->n_workloads, bool);
+
+	for (size_t i = 0; i < order->n_workloads; i++)
+		lacks_surge[i] = n_running[i] > 0 && order->workloads[i].surge_pod &&
+				 !shk_planner_fits(planner, order->workloads[i].surge_pod);
+	for (size_t i = 0; i < n; i++)
+		shk_draft_remove_pod(&planner->draft, running[i], running[i]->node_name);
+	for (size_t i = 0; i < order->n_workloads; i++)
+		report_replacement(planner, &order->workloads[i], n_running[i], lacks_surge[i]);
+}
+
 void shk_planner_load_pods(struct planner *planner)
 {
 	const struct shk_plan_order *order = planner->order;
 	size_t *n_running = SHK_NEW_ARRAY(planner->arena, order->n_workloads, size_t);
-	bool *lacks_surge = SHK_NEW_ARRAY(planner->arena, order->n_workloads, bool);
 	const struct shk_pod **running =
 	    SHK_NEW_ARRAY(planner->arena, order->cluster.n_pods, const struct shk_pod *);
 	size_t n = 0;
@@ -138,11 +153,5 @@ void shk_planner_load_pods(struct planner *planner)
 		}
 	}
 	drop_replaced_holds(planner);
-	for (size_t i = 0; i < order->n_workloads; i++)
-		lacks_surge[i] = n_running[i] > 0 && order->workloads[i].surge_pod &&
-				 !shk_planner_fits(planner, order->workloads[i].surge_pod);
-	for (size_t i = 0; i < n; i++)
-		shk_draft_remove_pod(&planner->draft, running[i], running[i]->node_name);
-	for (size_t i = 0; i < order->n_workloads; i++)
-		report_replacement(planner, &order->workloads[i], n_running[i], lacks_surge[i]);
+	remove_replaced(planner, running, n, n_running);
 }
