@@ -153,7 +153,7 @@ enum shk_status shk_documents_decode(struct shk_sv text, struct shk_arena *arena
 	struct spot root = spot_root(arena, err);
 	struct collection collection = {0};
 	json_t *list;
-	enum shk_status status = tree_parse_documents(text, &shk_scan_document, &list, err);
+	enum shk_status status = tree_parse_documents(text, &list, err);
 
 	if (status)
 		return status;
@@ -175,7 +175,7 @@ enum shk_status document_parse_one(struct shk_sv text, const char *kind, json_t 
 				   struct shk_error *err)
 {
 	json_t *list;
-	enum shk_status status = tree_parse_documents(text, &shk_scan_document, &list, err);
+	enum shk_status status = tree_parse_documents(text, &list, err);
 
 	if (status)
 		return status;

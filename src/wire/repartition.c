@@ -159,13 +159,13 @@ enum shk_status shk_repartition_decode(struct shk_sv text, struct shk_arena *are
 	static const struct shape shape = {SHAPE_FIELDS(fields)};
 	const struct spot root = spot_root(arena, err);
 	struct shk_repartition change = {0};
-	json_t *list = NULL;
-	enum shk_status status = tree_parse_documents(text, &shk_scan_object, &list, err);
+	json_t *tree = NULL;
+	enum shk_status status = tree_parse_json(text, &shk_scan_object, &tree, err);
 
 	if (!status)
-		status = decode_object(&root, json_array_get(list, 0), &shape, &change);
+		status = decode_object(&root, tree, &shape, &change);
 	if (!status)
 		*ret_change = change;
-	json_decref(list);
+	json_decref(tree);
 	return status;
 }

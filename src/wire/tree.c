@@ -328,7 +328,7 @@ static enum shk_status parse_json_stream(struct shk_sv text, const struct shk_sc
 	enum shk_status status = scanner_init(&s, text, limits, err);
 	char next = '{';
 
-	while (!status && (next == '{' || next == '[')) {
+	while (!status && next != '\0' && next != '-' && next != '#') {
 		json_t *document = NULL;
 
 		status = tree_build(&s, NULL, &document);
@@ -336,7 +336,7 @@ static enum shk_status parse_json_stream(struct shk_sv text, const struct shk_sc
 			status = tree_no_memory(err);
 		next = scanner_peek(&s);
 	}
-	if (!status && (next == '-' || next == '#')) {
+	if (!status && next != '\0') {
 		json_decref(list);
 		list = NULL;
 		status = tree_parse_yaml(text, dialect, &list, err);
@@ -351,11 +351,10 @@ static enum shk_status parse_json_stream(struct shk_sv text, const struct shk_sc
 	return status;
 }
 
-enum shk_status tree_parse_documents(struct shk_sv text, const struct shk_scan_limits *limits,
-				     json_t **ret_list, struct shk_error *err)
+enum shk_status tree_parse_documents(struct shk_sv text, json_t **ret_list, struct shk_error *err)
 {
 	if (tree_is_json(text))
-		return parse_json_stream(text, limits, YAML_STRICT, ret_list, err);
+		return parse_json_stream(text, &shk_scan_document, YAML_STRICT, ret_list, err);
 	return tree_parse_yaml(text, YAML_STRICT, ret_list, err);
 }
 

@@ -62,11 +62,11 @@ typedef enum shk_status tree_object_fn(void *context, const struct tree_object *
 enum shk_status tree_stream_yaml(struct shk_sv text, tree_object_fn *take, void *context,
 				 struct shk_error *err) SHK_MUST_CHECK;
 
-/* JSON when it begins like an object or a list of JSON, else YAML. The limits are for JSON; YAML
- * has its own. A list of documents either way. */
+/* JSON when it begins like an object or a list of JSON, else YAML. A list of documents either way.
+ */
 bool tree_is_json(struct shk_sv text);
-enum shk_status tree_parse_documents(struct shk_sv text, const struct shk_scan_limits *limits,
-				     json_t **ret_list, struct shk_error *err) SHK_MUST_CHECK;
+enum shk_status tree_parse_documents(struct shk_sv text, json_t **ret_list,
+				     struct shk_error *err) SHK_MUST_CHECK;
 
 /* The documents of a file as kubectl reads it: a stream of JSON values, or YAML. */
 enum shk_status tree_parse_manifests(struct shk_sv text, json_t **ret_list,

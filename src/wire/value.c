@@ -35,7 +35,7 @@ enum shk_status shk_value_parse_yaml(struct shk_sv text, struct shk_value **ret_
 				     struct shk_error *err)
 {
 	json_t *tree;
-	enum shk_status status = tree_parse_documents(text, &shk_scan_document, &tree, err);
+	enum shk_status status = tree_parse_documents(text, &tree, err);
 
 	if (!status)
 		*ret_array = (struct shk_value *)tree;

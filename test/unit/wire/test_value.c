@@ -270,7 +270,7 @@ static void test_yaml_refuses(void **state)
 	    {"a:\n\t- b", "line 2", "not valid YAML"},
 	    {"\"\\ud800\"", "line 1", "not valid YAML"},
 	    {"{\"a\":1,}", "line 1 column 8", "a key in quotes"},
-	    {"{\"a\":1}\nmore", "line 2 column 1", "the end of the text"},
+	    {"{\"a\":1}\nmore", "line 2 column 1", "a value"},
 	};
 
 	(void)state;
