@@ -7,9 +7,8 @@
 #include "shikiri/core/peers.h"
 #include "shikiri/core/pod_class.h"
 
-#define KEPT_REASONS                                                                               \
-	(UINT64_C(1) << SHK_REASON_QUOTA_BORROW_UNAVAILABLE | UINT64_C(1)                          \
-								  << SHK_REASON_KEPT_FOR_OTHERS)
+static const uint64_t kept_reasons =
+    UINT64_C(1) << SHK_REASON_QUOTA_BORROW_UNAVAILABLE | UINT64_C(1) << SHK_REASON_KEPT_FOR_OTHERS;
 
 enum ignored { IGNORES_CPU = 1 << 0, IGNORES_MEMORY = 1 << 1 };
 
@@ -129,7 +128,7 @@ static bool place_on(struct trial *trial, size_t index, const struct shk_node *n
 	} else if (trial->has_met_kept) {
 		uint64_t reasons = decision.verdicts->reasons;
 
-		*trial->has_met_kept |= (reasons & KEPT_REASONS) && !(reasons & ~KEPT_REASONS);
+		*trial->has_met_kept |= (reasons & kept_reasons) && !(reasons & ~kept_reasons);
 	}
 	shk_arena_fini(&scratch);
 	return decision.n_feasible > 0;
