@@ -148,9 +148,13 @@ class Listener:
             if fresh:
                 self.connection = self.raw(timeout)
             self.connection.sock.settimeout(timeout)
-            # Refused before all was sent: the answer is there all the same.
-            self.connection.send_some(data)
-            response = self.connection.read_response(head_only=method == "HEAD")
+            try:
+                # Refused before all was sent: the answer is there all the same.
+                self.connection.send_some(data)
+                response = self.connection.read_response(head_only=method == "HEAD")
+            except OSError:
+                self.close()  # or the next request would read this one's late response
+                raise
             if response is not None:
                 break
             self.close()  # a kept connection may have timed out meanwhile
