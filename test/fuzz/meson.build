@@ -65,12 +65,12 @@ if get_option('fuzz')
   # noticed only by whoever fuzzes next.
   fuzz_sources = run_command(python, '-c', '''import glob, sys
 root = sys.argv[1]
-print(*(f for m in sys.argv[2:] for f in sorted(glob.glob(f"{root}/src/{m}/*.c"))), sep="\n")''',
+print(*(f for m in sys.argv[2:] for f in sorted(glob.glob(f"{root}/src/{m}/**/*.c", recursive=True))), sep="\n")''',
     meson.project_source_root(), fuzz_modules, check: true).stdout().strip().split('\n')
   lib_fuzz = static_library('fuzz_code', fuzz_sources, geometry_c, version_h,
     c_args: ['-fsanitize=fuzzer-no-link,address,undefined', '-fno-sanitize-recover=undefined',
              '-U_FORTIFY_SOURCE'],
-    include_directories: dryrun_inc,
+    include_directories: [dryrun_inc, include_directories('../../src/core')],
     dependencies: [dep_nettle, dep_pcre, dep_jansson, dep_yaml, dep_sqlite, dep_pq, dep_curl, dep_threads, dep_m],
     build_by_default: true)
   foreach target : fuzz_targets
