@@ -344,11 +344,12 @@ void shk_estimate_on(struct shk_estimate *estimate, const struct shk_node *node)
 bool shk_estimate_price(struct shk_estimate *estimate)
 {
 	const struct shk_node_base *base = estimate->node->base;
+	size_t n_requests = estimate->claim->n_requests;
 	struct shk_charge sum;
 
 	if (!shk_charge_vector(base, &estimate->named, &sum))
 		return false;
-	for (size_t i = 0; i < estimate->claim->n_requests; i++) {
+	for (size_t i = 0; i < n_requests; i++) {
 		struct shk_claim_charge *item = &estimate->charges[i];
 		struct shk_charge charge;
 
