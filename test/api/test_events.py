@@ -3,6 +3,7 @@ import json
 import os
 import socket
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -267,7 +268,9 @@ def test_a_stop_is_not_held_up(make_daemon):
 def test_500_of_one_address(make_daemon):
     """They are told at once, and leave the others their places."""
     daemon = make_daemon()
-    streams = [Stream(daemon.admin) for _ in range(500)]
+    # A stream lasts a minute, and 500 TLS handshakes in a row can take that long on a busy machine.
+    with ThreadPoolExecutor(16) as pool:
+        streams = list(pool.map(Stream, [daemon.admin] * 500))
     for stream in streams:
         stream.next()
     idle = [daemon.admin.raw() for _ in range(40)]
