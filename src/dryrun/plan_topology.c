@@ -183,7 +183,9 @@ void shk_planner_plan_topology(struct planner *planner, const struct plan_job *j
 	bool evicts = false;
 	const char *where;
 
-	if (group && shk_topology_lacks_label(&planner->draft.view, group->topology))
+	if (!group)
+		return;
+	if (shk_topology_lacks_label(&planner->draft.view, group->topology))
 		shk_planner_caveat(planner,
 				   "group %s requires a topology, but no GPU node has the label %s",
 				   group->name, group->topology);
@@ -199,6 +201,6 @@ void shk_planner_plan_topology(struct planner *planner, const struct plan_job *j
 	where = shk_topology_describe(&planner->draft.view, job->nodes, job->n_running + job->n,
 				      planner->arena);
 	if (where)
-		shk_planner_caveat(planner, "the pods of group %s would run %s",
-				   job->pods[0]->group->name, where);
+		shk_planner_caveat(planner, "the pods of group %s would run %s", group->name,
+				   where);
 }

@@ -674,7 +674,7 @@ void shk_pending_withhold(const struct shk_pending_plan *plan, const struct shk_
 	/* kube-scheduler would put the first member in any domain, and the others would follow. */
 	if (member && member->turn && call.entry->follower)
 		withhold_other_domains(&call, NULL, call.entry->follower, member->turn->node);
-	if (call.is_turn_offered && call.entry->pub.group)
+	if (member && member->turn && call.is_turn_offered && call.entry->pub.group)
 		shk_member_withhold_distant(member, &edition->view, moment, *question,
 					    (size_t)find_candidate(&call, member->turn->node),
 					    withheld_nodes(&call));
