@@ -18,8 +18,7 @@ add_project_arguments(cc.get_supported_arguments(
   '-Wfloat-equal', '-Wswitch-enum', '-Wimplicit-fallthrough=5', '-Wvla', '-Walloca',
   '-Wdate-time', '-Wlogical-op', '-Wduplicated-cond', '-Wduplicated-branches',
   '-Wjump-misses-init', '-Wstringop-overflow=4', '-Warith-conversion',
-  '-Wframe-larger-than=16384',
-  '-fmacro-prefix-map=@0@/='.format(meson.project_source_root())), language: 'c')
+  '-Wframe-larger-than=16384'), language: 'c')
 
 # Sanitizer and debug-only builds don't optimise, and FORTIFY needs optimisation.
 if get_option('optimization') not in ['0', 'plain'] and get_option('b_sanitize') == 'none'
