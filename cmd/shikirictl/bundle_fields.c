@@ -66,7 +66,7 @@ static const struct bundle_field pod_spec[] = {
     {.keys = "nodeName schedulerName priorityClassName priority preemptionPolicy schedulingGroup "
 	     "subdomain nodeSelector affinity topologySpreadConstraints tolerations hostNetwork "
 	     "terminationGracePeriodSeconds activeDeadlineSeconds schedulingGates resourceClaims "
-	     "overhead resources"},
+	     "overhead resources restartPolicy"},
     {.keys = "containers initContainers", .fields = container},
     {.keys = "volumes", .fields = volume},
     END,

@@ -157,6 +157,9 @@ static const struct field spec_fields[] = {
     {.key = "preemptionPolicy",
      .read = read_text,
      .offset = offsetof(struct spec_draft, preemption_policy)},
+    {.key = "restartPolicy",
+     .read = read_text,
+     .offset = offsetof(struct spec_draft, restart_policy)},
     {.key = "schedulingGroup", .read = read_object, .rule = &scheduling_group_shape},
     {.key = "subdomain", .read = read_ignored}, /* pod_group_read looks at it */
     {.key = "nodeSelector", .read = read_later, .rule = &placement_shape},
@@ -446,6 +449,7 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 	    .nominated_node = not_empty(draft->status.nominated_node),
 	    .started_s = draft->status.started_s,
 	    .never_preempts = shk_str_equals(spec->preemption_policy, "Never"),
+	    .restarts_always = shk_str_equals(spec->restart_policy, "Always"),
 	};
 	pod_requests_add_up(arena, draft, pod);
 	pod->ip = pod->n_needs == 0 ? not_empty(draft->status.ip) : NULL;

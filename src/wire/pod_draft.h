@@ -41,6 +41,7 @@ struct spec_draft {
 	int64_t priority;
 	bool has_priority;
 	const char *preemption_policy;
+	const char *restart_policy;
 	const char *pod_group;
 	int64_t grace_s;
 	int64_t deadline_s;

@@ -260,6 +260,7 @@ struct shk_pod {
 	bool is_single;           /* has one container, whose load is the pod's */
 	bool has_more_needs;      /* it names more: these are the ones that are most likely GPUs */
 	bool never_preempts;      /* preemptionPolicy: Never */
+	bool restarts_always;     /* restartPolicy: Always, so it never finishes by itself */
 	bool has_post_start;      /* some container has a postStart hook */
 	/* Only a deletion stops its containers. Otherwise kubelet may already be stopping one with
 	 * the full grace period, which no deletion shortens. */

@@ -76,7 +76,7 @@ static void test_all_of_a_pod(void **state)
 	    "\"shikiri.dev/accept-shared\":\"true\",\"other\":1}},"
 	    "\"spec\":{\"nodeName\":\"n1\",\"schedulerName\":\"s\",\"priorityClassName\":\"high\","
 	    "\"priority\":-5,\"preemptionPolicy\":\"Never\",\"terminationGracePeriodSeconds\":60,"
-	    "\"schedulingGates\":[{\"name\":\"g\"}],"
+	    "\"restartPolicy\":\"Always\",\"schedulingGates\":[{\"name\":\"g\"}],"
 	    "\"volumes\":[{\"name\":\"a\",\"emptyDir\":{}},{\"ephemeral\":{}}],"
 	    "\"overhead\":{\"cpu\":\"250m\",\"memory\":\"1Mi\",\"nvidia.com/gpu\":\"1\"},"
 	    "\"resources\":{\"requests\":{\"cpu\":\"3\"}},"
@@ -113,6 +113,7 @@ static void test_all_of_a_pod(void **state)
 	assert_string_equal(pod.nominated_node, "n2");
 	assert_int_equal(pod.started_s, 200);
 	assert_true(pod.never_preempts);
+	assert_true(pod.restarts_always);
 	assert_int_equal(pod.n_needs, 3);
 	assert_string_equal(pod.needs[0].resource, "example.com/x");
 	assert_string_equal(pod.needs[0].fault,
@@ -146,6 +147,7 @@ static void test_least_of_a_pod(void **state)
 	assert_null(pod.nominated_node);
 	assert_int_equal(pod.started_s, 0);
 	assert_false(pod.never_preempts);
+	assert_false(pod.restarts_always);
 }
 
 static void test_amounts(void **state)
