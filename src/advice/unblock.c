@@ -284,7 +284,8 @@ static void search_victims(struct search *search)
 
 static void search_blockers(struct search *search)
 {
-	unsigned rest = protections_of(search) & ~(unsigned)SHK_HINDRANCE_MIN_RUNTIME;
+	unsigned rest =
+	    protections_of(search) & ~(unsigned)(SHK_HINDRANCE_MIN_RUNTIME | SHK_HINDRANCE_PAUSE);
 
 	if (rest == SHK_HINDRANCE_GUARANTEE || rest == SHK_HINDRANCE_SURPLUS_OFF)
 		evict(search, SHK_HELP_ADMIN, "overriding another tenant's guarantee and evicting");

@@ -88,6 +88,10 @@ static const char *list_of(const struct shk_warning *warning)
 		return warning->guarantee.is_blocking ? "guaranteesUnmet" : "guaranteesAtRisk";
 	case SHK_WARNING_LENDER:
 		return "waitingLenders";
+	case SHK_WARNING_PRICE:
+		return "missingPrices";
+	case SHK_WARNING_PODS:
+		return "podsBeyondQuota";
 	}
 	return "documents";
 }

@@ -64,6 +64,16 @@ static bool is_own(const struct shk_payee *payee, const struct shk_alloc *alloc)
 	return payee->tenant && strcmp(payee->tenant->name, alloc->tenant) == 0;
 }
 
+/* A pause may begin in the future by this clock, if another replica began it. */
+int64_t shk_eviction_pause_end_s(const struct shk_books *books, const char *tenant, int64_t now_s)
+{
+	const struct shk_books_tenant *found = shk_books_tenant(books, tenant);
+	int64_t since_s = found ? found->spent.paused_s : 0;
+	int64_t end_s = since_s + SHK_EVICTION_PAUSE_S;
+
+	return since_s > 0 && now_s > since_s - SHK_EVICTION_PAUSE_S && now_s < end_s ? end_s : 0;
+}
+
 static unsigned band_hindrances(const struct shk_payee *payee, const struct shk_alloc *alloc,
 				const struct shk_band *band)
 {
@@ -72,6 +82,12 @@ static unsigned band_hindrances(const struct shk_payee *payee, const struct shk_
 	return band && runtime_ms(alloc, payee->now_s) < band->min_runtime_ms
 		   ? found | SHK_HINDRANCE_MIN_RUNTIME
 		   : found;
+}
+
+static bool is_paused(const struct shk_payee *payee, const struct shk_alloc *alloc)
+{
+	return alloc->quota_class == SHK_CLASS_BORROWED &&
+	       shk_eviction_pause_end_s(payee->view->books, alloc->tenant, payee->now_s) > 0;
 }
 
 /* If its band did not protect it. */
@@ -101,7 +117,7 @@ enum shk_toll shk_toll_of(const struct shk_payee *payee, const struct shk_alloc 
 		return SHK_TOLL_INFRASTRUCTURE;
 	if (by_band)
 		return by_band & SHK_HINDRANCE_BAND ? SHK_TOLL_BAND : SHK_TOLL_YOUNG;
-	return toll_by_class(payee, alloc, band);
+	return is_paused(payee, alloc) ? SHK_TOLL_PAUSED : toll_by_class(payee, alloc, band);
 }
 
 unsigned shk_toll_hindrances(const struct shk_payee *payee, const struct shk_alloc *alloc)
@@ -113,7 +129,7 @@ unsigned shk_toll_hindrances(const struct shk_payee *payee, const struct shk_all
 	if (*alloc->domain == '\0')
 		return SHK_HINDRANCE_NO_RIGHT;
 	if (shk_toll_is_due(toll_by_class(payee, alloc, band)))
-		return by_band;
+		return is_paused(payee, alloc) ? by_band | SHK_HINDRANCE_PAUSE : by_band;
 	if (!payee->takes_back || is_own(payee, alloc))
 		return SHK_HINDRANCE_NO_RIGHT;
 	if (payee->view->policy->protects_same_unit &&

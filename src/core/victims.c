@@ -228,7 +228,7 @@ bool shk_running_group_is_shielded(const struct shk_running_group *group,
 	for (size_t i = 0; i < group->n; i++) {
 		enum shk_toll toll = shk_toll_of(payee, group->members[i].alloc);
 
-		if (!shk_toll_is_due(toll) && toll != SHK_TOLL_YOUNG)
+		if (!shk_toll_is_due(toll) && toll != SHK_TOLL_YOUNG && toll != SHK_TOLL_PAUSED)
 			return true;
 	}
 	return false;

@@ -237,6 +237,29 @@ enum shk_status shk_ledger_policy_last(struct shk_ledger *ledger, struct shk_are
 	return SHK_OK;
 }
 
+enum shk_status shk_ledger_policy_at(struct shk_ledger *ledger, uint64_t seq,
+				     struct shk_arena *arena,
+				     struct shk_ledger_revision *ret_revision,
+				     struct shk_error *err)
+{
+	struct shk_stmt *stmt = NULL;
+	enum shk_status status = shk_ledger_readable(ledger, err);
+
+	if (status == SHK_OK)
+		status =
+		    shk_ledger_sql_first(ledger, SHK_SQL_POLICY_AT,
+					 SHK_SQL_VALUES(shk_sql_int((int64_t)seq)), &stmt, err);
+	if (status != SHK_OK)
+		return status;
+	*ret_revision = (struct shk_ledger_revision){0};
+	if (!stmt)
+		return SHK_OK;
+	ret_revision->seq = (uint64_t)shk_column_int(stmt, 0);
+	ret_revision->body = shk_arena_strdup(arena, shk_ledger_sql_column(stmt, 1));
+	shk_ledger_sql_end(stmt);
+	return SHK_OK;
+}
+
 enum shk_status shk_ledger_policy(struct shk_ledger *ledger, const char *hash, const char *body,
 				  struct shk_error *err)
 {

@@ -243,6 +243,8 @@
 			" ORDER BY seq DESC LIMIT 1")                                              \
 	X(POLICY_ADD, "INSERT INTO policy_revisions(seq, hash, body) VALUES (?1, ?2, ?3)")         \
 	X(POLICY_LAST, "SELECT seq, hash, body FROM policy_revisions ORDER BY seq DESC LIMIT 1")   \
+	X(POLICY_AT, "SELECT seq, body FROM policy_revisions"                                      \
+		     " WHERE seq <= ?1 ORDER BY seq DESC LIMIT 1")                                 \
 	X(POLICY_GET, "SELECT seq, hash, body FROM policy_revisions WHERE seq = ?1")               \
 	X(POLICY_SCAN, "SELECT seq, hash, body FROM policy_revisions"                              \
 		       " WHERE seq > ?1 AND seq <= ?2 ORDER BY seq LIMIT ?3")                      \

@@ -39,6 +39,7 @@ struct shk_spent {
 	int64_t told_from_s; /* in the period that began then */
 	struct shk_borrowing borrowing;
 	int64_t n_subtenants; /* that the books know of */
+	int64_t paused_s;     /* when its last eviction pause began (toll.h); 0: never */
 };
 
 /* A tenant, with an account for each unit and product that its allocations name. */

@@ -93,7 +93,7 @@ enum shk_unit {
 
 extern const char *const shk_unit_names[SHK_UNIT_COUNT]; /* "gpuEquivalents", ... */
 
-/* What an allocation costs in each unit, in parts (base/units.h), fixed when it is made.
+/* What an allocation costs in each unit, in parts (base/units.h). Only its price changes.
  * A unit whose known flag is off could not be weighed (no price, no memory size). */
 struct shk_charge {
 	int64_t parts[SHK_UNIT_COUNT];
@@ -364,6 +364,7 @@ struct shk_claim_charge {
 	const char *claim; /* its UID; "" if no other pod can share it */
 	struct shk_amount amount;
 	int64_t parts[SHK_UNIT_COUNT];
+	int64_t factor_micro;            /* as in an allocation, for this device */
 	struct shk_consumption consumed; /* of an allocated device that is shared. Not stored */
 	bool is_waived; /* another pod pays for the claim; the parts are not in this pod's charge */
 };
@@ -392,6 +393,7 @@ struct shk_alloc {
 	struct shk_claim_charges claims; /* parallel to devices, or empty */
 	struct shk_vector resources;
 	struct shk_charge charge;
+	int64_t factor_micro; /* the model factor in that charge; 0: unknown. Not stored */
 	int64_t priority;
 	enum shk_alloc_state state;
 	enum shk_quota_class quota_class;

@@ -13,6 +13,7 @@
 	X(INFRASTRUCTURE, false, "is an infrastructure pod")                                       \
 	X(BAND, false, "is in a priority band that is not reclaimable")                            \
 	X(YOUNG, false, "hasn't run for its band's minRuntime")                                    \
+	X(PAUSED, false, "belongs to a tenant whose pods have just changed tenant or price")       \
 	X(PRIORITY, false, "has the same or a higher priority")                                    \
 	X(UNLISTED, false, "is in a band that the preemptor's band may not preempt")               \
 	X(GUARANTEED, false, "is within its tenant's guarantee")                                   \
@@ -50,6 +51,13 @@ enum shk_toll shk_toll_of(const struct shk_payee *payee, const struct shk_alloc 
 unsigned shk_toll_hindrances(const struct shk_payee *payee, const struct shk_alloc *alloc);
 /* shk_toll_of for a pod past its band's maxIdle, which counts as borrowed. */
 enum shk_toll shk_toll_of_idle(const struct shk_payee *payee, const struct shk_alloc *alloc);
+
+/* An edit of two resources is not atomic. So after a change of tenant or price has made pods
+ * borrowed, no borrowed pod of their tenant is evicted for this long. */
+#define SHK_EVICTION_PAUSE_S INT64_C(300)
+
+/* When the tenant's pause ends; 0 if it has none now. */
+int64_t shk_eviction_pause_end_s(const struct shk_books *books, const char *tenant, int64_t now_s);
 
 /* It has run for longer than its band lets a pod keep its guarantee. */
 bool shk_alloc_is_overdue(const struct shk_tenancy *tenancy, const struct shk_alloc *alloc,

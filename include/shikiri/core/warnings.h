@@ -11,6 +11,8 @@ enum shk_warning_topic {
 	SHK_WARNING_LIMIT,     /* a limit or an active grant cannot take effect */
 	SHK_WARNING_GUARANTEE, /* see guarantee_check.h */
 	SHK_WARNING_LENDER,    /* a tenant lends, and nothing is evicted for it */
+	SHK_WARNING_PRICE,     /* a GPU model has no price */
+	SHK_WARNING_PODS,      /* running pods have just become borrowed, or exceed a ceiling */
 };
 
 struct shk_warning {

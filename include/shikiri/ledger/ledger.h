@@ -203,6 +203,17 @@ enum shk_status shk_ledger_policy_last(struct shk_ledger *ledger, struct shk_are
 				       const char **ret_hash, const char **ret_body,
 				       struct shk_error *err) SHK_MUST_CHECK;
 
+struct shk_ledger_revision {
+	uint64_t seq;     /* since when it was in force; 0 if there is none */
+	const char *body; /* in arena; or NULL */
+};
+
+/* The policy that was in force when the journal had reached seq. */
+enum shk_status shk_ledger_policy_at(struct shk_ledger *ledger, uint64_t seq,
+				     struct shk_arena *arena,
+				     struct shk_ledger_revision *ret_revision,
+				     struct shk_error *err) SHK_MUST_CHECK;
+
 /* --- folding -------------------------------------------------------------------------------- */
 
 /* Makes daily totals of the oldest journal rows: at most about max of those before the next

@@ -16,6 +16,9 @@ const struct shk_hindrance_row shk_hindrance_rows[] = {
      "Reclaim does not try that node again for an hour"},
     {SHK_HINDRANCE_MIN_RUNTIME, NULL,
      "Reclaim cannot evict the borrowers until they have run for their band's minRuntime"},
+    {SHK_HINDRANCE_PAUSE, NULL,
+     "The borrowers are not evicted for five minutes, because a change of tenant or price has "
+     "just made pods borrowed"},
     {SHK_HINDRANCE_PDB, "podDisruptionBudget",
      "Reclaim cannot evict the borrowers, because a PodDisruptionBudget protects them"},
     {SHK_HINDRANCE_BAND, "notReclaimable",
