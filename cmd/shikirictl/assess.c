@@ -14,7 +14,10 @@
 static const struct cli_option options[] = {
     {"filename", 'f', "FILE", "Read nodes and pods from FILE, or - for stdin"},
     {"recursive", 'R', NULL, "Also read the subdirectories of a directory given with -f"},
-    {"tenants", 0, NULL, "Print Tenant documents to start from, instead of the report"},
+    {"recommended-tenants", 0, NULL,
+     "Print Tenants from the devices in use and the ResourceQuotas"},
+    {"values", 0, NULL, "Print those tenants as values for the Helm chart"},
+    {"tenants", 0, NULL, "Print Tenants with one guarantee in gpuEquivalents, and no ceiling"},
     {"apply", 0, "FILE", "Use these tenants, trust domains and NodeFacts"},
     {"policy", 0, "FILE", "Use this policy instead of the default one"},
 };
@@ -155,26 +158,49 @@ static enum cli_exit compute(struct cli *cli, struct cli_assessment *a,
 	return cli_read_back(cli, &text, ret_value);
 }
 
-static enum cli_exit print_tenants(struct cli *cli, struct cli_assessment *a)
+static enum cli_exit print_tenants(struct cli *cli, struct cli_assessment *a,
+				   void (*write)(struct cli_assessment *a))
 {
-	const struct shk_value *list = NULL;
-	enum cli_exit exit = compute(cli, a, cli_assess_tenants, &list);
+	const struct shk_value *result = NULL;
+	enum cli_exit exit = compute(cli, a, write, &result);
+	bool is_values = cli_has(cli, "values");
 
 	if (exit != CLI_OK)
 		return exit;
-	if (shk_value_size(shk_value_get(list, "items")) == 0)
+	if (shk_value_size(shk_value_get(result, is_values ? "tenants" : "items")) == 0)
 		cli_say("no namespace needs a tenant");
 	if (cli->format == CLI_TABLE)
 		cli->format = CLI_YAML;
-	cli_print_documents(cli, list);
+	if (is_values)
+		cli_print_value(cli, result);
+	else
+		cli_print_documents(cli, result);
 	return CLI_OK;
+}
+
+static enum cli_exit print_recommended_tenants(struct cli *cli, struct cli_assessment *a)
+{
+	a->limits.policy = a->view->policy;
+	enum cli_exit exit = cli_limits_collect(cli, &a->cluster, &a->limits);
+
+	if (exit != CLI_OK)
+		return exit;
+	if (a->limits.n == 0)
+		cli_say("note: no ResourceQuota in the input limits GPUs, so the tenants have no "
+			"ceiling");
+	return print_tenants(
+	    cli, a, cli_has(cli, "values") ? cli_assess_values : cli_assess_recommended_tenants);
 }
 
 static enum cli_exit run(struct cli *cli)
 {
 	struct cli_assessment a = {.arena = &cli->arena};
 	const struct shk_value *report = NULL;
+	bool recommends = cli_has(cli, "recommended-tenants") || cli_has(cli, "values");
 
+	if (recommends && cli_has(cli, "tenants"))
+		return cli_usage(
+		    "--tenants cannot be combined with --recommended-tenants or --values");
 	if (cli->n_words > 0)
 		return cli_usage("assess: unexpected argument \"%s\"%s", cli->words[0],
 				 cli_has(cli, "tenants") ? "; --tenants prints to stdout" : "");
@@ -196,7 +222,9 @@ static enum cli_exit run(struct cli *cli)
 	for (size_t i = 0; i < shk_value_size(warnings); i++)
 		cli_say("warning: %s", cli_scalar(cli, shk_value_at(warnings, i)));
 	if (cli_has(cli, "tenants"))
-		return print_tenants(cli, &a);
+		return print_tenants(cli, &a, cli_assess_tenants);
+	if (recommends)
+		return print_recommended_tenants(cli, &a);
 	if (cli->format & CLI_STRUCTURED)
 		cli_print_value(cli, report);
 	else
@@ -206,11 +234,11 @@ static enum cli_exit run(struct cli *cli)
 
 const struct cli_verb cli_verb_assess = {
     .name = "assess",
-    .arguments = "-f FILE|- [--tenants]",
+    .arguments = "-f FILE|- [--values]",
     .summary = "Check a cluster's GPU sharing and packing before you install",
-    .more = "Reads the output of `kubectl get nodes,pods,namespaces -A -o json` and treats each "
-	    "namespace as a tenant. Works offline and changes nothing.",
-    .examples = "assess -f cluster.json\nassess -f cluster.json --tenants > tenants.yaml",
+    .more = "Reads the output of `kubectl get nodes,pods,namespaces,resourcequotas -A -o json` and "
+	    "treats each namespace as a tenant. Works offline and changes nothing.",
+    .examples = "assess -f cluster.json\nassess -f cluster.json --values > values.yaml",
     .options = options,
     .n_options = sizeof options / sizeof options[0],
     .formats = CLI_TABLE | CLI_STRUCTURED,

@@ -2,6 +2,7 @@
 #ifndef SHIKIRICTL_ASSESS_H
 #define SHIKIRICTL_ASSESS_H
 
+#include "resource_quotas.h"
 #include "shikiri/core/view.h"
 #include "shikiri/wire/cluster.h"
 #include "shikiri/wire/json.h"
@@ -16,6 +17,7 @@ struct cli_assessment {
 	struct cli_unassessed *unassessed; /* running pods whose use of GPUs is unknown */
 	size_t n_unassessed;
 	struct shk_map unassessed_nodes; /* their nodes, by name */
+	struct cli_limits limits;        /* for the recommended tenants */
 };
 
 /* The whole report. */
@@ -32,5 +34,12 @@ void cli_assess_unassessed(struct cli_assessment *a);
 const char *cli_assess_unassessed_warning(const struct cli_assessment *a);
 /* A List with a Tenant for each namespace that has GPU pods and no tenant. */
 void cli_assess_tenants(struct cli_assessment *a);
+/* Whether the namespace neither has a tenant nor is infrastructure. */
+bool cli_assess_lacks_tenant(const struct cli_assessment *a, const char *namespace_);
+/* A List with a Tenant for each such namespace that has GPU pods or limits. It is guaranteed the
+ * devices that it uses, and the limits are its ceilings. */
+void cli_assess_recommended_tenants(struct cli_assessment *a);
+/* The same tenants, as the chart's values. */
+void cli_assess_values(struct cli_assessment *a);
 
 #endif

@@ -12,12 +12,10 @@ struct usage {
 	int64_t parts;
 };
 
-static bool needs_tenant(const struct cli_assessment *a, const struct shk_pod *pod)
+bool cli_assess_lacks_tenant(const struct cli_assessment *a, const char *namespace_)
 {
-	if (!shk_pod_is_managed(pod, a->view))
-		return false;
-	const struct shk_identity identity = shk_tenancy_identify(
-	    a->view->tenancy, a->view->policy, pod->namespace_, pod->uid, a->arena);
+	const struct shk_identity identity =
+	    shk_tenancy_identify(a->view->tenancy, a->view->policy, namespace_, "", a->arena);
 
 	return !identity.tenant && !identity.infrastructure;
 }
@@ -31,7 +29,9 @@ static size_t collect(const struct cli_assessment *a, struct usage *rows)
 	for (size_t i = 0; i < a->cluster.n_pods; i++) {
 		const struct shk_pod *pod = &a->cluster.pods[i];
 
-		if (needs_tenant(a, pod) && shk_map_add(&index, pod->namespace_, (uint32_t)index.n))
+		if (shk_pod_is_managed(pod, a->view) &&
+		    cli_assess_lacks_tenant(a, pod->namespace_) &&
+		    shk_map_add(&index, pod->namespace_, (uint32_t)index.n))
 			rows[index.n - 1].namespace_ = pod->namespace_;
 	}
 	for (size_t i = 0; i < a->view->n_nodes; i++) {

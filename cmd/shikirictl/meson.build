@@ -5,7 +5,7 @@ reasons_c = custom_target('reasons.c',
   input: ['reasons.py', '../../docs/reference/reasons.md'], output: 'reasons.c',
   command: [python, '@INPUT0@', '@INPUT1@', '@OUTPUT@'])
 shikirictl = executable('shikirictl',
-  'assess.c', 'assess_report.c', 'assess_sharing.c', 'assess_tenants.c', 'consolidate.c',
+  'assess.c', 'assess_report.c', 'assess_sharing.c', 'assess_tenants.c', 'consolidate.c', 'assess_recommended.c',
   'assess_unassessed.c', 'doctor_node_facts.c', 'doctor_node_pools.c',
   'doctor_chart.c', 'kubectl.c', 'support_bundle.c', 'bundle_cluster.c', 'bundle_fields.c',
   'selftest.c', 'selftest_checks.c', 'selftest_objects.c', 'selftest_plan.c', 'selftest_probe.c',
@@ -18,7 +18,7 @@ shikirictl = executable('shikirictl',
   'problem.c', 'program.c', 'release.c', 'replay.c', 'scheduler_config.c', 'scoring.c', 'set.c',
   'set_tenant.c', 'show.c', 'sort.c', 'style.c', 'table.c', 'top.c', 'ui.c', 'url.c', 'usage.c',
   'ungate.c', 'version.c', 'top_pods.c', 'waste.c', 'watch.c', 'whoami.c', texts_c, reasons_c,
-  'import_mig.c', 'preset_bands.c', 'recommend.c', 'recommend_sharing.c',
+  'import_mig.c', 'preset_bands.c', 'recommend.c', 'recommend_sharing.c', 'resource_quotas.c',
   include_directories: inc, dependencies: [dryrun, kube_client, wire, advice, core, base, dep_curl, dep_gnutls], install: true)
 
 if meson.can_run_host_binaries()

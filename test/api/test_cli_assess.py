@@ -228,6 +228,57 @@ def test_tenants_guarantee_current_usage_and_can_be_applied(tmp_path):
     assert ctl("assess", "-f", snapshot, "--apply", tenants, "--tenants").out == ""
 
 
+def resource_quota(ns, hard, name="gpus", **spec):
+    return {"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"name": name, "namespace": ns},
+            "spec": {"hard": {"requests." + resource: str(most) for resource, most in hard.items()}, **spec}}
+
+
+def guarantee(guaranteed, lendable, ceiling="unlimited"):
+    return {"guaranteed": guaranteed, "lendable": lendable, "ceiling": ceiling}
+
+
+@pytest.mark.parametrize("items, quotas, said", [
+    pytest.param(
+        [shapes.disguised("shared"), shapes.mixed("mig", {"1g.10gb": 7}), running("n", count=2), running("n"), running("shared"),
+         running("mig", resource="mig-1g.10gb"), running("n", "123"), resource_quota("a", {N + "gpu": 9, "cpu": 4}, "all"),
+         resource_quota("a", {N + "gpu": 6, N + "mig-1g.10gb": 4})],
+        {"123": {f"{N}gpu/{shapes.H100}": guarantee(1, 1)},
+         "a": {N + "gpu": {"ceiling": 6}, f"{N}gpu/{shapes.H100}": guarantee(3, 3), f"{N}gpu/{shapes.A100}": guarantee(1, 0),
+               N + "mig-1g.10gb": guarantee(1, 1, 4)}}, "", id="kinds of device"),
+    pytest.param(
+        [running("n", "kube-system"), running("n", "web", count=0), shapes.pod("waiting", {N + "gpu": 1}, "no"),
+         resource_quota("idle", {N + "gpu": 0}), resource_quota("web", {N + "gpu": 1}, scopes=["Terminating"])],
+        {"idle": {N + "gpu": {"ceiling": 0}}, "no": {}}, "skipped: web/gpus", id="namespaces without running GPU pods"),
+    pytest.param(
+        [shapes.cards("sxm", product="NVIDIA-H200"), shapes.cards("nvl", product="NVIDIA-H200-NVL"), running("sxm"), running("nvl")],
+        {"a": {N + "gpu/NVIDIA-H200": guarantee(2, 2), N + "gpu/NVIDIA-H200-NVL": guarantee(1, 1)}}, "no ceiling",
+        id="one model's name within another's"),
+    pytest.param(
+        [shapes.node("bare", {N + "gpu": 4}, {}), running("bare", count=3), resource_quota("a", {N + "gpu": 2})],
+        {"a": {N + "gpu": guarantee(2, 2, 2)}}, "undetected", id="an unknown model, above its limit"),
+])
+def test_recommended_tenants(items, quotas, said, tmp_path):
+    snapshot, tenants = tmp_path / "cluster.json", tmp_path / "tenants.yaml"
+    snapshot.write_text(as_kubectl_prints([shapes.cards("n"), *items]))
+    specs = {ns: {"namespaces": [ns], "quota": quota} for ns, quota in quotas.items()}
+    values = ctl("assess", "-f", snapshot, "--values")
+    assert yaml.safe_load(values.out) == {"tenants": specs}
+    assert said in values.err if said else not values.err
+    tenants.write_text(ctl("assess", "-f", snapshot, "--recommended-tenants").out)
+    assert {one["metadata"]["name"]: one["spec"] for one in yaml.safe_load_all(tenants.read_text())} == specs
+    again = ctl("assess", "-f", snapshot, "--apply", tenants, "--values")
+    assert yaml.safe_load(again.out) == {"tenants": {}} and "no namespace needs a tenant" in again.err
+
+
+def test_recommended_tenants_follow_the_policy(tmp_path):
+    card, policy = "example.com/card", tmp_path / "policy.json"
+    policy.write_text(json.dumps({"apiVersion": "shikiri.dev/v1", "kind": "Policy", "metadata": {"name": "default"},
+                                  "spec": {"resources": {"cards": [card]}}}))
+    items = [shapes.node("n", {card: 4}, {}), running("n", count=0, requests={card: 1}), resource_quota("a", {card: 2})]
+    result = ctl("assess", "-f", "-", "--policy", policy, "--values", "-o", "json", stdin=as_kubectl_prints(items))
+    assert result.json()["tenants"]["a"]["quota"] == {card: guarantee(1, 1, 2)}
+
+
 def test_input_may_exceed_64_mib():
     result = ctl("assess", "-f", "-", stdin=as_kubectl_prints([shapes.cards("n")]) + " " * (65 << 20))
     assert result.out.startswith("GPU nodes: 1,"), result
@@ -235,6 +286,8 @@ def test_input_may_exceed_64_mib():
 
 @pytest.mark.parametrize("args, stdin, status, words", [
     ([], "", 64, "needs -f"),
+    (["-f", "-", "--tenants", "--values"], "", 64, "cannot be combined"),
+    (["-f", "-", "--values"], as_kubectl_prints([shapes.cards("n"), resource_quota("a", {N + "gpu": "1.5"})]), 65, "whole number"),
     (["-f", "-"], "", 65, "empty"),
     (["-f", "-"], as_kubectl_prints([]), 65, "no nodes"),
     (["-f", "-"], '{"kind": "List", "items": [', 65, "stdin"),
