@@ -436,7 +436,9 @@ static void tell_refusal(struct inquiry *q, struct shk_explanation *out)
 	const struct shk_plight plight = inquiry_plight(q);
 	const char *oversize = inquiry_group_oversize(q, q->arena);
 	bool has_no_node = q->n == 0 && q->decision.furthest == SHK_REASON_NODE_UNKNOWN;
-	const char *closed = has_no_node || q->decision.furthest == SHK_REASON_RESOURCE_NOT_OFFERED
+	const char *closed = has_no_node ||
+				     q->decision.furthest == SHK_REASON_RESOURCE_NOT_OFFERED ||
+				     q->decision.furthest == SHK_REASON_NODE_TOO_SMALL
 				 ? tell_closed_node(q)
 				 : NULL;
 

@@ -73,7 +73,7 @@ static const char *tell_spent_budget(const struct inquiry *q)
 	struct shk_decision decision;
 
 	if (!shk_reason_is_curable(q->decision.furthest) ||
-	    q->decision.furthest > SHK_REASON_BUDGET_SPENT)
+	    shk_reason_row(q->decision.furthest)->stage >= SHK_AT_QUOTA)
 		return NULL;
 	question.all_reasons = true;
 	shk_decide(&q->edition->view, &q->moment, &question, q->arena, &decision);

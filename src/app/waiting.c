@@ -141,7 +141,8 @@ void shk_waitlist_asked(struct shk_waitlist *list, const char *uid, const char *
 		keep_set(&entry->waiting.nodes, nodes);
 		if (reason != SHK_FITS) {
 			entry->waiting.attempts.rejected_ms = now_ms;
-			entry->waiting.attempts.was_queued = reason >= SHK_REASON_GROUP_INCOMPLETE;
+			entry->waiting.attempts.was_queued =
+			    shk_reason_row(reason)->stage == SHK_AT_QUEUE;
 		}
 	}
 	shk_unlock(&list->lock);
@@ -224,7 +225,8 @@ struct shk_wait shk_waitlist_waited(struct shk_waitlist *list, const char *uid, 
 		if (i == SHK_REASON_SHARED_DISGUISED)
 			continue;
 		wait.waited_s += held_s;
-		if (held_s > longest_s) {
+		if (held_s > longest_s ||
+		    (held_s == longest_s && shk_reason_order(i) < shk_reason_order(wait.held_by))) {
 			longest_s = held_s;
 			wait.held_by = i;
 		}

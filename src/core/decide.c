@@ -378,33 +378,62 @@ static int progress(const struct shk_question *question, const struct shk_decisi
 {
 	enum shk_reason reason = decision->verdicts[i].reason;
 	const struct shk_node *node = question->candidates[i].node;
+	int order = shk_reason_order(reason);
 
-	if (shk_reason_row(reason)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED && node &&
-	    reason < SHK_REASON_NODE_TOO_SMALL &&
+	if (shk_reason_row(reason)->stage == SHK_AT_QUOTA && node &&
 	    shk_node_is_large_enough(node, &question->claim->resources))
-		return SHK_REASON_NODE_TOO_SMALL * SHK_REASON_COUNT + (int)reason;
+		return shk_reason_order(SHK_REASON_NODE_TOO_SMALL) * SHK_REASON_ORDERS + order;
 	if (reason == SHK_REASON_INSUFFICIENT_RESOURCES && node &&
 	    shk_node_has_room(node, &question->claim->pod->load))
-		return SHK_REASON_CARDS_BUSY * SHK_REASON_COUNT + (int)reason;
-	return (int)reason * SHK_REASON_COUNT;
+		return shk_reason_order(SHK_REASON_CARDS_BUSY) * SHK_REASON_ORDERS + order;
+	return order * SHK_REASON_ORDERS;
 }
 
-/* The refusal that came furthest, the first name among equals. */
-static void find_furthest(const struct shk_question *question, struct shk_decision *decision)
+/* Whether the node is large enough and open to the pod, but for a refusal that can pass. */
+static bool could_serve_later(const struct shk_case *c, const struct shk_node *node,
+			      enum shk_reason reason)
 {
-	size_t best = 0;
+	const struct shk_vector *asked = &c->claim->resources;
+	bool is_closed = shk_reason_row(reason)->stage == SHK_AT_CLOSED ||
+			 reason == SHK_REASON_NODE_UNSCHEDULABLE ||
+			 reason == SHK_REASON_DEVICES_GONE;
 
-	for (size_t i = 1; i < decision->n; i++) {
-		int lead = progress(question, decision, i) - progress(question, decision, best);
-
-		if (lead > 0 || (lead == 0 && strcmp(question->candidates[i].name,
-						     question->candidates[best].name) < 0))
-			best = i;
+	if (!node || !shk_node_offers_to(node->base, c->claim, c->view->policy) ||
+	    (node->base->node_pool &&
+	     !shk_node_pool_admits(node->base->node_pool, c->identity->tenant_name)))
+		return false;
+	if (!is_closed)
+		return shk_reason_is_curable(reason) && shk_node_is_large_enough(node, asked);
+	/* Nothing is allocatable while the device plugin is stopped. */
+	for (size_t i = 0; i < asked->n; i++) {
+		if (shk_node_pool(node->base, asked->items[i].resource)->capacity <
+		    asked->items[i].count)
+			return false;
 	}
-	if (decision->n == 0)
-		return;
-	decision->furthest = decision->verdicts[best].reason;
-	decision->furthest_index = best;
+	return true;
+}
+
+/* The refusal that came furthest, the first name among equals. Without any, nothing changes. */
+static void find_furthest(const struct shk_case *c, bool must_serve_later,
+			  struct shk_decision *decision)
+{
+	const struct shk_candidate *candidates = c->question->candidates;
+	int best = -1;
+
+	for (size_t i = 0; i < decision->n; i++) {
+		enum shk_reason reason = decision->verdicts[i].reason;
+		int reached = progress(c->question, decision, i);
+
+		if (must_serve_later && !could_serve_later(c, candidates[i].node, reason))
+			continue;
+		if (reached > best ||
+		    (reached == best &&
+		     strcmp(candidates[i].name, candidates[decision->furthest_index].name) < 0)) {
+			best = reached;
+			decision->furthest = reason;
+			decision->furthest_index = i;
+		}
+	}
 }
 
 void shk_decide(const struct shk_view *view, const struct shk_moment *moment,
@@ -427,7 +456,10 @@ void shk_decide(const struct shk_view *view, const struct shk_moment *moment,
 	judge_all(&c, &ranking, &decision);
 	shk_ranking_finish(&ranking, &decision);
 	if (decision.n_feasible == 0)
-		find_furthest(question, &decision);
+		find_furthest(&c, false, &decision);
+	/* A small node passes many checks, but is not what the pod waits for. */
+	if (decision.furthest == SHK_REASON_NODE_TOO_SMALL)
+		find_furthest(&c, true, &decision);
 	*ret_decision = decision;
 }
 

@@ -7,13 +7,20 @@
 #include "shikiri/core/resource.h"
 
 static const struct shk_reason_row rows[SHK_REASON_COUNT] = {
-    [SHK_UNDECIDED] = {"Undecided", SHK_UNRESOLVABLE, SHK_OUTCOME_NO_FIT, false,
-		       "no verdict was reached"},
-#define X(symbol, code, class, outcome, subject, sentence)                                         \
-	[SHK_REASON_##symbol] = {code, SHK_##class, SHK_OUTCOME_##outcome, subject, sentence},
+    [SHK_UNDECIDED] = {.code = "Undecided",
+		       .outcome = SHK_OUTCOME_NO_FIT,
+		       .sentence = "no verdict was reached"},
+    [SHK_FITS] = {.code = "",
+		  .outcome = SHK_OUTCOME_FITS,
+		  .stage = SHK_AT_END,
+		  .cure = SHK_CURE_CURABLE,
+		  .sentence = ""},
+#define X(symbol, code, class, outcome, stage, step, cure, subject, sentence)                      \
+	[SHK_REASON_##symbol] = {code,           SHK_##class, SHK_OUTCOME_##outcome,               \
+				 SHK_AT_##stage, step,        SHK_CURE_##cure,                     \
+				 subject,        sentence},
     SHK_REASONS(X)
 #undef X
-	[SHK_FITS] = {"", SHK_UNRESOLVABLE, SHK_OUTCOME_FITS, false, ""},
 };
 
 static const char *const outcome_names[] = {
@@ -37,12 +44,28 @@ const struct shk_reason_row *shk_reason_row(enum shk_reason reason)
 	return reason < SHK_REASON_COUNT ? &rows[reason] : &rows[SHK_UNDECIDED];
 }
 
+int shk_reason_order(enum shk_reason reason)
+{
+	const struct shk_reason_row *row = shk_reason_row(reason);
+
+	return (int)row->stage * 256 + row->step;
+}
+
+enum shk_reason shk_reasons_take_first(uint64_t *reasons)
+{
+	enum shk_reason first = SHK_FITS;
+
+	for (enum shk_reason reason = SHK_UNDECIDED + 1; reason < SHK_FITS; reason++) {
+		if (*reasons >> reason & 1 && shk_reason_order(reason) < shk_reason_order(first))
+			first = reason;
+	}
+	*reasons &= ~(UINT64_C(1) << first);
+	return first;
+}
+
 bool shk_reason_is_curable(enum shk_reason reason)
 {
-	if (reason == SHK_REASON_INSUFFICIENT_RESOURCES)
-		return true;
-	return reason >= SHK_REASON_POD_ANTI_AFFINITY && reason != SHK_REASON_BUDGET_SPENT &&
-	       reason != SHK_REASON_SUBTENANT_BUDGET && reason != SHK_REASON_NODE_TOO_SMALL;
+	return shk_reason_row(reason)->cure == SHK_CURE_CURABLE;
 }
 
 bool shk_reason_invites_preemption(enum shk_reason reason)
@@ -54,11 +77,13 @@ bool shk_reason_invites_preemption(enum shk_reason reason)
 
 enum shk_reason shk_reason_find(const char *code)
 {
+	uint64_t found = 0;
+
 	for (int i = SHK_UNDECIDED + 1; i < SHK_FITS; i++) {
 		if (strcmp(rows[i].code, code) == 0)
-			return (enum shk_reason)i;
+			found |= UINT64_C(1) << i;
 	}
-	return SHK_UNDECIDED;
+	return found ? shk_reasons_take_first(&found) : SHK_UNDECIDED;
 }
 
 /* Returns the length that the text would have without the buffer's end. */

@@ -122,8 +122,9 @@ static void name_excluded_node(const struct planner *planner, const struct shk_d
 		const struct shk_pool *pool = shk_node_pool(node->base, resource);
 		enum shk_reason reason = decision->verdicts[i].reason;
 
-		if (pool && pool->allocatable > 0 && reason > furthest &&
-		    reason <= SHK_REASON_INSUFFICIENT_RESOURCES) {
+		if (pool && pool->allocatable > 0 &&
+		    shk_reason_order(reason) > shk_reason_order(furthest) &&
+		    shk_reason_row(reason)->stage <= SHK_AT_FILTERS) {
 			best = node;
 			furthest = reason;
 		}
@@ -182,7 +183,7 @@ static const struct shk_node *likeliest_node(const struct planner *planner,
 		const struct shk_node *node = view->nodes[i];
 		enum shk_reason reason = check_fit(planner, claim, node);
 
-		if (!best || reason > furthest ||
+		if (!best || shk_reason_order(reason) > shk_reason_order(furthest) ||
 		    (reason == furthest && free_cpu(node) > free_cpu(best))) {
 			best = node;
 			furthest = reason;

@@ -286,10 +286,11 @@ static void reject(struct planner *planner, const struct plan_group *group, enum
 static const char *list_other_reasons(const struct shk_plan_pod *row, struct shk_arena *arena)
 {
 	const char *text = "";
+	uint64_t left = row->reasons;
 
-	for (enum shk_reason reason = 0; reason < SHK_REASON_COUNT; reason++) {
-		if (row->reasons >> reason & 1 && reason != row->reason &&
-		    !shk_reason_is_curable(reason) && reason != SHK_FITS && reason != SHK_UNDECIDED)
+	for (enum shk_reason reason = shk_reasons_take_first(&left); reason != SHK_FITS;
+	     reason = shk_reasons_take_first(&left)) {
+		if (reason != row->reason && !shk_reason_is_curable(reason))
 			text = shk_arena_printf(
 			    arena, "%s%s%s", text,
 			    *text ? ", " : "; other nodes: ", shk_reason_row(reason)->code);

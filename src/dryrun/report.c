@@ -16,10 +16,11 @@ static void put_codes(uint64_t reasons, struct shk_json *json)
 	const char *last = "";
 
 	shk_json_array(json, "codes");
-	for (unsigned i = SHK_UNDECIDED + 1; i < SHK_FITS; i++) {
-		const char *code = reason_code((enum shk_reason)i);
+	for (enum shk_reason reason = shk_reasons_take_first(&reasons); reason != SHK_FITS;
+	     reason = shk_reasons_take_first(&reasons)) {
+		const char *code = reason_code(reason);
 
-		if (!(reasons & UINT64_C(1) << i) || strcmp(code, last) == 0)
+		if (strcmp(code, last) == 0)
 			continue;
 		shk_json_string(json, NULL, code);
 		last = code;

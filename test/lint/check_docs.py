@@ -44,7 +44,7 @@ def compare(page_name: str, what: str, coded: Iterable[str], told: Iterable[str]
 OUTCOMES = {"REJECTED": "Rejected", "NO_FIT": "NoFit", "QUOTA_EXCEEDED": "QuotaExceeded",
             "INVALID": "Invalid"}
 CLASSES = {"UNRESOLVABLE": "U", "RESOLVABLE": "F"}
-REASON = re.compile(r'X\(\w+,\s*"(\w+)",\s*(\w+),\s*(\w+),\s*(?:true|false),')
+REASON = re.compile(r'X\(\w+,\s*"(\w+)",\s*(\w+),\s*(\w+),\s*(\w+),\s*(\d+),')
 BIND_PART = "# Bind errors"
 EXPLANATION_PART = "# Explain-only codes"
 
@@ -53,7 +53,9 @@ def reasons(root: Path) -> list[str]:
     source = code(root, "include/shikiri/core/reason.h")
     if source is None:
         return []
-    rows = [(c, CLASSES.get(k, k), OUTCOMES.get(o, o)) for c, k, o in REASON.findall(source)]
+    stages = re.findall(r"\bSHK_AT_(\w+)", source)
+    checks = sorted(REASON.findall(source.replace("\\\n", "")), key=lambda row: (stages.index(row[3]), int(row[4])))
+    rows = [(c, CLASSES.get(k, k), OUTCOMES.get(o, o)) for c, k, o, _, _ in checks]
     text = page(root, "reasons.md").split(BIND_PART)[0]
     sections = re.findall(r"^## (\w+)$", text, re.M)
     findings = compare("reasons.md", "reason code", [row[0] for row in rows], sections)

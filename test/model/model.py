@@ -421,6 +421,17 @@ class World:
         return all(n <= self.nodes[node].allocatable.get(resource, 0)
                    for resource, n in asking(pod, self.tenancy).request.vector.items())
 
+    def could_serve_later(self, name: str, pod: dict, code: str) -> bool:
+        """The node is large enough and open to the pod, and its refusal can pass."""
+        is_closed = code in ("GpuCordoned", "MigFailed", "MigReconfiguring", "DriverUpgrading", "DevicesGone")
+        if not is_closed and code not in ("InsufficientResources", "TrustBoundary", "PoolLimit"):
+            return False
+        a, node = asking(pod, self.tenancy), self.nodes[name]
+        accepts_shared = a.accepts_shared or self.policy.allows_disguised
+        return (self.tenancy.admits(node.node_pool, a.owner.tenant) and (is_closed or self.could_hold(name, pod)) and
+                all(r in node.pools and n <= node.pools[r].capacity and (accepts_shared or not node.pools[r].disguised)
+                    for r, n in a.request.vector.items()))
+
     # -- quota
 
     def stated(self, owner: Owner, charge: dict[str, int]) -> dict[str, int]:

@@ -16,7 +16,8 @@ TABLE = [
     ("VolumeNotReady", U, "NoFit"),
     ("NodeNotSelected", U, "NoFit"), ("NodeTainted", U, "NoFit"), ("NodeUnschedulable", U, "NoFit"),
     ("VolumeNodeConflict", U, "NoFit"), ("InsufficientResources", F, "NoFit"),
-    ("GpuCordoned", U, "NoFit"), ("MigFailed", U, "NoFit"), ("MigReconfiguring", U, "NoFit"),
+    ("GpuCordoned", U, "NoFit"), ("GpuUnhealthy", U, "NoFit"),
+    ("MigFailed", U, "NoFit"), ("MigReconfiguring", U, "NoFit"),
     ("DriverUpgrading", U, "NoFit"), ("SharingChanging", U, "NoFit"), ("ResourceNotOffered", U, "NoFit"),
     ("NodePoolNotAllowed", U, "NoFit"), ("DevicesGone", U, "NoFit"), ("NodeInconsistent", U, "NoFit"),
     ("SharedDisguised", U, "Rejected"), ("SharesPerContainer", U, "Rejected"),
@@ -40,15 +41,27 @@ FITS = ("Fits", "FitsByBorrowing")
 DRY_RUN_ONLY = {"NodeNotSelected", "NodeTainted", "NodeUnschedulable", "InsufficientResources",
                 "VolumeNotReady", "VolumeNodeConflict", "NotAllocatable", "VolumeInUse",
                 "PodAffinity", "PodAntiAffinity", "TopologySpread", "HostPortInUse"}
+# On a node that is large enough, these outrank NodeTooSmall.
+PASSING = {"NodeUnschedulable", "InsufficientResources", "GpuCordoned", "GpuUnhealthy", "MigFailed", "MigReconfiguring",
+           "DriverUpgrading", "SharingChanging", "DevicesGone", "PodAntiAffinity", "TopologySpread", "HostPortInUse",
+           "TrustBoundary", "PoolLimit", "ReservedForBand"}
 KEYS = {"Nodes", "NodeNames", "FailedNodes", "FailedAndUnresolvableNodes", "Error"}
 NAMES = re.compile(r"(nvidia\.com|gpuEquivalents|computeSlices|memoryGiB|costPerHour)/\S+|mig-\S+|gpu\.shared")
+
+
+def require_known(node: str, code: str) -> None:
+    if code not in CLASS:
+        raise Failure(f"{node}: unknown code {code!r}; add a new one to TABLE in test/scenario/contract.py")
 
 
 def reason(node: str, words: str, nodes: Iterable[str]) -> str:
     """The code of a reason text, after a look at the text."""
     code, colon, sentence = words.partition(": ")
-    if code not in CLASS or code in DRY_RUN_ONLY or not colon or not sentence.strip():
+    if not colon or not sentence.strip():
         raise Failure(f"{node}: not '<Code>: <sentence>': {words!r}")
+    require_known(node, code)
+    if code in DRY_RUN_ONLY:
+        raise Failure(f"{node}: only a dry run may say {code}")
     if len(words.encode()) > 80:
         raise Failure(f"{node}: {len(words.encode())} bytes, more than 80: {words!r}")
     if "%" in words:
@@ -151,7 +164,8 @@ def node_verdicts(pod: dict) -> dict[str, str]:
             result[entry["name"]] = "fits"
         else:
             code = entry.get("code")
-            if code not in CLASS or entry.get("class") != CLASS[code]:
+            require_known(entry["name"], code)
+            if entry.get("class") != CLASS[code]:
                 raise Failure(f"dry run: {entry['name']} has class {entry.get('class')}, code {code}")
             result[entry["name"]] = code
     return result
@@ -187,6 +201,8 @@ def agrees(report: dict, wanted: dict[str, str], whole: bool) -> dict:
         over_quota = {one for one in codes if VERDICT[one] == "QuotaExceeded"}
         if ORDER[code] <= ORDER["NodeTooSmall"] and pod.get("code") in over_quota:
             code = pod["code"]  # depends on the nodes' sizes; see dryruns/quota-before-size.yaml
+        if code == "NodeTooSmall" and pod.get("code") in codes & PASSING:
+            code = pod["code"]  # likewise; see dryruns/closed-before-size.yaml
         able = {VERDICT[code]} | ({"FitsWithPreemption"} if CLASS[code] == F or ORDER[code] >= ORDER["TrustBoundary"]
                                   else set())
         if pod.get("code") != code or pod["verdict"] not in able:

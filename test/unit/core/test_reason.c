@@ -59,15 +59,33 @@ static void only_counts_can_be_cured_by_eviction(void **state)
 {
 	(void)state;
 	for (int i = SHK_UNDECIDED; i < SHK_FITS; i++) {
-		bool count =
-		    i == SHK_REASON_RECLAIM_NEEDED || i == SHK_REASON_SLICES_BUSY ||
-		    i == SHK_REASON_SHARES_BUSY || i == SHK_REASON_CARDS_BUSY ||
-		    i == SHK_REASON_INSUFFICIENT_RESOURCES ||
-		    (i >= SHK_REASON_POD_ANTI_AFFINITY && i <= SHK_REASON_HOST_PORT_IN_USE);
+		bool count = i == SHK_REASON_RECLAIM_NEEDED || i == SHK_REASON_SLICES_BUSY ||
+			     i == SHK_REASON_SHARES_BUSY || i == SHK_REASON_CARDS_BUSY ||
+			     i == SHK_REASON_INSUFFICIENT_RESOURCES ||
+			     i == SHK_REASON_POD_ANTI_AFFINITY || i == SHK_REASON_TOPOLOGY_SPREAD ||
+			     i == SHK_REASON_HOST_PORT_IN_USE;
 
 		assert_int_equal(shk_reason_row((enum shk_reason)i)->class_,
 				 count ? SHK_RESOLVABLE : SHK_UNRESOLVABLE);
 	}
+}
+
+static void each_reason_has_its_own_place_among_the_checks(void **state)
+{
+	uint64_t left = UINT64_MAX;
+	enum shk_reason last = SHK_UNDECIDED;
+
+	(void)state;
+	for (int i = 1; i < SHK_REASON_COUNT; i++) {
+		enum shk_reason next = shk_reasons_take_first(&left);
+
+		assert_in_range(shk_reason_order(next), shk_reason_order(last) + 1,
+				SHK_REASON_ORDERS - 1);
+		assert_true(shk_reason_row(next)->class_ != SHK_RESOLVABLE ||
+			    shk_reason_is_curable(next));
+		last = next;
+	}
+	assert_int_equal(last, SHK_FITS);
 }
 
 static void outcomes_have_names(void **state)
@@ -85,6 +103,7 @@ int main(void)
 	    cmocka_unit_test(subjects_stand_at_the_end_where_the_row_allows),
 	    cmocka_unit_test(codes_are_found),
 	    cmocka_unit_test(only_counts_can_be_cured_by_eviction),
+	    cmocka_unit_test(each_reason_has_its_own_place_among_the_checks),
 	    cmocka_unit_test(outcomes_have_names),
 	};
 
