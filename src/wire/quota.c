@@ -40,7 +40,8 @@ static enum shk_status check_resource(const struct spot *spot, const char *name)
 
 	if (nearest)
 		return spot_fail(spot, "unknown unit, did you mean \"%s\"?", nearest);
-	return spot_fail(spot, "unknown unit");
+	return spot_fail(spot, "unknown unit; write one such as nvidia.com/gpu/H100, "
+			       "nvidia.com/mig-1g.10gb or gpuEquivalents");
 }
 
 enum shk_status check_unit(const struct spot *spot, const char *unit)

@@ -87,7 +87,9 @@ void shk_documents_conflicts(const struct shk_document *documents, size_t n,
 
 /* What to say after such a unit. */
 #define SHK_STRANGE_UNIT                                                                           \
-	" is not a GPU resource; add other GPU resource names to the policy's resources.cards"
+	" is not a GPU resource; write a unit such as nvidia.com/gpu or nvidia.com/gpu/H100. "     \
+	"Only "                                                                                    \
+	"if nodes advertise this name, add it to the policy's resources.cards"
 /* The first unit of the document's quota or grant that is no unit under this policy, or NULL. */
 const char *shk_document_strange_unit(const struct shk_document *document,
 				      const struct shk_policy *policy);
