@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "shikiri/base/units.h"
 #include "shikiri/wire/json.h"
 
 #include "show.h"
@@ -97,6 +98,17 @@ void doctor_fix(struct doctor *doctor, const char *fix)
 	doctor->findings[doctor->n_findings - 1].fix = fix;
 }
 
+void doctor_expect(struct doctor *doctor, const char *fix)
+{
+	struct doctor_finding *last = last_finding(doctor);
+
+	if (!last || last->rule != doctor->rule || last->severity != doctor->rule->severity)
+		return;
+	last->severity = DOCTOR_NOTE;
+	last->fix = fix;
+	last->command = NULL;
+}
+
 void doctor_command(struct doctor *doctor, const char *command)
 {
 	assert(doctor->n_findings > 0);
@@ -113,6 +125,13 @@ void doctor_find_names(struct doctor *doctor, const char *text, const char *cons
 	if (n > SHOWN_NAMES)
 		list = shk_arena_printf(arena, "%s and %zu more", list, n - SHOWN_NAMES);
 	doctor_find(doctor, "%s %s", text, list);
+}
+
+int64_t doctor_time_s(const struct shk_value *object, const char *dotted)
+{
+	int64_t time_s = 0;
+
+	return shk_time_parse(shk_sv(shk_value_string_at(object, dotted)), &time_s) ? time_s : 0;
 }
 
 bool doctor_has_metric(struct doctor *doctor, const char *name)

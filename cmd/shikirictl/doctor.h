@@ -78,7 +78,7 @@ struct doctor_rule {
 /* All that a rule found: one cause, one fix. */
 struct doctor_finding {
 	const struct doctor_rule *rule;
-	enum doctor_severity severity; /* the rule's, or unknown */
+	enum doctor_severity severity; /* the rule's, or unknown, or note */
 	const char *what;
 	size_t n;            /* things in what, and more that it leaves out */
 	const char *fix;     /* the rule's, unless it chose one for this case */
@@ -110,10 +110,15 @@ void doctor_find(struct doctor *doctor, const char *fmt, ...) SHK_PRINTF(2, 3);
 void doctor_unknown(struct doctor *doctor, const char *fact);
 /* Replaces the rule's fix in the last finding. */
 void doctor_fix(struct doctor *doctor, const char *fix);
+/* Turns what the rule being asked has found, if anything, into a note with this fix. */
+void doctor_expect(struct doctor *doctor, const char *fix);
 /* What the last finding is cured by. */
 void doctor_command(struct doctor *doctor, const char *command);
 /* doctor_find with a list of names after the text: "text: a, b, c and 4 more". */
 void doctor_find_names(struct doctor *doctor, const char *text, const char *const *names, size_t n);
+
+/* The time at a dotted path; 0 if there is none. */
+int64_t doctor_time_s(const struct shk_value *object, const char *dotted);
 
 /* Whether the daemon has a metric; the rule says "not known" when it doesn't. */
 bool doctor_has_metric(struct doctor *doctor, const char *name);
@@ -156,6 +161,17 @@ const char *doctor_scheduler_version(struct doctor *doctor);
 
 /* doctor_doors.c: the schedulerName of pods that shikiri schedules. */
 const char *doctor_scheduler_name(struct doctor *doctor);
+/* Whether admission lets GPU pods use the scheduler of this pod of GET /doors; true if unknown. */
+bool doctor_admits_scheduler(struct doctor *doctor, const struct shk_value *pod);
+/* When the policy for pods was bound; 0 if unknown. */
+int64_t doctor_admission_since_s(const struct doctor *doctor);
+
+/* The steps of a roll-out. */
+enum doctor_step { DOCTOR_GUARDS = 0, DOCTOR_WARNS, DOCTOR_ADVISES };
+
+enum doctor_step doctor_step(const struct doctor *doctor);
+/* doctor_expect in the steps that let pods bypass shikiri on purpose. */
+void doctor_expect_until_guarded(struct doctor *doctor);
 
 /* doctor_cluster.c: whether a device pool of GET /nodes offers replicas as exclusive devices. */
 bool doctor_is_disguised(const struct shk_value *pool);

@@ -16,6 +16,23 @@
 
 /* --- pods past us ---------------------------------------------------------------------------- */
 
+/* Adopted pods that predate the guard of their namespace: they are older than the admission policy,
+ * or it would have rejected them. */
+static size_t count_older(struct doctor *doctor)
+{
+	const struct shk_value *guarded = shk_value_get(doctor->facts.doors, "guardedWorkloads");
+	int64_t admission_s = doctor_admission_since_s(doctor);
+	size_t n = 0;
+
+	for (size_t i = 0; i < shk_value_size(guarded); i++) {
+		const struct shk_value *pod = shk_value_at(guarded, i);
+
+		n += doctor_time_s(pod, "created") < admission_s ||
+		     !doctor_admits_scheduler(doctor, pod);
+	}
+	return n;
+}
+
 static void check_foreign(struct doctor *doctor)
 {
 	size_t listed = shk_value_size(shk_value_get(doctor->facts.foreign, "items"));
@@ -30,12 +47,18 @@ static void check_foreign(struct doctor *doctor)
 			    "GPU pods that bypassed shikiri: %.0f; counted, but not checked for "
 			    "quota or isolation",
 			    counted > (double)listed ? counted : (double)listed);
+	doctor_expect_until_guarded(doctor);
+	if (listed > 0 && count_older(doctor) >= listed)
+		doctor_expect(doctor,
+			      "they started before their namespaces were guarded, and their "
+			      "replacements will go through shikiri; doctor --bypass lists them");
 }
 
 static void check_other_scheduler(struct doctor *doctor)
 {
 	doctor_find_sum(doctor, "Pending GPU pods whose scheduler has never called shikiri",
 			"shikiri_bypass_pods", "kind", "other_scheduler");
+	doctor_expect_until_guarded(doctor);
 }
 
 static const char *name_mixed_pools(struct doctor *doctor)
@@ -434,6 +457,7 @@ static void check_breaches(struct doctor *doctor)
 {
 	if (!doctor_is_adviser(doctor))
 		find_each(doctor, "bypassBreaches", "");
+	doctor_expect_until_guarded(doctor);
 }
 
 static void check_deleted_tenants(struct doctor *doctor)

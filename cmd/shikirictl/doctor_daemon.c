@@ -10,6 +10,7 @@
 
 /* The scheduler looks at a waiting pod again after 5 minutes at the latest, checked every 30 s. */
 #define LONGEST_SILENCE_S   400
+#define LONGEST_BACKOFF_S   30 /* after an error it is 10 s, once the Service leads to shikirid */
 #define DEFAULT_STALENESS_S 90
 #define ENDING_S            (30 * 86400)
 #define MOST_RELISTS        12 /* in an hour */
@@ -100,45 +101,75 @@ static bool serves_snapshot(const struct doctor *doctor)
 	return !shk_scrape_has(doctor->facts.metrics, "shikiri_watch_age_seconds");
 }
 
+/* Pending pods for which a working scheduler would have called filter since last_s. */
+static double count_overdue(struct doctor *doctor, double last_s)
+{
+	const struct shk_value *due = shk_value_get(doctor->facts.doors, "duePods");
+	double leads_s = doctor_sum_of_any(doctor, "shikiri_leader_since_timestamp_seconds");
+	double silent_s = (double)doctor->facts.now_s - (leads_s > last_s ? leads_s : last_s);
+	double n = 0;
+
+	if (serves_snapshot(doctor) ||
+	    (doctor_step(doctor) == DOCTOR_ADVISES && !doctor->facts.extender))
+		return 0;
+	if (!due) /* an older daemon knows only this much */
+		return doctor_sum(doctor, "shikiri_pods_pending_with_free_gpus", NULL, NULL, &n) &&
+			       silent_s > LONGEST_SILENCE_S
+			   ? n
+			   : 0;
+	for (size_t i = 0; i < shk_value_size(due); i++) {
+		const struct shk_value *pod = shk_value_at(due, i);
+		int patience_s = shk_value_bool(shk_value_get(pod, "unschedulable"), false)
+				     ? LONGEST_SILENCE_S
+				     : LONGEST_BACKOFF_S;
+
+		if (silent_s > patience_s &&
+		    doctor->facts.now_s - doctor_time_s(pod, "created") > patience_s &&
+		    doctor_admits_scheduler(doctor, pod))
+			n++;
+	}
+	return n;
+}
+
+/* 0 if there was none. A request that could not be parsed does not count. */
+static bool read_last_call(struct doctor *doctor, double *ret_last_s)
+{
+	return doctor_sum(doctor, "shikiri_extender_last_call_timestamp_seconds", "verb", "filter",
+			  ret_last_s);
+}
+
 static void check_called(struct doctor *doctor)
 {
-	double calls = 0;
-	double refused = 0;
+	double refused = doctor_sum_of_any(doctor, "shikiri_client_certificates_refused_total");
+	double last_s = 0;
 
-	if (!doctor_sum(doctor, "shikiri_extender_requests_total", "verb", "filter", &calls) ||
-	    calls > 0)
+	if (!read_last_call(doctor, &last_s) || last_s > 0)
 		return;
-	refused = doctor_sum_of_any(doctor, "shikiri_client_certificates_refused_total");
 	if (refused > 0)
 		doctor_find(doctor,
 			    "no scheduler has called filter since the daemon started; "
 			    "connections refused for the client's certificate: %.0f",
 			    refused);
-	else if (doctor_sum_of_any(doctor, "shikiri_pending_pods") > 0 && !serves_snapshot(doctor))
+	else if (count_overdue(doctor, 0) > 0)
 		doctor_find(doctor, "GPU pods are Pending, and no scheduler has called filter "
 				    "since the daemon started");
 }
 
 static void check_silence(struct doctor *doctor)
 {
-	static const char waiting_name[] = "shikiri_pending_pods"; /* no sample: nobody waits */
-	static const char last_name[] = "shikiri_extender_last_call_timestamp_seconds";
-	double calls = 0;
-	double last = 0;
+	double last_s = 0;
 
-	if (!doctor_has_metric(doctor, waiting_name) ||
-	    !doctor_sum(doctor, "shikiri_extender_requests_total", "verb", "filter", &calls) ||
-	    !(calls > 0) || !doctor_sum(doctor, last_name, "verb", "filter", &last))
+	if (!read_last_call(doctor, &last_s) || !(last_s > 0))
 		return;
 
-	double waiting = doctor_sum_of_any(doctor, waiting_name);
-	double silent_s = (double)doctor->facts.now_s - last;
+	double overdue = count_overdue(doctor, last_s);
+	double silent_s = (double)doctor->facts.now_s - last_s;
 
-	if (waiting > 0 && !(silent_s <= LONGEST_SILENCE_S))
+	if (overdue > 0 && silent_s > LONGEST_SILENCE_S)
 		doctor_find(
 		    doctor,
 		    "GPU pods are Pending (%.0f), but no scheduler has called for %.0f minutes",
-		    waiting, silent_s / 60);
+		    overdue, silent_s / 60);
 }
 
 static void check_bind_called(struct doctor *doctor)
@@ -157,7 +188,8 @@ static void check_bind_called(struct doctor *doctor)
 		    shk_sv_is(shk_sample_label(sample, "result"), "feasible"))
 			feasible += sample->value;
 	}
-	if (feasible > 0 && !(binds > 0) && !doctor_is_adviser(doctor))
+	if (feasible > 0 && !(binds > 0) && !doctor_is_adviser(doctor) &&
+	    doctor_step(doctor) != DOCTOR_ADVISES)
 		doctor_find(doctor, "pods passed filter (%.0f times), but bind was never called",
 			    feasible);
 }
@@ -387,7 +419,9 @@ static void check_plain(struct doctor *doctor)
 	const struct shk_sample *sample = NULL;
 	size_t at = 0;
 
-	if (is_meant_to_be_plain(doctor) || !doctor_has_metric(doctor, name))
+	/* In advise mode, nobody can bind through it. */
+	if (doctor_step(doctor) == DOCTOR_ADVISES || is_meant_to_be_plain(doctor) ||
+	    !doctor_has_metric(doctor, name))
 		return;
 	while ((sample = shk_scrape_next(doctor->facts.metrics, name, &at)) != NULL) {
 		if (shk_sv_is(shk_sample_label(sample, "listener"), "extender"))

@@ -59,18 +59,58 @@ static const struct shk_value *policy_named(const struct doctor *doctor, const c
 	return find(doctor, POLICIES, "metadata.name", name);
 }
 
-static bool denies(const struct shk_value *binding)
+static bool has(const struct shk_value *list, const char *text)
 {
-	const struct shk_value *actions = shk_value_path(binding, "spec.validationActions");
-	bool does = false;
+	for (size_t i = 0; i < shk_value_size(list); i++) {
+		if (shk_str_equals(shk_value_string(shk_value_at(list, i)), text))
+			return true;
+	}
+	return false;
+}
 
-	for (size_t i = 0; i < shk_value_size(actions); i++)
-		does |= shk_str_equals(shk_value_string(shk_value_at(actions, i)), "Deny");
-	return does;
+static bool is_bound_to(const struct doctor *doctor, const char *policy, const char *action)
+{
+	const struct shk_value *binding = find(doctor, BINDINGS, "spec.policyName", policy);
+
+	return policy_named(doctor, policy) &&
+	       has(shk_value_path(binding, "spec.validationActions"), action);
+}
+
+/* Only what the chart installs for a step counts as that step. */
+enum doctor_step doctor_step(const struct doctor *doctor)
+{
+	if (doctor_sum_of_any(doctor, "shikiri_advise_mode") > 0 &&
+	    !is_bound_to(doctor, SHK_PODS_POLICY, "Deny"))
+		return DOCTOR_ADVISES;
+	if (is_bound_to(doctor, SHK_PODS_POLICY, "Warn") &&
+	    is_bound_to(doctor, NAMESPACES, "Warn") && is_bound_to(doctor, "shikirid", "Deny"))
+		return DOCTOR_WARNS;
+	return DOCTOR_GUARDS;
+}
+
+void doctor_expect_until_guarded(struct doctor *doctor)
+{
+	if (doctor_step(doctor) != DOCTOR_GUARDS)
+		doctor_expect(
+		    doctor,
+		    "this is expected until you guard the namespaces: see docs/guide/rollout.md");
+}
+
+int64_t doctor_admission_since_s(const struct doctor *doctor)
+{
+	return doctor_time_s(find(doctor, BINDINGS, "spec.policyName", SHK_PODS_POLICY),
+			     "metadata.creationTimestamp");
 }
 
 static void check_installed(struct doctor *doctor)
 {
+	if (doctor_step(doctor) == DOCTOR_ADVISES) {
+		doctor_find(doctor,
+			    "shikirid runs in advise mode, and no admission policy is enforced");
+		doctor_expect(
+		    doctor, "to enforce quota and isolation, continue with docs/guide/rollout.md");
+		return;
+	}
 	if (!doctor->facts.doors || !is_known(doctor, POLICIES) || !is_known(doctor, BINDINGS)) {
 		doctor_unknown(doctor, "the installed admission policies");
 		return;
@@ -83,9 +123,12 @@ static void check_installed(struct doctor *doctor)
 			doctor_find(doctor, "admission policy %s isn't installed", name);
 		else if (!binding)
 			doctor_find(doctor, "admission policy %s isn't bound", name);
-		else if (!denies(binding))
+		else if (!is_bound_to(doctor, name, "Deny"))
 			doctor_find(doctor, "admission policy %s only warns or audits", name);
 	}
+	if (doctor_step(doctor) == DOCTOR_WARNS)
+		doctor_expect(doctor, "to enforce them, set admission.action=Deny as "
+				      "docs/guide/rollout.md describes");
 }
 
 static void check_revision(struct doctor *doctor)
@@ -134,13 +177,12 @@ const char *doctor_scheduler_name(struct doctor *doctor)
 	return admitted ? admitted : "default-scheduler";
 }
 
-static bool has(const struct shk_value *list, const char *text)
+bool doctor_admits_scheduler(struct doctor *doctor, const struct shk_value *pod)
 {
-	for (size_t i = 0; i < shk_value_size(list); i++) {
-		if (shk_str_equals(shk_value_string(shk_value_at(list, i)), text))
-			return true;
-	}
-	return false;
+	const struct shk_value *admitted = variable(doctor, SHK_PODS_POLICY, "schedulers");
+	const char *scheduler = shk_value_string_at(pod, "scheduler");
+
+	return !admitted || has(admitted, *scheduler ? scheduler : "default-scheduler");
 }
 
 static bool has_all(const struct shk_value *set, const struct shk_value *wanted)
@@ -271,8 +313,10 @@ static void check_guarded(struct doctor *doctor)
 	for (size_t i = 0; i < n; i++)
 		names[i] = cli_scalar(doctor->cli, shk_value_at(open, i));
 	doctor_find_names(doctor, "tenants' GPU pods can bypass shikiri in", names, n);
-	find_workloads(doctor);
+	if (doctor_step(doctor) != DOCTOR_ADVISES)
+		find_workloads(doctor);
 	doctor_command(doctor, shk_value_string_at(doctor->facts.doors, "command"));
+	doctor_expect_until_guarded(doctor);
 }
 
 /* --- who may reach us ------------------------------------------------------------------------ */

@@ -1,5 +1,6 @@
 #include "elector.h"
 
+#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -17,6 +18,7 @@
 #define RELEASE_MS 2000
 
 struct shk_elector {
+	_Atomic int64_t elected_s; /* wall clock; read by any thread */
 	struct shk_elector_options options;
 	struct shk_arena arena;
 	struct shk_patrol *patrol;
@@ -43,8 +45,10 @@ static void announce(struct shk_elector *elector)
 	if (is_leader == elector->was_leader)
 		return;
 	elector->was_leader = is_leader;
-	if (is_leader)
+	if (is_leader) {
 		shk_metric_count(SHK_C_LEADER_ACQUISITIONS, 0);
+		atomic_store(&elector->elected_s, shk_clock_wall_s());
+	}
 	shk_log(is_leader ? SHK_LOG_INFO : SHK_LOG_WARN,
 		is_leader ? "became leader" : "lost leadership", "lease", options->config->lease,
 		"identity", elector->election.identity, NULL);
@@ -238,4 +242,9 @@ const char *shk_elector_other_leader(struct shk_elector *elector, struct shk_are
 	if (!elector || !shk_name_is_subdomain(pod) || shk_sv_is(pod, elector->endpoint.pod))
 		return NULL;
 	return shk_arena_strndup(arena, pod.data, pod.len);
+}
+
+int64_t shk_elector_elected_s(struct shk_elector *elector)
+{
+	return atomic_load(&elector->elected_s);
 }

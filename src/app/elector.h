@@ -34,5 +34,7 @@ struct shk_elector_status {
 struct shk_elector_status shk_elector_status(struct shk_elector *elector);
 /* The pod that holds the Lease, in arena. NULL if that is this one, or unknown. */
 const char *shk_elector_other_leader(struct shk_elector *elector, struct shk_arena *arena);
+/* When this replica last became the leader, by the wall clock; 0: never. Any thread. */
+int64_t shk_elector_elected_s(struct shk_elector *elector);
 
 #endif

@@ -489,6 +489,8 @@ static void process(const struct shk_service *service, struct shk_buf *out)
 	       (struct labels){{"version", "commit", "compiler"},
 			       {shk_version, shk_version_git, shk_version_compiler}},
 	       1);
+	plain(out, "shikiri_advise_mode", "1 in advise mode, in which nothing is enforced.",
+	      service->config->mode == SHK_MODE_ADVISE);
 	plain(out, "process_resident_memory_bytes", "Resident memory size in bytes.",
 	      resident_bytes());
 	plain(out, "process_start_time_seconds",
@@ -589,6 +591,9 @@ static void leader_gauges(struct shk_service *service, struct shk_buf *out)
 	reclaim_plans(service, &arena, out);
 	repartitions(service, &arena, out);
 	last_calls(service, out);
+	plain(out, "shikiri_leader_since_timestamp_seconds",
+	      "When this replica became the leader, or without --lease, when it started.",
+	      service->elector ? shk_elector_elected_s(service->elector) : service->started_s);
 	shk_arena_fini(&arena);
 	shk_edition_unref(edition);
 }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "due_pods.h"
 #include "shikiri/wire/json.h"
 #include "shikiri/wire/report.h"
 
@@ -85,25 +86,52 @@ static bool came_past_us(const struct shk_view *view, const struct shk_alloc *al
 	       !shk_doors_guard(view->doors, view->tenancy, alloc->namespace_);
 }
 
-static void write_workloads(const struct shk_edition *edition, struct shk_arena *arena,
-			    struct shk_json *json)
+static bool is_adopted_in_guarded(const struct shk_view *view, const struct shk_alloc *alloc,
+				  struct shk_arena *arena)
+{
+	(void)arena;
+	return alloc->state == SHK_ALLOC_FOREIGN &&
+	       shk_doors_guard(view->doors, view->tenancy, alloc->namespace_);
+}
+
+static void write_pod(const struct shk_pod *pod, struct shk_json *json)
+{
+	shk_json_object(json, NULL);
+	shk_json_string(json, "namespace", pod->namespace_);
+	shk_json_string(json, "name", pod->name);
+	shk_json_string(json, "scheduler", pod->scheduler_name ? pod->scheduler_name : "");
+	shk_json_time(json, "created", pod->created_s);
+	if (!pod->node_name)
+		shk_json_bool(json, "unschedulable", pod->is_unschedulable);
+	shk_json_object_end(json);
+}
+
+static void write_workloads(const struct shk_edition *edition, const char *key,
+			    bool (*is_wanted)(const struct shk_view *, const struct shk_alloc *,
+					      struct shk_arena *),
+			    struct shk_arena *arena, struct shk_json *json)
 {
 	size_t n;
 	const struct shk_alloc *const *allocs = shk_edition_holdings(edition, arena, &n);
 
-	shk_json_array(json, "workloads");
+	shk_json_array(json, key);
 	for (size_t i = 0; i < n; i++) {
 		const struct shk_pod_object *pod = shk_edition_pod(edition, allocs[i]->uid);
 
-		if (!pod || !came_past_us(&edition->view, allocs[i], arena))
-			continue;
-		shk_json_object(json, NULL);
-		shk_json_string(json, "namespace", allocs[i]->namespace_);
-		shk_json_string(json, "name", allocs[i]->name);
-		shk_json_string(json, "scheduler",
-				pod->pod.scheduler_name ? pod->pod.scheduler_name : "");
-		shk_json_object_end(json);
+		if (pod && is_wanted(&edition->view, allocs[i], arena))
+			write_pod(&pod->pod, json);
 	}
+	shk_json_array_end(json);
+}
+
+static void write_due_pods(const struct shk_edition *edition, struct shk_arena *arena,
+			   struct shk_json *json)
+{
+	const struct shk_pending_list due = shk_due_pods_find(edition, arena);
+
+	shk_json_array(json, "duePods");
+	for (size_t i = 0; i < due.n; i++)
+		write_pod(&due.items[i]->pod, json);
 	shk_json_array_end(json);
 }
 
@@ -117,7 +145,9 @@ void shk_service_doors(const struct shk_edition *edition, struct shk_buf *out)
 	shk_json_object(&json, NULL);
 	write_policies(edition->doors, &json);
 	write_open(&edition->view, &arena, &json);
-	write_workloads(edition, &arena, &json);
+	write_workloads(edition, "workloads", came_past_us, &arena, &json);
+	write_workloads(edition, "guardedWorkloads", is_adopted_in_guarded, &arena, &json);
+	write_due_pods(edition, &arena, &json);
 	shk_json_object_end(&json);
 	shk_arena_fini(&arena);
 }

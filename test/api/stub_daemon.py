@@ -46,7 +46,7 @@ class Facts:
             "shikiri_extender_errors_total": {f'verb="{verb}"': 0 for verb in VERBS},
             "shikiri_extender_last_call_timestamp_seconds": {f'verb="{v}"': now - 5 for v in VERBS},
             "shikiri_decisions_total": {'verb="filter",result="feasible",reason=""': 7},
-            "shikiri_pending_pods": {'tenant="vision"': 2},
+            "shikiri_pods_pending_with_free_gpus": {"": 2},
             "shikiri_ledger_transactions_total": {'result="committed"': 7, 'result="failed"': 0},
             "shikiri_ledger_space_low": {"": 0},
             "shikiri_watch_age_seconds": {f'resource="{r}"': 4 for r in WATCHED},

@@ -14,6 +14,7 @@ from test_cli import SNAPSHOT, ctl, example_daemon
 
 EXTENDER_CALLS = "shikiri_extender_requests_total"
 LAST_CALL = "shikiri_extender_last_call_timestamp_seconds"
+COULD_START = "shikiri_pods_pending_with_free_gpus"
 EXPIRY = "shikiri_certificate_expiry_timestamp_seconds"
 
 
@@ -111,7 +112,7 @@ def attribute(name, value):
 
 def no_calls(facts):
     facts.metrics[EXTENDER_CALLS] = {f'verb="{verb}"': 0 for verb in VERBS}
-    facts.metrics[LAST_CALL] = {}
+    facts.metrics[LAST_CALL] = {f'verb="{verb}"': 0 for verb in VERBS}
     facts.metrics["shikiri_decisions_total"] = {}
 
 
@@ -136,7 +137,7 @@ DISGUISED = stub_daemon.node("gpu-9", stub_daemon.pool("nvidia.com/gpu", disguis
 
 def test_a_restart_while_nobody_waits_is_no_fault(stub, facts):
     no_calls(facts)
-    facts.metrics["shikiri_pending_pods"] = {}
+    facts.metrics[COULD_START] = {"": 0}
     assert examine(stub)["findings"] == []
 
 
@@ -198,7 +199,7 @@ def test_one_thing_is_wrong(stub, facts, change, rule, severity, word):
 @pytest.mark.parametrize("change", [
     # Nobody waits: silence is peace.
     lambda facts: (metric(LAST_CALL, 'verb="filter"', ago(9000))(facts),
-                   metric("shikiri_pending_pods", 'tenant="vision"', 0)(facts)),
+                   metric(COULD_START, "", 0)(facts)),
     # Bind errors are races that bind lost: refusals, not damage.
     metric("shikiri_extender_errors_total", 'verb="bind"', 4),
     # A name without devices is left over, and shows nobody a GPU.
@@ -237,18 +238,12 @@ def test_a_missing_metric_is_not_known(stub, facts, name):
 
 
 @pytest.mark.parametrize("name", [name for name in METRICS if name not in (
-    "shikiri_decisions_total", "shikiri_pending_pods", EXPIRY)])
+    "shikiri_decisions_total", EXPIRY)])
 def test_a_metric_without_samples_is_not_known(stub, facts, name):
     facts.metrics[name] = {}
     report = examine(stub)
     assert {f["severity"] for f in report["findings"]} == {"unknown"}
     assert all(name in f["what"] for f in report["findings"])
-
-
-def test_nobody_waits_without_a_sample(stub, facts):
-    facts.metrics["shikiri_pending_pods"] = {}
-    facts.metrics[LAST_CALL] = {'verb="filter"': ago(9000)}
-    assert examine(stub)["findings"] == []
 
 
 @pytest.mark.parametrize("resource", WATCHED)

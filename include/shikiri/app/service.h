@@ -254,8 +254,9 @@ const char *shk_service_why_unloaded(struct shk_service *service, struct shk_are
  * read. NULL: it is known. Any thread. */
 const char *shk_service_why_unknown(struct shk_service *service, struct shk_arena *arena);
 /* The doors beside us as JSON: "known" (kinds of policies that could be read), "items" (those that
- * carry our label), "unguarded" (tenants' namespaces), "command" (what guards them) and "workloads"
- * (GPU pods there that others placed). */
+ * carry our label), "unguarded" (tenants' namespaces), "command" (what guards them), "workloads"
+ * (GPU pods there that others placed), "guardedWorkloads" (those in guarded namespaces) and
+ * "duePods" (Pending pods for which a scheduler should call filter). */
 void shk_service_doors(const struct shk_edition *edition, struct shk_buf *out);
 /* The members "unreadableResources", "rejectedResources" and "resourcesError" of GET /warnings,
  * with --custom-resources. */

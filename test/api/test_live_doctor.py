@@ -1,0 +1,142 @@
+"""A healthy site has no alarms in any step of a roll-out, and a real fault beside each step is still found."""
+import contextlib
+import re
+
+import pytest
+
+import shapes
+from live import GPU, eventually
+from stub_daemon import StubDaemon
+from test_cli import ctl
+from test_live_doors import BINDINGS, POLICIES, guard, install
+
+OURS = "shikiri-scheduler"
+LONG_AGO = "2020-01-01T00:00:00Z"
+
+
+def findings(daemon, later_s=0):
+    """{id: severity}, as if the daemon's start and its last calls were that much longer ago."""
+    def answer(path):
+        reply = daemon.admin.get(path)
+        return reply.status, re.sub(r"^(shikiri_\w+_timestamp_seconds\S*) ([1-9]\d*)$",
+                                    lambda sample: f"{sample[1]} {int(sample[2]) - later_s}", reply.text, flags=re.M)
+
+    with contextlib.closing(StubDaemon()) as proxy:
+        proxy.facts.answer = answer
+        report = ctl("doctor", "-o", "json", server=proxy.url).json()
+    return {finding["id"]: finding["severity"] for finding in report["findings"]}
+
+
+def alarms(daemon, later_s=0):
+    """The test's daemon has no certificate."""
+    return {name for name, severity in findings(daemon, later_s).items() if severity != "note"} - {"ListenerPlain"}
+
+
+def expect_alarms(daemon, *names, later_s=0):
+    eventually(lambda: alarms(daemon, later_s) == set(names), lambda: str(findings(daemon, later_s)))
+
+
+def old_pod(world, name, reason=None, gpus=1, cpu=1, ns="vision-train", **spec):
+    pod = shapes.pod(name, {GPU: gpus, "cpu": cpu}, ns, **{"schedulerName": OURS, **spec})
+    pod["metadata"]["creationTimestamp"] = LONG_AGO
+    made = world.api.create(pod)
+    if reason:
+        condition = {"type": "PodScheduled", "status": "False", "reason": reason, "message": "no node"}
+        world.api.change("pods", name, lambda value: value["status"].update(conditions=[condition]), ns)
+    return made
+
+
+@pytest.fixture
+def site(world):
+    install(world.api)
+    guard(world, "vision-train", "vision-serve", "nlp")
+    return world
+
+
+def only_warn(world):
+    for name in ("shikiri-pods", "shikiri-namespaces"):
+        world.api.change(BINDINGS, name, lambda value: value["spec"].update(validationActions=["Warn", "Audit"]))
+
+
+def test_pods_that_kube_scheduler_rejects_itself_need_no_call(site):
+    on_a = {"nodeSelector": {"kubernetes.io/hostname": "cards-a"}}
+    old_pod(site, "running", nodeName="cards-a")
+    old_pod(site, "no-gpus", "Unschedulable", gpus=8, **on_a)
+    old_pod(site, "scattered", "Unschedulable", gpus=9)
+    old_pod(site, "no-cpu", "Unschedulable", cpu=65)
+    old_pod(site, "no-node", "Unschedulable", nodeSelector={"no": "node"})
+    old_pod(site, "no-peer", "Unschedulable", affinity={"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [
+        {"labelSelector": {"matchLabels": {"no": "pod"}}, "topologyKey": "kubernetes.io/hostname"}]}})
+    new = shapes.pod("new", {GPU: 1}, schedulerName=OURS)
+    new["metadata"]["creationTimestamp"] = "2100-01-01T00:00:00Z"
+    site.api.create(new)
+    old_pod(site, "gated", schedulingGates=[{"name": "test"}])
+    old_pod(site, "not-ours", schedulerName="default-scheduler")
+    old_pod(site, "behind-a-preemptor", "Unschedulable", **on_a)
+    site.api.change("pods", "no-gpus", lambda value: value["status"].update(nominatedNodeName="cards-a"), "vision-train")
+    daemon = site.daemon().start()
+    expect_alarms(daemon, later_s=3600)
+    site.api.remove("pods", "not-ours", "vision-train")
+    daemon.verdicts(shapes.pod("asked", {GPU: 9}))
+    expect_alarms(daemon, later_s=3600)
+    old_pod(site, "fits")
+    expect_alarms(daemon, "NotCalledLately", later_s=3600)
+
+
+@pytest.mark.parametrize("reason, gpus, early_s, late_s", [
+    (None, 1, -300, 60), ("SchedulerError", 9, -300, 60), ("Unschedulable", 1, 60, 420)])
+def test_after_a_restart_the_scheduler_gets_time_to_retry(site, reason, gpus, early_s, late_s):
+    old_pod(site, "p", reason, gpus)
+    daemon = site.daemon().start()
+    expect_alarms(daemon, "NeverCalled", later_s=late_s)
+    assert alarms(daemon, early_s) == set()
+
+
+def test_an_unreadable_request_is_no_call_in_1970(site):
+    pod = old_pod(site, "p", "Unschedulable")
+    daemon = site.daemon().start()
+    del pod["metadata"]["uid"]
+    daemon.extender.post("/scheduler/v1/filter", shapes.args(pod, ["cards-a"]))
+    expect_alarms(daemon, "CallsUnreadable")
+    expect_alarms(daemon, "CallsUnreadable", "NeverCalled", later_s=420)
+
+
+def test_advise_mode(world):
+    world.running("older", "cards-a", schedulerName="default-scheduler")
+    old_pod(world, "p", schedulerName="default-scheduler")
+    daemon = world.daemon(args=["--mode", "advise"]).start()
+    assert set(findings(daemon, 3600).values()) == {"note"} and "PoliciesMissing" in findings(daemon)
+    enforcing = world.daemon().start()
+    expect_alarms(enforcing, "PoliciesMissing", "NamespacesUnguarded", "BoundByOthers", "NeverCalled", later_s=3600)
+    assert findings(enforcing)["ListenerPlain"] == "warning"
+    assert daemon.passes(shapes.pod("asked", {GPU: 1}))
+    assert alarms(daemon) == set()
+    install(world.api)  # pods now have to use a shikirid that binds none
+    expect_alarms(daemon, "BindNotCalled", "NamespacesUnguarded", "BoundByOthers")
+
+
+@pytest.mark.parametrize("resource, name", [(POLICIES, "shikiri-pods"), (BINDINGS, "shikiri-namespaces"), (BINDINGS, "shikirid")])
+def test_warn_mode(site, resource, name):
+    only_warn(site)
+    site.running("older", "cards-a", schedulerName="default-scheduler")
+    old_pod(site, "theirs", gpus=9, schedulerName="default-scheduler")
+    ours = old_pod(site, "ours", gpus=9)
+    daemon = site.daemon().start()
+    daemon.verdicts(ours)
+    assert ctl("cordon", "cards-a", "--reason", "test", server=daemon.admin.url).status == 0
+    expected = {"PoliciesMissing", "NamespacesUnguarded", "BoundByOthers", "BypassBreach", "OtherScheduler"}
+    expect_alarms(daemon)
+    assert expected <= set(findings(daemon))
+    site.api.remove(resource, name)
+    expect_alarms(daemon, *expected)
+
+
+@pytest.mark.parametrize("ns, scheduler", [("vision-train", OURS), ("nobodys", "default-scheduler")])
+def test_older_pods_are_a_note_and_a_new_bypass_is_not(site, ns, scheduler):
+    site.running("before-the-label", "cards-a", schedulerName="default-scheduler")
+    old_pod(site, "before-the-policy", nodeName="cards-a")
+    daemon = site.daemon().start()
+    expect_alarms(daemon)
+    assert findings(daemon)["BoundByOthers"] == "note"
+    site.running("bypass", "cards-b", ns=ns, schedulerName=scheduler)
+    eventually(lambda: "BoundByOthers" in alarms(daemon), "the bypass is a warning")
