@@ -309,7 +309,7 @@ static enum cli_exit settle_color(struct cli *cli)
 	return CLI_OK;
 }
 
-/* COLUMNS is what watch, and whoever else shows our output, says of his terminal. */
+/* COLUMNS wraps text anywhere. It narrows tables only on a terminal, because scripts inherit it. */
 static void settle_columns(struct cli *cli)
 {
 	const char *text = getenv("COLUMNS"); /* NOLINT(concurrency-mt-unsafe) */
@@ -318,7 +318,7 @@ static void settle_columns(struct cli *cli)
 
 	if (columns == 0 && ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0)
 		columns = size.ws_col;
-	cli->is_narrow = columns > 0;
+	cli->is_narrow = columns > 0 && isatty(STDOUT_FILENO);
 	if (columns == 0)
 		columns = 100;
 	cli->columns = columns < 40 ? 40 : columns < 400 ? columns : 400;

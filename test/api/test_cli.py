@@ -6,6 +6,7 @@ import itertools
 import json
 import os
 import re
+import shlex
 import subprocess
 import urllib.request
 
@@ -41,15 +42,19 @@ class Result:
         return f"<{self.status} out={self.out[:2000]!r} err={self.err[:2000]!r}>"
 
 
-def ctl(*args, server=None, stdin=None, env=None, timeout=60):
-    """shikirictl for as long as it takes. The environment is ours alone."""
+def ctl(*args, server=None, stdin=None, env=None, timeout=60, columns=None):
+    """shikirictl for as long as it takes. The environment is ours alone. With columns, stdout is a terminal of that width."""
     full = {"PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8", **(env or {})}
     for name in ("ASAN_OPTIONS", "UBSAN_OPTIONS", "LSAN_OPTIONS"):
         if name in os.environ:
             full[name] = os.environ[name]
     if server:
         full["SHIKIRI_SERVER"] = server
-    done = subprocess.run([str(CTL), *map(str, args)], capture_output=True, timeout=timeout, env=full,
+    argv = [str(CTL), *map(str, args)]
+    if columns:
+        command = f"COLUMNS={columns} {shlex.join(argv)} 2>&3"
+        argv = ["sh", "-c", 'exec script -qec "$0" /dev/null 3>&2', command]
+    done = subprocess.run(argv, capture_output=True, timeout=timeout, env=full,
                           input=stdin.encode() if stdin is not None else b"")
     return Result(done)
 

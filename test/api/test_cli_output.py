@@ -137,28 +137,30 @@ def test_harm_survives_where_programs_read_it(server):
 @pytest.mark.parametrize("words", [*(["get", kind] for kind in LISTS), ["usage"], ["audit"], ["map"],
                                    ["explain", "reason"], ["dry-run", "-f", WORKLOADS / "sweep-job.yaml"]], ids=str)
 def test_it_fits(server, words, columns):
-    result = ctl(*words, server=server, env={"COLUMNS": str(columns)})
+    result = ctl(*words, server=server, columns=columns)
     assert result.status == 0 and max(map(len, result.lines()), default=0) <= columns, result
 
 
 @pytest.mark.parametrize("columns", [40, 80, 120])
 @pytest.mark.parametrize("kind", ["waiting", "workloads", "allocations"])
 def test_a_row_is_one_line_and_names_stay_whole(server, kind, columns):
-    def names(**env):
-        return [line.split()[:2] for line in ctl("get", kind, server=server, env=env).lines()]
+    def names(**how):
+        return [line.split()[:2] for line in ctl("get", kind, server=server, **how).lines()]
 
-    assert len(names()) > 2 and names(COLUMNS=str(columns)) == names()
+    assert len(names()) > 2 and names(columns=columns) == names()
 
 
 def test_only_a_terminal_cuts_sentences(server):
-    def whys(*words, **env):
-        head, *rows = ctl("get", "waiting", *words, server=server, env=env).lines()
+    def whys(*words, **how):
+        head, *rows = ctl("get", "waiting", *words, server=server, **how).lines()
         return [row[head.index("WHY"):] for row in rows]
 
-    whole, short = whys(), whys(COLUMNS="120")
-    assert short != whole == whys("-o", "wide", COLUMNS="120")
+    whole, short = whys(), whys(columns=120)
+    assert short != whole == whys("-o", "wide", columns=120) == whys(env={"COLUMNS": "80"})
     assert all(cut == text or (cut.endswith("...") and text.startswith(cut[:-3])) for cut, text in zip(short, whole, strict=True))
-    assert ctl("get", "waiting", server=server).lines()[0].split() == "NAMESPACE NAME TENANT CODE AGE POSITION BEHIND WHY".split()
+    for env in ({}, {"COLUMNS": "80"}):
+        head, *_ = ctl("get", "waiting", server=server, env=env).lines()
+        assert head.split() == "NAMESPACE NAME TENANT CODE AGE POSITION BEHIND WHY".split()
 
 
 def test_a_terminal_is_asked_for_its_width(server):
@@ -175,7 +177,7 @@ def test_a_terminal_is_asked_for_its_width(server):
 
 
 def test_usage_names_its_unit_and_an_unknown_tenant(server):
-    assert ctl("usage", "--from", "2020-01-01", server=server, env={"COLUMNS": "120"}).lines()[0].endswith("COST  HOURS PENDING")
+    assert ctl("usage", "--from", "2020-01-01", server=server, columns=120).lines()[0].endswith("COST  HOURS PENDING")
     for tenant, is_unknown in (("sly", False), ("nobody", True)):
         result = ctl("usage", "--tenant", tenant, server=server)
         assert (result.status, "there is no tenant" in result.err) == (0, is_unknown)

@@ -232,5 +232,5 @@ def test_only_jobs_that_want_the_same_gpus_count_as_ahead(make_daemon):
                           *pods], documents({GPU: {"ceiling": "8"}}))
     assert {name: item["jobsAhead"] for name, item in planned(daemon, len(queue)).items()} == {row[0]: row[-1] for row in queue}
     assert "Jobs ahead for the same GPUs: 3\n" in ctl("explain", "pod", "nlp/any", server=daemon.admin.url).out
-    head, *rows = ctl("get", "workloads", server=daemon.admin.url, env={"COLUMNS": "80"}).lines()
+    head, *rows = ctl("get", "workloads", server=daemon.admin.url, columns=80).lines()
     assert [row[head.index("AHEAD"):][:5] for row in rows if "Pod/any" in row] == ["    3"]

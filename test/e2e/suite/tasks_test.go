@@ -26,12 +26,12 @@ func same(said string) *regexp.Regexp {
 	return regexp.MustCompile(`(?s)^\s*` + strings.Join(words, `\s+`) + `\s*$`)
 }
 
-// shell runs a command as the page's reader would.
+// shell runs a command as the page's reader would, on a terminal.
 func shell(b *bed.Bed, folder, command string) string {
-	run := exec.Command("bash", "-c", command)
+	run := exec.Command("script", "-qec", "exec </dev/null; "+command, "/dev/null")
 	run.Dir = folder
 	run.Env = append(os.Environ(), "PATH="+folder+":"+filepath.Dir(bed.Program("shikirictl"))+":"+os.Getenv("PATH"),
-		"SHIKIRI_SERVER="+b.Daemon.Admin, "COLUMNS=118")
+		"SHIKIRI_SERVER="+b.Daemon.Admin, "COLUMNS=118", "TERM=dumb", "SHELL=/bin/sh")
 	said, err := run.CombinedOutput()
 	if _, exited := err.(*exec.ExitError); err != nil && !exited {
 		b.T.Fatal(err)
