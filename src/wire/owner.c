@@ -6,7 +6,6 @@
 #include "shikiri/base/names.h"
 
 #define MOST_OWNERS         ((size_t)16)
-#define LONGEST_KIND        ((size_t)63)
 #define LONGEST_API_VERSION ((size_t)317)
 
 struct reference_draft {
@@ -131,7 +130,9 @@ struct controller owner_read(struct shk_arena *arena, const json_t *value, struc
 	for (size_t i = 0; i < references.n; i++) {
 		const struct reference_draft *reference = &references.items[i];
 
-		if (!reference->is_controller || strlen(reference->owner.kind) > LONGEST_KIND)
+		/* The API server accepts any text as a kind, even control characters. */
+		if (!reference->is_controller ||
+		    !shk_name_is_label_value(shk_sv(reference->owner.kind)))
 			continue;
 		pod->owner = top_owner(arena, reference, &pod->labels);
 		controller =

@@ -54,10 +54,32 @@ static void finds_the_workload_that_users_edit(void **state)
 	shk_arena_fini(&arena);
 }
 
+static void ignores_an_owner_whose_kind_is_no_name(void **state)
+{
+	static const char *const kinds[] = {"Job\\u001b[2J", "Job\\nx", "a/b", "J\\u202eob"};
+	struct shk_arena arena = {0};
+	struct shk_error err;
+	struct shk_pod pod;
+
+	(void)state;
+	for (size_t i = 0; i < N(kinds); i++) {
+		const char *text = shk_arena_printf(
+		    &arena,
+		    "{\"metadata\":{\"name\":\"p\",\"ownerReferences\":[{\"kind\":\"%s\","
+		    "\"name\":\"j\",\"controller\":true}]},\"spec\":{\"containers\":[]}}",
+		    kinds[i]);
+
+		expect_ok(shk_pod_decode(shk_sv(text), &arena, &pod, &err), &err, text);
+		assert_null(pod.owner.kind);
+	}
+	shk_arena_fini(&arena);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(finds_the_workload_that_users_edit),
+	    cmocka_unit_test(ignores_an_owner_whose_kind_is_no_name),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
