@@ -1,5 +1,7 @@
 #include "device_capacity.h"
 
+#include <string.h>
+
 #include "objects.h"
 
 #define MIB (INT64_C(1) << 20)
@@ -43,12 +45,31 @@ const struct shk_request_policies *device_policies_read(struct shk_arena *arena,
 	return policies;
 }
 
+/* The name may have the driver's prefix. With another prefix, the request's selectors match only
+ * devices that publish that name (device_selectors.c). */
+static int32_t read_request(const json_t *requests, const char *name, int64_t unit)
+{
+	const json_t *quantity;
+	const char *key;
+	int32_t most = 0;
+
+	for (void *iter = NULL;
+	     json_is_object(requests) && object_next(requests, &iter, &key, &quantity);) {
+		const char *slash = strchr(key, '/');
+		int32_t amount =
+		    strcmp(slash ? slash + 1 : key, name) == 0 ? read_amount(quantity, unit) : 0;
+
+		most = amount > most ? amount : most;
+	}
+	return most;
+}
+
 struct shk_consumption device_capacity_requests_read(const json_t *capacity)
 {
 	const json_t *requests = json_object_get(capacity, "requests");
 
 	return (struct shk_consumption){
-	    .shares = read_amount(json_object_get(requests, "shares"), 1),
-	    .memory_mib = read_amount(json_object_get(requests, "memory"), MIB),
+	    .shares = read_request(requests, "shares", 1),
+	    .memory_mib = read_request(requests, "memory", MIB),
 	};
 }

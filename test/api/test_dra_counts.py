@@ -70,6 +70,16 @@ def test_a_claim_takes_its_part_of_a_shared_device(make_daemon, devices, wants, 
     assert charges(make_daemon(cluster(a=devices), tenants()), wants, len(expected)) == expected
 
 
+@pytest.mark.parametrize("device, requests, expected", [
+    (shared(), {"gpu.nvidia.com/memory": "20Gi"}, "0.25"),
+    (shared(), {"gpu.nvidia.com/memory": "40Gi", "memory": "20Gi"}, "0.5"),
+    (shared(shares=4), {"gpu.nvidia.com/shares": "3"}, "0.75"),
+    (shared(), {"example.com/memory": "20Gi"}, "ResourceNotOffered"),
+])
+def test_a_capacity_may_have_its_drivers_prefix(make_daemon, device, requests, expected):
+    assert charges(make_daemon(cluster(a=[device]), tenants()), [part(**requests)], 1) == [expected]
+
+
 def test_each_container_may_get_the_same_device(make_daemon):
     daemon = make_daemon(cluster(a=[shared(shares=4)]), tenants())
     pod = shapes.pod("p", {GPU: 1}, "red", annotations=ACCEPTS)
