@@ -390,7 +390,8 @@ static void tick(struct shk_loop *loop)
 	const struct shk_live *live = loop->state->live;
 	struct shk_command *command;
 
-	if (!live || !shk_state_waits(loop->state) || shk_clock_boot_ms() < loop->next_tick_ms)
+	if (!live || !shk_state_needs_ticks(loop->state) ||
+	    shk_clock_boot_ms() < loop->next_tick_ms)
 		return;
 	loop->next_tick_ms = shk_clock_boot_ms() + (live->ready ? LIVE_TICK_MS : 0);
 	command = shk_command_new(SHK_COMMAND_TICK, NULL, NULL);

@@ -241,6 +241,14 @@ bool shk_state_waits(const struct shk_state *state)
 		(live->reconciled && (!live->ready || !live->reviewed)));
 }
 
+bool shk_state_needs_ticks(const struct shk_state *state)
+{
+	const struct shk_live *live = state->live;
+
+	return live && (shk_state_waits(state) || live->rejecting.n > 0 || live->blamed.n > 0 ||
+			live->deleted_nodes.n > 0 || state->current->rejections.n > 0);
+}
+
 /* --- after a failure ------------------------------------------------------------------------ */
 
 static void make_ready(struct shk_state *state, struct shk_world *world, uint64_t seq)

@@ -72,6 +72,8 @@ void shk_state_step(struct shk_state *state, const struct shk_env *env,
 
 /* Whether something ends by time, or is still to be done. */
 bool shk_state_waits(const struct shk_state *state);
+/* The same, or something ends after minutes, for which a tick each second is enough. */
+bool shk_state_needs_ticks(const struct shk_state *state);
 
 /* Tries to write after a failure; SHK_OK makes the view ready again. */
 enum shk_status shk_state_probe(struct shk_state *state, const struct shk_env *env,

@@ -396,8 +396,11 @@ static void it_takes_two_tenants_to_rank_a_node_last_for_all(void **state)
 	}
 	live_tick(l, 1789999);
 	assert_non_null(who_avoids_n1(l));
+	assert_false(shk_state_waits(l->f.boot.state));
+	assert_true(shk_state_needs_ticks(l->f.boot.state));
 	live_tick(l, 1);
 	assert_null(who_avoids_n1(l));
+	assert_false(shk_state_needs_ticks(l->f.boot.state));
 }
 
 /* What is between the pod and kubelet, and what others placed, closes the node to nobody. */
