@@ -110,11 +110,12 @@ static int compare_models(const void *a, const void *b)
 
 /* NULL if there are too many. */
 static struct model *open_model(struct search *search, const struct shk_node_base *base,
-				const struct shk_pool *pool)
+				const struct shk_pool *pool, const char *claimed)
 {
 	const struct model wanted = {
 	    .found = {.product = base->product,
-		      .profile = base->profile,
+		      .profile = claimed ? claimed : base->profile,
+		      .needs_selector = claimed != NULL,
 		      .resource = pool->resource,
 		      .label = shk_model_label(&base->facts->labels),
 		      .kind = pool->kind,
@@ -137,22 +138,51 @@ static struct model *open_model(struct search *search, const struct shk_node_bas
 	return &search->models[search->n_models++];
 }
 
+/* claimed: the MIG profile that the pods select, or NULL. */
+static void add_spot(struct search *search, struct spot spot, const char *claimed)
+{
+	const struct shk_node_base *base = search->planner.start->nodes[spot.node]->base;
+	struct model *model = open_model(search, base, &base->pools[spot.pool], claimed);
+
+	if (!model || spot.n_free == 0 ||
+	    (model->n_spots > 0 && model->spots[model->n_spots - 1].node == spot.node))
+		return;
+	model->spots = shk_arena_grow(search->planner.arena, model->spots, model->n_spots,
+				      &model->cap_spots, sizeof *model->spots);
+	model->spots[model->n_spots++] = spot;
+}
+
+/* As the driver spells it. NULL if there is none that a CEL string could hold unescaped. */
+static const char *published_profile(const struct shk_device *device)
+{
+	for (size_t i = 0; i < device->n_attributes && *device->profile; i++) {
+		const struct shk_attribute *attribute = &device->attributes[i];
+
+		if (strcmp(attribute->name, "profile") == 0 && !strpbrk(attribute->value, "'\\"))
+			return attribute->value;
+	}
+	return NULL;
+}
+
+/* One DeviceClass has the slices of all profiles. A pod that selects none would be charged for the
+ * largest, so each profile is counted by itself. */
 static void add_node(struct search *search, size_t index)
 {
 	const struct shk_node *node = search->planner.start->nodes[index];
 
 	for (size_t i = 0; i < node->base->n_pools; i++) {
 		const struct shk_pool *pool = &node->base->pools[i];
-		struct model *model =
-		    pool->allocatable > 0 && pool->kind != SHK_POOL_UNKNOWN && !pool->is_repeated
-			? open_model(search, node->base, pool)
-			: NULL;
+		const struct spot spot = {index, i, shk_node_free(node, i)};
 
-		if (!model || shk_node_free(node, i) == 0)
+		if (pool->allocatable <= 0 || pool->kind == SHK_POOL_UNKNOWN || pool->is_repeated)
 			continue;
-		model->spots = shk_arena_grow(search->planner.arena, model->spots, model->n_spots,
-					      &model->cap_spots, sizeof *model->spots);
-		model->spots[model->n_spots++] = (struct spot){index, i, shk_node_free(node, i)};
+		if (!shk_str_starts(pool->resource, SHK_CLASS_PREFIX)) {
+			add_spot(search, spot, NULL);
+			continue;
+		}
+		for (size_t k = 0; k < pool->n_devices; k++)
+			add_spot(search, spot,
+				 published_profile(node->base->devices.items[pool->devices[k]]));
 	}
 }
 
@@ -192,6 +222,35 @@ static void find_models(struct search *search)
 
 /* --- filling them ----------------------------------------------------------------------------- */
 
+/* Replaces the pod's request with a claim for that many slices of the model's profile. */
+static void claim_profile(struct search *search, const struct model *model, struct shk_pod *pod)
+{
+	struct shk_view *view = &search->planner.draft.view;
+	struct shk_arena *arena = search->planner.arena;
+	struct shk_device_ask *ask = SHK_NEW(arena, struct shk_device_ask);
+	struct shk_resource_claim *claim = SHK_NEW(arena, struct shk_resource_claim);
+
+	*ask = (struct shk_device_ask){
+	    .resource = model->found.resource,
+	    .count = pod->needs->count,
+	    .selectors = shk_arena_printf(
+		arena, "device.attributes[device.driver].?profile.orValue('') == '%s'",
+		model->found.profile)};
+	*claim = (struct shk_resource_claim){.namespace_ = pod->namespace_,
+					     .name = shk_arena_printf(arena, "template/%td:%lld",
+								      model - search->models,
+								      (long long)ask->count),
+					     .asks = ask,
+					     .n_asks = 1,
+					     .is_template = true};
+	if (!shk_view_claim(view, claim->namespace_, claim->name))
+		shk_view_add_claims(view, claim, 1, arena);
+	pod->n_needs = 0;
+	pod->claims = &claim->name;
+	pod->n_claims = 1;
+	pod->has_own_claims = true;
+}
+
 static const struct shk_claim *make_pod(struct search *search, const struct model *model,
 					int64_t count)
 {
@@ -200,19 +259,21 @@ static const struct shk_claim *make_pod(struct search *search, const struct mode
 	struct shk_arena *arena = search->planner.arena;
 	struct shk_need *need = SHK_NEW(arena, struct shk_need);
 	const char *name = shk_arena_printf(arena, "available-%zu", search->n_pods++);
-	const struct shk_pod pod = {.uid = name,
-				    .namespace_ = search->namespace_,
-				    .name = name,
-				    .needs = need,
-				    .n_needs = 1,
-				    .load.pods = 1,
-				    .placement = &anywhere,
-				    .accept_shared = shk_pool_is_soft(model->found.kind)};
+	struct shk_pod pod = {.uid = name,
+			      .namespace_ = search->namespace_,
+			      .name = name,
+			      .needs = need,
+			      .n_needs = 1,
+			      .load.pods = 1,
+			      .placement = &anywhere,
+			      .accept_shared = shk_pool_is_soft(model->found.kind)};
 
 	*need = (struct shk_need){.resource = model->found.resource,
 				  .count = count,
 				  .in_container = count,
 				  .is_meant = true};
+	if (model->found.needs_selector)
+		claim_profile(search, model, &pod);
 	return shk_planner_admit(&search->planner, &pod);
 }
 
@@ -318,10 +379,11 @@ static struct shk_available_model fill_spots(struct search *search, const struct
 					     struct shk_available_model found)
 {
 	for (size_t at = 0; at < model->n_spots && found.count < SHK_AVAILABLE_MAX;) {
+		int64_t before = found.count;
 		bool is_full = fill_spot(search, model, &model->spots[at++], &found);
 
 		/* What stopped it is usually a quota, and then one decision rules out the rest. */
-		if (!is_full && at < model->n_spots)
+		if (!is_full && found.count == before && at < model->n_spots)
 			at += try_pod(search, model, &model->spots[at], model->n_spots - at, 1,
 				      false);
 	}

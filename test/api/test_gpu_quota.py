@@ -10,6 +10,7 @@ import shapes
 from fakeapi.store import CUSTOM_KINDS
 from harness import API
 from live import GPU, NODES, PROBE, SHARED, eventually
+from test_dra_devices import cluster, mig
 from test_dry_run import plan
 from test_dry_run_decisions import replica
 from test_live_reclaim import DOCUMENTS as ALL_LENT
@@ -189,6 +190,17 @@ def test_taints_node_pools_and_dra_decide_what_is_available(world):
     for namespace, expected in (("vision-train", [3, 16]), ("nlp", [3, 8])):
         rows = status(world, namespace)["availableByModel"]
         assert sorted(row["count"] for row in rows if row["type"] == "whole GPU") == expected, rows
+
+
+@pytest.mark.parametrize("ceiling, counts", [("0.3", {"1g.10gb": 2, "1g.10gb+me": 2, "3g.40gb": 0}),
+                                             ("9", {"1g.10gb": 4, "1g.10gb+me": 2, "3g.40gb": 2})])
+def test_each_profile_of_a_device_class_is_counted(world, ceiling, counts):
+    slices = [mig(f"s{i}", profile) for i, profile in enumerate(["1g.10gb", "3g.40gb", "1g.10gb", "1g.10gb+me"])]
+    world.api.create_all(cluster(a=slices, b=slices))
+    world.daemon(args=ON, documents=tenant("nlp", namespaces=["nlp"], quota={"gpuEquivalents": {"ceiling": ceiling}})).start()
+    found = status(world, "nlp")
+    assert {row.get("profile"): row["count"] for row in found["availableByModel"] if "deviceclass" in row["resource"]} == counts
+    assert "with a claim that selects the profile 1g.10gb+me" in str(found["summary"])
 
 
 def test_it_comes_back_follows_its_tenant_and_leaves_a_terminating_namespace(world):

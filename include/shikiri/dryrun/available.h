@@ -18,9 +18,10 @@ struct shk_available_model {
 	const char *resource;
 	struct shk_pair label; /* selects the model on all these nodes; else its value is NULL */
 	enum shk_pool_kind kind;
-	bool needs_opt_in; /* on some of these nodes */
-	int64_t count;     /* if the namespace starts nothing else */
-	int64_t per_pod;   /* the most of them that one pod could get */
+	bool needs_selector; /* a ResourceClaim selects the profile */
+	bool needs_opt_in;   /* on some of these nodes */
+	int64_t count;       /* if the namespace starts nothing else */
+	int64_t per_pod;     /* the most of them that one pod could get */
 };
 
 struct shk_available {

@@ -81,6 +81,9 @@ static const char *describe_model(const struct shk_available_model *model, struc
 	if (model->per_pod < model->count)
 		line = shk_arena_printf(arena, "%s, %lld for one pod", line,
 					(long long)model->per_pod);
+	if (model->needs_selector)
+		line = shk_arena_printf(arena, "%s, with a claim that selects the profile %s", line,
+					model->profile);
 	if (model->needs_opt_in)
 		line = shk_arena_printf(
 		    arena, "%s, with the annotation shikiri.dev/accept-shared=true", line);
