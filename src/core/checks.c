@@ -46,13 +46,19 @@ static bool fenced(struct shk_case *c, struct shk_look *look, struct shk_verdict
 	return say(verdict, look->node->base->fence, NULL, 0, 0);
 }
 
+/* The device plugin may hide the node's DRA devices. The check inconsistent names that cause. */
+static bool is_contested(const struct shk_node_base *base, const char *resource)
+{
+	return base->contradiction && base->devices.n > 0 && shk_node_pool(base, resource);
+}
+
 static bool not_offered(struct shk_case *c, struct shk_look *look, struct shk_verdict *verdict)
 {
 	(void)c;
 	for (size_t i = 0; i < look->n; i++) {
 		const struct shk_amount *ask = &look->asks[i];
 
-		if (look->supply[i].capacity <= 0)
+		if (look->supply[i].capacity <= 0 && !is_contested(look->node->base, ask->resource))
 			return say(verdict, SHK_REASON_RESOURCE_NOT_OFFERED, ask->resource,
 				   ask->count, 0);
 	}

@@ -1,5 +1,7 @@
 #include "shikiri/core/limit_check.h"
 
+#include <string.h>
+
 #include "shikiri/core/subtenants.h"
 
 #define MOST_OVERRIDE_WARNINGS 10 /* of one tenant */
@@ -86,6 +88,29 @@ static bool is_offered(const struct shk_limit_check *check, const struct shk_mea
 	return false;
 }
 
+/* Names the unit that works if such devices come from a DeviceClass without a resource name. */
+static const char *suggest_unit(const struct shk_limit_check *check, const char *unit,
+				const char *name)
+{
+	const struct shk_measure measure = shk_measure_read(unit);
+	const struct shk_resource resource = shk_resource_parse(name, check->view->policy);
+
+	for (size_t i = 0; i < check->n_offerings; i++) {
+		const struct shk_pool *pool = check->offerings[i].pool;
+		bool has_slices = pool->kind == SHK_POOL_MIG || pool->kind == SHK_POOL_SHARED_MIG;
+
+		if (resource.kind == (has_slices ? SHK_RESOURCE_IS_MIG : SHK_RESOURCE_IS_GPU) &&
+		    shk_str_starts(pool->resource, SHK_CLASS_PREFIX) &&
+		    shk_measure_covers(&measure, check->offerings[i].product))
+			return shk_arena_printf(check->arena,
+						"; the DeviceClass %s has no extendedResourceName, "
+						"so use the unit gpuEquivalents%s instead",
+						pool->resource + strlen(SHK_CLASS_PREFIX),
+						unit + measure.name.len);
+	}
+	return "";
+}
+
 /* Warns of each product that the measure covers and that has no price. */
 static void check_prices(struct shk_limit_check *check, const char *tenant,
 			 const struct shk_measure *measure, const char *effect)
@@ -119,8 +144,9 @@ static void check_unit(struct shk_limit_check *check, const char *tenant, const 
 		 !is_offered(check, &measure))
 		warn(check,
 		     shk_arena_printf(
-			 check->arena, "Tenant/%s: %s limits nothing: no node has such a %s",
-			 tenant, unit, measure.unit < SHK_UNIT_COUNT ? "GPU model" : "resource"));
+			 check->arena, "Tenant/%s: %s limits nothing: no node has such a %s%s",
+			 tenant, unit, measure.unit < SHK_UNIT_COUNT ? "GPU model" : "resource",
+			 suggest_unit(check, unit, name)));
 	else if (measure.unit == SHK_UNIT_COST_PER_HOUR)
 		check_prices(check, tenant, &measure,
 			     "the costPerHour limit refuses all pods on it");

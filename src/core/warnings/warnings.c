@@ -179,23 +179,40 @@ static void check_guarantees(struct shk_warnings *found, const struct shk_guaran
 				 arena);
 }
 
+/* The GPU Operator's DeviceClass has no extendedResourceName. Returns its resource if it has GPUs
+ * that the measure would count under the device plugin, or else NULL. */
+static const char *find_unnamed_gpus(const struct shk_inventory *inventory,
+				     const struct shk_tenant *tenant, struct shk_measure measure)
+{
+	if (!shk_sv_is(measure.name, SHK_RESOURCE_GPU))
+		return NULL;
+	measure.name = shk_sv(SHK_CLASS_PREFIX "gpu.nvidia.com");
+	for (size_t i = 0; i < inventory->n; i++) {
+		if (shk_devices_count(&inventory->items[i], tenant, &measure) > 0)
+			return inventory->items[i].amount.resource;
+	}
+	return NULL;
+}
+
 /* A pod is charged under the resource name of the DeviceClass that it requests, and no other. */
 static void check_classes(struct shk_warnings *found, const struct shk_inventory *inventory,
 			  const struct shk_tenant *tenant, const char *unit,
 			  struct shk_arena *arena)
 {
 	const struct shk_measure measure = shk_measure_read(unit);
+	const char *unnamed = find_unnamed_gpus(inventory, tenant, measure);
 
 	for (size_t i = 0; i < inventory->n && measure.unit == SHK_UNIT_COUNT; i++) {
 		const struct shk_devices *devices = &inventory->items[i];
+		const char *other = devices->other_resource ? devices->other_resource : unnamed;
 
-		if (!devices->other_resource || shk_devices_count(devices, tenant, &measure) == 0)
+		if (!other || shk_devices_count(devices, tenant, &measure) == 0)
 			continue;
 		const char *text = shk_arena_printf(
 		    arena,
-		    "Tenant/%s: %s does not count pods that get the same devices through another "
+		    "Tenant/%s: %s does not count pods that get such devices through another "
 		    "DeviceClass, as %s; to cover them, use the unit gpuEquivalents%s instead",
-		    tenant->name, unit, devices->other_resource, unit + measure.name.len);
+		    tenant->name, unit, other, unit + measure.name.len);
 
 		shk_warnings_add(found, (struct shk_warning){.text = text, .needs_cluster = true},
 				 arena);
