@@ -9,14 +9,17 @@
 #include <string.h>
 #include <time.h>
 
+#include "shikiri/base/file.h"
 #include "shikiri/base/lock.h"
 #include "shikiri/base/thread.h"
 #include "uri.h"
 
-#define DEFAULT_TIMEOUT_MS 5000
-#define SECOND_CLIENT_MS   1000
-#define MAX_CONNECT_S      60
-#define MAX_PARAMETERS     11
+#define DEFAULT_TIMEOUT_MS   5000
+#define SECOND_CLIENT_MS     1000
+#define MAX_CONNECT_S        60
+#define MAX_PARAMETERS       13
+#define MAX_CREDENTIAL_BYTES 16384
+#define CREDENTIALS          "SHIKIRI_PG_CREDENTIALS"
 
 struct attempt {
 	pthread_mutex_t mutex;
@@ -119,9 +122,41 @@ static const char *setting(struct attempt *attempt, const PQconninfoOption *uri,
 	return value;
 }
 
-static PGconn *dial(const struct shk_pg *pg, const PQconninfoOption *uri, const PGconn *same_server)
+static enum shk_status add_file(struct attempt *attempt, const char *directory, const char *key,
+				struct shk_error *err)
 {
-	struct attempt *attempt = attempt_new();
+	struct shk_buf value = {0};
+	enum shk_status status =
+	    shk_file_read(shk_arena_printf(&attempt->arena, "%s/%s", directory, key),
+			  MAX_CREDENTIAL_BYTES, &value, err);
+
+	if (status)
+		return shk_error_wrap(err, CREDENTIALS);
+	add(attempt, key, value.data);
+	shk_buf_fini(&value);
+	return SHK_OK;
+}
+
+/* Reads a mounted Secret, which kubelet updates after a rotation. libpq's password file cannot be
+ * one: it has a format of its own, and its group must not be able to read it. */
+static enum shk_status add_credentials(struct attempt *attempt, struct shk_error *err)
+{
+	const char *directory = getenv(CREDENTIALS); /* NOLINT(concurrency-mt-unsafe): never set */
+	enum shk_status status;
+
+	if (!directory || !*directory)
+		return SHK_OK;
+	status = add_file(attempt, directory, "user", err);
+	if (status)
+		return status;
+	status = add_file(attempt, directory, "password", err);
+	return status == SHK_E_NOT_FOUND ? SHK_OK : status;
+}
+
+/* Consumes the attempt. */
+static PGconn *dial(struct attempt *attempt, const struct shk_pg *pg, const PQconninfoOption *uri,
+		    const PGconn *same_server)
+{
 	const char *connect_timeout = setting(attempt, uri, "connect_timeout", "2");
 	long host_s = strtol(connect_timeout, NULL, 10);
 	long total_s;
@@ -188,7 +223,15 @@ static void configure(struct shk_pg *pg)
 
 static void start_session(struct shk_pg *pg, const PQconninfoOption *uri, const PGconn *same_server)
 {
-	pg->conn = dial(pg, uri, same_server);
+	struct attempt *attempt = attempt_new();
+	struct shk_error err;
+
+	if (add_credentials(attempt, &err)) {
+		attempt_free(attempt);
+		shk_pg_fail(pg, err.text);
+		return;
+	}
+	pg->conn = dial(attempt, pg, uri, same_server);
 	if (!pg->conn)
 		shk_pg_fail(pg, "timeout while resolving the host name or connecting");
 	else if (PQstatus(pg->conn) != CONNECTION_OK || PQsetnonblocking(pg->conn, 1) != 0 ||

@@ -63,7 +63,7 @@ def test_advise_uses_the_database_without_an_election():
     assert "lease" not in daemon_file(objects, "config.yaml") and "PGHOST" in environment(pod(objects, "shikirid"))
 
 
-def test_connection_settings_are_passed_only_in_the_environment():
+def test_connection_settings_are_not_passed_as_arguments():
     objects = render(replicas=0, postgresql=DATABASE | {"caSecret": "db-ca", "copy": "from-volume"})
     for template in (pod(objects, "shikirid"), objects["Job", "shikiri-ledger-copy"]["spec"]["template"]):
         assert environment(template)["PGPASSWORD"]["valueFrom"]["secretKeyRef"]["name"] == "db-app"

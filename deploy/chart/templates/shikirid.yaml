@@ -61,6 +61,7 @@ spec:
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
         {{- end }}
         - {name: TMPDIR, value: /var/lib/shikiri}
+        - {name: SHIKIRI_PG_CREDENTIALS, value: /etc/shikiri/postgresql-credentials}
         {{- include "shikiri.postgresqlEnv" $database | trim | nindent 8 }}
         {{- end }}
         ports:
@@ -96,6 +97,9 @@ spec:
           readOnly: true
         - name: ledger
           mountPath: /var/lib/shikiri
+        {{- if $database.existingSecret }}
+        - {name: postgresql-credentials, mountPath: /etc/shikiri/postgresql-credentials, readOnly: true}
+        {{- end }}
         {{- if $database.caSecret }}{{ include "shikiri.postgresqlCAMount" $database | nindent 8 }}{{ end }}
       volumes:
       - name: config
@@ -112,4 +116,12 @@ spec:
         persistentVolumeClaim:
           claimName: {{ .Values.storage.existingClaim | default "shikiri-ledger" | quote }}
         {{- end }}
+      {{- with $database.existingSecret }}
+      - name: postgresql-credentials
+        secret:
+          secretName: {{ quote . }}
+          defaultMode: 0440
+          optional: true # the Secret may have no password
+          items: [{key: user, path: user}, {key: password, path: password}]
+      {{- end }}
       {{- if $database.caSecret }}{{ include "shikiri.postgresqlCAVolume" $database | nindent 6 }}{{ end }}
