@@ -355,6 +355,10 @@ static void check_relists(struct doctor *doctor)
 
 /* --- certificates ---------------------------------------------------------------------------- */
 
+#define CERTIFICATE_FIX                                                                            \
+	"replace the certificate; it is reloaded without a restart. With topology default, copy "  \
+	"the scheduler's to each control plane node (docs/reference/installation.md)"
+
 static void judge_end(struct doctor *doctor, const char *whose, double end_s, bool is_ended)
 {
 	double left = end_s - (double)doctor->facts.now_s;
@@ -387,8 +391,11 @@ static void judge_certificates(struct doctor *doctor, bool is_ended)
 		struct shk_sv listener = shk_sample_label(sample, "listener");
 
 		judge_end(doctor,
-			  shk_arena_printf(arena, "the certificate of the %.*s listener",
-					   (int)listener.len, listener.data ? listener.data : ""),
+			  shk_sv_is(listener, "extender-client")
+			      ? "the certificate with which the scheduler last connected"
+			      : shk_arena_printf(arena, "the certificate of the %.*s listener",
+						 (int)listener.len,
+						 listener.data ? listener.data : ""),
 			  sample->value, is_ended);
 	}
 }
@@ -484,10 +491,8 @@ const struct doctor_rule doctor_daemon_rules[] = {
      "check dcgm-exporter on these nodes, and that NetworkPolicies let shikirid reach it"},
     {"ExporterMissing", DOCTOR_NOTE, check_missing_exporters,
      "install dcgm-exporter, or correct " SHK_EXPORTERS_SETTING " or the node names of --dcgm-url"},
-    {"CertificateEnded", DOCTOR_ERROR, check_ended,
-     "replace the certificate; shikirid reloads it without a restart"},
-    {"CertificateEnding", DOCTOR_WARNING, check_ending,
-     "replace the certificate; shikirid reloads it without a restart"},
+    {"CertificateEnded", DOCTOR_ERROR, check_ended, CERTIFICATE_FIX},
+    {"CertificateEnding", DOCTOR_WARNING, check_ending, CERTIFICATE_FIX},
     {"ListenerPlain", DOCTOR_WARNING, check_plain,
      "set --tls-cert, --tls-key and --client-ca (`" CLI_NAME " certs` generates them)"},
 };

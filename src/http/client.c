@@ -193,20 +193,44 @@ static bool read_person(gnutls_x509_crt_t certificate, struct shk_arena *arena,
 	return true;
 }
 
-bool shk_client_person(gnutls_session_t session, struct shk_arena *arena,
-		       struct shk_person *ret_person, int64_t *ret_until_s)
+/* NULL if there is none. The caller deinitializes it. */
+static gnutls_x509_crt_t import_peer(gnutls_session_t session)
 {
 	unsigned n = 0;
 	const gnutls_datum_t *chain = gnutls_certificate_get_peers(session, &n);
 	gnutls_x509_crt_t certificate;
-	bool is_read;
 
 	if (!chain || n == 0 || gnutls_x509_crt_init(&certificate) != 0)
+		return NULL;
+	if (gnutls_x509_crt_import(certificate, &chain[0], GNUTLS_X509_FMT_DER) == 0)
+		return certificate;
+	gnutls_x509_crt_deinit(certificate);
+	return NULL;
+}
+
+bool shk_client_person(gnutls_session_t session, struct shk_arena *arena,
+		       struct shk_person *ret_person, int64_t *ret_until_s)
+{
+	gnutls_x509_crt_t certificate = import_peer(session);
+	bool is_read;
+
+	if (!certificate)
 		return false;
-	is_read = gnutls_x509_crt_import(certificate, &chain[0], GNUTLS_X509_FMT_DER) == 0 &&
-		  read_person(certificate, arena, ret_person, ret_until_s);
+	is_read = read_person(certificate, arena, ret_person, ret_until_s);
 	gnutls_x509_crt_deinit(certificate);
 	return is_read;
+}
+
+int64_t shk_client_expiry_s(gnutls_session_t session)
+{
+	gnutls_x509_crt_t certificate = import_peer(session);
+	int64_t expires_s;
+
+	if (!certificate)
+		return 0;
+	expires_s = gnutls_x509_crt_get_expiration_time(certificate);
+	gnutls_x509_crt_deinit(certificate);
+	return expires_s;
 }
 
 const char *shk_client_verdict_name(enum shk_client_verdict verdict)

@@ -53,6 +53,9 @@ enum shk_client_verdict shk_client_judge(gnutls_session_t session, const struct 
 bool shk_client_person(gnutls_session_t session, struct shk_arena *arena,
 		       struct shk_person *ret_person, int64_t *ret_until_s);
 
+/* When the client's certificate expires, in seconds since 1970. 0 if there is none. */
+int64_t shk_client_expiry_s(gnutls_session_t session);
+
 /* What a verdict other than _ADMITTED is called in the log and the metric. */
 const char *shk_client_verdict_name(enum shk_client_verdict verdict);
 

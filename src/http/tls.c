@@ -33,6 +33,8 @@ struct shk_tls {
 
 /* Seconds since 1970; 0: no TLS there. One process has one listener of each kind. */
 static _Atomic int64_t expiries[SHK_LISTENER_ADMIN + 1];
+/* Likewise, of the certificate with which a scheduler last connected. */
+static _Atomic int64_t scheduler_expiry_s;
 
 /* --- life cycle --- */
 
@@ -170,6 +172,18 @@ static void alert(gnutls_session_t session, enum shk_client_verdict verdict)
 	(void)gnutls_alert_send(session, GNUTLS_AL_FATAL, alerts[verdict]);
 }
 
+/* An expired certificate of our CA counts until one is admitted, so a restart does not hide it. */
+static void note_scheduler_expiry(gnutls_session_t session, enum shk_client_verdict verdict)
+{
+	int64_t unknown = 0;
+
+	if (verdict == SHK_CLIENT_ADMITTED)
+		atomic_store(&scheduler_expiry_s, shk_client_expiry_s(session));
+	else if (verdict == SHK_CLIENT_EXPIRED)
+		(void)atomic_compare_exchange_strong(&scheduler_expiry_s, &unknown,
+						     shk_client_expiry_s(session));
+}
+
 /* Within the handshake, after the client has proven that the key is its own. */
 static int judge(gnutls_session_t session)
 {
@@ -178,6 +192,8 @@ static int judge(gnutls_session_t session)
 	enum shk_client_verdict verdict =
 	    shk_client_judge(session, part->tls->names, who, sizeof who);
 
+	if (part->tls->listener == SHK_LISTENER_EXTENDER)
+		note_scheduler_expiry(session, verdict);
 	if (verdict == SHK_CLIENT_ADMITTED ||
 	    (verdict == SHK_CLIENT_NONE && part->tls->files.is_optional)) {
 		part->is_admitted = true;
@@ -261,19 +277,25 @@ void shk_tls_end(struct shk_tls_part *part)
 	*part = (struct shk_tls_part){0};
 }
 
+static void put_expiry(struct shk_buf *out, const char *name, const char *listener,
+		       int64_t expires_s)
+{
+	struct shk_buf labels = {0};
+
+	shk_metric_label(&labels, "listener", listener);
+	if (expires_s != 0)
+		shk_metric_sample(out, name, labels.data, expires_s);
+	shk_buf_fini(&labels);
+}
+
 void shk_tls_metrics(struct shk_buf *out)
 {
 	static const char name[] = "shikiri_certificate_expiry_timestamp_seconds";
 
 	shk_metric_head(out, name, "gauge",
-			"Expiry time of the listener's certificate, in seconds since unix epoch.");
-	for (enum shk_listener i = SHK_LISTENER_EXTENDER; i <= SHK_LISTENER_ADMIN; i++) {
-		int64_t expires_s = atomic_load(&expiries[i]);
-		struct shk_buf labels = {0};
-
-		shk_metric_label(&labels, "listener", shk_listener_name(i));
-		if (expires_s != 0)
-			shk_metric_sample(out, name, labels.data, expires_s);
-		shk_buf_fini(&labels);
-	}
+			"Expiry time of a listener's or the scheduler's certificate, in seconds "
+			"since unix epoch.");
+	for (enum shk_listener i = SHK_LISTENER_EXTENDER; i <= SHK_LISTENER_ADMIN; i++)
+		put_expiry(out, name, shk_listener_name(i), atomic_load(&expiries[i]));
+	put_expiry(out, name, "extender-client", atomic_load(&scheduler_expiry_s));
 }

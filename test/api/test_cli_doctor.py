@@ -171,6 +171,8 @@ def test_what_all_requests_meet_is_said_once(stub, facts):
      "CertificateEnded", "error", "extender listener has expired"),
     (metric(EXPIRY, 'listener="admin"', ago(-10 * DAY)),
      "CertificateEnding", "warning", "admin listener expires soon; days left: 10"),
+    (metric(EXPIRY, 'listener="extender-client"', ago(-10 * DAY)),
+     "CertificateEnding", "warning", "the scheduler last connected expires soon"),
     (lambda facts: facts.metrics.update({EXPIRY: {}}), "ListenerPlain", "warning", "plain HTTP"),
     (metric("shikiri_bypass_pods", 'kind="foreign"', 3), "BoundByOthers", "warning", "bypassed shikiri: 3"),
     (metric("shikiri_bypass_pods", 'kind="other_scheduler"', 5),

@@ -128,6 +128,20 @@ def test_signed_by_itself(served, authority):
     refused(served, authority.context("alone"), "untrusted")
 
 
+def test_the_expiry_of_the_schedulers_certificate_is_exported(tmp_path, own):
+    def days_left():
+        found = re.search(r'expiry_timestamp_seconds{listener="extender-client"} (\d+)', daemon.admin.get("/metrics").text)
+        return found and round((int(found[1]) - time.time()) / 86400)
+
+    for name, days in (("over", -1), ("ending", 5), ("renewed", 90)):
+        own.sign(name, extensions=CLIENT, days=days)
+    own.sign_by_itself("stranger")
+    with Daemon(tmp_path, shapes.CLUSTER, shapes.DOCUMENTS, args=own.flags(), context=own.context()) as daemon:
+        for name, is_admitted, expected in (("stranger", False, None), ("over", False, -1), ("ending", True, 5),
+                                            ("renewed", True, 90), ("over", False, 90)):
+            assert (is_let_in(daemon, own.context(name)), days_left()) == (is_admitted, expected), name
+
+
 def test_expired(served, authority):
     authority.sign("expired", extensions=CLIENT, days=-1)
     refused(served, authority.context("expired"), "expired")
