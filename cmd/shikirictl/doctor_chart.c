@@ -137,6 +137,19 @@ static void check_bypass(struct doctor *doctor)
 	}
 }
 
+/* Only the leader answers doctor. A standby is ready while it could take over. */
+static void check_standbys(struct doctor *doctor)
+{
+	const struct shk_value *daemon = doctor->facts.chart.daemon;
+	long long wanted = shk_value_int(shk_value_path(daemon, "spec.replicas"), 1);
+	long long ready = shk_value_int(shk_value_path(daemon, "status.readyReplicas"), 0);
+
+	if (ready > 0 && ready < wanted)
+		doctor_find(doctor,
+			    "ready replicas of shikirid: %lld of %lld; the others cannot take over",
+			    ready, wanted);
+}
+
 static void check_scheduler(struct doctor *doctor)
 {
 	const struct doctor_chart *chart = &doctor->facts.chart;
@@ -185,6 +198,10 @@ static void check_skew(struct doctor *doctor)
 const struct doctor_rule doctor_chart_rules[] = {
     {"DaemonOff", DOCTOR_ERROR, check_bypass,
      "run helm upgrade with bypass=false, then run doctor again to see what was breached"},
+    {"StandbyNotReady", DOCTOR_WARNING, check_standbys,
+     "check that the standbys run and can reach the database with the Secret's password; `kubectl "
+     "-n shikiri-system logs -l app.kubernetes.io/name=shikirid --prefix` shows the error. Do not "
+     "restart the leader meanwhile"},
     {"SchedulerDown", DOCTOR_ERROR, check_scheduler,
      "`kubectl -n shikiri-system describe pods -l app.kubernetes.io/name=" SHK_SECOND_SCHEDULER
      "` and its log show the cause; its pods stay Pending until it runs"},

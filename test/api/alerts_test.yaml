@@ -155,7 +155,7 @@ tests:
     exp_alerts:
     - exp_labels: {severity: warning, listener: extender}
       exp_annotations:
-        summary: A serving certificate expires soon
+        summary: A certificate expires soon
         description: The extender certificate has not been renewed.
 
 - interval: 1m
@@ -278,7 +278,7 @@ tests:
         summary: No shikirid replica is the leader
         description: New GPU pods stay Pending until a replica acquires the Lease.
 
-# A standby fires nothing.
+# A standby fires only its own alert.
 - interval: 1m
   input_series:
   - {series: 'shikiri_leader{instance="a"}', values: '1x20'}
@@ -286,13 +286,23 @@ tests:
   - {series: 'shikiri_leader{instance="b"}', values: '0x20'}
   - {series: 'shikiri_ready{instance="b"}', values: '0x20'}
   - {series: 'shikiri_ledger_writable{instance="b"}', values: '0x20'}
+  - {series: 'shikiri_leader{instance="c"}', values: '0x20'}
+  - {series: 'shikiri_ledger_writable{instance="c"}', values: '1x20'}
   - {series: 'shikiri_ledger_transactions_total{instance="b", result="failed"}', values: '0+1x20'}
   - {series: 'shikiri_watch_age_seconds{instance="b", resource="pods"}', values: '100x20'}
   - {series: 'shikiri_certificate_expiry_timestamp_seconds{instance="b", listener="admin"}', values: '9000x20'}
   alert_rule_test:
   - {alertname: ShikiriNoLeader, eval_time: 20m, exp_alerts: []}
+  - {alertname: ShikiriStandbyNotReady, eval_time: 9m, exp_alerts: []}
+  - alertname: ShikiriStandbyNotReady
+    eval_time: 10m
+    exp_alerts:
+    - exp_labels: {severity: warning, instance: b}
+      exp_annotations:
+        summary: A standby cannot use the database
+        description: It cannot take over, and the leader may be unable to reconnect.
   promql_expr_test:
-  - {expr: ALERTS, eval_time: 20m, exp_samples: []}
+  - {expr: 'ALERTS{alertname!="ShikiriStandbyNotReady"}', eval_time: 20m, exp_samples: []}
 
 - interval: 1m
   input_series:

@@ -43,6 +43,13 @@ def test_a_scheduler_without_replicas(doctor, kubectl):
     assert "no replicas" in doctor()["SchedulerDown"]
 
 
+@pytest.mark.parametrize("ready, expected", [(0, []), (1, ["StandbyNotReady"]), (2, []), (3, [])])
+def test_a_standby_that_is_not_ready(doctor, kubectl, ready, expected):
+    kubectl.objects[DAEMON]["spec"]["replicas"] = 2
+    kubectl.objects[DAEMON]["status"] = {"readyReplicas": ready}
+    assert list(doctor()) == expected
+
+
 def test_a_clock_that_is_ahead_is_no_fault(doctor, kubectl):
     ages = itertools.count(7200, -60)
     kubectl.objects[LEASE] = lambda: lease(next(ages))

@@ -1,5 +1,5 @@
 # Prometheus rules. Each has a test in test/api/alerts_test.yaml and an entry in docs/operations/runbook.md.
-# A standby has shikiri_ready 0 and no cluster gauges. Rules on its other metrics exclude it.
+# A standby has shikiri_ready 0 and no cluster gauges. Rules for the leader exclude its other metrics.
 groups:
 - name: shikiri
   rules:
@@ -61,6 +61,13 @@ groups:
     annotations:
       summary: Ledger writes fail
       description: shikirid cannot bind GPU pods without its ledger.
+  - alert: ShikiriStandbyNotReady
+    expr: shikiri_ledger_writable == 0 and on (job, instance) shikiri_leader == 0
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: A standby cannot use the database
+      description: It cannot take over, and the leader may be unable to reconnect.
   - alert: ShikiriLedgerNearlyFull
     expr: shikiri_ledger_recommended_volume_bytes and shikiri_ledger_space_low == 1
     for: 15m
@@ -80,7 +87,7 @@ groups:
     for: 15m
     labels: {severity: warning}
     annotations:
-      summary: A serving certificate expires soon
+      summary: A certificate expires soon
       description: The {{ $labels.listener }} certificate has not been renewed.
   - alert: ShikiriBudgetNearlySpent
     expr: shikiri_budget_spent_percent >= 80
