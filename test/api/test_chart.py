@@ -113,6 +113,13 @@ def test_scheduler_image_and_mutation_follow_the_cluster(flags, tag, api):
     assert ("shikiri.dev/sets-scheduler-name" in objects[BINDING]["metadata"]["labels"]) == bool(api)
 
 
+def test_a_vendors_own_patch_number_needs_a_scheduler_tag():
+    version = "--kube-version=1.34.100-akslts"
+    result = helm("template", version)
+    assert result.returncode != 0 and "set scheduler.image.tag to its last v1.34 release" in result.stderr
+    assert "kube-scheduler:v1.34.9" in str(pod(render(version, "--set=scheduler.image.tag=v1.34.9"), "shikiri-scheduler"))
+
+
 def test_default_topology():
     objects = render(topology="default", service={"clusterIP": "10.96.0.77"})
     assert not {MUTATION, ("Deployment", "shikiri-scheduler"), ("NetworkPolicy", "shikirid")} & set(objects)
