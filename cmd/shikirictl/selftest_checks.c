@@ -22,7 +22,8 @@
 	"GPU Feature Discovery runs and that no NodeFacts overrides it"
 
 #define TOOLKIT_FIX                                                                                \
-	"follow all steps of \"Restrict the container toolkit\" in docs/guide/security.md"
+	"NVIDIA's defaults allow this; follow only the recipe for your set-up under "              \
+	"\"Restrict the container toolkit\" in docs/guide/security.md"
 
 static const struct selftest_pod first_pod = {.name = "first", .n_devices = 1};
 
@@ -524,12 +525,36 @@ static bool check_isolation(struct selftest *test, const struct selftest_probe *
 
 /* --- GPUs without a request ------------------------------------------------------------------ */
 
+/* The runtime handlers of the plan's node. NULL if they are not known. */
+static const struct shk_value *get_handlers(struct selftest *test)
+{
+	const struct shk_value *node = NULL;
+	struct shk_error err;
+
+	if (cli_kubectl_value(test->cli,
+			      CLI_ARGS("get", "node", test->plan.node_name, "--output=json"), NULL,
+			      &node, &err))
+		return NULL;
+	return shk_value_path(node, "status.runtimeHandlers");
+}
+
+/* RKE2 and K3s create NVIDIA's RuntimeClasses whether or not a node has their handlers. */
+static bool may_have_handler(const struct shk_value *handlers, const char *name)
+{
+	for (size_t i = 0; i < shk_value_size(handlers); i++) {
+		if (shk_str_equals(shk_value_string_at(shk_value_at(handlers, i), "name"), name))
+			return true;
+	}
+	return shk_value_size(handlers) == 0;
+}
+
 /* Any pod may name NVIDIA's runtime, even where it is not the default. Its variants, such as
  * nvidia-cdi, read the same configuration. */
 static enum shk_status choose_runtime(struct selftest *test, struct selftest_pod *pod,
 				      struct shk_error *err)
 {
 	const struct shk_value *list = NULL;
+	const struct shk_value *handlers;
 	enum shk_status status;
 
 	pod->runtime_class = cli_value(test->cli, "runtime-class");
@@ -539,10 +564,12 @@ static enum shk_status choose_runtime(struct selftest *test, struct selftest_pod
 				   CLI_ARGS("get", "runtimeclasses.node.k8s.io", "--output=json"),
 				   NULL, &list, err);
 	list = shk_value_get(list, "items");
+	handlers = get_handlers(test);
 	for (size_t i = 0; i < shk_value_size(list) && !pod->runtime_class; i++) {
 		const struct shk_value *item = shk_value_at(list, i);
+		const char *handler = shk_value_string_at(item, "handler");
 
-		if (shk_str_starts(shk_value_string_at(item, "handler"), "nvidia"))
+		if (shk_str_starts(handler, "nvidia") && may_have_handler(handlers, handler))
 			pod->runtime_class = shk_value_string_at(item, "metadata.name");
 	}
 	return status;

@@ -186,6 +186,15 @@ def test_gpus_through_a_runtime_class_of_nvidia_are_found(cluster):
     assert "runtimeClassName" not in cluster.pods()["first"]
 
 
+@pytest.mark.parametrize("handlers, chosen", [(["", "runc"], None), (["runc", "nvidia"], "nvidia"), ([], "experimental")])
+def test_only_a_runtime_class_that_the_node_has_is_used(cluster, handlers, chosen):
+    cluster.add_runtime_classes(experimental="nvidia-experimental", nvidia="nvidia")
+    for node in live.NODES:
+        cluster.objects[f"node/{node}"] = {"status": {"runtimeHandlers": [{"name": name} for name in handlers]}}
+    assert cluster.selftest() == (0, {})
+    assert cluster.pods()["unrequested"].get("runtimeClassName") == chosen
+
+
 def test_unknown_runtime_classes_prove_nothing(cluster):
     del cluster.objects[RUNTIME_CLASSES]
     assert cluster.selftest()[1]["UnrequestedGPUs"].startswith("skipped: cannot list RuntimeClasses")
