@@ -47,7 +47,7 @@ jobs:
         deploy/image/build.sh dist/shikiri-image.tar --sbom dist --source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
     - name: Run the example from the installed package
       run: apt-get install -y ./dist/*.deb && /usr/share/shikiri/demo.sh
-    - uses: actions/upload-artifact@v4
+    - uses: actions/upload-artifact@v6
       with:
         name: dist
         path: dist
@@ -63,7 +63,7 @@ jobs:
     - uses: actions/checkout@v5
       with:
         persist-credentials: false
-    - uses: actions/download-artifact@v5
+    - uses: actions/download-artifact@v7
       with:
         name: dist
         path: dist

@@ -37,14 +37,14 @@ jobs:
       with:
         fetch-depth: 0
         persist-credentials: false
-    - uses: azure/setup-kubectl@v4
+    - uses: azure/setup-kubectl@v5
       with:
         version: v1.34.3
     - name: Test
       run: |
         git config --system --add safe.directory '*'
         ${{ matrix.command }}
-    - uses: actions/upload-artifact@v4
+    - uses: actions/upload-artifact@v6
       if: failure()
       with:
         name: logs-debian-${{ matrix.debian }}
