@@ -97,12 +97,14 @@ static enum shk_toll toll_by_class(const struct shk_payee *payee, const struct s
 	const struct shk_tenancy *tenancy = payee->view->tenancy;
 	bool is_lent = shk_alloc_class(tenancy, alloc, payee->now_s) == SHK_CLASS_BORROWED;
 
+	if (is_own(payee, alloc) && !preempts(payee->band, band))
+		return SHK_TOLL_UNLISTED;
 	if (is_lent && payee->takes_back)
 		return SHK_TOLL_BORROWED;
 	if (alloc->priority >= payee->priority)
 		return SHK_TOLL_PRIORITY;
 	if (is_own(payee, alloc))
-		return preempts(payee->band, band) ? SHK_TOLL_CHEAPER : SHK_TOLL_UNLISTED;
+		return SHK_TOLL_CHEAPER;
 	return is_lent || !shk_quota_covers(shk_tenancy_tenant(tenancy, alloc->tenant), alloc)
 		   ? SHK_TOLL_CHEAPER
 		   : SHK_TOLL_GUARANTEED;

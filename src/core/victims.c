@@ -713,12 +713,13 @@ bool shk_urgent_has_met_kept(const struct shk_urgent *urgent)
 	return urgent->has_met_kept;
 }
 
-struct shk_evictions shk_urgent_eligible(struct shk_urgent *urgent, const struct shk_site *site)
+struct shk_evictions shk_urgent_eligible(struct shk_urgent *urgent, const struct shk_site *site,
+					 bool is_entitled)
 {
 	struct shk_evictions evictions;
 	struct trial trial;
 
-	begin(urgent, site, true, &trial);
+	begin(urgent, site, is_entitled, &trial);
 	for (size_t i = 0; i < trial.n; i++) {
 		struct candidate *one = &trial.candidates[i];
 

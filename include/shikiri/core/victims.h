@@ -96,7 +96,8 @@ bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 /* Whether some set of victims would have made room, but for the GPUs that other tenants keep. */
 bool shk_urgent_has_met_kept(const struct shk_urgent *urgent);
 /* The pods there that the pod may evict, whether or not that makes room. */
-struct shk_evictions shk_urgent_eligible(struct shk_urgent *urgent, const struct shk_site *site);
+struct shk_evictions shk_urgent_eligible(struct shk_urgent *urgent, const struct shk_site *site,
+					 bool is_entitled);
 
 /* Whether some member may never be evicted. Waiting cures only minRuntime. */
 bool shk_running_group_is_shielded(const struct shk_running_group *group,

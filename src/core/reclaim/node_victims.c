@@ -6,17 +6,6 @@
 
 #define MEMBERS_PER_LOOK 4 /* of a victim's group, in the time of one node's search */
 
-static const struct shk_claim *claim_of(const struct search *search)
-{
-	return search->job->members[search->member].claim;
-}
-
-static bool is_waived(struct search *search, enum shk_hindrance hindrance)
-{
-	search->met |= hindrance;
-	return search->waived & hindrance;
-}
-
 /* --- decisions -------------------------------------------------------------------------------- */
 
 static struct shk_peers *peers_of(struct search *search)

@@ -51,19 +51,10 @@ static int by_cost(const void *a, const void *b)
 	return order != 0 ? order : strcmp(x->alone.pod->uid, y->alone.pod->uid);
 }
 
-static int64_t priority_of(const struct search *search)
-{
-	return search->job->members[search->member].claim->priority;
-}
-
 static bool is_candidate(const struct trial *trial, const struct shk_eviction *eviction)
 {
-	const struct shk_alloc *alloc = eviction->who->alloc;
-
-	if (!trial->own_tenant)
-		return eviction->toll == SHK_TOLL_BORROWED;
-	return shk_str_equals(alloc->tenant, trial->own_tenant) &&
-	       alloc->priority < priority_of(trial->search);
+	return trial->own_tenant ? shk_str_equals(eviction->who->alloc->tenant, trial->own_tenant)
+				 : eviction->toll == SHK_TOLL_BORROWED;
 }
 
 static void list_candidates(struct trial *trial)
@@ -76,7 +67,8 @@ static void list_candidates(struct trial *trial)
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		const struct shk_node_base *base = view->nodes[i]->base;
 		const struct shk_site site = shk_reclaim_site(search, i);
-		const struct shk_evictions found = shk_urgent_eligible(urgent, &site);
+		const struct shk_evictions found =
+		    shk_urgent_eligible(urgent, &site, !trial->own_tenant);
 
 		for (size_t k = 0; k < found.n && shk_node_in_service(base); k++) {
 			if (!is_candidate(trial, &found.items[k]))
@@ -229,7 +221,7 @@ static bool outranks_own_pod(const struct search *search)
 {
 	const struct shk_books_tenant *own =
 	    shk_books_tenant(search->draft->view.books, search->job->tenant);
-	int64_t priority = priority_of(search);
+	int64_t priority = claim_of(search)->priority;
 
 	for (size_t i = 0; own && i < own->n_accounts; i++) {
 		if (own->accounts[i].used > 0 && own->accounts[i].priority < priority)

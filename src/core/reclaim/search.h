@@ -36,6 +36,17 @@ struct search {
 	bool ignores_lending;
 };
 
+static inline const struct shk_claim *claim_of(const struct search *search)
+{
+	return search->job->members[search->member].claim;
+}
+
+static inline bool is_waived(struct search *search, enum shk_hindrance hindrance)
+{
+	search->met |= hindrance;
+	return search->waived & hindrance;
+}
+
 static inline bool has_given_up(const struct search *search)
 {
 	return search->limits.most_work > 0 && search->result.work >= search->limits.most_work;
