@@ -2,12 +2,43 @@
 #include "shikiri/core/victims.h"
 
 #include "shikiri/base/sort.h"
+#include "shikiri/base/units.h"
 #include "shikiri/core/draft.h"
 
-/* Of none the lowest there is. */
+static bool has_group(const struct shk_evictions *evictions, const struct shk_running_group *group)
+{
+	for (size_t i = 0; i < evictions->n; i++) {
+		if (evictions->items[i].group == group)
+			return true;
+	}
+	return false;
+}
+
+struct shk_evictions shk_evictions_of(const struct shk_eviction *items, size_t n)
+{
+	struct shk_evictions evictions = {.items = items};
+
+	for (; evictions.n < n; evictions.n++) {
+		const struct shk_eviction *one = &items[evictions.n];
+
+		if (one->group && !has_group(&evictions, one->group))
+			evictions.n_grouped += one->group->n;
+		evictions.n_protected += one->is_protected;
+		evictions.n_surplus += one->toll == SHK_TOLL_SURPLUS;
+	}
+	return evictions;
+}
+
+/* Of the pods that are not idle. Without one, the lowest there is. */
 static int64_t top_priority(const struct shk_evictions *evictions)
 {
-	return evictions->n > 0 ? evictions->items[0].priority : INT64_MIN;
+	int64_t top = INT64_MIN;
+
+	for (size_t i = 0; i < evictions->n; i++) {
+		if (evictions->items[i].toll != SHK_TOLL_IDLE && evictions->items[i].priority > top)
+			top = evictions->items[i].priority;
+	}
+	return top;
 }
 
 /* Each counts, however low its priority: so that more pods are never less. */
@@ -20,9 +51,22 @@ static int64_t sum_priorities(const struct shk_evictions *evictions)
 	return sum;
 }
 
+static int64_t sum_parts(const struct shk_evictions *evictions)
+{
+	int64_t sum = 0;
+
+	for (size_t i = 0; i < evictions->n; i++) {
+		const struct shk_alloc *alloc = evictions->items[i].who->alloc;
+
+		if (alloc)
+			sum = shk_add_saturated(sum, alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS]);
+	}
+	return sum;
+}
+
 static bool are_all_idle(const struct shk_evictions *evictions)
 {
-	return evictions->n == 0 || evictions->items[0].toll == SHK_TOLL_IDLE;
+	return top_priority(evictions) == INT64_MIN;
 }
 
 int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evictions *b)
@@ -46,7 +90,7 @@ int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evicti
 	if (order == 0 && a->n > 0)
 		order = shk_compare(shk_pod_start_s(b->items[0].who->pod),
 				    shk_pod_start_s(a->items[0].who->pod));
-	return order;
+	return order != 0 ? order : shk_compare(sum_parts(a), sum_parts(b));
 }
 
 void shk_evictions_apply(const struct shk_evictions *evictions, const char *node, bool with_groups,

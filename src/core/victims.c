@@ -633,34 +633,19 @@ static void begin(struct shk_urgent *urgent, const struct shk_site *site, bool i
 	spend_budgets(trial);
 }
 
-static bool has_group(const struct shk_evictions *evictions, const struct shk_running_group *group)
-{
-	for (size_t i = 0; i < evictions->n; i++) {
-		if (evictions->items[i].group == group)
-			return true;
-	}
-	return false;
-}
-
 /* Everybody is back afterwards. */
 static void end(struct trial *trial, struct shk_evictions *evictions)
 {
 	struct shk_eviction *items =
 	    SHK_NEW_ARRAY(trial->urgent->arena, trial->n, struct shk_eviction);
+	size_t n = 0;
 
-	*evictions = (struct shk_evictions){.items = items};
 	for (size_t i = 0; i < trial->n; i++) {
-		struct candidate *candidate = &trial->candidates[i];
-
-		if (!candidate->is_away)
-			continue;
-		if (candidate->eviction.group && !has_group(evictions, candidate->eviction.group))
-			evictions->n_grouped += candidate->eviction.group->n;
-		items[evictions->n++] = candidate->eviction;
-		evictions->n_protected += candidate->eviction.is_protected;
-		evictions->n_surplus += candidate->eviction.toll == SHK_TOLL_SURPLUS;
-		move(trial, candidate, false);
+		if (trial->candidates[i].is_away)
+			items[n++] = trial->candidates[i].eviction;
+		move(trial, &trial->candidates[i], false);
 	}
+	*evictions = shk_evictions_of(items, n);
 }
 
 static void shift(struct trial *trial, const bool *is_gone, bool is_away)
@@ -723,6 +708,7 @@ struct shk_evictions shk_urgent_eligible(struct shk_urgent *urgent, const struct
 	for (size_t i = 0; i < trial.n; i++) {
 		struct candidate *one = &trial.candidates[i];
 
+		one->eviction.is_protected = one->eviction.hindrances != 0;
 		move(&trial, one,
 		     one->pays && !(one->eviction.hindrances & SHK_HINDRANCES_GUARANTEED));
 	}

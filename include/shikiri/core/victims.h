@@ -95,7 +95,8 @@ bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 
 /* Whether some set of victims would have made room, but for the GPUs that other tenants keep. */
 bool shk_urgent_has_met_kept(const struct shk_urgent *urgent);
-/* The pods there that the pod may evict, whether or not that makes room. */
+/* The pods there that the pod may evict, whether or not that makes room. The caller counts them
+ * against the PodDisruptionBudgets. */
 struct shk_evictions shk_urgent_eligible(struct shk_urgent *urgent, const struct shk_site *site,
 					 bool is_entitled);
 
@@ -107,6 +108,8 @@ bool shk_running_group_is_protected(const struct shk_running_group *group,
 				    const struct shk_budget *const *budgets, size_t n_budgets,
 				    struct shk_arena *arena);
 
+/* Counts the items, and borrows them. */
+struct shk_evictions shk_evictions_of(const struct shk_eviction *items, size_t n);
 /* Which of two is the lesser evil, as kube-scheduler chooses: below 0 for a. */
 int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evictions *b);
 /* Removes the victims from their node, and then the other members of their groups. The draft's new

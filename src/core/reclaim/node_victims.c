@@ -32,6 +32,7 @@ struct shk_decision shk_reclaim_decide(struct search *search, const uint32_t *no
 	struct shk_decision decision;
 
 	search->result.work += (int64_t)n;
+	search->result.n_looks += (int64_t)n / CHECKS_PER_LOOK;
 	*ret_question = (struct shk_question){.n = n, .ignores_lending = search->ignores_lending};
 	if (search->job->decide)
 		return search->job->decide(search->job->context, search->member, nodes,
@@ -49,6 +50,26 @@ struct shk_decision shk_reclaim_decide(struct search *search, const uint32_t *no
 	shk_decide(view, search->cluster->moment, ret_question, &search->scratch, &decision);
 	search->result.work += decision.selector_work;
 	return decision;
+}
+
+static int64_t find_fit(const struct search *search, const struct shk_question *question,
+			const struct shk_decision *decision, const uint32_t *nodes)
+{
+	for (size_t i = 0; i < decision->n; i++) {
+		if (decision->verdicts[i].reason == SHK_FITS &&
+		    !(search->has_choice && decision->verdicts[i].is_last_resort) &&
+		    shk_peers_admit(question->peers, question->candidates[i].node))
+			return nodes[i];
+	}
+	return -1;
+}
+
+int64_t shk_reclaim_first_fit(struct search *search, const uint32_t *nodes, size_t n)
+{
+	struct shk_question question;
+	const struct shk_decision decision = shk_reclaim_decide(search, nodes, n, &question);
+
+	return find_fit(search, &question, &decision, nodes);
 }
 
 /* --- possible victims ------------------------------------------------------------------------- */
@@ -174,50 +195,51 @@ bool shk_reclaim_spares_budgets(struct search *search, const struct shk_running_
 	       is_waived(search, SHK_HINDRANCE_PDB);
 }
 
+void shk_reclaim_consider(struct search *search, struct choice other, struct choice *best)
+{
+	if (other.node >= 0 &&
+	    (best->node < 0 || shk_evictions_compare(&other.evictions, &best->evictions) < 0) &&
+	    shk_reclaim_spares_guarantees(search, &other.evictions))
+		*best = other;
+}
+
 static bool should_go_on(const struct search *search, size_t n_searched, bool has_victims)
 {
 	const struct shk_reclaim_limits *limits = &search->limits;
 
-	if (has_victims && limits->careful_work > 0 && search->result.work >= limits->careful_work)
+	if (has_victims && is_hurried(search))
 		return false;
 	return !has_given_up(search) &&
 	       (limits->most_nodes == 0 || n_searched < limits->most_nodes);
 }
 
-int64_t shk_node_victims_find(struct search *search, const struct shk_node_list *nodes,
-			      struct shk_evictions *ret_evictions)
+struct choice shk_node_victims_find(struct search *search, const struct shk_node_list *nodes)
 {
 	const uint32_t *items = &nodes->items[nodes->first];
 	struct shk_question question;
 	const struct shk_decision decision =
 	    shk_reclaim_decide(search, items, nodes->n - nodes->first, &question);
 	struct shk_urgent *urgent;
-	int64_t best = -1;
+	struct choice best = {.node = find_fit(search, &question, &decision, items)};
 
-	search->result.n_looks += (int64_t)decision.n / CHECKS_PER_LOOK;
+	if (best.node >= 0)
+		return best;
 	for (size_t i = 0; i < decision.n; i++) {
-		if (decision.verdicts[i].reason == SHK_FITS &&
-		    shk_peers_admit(question.peers, question.candidates[i].node))
-			return items[i];
 		search->has_met_kept |= decision.verdicts[i].reason == SHK_REASON_RECLAIM_ELSEWHERE;
 		search->has_met_ceiling |=
 		    decision.verdicts[i].reason == SHK_REASON_QUOTA_CEILING ||
 		    decision.verdicts[i].reason == SHK_REASON_SUBTENANT_CEILING;
 	}
 	urgent = shk_reclaim_preemptor(search, question.peers);
-	for (size_t i = 0; i < decision.n && should_go_on(search, i, best >= 0); i++) {
+	for (size_t i = 0; i < decision.n && should_go_on(search, i, best.node >= 0); i++) {
 		struct shk_site site = shk_reclaim_site(search, items[i]);
-		struct shk_evictions evictions;
+		struct choice here = {.node = items[i]};
 
 		site.need = shk_node_lacks(site.node, &claim_of(search)->pod->load);
 		search->met |= site.need.cpu_milli > 0 ? SHK_HINDRANCE_CPU : 0;
 		search->met |= site.need.memory_bytes > 0 ? SHK_HINDRANCE_MEMORY : 0;
-		if (!shk_urgent_clear(urgent, &site, &evictions) ||
-		    (best >= 0 && shk_evictions_compare(&evictions, ret_evictions) >= 0) ||
-		    !shk_reclaim_spares_guarantees(search, &evictions))
-			continue;
-		best = items[i];
-		*ret_evictions = evictions;
+		if (shk_urgent_clear(urgent, &site, &here.evictions))
+			shk_reclaim_consider(search, here, &best);
 	}
 	search->has_met_kept |= shk_urgent_has_met_kept(urgent);
 	return best;

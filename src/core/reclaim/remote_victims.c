@@ -1,7 +1,7 @@
 /* remote_victims.c - victims on any node: borrowers for a lender that would take GPUs that others
  * keep, or the tenant's own pods for a pod at its ceiling.
  *
- * The least important candidates leave the draft until the pod passes on its node. Those that
+ * The least important candidates leave the draft until the pod passes on some node. Those that
  * it does not need then return, the most important first. */
 #include "search.h"
 
@@ -15,18 +15,18 @@
 struct candidate {
 	struct shk_eviction eviction;
 	struct shk_running_member alone;
-	bool is_alike; /* on the model and in the node pool of the lender's node */
+	bool is_alike; /* on the model and in the node pool of a node that the lender may take */
 	bool is_away;
 };
 
 struct trial {
 	struct search *search;
 	const char *own_tenant; /* NULL: the candidates are borrowers */
-	uint32_t node;
+	struct shk_node_list nodes;
+	uint32_t node;           /* of those, the last on which the pod has passed */
 	struct candidate *items; /* the least important first */
 	size_t n;
 	size_t cap;
-	struct shk_running_group away; /* all pods that have left so far */
 };
 
 static struct shk_running_group pods_of(struct candidate *candidate)
@@ -57,30 +57,42 @@ static bool is_candidate(const struct trial *trial, const struct shk_eviction *e
 				 : eviction->toll == SHK_TOLL_BORROWED;
 }
 
+static bool has_like_node(const struct trial *trial, const struct shk_node_base *base)
+{
+	for (size_t i = 0; i < trial->nodes.n; i++) {
+		const struct shk_node_base *other =
+		    trial->search->draft->view.nodes[trial->nodes.items[i]]->base;
+
+		if (base->node_pool == other->node_pool &&
+		    strcmp(base->product, other->product) == 0)
+			return true;
+	}
+	return false;
+}
+
 static void list_candidates(struct trial *trial)
 {
 	struct search *search = trial->search;
 	struct shk_urgent *urgent = shk_reclaim_preemptor(search, NULL);
 	const struct shk_view *view = &trial->search->draft->view;
-	const struct shk_node_base *own = view->nodes[trial->node]->base;
 
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		const struct shk_node_base *base = view->nodes[i]->base;
 		const struct shk_site site = shk_reclaim_site(search, i);
 		const struct shk_evictions found =
 		    shk_urgent_eligible(urgent, &site, !trial->own_tenant);
+		bool is_alike = !trial->own_tenant && has_like_node(trial, base);
 
 		for (size_t k = 0; k < found.n && shk_node_in_service(base); k++) {
 			if (!is_candidate(trial, &found.items[k]))
 				continue;
 			trial->items = shk_arena_grow(&search->member_arena, trial->items, trial->n,
 						      &trial->cap, sizeof *trial->items);
-			trial->items[trial->n++] = (struct candidate){
-			    .eviction = found.items[k],
-			    .alone = {.pod = found.items[k].who->pod,
-				      .alloc = found.items[k].who->alloc},
-			    .is_alike = !trial->own_tenant && base->node_pool == own->node_pool &&
-					strcmp(base->product, own->product) == 0};
+			trial->items[trial->n++] =
+			    (struct candidate){.eviction = found.items[k],
+					       .alone = {.pod = found.items[k].who->pod,
+							 .alloc = found.items[k].who->alloc},
+					       .is_alike = is_alike};
 		}
 	}
 	shk_sort(trial->items, trial->n, trial->n, sizeof *trial->items, by_cost);
@@ -108,64 +120,85 @@ static void move(struct trial *trial, struct candidate *candidate, bool is_away)
 	candidate->is_away = is_away;
 }
 
-static bool passes(const struct trial *trial)
+static bool choose_node(struct trial *trial)
 {
-	struct shk_question question;
+	int64_t node = shk_reclaim_first_fit(trial->search, trial->nodes.items, trial->nodes.n);
 
-	return shk_reclaim_decide(trial->search, &trial->node, 1, &question).n_feasible > 0;
+	if (node >= 0)
+		trial->node = (uint32_t)node;
+	return node >= 0;
 }
 
-/* Counts the candidate against the PodDisruptionBudgets, unless they forbid that. */
-static bool spend_budgets(struct trial *trial, struct candidate *candidate, struct shk_arena *arena)
+/* For all pods that the search has removed so far. */
+static bool spares_budgets(struct search *search)
 {
-	const struct shk_running_group pods = pods_of(candidate);
-	struct shk_running_group *away = &trial->away;
+	const struct shk_draft *draft = search->draft;
+	struct shk_arena scratch = {0};
+	struct shk_running_group away = {
+	    .members = SHK_NEW_ARRAY(&scratch, draft->n_changes - search->n_changes,
+				     struct shk_running_member)};
+	bool spares;
 
-	for (size_t i = 0; i < pods.n; i++) {
-		away->members = shk_arena_grow(arena, away->members, away->n, &away->cap,
-					       sizeof *away->members);
-		away->members[away->n++] = pods.members[i];
+	for (size_t i = search->n_changes; i < draft->n_changes; i++) {
+		if (draft->changes[i].sign < 0)
+			away.members[away.n++].pod = draft->changes[i].pod;
 	}
-	if (shk_reclaim_spares_budgets(trial->search, away))
-		return true;
-	away->n -= pods.n;
-	return false;
+	spares = shk_reclaim_spares_budgets(search, &away);
+	shk_arena_fini(&scratch);
+	return spares;
 }
 
-/* At a ceiling, the node is chosen afterwards, so all candidates leave. */
-static bool remove_enough(struct trial *trial, struct shk_arena *arena)
+/* Takes the candidate off the draft, unless PodDisruptionBudgets forbid that. */
+static bool try_removing(struct trial *trial, struct candidate *candidate)
+{
+	size_t n_changes = trial->search->draft->n_changes;
+
+	if (!is_on_draft(trial, &candidate->alone))
+		return false;
+	move(trial, candidate, true);
+	candidate->is_away = spares_budgets(trial->search);
+	if (!candidate->is_away)
+		shk_draft_undo(trial->search->draft, n_changes);
+	return candidate->is_away;
+}
+
+/* At a ceiling, all candidates leave, because one decision then suffices. */
+static bool remove_enough(struct trial *trial)
 {
 	for (size_t i = 0, n_tried = 0; i < trial->n && n_tried < MOST_VICTIMS; i++) {
-		struct candidate *candidate = &trial->items[i];
-
-		if (!is_on_draft(trial, &candidate->alone) ||
-		    !spend_budgets(trial, candidate, arena))
+		if (!try_removing(trial, &trial->items[i]))
 			continue;
 		n_tried++;
-		move(trial, candidate, true);
-		if (!trial->own_tenant && passes(trial))
+		if (!trial->own_tenant && choose_node(trial))
 			return true;
 	}
-	return false;
+	return choose_node(trial);
 }
 
-static struct shk_evictions return_unneeded(struct trial *trial)
+/* A candidate returns if the pod still passes on any node, so their order does not matter. The
+ * victims follow the earlier ones. */
+static struct choice return_unneeded(struct trial *trial, struct shk_evictions earlier)
 {
 	struct shk_eviction *victims =
-	    SHK_NEW_ARRAY(&trial->search->member_arena, trial->n, struct shk_eviction);
-	struct shk_evictions needed = {.items = victims};
+	    SHK_NEW_ARRAY(&trial->search->member_arena, earlier.n + trial->n, struct shk_eviction);
+	size_t n = 0;
 
+	for (; n < earlier.n; n++)
+		victims[n] = earlier.items[n];
 	for (size_t i = trial->n; i-- > 0;) {
 		if (!trial->items[i].is_away)
 			continue;
 		move(trial, &trial->items[i], false);
-		if (passes(trial))
+		if (shk_reclaim_first_fit(trial->search, &trial->node, 1) >= 0 ||
+		    choose_node(trial))
 			continue;
 		move(trial, &trial->items[i], true);
-		victims[needed.n++] = trial->items[i].eviction;
+		victims[n++] = trial->items[i].eviction;
 	}
-	return needed;
+	return (struct choice){trial->node, shk_evictions_of(victims, n)};
 }
+
+/* --- for a lender ----------------------------------------------------------------------------- */
 
 /* Whether the pods that remain keep every other trust domain off the victim's devices. */
 static bool stays_closed(const struct shk_view *view, const struct shk_alloc *victim)
@@ -182,36 +215,60 @@ static bool stays_closed(const struct shk_view *view, const struct shk_alloc *vi
 
 /* Once no borrower is left, a lender passes as a last resort, although it still takes what others
  * keep. The victims' replacements could then return to the closed devices, and be evicted again. */
-static bool is_futile(const struct trial *trial, const struct shk_evictions *victims)
+static bool is_futile(const struct trial *trial)
 {
 	struct shk_question question;
 
-	for (size_t i = 0; i < victims->n; i++) {
-		if (stays_closed(&trial->search->draft->view, victims->items[i].who->alloc))
+	for (size_t i = 0; i < trial->n; i++) {
+		if (trial->items[i].is_away &&
+		    stays_closed(&trial->search->draft->view, trial->items[i].alone.alloc))
 			return shk_reclaim_decide(trial->search, &trial->node, 1, &question)
 			    .verdicts->is_last_resort;
 	}
 	return false;
 }
 
-bool shk_remote_victims_find(struct search *search, uint32_t node,
-			     struct shk_evictions *ret_evictions)
+/* The chosen node, and the others where only kept GPUs are in the way. */
+static struct shk_node_list list_kept_nodes(struct search *search,
+					    const struct shk_node_list *nodes, int64_t chosen)
 {
-	struct trial trial = {.search = search, .node = node};
-	size_t n_changes = search->draft->n_changes;
-	bool is_found;
+	const uint32_t *items = &nodes->items[nodes->first];
+	struct shk_question question;
+	const struct shk_decision decision =
+	    shk_reclaim_decide(search, items, nodes->n - nodes->first, &question);
+	struct shk_node_list kept = {
+	    .items = SHK_NEW_ARRAY(&search->member_arena, decision.n, uint32_t)};
 
-	list_candidates(&trial);
-	is_found = passes(&trial) || remove_enough(&trial, &search->member_arena);
-	if (is_found) {
-		const struct shk_evictions victims = return_unneeded(&trial);
-
-		is_found = !is_futile(&trial, &victims);
-		if (is_found)
-			*ret_evictions = victims;
+	for (size_t i = 0; i < decision.n; i++) {
+		if (items[i] == chosen ||
+		    decision.verdicts[i].reason == SHK_REASON_RECLAIM_ELSEWHERE)
+			kept.items[kept.n++] = items[i];
 	}
+	return kept;
+}
+
+void shk_lender_victims_find(struct search *search, const struct shk_node_list *nodes,
+			     struct choice *best)
+{
+	struct trial trial = {.search = search};
+	size_t n_changes = search->draft->n_changes;
+	struct choice found;
+
+	search->ignores_lending = true;
+	found = shk_node_victims_find(search, nodes);
+	search->ignores_lending = false;
+	if (found.node < 0)
+		return;
+	shk_evictions_apply(&found.evictions, NULL, true, search->draft);
+	trial.nodes = list_kept_nodes(search, nodes, found.node);
+	list_candidates(&trial);
+	found = choose_node(&trial) || remove_enough(&trial)
+		    ? return_unneeded(&trial, found.evictions)
+		    : NO_CHOICE;
+	if (found.node >= 0 && is_futile(&trial))
+		found = NO_CHOICE;
 	shk_draft_undo(search->draft, n_changes);
-	return is_found;
+	shk_reclaim_consider(search, found, best);
 }
 
 /* --- at a ceiling ----------------------------------------------------------------------------- */
@@ -230,30 +287,21 @@ static bool outranks_own_pod(const struct search *search)
 	return false;
 }
 
-int64_t shk_ceiling_victims_find(struct search *search, const struct shk_node_list *nodes,
-				 struct shk_evictions *ret_evictions)
+void shk_ceiling_victims_find(struct search *search, const struct shk_node_list *nodes,
+			      struct choice *best)
 {
-	struct trial trial = {.search = search, .own_tenant = search->job->tenant};
-	const uint32_t *items = &nodes->items[nodes->first];
+	struct trial trial = {
+	    .search = search,
+	    .own_tenant = search->job->tenant,
+	    .nodes = {.items = &nodes->items[nodes->first], .n = nodes->n - nodes->first}};
 	size_t n_changes = search->draft->n_changes;
-	struct shk_question question;
-	struct shk_decision decision;
-	int64_t node = -1;
+	struct choice found = NO_CHOICE;
 
 	if (!outranks_own_pod(search))
-		return -1;
+		return;
 	list_candidates(&trial);
-	(void)remove_enough(&trial, &search->member_arena); /* the decision below says whether */
-	decision = shk_reclaim_decide(search, items, nodes->n - nodes->first, &question);
-	for (size_t i = 0; i < decision.n && node < 0; i++) {
-		if (decision.verdicts[i].reason == SHK_FITS &&
-		    shk_peers_admit(question.peers, question.candidates[i].node))
-			node = items[i];
-	}
-	if (node >= 0) {
-		trial.node = (uint32_t)node;
-		*ret_evictions = return_unneeded(&trial);
-	}
+	if (remove_enough(&trial))
+		found = return_unneeded(&trial, found.evictions);
 	shk_draft_undo(search->draft, n_changes);
-	return node >= 0 && shk_reclaim_spares_guarantees(search, ret_evictions) ? node : -1;
+	shk_reclaim_consider(search, found, best);
 }

@@ -52,34 +52,24 @@ static void evict(struct search *search, const struct shk_evictions *evictions,
 	}
 }
 
-/* A lender that would take GPUs that others keep also evicts borrowers on other nodes. */
+/* Quota is freed on any node, so victims elsewhere may cost less than those on the member's. */
 static int64_t make_room(struct search *search, const struct shk_node_list *nodes,
 			 struct shk_reclaim_step *step)
 {
-	struct shk_evictions evictions = {0};
-	bool needs_more = false;
-	int64_t node;
+	struct choice best;
 
-	search->has_met_kept = search->has_met_ceiling = false;
-	node = shk_node_victims_find(search, nodes, &evictions);
-	if (node < 0 && search->has_met_kept && search->job->is_entitled) {
-		search->ignores_lending = needs_more = true;
-		node = shk_node_victims_find(search, nodes, &evictions);
-		search->ignores_lending = false;
+	search->has_met_kept = search->has_met_ceiling = search->has_choice = false;
+	best = shk_node_victims_find(search, nodes);
+	search->has_choice = best.node >= 0;
+	if (!search->has_choice || !is_hurried(search)) {
+		if (search->has_met_kept && search->job->is_entitled)
+			shk_lender_victims_find(search, nodes, &best);
+		if (search->has_met_ceiling)
+			shk_ceiling_victims_find(search, nodes, &best);
 	}
-	if (node < 0 && search->has_met_ceiling) {
-		needs_more = false;
-		node = shk_ceiling_victims_find(search, nodes, &evictions);
-	}
-	if (node >= 0)
-		evict(search, &evictions, step);
-	if (node < 0 || !needs_more)
-		return node;
-	if (!shk_remote_victims_find(search, (uint32_t)node, &evictions) ||
-	    !shk_reclaim_spares_guarantees(search, &evictions))
-		return -1;
-	evict(search, &evictions, step);
-	return node;
+	if (best.node >= 0)
+		evict(search, &best.evictions, step);
+	return best.node;
 }
 
 /* NULL if the member does not pass every check there. */

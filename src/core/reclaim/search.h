@@ -34,7 +34,16 @@ struct search {
 	bool has_met_kept;        /* only GPUs that others keep stood in the way on some node */
 	bool has_met_ceiling;
 	bool ignores_lending;
+	bool has_choice; /* cheaper victims must not make it a last resort */
 };
+
+/* A node for the member, and the pods that leave for it. */
+struct choice {
+	int64_t node; /* -1: there is none */
+	struct shk_evictions evictions;
+};
+
+#define NO_CHOICE ((struct choice){.node = -1})
 
 static inline const struct shk_claim *claim_of(const struct search *search)
 {
@@ -52,6 +61,13 @@ static inline bool has_given_up(const struct search *search)
 	return search->limits.most_work > 0 && search->result.work >= search->limits.most_work;
 }
 
+/* Whether any victims will do from now on. */
+static inline bool is_hurried(const struct search *search)
+{
+	return has_given_up(search) || (search->limits.careful_work > 0 &&
+					search->result.work >= search->limits.careful_work);
+}
+
 static inline unsigned size_hindrance(const struct shk_reclaim_result *result)
 {
 	return result->n_victims > 0 && result->n_steps > SHK_RECLAIMS_AT_ONCE
@@ -67,6 +83,8 @@ void shk_reclaim_run(struct search *search);
 /* On these nodes of the draft. Valid until the next call. */
 struct shk_decision shk_reclaim_decide(struct search *search, const uint32_t *nodes, size_t n,
 				       struct shk_question *ret_question);
+/* The first of them that takes the member without evictions, or -1. */
+int64_t shk_reclaim_first_fit(struct search *search, const uint32_t *nodes, size_t n);
 /* The node's pods that the search may consider. */
 struct shk_site shk_reclaim_site(struct search *search, size_t node);
 struct shk_urgent *shk_reclaim_preemptor(struct search *search, struct shk_peers *peers);
@@ -74,19 +92,18 @@ struct shk_urgent *shk_reclaim_preemptor(struct search *search, struct shk_peers
 bool shk_reclaim_spares_guarantees(struct search *search, const struct shk_evictions *evictions);
 /* Whether the PodDisruptionBudgets allow evicting all these pods. */
 bool shk_reclaim_spares_budgets(struct search *search, const struct shk_running_group *pods);
-/* Returns the node that takes the member as it is, or else where the victims cost least; or -1. */
-int64_t shk_node_victims_find(struct search *search, const struct shk_node_list *nodes,
-			      struct shk_evictions *ret_evictions);
+/* Replaces best if the other choice is allowed and cheaper. */
+void shk_reclaim_consider(struct search *search, struct choice other, struct choice *best);
+/* The node that takes the member as it is, or else the one whose own victims cost least. */
+struct choice shk_node_victims_find(struct search *search, const struct shk_node_list *nodes);
 
-/* remote_victims.c */
+/* remote_victims.c. Both consider further choices, and leave the draft unchanged. */
 
-/* The fewest borrowed pods, on any nodes, without which a lender takes nothing that others keep by
- * starting on this node. false: there are not enough. The draft is unchanged. */
-bool shk_remote_victims_find(struct search *search, uint32_t node,
-			     struct shk_evictions *ret_evictions);
-/* The same for a member at a ceiling, among its own tenant's pods. Returns a node that has room
- * without them, or -1. */
-int64_t shk_ceiling_victims_find(struct search *search, const struct shk_node_list *nodes,
-				 struct shk_evictions *ret_evictions);
+/* For a lender that would take GPUs that others keep: with borrowed pods on any nodes. */
+void shk_lender_victims_find(struct search *search, const struct shk_node_list *nodes,
+			     struct choice *best);
+/* For a member at a ceiling: with its own tenant's pods on any nodes. */
+void shk_ceiling_victims_find(struct search *search, const struct shk_node_list *nodes,
+			      struct choice *best);
 
 #endif
