@@ -98,12 +98,6 @@ static void list_candidates(struct trial *trial)
 	shk_sort(trial->items, trial->n, trial->n, sizeof *trial->items, by_cost);
 }
 
-static bool is_on_draft(const struct trial *trial, const struct shk_running_member *one)
-{
-	return shk_node_alloc_of(shk_view_node(&trial->search->draft->view, one->alloc->node),
-				 one->pod) != NULL;
-}
-
 static void move(struct trial *trial, struct candidate *candidate, bool is_away)
 {
 	const struct shk_running_group pods = pods_of(candidate);
@@ -112,9 +106,9 @@ static void move(struct trial *trial, struct candidate *candidate, bool is_away)
 	for (size_t i = 0; i < pods.n; i++) {
 		const struct shk_running_member *one = &pods.members[i];
 
-		if (is_away && is_on_draft(trial, one))
+		if (is_away && is_on_draft(trial->search, one))
 			shk_draft_remove_pod(draft, one->pod, one->alloc->node);
-		else if (!is_away && !is_on_draft(trial, one))
+		else if (!is_away && !is_on_draft(trial->search, one))
 			shk_draft_add_pod(draft, one->pod, one->alloc->node, one->alloc);
 	}
 	candidate->is_away = is_away;
@@ -153,7 +147,7 @@ static bool try_removing(struct trial *trial, struct candidate *candidate)
 {
 	size_t n_changes = trial->search->draft->n_changes;
 
-	if (!is_on_draft(trial, &candidate->alone))
+	if (!is_on_draft(trial->search, &candidate->alone))
 		return false;
 	move(trial, candidate, true);
 	candidate->is_away = spares_budgets(trial->search);

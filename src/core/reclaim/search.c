@@ -85,7 +85,8 @@ static const struct shk_alloc *place_on(struct search *search, uint32_t node)
 			       search->cluster->moment->now_s);
 }
 
-/* A group that evicts by its guarantee stays within it, or its victims could evict it in turn. */
+/* A group that evicts by its guarantee stays within it, or its victims could evict it in turn. So
+ * does a pod that moves to another node to spare a victim. */
 static bool place_member(void *context, size_t index, struct shk_node_list *nodes)
 {
 	struct search *search = context;
@@ -100,12 +101,14 @@ static bool place_member(void *context, size_t index, struct shk_node_list *node
 	shk_arena_reset(&search->member_arena);
 	if (search->result.n_steps == 0)
 		evict(search, &search->presumed, step);
-	node = make_room(search, nodes, step);
+	node = search->presumed.n > 0 ? shk_reclaim_first_fit(search, &nodes->items[nodes->first],
+							      nodes->n - nodes->first)
+				      : make_room(search, nodes, step);
 	if (node < 0)
 		return false;
 	search->result.n_steps++;
 	step->alloc = place_on(search, (uint32_t)node);
-	return step->alloc && (!job->is_group || !job->is_entitled ||
+	return step->alloc && ((!job->is_group && search->presumed.n == 0) || !job->is_entitled ||
 			       step->alloc->quota_class != SHK_CLASS_BORROWED);
 }
 
@@ -144,10 +147,11 @@ static int64_t count_victims(void *context)
 	return shk_reclaim_spares_budgets(search, &all) ? (int64_t)search->result.n_victims : -1;
 }
 
-static bool place_all(struct search *search)
+bool shk_reclaim_place(struct search *search)
 {
 	struct shk_gang gang = search->job->gang;
 
+	undo_members(search);
 	gang.view = &search->draft->view;
 	gang.removes_pods = true;
 	gang.place = place_member;
@@ -157,61 +161,23 @@ static bool place_all(struct search *search)
 	return shk_gang_place(&gang, search->arena) == SHK_GANG_PLACED;
 }
 
-/* The victims so far that are members of groups. */
-static struct shk_evictions list_grouped(const struct search *search)
-{
-	size_t most = search->result.n_victims;
-	struct shk_eviction *items = SHK_NEW_ARRAY(search->arena, most, struct shk_eviction);
-	struct shk_occupant *pods = SHK_NEW_ARRAY(search->arena, most, struct shk_occupant);
-	size_t n = 0;
-
-	for (size_t i = 0; i < search->result.n_steps; i++) {
-		for (size_t k = 0; k < search->steps[i].n_victims; k++) {
-			const struct shk_victim *one = &search->steps[i].victims[k];
-
-			pods[n] = (struct shk_occupant){.pod = one->pod, .alloc = one->alloc};
-			items[n] = (struct shk_eviction){
-			    .who = &pods[n], .toll = one->why, .hindrances = one->hindrances};
-			n += one->is_grouped;
-		}
-	}
-	return (struct shk_evictions){.items = items, .n = n};
-}
-
-/* Members choose their victims one by one. A group that a later member evicts may free so much that
- * the earlier members need no victims of their own. */
-static void spare_victims(struct search *search)
-{
-	size_t n_victims = search->result.n_victims;
-
-	search->presumed = list_grouped(search);
-	if (search->presumed.n == 0 || search->presumed.n == n_victims)
-		return;
-	undo_members(search);
-	if (place_all(search) && search->result.n_victims < n_victims)
-		return;
-	undo_members(search);
-	search->presumed.n = 0;
-	(void)place_all(search); /* the steps show whether it has failed */
-}
-
 /* Evicting part of a group comes next to last, and evicting guaranteed pods last. */
 static void find_victims(struct search *search)
 {
-	bool is_placed = place_all(search);
+	bool is_placed = shk_reclaim_place(search);
 
 	if (!is_placed && search->has_met_group) {
 		search->splits_groups = true;
-		is_placed = place_all(search);
+		is_placed = shk_reclaim_place(search);
 	}
 	if (!is_placed && search->job->is_entitled &&
 	    (search->draft->view.policy->reclaims_surplus ||
 	     search->waived & SHK_HINDRANCE_SURPLUS_OFF)) {
 		search->takes_surplus = true;
-		is_placed = place_all(search);
+		is_placed = shk_reclaim_place(search);
 	}
-	if (is_placed && search->job->n_members > 1)
-		spare_victims(search);
+	if (is_placed && search->result.n_victims > 1)
+		shk_reclaim_spare(search);
 }
 
 /* The draft has the tenant's turns and plans so far, but not its nominated pods. */

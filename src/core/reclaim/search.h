@@ -21,7 +21,7 @@ struct search {
 	size_t n_other_followers;      /* of those, before the search */
 	struct shk_peers **peers;      /* by pod set, on demand */
 	struct shk_reclaim_step *steps;
-	struct shk_evictions presumed; /* groups that are evicted before any member is placed */
+	struct shk_evictions presumed; /* if there are any, these are the only victims */
 	double fair_share;             /* as in shk_need_ask */
 	bool has_met_group;            /* among the possible victims */
 	bool splits_groups;
@@ -56,6 +56,12 @@ static inline bool is_waived(struct search *search, enum shk_hindrance hindrance
 	return search->waived & hindrance;
 }
 
+static inline bool is_on_draft(const struct search *search, const struct shk_running_member *one)
+{
+	return shk_node_alloc_of(shk_view_node(&search->draft->view, one->alloc->node), one->pod) !=
+	       NULL;
+}
+
 static inline bool has_given_up(const struct search *search)
 {
 	return search->limits.most_work > 0 && search->result.work >= search->limits.most_work;
@@ -77,6 +83,11 @@ static inline unsigned size_hindrance(const struct shk_reclaim_result *result)
 
 /* search.c: sets met and result from the fields before them. */
 void shk_reclaim_run(struct search *search);
+/* Places all members anew. If that fails, the draft is as it was before the search. */
+bool shk_reclaim_place(struct search *search);
+
+/* spare.c: takes those victims out of the result without which the job still starts. */
+void shk_reclaim_spare(struct search *search);
 
 /* node_victims.c */
 
