@@ -1,6 +1,6 @@
 lib_core = static_library('core',
   'activity.c', 'allocator.c', 'books.c', 'charge.c', 'checks.c', 'classes.c', 'cloud.c', 'cloud_table.c',
-  'decide.c', 'disruptions.c', 'doors.c', 'draft.c', 'end_reason.c', 'evictions.c', 'explain.c', 'extend.c', 'fair_share.c',
+  'decide.c', 'disruptions.c', 'doors.c', 'draft.c', 'end_reason.c', 'evictions.c', 'excess.c', 'explain.c', 'extend.c', 'fair_share.c',
   'geometry.c', 'given.c', 'gpu_count.c', 'gpu_fault.c', 'gpu_health.c', 'gpu_labels.c', 'health.c',
   'labels.c', 'layout.c', 'leaving.c', 'matcher.c', 'model.c', 'node.c', 'node_facts.c', 'node_health.c',
   'node_pool.c', 'offers.c', 'placement.c', 'low_ceiling.c', 'pod_class.c', 'policy.c', 'quota.c', 'reason.c', 'reassign.c',

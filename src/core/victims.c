@@ -7,6 +7,7 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/core/charge.h"
 #include "shikiri/core/draft.h"
+#include "shikiri/core/excess.h"
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/leaving.h"
@@ -673,6 +674,17 @@ bool shk_urgent_fits_without(struct shk_urgent *urgent, const struct shk_node *n
 	return fits;
 }
 
+static bool spares_excess(const struct trial *trial, const struct shk_evictions *evictions)
+{
+	const struct shk_need_ask *ask = trial->urgent->ask;
+
+	return !shk_evictions_are_several(evictions) ||
+	       !shk_excess_find(ask->view, ask->moment->now_s, ask->claim, trial->site->node,
+				trial->urgent->arena)
+		    .unit ||
+	       are_waived(trial, SHK_HINDRANCE_EXCESS);
+}
+
 bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 		      struct shk_evictions *ret_evictions)
 {
@@ -690,7 +702,7 @@ bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 	end(&trial, ret_evictions);
 	ret_evictions->share_left = share_left;
 	shift(&trial, site->is_gone, false);
-	return has_room && ret_evictions->n > 0;
+	return has_room && ret_evictions->n > 0 && spares_excess(&trial, ret_evictions);
 }
 
 bool shk_urgent_has_met_kept(const struct shk_urgent *urgent)

@@ -116,8 +116,15 @@ static void count_preemptible(const struct round *round, struct account *account
 
 		if (!shk_toll_is_due(shk_toll_of(&payee, alloc)))
 			continue;
-		for (size_t i = 0; i < account->limits.n; i++)
-			add(&account->balances[i].preemptible, take(account, i, alloc));
+		for (size_t i = 0; i < account->limits.n; i++) {
+			const struct shk_limit *limit = &account->limits.items[i];
+			int64_t *parts = &account->balances[i].preemptible;
+
+			if (limit->used > limit->ceiling) /* only one pod may be evicted */
+				*parts = shk_max(*parts, take(account, i, alloc));
+			else
+				add(parts, take(account, i, alloc));
+		}
 	}
 }
 

@@ -34,6 +34,8 @@ const struct shk_hindrance_row shk_hindrance_rows[] = {
      "Reclaim cannot evict the borrowers, because the API server has refused that"},
     {SHK_HINDRANCE_STUCK, "stuckTerminating",
      "Reclaim cannot get the GPUs back, because a pod that holds them cannot terminate"},
+    {SHK_HINDRANCE_EXCESS, NULL,
+     "Above a ceiling, at most one pod is evicted for a new one, and that would not be enough"},
     {SHK_HINDRANCE_FAIR_SHARE_OFF, NULL,
      "Another tenant borrows more for its weight, but the policy's reclaim.fairShare is off (chart "
      "value policy.reclaim.fairShare)"},

@@ -9,6 +9,7 @@
 
 #include "shikiri/base/sort.h"
 #include "shikiri/core/closure.h"
+#include "shikiri/core/excess.h"
 
 #define MOST_VICTIMS ((size_t)256) /* that are tried, each with the rest of its group */
 
@@ -192,6 +193,17 @@ static struct choice return_unneeded(struct trial *trial, struct shk_evictions e
 	return (struct choice){trial->node, shk_evictions_of(victims, n)};
 }
 
+static bool allows_several(struct search *search, int64_t node)
+{
+	const struct shk_view *view = &search->draft->view;
+
+	shk_arena_reset(&search->scratch);
+	return !shk_excess_find(view, search->cluster->moment->now_s, claim_of(search),
+				view->nodes[node], &search->scratch)
+		    .unit ||
+	       is_waived(search, SHK_HINDRANCE_EXCESS);
+}
+
 /* --- for a lender ----------------------------------------------------------------------------- */
 
 /* Whether the pods that remain keep every other trust domain off the victim's devices. */
@@ -262,7 +274,8 @@ void shk_lender_victims_find(struct search *search, const struct shk_node_list *
 	if (found.node >= 0 && is_futile(&trial))
 		found = NO_CHOICE;
 	shk_draft_undo(search->draft, n_changes);
-	shk_reclaim_consider(search, found, best);
+	if (!shk_evictions_are_several(&found.evictions) || allows_several(search, found.node))
+		shk_reclaim_consider(search, found, best);
 }
 
 /* --- at a ceiling ----------------------------------------------------------------------------- */
@@ -281,21 +294,55 @@ static bool outranks_own_pod(const struct search *search)
 	return false;
 }
 
+/* The least important candidate that is enough by itself. */
+static struct choice take_one(struct trial *trial)
+{
+	size_t n_changes = trial->search->draft->n_changes;
+
+	for (size_t i = 0; i < trial->n && i < MOST_VICTIMS && !has_given_up(trial->search); i++) {
+		struct candidate *candidate = &trial->items[i];
+		const struct shk_evictions alone = shk_evictions_of(&candidate->eviction, 1);
+		bool is_enough = !shk_evictions_are_several(&alone) &&
+				 try_removing(trial, candidate) && choose_node(trial);
+
+		shk_draft_undo(trial->search->draft, n_changes);
+		if (is_enough)
+			return (struct choice){trial->node, alone};
+	}
+	return NO_CHOICE;
+}
+
+static struct choice take_several(struct trial *trial)
+{
+	size_t n_changes = trial->search->draft->n_changes;
+	const struct choice found =
+	    remove_enough(trial) ? return_unneeded(trial, (struct shk_evictions){0}) : NO_CHOICE;
+
+	shk_draft_undo(trial->search->draft, n_changes);
+	return found;
+}
+
+/* An excess in one model or node pool concerns only some of the nodes. */
 void shk_ceiling_victims_find(struct search *search, const struct shk_node_list *nodes,
 			      struct choice *best)
 {
-	struct trial trial = {
-	    .search = search,
-	    .own_tenant = search->job->tenant,
-	    .nodes = {.items = &nodes->items[nodes->first], .n = nodes->n - nodes->first}};
-	size_t n_changes = search->draft->n_changes;
-	struct choice found = NO_CHOICE;
+	struct trial trial = {.search = search, .own_tenant = search->job->tenant};
+	struct shk_node_list above = {0};
 
 	if (!outranks_own_pod(search))
 		return;
+	trial.nodes.items = SHK_NEW_ARRAY(&search->member_arena, nodes->n, uint32_t);
+	above.items = SHK_NEW_ARRAY(&search->member_arena, nodes->n, uint32_t);
+	for (size_t i = nodes->first; i < nodes->n; i++) {
+		struct shk_node_list *list =
+		    allows_several(search, nodes->items[i]) ? &trial.nodes : &above;
+
+		list->items[list->n++] = nodes->items[i];
+	}
 	list_candidates(&trial);
-	if (remove_enough(&trial))
-		found = return_unneeded(&trial, found.evictions);
-	shk_draft_undo(search->draft, n_changes);
-	shk_reclaim_consider(search, found, best);
+	if (trial.nodes.n > 0)
+		shk_reclaim_consider(search, take_several(&trial), best);
+	trial.nodes = above;
+	if (above.n > 0)
+		shk_reclaim_consider(search, take_one(&trial), best);
 }
