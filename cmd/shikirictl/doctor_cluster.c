@@ -448,6 +448,11 @@ static void check_stuck_lenders(struct doctor *doctor)
 	find_each(doctor, "stuckLenders", "");
 }
 
+static void check_blocked_guarantees(struct doctor *doctor)
+{
+	find_each(doctor, "guaranteesBlocked", "");
+}
+
 static void check_documents(struct doctor *doctor)
 {
 	find_each(doctor, "documents", "");
@@ -576,6 +581,9 @@ const struct doctor_rule doctor_cluster_rules[] = {
      " explain pod`; remove what protects them, or delete them"},
     {"LenderStuck", DOCTOR_WARNING, check_stuck_lenders,
      "delete enough of those pods, or let reclaim evict them (the chart's reclaim: evict)"},
+    {"GuaranteeBlocked", DOCTOR_WARNING, check_blocked_guarantees,
+     "wait for those pods to end, or ask their owners to restart them. A node that is guaranteed "
+     "to nobody makes this rarer"},
     {"GuaranteeUnmet", DOCTOR_WARNING, check_unmet,
      "change the guarantees (`" CLI_NAME " get quotas` lists them), or return nodes to service"},
     {"GuaranteeAtRisk", DOCTOR_NOTE, check_risks,

@@ -399,6 +399,13 @@ static const char *say_ceiling(const struct scene *scene)
 				amount(scene, scene->verdict->asked));
 }
 
+const char *shk_headline_excess(const struct shk_excess *excess, struct shk_arena *arena)
+{
+	return shk_arena_printf(arena, "%s %s is %s above its ceiling",
+				excess->is_of_subtenant ? "Subtenant" : "Tenant", excess->owner,
+				shk_quantity(excess->unit, excess->parts, arena));
+}
+
 static const char *say_budget(const struct scene *scene)
 {
 	const struct shk_allowance *budget = &limited_of(scene)->budget;

@@ -1,12 +1,32 @@
 #include "blocked_lenders.h"
 
+#include "pod_names.h"
+
 #define ENTRIES_PER_TENANT 4
 
 #define OF_THE_JOB (SHK_HINDRANCE_NEVER_PREEMPTS | SHK_HINDRANCE_GROUP_SIZE)
 #define TEMPORARY  (SHK_HINDRANCE_DELAY | SHK_HINDRANCE_COOLDOWN)
 
+/* Searches again, for the fewest pods. */
+static const char *name_guaranteed_pods(struct shk_reclaim_preview *preview,
+					const struct shk_entry *entry, struct shk_arena *scratch,
+					struct shk_arena *arena)
+{
+	const struct shk_pod *pod = entry->members->pod;
+	const struct shk_reclaim_outlook outlook =
+	    shk_reclaim_preview_ask(preview, entry->members->claim, true, scratch);
+	const char *names = shk_victim_names(&outlook.result, SHK_HINDRANCE_GUARANTEE, scratch);
+
+	if (*names == '\0')
+		return NULL;
+	return shk_arena_printf(arena,
+				"%s/%s is within the guarantee of tenant %s, but guaranteed pods "
+				"leave it too few GPUs on each node; these are in the way: %s",
+				pod->namespace_, pod->name, entry->tenant, names);
+}
+
 static void examine(struct shk_reclaim_preview *preview, const struct shk_entry *entry,
-		    struct shk_blocked_lender *lender)
+		    struct shk_blocked_lender *lender, struct shk_arena *texts)
 {
 	struct shk_arena arena = {0};
 	const struct shk_reclaim_outlook outlook =
@@ -19,6 +39,8 @@ static void examine(struct shk_reclaim_preview *preview, const struct shk_entry 
 		lender->is_only_by_pdb |= hindrances == SHK_HINDRANCE_PDB ||
 					  outlook.result.alternatives & SHK_HINDRANCE_PDB;
 	}
+	if (hindrances & SHK_HINDRANCE_GUARANTEE && !lender->by_guaranteed_pods)
+		lender->by_guaranteed_pods = name_guaranteed_pods(preview, entry, &arena, texts);
 	shk_arena_fini(&arena);
 }
 
@@ -51,7 +73,7 @@ struct shk_blocked_lenders shk_blocked_lenders_find(const struct shk_service *se
 				continue;
 			at = shk_map_number(&tenants, entry->tenant);
 			if (counts[at]++ == rank)
-				examine(preview, entry, &lenders[at]);
+				examine(preview, entry, &lenders[at], arena);
 		}
 	}
 	return (struct shk_blocked_lenders){lenders, tenants.n};

@@ -8,6 +8,8 @@ struct shk_blocked_lender {
 	const char *tenant; /* borrowed from the plan */
 	unsigned hindrances;
 	bool is_only_by_pdb; /* for some entry, nothing else is in the way */
+	/* A sentence about its first entry that guaranteed pods keep from every node; or NULL. */
+	const char *by_guaranteed_pods;
 };
 
 struct shk_blocked_lenders {

@@ -152,6 +152,13 @@ static const char *find_cause(struct inquiry *q)
 		cause = tell_spent_budget(q);
 	if (!cause && is_refused)
 		cause = tell_rollout(q);
+	if (!cause && is_refused)
+		cause = inquiry_excess(q);
+	/* If the guarantees do not fit together, it is no surprise that guaranteed pods are in the
+	 * way. */
+	if (!cause && is_entitled &&
+	    inquiry_reclaim(q)->result.hindrances & SHK_HINDRANCE_GUARANTEE)
+		cause = tell_own_overcommit(q);
 	if (!cause && is_entitled)
 		cause = inquiry_reclaim_cause(q);
 	if (cause || !is_refused)

@@ -126,6 +126,8 @@ bool inquiry_needs_reclaim(const struct inquiry *q);
 const struct reclaim_answer *inquiry_reclaim(struct inquiry *q);
 /* Why a pod within its guarantee does not get its GPUs back, or NULL. */
 const char *inquiry_reclaim_cause(struct inquiry *q);
+/* How far the tenant is above a ceiling, if that keeps the pod from evicting; or NULL. */
+const char *inquiry_excess(struct inquiry *q);
 /* That lower-priority pods would be evicted for the pod if eviction were on; or NULL. */
 const char *inquiry_eviction_off(struct inquiry *q);
 /* Names the band that keeps the pod from preempting; or NULL. */

@@ -1,9 +1,11 @@
-/* explanation_reclaim.c - what preemption and reclaim add to an explanation. No sentence names
+/* explanation_reclaim.c - what preemption and reclaim add to an explanation. No headline names
  * another tenant or its pods. */
 #include "explanation_priv.h"
 
 #include <string.h>
 
+#include "pod_names.h"
+#include "shikiri/advice/headline.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/setting_names.h"
 #include "shikiri/base/units.h"
@@ -99,15 +101,6 @@ static void note_victims(const struct inquiry *q, const struct shk_victim *victi
 	}
 }
 
-static bool has_borrowed_node(const struct inquiry *q)
-{
-	for (size_t i = 0; i < q->decision.n; i++) {
-		if (q->decision.verdicts[i].reason == SHK_REASON_RECLAIM_NEEDED)
-			return true;
-	}
-	return false;
-}
-
 static void ask_reclaim(const struct inquiry *q, struct reclaim_answer *answer)
 {
 	const struct shk_reclaim_outlook outlook =
@@ -118,10 +111,8 @@ static void ask_reclaim(const struct inquiry *q, struct reclaim_answer *answer)
 	for (size_t i = 0; i < outlook.result.n_steps; i++)
 		note_victims(q, outlook.result.steps[i].victims, outlook.result.steps[i].n_victims,
 			     answer);
-	/* Without a borrower in the way, these say nothing about reclaim. */
-	if (!answer->has_borrower &&
-	    (outlook.result.hindrances & SHORTAGE ||
-	     (outlook.result.hindrances & SHK_HINDRANCE_GUARANTEE && !has_borrowed_node(q))))
+	/* Without a borrower in the way, a shortage says nothing about reclaim. */
+	if (!answer->has_borrower && outlook.result.hindrances & SHORTAGE)
 		answer->result = (struct shk_reclaim_result){0};
 }
 
@@ -224,6 +215,20 @@ static bool outranks_a_pod(const struct shk_view *view, int64_t priority)
 	return false;
 }
 
+const char *inquiry_excess(struct inquiry *q)
+{
+	const struct shk_view *view = &q->edition->view;
+	const struct shk_excess excess =
+	    shk_excess_find(view, q->moment.now_s, &q->claim,
+			    q->candidates[q->decision.furthest_index].node, q->arena);
+
+	if (!excess.unit || !outranks_a_pod(view, q->claim.priority) ||
+	    !(inquiry_reclaim(q)->result.hindrances & SHK_HINDRANCE_EXCESS))
+		return NULL;
+	return shk_arena_printf(q->arena, "%s. %s", shk_headline_excess(&excess, q->arena),
+				shk_hindrances_sentence(SHK_HINDRANCE_EXCESS));
+}
+
 static bool has_victim(const struct shk_reclaim_result *result, enum shk_toll why)
 {
 	for (size_t i = 0;
@@ -310,6 +315,25 @@ static const char *tell_progress(const struct inquiry *q)
 	return evicts(q) && wait ? wait : tell_fair_share(q);
 }
 
+/* Only to a reader who may see them all. */
+static void tell_blockers(struct inquiry *q, struct shk_explanation *out)
+{
+	const struct shk_reclaim_result *result = &q->reclaim->result;
+
+	if (!(result->hindrances & (SHK_HINDRANCE_EXCESS | SHK_HINDRANCE_GUARANTEE)))
+		return;
+	for (size_t i = 0; i < result->n_steps; i++) {
+		for (size_t k = 0; k < result->steps[i].n_victims; k++) {
+			if (!reader_sees(q->reader, q->edition,
+					 result->steps[i].victims[k].alloc->tenant))
+				return;
+		}
+	}
+	inquiry_note(q, out,
+		     shk_arena_printf(q->arena, "These pods would have to stop: %s",
+				      shk_victim_names(result, 0, q->arena)));
+}
+
 void inquiry_tell_reclaim(struct inquiry *q, struct shk_explanation *out)
 {
 	const struct reclaim_answer *answer = inquiry_reclaim(q);
@@ -326,4 +350,5 @@ void inquiry_tell_reclaim(struct inquiry *q, struct shk_explanation *out)
 		if (sentence && !strstr(out->headline, sentence))
 			inquiry_note(q, out, sentence);
 	}
+	tell_blockers(q, out);
 }

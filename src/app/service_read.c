@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "bypass_breaches.h"
+#include "blocked_lenders.h"
+#include "pod_names.h"
 #include "shikiri/app/workloads.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/sort.h"
@@ -45,8 +47,6 @@ static void put_uncovered_pods(const struct shk_edition *edition, struct shk_are
 		shk_json_string(json, NULL, names[i]);
 }
 
-#define MOST_BORROWERS ((size_t)10) /* that one sentence names */
-
 /* A sentence for each tenant's first entry that waits for borrowers that may never end. */
 static void put_stuck_lenders(const struct shk_pending_plan *plan, struct shk_arena *arena,
 			      struct shk_json *json)
@@ -58,20 +58,26 @@ static void put_stuck_lenders(const struct shk_pending_plan *plan, struct shk_ar
 	for (size_t i = 0; i < plan->n_entries; i++) {
 		const struct shk_entry *entry = plan->entries[i];
 		const struct shk_pod_list *pods = &entry->endless_borrowers;
-		struct shk_buf text = {0};
 
 		if (pods->n == 0 || !shk_map_add(&tenants, entry->tenant, 0))
 			continue;
-		shk_buf_printf(
-		    &text, "%s/%s needs GPUs that tenant %s has lent to pods that may never end:",
-		    entry->members->pod->namespace_, entry->members->pod->name, entry->tenant);
-		for (size_t k = 0; k < pods->n && k < MOST_BORROWERS; k++)
-			shk_buf_printf(&text, "%s %s/%s", k > 0 ? "," : "",
-				       pods->items[k]->namespace_, pods->items[k]->name);
-		if (pods->n > MOST_BORROWERS)
-			shk_buf_printf(&text, " and %zu more", pods->n - MOST_BORROWERS);
-		shk_json_string(json, NULL, text.data);
-		shk_buf_fini(&text);
+		shk_json_string(
+		    json, NULL,
+		    shk_arena_printf(
+			arena,
+			"%s/%s needs GPUs that tenant %s has lent to pods that may never end: %s",
+			entry->members->pod->namespace_, entry->members->pod->name, entry->tenant,
+			shk_pod_names(pods, arena)));
+	}
+	shk_json_array_end(json);
+}
+
+static void put_blocked_guarantees(struct shk_blocked_lenders lenders, struct shk_json *json)
+{
+	shk_json_array(json, "guaranteesBlocked");
+	for (size_t i = 0; i < lenders.n; i++) {
+		if (lenders.items[i].by_guaranteed_pods)
+			shk_json_string(json, NULL, lenders.items[i].by_guaranteed_pods);
 	}
 	shk_json_array_end(json);
 }
@@ -151,6 +157,8 @@ void shk_service_warnings(const struct shk_service *service, const struct shk_ed
 	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++)
 		put_list(&found, lists[i], json);
 	put_stuck_lenders(plan, arena, json);
+	put_blocked_guarantees(shk_blocked_lenders_find(service, plan, shk_clock_wall_s(), arena),
+			       json);
 	shk_pending_plan_unref(plan);
 	shk_bypass_breaches_write(&edition->view, arena, json);
 	shk_json_bool(json, "examplePrices", shk_policy_has_example_prices(edition->view.policy));

@@ -6,6 +6,7 @@
 #define SHIKIRI_ADVICE_HEADLINE_H
 
 #include "shikiri/advice/unblock.h"
+#include "shikiri/core/excess.h"
 
 #define SHK_HEADLINE_LENGTH ((size_t)120) /* only long names make one longer */
 
@@ -16,6 +17,7 @@ const char *shk_headline_split(const char *text, struct shk_arena *arena, const 
 
 /* In arena. The first sentence is the cause. */
 const char *shk_headline(const struct shk_plight *plight, struct shk_arena *arena);
+const char *shk_headline_excess(const struct shk_excess *excess, struct shk_arena *arena);
 /* If no candidate advertises GPUs, the first that is known to have some; otherwise NULL. */
 const char *shk_plight_node_without_devices(const struct shk_plight *plight);
 
