@@ -5,14 +5,19 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "reclaim_preview.h"
 #include "shikiri/base/clock.h"
+#include "shikiri/core/fit.h"
 #include "shikiri/core/victims.h"
 #include "shikiri/mirror/cooldowns.h"
 #include "shikiri/mirror/pod_groups.h"
 #include "shikiri/state/causes.h"
 
+#define YIELDS_S 300 /* after its creation, a pod no longer waits for reclaim's cheaper victims */
+
 /* One call. */
 struct call {
+	struct shk_service *service;
 	const struct shk_preempt_args *args;
 	struct shk_arena *arena;
 	struct shk_edition *edition; /* reference */
@@ -26,6 +31,8 @@ struct call {
 	size_t fewest_grouped;  /* of the nodes cleared so far */
 	struct shk_map numbers; /* node -> which of those asked */
 	struct crowd *crowds;   /* parallel to the nodes asked */
+	bool has_asked_reclaim;
+	struct shk_reclaim_result reclaim;
 };
 
 /* Who is on a node. */
@@ -116,6 +123,36 @@ static struct shk_victims tell(const struct call *call, const struct shk_victims
 	};
 }
 
+static bool may_await_reclaim(const struct call *call)
+{
+	const struct shk_pod *pod = &call->args->pod;
+
+	return call->service->config->reclaim == SHK_RECLAIM_EVICT &&
+	       call->view.policy->reclaim_per_minute > 0 && call->claim.managed &&
+	       call->moment.now_s - pod->created_s < YIELDS_S && !pod->nominated_node &&
+	       !shk_edition_nomination(call->edition, pod->uid) &&
+	       !shk_fit_unevaluated(&call->view, pod);
+}
+
+static bool yields_to_reclaim(struct call *call, const struct shk_node *node,
+			      const struct shk_evictions *evictions)
+{
+	if (!may_await_reclaim(call) || !shk_urgent_is_at_ceiling(call->urgent, node))
+		return false;
+	if (!call->has_asked_reclaim) {
+		const struct shk_pending_plan *plan =
+		    shk_service_plan(call->service, call->edition);
+		struct shk_reclaim_preview *preview = shk_reclaim_preview_new(
+		    call->service, call->edition, plan, call->moment, call->arena);
+
+		call->reclaim =
+		    shk_reclaim_preview_ask(preview, &call->claim, true, call->arena).result;
+		call->has_asked_reclaim = true;
+		shk_pending_plan_unref(plan);
+	}
+	return shk_reclaim_costs_less(&call->reclaim, evictions);
+}
+
 /* Adds the node to the first n, and returns the new count. kube-scheduler knows nothing of groups,
  * so it gets only the nodes that cost the fewest members of groups. */
 static size_t clear(struct call *call, size_t number, const bool *is_gone,
@@ -135,7 +172,8 @@ static size_t clear(struct call *call, size_t number, const bool *is_gone,
 	site.n = crowd->n;
 	site.need = shk_site_named_load(&site, &call->args->pod.load);
 	if (!shk_urgent_clear(call->urgent, &site, &evictions) ||
-	    evictions.n_grouped > call->fewest_grouped)
+	    evictions.n_grouped > call->fewest_grouped ||
+	    yields_to_reclaim(call, site.node, &evictions))
 		return n;
 	if (evictions.n_grouped < call->fewest_grouped)
 		n = 0;
@@ -257,7 +295,8 @@ static void name_all(struct shk_service *service, const struct shk_victims *node
 static void begin(struct shk_service *service, const struct shk_preempt_args *args,
 		  struct shk_arena *arena, struct call *call)
 {
-	*call = (struct call){.args = args, .arena = arena, .fewest_grouped = SIZE_MAX};
+	*call = (struct call){
+	    .service = service, .args = args, .arena = arena, .fewest_grouped = SIZE_MAX};
 	call->edition = shk_loop_edition(service->loop);
 	call->view = call->edition->view;
 	call->view.not_ready = shk_leader_why_paused(service->kube, &call->view);

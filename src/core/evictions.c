@@ -4,6 +4,7 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/draft.h"
+#include "shikiri/core/reclaim.h"
 
 static bool has_group(const struct shk_evictions *evictions, const struct shk_running_group *group)
 {
@@ -91,6 +92,29 @@ int shk_evictions_compare(const struct shk_evictions *a, const struct shk_evicti
 		order = shk_compare(shk_pod_start_s(b->items[0].who->pod),
 				    shk_pod_start_s(a->items[0].who->pod));
 	return order != 0 ? order : shk_compare(sum_parts(a), sum_parts(b));
+}
+
+bool shk_reclaim_costs_less(const struct shk_reclaim_result *result,
+			    const struct shk_evictions *preempted)
+{
+	int64_t top = INT64_MIN;
+	int64_t top_preempted = INT64_MIN;
+	size_t n_preempted = 0;
+
+	if (result->n_steps != 1 || result->hindrances)
+		return false;
+	for (size_t i = 0; i < result->n_victims; i++) {
+		if (result->steps->victims[i].is_grouped)
+			return false;
+		top = shk_max(top, result->steps->victims[i].alloc->priority);
+	}
+	for (size_t i = 0; i < preempted->n; i++) {
+		if (preempted->items[i].who->pod->deleting)
+			continue;
+		top_preempted = shk_max(top_preempted, preempted->items[i].priority);
+		n_preempted++;
+	}
+	return top != top_preempted ? top < top_preempted : result->n_victims < n_preempted;
 }
 
 void shk_evictions_apply(const struct shk_evictions *evictions, const char *node, bool with_groups,

@@ -319,6 +319,14 @@ static bool is_inside(struct shk_urgent *urgent, const struct shk_node *node)
 	       shk_quota_is_inside(&urgent->c.limits, &estimate->alloc);
 }
 
+bool shk_urgent_is_at_ceiling(struct shk_urgent *urgent, const struct shk_node *node)
+{
+	struct shk_alloc cost;
+
+	return shk_estimate_cost(&urgent->claim, node, urgent->arena, &cost) &&
+	       !shk_quota_is_under_ceilings(&urgent->c.limits, &cost);
+}
+
 /* --- disruption budgets --- */
 
 /* The first candidate of the same group that may be evicted. */

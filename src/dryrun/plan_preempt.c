@@ -215,7 +215,7 @@ static void find_node(struct search *search)
 	}
 }
 
-/* Evicts the victims of the pod's step, if it has one. */
+/* Evicts the victims of the pod's step, if it has one and preemption costs more. */
 static void reclaim(struct search *search)
 {
 	struct planner *planner = search->planner;
@@ -223,9 +223,13 @@ static void reclaim(struct search *search)
 	struct shk_gang_member member = {.claim = search->ask.claim};
 	struct shk_reclaim_job job = {.members = &member, .n_members = 1};
 
+	if (search->node && !shk_urgent_is_at_ceiling(search->urgent, search->node))
+		return;
 	if (!planner->is_in_group) {
 		const struct shk_reclaim_result result = shk_planner_reclaim(planner, &job);
 
+		if (search->node && !shk_reclaim_costs_less(&result, &search->victims))
+			return;
 		step = result.n_steps > 0 ? result.steps : NULL;
 	}
 	if (!step)
@@ -296,10 +300,9 @@ const struct shk_node *shk_planner_preempt(struct planner *planner, const struct
 		return NULL;
 	if (!planner->is_in_group)
 		find_node(&search);
-	if (search.node)
+	reclaim(&search);
+	if (search.node && !search.is_by_reclaim)
 		shk_evictions_apply(&search.victims, search.node->base->facts->name, false, draft);
-	else
-		reclaim(&search);
 	if (!search.node) {
 		warn_of_remote_victims(&search);
 		return NULL;

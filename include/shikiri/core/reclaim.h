@@ -87,6 +87,11 @@ struct shk_reclaim_result shk_reclaim_diagnose(const struct shk_reclaim_cluster 
 					       struct shk_reclaim_limits limits,
 					       struct shk_arena *arena);
 
+/* Whether a single pod's result stops pods of a lower priority than preemption would, or else
+ * fewer. kube-scheduler empties part of a full node even if the pod lacks only quota. */
+bool shk_reclaim_costs_less(const struct shk_reclaim_result *result,
+			    const struct shk_evictions *preempted);
+
 /* For callers outside the queue. Completes a job that has its members, and for a group is_group
  * and the gang's topology and domain. is_withheld is by node, or NULL. */
 void shk_reclaim_job_form(struct shk_reclaim_job *job, const struct shk_reclaim_cluster *cluster,

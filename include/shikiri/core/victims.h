@@ -93,6 +93,8 @@ struct shk_evictions {
 bool shk_urgent_clear(struct shk_urgent *urgent, const struct shk_site *site,
 		      struct shk_evictions *ret_evictions);
 
+/* Whether the pod would exceed a ceiling on that node if nobody left. */
+bool shk_urgent_is_at_ceiling(struct shk_urgent *urgent, const struct shk_node *node);
 /* Whether some set of victims would have made room, but for the GPUs that other tenants keep. */
 bool shk_urgent_has_met_kept(const struct shk_urgent *urgent);
 /* The pods there that the pod may evict, whether or not that makes room. The caller counts them
