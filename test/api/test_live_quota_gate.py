@@ -170,3 +170,11 @@ def test_many_pods_that_cannot_run_hold_back_no_pod_in_a_large_cluster(make_daem
     daemon = make_daemon(cluster, documents({"gpuEquivalents": {"ceiling": 4}}))
     explanation = daemon.admin.get(API + "/pods/vision-train/small/explanation").json()
     assert explanation["code"] == "PodGated" and "ceiling" not in explanation["headline"] + explanation["detail"]
+
+
+@pytest.mark.parametrize("ceiling, admitted", [(4, {"urgent"}), (3, set())])
+def test_above_the_ceiling_a_pod_stays_gated_unless_one_victim_is_enough(world: World, ceiling: int, admitted: set[str]) -> None:
+    running = {world.running(f"job-{i}", "cards-a")["metadata"]["name"] for i in range(4)}
+    world.pod("urgent", {"nvidia.com/gpu": 2}, schedulingGates=[GATE], priority=1)
+    world.daemon(documents=documents({"gpuEquivalents": {"ceiling": ceiling}}), args=["--quota-gate"]).start()
+    expect(world, running | admitted)

@@ -90,3 +90,19 @@ def test_the_mig_planner_says_why_it_plans_no_change(make_daemon, spec, words):
     cluster = [mig.node("m"), pod("nlp", "small", 1, "m", mig.SMALL), pod("vision-train", "p", 1, resource=mig.LARGE)]
     text = str(waiting(make_daemon(cluster, mig.documents(**spec)), "p"))
     assert words in text if words else "no change" not in text, text
+
+
+@pytest.mark.parametrize("args", [EVICT, OFF], ids=["evict", "off"])
+def test_guaranteed_pods_on_every_node_are_the_cause(make_daemon, args):
+    cluster = [shapes.cards("n0"), shapes.cards("n1"), pod("b", "x", 1, "n0"), pod("b", "y", 1, "n0"), pod("b", "alone", 2, "n1")]
+    daemon = make_daemon([*cluster, pod("l", "p", 8)], listed(owner("l", 8), owner("b", 4)), args=args)
+    headline, = headlines(daemon)
+    assert "guaranteed pods" in headline
+    assert 'These pods would have to stop: b/alone"' in explain(daemon).text
+    assert findings(daemon)["GuaranteeBlocked"]["what"].endswith("in the way: b/alone")
+
+
+def test_guaranteed_pods_are_no_finding_while_only_a_borrower_waits(make_daemon):
+    daemon = make_daemon([shapes.cards("n0"), pod("b", "x", 1, "n0"), pod("l", "p", 8)], listed(owner("l", 4), owner("b", 4, 4)))
+    assert "guaranteed pods" not in explain(daemon).text
+    assert "GuaranteeBlocked" not in findings(daemon)

@@ -1,0 +1,85 @@
+"""A pod at or above a ceiling evicts no more than it needs, and is told why it waits."""
+import pytest
+import shapes
+from harness import API
+from test_dry_run import plan
+from test_explain_causes import headlines
+from test_explain_guarantees import EVICT, explain
+from test_guarantees import policy
+from test_usable_guarantees import owner, pod, tenant, victims
+from town import band, listed
+
+
+def capped(ceiling, *others):
+    return listed(tenant("l", {"gpuEquivalents": {"ceiling": ceiling}}), tenant("b"), *others)
+
+
+def nodes(n):
+    return [shapes.cards(f"n{i}") for i in range(n)]
+
+
+def preempts(daemon, urgent, named):
+    asked = {"n0": {"Pods": [{"UID": one["metadata"]["uid"]} for one in named]}}
+    answer = daemon.extender.post("/scheduler/v1/preempt", {"Pod": urgent, "NodeNameToMetaVictims": asked}).json()
+    return sum(len(found["Pods"]) for found in answer["NodeNameToMetaVictims"].values())
+
+
+@pytest.mark.parametrize("documents, who", [
+    (listed(owner("l", 8, ceiling=8)), "Tenant l"),
+    (listed(tenant("l", subtenants={"by": "namespace", "default": {"quota": {"gpuEquivalents": {"ceiling": 8}}}})), "Subtenant l/l"),
+], ids=["tenant", "subtenant"])
+def test_a_small_pod_does_not_evict_the_excess(make_daemon, documents, who):
+    jobs = [pod("l", f"job-{i}", 4, f"n{i // 2}", age=900 - i) for i in range(8)]
+    daemon = make_daemon([*nodes(5), *jobs, pod("l", "p", 1, priority=100)], documents, args=EVICT)
+    assert headlines(daemon) == {f"{who} is 24 GPUs above its ceiling"}
+    assert "These pods would have to stop: " + ", ".join(f"l/job-{i}" for i in range(1, 8)) in explain(daemon).text
+    assert plan(daemon, pod("l", "q", 1, priority=100))["verdict"] == "QuotaExceeded"
+    assert len(daemon.admin.get(API + "/allocations").json()["items"]) == 8
+
+
+def test_an_excess_in_one_model_does_not_limit_evictions_for_another(make_daemon):
+    cluster = [*nodes(1), shapes.mixed("m", {"1g.10gb": 7}, 1), pod("l", "slices", 7, "m", "nvidia.com/mig-1g.10gb"),
+               pod("l", "x", 1, "n0"), pod("l", "y", 1, "n0"), pod("l", "p", 2, priority=1)]
+    documents = listed(tenant("l", {"nvidia.com/gpu": {"ceiling": 2}, "nvidia.com/mig-1g.10gb": {"ceiling": 1}}))
+    assert victims(make_daemon(cluster, documents)) == ["x", "y"]
+
+
+@pytest.mark.parametrize("sizes, ceiling, n_victims", [([1] * 8, 2, 0), ([1] * 8, 8, 1), ([4, 4], 6, 1)])
+def test_preemption_above_a_ceiling_takes_one_victim_or_none(make_daemon, sizes, ceiling, n_victims):
+    jobs = [pod("l", f"job-{i}", gpus, "n0") for i, gpus in enumerate(sizes)]
+    assert preempts(make_daemon([*nodes(1), *jobs], capped(ceiling)), pod("l", "p", 1, priority=1), jobs[:1]) == n_victims
+
+
+def test_a_terminating_pod_is_no_second_victim(make_daemon):
+    jobs = [pod("l", f"job-{i}", 4, "n0") for i in range(2)]
+    jobs[0]["metadata"] |= {"deletionTimestamp": pod("l", "x", 1, age=-600)["metadata"]["creationTimestamp"], "deletionGracePeriodSeconds": 600}
+    assert preempts(make_daemon([*nodes(1), *jobs], capped(6)), pod("l", "p", 6, priority=1), jobs) == 2
+
+
+@pytest.mark.parametrize("preempts_bands, evicts", [(["batch"], False), (["training"], True)])
+def test_preempts_protects_a_borrowed_pod_from_its_own_tenants_guarantee(make_daemon, preempts_bands, evicts):
+    cluster = [*nodes(1), shapes.mixed("m", {"1g.10gb": 7}, 1), pod("l", "slices", 7, "m", "nvidia.com/mig-1g.10gb")]
+    quota = {"nvidia.com/gpu": {"guaranteed": 1}, "gpuEquivalents": {"ceiling": 1}}
+    documents = listed(tenant("l", quota), band("batch", -9, -1), band("training", 0, 99), band("urgent", 100, 999, preempts=preempts_bands))
+    report = plan(make_daemon(cluster, documents, args=EVICT), pod("l", "p", 1, priority=100))
+    assert ("reclaim evicts 1 pod" in str(report)) == evicts
+
+
+@pytest.mark.parametrize("costly, empty", [("n0", "n3"), ("n3", "n0")])
+def test_the_cheapest_victims_win_under_any_node_names(make_daemon, costly, empty):
+    cluster = [*nodes(4), pod("l", "costly", 6, costly, priority=50), pod("l", "p", 8, priority=100),
+               *(pod(ns, f"{ns}-{i}", 4, f"n{i}", priority=priority) for i in (1, 2) for ns, priority in (("l", 0), ("b", 100)))]
+    daemon = make_daemon(cluster, capped(14))
+    assert victims(daemon) == ["l-1", "l-2"]
+    assert daemon.admin.get(API + "/reclaims").json()["items"][0]["node"] == empty
+
+
+@pytest.mark.parametrize("args, reclaim, age, n_preempted", [
+    (EVICT, {}, 0, 0), ([], {}, 0, 4), (EVICT, {"perMinute": 0}, 0, 4), (EVICT, {"after": "1h"}, 0, 4), (EVICT, {}, 600, 4)])
+def test_preemption_does_not_empty_a_node_for_a_pod_that_lacks_only_quota(make_daemon, args, reclaim, age, n_preempted):
+    jobs = [pod("l", f"job-{i}", 1, "n0") for i in range(8)]
+    daemon = make_daemon([*nodes(2), *jobs], capped(11), policy(reclaim=reclaim), args=args)
+    urgent = pod("l", "p", 4, priority=1, age=age)
+    assert preempts(daemon, urgent, jobs[:4]) == n_preempted
+    if not reclaim:
+        assert ("reclaim evicts 1 pod" if args else "preempting 4 pods") in str(plan(daemon, urgent))
