@@ -479,6 +479,16 @@ static void check_prices(struct doctor *doctor)
 		doctor_find(doctor, "costs use the built-in example prices");
 }
 
+static void check_missing_prices(struct doctor *doctor)
+{
+	find_each(doctor, "missingPrices", "");
+}
+
+static void check_beyond_quota(struct doctor *doctor)
+{
+	find_each(doctor, "podsBeyondQuota", "");
+}
+
 static void check_risks(struct doctor *doctor)
 {
 	find_each(doctor, "guaranteesAtRisk", "");
@@ -572,8 +582,11 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"TenantDeleted", DOCTOR_NOTE, check_deleted_tenants,
      "wait for the pods that `" CLI_NAME " get allocations --tenant NAME` lists, delete them, or "
      "create the Tenant again"},
-    {"ExamplePrices", DOCTOR_NOTE, check_prices,
-     "set the policy's " SHK_PRICES_SETTING "; a pod keeps the price of its bind"},
+    {"ExamplePrices", DOCTOR_NOTE, check_prices, "set the policy's " SHK_PRICES_SETTING},
+    {"PriceMissing", DOCTOR_WARNING, check_missing_prices,
+     "set the policy's " SHK_PRICES_SETTING "; use \"0\" for a model that is free"},
+    {"PodsBeyondQuota", DOCTOR_NOTE, check_beyond_quota,
+     "raise the tenant's quota (`" CLI_NAME " get quotas` lists it), unless this is intended"},
     {"LendersWait", DOCTOR_NOTE, check_lenders,
      "set the chart's reclaim value to evict, or lower lendable"},
     {"ReclaimBlocked", DOCTOR_WARNING, check_protected_borrowers,

@@ -202,7 +202,7 @@ enum shk_status shk_service_check(const struct shk_config *config, struct shk_bu
 		keep_first(&first, check_snapshots(config, &arena, out));
 	else if (!first)
 		keep_first(&first, check_kubeconfig(config, out));
-	if (!first && config->snapshots.n > 0 && config->applies.n > 0)
+	if (!first && config->snapshots.n > 0 && (config->applies.n > 0 || config->policy))
 		first = check_limits(config, &arena, out, warnings);
 	shk_arena_fini(&arena);
 	return first;

@@ -82,6 +82,65 @@ const struct shk_plight *inquiry_plight_after_turns(struct inquiry *q)
 	return &q->after_turns;
 }
 
+static bool uses_requested(const struct inquiry *q, const struct shk_alloc *alloc)
+{
+	for (size_t i = 0; i < alloc->resources.n; i++) {
+		if (shk_vector_get(&q->claim.resources, alloc->resources.items[i].resource) > 0)
+			return true;
+	}
+	return false;
+}
+
+/* A pod without a tenant, on a node where the Pending pod would fit without such pods; or NULL. */
+static const struct shk_alloc *find_unowned(const struct inquiry *q)
+{
+	const struct shk_alloc **firsts = SHK_NEW_ARRAY(q->arena, q->n, const struct shk_alloc *);
+	struct shk_question question = {.claim = &q->claim, .n = q->n};
+	struct shk_decision decision;
+	struct shk_draft draft;
+
+	shk_draft_begin(&draft, &q->edition->view, q->arena);
+	for (size_t i = 0; i < q->n; i++) {
+		const struct shk_node *node = q->candidates[i].node;
+
+		for (size_t k = 0; node && k < node->n_residents; k++) {
+			const struct shk_alloc *alloc = node->residents[k].alloc;
+
+			if (strcmp(alloc->tenant, SHK_TENANT_UNKNOWN) != 0)
+				continue;
+			shk_draft_release(&draft, alloc);
+			if (!firsts[i] || uses_requested(q, alloc))
+				firsts[i] = alloc;
+		}
+	}
+	question.candidates = shk_candidates_in(&draft.view, q->candidates, q->n, q->arena);
+	shk_decide(&draft.view, &q->moment, &question, q->arena, &decision);
+	for (size_t i = 0; i < decision.n; i++) {
+		if (firsts[i] && decision.verdicts[i].reason == SHK_FITS)
+			return firsts[i];
+	}
+	return NULL;
+}
+
+static void tell_unowned(struct inquiry *q, struct shk_explanation *out)
+{
+	const struct shk_alloc *alloc =
+	    shk_books_tenant(q->edition->view.books, SHK_TENANT_UNKNOWN) ? find_unowned(q) : NULL;
+	const char *where = "a namespace that has no tenant";
+
+	if (!alloc)
+		return;
+	if (reader_sees(q->reader, q->edition, alloc->tenant))
+		where = shk_arena_printf(q->arena, "the namespace %s, which has no tenant,",
+					 alloc->namespace_);
+	inquiry_note(q, out,
+		     shk_arena_printf(
+			 q->arena,
+			 "Pods of %s are in the way. No quota counts them, and reclaim cannot take "
+			 "their GPUs back until an administrator adds the namespace to a Tenant",
+			 where));
+}
+
 void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 {
 	const struct shk_plight *plight = inquiry_plight_after_turns(q);
@@ -101,6 +160,8 @@ void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 	out->unblockers = found;
 	out->n_unblockers = n_first + n < SHK_UNBLOCKERS ? n_first + n : SHK_UNBLOCKERS;
 	inquiry_tell_reclaim(q, out);
+	if (is_refused)
+		tell_unowned(q, out);
 	if (caveat && n > 0)
 		inquiry_note(q, out, caveat);
 	shk_cooldown_explain(q->edition, q->pod, q->arena, out);

@@ -343,7 +343,9 @@ void inquiry_tell_reclaim(struct inquiry *q, struct shk_explanation *out)
 	if (progress)
 		inquiry_note(q, out, progress);
 	if (!answer->is_entitled)
-		hindrances &= hindrances & SHK_HINDRANCE_FAIR_SHARE_OFF ? 0 : SHK_HINDRANCES_OF_POD;
+		hindrances &= hindrances & SHK_HINDRANCE_FAIR_SHARE_OFF
+				  ? 0
+				  : SHK_HINDRANCES_OF_POD | SHK_HINDRANCE_PAUSE;
 	for (const struct shk_hindrance_row *row = shk_hindrance_rows; row->sentence; row++) {
 		const char *sentence = tell_hindrance(q, hindrances & row->hindrance);
 

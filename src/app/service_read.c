@@ -146,8 +146,9 @@ struct shk_map shk_service_blocked_tenants(const struct shk_service *service,
 void shk_service_warnings(const struct shk_service *service, const struct shk_edition *edition,
 			  struct shk_arena *arena, struct shk_json *json)
 {
-	static const char *const lists[] = {"documents", "ineffectiveLimits", "waitingLenders",
-					    "guaranteesAtRisk", "guaranteesUnmet"};
+	static const char *const lists[] = {
+	    "documents",       "ineffectiveLimits", "waitingLenders", "guaranteesAtRisk",
+	    "guaranteesUnmet", "missingPrices",     "podsBeyondQuota"};
 	const struct shk_pending_plan *plan = shk_planner_current(service->planner, edition);
 	const struct shk_map waiting = list_blocked_tenants(plan, arena);
 	struct shk_warnings found;

@@ -2,36 +2,59 @@
 
 #include <string.h>
 
+#include "shikiri/base/units.h"
 #include "shikiri/core/subtenants.h"
 
-bool shk_tenant_is_retired(const struct shk_tenant *tenant)
+#define MICRO INT64_C(1000000)
+
+/* --- tenant ----------------------------------------------------------------------------------- */
+
+static bool is_retired(const struct shk_tenant *tenant)
 {
 	return !tenant || (tenant->n_namespaces == 0 && !tenant->has_selector);
 }
 
 /* The others have the domain "", "namespace:NAME" or "pod:UID". */
-static bool had_tenant(const struct shk_alloc *alloc)
+bool shk_alloc_has_tenant(const struct shk_alloc *alloc)
 {
 	return *alloc->domain && !strchr(alloc->domain, ':');
 }
 
-struct shk_identity shk_alloc_successor(const struct shk_tenancy *tenancy,
-					const struct shk_policy *policy,
-					const struct shk_alloc *alloc, struct shk_arena *arena)
+bool shk_alloc_follows(const struct shk_tenancy *tenancy, const struct shk_identity *owner,
+		       const struct shk_alloc *alloc)
 {
-	if (!had_tenant(alloc) ||
-	    !shk_tenant_is_retired(shk_tenancy_tenant(tenancy, alloc->tenant)))
-		return (struct shk_identity){.tenant = NULL};
-	return shk_tenancy_identify(tenancy, policy, alloc->namespace_, alloc->uid, arena);
+	/* The namespace of a pod that is gone may have been recreated for another team. */
+	if (alloc->is_force_deleted)
+		return owner->tenant && shk_alloc_has_tenant(alloc) &&
+		       is_retired(shk_tenancy_tenant(tenancy, alloc->tenant));
+	/* A namespace has no tenant in the middle of a move, even if the policy allows that. */
+	return owner->tenant || owner->infrastructure ||
+	       (owner->reason == SHK_FITS && !shk_alloc_has_tenant(alloc));
 }
 
-const char *shk_alloc_domain(const struct shk_tenancy *tenancy, const struct shk_alloc *alloc)
+static void follow(const struct shk_identity *owner, const struct shk_pod *pod,
+		   struct shk_alloc *alloc)
+{
+	alloc->domain = owner->domain;
+	if (strcmp(alloc->tenant, owner->tenant_name) == 0)
+		return;
+	alloc->tenant = owner->tenant_name;
+	alloc->subtenant = NULL;
+	alloc->is_deferred = false;
+	/* The new tenant may allow more of the isolation that the pod asks for. It loses none. */
+	if (pod && pod->isolation > alloc->annotation && owner->may_state > alloc->annotation)
+		alloc->annotation =
+		    pod->isolation < owner->may_state ? pod->isolation : owner->may_state;
+}
+
+static void stay(const struct shk_tenancy *tenancy, struct shk_alloc *alloc)
 {
 	const struct shk_tenant *tenant = shk_tenancy_tenant(tenancy, alloc->tenant);
 
-	return tenant && had_tenant(alloc) && !shk_domain_is_isolated(alloc->domain)
-		   ? tenant->domain
-		   : alloc->domain;
+	if (tenant && !shk_alloc_has_tenant(alloc)) /* a Tenant has taken the name "default" */
+		alloc->tenant = "_" SHK_TENANT_DEFAULT;
+	else if (tenant && !shk_domain_is_isolated(alloc->domain))
+		alloc->domain = tenant->domain;
 }
 
 static const char *division_of(const struct shk_tenant *tenant)
@@ -41,9 +64,11 @@ static const char *division_of(const struct shk_tenant *tenant)
 	return tenant->subtenants.label ? tenant->subtenants.label : "/"; /* which is no key */
 }
 
-bool shk_tenant_is_redivided(const struct shk_tenant *before, const struct shk_tenant *after)
+bool shk_tenant_is_redivided(const struct shk_tenancy *before, const struct shk_tenancy *after,
+			     const char *name)
 {
-	return strcmp(division_of(before), division_of(after)) != 0;
+	return strcmp(division_of(shk_tenancy_tenant(before, name)),
+		      division_of(shk_tenancy_tenant(after, name))) != 0;
 }
 
 static const char *subtenant_of(const struct shk_view *view, const struct shk_pod *pod,
@@ -59,21 +84,109 @@ static const char *subtenant_of(const struct shk_view *view, const struct shk_po
 	return subtenant ? subtenant->name : NULL;
 }
 
-bool shk_alloc_reassign(const struct shk_view *view, const struct shk_pod *pod,
-			struct shk_arena *arena, struct shk_alloc *alloc)
-{
-	const struct shk_identity successor =
-	    shk_alloc_successor(view->tenancy, view->policy, alloc, arena);
-	const char *before = alloc->subtenant;
-	const char *domain = alloc->domain;
+/* --- price ------------------------------------------------------------------------------------ */
 
-	alloc->domain = shk_alloc_domain(view->tenancy, alloc);
-	if (successor.tenant) {
-		alloc->tenant = successor.tenant_name;
-		alloc->domain = successor.domain;
-		alloc->subtenant = NULL;
+/* The DRA devices of one pod may be of several models. */
+static const char *model_of(const struct shk_alloc *alloc, size_t device)
+{
+	return device < alloc->n_devices && *alloc->devices[device].product
+		   ? alloc->devices[device].product
+		   : alloc->model;
+}
+
+static struct shk_claim_charge *copy_claims(struct shk_alloc *alloc, struct shk_arena *arena)
+{
+	struct shk_claim_charge *items =
+	    SHK_NEW_ARRAY(arena, alloc->claims.n, struct shk_claim_charge);
+
+	for (size_t i = 0; i < alloc->claims.n; i++)
+		items[i] = alloc->claims.items[i];
+	alloc->claims.items = items;
+	return items;
+}
+
+static int64_t factor_of(const struct shk_policy *policy, const char *model)
+{
+	return shk_named_micro(policy->model_factors, policy->n_model_factors, model, MICRO);
+}
+
+void shk_alloc_note_factors(const struct shk_policy *policy, struct shk_arena *arena,
+			    struct shk_alloc *alloc)
+{
+	struct shk_claim_charge *items = copy_claims(alloc, arena);
+
+	alloc->factor_micro = factor_of(policy, alloc->model);
+	for (size_t i = 0; i < alloc->claims.n; i++)
+		items[i].factor_micro = factor_of(policy, model_of(alloc, i));
+}
+
+struct pricing {
+	const struct shk_policy *policy;
+	int64_t n_roundings; /* at most so many went into an amount */
+	bool lacks_price;
+	bool is_changed;
+};
+
+/* Without their factor, GPU-equivalents are physical GPUs. They were rounded down, so a cost that
+ * is right within that error stays. */
+static void price_parts(struct pricing *pricing, const char *model, int64_t factor_micro,
+			int64_t *parts)
+{
+	const struct shk_policy *policy = pricing->policy;
+	int64_t price = shk_named_micro(policy->prices, policy->n_prices, model, -1);
+	int64_t slack = price > 0 ? pricing->n_roundings * (price / factor_micro + 1) : 0;
+	int64_t *old = &parts[SHK_UNIT_COST_PER_HOUR];
+	int64_t cost = 0;
+
+	pricing->lacks_price |= price < 0;
+	if (price > 0 && parts[SHK_UNIT_GPU_EQUIVALENTS] > 0 &&
+	    !shk_muldiv(parts[SHK_UNIT_GPU_EQUIVALENTS], price, 1, factor_micro, &cost))
+		return; /* no node has so many GPUs */
+	if (cost - *old > slack || *old - cost > slack) {
+		*old = cost;
+		pricing->is_changed = true;
 	}
+}
+
+static bool reprice(const struct shk_policy *policy, struct shk_arena *arena,
+		    struct shk_alloc *alloc)
+{
+	struct pricing pricing = {.policy = policy, .n_roundings = (int64_t)alloc->resources.n};
+	struct shk_claim_charge *items = copy_claims(alloc, arena);
+	struct shk_charge rest = alloc->charge; /* what no claim accounts for */
+	int64_t cost = 0;
+
+	for (size_t i = 0; i < alloc->claims.n; i++) {
+		for (int unit = 0; unit < SHK_UNIT_COUNT && !items[i].is_waived; unit++)
+			rest.parts[unit] -= items[i].parts[unit];
+		price_parts(&pricing, model_of(alloc, i), items[i].factor_micro, items[i].parts);
+		if (!items[i].is_waived)
+			cost = shk_add_saturated(cost, items[i].parts[SHK_UNIT_COST_PER_HOUR]);
+	}
+	price_parts(&pricing, alloc->model, alloc->factor_micro, rest.parts);
+	cost = shk_add_saturated(cost, rest.parts[SHK_UNIT_COST_PER_HOUR]);
+	alloc->charge.parts[SHK_UNIT_COST_PER_HOUR] = cost;
+	alloc->charge.known[SHK_UNIT_COST_PER_HOUR] = !pricing.lacks_price || cost > 0;
+	return pricing.is_changed ||
+	       alloc->charge.known[SHK_UNIT_COST_PER_HOUR] != rest.known[SHK_UNIT_COST_PER_HOUR];
+}
+
+/* --- both ------------------------------------------------------------------------------------- */
+
+bool shk_alloc_reassign(const struct shk_view *view, const struct shk_identity *owner,
+			const struct shk_pod *pod, struct shk_arena *arena, struct shk_alloc *alloc)
+{
+	const struct shk_alloc old = *alloc;
+	bool is_repriced = !alloc->is_force_deleted && *alloc->model && alloc->factor_micro > 0 &&
+			   alloc->charge.known[SHK_UNIT_GPU_EQUIVALENTS] &&
+			   reprice(view->policy, arena, alloc);
+
+	if (shk_alloc_follows(view->tenancy, owner, alloc))
+		follow(owner, pod, alloc);
+	else
+		stay(view->tenancy, alloc);
 	alloc->subtenant = subtenant_of(view, pod, alloc, arena);
-	return successor.tenant || strcmp(domain, alloc->domain) != 0 ||
-	       !shk_str_equals(before, alloc->subtenant);
+	return is_repriced || strcmp(old.tenant, alloc->tenant) != 0 ||
+	       strcmp(old.domain, alloc->domain) != 0 ||
+	       !shk_str_equals(old.subtenant, alloc->subtenant);
 }

@@ -147,5 +147,7 @@ enum shk_toll shk_toll_of_idle(const struct shk_payee *payee, const struct shk_a
 
 	borrowed.quota_class = SHK_CLASS_BORROWED;
 	toll = shk_toll_of(payee, &borrowed);
+	if (toll == SHK_TOLL_PAUSED)
+		return shk_toll_of(payee, alloc);
 	return shk_toll_is_due(toll) ? SHK_TOLL_IDLE : toll;
 }

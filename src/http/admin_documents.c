@@ -176,6 +176,14 @@ static void reply_outdated(struct shk_exchange *x)
 	shk_service_edition_done(x->service, edition);
 }
 
+static void show_replaced(struct shk_exchange *x, const struct shk_policy *policy,
+			  const struct shk_buf *warnings)
+{
+	show_policy(x, policy);
+	if (warnings->len > 0)
+		shk_reply_add(x, "warnings", warnings);
+}
+
 /* The answer shows what was sent, whatever came after it. */
 static void policy_replaced(struct shk_exchange *x, struct shk_answer *answer)
 {
@@ -189,7 +197,7 @@ static void policy_replaced(struct shk_exchange *x, struct shk_answer *answer)
 	else if (shk_policy_decode(shk_exchange_body(x), &x->arena, &policy, &err) != SHK_OK)
 		shk_reply_error(x, &err);
 	else
-		show_policy(x, &policy);
+		show_replaced(x, &policy, &answer->body);
 	x->reply.dry_run = shk_exchange_query(x, "dryRun") != NULL;
 }
 

@@ -28,6 +28,22 @@ static bool needs_guarantee(const struct shk_edition *edition, const struct shk_
 	return needs;
 }
 
+/* Whether a victim has changed tenant since the plan, or borrows in a pause that has begun. */
+static bool has_moved_victim(const struct shk_edition *edition, const struct shk_reclaim_plan *plan,
+			     int64_t now_s)
+{
+	for (size_t i = 0; i < plan->n_victims; i++) {
+		const struct shk_alloc *alloc = shk_edition_holding(edition, plan->victims[i].uid);
+
+		if (alloc &&
+		    (!shk_str_equals(alloc->tenant, plan->victims[i].tenant) ||
+		     (alloc->quota_class == SHK_CLASS_BORROWED &&
+		      shk_eviction_pause_end_s(&edition->books, alloc->tenant, now_s) > 0)))
+			return true;
+	}
+	return false;
+}
+
 /* NULL if the pod no longer waits, or would not pass filter on its node. */
 static const struct shk_alloc *place_planned(const struct shk_edition *edition,
 					     struct shk_draft *draft,
@@ -106,7 +122,7 @@ bool shk_reclaim_plans_hold(const struct shk_edition *edition, int64_t now_s,
 		const struct shk_reclaim_plan *plan = &plans.items[i];
 		const struct shk_alloc *alloc = place_planned(edition, &draft, plan, now_s);
 
-		if (!alloc)
+		if (!alloc || has_moved_victim(edition, plan, now_s))
 			return false;
 		borrows |= alloc->quota_class == SHK_CLASS_BORROWED;
 		by_guarantee |= needs_guarantee(edition, plan, alloc->priority, &is_protected);

@@ -1,89 +1,123 @@
 #include "reassign.h"
 
+#include <string.h>
+
 #include "shared_claims.h"
 #include "shikiri/core/reassign.h"
+#include "shikiri/core/toll.h"
+
+/* Of a pause's audit row. They are stored, and read back by later releases. */
+#define VERB "pause-eviction"
+#define KIND "Tenant/"
 
 struct pass {
 	struct shk_world *world;
 	const struct shk_env *env;
-	const struct shk_tenancy *before;
-	struct shk_step *step; /* opens the transaction; NULL: none is needed */
+	const struct shk_tenancy *before; /* NULL: unknown */
+	shk_reassign_prepare *prepare;    /* NULL: no transaction needs to be opened */
+	void *context;
 	struct shk_arena arena;
 };
 
-bool shk_reassign_alloc(const struct shk_edition *edition, struct shk_arena *arena,
-			struct shk_alloc *alloc)
+struct shk_moves_scope shk_reassign_scope(const struct shk_edition *edition, int64_t now_s,
+					  struct shk_arena *arena)
 {
-	const struct shk_pod_object *pod = shk_edition_pod(edition, alloc->uid);
+	size_t n = edition->allocs.n;
+	struct shk_object **all = shk_index_all(&edition->allocs, arena);
+	const struct shk_alloc **allocs = SHK_NEW_ARRAY(arena, n, const struct shk_alloc *);
 
-	return shk_alloc_reassign(&edition->view, pod ? &pod->pod : NULL, arena, alloc);
-}
-
-static const struct shk_tenant *find_tenant(const struct pass *pass, const char *name)
-{
-	return shk_tenancy_tenant(pass->world->next->view.tenancy, name);
+	for (size_t i = 0; i < n; i++)
+		allocs[i] = &((struct shk_alloc_object *)all[i])->alloc;
+	return (struct shk_moves_scope){&edition->view, edition->view.tenancy, allocs, n, now_s};
 }
 
 static bool is_redivided(const struct pass *pass, const char *tenant)
 {
-	return shk_tenant_is_redivided(shk_tenancy_tenant(pass->before, tenant),
-				       find_tenant(pass, tenant));
+	return pass->before &&
+	       shk_tenant_is_redivided(pass->before, pass->world->next->view.tenancy, tenant);
 }
 
-static bool is_affected(const struct pass *pass, const char *tenant)
+static enum shk_status begin_pause(struct pass *pass, const char *tenant, struct shk_error *err)
 {
-	const struct shk_tenant *before = shk_tenancy_tenant(pass->before, tenant);
-	const struct shk_tenant *after = find_tenant(pass, tenant);
+	const struct shk_ledger_audit row = {
+	    .actor = "shikirid",
+	    .verb = VERB,
+	    .object = shk_arena_printf(&pass->arena, KIND "%s", tenant),
+	    .reason = "a change of tenant or price has made pods borrowed",
+	    .tenant = tenant,
+	};
 
-	return shk_tenant_is_retired(after) || is_redivided(pass, tenant) || !before ||
-	       !shk_str_equals(before->domain, after->domain);
+	if (pass->prepare && pass->prepare(pass->context, err))
+		return err->status;
+	shk_books_spending(&pass->world->next->books, tenant)->paused_s = pass->env->now_s;
+	return pass->env->ledger ? shk_ledger_audit(pass->env->ledger, &row, err) : SHK_OK;
 }
 
-/* Saves a pass over the allocations for most changes. A name with "_" never had a document. */
-static bool affects_any(const struct pass *pass)
+/* The rows come newest first. */
+static enum shk_status load_pause(void *context, const struct shk_ledger_audit_head *head,
+				  bool *ret_is_done, struct shk_error *err)
 {
-	const struct shk_books *books = &pass->world->next->books;
+	const struct pass *pass = context;
+	struct shk_spent *spent;
 
-	for (size_t i = 0; i < books->n_tenants; i++) {
-		const struct shk_books_tenant *tenant = &books->tenants[i];
-
-		if (tenant->n_allocs > 0 && tenant->name[0] != '_' &&
-		    is_affected(pass, tenant->name))
-			return true;
-	}
-	return false;
+	(void)err;
+	*ret_is_done = head->ts <= pass->env->now_s - SHK_EVICTION_PAUSE_S;
+	if (*ret_is_done || !shk_str_equals(head->verb, VERB) ||
+	    !shk_str_starts(head->object, KIND))
+		return SHK_OK;
+	spent = shk_books_spending(&pass->world->next->books, head->object + strlen(KIND));
+	if (head->ts > spent->paused_s)
+		spent->paused_s = head->ts;
+	return SHK_OK;
 }
 
-static enum shk_status reassign(struct pass *pass, const struct shk_alloc *old,
+/* The subtenant depends on the pod, and on how many subtenants the earlier moves have made. */
+static enum shk_status reassign(struct pass *pass, const struct shk_move *move,
 				struct shk_error *err)
 {
-	struct shk_alloc alloc = *old;
+	const struct shk_edition *edition = pass->world->next;
+	const struct shk_pod_object *pod = shk_edition_pod(edition, move->before->uid);
+	struct shk_alloc alloc = *move->before;
 
 	if (is_redivided(pass, alloc.tenant))
 		alloc.subtenant = NULL;
-	if (!shk_reassign_alloc(pass->world->next, &pass->arena, &alloc) &&
-	    shk_str_equals(alloc.subtenant, old->subtenant))
-		return SHK_OK;
-	if (pass->step && shk_step_write(pass->step, err))
+	(void)shk_alloc_reassign(&edition->view, &move->owner, pod ? &pod->pod : NULL, &pass->arena,
+				 &alloc);
+	if (pass->prepare && pass->prepare(pass->context, err))
 		return err->status;
 	return shk_charges_replace(pass->world, pass->env, alloc, err);
 }
 
+/* The pauses come first, because a start may commit in between. */
 static enum shk_status reassign_loaded(struct pass *pass, struct shk_error *err)
 {
-	const struct shk_index *allocs = &pass->world->next->allocs;
+	struct shk_moves_scope scope =
+	    shk_reassign_scope(pass->world->next, pass->env->now_s, &pass->arena);
 	enum shk_status status = SHK_OK;
-	struct shk_object **all;
+	struct shk_moves moves;
 
-	if (!affects_any(pass))
-		return SHK_OK;
-	all = shk_index_all(allocs, &pass->arena);
-	for (size_t i = 0; !status && i < allocs->n; i++) {
-		const struct shk_alloc *alloc = &((struct shk_alloc_object *)all[i])->alloc;
-
-		if (is_affected(pass, alloc->tenant))
-			status = reassign(pass, alloc, err);
+	scope.before = pass->before;
+	moves = shk_moves_find(&scope, &pass->arena);
+	for (size_t i = 0; !status && i < moves.n_tenants; i++) {
+		if (moves.tenants[i].borrowed.n > 0)
+			status = begin_pause(pass, moves.tenants[i].name, err);
 	}
+	for (size_t i = 0; !status && i < moves.by_uid.n; i++)
+		status = reassign(pass, &moves.items[i], err);
+	return status;
+}
+
+enum shk_status shk_reassign_all(struct shk_world *world, const struct shk_env *env,
+				 shk_reassign_prepare *prepare, void *context,
+				 struct shk_error *err)
+{
+	struct pass pass = {.world = world, .env = env, .prepare = prepare, .context = context};
+	enum shk_status status =
+	    env->ledger ? shk_ledger_audit_visit(env->ledger, load_pause, &pass, err) : SHK_OK;
+
+	if (!status)
+		status = reassign_loaded(&pass, err);
+	shk_arena_fini(&pass.arena);
 	return status;
 }
 
@@ -123,18 +157,30 @@ enum shk_status shk_reassign_under(struct shk_world *world, const struct shk_env
 	return status;
 }
 
+static enum shk_status prepare_step(void *step, struct shk_error *err)
+{
+	return shk_step_write(step, err);
+}
+
 enum shk_status shk_reassign_settle(struct shk_step *step, struct shk_error *err)
 {
 	const struct shk_edition *next = step->world.next;
 	const struct shk_edition *current = step->state->current;
-	struct pass pass = {
-	    .world = &step->world, .env = step->env, .before = next->view.tenancy, .step = step};
+	struct pass pass = {.world = &step->world,
+			    .env = step->env,
+			    .before = next->view.tenancy,
+			    .prepare = prepare_step,
+			    .context = step};
 	enum shk_status status;
 
-	if ((next->documents->cluster == current->documents->cluster &&
-	     next->policy == current->policy) ||
-	    step->state->ledger_down || step->writes_nothing)
+	if (next->documents->cluster == current->documents->cluster &&
+	    next->policy == current->policy)
 		return SHK_OK;
+	if (step->state->ledger_down || step->writes_nothing) {
+		if (step->live && next->is_known)
+			step->live->owes = true;
+		return SHK_OK;
+	}
 	status = reassign_loaded(&pass, err);
 	shk_arena_fini(&pass.arena);
 	return status;
@@ -150,8 +196,12 @@ struct shk_map shk_reassign_needed_tenants(const struct shk_edition *edition,
 	for (size_t i = 0; i < edition->allocs.n; i++) {
 		const struct shk_alloc *alloc = &((struct shk_alloc_object *)all[i])->alloc;
 
-		if (!shk_tenancy_tenant(after, alloc->tenant) &&
-		    !shk_alloc_successor(after, edition->view.policy, alloc, arena).tenant)
+		if (shk_tenancy_tenant(after, alloc->tenant) || !shk_alloc_has_tenant(alloc))
+			continue;
+		const struct shk_identity owner = shk_tenancy_identify(
+		    after, edition->view.policy, alloc->namespace_, alloc->uid, arena);
+
+		if (!shk_alloc_follows(after, &owner, alloc))
 			(void)shk_map_number(&needed, alloc->tenant);
 	}
 	return needed;

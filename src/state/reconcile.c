@@ -10,9 +10,11 @@
 #include "gpu_health.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/core/given.h"
+#include "shikiri/core/reassign.h"
 #include "shikiri/core/workload.h"
 #include "spending.h"
 #include "owners.h"
+#include "policy.h"
 #include "reassign.h"
 #include "repartitions.h"
 #include "shared_claims.h"
@@ -79,7 +81,8 @@ struct pass {
 	struct shk_reconcile_report *report;
 	const struct shk_live *live; /* or NULL */
 	struct shk_arena scratch;
-	size_t n_written; /* in the open transaction */
+	struct shk_past_policies policies; /* of the rows */
+	size_t n_written;                  /* in the open transaction */
 };
 
 static enum shk_status turn_over(struct pass *pass, struct shk_error *err)
@@ -217,7 +220,7 @@ static void assign(struct shk_world *world, const struct shk_pod_object *pod, co
 	shk_object_unref(&bound->head);
 }
 
-/* The node and the documents may have changed since the row was written. */
+/* The node may have changed since the row was written. */
 static enum shk_status update_row(struct pass *pass, struct shk_alloc *row, struct shk_error *err)
 {
 	const struct shk_edition *edition = pass->world->next;
@@ -231,11 +234,6 @@ static enum shk_status update_row(struct pass *pass, struct shk_alloc *row, stru
 		status = will_write(pass, err);
 		if (!status)
 			status = shk_ledger_alloc_amend(pass->env->ledger, row, err);
-	}
-	if (!status && shk_reassign_alloc(edition, &pass->scratch, row)) {
-		status = will_write(pass, err);
-		if (!status)
-			status = shk_charges_store(pass->env, row, err);
 	}
 	return status;
 }
@@ -264,6 +262,7 @@ static enum shk_status take_row(struct pass *pass, const struct shk_alloc *row,
 	if (status)
 		return status;
 	kept.is_force_deleted = !pod;
+	shk_alloc_note_factors(shk_past_policy(&pass->policies, row->seq), &pass->scratch, &kept);
 	alloc = shk_alloc_object_new(&kept);
 	shk_world_alloc(pass->world, alloc);
 	shk_object_unref(&alloc->head);
@@ -299,12 +298,27 @@ static enum shk_status take_rows(struct pass *pass, struct shk_error *err)
 	enum shk_status status =
 	    shk_ledger_allocs(pass->env->ledger, &pass->scratch, &rows, &n, err);
 
+	pass->policies = (struct shk_past_policies){.fallback = pass->world->next->view.policy};
+	if (!status)
+		status = shk_past_policies_load(&pass->policies, pass->env->ledger, rows, n,
+						&pass->scratch, err);
 	for (size_t i = 0; !status && i < n; i++)
 		status = take_row(pass, &rows[i], err);
 	return status ? status : move_charges(pass, rows, n, err);
 }
 
 /* --- pods without a row --------------------------------------------------------------------- */
+
+static struct shk_alloc_object *make_object(struct shk_alloc alloc, const struct shk_policy *policy)
+{
+	struct shk_arena scratch = {0};
+	struct shk_alloc_object *object;
+
+	shk_alloc_note_factors(policy, &scratch, &alloc);
+	object = shk_alloc_object_new(&alloc);
+	shk_arena_fini(&scratch);
+	return object;
+}
 
 enum shk_status shk_reconcile_add(struct shk_world *world, const struct shk_env *env,
 				  struct shk_alloc *alloc, struct shk_error *err)
@@ -320,7 +334,7 @@ enum shk_status shk_reconcile_add(struct shk_world *world, const struct shk_env 
 	status = env->ledger ? shk_ledger_alloc_add(env->ledger, alloc, &alloc->seq, err) : SHK_OK;
 	if (status)
 		return status;
-	object = shk_alloc_object_new(alloc);
+	object = make_object(*alloc, world->next->view.policy);
 	shk_world_alloc(world, object);
 	shk_object_unref(&object->head);
 	return SHK_OK;
@@ -421,6 +435,11 @@ static enum shk_status find_classes(struct pass *pass, struct shk_error *err)
 	return status;
 }
 
+static enum shk_status prepare_move(void *pass, struct shk_error *err)
+{
+	return will_write(pass, err);
+}
+
 enum shk_status shk_reconcile_allocs(struct shk_world *world, const struct shk_env *env,
 				     const struct shk_live *live,
 				     struct shk_reconcile_report *report, struct shk_error *err)
@@ -432,6 +451,8 @@ enum shk_status shk_reconcile_allocs(struct shk_world *world, const struct shk_e
 	status = take_rows(&pass, err);
 	if (!status)
 		status = adopt_all(&pass, err);
+	if (!status)
+		status = shk_reassign_all(world, pass.env, prepare_move, &pass, err);
 	if (!status) {
 		world->next->is_known = true; /* no deferral ends before */
 		status = find_classes(&pass, err);

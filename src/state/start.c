@@ -65,7 +65,7 @@ static enum shk_status record_policy(const struct shk_state *state, const struct
 
 	if (status)
 		return status;
-	status = shk_ledger_policy(env->ledger, policy->policy.hash, policy->canonical, err);
+	status = shk_policy_record(env->ledger, policy, err);
 	if (!status)
 		status = env->commit(env->ledger, err);
 	if (status)

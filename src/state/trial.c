@@ -118,6 +118,8 @@ static enum shk_status change(struct trial *trial, const struct shk_rules *rules
 		return status;
 	if (rules->policy)
 		status = adopt_strangers(trial, err);
+	if (!status && rules->policy)
+		status = shk_reassign_all(&trial->world, &trial->env, NULL, NULL, err);
 	return status ? status : find_classes(trial, err);
 }
 

@@ -3,10 +3,11 @@
 
 #include <string.h>
 
+#include "reassign.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/move_check.h"
 #include "shikiri/core/quota.h"
-#include "shikiri/core/reassign.h"
 #include "shikiri/state/changes.h"
 #include "shikiri/state/owners.h"
 #include "shikiri/wire/custom_resource.h"
@@ -37,6 +38,7 @@ struct shk_warnings shk_edition_warnings(const struct shk_edition *edition, bool
 		shk_warnings_add(&found, (struct shk_warning){.text = text, .needs_cluster = true},
 				 arena);
 	}
+	shk_move_check_tenants(&found, &edition->view, now_s, arena);
 	return found;
 }
 
@@ -448,68 +450,18 @@ static void warn_of_strays(struct shk_changes *changes, const struct shk_edition
 		add_warning(changes, &text, arena);
 }
 
-/* A running pod keeps the tenant that it was bound with. */
-static void warn_of_default(struct shk_changes *changes, const struct shk_edition *edition,
-			    const struct shk_tenancy *after, struct shk_arena *arena)
+/* --- running pods ----------------------------------------------------------------------------- */
+
+void shk_changes_warn_of_moves(struct shk_changes *changes, const struct shk_edition *edition,
+			       const struct shk_view *after, int64_t now_s, struct shk_arena *arena)
 {
-	const struct shk_books_tenant *books =
-	    shk_books_tenant(&edition->books, SHK_TENANT_DEFAULT);
-	struct shk_buf text = {0};
+	struct shk_moves_scope scope = shk_reassign_scope(edition, now_s, arena);
+	struct shk_warnings found;
 
-	if (!books || books->n_allocs == 0 || !shk_tenancy_tenant(after, SHK_TENANT_DEFAULT) ||
-	    shk_tenancy_tenant(edition->view.tenancy, SHK_TENANT_DEFAULT))
-		return;
-	shk_buf_printf(
-	    &text,
-	    "Tenant/default: the running GPU pods of namespaces that had no tenant (%lld) "
-	    "count against its quota until they end; another name avoids that",
-	    (long long)books->n_allocs);
-	add_warning(changes, &text, arena);
-}
-
-/* --- trust domains ---------------------------------------------------------------------------- */
-
-static bool becomes_mixed(const struct shk_node *node, size_t at, const struct shk_tenancy *after)
-{
-	const struct shk_pool *pool = &node->base->pools[at];
-	const char *domain = NULL;
-
-	if (!shk_pool_is_soft(pool->kind) || node->pools[at].mixed)
-		return false;
-	for (size_t i = 0; i < node->n_residents; i++) {
-		const struct shk_alloc *alloc = node->residents[i].alloc;
-
-		if (node->residents[i].infrastructure ||
-		    shk_vector_get(&alloc->resources, pool->resource) <= 0)
-			continue;
-		if (domain && strcmp(domain, shk_alloc_domain(after, alloc)) != 0)
-			return true;
-		domain = shk_alloc_domain(after, alloc);
-	}
-	return false;
-}
-
-static void warn_of_mixed_pools(struct shk_changes *changes, const struct shk_view *after,
-				struct shk_arena *arena)
-{
-	struct shk_buf text = {0};
-
-	for (size_t i = 0; i < after->n_nodes; i++) {
-		const struct shk_node_base *base = after->nodes[i]->base;
-
-		for (size_t k = 0; k < base->n_pools; k++) {
-			if (becomes_mixed(after->nodes[i], k, after->tenancy))
-				shk_buf_printf(
-				    &text, "%s%s on %s",
-				    text.len > 0
-					? ", "
-					: "these shared pools now hold pods of several trust "
-					  "domains, and accept no new pod until only one is left: ",
-				    base->pools[k].resource, base->facts->name);
-		}
-	}
-	if (text.len > 0)
-		add_warning(changes, &text, arena);
+	scope.view = after;
+	found = shk_move_check_edit(&scope, arena);
+	for (size_t i = 0; i < found.n; i++)
+		add_text(changes, found.items[i].text, arena);
 }
 
 void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edition, int64_t now_s,
@@ -527,7 +479,6 @@ void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edi
 	if (!edition->is_known || !moves_tenants(changes))
 		return;
 	warn_of_guarantees(changes, &edition->books, &after, now_s, arena);
-	warn_of_default(changes, edition, &tenancy, arena);
 	warn_of_strays(changes, edition, &tenancy, arena);
-	warn_of_mixed_pools(changes, &after, arena);
+	shk_changes_warn_of_moves(changes, edition, &after, now_s, arena);
 }

@@ -160,7 +160,7 @@ function show({ by, period, until }, report, points, context) {
   return [
     h("div", { class: "figures" },
       figure("GPU hours", amount(total.gpuEquivalentHours), `${amount(borrowed)} of them borrowed`),
-      figure("Cost", money(total.cost), report.examplePrices ? "at example prices" : "at the prices at bind"),
+      figure("Cost", money(total.cost), report.examplePrices ? "at example prices" : "at the prices of the time"),
       figure("Hours Pending", amount(total.pendingHours), "from creation to bind, summed over pods")),
     h("div", { class: "panel" },
       h("div", { class: "head" },

@@ -478,6 +478,7 @@ static const struct field policy_fields[] = {
     {.key = "metadata", .read = read_object, .rule = &meta_shape},
     {.key = "spec", .read = read_object, .rule = &spec_shape},
     {.key = "status", .read = read_ignored},
+    {.key = "warnings", .read = read_ignored}, /* the response to a PUT may have them */
 };
 
 static const struct shape policy_shape = {SHAPE_FIELDS(policy_fields), .is_closed = true};

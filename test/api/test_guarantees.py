@@ -161,10 +161,11 @@ def test_namespaces_without_a_tenant_do_not_use_the_tenant_named_default(make_da
     assert "_default" in cli(daemon, "get", "allocations", "-A").out
 
 
-def test_a_new_tenant_named_default_is_warned_of_running_pods(make_daemon):
+def test_a_new_tenant_named_default_gets_no_pod_of_another_namespace(make_daemon):
     daemon = make_daemon([shapes.cards("n1"), running("visitor", {GPU: 4}, "n1", ns="elsewhere")], tenants(None),
                          policy(isolation={"unmappedNamespace": "allow"}))
-    assert "until they end" in str(apply(daemon, listed(shapes.tenant("default", ["default"])))["warnings"])
+    apply(daemon, listed(shapes.tenant("default", ["default"])))
+    assert [one["tenant"] for one in daemon.admin.get(f"{API}/allocations").json()["items"]] == ["_default"]
 
 
 @pytest.mark.parametrize("reclaim", ["off", "report", "evict"])

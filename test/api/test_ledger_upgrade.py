@@ -40,11 +40,12 @@ def pick(items, *keys):
 
 
 def assert_same_allocations(daemon, served):
-    """A later release may add fields."""
+    """A later release may add fields. The pod that ran before its tenant existed moves to that tenant."""
     found = {item["uid"]: item for item in get(daemon, "/allocations")["items"]}
     assert len(found) == len(served)
     for item in served:
-        assert {key: found[item["uid"]].get(key) for key in item} == item
+        moved = {"tenant": "nlp", "trustDomain": "nlp", "quotaClass": "borrowed"} if item["tenant"] == "_unknown" else {}
+        assert {key: found[item["uid"]].get(key) for key in item} == item | moved
 
 
 def hours(daemon, by):
@@ -79,6 +80,7 @@ def assert_whole(serve, ledger, served):
             assert hours(daemon, "pod")[""] == hours(daemon, "workload")[""] == "5"
             assert unrecorded == ["workload", "pod", "pendingHours"]
         assert hours(daemon, "workload")["Pod/cards"] == hours(daemon, "pod")["cards"] == "12"
+        assert hours(daemon, "tenant") == {"vision": "21.286", "_unknown": "4"}
         assert hours(daemon, "day") == {DAY: "25.286"}
         assert hours(daemon, "profile")["3g.40gb"] == "1"
         assert '"name":"vision"' in daemon.admin.get(f"{API}/audit?tenant=vision").text

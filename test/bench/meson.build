@@ -20,6 +20,7 @@ benchmark('state',
   timeout: 600)
 executable('make_ledger', 'make_ledger.c', dependencies: ledger,
   include_directories: include_directories('../../src/ledger'))
+executable('compact_ledger', 'compact_ledger.c', dependencies: ledger)
 # Takes a ledger, which it fills first.
 executable('bench_usage', 'bench_usage.c', dependencies: state, build_by_default: false,
   include_directories: include_directories('../../src/state'))

@@ -552,7 +552,7 @@ class Case(scheduler.Preempting, lending.Lending):
         self.world.cordon(node, stop)
 
     def move_namespaces(self) -> None:
-        """Pods that run stay with their tenant, new ones go with the namespace."""
+        """Running pods go with their namespace, as new ones do."""
         documents = copy.deepcopy(self.documents)
         tenants = [d["spec"] for d in documents if d["kind"] == "Tenant"]
         if len(tenants) < 2 or self.random.random() < 0.5:

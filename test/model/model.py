@@ -66,6 +66,7 @@ class Owner:
     domain: str | None
     code: str = ""
     subtenant: str | None = None
+    earlier_limit: str = field(default="mig", compare=False)  # the pod_limit of the tenants that the pod has left
 
 
 class Tenancy:
@@ -73,6 +74,7 @@ class Tenancy:
         by_kind: dict[str, dict[str, dict]] = {}
         for d in documents:
             by_kind.setdefault(d["kind"], {})[d["metadata"]["name"]] = d["spec"]
+        self.paused: set[str | None] = set()  # tenants whose borrowed pods are not evicted; a run is shorter than the pause
         self.tenants = by_kind.get("Tenant", {})
         self.domains = by_kind.get("TrustDomain", {})
         self.bands = by_kind.get("PriorityBand", {})
@@ -130,7 +132,7 @@ class Tenancy:
     def pod_limit(self, owner: Owner) -> str:
         """How far the owner's pods may tighten their isolation."""
         spec = self.tenants.get(owner.tenant, {}) if owner.kind == "tenant" else {}
-        return strictest(spec.get("podIsolation", "mig"), spec.get("isolation", "mig"))
+        return strictest(spec.get("podIsolation", "mig"), spec.get("isolation", "mig"), owner.earlier_limit)
 
     def level(self, owner: Owner, wanted: str | None) -> str:
         """The wall that a pod with this annotation wants towards other domains."""
@@ -159,6 +161,7 @@ class Tenancy:
     def may_lose(self, row) -> bool:
         """Whoever wants its place."""
         return ((row.owner.kind != "infrastructure" or "pay-infrastructure" in MUTANT) and
+                not (row.quota_class == "borrowed" and row.owner.tenant in self.paused) and
                 (self.is_reclaimable(row.priority) or "pay-reclaimable" in MUTANT) and
                 (row.age >= self.band_time(row.priority, "minRuntime") or "pay-min-runtime" in MUTANT))
 
@@ -273,6 +276,7 @@ class World:
         self.allocations: dict[str, Allocation] = {}
         self.plain: dict[str, Allocation] = {}  # live pods without managed resources
         self.holds: dict[str, tuple[Allocation, str | None]] = {}  # with the soft pool it marks
+        self.paused: set[str | None] = set()
         self.set_documents(documents)
         self.adopt(items["Pod"])
 
@@ -281,7 +285,21 @@ class World:
         self.tenancy = Tenancy(documents, self.namespaces, self.policy, self.now)
         self.nodes = {n["metadata"]["name"]: self.read_node(n)
                       for n in self.items["Node"]}
+        protected = [row for row in self.allocations.values() if row.quota_class != "borrowed"]
+        moved = self.follow_namespaces()
         self.classify()
+        self.paused |= moved & {row.owner.tenant for row in protected if row.quota_class == "borrowed"}
+        self.tenancy.paused = self.paused
+
+    def follow_namespaces(self) -> set[str | None]:
+        """Returns the tenants that gain or lose a pod."""
+        moved: set[str | None] = set()
+        for row in self.allocations.values():
+            owner = self.tenancy.owner(row.namespace, row.uid, row.labels)
+            if owner.kind == "tenant" and owner.tenant != row.owner.tenant:
+                moved |= {owner.tenant, row.owner.tenant}
+                row.owner = replace(owner, earlier_limit=self.tenancy.pod_limit(row.owner))
+        return moved
 
     def read_node(self, item: dict) -> Node:
         node = Node(item, self.tenancy.facts, self.policy)

@@ -202,7 +202,9 @@ void reclassify(struct town *town, const char *tenant, const struct shk_alloc **
 
 		*alloc = *own[i];
 		alloc->quota_class = classes[i];
-		(void)shk_alloc_reassign(&town->draft.view, NULL, &town->arena, alloc);
+		const struct shk_identity stays = {.reason = SHK_REASON_TENANT_UNKNOWN};
+
+		(void)shk_alloc_reassign(&town->draft.view, &stays, NULL, &town->arena, alloc);
 		shk_draft_release(&town->draft, own[i]);
 		shk_draft_alloc(&town->draft, alloc, NULL);
 		running[n_others + i] = alloc;

@@ -1,29 +1,32 @@
-/* reassign.h - the tenant and subtenant of a running pod after the documents have changed. Pure.
+/* reassign.h - a running pod counts as a new pod of its namespace would. Pure.
  *
- * A pod keeps its tenant for as long as that tenant exists and owns any namespace. After that it
- * belongs to its *successor*, the tenant that owns the pod's namespace. */
+ * Its tenant, trust domain, subtenant and cost follow from the documents and the policy in force.
+ * The GPUs that it counts as, and its node pool, stay as they were at bind. */
 #ifndef SHIKIRI_CORE_REASSIGN_H
 #define SHIKIRI_CORE_REASSIGN_H
 
 #include "shikiri/core/view.h"
 
-/* Whether the tenant is NULL, or has neither namespaces nor a selector. */
-bool shk_tenant_is_retired(const struct shk_tenant *tenant);
+/* Whether it belongs to a Tenant, or did when that was deleted. */
+bool shk_alloc_has_tenant(const struct shk_alloc *alloc);
 
-/* The result's tenant is NULL if the allocation stays with its tenant. */
-struct shk_identity shk_alloc_successor(const struct shk_tenancy *tenancy,
-					const struct shk_policy *policy,
-					const struct shk_alloc *alloc, struct shk_arena *arena);
+/* Whether it takes the identity of its namespace's owner. If not, it stays with its tenant. */
+bool shk_alloc_follows(const struct shk_tenancy *tenancy, const struct shk_identity *owner,
+		       const struct shk_alloc *alloc);
 
-/* Whether `by` or `byLabel` differs. Either tenant may be NULL. */
-bool shk_tenant_is_redivided(const struct shk_tenant *before, const struct shk_tenant *after);
+/* Whether `by` or `byLabel` of that tenant differs. */
+bool shk_tenant_is_redivided(const struct shk_tenancy *before, const struct shk_tenancy *after,
+			     const char *name);
 
-/* Corrects the tenant, trust domain and subtenant, and returns whether it changed any. The pod's
- * label is read only if the allocation has no subtenant in its tenant. pod NULL: it is gone. */
-bool shk_alloc_reassign(const struct shk_view *view, const struct shk_pod *pod,
-			struct shk_arena *arena, struct shk_alloc *alloc);
+/* Notes the model factors of the policy under which the allocation was made. Its cost follows the
+ * prices only after that. */
+void shk_alloc_note_factors(const struct shk_policy *policy, struct shk_arena *arena,
+			    struct shk_alloc *alloc);
 
-/* The trust domain of a running pod follows its tenant's. An isolated subtenant keeps its own. */
-const char *shk_alloc_domain(const struct shk_tenancy *tenancy, const struct shk_alloc *alloc);
+/* Applies the rule, and returns whether it changed anything. The pod's label is read only if the
+ * allocation has no subtenant in its tenant. pod may be NULL. */
+bool shk_alloc_reassign(const struct shk_view *view, const struct shk_identity *owner,
+			const struct shk_pod *pod, struct shk_arena *arena,
+			struct shk_alloc *alloc);
 
 #endif

@@ -56,6 +56,10 @@ const char *shk_changes_raised(const struct shk_changes *changes,
  * gets the new ones too. */
 void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edition, int64_t now_s,
 		      struct shk_arena *arena);
+/* Its part about the running pods, which a new policy needs too. after has the new rules. */
+void shk_changes_warn_of_moves(struct shk_changes *changes, const struct shk_edition *edition,
+			       const struct shk_view *after, int64_t now_s,
+			       struct shk_arena *arena);
 
 /* The answer of POST /apply. */
 void shk_changes_encode(const struct shk_changes *changes, bool dry_run, struct shk_buf *out);

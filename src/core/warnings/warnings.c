@@ -271,6 +271,46 @@ static void check_band(struct shk_warnings *found, const struct shk_view *view,
 	shk_warnings_add(found, (struct shk_warning){.text = text, .needs_cluster = true}, arena);
 }
 
+static void check_price(struct shk_warnings *found, const struct shk_policy *policy,
+			const char *model, struct shk_map *seen, struct shk_arena *arena)
+{
+	if (!*model || !shk_map_add(seen, model, 0) ||
+	    shk_named_micro(policy->prices, policy->n_prices, model, -1) >= 0)
+		return;
+	const char *text = shk_arena_printf(arena,
+					    "Policy: a GPU model has no price, so its pods cost "
+					    "nothing; add the key %s to units.pricesPerHour",
+					    model);
+
+	shk_warnings_add(
+	    found,
+	    (struct shk_warning){.topic = SHK_WARNING_PRICE, .text = text, .needs_cluster = true},
+	    arena);
+}
+
+/* A site that has set no price does not bill by cost. */
+static void check_prices(struct shk_warnings *found, const struct shk_view *view,
+			 struct shk_arena *arena)
+{
+	const struct shk_policy *policy = view->policy;
+	struct shk_policy builtin;
+	struct shk_map seen;
+
+	shk_policy_default(&builtin);
+	if (policy->n_prices == 0 ||
+	    (policy->n_prices == builtin.n_prices && shk_policy_has_example_prices(policy)))
+		return;
+	shk_map_init(&seen, arena, 0);
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_node_base *base = view->nodes[i]->base;
+
+		if (base->n_pools > 0)
+			check_price(found, policy, base->product, &seen, arena);
+		for (size_t k = 0; k < base->devices.n; k++)
+			check_price(found, policy, base->devices.items[k]->product, &seen, arena);
+	}
+}
+
 struct shk_warnings shk_warnings_find(const struct shk_warning_scope *scope,
 				      struct shk_arena *arena)
 {
@@ -289,6 +329,7 @@ struct shk_warnings shk_warnings_find(const struct shk_warning_scope *scope,
 	if (scope->knows_cluster) {
 		check_units(&found, scope, arena);
 		check_guarantees(&found, &scope->guarantees, arena);
+		check_prices(&found, scope->guarantees.view, arena);
 	}
 	return found;
 }

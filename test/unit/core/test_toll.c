@@ -133,10 +133,36 @@ static void only_who_is_cheaper_or_borrows_pays(void **state)
 		assert_int_equal(shk_toll_is_due((enum shk_toll)toll), toll >= SHK_TOLL_CHEAPER);
 }
 
+static void a_pause_spares_one_tenants_borrowers_for_five_minutes(void **state)
+{
+	static const struct {
+		int64_t age_s; /* of tenant b's pause */
+		struct toll_case pod;
+	} cases[] = {
+	    {299, {"b", 0, LENT, HOUR_S, 50, true, SHK_TOLL_PAUSED}},
+	    {299, {"b", 0, LENT, HOUR_S, 50, false, SHK_TOLL_PAUSED}},
+	    {300, {"b", 0, LENT, HOUR_S, 50, true, SHK_TOLL_BORROWED}},
+	    {-299, {"b", 0, LENT, HOUR_S, 50, true, SHK_TOLL_PAUSED}},
+	    {-300, {"b", 0, LENT, HOUR_S, 50, true, SHK_TOLL_BORROWED}},
+	    {0, {"b", 0, OURS, HOUR_S, 50, false, SHK_TOLL_CHEAPER}},
+	    {0, {"safe", 0, LENT, HOUR_S, 50, true, SHK_TOLL_BORROWED}},
+	};
+	struct town town;
+
+	(void)state;
+	open_town(&town);
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		shk_books_spending(&town.draft.books, "b")->paused_s = town.now_s - cases[i].age_s;
+		assert_int_equal(toll_of(&town, &cases[i].pod), cases[i].pod.toll);
+	}
+	town_close(&town);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(each_rule_has_its_edge),
+	    cmocka_unit_test(a_pause_spares_one_tenants_borrowers_for_five_minutes),
 	    cmocka_unit_test(only_who_is_cheaper_or_borrows_pays),
 	};
 

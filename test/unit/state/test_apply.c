@@ -84,7 +84,7 @@ static void a_namespace_can_move_within_one_apply(void **state)
 	assert_string_equal(fixture_alloc(f, "u2")->tenant, "x");
 }
 
-static void running_pods_keep_tenant_and_domain(void **state)
+static void running_pods_follow_their_namespace(void **state)
 {
 	struct fixture *f = *state;
 
@@ -92,7 +92,7 @@ static void running_pods_keep_tenant_and_domain(void **state)
 	assert_string_equal(fixture_bind(f, "v", "p1", "u1", "n1"), "");
 	fixture_apply(f, TENANT("x", "other") "---\n" TENANT("y", "v"), false, false);
 	assert_int_equal(f->status, SHK_OK);
-	assert_string_equal(fixture_alloc(f, "u1")->tenant, "x");
+	assert_string_equal(fixture_alloc(f, "u1")->tenant, "y");
 	assert_int_equal(fixture_used(f, "n1", GPU), 1);
 }
 
@@ -417,7 +417,7 @@ int main(void)
 					    tear_down),
 	    cmocka_unit_test_setup_teardown(a_namespace_can_move_within_one_apply, set_up,
 					    tear_down),
-	    cmocka_unit_test_setup_teardown(running_pods_keep_tenant_and_domain, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(running_pods_follow_their_namespace, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(dry_run_changes_nothing, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(conflicts_are_refused_whole, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(prune_deletes_what_is_not_named, set_up, tear_down),

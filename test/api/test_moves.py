@@ -1,0 +1,226 @@
+"""Running pods follow their namespace's tenant and their model's price."""
+import json
+
+import pytest
+
+import harness
+import shapes
+import test_dra_devices as dra
+from fakeapi.store import CUSTOM_KINDS
+from harness import API
+from live import GPU, eventually
+from shapes import A100, H100
+from test_callers import bearer, write_tokens
+from test_dra_devices import allocations
+from test_guarantees import apply, classes, findings, policy, verdict
+from test_live_reclaim import EVICT, NODES, plans
+from test_live_resources import create, edit, install_crd, settle, start
+from test_usable_guarantees import SHARED, owner, pod, tenant
+from town import listed
+
+PAUSED = "not evicted for five minutes"
+
+
+def tenants(daemon):
+    return {name: item["tenant"] for name, item in allocations(daemon).items()}
+
+
+def costs(daemon):
+    return {name: item["charge"].get("costPerHour") for name, item in allocations(daemon).items()}
+
+
+def audited(daemon, verb):
+    return [row for row in daemon.admin.get(API + "/audit").json()["items"] if row["verb"] == verb]
+
+
+def paused(daemon):
+    return sorted(row["name"] for row in audited(daemon, "pause-eviction"))
+
+
+def set_policy(daemon, query="", **spec):
+    answer = daemon.admin.put(f"{API}/policy{query}", json.loads(policy(**spec)), {"If-Match": "*"})
+    assert answer.status == 200, answer.text
+    return answer.json()
+
+
+def explanation(daemon, ns, name, headers=None):
+    return daemon.admin.request("GET", f"{API}/pods/{ns}/{name}/explanation", headers=headers or {}).text
+
+
+def restart(daemon):
+    daemon.kill()
+    daemon.start()
+
+
+@pytest.fixture
+def stored(tmp_path):
+    return ["--ledger", str(tmp_path / "ledger.db")]
+
+
+def test_a_late_tenant_gets_its_pods_and_a_pause_that_outlasts_a_restart(make_daemon, stored):
+    cluster = [shapes.cards("n1"), pod("late", "old", 2, "n1", age=90), pod("late", "young", 4, "n1"), pod("lender", "owed", 4)]
+    daemon = make_daemon(cluster, listed(owner("lender", 4, 4)), args=[*stored, *EVICT])
+    warnings = apply(daemon, listed(owner("lender", 4, 4), owner("late", 2, ceiling=4)))["warnings"]
+    above = "Tenant/late: running pods use 6 gpuEquivalents, which is above its ceiling of 4: late/old, late/young"
+    assert above in warnings
+    assert "Tenant/late: these running pods become borrowed, and may be evicted after five minutes: late/young" in warnings
+    for _ in range(2):
+        assert classes(daemon) == {"old": "guaranteed", "young": "borrowed"}
+        assert verdict(daemon, {GPU: 1}, ns="late") == "QuotaCeiling"
+        assert PAUSED in explanation(daemon, "lender", "owed") and paused(daemon) == ["late"]
+        pause, ceiling = daemon.admin.get(API + "/warnings").json()["podsBeyondQuota"]
+        assert pause.endswith("Z: late/young") and ceiling == above and "PodsBeyondQuota" in findings(daemon)
+        restart(daemon)
+
+
+def test_only_a_move_that_ends_a_protection_starts_a_pause(make_daemon):
+    daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 2, "n1")], listed(owner("a", 2)))
+    for name, guaranteed, pauses in [("b", 2, ""), ("b", 1, ""), ("c", 1, ""), ("c", 2, ""), ("d", 1, "d"), ("d", 0, "d"), ("e", 1, "de")]:
+        apply(daemon, listed(owner(name, guaranteed, namespaces=["a"])))
+        assert tenants(daemon) == {"p": name} and paused(daemon) == list(pauses)
+
+
+@pytest.mark.parametrize("unmapped", ["deny", "allow"])
+def test_pods_stay_without_a_tenant_and_a_lower_guarantee_then_starts_no_pause(make_daemon, unmapped):
+    daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 2, "n1")], listed(owner("a", 2)), policy(isolation={"unmappedNamespace": unmapped}))
+    for guaranteed in (2, 1):
+        apply(daemon, listed(owner("a", guaranteed, namespaces=["other"])))
+    assert (tenants(daemon), classes(daemon), paused(daemon)) == ({"p": "a"}, {"p": "borrowed"}, [])
+
+
+def test_pods_without_a_tenant_follow_the_policy_and_spare_the_tenant_default(make_daemon):
+    daemon = make_daemon([shapes.cards("n1"), pod("x", "p", 1, "n1")], listed(tenant("a")))
+    for unmapped in ("allow", "deny"):
+        set_policy(daemon, isolation={"unmappedNamespace": unmapped})
+        assert tenants(daemon) == {"p": "default"}
+    apply(daemon, listed(tenant("default")))
+    assert tenants(daemon) == {"p": "_default"}
+
+
+def test_a_pod_gains_the_isolation_that_its_tenant_allows_and_loses_none(make_daemon):
+    daemon = make_daemon([shapes.cards("n1"), pod("x", "p", 1, "n1", annotations={"shikiri.dev/isolation": "node"})], listed(tenant("b")))
+    for name, level, fits in [("c", "mig", True), ("d", "node", False), ("e", "mig", False)]:
+        apply(daemon, listed(tenant("b"), tenant(name, namespaces=["x"], podIsolation=level)))
+        assert (verdict(daemon, {GPU: 1}, ns="b") == "Fits") == fits
+
+
+def test_a_pod_that_is_gone_does_not_move(world):
+    daemon = world.start(documents=listed(tenant("a", namespaces=["nlp", "a"]), tenant("b")))
+    for name in ("there", "gone"):
+        daemon.wait_state(world.running(name, "cards-a", ns="nlp", terminationGracePeriodSeconds=600, activeDeadlineSeconds=9999), "foreign")
+    world.api.remove("pods", "gone", "nlp")
+    world.seen(daemon)
+    apply(daemon, listed(tenant("a"), tenant("b", namespaces=["nlp"])))
+    assert tenants(daemon) == tenants(daemon.restart()) == {"there": "b", "gone": "a"}
+
+
+@pytest.mark.parametrize("order", ["source first", "target first", "source while down"])
+@pytest.mark.parametrize("is_split", [True, False], ids=["split", "move"])
+def test_two_edits_evict_nothing_for_a_waiting_lender(world, is_split, order):
+    """The lender waits for a borrower that its band protects, and would take any other."""
+    def spec(guaranteed, *namespaces):
+        return owner("", guaranteed, guaranteed, namespaces=list(namespaces))["spec"]
+
+    def edit_source():
+        edit(world, "source", **spec(8, "vision-train"))
+
+    def edit_target():
+        (create if is_split else edit)(world, "target", **spec(8, "target", "vision-serve"))
+
+    for plural in CUSTOM_KINDS:
+        install_crd(world, plural)
+    create(world, "kept", "PriorityBand", minPriority=5, maxPriority=5, reclaimable=False)
+    create(world, "source", **spec(16, "vision-train", "vision-serve"))
+    create(world, "guest", **spec(0, "nobodys"))
+    create(world, "lender", **spec(8, "nlp"))
+    if not is_split:
+        create(world, "target", **spec(0, "target"))
+    for ns, node in zip(("vision-train", "vision-serve", "nobodys"), NODES):
+        world.running(ns, node, {GPU: 8}, ns, priority=5 * (ns == "nobodys"))
+    daemon = start(world, *EVICT)
+    before = classes(daemon)
+    assert daemon.passes(world.waiting("owed", {GPU: 8}, "nlp"), NODES) == []
+    if order == "source while down":
+        daemon.stop()
+    (edit_target if order == "target first" else edit_source)()
+    if order == "source while down":
+        daemon.start()
+    settle(world, daemon)
+    if order != "target first":
+        assert classes(daemon) != before
+        eventually(lambda: PAUSED in explanation(daemon, "nlp", "owed"), "the lender is told of the pause")
+    (edit_source if order == "target first" else edit_target)()
+    eventually(lambda: tenants(daemon)["vision-serve"] == "target" and classes(daemon) == before, "the pod has moved")
+    assert not plans(daemon) and not world.api.journal.all("POST", "/eviction")
+    daemon.assert_settled()
+    world.api.remove("prioritybands", "kept")
+    plan, = eventually(lambda: plans(daemon), "the pause does not protect other tenants")
+    assert [victim["name"] for victim in plan["victims"]] == ["nobodys"]
+
+
+def test_explain_names_a_namespace_without_a_tenant_to_administrators(make_daemon, tmp_path):
+    write_tokens(tmp_path / "tokens", {"root": ["shikiri:admins"], "mia": []})
+    cluster = [shapes.cards("n1"), pod("canary", "p", 6, "n1"), pod("a", "blocked", 4), pod("a", "huge", 9)]
+    daemon = make_daemon(cluster, listed(owner("a", 4, members={"users": ["mia"]})),
+                         args=["--auth", "token", "--token-file", str(tmp_path / "tokens")])
+    assert "the namespace canary, which has no tenant" in explanation(daemon, "a", "blocked", bearer("root"))
+    assert "in the way" not in explanation(daemon, "a", "huge", bearer("root"))
+    told = explanation(daemon, "a", "blocked", bearer("mia"))
+    assert "a namespace that has no tenant" in told and "canary" not in told
+
+
+# --- prices -------------------------------------------------------------------------------------
+
+def test_only_the_price_changes_a_cost_and_a_start_audits_it(make_daemon, stored):
+    cluster = [shapes.cards("n1", product=A100), shapes.time_sliced("n2", replicas=29), shapes.mixed("n3", {"3g.40gb": 2}, 1),
+               pod("a", "whole", 2, "n1"), pod("a", "replica", 1, "n2", SHARED), pod("a", "slice", 1, "n3", shapes.N + "mig-3g.40gb")]
+    daemon = make_daemon(cluster, listed(tenant("a")), policy(units={"modelFactors": {A100: "0.333333"}, "pricesPerHour": {}}), stored)
+    for price, factor, expected in [("58", "2", ["2", "29", "116"]), ("58", "3", ["2", "29", "116"]), ("0", "3", ["0"] * 3),
+                                    (None, "3", [None] * 3), ("5.8", "1", ["0.2", "2.9", "11.6"])]:
+        prices = {A100: price} if price else {}
+        (daemon.directory / "policy.yaml").write_text(policy(units={"modelFactors": {A100: factor}, "migCharge": "compute", "pricesPerHour": prices}))
+        restart(daemon)
+        assert [cost for _, cost in sorted(costs(daemon).items())] == expected
+        assert audited(daemon, "reload")[0]["after"]["spec"]["units"].get("pricesPerHour", {}) == prices
+    restart(daemon)
+    assert len(audited(daemon, "reload")) == 5 and allocations(daemon)["whole"]["charge"]["gpuEquivalents"] == "0.667"
+
+
+def test_rounding_is_no_change_of_price(make_daemon, stored):
+    units = {"modelFactors": {A100: "0.000007"}, "pricesPerHour": {A100: "2900"}}
+    daemon = make_daemon([shapes.time_sliced("n", replicas=29), pod("a", "p", 1, "n", SHARED)], listed(tenant("a")), policy(units=units), stored)
+    restart(daemon)
+    assert costs(daemon) == {"p": "100"}
+
+
+def test_a_price_that_makes_pods_borrowed_warns_and_pauses(make_daemon):
+    daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 2, "n1")], listed(owner("a", 20, unit="costPerHour")))
+    for query, cost, pauses in [("?dryRun=All", costs(daemon)["p"], []), ("", "90", ["a"])]:
+        answer = set_policy(daemon, query, units={"pricesPerHour": {H100: "45"}})
+        assert answer["warnings"][0].endswith("after five minutes: a/p")
+        assert (costs(daemon), paused(daemon)) == ({"p": cost}, pauses)
+    assert daemon.admin.put(API + "/policy", answer, {"If-Match": "*"}).status == 200
+    assert classes(daemon) == {"p": "borrowed"}
+    assert "warnings" not in set_policy(daemon, units={"pricesPerHour": {H100: "10"}})
+    assert classes(daemon) == {"p": "guaranteed"}
+
+
+def test_each_device_of_a_shared_claim_follows_its_own_price(make_daemon, stored):
+    nodes = dra.cluster(a=[shapes.device(0), shapes.device(1, "NVIDIA A100-SXM4-80GB")])
+    pods = [dra.user(name, "c", nodeName="a", uid=name) for name in "pq"]
+    claim = dra.allocated("c", "a", ["gpu-0", "gpu-1"], *pods)
+    daemon = make_daemon([*nodes, *pods, claim], dra.tenants(), args=stored)
+    set_policy(daemon, units={"pricesPerHour": {H100: "100", A100: "10"}})
+    assert costs(daemon) == {"p": "110", "q": "0"}
+    (daemon.directory / "snapshot.json").write_text(listed(*nodes, pods[1], claim))
+    restart(daemon)
+    assert costs(daemon) == {"q": "110"}
+
+
+@pytest.mark.parametrize("prices, missing", [({"H100-80GB-HBM3": "4.5", A100: "0"}, [H100]), ({H100: "1", A100: "1"}, []), ({}, [])])
+def test_doctor_and_check_name_the_key_of_a_missing_price(make_daemon, prices, missing):
+    daemon = make_daemon([shapes.cards("n1"), shapes.cards("n2"), shapes.time_sliced("n3")], None, policy(units={"pricesPerHour": prices}))
+    status, _, errors = harness.run("--check", *daemon.argv[1:])
+    assert status == 0
+    for text in (errors, str(findings(daemon).get("PriceMissing"))):
+        assert [part.split()[0] for part in text.split("add the key ")[1:]] == missing
