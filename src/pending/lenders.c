@@ -76,7 +76,8 @@ static void add_borrower(struct planning *p, const struct entry *entry,
 
 	if (!object || (member && !member->turn)) /* that is a reservation */
 		return;
-	if (shk_pod_will_end(p, &object->pod) || can_be_evicted(p, entry, &object->pod, alloc)) {
+	if (shk_pod_will_end(p, &object->pod, alloc->started_s) ||
+	    can_be_evicted(p, entry, &object->pod, alloc)) {
 		found->ending = shk_arena_grow(&p->arena, found->ending, found->n_ending,
 					       &found->cap_ending, sizeof *found->ending);
 		found->ending[found->n_ending++] = (struct shk_place){&object->pod, alloc};

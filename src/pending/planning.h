@@ -538,8 +538,8 @@ struct sites {
 	struct shk_pod_list endless_borrowers; /* as in an entry; there are then no places */
 };
 
-/* It belongs to a job, or has a deadline. A service's pod or a bare pod may never end. */
-bool shk_pod_will_end(const struct planning *p, const struct shk_pod *pod);
+/* A guess: it has a deadline, or it is no service, and is young or belongs to a job. */
+bool shk_pod_will_end(const struct planning *p, const struct shk_pod *pod, int64_t started_s);
 
 /* Marks the named nodes in an array by node. With marks NULL it makes one. */
 bool *shk_sites_mark(struct planning *p, const char *const *names, size_t n, bool *marks);

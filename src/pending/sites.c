@@ -8,6 +8,7 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/core/allocator.h"
 #include "shikiri/core/peers.h"
+#include "shikiri/core/pod_group.h"
 #include "shikiri/core/running_groups.h"
 
 #define MOST_MISSES  64  /* nodes that were emptied in vain, in one search */
@@ -73,11 +74,29 @@ static enum outlook own_outlook(const struct planning *p, const struct shk_pod *
 		   : OUTLOOK_ENDS;
 }
 
-bool shk_pod_will_end(const struct planning *p, const struct shk_pod *pod)
+/* Operators name their batch kinds like PyTorchJob. A Ray cluster is a group that may serve. */
+static bool is_of_job(const struct shk_view *view, const struct shk_pod *pod)
+{
+	const char *kind = pod->owner.kind;
+
+	return (kind && shk_str_ends(kind, "Job")) || shk_str_equals(kind, "JobSet") ||
+	       shk_str_equals(kind, "Workflow") ||
+	       (shk_pod_is_grouped(view, pod) && pod->group->inferred_from != SHK_GROUP_RAY);
+}
+
+/* The age needs no timer, because no plan lasts longer than LONGEST_PLAN_MS. */
+bool shk_pod_will_end(const struct planning *p, const struct shk_pod *pod, int64_t started_s)
 {
 	enum outlook outlook = own_outlook(p, pod);
 
-	return outlook <= OUTLOOK_ENDS && (pod->deadline_s > 0 || pod->owner.kind);
+	if (outlook == OUTLOOK_STAYS)
+		return false;
+	if (pod->deadline_s > 0)
+		return true;
+	if (outlook == OUTLOOK_SERVICE || pod->restarts_always)
+		return false;
+	return is_of_job(p->view, pod) ||
+	       (p->moment.now_s - started_s) * 1000 < p->view->policy->queue.reserve_after_ms;
 }
 
 /* A service may be scaled down or rolled, but an entry does not wait for one of its own namespace.
