@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "shikiri/base/map.h"
+#include "shikiri/core/node_health.h"
 
 #define MOST_DRAFTS ((size_t)8)
 
@@ -22,18 +23,10 @@ static bool has_gpus(const struct shk_value *node)
 	return shk_value_size(shk_value_path(node, "status.pools")) > 0;
 }
 
-/* Controllers add these while a node starts, fails or is drained. */
+/* The taint is written as key=value:effect. */
 static bool is_temporary(const char *taint)
 {
-	static const char *const prefixes[] = {"node.kubernetes.io/",
-					       "node.cloudprovider.kubernetes.io/", "karpenter.sh/",
-					       "ToBeDeletedByClusterAutoscaler"};
-
-	for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++) {
-		if (shk_str_starts(taint, prefixes[i]))
-			return true;
-	}
-	return false;
+	return shk_taint_is_lifecycle((struct shk_sv){taint, strcspn(taint, "=:")});
 }
 
 static size_t *count_of(struct survey *survey, const char *taint)

@@ -20,6 +20,7 @@ static const struct {
     {"Ready", "ready"},
     {"NoGpus", ""},
     {"Cordoned", "cordoned"},
+    {"NodeTainted", "tainted"},
     {"", "unknown"},
     {"GpuCordoned", "cordoned"},
     {"GpuUnhealthy", "unhealthy"},

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "shikiri/base/str.h"
+#include "shikiri/core/node_health.h"
 
 #define CORDON "node.kubernetes.io/unschedulable"
 
@@ -73,7 +74,7 @@ static const char *name_taint(const struct shk_taint *taint, struct shk_arena *a
 /* Taints of the cluster's own tell of the node's state. */
 static bool is_of_cluster(const struct shk_taint *taint)
 {
-	return shk_str_starts(taint->key, "node.kubernetes.io/");
+	return shk_taint_is_lifecycle(shk_sv(taint->key));
 }
 
 const char *shk_unblock_obstacle(const struct shk_claim *claim, const struct shk_node *node,
@@ -100,7 +101,7 @@ const char *shk_unblock_obstacle(const struct shk_claim *claim, const struct shk
 		return "the node is not Ready";
 	return shk_arena_printf(arena,
 				is_of_cluster(&facts->taints[taint])
-				    ? "the node is unhealthy and has the taint %s"
+				    ? "the node is out of service and has the taint %s"
 				    : "it does not tolerate the taint %s",
 				name_taint(&facts->taints[taint], arena));
 }

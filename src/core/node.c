@@ -8,6 +8,7 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/base/str.h"
 #include "shikiri/core/charge.h"
+#include "shikiri/core/node_health.h"
 #include "weight.h"
 
 #define MOST_GPUS 16 /* in one machine */
@@ -240,6 +241,7 @@ void shk_node_base_build(struct shk_arena *arena, const struct shk_node_facts *f
 	    .other_devices = shk_offers_other_devices(context, arena),
 	    .card = shk_weigh_card(&scale, 1),
 	    .sharing_lags = devices.n == 0 && shk_health_sharing_lags(&gpu, pools, n_pools),
+	    .is_tainted = shk_node_is_closed_by_taint(facts),
 	    .offered = offered_kinds(pools, n_pools),
 	    .fence = shk_health_fence(&facts->labels, context),
 	    .contradiction = contradiction,
@@ -281,7 +283,9 @@ static const char *outage(const struct shk_node_base *base)
 		return "Cordoned";
 	if (base->contradiction)
 		return "NodeInconsistent";
-	return base->offered == 0 ? "DevicesGone" : NULL;
+	if (base->offered == 0)
+		return "DevicesGone";
+	return base->is_tainted ? "NodeTainted" : NULL;
 }
 
 bool shk_node_in_service(const struct shk_node_base *base)

@@ -1,10 +1,41 @@
 #include "shikiri/core/node_health.h"
 
-static bool is_lifecycle_taint(const char *key)
+/* The keys are exact, because sites also use these prefixes for taints that stay. */
+static const char *const lifecycle_taints[] = {
+    "node.kubernetes.io/not-ready",
+    "node.kubernetes.io/unreachable",
+    "node.kubernetes.io/unschedulable",
+    "node.kubernetes.io/memory-pressure",
+    "node.kubernetes.io/disk-pressure",
+    "node.kubernetes.io/pid-pressure",
+    "node.kubernetes.io/network-unavailable",
+    "node.kubernetes.io/out-of-service",
+    "node.cloudprovider.kubernetes.io/uninitialized",
+    "node.cloudprovider.kubernetes.io/shutdown",
+    "ToBeDeletedByClusterAutoscaler",
+    "DeletionCandidateOfClusterAutoscaler", /* PreferNoSchedule, so it closes no node */
+    "karpenter.sh/disrupted",
+    "karpenter.sh/disruption", /* before Karpenter 1.0 */
+    "karpenter.sh/unregistered",
+};
+
+bool shk_taint_is_lifecycle(struct shk_sv key)
 {
-	return shk_str_starts(key, "node.kubernetes.io/") ||
-	       shk_str_ends(key, "ClusterAutoscaler") ||
-	       shk_str_starts(key, "karpenter.sh/disrupt");
+	for (size_t i = 0; i < sizeof lifecycle_taints / sizeof lifecycle_taints[0]; i++) {
+		if (shk_sv_equals(key, shk_sv(lifecycle_taints[i])))
+			return true;
+	}
+	return false;
+}
+
+bool shk_node_is_closed_by_taint(const struct shk_node_facts *facts)
+{
+	for (size_t i = 0; i < facts->n_taints; i++) {
+		if (shk_taint_is_lifecycle(shk_sv(facts->taints[i].key)) &&
+		    shk_taint_keeps_off(&facts->taints[i], &(struct shk_placement){0}))
+			return true;
+	}
+	return false;
 }
 
 void shk_node_make_healthy(struct shk_node_facts *facts, struct shk_arena *arena)
@@ -13,7 +44,7 @@ void shk_node_make_healthy(struct shk_node_facts *facts, struct shk_arena *arena
 	size_t n = 0;
 
 	for (size_t i = 0; i < facts->n_taints; i++) {
-		if (!is_lifecycle_taint(facts->taints[i].key))
+		if (!shk_taint_is_lifecycle(shk_sv(facts->taints[i].key)))
 			taints[n++] = facts->taints[i];
 	}
 	facts->taints = taints;

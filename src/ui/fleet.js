@@ -59,6 +59,7 @@ function troublesOf(node) {
     status.gpuFaults && status.fence !== "GpuUnhealthy" && { text: "unhealthy GPU" },
     status.state === "NotReady" && { text: "not ready" },
     status.state === "Cordoned" && { text: "cordoned" },
+    status.state === "NodeTainted" && { text: "closed by a taint" },
     status.contradiction && { text: status.contradiction },
     gone && !status.fence && { code: "DevicesGone" },
     status.pools.some((pool) => pool.allocatable > 0 && Object.keys(pool.each).length === 0) &&

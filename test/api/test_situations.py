@@ -333,7 +333,7 @@ SCHEDULER = {
         "The pod would fit on n1, but the node is cordoned", "admin"),
     "a lost node": Situation(
         [tainted(shapes.cards("n1"), "node.kubernetes.io/unreachable")], documents(), [], shapes.pod("p", {GPU: 1}),
-        "NotAsked", "The pod would fit on n1, but the node is unhealthy and has the taint "
+        "NotAsked", "The pod would fit on n1, but the node is out of service and has the taint "
                     "node.kubernetes.io/unreachable:NoSchedule"),
     "no CPU": Situation(
         [shapes.cards("n1", 4)], documents(), [], shapes.pod("p", {GPU: 1, "cpu": 100}), "NotAsked",

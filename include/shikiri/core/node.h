@@ -95,6 +95,7 @@ struct shk_node_base {
 	struct shk_node_devices other_devices; /* of drivers without GPUs; only items and n */
 	struct shk_weight card;                /* a whole one, for what no pool can weigh */
 	bool sharing_lags; /* capacity and labels state different numbers of replicas */
+	bool is_tainted;   /* by a lifecycle taint (node_health.h) that keeps new pods off */
 };
 
 static inline const char *shk_node_pool_name(const struct shk_node_base *base)
@@ -126,7 +127,8 @@ const struct shk_pool *shk_node_pool(const struct shk_node_base *base, const cha
 /* Whether new GPU pods can start on the node. base NULL: the node was deleted. */
 bool shk_node_in_service(const struct shk_node_base *base);
 /* "Ready" for a node in service. Otherwise the first that applies: "NoGpus", "NotReady", the
- * fence's reason code, "Cordoned" (spec.unschedulable), "NodeInconsistent" or "DevicesGone". */
+ * fence's reason code, "Cordoned" (spec.unschedulable), "NodeInconsistent", "DevicesGone" or
+ * "NodeTainted". */
 const char *shk_node_state(const struct shk_node_base *base);
 
 struct shk_resident {

@@ -8,6 +8,10 @@
 #define SHK_RESTART_MIG_MANAGER                                                                    \
 	"kubectl delete pod -A -l app=nvidia-mig-manager --field-selector spec.nodeName="
 
+/* Whether Kubernetes or an autoscaler sets this taint while a node starts, fails or is removed. */
+bool shk_taint_is_lifecycle(struct shk_sv key);
+/* Whether such a taint keeps off the pods that do not tolerate it. */
+bool shk_node_is_closed_by_taint(const struct shk_node_facts *facts);
 /* Removes the cordon, the node conditions, their taints and those of a scale-down. The taints of
  * its node pool stay. */
 void shk_node_make_healthy(struct shk_node_facts *facts, struct shk_arena *arena);

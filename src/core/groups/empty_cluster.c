@@ -83,6 +83,7 @@ restore(const struct shk_view *view, const struct shk_node_base *base, struct sh
 		restored->contradiction = NULL;
 	}
 	restored->fence = SHK_FITS;
+	restored->is_tainted = false;
 	restored->resting = NULL;
 	return restored;
 }
