@@ -335,11 +335,16 @@ static void linger_again(void)
 
 static void change_node(const struct fault_spec *fault, bool begins)
 {
+	static const char *const taints[] = {"node.kubernetes.io/disk-pressure",
+					     "ToBeDeletedByClusterAutoscaler",
+					     "karpenter.sh/disrupted"};
 	struct node *node = &world.nodes[fault->target];
 
 	if (!world.scene->nodes[fault->target].exists)
 		return;
-	if (fault->kind != LOSE_NODE) {
+	if (fault->kind == TAINT) {
+		node->taint = begins ? taints[fault->amount] : NULL;
+	} else if (fault->kind != LOSE_NODE) {
 		node->is_cordoned = begins;
 		node->has_own_cordon = false;
 	} else if (begins && !node->lost_ms) {
@@ -427,11 +432,11 @@ static void inject(const struct fault_spec *fault, bool begins)
 		return;
 	}
 	disturb(0);
-	world.has_shrunk =
-	    world.has_shrunk || (fault->kind >= FORCE_DELETE && fault->kind <= GRANT);
+	world.has_shrunk = world.has_shrunk || fault->kind == TAINT ||
+			   (fault->kind >= FORCE_DELETE && fault->kind <= GRANT);
 	if (fault->kind <= FORCE_DELETE) {
 		delete_pods(fault);
-	} else if (fault->kind <= LOSE_NODE) {
+	} else if (fault->kind <= LOSE_NODE || fault->kind == TAINT) {
 		change_node(fault, begins);
 	} else if (fault->kind <= GRANT) {
 		change_quota(fault, begins);

@@ -109,6 +109,7 @@ static bool surely_awaits_nodes(const struct entry *entry)
 	memcpy(nodes, world.nodes, sizeof nodes);
 	for (struct node *node = world.nodes; node < world.nodes + MAX_NODES; node++) {
 		node->is_cordoned = false;
+		node->taint = NULL;
 		node->lost_ms = 0;
 	}
 	could_start = could_start_whole(entry, SURELY);

@@ -60,7 +60,8 @@ static int count_free(const struct layout *layout, const struct limit_spec *limi
 
 	nodes &= ~layout->closed;
 	for (int node = 0; node < world.n_nodes; node++) {
-		if (world.nodes[node].is_cordoned || world.nodes[node].lost_ms)
+		if (world.nodes[node].is_cordoned || world.nodes[node].taint ||
+		    world.nodes[node].lost_ms)
 			nodes &= ~bit(node);
 		for (int resource = 0; resource < RESOURCE_COUNT && nodes & bit(node); resource++)
 			free +=
@@ -208,7 +209,7 @@ static bool is_out_of_service(int node)
 {
 	const struct node *state = &world.nodes[node];
 
-	return state->lost_ms || (state->is_cordoned && !state->has_own_cordon);
+	return state->lost_ms || state->taint || (state->is_cordoned && !state->has_own_cordon);
 }
 
 static int count_supply(const struct layout *layout, enum promised what, unsigned nodes)

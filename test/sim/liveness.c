@@ -75,13 +75,21 @@ static bool may_reserve(const struct entry *entry)
 	return false;
 }
 
-static bool may_never_end(const struct pod *pod)
+/* GPUs may idle for a pod that really ends. One that does not may cost queue.reserveAfter, or
+ * nothing if it says that it is a service. Only a job's word is taken for good. */
+static bool is_worth_waiting_for(const struct pod *pod)
 {
-	return pod->spec->controller != JOB && pod->spec->controller != STREAM &&
-	       !pod->spec->deadline_s && !pod->deleted_ms;
+	const struct workload_spec *spec = pod->spec;
+
+	if (spec->duration_s || spec->deadline_s || pod->deleted_ms)
+		return true;
+	if (restarts_always(spec))
+		return false;
+	return (!spec->owner && (spec->controller == JOB || spec->controller == STREAM)) ||
+	       is_grouped(spec) || !pod->bound_ms || world.now_ms < pod->bound_ms + RESERVE_AFTER;
 }
 
-/* A lender beside free nodes, which would take kept GPUs even after all jobs had ended. */
+/* A lender beside free nodes, which would take kept GPUs even after those pods had ended. */
 static bool is_stuck_lender(const struct entry *entry)
 {
 	struct layout layout;
@@ -91,7 +99,7 @@ static bool is_stuck_lender(const struct entry *entry)
 		return false;
 	layout_copy(&layout, &sample.layout);
 	for (int i = layout.n - 1; i >= 0; i--) {
-		if (!may_never_end(layout.items[i].pod))
+		if (is_worth_waiting_for(layout.items[i].pod))
 			layout_remove(&layout, i);
 	}
 	return surely_takes_kept(&layout, entry->spec->tenant, entry_charge(entry));

@@ -2,11 +2,14 @@
  * keeper.
  *
  * Each guarantee is made from nodes of its own, so that all can be used together. */
-#include "scene.h"
+#include "world.h"
 
-#define FIRST_MIXED_SEED 4000001
-#define LAST_MIXED_SEED  5000000
-#define NODE_GPUS        4
+#define FIRST_MIXED_SEED    4000001
+#define LAST_MIXED_SEED     5000000
+#define FIRST_OPERATOR_SEED 5000001
+#define LAST_OPERATOR_SEED  6000000
+#define OPERATOR_DRAWS      1000 /* apart from those of the scene itself */
+#define NODE_GPUS           4
 
 enum { KEEPER, GUEST, LENDER, SHARER };
 
@@ -129,11 +132,64 @@ static void add_mixed_site(struct maker *m)
 		    .exists = 1, .kind = EDIT_DOMAIN, .at_s = 30, .target = GUEST};
 }
 
+/* The guest's first pods are a service or a stream, and the quota may name the model. */
+static void vary_borrower(struct maker *m)
+{
+	struct scene *scene = m->scene;
+	struct workload_spec *first = scene->workloads;
+
+	*first = (struct workload_spec){
+	    .exists = 1, .tenant = GUEST, .controller = DEPLOYMENT, .replicas = 1, .amount = 1};
+	if (draw(m, 2)) {
+		first->controller = STREAM;
+		first->replicas = 2 + draw(m, 2);
+		first->duration_s = 30 + draw(m, 30);
+		first->skew_s = 17;
+	}
+	if (draw(m, 2))
+		return;
+	scene->tenants[KEEPER].limits->unit = scene->tenants[LENDER].limits->unit = UNIT_GPU;
+	scene->tenants[KEEPER].limits->model = scene->tenants[LENDER].limits->model = MODEL_H100;
+}
+
+static bool has_operators(const struct scene *scene)
+{
+	return scene->seed >= FIRST_OPERATOR_SEED && scene->seed <= LAST_OPERATOR_SEED;
+}
+
+void scene_add_operators(struct scene *scene)
+{
+	struct maker maker = {.scene = scene, .n_draws = OPERATOR_DRAWS, .n_nodes = 1};
+
+	if (!has_operators(scene))
+		return;
+	for (struct workload_spec *spec = scene->workloads; spec < scene->workloads + FORGER;
+	     spec++) {
+		if (spec->controller == STREAM)
+			spec->owner = NO_OWNER;
+		else if (restarts_always(spec) && !spec->grouping)
+			spec->owner = draw(&maker, 2) ? RAY_CLUSTER : VIRTUAL_MACHINE;
+	}
+	while (maker.n_nodes < MAX_NODES && scene->nodes[maker.n_nodes].exists)
+		maker.n_nodes++;
+	for (struct fault_spec *fault = scene->faults; fault < scene->faults + MAX_FAULTS;
+	     fault++) {
+		if (fault->exists || draw(&maker, 4) > 0)
+			continue;
+		*fault = (struct fault_spec){.exists = 1, .kind = TAINT};
+		fault->at_s = 1 + draw(&maker, 60);
+		fault->target = draw(&maker, maker.n_nodes);
+		fault->amount = draw(&maker, 3);
+		fault->for_s = draw(&maker, 4) > 0 ? 2 + draw(&maker, 120) : 0;
+	}
+}
+
 bool scene_make_mixed(struct scene *scene)
 {
 	struct maker maker = {.scene = scene};
 
-	if (scene->seed < FIRST_MIXED_SEED || scene->seed > LAST_MIXED_SEED)
+	if (has_operators(scene) ? scene->seed % 3 == 2
+				 : scene->seed < FIRST_MIXED_SEED || scene->seed > LAST_MIXED_SEED)
 		return false;
 	scene->tenants[GUEST].exists = 1;
 	scene->evicts = draw(&maker, 3) == 0;
@@ -142,5 +198,8 @@ bool scene_make_mixed(struct scene *scene)
 		add_waiting_lender(&maker);
 	else
 		add_mixed_site(&maker);
+	if (scene->seed % 3 == 0 && has_operators(scene))
+		vary_borrower(&maker);
+	scene_add_operators(scene);
 	return true;
 }

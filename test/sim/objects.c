@@ -79,12 +79,26 @@ static bool accepts_disguise(const struct workload_spec *spec)
 	return spec->resource == SHARED && world.scene->disguises;
 }
 
+/* Its apiVersion and kind, or NULL. */
+static const char *owner_type(const struct workload_spec *spec)
+{
+	static const char *const built_in[] = {[JOB] = "batch/v1','kind':'Job",
+					       [DEPLOYMENT] = "apps/v1','kind':'ReplicaSet",
+					       [STATEFUL_SET] = "apps/v1','kind':'StatefulSet",
+					       [STREAM] = "batch/v1','kind':'Job"};
+	static const char *const others[] = {[RAY_CLUSTER] = "ray.io/v1','kind':'RayCluster",
+					     [VIRTUAL_MACHINE] =
+						 "kubevirt.io/v1','kind':'VirtualMachineInstance"};
+
+	if (spec->owner)
+		return others[spec->owner];
+	if (spec->controller != BARE_PODS && spec->size_source == BY_TORCHRUN)
+		return "kubeflow.org/v1','kind':'PyTorchJob";
+	return built_in[spec->controller];
+}
+
 static void put_metadata(struct shk_buf *out, const struct pod *pod)
 {
-	static const char *const owners[] = {[JOB] = "batch/v1','kind':'Job",
-					     [DEPLOYMENT] = "apps/v1','kind':'ReplicaSet",
-					     [STATEFUL_SET] = "apps/v1','kind':'StatefulSet",
-					     [STREAM] = "batch/v1','kind':'Job"};
 	const struct workload_spec *spec = pod->spec;
 
 	put(out,
@@ -119,13 +133,11 @@ static void put_metadata(struct shk_buf *out, const struct pod *pod)
 		    "'ownerReferences':[{'apiVersion':'v1','kind':'Node','name':'n%d',"
 		    "'uid':'node-%d','controller':true}],",
 		    pod->node, pod->node);
-	else if (spec->controller != BARE_PODS)
+	else if (owner_type(spec))
 		put(out,
 		    "'ownerReferences':[{'apiVersion':'%s','name':'w%d','uid':'owner-%d',"
 		    "'controller':true}],",
-		    spec->size_source == BY_TORCHRUN ? "kubeflow.org/v1','kind':'PyTorchJob"
-						     : owners[spec->controller],
-		    pod->workload, pod->workload);
+		    owner_type(spec), pod->workload, pod->workload);
 	if (pod->deleted_ms) {
 		int grace_s = pod->is_removed ? 0 : spec->grace_s + 1;
 
@@ -281,6 +293,7 @@ void write_pod(struct shk_buf *out, const struct pod *pod)
 	put(out, ",'spec':{'schedulerName':'%s','priority':%d,'terminationGracePeriodSeconds':%d,",
 	    spec->resource == NO_GPU ? "default-scheduler" : "shikiri-scheduler",
 	    is_static(pod) ? NODE_CRITICAL : spec->priority, spec->grace_s + 1);
+	put(out, "'restartPolicy':'%s',", restarts_always(spec) ? "Always" : "Never");
 	if (spec->deadline_s)
 		put(out, "'activeDeadlineSeconds':%d,", spec->deadline_s);
 	put_placement(out, pod);
@@ -350,6 +363,8 @@ void write_node(struct shk_buf *out, int node)
 	put(out, "}},'spec':{%s'taints':[", state->is_cordoned ? "'unschedulable':true," : "");
 	if (state->is_cordoned)
 		put(out, "{'key':'node.kubernetes.io/unschedulable','effect':'NoSchedule'},");
+	if (state->taint)
+		put(out, "{'key':'%s','effect':'NoSchedule'},", state->taint);
 	if (state->lost_ms)
 		put(out, "{'key':'node.kubernetes.io/unreachable','effect':'NoSchedule'},"
 			 "{'key':'node.kubernetes.io/unreachable','effect':'NoExecute'}");

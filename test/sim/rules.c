@@ -251,7 +251,8 @@ static enum obstacle find_fixed_obstacle(const struct pod *pod, int node, int ho
 		return of_volume;
 	if (world.nodes[node].is_cordoned)
 		return CORDONED;
-	if (world.nodes[node].lost_ms || !world.scene->nodes[node].exists)
+	if (world.nodes[node].lost_ms || world.nodes[node].taint ||
+	    !world.scene->nodes[node].exists)
 		return TAINTED;
 	if (!is_selected(pod->selector, node) || (pod->spec->selects_pool && !is_in_pool(node)))
 		return NOT_SELECTED;

@@ -635,4 +635,5 @@ void scene_generate(int seed, struct scene *ret_scene)
 	add_overload(g);
 	scene_add_jobs(ret_scene);
 	scene_add_dra(ret_scene);
+	scene_add_operators(ret_scene);
 }

@@ -29,6 +29,8 @@ enum model { ANY_MODEL, MODEL_H100, MODEL_A100, MODEL_L40S };
 enum unit { EQUIVALENTS, COMPUTE_SLICES, UNIT_GPU, UNIT_1G, UNIT_3G, UNIT_SHARED };
 enum isolation { LEVEL_MIG, LEVEL_CARD, LEVEL_NODE };
 enum controller { BARE_PODS, JOB, DEPLOYMENT, STATEFUL_SET, STREAM, KUBELET };
+/* What the pods' objects show in place of their controller. Only Ray's always restart. */
+enum owner { BUILT_IN, NO_OWNER, RAY_CLUSTER, VIRTUAL_MACHINE };
 enum grouping { NO_GROUP, BY_CONTROLLER, BY_LABEL, AS_REPLICA, AS_JOB_SET };
 enum size_source { UNSTATED, BY_TORCHRUN, BY_JOB }; /* of a group AS_JOB_SET */
 enum topology { NO_TOPOLOGY, BY_ZONE, BY_HOST };
@@ -63,6 +65,7 @@ enum fault_kind {
 	SLOW_API,    /* every request takes amount tenths of a second */
 	RENAME,      /* of a tenant. Only kept scenes have it, and not while the daemon is down */
 	EDIT_DOMAIN, /* a tenant joins or leaves the first trust domain */
+	TAINT,       /* as for disk pressure or a scale-down; amount selects the key */
 };
 
 struct node_spec {
@@ -110,6 +113,7 @@ struct workload_spec {
 	int exists;
 	int tenant;
 	int controller;
+	int owner;
 	int replicas;
 	int resource;
 	int amount;
@@ -202,6 +206,8 @@ void scene_add_jobs(struct scene *scene);     /* controllers.c */
 void scene_add_dra(struct scene *scene);      /* dra.c */
 /* mixed.c. Returns false, and adds nothing, if the seed is not one of its own. */
 bool scene_make_mixed(struct scene *scene);
+/* mixed.c. For its own seeds, changes the owners of a finished scene, and adds taints. */
+void scene_add_operators(struct scene *scene);
 /* As a C initializer. */
 void scene_print(const struct scene *scene);
 void scene_print_fault(const struct fault_spec *fault);

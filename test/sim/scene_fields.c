@@ -30,6 +30,7 @@ static const char *const units[] = {"EQUIVALENTS", "COMPUTE_SLICES", "UNIT_GPU",
 static const char *const models[] = {"ANY_MODEL", "MODEL_H100", "MODEL_A100", "MODEL_L40S"};
 static const char *const controllers[] = {"BARE_PODS",    "JOB",    "DEPLOYMENT",
 					  "STATEFUL_SET", "STREAM", "KUBELET"};
+static const char *const owners[] = {"BUILT_IN", "NO_OWNER", "RAY_CLUSTER", "VIRTUAL_MACHINE"};
 static const char *const stops[] = {"NOT_STOPPED", "SUSPENDED", "BUDGET_SPENT"};
 static const char *const resources[] = {"GPU", "MIG_1G", "MIG_3G", "SHARED", "NO_GPU"};
 static const char *const groupings[] = {"NO_GROUP", "BY_CONTROLLER", "BY_LABEL", "AS_REPLICA",
@@ -44,7 +45,7 @@ static const char *const volumes[] = {"NO_VOLUME",     "NFS",         "ONE_ZONAL
 static const char *const faults[] = {"DELETE_POD", "DELETE_WORKLOAD", "FORCE_DELETE",   "CORDON",
 				     "DRAIN",      "LOSE_NODE",       "EDIT_QUOTA",     "GRANT",
 				     "LATE_PODS",  "LATE_NODES",      "LOSE_RESPONSES", "RESTART",
-				     "SLOW_API",   "RENAME",          "EDIT_DOMAIN"};
+				     "SLOW_API",   "RENAME",          "EDIT_DOMAIN",    "TAINT"};
 
 static const struct field scene_fields[] = {
     FIELD(scene, seed, FIXED, NULL),
@@ -120,6 +121,7 @@ static const struct field workload_fields[] = {
     FIELD(workload_spec, amount, COUNT, NULL),
     FIELD(workload_spec, resource, NUMBER, resources),
     FIELD(workload_spec, controller, NUMBER, controllers),
+    FIELD(workload_spec, owner, NUMBER, owners),
     FIELD(workload_spec, arrival_s, NUMBER, NULL),
     FIELD(workload_spec, duration_s, NUMBER, NULL),
     FIELD(workload_spec, skew_s, NUMBER, NULL),

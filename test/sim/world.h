@@ -124,6 +124,7 @@ struct pod {
 struct node {
 	int version;
 	bool is_cordoned;
+	const char *taint;    /* its key, or NULL. No pod tolerates it */
 	bool has_own_cordon;  /* shikirid has set it */
 	bool is_changing;     /* shikirid has begun a MIG layout change, as last seen */
 	enum hardware wanted; /* by its label, while MIG Manager works */
@@ -250,6 +251,13 @@ static inline int later(int a, int b)
 static inline unsigned bit(int node)
 {
 	return node == NO_NODE ? 0 : 1U << node;
+}
+
+static inline bool restarts_always(const struct workload_spec *spec)
+{
+	return spec->owner ? spec->owner == RAY_CLUSTER
+			   : spec->controller == DEPLOYMENT || spec->controller == STATEFUL_SET ||
+				 spec->controller == KUBELET;
 }
 
 /* Not bound, and not being bound. */
