@@ -311,6 +311,8 @@ bool surely_takes_kept(const struct layout *layout, int tenant, int charge)
 {
 	int kept = sum_kept(layout, tenant, EQUIVALENTS, ~0U);
 
+	if (!world.scene->protects_same_unit)
+		kept = later(kept, sum_kept(layout, tenant, UNIT_GPU, ~0U));
 	return kept > 0 && count_free(layout, &plain, ~0U) - charge < kept;
 }
 
@@ -351,7 +353,48 @@ static bool surely_may_borrow(const struct layout *after, const struct pod *pod,
 	return !after->held || count_free(after, &alike, ~0U) >= after->held;
 }
 
-/* Exact where all that is kept is plain GPU-equivalents, and otherwise no while anything is. */
+/* Without the nodes on which a narrower ceiling may stop the tenant. */
+static struct demand find_sure_demand(const struct layout *layout, int tenant, int k)
+{
+	const struct limit_spec *limit = &world.tenants[tenant].limits[k];
+	const struct limit_spec *other = &world.tenants[tenant].limits[1 - k];
+	unsigned scope = find_scope(tenant, limit, KEPT) & ~find_closed_to(layout, tenant);
+
+	if (is_narrow_ceiling(other) || (other->is_capped && other->is_for_pool))
+		scope &= ~find_scope(tenant, other, KEPT);
+	return (struct demand){tenant, scope,
+			       in_equivalents(limit, most_promised(layout, tenant, k, KEPT))};
+}
+
+/* Every tenant can still get all that it keeps, wherever the held GPUs are taken. What the asker
+ * keeps is counted in own. */
+static bool serves_all_kept(const struct layout *after, const struct layout *own, int asker)
+{
+	struct demand demands[MAX_TENANTS * MAX_LIMITS];
+	int n = 0;
+
+	for (int i = 0; i < MAX_TENANTS * MAX_LIMITS; i++) {
+		int tenant = i / MAX_LIMITS;
+		const struct layout *layout = tenant == asker ? own : after;
+
+		if (most_promised(layout, tenant, i % MAX_LIMITS, KEPT) > 0)
+			demands[n++] = find_sure_demand(layout, tenant, i % MAX_LIMITS);
+	}
+	for (unsigned set = 1; set < 1U << n; set++) {
+		unsigned nodes = 0;
+		int sum = after->held;
+
+		for (int i = 0; i < n; i++) {
+			nodes |= set & bit(i) ? demands[i].scope : 0;
+			sum += set & bit(i) ? demands[i].amount : 0;
+		}
+		if (sum > count_free(after, &plain, nodes))
+			return false;
+	}
+	return true;
+}
+
+/* Exact where all that is kept is plain GPU-equivalents. Otherwise no while a tenant is short. */
 bool surely_has_room(const struct layout *layout, const struct pod *pod, int node, int how)
 {
 	bool is_covered = !(how & BORROWING) && is_surely_covered(layout, pod, node);
@@ -364,16 +407,20 @@ bool surely_has_room(const struct layout *layout, const struct pod *pod, int nod
 		if (tenant != pod->spec->tenant)
 			add_kept(&after, tenant, &kept);
 	}
-	if (kept.is_intricate || (layout->held && world.scene->has_node_pool) ||
+	if ((layout->held && world.scene->has_node_pool) ||
 	    (!is_covered && !surely_may_borrow(&after, pod, node)))
 		return false;
 	if (kept.amount == 0)
 		return is_covered || count_free(&after, &plain, ~0U) >= layout->held;
-	if (is_covered &&
-	    ((how & COVERED && how & ONLY_QUOTA) || is_short_already(layout, kept.amount) ||
+	if (is_covered && how & COVERED && how & ONLY_QUOTA)
+		return true;
+	if (is_covered && !kept.is_intricate &&
+	    (is_short_already(layout, kept.amount) ||
 	     (is_within_kept(layout, pod, node) && kept.open & bit(node))))
 		return true;
 	add_kept(how & BORROWING ? layout : &after, pod->spec->tenant, &kept);
-	return !kept.is_intricate &&
-	       count_free(&after, &plain, kept.open) >= kept.amount + layout->held;
+	if (kept.is_intricate)
+		return serves_all_kept(&after, how & BORROWING ? layout : &after,
+				       pod->spec->tenant);
+	return count_free(&after, &plain, kept.open) >= kept.amount + layout->held;
 }
