@@ -1205,3 +1205,38 @@
   .workloads[6]={1, .tenant=0, .replicas=1, .amount=1, .hidden_nodes=6,},
   .workloads[9]={1, .tenant=1, .replicas=1, .amount=1,},
 },
+
+/* A lender keeps no GPUs idle for an operator's service. */
+{ .seed=9008201,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .tenants[1]={1,},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .workloads[0]={1, .tenant=2, .replicas=1, .amount=4, .arrival_s=15,},
+  .workloads[1]={1, .tenant=1, .amount=1, .replicas=1, .controller=DEPLOYMENT, .owner=RAY_CLUSTER,},
+  .workloads[2]={1, .tenant=1, .amount=1, .replicas=1, .arrival_s=30,},
+},
+
+/* It stops waiting for any other pod after queue.reserveAfter, although nothing else changes. */
+{ .seed=9008202,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .unit=UNIT_GPU, .model=MODEL_H100, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .tenants[1]={1,},
+  .tenants[2]={1,  .limits[0]={1, .unit=UNIT_GPU, .model=MODEL_H100, .has_guarantee=1, .guaranteed=4,},},
+  .workloads[0]={1, .tenant=2, .replicas=1, .amount=4, .arrival_s=15,},
+  .workloads[1]={1, .tenant=1, .amount=1, .replicas=1, .controller=DEPLOYMENT, .owner=VIRTUAL_MACHINE,},
+  .workloads[2]={1, .tenant=1, .amount=1, .replicas=1, .arrival_s=30,},
+},
+
+/* A stream of short bare pods does not starve it. */
+{ .seed=9008203,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .unit=UNIT_GPU, .model=MODEL_H100, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .tenants[1]={1,},
+  .tenants[2]={1,  .limits[0]={1, .unit=UNIT_GPU, .model=MODEL_H100, .has_guarantee=1, .guaranteed=4,},},
+  .workloads[0]={1, .tenant=2, .replicas=1, .amount=4, .arrival_s=15,},
+  .workloads[1]={1, .tenant=1, .amount=1, .replicas=2, .controller=STREAM, .owner=NO_OWNER, .duration_s=40, .skew_s=17,},
+},

@@ -22,6 +22,7 @@ struct sample {
 	unsigned promised[MAX_PODS]; /* to each entry, by a nomination or a reclaim plan */
 	unsigned earned[MAX_PODS];   /* the part of its reservation that others have to respect */
 	bool is_possible[MAX_PODS];  /* it could start in an empty cluster */
+	int held[MAX_PODS];          /* its part of layout.held, as a waiting lender */
 	int n;
 	bool is_served[MAX_PODS]; /* by slot: a MIG layout change is for the pod */
 	bool has_opaque;
@@ -85,8 +86,13 @@ static bool is_worth_waiting_for(const struct pod *pod)
 		return true;
 	if (restarts_always(spec))
 		return false;
-	return (!spec->owner && (spec->controller == JOB || spec->controller == STREAM)) ||
-	       is_grouped(spec) || !pod->bound_ms || world.now_ms < pod->bound_ms + RESERVE_AFTER;
+	if ((!spec->owner && (spec->controller == JOB || spec->controller == STREAM)) ||
+	    is_grouped(spec) || !pod->bound_ms)
+		return true;
+	if (world.now_ms >= pod->bound_ms + RESERVE_AFTER)
+		return false;
+	world.has_open_timer = true; /* the scene has to show what happens after that */
+	return true;
 }
 
 /* A lender beside free nodes, which would take kept GPUs even after those pods had ended. */
@@ -148,11 +154,14 @@ static void hold_for_lenders(void)
 {
 	int held = 0;
 
-	for (const struct entry *entry = sample.entries; entry < sample.entries + sample.n;
-	     entry++) {
-		if (entry->is_complete && entry_fits(&sample.layout, entry, COVERED | VISIBLY) &&
-		    !entry_fits(&sample.layout, entry, SURELY | VISIBLY) && !is_stuck_lender(entry))
-			held += entry_charge(entry);
+	for (int i = 0; i < sample.n; i++) {
+		const struct entry *entry = &sample.entries[i];
+		bool waits =
+		    entry->is_complete && entry_fits(&sample.layout, entry, COVERED | VISIBLY) &&
+		    !entry_fits(&sample.layout, entry, SURELY | VISIBLY) && !is_stuck_lender(entry);
+
+		sample.held[i] = waits ? entry_charge(entry) : 0;
+		held += sample.held[i];
 	}
 	sample.layout.held += held;
 }
@@ -501,6 +510,7 @@ static bool fits_after(int at, bool (*leaves)(const struct entry *entry, const s
 	bool has_victim = false;
 
 	layout_copy(&layout, &sample.layout);
+	layout.held -= sample.held[at];
 	for (int i = 0; i < layout.n; i++) {
 		layout.items[i].is_victim = leaves(entry, layout.items[i].pod);
 		has_victim = has_victim || layout.items[i].is_victim;

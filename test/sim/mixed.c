@@ -145,7 +145,9 @@ static void vary_borrower(struct maker *m)
 		first->replicas = 2 + draw(m, 2);
 		first->duration_s = 30 + draw(m, 30);
 		first->skew_s = 17;
+		scene->workloads[2] = (struct workload_spec){0}; /* only the stream is in the way */
 	}
+	scene->faults[0] = (struct fault_spec){0};
 	if (draw(m, 2))
 		return;
 	scene->tenants[KEEPER].limits->unit = scene->tenants[LENDER].limits->unit = UNIT_GPU;
