@@ -4,6 +4,7 @@ import shapes
 from harness import API
 from test_dry_run import plan
 from test_guarantees import GPU, verdict
+from test_quota_status import cli
 from test_usable_guarantees import owner, pod, tenant, victims
 from town import listed, tainted
 
@@ -25,6 +26,12 @@ def test_only_the_listed_taints_close_a_node(make_daemon):
     states |= {(key, "PreferNoSchedule"): "Ready" for key in (PRESSURE, "DeletionCandidateOfClusterAutoscaler")}
     daemon = make_daemon([tainted(tainted(shapes.cards(f"n{i}"), "A"), *taint) for i, taint in enumerate(states)])
     assert {taint: daemon.admin.get(f"{API}/nodes/n{i}").json()["status"]["state"] for i, taint in enumerate(states)} == states
+
+
+def test_the_cli_shows_the_closed_node(make_daemon):
+    daemon = make_daemon(nodes())
+    assert [row.split()[0] for row in cli(daemon, "get", "nodes").out.splitlines() if "tainted" in row] == ["n2"]
+    assert "by Kubernetes or an autoscaler" in cli(daemon, "describe", "node", "n2").out
 
 
 @pytest.mark.parametrize("key, code", [(PRESSURE, "QuotaBorrowUnavailable"), ("node.kubernetes.io/gpu", "FitsByBorrowing")])

@@ -1240,3 +1240,14 @@
   .workloads[0]={1, .tenant=2, .replicas=1, .amount=4, .arrival_s=15,},
   .workloads[1]={1, .tenant=1, .amount=1, .replicas=2, .controller=STREAM, .owner=NO_OWNER, .duration_s=40, .skew_s=17,},
 },
+
+/* A group is not split while a taint closes a node that it needs. */
+{ .seed=9008204,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .gpus=4,},
+  .nodes[2]={1, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .tenants[1]={1,},
+  .workloads[0]={1, .tenant=1, .replicas=2, .amount=4, .controller=STATEFUL_SET, .arrival_s=10, .grouping=AS_REPLICA,},
+  .faults[0]={1, .kind=TAINT, .at_s=1, .for_s=90,},
+},
