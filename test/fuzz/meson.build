@@ -37,7 +37,7 @@ if get_option('tests')
       '../../src/wire/budget.c', '../../src/wire/fields.c', '../../src/wire/items.c', '../../src/wire/lex.c', '../../src/wire/list.c',
       '../../src/wire/node.c', '../../src/wire/objects.c', '../../src/wire/placement.c', '../../src/wire/pod.c', '../../src/wire/scan.c',
       '../../src/wire/scanner.c', '../../src/wire/sift.c', '../../src/wire/split.c', '../../src/wire/tenant.c', '../../src/wire/text.c',
-      '../../src/wire/pod_volumes.c', '../../src/wire/storage.c',
+      '../../src/wire/pod_requests.c', '../../src/wire/pod_volumes.c', '../../src/wire/storage.c',
       '../../src/wire/tree.c', '../../src/wire/watch.c'),
     c_args: ['-O2', '-fsanitize-coverage=trace-pc'], include_directories: inc, dependencies: [dep_jansson, dep_threads])
   test('fuzz/work',
