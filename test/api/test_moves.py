@@ -1,5 +1,6 @@
 """Running pods follow their namespace's tenant and their model's price."""
 import json
+import time
 
 import pytest
 
@@ -184,6 +185,20 @@ def test_only_the_price_changes_a_cost_and_a_start_audits_it(make_daemon, stored
         assert audited(daemon, "reload")[0]["after"]["spec"]["units"].get("pricesPerHour", {}) == prices
     restart(daemon)
     assert len(audited(daemon, "reload")) == 5 and allocations(daemon)["whole"]["charge"]["gpuEquivalents"] == "0.667"
+
+
+def test_past_hours_keep_their_tenant_and_price(make_daemon):
+    def bill(until=""):
+        return {row["tenant"]: float(row["cost"]) for row in daemon.admin.get(f"{API}/usage?from=2020-01-01&by=tenant{until}").json()["items"]}
+
+    daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 1, "n1")], listed(tenant("a")))
+    eventually(lambda: bill().get("a"), "a second has passed")
+    until = time.strftime("&to=%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time()))
+    before = bill(until)
+    apply(daemon, listed(tenant("b", namespaces=["a"], budget={"cost": "100", "period": "month"})))
+    set_policy(daemon, units={"pricesPerHour": {H100: "360000"}})
+    eventually(lambda: verdict(daemon, {GPU: 1}, ns="a") == "BudgetSpent", "the new tenant pays the new price")
+    assert bill(until)["a"] == before["a"] and bill()["a"] < 1 and bill()["b"] >= 100
 
 
 def test_rounding_is_no_change_of_price(make_daemon, stored):

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "daemon.h"
+#include "moves.h"
 #include "rules.h"
 
 #define TOLERATION_MS (40 * SECOND)
@@ -99,7 +100,7 @@ struct pod *pod_create(int workload, int index)
 	else
 		(void)snprintf(pod->name, sizeof pod->name, "w%d-%d-%d", workload, index, pod->id);
 	(void)snprintf(pod->uid, sizeof pod->uid, "uid-%d", pod->id);
-	(void)snprintf(pod->namespace_, sizeof pod->namespace_, "t%d", spec->tenant);
+	(void)snprintf(pod->namespace_, sizeof pod->namespace_, "t%d", namespace_number(spec));
 	trace("create %s", pod->name);
 	if (is_static(pod))
 		start_static(pod);
@@ -444,6 +445,8 @@ static void inject(const struct fault_spec *fault, bool begins)
 		world.scene->tenants[fault->target].joins_first_domain ^= 1;
 		note_losses(true);
 		daemon_apply_documents();
+	} else if (fault->kind == MOVE) {
+		move_namespace(fault, begins);
 	} else if (fault->kind == RENAME) {
 		world.tenants[fault->target].n_renames++;
 		daemon_replace_documents();

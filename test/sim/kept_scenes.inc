@@ -1183,6 +1183,48 @@
   .workloads[0]={1, .tenant=1, .replicas=1, .amount=1, .resource=MIG_3G,},
 },
 
+/* A team is split in two edits while a lender waits. Nothing is evicted. */
+{ .seed=9000101, .evicts=1,
+  .nodes[0]={1, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .tenants[1]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=0,},},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .workloads[0]={1, .tenant=0, .replicas=1, .amount=4,},
+  .workloads[1]={1, .tenant=0, .replicas=1, .amount=4, .arrival_s=5,},
+  .workloads[2]={1, .tenant=2, .replicas=1, .amount=4, .arrival_s=20,},
+  .faults[0]={1, .kind=MOVE, .at_s=40, .target=1, .amount=1, .for_s=120,},
+  .faults[1]={1, .kind=RESTART, .at_s=80, .for_s=5,},
+  .faults[2]={1, .kind=SLOW_API, .at_s=500, .for_s=1,},
+},
+
+/* A move makes a pod borrowed. It is evicted after five minutes, despite a restart. */
+{ .seed=9000102, .evicts=1,
+  .nodes[0]={1, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .tenants[1]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=0,},},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .workloads[0]={1, .tenant=0, .replicas=1, .amount=4,},
+  .workloads[1]={1, .tenant=0, .replicas=1, .amount=4, .arrival_s=5,},
+  .workloads[2]={1, .tenant=2, .replicas=1, .amount=4, .arrival_s=20,},
+  .faults[0]={1, .kind=MOVE, .at_s=40, .target=1, .amount=1,},
+  .faults[1]={1, .kind=RESTART, .at_s=100, .for_s=5,},
+  .faults[2]={1, .kind=SLOW_API, .at_s=500, .for_s=1,},
+},
+
+/* A move by mistake is undone in time. */
+{ .seed=9000103, .evicts=1,
+  .nodes[0]={1, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=8,},},
+  .tenants[1]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=0,},},
+  .tenants[2]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4,},},
+  .workloads[0]={1, .tenant=0, .replicas=1, .amount=4,},
+  .workloads[1]={1, .tenant=0, .replicas=1, .amount=4, .arrival_s=5,},
+  .workloads[2]={1, .tenant=2, .replicas=1, .amount=4, .arrival_s=20,},
+  .faults[0]={1, .kind=MOVE, .at_s=40, .target=1, .amount=1,},
+  .faults[1]={1, .kind=MOVE, .at_s=300, .target=1, .amount=0,},
+  .faults[2]={1, .kind=SLOW_API, .at_s=500, .for_s=1,},
+},
+
 /* Packing sent every new workload to the node with a lost GPU. */
 { .seed=2000005,
   .nodes[0]={1, .gpus=2, .has_lost_gpu=1,},

@@ -9,7 +9,7 @@ endforeach
 
 sim = executable('sim',
   'api_server.c', 'backfill.c', 'cluster.c', 'controllers.c', 'daemon.c', 'dra.c', 'fair_share.c', 'inferred.c', 'keeping.c',
-  'liveness.c', 'main.c', 'mig_manager.c', 'mixed.c', 'objects.c', 'predictions.c', 'probe.c', 'promise.c', 'rules.c', 'safety.c',
+  'liveness.c', 'main.c', 'mig_manager.c', 'mixed.c', 'moves.c', 'objects.c', 'predictions.c', 'probe.c', 'promise.c', 'rules.c', 'safety.c',
   'scene.c', 'scene_fields.c', 'scheduler.c', 'threads.c', 'world.c',
   include_directories: include_directories('../../src/kube'),
   dependencies: app, link_args: wrapped)

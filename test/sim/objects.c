@@ -1,4 +1,5 @@
 /* objects.c - the world's objects as an API server would send them, and shikiri's documents. */
+#include "moves.h"
 #include "rules.h"
 
 #include <stdarg.h>
@@ -612,7 +613,12 @@ static void put_tenant(struct shk_buf *out, int index)
 		    tenant->stop == SUSPENDED ? "'suspended':true"
 					      : "'budget':{'gpuHours':'0','period':'month'}");
 	put_subtenants(out, spec);
-	put(out, "'namespaces':['t%d'],'trustDomain':'d%d','isolation':'%s','quota':{", index,
+	put(out, "'namespaces':[");
+	for (int i = 0; i < MAX_WORKLOADS; i++) {
+		if (lists_namespace(index, i))
+			put(out, "'t%d',", namespace_number(&world.scene->workloads[i]));
+	}
+	put(out, "'t%d'],'trustDomain':'d%d','isolation':'%s','quota':{", index,
 	    spec->joins_first_domain ? 0 : index, levels[spec->isolation]);
 	for (int k = 0; k < MAX_LIMITS; k++) {
 		if (tenant->limits[k].exists)

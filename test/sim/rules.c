@@ -103,7 +103,10 @@ bool pod_is_overdue(const struct pod *pod)
 bool is_young(const struct pod *pod, int margin_ms)
 {
 	int runtime_ms = band_of(pod)->min_runtime_s * SECOND;
+	int pause_end_ms = world.tenants[pod->spec->tenant].pause_end_ms;
 
+	if (pause_end_ms && world.now_ms < pause_end_ms + margin_ms)
+		return true;
 	return runtime_ms &&
 	       (!pod->bound_ms || world.now_ms < pod->bound_ms + runtime_ms + margin_ms);
 }

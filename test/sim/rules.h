@@ -78,7 +78,7 @@ int volume_zone(const struct workload_spec *spec, int index);
 bool claim_is_missing(const struct workload_spec *spec, int index);
 bool pod_is_opaque(const struct pod *pod);
 bool pod_is_overdue(const struct pod *pod);
-bool is_young(const struct pod *pod, int margin_ms); /* for its band's minRuntime */
+bool is_young(const struct pod *pod, int margin_ms); /* for minRuntime, or since a move */
 bool pods_repel(const struct pod *a, const struct pod *b);
 bool has_affinity(const struct workload_spec *spec);
 bool is_leader(const struct pod *pod);
@@ -113,6 +113,8 @@ bool is_within_ceilings(const struct layout *layout, const struct pod *pod, int 
 bool is_surely_covered(const struct layout *layout, const struct pod *pod, int node);
 bool may_be_covered(const struct layout *layout, const struct pod *pod, int node);
 bool has_no_guarantee(const struct pod *pod, int node); /* not even one of 0 applies */
+
+void layout_without(struct layout *layout, const struct pod *pod); /* safety.c */
 
 /* keeping.c */
 enum promised { KEPT, UNUSED, GUARANTEED };

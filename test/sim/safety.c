@@ -39,7 +39,7 @@ static bool holds_pod(const struct entry *entry, const struct pod *pod)
 	return entry->workload == pod->workload && (is_grouped(pod->spec) || entry->pods[0] == pod);
 }
 
-static void layout_without(struct layout *layout, const struct pod *pod)
+void layout_without(struct layout *layout, const struct pod *pod)
 {
 	for (int i = layout->n - 1; i >= 0; i--) {
 		if (layout->items[i].pod == pod)
@@ -530,7 +530,7 @@ static void check_victim(const struct pod *victim, const struct pod *pod)
 	if (victim->spec->resource == NO_GPU || victim->deleted_ms || is_unbound(victim))
 		return;
 	if (band_of(victim)->is_unreclaimable || is_young(victim, -2 * SECOND))
-		violate("protected-victim", pod, "evicts %s, which its band protects",
+		violate("protected-victim", pod, "evicts %s, which its band or a move protects",
 			victim->name);
 	if ((victim->spec->tenant == pod->spec->tenant &&
 	     victim->spec->priority < pod->spec->priority) ||

@@ -66,6 +66,7 @@ enum fault_kind {
 	RENAME,      /* of a tenant. Only kept scenes have it, and not while the daemon is down */
 	EDIT_DOMAIN, /* a tenant joins or leaves the first trust domain */
 	TAINT,       /* as for disk pressure or a scale-down; amount selects the key */
+	MOVE,        /* see moves.h. Only kept scenes have it */
 };
 
 struct node_spec {

@@ -45,7 +45,8 @@ static const char *const volumes[] = {"NO_VOLUME",     "NFS",         "ONE_ZONAL
 static const char *const faults[] = {"DELETE_POD", "DELETE_WORKLOAD", "FORCE_DELETE",   "CORDON",
 				     "DRAIN",      "LOSE_NODE",       "EDIT_QUOTA",     "GRANT",
 				     "LATE_PODS",  "LATE_NODES",      "LOSE_RESPONSES", "RESTART",
-				     "SLOW_API",   "RENAME",          "EDIT_DOMAIN",    "TAINT"};
+				     "SLOW_API",   "RENAME",          "EDIT_DOMAIN",    "TAINT",
+				     "MOVE"};
 
 static const struct field scene_fields[] = {
     FIELD(scene, seed, FIXED, NULL),

@@ -162,6 +162,8 @@ struct tenant {
 	bool has_lost;      /* kept GPUs, with a node or by a change of quota */
 	enum stop stop;
 	int n_renames;
+	int pause_end_ms;                /* of evictions, after a move */
+	bool has_dropped[MAX_WORKLOADS]; /* their namespaces, whose pods are still its own */
 };
 
 /* Pods were evicted for this one. */

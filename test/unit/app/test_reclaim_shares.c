@@ -168,6 +168,38 @@ static void shares_are_checked_again_before_the_eviction(void **state)
 	assert_int_equal(rig->n_evicted, 0);
 }
 
+static void assert_edit_ends_plan(struct rig *rig, const char *documents)
+{
+	boot(rig,
+	     (const struct batch[]){
+		 {"a", 8, 1, ON("n1")}, {"c", 1, 8, ON("n2")}, {"b", 1, 1, ""}, {0}},
+	     TENANT("a", "") TENANT("b", GUARANTEED)
+		 TENANT("c", "quota: {gpuEquivalents: {guaranteed: 8}}"),
+	     POLICY("false"));
+	begin(rig);
+	fixture_apply(&rig->f, documents, false, false);
+	assert_int_equal(rig->f.status, SHK_OK);
+	go_on(rig, 5);
+	assert_non_null(strstr(tell(rig), "failed"));
+}
+
+#define OWNER(name, namespaces)                                                                    \
+	"{apiVersion: shikiri.dev/v1, kind: Tenant, metadata: {name: " name                        \
+	"}, spec: {namespaces: [" namespaces "]}}\n---\n"
+
+static void a_plan_ends_when_its_victim_moves(void **state)
+{
+	assert_edit_ends_plan(*state, OWNER("a", "") OWNER("d", "a"));
+}
+
+static void a_plan_ends_when_a_pause_begins(void **state)
+{
+	struct rig *rig = *state;
+
+	assert_edit_ends_plan(rig, OWNER("a", "a, c") OWNER("c", ""));
+	assert_int_equal(rig->n_evicted, 0);
+}
+
 static void a_lender_needs_no_fair_share(void **state)
 {
 	struct rig *rig = *state;
@@ -185,7 +217,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    T(a_borrower_evicts_down_to_its_share), T(it_is_off_unless_asked_for),
 	    T(later_rounds_take_no_more),           T(shares_are_checked_again_before_the_eviction),
-	    T(a_lender_needs_no_fair_share),
+	    T(a_lender_needs_no_fair_share),        T(a_plan_ends_when_its_victim_moves),
+	    T(a_plan_ends_when_a_pause_begins),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -114,6 +114,8 @@ static void read_records(struct fixture *f)
 	expect(shk_ledger_audit_reason(f->ledger, "v", "", &f->arena, &policy[0], &err));
 	expect(shk_ledger_audited(f->ledger, &(struct shk_ledger_audit){0}, 0, &is_known, &err));
 	expect(shk_ledger_policy_last(f->ledger, &f->arena, &policy[0], &policy[1], &err));
+	expect(shk_ledger_policy_at(f->ledger, INT64_MAX, &f->arena,
+				    &(struct shk_ledger_revision){0}, &err));
 	expect(shk_ledger_health_each(f->ledger, see_health, node, &err));
 	expect(shk_ledger_repartitions(f->ledger, see_repartition, node, &err));
 	expect(shk_ledger_owners(f->ledger, see_owner, node, &err));

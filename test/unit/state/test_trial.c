@@ -93,6 +93,24 @@ static void a_trial_shows_what_an_apply_would_make(void **state)
 	shk_arena_fini(&arena);
 }
 
+static void a_trial_of_a_policy_moves_running_pods(void **state)
+{
+	struct fixture *f = *state;
+	struct shk_edition *tried;
+	struct shk_arena arena = {0};
+	struct shk_error err;
+	struct shk_rules rules = rules_of(
+	    DOCUMENTS, V1 "kind: Policy\nspec: {isolation: {infrastructureNamespaces: [a]}}\n",
+	    &arena);
+
+	rules.n_documents = 0;
+	assert_int_equal(shk_trial_run(f->boot.state->current, &rules, f->env.now_s, &tried, &err),
+			 SHK_OK);
+	assert_string_equal(shk_edition_holding(tried, "u4")->tenant, SHK_TENANT_INFRASTRUCTURE);
+	shk_edition_unref(tried);
+	shk_arena_fini(&arena);
+}
+
 static void rules_that_cant_be_applied_cant_be_tried(void **state)
 {
 	struct fixture *f = *state;
@@ -114,6 +132,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test_setup_teardown(a_trial_shows_what_an_apply_would_make, set_up,
+					    tear_down),
+	    cmocka_unit_test_setup_teardown(a_trial_of_a_policy_moves_running_pods, set_up,
 					    tear_down),
 	    cmocka_unit_test_setup_teardown(rules_that_cant_be_applied_cant_be_tried, set_up,
 					    tear_down),

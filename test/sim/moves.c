@@ -1,0 +1,56 @@
+#include "moves.h"
+
+#include "daemon.h"
+#include "rules.h"
+
+#define PAUSE_MS (300 * SECOND)
+
+int namespace_number(const struct workload_spec *spec)
+{
+	for (int i = 0; i < MAX_FAULTS; i++) {
+		const struct fault_spec *fault = &world.scene->faults[i];
+
+		if (fault->exists && fault->kind == MOVE &&
+		    spec == &world.scene->workloads[fault->target])
+			return MAX_TENANTS + fault->target;
+	}
+	return spec->tenant;
+}
+
+bool lists_namespace(int tenant, int workload)
+{
+	const struct workload_spec *spec = &world.scene->workloads[workload];
+
+	return spec->tenant == tenant && namespace_number(spec) != tenant &&
+	       !world.tenants[tenant].has_dropped[workload];
+}
+
+static bool may_borrow_now(const struct pod *pod)
+{
+	struct layout layout;
+
+	layout_now(&layout, true);
+	layout_without(&layout, pod);
+	return !is_surely_covered(&layout, pod, pod->node);
+}
+
+/* The scenes move only workloads that were within a guarantee. */
+void move_namespace(const struct fault_spec *fault, bool begins)
+{
+	struct workload_spec *spec = &world.scene->workloads[fault->target];
+	int guarantee = fault->for_s ? spec->replicas * spec->amount : 0;
+	bool drops = begins && fault->for_s;
+	struct tenant *tenant;
+
+	if (!drops)
+		spec->tenant = fault->amount;
+	tenant = &world.tenants[spec->tenant];
+	tenant->has_dropped[fault->target] = drops;
+	tenant->limits[0].guaranteed += drops ? -guarantee : guarantee;
+	FOR_PODS(pod) {
+		if (pod->spec == spec && is_running(pod) && may_borrow_now(pod))
+			tenant->pause_end_ms = world.now_ms + PAUSE_MS;
+	}
+	note_losses(true);
+	daemon_apply_documents();
+}
