@@ -43,7 +43,7 @@ static const char *recorded(struct cli *cli, const struct shk_value *name)
 							  : cli_scalar(cli, name);
 }
 
-/* The keys, then the sums. A column is shown if the report has its field. */
+/* The keys, the sums, and what only a pod has. */
 static const struct cli_column columns[] = {
     {.title = "TENANT", .path = "tenant"},
     {.title = "SUBTENANT", .path = "subtenant"},
@@ -63,9 +63,13 @@ static const struct cli_column columns[] = {
     {.title = "MEASURED", .path = "measuredGpuHours", .right = true},
     {.title = "ACTIVE", .path = "activeGpuHours", .right = true},
     {.title = "PENDING", .path = "pendingHours", .right = true},
+    {.title = "START", .path = "start"},
+    {.title = "END", .path = "end"},
+    {.title = "COST/HOUR", .path = "costPerHour", .right = true},
 };
 
-#define N_KEYS 10
+#define N_KEYS           10
+#define FIRST_POD_COLUMN (N(columns) - 3)
 
 /* --month as a period. */
 static enum cli_exit read_month(struct cli *cli, const char **from, const char **to)
@@ -134,15 +138,48 @@ static bool is_implied(const char *by, const char *key)
 	return is_in_namespace && strcmp(key, "namespace") == 0;
 }
 
+static bool is_shown(const char *by, const struct shk_value *total, size_t column)
+{
+	const char *path = columns[column].path;
+
+	if (column < N_KEYS)
+		return is_asked_for(by, path) || is_implied(by, path);
+	return column < FIRST_POD_COLUMN ? shk_value_get(total, path) != NULL
+					 : is_asked_for(by, "pod");
+}
+
+static void warn_of_gaps(struct cli *cli, const struct shk_value *answer)
+{
+	const struct shk_value *gaps = shk_value_get(answer, "gaps");
+	const struct shk_value *began = shk_value_get(answer, "ledgerBegan");
+
+	if (began)
+		cli_say("warning: the ledger began at %s, and has no earlier usage",
+			cli_scalar(cli, began));
+	for (size_t i = 0; i < shk_value_size(gaps); i++)
+		cli_say("warning: shikirid did not record the cluster from %s to %s; pods that "
+			"were deleted in that time may lack hours",
+			cli_scalar(cli, shk_value_get(shk_value_at(gaps, i), "from")),
+			cli_scalar(cli, shk_value_get(shk_value_at(gaps, i), "to")));
+}
+
 static void warn(struct cli *cli, const struct shk_value *answer)
 {
 	const struct shk_value *unpriced = shk_value_get(answer, "unpricedModels");
 	const struct shk_value *unrecorded = shk_value_get(answer, "unrecorded");
+	const struct shk_value *hours = shk_value_get(answer, "unpricedGpuHours");
+	const char *amount =
+	    cli_show_number(hours) > 0
+		? shk_arena_printf(&cli->arena, " (%s GPU hours)", cli_scalar(cli, hours))
+		: "";
 
-	if (shk_value_size(unpriced) > 0)
+	warn_of_gaps(cli, answer);
+	if (shk_value_size(unpriced) > 0 || *amount)
 		cli_say("warning: COST leaves out GPUs that had no price in the policy's "
-			"pricesPerHour: %s",
-			cli_show_list(cli, unpriced, ", "));
+			"pricesPerHour: %s%s",
+			shk_value_size(unpriced) > 0 ? cli_show_list(cli, unpriced, ", ")
+						     : "unknown model",
+			amount);
 	if (shk_value_bool(shk_value_get(answer, "examplePrices"), false))
 		cli_say("warning: COST uses the built-in example prices; prices in the "
 			"policy's " SHK_PRICES_SETTING
@@ -162,7 +199,9 @@ static void warn(struct cli *cli, const struct shk_value *answer)
 /* One waiting time, with its unit. Other output keeps the columns that scripts know. */
 static struct cli_column for_terminal(struct cli_column column)
 {
-	column.wide = strcmp(column.path, "waitedHours") == 0 || strcmp(column.path, "heldBy") == 0;
+	column.wide = strcmp(column.path, "waitedHours") == 0 ||
+		      strcmp(column.path, "heldBy") == 0 || strcmp(column.path, "start") == 0 ||
+		      strcmp(column.path, "end") == 0;
 	if (strcmp(column.path, "pendingHours") == 0)
 		column.title = "HOURS PENDING";
 	return column;
@@ -189,10 +228,7 @@ static void print(struct cli *cli, const char *by, const struct shk_value *answe
 	struct cli_table table = {.kind = "usage", .columns = shown};
 
 	for (size_t i = 0; i < N(columns); i++) {
-		const char *path = columns[i].path;
-
-		if (i < N_KEYS ? is_asked_for(by, path) || is_implied(by, path)
-			       : shk_value_get(total, path) != NULL)
+		if (is_shown(by, total, i))
 			shown[table.n_columns++] = cli->is_narrow && cli->format == CLI_TABLE
 						       ? for_terminal(columns[i])
 						       : columns[i];
@@ -238,6 +274,7 @@ const struct cli_verb cli_verb_usage = {
 	"GPU HOURS counts GPU-equivalents, and GIB HOURS counts GPU memory. PENDING is the "
 	"hours from the creation of pods to their bind, and "
 	"WAITED, which a terminal shows with -o wide, is the hours in which shikiri rejected them. "
+	"A pod has its COST/HOUR, and its START and END, which a terminal shows with -o wide. "
 	"Tables end with a total; "
 	"machine-readable formats omit it.",
     .examples = "usage --month 2026-12 --by tenant,model -o csv\n"

@@ -39,6 +39,16 @@ void shk_hours_join(struct shk_hours *sum, const struct shk_hours *other)
 		*sum = top;
 }
 
+void shk_hours_subtract(struct shk_hours *sum, const struct shk_hours *other)
+{
+	bool borrows = sum->rest < other->rest;
+
+	sum->units -= other->units + borrows;
+	sum->rest += (borrows ? SHK_PARTS : 0) - other->rest;
+	if (sum->units < 0)
+		*sum = (struct shk_hours){0, 0};
+}
+
 int shk_hours_compare(const struct shk_hours *a, const struct shk_hours *b)
 {
 	return a->units != b->units ? shk_compare(a->units, b->units)
@@ -109,6 +119,13 @@ int64_t shk_period_share(const struct shk_period *period, int64_t from_s, int64_
 	if (to_s > period->to_s)
 		to_s = period->to_s;
 	return to_s > from_s ? to_s - from_s : 0;
+}
+
+int64_t shk_period_clamp(struct shk_period period, int64_t at_s)
+{
+	if (at_s < period.from_s)
+		at_s = period.from_s;
+	return at_s < period.to_s ? at_s : period.to_s;
 }
 
 /* The first second of the month. */

@@ -55,6 +55,18 @@ void shk_meter_stop(struct shk_meter *meter, int64_t parts, int64_t now_s)
 	meter->rate -= parts < meter->rate ? parts : meter->rate;
 }
 
+void shk_meter_refund(struct shk_meter *meter, int64_t parts, int64_t since_s, int64_t now_s)
+{
+	shk_meter_run(meter, now_s);
+	for (int i = 0; since_s < now_s && i < SHK_CALENDARS; i++) {
+		struct shk_period period = shk_calendar_period(calendars[i], meter->at_s);
+		struct shk_hours unused = {0, 0};
+
+		shk_hours_add(&unused, parts, shk_period_share(&period, since_s, now_s));
+		shk_hours_subtract(&meter->used[i], &unused);
+	}
+}
+
 void shk_meter_credit(struct shk_meter *meter, enum shk_calendar calendar,
 		      const struct shk_hours *used)
 {

@@ -370,26 +370,51 @@ struct shk_spent *shk_books_spending(struct shk_books *books, const char *tenant
 		    ->spent;
 }
 
-static void meter(struct shk_meter *meters, const struct shk_alloc *alloc, int sign, int64_t now_s)
+/* Starts or stops the meters as of at_s. */
+static void meter(struct shk_meter *meters, const struct shk_alloc *alloc, int sign, int64_t at_s,
+		  int64_t now_s)
 {
 	static const enum shk_unit units[] = {SHK_UNIT_GPU_EQUIVALENTS, SHK_UNIT_COST_PER_HOUR};
 
 	for (int i = 0; i < SHK_SPENDING_COUNT; i++) {
 		int64_t parts = alloc->charge.known[units[i]] ? alloc->charge.parts[units[i]] : 0;
 
-		if (sign > 0)
-			shk_meter_start(&meters[i], parts, alloc->counted_s, now_s);
-		else
+		if (sign > 0) {
+			shk_meter_start(&meters[i], parts, at_s, now_s);
+		} else {
 			shk_meter_stop(&meters[i], parts, now_s);
+			shk_meter_refund(&meters[i], parts, at_s, now_s);
+		}
 	}
+}
+
+static void meter_payers(struct shk_books *books, const struct shk_alloc *alloc, int sign,
+			 int64_t at_s, int64_t now_s)
+{
+	meter(open_tenant(books, alloc->tenant)->spent.meters, alloc, sign, at_s, now_s);
+	if (alloc->subtenant)
+		meter(open_subtenant(books, alloc->subtenant)->spent.meters, alloc, sign, at_s,
+		      now_s);
+}
+
+void shk_books_meter_until(struct shk_books *books, const struct shk_alloc *alloc, int64_t until_s,
+			   int64_t now_s)
+{
+	if (alloc->closed_s == 0)
+		meter_payers(books, alloc, -1,
+			     until_s > alloc->counted_s ? until_s : alloc->counted_s, now_s);
 }
 
 void shk_books_meter(struct shk_books *books, const struct shk_alloc *alloc, int sign,
 		     int64_t now_s)
 {
-	meter(open_tenant(books, alloc->tenant)->spent.meters, alloc, sign, now_s);
-	if (alloc->subtenant)
-		meter(open_subtenant(books, alloc->subtenant)->spent.meters, alloc, sign, now_s);
+	if (sign < 0) {
+		shk_books_meter_until(books, alloc, now_s, now_s);
+		return;
+	}
+	meter_payers(books, alloc, +1, alloc->counted_s, now_s);
+	if (alloc->closed_s > 0)
+		meter_payers(books, alloc, -1, alloc->closed_s, now_s);
 }
 
 struct shk_hours shk_books_used_up(const struct shk_books *books, const struct shk_tenant *tenant,

@@ -138,3 +138,8 @@ bool shk_alloc_is_confirmed(const struct shk_alloc *alloc)
 {
 	return alloc->state == SHK_ALLOC_BOUND || alloc->state == SHK_ALLOC_FOREIGN;
 }
+
+int64_t shk_alloc_charged_until_s(const struct shk_alloc *alloc, int64_t at_s)
+{
+	return alloc->closed_s > 0 ? alloc->closed_s : at_s;
+}

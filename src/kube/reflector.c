@@ -431,6 +431,7 @@ void reflector_health(const struct reflector *reflector, int64_t now_ms,
 	*ret_health = (struct shk_kube_kind_health){
 	    .is_absent = reflector->is_absent,
 	    .listed = reflector->n_lists > 0 || reflector->is_absent,
+	    .is_interrupted = reflector->error[0] != '\0',
 	    .age_ms = reflector->is_absent ? 0 : now_ms - reflector->news_ms,
 	    .relists = reflector->n_lists > 0 ? reflector->n_lists - 1 : 0,
 	};

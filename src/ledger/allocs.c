@@ -38,6 +38,7 @@ enum {
 	COL_WORKLOAD,
 	COL_CREATED,
 	COL_END_REASON,
+	COL_CLOSED,
 };
 
 /* --- rows --------------------------------------------------------------------------------- */
@@ -229,6 +230,7 @@ enum shk_status shk_ledger_alloc_read(struct shk_stmt *stmt, struct shk_arena *a
 	    .since_s = shk_column_int(stmt, COL_SINCE),
 	    .started_s = shk_column_int(stmt, COL_SINCE),
 	    .counted_s = shk_column_int(stmt, COL_COUNTED),
+	    .closed_s = shk_column_int(stmt, COL_CLOSED),
 	    .grace_s = shk_column_int(stmt, COL_GRACE),
 	    .is_deferred = shk_column_int(stmt, COL_DEFERRED) != 0,
 	    .workload = text_or_null(column_copy(stmt, COL_WORKLOAD, arena)),
@@ -313,7 +315,8 @@ static enum shk_status alloc_insert(struct shk_ledger *ledger, const struct shk_
 		alloc->is_deferred ? shk_sql_int(1) : shk_sql_text(NULL),
 		shk_sql_text(alloc->workload),
 		alloc->created_s > 0 ? shk_sql_int(alloc->created_s) : shk_sql_text(NULL),
-		shk_sql_text(shk_end_reason_name(alloc->end_reason))),
+		shk_sql_text(shk_end_reason_name(alloc->end_reason)),
+		alloc->closed_s > 0 ? shk_sql_int(alloc->closed_s) : shk_sql_text(NULL)),
 	    err);
 }
 
@@ -372,6 +375,8 @@ void shk_ledger_alloc_text(struct shk_buf *out, const struct shk_alloc *alloc)
 		shk_buf_puts(out, ",\"deferred\":true");
 	if (alloc->created_s > 0)
 		shk_buf_printf(out, ",\"created\":%lld", (long long)alloc->created_s);
+	if (alloc->closed_s > 0)
+		shk_buf_printf(out, ",\"closed\":%lld", (long long)alloc->closed_s);
 	if (alloc->end_reason)
 		shk_ledger_json_member(out, "ending", shk_end_reason_name(alloc->end_reason));
 	shk_ledger_json_member(out, "isolation", shk_isolation_class_name(alloc->isolation));
@@ -519,6 +524,13 @@ enum shk_status shk_ledger_alloc_move(struct shk_ledger *ledger, const char *uid
 	return tell_with_wait(ledger, "alloc-move", &alloc, err);
 }
 
+/* Without it, a use lasts until the time of its journal row. */
+static void until_text(struct shk_ledger *ledger, int64_t to_s)
+{
+	if (to_s != ledger->now_s)
+		shk_buf_printf(&ledger->text, ",\"to\":%lld", (long long)to_s);
+}
+
 /* Says all of the row as it is now, and what it was until then, which is a part of its use. */
 static enum shk_status tell_class(struct shk_ledger *ledger, const struct shk_alloc *alloc,
 				  const struct shk_alloc *before, struct shk_error *err)
@@ -530,15 +542,17 @@ static enum shk_status tell_class(struct shk_ledger *ledger, const struct shk_al
 	shk_ledger_json_member(&ledger->text, "cause", used ? "classed" : "voided");
 	shk_ledger_json_member(&ledger->text, "pod", shk_ledger_pod_key(ledger, alloc));
 	shk_ledger_json_member(&ledger->text, "was", shk_quota_class_name(before->quota_class));
+	until_text(ledger, alloc->counted_s);
 	shk_buf_printf(&ledger->text, ",\"from\":%lld}", (long long)before->counted_s);
 	status = shk_ledger_journal_add(ledger, "alloc-class", alloc->uid, ledger->text.data, err);
 	return status == SHK_OK && used
-		   ? shk_ledger_use_add(ledger, before, ledger->now_s, SHK_END_NONE, err)
+		   ? shk_ledger_use_add(ledger, before, alloc->counted_s, SHK_END_NONE, err)
 		   : status;
 }
 
 enum shk_status shk_ledger_alloc_class(struct shk_ledger *ledger, const char *uid,
-				       enum shk_quota_class quota_class, struct shk_error *err)
+				       enum shk_quota_class quota_class, int64_t at_s,
+				       struct shk_error *err)
 {
 	const char *const *key = SHK_STATE_KEY(uid);
 	struct shk_alloc before = {0};
@@ -550,7 +564,7 @@ enum shk_status shk_ledger_alloc_class(struct shk_ledger *ledger, const char *ui
 	alloc = before;
 	alloc.quota_class = quota_class;
 	alloc.is_deferred = false;
-	alloc.counted_s = ledger->now_s;
+	alloc.counted_s = at_s;
 	status = shk_ledger_state_count(ledger, SHK_STATE_ALLOCATIONS, key, -1, NULL, err);
 	if (status == SHK_OK)
 		status = shk_ledger_sql_run(
@@ -650,7 +664,8 @@ static void end_text(struct shk_ledger *ledger, const struct shk_alloc *alloc,
 }
 
 enum shk_status shk_ledger_alloc_end(struct shk_ledger *ledger, const char *uid,
-				     enum shk_end_reason reason, struct shk_error *err)
+				     enum shk_end_reason reason, int64_t to_s,
+				     struct shk_error *err)
 {
 	struct shk_alloc alloc = {0};
 	enum shk_status status = alloc_find(ledger, uid, &alloc, err);
@@ -664,13 +679,14 @@ enum shk_status shk_ledger_alloc_end(struct shk_ledger *ledger, const char *uid,
 	shk_buf_putc(&ledger->text, '{');
 	shk_ledger_json_member(&ledger->text, "cause", cause_of(reason));
 	account_text(&ledger->text, &alloc);
+	until_text(ledger, to_s);
 	if (reason != SHK_END_VOIDED)
 		end_text(ledger, &alloc, reason);
 	shk_buf_putc(&ledger->text, '}');
 	status = shk_ledger_journal_add(ledger, "alloc-end", uid, ledger->text.data, err);
 	if (status != SHK_OK || reason == SHK_END_VOIDED)
 		return status;
-	return shk_ledger_use_add(ledger, &alloc, ledger->now_s, reason, err);
+	return shk_ledger_use_add(ledger, &alloc, to_s, reason, err);
 }
 
 /* --- listing ------------------------------------------------------------------------------ */

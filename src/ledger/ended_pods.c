@@ -65,6 +65,25 @@ enum shk_status shk_ledger_ended_pod(struct shk_ledger *ledger, const char *name
 	return SHK_OK;
 }
 
+enum shk_status shk_ledger_pod_has_ended(struct shk_ledger *ledger, const struct shk_pod *pod,
+					 bool *ret_has, struct shk_error *err)
+{
+	struct shk_stmt *row = NULL;
+
+	shk_buf_clear(&ledger->text);
+	shk_buf_printf(&ledger->text, "%s/%s", pod->namespace_, pod->name);
+	if (shk_ledger_readable(ledger, err) ||
+	    shk_ledger_sql_first(
+		ledger, SHK_SQL_ENDED_KNOWN,
+		SHK_SQL_VALUES(shk_sql_text(ledger->text.data), shk_sql_int(pod->created_s)), &row,
+		err))
+		return err->status;
+	*ret_has = row != NULL;
+	if (row)
+		shk_ledger_sql_end(row);
+	return SHK_OK;
+}
+
 enum shk_status shk_ledger_ended_pods_visit(struct shk_ledger *ledger, int64_t since_s,
 					    shk_ended_pod_visitor *visit, void *context,
 					    struct shk_error *err)

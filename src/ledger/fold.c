@@ -25,22 +25,25 @@ static void count_kept(struct shk_ledger *ledger, const char *table, struct shk_
 
 /* --- totals --------------------------------------------------------------------------------- */
 
+/* A total sums each unit, and then the GPU-equivalents that had no price. */
+enum { SUM_UNPRICED = SHK_UNIT_COUNT, N_SUMS };
+
 /* What the end of an allocation says of its use. */
 struct receipt {
 	struct shk_sql_value key[5]; /* tenant, namespace, model, profile, class */
-	int64_t parts[SHK_UNIT_COUNT];
+	int64_t parts[N_SUMS];
 	int64_t from_s;
 	int64_t to_s;
 };
 
-enum { COL_ID, COL_DAY, COL_KEY, COL_SUMS = COL_KEY + 5, N_COLS = COL_SUMS + 2 * SHK_UNIT_COUNT };
+enum { COL_ID, COL_DAY, COL_KEY, COL_SUMS = COL_KEY + 5, N_COLS = COL_SUMS + 2 * N_SUMS };
 
 #define N_KEYS ((size_t)(COL_SUMS - COL_DAY))
 
 /* What one call adds to a daily total. */
 struct increment {
 	struct shk_sql_value key[N_KEYS];
-	struct shk_hours used[SHK_UNIT_COUNT];
+	struct shk_hours used[N_SUMS];
 };
 
 /* Collected first, so that all totals are read together. In the batch's arena. */
@@ -52,15 +55,36 @@ struct increments {
 	size_t work; /* rows and days so far */
 };
 
+static struct shk_hours read_sum(struct shk_stmt *row, int column)
+{
+	return (struct shk_hours){shk_column_int(row, column), shk_column_int(row, column + 1)};
+}
+
+/* A total from before schema 11 shows a missing price only by having no cost at all. */
+struct shk_hours shk_ledger_total_unpriced(struct shk_stmt *row, int sums)
+{
+	struct shk_hours cost = read_sum(row, sums + 2 * SHK_UNIT_COST_PER_HOUR);
+
+	if (shk_column_type(row, sums + 2 * SUM_UNPRICED) == SHK_SQL_NULL && cost.units == 0 &&
+	    cost.rest == 0)
+		return read_sum(row, sums + 2 * SHK_UNIT_GPU_EQUIVALENTS);
+	return read_sum(row, sums + 2 * SUM_UNPRICED);
+}
+
 /* Takes the row, if there is one (stmt not NULL), out of what is kept, and its sums into row. */
 static void take_total(struct shk_ledger *ledger, struct shk_stmt *stmt, struct shk_sql_value *row)
 {
+	struct shk_hours unpriced;
+
 	if (!stmt)
 		return;
 	count_kept(ledger, "totals", stmt, -1);
 	row[COL_ID] = shk_sql_int(shk_column_int(stmt, COL_ID));
 	for (int i = COL_SUMS; i < N_COLS; i++)
 		row[i] = shk_sql_int(shk_column_int(stmt, i));
+	unpriced = shk_ledger_total_unpriced(stmt, COL_SUMS);
+	row[COL_SUMS + 2 * SUM_UNPRICED] = shk_sql_int(unpriced.units);
+	row[COL_SUMS + 2 * SUM_UNPRICED + 1] = shk_sql_int(unpriced.rest);
 	shk_ledger_sql_end(stmt);
 }
 
@@ -76,7 +100,7 @@ static enum shk_status write_total(struct shk_ledger *ledger, const struct incre
 		return status;
 	memcpy(&row[COL_DAY], increment->key, sizeof increment->key);
 	take_total(ledger, stmt, row);
-	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++) {
+	for (int unit = 0; unit < N_SUMS; unit++) {
 		struct shk_sql_value *columns = &row[COL_SUMS + 2 * unit];
 		struct shk_hours sum = {columns[0].number, columns[1].number};
 
@@ -151,7 +175,7 @@ static void add_receipt(struct shk_ledger *ledger, const struct receipt *receipt
 
 		if (end_s > receipt->to_s)
 			end_s = receipt->to_s;
-		for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
+		for (int unit = 0; unit < N_SUMS; unit++)
 			shk_hours_add(&increment->used[unit], receipt->parts[unit], end_s - from_s);
 		from_s = end_s;
 		all->work++;
@@ -175,6 +199,10 @@ static enum shk_status fold_receipt(struct shk_ledger *ledger, struct shk_stmt *
 		    shk_arena_strdup(&ledger->batch, shk_ledger_sql_column(stmt, 2 + i)));
 	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
 		receipt.parts[unit] = shk_column_int(stmt, 7 + unit);
+	receipt.parts[SUM_UNPRICED] =
+	    shk_column_type(stmt, 7 + SHK_UNIT_COST_PER_HOUR) == SHK_SQL_NULL
+		? receipt.parts[SHK_UNIT_GPU_EQUIVALENTS]
+		: 0;
 	add_receipt(ledger, &receipt, all);
 	status = shk_ledger_use_drop(ledger, receipt.to_s, seq, err);
 	shk_ledger_sql_end(stmt);

@@ -95,6 +95,7 @@ struct shk_ledger_head {
 	uint8_t hash[SHK_SHA256_SIZE];
 	uint8_t state[SHK_SHA256_SIZE]; /* sum modulo 2^256, most significant byte first */
 	struct shk_ledger_folded folded;
+	int64_t seen_s; /* see gaps.h */
 };
 
 /* A tenant whose namespaces and quota are written at commit: until then another tenant of the
@@ -155,6 +156,7 @@ struct shk_ledger {
 	void (*on_migration)(const char *step); /* or NULL */
 	char cluster_id[37];
 	uint64_t epoch;
+	int64_t began_s;
 	int64_t pods_since_s;
 	struct shk_ledger_head head;
 	struct shk_ledger_head saved; /* as of begin */
@@ -435,6 +437,9 @@ enum shk_status shk_ledger_record_of(struct shk_ledger *ledger, struct shk_stmt 
 				     struct shk_error *err) SHK_MUST_CHECK;
 
 /* --- fold.c ------------------------------------------------------------------------------- */
+
+/* The GPU-equivalents without a price in a daily total, whose sums begin at that column. */
+struct shk_hours shk_ledger_total_unpriced(struct shk_stmt *row, int sums);
 
 /* The next checkpoint that was made before that time; 0 when there is none. */
 enum shk_status shk_ledger_fold_end(struct shk_ledger *ledger, int64_t before_s, uint64_t *ret_seq,

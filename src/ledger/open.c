@@ -19,9 +19,12 @@ static enum shk_status make_ledger(struct shk_ledger *ledger, struct shk_error *
 	if (status != SHK_OK)
 		return status;
 	shk_uuid(ledger->cluster_id);
-	status = shk_ledger_sql_run(
-	    ledger, SHK_SQL_META_MAKE,
-	    SHK_SQL_VALUES(shk_sql_text(ledger->cluster_id), shk_sql_int(version)), err);
+	ledger->began_s = ledger->now_s;
+	status =
+	    shk_ledger_sql_run(ledger, SHK_SQL_META_MAKE,
+			       SHK_SQL_VALUES(shk_sql_text(ledger->cluster_id),
+					      shk_sql_int(version), shk_sql_int(ledger->began_s)),
+			       err);
 	if (status == SHK_OK)
 		status = shk_ledger_journal_add(ledger, "genesis", "", "", err);
 	return status;
@@ -40,6 +43,8 @@ static enum shk_status load_meta(struct shk_ledger *ledger, int version, struct 
 	(void)sqlite3_snprintf((int)sizeof(ledger->cluster_id), ledger->cluster_id, "%s",
 			       shk_ledger_sql_column(stmt, 0));
 	schema = shk_column_int(stmt, 1);
+	ledger->began_s = shk_column_int(stmt, 2);
+	ledger->head.seen_s = shk_column_int(stmt, 3);
 	shk_ledger_sql_end(stmt);
 	if (schema != version)
 		return shk_error_set(err, SHK_E_CORRUPT,

@@ -82,7 +82,7 @@ void shk_ledger_row_columns(struct shk_buf *row, struct shk_stmt *stmt, int n)
 /* A row hashes as it did before migrations added its last columns, while they are NULL. */
 static int hashed_columns(const char *table, struct shk_stmt *stmt)
 {
-	enum { COL_NODE_POOL = 24, COL_REUSED_REASON = 2 };
+	enum { COL_NODE_POOL = 24, COL_REUSED_REASON = 2, COL_UNPRICED = 15 };
 	int n = shk_column_count(stmt);
 	int n_original = n;
 
@@ -90,6 +90,8 @@ static int hashed_columns(const char *table, struct shk_stmt *stmt)
 		n_original = COL_NODE_POOL;
 	if (strcmp(table, "owners") == 0)
 		n_original = COL_REUSED_REASON;
+	if (strcmp(table, "totals") == 0)
+		n_original = COL_UNPRICED;
 	while (n > n_original && shk_column_type(stmt, n - 1) == SHK_SQL_NULL)
 		n--;
 	return n;

@@ -267,6 +267,22 @@ static const char *const version_10[] = {
     NULL,
 };
 
+/* Existing rows keep their hashes. Of a compacted journal, only the first day is known. */
+static const char *const version_11[] = {
+    "ALTER TABLE meta ADD COLUMN began_s INTEGER",
+    "ALTER TABLE meta ADD COLUMN seen_s INTEGER",
+    ("UPDATE meta SET began_s = coalesce((SELECT ts FROM journal WHERE seq = 1), "
+     "(SELECT min(day) * 86400 FROM totals))"),
+    ("CREATE TABLE gaps (to_s INTEGER PRIMARY KEY, "
+     "from_s INTEGER NOT NULL CHECK (from_s < to_s)) STRICT"),
+    "ALTER TABLE allocations ADD COLUMN closed_s INTEGER CHECK (closed_s > 0)",
+    ("CREATE TRIGGER allocations_closed_fixed BEFORE UPDATE OF closed_s ON allocations "
+     "BEGIN SELECT RAISE(ABORT, 'only state and class of an allocation change'); END"),
+    "ALTER TABLE totals ADD COLUMN unpriced INTEGER",
+    "ALTER TABLE totals ADD COLUMN unpriced_rest INTEGER",
+    NULL,
+};
+
 static const struct shk_ledger_migration migrations[] = {
     {.sql = version_1, .changes_state = true},
     {.sql = version_2},
@@ -278,6 +294,7 @@ static const struct shk_ledger_migration migrations[] = {
     {.sql = version_8},
     {.sql = version_9},
     {.sql = version_10, .convert = shk_ledger_pods_convert},
+    {.sql = version_11},
 };
 
 const struct shk_ledger_schema shk_ledger_schema = {

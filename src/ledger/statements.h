@@ -15,11 +15,11 @@
 	"pod_uid, namespace, name, tenant, domain, node, model, profile, resources, devices, "     \
 	"gpu_equivalents, compute_slices, memory_gib, cost_per_hour, priority, state, "            \
 	"quota_class, isolation, annotation, seq, since_s, counted_s, grace_s, told_seq, "         \
-	"node_pool, subtenant, is_deferred, workload, created_s, end_reason"
+	"node_pool, subtenant, is_deferred, workload, created_s, end_reason, closed_s"
 #define SHK_COLUMNS_TOTAL                                                                          \
 	"id, day, tenant, namespace, model, profile, class, gpu_equivalents, "                     \
 	"gpu_equivalents_rest, compute_slices, compute_slices_rest, memory_gib, "                  \
-	"memory_gib_rest, cost_per_hour, cost_per_hour_rest"
+	"memory_gib_rest, cost_per_hour, cost_per_hour_rest, unpriced, unpriced_rest"
 #define SHK_COLUMNS_PARTS "gpu_equivalents, compute_slices, memory_gib, cost_per_hour"
 #define SHK_COLUMNS_POD   "pod, workload, node, created_s, bound_s, end_reason"
 /* The same from a journal row. */
@@ -60,11 +60,14 @@
 	X(ID##_DELETE, "DELETE FROM " table " WHERE name = ?1")
 
 #define SHK_SQL_STATEMENTS(X)                                                                      \
-	X(META, "SELECT cluster_id, schema FROM meta WHERE id = 1")                                \
-	X(META_MAKE, "INSERT INTO meta(id, cluster_id, schema) VALUES (1, ?1, ?2)")                \
+	X(META, "SELECT cluster_id, schema, began_s, seen_s FROM meta WHERE id = 1")               \
+	X(META_MAKE, "INSERT INTO meta(id, cluster_id, schema, began_s) VALUES (1, ?1, ?2, ?3)")   \
 	X(META_SCHEMA, "UPDATE meta SET schema = ?1 WHERE id = 1")                                 \
 	X(PODS_SINCE_GET, "SELECT pods_since_s FROM meta WHERE id = 1")                            \
 	X(PODS_SINCE_PUT, "UPDATE meta SET pods_since_s = ?1 WHERE id = 1")                        \
+	X(SEEN_PUT, "UPDATE meta SET seen_s = ?1 WHERE id = 1")                                    \
+	X(GAP_ADD, "INSERT INTO gaps(from_s, to_s) VALUES (?1, ?2) ON CONFLICT DO NOTHING")        \
+	X(GAP_SCAN, "SELECT from_s, to_s FROM gaps WHERE to_s > ?1 AND from_s < ?2 ORDER BY to_s") \
 	X(JOURNAL_ADD, "INSERT INTO journal(" SHK_COLUMNS_JOURNAL                                  \
 		       ") VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)")                       \
 	X(JOURNAL_LAST, "SELECT " SHK_COLUMNS_JOURNAL " FROM journal ORDER BY seq DESC LIMIT 1")   \
@@ -109,7 +112,7 @@
 		     " AND namespace = ?3 AND model = ?4 AND profile = ?5 AND class = ?6")         \
 	X(TOTAL_ADD, "INSERT INTO totals(" SHK_COLUMNS_TOTAL ")"                                   \
 		     " VALUES (coalesce(?1, NULL /* next id in totals */), ?2, ?3, ?4, ?5, ?6,"    \
-		     " ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15)")                                 \
+		     " ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17)")                       \
 	X(TOTAL_DAY, "SELECT day FROM totals WHERE day >= ?1 ORDER BY day LIMIT 1")                \
 	X(TOTAL_DROP, "DELETE FROM totals WHERE id = ?1")                                          \
 	X(TOTAL_SCAN,                                                                              \
@@ -132,12 +135,15 @@
 	X(USE_ITEMS, "SELECT to_s, seq, from_s, account, " SHK_COLUMNS_PARTS ", pod, workload"     \
 		     " FROM uses WHERE (to_s, seq) > (?1, ?2) ORDER BY to_s, seq LIMIT ?3")        \
 	X(ENDED_GET, SHK_SELECT_ENDED " AND pod = ?1 ORDER BY to_s DESC, seq DESC LIMIT 1")        \
+	/* An adopted pod has its creation in bound_s. */                                          \
+	X(ENDED_KNOWN, "SELECT to_s FROM uses WHERE end_reason IS NOT NULL AND pod = ?1"           \
+		       " AND coalesce(nullif(created_s, 0), bound_s) = ?2 LIMIT 1")                \
 	X(ENDED_SCAN, SHK_SELECT_ENDED " AND (to_s, seq) > (?1, ?2) ORDER BY to_s, seq LIMIT ?3")  \
 	X(USE_DROP, "DELETE FROM uses WHERE to_s = ?1 AND seq = ?2")                               \
 	X(TOTAL_USES,                                                                              \
 	  "SELECT totals.id, day, accounts.id, gpu_equivalents, gpu_equivalents_rest, "            \
 	  "compute_slices, compute_slices_rest, memory_gib, memory_gib_rest, "                     \
-	  "cost_per_hour, cost_per_hour_rest FROM totals"                                          \
+	  "cost_per_hour, cost_per_hour_rest, unpriced, unpriced_rest FROM totals"                 \
 	  " JOIN accounts USING (tenant, namespace, model, profile, class)"                        \
 	  " WHERE totals.id > ?1 ORDER BY totals.id LIMIT ?2")                                     \
 	X(ALLOC_GET, "SELECT " SHK_COLUMNS_ALLOC " FROM allocations WHERE pod_uid = ?1")           \
@@ -145,7 +151,7 @@
 		      " FROM allocations WHERE pod_uid > ?1 ORDER BY pod_uid LIMIT ?2")            \
 	X(ALLOC_ADD, "INSERT INTO allocations(" SHK_COLUMNS_ALLOC ") VALUES (?1, ?2, ?3, ?4, ?5, " \
 		     "?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, "     \
-		     "?21, ?22, ?23, ?24, ?25, ?26, ?27, ?28, ?29, ?30)")                          \
+		     "?21, ?22, ?23, ?24, ?25, ?26, ?27, ?28, ?29, ?30, ?31)")                     \
 	X(ALLOC_MOVE, "UPDATE allocations SET state = ?2 WHERE pod_uid = ?1")                      \
 	X(ALLOC_CLASS, "UPDATE allocations SET quota_class = ?2, counted_s = ?3, told_seq = ?4,"   \
 		       " is_deferred = NULL WHERE pod_uid = ?1")                                   \

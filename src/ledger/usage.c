@@ -153,6 +153,8 @@ static void see_use(struct shk_ledger_usage *usage, struct shk_stmt *row)
 	usage->last_s = to_s;
 	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
 		shk_hours_add(&account->used[unit], item.parts[unit], seconds);
+	if (shk_column_type(row, 4 + SHK_UNIT_COST_PER_HOUR) == SHK_SQL_NULL)
+		shk_hours_add(&account->unpriced, item.parts[SHK_UNIT_GPU_EQUIVALENTS], seconds);
 	note_rate(account, (double)item.parts[SHK_UNIT_COST_PER_HOUR],
 		  (double)item.parts[SHK_UNIT_GPU_EQUIVALENTS]);
 }
@@ -166,6 +168,7 @@ static void see_total(struct shk_ledger_usage *usage, struct shk_stmt *row)
 {
 	int64_t begins_s = shk_column_int(row, 1) * SHK_DAY_S;
 	struct shk_hours used[SHK_UNIT_COUNT];
+	struct shk_hours unpriced;
 	struct shk_ledger_account *account;
 
 	usage->after[0] = shk_sql_int(shk_column_int(row, 0));
@@ -186,6 +189,8 @@ static void see_total(struct shk_ledger_usage *usage, struct shk_stmt *row)
 	usage->has_totals = true;
 	for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
 		shk_hours_join(&account->used[unit], &used[unit]);
+	unpriced = shk_ledger_total_unpriced(row, 3);
+	shk_hours_join(&account->unpriced, &unpriced);
 	note_rate(account, in_parts(&used[SHK_UNIT_COST_PER_HOUR]),
 		  in_parts(&used[SHK_UNIT_GPU_EQUIVALENTS]));
 }

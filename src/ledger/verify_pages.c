@@ -12,6 +12,7 @@ static const struct {
     {"accounts INDEXED BY sqlite_autoindex_accounts_1", "1", "tenant"},
     {"totals INDEXED BY sqlite_autoindex_totals_1", "1", "day"},
     {"edit_bytes", "1", "hour"},
+    {"gaps", "1", "to_s"},
     {"journal INDEXED BY journal_checkpoints", "kind = 'checkpoint'", "seq"},
     {"uses INDEXED BY uses_ended", "end_reason IS NOT NULL", "pod"},
     {"gpu_activity NOT INDEXED", "1", "id"},

@@ -78,7 +78,7 @@ static void sweep(struct shk_index *index, int64_t since_s)
 	shk_arena_fini(&scratch);
 }
 
-/* Puts the workload first in its namespace's list, and drops replaced, which may be NULL. */
+/* Puts the workload in its namespace's list, and drops replaced, which may be NULL. */
 static void push(struct shk_index *index, const struct shk_ended_workload *workload,
 		 const struct shk_ended_workload *replaced, int64_t since_s)
 {
@@ -94,6 +94,14 @@ static void push(struct shk_index *index, const struct shk_ended_workload *workl
 
 		if (&record->workload != replaced && record->workload.ended_s >= since_s)
 			list->records[list->n++] = (struct record *)shk_object_ref(&record->head);
+	}
+	/* After a gap, ends are recorded out of order. */
+	for (size_t i = 1; i < list->n && list->records[i]->workload.ended_s > workload->ended_s;
+	     i++) {
+		struct record *newer = list->records[i];
+
+		list->records[i] = list->records[i - 1];
+		list->records[i - 1] = newer;
 	}
 	for (size_t i = 0; i < list->n; i++)
 		list->pods[i] = &list->records[i]->workload.pod;
@@ -143,7 +151,8 @@ static struct shk_ended_workload add_pod(const struct shk_ended_workload *before
 	if (weight_of(pod) > weight_of(&sum.pod))
 		sum.pod = *pod;
 	sum.n_pods++;
-	sum.ended_s = pod->ended_s;
+	if (pod->ended_s > sum.ended_s)
+		sum.ended_s = pod->ended_s;
 	sum.wave.parts = shk_add_saturated(sum.wave.parts, pod->parts);
 	if (sum.wave.parts > sum.parts)
 		sum.parts = sum.wave.parts;

@@ -215,7 +215,8 @@ static bool may_have_losses(const struct shk_node_facts *node,
 			    struct shk_alloc_object *const *allocs, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
-		if (allocs[i]->alloc.is_lost || shk_alloc_lost_at_s(&allocs[i]->alloc, node) > 0)
+		if (allocs[i]->alloc.is_lost || allocs[i]->alloc.closed_s > 0 ||
+		    shk_alloc_lost_at_s(&allocs[i]->alloc, node) > 0)
 			return true;
 	}
 	return false;
@@ -385,10 +386,19 @@ static void book(struct shk_world *world, const struct shk_node_edit *edit,
 }
 
 static void account(struct shk_world *world, const struct shk_node_edit *edit,
-		    const struct shk_alloc *alloc, int sign)
+		    const struct shk_alloc *alloc)
 {
-	book(world, edit, alloc, sign);
-	meter(world, alloc, sign);
+	book(world, edit, alloc, +1);
+	meter(world, alloc, +1);
+	shk_world_unclassed(world, alloc->tenant);
+}
+
+static void unaccount(struct shk_world *world, const struct shk_node_edit *edit,
+		      const struct shk_alloc *alloc, int64_t charged_until_s)
+{
+	book(world, edit, alloc, -1);
+	if (shk_alloc_is_confirmed(alloc))
+		shk_books_meter_until(&world->next->books, alloc, charged_until_s, world->now_s);
 	shk_world_unclassed(world, alloc->tenant);
 }
 
@@ -399,7 +409,7 @@ void shk_world_alloc(struct shk_world *world, struct shk_alloc_object *alloc)
 	assert(!shk_edition_alloc(world->next, alloc->alloc.uid));
 	world->changed = true;
 	shk_index_put(&world->next->allocs, alloc->alloc.uid, &alloc->head);
-	account(world, edit, &alloc->alloc, +1);
+	account(world, edit, &alloc->alloc);
 	if (edit)
 		shk_world_edit_push(edit, alloc);
 }
@@ -487,7 +497,7 @@ void shk_world_alloc_ending(struct shk_world *world, const char *uid, enum shk_e
 }
 
 void shk_world_alloc_class(struct shk_world *world, const char *uid,
-			   enum shk_quota_class quota_class)
+			   enum shk_quota_class quota_class, int64_t at_s)
 {
 	struct shk_alloc_object *old = shk_edition_alloc(world->next, uid);
 	const struct shk_node_edit *edit;
@@ -498,7 +508,7 @@ void shk_world_alloc_class(struct shk_world *world, const char *uid,
 	alloc = old->alloc;
 	alloc.quota_class = quota_class;
 	alloc.is_deferred = false;
-	alloc.counted_s = world->now_s;
+	alloc.counted_s = at_s;
 	book(world, edit, &old->alloc, -1);
 	book(world, edit, &alloc, +1);
 	replace(world, old, &alloc);
@@ -510,8 +520,8 @@ void shk_world_alloc_charge(struct shk_world *world, const struct shk_alloc *all
 	const struct shk_node_edit *edit = edit_named(world, alloc->node);
 
 	assert(old);
-	account(world, edit, &old->alloc, -1);
-	account(world, edit, alloc, +1);
+	unaccount(world, edit, &old->alloc, alloc->counted_s);
+	account(world, edit, alloc);
 	replace(world, old, alloc);
 }
 
@@ -560,7 +570,7 @@ void shk_world_linger_end(struct shk_world *world, const char *uid)
 	mark_force_deleted(world, uid, false);
 }
 
-bool shk_world_alloc_end(struct shk_world *world, const char *uid)
+bool shk_world_alloc_end(struct shk_world *world, const char *uid, int64_t charged_until_s)
 {
 	struct shk_alloc_object *alloc = shk_edition_alloc(world->next, uid);
 	struct shk_node_edit *edit;
@@ -572,14 +582,13 @@ bool shk_world_alloc_end(struct shk_world *world, const char *uid)
 	edit = edit_named(world, alloc->alloc.node);
 	if (edit)
 		edit_pull(edit, alloc);
-	account(world, edit, &alloc->alloc, -1);
+	unaccount(world, edit, &alloc->alloc, charged_until_s);
 	(void)shk_index_remove(&world->next->lingers, uid); /* if it was force-deleted */
 	return shk_index_remove(&world->next->allocs, uid);
 }
 
 /* --- allocations on lost nodes -------------------------------------------------------------- */
 
-/* The budget's meters keep running, as usage in the ledger does. */
 static void mark_lost(struct shk_world *world, const struct shk_node_base *base,
 		      struct shk_alloc_object *old, bool is_lost)
 {

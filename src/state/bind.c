@@ -76,7 +76,7 @@ enum shk_status shk_bind_add_row(struct shk_step *step, struct shk_alloc *alloc,
 	enum shk_status status = shk_step_write(step, err);
 
 	alloc->since_s = step->env->now_s;
-	alloc->started_s = step->env->now_s;
+	alloc->started_s = alloc->counted_s = step->env->now_s;
 	return status ? status : shk_reconcile_add(&step->world, step->env, alloc, err);
 }
 

@@ -124,7 +124,8 @@ static void add_live_uses(struct rebuild *rebuild, const struct shk_edition *edi
 		    .tenant = alloc->tenant,
 		    .subtenant = alloc->subtenant,
 		    .is_borrowed = alloc->quota_class == SHK_CLASS_BORROWED,
-		    .period = {alloc->counted_s, rebuild->period.to_s},
+		    .period = {alloc->counted_s,
+			       shk_alloc_charged_until_s(alloc, rebuild->period.to_s)},
 		    .parts = alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS],
 		};
 

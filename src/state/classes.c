@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "deferrals.h"
+#include "gaps.h"
 #include "shikiri/core/classes.h"
 #include "shikiri/core/toll.h"
 
@@ -130,12 +131,14 @@ size_t shk_classes_changes(struct shk_world *world, int64_t now_s, size_t most,
 enum shk_status shk_classes_change(struct shk_world *world, const struct shk_env *env,
 				   const struct shk_class_change *change, struct shk_error *err)
 {
+	int64_t at_s = shk_gap_charge_end_s(env, shk_edition_holding(world->next, change->uid), 0);
 	enum shk_status status =
-	    env->ledger ? shk_ledger_alloc_class(env->ledger, change->uid, change->quota_class, err)
-			: SHK_OK;
+	    env->ledger
+		? shk_ledger_alloc_class(env->ledger, change->uid, change->quota_class, at_s, err)
+		: SHK_OK;
 
 	if (!status)
-		shk_world_alloc_class(world, change->uid, change->quota_class);
+		shk_world_alloc_class(world, change->uid, change->quota_class, at_s);
 	return status;
 }
 

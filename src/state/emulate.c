@@ -128,7 +128,7 @@ enum shk_status shk_emulated_end(struct shk_step *step, struct shk_pod_object *p
 	enum shk_status status = row ? shk_step_write(step, err) : SHK_OK;
 
 	if (row && !status)
-		status = shk_charges_end(step, &row->alloc, reason, err);
+		status = shk_charges_end(&step->world, step->env, &row->alloc, reason, 0, err);
 	if (status)
 		return status;
 	shk_step_end_hold(step, pod->pod.uid);

@@ -123,6 +123,8 @@ enum shk_status shk_job_usage(struct shk_job *job, struct shk_ledger *ledger, bo
 		return SHK_OK;
 	}
 	if (!job->usage) {
+		if (shk_usage_read_gaps(usage, ledger, err))
+			return err->status;
 		job->usage = shk_ledger_usage_new(ledger, &usage->query.period, usage->seq);
 		usage->lacks_pending = usage->query.period.from_s < shk_ledger_pods_since_s(ledger);
 		if (shk_usage_is_itemized(usage))

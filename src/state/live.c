@@ -102,9 +102,18 @@ void shk_live_miss(struct shk_live *live, const char *uid)
 	remember(&live->missing, uid);
 }
 
-void shk_live_owe_end(struct shk_live *live, const char *uid)
+void shk_live_owe_end(struct shk_live *live, const char *uid, int64_t finished_s)
 {
-	remember(&live->unwritten_ends, uid);
+	shk_live_since(&live->unwritten_ends, &(struct shk_since_object){.ms = finished_s * 1000},
+		       uid);
+}
+
+int64_t shk_live_owed_finish_s(const struct shk_live *live, const char *uid)
+{
+	const struct shk_since_object *end =
+	    (struct shk_since_object *)shk_index_get(&live->unwritten_ends, uid);
+
+	return end ? end->ms / 1000 : 0;
 }
 
 void shk_live_bury(struct shk_live *live, const char *uid)

@@ -90,7 +90,9 @@ void shk_live_since(struct shk_index *index, const struct shk_since_object *sinc
 		    const char *name);
 
 void shk_live_miss(struct shk_live *live, const char *uid);
-void shk_live_owe_end(struct shk_live *live, const char *uid);
+/* finished_s: the pod's, on the wall clock, or 0. */
+void shk_live_owe_end(struct shk_live *live, const char *uid, int64_t finished_s);
+int64_t shk_live_owed_finish_s(const struct shk_live *live, const char *uid);
 
 void shk_live_bury(struct shk_live *live, const char *uid);
 bool shk_live_is_buried(const struct shk_live *live, const char *uid);

@@ -6,6 +6,7 @@
 
 #include "classes.h"
 #include "commands.h"
+#include "gap_tracker.h"
 #include "reach.h"
 #include "reconcile.h"
 #include "spending.h"
@@ -53,6 +54,7 @@ struct shk_loop {
 	uint64_t term; /* in which the ledger was opened */
 	struct shk_space space;
 	struct shk_reach reach;
+	struct shk_gap_tracker gaps;
 	struct shk_command *reload; /* came while the ledger was down; the last one counts */
 	char last_failure[512];
 	char cluster_id[64]; /* of the ledger that was opened at start */
@@ -260,6 +262,13 @@ static void set_env(struct shk_loop *loop)
 	loop->env.now_s = shk_clock_wall_s();
 	loop->env.now_ms = shk_clock_boot_ms();
 	loop->env.paused = view->not_ready ? NULL : shk_leader_why_paused(loop->options.kube, view);
+	if (loop->state->live && loop->options.kube) {
+		struct shk_kube_health health;
+
+		shk_kube_health(loop->options.kube, &health);
+		shk_gap_tracker_look(&loop->gaps, loop->state, &health.kinds[SHK_KUBE_PODS],
+				     &loop->env);
+	}
 }
 
 /* What the ledger made of a batch of n commands. */
@@ -348,20 +357,6 @@ static void run(struct shk_loop *loop, struct shk_command **batch, size_t n)
 
 /* --- a live cluster -------------------------------------------------------------------------- */
 
-static void log_reconciled(const struct shk_reconcile_report *report)
-{
-	char numbers[4][24];
-
-	(void)snprintf(numbers[0], sizeof numbers[0], "%zu", report->kept);
-	(void)snprintf(numbers[1], sizeof numbers[1], "%zu", report->ended);
-	(void)snprintf(numbers[2], sizeof numbers[2], "%zu", report->adopted);
-	(void)snprintf(numbers[3], sizeof numbers[3], "%zu", report->uncounted);
-	shk_log(report->uncounted > 0 ? SHK_LOG_WARN : SHK_LOG_INFO,
-		"ledger reconciled with the cluster", "#allocations_kept", numbers[0],
-		"#allocations_ended", numbers[1], "#pods_adopted", numbers[2], "#pods_uncounted",
-		numbers[3], NULL);
-}
-
 /* At start, and when something could not be written. */
 static void reconcile(struct shk_loop *loop)
 {
@@ -379,9 +374,21 @@ static void reconcile(struct shk_loop *loop)
 		note_failure(loop, "cannot reconcile the ledger with the cluster", &err);
 	} else {
 		shk_metric_add(SHK_C_PODS_ADOPTED, 0, report.adopted);
-		log_reconciled(&report);
+		shk_reconcile_log(&report);
 		shk_memory_trim(); /* the lists are through */
 	}
+	publish(loop);
+}
+
+static void note_seen(struct shk_loop *loop, bool is_stopping)
+{
+	struct shk_error err;
+
+	set_env(loop);
+	if (!shk_gap_tracker_note(&loop->gaps, loop->state, is_stopping, &loop->env, &err))
+		return;
+	note_failure(loop, "ledger failed, denying GPU pods until it can be written", &err);
+	shk_state_fail(loop->state, err.status);
 	publish(loop);
 }
 
@@ -414,7 +421,7 @@ static void spending(struct shk_loop *loop)
 	const struct shk_caller caller = {.actor = "shikirid", .source = "", .request_id = ""};
 	struct shk_command *command;
 
-	if (shk_clock_boot_ms() < loop->next_spending_ms)
+	if (loop->env.is_in_gap || shk_clock_boot_ms() < loop->next_spending_ms)
 		return;
 	loop->next_spending_ms = shk_clock_boot_ms() + SPENDING_MS;
 	if (!shk_spending_is_due(loop->state, shk_clock_wall_s()))
@@ -533,7 +540,7 @@ static void mend(struct shk_loop *loop)
 	    now_ms < loop->next_mend_ms)
 		return;
 	loop->next_mend_ms = now_ms + MEND_EVERY_MS;
-	loop->env.now_s = shk_clock_wall_s();
+	set_env(loop);
 	if (loop->state->needs_reopen && !is_in_memory(loop))
 		status = reopen(loop, &err);
 	else
@@ -677,6 +684,7 @@ static void work_aside(struct shk_loop *loop)
 	shk_reach_look(&loop->reach, loop->options.kube, &loop->state->current->policy->policy,
 		       shk_clock_boot_ms());
 	reconcile(loop);
+	note_seen(loop, false);
 	tick(loop);
 	classes(loop);
 	spending(loop);
@@ -736,6 +744,7 @@ static void *loop_main(void *context)
 		work_aside(loop);
 	}
 	shk_jobs_cancel(&loop->jobs, "stopping");
+	note_seen(loop, true);
 	return NULL;
 }
 

@@ -5,7 +5,7 @@ lib_state = static_library('state',
   'reach.c', 'reassign.c', 'reconcile.c', 'release.c',
   'shared_claims.c', 'space.c', 'spending.c', 'start.c', 'state.c',
   'step.c', 'tick.c', 'trial.c', 'usage.c', 'warnings.c',
-  'apply_files.c', 'endings.c', 'usage_report.c', 'connector.c',
+  'apply_files.c', 'endings.c', 'gaps.c', 'gap_tracker.c', 'usage_report.c', 'connector.c',
   'borrowing.c', 'cooldowns.c', 'deferrals.c', 'edit_limit.c', 'gpu_health.c', 'waste.c',
   'job_queue.c', 'owners.c', 'repartitions.c', 'resource_plan.c', 'reused_reasons.c',
   include_directories: inc, dependencies: [base, core, wire, ledger, kube, mirror, dep_threads])

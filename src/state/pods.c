@@ -7,6 +7,7 @@
 #include "nominations.h"
 #include "devices.h"
 #include "endings.h"
+#include "gaps.h"
 #include "reconcile.h"
 #include "shikiri/base/str.h"
 #include "shikiri/mirror/rejections.h"
@@ -19,7 +20,19 @@
 static enum shk_status end_row(struct shk_step *step, const struct shk_alloc *row,
 			       const struct shk_pod *last, struct shk_error *err)
 {
-	return shk_step_alloc_end(step, row, shk_step_ending_reason(step, row, last), err);
+	return shk_step_alloc_finish(step, row, shk_step_ending_reason(step, row, last),
+				     last->finished_s, err);
+}
+
+static enum shk_status record_finished(struct shk_step *step, struct shk_pod_object *pod,
+				       struct shk_error *err)
+{
+	if (!shk_gap_has_finished(step->env, &step->world.next->view, &pod->pod) ||
+	    !shk_step_can_write(step))
+		return SHK_OK;
+	return shk_step_write(step, err)
+		   ? err->status
+		   : shk_gap_record_finished(&step->world, step->env, pod, err);
 }
 
 /* The reason of an eviction may be forgotten by the time the pod has stopped. */
@@ -53,8 +66,8 @@ static enum shk_status settle(struct shk_step *step, struct shk_pod_object *pod,
 	}
 	shk_binding_shown(step, &pod->pod, true);
 	shk_step_end_hold(step, pod->pod.uid);
-	if (row && is_ended)
-		return end_row(step, row, &pod->pod, err);
+	if (is_ended)
+		return row ? end_row(step, row, &pod->pod, err) : record_finished(step, pod, err);
 	if (row && shk_reconcile_agrees(step->world.next, row, &pod->pod)) {
 		status = shk_step_confirm(step, row, err);
 		shk_world_alloc_pod(&step->world, &pod->pod);
@@ -166,6 +179,8 @@ static enum shk_status linger(struct shk_step *step, const struct shk_alloc *row
 		return shk_step_alloc_end(step, row, reason, err);
 	shk_step_note(step, SHK_NOTE_LINGERS, row, "");
 	shk_step_linger_for(step, row, kept_s(step, row, last));
+	if (shk_closure_review(step, uid, err))
+		return err->status;
 	return shk_ending_keep(step, uid, reason, err);
 }
 
@@ -198,7 +213,7 @@ static enum shk_status pod_went(struct shk_step *step, const char *uid, const st
 	/* Without this, a pod that ends during a failover would look force-deleted. */
 	if (!step->live->reconciled && last && shk_pod_is_ended(last) &&
 	    (last->n_needs > 0 || last->n_claims > 0))
-		shk_live_owe_end(step->live, uid);
+		shk_live_owe_end(step->live, uid, last->finished_s);
 	/* kube-scheduler may be allocating its claims, and its bind will no longer find the pod. */
 	if (pod && !pod->pod.node_name && !step->state->only_advises &&
 	    shk_pod_is_managed(&pod->pod, &step->world.next->view))
@@ -231,6 +246,7 @@ enum shk_status shk_pod_seen(struct shk_step *step, const struct shk_pod *pod,
 	struct shk_live *live = step->live;
 	const struct shk_pod_object *old = shk_edition_pod(step->world.next, pod->uid);
 	bool was_ended = old && shk_pod_is_ended(&old->pod);
+	bool has_just_started = old && old->pod.started_s == 0 && pod->started_s > 0;
 	const struct shk_alloc_object *row;
 	struct shk_pod_object *object;
 	enum shk_status status;
@@ -260,7 +276,9 @@ enum shk_status shk_pod_seen(struct shk_step *step, const struct shk_pod *pod,
 	}
 	if (live->reconciled && row && !was_ended && shk_pod_was_rejected(pod))
 		shk_world_rejection(&step->world, pod, step->env->now_ms);
-	if (live->reconciled)
+	if (has_just_started)
+		status = shk_gap_backdate(step, pod, err);
+	if (!status && live->reconciled)
 		status = settle(step, object, err);
 	shk_object_unref(&object->head);
 	return status;

@@ -1,5 +1,6 @@
 #include "reconcile.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -7,7 +8,10 @@
 #include "classes.h"
 #include "cooldowns.h"
 #include "endings.h"
+#include "gaps.h"
 #include "gpu_health.h"
+#include "shikiri/base/log.h"
+#include "shikiri/base/sort.h"
 #include "shikiri/core/decide.h"
 #include "shikiri/core/given.h"
 #include "shikiri/core/reassign.h"
@@ -74,10 +78,20 @@ enum shk_status shk_reconcile_rules(struct shk_world *world, struct shk_ledger *
 
 /* --- rows of the ledger --------------------------------------------------------------------- */
 
+/* A row whose pod has ended, and whose claims another pod may pay for from then on. */
+struct handover {
+	const char *uid;
+	enum shk_end_reason reason;
+	int64_t finished_s;
+};
+
 /* One pass over the ledger and the pods, with its transaction. */
 struct pass {
 	struct shk_world *world;
-	const struct shk_env *env;
+	const struct shk_env *env;     /* for changes from now on */
+	const struct shk_env *gap_env; /* for what happened in the gap */
+	struct handover *handovers;
+	size_t n_handovers;
 	struct shk_reconcile_report *report;
 	const struct shk_live *live; /* or NULL */
 	struct shk_arena scratch;
@@ -109,15 +123,37 @@ static enum shk_status will_write(struct pass *pass, struct shk_error *err)
 	return status;
 }
 
+static void load_row(struct shk_world *world, const struct shk_alloc *row)
+{
+	struct shk_alloc_object *alloc = shk_alloc_object_new(row);
+
+	shk_world_alloc(world, alloc);
+	shk_object_unref(&alloc->head);
+}
+
+static int64_t finish_of(const struct pass *pass, const char *uid)
+{
+	const struct shk_pod_object *pod = shk_edition_pod(pass->world->next, uid);
+
+	if (pod)
+		return pod->pod.finished_s;
+	return pass->live ? shk_live_owed_finish_s(pass->live, uid) : 0;
+}
+
 static enum shk_status end_row(struct pass *pass, const struct shk_alloc *row,
 			       enum shk_end_reason reason, struct shk_error *err)
 {
-	enum shk_status status = will_write(pass, err);
+	int64_t end_s = shk_gap_charge_end_s(pass->gap_env, row, finish_of(pass, row->uid));
 
 	pass->report->ended++;
-	if (!status)
-		status = shk_ledger_alloc_end(pass->env->ledger, row->uid, reason, err);
-	return status;
+	if (row->claims.n > 0 && reason != SHK_END_VOIDED && end_s < pass->env->now_s) {
+		load_row(pass->world, row);
+		pass->handovers[pass->n_handovers++] = (struct handover){row->uid, reason, end_s};
+		return SHK_OK;
+	}
+	if (will_write(pass, err))
+		return err->status;
+	return shk_ledger_alloc_end(pass->env->ledger, row->uid, reason, end_s, err);
 }
 
 /* Kubelet drops requests for what its node has never offered, so such a pod runs without. */
@@ -238,6 +274,19 @@ static enum shk_status update_row(struct pass *pass, struct shk_alloc *row, stru
 	return status;
 }
 
+static enum shk_status review_closure(struct pass *pass, const struct shk_pod_object *pod,
+				      struct shk_alloc *row, struct shk_error *err)
+{
+	const struct shk_edition *edition = pass->world->next;
+
+	row->is_force_deleted = !pod;
+	row->deletion_due_s = pod ? pod->pod.deletion_due_s : 0;
+	if (shk_closure_due_s(edition, pass->gap_env, row) == row->closed_s)
+		return SHK_OK;
+	return will_write(pass, err) ? err->status
+				     : shk_closure_store(edition, pass->gap_env, row, err);
+}
+
 static enum shk_status take_row(struct pass *pass, const struct shk_alloc *row,
 				struct shk_error *err)
 {
@@ -246,7 +295,6 @@ static enum shk_status take_row(struct pass *pass, const struct shk_alloc *row,
 	bool is_placed = pod && pod->pod.node_name;
 	enum shk_status status = SHK_OK;
 	struct shk_alloc kept = *row;
-	struct shk_alloc_object *alloc;
 
 	if (reason)
 		return end_row(pass, row, reason, err);
@@ -258,14 +306,13 @@ static enum shk_status take_row(struct pass *pass, const struct shk_alloc *row,
 			    shk_ledger_alloc_move(pass->env->ledger, row->uid, kept.state, err);
 	}
 	if (!status)
+		status = review_closure(pass, pod, &kept, err);
+	if (!status)
 		status = update_row(pass, &kept, err);
 	if (status)
 		return status;
-	kept.is_force_deleted = !pod;
 	shk_alloc_note_factors(shk_past_policy(&pass->policies, row->seq), &pass->scratch, &kept);
-	alloc = shk_alloc_object_new(&kept);
-	shk_world_alloc(pass->world, alloc);
-	shk_object_unref(&alloc->head);
+	load_row(pass->world, &kept);
 	if (pod)
 		shk_world_alloc_pod(pass->world, &pod->pod);
 	pass->report->kept++;
@@ -288,7 +335,34 @@ static enum shk_status move_charges(struct pass *pass, const struct shk_alloc *r
 	if (i == n)
 		return SHK_OK;
 	status = will_write(pass, err);
-	return status ? status : shk_charges_move(pass->world, pass->env, NULL, err);
+	return status ? status
+		      : shk_charges_move(pass->world, pass->env, NULL, pass->env->now_s, err);
+}
+
+static int compare_handovers(const void *a, const void *b)
+{
+	const struct handover *x = a;
+	const struct handover *y = b;
+
+	return x->finished_s != y->finished_s ? shk_compare(x->finished_s, y->finished_s)
+					      : strcmp(x->uid, y->uid);
+}
+
+/* In the order of the ends, and after adoption, so that a claim has one payer at any time. */
+static enum shk_status hand_over(struct pass *pass, struct shk_error *err)
+{
+	shk_sort(pass->handovers, pass->n_handovers, pass->n_handovers, sizeof *pass->handovers,
+		 compare_handovers);
+	for (size_t i = 0; i < pass->n_handovers; i++) {
+		const struct handover *end = &pass->handovers[i];
+
+		if (will_write(pass, err) ||
+		    shk_charges_end(pass->world, pass->gap_env,
+				    shk_edition_holding(pass->world->next, end->uid), end->reason,
+				    end->finished_s, err))
+			return err->status;
+	}
+	return SHK_OK;
 }
 
 static enum shk_status take_rows(struct pass *pass, struct shk_error *err)
@@ -302,6 +376,8 @@ static enum shk_status take_rows(struct pass *pass, struct shk_error *err)
 	if (!status)
 		status = shk_past_policies_load(&pass->policies, pass->env->ledger, rows, n,
 						&pass->scratch, err);
+	if (!status)
+		pass->handovers = SHK_NEW_ARRAY(&pass->scratch, n, struct handover);
 	for (size_t i = 0; !status && i < n; i++)
 		status = take_row(pass, &rows[i], err);
 	return status ? status : move_charges(pass, rows, n, err);
@@ -330,7 +406,6 @@ enum shk_status shk_reconcile_add(struct shk_world *world, const struct shk_env 
 	if (unit)
 		return shk_error_set(err, SHK_E_LIMIT, "%s of tenant %s is too large to count",
 				     unit, alloc->tenant);
-	alloc->counted_s = env->now_s;
 	status = env->ledger ? shk_ledger_alloc_add(env->ledger, alloc, &alloc->seq, err) : SHK_OK;
 	if (status)
 		return status;
@@ -353,7 +428,9 @@ enum shk_status shk_reconcile_adopt(struct shk_world *world, const struct shk_en
 
 	shk_alloc_adopt(view, &pod->pod, is_new, env->now_s, scratch, &alloc);
 	shk_alloc_set_origin(&alloc, &pod->pod, scratch);
-	status = shk_reconcile_add(world, env, &alloc, err);
+	status = shk_gap_charge_start(env, &pod->pod, &alloc.counted_s, err);
+	if (!status)
+		status = shk_reconcile_add(world, env, &alloc, err);
 	return status ? shk_error_wrap(err, "adopting %s", pod->key) : SHK_OK;
 }
 
@@ -391,13 +468,20 @@ static enum shk_status adopt_one(struct pass *pass, struct shk_pod_object *pod,
 				 struct shk_arena *scratch, struct shk_error *err)
 {
 	enum shk_status status =
-	    shk_reconcile_adopt(pass->world, pass->env, pod, false, scratch, err);
+	    shk_reconcile_adopt(pass->world, pass->gap_env, pod, false, scratch, err);
+	struct shk_alloc alloc;
 
 	if (shk_state_is_refusal(status)) {
 		pass->report->uncounted++;
 		return SHK_OK;
 	}
-	pass->report->adopted += status == SHK_OK;
+	if (status)
+		return status;
+	pass->report->adopted++;
+	alloc = *shk_edition_holding(pass->world->next, pod->pod.uid);
+	status = review_closure(pass, pod, &alloc, err);
+	if (!status && alloc.closed_s > 0)
+		shk_world_alloc_charge(pass->world, &alloc);
 	return status;
 }
 
@@ -418,6 +502,24 @@ static enum shk_status adopt_all(struct pass *pass, struct shk_error *err)
 	}
 	shk_arena_fini(&scratch);
 	return status;
+}
+
+static enum shk_status record_finished(struct pass *pass, struct shk_error *err)
+{
+	const struct shk_edition *edition = pass->world->next;
+	struct shk_object **all = shk_index_all(&edition->pods, &pass->scratch);
+
+	for (size_t i = 0; i < edition->pods.n; i++) {
+		struct shk_pod_object *pod = (struct shk_pod_object *)all[i];
+
+		if (!shk_gap_has_finished(pass->gap_env, &edition->view, &pod->pod) ||
+		    shk_edition_alloc(edition, pod->pod.uid))
+			continue;
+		if (will_write(pass, err) ||
+		    shk_gap_record_finished(pass->world, pass->gap_env, pod, err))
+			return err->status;
+	}
+	return SHK_OK;
 }
 
 static enum shk_status find_classes(struct pass *pass, struct shk_error *err)
@@ -444,13 +546,20 @@ enum shk_status shk_reconcile_allocs(struct shk_world *world, const struct shk_e
 				     const struct shk_live *live,
 				     struct shk_reconcile_report *report, struct shk_error *err)
 {
-	struct pass pass = {.world = world, .env = env, .report = report, .live = live};
+	struct shk_env present = *env;
+	struct pass pass = {
+	    .world = world, .env = &present, .gap_env = env, .report = report, .live = live};
 	enum shk_status status;
 
+	present.is_in_gap = env->is_in_gap && !env->is_caught_up;
 	shk_arena_init(&pass.scratch, 0);
 	status = take_rows(&pass, err);
 	if (!status)
+		status = record_finished(&pass, err);
+	if (!status)
 		status = adopt_all(&pass, err);
+	if (!status)
+		status = hand_over(&pass, err);
 	if (!status)
 		status = shk_reassign_all(world, pass.env, prepare_move, &pass, err);
 	if (!status) {
@@ -469,4 +578,18 @@ enum shk_status shk_reconcile_allocs(struct shk_world *world, const struct shk_e
 		status = shk_history_load(world, env, err);
 	shk_arena_fini(&pass.scratch);
 	return status;
+}
+
+void shk_reconcile_log(const struct shk_reconcile_report *report)
+{
+	char numbers[4][24];
+
+	(void)snprintf(numbers[0], sizeof numbers[0], "%zu", report->kept);
+	(void)snprintf(numbers[1], sizeof numbers[1], "%zu", report->ended);
+	(void)snprintf(numbers[2], sizeof numbers[2], "%zu", report->adopted);
+	(void)snprintf(numbers[3], sizeof numbers[3], "%zu", report->uncounted);
+	shk_log(report->uncounted > 0 ? SHK_LOG_WARN : SHK_LOG_INFO,
+		"ledger reconciled with the cluster", "#allocations_kept", numbers[0],
+		"#allocations_ended", numbers[1], "#pods_adopted", numbers[2], "#pods_uncounted",
+		numbers[3], NULL);
 }

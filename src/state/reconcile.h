@@ -22,6 +22,8 @@ enum shk_status shk_reconcile_allocs(struct shk_world *world, const struct shk_e
 				     struct shk_reconcile_report *report,
 				     struct shk_error *err) SHK_MUST_CHECK;
 
+void shk_reconcile_log(const struct shk_reconcile_report *report);
+
 /* Placed pods that hold GPUs without an allocation, oldest first; the list is in arena. */
 struct shk_pod_object **shk_reconcile_strangers(const struct shk_edition *edition,
 						struct shk_arena *arena, size_t *ret_n);
@@ -35,8 +37,8 @@ bool shk_reconcile_agrees(const struct shk_edition *edition, const struct shk_al
 bool shk_reconcile_was_given(const struct shk_edition *edition, const struct shk_alloc *row,
 			     const struct shk_pod *pod);
 
-/* A new allocation, into the ledger (a transaction is open) and the world; fills in seq and
- * counted. LIMIT when the books couldn't count it. */
+/* A new allocation, into the ledger (a transaction is open) and the world; fills in seq.
+ * LIMIT when the books couldn't count it. */
 enum shk_status shk_reconcile_add(struct shk_world *world, const struct shk_env *env,
 				  struct shk_alloc *alloc, struct shk_error *err) SHK_MUST_CHECK;
 

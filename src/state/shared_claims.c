@@ -1,5 +1,6 @@
 #include "shared_claims.h"
 
+#include "gaps.h"
 #include "shikiri/core/shared_claims.h"
 #include "shikiri/mirror/history.h"
 
@@ -23,16 +24,23 @@ static const struct shk_alloc **allocs_on(struct shk_world *world, const char *n
 	return allocs;
 }
 
-enum shk_status shk_charges_store(const struct shk_env *env, struct shk_alloc *alloc,
+static enum shk_status store_from(const struct shk_env *env, struct shk_alloc *alloc, int64_t at_s,
 				  struct shk_error *err)
 {
-	alloc->counted_s = env->now_s;
+	alloc->counted_s = shk_gap_charge_end_s(env, alloc, at_s);
 	if (!env->ledger)
 		return SHK_OK;
 	/* Restating the class records the usage so far, at the old charge. */
-	if (shk_ledger_alloc_class(env->ledger, alloc->uid, alloc->quota_class, err))
+	if (shk_ledger_alloc_class(env->ledger, alloc->uid, alloc->quota_class, alloc->counted_s,
+				   err))
 		return err->status;
 	return shk_ledger_alloc_amend(env->ledger, alloc, err);
+}
+
+enum shk_status shk_charges_store(const struct shk_env *env, struct shk_alloc *alloc,
+				  struct shk_error *err)
+{
+	return store_from(env, alloc, 0, err);
 }
 
 enum shk_status shk_charges_replace(struct shk_world *world, const struct shk_env *env,
@@ -46,7 +54,7 @@ enum shk_status shk_charges_replace(struct shk_world *world, const struct shk_en
 }
 
 enum shk_status shk_charges_move(struct shk_world *world, const struct shk_env *env,
-				 const char *node, struct shk_error *err)
+				 const char *node, int64_t at_s, struct shk_error *err)
 {
 	const struct shk_claims_payment *payments;
 	const struct shk_alloc **allocs;
@@ -58,27 +66,39 @@ enum shk_status shk_charges_move(struct shk_world *world, const struct shk_env *
 	allocs = allocs_on(world, node, &scratch, &n);
 	payments = shk_claims_assign_oldest(allocs, n, &scratch);
 	for (size_t i = 0; i < n && !status; i++) {
-		if (payments[i].alloc != allocs[i])
-			status = shk_charges_replace(world, env, *payments[i].alloc, err);
+		struct shk_alloc alloc = *payments[i].alloc;
+
+		if (payments[i].alloc == allocs[i])
+			continue;
+		status = store_from(env, &alloc, at_s, err);
+		if (!status)
+			shk_world_alloc_charge(world, &alloc);
 	}
 	shk_arena_fini(&scratch);
 	return status;
 }
 
-enum shk_status shk_charges_end(struct shk_step *step, const struct shk_alloc *alloc,
-				enum shk_end_reason reason, struct shk_error *err)
+enum shk_status shk_charges_end(struct shk_world *world, const struct shk_env *env,
+				const struct shk_alloc *alloc, enum shk_end_reason reason,
+				int64_t finished_s, struct shk_error *err)
 {
-	const char *node = alloc->claims.n > 0 ? shk_arena_strdup(&step->arena, alloc->node) : NULL;
-	enum shk_status status = shk_ledger_alloc_end(step->env->ledger, alloc->uid, reason, err);
+	int64_t end_s = shk_gap_charge_end_s(env, alloc, finished_s);
+	struct shk_arena scratch = {0};
+	const char *node;
+	enum shk_status status = shk_ledger_alloc_end(env->ledger, alloc->uid, reason, end_s, err);
 
 	if (status)
 		return status;
+	node = alloc->claims.n > 0 ? shk_arena_strdup(&scratch, alloc->node) : NULL;
 	if (reason != SHK_END_VOIDED) {
-		const struct shk_ended_pod pod =
-		    shk_ended_pod_of(alloc, reason, step->env->now_s, &step->arena);
+		const struct shk_ended_pod pod = shk_ended_pod_of(alloc, reason, end_s, &scratch);
 
-		shk_world_pod_ended(&step->world, &pod, step->env->now_s);
+		shk_world_pod_ended(world, &pod, env->now_s);
 	}
-	(void)shk_world_alloc_end(&step->world, alloc->uid); /* it was there a moment ago */
-	return node ? shk_charges_move(&step->world, step->env, node, err) : SHK_OK;
+	/* It was there a moment ago. A voided allocation is not billed, so it spends no budget. */
+	(void)shk_world_alloc_end(world, alloc->uid, reason == SHK_END_VOIDED ? 0 : end_s);
+	if (node)
+		status = shk_charges_move(world, env, node, end_s, err);
+	shk_arena_fini(&scratch);
+	return status;
 }

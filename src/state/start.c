@@ -250,6 +250,7 @@ enum shk_status shk_state_start(const struct shk_start *start, struct shk_ledger
 	const struct shk_env env = {
 	    .ledger = ledger,
 	    .now_s = shk_clock_wall_s(),
+	    .is_in_gap = !start->cluster,
 	    .uuid = shk_uuid,
 	    .commit = shk_ledger_commit,
 	};

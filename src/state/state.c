@@ -5,6 +5,8 @@
 #include "classes.h"
 #include "commands.h"
 #include "devices.h"
+#include "gap_tracker.h"
+#include "gaps.h"
 #include "reassign.h"
 #include "reconcile.h"
 #include "shikiri/base/failpoint.h"
@@ -172,11 +174,15 @@ static enum shk_status run_batch(struct shk_state *state, const struct shk_env *
 		shk_world_not_ready(&step.world, shk_live_cause(state->live));
 	status = run_all(&step, batch->commands, batch->n, &at, &err);
 	if (!status)
+		status = shk_closures_settle(&step, &err);
+	if (!status)
 		status = shk_reassign_settle(&step, &err);
 	if (!status) {
 		shk_world_review_losses(&step.world);
 		status = shk_classes_settle(&step, &err);
 	}
+	if (!status)
+		status = shk_gap_note_step(&step, &err);
 	if (!status && step.writing) {
 		shk_failpoint("before-commit");
 		status = env->commit(env->ledger, &err);

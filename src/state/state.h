@@ -25,6 +25,8 @@ struct shk_env {
 	int64_t now_s;
 	int64_t now_ms;     /* boot clock */
 	const char *paused; /* why GPU pods are refused although the view is ready, or NULL */
+	bool is_in_gap;     /* the ledger may lack events since its last note: see gaps.h */
+	bool is_caught_up;  /* the watch of a live cluster's pods is up to date */
 	void (*uuid)(char ret_text[37]);
 	/* shk_ledger_commit, or what a test puts in its place. */
 	enum shk_status (*commit)(struct shk_ledger *ledger, struct shk_error *err);

@@ -140,12 +140,11 @@ enum shk_status shk_step_audit(struct shk_step *step, const struct shk_command *
 
 /* --- allocations of a live cluster ---------------------------------------------------------- */
 
-/* false: it can't be written now, and is owed. */
-static bool can_write(struct shk_step *step)
+bool shk_step_can_write(struct shk_step *step)
 {
 	bool can = !step->state->ledger_down && !step->writes_nothing;
 
-	if (!can)
+	if (!can && step->live)
 		step->live->owes = true;
 	return can;
 }
@@ -155,7 +154,7 @@ enum shk_status shk_step_alloc_move(struct shk_step *step, const struct shk_allo
 {
 	enum shk_status status;
 
-	if (!can_write(step))
+	if (!shk_step_can_write(step))
 		return SHK_OK;
 	status = shk_step_write(step, err);
 	if (!status)
@@ -168,14 +167,22 @@ enum shk_status shk_step_alloc_move(struct shk_step *step, const struct shk_allo
 enum shk_status shk_step_alloc_end(struct shk_step *step, const struct shk_alloc *alloc,
 				   enum shk_end_reason reason, struct shk_error *err)
 {
+	return shk_step_alloc_finish(step, alloc, reason, 0, err);
+}
+
+enum shk_status shk_step_alloc_finish(struct shk_step *step, const struct shk_alloc *alloc,
+				      enum shk_end_reason reason, int64_t finished_s,
+				      struct shk_error *err)
+{
 	enum shk_status status;
 
-	if (!can_write(step)) {
-		shk_live_owe_end(step->live, alloc->uid);
+	if (!shk_step_can_write(step)) {
+		shk_live_owe_end(step->live, alloc->uid, finished_s);
 		return SHK_OK;
 	}
 	status = shk_step_write(step, err);
-	return status ? status : shk_charges_end(step, alloc, reason, err);
+	return status ? status
+		      : shk_charges_end(&step->world, step->env, alloc, reason, finished_s, err);
 }
 
 static const char *describe(struct shk_step *step, const struct shk_alloc *alloc)
@@ -237,7 +244,7 @@ enum shk_status shk_step_adopt(struct shk_step *step, struct shk_pod_object *pod
 	bool is_new = pod->pod.phase == SHK_PHASE_PENDING;
 	enum shk_status status;
 
-	if (!can_write(step))
+	if (!shk_step_can_write(step))
 		return SHK_OK;
 	status = shk_step_write(step, err);
 	if (!status)

@@ -46,12 +46,18 @@ int64_t shk_step_timeout_ms(const struct shk_step *step);
  * What can't be written now is owed: the ledger is brought together with the cluster again as
  * soon as it can be written. */
 
+/* false: it can't be written now, and is owed. */
+bool shk_step_can_write(struct shk_step *step);
 enum shk_status shk_step_alloc_move(struct shk_step *step, const struct shk_alloc *alloc,
 				    enum shk_alloc_state state,
 				    struct shk_error *err) SHK_MUST_CHECK;
 enum shk_status shk_step_alloc_end(struct shk_step *step, const struct shk_alloc *alloc,
 				   enum shk_end_reason reason,
 				   struct shk_error *err) SHK_MUST_CHECK;
+/* The same for a pod whose status says when it finished. */
+enum shk_status shk_step_alloc_finish(struct shk_step *step, const struct shk_alloc *alloc,
+				      enum shk_end_reason reason, int64_t finished_s,
+				      struct shk_error *err) SHK_MUST_CHECK;
 void shk_step_note_borrowing(struct shk_step *step, const struct shk_alloc *alloc);
 /* The pod is bound as its row says: reserved or unknown becomes bound. */
 enum shk_status shk_step_confirm(struct shk_step *step, const struct shk_alloc *alloc,

@@ -6,6 +6,7 @@
 #include "mig_offers.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/subtenants.h"
+#include "shikiri/ledger/gaps.h"
 #include "waste.h"
 
 #define FREED_BYTES ((size_t)2 << 20)
@@ -153,12 +154,16 @@ static void add_to_row(struct shk_usage *usage, struct shk_usage_row *row, const
 static void note_unpriced(struct shk_usage *usage, const struct shk_ledger_account *account)
 {
 	const char *model = account->model;
+	uint32_t is_unpriced = 1;
+	bool is_noted = shk_map_find(&usage->noted_models, model, &is_unpriced);
 
-	if (!*model || shk_map_find(&usage->noted_models, model, NULL) ||
-	    !is_asked_for(&usage->query, account->tenant, account->namespace_))
+	if (!is_unpriced || !is_asked_for(&usage->query, account->tenant, account->namespace_))
+		return;
+	shk_hours_join(&usage->unpriced_hours, &account->unpriced);
+	if (!*model || is_noted)
 		return;
 	model = shk_arena_strdup(usage->arena, model);
-	(void)shk_map_add(&usage->noted_models, model, 0);
+	(void)shk_map_add(&usage->noted_models, model, 1);
 	usage->unpriced = shk_arena_grow(usage->arena, usage->unpriced, usage->n_unpriced,
 					 &usage->cap_unpriced, sizeof *usage->unpriced);
 	usage->unpriced[usage->n_unpriced++] = model;
@@ -191,6 +196,15 @@ static const char *day_of(struct shk_usage *usage, int64_t at_s)
 	return text;
 }
 
+static void extend_span(struct shk_usage_row *row, struct shk_period period)
+{
+	if (row->charged_s == 0 || period.from_s < row->span.from_s)
+		row->span.from_s = period.from_s;
+	if (period.to_s > row->span.to_s)
+		row->span.to_s = period.to_s;
+	row->charged_s += period.to_s - period.from_s;
+}
+
 /* Adds what the item used on the day on which its period begins. */
 static void add_to_its_row(struct shk_usage *usage, const struct shk_ledger_item *item,
 			   const struct shk_hours *used)
@@ -208,9 +222,14 @@ static void add_to_its_row(struct shk_usage *usage, const struct shk_ledger_item
 	    [SHK_USAGE_POD] = item->pod,
 	    [SHK_USAGE_DAY] = day_of(usage, item->period.from_s),
 	};
+	struct shk_usage_row *row;
 
-	if (!is_empty(used))
-		add_to_row(usage, open_row(usage, keys), account->held_by, used);
+	if (is_empty(used))
+		return;
+	row = open_row(usage, keys);
+	add_to_row(usage, row, account->held_by, used);
+	if (usage->query.by[SHK_USAGE_POD] && item->pod && !account->held_by)
+		extend_span(row, item->period);
 }
 
 void shk_usage_add(struct shk_usage *usage, const struct shk_ledger_account *account)
@@ -221,7 +240,8 @@ void shk_usage_add(struct shk_usage *usage, const struct shk_ledger_account *acc
 	if (!shk_usage_is_itemized(usage))
 		add_to_its_row(usage, &(struct shk_ledger_item){.account = account}, account->used);
 	add_to_row(usage, &usage->total, account->held_by, account->used);
-	if (!account->held_by && is_zero(&account->used[SHK_UNIT_COST_PER_HOUR]))
+	if (!account->held_by &&
+	    (!is_zero(&account->unpriced) || is_zero(&account->used[SHK_UNIT_COST_PER_HOUR])))
 		note_unpriced(usage, account);
 	if (shk_policy_is_example_rate(&usage->prices, account->model, account->least_rate) ||
 	    shk_policy_is_example_rate(&usage->prices, account->model, account->most_rate))
@@ -239,8 +259,8 @@ void shk_usage_add_item(void *context, const struct shk_ledger_item *item)
 		add_to_its_row(usage, item, item->compacted);
 		return;
 	}
-	while (rest.period.from_s < rest.period.to_s) {
-		int64_t seconds = rest.period.to_s - rest.period.from_s;
+	while (rest.period.from_s < item->period.to_s) {
+		int64_t seconds = item->period.to_s - rest.period.from_s;
 		int64_t to_midnight_s = SHK_DAY_S - rest.period.from_s % SHK_DAY_S;
 		struct shk_hours used[SHK_UNIT_COUNT] = {{0, 0}};
 
@@ -248,6 +268,7 @@ void shk_usage_add_item(void *context, const struct shk_ledger_item *item)
 			seconds = to_midnight_s;
 		for (int unit = 0; unit < SHK_UNIT_COUNT; unit++)
 			shk_hours_add(&used[unit], item->parts[unit], seconds);
+		rest.period.to_s = rest.period.from_s + seconds;
 		add_to_its_row(usage, &rest, used);
 		rest.period.from_s += seconds;
 	}
@@ -301,8 +322,9 @@ static void add_activity(void *context, const struct shk_activity *activity)
 static void add_alloc(struct shk_usage *usage, const struct shk_alloc *alloc, int64_t now_s)
 {
 	const struct shk_period *period = &usage->query.period;
-	int64_t seconds = shk_period_share(period, alloc->counted_s, now_s);
-	int64_t to_s = now_s < period->to_s ? now_s : period->to_s;
+	int64_t until_s = shk_alloc_charged_until_s(alloc, now_s);
+	int64_t seconds = shk_period_share(period, alloc->counted_s, until_s);
+	int64_t to_s = until_s < period->to_s ? until_s : period->to_s;
 	struct shk_ledger_account account = {
 	    .tenant = alloc->tenant,
 	    .namespace_ = alloc->namespace_,
@@ -324,12 +346,14 @@ static void add_alloc(struct shk_usage *usage, const struct shk_alloc *alloc, in
 	if (item.parts[SHK_UNIT_GPU_EQUIVALENTS] > 0)
 		account.least_rate = (double)item.parts[SHK_UNIT_COST_PER_HOUR] /
 				     (double)item.parts[SHK_UNIT_GPU_EQUIVALENTS];
+	if (!alloc->charge.known[SHK_UNIT_COST_PER_HOUR])
+		account.unpriced = account.used[SHK_UNIT_GPU_EQUIVALENTS];
 	shk_usage_add(usage, &account);
 	if (shk_usage_is_itemized(usage))
 		shk_usage_add_item(usage, &item);
 	/* Also in its first second, when it has used nothing yet. */
-	if (!alloc->charge.known[SHK_UNIT_COST_PER_HOUR] && period->from_s <= now_s &&
-	    now_s <= period->to_s)
+	if (!alloc->charge.known[SHK_UNIT_COST_PER_HOUR] && is_empty(account.used) &&
+	    period->from_s <= until_s && until_s <= period->to_s)
 		note_unpriced(usage, &account);
 }
 
@@ -351,6 +375,7 @@ void shk_usage_live(struct shk_usage *usage, const struct shk_edition *edition, 
 	const struct shk_alloc *const *allocs = shk_edition_holdings(edition, usage->arena, &n);
 
 	usage->seq = edition->view.ledger_seq;
+	usage->live_s = edition->is_live ? now_s : 0;
 	if (usage->query.is_waste)
 		usage->mig_offers = shk_mig_offers_new(&edition->view, usage->arena);
 	usage->prices.prices = copy_micros(policy->prices, policy->n_prices, usage->arena);
@@ -366,4 +391,29 @@ void shk_usage_live(struct shk_usage *usage, const struct shk_edition *edition, 
 		if (shk_alloc_is_confirmed(allocs[i]))
 			add_alloc(usage, allocs[i], now_s);
 	}
+}
+
+/* --- gaps ------------------------------------------------------------------------------------- */
+
+static void add_gap(void *context, struct shk_period gap)
+{
+	struct shk_usage *usage = context;
+
+	usage->gaps =
+	    shk_arena_grow(usage->arena, usage->gaps, usage->n_gaps, &usage->cap_gaps, sizeof gap);
+	usage->gaps[usage->n_gaps++] = gap;
+}
+
+enum shk_status shk_usage_read_gaps(struct shk_usage *usage, struct shk_ledger *ledger,
+				    struct shk_error *err)
+{
+	const struct shk_period ongoing = {shk_ledger_seen_s(ledger), usage->live_s};
+	enum shk_status status =
+	    shk_ledger_gaps_visit(ledger, usage->query.period, add_gap, usage, err);
+
+	if (ongoing.from_s > 0 && ongoing.to_s - ongoing.from_s > SHK_LONG_GAP_S &&
+	    shk_period_share(&usage->query.period, ongoing.from_s, ongoing.to_s) > 0)
+		add_gap(usage, ongoing);
+	usage->ledger_began_s = shk_ledger_began_s(ledger);
+	return status;
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "shikiri/base/sort.h"
+#include "shikiri/base/units.h"
 
 static const char *const key_names[] = {
 #define X(symbol, name) name,
@@ -59,6 +60,21 @@ static void write_sum(struct shk_json *json, const char *key, const struct shk_h
 	shk_json_string(json, key, shk_hours_print_item(running, sum, text, sizeof text));
 }
 
+/* The rate is the mean over the charged seconds, because a price can change. */
+static void write_span(struct shk_json *json, const struct shk_usage_row *row)
+{
+	const struct shk_hours *cost = &row->used[SHK_UNIT_COST_PER_HOUR];
+	int64_t rest = (cost->units % row->charged_s * SHK_PARTS + cost->rest) / row->charged_s;
+	struct shk_hours hourly = {0, 0};
+	char text[32];
+
+	shk_hours_add(&hourly, 3600 * SHK_PARTS, cost->units / row->charged_s);
+	shk_hours_add(&hourly, rest, 3600);
+	shk_json_time(json, "start", row->span.from_s);
+	shk_json_time(json, "end", row->span.to_s);
+	shk_json_string(json, "costPerHour", shk_hours_print(&hourly, text, sizeof text));
+}
+
 /* running holds the sums of the earlier rows with which this one must add up. */
 static void write_row(struct shk_json *json, const char *key, const struct shk_usage_row *row,
 		      struct shk_usage_row *running)
@@ -89,6 +105,8 @@ static void write_row(struct shk_json *json, const char *key, const struct shk_u
 		shk_json_string(json, wait->code,
 				shk_hours_print(&wait->waited, text, sizeof text));
 	shk_json_object_end(json);
+	if (row->charged_s > 0)
+		write_span(json, row);
 	shk_json_object_end(json);
 }
 
@@ -106,6 +124,7 @@ static void write_item(struct shk_usage *usage, const struct shk_usage_row *row)
 static void write_caveats(struct shk_usage *usage)
 {
 	struct shk_json *json = &usage->json;
+	char text[32];
 
 	shk_sort(usage->unpriced, usage->n_unpriced, usage->n_unpriced, sizeof *usage->unpriced,
 		 shk_str_compare);
@@ -113,6 +132,8 @@ static void write_caveats(struct shk_usage *usage)
 	for (size_t i = 0; i < usage->n_unpriced; i++)
 		shk_json_string(json, NULL, usage->unpriced[i]);
 	shk_json_array_end(json);
+	shk_json_string(json, "unpricedGpuHours",
+			shk_hours_print(&usage->unpriced_hours, text, sizeof text));
 	shk_json_bool(json, "examplePrices", usage->has_example_prices);
 	shk_json_array(json, "unrecorded");
 	for (int i = 0; i < SHK_USAGE_KEY_COUNT; i++) {
@@ -122,6 +143,22 @@ static void write_caveats(struct shk_usage *usage)
 	if (usage->lacks_pending)
 		shk_json_string(json, NULL, "pendingHours");
 	shk_json_array_end(json);
+}
+
+static void write_gaps(struct shk_usage *usage)
+{
+	struct shk_json *json = &usage->json;
+
+	shk_json_array(json, "gaps");
+	for (size_t i = 0; i < usage->n_gaps; i++) {
+		shk_json_object(json, NULL);
+		shk_json_time(json, "from", usage->gaps[i].from_s);
+		shk_json_time(json, "to", usage->gaps[i].to_s);
+		shk_json_object_end(json);
+	}
+	shk_json_array_end(json);
+	if (usage->ledger_began_s > usage->query.period.from_s)
+		shk_json_time(json, "ledgerBegan", usage->ledger_began_s);
 }
 
 bool shk_usage_write(struct shk_usage *usage, size_t max, struct shk_buf *out)
@@ -142,6 +179,7 @@ bool shk_usage_write(struct shk_usage *usage, size_t max, struct shk_buf *out)
 	shk_json_array_end(json);
 	write_row(json, "total", &usage->total, &(struct shk_usage_row){.waits = NULL});
 	write_caveats(usage);
+	write_gaps(usage);
 	shk_json_object_end(json);
 	return false;
 }

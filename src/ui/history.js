@@ -7,7 +7,7 @@ import { fleet, groupBy } from "./fleet.js";
 import { grid } from "./grid.js";
 import { choice, figure, known, tenantChoice } from "./parts.js";
 import { use } from "./store.js";
-import { amount, code, model, sentence } from "./words.js";
+import { amount, code, model, moment, sentence } from "./words.js";
 
 export const title = "History";
 
@@ -139,18 +139,27 @@ function save(by, period, { items, from, to, examplePrices }) {
     ...items.map((item) => [from, to, ...fields.map((field) => item[field] ?? ""), String(examplePrices)])]);
 }
 
-const notes = ({ examplePrices, unpricedModels, unrecorded }) => [
+const warnings = ({ ledgerBegan, gaps, unpricedModels, unpricedGpuHours }) => [
+  ledgerBegan && h("p", {}, h("strong", {}, "Incomplete period:"),
+    ` the ledger began on ${moment(ledgerBegan)}, and has no earlier usage.`),
+  gaps.length > 0 && h("p", {}, h("strong", {}, "Not recorded:"),
+    ` ${gaps.map(({ from, to }) => `${moment(from)} to ${moment(to)}`).join("; ")}.` +
+    " Pods that were deleted in that time may lack hours."),
+  (unpricedModels.length > 0 || Number(unpricedGpuHours) > 0) && h("p", {}, h("strong", {}, "No price:"),
+    ` the cost omits ${amount(unpricedGpuHours)} GPU hours` +
+    ` of ${unpricedModels.join(", ") || "an unknown model"}.`),
+];
+
+const notes = ({ examplePrices, unrecorded }) => [
   examplePrices && h("p", {}, h("strong", {}, "Example prices:"),
     " the cost uses shikiri's built-in example prices. Set your own in the policy " +
     "(chart value policy.units.pricesPerHour)."),
-  unpricedModels.length > 0 &&
-    h("p", {}, `The cost omits GPUs without a price: ${unpricedModels.join(", ")}.`),
   unrecorded.length > 0 && h("p", {}, `Older records of this period lack: ${unrecorded.join(", ")}.`),
 ];
 
 function show({ by, period, until }, report, points, context) {
   const { total } = report;
-  if (report.items.length === 0) return h("p", {}, "No GPU usage in this period.");
+  if (report.items.length === 0) return [h("p", {}, "No GPU usage in this period."), warnings(report)];
   const borrowed = points.filter((point) => point.class === "borrowed")
     .reduce((sum, point) => sum + Number(point.gpuEquivalentHours), 0);
   const capacity = useCapacity(context);
@@ -162,6 +171,7 @@ function show({ by, period, until }, report, points, context) {
       figure("GPU hours", amount(total.gpuEquivalentHours), `${amount(borrowed)} of them borrowed`),
       figure("Cost", money(total.cost), report.examplePrices ? "at example prices" : "at the prices of the time"),
       figure("Hours Pending", amount(total.pendingHours), "from creation to bind, summed over pods")),
+    warnings(report),
     h("div", { class: "panel" },
       h("div", { class: "head" },
         h("h2", {}, `GPUs in use, ${period.step === DAY ? "daily" : "hourly"} average (UTC)`),

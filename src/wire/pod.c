@@ -215,6 +215,29 @@ static const struct field device_claim_fields[] = {
 
 static const struct shape device_claim_shape = {SHAPE_FIELDS(device_claim_fields)};
 
+/* Only bills use it, so a malformed time does not make the pod unreadable. */
+static enum shk_status read_finish(const struct spot *spot, const struct field *field,
+				   const json_t *value, void *target)
+{
+	int64_t *finished_s = field_at(field, target);
+
+	(void)spot;
+	*finished_s = time_or_zero(value);
+	return SHK_OK;
+}
+
+static const struct field terminated_fields[] = {
+    {.key = "finishedAt", .read = read_finish, .offset = offsetof(struct size_draft, finished_s)},
+};
+
+static const struct shape terminated_shape = {SHAPE_FIELDS(terminated_fields)};
+
+static const struct field container_state_fields[] = {
+    {.key = "terminated", .read = read_object, .rule = &terminated_shape},
+};
+
+static const struct shape container_state_shape = {SHAPE_FIELDS(container_state_fields)};
+
 static const struct field container_status_fields[] = {
     {.key = "name",
      .read = read_text,
@@ -227,6 +250,7 @@ static const struct field container_status_fields[] = {
     {.key = "allocatedResources",
      .read = read_members,
      .offset = offsetof(struct size_draft, allocated)},
+    {.key = "state", .read = read_object, .rule = &container_state_shape},
 };
 
 static const struct shape container_status_shape = {SHAPE_FIELDS(container_status_fields),
@@ -420,6 +444,21 @@ static void fill_gates(const struct spec_draft *spec, struct shk_pod *pod)
 		pod->gate = SHK_QUOTA_GATE;
 }
 
+static int64_t last_finish_s(const struct status_draft *status)
+{
+	int64_t last_s = 0;
+
+	for (size_t i = 0; i < status->n_containers + status->n_init_containers; i++) {
+		const struct size_draft *container =
+		    i < status->n_containers ? &status->containers[i]
+					     : &status->init_containers[i - status->n_containers];
+
+		if (container->finished_s > last_s)
+			last_s = container->finished_s;
+	}
+	return last_s;
+}
+
 static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, struct shk_pod *pod)
 {
 	const struct spec_draft *spec = &draft->spec;
@@ -448,6 +487,7 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 	    .accept_shared = shk_str_equals(draft->meta.accept_shared, "true"),
 	    .nominated_node = not_empty(draft->status.nominated_node),
 	    .started_s = draft->status.started_s,
+	    .finished_s = last_finish_s(&draft->status),
 	    .never_preempts = shk_str_equals(spec->preemption_policy, "Never"),
 	    .restarts_always = shk_str_equals(spec->restart_policy, "Always"),
 	};

@@ -68,6 +68,7 @@ struct size_draft {
 	const char *name;
 	struct resources_draft resources;
 	const json_t *allocated;
+	int64_t finished_s; /* of a container that has terminated */
 };
 
 struct status_draft {

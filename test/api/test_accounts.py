@@ -31,7 +31,8 @@ def busy(tmp_path_factory):
 
 def test_live_pods_count(busy):
     answer = usage(busy)
-    assert set(answer) == {"from", "to", "items", "total", "unpricedModels", "examplePrices", "unrecorded"}
+    assert set(answer) == {"from", "to", "items", "total", "unpricedModels", "examplePrices", "unrecorded",
+                           "unpricedGpuHours", "gaps", "ledgerBegan"}
     assert set(answer["total"]) == SUMS
     assert [item["tenant"] for item in answer["items"]] == ["nlp", "vision"]
     assert float(answer["items"][1]["gpuEquivalentHours"]) >= 6 * 3 / 3600 - 0.0006

@@ -1,5 +1,6 @@
 """Ledgers written by each release open with all their data. released_ledgers.py records them."""
 import contextlib
+import gzip
 import json
 import shutil
 import sqlite3
@@ -72,6 +73,8 @@ def assert_whole(serve, ledger, served):
         assert "GpuCordoned" in json.dumps(get(daemon, "/nodes/gpu-mps"))
         # Ended: 2.5 GPUs for 2 hours. Running for 4 hours: 3 + 4/7 + 2/4 GPUs, and 1.
         assert hours(daemon, "namespace") == {"vision-serve": "5", "vision-train": "16.286", "nlp": "4"}
+        report = get(daemon, f"/usage?from={DAY}")
+        assert (report["gaps"], report["ledgerBegan"]) == ([], f"{DAY}T08:00:00Z")
         unrecorded = get(daemon, f"/usage?from={DAY}&by=pod,workload")["unrecorded"]
         if served.get("hasPods"):
             assert hours(daemon, "pod")["done-cards"] == hours(daemon, "workload")["Pod/done-cards"] == "4"
@@ -184,3 +187,14 @@ def test_a_clock_far_ahead_compacts_nothing(serve, tmp_path):
     daemon = serve(tmp_path / "stopped.db")
     assert daemon.admin.post(f"{API}/nodes/gpu-cards:cordon-gpu").status == 200  # compaction follows a batch
     assert get(daemon, "/ledger/verify")["firstSeq"] == 1
+
+
+def test_daily_totals_of_schema_10_are_kept(serve, tmp_path):
+    """03817f36 compacted two pods that ran for ten hours, one at the price 3600 and one without a price."""
+    ledger = tmp_path / "compacted.db"
+    ledger.write_bytes(gzip.decompress((FIXTURES / "03817f36-compacted.db.gz").read_bytes()))
+    daemon = serve(ledger)
+    assert get(daemon, "/ledger/verify")["findings"] == []
+    report = get(daemon, "/usage?from=2026-03-01&to=2026-04-01&tenant=red&by=pod")
+    assert [(row["pod"], row["gpuEquivalentHours"], row["cost"]) for row in report["items"]] == [("", "20", "36000")]
+    assert (report["unpricedGpuHours"], report["ledgerBegan"]) == ("10", "2026-03-02T00:00:00Z")

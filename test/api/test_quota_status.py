@@ -74,7 +74,7 @@ def test_empty_unit_is_refused(daemon):
 def test_usage_names_unpriced_models(make_daemon):
     daemon = make_daemon([shapes.cards("n1", product="Tesla-T4"), shapes.cards("n2"),
                           running("a", {GPU: 1}, "n1"), running("b", {GPU: 1}, "n2")])
-    assert "pricesPerHour: Tesla-T4\n" in cli(daemon, "usage").err
+    assert "pricesPerHour: Tesla-T4" in cli(daemon, "usage").err
     assert "Tesla-T4" not in cli(daemon, "usage", "--month", "2020-01").err
 
 

@@ -66,7 +66,7 @@ static void live_and_end(struct shk_ledger *ledger, int i, int64_t now_s)
 	(void)snprintf(names[2], sizeof names[2], "tenant-%d", i % 20);
 	(void)snprintf(names[3], sizeof names[3], "Job/training-run-%08x", hash);
 	check(shk_ledger_alloc_add(ledger, &alloc, &alloc.seq, &err), &err);
-	check(shk_ledger_alloc_end(ledger, alloc.uid, SHK_END_COMPLETED, &err), &err);
+	check(shk_ledger_alloc_end(ledger, alloc.uid, SHK_END_COMPLETED, now_s, &err), &err);
 }
 
 static void fill(struct shk_ledger *ledger)

@@ -113,7 +113,7 @@ static void record_pod(struct shk_ledger *ledger, int i)
 	check(shk_ledger_alloc_move(ledger, pod.uid, SHK_ALLOC_BOUND, &err), &err);
 	if (i % 50 == 49)
 		check(shk_ledger_audit(ledger, &eviction, &err), &err);
-	check(shk_ledger_alloc_end(ledger, pod.uid, SHK_END_COMPLETED, &err), &err);
+	check(shk_ledger_alloc_end(ledger, pod.uid, SHK_END_COMPLETED, ledger->now_s, &err), &err);
 	record_activity(ledger, &pod.alloc, i);
 }
 

@@ -43,7 +43,7 @@ static void live_and_end(struct shk_ledger *ledger, int i, int64_t now_s)
 
 	(void)snprintf(uid, sizeof uid, "old-%d", i);
 	check(shk_ledger_alloc_add(ledger, &alloc, &alloc.seq, &err), &err);
-	check(shk_ledger_alloc_end(ledger, uid, SHK_END_COMPLETED, &err), &err);
+	check(shk_ledger_alloc_end(ledger, uid, SHK_END_COMPLETED, now_s, &err), &err);
 }
 
 int main(int argc, char **argv)

@@ -69,7 +69,8 @@ void qsim_publish(struct qsim *sim)
 	n = shk_classes_changes(&sim->world, qsim_wall_s(sim), sim->world.next->allocs.n + 1,
 				&arena, &changes);
 	for (size_t i = 0; i < n; i++)
-		shk_world_alloc_class(&sim->world, changes[i].uid, changes[i].quota_class);
+		shk_world_alloc_class(&sim->world, changes[i].uid, changes[i].quota_class,
+				      sim->world.now_s);
 	shk_arena_fini(&arena);
 	shk_edition_unref(sim->edition);
 	sim->edition = shk_world_publish(&sim->world, 0);
@@ -367,7 +368,7 @@ void qsim_end(struct qsim *sim, struct qsim_job *job)
 			qsim_list_remove(pod->node ? &sim->binding : &sim->pending, pod);
 		if (pod->node)
 			pod->node->used -= job->request.devices;
-		(void)shk_world_alloc_end(world, pod->pod.uid); /* if it has one */
+		(void)shk_world_alloc_end(world, pod->pod.uid, world->now_s); /* if it has one */
 		shk_world_pod_gone(world, shk_edition_pod(world->next, pod->pod.uid));
 	}
 	qsim_list_remove(&sim->running, job);

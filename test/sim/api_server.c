@@ -121,6 +121,7 @@ void shk_kube_health(struct shk_kube *kube, struct shk_kube_health *ret_health)
 		struct shk_kube_kind_health *health = &ret_health->kinds[kind];
 
 		health->is_absent = false;
+		health->is_interrupted = false;
 		health->listed = kube->is_listed;
 		health->age_ms = 0;
 		health->relists = 0;

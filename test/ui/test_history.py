@@ -104,3 +104,16 @@ def test_the_whole_cluster_has_a_capacity_line(window, university):
     top = number(page.locator(".ticks span").last.inner_text())
     assert 1 - (line["y"] - plot["y"]) / plot["height"] == pytest.approx(capacity / top, abs=0.02)
     expect(window(university, "history?of=week&tenant=physics").locator(".capacity")).to_have_count(0)
+
+
+@pytest.mark.parametrize("rows", [0, 1])
+def test_a_bill_says_what_it_lacks(window, university, month, rows):
+    report = university.admin.get(f"{harness.API}{month[1]}&by=model").json()
+    report.update(items=report["items"][:rows], ledgerBegan=report["from"], gaps=[{"from": report["from"], "to": report["to"]}],
+                  unpricedModels=["B200"], unpricedGpuHours="80")
+    page = window(university, f"history?of={month[0]}")
+    page.route("**/usage?*by=model", lambda route: route.fulfill(json=report))
+    page.get_by_role("combobox", name="by", exact=True).select_option("model")
+    for text in ("the ledger began on", "Not recorded:", "the cost omits 80 GPU hours of B200"):
+        expect(page.get_by_role("main")).to_contain_text(text)
+    page.unroute("**/usage?*by=model")

@@ -15,6 +15,8 @@ struct shk_hours {
 /* parts and seconds are 0 or more. A sum that would overflow stays at the top. */
 void shk_hours_add(struct shk_hours *sum, int64_t parts, int64_t seconds);
 void shk_hours_join(struct shk_hours *sum, const struct shk_hours *other);
+/* Stops at zero. */
+void shk_hours_subtract(struct shk_hours *sum, const struct shk_hours *other);
 int shk_hours_compare(const struct shk_hours *a, const struct shk_hours *b); /* as of numbers */
 /* In hundredths of whole, cut off: 100 and more only when all of it is used. */
 int64_t shk_hours_percent(const struct shk_hours *used, const struct shk_hours *whole);
@@ -34,6 +36,8 @@ struct shk_period {
 /* So many seconds of from_s..to_s lie in the period. What ran for longer than ten years was counted
  * by a wrong clock: only the last ten are looked at. */
 int64_t shk_period_share(const struct shk_period *period, int64_t from_s, int64_t to_s);
+/* The time itself if it lies in the period, or else the period's nearer end. */
+int64_t shk_period_clamp(struct shk_period period, int64_t at_s);
 /* The calendar month, and the week from Monday on, that a time lies in; UTC. */
 struct shk_period shk_period_month(int64_t at_s);
 struct shk_period shk_period_week(int64_t at_s);

@@ -24,6 +24,8 @@ struct shk_meter {
 /* From now on these parts are in use, and have been since since_s. */
 void shk_meter_start(struct shk_meter *meter, int64_t parts, int64_t since_s, int64_t now_s);
 void shk_meter_stop(struct shk_meter *meter, int64_t parts, int64_t now_s);
+/* These parts were counted from since_s until now, but were not in use. */
+void shk_meter_refund(struct shk_meter *meter, int64_t parts, int64_t since_s, int64_t now_s);
 /* What was used in the running period by what isn't in use any more. */
 void shk_meter_credit(struct shk_meter *meter, enum shk_calendar calendar,
 		      const struct shk_hours *used);

@@ -121,6 +121,9 @@ void shk_books_resident(struct shk_books *books, const struct shk_node_base *bas
 /* A confirmed allocation begins (+1) or ends to use up its tenant's budget. Imagined ones don't. */
 void shk_books_meter(struct shk_books *books, const struct shk_alloc *alloc, int sign,
 		     int64_t now_s);
+/* Stops an open charge as of until_s, and takes back what the meters have counted since. */
+void shk_books_meter_until(struct shk_books *books, const struct shk_alloc *alloc, int64_t until_s,
+			   int64_t now_s);
 struct shk_spent *shk_books_spending(struct shk_books *books, const char *tenant);
 /* What it has used in its budget's current period. It must have a budget. */
 struct shk_hours shk_books_used_up(const struct shk_books *books, const struct shk_tenant *tenant,

@@ -232,6 +232,7 @@ struct shk_pod {
 	const char *nominated_node; /* where somebody was evicted for it; NULL: nowhere */
 	const char *turn_node;      /* of its condition SHK_NOMINATED while it waits; or NULL */
 	int64_t started_s;          /* since when kubelet has it; 0: it hasn't */
+	int64_t finished_s;         /* the latest finishedAt of its containers; 0: none has one */
 	int64_t generation;         /* counts the versions of its spec; at least 1 */
 	/* NULL: asks for nothing. Assigned pods have it only with devices, and not in the mirror.
 	 */
@@ -407,6 +408,7 @@ struct shk_alloc {
 	int64_t since_s;        /* wall clock */
 	int64_t started_s;      /* since when it runs; while nobody says: since_s. Not stored */
 	int64_t counted_s;      /* when it was bound or adopted: usage counts from here */
+	int64_t closed_s;       /* and until here, though it keeps its GPUs; 0: until now */
 	int64_t grace_s;        /* the pod's: so long its processes may outlive it */
 	int64_t waited_s;       /* before it was bound. This and the next are told, not kept */
 	const char *held_by;    /* code of the reason that held it longest; lives for ever */
@@ -424,6 +426,8 @@ struct shk_alloc {
 
 /* Bound or foreign: the cluster has said so. */
 bool shk_alloc_is_confirmed(const struct shk_alloc *alloc);
+/* The end of the usage that it has at that time. */
+int64_t shk_alloc_charged_until_s(const struct shk_alloc *alloc, int64_t at_s);
 
 /* A pod that is on its way in: it passed filter, or a place is being freed for it. It charges its
  * tenant once, and marks at most one soft pool. */

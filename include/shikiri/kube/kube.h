@@ -297,8 +297,9 @@ void shk_kube_list_again(struct shk_kube *kube, enum shk_kube_kind kind);
 uint64_t shk_kube_resync(struct shk_kube *kube);
 
 struct shk_kube_kind_health {
-	bool is_absent;   /* the server has no such kind, or doesn't show it */
-	bool listed;      /* one list at least was complete and handed over */
+	bool is_absent;      /* the server has no such kind, or doesn't show it */
+	bool listed;         /* one list at least was complete and handed over */
+	bool is_interrupted; /* a list or watch failed, and none has succeeded since */
 	int64_t age_ms;   /* since the last event, bookmark, list, or beginning or end of a watch */
 	uint64_t relists; /* lists after the first */
 	char error[256];  /* why its list or watch is failing; "" if it is not */

@@ -23,4 +23,8 @@ enum shk_status shk_ledger_ended_pods_visit(struct shk_ledger *ledger, int64_t s
 /* When the ledger was migrated to record workloads and waits; 0 if it always has. */
 int64_t shk_ledger_pods_since_s(const struct shk_ledger *ledger);
 
+/* Whether the pod's end is recorded. Records have no UID, so its name and creation identify it. */
+enum shk_status shk_ledger_pod_has_ended(struct shk_ledger *ledger, const struct shk_pod *pod,
+					 bool *ret_has, struct shk_error *err) SHK_MUST_CHECK;
+
 #endif

@@ -102,10 +102,10 @@ enum shk_status shk_ledger_alloc_add(struct shk_ledger *ledger, const struct shk
 enum shk_status shk_ledger_alloc_move(struct shk_ledger *ledger, const char *uid,
 				      enum shk_alloc_state state,
 				      struct shk_error *err) SHK_MUST_CHECK;
-/* Another quota class from now on: what it used until then counts as what it was. It is no
+/* Another quota class from at_s on: what it used until then counts as what it was. It is no
  * longer deferred. */
 enum shk_status shk_ledger_alloc_class(struct shk_ledger *ledger, const char *uid,
-				       enum shk_quota_class quota_class,
+				       enum shk_quota_class quota_class, int64_t at_s,
 				       struct shk_error *err) SHK_MUST_CHECK;
 /* Replaces a live row with a more complete description. It keeps its seq and its usage so far. */
 enum shk_status shk_ledger_alloc_amend(struct shk_ledger *ledger, const struct shk_alloc *alloc,
@@ -114,9 +114,10 @@ enum shk_status shk_ledger_alloc_amend(struct shk_ledger *ledger, const struct s
 enum shk_status shk_ledger_alloc_ending(struct shk_ledger *ledger, const char *uid,
 					enum shk_end_reason reason,
 					struct shk_error *err) SHK_MUST_CHECK;
-/* Ends a live row, and records its pod (ended_pods.h) unless the reason is VOIDED. */
+/* Ends a live row, and records its pod (ended_pods.h) unless the reason is VOIDED. Its usage lasts
+ * until to_s. */
 enum shk_status shk_ledger_alloc_end(struct shk_ledger *ledger, const char *uid,
-				     enum shk_end_reason reason,
+				     enum shk_end_reason reason, int64_t to_s,
 				     struct shk_error *err) SHK_MUST_CHECK;
 /* All live rows by uid, made in arena. */
 enum shk_status shk_ledger_allocs(struct shk_ledger *ledger, struct shk_arena *arena,
@@ -279,6 +280,7 @@ struct shk_ledger_account {
 	const char *subtenant; /* as in an allocation */
 	const char *held_by;   /* NULL, or this is an account of waits: a reason's code, or "" */
 	struct shk_hours used[SHK_UNIT_COUNT];
+	struct shk_hours unpriced; /* the GPU-equivalents of used that had no price */
 	double least_rate; /* these two bound the cost per GPU-equivalent hour; 0 without cost */
 	double most_rate;
 };

@@ -86,17 +86,18 @@ void shk_world_alloc_move(struct shk_world *world, const char *uid, enum shk_all
 void shk_world_alloc_pod(struct shk_world *world, const struct shk_pod *pod);
 /* Sets the end_reason of a live allocation. */
 void shk_world_alloc_ending(struct shk_world *world, const char *uid, enum shk_end_reason reason);
-/* From now on; what it used until then was counted. It is no longer deferred. */
+/* From at_s on; what it used until then was counted. It is no longer deferred. */
 void shk_world_alloc_class(struct shk_world *world, const char *uid,
-			   enum shk_quota_class quota_class);
-/* Replaces the live allocation of the same UID by this copy with another charge. */
+			   enum shk_quota_class quota_class, int64_t at_s);
+/* Replaces the live allocation of the same UID by this copy, whose charge applies from its
+ * counted_s. */
 void shk_world_alloc_charge(struct shk_world *world, const struct shk_alloc *alloc);
 /* The classes of a tenant's allocations are to be found again, or have been. Whatever changes its
  * allocations or documents says so by itself. */
 void shk_world_unclassed(struct shk_world *world, const char *tenant);
 void shk_world_classed(struct shk_world *world, const char *tenant);
 /* false when the uid has none. */
-bool shk_world_alloc_end(struct shk_world *world, const char *uid);
+bool shk_world_alloc_end(struct shk_world *world, const char *uid, int64_t charged_until_s);
 /* The pod of a live allocation has vanished, and how long that stays; again: anew. It ends with the
  * allocation, or when the pod is seen after all. */
 void shk_world_linger(struct shk_world *world, const struct shk_linger_object *linger);

@@ -27,6 +27,8 @@ struct shk_usage_row {
 	struct shk_usage_wait *waits; /* the same by code, in its order */
 	int64_t measured_us;          /* these two as in struct shk_activity */
 	int64_t active_us;
+	struct shk_period span; /* of a pod: its first and last charged second */
+	int64_t charged_s;      /* the seconds of span that are charged */
 };
 
 /* The rows whose names have one hash. Growing or freeing all rows at once would delay binds. */
@@ -62,10 +64,16 @@ struct shk_usage {
 	size_t bytes; /* an estimate for all rows, with their JSON */
 	struct shk_usage_row total;
 	struct shk_usage_row running; /* the sums of the written rows that must add up */
-	struct shk_map noted_models;  /* in unpriced, or free of charge by the policy */
+	struct shk_map noted_models;  /* 1: in unpriced; 0: free of charge by the policy */
 	const char **unpriced;        /* models with use that cost leaves out */
 	size_t n_unpriced;
 	size_t cap_unpriced;
+	struct shk_hours unpriced_hours; /* of GPU-equivalents */
+	struct shk_period *gaps;
+	size_t n_gaps;
+	size_t cap_gaps;
+	int64_t ledger_began_s;
+	int64_t live_s;                    /* the report's time; 0 if the cluster is emulated */
 	struct shk_activity_scan scan;     /* adds measured time to the rows, or fills waste */
 	struct shk_waste *waste;           /* NULL in a usage report */
 	struct shk_mig_offers *mig_offers; /* for the waste report */
@@ -84,6 +92,9 @@ struct shk_usage *shk_usage_new(struct shk_arena *arena, const struct shk_usage_
 bool shk_usage_free_some(struct shk_usage *usage);
 /* What is live in the edition, and has used something up to now. */
 void shk_usage_live(struct shk_usage *usage, const struct shk_edition *edition, int64_t now_s);
+/* Adds the times of its period that the ledger has not recorded. */
+enum shk_status shk_usage_read_gaps(struct shk_usage *usage, struct shk_ledger *ledger,
+				    struct shk_error *err) SHK_MUST_CHECK;
 /* Whether it has a key that accounts lack. It then needs each of their items too. */
 bool shk_usage_is_itemized(const struct shk_usage *usage);
 void shk_usage_add(struct shk_usage *usage, const struct shk_ledger_account *account);

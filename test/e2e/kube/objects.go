@@ -88,6 +88,8 @@ type PodStatus struct {
 	StartTime  *time.Time  `json:"startTime,omitempty"`
 	Conditions []Condition `json:"conditions,omitempty"`
 
+	ContainerStatuses []map[string]any `json:"containerStatuses,omitempty"`
+
 	NominatedNodeName string `json:"nominatedNodeName,omitempty"`
 
 	ResourceClaimStatuses []PodClaim  `json:"resourceClaimStatuses,omitempty"`

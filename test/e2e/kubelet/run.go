@@ -70,7 +70,7 @@ func (r *run) live(ctx context.Context) {
 		return
 	}
 	r.fleet.takeBack(r.machine, holding)
-	status := succeeded()
+	status := succeeded(r.pod)
 	if r.isKilled.Load() {
 		status.Phase = "Failed"
 	}

@@ -15,8 +15,14 @@ func running(age time.Duration) kube.PodStatus {
 	return status
 }
 
-func succeeded() kube.PodStatus {
-	return kube.PodStatus{Phase: "Succeeded", Conditions: ready("False", time.Now().UTC())}
+func succeeded(pod *kube.Pod) kube.PodStatus {
+	now := time.Now().UTC()
+	status := kube.PodStatus{Phase: "Succeeded", Conditions: ready("False", now)}
+	state := map[string]any{"terminated": map[string]any{"exitCode": 0, "finishedAt": now}}
+	for _, container := range pod.Spec.Containers {
+		status.ContainerStatuses = append(status.ContainerStatuses, map[string]any{"name": container.Name, "state": state})
+	}
+	return status
 }
 
 func failed(no *refusal) kube.PodStatus {

@@ -103,10 +103,25 @@ static void a_clock_that_is_put_back_takes_nothing_back(void **state)
 	assert_int_equal(shk_meter_read(&meter, SHK_CALENDAR_MONTH, START + 200).units, 100);
 }
 
+static void a_refund_stays_within_the_period(void **state)
+{
+	struct shk_meter meter = {0};
+
+	(void)state;
+	shk_meter_start(&meter, SHK_PARTS, START - 10, START + 3);
+	shk_meter_refund(&meter, SHK_PARTS / 2, START - 4, START + 3);
+	assert_int_equal(shk_meter_read(&meter, SHK_CALENDAR_MONTH, START + 3).units, 1);
+	assert_int_equal(shk_meter_read(&meter, SHK_CALENDAR_MONTH, START + 3).rest, SHK_PARTS / 2);
+	assert_int_equal(shk_meter_read(&meter, SHK_CALENDAR_WEEK, START + 3).units, 9);
+	shk_meter_refund(&meter, SHK_PARTS, START, START + 3);
+	assert_int_equal(shk_meter_read(&meter, SHK_CALENDAR_MONTH, START + 3).units, 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(any_history),
+	    cmocka_unit_test(a_refund_stays_within_the_period),
 	    cmocka_unit_test(a_new_period_begins_at_nothing),
 	    cmocka_unit_test(a_clock_that_is_put_back_takes_nothing_back),
 	};

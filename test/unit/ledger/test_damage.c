@@ -60,7 +60,7 @@ static void refused_by_triggers(void **state)
 	    {"UPDATE allocations SET workload = 'Job/x'", "only state and class"},
 	    {"INSERT INTO allocations SELECT * FROM allocations", "UNIQUE"},
 	    {"UPDATE quotas SET guaranteed = 1", "CHECK"},
-	    {"INSERT INTO meta VALUES (2, 'x', 1, NULL)", "CHECK"},
+	    {"INSERT INTO meta(id, cluster_id, schema) VALUES (2, 'x', 1)", "CHECK"},
 	    {"PRAGMA foreign_keys = ON; DELETE FROM tenants", "FOREIGN KEY"},
 	    {"INSERT INTO cordons VALUES (x'00')", "cannot store BLOB"},
 	};

@@ -1,5 +1,6 @@
 /* test_ended_pods.c - the records of ended pods and of their waits. */
 #include "fixture.h"
+#include "../../../src/ledger/ledger_priv.h"
 
 #include "shikiri/ledger/ended_pods.h"
 
@@ -38,7 +39,7 @@ static struct shk_alloc run(struct fixture *f, const char *uid, int64_t from_s,
 		assert_ok(shk_ledger_alloc_move(f->ledger, uid, SHK_ALLOC_BOUND, &err), &err);
 	fixture_commit(f);
 	begin_at(f, from_s + 10);
-	assert_ok(shk_ledger_alloc_end(f->ledger, uid, reason, &err), &err);
+	assert_ok(shk_ledger_alloc_end(f->ledger, uid, reason, f->ledger->now_s, &err), &err);
 	fixture_commit(f);
 	return alloc;
 }

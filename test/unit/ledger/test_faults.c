@@ -282,7 +282,7 @@ static enum shk_status write_everything(struct fixture *f, struct shk_error *err
 	if (status == SHK_OK)
 		status = shk_ledger_alloc_move(ledger, "new", SHK_ALLOC_BOUND, err);
 	if (status == SHK_OK)
-		status = shk_ledger_alloc_end(ledger, kept, SHK_END_DELETED, err);
+		status = shk_ledger_alloc_end(ledger, kept, SHK_END_DELETED, ledger->now_s, err);
 	if (status == SHK_OK)
 		status = shk_ledger_document_put(ledger, "Tenant", "t", "{2}", &tenant, err);
 	if (status == SHK_OK)

@@ -42,7 +42,7 @@ static void end_for(struct fixture *f, int64_t now_s, const char *uid, enum shk_
 	struct shk_error err;
 
 	begin_at(f, now_s);
-	assert_ok(shk_ledger_alloc_end(f->ledger, uid, reason, &err), &err);
+	assert_ok(shk_ledger_alloc_end(f->ledger, uid, reason, f->ledger->now_s, &err), &err);
 	fixture_commit(f);
 }
 
@@ -116,7 +116,8 @@ static void class_at(struct fixture *f, int64_t now_s, const char *uid,
 	struct shk_error err;
 
 	begin_at(f, now_s);
-	assert_ok(shk_ledger_alloc_class(f->ledger, uid, quota_class, &err), &err);
+	assert_ok(shk_ledger_alloc_class(f->ledger, uid, quota_class, f->ledger->now_s, &err),
+		  &err);
 	fixture_commit(f);
 }
 

@@ -32,7 +32,8 @@ static void whole_life(void **state)
 	assert_int_equal(fixture_state(f, "a"), SHK_ALLOC_BOUND);
 	assert_string_equal(fixture_verify(f, 1), "");
 	fixture_begin(f);
-	assert_ok(shk_ledger_alloc_end(f->ledger, "a", SHK_END_DELETED, &err), &err);
+	assert_ok(shk_ledger_alloc_end(f->ledger, "a", SHK_END_DELETED, f->ledger->now_s, &err),
+		  &err);
 	fixture_commit(f);
 	assert_int_equal(fixture_state(f, "a"), SHK_ALLOC_NONE);
 	assert_string_equal(fixture_verify(f, 1), "");
@@ -220,8 +221,9 @@ static void forbidden_moves(void **state)
 	}
 	assert_int_equal(shk_ledger_alloc_move(f->ledger, "9", SHK_ALLOC_BOUND, &err),
 			 SHK_E_NOT_FOUND);
-	assert_int_equal(shk_ledger_alloc_end(f->ledger, "9", SHK_END_DELETED, &err),
-			 SHK_E_NOT_FOUND);
+	assert_int_equal(
+	    shk_ledger_alloc_end(f->ledger, "9", SHK_END_DELETED, f->ledger->now_s, &err),
+	    SHK_E_NOT_FOUND);
 	assert_int_equal(fixture_add(f, "1", SHK_ALLOC_RESERVED), SHK_E_CONFLICT);
 	assert_int_equal(fixture_add(f, "5", SHK_ALLOC_UNKNOWN), SHK_E_CONFLICT);
 	assert_int_equal(fixture_add(f, "5", SHK_ALLOC_NONE), SHK_E_CONFLICT);
@@ -325,7 +327,8 @@ static void rollback_restores(void **state)
 	seq = shk_ledger_seq(f->ledger);
 	fixture_begin(f);
 	assert_ok(fixture_add(f, "drop", SHK_ALLOC_BOUND), &err);
-	assert_ok(shk_ledger_alloc_end(f->ledger, "keep", SHK_END_FAILED, &err), &err);
+	assert_ok(shk_ledger_alloc_end(f->ledger, "keep", SHK_END_FAILED, f->ledger->now_s, &err),
+		  &err);
 	assert_ok(shk_ledger_cordon(f->ledger, "n", true, &err), &err);
 	shk_ledger_rollback(f->ledger);
 	shk_ledger_rollback(f->ledger);

@@ -55,8 +55,8 @@ static void write_all(struct shk_ledger *ledger)
 	alloc.counted_s = ledger->now_s - 10;
 	expect(shk_ledger_alloc_add(ledger, &alloc, &alloc.seq, &err));
 	expect(shk_ledger_alloc_amend(ledger, &alloc, &err));
-	expect(shk_ledger_alloc_class(ledger, "a", SHK_CLASS_BORROWED, &err));
-	expect(shk_ledger_alloc_end(ledger, "a", SHK_END_DELETED, &err));
+	expect(shk_ledger_alloc_class(ledger, "a", SHK_CLASS_BORROWED, ledger->now_s, &err));
+	expect(shk_ledger_alloc_end(ledger, "a", SHK_END_DELETED, ledger->now_s, &err));
 	expect(shk_ledger_audit(ledger, &(struct shk_ledger_audit){.verb = "v"}, &err));
 	expect(shk_ledger_health_put(ledger, &health, &err));
 	expect(shk_ledger_activity_add(ledger, &activity, 1, &err));

@@ -21,6 +21,7 @@ static void migrations_are_unchanged(void **state)
 	    "b5412ec3b4aaf10afdc596082db0a383e0c9ce853b8f58a079b5f617cbf235b0",
 	    "02098ccbacd309b31335b75008623b3c24b561c51db6cc72b8fb0fdc6331a79d",
 	    "cbe0641b817d480990482fe215cf54772a170d7e691d0abc9f7772844a33bbbe",
+	    "8fed8e24b36aebd423184702db6585acb5b05c615c883df77c44ded90086d482",
 	};
 
 	(void)state;

@@ -1,5 +1,6 @@
 /* test_parity.c - seeded random batches give the same results on SQLite and PostgreSQL. */
 #include "fixture.h"
+#include "../../../src/ledger/ledger_priv.h"
 
 #include "../../../src/ledger/transfer.h"
 #include "shikiri/ledger/owners.h"
@@ -49,9 +50,10 @@ static enum shk_status change(struct shk_ledger *ledger, int64_t now_s)
 	case 0:
 		return shk_ledger_alloc_move(ledger, name, SHK_ALLOC_BOUND, &err);
 	case 1:
-		return shk_ledger_alloc_class(ledger, name, SHK_CLASS_BORROWED, &err);
+		return shk_ledger_alloc_class(ledger, name, SHK_CLASS_BORROWED, ledger->now_s,
+					      &err);
 	case 2:
-		return shk_ledger_alloc_end(ledger, name, SHK_END_DELETED, &err);
+		return shk_ledger_alloc_end(ledger, name, SHK_END_DELETED, ledger->now_s, &err);
 	case 3:
 		return shk_ledger_cordon(ledger, name, draw(2), &err);
 	case 4:

@@ -1,5 +1,6 @@
 /* test_postgres.c - locking, deadlines, durability and round trips on PostgreSQL. */
 #include "fixture.h"
+#include "../../../src/ledger/ledger_priv.h"
 
 #include <arpa/inet.h>
 #include <poll.h>
@@ -248,7 +249,9 @@ static void write_history(struct fixture *f, int n)
 		alloc.counted_s = NOW - 10;
 		assert_ok(shk_ledger_alloc_add(f->ledger, &alloc, &alloc.seq, &err), &err);
 		assert_ok(shk_ledger_alloc_move(f->ledger, name, SHK_ALLOC_BOUND, &err), &err);
-		assert_ok(shk_ledger_alloc_end(f->ledger, name, SHK_END_DELETED, &err), &err);
+		assert_ok(
+		    shk_ledger_alloc_end(f->ledger, name, SHK_END_DELETED, f->ledger->now_s, &err),
+		    &err);
 		assert_ok(shk_ledger_document_put(f->ledger, "Tenant", name, "{}", &tenant, &err),
 			  &err);
 		assert_ok(shk_ledger_audit(f->ledger, &(struct shk_ledger_audit){0}, &err), &err);

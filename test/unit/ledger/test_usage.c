@@ -124,7 +124,7 @@ static void change_class(struct history *h, const char *uid, struct stay *stay)
 	begin_at(h->f, h->now_s);
 	assert_ok(shk_ledger_alloc_class(h->f->ledger, uid,
 					 was_lent ? SHK_CLASS_GUARANTEED : SHK_CLASS_BORROWED,
-					 &err),
+					 h->f->ledger->now_s, &err),
 		  &err);
 	fixture_commit(h->f);
 	stay->to_s = h->now_s;
@@ -180,9 +180,9 @@ static void live(struct history *h, int i)
 	h->now_s += draw(h, DAY / 4);
 	stay.to_s = h->now_s;
 	begin_at(h->f, h->now_s);
-	assert_ok(
-	    shk_ledger_alloc_end(h->f->ledger, uid, i % 7 ? SHK_END_DELETED : SHK_END_VOIDED, &err),
-	    &err);
+	assert_ok(shk_ledger_alloc_end(h->f->ledger, uid, i % 7 ? SHK_END_DELETED : SHK_END_VOIDED,
+				       h->f->ledger->now_s, &err),
+		  &err);
 	fixture_commit(h->f);
 	if (i % 7)
 		h->stays[h->n++] = stay;
@@ -362,7 +362,9 @@ static void a_period_has_only_its_own_accounts(void **state)
 		alloc.counted_s = NOW + day * DAY;
 		begin_at(f, alloc.counted_s + 10);
 		assert_ok(shk_ledger_alloc_add(f->ledger, &alloc, &alloc.seq, &err), &err);
-		assert_ok(shk_ledger_alloc_end(f->ledger, "a", SHK_END_DELETED, &err), &err);
+		assert_ok(
+		    shk_ledger_alloc_end(f->ledger, "a", SHK_END_DELETED, f->ledger->now_s, &err),
+		    &err);
 		fixture_commit(f);
 	}
 	usage = shk_ledger_usage_new(f->ledger, &(struct shk_period){NOW + DAY, NOW + 2 * DAY},

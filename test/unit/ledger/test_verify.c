@@ -46,7 +46,9 @@ static void change_some(struct fixture *f, unsigned step)
 		assert_ok(shk_ledger_alloc_move(f->ledger, uid, SHK_ALLOC_BOUND, &err), &err);
 	uid_of((step * 7) % 900, uid);
 	if (fixture_state(f, uid) != SHK_ALLOC_NONE)
-		assert_ok(shk_ledger_alloc_end(f->ledger, uid, SHK_END_DELETED, &err), &err);
+		assert_ok(
+		    shk_ledger_alloc_end(f->ledger, uid, SHK_END_DELETED, f->ledger->now_s, &err),
+		    &err);
 	uid_of(100000 + step, uid);
 	assert_int_equal(fixture_add(f, uid, SHK_ALLOC_BOUND), SHK_OK);
 	assert_ok(shk_ledger_cordon(f->ledger, uid, true, &err), &err);
@@ -141,7 +143,8 @@ static void many_findings(void **state)
 	add_many(f, 0, 60);
 	fixture_begin(f);
 	uid_of(0, uid);
-	assert_ok(shk_ledger_alloc_end(f->ledger, uid, SHK_END_DELETED, &err), &err);
+	assert_ok(shk_ledger_alloc_end(f->ledger, uid, SHK_END_DELETED, f->ledger->now_s, &err),
+		  &err);
 	fixture_commit(f);
 	f->ledger->privileged = true;
 	assert_ok(shk_ledger_sql_exec(f->ledger->db, "DROP TRIGGER journal_no_update", &err), &err);
@@ -211,7 +214,9 @@ static void no_step_grows_with_history(void **state)
 	fixture_begin(f);
 	for (int i = 0; i < PODS; i++) {
 		assert_int_equal(fixture_add(f, "a", SHK_ALLOC_BOUND), SHK_OK);
-		assert_ok(shk_ledger_alloc_end(f->ledger, "a", SHK_END_DELETED, &err), &err);
+		assert_ok(
+		    shk_ledger_alloc_end(f->ledger, "a", SHK_END_DELETED, f->ledger->now_s, &err),
+		    &err);
 	}
 	fixture_commit(f);
 	verify = shk_ledger_verify_new(f->ledger);

@@ -104,9 +104,20 @@ static void deleted_namespaces_are_forgotten(void **state)
 	assert_in_range(rig->world.next->ended_workloads.n, 2, 64);
 }
 
+static void ends_may_come_out_of_order(void **state)
+{
+	struct rig *rig = *state;
+
+	end(rig, "v", "late", (struct shk_period){0, 90}, SHK_END_PREEMPTED);
+	end(rig, "v", "early", (struct shk_period){0, 50}, SHK_END_PREEMPTED);
+	assert_int_equal(only_workload(rig)->ended_s, THEN + 90);
+	assert_string_equal(shk_edition_evictions(rig->world.next, "v").items[0]->name, "late");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test_setup_teardown(ends_may_come_out_of_order, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(an_eviction_explains_its_wave_only, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(one_namespace_displaces_only_its_own, set_up,
 					    tear_down),

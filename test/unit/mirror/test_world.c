@@ -275,7 +275,7 @@ static void cordon(struct shk_world *world)
 
 static void end_alloc(struct shk_world *world)
 {
-	assert_true(shk_world_alloc_end(world, "u1"));
+	assert_true(shk_world_alloc_end(world, "u1", world->now_s));
 }
 
 static void come(struct shk_world *world)

@@ -59,8 +59,8 @@ static void who_isnt_done_with_stays_due(void **state)
 
 	shk_arena_init(&arena, 0);
 	shk_world_begin(&world, l->f.boot.state->current);
-	shk_world_alloc_class(&world, "p1", SHK_CLASS_BORROWED);
-	shk_world_alloc_class(&world, "p4", SHK_CLASS_GUARANTEED);
+	shk_world_alloc_class(&world, "p1", SHK_CLASS_BORROWED, world.now_s);
+	shk_world_alloc_class(&world, "p4", SHK_CLASS_GUARANTEED, world.now_s);
 	shk_world_unclassed(&world, "vision");
 	assert_int_equal(shk_classes_changes(&world, 0, 1, &arena, &changes), 1);
 	assert_string_equal(changes[0].uid, "p1");

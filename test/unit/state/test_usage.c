@@ -21,6 +21,7 @@ static const char *said(struct live *l, struct shk_usage_query query, int64_t fr
 	struct shk_command *command = shk_command_new(SHK_COMMAND_USAGE, NULL, &answer);
 	struct shk_jobs jobs = {0};
 	const char *items;
+	const char *gaps;
 
 	query.period = (struct shk_period){from_s, to_s};
 	command->usage = shk_usage_new(&command->arena, &query);
@@ -31,7 +32,9 @@ static const char *said(struct live *l, struct shk_usage_query query, int64_t fr
 	assert_int_equal(answer.status, SHK_OK);
 	items = strstr(answer.body.data, "\"items\":");
 	assert_non_null(items);
-	(void)snprintf(text, sizeof text, "%s", items);
+	gaps = strstr(items, ",\"gaps\":[]"); /* the rest depends on the real clock */
+	assert_non_null(gaps);
+	(void)snprintf(text, sizeof text, "%.*s", (int)(gaps - items), items);
 	shk_buf_fini(&answer.body);
 	return text;
 }
@@ -54,8 +57,9 @@ static int set_up(void **state)
 	return 0;
 }
 
-#define END       ",\"unpricedModels\":[],\"examplePrices\":true,\"unrecorded\":[]}"
-#define EMPTY_END ",\"unpricedModels\":[],\"examplePrices\":false,\"unrecorded\":[]}"
+#define PRICED    ",\"unpricedModels\":[],\"unpricedGpuHours\":\"0\""
+#define END       PRICED ",\"examplePrices\":true,\"unrecorded\":[]"
+#define EMPTY_END PRICED ",\"examplePrices\":false,\"unrecorded\":[]"
 #define SUMS(gpus, gib, cost)                                                                      \
 	"\"gpuEquivalentHours\":\"" gpus "\",\"memoryGiBHours\":\"" gib "\",\"cost\":\"" cost "\"" \
 	",\"pendingHours\":\"0\",\"waitedHours\":\"0\",\"heldBy\":{}}"
@@ -114,16 +118,21 @@ static void days_end_at_midnight(void **state)
 	assert_non_null(strstr(text, "\"," SUMS("4", "320", "14") "]"));
 }
 
+#define ONE_SECOND(pod, hours)                                                                     \
+	"{\"pod\":\"" pod "\",\"gpuEquivalentHours\":\"" hours "\",\"memoryGiBHours\":\"0.022\","  \
+	"\"cost\":\"0.001\",\"pendingHours\":\"0\",\"waitedHours\":\"0\",\"heldBy\":{},"           \
+	"\"start\":\"2027-01-15T09:59:59Z\",\"end\":\"2027-01-15T10:00:00Z\","                     \
+	"\"costPerHour\":\"3.5\"}"
+
 /* One second is 0.000278 hours, so neither row would have a thousandth by itself. */
 static void rounded_items_add_up(void **state)
 {
 	const struct shk_usage_query query = {.by = {[SHK_USAGE_POD] = true}};
 	struct live *l = *state;
 
-	assert_string_equal(
-	    said(l, query, l->f.env.now_s - 1, l->f.env.now_s),
-	    "\"items\":[{\"pod\":\"p2\"," SUMS("0", "0.022", "0.001") ",{\"pod\":\"p3\"," SUMS(
-		"0.001", "0.022", "0.001") "],\"total\":{" SUMS("0.001", "0.044", "0.002") END);
+	assert_string_equal(said(l, query, l->f.env.now_s - 1, l->f.env.now_s),
+			    "\"items\":[" ONE_SECOND("p2", "0") "," ONE_SECOND(
+				"p3", "0.001") "],\"total\":{" SUMS("0.001", "0.044", "0.002") END);
 }
 
 static void too_many_rows_are_refused(void **state)

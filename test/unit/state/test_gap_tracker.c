@@ -1,0 +1,89 @@
+/* test_gap_tracker.c - when gaps begin and end, and what the ledger notes. */
+#include "live.h"
+
+#include "../../../src/state/gap_tracker.h"
+#include "shikiri/ledger/gaps.h"
+
+static const struct shk_kube_kind_health working;
+static const struct shk_kube_kind_health interrupted = {.is_interrupted = true};
+static struct shk_gap_tracker tracker;
+
+/* Lets time pass, and returns the age of the ledger's note after the next look. */
+static int64_t look_after(struct live *l, int64_t seconds, const struct shk_kube_kind_health *pods)
+{
+	struct shk_env *env = &l->f.env;
+	struct shk_error err;
+
+	env->now_s += seconds;
+	env->now_ms += seconds * 1000;
+	shk_gap_tracker_look(&tracker, l->f.boot.state, pods, env);
+	assert_int_equal(shk_gap_tracker_note(&tracker, l->f.boot.state, false, env, &err), SHK_OK);
+	return env->now_s - shk_ledger_seen_s(env->ledger);
+}
+
+static int set_up(void **state)
+{
+	tracker = (struct shk_gap_tracker){0};
+	return live_set_up(state) || look_after(*state, 1, &working) != 0;
+}
+
+static void an_idle_note_is_as_old_as_the_last_news(void **state)
+{
+	struct live *l = *state;
+	uint64_t seq = shk_ledger_seq(l->f.env.ledger);
+
+	assert_int_equal(look_after(l, 59, &working), 59);
+	assert_int_equal(look_after(l, 1, &(struct shk_kube_kind_health){.age_ms = 20000}), 20);
+	assert_int_equal(shk_ledger_seq(l->f.env.ledger), seq);
+}
+
+static void a_longer_outage_takes_longer_to_catch_up(void **state)
+{
+	assert_int_equal(look_after(*state, 1, &interrupted), 1);
+	assert_int_equal(look_after(*state, 2, &working), 3);
+	assert_int_equal(look_after(*state, 1, &working), 0);
+
+	assert_int_equal(look_after(*state, 50, &interrupted), 50);
+	assert_int_equal(look_after(*state, 1, &working), 51);
+	assert_int_equal(look_after(*state, 1, &interrupted), 52);
+	assert_int_equal(look_after(*state, 27, &working), 79);
+	assert_int_equal(look_after(*state, 1, &working), 0);
+}
+
+static void silence_and_a_frozen_process_are_gaps(void **state)
+{
+	struct live *l = *state;
+
+	assert_int_equal(look_after(l, 600, &working), 600);
+	assert_int_equal(look_after(l, 30, &working), 0);
+	assert_false(l->f.env.is_in_gap);
+	assert_int_equal(look_after(l, 1, &(struct shk_kube_kind_health){.age_ms = 91000}), 1);
+	assert_true(l->f.env.is_in_gap);
+}
+
+static void the_note_follows_a_corrected_clock_and_a_shutdown(void **state)
+{
+	struct live *l = *state;
+	struct shk_error err;
+
+	l->f.env.now_s -= SHK_DAY_S;
+	assert_int_equal(look_after(l, 1, &working), 0);
+	assert_int_equal(look_after(l, 5, &working), 5);
+	assert_int_equal(shk_gap_tracker_note(&tracker, l->f.boot.state, true, &l->f.env, &err),
+			 SHK_OK);
+	assert_int_equal(look_after(l, 0, &working), 0);
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, live_tear_down)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    TEST(an_idle_note_is_as_old_as_the_last_news),
+	    TEST(a_longer_outage_takes_longer_to_catch_up),
+	    TEST(silence_and_a_frozen_process_are_gaps),
+	    TEST(the_note_follows_a_corrected_clock_and_a_shutdown),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
