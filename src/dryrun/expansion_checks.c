@@ -143,6 +143,34 @@ const char *expansion_check_resources(struct expansion *x, const json_t *spec)
 	return fault;
 }
 
+/* The admission policy's variable mayBlock, for a new pod. */
+static bool may_block(const json_t *spec, const struct shk_pod *pod)
+{
+	const json_t *inits = member_at(spec, "initContainers");
+
+	for (size_t i = 0; i < json_array_size(inits); i++) {
+		if (shk_str_equals(member_text(json_array_get(inits, i), "restartPolicy"),
+				   "Always"))
+			return true;
+	}
+	return json_array_size(member_at(spec, "containers")) > 1 || pod->has_post_start ||
+	       has_path(spec, "volumes.image");
+}
+
+const char *expansion_check_admission(const json_t *spec, const struct shk_pod *pod)
+{
+	const json_t *grace = member_at(spec, "terminationGracePeriodSeconds");
+
+	if (pod->node_name)
+		return "nodeName; use nodeSelector or affinity";
+	if (json_is_integer(grace) && json_integer_value(grace) == 0 &&
+	    (pod->grace_s > 30 || may_block(spec, pod)))
+		return "terminationGracePeriodSeconds: 0 if it has several containers, a postStart "
+		       "hook, an image volume or a probe's grace period above 30 seconds; set at "
+		       "least 1";
+	return NULL;
+}
+
 /* Other schedulers read the size of a gang from these keys, without a PodGroup in the manifest. */
 static void warn_of_other_gangs(struct expansion *x, const json_t *metadata)
 {

@@ -245,6 +245,13 @@ bool shk_manifest_resolve(struct shk_manifest *manifest, struct shk_view *view,
 				 "its %s seems to ask another tool for a GPU, which "
 				 "shikiri does not count; request a GPU resource instead",
 				 origin->gpu_hint));
+		if (has_gpus && origin->inadmissible &&
+		    !shk_policy_is_infrastructure(view->policy, pod->namespace_))
+			warn(&w, origin->workload,
+			     shk_arena_printf(
+				 arena,
+				 "in a guarded namespace, admission rejects a GPU pod with %s",
+				 origin->inadmissible));
 		if (has_gpus && !origin->is_placeholder)
 			check_scheduler(&w, manifest, origin->workload,
 					admitted_scheduler(view, pod));

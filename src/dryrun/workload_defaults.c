@@ -214,6 +214,7 @@ enum shk_status default_knative_service(const struct spot *spot, json_t *object,
 	struct edit e = {spot, expansion, SHK_OK};
 	json_t *spec = member_at(object, "spec");
 	const json_t *annotations = member_at(spec, "template.metadata.annotations");
+	json_t *timeout = member_at(spec, "template.spec.timeoutSeconds");
 	int64_t replicas = 1;
 
 	for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
@@ -224,6 +225,9 @@ enum shk_status default_knative_service(const struct spot *spot, json_t *object,
 	}
 	if (json_is_object(spec))
 		check(&e, json_object_set_new(spec, "replicas", json_integer(replicas)));
+	/* The timeout of requests is the pods' grace period. 0 stands for the cluster's default. */
+	if (json_integer_value(timeout) > 0)
+		set(&e, member_at(spec, "template.spec"), "terminationGracePeriodSeconds", timeout);
 	return e.status;
 }
 

@@ -263,3 +263,32 @@ def test_gpus_that_are_not_counted_get_a_warning(predict):
         manifest = pod(resources)
         manifest["metadata"]["annotations"] = {"gpu-fraction": "0.5"}
         assert ("annotation gpu-fraction" in predict([node()], manifest)["caveats"]) == is_warned
+
+
+def without_grace(container=None, others=(), **spec):
+    made = pod(**{"terminationGracePeriodSeconds": 0, **spec})
+    made["spec"]["containers"] = [made["spec"]["containers"][0] | (container or {}), *others]
+    return made
+
+
+def test_what_admission_would_reject_gets_a_warning(predict):
+    other = {"name": "other", "image": "busybox"}
+    action = {"exec": {"command": ["true"]}}
+    rejected = [pod(nodeName="a"), without_grace(others=[other]), without_grace({"lifecycle": {"postStart": action}}),
+                without_grace(initContainers=[other | {"restartPolicy": "Always"}]),
+                without_grace(volumes=[{"name": "model", "image": {"reference": "model"}}]),
+                without_grace({"livenessProbe": action | {"terminationGracePeriodSeconds": 31}})]
+    admitted = [without_grace(initContainers=[other]), without_grace(others=[other], terminationGracePeriodSeconds=1),
+                without_grace({"livenessProbe": action | {"terminationGracePeriodSeconds": 30}}),
+                without_grace({"resources": {}}, [other]), pod(nodeName="a", ns="kube-system")]
+    for i, one in enumerate(rejected + admitted):
+        one["metadata"]["name"] = f"p{i}"
+    caveats = predict([node()], json.loads(listed(*rejected, *admitted)))["caveats"]
+    assert [one for one in rejected + admitted if f"Pod/{one['metadata']['name']}: in a guarded namespace" in caveats] == rejected
+
+
+@pytest.mark.parametrize("timeout, verdict", [(3600, "Fits"), (7200, "Invalid")])
+def test_knatives_timeout_is_the_grace_period(predict, timeout, verdict):
+    service = {"apiVersion": "serving.knative.dev/v1", "kind": "Service", "metadata": {"name": "chat", "namespace": MINE},
+               "spec": {"template": {"spec": pod(timeoutSeconds=timeout)["spec"]}}}
+    assert predict([node()], service)["verdict"] == verdict

@@ -33,6 +33,7 @@ struct shk_pod_origin {
 	const char *const *gpu_names; /* its resource names that look like those of GPUs */
 	size_t n_gpu_names;
 	const char *gpu_hint; /* how it asks another tool for a GPU: "annotation gpu-fraction" */
+	const char *inadmissible; /* what the admission policy would reject in a GPU pod; or NULL */
 	struct shk_creation creation;
 	bool counts_evictions; /* its Job counts an evicted pod as a failure */
 };
