@@ -74,6 +74,13 @@ struct cli_unusable cli_show_unusable(const struct shk_value *node)
 	return unusable;
 }
 
+bool cli_show_is_mixed(const struct shk_value *pool)
+{
+	return shk_value_bool(shk_value_get(pool, "mixed"), false) &&
+	       (shk_str_starts(shk_value_string_at(pool, "kind"), "shared") ||
+		shk_str_starts(shk_value_string_at(pool, "wall"), "shared"));
+}
+
 /* On a ready node, nothing else makes free devices of a known size unusable. */
 static bool awaits_stop(const struct shk_value *node)
 {
@@ -84,7 +91,7 @@ static bool awaits_stop(const struct shk_value *node)
 		int64_t n_free = shk_value_int(shk_value_get(pool, "free"), 0);
 
 		if (shk_value_int(shk_value_get(pool, "usable"), n_free) < n_free &&
-		    shk_value_size(shk_value_get(pool, "each")) > 0)
+		    !cli_show_is_mixed(pool) && shk_value_size(shk_value_get(pool, "each")) > 0)
 			return true;
 	}
 	return false;

@@ -12,6 +12,8 @@ const char *cli_show_state(struct cli *cli, const struct shk_value *node);
 const char *cli_show_state_mark(struct cli *cli, const struct shk_value *node);
 /* "mig", "shared", "card+mig": of all pools with capacity. */
 const char *cli_show_kinds(struct cli *cli, const struct shk_value *node);
+/* Whether it is a shared pool with several trust domains, which takes no new pods. */
+bool cli_show_is_mixed(const struct shk_value *pool);
 /* Trust domains that own its soft pools, "mixed" where several are in one. */
 const char *cli_show_owners(struct cli *cli, const struct shk_value *node);
 /* Whether a pool has anything to show: capacity, or holders that outlived it. */

@@ -428,9 +428,8 @@ const struct cli_verb cli_verb_top = {
     .name = "top",
     .arguments = "[tenants|nodes|pods] | subtenants [TENANT]",
     .summary = "Show GPU usage by tenant, subtenant or node, or measured activity by pod",
-    .more = "Tenants that need attention come first. A tenant is starved if it has Pending pods "
-	    "and uses less than its deliverable guarantee, or if a pod within its guarantee lacks "
-	    "room.",
+    .more = "Tenants that need attention come first. A tenant is starved if a Pending pod is "
+	    "within its guarantee and lacks room.",
     .examples = "top\n"
 		"top subtenants course\n"
 		"top nodes --watch",

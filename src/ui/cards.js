@@ -139,11 +139,11 @@ const tenantButton = ([tenant, { hue, shade, tag }], { params, turn }) =>
 
 const key = (kind, text) => h("span", {}, h("span", { class: `swatch ${kind}` }), text);
 
-// A trust domain that has only the tenant of its name is not named twice.
+// A trust domain that has only the tenant of its name is not named twice, and that of one pod not at all.
 const legend = (colours, nodes, context) =>
   h("ul", { class: "legend", "aria-label": "Trust domains and their tenants" },
     [...groupBy([...colours], ([, { domain }]) => domain)].map(([domain, tenants]) => {
-      const isNamed = tenants.some(([tenant]) => tenant !== domain);
+      const isNamed = tenants.some(([tenant]) => tenant !== domain) && !domain.startsWith("pod:");
       return h("li", { key: domain, class: isNamed ? "domain" : null },
         isNamed && h("span", { class: "quiet" }, domain),
         tenants.map((tenant) => tenantButton(tenant, context)));

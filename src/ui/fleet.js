@@ -64,6 +64,8 @@ function troublesOf(node) {
     gone && !status.fence && { code: "DevicesGone" },
     status.pools.some((pool) => pool.allocatable > 0 && Object.keys(pool.each).length === 0) &&
       { text: "devices of unknown size" },
+    status.pools.some((pool) => pool.mixed && (pool.wall || pool.kind).startsWith("shared")) &&
+      { text: "shared pool closed by mixed trust domains" },
     isSilent && { text: `offers none of its ${labelled(node)} GPUs` },
     status.strands.length > 0 &&
       { text: count(status.strands.length, "stale allocation") },

@@ -50,11 +50,27 @@ const nodeTroubles = (nodes) =>
     ({ trouble }) => trouble.text ?? code(trouble.code))]
     .map(([text, all]) => ({ key: text, text, nodes: all.map(({ node }) => node.name) }));
 
-function troubles({ health, nodes, waiting, decisions, unread, tenants }) {
-  const isUnasked = waiting.items.length > 0 && decisions.items.length === 0;
+const RETRY_MS = 400000; // kube-scheduler retries every Pending pod within this time
+
+/**
+ * kube-scheduler calls no extender for a pod that its own filters keep off every node.
+ * @param {{namespace: string, name: string, code: string, since: string}[]} pending
+ * @returns {boolean}
+ */
+function isCallOverdue(pending) {
+  const names = new Set(pending
+    .filter((pod) => pod.code === "NotAsked" && Date.now() - Date.parse(pod.since) > RETRY_MS)
+    .map((pod) => `${pod.namespace}/${pod.name}`));
+  return names.size > 0 &&
+    (use("/doors").data?.duePods ?? []).some((pod) => names.has(`${pod.namespace}/${pod.name}`));
+}
+
+function troubles({ health, nodes, waiting, decisions, unread, tenants }, me) {
+  const isUnasked = me.everywhere.includes("read") && decisions.items.length === 0 &&
+    isCallOverdue(waiting.items);
   return [
     ...failedChecks(health),
-    isUnasked && { key: "unasked", text: "Pods are Pending, but no scheduler has called shikirid" },
+    isUnasked && { key: "unasked", text: "Pending pods would fit, but no scheduler has called shikirid" },
     unread.items.length > 0 && { key: "unread",
       text: `${count(unread.items.length, "object")} of the cluster can't be read` },
     ...tenantProblems(tenants.items),
@@ -142,7 +158,7 @@ const attention = (problems, warnings, changes) =>
       troubleList(warnings, "warnings")));
 
 function show(context, facts) {
-  const problems = troubles(facts);
+  const problems = troubles(facts, context.me);
   const rows = sizes(facts.nodes);
   const warnings = facts.warnings ? warningsOf(facts.warnings) : [];
   const tenants = facts.tenants.items;

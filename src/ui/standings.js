@@ -3,7 +3,7 @@
 import { h } from "./dom.js";
 import { grid, rowsOf } from "./grid.js";
 import { badge, link, table, tenantLink } from "./parts.js";
-import { amount, count, precise, unit } from "./words.js";
+import { amount, count, precise } from "./words.js";
 
 /**
  * @typedef {{metadata: {name: string}, spec: Record<string, any>, status: Record<string, any>}} Tenant
@@ -79,14 +79,10 @@ const worstFirst = (tenants) => [...tenants].sort(({ status: a }, { status: b })
 
 /** @param {Tenant} tenant */
 function problemsOf(tenant) {
-  const { state, pendingPods, overCeiling } = tenant.status;
-  const { name, used, guaranteed } = mainLimit(tenant);
+  const { state, overCeiling } = tenant.status;
   const percent = budgetPercent(tenant) ?? 0;
-  const usage = Number(used) < Number(guaranteed)
-    ? `${amount(used)} of its ${amount(guaranteed)} guaranteed ${unit(name)}`
-    : "less than one of its guarantees";
   return [
-    state === "starved" && ` is starved: it uses ${usage}, and has ${count(pendingPods, "Pending pod")}`,
+    state === "starved" && " is starved: a pod within its guarantee is Pending",
     overCeiling && " is over its ceiling",
     percent >= 100 ? " has spent its budget, so its new pods stay Pending"
       : percent >= NEARLY_SPENT_PERCENT && ` has spent ${percent} % of its budget`,
@@ -161,6 +157,5 @@ export const standings = (tenants, context) => [
   tenants.length > 0 && h("p", { class: "keys" },
     [["own", "used"], ["borrowed", "borrowed"], ["lent", "lent"], ["mark", "guarantee"]].map(([kind, text]) =>
       h("span", {}, h("span", { class: `swatch ${kind}` }), text)),
-    h("span", {}, "A bar ends at the ceiling. A starved tenant has Pending pods and uses less than its " +
-      "guarantee.")),
+    h("span", {}, "A bar ends at the ceiling. A starved tenant has a Pending pod within its guarantee.")),
 ];

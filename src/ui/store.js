@@ -62,6 +62,7 @@ const TOPICS = {
   decisions: ["waiting"],
   readyz: ["nodes", "policy"],
   "unread-objects": ANYTHING,
+  doors: ANYTHING,
   warnings: ["tenants", "nodes", "policy"],
 };
 

@@ -98,8 +98,9 @@ static void put_pool(const struct shk_node *node, size_t i, struct shk_json *jso
 	const struct shk_pool *pool = &node->base->pools[i];
 	const struct shk_occupancy *occupancy = &node->pools[i];
 	const struct shk_weight each = shk_pool_unit_weight(pool);
-	bool is_open =
-	    shk_node_in_service(node->base) && pool->weight.known && !shk_node_awaits_stop(node, i);
+	bool is_open = shk_node_in_service(node->base) && pool->weight.known &&
+		       !shk_node_awaits_stop(node, i) &&
+		       !(occupancy->mixed && shk_pool_is_soft(pool->kind));
 
 	shk_json_object(json, NULL);
 	shk_json_string(json, "resource", pool->resource);
@@ -497,24 +498,6 @@ static void put_fair_share(const struct shk_fair_share share, struct shk_json *j
 	shk_json_object_end(json);
 }
 
-/* Whether the cluster could give the tenant more of every unit in which it has a guarantee. */
-static bool is_below_guarantee(const struct shk_books *books, const char *tenant,
-			       const struct standing *standings, size_t n)
-{
-	bool has_guarantee = false;
-
-	for (size_t i = 0; i < n; i++) {
-		const struct shk_limit *limit = standings[i].limit;
-
-		if (!limit->has_guaranteed)
-			continue;
-		if (shk_books_get(books, tenant, limit->unit).used >= standings[i].deliverable)
-			return false;
-		has_guarantee = true;
-	}
-	return has_guarantee;
-}
-
 static bool is_borrowing(const struct shk_books *books, const char *tenant)
 {
 	for (size_t unit = 0; unit < books->n_names; unit++) {
@@ -546,8 +529,7 @@ static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_
 
 	for (size_t i = 0; i < n; i++)
 		over_ceiling = over_ceiling || standings[i].over_ceiling;
-	if (pending_pods > 0 &&
-	    (is_blocked || is_below_guarantee(books, tenant->name, standings, n)))
+	if (pending_pods > 0 && is_blocked)
 		state = "starved";
 	else if (over_ceiling)
 		state = "over ceiling";

@@ -363,7 +363,7 @@ def test_a_quota_offline_is_about_gpus(tmp_path):
     args = ["dry-run", "--snapshot", SNAPSHOT, "--apply", tenant, "-f", "-"]
     pod = "{kind: Pod, apiVersion: v1, metadata: {name: p, namespace: a}, spec: {containers: []}}"
     refused = ctl(*args, stdin=pod)
-    assert refused.status == 65 and "x.example/gpu is not a GPU resource" in refused.err
+    assert refused.status == 65 and "x.example/gpu is not a GPU resource; write a unit such as nvidia.com/gpu" in refused.err
     assert ctl(*args, "--policy", policy, stdin=pod).status == 0
 
 
@@ -500,7 +500,7 @@ def test_top(server):
     rows = ctl("top", "tenants", "-o", "csv", server=server).rows()
     assert {row["TENANT"]: int(row["WAITING"]) for row in rows} == collections.Counter(
         pod["tenant"] for pod in waiting)
-    oldest = min(waiting, key=lambda pod: pod["since"])
+    oldest = min((pod for pod in waiting if pod["tenant"] == "hosting"), key=lambda pod: pod["since"])
     assert (rows[0]["STATE"], rows[0]["POD"]) == ("starved", f"{oldest['namespace']}/{oldest['name']}")
     tenants = ctl("get", "tenants", "-o", "json", server=server).json()["items"]
     assert {(item["metadata"]["name"], item["status"]["state"], item["status"]["pendingPods"]) for item in tenants} <= {

@@ -104,6 +104,14 @@ def test_a_tenant_is_starved_of_one_of_its_guarantees(make_daemon, node, state):
     assert daemon.admin.get(harness.API + "/tenants/l").json()["status"]["state"] == state
 
 
+@pytest.mark.parametrize("gpus, state", [(4, "starved"), (8, "waits")])
+def test_only_a_pod_within_the_guarantee_starves_its_tenant(make_daemon, gpus, state):
+    quota = {"nvidia.com/gpu/H100": {"guaranteed": 4, "lendable": 4, "ceiling": "unlimited"}}
+    daemon = make_daemon([shapes.cards("h100"), pod("b", "borrower", 8, "h100"), pod("l", "p", gpus)], listed(tenant("l", quota), tenant("b")))
+    waiting(daemon, "p")
+    assert daemon.admin.get(harness.API + "/tenants/l").json()["status"]["state"] == state
+
+
 @pytest.mark.parametrize("spec, words", [({"taints": [{"key": "nvidia.com/gpu", "effect": "NoSchedule"}]}, "taint nvidia.com/gpu"),
                                          ({"unschedulable": True}, "cordoned")])
 @pytest.mark.parametrize("is_full", [False, True])

@@ -132,11 +132,38 @@ def test_borrowing_is_reported_for_a_model_beyond_the_ten_best_nodes(world, wind
 def test_what_needs_somebody(window, strained):
     page = window(strained)
     nodes = {node["metadata"]["name"]: node["status"] for node in told(strained, "/nodes")}
-    for text in ("gpu-02: cordoned for GPU pods", f"gpu-odd: {nodes['gpu-odd']['contradiction']}",
-                 "no scheduler has called shikirid"):
+    for text in ("gpu-02: cordoned for GPU pods", f"gpu-odd: {nodes['gpu-odd']['contradiction']}"):
         expect(page.get_by_role("listitem").filter(has_text=text)).to_be_visible()
     expect(page.get_by_text(re.compile("^vision is over its ceiling$"))).to_be_visible()
     assert figures(page)["Problems"][0] == str(page.locator(".problems li").count())
+
+
+def test_silence_is_a_problem_only_if_a_pod_fits(world, window):
+    def submit(name, gpus, cpu=1):
+        pod = shapes.pod(name, {N + "gpu": gpus, "cpu": cpu})
+        pod["metadata"]["creationTimestamp"] = "2020-01-01T00:00:00Z"
+        world.api.create(pod)
+
+    submit("too-large", 9)
+    submit("no-cpu", 1, 65)
+    page = window(world.daemon().start())
+    expect(page.get_by_text("No problems found.")).to_be_visible()
+    submit("fits", 1)
+    expect(page.get_by_text("no scheduler has called shikirid")).to_be_visible()
+
+
+def test_a_mixed_shared_pool_is_a_problem_and_not_free(world, window):
+    for namespace in ("vision-train", "nobodys"):
+        world.running("replica", "soft", {N + "gpu.shared": 1}, namespace)
+        world.running("whole", "cards-a", ns=namespace)
+    daemon = world.start()
+    page = window(daemon)
+    expect(page.locator(".problems li")).to_have_text(["soft: shared pool closed by mixed trust domains"])
+    free = {size: n for _, size, n, *_ in sight.table(page, "Free GPUs")}
+    assert (free["1/4 GPU, shared"], free["GPU"]) == ("0", "22")
+    page = window(daemon, "cards")
+    expect(page.get_by_text("closed by mixed trust domains")).to_be_visible()
+    expect(page.get_by_text("pod:")).to_have_count(0)
 
 
 def test_what_has_been_asked_needs_nobody(window, example):
