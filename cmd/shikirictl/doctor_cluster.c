@@ -74,8 +74,7 @@ static const char *name_mixed_pools(struct doctor *doctor)
 		for (size_t k = 0; k < shk_value_size(pools); k++) {
 			const struct shk_value *pool = shk_value_at(pools, k);
 
-			if (shk_value_bool(shk_value_get(pool, "mixed"), false) &&
-			    shk_str_starts(cli_scalar_at(doctor->cli, pool, "kind"), "shared"))
+			if (cli_show_is_mixed(pool))
 				shk_buf_printf(&text, "%s%s on %s", text.len > 0 ? ", " : "",
 					       cli_scalar_at(doctor->cli, pool, "resource"),
 					       cli_scalar_at(doctor->cli, node, "metadata.name"));
@@ -616,7 +615,9 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"OtherScheduler", DOCTOR_WARNING, check_other_scheduler,
      "set their schedulerName to a scheduler that uses shikiri; guarded namespaces require it"},
     {"TrustConflict", DOCTOR_ERROR, check_conflicts,
-     "delete or move the pods of all trust domains but one (`" CLI_NAME " map` shows them)"},
+     "these pools take no new pods, so rolling updates hang; `" CLI_NAME
+     " map` shows their pods. To separate them without stopping a service, see "
+     "docs/guide/rollout.md#separate-mixed-shared-pools"},
     {"SharedDisguised", DOCTOR_WARNING, check_disguised,
      "set renameByDefault: true in the device plugin's sharing configuration, and "
      "NVIDIA_RESOURCE_NAMES=nvidia.com/gpu.shared in dcgm-exporter; or keep the name, as GKE's "

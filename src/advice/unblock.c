@@ -313,8 +313,8 @@ size_t shk_unblock(const struct shk_plight *plight, struct shk_arena *arena,
 	    search_rollout,    search_repartitions, search_annotations, search_own_pods,
 	    search_stuck,      search_resources,    search_taints,      search_placement,
 	    search_priorities, search_grants,       search_budgets,     search_subtenant,
-	    search_victims,    search_cordons,      search_vanished,    search_tenants,
-	    search_blockers,   search_others_pods,
+	    search_victims,    search_own_services, search_cordons,     search_vanished,
+	    search_tenants,    search_blockers,     search_others_pods,
 	};
 	const struct shk_verdict nowhere = {.reason = plight->decision->furthest};
 	struct search search = {

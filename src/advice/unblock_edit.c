@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "shikiri/advice/revision.h"
+
 /* How a change of an object reaches its Pending pod. */
 enum method {
 	METHOD_EDIT,       /* a custom resource: the location of its template is not known */
@@ -59,6 +61,11 @@ static bool is_letter(char c)
 	return lower(c) >= 'a' && lower(c) <= 'z';
 }
 
+static bool is_plain_kind(const char *kind)
+{
+	return is_plain(kind) && is_letter(kind[0]);
+}
+
 /* "kubectl -n team patch deployment web" */
 static const char *kubectl(const struct shk_pod *pod, const char *verb, struct shk_arena *arena)
 {
@@ -70,6 +77,16 @@ static const char *kubectl(const struct shk_pod *pod, const char *verb, struct s
 	return shk_arena_printf(arena, "kubectl -n %s %s %s%s%s %s", pod->namespace_, verb, kind,
 				owner->group ? "." : "", owner->group ? owner->group : "",
 				owner->kind ? owner->name : pod->name);
+}
+
+const char *shk_unblock_stop_command(const struct shk_pod *pod, struct shk_arena *arena)
+{
+	struct shk_pod target = {.namespace_ = pod->namespace_, .name = pod->name};
+	const struct shk_owner workload = shk_pod_revision(pod, arena).workload;
+
+	if (workload.kind && is_plain_kind(workload.kind))
+		target.owner = workload;
+	return kubectl(&target, target.owner.kind ? "edit" : "delete", arena);
 }
 
 /* The end of a pipeline that prints the changed object. */
@@ -134,7 +151,7 @@ bool shk_unblock_edit(const struct shk_pod *pod, const struct shk_pod_edit *edit
 	struct shk_unblocker found = {.help = SHK_HELP_CHANGE, .text = edit->text};
 
 	if (!is_plain(pod->namespace_) || !is_plain(pod->name) ||
-	    (owner->kind && (!is_plain(owner->kind) || !is_letter(owner->kind[0]))))
+	    (owner->kind && !is_plain_kind(owner->kind)))
 		return false;
 	found.command = change_command(pod, edit, arena);
 	if (method == METHOD_DELETE_POD)

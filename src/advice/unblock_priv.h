@@ -13,6 +13,8 @@ struct search {
 	struct shk_unblocker *found;
 	size_t n;
 	int64_t looks; /* at nodes: so many are left */
+	bool
+	    stops_services; /* the pods that leave may include those that never end by themselves */
 };
 
 /* Where a pod would pass. */
@@ -38,6 +40,7 @@ enum shk_known search_knows(const struct search *search, const struct shk_alloc 
 void search_stuck(struct search *search);
 void search_rollout(struct search *search);
 void search_own_pods(struct search *search);
+void search_own_services(struct search *search);
 void search_others_pods(struct search *search);
 void search_vanished(struct search *search);
 /* unblock_changes.c: changes of the pod, the smaller first. */
@@ -46,6 +49,8 @@ void search_resources(struct search *search);
 void search_priorities(struct search *search);
 /* unblock_edit.c */
 void search_edit(struct search *search, const struct shk_pod_edit *edit);
+/* Deletes a bare pod. A controller would replace its pod, so the command edits that instead. */
+const char *shk_unblock_stop_command(const struct shk_pod *pod, struct shk_arena *arena);
 /* unblock_placement.c: nodes that are closed to it. */
 void search_placement(struct search *search);
 void search_taints(struct search *search);

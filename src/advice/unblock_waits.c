@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "shikiri/advice/revision.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/draft.h"
@@ -65,6 +66,29 @@ enum shk_known search_knows(const struct search *search, const struct shk_alloc 
 		   : known;
 }
 
+/* The allocation's pod if it runs until it is stopped; otherwise NULL. */
+static const struct shk_pod *find_service(const struct search *search,
+					  const struct shk_alloc *alloc)
+{
+	const struct shk_pod *pod = shk_pod_index_find(search->plight->pods, alloc);
+
+	return pod && pod->restarts_always && !pod->deleting && pod->deadline_s == 0 ? pod : NULL;
+}
+
+/* To stop another replica of the pod's own workload would gain nothing. */
+static bool may_leave(const struct search *search, const struct shk_alloc *alloc)
+{
+	const struct shk_pod *pod = search->plight->claim->pod;
+	const struct shk_pod *service = find_service(search, alloc);
+
+	if (!service)
+		return true;
+	return search->stops_services &&
+	       !(pod->owner.kind && shk_str_equals(service->owner.kind, pod->owner.kind) &&
+		 shk_str_equals(service->owner.name, pod->owner.name) &&
+		 shk_str_equals(service->namespace_, pod->namespace_));
+}
+
 static void collect(const struct search *search, const struct shk_node *node, struct own_pods *pods)
 {
 	const struct shk_identity *identity = &search->plight->decision->identity;
@@ -79,7 +103,8 @@ static void collect(const struct search *search, const struct shk_node *node, st
 		if ((pods->has_others || strcmp(alloc->tenant, tenant) == 0) &&
 		    held_by(search, alloc) >= pods->least && is_plain(alloc->namespace_) &&
 		    is_plain(alloc->name) && is_plain(alloc->uid) &&
-		    search_knows(search, alloc) == pods->known)
+		    search_knows(search, alloc) == pods->known &&
+		    (pods->known != SHK_KNOWN_THERE || may_leave(search, alloc)))
 			pods->items[pods->n++] = alloc;
 	}
 }
@@ -264,26 +289,53 @@ static bool find_leavers(struct search *search, enum shk_known known, bool has_o
 /* --- what is said ------------------------------------------------------------------------------
  */
 
-static void wait_for(struct search *search, enum shk_help help, const struct own_pods *leavers,
-		     const char *whose)
+static const char *append(struct shk_arena *arena, const char *list, const char *separator,
+			  const char *item)
+{
+	return shk_arena_printf(arena, "%s%s%s", list, *list && *item ? separator : "", item);
+}
+
+static void advise_on_leavers(struct search *search, enum shk_help help,
+			      const struct own_pods *leavers, const char *whose)
 {
 	struct shk_arena *arena = search->arena;
-	const char *names = "";
-	const char *command = "";
+	const char *stopped = "";
+	const char *awaited = "";
+	const char *stops = "";
+	const char *waits = "";
+	struct shk_map commands;
+	size_t n_awaited = 0;
 
+	shk_map_init(&commands, arena, 0);
 	for (size_t i = 0; i < leavers->n; i++) {
 		const struct shk_alloc *alloc = leavers->items[i];
+		const struct shk_pod *service = find_service(search, alloc);
+		const char *name = shk_arena_printf(arena, "%s/%s", alloc->namespace_, alloc->name);
 
-		names = shk_arena_printf(arena, "%s%s%s/%s", names, i > 0 ? ", " : "",
-					 alloc->namespace_, alloc->name);
-		command = shk_arena_printf(
-		    arena, "%s%skubectl -n %s wait --for=delete --timeout=24h pod/%s", command,
-		    i > 0 ? " && " : "", alloc->namespace_, alloc->name);
+		if (service) {
+			const char *stop = shk_unblock_stop_command(service, arena);
+
+			stopped = append(arena, stopped, ", ", name);
+			if (shk_map_add(&commands, stop, 0))
+				stops = append(arena, stops, " && ", stop);
+			continue;
+		}
+		n_awaited++;
+		awaited = append(arena, awaited, ", ", name);
+		waits = append(
+		    arena, waits, " && ",
+		    shk_arena_printf(arena, "kubectl -n %s wait --for=delete --timeout=24h pod/%s",
+				     alloc->namespace_, alloc->name));
 	}
+	if (*stopped)
+		stopped = shk_arena_printf(
+		    arena, "stop or scale down %s, which will not end otherwise", stopped);
+	if (*awaited)
+		awaited = shk_arena_printf(arena, "wait until %s %s", awaited,
+					   n_awaited == 1 ? "ends" : "end");
 	search_add(search, help,
-		   shk_arena_printf(arena, "wait until %s %s%s", names,
-				    leavers->n == 1 ? "ends" : "end", whose),
-		   command);
+		   append(arena, append(arena, awaited, ", and ", stopped), " ", whose),
+		   append(arena, waits, " && ", stops));
 }
 
 static void change_strategy(struct search *search, const char *advice, const char *strategy)
@@ -302,28 +354,65 @@ static void change_strategy(struct search *search, const char *advice, const cha
 		pod->namespace_, pod->owner.name, strategy));
 }
 
-/* Waiting for an old pod would never end: the Deployment deletes it only after this one runs. */
+/* Operators differ in how they can be told to end their old pods first. */
+static void stop_revision(struct search *search, const struct shk_owner *workload)
+{
+	search_add(search, SHK_HELP_CHANGE,
+		   shk_arena_printf(search->arena,
+				    "the rollout of %s %s keeps its old pods until this one runs: "
+				    "make it stop old pods first, which can interrupt the service",
+				    workload->kind, workload->name),
+		   shk_unblock_stop_command(search->plight->claim->pod, search->arena));
+}
+
+/* Waiting for an old pod would never end: its workload deletes it only after this one runs. */
 void search_rollout(struct search *search)
 {
+	const struct shk_revision revision =
+	    shk_pod_revision(search->plight->claim->pod, search->arena);
 	struct own_pods old;
 
-	if (!shk_str_equals(search->plight->claim->pod->owner.kind, "Deployment"))
+	if (!revision.id || !(find_leaver(search, SHK_KNOWN_PREDECESSOR, false, &old) ||
+			      find_leavers(search, SHK_KNOWN_PREDECESSOR, false, &old)))
 		return;
-	if (find_leaver(search, SHK_KNOWN_PREDECESSOR, false, &old))
+	if (!shk_str_equals(revision.workload.kind, "Deployment"))
+		stop_revision(search, &revision.workload);
+	else if (old.n == 1)
 		change_strategy(search, "set maxUnavailable: 1, or use the Recreate strategy",
 				"{\"rollingUpdate\":{\"maxUnavailable\":1}}");
-	else if (find_leavers(search, SHK_KNOWN_PREDECESSOR, false, &old))
+	else
 		change_strategy(search, "use the Recreate strategy",
 				"{\"type\":\"Recreate\",\"rollingUpdate\":null}");
+}
+
+static bool find_own_leavers(struct search *search, struct own_pods *ret_leavers)
+{
+	return find_leaver(search, SHK_KNOWN_THERE, false, ret_leavers) ||
+	       find_leavers(search, SHK_KNOWN_THERE, false, ret_leavers);
 }
 
 void search_own_pods(struct search *search)
 {
 	struct own_pods leavers;
 
-	if (find_leaver(search, SHK_KNOWN_THERE, false, &leavers) ||
-	    find_leavers(search, SHK_KNOWN_THERE, false, &leavers))
-		wait_for(search, SHK_HELP_WAIT_FOR, &leavers, " (same tenant)");
+	search->stops_services = false;
+	if (find_own_leavers(search, &leavers))
+		advise_on_leavers(search, SHK_HELP_WAIT_FOR, &leavers, "(same tenant)");
+}
+
+/* Only if no other advice frees GPUs. */
+void search_own_services(struct search *search)
+{
+	struct own_pods leavers;
+
+	for (size_t i = 0; i < search->n; i++) {
+		if (search->found[i].help == SHK_HELP_WAIT_FOR ||
+		    search->found[i].help == SHK_HELP_PREEMPT)
+			return;
+	}
+	search->stops_services = true;
+	if (find_own_leavers(search, &leavers))
+		advise_on_leavers(search, SHK_HELP_PREEMPT, &leavers, "(same tenant)");
 }
 
 /* For who may know others' pods, when nothing else would help. */
@@ -331,8 +420,11 @@ void search_others_pods(struct search *search)
 {
 	struct own_pods leaver;
 
-	if (search->n == 0 && find_leaver(search, SHK_KNOWN_THERE, true, &leaver))
-		wait_for(search, SHK_HELP_ADMIN, &leaver, " (it blocks this pod)");
+	for (int pass = 0; pass < 2 && search->n == 0; pass++) {
+		search->stops_services = pass > 0;
+		if (find_leaver(search, SHK_KNOWN_THERE, true, &leaver))
+			advise_on_leavers(search, SHK_HELP_ADMIN, &leaver, "(it blocks this pod)");
+	}
 }
 
 static void advise_on_stuck(struct search *search, const struct shk_alloc *alloc)

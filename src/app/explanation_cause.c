@@ -2,6 +2,7 @@
  * sentence names another tenant or its pods. */
 #include "explanation_priv.h"
 
+#include "shikiri/advice/revision.h"
 #include "shikiri/core/guarantee_check.h"
 #include "shikiri/core/unknown_claims.h"
 
@@ -82,11 +83,12 @@ static const char *tell_spent_budget(const struct inquiry *q)
 		   : NULL;
 }
 
-/* Unless reclaim makes room, the Deployment and the pod wait for each other. */
+/* Unless reclaim makes room, the workload and the pod wait for each other. */
 static const char *tell_rollout(struct inquiry *q)
 {
-	if (!shk_str_equals(q->pod->owner.kind, "Deployment") ||
-	    inquiry_plight_after_turns(q)->decision->n_feasible > 0 ||
+	const struct shk_revision revision = shk_pod_revision(q->pod, q->arena);
+
+	if (!revision.id || inquiry_plight_after_turns(q)->decision->n_feasible > 0 ||
 	    !shk_plight_awaits_rollout(inquiry_plight_after_turns(q), q->arena))
 		return NULL;
 	if (q->service->config->reclaim == SHK_RECLAIM_EVICT &&
@@ -94,9 +96,12 @@ static const char *tell_rollout(struct inquiry *q)
 		return NULL;
 	return shk_arena_printf(
 	    q->arena,
-	    "The rollout of Deployment %s waits for GPUs that its old pods hold. They stay until "
-	    "this pod runs, unless you raise maxUnavailable or use the Recreate strategy",
-	    q->pod->owner.name);
+	    "The rollout of %s %s waits for GPUs that its old pods hold. They stay until this pod "
+	    "runs%s",
+	    revision.workload.kind, revision.workload.name,
+	    shk_str_equals(revision.workload.kind, "Deployment")
+		? ", unless you raise maxUnavailable or use the Recreate strategy"
+		: "");
 }
 
 static const char *tell_own_overcommit(struct inquiry *q)
@@ -150,6 +155,8 @@ static const char *find_cause(struct inquiry *q)
 		q->reader->looks -= (int64_t)q->edition->view.n_nodes * SEARCH_LOOKS;
 	if (!cause && is_refused)
 		cause = tell_spent_budget(q);
+	if (!cause && is_refused)
+		cause = inquiry_mixed_pool(q);
 	if (!cause && is_refused)
 		cause = tell_rollout(q);
 	if (!cause && is_refused)

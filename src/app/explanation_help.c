@@ -3,26 +3,17 @@
 
 #include <string.h>
 
+#include "shikiri/advice/revision.h"
 #include "shikiri/core/draft.h"
-
-static bool is_predecessor(const struct shk_pod *old, const struct shk_pod *pod)
-{
-	return shk_str_equals(pod->owner.kind, "Deployment") &&
-	       shk_str_equals(old->owner.kind, "Deployment") &&
-	       strcmp(old->owner.name, pod->owner.name) == 0 &&
-	       strcmp(old->namespace_, pod->namespace_) == 0 && !old->deleting &&
-	       old->created_s <= pod->created_s &&
-	       !shk_str_equals(shk_labels_get(&old->labels, "pod-template-hash"),
-			       shk_labels_get(&pod->labels, "pod-template-hash"));
-}
 
 static enum shk_known knows(void *context, const struct shk_alloc *alloc)
 {
 	const struct inquiry *q = context;
 	const struct shk_pod_object *holder = shk_edition_pod(q->edition, alloc->uid);
 
-	/* Whoever may ask about the pod may see the rest of its Deployment. */
-	if (holder && holder->pod.node_name && is_predecessor(&holder->pod, q->pod))
+	/* Whoever may ask about the pod may see the rest of its workload. */
+	if (holder && holder->pod.node_name &&
+	    shk_pod_is_predecessor(&holder->pod, q->pod, q->arena))
 		return SHK_KNOWN_PREDECESSOR;
 	/* A turn or a reservation has an allocation only on a draft. */
 	if (!reader_sees(q->reader, q->edition, alloc->tenant) ||

@@ -1,6 +1,7 @@
 /* explanation_list.c - all pods that wait for GPUs, each with its sentence. */
 #include "explainer.h"
 #include "explanation_priv.h"
+#include "shikiri/advice/revision.h"
 #include "shikiri/core/pod_class.h"
 #include "shikiri/core/subtenants.h"
 
@@ -81,13 +82,12 @@ static void share(struct inquiry *q, struct classes *classes)
 static const char *cause_key(const struct inquiry *q)
 {
 	const struct shk_repartition *change = inquiry_layout_change(q);
-	const char *revision = shk_labels_get(&q->pod->labels, "pod-template-hash");
-	bool rolls_out = revision && shk_str_equals(q->pod->owner.kind, "Deployment");
+	const struct shk_revision revision = shk_pod_revision(q->pod, q->arena);
 
-	return shk_arena_printf(q->arena, "%u %d %s %s %s",
-				shk_pod_hindrances(q->edition, q->pod, q->moment.now_s),
-				(int)inquiry_layout_obstacle(q), change ? change->node : "",
-				rolls_out ? q->pod->owner.name : "", rolls_out ? revision : "");
+	return shk_arena_printf(
+	    q->arena, "%u %d %s %s %s", shk_pod_hindrances(q->edition, q->pod, q->moment.now_s),
+	    (int)inquiry_layout_obstacle(q), change ? change->node : "",
+	    revision.id ? revision.workload.name : "", revision.id ? revision.id : "");
 }
 
 /* All that a refusal depends on; in the arena of classes. */

@@ -1,4 +1,4 @@
-/* explanation_pool.c - an idle shared pool that is kept for guarantees in a general unit. */
+/* explanation_pool.c - why a shared pool with free replicas is closed. */
 #include "explanation_priv.h"
 
 #include "shikiri/core/quota.h"
@@ -81,4 +81,34 @@ const char *inquiry_closed_pool(struct inquiry *q)
 	return "An idle shared pool is kept for guarantees in a general unit, such as "
 	       "gpuEquivalents. An administrator can open it by moving those guarantees to a GPU "
 	       "model, as `shikirictl doctor` shows";
+}
+
+static bool asks_for_mixed_pool(const struct inquiry *q, const struct shk_node *node)
+{
+	for (size_t i = 0; i < node->base->n_pools; i++) {
+		const struct shk_pool *pool = &node->base->pools[i];
+
+		if (shk_pool_is_soft(pool->kind) && node->pools[i].mixed &&
+		    shk_vector_get(&q->claim.resources, pool->resource) > 0)
+			return true;
+	}
+	return false;
+}
+
+const char *inquiry_mixed_pool(const struct inquiry *q)
+{
+	enum shk_reason_stage stage = shk_reason_row(q->decision.furthest)->stage;
+
+	/* Otherwise the pod has another obstacle, such as its quota. */
+	if (stage != SHK_AT_TRUST && q->decision.furthest != SHK_REASON_SHARES_BUSY &&
+	    q->decision.furthest != SHK_REASON_CARDS_BUSY)
+		return NULL;
+	for (size_t i = 0; i < q->n; i++) {
+		if (q->decision.verdicts[i].reason == SHK_REASON_TRUST_BOUNDARY &&
+		    asks_for_mixed_pool(q, q->candidates[i].node))
+			return "A shared pool that already holds several trust domains takes no "
+			       "new pods. An administrator can open it: see "
+			       "docs/guide/rollout.md#separate-mixed-shared-pools";
+	}
+	return NULL;
 }

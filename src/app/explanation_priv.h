@@ -146,5 +146,7 @@ enum shk_layout_obstacle inquiry_layout_obstacle(const struct inquiry *q);
 /* explanation_pool.c: NULL unless only guarantees in general units keep an idle shared pool from
  * the pod. */
 const char *inquiry_closed_pool(struct inquiry *q);
+/* That shared pools with several trust domains refuse the pod; or NULL. */
+const char *inquiry_mixed_pool(const struct inquiry *q);
 
 #endif

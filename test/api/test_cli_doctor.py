@@ -85,7 +85,7 @@ def test_people_read_it_too(stub, facts):
     bad = ctl("doctor", server=stub.url)
     assert bad.status == 1
     assert bad.out.startswith("ERROR   TrustConflict\n        shared pools with")
-    assert "\n        fix: delete or move" in bad.out and "errors: 1, warnings: 0" in bad.out
+    assert "\n        fix: these pools take" in bad.out and "errors: 1, warnings: 0" in bad.out
     assert max(map(len, bad.lines())) <= 100
 
 

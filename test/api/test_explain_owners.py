@@ -2,6 +2,8 @@
 import pytest
 
 import shapes
+from harness import API
+from test_cli import ctl
 from test_dry_run_decisions import CEILING, GPU, node, owned, pod, replica
 from town import MINE, band, cordoned, documents, labelled, running, tainted
 
@@ -55,6 +57,84 @@ def test_a_stalled_rollout_is_named(town, sizes, strategy, quota):
 def test_scaling_up_is_no_rollout(town):
     found = advice(town, [node()], [replica(running("twin", {GPU: 4}, "a")), replica(pod({GPU: 4}))])
     assert found[0]["kind"] == "waitFor"
+
+
+def kserve(a_pod, revision, name="chat", component="predictor"):
+    return owned(a_pod, "ReplicaSet", f"{name}-{component}-{revision}",
+                 {"pod-template-hash": revision, "serving.kserve.io/inferenceservice": name, "component": component})
+
+
+def knative(a_pod, revision, name="chat"):
+    return owned(a_pod, "ReplicaSet", f"{name}-{revision}-deployment-{revision}",
+                 {"pod-template-hash": revision, "serving.knative.dev/service": name})
+
+
+def argo(a_pod, revision, name="chat"):
+    return owned(a_pod, "ReplicaSet", f"{name}-{revision}", {"rollouts-pod-template-hash": revision})
+
+
+def ray(a_pod, revision, name="chat"):
+    return owned(a_pod, "RayCluster", f"{name}-{revision}", {"ray.io/serve": "true"}, "ray.io/v1")
+
+
+def service(name, gpus, **spec):
+    return running(name, {GPU: gpus}, "a", restartPolicy="Always", **spec)
+
+
+@pytest.mark.parametrize("make, kind, resource", [
+    (kserve, "InferenceService", "inferenceservice.serving.kserve.io"), (knative, "Service", "service.serving.knative.dev"),
+    (argo, "Rollout", "rollout.argoproj.io"), (ray, "RayService", "rayservice.ray.io")])
+def test_an_operators_stalled_rollout_is_named(town, make, kind, resource):
+    here = town([node()], documents(), [make(service("old", 4), "aaa"), make(pod({GPU: 4}), "bbb"),
+                                        make(shapes.pod("unrelated", {GPU: 4}), "bbb", "talk")])
+    told = here.explain("p")
+    assert told["headline"].startswith(f"The rollout of {kind} chat waits")
+    assert [(one["kind"], one["command"]) for one in told["unblockers"]] == [("change", f"{KUBECTL}edit {resource} chat")]
+    assert [row["name"] for row in here.daemon.admin.get(API + "/waiting").json()["items"] if "rollout" in row["headline"]] == ["p"]
+
+
+def test_another_component_is_no_old_revision(town):
+    assert advice(town, [node()], [kserve(service("old", 4), "aaa", component="transformer"), kserve(pod({GPU: 4}), "bbb")]) == []
+
+
+def terminating(a_pod):
+    a_pod["metadata"]["deletionTimestamp"] = "2100-01-01T00:00:00Z"
+    return a_pod
+
+
+@pytest.mark.parametrize("holders, gpus, kind, text, command", [
+    ([service("s", 2), running("job", {GPU: 2}, "a")], 2, "waitFor", f"wait until {MINE}/job ends (", "pod/job"),
+    ([service("s", 2), running("job", {GPU: 2}, "a")], 4, "preempt", f"wait until {MINE}/job ends, and stop", "delete pod s"),
+    ([replica(service("s", 2)), replica(service("t", 2))], 4, "preempt", "stop or scale down", "edit deployment web"),
+    ([service("s", 4, activeDeadlineSeconds=3600)], 4, "waitFor", "wait until", "pod/s"),
+    ([terminating(service("s", 4))], 4, "waitFor", "wait until", "pod/s"),
+    ([service("s", 4, ns="nlp")], 4, "admin", "stop or scale down nlp/s", "delete pod s"),
+    ([service("s", 2, ns="nlp"), running("job", {GPU: 2}, "a", ns="nlp")], 2, "admin", "wait until nlp/job", "pod/job"),
+])
+def test_no_advice_waits_for_a_service(town, holders, gpus, kind, text, command):
+    only, = advice(town, [node()], [*holders, pod({GPU: gpus})])
+    assert only["kind"] == kind and only["text"].startswith(text) and only["command"].count(command) == 1
+
+
+@pytest.mark.parametrize("namespaces", [["nlp"], ["nlp", MINE]])
+def test_a_mixed_shared_pool_is_closed_and_the_way_out_is_named(town, namespaces):
+    shared, page, is_mixed = {GPU + ".shared": 1}, "docs/guide/rollout.md#separate-mixed-shared-pools", len(namespaces) > 1
+    here = town([shapes.time_sliced("a")], documents(), [*(running("old", shared, "a", ns=ns) for ns in namespaces), pod(shared)])
+    for command in (["explain", "pod", f"{MINE}/p"], ["doctor"]):
+        assert (page in ctl(*command, server=here.daemon.admin.url).out) == is_mixed
+    assert here.daemon.admin.get(API + "/nodes/a").json()["status"]["pools"][0]["usable"] == (0 if is_mixed else 7)
+    assert "ready," not in ctl("get", "nodes", server=here.daemon.admin.url).out
+
+
+def upgrading(a_node):
+    a_node["status"]["allocatable"] = {name: "0" if name == GPU else n for name, n in a_node["status"]["allocatable"].items()}
+    return labelled(a_node, **{GPU + "-driver-upgrade-state": "drain-required"})
+
+
+@pytest.mark.parametrize("large, words", [(upgrading(shapes.cards("b")), "driver"), (cordoned(shapes.cards("b")), "cordoned"),
+                                          (upgrading(shapes.disguised("b")), "the largest has 4")])
+def test_a_small_node_does_not_hide_a_large_one_that_is_closed(town, large, words):
+    assert words in town([node(), large], documents(), [pod({GPU: 8})]).explain("p")["headline"]
 
 
 def test_a_node_without_enough_cpu_is_not_counted_as_fitting(town):

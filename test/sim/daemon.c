@@ -504,7 +504,11 @@ bool daemon_fix(const struct pod *pod, int choice, struct shk_buf *out)
 	for (size_t i = 0; i < told.n_unblockers; i++) {
 		const struct shk_unblocker *fix = &told.unblockers[i];
 
-		if (shk_str_starts(fix->text, "free GPUs") || strstr(fix->command, "--for=delete"))
+		if (strstr(fix->text,
+			   "stop or scale down")) /* its command may name only an owner */
+			commands[n++] = fix->text;
+		else if (shk_str_starts(fix->text, "free GPUs") ||
+			 strstr(fix->command, "--for=delete"))
 			commands[n++] = fix->command;
 	}
 	if (n > 0)

@@ -16,7 +16,7 @@ enum shk_known {
 	SHK_KNOWN_THERE,
 	SHK_KNOWN_VANISHED, /* the pod is gone, its place is kept */
 	SHK_KNOWN_STUCK,    /* it will not end by itself. The search finds this out, not knows() */
-	SHK_KNOWN_PREDECESSOR, /* of an older revision of the pod's Deployment */
+	SHK_KNOWN_PREDECESSOR, /* of an older revision of the pod's workload */
 };
 
 struct shk_plight {
@@ -44,7 +44,7 @@ bool shk_plight_meets_kept(const struct shk_plight *plight);
 /* Of the refusals that came furthest the one that lacks least. NULL: there is no node. */
 const struct shk_verdict *shk_plight_refusal(const struct shk_plight *plight, size_t *ret_index);
 
-/* Whether the pod needs old pods of its own Deployment to end. */
+/* Whether the pod needs old pods of its own workload to end. */
 bool shk_plight_awaits_rollout(const struct shk_plight *plight, struct shk_arena *arena);
 
 /* Why the pod's scheduler wouldn't take it to the node, as half a sentence. */
