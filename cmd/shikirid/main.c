@@ -92,7 +92,7 @@ static int check(const struct shk_config *config)
 	enum shk_status status = shk_service_check(config, &findings, stderr);
 	int printed;
 
-	if (shk_edge_check(config, &err) != SHK_OK) {
+	if (!config->check_offline && shk_edge_check(config, &err) != SHK_OK) {
 		shk_buf_printf(&findings, "%s\n", err.text);
 		status = err.status == SHK_E_NOT_FOUND ? err.status : SHK_E_CONFIG;
 	}
@@ -180,7 +180,7 @@ static int obey(const struct shk_config *config)
 	setup_log(config);
 	if (shk_config_check(config, &err) != SHK_OK)
 		return fail(&err);
-	return config->check ? check(config) : run(config);
+	return config->check || config->check_offline ? check(config) : run(config);
 }
 
 int main(int argc, char **argv)

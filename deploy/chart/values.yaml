@@ -7,6 +7,10 @@ topology: second
 # (docs/operations/emergencies.md).
 bypass: false
 
+# Check the configuration, policy and tenants in a hook, so that an upgrade with an invalid value fails
+# before it stops shikirid (docs/reference/installation.md#the-check-of-the-values).
+checkValues: true
+
 # shikirid pods. More than one needs postgresql.existingSecret and a node for each
 # (docs/reference/high-availability.md).
 replicas: 1

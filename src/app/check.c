@@ -75,7 +75,7 @@ static enum shk_status check_together(const struct shk_config *config,
 	struct shk_error err;
 	enum shk_status status = shk_apply_files_check(files, arena, &err);
 
-	if (!status && (files->n > 0 || shk_ledger_is_uri(ledger)) &&
+	if (!status && !config->check_offline && (files->n > 0 || shk_ledger_is_uri(ledger)) &&
 	    read_ledger(ledger, files, arena, &stored, &err)) {
 		if (err.status == SHK_E_CONFIG && shk_ledger_is_uri(ledger))
 			status = shk_error_wrap(&err, "--ledger");
@@ -200,7 +200,7 @@ enum shk_status shk_service_check(const struct shk_config *config, struct shk_bu
 	keep_first(&first, check_documents(config, &policy, &arena, out, warnings));
 	if (config->snapshots.n > 0)
 		keep_first(&first, check_snapshots(config, &arena, out));
-	else if (!first)
+	else if (!first && !config->check_offline)
 		keep_first(&first, check_kubeconfig(config, out));
 	if (!first && config->snapshots.n > 0 && (config->applies.n > 0 || config->policy))
 		first = check_limits(config, &arena, out, warnings);

@@ -121,6 +121,8 @@ static const struct setting settings[] = {
      "Read a DaemonConfiguration with these settings in camelCase; flags override it"},
     {"--check", NULL, SETTING_SWITCH, AT(check), NULL, NULL,
      "Validate the configuration, policy, resources and snapshot, then exit"},
+    {"--check-offline", NULL, SETTING_SWITCH, AT(check_offline), NULL, NULL,
+     "Like --check, but without reading certificates, credentials or the ledger"},
     {"--help", NULL, SETTING_SWITCH, AT(help), NULL, NULL, "Print this help and exit"},
     {"--version", NULL, SETTING_SWITCH, AT(version), NULL, NULL, "Print the version and exit"},
 };

@@ -76,7 +76,8 @@ static enum shk_status check_cluster(const struct shk_config *config, struct shk
 		return shk_error_set(err, SHK_E_CONFIG,
 				     "--context %.100s requires --kubeconfig FILE",
 				     config->context);
-	if (config->snapshots.n == 0 && !is_live && !shk_kube_config_in_cluster(NULL))
+	if (config->snapshots.n == 0 && !is_live && !config->check_offline &&
+	    !shk_kube_config_in_cluster(NULL))
 		return shk_error_set(
 		    err, SHK_E_CONFIG,
 		    "no cluster: give --kubeconfig FILE or --snapshot FILE, or run "

@@ -30,8 +30,8 @@ def helm(command, *flags, **values):
 
 
 def render(*flags, **values):
-    """The objects by (kind, name)."""
-    result = helm("template", *flags, **values)
+    """The objects by (kind, name), without hooks."""
+    result = helm("template", "--no-hooks", *flags, **values)
     assert result.returncode == 0, result.stderr
     return {(o["kind"], o["metadata"]["name"]): o for o in yaml.load_all(result.stdout, yaml.CSafeLoader) if o}
 

@@ -44,7 +44,8 @@ def interrupt_an_upgrade():
     def status():
         return json.loads(run("helm", "status", "shikiri", "-n", NAMESPACE, "-o", "json"))["info"]["status"]
 
-    with subprocess.Popen(["helm", "upgrade", "shikiri", CURRENT[0], "-n", NAMESPACE, "--reuse-values", "--wait"]) as helm:
+    with subprocess.Popen(["helm", "upgrade", "shikiri", CURRENT[0], "-n", NAMESPACE, "--reuse-values", "--wait",
+                           "--no-hooks"]) as helm:
         try:
             until(lambda: status() == "pending-upgrade", "the upgrade to start")
         finally:
@@ -102,5 +103,5 @@ def test_bypass_while_shikirid_rejects_everything(shikiri, node):
 
 def test_bypass_needs_no_image_volume_or_certificate(uninstalled, node):
     broken = "image.tag=missing", "image.pullPolicy=Never", "storage.storageClassName=missing"
-    uninstalled.install(*broken, wait=False)
+    uninstalled.install(*broken, "checkValues=false", wait=False)
     bypass(uninstalled, [Pod("red", node)], *broken)

@@ -63,6 +63,7 @@ struct shk_config {
 	enum shk_log_level log_level;
 	const char *config_file;
 	bool check;
+	bool check_offline;
 	bool help;
 	bool version;
 };

@@ -56,10 +56,11 @@ type envVar struct {
 }
 
 type podSpec struct {
-	ServiceAccountName string
-	SecurityContext    struct{ RunAsUser, RunAsGroup int }
-	Volumes            []volume
-	Containers         []struct {
+	ServiceAccountName           string
+	AutomountServiceAccountToken bool
+	SecurityContext              struct{ RunAsUser, RunAsGroup int }
+	Volumes                      []volume
+	Containers                   []struct {
 		Name          string
 		Command, Args []string
 		Env           []envVar
@@ -77,13 +78,13 @@ type Container struct {
 
 // Create prepares the first container of a PodSpec.
 func (r Runtime) Create(image Image, spec json.RawMessage) (*Container, error) {
-	var pod podSpec
+	pod := podSpec{AutomountServiceAccountToken: true}
 	if err := json.Unmarshal(spec, &pod); err != nil {
 		return nil, err
 	}
 	first := pod.Containers[0]
 	server, serverErr := url.Parse(r.Plane.Server)
-	account, accountErr := r.serviceAccount(pod.ServiceAccountName)
+	account, accountErr := r.serviceAccount(pod)
 	etc, etcErr := r.write(map[string][]byte{"hosts": []byte(r.Hosts)})
 	if err := errors.Join(serverErr, accountErr, etcErr); err != nil {
 		return nil, err
@@ -164,10 +165,13 @@ func (r Runtime) write(files map[string][]byte) (string, error) {
 	return folder, err
 }
 
-func (r Runtime) serviceAccount(name string) (string, error) {
+func (r Runtime) serviceAccount(pod podSpec) (string, error) {
+	if !pod.AutomountServiceAccountToken {
+		return r.write(nil)
+	}
 	var answer struct{ Status struct{ Token string } }
 	request := kube.Type{APIVersion: "authentication.k8s.io/v1", Kind: "TokenRequest"}
-	if err := r.Plane.Admin.Create(r.path("serviceaccounts", name)+"/token", request, &answer); err != nil {
+	if err := r.Plane.Admin.Create(r.path("serviceaccounts", pod.ServiceAccountName)+"/token", request, &answer); err != nil {
 		return "", err
 	}
 	return r.write(map[string][]byte{"token": []byte(answer.Status.Token), "ca.crt": r.Plane.CA.PEM,

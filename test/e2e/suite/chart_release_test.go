@@ -72,6 +72,7 @@ func newHelmRelease(t *testing.T, moreNodes ...kubelet.Node) *helmRelease {
 	r.schedulerImage = sandbox.Image{Root: t.TempDir(), Path: "/"}
 	outputOf(t, "cp", plane.Binary, r.schedulerImage.Root+"/controlplane")
 	t.Cleanup(r.stopPods)
+	go r.runtime.RunHooks(t.Context(), r.image, func(err error) { t.Error(err) })
 
 	fleet := kubelet.Start(t.Context(), r.Admin, kubelet.Distributed, 1)
 	for _, one := range append(moreNodes, node("gpu", gpu.Whole(8))) {

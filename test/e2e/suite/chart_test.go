@@ -25,7 +25,8 @@ func TestChart(t *testing.T) {
 	r := newHelmRelease(t)
 	r.runSteps(t, []releaseStep{
 		{"install", r.install}, {"kubectl", r.exampleResources}, {"mutation", r.mutation}, {"renewal", r.renewal},
-		{"upgrade", r.upgrade}, {"rollback", r.rollback}, {"CA replacement", r.replaceCA}, {"uninstall", r.uninstall},
+		{"upgrade", r.upgrade}, {"rollback", r.rollback}, {"typo", r.typo}, {"emergency", r.emergencyAfterTypo},
+		{"CA replacement", r.replaceCA}, {"uninstall", r.uninstall},
 		{"reinstall", r.reinstall}, {"adoption", r.adopt},
 	})
 }
@@ -231,7 +232,10 @@ func (r *helmRelease) uninstall() {
 }
 
 func (r *helmRelease) reinstall() {
-	r.deploy("install")
+	r.rejectTypo("install")
+	if r.deploy("upgrade"); !r.ranHooks() {
+		r.t.Error("the upgrade ran no check")
+	}
 	r.runJob()
 	r.rollDaemon()
 	expectText(r.t, r.ctl("get", "tenants"), "added")
