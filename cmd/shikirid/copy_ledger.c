@@ -7,7 +7,8 @@
 #include "shikiri/base/clock.h"
 #include "shikiri/ledger/copy.h"
 
-#define USAGE "shikirid copy-ledger SOURCE TARGET"
+#define USAGE       "shikirid copy-ledger SOURCE TARGET"
+#define PROGRESS_MS 10000 /* between two lines */
 
 /* The signals are blocked, so that the copy can clean up. */
 static bool is_interrupted(void)
@@ -16,6 +17,21 @@ static bool is_interrupted(void)
 
 	return sigpending(&pending) == 0 &&
 	       (sigismember(&pending, SIGINT) == 1 || sigismember(&pending, SIGTERM) == 1);
+}
+
+static void print_progress(enum shk_copy_step step, uint64_t rows)
+{
+	static const char *const names[] = {[SHK_COPY_VERIFY] = "verifying the source",
+					    [SHK_COPY_WRITE] = "copying",
+					    [SHK_COPY_COMPARE] = "comparing the copy"};
+	static int64_t next_ms[SHK_COPY_COMPARE + 1];
+	int64_t now_ms = shk_clock_boot_ms();
+
+	if (now_ms < next_ms[step])
+		return;
+	next_ms[step] = now_ms + PROGRESS_MS;
+	(void)fprintf(stderr, "step %d of %d, %s: %llu rows so far\n", (int)step, SHK_COPY_COMPARE,
+		      names[step], (unsigned long long)rows);
 }
 
 enum shk_status shikirid_copy_ledger(int argc, char **argv, struct shk_error *err)
@@ -34,7 +50,8 @@ enum shk_status shikirid_copy_ledger(int argc, char **argv, struct shk_error *er
 	const struct shk_ledger_copy request = {.source = argv[0],
 						.target = argv[1],
 						.now_s = shk_clock_wall_s(),
-						.is_cancelled = is_interrupted};
+						.is_cancelled = is_interrupted,
+						.on_progress = print_progress};
 
 	shikirid_setup_process(&blocked);
 	if (shk_ledger_copy(&request, &rows, err))

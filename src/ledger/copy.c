@@ -33,6 +33,8 @@ static enum shk_status verify_source(const struct shk_ledger_copy *request,
 
 	while (!status && !done) {
 		status = shk_ledger_verify_step(verify, SLICE_ROWS, &done, err);
+		if (!status && request->on_progress)
+			request->on_progress(SHK_COPY_VERIFY, report->rows);
 		if (!status)
 			status = check_cancelled(request, err);
 	}
@@ -43,13 +45,15 @@ static enum shk_status verify_source(const struct shk_ledger_copy *request,
 	return status;
 }
 
-static enum shk_status run(const struct shk_ledger_copy *request, struct shk_transfer *transfer,
-			   struct shk_error *err)
+static enum shk_status run(const struct shk_ledger_copy *request, enum shk_copy_step step,
+			   struct shk_transfer *transfer, struct shk_error *err)
 {
 	enum shk_status status = SHK_OK;
 
 	while (!status && !transfer->is_done) {
 		status = shk_transfer_step(transfer, SLICE_ROWS, err);
+		if (!status && request->on_progress)
+			request->on_progress(step, transfer->n_rows);
 		if (!status)
 			status = check_cancelled(request, err);
 	}
@@ -65,9 +69,9 @@ static enum shk_status fill(const struct shk_ledger_copy *request, struct shk_le
 	enum shk_status status = verify_source(request, source, err);
 
 	if (!status)
-		status = run(request, &copy, err);
+		status = run(request, SHK_COPY_WRITE, &copy, err);
 	if (!status)
-		status = run(request, &read_back, err);
+		status = run(request, SHK_COPY_COMPARE, &read_back, err);
 	if (!status && memcmp(copy.digest, read_back.digest, sizeof copy.digest) != 0)
 		status = shk_error_set(err, SHK_E_CORRUPT, "the copy differs from the source");
 	/* If the source's session has ended, a daemon may have written since. */

@@ -157,6 +157,7 @@ static enum shk_status next_row(struct shk_transfer *transfer, struct shk_error 
 	}
 	shk_ledger_row_hash(&transfer->scratch, transfer->table, &transfer->read, digest);
 	shk_ledger_sum(transfer->digest, digest, 1);
+	transfer->n_rows++;
 	transfer->step_bytes += (int64_t)transfer->scratch.len;
 	transfer->n_sized -= transfer->n_sized > 0;
 	return transfer->target.driver ? write_row(transfer, err) : SHK_OK;

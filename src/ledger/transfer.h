@@ -12,6 +12,7 @@ struct shk_transfer {
 	struct shk_db target; /* without tables; zeroed to compute only the digest */
 
 	bool is_done;
+	uint64_t n_rows;                 /* read so far */
 	uint8_t digest[SHK_SHA256_SIZE]; /* of all rows read */
 
 	sqlite3 *reference;

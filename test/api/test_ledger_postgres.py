@@ -119,6 +119,7 @@ def test_copy_there_and_back(server, serve, tmp_path, release, name):
     for source, target in ((folder / name, uri), (uri, tmp_path / "back.db")):
         status, _, errors = harness.run("copy-ledger", source, target)
         assert status == 0, errors
+        assert [line.split(",")[0] for line in errors.splitlines()] == ["step 1 of 3", "step 2 of 3", "step 3 of 3"]
         assert harness.run("copy-ledger", source, target)[0] == 65
     assert files == {path: path.read_bytes() for path in folder.iterdir()}
     original = serve(folder / name)

@@ -7,11 +7,16 @@
 
 #include "shikiri/base/error.h"
 
+enum shk_copy_step { SHK_COPY_VERIFY = 1, SHK_COPY_WRITE, SHK_COPY_COMPARE };
+
 struct shk_ledger_copy {
 	const char *source; /* a path or a URI */
 	const char *target;
 	int64_t now_s;
 	bool (*is_cancelled)(void); /* optional; called between slices */
+	/* Optional; called after each slice, with the rows that the step has read so far. VERIFY
+	 * counts only the journal. */
+	void (*on_progress)(enum shk_copy_step step, uint64_t rows);
 };
 
 /* Verifies the source, copies it in the current schema, and compares the copy with it. The source

@@ -8,6 +8,12 @@
 static const char *legacy_file; /* written by 63e0735 */
 static struct shk_error err;
 static int slices_left = -1;
+static uint64_t progress[SHK_COPY_COMPARE + 1];
+
+static void note_progress(enum shk_copy_step step, uint64_t rows)
+{
+	progress[step] = rows;
+}
 
 static bool is_cancelled(void)
 {
@@ -16,7 +22,7 @@ static bool is_cancelled(void)
 
 static enum shk_status copy(const char *source, const char *target)
 {
-	const struct shk_ledger_copy request = {source, target, NOW, is_cancelled};
+	const struct shk_ledger_copy request = {source, target, NOW, is_cancelled, note_progress};
 	uint64_t rows = 0;
 
 	return shk_ledger_copy(&request, &rows, &err);
@@ -62,6 +68,8 @@ static void an_interrupted_copy_leaves_nothing(void **state)
 		slices_left = -1;
 		assert_ok(status, &err);
 		assert_true(n > 3);
+		assert_in_range(progress[SHK_COPY_VERIFY], 1, progress[SHK_COPY_WRITE]);
+		assert_int_equal(progress[SHK_COPY_COMPARE], progress[SHK_COPY_WRITE]);
 		assert_int_equal(copy(path[hop], path[hop + 1]), SHK_E_CONFLICT);
 	}
 	assert_int_equal(raw_number(path[2], "SELECT sum(to_s - from_s) FROM uses"), 2 * 7200);
