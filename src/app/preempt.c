@@ -52,6 +52,39 @@ static void add_occupant(struct call *call, struct crowd *crowd, const struct sh
 	    .pod = pod, .alloc = shk_edition_holding(call->edition, pod->uid)};
 }
 
+static bool is_invited(const struct call *call, const char *node)
+{
+	const struct shk_candidate candidate = {.name = node,
+						.node = shk_view_node(&call->view, node)};
+	const struct shk_question question = {
+	    .claim = &call->claim, .candidates = &candidate, .n = 1};
+	struct shk_decision decision;
+
+	if (!call->view.policy->preempt_for_our_refusals || !call->claim.managed)
+		return false;
+	shk_decide(&call->view, &call->moment, &question, call->arena, &decision);
+	return shk_reason_invites_preemption(decision.verdicts[0].reason);
+}
+
+/* From 1.38 on, kube-scheduler also sends nodes on which it sees room, without victims. If filter
+ * found one of them busy, the watch may only be late with the end of a pod. So only the rejections
+ * that the policy opens to preemption may cost a pod. */
+static const struct shk_preempt_args *drop_uninvited(const struct call *call)
+{
+	struct shk_preempt_args *kept = SHK_NEW(call->arena, struct shk_preempt_args);
+	struct shk_victims *nodes =
+	    SHK_NEW_ARRAY(call->arena, call->args->n_nodes, struct shk_victims);
+
+	*kept = (struct shk_preempt_args){.pod = call->args->pod, .nodes = nodes};
+	for (size_t i = 0; i < call->args->n_nodes; i++) {
+		const struct shk_victims *named = &call->args->nodes[i];
+
+		if (named->n_uids > 0 || is_invited(call, named->node))
+			nodes[kept->n_nodes++] = *named;
+	}
+	return kept;
+}
+
 /* As the API server shows them: the scheduler fails the whole call for one name that isn't there.
  */
 static void gather(struct call *call)
@@ -316,6 +349,7 @@ static void begin(struct shk_service *service, const struct shk_preempt_args *ar
 	};
 	call->ask.budgets = shk_edition_budgets(call->edition, arena, &call->ask.n_budgets);
 	call->urgent = shk_urgent_new(&call->ask, arena);
+	call->args = drop_uninvited(call);
 	gather(call);
 }
 
@@ -335,7 +369,7 @@ void shk_service_preempt(struct shk_service *service, const struct shk_preempt_a
 	}
 	begin(service, args, arena, &call);
 	/* If the pod is owed a place, reclaim already evicts for it. */
-	if (!shk_edition_owed(call.edition, args->pod.uid) &&
+	if (call.args->n_nodes > 0 && !shk_edition_owed(call.edition, args->pod.uid) &&
 	    shk_clock_wall_s() >= shk_edition_cooldown_end_s(call.edition, &args->pod))
 		n = select_victims(service, &call, nodes);
 	name_all(service, nodes, n);

@@ -1,7 +1,11 @@
 """Whom the preempt verb may name while binds and evictions are under way."""
+import json
+
 import pytest
 
 import live
+import shapes
+from test_extender_wire import AFTER_1_37
 from test_live_explain import FREELY
 from test_live_release import bound, force
 
@@ -62,3 +66,33 @@ def test_a_nominated_node_that_lacks_only_cpu_does_not_hold_the_preemptor(world)
     world.seen(daemon)
     urgent["status"]["nominatedNodeName"] = "cards-a"
     assert preempt(daemon, urgent, candidates) == candidates
+
+
+@pytest.mark.parametrize("policy", [None, AFTER_1_37], ids=["default", "askedForOurRefusals"])
+def test_a_candidate_without_victims_loses_no_pod_for_gpus_that_are_about_to_be_free(world, policy):
+    """kube-scheduler 1.38 sends it, because it has seen a pod end before shikirid has."""
+    daemon = world.start(documents=FREELY, policy=policy)
+    bound(world, daemon, "bystander", {live.GPU: 4})
+    ended = {"cards-a": [bound(world, daemon, "ended", {live.GPU: 4}, priority=1)["metadata"]["uid"]]}
+    other = {"cards-b": [bound(world, daemon, "other", node="cards-b")["metadata"]["uid"]]}
+    urgent = world.pod("urgent", {live.GPU: 4}, priority=100)
+    world.seen(daemon)
+    assert "cards-a" in daemon.ask("filter", shapes.args(urgent, ["cards-a"]))["FailedNodes"]
+    assert preempt(daemon, urgent, {"cards-a": [], "unknown": []}) == {}
+    assert preempt(daemon, urgent, {"cards-a": [], **other}) == other
+    assert preempt(daemon, world.pod("no-gpu", {"cpu": 1}, priority=100), {"cards-a": []}) == {}
+
+    assert preempt(daemon, urgent, ended) == ended
+    urgent["status"]["nominatedNodeName"] = "cards-a"
+    assert not daemon.passes(urgent, ["cards-a"])
+    assert preempt(daemon, urgent, {"cards-a": [], **other}) == {}
+
+
+@pytest.mark.parametrize("policy", [None, AFTER_1_37], ids=["default", "askedForOurRefusals"])
+def test_a_candidate_without_victims_gets_some_at_the_ceiling_if_the_policy_says_so(world, policy):
+    tenant = shapes.tenant("vision", ["vision-train"], {"gpuEquivalents": {"ceiling": "2"}})
+    daemon = world.start(documents=json.dumps(tenant), policy=policy)
+    own = bound(world, daemon, "own", {live.GPU: 2})["metadata"]["uid"]
+    urgent = world.pod("urgent", {live.GPU: 1}, priority=100)
+    world.seen(daemon)
+    assert preempt(daemon, urgent, {"cards-a": [], "cards-b": []}) == ({"cards-a": [own]} if policy else {})

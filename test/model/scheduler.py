@@ -112,7 +112,9 @@ class Preempting:
                    for name, uids in lists.items()}
         pods = {p["metadata"]["uid"]: p for p in [*self.world.items["Pod"], *self.asked]}
         whole = pods if self.random.random() < 0.5 else None
-        answer = self.daemon.verb("preempt", request(pod, lists, numbers, whole))
+        # A list with only a pod that has gone leaves the choice to the daemon. An empty one says that the node has room.
+        sent = {name: uids or ["gone"] for name, uids in lists.items()}
+        answer = self.daemon.verb("preempt", request(pod, sent, numbers, whole))
         got = answer["NodeNameToMetaVictims"]
         self.check("only nodes that were asked", set(), got.keys() - lists.keys(), pod=pod)
         for name, uids in lists.items():

@@ -298,13 +298,14 @@ static void put_candidates(const struct candidate *by_node)
 	for (int node = 0; node < world.n_nodes; node++) {
 		const struct candidate *candidate = &by_node[node];
 
-		if (candidate->n == 0)
+		if (candidate->n == 0 && !candidate->has_room)
 			continue;
 		put(&text, "%s'n%d':{'NumPDBViolations':%d,'Pods':[", comma, node,
 		    candidate->n_protected);
 		for (int i = 0; i < candidate->n; i++)
 			put(&text, "{'UID':'%s'}%s", candidate->victims[i]->uid,
-			    i + 1 < candidate->n ? "," : "]}");
+			    i + 1 < candidate->n ? "," : "");
+		put(&text, "]}");
 		comma = ",";
 	}
 	put(&text, "}}");

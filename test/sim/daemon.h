@@ -9,6 +9,7 @@ struct candidate {
 	struct pod *victims[NODE_CPUS];
 	int n;
 	int n_protected; /* by a PodDisruptionBudget */
+	bool has_room;   /* only the extender rejected it: 1.38 sends it without victims */
 };
 
 /* A plan of reclaim that is being carried out. */

@@ -305,11 +305,12 @@ static int preempt(struct cycle *cycle)
 		return nominated_node(pod);
 	for (int node = 0; node < world.n_nodes; node++) {
 		by_node[node].n = by_node[node].n_protected = 0;
+		by_node[node].has_room = !cycle->obstacles[node];
 		if (cycle->obstacles[node] >= TOO_FEW_GPUS)
 			select_victims(cycle, node, &by_node[node]);
 		has_candidate = has_candidate || by_node[node].n > 0;
 	}
-	if (!has_candidate)
+	if (!has_candidate && !pod->was_rejected_by_extender)
 		return NO_NODE;
 	if (!daemon_is_up())
 		return nominated_node(pod);
@@ -318,7 +319,7 @@ static int preempt(struct cycle *cycle)
 		best = cost_of(&by_node[node]) < cost_of(&by_node[best]) ? node : best;
 	if (by_node[best].n == 0) {
 		trace("preempt %s: no node", pod->name);
-		return nominated_node(pod);
+		return has_candidate ? nominated_node(pod) : NO_NODE;
 	}
 	evict_victims(pod, best, &by_node[best]);
 	return best;

@@ -1,4 +1,5 @@
 title: At its ceiling a tenant's pod may only come in the place of its own, and the scheduler can't know
+policy: {preemption: {askedForOurRefusals: true}}
 documents:
   - {kind: Tenant, name: alpha, namespaces: [alpha], quota: {gpuEquivalents: {ceiling: "1"}}}
   - {kind: Tenant, name: beta, namespaces: [beta]}

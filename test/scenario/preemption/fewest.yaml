@@ -13,7 +13,10 @@ steps:
   - {preempt: {in: alpha, takes: {gpu: 1}, priority: 10}, victims: {n1: [guaranteed]}, expect: {n1: [newer]}}
   - {preempt: {in: alpha, takes: {gpu: 2}, priority: 10}, victims: {n1: [guaranteed, newer]},
      expect: {n1: [older, newer]}}
-  - {preempt: {in: alpha, takes: {gpu: 3}, priority: 10}, victims: {n1: []}, expect: {n1: [dear, older, newer]}}
+  - {preempt: {in: alpha, takes: {gpu: 3}, priority: 10}, victims: {n1: [guaranteed, older, newer]},
+     expect: {n1: [dear, older, newer]}}
+  # kube-scheduler sees room, so it knows of a deletion that has not reached us.
+  - {preempt: {in: alpha, takes: {gpu: 1}, priority: 10}, victims: {n1: []}, expect: {}}
   - {preempt: {in: alpha, takes: {gpu: 4}, priority: 10}, victims: {n1: [guaranteed, dear, older, newer]}, expect: {}}
   # What it names is taken as it is when it will do, even if fewer would.
   - {preempt: {in: alpha, takes: {gpu: 1}, priority: 10}, victims: {n1: [dear, newer]}, expect: {n1: [dear, newer]}}
