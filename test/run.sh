@@ -337,7 +337,7 @@ QUICK=(unit prop scenario lint)
 # Longest first, so that the workers finish together.
 PLAIN=(http sim unit scenario prop)
 CI=(e2e api clang-tidy unit-asan tsan ui cppcheck http-asan sim-asan postgres model crash "${PLAIN[@]}" fuzz-replay linters lint)
-FULL=(nodes "${CI[@]}" api-asan ledger-asan scenario-asan prop-asan coverage arm64 libmicrohttpd e2e-1.34.4 e2e-1.37.2 fuzz macos)
+FULL=(nodes "${CI[@]}" api-asan ledger-asan scenario-asan prop-asan coverage arm64 libmicrohttpd e2e-1.34.4 e2e-1.37.2 e2e-1.38.0-rc.0 fuzz macos)
 # The API tests that show the main features, and need no other program.
 HTTP=(test/api/test_{admin_reads,apply,cli,cli_demo,dry_run,extender_captures,guarantees,health,ledger_upgrade}.py
 	test/api/test_live_{bind,pod_groups,preempt,reclaim}.py)

@@ -11,6 +11,8 @@
 
 #include "door.h"
 
+#define NEWEST_TESTED_MINOR 38
+
 #define KUBECTL_MS 30000
 #define RENEWAL_S  5 /* kube-scheduler renews every 2 s, and tries to acquire within 4.4 s */
 
@@ -195,6 +197,17 @@ static void check_skew(struct doctor *doctor)
 			    scheduler, ours > theirs ? "new" : "old", cluster);
 }
 
+static void check_tested(struct doctor *doctor)
+{
+	const char *cluster = doctor->facts.chart.cluster_version;
+
+	if (minor_of(cluster) > NEWEST_TESTED_MINOR)
+		doctor_find(doctor,
+			    "Kubernetes %s is newer than 1.%d, the newest tested release: its "
+			    "kube-scheduler may preempt pods without calling shikirid",
+			    cluster, NEWEST_TESTED_MINOR);
+}
+
 const struct doctor_rule doctor_chart_rules[] = {
     {"DaemonOff", DOCTOR_ERROR, check_bypass,
      "run helm upgrade with bypass=false, then run doctor again to see what was breached"},
@@ -207,5 +220,7 @@ const struct doctor_rule doctor_chart_rules[] = {
      "` and its log show the cause; its pods stay Pending until it runs"},
     {"SchedulerVersionSkew", DOCTOR_WARNING, check_skew,
      "run helm upgrade without scheduler.image.tag, or set that tag to the cluster's version"},
+    {"KubernetesUntested", DOCTOR_WARNING, check_tested,
+     "upgrade shikiri and shikirictl; see docs/reference/installation.md#kubernetes-versions"},
 };
 const size_t doctor_n_chart_rules = sizeof doctor_chart_rules / sizeof doctor_chart_rules[0];

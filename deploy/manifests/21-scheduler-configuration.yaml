@@ -26,6 +26,10 @@ data:
     profiles:
     - schedulerName: "shikiri-scheduler"
       plugins:
+        # From 1.38 on, this would preempt for a pod's resize without calling the extender.
+        multiPoint:
+          disabled:
+          - name: DeferredPodScheduling
         score:
           disabled:
           - name: NodeResourcesBalancedAllocation

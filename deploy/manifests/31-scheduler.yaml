@@ -49,7 +49,7 @@ spec:
         app.kubernetes.io/name: shikiri-scheduler
         app.kubernetes.io/part-of: shikiri
       annotations:
-        checksum/config: 446606060da1d2faf37c3879312c39e56578c5e808a53945a2a4d9899b29201a
+        checksum/config: fb5e5f87c6126116fc7953083fb6e5b083c43939873960cb22c3d36be8e1b223
     spec:
       serviceAccountName: shikiri-scheduler
       schedulerName: default-scheduler

@@ -1,13 +1,17 @@
 """shikirictl doctor on the chart's Deployments, and on what a bypass leaves behind."""
 import itertools
+import re
+import shutil
+import subprocess
 
 import pytest
 import yaml
 
 import shapes
 from fake_kubectl import Kubectl, Refusal, lease
-from harness import API
+from harness import API, ROOT
 from live import SHARED
+from test_chart import CHART, helm_path
 from test_cli import ctl
 from test_cli_doctor import stub  # noqa: F401
 
@@ -75,6 +79,18 @@ def test_version_skew(doctor, kubectl, image, skew):
     kubectl.objects[SCHEDULER]["spec"]["template"]["spec"]["containers"][0]["image"] = image
     found = doctor()
     assert skew in found["SchedulerVersionSkew"] if skew else found == {}
+
+
+@pytest.mark.parametrize("ahead", [0, 1])
+def test_doctor_and_the_notes_warn_above_the_newest_tested_release(doctor, kubectl, tmp_path, ahead):
+    newest = max(map(int, re.findall(r"e2e-1\.(\d+)", (ROOT / "test/run.sh").read_text())))
+    kubectl.version = f"v1.{newest + ahead}.0-eks-1"
+    chart = shutil.copytree(CHART, tmp_path / "chart")
+    (chart / "templates/notes.yaml").write_text('notes: {{ include "shikiri/templates/NOTES.txt" . | toJson }}')
+    notes = subprocess.check_output([helm_path(), "template", chart, "--namespace=shikiri-system", "--set=image.repository=shikiri",
+                                     f"--kube-version={kubectl.version}", "--show-only=templates/notes.yaml"], text=True)
+    for text in notes, doctor().get("KubernetesUntested", ""):
+        assert (f"is newer than 1.{newest}," in text) == bool(ahead)
 
 
 def test_the_bypass_is_seen_without_shikirid(kubectl):

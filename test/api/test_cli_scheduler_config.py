@@ -127,7 +127,7 @@ def test_second_manages_everything_and_packs():
     args = {row["name"]: row["args"] for row in profile["pluginConfig"]}
     assert args["NodeResourcesFit"]["scoringStrategy"]["type"] == "MostAllocated"
     assert args["PodTopologySpread"] == {"defaultingType": "List", "defaultConstraints": []}
-    assert profile["plugins"] == {"score": {"disabled": [
+    assert profile["plugins"] == {"multiPoint": {"disabled": [{"name": "DeferredPodScheduling"}]}, "score": {"disabled": [
         {"name": "NodeResourcesBalancedAllocation"}]}}
     assert printed["clientConnection"] == {"qps": 1000, "burst": 1000}
 

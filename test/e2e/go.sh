@@ -1,20 +1,21 @@
 #!/usr/bin/env bash
-# Prints the GOROOT of Go 1.26 or newer. An older Go downloads that toolchain as a module.
+# usage: test/e2e/go.sh [VERSION]
+# Prints the GOROOT of a Go of that series or newer. An older Go downloads that toolchain as a module.
 set -euo pipefail
 
-VERSION=go1.26.8
+VERSION=${1:-go1.26.8}
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 export GOTOOLCHAIN=local GOFLAGS=
 cd / # outside any module: an old Go cannot read a new go.mod
 
 fail() {
-	echo "The end-to-end tests need Go 1.26 or newer, and $1." >&2
+	echo "The end-to-end tests need ${VERSION%.*} or newer, and $1." >&2
 	echo "Install it (https://go.dev/doc/install), or skip them with: test/run.sh --skip e2e" >&2
 	exit 1
 }
 
 installed=$(go env GOVERSION 2>/dev/null) || fail "there is no go on PATH"
-if printf '%s\n' go1.26 "$installed" | sort -VC; then
+if printf '%s\n' "${VERSION%.*}" "$installed" | sort -VC; then
 	exec go env GOROOT
 fi
 

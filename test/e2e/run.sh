@@ -7,7 +7,7 @@ usage() {
 usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
 
   SHIKIRI_BUILD            build folder of meson, set up with -Dfailpoints=true (build-release)
-  SHIKIRI_E2E_KUBERNETES   release to run with (1.36.3); 1.34.4 and 1.37.2 are known to work
+  SHIKIRI_E2E_KUBERNETES   release to run with (1.36.3); --full adds 1.34.4, 1.37.2 and 1.38.0-rc.0
   SHIKIRI_E2E_CHURN        duration of the churn test (30s)
   SHIKIRI_E2E_PODS         backlog of the benchmarks TestAThousandPods (1000), TestDeepQueueDelay (2000) and TestDeepQueueOrder (10000)
   SHIKIRI_E2E_ROUNDS       rounds of TestAThousandPods (9), TestSinglePodsBesideGroups (6) and TestDeepQueueDelay (at most 8)
@@ -53,6 +53,10 @@ build_control_plane() {
 	local base=k8s.io/component-base/version minor=${RELEASE#1.}
 	# Go caches packages but not executables, so other checkouts would link it again.
 	local cached=${XDG_CACHE_HOME:-$HOME/.cache}/shikiri/controlplane-$RELEASE
+	if ((${minor%%.*} >= 38)); then
+		GOROOT=$("$TOP/test/e2e/go.sh" go1.27.0)
+		PATH=$GOROOT/bin:$PATH
+	fi
 	mkdir -p "${cached%/*}"
 	exec 9>"$cached.lock"
 	flock 9

@@ -25,6 +25,10 @@ data:
     profiles:
     - schedulerName: "shikiri-scheduler"
       plugins:
+        # From 1.38 on, this would preempt for a pod's resize without calling the extender.
+        multiPoint:
+          disabled:
+          - name: DeferredPodScheduling
         {{- if .Values.bypass }}
         # Without the extender's veto, preemption would evict guaranteed pods. With no postFilter
         # plugin at all, kube-scheduler 1.35 or later also clears the nomination of a pod that does not fit.

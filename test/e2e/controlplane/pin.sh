@@ -4,7 +4,7 @@
 # k8s.io/kubernetes asks for its staging modules as v0.0.0 and replaces them by folders of its own
 # tree. Only the main module's replacements count, so each is named here again, as it was published.
 set -euo pipefail
-[[ ${1:-} =~ ^1\.[0-9]+\.[0-9]+$ ]] || { echo "usage: pin.sh RELEASE [FOLDER], RELEASE as in 1.36.3" >&2 && exit 64; }
+[[ ${1:-} =~ ^1\.[0-9]+\.[0-9]+(-rc\.[0-9]+)?$ ]] || { echo "usage: pin.sh RELEASE [FOLDER], RELEASE as in 1.36.3" >&2 && exit 64; }
 release=$1
 cd "${2:-"$(dirname "${BASH_SOURCE[0]}")"}"
 
@@ -15,6 +15,7 @@ staging=(api apiextensions-apiserver apimachinery apiserver cli-runtime client-g
 	kube-aggregator kube-controller-manager kube-proxy kube-scheduler kubectl kubelet metrics
 	mount-utils pod-security-admission sample-apiserver sample-cli-plugin sample-controller)
 ((${version%%.*} < 36)) || staging+=(cri-streaming streaming)
+((${version%%.*} < 38)) || staging+=(apiextensions-api ktesting)
 
 {
 	printf 'module shikiri.dev/e2e/controlplane\n\ngo 1.26.0\n\n'

@@ -62,6 +62,36 @@ func TestPreemptAtTheCeiling(t *testing.T) {
 	}
 }
 
+// The node has a free GPU, so kube-scheduler sends it without victims.
+func TestPreemptWhereOnlyTheExtenderRejects(t *testing.T) {
+	bed.Since(t, 38, "it sends no candidate without victims")
+	b := bed.Make(t, bed.Setup{Tenants: []bed.Tenant{limited(1), {Name: "blue"}}, Nodes: nodes("n", 1, gpu.Whole(3)),
+		Policy: map[string]map[string]any{"preemption": {"askedForOurRefusals": true}}})
+	other := resident(b, "blue", "other", gpu.Card, 1, cheapest)
+	own := resident(b, "red", "own", gpu.Card, 1, cheap)
+	b.Running(b.Pod("red", "urgent", gpu.Card, 1, bed.WithPriority(urgent)))
+	onlyEvicted(b, []*kube.Pod{other, own}, own)
+}
+
+// By default, kube-scheduler 1.38 preempts for a deferred resize, and calls no extender.
+func TestPreemptNothingForAResize(t *testing.T) {
+	bed.Since(t, 38, "it does not preempt for a resize")
+	b := bed.Make(t, bed.Setup{Nodes: nodes("n", 1, gpu.Whole(2)), Tenants: []bed.Tenant{{Name: "red"},
+		{Name: "blue", Quota: map[string]bed.Limit{gpu.Card: {Guaranteed: "1"}}}}})
+	oneCPU := func(pod *kube.Pod) { pod.Spec.Containers[0].Resources.Requests = kube.Amounts{"cpu": "1"} }
+	guaranteed := resident(b, "blue", "guaranteed", gpu.Card, 1, cheap, oneCPU)
+	growing := b.Now(resident(b, "red", "growing", gpu.Card, 1, urgent, oneCPU))
+	var host kube.Node
+	b.Must(b.Admin.Get("/api/v1/nodes/"+growing.Spec.NodeName, &host))
+	const strategic = "application/strategic-merge-patch+json"
+	path := "/api/v1/namespaces/" + growing.Metadata.Namespace + "/pods/growing"
+	allCPUs := object{"name": "main", "resources": object{"requests": object{"cpu": host.Status.Allocatable["cpu"]}}}
+	b.Must(b.Admin.Try(patch, path+"/resize", strategic, object{"spec": object{"containers": []object{allCPUs}}}))
+	deferred := kube.Condition{Type: "PodResizePending", Status: "True", Reason: "Deferred"}
+	b.Must(b.Admin.Try(patch, path+"/status", strategic, object{"status": object{"conditions": []kube.Condition{deferred}}}))
+	bed.Never(t, "the guaranteed pod is evicted", quiet, func() bool { return evicted(b, guaranteed) })
+}
+
 func TestPreemptSparesWhomABudgetProtects(t *testing.T) {
 	b := bed.Make(t, bed.Setup{Tenants: []bed.Tenant{limited(2), {Name: "blue"}}, Nodes: nodes("n", 1, gpu.Whole(3))})
 	// First, so that they are known when it matters.
