@@ -5,6 +5,7 @@ fields of policy and documents, metrics, routes.
 The code's tables are read by eye, so to speak: with regular expressions that know how each table
 is written. A table that can't be found although its file exists is a finding, not a pass.
 """
+import itertools
 import os
 import re
 import subprocess
@@ -106,8 +107,9 @@ def configuration(root: Path) -> list[str]:
     rows = re.findall(r'\{"(--[a-z-]+)",\s*(?:"(\w+)"|NULL),\s*SETTING_\w+', source)
     table = page(root, "commands.md").partition("\n## shikirid\n")[2].partition("\n## ")[0]
     told = re.findall(r"^  (--[a-z-]+)", table, re.M)
-    # configuration.md derives the keys from the flags, except for the last four.
-    keys = [re.sub(r"-(\w)", lambda part: part[1].upper(), flag[2:]) for flag in told[:-4]]
+    # configuration.md derives the keys from the flags, except for --config and those after it.
+    keys = [re.sub(r"-(\w)", lambda part: part[1].upper(), flag[2:])
+            for flag in itertools.takewhile(lambda flag: flag != "--config", told)]
     return (compare("commands.md", "flag", [r[0] for r in rows], told)
             + compare("configuration.md", "key", [r[1] for r in rows if r[1]], keys))
 
