@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -38,6 +39,7 @@ type volume struct {
 	ConfigMap *struct{ Name string }
 	Secret    *struct {
 		SecretName string
+		Optional   bool
 		Items      []struct{ Key, Path string }
 	}
 	PersistentVolumeClaim *struct{ ClaimName string }
@@ -213,7 +215,11 @@ func (r Runtime) files(v volume) (map[string][]byte, error) {
 		return files, err
 	}
 	var secret struct{ Data map[string][]byte }
-	if err := r.Plane.Admin.Get(r.path("secrets", v.Secret.SecretName), &secret); err != nil || v.Secret.Items == nil {
+	err := r.Plane.Admin.Get(r.path("secrets", v.Secret.SecretName), &secret)
+	if v.Secret.Optional && kube.Refused(err, http.StatusNotFound) {
+		return files, nil
+	}
+	if err != nil || v.Secret.Items == nil {
 		return secret.Data, err
 	}
 	for _, item := range v.Secret.Items {
