@@ -105,7 +105,7 @@ admission:
   setSchedulerName: true
   # If it has none, do that with a policy for Kyverno 1.17 or later, which must be installed.
   kyverno: false
-  # Keep containers in guarded namespaces from getting GPUs through NVIDIA_VISIBLE_DEVICES
+  # Keep containers in guarded namespaces from getting GPUs through NVIDIA_VISIBLE_DEVICES or NVIDIA's NRI plugin
   # (docs/guide/security.md). An image that sets the variable is covered only where the cluster
   # has MutatingAdmissionPolicy, as Kubernetes 1.36 does.
   hideUnrequestedGPUs: false

@@ -3,6 +3,9 @@
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}
     - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods/ephemeralcontainers]}
+  {{- include "shikiri.exceptKubelets" . }}
+{{- end }}
+{{- define "shikiri.exceptKubelets" }}
   matchConditions:
   # Kubelets can create only mirror pods, whose containers already run.
   - name: not-a-kubelet
@@ -44,6 +47,31 @@ kind: ValidatingAdmissionPolicyBinding
 {{ $metadata }}
 spec:
   policyName: shikiri-visible-devices
+  validationActions: {{ eq .Values.admission.action "Deny" | ternary "[Deny]" "[Warn, Audit]" }}
+  matchResources:
+    {{- include "shikiri.guardedNamespaces" . }}
+---
+# NVIDIA's NRI plugin reads the keys nvidia.cdi.k8s.io, nvidia.cdi.k8s.io/pod and nvidia.cdi.k8s.io/container.NAME.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: shikiri-cdi-annotations, labels: {app.kubernetes.io/part-of: shikiri}}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [pods]}
+  {{- include "shikiri.exceptKubelets" . }}
+  validations:
+  - expression: >-
+      object.metadata.?annotations.orValue({}).all(key, !key.startsWith('nvidia.cdi.k8s.io') ||
+      (oldObject != null && oldObject.metadata.?annotations[?key] == object.metadata.?annotations[?key]))
+    message: "annotations of nvidia.cdi.k8s.io are not allowed: remove them, and request GPUs as resources"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: shikiri-cdi-annotations, labels: {app.kubernetes.io/part-of: shikiri}}
+spec:
+  policyName: shikiri-cdi-annotations
   validationActions: {{ eq .Values.admission.action "Deny" | ternary "[Deny]" "[Warn, Audit]" }}
   matchResources:
     {{- include "shikiri.guardedNamespaces" . }}

@@ -117,7 +117,7 @@ func (c *ControlPlane) StartAPIServer() (err error) {
 		"--client-ca-file=" + c.path("ca.crt"), "--token-auth-file=" + c.path("users.csv"),
 		"--service-cluster-ip-range=10.0.0.0/24", "--service-account-issuer=https://kubernetes.default.svc",
 		"--service-account-signing-key-file=" + c.path("accounts.key"), "--service-account-key-file=" + c.path("accounts.key"),
-		"--authorization-mode=RBAC", "--profiling=false",
+		"--authorization-mode=RBAC", "--profiling=false", "--allow-privileged",
 		// No controller makes default service accounts, or takes the not-ready taint off new nodes.
 		"--disable-admission-plugins=ServiceAccount,TaintNodesByCondition"}, c.flags...)})
 	if err != nil {

@@ -1,6 +1,8 @@
 package suite
 
 import (
+	"os"
+	"strings"
 	"testing"
 
 	"shikiri.dev/e2e/bed"
@@ -29,6 +31,54 @@ func admittedDevices(b *bed.Bed, list string, only object) string {
 	return "unset"
 }
 
+const podsOfRed = "/api/v1/namespaces/red/pods"
+
+func annotated(key, value string) object {
+	pod := podWith(nil, nil)
+	pod["metadata"].(object)["annotations"] = object{key: value}
+	return pod
+}
+
+func awaitAdmission(b *bed.Bed, pod object, isAdmitted bool) {
+	bed.Await(b.T, "admission follows the policies", bed.Patience, func() bool {
+		return (b.Admin.Create(podsOfRed+"?dryRun=All", pod, nil) == nil) == isAdmitted
+	})
+}
+
+func TestTheExamplePolicyAdmitsRDMAButNoPrivileges(t *testing.T) {
+	const policy = "rdma-pod-security"
+	b := bed.Make(t, bed.Setup{Idle: true, Tenants: strangers()})
+	text, err := os.ReadFile(inSource("deploy/example/" + policy + ".yaml"))
+	b.Must(err)
+	objects, err := b.Documents([]byte(strings.NewReplacer("[training]", "[red]", "[Warn, Audit]", "[Deny]").Replace(string(text))))
+	b.Must(err)
+	secured := func(list string, context object) object {
+		return object{list: []object{container("c", nil, "securityContext", context)}}
+	}
+	adds := func(names ...string) object { return object{"capabilities": object{"add": names}} }
+	mounts := func(path string) object {
+		return object{"volumes": []object{{"name": "shm", "emptyDir": object{}}, {"name": "host", "hostPath": object{"path": path}}}}
+	}
+	withHostPID := podWith(nil, object{"hostPID": true})
+	t.Cleanup(func() { awaitAdmission(b, withHostPID, true) })
+	b.ApplyForTest(objects)
+	awaitAdmission(b, withHostPID, false)
+	for _, c := range []struct {
+		what  string
+		spec  object
+		stops string
+	}{
+		{"IPC_LOCK", secured("containers", adds("IPC_LOCK")), ""},
+		{"the adapters", mounts("/dev/infiniband"), ""},
+		{"SYS_ADMIN", secured("initContainers", adds("IPC_LOCK", "SYS_ADMIN")), policy},
+		{"a privileged container", secured("containers", object{"privileged": true}), policy},
+		{"/dev/null", mounts("/dev/null"), policy},
+		{"hostIPC", object{"hostIPC": true}, policy},
+	} {
+		attempt{c.what, b.Admin, create, podsOfRed, podWith(nil, c.spec), c.stops}.try(t)
+	}
+}
+
 func TestUnrequestedGPUsAreHidden(t *testing.T) {
 	b := bed.Make(t, bed.Setup{Idle: true, Tenants: strangers()})
 	b.Guard("red", true)
@@ -49,6 +99,10 @@ func TestUnrequestedGPUsAreHidden(t *testing.T) {
 		})
 	}
 	t.Cleanup(func() { await("unset", "all") })
+	const nri = "nvidia.cdi.k8s.io"
+	old := annotated(nri+"/pod", "a")
+	old["metadata"].(object)["name"] = "old"
+	b.Must(b.Admin.Create(podsOfRed, old, nil))
 	b.ApplyForTest(objects)
 	await(hidden, "rejected")
 
@@ -77,6 +131,21 @@ func TestUnrequestedGPUsAreHidden(t *testing.T) {
 				t.Errorf("%s %v: %s, not %s", list, c.container, got, c.wanted)
 			}
 		}
+	}
+	const policy = "shikiri-cdi-annotations"
+	awaitAdmission(b, annotated(nri, "a"), false)
+	change := func(key string, value any) object {
+		return object{"metadata": object{"annotations": object{key: value}}}
+	}
+	for _, a := range []attempt{
+		{"a container's annotation", b.Admin, create, podsOfRed, annotated(nri+"/container.main", "a"), policy},
+		{"one in an unguarded namespace", b.Admin, create, "/api/v1/namespaces/default/pods", annotated(nri, "a"), ""},
+		{"an added annotation", b.Admin, patch, podsOfRed + "/old", change(nri, "a"), policy},
+		{"a changed annotation", b.Admin, patch, podsOfRed + "/old", change(nri+"/pod", "b"), policy},
+		{"a removed annotation", b.Admin, patch, podsOfRed + "/old", change(nri+"/pod", nil), ""},
+		{"another annotation", b.Admin, patch, podsOfRed + "/old", change("other", "a"), ""},
+	} {
+		a.try(t)
 	}
 	unguarded := podWith(nil, object{"containers": []object{with(nil, set("all"))}})
 	attempt{"an unguarded namespace", b.Admin, create, "/api/v1/namespaces/default/pods", unguarded, ""}.try(t)
