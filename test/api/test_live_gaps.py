@@ -29,7 +29,7 @@ pytestmark = pytest.mark.skipif(b"__asan_init" in harness.PROGRAM.read_bytes(),
 
 HOUR, DAY = 3600, 86400
 BEGIN = calendar.timegm((2026, 3, 2, 8, 0, 0))
-NODES = [f"big-{i}" for i in range(16)]
+NODES = [f"big-{i}" for i in range(90)]  # one for each pod, because a vanished pod closes its pool
 SEEDS = range(20 if os.environ.get("SHIKIRI_TEST_FULL") == "1" else 1)
 INCIDENTS = ["crash", "restore", "api_outage", "api_outage_with_list", "ledger_outage"]
 PRICE = 3600  # so a cost is in GPU seconds
@@ -95,7 +95,7 @@ class Site:
     # --- pods ---
 
     def start(self, name, node=None, by_shikiri=False, skew=0):
-        node = node or NODES[len(self.lives) % len(NODES)]
+        node = node or NODES[len(self.lives)]
         pod = self.world.aside(name, {GPU: 1}, ns="red")
         if by_shikiri:
             assert self.daemon.bind_error(pod, node) == ""

@@ -65,6 +65,7 @@ func TestBillsThroughGaps(t *testing.T) {
 		ends[within] = finishPod(b, second)
 		time.Sleep(pause)
 		incident.end()
+		bed.Await(t, "reports are served", afterOutage, func() bool { return b.Daemon.Get("/usage", &struct{}{}) == nil })
 
 		bed.Await(t, "both pods are billed until they finished", afterOutage, func() bool {
 			bill := billedPods(b)
