@@ -38,7 +38,7 @@ class Site:
 
     def documents(self):
         tenants = [shapes.tenant(name, [ns for ns in NAMESPACES if self.listed_by.get(ns) == name]) for name in TENANTS]
-        for one, (name, spec) in zip(tenants, self.specs.items()):
+        for one, (name, spec) in zip(tenants, self.specs.items(), strict=True):
             one["spec"].update(spec, namespaceSelector={"matchLabels": {name: "yes"}})
         return listed(*tenants)
 

@@ -136,7 +136,7 @@ def test_two_edits_evict_nothing_for_a_waiting_lender(world, is_split, order):
     create(world, "lender", **spec(8, "nlp"))
     if not is_split:
         create(world, "target", **spec(0, "target"))
-    for ns, node in zip(("vision-train", "vision-serve", "nobodys"), NODES):
+    for ns, node in zip(("vision-train", "vision-serve", "nobodys"), NODES, strict=True):
         world.running(ns, node, {GPU: 8}, ns, priority=5 * (ns == "nobodys"))
     daemon = start(world, *EVICT)
     before = classes(daemon)

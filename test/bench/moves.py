@@ -10,7 +10,8 @@ import statistics
 import sys
 import tempfile
 import time
-from typing import Any, Iterator
+from collections.abc import Iterator
+from typing import Any
 
 import scale
 from daemon import Daemon
@@ -75,7 +76,7 @@ def main() -> int:
         daemon = stack.enter_context(Daemon(folder, cluster(), args=["--ledger", ledger]))
         edit(daemon, "weight", 0)
         for kind in ("weight", "move", "price"):
-            slowest, cpu = zip(*(measure(daemon, kind, 1 + turn, pods) for turn in range(ROUNDS)))
+            slowest, cpu = zip(*(measure(daemon, kind, 1 + turn, pods) for turn in range(ROUNDS)), strict=True)
             medians.append(statistics.median(slowest))
             print(f"{kind:6} slowest bind {medians[-1]:.2f} s ({min(slowest):.2f} to {max(slowest):.2f}), CPU {statistics.median(cpu):.2f} s")
     return int(max(medians) >= 1)
