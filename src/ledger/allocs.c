@@ -614,6 +614,22 @@ enum shk_status shk_ledger_alloc_amend(struct shk_ledger *ledger, const struct s
 	return status == SHK_OK ? shk_ledger_alloc_replace(ledger, alloc, err) : status;
 }
 
+enum shk_status shk_ledger_alloc_recharge(struct shk_ledger *ledger, const struct shk_alloc *alloc,
+					  struct shk_error *err)
+{
+	struct shk_alloc before = {0};
+	struct shk_alloc counted;
+	enum shk_status status = alloc_find(ledger, alloc->uid, &before, err);
+
+	if (status != SHK_OK)
+		return status;
+	/* Restating the class records the usage so far, at the old charge. */
+	counted = before;
+	counted.counted_s = alloc->counted_s;
+	status = tell_class(ledger, &counted, &before, err);
+	return status == SHK_OK ? shk_ledger_alloc_replace(ledger, alloc, err) : status;
+}
+
 enum shk_status shk_ledger_alloc_backfill(struct shk_ledger *ledger, const struct shk_alloc *alloc,
 					  int64_t to_s, struct shk_error *err)
 {

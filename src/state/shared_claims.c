@@ -28,13 +28,7 @@ static enum shk_status store_from(const struct shk_env *env, struct shk_alloc *a
 				  struct shk_error *err)
 {
 	alloc->counted_s = shk_gap_charge_end_s(env, alloc, at_s);
-	if (!env->ledger)
-		return SHK_OK;
-	/* Restating the class records the usage so far, at the old charge. */
-	if (shk_ledger_alloc_class(env->ledger, alloc->uid, alloc->quota_class, alloc->counted_s,
-				   err))
-		return err->status;
-	return shk_ledger_alloc_amend(env->ledger, alloc, err);
+	return env->ledger ? shk_ledger_alloc_recharge(env->ledger, alloc, err) : SHK_OK;
 }
 
 enum shk_status shk_charges_store(const struct shk_env *env, struct shk_alloc *alloc,

@@ -110,6 +110,9 @@ enum shk_status shk_ledger_alloc_class(struct shk_ledger *ledger, const char *ui
 /* Replaces a live row with a more complete description. It keeps its seq and its usage so far. */
 enum shk_status shk_ledger_alloc_amend(struct shk_ledger *ledger, const struct shk_alloc *alloc,
 				       struct shk_error *err) SHK_MUST_CHECK;
+/* Records the live row's usage until alloc's counted_s, and replaces the row from then on. */
+enum shk_status shk_ledger_alloc_recharge(struct shk_ledger *ledger, const struct shk_alloc *alloc,
+					  struct shk_error *err) SHK_MUST_CHECK;
 /* Sets the end_reason of a live row. */
 enum shk_status shk_ledger_alloc_ending(struct shk_ledger *ledger, const char *uid,
 					enum shk_end_reason reason,
