@@ -42,7 +42,8 @@ def test_every_change_goes_to_the_template(town, a_node, a_pod, part):
 
 @pytest.mark.parametrize("kind", ["Job; id", "--all"])
 def test_an_odd_kind_reaches_no_command(town, kind):
-    assert advice(town, [node()], [owned(pod({GPU: 8}), kind, "x")]) == []
+    only, = advice(town, [node()], [owned(pod({GPU: 8}), kind, "x")])
+    assert only["command"].startswith(KUBECTL + "get pod p ") and kind.lower() not in str(only).lower()
 
 
 @pytest.mark.parametrize("quota", [None, CEILING])
