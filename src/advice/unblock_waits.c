@@ -295,47 +295,67 @@ static const char *append(struct shk_arena *arena, const char *list, const char 
 	return shk_arena_printf(arena, "%s%s%s", list, *list && *item ? separator : "", item);
 }
 
+static struct shk_unblocker list_waits(const struct search *search, const struct own_pods *leavers)
+{
+	struct shk_arena *arena = search->arena;
+	struct shk_unblocker waits = {.text = "", .command = ""};
+	size_t n = 0;
+
+	for (size_t i = 0; i < leavers->n; i++) {
+		const struct shk_alloc *alloc = leavers->items[i];
+
+		if (find_service(search, alloc))
+			continue;
+		n++;
+		waits.text =
+		    append(arena, waits.text, ", ",
+			   shk_arena_printf(arena, "%s/%s", alloc->namespace_, alloc->name));
+		waits.command = append(
+		    arena, waits.command, " && ",
+		    shk_arena_printf(arena, "kubectl -n %s wait --for=delete --timeout=24h pod/%s",
+				     alloc->namespace_, alloc->name));
+	}
+	if (n > 0)
+		waits.text = shk_arena_printf(arena, "wait until %s %s", waits.text,
+					      n == 1 ? "ends" : "end");
+	return waits;
+}
+
+static struct shk_unblocker list_stops(const struct search *search, const struct own_pods *leavers)
+{
+	struct shk_arena *arena = search->arena;
+	struct shk_unblocker stops = {.text = "", .command = ""};
+	struct shk_map commands;
+
+	shk_map_init(&commands, arena, 0);
+	for (size_t i = 0; i < leavers->n; i++) {
+		const struct shk_pod *pod = find_service(search, leavers->items[i]);
+		const char *command;
+
+		if (!pod)
+			continue;
+		command = shk_unblock_stop_command(pod, arena);
+		stops.text = append(arena, stops.text, ", ",
+				    shk_arena_printf(arena, "%s/%s", pod->namespace_, pod->name));
+		if (shk_map_add(&commands, command, 0))
+			stops.command = append(arena, stops.command, " && ", command);
+	}
+	if (*stops.text)
+		stops.text = shk_arena_printf(
+		    arena, "stop or scale down %s, which will not end otherwise", stops.text);
+	return stops;
+}
+
 static void advise_on_leavers(struct search *search, enum shk_help help,
 			      const struct own_pods *leavers, const char *whose)
 {
 	struct shk_arena *arena = search->arena;
-	const char *stopped = "";
-	const char *awaited = "";
-	const char *stops = "";
-	const char *waits = "";
-	struct shk_map commands;
-	size_t n_awaited = 0;
+	const struct shk_unblocker waits = list_waits(search, leavers);
+	const struct shk_unblocker stops = list_stops(search, leavers);
 
-	shk_map_init(&commands, arena, 0);
-	for (size_t i = 0; i < leavers->n; i++) {
-		const struct shk_alloc *alloc = leavers->items[i];
-		const struct shk_pod *service = find_service(search, alloc);
-		const char *name = shk_arena_printf(arena, "%s/%s", alloc->namespace_, alloc->name);
-
-		if (service) {
-			const char *stop = shk_unblock_stop_command(service, arena);
-
-			stopped = append(arena, stopped, ", ", name);
-			if (shk_map_add(&commands, stop, 0))
-				stops = append(arena, stops, " && ", stop);
-			continue;
-		}
-		n_awaited++;
-		awaited = append(arena, awaited, ", ", name);
-		waits = append(
-		    arena, waits, " && ",
-		    shk_arena_printf(arena, "kubectl -n %s wait --for=delete --timeout=24h pod/%s",
-				     alloc->namespace_, alloc->name));
-	}
-	if (*stopped)
-		stopped = shk_arena_printf(
-		    arena, "stop or scale down %s, which will not end otherwise", stopped);
-	if (*awaited)
-		awaited = shk_arena_printf(arena, "wait until %s %s", awaited,
-					   n_awaited == 1 ? "ends" : "end");
 	search_add(search, help,
-		   append(arena, append(arena, awaited, ", and ", stopped), " ", whose),
-		   append(arena, waits, " && ", stops));
+		   append(arena, append(arena, waits.text, ", and ", stops.text), " ", whose),
+		   append(arena, waits.command, " && ", stops.command));
 }
 
 static void change_strategy(struct search *search, const char *advice, const char *strategy)
