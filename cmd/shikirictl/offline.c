@@ -167,7 +167,7 @@ static enum cli_exit add_documents(struct world *world, const char *from,
 		const char *unit = shk_document_strange_unit(&more[i], &world->policy);
 
 		if (unit) {
-			cli_say("error: %s: %s is not a GPU resource in the policy", from, unit);
+			cli_say("error: %s: %s" SHK_STRANGE_UNIT, from, unit);
 			return CLI_DATA;
 		}
 		n = add_document(all, n, &more[i]);
