@@ -81,6 +81,13 @@ def draw_quotas(dice, scene):
         scene.user_ceiling = max(asked, gpus(scene.running, namespace=scene.job[0].namespace) + dice.choice([-2, -1, 0, 0, 1]))
 
 
+def spread(dice, scene):
+    """The job needs the quota of pods on several nodes, and the last node is empty."""
+    scene.nodes, scene.job = [4] * 4, [replace(pod, gpus=4, priority=30) for pod in scene.job]
+    scene.running = [Pod(f"r{i}", OWN, dice.choice([0, 0, 1]), dice.randint(1, 1 + i % 2), dice.choice([0, 10, 20]), node=i % 3)
+                     for i in range(6)]
+
+
 def draw(seed):
     """A scene whose job cannot start as it is."""
     dice = random.Random(seed)
@@ -90,7 +97,7 @@ def draw(seed):
                       unreclaimable=dice.choice([None] * 12 + ["batch", "training"]))
         pod = Pod("p0", OWN, 0, dice.choice([1, 2, 3, 4]), dice.choice([10, 20, 30, 30]))
         scene.job = [pod] if dice.random() < 0.8 else [replace(pod, name=name, group="job") for name in ("p0", "p1")]
-        draw_pods(dice, scene)
+        (draw_pods if seed % 5 else spread)(dice, scene)
         draw_quotas(dice, scene)
         if not starts(scene, ()):
             return scene

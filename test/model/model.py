@@ -473,6 +473,15 @@ class World:
         own_rows = [row for row in rows if row.owner.subtenant == a.owner.subtenant or "subtenant-usage" in MUTANT]
         return self.exceeds(a, node, charge, self.limits(a.owner), rows) or self.exceeds(a, node, charge, own, own_rows)
 
+    def is_above_ceiling(self, a: Asking, node: Node) -> bool:
+        """Whether running pods alone exceed a ceiling that limits the pod there."""
+        charge = node.charge(a.request.vector)
+        rows = [row for row in self.allocations.values() if row.owner.tenant == a.owner.tenant]
+        own = {unit: limit_of(entry) for unit, entry in self.tenancy.subtenant_spec(a.owner).get("quota", {}).items()}
+        own_rows = [row for row in rows if row.owner.subtenant == a.owner.subtenant]
+        return any(charge.get(unit) and limit.ceiling is not None and sum(row.charge.get(unit, 0) for row in users) > limit.ceiling
+                   for limits, users in ((self.limits(a.owner), rows), (own, own_rows)) for unit, limit in limits.items())
+
     def exceeds(self, a: Asking, node: Node, charge: dict[str, int], limits: dict[str, Limit],
                 rows: list[Allocation]) -> bool:
         for unit, limit in limits.items():

@@ -83,6 +83,10 @@ class Place:
     def works(self, away: set[str]) -> bool:
         return self.frees_enough(away) and self.passes(away) and not self.lacks_other_device()
 
+    def evicts_excess(self, away: set[str]) -> bool:
+        """Above a ceiling, one GPU pod must be enough."""
+        return sum(bool(self.here[uid].vector) for uid in away) > 1 and self.world.is_above_ceiling(self.a, self.world.nodes[self.node])
+
     # -- our own set
 
     def budgets(self, row: Allocation) -> list[dict]:
@@ -116,7 +120,7 @@ class Place:
         for group in self.together(away) if "give-back" not in MUTANT else ():
             if self.works(away - group):
                 away = away - group
-        return away
+        return set() if self.evicts_excess(away) else away
 
     def has_equals(self) -> bool:
         """Whether the order in which pods are given back is left open."""
@@ -134,7 +138,7 @@ class Place:
 
     def named_will_do(self) -> bool | None:
         """Whether the scheduler's own victims are the answer. None: they may be."""
-        if not self.named or not self.passes(self.named) or not all(
+        if not self.named or not self.passes(self.named) or self.evicts_excess(self.named) or not all(
                 self.may_pay(self.here[uid]) for uid in self.named):
             return False
         touched = {r: c for r, c in self.companies.items() if c & self.named}
@@ -167,6 +171,8 @@ class Place:
             return "a victim of the scheduler without GPUs was given back"
         if any(company & got and not company <= got for company in self.companies.values()):
             return "part of another domain's soft pool"
+        if self.evicts_excess(got):
+            return "several pods, although the tenant is above a ceiling"
         if not self.works(got):
             return "the pod doesn't get its place by this"
         if any(self.works(got - group) for group in self.together(got)):
