@@ -4,6 +4,8 @@ import re
 import mig
 import pytest
 import shapes
+from harness import API
+from test_callers import bearer, write_tokens
 from test_dry_run import plan
 from test_dry_run_groups import items
 from test_explain_causes import headlines
@@ -106,3 +108,12 @@ def test_guaranteed_pods_are_no_finding_while_only_a_borrower_waits(make_daemon)
     daemon = make_daemon([shapes.cards("n0"), pod("b", "x", 1, "n0"), pod("l", "p", 8)], listed(owner("l", 4), owner("b", 4, 4)))
     assert "guaranteed pods" not in explain(daemon).text
     assert "GuaranteeBlocked" not in findings(daemon)
+
+
+def test_a_member_learns_that_guaranteed_pods_are_in_the_way_but_not_whose(make_daemon, tmp_path):
+    write_tokens(tmp_path / "tokens", {"member": ["team"]})
+    cluster = [shapes.cards("n0"), shapes.cards("n1"), pod("canary", "x", 2, "n0"), pod("canary", "y", 2, "n1"), pod("l", "p", 8)]
+    daemon = make_daemon(cluster, listed(owner("l", 8, members={"groups": ["team"]}), owner("canary", 4)),
+                         args=["--auth", "token", "--token-file", str(tmp_path / "tokens")])
+    explanation, warnings = (daemon.admin.request("GET", API + path, None, bearer("member")).text for path in ("/pods/l/p/explanation", "/warnings"))
+    assert "guaranteed pods" in explanation and "canary" not in explanation + warnings

@@ -1293,3 +1293,21 @@
   .workloads[0]={1, .tenant=1, .replicas=2, .amount=4, .controller=STATEFUL_SET, .arrival_s=10, .grouping=AS_REPLICA,},
   .faults[0]={1, .kind=TAINT, .at_s=1, .for_s=90,},
 },
+
+/* After a grant had expired, one small pod evicted its tenant's whole excess: by reclaim, */
+{ .seed=9000081, .evicts=1,
+  .nodes[0]={1, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2, .is_capped=1,},},
+  .workloads[0]={1, .tenant=0, .replicas=6, .amount=1, .arrival_s=5,},
+  .workloads[1]={1, .tenant=0, .replicas=1, .amount=1, .arrival_s=60, .priority=100,},
+  .faults[0]={1, .kind=GRANT, .at_s=1, .target=0, .amount=6, .for_s=30,},
+},
+
+/* and by preemption. */
+{ .seed=9000082,
+  .nodes[0]={1, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=2, .is_capped=1,},},
+  .workloads[0]={1, .tenant=0, .replicas=8, .amount=1, .arrival_s=5,},
+  .workloads[1]={1, .tenant=0, .replicas=1, .amount=1, .arrival_s=60, .priority=100,},
+  .faults[0]={1, .kind=GRANT, .at_s=1, .target=0, .amount=6, .for_s=30,},
+},

@@ -612,16 +612,33 @@ static bool group_awaits_endless_pod(const struct entry *entry)
 	return false;
 }
 
-/* The pod exceeds a ceiling on every node, and would fit without its tenant's lower priorities. */
+static const struct pod *sole_victim;
+
+static bool yields_alone(const struct entry *entry, const struct pod *pod)
+{
+	return pod == sole_victim && !is_grouped(pod->spec) && yields_to_colleague(entry, pod);
+}
+
+/* The pod exceeds a ceiling on every node, and would fit without its tenant's lower priorities.
+ * Where the tenant is above one already, one of those must be enough. */
 static bool could_free_ceiling(int at)
 {
 	const struct entry *entry = &sample.entries[at];
+	unsigned above = 0;
 
 	for (int node = 0; node < world.n_nodes; node++) {
 		if (is_within_ceilings(&sample.layout, entry->pods[0], node))
 			return false;
+		above |= is_above_ceiling(&sample.layout, entry->pods[0], node) ? bit(node) : 0;
 	}
-	return entry->n == 1 && !find_taken(at, true) && fits_after(at, yields_to_colleague, 0, 0);
+	if (entry->n > 1 || find_taken(at, true))
+		return false;
+	FOR_PODS(pod) {
+		sole_victim = pod;
+		if (above && fits_after(at, yields_alone, 0, 0))
+			return true;
+	}
+	return fits_after(at, yields_to_colleague, above, 0);
 }
 
 static void check_starvation(int at)

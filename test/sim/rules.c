@@ -497,6 +497,18 @@ bool is_within_ceilings(const struct layout *layout, const struct pod *pod, int 
 	       plain_charge(pod) <= subtenant_headroom(layout, pod->spec);
 }
 
+bool is_above_ceiling(const struct layout *layout, const struct pod *pod, int node)
+{
+	int tenant = pod->spec->tenant;
+
+	for (int i = 0; i < MAX_LIMITS; i++) {
+		if (limit_charge(&world.tenants[tenant].limits[i], pod, node) &&
+		    limit_usage(layout, tenant, i) > limit_ceiling(tenant, i))
+			return true;
+	}
+	return plain_charge(pod) && subtenant_headroom(layout, pod->spec) < 0;
+}
+
 bool is_surely_covered(const struct layout *layout, const struct pod *pod, int node)
 {
 	struct tally tally = tally_limits(layout, pod, node, limit_guarantee);

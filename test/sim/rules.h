@@ -109,6 +109,8 @@ bool share_subtenant(const struct workload_spec *a, const struct workload_spec *
 int subtenant_headroom(const struct layout *layout, const struct workload_spec *spec);
 /* The tenant's and the subtenant's, and the guarantee if the pod's band may not borrow. */
 bool is_within_ceilings(const struct layout *layout, const struct pod *pod, int node);
+/* Whether the layout alone exceeds a ceiling that limits the pod on that node. */
+bool is_above_ceiling(const struct layout *layout, const struct pod *pod, int node);
 /* By all guarantees that apply, or by at least one. */
 bool is_surely_covered(const struct layout *layout, const struct pod *pod, int node);
 bool may_be_covered(const struct layout *layout, const struct pod *pod, int node);

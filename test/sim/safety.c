@@ -578,27 +578,20 @@ static bool has_rival(const struct pod *pod)
 	return false;
 }
 
-/* Removes the entry's other victims. A group is spared or evicted as a whole. Returns the nodes of
- * the entry's plans, and those that an evicted group leaves. */
-static unsigned spare_only(struct layout *layout, const struct pod *victim, const struct pod *pod,
-			   const struct reclaim *reclaims, int n)
+/* Removes the entry's other victims. A group is spared or evicted as a whole. */
+static void spare_only(struct layout *layout, const struct pod *victim, const struct pod *pod,
+		       const struct reclaim *reclaims, int n)
 {
-	unsigned nodes = 0;
-
 	for (const struct reclaim *plan = reclaims; plan < reclaims + n; plan++) {
 		if (!is_same_entry(plan->pod, pod))
 			continue;
-		nodes |= bit(plan->node);
 		for (int i = 0; i < plan->evicts.n; i++) {
 			const struct pod *other = plan->evicts.victims[i];
 
-			if (is_same_entry(other, victim))
-				continue;
-			layout_without(layout, other);
-			nodes |= is_grouped(other->spec) ? bit(other->node) : 0;
+			if (!is_same_entry(other, victim))
+				layout_without(layout, other);
 		}
 	}
-	return nodes;
 }
 
 static void check_need(const struct pod *pod, const struct pod *victim,
@@ -606,8 +599,6 @@ static void check_need(const struct pod *pod, const struct pod *victim,
 {
 	const struct entry *entry = entries;
 	struct layout layout;
-	unsigned nodes;
-	bool fits;
 
 	if (has_rival(pod) || !is_waiting(pod) || !is_calm_since(world.now_ms) ||
 	    has_freed_since(world.now_ms - SECOND / 2) || world.workloads[pod->workload].was_split)
@@ -616,10 +607,7 @@ static void check_need(const struct pod *pod, const struct pod *victim,
 	while (entry < entries + n_entries - 1 && !holds_pod(entry, pod))
 		entry++;
 	layout_now(&layout, true);
-	fits = entry_fits(&layout, entry, SURELY);
-	nodes = spare_only(&layout, victim, pod, reclaims, n);
-	/* The other victims may free borrowable quota for another node, but a plan has one node. */
-	layout.closed |= fits ? 0 : ~nodes;
+	spare_only(&layout, victim, pod, reclaims, n);
 	if (!entry->is_opaque && entry_fits(&layout, entry, SURELY))
 		violate("needless-eviction", pod, "evicts %s on n%d, but fits beside it",
 			victim->name, victim->node);
@@ -645,12 +633,30 @@ static void check_reservations(const struct pod *pod, int node)
 	}
 }
 
+static void check_excess(const struct pod *pod, int node, const struct pod *victim)
+{
+	struct layout layout;
+
+	if (is_grouped(pod->spec) || has_rival(pod) || victim->deleted_ms ||
+	    victim->spec->resource == NO_GPU || !is_calm_since(world.now_ms))
+		return;
+	layout_now(&layout, false);
+	FOR_PODS(other) {
+		if (other->deleted_ms || other == victim)
+			layout_without(&layout, other);
+	}
+	if (is_above_ceiling(&layout, pod, node))
+		violate("excess-evicted", pod, "evicts %s, and is still above a ceiling",
+			victim->name);
+}
+
 void check_preemption(struct pod *preemptor, int node, struct pod *const *victims, int n)
 {
 	bool evicts = false;
 
 	for (int i = 0; i < n; i++) {
 		check_victim(victims[i], preemptor);
+		check_excess(preemptor, node, victims[i]);
 		evicts = evicts || !victims[i]->deleted_ms;
 	}
 	check_reservations(preemptor, node);
@@ -714,6 +720,7 @@ void check_eviction(const struct pod *victim)
 				continue;
 			trace("reclaim for %s on n%d", reclaim->pod->name, reclaim->node);
 			check_victim(victim, reclaim->pod);
+			check_excess(reclaim->pod, reclaim->node, victim);
 			check_delay(reclaim->pod);
 			check_share(victim, reclaims, (int)(reclaim - reclaims) + 1);
 			check_need(reclaim->pod, victim, reclaims, n);
