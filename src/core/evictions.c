@@ -111,6 +111,8 @@ bool shk_reclaim_costs_less(const struct shk_reclaim_result *result,
 	for (size_t i = 0; i < preempted->n; i++) {
 		if (preempted->items[i].who->pod->deleting)
 			continue;
+		if (preempted->items[i].group || preempted->items[i].is_protected)
+			return true;
 		top_preempted = shk_max(top_preempted, preempted->items[i].priority);
 		n_preempted++;
 	}

@@ -2,6 +2,7 @@
 import pytest
 import shapes
 from harness import API
+from test_disruption_budgets import budget
 from test_dry_run import plan
 from test_explain_causes import headlines
 from test_explain_guarantees import EVICT, explain
@@ -83,3 +84,29 @@ def test_preemption_does_not_empty_a_node_for_a_pod_that_lacks_only_quota(make_d
     assert preempts(daemon, urgent, jobs[:4]) == n_preempted
     if not reclaim:
         assert ("reclaim evicts 1 pod" if args else "preempting 4 pods") in str(plan(daemon, urgent))
+
+
+def web(one):
+    one["metadata"]["labels"] = {"app": "web"}
+    return one
+
+
+def members(ns, *places, **spec):
+    return [pod(ns, f"member-{i}", gpus, node, group=("g", len(places)), **spec) for i, (gpus, node) in enumerate(places)]
+
+
+# kube-scheduler proposes the first pod. Any one pod frees enough quota, and n2 is empty.
+RIVALS = {
+    "alike": ([pod("l", "x", 8, "n0"), pod("l", "y", 4, "n1")], 1),
+    "a lower priority": ([pod("l", "x", 8, "n0", priority=1), pod("l", "y", 4, "n1")], 0),
+    "preemption stops a group": ([*members("l", (8, "n0"), (2, "n1")), pod("l", "y", 2, "n1", priority=1)], 0),
+    "both stop a group": (members("l", (8, "n0"), (4, "n1")), 1),
+    "preemption breaks a budget": ([web(pod("l", "x", 8, "n0")), pod("l", "y", 4, "n1", priority=1), budget("web", "l")], 0),
+    "both break a budget": ([web(pod("l", "x", 8, "n0")), web(pod("l", "y", 4, "n1")), budget("web", "l")], 1),
+}
+
+
+@pytest.mark.parametrize("objects, n_preempted", RIVALS.values(), ids=RIVALS)
+def test_preemption_yields_only_to_cheaper_victims(make_daemon, objects, n_preempted):
+    daemon = make_daemon([*nodes(3), *objects], capped(12), args=EVICT)
+    assert preempts(daemon, pod("l", "p", 2, priority=9), objects[:1]) == n_preempted

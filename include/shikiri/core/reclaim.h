@@ -87,8 +87,8 @@ struct shk_reclaim_result shk_reclaim_diagnose(const struct shk_reclaim_cluster 
 					       struct shk_reclaim_limits limits,
 					       struct shk_arena *arena);
 
-/* Whether a single pod's result stops pods of a lower priority than preemption would, or else
- * fewer. kube-scheduler empties part of a full node even if the pod lacks only quota. */
+/* Whether a single pod's result spares a group or a PodDisruptionBudget that preemption would
+ * not, or else stops pods of a lower priority, or else fewer. */
 bool shk_reclaim_costs_less(const struct shk_reclaim_result *result,
 			    const struct shk_evictions *preempted);
 
