@@ -107,10 +107,12 @@ static void move(struct trial *trial, struct candidate *candidate, bool is_away)
 	for (size_t i = 0; i < pods.n; i++) {
 		const struct shk_running_member *one = &pods.members[i];
 
-		if (is_away && is_on_draft(trial->search, one))
+		if (is_away && is_on_draft(trial->search, one)) {
 			shk_draft_remove_pod(draft, one->pod, one->alloc->node);
-		else if (!is_away && !is_on_draft(trial->search, one))
+		} else if (!is_away && !is_on_draft(trial->search, one)) {
 			shk_draft_add_pod(draft, one->pod, one->alloc->node, one->alloc);
+			shk_draft_assign_payers(draft, one->alloc);
+		}
 	}
 	candidate->is_away = is_away;
 }
