@@ -15,7 +15,7 @@
 struct spot {
 	size_t node; /* its index in the view */
 	size_t pool;
-	int64_t n_free;
+	int64_t n_free; /* for one profile of a DeviceClass, an upper bound */
 };
 
 struct model {
@@ -138,15 +138,21 @@ static struct model *open_model(struct search *search, const struct shk_node_bas
 	return &search->models[search->n_models++];
 }
 
-/* claimed: the MIG profile that the pods select, or NULL. */
+/* claimed: the MIG profile that the pods select, or NULL. With one, a call adds one device. */
 static void add_spot(struct search *search, struct spot spot, const char *claimed)
 {
 	const struct shk_node_base *base = search->planner.start->nodes[spot.node]->base;
 	struct model *model = open_model(search, base, &base->pools[spot.pool], claimed);
+	struct spot *last = model && model->n_spots > 0 ? &model->spots[model->n_spots - 1] : NULL;
 
-	if (!model || spot.n_free == 0 ||
-	    (model->n_spots > 0 && model->spots[model->n_spots - 1].node == spot.node))
+	if (!model || spot.n_free == 0)
 		return;
+	if (last && last->node == spot.node) {
+		last->n_free = shk_min(last->n_free, spot.n_free - 1) + 1;
+		return;
+	}
+	if (claimed && !shk_pool_is_soft(model->found.kind))
+		spot.n_free = 1;
 	model->spots = shk_arena_grow(search->planner.arena, model->spots, model->n_spots,
 				      &model->cap_spots, sizeof *model->spots);
 	model->spots[model->n_spots++] = spot;
@@ -360,14 +366,15 @@ static int64_t place_largest(struct search *search, const struct model *model,
 static bool fill_spot(struct search *search, const struct model *model, const struct spot *spot,
 		      struct shk_available_model *found)
 {
-	for (int64_t size = INT64_MAX; size > 0;) {
+	for (int64_t size = INT64_MAX, left = spot->n_free; size > 0;) {
 		const struct shk_node *node = search->planner.draft.view.nodes[spot->node];
 
-		size = shk_min(size, shk_node_free(node, spot->pool));
+		size = shk_min(size, shk_min(left, shk_node_free(node, spot->pool)));
 		size = shk_min(size, SHK_AVAILABLE_MAX - found->count);
 		if (size == 0)
 			return true;
 		size = place_largest(search, model, spot, size);
+		left -= size;
 		found->count += size;
 		if (size > found->per_pod)
 			found->per_pod = size;
@@ -410,17 +417,20 @@ static struct shk_available_model fill_model(struct search *search, const struct
 		   : found;
 }
 
-/* A pod that comes alone has the whole guarantee for a reserved node. The draft stays empty. */
+/* A pod that comes alone has the whole guarantee for a reserved node, and the first spot may not
+ * have the most free slices of a profile. The draft stays empty. */
 static int64_t find_largest_pod(struct search *search, const struct model *model)
 {
+	int64_t most = model->n_spots > 0 ? shk_min(model->spots->n_free, SHK_AVAILABLE_MAX) : 0;
 	int64_t fits = 0;
 
-	for (int64_t most = model->n_spots > 0 ? model->spots->n_free : 0; fits < most;) {
+	if (most > 0 && try_pod(search, model, model->spots, 1, most, false) == 0)
+		return most;
+	while (fits < most) {
 		int64_t middle = (fits + most + 1) / 2;
 
-		if (middle <= SHK_AVAILABLE_MAX &&
-		    try_pod(search, model, model->spots, model->n_spots, middle, false) <
-			model->n_spots)
+		if (try_pod(search, model, model->spots, model->n_spots, middle, false) <
+		    model->n_spots)
 			fits = middle;
 		else
 			most = middle - 1;
@@ -451,7 +461,7 @@ struct shk_available shk_available_count(const struct shk_view *view,
 	models = SHK_NEW_ARRAY(arena, search.n_models, struct shk_available_model);
 	for (size_t i = search.n_models; i-- > 0;) {
 		empty_draft(&search);
-		if (may_have_reservations(&search))
+		if (may_have_reservations(&search) || search.models[i].found.needs_selector)
 			search.models[i].found.per_pod =
 			    find_largest_pod(&search, &search.models[i]);
 		models[i] = fill_model(&search, &search.models[i]);

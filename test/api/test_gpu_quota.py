@@ -10,7 +10,7 @@ import shapes
 from fakeapi.store import CUSTOM_KINDS
 from harness import API
 from live import GPU, NODES, PROBE, SHARED, eventually
-from test_dra_devices import cluster, mig
+from test_dra_devices import MIG, cluster, mig, running
 from test_dry_run import plan
 from test_dry_run_decisions import replica
 from test_live_reclaim import DOCUMENTS as ALL_LENT
@@ -201,6 +201,15 @@ def test_each_profile_of_a_device_class_is_counted(world, ceiling, counts):
     found = status(world, "nlp")
     assert {row.get("profile"): row["count"] for row in found["availableByModel"] if "deviceclass" in row["resource"]} == counts
     assert "with a claim that selects the profile 1g.10gb+me" in str(found["summary"])
+
+
+def test_the_largest_pod_of_a_profile_need_not_fit_the_emptiest_node(world):
+    large = [mig(f"large-{i}", "3g.40gb") for i in range(2)]
+    small = [mig(f"small-{i}", "1g.10gb") for i in range(3)]
+    world.api.create_all(cluster(a=large + small, b=large) + running("other", "a", "large-0", MIG, ns="vision-train"))
+    world.daemon(args=ON, documents=tenant("nlp", namespaces=["nlp"], quota={"gpuEquivalents": {"ceiling": "1"}})).start()
+    rows = status(world, "nlp")["availableByModel"]
+    assert {row["profile"]: (row["count"], row["perPod"]) for row in rows if "profile" in row} == {"1g.10gb": (3, 3), "3g.40gb": (2, 2)}
 
 
 def test_it_comes_back_follows_its_tenant_and_leaves_a_terminating_namespace(world):
