@@ -118,6 +118,7 @@ def test_a_vendors_own_patch_number_needs_a_scheduler_tag():
     result = helm("template", version)
     assert result.returncode != 0 and "set scheduler.image.tag to its last v1.34 release" in result.stderr
     assert "kube-scheduler:v1.34.9" in str(pod(render(version, "--set=scheduler.image.tag=v1.34.9"), "shikiri-scheduler"))
+    assert "own/scheduler:v1.34.100" in str(pod(render(version, "--set=scheduler.image.repository=own/scheduler"), "shikiri-scheduler"))
 
 
 def test_default_topology():

@@ -32,8 +32,8 @@ spec:
       - name: kube-scheduler
         # Must match the API server's minor version.
         {{- $upstream := semver .Capabilities.KubeVersion.Version }}
-        {{- /* AKS numbers its long-term support patches from 100. */}}
-        {{- if and (ge (int $upstream.Patch) 100) (not .Values.scheduler.image.tag) }}
+        {{- /* AKS numbers its long-term support patches from 100. Another repository may have such a tag. */}}
+        {{- if and (ge (int $upstream.Patch) 100) (not .Values.scheduler.image.tag) (hasSuffix ".k8s.io/kube-scheduler" .Values.scheduler.image.repository) }}
         {{- fail (printf "Kubernetes publishes no kube-scheduler image for %s: set scheduler.image.tag to its last v%d.%d release" $upstream.Original $upstream.Major $upstream.Minor) }}
         {{- end }}
         image: {{ .Values.scheduler.image.repository }}:{{ .Values.scheduler.image.tag | default (printf "v%d.%d.%d" $upstream.Major $upstream.Minor $upstream.Patch) }}
