@@ -221,6 +221,26 @@ static void configure(struct shk_pg *pg)
 			"THEN 'remote_apply' ELSE 'on' END, false)");
 }
 
+static bool ends_with_space(const char *text)
+{
+	return text && *text && strchr(" \t\r\n", text[strlen(text) - 1]);
+}
+
+/* A Secret made from a file often ends with a newline. It is not removed, because the role may have
+ * been created from the same Secret. */
+static void fail_to_connect(struct shk_pg *pg)
+{
+	struct shk_buf cause = {0};
+
+	if (PQconnectionUsedPassword(pg->conn) && ends_with_space(PQpass(pg->conn)))
+		shk_buf_puts(&cause, "the password ends with white space; ");
+	if (ends_with_space(PQuser(pg->conn)))
+		shk_buf_puts(&cause, "the user ends with white space; ");
+	shk_buf_puts(&cause, PQerrorMessage(pg->conn));
+	shk_pg_fail(pg, cause.data);
+	shk_buf_fini(&cause);
+}
+
 static void start_session(struct shk_pg *pg, const PQconninfoOption *uri, const PGconn *same_server)
 {
 	struct attempt *attempt = attempt_new();
@@ -236,7 +256,7 @@ static void start_session(struct shk_pg *pg, const PQconninfoOption *uri, const 
 		shk_pg_fail(pg, "timeout while resolving the host name or connecting");
 	else if (PQstatus(pg->conn) != CONNECTION_OK || PQsetnonblocking(pg->conn, 1) != 0 ||
 		 !PQenterPipelineMode(pg->conn))
-		shk_pg_fail(pg, PQerrorMessage(pg->conn));
+		fail_to_connect(pg);
 	else if (PQserverVersion(pg->conn) < 140000)
 		shk_pg_fail(pg, "PostgreSQL 14 or later is required");
 }

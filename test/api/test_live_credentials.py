@@ -54,10 +54,15 @@ def test_replicas_follow_a_rotated_password(world, server, uri, proxy, tmp_path,
     ({"user": "shikiri", "password": "x" * 16385}, "password: larger than"),
     ({"user": "shikiri"}, "no password supplied"),
     ({"user": "stranger", "password": "wrong"}, 'failed for user "stranger"'),
-], ids=["no user", "too large", "no password", "another user"])
+    ({"user": "shikiri", "password": PASSWORD + "\n"}, "the password ends with white space"),
+    ({"user": "shikiri", "password": PASSWORD + " "}, "the password ends with white space"),
+    ({"user": "shikiri\r\n", "password": PASSWORD}, "the user ends with white space"),
+    ({"user": "shikiri", "password": ""}, "no password supplied"),
+], ids=["no user", "too large", "no password", "another user", "newline", "space", "CRLF", "empty"])
 def test_credentials_that_do_not_work_are_explained(uri, tmp_path, monkeypatch, files, message):  # noqa: F811
     for name, text in files.items():
         (tmp_path / name).write_text(text)
     monkeypatch.setenv(VARIABLE, str(tmp_path))
     status, _, errors = harness.run("copy-ledger", "postgresql://" + uri.partition("@")[2], tmp_path / "copy.db")
     assert status != 0 and message in errors
+    assert ("white space" in errors) == ("white space" in message)
