@@ -37,6 +37,12 @@ def test_the_warning_names_the_unit_that_works(make_daemon, more, unit, advised)
     assert f"use the unit {advised} instead" in warnings if advised else "use the unit" not in warnings
 
 
+def test_a_device_class_with_a_resource_name_is_not_blamed(make_daemon):
+    daemon = make_daemon([shapes.device_class(MIG, "nvidia.com/mig-1g.10gb", "mig"), *SLICED], None)
+    warnings = limit(daemon, "nvidia.com/mig-3g.40gb")
+    assert "limits nothing" in warnings and "DeviceClass" not in warnings
+
+
 def test_that_unit_guarantees_and_limits(make_daemon):
     daemon = make_daemon(OPERATOR, None)
     assert limit(daemon, "gpuEquivalents/H100") == ""

@@ -212,6 +212,13 @@ def test_the_largest_pod_of_a_profile_need_not_fit_the_emptiest_node(world):
     assert {row["profile"]: (row["count"], row["perPod"]) for row in rows if "profile" in row} == {"1g.10gb": (3, 3), "3g.40gb": (2, 2)}
 
 
+def test_each_share_of_a_slice_is_available(world):
+    shares = {"allowMultipleAllocations": True, "capacity": {"shares": {"value": "4", "requestPolicy": {"default": "1"}}}}
+    world.api.create_all(cluster(a=[mig("s", "1g.10gb") | shares]))
+    world.daemon(args=ON, documents=tenant("nlp", namespaces=["nlp"])).start()
+    assert [row["count"] for row in status(world, "nlp")["availableByModel"] if "profile" in row] == [4]
+
+
 def test_it_comes_back_follows_its_tenant_and_leaves_a_terminating_namespace(world):
     daemon = world.start(args=ON)
     eventually(lambda: len(namespaces(world)) == 3, "all are there")

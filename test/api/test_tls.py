@@ -207,6 +207,7 @@ def test_admin_clients(make_daemon, authority, stranger):
                 raw.send("GET /livez HTTP/1.1\r\nHost: a\r\n\r\n")
                 assert raw.read_response() is not None
     assert counted(daemon, "none") == 1 and counted(daemon, "untrusted") == 1
+    assert "extender-client" not in daemon.admin.get("/metrics").text
 
 
 def test_refusals_are_logged_once_in_a_while(make_daemon, authority, stranger):
