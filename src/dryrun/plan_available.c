@@ -164,7 +164,8 @@ static const char *published_profile(const struct shk_device *device)
 	for (size_t i = 0; i < device->n_attributes && *device->profile; i++) {
 		const struct shk_attribute *attribute = &device->attributes[i];
 
-		if (strcmp(attribute->name, "profile") == 0 && !strpbrk(attribute->value, "'\\"))
+		if (strcmp(attribute->name, "profile") == 0 && !strchr(attribute->value, '\'') &&
+		    !strchr(attribute->value, '\\'))
 			return attribute->value;
 	}
 	return NULL;
