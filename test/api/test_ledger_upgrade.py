@@ -5,6 +5,7 @@ import json
 import shutil
 import sqlite3
 import tarfile
+import time
 
 import fake_exporter
 import harness
@@ -141,6 +142,7 @@ def test_the_migration_does_not_launder_an_edited_fault(tmp_path):
 def test_migrated_allocations_equal_new_ones(serve, tmp_path):
     """63e0735 stored no GPU model, MIG profile or pool kind. Quota and isolation depend on them."""
     found = []
+    began = int(time.time())  # a pod that moves is counted from its daemon's start
     for release in ("63e0735", "2bad536"):
         unpack(release, tmp_path / release)
         daemon = serve(tmp_path / release / "stopped.db")
@@ -149,7 +151,7 @@ def test_migrated_allocations_equal_new_ones(serve, tmp_path):
         assert sorted(reply["NodeNames"]) == ["gpu-cards", "gpu-single"]
         daemon.stop()
         found.append(rows(tmp_path / release / "stopped.db",
-                          "SELECT name, model, profile, resources, counted_s FROM allocations ORDER BY 1"))
+                          f"SELECT name, model, profile, resources, min(counted_s, {began}) FROM allocations ORDER BY 1"))
     assert found[0] == found[1]
 
 
