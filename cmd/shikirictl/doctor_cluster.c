@@ -16,16 +16,15 @@
 
 /* --- pods past us ---------------------------------------------------------------------------- */
 
-/* Adopted pods that predate the guard of their namespace: they are older than the admission policy,
- * or it would have rejected them. */
-static size_t count_older(struct doctor *doctor)
+/* The adopted pods that did not have to go through shikiri: they are older than the admission
+ * policy, or name a scheduler that it would have rejected. */
+static size_t count_excused(struct doctor *doctor, const struct shk_value *pods)
 {
-	const struct shk_value *guarded = shk_value_get(doctor->facts.doors, "guardedWorkloads");
 	int64_t admission_s = doctor_admission_since_s(doctor);
 	size_t n = 0;
 
-	for (size_t i = 0; i < shk_value_size(guarded); i++) {
-		const struct shk_value *pod = shk_value_at(guarded, i);
+	for (size_t i = 0; i < shk_value_size(pods); i++) {
+		const struct shk_value *pod = shk_value_at(pods, i);
 
 		n += doctor_time_s(pod, "created") < admission_s ||
 		     !doctor_admits_scheduler(doctor, pod);
@@ -35,6 +34,8 @@ static size_t count_older(struct doctor *doctor)
 
 static void check_foreign(struct doctor *doctor)
 {
+	const struct shk_value *guarded = shk_value_get(doctor->facts.doors, "guardedWorkloads");
+	const struct shk_value *unguarded = shk_value_get(doctor->facts.doors, "workloads");
 	size_t listed = shk_value_size(shk_value_get(doctor->facts.foreign, "items"));
 	double counted = 0;
 
@@ -47,8 +48,10 @@ static void check_foreign(struct doctor *doctor)
 			    "GPU pods that bypassed shikiri: %.0f; counted, but not checked for "
 			    "quota or isolation",
 			    counted > (double)listed ? counted : (double)listed);
-	doctor_expect_until_guarded(doctor);
-	if (listed > 0 && count_older(doctor) >= listed)
+	if (doctor_step(doctor) == DOCTOR_ADVISES ||
+	    count_excused(doctor, unguarded) == shk_value_size(unguarded))
+		doctor_expect_until_guarded(doctor);
+	if (listed > 0 && count_excused(doctor, guarded) >= listed)
 		doctor_expect(doctor,
 			      "they started before their namespaces were guarded, and their "
 			      "replacements will go through shikiri; doctor --bypass lists them");

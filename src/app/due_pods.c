@@ -18,9 +18,7 @@ static bool passes_filters(struct search *search, const struct shk_pod *pod)
 	struct shk_peers *peers;
 	struct shk_claim claim;
 
-	/* kube-scheduler allocates claims itself, and may keep a group out of its queue. */
-	if (search->n_checks >= MAX_NODE_CHECKS || pod->n_claims > 0 ||
-	    (pod->group && !pod->is_unschedulable) || shk_fit_unevaluated(view, pod))
+	if (search->n_checks >= MAX_NODE_CHECKS || shk_fit_unevaluated(view, pod))
 		return false;
 	search->n_checks += (int64_t)view->n_nodes + shk_peers_cost(search->pods, pod);
 	shk_claim_build(view, pod, search->arena, &claim);
@@ -35,6 +33,25 @@ static bool passes_filters(struct search *search, const struct shk_pod *pod)
 			return true;
 	}
 	return false;
+}
+
+static bool is_due(struct search *search, const struct shk_pod *pod)
+{
+	struct shk_claim claim;
+
+	if (pod->has_scheduler_error)
+		return true;
+	/* kube-scheduler may keep the members of a PodGroup out of its queue. */
+	if (pod->group && pod->group->size == 0 && !pod->is_unschedulable)
+		return false;
+	if (pod->n_claims == 0)
+		return passes_filters(search, pod);
+	/* Only kube-scheduler knows whether it can allocate the claims. It tries once they exist.
+	 */
+	if (pod->is_unschedulable)
+		return false;
+	shk_claim_build(search->view, pod, search->arena, &claim);
+	return !claim.unseen;
 }
 
 struct shk_pending_list shk_due_pods_find(const struct shk_edition *edition,
@@ -56,9 +73,7 @@ struct shk_pending_list shk_due_pods_find(const struct shk_edition *edition,
 					  0);
 	}
 	for (size_t i = 0; i < pending.n_ungated; i++) {
-		const struct shk_pod *pod = &pending.items[i]->pod;
-
-		if (pod->has_scheduler_error || passes_filters(&search, pod))
+		if (is_due(&search, &pending.items[i]->pod))
 			pending.items[n++] = pending.items[i];
 	}
 	return (struct shk_pending_list){.items = pending.items, .n = n, .n_ungated = n};

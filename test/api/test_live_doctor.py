@@ -5,6 +5,7 @@ import re
 import pytest
 
 import shapes
+from harness import API
 from live import GPU, eventually
 from stub_daemon import StubDaemon
 from test_cli import ctl
@@ -36,9 +37,9 @@ def expect_alarms(daemon, *names, later_s=0):
     eventually(lambda: alarms(daemon, later_s) == set(names), lambda: str(findings(daemon, later_s)))
 
 
-def old_pod(world, name, reason=None, gpus=1, cpu=1, ns="vision-train", **spec):
+def old_pod(world, name, reason=None, gpus=1, cpu=1, ns="vision-train", labels=(), **spec):
     pod = shapes.pod(name, {GPU: gpus, "cpu": cpu}, ns, **{"schedulerName": OURS, **spec})
-    pod["metadata"]["creationTimestamp"] = LONG_AGO
+    pod["metadata"].update(creationTimestamp=LONG_AGO, labels=dict(labels))
     made = world.api.create(pod)
     if reason:
         condition = {"type": "PodScheduled", "status": "False", "reason": reason, "message": "no node"}
@@ -140,3 +141,36 @@ def test_older_pods_are_a_note_and_a_new_bypass_is_not(site, ns, scheduler):
     assert findings(daemon)["BoundByOthers"] == "note"
     site.running("bypass", "cards-b", ns=ns, schedulerName=scheduler)
     eventually(lambda: "BoundByOthers" in alarms(daemon), "the bypass is a warning")
+
+
+def test_warn_mode_does_not_excuse_a_scheduler_without_the_extender(site):
+    only_warn(site)
+    old_pod(site, "before-the-policy", nodeName="cards-a")
+    daemon = site.daemon().start()
+    expect_alarms(daemon)
+    site.running("bypass", "cards-b", schedulerName=OURS)
+    expect_alarms(daemon, "BoundByOthers")
+
+
+def expect_only_due(site, name):
+    daemon = site.daemon().start()
+    assert [pod["name"] for pod in daemon.admin.get(API + "/doors").json()["duePods"]] == [name]
+    assert "NeverCalled" in alarms(daemon, 3600)
+
+
+def test_a_stopped_scheduler_is_found_by_pods_with_resource_claims(site):
+    def claiming(name, reason=None, **source):
+        old_pod(site, name, reason, gpus=0, resourceClaims=[{"name": "gpu", **source}])
+
+    site.api.create_all([shapes.device_class(), shapes.claim("a"), shapes.claim("b")])
+    claiming("no-devices", "Unschedulable", resourceClaimName="a")
+    old_pod(site, "no-claim", resourceClaims=[{"name": "nic", "resourceClaimName": "missing"}])
+    claiming("no-claim-yet", resourceClaimTemplateName="one")
+    claiming("untried", resourceClaimName="b")
+    expect_only_due(site, "untried")
+
+
+def test_a_stopped_scheduler_is_found_by_a_group_that_it_does_not_know(site):
+    old_pod(site, "native", schedulingGroup={"podGroupName": "gang"})
+    old_pod(site, "labelled", labels={"shikiri.dev/pod-group": "g"}, annotations={"shikiri.dev/pod-group-size": "2"})
+    expect_only_due(site, "labelled")
