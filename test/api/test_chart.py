@@ -241,6 +241,7 @@ def test_the_schema_has_every_tenant_field():
     ("--namespace=default", "--namespace shikiri-system"),
     ("--kube-version=1.33.0", "1.34"),
     ("--set=tenants.a.quota.gpus.ceiling=1", "tenants.a.quota.gpus is not a quota unit"),
+    ("--set=tenants.a.quota.H100.ceiling=1", "such as nvidia.com/gpu/H100"),
     ("--set=daemon.config.adminListen=0.0.0.0:9000", "port 8444"),
     ("--set=daemon.config.listen=0.0.0.0:9000", "port 8443"),
     ("--set=layout=default", "layout"),

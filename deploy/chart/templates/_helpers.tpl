@@ -15,7 +15,7 @@
 {{- range $name, $spec := .Values.tenants }}
 {{- range $unit, $_ := ($spec).quota }}
 {{- if not (regexMatch "^(gpuEquivalents|computeSlices|memoryGiB|costPerHour)($|@)|/" $unit) }}
-{{- fail (printf "tenants.%s.quota.%s is not a quota unit: use gpuEquivalents, computeSlices, memoryGiB, costPerHour or a resource name" $name $unit) }}
+{{- fail (printf "tenants.%s.quota.%s is not a quota unit: use gpuEquivalents, computeSlices, memoryGiB, costPerHour or a resource such as nvidia.com/gpu/H100" $name $unit) }}
 {{- end }}
 {{- end }}
 {{- end }}
