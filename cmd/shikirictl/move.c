@@ -98,24 +98,6 @@ static bool write_list(struct cli *cli, const struct shk_value *tenants, const c
 	return has_target;
 }
 
-/* A tenant that is left without namespaces keeps no pods. */
-static const char *say_of_pods(const struct shk_value *tenants, const char *namespace_,
-			       const char *to)
-{
-	const struct shk_value *items = shk_value_get(tenants, "items");
-
-	for (size_t i = 0; i < shk_value_size(items); i++) {
-		const struct shk_value *tenant = shk_value_at(items, i);
-
-		if (names(tenant, namespace_) &&
-		    shk_value_size(shk_value_path(tenant, "spec.namespaces")) == 1 &&
-		    !shk_value_path(tenant, "spec.namespaceSelector") &&
-		    !shk_str_equals(shk_value_string_at(tenant, "metadata.name"), to))
-			return "its old tenant has no namespace left, so running pods move too";
-	}
-	return "running pods stay charged as before";
-}
-
 static enum cli_exit move(struct cli *cli, const char *namespace_)
 {
 	const char *to = cli_value(cli, "to");
@@ -133,8 +115,8 @@ static enum cli_exit move(struct cli *cli, const char *namespace_)
 			     .content_type = "application/json",
 			     .body = &text,
 			     .object = shk_arena_printf(&cli->arena, "namespace/%s", namespace_),
-			     .done = shk_arena_printf(&cli->arena, "moved to tenant/%s; %s", to,
-						      say_of_pods(tenants, namespace_, to)),
+			     .done = shk_arena_printf(
+				 &cli->arena, "moved to tenant/%s; running pods move too", to),
 			 });
 	} else {
 		cli_say("error: there is no tenant \"%s\"", to);

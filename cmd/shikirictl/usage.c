@@ -182,8 +182,7 @@ static void warn(struct cli *cli, const struct shk_value *answer)
 			amount);
 	if (shk_value_bool(shk_value_get(answer, "examplePrices"), false))
 		cli_say("warning: COST uses the built-in example prices; prices in the "
-			"policy's " SHK_PRICES_SETTING
-			" apply to pods that are bound after you set them");
+			"policy's " SHK_PRICES_SETTING " apply from the moment that you set them");
 	for (size_t i = 0; i < shk_value_size(unrecorded); i++) {
 		const char *field = cli_scalar(cli, shk_value_at(unrecorded, i));
 

@@ -26,7 +26,7 @@ policy:
     # fairShare: true
 
   # Your prices for one GPU. Until you set them, bills and node scoring use example prices.
-  # A pod keeps the price that it started with.
+  # A new price also applies to running pods. Past hours keep the old one.
   # units:
   #   pricesPerHour: {NVIDIA-H100-80GB-HBM3: "4.50", NVIDIA-L40S: "1.50"}
 

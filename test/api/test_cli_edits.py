@@ -184,7 +184,7 @@ def test_move_namespace(server):
     to = next(t["metadata"]["name"] for t in api(server, "/tenants")["items"] if t["metadata"]["name"] != "vision")
     before = spec(server, f"/tenants/{to}")
     done = ctl("move", "namespace", moved, "--to", to, "--reason", "they moved", server=server)
-    assert done.status == 0 and f"namespace/{moved} moved to tenant/{to}" in done.out, done
+    assert done.status == 0 and f"namespace/{moved} moved to tenant/{to}; running pods move too" in done.out, done
     assert moved not in spec(server, "/tenants/vision")["namespaces"]
     assert spec(server, f"/tenants/{to}") == {**before, "namespaces": before.get("namespaces", []) + [moved]}
     assert ctl("move", "namespace", moved, "--to", "nobody", server=server).status == 3
