@@ -1,19 +1,17 @@
 """History does not matter: a daemon that lived through random edits agrees with one that starts on their result."""
 import os
 import random
-import subprocess
 import time
 
 import pytest
 
 import shapes
-from daemon import BUILD
 from harness import API
 from live import GPU, PROBE, PROBES, SHARED, eventually
 from shapes import A100, H100
 from test_dry_run import plan
 from test_guarantees import policy
-from test_moves import set_policy
+from test_moves import assert_compaction_keeps_the_bill, set_policy
 from town import listed
 
 NAMESPACES = ["ns-0", "ns-1", "ns-2", "ns-3", "ns-4"]
@@ -107,12 +105,6 @@ def present(daemon):
     return found
 
 
-def bill(daemon):
-    assert daemon.admin.get(API + "/ledger/verify").json()["sound"]
-    rows = daemon.admin.get(API + "/usage?from=2020-01-01&by=tenant,namespace,model,class").json()["items"]
-    return [row for row in rows if row["memoryGiBHours"] != "0"]
-
-
 @pytest.mark.parametrize("seed", range(40 if os.environ.get("SHIKIRI_TEST_FULL") else 4))
 def test_history_does_not_matter(world, seed):
     site = Site(world, seed)
@@ -121,12 +113,4 @@ def test_history_does_not_matter(world, seed):
     new = world.start(documents=site.documents(), policy=policy(**site.policy))
     eventually(lambda: present(old) == present(new), lambda: f"{present(old)}\n{present(new)}")
     assert len(old.allocations()) == 12
-
-    for row in old.allocations().values():
-        world.api.kubelet.set_phase(row["namespace"], row["name"], "Succeeded")
-    eventually(lambda: not old.allocations(), "all pods have ended")
-    before = bill(old)
-    old.stop()
-    subprocess.run([BUILD / "test/bench/compact_ledger", old.directory / "ledger.db"], check=True)
-    assert before and bill(old.start()) == before
-    assert old.admin.get(API + "/ledger/verify").json()["firstSeq"] > 12
+    assert_compaction_keeps_the_bill(world, old)

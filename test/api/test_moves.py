@@ -1,5 +1,6 @@
 """Running pods follow their namespace's tenant and their model's price."""
 import json
+import subprocess
 import time
 
 import pytest
@@ -7,6 +8,7 @@ import pytest
 import harness
 import shapes
 import test_dra_devices as dra
+from daemon import BUILD
 from fakeapi.store import CUSTOM_KINDS
 from harness import API
 from live import GPU, eventually
@@ -51,6 +53,24 @@ def explanation(daemon, ns, name, headers=None):
 def restart(daemon):
     daemon.kill()
     daemon.start()
+
+
+def verified_bill(daemon):
+    assert daemon.admin.get(API + "/ledger/verify").json()["sound"]
+    rows = daemon.admin.get(API + "/usage?from=2020-01-01&by=tenant,namespace,model,class").json()["items"]
+    return [row for row in rows if row["memoryGiBHours"] != "0"]
+
+
+def assert_compaction_keeps_the_bill(world, daemon):
+    eventually(lambda: verified_bill(daemon), "there is something to bill")
+    for row in daemon.allocations().values():
+        world.api.kubelet.set_phase(row["namespace"], row["name"], "Succeeded")
+    eventually(lambda: not daemon.allocations(), "all pods have ended")
+    before = verified_bill(daemon)
+    daemon.stop()
+    subprocess.run([BUILD / "test/bench/compact_ledger", daemon.directory / "ledger.db"], check=True)
+    assert before and verified_bill(daemon.start()) == before
+    assert daemon.admin.get(API + "/ledger/verify").json()["firstSeq"] > 12
 
 
 @pytest.fixture
@@ -157,6 +177,8 @@ def test_two_edits_evict_nothing_for_a_waiting_lender(world, is_split, order):
     world.api.remove("prioritybands", "kept")
     plan, = eventually(lambda: plans(daemon), "the pause does not protect other tenants")
     assert [victim["name"] for victim in plan["victims"]] == ["nobodys"]
+    eventually(lambda: "nobodys" not in tenants(daemon), "the victim has ended")
+    assert_compaction_keeps_the_bill(world, daemon)
 
 
 def test_explain_names_a_namespace_without_a_tenant_to_administrators(make_daemon, tmp_path):
