@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "gpu_labels.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/subtenants.h"
 
@@ -110,12 +111,24 @@ static int64_t factor_of(const struct shk_policy *policy, const char *model)
 	return shk_named_micro(policy->model_factors, policy->n_model_factors, model, MICRO);
 }
 
+/* Whether the charge is that of a GPU of no known model, to which no factor applies. The allocation
+ * may have got its model since. */
+static bool is_of_unknown_model(const struct shk_charge *charge)
+{
+	const struct shk_product_row card = shk_card_find("", &(struct shk_node_facts_doc){0});
+
+	return !charge->known[SHK_UNIT_MEMORY_GIB] &&
+	       charge->parts[SHK_UNIT_COMPUTE_SLICES] / card.compute ==
+		   charge->parts[SHK_UNIT_GPU_EQUIVALENTS];
+}
+
 void shk_alloc_note_factors(const struct shk_policy *policy, struct shk_arena *arena,
 			    struct shk_alloc *alloc)
 {
 	struct shk_claim_charge *items = copy_claims(alloc, arena);
 
-	alloc->factor_micro = factor_of(policy, alloc->model);
+	alloc->factor_micro =
+	    is_of_unknown_model(&alloc->charge) ? MICRO : factor_of(policy, alloc->model);
 	for (size_t i = 0; i < alloc->claims.n; i++)
 		items[i].factor_micro = factor_of(policy, model_of(alloc, i));
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "shared_claims.h"
+#include "shikiri/core/decide.h"
 #include "shikiri/core/reassign.h"
 #include "shikiri/core/toll.h"
 
@@ -88,8 +89,38 @@ static enum shk_status reassign(struct pass *pass, const struct shk_move *move,
 	return shk_charges_replace(pass->world, pass->env, alloc, err);
 }
 
+/* A pod that was adopted before its node's GPUs were described has no model, and so no price. */
+static enum shk_status complete_models(struct pass *pass, struct shk_error *err)
+{
+	const struct shk_moves_scope scope =
+	    shk_reassign_scope(pass->world->next, pass->env->now_s, &pass->arena);
+	const struct shk_view *view = NULL;
+	struct shk_alloc_list completed = {0};
+
+	for (size_t i = 0; i < scope.n_allocs; i++) {
+		struct shk_alloc *alloc;
+
+		if (*scope.allocs[i]->model)
+			continue;
+		view = view ? view : shk_world_settle(pass->world);
+		alloc = SHK_NEW(&pass->arena, struct shk_alloc);
+		*alloc = *scope.allocs[i];
+		if (shk_alloc_complete(view, &pass->arena, alloc))
+			shk_alloc_list_add(&completed, alloc, &pass->arena);
+	}
+	for (size_t i = 0; i < completed.n; i++) {
+		if (pass->prepare && pass->prepare(pass->context, err))
+			return err->status;
+		if (pass->env->ledger &&
+		    shk_ledger_alloc_amend(pass->env->ledger, completed.items[i], err))
+			return err->status;
+		shk_world_alloc_charge(pass->world, completed.items[i]);
+	}
+	return SHK_OK;
+}
+
 /* The pauses come first, because a start may commit in between. */
-static enum shk_status reassign_loaded(struct pass *pass, struct shk_error *err)
+static enum shk_status store_moves(struct pass *pass, struct shk_error *err)
 {
 	struct shk_moves_scope scope =
 	    shk_reassign_scope(pass->world->next, pass->env->now_s, &pass->arena);
@@ -105,6 +136,11 @@ static enum shk_status reassign_loaded(struct pass *pass, struct shk_error *err)
 	for (size_t i = 0; !status && i < moves.by_uid.n; i++)
 		status = reassign(pass, &moves.items[i], err);
 	return status;
+}
+
+static enum shk_status reassign_loaded(struct pass *pass, struct shk_error *err)
+{
+	return complete_models(pass, err) ? err->status : store_moves(pass, err);
 }
 
 enum shk_status shk_reassign_all(struct shk_world *world, const struct shk_env *env,
@@ -162,10 +198,9 @@ static enum shk_status prepare_step(void *step, struct shk_error *err)
 	return shk_step_write(step, err);
 }
 
-enum shk_status shk_reassign_settle(struct shk_step *step, struct shk_error *err)
+static enum shk_status reassign_in_step(struct shk_step *step, struct shk_error *err)
 {
 	const struct shk_edition *next = step->world.next;
-	const struct shk_edition *current = step->state->current;
 	struct pass pass = {.world = &step->world,
 			    .env = step->env,
 			    .before = next->view.tenancy,
@@ -173,9 +208,6 @@ enum shk_status shk_reassign_settle(struct shk_step *step, struct shk_error *err
 			    .context = step};
 	enum shk_status status;
 
-	if (next->documents->cluster == current->documents->cluster &&
-	    next->policy == current->policy)
-		return SHK_OK;
 	if (step->state->ledger_down || step->writes_nothing) {
 		if (step->live && next->is_known)
 			step->live->owes = true;
@@ -184,6 +216,46 @@ enum shk_status shk_reassign_settle(struct shk_step *step, struct shk_error *err
 	status = reassign_loaded(&pass, err);
 	shk_arena_fini(&pass.arena);
 	return status;
+}
+
+enum shk_status shk_reassign_settle(struct shk_step *step, struct shk_error *err)
+{
+	const struct shk_edition *next = step->world.next;
+	const struct shk_edition *current = step->state->current;
+
+	if (next->documents->cluster == current->documents->cluster &&
+	    next->policy == current->policy)
+		return SHK_OK;
+	return reassign_in_step(step, err);
+}
+
+static bool has_new_model(const struct shk_view *view, const char *name, struct shk_arena *arena)
+{
+	const struct shk_node *node = shk_view_node(view, name);
+
+	for (size_t i = 0; node && i < node->n_residents; i++) {
+		struct shk_alloc alloc = *node->residents[i].alloc;
+
+		if (shk_alloc_complete(view, arena, &alloc))
+			return true;
+	}
+	return false;
+}
+
+enum shk_status shk_reassign_on_nodes(struct shk_step *step, const struct shk_fact *facts, size_t n,
+				      struct shk_error *err)
+{
+	const struct shk_view *view;
+
+	if (!step->world.next->is_known)
+		return SHK_OK;
+	view = shk_world_settle(&step->world);
+	for (size_t i = 0; i < n; i++) {
+		if (facts[i].op == SHK_FACT_PUT &&
+		    has_new_model(view, facts[i].node.name, &step->arena))
+			return reassign_in_step(step, err);
+	}
+	return SHK_OK;
 }
 
 struct shk_map shk_reassign_needed_tenants(const struct shk_edition *edition,

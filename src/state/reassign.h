@@ -27,6 +27,10 @@ enum shk_status shk_reassign_under(struct shk_world *world, const struct shk_env
 /* At the end of each batch: the policy or a namespace's labels may have changed. */
 enum shk_status shk_reassign_settle(struct shk_step *step, struct shk_error *err) SHK_MUST_CHECK;
 
+/* After these facts of nodes were taken: a node may now tell the model of its pods' GPUs. */
+enum shk_status shk_reassign_on_nodes(struct shk_step *step, const struct shk_fact *facts, size_t n,
+				      struct shk_error *err) SHK_MUST_CHECK;
+
 /* The tenants that after lacks, and that have a pod without a successor. */
 struct shk_map shk_reassign_needed_tenants(const struct shk_edition *edition,
 					   const struct shk_tenancy *after,

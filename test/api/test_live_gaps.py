@@ -83,8 +83,8 @@ class Site:
         assert response.status == 200, response
         return response
 
-    def set_policy(self, keep="744h", **prices):
-        spec = {"ledger": {"keep": keep}, "units": {"pricesPerHour": {shapes.H100: PRICE, **prices}}}
+    def set_policy(self, keep="744h", factor=1, **prices):
+        spec = {"ledger": {"keep": keep}, "units": {"modelFactors": {shapes.H100: factor}, "pricesPerHour": {shapes.H100: PRICE, **prices}}}
         response = self.daemon.admin.put(f"{API}/policy", {"apiVersion": "shikiri.dev/v1", "kind": "Policy", "spec": spec},
                                          {"If-Match": self.get("/policy").header("ETag")})
         assert response.status == 200, response
@@ -424,4 +424,26 @@ def test_hours_without_a_price_are_reported_beside_priced_ones(site):
         site.set_policy(Unreleased=9)
     assert site.report()["total"]["cost"] == "9"
     assert "pricesPerHour: Unreleased (10 GPU hours)" in ctl("usage", "-n", "red", server=site.daemon.admin.url).err
+    site.compact()
+
+
+@pytest.mark.parametrize("source", ["labels", "labels in a gap", "NodeFacts"])
+def test_a_pod_gets_a_price_when_its_node_gets_a_model(site, source):
+    site.set_policy(factor=2)
+    site.api.create(shapes.node("bare", {GPU: 8}, {"rack": "new"}))
+    site.daemon.restart()
+    site.start("early", "bare")
+    site.sync()
+    with site.gap("crash") if source == "labels in a gap" else contextlib.nullcontext():
+        site.wait(HOUR)
+        if source == "NodeFacts":
+            spec = {"nodeSelector": {"matchLabels": {"rack": "new"}}, "product": shapes.H100, "cards": 8}
+            site.daemon.apply(json.dumps({"apiVersion": "shikiri.dev/v1", "kind": "NodeFacts", "metadata": {"name": "new"}, "spec": spec}))
+        else:
+            site.api.change("nodes", "bare", lambda node: node["metadata"]["labels"].update(shapes.gpu_labels(shapes.H100, 8)))
+    eventually(lambda: any("costPerHour" in row["charge"] for row in site.daemon.allocations().values()), "the price")
+    for seconds in (100, 200):
+        site.wait(100)
+        assert site.billed() == {"early": seconds} and site.report()["unpricedGpuHours"] == "1"
+        site.daemon.restart()
     site.compact()
