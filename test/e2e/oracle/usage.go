@@ -14,7 +14,6 @@ type Charge struct {
 	UID, Tenant string
 	From, To    int64
 	Equivalents float64
-	Vanished    bool // the pod was gone when a gap ended
 }
 
 // Usage records when the kubelets gave each pod its devices and took them back.
@@ -62,8 +61,7 @@ func (u *Usage) Starts(after time.Time) (n int, longestGap time.Duration) {
 }
 
 // Compare takes the ledger's charges, oldest first, after all pods have ended. Each pod must be charged
-// once, to its tenant and at its size, for the whole time that it held devices. The charge of a
-// vanished pod may end earlier, when its gap began.
+// once, to its tenant and at its size, for the whole time that it held devices.
 func (u *Usage) Compare(charges []Charge) (differences []string) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -82,7 +80,7 @@ func (u *Usage) Compare(charges []Charge) (differences []string) {
 		charged[charge.UID] = charge
 	}
 	for uid, held := range u.held {
-		if charge := charged[uid]; charge.From > held.From || (charge.To < held.To && !charge.Vanished) {
+		if charge := charged[uid]; charge.From > held.From || charge.To < held.To {
 			differences = append(differences, fmt.Sprintf("held %+v, but charged %+v", *held, charge))
 		}
 	}

@@ -178,8 +178,7 @@ func (c *haCluster) expectSteadyUsage(began time.Time) {
 // The API does not report each pod's intervals, so this reads the database. Amounts are in SHK_PARTS.
 const chargesQuery = `SELECT json_agg(c ORDER BY seq) FROM (
 	SELECT seq, convert_from(object, 'UTF8') AS uid, convert_from(tenant, 'UTF8') AS tenant,
-		from_s AS "from", to_s AS "to", gpu_equivalents / 5354228880.0 AS equivalents,
-		end_reason = 'Unknown' AS vanished
+		from_s AS "from", to_s AS "to", gpu_equivalents / 5354228880.0 AS equivalents
 	FROM uses JOIN journal USING (seq) JOIN accounts ON accounts.id = account
 	WHERE kind NOT IN ('alloc-add', 'alloc-move')) c`
 
