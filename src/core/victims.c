@@ -265,6 +265,18 @@ static unsigned find_hindrances(const struct trial *trial, const struct shk_paye
 	return found;
 }
 
+/* The victim's replacement would meet the same ceiling, and evict the pod by its priority. */
+static bool would_evict_back(const struct trial *trial, const struct shk_payee *payee,
+			     const struct shk_eviction *eviction)
+{
+	const struct shk_alloc *alloc = eviction->who->alloc;
+
+	return eviction->toll == SHK_TOLL_BORROWED && alloc->quota_class == SHK_CLASS_BORROWED &&
+	       alloc->priority > payee->priority &&
+	       shk_str_equals(alloc->tenant, trial->urgent->identity.tenant_name) &&
+	       shk_urgent_is_at_ceiling(trial->urgent, trial->site->node);
+}
+
 /* Those without devices are the scheduler's affair: any that it names, and all that are cheaper. */
 static void judge(const struct trial *trial, const struct shk_payee *payee,
 		  const struct shk_occupant *who, struct candidate *candidate)
@@ -288,6 +300,8 @@ static void judge(const struct trial *trial, const struct shk_payee *payee,
 	candidate->resident = find_resident(trial->site->node, who->alloc->uid);
 	candidate->pool = foreign_pool(trial, candidate->resident);
 	candidate->eviction.toll = toll_of(trial, payee, who->alloc, who->is_idle);
+	if (would_evict_back(trial, payee, &candidate->eviction))
+		return;
 	if (trial->urgent->ask->takes_surplus &&
 	    !shk_pod_is_grouped(trial->urgent->ask->view, who->pod) &&
 	    !shk_toll_is_due(candidate->eviction.toll) && shk_surplus_may_cover(payee, who->alloc))

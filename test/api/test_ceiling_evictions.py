@@ -221,3 +221,11 @@ def test_no_victim_is_spared_by_making_a_lender_borrow(make_daemon):
     cluster = [shapes.cards("a", 4, H200), *sized(4), *members("b", (4, "a"), (2, "n0")), pod("b", "single", 2, "n0"), pod("l", "p", 4)]
     documents = listed(owner("l", 4, 4, "nvidia.com/gpu/H100"), tenant("b"))
     assert victims(make_daemon(cluster, documents)) == ["member-0", "member-1", "single"]
+
+
+@pytest.mark.parametrize("priority, evicts", [(0, True), (1, False)])
+def test_two_pods_at_a_ceiling_do_not_evict_each_other_in_turn(make_daemon, priority, evicts):
+    large = "nvidia.com/mig-7g.80gb"
+    cluster = [shapes.mixed("m", {"1g.10gb": 7, "7g.80gb": 1}, 2), pod("l", "slices", 7, "m", "nvidia.com/mig-1g.10gb", priority=priority)]
+    daemon = make_daemon(cluster, listed(tenant("l", {large: {"guaranteed": 1}, "gpuEquivalents": {"ceiling": 1}})), args=EVICT)
+    assert ("reclaim evicts 1 pod" in str(plan(daemon, pod("l", "p", 1, resource=large)))) == evicts
