@@ -194,21 +194,32 @@ def test_a_lender_above_its_ceiling_adds_no_victims_on_other_nodes(make_daemon, 
     assert ("reclaim evicts 2 pods" in str(plan(daemon, cluster[-1]))) == evicts
 
 
-def test_a_group_is_spared_only_as_a_whole(make_daemon):
-    cluster = [*sized(4, 2), *members("b", (4, "n0"), (2, "n1")), pod("l", "p", 4)]
-    assert victims(make_daemon(cluster, lending(4, 0))) == ["member-0", "member-1"]
+def test_a_group_is_spared_as_a_whole(make_daemon):
+    small = [pod("b", f"small-{i}", 2, "n0", group=("small", 2)) for i in range(2)]
+    cluster = [*sized(4, 4, 4), *small, *members("b", (4, "n1"), (4, "n2"), priority=1), *ours(4)]
+    assert victims(make_daemon(cluster, lending(8, 0))) == ["member-0", "member-1"]
 
 
-@pytest.mark.parametrize("others, n_preempted", [([], 1), ([pod("l", "y", 2, "n1")], 0)])
-def test_preemption_yields_only_if_reclaim_has_a_plan(make_daemon, others, n_preempted):
+def test_every_member_of_a_group_counts_as_a_victim(make_daemon):
+    daemon = make_daemon([*sized(4, 2), *members("b", (4, "n0"), (2, "n1"))], lending(4, 0), args=EVICT)
+    assert "reclaim evicts 2 pods" in str(plan(daemon, pod("l", "p", 4)))
+
+
+def test_an_excess_does_not_limit_a_pod_without_gpus(make_daemon):
+    jobs = [pod("l", f"job-{i}", 4, "n0") for i in range(2)]
+    assert preempts(make_daemon([*nodes(1), *jobs], capped(2)), pod("l", "p", 1, resource="cpu", priority=1), jobs) == 2
+
+
+@pytest.mark.parametrize("others, n_preempted", [([], 2), ([pod("l", "y", 8, "n1")], 0), ([pod("l", "y", 8, "n1", priority=1)], 2)])
+def test_preemption_yields_only_if_reclaim_has_a_cheaper_plan(make_daemon, others, n_preempted):
     """Reclaim evicts no pod without GPUs."""
     jobs = [pod("l", "x", 8, "n0"), web(pod("l", "web", 1, "n0", "cpu"))]
     apart = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [
         {"labelSelector": {"matchLabels": {"app": "web"}}, "topologyKey": "rack"}]}}
     cluster = nodes(1 + len(others))
     cluster[0]["metadata"]["labels"]["rack"] = "r"
-    daemon = make_daemon([*cluster, *jobs, *others], capped(8 + 2 * len(others)), args=EVICT)
-    assert preempts(daemon, pod("l", "p", 2, priority=1, affinity=apart), jobs) == 2 * n_preempted
+    daemon = make_daemon([*cluster, *jobs, *others], capped(8 * len(cluster)), args=EVICT)
+    assert preempts(daemon, pod("l", "p", 2, priority=2, affinity=apart), jobs) == n_preempted
 
 
 def test_the_borrowed_part_of_a_group_is_spared_pod_by_pod(make_daemon):
