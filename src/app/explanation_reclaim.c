@@ -13,8 +13,9 @@
 #include "shikiri/core/draft.h"
 
 /* With these, turning eviction on would not help. */
-#define BEYOND_EVICTION (SHK_HINDRANCE_STUCK | SHK_HINDRANCE_FOREIGN_GUARANTEE | SHORTAGE)
-#define SHORTAGE        (SHK_HINDRANCE_CPU | SHK_HINDRANCE_MEMORY)
+#define BEYOND_EVICTION                                                                            \
+	(SHK_HINDRANCE_NO_TENANT | SHK_HINDRANCE_STUCK | SHK_HINDRANCE_FOREIGN_GUARANTEE | SHORTAGE)
+#define SHORTAGE (SHK_HINDRANCE_CPU | SHK_HINDRANCE_MEMORY)
 
 /* --- a nomination ----------------------------------------------------------------------------- */
 

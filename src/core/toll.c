@@ -134,6 +134,8 @@ unsigned shk_toll_hindrances(const struct shk_payee *payee, const struct shk_all
 		return is_paused(payee, alloc) ? by_band | SHK_HINDRANCE_PAUSE : by_band;
 	if (!payee->takes_back || is_own(payee, alloc))
 		return SHK_HINDRANCE_NO_RIGHT;
+	if (strcmp(alloc->tenant, SHK_TENANT_UNKNOWN) == 0)
+		return by_band | SHK_HINDRANCE_NO_TENANT;
 	if (payee->view->policy->protects_same_unit &&
 	    !shk_quota_covers(shk_tenancy_tenant(tenancy, alloc->tenant), alloc))
 		return by_band | SHK_HINDRANCE_SAME_UNIT;

@@ -117,3 +117,12 @@ def test_a_member_learns_that_guaranteed_pods_are_in_the_way_but_not_whose(make_
                          args=["--auth", "token", "--token-file", str(tmp_path / "tokens")])
     explanation, warnings = (daemon.admin.request("GET", API + path, None, bearer("member")).text for path in ("/pods/l/p/explanation", "/warnings"))
     assert "guaranteed pods" in explanation and "canary" not in explanation + warnings
+
+
+@pytest.mark.parametrize("args", [EVICT, OFF], ids=["evict", "off"])
+def test_pods_without_a_tenant_are_not_called_guaranteed(make_daemon, args):
+    daemon = make_daemon([shapes.cards("n0"), pod("stray", "x", 6, "n0"), pod("l", "p", 8)], listed(owner("l", 8)), args=args)
+    headline, = headlines(daemon)
+    assert "no Tenant" in headline and "guaranteed pods" not in explain(daemon).text
+    found = findings(daemon)
+    assert "GuaranteeBlocked" not in found and (headline in str(found.get("ReclaimBlocked"))) == (args == EVICT)

@@ -30,6 +30,8 @@ const struct shk_hindrance_row shk_hindrance_rows[] = {
     {SHK_HINDRANCE_SAME_UNIT, "sameUnit",
      "Pods that no guarantee covers use the GPUs. Reclaim cannot evict them, because "
      "the policy sets quota.protect: sameUnit"},
+    {SHK_HINDRANCE_NO_TENANT, "noTenant",
+     "Reclaim cannot evict the pods in the way, because their namespace belongs to no Tenant"},
     {SHK_HINDRANCE_REFUSED, "evictionRefused",
      "Reclaim cannot evict the borrowers, because the API server has refused that"},
     {SHK_HINDRANCE_STUCK, "stuckTerminating",

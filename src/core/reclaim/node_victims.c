@@ -175,7 +175,8 @@ bool shk_reclaim_spares_guarantees(struct search *search, const struct shk_evict
 	for (const struct shk_eviction *one = evictions->items;
 	     one < evictions->items + evictions->n; one++) {
 		if (shk_toll_needs_borrowing(one->toll) &&
-		    !(one->hindrances & (SHK_HINDRANCES_GUARANTEED | SHK_HINDRANCE_STUCK)))
+		    !(one->hindrances &
+		      (SHK_HINDRANCES_GUARANTEED | SHK_HINDRANCE_NO_TENANT | SHK_HINDRANCE_STUCK)))
 			victims[n++] = one->who->alloc;
 	}
 	for (size_t i = 0; i < view->n_nodes; i++)
