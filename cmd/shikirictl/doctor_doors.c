@@ -296,10 +296,10 @@ static void find_workloads(struct doctor *doctor)
 						      shk_value_string_at(pod, "name"), scheduler);
 	}
 	if (n > 0)
-		doctor_find_names(
-		    doctor,
-		    "guarding will block new pods of these workloads, which use another scheduler:",
-		    names, n);
+		doctor_find_names(doctor,
+				  "unless admission sets their scheduler name, guarding will block "
+				  "new pods of these workloads, which use another scheduler:",
+				  names, n);
 }
 
 static void check_guarded(struct doctor *doctor)
