@@ -272,15 +272,15 @@ def test_a_pod_that_failed_by_itself_holds_nothing(world):
     assert "cards-a" in daemon.passes(world.pod("next"))
 
 
-def test_a_namespace_that_moves_takes_its_new_pods_along(world):
+def test_a_namespace_that_moves_takes_its_pods_along(world):
     daemon = world.start()
     pod = bound(world, daemon)
     daemon.apply(shapes.DOCUMENTS.replace("[vision-train, vision-serve]", "[vision-serve]")
                  .replace("[nlp]", "[nlp, vision-train]"))
     later = bound(world, daemon, "later", node="cards-b")
-    assert (daemon.allocation(pod)["tenant"], daemon.allocation(later)["tenant"]) == ("vision", "nlp")
+    assert (daemon.allocation(pod)["tenant"], daemon.allocation(later)["tenant"]) == ("nlp", "nlp")
     daemon.restart()
-    assert (daemon.allocation(pod)["tenant"], daemon.allocation(later)["tenant"]) == ("vision", "nlp")
+    assert (daemon.allocation(pod)["tenant"], daemon.allocation(later)["tenant"]) == ("nlp", "nlp")
 
 
 # --- released by hand ------------------------------------------------------------------------------

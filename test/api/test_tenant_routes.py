@@ -3,6 +3,7 @@ import contextlib
 import copy
 import os
 import random
+import re
 import signal
 import time
 
@@ -168,7 +169,8 @@ class Route:
             "subtenants": {(item["tenant"], item["subtenant"]): item["status"]["used"] for item in self.get("/subtenants")["items"]
                            if item["status"]["allocations"]},
             "filter": self.verdicts(),
-            "warnings": {key: value for key, value in self.get("/warnings").items() if value},
+            # Each daemon gets an edit at its own time, from which its pause of evictions counts.
+            "warnings": {key: re.sub(r"evicted from \S+", "", str(value)) for key, value in self.get("/warnings").items() if value},
         }
 
 

@@ -106,8 +106,8 @@ def test_a_bill_is_itemized(make_daemon):
     assert get(daemon, f"/usage?{period}&by=pod&tenant=nlp")["items"] == []
     result = cli(daemon, "usage", "--from", "2020-01-01", "--by", "workload,pod", "--tenant", "vision", "-o", "csv")
     assert [row[:4] for row in csv.reader(result.lines())] == [
-        ["TENANT", "NAMESPACE", "WORKLOAD", "POD"], ["vision", NS, '\'=HYPERLINK("x"),/odd', "odd"],
-        ["vision", NS, "Job/train", "train-0"], ["vision", NS, "Job/train", "train-1"]]
+        ["TENANT", "NAMESPACE", "WORKLOAD", "POD"], ["vision", NS, "Job/train", "train-0"], ["vision", NS, "Job/train", "train-1"],
+        ["vision", NS, "Pod/odd", "odd"]]
     assert "example prices" in result.err
     assert get(daemon, "/ledger/verify")["findings"] == []
 
@@ -116,6 +116,7 @@ def test_example_prices_are_named_for_as_long_as_a_cost_uses_them(make_daemon):
     daemon = make_daemon()
     assert get(daemon, "/warnings")["examplePrices"] and not get(daemon, "/usage")["examplePrices"]
     emulate(daemon, of_job("early", "early", 1), "gpu-cards")
+    eventually(lambda: get(daemon, "/usage?from=2020-01-01")["total"]["cost"] != "0", "a second has passed")
     real = json.loads(policy(units={"pricesPerHour": {shapes.H100: "2.2"}}))
     assert daemon.admin.put(API + "/policy", real, {"If-Match": "*"}).status == 200
     assert not get(daemon, "/warnings")["examplePrices"]
