@@ -27,7 +27,7 @@ spec:
       variables.containers.all(c, c.?securityContext.?capabilities.?add.orValue([]).all(name, name in variables.capabilities))
     messageExpression: "'containers may add only these capabilities: ' + variables.capabilities.join(', ')"
   - expression: "object.spec.?volumes.orValue([]).all(v, !has(v.hostPath) || v.hostPath.path in variables.hostPaths)"
-    message: the pod has a hostPath volume that is not allowed
+    messageExpression: "'a hostPath volume may have only these paths: ' + variables.hostPaths.join(', ')"
   - expression: "!object.spec.?hostPID.orValue(false) && !object.spec.?hostIPC.orValue(false)"
     message: the pod must not set hostPID or hostIPC
 ---
