@@ -368,6 +368,7 @@ static bool place_beside_claim(struct planning *p, struct entry *entry, const ch
 		if (member->turn)
 			continue;
 		untied.volumes.n_constraints = 0;
+		untied.volumes.unready_claim = NULL;
 		member->claim = &untied;
 		if (own->volumes.is_provisioning)
 			place_on_kept_node(p, member, &domain);

@@ -167,7 +167,9 @@ static struct reduction reduce(const struct shk_view *view, const struct shk_pod
 	reduction = claim->is_bound ? reduce_bound(source, claim, is_ephemeral)
 				    : reduce_unbound(source, claim);
 	reduction.is_exclusive = claim->is_exclusive && !is_ephemeral;
-	reduction.is_provisioning = !claim->is_bound && claim->nodes;
+	/* The watch may show a bound claim before its new volume. */
+	reduction.is_provisioning =
+	    claim->is_bound ? reduction.unready_state != NULL : claim->nodes != NULL;
 	if (!claim->is_bound && !claim->nodes && may_be_shared(view, pod, volume))
 		reduction.is_unknown = true;
 	return reduction;

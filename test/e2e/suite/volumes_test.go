@@ -89,10 +89,12 @@ func provisionSlowly(b *bed.Bed, namespace, name string, meanwhile func()) {
 	time.Sleep(2 * time.Second)
 	meanwhile()
 	time.Sleep(4 * time.Second)
-	createForTest(b, "/api/v1/persistentvolumes", name, object{"spec": object{"accessModes": modes, "capacity": size,
-		"csi": object{"driver": "files.example.com", "volumeHandle": name}, "claimRef": object{"namespace": namespace, "name": name}}})
 	b.Must(b.Admin.Merge(claim, object{"spec": object{"volumeName": name},
 		"metadata": object{"annotations": object{"pv.kubernetes.io/bind-completed": "yes"}}}))
+	// The watches of claims and volumes are independent, so shikirid can see them in this order.
+	time.Sleep(time.Second)
+	createForTest(b, "/api/v1/persistentvolumes", name, object{"spec": object{"accessModes": modes, "capacity": size,
+		"csi": object{"driver": "files.example.com", "volumeHandle": name}, "claimRef": object{"namespace": namespace, "name": name}}})
 }
 
 // The groups run in both zones, so that one of them is not the planner's first choice.
