@@ -142,6 +142,22 @@ static const char *tell_unknown_selector(struct inquiry *q)
 				cause);
 }
 
+/* What stops a refused pod whether or not it is within its guarantee. */
+static const char *find_lasting_cause(struct inquiry *q)
+{
+	const char *cause = tell_small_nodes(q);
+
+	if (!cause)
+		cause = tell_spent_budget(q);
+	if (!cause)
+		cause = inquiry_mixed_pool(q);
+	if (!cause)
+		cause = tell_rollout(q);
+	if (!cause)
+		cause = inquiry_excess(q);
+	return cause;
+}
+
 /* If the pod has feasible nodes, its headline already says what those lack. */
 static const char *find_cause(struct inquiry *q)
 {
@@ -149,18 +165,10 @@ static const char *find_cause(struct inquiry *q)
 	bool is_refused = q->decision.n_feasible == 0;
 	bool is_group = is_refused && q->member && reason == SHK_REASON_GROUP_DOES_NOT_FIT;
 	bool is_entitled = awaits_guarantee(q);
-	const char *cause = is_refused ? tell_small_nodes(q) : NULL;
+	const char *cause = is_refused ? find_lasting_cause(q) : NULL;
 
 	if (is_group || is_entitled)
 		q->reader->looks -= (int64_t)q->edition->view.n_nodes * SEARCH_LOOKS;
-	if (!cause && is_refused)
-		cause = tell_spent_budget(q);
-	if (!cause && is_refused)
-		cause = inquiry_mixed_pool(q);
-	if (!cause && is_refused)
-		cause = tell_rollout(q);
-	if (!cause && is_refused)
-		cause = inquiry_excess(q);
 	/* If the guarantees do not fit together, it is no surprise that guaranteed pods are in the
 	 * way. */
 	if (!cause && is_entitled &&
