@@ -160,7 +160,7 @@ func (c *ControlPlane) SlowAPIServer(share float64, do func()) {
 	var pauses sync.WaitGroup
 	pauses.Go(func() {
 		for ctx.Err() == nil {
-			c.apiserver.Signal(syscall.SIGSTOP)
+			c.apiserver.Freeze()
 			time.Sleep(period - running)
 			c.apiserver.Signal(syscall.SIGCONT)
 			time.Sleep(running)

@@ -88,7 +88,7 @@ func (s *Scheduler) Stop() { s.process.Stop(stopPatience) }
 
 // Freeze keeps the scheduler stopped while do runs.
 func (s *Scheduler) Freeze(do func()) {
-	s.process.Signal(syscall.SIGSTOP)
+	s.process.Freeze()
 	defer s.Thaw()
 	do()
 }

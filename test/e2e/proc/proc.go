@@ -2,6 +2,7 @@
 package proc
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -103,6 +104,19 @@ func (p *Process) State() *os.ProcessState { return p.command.ProcessState }
 
 // Signal sends a signal; a process that is gone gets none.
 func (p *Process) Signal(signal os.Signal) { _ = p.command.Process.Signal(signal) }
+
+// Freeze sends SIGSTOP, and waits until the process has stopped or is gone. On a busy machine, its
+// other threads go on until the main thread has taken the signal.
+func (p *Process) Freeze() {
+	p.Signal(syscall.SIGSTOP)
+	for range 30_000 {
+		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.command.Process.Pid))
+		if err != nil || bytes.Contains(status, []byte("State:\tT")) {
+			return
+		}
+		time.Sleep(time.Millisecond)
+	}
+}
 
 // Kill ends it at once.
 func (p *Process) Kill() {

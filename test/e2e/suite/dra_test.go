@@ -135,6 +135,10 @@ func TestAClusterWithoutDRA(t *testing.T) {
 	off := []string{"--emulated-version=1.34", "--feature-gates=AllBeta=false,DynamicResourceAllocation=false"}
 	b := bed.Make(t, bed.Setup{Idle: true, Tenants: []bed.Tenant{atMost("red", 1, gpu.Card)}, Nodes: nodes("n", 1, gpu.Whole(2)),
 		APIServer: []string{"--runtime-config=resource.k8s.io/v1=false"}})
+	var version struct{ Minor string }
+	if b.Must(b.Admin.Get("/version", &version)); version.Minor >= "38" {
+		t.Skip("from Kubernetes 1.38 on, kube-scheduler has no feature gate that turns DRA off")
+	}
 	b.Must(b.Daemon.Start())
 	b.Schedule("scheduler", b.SchedulerConfig("second", "--scheduler-name", bed.SchedulerName), off...)
 	b.Running(b.Pod("red", "first", gpu.Card, 1))
