@@ -133,7 +133,7 @@ static enum shk_status take_requirement(struct reader *reader, struct shk_requir
 	struct values values = {0};
 
 	requirement->op = is_absent ? SHK_SELECTOR_NOT_EXISTS : SHK_SELECTOR_EXISTS;
-	if (status || !found)
+	if (!found)
 		return status;
 	requirement->op = found->op;
 	status = found->has_set ? take_set(reader, &values) : take_value(reader, &values);
