@@ -59,6 +59,13 @@ static bool preempts(const struct shk_band *band, const struct shk_band *other)
 	return false;
 }
 
+bool shk_toll_may_reclaim_own(const struct shk_tenancy *tenancy, int64_t priority,
+			      const struct shk_alloc *alloc)
+{
+	return alloc->priority <= priority && preempts(shk_tenancy_band(tenancy, priority),
+						       shk_tenancy_band(tenancy, alloc->priority));
+}
+
 static bool is_own(const struct shk_payee *payee, const struct shk_alloc *alloc)
 {
 	return payee->tenant && strcmp(payee->tenant->name, alloc->tenant) == 0;

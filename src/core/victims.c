@@ -209,12 +209,23 @@ static bool are_waived(const struct trial *trial, unsigned hindrances)
 	return !(hindrances & ~ask->waived);
 }
 
+static bool is_spared_own(const struct trial *trial, const struct shk_alloc *alloc)
+{
+	const struct shk_urgent *urgent = trial->urgent;
+
+	return alloc->quota_class == SHK_CLASS_BORROWED &&
+	       shk_str_equals(alloc->tenant, urgent->identity.tenant_name) &&
+	       !shk_toll_may_reclaim_own(urgent->ask->view->tenancy, urgent->claim.priority, alloc);
+}
+
 static bool is_group_eligible(const struct trial *trial, const struct shk_payee *payee,
 			      const struct shk_running_group *group)
 {
 	for (size_t i = 0; group && i < group->n; i++) {
 		const struct shk_alloc *alloc = group->members[i].alloc;
 
+		if (is_spared_own(trial, alloc))
+			return false;
 		if (!shk_toll_is_due(toll_of(trial, payee, alloc, false)) &&
 		    !are_waived(trial, shk_toll_hindrances(payee, alloc)))
 			return false;
@@ -265,18 +276,6 @@ static unsigned find_hindrances(const struct trial *trial, const struct shk_paye
 	return found;
 }
 
-/* The victim's replacement would meet the same ceiling, and evict the pod by its priority. */
-static bool would_evict_back(const struct trial *trial, const struct shk_payee *payee,
-			     const struct shk_eviction *eviction)
-{
-	const struct shk_alloc *alloc = eviction->who->alloc;
-
-	return eviction->toll == SHK_TOLL_BORROWED && alloc->quota_class == SHK_CLASS_BORROWED &&
-	       alloc->priority > payee->priority &&
-	       shk_str_equals(alloc->tenant, trial->urgent->identity.tenant_name) &&
-	       shk_urgent_is_at_ceiling(trial->urgent, trial->site->node);
-}
-
 /* Those without devices are the scheduler's affair: any that it names, and all that are cheaper. */
 static void judge(const struct trial *trial, const struct shk_payee *payee,
 		  const struct shk_occupant *who, struct candidate *candidate)
@@ -300,7 +299,7 @@ static void judge(const struct trial *trial, const struct shk_payee *payee,
 	candidate->resident = find_resident(trial->site->node, who->alloc->uid);
 	candidate->pool = foreign_pool(trial, candidate->resident);
 	candidate->eviction.toll = toll_of(trial, payee, who->alloc, who->is_idle);
-	if (would_evict_back(trial, payee, &candidate->eviction))
+	if (!who->is_idle && is_spared_own(trial, who->alloc))
 		return;
 	if (trial->urgent->ask->takes_surplus &&
 	    !shk_pod_is_grouped(trial->urgent->ask->view, who->pod) &&

@@ -6,6 +6,7 @@
 
 #include "shikiri/base/units.h"
 #include "shikiri/core/pod_group.h"
+#include "shikiri/core/toll.h"
 #include "shikiri/mirror/group_losses.h"
 
 /* A PodDisruptionBudget may allow one eviction and not the next, so its pods do not count. */
@@ -16,6 +17,9 @@ static bool can_be_evicted(struct planning *p, const struct entry *lender,
 
 	if (!p->input->may_evict || lender->members->pod->never_preempts || pod->deleting ||
 	    alloc->quota_class != SHK_CLASS_BORROWED || (band && !band->reclaimable))
+		return false;
+	if (shk_str_equals(alloc->tenant, lender->pub.tenant) &&
+	    !shk_toll_may_reclaim_own(p->view->tenancy, lender->members->claim->priority, alloc))
 		return false;
 	if (!p->pdbs)
 		p->pdbs = shk_edition_budgets(p->input->edition, &p->arena, &p->n_pdbs);

@@ -1311,3 +1311,23 @@
   .workloads[1]={1, .tenant=0, .replicas=1, .amount=1, .arrival_s=60, .priority=100,},
   .faults[0]={1, .kind=GRANT, .at_s=1, .target=0, .amount=6, .for_s=30,},
 },
+
+/* A lender evicted its own borrowed pod of a higher priority. */
+{ .seed=9000083, .evicts=1,
+  .nodes[0]={1, .gpus=4,},
+  .nodes[1]={1, .hardware=A100, .gpus=4,},
+  .tenants[0]={1,  .limits[0]={1, .unit=UNIT_GPU, .model=MODEL_H100, .has_guarantee=1, .guaranteed=4,},},
+  .tenants[1]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .unlent=4,},},
+  .workloads[0]={1, .tenant=0, .replicas=1, .amount=4, .controller=DEPLOYMENT, .priority=100, .selector=ON_A100,},
+  .workloads[1]={1, .tenant=0, .replicas=1, .amount=4, .arrival_s=20,},
+},
+
+/* A pod at its ceiling waited, because its only victim ran on a tainted node. */
+{ .seed=9000084, .evicts=1,
+  .nodes[0]={1, .gpus=8,},
+  .nodes[1]={1, .hardware=A100, .gpus=8,},
+  .tenants[0]={1,  .limits[0]={1, .has_guarantee=1, .guaranteed=4, .is_capped=1,},},
+  .workloads[0]={1, .tenant=0, .replicas=1, .amount=4, .selector=ON_A100,},
+  .workloads[1]={1, .tenant=0, .replicas=1, .amount=1, .arrival_s=30, .priority=100,},
+  .faults[0]={1, .kind=TAINT, .at_s=20, .target=1,},
+},

@@ -708,6 +708,14 @@ static void check_drain(const struct pod *victim)
 		check_victim(victim, best);
 }
 
+static void check_rank(const struct pod *victim, const struct pod *pod)
+{
+	if (victim->spec->tenant == pod->spec->tenant &&
+	    victim->spec->priority > pod->spec->priority)
+		violate("protected-victim", pod, "evicts %s, its tenant's pod of a higher priority",
+			victim->name);
+}
+
 void check_eviction(const struct pod *victim)
 {
 	static struct reclaim reclaims[MAX_RECLAIMS];
@@ -720,6 +728,7 @@ void check_eviction(const struct pod *victim)
 				continue;
 			trace("reclaim for %s on n%d", reclaim->pod->name, reclaim->node);
 			check_victim(victim, reclaim->pod);
+			check_rank(victim, reclaim->pod);
 			check_excess(reclaim->pod, reclaim->node, victim);
 			check_delay(reclaim->pod);
 			check_share(victim, reclaims, (int)(reclaim - reclaims) + 1);

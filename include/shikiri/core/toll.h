@@ -51,6 +51,10 @@ enum shk_toll shk_toll_of(const struct shk_payee *payee, const struct shk_alloc 
 unsigned shk_toll_hindrances(const struct shk_payee *payee, const struct shk_alloc *alloc);
 /* shk_toll_of for a pod past its band's maxIdle, which counts as borrowed. */
 enum shk_toll shk_toll_of_idle(const struct shk_payee *payee, const struct shk_alloc *alloc);
+/* Whether a pod of that priority may take its guarantee back from this borrowed pod of its own
+ * tenant. The replacement of a higher-priority one would preempt the pod in turn. */
+bool shk_toll_may_reclaim_own(const struct shk_tenancy *tenancy, int64_t priority,
+			      const struct shk_alloc *alloc);
 
 /* An edit of two resources is not atomic. So after a change of tenant or price has made pods
  * borrowed, no borrowed pod of their tenant is evicted for this long. */

@@ -10,6 +10,7 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/core/closure.h"
 #include "shikiri/core/excess.h"
+#include "shikiri/core/leaving.h"
 
 #define MOST_VICTIMS ((size_t)256) /* that are tried, each with the rest of its group */
 
@@ -58,6 +59,12 @@ static bool is_candidate(const struct trial *trial, const struct shk_eviction *e
 				 : eviction->toll == SHK_TOLL_BORROWED;
 }
 
+/* A lender needs capacity. Quota is also freed on a node that takes no new pods. */
+static bool frees_something(const struct trial *trial, const struct shk_node_base *base)
+{
+	return trial->own_tenant ? !shk_node_is_down(base->facts) : shk_node_in_service(base);
+}
+
 static bool has_like_node(const struct trial *trial, const struct shk_node_base *base)
 {
 	for (size_t i = 0; i < trial->nodes.n; i++) {
@@ -84,7 +91,7 @@ static void list_candidates(struct trial *trial)
 		    shk_urgent_eligible(urgent, &site, !trial->own_tenant);
 		bool is_alike = !trial->own_tenant && has_like_node(trial, base);
 
-		for (size_t k = 0; k < found.n && shk_node_in_service(base); k++) {
+		for (size_t k = 0; k < found.n && frees_something(trial, base); k++) {
 			if (!is_candidate(trial, &found.items[k]))
 				continue;
 			trial->items = shk_arena_grow(&search->member_arena, trial->items, trial->n,
