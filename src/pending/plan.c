@@ -35,11 +35,6 @@ const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan,
 								   : NULL;
 }
 
-int64_t shk_entry_parts(const struct shk_entry *entry)
-{
-	return entry_of(entry->members)->parts;
-}
-
 bool shk_pending_defers(const struct shk_pending_plan *plan, const char *uid)
 {
 	const struct shk_member *member = plan ? shk_pending_member(plan, uid) : NULL;

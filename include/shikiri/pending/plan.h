@@ -181,9 +181,6 @@ void shk_pending_plan_unref(const struct shk_pending_plan *plan); /* accepts NUL
 /* NULL if the pod was no candidate when the plan was made. */
 const struct shk_member *shk_pending_member(const struct shk_pending_plan *plan, const char *uid);
 
-/* The GPU-equivalents that the entry requests; an estimate until it has a turn. */
-int64_t shk_entry_parts(const struct shk_entry *entry);
-
 /* The topology domain of the group's members that are bound, or NULL. */
 const char *shk_entry_settled_domain(const struct shk_entry *entry);
 
