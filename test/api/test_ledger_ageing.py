@@ -10,6 +10,7 @@ import pytest
 import yaml
 
 import harness
+import shapes
 from daemon import BUILD
 from harness import API
 from live import eventually
@@ -56,8 +57,8 @@ def test_a_start_and_doctor_skip_the_history(make_daemon, ledger):
 
 def test_damaged_state_stops_the_start(ledger, tmp_path):
     damage(ledger, "namespaces_tenant")
-    status, _, errors = harness.run(*harness.Daemon(tmp_path, args=["--ledger", ledger]).argv[1:])
-    assert status == 65 and "damaged" in errors
+    status, _, errors = harness.run(*harness.Daemon(tmp_path, [shapes.cards("n1")], args=["--ledger", ledger]).argv[1:])
+    assert status == 65 and "damaged pages" in errors
 
 
 def test_verify_finds_damaged_history(make_daemon, ledger):

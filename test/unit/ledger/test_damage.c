@@ -311,6 +311,35 @@ static void cut_short(void **state)
 	free(bytes);
 }
 
+/* A file above 16 MiB is not checked whole. Free pages make this one so large. */
+static void a_damaged_index_in_a_large_file(void **state)
+{
+	struct fixture *f = *state;
+	struct shk_error err;
+	char message[256];
+	unsigned char *bytes;
+	int64_t page;
+	size_t size;
+
+	fill(f);
+	assert_int_equal(raw_exec(f->path,
+				  "PRAGMA synchronous = OFF; CREATE TABLE pad AS SELECT "
+				  "zeroblob(17 << 20); DROP TABLE pad",
+				  message),
+			 SQLITE_OK);
+	fixture_open(f);
+	fixture_close(f);
+	page = raw_number(f->path,
+			  "SELECT rootpage FROM sqlite_schema WHERE name = 'namespaces_tenant'");
+	bytes = file_read(f->path, &size);
+	assert_true(size > 16 << 20);
+	memset(bytes + (page - 1) * 4096, 0, 4096);
+	file_write(f->path, bytes, size);
+	free(bytes);
+	assert_int_equal(fixture_try_open(f, &err), SHK_E_CORRUPT);
+	assert_contains(err.text, "damaged pages");
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
@@ -323,6 +352,7 @@ int main(void)
 	    TEST(flipped_markers),
 	    TEST(flipped_anywhere),
 	    TEST(cut_short),
+	    TEST(a_damaged_index_in_a_large_file),
 	};
 
 	return RUN_TESTS(tests, file_tests);

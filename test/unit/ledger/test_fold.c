@@ -349,6 +349,24 @@ static void a_clock_jump_counts_as_two_days(void **state)
 	assert_true(is_compacted_at(f, NOW + 31 * DAY));
 }
 
+static void a_longer_retention_stops_a_compaction_that_has_begun(void **state)
+{
+	struct fixture *f = *state;
+	struct shk_error err;
+
+	open_then(f);
+	add_at(f, THEN - 9, "u", 2, SHK_ALLOC_BOUND);
+	end_at(f, THEN - 1, "u");
+	for (int day = 0; day < 4; day++)
+		checkpoint_at(f, THEN + day * DAY);
+	begin_at(f, THEN + 4 * DAY);
+	assert_ok(shk_ledger_expire(f->ledger, 2 * DAY, 1, &err), &err);
+	fixture_commit(f);
+	assert_int_equal(number(f, "SELECT min(seq) FROM journal"), 2);
+	assert_false(is_compacted_at(f, THEN + 4 * DAY));
+	assert_int_equal(number(f, "SELECT count(*) FROM journal WHERE object = 'u'"), 2);
+}
+
 /* Whatever a pod that others bound asks for. */
 static void rows_of_a_pod_are_small(void **state)
 {
@@ -607,6 +625,7 @@ int main(void)
 	    TEST(nothing_goes_under_a_verification),
 	    TEST(wrong_clocks),
 	    TEST(a_clock_jump_counts_as_two_days),
+	    TEST(a_longer_retention_stops_a_compaction_that_has_begun),
 	    TEST(a_clock_that_went_back),
 	    TEST(rows_of_a_pod_are_small),
 	    TEST(changed_afterwards),
