@@ -17,3 +17,6 @@ steps:
   - {filter: {in: stranger, takes: {mig-1g.10gb: 1}}, nodes: [mig], expect: TrustBoundary}
   - {apply: [{kind: Tenant, name: dept, namespaces: [ann, bob], subtenants: {by: namespace, isolate: true}}]}
   - {filter: {in: stranger, takes: {mig-1g.10gb: 1}}, nodes: [mig], expect: fits}
+  # ann loses its tenant while a1 runs.
+  - {apply: [{kind: Tenant, name: dept, trustDomain: campus, namespaces: [bob], subtenants: {by: namespace, isolate: true}}]}
+  - {filter: {in: peer, takes: {gpu.shared: 1}}, nodes: [shared], expect: TrustBoundary}

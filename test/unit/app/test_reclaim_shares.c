@@ -200,6 +200,28 @@ static void a_plan_ends_when_a_pause_begins(void **state)
 	assert_int_equal(rig->n_evicted, 0);
 }
 
+/* The Pending pod lacks only quota, and the one pod of priority 0 frees too little of it. */
+static void a_pod_at_its_ceiling_evicts_only_lower_priorities(void **state)
+{
+	static const char *const expected[][2] = {{"\"priority\":1", ""}, {"\"priority\":2", "aa"}};
+
+	for (size_t i = 0; i < sizeof expected / sizeof expected[0]; i++) {
+		const struct batch batches[] = {{"a", 1, 1, ON("n1")},
+						{"a", 3, 1, ON("n1") ",\"priority\":1"},
+						{"a", 1, 2, expected[i][0]},
+						{0}};
+		struct rig *rig = *state;
+
+		boot(rig, batches,
+		     TENANT("a", "quota: {gpuEquivalents: {guaranteed: 0, ceiling: 4}}"),
+		     POLICY("false"));
+		plan(rig);
+		assert_string_equal(list_victims(rig), expected[i][1]);
+		(void)tear_down(state);
+		(void)set_up(state);
+	}
+}
+
 static void a_lender_needs_no_fair_share(void **state)
 {
 	struct rig *rig = *state;
@@ -215,10 +237,14 @@ int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
-	    T(a_borrower_evicts_down_to_its_share), T(it_is_off_unless_asked_for),
-	    T(later_rounds_take_no_more),           T(shares_are_checked_again_before_the_eviction),
-	    T(a_lender_needs_no_fair_share),        T(a_plan_ends_when_its_victim_moves),
+	    T(a_borrower_evicts_down_to_its_share),
+	    T(it_is_off_unless_asked_for),
+	    T(later_rounds_take_no_more),
+	    T(shares_are_checked_again_before_the_eviction),
+	    T(a_lender_needs_no_fair_share),
+	    T(a_plan_ends_when_its_victim_moves),
 	    T(a_plan_ends_when_a_pause_begins),
+	    T(a_pod_at_its_ceiling_evicts_only_lower_priorities),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
