@@ -6,3 +6,9 @@ foreach name : ['config', 'explanation', 'holds', 'preempt', 'recall', 'reclaim'
       link_with: state_fixture, dependencies: [app, dep_cmocka]),
     suite: 'unit')
 endforeach
+test('unit/app/memberships',
+  executable('test_app_memberships', 'test_memberships.c',
+    include_directories: [test_inc, include_directories('../../../src/app')],
+    link_with: state_fixture, dependencies: [app, dep_cmocka],
+    link_args: '-Wl,--wrap=shk_clock_boot_ms,--wrap=shk_feed_send,--wrap=shk_service_edition,--wrap=shk_service_edition_done'),
+  suite: 'unit')
