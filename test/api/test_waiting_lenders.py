@@ -1,9 +1,10 @@
 """A lender's wait does not stop the cluster."""
 import pytest
 import shapes
-from live import eventually
+from live import GPU, eventually
 from test_disruption_budgets import budget
 from test_guarantees import findings, policy
+from test_live_queue_reports import ON_A
 from test_live_rights import SHIPPED
 from test_usable_guarantees import owned, owner, pod, tenant, waiting
 from town import listed
@@ -72,8 +73,10 @@ def test_a_lender_does_not_count_on_evicting_a_protected_service(make_daemon, na
 def test_a_pod_whose_binding_is_always_refused_keeps_nobody_waiting(world):
     world.api.tokens, world.api.allow = {"t": "shikiri"}, SHIPPED - {("create", "pods/binding")}
     daemon = world.start(user={"token": "t"})
-    refused = world.pod("refused")
+    refused = world.pod("refused", {GPU: 8}, nodeSelector=ON_A)
     for _ in range(3):
         assert daemon.bind_error(refused, "cards-a").startswith("ApiRefused: ")
-    world.pod("waiting")
+    later = world.pod("waiting", {GPU: 8}, nodeSelector=ON_A)
     eventually(lambda: waiting(daemon, "refused")[0]["behind"] == "lapsedTurn", "the pod backs off")
+    assert waiting(daemon, "waiting")[0]["behind"] is None
+    assert daemon.passes(later, ["cards-a"]) == ["cards-a"]

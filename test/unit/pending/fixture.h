@@ -23,6 +23,7 @@
 #define TIGHT_LENDER                                                                               \
 	TENANT("vision", "{namespaces: [v], quota: {gpuEquivalents: {guaranteed: \"4\", "          \
 			 "ceiling: \"4\", lendable: \"4\"}}}")
+#define AUDIO(quota) TENANT("audio", "{namespaces: [a], quota: {gpuEquivalents: " quota "}}")
 #define GROUP(size)                                                                                \
 	",\"labels\":{\"shikiri.dev/pod-group\":\"g\"},"                                           \
 	"\"annotations\":{\"shikiri.dev/pod-group-size\":\"" size "\"}"
@@ -36,6 +37,7 @@
 #define ZONAL_GROUP                                                                                \
 	",\"labels\":{\"shikiri.dev/pod-group\":\"g\"},\"annotations\":{"                          \
 	"\"shikiri.dev/pod-group-size\":\"2\",\"shikiri.dev/pod-group-topology\":\"zone\"}"
+#define ZONE(name)             "\"topology.kubernetes.io/zone\":\"" name "\""
 #define UNSCHEDULABLE(message) "\"reason\":\"Unschedulable\",\"message\":\"" message "\""
 #define CPUS(n)                "\"overhead\":{\"cpu\":\"" n "\"},"
 #define HOUR_MS                INT64_C(3600000)
@@ -47,7 +49,9 @@ static int64_t nudged_ms;    /* of every pod */
 static int64_t rejected_ms;  /* likewise, */
 static const char *rejected; /* or only of this one */
 static struct shk_filter_call filtered;
-static const char *denied; /* the pod whose Binding has just been refused for the third time */
+static const char *denied;   /* the pod whose Binding was refused for the third time, */
+static int64_t denied_ms;    /* and when */
+static struct shk_hold held; /* of a pod that has passed filter. It replaces the nominations */
 static int64_t slack_ms;
 static bool is_paused;
 static size_t long_backlog;
@@ -66,7 +70,8 @@ static inline int set_up(void **state)
 	plan = NULL;
 	scheduler = queued = rejected = denied = NULL;
 	now_ms = 1000000;
-	nudged_ms = slack_ms = 0;
+	nudged_ms = denied_ms = slack_ms = 0;
+	held = (struct shk_hold){0};
 	rejected_ms = 1;
 	filtered = (struct shk_filter_call){0};
 	is_paused = false;
@@ -141,16 +146,23 @@ static inline struct shk_attempts attempts(void *context, const char *uid)
 	return (struct shk_attempts){
 	    .nudged_ms = nudged_ms,
 	    .rejected_ms = !rejected || shk_str_equals(uid, rejected) ? rejected_ms : 1,
-	    .denied_ms = now_ms,
+	    .denied_ms = denied_ms,
 	    .n_denials = shk_str_equals(uid, denied) ? 3 : 0,
 	    .was_queued = shk_str_equals(uid, queued)};
 }
 
+static inline struct shk_moment current_moment(void)
+{
+	const struct shk_edition *edition = live->f.boot.state->current;
+
+	return (struct shk_moment){.now_s = live->f.env.now_s,
+				   .holds = held.uid ? &held : edition->claims,
+				   .n_holds = held.uid ? 1 : edition->n_claims};
+}
+
 static inline void replan(int64_t after_ms)
 {
-	const struct shk_moment moment = {.now_s = live->f.env.now_s,
-					  .holds = live->f.boot.state->current->claims,
-					  .n_holds = live->f.boot.state->current->n_claims};
+	const struct shk_moment moment = current_moment();
 	const struct shk_pending_input input = {.edition = live->f.boot.state->current,
 						.moment = &moment,
 						.now_ms = now_ms += after_ms,
@@ -179,15 +191,18 @@ static inline const struct shk_entry *entry(const char *name)
 	return member->entry;
 }
 
-/* Filter's code, on the current edition and the latest plan; "" if the pod passes. */
-static inline const char *filter(const char *name, const char *node)
+/* Filter's code for the node, on the current edition and the latest plan; "" if the pod passes.
+ * kube-scheduler also offers the other node, unless that is NULL. */
+static inline const char *filter_beside(const char *name, const char *node, const char *other)
 {
 	const struct shk_edition *edition = live->f.boot.state->current;
-	const struct shk_moment moment = {
-	    .now_s = live->f.env.now_s, .holds = edition->claims, .n_holds = edition->n_claims};
-	const struct shk_candidate candidate = {node, shk_view_node(&edition->view, node)};
+	const struct shk_moment moment = current_moment();
+	const struct shk_candidate candidates[] = {
+	    {node, shk_view_node(&edition->view, node)},
+	    {other, other ? shk_view_node(&edition->view, other) : NULL}};
 	struct shk_claim claim;
-	struct shk_question question = {.claim = &claim, .candidates = &candidate, .n = 1};
+	struct shk_question question = {
+	    .claim = &claim, .candidates = candidates, .n = other ? 2 : 1};
 	struct shk_arena arena = {0};
 	struct shk_decision decision;
 	const char *code;
@@ -198,6 +213,11 @@ static inline const char *filter(const char *name, const char *node)
 	code = shk_reason_row(decision.verdicts[0].reason)->code;
 	shk_arena_fini(&arena);
 	return code;
+}
+
+static inline const char *filter(const char *name, const char *node)
+{
+	return filter_beside(name, node, NULL);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)

@@ -1,7 +1,6 @@
 /* What the queue does so that a guarantee can be used, over several plans. */
 #include "fixture.h"
 
-#define AUDIO(quota) TENANT("audio", "{namespaces: [a], quota: {gpuEquivalents: " quota "}}")
 #define WORKER(index)                                                                              \
 	",\"labels\":{\"leaderworkerset.sigs.k8s.io/name\":\"s\","                                 \
 	"\"leaderworkerset.sigs.k8s.io/group-key\":\"k\","                                         \
@@ -61,6 +60,64 @@ static void a_later_pod_borrows_behind_a_waiting_entry(void **state)
 	assert_string_equal(filter("v2", "n2"), "");
 	assert_true(shk_pending_defers(plan, "v2"));
 	assert_int_equal(shk_pending_member(plan, "v2")->turn->quota_class, SHK_CLASS_BORROWED);
+}
+
+/* A plan comes between filter and bind. v2 must not use up the guarantee that v1 waits for. */
+static void a_later_pod_still_borrows_once_it_has_passed_filter(void **state)
+{
+	(void)state;
+	run("a-1", 2, "n1");
+	run("a-2", 3, "n2");
+	pend("v1", 4);
+	pend("v2", 1);
+	replan(0);
+	held = (struct shk_hold){.uid = "v2", .tenant = "vision", .domain = "vision", .node = "n2"};
+	replan(1);
+	assert_true(shk_pending_defers(plan, "v2"));
+	assert_true(entry("v1")->is_entitled);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n1");
+}
+
+/* What a dry run finds for a new pod of audio on n2. */
+static const char *dry_run(enum shk_entitlement entitlement, int priority)
+{
+	const struct shk_moment moment = current_moment();
+	struct shk_pod pod = shk_edition_pod(plan->edition, "a-2")->pod;
+	struct shk_candidate node = {"n2", shk_view_node(&plan->edition->view, "n2")};
+	struct shk_claim claim;
+	struct shk_question question = {.claim = &claim, .candidates = &node, .n = 1};
+	struct shk_decision decision;
+	struct shk_draft draft;
+
+	pod.uid = "new";
+	pod.node_name = NULL;
+	shk_claim_build(&plan->edition->view, &pod, &texts, &claim);
+	claim.priority = priority;
+	shk_draft_begin(&draft, &plan->edition->view, &texts);
+	shk_pending_set_aside_new(plan, plan->edition, &moment, entitlement, &question, &draft);
+	node.node = shk_view_node(&draft.view, "n2");
+	shk_decide(&draft.view, &moment, &question, &texts, &decision);
+	return decision.n_feasible > 0 ? "fits" : "waits";
+}
+
+static void a_dry_run_passes_the_reservations_that_its_pod_would_pass(void **state)
+{
+	(void)state;
+	fixture_apply(&live->f, AUDIO("{guaranteed: 7, lendable: 7}"), false, false);
+	run("a-1", 4, "n1");
+	run("a-2", 1, "n2");
+	run("a-3", 1, "n2");
+	pend("v1", 4);
+	replan(0);
+	assert_string_equal(dry_run(SHK_ENTITLED_NOT, 1), "waits");
+	assert_string_equal(dry_run(SHK_ENTITLED_LENT, -1), "waits");
+	assert_string_equal(dry_run(SHK_ENTITLED_LENT, 0), "fits");
+	put("a-3", 1, "n2", "Succeeded", ""); /* so the reservation does not move */
+	replan(5 * HOUR_MS);
+	replan(HOUR_MS);
+	assert_string_equal(dry_run(SHK_ENTITLED_LENT, 0), "waits");
+	assert_string_equal(dry_run(SHK_ENTITLED_LENT, 1), "fits");
+	assert_string_equal(dry_run(SHK_ENTITLED_KEPT, -1), "fits");
 }
 
 static void a_stuck_reservation_tries_every_node(void **state)
@@ -199,12 +256,28 @@ static void a_pod_whose_bindings_are_refused_holds_nothing(void **state)
 	replan(0);
 	assert_string_equal(filter("a1", "n1"), "Queued");
 	denied = "v1";
+	denied_ms = now_ms;
 	replan(100);
 	assert_string_equal(filter("a1", "n1"), "");
 	assert_string_equal(filter("v1", "n1"), "");
 	run("a1", 1, "n1");
 	replan(100);
 	assert_int_equal(entry("v1")->reservation.n, 0);
+}
+
+static void a_pod_regains_its_turn_five_minutes_after_its_last_refused_binding(void **state)
+{
+	(void)state;
+	live_node(live, "n2", "", 0);
+	pend("v1", 4);
+	pend("a1", 1);
+	denied = "v1";
+	denied_ms = now_ms;
+	replan(299999);
+	assert_string_equal(filter("a1", "n1"), "");
+	replan(1);
+	assert_string_equal(filter("a1", "n1"), "Queued");
+	assert_string_equal(filter("v1", "n1"), "");
 }
 
 /* The subtenant's ceiling stops only the last member, on each of the nodes. */
@@ -240,6 +313,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    TEST(no_reservation_keeps_a_tenant_from_what_it_keeps),
 	    TEST(a_later_pod_borrows_behind_a_waiting_entry),
+	    TEST(a_later_pod_still_borrows_once_it_has_passed_filter),
+	    TEST(a_dry_run_passes_the_reservations_that_its_pod_would_pass),
 	    TEST(a_stuck_reservation_tries_every_node),
 	    TEST(a_plan_that_cannot_begin_hides_no_victim),
 	    TEST(a_restart_keeps_the_nodes_that_evictions_are_freeing),
@@ -247,6 +322,7 @@ int main(void)
 	    TEST(a_lender_lets_a_group_on_its_node_replace_what_it_lost),
 	    TEST(a_lender_lets_a_group_elsewhere_replace_what_it_lost),
 	    TEST(a_pod_whose_bindings_are_refused_holds_nothing),
+	    TEST(a_pod_regains_its_turn_five_minutes_after_its_last_refused_binding),
 	    TEST(groups_that_never_fit_cost_a_bounded_plan),
 	};
 

@@ -114,6 +114,38 @@ static void a_reservation_yields_to_other_guarantees_for_a_while(void **state)
 	assert_string_equal(filter("a2", "n2"), "Queued");
 }
 
+static bool is_planned_on(const struct shk_entry *group, const char *node)
+{
+	assert_int_equal(group->state, SHK_ENTRY_TURN);
+	for (size_t i = 0; i < group->n_members; i++) {
+		if (shk_str_equals(group->members[i].turn->node, node))
+			return true;
+	}
+	return false;
+}
+
+/* The group may pass the reservation of n1, and would then be in one zone. */
+static void a_group_takes_no_reserved_node_for_a_narrower_domain(void **state)
+{
+	(void)state;
+	fixture_apply(&live->f, AUDIO("{guaranteed: 9, lendable: 9}"), false, false);
+	live_node(live, "n1", ZONE("z1"), 4);
+	live_node(live, "n2", ZONE("z1"), 3);
+	live_node(live, "n3", ZONE("z2"), 2);
+	run("a-1", 1, "n1");
+	pend("v1", 4);
+	replan(0);
+	put("a1", 2, "", "Pending", GROUP("2"));
+	put("a2", 2, "", "Pending", GROUP("2"));
+	replan(1);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n1");
+	assert_false(is_planned_on(entry("a1"), "n1"));
+	put("v1", 4, "", "Failed", "");
+	replan(1);
+	replan(1); /* a plan also avoids the nodes that the one before it reserved */
+	assert_true(is_planned_on(entry("a1"), "n1"));
+}
+
 static void a_borrower_reserves_only_while_nobody_else_does(void **state)
 {
 	(void)state;
@@ -522,25 +554,69 @@ static void a_replacement_goes_before_borrowers_and_then_keeps_its_reservation(v
 	assert_string_equal(filter("a3", "n2"), "Queued");
 }
 
+static bool may_preempt(const char *name, const char *node)
+{
+	const struct shk_moment moment = current_moment();
+	const struct shk_candidate candidate = {node, NULL};
+	const struct shk_question question = {
+	    .claim = shk_pending_member(plan, name)->claim, .candidates = &candidate, .n = 1};
+
+	return !shk_pending_protect(plan, plan->edition, &moment, question, &texts)[0];
+}
+
 static void preemption_leaves_a_reservation_that_is_ahead_alone(void **state)
 {
-	const struct shk_moment moment = {.now_s = live->f.env.now_s};
-	struct shk_candidate nodes[] = {{"n1", NULL}, {"n2", NULL}};
-	struct shk_question question = {.candidates = nodes, .n = 2};
-	const bool *is_protected;
-
 	(void)state;
 	run("a-1", 1, "n1");
 	run("a-2", 4, "n2");
 	pend("v1", 4);
 	put_with("a1", 4, "", "Pending", "", "\"priority\":100,");
 	replan(0);
-	question.claim = shk_pending_member(plan, "a1")->claim;
-	is_protected = shk_pending_protect(plan, plan->edition, &moment, question, &texts);
-	assert_true(is_protected[0]);
-	assert_false(is_protected[1]);
-	question.claim = shk_pending_member(plan, "v1")->claim;
-	assert_false(shk_pending_protect(plan, plan->edition, &moment, question, &texts)[0]);
+	assert_false(may_preempt("a1", "n1"));
+	assert_true(may_preempt("a1", "n2"));
+	assert_true(may_preempt("v1", "n1"));
+}
+
+/* a1 is ahead of v1 only by its nomination. */
+static void a_nominated_borrower_does_not_preempt_on_a_lenders_node(void **state)
+{
+	(void)state;
+	run("a-1", 1, "n1");
+	run("a-2", 3, "n2");
+	pend("v1", 4);
+	put_failed("a1", "", "n2", UNSCHEDULABLE("full"));
+	replan(0);
+	assert_int_equal(entry("a1")->position, 1);
+	assert_string_equal(entry("v1")->reservation.nodes[0], "n1");
+	assert_false(may_preempt("a1", "n1"));
+	assert_true(may_preempt("a1", "n2"));
+}
+
+static void a_pod_does_not_preempt_where_a_later_group_of_its_tenant_starts(void **state)
+{
+	(void)state;
+	run("v-1", 4, "n1");
+	run("v-2", 2, "n2");
+	put_with("a0", 4, "", "Pending", "", "\"priority\":100,");
+	put("a1", 1, "", "Pending", GROUP("2"));
+	put("a2", 1, "", "Pending", GROUP("2"));
+	live->f.env.now_s = 0; /* a0 has not waited long enough to reserve */
+	replan(0);
+	assert_int_equal(entry("a0")->position, 1);
+	assert_false(may_preempt("a0", "n2"));
+	assert_true(may_preempt("a0", "n1"));
+}
+
+static void a_pod_takes_a_later_groups_node_only_if_it_has_no_other(void **state)
+{
+	(void)state;
+	pend("v1", 4);
+	put("a1", 2, "", "Pending", GROUP("2"));
+	put("a2", 2, "", "Pending", GROUP("2"));
+	replan(0);
+	assert_string_equal(filter("a1", "n2"), "");
+	assert_string_equal(filter_beside("v1", "n2", "n1"), "Queued");
+	assert_string_equal(filter("v1", "n2"), "");
 }
 
 /* a0 waits for a-old to end. There are GPUs for both a0 and a1, but CPU for only one. */
@@ -726,6 +802,7 @@ int main(void)
 	    TEST(a_reservation_takes_the_closest_node_and_moves_if_stuck),
 	    TEST(a_borrower_reserves_the_node_that_should_drain_soonest),
 	    TEST(a_reservation_yields_to_other_guarantees_for_a_while),
+	    TEST(a_group_takes_no_reserved_node_for_a_narrower_domain),
 	    TEST(a_borrower_reserves_only_while_nobody_else_does),
 	    TEST(a_reservation_stops_no_borrower_on_another_node),
 	    TEST(borrowers_pause_after_one_has_kept_gpus_idle),
@@ -751,6 +828,9 @@ int main(void)
 	    TEST(an_entry_loses_its_reservation_with_its_grant),
 	    TEST(a_replacement_goes_before_borrowers_and_then_keeps_its_reservation),
 	    TEST(preemption_leaves_a_reservation_that_is_ahead_alone),
+	    TEST(a_nominated_borrower_does_not_preempt_on_a_lenders_node),
+	    TEST(a_pod_does_not_preempt_where_a_later_group_of_its_tenant_starts),
+	    TEST(a_pod_takes_a_later_groups_node_only_if_it_has_no_other),
 	    TEST(a_search_of_many_domains_looks_at_each_node_once),
 	    TEST(a_domain_takes_the_same_memory_for_any_number_of_terms),
 	    TEST(a_hostname_topology_costs_linear_work),

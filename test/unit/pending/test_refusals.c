@@ -83,6 +83,24 @@ static void a_group_moves_to_the_domain_that_was_offered(void **state)
 	assert_string_equal(filter("v1", "n2"), "");
 }
 
+/* A later extender may reject the planned zone, which shikirid cannot see. */
+static void a_member_may_leave_its_preferred_domain_after_two_lapses(void **state)
+{
+	(void)state;
+	live_node(live, "n1", ZONE("z1"), 4);
+	live_node(live, "n2", ZONE("z2"), 4);
+	put("v1", 1, "", "Pending", GROUP("2"));
+	put("v2", 1, "", "Pending", GROUP("2"));
+	replan(0);
+	for (int i = 0; i < 2; i++) {
+		assert_string_equal(filter_beside("v1", "n2", "n1"), "Queued");
+		let_turn_lapse();
+		replan(60000);
+	}
+	assert_string_equal(turn("v1"), "n1");
+	assert_string_equal(filter_beside("v1", "n2", "n1"), "");
+}
+
 static void a_group_starts_only_when_each_member_was_offered_its_node(void **state)
 {
 	(void)state;
@@ -245,6 +263,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    TEST(a_pod_reserves_elsewhere_if_the_free_node_is_not_offered),
 	    TEST(a_group_moves_to_the_domain_that_was_offered),
+	    TEST(a_member_may_leave_its_preferred_domain_after_two_lapses),
 	    TEST(a_group_starts_only_when_each_member_was_offered_its_node),
 	    TEST(members_that_failed_before_there_was_room_count_as_untried),
 	    TEST(a_rejection_that_waits_for_other_members_is_no_refusal),

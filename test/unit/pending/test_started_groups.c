@@ -48,11 +48,28 @@ static void a_started_group_takes_quota_before_a_nomination(void **state)
 	assert_string_equal(filter("v2", "n1"), "");
 }
 
+/* Both tenants are within their guarantee, and v1 is idle until v2 runs. */
+static void a_started_group_reserves_before_other_guarantees_start(void **state)
+{
+	(void)state;
+	fixture_apply(&live->f, AUDIO("{guaranteed: 4, lendable: 4}"), false, false);
+	put("v1", 1, "n1", "Running", GROUP("2"));
+	live_node(live, "n1", "", 1);
+	run("a-1", 3, "n2");
+	put("v2", 3, "", "Pending", GROUP("2"));
+	pend("a1", 1);
+	replan(0);
+	assert_string_equal(filter("a1", "n2"), "Queued");
+	assert_true(entry("v2")->is_entitled);
+	assert_string_equal(entry("v2")->reservation.nodes[0], "n2");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    TEST(reclaim_waits_until_the_group_is_bound),
 	    TEST(a_started_group_takes_quota_before_a_nomination),
+	    TEST(a_started_group_reserves_before_other_guarantees_start),
 	};
 
 	return cmocka_run_group_tests_name("pending started groups", tests, NULL, NULL);
