@@ -15,6 +15,7 @@ from live import GPU, eventually
 from shapes import A100, H100
 from test_callers import bearer, write_tokens
 from test_dra_devices import allocations
+from test_dry_run import plan
 from test_guarantees import apply, classes, findings, policy, verdict
 from test_live_reclaim import EVICT, NODES, plans
 from test_live_resources import create, edit, install_crd, settle, start
@@ -101,6 +102,30 @@ def test_only_a_move_that_ends_a_protection_starts_a_pause(make_daemon):
         assert tenants(daemon) == {"p": name} and paused(daemon) == list(pauses)
 
 
+def test_a_tenants_own_pods_and_subtenants_start_no_pause(make_daemon, stored):
+    urgent = pod("a", "urgent", 2, priority=9)
+    daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 2, "n1"), urgent], listed(owner("a", 2)), args=stored)
+    assert daemon.extender.post("/scheduler/v1/bind", shapes.binding(urgent, "n1")).json()["Error"] == ""
+    apply(daemon, listed(owner("a", 2, subtenants={"by": "namespace"})))
+    for _ in range(2):
+        eventually(lambda: classes(daemon) == {"p": "borrowed", "urgent": "guaranteed"}, "the urgent pod fills the guarantee")
+        assert paused(daemon) == []
+        restart(daemon)
+
+
+@pytest.mark.parametrize("is_moved", [False, True])
+def test_a_pause_also_stops_preemption_and_reclaim_from_the_surplus(make_daemon, is_moved):
+    jobs = [pod("a", "old", 1, "n0", age=90), pod("a", "young", 1, "n1")]
+    documents = listed(owner("b", 1, namespaces=["a"]), owner("lender", 3, 3))
+    daemon = make_daemon([shapes.cards("n0", 3), shapes.cards("n1", 2), *jobs], listed(owner("a", 2)) if is_moved else documents,
+                         policy(reclaim={"surplus": True}), EVICT)
+    apply(daemon, documents)
+    assert classes(daemon) == {"old": "guaranteed", "young": "borrowed"}
+    assert ("reclaim evicts 1 pod" in str(plan(daemon, pod("lender", "p", 3)))) != is_moved
+    asked = {"Pod": pod("lender", "p", 2, priority=9), "NodeNameToMetaVictims": {"n1": {"Pods": [{"UID": jobs[1]["metadata"]["uid"]}]}}}
+    assert bool(daemon.extender.post("/scheduler/v1/preempt", asked).json()["NodeNameToMetaVictims"]) != is_moved
+
+
 @pytest.mark.parametrize("unmapped", ["deny", "allow"])
 def test_pods_stay_without_a_tenant_and_a_lower_guarantee_then_starts_no_pause(make_daemon, unmapped):
     daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 2, "n1")], listed(owner("a", 2)), policy(isolation={"unmappedNamespace": unmapped}))
@@ -175,8 +200,8 @@ def test_two_edits_evict_nothing_for_a_waiting_lender(world, is_split, order):
     assert not plans(daemon) and not world.api.journal.all("POST", "/eviction")
     daemon.assert_settled()
     world.api.remove("prioritybands", "kept")
-    plan, = eventually(lambda: plans(daemon), "the pause does not protect other tenants")
-    assert [victim["name"] for victim in plan["victims"]] == ["nobodys"]
+    planned, = eventually(lambda: plans(daemon), "the pause does not protect other tenants")
+    assert [victim["name"] for victim in planned["victims"]] == ["nobodys"]
     eventually(lambda: "nobodys" not in tenants(daemon), "the victim has ended")
     assert_compaction_keeps_the_bill(world, daemon)
 
