@@ -7,12 +7,12 @@ usage() {
 	cat <<'TEXT'
 usage: test/run.sh [--quick | --ci | --full] [--suite NAME]... [--skip NAME]... [--fuzz-seconds N] [--list]
 
-Without a flag, makes one build and runs the unit, property, scenario and simulator tests, and tests of
-the daemon and the CLI over HTTP.
+Without a flag, makes one build and runs the unit, property and scenario tests, the simulator's kept
+scenes, and tests of the daemon and the CLI over HTTP.
 
   --quick           Run only unit, prop (fewer cases), scenario and lint.
-  --ci              Also run sanitizers, all API tests, PostgreSQL, a real control plane, the
-                    dashboard and the linters.
+  --ci              Also run the simulator's random scenes, the ledger's faults, sanitizers, all API
+                    tests, PostgreSQL, a real control plane, the dashboard and the linters.
   --full            Also run random fuzzing, coverage, the long tests, other Kubernetes versions,
                     the other libmicrohttpd series, real kubelets, arm64 and a build for macOS.
                     Reuses each suite that --full has passed for the same sources, unless the
@@ -23,7 +23,7 @@ the daemon and the CLI over HTTP.
   --list            Print the selected suites and exit.
 
 Prints its progress, one line per suite, the ten slowest tests, each suite's CPU time, and then
-"N passed, N failed". Exits with 1 if a test failed.
+"N passed, N failed, N skipped". Exits with 1 if a test failed.
 Installs the packages that the selected suites need with apt-get (root or sudo).
 Builds are in build-*, logs in build-logs, and caches in ~/.cache.
 TEXT
@@ -99,8 +99,8 @@ choose_python() {
 
 # --- running one thing and telling of it --------------------------------------------------------
 
-# Suites run in several processes. Each appends "PASSED FAILED" to $RUN/$SUITE/counts, and each of its
-# commands appends "NAME USER-SECONDS SYSTEM-SECONDS" to $RUN/cpu.
+# Suites run in several processes. Each appends "PASSED FAILED SKIPPED" to $RUN/$SUITE/counts, and each of
+# its commands appends "NAME USER-SECONDS SYSTEM-SECONDS" to $RUN/cpu.
 RUN=
 SUITE=
 
@@ -148,7 +148,7 @@ tell() {
 		failed=1
 		echo "the suite ran no test" >>"$log"
 	fi
-	echo "$passed $failed" >>"$RUN/$SUITE/counts"
+	echo "$passed $failed $skipped" >>"$RUN/$SUITE/counts"
 	((skipped == 0)) || note=", $skipped skipped"
 	((passed != 1)) || word=test
 	if ((failed)); then
@@ -213,6 +213,7 @@ PROGRAMS=(cmd/shikirid/shikirid cmd/shikirictl/shikirictl)
 
 setup_options() {
 	case "$1" in
+	test) printf '%s\n' -Doptimization=1 -Ddebug=false -Dfailpoints=true ;; # quick to compile
 	release) printf '%s\n' --buildtype=release -Dfailpoints=true ;;
 	asan) printf '%s\n' "${SANITIZE[@]}" -Db_sanitize=address,undefined '-Dc_args=-g1 -fno-sanitize-recover=all' ;;
 	tsan) printf '%s\n' "${SANITIZE[@]}" -Db_sanitize=thread -Dc_args=-g1 ;;
@@ -239,7 +240,7 @@ make_build() { # KIND TARGET...
 build() { # KIND TARGET...: one process at a time builds in a folder
 	local log="$LOGS/build-$1.log"
 	(flock 9 && run_logged "build-$1" "$log" make_build "$@") 9>"$RUN/$1.lock" && return
-	echo "0 1" >>"$RUN/$SUITE/counts"
+	echo "0 1 0" >>"$RUN/$SUITE/counts"
 	tell_failure "build $1" "$log" 5
 	grep -E 'error:|ERROR:|undefined reference|warning:' "$log" | head -n 20 | sed 's/^/    /' || true
 	return 1
@@ -326,6 +327,7 @@ export ASAN_OPTIONS="detect_leaks=1:strict_string_checks=1:detect_stack_use_afte
 export UBSAN_OPTIONS="print_stacktrace=1:halt_on_error=1"
 export PYTHONDONTWRITEBYTECODE=1
 export CCACHE_NOHASHDIR=1 # other checkouts reuse the objects
+export CCACHE_DEPEND=1    # a miss does not run the preprocessor twice
 [[ $MODE != quick ]] || export SHK_PROP_CASES="${SHK_PROP_CASES:-200}"
 [[ $MODE != full ]] || export SHIKIRI_TEST_FULL=1 SHIKIRI_E2E_CHURN="${SHIKIRI_E2E_CHURN:-2m}"
 # Multiplies the time limits, which only end a suite that hangs. The long tests need more time.
@@ -335,14 +337,18 @@ export TSAN_OPTIONS="halt_on_error=1:second_deadlock_stack=1"
 
 QUICK=(unit prop scenario lint)
 # Longest first, so that the workers finish together.
-PLAIN=(http sim unit scenario prop)
-CI=(e2e api clang-tidy unit-asan tsan ui cppcheck http-asan sim-asan postgres model crash "${PLAIN[@]}" fuzz-replay linters lint)
+PLAIN=(http unit prop scenario sim-kept)
+CI=(e2e api clang-tidy unit-asan tsan ui cppcheck http-asan sim sim-asan postgres model crash ledger-faults "${PLAIN[@]}"
+	bench-tests fuzz-replay linters lint)
 FULL=(nodes "${CI[@]}" api-asan ledger-asan scenario-asan prop-asan coverage arm64 libmicrohttpd e2e-1.34.4 e2e-1.37.2 e2e-1.38.0-rc.0 fuzz macos)
 # The API tests that show the main features, and need no other program.
 HTTP=(test/api/test_{admin_reads,apply,cli,cli_demo,dry_run,extender_captures,guarantees,health,ledger_upgrade}.py
 	test/api/test_live_{bind,pod_groups,preempt,reclaim}.py)
 # Those, and the tests of what the listeners and the parsers accept.
 HTTP_ASAN=("${HTTP[@]}" test/api/test_http_*.py test/api/test_{extender_wire,input_files,live_hostile,tls}.py)
+# Tests that only --ci runs: loops that inject a fault at each step, and those that need a benchmark's program.
+LEDGER_FAULTS=(unit/ledger/{faults,damage,lost_statements})
+BENCH_TESTS=(prop/{packing,trace})
 PYTEST=(-m pytest -q -rfEs --durations=30 -p no:cacheprovider)
 
 run_with() { # KIND NAME TIMEOUT COMMAND...: a suite that needs the two programs
@@ -353,9 +359,12 @@ run_with() { # KIND NAME TIMEOUT COMMAND...: a suite that needs the two programs
 
 run_suite() {
 	case "$1" in
-	unit | prop) run_meson "$1" release "$1" "!$1/ledger/postgres/" ;;
-	postgres) run_meson "$1" release {unit,prop}/ledger/postgres/ ;;
-	scenario | lint | crash) run_meson "$1" release "$1" ;;
+	unit | prop) run_meson "$1" test "$1" "!$1/ledger/postgres/" "${LEDGER_FAULTS[@]/#/!}" "${BENCH_TESTS[@]/#/!}" ;;
+	ledger-faults) run_meson "$1" test "${LEDGER_FAULTS[@]}" ;;
+	bench-tests) run_meson "$1" release "${BENCH_TESTS[@]}" ;;
+	postgres) run_meson "$1" test {unit,prop}/ledger/postgres/ ;;
+	scenario | lint) run_meson "$1" test "$1" ;;
+	crash) run_meson "$1" release "$1" ;;
 	sim-asan) if build asan test/sim/sim; then
 		run_counted sim-asan 3600 build-asan/test/sim/sim --first 1000001 --seeds 100
 	fi ;;
@@ -374,7 +383,7 @@ run_suite() {
 	api) run_with release api 4500 python3 "${PYTEST[@]}" -n "$((2 * JOBS))" "${HTTP[@]/#/--ignore=}" test/api ;;
 	api-asan) run_with asan "$1" 4500 python3 "${PYTEST[@]}" -n "$((2 * JOBS))" "${HTTP_ASAN[@]/#/--ignore=}" test/api ;;
 	http-asan) run_with asan "$1" 3600 python3 "${PYTEST[@]}" -n "$JOBS" "${HTTP_ASAN[@]}" ;;
-	http) run_with release http 3600 python3 "${PYTEST[@]}" -n "$((2 * JOBS))" "${HTTP[@]}" ;;
+	http) run_with test http 3600 python3 "${PYTEST[@]}" -n "$((2 * JOBS))" "${HTTP[@]}" ;;
 	libmicrohttpd) run_with asan "$1" 3600 test/api/libmicrohttpd.sh -n "$((2 * JOBS))" ;;
 	ui) run_with release ui 3600 test/ui/python "${PYTEST[@]}" -n "$JOBS" test/ui ;;
 	model) run_with release model 3600 python3 test/model/differential.py ;;
@@ -384,8 +393,8 @@ run_suite() {
 		run_with release "$1" 7200 env -u SHIKIRI_TEST_FULL -u SHIKIRI_E2E_CHURN \
 			SHIKIRI_E2E_KUBERNETES="${1#e2e-}" test/e2e/run.sh
 		;;
+	sim-kept) if build test test/sim/sim; then run_counted sim-kept 600 build-test/test/sim/sim --kept; fi ;;
 	sim) if build release test/sim/sim; then
-		run_counted sim-kept 600 build-release/test/sim/sim --kept
 		run_counted sim-predictions 600 build-release/test/sim/sim --first 7000001 --seeds 100
 		run_counted sim-jobs 600 build-release/test/sim/sim --first 2000001 --seeds 200
 		run_counted sim-dra 600 build-release/test/sim/sim --first 3000001 --seeds 200
@@ -404,7 +413,9 @@ run_suite() {
 		;;
 	fuzz) run_fuzz ;;
 	coverage) run_coverage ;;
-	bench) if build release build.ninja; then meson test -C build-release --benchmark --verbose; fi ;;
+	bench) if build release meson-benchmark-prereq; then
+		meson test -C build-release --benchmark --no-rebuild --verbose
+	fi ;;
 	esac
 }
 
@@ -468,7 +479,7 @@ resume_suite() {
 	fi
 	run_suite "$SUITE" | tee "$result/report"
 	# Sources that were edited meanwhile are not the ones that were tested.
-	if ! grep -qv ' 0$' "$result/counts" && [[ $(records_folder) == "$RECORDS" ]]; then
+	if ! grep -qv '^[0-9]* 0 ' "$result/counts" && [[ $(records_folder) == "$RECORDS" ]]; then
 		mkdir -p "$record"
 		cp "$result/report" "$result/counts" "$record"
 	fi
@@ -509,7 +520,7 @@ main() {
 	[[ ! -f $RUN/reused ]] || echo "reused, because they passed for the same sources: $(xargs <"$RUN/reused")"
 	((${#ONLY[@]})) || tell_left_out
 	find "$RUN" -name counts -exec cat {} + |
-		awk '{p += $1; f += $2} END {printf "%d passed, %d failed\n", p, f; exit f > 0}'
+		awk '{p += $1; f += $2; s += $3} END {printf "%d passed, %d failed, %d skipped\n", p, f, s; exit f > 0}'
 }
 
 main

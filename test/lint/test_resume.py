@@ -29,16 +29,16 @@ def run(checkout, program="test/run.sh", mode="--full", **env):
     ran.write_text("")
     done = subprocess.run([program, mode, "--suite", "arm64", "--suite", "macos"], cwd=checkout, text=True, check=False,
                           env={"PATH": os.environ["PATH"], **env}, stdout=subprocess.PIPE)
-    assert (done.returncode == 0) == done.stdout.endswith("2 passed, 0 failed\n"), done.stdout
+    assert (done.returncode == 0) == (" 0 failed, " in done.stdout.splitlines()[-1]), done.stdout
     return sorted(ran.read_text().split()), done.stdout
 
 
 def test_a_failed_suite_runs_again_and_a_passed_one_is_named(checkout):
     ran, printed = run(checkout, THEN="exit 1")
-    assert ran == ["arm64", "macos"] and printed.endswith("1 passed, 1 failed\n")
+    assert ran == ["arm64", "macos"] and printed.endswith("1 passed, 1 failed, 0 skipped\n")
     assert re.search(r"^ +\d+ s  macos$", printed, re.M)
     ran, printed = run(checkout)
-    assert ran == ["macos"] and "same sources: arm64\n" in printed and printed.endswith("2 passed, 0 failed\n")
+    assert ran == ["macos"] and "same sources: arm64\n" in printed and printed.endswith("2 passed, 0 failed, 0 skipped\n")
 
 
 def test_nothing_is_reused_in_ci_or_after_a_change(checkout):
@@ -54,3 +54,10 @@ def test_a_pass_during_an_edit_is_not_recorded(checkout):
     run(checkout, THEN="touch a.c")
     (checkout / "a.c").unlink()
     assert "macos" in run(checkout)[0]
+
+
+def test_the_last_line_counts_skipped_tests(checkout):
+    printed = run(checkout, THEN="echo 3 passed, 0 failed, 2 skipped")[1]
+    assert printed.endswith("4 passed, 0 failed, 2 skipped\n")
+    ran, printed = run(checkout)
+    assert ran == [] and printed.endswith("4 passed, 0 failed, 2 skipped\n")
