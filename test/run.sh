@@ -10,7 +10,7 @@ usage: test/run.sh [--quick | --ci | --full] [--suite NAME]... [--skip NAME]... 
 Without a flag, makes one build and runs the unit, property and scenario tests, the simulator's kept
 scenes, and tests of the daemon and the CLI over HTTP.
 
-  --quick           Run only unit, prop (fewer cases), scenario and lint.
+  --quick           Run only unit, prop-quick, scenario and lint.
   --ci              Also run the simulator's random scenes, the ledger's faults, sanitizers, all API
                     tests, PostgreSQL, a real control plane, the dashboard and the linters.
   --full            Also run random fuzzing, coverage, the long tests, other Kubernetes versions,
@@ -328,17 +328,16 @@ export UBSAN_OPTIONS="print_stacktrace=1:halt_on_error=1"
 export PYTHONDONTWRITEBYTECODE=1
 export CCACHE_NOHASHDIR=1 # other checkouts reuse the objects
 export CCACHE_DEPEND=1    # a miss does not run the preprocessor twice
-[[ $MODE != quick ]] || export SHK_PROP_CASES="${SHK_PROP_CASES:-200}"
 [[ $MODE != full ]] || export SHIKIRI_TEST_FULL=1 SHIKIRI_E2E_CHURN="${SHIKIRI_E2E_CHURN:-2m}"
 # Multiplies the time limits, which only end a suite that hangs. The long tests need more time.
 PATIENCE=1
 [[ $MODE != full ]] || PATIENCE=2
 export TSAN_OPTIONS="halt_on_error=1:second_deadlock_stack=1"
 
-QUICK=(unit prop scenario lint)
+QUICK=(unit prop-quick scenario lint)
 # Longest first, so that the workers finish together.
-PLAIN=(http unit prop scenario sim-kept)
-CI=(e2e api clang-tidy unit-asan tsan ui cppcheck http-asan sim sim-asan postgres model crash ledger-faults "${PLAIN[@]}"
+PLAIN=(http unit prop-quick scenario sim-kept)
+CI=(e2e api clang-tidy unit-asan tsan ui cppcheck http-asan sim sim-asan postgres model crash prop ledger-faults "${PLAIN[@]}"
 	bench-tests fuzz-replay linters lint)
 FULL=(nodes "${CI[@]}" api-asan ledger-asan scenario-asan prop-asan coverage arm64 libmicrohttpd e2e-1.34.4 e2e-1.37.2 e2e-1.38.0-rc.0 fuzz macos)
 # The API tests that show the main features, and need no other program.
@@ -360,6 +359,7 @@ run_with() { # KIND NAME TIMEOUT COMMAND...: a suite that needs the two programs
 run_suite() {
 	case "$1" in
 	unit | prop) run_meson "$1" test "$1" "!$1/ledger/postgres/" "${LEDGER_FAULTS[@]/#/!}" "${BENCH_TESTS[@]/#/!}" ;;
+	prop-quick) SHK_PROP_CASES=200 run_meson "$1" test prop '!prop/ledger/postgres/' "${BENCH_TESTS[@]/#/!}" ;;
 	ledger-faults) run_meson "$1" test "${LEDGER_FAULTS[@]}" ;;
 	bench-tests) run_meson "$1" release "${BENCH_TESTS[@]}" ;;
 	postgres) run_meson "$1" test {unit,prop}/ledger/postgres/ ;;
