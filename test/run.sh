@@ -17,7 +17,7 @@ scenes, and tests of the daemon and the CLI over HTTP.
                     the other libmicrohttpd series, real kubelets, arm64 and a build for macOS.
                     Reuses each suite that --full has passed for the same sources, unless the
                     variable CI is set. Delete build-logs/passed to start over.
-  --suite NAME      Run only this suite. bench runs only when it is named.
+  --suite NAME      Run only this suite. bench and mutation run only when they are named.
   --skip NAME       Skip this suite. "--skip e2e" skips all Kubernetes versions.
   --fuzz-seconds N  Time for each fuzz target. Default: 20
   --list            Print the selected suites and exit.
@@ -413,6 +413,7 @@ run_suite() {
 		;;
 	fuzz) run_fuzz ;;
 	coverage) run_coverage ;;
+	mutation) run_counted mutation 21600 python3 test/mutation/run.py ;;
 	bench) if build release meson-benchmark-prereq; then
 		meson test -C build-release --benchmark --no-rebuild --verbose
 	fi ;;
@@ -423,8 +424,8 @@ select_suites() {
 	local -n of_mode=${MODE^^}
 	local name
 	for name in "${ONLY[@]}" "${SKIP[@]}"; do
-		[[ " ${FULL[*]} bench " != *" $name "* ]] || continue
-		echo "run.sh: no suite $name; there are: ${FULL[*]} bench" >&2
+		[[ " ${FULL[*]} bench mutation " != *" $name "* ]] || continue
+		echo "run.sh: no suite $name; there are: ${FULL[*]} bench mutation" >&2
 		exit 64
 	done
 	local -a wanted=("${ONLY[@]}")

@@ -1,0 +1,65 @@
+"""Draws one-line faults from those that universalmutator generates."""
+import random
+import re
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+GENERATOR = "universalmutator==1.14.1"
+RULES = Path(__file__).resolve().with_name("c.rules")
+
+
+@dataclass(frozen=True, order=True)
+class Mutant:
+    file: str
+    line: int  # from 1
+    new: str
+    old: str
+
+    def apply(self, text: str) -> str:
+        lines = text.split("\n")
+        lines[self.line - 1] = self.new
+        return "\n".join(lines)
+
+
+def install(folder: Path) -> Path:
+    """The generator's command."""
+    stamp = folder / GENERATOR
+    if not stamp.exists():
+        subprocess.run([sys.executable, "-m", "venv", "--clear", folder], check=True)
+        subprocess.run([folder / "bin/pip", "install", "--quiet", GENERATOR], check=True)
+        stamp.touch()
+    return folder / "bin/mutate"
+
+
+def generate(generator: Path, root: Path, place: str) -> list[Mutant]:
+    """All mutants of FILE, FILE:LINE or FILE:FIRST-LAST."""
+    found = re.fullmatch(r"([^:]+\.c)(?::(\d+)(?:-(\d+))?)?", place)
+    if not found or not (root / found[1]).is_file():
+        sys.exit(f"{place} is neither an area nor a C file of this checkout; see --help")
+    old = (root / found[1]).read_text(encoding="utf-8").split("\n")
+    first, last = int(found[2] or 1), int(found[3] or found[2] or len(old))
+    mutants = set()
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run([generator, root / found[1], "--noCheck", "--only", RULES, "--mutantDir", folder],
+                       cwd=folder, check=True, stdout=subprocess.DEVNULL)
+        for path in Path(folder).glob("*.mutant.*"):
+            new = path.read_text(encoding="utf-8").split("\n")
+            mutants |= {Mutant(found[1], number, after, before)
+                        for number, (before, after) in enumerate(zip(old, new, strict=True), 1)
+                        if before != after and first <= number <= last}
+    return sorted(mutants)
+
+
+def draw(groups: list[list[Mutant]], seed: int) -> Iterator[Mutant]:
+    """Every mutant once, in a random order that takes from each group in turn."""
+    generator, seen = random.Random(seed), set()
+    left = [generator.sample(group, len(group)) for group in groups]
+    while any(left):
+        for mutant in [group.pop() for group in left if group]:
+            if mutant not in seen:
+                seen.add(mutant)
+                yield mutant
