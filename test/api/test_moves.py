@@ -277,6 +277,8 @@ def test_each_device_of_a_shared_claim_follows_its_own_price(make_daemon, stored
     (daemon.directory / "snapshot.json").write_text(listed(*nodes, pods[1], claim))
     restart(daemon)
     assert costs(daemon) == {"q": "110"}
+    set_policy(daemon, units={"pricesPerHour": {H100: "100"}})
+    assert costs(daemon) == {"q": "100"}
 
 
 @pytest.mark.parametrize("prices, missing", [({"H100-80GB-HBM3": "4.5", A100: "0"}, [H100]), ({H100: "1", A100: "1"}, []), ({}, [])])

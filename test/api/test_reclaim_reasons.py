@@ -37,6 +37,14 @@ def test_a_dry_run_predicts_evictions_by_surplus(make_daemon, job):
     assert report["verdict"] == "NoFit" and "reclaim.surplus" in str(report["caveats"])
 
 
+@pytest.mark.parametrize("may_borrow", [True, False])
+def test_surplus_takes_only_pods_whose_band_may_borrow(make_daemon, may_borrow):
+    cluster = [shapes.cards("n0"), shapes.cards("n1"), *(pod("b", f"b-{i}", 1, f"n{i % 2}", age=900 - i) for i in range(16))]
+    documents = listed(owner("l", 8, 8), owner("b", 8), band("all", 0, 9, mayBorrow=may_borrow))
+    report = plan(make_daemon(cluster, documents, policy(reclaim={"surplus": True}), args=EVICT), pod("l", "p", 8))
+    assert ("reclaim evicts 8" in str(report)) == may_borrow
+
+
 def test_a_pod_that_never_preempts_is_told_so_and_its_twin_is_not(make_daemon):
     never = pod("l", "p", 2)
     never["spec"]["preemptionPolicy"] = "Never"

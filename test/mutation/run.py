@@ -32,9 +32,9 @@ AREAS = {
     "retention": "ledger/retention ledger/fold",
 }
 # The files of test/api that are about that code.
-API = ("accounts ceiling_evictions disruption_budgets dry_run_reclaim history ledger_ageing live_gaps live_group_victims "
-       "live_lost live_preempt live_reclaim moves reclaim_reasons shared_claims subtenants trust_domain_edits victims "
-       "waiting_lenders")
+API = ("accounts ceiling_evictions disruption_budgets dry_run_reclaim history ledger_ageing ledger_upgrade live_gaps "
+       "live_group_victims live_lost live_preempt live_reclaim moves own_victims reclaim_reasons shared_claims subtenants "
+       "trust_domain_edits victims waiting_lenders")
 
 
 @dataclass

@@ -55,6 +55,14 @@ static void the_table_holds_in_both_directions(void **state)
 	}
 }
 
+/* The device plugin has switched sharing on or off, and kept the resource's name. */
+static void a_pool_that_changed_its_kind_is_not_shared(void **state)
+{
+	(void)state;
+	assert_false(shk_trust_pair(SHK_POOL_CARD, SHK_POOL_SHARED, true, SHK_LEVEL_MIG));
+	assert_false(shk_trust_pair(SHK_POOL_SHARED_MIG, SHK_POOL_MIG, true, SHK_LEVEL_MIG));
+}
+
 static void two_tenants(struct town *town)
 {
 	town_tenant(town, "a", NULL, "a");
@@ -239,6 +247,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_table_holds_in_both_directions),
+	    cmocka_unit_test(a_pool_that_changed_its_kind_is_not_shared),
 	    cmocka_unit_test(a_soft_pool_belongs_to_one_domain),
 	    cmocka_unit_test(a_pool_that_several_domains_hold_admits_nobody),
 	    cmocka_unit_test(pods_without_a_tenant_share_with_nobody),

@@ -296,6 +296,7 @@ static void as_much_cpu_and_memory_is_freed_as_is_needed(void **state)
 	    {{3001, 0, 0, 0}, "", NOBODY},
 	    {{0, 1, 0, 0}, "", "card big"},
 	    {{0, 9, 0, 0}, "", NOBODY},
+	    {{0, 0, 1, 0}, "", "card light"},
 	    {{0, 0, 0, 0},
 	     "light guaranteed",
 	     "card light"}, /* whom it named may be there for a port */
@@ -309,7 +310,7 @@ static void as_much_cpu_and_memory_is_freed_as_is_needed(void **state)
 	town_settle(&scene.town);
 	stand(&scene, "guaranteed", "safe", GPU, 0, 10);
 	stand(&scene, "card", "b", GPU, 5, 10);
-	stand(&scene, "light", "b", NULL, 2, 10);
+	stand(&scene, "light", "b", NULL, 2, 10)->load.storage_bytes = 1;
 	stand(&scene, "big", "b", NULL, 1, 10)->load.memory_bytes = 8;
 	stand(&scene, "boss", "b", NULL, 10, 10);
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {

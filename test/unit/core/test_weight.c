@@ -76,8 +76,8 @@ static void an_unlisted_profile_is_weighed_by_labels_or_not_at_all(void **state)
 		const char *memory;
 		bool known;
 	} cases[] = {
-	    {"1", "9984", true},  {NULL, "9984", false}, {"1", NULL, false},
-	    {"0", "9984", false}, {"8", "9984", false},  {"1", "999999", false},
+	    {"1", "9984", true},  {NULL, "9984", false},  {"1", NULL, false}, {"0", "9984", false},
+	    {"8", "9984", false}, {"1", "999999", false}, {"1", "0", false},
 	};
 
 	(void)state;

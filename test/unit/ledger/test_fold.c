@@ -2,6 +2,7 @@
 #include "fixture.h"
 
 #include "../../../src/ledger/ledger_priv.h"
+#include "shikiri/ledger/uses.h"
 
 #define DAY  INT64_C(86400)
 #define KEEP (400 * DAY)
@@ -367,6 +368,126 @@ static void a_longer_retention_stops_a_compaction_that_has_begun(void **state)
 	assert_int_equal(number(f, "SELECT count(*) FROM journal WHERE object = 'u'"), 2);
 }
 
+static void retention_goes_on_day_after_day(void **state)
+{
+	struct fixture *f = *state;
+
+	open_then(f);
+	for (int day = 0; day < 36; day++) {
+		(void)is_compacted_at(f, THEN + day * DAY);
+		add_at(f, THEN + day * DAY + 1, "u", 1, SHK_ALLOC_BOUND);
+		end_at(f, THEN + day * DAY + 2, "u");
+	}
+	assert_int_equal(number(f, "SELECT count(*) FROM totals"), 3);
+}
+
+static void a_row_of_another_chain_is_not_compacted(void **state)
+{
+	struct fixture *f = *state;
+	struct shk_error err = {0};
+
+	open_then(f);
+	checkpoint_at(f, THEN);
+	f->ledger->head.folded.hash[0] ^= 1;
+	assert_false(fold(f, 1000, &err));
+	assert_contains(err.text, "was modified");
+}
+
+/* A bill warns if its lowest or its highest rate is an example price. */
+static void a_free_pod_does_not_hide_the_lowest_rate(void **state)
+{
+	static const int64_t prices[] = {2, 0, 5};
+	struct fixture *f = *state;
+	struct shk_ledger_usage *usage;
+	const struct shk_ledger_account *accounts;
+	struct shk_error err;
+	bool is_done = false;
+	size_t n = 0;
+
+	open_then(f);
+	for (int i = 0; i < 3; i++) {
+		struct shk_alloc alloc = fixture_alloc("u", 1, SHK_ALLOC_BOUND);
+
+		alloc.charge.parts[SHK_UNIT_COST_PER_HOUR] = prices[i] * SHK_PARTS;
+		alloc.counted_s = THEN + i;
+		begin_at(f, THEN + i);
+		assert_ok(shk_ledger_alloc_add(f->ledger, &alloc, &alloc.seq, &err), &err);
+		fixture_commit(f);
+		end_at(f, THEN + i + 1, "u");
+	}
+	usage = shk_ledger_usage_new(f->ledger, &(struct shk_period){THEN, NOW},
+				     shk_ledger_seq(f->ledger));
+	while (!is_done)
+		assert_ok(shk_ledger_usage_step(usage, 1000, &is_done, &err), &err);
+	accounts = shk_ledger_usage_accounts(usage, &n);
+	assert_int_equal(n, 1);
+	assert_int_equal((int)accounts->least_rate, 2);
+	assert_int_equal((int)accounts->most_rate, 5);
+	shk_ledger_usage_free(usage);
+}
+
+static void retention_writes_one_checkpoint_a_day(void **state)
+{
+	struct fixture *f = *state;
+	uint64_t seq;
+
+	open_then(f);
+	assert_false(is_compacted_at(f, THEN));
+	seq = shk_ledger_seq(f->ledger);
+	assert_false(is_compacted_at(f, THEN + DAY - 1));
+	assert_false(is_compacted_at(f, THEN - DAY + 1));
+	assert_int_equal(shk_ledger_seq(f->ledger), seq);
+	assert_false(is_compacted_at(f, THEN + DAY));
+	assert_int_equal(shk_ledger_seq(f->ledger), seq + 1);
+}
+
+/* Binds wait for a slice. */
+static void each_day_of_a_pod_counts_towards_a_slice(void **state)
+{
+	struct fixture *f = *state;
+	struct shk_error err;
+
+	open_then(f);
+	add_at(f, THEN, "u1", 1, SHK_ALLOC_BOUND);
+	add_at(f, THEN, "u2", 1, SHK_ALLOC_BOUND);
+	end_at(f, THEN + 30 * DAY, "u1");
+	end_at(f, THEN + 30 * DAY, "u2");
+	checkpoint_at(f, THEN + 31 * DAY);
+	assert_true(fold(f, 20, &err));
+	assert_int_equal(number(f, "SELECT sum(gpu_equivalents) FROM totals"), 30 * DAY);
+}
+
+static void count_use(void *n_uses, const struct shk_ledger_use *use)
+{
+	assert_true(use->parts > 0);
+	++*(int *)n_uses;
+}
+
+static void a_node_pools_hours_stay_in_the_bill_but_leave_the_fair_share(void **state)
+{
+	struct shk_alloc alloc = fixture_alloc("u", 1, SHK_ALLOC_BOUND);
+	struct fixture *f = *state;
+	struct shk_error err;
+	int n_uses = 0;
+
+	alloc.node_pool = "lab";
+	alloc.counted_s = THEN;
+	open_then(f);
+	begin_at(f, THEN);
+	assert_ok(shk_ledger_alloc_add(f->ledger, &alloc, &alloc.seq, &err), &err);
+	fixture_commit(f);
+	end_at(f, THEN + 7, "u");
+	assert_string_equal(fixture_verify(f, 1000), "");
+	assert_ok(shk_ledger_uses_visit(f->ledger, THEN, count_use, &n_uses, &err), &err);
+	assert_int_equal(n_uses, 1);
+	checkpoint_at(f, THEN + DAY);
+	assert_int_equal(fold_all(f, 1000), 1);
+	assert_int_equal(
+	    number(f, "SELECT gpu_equivalents FROM totals WHERE class = 'guaranteed@lab'"), 7);
+	assert_ok(shk_ledger_uses_visit(f->ledger, THEN, count_use, &n_uses, &err), &err);
+	assert_int_equal(n_uses, 1);
+}
+
 /* Whatever a pod that others bound asks for. */
 static void rows_of_a_pod_are_small(void **state)
 {
@@ -466,6 +587,21 @@ static void power_lost_while_folding(void **state)
 	file_copy(f->path, good);
 	crashes_at(f, good, FAULT_SYNC, all);
 	crashes_at(f, good, FAULT_WRITE, all);
+}
+
+static void compaction_reports_an_earlier_failure_of_its_batch(void **state)
+{
+	struct fixture *f = *state;
+	struct shk_error err;
+
+	open_then(f);
+	assert_false(is_compacted_at(f, THEN));
+	begin_at(f, THEN);
+	f->ledger->horizon_keep_s = KEEP;
+	(void)shk_error_set(&f->ledger->failed, SHK_E_FULL, "the disk is full");
+	assert_int_equal(shk_ledger_fold(f->ledger, KEEP, 1000, &err), SHK_E_FULL);
+	assert_int_equal(shk_ledger_expire(f->ledger, KEEP, 1000, &err), SHK_E_FULL);
+	shk_ledger_rollback(f->ledger);
 }
 
 /* A full disk stops the folding, not the ledger. */
@@ -626,6 +762,13 @@ int main(void)
 	    TEST(wrong_clocks),
 	    TEST(a_clock_jump_counts_as_two_days),
 	    TEST(a_longer_retention_stops_a_compaction_that_has_begun),
+	    TEST(retention_goes_on_day_after_day),
+	    TEST(a_row_of_another_chain_is_not_compacted),
+	    TEST(a_free_pod_does_not_hide_the_lowest_rate),
+	    TEST(retention_writes_one_checkpoint_a_day),
+	    TEST(each_day_of_a_pod_counts_towards_a_slice),
+	    TEST(a_node_pools_hours_stay_in_the_bill_but_leave_the_fair_share),
+	    TEST(compaction_reports_an_earlier_failure_of_its_batch),
 	    TEST(a_clock_that_went_back),
 	    TEST(rows_of_a_pod_are_small),
 	    TEST(changed_afterwards),

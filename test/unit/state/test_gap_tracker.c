@@ -74,6 +74,38 @@ static void the_note_follows_a_corrected_clock_and_a_shutdown(void **state)
 	assert_int_equal(look_after(l, 0, &working), 0);
 }
 
+static void a_gap_lasts_until_the_pods_that_a_list_lacks_are_settled(void **state)
+{
+	struct live *l = *state;
+
+	live_pod(l, SHK_FACT_PUT, "p1", GPU, "n1", "Running");
+	live_deliver(l);
+	shk_live_miss(l->f.boot.state->live, "p1"); /* as if the batch had been full */
+	assert_int_equal(look_after(l, 5, &working), 5);
+	assert_true(l->f.env.is_in_gap);
+	live_tick(l, 1000);
+	assert_int_equal(look_after(l, 1, &working), 0);
+	assert_false(l->f.env.is_in_gap);
+}
+
+static enum shk_status fail_to_write(struct shk_ledger *ledger, struct shk_error *err)
+{
+	(void)ledger;
+	return shk_error_set(err, SHK_E_FULL, "the disk is full");
+}
+
+static void a_note_that_fails_leaves_the_ledger_usable(void **state)
+{
+	struct live *l = *state;
+	struct shk_error err;
+
+	l->f.env.commit = fail_to_write;
+	assert_int_equal(shk_gap_tracker_note(&tracker, l->f.boot.state, true, &l->f.env, &err),
+			 SHK_E_FULL);
+	l->f.env.commit = shk_ledger_commit;
+	assert_int_equal(look_after(l, 1, &working), 0);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, live_tear_down)
 
 int main(void)
@@ -81,6 +113,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    TEST(an_idle_note_is_as_old_as_the_last_news),
 	    TEST(a_longer_outage_takes_longer_to_catch_up),
+	    TEST(a_gap_lasts_until_the_pods_that_a_list_lacks_are_settled),
+	    TEST(a_note_that_fails_leaves_the_ledger_usable),
 	    TEST(silence_and_a_frozen_process_are_gaps),
 	    TEST(the_note_follows_a_corrected_clock_and_a_shutdown),
 	};

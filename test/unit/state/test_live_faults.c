@@ -49,6 +49,22 @@ static void bring_in(struct live *l)
 	assert_int_equal(shk_state_reconcile(l->f.boot.state, &l->f.env, &l->report, &err), SHK_OK);
 }
 
+/* Running pods would otherwise stay with their old tenant until the next restart. */
+static void a_namespace_label_is_applied_once_the_ledger_is_back(void **state)
+{
+	struct live *l = *state;
+
+	l->f.boot.state->ledger_down = true;
+	live_raw(l, SHK_KUBE_NAMESPACES, SHK_FACT_PUT,
+		 "{\"metadata\":{\"name\":\"v\",\"resourceVersion\":\"5000\","
+		 "\"labels\":{\"team\":\"other\"}}}");
+	live_deliver(l);
+	assert_true(state_of(l)->owes);
+	mend(l);
+	bring_in(l);
+	assert_false(state_of(l)->owes);
+}
+
 static void put_with(struct live *l, const char *uid, const char *spec, const char *status)
 {
 	char json[1024];
@@ -374,6 +390,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    TEST(a_plain_pod_is_asked_about_anew),
+	    TEST(a_namespace_label_is_applied_once_the_ledger_is_back),
 	    TEST(every_bind_of_a_failed_batch_is_answered),
 	    TEST(a_conflict_of_our_write_is_looked_into),
 	    TEST(an_open_row_whose_pod_comes_late_is_resolved),

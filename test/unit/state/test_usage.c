@@ -102,6 +102,24 @@ static void a_restart_changes_nothing(void **state)
 	assert_string_equal(said(l, query, 0, now_s), before);
 }
 
+static void a_compacted_pod_stays_in_an_itemized_bill(void **state)
+{
+	const struct shk_usage_query query = {.by = {[SHK_USAGE_POD] = true}};
+	struct live *l = *state;
+	struct shk_ledger *ledger = l->f.env.ledger;
+	int64_t now_s = l->f.env.now_s;
+	struct shk_error err;
+
+	assert_non_null(strstr(said(l, query, 0, now_s), "\"p1\""));
+	for (int day = 1; day < 6; day++) {
+		assert_int_equal(shk_ledger_begin(ledger, now_s + day * SHK_DAY_S, &err), SHK_OK);
+		assert_int_equal(shk_ledger_expire(ledger, SHK_DAY_S, 1000, &err), SHK_OK);
+		assert_int_equal(shk_ledger_commit(ledger, &err), SHK_OK);
+	}
+	assert_null(strstr(said(l, query, 0, now_s), "\"p1\""));
+	assert_non_null(strstr(said(l, query, 0, now_s), "\"gpuEquivalentHours\":\"1\""));
+}
+
 /* Of the two pods that run through midnight, one has ended. */
 static void days_end_at_midnight(void **state)
 {
@@ -199,6 +217,8 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(hours_count_in_the_class_of_their_time, set_up,
 					    live_tear_down),
 	    cmocka_unit_test_setup_teardown(a_restart_changes_nothing, set_up, live_tear_down),
+	    cmocka_unit_test_setup_teardown(a_compacted_pod_stays_in_an_itemized_bill, set_up,
+					    live_tear_down),
 	    cmocka_unit_test_setup_teardown(days_end_at_midnight, set_up, live_tear_down),
 	    cmocka_unit_test_setup_teardown(rounded_items_add_up, set_up, live_tear_down),
 	    cmocka_unit_test(too_many_rows_are_refused),
