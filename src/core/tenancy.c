@@ -82,9 +82,7 @@ static int64_t find_guarantees_end(const struct shk_tenancy *tenancy)
 
 	for (size_t i = 0; i < documents->n_tenants; i++) {
 		for (size_t k = 0; k < documents->tenants[i].n_quota; k++) {
-			const struct shk_quota_entry *entry = &documents->tenants[i].quota[k];
-
-			if (entry->has_guaranteed && entry->guaranteed > 0)
+			if (documents->tenants[i].quota[k].guaranteed > 0)
 				return INT64_MAX;
 		}
 	}
