@@ -75,6 +75,13 @@ static const struct shk_pod *find_service(const struct search *search,
 	return pod && pod->restarts_always && !pod->deleting && pod->deadline_s == 0 ? pod : NULL;
 }
 
+/* Whether what keeps the pod waiting ends by itself. No service should be stopped for that. */
+static bool is_wait_bounded(const struct search *search)
+{
+	return search->refusal->reason == SHK_REASON_FORCE_DELETED_POD ||
+	       search->plight->reclaim.hindrances == SHK_HINDRANCE_PAUSE;
+}
+
 /* To stop another replica of the pod's own workload would gain nothing. */
 static bool may_leave(const struct search *search, const struct shk_alloc *alloc)
 {
@@ -83,7 +90,7 @@ static bool may_leave(const struct search *search, const struct shk_alloc *alloc
 
 	if (!service)
 		return true;
-	return search->stops_services &&
+	return search->stops_services && !is_wait_bounded(search) &&
 	       !(pod->owner.kind && shk_str_equals(service->owner.kind, pod->owner.kind) &&
 		 shk_str_equals(service->owner.name, pod->owner.name) &&
 		 shk_str_equals(service->namespace_, pod->namespace_));

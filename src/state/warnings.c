@@ -157,6 +157,7 @@ struct unit_sums {
 	int64_t now_s;
 	bool are_pools_new;
 	struct shk_quota_totals *unused; /* of the cluster without pods */
+	struct shk_moves moves;
 	struct shk_map index;
 	struct unit_sum *items;
 	size_t n;
@@ -225,6 +226,26 @@ static void warn_of_guarantee(struct shk_changes *changes, const struct shk_tena
 	add_warning(changes, &text, arena);
 }
 
+/* With the running pods that the edit gives to the tenant or takes from it. */
+static int64_t used_after(const struct unit_sums *sums, const struct shk_books *books,
+			  const char *tenant, const char *unit)
+{
+	const struct shk_measure measure = shk_measure_read(unit);
+
+	for (size_t i = 0; i < sums->moves.n_tenants; i++) {
+		const struct shk_alloc_list *allocs = &sums->moves.tenants[i].allocs;
+		int64_t used = 0;
+
+		if (strcmp(sums->moves.tenants[i].name, tenant) != 0)
+			continue;
+		for (size_t k = 0; k < allocs->n; k++)
+			used = shk_add_saturated(
+			    used, shk_max(shk_measure_take(&measure, allocs->items[k]), 0));
+		return used;
+	}
+	return shk_books_get(books, tenant, unit).used;
+}
+
 /* The limit's room is what the other tenants' guarantees, in any unit, leave of an empty cluster.
  */
 static void check_guarantee(struct shk_changes *changes, const struct shk_books *books,
@@ -235,7 +256,7 @@ static void check_guarantee(struct shk_changes *changes, const struct shk_books 
 	bool are_pools_new = sums->are_pools_new;
 	struct unit_sum *sum = sum_of(sums, books, entry->unit, arena);
 	int64_t capacity = shk_books_capacity(books, entry->unit);
-	int64_t others = sum->used - shk_books_get(books, tenant->name, entry->unit).used;
+	int64_t others = sum->used - used_after(sums, books, tenant->name, entry->unit);
 	const struct shk_measure measure = shk_measure_read(entry->unit);
 
 	if (are_pools_new && measure.pool)
@@ -255,14 +276,17 @@ static void check_guarantee(struct shk_changes *changes, const struct shk_books 
 				  "the cluster, beside the other guarantees,", limit->room, arena);
 }
 
-static void warn_of_guarantees(struct shk_changes *changes, const struct shk_books *books,
+static void warn_of_guarantees(struct shk_changes *changes, const struct shk_edition *edition,
 			       const struct shk_view *after, int64_t now_s, struct shk_arena *arena)
 {
+	struct shk_moves_scope scope = shk_reassign_scope(edition, now_s, arena);
 	struct unit_sums sums = {.after = after,
 				 .now_s = now_s,
 				 .are_pools_new = moves_pools(changes),
 				 .unused = shk_quota_totals_unused(after, now_s, arena)};
 
+	scope.view = after;
+	sums.moves = shk_moves_find(&scope, arena);
 	shk_map_init(&sums.index, arena, 0);
 	for (size_t i = 0; i < changes->n; i++) {
 		const struct shk_tenant *tenant = new_tenant(&changes->items[i]);
@@ -271,7 +295,8 @@ static void warn_of_guarantees(struct shk_changes *changes, const struct shk_boo
 
 		for (size_t k = 0; tenant && k < tenant->n_quota; k++) {
 			if (tenant->quota[k].guaranteed > 0)
-				check_guarantee(changes, books, &sums, tenant, &limits[k], arena);
+				check_guarantee(changes, &edition->books, &sums, tenant, &limits[k],
+						arena);
 		}
 	}
 }
@@ -478,7 +503,7 @@ void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edi
 	warn_of_doors(changes, &edition->view, arena);
 	if (!edition->is_known || !moves_tenants(changes))
 		return;
-	warn_of_guarantees(changes, &edition->books, &after, now_s, arena);
+	warn_of_guarantees(changes, edition, &after, now_s, arena);
 	warn_of_strays(changes, edition, &tenancy, arena);
 	shk_changes_warn_of_moves(changes, edition, &after, now_s, arena);
 }

@@ -20,7 +20,7 @@ from test_guarantees import apply, classes, findings, policy, verdict
 from test_live_reclaim import EVICT, NODES, plans
 from test_live_resources import create, edit, install_crd, settle, start
 from test_usable_guarantees import SHARED, owner, pod, tenant
-from town import listed
+from town import band, listed
 
 PAUSED = "not evicted for five minutes"
 
@@ -148,6 +148,33 @@ def test_a_pod_gains_the_isolation_that_its_tenant_allows_and_loses_none(make_da
     for name, level, fits in [("c", "mig", True), ("d", "node", False), ("e", "mig", False)]:
         apply(daemon, listed(tenant("b"), tenant(name, namespaces=["x"], podIsolation=level)))
         assert (verdict(daemon, {GPU: 1}, ns="b") == "Fits") == fits
+
+
+@pytest.mark.parametrize("guaranteed, warns", [(6, False), (7, True)])
+def test_the_pods_that_a_tenant_gains_count_as_delivered(make_daemon, guaranteed, warns):
+    daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 6, "n1"), pod("b", "q", 2, "n1")], listed(tenant("b")))
+    assert ("can deliver only 6 now" in str(apply(daemon, listed(tenant("b"), owner("a", guaranteed))))) == warns
+    assert "can deliver only" not in str(apply(daemon, listed(tenant("b"), owner("c", 6, namespaces=["a"]))))
+
+
+@pytest.mark.parametrize("is_paused", [True, False])
+def test_no_service_is_told_to_stop_for_a_pause(make_daemon, is_paused):
+    cluster = [shapes.cards("n1"), pod("a", "borrower", 4, "n1"), pod("l", "service", 4, "n1", restartPolicy="Always"), pod("l", "p", 4)]
+    protected = [] if is_paused else [band("all", 0, 9, reclaimable=False)]
+    daemon = make_daemon(cluster, listed(owner("l", 8, 8), *protected), args=EVICT)
+    apply(daemon, listed(owner("l", 8, 8), *protected, tenant("a")))
+    assert ("stop or scale down l/service" in explanation(daemon, "l", "p")) != is_paused
+
+
+def test_no_service_is_told_to_stop_for_a_force_deleted_pod(world):
+    daemon = world.start(documents=listed(tenant("a", namespaces=["nlp"])))
+    for node in ("cards-b", "cards-c"):
+        daemon.wait_state(world.running(f"service-{node}", node, {GPU: 8}, "nlp", restartPolicy="Always"), "foreign")
+    daemon.wait_state(world.running("gone", "cards-a", ns="nlp", terminationGracePeriodSeconds=600, activeDeadlineSeconds=9999), "foreign")
+    world.api.remove("pods", "gone", "nlp")
+    world.pod("p", {GPU: 7}, "nlp")
+    world.seen(daemon)
+    assert "ForceDeletedPod" in explanation(daemon, "nlp", "p") and "nlp/service" not in explanation(daemon, "nlp", "p")
 
 
 def test_a_pod_that_is_gone_does_not_move(world):
