@@ -117,7 +117,8 @@ static void a_compacted_pod_stays_in_an_itemized_bill(void **state)
 		assert_int_equal(shk_ledger_commit(ledger, &err), SHK_OK);
 	}
 	assert_null(strstr(said(l, query, 0, now_s), "\"p1\""));
-	assert_non_null(strstr(said(l, query, 0, now_s), "\"gpuEquivalentHours\":\"1\""));
+	assert_non_null(
+	    strstr(said(l, query, 0, now_s), "\"pod\":\"\",\"gpuEquivalentHours\":\"2\""));
 }
 
 /* Of the two pods that run through midnight, one has ended. */
