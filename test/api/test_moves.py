@@ -275,6 +275,12 @@ def test_past_hours_keep_their_tenant_and_price(make_daemon):
     assert bill(until)["a"] == before["a"] and bill()["a"] < 1 and bill()["b"] >= 100
 
 
+def test_only_the_periods_of_a_pod_warn_of_its_missing_price(make_daemon):
+    daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 1, "n1")], listed(tenant("a")), policy(units={"pricesPerHour": {A100: "1"}}))
+    assert daemon.admin.get(API + "/usage?from=2020-01-01&to=2099-01-01").json()["unpricedModels"] == [H100]
+    assert daemon.admin.get(API + "/usage?from=2020-01-01&to=2020-02-01").json()["unpricedModels"] == []
+
+
 def test_rounding_is_no_change_of_price(make_daemon, stored):
     units = {"modelFactors": {A100: "0.000007"}, "pricesPerHour": {A100: "2900"}}
     daemon = make_daemon([shapes.time_sliced("n", replicas=29), pod("a", "p", 1, "n", SHARED)], listed(tenant("a")), policy(units=units), stored)

@@ -116,7 +116,7 @@ def parse_arguments() -> argparse.Namespace:
         help=f"FILE, FILE:LINE, FILE:FIRST-LAST or an area. Each gets an equal share. Default: {' '.join(AREAS)}")
     add("--seed", type=int, default=1, help="selects the mutants. Default: 1")
     add("--count", type=int, default=40, help="the number of mutants. Default: 40")
-    add("--skip", type=int, default=0, help="leave out the seed's first mutants, which an earlier run has tried")
+    add("--after", type=int, default=0, metavar="N", help="leave out the seed's first N mutants, which an earlier run has tried")
     add("--tests", default="", metavar="REGEX", help="use only the tests whose names match, such as unit/core/")
     add("--api", action="append", default=API.split(), metavar="NAME", help="also use test/api/test_NAME.py")
     add("--seconds", type=float, default=120, help="the time for one mutant's tests. Default: 120")
@@ -130,7 +130,7 @@ def draw(space: Workspace, options: argparse.Namespace) -> list[Mutant]:
     drawn = mutants.draw([[mutant for place in group for mutant in mutants.generate(generator, space.root, place)]
                           for group in groups], options.seed)
     space.instrument([])
-    return list(islice((mutant for mutant in drawn if changes_code(space, mutant)), options.skip, options.skip + options.count))
+    return list(islice((mutant for mutant in drawn if changes_code(space, mutant)), options.after, options.after + options.count))
 
 
 def main() -> int:

@@ -1,4 +1,4 @@
-/* test_reassign.c - a running pod's cost follows the price of its model. */
+/* test_reassign.c - a running pod follows its namespace and the price of its model. */
 #include "town.h"
 
 #include "shikiri/core/reassign.h"
@@ -42,9 +42,22 @@ static void only_another_price_changes_a_pod(void **state)
 	town_close(&town);
 }
 
+static void a_pod_that_was_infrastructure_follows_a_namespace_without_a_tenant(void **state)
+{
+	const struct shk_identity unmapped = {.reason = SHK_FITS};
+	const struct shk_tenancy tenancy = {.documents = NULL};
+
+	(void)state;
+	assert_true(shk_alloc_follows(&tenancy, &unmapped, &(struct shk_alloc){.domain = ""}));
+	assert_false(shk_alloc_follows(&tenancy, &unmapped, &(struct shk_alloc){.domain = "a"}));
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(only_another_price_changes_a_pod)};
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(only_another_price_changes_a_pod),
+	    cmocka_unit_test(a_pod_that_was_infrastructure_follows_a_namespace_without_a_tenant),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -63,6 +63,20 @@ static void a_pool_that_changed_its_kind_is_not_shared(void **state)
 	assert_false(shk_trust_pair(SHK_POOL_SHARED_MIG, SHK_POOL_MIG, true, SHK_LEVEL_MIG));
 }
 
+/* DRA's names do not tell shared pools apart, but those of the device plugin do. */
+static void a_shared_dra_device_leaves_the_plugins_other_pool_open(void **state)
+{
+	const struct shk_amount held = {"gpu.nvidia.com", 1, SHK_POOL_SHARED};
+	const struct shk_alloc alloc = {.resources = {&held, 1}, .n_devices = 1};
+	const struct shk_resident resident = {.alloc = &alloc, .level = SHK_LEVEL_MIG};
+	const struct shk_pool pool = {.resource = "nvidia.com/mig-1g.10gb.shared",
+				      .kind = SHK_POOL_SHARED_MIG};
+	const struct shk_node node = {.base = NULL};
+
+	(void)state;
+	assert_true(shk_trust_admits(&node, &resident, &pool, SHK_LEVEL_MIG));
+}
+
 static void two_tenants(struct town *town)
 {
 	town_tenant(town, "a", NULL, "a");
@@ -248,6 +262,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_table_holds_in_both_directions),
 	    cmocka_unit_test(a_pool_that_changed_its_kind_is_not_shared),
+	    cmocka_unit_test(a_shared_dra_device_leaves_the_plugins_other_pool_open),
 	    cmocka_unit_test(a_soft_pool_belongs_to_one_domain),
 	    cmocka_unit_test(a_pool_that_several_domains_hold_admits_nobody),
 	    cmocka_unit_test(pods_without_a_tenant_share_with_nobody),

@@ -98,6 +98,29 @@ static void an_unlisted_profile_is_weighed_by_labels_or_not_at_all(void **state)
 	}
 }
 
+static void node_facts_weigh_a_slice_without_a_memory_label(void **state)
+{
+	const struct shk_requirement any = {.key = "nvidia.com/gpu.count",
+					    .op = SHK_SELECTOR_EXISTS};
+	const struct shk_node_facts_doc facts = {.name = "all",
+						 .node_selector = {.items = &any, .n = 1}};
+	struct shk_documents documents = {.node_facts = &facts, .n_node_facts = 1};
+	struct town town;
+	const struct shk_node_context context = {.policy = &town.policy, .documents = &documents};
+	struct town_node *node;
+	struct shk_node_base base;
+
+	(void)state;
+	town_open(&town);
+	node = town_mig(&town, "n", "1g.11gb", 7);
+	town_label(&town, node, "mig-1g.11gb.slices.gi", "1");
+	town_label(&town, node, "mig-1g.11gb.memory", NULL);
+	shk_documents_index(&documents, &town.arena);
+	shk_node_base_build(&town.arena, &node->facts, &context, &base);
+	expect(&base.pools[0], &(struct expectation){1, 7, 1, 11});
+	town_close(&town);
+}
+
 static void memory_units_from_labels_are_rounded_up(void **state)
 {
 	const struct expectation expected = {2, 8, 1, 11};
@@ -275,6 +298,7 @@ static void a_model_is_whole_words_in_a_row(void **state)
 	    {"gpuEquivalents/H100", "NVIDIA-H100-80GB-HBM3", true},
 	    {"gpuEquivalents/H100", "NVIDIA-GH100-H100", true},
 	    {"gpuEquivalents/H100", "H100", true},
+	    {"gpuEquivalents/h100", "NVIDIA-H100-80GB-HBM3", true},
 	    {"gpuEquivalents/H100", "NVIDIA-GH100", false},
 	    {"gpuEquivalents/H100", "", false},
 	    {"gpuEquivalents/L4", "NVIDIA-L40S", false},
@@ -331,6 +355,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(profiles_weigh_by_product),
 	    cmocka_unit_test(an_unlisted_profile_is_weighed_by_labels_or_not_at_all),
+	    cmocka_unit_test(node_facts_weigh_a_slice_without_a_memory_label),
 	    cmocka_unit_test(memory_units_from_labels_are_rounded_up),
 	    cmocka_unit_test(single_slices_need_the_table_for_the_card),
 	    cmocka_unit_test(cards_have_nominal_memory_or_what_the_label_says),

@@ -2,6 +2,7 @@
 #include "live.h"
 
 #include "../../../src/state/gap_tracker.h"
+#include "../../../src/state/gaps.h"
 #include "shikiri/ledger/gaps.h"
 
 static const struct shk_kube_kind_health working;
@@ -106,6 +107,32 @@ static void a_note_that_fails_leaves_the_ledger_usable(void **state)
 	assert_int_equal(look_after(l, 1, &working), 0);
 }
 
+static void a_vanished_pods_charge_stays_closed_after_the_gap(void **state)
+{
+	struct live *l = *state;
+	const struct shk_alloc alloc = {
+	    .node = "n1", .is_force_deleted = true, .closed_s = l->f.env.now_s - 100};
+
+	assert_int_equal(shk_closure_due_s(l->f.boot.state->current, &l->f.env, &alloc),
+			 alloc.closed_s);
+}
+
+static void only_a_pod_that_finished_within_the_gap_is_billed_afterwards(void **state)
+{
+	struct live *l = *state;
+	struct shk_pod pod;
+
+	live_pod(l, SHK_FACT_PUT, "p1", GPU, "n1", "Running");
+	live_deliver(l);
+	assert_int_equal(look_after(l, 50, &interrupted), 50);
+	pod = shk_edition_pod(l->f.boot.state->current, "p1")->pod;
+	pod.phase = SHK_PHASE_SUCCEEDED;
+	pod.finished_s = l->f.env.now_s - 49;
+	assert_true(shk_gap_has_finished(&l->f.env, fixture_view(&l->f), &pod));
+	pod.finished_s--;
+	assert_false(shk_gap_has_finished(&l->f.env, fixture_view(&l->f), &pod));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, live_tear_down)
 
 int main(void)
@@ -115,6 +142,8 @@ int main(void)
 	    TEST(a_longer_outage_takes_longer_to_catch_up),
 	    TEST(a_gap_lasts_until_the_pods_that_a_list_lacks_are_settled),
 	    TEST(a_note_that_fails_leaves_the_ledger_usable),
+	    TEST(a_vanished_pods_charge_stays_closed_after_the_gap),
+	    TEST(only_a_pod_that_finished_within_the_gap_is_billed_afterwards),
 	    TEST(silence_and_a_frozen_process_are_gaps),
 	    TEST(the_note_follows_a_corrected_clock_and_a_shutdown),
 	};

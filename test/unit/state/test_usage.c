@@ -1,5 +1,6 @@
 /* test_usage.c - accounts of live and ended allocations together. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../../../src/state/jobs.h"
@@ -22,9 +23,12 @@ static const char *said(struct live *l, struct shk_usage_query query, int64_t fr
 	struct shk_jobs jobs = {0};
 	const char *items;
 	const char *gaps;
+	char *namespace_ = query.namespace_ ? strdup(query.namespace_) : NULL;
 
 	query.period = (struct shk_period){from_s, to_s};
+	query.namespace_ = namespace_;
 	command->usage = shk_usage_new(&command->arena, &query);
+	free(namespace_); /* a report can outlast its request */
 	shk_usage_live(command->usage, l->f.boot.state->current, l->f.env.now_s);
 	shk_jobs_add(&jobs, command, shk_job_usage);
 	while (jobs.n > 0)
@@ -210,6 +214,8 @@ static void others_are_left_out(void **state)
 	    said(l, query, 0, now_s),
 	    "\"items\":[{" SUMS("5", "400", "17.5") "],"
 						    "\"total\":{" SUMS("5", "400", "17.5") END);
+	query.namespace_ = "v";
+	assert_non_null(strstr(said(l, query, 0, now_s), SUMS("5", "400", "17.5")));
 }
 
 int main(void)
