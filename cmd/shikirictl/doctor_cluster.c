@@ -595,8 +595,8 @@ const struct doctor_rule doctor_cluster_rules[] = {
      "find the pod with `" CLI_NAME " get waiting`, and the borrowers with `" CLI_NAME
      " explain pod`; remove what protects them, or delete them"},
     {"LenderStuck", DOCTOR_WARNING, check_stuck_lenders,
-     "delete enough of those pods, or let reclaim evict them: it needs the chart's reclaim: evict, "
-     "and `" CLI_NAME " explain pod` on the lender's pod names what else protects them"},
+     "delete enough of those pods, or let reclaim evict them: set the chart's reclaim: evict, and "
+     "check that no PodDisruptionBudget or PriorityBand protects them"},
     {"GuaranteeBlocked", DOCTOR_WARNING, check_blocked_guarantees,
      "wait for those pods to end, or ask their owners to restart them. A node that is guaranteed "
      "to nobody makes this rarer"},
