@@ -338,16 +338,15 @@ QUICK=(unit prop-quick scenario lint)
 # Longest first, so that the workers finish together.
 PLAIN=(http unit prop-quick scenario sim-kept)
 CI=(e2e api clang-tidy unit-asan tsan ui cppcheck http-asan sim sim-asan postgres model crash prop ledger-faults "${PLAIN[@]}"
-	bench-tests fuzz-replay linters lint)
+	fuzz-replay linters lint)
 FULL=(nodes "${CI[@]}" api-asan ledger-asan scenario-asan prop-asan coverage arm64 libmicrohttpd e2e-1.34.4 e2e-1.37.2 e2e-1.38.0-rc.0 fuzz macos)
 # The API tests that show the main features, and need no other program.
 HTTP=(test/api/test_{admin_reads,apply,cli,cli_demo,dry_run,extender_captures,guarantees,health,ledger_upgrade}.py
 	test/api/test_live_{bind,pod_groups,preempt,reclaim}.py)
 # Those, and the tests of what the listeners and the parsers accept.
 HTTP_ASAN=("${HTTP[@]}" test/api/test_http_*.py test/api/test_{extender_wire,input_files,live_hostile,tls}.py)
-# Tests that only --ci runs: loops that inject a fault at each step, and those that need a benchmark's program.
+# The unit tests that inject a fault at each step.
 LEDGER_FAULTS=(unit/ledger/{faults,damage,lost_statements})
-BENCH_TESTS=(prop/{packing,trace})
 PYTEST=(-m pytest -q -rfEs --durations=30 -p no:cacheprovider)
 
 run_with() { # KIND NAME TIMEOUT COMMAND...: a suite that needs the two programs
@@ -358,10 +357,10 @@ run_with() { # KIND NAME TIMEOUT COMMAND...: a suite that needs the two programs
 
 run_suite() {
 	case "$1" in
-	unit | prop) run_meson "$1" test "$1" "!$1/ledger/postgres/" "${LEDGER_FAULTS[@]/#/!}" "${BENCH_TESTS[@]/#/!}" ;;
-	prop-quick) SHK_PROP_CASES=200 run_meson "$1" test prop '!prop/ledger/postgres/' "${BENCH_TESTS[@]/#/!}" ;;
+	unit) run_meson "$1" test unit '!unit/ledger/postgres/' "${LEDGER_FAULTS[@]/#/!}" ;;
+	prop) run_meson "$1" release prop '!prop/ledger/postgres/' ;;
+	prop-quick) SHK_PROP_CASES=200 run_meson "$1" test prop '!prop/ledger/postgres/' '!prop/packing' '!prop/trace' ;;
 	ledger-faults) run_meson "$1" test "${LEDGER_FAULTS[@]}" ;;
-	bench-tests) run_meson "$1" release "${BENCH_TESTS[@]}" ;;
 	postgres) run_meson "$1" test {unit,prop}/ledger/postgres/ ;;
 	scenario | lint) run_meson "$1" test "$1" ;;
 	crash) run_meson "$1" release "$1" ;;

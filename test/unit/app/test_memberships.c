@@ -54,7 +54,7 @@ static void count_list(struct shk_answer *answer)
 	*(int *)answer->context += answer->status == SHK_OK;
 }
 
-static void find_tenants(const char *user, int *n_lists, struct shk_arena *arena)
+static void find_tenants(const char *user, void *n_lists, struct shk_arena *arena)
 {
 	struct shk_answer *answer = SHK_NEW(arena, struct shk_answer);
 
