@@ -45,9 +45,12 @@ class Baseline:
     counts: dict[str, dict[int, int]]
 
     def reaches(self, mutant: Mutant) -> bool:
-        """gcov leaves out some lines of a long statement. They count as the line before them."""
+        """gcov leaves out some lines of a long statement. They count as the line before them.
+
+        A table above the first function may matter to every test that enters the file."""
         counts = self.counts.get(mutant.file, {})
-        return counts.get(max((line for line in counts if line <= mutant.line), default=0), 0) > 0
+        before = [line for line in counts if line <= mutant.line]
+        return counts[max(before)] > 0 if before else any(counts.values())
 
     def n_lines(self, file: str) -> int:
         return sum(count > 0 for count in self.counts[file].values())
@@ -116,7 +119,7 @@ def parse_arguments() -> argparse.Namespace:
         help=f"FILE, FILE:LINE, FILE:FIRST-LAST or an area. Each gets an equal share. Default: {' '.join(AREAS)}")
     add("--seed", type=int, default=1, help="selects the mutants. Default: 1")
     add("--count", type=int, default=40, help="the number of mutants. Default: 40")
-    add("--after", type=int, default=0, metavar="N", help="leave out the seed's first N mutants, which an earlier run has tried")
+    add("--after", type=int, default=0, metavar="N", help="leave out the seed's first N mutants, which a run on the same files has tried")
     add("--tests", default="", metavar="REGEX", help="use only the tests whose names match, such as unit/core/")
     add("--api", action="append", default=API.split(), metavar="NAME", help="also use test/api/test_NAME.py")
     add("--seconds", type=float, default=120, help="the time for one mutant's tests. Default: 120")

@@ -45,6 +45,9 @@ class Workspace:
         """Writes only what differs, so that an earlier build stays valid."""
         names = subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
                                         cwd=checkout, text=True).split("\0")
+        for copy in [*self.root.rglob("*")]:
+            if self.build not in copy.parents and copy.is_file() and not (checkout / copy.relative_to(self.root)).exists():
+                copy.unlink()
         for name in filter(lambda name: (checkout / name).is_file(), names):
             content, copy = (checkout / name).read_bytes(), self.root / name
             if not copy.exists() or copy.read_bytes() != content:
