@@ -76,9 +76,24 @@ func (f *Fleet) see(ctx context.Context, pod *kube.Pod, gone bool) {
 		delete(f.runs, pod.Metadata.UID)
 	case pod.Metadata.DeletionTimestamp != nil && graceful(pod):
 		r.stopTime.Store(int64(max(duration(pod, StopTime), duration(pod, KillTime))))
-		r.isKilled.Store(duration(pod, KillTime) > 0)
+		r.isKilled.Store(duration(pod, KillTime) > 0 && !r.complete.hasHappened())
 		r.deletion.happen()
 	}
+}
+
+// Complete lets all these pods succeed now. It does nothing, and returns false, if one of them is being deleted or is gone.
+func (f *Fleet) Complete(pods []*kube.Pod) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, pod := range pods {
+		if r := f.runs[pod.ID()]; r == nil || r.deletion.hasHappened() {
+			return false
+		}
+	}
+	for _, pod := range pods {
+		f.runs[pod.ID()].complete.happen()
+	}
+	return true
 }
 
 // graceful says that the API server leaves the pod's end to its kubelet. Without a grace period it takes

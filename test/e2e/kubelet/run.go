@@ -18,6 +18,7 @@ type run struct {
 	pod      *kube.Pod
 	deletion signal       // somebody asked for the pod's deletion
 	gone     signal       // the pod is out of the API
+	complete signal       // its containers have done their work
 	stopTime atomic.Int64 // a time.Duration, from the pod as it was when it was deleted
 	isKilled atomic.Bool
 	stopsAt  time.Time // when a deletion that is under way ends the containers
@@ -31,9 +32,19 @@ type signal struct {
 
 func (s *signal) happen() { s.once.Do(func() { close(s.ch) }) }
 
+func (s *signal) hasHappened() bool {
+	select {
+	case <-s.ch:
+		return true
+	default:
+		return false
+	}
+}
+
 func newRun(f *Fleet, m *machine, pod *kube.Pod) *run {
 	return &run{fleet: f, machine: m, pod: pod,
-		deletion: signal{ch: make(chan struct{})}, gone: signal{ch: make(chan struct{})}}
+		deletion: signal{ch: make(chan struct{})}, gone: signal{ch: make(chan struct{})},
+		complete: signal{ch: make(chan struct{})}}
 }
 
 const (
@@ -87,6 +98,8 @@ func (r *run) work(ctx context.Context) bool {
 	}
 	select {
 	case <-done:
+		return true
+	case <-r.complete.ch:
 		return true
 	case <-r.deletion.ch:
 	case <-r.gone.ch:
