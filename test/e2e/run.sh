@@ -10,8 +10,13 @@ usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
   SHIKIRI_E2E_KUBERNETES   release to run with (1.36.3); --full adds 1.34.4, 1.37.2 and 1.38.0-rc.0
   SHIKIRI_E2E_CHURN        duration of the churn test (30s)
   SHIKIRI_E2E_PODS         backlog of the benchmarks TestAThousandPods (1000), TestDeepQueueDelay (2000) and TestDeepQueueOrder (10000)
-  SHIKIRI_E2E_ROUNDS       rounds of TestAThousandPods (9), TestSinglePodsBesideGroups (6) and TestDeepQueueDelay (at most 8)
+  SHIKIRI_E2E_ROUNDS       rounds of TestAThousandPods (9), TestSinglePodsBesideGroups (6), TestDeepQueueDelay (at most 8) and TestAgainstQuotasAndKueue (3)
   SHIKIRI_E2E_ROWS         regular expression that selects a benchmark's rows by name (all)
+  SHIKIRI_E2E_SEED         seed of the workload of TestAgainstQuotasAndKueue (1)
+  SHIKIRI_E2E_DELAY        how long its jobs hold their GPUs before and after their work (0s)
+  SHIKIRI_E2E_TRACE        absolute path of a trace's directory, which that benchmark replays instead
+  SHIKIRI_E2E_TENANTS      absolute path of that trace's tenants (its tenants.csv)
+  SHIKIRI_E2E_DAY          day of that trace (0)
   SHIKIRI_E2E_BASELINE     absolute path of another build folder, for the row "baseline"
   SHIKIRI_E2E_PREVIOUS     checkout of the previous release, built in its folder build, for the upgrade test
   SHIKIRI_TEST_FULL        1 also runs the long tests, and builds Kueue and four operators for them
@@ -30,6 +35,7 @@ RELEASE="${SHIKIRI_E2E_KUBERNETES:-$PINNED}"
 OUT="$TOP/build-e2e/$RELEASE"
 TIMEOUT=70m
 [[ ${SHIKIRI_TEST_FULL:-} != 1 ]] || TIMEOUT=140m
+[[ $* != *TestAgainstQuotasAndKueue* ]] || TIMEOUT=0 # each of its replays has a limit
 
 export GOTOOLCHAIN=local GOFLAGS="-buildvcs=false -trimpath"
 export SHIKIRI_SOURCE="$TOP"
@@ -117,7 +123,7 @@ rm -rf "$SHIKIRI_E2E_FOLDER"
 mkdir -p "$SHIKIRI_E2E_FOLDER"
 echo "building the control plane of Kubernetes $RELEASE; the first time takes about ten minutes"
 (build_control_plane)
-[[ ${SHIKIRI_TEST_FULL:-} != 1 ]] || build_kueue
+[[ ${SHIKIRI_TEST_FULL:-} != 1 && $* != *TestAgainstQuotasAndKueue* ]] || build_kueue
 [[ ${SHIKIRI_TEST_FULL:-} != 1 ]] || build_operators
 
 cd "$TOP/test/e2e"

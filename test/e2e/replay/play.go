@@ -21,6 +21,8 @@ type Player struct {
 	Declare func(pod *kube.Pod, job *Record)
 	// IsCapped holds a job until all its pods fit in the tenant's guarantee.
 	IsCapped bool
+	// Delay is how long a job holds its GPUs in vain, both before and after its work. It imitates a slower controller.
+	Delay time.Duration
 }
 
 // Record is what became of a job. Its times count from the start of the replay.
@@ -54,6 +56,9 @@ func (r *Record) lastRun() *Run { return &r.Runs[len(r.Runs)-1] }
 
 // closeRun keeps the work of the current run, if there is one, up to its last checkpoint.
 func (r *Record) closeRun(now time.Duration) {
+	if r.isRunning && now < r.lastRun().Start {
+		r.Runs, r.isRunning = r.Runs[:len(r.Runs)-1], false
+	}
 	if r.isRunning {
 		ran := min(now-r.lastRun().Start, r.left())
 		r.lastRun().Length, r.lastRun().Kept = ran, ran.Truncate(checkpoint)
@@ -153,7 +158,7 @@ func (s *session) submitJobs() {
 // finishJobs ends the jobs whose work is done, unless an eviction has just reached their kubelet.
 func (s *session) finishJobs() {
 	s.active = slices.DeleteFunc(s.active, func(job *Record) bool {
-		if job.isRunning && s.now() >= job.lastRun().Start+job.left() && s.Bed.Fleet.Complete(job.pods) {
+		if job.isRunning && s.now() >= job.lastRun().Start+job.left()+s.Delay && s.Bed.Fleet.Complete(job.pods) {
 			left := job.left()
 			job.lastRun().Length, job.lastRun().Kept, job.IsFinished = left, left, true
 		}
@@ -195,7 +200,7 @@ func (s *session) advance(job *Record) {
 		job.pods, job.isEvicted = nil, false
 	case !job.isEvicted && !job.isRunning && count(isRunning) == job.Pods():
 		job.isRunning = true
-		job.Runs = append(job.Runs, Run{Start: s.now()})
+		job.Runs = append(job.Runs, Run{Start: s.now() + s.Delay})
 	}
 }
 

@@ -28,12 +28,13 @@ func jsonOf(t *testing.T, value any) string {
 }
 
 // startKueue installs Kueue's CRDs and webhooks, and runs its controller on loopback with these additional settings.
-func startKueue(b *bed.Bed, settings object) {
+// moreWebhooks names those of the integrations that the settings turn on.
+func startKueue(b *bed.Bed, settings object, moreWebhooks ...string) {
 	ports, err := proc.FreePorts(1)
 	b.Must(err)
 	port, err := strconv.Atoi(ports[0])
 	b.Must(err)
-	installKueue(b, port)
+	installKueue(b, port, moreWebhooks)
 	kubeconfig, configFile := filepath.Join(b.Folder, "kueue.kubeconfig"), filepath.Join(b.Folder, "kueue.yaml")
 	config := object{"apiVersion": "config.kueue.x-k8s.io/v1beta2", "kind": "Configuration", "namespace": kueueNamespace,
 		"webhook": object{"host": "127.0.0.1", "port": port, "certDir": b.Folder},
@@ -50,7 +51,7 @@ func startKueue(b *bed.Bed, settings object) {
 	mountKueueCertificate(b)
 }
 
-func installKueue(b *bed.Bed, webhookPort int) {
+func installKueue(b *bed.Bed, webhookPort int, moreWebhooks []string) {
 	b.MakeNamespace(kueueNamespace)
 	b.Must(b.Admin.Create(kueueObjects+"/secrets", object{"metadata": object{"name": kueueSecret}}, nil))
 	b.Must(b.Admin.Create(kueueObjects+"/services", object{"metadata": object{"name": kueueService},
@@ -65,8 +66,8 @@ func installKueue(b *bed.Bed, webhookPort int) {
 		b.Must(b.Admin.Create(kueuePath(crd), crd, nil))
 	}
 	// The other webhooks are for integrations that are off.
-	used := []string{"mjob.kb.io", "vjob.kb.io", "mworkload.kb.io", "vworkload.kb.io", "mclusterqueue.kb.io",
-		"vclusterqueue.kb.io", "mresourceflavor.kb.io", "vresourceflavor.kb.io"}
+	used := append([]string{"mjob.kb.io", "vjob.kb.io", "mworkload.kb.io", "vworkload.kb.io", "mclusterqueue.kb.io",
+		"vclusterqueue.kb.io", "mresourceflavor.kb.io", "vresourceflavor.kb.io"}, moreWebhooks...)
 	for _, configuration := range kueueManifests(b, "webhook/manifests.yaml") {
 		webhooks := slices.DeleteFunc(configuration["webhooks"].([]any), func(webhook any) bool {
 			return !slices.Contains(used, webhook.(object)["name"].(string))
