@@ -19,6 +19,8 @@ type Player struct {
 	Bed *bed.Bed
 	// Declare adds to a pod what the set-up needs to know of its job.
 	Declare func(pod *kube.Pod, job *Record)
+	// Remind, if set, is called after every ten seconds that a job's pods have waited.
+	Remind func(job *Record)
 	// IsCapped holds a job until all its pods fit in the tenant's guarantee.
 	IsCapped bool
 	// Delay is how long a job holds its GPUs in vain, both before and after its work. It imitates a slower controller.
@@ -37,6 +39,7 @@ type Record struct {
 	IsFinished   bool
 
 	pods      []*kube.Pod // of this attempt, as last seen; nil between attempts
+	remindAt  time.Duration
 	isRunning bool
 	isEvicted bool // the pods of this attempt are being deleted
 }
@@ -72,7 +75,10 @@ type session struct {
 	active []*Record // jobs that have arrived and not finished, oldest first
 }
 
-const tick = 10 * time.Millisecond
+const (
+	tick        = 10 * time.Millisecond
+	remindAfter = 10 * time.Second
+)
 
 // Play returns when all jobs have finished, or after limit. The name must differ from that of earlier calls.
 func (p Player) Play(name string, w Workload, limit time.Duration) (result Result) {
@@ -138,8 +144,12 @@ func (s *session) arrive(name string, job Job, clusterGPUs int) *Record {
 func (s *session) submitJobs() {
 	for _, job := range s.active {
 		if job.pods == nil && (!s.IsCapped || s.gpusOf(job.Tenant, true)+job.GPUs <= job.Tenant.Guaranteed) {
-			job.pods = []*kube.Pod{}
+			job.pods, job.remindAt = []*kube.Pod{}, s.now()+remindAfter
 			job.Attempt++
+		}
+		if s.Remind != nil && job.pods != nil && !job.isRunning && !job.isEvicted && s.now() >= job.remindAt {
+			job.remindAt += remindAfter
+			s.Remind(job)
 		}
 		for job.pods != nil && len(job.pods) < job.Pods() && !job.isEvicted {
 			pod := bed.NewPod(job.Tenant.Name, fmt.Sprint(job.Name, "-", job.Attempt, "-", len(job.pods)), gpu.Card,

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"shikiri.dev/e2e/bed"
 	"shikiri.dev/e2e/gpu"
@@ -83,8 +84,13 @@ func withKueue(t *testing.T, w replay.Workload) replay.Player {
 		b.Clear()
 	})
 	scheduleWithoutExtender(b)
+	// Kueue can stop trying a Workload that was updated several times within a moment. Any later change queues it again.
+	touch := func(job *replay.Record) {
+		b.Must(b.Admin.Merge(kueueAPI+"/namespaces/"+job.Tenant.Name+"/workloads/"+job.Name,
+			object{"metadata": object{"annotations": object{"e2e.shikiri.dev/touched": time.Now().String()}}}))
+	}
 	// Even a single pod is a group, so that an evicted job keeps its Workload and its place in the queue.
-	return replay.Player{Bed: b, Declare: func(pod *kube.Pod, job *replay.Record) {
+	return replay.Player{Bed: b, Remind: touch, Declare: func(pod *kube.Pod, job *replay.Record) {
 		pod.Metadata.Labels["kueue.x-k8s.io/queue-name"] = "jobs"
 		pod.Metadata.Labels["kueue.x-k8s.io/pod-group-name"] = job.Name
 		pod.Metadata.Annotations["kueue.x-k8s.io/pod-group-total-count"] = strconv.Itoa(job.Pods())
