@@ -10,6 +10,7 @@ type Result struct {
 	Jobs []*Record
 	GPUs int
 	End  time.Duration
+	Lag  time.Duration // the longest time for which the player did not follow the pods
 }
 
 // Measure is one row of a report.
@@ -85,6 +86,7 @@ func (r Result) Measures() []Measure {
 		{"Lost work, %", 100 * lost / work},
 		{"Jobs that never started", neverStarted},
 		{"Jobs that started but did not finish", unfinished},
+		{"Longest lag of the player, s", r.Lag.Seconds()},
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"shikiri.dev/e2e/bed"
@@ -19,8 +20,8 @@ type Player struct {
 	Bed *bed.Bed
 	// Declare adds to a pod what the set-up needs to know of its job.
 	Declare func(pod *kube.Pod, job *Record)
-	// Remind, if set, is called after every ten seconds that a job's pods have waited.
-	Remind func(job *Record)
+	// Remind, if set, is called in the background after every ten seconds that a job's pods have waited.
+	Remind func(namespace, job string) error
 	// IsCapped holds a job until all its pods fit in the tenant's guarantee.
 	IsCapped bool
 	// Delay is how long a job holds its GPUs in vain, both before and after its work. It imitates a slower controller.
@@ -71,8 +72,9 @@ func (r *Record) closeRun(now time.Duration) {
 // session is one call of Play.
 type session struct {
 	Player
-	began  time.Time
-	active []*Record // jobs that have arrived and not finished, oldest first
+	began     time.Time
+	reminders sync.WaitGroup
+	active    []*Record // jobs that have arrived and not finished, oldest first
 }
 
 const (
@@ -100,17 +102,20 @@ func (p Player) Play(name string, w Workload, limit time.Duration) (result Resul
 	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
 	s := &session{Player: p, began: time.Now()}
+	defer s.reminders.Wait()
 	for next := 0; (next < len(w.Jobs) || len(s.active) > 0) && s.now() < limit; {
-		select {
-		case pod := <-changes:
+		<-ticker.C
+		from := s.now()
+		for range len(changes) {
+			pod := <-changes
 			s.see(&pod)
-		case <-ticker.C:
-			for ; next < len(w.Jobs) && w.Jobs[next].Arrival <= s.now(); next++ {
-				result.Jobs = append(result.Jobs, s.arrive(fmt.Sprint(name, "-", next), w.Jobs[next], w.GPUs()))
-			}
-			s.finishJobs()
-			s.submitJobs()
 		}
+		s.finishJobs()
+		for ; next < len(w.Jobs) && w.Jobs[next].Arrival <= s.now(); next++ {
+			result.Jobs = append(result.Jobs, s.arrive(fmt.Sprint(name, "-", next), w.Jobs[next], w.GPUs()))
+		}
+		s.submitJobs()
+		result.Lag = max(result.Lag, s.now()-from)
 	}
 	result.GPUs, result.End = w.GPUs(), s.now()
 	for _, job := range s.active {
@@ -148,8 +153,12 @@ func (s *session) submitJobs() {
 			job.Attempt++
 		}
 		if s.Remind != nil && job.pods != nil && !job.isRunning && !job.isEvicted && s.now() >= job.remindAt {
-			job.remindAt += remindAfter
-			s.Remind(job)
+			job.remindAt = s.now() + remindAfter
+			s.reminders.Go(func() {
+				if err := s.Remind(job.Tenant.Name, job.Name); err != nil {
+					s.Bed.T.Error(err)
+				}
+			})
 		}
 		for job.pods != nil && len(job.pods) < job.Pods() && !job.isEvicted {
 			pod := bed.NewPod(job.Tenant.Name, fmt.Sprint(job.Name, "-", job.Attempt, "-", len(job.pods)), gpu.Card,

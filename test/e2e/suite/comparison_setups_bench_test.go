@@ -85,9 +85,9 @@ func withKueue(t *testing.T, w replay.Workload) replay.Player {
 	})
 	scheduleWithoutExtender(b)
 	// Kueue can stop trying a Workload that was updated several times within a moment. Any later change queues it again.
-	touch := func(job *replay.Record) {
-		b.Must(b.Admin.Merge(kueueAPI+"/namespaces/"+job.Tenant.Name+"/workloads/"+job.Name,
-			object{"metadata": object{"annotations": object{"e2e.shikiri.dev/touched": time.Now().String()}}}))
+	touch := func(namespace, job string) error {
+		return b.Admin.Merge(kueueAPI+"/namespaces/"+namespace+"/workloads/"+job,
+			object{"metadata": object{"annotations": object{"e2e.shikiri.dev/touched": time.Now().String()}}})
 	}
 	// Even a single pod is a group, so that an evicted job keeps its Workload and its place in the queue.
 	return replay.Player{Bed: b, Remind: touch, Declare: func(pod *kube.Pod, job *replay.Record) {
