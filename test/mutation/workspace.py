@@ -30,8 +30,9 @@ class Test:
 class Workspace:
     def __init__(self, checkout: Path, root: Path, api_files: list[str]) -> None:
         self.root, self.build = root, root / "build"
-        # Outside Git, a commit in the checkout does not link the programs again.
-        self.env = {**os.environ, "CCACHE_NOHASHDIR": "1", "GIT_CEILING_DIRECTORIES": str(root.parent),
+        # ccache hashes the first three, which test/run.sh sets too. Outside Git, a commit links no program again.
+        self.env = {**os.environ, "CCACHE_NOHASHDIR": "1", "CCACHE_DEPEND": "1", "LC_ALL": "C.UTF-8",
+                    "GIT_CEILING_DIRECTORIES": str(root.parent),
                     "PYTHONDONTWRITEBYTECODE": "1", "SHIKIRI_BUILD": str(self.build)}
         self.copy(checkout)
         if not (self.build / "build.ninja").exists():
