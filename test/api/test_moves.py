@@ -281,6 +281,17 @@ def test_only_the_periods_of_a_pod_warn_of_its_missing_price(make_daemon):
     assert daemon.admin.get(API + "/usage?from=2020-01-01&to=2020-02-01").json()["unpricedModels"] == []
 
 
+def test_a_model_that_becomes_free_has_no_unpriced_hours(make_daemon):
+    def unpriced():
+        return daemon.admin.get(API + "/usage?from=2020-01-01").json()["unpricedGpuHours"]
+
+    daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 8, "n1")], listed(tenant("a")))
+    set_policy(daemon, units={"pricesPerHour": {A100: "1"}})
+    eventually(lambda: unpriced() != "0", "a second has passed")
+    set_policy(daemon, units={"pricesPerHour": {H100: "0"}})
+    assert unpriced() == "0"
+
+
 def test_rounding_is_no_change_of_price(make_daemon, stored):
     units = {"modelFactors": {A100: "0.000007"}, "pricesPerHour": {A100: "2900"}}
     daemon = make_daemon([shapes.time_sliced("n", replicas=29), pod("a", "p", 1, "n", SHARED)], listed(tenant("a")), policy(units=units), stored)

@@ -158,11 +158,32 @@ static void a_pause_spares_one_tenants_borrowers_for_five_minutes(void **state)
 	town_close(&town);
 }
 
+static void same_unit_is_blamed_only_for_a_pod_that_no_guarantee_covers(void **state)
+{
+	static const struct shk_amount card = {GPU, 1, SHK_POOL_CARD};
+	struct shk_alloc alloc = {.tenant = "safe",
+				  .domain = "safe",
+				  .resources = {&card, 1},
+				  .model = "",
+				  .quota_class = SHK_CLASS_GUARANTEED};
+	struct town town;
+	const struct shk_payee payee = {.view = &town.draft.view, .takes_back = true};
+
+	(void)state;
+	open_town(&town);
+	town.policy.protects_same_unit = true;
+	assert_int_equal(shk_toll_hindrances(&payee, &alloc), SHK_HINDRANCE_GUARANTEE);
+	alloc.tenant = "b";
+	assert_int_equal(shk_toll_hindrances(&payee, &alloc), SHK_HINDRANCE_SAME_UNIT);
+	town_close(&town);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(each_rule_has_its_edge),
 	    cmocka_unit_test(a_pause_spares_one_tenants_borrowers_for_five_minutes),
+	    cmocka_unit_test(same_unit_is_blamed_only_for_a_pod_that_no_guarantee_covers),
 	    cmocka_unit_test(only_who_is_cheaper_or_borrows_pays),
 	};
 

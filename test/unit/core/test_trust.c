@@ -142,6 +142,25 @@ static void pods_without_a_tenant_share_with_nobody(void **state)
 	town_close(&town);
 }
 
+static void infrastructure_may_join_a_tenants_shared_pool(void **state)
+{
+	struct town town;
+
+	(void)state;
+	town_open(&town);
+	two_tenants(&town);
+	town_shared(&town, "n", 1, 4);
+	town_settle(&town);
+	town_bind(&town, town_pod(&town, "u1", "a", SHARED, 1), "n");
+	assert_string_equal(town_ask(&town, town_pod(&town, "u2", "gpu-operator", SHARED, 1), "n"),
+			    "");
+	assert_null(shk_trust_blocker(
+	    town.draft.view.nodes[0],
+	    (const struct shk_pool *const[]){town.draft.view.nodes[0]->base->pools}, 1,
+	    &(struct shk_party){.domain = "", .infrastructure = true}));
+	town_close(&town);
+}
+
 static void infrastructure_is_nobody_as_resident_too(void **state)
 {
 	struct town town;
@@ -266,6 +285,7 @@ int main(void)
 	    cmocka_unit_test(a_soft_pool_belongs_to_one_domain),
 	    cmocka_unit_test(a_pool_that_several_domains_hold_admits_nobody),
 	    cmocka_unit_test(pods_without_a_tenant_share_with_nobody),
+	    cmocka_unit_test(infrastructure_may_join_a_tenants_shared_pool),
 	    cmocka_unit_test(infrastructure_is_nobody_as_resident_too),
 	    cmocka_unit_test(the_stricter_side_decides),
 	    cmocka_unit_test(a_foreign_pods_word_counts_only_as_far_as_its_tenant_may_go),

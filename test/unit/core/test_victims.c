@@ -356,6 +356,40 @@ static void a_foreign_soft_pool_is_emptied_whole_or_not_at_all(void **state)
 	town_close(&scene.town);
 }
 
+static void no_part_of_a_foreign_soft_pool_is_evicted_for_cpu(void **state)
+{
+	struct scene scene;
+
+	(void)state;
+	open_scene(&scene);
+	town_shared(&scene.town, "n", 1, 4);
+	town_settle(&scene.town);
+	stand(&scene, "b1", "b", SHARED, 2, 10);
+	stand(&scene, "b2", "b", SHARED, 1, 10);
+	scene.need.cpu_milli = 1;
+	assert_string_equal(clear_for(&scene, urgent_pod(&scene, "a", "other/dev", 1, 2), ""),
+			    NOBODY);
+	assert_string_equal(clear_for(&scene, urgent_pod(&scene, "a", "other/dev", 1, 3), ""),
+			    "b1 b2");
+	town_close(&scene.town);
+}
+
+static void of_two_equal_victims_the_smaller_costs_less(void **state)
+{
+	const struct shk_pod pod = {.uid = "p"};
+	struct shk_alloc allocs[2] = {{.priority = 0}, {.priority = 0}};
+	const struct shk_occupant who[] = {{.pod = &pod, .alloc = &allocs[0]},
+					   {.pod = &pod, .alloc = &allocs[1]}};
+	const struct shk_eviction victims[] = {{.who = &who[0]}, {.who = &who[1]}};
+	const struct shk_evictions small = {.items = &victims[0], .n = 1};
+	const struct shk_evictions large = {.items = &victims[1], .n = 1};
+
+	(void)state;
+	allocs[0].charge.parts[SHK_UNIT_GPU_EQUIVALENTS] = SHK_PARTS;
+	allocs[1].charge.parts[SHK_UNIT_GPU_EQUIVALENTS] = 8 * SHK_PARTS;
+	assert_true(shk_evictions_compare(&small, &large) < 0);
+}
+
 static void a_deleted_pod_does_not_protect_its_shared_pool(void **state)
 {
 	const bool is_gone[] = {false, true};
@@ -515,6 +549,8 @@ int main(void)
 	    cmocka_unit_test(so_many_budgets_of_a_namespace_are_heeded),
 	    cmocka_unit_test(as_much_cpu_and_memory_is_freed_as_is_needed),
 	    cmocka_unit_test(a_foreign_soft_pool_is_emptied_whole_or_not_at_all),
+	    cmocka_unit_test(no_part_of_a_foreign_soft_pool_is_evicted_for_cpu),
+	    cmocka_unit_test(of_two_equal_victims_the_smaller_costs_less),
 	    cmocka_unit_test(a_deleted_pod_does_not_protect_its_shared_pool),
 	    cmocka_unit_test(who_holds_several_foreign_pools_stays),
 	    cmocka_unit_test(what_is_lent_comes_back_inside_the_guarantee_only),
