@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "client.h"
+#include "history.h"
 #include "request.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/wire/cluster.h"
@@ -278,7 +279,7 @@ static enum shk_kube_outcome evict_pod(struct pod *pod, const struct shk_kube_re
 	if (ask->is_dry_run || pod->deleted_ms)
 		return SHK_KUBE_OK;
 	world.evicted_ms[world.n_evictions++ % EVICTIONS_PER_MINUTE] = world.now_ms;
-	check_eviction(pod);
+	(is_busy() ? history_note_reclaim : check_eviction)(pod);
 	pod_delete(pod, "EvictionByEvictionAPI");
 	return SHK_KUBE_OK;
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "daemon.h"
+#include "history.h"
 #include "moves.h"
 #include "rules.h"
 
@@ -48,6 +49,7 @@ static void send_pod(struct pod *pod, const char *type)
 {
 	struct shk_buf *out = api_begin_event(type);
 
+	history_note(pod, strcmp(type, "DELETED") == 0);
 	pod->version = world.version;
 	write_pod(out, pod);
 	api_end_event("pods");
@@ -197,6 +199,8 @@ void pod_bind(struct pod *pod, int node)
 	if (spec->duration_s)
 		pod->due_ms =
 		    world.now_ms + (spec->duration_s + pod->index * spec->skew_s) * SECOND;
+	if (is_busy() && pod->due_ms > world.scene->calm_s * SECOND)
+		pod->due_ms = NEVER;
 	if (spec->deadline_s) /* kubelet stops it */
 		pod->due_ms = earlier(pod->due_ms,
 				      world.now_ms + (spec->deadline_s + spec->grace_s) * SECOND);
@@ -345,6 +349,10 @@ static void change_node(const struct fault_spec *fault, bool begins)
 		return;
 	if (fault->kind == TAINT) {
 		node->taint = begins ? taints[fault->amount] : NULL;
+	} else if (fault->kind == LOSE_DEVICES) {
+		node->lacks_devices = begins;
+	} else if (fault->kind == LOSE_LABELS) {
+		node->lacks_labels = begins;
 	} else if (fault->kind != LOSE_NODE) {
 		node->is_cordoned = begins;
 		node->has_own_cordon = false;
@@ -437,7 +445,8 @@ static void inject(const struct fault_spec *fault, bool begins)
 			   (fault->kind >= FORCE_DELETE && fault->kind <= GRANT);
 	if (fault->kind <= FORCE_DELETE) {
 		delete_pods(fault);
-	} else if (fault->kind <= LOSE_NODE || fault->kind == TAINT) {
+	} else if (fault->kind <= LOSE_NODE || fault->kind == TAINT ||
+		   fault->kind >= LOSE_DEVICES) {
 		change_node(fault, begins);
 	} else if (fault->kind <= GRANT) {
 		change_quota(fault, begins);
@@ -472,6 +481,17 @@ static int fault_due_ms(const struct fault_spec *fault)
 	return begin_ms > world.scene_ms ? begin_ms : end_ms;
 }
 
+static int deletion_ms(int workload)
+{
+	const struct workload_spec *spec = &world.scene->workloads[workload];
+	int at_s = spec->arrival_s + 1 + spec->lifetime_s;
+
+	if (!spec->exists || !spec->lifetime_s || at_s > world.scene->calm_s ||
+	    world.workloads[workload].is_deleted)
+		return NEVER;
+	return at_s * SECOND + (int)(scene_hash(world.scene->seed, -6, workload) % SECOND);
+}
+
 /* --- steps ------------------------------------------------------------------------------------ */
 
 void cluster_begin(void)
@@ -481,9 +501,10 @@ void cluster_begin(void)
 	for (int i = 0; i < MAX_TENANTS; i++)
 		memcpy(world.tenants[i].limits, scene->tenants[i].limits,
 		       sizeof world.tenants[i].limits);
-	for (int i = 0; i < MAX_WORKLOADS; i++) {
+	for (int i = 0; i < world.n_workloads; i++) {
 		const struct workload_spec *spec = &scene->workloads[i];
-		int first_ms = (spec->arrival_s + 1) * SECOND + 50 * i;
+		int first_ms = (spec->arrival_s + 1) * SECOND +
+			       (i < SMALL_WORKLOADS ? 50 * i : 389 * i % SECOND);
 		int gap_ms = scene->compares_dry_runs ? 0
 						      : (int)(scene_hash(scene->seed, -4, i) % 40) +
 							    spec->pause_s * SECOND;
@@ -516,7 +537,9 @@ void cluster_step(void)
 		if (pod_due_ms(pod) <= world.now_ms)
 			advance_pod(pod);
 	}
-	for (int i = 0; i < MAX_WORKLOADS; i++) {
+	for (int i = 0; i < world.n_workloads; i++) {
+		if (deletion_ms(i) <= world.now_ms)
+			delete_pods(&(struct fault_spec){.kind = DELETE_WORKLOAD, .target = i});
 		for (int k = 0; k < world.scene->workloads[i].replicas; k++) {
 			if (world.workloads[i].create_ms[k] != world.now_ms)
 				continue;
@@ -539,7 +562,8 @@ int cluster_next_ms(void)
 	}
 	FOR_PODS(pod)
 		next_ms = earlier(next_ms, pod_due_ms(pod));
-	for (int i = 0; i < MAX_WORKLOADS; i++) {
+	for (int i = 0; i < world.n_workloads; i++) {
+		next_ms = earlier(next_ms, deletion_ms(i));
 		for (int k = 0; k < world.scene->workloads[i].replicas; k++) {
 			if (world.workloads[i].create_ms[k])
 				next_ms = earlier(next_ms, world.workloads[i].create_ms[k]);
@@ -556,7 +580,7 @@ bool cluster_has_more_pods(void)
 		has_more = has_more || fault_due_ms(&world.scene->faults[i]) != NEVER;
 	for (int node = 0; node < world.n_nodes; node++)
 		has_more = has_more || world.nodes[node].evict_ms || world.nodes[node].is_changing;
-	for (int i = 0; i < MAX_WORKLOADS; i++) {
+	for (int i = 0; i < world.n_workloads; i++) {
 		for (int k = 0; k < MAX_REPLICAS; k++)
 			has_more = has_more || world.workloads[i].create_ms[k];
 	}

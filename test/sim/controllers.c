@@ -97,7 +97,7 @@ static void write_job(struct shk_buf *out, int workload)
 
 void list_jobs(struct shk_buf *out)
 {
-	for (int i = 0; i < MAX_WORKLOADS; i++) {
+	for (int i = 0; i < world.n_workloads; i++) {
 		if (!states[i].has_job)
 			continue;
 		write_job(out, i);
@@ -224,7 +224,7 @@ void controllers_note_creation(const struct pod *pod)
 
 void controllers_step(void)
 {
-	for (int i = 0; i < MAX_WORKLOADS; i++) {
+	for (int i = 0; i < world.n_workloads; i++) {
 		if (states[i].has_job)
 			publish_job(i, !world.workloads[i].is_deleted);
 	}

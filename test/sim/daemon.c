@@ -155,6 +155,7 @@ WRAP(struct shk_pending_plan *, shk_pending_plan_new, const struct shk_pending_i
 static void load_config(void)
 {
 	const char *repartition = world.scene->applies_layouts ? "apply" : "report";
+	const char *otherwise = is_busy() ? "report" : "off";
 	char line[256];
 	char *argv[16];
 	char *rest;
@@ -164,7 +165,7 @@ static void load_config(void)
 	(void)snprintf(line, sizeof line,
 		       "shikirid --ledger :memory: --policy policy --auth none --reclaim %s "
 		       "--repartition %s%s",
-		       world.scene->evicts ? "evict" : "off",
+		       world.scene->evicts ? "evict" : otherwise,
 		       world.scene->has_mig_pool ? repartition : "off",
 		       world.scene->has_gate ? " --quota-gate" : "");
 	for (char *word = strtok_r(line, " ", &rest); word; word = strtok_r(NULL, " ", &rest))

@@ -767,7 +767,7 @@ void liveness_step(void)
 	memset(sample.is_served, 0, sizeof sample.is_served);
 	if (daemon_is_up() && world.scene->has_mig_pool)
 		daemon_repartitions(sample.is_served);
-	if (!daemon_is_up() || list_entries(sample.entries) == 0)
+	if (is_busy() || !daemon_is_up() || list_entries(sample.entries) == 0)
 		return;
 	take_sample();
 	for (int i = 0; i < sample.n; i++) {

@@ -337,13 +337,13 @@ static void put_gpu_labels(struct shk_buf *out, int node)
 	    resources[slice]);
 }
 
-static void put_capacity(struct shk_buf *out, const char *key, int node)
+static void put_capacity(struct shk_buf *out, const char *key, int node,
+			 int (*count)(int node, int resource))
 {
 	put(out, "'%s':{'cpu':'%d','memory':'512Gi','pods':'110'", key, NODE_CPUS);
 	for (int resource = 0; resource < RESOURCE_COUNT; resource++) {
 		if (node_capacity(node, resource) && !is_from_dra(resource))
-			put(out, ",'%s':'%d'", resource_name(resource),
-			    node_capacity(node, resource));
+			put(out, ",'%s':'%d'", resource_name(resource), count(node, resource));
 	}
 	put(out, ",'rdma/ib':'%d'},",
 	    world.scene->has_dra_adapters ? 0 : world.scene->nodes[node].rdma);
@@ -360,7 +360,9 @@ void write_node(struct shk_buf *out, int node)
 	    "':'%c','pool':'%s',",
 	    node, node, state->version + 1, node, 'a' + spec->zone,
 	    spec->is_in_pool ? "lab" : "none");
-	put_gpu_labels(out, node);
+	if (!state->lacks_labels)
+		put_gpu_labels(out, node);
+	drop_comma(out);
 	put(out, "}},'spec':{%s'taints':[", state->is_cordoned ? "'unschedulable':true," : "");
 	if (state->is_cordoned)
 		put(out, "{'key':'node.kubernetes.io/unschedulable','effect':'NoSchedule'},");
@@ -371,8 +373,8 @@ void write_node(struct shk_buf *out, int node)
 			 "{'key':'node.kubernetes.io/unreachable','effect':'NoExecute'}");
 	drop_comma(out);
 	put(out, "]},'status':{");
-	put_capacity(out, "capacity", node);
-	put_capacity(out, "allocatable", node);
+	put_capacity(out, "capacity", node, node_capacity);
+	put_capacity(out, "allocatable", node, node_allocatable);
 	put(out, "'conditions':[{'type':'Ready','status':'%s',",
 	    state->lost_ms ? "Unknown" : "True");
 	put_time(out, "lastTransitionTime", later(state->lost_ms, state->ready_ms));
@@ -541,6 +543,11 @@ void write_policy(struct shk_buf *out)
 	const struct scene *scene = world.scene;
 
 	begin_document(out, "Policy", "p", 0);
+	if (is_busy()) { /* the recommended values */
+		put(out, "'reclaim':{'perMinute':%d},'preemption':{'acrossDomains':true}}}",
+		    EVICTIONS_PER_MINUTE);
+		return;
+	}
 	put(out,
 	    "'queue':{'reserveAfter':'%ds','groupTimeout':'%ds','maxReserved':'%s',"
 	    "'backfill':'%ds','gateDepth':%d},",

@@ -16,7 +16,7 @@
 #define LAPSE_MS       (20 * SECOND) /* the longest turn of an opaque pod */
 #define EVICTED_MS     (20 * SECOND) /* without a terminating pod */
 #define OUTWAITED_MS   (900 * SECOND)
-#define N_GUARANTEES   (MAX_TENANTS * MAX_LIMITS)
+#define N_GUARANTEES   (MAX_TENANTS * SMALL_LIMITS)
 
 enum round { SMALL_PODS, WHOLE_NODE, STOPPED_TENANT, ROUND_COUNT };
 
@@ -288,8 +288,8 @@ static bool begin_next(void)
 	int guarantee =
 	    (int)((scene_hash(world.scene->seed, -52, 0) + (uint32_t)state.next++) % N_GUARANTEES);
 
-	state.probe = (struct probe){.tenant = guarantee / MAX_LIMITS,
-				     .limit = guarantee % MAX_LIMITS,
+	state.probe = (struct probe){.tenant = guarantee / SMALL_LIMITS,
+				     .limit = guarantee % SMALL_LIMITS,
 				     .needs_node = round == WHOLE_NODE};
 	state.n_series = 0;
 	if (!is_enabled(round) || state.n_started >= MAX_SMALL_PODS ||

@@ -24,6 +24,11 @@ int node_capacity(int node, int resource)
 	return spec->gpus * (is_vgpu(resource) ? 1 : offers[spec->hardware].per_gpu);
 }
 
+int node_allocatable(int node, int resource)
+{
+	return world.nodes[node].lacks_devices ? 0 : node_capacity(node, resource);
+}
+
 enum model node_model(int node)
 {
 	int hardware = world.scene->nodes[node].hardware;
@@ -219,7 +224,7 @@ static bool is_apart(const struct layout *layout, const struct pod *pod, int nod
 	return needs_peer;
 }
 
-static bool is_selected(int selector, int node)
+bool is_selected(int selector, int node)
 {
 	if (selector == IN_ZONE_A || selector == IN_ZONE_B)
 		return world.scene->nodes[node].zone == selector - IN_ZONE_A;
@@ -263,7 +268,7 @@ static enum obstacle find_fixed_obstacle(const struct pod *pod, int node, int ho
 		return of_volume;
 	if (!(how & VISIBLY) && (unsigned)pod->spec->hidden_nodes & bit(node))
 		return HIDDEN;
-	return pod->amount > node_capacity(node, pod->spec->resource) ? TOO_SMALL : NO_OBSTACLE;
+	return pod->amount > node_allocatable(node, pod->spec->resource) ? TOO_SMALL : NO_OBSTACLE;
 }
 
 /* kube-scheduler keeps no DRA devices for a nominated pod. */

@@ -70,6 +70,8 @@ enum {
 };
 
 int node_capacity(int node, int resource);
+int node_allocatable(int node, int resource);
+bool is_selected(int selector, int node);
 bool is_elastic(int node);              /* shikirid may change its MIG layout */
 bool may_offer(int node, int resource); /* in any layout */
 enum model node_model(int node);

@@ -414,7 +414,7 @@ void check_bind(struct pod *pod, int node)
 	if (is_calm_since(world.now_ms) && !may_fill_guarantee(&layout, pod, node) &&
 	    !world.scene->protects_same_unit)
 		check_kept(pod, node, &layout);
-	if (is_calm_since(world.now_ms) && !has_claim_to_capacity(pod)) {
+	if (!is_busy() && is_calm_since(world.now_ms) && !has_claim_to_capacity(pod)) {
 		layout_now(&layout, true);
 		layout_without(&layout, pod);
 		check_order(pod, node, &layout);

@@ -1,6 +1,8 @@
 /* scene.c - random scenes. Each enables a few features only, so that they meet each other often. */
 #include "scene.h"
 
+#include "busy.h"
+
 #include <stddef.h>
 
 #define PICK(generator, ...)                                                                       \
@@ -610,7 +612,7 @@ void scene_generate(int seed, struct scene *ret_scene)
 	struct generator *g = &generator;
 
 	*ret_scene = (struct scene){.seed = seed};
-	if (scene_make_mixed(ret_scene))
+	if (scene_make_busy(ret_scene) || scene_make_mixed(ret_scene))
 		return;
 	choose_features(g);
 	sharpen_features(g);

@@ -6,6 +6,7 @@
 
 enum use {
 	NUMBER, /* printed unless it is 0, and shrunk to 0 */
+	KEPT,   /* likewise printed, and never shrunk */
 	COUNT,  /* always printed, and shrunk by 1, down to 1 */
 	FIXED,  /* always printed, and never shrunk */
 };
@@ -46,7 +47,7 @@ static const char *const faults[] = {"DELETE_POD", "DELETE_WORKLOAD", "FORCE_DEL
 				     "DRAIN",      "LOSE_NODE",       "EDIT_QUOTA",     "GRANT",
 				     "LATE_PODS",  "LATE_NODES",      "LOSE_RESPONSES", "RESTART",
 				     "SLOW_API",   "RENAME",          "EDIT_DOMAIN",    "TAINT",
-				     "MOVE"};
+				     "MOVE",       "LOSE_DEVICES",    "LOSE_LABELS"};
 
 static const struct field scene_fields[] = {
     FIELD(scene, seed, FIXED, NULL),
@@ -73,6 +74,8 @@ static const struct field scene_fields[] = {
     FIELD(scene, has_dra_shares, NUMBER, NULL),
     FIELD(scene, has_vgpus, NUMBER, NULL),
     FIELD(scene, has_own_class, NUMBER, NULL),
+    FIELD(scene, calm_s, KEPT, NULL),
+    FIELD(scene, end_s, KEPT, NULL),
     {0},
 };
 
@@ -113,6 +116,12 @@ static const struct field limit_fields[] = {
     FIELD(limit_spec, unlent, NUMBER, NULL),
     FIELD(limit_spec, is_capped, NUMBER, NULL),
     FIELD(limit_spec, headroom, NUMBER, NULL),
+    {0},
+};
+
+/* What may be shrunk of a busy scene's limits. */
+static const struct field amount_fields[] = {
+    FIELD(limit_spec, unlent, NUMBER, NULL),
     {0},
 };
 
@@ -159,6 +168,9 @@ static const struct field workload_fields[] = {
     FIELD(workload_spec, replaces_late, NUMBER, NULL),
     FIELD(workload_spec, stops_in_turn, NUMBER, NULL),
     FIELD(workload_spec, rejecting_nodes, NUMBER, NULL),
+    FIELD(workload_spec, lifetime_s, NUMBER, NULL),
+    FIELD(workload_spec, is_spared, KEPT, NULL),
+    FIELD(workload_spec, max_wait_s, KEPT, NULL),
     {0},
 };
 
@@ -253,7 +265,7 @@ static void shrink_fields(struct shrinker *shrinker, void *item, const struct fi
 	for (const struct field *field = fields; field->name; field++) {
 		int *value = (int *)item + field->offset / sizeof(int);
 
-		if (field->use < COUNT)
+		if (field->use == NUMBER)
 			(void)try_value(shrinker, value, 0);
 		else if (field->use == COUNT && !try_value(shrinker, value, 1) && *value > 2)
 			(void)try_value(shrinker, value, *value - 1);
@@ -286,7 +298,8 @@ static void shrink_tenant(struct shrinker *shrinker, int index)
 	else
 		shrink_item(shrinker, tenant, tenant_fields);
 	for (int k = 0; k < MAX_LIMITS && tenant->exists; k++)
-		shrink_item(shrinker, &tenant->limits[k], limit_fields);
+		shrink_item(shrinker, &tenant->limits[k],
+			    shrinker->scene->calm_s ? amount_fields : limit_fields);
 }
 
 void scene_shrink(struct scene *scene, bool (*fails)(const struct scene *scene, void *context),

@@ -71,6 +71,8 @@ static bool is_over(void)
 {
 	bool has_waiting = false;
 
+	if (is_busy())
+		return audit_is_due();
 	FOR_PODS(pod)
 		has_waiting =
 		    has_waiting || (pod->node == NO_NODE && pod->spec->resource != NO_GPU);
@@ -100,10 +102,13 @@ struct verdict world_run(const struct scene *scene)
 	world.n_nodes = 1;
 	for (int node = 0; node < MAX_NODES; node++)
 		world.n_nodes = scene->nodes[node].gpus ? node + 1 : world.n_nodes;
+	for (int i = 0; i < MAX_WORKLOADS; i++)
+		world.n_workloads =
+		    i < SMALL_WORKLOADS || scene->workloads[i].exists ? i + 1 : world.n_workloads;
 	world.now_ms = world.version = 1;
 	cluster_begin();
 	daemon_start();
-	while (!world.verdict.kind[0]) {
+	while (!world.verdict.kind[0] || is_busy()) {
 		bool is_sampled = world.now_ms >= world.sample_ms;
 
 		cluster_step();
@@ -123,5 +128,7 @@ struct verdict world_run(const struct scene *scene)
 		world.now_ms = later(world.now_ms, next_ms());
 	}
 	trace("end");
+	if (is_busy())
+		audit_judge();
 	return world.verdict;
 }

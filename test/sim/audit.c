@@ -1,0 +1,368 @@
+/* audit.c - the five promises about evictions. README.md states them. Nothing here calls shikiri.
+ */
+#include "audit.h"
+
+#include "history.h"
+#include "rules.h"
+
+#define QUIET_MS   (400 * SECOND) /* without an eviction, before a scene is judged */
+#define ENDLESS_MS (600 * SECOND) /* after arrivals stop */
+#define LEAVING_MS (120 * SECOND)
+#define USED_MS    (40 * SECOND)
+#define CHURN_MS   (5 * SECOND)
+#define START_MS   (2 * SECOND) /* from a GPU's release to its next pod */
+#define WATCH_MS   100          /* until shikirid can know of an event */
+
+/* --- a guarantee is safe ---------------------------------------------------------------------- */
+
+/* Whether it started while its tenant's Pending pods needed the rest of the guarantee. */
+static bool has_passed_entry(const struct life *life, int guaranteed)
+{
+	int wanted = life->spec->amount;
+	bool has_waiting = false;
+
+	FOR_LIVES(other)
+	{
+		bool waits = waits_at(other, life->bound_ms) && !share_entry(other, life);
+
+		if (other == life || !share_guarantee(other, life))
+			continue;
+		has_waiting = has_waiting || (waits && other->spec->amount <= guaranteed);
+		wanted += waits || holds_at(other, life->bound_ms) ? other->spec->amount : 0;
+	}
+	return has_waiting && wanted > guaranteed;
+}
+
+/* docs/reference/quota.md has the order, and queue.md the place of a pod that has passed an entry.
+ */
+static bool is_guaranteed(const struct life *life, int at_ms, int guaranteed)
+{
+	bool is_last = has_passed_entry(life, guaranteed);
+	int used = life->spec->amount;
+
+	FOR_LIVES(other)
+	{
+		bool is_older = is_last || other->bound_ms <= life->bound_ms;
+
+		if (other == life || other->spec->tenant != life->spec->tenant)
+			continue;
+		if (is_last && waits_at(other, at_ms) &&
+		    other->created_ms / SECOND <= life->bound_ms / SECOND)
+			return false;
+		if (share_guarantee(other, life) && runs_at(other, at_ms) &&
+		    other->spec->priority + is_older > life->spec->priority)
+			used += other->spec->amount;
+	}
+	return used <= guaranteed;
+}
+
+static bool breaks_guarantee(const struct life *victim)
+{
+	const struct round *round = victim->evicted_in;
+	int guaranteed = round->quotas[victim->spec->tenant].guaranteed[victim->spec->resource];
+
+	return round->pods[0]->spec->tenant != victim->spec->tenant &&
+	       is_guaranteed(victim, round->at_ms - 1, guaranteed) &&
+	       is_guaranteed(victim, round->at_ms - WATCH_MS, guaranteed);
+}
+
+/* --- where a pod could start ------------------------------------------------------------------ */
+
+/* Each node has one resource, and each tenant is a trust domain. */
+struct site {
+	const struct round *round;
+	int used[MAX_NODES][MAX_TENANTS]; /* devices */
+};
+
+static void occupy(struct site *site, const struct life *life, int node, int sign)
+{
+	if (node != NO_NODE)
+		site->used[node][life->spec->tenant] += sign * life->spec->amount;
+}
+
+/* For that tenant, or with -1 for a tenant without pods. */
+static int count_free(const struct site *site, int node, int resource, int tenant)
+{
+	int left = site->round->closed & bit(node) ? 0 : node_capacity(node, resource);
+
+	for (int i = 0; i < MAX_TENANTS; i++) {
+		if (resource == SHARED && i != tenant && site->used[node][i] > 0)
+			return 0;
+		left -= site->used[node][i];
+	}
+	return later(0, left);
+}
+
+static int count_all_free(const struct site *site, int resource, int tenant)
+{
+	int sum = 0;
+
+	for (int node = 0; node < world.n_nodes; node++)
+		sum += count_free(site, node, resource, tenant);
+	return sum;
+}
+
+static int count_used(const struct site *site, int tenant, int resource)
+{
+	int sum = 0;
+
+	for (int node = 0; node < world.n_nodes; node++)
+		sum += node_capacity(node, resource) ? site->used[node][tenant] : 0;
+	return sum;
+}
+
+/* With the new pods on the site. A tenant's own shared pools serve what it keeps first. */
+static bool quota_allows(const struct site *site, int tenant, int resource)
+{
+	const struct quota *quotas = site->round->quotas;
+	int open = count_all_free(site, resource, -1);
+	int parts = 0;
+	int kept = 0;
+
+	for (int i = 0; i < RESOURCE_COUNT; i++)
+		parts += count_used(site, tenant, i) *
+			 device_charge(&(struct limit_spec){.exists = 1}, i, 0);
+	for (int i = 0; i < MAX_TENANTS; i++)
+		kept += later(0, quotas[i].unlent[resource] - count_used(site, i, resource) -
+				     (count_all_free(site, resource, i) - open));
+	return parts <= quotas[tenant].ceiling &&
+	       (kept <= open ||
+		count_used(site, tenant, resource) <= quotas[tenant].unlent[resource]);
+}
+
+/* The round's pods from this one on. */
+static bool fits(struct site *site, int first)
+{
+	const struct life *life = site->round->pods[0];
+	const struct workload_spec *spec = life->spec;
+	bool is_placed = false;
+
+	if (first == site->round->n_pods)
+		return quota_allows(site, spec->tenant, spec->resource);
+	for (int node = 0; node < world.n_nodes && !is_placed; node++) {
+		if (count_free(site, node, spec->resource, spec->tenant) < spec->amount ||
+		    !is_selected(spec->selector, node) || (unsigned)spec->hidden_nodes & bit(node))
+			continue;
+		occupy(site, life, node, +1);
+		is_placed = fits(site, first + 1);
+		occupy(site, life, node, -1);
+	}
+	return is_placed;
+}
+
+/* --- a victim is needed ----------------------------------------------------------------------- */
+
+/* A group counts as one victim, and so does a shared pool that is emptied. */
+static bool are_one_victim(const struct life *a, const struct life *b)
+{
+	const struct round *round = a->evicted_in;
+
+	return round == b->evicted_in &&
+	       (share_entry(a, b) ||
+		(a->spec->resource == SHARED && a->node == b->node && round->n_pods > 0 &&
+		 a->spec->tenant != round->pods[0]->spec->tenant));
+}
+
+static bool is_leaving(const struct life *life, const struct round *round)
+{
+	return (life->evicted_in ? life->evicted_in <= round : life->deleted_ms <= round->at_ms) &&
+	       life->gone_ms - round->at_ms <= LEAVING_MS;
+}
+
+/* The node that the last of these rounds freed for the pod, or NO_NODE. */
+static int find_freed(const struct life *life, const struct round *end)
+{
+	int node = NO_NODE;
+
+	for (const struct round *round = history.rounds; round < end; round++) {
+		for (int i = 0; i < round->n_pods; i++) {
+			if (round->pods[i] == life)
+				node = round->nodes[i] == NO_NODE ? life->node : round->nodes[i];
+		}
+	}
+	return node;
+}
+
+/* By the first two rules of the queue. */
+static int rank(const struct life *life, const struct round *round)
+{
+	int guaranteed = round->quotas[life->spec->tenant].guaranteed[life->spec->resource];
+
+	return 1000 * history_is_entitled(life, round->at_ms, guaranteed) + life->spec->priority;
+}
+
+/* Whether the Pending pod was not behind the round's, and did start on the room of that moment. */
+static bool took_room(const struct life *life, const struct round *round)
+{
+	int free_ms = round->at_ms;
+
+	FOR_LIVES(other)
+	{
+		if (other->evicted_in && other->evicted_in->pods[0] == life)
+			return false;
+		if (is_leaving(other, round) && other->evicted_in != round)
+			free_ms = later(free_ms, other->gone_ms);
+	}
+	return life->bound_ms <= free_ms + START_MS &&
+	       rank(life, round) >= rank(round->pods[0], round);
+}
+
+/* What each tenant would use of each node that has the resource. */
+static void trace_site(const struct site *site)
+{
+	const struct workload_spec *spec = site->round->pods[0]->spec;
+	struct shk_buf line = {0};
+
+	for (int node = 0; node < world.n_nodes; node++) {
+		const int *used = site->used[node];
+
+		if (node_capacity(node, spec->resource))
+			shk_buf_printf(&line, " n%d%s %d+%d+%d+%d", node,
+				       site->round->closed & bit(node) ? " closed" : "", used[0],
+				       used[1], used[2], used[3]);
+	}
+	trace("audit: t%d has room for %d beside%s", spec->tenant, spec->amount, line.data);
+	shk_buf_fini(&line);
+}
+
+static bool could_start_beside(const struct life *victim, bool counts_ahead)
+{
+	const struct round *round = victim->evicted_in;
+	struct site site = {.round = round};
+
+	FOR_LIVES(life)
+	{
+		if (holds_at(life, round->at_ms)) {
+			if (are_one_victim(victim, life) ||
+			    !(life->evicted_in == round || is_leaving(life, round)))
+				occupy(&site, life, life->node, +1);
+		} else if (waits_at(life, round->at_ms) && !share_entry(life, round->pods[0])) {
+			int node = find_freed(life, round);
+
+			occupy(&site, life,
+			       node == NO_NODE && counts_ahead && took_room(life, round)
+				   ? life->node
+				   : node,
+			       +1);
+		}
+	}
+	if (!fits(&site, 0))
+		return false;
+	trace_site(&site);
+	return true;
+}
+
+/* --- all promises ----------------------------------------------------------------------------- */
+
+static bool is_used(const struct round *round)
+{
+	int free_ms = 0;
+
+	FOR_LIVES(life)
+	free_ms = life->evicted_in == round ? later(free_ms, life->gone_ms) : free_ms;
+	for (int i = 0; i < round->n_pods; i++) {
+		if (earlier(round->pods[i]->bound_ms, round->pods[i]->gone_ms) - USED_MS > free_ms)
+			return false;
+	}
+	return true;
+}
+
+static bool is_churn(const struct life *victim)
+{
+	const struct round *round = victim->evicted_in;
+
+	return round->at_ms - victim->bound_ms <= CHURN_MS &&
+	       waits_at(round->pods[0], victim->bound_ms);
+}
+
+static bool holds_for_any(const struct life *victim, bool (*holds)(const struct life *victim))
+{
+	FOR_LIVES(life)
+	{
+		if (are_one_victim(victim, life) && holds(life))
+			return true;
+	}
+	return false;
+}
+
+static enum finding judge(const struct life *victim)
+{
+	const struct round *round = victim->evicted_in;
+
+	if (round->n_pods == 0) /* its pod had been deleted */
+		return NEEDLESS_VICTIM;
+	if (holds_for_any(victim, breaks_guarantee))
+		return GUARANTEED_VICTIM;
+	if (!waits_at(round->pods[0], round->at_ms) || could_start_beside(victim, true))
+		return NEEDLESS_VICTIM;
+	if (!is_used(round))
+		return UNUSED_VICTIM;
+	if (holds_for_any(victim, is_churn))
+		return CHURN;
+	return could_start_beside(victim, false) ? CONTESTED : SOUND;
+}
+
+static int last_eviction_ms(void)
+{
+	int last_ms = 0;
+
+	FOR_LIVES(life)
+	last_ms = life->evicted_in ? later(last_ms, life->deleted_ms) : last_ms;
+	return last_ms;
+}
+
+static bool is_endless(void)
+{
+	return last_eviction_ms() > world.scene->calm_s * SECOND + ENDLESS_MS;
+}
+
+bool audit_is_due(void)
+{
+	return is_endless() || world.now_ms > later(last_eviction_ms() + QUIET_MS,
+						    later(world.scene->end_s * SECOND,
+							  world.scene->calm_s * SECOND + QUIET_MS));
+}
+
+static void count(const struct life *victim, enum finding finding)
+{
+	static const char *const kinds[FINDING_COUNT] = {"endless-evictions",
+							 "guaranteed-victim",
+							 "needless-victim",
+							 "unused-victim",
+							 "churn",
+							 "contested",
+							 "sound"};
+	const struct round *round = victim->evicted_in;
+	const char *how = round->is_preemption ? "preempts" : "reclaims";
+	const char *name = round->n_pods > 0 ? round->pods[0]->name : "no pod";
+
+	world.verdict.audit.counts[finding]++;
+	trace("audit %s: at %.3f, %s %s %s", kinds[finding], round->at_ms / 1000.0, name, how,
+	      victim->name);
+	if (finding < (settings.is_strict ? CONTESTED : NEEDLESS_VICTIM))
+		violate(kinds[finding], NULL, "loses %s at %d s, which %s %s", victim->name,
+			round->at_ms / SECOND, name, how);
+}
+
+/* A loop counts only until the scene's end, or it would outweigh all other evictions. */
+void audit_judge(void)
+{
+	bool loops = is_endless();
+
+	if (loops)
+		violate("endless-evictions", NULL, "still evicts pods");
+	FOR_LIVES(life)
+	{
+		const struct life *first = history.lives;
+
+		if (!life->evicted_in || (loops && life->deleted_ms > world.scene->end_s * SECOND))
+			continue;
+		while (!are_one_victim(life, first))
+			first++;
+		if (first == life)
+			count(life, loops && life->deleted_ms > world.scene->calm_s * SECOND
+					? ENDLESS
+					: judge(life));
+	}
+	audit_measure();
+}
