@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "shikiri/base/str.h"
+
 #include "shikiri/base/hours.h"
 
 const char *shk_pod_workload(const struct shk_pod *pod, struct shk_arena *arena)
@@ -61,4 +63,10 @@ struct shk_ended_pod shk_ended_pod_of(const struct shk_alloc *alloc, enum shk_en
 int64_t shk_ended_pod_birth_s(const struct shk_ended_pod *pod)
 {
 	return pod->created_s > 0 ? pod->created_s : pod->bound_s;
+}
+
+bool shk_pod_stays_with_node(const struct shk_pod *pod)
+{
+	return shk_str_equals(pod->owner.kind, "DaemonSet") ||
+	       shk_str_equals(pod->owner.kind, "Node");
 }

@@ -10,6 +10,7 @@
 #include "shikiri/core/peers.h"
 #include "shikiri/core/pod_group.h"
 #include "shikiri/core/running_groups.h"
+#include "shikiri/core/workload.h"
 
 #define MOST_MISSES  64  /* nodes that were emptied in vain, in one search */
 #define LEAST_LIFE_S 600 /* that a running pod is assumed to have left */
@@ -64,7 +65,7 @@ static enum outlook own_outlook(const struct planning *p, const struct shk_pod *
 {
 	const char *kind = pod->owner.kind;
 
-	if (pod->deleting || shk_str_equals(kind, "DaemonSet") || shk_str_equals(kind, "Node"))
+	if (pod->deleting || shk_pod_stays_with_node(pod))
 		return OUTLOOK_STAYS;
 	if (shk_pod_ends_soon(p, pod))
 		return OUTLOOK_ENDS_SOON;

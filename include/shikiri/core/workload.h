@@ -37,4 +37,7 @@ struct shk_ended_pod shk_ended_pod_of(const struct shk_alloc *alloc, enum shk_en
 /* When the pod was created; for a pod of an earlier release, when it was bound. */
 int64_t shk_ended_pod_birth_s(const struct shk_ended_pod *pod);
 
+/* A DaemonSet's pod, or a static pod. */
+bool shk_pod_stays_with_node(const struct shk_pod *pod);
+
 #endif
