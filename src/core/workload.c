@@ -2,9 +2,8 @@
 
 #include <string.h>
 
-#include "shikiri/base/str.h"
-
 #include "shikiri/base/hours.h"
+#include "shikiri/base/str.h"
 
 const char *shk_pod_workload(const struct shk_pod *pod, struct shk_arena *arena)
 {
