@@ -1,5 +1,7 @@
 #include "shikiri/mirror/forecast.h"
 
+#include "shikiri/core/leaving.h"
+
 void shk_edition_forecast(const struct shk_edition *edition, int64_t now_s,
 			  const struct shk_map *victims, struct shk_draft *draft,
 			  struct shk_arena *arena)
@@ -22,5 +24,23 @@ void shk_edition_forecast(const struct shk_edition *edition, int64_t now_s,
 
 		if (alloc && shk_edition_leaves_at_s(edition, uid, now_s) > 0)
 			shk_draft_release(draft, alloc);
+	}
+}
+
+void shk_edition_release_leaving(const struct shk_edition *edition, int64_t now_s,
+				 struct shk_draft *draft)
+{
+	for (size_t i = 0; i < draft->view.n_nodes; i++) {
+		const struct shk_node *node = draft->view.nodes[i];
+
+		for (size_t k = 0; k < node->n_residents; k++) {
+			const struct shk_alloc *alloc = node->residents[k].alloc;
+			int64_t gone_s = shk_alloc_is_deleted(alloc)
+					     ? shk_edition_leaves_at_s(edition, alloc->uid, now_s)
+					     : 0;
+
+			if (gone_s > 0 && gone_s - now_s <= SHK_AWAITED_S)
+				shk_draft_release(draft, alloc);
+		}
 	}
 }

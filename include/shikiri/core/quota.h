@@ -36,6 +36,7 @@ struct shk_asker {
 	const char *uid; /* the pod whose own hold isn't counted; NULL: all are */
 	const struct shk_tenant *subtenant; /* NULL: only the tenant's limits */
 	struct shk_party party;             /* only for shk_quota_displacement */
+	bool precedes_nominations;          /* as in struct shk_question */
 };
 
 struct shk_limits {

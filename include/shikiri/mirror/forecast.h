@@ -11,4 +11,8 @@ void shk_edition_forecast(const struct shk_edition *edition, int64_t now_s,
 			  const struct shk_map *victims, struct shk_draft *draft,
 			  struct shk_arena *arena);
 
+/* Releases only the allocations of the pods that will be gone within SHK_AWAITED_S. */
+void shk_edition_release_leaving(const struct shk_edition *edition, int64_t now_s,
+				 struct shk_draft *draft);
+
 #endif

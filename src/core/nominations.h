@@ -1,0 +1,21 @@
+/* nominations.h - what the nominated pods take from another pod's quota and from the free GPUs. */
+#ifndef SHIKIRI_CORE_NOMINATIONS_H
+#define SHIKIRI_CORE_NOMINATIONS_H
+
+#include "shikiri/core/quota.h"
+
+/* Two nominations never wait for each other. Those of reclaim go by age, and others by priority, as
+ * kube-scheduler has it. It knows only its own, so those win a tie. */
+bool shk_nomination_precedes(const struct shk_hold *hold, const struct shk_hold *own);
+
+/* Adds up the holds that the asker must respect. An eviction in progress counts once: a device
+ * belongs to the leaving pod or to its successor. The sums never fall below the view's, which is
+ * all that bind sees. */
+void shk_holds_book(const struct shk_view *view, const struct shk_moment *moment,
+		    const struct shk_asker *asker, struct shk_books *books,
+		    struct shk_arena *arena);
+
+/* As far as quota is concerned. */
+struct shk_alloc shk_hold_alloc(const struct shk_hold *hold);
+
+#endif
