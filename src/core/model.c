@@ -143,3 +143,10 @@ int64_t shk_alloc_charged_until_s(const struct shk_alloc *alloc, int64_t at_s)
 {
 	return alloc->closed_s > 0 ? alloc->closed_s : at_s;
 }
+
+bool shk_costs_are_equal(const struct shk_alloc *a, const struct shk_alloc *b)
+{
+	return strcmp(a->model, b->model) == 0 &&
+	       strcmp(a->node_pool ? a->node_pool : "", b->node_pool ? b->node_pool : "") == 0 &&
+	       memcmp(a->charge.parts, b->charge.parts, sizeof a->charge.parts) == 0;
+}

@@ -1,0 +1,120 @@
+#include "own_pods.h"
+
+#include <string.h>
+
+#include "nominations.h"
+#include "shikiri/core/classes.h"
+#include "shikiri/core/leaving.h"
+
+/* A controller replaces an evicted pod within this time. A Job backs off for up to six minutes. */
+#define REPLACED_S INT64_C(600)
+
+struct allocs {
+	const struct shk_alloc **items;
+	size_t n;
+	size_t cap;
+	struct shk_arena arena;
+};
+
+static void add(struct allocs *list, const struct shk_alloc *alloc)
+{
+	list->items =
+	    shk_arena_grow(&list->arena, list->items, list->n, &list->cap, sizeof(void *));
+	list->items[list->n++] = alloc;
+}
+
+static void add_arrival(struct allocs *list, struct shk_alloc alloc, int64_t now_s)
+{
+	alloc.since_s = INT64_MAX;
+	alloc.started_s = now_s;
+	add(list, memcpy(SHK_NEW(&list->arena, struct shk_alloc), &alloc, sizeof alloc));
+}
+
+/* Once the tenant's other nominated pods run, and `also` unless it is NULL. */
+static const struct shk_map *find_borrowers(const struct shk_case *c, const struct shk_alloc *also)
+{
+	const char *tenant = c->identity->tenant_name;
+	struct shk_map *found = SHK_NEW(c->arena, struct shk_map);
+	const enum shk_quota_class *classes;
+	struct allocs list = {0};
+
+	for (size_t i = 0; i < c->view->n_nodes; i++) {
+		for (size_t k = 0; k < c->view->nodes[i]->n_residents; k++) {
+			if (strcmp(c->view->nodes[i]->residents[k].alloc->tenant, tenant) == 0)
+				add(&list, c->view->nodes[i]->residents[k].alloc);
+		}
+	}
+	for (size_t i = 0; i < c->moment->n_holds; i++) {
+		const struct shk_hold *hold = &c->moment->holds[i];
+
+		if (hold->is_claim && strcmp(hold->tenant, tenant) == 0 &&
+		    !shk_str_equals(hold->uid, c->claim->pod->uid))
+			add_arrival(&list, shk_hold_alloc(hold), c->moment->now_s);
+	}
+	if (also)
+		add_arrival(&list, *also, c->moment->now_s);
+	classes = shk_classes_find(c->view, c->identity->tenant, c->moment->now_s, list.items,
+				   list.n, &list.arena);
+	shk_map_init(found, c->arena, 0);
+	for (size_t i = 0; i < list.n; i++) {
+		if (classes[i] == SHK_CLASS_BORROWED)
+			(void)shk_map_add(found, list.items[i]->uid, 0);
+	}
+	shk_arena_fini(&list.arena);
+	return found;
+}
+
+static bool is_guaranteed(const struct shk_case *c, const struct shk_alloc *alloc)
+{
+	return alloc->quota_class == SHK_CLASS_GUARANTEED && !shk_alloc_is_deleted(alloc) &&
+	       shk_str_equals(alloc->tenant, c->identity->tenant_name) &&
+	       shk_quota_covers(c->identity->tenant, alloc);
+}
+
+/* What the Pending pod would be charged in that pod's place. */
+static bool find_cost(const struct shk_case *c, const struct shk_alloc *alloc,
+		      struct shk_alloc *cost)
+{
+	const struct shk_node *node = shk_view_node(c->view, alloc->node);
+
+	if (!node || !c->claim->managed || !shk_estimate_cost(c->claim, node, c->arena, cost))
+		return false;
+	cost->uid = "";
+	cost->tenant = alloc->tenant;
+	cost->node = alloc->node;
+	cost->priority = c->claim->priority;
+	return true;
+}
+
+bool shk_own_pod_stays_guaranteed(struct shk_own_pods *own, const struct shk_alloc *alloc)
+{
+	struct shk_alloc cost;
+
+	if (!is_guaranteed(own->c, alloc))
+		return false;
+	if (!find_cost(own->c, alloc, &cost))
+		return true;
+	if (!own->displaced || !shk_costs_are_equal(&cost, &own->cost)) {
+		own->cost = cost;
+		own->displaced = find_borrowers(own->c, &cost);
+	}
+	return !shk_map_find(own->displaced, alloc->uid, NULL);
+}
+
+/* The circle: the guaranteed pod's replacement reclaims from a borrower, whose replacement preempts
+ * the Pending pod, whose replacement evicts the first again. An older pod is in no such circle. */
+bool shk_own_pod_closes_circle(struct shk_own_pods *own, const struct shk_alloc *alloc)
+{
+	const struct shk_case *c = own->c;
+	int64_t created_s =
+	    c->claim->pod->created_s > 0 ? c->claim->pod->created_s : c->moment->now_s;
+	struct shk_alloc cost;
+
+	if (alloc->started_s < created_s - REPLACED_S || !is_guaranteed(c, alloc) ||
+	    !find_cost(c, alloc, &cost) || !shk_quota_covers(c->identity->tenant, &cost) ||
+	    shk_quota_class(&c->limits, &cost) != SHK_CLASS_BORROWED)
+		return false;
+	if (!own->borrowers)
+		own->borrowers = find_borrowers(c, NULL);
+	return !shk_map_find(own->borrowers, alloc->uid, NULL);
+}
