@@ -1,6 +1,7 @@
 #include "nominator.h"
 
 #include "shikiri/base/str.h"
+#include "shikiri/core/fit.h"
 
 #define PERIOD_MS   INT64_C(1000)
 #define DEADLINE_MS INT64_C(2000)
@@ -55,6 +56,26 @@ void shk_nominator_send(struct shk_nominator *nominator, struct shk_feed *feed,
 					  member->pod, now_ms);
 		}
 	}
+}
+
+/* A nomination for a full node hinders nobody. */
+bool shk_nominator_wake(struct shk_nominator *nominator, struct shk_feed *feed,
+			const struct shk_pending_plan *plan, const struct shk_member *member,
+			int64_t now_ms)
+{
+	const struct shk_view *view = &plan->edition->view;
+	size_t at = 0;
+
+	if (view->n_nodes == 0 || member->pod->turn_node || !shk_feed_may_nominate(feed, now_ms))
+		return false;
+	while (at + 1 < view->n_nodes &&
+	       shk_node_has_free(view->nodes[at], &member->claim->resources))
+		at++;
+	send_once(&nominator->nominations, feed,
+		  (struct shk_kube_request){.verb = SHK_KUBE_NOMINATE,
+					    .node = view->nodes[at]->base->facts->name},
+		  member->pod, now_ms);
+	return true;
 }
 
 bool shk_nominator_is_sending(const struct shk_nominator *nominator, const struct shk_pod *pod,

@@ -31,4 +31,10 @@ void shk_nominator_send(struct shk_nominator *nominator, struct shk_feed *feed,
 bool shk_nominator_is_sending(const struct shk_nominator *nominator, const struct shk_pod *pod,
 			      int64_t now_ms);
 
+/* kube-scheduler ignores a nudge if only its own filters have rejected the pod. It does retry when
+ * a nomination is withdrawn, which the next plan does. false: the pod cannot be nominated. */
+bool shk_nominator_wake(struct shk_nominator *nominator, struct shk_feed *feed,
+			const struct shk_pending_plan *plan, const struct shk_member *member,
+			int64_t now_ms);
+
 #endif

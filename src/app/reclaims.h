@@ -82,4 +82,8 @@ const struct shk_reclaim_plan *shk_reclaims_list(struct shk_reclaims *reclaims,
 /* Another one when _list would give something else. */
 uint64_t shk_reclaims_hash(struct shk_reclaims *reclaims);
 
+/* Whether neither the rate limit nor a backoff would delay a new plan of the tenant. */
+bool shk_reclaims_may_begin(struct shk_reclaims *reclaims, const char *tenant, int64_t per_minute,
+			    int64_t now_ms);
+
 #endif

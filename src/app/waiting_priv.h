@@ -7,7 +7,8 @@
 #include "shikiri/mirror/index.h"
 #include "waiting.h"
 
-#define MOST_NAMED ((size_t)4096)
+#define MOST_NAMED   ((size_t)4096)
+#define MOST_PUT_OFF ((size_t)256)
 
 /* Who has pods in it: a tenant, or a domain of nobody's. */
 struct group {
@@ -56,6 +57,11 @@ struct shk_waitlist {
 		int64_t ms;
 	} named[MOST_NAMED]; /* the oldest are forgotten first */
 	size_t next_named;
+	struct {
+		char uid[64];
+		int64_t ms;      /* 0: the slot is free */
+	} put_off[MOST_PUT_OFF]; /* not in the entries, because the watch may not show the pod yet
+				  */
 };
 
 struct entry *waitlist_find(struct shk_waitlist *list, const char *uid);

@@ -103,9 +103,12 @@ struct shk_reclaim_result shk_reclaim_diagnose(const struct shk_reclaim_cluster 
 {
 	struct diagnosis diagnosis = {
 	    .cluster = cluster, .job = job, .limits = limits, .arena = arena};
-	struct shk_reclaim_result result = {0};
+	struct shk_reclaim_result result = shk_reclaim_await_node(cluster, job, arena);
 	unsigned waived = 0;
 
+	if (result.closed_node)
+		return result;
+	diagnosis.work = result.work;
 	/* One hindrance may hide another. */
 	while (!try_waiving(&diagnosis, waived, &result) && diagnosis.met != waived)
 		waived = diagnosis.met;

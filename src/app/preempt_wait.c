@@ -1,0 +1,103 @@
+#include "preempt_wait.h"
+
+#include "reclaim_preview.h"
+#include "shikiri/base/clock.h"
+#include "shikiri/core/fit.h"
+#include "shikiri/core/leaving.h"
+
+#define YIELDS_S 300 /* after its creation, a pod no longer waits for reclaim's cheaper victims */
+
+static bool would_reclaim_at_once(const struct shk_preemption *call, const char *tenant)
+{
+	const struct shk_pod *pod = call->ask->claim->pod;
+
+	return call->service->config->reclaim == SHK_RECLAIM_EVICT &&
+	       call->ask->moment->now_s - pod->created_s < YIELDS_S && !pod->nominated_node &&
+	       !shk_edition_nomination(call->edition, pod->uid) &&
+	       shk_reclaims_may_begin(call->service->reclaims, tenant,
+				      call->ask->view->policy->reclaim_per_minute,
+				      shk_clock_boot_ms());
+}
+
+/* Filter remembers only the pods that the watch has shown. */
+static bool may_have_offered(const struct shk_preemption *call, const char *node)
+{
+	const char *uid = call->ask->claim->pod->uid;
+	uint32_t slot =
+	    call->edition->directory->slots[shk_edition_node_index(call->edition, node)];
+
+	return !call->service->feed || !shk_edition_pod(call->edition, uid) ||
+	       shk_waitlist_was_offered(call->service->waitlist, uid, slot, shk_clock_boot_ms());
+}
+
+/* kube-scheduler would have proposed that node, or offered it to filter, unless it knows of a
+ * constraint that shikirid does not. It counts on no pod of the same or a higher priority to go. */
+static bool is_ruled_out(const struct shk_preemption *call, const struct shk_reclaim_step *step)
+{
+	const struct shk_node *node = shk_view_node(&call->edition->view, step->alloc->node);
+	const struct shk_claim *claim = call->ask->claim;
+
+	for (size_t i = 0; i < step->n_victims; i++) {
+		if (step->victims[i].alloc->priority >= claim->priority)
+			return false;
+	}
+	for (size_t i = 0; i < node->n_residents; i++) {
+		const struct shk_alloc *alloc = node->residents[i].alloc;
+
+		if (alloc->is_force_deleted ||
+		    (alloc->deletion_due_s && alloc->priority >= claim->priority))
+			return false;
+	}
+	return !shk_map_find(call->proposed, step->alloc->node, NULL) &&
+	       !(shk_node_has_free(node, &claim->resources) &&
+		 may_have_offered(call, step->alloc->node));
+}
+
+/* In that view, once the step's victims have gone. */
+static bool passes(const struct shk_preemption *call, const struct shk_view *view,
+		   const struct shk_reclaim_step *step, struct shk_arena *arena)
+{
+	struct shk_candidate candidate = {.name = step->alloc->node};
+	const struct shk_question question = {
+	    .claim = call->ask->claim, .candidates = &candidate, .n = 1};
+	struct shk_decision decision;
+	struct shk_draft draft;
+
+	shk_draft_begin(&draft, view, arena);
+	for (size_t i = 0; i < step->n_victims; i++)
+		shk_draft_release(&draft, step->victims[i].alloc);
+	candidate.node = shk_view_node(&draft.view, candidate.name);
+	shk_decide(&draft.view, call->ask->moment, &question, arena, &decision);
+	return decision.n_feasible > 0;
+}
+
+/* Reclaim counts on all leaving pods, however long their grace period is. And if the pod seems to
+ * fit already, only a live queue finds out why it does not start. */
+static bool is_sure(const struct shk_preemption *call, const struct shk_reclaim_step *step,
+		    struct shk_arena *arena)
+{
+	if (is_ruled_out(call, step) || !passes(call, call->ask->view, step, arena))
+		return false;
+	return step->n_victims > 0
+		   ? would_reclaim_at_once(call, step->alloc->tenant)
+		   : call->service->feed || !passes(call, &call->edition->view, step, arena);
+}
+
+struct shk_reclaim_result shk_preemption_alternative(const struct shk_preemption *call,
+						     struct shk_arena *arena)
+{
+	const struct shk_claim *claim = call->ask->claim;
+	const struct shk_pending_plan *plan = shk_service_plan(call->service, call->edition);
+	const struct shk_member *member = shk_pending_member(plan, claim->pod->uid);
+	struct shk_reclaim_preview *preview =
+	    shk_reclaim_preview_new(call->service, call->edition, plan, *call->ask->moment, arena);
+	struct shk_reclaim_result result = {0};
+
+	if (!member || !(member->entry->is_refused || member->entry->has_lapsed))
+		result = shk_reclaim_preview_ask(preview, claim, true, arena).result;
+	if (result.n_steps != 1 || result.hindrances ||
+	    shk_fit_unevaluated(call->ask->view, claim->pod) || !is_sure(call, result.steps, arena))
+		result.n_steps = 0;
+	shk_pending_plan_unref(plan);
+	return result;
+}
