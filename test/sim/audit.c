@@ -5,13 +5,14 @@
 #include "history.h"
 #include "rules.h"
 
-#define QUIET_MS   (400 * SECOND) /* without an eviction, before a scene is judged */
-#define ENDLESS_MS (600 * SECOND) /* after arrivals stop */
-#define LEAVING_MS (120 * SECOND)
-#define USED_MS    (40 * SECOND)
-#define CHURN_MS   (5 * SECOND)
-#define START_MS   (2 * SECOND) /* from a GPU's release to its next pod */
-#define WATCH_MS   100          /* until shikirid can know of an event */
+#define QUIET_MS     (400 * SECOND) /* without an eviction, before a scene is judged */
+#define ENDLESS_MS   (600 * SECOND) /* after arrivals stop */
+#define LEAVING_MS   (120 * SECOND)
+#define USED_MS      (40 * SECOND)
+#define CHURN_MS     (5 * SECOND)
+#define WATCH_MS     100 /* until shikirid can know of an event */
+#define MOST_DEVICES 8   /* of a node */
+#define ENTITLED     300 /* a rank above every priority */
 
 /* --- a guarantee is safe ---------------------------------------------------------------------- */
 
@@ -71,19 +72,19 @@ static bool breaks_guarantee(const struct life *victim)
 /* Each node has one resource, and each tenant is a trust domain. */
 struct site {
 	const struct round *round;
+	unsigned closed;                  /* nodes */
 	int used[MAX_NODES][MAX_TENANTS]; /* devices */
 };
 
 static void occupy(struct site *site, const struct life *life, int node, int sign)
 {
-	if (node != NO_NODE)
-		site->used[node][life->spec->tenant] += sign * life->spec->amount;
+	site->used[node][life->spec->tenant] += sign * life->spec->amount;
 }
 
 /* For that tenant, or with -1 for a tenant without pods. */
 static int count_free(const struct site *site, int node, int resource, int tenant)
 {
-	int left = site->round->closed & bit(node) ? 0 : node_capacity(node, resource);
+	int left = site->closed & bit(node) ? 0 : node_capacity(node, resource);
 
 	for (int i = 0; i < MAX_TENANTS; i++) {
 		if (resource == SHARED && i != tenant && site->used[node][i] > 0)
@@ -130,24 +131,26 @@ static bool quota_allows(const struct site *site, int tenant, int resource)
 		count_used(site, tenant, resource) <= quotas[tenant].unlent[resource]);
 }
 
-/* The round's pods from this one on. */
-static bool fits(struct site *site, int first)
+/* Puts so many pods like this one on the site, each on the fullest node that will do; or none. */
+static bool place(struct site *site, const struct life *life, int n)
 {
-	const struct life *life = site->round->pods[0];
 	const struct workload_spec *spec = life->spec;
-	bool is_placed = false;
 
-	if (first == site->round->n_pods)
+	if (n == 0)
 		return quota_allows(site, spec->tenant, spec->resource);
-	for (int node = 0; node < world.n_nodes && !is_placed; node++) {
-		if (count_free(site, node, spec->resource, spec->tenant) < spec->amount ||
+	for (int i = 0; i < MOST_DEVICES * world.n_nodes; i++) {
+		int node = i % world.n_nodes;
+
+		if (count_free(site, node, spec->resource, spec->tenant) !=
+			spec->amount + i / world.n_nodes ||
 		    !is_selected(spec->selector, node) || (unsigned)spec->hidden_nodes & bit(node))
 			continue;
 		occupy(site, life, node, +1);
-		is_placed = fits(site, first + 1);
+		if (place(site, life, n - 1))
+			return true;
 		occupy(site, life, node, -1);
 	}
-	return is_placed;
+	return false;
 }
 
 /* --- a victim is needed ----------------------------------------------------------------------- */
@@ -165,22 +168,8 @@ static bool are_one_victim(const struct life *a, const struct life *b)
 
 static bool is_leaving(const struct life *life, const struct round *round)
 {
-	return (life->evicted_in ? life->evicted_in <= round : life->deleted_ms <= round->at_ms) &&
+	return (life->evicted_in ? life->evicted_in < round : life->deleted_ms <= round->at_ms) &&
 	       life->gone_ms - round->at_ms <= LEAVING_MS;
-}
-
-/* The node that the last of these rounds freed for the pod, or NO_NODE. */
-static int find_freed(const struct life *life, const struct round *end)
-{
-	int node = NO_NODE;
-
-	for (const struct round *round = history.rounds; round < end; round++) {
-		for (int i = 0; i < round->n_pods; i++) {
-			if (round->pods[i] == life)
-				node = round->nodes[i] == NO_NODE ? life->node : round->nodes[i];
-		}
-	}
-	return node;
 }
 
 /* By the first two rules of the queue. */
@@ -188,23 +177,73 @@ static int rank(const struct life *life, const struct round *round)
 {
 	int guaranteed = round->quotas[life->spec->tenant].guaranteed[life->spec->resource];
 
-	return 1000 * history_is_entitled(life, round->at_ms, guaranteed) + life->spec->priority;
+	return ENTITLED * history_is_entitled(life, round->at_ms, guaranteed) +
+	       life->spec->priority;
 }
 
-/* Whether the Pending pod was not behind the round's, and did start on the room of that moment. */
-static bool took_room(const struct life *life, const struct round *round)
+static bool is_rival(const struct life *life, const struct round *round)
 {
-	int free_ms = round->at_ms;
+	return waits_at(life, round->at_ms) && !share_entry(life, round->pods[0]);
+}
 
-	FOR_LIVES(other)
-	{
-		if (other->evicted_in && other->evicted_in->pods[0] == life)
-			return false;
-		if (is_leaving(other, round) && other->evicted_in != round)
-			free_ms = later(free_ms, other->gone_ms);
+/* The latest first, because it may have taken an earlier pod's node. */
+static void add_successors(struct site *site, bool *is_placed)
+{
+	for (const struct round *round = site->round; round-- > history.rounds;) {
+		for (int i = 0; i < round->n_pods; i++) {
+			const struct life *life = round->pods[i];
+			int node = round->nodes[i] == NO_NODE ? life->node : round->nodes[i];
+
+			if (node == NO_NODE || !is_rival(life, site->round) ||
+			    is_placed[life - history.lives] ||
+			    count_free(site, node, life->spec->resource, life->spec->tenant) <
+				life->spec->amount)
+				continue;
+			occupy(site, life, node, +1);
+			is_placed[life - history.lives] = true;
+		}
 	}
-	return life->bound_ms <= free_ms + START_MS &&
-	       rank(life, round) >= rank(round->pods[0], round);
+}
+
+/* An entry that does not fit takes nothing, except the nodes that it reserves within its guarantee.
+ */
+static void add_entry(struct site *site, const struct life *life, bool is_entitled, bool *is_placed)
+{
+	const struct round *round = site->round;
+	int n = 0;
+
+	FOR_LIVES(member)
+	{
+		if (!share_entry(member, life) || !is_rival(member, round))
+			continue;
+		is_placed[member - history.lives] = true;
+		n++;
+	}
+	if (place(site, life, n) || !is_entitled)
+		return;
+	for (int node = 0; node < world.n_nodes; node++) {
+		if (round->reserved_by[node] && share_entry(round->reserved_by[node], life))
+			site->closed |= bit(node);
+	}
+}
+
+/* Between tenants of one rank, fair share decides, so either may be ahead. */
+static void add_entries_ahead(struct site *site, bool *is_placed)
+{
+	const struct round *round = site->round;
+	const struct life *own = round->pods[0];
+	int own_rank = rank(own, round);
+
+	for (int at = 2 * ENTITLED; at >= own_rank; at -= 100) {
+		FOR_LIVES(life)
+		{
+			if (is_rival(life, round) && !is_placed[life - history.lives] &&
+			    life->spec->priority == at % ENTITLED && rank(life, round) == at &&
+			    (at > own_rank || life->spec->tenant != own->spec->tenant ||
+			     life->created_ms / SECOND <= own->created_ms / SECOND))
+				add_entry(site, life, at >= ENTITLED, is_placed);
+		}
+	}
 }
 
 /* What each tenant would use of each node that has the resource. */
@@ -218,8 +257,8 @@ static void trace_site(const struct site *site)
 
 		if (node_capacity(node, spec->resource))
 			shk_buf_printf(&line, " n%d%s %d+%d+%d+%d", node,
-				       site->round->closed & bit(node) ? " closed" : "", used[0],
-				       used[1], used[2], used[3]);
+				       site->closed & bit(node) ? " closed" : "", used[0], used[1],
+				       used[2], used[3]);
 	}
 	trace("audit: t%d has room for %d beside%s", spec->tenant, spec->amount, line.data);
 	shk_buf_fini(&line);
@@ -228,25 +267,25 @@ static void trace_site(const struct site *site)
 static bool could_start_beside(const struct life *victim, bool counts_ahead)
 {
 	const struct round *round = victim->evicted_in;
-	struct site site = {.round = round};
+	struct site site = {.round = round, .closed = round->closed};
+	bool is_placed[MAX_LIVES] = {0};
 
 	FOR_LIVES(life)
 	{
-		if (holds_at(life, round->at_ms)) {
-			if (are_one_victim(victim, life) ||
-			    !(life->evicted_in == round || is_leaving(life, round)))
-				occupy(&site, life, life->node, +1);
-		} else if (waits_at(life, round->at_ms) && !share_entry(life, round->pods[0])) {
-			int node = find_freed(life, round);
-
-			occupy(&site, life,
-			       node == NO_NODE && counts_ahead && took_room(life, round)
-				   ? life->node
-				   : node,
-			       +1);
-		}
+		if (holds_at(life, round->at_ms) && !is_leaving(life, round))
+			occupy(&site, life, life->node, +1);
 	}
-	if (!fits(&site, 0))
+	add_successors(&site, is_placed);
+	if (counts_ahead)
+		add_entries_ahead(&site, is_placed);
+	FOR_LIVES(life)
+	{
+		if (life->evicted_in == round && !are_one_victim(victim, life))
+			occupy(&site, life, life->node, -1);
+	}
+	for (int i = 0; i < round->n_pods; i++)
+		site.closed &= ~bit(round->nodes[i]) | round->closed;
+	if (!place(&(struct site[]){site}[0], round->pods[0], round->n_pods))
 		return false;
 	trace_site(&site);
 	return true;

@@ -11,7 +11,7 @@ enum finding {
 	NEEDLESS_VICTIM,
 	UNUSED_VICTIM,
 	CHURN,
-	CONTESTED, /* no fault: there was room, but pods that were ahead started on it */
+	CONTESTED, /* no fault: there was room, but it was due to entries ahead in the queue */
 	SOUND,
 	FINDING_COUNT,
 };

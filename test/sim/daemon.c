@@ -519,6 +519,19 @@ bool daemon_fix(const struct pod *pod, int choice, struct shk_buf *out)
 	return n > 0;
 }
 
+const struct pod *daemon_reserver(int node)
+{
+	for (size_t i = 0; latest_plan && i < latest_plan->n_entries; i++) {
+		const struct shk_entry *entry = latest_plan->entries[i];
+
+		for (size_t k = 0; k < entry->reservation.n_nodes; k++) {
+			if (node_by_name(entry->reservation.nodes[k]) == node)
+				return pod_by_uid(entry->members->pod->uid);
+		}
+	}
+	return NULL;
+}
+
 int daemon_reclaims(struct reclaim *reclaims, int most)
 {
 	const struct shk_reclaim_plan *plans;

@@ -45,6 +45,8 @@ int daemon_dry_run(int workload);
 int daemon_available(struct workload_spec *spec);
 /* The command of one of the fixes that have pods end. false: explain offers none. */
 bool daemon_fix(const struct pod *pod, int choice, struct shk_buf *out);
+/* A pod of the entry that reserves the node, or NULL. */
+const struct pod *daemon_reserver(int node);
 int daemon_reclaims(struct reclaim *reclaims, int most);
 /* Whether a MIG layout change is planned or under way for the pod. Also sets is_changing of the
  * nodes and awaited of the pods. */

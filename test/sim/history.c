@@ -59,7 +59,9 @@ static struct round *open_round(bool is_preemption)
 	*round = (struct round){.at_ms = world.now_ms, .is_preemption = is_preemption};
 	for (int i = 0; i < world.n_nodes; i++) {
 		const struct node *node = &world.nodes[i];
+		const struct pod *owner = daemon_reserver(i);
 
+		round->reserved_by[i] = owner ? owner->life : NULL;
 		if (node->is_cordoned || node->taint || node->lost_ms || node->lacks_devices ||
 		    node->lacks_labels)
 			round->closed |= bit(i);

@@ -34,6 +34,7 @@ struct round {
 	int at_ms;
 	bool is_preemption;
 	unsigned closed; /* nodes */
+	const struct life *reserved_by[MAX_NODES];
 	struct quota quotas[MAX_TENANTS];
 };
 
