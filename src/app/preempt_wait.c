@@ -5,7 +5,8 @@
 #include "shikiri/core/fit.h"
 #include "shikiri/core/leaving.h"
 
-#define YIELDS_S 300 /* after its creation, a pod no longer waits for reclaim's cheaper victims */
+#define YIELDS_S   300 /* after its creation, a pod no longer waits for reclaim's cheaper victims */
+#define PLANNED_MS 500 /* until the rate limit counts the victims of a pod that has yielded */
 
 static bool would_reclaim_at_once(const struct shk_preemption *call, const char *tenant)
 {
@@ -15,6 +16,8 @@ static bool would_reclaim_at_once(const struct shk_preemption *call, const char 
 	       call->ask->moment->now_s - pod->created_s < YIELDS_S && !pod->nominated_node &&
 	       !shk_edition_nomination(call->edition, pod->uid) &&
 	       shk_reclaims_may_begin(call->service->reclaims, tenant,
+				      shk_waitlist_count_put_off(call->service->waitlist,
+								 shk_clock_boot_ms() - PLANNED_MS),
 				      call->ask->view->policy->reclaim_per_minute,
 				      shk_clock_boot_ms());
 }
@@ -83,6 +86,17 @@ static bool is_sure(const struct shk_preemption *call, const struct shk_reclaim_
 		   : call->service->feed || !passes(call, &call->edition->view, step, arena);
 }
 
+/* Any victim could then be needless, so reclaim chooses once the watch has caught up. */
+static bool is_behind_eviction(const struct shk_preemption *call)
+{
+	struct shk_reclaims *reclaims = call->service->reclaims;
+	int64_t now_ms = shk_clock_boot_ms();
+
+	return call->service->feed &&
+	       (shk_reclaims_await_eviction(reclaims, now_ms) ||
+		shk_reclaims_await_preemption(reclaims, call->ask->claim->pod->uid, now_ms));
+}
+
 struct shk_reclaim_result shk_preemption_alternative(const struct shk_preemption *call,
 						     struct shk_arena *arena)
 {
@@ -96,8 +110,13 @@ struct shk_reclaim_result shk_preemption_alternative(const struct shk_preemption
 	if (!member || !(member->entry->is_refused || member->entry->has_lapsed))
 		result = shk_reclaim_preview_ask(preview, claim, true, arena).result;
 	if (result.n_steps != 1 || result.hindrances ||
-	    shk_fit_unevaluated(call->ask->view, claim->pod) || !is_sure(call, result.steps, arena))
+	    shk_fit_unevaluated(call->ask->view, claim->pod))
 		result.n_steps = 0;
+	else if (is_behind_eviction(call) &&
+		 would_reclaim_at_once(call, result.steps->alloc->tenant))
+		result.n_victims = 0;
+	else
+		result.n_steps = is_sure(call, result.steps, arena);
 	shk_pending_plan_unref(plan);
 	return result;
 }

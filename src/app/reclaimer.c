@@ -20,10 +20,11 @@ struct shk_reclaimer {
 
 	/* The thread's own. */
 	uint64_t round;
-	uint64_t shown;  /* what others see of the plans */
-	uint64_t known;  /* the last change before the latest round */
-	int64_t rest_ms; /* no round before, */
-	int64_t next_ms; /* and none before this without a change */
+	uint64_t shown;     /* what others see of the plans */
+	uint64_t known;     /* the last change before the latest round */
+	int64_t rest_ms;    /* no round before, */
+	int64_t next_ms;    /* and none before this without a change */
+	int64_t patient_ms; /* a round that is due waits for a preemption until then; or 0 */
 };
 
 /* --- what is to be done ------------------------------------------------------------------------
@@ -260,6 +261,18 @@ static void tell_news(struct shk_reclaimer *reclaimer)
 	reclaimer->shown = shown;
 }
 
+/* A stream of preemptions must not keep lenders waiting. */
+static bool awaits_preemption(struct shk_reclaimer *reclaimer, int64_t now_ms)
+{
+	bool awaits = shk_reclaims_await_preemption(reclaimer->options.reclaims, NULL, now_ms);
+
+	if (reclaimer->patient_ms == 0)
+		reclaimer->patient_ms = now_ms + STEP_EVERY_MS;
+	if (!awaits || now_ms >= reclaimer->patient_ms)
+		reclaimer->patient_ms = 0;
+	return reclaimer->patient_ms > 0;
+}
+
 /* Returns when to look again. A round would not see the pod of a plan that has no nomination yet,
  * so it waits for the plans that are starting. */
 static int64_t advance(struct shk_reclaimer *reclaimer, const struct shk_edition *edition,
@@ -269,7 +282,7 @@ static int64_t advance(struct shk_reclaimer *reclaimer, const struct shk_edition
 	int64_t due_ms;
 
 	if (now_ms >= round_due_ms(reclaimer, news) &&
-	    !shk_reclaims_are_starting(reclaims, now_ms)) {
+	    !shk_reclaims_are_starting(reclaims, now_ms) && !awaits_preemption(reclaimer, now_ms)) {
 		reclaimer->known = news->last;
 		run_round(reclaimer, edition, now_ms);
 	}

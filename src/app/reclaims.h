@@ -82,8 +82,16 @@ const struct shk_reclaim_plan *shk_reclaims_list(struct shk_reclaims *reclaims,
 /* Another one when _list would give something else. */
 uint64_t shk_reclaims_hash(struct shk_reclaims *reclaims);
 
-/* Whether neither the rate limit nor a backoff would delay a new plan of the tenant. */
-bool shk_reclaims_may_begin(struct shk_reclaims *reclaims, const char *tenant, int64_t per_minute,
-			    int64_t now_ms);
+/* Whether neither the rate limit nor a backoff would delay a new plan of the tenant, after so many
+ * others. */
+bool shk_reclaims_may_begin(struct shk_reclaims *reclaims, const char *tenant, int64_t n_ahead,
+			    int64_t per_minute, int64_t now_ms);
+
+/* The two evictors take turns, because the watch shows an eviction only a moment later. */
+void shk_reclaims_note_preemption(struct shk_reclaims *reclaims, const char *uid, int64_t now_ms);
+/* Whether that moment lasts for a preemption of another pod than this, which may be NULL. */
+bool shk_reclaims_await_preemption(struct shk_reclaims *reclaims, const char *uid, int64_t now_ms);
+/* The same for reclaim's own evictions, from the start of their plan. */
+bool shk_reclaims_await_eviction(struct shk_reclaims *reclaims, int64_t now_ms);
 
 #endif
