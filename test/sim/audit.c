@@ -12,7 +12,8 @@
 #define CHURN_MS     (5 * SECOND)
 #define WATCH_MS     100 /* until shikirid can know of an event */
 #define MOST_DEVICES 8   /* of a node */
-#define ENTITLED     300 /* a rank above every priority */
+#define STARTED      300 /* the rank of a started group's missing members */
+#define ENTITLED     400 /* a rank above every priority */
 
 /* --- a guarantee is safe ---------------------------------------------------------------------- */
 
@@ -155,6 +156,9 @@ static bool place(struct site *site, const struct life *life, int n)
 
 /* --- a victim is needed ----------------------------------------------------------------------- */
 
+/* Which other entries take room first. The history does not show whether one has kept quota. */
+enum queue { NO_QUEUE, PLAIN_QUEUE, WITH_KEPT_QUOTA };
+
 /* A group counts as one victim, and so does a shared pool that is emptied. */
 static bool are_one_victim(const struct life *a, const struct life *b)
 {
@@ -166,19 +170,44 @@ static bool are_one_victim(const struct life *a, const struct life *b)
 		 a->spec->tenant != round->pods[0]->spec->tenant));
 }
 
+/* Or gone. shikirid knows of an eviction at once, and of any other end when the watch shows it. */
 static bool is_leaving(const struct life *life, const struct round *round)
 {
-	return (life->evicted_in ? life->evicted_in < round : life->deleted_ms <= round->at_ms) &&
+	return (life->evicted_in
+		    ? life->evicted_in < round
+		    : earlier(life->deleted_ms, life->gone_ms) <= round->at_ms - WATCH_MS) &&
 	       life->gone_ms - round->at_ms <= LEAVING_MS;
 }
 
-/* By the first two rules of the queue. */
-static int rank(const struct life *life, const struct round *round)
+static bool has_passed_entitled(const struct life *life)
+{
+	int at_ms = life->bound_ms - 1;
+
+	FOR_LIVES(other)
+	{
+		if (share_guarantee(other, life) && waits_at(other, at_ms) &&
+		    history_is_entitled(other, at_ms, other->guaranteed))
+			return !history_is_entitled(life, at_ms, life->guaranteed);
+	}
+	return false;
+}
+
+/* By the first two rules of the queue. Pods that borrow behind an entry leave the guarantee unused.
+ */
+static int rank(const struct life *life, const struct round *round, enum queue queue)
 {
 	int guaranteed = round->quotas[life->spec->tenant].guaranteed[life->spec->resource];
+	int priority = life->spec->priority;
 
-	return ENTITLED * history_is_entitled(life, round->at_ms, guaranteed) +
-	       life->spec->priority;
+	FOR_LIVES(other)
+	{
+		if (share_entry(other, life) && runs_at(other, round->at_ms))
+			priority = STARTED;
+		if (queue == WITH_KEPT_QUOTA && share_guarantee(other, life) &&
+		    runs_at(other, round->at_ms) && has_passed_entitled(other))
+			guaranteed += other->spec->amount;
+	}
+	return ENTITLED * history_is_entitled(life, round->at_ms, guaranteed) + priority;
 }
 
 static bool is_rival(const struct life *life, const struct round *round)
@@ -194,12 +223,13 @@ static void add_successors(struct site *site, bool *is_placed)
 			const struct life *life = round->pods[i];
 			int node = round->nodes[i] == NO_NODE ? life->node : round->nodes[i];
 
-			if (node == NO_NODE || !is_rival(life, site->round) ||
-			    is_placed[life - history.lives] ||
-			    count_free(site, node, life->spec->resource, life->spec->tenant) <
-				life->spec->amount)
+			if (!is_rival(life, site->round) || is_placed[life - history.lives])
 				continue;
-			occupy(site, life, node, +1);
+			if (node != NO_NODE && count_free(site, node, life->spec->resource,
+							  life->spec->tenant) >= life->spec->amount)
+				occupy(site, life, node, +1);
+			else if (!place(site, life, 1))
+				continue;
 			is_placed[life - history.lives] = true;
 		}
 	}
@@ -228,17 +258,19 @@ static void add_entry(struct site *site, const struct life *life, bool is_entitl
 }
 
 /* Between tenants of one rank, fair share decides, so either may be ahead. */
-static void add_entries_ahead(struct site *site, bool *is_placed)
+static void add_entries_ahead(struct site *site, enum queue queue, bool *is_placed)
 {
 	const struct round *round = site->round;
 	const struct life *own = round->pods[0];
-	int own_rank = rank(own, round);
+	static int ranks[MAX_LIVES];
+	int own_rank = rank(own, round, queue);
 
+	FOR_LIVES(life)
+	ranks[life - history.lives] = is_rival(life, round) ? rank(life, round, queue) : -1;
 	for (int at = 2 * ENTITLED; at >= own_rank; at -= 100) {
 		FOR_LIVES(life)
 		{
-			if (is_rival(life, round) && !is_placed[life - history.lives] &&
-			    life->spec->priority == at % ENTITLED && rank(life, round) == at &&
+			if (!is_placed[life - history.lives] && ranks[life - history.lives] == at &&
 			    (at > own_rank || life->spec->tenant != own->spec->tenant ||
 			     life->created_ms / SECOND <= own->created_ms / SECOND))
 				add_entry(site, life, at >= ENTITLED, is_placed);
@@ -264,7 +296,7 @@ static void trace_site(const struct site *site)
 	shk_buf_fini(&line);
 }
 
-static bool could_start_beside(const struct life *victim, bool counts_ahead)
+static bool could_start_beside(const struct life *victim, enum queue queue)
 {
 	const struct round *round = victim->evicted_in;
 	struct site site = {.round = round, .closed = round->closed};
@@ -272,12 +304,12 @@ static bool could_start_beside(const struct life *victim, bool counts_ahead)
 
 	FOR_LIVES(life)
 	{
-		if (holds_at(life, round->at_ms) && !is_leaving(life, round))
+		if (life->bound_ms <= round->at_ms && !is_leaving(life, round))
 			occupy(&site, life, life->node, +1);
 	}
 	add_successors(&site, is_placed);
-	if (counts_ahead)
-		add_entries_ahead(&site, is_placed);
+	if (queue != NO_QUEUE)
+		add_entries_ahead(&site, queue, is_placed);
 	FOR_LIVES(life)
 	{
 		if (life->evicted_in == round && !are_one_victim(victim, life))
@@ -332,13 +364,15 @@ static enum finding judge(const struct life *victim)
 		return NEEDLESS_VICTIM;
 	if (holds_for_any(victim, breaks_guarantee))
 		return GUARANTEED_VICTIM;
-	if (!waits_at(round->pods[0], round->at_ms) || could_start_beside(victim, true))
+	if (!waits_at(round->pods[0], round->at_ms) ||
+	    (could_start_beside(victim, PLAIN_QUEUE) &&
+	     could_start_beside(victim, WITH_KEPT_QUOTA)))
 		return NEEDLESS_VICTIM;
 	if (!is_used(round))
 		return UNUSED_VICTIM;
 	if (holds_for_any(victim, is_churn))
 		return CHURN;
-	return could_start_beside(victim, false) ? CONTESTED : SOUND;
+	return could_start_beside(victim, NO_QUEUE) ? CONTESTED : SOUND;
 }
 
 static int last_eviction_ms(void)

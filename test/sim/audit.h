@@ -19,6 +19,7 @@ enum finding {
 /* Sums over pods, and over scenes. Times are seconds. */
 enum measure {
 	GPU_TIME,
+	LOST_TIME,  /* of that, by pods that were evicted */
 	WHOLE_USED, /* of the whole GPUs, until arrivals stop */
 	WHOLE_OFFERED,
 	GUARANTEED_PODS,

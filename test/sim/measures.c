@@ -67,6 +67,9 @@ void audit_measure(void)
 		if (life->created_ms >= scene->end_s * SECOND)
 			continue;
 		sums[GPU_TIME] += gpus * overlap_s(life->bound_ms, life->gone_ms, scene->end_s);
+		if (life->evicted_in)
+			sums[LOST_TIME] +=
+			    gpus * overlap_s(life->bound_ms, life->gone_ms, scene->end_s);
 		if (spec->resource == GPU)
 			sums[WHOLE_USED] +=
 			    gpus * overlap_s(life->bound_ms, life->gone_ms, scene->calm_s);
@@ -106,9 +109,9 @@ double audit_print(const struct audit *audit)
 	       counts[GUARANTEED_VICTIM], counts[NEEDLESS_VICTIM], counts[UNUSED_VICTIM],
 	       counts[CHURN], counts[CONTESTED]);
 	printf("delivered: %.1f GPU hours, with whole GPUs %.1f%% full; mean wait: %.2f s within a "
-	       "guarantee, %.2f s at a high priority\n",
+	       "guarantee, %.2f s at a high priority; evicted pods had %.1f GPU hours\n",
 	       sums[GPU_TIME] / 3600, 100 * sums[WHOLE_USED] / sums[WHOLE_OFFERED],
 	       sums[GUARANTEED_WAIT] / later((int)sums[GUARANTEED_PODS], 1),
-	       sums[URGENT_WAIT] / later((int)sums[URGENT_PODS], 1));
+	       sums[URGENT_WAIT] / later((int)sums[URGENT_PODS], 1), sums[LOST_TIME] / 3600);
 	return 100.0 * n_faulty / later(n, 1);
 }

@@ -309,14 +309,26 @@ void write_pod(struct shk_buf *out, const struct pod *pod)
 
 /* --- nodes ------------------------------------------------------------------------------------ */
 
+static void put_mig_config(struct shk_buf *out, int node)
+{
+	const struct node_spec *spec = &world.scene->nodes[node];
+	const struct node *state = &world.nodes[node];
+	int wanted = state->layout_ms ? (int)state->wanted : spec->hardware;
+
+	if (node_capacity(node, MIG_1G) || node_capacity(node, MIG_3G))
+		put(out,
+		    "'gpus':'%d','nvidia.com/mig.config':'all-%s','nvidia.com/"
+		    "mig.config.state':'%s',",
+		    spec->gpus, wanted == H100_1G ? "1g.10gb" : "3g.40gb",
+		    state->layout_ms ? "pending" : "success");
+}
+
+/* Those of GPU Feature Discovery. */
 static void put_gpu_labels(struct shk_buf *out, int node)
 {
 	const struct node_spec *spec = &world.scene->nodes[node];
 	bool is_shared = spec->hardware == L40S_SHARED && !is_from_dra(SHARED);
-	const struct node *state = &world.nodes[node];
 	int slice = spec->hardware == H100_1G ? MIG_1G : MIG_3G;
-	int next = state->wanted == H100_1G ? MIG_1G : MIG_3G;
-	int wanted = state->layout_ms ? next : slice;
 
 	put(out,
 	    "'nvidia.com/gpu.product':'%s','nvidia.com/gpu.count':'%d','nvidia.com/"
@@ -329,12 +341,9 @@ static void put_gpu_labels(struct shk_buf *out, int node)
 	if (node_capacity(node, slice) == 0)
 		return;
 	put(out,
-	    ",'nvidia.com/mig.strategy':'mixed','nvidia.com/mig.capable':'true','gpus':'%d',"
-	    "'nvidia.com/mig.config':'all-%s','nvidia.com/mig.config.state':'%s',"
+	    ",'nvidia.com/mig.strategy':'mixed','nvidia.com/mig.capable':'true',"
 	    "'%s.count':'%d','%s.replicas':'1'",
-	    spec->gpus, strchr(resources[wanted], '-') + 1,
-	    state->layout_ms ? "pending" : "success", resources[slice], node_capacity(node, slice),
-	    resources[slice]);
+	    resources[slice], node_capacity(node, slice), resources[slice]);
 }
 
 static void put_capacity(struct shk_buf *out, const char *key, int node,
@@ -360,6 +369,7 @@ void write_node(struct shk_buf *out, int node)
 	    "':'%c','pool':'%s',",
 	    node, node, state->version + 1, node, 'a' + spec->zone,
 	    spec->is_in_pool ? "lab" : "none");
+	put_mig_config(out, node);
 	if (!state->lacks_labels)
 		put_gpu_labels(out, node);
 	drop_comma(out);
