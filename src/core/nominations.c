@@ -21,6 +21,8 @@ struct tally {
 	struct shk_arena *arena;
 	bool is_nominated;    /* the asker */
 	struct shk_map nodes; /* to the first of their supplies */
+	struct shk_map pools; /* node, to its place in n_taken */
+	int64_t **n_taken;    /* by pool: the free devices that nominations have taken */
 	struct supply *supplies;
 	size_t n;
 	size_t cap;
@@ -53,6 +55,11 @@ static void add_supplies(struct tally *tally, const struct shk_node *node)
 	}
 }
 
+static bool is_own(const struct tally *tally, const struct shk_alloc *held)
+{
+	return tally->asker->tenant && strcmp(held->tenant, tally->asker->tenant->name) == 0;
+}
+
 /* The asker's own tenant is charged for the successor in any case, so there it is the leaving pod
  * that does not count. Another tenant goes on keeping what its successor will use. */
 static void credit(const struct tally *tally, struct shk_alloc held,
@@ -63,7 +70,7 @@ static void credit(const struct tally *tally, struct shk_alloc held,
 	part.count = count;
 	held.charge = shk_charge_fraction(held.charge, count, held.resources.items->count);
 	held.resources = (struct shk_vector){&part, 1};
-	if (tally->asker->tenant && strcmp(held.tenant, tally->asker->tenant->name) == 0)
+	if (is_own(tally, &held))
 		held.tenant = leaving->tenant;
 	if (!shk_str_equals(held.subtenant, leaving->subtenant))
 		held.subtenant = NULL;
@@ -94,12 +101,44 @@ static int64_t take(struct tally *tally, const struct shk_alloc *held, int64_t c
 	return count;
 }
 
+/* Likewise from the node's free devices. DRA devices are not counted by pool. */
+static int64_t take_free(struct tally *tally, const struct shk_alloc *held, int64_t count)
+{
+	const struct shk_node *node = shk_view_node(tally->view, held->node);
+	const struct shk_pool *pool =
+	    node ? shk_node_pool(node->base, held->resources.items->resource) : NULL;
+	uint32_t at = (uint32_t)tally->pools.n;
+	size_t index;
+	int64_t taken;
+
+	if (!pool || pool->devices)
+		return 0;
+	if (shk_map_add(&tally->pools, held->node, at))
+		tally->n_taken[at] = SHK_NEW_ARRAY(tally->arena, node->base->n_pools, int64_t);
+	(void)shk_map_find(&tally->pools, held->node, &at);
+	index = (size_t)(pool - node->base->pools);
+	/* The asker joins its own tenant's pod in opening a shared pool, which counts as a whole.
+	 */
+	if (shk_pool_is_soft(pool->kind) && !node->pools[index].owner && is_own(tally, held))
+		return count;
+	taken = shk_min(count, (shk_node_in_service(node->base) ? shk_node_free(node, index) : 0) -
+				   tally->n_taken[at][index]);
+	tally->n_taken[at][index] += taken;
+	return count - taken;
+}
+
 /* A pod without a nomination must not make another wait for more than that one's own node. */
 static void cover(struct tally *tally, const struct shk_alloc *held)
 {
+	int64_t rest = held->resources.items->count;
+
 	if (!tally->is_nominated && shk_map_add(&tally->nodes, held->node, (uint32_t)tally->n))
 		add_supplies(tally, shk_view_node(tally->view, held->node));
-	(void)take(tally, held, take(tally, held, held->resources.items->count, true), false);
+	rest = take(tally, held, rest, true);
+	rest = take(tally, held, rest, false);
+	rest = take_free(tally, held, rest);
+	if (rest > 0) /* another pod has taken them, and the other nodes do not make up for that */
+		credit(tally, *held, &(struct shk_alloc){.tenant = SHK_TENANT_UNKNOWN}, rest);
 }
 
 static const struct shk_hold *find_nomination(const struct shk_moment *moment, const char *uid)
@@ -119,6 +158,8 @@ void shk_holds_book(const struct shk_view *view, const struct shk_moment *moment
 			      books, arena, .is_nominated = own != NULL};
 
 	shk_map_init(&tally.nodes, arena, 0);
+	shk_map_init(&tally.pools, arena, 0);
+	tally.n_taken = SHK_NEW_ARRAY(arena, moment->n_holds, int64_t *);
 	for (size_t i = 0; own && moment->n_holds > 1 && i < view->n_nodes; i++)
 		add_supplies(&tally, view->nodes[i]);
 	for (size_t i = 0; i < moment->n_holds; i++) {
