@@ -25,12 +25,14 @@ static bool would_reclaim_at_once(const struct shk_preemption *call, const char 
 /* Filter remembers only the pods that the watch has shown. */
 static bool may_have_offered(const struct shk_preemption *call, const char *node)
 {
-	const char *uid = call->ask->claim->pod->uid;
+	const struct shk_claim *claim = call->ask->claim;
 	uint32_t slot =
 	    call->edition->directory->slots[shk_edition_node_index(call->edition, node)];
 
-	return !call->service->feed || !shk_edition_pod(call->edition, uid) ||
-	       shk_waitlist_was_offered(call->service->waitlist, uid, slot, shk_clock_boot_ms());
+	if (call->service->feed && shk_edition_pod(call->edition, claim->pod->uid))
+		return shk_waitlist_was_offered(call->service->waitlist, claim->pod->uid, slot,
+						shk_clock_boot_ms());
+	return shk_node_has_free(shk_view_node(&call->edition->view, node), &claim->resources);
 }
 
 /* kube-scheduler would have proposed that node, or offered it to filter, unless it knows of a
@@ -52,8 +54,7 @@ static bool is_ruled_out(const struct shk_preemption *call, const struct shk_rec
 			return false;
 	}
 	return !shk_map_find(call->proposed, step->alloc->node, NULL) &&
-	       !(shk_node_has_free(node, &claim->resources) &&
-		 may_have_offered(call, step->alloc->node));
+	       !may_have_offered(call, step->alloc->node);
 }
 
 /* In that view, once the step's victims have gone. */
