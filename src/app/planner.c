@@ -4,6 +4,7 @@
 
 #include "nudges.h"
 #include "plan_log.h"
+#include "reclaims.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/base/lock.h"
 #include "shikiri/base/metrics.h"
@@ -110,11 +111,17 @@ static const struct shk_pending_plan *replan(struct shk_planner *planner,
 					     const struct shk_pending_plan *previous)
 {
 	struct shk_arena arena = {0};
-	const struct shk_pending_input input =
-	    shk_planner_input(planner, edition, previous, &arena);
+	struct shk_reclaim_input reclaim = {0};
+	struct shk_pending_input input = shk_planner_input(planner, edition, previous, &arena);
 	int64_t began_us = shk_clock_boot_us();
-	const struct shk_pending_plan *plan = shk_pending_plan_new(&input);
+	const struct shk_pending_plan *plan;
 
+	if (input.may_evict && planner->options.feed &&
+	    edition->view.policy->reclaim_per_minute > 0) {
+		shk_reclaims_snapshot(planner->options.reclaims, input.now_ms, &arena, &reclaim);
+		input.foresight = &reclaim;
+	}
+	plan = shk_pending_plan_new(&input);
 	shk_metric_observe_us(SHK_H_PLAN_SECONDS, 0, shk_clock_boot_us() - began_us);
 	publish(planner, previous, plan);
 	shk_pending_plan_unref(previous);

@@ -22,6 +22,7 @@ struct shk_planner_options {
 	struct shk_schedulers *schedulers;
 	struct shk_waitlist *waitlist;
 	bool may_evict;
+	struct shk_reclaims *reclaims;
 };
 
 struct shk_planner *shk_planner_new(const struct shk_planner_options *options);

@@ -180,6 +180,7 @@ static void start_planner(struct shk_service *service)
 	    .schedulers = service->schedulers,
 	    .waitlist = service->waitlist,
 	    .may_evict = service->config->reclaim == SHK_RECLAIM_EVICT,
+	    .reclaims = service->reclaims,
 	};
 
 	service->planner = shk_planner_new(&options);

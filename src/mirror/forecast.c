@@ -27,6 +27,15 @@ void shk_edition_forecast(const struct shk_edition *edition, int64_t now_s,
 	}
 }
 
+bool shk_edition_leaves_soon(const struct shk_edition *edition, const struct shk_alloc *alloc,
+			     int64_t now_s)
+{
+	int64_t gone_s =
+	    shk_alloc_is_deleted(alloc) ? shk_edition_leaves_at_s(edition, alloc->uid, now_s) : 0;
+
+	return gone_s > 0 && gone_s - now_s <= SHK_AWAITED_S;
+}
+
 void shk_edition_release_leaving(const struct shk_edition *edition, int64_t now_s,
 				 struct shk_draft *draft)
 {
@@ -35,11 +44,8 @@ void shk_edition_release_leaving(const struct shk_edition *edition, int64_t now_
 
 		for (size_t k = 0; k < node->n_residents; k++) {
 			const struct shk_alloc *alloc = node->residents[k].alloc;
-			int64_t gone_s = shk_alloc_is_deleted(alloc)
-					     ? shk_edition_leaves_at_s(edition, alloc->uid, now_s)
-					     : 0;
 
-			if (gone_s > 0 && gone_s - now_s <= SHK_AWAITED_S)
+			if (shk_edition_leaves_soon(edition, alloc, now_s))
 				shk_draft_release(draft, alloc);
 		}
 	}

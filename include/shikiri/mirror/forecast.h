@@ -11,7 +11,10 @@ void shk_edition_forecast(const struct shk_edition *edition, int64_t now_s,
 			  const struct shk_map *victims, struct shk_draft *draft,
 			  struct shk_arena *arena);
 
-/* Releases only the allocations of the pods that will be gone within SHK_AWAITED_S. */
+/* Within SHK_AWAITED_S. */
+bool shk_edition_leaves_soon(const struct shk_edition *edition, const struct shk_alloc *alloc,
+			     int64_t now_s);
+/* Releases only the allocations of such pods. */
 void shk_edition_release_leaving(const struct shk_edition *edition, int64_t now_s,
 				 struct shk_draft *draft);
 

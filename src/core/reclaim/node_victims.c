@@ -55,7 +55,10 @@ struct shk_decision shk_reclaim_decide(struct search *search, const uint32_t *no
 static int64_t find_fit(const struct search *search, const struct shk_question *question,
 			const struct shk_decision *decision, const uint32_t *nodes)
 {
-	for (size_t i = 0; i < decision->n; i++) {
+	/* The best node first: a small pod must not break up the room that a later one needs. */
+	for (size_t k = 0; k <= decision->n && decision->n_feasible > 0; k++) {
+		size_t i = k == 0 ? decision->order[0] : k - 1;
+
 		if (decision->verdicts[i].reason == SHK_FITS &&
 		    !(search->has_choice && decision->verdicts[i].is_last_resort) &&
 		    shk_peers_admit(question->peers, question->candidates[i].node))
