@@ -9,6 +9,8 @@
 #include "shikiri/core/pod_group.h"
 #include "shikiri/core/surplus.h"
 
+#define JUST_STARTED_S 10
+
 static uint32_t find_resident(const struct shk_node *node, const char *uid)
 {
 	const struct shk_resident *found = shk_node_resident(node, uid);
@@ -107,14 +109,26 @@ static bool is_spared_own(const struct trial *trial, const struct shk_alloc *all
 	       !shk_toll_may_reclaim_own(urgent->ask->view->tenancy, urgent->claim.priority, alloc);
 }
 
+/* The Pending pod could not use that room a moment ago. On a busy cluster, other room often comes
+ * before this time is over. */
+static bool has_just_passed(const struct shk_alloc *alloc, const struct shk_pod *pod, int64_t now_s)
+{
+	return alloc->state != SHK_ALLOC_FOREIGN && !shk_alloc_is_deleted(alloc) &&
+	       pod->is_unschedulable && alloc->since_s > pod->created_s &&
+	       now_s >= alloc->since_s && now_s - alloc->since_s < JUST_STARTED_S;
+}
+
 static unsigned hindrances_of(const struct trial *trial, const struct shk_payee *payee,
 			      const struct shk_alloc *alloc, enum shk_toll toll)
 {
 	if (!shk_toll_is_due(toll))
 		return shk_toll_hindrances(payee, alloc);
-	return toll == SHK_TOLL_CHEAPER && shk_own_pod_closes_circle(&trial->urgent->own, alloc)
-		   ? SHK_HINDRANCE_OWN_GUARANTEE
-		   : 0;
+	if (toll == SHK_TOLL_CHEAPER && shk_own_pod_closes_circle(&trial->urgent->own, alloc))
+		return SHK_HINDRANCE_OWN_GUARANTEE;
+	if (!has_just_passed(alloc, trial->urgent->claim.pod, payee->now_s))
+		return 0;
+	trial->urgent->has_met_newcomer = true;
+	return SHK_HINDRANCE_JUST_STARTED;
 }
 
 static bool is_group_eligible(const struct trial *trial, const struct shk_payee *payee,

@@ -3,8 +3,8 @@
 
 /* A borrower has no right to GPUs, so most protections are no exception for it. */
 #define OF_BORROWERS                                                                               \
-	(SHK_HINDRANCE_BAND | SHK_HINDRANCE_MIN_RUNTIME | SHK_HINDRANCE_PAUSE |                    \
-	 SHK_HINDRANCE_PDB | SHK_HINDRANCE_EXCESS | SHK_HINDRANCE_SHORTAGE |                       \
+	(SHK_HINDRANCE_BAND | SHK_HINDRANCE_MIN_RUNTIME | SHK_HINDRANCE_JUST_STARTED |             \
+	 SHK_HINDRANCE_PAUSE | SHK_HINDRANCE_PDB | SHK_HINDRANCE_EXCESS | SHK_HINDRANCE_SHORTAGE | \
 	 SHK_HINDRANCE_OWN_GUARANTEE | SHK_HINDRANCE_FAIR_SHARE_OFF)
 
 struct diagnosis {
