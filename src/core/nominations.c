@@ -101,30 +101,31 @@ static int64_t take(struct tally *tally, const struct shk_alloc *held, int64_t c
 	return count;
 }
 
-/* Likewise from the node's free devices. DRA devices are not counted by pool. */
-static int64_t take_free(struct tally *tally, const struct shk_alloc *held, int64_t count)
+/* Whether so many devices come off the free ones. If another pod has taken some of them, the
+ * nomination cannot be met, and the other nodes do not make up for that. */
+static bool takes_free(struct tally *tally, const struct shk_alloc *held, int64_t count)
 {
 	const struct shk_node *node = shk_view_node(tally->view, held->node);
 	const struct shk_pool *pool =
 	    node ? shk_node_pool(node->base, held->resources.items->resource) : NULL;
 	uint32_t at = (uint32_t)tally->pools.n;
 	size_t index;
-	int64_t taken;
 
-	if (!pool || pool->devices)
-		return 0;
-	if (shk_map_add(&tally->pools, held->node, at))
-		tally->n_taken[at] = SHK_NEW_ARRAY(tally->arena, node->base->n_pools, int64_t);
-	(void)shk_map_find(&tally->pools, held->node, &at);
+	if (!pool || pool->devices) /* DRA devices are not counted by pool */
+		return true;
 	index = (size_t)(pool - node->base->pools);
 	/* The asker joins its own tenant's pod in opening a shared pool, which counts as a whole.
 	 */
 	if (shk_pool_is_soft(pool->kind) && !node->pools[index].owner && is_own(tally, held))
-		return count;
-	taken = shk_min(count, (shk_node_in_service(node->base) ? shk_node_free(node, index) : 0) -
-				   tally->n_taken[at][index]);
-	tally->n_taken[at][index] += taken;
-	return count - taken;
+		return false;
+	if (shk_map_add(&tally->pools, held->node, at))
+		tally->n_taken[at] = SHK_NEW_ARRAY(tally->arena, node->base->n_pools, int64_t);
+	(void)shk_map_find(&tally->pools, held->node, &at);
+	if (!shk_node_in_service(node->base) ||
+	    tally->n_taken[at][index] + count > shk_node_free(node, index))
+		return false;
+	tally->n_taken[at][index] += count;
+	return true;
 }
 
 /* A pod without a nomination must not make another wait for more than that one's own node. */
@@ -136,8 +137,7 @@ static void cover(struct tally *tally, const struct shk_alloc *held)
 		add_supplies(tally, shk_view_node(tally->view, held->node));
 	rest = take(tally, held, rest, true);
 	rest = take(tally, held, rest, false);
-	rest = take_free(tally, held, rest);
-	if (rest > 0) /* another pod has taken them, and the other nodes do not make up for that */
+	if (rest > 0 && !takes_free(tally, held, rest))
 		credit(tally, *held, &(struct shk_alloc){.tenant = SHK_TENANT_UNKNOWN}, rest);
 }
 
