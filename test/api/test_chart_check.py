@@ -61,6 +61,12 @@ def test_the_hook_needs_no_other_object_of_the_release():
     assert {"a": "b", "sidecar.istio.io/inject": "false"}.items() <= template["metadata"]["labels"].items()
 
 
+@pytest.mark.parametrize("api, policy", [("example.com/v1", "hook-failed"), ("helm.toolkit.fluxcd.io/v2", None)])
+def test_helm_prints_the_log_unless_that_could_crash_flux(api, policy):
+    job = hooks(with_hooks(f"--api-versions={api}"))["Job"]
+    assert job["metadata"]["annotations"].get("helm.sh/hook-output-log-policy") == policy
+
+
 def test_kubectl_apply_never_changes_an_existing_job():
     settings = "reclaim=report", "reclaim=evict", "image.tag=next"
     assert len({hooks(with_hooks(f"--set={setting}"))["Job"]["metadata"]["name"] for setting in settings}) == 3

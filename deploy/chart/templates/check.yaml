@@ -61,7 +61,10 @@ apiVersion: batch/v1
 kind: Job
 {{ sha256sum $job | trunc 8 | print "shikiri-check-" | include "shikiri.checkHook" }}
     helm.sh/hook-weight: "1"
+    {{- /* Before 1.7, Flux's helm-controller crashes when Helm prints a hook's log. */}}
+    {{- if not (.Capabilities.APIVersions.Has "helm.toolkit.fluxcd.io/v2") }}
     helm.sh/hook-output-log-policy: hook-failed
+    {{- end }}
 spec:
   {{- $job | nindent 2 }}
 {{- end }}
