@@ -216,6 +216,8 @@ enum cli_exit doctor_examine(struct doctor *doctor, enum cli_exit *ret_call)
 	}
 	if (doctor->facts.devices)
 		ask(doctor, doctor_devices_rules, doctor_n_devices_rules);
+	if (doctor->facts.file)
+		ask(doctor, doctor_file_rules, doctor_n_file_rules);
 	if (doctor->facts.config)
 		ask(doctor, doctor_config_rules, doctor_n_config_rules);
 	if (doctor->facts.extender)
@@ -437,7 +439,7 @@ static enum cli_exit run(struct cli *cli)
 
 	if (exit != CLI_OK)
 		return exit;
-	if (!doctor.facts.config)
+	if (!doctor.facts.file)
 		cli_say(
 		    "note: pass --scheduler-config FILE to check the scheduler configuration too");
 	if (cli->format & CLI_STRUCTURED)

@@ -58,7 +58,8 @@ struct doctor_facts {
 	const struct shk_value *devices;  /* DeviceClasses and GPUClusters, if there can be any */
 	const char *sliced;               /* nodes that have ResourceSlices of GPUs: "n1 n2" */
 	bool serves_pod_groups;           /* the API server does */
-	const struct shk_value *config;   /* KubeSchedulerConfiguration */
+	const struct shk_value *file;     /* of --scheduler-config */
+	const struct shk_value *config;   /* that file, if it is a KubeSchedulerConfiguration */
 	const struct shk_value *extender; /* ours in it; NULL when there is none, or several */
 	size_t n_ours;                    /* extenders that lead to us */
 	struct doctor_certificate certificates[DOCTOR_MAX_CERTIFICATES];
@@ -148,6 +149,8 @@ extern const struct doctor_rule doctor_doors_rules[];
 extern const size_t doctor_n_doors_rules;
 extern const struct doctor_rule doctor_devices_rules[];
 extern const size_t doctor_n_devices_rules;
+extern const struct doctor_rule doctor_file_rules[];
+extern const size_t doctor_n_file_rules;
 extern const struct doctor_rule doctor_config_rules[];
 extern const size_t doctor_n_config_rules;
 extern const struct doctor_rule doctor_extender_rules[];

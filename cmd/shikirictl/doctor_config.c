@@ -36,12 +36,11 @@ void doctor_find_extender(struct doctor *doctor)
 
 static void check_kind(struct doctor *doctor)
 {
-	const struct shk_value *config = doctor->facts.config;
+	const struct shk_value *config = doctor->facts.file;
 	const char *version = shk_value_string_at(config, "apiVersion");
 	const char *kind = shk_value_string_at(config, "kind");
 
-	if (!shk_str_equals(kind, "KubeSchedulerConfiguration") ||
-	    !shk_str_equals(version, "kubescheduler.config.k8s.io/v1"))
+	if (!doctor->facts.config || !shk_str_equals(version, "kubescheduler.config.k8s.io/v1"))
 		doctor_find(doctor, "the file is a %s of %s", kind[0] != '\0' ? kind : "nameless",
 			    version[0] != '\0' ? version : "no version");
 }
@@ -137,10 +136,14 @@ static void check_whole_cluster(struct doctor *doctor)
 		doctor_find(doctor, "the default scheduler sends every pod to shikirid");
 }
 
-const struct doctor_rule doctor_config_rules[] = {
+const struct doctor_rule doctor_file_rules[] = {
     {"ConfigKind", DOCTOR_ERROR, check_kind,
      "pass kube-scheduler's --config file, a KubeSchedulerConfiguration of "
      "kubescheduler.config.k8s.io/v1"},
+};
+const size_t doctor_n_file_rules = sizeof doctor_file_rules / sizeof doctor_file_rules[0];
+
+const struct doctor_rule doctor_config_rules[] = {
     {"NotRegistered", DOCTOR_ERROR, check_registered,
      "register the extender exactly once, as `" CLI_NAME " scheduler-config` prints it"},
     {"SecondBinder", DOCTOR_ERROR, check_binders,

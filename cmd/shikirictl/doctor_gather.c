@@ -204,8 +204,11 @@ static enum cli_exit read_config(struct doctor *doctor)
 	shk_buf_fini(&text);
 	if (exit != CLI_OK)
 		return exit;
-	doctor->facts.config = shk_value_at(cli_keep(doctor->cli, documents), 0);
-	if (doctor->facts.config)
+	doctor->facts.file = shk_value_at(cli_keep(doctor->cli, documents), 0);
+	if (shk_str_equals(shk_value_string_at(doctor->facts.file, "kind"),
+			   "KubeSchedulerConfiguration"))
+		doctor->facts.config = doctor->facts.file;
+	if (doctor->facts.file)
 		return CLI_OK;
 	cli_say("error: %s: empty", path);
 	return CLI_DATA;

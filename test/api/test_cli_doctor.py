@@ -348,6 +348,7 @@ def profile(**values):
 
 
 @pytest.mark.parametrize("change,rule,severity,word", [
+    (lambda c: c.update(kind="ConfigMap", extenders=None, percentageOfNodesToScore=None), "ConfigKind", "error", "ConfigMap"),
     (lambda c: c.update(kind="Policy"), "ConfigKind", "error", "Policy"),
     (lambda c: c.update(apiVersion="kubescheduler.config.k8s.io/v1beta3"),
      "ConfigKind", "error", "v1beta3"),
