@@ -126,6 +126,7 @@ bool read_part(struct shk_arena *arena, const json_t *part, const struct shape *
 /* preferences.c: preferred pod affinity or anti-affinity, or ScheduleAnyway spreading. Also true if
  * these fields cannot be read. */
 bool has_inter_pod_preferences(struct shk_arena *arena, const json_t *spec);
+bool asks_to_spread(const json_t *spec);
 extern const struct shape pod_affinity_shape; /* of spec.affinity */
 
 /* struct shk_label_selector. */

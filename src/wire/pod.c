@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "pod_draft.h"
+#include "shikiri/base/names.h"
 #include "tree.h"
 
 #define DEFAULT_GRACE_S   INT64_C(30)
@@ -226,13 +227,36 @@ static enum shk_status read_finish(const struct spot *spot, const struct field *
 	return SHK_OK;
 }
 
+/* Releases of kubelet add reasons for failures, so this lists the others. */
+static enum shk_status read_failure(const struct spot *spot, const struct field *field,
+				    const json_t *value, void *target)
+{
+	const char *reason = json_string_value(value);
+	const char **failure = field_at(field, target);
+
+	if (!reason || !*reason || strcmp(reason, "ContainerCreating") == 0 ||
+	    strcmp(reason, "PodInitializing") == 0 || strcmp(reason, "Completed") == 0)
+		return SHK_OK;
+	*failure = shk_name_is_label_value(shk_sv(reason)) ? shk_arena_strdup(spot->arena, reason)
+							   : "Error";
+	return SHK_OK;
+}
+
+static const struct field waiting_fields[] = {
+    {.key = "reason", .read = read_failure, .offset = offsetof(struct size_draft, failure)},
+};
+
+static const struct shape waiting_shape = {SHAPE_FIELDS(waiting_fields)};
+
 static const struct field terminated_fields[] = {
+    {.key = "reason", .read = read_failure, .offset = offsetof(struct size_draft, failure)},
     {.key = "finishedAt", .read = read_finish, .offset = offsetof(struct size_draft, finished_s)},
 };
 
 static const struct shape terminated_shape = {SHAPE_FIELDS(terminated_fields)};
 
 static const struct field container_state_fields[] = {
+    {.key = "waiting", .read = read_object, .rule = &waiting_shape},
     {.key = "terminated", .read = read_object, .rule = &terminated_shape},
 };
 
@@ -444,19 +468,18 @@ static void fill_gates(const struct spec_draft *spec, struct shk_pod *pod)
 		pod->gate = SHK_QUOTA_GATE;
 }
 
-static int64_t last_finish_s(const struct status_draft *status)
+static void fill_container_states(const struct status_draft *status, struct shk_pod *pod)
 {
-	int64_t last_s = 0;
-
 	for (size_t i = 0; i < status->n_containers + status->n_init_containers; i++) {
 		const struct size_draft *container =
 		    i < status->n_containers ? &status->containers[i]
 					     : &status->init_containers[i - status->n_containers];
 
-		if (container->finished_s > last_s)
-			last_s = container->finished_s;
+		if (container->finished_s > pod->finished_s)
+			pod->finished_s = container->finished_s;
+		if (container->failure && status->phase == SHK_PHASE_PENDING)
+			pod->start_failure = container->failure;
 	}
-	return last_s;
 }
 
 static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, struct shk_pod *pod)
@@ -487,7 +510,6 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 	    .accept_shared = shk_str_equals(draft->meta.accept_shared, "true"),
 	    .nominated_node = not_empty(draft->status.nominated_node),
 	    .started_s = draft->status.started_s,
-	    .finished_s = last_finish_s(&draft->status),
 	    .never_preempts = shk_str_equals(spec->preemption_policy, "Never"),
 	    .restarts_always = shk_str_equals(spec->restart_policy, "Always"),
 	};
@@ -495,6 +517,7 @@ static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, str
 	pod->ip = pod->n_needs == 0 ? not_empty(draft->status.ip) : NULL;
 	fill_claims(arena, draft, pod);
 	fill_gates(spec, pod);
+	fill_container_states(&draft->status, pod);
 	fill_stops(draft, pod);
 }
 

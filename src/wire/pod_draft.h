@@ -68,7 +68,8 @@ struct size_draft {
 	const char *name;
 	struct resources_draft resources;
 	const json_t *allocated;
-	int64_t finished_s; /* of a container that has terminated */
+	int64_t finished_s;  /* of a container that has terminated */
+	const char *failure; /* why it waits or has terminated, unless that is normal */
 };
 
 struct status_draft {

@@ -47,6 +47,16 @@ const struct shape pod_affinity_shape = {SHAPE_FIELDS(pod_affinity_fields)};
 static const struct field spread_fields[] = {{.key = "topologySpreadConstraints", LIST}};
 static const struct shape spread_shape = {SHAPE_FIELDS(spread_fields)};
 
+bool asks_to_spread(const json_t *spec)
+{
+	const json_t *repels =
+	    json_object_get(json_object_get(spec, "affinity"), "podAntiAffinity");
+
+	return json_array_size(json_object_get(spec, "topologySpreadConstraints")) > 0 ||
+	       json_array_size(json_object_get(repels, PREFERRED_KEY)) > 0 ||
+	       json_array_size(json_object_get(repels, REQUIRED_KEY)) > 0;
+}
+
 bool has_inter_pod_preferences(struct shk_arena *arena, const json_t *spec)
 {
 	struct affinity_draft affinity = {.attracts.n = 0};
