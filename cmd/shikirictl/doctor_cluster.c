@@ -54,7 +54,7 @@ static void check_foreign(struct doctor *doctor)
 	if (listed > 0 && count_excused(doctor, guarded) >= listed)
 		doctor_expect(doctor,
 			      "they started before their namespaces were guarded, and their "
-			      "replacements will go through shikiri; doctor --bypass lists them");
+			      "replacements cannot bypass shikiri; doctor --bypass lists them");
 }
 
 static void check_other_scheduler(struct doctor *doctor)
@@ -324,7 +324,9 @@ static void check_strands(struct doctor *doctor)
 
 static void check_vanished(struct doctor *doctor)
 {
-	doctor_find_sum(doctor, "force-deleted pods that still hold allocations",
+	doctor_find_sum(doctor,
+			"pods that were force-deleted, or deleted while shikirid was down, and "
+			"still hold allocations",
 			"shikiri_vanished_pods", NULL, NULL);
 }
 
@@ -453,6 +455,11 @@ static void check_stuck_lenders(struct doctor *doctor)
 static void check_blocked_guarantees(struct doctor *doctor)
 {
 	find_each(doctor, "guaranteesBlocked", "");
+}
+
+static void check_failing_starts(struct doctor *doctor)
+{
+	find_each(doctor, "failingStarts", "");
 }
 
 static void check_documents(struct doctor *doctor)
@@ -649,6 +656,9 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"PodsStranded", DOCTOR_WARNING, check_strands,
      "other trust domains are blocked until these pods terminate (`" CLI_NAME
      " describe node` lists them); drain a node before changing its sharing mode"},
+    {"PodsFailToStart", DOCTOR_WARNING, check_failing_starts,
+     "`kubectl describe pod` shows the cause; correct it or delete the workload, because shikirid "
+     "evicts nothing for this"},
     {"PodsStuck", DOCTOR_WARNING, check_overdue,
      "read the pod's events for the cause; stop its processes, or reboot the node"},
     {"NodeLost", DOCTOR_WARNING, check_down_nodes,

@@ -4,6 +4,8 @@
 
 #include <stdlib.h>
 
+#include "shikiri/base/map.h"
+#include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/doors.h"
 #include "shikiri/dryrun/manifest.h"
@@ -319,6 +321,48 @@ static void check_guarded(struct doctor *doctor)
 	doctor_expect_until_guarded(doctor);
 }
 
+/* Until a namespace is guarded, admission may yet be set up to replace the default scheduler. */
+static bool will_reject(const struct doctor *doctor, const struct shk_value *admitted,
+			const char *scheduler, bool is_guarded)
+{
+	if (admitted ? has(admitted, scheduler) : shk_str_equals(scheduler, SHK_SECOND_SCHEDULER))
+		return false;
+	return !shk_str_equals(scheduler, "default-scheduler") ||
+	       (is_guarded && admitted && !sets_scheduler(doctor));
+}
+
+static void find_rejected(struct doctor *doctor, bool is_guarded, const char *text)
+{
+	const struct shk_value *pods =
+	    shk_value_get(doctor->facts.doors, is_guarded ? "guardedWorkloads" : "workloads");
+	const struct shk_value *admitted = variable(doctor, SHK_PODS_POLICY, "schedulers");
+	struct shk_arena *arena = &doctor->cli->arena;
+	const char **names = SHK_NEW_ARRAY(arena, shk_value_size(pods), const char *);
+	struct shk_map seen;
+
+	shk_map_init(&seen, arena, 0);
+	for (size_t i = 0; i < shk_value_size(pods); i++) {
+		const struct shk_value *pod = shk_value_at(pods, i);
+		const char *given = cli_scalar_at(doctor->cli, pod, "scheduler");
+		const char *scheduler = *given ? given : "default-scheduler";
+		const char *name = shk_arena_printf(arena, "%s in %s", scheduler,
+						    shk_value_string_at(pod, "namespace"));
+
+		if (will_reject(doctor, admitted, scheduler, is_guarded))
+			names[shk_map_number(&seen, name)] = name;
+	}
+	shk_sort(names, seen.n, seen.n, sizeof *names, shk_str_compare);
+	if (seen.n > 0)
+		doctor_find_names(doctor, text, names, seen.n);
+}
+
+static void check_rejected_schedulers(struct doctor *doctor)
+{
+	find_rejected(doctor, true, "admission rejects new GPU pods for");
+	find_rejected(doctor, false,
+		      "once their namespaces are guarded, admission will reject new GPU pods for");
+}
+
 /* --- who may reach us ------------------------------------------------------------------------ */
 
 static bool lets_in(const struct shk_value *policy, const char *peer)
@@ -362,6 +406,10 @@ const struct doctor_rule doctor_doors_rules[] = {
     {"PoliciesDiffer", DOCTOR_ERROR, check_values,
      "set the admission policies' variables to match shikirid's policy"},
     {"NamespacesUnguarded", DOCTOR_WARNING, check_guarded, "guard them:"},
+    {"SchedulerNotAdmitted", DOCTOR_WARNING, check_rejected_schedulers,
+     "remove schedulerName from these workloads; in JupyterHub's chart, set "
+     "scheduling.userScheduler.enabled=false. If default-scheduler is rejected, see "
+     "docs/guide/install.md#scheduler-name. This warning lasts until the running pods end"},
     {"NetworkPolicyWrong", DOCTOR_ERROR, check_network,
      "for a second scheduler, run helm upgrade or apply deploy/manifests/31-scheduler.yaml; for "
      "the default scheduler, "

@@ -6,6 +6,7 @@
 
 #include "bypass_breaches.h"
 #include "blocked_lenders.h"
+#include "failing_starts.h"
 #include "pod_names.h"
 #include "shikiri/app/workloads.h"
 #include "shikiri/base/clock.h"
@@ -162,6 +163,7 @@ void shk_service_warnings(const struct shk_service *service, const struct shk_ed
 			       json);
 	shk_pending_plan_unref(plan);
 	shk_bypass_breaches_write(&edition->view, arena, json);
+	shk_failing_starts_write(edition, shk_clock_wall_s(), arena, json);
 	shk_json_bool(json, "examplePrices", shk_policy_has_example_prices(edition->view.policy));
 	shk_json_array(json, "uncoveredPods");
 	put_uncovered_pods(edition, arena, json);

@@ -1,6 +1,7 @@
 """A healthy site has no alarms in any step of a roll-out, and a real fault beside each step is still found."""
 import contextlib
 import re
+import time
 
 import pytest
 
@@ -52,6 +53,11 @@ def site(world):
     install(world.api)
     guard(world, "vision-train", "vision-serve", "nlp")
     return world
+
+
+def set_scheduler_name(world):
+    world.api.change(BINDINGS, "shikiri-pods", lambda value: value["metadata"]["labels"].update(
+        {"shikiri.dev/sets-scheduler-name": "true"}))
 
 
 def only_warn(world):
@@ -134,6 +140,7 @@ def test_warn_mode(site, resource, name):
 
 @pytest.mark.parametrize("ns, scheduler", [("vision-train", OURS), ("nobodys", "default-scheduler")])
 def test_older_pods_are_a_note_and_a_new_bypass_is_not(site, ns, scheduler):
+    set_scheduler_name(site)
     site.running("before-the-label", "cards-a", schedulerName="default-scheduler")
     old_pod(site, "before-the-policy", nodeName="cards-a")
     daemon = site.daemon().start()
@@ -150,6 +157,88 @@ def test_warn_mode_does_not_excuse_a_scheduler_without_the_extender(site):
     expect_alarms(daemon)
     site.running("bypass", "cards-b", schedulerName=OURS)
     expect_alarms(daemon, "BoundByOthers")
+
+
+def text_of(daemon, name):
+    report = ctl("doctor", "-o", "json", server=daemon.admin.url).json()
+    return "".join(f["what"] for f in report["findings"] if (f["id"], f["severity"]) == (name, "warning"))
+
+
+def expect_text(daemon, name, text):
+    eventually(lambda: text_of(daemon, name) == text, lambda: text_of(daemon, name))
+
+
+@pytest.mark.parametrize("step, text", [
+    ("advise", "once their namespaces are guarded, admission will reject new GPU pods for"),
+    ("warn", "once their namespaces are guarded, admission will reject new GPU pods for"),
+    ("guard", "admission rejects new GPU pods for"),
+    ("guard without mutation", "admission rejects new GPU pods for default-scheduler in vision-train,")])
+def test_a_scheduler_that_admission_rejects_is_a_warning_in_every_step(world, step, text):
+    if step != "advise":
+        install(world.api)
+        guard(world, "vision-train", "vision-serve", "nlp")
+    if step == "warn":
+        only_warn(world)
+    if step == "guard":
+        set_scheduler_name(world)
+    world.running("ours", "cards-a", schedulerName=OURS)
+    pods = [("vision-train", "default-scheduler"), ("nlp", "volcano"), ("nlp", "hub"), ("nlp", "hub"), ("vision-serve", "hub")]
+    for i, (ns, scheduler) in enumerate(pods):
+        world.running(f"p{i}", "cards-a", ns=ns, schedulerName=scheduler)
+    daemon = world.daemon(args=["--mode", "advise"] if step == "advise" else []).start()
+    expect_text(daemon, "SchedulerNotAdmitted", text + " hub in nlp, hub in vision-serve, volcano in nlp")
+    for i, (ns, _) in enumerate(pods):
+        world.api.kubelet.set_phase(ns, f"p{i}", "Succeeded")
+    expect_text(daemon, "SchedulerNotAdmitted", "")
+
+
+def waiting(reason):
+    return {"waiting": {"reason": reason}}
+
+
+def report_state(world, name, state, init=None, minutes=31, phase="Pending"):
+    status = {"phase": phase, "startTime": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 60 * minutes)),
+              "containerStatuses": [{"name": "main", "state": state}],
+              "initContainerStatuses": [{"name": "init", "state": init or {"terminated": {"reason": "Completed"}}}]}
+    world.api.change("pods", name, lambda value: value["status"].update(status), "vision-train")
+
+
+def test_only_a_container_that_fails_is_a_failure_to_start(site):
+    cases = {
+        "long-init": {"state": waiting("PodInitializing"), "init": {"running": {}}},
+        "slow-pull": {"state": waiting("ContainerCreating")},
+        "no-reason": {"state": waiting(""), "init": waiting(7)},
+        "young": {"state": waiting("ImagePullBackOff"), "minutes": 25},
+        "has-run": {"state": waiting("CrashLoopBackOff"), "phase": "Running"},
+        "deleted": {"state": waiting("ImagePullBackOff")},
+        "init-crashed": {"state": waiting("PodInitializing"), "init": {"terminated": {"reason": "OOMKilled"}}},
+        "init-waits": {"state": waiting("PodInitializing"), "init": waiting("CrashLoopBackOff")},
+        "no-secret": {"state": waiting("CreateContainerConfigError")},
+        "odd-reason": {"state": waiting("rpc error: \x1b[2J")},
+    }
+    for i, (name, case) in enumerate(cases.items()):
+        old_pod(site, name, nodeName=("cards-a", "cards-b")[i % 2])
+        report_state(site, name, **case)
+    site.api.change("pods", "deleted", lambda value: value["metadata"].update(deletionTimestamp=LONG_AGO), "vision-train")
+    failing = {"init-crashed": "OOMKilled", "init-waits": "CrashLoopBackOff", "no-secret": "CreateContainerConfigError",
+               "odd-reason": "Error"}
+    expect_text(site.daemon().start(), "PodsFailToStart", "; ".join(
+        f"vision-train/{name} fails to start ({reason}), and holds 1 GPU" for name, reason in failing.items()))
+
+
+def test_a_member_that_fails_to_start_counts_the_gpus_of_its_group(site):
+    for i in range(3):
+        old_pod(site, f"worker-{i}", gpus=2, nodeName="cards-a", labels={"shikiri.dev/pod-group": "g"},
+                annotations={"shikiri.dev/pod-group-size": "3"})
+    old_pod(site, "alone", gpus=2, nodeName="cards-a")
+    daemon = site.daemon().start()
+    for name in ("worker-1", "worker-2", "alone"):
+        report_state(site, name, waiting("ImagePullBackOff"))
+    expect_text(daemon, "PodsFailToStart", "vision-train/worker-1 fails to start (ImagePullBackOff), and its group holds 6 GPUs; "
+                                           "vision-train/alone fails to start (ImagePullBackOff), and holds 2 GPUs")
+    for name in ("worker-1", "worker-2", "alone"):
+        report_state(site, name, {"running": {}}, phase="Running")
+    expect_text(daemon, "PodsFailToStart", "")
 
 
 def expect_only_due(site, name):
