@@ -157,8 +157,10 @@ static void warn_of_gaps(struct cli *cli, const struct shk_value *answer)
 		cli_say("warning: the ledger began at %s, and has no earlier usage",
 			cli_scalar(cli, began));
 	for (size_t i = 0; i < shk_value_size(gaps); i++)
-		cli_say("warning: shikirid did not record the cluster from %s to %s; pods that "
-			"were deleted in that time may lack hours",
+		cli_say("warning: shikirid did not record the cluster from %s to %s, so the bill "
+			"may be too low or too high: deleted pods may lack hours, pods on nodes "
+			"that were down are billed, and tenants and prices may be wrong. Use "
+			"--from and --to to leave that time out",
 			cli_scalar(cli, shk_value_get(shk_value_at(gaps, i), "from")),
 			cli_scalar(cli, shk_value_get(shk_value_at(gaps, i), "to")));
 }

@@ -144,7 +144,9 @@ const warnings = ({ ledgerBegan, gaps, unpricedModels, unpricedGpuHours }) => [
     ` the ledger began on ${moment(ledgerBegan)}, and has no earlier usage.`),
   gaps.length > 0 && h("p", {}, h("strong", {}, "Not recorded:"),
     ` ${gaps.map(({ from, to }) => `${moment(from)} to ${moment(to)}`).join("; ")}.` +
-    " Pods that were deleted in that time may lack hours."),
+    " The bill may be too low or too high: deleted pods may lack hours, pods on nodes that were down " +
+    "are billed, and tenants and prices may be wrong. To leave that time out, use ",
+    h("code", {}, "shikirictl usage --from TIME --to TIME"), "."),
   (unpricedModels.length > 0 || Number(unpricedGpuHours) > 0) && h("p", {}, h("strong", {}, "No price:"),
     ` the cost omits ${amount(unpricedGpuHours)} GPU hours` +
     ` of ${unpricedModels.join(", ") || "an unknown model"}.`),
