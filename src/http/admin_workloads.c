@@ -93,7 +93,7 @@ static void write_workload(const struct shk_workload_status *workload, struct sh
 }
 
 static void write_workloads(struct shk_exchange *x, const struct shk_edition *edition,
-			    struct shk_page *page)
+			    bool only_pending, struct shk_page *page)
 {
 	struct shk_reader reader = shk_list_reader(x);
 	size_t n;
@@ -107,7 +107,7 @@ static void write_workloads(struct shk_exchange *x, const struct shk_edition *ed
 	for (size_t i = 0; i < n; i++) {
 		if (!is_wanted(x, all[i].tenant, all[i].namespace_) ||
 		    !shk_exchange_asks_for(x, "state", state_of(&all[i])) ||
-		    !shk_page_takes(page, all[i].key))
+		    (only_pending && all[i].n_pending == 0) || !shk_page_takes(page, all[i].key))
 			continue;
 		if (all[i].first_pending)
 			pending[n_pending++] = all[i].first_pending;
@@ -126,6 +126,7 @@ void shk_handle_workloads(struct shk_exchange *x)
 {
 	const struct shk_edition *edition;
 	struct shk_page page;
+	bool only_pending;
 
 	if (!shk_exchange_asks_for(x, "state", "Pending") &&
 	    !shk_exchange_asks_for(x, "state", "Running") &&
@@ -134,10 +135,10 @@ void shk_handle_workloads(struct shk_exchange *x)
 				  "state must be Pending, Running or Ended");
 		return;
 	}
-	if (!shk_page_begin(x, &page))
+	if (!shk_exchange_flag(x, "pending", &only_pending) || !shk_page_begin(x, &page))
 		return;
 	edition = shk_service_edition(x->service);
-	write_workloads(x, edition, &page);
+	write_workloads(x, edition, only_pending, &page);
 	shk_service_edition_done(x->service, edition);
 }
 

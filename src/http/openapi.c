@@ -33,6 +33,7 @@ static const struct parameter {
     {"dryRun", "{\"enum\":[\"All\"]}"},
     {"limit", "{\"type\":\"integer\",\"minimum\":1,\"maximum\":1000}"},
     {"recent", "{\"type\":\"boolean\"}"},
+    {"pending", "{\"type\":\"boolean\"}"},
     {"prune", "{\"type\":\"boolean\"}"},
 };
 

@@ -157,7 +157,8 @@ const struct shk_route shk_routes[] = {
     OWN("/repartitions", shk_handle_repartitions, NULL, CLUSTER),
 
     OWN("/waiting", shk_handle_waiting, "tenant|namespace|limit|continue", CLUSTER),
-    OWN("/workloads", shk_handle_workloads, "tenant|namespace|state|limit|continue", CLUSTER),
+    OWN("/workloads", shk_handle_workloads, "tenant|namespace|state|pending|limit|continue",
+	CLUSTER),
     OWN("/evictions", shk_handle_evictions, "tenant|namespace|limit|continue", CLUSTER),
     /* That the cluster can't be read is an answer here. */
     OWN("/pods/{namespace}/{name}/explanation", shk_handle_explanation, NULL, LEDGER),

@@ -56,6 +56,15 @@ def cli(daemon, *args):
     return result
 
 
+def test_pending_selects_workloads_that_partly_run_too(make_daemon):
+    daemon = make_daemon()
+    for name, job, node in [("a", "runs", "gpu-cards"), ("b", "partly", "gpu-cards"), ("c", "partly", None), ("d", "waits", None)]:
+        emulate(daemon, of_job(name, job, 4), node)
+    assert list(workloads(daemon, "?pending=true")) == ["Job/partly", "Job/waits"]
+    assert len(workloads(daemon, "?pending=false")) == 3
+    problem(daemon.admin.get(API + "/workloads?pending=maybe"), 400, "BadRequest")
+
+
 def test_a_workload_waits_runs_and_ends(make_daemon):
     daemon = make_daemon()
     for name in ("train-0", "train-1"):
