@@ -9,7 +9,9 @@ const ratio = (part, whole, name) => Number(part[name] ?? 0) / Number(whole[name
 function sizeOf(pool, card) {
   const compute = ratio(pool.each, card, "computeSlices") || 1;
   const memory = ratio(pool.each, card, "memoryGiB") || compute;
-  return { compute: Math.min(compute, 1), memory: Math.min(memory, 1) };
+  const share = ratio(pool.each, card, "gpuEquivalents") || compute;
+  return { compute: Math.min(compute, 1), memory: Math.min(memory, 1),
+    chargedMemory: Math.min(memory, share, 1) }; // a profile's GiB are rounded up
 }
 
 // What one of it is in truth: names may say a whole GPU where there is a slice or a share.
@@ -72,8 +74,9 @@ function troublesOf(node) {
   ].filter(Boolean);
 }
 
-const inCards = (pools, what) =>
-  pools.reduce((sum, pool) => sum + Math.max(0, pool[what] - (pool.overlap ?? 0)) * pool.size.compute, 0);
+// Slices fill a GPU by compute or by memory: two of 3g.40gb are a whole one, with 6/7 of its compute.
+const inCards = (pools, what) => Math.max(...["compute", "chargedMemory"].map((side) =>
+  pools.reduce((sum, pool) => sum + Math.max(0, pool[what] - (pool.overlap ?? 0)) * pool.size[side], 0)));
 
 function nodeOf(node, held) {
   const pools = node.status.pools

@@ -166,7 +166,7 @@ function show({ by, period, until }, report, points, context) {
     .reduce((sum, point) => sum + Number(point.gpuEquivalentHours), 0);
   const capacity = useCapacity(context);
   const keys = [["own", "not borrowed"], ["borrowed", "borrowed"],
-    ...(capacity > 0 ? [["capacity", `capacity today: ${amount(capacity)}`]] : [])];
+    ...(capacity > 0 ? [["capacity", `capacity today: ${amount(capacity)} GPU-equivalents`]] : [])];
   const byTenant = groupBy(points, (point) => point.tenant);
   return [
     h("div", { class: "figures" },

@@ -170,7 +170,8 @@ function show(context, facts) {
       rows.length === 0 ? noGpus()
         : panel("Free GPUs", link("cards", "Map"), freeTable(rows), question(rows, context))),
     panel("Next in the queue", link("workloads?state=pending", "All Pending workloads"),
-      facts.waiting.items.length > 0 ? queueHead() : h("p", {}, "No GPU pods are Pending.")));
+      facts.waiting.items.length > 0 ? queueHead(facts.waiting.items)
+        : h("p", {}, "No GPU pods are Pending.")));
 }
 
 export function view(context) {

@@ -43,16 +43,16 @@ export function track(limit) {
 }
 
 /**
- * GPU-equivalents, unless the guarantees are in other units and have no total.
+ * In GPU-equivalents, as in `shikirictl top`. Guarantees in other units count only if they have a total.
  * @param {Tenant} tenant
- * @returns {Limit & {name: string}}
+ * @returns {Limit}
  */
-function mainLimit({ status }) {
-  const name = status.total ? GPUS : [GPUS, ...Object.keys(status.limits)]
-    .find((one) => status.limits[one]?.guaranteed !== undefined) ?? GPUS;
-  return { name, ...status.limits[name], used: status.used[name] ?? "0", borrowed: status.borrowed[name],
-    lent: status.lent[name], ...status.total };
-}
+const mainLimit = ({ status }) => ({ ...status.limits[GPUS], used: status.used[GPUS] ?? "0",
+  borrowed: status.borrowed[GPUS], lent: status.lent[GPUS], ...status.total });
+
+/** Whether it has such an amount in any unit. @param {Tenant} tenant @param {keyof Limit} id */
+const hasAmount = ({ status }, id) => Object.entries(status.limits)
+  .some(([unit, limit]) => Number(id === "lent" ? status.lent[unit] : limit[id]) > 0);
 
 /** Of the budget that is spent the most, or null. @param {{status: Record<string, any>}} tenant */
 export const budgetPercent = ({ status: { budget } }) =>
@@ -99,6 +99,7 @@ function amountColumn(id, head) {
   const key = (tenant) => Number(mainLimit(tenant)[id]) || (mainLimit(tenant)[id] === "0" ? 0 : null);
   return { id, head, key, cell: (tenant) => {
     const value = key(tenant);
+    if (value === null && hasAmount(tenant, id)) return link(`tenants/${tenant.metadata.name}`, "by unit");
     return value === null || (value === 0 && (id === "borrowed" || id === "lent"))
       ? nothing() : amount(value);
   } };
@@ -121,10 +122,7 @@ const COLUMNS = [
   { id: "name", head: "Tenant", key: nameOf, cell: (tenant) =>
     [tenantLink(nameOf(tenant)), " ", h("small", { class: "quiet" }, tenant.spec.displayName)] },
   STATE,
-  { head: "GPUs", cell: (tenant) => {
-    const limit = mainLimit(tenant);
-    return [track(limit), limit.name !== GPUS && h("small", { class: "quiet" }, ` in ${limit.name}`)];
-  } },
+  { head: "GPUs", cell: (tenant) => track(mainLimit(tenant)) },
   amountColumn("used", "#Used"),
   amountColumn("guaranteed", "#Guaranteed"),
   amountColumn("ceiling", "#Ceiling"),

@@ -12,7 +12,7 @@ export const title = "Workloads";
 /**
  * @typedef {{namespace: string, kind: string, name: string, tenant: string, subtenant?: string, pod: string,
  *   state: string, pods: {pending: number, running: number, ended: number}, gpuEquivalents: string,
- *   borrowed: boolean, position: ?number, jobsAhead: ?number,
+ *   pendingGpuEquivalents: string, borrowed: boolean, position: ?number, jobsAhead: ?number,
  *   code: ?string, headline: ?string, created: ?string,
  *   started: ?string, ended: ?string, pendingSeconds: ?number, endReason: ?string, endMessage: ?string,
  *   evicted: boolean}} Workload
@@ -104,13 +104,24 @@ const inOrder = (items) => [...items].sort((a, b) =>
   compare(a.position ?? Infinity, b.position ?? Infinity) ||
   compare(b.ended ?? b.started ?? "", a.ended ?? a.started ?? ""));
 
-/** The first Pending workloads, for the overview. */
-export function queueHead() {
+/** @typedef {{namespace: string, name: string, since: ?string}} PendingPod */
+
+/** Leaves out the pods that run. @param {Workload} item @param {PendingPod[]} waiting @returns {Workload} */
+function pendingPart(item, waiting) {
+  if (item.state === "Pending") return item;
+  const first = waiting.find(({ namespace, name }) => namespace === item.namespace && name === item.pod);
+  return { ...item, state: "Pending", gpuEquivalents: item.pendingGpuEquivalents,
+    created: first?.since ?? null, pendingSeconds: null };
+}
+
+/** The first workloads with Pending pods, for the overview. @param {PendingPod[]} waiting */
+export function queueHead(waiting) {
   const { position, name, tenant, pods, gpus, waited: wait, details: reason } = COLUMNS;
   const columns = [position, name, tenant, pods, gpus, wait, { ...reason, head: "Reason" }];
-  return known([use("/workloads?state=Pending")], (/** @type {{items: Workload[]}} */ { items }) =>
+  return known([use("/workloads?pending=true")], (/** @type {{items: Workload[]}} */ { items }) =>
     table("Next in the queue", columns.map(({ head }) => head),
-      rowsOf(columns, inOrder(items).slice(0, QUEUE_HEAD_ROWS), idOf)));
+      rowsOf(columns,
+        inOrder(items).slice(0, QUEUE_HEAD_ROWS).map((item) => pendingPart(item, waiting)), idOf)));
 }
 
 /** The first Pending and running workloads, for a tenant's page. @param {string} tenant */

@@ -99,7 +99,7 @@ def test_nothing_was_used(window, empty, query):
 
 def test_the_whole_cluster_has_a_capacity_line(window, university):
     page = window(university, "history?of=week")
-    capacity = number(page.get_by_text("capacity today").inner_text().split()[-1])
+    capacity = number(page.get_by_text("capacity today").inner_text().split()[2])
     plot, line = (page.locator(name).bounding_box() for name in (".plot", ".plot .capacity"))
     top = number(page.locator(".ticks span").last.inner_text())
     assert 1 - (line["y"] - plot["y"]) / plot["height"] == pytest.approx(capacity / top, abs=0.02)
@@ -114,6 +114,6 @@ def test_a_bill_says_what_it_lacks(window, university, month, rows):
     page = window(university, f"history?of={month[0]}")
     page.route("**/usage?*by=model", lambda route: route.fulfill(json=report))
     page.get_by_role("combobox", name="by", exact=True).select_option("model")
-    for text in ("the ledger began on", "Not recorded:", "the cost omits 80 GPU hours of B200"):
+    for text in ("the ledger began on", "Not recorded:", "too low or too high", "the cost omits 80 GPU hours of B200"):
         expect(page.get_by_role("main")).to_contain_text(text)
     page.unroute("**/usage?*by=model")
