@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/base/names.h"
 #include "yaml_input.h"
 #include "yaml_scalar.h"
 
@@ -221,11 +222,38 @@ enum shk_status tree_add_line(struct shk_error *err, struct shk_sv text, size_t 
 	return shk_error_at(err, err->status, err->pointer, "%s (line %zu)", err->text, line);
 }
 
+/* The item of a List that the pointer is in, or NULL. */
+static const json_t *find_item(const json_t *document, const char *pointer)
+{
+	static const char items[] = "/items/";
+
+	if (!shk_str_starts(pointer, items))
+		return NULL;
+	return json_array_get(json_object_get(document, "items"),
+			      strtoul(pointer + strlen(items), NULL, 10));
+}
+
+/* Numbers and lines mean little in text that Helm has rendered. */
+static void name_object(struct shk_error *err, const json_t *object)
+{
+	const char *kind = json_string_value(json_object_get(object, "kind"));
+	const char *name =
+	    json_string_value(json_object_get(json_object_get(object, "metadata"), "name"));
+
+	if (shk_name_is_label_key(shk_sv(kind)) && shk_name_is_subdomain(shk_sv(name)) &&
+	    !shk_str_starts(err->text, kind))
+		(void)shk_error_wrap(err, "%.40s/%.63s", kind, name); /* the status stays */
+}
+
 enum shk_status tree_document_failed(struct shk_error *err, struct shk_sv text,
 				     const json_t *documents, size_t index)
 {
 	enum shk_status status = tree_add_line(err, text, tree_line_of(text, index, err->pointer));
+	const json_t *document = json_array_get(documents, index);
+	const json_t *item = find_item(document, err->pointer);
 
+	if (item || json_array_size(documents) > 1)
+		name_object(err, item ? item : document);
 	if (json_array_size(documents) == 1)
 		return status;
 	if (err->pointer[0])

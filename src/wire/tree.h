@@ -79,7 +79,7 @@ size_t tree_line_of(struct shk_sv text, size_t document, const char *pointer);
 size_t tree_line_at(struct shk_sv text, size_t offset);
 /* Appends the line to the error, unless it is 0 or text has no line break. Returns its status. */
 enum shk_status tree_add_line(struct shk_error *err, struct shk_sv text, size_t line);
-/* Adds the line of the error's pointer, and the number of the document if there are several. */
+/* Adds the line of the error's pointer, and the document's number and name if there are several. */
 enum shk_status tree_document_failed(struct shk_error *err, struct shk_sv text,
 				     const json_t *documents, size_t index);
 

@@ -204,3 +204,13 @@ def test_policy_in_force(make_daemon):
     policy = daemon.admin.get(API + "/policy").json()
     assert policy["metadata"]["name"] == "mine"
     assert policy["spec"]["isolation"]["acrossDomains"] == "card"
+
+
+@pytest.mark.parametrize("name, subject", [("web", "Tenant/web: "), ("\x1b[2J", ""), (5, "")])
+@pytest.mark.parametrize("is_list, pointer", [(False, "document 2: /"), (True, "/items/1/")])
+def test_an_error_names_its_document_among_several(make_daemon, is_list, pointer, name, subject):
+    items = [shapes.tenant("lab", ["lab"]), shapes.tenant(name, ["web"], {"gpuEquivalents": {"guaranteed": 6, "ceiling": 4}})]
+    text = json.dumps({"apiVersion": "v1", "kind": "List", "items": items}) if is_list else "\n---\n".join(map(json.dumps, items))
+    error, = problem(make_daemon().admin.post(API + "/apply", text, "application/yaml"), 422)["errors"]
+    assert error["pointer"].startswith(pointer) and error["detail"].startswith(subject)
+    assert error["detail"].count("Tenant/") == bool(subject)

@@ -36,6 +36,8 @@ def test_valid_values_pass_without_certificates_credentials_or_a_ledger(flag, tm
 @pytest.mark.parametrize("setting, status, message", [
     ("policy.queue.halfLife=2d", 65, "not a duration"),
     ("tenants.a.quota.gpuEquivalents.guaranteed=2,tenants.a.quota.gpuEquivalents.ceiling=1", 65, "ceiling"),
+    ("tenants.web.quota.gpuEquivalents.guaranteed=2,tenants.web.quota.gpuEquivalents.ceiling=1,tenants.lab.namespaces={lab}", 65,
+     "Tenant/web: more than the ceiling"),
     ("tenants.a.namespaces={twice},tenants.b.namespaces={twice}", 65, "twice"),
     ("daemon.config.logLevl=debug", 78, "did you mean logLevel?"),
     ("daemon.config.auth={none}", 78, "loopback only"),
