@@ -305,6 +305,14 @@ bool shk_plight_awaits_rollout(const struct shk_plight *plight, struct shk_arena
 	return search.n > 0;
 }
 
+bool shk_plight_awaits_ends(const struct shk_plight *plight, const struct shk_alloc **allocs,
+			    size_t n)
+{
+	struct search search = {.plight = plight, .looks = MOST_LOOKS};
+
+	return search_needs_ends(&search, allocs, n);
+}
+
 size_t shk_unblock(const struct shk_plight *plight, struct shk_arena *arena,
 		   struct shk_unblocker ret_found[SHK_UNBLOCKERS])
 {

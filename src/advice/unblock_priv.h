@@ -39,6 +39,7 @@ bool is_plain(const char *text);
 enum shk_known search_knows(const struct search *search, const struct shk_alloc *alloc);
 void search_stuck(struct search *search);
 void search_rollout(struct search *search);
+bool search_needs_ends(struct search *search, const struct shk_alloc **allocs, size_t n);
 void search_own_pods(struct search *search);
 void search_own_services(struct search *search);
 void search_others_pods(struct search *search);

@@ -293,6 +293,16 @@ static bool find_leavers(struct search *search, enum shk_known known, bool has_o
 	       passes_without(search, ret_leavers, search->plight->candidates, search->plight->n);
 }
 
+bool search_needs_ends(struct search *search, const struct shk_alloc **allocs, size_t n)
+{
+	const struct shk_plight *plight = search->plight;
+	const struct own_pods all = {.items = allocs, .n = n};
+	const struct own_pods none = {0};
+
+	return !passes_without(search, &none, plight->candidates, plight->n) &&
+	       passes_without(search, &all, plight->candidates, plight->n);
+}
+
 /* --- what is said ------------------------------------------------------------------------------
  */
 
@@ -316,7 +326,9 @@ static struct shk_unblocker list_waits(const struct search *search, const struct
 		n++;
 		waits.text =
 		    append(arena, waits.text, ", ",
-			   shk_arena_printf(arena, "%s/%s", alloc->namespace_, alloc->name));
+			   shk_arena_printf(arena, "%s%s/%s",
+					    alloc->deletion_due_s > 0 ? "the terminating pod " : "",
+					    alloc->namespace_, alloc->name));
 		waits.command = append(
 		    arena, waits.command, " && ",
 		    shk_arena_printf(arena, "kubectl -n %s wait --for=delete --timeout=24h pod/%s",

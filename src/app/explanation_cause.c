@@ -4,6 +4,8 @@
 
 #include "shikiri/advice/revision.h"
 #include "shikiri/core/guarantee_check.h"
+#include "shikiri/core/leaving.h"
+#include "shikiri/core/moves.h"
 #include "shikiri/core/unknown_claims.h"
 
 #define SEARCH_LOOKS 32 /* for each node: the trials remove and place pods on all of them */
@@ -211,6 +213,42 @@ static const char *tell_kept_from_group(struct inquiry *q)
 	       "guarantees and not lent";
 }
 
+/* The tenant's terminating pods, without those that are stuck. */
+static struct shk_alloc_list find_terminating(const struct inquiry *q)
+{
+	const struct shk_view *view = &q->edition->view;
+	struct shk_alloc_list found = {0};
+
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		for (size_t k = 0; k < view->nodes[i]->n_residents; k++) {
+			const struct shk_alloc *alloc = view->nodes[i]->residents[k].alloc;
+
+			if (alloc->deletion_due_s > 0 && !alloc->is_force_deleted &&
+			    shk_str_equals(alloc->tenant, q->decision.identity.tenant_name) &&
+			    !shk_alloc_stuck(alloc, view, q->moment.now_s))
+				shk_alloc_list_add(&found, alloc, q->arena);
+		}
+	}
+	return found;
+}
+
+static const char *tell_terminating(struct inquiry *q)
+{
+	struct shk_alloc_list pods;
+
+	if (q->decision.n_feasible > 0 || (inquiry_is_withheld(q, q->decision.furthest) &&
+					   q->decision.furthest != SHK_REASON_GROUP_DOES_NOT_FIT))
+		return NULL;
+	pods = find_terminating(q);
+	if (pods.n == 0)
+		return NULL;
+	q->reader->looks -= 3 * (int64_t)q->n; /* after the turns, and with and without the pods */
+	if (!shk_plight_awaits_ends(inquiry_plight_after_turns(q), pods.items, pods.n))
+		return NULL;
+	return "It can start once its tenant's terminating pods have stopped, unless another pod "
+	       "is ahead of it";
+}
+
 void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out)
 {
 	const char *nomination = q->decision.n_feasible == 0 ? inquiry_nomination(q) : NULL;
@@ -224,7 +262,9 @@ void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out)
 		out->headline = shk_arena_printf(q->arena, "%s. %s", q->cause, out->headline);
 	if (nomination || q->cause)
 		return;
-	q->cause = tell_inaction(q);
+	q->cause = tell_terminating(q);
+	if (!q->cause)
+		q->cause = tell_inaction(q);
 	if (!q->cause)
 		q->cause = inquiry_protecting_band(q);
 	if (!q->cause)

@@ -46,6 +46,9 @@ const struct shk_verdict *shk_plight_refusal(const struct shk_plight *plight, si
 
 /* Whether the pod needs old pods of its own workload to end. */
 bool shk_plight_awaits_rollout(const struct shk_plight *plight, struct shk_arena *arena);
+/* Whether the job does not fit now, but would without these allocations. */
+bool shk_plight_awaits_ends(const struct shk_plight *plight, const struct shk_alloc **allocs,
+			    size_t n);
 
 /* Why the pod's scheduler wouldn't take it to the node, as half a sentence. */
 const char *shk_unblock_obstacle(const struct shk_claim *claim, const struct shk_node *node,
