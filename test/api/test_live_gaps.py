@@ -32,6 +32,7 @@ BEGIN = calendar.timegm((2026, 3, 2, 8, 0, 0))
 NODES = [f"big-{i}" for i in range(90)]  # one for each pod, because a vanished pod closes its pool
 SEEDS = range(20 if os.environ.get("SHIKIRI_TEST_FULL") == "1" else 1)
 INCIDENTS = ["crash", "restore", "api_outage", "api_outage_with_list", "ledger_outage"]
+WATCHED = ["api_outage", "ledger_outage"]  # the watch shows every event, at once or afterwards
 PRICE = 3600  # so a cost is in GPU seconds
 
 
@@ -39,10 +40,11 @@ def stamp(seconds):
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
-def tenant(name):
+def tenant(name, **spec):
     """The guarantee is small, so that one pod's end changes another's class."""
     value = shapes.tenant(name, ["red"], {"gpuEquivalents": {"guaranteed": 2, "ceiling": 500}})
     value["spec"]["budget"] = {"gpuHours": 100000, "cost": 100000000, "period": "month"}
+    value["spec"].update(spec)
     return json.dumps(value)
 
 
@@ -58,7 +60,7 @@ class Site:
 
     def __init__(self, world, server=None, proxy=None):
         self.world, self.api, self.server, self.proxy = world, world.api, server, proxy
-        self.now, self.lives, self.gaps, self.is_in_gap = BEGIN, {}, [], False
+        self.now, self.lives, self.gaps, self.incident = BEGIN, {}, [], None
         self.api.kubelet.automatic = False
         self.api.create_all([shapes.namespace("red"), *map(shapes.cards, NODES)])
         self.wait(0)
@@ -112,11 +114,13 @@ class Site:
     def delete(self, name):
         self.finish(name)
         self.api.remove("pods", name, "red")
-        self.lives[name].is_exact = not self.is_in_gap
+        self.lives[name].is_exact = self.incident in (None, *WATCHED)
+        if self.incident == "ledger_outage" and name not in self.before_gap:
+            self.lives[name].start = self.now  # a documented limit: it never had a record, and is free
 
     def fail_without_a_time(self, name):
         self.api.kubelet.set_phase("red", name, "Failed", containerStatuses=[{"name": "c", "state": {"terminated": {"finishedAt": None}}}])
-        self.lives[name].end, self.lives[name].is_exact = self.now, not self.is_in_gap
+        self.lives[name].end, self.lives[name].is_exact = self.now, not self.incident
 
     def running(self):
         return [name for name, life in self.lives.items() if life.end is None]
@@ -132,10 +136,11 @@ class Site:
     @contextlib.contextmanager
     def gap(self, incident):
         self.sync()
-        began, self.is_in_gap = self.now, True
+        began, self.incident = self.now, incident
+        self.before_gap = set(self.lives)
         yield from getattr(self, incident)()
         self.daemon.wait_ready()
-        self.is_in_gap = False
+        self.incident = None
         if self.now - began > 300:
             self.gaps.append((began, self.now))
             eventually(lambda: f"not recorded since {stamp(began)}" in self.get("/audit").text, "the end of the gap")
@@ -295,6 +300,43 @@ def test_a_wrong_node_clock_changes_only_the_gap(site, incident):
     assert site.daemon.used("red") == "4"  # the vanished pod keeps its quota
 
 
+@pytest.mark.parametrize("incident, new", [("api_outage", {"new": HOUR}), ("ledger_outage", {})])
+def test_a_deleted_pod_is_billed_until_the_end_that_the_watch_showed(site, incident, new):
+    site.start("old")
+    with site.gap(incident):
+        site.wait(HOUR)
+        site.start("new")
+        site.wait(HOUR)
+        site.delete("old")
+        site.delete("new")
+        site.wait(HOUR)
+    assert site.billed() == {"old": 2 * HOUR, **new}
+
+
+def test_a_subtenants_budget_is_refunded_after_an_outage(site):
+    site.daemon.apply(tenant("red", subtenants={"by": "namespace", "default": {"budget": {"gpuHours": 2, "period": "month"}}}))
+    site.start("short")
+    with site.gap("api_outage"):
+        site.wait(HOUR)
+        site.finish("short")
+        site.wait(9 * HOUR)
+    subtenant, = site.get("/subtenants?tenant=red").json()["items"]
+    assert subtenant["status"]["budget"]["gpuHours"]["used"] == "1"
+    site.start("next", by_shikiri=True)
+
+
+def test_a_restart_keeps_the_later_of_two_pauses(site):
+    site.daemon.apply(tenant("red", quota={"costPerHour": {"guaranteed": 2 * PRICE, "ceiling": "unlimited"}}))
+    for name in "pq":
+        site.start(name)
+    site.sync()
+    for price in (2 * PRICE, 3 * PRICE):  # each makes one more pod borrowed
+        site.wait(100)
+        site.set_policy(**{shapes.H100: price})
+    site.daemon.restart()
+    assert f"may be evicted from {stamp(site.now + 300)}: red/p, red/q" in site.get("/warnings").text
+
+
 def test_closed_charges_stay_closed_through_moves_and_restarts(site):
     for name, node in (("vanishes", "big-0"), ("lost", "big-1"), ("runs", "big-2")):
         site.start(name, node)
@@ -394,6 +436,7 @@ def test_reports_name_long_gaps_and_the_beginning(site):
     warnings = ctl("usage", "-o", "csv", server=site.daemon.admin.url).err
     assert f"the ledger began at {stamp(BEGIN)}" in warnings
     assert f"did not record the cluster from {gaps[0]['from']} to {gaps[0]['to']}" in warnings
+    assert "too low or too high" in warnings and "--from and --to" in warnings
     for period in (f"from={stamp(BEGIN)}&to={gaps[0]['from']}", f"from={gaps[0]['to']}&to=2026-04-01"):
         report = site.report(period=period)
         assert report["gaps"] == [] and "ledgerBegan" not in report

@@ -150,6 +150,17 @@ def test_a_pod_gains_the_isolation_that_its_tenant_allows_and_loses_none(make_da
         assert (verdict(daemon, {GPU: 1}, ns="b") == "Fits") == fits
 
 
+def test_a_moved_pod_counts_against_its_user_in_the_new_tenant(make_daemon):
+    def course(name, namespace):
+        return tenant(name, namespaces=[namespace], subtenants={"byLabel": "user", "default": {"quota": {"gpuEquivalents": {"ceiling": 1}}}})
+
+    runs, waits = pod("hub", "runs", 1, "n1"), pod("hub", "waits", 1)
+    runs["metadata"]["labels"] = waits["metadata"]["labels"] = {"user": "ann"}
+    daemon = make_daemon([shapes.cards("n1"), runs, waits], listed(course("a", "hub")))
+    apply(daemon, listed(course("a", "other"), course("b", "hub")))
+    assert "Subtenant b/ann uses 1 of its 1 GPU" in explanation(daemon, "hub", "waits")
+
+
 @pytest.mark.parametrize("guaranteed, warns", [(6, False), (7, True)])
 def test_the_pods_that_a_tenant_gains_count_as_delivered(make_daemon, guaranteed, warns):
     daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 6, "n1"), pod("b", "q", 2, "n1")], listed(tenant("b")))
