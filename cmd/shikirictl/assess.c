@@ -78,6 +78,37 @@ static const struct section unavailable = {
      {.title = "DETAIL", .path = "detail"}},
 };
 
+/* What to change before the namespaces are guarded. */
+static const struct {
+	struct section section;
+	const char *fix;
+} preparations[] = {
+    {{"otherSchedulers",
+      "Schedulers whose new GPU pods a guarded namespace will reject",
+      {{.title = "SCHEDULER", .path = "scheduler"},
+       {.title = "PODS", .path = "podCount", .right = true},
+       {.title = "NAMESPACES", .path = "namespaces", .show = join}}},
+     "remove schedulerName from these workloads. In JupyterHub's chart, set "
+     "scheduling.userScheduler.enabled=false"},
+    {{"unspreadServices",
+      "Services that packing may put on one node",
+      {{.title = "NAMESPACE", .path = "namespace"},
+       {.title = "KIND", .path = "kind"},
+       {.title = "NAME", .path = "name"},
+       {.title = "PODS", .path = "podCount", .right = true},
+       {.title = "NODES", .path = "nodeCount", .right = true}}},
+     "add a topology spread constraint on kubernetes.io/hostname with ScheduleAnyway; see "
+     "docs/guide/rollout.md#prepare-the-workloads"},
+    {{"noSpareNode",
+      "Models with no spare shared node for a drain, once the tenants are separated",
+      {{.title = "PRODUCT", .path = "product"},
+       {.title = "RESOURCE", .path = "resource"},
+       {.title = "SHARING", .path = "sharing"},
+       {.title = "NODES", .path = "nodeCount", .right = true},
+       {.title = "NEEDED", .path = "nodesNeeded", .right = true}}},
+     "share more nodes of that model, or keep some tenants in one trust domain"},
+};
+
 /* result follows the title; it may be NULL. */
 static void print_section(struct cli *cli, const struct shk_value *report,
 			  const struct section *section, const char *result)
@@ -98,6 +129,17 @@ static void print_section(struct cli *cli, const struct shk_value *report,
 	shk_buf_printf(&cli->out, "\n" CLI_BOLD "%s:" CLI_PLAIN "%s\n", section->title, result);
 	if (table.n_rows > 0)
 		cli_table_print(cli, &table);
+}
+
+static void print_preparations(struct cli *cli, const struct shk_value *report)
+{
+	for (size_t i = 0; i < sizeof preparations / sizeof preparations[0]; i++) {
+		if (shk_value_size(shk_value_get(report, preparations[i].section.path)) == 0)
+			continue;
+		print_section(cli, report, &preparations[i].section, NULL);
+		cli_wrap(cli, shk_arena_printf(&cli->arena, "fix: %s", preparations[i].fix), 0,
+			 cli->columns);
+	}
 }
 
 static void print_report(struct cli *cli, const struct shk_value *report)
@@ -121,6 +163,7 @@ static void print_report(struct cli *cli, const struct shk_value *report)
 					"that are not in the input. -o json lists the moves.\n");
 	if (shk_value_size(shk_value_get(report, unavailable.path)) > 0)
 		print_section(cli, report, &unavailable, NULL);
+	print_preparations(cli, report);
 }
 
 static enum cli_exit read_cluster(struct cli *cli, struct shk_cluster *cluster)

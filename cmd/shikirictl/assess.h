@@ -24,6 +24,10 @@ struct cli_assessment {
 void cli_assess_report(struct cli_assessment *a);
 /* Its members "sharing" and "disguised". */
 void cli_assess_sharing(struct cli_assessment *a);
+/* Its members "otherSchedulers" and "unspreadServices". */
+void cli_assess_workloads(struct cli_assessment *a);
+/* Its member "noSpareNode". */
+void cli_assess_spare_nodes(struct cli_assessment *a);
 /* Names a node whose MIG slices cannot be told from replicas; NULL if there is none. */
 const char *cli_assess_mig_warning(const struct cli_assessment *a);
 /* Fills the unassessed fields, which the next two read. */

@@ -153,6 +153,8 @@ void cli_assess_report(struct cli_assessment *a)
 	put_packing(a);
 	put_unavailable(a);
 	cli_assess_unassessed(a);
+	cli_assess_workloads(a);
+	cli_assess_spare_nodes(a);
 	shk_json_bool(&a->json, "complete", !nodes && !labels && !pods);
 	shk_json_array(&a->json, "warnings");
 	for (size_t i = 0; i < sizeof warnings / sizeof warnings[0]; i++) {

@@ -6,7 +6,7 @@ reasons_c = custom_target('reasons.c',
   command: [python, '@INPUT0@', '@INPUT1@', '@OUTPUT@'])
 shikirictl = executable('shikirictl',
   'assess.c', 'assess_report.c', 'assess_sharing.c', 'assess_tenants.c', 'consolidate.c', 'assess_recommended.c',
-  'assess_unassessed.c', 'doctor_node_facts.c', 'doctor_node_pools.c',
+  'assess_spare.c', 'assess_unassessed.c', 'assess_workloads.c', 'doctor_node_facts.c', 'doctor_node_pools.c',
   'doctor_chart.c', 'kubectl.c', 'support_bundle.c', 'bundle_cluster.c', 'bundle_fields.c',
   'selftest.c', 'selftest_checks.c', 'selftest_objects.c', 'selftest_plan.c', 'selftest_probe.c',
   'apply.c', 'audit.c', 'certificate.c', 'certs.c', 'certs_cluster.c', 'change.c', 'client.c', 'complete.c',

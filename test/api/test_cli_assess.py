@@ -79,6 +79,7 @@ def test_dra_sharing_is_reported_by_device():
         pod = running("n", ns, count=0, resourceClaims=[{"name": "gpu", "resourceClaimName": "claim"}])
         items += [pod, shapes.claim("claim", ns) | {"status": shapes.allocated("n", [device], pod)}]
     assert sharing(assess(*items)) == [("n", "dra", ["a", "b"])]
+    assert assess(*items)["noSpareNode"] == []
     assert "resourceslices" in assess(*(item for item in items if item["apiVersion"] == "v1"))["warnings"][0]
 
 
@@ -92,6 +93,86 @@ def test_incomplete_input_gets_a_warning(items, words):
     report = assess(shapes.cards("n"), *items)
     assert words in " ".join(report["warnings"])
     assert report["complete"] == (words in ("no pods", "one namespace"))
+
+
+def printed(*items):
+    return " ".join(ctl("assess", "-f", "-", stdin=as_kubectl_prints(items)).out.split())
+
+
+def test_schedulers_that_admission_rejects_are_named():
+    harmless = [shapes.cards("n"), running("n", schedulerName=""), running("n", schedulerName="default-scheduler"),
+                running("n", schedulerName="shikiri-scheduler"), running("n", count=0, schedulerName="cpu"),
+                running("n", "gpu-operator", schedulerName="operator")]
+    others = [running("n", schedulerName="volcano") | {"status": {"phase": "Succeeded"}},
+              *(running("n", ns, schedulerName="hub") for ns in "bab")]
+    assert "fix:" not in printed(*harmless)
+    assert assess(*harmless, *others)["otherSchedulers"] == [
+        {"scheduler": "hub", "podCount": 3, "namespaces": ["a", "b"]}, {"scheduler": "volcano", "podCount": 1, "namespaces": ["a"]}]
+    assert "hub 3 a, b volcano 1 a fix: remove schedulerName" in printed(*harmless, *others)
+
+
+BY_HOST = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "web"}}}
+PREFERRED = {"preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 1, "podAffinityTerm": BY_HOST}]}
+
+
+def service(nodes="mn", kind="StatefulSet", **spec):
+    return [owned(running(node, **spec), kind) for node in nodes]
+
+
+def changed(pods, change):
+    for pod in pods:
+        change(pod)
+    return pods
+
+
+@pytest.mark.parametrize("spec", [{}, {"count": 4}, {"affinity": {"podAffinity": PREFERRED}}])
+def test_a_service_that_only_the_default_scheduler_spreads_is_named(spec):
+    items = [shapes.cards("m"), shapes.cards("n"), *service("mnm", **spec)]
+    assert assess(*items)["unspreadServices"] == [
+        {"namespace": "a", "kind": "StatefulSet", "name": "owner", "podCount": 3, "nodeCount": 2}]
+    assert "a StatefulSet owner 3 2 fix: add a topology spread constraint" in printed(*items)
+
+
+UNAFFECTED = {
+    "one node": service("nn"),
+    "two namespaces": service("m") + service("n", ns="b"),
+    "job": service(kind="Job"),
+    "too large": service(count=5),
+    **{when: service(topologySpreadConstraints=[BY_HOST | {"maxSkew": 1, "whenUnsatisfiable": when}])
+       for when in ("ScheduleAnyway", "DoNotSchedule")},
+    "preferred": service(affinity={"podAntiAffinity": PREFERRED}),
+    "required": service(affinity={"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [BY_HOST]}}),
+    "group": service(annotations={"shikiri.dev/pod-group-size": "2"}),
+    "host port": changed(service(), lambda pod: pod["spec"]["containers"][0].update(ports=[{"hostPort": 80}])),
+    "failed": changed(service(), lambda pod: pod["status"].update(phase="Failed")),
+    "deleted": changed(service(), lambda pod: pod["metadata"].update(deletionTimestamp="2020-01-01T00:00:00Z")),
+}
+
+
+@pytest.mark.parametrize("case", UNAFFECTED)
+def test_a_workload_that_packing_does_not_harm_is_not_named(case):
+    assert assess(shapes.cards("m"), shapes.cards("n"), *UNAFFECTED[case])["unspreadServices"] == []
+
+
+@pytest.mark.parametrize("more, namespaces, counts", [
+    ([], "ab", [(2, 3)]),
+    ([], "abc", [(2, 4)]),
+    ([], "a" * 9, []),
+    ([running("m", "b", "mig-1g.10gb")], "a", []),
+    ([], ["a", "gpu-operator"], []),
+    ([shapes.time_sliced("spare") | {"spec": {"unschedulable": True}}], "a" * 8 + "b", []),
+    ([shapes.time_sliced("needed")], "a" * 9 + "b", [(3, 4)]),
+    ([shapes.time_sliced("small", n_cards=1)], "a" * 5 + "b", [(3, 4)]),
+    ([shapes.time_sliced("other", product=shapes.H100), shapes.mps("mps"), shapes.disguised("plain")], "ab", [(2, 3)]),
+    (changed([shapes.time_sliced("broken")], lambda node: node["status"].update(allocatable={})), "ab", [(2, 3)]),
+    ([shapes.cards("whole"), running("whole", "a"), running("whole", "b")], "", []),
+])
+def test_a_model_without_a_spare_shared_node_is_named(more, namespaces, counts):
+    items = [shapes.time_sliced("m"), shapes.time_sliced("n"), *more,
+             *(running("mn"[i % 2], ns, "gpu.shared") for i, ns in enumerate(namespaces))]
+    assert [(row["nodeCount"], row["nodesNeeded"]) for row in assess(*items)["noSpareNode"]] == counts
+    for nodes, needed in counts:
+        assert f"{shapes.A100} nvidia.com/gpu.shared time-slicing {nodes} {needed} fix: share more" in printed(*items)
 
 
 def with_env(pod, value):

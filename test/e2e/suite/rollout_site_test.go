@@ -14,8 +14,13 @@ import (
 	"shikiri.dev/e2e/site"
 )
 
+const (
+	hubScheduler    = "hub-user-scheduler" // the notebook names it, as JupyterHub's do
+	unspreadService = "team-a/embeddings"  // has no spread constraint until the page adds one
+)
+
 // The replicas of each service, by namespace and name.
-var runningServices = map[string]int{"team-a/pool": 4, "team-b/pool": 4, "inference/pool": 4, "team-a/embeddings": 1, "team-b/online": 1}
+var runningServices = map[string]int{"team-a/pool": 4, "team-b/pool": 4, "inference/pool": 4, unspreadService: 2, "team-b/online": 1}
 
 // What the reference site has only because of shikiri.
 var linesForShikiri = regexp.MustCompile(`(?m)^.*(schedulerName|tolerations|shikiri\.dev/).*\n`)
@@ -40,14 +45,25 @@ func newRunningSite(t *testing.T) *runningSite {
 	s.startCluster()
 	roomForSurge := strings.NewReplacer(`gpu: "8"`, `gpu: "16"`, `gpu: "4"`, `gpu: "12"`)
 	s.kubectlWith(s.manifest("cluster")+"---\n"+roomForSurge.Replace(s.manifest("resourcequotas")), "apply", "-f", "-")
+	s.limitCPU("team-b")
 	for service, replicas := range runningServices {
 		s.createService(service, replicas)
 	}
-	s.createNotebook(nil)
+	// The default scheduler spreads a ReplicaSet only once it has seen that object.
+	s.awaitPhase(unspreadService, "Running")
+	noError(t, s.Admin.Merge(deploymentPath(unspreadService), object{"spec": object{"replicas": runningServices[unspreadService]}}))
+	s.createNotebook(hubScheduler, nil)
 	s.submitTraining("team-a", "training")
 	s.awaitPhase("team-a/training", "Running")
 	s.awaitServices()
 	return s
+}
+
+func (s *runningSite) limitCPU(namespace string) {
+	path := "/api/v1/namespaces/" + namespace
+	noError(s.t, s.Admin.Create(path+"/limitranges", object{"metadata": object{"name": "cpu"},
+		"spec": object{"limits": []object{{"type": "Container", "defaultRequest": object{"cpu": "100m"}}}}}, nil))
+	noError(s.t, s.Admin.Merge(path+"/resourcequotas/gpus", object{"spec": object{"hard": object{"requests.cpu": "100"}}}))
 }
 
 func (s *runningSite) startCluster() {
@@ -63,7 +79,8 @@ func (s *runningSite) startCluster() {
 		"csi": object{"driver": "example.com", "volumeHandle": "ledger"}}}, nil))
 	noError(s.t, s.StartControllers(site.Controllers+",resourcequota-controller,persistentvolume-binder-controller"))
 	scheduler, err := s.StartScheduler(defaultScheduler,
-		object{"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration"}, s.SchedulerToken)
+		object{"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration",
+			"profiles": []object{{"schedulerName": defaultScheduler}, {"schedulerName": hubScheduler}}}, s.SchedulerToken)
 	noError(s.t, err)
 	s.t.Cleanup(scheduler.Kill)
 }
@@ -86,16 +103,20 @@ func (s *runningSite) createService(service string, replicas int) {
 		file = "rename-off/pool"
 	}
 	// As the default scheduler spreads a ReplicaSet, but even before it has seen that object.
-	spread := object{"topologyKey": "kubernetes.io/hostname", "maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway",
-		"labelSelector": object{"matchLabels": object{"app": name}}, "matchLabelKeys": []string{"pod-template-hash"}}
+	spread := []object{{"topologyKey": "kubernetes.io/hostname", "maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway",
+		"labelSelector": object{"matchLabels": object{"app": name}}, "matchLabelKeys": []string{"pod-template-hash"}}}
+	if service == unspreadService {
+		spread, replicas = nil, 1
+	}
 	s.submitWorkload("/apis/apps/v1/namespaces/"+namespace+"/deployments", file, object{"spec": object{
 		"replicas": replicas, "revisionHistoryLimit": 0, "strategy": object{"rollingUpdate": object{"maxUnavailable": 0, "maxSurge": 1}},
-		"template": object{"spec": object{"topologySpreadConstraints": []object{spread}}}}})
+		"template": object{"spec": object{"topologySpreadConstraints": spread}}}})
 }
 
-func (s *runningSite) createNotebook(annotations object) {
+func (s *runningSite) createNotebook(scheduler string, annotations object) {
 	s.awaitServices() // by then, the ResourceQuota admits pods
-	s.submitWorkload("/api/v1/namespaces/team-b/pods", "rename-off/notebook", object{"metadata": object{"annotations": annotations}})
+	s.submitWorkload("/api/v1/namespaces/team-b/pods", "rename-off/notebook",
+		object{"metadata": object{"annotations": annotations}, "spec": object{"schedulerName": scheduler}})
 	s.awaitPhase("team-b/notebook", "Running")
 }
 

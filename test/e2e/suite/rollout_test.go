@@ -15,6 +15,7 @@ const (
 	assessPart   = "1. Assess"
 	advisePart   = "2. Advise"
 	warnPart     = "3. Warn"
+	preparePart  = "Prepare the workloads"
 	guardPart    = "4. Guard"
 	movePart     = "Move the tenants to custom resources"
 	separatePart = "Separate mixed shared pools"
@@ -22,6 +23,9 @@ const (
 	reclaimPart  = "5. Reclaim"
 	taintPart    = "Optional: taint the GPU nodes"
 )
+
+// doctor warns of the first notebook until the teams separate, when it is recreated without its scheduler.
+const hubWarning = "SchedulerNotAdmitted"
 
 // TestRollout follows the page to its end, and then takes each way back.
 func TestRollout(t *testing.T) {
@@ -68,6 +72,24 @@ func (s *runningSite) expectScheduler(service, name string) {
 	}
 }
 
+// expectSpread restarts the service alone. While other pods move, packing too may choose two nodes.
+func (s *runningSite) expectSpread() {
+	s.t.Helper()
+	namespace, name, _ := strings.Cut(unspreadService, "/")
+	s.kubectl("-n", namespace, "rollout", "restart", "deployment", name)
+	s.awaitServices()
+	s.expectScheduler(unspreadService, bed.SchedulerName)
+	nodes := map[string]bool{}
+	for _, pod := range s.podsOf(unspreadService) {
+		if pod.Metadata.DeletionTimestamp == nil {
+			nodes[pod.Spec.NodeName] = true
+		}
+	}
+	if len(nodes) != runningServices[unspreadService] {
+		s.t.Errorf("%s runs on %v", unspreadService, nodes)
+	}
+}
+
 // mixedNodes are the shared nodes with pods of several teams.
 func (s *runningSite) mixedNodes() (mixed []string) {
 	teams := map[string]string{}
@@ -83,7 +105,11 @@ func (s *runningSite) mixedNodes() (mixed []string) {
 }
 
 func (s *runningSite) assess() {
-	sharing, _, _ := strings.Cut(s.follow(assessPart), "Shared GPUs that")
+	report := s.follow(assessPart)
+	for _, row := range []string{hubScheduler + " 1 team-b fix:", "NODES team-a Deployment embeddings 2 2 fix:"} {
+		expectText(s.t, strings.Join(strings.Fields(report), " "), row)
+	}
+	sharing, _, _ := strings.Cut(report, "Shared GPUs that")
 	if strings.Count(sharing, "inference, team-a, team-b") != 4 {
 		s.t.Errorf("not every team is on every shared node:\n%s", sharing)
 	}
@@ -91,28 +117,35 @@ func (s *runningSite) assess() {
 
 func (s *runningSite) advise() {
 	expectText(s.t, s.follow(advisePart), "nvidia.com/gpu/NVIDIA-L40S")
-	s.expectHealthy()
+	s.expectHealthy(hubWarning)
+	expectText(s.t, s.doctor(), hubScheduler+" in team-b")
 }
 
 func (s *runningSite) warn() {
 	s.followThrough(warnPart, "kubectl label")
-	s.expectHealthy()
+	s.expectHealthy(hubWarning)
 	s.follow(warnPart)
+	s.follow(preparePart)
 	s.awaitServices()
 	s.expectScheduler("team-a/pool", bed.SchedulerName)
 	s.expectScheduler("team-b/pool", defaultScheduler)
-	s.expectNoAlarm()
+	s.expectNoAlarm(hubWarning)
 }
 
 func (s *runningSite) guard() {
 	s.follow(guardPart)
 	s.awaitScheduler(bed.SchedulerName)
 	s.work("team-b/pool", "inference/pool") // these stay on every shared node for the next part
-	s.expectNoAlarm()
+	s.expectNoAlarm(hubWarning)
+	s.await("admission rejects the hub's notebooks", func() bool {
+		return s.admittedScheduler(bed.NewPod("team-b", "probe", gpu.Card, 1, bed.By(hubScheduler))) == ""
+	})
+	expectText(s.t, s.doctor(), "rejects new GPU pods for "+hubScheduler+" in team-b")
+	s.expectSpread()
 	s.expectScheduler("team-b/online", bed.SchedulerName)
 	s.follow(movePart)
 	s.awaitJobs()
-	s.expectNoAlarm()
+	s.expectNoAlarm(hubWarning)
 }
 
 func (s *runningSite) separate() {
@@ -123,7 +156,7 @@ func (s *runningSite) separate() {
 	})
 	s.followThrough(separatePart, "rollout restart")
 	s.kubectl("-n", "team-b", "delete", "pod", "notebook")
-	s.createNotebook(object{"shikiri.dev/accept-shared": "true"})
+	s.createNotebook("", object{"shikiri.dev/accept-shared": "true"})
 	expectText(s.t, s.followThrough(separatePart, "shikirictl assess"), "without isolation: none found")
 	s.expectNoAlarm()
 	s.follow(separatePart)
@@ -135,10 +168,14 @@ func (s *runningSite) separate() {
 
 func (s *runningSite) replaceQuotas() {
 	s.follow(quotasPart)
+	if left := s.kubectl("get", "resourcequotas", "-A", "--field-selector=metadata.name=gpus", "-o=jsonpath={.items[*].spec.hard}"); left != `{"requests.cpu":"100"}` {
+		s.t.Errorf("the ResourceQuotas limit %s", left)
+	}
 	if tenants := s.shell("shikirictl export"); strings.Contains(tenants, "NVIDIA-L40S") {
 		s.t.Errorf("the limits of step 1 remain:\n%s", tenants)
 	}
 	s.expectHealthy()
+	s.expectSpread()
 }
 
 // team-b borrows all H100s that team-a does not use, and team-a then needs four of them.
@@ -214,5 +251,7 @@ func (s *runningSite) undoAdvise() {
 	s.work()
 	s.expectNoHarm()
 	s.awaitPhase("team-a/training", "Running")
+	expectText(s.t, s.kubectl("-n", "team-a", "get", "resourcequota", "gpus"), "requests.nvidia.com/gpu")
 	expectText(s.t, s.kubectl("-n", "team-b", "get", "resourcequota", "gpus"), "requests.nvidia.com/gpu")
+	expectText(s.t, s.kubectl("-n", "team-b", "get", "resourcequota", "gpus"), "requests.cpu")
 }
