@@ -259,6 +259,7 @@ enum shk_status shk_apply_run(struct shk_step *step, struct shk_command *command
 	if (shk_owners_refuse(edition, &changes, command))
 		return SHK_OK;
 	shk_changes_warn(&changes, edition, step->env->now_s, &step->arena);
+	shk_owners_warn(edition, &changes, &step->arena);
 	if (!input->dry_run && changes.n_real > 0) {
 		if (shk_step_is_blocked(step, command) || lacks_reason(edition, command, &changes))
 			return SHK_OK;

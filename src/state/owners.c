@@ -146,14 +146,22 @@ static const char *hint_for(const struct shk_edition *edition, const struct shk_
 	       "resource is created again";
 }
 
+static bool is_owned(const struct shk_edition *edition, const struct shk_change *change)
+{
+	return change->operation != SHK_CHANGE_NONE &&
+	       shk_owners_find(&edition->owners, change->kind, change->name);
+}
+
 bool shk_owners_refuse(const struct shk_edition *edition, const struct shk_changes *changes,
 		       struct shk_command *command)
 {
+	/* A tenant's admins see no warnings, and would take the edit for allowed. */
+	if (command->apply.dry_run && !command->apply.is_by_tenant_admin)
+		return false;
 	for (size_t i = 0; i < changes->n; i++) {
 		const struct shk_change *change = &changes->items[i];
 
-		if (change->operation == SHK_CHANGE_NONE ||
-		    !shk_owners_find(&edition->owners, change->kind, change->name))
+		if (!is_owned(edition, change))
 			continue;
 		if (command->apply.is_by_tenant_admin) {
 			shk_command_fail(
@@ -174,4 +182,24 @@ bool shk_owners_refuse(const struct shk_edition *edition, const struct shk_chang
 		return true;
 	}
 	return false;
+}
+
+void shk_owners_warn(const struct shk_edition *edition, struct shk_changes *changes,
+		     struct shk_arena *arena)
+{
+	for (size_t i = 0; i < changes->n; i++) {
+		const struct shk_change *change = &changes->items[i];
+
+		if (!is_owned(edition, change))
+			continue;
+		const char *text =
+		    shk_arena_printf(arena,
+				     "%s/%s: a custom resource owns it, so make this change in its "
+				     "manifest, or with kubectl %s %s %s",
+				     shk_document_kind_name(change->kind), change->name,
+				     change->document ? "edit" : "delete",
+				     shk_document_crd_name(change->kind), change->name);
+
+		shk_changes_add_warning(changes, text, arena);
+	}
 }

@@ -18,5 +18,8 @@ void shk_owners_note_files(struct shk_step *step, const struct shk_apply_input *
 /* Fails the command and returns true if it would change a document that a resource owns. */
 bool shk_owners_refuse(const struct shk_edition *edition, const struct shk_changes *changes,
 		       struct shk_command *command);
+/* Adds a warning for each such document to a dry run. */
+void shk_owners_warn(const struct shk_edition *edition, struct shk_changes *changes,
+		     struct shk_arena *arena);
 
 #endif

@@ -308,11 +308,12 @@ def test_an_expired_grant_stays_ready_and_says_so(world):
     assert spec_of(daemon, "vision")["weight"] == "0.000001"
 
 
-def test_the_admin_of_an_owned_tenant_is_told_whom_to_ask(world, tmp_path):
+@pytest.mark.parametrize("query", ["", "?dryRun=All"])
+def test_the_admin_of_an_owned_tenant_is_told_whom_to_ask(world, tmp_path, query):
     write_tokens(tmp_path / "tokens", {"lead": []})
     create(world, "vision", admins={"users": ["lead"]}, subtenants={"by": "namespace"})
     daemon = world.daemon(documents=IN_FILE, args=(*ON, "--auth", "token", "--token-file", str(tmp_path / "tokens"))).start()
-    answer = daemon.admin.patch(API + "/tenants/vision", {"spec": {"subtenants": {"default": {"weight": 2}}}},
+    answer = daemon.admin.patch(f"{API}/tenants/vision{query}", {"spec": {"subtenants": {"default": {"weight": 2}}}},
                                 {**bearer("lead"), "If-Match": "*"})
     assert "ask a cluster administrator" in problem(answer, 409)["detail"] and "kubectl" not in answer.text
 

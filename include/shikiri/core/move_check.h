@@ -1,4 +1,4 @@
-/* move_check.h - warnings about running pods that change tenant or price. Pure. */
+/* move_check.h - warnings about running pods that change tenant, price or class. Pure. */
 #ifndef SHIKIRI_CORE_MOVE_CHECK_H
 #define SHIKIRI_CORE_MOVE_CHECK_H
 
@@ -6,9 +6,10 @@
 #include "shikiri/core/warnings.h"
 
 /* Before an edit: the pods that it makes borrowed, puts above a ceiling, or leaves in a shared pool
- * with another trust domain. */
+ * with another trust domain. affected has the tenants whose pods may become borrowed without a
+ * move; NULL stands for all. */
 struct shk_warnings shk_move_check_edit(const struct shk_moves_scope *scope,
-					struct shk_arena *arena);
+					const struct shk_map *affected, struct shk_arena *arena);
 
 /* Afterwards: adds the tenants that are in an eviction pause, or above a ceiling. */
 void shk_move_check_tenants(struct shk_warnings *found, const struct shk_view *view, int64_t now_s,

@@ -60,6 +60,9 @@ void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edi
 void shk_changes_warn_of_moves(struct shk_changes *changes, const struct shk_edition *edition,
 			       const struct shk_view *after, int64_t now_s,
 			       struct shk_arena *arena);
+/* text must live as long as arena. */
+void shk_changes_add_warning(struct shk_changes *changes, const char *text,
+			     struct shk_arena *arena);
 
 /* The answer of POST /apply. */
 void shk_changes_encode(const struct shk_changes *changes, bool dry_run, struct shk_buf *out);

@@ -5,6 +5,7 @@
 #include "inventory.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/classes.h"
 #include "shikiri/core/quota.h"
 #include "shikiri/core/toll.h"
 
@@ -98,8 +99,56 @@ static void check_pool(const struct check *check, const struct shk_moves *moves,
 		     pods);
 }
 
+static void check_classes(const struct check *check, struct shk_alloc_list allocs)
+{
+	const char *name = allocs.items[0]->tenant;
+	const enum shk_quota_class *classes =
+	    shk_classes_find(check->view, shk_tenancy_tenant(check->view->tenancy, name),
+			     check->now_s, allocs.items, allocs.n, check->arena);
+	bool is_paused = shk_eviction_pause_end_s(check->view->books, name, check->now_s) > 0;
+	struct shk_alloc_list borrowed = {0};
+
+	for (size_t i = 0; i < allocs.n; i++) {
+		if (classes[i] == SHK_CLASS_BORROWED &&
+		    allocs.items[i]->quota_class != SHK_CLASS_BORROWED)
+			shk_alloc_list_add(&borrowed, allocs.items[i], check->arena);
+	}
+	warn(
+	    check,
+	    shk_arena_printf(check->arena,
+			     "Tenant/%s: these running pods become borrowed, and may be evicted %s",
+			     name, is_paused ? "when its eviction pause ends" : "at once"),
+	    borrowed);
+}
+
+/* The tenants for which the edit begins no pause. */
+static void check_unmoved(const struct check *check, const struct shk_moves_scope *scope,
+			  const struct shk_moves *moves, const struct shk_map *affected)
+{
+	const struct shk_books *books = check->view->books;
+	struct shk_alloc_list *lists =
+	    SHK_NEW_ARRAY(check->arena, books->n_tenants, struct shk_alloc_list);
+	uint32_t at = 0;
+
+	for (size_t i = 0; i < scope->n_allocs; i++) {
+		const struct shk_alloc *alloc = scope->allocs[i];
+
+		if (!alloc->is_lost && (!affected || shk_map_find(affected, alloc->tenant, NULL)) &&
+		    shk_map_find(&books->tenant_index, alloc->tenant, &at))
+			shk_alloc_list_add(&lists[at], alloc, check->arena);
+	}
+	for (size_t i = 0; i < moves->n_tenants; i++) {
+		if (shk_map_find(&books->tenant_index, moves->tenants[i].name, &at))
+			lists[at].n = 0;
+	}
+	for (size_t i = 0; i < books->n_tenants; i++) {
+		if (lists[i].n > 0)
+			check_classes(check, lists[i]);
+	}
+}
+
 struct shk_warnings shk_move_check_edit(const struct shk_moves_scope *scope,
-					struct shk_arena *arena)
+					const struct shk_map *affected, struct shk_arena *arena)
 {
 	struct shk_warnings found = {0};
 	const struct check check = {&found, scope->view, scope->now_s, arena};
@@ -116,6 +165,7 @@ struct shk_warnings shk_move_check_edit(const struct shk_moves_scope *scope,
 		     tenant->borrowed);
 		check_ceilings(&check, tenant->name, tenant->allocs);
 	}
+	check_unmoved(&check, scope, &moves, affected);
 	for (size_t i = 0; moves.by_uid.n > 0 && i < scope->view->n_nodes; i++) {
 		const struct shk_node *node = scope->view->nodes[i];
 
