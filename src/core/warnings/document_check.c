@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/base/map.h"
 #include "shikiri/core/geometry.h"
 #include "shikiri/core/limit_check.h"
 
@@ -11,6 +12,7 @@
 struct warnings {
 	struct shk_arena *arena;
 	struct shk_warnings found;
+	struct shk_map shared_domains; /* several tenants are in each, so its name is no typo */
 };
 
 static void warn(struct warnings *warnings, const char *text)
@@ -49,12 +51,27 @@ static const char *foreign_label(const struct shk_tenant *tenant)
 	return NULL;
 }
 
+static void find_shared_domains(struct warnings *warnings, const struct shk_documents *documents)
+{
+	struct shk_map seen;
+
+	shk_map_init(&seen, warnings->arena, documents->n_tenants);
+	shk_map_init(&warnings->shared_domains, warnings->arena, 0);
+	for (size_t i = 0; i < documents->n_tenants; i++) {
+		const char *domain = documents->tenants[i].domain;
+
+		if (!shk_map_add(&seen, domain, 0))
+			(void)shk_map_add(&warnings->shared_domains, domain, 0);
+	}
+}
+
 static void warn_about_tenant(struct warnings *warnings, const struct shk_documents *documents,
 			      const struct shk_tenant *tenant)
 {
 	const struct shk_trust_domain *domain = find_domain(documents, tenant->domain);
 
-	if (tenant->domain_stated && !domain)
+	if (tenant->domain_stated && !domain &&
+	    !shk_map_find(&warnings->shared_domains, tenant->domain, &(uint32_t){0}))
 		warn(warnings, shk_arena_printf(warnings->arena,
 						"Tenant/%s: trust domain %s has no TrustDomain "
 						"document; the policy's defaults apply",
@@ -204,6 +221,7 @@ struct shk_warnings shk_documents_warnings(const struct shk_documents *documents
 {
 	struct warnings warnings = {.arena = arena};
 
+	find_shared_domains(&warnings, documents);
 	for (size_t i = 0; i < documents->n_tenants; i++) {
 		warn_about_tenant(&warnings, documents, &documents->tenants[i]);
 		warn_about_pool_units(&warnings, documents, &documents->tenants[i]);

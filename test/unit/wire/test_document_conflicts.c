@@ -84,6 +84,8 @@ static void oddities_are_worth_a_warning(void **state)
 	tenant->tenant.isolation = SHK_LEVEL_MIG;
 	town_quota(tenant, "memoryGiB", -1, 100, -1);
 	town_tenant(&town, "wild", "nowhere", "ns");
+	town_tenant(&town, "x", "common", "ns-x");
+	town_tenant(&town, "y", "common", "ns-y");
 	town.domains[town.n_domains++] =
 	    (struct shk_trust_domain){.name = "research", .isolation = SHK_LEVEL_CARD};
 	town.grants[town.n_grants++] =
