@@ -157,6 +157,8 @@ static const char *find_lasting_cause(struct inquiry *q)
 		cause = tell_rollout(q);
 	if (!cause)
 		cause = inquiry_excess(q);
+	if (!cause)
+		cause = inquiry_restraint(q);
 	return cause;
 }
 
@@ -263,6 +265,8 @@ void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out)
 	if (nomination || q->cause)
 		return;
 	q->cause = tell_terminating(q);
+	if (!q->cause)
+		q->cause = inquiry_leaving(q);
 	if (!q->cause)
 		q->cause = tell_inaction(q);
 	if (!q->cause)

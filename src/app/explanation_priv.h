@@ -128,6 +128,10 @@ const struct reclaim_answer *inquiry_reclaim(struct inquiry *q);
 const char *inquiry_reclaim_cause(struct inquiry *q);
 /* How far the tenant is above a ceiling, if that keeps the pod from evicting; or NULL. */
 const char *inquiry_excess(struct inquiry *q);
+/* Why nothing is evicted for a pod that outranks others; or NULL. */
+const char *inquiry_restraint(struct inquiry *q);
+/* The same, if that is because pods are leaving anyway. */
+const char *inquiry_leaving(struct inquiry *q);
 /* That lower-priority pods would be evicted for the pod if eviction were on; or NULL. */
 const char *inquiry_eviction_off(struct inquiry *q);
 /* Names the band that keeps the pod from preempting; or NULL. */

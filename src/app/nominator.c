@@ -7,7 +7,7 @@
 #define DEADLINE_MS INT64_C(2000)
 
 /* A request names the pod's resourceVersion, so it is repeated only if it may have been lost. */
-static void send_once(struct shk_nominator_log *log, struct shk_feed *feed,
+static bool send_once(struct shk_nominator_log *log, struct shk_feed *feed,
 		      struct shk_kube_request request, const struct shk_pod *pod, int64_t now_ms)
 {
 	uint64_t uid = shk_str_hash(pod->uid);
@@ -18,7 +18,7 @@ static void send_once(struct shk_nominator_log *log, struct shk_feed *feed,
 
 		if (log->items[i].sent_ms > 0 && now_ms - log->items[i].sent_ms < PERIOD_MS &&
 		    (is_same || i == log->oldest))
-			return;
+			return is_same;
 	}
 	request.namespace_ = pod->namespace_;
 	request.name = pod->name;
@@ -26,11 +26,12 @@ static void send_once(struct shk_nominator_log *log, struct shk_feed *feed,
 	request.resource_version = pod->resource_version;
 	request.deadline_ms = now_ms + DEADLINE_MS;
 	if (!shk_feed_send(feed, &request))
-		return;
+		return false;
 	log->items[log->oldest].uid = uid;
 	log->items[log->oldest].version = version;
 	log->items[log->oldest].sent_ms = now_ms;
 	log->oldest = (log->oldest + 1) % SHK_NOMINATIONS_A_SECOND;
+	return true;
 }
 
 void shk_nominator_send(struct shk_nominator *nominator, struct shk_feed *feed,
@@ -42,7 +43,7 @@ void shk_nominator_send(struct shk_nominator *nominator, struct shk_feed *feed,
 		    .verb = SHK_KUBE_WITHDRAW,
 		    .node = pod->is_turn_nominated ? pod->turn_node : NULL};
 
-		send_once(&nominator->withdrawals, feed, request, pod, now_ms);
+		(void)send_once(&nominator->withdrawals, feed, request, pod, now_ms);
 	}
 	for (size_t i = 0; i < plan->n_entries && shk_feed_may_nominate(feed, now_ms); i++) {
 		const struct shk_entry *entry = plan->entries[i];
@@ -50,10 +51,11 @@ void shk_nominator_send(struct shk_nominator *nominator, struct shk_feed *feed,
 		for (const struct shk_member *member = entry->members;
 		     member < entry->members + entry->n_members; member++) {
 			if (member->needs_nomination)
-				send_once(&nominator->nominations, feed,
-					  (struct shk_kube_request){.verb = SHK_KUBE_NOMINATE,
-								    .node = member->turn->node},
-					  member->pod, now_ms);
+				(void)send_once(
+				    &nominator->nominations, feed,
+				    (struct shk_kube_request){.verb = SHK_KUBE_NOMINATE,
+							      .node = member->turn->node},
+				    member->pod, now_ms);
 		}
 	}
 }
@@ -71,11 +73,10 @@ bool shk_nominator_wake(struct shk_nominator *nominator, struct shk_feed *feed,
 	while (at + 1 < view->n_nodes &&
 	       shk_node_has_free(view->nodes[at], &member->claim->resources))
 		at++;
-	send_once(&nominator->nominations, feed,
-		  (struct shk_kube_request){.verb = SHK_KUBE_NOMINATE,
-					    .node = view->nodes[at]->base->facts->name},
-		  member->pod, now_ms);
-	return true;
+	return send_once(&nominator->nominations, feed,
+			 (struct shk_kube_request){.verb = SHK_KUBE_NOMINATE,
+						   .node = view->nodes[at]->base->facts->name},
+			 member->pod, now_ms);
 }
 
 bool shk_nominator_is_sending(const struct shk_nominator *nominator, const struct shk_pod *pod,

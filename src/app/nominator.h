@@ -32,7 +32,7 @@ bool shk_nominator_is_sending(const struct shk_nominator *nominator, const struc
 			      int64_t now_ms);
 
 /* kube-scheduler ignores a nudge if only its own filters have rejected the pod. It does retry when
- * a nomination is withdrawn, which the next plan does. false: the pod cannot be nominated. */
+ * a nomination is withdrawn, which the next plan does. false: nothing was sent. */
 bool shk_nominator_wake(struct shk_nominator *nominator, struct shk_feed *feed,
 			const struct shk_pending_plan *plan, const struct shk_member *member,
 			int64_t now_ms);

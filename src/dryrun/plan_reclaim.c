@@ -65,7 +65,7 @@ struct shk_reclaim_result shk_planner_reclaim(struct planner *planner, struct sh
 				  : shk_reclaim_search(&cluster, job, limits, planner->arena);
 	shk_draft_drop(&draft);
 	(void)shk_planner_examine(planner, result.work); /* for its caveat */
-	if (result.n_victims > 0)
+	if (result.n_victims > 0 || result.closed_node)
 		name_hindrances(planner, result.hindrances);
 	if (result.hindrances || result.n_victims == 0)
 		result.n_steps = 0;
