@@ -3,14 +3,15 @@
 #include "reclaim_preview.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/core/fit.h"
-#include "shikiri/core/leaving.h"
+#include "shikiri/core/subtenants.h"
 
 #define YIELDS_S   300 /* after its creation, a pod no longer waits for reclaim's cheaper victims */
 #define PLANNED_MS 500 /* until the rate limit counts the victims of a pod that has yielded */
 
-static bool would_reclaim_at_once(const struct shk_preemption *call, const char *tenant)
+static bool would_reclaim_at_once(const struct shk_preemption *call, struct shk_arena *arena)
 {
 	const struct shk_pod *pod = call->ask->claim->pod;
+	const char *tenant = shk_pod_identify(call->ask->view, pod, arena).tenant_name;
 
 	return call->service->config->reclaim == SHK_RECLAIM_EVICT &&
 	       call->ask->moment->now_s - pod->created_s < YIELDS_S && !pod->nominated_node &&
@@ -76,15 +77,16 @@ static bool passes(const struct shk_preemption *call, const struct shk_view *vie
 }
 
 /* Reclaim counts on all leaving pods, however long their grace period is. And if the pod seems to
- * fit already, only a live queue finds out why it does not start. */
+ * fit already, kube-scheduler knows better, unless it was filter that refused. */
 static bool is_sure(const struct shk_preemption *call, const struct shk_reclaim_step *step,
 		    struct shk_arena *arena)
 {
 	if (is_ruled_out(call, step) || !passes(call, call->ask->view, step, arena))
 		return false;
 	return step->n_victims > 0
-		   ? would_reclaim_at_once(call, step->alloc->tenant)
-		   : call->service->feed || !passes(call, &call->edition->view, step, arena);
+		   ? would_reclaim_at_once(call, arena)
+		   : (call->service->feed && may_have_offered(call, step->alloc->node)) ||
+			 !passes(call, &call->edition->view, step, arena);
 }
 
 /* Any victim could then be needless, so reclaim chooses once the watch has caught up. */
@@ -107,14 +109,16 @@ struct shk_reclaim_result shk_preemption_alternative(const struct shk_preemption
 	struct shk_reclaim_preview *preview =
 	    shk_reclaim_preview_new(call->service, call->edition, plan, *call->ask->moment, arena);
 	struct shk_reclaim_result result = {0};
+	bool must_wait = is_behind_eviction(call) && would_reclaim_at_once(call, arena);
 
+	if (!must_wait)
+		shk_reclaim_preview_skip(preview, &call->settled);
 	if (!member || !(member->entry->is_refused || member->entry->has_lapsed))
-		result = shk_reclaim_preview_ask(preview, claim, true, arena).result;
+		result = shk_reclaim_preview_ask(preview, claim, !must_wait, arena).result;
 	if (result.n_steps != 1 || result.hindrances ||
 	    shk_fit_unevaluated(call->ask->view, claim->pod))
 		result.n_steps = 0;
-	else if (is_behind_eviction(call) &&
-		 would_reclaim_at_once(call, result.steps->alloc->tenant))
+	else if (must_wait)
 		result.n_victims = 0;
 	else
 		result.n_steps = is_sure(call, result.steps, arena);

@@ -28,4 +28,7 @@ struct shk_reclaim_outlook shk_reclaim_preview_ask(struct shk_reclaim_preview *p
 						   const struct shk_claim *claim,
 						   bool names_victims, struct shk_arena *arena);
 
+/* Later searches place no pod on these nodes. */
+void shk_reclaim_preview_skip(struct shk_reclaim_preview *preview, const struct shk_map *nodes);
+
 #endif

@@ -13,7 +13,9 @@ steps:
     victims: {n1: [batch], n2: [train]}
     expect: {n1: [batch]}
   # Without a list it preempts whatever is cheaper; with an empty one nobody.
+  - {preempt: {in: alpha, takes: {gpu: 1}, priority: 300}, victims: {n2: [train]}, expect: {n2: [train]}}
+  # A pod that stays guaranteed is spared if one that would borrow will do.
   - {preempt: {in: alpha, takes: {gpu: 1}, priority: 300}, victims: {n1: [batch], n2: [train]},
-     expect: {n1: [batch], n2: [train]}}
+     expect: {n1: [batch]}}
   - {preempt: {in: alpha, takes: {gpu: 1}, priority: 110}, victims: {n1: [batch]}, expect: {}}
   - {preempt: {in: alpha, takes: {gpu: 1}, priority: 10}, victims: {n1: [batch]}, expect: {}}

@@ -251,19 +251,26 @@ static void who_took_back_in_vain_waits(void **state)
 {
 	struct rig *rig = *state;
 
+	fixture_mig(&rig->f, "n2", 1);
+	fixture_pod(&rig->f, "a", "a3", "u6", "nvidia.com/mig-1g.10gb", 1,
+		    ON("n2") ",\"priority\":200", "Running");
 	fixture_pod(&rig->f, "v", "v2", "u4", GPU, 2, "", "");
+	fixture_pod(&rig->f, "v", "v3", "u5", "nvidia.com/mig-1g.10gb", 1, "", "");
 	boot_lent(rig, "");
-	plan(rig);
-	shk_reclaims_begin(rig->reclaims, 1, rig->now_ms);
-	go_on(rig, 3);
-	delete_pod(rig, "v", "v1");
-	go_on(rig, 0);
+	for (int i = 1; i <= 2; i++) { /* the first canceled pod is forgiven */
+		plan(rig);
+		shk_reclaims_begin(rig->reclaims, i, rig->now_ms);
+		go_on(rig, 3);
+		assert_int_equal(rig->n_evicted, i);
+		delete_pod(rig, "v", i == 1 ? "v1" : "v2");
+		go_on(rig, 0);
+	}
 	begin(rig);
 	go_on(rig, 60);
-	assert_int_equal(rig->n_evicted, 1);
+	assert_int_equal(rig->n_evicted, 2);
 	begin(rig);
 	go_on(rig, 3);
-	assert_int_equal(rig->n_evicted, 2);
+	assert_int_equal(rig->n_evicted, 3);
 }
 
 /* --- bad days --- */
