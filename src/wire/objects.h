@@ -126,7 +126,8 @@ bool read_part(struct shk_arena *arena, const json_t *part, const struct shape *
 /* preferences.c: preferred pod affinity or anti-affinity, or ScheduleAnyway spreading. Also true if
  * these fields cannot be read. */
 bool has_inter_pod_preferences(struct shk_arena *arena, const json_t *spec);
-bool asks_to_spread(const json_t *spec);
+/* Whether a spread constraint or an anti-affinity term selects the pod's own labels. */
+bool asks_to_spread(struct shk_arena *arena, const json_t *spec, const struct shk_labels *labels);
 extern const struct shape pod_affinity_shape; /* of spec.affinity */
 
 /* struct shk_label_selector. */

@@ -550,7 +550,7 @@ void placement_read(struct shk_arena *arena, const json_t *value, struct shk_pod
 	placement = make_placement(arena, json_object_get(value, "spec"));
 	pod->pinning = shk_placement_pinning(placement);
 	pod->placement = placement;
-	pod->asks_to_spread = asks_to_spread(json_object_get(value, "spec"));
+	pod->asks_to_spread = asks_to_spread(arena, json_object_get(value, "spec"), &pod->labels);
 	if (!pod->node_name && pod->n_needs + pod->n_claims > 0)
 		read_saying(arena, json_object_get(value, "status"), pod);
 	else if (!pod->node_name) /* its group may wait for it */

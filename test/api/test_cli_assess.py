@@ -113,10 +113,12 @@ def test_schedulers_that_admission_rejects_are_named():
 
 BY_HOST = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "web"}}}
 PREFERRED = {"preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 1, "podAffinityTerm": BY_HOST}]}
+REQUIRED = {"requiredDuringSchedulingIgnoredDuringExecution": [BY_HOST]}
+SPREAD = BY_HOST | {"maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway"}
 
 
-def service(nodes="mn", kind="StatefulSet", **spec):
-    return [owned(running(node, **spec), kind) for node in nodes]
+def service(nodes="mn", kind="StatefulSet", app="web", **spec):
+    return changed([owned(running(node, **spec), kind) for node in nodes], lambda pod: pod["metadata"].update(labels={"app": app}))
 
 
 def changed(pods, change):
@@ -125,7 +127,12 @@ def changed(pods, change):
     return pods
 
 
-@pytest.mark.parametrize("spec", [{}, {"count": 4}, {"affinity": {"podAffinity": PREFERRED}}])
+@pytest.mark.parametrize("spec", [
+    {}, {"count": 4}, {"affinity": {"podAffinity": PREFERRED}},
+    {"app": "other", "affinity": {"podAntiAffinity": PREFERRED}},
+    {"app": "other", "affinity": {"podAntiAffinity": REQUIRED}},
+    {"app": "other", "topologySpreadConstraints": [SPREAD]},
+    {"topologySpreadConstraints": [SPREAD | {"labelSelector": None}]}])
 def test_a_service_that_only_the_default_scheduler_spreads_is_named(spec):
     items = [shapes.cards("m"), shapes.cards("n"), *service("mnm", **spec)]
     assert assess(*items)["unspreadServices"] == [
@@ -138,10 +145,10 @@ UNAFFECTED = {
     "two namespaces": service("m") + service("n", ns="b"),
     "job": service(kind="Job"),
     "too large": service(count=5),
-    **{when: service(topologySpreadConstraints=[BY_HOST | {"maxSkew": 1, "whenUnsatisfiable": when}])
+    **{when: service(topologySpreadConstraints=[SPREAD | {"whenUnsatisfiable": when}])
        for when in ("ScheduleAnyway", "DoNotSchedule")},
     "preferred": service(affinity={"podAntiAffinity": PREFERRED}),
-    "required": service(affinity={"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [BY_HOST]}}),
+    "required": service(affinity={"podAntiAffinity": REQUIRED}),
     "group": service(annotations={"shikiri.dev/pod-group-size": "2"}),
     "host port": changed(service(), lambda pod: pod["spec"]["containers"][0].update(ports=[{"hostPort": 80}])),
     "failed": changed(service(), lambda pod: pod["status"].update(phase="Failed")),
