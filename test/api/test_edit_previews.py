@@ -7,6 +7,7 @@ import shapes
 from fakeapi.store import CUSTOM_KINDS
 from harness import API, problem
 from live import GPU, eventually
+from test_callers import bearer, write_tokens
 from test_cli import ctl
 from test_guarantees import apply, classes
 from test_live_resources import create, edit, install_crd, resource, spec_of, start, status_of
@@ -40,12 +41,16 @@ def borrowed(daemon):
     return {f"a/{name}" for name, class_ in classes(daemon).items() if class_ == "borrowed"}
 
 
+def stored(daemon):
+    return [daemon.admin.get(API + path).text for path in ("/export", "/audit", "/allocations")]
+
+
 @pytest.mark.parametrize("before, after, pods", EDITS.values(), ids=EDITS)
 def test_the_preview_names_the_pods_that_the_edit_makes_borrowed(make_daemon, before, after, pods):
     daemon = make_daemon(cluster(), listed(*before))
-    earlier = borrowed(daemon)
+    earlier, state = borrowed(daemon), stored(daemon)
     preview = daemon.admin.post(f"{API}/apply?prune=true&dryRun=All", listed(*after)).json()["warnings"]
-    assert named(preview) == pods and borrowed(daemon) == earlier
+    assert named(preview) == pods and stored(daemon) == state
     assert apply(daemon, listed(*after))["warnings"] == preview
     assert sorted(borrowed(daemon) - earlier) == pods
     assert ("five minutes" in str(preview)) == ("pause-eviction" in daemon.admin.get(API + "/audit").text)
@@ -71,6 +76,20 @@ def test_the_preview_of_a_policy_names_them(make_daemon):
     assert not borrowed(daemon)
     set_policy(daemon)
     assert borrowed(daemon) == {"a/high", "a/low"}
+
+
+def test_a_tenants_admin_sees_no_other_tenant_in_a_preview(make_daemon, tmp_path):
+    write_tokens(tmp_path / "tokens", {"lead": []})
+    mine = owner("a", 4, admins={"users": ["lead"]})
+    daemon = make_daemon([*cluster(), pod("rival", "p", 4, "n1")], listed(mine, owner("rival", 8)),
+                         args=["--auth", "token", "--token-file", str(tmp_path / "tokens")])
+    headers = {**bearer("lead"), "If-Match": "*"}
+    lower = {"spec": {"quota": {"gpuEquivalents": {"guaranteed": 2}}}}
+    answer = daemon.admin.patch(API + "/tenants/a?dryRun=All", lower, headers)
+    assert answer.status == 200 and "warnings" not in answer.json() and "rival" not in answer.text
+    for answer in [daemon.admin.patch(API + "/tenants/a?dryRun=All", {"spec": {"namespaces": ["a", "rival"]}}, headers),
+                   daemon.admin.post(API + "/apply?prune=true&dryRun=All", listed(mine), headers=headers)]:
+        assert "rival" not in problem(answer, 403)["detail"]
 
 
 @pytest.fixture

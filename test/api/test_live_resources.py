@@ -334,8 +334,9 @@ def test_no_document_is_lost_with_its_crd(world, how):
             world.api.remove(CRDS, "tenants.shikiri.dev")
             install_crd(world, "tenants")
         daemon.start()
-    eventually(lambda: apply(daemon, resource("vision"), query="?dryRun=All").status == 200, "the API may edit it")
-    assert spec_of(daemon, "vision") == {"namespaces": ["vision-train"]}
+    change = (f"{API}/tenants/vision", {"spec": {"displayName": "Vision"}}, {"If-Match": "*"})
+    eventually(lambda: daemon.admin.patch(*change).status == 200, "the API may edit it")
+    assert spec_of(daemon, "vision") == {"namespaces": ["vision-train"], "displayName": "Vision"}
 
 
 @pytest.mark.parametrize("path, code", [("/tenants$", 403), ("/tenants.shikiri.dev$", 403), ("tenants", 404)])
