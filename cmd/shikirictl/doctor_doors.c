@@ -408,8 +408,9 @@ const struct doctor_rule doctor_doors_rules[] = {
     {"NamespacesUnguarded", DOCTOR_WARNING, check_guarded, "guard them:"},
     {"SchedulerNotAdmitted", DOCTOR_WARNING, check_rejected_schedulers,
      "remove schedulerName from these workloads; in JupyterHub's chart, set "
-     "scheduling.userScheduler.enabled=false. If default-scheduler is rejected, see "
-     "docs/guide/install.md#scheduler-name. This warning lasts until the running pods end"},
+     "scheduling.userScheduler.enabled=false. For default-scheduler, see "
+     "docs/guide/install.md#scheduler-name. This warning ends with the running pods, "
+     "whether or not you have changed their workloads"},
     {"NetworkPolicyWrong", DOCTOR_ERROR, check_network,
      "for a second scheduler, run helm upgrade or apply deploy/manifests/31-scheduler.yaml; for "
      "the default scheduler, "

@@ -192,6 +192,14 @@ def test_a_scheduler_that_admission_rejects_is_a_warning_in_every_step(world, st
     expect_text(daemon, "SchedulerNotAdmitted", "")
 
 
+def test_a_sites_own_mutator_can_be_declared(site):
+    site.running("old", "cards-a", schedulerName="default-scheduler")
+    daemon = site.daemon().start()
+    expect_alarms(daemon, "SchedulerNotAdmitted")
+    set_scheduler_name(site)
+    expect_alarms(daemon)
+
+
 def waiting(reason):
     return {"waiting": {"reason": reason}}
 
