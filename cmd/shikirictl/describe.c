@@ -153,7 +153,8 @@ static enum cli_exit describe_node(struct cli *cli, const char *name)
 		line(cli, "", "spec.unschedulable is set; `kubectl uncordon` clears it");
 	if (shk_str_equals(shk_value_string_at(node, "status.state"), "NodeTainted"))
 		line(cli, "",
-		     "by Kubernetes or an autoscaler; `kubectl describe node` lists the taints");
+		     "while it starts, fails or is removed; `kubectl describe node` lists the "
+		     "taints");
 	if (shk_value_path(node, "status.nodePool"))
 		line(cli, "Node pool", cli_scalar_at(cli, node, "status.nodePool"));
 	line(cli, "Contradiction", cli_scalar_at(cli, node, "status.contradiction"));

@@ -2,6 +2,7 @@
 import pytest
 import shapes
 from harness import API
+from live import eventually
 from test_dry_run import plan
 from test_guarantees import GPU, verdict
 from test_quota_status import cli
@@ -9,10 +10,13 @@ from test_usable_guarantees import owner, pod, tenant, victims
 from town import listed, tainted
 
 PRESSURE = "node.kubernetes.io/disk-pressure"
+MAINTENANCE = ["cloud.google.com/impending-node-termination", "sagemaker.amazonaws.com/node-health-status"]
+READINESS = ["readiness.k8s.io/driver", *(f"{kind}-taint.cluster-autoscaler.kubernetes.io/cni" for kind in ("startup", "ignore"))]
 CLOSING = [*(f"node.kubernetes.io/{name}" for name in ("not-ready", "unreachable", "unschedulable", "memory-pressure", "disk-pressure",
                                                        "pid-pressure", "network-unavailable", "out-of-service")),
            *(f"node.cloudprovider.kubernetes.io/{name}" for name in ("uninitialized", "shutdown")),
-           *(f"karpenter.sh/{name}" for name in ("disrupted", "disruption", "unregistered")), "ToBeDeletedByClusterAutoscaler"]
+           *(f"karpenter.sh/{name}" for name in ("disrupted", "disruption", "unregistered")), "ToBeDeletedByClusterAutoscaler",
+           *MAINTENANCE, *READINESS]
 TOLERANT = {"tolerations": [{"operator": "Exists"}]}
 
 
@@ -22,7 +26,8 @@ def nodes(key=PRESSURE):
 
 def test_only_the_listed_taints_close_a_node(make_daemon):
     states = {(key, effect): "NodeTainted" for key in CLOSING for effect in ("NoSchedule", "NoExecute")}
-    states |= {(key, "NoSchedule"): "Ready" for key in (GPU, "node.kubernetes.io/gpu", PRESSURE + "-test", "karpenter.sh/gpu")}
+    states |= {(key, "NoSchedule"): "Ready" for key in (GPU, "node.kubernetes.io/gpu", PRESSURE + "-test", "karpenter.sh/gpu",
+                                                        "cloud.google.com/gke-spot", "readiness.k8s.io", "my.readiness.k8s.io/a")}
     states |= {(key, "PreferNoSchedule"): "Ready" for key in (PRESSURE, "DeletionCandidateOfClusterAutoscaler")}
     daemon = make_daemon([tainted(tainted(shapes.cards(f"n{i}"), "A"), *taint) for i, taint in enumerate(states)])
     assert {taint: daemon.admin.get(f"{API}/nodes/n{i}").json()["status"]["state"] for i, taint in enumerate(states)} == states
@@ -31,7 +36,7 @@ def test_only_the_listed_taints_close_a_node(make_daemon):
 def test_the_cli_shows_the_closed_node(make_daemon):
     daemon = make_daemon(nodes())
     assert [row.split()[0] for row in cli(daemon, "get", "nodes").out.splitlines() if "tainted" in row] == ["n2"]
-    assert "by Kubernetes or an autoscaler" in cli(daemon, "describe", "node", "n2").out
+    assert "while it starts, fails or is removed" in cli(daemon, "describe", "node", "n2").out
 
 
 @pytest.mark.parametrize("key, code", [(PRESSURE, "QuotaBorrowUnavailable"), ("node.kubernetes.io/gpu", "FitsByBorrowing")])
@@ -50,3 +55,22 @@ def test_a_pod_that_tolerates_the_taint_starts_there_without_an_eviction(make_da
 def test_a_lender_evicts_rather_than_take_the_last_kept_gpus(make_daemon):
     cluster = [*nodes(), pod("b", "borrower", 4, "n1"), pod("b", "closed-in", 4, "n2", age=1), pod("l", "p", 4)]
     assert victims(make_daemon(cluster, listed(owner("a", 4), owner("l", 4, 4), tenant("b")))) == ["borrower"]
+
+
+@pytest.mark.parametrize("keys, waits", [*(([key], True) for key in (PRESSURE, *READINESS)), *(([key], False) for key in MAINTENANCE),
+                                         ([READINESS[0], MAINTENANCE[0]], False)])
+def test_reclaim_waits_only_for_a_node_that_may_soon_be_ready(world, keys, waits):
+    taints = [{"key": key, "effect": "NoSchedule"} for key in keys]
+    world.running("borrower", "cards-a", {GPU: 8})
+    daemon = world.daemon(documents=listed(owner("nlp", 8, 8), tenant("vision-train"))).start()
+    for node in daemon.admin.get(API + "/nodes").json()["items"]:
+        if node["metadata"]["name"] != "cards-a":
+            world.api.change("nodes", node["metadata"]["name"], lambda value: value["spec"].update(taints=taints))
+    world.seen(daemon)
+    world.waiting("p", {GPU: 8}, "nlp")
+    eventually(lambda: daemon.admin.get(API + "/pods/nlp/p/explanation").json().get("position"), "the pod is in the plan")
+    if waits:
+        assert daemon.admin.get(API + "/reclaims").json()["items"] == []
+        assert "two minutes" in daemon.admin.get(API + "/pods/nlp/p/explanation").text
+    else:
+        assert victims(daemon) == ["borrower"]
