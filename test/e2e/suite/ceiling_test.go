@@ -2,7 +2,13 @@ package suite
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"slices"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -48,4 +54,38 @@ func TestEvictionsAtACeiling(t *testing.T) {
 		}
 		expectEvictions(b, low, 3)
 	})
+}
+
+// shikirid's watch shows the pod after kube-scheduler's filter call, but before its preempt call.
+func TestEvictionsForAPodThatIsSeenLate(t *testing.T) {
+	b := bed.Make(t, bed.Setup{Tenants: []bed.Tenant{limited(11)}, Nodes: nodes("n", 2, gpu.Whole(8)), Args: []string{"--reclaim", "evict"}, Idle: true})
+	b.GrantAlso("deploy/manifests/reclaim")
+	b.Must(b.Daemon.Start())
+	extender, err := url.Parse(b.Daemon.Extender)
+	b.Must(err)
+	forward := httputil.NewSingleHostReverseProxy(extender)
+	resumeWatch := sync.OnceFunc(func() { b.Proxy.Hold(false) })
+	seen := make(chan struct{})
+	release := sync.OnceFunc(func() { close(seen) })
+	relay := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasSuffix(r.URL.Path, "/preempt") {
+			resumeWatch()
+			<-seen
+		}
+		forward.ServeHTTP(w, r)
+	}))
+	defer relay.Close()
+	defer release()
+	config := b.SchedulerConfig("second")
+	config["extenders"].([]any)[0].(object)["urlPrefix"] = relay.URL + "/scheduler/v1"
+	b.Scheduler = b.Schedule("scheduler", config)
+	low := fillFirstNode(b, 8)
+
+	b.Proxy.Hold(true)
+	defer resumeWatch()
+	pod := b.Pod("red", "urgent", gpu.Card, 4, bed.WithPriority(urgent))
+	awaitExplanation(b, pod, "ceiling")
+	release()
+	b.Running(pod)
+	expectEvictions(b, low, 1)
 }
