@@ -189,7 +189,7 @@ static void assign_group(struct mig_cluster *cluster, struct mig_node *node)
 {
 	const struct shk_node_base *base = node->before->base;
 	const char *key =
-	    shk_arena_printf(cluster->draft.arena, "%s %s @%s", node->pool->name, base->product,
+	    shk_arena_printf(cluster->draft.arena, "%s %s @%s", node->pool->name, base->variant,
 			     base->node_pool ? base->node_pool->name : "");
 	size_t n_borrowed = 0;
 

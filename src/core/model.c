@@ -4,6 +4,7 @@
 
 #include "shikiri/base/str.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/charge.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -146,7 +147,7 @@ int64_t shk_alloc_charged_until_s(const struct shk_alloc *alloc, int64_t at_s)
 
 bool shk_costs_are_equal(const struct shk_alloc *a, const struct shk_alloc *b)
 {
-	return strcmp(a->model, b->model) == 0 &&
+	return strcmp(shk_alloc_variant(a), shk_alloc_variant(b)) == 0 &&
 	       strcmp(a->node_pool ? a->node_pool : "", b->node_pool ? b->node_pool : "") == 0 &&
 	       memcmp(a->charge.parts, b->charge.parts, sizeof a->charge.parts) == 0;
 }

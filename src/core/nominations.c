@@ -11,6 +11,7 @@
 struct supply {
 	const struct shk_alloc *alloc;
 	struct shk_amount left;
+	const char *variant; /* that its node offers them as */
 };
 
 struct tally {
@@ -49,8 +50,10 @@ static void add_supplies(struct tally *tally, const struct shk_node *node)
 		     k++) {
 			tally->supplies = shk_arena_grow(tally->arena, tally->supplies, tally->n,
 							 &tally->cap, sizeof *tally->supplies);
-			tally->supplies[tally->n++] =
-			    (struct supply){alloc, alloc->resources.items[k]};
+			tally->supplies[tally->n++] = (struct supply){
+			    alloc, alloc->resources.items[k],
+			    shk_str_equals(alloc->model, node->base->product) ? node->base->variant
+									      : alloc->model};
 		}
 	}
 }
@@ -92,7 +95,7 @@ static int64_t take(struct tally *tally, const struct shk_alloc *held, int64_t c
 			break;
 		if (taken == 0 || shk_str_equals(one->alloc->tenant, held->tenant) != from_own ||
 		    strcmp(one->left.resource, held->resources.items->resource) != 0 ||
-		    !shk_str_equals(one->alloc->model, held->model))
+		    !shk_str_equals(one->variant, shk_alloc_variant(held)))
 			continue;
 		credit(tally, *held, one->alloc, taken);
 		one->left.count -= taken;

@@ -11,6 +11,8 @@ struct least_charges {
 	struct shk_map index; /* "RESOURCE MODEL" -> index into items */
 	struct least_offer *items;
 	size_t cap;
+	struct shk_map labelled;  /* product label -> its first node in the view */
+	struct shk_map ambiguous; /* the product labels that nodes of several variants have */
 };
 
 void least_charges_init(struct least_charges *charges, const struct shk_view *view,

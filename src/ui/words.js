@@ -49,6 +49,8 @@ const UNITS = {
 export function unit(name) {
   const [plain, pool] = name.split("@");
   if (pool) return `${unit(plain)} in node pool ${pool}`;
+  const [, ofModel, kind] = /^(nvidia\.com\/gpu\/[^/]+)\/(.+)$/.exec(name) ?? [];
+  if (kind) return `${unit(ofModel)} (${kind})`;
   const [what, card] = name.split(/\/(?=[^/]*$)/);
   const isOfModel = UNITS[what] || what.includes("/"); // nvidia.com/gpu/L40S
   return isOfModel && card ? `${unit(what)} on ${card}` : UNITS[name] ?? name;

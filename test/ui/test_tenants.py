@@ -79,6 +79,12 @@ def test_units_have_names(window, strained):
         "Budget: cost"]
 
 
+def test_a_unit_names_its_kind_of_device(world, window):
+    daemon = world.start()
+    assert ctl("set", "quota", "nlp", "--unit", "nvidia.com/gpu/H100/whole", "--ceiling", "2", server=daemon.admin.url).status == 0
+    expect(window(daemon, "tenants/nlp").locator(".limit h2").filter(has_text="nvidia.com/gpu on H100 (whole)")).to_be_visible()
+
+
 def test_who_borrows_from_whom(window, example):
     page = window(example, "tenants/language")
     (row,) = sight.table(page, "Borrowed GPUs")

@@ -185,7 +185,7 @@ static const char *advise(const struct shk_overlaps *overlaps, const struct shk_
 	for (size_t i = 0; i < inventory->n; i++) {
 		const struct shk_devices *one = &inventory->items[i];
 
-		if (!has_kind(others, i) || !shk_str_equals(one->all.model, contested->all.model) ||
+		if (!has_kind(others, i) || !shk_str_equals(one->scope, contested->scope) ||
 		    !shk_str_equals(one->amount.resource, contested->amount.resource))
 			continue;
 		return one->all.node_pool

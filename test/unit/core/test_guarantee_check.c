@@ -180,7 +180,7 @@ static void the_advice_tells_whole_gpus_from_slices_of_the_same_name(void **stat
 	town_label(&town, whole, GPU ".product", "NVIDIA-L40S");
 	expect(&town, SHK_RISK_NO_WHOLE_GPU, "nvidia.com/gpu/NVIDIA-L40S: {guaranteed: 4,");
 	town_label(&town, whole, GPU ".product", town_find(&town, "slices")->base->product);
-	expect(&town, SHK_RISK_NO_WHOLE_GPU, "in a NodePool");
+	expect(&town, SHK_RISK_NO_WHOLE_GPU, "/whole: {guaranteed: 4,");
 	town_close(&town);
 }
 

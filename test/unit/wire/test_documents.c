@@ -430,7 +430,7 @@ static void test_refusals(void **state)
 	    {QUOTA("gpuEquivalents/: {ceiling: 1}"), "/spec/quota/gpuEquivalents~1",
 	     "expected a GPU model"},
 	    {QUOTA("gpuEquivalents/H100/NVL: {ceiling: 1}"),
-	     "/spec/quota/gpuEquivalents~1H100~1NVL", "expected a GPU model"},
+	     "/spec/quota/gpuEquivalents~1H100~1NVL", "only nvidia.com/gpu takes a kind"},
 	    {QUOTA("nvidia.com/gpu/H100-: {ceiling: 1}"), "/spec/quota/nvidia.com~1gpu~1H100-",
 	     "expected a GPU model"},
 	    {QUOTA("nvidia.com/mig-tiny/H100: {ceiling: 1}"),
