@@ -342,6 +342,10 @@ def guarantee(guaranteed, lendable, ceiling="unlimited"):
         {"a": {N + "gpu/NVIDIA-H200": guarantee(2, 2), N + "gpu/NVIDIA-H200-NVL": guarantee(1, 1)}}, "no ceiling",
         id="one model's name within another's"),
     pytest.param(
+        [shapes.single("small"), shapes.single("a100", product=shapes.A100), running("n"), running("small", count=2), running("a100")],
+        {"a": {f"{N}gpu/{shapes.H100}/whole": guarantee(1, 1), f"{N}gpu/{shapes.H100}/1g.10gb": guarantee(2, 2),
+               f"{N}gpu/{shapes.A100}": guarantee(1, 1)}}, "no ceiling", id="the MIG strategy single"),
+    pytest.param(
         [shapes.node("bare", {N + "gpu": 4}, {}), running("bare", count=3), resource_quota("a", {N + "gpu": 2})],
         {"a": {N + "gpu": guarantee(2, 2, 2)}}, "undetected", id="an unknown model, above its limit"),
 ])
