@@ -342,7 +342,7 @@ CI=(e2e api clang-tidy unit-asan tsan ui cppcheck http-asan sim sim-asan postgre
 FULL=(nodes "${CI[@]}" api-asan ledger-asan scenario-asan prop-asan coverage arm64 libmicrohttpd e2e-1.34.4 e2e-1.37.2 e2e-1.38.0-rc.0 fuzz macos)
 # The API tests that show the main features, and need no other program.
 HTTP=(test/api/test_{admin_reads,apply,cli,cli_demo,dry_run,extender_captures,guarantees,health,ledger_upgrade}.py
-	test/api/test_live_{bind,pod_groups,preempt,reclaim}.py test/api/test_{ceiling_evictions,moves,own_victims}.py)
+	test/api/test_live_{bind,pod_groups,preempt,reclaim}.py test/api/test_{ceiling_evictions,mig_strategies,moves,own_victims,patient_evictions}.py)
 # Those, and the tests of what the listeners and the parsers accept.
 HTTP_ASAN=("${HTTP[@]}" test/api/test_http_*.py test/api/test_{extender_wire,input_files,live_hostile,tls}.py)
 # The unit tests that inject a fault at each step.

@@ -13,6 +13,7 @@
 
 static const char *const resources[] = {"nvidia.com/gpu", "nvidia.com/mig-1g.10gb",
 					"nvidia.com/mig-3g.40gb", "nvidia.com/gpu.shared"};
+static const char *const kinds[] = {"whole", "1g.10gb", "3g.40gb"};
 static const char *const products[] = {
     [MODEL_H100] = "NVIDIA-H100-80GB-HBM3",
     [MODEL_A100] = "NVIDIA-A100-SXM4-80GB",
@@ -63,8 +64,22 @@ const char *node_name(int node)
 	return names[node];
 }
 
+/* Under the MIG strategy single. All such devices are H100s. */
+static bool has_kind(int resource)
+{
+	return world.scene->is_mig_single && resource >= GPU && resource <= MIG_3G;
+}
+
+static void put_kind_label(struct shk_buf *out, int resource)
+{
+	put(out, "'nvidia.com/gpu.product':'%s%s%s'", products[MODEL_H100],
+	    resource == GPU ? "" : "-MIG-", resource == GPU ? "" : kinds[resource]);
+}
+
 const char *resource_name(int resource)
 {
+	if (has_kind(resource))
+		return resources[GPU];
 	return resources[resource == SHARED && world.scene->disguises ? GPU : resource];
 }
 
@@ -168,6 +183,12 @@ static void put_selector(struct shk_buf *out, const struct pod *pod)
 {
 	int selector = claim_selects_model(pod) ? ANY_NODE : pod->selector;
 
+	if (has_kind(pod->spec->resource)) {
+		put(out, "'nodeSelector':{");
+		put_kind_label(out, pod->spec->resource);
+		put(out, "},");
+		return;
+	}
 	if (!selector && !pod->spec->selects_pool && !accepts_disguise(pod->spec))
 		return;
 	put(out, "'nodeSelector':{%s", pod->spec->selects_pool ? "'pool':'lab'," : "");
@@ -330,6 +351,13 @@ static void put_gpu_labels(struct shk_buf *out, int node)
 	bool is_shared = spec->hardware == L40S_SHARED && !is_from_dra(SHARED);
 	int slice = spec->hardware == H100_1G ? MIG_1G : MIG_3G;
 
+	if (has_kind(slice) && node_capacity(node, slice) > 0) {
+		put_kind_label(out, slice);
+		put(out, ",'nvidia.com/gpu.replicas':'1'");
+		put(out, ",'nvidia.com/mig.strategy':'single','nvidia.com/gpu.count':'%d'",
+		    node_capacity(node, slice));
+		return;
+	}
 	put(out,
 	    "'nvidia.com/gpu.product':'%s','nvidia.com/gpu.count':'%d','nvidia.com/"
 	    "gpu.replicas':'%d',"
@@ -578,6 +606,10 @@ static void put_unit(struct shk_buf *out, const struct limit_spec *limit)
 	static const char *const models[] = {"", "/H100", "/A100", "/L40S"};
 	const char *unit = limit->unit == EQUIVALENTS ? "gpuEquivalents" : "computeSlices";
 
+	if (has_kind(limit->unit - UNIT_GPU)) {
+		put(out, "'%s/H100/%s'", resources[GPU], kinds[limit->unit - UNIT_GPU]);
+		return;
+	}
 	put(out, "'%s%s%s'", limit->unit >= UNIT_GPU ? resource_name(limit->unit - UNIT_GPU) : unit,
 	    models[limit->model], limit->is_for_pool ? "@lab0" : "");
 }

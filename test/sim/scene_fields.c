@@ -63,6 +63,7 @@ static const struct field scene_fields[] = {
     FIELD(scene, applies_layouts, NUMBER, NULL),
     FIELD(scene, reclaims_surplus, NUMBER, NULL),
     FIELD(scene, disguises, NUMBER, NULL),
+    FIELD(scene, is_mig_single, NUMBER, NULL),
     FIELD(scene, reclaim_after_s, NUMBER, NULL),
     FIELD(scene, protects_same_unit, NUMBER, NULL),
     FIELD(scene, probes_small, NUMBER, NULL),

@@ -1,0 +1,55 @@
+package suite
+
+import (
+	"fmt"
+	"strconv"
+	"testing"
+
+	"shikiri.dev/e2e/bed"
+	"shikiri.dev/e2e/gpu"
+	"shikiri.dev/e2e/kube"
+)
+
+// Each tenant is guaranteed all devices of one kind and lends one. The borrower selects no node.
+func TestGuaranteesByKindUnderMIGSingle(t *testing.T) {
+	const product = "nvidia.com/gpu.product"
+	owners := []struct {
+		name, kind string
+		shape      gpu.Shape
+		devices    int
+	}{
+		{"red", "whole", gpu.Whole(2), 2},
+		{"blue", "1g.10gb", gpu.Single(1, "all-1g.10gb"), 7},
+		{"green", "3g.40gb", gpu.Single(1, "all-3g.40gb"), 2},
+	}
+	setup := bed.Setup{Direct: true, Args: []string{"--reclaim", "evict"}, Tenants: []bed.Tenant{{Name: "guest"}}}
+	devices := 0
+	for _, owner := range owners {
+		devices += owner.devices
+		setup.Nodes = append(setup.Nodes, node(owner.name, owner.shape))
+		setup.Tenants = append(setup.Tenants, bed.Tenant{Name: owner.name, Quota: map[string]bed.Limit{
+			"nvidia.com/gpu/H100/" + owner.kind: {Guaranteed: strconv.Itoa(owner.devices), Lendable: "1", Ceiling: "unlimited"}}})
+	}
+	b := bed.Make(t, setup)
+	b.GrantAlso("deploy/manifests/reclaim")
+
+	borrowers := map[string]*kube.Pod{}
+	for i := range devices {
+		pod := b.Pod("guest", fmt.Sprint("borrower-", i), gpu.Card, 1)
+		if i < len(owners) {
+			borrowers[b.Running(pod)] = pod
+		} else {
+			b.WaitingFor(pod, "QuotaBorrowUnavailable")
+		}
+	}
+	if len(borrowers) != len(owners) {
+		t.Fatalf("the borrower has %d kinds of device, not one device of each", len(borrowers))
+	}
+	for _, owner := range owners {
+		b.Running(borrowers[owner.name]) // the owners of other kinds have not evicted it
+		pod := b.Pod(owner.name, "all", gpu.Card, owner.devices, bed.Selecting(product, owner.shape.Labels()[product]))
+		if where := b.Running(pod); where != owner.name {
+			t.Errorf("the pod of %s runs on %s", owner.name, where)
+		}
+	}
+}
