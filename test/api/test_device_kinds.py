@@ -122,3 +122,14 @@ def test_the_gate_counts_a_pod_under_the_kind_that_it_selects(world):
     quota = {unit: {"ceiling": 0} for unit in (WHOLE, SMALL, GPU + "/A100/shared", GPU + "/L4/whole", GPU + "/T4/whole")}
     world.daemon(documents=documents(quota), args=["--quota-gate"]).start()
     expect(world, {"large", "no-suffix", "ambiguous", "cloud"})
+
+
+def test_kept_devices_are_told_apart_among_many_models_and_kinds(make_daemon):
+    models = [f"H100-{i}" for i in range(6)]
+    nodes = [make(f"{make.__name__}-{turn}-{i}", n=1, product=model)
+             for turn in range(2) for i, model in enumerate(models) for make in (shapes.cards, shapes.single)]
+    keeper = tenant("a", {f"{GPU}/{model}/whole": {"guaranteed": 2} for model in models[1::2]})
+    names = [node["metadata"]["name"] for node in nodes]
+    answer = make_daemon(nodes, listed(keeper, tenant("b"))).extender.post("/scheduler/v1/filter", shapes.args(pod("b", "p", 1), names)).json()
+    refused = {**answer["FailedNodes"], **answer["FailedAndUnresolvableNodes"]}
+    assert {name for name, why in refused.items() if why.startswith("QuotaBorrow")} == {f"cards-{turn}-{i}" for turn in range(2) for i in (1, 3, 5)}

@@ -5,6 +5,14 @@
 #include "room.h"
 #include "vacancy.h"
 
+#define MOST_LOCATIONS 8
+
+/* Nodes of a few groups take turns, so a room remembers the first ones and the latest. */
+struct location {
+	const char *model;
+	const char *pool;
+};
+
 /* Valid while its version is the room's. */
 struct cached {
 	uint64_t version;
@@ -14,9 +22,10 @@ struct cached {
 struct unit {
 	const char *name;
 	struct shk_vacancy vacancy;
-	struct shk_flow trial; /* scratch */
-	bool is_kept;          /* allocations are checked in it */
-	size_t group;          /* of the room's last place */
+	struct shk_flow trial;         /* scratch */
+	bool is_kept;                  /* allocations are checked in it */
+	size_t group;                  /* of the room's last place */
+	size_t groups[MOST_LOCATIONS]; /* of its locations */
 };
 
 /* The kept amounts, assigned to the free capacity in one unit. */
@@ -62,8 +71,9 @@ struct shk_room {
 	bool has_narrow_scopes;
 	struct protection *protections;
 	struct cached **in_pools; /* by limit and node pool; the last is outside every pool */
-	const char *last_model;   /* consecutive nodes are mostly in one group */
-	const char *last_pool;
+	struct location locations[MOST_LOCATIONS];
+	size_t n_locations;
+	size_t last_location;
 	bool *within;      /* these three are scratch: by limit, */
 	int64_t *assigned; /* and by amount */
 	uint32_t *chain;
