@@ -1,11 +1,13 @@
 """The unit nvidia.com/gpu/MODEL/KIND: its spelling, its warnings, and the places that take a unit."""
+import time
+
 import pytest
 import yaml
 
 import shapes
 from fakeapi.store import CUSTOM_KINDS
 from harness import API
-from live import GPU, eventually
+from live import GPU, NODES, eventually
 from shapes import A100, H100
 from test_gpu_quota import ON, status
 from test_guarantees import apply, policy, verdict
@@ -13,6 +15,7 @@ from test_live_quota_gate import GATE, expect
 from test_live_resources import create, install_crd
 from test_mixed_guarantees import passes
 from test_quota_status import cli, findings
+from test_scoring import TENANT, scores
 from test_usable_guarantees import owner, pod, tenant
 from town import documents, listed
 
@@ -133,3 +136,43 @@ def test_kept_devices_are_told_apart_among_many_models_and_kinds(make_daemon):
     answer = make_daemon(nodes, listed(keeper, tenant("b"))).extender.post("/scheduler/v1/filter", shapes.args(pod("b", "p", 1), names)).json()
     refused = {**answer["FailedNodes"], **answer["FailedAndUnresolvableNodes"]}
     assert {name for name, why in refused.items() if why.startswith("QuotaBorrow")} == {f"cards-{turn}-{i}" for turn in range(2) for i in (1, 3, 5)}
+
+
+def test_the_gate_passes_a_pod_whose_unknown_kind_may_be_guaranteed(world):
+    for node in NODES:
+        world.api.remove("nodes", node)
+    one = world.pod("p", {GPU: 1}, schedulingGates=[GATE], nodeSelector={"cloud.google.com/gke-accelerator": "nvidia-h100-80gb"})
+    world.daemon(documents=listed(owner("vision-train", 1, unit=WHOLE), owner("nlp", 8)), args=["--quota-gate"]).start()
+    eventually(lambda: not world.now(one)["spec"]["schedulingGates"], "the pod is ungated")
+
+
+def test_a_borrower_may_not_close_the_pool_of_a_kept_kind(make_daemon):
+    daemon = make_daemon([*site(), shapes.disguised("shared", product=H100)], listed(owner("a", 1, unit=GPU + "/H100/shared"), tenant("b")),
+                         policy(isolation={"sharedDisguised": "allow"}))
+    assert [verdict(daemon, {GPU: 1}, node, "b") for node in ("shared", "whole")] == ["QuotaBorrowUnavailable", "Fits"]
+
+
+def test_a_guarantee_of_any_kind_leaves_a_kept_kind_alone(make_daemon):
+    daemon = make_daemon(site(), listed(owner("a", 8, unit=WHOLE), owner("b", 4, unit=GPU + "/H100")))
+    assert [verdict(daemon, {GPU: 1}, node, "b") for node in ("whole", "small")] == ["QuotaBorrowUnavailable", "Fits"]
+
+
+def test_overlapping_guarantees_need_no_node_pool(make_daemon):
+    answer = apply(make_daemon(site(), listed(tenant("a"))), listed(owner("a", 4, unit="gpuEquivalents/H100"), owner("b", 14, 14, SMALL)))
+    warning, = [text for text in answer["warnings"] if "overlaps" in text]
+    assert f"{GPU}/{H100}/whole: {{guaranteed: 4" in warning
+
+
+def test_scarcity_counts_all_kinds_of_a_model(make_daemon):
+    pinned = pod("vision-train", "old", 4, "a100", nodeSelector={PRODUCT: A100})
+    daemon = make_daemon([shapes.cards("a100", product=A100), shapes.cards("h100"), shapes.single("slices", n=56, product=A100), pinned], TENANT)
+    assert scores(daemon, ["a100", "h100"])["a100"] == 10
+
+
+def test_slices_that_a_leaving_pod_passes_to_a_nominated_one_count_once(make_daemon):
+    leaving, nominee = pod("a", "leaving", 14, "small"), pod("a", "nominee", 14, priority=1)
+    leaving["metadata"]["deletionTimestamp"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 30))
+    nominee["status"]["nominatedNodeName"] = "small"
+    daemon = make_daemon([*site(), shapes.single("free"), leaving, nominee], listed(tenant("a", {SMALL: {"ceiling": 15}})),
+                         policy(queue={"mode": "off"}))
+    assert [verdict(daemon, {GPU: n}, "free", "a") for n in (1, 2)] == ["Fits", "QuotaCeiling"]

@@ -53,12 +53,23 @@ static void labels_are_found_by_key(void **state)
 	assert_null(shk_labels_get(&none, "a"));
 }
 
+static void costs_differ_by_kind(void **state)
+{
+	const struct shk_alloc slice = {.model = "H100", .variant = "H100/1g.10gb"};
+	const struct shk_alloc replica = {.model = "H100", .variant = "H100/shared"};
+
+	(void)state;
+	assert_true(shk_costs_are_equal(&slice, &slice));
+	assert_false(shk_costs_are_equal(&slice, &replica));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(levels_read_and_print),
 	    cmocka_unit_test(other_words_round_trip),
 	    cmocka_unit_test(labels_are_found_by_key),
+	    cmocka_unit_test(costs_differ_by_kind),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
