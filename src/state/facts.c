@@ -3,7 +3,6 @@
 #include "doors.h"
 #include "nodes.h"
 #include "pods.h"
-#include "reassign.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -189,8 +188,9 @@ static enum shk_status take_small(struct shk_step *step, const struct shk_fact *
 static enum shk_status take_nodes(struct shk_step *step, const struct shk_fact *facts, size_t n,
 				  struct shk_error *err)
 {
+	(void)err;
 	shk_nodes_take(step, facts, n);
-	return shk_reassign_on_nodes(step, facts, n, err);
+	return SHK_OK;
 }
 
 static enum shk_status take_doors(struct shk_step *step, const struct shk_fact *facts, size_t n,

@@ -24,12 +24,8 @@ enum shk_status shk_reassign_under(struct shk_world *world, const struct shk_env
 				   struct shk_documents_object *documents,
 				   struct shk_error *err) SHK_MUST_CHECK;
 
-/* At the end of each batch: the policy or a namespace's labels may have changed. */
+/* At the end of each batch: the policy, a node or a namespace's labels may have changed. */
 enum shk_status shk_reassign_settle(struct shk_step *step, struct shk_error *err) SHK_MUST_CHECK;
-
-/* After these facts of nodes were taken: a node may now tell the model of its pods' GPUs. */
-enum shk_status shk_reassign_on_nodes(struct shk_step *step, const struct shk_fact *facts, size_t n,
-				      struct shk_error *err) SHK_MUST_CHECK;
 
 /* The tenants that after lacks, and that have a pod without a successor. */
 struct shk_map shk_reassign_needed_tenants(const struct shk_edition *edition,

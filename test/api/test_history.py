@@ -12,11 +12,14 @@ from shapes import A100, H100
 from test_dry_run import plan
 from test_guarantees import policy
 from test_moves import assert_compaction_keeps_the_bill, set_policy
+from test_node_pools import document
 from town import listed
 
 NAMESPACES = ["ns-0", "ns-1", "ns-2", "ns-3", "ns-4"]
 TENANTS = ["a", "b", "default"]
 PLACES = [("cards-a", GPU), ("cards-b", GPU), ("soft", SHARED), (PROBES, PROBE)]
+POOLS = ["lab", "shop"]
+RACKS = ["r0", "r1", "r2"]
 DIVISIONS = [None, {"by": "namespace"}, {"by": "namespace", "isolate": True}, {"byLabel": "user"}]
 
 
@@ -27,6 +30,7 @@ class Site:
         self.world, self.random = world, random.Random(seed)
         self.specs = {name: {} for name in TENANTS}
         self.listed_by, self.labels, self.policy = {}, {}, {}
+        self.pools, self.pool_of_rack = set(), {}
         self.free = PLACES * 5
         self.random.shuffle(self.free)
         world.api.create_all([shapes.namespace(name) for name in NAMESPACES])
@@ -38,11 +42,25 @@ class Site:
         tenants = [shapes.tenant(name, [ns for ns in NAMESPACES if self.listed_by.get(ns) == name]) for name in TENANTS]
         for one, (name, spec) in zip(tenants, self.specs.items(), strict=True):
             one["spec"].update(spec, namespaceSelector={"matchLabels": {name: "yes"}})
-        return listed(*tenants)
+        return listed(*tenants, *map(self.node_pool, sorted(self.pools)))
+
+    def node_pool(self, name):
+        racks = [rack for rack in RACKS if self.pool_of_rack.get(rack) == name]
+        return document("NodePool", name, nodeSelector={"matchExpressions": [{"key": "rack", "operator": "In", "values": racks or ["none"]}]})
+
+    def edit_pools(self):
+        """None is deleted, because its pods would keep it."""
+        self.pools.add(self.random.choice(POOLS))
+        self.pool_of_rack = {rack: self.random.choice([None, *POOLS]) for rack in RACKS}
+        self.daemon.apply(self.documents())
+
+    def label_node(self):
+        self.world.api.set_node(self.random.choice(PLACES)[0], labels={"rack": self.random.choice(RACKS)})
 
     def edit_tenant(self):
         pick = self.random.choice
         quota = {"gpuEquivalents": {"guaranteed": pick([0, 2]), "ceiling": pick([2, 4, 9])}, "costPerHour": {"ceiling": pick([900, 90000])}}
+        quota[f"gpuEquivalents@{pick(POOLS)}"] = {"guaranteed": 1, "ceiling": pick([1, 3])}
         spec = {"trustDomain": pick([None, "x", "y"]), "subtenants": pick(DIVISIONS), "quota": pick([None, quota])}
         self.specs[pick(TENANTS)] = {key: value for key, value in spec.items() if value}
         self.daemon.apply(self.documents())
@@ -77,10 +95,11 @@ class Site:
     def crash(self):
         self.daemon.kill()
         self.label_namespace()
+        self.label_node()
         self.daemon.start()
 
     def live(self):
-        edits = [self.edit_tenant, self.list_namespace, self.label_namespace, self.edit_policy]
+        edits = [self.edit_tenant, self.list_namespace, self.label_namespace, self.edit_policy, self.edit_pools, self.label_node]
         for _ in range(4):
             self.start_pod()
         second = int(time.time())
@@ -95,7 +114,7 @@ class Site:
 
 
 def present(daemon):
-    found = {row["name"]: [row.get(key) for key in ("tenant", "subtenant", "trustDomain", "charge")] for row in daemon.allocations().values()}
+    found = {row["name"]: [row.get(key) for key in ("tenant", "subtenant", "trustDomain", "nodePool", "charge")] for row in daemon.allocations().values()}
     for name in TENANTS:
         found[name] = {unit: row["used"] for unit, row in daemon.admin.get(f"{API}/tenants/{name}/quota").json()["status"].items()}
     for ns in NAMESPACES:

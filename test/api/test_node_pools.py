@@ -144,7 +144,7 @@ def ledger_flags(request) -> Iterator[list[str]]:
         yield ["--ledger", server.database()]
 
 
-def test_an_allocation_keeps_its_pool_across_a_restart(ledger_flags: list[str], world: World) -> None:
+def test_an_allocation_follows_its_node_across_a_restart(ledger_flags: list[str], world: World) -> None:
     world.api.create_all([*nodes(), shapes.namespace("a")])
     daemon = world.daemon(documents=stream(tenant("a", {"gpuEquivalents@lab": {"ceiling": 2}})),
                           args=ledger_flags).start()
@@ -155,10 +155,10 @@ def test_an_allocation_keeps_its_pool_across_a_restart(ledger_flags: list[str], 
     world.api.change("nodes", "owned", lambda node: node["metadata"]["labels"].update(owner="nobody"))
     world.api.change("nodes", "general", lambda node: node["metadata"]["labels"].update(owner="lab"))
     daemon.start()
-    assert [daemon.allocation(pod).get("nodePool") for pod in (inside, outside)] == ["lab", None]
-    assert daemon.used("a", "gpuEquivalents@lab") == "2"
+    assert [daemon.allocation(pod).get("nodePool") for pod in (inside, outside)] == [None, "lab"]
+    assert daemon.used("a", "gpuEquivalents@lab") == "1"
     eventually(lambda: "lab" in cli(daemon, "usage", "--by", "nodePool", "--from", "2020-01-01").out, "usage in lab")
-    assert daemon.passes(world.aside("next", ns="a"), ["general", "owned"]) == ["owned"]
+    assert daemon.passes(world.aside("next", {GPU: 2}, ns="a"), ["general", "owned"]) == ["owned"]
     daemon.assert_settled()
 
 

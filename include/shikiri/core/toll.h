@@ -13,7 +13,7 @@
 	X(INFRASTRUCTURE, false, "is an infrastructure pod")                                       \
 	X(BAND, false, "is in a priority band that is not reclaimable")                            \
 	X(YOUNG, false, "hasn't run for its band's minRuntime")                                    \
-	X(PAUSED, false, "belongs to a tenant whose pods have just changed tenant or price")       \
+	X(PAUSED, false, "belongs to a tenant whose evictions are paused")                         \
 	X(PRIORITY, false, "has the same or a higher priority")                                    \
 	X(UNLISTED, false, "is in a band that the preemptor's band may not preempt")               \
 	X(GUARANTEED, false, "is within its tenant's guarantee")                                   \
@@ -56,7 +56,7 @@ enum shk_toll shk_toll_of_idle(const struct shk_payee *payee, const struct shk_a
 bool shk_toll_may_reclaim_own(const struct shk_tenancy *tenancy, int64_t priority,
 			      const struct shk_alloc *alloc);
 
-/* An edit of two resources is not atomic. So after a change of tenant or price has made pods
+/* An edit of two resources is not atomic. So after a change of configuration has made pods
  * borrowed, no borrowed pod of their tenant is evicted for this long. */
 #define SHK_EVICTION_PAUSE_S INT64_C(300)
 

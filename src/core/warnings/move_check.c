@@ -193,7 +193,7 @@ static void check_pause(const struct check *check, const char *name, struct shk_
 	}
 	warn(check,
 	     shk_arena_printf(check->arena,
-			      "Tenant/%s: after a change of tenant or price, these pods are "
+			      "Tenant/%s: after a change of configuration, these pods are "
 			      "borrowed, and may be evicted from %s",
 			      name, shk_time_print(end_s, end, sizeof end)),
 	     borrowed);
