@@ -126,6 +126,19 @@ def test_a_pause_also_stops_preemption_and_reclaim_from_the_surplus(make_daemon,
     assert bool(daemon.extender.post("/scheduler/v1/preempt", asked).json()["NodeNameToMetaVictims"]) != is_moved
 
 
+def test_a_guaranteed_pod_is_no_victim_in_place_of_a_paused_borrower(make_daemon):
+    train, urgent = pod("a", "train", 8, "n0", age=9000, priority=50), pod("a", "urgent", 1, priority=100)
+    cluster = [shapes.cards("n0"), shapes.cards("n1"), train, pod("b", "batch", 8, "n1", age=9000), urgent]
+    whole, split = owner("a", 16, namespaces=["a", "b"]), owner("a", 8)
+    daemon = make_daemon(cluster, listed(whole))
+    asked = {"Pod": urgent, "NodeNameToMetaVictims": {"n0": {"Pods": [{"UID": train["metadata"]["uid"]}]}}}
+    for document, borrows in [(split, True), (whole, False)]:
+        apply(daemon, listed(document))
+        assert paused(daemon) == ["a"]
+        assert bool(daemon.extender.post("/scheduler/v1/preempt", asked).json()["NodeNameToMetaVictims"]) != borrows
+        assert (PAUSED in explanation(daemon, "a", "urgent")) == borrows
+
+
 @pytest.mark.parametrize("unmapped", ["deny", "allow"])
 def test_pods_stay_without_a_tenant_and_a_lower_guarantee_then_starts_no_pause(make_daemon, unmapped):
     daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 2, "n1")], listed(owner("a", 2)), policy(isolation={"unmappedNamespace": unmapped}))

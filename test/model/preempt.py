@@ -33,6 +33,9 @@ class Place:
         if not self.tenancy.may_lose(row):
             return False
         if row.owner.tenant is not None and row.owner.tenant == self.a.owner.tenant:
+            if row.owner.tenant in self.world.paused and any(
+                    other.owner.tenant == row.owner.tenant and other.quota_class == "borrowed" for other in self.world.allocations.values()):
+                return False
             preempts = self.tenancy.band(self.a.priority)[1].get("preempts")
             return preempts is None or self.tenancy.band(row.priority)[0] in preempts or "pay-same-tenant" in MUTANT
         return (row.quota_class == "borrowed" or not self.world.stated(row.owner, row.charge)

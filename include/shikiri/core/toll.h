@@ -62,6 +62,9 @@ bool shk_toll_may_reclaim_own(const struct shk_tenancy *tenancy, int64_t priorit
 
 /* When the tenant's pause ends; 0 if it has none now. */
 int64_t shk_eviction_pause_end_s(const struct shk_books *books, const char *tenant, int64_t now_s);
+/* Whether a pause spares the allocation. is_for_own: it would be evicted for its own tenant. */
+bool shk_eviction_is_paused(const struct shk_books *books, const struct shk_alloc *alloc,
+			    bool is_for_own, int64_t now_s);
 
 /* It has run for longer than its band lets a pod keep its guarantee. */
 bool shk_alloc_is_overdue(const struct shk_tenancy *tenancy, const struct shk_alloc *alloc,
