@@ -102,6 +102,45 @@ def test_only_a_move_that_ends_a_protection_starts_a_pause(make_daemon):
         assert tenants(daemon) == {"p": name} and paused(daemon) == list(pauses)
 
 
+@pytest.mark.parametrize("at_start", [False, True])
+@pytest.mark.parametrize("quota, class_, pauses", [
+    ({GPU + "/H200": {"guaranteed": 2}}, "borrowed", ["a"]),
+    ({GPU + "/H100@lab": {"guaranteed": 2}}, "borrowed", ["a"]),
+    ({GPU + "/H100": {"ceiling": 2}}, "borrowed", ["a"]),
+    (None, "borrowed", ["a"]),
+    ({GPU + "/H100": {"guaranteed": 2}, "gpuEquivalents": {"guaranteed": 1}}, "borrowed", ["a"]),
+    ({"gpuEquivalents": {"guaranteed": 2}}, "guaranteed", []),
+    ({GPU + "/H100": {"guaranteed": 0}}, "borrowed", []),
+    ({GPU + "/h100": {"guaranteed": 1}, "gpuEquivalents": {"ceiling": 9}}, "borrowed", [])])
+def test_other_guaranteed_units_start_a_pause_and_other_amounts_do_not(world, tmp_path, at_start, quota, class_, pauses):
+    file, after = tmp_path / "quotas.json", listed(tenant("a", quota), owner("b", 1))
+    file.write_text(listed(owner("a", 2, unit=GPU + "/H100"), owner("b", 1)))
+    world.api.create_all([shapes.namespace("a"), pod("a", "p", 2, "cards-a")])
+    daemon = world.daemon(documents=None, args=["--apply", str(file)]).start()
+    preview = daemon.admin.post(f"{API}/apply?dryRun=All", after).text
+    assert ("after five minutes: a/p" in preview) == bool(pauses)
+    if at_start:
+        file.write_text(after)
+    else:
+        apply(daemon, after)
+    for _ in range(2):
+        restart(daemon)
+        assert (classes(daemon), paused(daemon)) == ({"p": class_}, pauses)
+        assert ("may be evicted from" in daemon.admin.get(API + "/warnings").text) == bool(pauses)
+
+
+def test_a_tenant_admin_cannot_start_a_pause(make_daemon, tmp_path):
+    write_tokens(tmp_path / "tokens", {"root": ["shikiri:admins"], "mia": []})
+    admins = {"users": ["mia"]}
+    daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 2, "n1")], listed(tenant("a", {GPU: {"guaranteed": 2}}, admins=admins)),
+                         args=["--auth", "token", "--token-file", str(tmp_path / "tokens")])
+    for quota, status in [(None, 403), ({GPU: {"ceiling": 2}}, 403), ({GPU + "/H200": {"guaranteed": 2}}, 403),
+                          ({GPU: {"guaranteed": 2}, GPU + "/H100": {"guaranteed": 0}}, 403), ({GPU: {"guaranteed": 0}}, 200)]:
+        assert daemon.admin.put(API + "/tenants/a", tenant("a", quota, admins=admins), {"If-Match": "*", **bearer("mia")}).status == status
+    audit = daemon.admin.request("GET", API + "/audit", headers=bearer("root")).text
+    assert "mia" in audit and "pause-eviction" not in audit
+
+
 def test_a_tenants_own_pods_and_subtenants_start_no_pause(make_daemon, stored):
     urgent = pod("a", "urgent", 2, priority=9)
     daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 2, "n1"), urgent], listed(owner("a", 2)), args=stored)

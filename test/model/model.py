@@ -169,6 +169,11 @@ class Tenancy:
         return seconds(self.band(priority)[1].get(name, "0s"))
 
 
+def guaranteed_units(documents: list[dict]) -> set[tuple[str, str]]:
+    return {(one["metadata"]["name"], unit.lower()) for one in documents if one["kind"] == "Tenant"
+            for unit, entry in one["spec"].get("quota", {}).items() if "guaranteed" in entry}
+
+
 # --- allocations --------------------------------------------------------------------------------
 
 
@@ -195,7 +200,7 @@ class Allocation:
 
     @property
     def group(self) -> tuple[str, str | None]:
-        """The GPU model and node pool that it was bound in."""
+        """The GPU model and node pool that it counts in."""
         units = [Unit.of(text) for text in self.charge]
         return max((u.model for u in units), key=len), max(u.pool for u in units) or None
 
@@ -277,16 +282,21 @@ class World:
         self.plain: dict[str, Allocation] = {}  # live pods without managed resources
         self.holds: dict[str, tuple[Allocation, str | None]] = {}  # with the soft pool it marks
         self.paused: set[str | None] = set()
+        self.documents = documents
         self.set_documents(documents)
         self.adopt(items["Pod"])
 
     def set_documents(self, documents: list[dict]) -> None:
+        changed = guaranteed_units(self.documents) ^ guaranteed_units(documents)
         self.documents = documents
         self.tenancy = Tenancy(documents, self.namespaces, self.policy, self.now)
         self.nodes = {n["metadata"]["name"]: self.read_node(n)
                       for n in self.items["Node"]}
+        self.reassign({tenant for tenant, _ in changed})
+
+    def reassign(self, with_other_units: set[str]) -> None:
         protected = [row for row in self.allocations.values() if row.quota_class != "borrowed"]
-        moved = self.follow_namespaces()
+        moved = self.follow_namespaces() | self.follow_pools() | with_other_units
         self.classify()
         self.paused |= moved & {row.owner.tenant for row in protected if row.quota_class == "borrowed"}
         self.tenancy.paused = self.paused
@@ -299,6 +309,17 @@ class World:
             if owner.kind == "tenant" and owner.tenant != row.owner.tenant:
                 moved |= {owner.tenant, row.owner.tenant}
                 row.owner = replace(owner, earlier_limit=self.tenancy.pod_limit(row.owner))
+        return moved
+
+    def follow_pools(self) -> set[str | None]:
+        """Returns the tenants whose pods change node pools. No run deletes a NodePool."""
+        moved: set[str | None] = set()
+        for row in self.allocations.values():
+            node, (product, pool) = self.nodes.get(row.node), row.group
+            if node and node.node_pool != pool and "overlap" not in node.contradictions and (node.product or not product):
+                moved.add(row.owner.tenant)
+                plain = {unit: n for unit, n in row.charge.items() if "@" not in unit}
+                row.charge = plain | {f"{unit}@{node.node_pool}": n for unit, n in plain.items() if node.node_pool}
         return moved
 
     def read_node(self, item: dict) -> Node:
@@ -323,6 +344,7 @@ class World:
         cordoned = self.nodes[name].cordoned
         self.nodes[name] = self.read_node(item)
         self.nodes[name].cordoned = cordoned
+        self.reassign(set())
 
     def cordon(self, node: str, stop: bool) -> None:
         self.nodes[node].cordoned = stop
