@@ -490,3 +490,24 @@ def test_a_pod_gets_a_price_when_its_node_gets_a_model(site, source):
         assert site.billed() == {"early": seconds} and site.report()["unpricedGpuHours"] == "1"
         site.daemon.restart()
     site.compact()
+
+
+@pytest.mark.parametrize("in_gap", [False, True])
+@pytest.mark.parametrize("node, count", [(shapes.disguised("bare", product=shapes.H100), 4), (shapes.single("bare"), 7)], ids=["replica", "slice"])
+def test_an_adopted_pod_counts_as_its_real_device_once_its_node_is_described(site, node, count, in_gap):
+    site.set_policy(factor=2)
+    site.api.create(shapes.node("bare", {GPU: node["status"]["capacity"][GPU]}, {}))
+    site.daemon.restart()
+    site.world.running("early", "bare", {GPU: count}, "red")
+    site.sync()
+    site.set_policy(factor=3)
+    with site.gap("crash") if in_gap else contextlib.nullcontext():
+        site.wait(HOUR)
+        site.api.set_node("bare", labels=node["metadata"]["labels"])
+    eventually(lambda: site.daemon.used("red") == "2", "one GPU, with the earlier factor")
+    for hours in (1, 2):
+        site.wait(HOUR)
+        assert site.billed() == {"early": hours * HOUR}
+        assert site.report()["total"]["gpuEquivalentHours"] == str(count + 2 * hours)
+        site.daemon.restart()
+    assert site.get("/ledger/verify").json()["findings"] == []

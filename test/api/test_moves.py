@@ -355,6 +355,12 @@ def test_a_model_that_becomes_free_has_no_unpriced_hours(make_daemon):
     assert unpriced() == "0"
 
 
+def test_an_emulated_node_corrects_the_charge_of_an_adopted_pod(make_daemon):
+    daemon = make_daemon([shapes.node("n", {GPU: 8}, {}), pod("a", "p", 1, "n")], listed(tenant("a")))
+    assert daemon.admin.put(API + "/emulate/nodes/n", shapes.disguised("n")).status == 200
+    assert allocations(daemon)["p"]["charge"]["gpuEquivalents"] == "0.25"
+
+
 def test_rounding_is_no_change_of_price(make_daemon, stored):
     units = {"modelFactors": {A100: "0.000007"}, "pricesPerHour": {A100: "2900"}}
     daemon = make_daemon([shapes.time_sliced("n", replicas=29), pod("a", "p", 1, "n", SHARED)], listed(tenant("a")), policy(units=units), stored)
