@@ -86,9 +86,11 @@ enum shk_status shk_gap_tracker_note(const struct shk_gap_tracker *tracker,
 	if (!is_recording(state) || !env->is_caught_up)
 		return SHK_OK;
 	noted_s = shk_ledger_seen_s(env->ledger);
+	/* No charge ends before the note, so the periodic one waits for those that are due. */
 	if (env->is_in_gap || is_stopping || noted_s > env->now_s)
 		status = write_note(env, env->now_s, err);
-	else if (env->now_s - noted_s >= NOTE_EVERY_S && tracker->heard_s > noted_s)
+	else if (env->now_s - noted_s >= NOTE_EVERY_S && tracker->heard_s > noted_s &&
+		 !shk_edition_has_losses_due(state->current, env->now_s))
 		status = write_note(env, tracker->heard_s, err);
 	env->is_in_gap = status != SHK_OK;
 	return status;

@@ -27,12 +27,15 @@ enum shk_status shk_gap_record_finished(struct shk_world *world, const struct sh
 enum shk_status shk_gap_backdate(struct shk_step *step, const struct shk_pod *pod,
 				 struct shk_error *err) SHK_MUST_CHECK;
 
-/* The closed_s that the allocation should have: a vanished or lost pod is not charged. */
+/* The closed_s that the allocation should have: a vanished pod is not charged, nor is one on a
+ * failed node. */
 int64_t shk_closure_due_s(const struct shk_edition *edition, const struct shk_env *env,
 			  const struct shk_alloc *alloc);
-/* Closes or reopens the charge accordingly, in *alloc and in the ledger. */
+/* Closes or reopens the charge accordingly, in *alloc and in the ledger. was_down: shikirid saw the
+ * node NotReady until now, whatever the node's clock says. */
 enum shk_status shk_closure_store(const struct shk_edition *edition, const struct shk_env *env,
-				  struct shk_alloc *alloc, struct shk_error *err) SHK_MUST_CHECK;
+				  struct shk_alloc *alloc, bool was_down,
+				  struct shk_error *err) SHK_MUST_CHECK;
 /* Both, and also in the world. Pointers to the allocation become invalid. */
 enum shk_status shk_closure_review(struct shk_step *step, const char *uid,
 				   struct shk_error *err) SHK_MUST_CHECK;

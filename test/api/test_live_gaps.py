@@ -125,10 +125,15 @@ class Site:
     def running(self):
         return [name for name, life in self.lives.items() if life.end is None]
 
+    def set_ready(self, node, is_ready, skew=0):
+        condition = {"type": "Ready", "status": "True" if is_ready else "Unknown", "lastTransitionTime": stamp(self.now + skew)}
+        self.api.change("nodes", node, lambda value: value["status"].update(conditions=[condition]))
+        if not self.incident:
+            eventually(lambda: ("NotReady" in self.get(f"/nodes/{node}").text) != is_ready, "the node's state")
+
     def lose(self, name, node):
         """The pod is lost five minutes from now."""
-        down = {"type": "Ready", "status": "Unknown", "lastTransitionTime": stamp(self.now)}
-        self.api.change("nodes", node, lambda value: value["status"].update(conditions=[down]))
+        self.set_ready(node, False)
         self.api.change("pods", name, lambda pod: pod["metadata"].update(deletionTimestamp=stamp(self.now + 30)), "red")
 
     # --- incidents ---
@@ -393,6 +398,36 @@ def test_a_pod_is_not_charged_while_it_is_lost(site):
     row, = ctl("usage", "--by", "pod", "-n", "red", "-o", "csv", server=site.daemon.admin.url).rows()
     assert list(row.values())[-3:] == [stamp(BEGIN), stamp(site.now), str(PRICE)]
     site.compact()
+
+
+@pytest.mark.parametrize("skew", [0, -9 * DAY, DAY])
+def test_a_pod_on_a_failed_node_keeps_its_quota_and_is_billed_for_five_minutes(site, skew):
+    site.start("p", "big-0", by_shikiri=True)
+    site.sync()
+    seconds = 0
+    for outage in (299, 60 * HOUR, HOUR):
+        site.set_ready("big-0", False)
+        site.wait(outage)
+        seconds += min(outage, 300)
+        eventually(lambda due=seconds: site.report()["total"]["cost"] == str(due), site.report)
+        assert site.daemon.used("red") == "1"
+        site.set_ready("big-0", True, skew)
+        site.wait(20)
+        seconds += 20
+        assert site.billed() == {"p": seconds}
+    site.compact()
+
+
+@pytest.mark.parametrize("incident", ["crash", "ledger_outage"])
+def test_a_node_fails_in_one_gap_and_returns_in_another(site, incident):
+    site.start("p", "big-0")
+    for is_ready, seconds in [(False, HOUR + 300), (True, 3 * HOUR + 300)]:
+        with site.gap(incident):
+            site.wait(HOUR)
+            site.set_ready("big-0", is_ready)
+            site.wait(2 * HOUR)
+        assert site.billed() == {"p": seconds}
+    assert site.get("/ledger/verify").json()["findings"] == []
 
 
 def test_a_pod_that_a_list_missed_loses_no_hours(site):
