@@ -40,6 +40,7 @@ class Scene:
     preempts: list | None = None  # of the job's band
     unreclaimable: str | None = None
     disruptions: int = 0  # that each namespace's PodDisruptionBudget allows
+    moved: str | None = None  # this tenant has just got its pods, so it is paused if it borrows
     borrowed: set = field(default_factory=set)  # names, as `get allocations` shows them
 
 
@@ -100,6 +101,8 @@ def draw(seed):
         (draw_pods if seed % 5 else spread)(dice, scene)
         draw_quotas(dice, scene)
         if not starts(scene, ()):
+            has_both_classes = 0 < scene.guaranteed[OWN] < gpus(scene.running, tenant=OWN)
+            scene.moved = dice.choice([None, OWN] if has_both_classes else [None] * 10 + [OWN, "b"])
             return scene
 
 
@@ -121,9 +124,23 @@ def is_entitled(scene):
     return gpus(pods, tenant=OWN) <= scene.guaranteed[OWN] and gpus(pods, namespace=scene.job[0].namespace) <= scene.user_ceiling
 
 
+def is_paused(scene, pod):
+    spared_with = [other for other in scene.running if other.tenant == OWN] if pod.tenant == OWN else [pod]
+    return pod.tenant == scene.moved and any(other.name in scene.borrowed for other in spared_with)
+
+
+def fits_guarantee(scene, pod):
+    """Whether it is within the guarantee of OWN once the job's first pod runs too."""
+    order = sorted((other for other in scene.running + scene.job[:1] if other.tenant == OWN), key=lambda other: -other.priority)
+    return pod in order and gpus(order[:order.index(pod) + 1]) <= scene.guaranteed[OWN]
+
+
 def is_eligible(scene, pod, by_reclaim=True):
     is_lower, is_borrowed = pod.priority < scene.job[0].priority, pod.name in scene.borrowed
-    if BANDS[pod.priority] == scene.unreclaimable:
+    if BANDS[pod.priority] == scene.unreclaimable or is_paused(scene, pod):
+        return False
+    # A borrower spares its tenant's young guaranteed pods. In a group, the first member makes them borrowed.
+    if pod.tenant == OWN and not is_borrowed and len(scene.job) == 1 and not fits_guarantee(scene, scene.job[0]):
         return False
     if pod.tenant == OWN and scene.preempts is not None and BANDS[pod.priority] not in scene.preempts:
         return False
@@ -159,12 +176,13 @@ def allowed_sets(scene):
     return [victims for victims in every if not broken_rule(scene, victims)]
 
 
-def cost(victims):
-    return sum(bool(pod.group) for pod in victims), max(pod.priority for pod in victims), len(victims)
+def cost(scene, victims):
+    return (any(fits_guarantee(scene, pod) for pod in victims), sum(bool(pod.group) for pod in victims),
+            max(pod.priority for pod in victims), len(victims))
 
 
 def is_promised(scene, victims):
-    """Whether reclaim must find this set or one of no higher priority. See "Limits of eviction" for the others."""
+    """Whether reclaim must find this set or one that costs no more. See "Limits of eviction" for the others."""
     if len(scene.job) > 1 or any(pod.group or pod.has_pdb for pod in victims):
         return False
     if scene.preempts == [] and not is_entitled(scene):
@@ -177,17 +195,19 @@ def is_promised(scene, victims):
 def judge(scene, victims, renamed):
     """What is wrong with reclaim's victims, and those under other node names; or None."""
     allowed = allowed_sets(scene)
-    promised = [cost(other)[:2] for other in allowed if is_promised(scene, other)]
+    promised = [cost(scene, other) for other in allowed if is_promised(scene, other)]
     for chosen in (victims, renamed):
         if chosen and chosen not in allowed:
             return broken_rule(scene, chosen)
         if any(other < chosen for other in allowed):
             return "a victim can be spared"
-    if bool(victims) != bool(renamed) or (victims and cost(victims) != cost(renamed)):
+    if bool(victims) != bool(renamed) or (victims and cost(scene, victims) != cost(scene, renamed)):
         return "node names decide"
     if promised and not victims:
         return "no plan"
-    return "cheaper victims would do" if promised and min(promised) < cost(victims)[:2] else None
+    if not promised or min(promised) >= cost(scene, victims):
+        return None
+    return "fewer victims would do" if min(promised)[:-1] == cost(scene, victims)[:-1] else "cheaper victims would do"
 
 
 def proposals(scene):
