@@ -456,6 +456,8 @@ static void inject(const struct fault_spec *fault, bool begins)
 		daemon_apply_documents();
 	} else if (fault->kind == MOVE) {
 		move_namespace(fault, begins);
+	} else if (fault->kind == EDIT_POOL || fault->kind == EDIT_UNIT) {
+		toggle_pool(fault);
 	} else if (fault->kind == RENAME) {
 		world.tenants[fault->target].n_renames++;
 		daemon_replace_documents();

@@ -54,3 +54,24 @@ void move_namespace(const struct fault_spec *fault, bool begins)
 	note_losses(true);
 	daemon_apply_documents();
 }
+
+void toggle_pool(const struct fault_spec *fault)
+{
+	bool was_covered[MAX_PODS] = {false};
+
+	FOR_PODS(pod)
+		was_covered[pod - world.pods] = is_running(pod) && !may_borrow_now(pod);
+	if (fault->kind == EDIT_POOL)
+		world.scene->nodes[fault->target].is_in_pool ^= 1;
+	else
+		world.tenants[fault->target].limits[0].is_for_pool ^= 1;
+	FOR_PODS(pod) {
+		if (was_covered[pod - world.pods] && may_borrow_now(pod))
+			world.tenants[pod->spec->tenant].pause_end_ms = world.now_ms + PAUSE_MS;
+	}
+	note_losses(true);
+	if (fault->kind == EDIT_POOL)
+		node_publish(fault->target);
+	else
+		daemon_apply_documents();
+}

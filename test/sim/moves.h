@@ -13,5 +13,8 @@ int namespace_number(const struct workload_spec *spec);
 /* Whether the workload has a namespace of its own, which that tenant lists now. */
 bool lists_namespace(int tenant, int workload);
 void move_namespace(const struct fault_spec *fault, bool begins);
+/* EDIT_POOL: the node `target` joins or leaves the NodePool. EDIT_UNIT: the first unit of the
+ * tenant `target` gains or loses its @POOL. */
+void toggle_pool(const struct fault_spec *fault);
 
 #endif

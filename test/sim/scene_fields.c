@@ -43,11 +43,11 @@ static const char *const selectors[] = {"ANY_NODE", "IN_ZONE_A", "IN_ZONE_B",
 static const char *const volumes[] = {"NO_VOLUME",     "NFS",         "ONE_ZONAL",
 				      "EACH_ZONAL",    "EACH_LOCAL",  "EACH_UNBOUND",
 				      "MISSING_CLAIM", "LAST_MISSING"};
-static const char *const faults[] = {"DELETE_POD", "DELETE_WORKLOAD", "FORCE_DELETE",   "CORDON",
-				     "DRAIN",      "LOSE_NODE",       "EDIT_QUOTA",     "GRANT",
-				     "LATE_PODS",  "LATE_NODES",      "LOSE_RESPONSES", "RESTART",
-				     "SLOW_API",   "RENAME",          "EDIT_DOMAIN",    "TAINT",
-				     "MOVE",       "LOSE_DEVICES",    "LOSE_LABELS"};
+static const char *const faults[] = {
+    "DELETE_POD", "DELETE_WORKLOAD", "FORCE_DELETE", "CORDON",     "DRAIN",          "LOSE_NODE",
+    "EDIT_QUOTA", "GRANT",           "LATE_PODS",    "LATE_NODES", "LOSE_RESPONSES", "RESTART",
+    "SLOW_API",   "RENAME",          "EDIT_DOMAIN",  "TAINT",      "MOVE",           "EDIT_POOL",
+    "EDIT_UNIT",  "LOSE_DEVICES",    "LOSE_LABELS"};
 
 static const struct field scene_fields[] = {
     FIELD(scene, seed, FIXED, NULL),
