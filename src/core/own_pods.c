@@ -9,6 +9,13 @@
 /* A controller replaces an evicted pod within this time. A Job backs off for up to six minutes. */
 #define REPLACED_S INT64_C(600)
 
+/* For one charge of the Pending pod. */
+struct displaced {
+	struct shk_alloc cost;
+	const struct shk_map *uids;
+	struct displaced *next;
+};
+
 struct allocs {
 	const struct shk_alloc **items;
 	size_t n;
@@ -88,17 +95,21 @@ static bool find_cost(const struct shk_case *c, const struct shk_alloc *alloc,
 
 bool shk_own_pod_stays_guaranteed(struct shk_own_pods *own, const struct shk_alloc *alloc)
 {
+	struct displaced *found = own->displaced;
 	struct shk_alloc cost;
 
 	if (!is_guaranteed(own->c, alloc))
 		return false;
 	if (!find_cost(own->c, alloc, &cost))
 		return true;
-	if (!own->displaced || !shk_costs_are_equal(&cost, &own->cost)) {
-		own->cost = cost;
-		own->displaced = find_borrowers(own->c, &cost);
+	while (found && !shk_costs_are_equal(&cost, &found->cost))
+		found = found->next;
+	if (!found) {
+		found = SHK_NEW(own->c->arena, struct displaced);
+		*found = (struct displaced){cost, find_borrowers(own->c, &cost), own->displaced};
+		own->displaced = found;
 	}
-	return !shk_map_find(own->displaced, alloc->uid, NULL);
+	return !shk_map_find(found->uids, alloc->uid, NULL);
 }
 
 /* The circle: the guaranteed pod's replacement reclaims from a borrower, whose replacement preempts

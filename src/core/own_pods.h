@@ -6,8 +6,7 @@
 
 struct shk_own_pods {
 	const struct shk_case *c;        /* of the Pending pod. The rest is found on demand */
-	struct shk_alloc cost;           /* its charge, for which displaced was found */
-	const struct shk_map *displaced; /* UIDs that borrow once it and the nominated pods run */
+	struct displaced *displaced;     /* UIDs that borrow once it and the nominated pods run */
 	const struct shk_map *borrowers; /* the same without it */
 };
 
