@@ -30,7 +30,8 @@ static bool may_have_offered(const struct shk_preemption *call, const char *node
 	uint32_t slot =
 	    call->edition->directory->slots[shk_edition_node_index(call->edition, node)];
 
-	if (call->service->feed && shk_edition_pod(call->edition, claim->pod->uid))
+	if (call->service->feed &&
+	    shk_waitlist_attempts(call->service->waitlist, claim->pod->uid).rejected_ms > 0)
 		return shk_waitlist_was_offered(call->service->waitlist, claim->pod->uid, slot,
 						shk_clock_boot_ms());
 	return shk_node_has_free(shk_view_node(&call->edition->view, node), &claim->resources);
@@ -100,6 +101,19 @@ static bool is_behind_eviction(const struct shk_preemption *call)
 		shk_reclaims_await_preemption(reclaims, call->ask->claim->pod->uid, now_ms));
 }
 
+/* Without reclaim's plans, nothing else shows what the entries ahead are waiting for. */
+static void expect_ahead(struct shk_reclaim_preview *preview, const struct shk_pending_plan *plan,
+			 const struct shk_entry *own, struct shk_arena *arena)
+{
+	for (size_t i = 0; i < plan->n_entries && plan->entries[i] != own; i++) {
+		const struct shk_entry *entry = plan->entries[i];
+
+		if (entry->state == SHK_ENTRY_BLOCKED && entry->reservation.n == 0 &&
+		    !shk_edition_nomination(plan->edition, entry->members->pod->uid))
+			shk_reclaim_preview_expect(preview, entry->members->claim, arena);
+	}
+}
+
 struct shk_reclaim_result shk_preemption_alternative(const struct shk_preemption *call,
 						     struct shk_arena *arena)
 {
@@ -115,6 +129,11 @@ struct shk_reclaim_result shk_preemption_alternative(const struct shk_preemption
 		shk_reclaim_preview_skip(preview, &call->settled);
 	if (!member || !(member->entry->is_refused || member->entry->has_lapsed))
 		result = shk_reclaim_preview_ask(preview, claim, !must_wait, arena).result;
+	if (member && result.n_steps == 1 && result.n_victims == 0 &&
+	    call->service->config->reclaim != SHK_RECLAIM_EVICT) {
+		expect_ahead(preview, plan, member->entry, arena);
+		result = shk_reclaim_preview_ask(preview, claim, true, arena).result;
+	}
 	if (result.n_steps != 1 || result.hindrances ||
 	    shk_fit_unevaluated(call->ask->view, claim->pod))
 		result.n_steps = 0;

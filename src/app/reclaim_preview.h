@@ -31,4 +31,8 @@ struct shk_reclaim_outlook shk_reclaim_preview_ask(struct shk_reclaim_preview *p
 /* Later searches place no pod on these nodes. */
 void shk_reclaim_preview_skip(struct shk_reclaim_preview *preview, const struct shk_map *nodes);
 
+/* If the pod needs no victim, later questions find its room taken. */
+void shk_reclaim_preview_expect(struct shk_reclaim_preview *preview, const struct shk_claim *claim,
+				struct shk_arena *arena);
+
 #endif
