@@ -9,6 +9,7 @@
 #include "shikiri/core/pod_group.h"
 #include "shikiri/core/surplus.h"
 
+#define RETRIED_S      15 /* more than the longest backoff of kube-scheduler */
 #define JUST_STARTED_S 10
 
 static uint32_t find_resident(const struct shk_node *node, const char *uid)
@@ -113,6 +114,9 @@ static bool is_spared_own(const struct trial *trial, const struct shk_alloc *all
  * before this time is over. */
 static bool has_just_passed(const struct shk_alloc *alloc, const struct shk_pod *pod, int64_t now_s)
 {
+	/* A stream of pods always has a newcomer, so none is spared at regular intervals. */
+	if ((now_s - pod->created_s) % SHK_AWAITED_S >= SHK_AWAITED_S - RETRIED_S)
+		return false;
 	return alloc->state != SHK_ALLOC_FOREIGN && !shk_alloc_is_deleted(alloc) &&
 	       pod->is_unschedulable && alloc->since_s > pod->created_s &&
 	       now_s >= alloc->since_s && now_s - alloc->since_s < JUST_STARTED_S;

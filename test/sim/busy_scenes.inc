@@ -463,3 +463,43 @@ BOTH(53, .nodes={NODE}, .tenants={{1}, {1}},
   .workloads[9]={PODS(1, 2, 4, 0, 30), .grace_s=3, .grouping=BY_CONTROLLER},
   .workloads[10]={PODS(0, 2, 4, 200, 31), .grace_s=3},
 },
+
+/* --- every wait ends --- */
+
+/* A stream of short pods always has one that has just started. */
+{ BUSY(200), .evicts=1, .nodes={NODE}, .tenants={{1}, {1}},
+  .workloads={{PODS(0, 1, 2, 200, 0), .duration_s=60}, {PODS(1, 1, 8, 200, 20), .max_wait_s=135},
+              {1, .replicas=6, .amount=1, .controller=STREAM, .duration_s=8, .skew_s=1, .is_collected=1}}},
+
+/* Only one pod counts on a leaving pod, */
+BOTH(203, .nodes={NODE, NODE, NODE}, .tenants={{1}, {1}},
+  .workloads={{PODS(0, 2, 8, 0, 0), .grace_s=3}, {PODS(0, 1, 8, 200, 2), .grace_s=110, .lifetime_s=20}, {PODS(1, 1, 8, 200, 30)}, {PODS(1, 1, 8, 200, 35), .max_wait_s=30}}),
+
+/* or on a closed node. */
+BOTH(205, .nodes={NODE, NODE_B}, .tenants={{1}, {1}},
+  .workloads={{PODS(0, 1, 8, 0, 0), ON_A}, {PODS(1, 1, 8, 200, 30)}, {PODS(1, 1, 8, 200, 35), .max_wait_s=30}}, .faults={CLOSES(TAINT,20,110)}),
+
+/* The leaving pod is on a node that the scheduler rejects. */
+BOTH(207, .nodes={NODE, NODE_B}, .tenants={{1}, {1}},
+  .workloads={{PODS(0, 1, 8, 0, 0), ON_A}, {PODS(0, 1, 8, 200, 2), .grace_s=30, .lifetime_s=20}, {PODS(1, 1, 8, 200, 30), .hidden_nodes=2, .max_wait_s=45}}),
+
+/* The leaving pod hangs. */
+BOTH(209, .nodes={NODE, NODE_B}, .tenants={{1}, {1}},
+  .workloads={{PODS(0, 1, 8, 0, 0), ON_A}, {PODS(0, 1, 8, 200, 2), .grace_s=30, .lifetime_s=20, .hangs=1}, {PODS(1, 1, 8, 200, 30), .max_wait_s=135}}),
+
+/* The borrower refuses eviction, */
+{ BUSY(211), .evicts=1, .nodes={NODE, NODE}, .tenants={{1, GUARANTEE(12, 0)}, {1}},
+  .workloads={{PODS(0, 1, 8, 0, 0)}, {PODS(1, 1, 8, 200, 2), .refuses_eviction=1}, {PODS(0, 1, 4, 200, 30), .max_wait_s=135}}},
+
+/* or is on a node that the scheduler rejects. */
+{ BUSY(213), .evicts=1, .nodes={NODE, NODE_B}, .tenants={{1, GUARANTEE(12, 0)}, {1}},
+  .workloads={{PODS(0, 1, 8, 0, 0), ON_A}, {PODS(1, 1, 8, 200, 2)}, {PODS(0, 1, 4, 200, 30), .hidden_nodes=2, .max_wait_s=135}}},
+
+/* A restart forgets who was put off. */
+{ BUSY(214), CLOSING(0, 135), .faults={CLOSES(TAINT, 20, 0), {1, RESTART, .at_s=45, .for_s=2}}},
+
+/* A lender that preempts for CPU keeps its claim against the victim's replacement. */
+{ BUSY(216), .evicts=1, .nodes={NODE}, .tenants={{1, GUARANTEE(8, 0)}, {1}},
+  .workloads={{PODS(1, 1, 8, 200, 0), .grace_s=20}, {PODS(0, 1, 8, 100, 20), .cpus=40, .max_wait_s=30},
+              {PODS(1, 1, 0, 0, 25), .resource=NO_GPU, .cpus=40}},
+},
