@@ -23,15 +23,22 @@ static bool would_reclaim_at_once(const struct shk_preemption *call, struct shk_
 				      shk_clock_boot_ms());
 }
 
-/* Filter remembers only the pods that the watch has shown. */
+/* Filter remembers only the pods that the watch had shown by then. */
+static bool has_record(const struct shk_preemption *call)
+{
+	const char *uid = call->ask->claim->pod->uid;
+
+	return call->service->feed &&
+	       shk_waitlist_attempts(call->service->waitlist, uid).rejected_ms > 0;
+}
+
 static bool may_have_offered(const struct shk_preemption *call, const char *node)
 {
 	const struct shk_claim *claim = call->ask->claim;
 	uint32_t slot =
 	    call->edition->directory->slots[shk_edition_node_index(call->edition, node)];
 
-	if (call->service->feed &&
-	    shk_waitlist_attempts(call->service->waitlist, claim->pod->uid).rejected_ms > 0)
+	if (has_record(call))
 		return shk_waitlist_was_offered(call->service->waitlist, claim->pod->uid, slot,
 						shk_clock_boot_ms());
 	return shk_node_has_free(shk_view_node(&call->edition->view, node), &claim->resources);
@@ -86,7 +93,7 @@ static bool is_sure(const struct shk_preemption *call, const struct shk_reclaim_
 		return false;
 	return step->n_victims > 0
 		   ? would_reclaim_at_once(call, arena)
-		   : (call->service->feed && may_have_offered(call, step->alloc->node)) ||
+		   : (has_record(call) && may_have_offered(call, step->alloc->node)) ||
 			 !passes(call, &call->edition->view, step, arena);
 }
 
