@@ -4,6 +4,8 @@
 #include "shikiri/core/fit.h"
 
 #define CAREFUL_WORK INT64_C(50000) /* for one job; see struct shk_reclaim_limits */
+#define TOLD_TO_BORROWERS                                                                          \
+	(SHK_HINDRANCE_CLOSED_NODE | SHK_HINDRANCE_SHORTAGE | SHK_HINDRANCE_OWN_GUARANTEE)
 
 static bool may_reclaim(const struct planner *planner, const struct shk_reclaim_job *job)
 {
@@ -61,12 +63,12 @@ struct shk_reclaim_result shk_planner_reclaim(struct planner *planner, struct sh
 		return result;
 	shk_draft_fork(&draft, &planner->draft, planner->arena);
 	form_behind_queue(planner, &cluster, job);
-	result = job->is_entitled ? shk_reclaim_diagnose(&cluster, job, limits, planner->arena)
-				  : shk_reclaim_search(&cluster, job, limits, planner->arena);
+	result = shk_reclaim_diagnose(&cluster, job, limits, planner->arena);
 	shk_draft_drop(&draft);
 	(void)shk_planner_examine(planner, result.work); /* for its caveat */
 	if (result.n_victims > 0 || result.closed_node)
-		name_hindrances(planner, result.hindrances);
+		name_hindrances(planner,
+				result.hindrances & (job->is_entitled ? ~0U : TOLD_TO_BORROWERS));
 	if (result.hindrances || result.n_victims == 0)
 		result.n_steps = 0;
 	return result;

@@ -75,6 +75,7 @@ def test_a_shortage_of_kept_gpus(make_daemon, args, kept, waits):
     assert preempts(daemon, urgent(1), jobs[:1]) == (0 if waits else 1)
     report = str(plan(daemon, urgent(1)))
     assert ("preempting 1 pod" in report) != waits
+    assert (SHORTAGE in report) == (waits and args == EVICT)
 
 
 @both_modes
@@ -88,6 +89,7 @@ def test_a_guaranteed_pod_of_the_same_tenant(make_daemon, args, age, waits):
     assert preempts(daemon, urgent(8, age=0), [job]) == (0 if waits else 1)
     report = str(plan(daemon, urgent(8, age=0)))
     assert ("preempting 1 pod" in report) != waits
+    assert (OWN_GUARANTEE in report) == (waits and args == EVICT)
 
 
 @pytest.mark.parametrize("was_tried", [True, False])
