@@ -257,8 +257,9 @@ static enum cli_exit grant(struct cli *cli, const char *tenant)
 		return exit;
 	entry = shk_value_get(shk_value_get(quota, "spec"), cli_value(cli, "unit"));
 	if (!entry) {
-		cli_say("error: tenant %s has no limit in %s that a grant could raise", tenant,
-			cli_value(cli, "unit"));
+		cli_say("error: tenant %s has no limit in %s that a grant could raise; "
+			"write the unit as \"get quotas\" lists it",
+			tenant, cli_value(cli, "unit"));
 		return CLI_CONFLICT;
 	}
 	exit = compare(cli, entry, &raise);
