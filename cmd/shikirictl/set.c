@@ -164,11 +164,21 @@ static char name_char(char c)
 	return isalnum((unsigned char)c) ? (char)tolower((unsigned char)c) : '-';
 }
 
+/* Long units differ only near their end. */
+static const char *abbreviate(const char *text, struct shk_arena *arena)
+{
+	if (strlen(text) <= 20)
+		return text;
+	return shk_arena_printf(arena, "%.14s-%05x", text,
+				(unsigned)(shk_str_hash(text) & 0xfffffU));
+}
+
 /* As unlike others as tenant, unit and time are. */
 static const char *name_grant(struct cli *cli, const char *tenant, int64_t until_s)
 {
 	char time[32];
-	char *name = shk_arena_printf(&cli->arena, "%.20s-%.20s-%s", tenant, cli_value(cli, "unit"),
+	char *name = shk_arena_printf(&cli->arena, "%.20s-%s-%s", tenant,
+				      abbreviate(cli_value(cli, "unit"), &cli->arena),
 				      shk_time_print(until_s, time, sizeof time));
 
 	for (char *at = name; *at; at++)

@@ -176,3 +176,9 @@ def test_slices_that_a_leaving_pod_passes_to_a_nominated_one_count_once(make_dae
     daemon = make_daemon([*site(), shapes.single("free"), leaving, nominee], listed(tenant("a", {SMALL: {"ceiling": 15}})),
                          policy(queue={"mode": "off"}))
     assert [verdict(daemon, {GPU: n}, "free", "a") for n in (1, 2)] == ["Fits", "QuotaCeiling"]
+
+
+def test_grants_for_two_kinds_may_end_together(make_daemon):
+    daemon = make_daemon(site(), listed(tenant("a", {WHOLE: {"ceiling": 1}, SMALL: {"ceiling": 1}})))
+    command = ("set", "quota", "a", "--ceiling", "2", "--until", "2036-12-24T18:00:00Z", "--reason", "deadline", "--unit")
+    assert [cli(daemon, *command, unit).status == 0 for unit in (WHOLE, SMALL, SMALL)] == [True, True, False]
