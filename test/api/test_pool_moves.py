@@ -80,3 +80,23 @@ def test_pods_follow_when_a_resource_slice_brings_the_model_back(world):
     assert standing(daemon.start())[0] is None
     world.api.create(devices)
     eventually(lambda: standing(daemon)[0] == "lab", "the pod has moved")
+
+
+@pytest.mark.parametrize("labels, expected", [({}, (None, "borrowed", ["a"])), ({"owner": "lab", "rack": "1"}, ("lab", "guaranteed", []))],
+                         ids=["leaves", "in two"])
+def test_a_node_that_gets_its_model_changes_pools_like_any_other(make_daemon, labels, expected):
+    rack = document("NodePool", "also", nodeSelector={"matchLabels": {"rack": "1"}})
+    daemon = make_daemon([shapes.node("n1", {GPU: 8}, {"owner": "lab"}), pod("a", "p", 8, "n1")], listed(TEAM, pool(), rack))
+    assert standing(daemon) == ("lab", "guaranteed", [])
+    assert daemon.admin.put(API + "/emulate/nodes/n1", labelled(shapes.cards("n1", product="Unpriced"), **labels)).status == 200
+    assert standing(daemon) == expected
+
+
+@pytest.mark.parametrize("first", [shapes.single("n1"), shapes.node("n1", {GPU: 14}, {})], ids=["described", "bare"])
+def test_a_slice_counts_under_its_kind_in_a_new_pool(world, first):
+    unit = GPU + "/H100/1g.10gb@lab"
+    world.api.create_all([shapes.namespace("a"), first, pod("a", "p", 7, "n1")])
+    daemon = world.start(documents=listed(owner("a", 7, unit=unit), pool()))
+    world.api.set_node("n1", labels={**shapes.single("n1")["metadata"]["labels"], "owner": "lab"})
+    eventually(lambda: standing(daemon) == ("lab", "guaranteed", []), "the pod has moved")
+    assert daemon.used("a", unit) == daemon.restart().used("a", unit) == "7"
