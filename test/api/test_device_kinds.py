@@ -182,3 +182,13 @@ def test_grants_for_two_kinds_may_end_together(make_daemon):
     daemon = make_daemon(site(), listed(tenant("a", {WHOLE: {"ceiling": 1}, SMALL: {"ceiling": 1}})))
     command = ("set", "quota", "a", "--ceiling", "2", "--until", "2036-12-24T18:00:00Z", "--reason", "deadline", "--unit")
     assert [cli(daemon, *command, unit).status == 0 for unit in (WHOLE, SMALL, SMALL)] == [True, True, False]
+
+
+@pytest.mark.parametrize("make, capacity, kind", [
+    (shapes.disguised, {GPU: 8}, "shared"), (shapes.disguised, {GPU: 0}, "shared"), (shapes.disguised, {}, "whole"),
+    (shapes.single, {GPU: 0}, "1g.10gb"), (shapes.single, {}, "whole"), (shapes.cards, {GPU: 0}, "whole")])
+def test_an_adopted_pod_has_the_same_kind_after_a_restart(world, make, capacity, kind):
+    unit = f"{GPU}/H100/{kind}"
+    world.api.create_all([shapes.namespace("a"), shapes.node("n", capacity, make("n", product=H100)["metadata"]["labels"]), pod("a", "p", 2, "n")])
+    daemon = world.start(documents=listed(owner("a", 2, unit=unit)))
+    assert (daemon.used("a", unit), daemon.restart().used("a", unit)) == ("2", "2")

@@ -106,6 +106,8 @@ def test_only_a_move_that_ends_a_protection_starts_a_pause(make_daemon):
 @pytest.mark.parametrize("quota, class_, pauses", [
     ({GPU + "/H200": {"guaranteed": 2}}, "borrowed", ["a"]),
     ({GPU + "/H100@lab": {"guaranteed": 2}}, "borrowed", ["a"]),
+    ({GPU + "/H100/1g.10gb": {"guaranteed": 2}}, "borrowed", ["a"]),
+    ({GPU + "/H100/whole": {"guaranteed": 2}}, "guaranteed", []),
     ({GPU + "/H100": {"ceiling": 2}}, "borrowed", ["a"]),
     (None, "borrowed", ["a"]),
     ({GPU + "/H100": {"guaranteed": 2}, "gpuEquivalents": {"guaranteed": 1}}, "borrowed", ["a"]),
