@@ -7,6 +7,7 @@
 
 #include "shikiri/base/units.h"
 #include "shikiri/core/allocator.h"
+#include "shikiri/mirror/forecast.h"
 
 #define MOST_ATTEMPTS                                                                              \
 	3 /* of one tenant in one plan, for entries that no freed quota would start                \
@@ -18,6 +19,30 @@ struct leftover {
 	int64_t *parts;
 	bool is_exceeded;
 };
+
+/* By name, because the plan is applied to later editions. */
+struct leaver {
+	const char *node;
+	const char *uid;
+	const struct leaver *next;
+};
+
+/* A deferred pod fills no guarantee, so it has none to pass on. */
+static int64_t count_passed(const struct entry *entry, const struct shk_view *view,
+			    const struct shk_measure *measure, bool by_guarantee)
+{
+	int64_t sum = 0;
+
+	for (const struct leaver *one = entry->leavers; one; one = one->next) {
+		const struct shk_node *node = shk_view_node(view, one->node);
+		const struct shk_resident *found = node ? shk_node_resident(node, one->uid) : NULL;
+
+		if (found && !(by_guarantee && found->alloc->is_deferred))
+			sum = shk_add_saturated(
+			    sum, shk_max(0, shk_measure_take(measure, found->alloc)));
+	}
+	return sum;
+}
 
 static bool is_in_view(const struct shk_member *member, const struct shk_view *view)
 {
@@ -59,6 +84,7 @@ static struct leftover count_leftover(const struct entry *entry, const struct sh
 			if (parts > 0 && !is_in_view(&entry->members[k], view))
 				kept = shk_add_saturated(kept, parts);
 		}
+		kept -= shk_min(kept, count_passed(entry, view, &limit->measure, by_guarantee));
 		left.parts[i] = is_charged ? find_leftover(limit, kept, by_guarantee) : INT64_MAX;
 		left.is_exceeded |= left.parts[i] < 0;
 	}
@@ -97,13 +123,53 @@ bool shk_kept_quota_withhold(const struct entry *keeper, const struct shk_view *
 
 /* --- who keeps quota -------------------------------------------------------------------------- */
 
-/* Its charge on the kind of node that it had a place on, or else on any node. */
-static const struct shk_alloc *find_cost(const struct planning *p, const struct shk_member *member)
+static const struct shk_node *nominated_node(const struct planning *p,
+					     const struct shk_member *member)
+{
+	const char *name = shk_edition_nomination(p->input->edition, member->pod->uid);
+
+	return name && !member->turn ? shk_view_node(p->view, name) : NULL;
+}
+
+/* A victim and its successor do not run at the same time, so they count once. */
+static void note_leavers(struct planning *p, struct entry *entry)
+{
+	struct shk_arena *arena = &p->state->arena;
+	struct shk_map seen;
+
+	entry->leavers = NULL;
+	shk_map_init(&seen, &p->arena, 0);
+	for (size_t i = 0; i < entry->pub.n_members; i++) {
+		const struct shk_node *node = nominated_node(p, &entry->members[i]);
+
+		if (!node || !shk_map_add(&seen, node->base->facts->name, 0))
+			continue;
+		for (size_t k = 0; k < node->n_residents; k++) {
+			const struct shk_alloc *alloc = node->residents[k].alloc;
+			struct leaver *one;
+
+			if (!shk_str_equals(alloc->tenant, entry->pub.tenant) ||
+			    !shk_edition_leaves_soon(p->input->edition, alloc, p->moment.now_s))
+				continue;
+			one = SHK_NEW(arena, struct leaver);
+			*one = (struct leaver){shk_arena_strdup(arena, alloc->node),
+					       shk_arena_strdup(arena, alloc->uid), entry->leavers};
+			entry->leavers = one;
+		}
+	}
+}
+
+/* Its charge on the kind of node that it is nominated for or had a place on, or else on any. */
+static const struct shk_alloc *find_cost(struct planning *p, const struct shk_member *member)
 {
 	const struct pod_class *class_ = class_of(p, member);
 	const struct shk_member *old = shk_member_previous(p, member);
 	const struct shk_alloc *place = old ? shk_member_place(old) : NULL;
+	const struct shk_node *node = nominated_node(p, member);
+	struct shk_alloc cost;
 
+	if (node && shk_estimate_cost(member->claim, node, &p->arena, &cost))
+		place = &cost;
 	for (size_t i = 0; place && i < class_->n_costs; i++) {
 		if (shk_costs_are_equal(&class_->costs[i], place))
 			return &class_->costs[i];
@@ -129,8 +195,10 @@ static bool note_charges(struct planning *p, struct entry *entry, const struct s
 void shk_kept_quota_claim(struct planning *p, struct entry *entry, const struct shk_place *places)
 {
 	if (!entry->tenant->keeper && !p->view->policy->queue.is_off &&
-	    note_charges(p, entry, places))
+	    note_charges(p, entry, places)) {
 		entry->tenant->keeper = entry;
+		note_leavers(p, entry);
+	}
 }
 
 static bool has_ceiling(const struct tenant *tenant)
