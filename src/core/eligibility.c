@@ -150,6 +150,17 @@ static bool is_group_eligible(const struct trial *trial, const struct shk_payee 
 	return true;
 }
 
+/* Reclaim evicts a whole group, whichever member is in the way. */
+static bool takes_guaranteed_member(const struct trial *trial,
+				    const struct shk_running_group *group)
+{
+	for (size_t i = 0; group && trial->urgent->ask->takes_back && i < group->n; i++) {
+		if (shk_own_pod_stays_guaranteed(&trial->urgent->own, group->members[i].alloc))
+			return true;
+	}
+	return false;
+}
+
 bool shk_running_group_is_shielded(const struct shk_running_group *group,
 				   const struct shk_payee *payee)
 {
@@ -232,9 +243,6 @@ void shk_victim_judge(const struct trial *trial, const struct shk_payee *payee,
 	}
 	if (candidate->pays && !shk_toll_is_due(candidate->eviction.toll))
 		candidate->eviction.toll = SHK_TOLL_BORROWED;
-	candidate->eviction.is_guaranteed =
-	    candidate->eviction.toll == SHK_TOLL_CHEAPER &&
-	    shk_own_pod_stays_guaranteed(&trial->urgent->own, who->alloc);
 	candidate->eviction.group = shk_running_group_of(trial->urgent->ask->groups, who->pod);
 	if (trial->urgent->ask->splits_groups && candidate->eviction.group &&
 	    candidate->eviction.toll == SHK_TOLL_BORROWED &&
@@ -244,4 +252,8 @@ void shk_victim_judge(const struct trial *trial, const struct shk_payee *payee,
 	 */
 	if (candidate->pays && trial->urgent->ask->takes_back)
 		candidate->pays = is_group_eligible(trial, payee, candidate->eviction.group);
+	candidate->eviction.is_guaranteed =
+	    (candidate->eviction.toll == SHK_TOLL_CHEAPER &&
+	     shk_own_pod_stays_guaranteed(&trial->urgent->own, who->alloc)) ||
+	    (candidate->pays && takes_guaranteed_member(trial, candidate->eviction.group));
 }

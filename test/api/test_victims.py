@@ -17,8 +17,6 @@ SEEDS = range(0, 2000 if os.environ.get("SHIKIRI_TEST_FULL") == "1" else 200, BA
 KNOWN_FAULTS = {
     # Reclaim does not try every set, and misses a smaller one of the same highest priority.
     **{seed: ["fewer victims would do"] for seed in (200, 470, 835, 985, 1025, 1149, 1460, 1715, 1725)},
-    # A group that stays partly guaranteed is evicted in place of one guaranteed pod.
-    **{seed: ["cheaper victims would do"] for seed in (458, 748)},
 }
 # This pod always gets a plan, in the same round as the scene's job. That shows when the round is over.
 MARKER = [shapes.mixed("marker", {"1g.10gb": 1}, 1), pod("marker", "low", 1, "marker", SLICE, priority=-2),
@@ -99,3 +97,9 @@ def test_victims_are_eligible_needed_and_independent_of_node_names(tmp_path, fir
     results = {seed: check(tmp_path, oracle.draw(seed)) for seed in range(first, first + BATCH)}
     assert {seed: faults for seed, (_, faults) in results.items() if faults} == {seed: KNOWN_FAULTS[seed] for seed in results if seed in KNOWN_FAULTS}
     assert sum(bool(victims) for victims, _ in results.values()) >= BATCH // 5
+
+
+@pytest.mark.parametrize("seed, victim", [(458, "r0"), (748, "r2")])
+def test_one_guaranteed_pod_goes_before_a_partly_guaranteed_group(tmp_path, seed, victim):
+    victims, faults = check(tmp_path, oracle.draw(seed))
+    assert ([one.name for one in victims], faults) == ([victim], [])
