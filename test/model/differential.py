@@ -588,7 +588,7 @@ class Case(scheduler.Preempting, lending.Lending):
 
     def lower_limits(self) -> None:
         """A lower ceiling never lets through what a higher one refused."""
-        before = {p["metadata"]["uid"]: set(self.split(p)[0]) for p in self.unbound()}
+        before = self.world.draft()
         documents = copy.deepcopy(self.documents)
         quotas = [d["spec"].get("quota", {}) for d in documents if d["kind"] == "Tenant"]
         for entry in [entry for quota in quotas for entry in quota.values()]:
@@ -600,8 +600,17 @@ class Case(scheduler.Preempting, lending.Lending):
         self.apply(documents)
         for pod in self.random.sample(self.unbound(), min(5, len(self.unbound()))):
             self.ask(pod)
-            enabled = set(self.split(pod)[0]) - before[pod["metadata"]["uid"]]
+            enabled = set(self.split(pod)[0]) - self.fitted_before(pod, before)
             self.check("lowering enables nothing", set(), enabled, pod=pod)
+
+    def fitted_before(self, pod: dict, before: World) -> set[str]:
+        """A tenant keeps GPUs only where it can use them, so the other tenants' narrow ceilings count as they are now."""
+        own, now = before.tenancy.owner(pod["metadata"]["namespace"], "").tenant, self.world.tenancy.quotas
+        world = before.draft()
+        world.tenancy = copy.copy(before.tenancy)
+        world.tenancy.quotas = {tenant: {unit: limit if tenant == own or unit in UNITS else now[tenant][unit] for unit, limit in quota.items()}
+                                for tenant, quota in before.tenancy.quotas.items()}
+        return {name for name, verdict in world.judge(pod, list(world.nodes)).items() if verdict.fits}
 
     def invariants(self) -> None:
         """No grant beyond a ceiling, no soft pool of two domains, through our binds."""

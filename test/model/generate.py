@@ -7,7 +7,7 @@ import copy
 import random
 from datetime import datetime, timedelta, timezone
 
-from nodes import GEOMETRY
+from nodes import GEOMETRY, GPU, Node, Policy, models
 
 A100, A100_40, H100, H200, A30 = ("NVIDIA-A100-SXM4-80GB", "NVIDIA-A100-SXM4-40GB",
                                   "NVIDIA-H100-80GB-HBM3", "NVIDIA-H200", "NVIDIA-A30")
@@ -43,6 +43,7 @@ class Generator:
         self.resources = sorted({r for n in self.nodes for r in n["status"]["capacity"]
                                  if "/" in r}) or ["nvidia.com/gpu"]
         self.make_grants()
+        self.make_kinds()
         self.make_node_pools()
         self.make_subtenants()
         crowd = self.pick((1, 3, 3, 8))
@@ -271,6 +272,17 @@ class Generator:
                            "metadata": {"name": name, "uid": f"uid-{name}", "labels": self.labels,
                                         "creationTimestamp": "2025-01-01T00:00:00Z"},
                            "spec": {}, "status": {"capacity": amounts[0], "allocatable": amounts[1]}})
+
+    def make_kinds(self) -> None:
+        """Units with a kind, mostly one that a node has. Its own generator leaves the nodes and pods as they are."""
+        kept, self.random = self.random, random.Random(f"kinds {self.seed}")
+        nodes = [node for node in (Node(item, [], Policy(self.policy)) for item in self.nodes) if node.product and GPU in node.pools]
+        tenants = [d["spec"] for d in self.documents if d["kind"] == "Tenant"]
+        for _ in range(self.pick((0, 1, 2, 4)) if nodes else 0):
+            node = self.pick(nodes)
+            kind = node.kind if self.chance(80) else self.pick(("whole", "shared", "1g.10gb", "1g.10gb.shared"))
+            self.pick(tenants).setdefault("quota", {})[f"{GPU}/{self.pick(models(node.product))}/{kind}"] = self.limit(GPU)
+        self.random = kept
 
     def make_node_pools(self) -> None:
         """In two of five clusters. Its own generator leaves the rest of a seed's cluster as it is."""

@@ -7,7 +7,7 @@ import random
 from fractions import Fraction
 
 from model import World
-from nodes import PARTS, Node, Pool, parts
+from nodes import GPU, PARTS, Node, Pool, parts
 from preempt import Place
 
 
@@ -54,6 +54,8 @@ class Lending:
         node, pool, _ = dice.choice(pools)
         unit = dice.choice(("gpuEquivalents", "gpuEquivalents", "gpuEquivalents", f"gpuEquivalents/{node.product}",
                             "computeSlices", pool.resource))
+        if pool.resource == GPU and random.Random(f"kind {self.seed} {tenant}").random() < 0.25:
+            unit = f"{GPU}/{node.product}/{node.kind}"
         free = sum(n.charge({p.resource: count}).get(unit, 0) for n, p, count in pools)
         device = node.charge({pool.resource: 1})[unit]
         share = dice.choice((1, 1, 1, Fraction(3, 4), Fraction(1, 2)))

@@ -16,7 +16,7 @@ from displacement import FORBIDDEN, NOTHING, RECLAIMABLE, Displacement
 from nodes import (GPU, GPU_SHARED, LEVELS, MIG_NAME, MUTANT, PARTS, SLICED, SOFT, UNITS, WHOLE, Invalid,
                    Node, Policy, Pool, Request, annotation, matches, models, native_of, parts, priority_of,
                    request_of, seconds, strictest)
-from room import Room, Unit
+from room import Group, Room, Unit
 
 NOWHERE = Node({"metadata": {"name": ""}}, [], Policy(None))  # of a pod whose node isn't listed
 
@@ -197,12 +197,13 @@ class Allocation:
     started: float = 0   # seconds since 1970
     labels: dict[str, str] = field(default_factory=dict)
     is_stuck: bool = False  # its deletion is overdue
+    device_kind: str = "whole"
 
     @property
-    def group(self) -> tuple[str, str | None]:
-        """The GPU model and node pool that it counts in."""
+    def group(self) -> Group:
+        """The GPU model, node pool and kind that it counts in."""
         units = [Unit.of(text) for text in self.charge]
-        return max((u.model for u in units), key=len), max(u.pool for u in units) or None
+        return max((u.model for u in units), key=len), max(u.pool for u in units) or None, self.device_kind
 
     @property
     def age(self) -> float:
@@ -295,7 +296,7 @@ class World:
         self.reassign({tenant for tenant, _ in changed})
 
     def reassign(self, with_other_units: set[str]) -> None:
-        protected = [row for row in self.allocations.values() if row.quota_class != "borrowed"]
+        protected = [row for row in self.allocations.values() if row.quota_class != "borrowed" or row.owner.tenant in self.paused]
         moved = self.follow_namespaces() | self.follow_pools() | with_other_units
         self.classify()
         self.paused |= moved & {row.owner.tenant for row in protected if row.quota_class == "borrowed"}
@@ -315,7 +316,7 @@ class World:
         """Returns the tenants whose pods change node pools. No run deletes a NodePool."""
         moved: set[str | None] = set()
         for row in self.allocations.values():
-            node, (product, pool) = self.nodes.get(row.node), row.group
+            node, (product, pool, _) = self.nodes.get(row.node), row.group
             if node and node.node_pool != pool and "overlap" not in node.contradictions and (node.product or not product):
                 moved.add(row.owner.tenant)
                 plain = {unit: n for unit, n in row.charge.items() if "@" not in unit}
@@ -380,7 +381,7 @@ class World:
         row = Allocation(a.uid, meta["namespace"], meta["name"], a.owner, node, a.request.vector,
                          charge, a.priority, a.wanted, "", self.isolation_class(a, node),
                          native_of(pod["spec"], "cpu"), native_of(pod["spec"], "memory"), kinds,
-                         self.places, time.time(), meta.get("labels") or {})
+                         self.places, time.time(), meta.get("labels") or {}, device_kind=self.nodes.get(node, NOWHERE).kind)
         (self.allocations if row.vector else self.plain)[a.uid] = row
         return row
 
@@ -402,7 +403,8 @@ class World:
 
     def rank(self, row: Allocation) -> tuple:
         by_band = self.tenancy.may_borrow(row.priority) and "class-bands" not in MUTANT
-        return by_band, 0 if "class-priority" in MUTANT else -row.priority, row.place
+        is_last = row.is_stuck and "class-terminating" not in MUTANT
+        return is_last, by_band or is_last, 0 if "class-priority" in MUTANT else -row.priority, row.place
 
     def is_overdue(self, row: Allocation) -> bool:
         most = self.tenancy.band_time(row.priority, "maxRuntime")
@@ -424,7 +426,7 @@ class World:
         a = asking(pod, self.tenancy)
         verdict = self.decide(pod, [node])[node]
         row = Allocation(a.uid, "", "", a.owner, node, a.request.vector, verdict.charge, a.priority,
-                         a.wanted, verdict.quota_class, verdict.isolation)
+                         a.wanted, verdict.quota_class, verdict.isolation, device_kind=self.nodes[node].kind)
         soft = [r for r in a.request.vector if self.nodes[node].pools[r].soft]
         marked = soft[0] if soft and a.owner.kind != "infrastructure" else None
         self.holds[a.uid] = (row, marked)

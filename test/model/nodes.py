@@ -33,7 +33,8 @@ MUTATIONS = ("sidecars", "init-sum", "overhead", "replicas", "disguise", "same-p
              "pay-min-runtime", "pay-infrastructure", "across", "whole-pool", "freed", "give-back",
              "give-back-order", "budget-first", "preempt-verdict", "models",
              "uncovered", "kept", "kept-units", "kept-narrow", "kept-overlap", "kept-elsewhere",
-             "isolate", "subtenant-override", "subtenant-usage", *LENDING_MUTATIONS)
+             "isolate", "subtenant-override", "subtenant-usage", "kinds", "class-terminating",
+             "preempt-borrowers-first", "preempt-shortage", *LENDING_MUTATIONS)
 MUTANT: set[str] = set()
 
 
@@ -300,8 +301,14 @@ class Node:
         self.contradict()
 
     @property
-    def group(self) -> tuple[str, str | None]:
-        return self.product, self.node_pool
+    def kind(self) -> str:
+        """Of its nvidia.com/gpu devices, as a unit names it."""
+        is_disguised = GPU in self.pools and self.pools[GPU].disguised and "kinds" not in MUTANT
+        return ".".join(filter(None, (self.single, "shared" * is_disguised))) or "whole"
+
+    @property
+    def group(self) -> tuple[str, str | None, str]:
+        return self.product, self.node_pool, self.kind
 
     def label(self, name: str) -> str | None:
         return self.labels.get(PREFIX + name) or None  # empty is as good as absent
@@ -539,6 +546,7 @@ class Node:
             for unit, weight in ((pool and pool.weight) or card).items():
                 total[unit] = total.get(unit, 0) + parts(amount * weight)
         total |= {f"{unit}/{model}": n for model in models(self.product) for unit, n in total.items()}
+        total |= {f"{GPU}/{model}/{self.kind}": total[GPU] for model in models(self.product) if GPU in total}
         return total | {f"{unit}@{self.node_pool}": n for unit, n in total.items() if self.node_pool}
 
     # -- fences and contradictions

@@ -3,12 +3,16 @@
 The specification says how victims are found, but leaves open which of two equals goes. So an answer is
 judged by what must be true of it, and compared with the model's own only where there are no equals.
 """
+import copy
 import time
+from functools import cached_property
 
-from model import Allocation, World, asking
+from model import Allocation, World, asking, moment
 from nodes import MUTANT, matches, native_of
+from room import EQUIVALENTS, Room, Unit
 
 SECONDS_OF_TEST = 300  # pods that got their places meanwhile count as equally old
+YOUNG_SECONDS = 600
 
 
 class Place:
@@ -36,10 +40,40 @@ class Place:
             if row.owner.tenant in self.world.paused and any(
                     other.owner.tenant == row.owner.tenant and other.quota_class == "borrowed" for other in self.world.allocations.values()):
                 return False
+            if self.is_young_and_guaranteed(row) and self.would_borrow:
+                return False
             preempts = self.tenancy.band(self.a.priority)[1].get("preempts")
             return preempts is None or self.tenancy.band(row.priority)[0] in preempts or "pay-same-tenant" in MUTANT
         return (row.quota_class == "borrowed" or not self.world.stated(row.owner, row.charge)
                 or "pay-stated" in MUTANT)
+
+    def is_own_guaranteed(self, row: Allocation) -> bool:
+        return (row.owner.tenant == self.a.owner.tenant and row.quota_class == "guaranteed"
+                and bool(self.world.stated(row.owner, row.charge)))
+
+    def is_young_and_guaranteed(self, row: Allocation) -> bool:
+        return self.is_own_guaranteed(row) and moment(self.pod["metadata"]["creationTimestamp"]) - row.started < YOUNG_SECONDS
+
+    @cached_property
+    def charge(self) -> dict[str, int]:
+        return self.world.nodes[self.node].charge(self.a.request.vector)
+
+    @cached_property
+    def would_borrow(self) -> bool:
+        """Beyond a guarantee that covers the pod, even without the pods that it outranks."""
+        return any(self.world.used_before(self.a, unit) + self.charge[unit] > amount
+                   for unit, amount in self.world.stated(self.a.owner, self.charge).items())
+
+    @cached_property
+    def guaranteed(self) -> set[str]:
+        """The tenant's pods here that would stay guaranteed beside the pod."""
+        world = self.world.draft()
+        world.allocations = {uid: copy.copy(row) for uid, row in world.allocations.items() if row.owner.tenant == self.a.owner.tenant}
+        if self.a.request.vector:
+            world.record(self.pod, self.a, self.node, self.charge)
+        world.classify()
+        return {uid for uid, row in world.allocations.items()
+                if uid in self.here and self.is_own_guaranteed(row) and "preempt-borrowers-first" not in MUTANT}
 
     def find_companies(self) -> dict[str, set[str]]:
         """By soft pool, all who hold it for other domains: none of them goes alone. Infrastructure shares."""
@@ -90,6 +124,18 @@ class Place:
         """Above a ceiling, one GPU pod must be enough."""
         return sum(bool(self.here[uid].vector) for uid in away) > 1 and self.world.is_above_ceiling(self.a, self.world.nodes[self.node])
 
+    def pays_shortage(self, away: set[str]) -> bool:
+        """A borrower evicts more than it takes, while other tenants lack GPUs that they keep."""
+        sizes = sorted(self.here[uid].charge.get(EQUIVALENTS, 0) for uid in away if self.here[uid].vector)
+        if len(sizes) < 2 or not self.charge or sum(sizes[1:]) < self.charge[EQUIVALENTS] or "preempt-shortage" in MUTANT:
+            return False
+        stated = self.world.stated(self.a.owner, self.charge)
+        if not (self.would_borrow if stated else self.world.uncovered_class(self.a.owner) == "borrowed"):
+            return False
+        room = Room(self.world, self.a.owner.tenant, self.a.uid)
+        return any(room.is_short(self.world.nodes[self.node].group, self.a.request.vector, room.kept_from(Unit.of(unit)))
+                   for unit in stated or [EQUIVALENTS])
+
     # -- our own set
 
     def budgets(self, row: Allocation) -> list[dict]:
@@ -104,10 +150,14 @@ class Place:
         key = not self.is_spent(row) or "budget-first" in MUTANT, -row.priority, row.started
         return key[::-1] if "give-back-order" in MUTANT else key
 
+    def tier(self, uid: str) -> int:
+        """Pods under a spent budget are spared first, then guaranteed ones. kube-scheduler knows only the former."""
+        return 0 if self.is_spent(self.here[uid]) and "budget-first" not in MUTANT else 1 if uid in self.guaranteed else 2
+
     def together(self, away: set[str]) -> list[set[str]]:
         """Who can be given back, most important first, with those who stay or go with him."""
         groups = []
-        for uid in sorted(away, key=self.importance):
+        for uid in sorted(away, key=lambda uid: (self.tier(uid), self.importance(uid))):
             if uid in self.named and not self.here[uid].vector:
                 continue  # may be there for a port or an affinity
             group = {uid}.union(*(c for c in self.companies.values() if uid in c))
@@ -123,7 +173,7 @@ class Place:
         for group in self.together(away) if "give-back" not in MUTANT else ():
             if self.works(away - group):
                 away = away - group
-        return set() if self.evicts_excess(away) else away
+        return set() if self.evicts_excess(away) or self.pays_shortage(away) else away
 
     def has_equals(self) -> bool:
         """Whether the order in which pods are given back is left open."""
@@ -139,10 +189,16 @@ class Place:
 
     # -- answers
 
+    def spares_guaranteed(self, away: set[str]) -> bool:
+        """Whether these victims include no guaranteed pod and violate no budget."""
+        return bool(away) and not away & self.guaranteed and not self.violations(away)[0]
+
     def named_will_do(self) -> bool | None:
         """Whether the scheduler's own victims are the answer. None: they may be."""
-        if not self.named or not self.passes(self.named) or self.evicts_excess(self.named) or not all(
+        if not self.named or not self.passes(self.named) or self.evicts_excess(self.named) or self.pays_shortage(self.named) or not all(
                 self.may_pay(self.here[uid]) for uid in self.named):
+            return False
+        if any(self.tier(uid) == 1 for uid in self.named) and self.spares_guaranteed(self.own_set()):
             return False
         touched = {r: c for r, c in self.companies.items() if c & self.named}
         is_whole = all(company <= self.named for company in touched.values())
@@ -151,9 +207,11 @@ class Place:
         # For CPU alone, others may go out of a soft pool that the pod doesn't want.
         return False if is_whole and touched.keys() & self.a.request.vector.keys() else None
 
-    def fault(self, answer: list[str] | None) -> str:
-        """What is wrong with the answer for this node; None: the node was left out."""
+    def fault(self, answer: list[str] | None, borrowers_suffice: bool) -> str:
+        """What is wrong with the answer for this node; None: the node was left out. borrowers_suffice: on some node of the call."""
         will_do = self.named_will_do()
+        if borrowers_suffice and self.guaranteed & set(answer or (self.named if will_do else self.own_set())):
+            return "a guaranteed pod, though borrowers make room on another node" if answer else ""
         if answer is not None and will_do is not False and set(answer) == self.named:
             return self.fault_of_order(answer)
         if will_do:
@@ -176,6 +234,8 @@ class Place:
             return "part of another domain's soft pool"
         if self.evicts_excess(got):
             return "several pods, although the tenant is above a ceiling"
+        if self.pays_shortage(got):
+            return "more than a borrower needs for itself"
         if not self.works(got):
             return "the pod doesn't get its place by this"
         if any(self.works(got - group) for group in self.together(got)):

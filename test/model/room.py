@@ -1,6 +1,6 @@
 """Borrowable room, from docs/reference/quota.md: what the other tenants' unlent guarantees leave.
 
-A group is the GPUs of one model in one node pool. Amounts are whole parts.
+A group is the GPUs of one model in one node pool, on nodes with one kind of nvidia.com/gpu device. Amounts are whole parts.
 """
 from collections import Counter, defaultdict
 from collections.abc import Callable
@@ -11,7 +11,7 @@ from typing import Any
 
 from nodes import MUTANT, UNITS, Node, models
 
-Group = tuple[str, str | None]
+Group = tuple[str, str | None, str]
 EQUIVALENTS = "gpuEquivalents"
 ENDLESS = 1 << 80
 
@@ -21,6 +21,7 @@ class Unit:
     name: str
     model: str
     pool: str
+    kind: str
 
     @staticmethod
     @cache
@@ -28,7 +29,7 @@ class Unit:
         rest, _, pool = text.partition("@")
         words = rest.split("/")
         n = 1 if words[0] in UNITS else 2
-        return Unit("/".join(words[:n]), "/".join(words[n:]), pool)
+        return Unit("/".join(words[:n]), "".join(words[n:n + 1]), pool, "".join(words[n + 1:]))
 
     @property
     def is_resource(self) -> bool:
@@ -36,13 +37,13 @@ class Unit:
 
     @property
     def narrowness(self) -> int:
-        return self.is_resource + bool(self.model) + bool(self.pool)
+        return self.is_resource + bool(self.model) + bool(self.pool) + bool(self.kind)
 
     def covers(self, group: Group) -> bool:
-        return (not self.model or self.model in models(group[0])) and self.pool in ("", group[1])
+        return (not self.model or self.model in models(group[0])) and self.pool in ("", group[1]) and self.kind in ("", group[2])
 
     def lies_within(self, other: "Unit") -> bool:
-        return other.model in ("", self.model) and other.pool in ("", self.pool)
+        return other.model in ("", self.model) and other.pool in ("", self.pool) and other.kind in ("", self.kind)
 
     def is_as_narrow_as(self, other: "Unit") -> bool:
         return self.lies_within(other) and (not other.is_resource or self.name == other.name)
@@ -140,7 +141,7 @@ class Room:
         self.for_good: dict[str, Counter[Group]] = defaultdict(Counter)  # the borrowed part that is not reclaimable
         # An autoscaler's template adds no capacity.
         self.nodes = [node for node in world.nodes.values() if node.in_service() and node.name != "template"]
-        self.devices: dict[str, list[dict[str, int]]] = defaultdict(list)  # by model
+        self.devices: dict[tuple[str, str], list[dict[str, int]]] = defaultdict(list)  # by model and kind
         self.offers = {(node.group, pool.resource, bool(pool.disguised)) for node in self.nodes
                        for pool in node.pools.values() if pool.allocatable and pool.kind != "unknown"}
         self.count_capacity(uid)
@@ -150,18 +151,18 @@ class Room:
     def count_capacity(self, uid: str) -> None:
         def add(sums: dict[str, Counter[Group]], node: Node, charge: dict[str, int]) -> None:
             for name in charge.keys() & {*UNITS, *node.pools}:
-                sums[name][node.product, node.node_pool] += charge[name]
+                sums[name][node.group] += charge[name]
 
         for node in self.nodes:
             for pool in node.pools.values():
                 if pool.allocatable and pool.kind != "unknown":
-                    self.devices[node.product].append(node.charge({pool.resource: pool.allocatable}))
-                    add(self.stock, node, self.devices[node.product][-1])
+                    self.devices[node.product, node.kind].append(node.charge({pool.resource: pool.allocatable}))
+                    add(self.stock, node, self.devices[node.product, node.kind][-1])
             for row in self.world.residents(node.name):
                 for name in {*UNITS, *row.vector}:
-                    self.taken[name][node.product, node.node_pool] += row.charge.get(name, 0)
+                    self.taken[name][node.group] += row.charge.get(name, 0)
                     if row.quota_class == "borrowed":
-                        self.borrowed[name][node.product, node.node_pool] += row.charge.get(name, 0)
+                        self.borrowed[name][node.group] += row.charge.get(name, 0)
                         if not self.world.tenancy.is_reclaimable(row.priority):
                             self.for_good[name][node.group] += row.charge.get(name, 0)
         for row in self.world.allocations.values():
@@ -216,7 +217,7 @@ class Room:
             if k.unit.is_as_narrow_as(unit) or not unit.covers(group) or (unit.is_resource and (
                     resources != {unit.name} or k.unit.name not in (*UNITS, unit.name))):
                 continue
-            rate = max((Fraction(charge.get(name, 0), charge[unit.name]) for charge in self.devices[group[0]]
+            rate = max((Fraction(charge.get(name, 0), charge[unit.name]) for charge in self.devices[group[0], group[2]]
                         if charge.get(unit.name)), default=0)
             within = sum(n for other, n in given.items() if other.tenant == k.tenant and other.unit.is_as_narrow_as(unit))
             found.append((unit, int(max(0, headroom) * rate) - within))
@@ -233,7 +234,7 @@ class Room:
         kept = [k for k in kept if tenancy.admits(k.unit.pool or None, k.tenant)]
         listed = {tenant for pool in tenancy.node_pools.values() for tenant in pool.get("tenants", [])}
         counts = Counter(k.tenant for k in kept)
-        return sorted(kept, key=lambda k: (not k.unit.pool, not k.unit.model, not k.unit.is_resource, not k.is_unshared,
+        return sorted(kept, key=lambda k: (not k.unit.pool, not k.unit.model, not k.unit.is_resource, not k.unit.kind, not k.is_unshared,
                                            counts[k.tenant] > 1 or k.tenant == self.tenant or bool(k.ceilings)
                                            or (k.tenant in listed and not k.unit.pool)))
 
@@ -252,8 +253,8 @@ class Room:
             groups = [group for group in self.reach(k.tenant, k.unit)
                       if (self.stock[name][group] or self.stock["computeSlices"][group])
                       and (not k.is_unshared or (group, k.unit.name, False) in self.offers)]
-            rates = [Fraction(charge.get(name, 0), charge[k.unit.name]) for model, _ in groups
-                     for charge in self.devices[model] if charge.get(k.unit.name) and "kept-units" not in MUTANT]
+            rates = [Fraction(charge.get(name, 0), charge[k.unit.name]) for model, _, kind in groups
+                     for charge in self.devices[model, kind] if charge.get(k.unit.name) and "kept-units" not in MUTANT]
             self.known[key] = [group for group in groups if self.stock[name][group]], min(rates, default=Fraction(0))
         return self.known[key]
 
@@ -287,7 +288,7 @@ class Room:
 
     def kept_from(self, unit: Unit) -> list[Kept]:
         return [k for k in self.kept
-                if self.world.policy.protects_all or (k.unit.name, k.unit.model) == (unit.name, unit.model)]
+                if self.world.policy.protects_all or (k.unit.name, k.unit.model, k.unit.kind) == (unit.name, unit.model, unit.kind)]
 
     def in_unit(self, unit: Unit) -> int:
         return self.left(unit.name, self.reach(self.tenant, unit), self.kept_from(unit))
@@ -307,9 +308,22 @@ class Room:
             row.owner.tenant in keepers and row.group == group and row.charge.get(name)
             for row, _ in self.world.holds.values()))
 
+    def is_short(self, group: Group, vector: dict[str, int], kept: list[Kept]) -> bool:
+        """Whether a tenant that could use such devices keeps more than is free for it."""
+        def counts(unit: Unit) -> bool:
+            return unit.covers(group) and (not unit.is_resource or unit.name in vector)
+
+        def lacks(k: Kept, name: str) -> bool:
+            plenty = self.assign(name, kept, lambda unit: dict.fromkeys(self.free(unit), ENDLESS))[1][k]
+            return self.assign(name, kept, self.free)[1][k] < (k.amount if name == k.unit.name else plenty)
+
+        return any(lacks(k, name) for k in kept for name in self.names
+                   if counts(k.unit) and not k.is_unshared and self.world.tenancy.admits(group[1], k.tenant)
+                   and not any(counts(unit) and headroom <= 0 for unit, headroom in k.ceilings))
+
     def refuses(self, node: Node, vector: dict[str, int], charge: dict[str, int], within: list[str]) -> bool:
         """within: the guarantees that the pod stays within; none if it borrows."""
-        group = (node.product, node.node_pool)
+        group = node.group
         kept = [k for k in self.kept if not any(Unit.of(text).is_as_narrow_as(k.unit) for text in within)]
         if "kept" in MUTANT or (within and "kept-narrow" in MUTANT):
             return False

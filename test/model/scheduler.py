@@ -117,8 +117,11 @@ class Preempting:
         answer = self.daemon.verb("preempt", request(pod, sent, numbers, whole))
         got = answer["NodeNameToMetaVictims"]
         self.check("only nodes that were asked", set(), got.keys() - lists.keys(), pod=pod)
-        for name, uids in lists.items():
-            self.compare_victims(Place(self.world, pod, name, uids), got.get(name), numbers[name])
+        asked = {name: Place(self.world, pod, name, uids) for name, uids in lists.items()}
+        borrowers_suffice = any(not got[name]["NumPDBViolations"] and not any(p["UID"] in place.guaranteed for p in got[name]["Pods"])
+                                for name, place in asked.items() if name in got)
+        for name, place in asked.items():
+            self.compare_victims(place, got.get(name), numbers[name], borrowers_suffice)
 
     def some_victims(self, place: Place) -> list[str] | None:
         """Mostly the scheduler's own; or some of them, nobody, or somebody who has gone."""
@@ -131,9 +134,9 @@ class Preempting:
             return [*(uids or []), "00000000-0000-4000-8000-00000000dead"]
         return uids or None
 
-    def compare_victims(self, place: Place, entry: dict | None, number: int) -> None:
+    def compare_victims(self, place: Place, entry: dict | None, number: int, borrowers_suffice: bool) -> None:
         answer = None if entry is None else [p["UID"] for p in entry["Pods"]]
-        fault, context = place.fault(answer), {}
+        fault, context = place.fault(answer, borrowers_suffice), {}
         if fault:
             context = self.context(place.pod, place.node) | {
                 "named": sorted(place.named), "answer": entry, "our own": sorted(place.own_set()),
