@@ -10,7 +10,7 @@ struct shk_preemption {
 	const struct shk_edition *edition;
 	const struct shk_need_ask *ask; /* its view lacks the pods that leave soon */
 	const struct shk_map *proposed; /* the nodes that kube-scheduler has sent */
-	struct shk_map settled;         /* those on which reclaim would find the same victims */
+	struct shk_map settled;         /* those on which reclaim would find no cheaper victims */
 };
 
 /* How the pod starts if it does not preempt: on a node that reopens, after the leaving pods, or by
