@@ -151,14 +151,16 @@ static bool is_group_eligible(const struct trial *trial, const struct shk_payee 
 }
 
 /* Reclaim evicts a whole group, whichever member is in the way. */
-static bool takes_guaranteed_member(const struct trial *trial,
-				    const struct shk_running_group *group)
+static bool takes_guaranteed(const struct trial *trial, const struct candidate *candidate)
 {
+	const struct shk_running_group *group = candidate->pays ? candidate->eviction.group : NULL;
+
 	for (size_t i = 0; group && trial->urgent->ask->takes_back && i < group->n; i++) {
 		if (shk_own_pod_stays_guaranteed(&trial->urgent->own, group->members[i].alloc))
 			return true;
 	}
-	return false;
+	return candidate->eviction.toll == SHK_TOLL_CHEAPER &&
+	       shk_own_pod_stays_guaranteed(&trial->urgent->own, candidate->eviction.who->alloc);
 }
 
 bool shk_running_group_is_shielded(const struct shk_running_group *group,
@@ -203,6 +205,21 @@ static unsigned find_hindrances(const struct trial *trial, const struct shk_paye
 	return found;
 }
 
+static void judge_group(const struct trial *trial, const struct shk_payee *payee,
+			struct candidate *candidate)
+{
+	candidate->eviction.group =
+	    shk_running_group_of(trial->urgent->ask->groups, candidate->eviction.who->pod);
+	if (trial->urgent->ask->splits_groups && candidate->eviction.group &&
+	    candidate->eviction.toll == SHK_TOLL_BORROWED &&
+	    shk_running_group_is_shielded(candidate->eviction.group, payee))
+		candidate->eviction.group = NULL;
+	/* kube-scheduler preempts on one node only, so there a group must not shield its members.
+	 */
+	if (candidate->pays && trial->urgent->ask->takes_back)
+		candidate->pays = is_group_eligible(trial, payee, candidate->eviction.group);
+}
+
 /* Those without devices are the scheduler's affair: any that it names, and all that are cheaper. */
 void shk_victim_judge(const struct trial *trial, const struct shk_payee *payee,
 		      const struct shk_occupant *who, struct candidate *candidate)
@@ -243,17 +260,6 @@ void shk_victim_judge(const struct trial *trial, const struct shk_payee *payee,
 	}
 	if (candidate->pays && !shk_toll_is_due(candidate->eviction.toll))
 		candidate->eviction.toll = SHK_TOLL_BORROWED;
-	candidate->eviction.group = shk_running_group_of(trial->urgent->ask->groups, who->pod);
-	if (trial->urgent->ask->splits_groups && candidate->eviction.group &&
-	    candidate->eviction.toll == SHK_TOLL_BORROWED &&
-	    shk_running_group_is_shielded(candidate->eviction.group, payee))
-		candidate->eviction.group = NULL;
-	/* kube-scheduler preempts on one node only, so there a group must not shield its members.
-	 */
-	if (candidate->pays && trial->urgent->ask->takes_back)
-		candidate->pays = is_group_eligible(trial, payee, candidate->eviction.group);
-	candidate->eviction.is_guaranteed =
-	    (candidate->eviction.toll == SHK_TOLL_CHEAPER &&
-	     shk_own_pod_stays_guaranteed(&trial->urgent->own, who->alloc)) ||
-	    (candidate->pays && takes_guaranteed_member(trial, candidate->eviction.group));
+	judge_group(trial, payee, candidate);
+	candidate->eviction.is_guaranteed = takes_guaranteed(trial, candidate);
 }
