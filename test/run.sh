@@ -351,7 +351,7 @@ PYTEST=(-m pytest -q -rfEs --durations=30 -p no:cacheprovider)
 
 run_with() { # KIND NAME TIMEOUT COMMAND...: a suite that needs the two programs
 	build "$1" "${PROGRAMS[@]}" || return 0
-	[[ $2 != *api* ]] || build "$1" test/bench/{make,compact}_ledger test/crash/make_history || return 0
+	[[ $2 != *api* && $2 != http* ]] || build "$1" test/bench/{make,compact}_ledger test/crash/make_history || return 0
 	SHIKIRI_BUILD="$TOP/build-$1" run_counted "${@:2}"
 }
 
