@@ -226,6 +226,7 @@ static bool bind_pod(struct sim *sim, struct sim_pod *pod)
 	shk_alloc_make(&decision, &request, candidates[pod->node].node,
 		       &decision.verdicts[pod->node], &sim->arena, &pod->alloc);
 	pod->alloc.model = shk_arena_strdup(&sim->arena, pod->alloc.model);
+	pod->alloc.variant = shk_arena_strdup(&sim->arena, shk_alloc_variant(&pod->alloc));
 	pod->alloc.profile = shk_arena_strdup(&sim->arena, pod->alloc.profile);
 	pod->alloc.state = SHK_ALLOC_BOUND;
 	shk_draft_alloc(&sim->draft, &pod->alloc, NULL);
