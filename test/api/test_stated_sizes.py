@@ -121,7 +121,7 @@ def test_a_cordon_splits_a_group_only_once_it_has_lasted(world):
     cordon(world, "cards-c")
     young, old = job(world, "young", JOB_SET("young"), 3), job(world, "old", JOB_SET("old"), 3, age_s=86400)
     daemon = serve(world)
-    assert codes(daemon, young[0]) == "GroupDoesNotFit"
+    assert codes(daemon, young[0]) == "GroupDoesNotFit NodeUnschedulable"
     assert "out of service" in explain(daemon, young[0]) and "one by one, because" in explain(daemon, old[0])
 
 
