@@ -427,6 +427,12 @@ static void slow_down(const struct fault_spec *fault, int for_ms)
 	world.disturbed_ms = later(world.disturbed_ms, world.slow_ms + world.api_latency_ms);
 }
 
+static bool is_of_node(const struct fault_spec *fault)
+{
+	return (fault->kind >= CORDON && fault->kind <= LOSE_NODE) || fault->kind == TAINT ||
+	       fault->kind >= LOSE_DEVICES;
+}
+
 static void inject(const struct fault_spec *fault, bool begins)
 {
 	int for_ms = begins ? fault->for_s * SECOND : 0;
@@ -445,8 +451,7 @@ static void inject(const struct fault_spec *fault, bool begins)
 			   (fault->kind >= FORCE_DELETE && fault->kind <= GRANT);
 	if (fault->kind <= FORCE_DELETE) {
 		delete_pods(fault);
-	} else if (fault->kind <= LOSE_NODE || fault->kind == TAINT ||
-		   fault->kind >= LOSE_DEVICES) {
+	} else if (is_of_node(fault)) {
 		change_node(fault, begins);
 	} else if (fault->kind <= GRANT) {
 		change_quota(fault, begins);
