@@ -94,7 +94,12 @@ static void a_lower_ceiling_enables_nothing(struct town *town, struct dice *dice
 					    const struct shk_pod *pod)
 {
 	uint64_t before = feasible(town, pod);
+	uint64_t kept = 0;
 
+	for (size_t i = 0; i < town->decision.n; i++) {
+		if (town->decision.verdicts[i].reason == SHK_REASON_KEPT_FOR_OTHERS)
+			kept |= UINT64_C(1) << i;
+	}
 	for (size_t t = 0; t < town->n_tenants; t++) {
 		struct town_tenant *tenant = town->tenants[t];
 		struct shk_quota_entry saved;
@@ -104,9 +109,12 @@ static void a_lower_ceiling_enables_nothing(struct town *town, struct dice *dice
 			continue;
 		size_t at = (size_t)pick(dice, (int64_t)tenant->tenant.n_quota);
 		saved = tenant->quota[at];
+		/* A tenant with a lower guarantee keeps less, which can leave more to borrow. */
+		if (saved.guaranteed > saved.ceiling / 2) {
+			tenant->quota[at].guaranteed = saved.ceiling / 2;
+			before |= feasible(town, pod) & kept;
+		}
 		tenant->quota[at].ceiling /= 2;
-		if (tenant->quota[at].guaranteed > tenant->quota[at].ceiling)
-			tenant->quota[at].guaranteed = tenant->quota[at].ceiling;
 		assert_int_equal(feasible(town, pod) & ~before, 0);
 		tenant->quota[at] = saved;
 	}
