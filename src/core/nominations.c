@@ -111,7 +111,7 @@ static bool takes_free(struct tally *tally, const struct shk_alloc *held, int64_
 	const struct shk_node *node = shk_view_node(tally->view, held->node);
 	const struct shk_pool *pool =
 	    node ? shk_node_pool(node->base, held->resources.items->resource) : NULL;
-	uint32_t at = (uint32_t)tally->pools.n;
+	size_t at;
 	size_t index;
 
 	if (!pool || pool->devices) /* DRA devices are not counted by pool */
@@ -121,9 +121,9 @@ static bool takes_free(struct tally *tally, const struct shk_alloc *held, int64_
 	 */
 	if (shk_pool_is_soft(pool->kind) && !node->pools[index].owner && is_own(tally, held))
 		return false;
-	if (shk_map_add(&tally->pools, held->node, at))
+	at = shk_map_number(&tally->pools, held->node);
+	if (!tally->n_taken[at])
 		tally->n_taken[at] = SHK_NEW_ARRAY(tally->arena, node->base->n_pools, int64_t);
-	(void)shk_map_find(&tally->pools, held->node, &at);
 	if (!shk_node_in_service(node->base) ||
 	    tally->n_taken[at][index] + count > shk_node_free(node, index))
 		return false;

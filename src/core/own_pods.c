@@ -5,6 +5,7 @@
 #include "nominations.h"
 #include "shikiri/core/classes.h"
 #include "shikiri/core/leaving.h"
+#include "shikiri/core/moves.h"
 
 /* A controller replaces an evicted pod within this time. A Job backs off for up to six minutes. */
 #define REPLACED_S INT64_C(600)
@@ -16,25 +17,13 @@ struct displaced {
 	struct displaced *next;
 };
 
-struct allocs {
-	const struct shk_alloc **items;
-	size_t n;
-	size_t cap;
-	struct shk_arena arena;
-};
-
-static void add(struct allocs *list, const struct shk_alloc *alloc)
-{
-	list->items =
-	    shk_arena_grow(&list->arena, list->items, list->n, &list->cap, sizeof(void *));
-	list->items[list->n++] = alloc;
-}
-
-static void add_arrival(struct allocs *list, struct shk_alloc alloc, int64_t now_s)
+static void add_arrival(struct shk_alloc_list *list, struct shk_alloc alloc, int64_t now_s,
+			struct shk_arena *arena)
 {
 	alloc.since_s = INT64_MAX;
 	alloc.started_s = now_s;
-	add(list, memcpy(SHK_NEW(&list->arena, struct shk_alloc), &alloc, sizeof alloc));
+	shk_alloc_list_add(list, memcpy(SHK_NEW(arena, struct shk_alloc), &alloc, sizeof alloc),
+			   arena);
 }
 
 /* Once the tenant's other nominated pods run, and `also` unless it is NULL. */
@@ -43,12 +32,14 @@ static const struct shk_map *find_borrowers(const struct shk_case *c, const stru
 	const char *tenant = c->identity->tenant_name;
 	struct shk_map *found = SHK_NEW(c->arena, struct shk_map);
 	const enum shk_quota_class *classes;
-	struct allocs list = {0};
+	struct shk_alloc_list list = {0};
+	struct shk_arena scratch = {0};
 
 	for (size_t i = 0; i < c->view->n_nodes; i++) {
 		for (size_t k = 0; k < c->view->nodes[i]->n_residents; k++) {
 			if (strcmp(c->view->nodes[i]->residents[k].alloc->tenant, tenant) == 0)
-				add(&list, c->view->nodes[i]->residents[k].alloc);
+				shk_alloc_list_add(&list, c->view->nodes[i]->residents[k].alloc,
+						   &scratch);
 		}
 	}
 	for (size_t i = 0; i < c->moment->n_holds; i++) {
@@ -56,18 +47,18 @@ static const struct shk_map *find_borrowers(const struct shk_case *c, const stru
 
 		if (hold->is_claim && strcmp(hold->tenant, tenant) == 0 &&
 		    !shk_str_equals(hold->uid, c->claim->pod->uid))
-			add_arrival(&list, shk_hold_alloc(hold), c->moment->now_s);
+			add_arrival(&list, shk_hold_alloc(hold), c->moment->now_s, &scratch);
 	}
 	if (also)
-		add_arrival(&list, *also, c->moment->now_s);
+		add_arrival(&list, *also, c->moment->now_s, &scratch);
 	classes = shk_classes_find(c->view, c->identity->tenant, c->moment->now_s, list.items,
-				   list.n, &list.arena);
+				   list.n, &scratch);
 	shk_map_init(found, c->arena, 0);
 	for (size_t i = 0; i < list.n; i++) {
 		if (classes[i] == SHK_CLASS_BORROWED)
 			(void)shk_map_add(found, list.items[i]->uid, 0);
 	}
-	shk_arena_fini(&list.arena);
+	shk_arena_fini(&scratch);
 	return found;
 }
 
