@@ -9,7 +9,8 @@ let redraw = () => {};
 const observer = new IntersectionObserver((seen) => {
   for (const { target, isIntersecting, boundingClientRect } of seen) {
     const { part } = target.dataset;
-    if (near.has(part)) heights.set(part, boundingClientRect.height);
+    // A part that has left the page is reported too, without a height.
+    if (near.has(part) && target.isConnected) heights.set(part, boundingClientRect.height);
     if (isIntersecting) near.add(part);
     else near.delete(part);
   }

@@ -17,16 +17,18 @@ document.addEventListener("securitypolicyviolation", event =>
 # True once nothing says that it is busy, and the page has been left alone for a moment.
 # The first drawing removes the noscript element.
 # It looks in an animation frame, so a drawing that the page has requested comes first.
+# A slow frame can outlast the moment, so it also waits for three frames without a change.
 SETTLED = """
 ([quiet, most]) => new Promise(resolve => {
     const begin = performance.now();
-    let changed = begin;
-    const observer = new MutationObserver(() => { changed = performance.now(); });
+    let changed = begin, frames = 0;
+    const observer = new MutationObserver(() => { changed = performance.now(); frames = 0; });
     observer.observe(document, { subtree: true, childList: true, attributes: true, characterData: true });
     const poll = () => setTimeout(() => requestAnimationFrame(look), 20);
     const look = () => {
         const now = performance.now();
-        const isBusy = document.querySelector("[aria-busy=true], main > noscript") !== null || now - changed < quiet;
+        const isBusy = ++frames <= 3 || now - changed < quiet
+            || document.querySelector("[aria-busy=true], main > noscript") !== null;
         if (isBusy && now - begin < most) return poll();
         observer.disconnect();
         resolve(!isBusy);

@@ -238,3 +238,18 @@ def test_the_list_has_pages_and_an_order(window, large):
         page.reload()
     page.get_by_role("button", name="Pod", exact=True).click()
     expect(page.get_by_text(re.compile("^1–100 of"))).to_be_visible()
+
+
+def test_nodes_keep_their_room_while_another_grouping_is_shown(window, large):
+    """Parts without a height would all be near the window, and so be drawn at once."""
+    page = window(large, "cards")
+    first = page.locator("[data-part]").first
+    height = first.bounding_box()["height"]
+    page.locator("main select").select_option("state")
+    settle(page)
+    page.evaluate("scrollTo(0, document.scrollingElement.scrollHeight / 2)")
+    settle(page)
+    page.locator("main select").select_option("model")
+    settle(page)
+    assert first.inner_html() == ""
+    assert first.bounding_box()["height"] >= height / 2

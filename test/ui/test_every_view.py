@@ -89,3 +89,18 @@ def test_a_view_is_not_settled_before_its_frame(window, example):
     }""")
     settle(page)
     assert page.title() == "Overview · shikiri"
+
+
+def test_a_view_is_not_settled_between_slow_frames(window, example):
+    """An IntersectionObserver reports after a frame, so the drawing that it causes comes a frame or two later."""
+    page = window(example, "cards")
+    page.evaluate("""() => {
+        const after = frames => requestAnimationFrame(() => {
+            for (const end = performance.now() + 150; performance.now() < end;);
+            if (frames % 3 === 0) document.body.dataset.left = frames;
+            if (frames > 0) after(frames - 1);
+        });
+        after(12);
+    }""")
+    settle(page)
+    assert page.evaluate("document.body.dataset.left") == "0"
