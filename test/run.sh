@@ -136,6 +136,7 @@ show_progress() {
 tell_failure() { # NAME LOG
 	echo "$1 … FAILED, log: $2"
 	grep -hE '^ *(--- FAIL: |FAILED |not ok |\[  FAILED  \] |_+ test_)' "$2" | sort -u | head -n 20 | sed 's/^ */    /' || true
+	grep -m 20 '^E  ' "$2" | cut -c -200 | sed 's/^/    /' || true # pytest's reasons
 	grep -v '^[[:space:]]*$' "$2" | tail -n "${3:-12}" | sed 's/^/    /' || true
 }
 
