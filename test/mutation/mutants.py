@@ -54,6 +54,18 @@ def generate(generator: Path, root: Path, place: str) -> list[Mutant]:
     return sorted(mutants)
 
 
+def changed_lines(checkout: Path, commit: str, *paths: str) -> dict[str, set[int]]:
+    """The lines of each file that are new since the commit."""
+    diff = subprocess.run(["git", "diff", "--no-color", "--no-ext-diff", "--no-prefix", "--unified=0", "--diff-filter=d",
+                           commit, "--", *paths], cwd=checkout, text=True, stdout=subprocess.PIPE, check=False)
+    if diff.returncode:
+        sys.exit(f"cannot compare with {commit}")
+    parts = re.split(r"^\+\+\+ (.+)$", diff.stdout, flags=re.M)
+    return {file: {int(first) + i for first, count in re.findall(r"^@@ \S+ \+(\d+)(?:,(\d+))?", hunks, re.M)
+                   for i in range(int(count or 1))}
+            for file, hunks in zip(parts[1::2], parts[2::2], strict=True)}
+
+
 def draw(groups: list[list[Mutant]], seed: int) -> Iterator[Mutant]:
     """Every mutant once, in a random order that takes from each group in turn."""
     generator, seen = random.Random(seed), set()

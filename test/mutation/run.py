@@ -25,6 +25,7 @@ OUT = TOP / "build-mutation"
 # The code in which a fault cannot be undone.
 AREAS = {
     "victims": "core/toll core/victims core/evictions core/excess core/disruptions core/surplus app/preempt "
+               "core/eligibility core/own_pods core/nominations app/preempt_wait core/reclaim/reopening "
                "core/reclaim/node_victims core/reclaim/remote_victims core/reclaim/search core/reclaim/spare",
     "isolation": "core/trust",
     "tenant": "core/tenancy core/subtenants core/reassign core/moves state/reassign",
@@ -33,8 +34,8 @@ AREAS = {
 }
 # The files of test/api that are about that code.
 API = ("accounts ceiling_evictions disruption_budgets dry_run_reclaim history ledger_ageing ledger_upgrade live_gaps "
-       "live_group_victims live_lost live_preempt live_reclaim moves own_victims reclaim_reasons shared_claims subtenants "
-       "trust_domain_edits victims waiting_lenders")
+       "live_group_victims live_lost live_preempt live_reclaim moves own_victims patient_evictions pool_moves "
+       "reclaim_reasons shared_claims subtenants trust_domain_edits victims waiting_lenders")
 
 
 @dataclass
@@ -117,6 +118,8 @@ def parse_arguments() -> argparse.Namespace:
     add = parser.add_argument
     add("places", nargs="*", default=list(AREAS), metavar="PLACE",
         help=f"FILE, FILE:LINE, FILE:FIRST-LAST or an area. Each gets an equal share. Default: {' '.join(AREAS)}")
+    add("--since", metavar="COMMIT",
+        help="draw from the product's C lines that changed since then, and also use the API tests that changed")
     add("--seed", type=int, default=1, help="selects the mutants. Default: 1")
     add("--count", type=int, default=40, help="the number of mutants. Default: 40")
     add("--after", type=int, default=0, metavar="N", help="leave out the seed's first N mutants, which a run on the same files has tried")
@@ -124,14 +127,27 @@ def parse_arguments() -> argparse.Namespace:
     add("--api", action="append", default=API.split(), metavar="NAME", help="also use test/api/test_NAME.py")
     add("--seconds", type=float, default=120, help="the time for one mutant's tests. Default: 120")
     add("--jobs", type=int, default=2, help="the number of mutants that are tested at once. Default: 2")
-    return parser.parse_args()
+    options = parser.parse_args()
+    if options.since:
+        if options.places != list(AREAS):
+            parser.error("give either --since or places")
+        changed = mutants.changed_lines(TOP, options.since, "test/api/test_*.py")
+        options.api += [Path(file).stem.removeprefix("test_") for file in changed]
+    return options
+
+
+def generate(root: Path, options: argparse.Namespace) -> list[list[Mutant]]:
+    """The groups that get equal shares."""
+    generator = mutants.install(OUT / "generator")
+    if options.since:
+        return [[mutant for file, lines in mutants.changed_lines(TOP, options.since, "src/*.c", "cmd/*.c").items()
+                 for mutant in mutants.generate(generator, root, file) if mutant.line in lines]]
+    groups = [[f"src/{name}.c" for name in AREAS[place].split()] if place in AREAS else [place] for place in options.places]
+    return [[mutant for place in group for mutant in mutants.generate(generator, root, place)] for group in groups]
 
 
 def draw(space: Workspace, options: argparse.Namespace) -> list[Mutant]:
-    generator = mutants.install(OUT / "generator")
-    groups = [[f"src/{name}.c" for name in AREAS[place].split()] if place in AREAS else [place] for place in options.places]
-    drawn = mutants.draw([[mutant for place in group for mutant in mutants.generate(generator, space.root, place)]
-                          for group in groups], options.seed)
+    drawn = mutants.draw(generate(space.root, options), options.seed)
     space.instrument([])
     return list(islice((mutant for mutant in drawn if changes_code(space, mutant)), options.after, options.after + options.count))
 
