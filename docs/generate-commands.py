@@ -6,6 +6,7 @@
 import re
 import subprocess
 import sys
+from collections import Counter
 from pathlib import Path
 
 INTRODUCTION = """\
@@ -14,7 +15,10 @@ INTRODUCTION = """\
 
 This is the `--help` of [shikirid](#shikirid), [shikirictl](#shikirictl) and each of its commands, without the examples.
 [Configuration](configuration.md) and [Notes on shikirictl](cli.md) have the details that the help leaves out.
+A flag without a description is one of the [common flags](#common-flags).
 """
+GROUP = re.compile(r"^(\w.*):\n((?:  [a-z].*\n)+)\n", re.M)
+FLAG = re.compile(r"^( +-\S+(?: \S+)*)  +\S.*", re.M)
 
 
 def help_of(*command: str) -> str:
@@ -23,13 +27,27 @@ def help_of(*command: str) -> str:
     return re.sub(r" +$", "", text.strip(), flags=re.M)
 
 
+def section(title: str, text: str) -> str:
+    return f"\n{title}\n\n```text\n{text}\n```\n"
+
+
 def page(build: Path) -> str:
+    """Links replace the list of commands, and a flag of three or more commands is described once."""
     daemon, cli = (str(build / "cmd" / name / name) for name in ("shikirid", "shikirictl"))
     overview = help_of(cli)
-    commands = sorted(set(re.findall(r"^  ([a-z][a-z-]*) ", overview, re.M)) - {"help"})
-    sections = {"## shikirid": help_of(daemon), "## shikirictl": overview,
-                **{f"### {name}": help_of(cli, name) for name in commands}}
-    return INTRODUCTION + "".join(f"\n{title}\n\n```text\n{text}\n```\n" for title, text in sections.items())
+    groups = {title: re.findall(r"^  (?!help )(\S+)", rows, re.M) for title, rows in GROUP.findall(overview)}
+    helps = {name: help_of(cli, name).removeprefix(f"{name}: ") for names in groups.values() for name in names}
+    uses = Counter(flag[0] for text in helps.values() for flag in FLAG.finditer(text))
+    common = [line for line, count in uses.items() if count >= 3]
+
+    parts = [INTRODUCTION, section("## shikirid", help_of(daemon)),
+             section("## shikirictl", GROUP.sub("", overview)), "\n"]
+    for title, names in groups.items():
+        parts.append(f"- {title}: " + ", ".join(f"[{name}](#{name})" for name in names) + "\n")
+    parts.append(section("### Common flags", "\n".join(common)))
+    for name, text in sorted(helps.items()):
+        parts.append(section(f"### {name}", FLAG.sub(lambda flag: flag[1] if flag[0] in common else flag[0], text)))
+    return "".join(parts)
 
 
 def main(argv: list[str]) -> int:
