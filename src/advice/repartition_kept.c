@@ -1,5 +1,7 @@
 #include "repartition_kept.h"
 
+#include "shikiri/core/closure.h"
+
 /* A layout may yield a little less of a general unit than another. A tenant may accept that loss
  * for its own pod, or it could never use the profile on GPUs that are all its own. */
 struct mig_refusal {
@@ -35,8 +37,29 @@ static bool may_keep(const struct shk_tenancy *tenancy, const struct shk_tenant 
 	return false;
 }
 
+/* Without the devices that a NodePool or isolation closes to the tenant. */
+static int64_t count_free(const struct shk_view *view, const struct shk_closures *closures,
+			  const struct shk_tenant *tenant, const struct shk_measure *measure)
+{
+	const struct shk_documents *documents = view->tenancy->documents;
+	const char *domain = tenant->subtenants.isolates ? NULL : tenant->domain;
+	enum shk_level level = shk_tenancy_tenant_level(view->tenancy, view->policy, tenant);
+	int64_t parts = shk_books_sum(view->books, &view->books->vacant, measure).used -
+			shk_books_closed(view->books, documents, tenant->name, measure);
+
+	for (size_t i = 0; i < closures->n; i++) {
+		const struct shk_closure *closure = &closures->items[i];
+
+		if (!shk_barrier_admits(closure->barrier, domain, level) &&
+		    shk_node_pool_admits(shk_node_pool_find(documents, closure->node_pool),
+					 tenant->name))
+			parts -= shk_closure_take(measure, closure);
+	}
+	return parts;
+}
+
 static void add_supplies(struct supplies *supplies, struct shk_quota_totals *totals,
-			 const struct shk_tenant *tenant)
+			 const struct shk_closures *closures, const struct shk_tenant *tenant)
 {
 	const struct shk_view *view = totals->common.view;
 	const struct shk_limit *limits = shk_quota_totals_limits(totals, tenant);
@@ -48,14 +71,13 @@ static void add_supplies(struct supplies *supplies, struct shk_quota_totals *tot
 		if (!limit->has_guaranteed || limit->guaranteed - limit->lendable <= used)
 			continue;
 
+		int64_t free_ = count_free(view, closures, tenant, measure);
 		const struct supply supply = {
 		    .tenant = tenant->name,
 		    .is_general = measure->unit < SHK_UNIT_COUNT,
 		    .kept = limit->guaranteed - limit->lendable - used,
-		    .free_ = shk_books_sum(view->books, &view->books->vacant, measure).used -
-			     shk_books_closed(view->books, view->tenancy->documents, tenant->name,
-					      measure),
-		    .room = limit->room,
+		    .free_ = free_,
+		    .room = limit->room < free_ ? limit->room : free_,
 		};
 
 		supplies->items = shk_arena_grow(totals->arena, supplies->items, supplies->n,
@@ -71,11 +93,12 @@ static struct supplies list_supplies(const struct shk_view *view, int64_t now_s,
 	const struct shk_documents *documents = view->tenancy->documents;
 	struct shk_quota_totals *totals =
 	    shk_quota_totals_new(view, &(struct shk_moment){.now_s = now_s}, arena);
+	const struct shk_closures closures = shk_closures_find(view, false, arena);
 	struct supplies supplies = {0};
 
 	for (size_t i = 0; i < documents->n_tenants; i++) {
 		if (may_keep(view->tenancy, &documents->tenants[i], now_s))
-			add_supplies(&supplies, totals, &documents->tenants[i]);
+			add_supplies(&supplies, totals, &closures, &documents->tenants[i]);
 	}
 	return supplies;
 }
