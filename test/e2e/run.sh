@@ -10,10 +10,10 @@ usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
   SHIKIRI_E2E_KUBERNETES   release to run with (1.36.3); --full adds 1.34.4, 1.37.2 and 1.38.0-rc.0
   SHIKIRI_E2E_CHURN        duration of the churn test (30s)
   SHIKIRI_E2E_PODS         backlog of the benchmarks TestAThousandPods (1000), TestDeepQueueDelay (2000) and TestDeepQueueOrder (10000)
-  SHIKIRI_E2E_ROUNDS       rounds of TestAThousandPods (9), TestSinglePodsBesideGroups (6), TestDeepQueueDelay (at most 8) and TestAgainstQuotasAndKueue (3)
+  SHIKIRI_E2E_ROUNDS       rounds of TestAThousandPods (9), TestSinglePodsBesideGroups (6), TestDeepQueueDelay (at most 8) and TestAgainstQuotasAndKueue (5)
   SHIKIRI_E2E_ROWS         regular expression that selects a benchmark's rows by name (all)
-  SHIKIRI_E2E_SEED         seed of the workload of TestAgainstQuotasAndKueue (1)
-  SHIKIRI_E2E_DELAY        how long its jobs hold their GPUs before and after their work (0s)
+  SHIKIRI_E2E_SEED         seed of the first round of TestAgainstQuotasAndKueue (1)
+  SHIKIRI_E2E_DELAY        how long its jobs hold their GPUs before and after their work, except under Kueue (1s)
   SHIKIRI_E2E_TRACE        absolute path of a trace's directory, which that benchmark replays instead
   SHIKIRI_E2E_TENANTS      absolute path of that trace's tenants (its tenants.csv)
   SHIKIRI_E2E_DAY          day of that trace (0)

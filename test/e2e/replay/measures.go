@@ -36,18 +36,18 @@ func (r Result) wait(job *Record) time.Duration {
 	return end - job.Arrival - (job.Length - job.left())
 }
 
-// waits are sorted seconds. A job that was too large to be submitted has none.
-func (r Result) waits(of func(*Record) time.Duration, includes func(*Record) bool) (seconds []float64) {
+// waits are sorted minutes. A job that was too large to be submitted has none.
+func (r Result) waits(of func(*Record) time.Duration, includes func(*Record) bool) (minutes []float64) {
 	for _, job := range r.Jobs {
 		if !job.IsTooLarge && includes(job) {
-			seconds = append(seconds, of(job).Seconds())
+			minutes = append(minutes, Minutes(of(job)))
 		}
 	}
-	slices.Sort(seconds)
-	return seconds
+	slices.Sort(minutes)
+	return minutes
 }
 
-// Measures are in the seconds of the replay. A measure of no jobs is 0.
+// Measures have simulated minutes and real seconds. A measure of no jobs is 0.
 func (r Result) Measures() []Measure {
 	all := r.waits(r.wait, func(*Record) bool { return true })
 	guaranteed := r.waits(r.FirstWait, func(j *Record) bool { return j.IsGuaranteed })
@@ -70,18 +70,18 @@ func (r Result) Measures() []Measure {
 		}
 	}
 	return []Measure{
-		{"All jobs: mean wait, s", mean(all)},
-		{"All jobs: 95th percentile, s", percentile(all, 95)},
-		{"All jobs: longest wait, s", percentile(all, 100)},
-		{"Under 8 GPUs: mean wait, s", mean(r.waits(r.wait, func(j *Record) bool { return j.GPUs < NodeGPUs }))},
-		{"8 GPUs: mean wait, s", mean(r.waits(r.wait, func(j *Record) bool { return j.GPUs == NodeGPUs }))},
-		{"Several nodes: mean wait, s", mean(r.waits(r.wait, func(j *Record) bool { return j.GPUs > NodeGPUs }))},
+		{"All jobs: mean wait, min", mean(all)},
+		{"All jobs: 95th percentile, min", percentile(all, 95)},
+		{"All jobs: longest wait, min", percentile(all, 100)},
+		{"Under 8 GPUs: mean wait, min", mean(r.waits(r.wait, func(j *Record) bool { return j.GPUs < NodeGPUs }))},
+		{"8 GPUs: mean wait, min", mean(r.waits(r.wait, func(j *Record) bool { return j.GPUs == NodeGPUs }))},
+		{"Several nodes: mean wait, min", mean(r.waits(r.wait, func(j *Record) bool { return j.GPUs > NodeGPUs }))},
 		{"Guaranteed jobs", float64(len(guaranteed))},
-		{"Guaranteed: mean wait, s", mean(guaranteed)},
-		{"Guaranteed: longest wait, s", percentile(guaranteed, 100)},
-		{"Beyond the guarantee: mean wait, s", mean(r.waits(r.wait, func(j *Record) bool { return !j.IsGuaranteed }))},
+		{"Guaranteed: mean wait, min", mean(guaranteed)},
+		{"Guaranteed: longest wait, min", percentile(guaranteed, 100)},
+		{"Beyond the guarantee: mean wait, min", mean(r.waits(r.wait, func(j *Record) bool { return !j.IsGuaranteed }))},
 		{"GPU time delivered during the day, %", 100 * delivered / Day.Seconds() / float64(r.GPUs)},
-		{"End of the last job, s", r.End.Seconds()},
+		{"End of the last job, min", Minutes(r.End)},
 		{"Evictions of running jobs", evictions},
 		{"Lost work, %", 100 * lost / work},
 		{"Jobs that never started", neverStarted},

@@ -75,11 +75,11 @@ func TestMeasures(t *testing.T) {
 		got[measure.Name] = measure.Value
 	}
 	for name, want := range map[string]float64{
-		"All jobs: mean wait, s":               (134 + 100 + 54) / 3,
-		"All jobs: longest wait, s":            134,
-		"Several nodes: mean wait, s":          0,
-		"Guaranteed: mean wait, s":             2,
-		"Beyond the guarantee: mean wait, s":   77,
+		"All jobs: mean wait, min":             (1340 + 1000 + 540) / 3,
+		"All jobs: longest wait, min":          1340,
+		"Several nodes: mean wait, min":        0,
+		"Guaranteed: mean wait, min":           20,
+		"Beyond the guarantee: mean wait, min": 770,
 		"GPU time delivered during the day, %": 100 * 10.0 / 144,
 		"Evictions of running jobs":            1,
 		"Lost work, %":                         100 * 16.0 / 400,

@@ -20,6 +20,9 @@ const (
 	longestJob = 10 * Hour
 )
 
+// Minutes converts a duration of the replay to minutes of the simulated day.
+func Minutes(d time.Duration) float64 { return 60 * float64(d) / float64(Hour) }
+
 // NodeGPUs is the size of every node.
 const NodeGPUs = 8
 

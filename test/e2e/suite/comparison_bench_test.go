@@ -3,7 +3,9 @@
 package suite
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/csv"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -26,37 +28,61 @@ type sharing struct {
 	name       string
 	controller string // the process; empty: Kubernetes needs no other
 	start      func(*testing.T, replay.Workload) replay.Player
+	delay      time.Duration // see replay.Player
 
 	rounds [][]replay.Measure
 }
 
-// TestAgainstQuotasAndKueue replays one workload under each set-up in each round. Each round begins with another set-up.
+// TestAgainstQuotasAndKueue replays a workload under each set-up. Each round has the next seed, and begins with another set-up.
 func TestAgainstQuotasAndKueue(t *testing.T) {
 	rows, err := regexp.Compile(os.Getenv("SHIKIRI_E2E_ROWS"))
 	noError(t, err)
+	// Kueue reacts a second late to a new job and to a job's end. The others get the same delays.
+	delay, err := time.ParseDuration(cmp.Or(os.Getenv("SHIKIRI_E2E_DELAY"), "1s"))
+	noError(t, err)
 	setups := slices.DeleteFunc([]*sharing{
-		{name: "ResourceQuotas", start: withQuotas},
+		{name: "ResourceQuotas", start: withQuotas, delay: delay},
 		{name: "Kueue", controller: "kueue", start: withKueue},
-		{name: "shikiri", controller: "shikirid", start: withShikiri},
+		{name: "shikiri", controller: "shikirid", start: withShikiri, delay: delay},
 	}, func(s *sharing) bool { return !rows.MatchString(s.name) })
 	if len(setups) == 0 {
 		t.Fatalf("SHIKIRI_E2E_ROWS=%s matches no row", rows)
 	}
-	w := chooseWorkload(t)
-	t.Log(w)
-	for round := range positiveSetting("SHIKIRI_E2E_ROUNDS", "3") {
+	var results replayResults
+	for round := range positiveSetting("SHIKIRI_E2E_ROUNDS", "5") {
+		seed := positiveSetting("SHIKIRI_E2E_SEED", "1") + round
+		w := chooseWorkload(t, seed)
+		t.Log(w)
 		for i := range setups {
 			s := setups[(round+i)%len(setups)]
-			t.Run(fmt.Sprint(s.name, "-", round+1), func(t *testing.T) { s.run(t, w) })
+			t.Run(fmt.Sprint(s.name, "-", seed), func(t *testing.T) { results.add(t, s.name, seed, s.run(t, w)) })
 		}
 	}
 	t.Log("medians and ranges\n" + comparisonTable(setups))
 }
 
-func chooseWorkload(t *testing.T) replay.Workload {
+// replayResults has a header, and a row for each replay.
+type replayResults [][]string
+
+// add also saves all rows, for test/bench/comparison/chart.py.
+func (r *replayResults) add(t *testing.T, setup string, seed int, measures []replay.Measure) {
+	header, row := []string{"Set-up", "Seed"}, []string{setup, strconv.Itoa(seed)}
+	for _, measure := range measures {
+		header, row = append(header, measure.Name), append(row, fmt.Sprintf("%.3f", measure.Value))
+	}
+	if *r == nil {
+		*r = replayResults{header}
+	}
+	*r = append(*r, row)
+	var text bytes.Buffer
+	noError(t, csv.NewWriter(&text).WriteAll(*r))
+	noError(t, os.WriteFile(filepath.Join(os.Getenv("SHIKIRI_E2E_FOLDER"), "comparison.csv"), text.Bytes(), 0o600))
+}
+
+func chooseWorkload(t *testing.T, seed int) replay.Workload {
 	directory := os.Getenv("SHIKIRI_E2E_TRACE")
 	if directory == "" {
-		return replay.Seeded(uint64(positiveSetting("SHIKIRI_E2E_SEED", "1")))
+		return replay.Seeded(uint64(seed))
 	}
 	day, err := strconv.Atoi(cmp.Or(os.Getenv("SHIKIRI_E2E_DAY"), "0"))
 	noError(t, err)
@@ -65,14 +91,12 @@ func chooseWorkload(t *testing.T) replay.Workload {
 	return w
 }
 
-func (s *sharing) run(t *testing.T, w replay.Workload) {
-	delay, err := time.ParseDuration(cmp.Or(os.Getenv("SHIKIRI_E2E_DELAY"), "0s"))
-	noError(t, err)
+func (s *sharing) run(t *testing.T, w replay.Workload) []replay.Measure {
 	player := s.start(t, w)
-	player.Delay = delay
+	player.Delay = s.delay
 	delays := []replay.Measure{
-		{Name: "Wait on an empty cluster, s", Value: waitOnEmptyCluster(player, w)},
-		{Name: "From a job's end to the next start, s", Value: handover(player, w)},
+		{Name: "Wait on an empty cluster, min", Value: waitOnEmptyCluster(player, w)},
+		{Name: "From a job's end to the next start, min", Value: handover(player, w)},
 	}
 	before := proc.CPUTimes()
 	result := player.Play("job", w, longestReplay)
@@ -100,6 +124,7 @@ func (s *sharing) run(t *testing.T, w replay.Workload) {
 			t.Fail()
 		}
 	}
+	return measures
 }
 
 // writeJobs leaves each job's record beside the logs.
@@ -126,7 +151,7 @@ func waitOnEmptyCluster(player replay.Player, w replay.Workload) float64 {
 	w.Jobs = []replay.Job{{Tenant: largestTenant(w), GPUs: 1, Length: 300 * time.Millisecond}}
 	for i := range 5 {
 		result := probe(player, fmt.Sprint("alone", i), w)
-		waits = append(waits, result.FirstWait(result.Jobs[0]).Seconds())
+		waits = append(waits, replay.Minutes(result.FirstWait(result.Jobs[0])))
 	}
 	return median(waits)
 }
@@ -147,7 +172,7 @@ func handover(player replay.Player, w replay.Workload) float64 {
 	for _, job := range jobs[:len(jobs)-1] {
 		firstEnd = min(firstEnd, job.Runs[0].Start+job.Length)
 	}
-	return (jobs[len(jobs)-1].Runs[0].Start - firstEnd).Seconds()
+	return replay.Minutes(jobs[len(jobs)-1].Runs[0].Start - firstEnd)
 }
 
 func loadAverage(t *testing.T) (load float64) {
