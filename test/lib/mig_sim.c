@@ -164,8 +164,10 @@ static const struct shk_node *build_node(struct sim *sim, size_t index)
 {
 	const struct shk_repartition *record =
 	    shk_repartition_find(&sim->records, sim->nodes[index].facts.name);
-	const struct shk_node_context context = {
-	    .policy = &sim->policy, .reconfiguring = record && record->step != SHK_STEP_FINISHED};
+	const struct shk_node_context context = {.policy = &sim->policy,
+						 .documents = &sim->documents,
+						 .reconfiguring =
+						     record && record->step != SHK_STEP_FINISHED};
 	struct shk_resident *residents =
 	    SHK_NEW_ARRAY(&sim->tick, 7 * (size_t)sim->gpus_per_node, struct shk_resident);
 	struct shk_node_base *base = SHK_NEW(&sim->tick, struct shk_node_base);

@@ -1,5 +1,8 @@
 /* test_repartition_guarantee.c - what guarantees do to the plans for MIG layouts. */
+#include <string.h>
+
 #include "mig_sim.h"
+#include "shikiri/wire/documents.h"
 #include "town.h"
 
 static const struct sim_class small = {SIM_SMALL, .count = 1, .mean_life_s = SIM_DAY_S};
@@ -242,6 +245,135 @@ static void a_lender_drains_a_node_that_it_can_clear_and_ends_the_other_drain(vo
 	sim_fini(&sim);
 }
 
+/* Takes effect with apply_edits or sim_guarantee. */
+static struct shk_tenant *edit_tenant(struct sim *sim, const char *name)
+{
+	size_t n = sim->documents.n_tenants;
+	struct shk_tenant *tenant = SHK_NEW_ARRAY(&sim->arena, n, struct shk_tenant);
+
+	sim->documents.tenants = memcpy(tenant, sim->documents.tenants, n * sizeof *tenant);
+	while (strcmp(tenant->name, name) != 0)
+		tenant++;
+	return tenant;
+}
+
+static void apply_edits(struct sim *sim)
+{
+	shk_tenancy_build(&sim->arena, &sim->documents, NULL, 0, &sim->tenancy);
+}
+
+static void assert_changes(struct sim *sim, const char *node)
+{
+	const struct shk_repartitions plans = plan(sim);
+
+	assert_int_equal(plans.n, 1);
+	assert_string_equal(plans.items[0].node, node);
+}
+
+/* Node 0000 has a pod of lab and three free slices. Node 0001 is empty. */
+static void closed_slices_do_not_replace_kept_ones(void **state)
+{
+	static const struct {
+		const char *strict;
+		enum shk_level level;
+		bool isolates;
+		const char *domain;
+		int64_t lendable;
+		const char *changed;
+	} rows[] = {
+	    {"owner", SHK_LEVEL_MIG, false, "owner", 0, "0001"},
+	    {"owner", SHK_LEVEL_CARD, false, "owner", 0, "0000"},
+	    {"owner", SHK_LEVEL_NODE, false, "owner", 0, "0000"},
+	    {"owner", SHK_LEVEL_NODE, false, "owner", 2, "0001"},
+	    {"owner", SHK_LEVEL_NODE, false, "lab", 0, "0001"},
+	    {"owner", SHK_LEVEL_NODE, true, "lab", 0, "0000"},
+	    {"lab", SHK_LEVEL_NODE, false, "owner", 0, "0000"},
+	    {"broke", SHK_LEVEL_NODE, false, "owner", 0, "0001"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		struct sim sim;
+
+		sim_init(&sim, (size_t[SIM_LAYOUTS]){0, 2}, 2);
+		run(&sim, "lab", &large, 1);
+		sim_guarantee(&sim, MIG3, 2, rows[i].lendable);
+		edit_tenant(&sim, rows[i].strict)->isolation = rows[i].level;
+		edit_tenant(&sim, "owner")->domain = rows[i].domain;
+		edit_tenant(&sim, "owner")->subtenants.isolates = rows[i].isolates;
+		apply_edits(&sim);
+		(void)submit(&sim, "lab", &small);
+		assert_changes(&sim, rows[i].changed);
+		for (int minute = 0; minute < 3; minute++) {
+			sim_tick(&sim);
+			assert_int_equal(sim.records.n, 1);
+			assert_int_not_equal(sim.records.items[0].result, SHK_RESULT_CANCELED);
+		}
+		sim_fini(&sim);
+	}
+}
+
+/* The NodePool has the busy node, which leaves the owner two empty ones. */
+static void what_is_closed_twice_is_subtracted_once(void **state)
+{
+	static const char pool[] =
+	    "apiVersion: shikiri.dev/v1\nkind: NodePool\nmetadata: {name: lab}\n"
+	    "spec: {tenants: [lab], nodeSelector: {matchLabels: {team: lab}}}\n";
+	const struct shk_document *document;
+	struct shk_documents documents;
+	struct shk_labels *labels;
+	struct shk_pair *pairs;
+	struct shk_error err;
+	struct sim sim;
+	size_t n;
+
+	(void)state;
+	sim_init(&sim, (size_t[SIM_LAYOUTS]){0, 3}, 1);
+	assert_false(shk_documents_decode(shk_sv(pool), &sim.arena, &document, &n, &err));
+	shk_documents_collect(document, n, &sim.arena, &documents);
+	sim.documents.node_pools = documents.node_pools;
+	sim.documents.n_node_pools = 1;
+	sim.documents.pool_selectors = documents.pool_selectors;
+	labels = &sim.nodes[0].facts.labels;
+	pairs = SHK_NEW_ARRAY(&sim.arena, labels->n + 1, struct shk_pair);
+	labels->items = memcpy(pairs, labels->items, labels->n * sizeof *pairs);
+	pairs[labels->n++] = (struct shk_pair){"team", "lab"};
+	edit_tenant(&sim, "owner")->isolation = SHK_LEVEL_NODE;
+	sim_guarantee(&sim, MIG3, 2, 0);
+	run(&sim, "lab", &large, 1);
+	(void)submit(&sim, "lab", &small);
+	assert_changes(&sim, "0001");
+	sim_fini(&sim);
+}
+
+static void two_tenants_do_not_keep_the_same_slices(void **state)
+{
+	struct sim sim;
+
+	(void)state;
+	sim_init(&sim, (size_t[SIM_LAYOUTS]){0, 2}, 1);
+	sim_guarantee(&sim, MIG3, 2, 0);
+	edit_tenant(&sim, "broke")->quota = shk_tenancy_tenant(&sim.tenancy, "owner")->quota;
+	apply_edits(&sim);
+	(void)submit(&sim, "lab", &small);
+	assert_int_equal(plan(&sim).n, 0);
+	sim_fini(&sim);
+}
+
+static void closed_replicas_do_not_stop_the_change_of_an_owner(void **state)
+{
+	static const struct sim_class replica = {SIM_SHARED, .count = 1, .mean_life_s = SIM_DAY_S};
+	struct sim sim;
+
+	(void)state;
+	sim_init(&sim, (size_t[SIM_LAYOUTS]){[SIM_SMALL] = 1, [SIM_SHARED] = 1}, 1);
+	run(&sim, "lab", &replica, 1);
+	sim_guarantee(&sim, "computeSlices", 7, 0);
+	(void)submit(&sim, "owner", &large);
+	assert_changes(&sim, "0000");
+	sim_fini(&sim);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -255,6 +387,10 @@ int main(void)
 	    cmocka_unit_test(a_group_is_entitled_only_as_a_whole),
 	    cmocka_unit_test(no_drain_evicts_for_a_pod_that_reclaim_can_serve),
 	    cmocka_unit_test(a_lender_drains_a_node_that_it_can_clear_and_ends_the_other_drain),
+	    cmocka_unit_test(closed_slices_do_not_replace_kept_ones),
+	    cmocka_unit_test(what_is_closed_twice_is_subtracted_once),
+	    cmocka_unit_test(two_tenants_do_not_keep_the_same_slices),
+	    cmocka_unit_test(closed_replicas_do_not_stop_the_change_of_an_owner),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
