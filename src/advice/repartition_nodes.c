@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "shikiri/core/closure.h"
 #include "shikiri/core/layout.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/core/request.h"
@@ -185,13 +186,33 @@ static void build_emptied(struct mig_cluster *cluster, struct mig_node *node)
 	}
 }
 
+static void assign_kind(struct mig_cluster *cluster, struct mig_node *node)
+{
+	const struct shk_node *before = node->before;
+	struct shk_arena *arena = cluster->draft.arena;
+	size_t n_borrowed = 0;
+	const char *key;
+
+	for (size_t i = 0; i < before->n_residents; i++)
+		n_borrowed += before->residents[i].alloc->quota_class == SHK_CLASS_BORROWED;
+	key = shk_arena_printf(arena, "%u %zu %zu", node->group, before->n_residents, n_borrowed);
+	for (size_t i = 0; i < before->base->n_pools; i++) {
+		const struct shk_barrier barrier =
+		    shk_pool_closure(&cluster->draft.view, before, i, NULL).barrier;
+
+		if (barrier.level != SHK_LEVEL_NONE)
+			key = shk_arena_printf(arena, "%s %d:%s", key, (int)barrier.level,
+					       barrier.holder ? barrier.holder : "");
+	}
+	node->kind = shk_map_number(&cluster->kinds, key);
+}
+
 static void assign_group(struct mig_cluster *cluster, struct mig_node *node)
 {
 	const struct shk_node_base *base = node->before->base;
 	const char *key =
 	    shk_arena_printf(cluster->draft.arena, "%s %s @%s", node->pool->name, base->variant,
 			     base->node_pool ? base->node_pool->name : "");
-	size_t n_borrowed = 0;
 
 	for (size_t i = 0; i < base->n_pools; i++) {
 		if (base->pools[i].allocatable > 0)
@@ -200,11 +221,7 @@ static void assign_group(struct mig_cluster *cluster, struct mig_node *node)
 					       (long long)base->pools[i].allocatable);
 	}
 	node->group = shk_map_number(&cluster->groups, key);
-	for (size_t i = 0; i < node->before->n_residents; i++)
-		n_borrowed += node->before->residents[i].alloc->quota_class == SHK_CLASS_BORROWED;
-	node->kind = shk_map_number(
-	    &cluster->kinds, shk_arena_printf(cluster->draft.arena, "%u %zu %zu", node->group,
-					      node->before->n_residents, n_borrowed));
+	assign_kind(cluster, node);
 }
 
 static bool is_changing_to(const struct shk_repartition *record, const char *layout)

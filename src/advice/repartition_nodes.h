@@ -16,7 +16,7 @@ struct mig_node {
 	enum shk_layout_obstacle *obstacles; /* by layout, before any pod is planned */
 	int64_t standing;                    /* of the pod that is hardest to evict */
 	uint32_t group;   /* the same for nodes of equal pools, GPUs and layout */
-	uint32_t kind;    /* and, within a group, for those with as many pods of each class */
+	uint32_t kind;    /* and, within a group, for equal barriers and pod counts by class */
 	uint64_t layouts; /* bit i: may take the pool's layout i */
 	struct shk_pod_list gpu_pods;        /* that a change removes */
 	struct shk_node emptied;             /* without its GPU pods */

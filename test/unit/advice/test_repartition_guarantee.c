@@ -374,6 +374,24 @@ static void closed_replicas_do_not_stop_the_change_of_an_owner(void **state)
 	sim_fini(&sim);
 }
 
+/* Each node has one pod of the same class, but only 0000 is open to the owner. */
+static void a_refusal_for_an_open_node_does_not_cover_a_closed_one(void **state)
+{
+	struct sim sim;
+
+	(void)state;
+	sim_init(&sim, (size_t[SIM_LAYOUTS]){0, 2}, 2);
+	edit_tenant(&sim, "broke")->n_quota = 0;
+	edit_tenant(&sim, "broke")->domain = "owner";
+	edit_tenant(&sim, "lab")->isolation = SHK_LEVEL_NODE;
+	sim_guarantee(&sim, MIG3, 2, 0);
+	run(&sim, "broke", &large, 1);
+	run(&sim, "lab", &large, 1);
+	(void)submit(&sim, "lab", &small);
+	assert_changes(&sim, "0001");
+	sim_fini(&sim);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -391,6 +409,7 @@ int main(void)
 	    cmocka_unit_test(what_is_closed_twice_is_subtracted_once),
 	    cmocka_unit_test(two_tenants_do_not_keep_the_same_slices),
 	    cmocka_unit_test(closed_replicas_do_not_stop_the_change_of_an_owner),
+	    cmocka_unit_test(a_refusal_for_an_open_node_does_not_cover_a_closed_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
