@@ -42,9 +42,10 @@ def draw(replays: list[dict[str, str]]) -> str:
     for i, (column, title) in enumerate(PANELS.items()):
         lines += panel(LEFT + i * WIDTH, title,
                        {name: [float(row[column]) for row in replays if row["Set-up"] == name] for name in setups})
-    days = len({row["Seed"] for row in replays})
+    rounds = len({row["Seed"] for row in replays})
     return "\n".join([*lines, f'<text x="{LEFT}" y="{bottom}" fill="#555">'
-                      f"Median and range of {days} simulated day{'s' * (days > 1)}. Less is better.</text>", "</svg>"])
+                      f"Median and range of {rounds} replay{'s' * (rounds > 1)} of a simulated day. Less is better.</text>",
+                      "</svg>"])
 
 
 def main() -> None:

@@ -59,13 +59,17 @@ func (r *Record) left() time.Duration {
 func (r *Record) lastRun() *Run { return &r.Runs[len(r.Runs)-1] }
 
 // closeRun keeps the work of the current run, if there is one, up to its last checkpoint.
+// A job whose work is done has finished, even if it is evicted during its Delay.
 func (r *Record) closeRun(now time.Duration) {
 	if r.isRunning && now < r.lastRun().Start {
 		r.Runs, r.isRunning = r.Runs[:len(r.Runs)-1], false
 	}
 	if r.isRunning {
 		ran := min(now-r.lastRun().Start, r.left())
-		r.lastRun().Length, r.lastRun().Kept = ran, ran.Truncate(checkpoint)
+		r.lastRun().Length, r.lastRun().Kept = ran, ran
+		if r.IsFinished = r.left() == 0; !r.IsFinished {
+			r.lastRun().Kept = ran.Truncate(checkpoint)
+		}
 	}
 }
 
@@ -178,8 +182,7 @@ func (s *session) submitJobs() {
 func (s *session) finishJobs() {
 	s.active = slices.DeleteFunc(s.active, func(job *Record) bool {
 		if job.isRunning && s.now() >= job.lastRun().Start+job.left()+s.Delay && s.Bed.Fleet.Complete(job.pods) {
-			left := job.left()
-			job.lastRun().Length, job.lastRun().Kept, job.IsFinished = left, left, true
+			job.closeRun(s.now())
 		}
 		return job.IsFinished
 	})

@@ -59,6 +59,14 @@ func TestBadTraces(t *testing.T) {
 	}
 }
 
+func TestAJobThatIsEvictedAfterItsWorkHasFinished(t *testing.T) {
+	job := &Record{Job: Job{Length: Hour / 2}, Runs: []Run{{Start: Hour}}, isRunning: true}
+	job.closeRun(2 * Hour)
+	if !job.IsFinished || job.Runs[0] != (Run{Hour, Hour / 2, Hour / 2}) {
+		t.Errorf("got %+v", job)
+	}
+}
+
 func TestMeasures(t *testing.T) {
 	const s = time.Second
 	evicted := &Record{Job: Job{GPUs: 8, Length: 20 * s}, IsGuaranteed: true, Runs: []Run{{Start: 2 * s}}, isRunning: true}
