@@ -346,6 +346,9 @@ def guarantee(guaranteed, lendable, ceiling="unlimited"):
         {"a": {f"{N}gpu/{shapes.H100}/whole": guarantee(1, 1), f"{N}gpu/{shapes.H100}/1g.10gb": guarantee(2, 2),
                f"{N}gpu/{shapes.A100}": guarantee(1, 1)}}, "no ceiling", id="the MIG strategy single"),
     pytest.param(
+        [shapes.single("small", n=0), running("n")],
+        {"a": {f"{N}gpu/{shapes.H100}": guarantee(1, 1)}}, "no ceiling", id="a second kind without devices"),
+    pytest.param(
         [shapes.node("bare", {N + "gpu": 4}, {}), running("bare", count=3), resource_quota("a", {N + "gpu": 2})],
         {"a": {N + "gpu": guarantee(2, 2, 2)}}, "undetected", id="an unknown model, above its limit"),
 ])

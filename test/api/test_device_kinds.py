@@ -184,6 +184,12 @@ def test_grants_for_two_kinds_may_end_together(make_daemon):
     assert [cli(daemon, *command, unit).status == 0 for unit in (WHOLE, SMALL, SMALL)] == [True, True, False]
 
 
+def test_the_name_of_a_grant_spells_out_a_short_unit(make_daemon):
+    daemon = make_daemon(site(), listed(tenant("a", {GPU + "/H100": {"ceiling": 1}})))
+    done = cli(daemon, "set", "quota", "a", "--ceiling", "2", "--until", "2036-12-24T18:00:00Z", "--reason", "deadline", "--unit", GPU + "/H100")
+    assert "a-nvidia-com-gpu-h100-2036-12-24t18-00-00z" in done.out
+
+
 @pytest.mark.parametrize("make, capacity, kind", [
     (shapes.disguised, {GPU: 8}, "shared"), (shapes.disguised, {GPU: 0}, "shared"), (shapes.disguised, {}, "whole"),
     (shapes.single, {GPU: 0}, "1g.10gb"), (shapes.single, {}, "whole"), (shapes.cards, {GPU: 0}, "whole")])

@@ -200,6 +200,14 @@ def test_a_sites_own_mutator_can_be_declared(site):
     expect_alarms(daemon)
 
 
+def test_a_missing_policy_rejects_no_pod_of_the_default_scheduler(site):
+    site.running("old", "cards-a", schedulerName="default-scheduler")
+    daemon = site.daemon().start()
+    expect_alarms(daemon, "SchedulerNotAdmitted")
+    site.api.remove(POLICIES, "shikiri-pods")
+    expect_text(daemon, "SchedulerNotAdmitted", "")
+
+
 def waiting(reason):
     return {"waiting": {"reason": reason}}
 

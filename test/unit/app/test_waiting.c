@@ -199,6 +199,22 @@ static void what_refused_a_pod_longest_held_it(void **state)
 	shk_waitlist_free(list);
 }
 
+static void a_pod_that_was_put_off_is_taken_once_it_is_due(void **state)
+{
+	struct shk_waitlist *list = shk_waitlist_new();
+	struct shk_arena arena = {0};
+
+	(void)state;
+	shk_waitlist_put_off(list, "again", 10);
+	shk_waitlist_put_off(list, "due", 20);
+	shk_waitlist_put_off(list, "again", 30);
+	assert_string_equal(shk_waitlist_take_put_off(list, 30, &arena), "due");
+	assert_null(shk_waitlist_take_put_off(list, 30, &arena));
+	assert_int_equal(shk_waitlist_count_put_off(list, 0), 1);
+	shk_arena_fini(&arena);
+	shk_waitlist_free(list);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -210,6 +226,7 @@ int main(void)
 	    cmocka_unit_test(what_refused_a_pod_longest_held_it),
 	    cmocka_unit_test(everybody_is_ours_until_somebody_calls),
 	    cmocka_unit_test(names_are_bounded),
+	    cmocka_unit_test(a_pod_that_was_put_off_is_taken_once_it_is_due),
 	};
 
 	return cmocka_run_group_tests_name("waiting", tests, NULL, NULL);

@@ -71,6 +71,18 @@ static void a_bound_pod_asks_for_no_node(void **state)
 	shk_object_unref(&waiting->head);
 }
 
+static void a_copied_pod_owns_its_failure_to_start(void **state)
+{
+	char reason[] = "ErrImagePull";
+	struct shk_pod_object *copy = shk_pod_object_new(
+	    &(struct shk_pod){.name = "p", .namespace_ = "v", .start_failure = reason});
+
+	(void)state;
+	memset(reason, 0, sizeof reason);
+	assert_string_equal(copy->pod.start_failure, "ErrImagePull");
+	shk_object_unref(&copy->head);
+}
+
 static void copy_and_release(const char *word)
 {
 	const struct shk_pod pod = {
@@ -119,6 +131,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_copied_pod_has_all_that_it_asks_for),
 	    cmocka_unit_test(a_bound_pod_asks_for_no_node),
+	    cmocka_unit_test(a_copied_pod_owns_its_failure_to_start),
 	    cmocka_unit_test(pods_and_allocations_share_and_release_strings),
 	};
 

@@ -1,4 +1,4 @@
-/* When a turn gets a nomination, and when that ends. */
+/* When a turn gets a nomination, when that ends, and what a nomination opens. */
 #include "fixture.h"
 
 /* marked is the node of the pod's condition, or NULL. */
@@ -111,6 +111,53 @@ static void test_a_group_on_several_nodes_is_not_nominated(void **state)
 	assert_false(entry("a1")->members[1].needs_nomination);
 }
 
+static void put_preemptor(const char *name, int gpus, const char *node)
+{
+	put(name, gpus, "", shk_arena_printf(&texts, "Pending\",\"nominatedNodeName\":\"%s", node),
+	    "");
+}
+
+/* Filter's code for a preemptor whose victim has ended since the last plan. */
+static const char *filter_before_the_next_plan(void)
+{
+	scheduler = "s";
+	run("a-victim", 4, "n1");
+	run("a-half", 2, "n2");
+	put_preemptor("a0", 4, "n1");
+	replan(0);
+	put("a-victim", 4, "n1", "Failed", "");
+	return filter("a0", "n1");
+}
+
+static void test_a_preemptor_needs_no_turn_on_its_node(void **state)
+{
+	(void)state;
+	assert_string_equal(filter_before_the_next_plan(), "");
+}
+
+static void test_it_needs_one_while_a_group_is_being_bound(void **state)
+{
+	(void)state;
+	put("a1", 1, "", "Pending", GROUP("2"));
+	put("a2", 1, "", "Pending", GROUP("2"));
+	assert_string_equal(filter_before_the_next_plan(), "Queued");
+}
+
+/* a1 will have the quota of the pod that leaves another node. */
+static void test_a_preemptor_counts_an_eviction_on_any_node_once(void **state)
+{
+	(void)state;
+	fixture_apply(&live->f, AUDIO("{ceiling: \"3\"}"), false, false);
+	run("a-victim", 2, "n1");
+	put_preemptor("a1", 2, "n2");
+	put_preemptor("a2", 1, "n1");
+	replan(0);
+	assert_string_not_equal(filter("a2", "n1"), "");
+	put("a-victim", 2, "n1", "Running", ",\"deletionTimestamp\":\"2100-01-01T00:00:00Z\"");
+	replan(1);
+	assert_string_equal(filter("a2", "n1"), "");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -119,6 +166,9 @@ int main(void)
 	    TEST(test_the_turn_lasts_while_the_scheduler_updates_other_pods),
 	    TEST(test_a_group_on_one_node_is_nominated_whole),
 	    TEST(test_a_group_on_several_nodes_is_not_nominated),
+	    TEST(test_a_preemptor_needs_no_turn_on_its_node),
+	    TEST(test_it_needs_one_while_a_group_is_being_bound),
+	    TEST(test_a_preemptor_counts_an_eviction_on_any_node_once),
 	};
 
 	return cmocka_run_group_tests_name("pending turn nominations", tests, NULL, NULL);
