@@ -200,11 +200,11 @@ def test_a_sites_own_mutator_can_be_declared(site):
     expect_alarms(daemon)
 
 
-def test_a_missing_policy_rejects_no_pod_of_the_default_scheduler(site):
+def test_a_policy_that_names_no_schedulers_is_not_said_to_reject_the_default(site):
     site.running("old", "cards-a", schedulerName="default-scheduler")
     daemon = site.daemon().start()
     expect_alarms(daemon, "SchedulerNotAdmitted")
-    site.api.remove(POLICIES, "shikiri-pods")
+    site.api.change(POLICIES, "shikiri-pods", lambda value: value["spec"].update(variables=[]))
     expect_text(daemon, "SchedulerNotAdmitted", "")
 
 
