@@ -9,7 +9,7 @@ from pathlib import Path
 # Each panel's column in the results, and its title.
 PANELS = {
     "All jobs: mean wait, min": "Mean wait of all jobs, min",
-    "Guaranteed: longest wait, min": "Longest wait within a guarantee, min",
+    "Guaranteed: longest wait, min": "Longest guaranteed wait, min",
     "Lost work, %": "Work lost to evictions, %",
 }
 COLOURS = {"ResourceQuotas": "#bbb", "Kueue": "#bbb", "shikiri": "#5ae"}
@@ -25,7 +25,7 @@ def panel(left: int, title: str, series: dict[str, list[float]]) -> list[str]:
     parts = [f'<text x="{left}" y="24" font-weight="bold">{escape(title)}</text>']
     for i, (setup, values) in enumerate(series.items()):
         y, low, median, high = TOP + i * ROW, min(values), statistics.median(values), max(values)
-        spread = "" if figure(low) == figure(high) else f" ({figure(low)}–{figure(high)})"
+        spread = "" if figure(low) == figure(high) else f" ({figure(low)}&#8211;{figure(high)})"
         parts += [f'<path d="M{left} {y - 12}h{median * scale:.1f}v16H{left}" fill="{COLOURS[setup]}"/>',
                   f'<path d="M{left + low * scale:.1f} {y - 4}H{left + high * scale:.1f}" stroke="#000"/>',
                   f'<text x="{left + high * scale + 5:.0f}" y="{y}">{figure(median)}{spread}</text>']
@@ -33,7 +33,9 @@ def panel(left: int, title: str, series: dict[str, list[float]]) -> list[str]:
 
 
 def draw(replays: list[dict[str, str]]) -> str:
-    setups = [name for name in COLOURS if any(row["Set-up"] == name for row in replays)]
+    setups = list(dict.fromkeys(row["Set-up"] for row in replays))
+    if not setups or not COLOURS.keys() >= set(setups):
+        raise ValueError(f"expected the set-ups {list(COLOURS)}, but found {setups}")
     bottom = TOP + len(setups) * ROW + 4
     lines = [f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {LEFT + len(PANELS) * WIDTH} {bottom + 12}"'
              ' font-family="sans-serif" font-size="12">',
@@ -55,8 +57,10 @@ def main() -> None:
     path = parser.parse_args().results
     try:
         print(draw(list(csv.DictReader(path.read_text(encoding="utf-8-sig").splitlines(), restval=""))))
-    except (OSError, KeyError, ValueError) as error:
-        parser.error(f"cannot read {path} as the benchmark's results: {error!r}")
+    except KeyError as error:
+        parser.error(f"the first line of {path} lacks the comma-separated column {error}")
+    except (OSError, ValueError) as error:
+        parser.error(f"{path}: {error}")
 
 
 if __name__ == "__main__":

@@ -1,0 +1,9 @@
+"""The README's chart shows the published results."""
+import subprocess
+
+import lint
+
+
+def test_the_chart_is_up_to_date():
+    drawn = subprocess.check_output([lint.TOP / "test/bench/comparison/chart.py"], encoding="utf-8")
+    assert drawn == lint.text(lint.TOP / "docs/comparison.svg"), "run test/bench/comparison/chart.py > docs/comparison.svg"
