@@ -63,8 +63,10 @@ void scene_make_quiet(struct scene *scene, int compares)
 static void make_crowded(struct scene *scene)
 {
 	int n_nodes = 2 + draw(scene, 0, 0, 3);
+	int seed = scene->seed;
 
-	*scene = (struct scene){.seed = scene->seed};
+	memset(scene, 0, sizeof *scene);
+	scene->seed = seed;
 	for (int i = 0; i < n_nodes; i++)
 		scene->nodes[i] = (struct node_spec){.exists = 1, .gpus = 4};
 	for (int i = 0; i < 3; i++) {

@@ -4,6 +4,7 @@
 #include "busy.h"
 
 #include <stddef.h>
+#include <string.h>
 
 #define PICK(generator, ...)                                                                       \
 	pick(generator, (const int[]){__VA_ARGS__},                                                \
@@ -611,7 +612,8 @@ void scene_generate(int seed, struct scene *ret_scene)
 	struct generator generator = {.scene = ret_scene};
 	struct generator *g = &generator;
 
-	*ret_scene = (struct scene){.seed = seed};
+	memset(ret_scene, 0, sizeof *ret_scene);
+	ret_scene->seed = seed;
 	if (scene_make_busy(ret_scene) || scene_make_mixed(ret_scene))
 		return;
 	choose_features(g);
