@@ -95,6 +95,16 @@ def test_a_late_tenant_gets_its_pods_and_a_pause_that_outlasts_a_restart(make_da
         restart(daemon)
 
 
+@pytest.mark.parametrize("order", ["abc", "cba"])
+def test_warnings_do_not_depend_on_which_tenant_came_first(make_daemon, order):
+    daemon = make_daemon([shapes.cards("n1"), *(pod(name, name, 2, "n1") for name in order)], listed(owner(order[0], 2)))
+    for n in (2, 3):
+        apply(daemon, listed(*(owner(name, 2) for name in order[:n])))
+    told = apply(daemon, listed(*(owner(name, 1, ceiling=1) for name in order)))["warnings"]
+    for texts in ([text for text in told if "become borrowed" in text], daemon.admin.get(API + "/warnings").json()["podsBeyondQuota"]):
+        assert [text.partition(":")[0] for text in texts] == ["Tenant/a", "Tenant/b", "Tenant/c"]
+
+
 def test_only_a_move_that_ends_a_protection_starts_a_pause(make_daemon):
     daemon = make_daemon([shapes.cards("n1"), pod("a", "p", 2, "n1")], listed(owner("a", 2)))
     for name, guaranteed, pauses in [("b", 2, ""), ("b", 1, ""), ("c", 1, ""), ("c", 2, ""), ("d", 1, "d"), ("d", 0, "d"), ("e", 1, "de")]:

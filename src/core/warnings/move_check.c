@@ -27,6 +27,18 @@ static int by_name(const void *a, const void *b)
 	return order != 0 ? order : strcmp(x->name, y->name);
 }
 
+/* "" for an empty list. */
+static const char *tenant_of(const struct shk_alloc_list *list)
+{
+	return list->n > 0 ? list->items[0]->tenant : "";
+}
+
+/* The books list the tenants as they came, which a restart changes. */
+static int by_tenant(const void *a, const void *b)
+{
+	return strcmp(tenant_of(a), tenant_of(b));
+}
+
 /* Ends the text with the pods. Without any, there is no warning. */
 static void warn(const struct check *check, const char *text, struct shk_alloc_list pods)
 {
@@ -101,7 +113,7 @@ static void check_pool(const struct check *check, const struct shk_moves *moves,
 
 static void check_classes(const struct check *check, struct shk_alloc_list allocs)
 {
-	const char *name = allocs.items[0]->tenant;
+	const char *name = tenant_of(&allocs);
 	const enum shk_quota_class *classes =
 	    shk_classes_find(check->view, shk_tenancy_tenant(check->view->tenancy, name),
 			     check->now_s, allocs.items, allocs.n, check->arena);
@@ -141,6 +153,7 @@ static void check_unmoved(const struct check *check, const struct shk_moves_scop
 		if (shk_map_find(&books->tenant_index, moves->tenants[i].name, &at))
 			lists[at].n = 0;
 	}
+	shk_sort(lists, books->n_tenants, books->n_tenants, sizeof *lists, by_tenant);
 	for (size_t i = 0; i < books->n_tenants; i++) {
 		if (lists[i].n > 0)
 			check_classes(check, lists[i]);
@@ -216,8 +229,9 @@ void shk_move_check_tenants(struct shk_warnings *found, const struct shk_view *v
 				shk_alloc_list_add(&lists[at], alloc, arena);
 		}
 	}
+	shk_sort(lists, books->n_tenants, books->n_tenants, sizeof *lists, by_tenant);
 	for (size_t i = 0; i < books->n_tenants; i++) {
-		check_pause(&check, books->tenants[i].name, lists[i]);
-		check_ceilings(&check, books->tenants[i].name, lists[i]);
+		check_pause(&check, tenant_of(&lists[i]), lists[i]);
+		check_ceilings(&check, tenant_of(&lists[i]), lists[i]);
 	}
 }
