@@ -46,7 +46,7 @@ def draw(replays: list[dict[str, str]]) -> str:
                        {name: [float(row[column]) for row in replays if row["Set-up"] == name] for name in setups})
     rounds = len({row["Seed"] for row in replays})
     return "\n".join([*lines, f'<text x="{LEFT}" y="{bottom}" fill="#555">'
-                      f"Median and range of {rounds} replay{'s' * (rounds > 1)} of a simulated day. Less is better.</text>",
+                      f"Median and range of {rounds} replay{'s' * (rounds > 1)}, each of one simulated day. Less is better.</text>",
                       "</svg>"])
 
 
