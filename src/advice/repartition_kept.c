@@ -1,5 +1,6 @@
 #include "repartition_kept.h"
 
+#include "shikiri/base/units.h"
 #include "shikiri/core/closure.h"
 
 /* A layout may yield a little less of a general unit than another. A tenant may accept that loss
@@ -77,7 +78,7 @@ static void add_supplies(struct supplies *supplies, struct shk_quota_totals *tot
 		    .is_general = measure->unit < SHK_UNIT_COUNT,
 		    .kept = limit->guaranteed - limit->lendable - used,
 		    .free_ = free_,
-		    .room = limit->room < free_ ? limit->room : free_,
+		    .room = shk_min(limit->room, free_),
 		};
 
 		supplies->items = shk_arena_grow(totals->arena, supplies->items, supplies->n,
