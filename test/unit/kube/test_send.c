@@ -429,7 +429,7 @@ static void test_a_refused_status_is_not_retried(void **state)
 static void test_slow_statuses_and_events_add_no_slack(void **state)
 {
 	static const struct server_step steps[] = {
-	    {CREATED, THEN_CLOSE, 1000}, {CREATED, THEN_CLOSE, 1000}, {CREATED, THEN_CLOSE, 1000}};
+	    {CREATED, THEN_KEEP, 1000}, {CREATED, THEN_KEEP, 1000}, {CREATED, THEN_KEEP, 1000}};
 	struct shk_kube_config config = {.token = "sesame"};
 	struct server *server = server_start(steps, COUNT(steps), NULL);
 	struct shk_kube *kube = fixture_start(&config, server, 0);
