@@ -155,14 +155,16 @@ def test_slow_handshakes_of_a_busy_scheduler_complete(make_daemon, authority):
         stalled.append((sock, tls, incoming, outgoing))
     with socket.create_connection(daemon.extender.address, 30) as silent:
         assert silent.recv(1) == b""
-    for sock, tls, incoming, outgoing in stalled:
-        while not tls.version():
-            sock.sendall(outgoing.read())
+    # All advance together. One after another, their round trips can add up to the ten seconds that each may take.
+    while unfinished := [one for one in stalled if not one[1].version()]:
+        for sock, tls, incoming, outgoing in unfinished:
             data = sock.recv(65536)
             assert data
             incoming.write(data)
             with contextlib.suppress(ssl.SSLWantReadError):
                 tls.do_handshake()
+            sock.sendall(outgoing.read())
+    for sock, tls, _, outgoing in stalled:
         tls.write(f"POST {FILTER} HTTP/1.0\r\nContent-Length: 2\r\n\r\n{{}}".encode())
         sock.sendall(outgoing.read())
     for sock, tls, incoming, _ in stalled:
