@@ -2,6 +2,7 @@
 # usage: deploy/install-packages.sh PACKAGE...
 # Installs those of the Debian packages that are missing, as root or with sudo. A name that ends with
 # "?" is left out if this system does not offer it. Without apt, it only prints the names.
+# It never removes a package: a conflict with an installed one is an error.
 set -euo pipefail
 
 if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then
@@ -14,6 +15,11 @@ is_installed() {
 	[[ $(dpkg-query -W -f '${db:Status-Status}\n' "$1" 2>/dev/null) =~ (^|$'\n')installed ]]
 }
 
+# shikiri works with either flavour of libcurl, and their development packages conflict.
+is_satisfied() {
+	is_installed "$1" || { [[ $1 == libcurl4-gnutls-dev ]] && is_installed libcurl4-openssl-dev; }
+}
+
 is_offered() {
 	[[ $(LC_ALL=C apt-cache policy "$1" 2>/dev/null) =~ Candidate:\ [0-9] ]]
 }
@@ -24,7 +30,7 @@ find_missing() {
 	[[ $(apt-get indextargets 2>/dev/null) ]] || has_lists=false
 	missing=()
 	for package in "$@"; do
-		is_installed "${package%\?}" && continue
+		is_satisfied "${package%\?}" && continue
 		[[ $package == *\? ]] && $has_lists && ! is_offered "${package%\?}" && continue
 		missing+=("${package%\?}")
 	done
@@ -33,11 +39,11 @@ find_missing() {
 find_missing "$@"
 ((${#missing[@]})) || exit 0
 echo "installing ${#missing[@]} missing packages: ${missing[*]}"
-apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300)
+apt=(env DEBIAN_FRONTEND=noninteractive apt-get -q -o DPkg::Lock::Timeout=300)
 if ((EUID != 0)); then
 	# sudo asks for a password only at a terminal, and fails at once without one.
 	if ! command -v sudo >/dev/null || ! sudo true; then
-		echo "Cannot use sudo. Run as root: apt-get install --no-install-recommends ${missing[*]}" >&2
+		echo "Cannot use sudo. Run as root: apt-get install --no-remove --no-install-recommends ${missing[*]}" >&2
 		exit 1
 	fi
 	apt=(sudo "${apt[@]}")
@@ -48,7 +54,7 @@ trap 'rm -f "$log"' EXIT
 # An unreachable source fails the update, but the other sources may have every package.
 "${apt[@]}" update >"$log" 2>&1 || true
 find_missing "$@"
-if ! "${apt[@]}" install -y --no-install-recommends "${missing[@]}" >>"$log" 2>&1 </dev/null; then
+if ! "${apt[@]}" install -y --no-remove --no-install-recommends "${missing[@]}" >>"$log" 2>&1 </dev/null; then
 	tail -n 15 "$log" >&2
 	echo "apt-get could not install: ${missing[*]}" >&2
 	exit 1

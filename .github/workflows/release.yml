@@ -25,7 +25,7 @@ jobs:
     timeout-minutes: 90
     steps:
     - name: Install git, so that the checkout has its history
-      run: apt-get update && apt-get install -y --no-install-recommends ca-certificates debhelper git
+      run: apt-get update && apt-get install -y --no-remove --no-install-recommends ca-certificates debhelper git
     - uses: actions/checkout@v5
       with:
         fetch-depth: 0
@@ -46,7 +46,7 @@ jobs:
         deploy/deb/build.sh dist
         deploy/image/build.sh dist/shikiri-image.tar --sbom dist --source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
     - name: Run the example from the installed package
-      run: apt-get install -y ./dist/*.deb && /usr/share/shikiri/demo.sh
+      run: apt-get install -y --no-remove ./dist/*.deb && /usr/share/shikiri/demo.sh
     - uses: actions/upload-artifact@v6
       with:
         name: dist

@@ -32,7 +32,7 @@ jobs:
     timeout-minutes: 240
     steps:
     - name: Install git, so that the checkout has its history
-      run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      run: apt-get update && apt-get install -y --no-remove --no-install-recommends ca-certificates git
     - uses: actions/checkout@v5
       with:
         fetch-depth: 0

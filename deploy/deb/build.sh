@@ -17,7 +17,7 @@ esac
 
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 if ! dpkg-checkbuilddeps "$top/deploy/deb/debian/control"; then
-	echo "build.sh: run: apt-get install debhelper \$(grep -v '#' deploy/packages.txt)" >&2
+	echo "build.sh: run: deploy/install-packages.sh debhelper \$(grep -v '#' deploy/packages.txt)" >&2
 	exit 69
 fi
 mkdir -p "$1"
