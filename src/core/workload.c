@@ -64,6 +64,11 @@ int64_t shk_ended_pod_birth_s(const struct shk_ended_pod *pod)
 	return pod->created_s > 0 ? pod->created_s : pod->bound_s;
 }
 
+bool shk_pod_is_service(const struct shk_pod *pod)
+{
+	return shk_str_equals(pod->owner.kind, "Deployment");
+}
+
 bool shk_pod_stays_with_node(const struct shk_pod *pod)
 {
 	return shk_str_equals(pod->owner.kind, "DaemonSet") ||

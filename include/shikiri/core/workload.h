@@ -37,6 +37,9 @@ struct shk_ended_pod shk_ended_pod_of(const struct shk_alloc *alloc, enum shk_en
 /* When the pod was created; for a pod of an earlier release, when it was bound. */
 int64_t shk_ended_pod_birth_s(const struct shk_ended_pod *pod);
 
+/* Returns whether the pod belongs to a Deployment, so that it runs long and can be restarted.
+ * A StatefulSet does not count, because notebooks are often StatefulSets. */
+bool shk_pod_is_service(const struct shk_pod *pod);
 /* A DaemonSet's pod, or a static pod. */
 bool shk_pod_stays_with_node(const struct shk_pod *pod);
 
