@@ -360,7 +360,7 @@ run_suite() {
 	case "$1" in
 	unit) run_meson "$1" test unit '!unit/ledger/postgres/' "${LEDGER_FAULTS[@]/#/!}" ;;
 	prop) run_meson "$1" release prop '!prop/ledger/postgres/' ;;
-	prop-quick) SHK_PROP_CASES=200 run_meson "$1" test prop '!prop/ledger/postgres/' '!prop/packing' '!prop/trace' ;;
+	prop-quick) SHK_PROP_CASES=200 run_meson "$1" test prop '!prop/ledger/postgres/' '!prop/'{packing,sharing,trace} ;;
 	ledger-faults) run_meson "$1" test "${LEDGER_FAULTS[@]}" ;;
 	postgres) run_meson "$1" test {unit,prop}/ledger/postgres/ ;;
 	scenario | lint) run_meson "$1" test "$1" ;;

@@ -32,6 +32,13 @@ benchmark('packing', python, args: ['-B', files('packing/run.py')], depends: ben
 test('prop/packing', python, suite: 'prop', depends: bench_packing,
   args: ['-B', files('packing/run.py'), '--seeds', '2', '--only', 'W3b', 'W5a', 'W6c'],
   env: {'SHIKIRI_BUILD': meson.project_build_root()}, timeout: 120)
+bench_sharing = executable('bench_sharing', 'sharing/main.c', 'sharing/models.c', 'sharing/site.c',
+  dependencies: [queue_sim, dep_m])
+benchmark('sharing', python, args: ['-B', files('sharing/run.py')], depends: bench_sharing,
+  env: {'SHIKIRI_BUILD': meson.project_build_root()}, timeout: 3600)
+test('prop/sharing', python, suite: 'prop', depends: bench_sharing,
+  args: ['-B', '-m', 'pytest', '-q', '-p', 'no:cacheprovider', files('sharing/test_sharing.py')],
+  env: {'SHIKIRI_BUILD': meson.project_build_root()}, timeout: 120)
 foreach name : ['elastic', 'presets']
   benchmark(name, executable('bench_' + name, 'mig' / name + '.c', dependencies: mig_sim),
     workdir: meson.project_source_root(), timeout: 900)

@@ -82,14 +82,16 @@ static struct shk_ledger_document describe_tenant(struct qsim *sim, size_t i)
 	const struct qsim_tenant *tenant = &sim->tenants[i];
 	const char *name = shk_arena_printf(&sim->arena, "t%zu", i);
 	const char *ceiling = shk_arena_printf(&sim->arena, "%d", (int)tenant->ceiling);
+	const char *quota = shk_arena_printf(
+	    &sim->arena, "gpuEquivalents: {guaranteed: %d, lendable: %d, ceiling: %s}",
+	    (int)tenant->guaranteed, (int)tenant->lendable,
+	    tenant->ceiling > 0 ? ceiling : "unlimited");
 	const char *body = shk_arena_printf(
 	    &sim->arena,
 	    "apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: %s}\n"
-	    "spec: {namespaces: [%s], trustDomain: d%d, weight: %d,\n"
-	    "  quota: {gpuEquivalents: {guaranteed: %d, lendable: %d, ceiling: %s}}}\n",
+	    "spec: {namespaces: [%s], trustDomain: d%d, weight: %d, quota: {%s}}\n",
 	    name, name, tenant->domain, tenant->weight > 0 ? (int)tenant->weight : 1,
-	    (int)tenant->guaranteed, (int)tenant->lendable,
-	    tenant->ceiling > 0 ? ceiling : "unlimited");
+	    tenant->quota ? tenant->quota : quota);
 
 	return (struct shk_ledger_document){.kind = "Tenant", .name = name, .body = body};
 }
@@ -195,6 +197,7 @@ static struct shk_facts_object *describe_node(struct qsim *sim, const struct qsi
 	    .n_resources = !sim->has_dra,
 	    .load.cpu_milli = 128000,
 	    .ready = true,
+	    .unschedulable = node->is_cordoned,
 	});
 }
 
@@ -264,6 +267,17 @@ void qsim_add_nodes(struct qsim *sim, size_t n, enum qsim_kind kind, int64_t gpu
 	qsim_publish(sim);
 }
 
+void qsim_cordon(struct qsim *sim, struct qsim_node *node, bool is_cordoned)
+{
+	struct shk_facts_object *facts;
+
+	node->is_cordoned = is_cordoned;
+	facts = describe_node(sim, node, node->devices / qsim_devices_per_gpu[node->kind]);
+	shk_world_nodes(qsim_world(sim), &facts, 1);
+	shk_object_unref(&facts->head);
+	sim->retries_all = true;
+}
+
 /* --- pods ----------------------------------------------------------------------------------- */
 
 struct qsim_pod *qsim_pod(const struct qsim *sim, const char *uid)
@@ -304,7 +318,7 @@ static struct shk_pod describe_pods(struct qsim *sim, const struct qsim_request 
 	    .n_needs = 1,
 	    .load.cpu_milli = 1000,
 	    .group = group,
-	    .owner = {.kind = "Job", .name = "job"},
+	    .owner = {.kind = request->owner ? request->owner : "Job", .name = "job"},
 	    .phase = SHK_PHASE_PENDING,
 	    .scheduler_says = sim->step_ms > 0 ? "no node fits" : NULL,
 	    .is_unschedulable = sim->step_ms > 0,

@@ -36,6 +36,7 @@ struct qsim_tenant {
 	int64_t ceiling; /* 0: unlimited */
 	int64_t weight;  /* 0: not stated */
 	int domain;
+	const char *quota; /* If set, these entries in YAML replace the three amounts. */
 };
 
 struct qsim_node {
@@ -43,6 +44,7 @@ struct qsim_node {
 	enum qsim_kind kind;
 	int64_t devices;
 	int64_t used; /* in kube-scheduler's cache, so with the binds in flight */
+	bool is_cordoned;
 };
 
 struct qsim_request {
@@ -52,6 +54,7 @@ struct qsim_request {
 	size_t n_pods;        /* above 1: a pod group */
 	const char *topology; /* of that group; or NULL */
 	const char *selector; /* with has_dra: in CEL; or NULL */
+	const char *owner;    /* This is the controller's kind. NULL means Job. */
 	int64_t priority;
 	int64_t duration_ms;
 	int64_t deadline_s;  /* activeDeadlineSeconds; 0: none */
@@ -158,6 +161,7 @@ void qsim_list_remove(struct qsim_list *list, const void *item); /* it need not 
 
 /* Before the first job. */
 void qsim_add_nodes(struct qsim *sim, size_t n, enum qsim_kind kind, int64_t gpus);
+void qsim_cordon(struct qsim *sim, struct qsim_node *node, bool is_cordoned);
 struct qsim_job *qsim_submit(struct qsim *sim, const struct qsim_request *request);
 /* Deletes the job's pods, whatever their state. */
 void qsim_end(struct qsim *sim, struct qsim_job *job);

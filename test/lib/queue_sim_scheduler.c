@@ -127,7 +127,8 @@ static struct shk_question ask_about(struct qsim *sim, const struct qsim_request
 	for (size_t i = 0; i < sim->n_nodes; i++) {
 		const struct qsim_node *node = &sim->nodes[i];
 
-		if (node->kind == request->kind && node->used + request->devices <= node->devices)
+		if (node->kind == request->kind && !node->is_cordoned &&
+		    node->used + request->devices <= node->devices)
 			candidates[n++] =
 			    (struct shk_candidate){node->name, sim->edition->view.nodes[i]};
 	}
