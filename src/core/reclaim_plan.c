@@ -22,6 +22,7 @@ struct shk_reclaim_victim shk_reclaim_victim_copy(const struct shk_reclaim_victi
 	victim.namespace_ = shk_arena_strdup(arena, from->namespace_);
 	victim.name = shk_arena_strdup(arena, from->name);
 	victim.tenant = shk_arena_strdup(arena, from->tenant);
+	victim.group = shk_arena_strdup(arena, from->group);
 	return victim;
 }
 

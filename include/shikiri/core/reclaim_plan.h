@@ -22,7 +22,8 @@ struct shk_reclaim_victim {
 	const char *tenant;
 	enum shk_toll why;
 	int64_t grace_s; /* so long it may take to end */
-	bool is_grouped; /* the rest of its group is among the victims */
+	/* This is the key of its pod group, whose other members are victims too, or NULL. */
+	const char *group;
 };
 
 struct shk_reclaim_plan {

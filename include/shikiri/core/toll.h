@@ -62,9 +62,10 @@ bool shk_toll_may_reclaim_own(const struct shk_tenancy *tenancy, int64_t priorit
 
 /* When the tenant's pause ends; 0 if it has none now. */
 int64_t shk_eviction_pause_end_s(const struct shk_books *books, const char *tenant, int64_t now_s);
-/* Whether a pause spares the allocation. is_for_own: it would be evicted for its own tenant. */
-bool shk_eviction_is_paused(const struct shk_books *books, const struct shk_alloc *alloc,
-			    bool is_for_own, int64_t now_s);
+/* Returns the hindrances that spare the allocation whatever its toll is: its band, its minRuntime
+ * and a pause. is_for_own says that it would be evicted for its own tenant. */
+unsigned shk_toll_protections(const struct shk_view *view, const struct shk_alloc *alloc,
+			      bool is_for_own, int64_t now_s);
 
 /* It has run for longer than its band lets a pod keep its guarantee. */
 bool shk_alloc_is_overdue(const struct shk_tenancy *tenancy, const struct shk_alloc *alloc,
