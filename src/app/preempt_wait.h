@@ -13,9 +13,44 @@ struct shk_preemption {
 	struct shk_map settled;         /* those on which reclaim would find no cheaper victims */
 };
 
-/* How the pod starts if it does not preempt: on a node that reopens, after the leaving pods, or by
- * reclaim. There are no steps if that is doubtful, or would take long. */
-struct shk_reclaim_result shk_preemption_alternative(const struct shk_preemption *call,
-						     struct shk_arena *arena);
+/* X(symbol, name in the log, whether the pod may wait instead). src/pending/evictions.md explains
+ * the causes in this order. */
+#define SHK_PREEMPT_CAUSES(X)                                                                      \
+	X(RECLAIMING, "reclaiming", true)                                                          \
+	X(COOLDOWN, "cooldown", true)                                                              \
+	X(NOMINATED, "nominated", true)                                                            \
+	X(NO_VICTIMS, "noVictims", true)                                                           \
+	X(NO_GPUS, "noGPUs", false)                                                                \
+	X(LAPSED, "lapsed", false)                                                                 \
+	X(CLOSED_NODE, "closedNode", true)                                                         \
+	X(NO_ALTERNATIVE, "noAlternative", false)                                                  \
+	X(UNEVALUATED, "unevaluated", false)                                                       \
+	X(BEHIND_EVICTION, "behindEviction", true)                                                 \
+	X(RULED_OUT, "ruledOut", false)                                                            \
+	X(NOT_SOON, "notSoon", false)                                                              \
+	X(RECLAIM_DELAYED, "reclaimDelayed", false)                                                \
+	X(RECLAIM_READY, "reclaimReady", true)                                                     \
+	X(SEEMS_TO_FIT, "seemsToFit", false)                                                       \
+	X(ROOM_SOON, "roomSoon", true)
+
+enum shk_preempt_cause {
+#define X(symbol, ...) SHK_PREEMPT_##symbol,
+	SHK_PREEMPT_CAUSES(X)
+#undef X
+};
+
+const char *shk_preempt_cause_name(enum shk_preempt_cause cause);
+
+/* This says how the pod starts if it does not preempt, or why it cannot count on that. */
+struct shk_preempt_alternative {
+	enum shk_preempt_cause cause;
+	struct shk_reclaim_result result;
+};
+
+struct shk_preempt_alternative shk_preemption_alternative(const struct shk_preemption *call,
+							  struct shk_arena *arena);
+/* Returns whether the pod should wait rather than preempt these victims. */
+bool shk_preemption_should_wait(const struct shk_preempt_alternative *alternative,
+				const struct shk_evictions *victims);
 
 #endif
