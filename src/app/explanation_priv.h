@@ -117,10 +117,12 @@ const char *inquiry_advice_caveat(const struct inquiry *q);
 struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in_list,
 					     struct shk_arena *arena);
 
+/* explanation_nomination.c: returns the headline of a nominated pod that waits only for terminating
+ * pods, or NULL. */
+const char *inquiry_nomination(const struct inquiry *q);
+
 /* explanation_reclaim.c */
 
-/* The headline while the pod waits only for the pods that were evicted for it, or NULL. */
-const char *inquiry_nomination(const struct inquiry *q);
 /* Whether its reason code is ReclaimNeeded. */
 bool inquiry_needs_reclaim(const struct inquiry *q);
 const struct reclaim_answer *inquiry_reclaim(struct inquiry *q);

@@ -1,0 +1,37 @@
+"""An urgent pod is told what it waits for, and no slow, stuck or young pod keeps it waiting without need."""
+import pytest
+
+from live import eventually
+from test_ceiling_evictions import nodes, preempts
+from test_explain_guarantees import EVICT, explain
+from test_patient_evictions import BORROWERS, LENDER, urgent
+from test_stuck_pods import deleted
+from test_usable_guarantees import pod
+
+
+def nominated(one: dict, node: str) -> dict:
+    one["status"]["nominatedNodeName"] = node
+    return one
+
+
+@pytest.mark.parametrize("other, documents, args, cause, n_victims", [
+    (lambda one: one, BORROWERS, [], "reclaimDelayed", 1),
+    (lambda one: one, LENDER, EVICT, "reclaimReady", 1),
+    (lambda one: deleted(one, -100), BORROWERS, [], "roomSoon", 0),
+    (lambda one: deleted(one, -600), BORROWERS, [], "notSoon", 1),
+])
+def test_the_log_names_the_cause(make_daemon, other, documents, args, cause, n_victims):
+    job = pod("b", "job", 8, "n0")
+    daemon = make_daemon([*nodes(2), job, other(pod("b", "other", 8, "n1", priority=100))], documents, args=[*args, "--log-level", "debug"])
+    assert preempts(daemon, urgent(8), [job]) == n_victims
+    line, = eventually(lambda: daemon.events("pod may preempt" if n_victims else "pod does not preempt"), "the log line")
+    assert (line["pod"], line["cause"]) == ("p", cause)
+
+
+@pytest.mark.parametrize("gpus, last", [(2, 2), (4, 0), (6, 3), (8, None)])
+def test_a_nominated_pod_is_told_when_enough_grace_periods_end(make_daemon, gpus, last):
+    old = [deleted(pod("b", f"old-{i}", 2, "n0"), due_s) for i, due_s in enumerate([-600, 3000, -300, -900])]
+    daemon = make_daemon([*nodes(1), *old, nominated(urgent(gpus), "n0")], BORROWERS)
+    awaited = ("a pod that is stuck in Terminating" if last is None else
+               "terminating pods, whose grace period ends by " + old[last]["metadata"]["deletionTimestamp"])
+    assert "The pod is nominated for n0 and waits for " + awaited in explain(daemon).text
