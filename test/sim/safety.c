@@ -1,4 +1,6 @@
 /* safety.c - what must hold at every bind and eviction. README.md lists what each excuses. */
+#include <string.h>
+
 #include "daemon.h"
 #include "rules.h"
 
@@ -567,12 +569,20 @@ static bool has_no_claim(const struct pod *pod)
 	       pod->created_ms + RESERVE_AFTER - NOTICE_MS > world.now_ms;
 }
 
+/* A creationTimestamp has whole seconds, so the queue orders the pods of one second by name. */
+static bool may_be_older(const struct pod *other, const struct pod *pod)
+{
+	return other->id < pod->id || (other->created_ms / SECOND == pod->created_ms / SECOND &&
+				       strcmp(other->name, pod->name) < 0);
+}
+
 /* Whether another Pending pod may have a claim to what the pod would use. */
 static bool has_rival(const struct pod *pod)
 {
 	FOR_PODS(other) {
 		if (!is_same_entry(other, pod) && is_unbound(other) && !has_no_claim(other) &&
-		    (other->workload != pod->workload || other->id < pod->id || other->was_served))
+		    (other->workload != pod->workload || may_be_older(other, pod) ||
+		     other->was_served))
 			return true;
 	}
 	return false;
