@@ -4,16 +4,18 @@
 
 #include "history.h"
 #include "rules.h"
+#include "waits.h"
 
-#define QUIET_MS     (400 * SECOND) /* without an eviction, before a scene is judged */
-#define ENDLESS_MS   (600 * SECOND) /* after arrivals stop */
-#define LEAVING_MS   (120 * SECOND)
-#define USED_MS      (40 * SECOND)
-#define CHURN_MS     (5 * SECOND)
-#define WATCH_MS     100 /* until shikirid can know of an event */
-#define MOST_DEVICES 8   /* of a node */
-#define STARTED      300 /* the rank of a started group's missing members */
-#define ENTITLED     400 /* a rank above every priority */
+#define QUIET_MS        (400 * SECOND)  /* without an eviction, before a scene is judged */
+#define ENDLESS_MS      (600 * SECOND)  /* after arrivals stop */
+#define SLOW_ENDLESS_MS (3600 * SECOND) /* It applies instead if pods stop slowly or hang. */
+#define LEAVING_MS      (120 * SECOND)
+#define USED_MS         (40 * SECOND)
+#define CHURN_MS        (5 * SECOND)
+#define WATCH_MS        100 /* until shikirid can know of an event */
+#define MOST_DEVICES    8   /* of a node */
+#define STARTED         300 /* the rank of a started group's missing members */
+#define ENTITLED        400 /* a rank above every priority */
 
 /* --- a guarantee is safe ---------------------------------------------------------------------- */
 
@@ -51,7 +53,8 @@ static bool is_guaranteed(const struct life *life, int at_ms, int guaranteed)
 		if (is_last && waits_at(other, at_ms) &&
 		    other->created_ms / SECOND <= life->bound_ms / SECOND)
 			return false;
-		if (share_guarantee(other, life) && runs_at(other, at_ms) &&
+		if (share_guarantee(other, life) &&
+		    (runs_at(other, at_ms) || is_overdue_at(other, at_ms)) &&
 		    other->spec->priority + is_older > life->spec->priority)
 			used += other->spec->amount;
 	}
@@ -386,11 +389,14 @@ static int last_eviction_ms(void)
 
 static bool is_endless(void)
 {
-	return last_eviction_ms() > world.scene->calm_s * SECOND + ENDLESS_MS;
+	return last_eviction_ms() > world.scene->calm_s * SECOND +
+					(world.scene->runs_to_rest ? SLOW_ENDLESS_MS : ENDLESS_MS);
 }
 
 bool audit_is_due(void)
 {
+	if (world.scene->runs_to_rest)
+		return is_endless() || waits_are_final();
 	return is_endless() || world.now_ms > later(last_eviction_ms() + QUIET_MS,
 						    later(world.scene->end_s * SECOND,
 							  world.scene->calm_s * SECOND + QUIET_MS));
@@ -424,6 +430,8 @@ void audit_judge(void)
 
 	if (loops)
 		violate("endless-evictions", NULL, "still evicts pods");
+	else if (world.scene->runs_to_rest)
+		waits_judge();
 	FOR_LIVES(life)
 	{
 		const struct life *first = history.lives;

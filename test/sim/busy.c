@@ -1,6 +1,6 @@
 /* busy.c - a full site with bursts of services, jobs, notebooks and everyday incidents.
  *
- * All times are multiples of the site's usual grace period. */
+ * All its times are multiples of its usual grace period. A small site has only endless Jobs. */
 #include "busy.h"
 
 #include "world.h"
@@ -11,6 +11,10 @@
 #define TAIL       5  /* periods from then to the scene's end */
 #define POOL_GPUS  2
 #define GUEST      (MAX_TENANTS - 1) /* it has no guarantee */
+
+#define FIRST_SMALL_SEED 10000001
+#define LAST_SMALL_SEED  11000000
+#define SLOW_GRACE_S     300
 
 #define PICK(maker, ...)                                                                           \
 	((const int[]){                                                                            \
@@ -152,10 +156,92 @@ static void add_incident(struct maker *maker, struct fault_spec *fault)
 	fault->amount = fault->kind == GRANT ? 2 : 0;
 }
 
+/* The guarantees fit on the nodes together, and the last tenant may have none. */
+static void add_small_tenants(struct maker *maker, int n)
+{
+	int left = maker->whole_gpus;
+
+	for (int i = 0; i < n; i++) {
+		struct tenant_spec *tenant = &maker->scene->tenants[i];
+		int gpus = i == n - 1 ? PICK(maker, 0, left) : between(maker, left / 3, left);
+
+		left -= gpus;
+		tenant->exists = 1;
+		if (gpus > 0)
+			tenant->limits[0] =
+			    guarantee(UNIT_GPU, gpus, PICK(maker, 0, 0, 0, 0, 0, gpus / 2));
+		if (between(maker, 0, 5) == 0)
+			tenant->limits[1] = (struct limit_spec){
+			    .exists = 1, .is_capped = 1, .headroom = gpus + PICK(maker, 2, 4, 8)};
+	}
+}
+
+static void add_endless_job(struct maker *maker, int n_tenants, int hanging_percent)
+{
+	struct workload_spec *spec =
+	    add_workload(maker, between(maker, 0, maker->scene->calm_s - 2));
+
+	spec->tenant %= n_tenants;
+	spec->controller = JOB;
+	spec->priority = PICK(maker, LOW, NORMAL, HIGH);
+	spec->amount = PICK(maker, 1, 2, 2, 4, 4, 6, 8);
+	spec->replicas = between(maker, 1, maker->n_nodes > 1 ? 2 : 1);
+	spec->grace_s = PICK(maker, 3, 3, 30, 30, SLOW_GRACE_S);
+	spec->hangs = between(maker, 1, 100) <= hanging_percent;
+}
+
+/* Evictions go in a circle most easily if a borrower outranks a lender that fills its guarantee. */
+static void favor_circles(struct maker *maker)
+{
+	for (int i = SMALL_WORKLOADS; i < maker->n_workloads; i++) {
+		struct workload_spec *spec = &maker->scene->workloads[i];
+
+		spec->tenant = i == SMALL_WORKLOADS;
+		spec->priority = spec->tenant ? HIGH : PICK(maker, LOW, NORMAL, NORMAL);
+		spec->amount = spec->priority == LOW ? PICK(maker, 1, 2) : PICK(maker, 2, 4, 4, 6);
+	}
+}
+
+/* A user deletes one pod, and its Job replaces it. */
+static void add_deletion(struct maker *maker, struct fault_spec *fault)
+{
+	const struct scene *scene = maker->scene;
+
+	fault->exists = 1;
+	fault->kind = DELETE_POD;
+	fault->target = between(maker, SMALL_WORKLOADS, maker->n_workloads - 1);
+	fault->at_s = between(maker, scene->workloads[fault->target].arrival_s + 2, scene->calm_s);
+}
+
+static void make_small_site(struct maker *maker)
+{
+	struct scene *scene = maker->scene;
+	int n_tenants = between(maker, 2, 3);
+	int hanging_percent = PICK(maker, 0, 0, 25, 25, 50, 100);
+
+	scene->runs_to_rest = 1;
+	scene->evicts = between(maker, 0, 5) > 0;
+	scene->calm_s = PICK(maker, 40, 40, 120, 120, 400);
+	scene->end_s = scene->calm_s;
+	add_nodes(maker, between(maker, 1, 3), H100, 8);
+	maker->whole_gpus = 8 * maker->n_nodes;
+	add_small_tenants(maker, n_tenants);
+	for (int i = between(maker, 4, 7); i > 0; i--)
+		add_endless_job(maker, n_tenants, hanging_percent);
+	if (hanging_percent == 0 && between(maker, 0, 1))
+		favor_circles(maker);
+	for (int i = between(maker, 0, 2); i > 0; i--)
+		add_deletion(maker, &scene->faults[i - 1]);
+}
+
 bool scene_make_busy(struct scene *scene)
 {
 	struct maker maker = {.scene = scene, .n_workloads = SMALL_WORKLOADS};
 
+	if (scene->seed >= FIRST_SMALL_SEED && scene->seed <= LAST_SMALL_SEED) {
+		make_small_site(&maker);
+		return true;
+	}
 	if (scene->seed < FIRST_SEED || scene->seed > LAST_SEED)
 		return false;
 	maker.grace_s = PICK(&maker, 3, 9, 30);

@@ -67,6 +67,12 @@ static inline bool runs_at(const struct life *life, int at_ms)
 	return holds_at(life, at_ms) && at_ms < life->deleted_ms;
 }
 
+static inline bool is_overdue_at(const struct life *life, int at_ms)
+{
+	return holds_at(life, at_ms) &&
+	       at_ms - life->spec->grace_s * SECOND - OVERDUE_AFTER > life->deleted_ms;
+}
+
 static inline bool share_guarantee(const struct life *a, const struct life *b)
 {
 	return a->spec->tenant == b->spec->tenant && a->spec->resource == b->spec->resource;

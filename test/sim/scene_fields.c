@@ -77,6 +77,7 @@ static const struct field scene_fields[] = {
     FIELD(scene, has_own_class, NUMBER, NULL),
     FIELD(scene, calm_s, KEPT, NULL),
     FIELD(scene, end_s, KEPT, NULL),
+    FIELD(scene, runs_to_rest, KEPT, NULL),
     {0},
 };
 
