@@ -22,8 +22,7 @@ static const struct cli_option options[] = {
     {"gpu-memory", 0, "GIB", "For sharing: the memory of an unknown GPU model"},
     {"untrusted", 0, NULL, "For sharing: other pods on the GPU are not trusted"},
     {"slo", 0, NULL, "For sharing: the workload has a latency objective"},
-    {"mig-strategy", 0, "NAME",
-     "For sharing: the cluster's MIG strategy, mixed (default) or single"},
+    {"mig-strategy", 0, "NAME", "For sharing: the cluster's MIG strategy, mixed or single"},
 };
 
 static void print_pods(struct cli *cli, const char *title, const struct shk_value *pods)

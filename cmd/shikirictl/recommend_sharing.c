@@ -66,6 +66,10 @@ static struct shk_pair node_selector(struct cli *cli, const struct shk_gpu_model
 						  advice->profile ? advice->profile : "disabled")};
 }
 
+static const char mps_warning[] =
+    "# Warning: MPS stops the device plugin if the cluster's mig.strategy is mixed,\n"
+    "# even on a GPU without MIG. For such a cluster, pass --mig-strategy mixed.\n";
+
 static const char *operator_values(struct cli *cli, const struct shk_sharing_advice *advice)
 {
 	bool is_mps = strcmp(advice->mode, "mps") == 0;
@@ -82,6 +86,7 @@ static const char *operator_values(struct cli *cli, const struct shk_sharing_adv
 		return "# The defaults offer whole GPUs.\n";
 	return shk_arena_printf(
 	    &cli->arena,
+	    "%s"
 	    "# kubectl label node NODE nvidia.com/device-plugin.config=%s --overwrite\n"
 	    "# dcgm-exporter needs NVIDIA_RESOURCE_NAMES=nvidia.com/gpu.shared to name these "
 	    "pods.\n"
@@ -101,7 +106,8 @@ static const char *operator_values(struct cli *cli, const struct shk_sharing_adv
 	    "            resources:\n"
 	    "            - name: nvidia.com/gpu\n"
 	    "              replicas: %d\n",
-	    advice->mode, advice->mode, is_mps ? "mps" : "timeSlicing", advice->per_gpu);
+	    is_mps && !is_single(cli) ? mps_warning : "", advice->mode, advice->mode,
+	    is_mps ? "mps" : "timeSlicing", advice->per_gpu);
 }
 
 static enum cli_exit print(struct cli *cli, const struct shk_gpu_model *model,
@@ -151,6 +157,7 @@ enum cli_exit cli_recommend_sharing(struct cli *cli)
 	    .is_untrusted = cli_has(cli, "untrusted"),
 	    .has_slo = cli_has(cli, "slo"),
 	    .is_single_strategy = is_single(cli),
+	    .is_mixed_strategy = shk_str_equals(cli_value(cli, "mig-strategy"), "mixed"),
 	};
 	struct shk_gpu_model model = {0};
 	struct shk_sharing_advice advice;
@@ -158,8 +165,7 @@ enum cli_exit cli_recommend_sharing(struct cli *cli)
 	if (!workload.is_training && !shk_str_equals(kind, "inference") &&
 	    !shk_str_equals(kind, "notebook"))
 		return cli_usage("--workload must be inference, training or notebook");
-	if (cli_has(cli, "mig-strategy") && !is_single(cli) &&
-	    !shk_str_equals(cli_value(cli, "mig-strategy"), "mixed"))
+	if (cli_has(cli, "mig-strategy") && !is_single(cli) && !workload.is_mixed_strategy)
 		return cli_usage("--mig-strategy must be mixed or single");
 	if (read_model(cli, &model) != CLI_OK ||
 	    read_gib(cli, "memory", &workload.memory_gib) != CLI_OK)

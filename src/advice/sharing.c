@@ -154,6 +154,19 @@ static struct shk_sharing_advice isolate(const struct shk_workload_traits *workl
 	};
 }
 
+static const char *explain_sharing(const struct shk_workload_traits *workload)
+{
+	if (!workload->is_training)
+		return "Inference and notebooks are often idle. Time-slicing lets trusted pods "
+		       "take turns, but does not limit their memory.";
+	if (workload->is_mixed_strategy)
+		return "MPS suits training, but does not work under the MIG strategy mixed. "
+		       "Time-slicing lets trusted jobs take turns, but does not limit their "
+		       "memory.";
+	return "Training keeps the GPU busy. MPS runs trusted jobs concurrently and "
+	       "limits the memory of each.";
+}
+
 struct shk_sharing_advice shk_sharing_recommend(const struct shk_workload_traits *workload,
 						const struct shk_gpu_model *model,
 						struct shk_arena *arena)
@@ -171,15 +184,11 @@ struct shk_sharing_advice shk_sharing_recommend(const struct shk_workload_traits
 	if (workload->is_untrusted || workload->has_slo)
 		return isolate(workload, model, arena);
 	return (struct shk_sharing_advice){
-	    .mode = workload->is_training ? "mps" : "time-slicing",
+	    .mode = workload->is_training && !workload->is_mixed_strategy ? "mps" : "time-slicing",
 	    .resource = SHK_RESOURCE_GPU_SHARED,
 	    .count = 1,
 	    .per_gpu = gib * MAX_REPLICAS > usable ? (int)(usable / gib) : MAX_REPLICAS,
-	    .why = workload->is_training
-		       ? "Training keeps the GPU busy. MPS runs trusted jobs concurrently and "
-			 "limits the memory of each."
-		       : "Inference and notebooks are often idle. Time-slicing lets trusted pods "
-			 "take turns, but does not limit their memory.",
+	    .why = explain_sharing(workload),
 	};
 }
 

@@ -196,6 +196,15 @@ def test_sharing_modes(words, expected):
         assert f"NVIDIA_RESOURCE_NAMES={advice['resource']}" in advice["operatorValues"]
 
 
+@pytest.mark.parametrize("flags, mode, warns", [
+    ([], "mps", True), (["--mig-strategy", "single"], "mps", False), (["--mig-strategy", "mixed"], "time-slicing", False)])
+def test_mps_is_not_for_the_mixed_strategy(flags, mode, warns):
+    printed = ctl("recommend", "sharing", "--workload", "training", "--model", "L40S", "--memory", 10, *flags).out
+    assert printed.startswith(f"Mode: {mode} ") and ("mps:" in printed) == (mode == "mps")
+    assert ("MPS stops the device plugin" in printed) == warns
+    assert ("does not work under" in printed) == ("mixed" in flags)
+
+
 @pytest.mark.parametrize("memory, replicas", [(11.2, 4), (12, 3), (15, 2)])
 def test_replicas_divide_the_memory_that_the_gpu_really_has(memory, replicas):
     advice = ctl("recommend", "sharing", "--workload", "training", "--model", "L40S", "--memory", memory, "-o", "json").json()

@@ -26,6 +26,7 @@ struct shk_workload_traits {
 	bool is_untrusted;
 	bool has_slo;
 	bool is_single_strategy; /* the cluster offers MIG slices as nvidia.com/gpu */
+	bool is_mixed_strategy;  /* If neither is set, the strategy is unknown. */
 };
 
 struct shk_sharing_advice {
