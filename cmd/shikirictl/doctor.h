@@ -53,6 +53,7 @@ struct doctor_facts {
 	const struct shk_value *warnings;
 	const struct shk_value *verify;
 	const struct shk_value *policy;
+	const struct shk_value *mig_pools; /* They are read only for --scheduler-config. */
 	const struct shk_value *doors;
 	bool is_older; /* a daemon that knows of no doors: nothing is said of them */
 	const struct shk_value *devices;  /* DeviceClasses and GPUClusters, if there can be any */

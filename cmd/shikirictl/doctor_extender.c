@@ -2,8 +2,8 @@
 #include "doctor.h"
 
 #include "shikiri/base/units.h"
-#include "shikiri/core/resource.h"
 
+#include "managed_resources.h"
 #include "url.h"
 
 #define LEAST_WEIGHT       150
@@ -124,57 +124,52 @@ static void check_transport(struct doctor *doctor)
 
 /* --- managedResources ------------------------------------------------------------------------ */
 
-static bool is_listed(const struct shk_value *managed, const char *resource)
+/* Returns false if the list is empty, which sends every pod to shikirid. */
+static bool read_listed(struct doctor *doctor, struct cli_resources *resources)
 {
-	for (size_t i = 0; i < shk_value_size(managed); i++) {
-		if (shk_str_equals(shk_value_string_at(shk_value_at(managed, i), "name"), resource))
-			return true;
-	}
-	return false;
-}
+	const struct shk_value *managed = shk_value_get(doctor->facts.extender, "managedResources");
 
-struct missing {
-	const char **names;
-	size_t n;
-	size_t room;
-};
-
-static void add_missing(struct missing *missing, const char *name)
-{
-	for (size_t i = 0; i < missing->n; i++) {
-		if (shk_str_equals(missing->names[i], name))
-			return;
-	}
-	if (missing->n < missing->room)
-		missing->names[missing->n++] = name;
+	cli_resources_init(resources, &doctor->cli->arena);
+	for (size_t i = 0; i < shk_value_size(managed); i++)
+		cli_resources_add(resources, shk_value_string_at(shk_value_at(managed, i), "name"));
+	return shk_value_size(managed) > 0;
 }
 
 static void check_managed(struct doctor *doctor)
 {
-	const struct shk_value *managed = shk_value_get(doctor->facts.extender, "managedResources");
-	const struct shk_value *nodes = shk_value_get(doctor->facts.nodes, "items");
-	const char *names[64];
-	struct missing missing = {.names = names, .room = sizeof names / sizeof names[0]};
+	struct cli_resources resources;
+	size_t n_listed;
 
-	if (shk_value_size(managed) == 0)
+	if (!read_listed(doctor, &resources))
 		return;
-	if (!nodes)
+	if (!doctor->facts.nodes)
 		doctor_unknown(doctor, "the nodes' resources");
-	for (size_t i = 0; i < shk_value_size(nodes); i++) {
-		const struct shk_value *pools =
-		    shk_value_path(shk_value_at(nodes, i), "status.pools");
+	n_listed = resources.n;
+	cli_resources_add_offered(&resources, doctor->facts.nodes);
+	if (resources.n > n_listed)
+		doctor_find_names(doctor, "managedResources lacks", resources.names + n_listed,
+				  resources.n - n_listed);
+}
 
-		for (size_t p = 0; p < shk_value_size(pools); p++) {
-			const char *name =
-			    cli_scalar_at(doctor->cli, shk_value_at(pools, p), "resource");
+/* The names that nodes offer today are left to check_managed. */
+static void check_complete(struct doctor *doctor)
+{
+	const struct doctor_facts *facts = &doctor->facts;
+	struct cli_resources resources;
+	size_t n_covered;
 
-			/* A DeviceClass can't be listed: other doors are closed for it. */
-			if (shk_resource_is_of_plugin(name) && !is_listed(managed, name))
-				add_missing(&missing, name);
-		}
-	}
-	if (missing.n > 0)
-		doctor_find_names(doctor, "managedResources lacks", missing.names, missing.n);
+	if (!read_listed(doctor, &resources))
+		return;
+	if (!facts->policy || !facts->mig_pools)
+		doctor_unknown(doctor, facts->policy ? "the MigPools" : "the policy");
+	cli_resources_add_offered(&resources, facts->nodes);
+	n_covered = resources.n;
+	cli_resources_add_configured(&resources, facts->policy, facts->mig_pools);
+	cli_resources_complete(&resources);
+	if (resources.n > n_covered)
+		doctor_find_names(doctor,
+				  "managedResources lacks names that nodes may offer later:",
+				  resources.names + n_covered, resources.n - n_covered);
 }
 
 static void check_ignored(struct doctor *doctor)
@@ -211,6 +206,9 @@ const struct doctor_rule doctor_extender_rules[] = {
     {"ResourcesUnmanaged", DOCTOR_ERROR, check_managed,
      "run `" CLI_NAME " scheduler-config --topology default` again; pods that request only "
      "unlisted resources bypass shikiri"},
+    {"ResourcesIncomplete", DOCTOR_NOTE, check_complete,
+     "run `" CLI_NAME " scheduler-config --topology default` again and restart the scheduler; "
+     "otherwise renameByDefault or a new MIG layout can let pods bypass quota and isolation"},
     {"ResourcesIgnored", DOCTOR_ERROR, check_ignored,
      "set ignoredByScheduler: false; the scheduler's own accounting protects against overcommit"},
 };

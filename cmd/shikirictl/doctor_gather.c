@@ -106,6 +106,8 @@ static void gather_lists(struct doctor *doctor)
 	}
 	facts->verify = verify_recent(cli);
 	facts->policy = get(cli, CLI_API "/policy");
+	if (facts->extender)
+		facts->mig_pools = get_list(cli, CLI_API "/mig-pools");
 	facts->is_older = cli_get(cli, CLI_API "/doors", &facts->doors) == CLI_NOT_FOUND;
 }
 

@@ -3,8 +3,10 @@
 
 #include "shikiri/base/names.h"
 #include "shikiri/core/resource.h"
+#include "shikiri/wire/documents.h"
 
 #include "client.h"
+#include "managed_resources.h"
 #include "offline.h"
 #include "url.h"
 #include "verbs.h"
@@ -190,17 +192,10 @@ static void settle(struct texts *texts)
 
 /* Of all nodes. */
 struct offer {
-	struct texts names;     /* of managed resources */
+	struct cli_resources resources;
+	size_t n_offered;       /* Nodes offer this many of the resources today. */
 	struct texts addresses; /* of those of the control plane */
 };
-
-/* What isn't a device plugin's name would keep the scheduler from starting: that of a DeviceClass
- * (deviceclass.resource.kubernetes.io/...) too. */
-static void add_name(struct cli *cli, struct offer *offer, const char *name)
-{
-	if (shk_name_is_label_key(shk_sv(name)) && shk_resource_is_of_plugin(name))
-		add_text(cli, &offer->names, name);
-}
 
 /* Those of one node, "10.0.0.1 fd00::1", as networks of one address. */
 static void add_addresses(struct cli *cli, struct offer *offer, const char *text)
@@ -217,24 +212,48 @@ static void add_addresses(struct cli *cli, struct offer *offer, const char *text
 	}
 }
 
-/* The daemon's pools are of managed resources. A name with capacity 0 stays: kubelet keeps it, and
- * what was there may come again. */
 static enum cli_exit ask_daemon(struct cli *cli, struct offer *offer)
 {
 	const struct shk_value *list = NULL;
+	const struct shk_value *policy = NULL;
+	const struct shk_value *mig_pools = NULL;
 	enum cli_exit exit = cli_get_list(cli, CLI_API "/nodes", &list);
 	const struct shk_value *nodes = shk_value_get(list, "items");
 
-	for (size_t i = 0; exit == CLI_OK && i < shk_value_size(nodes); i++) {
-		const struct shk_value *status = shk_value_get(shk_value_at(nodes, i), "status");
-		const struct shk_value *pools = shk_value_get(status, "pools");
+	if (exit == CLI_OK)
+		exit = cli_get(cli, CLI_API "/policy", &policy);
+	if (exit == CLI_OK)
+		exit = cli_get_list(cli, CLI_API "/mig-pools", &mig_pools);
+	if (exit != CLI_OK)
+		return exit;
+	for (size_t i = 0; i < shk_value_size(nodes); i++)
+		add_addresses(cli, offer,
+			      shk_value_string_at(shk_value_at(nodes, i), "status.controlPlane"));
+	cli_resources_add_offered(&offer->resources, list);
+	offer->n_offered = offer->resources.n;
+	cli_resources_add_configured(&offer->resources, policy, mig_pools);
+	return CLI_OK;
+}
 
-		add_addresses(cli, offer, shk_value_string_at(status, "controlPlane"));
-		for (size_t p = 0; p < shk_value_size(pools); p++)
-			add_name(cli, offer,
-				 shk_value_string_at(shk_value_at(pools, p), "resource"));
+static void add_mig_pool(struct cli_resources *resources, const struct shk_mig_pool *pool)
+{
+	for (size_t i = 0; i < pool->n_layouts; i++) {
+		const struct shk_vector *layout = &pool->layouts[i].resources;
+
+		for (size_t k = 0; k < layout->n; k++)
+			cli_resources_add(resources, layout->items[k].resource);
 	}
-	return exit;
+}
+
+static void add_configured(struct cli_resources *resources, const struct shk_policy *policy,
+			   const struct shk_cluster *cluster)
+{
+	for (size_t i = 0; i < policy->n_cards; i++)
+		cli_resources_add(resources, policy->cards[i]);
+	for (size_t i = 0; i < cluster->n_documents; i++) {
+		if (cluster->documents[i].kind == SHK_DOCUMENT_MIG_POOL)
+			add_mig_pool(resources, &cluster->documents[i].mig_pool);
+	}
 }
 
 static enum cli_exit read_snapshot(struct cli *cli, struct offer *offer)
@@ -243,41 +262,49 @@ static enum cli_exit read_snapshot(struct cli *cli, struct offer *offer)
 	struct shk_policy policy;
 	enum cli_exit exit = cli_read_snapshots(cli, &cluster, &policy);
 
-	for (size_t i = 0; exit == CLI_OK && i < cluster.n_nodes; i++) {
+	if (exit != CLI_OK)
+		return exit;
+	for (size_t i = 0; i < cluster.n_nodes; i++) {
 		add_addresses(cli, offer, cluster.nodes[i].control_plane);
 		for (size_t r = 0; r < cluster.nodes[i].n_resources; r++) {
 			const char *name = cluster.nodes[i].resources[r].resource;
 
 			if (shk_resource_is_managed(name, &policy))
-				add_name(cli, offer, name);
+				cli_resources_add(&offer->resources, name);
 		}
 	}
-	for (size_t i = 0; exit == CLI_OK && i < cluster.n_device_classes; i++) {
+	for (size_t i = 0; i < cluster.n_device_classes; i++) {
 		const char *name = cluster.device_classes[i].resource; /* nodes don't say it */
 
 		if (shk_resource_is_managed(name, &policy))
-			add_name(cli, offer, name);
+			cli_resources_add(&offer->resources, name);
 	}
-	return exit;
+	offer->n_offered = offer->resources.n;
+	add_configured(&offer->resources, &policy, &cluster);
+	return CLI_OK;
 }
 
 static enum cli_exit read_nodes(struct cli *cli, struct wiring *wiring)
 {
-	struct offer offer = {.names = {0}};
-	enum cli_exit exit =
-	    cli_has(cli, "snapshot") ? read_snapshot(cli, &offer) : ask_daemon(cli, &offer);
+	struct offer offer = {0};
+	enum cli_exit exit;
 
+	cli_resources_init(&offer.resources, &cli->arena);
+	exit = cli_has(cli, "snapshot") ? read_snapshot(cli, &offer) : ask_daemon(cli, &offer);
 	if (exit != CLI_OK)
 		return exit;
-	if (offer.names.n == 0) {
-		cli_say("error: no node offers a GPU resource; an empty managedResources would "
-			"send every pod to shikirid");
+	if (offer.n_offered == 0) {
+		cli_say("error: no node offers a GPU resource that managedResources can list; if "
+			"pods get their GPUs through DRA claims, use the second scheduler "
+			"(--topology second)");
 		return CLI_FAILURE;
 	}
-	settle(&offer.names);
+	cli_resources_complete(&offer.resources);
+	qsort(offer.resources.names, offer.resources.n, sizeof *offer.resources.names,
+	      shk_str_compare);
 	settle(&offer.addresses);
-	wiring->resources = offer.names.items;
-	wiring->n_resources = offer.names.n;
+	wiring->resources = offer.resources.names;
+	wiring->n_resources = offer.resources.n;
 	wiring->addresses = offer.addresses.items;
 	wiring->n_addresses = offer.addresses.n;
 	return CLI_OK;
@@ -386,7 +413,8 @@ static void put_resources(const struct wiring *wiring, struct shk_buf *out)
 			     "  managedResources: []\n");
 		return;
 	}
-	shk_buf_puts(out, "  # Regenerate this file when nodes offer new GPU resources.\n"
+	shk_buf_puts(out, "  # Pods that request only unlisted names bypass quota and isolation.\n"
+			  "  # Keep the names that no node offers yet.\n"
 			  "  managedResources:\n");
 	for (size_t i = 0; i < wiring->n_resources; i++)
 		shk_buf_printf(out, "  - name: \"%s\"\n    ignoredByScheduler: false\n",
@@ -488,8 +516,9 @@ const struct cli_verb cli_verb_scheduler_config = {
     .name = "scheduler-config",
     .arguments = "[--topology second|default] [--url-prefix URL] [--snapshot FILE]",
     .summary = "Print a KubeSchedulerConfiguration that registers shikiri",
-    .more = "--topology second works offline. --topology default reads the nodes' GPU resources "
-	    "from shikirid or --snapshot, and appends the NetworkPolicy it needs as a comment. -n "
+    .more = "--topology second works offline. --topology default lists all known GPU resources, "
+	    "including those of the nodes, MigPools and policy in shikirid or --snapshot. It "
+	    "appends the NetworkPolicy it needs as a comment. -n "
 	    "sets the namespace of the Service and of the second scheduler's lease (default: "
 	    "shikiri-system). -o yaml and -o json omit comments.",
     .examples = "scheduler-config > scheduler.yaml\n"

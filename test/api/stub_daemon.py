@@ -38,6 +38,7 @@ class Facts:
         self.quotas = [quota("vision")]
         self.foreign = []
         self.unread = []
+        self.mig_pools = []
         self.verify = {"sound": True, "findings": [], "rows": 3}
         self.policy = {"spec": {"limits": {"staleness": "1m30s", "bindTimeout": "4s"}}}
         self.metrics = {
@@ -70,7 +71,7 @@ class Facts:
         return "\n".join(lines) + "\n"
 
     def answer(self, path):
-        lists = {"/nodes": self.nodes, "/quotas": self.quotas,
+        lists = {"/nodes": self.nodes, "/quotas": self.quotas, "/mig-pools": self.mig_pools,
                  "/allocations?state=foreign": self.foreign, "/unread-objects": self.unread}
         objects = {"/ledger/verify": self.verify, "/policy": self.policy}
         if path.endswith("?recent=true"):  # like an older daemon

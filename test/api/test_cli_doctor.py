@@ -11,6 +11,7 @@ import harness
 import stub_daemon
 from stub_daemon import API, DAY, VERBS, WATCHED
 from test_cli import SNAPSHOT, ctl, example_daemon
+from test_cli_scheduler_config import BUILT_IN
 
 EXTENDER_CALLS = "shikiri_extender_requests_total"
 LAST_CALL = "shikiri_extender_last_call_timestamp_seconds"
@@ -360,8 +361,7 @@ def profile(**values):
     (profile(percentageOfNodesToScore=50), "NodesSampled", "error", "shikiri-scheduler"),
     (lambda c: c.update(profiles=[], percentageOfNodesToScore=0, leaderElection={},
                         extenders=[{**c["extenders"][0],
-                                    "managedResources": [{"name": f"nvidia.com/{r}"} for r in
-                                                         ("gpu", "mig-1g.10gb")]}]),
+                                    "managedResources": [{"name": name} for name in BUILT_IN]}]),
      "NodesSampled", "error", "the scheduler considers"),
     (lambda c: c["leaderElection"].pop("resourceName"), "LeaseShared", "error", "lease"),
     (lambda c: c.pop("leaderElection"), "LeaseShared", "error", "lease"),
@@ -381,10 +381,9 @@ def profile(**values):
     (entry(tlsConfig={"caFile": "/ca"}), "TransportOpen", "error", "client certificate"),
     (lambda c: (entry(urlPrefix="http://10.0.0.1:8443/scheduler/v1")(c),
                 without("enableHTTPS", "tlsConfig")(c)), "TransportOpen", "error", "plain HTTP"),
-    (entry(managedResources=[{"name": "nvidia.com/gpu"}]),
+    (entry(managedResources=[{"name": name} for name in BUILT_IN if name != "nvidia.com/mig-1g.10gb"]),
      "ResourcesUnmanaged", "error", "lacks nvidia.com/mig-1g.10gb"),
-    (entry(managedResources=[{"name": f"nvidia.com/{r}", "ignoredByScheduler": r == "gpu"}
-                             for r in ("gpu", "mig-1g.10gb")]),
+    (entry(managedResources=[{"name": name, "ignoredByScheduler": name == "nvidia.com/gpu"} for name in BUILT_IN]),
      "ResourcesIgnored", "error", "nvidia.com/gpu"),
 ])
 def test_one_setting_is_wrong(stub, config, change, rule, severity, word):
@@ -402,13 +401,34 @@ def test_one_setting_is_wrong(stub, config, change, rule, severity, word):
     lambda c: (entry(urlPrefix="http://127.0.0.1:8443/scheduler/v1")(c),
                without("enableHTTPS", "tlsConfig")(c)),
     lambda c: c.update(leaderElection={"leaderElect": False}),
-    entry(managedResources=[{"name": f"nvidia.com/{r}"} for r in ("gpu", "mig-1g.10gb")]),
+    entry(managedResources=[{"name": name} for name in BUILT_IN]),
 ])
 def test_settings_that_are_as_good(stub, config, change):
     stub.facts.nodes[0]["status"]["pools"].append(stub_daemon.pool(
         "deviceclass.resource.kubernetes.io/gpu.nvidia.com", kind="dra"))  # which no setting can name
     change(config)
     assert examine(stub, config)["findings"] == []
+
+
+def test_a_list_of_only_todays_resources_is_a_note(stub, config):
+    entry(managedResources=[{"name": "nvidia.com/gpu"}, {"name": "nvidia.com/mig-1g.10gb"}])(config)
+    (what,) = only(examine(stub, config), "ResourcesIncomplete", "note")
+    assert "later: nvidia.com/gpu.shared, nvidia.com/mig-1g.10gb.shared, " in what
+
+
+def test_new_names_of_the_policy_and_of_mig_pools_are_a_note(stub, facts, config):
+    entry(managedResources=[{"name": name} for name in BUILT_IN])(config)
+    facts.policy["spec"]["resources"] = {"cards": ["a.example/gpu", "b.example/*"]}
+    facts.mig_pools = [{"spec": {"layouts": {"all-1g.901gb": {"nvidia.com/mig-1g.901gb": 7}}}}]
+    (what,) = only(examine(stub, config), "ResourcesIncomplete", "note")
+    assert what.endswith(": a.example/gpu, nvidia.com/mig-1g.901gb, nvidia.com/mig-1g.901gb.shared")
+
+
+@pytest.mark.parametrize("path", ["/policy", "/mig-pools"])
+def test_a_list_is_not_called_complete_without_its_sources(stub, facts, config, path):
+    entry(managedResources=[{"name": name} for name in BUILT_IN])(config)
+    facts.status[API + path] = 403
+    only(examine(stub, config), "ResourcesIncomplete", "unknown")
 
 
 def test_advice_means_that_others_bind(stub, facts, config):

@@ -8,7 +8,7 @@ from live import GPU
 from released_ledgers import DAY, cluster
 from test_cli import ctl
 from test_cli_import import load, quota, quotas
-from test_cli_scheduler_config import extender
+from test_cli_scheduler_config import BUILT_IN, extender
 from test_ledger_upgrade import unpack
 
 CHANGES = [
@@ -111,7 +111,7 @@ def test_scheduler_config_uses_the_given_paths_and_policy(tmp_path):
     policy.write_text(json.dumps({"apiVersion": "shikiri.dev/v1", "kind": "Policy",
                                   "spec": {"resources": {"cards": [other]}}}))
     default = ["--topology", "default", "--snapshot", nodes]
-    for flags, names in ([], [GPU]), (["--policy", policy], [GPU, other]):
+    for flags, names in ([], BUILT_IN), (["--policy", policy], [*BUILT_IN, other]):
         assert [one["name"] for one in extender(*default, *flags)["managedResources"]] == names
     config = ctl("scheduler-config", *default, "--kubeconfig", "/d", "-o", "json").json()
     assert config["clientConnection"]["kubeconfig"] == "/d"

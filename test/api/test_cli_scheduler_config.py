@@ -1,4 +1,5 @@
 """shikirictl scheduler-config: what kube-scheduler is told about us, in both forms."""
+import contextlib
 import json
 
 import pytest
@@ -9,8 +10,9 @@ import shapes
 import stub_daemon
 from test_cli import SNAPSHOT, ctl
 
-OFFERED = ["nvidia.com/gpu", "nvidia.com/gpu.shared", "nvidia.com/mig-1g.10gb",
-           "nvidia.com/mig-2g.20gb", "nvidia.com/mig-3g.40gb"]
+PRODUCTS = yaml.safe_load((harness.ROOT / "policies/mig-geometry.yaml").read_text())["products"]
+PROFILES = {f"mig-{profile['name']}" for product in PRODUCTS for profile in product["profiles"]}
+BUILT_IN = sorted(f"nvidia.com/{name}{suffix}" for name in ("gpu", *PROFILES) for suffix in ("", ".shared"))
 ALWAYS = {"filterVerb": "filter", "prioritizeVerb": "prioritize", "preemptVerb": "preempt",
           "bindVerb": "bind", "weight": 150, "nodeCacheCapable": True, "ignorable": False,
           "httpTimeout": "10s"}
@@ -146,8 +148,8 @@ def test_second_has_a_lease_of_its_own():
 # --- the cluster's own scheduler -----------------------------------------------------------------
 
 
-def test_default_manages_what_the_live_nodes_offer(server):
-    assert managed(extender("--topology", "default", server=server)) == OFFERED
+def test_default_manages_every_built_in_name(server):
+    assert managed(extender("--topology", "default", server=server)) == BUILT_IN
 
 
 def test_default_names_no_device_class():
@@ -156,14 +158,14 @@ def test_default_names_no_device_class():
     stub.facts.nodes = [stub_daemon.node("n", stub_daemon.pool("nvidia.com/gpu", kind="dra"), stub_daemon.pool(
         "deviceclass.resource.kubernetes.io/mig.nvidia.com", kind="dra"))]
     try:
-        assert managed(extender("--topology", "default", server=stub.url)) == ["nvidia.com/gpu"]
+        assert managed(extender("--topology", "default", server=stub.url)) == BUILT_IN
     finally:
         stub.close()
 
 
 def test_default_reads_a_snapshot_like_the_daemon():
     assert managed(extender("--topology", "default", "--snapshot", SNAPSHOT,
-                            server="http://127.0.0.1:1")) == OFFERED
+                            server="http://127.0.0.1:1")) == BUILT_IN
 
 
 def test_default_merges_snapshots_and_names_each_resource_once(tmp_path):
@@ -173,8 +175,40 @@ def test_default_merges_snapshots_and_names_each_resource_once(tmp_path):
         files.append(tmp_path / f"{at}.json")
         files[-1].write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": nodes}))
     assert managed(extender("--topology", "default", "--snapshot", files[0],
-                            "--snapshot", files[1])) == [
-        "nvidia.com/gpu", "nvidia.com/mig-1g.10gb", "nvidia.com/mig-9g.1tb"]
+                            "--snapshot", files[1])) == [*BUILT_IN, "nvidia.com/mig-9g.1tb"]
+
+
+def test_default_adds_the_names_of_nodes_mig_pools_and_the_policy(make_daemon, tmp_path):
+    nodes = [shapes.node("a", {"nvidia.com/mig-1g.901gb.shared": 2, "b.example/large": 1, "rdma/ib": 1}, {})]
+    pool = {"apiVersion": "shikiri.dev/v1", "kind": "MigPool", "metadata": {"name": "new"}, "spec": {
+        "nodeSelector": {"matchLabels": {"pool": "new"}},
+        "layouts": {"all-1g.902gb": {"nvidia.com/mig-1g.902gb": 7}, "half": {"nvidia.com/gpu": 1, "nvidia.com/mig-1g.903gb": 7}}}}
+    policy = json.dumps({"apiVersion": "shikiri.dev/v1", "kind": "Policy",
+                         "spec": {"resources": {"cards": ["a.example/gpu", "b.example/*"]}}})
+    expected = sorted([*BUILT_IN, "a.example/gpu", "b.example/large",
+                       *(f"nvidia.com/mig-1g.{gb}gb{suffix}" for gb in (901, 902, 903) for suffix in ("", ".shared"))])
+    daemon = make_daemon(nodes, json.dumps(pool), policy)
+    assert managed(extender("--topology", "default", server=daemon.admin.url)) == expected
+    (tmp_path / "saved").write_text(json.dumps({"kind": "List", "items": [*nodes, pool]}))
+    (tmp_path / "rules").write_text(policy)
+    assert managed(extender("--topology", "default", "--snapshot", tmp_path / "saved", "--policy", tmp_path / "rules")) == expected
+
+
+@pytest.mark.parametrize("path", ["/nodes", "/policy", "/mig-pools"])
+def test_default_prints_no_partial_list(path):
+    with contextlib.closing(stub_daemon.StubDaemon()) as stub:
+        stub.facts.status[stub_daemon.API + path] = 403
+        result = ctl("scheduler-config", "--topology", "default", server=stub.url)
+    assert result.status != 0 and result.out == ""
+
+
+def test_default_sends_a_cluster_with_only_dra_to_the_second_scheduler():
+    with contextlib.closing(stub_daemon.StubDaemon()) as stub:
+        stub.facts.nodes = [stub_daemon.node("n", stub_daemon.pool("deviceclass.resource.kubernetes.io/gpu.nvidia.com", kind="dra"))]
+        stub.facts.policy["spec"]["resources"] = {"cards": ["a.example/gpu"]}
+        result = ctl("scheduler-config", "--topology", "default", server=stub.url)
+    assert (result.status, result.out) == (1, "")
+    assert "use the second scheduler" in " ".join(result.err.split())
 
 
 def test_default_leaves_everybodys_scoring_alone():
@@ -197,7 +231,7 @@ def test_default_without_gpus_is_refused(tmp_path):
                                     "items": [shapes.node("cpu", {}, {})]}))
     result = ctl("scheduler-config", "--topology", "default", "--snapshot", snapshot)
     assert (result.status, result.out) == (1, "")
-    assert "every pod to shikirid" in result.err
+    assert "no node offers a GPU resource" in result.err
 
 
 def test_default_knows_names_that_no_node_offers(tmp_path):
@@ -205,7 +239,7 @@ def test_default_knows_names_that_no_node_offers(tmp_path):
     snapshot = tmp_path / "dra.json"
     snapshot.write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": [
         shapes.node("n", {}, {}), shapes.device_class(), shapes.device_class("mig.nvidia.com", None, "mig")]}))
-    assert managed(extender("--topology", "default", "--snapshot", snapshot)) == ["nvidia.com/gpu"]
+    assert managed(extender("--topology", "default", "--snapshot", snapshot)) == BUILT_IN
 
 
 def test_default_without_a_daemon_says_so():
