@@ -3,7 +3,7 @@ import pytest
 import yaml
 
 import shapes
-from live import GPU, eventually
+from live import GPU, SHARED, eventually
 from test_guarantees import apply, keeps, most, tenants
 from test_quota_status import cli, findings
 
@@ -45,6 +45,52 @@ def test_two_trust_domains_are_guaranteed_one_shared_pool(make_daemon):
     text = "need at least 2 shared pools, and the cluster has 1"
     assert text in str(apply(daemon, tenants(None, keeps("gpuEquivalents", 1), keeps("gpuEquivalents", 1)))["warnings"])
     assert text in findings(daemon)["GuaranteeAtRisk"]["what"]
+
+
+def sized_pools(*gpus):
+    """Returns the nodes n0, n1 and so on, with four replicas on each GPU."""
+    return [shapes.time_sliced(f"n{i}", count, 4) for i, count in enumerate(gpus)]
+
+
+def replica_tenants(**guarantees):
+    return [shapes.tenant(name, [name], {SHARED: {"guaranteed": count}}) for name, count in guarantees.items()]
+
+
+def node_pool(nodes, names):
+    selector = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [f"n{i}" for i in nodes]}]}
+    return {"apiVersion": "shikiri.dev/v1", "kind": "NodePool", "metadata": {"name": f"pool-{nodes}"},
+            "spec": {"nodeSelector": selector, **({"tenants": list(names)} if names else {})}}
+
+
+@pytest.mark.parametrize("node_pools, is_at_risk", [
+    ({}, True), ({"0": "a"}, True), ({"01": ""}, True), ({"02": "ac", "1": "b", "3": "d"}, True), ({"0123": "abcd"}, True),
+    ({"01": "ab", "23": "cd"}, False), ({"0": "a", "1": "b", "23": "cd"}, False), ({"0": "a", "1": "b", "2": "c", "3": "d"}, False)])
+def test_node_pools_end_the_contest_for_pools_of_different_sizes(make_daemon, node_pools, is_at_risk):
+    documents = replica_tenants(a=32, b=32, c=16, d=16) + [node_pool(*pair) for pair in node_pools.items()]
+    found = findings(make_daemon(sized_pools(8, 8, 4, 4), yaml.safe_dump_all(documents)))
+    assert ("GuaranteeAtRisk" in found) == ("different sizes, from 16 to 32" in str(found)) == is_at_risk, found
+
+
+@pytest.mark.parametrize("node_pools", [[], [node_pool("01", "ab")]])
+def test_one_trust_domain_does_not_compete_with_itself(make_daemon, node_pools):
+    documents = replica_tenants(a=32, b=16, c=16 * len(node_pools))
+    for tenant in documents[:2]:
+        tenant["spec"]["trustDomain"] = "common"
+    assert "different sizes" not in str(findings(make_daemon(sized_pools(8, 4, 4), yaml.safe_dump_all(documents + node_pools))))
+
+
+def test_the_smaller_guarantee_has_taken_the_larger_pool(world):
+    world.api.remove("nodes", "soft")
+    for node in sized_pools(4, 8):
+        world.api.create(node)
+    for name in "ab":
+        world.api.create(shapes.namespace(name))
+    world.running("many", "n0", {SHARED: 16}, ns="a")
+    world.running("one", "n1", {SHARED: 1}, ns="b")
+    daemon = world.start(documents=yaml.safe_dump_all(replica_tenants(a=32, b=16)))
+    assert "different sizes" in findings(daemon)["GuaranteeAtRisk"]["what"]
+    world.pod("late", {SHARED: 1}, ns="a")
+    assert "different sizes" in eventually(lambda: findings(daemon).get("GuaranteeUnmet"), "the warning")["what"]
 
 
 def test_a_lost_node_is_a_note_until_a_guaranteed_pod_waits(world):

@@ -12,6 +12,7 @@ enum shk_guarantee_risk {
 	SHK_RISK_PLAIN_CEILING, /* under quota.protect: sameUnit, it can fill what others keep */
 	SHK_RISK_OVERLAP,       /* its pods can take the only GPUs that another guarantee can use */
 	SHK_RISK_CLOSURE,       /* pods can close the shared pool or node that a guarantee needs */
+	SHK_RISK_POOL_SIZES,    /* trust domains compete for shared pools of different sizes */
 };
 
 struct shk_guarantee_warning {
