@@ -4,6 +4,8 @@
  * stuck. shikirid supplies only the reserved nodes, and the code that labels a failure. */
 #include "waits.h"
 
+#include <string.h>
+
 #include "daemon.h"
 #include "history.h"
 #include "rules.h"
@@ -26,17 +28,32 @@ static bool is_borrower(const struct life *life)
 	return used > life->guaranteed;
 }
 
-/* Stuck pods hold their quota, and so do the tenant's entries that are ahead in the queue. */
-static bool is_within_guarantee(const struct life *life)
+static bool is_ahead(const struct pod *other, const struct pod *pod)
 {
-	int left = life->guaranteed;
+	if (other->spec->priority != pod->spec->priority)
+		return other->spec->priority > pod->spec->priority;
+	if (other->created_ms / SECOND != pod->created_ms / SECOND)
+		return other->created_ms < pod->created_ms;
+	return strcmp(other->name, pod->name) < 0;
+}
 
-	FOR_LIVES(other)
-	{
-		if (share_guarantee(other, life) && is_overdue_at(other, world.now_ms))
-			left -= other->spec->amount;
+/* Stuck pods hold their quota, and so do the tenant's entries ahead that fit in the guarantee. An
+ * entry that keeps quota does not count the pods that have passed it, because those borrow. */
+static bool is_within_guarantee(const struct pod *pod, bool keeps_quota)
+{
+	int used = pod->amount;
+
+	FOR_PODS(other) {
+		bool has_passed =
+		    keeps_quota && other->may_have_passed && other->bound_ms > pod->created_ms;
+
+		if (!share_guarantee(other->life, pod->life) || has_passed)
+			continue;
+		if (!is_waiting(other) ||
+		    (is_ahead(other, pod) && is_within_guarantee(other, true)))
+			used += other->amount;
 	}
-	return history_is_entitled(life, world.now_ms, left);
+	return used <= pod->life->guaranteed;
 }
 
 /* Nobody can know that a running pod will hang, so it is as eligible as any other. */
@@ -73,13 +90,13 @@ static bool is_reserved_against(const struct pod *pod, int node)
 	FOR_PODS(other)
 		left -= other->node == node && other->deleted_ms ? other->amount : 0;
 	return owner && owner->amount <= left && owner->spec->priority > pod->spec->priority &&
-	       is_within_guarantee(owner->life);
+	       is_within_guarantee(owner, true);
 }
 
 static const struct pod *find_owed_pod(void)
 {
 	FOR_PODS(pod) {
-		if (!is_waiting(pod) || !is_within_guarantee(pod->life))
+		if (!is_waiting(pod) || !is_within_guarantee(pod, false))
 			continue;
 		for (int node = 0; node < world.n_nodes; node++) {
 			if (could_start_on(pod, node) && !is_reserved_against(pod, node))
