@@ -16,13 +16,23 @@ struct holder {
 	int64_t parts; /* GPU-equivalents */
 };
 
+/* After a long init container, the next image may still have to be pulled. */
+static bool is_failing(const struct shk_pod *pod, const struct shk_alloc *alloc, int64_t now_s)
+{
+	int64_t since_s = alloc->started_s;
+
+	if (shk_str_equals(pod->start_failure, "PodInitializing"))
+		since_s = shk_max(since_s, pod->finished_s);
+	return pod->start_failure && since_s <= now_s - PATIENCE_S;
+}
+
 static void add_pod(struct holder *holder, const struct shk_pod_object *pod,
 		    const struct shk_alloc *alloc, int64_t now_s)
 {
 	holder->n_pods++;
 	holder->parts =
 	    shk_add_saturated(holder->parts, alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS]);
-	if (!pod->pod.start_failure || alloc->started_s > now_s - PATIENCE_S)
+	if (!is_failing(&pod->pod, alloc, now_s))
 		return;
 	if (!holder->failing || strcmp(pod->key, holder->failing->key) < 0)
 		holder->failing = pod;
@@ -53,6 +63,15 @@ static struct holder *find_failing(const struct shk_edition *edition, int64_t no
 			holders[(*ret_n)++] = holders[i];
 	}
 	return holders;
+}
+
+size_t shk_failing_starts_count(const struct shk_edition *edition, int64_t now_s,
+				struct shk_arena *arena)
+{
+	size_t n;
+
+	(void)find_failing(edition, now_s, arena, &n);
+	return n;
 }
 
 static int by_size(const void *left, const void *right)

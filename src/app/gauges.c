@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "blocked_lenders.h"
+#include "failing_starts.h"
 #include "free_gpus.h"
 #include "queue_gauges.h"
 #include "shikiri/base/clock.h"
@@ -550,6 +551,8 @@ static void holdings(struct shk_service *service, const struct shk_edition *edit
 	quota_used(view, out);
 	allocation_states(edition, arena, out);
 	stuck_pods(edition, arena, out);
+	plain(out, "shikiri_failing_starts", "Pods or pod groups that hold GPUs but fail to start.",
+	      (int64_t)shk_failing_starts_count(edition, shk_clock_wall_s(), arena));
 	pending_pods(edition, arena, out);
 	gated_pods(edition, arena, out);
 	plain(out, "shikiri_pods_pending_with_free_gpus",

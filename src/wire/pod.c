@@ -228,28 +228,31 @@ static enum shk_status read_finish(const struct spot *spot, const struct field *
 }
 
 /* Releases of kubelet add reasons for failures, so this lists the others. */
-static enum shk_status read_failure(const struct spot *spot, const struct field *field,
-				    const json_t *value, void *target)
+static enum shk_status read_reason(const struct spot *spot, const struct field *field,
+				   const json_t *value, void *target)
 {
 	const char *reason = json_string_value(value);
-	const char **failure = field_at(field, target);
+	struct size_draft *container = field_at(field, target);
 
-	if (!reason || !*reason || strcmp(reason, "ContainerCreating") == 0 ||
-	    strcmp(reason, "PodInitializing") == 0 || strcmp(reason, "Completed") == 0)
+	if (!reason || !*reason || strcmp(reason, "Completed") == 0)
 		return SHK_OK;
-	*failure = shk_name_is_label_value(shk_sv(reason)) ? shk_arena_strdup(spot->arena, reason)
-							   : "Error";
+	reason = shk_name_is_label_value(shk_sv(reason)) ? shk_arena_strdup(spot->arena, reason)
+							 : "Error";
+	if (strcmp(reason, "ContainerCreating") == 0 || strcmp(reason, "PodInitializing") == 0)
+		container->setup = reason;
+	else
+		container->failure = reason;
 	return SHK_OK;
 }
 
 static const struct field waiting_fields[] = {
-    {.key = "reason", .read = read_failure, .offset = offsetof(struct size_draft, failure)},
+    {.key = "reason", .read = read_reason},
 };
 
 static const struct shape waiting_shape = {SHAPE_FIELDS(waiting_fields)};
 
 static const struct field terminated_fields[] = {
-    {.key = "reason", .read = read_failure, .offset = offsetof(struct size_draft, failure)},
+    {.key = "reason", .read = read_reason},
     {.key = "finishedAt", .read = read_finish, .offset = offsetof(struct size_draft, finished_s)},
 };
 
@@ -257,6 +260,7 @@ static const struct shape terminated_shape = {SHAPE_FIELDS(terminated_fields)};
 
 static const struct field container_state_fields[] = {
     {.key = "waiting", .read = read_object, .rule = &waiting_shape},
+    {.key = "running", .read = read_presence, .offset = offsetof(struct size_draft, is_running)},
     {.key = "terminated", .read = read_object, .rule = &terminated_shape},
 };
 
@@ -468,8 +472,13 @@ static void fill_gates(const struct spec_draft *spec, struct shk_pod *pod)
 		pod->gate = SHK_QUOTA_GATE;
 }
 
+/* kubelet reports no failure in the status if it cannot set up a volume, a network or a DRA device.
+ * All containers then keep waiting to be created. */
 static void fill_container_states(const struct status_draft *status, struct shk_pod *pod)
 {
+	const char *setup = NULL;
+	bool is_running = false;
+
 	for (size_t i = 0; i < status->n_containers + status->n_init_containers; i++) {
 		const struct size_draft *container =
 		    i < status->n_containers ? &status->containers[i]
@@ -477,9 +486,16 @@ static void fill_container_states(const struct status_draft *status, struct shk_
 
 		if (container->finished_s > pod->finished_s)
 			pod->finished_s = container->finished_s;
-		if (container->failure && status->phase == SHK_PHASE_PENDING)
+		if (status->phase != SHK_PHASE_PENDING)
+			continue;
+		if (container->failure)
 			pod->start_failure = container->failure;
+		if (container->setup)
+			setup = container->setup;
+		is_running |= container->is_running;
 	}
+	if (!pod->start_failure && !is_running)
+		pod->start_failure = setup;
 }
 
 static void fill_pod(struct shk_arena *arena, const struct pod_draft *draft, struct shk_pod *pod)

@@ -70,6 +70,8 @@ struct size_draft {
 	const json_t *allocated;
 	int64_t finished_s;  /* of a container that has terminated */
 	const char *failure; /* why it waits or has terminated, unless that is normal */
+	const char *setup;   /* why it waits, if kubelet has not created it yet */
+	bool is_running;
 };
 
 struct status_draft {

@@ -333,3 +333,17 @@ tests:
         summary: A PodDisruptionBudget keeps a tenant from its guarantee
         description: Reclaim cannot evict the pods that borrow the GPUs of tenant vision.
   - {alertname: ShikiriReclaimBlocked, eval_time: 17m, exp_alerts: []}
+
+- interval: 1m
+  input_series:
+  - {series: 'shikiri_failing_starts', values: '1x7 0 1x11 0x10'}
+  alert_rule_test:
+  - {alertname: ShikiriPodsFailToStart, eval_time: 14m, exp_alerts: []}
+  - alertname: ShikiriPodsFailToStart
+    eval_time: 16m
+    exp_alerts:
+    - exp_labels: {severity: warning}
+      exp_annotations:
+        summary: Pods hold GPUs but fail to start
+        description: Run shikirictl doctor for their names.
+  - {alertname: ShikiriPodsFailToStart, eval_time: 26m, exp_alerts: []}

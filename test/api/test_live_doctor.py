@@ -212,22 +212,35 @@ def waiting(reason):
     return {"waiting": {"reason": reason}}
 
 
+def minutes_ago(minutes):
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 60 * minutes))
+
+
+def ended(reason, minutes):
+    return {"terminated": {"reason": reason, "finishedAt": minutes_ago(minutes)}}
+
+
 def report_state(world, name, state, init=None, minutes=31, phase="Pending"):
-    status = {"phase": phase, "startTime": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 60 * minutes)),
+    status = {"phase": phase, "startTime": minutes_ago(minutes),
               "containerStatuses": [{"name": "main", "state": state}],
               "initContainerStatuses": [{"name": "init", "state": init or {"terminated": {"reason": "Completed"}}}]}
     world.api.change("pods", name, lambda value: value["status"].update(status), "vision-train")
 
 
-def test_only_a_container_that_fails_is_a_failure_to_start(site):
+def test_only_a_pod_without_progress_is_a_failure_to_start(site):
     cases = {
         "long-init": {"state": waiting("PodInitializing"), "init": {"running": {}}},
-        "slow-pull": {"state": waiting("ContainerCreating")},
+        "slow-pull": {"state": waiting("ContainerCreating"), "minutes": 25},
+        "pull-after-init": {"state": waiting("PodInitializing"), "init": ended("Completed", 25)},
+        "stuck-after-init": {"state": waiting("PodInitializing"), "init": ended("Completed", 31)},
+        "stuck-before-init": {"state": waiting("PodInitializing"), "init": waiting("PodInitializing")},
+        "volume-missing": {"state": waiting("ContainerCreating")},
+        "with-sidecar": {"state": waiting("ImagePullBackOff"), "init": {"running": {}}},
         "no-reason": {"state": waiting(""), "init": waiting(7)},
         "young": {"state": waiting("ImagePullBackOff"), "minutes": 25},
         "has-run": {"state": waiting("CrashLoopBackOff"), "phase": "Running"},
         "deleted": {"state": waiting("ImagePullBackOff")},
-        "init-crashed": {"state": waiting("PodInitializing"), "init": {"terminated": {"reason": "OOMKilled"}}},
+        "init-crashed": {"state": waiting("PodInitializing"), "init": ended("OOMKilled", 1)},
         "init-waits": {"state": waiting("PodInitializing"), "init": waiting("CrashLoopBackOff")},
         "no-secret": {"state": waiting("CreateContainerConfigError")},
         "odd-reason": {"state": waiting("rpc error: \x1b[2J")},
@@ -237,9 +250,10 @@ def test_only_a_container_that_fails_is_a_failure_to_start(site):
         report_state(site, name, **case)
     site.api.change("pods", "deleted", lambda value: value["metadata"].update(deletionTimestamp=LONG_AGO), "vision-train")
     failing = {"init-crashed": "OOMKilled", "init-waits": "CrashLoopBackOff", "no-secret": "CreateContainerConfigError",
-               "odd-reason": "Error"}
-    expect_text(site.daemon().start(), "PodsFailToStart", "; ".join(
-        f"vision-train/{name} fails to start ({reason}), and holds 1 GPU" for name, reason in failing.items()))
+               "odd-reason": "Error", "stuck-after-init": "PodInitializing", "stuck-before-init": "PodInitializing",
+               "volume-missing": "ContainerCreating", "with-sidecar": "ImagePullBackOff"}
+    assert site.daemon().start().admin.get(API + "/warnings").json()["failingStarts"] == [
+        f"vision-train/{name} fails to start ({reason}), and holds 1 GPU" for name, reason in failing.items()]
 
 
 def test_a_member_that_fails_to_start_counts_the_gpus_of_its_group(site):
@@ -252,9 +266,11 @@ def test_a_member_that_fails_to_start_counts_the_gpus_of_its_group(site):
         report_state(site, name, waiting("ImagePullBackOff"))
     expect_text(daemon, "PodsFailToStart", "vision-train/worker-1 fails to start (ImagePullBackOff), and its group holds 6 GPUs; "
                                            "vision-train/alone fails to start (ImagePullBackOff), and holds 2 GPUs")
+    assert "\nshikiri_failing_starts 2\n" in daemon.admin.get("/metrics").text
     for name in ("worker-1", "worker-2", "alone"):
         report_state(site, name, {"running": {}}, phase="Running")
     expect_text(daemon, "PodsFailToStart", "")
+    assert "\nshikiri_failing_starts 0\n" in daemon.admin.get("/metrics").text
 
 
 def expect_only_due(site, name):

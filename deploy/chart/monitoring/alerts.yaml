@@ -117,6 +117,14 @@ groups:
     annotations:
       summary: A PodDisruptionBudget keeps a tenant from its guarantee
       description: Reclaim cannot evict the pods that borrow the GPUs of tenant {{ $labels.tenant }}.
+  - alert: ShikiriPodsFailToStart
+    # The range bridges the moments in which a crashing init container runs.
+    expr: max(max_over_time(shikiri_failing_starts[5m])) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: Pods hold GPUs but fail to start
+      description: Run shikirictl doctor for their names.
   - alert: ShikiriGPUUnhealthy
     expr: max by (node) (shikiri_gpu_unhealthy) > 0
     for: 1m
