@@ -57,10 +57,12 @@ static void tell_places(struct cli *cli, const struct shk_value *problem)
 
 	for (size_t i = 0; i < shk_value_size(errors); i++) {
 		const struct shk_value *error = shk_value_at(errors, i);
-		const char *pointer = cli_scalar_at(cli, error, "pointer");
+		struct shk_error err;
+		char text[sizeof err.pointer + sizeof err.text + 2];
 
-		cli_say("  %s%s%s", pointer, pointer[0] != '\0' ? ": " : "",
-			cli_scalar_at(cli, error, "detail"));
+		(void)shk_error_at(&err, SHK_E_INPUT, cli_scalar_at(cli, error, "pointer"), "%s",
+				   cli_scalar_at(cli, error, "detail"));
+		cli_say("  %s", shk_error_print(&err, text, sizeof text));
 	}
 }
 

@@ -110,11 +110,25 @@ enum shk_status shk_error_under(struct shk_error *err, const char *fmt, ...)
 	return err->status;
 }
 
+/* People look for a key as they typed it, without the escapes of RFC 6901. */
+static void unescape_pointer(const char *from, char *to)
+{
+	for (; *from; from++, to++) {
+		*to = *from;
+		if (from[0] == '~' && (from[1] == '0' || from[1] == '1'))
+			*to = *++from == '0' ? '~' : '/';
+	}
+	*to = '\0';
+}
+
 const char *shk_error_print(const struct shk_error *err, char *buf, unsigned long size)
 {
 	const char *colon = err->pointer[0] ? ": " : "";
-	int n = snprintf(buf, size, "%s%s%s", err->pointer, colon, err->text);
+	char path[sizeof err->pointer];
+	int n;
 
+	unescape_pointer(err->pointer, path);
+	n = snprintf(buf, size, "%s%s%s", path, colon, err->text);
 	if (n >= 0 && (size_t)n >= size && size > 0)
 		trim_torn_utf8(buf);
 	return buf;

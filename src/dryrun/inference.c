@@ -414,12 +414,14 @@ static enum shk_status expand_groups(const struct inference *in)
 							   group->count, x);
 	}
 	if (status == SHK_E_INPUT) { /* the kind's schema may allow what a pod's does not */
+		char text[sizeof root->err->pointer + sizeof root->err->text + 2];
+
 		x->n = first_pod;
 		return expand_refusal(
 		    root,
 		    x->object.fault
 			? x->object.fault
-			: shk_arena_printf(x->arena, "%s: %s", root->err->pointer, root->err->text),
+			: shk_arena_strdup(x->arena, shk_error_print(root->err, text, sizeof text)),
 		    x);
 	}
 	for (size_t i = 0; !status && i < in->n_groups; i++)

@@ -9,7 +9,7 @@ export class Refusal extends Error {
     super(problem.detail ?? problem.title ?? `shikirid returned status ${status}.`);
     this.status = status;
     this.code = problem.code ?? "";
-    this.pointer = problem.errors?.[0]?.pointer ?? "";
+    this.pointer = problem.errors?.[0]?.pointer.replaceAll("~1", "/").replaceAll("~0", "~") ?? "";
   }
 }
 

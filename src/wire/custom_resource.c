@@ -184,9 +184,11 @@ static enum shk_status read_document(struct shk_sv text, struct shk_arena *arena
 /* A line and column would move with each status write, and so cause the next one. */
 static const char *fault_text(const struct shk_error *fault, struct shk_arena *arena)
 {
+	char text[sizeof fault->pointer + sizeof fault->text + 2];
+
 	if (fault->pointer[0] != '/')
 		return shk_arena_strdup(arena, fault->text);
-	return shk_arena_printf(arena, "%s: %s", fault->pointer, fault->text);
+	return shk_arena_strdup(arena, shk_error_print(fault, text, sizeof text));
 }
 
 enum shk_status shk_custom_resource_decode(struct shk_sv text, struct shk_arena *arena,
