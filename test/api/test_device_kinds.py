@@ -30,6 +30,7 @@ def site():
 
 @pytest.mark.parametrize("unit, text", [
     (GPU + "/H100/Whole", 'did you mean "whole"'), (GPU + "/H100/share", 'did you mean "shared"'),
+    (GPU + "/H100/card", 'did you mean "whole"'), (GPU + "/H100/Cards", 'did you mean "whole"'),
     (GPU + "/H100/MIG-1g.10gb-SHARED", 'did you mean "1g.10gb.shared"'), (SMALL + "+me", 'did you mean "1g.10gb.me"'),
     (GPU + "/H100/", "write whole, shared"), (GPU + "/H100/1g", "write whole, shared"), (WHOLE + ".shared", "write whole, shared"),
     (WHOLE + "/shared", "write whole, shared"), (GPU + "//whole", "expected a GPU model"),
