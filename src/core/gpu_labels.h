@@ -70,4 +70,7 @@ void shk_cloud_apply(const struct shk_node_facts *facts, struct shk_gpu_labels *
 /* Whether the node has vGPUs, and the policy counts those as shared. */
 bool shk_gpu_labels_share_vgpu(const struct shk_gpu_labels *gpu, const struct shk_policy *policy);
 
+/* A node's contradiction begins like this if one document is at fault. */
+#define SHK_FACTS_DISPUTE "NodeFacts %s and the node's labels disagree"
+
 #endif

@@ -23,7 +23,7 @@ lib_core = static_library('core',
   'warnings/document_check.c', 'warnings/guarantee_check.c', 'warnings/limit_check.c',
   'warnings/overlaps.c', 'warnings/warnings.c',
   'guarantees/guarantee_total.c',
-  'warnings/cap_check.c', 'warnings/inventory.c', 'warnings/mixed_units.c',
+  'warnings/cap_check.c', 'warnings/inventory.c', 'warnings/mixed_units.c', 'warnings/node_check.c',
   geometry_c,
   include_directories: inc)
 core = declare_dependency(link_with: lib_core, include_directories: inc, dependencies: base)

@@ -220,8 +220,7 @@ void shk_node_facts_apply(struct shk_arena *arena, const struct shk_documents *d
 		if (field)
 			gpu->disagreement = shk_arena_printf(
 			    arena,
-			    "NodeFacts %s and the node's labels disagree about %s; with override: "
-			    "true the document wins",
+			    SHK_FACTS_DISPUTE " about %s; with override: true the document wins",
 			    doc->name, field);
 	}
 	if (gpu->told.name && !gpu->disagreement)

@@ -258,6 +258,7 @@ enum shk_status shk_apply_run(struct shk_step *step, struct shk_command *command
 	}
 	if (shk_owners_refuse(edition, &changes, command))
 		return SHK_OK;
+	(void)shk_world_settle(&step->world);
 	shk_changes_warn(&changes, edition, step->env->now_s, &step->arena);
 	shk_owners_warn(edition, &changes, &step->arena);
 	if (!input->dry_run && changes.n_real > 0) {
@@ -390,6 +391,7 @@ static enum shk_status set_documents(struct shk_step *step, struct shk_command *
 	}
 	set_conflict(&step->world, NULL);
 	shk_owners_note_files(step, files);
+	(void)shk_world_settle(&step->world);
 	shk_changes_warn(&changes, edition, step->env->now_s, &step->arena);
 	if (news.n > 0)
 		status = put_in_force(step, command, &news, &changes, err);

@@ -276,6 +276,38 @@ enum shk_status shk_changes_build(const struct shk_documents_object *current,
 	return status;
 }
 
+/* As the ledger would have them, but for a version. */
+static struct shk_ledger_document row_of(const struct shk_documents_object *before,
+					 const struct shk_change *change)
+{
+	const struct shk_document *old =
+	    shk_documents_object_find(before, change->kind, change->name);
+
+	return (struct shk_ledger_document){
+	    .kind = shk_document_kind_name(change->kind),
+	    .name = change->name,
+	    .body = change->document ? change->document->canonical : NULL,
+	    .uid = old ? shk_document_meta(old)->uid : "",
+	};
+}
+
+enum shk_status shk_changes_documents(const struct shk_changes *changes,
+				      const struct shk_documents_object *current,
+				      struct shk_arena *arena,
+				      struct shk_documents_object **ret_documents,
+				      struct shk_error *err)
+{
+	struct shk_ledger_document *rows =
+	    SHK_NEW_ARRAY(arena, changes->n_real, struct shk_ledger_document);
+	size_t n = 0;
+
+	for (size_t i = 0; i < changes->n; i++) {
+		if (changes->items[i].operation != SHK_CHANGE_NONE)
+			rows[n++] = row_of(current, &changes->items[i]);
+	}
+	return shk_documents_object_edit(current, rows, n, ret_documents, err);
+}
+
 static void put_warnings(const struct shk_changes *changes, struct shk_json *json, const char *key)
 {
 	shk_json_array(json, key);

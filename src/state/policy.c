@@ -66,12 +66,11 @@ enum shk_status shk_policy_set(struct shk_step *step, struct shk_command *comman
 
 static void warn(struct shk_step *step, struct shk_command *command)
 {
-	struct shk_view after = *shk_world_settle(&step->world);
 	struct shk_changes changes = {0};
 
-	after.policy = command->policy.policy;
-	shk_changes_warn_of_moves(&changes, step->world.next, &after, step->env->now_s,
-				  &step->arena);
+	(void)shk_world_settle(&step->world);
+	shk_changes_warn_of_policy(&changes, step->world.next, command->policy.policy,
+				   step->env->now_s, &step->arena);
 	if (changes.n_warnings > 0)
 		shk_changes_encode_warnings(&changes, &command->result.body);
 }

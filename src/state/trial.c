@@ -19,36 +19,13 @@ static void set_policy(struct trial *trial, const struct shk_policy *wanted)
 	shk_object_unref(&policy->head);
 }
 
-/* As the ledger would have them, but for a version. */
-static struct shk_ledger_document row_of(const struct shk_documents_object *before,
-					 const struct shk_change *change)
-{
-	const struct shk_document *old =
-	    shk_documents_object_find(before, change->kind, change->name);
-
-	return (struct shk_ledger_document){
-	    .kind = shk_document_kind_name(change->kind),
-	    .name = change->name,
-	    .body = change->document->canonical,
-	    .uid = old ? shk_document_meta(old)->uid : "",
-	};
-}
-
 static enum shk_status edit_documents(struct trial *trial, const struct shk_changes *changes,
 				      struct shk_error *err)
 {
-	struct shk_documents_object *before = trial->world.next->documents;
-	struct shk_ledger_document *rows =
-	    SHK_NEW_ARRAY(&trial->arena, changes->n_real, struct shk_ledger_document);
 	struct shk_documents_object *documents;
-	enum shk_status status;
-	size_t n = 0;
+	enum shk_status status = shk_changes_documents(changes, trial->world.next->documents,
+						       &trial->arena, &documents, err);
 
-	for (size_t i = 0; i < changes->n; i++) {
-		if (changes->items[i].operation != SHK_CHANGE_NONE)
-			rows[n++] = row_of(before, &changes->items[i]);
-	}
-	status = shk_documents_object_edit(before, rows, n, &documents, err);
 	if (status)
 		return status;
 	status = shk_reassign_under(&trial->world, &trial->env, documents, err);

@@ -6,10 +6,11 @@
 #include "shikiri/core/warnings.h"
 
 /* Before an edit: the pods that it makes borrowed, puts above a ceiling, or leaves in a shared pool
- * with another trust domain. affected has the tenants whose pods may become borrowed without a
- * move; NULL stands for all. */
+ * with another trust domain. edited has the tenants whose documents change. Unless affects_all, the
+ * others are checked only if their pods move. */
 struct shk_warnings shk_move_check_edit(const struct shk_moves_scope *scope,
-					const struct shk_map *affected, struct shk_arena *arena);
+					const struct shk_map *edited, bool affects_all,
+					struct shk_arena *arena);
 
 /* Afterwards: adds the tenants that are in an eviction pause, or above a ceiling. */
 void shk_move_check_tenants(struct shk_warnings *found, const struct shk_view *view, int64_t now_s,

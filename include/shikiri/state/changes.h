@@ -47,19 +47,27 @@ enum shk_status shk_changes_build(const struct shk_documents_object *current,
 				  struct shk_changes *ret_changes,
 				  struct shk_error *err) SHK_MUST_CHECK;
 
+/* Builds the documents that would be in force, without the ledger. The caller owns the reference.
+ */
+enum shk_status shk_changes_documents(const struct shk_changes *changes,
+				      const struct shk_documents_object *current,
+				      struct shk_arena *arena,
+				      struct shk_documents_object **ret_documents,
+				      struct shk_error *err) SHK_MUST_CHECK;
+
 /* A tenant that there was and that may have more from then on; NULL: none. */
 const char *shk_changes_raised(const struct shk_changes *changes,
 			       const struct shk_documents_object *current);
 
 /* Adds the warnings (core/warnings.h) about the documents that change, and what only the change
  * itself can show. Of those that need no cluster, an apply gets all, and an edit of one document
- * gets the new ones too. */
+ * gets the new ones too. The edition's world must be settled. */
 void shk_changes_warn(struct shk_changes *changes, const struct shk_edition *edition, int64_t now_s,
 		      struct shk_arena *arena);
-/* Its part about the running pods, which a new policy needs too. after has the new rules. */
-void shk_changes_warn_of_moves(struct shk_changes *changes, const struct shk_edition *edition,
-			       const struct shk_view *after, int64_t now_s,
-			       struct shk_arena *arena);
+/* Likewise, adds the warnings that a new policy causes. */
+void shk_changes_warn_of_policy(struct shk_changes *changes, const struct shk_edition *edition,
+				const struct shk_policy *policy, int64_t now_s,
+				struct shk_arena *arena);
 /* text must live as long as arena. */
 void shk_changes_add_warning(struct shk_changes *changes, const char *text,
 			     struct shk_arena *arena);

@@ -16,6 +16,8 @@ struct check {
 	const struct shk_view *view;
 	int64_t now_s;
 	struct shk_arena *arena;
+	const struct shk_tenancy *before; /* these two are NULL unless an edit is checked */
+	const struct shk_map *edited;
 };
 
 static int by_name(const void *a, const void *b)
@@ -56,6 +58,20 @@ static void warn(const struct check *check, const char *text, struct shk_alloc_l
 	    check->arena);
 }
 
+/* Whether an edit of other documents leaves the tenant no further above this ceiling than it was.
+ * The books still have the usage from before the edit. */
+static bool is_older_excess(const struct check *check, const struct shk_tenant *tenant,
+			    const struct shk_quota_entry *entry, int64_t excess)
+{
+	struct shk_view before = *check->view;
+
+	if (!check->before || shk_map_find(check->edited, tenant->name, NULL))
+		return false;
+	before.tenancy = check->before;
+	return excess <= shk_books_get(before.books, tenant->name, entry->unit).used -
+			     shk_limit_stated(&before, tenant, entry, check->now_s).ceiling;
+}
+
 static void check_ceilings(const struct check *check, const char *name,
 			   struct shk_alloc_list allocs)
 {
@@ -75,7 +91,8 @@ static void check_ceilings(const struct check *check, const char *name,
 			used = shk_add_saturated(used, amount);
 			shk_alloc_list_add(&counted, allocs.items[k], check->arena);
 		}
-		if (used > limit.ceiling)
+		if (used > limit.ceiling &&
+		    !is_older_excess(check, tenant, &tenant->quota[i], used - limit.ceiling))
 			warn(check,
 			     shk_arena_printf(check->arena,
 					      "Tenant/%s: running pods use %s %s, which is above "
@@ -135,7 +152,7 @@ static void check_classes(const struct check *check, struct shk_alloc_list alloc
 
 /* The tenants for which the edit begins no pause. */
 static void check_unmoved(const struct check *check, const struct shk_moves_scope *scope,
-			  const struct shk_moves *moves, const struct shk_map *affected)
+			  const struct shk_moves *moves, bool affects_all)
 {
 	const struct shk_books *books = check->view->books;
 	struct shk_alloc_list *lists =
@@ -145,7 +162,8 @@ static void check_unmoved(const struct check *check, const struct shk_moves_scop
 	for (size_t i = 0; i < scope->n_allocs; i++) {
 		const struct shk_alloc *alloc = scope->allocs[i];
 
-		if (!alloc->is_lost && (!affected || shk_map_find(affected, alloc->tenant, NULL)) &&
+		if (!alloc->is_lost &&
+		    (affects_all || shk_map_find(check->edited, alloc->tenant, NULL)) &&
 		    shk_map_find(&books->tenant_index, alloc->tenant, &at))
 			shk_alloc_list_add(&lists[at], alloc, check->arena);
 	}
@@ -155,16 +173,20 @@ static void check_unmoved(const struct check *check, const struct shk_moves_scop
 	}
 	shk_sort(lists, books->n_tenants, books->n_tenants, sizeof *lists, by_tenant);
 	for (size_t i = 0; i < books->n_tenants; i++) {
-		if (lists[i].n > 0)
-			check_classes(check, lists[i]);
+		if (lists[i].n == 0)
+			continue;
+		check_classes(check, lists[i]);
+		check_ceilings(check, tenant_of(&lists[i]), lists[i]);
 	}
 }
 
 struct shk_warnings shk_move_check_edit(const struct shk_moves_scope *scope,
-					const struct shk_map *affected, struct shk_arena *arena)
+					const struct shk_map *edited, bool affects_all,
+					struct shk_arena *arena)
 {
 	struct shk_warnings found = {0};
-	const struct check check = {&found, scope->view, scope->now_s, arena};
+	const struct check check = {&found, scope->view,   scope->now_s,
+				    arena,  scope->before, edited};
 	const struct shk_moves moves = shk_moves_find(scope, arena);
 
 	for (size_t i = 0; i < moves.n_tenants; i++) {
@@ -178,7 +200,7 @@ struct shk_warnings shk_move_check_edit(const struct shk_moves_scope *scope,
 		     tenant->borrowed);
 		check_ceilings(&check, tenant->name, tenant->allocs);
 	}
-	check_unmoved(&check, scope, &moves, affected);
+	check_unmoved(&check, scope, &moves, affects_all);
 	for (size_t i = 0; moves.by_uid.n > 0 && i < scope->view->n_nodes; i++) {
 		const struct shk_node *node = scope->view->nodes[i];
 
@@ -215,7 +237,7 @@ static void check_pause(const struct check *check, const char *name, struct shk_
 void shk_move_check_tenants(struct shk_warnings *found, const struct shk_view *view, int64_t now_s,
 			    struct shk_arena *arena)
 {
-	const struct check check = {found, view, now_s, arena};
+	const struct check check = {found, view, now_s, arena, NULL, NULL};
 	const struct shk_books *books = view->books;
 	struct shk_alloc_list *lists =
 	    SHK_NEW_ARRAY(arena, books->n_tenants, struct shk_alloc_list);
