@@ -1,5 +1,5 @@
 #include "shikiri/base/map.h"
-#include "shikiri/wire/documents.h"
+#include "shikiri/wire/manifest_documents.h"
 
 #include "objects.h"
 #include "files.h"
@@ -52,48 +52,85 @@ static enum cli_exit post(struct cli *cli, const struct shk_buf *text, bool dry_
 	return cli_request_value(cli, &call, ret_answer);
 }
 
-/* The daemon gets one stream and knows no file names, so each file is checked here. seen maps
- * "Kind/name" to the index of its file. */
-static enum cli_exit check_file(struct cli *cli, const struct cli_files *files, uint32_t index,
-				struct shk_map *seen)
-{
-	const struct cli_file *file = &files->items[index];
-	const struct shk_document *documents = NULL;
-	struct shk_error err;
-	size_t n = 0;
+/* The daemon gets one stream and knows no file names, so each file is checked here. */
+struct stream {
+	struct cli_files files;
+	struct shk_buf *text;
+	struct shk_map seen; /* "Kind/name" -> the index of its file */
+	bool is_preview;
+	size_t n_skipped;    /* objects of other API groups */
+	const char *refusal; /* why a real apply would refuse a file; or NULL */
+};
 
-	if (shk_documents_decode(file->text, &cli->arena, &documents, &n, &err))
-		return cli_fail_in(file->name, &err);
-	for (size_t i = 0; i < n; i++) {
-		const char *key =
-		    shk_arena_printf(&cli->arena, "%s/%s",
-				     shk_document_kind_name(documents[i].kind), documents[i].name);
+static enum cli_exit check_names(struct cli *cli, struct stream *stream, uint32_t index,
+				 const struct shk_manifest_documents *documents)
+{
+	for (size_t i = 0; i < documents->n; i++) {
+		const char *key = shk_document_key(documents->items[i].kind,
+						   documents->items[i].name, &cli->arena);
 		uint32_t earlier;
 
-		if (shk_map_find(seen, key, &earlier)) {
-			cli_say("error: %s: %s is also in %s", file->name, key,
-				files->items[earlier].name);
+		if (shk_map_find(&stream->seen, key, &earlier)) {
+			cli_say("error: %s: %s is also in %s", stream->files.items[index].name, key,
+				stream->files.items[earlier].name);
 			return CLI_DATA;
 		}
-		(void)shk_map_add(seen, key, index);
+		(void)shk_map_add(&stream->seen, key, index);
 	}
 	return CLI_OK;
 }
 
-static enum cli_exit read_documents(struct cli *cli, struct shk_buf *text)
+/* A preview also takes a file that only kubectl can apply, and sends just its documents. */
+static enum cli_exit add_file(struct cli *cli, struct stream *stream, uint32_t index)
 {
-	struct cli_files files = {0};
-	struct shk_map seen;
-	enum cli_exit exit = cli_read_files(cli, &files);
+	const struct cli_file *file = &stream->files.items[index];
+	struct shk_manifest_documents documents = {0};
+	struct shk_error err;
+	char refusal[sizeof err.pointer + sizeof err.text + 2];
 
-	shk_map_init(&seen, &cli->arena, 0);
-	for (uint32_t i = 0; i < files.n && exit == CLI_OK; i++) {
-		exit = check_file(cli, &files, i, &seen);
-		if (files.n > 1)
-			shk_buf_puts(text, "\n---\n");
-		shk_buf_add(text, files.items[i].text.data, files.items[i].text.len);
+	if (!shk_documents_decode(file->text, &cli->arena, &documents.items, &documents.n, &err)) {
+		if (stream->files.n > 1)
+			shk_buf_puts(stream->text, "\n---\n");
+		shk_buf_add(stream->text, file->text.data, file->text.len);
+		return check_names(cli, stream, index, &documents);
 	}
-	return exit;
+	if (cli_refuses_unrendered(cli, file))
+		return CLI_DATA;
+	stream->refusal =
+	    shk_arena_strdup(&cli->arena, shk_error_print(&err, refusal, sizeof refusal));
+	if (!stream->is_preview ||
+	    shk_manifest_documents_decode(file->text, &cli->arena, &documents, &err))
+		return cli_fail_in(file->name, &err);
+	stream->n_skipped += documents.n_skipped;
+	for (size_t i = 0; i < documents.n; i++)
+		shk_buf_printf(stream->text, "\n---\n%s", documents.items[i].canonical);
+	return check_names(cli, stream, index, &documents);
+}
+
+static enum cli_exit read_documents(struct cli *cli, bool is_preview, struct shk_buf *text)
+{
+	struct stream stream = {
+	    .files = {.refuses_unrendered = is_preview}, .text = text, .is_preview = is_preview};
+	enum cli_exit exit = cli_read_files(cli, &stream.files);
+
+	shk_map_init(&stream.seen, &cli->arena, 0);
+	for (uint32_t i = 0; i < stream.files.n && exit == CLI_OK; i++)
+		exit = add_file(cli, &stream, i);
+	if (exit != CLI_OK || !stream.refusal)
+		return exit;
+	if (stream.seen.n == 0) {
+		cli_say("error: the input has no document of shikiri.dev/v1");
+		return CLI_DATA;
+	}
+	if (stream.n_skipped > 0)
+		cli_say("note: skipping %zu object%s of other API groups; only kubectl can apply "
+			"this input",
+			stream.n_skipped, stream.n_skipped == 1 ? "" : "s");
+	else
+		cli_say("note: only kubectl can apply this input, because `" CLI_NAME
+			" apply` is stricter: %s",
+			stream.refusal);
+	return CLI_OK;
 }
 
 enum cli_exit cli_apply(struct cli *cli, bool dry_run, const struct shk_value **ret_answer)
@@ -104,7 +141,7 @@ enum cli_exit cli_apply(struct cli *cli, bool dry_run, const struct shk_value **
 	if (cli->n_words > 0)
 		return cli_usage("%s takes files with -f, not \"%s\"", cli->verb->name,
 				 cli->words[0]);
-	exit = read_documents(cli, &text);
+	exit = read_documents(cli, dry_run, &text);
 	if (exit == CLI_OK)
 		exit = post(cli, &text, dry_run, ret_answer);
 	if (exit == CLI_OK)

@@ -1,7 +1,5 @@
 #include <string.h>
-#include <sys/stat.h>
 
-#include "shikiri/base/shell.h"
 #include "shikiri/dryrun/workload.h"
 
 #include "client.h"
@@ -40,60 +38,6 @@ static enum cli_exit exit_of_verdict(const char *verdict)
 	return CLI_FAILURE;
 }
 
-/* --- input that must be rendered first ------------------------------------------------------- */
-
-static const struct source {
-	const char *file;
-	const char *noun;
-	const char *command;
-} sources[] = {
-    {"kustomization.yaml", "kustomization", "kubectl kustomize"},
-    {"kustomization.yml", "kustomization", "kubectl kustomize"},
-    {"Kustomization", "kustomization", "kubectl kustomize"},
-    {"Chart.yaml", "Helm chart", "helm template"},
-};
-
-static void explain_rendering(struct cli *cli, const struct source *source, const char *directory)
-{
-	const char *argument =
-	    shk_arena_printf(&cli->arena, "%s%s", *directory == '-' ? "./" : "", directory);
-
-	cli_say("error: %s: a %s is not a manifest; render it: %s %s" SHK_INTO_DRY_RUN, directory,
-		source->noun, source->command, shk_shell_word(&cli->arena, argument, "DIR"));
-}
-
-static bool refuses_directory(struct cli *cli, const char *path)
-{
-	for (size_t i = 0; i < sizeof sources / sizeof sources[0]; i++) {
-		const char *file = shk_arena_printf(&cli->arena, "%s/%s", path, sources[i].file);
-		struct stat info;
-
-		if (stat(file, &info) == 0 && S_ISREG(info.st_mode)) {
-			explain_rendering(cli, &sources[i], path);
-			return true;
-		}
-	}
-	return false;
-}
-
-/* Names the directory to render if a file that is no manifest defines one, or is its template. */
-static bool refuses_file(struct cli *cli, const struct cli_file *file)
-{
-	const char *slash = strrchr(file->name, '/');
-	const char *templates = strstr(file->name, "/templates/");
-
-	for (size_t i = 0; i < sizeof sources / sizeof sources[0]; i++) {
-		if (shk_str_equals(slash ? slash + 1 : file->name, sources[i].file))
-			return refuses_directory(
-			    cli, slash ? shk_arena_strndup(&cli->arena, file->name,
-							   (size_t)(slash - file->name))
-				       : ".");
-	}
-	return templates && strstr(file->text.data, "{{") &&
-	       refuses_directory(cli, shk_arena_strndup(&cli->arena, file->name,
-							(size_t)(templates - file->name)));
-}
-
 /* --- the request ----------------------------------------------------------------------------- */
 
 /* The request has no file names, so each file is checked before it becomes a part of it. */
@@ -106,7 +50,7 @@ static enum cli_exit check_file(struct cli *cli, const struct cli_file *file)
 						    &arena, &request, &err);
 
 	shk_arena_fini(&arena);
-	if (status && refuses_file(cli, file))
+	if (status && cli_refuses_unrendered(cli, file))
 		return CLI_DATA;
 	return status ? cli_fail_in(file->name, &err) : CLI_OK;
 }
@@ -192,7 +136,7 @@ static enum cli_exit put_envelope(struct cli *cli, const struct cli_files *files
 /* A single file is sent as it is, since it may be an envelope itself. A large one is compacted. */
 static enum cli_exit build_request(struct cli *cli, struct shk_buf *body)
 {
-	struct cli_files files = {.refuses_directory = refuses_directory};
+	struct cli_files files = {.refuses_unrendered = true};
 	enum cli_exit exit = cli_read_files(cli, &files);
 
 	for (size_t i = 0; i < files.n && exit == CLI_OK; i++)

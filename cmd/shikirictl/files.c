@@ -9,9 +9,68 @@
 #include <curl/curl.h>
 
 #include "shikiri/base/encoding.h"
+#include "shikiri/base/shell.h"
 
 #define DOWNLOAD_TIMEOUT_S 30L
 #define MAX_REDIRECTS      10L
+
+/* --- input that must be rendered first ------------------------------------------------------- */
+
+static const struct source {
+	const char *file;
+	const char *noun;
+	const char *command;
+} sources[] = {
+    {"kustomization.yaml", "kustomization", "kubectl kustomize"},
+    {"kustomization.yml", "kustomization", "kubectl kustomize"},
+    {"Kustomization", "kustomization", "kubectl kustomize"},
+    {"Chart.yaml", "Helm chart", "helm template"},
+};
+
+static void explain_rendering(struct cli *cli, const struct source *source, const char *directory)
+{
+	const char *argument =
+	    shk_arena_printf(&cli->arena, "%s%s", *directory == '-' ? "./" : "", directory);
+
+	cli_say("error: %s: a %s is not a manifest; render it: %s %s | " CLI_NAME " %s%s%s -f -",
+		directory, source->noun, source->command,
+		shk_shell_word(&cli->arena, argument, "DIR"), cli->verb->name,
+		cli_has(cli, "dry-run") ? " --dry-run" : "",
+		cli_has(cli, "prune") ? " --prune" : "");
+}
+
+static bool refuses_directory(struct cli *cli, const char *path)
+{
+	for (size_t i = 0; i < sizeof sources / sizeof sources[0]; i++) {
+		const char *file = shk_arena_printf(&cli->arena, "%s/%s", path, sources[i].file);
+		struct stat info;
+
+		if (stat(file, &info) == 0 && S_ISREG(info.st_mode)) {
+			explain_rendering(cli, &sources[i], path);
+			return true;
+		}
+	}
+	return false;
+}
+
+bool cli_refuses_unrendered(struct cli *cli, const struct cli_file *file)
+{
+	const char *slash = strrchr(file->name, '/');
+	const char *templates = strstr(file->name, "/templates/");
+
+	for (size_t i = 0; i < sizeof sources / sizeof sources[0]; i++) {
+		if (shk_str_equals(slash ? slash + 1 : file->name, sources[i].file))
+			return refuses_directory(
+			    cli, slash ? shk_arena_strndup(&cli->arena, file->name,
+							   (size_t)(slash - file->name))
+				       : ".");
+	}
+	return templates && strstr(file->text.data, "{{") &&
+	       refuses_directory(cli, shk_arena_strndup(&cli->arena, file->name,
+							(size_t)(templates - file->name)));
+}
+
+/* --- reading --------------------------------------------------------------------------------- */
 
 static size_t receive(const char *data, size_t size, size_t n, void *context)
 {
@@ -113,7 +172,7 @@ static int is_listed(const struct dirent *entry)
 /* Links to directories are not followed, so the recursion ends. */
 static enum cli_exit add_directory(struct cli *cli, const char *directory, struct cli_files *files)
 {
-	if (files->refuses_directory && files->refuses_directory(cli, directory)) {
+	if (files->refuses_unrendered && refuses_directory(cli, directory)) {
 		files->n_refused++; /* its siblings are reported too */
 		return CLI_OK;
 	}

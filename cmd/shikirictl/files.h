@@ -14,13 +14,16 @@ struct cli_files {
 	size_t n;
 	size_t cap;
 	size_t bytes;
-	/* Optional. Returns true, after printing why, if the directory must not be read. */
-	bool (*refuses_directory)(struct cli *cli, const char *path);
+	bool refuses_unrendered; /* the directory of a kustomization or a Helm chart */
 	size_t n_refused;
 };
 
 /* Reads every -f into files, which starts empty; there is at least one on success. A directory
  * stands for its .yaml, .yml and .json files in name order. Prints errors. */
 enum cli_exit cli_read_files(struct cli *cli, struct cli_files *files);
+
+/* Returns true, after printing the command that renders it, if the file defines a kustomization or
+ * a Helm chart, or is a chart's template. */
+bool cli_refuses_unrendered(struct cli *cli, const struct cli_file *file);
 
 #endif

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "shikiri/base/map.h"
+#include "shikiri/wire/manifest_documents.h"
 
 #include "tree.h"
 
@@ -60,7 +61,22 @@ struct collection {
 	size_t n;
 	size_t cap;
 	struct shk_map seen; /* "<Kind>/<name>" */
+	bool is_for_kubectl;
+	size_t n_skipped;
 };
+
+/* Other projects have a Tenant or a NodePool too. A mistyped shikiri.dev/v1 must stay an error. */
+static bool is_of_other_group(const json_t *value)
+{
+	const char *version = member_text(value, "apiVersion");
+	const char *kind = member_text(value, "kind");
+
+	if (!version || !kind || strstr(version, "shikiri") ||
+	    shk_str_distance(version, "shikiri.dev/v1") <= 2)
+		return false;
+	return strchr(version, '.') ||
+	       !(document_is_kind(shk_sv(kind)) || strcmp(kind, "List") == 0);
+}
 
 static enum shk_status add_document(const struct spot *spot, const json_t *value,
 				    struct collection *collection)
@@ -68,6 +84,12 @@ static enum shk_status add_document(const struct spot *spot, const json_t *value
 	struct spot metadata = spot_key(spot, "metadata");
 	struct spot name = spot_key(&metadata, "name");
 
+	if (collection->is_for_kubectl && is_of_other_group(value)) {
+		collection->n_skipped++;
+		return SHK_OK;
+	}
+	if (collection->is_for_kubectl) /* Most documents have none to delete. */
+		(void)json_object_del(json_object_get(value, "metadata"), "namespace");
 	collection->items = shk_arena_grow(spot->arena, collection->items, collection->n,
 					   &collection->cap, sizeof *collection->items);
 
@@ -146,29 +168,52 @@ enum shk_status read_document_list(const struct spot *spot, const struct field *
 	return status;
 }
 
-enum shk_status shk_documents_decode(struct shk_sv text, struct shk_arena *arena,
-				     const struct shk_document **ret_documents, size_t *ret_n,
-				     struct shk_error *err)
+static enum shk_status add_stream(struct shk_sv text, struct shk_arena *arena,
+				  struct collection *collection, struct shk_error *err)
 {
 	struct spot root = spot_root(arena, err);
-	struct collection collection = {0};
 	json_t *list;
-	enum shk_status status = tree_parse_documents(text, &list, err);
+	enum shk_status status = collection->is_for_kubectl
+				     ? tree_parse_manifests(text, &list, err)
+				     : tree_parse_documents(text, &list, err);
 
 	if (status)
 		return status;
-	shk_map_init(&collection.seen, arena, 0);
+	shk_map_init(&collection->seen, arena, 0);
 	for (size_t i = 0; !status && i < json_array_size(list); i++) {
-		status = add_any(&root, json_array_get(list, i), &collection);
+		status = add_any(&root, json_array_get(list, i), collection);
 		if (status)
 			status = tree_document_failed(err, text, list, i);
 	}
 	json_decref(list);
+	return status;
+}
+
+enum shk_status shk_documents_decode(struct shk_sv text, struct shk_arena *arena,
+				     const struct shk_document **ret_documents, size_t *ret_n,
+				     struct shk_error *err)
+{
+	struct collection collection = {0};
+	enum shk_status status = add_stream(text, arena, &collection, err);
+
 	if (status)
 		return status;
 	*ret_documents = collection.items;
 	*ret_n = collection.n;
 	return SHK_OK;
+}
+
+enum shk_status shk_manifest_documents_decode(struct shk_sv text, struct shk_arena *arena,
+					      struct shk_manifest_documents *ret_documents,
+					      struct shk_error *err)
+{
+	struct collection collection = {.is_for_kubectl = true};
+	enum shk_status status = add_stream(text, arena, &collection, err);
+
+	if (!status)
+		*ret_documents = (struct shk_manifest_documents){collection.items, collection.n,
+								 collection.n_skipped};
+	return status;
 }
 
 enum shk_status document_parse_one(struct shk_sv text, const char *kind, json_t **ret_list,

@@ -143,7 +143,7 @@ def test_apply_names_files(daemon, tmp_path):
     (tmp_path / "b.yaml").write_text(TENANT)
     assert f"b.yaml: Tenant/audio is also in {tmp_path}/a.json" in apply().err
     (tmp_path / "b.yaml").write_text(TENANT.replace("{}", "&a {}"))
-    assert "b.yaml: line 4: anchors" in apply().err
+    assert "b.yaml: line 4: anchors" in ctl("apply", "-f", tmp_path, **apply.keywords).err
 
 
 @encodings
