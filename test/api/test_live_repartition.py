@@ -29,12 +29,26 @@ def label_and_cordon(world):
     return node["metadata"]["labels"][LABEL], node["spec"].get("unschedulable", False)
 
 
-def report(world, layout, state="success"):
-    def change(node):
-        new = mig.node("m", layout)
-        node["status"] = new["status"]
-        node["metadata"]["labels"] = new["metadata"]["labels"] | {LABEL: node["metadata"]["labels"][LABEL], LABEL + ".state": state}
-    world.api.change("nodes", "m", change)
+def stop_plugin(world, state):
+    """MIG Manager reports its result while the old labels and capacity remain, and nothing is allocatable."""
+    world.api.set_node("m", labels={LABEL + ".state": "pending"})
+    world.api.set_node("m", allocatable={SMALL: 0})
+    world.api.set_node("m", labels={LABEL + ".state": state})
+
+
+def show_resources(world, layout):
+    status = mig.node("m", layout)["status"]
+    world.api.set_node("m", capacity=status["capacity"], allocatable=status["allocatable"])
+
+
+def show_labels(world, layout):
+    world.api.change("nodes", "m", lambda node: node["metadata"].update(labels=mig.node("m", layout)["metadata"]["labels"]))
+
+
+def report(world, layout, order=(show_resources, show_labels)):
+    stop_plugin(world, "success")
+    for show in order:
+        show(world, layout)
 
 
 def test_a_node_is_drained_changed_and_reserved_across_a_crash(world):
@@ -60,7 +74,7 @@ def test_a_failure_is_reverted_and_not_retried_until_the_pool_changes(world):
     daemon = start(world, minDwell="0s")
     world.pod("big", {LARGE: 1})
     reach(daemon, "verifying")
-    report(world, "small", "failed")
+    stop_plugin(world, "failed")
     reach(daemon, "verifying-revert")
     report(world, "small")
     reach(daemon, "finished")
@@ -169,7 +183,7 @@ def test_the_cordon_of_another_client_is_kept(world):
     world.pod("big", {LARGE: 1})
     reach(daemon, "verifying")
     world.api.change("nodes", "m", cordon_again)
-    report(world, "large")
+    report(world, "large", (show_labels, show_resources))
     assert reach(daemon, "finished")["state"] == "done" and label_and_cordon(world) == ("large", True)
 
 

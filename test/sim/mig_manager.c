@@ -1,8 +1,8 @@
 /* mig_manager.c - NVIDIA's MIG Manager, and the API server in the place of kube/node.c. */
 #include "shikiri/kube/node.h"
-#include "world.h"
+#include "rules.h"
 
-#define RECONFIGURE_MS (15 * SECOND)
+#define STEP_MS (3 * SECOND)
 
 static struct shk_buf text;
 
@@ -42,13 +42,18 @@ enum shk_status shk_kube_node_pods(const struct shk_kube_config *config, const c
 
 static void relabel(int node, const char *layout)
 {
+	struct node *state = &world.nodes[node];
+
 	FOR_PODS(pod) {
 		if (pod->node == node && pod->phase == RUNNING && !pod->is_removed &&
 		    pod->spec->resource != NO_GPU)
 			violate("busy-repartition", pod, "loses its slices on n%d", node);
 	}
-	world.nodes[node].wanted = shk_str_equals(layout, "all-1g.10gb") ? H100_1G : H100_3G;
-	world.nodes[node].layout_ms = world.now_ms + RECONFIGURE_MS;
+	state->former = labeled_hardware(node);
+	state->wanted = shk_str_equals(layout, "all-1g.10gb") ? H100_1G : H100_3G;
+	state->has_labels_first = scene_hash(world.scene->seed, node, state->version) % 2;
+	state->mig_step = MIG_RELABELED;
+	state->layout_ms = world.now_ms + STEP_MS;
 }
 
 static void publish(int node)
@@ -83,15 +88,53 @@ static int due_ms(const struct node *node)
 	return node->layout_ms && !node->lost_ms ? node->layout_ms : NEVER;
 }
 
+enum hardware labeled_hardware(int node)
+{
+	const struct node *state = &world.nodes[node];
+
+	if (state->mig_step == MIG_IDLE)
+		return (enum hardware)world.scene->nodes[node].hardware;
+	return state->mig_step == MIG_HALF_BACK && state->has_labels_first ? state->wanted
+									   : state->former;
+}
+
+static bool has_resources_only(const struct node *state)
+{
+	return state->mig_step == MIG_HALF_BACK && !state->has_labels_first;
+}
+
+int reported_allocatable(int node, int resource)
+{
+	const struct node *state = &world.nodes[node];
+
+	return state->mig_step < MIG_STOPPED || has_resources_only(state)
+		   ? node_allocatable(node, resource)
+		   : 0;
+}
+
+/* Only the last step is a disturbance, so the others excuse no violation. */
+static void advance(int node)
+{
+	struct node *state = &world.nodes[node];
+	bool is_last = state->mig_step == MIG_HALF_BACK;
+
+	state->mig_step = is_last ? MIG_IDLE : state->mig_step + 1;
+	state->layout_ms = is_last ? 0 : world.now_ms + STEP_MS;
+	if (is_last || has_resources_only(state))
+		world.scene->nodes[node].hardware = (int)state->wanted;
+	if (is_last) {
+		trace("n%d has its new MIG layout", node);
+		publish(node);
+	} else {
+		node_publish(node);
+	}
+}
+
 void mig_manager_step(void)
 {
 	for (int node = 0; node < world.n_nodes; node++) {
-		if (due_ms(&world.nodes[node]) > world.now_ms)
-			continue;
-		trace("n%d has its new MIG layout", node);
-		world.scene->nodes[node].hardware = (int)world.nodes[node].wanted;
-		world.nodes[node].layout_ms = 0;
-		publish(node);
+		if (due_ms(&world.nodes[node]) <= world.now_ms)
+			advance(node);
 	}
 }
 

@@ -335,13 +335,16 @@ static void put_mig_config(struct shk_buf *out, int node)
 	const struct node_spec *spec = &world.scene->nodes[node];
 	const struct node *state = &world.nodes[node];
 	int wanted = state->layout_ms ? (int)state->wanted : spec->hardware;
+	bool is_pending = state->mig_step == MIG_PENDING || state->mig_step == MIG_STOPPED;
 
 	if (node_capacity(node, MIG_1G) || node_capacity(node, MIG_3G))
 		put(out,
 		    "'gpus':'%d','nvidia.com/mig.config':'all-%s','nvidia.com/"
 		    "mig.config.state':'%s',",
 		    spec->gpus, wanted == H100_1G ? "1g.10gb" : "3g.40gb",
-		    state->layout_ms ? "pending" : "success");
+		    is_pending ? "pending" : "success");
+	if (is_pending)
+		put(out, "'nvidia.com/gpu.deploy.device-plugin':'paused-for-mig-change',");
 }
 
 /* Those of GPU Feature Discovery. */
@@ -349,13 +352,14 @@ static void put_gpu_labels(struct shk_buf *out, int node)
 {
 	const struct node_spec *spec = &world.scene->nodes[node];
 	bool is_shared = spec->hardware == L40S_SHARED && !is_from_dra(SHARED);
-	int slice = spec->hardware == H100_1G ? MIG_1G : MIG_3G;
+	int slice = labeled_hardware(node) == H100_1G ? MIG_1G : MIG_3G;
+	int n_slices = hardware_capacity(node, labeled_hardware(node), slice);
 
-	if (has_kind(slice) && node_capacity(node, slice) > 0) {
+	if (has_kind(slice) && n_slices > 0) {
 		put_kind_label(out, slice);
 		put(out, ",'nvidia.com/gpu.replicas':'1'");
 		put(out, ",'nvidia.com/mig.strategy':'single','nvidia.com/gpu.count':'%d'",
-		    node_capacity(node, slice));
+		    n_slices);
 		return;
 	}
 	put(out,
@@ -366,12 +370,12 @@ static void put_gpu_labels(struct shk_buf *out, int node)
 	    is_shared ? "time-slicing" : "none");
 	if (node_capacity(node, SHARED) && is_vgpu(SHARED))
 		put(out, ",'nvidia.com/vgpu.present':'true'");
-	if (node_capacity(node, slice) == 0)
+	if (n_slices == 0)
 		return;
 	put(out,
 	    ",'nvidia.com/mig.strategy':'mixed','nvidia.com/mig.capable':'true',"
 	    "'%s.count':'%d','%s.replicas':'1'",
-	    resources[slice], node_capacity(node, slice), resources[slice]);
+	    resources[slice], n_slices, resources[slice]);
 }
 
 static void put_capacity(struct shk_buf *out, const char *key, int node,
@@ -412,7 +416,7 @@ void write_node(struct shk_buf *out, int node)
 	drop_comma(out);
 	put(out, "]},'status':{");
 	put_capacity(out, "capacity", node, node_capacity);
-	put_capacity(out, "allocatable", node, node_allocatable);
+	put_capacity(out, "allocatable", node, reported_allocatable);
 	put(out, "'conditions':[{'type':'Ready','status':'%s',",
 	    state->lost_ms ? "Unknown" : "True");
 	put_time(out, "lastTransitionTime", later(state->lost_ms, state->ready_ms));

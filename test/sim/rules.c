@@ -7,7 +7,7 @@ static const struct limit_spec plain = {.exists = 1};
 
 /* --- nodes and volumes ------------------------------------------------------------------------ */
 
-int node_capacity(int node, int resource)
+int hardware_capacity(int node, enum hardware hardware, int resource)
 {
 	static const struct {
 		int resource;
@@ -19,9 +19,14 @@ int node_capacity(int node, int resource)
 		      [L40S_SHARED] = {SHARED, SHARES}};
 	const struct node_spec *spec = &world.scene->nodes[node];
 
-	if (!spec->exists || offers[spec->hardware].resource != resource)
+	if (!spec->exists || offers[hardware].resource != resource)
 		return 0;
-	return spec->gpus * (is_vgpu(resource) ? 1 : offers[spec->hardware].per_gpu);
+	return spec->gpus * (is_vgpu(resource) ? 1 : offers[hardware].per_gpu);
+}
+
+int node_capacity(int node, int resource)
+{
+	return hardware_capacity(node, (enum hardware)world.scene->nodes[node].hardware, resource);
 }
 
 int node_allocatable(int node, int resource)

@@ -69,6 +69,7 @@ enum {
 	BORROWING = 32,  /* even if the guarantee has room for it */
 };
 
+int hardware_capacity(int node, enum hardware hardware, int resource);
 int node_capacity(int node, int resource);
 int node_allocatable(int node, int resource);
 bool is_selected(int selector, int node);

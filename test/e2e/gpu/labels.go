@@ -118,3 +118,12 @@ func Paused(config, state string) map[string]any {
 	}
 	return labels
 }
+
+// Resumed is what MIG Manager changes in a node's labels when it has succeeded.
+func Resumed() map[string]any {
+	labels := map[string]any{"nvidia.com/mig.config.state": "success"}
+	for _, component := range operands[:pausedForMIG] {
+		labels[deploy(component)] = "true"
+	}
+	return labels
+}

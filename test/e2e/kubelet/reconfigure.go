@@ -2,6 +2,7 @@ package kubelet
 
 import (
 	"errors"
+	"slices"
 
 	"shikiri.dev/e2e/gpu"
 )
@@ -9,9 +10,18 @@ import (
 // ErrInUse is mig-manager's failure on a node whose cards somebody uses.
 var ErrInUse = errors.New("a card is in use by another client")
 
+// Order says what a node shows first after MIG Manager has reported success.
+type Order string
+
+// The device plugin and GPU Feature Discovery restart independently, so both orders occur.
+const (
+	ResourcesFirst Order = "resources first"
+	LabelsFirst    Order = "labels first"
+)
+
 // Reconfigure plays mig-manager on a node after its mig.config label was set to config. Each step is
 // followed by between, if there is one, so that a test can look.
-func (f *Fleet) Reconfigure(name, config string, between func(step string)) error {
+func (f *Fleet) Reconfigure(name, config string, order Order, between func(step string)) error {
 	steps := []struct {
 		name string
 		do   func(*machine) error
@@ -20,8 +30,12 @@ func (f *Fleet) Reconfigure(name, config string, between func(step string)) erro
 		{"plugin stopped", func(m *machine) error { return f.stopPlugin(m) }},
 		{"rebooting", func(m *machine) error { return f.label(name, gpu.Paused(config, "rebooting")) }},
 		{"cut", func(m *machine) error { return f.cut(m, config) }},
+		{"success", func(m *machine) error { return f.label(name, gpu.Resumed()) }},
 		{"plugin started", func(m *machine) error { return f.startPlugin(m) }},
 		{"labelled", func(m *machine) error { return f.relabel(m) }},
+	}
+	if order == LabelsFirst {
+		slices.Reverse(steps[len(steps)-2:])
 	}
 	f.mu.Lock()
 	m := f.machines[name]

@@ -8,6 +8,7 @@ import (
 	"shikiri.dev/e2e/bed"
 	"shikiri.dev/e2e/gpu"
 	"shikiri.dev/e2e/kube"
+	"shikiri.dev/e2e/kubelet"
 )
 
 func TestMIGReconfigurationPlayedByLabels(t *testing.T) {
@@ -20,7 +21,7 @@ func TestMIGReconfigurationPlayedByLabels(t *testing.T) {
 	b.Waiting(waits)
 
 	var during *kube.Pod
-	b.Must(b.Fleet.Reconfigure("n-0", "all-3g.40gb", func(step string) {
+	b.Must(b.Fleet.Reconfigure("n-0", "all-3g.40gb", kubelet.LabelsFirst, func(step string) {
 		if step != "pending" {
 			return
 		}

@@ -9,6 +9,7 @@ import (
 	"shikiri.dev/e2e/bed"
 	"shikiri.dev/e2e/gpu"
 	"shikiri.dev/e2e/kube"
+	"shikiri.dev/e2e/kubelet"
 )
 
 const (
@@ -56,7 +57,7 @@ func (b migBed) awaitLabel(layout string) {
 
 func (b migBed) manage(layout string) {
 	b.awaitLabel(layout)
-	b.Must(b.Fleet.Reconfigure("n-0", layout, nil))
+	b.Must(b.Fleet.Reconfigure("n-0", layout, kubelet.ResourcesFirst, nil))
 }
 
 type migChange struct{ State, Step, Message string }
@@ -138,7 +139,7 @@ func TestRepartitionFailures(t *testing.T) {
 		b := makeMigBed(t, 2, "15m")
 		b.largePod()
 		b.awaitLabel(largeLayout)
-		b.Must(b.Fleet.Reconfigure("n-0", "all-2g.20gb", nil))
+		b.Must(b.Fleet.Reconfigure("n-0", "all-2g.20gb", kubelet.LabelsFirst, nil))
 		b.awaitEnd("failed", "all-2g.20gb", "another client")
 	})
 	t.Run("a person cordons first", func(t *testing.T) {
