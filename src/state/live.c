@@ -80,7 +80,8 @@ void shk_live_since(struct shk_index *index, const struct shk_since_object *sinc
 
 	kept->ms = since->ms;
 	kept->layout = since->layout;
-	kept->left = since->left;
+	kept->product = since->product;
+	kept->offered_nothing = since->offered_nothing;
 	kept->overlaps = since->overlaps;
 	memcpy(kept->name, name, size);
 	shk_index_put(index, kept->name, &kept->head);

@@ -34,9 +34,10 @@
 struct shk_since_object {
 	struct shk_object head;
 	int64_t ms;
-	uint64_t layout; /* before the change */
-	bool left;       /* the state was seen outside of success */
-	bool overlaps;   /* a sharing change began before the last one had ended */
+	uint64_t layout;      /* before the change */
+	uint64_t product;     /* likewise */
+	bool offered_nothing; /* at some time during a MIG change */
+	bool overlaps;        /* a sharing change began before the last one had ended */
 	char name[];
 };
 

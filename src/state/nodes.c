@@ -10,8 +10,8 @@
 
 /* --- a changed mig.config -------------------------------------------------------------------- */
 
-/* The operator's label changes at once, the state label a moment later, the devices after that. In
- * between the node still says success about a layout that is about to go. */
+/* The state label says success both a moment after mig.config has changed, and before the device
+ * plugin and GPU Feature Discovery are back. Their resources and labels return in either order. */
 
 static const char *label(const struct shk_node_facts *facts, const char *key)
 {
@@ -30,21 +30,20 @@ static uint64_t layout_of(const struct shk_node_facts *facts)
 	return layout;
 }
 
-static bool offers_anything(const struct shk_node_facts *facts)
+static uint64_t product_of(const struct shk_node_facts *facts)
 {
-	for (size_t i = 0; i < facts->n_resources; i++) {
-		if (facts->resources[i].capacity > 0)
-			return true;
-	}
-	return false;
+	return shk_str_hash(label(facts, "nvidia.com/gpu.product"));
 }
 
-/* Without mig-manager nobody writes a state. */
-static bool is_settled(const struct shk_node_facts *facts)
+static bool has_state(const struct shk_node_facts *facts, const char *state)
 {
-	const char *state = label(facts, "nvidia.com/mig.config.state");
+	return strcmp(label(facts, "nvidia.com/mig.config.state"), state) == 0;
+}
 
-	return *state == '\0' || strcmp(state, "success") == 0;
+/* Without MIG Manager, a node has no state. */
+static bool is_applying(const struct shk_node_facts *facts)
+{
+	return !has_state(facts, "") && !has_state(facts, "success") && !has_state(facts, "failed");
 }
 
 static bool is_paused(const struct shk_node_facts *facts)
@@ -57,19 +56,28 @@ static bool is_paused(const struct shk_node_facts *facts)
 	return false;
 }
 
-/* Whether the change is seen through: the state left success and came back, or the new layout
- * shows, or nothing has spoken against it for long. */
-static bool is_reshaped(const struct shk_since_object *change, const struct shk_node_object *node,
+static bool is_settled(const struct shk_node_facts *facts)
+{
+	return !is_applying(facts) && !has_state(facts, "failed") && !is_paused(facts);
+}
+
+/* Under the strategy single, only the product tells two layouts of equal capacity apart. */
+static bool shows_new_layout(const struct shk_since_object *change,
+			     const struct shk_node_base *base)
+{
+	if (!base->offered || base->sharing_lags || base->contradiction)
+		return false;
+	if (layout_of(base->facts) != change->layout)
+		return true;
+	return change->offered_nothing && (strcmp(base->strategy, "single") != 0 ||
+					   product_of(base->facts) != change->product);
+}
+
+static bool is_reshaped(const struct shk_since_object *change, const struct shk_node_base *base,
 			int64_t now_ms)
 {
-	const struct shk_node_facts *facts = node->node.base->facts;
-
-	if (!is_settled(facts))
-		return false;
-	if (change->left || (layout_of(facts) != change->layout && offers_anything(facts)))
-		return true;
-	return now_ms - change->ms >= SHK_RESHAPE_MS && !is_paused(facts) &&
-	       !node->node.base->contradiction;
+	return is_settled(base->facts) &&
+	       (shows_new_layout(change, base) || now_ms - change->ms >= SHK_RESHAPE_MS);
 }
 
 static bool label_differs(const struct shk_node_facts *before, const struct shk_node_facts *after,
@@ -78,31 +86,50 @@ static bool label_differs(const struct shk_node_facts *before, const struct shk_
 	return strcmp(label(before, key), label(after, key)) != 0;
 }
 
+static void begin_reshape(struct shk_step *step, const struct shk_node_facts *before)
+{
+	const struct shk_since_object change = {
+	    .ms = step->env->now_ms, .layout = layout_of(before), .product = product_of(before)};
+
+	shk_live_since(&step->live->reshaping, &change, before->name);
+	shk_world_mark(&step->world, SHK_MARK_RECONFIGURING, before->name, "");
+}
+
+/* SHK_RESHAPE_MS counts from MIG Manager's success. */
+static void note_success(struct shk_step *step, const char *name)
+{
+	const struct shk_object *found = shk_index_get(&step->live->reshaping, name);
+
+	if (!found)
+		return;
+	struct shk_since_object change = *(const struct shk_since_object *)found;
+
+	change.ms = step->env->now_ms;
+	shk_live_since(&step->live->reshaping, &change, name);
+}
+
+/* MIG Manager also applies a layout when it restarts, without a change of mig.config. */
 static void note_reshape(struct shk_step *step, const struct shk_node_facts *before,
 			 const struct shk_node_facts *after)
 {
-	const struct shk_since_object change = {.ms = step->env->now_ms,
-						.layout = layout_of(before)};
-
-	if (!label_differs(before, after, "nvidia.com/mig.config"))
-		return;
-	shk_live_since(&step->live->reshaping, &change, after->name);
-	shk_world_mark(&step->world, SHK_MARK_RECONFIGURING, after->name, "");
+	if (label_differs(before, after, "nvidia.com/mig.config") ||
+	    (!is_applying(before) && is_applying(after)))
+		begin_reshape(step, before);
+	else if (!is_settled(before) && is_settled(after))
+		note_success(step, after->name);
 }
 
 static void look_at_change(struct shk_step *step, const struct shk_since_object *change)
 {
-	int64_t index = shk_edition_node_index(step->world.next, change->name);
-	const struct shk_node_object *node =
-	    index < 0 ? NULL : shk_edition_node(step->world.next, (size_t)index);
-	struct shk_since_object left = *change;
+	const struct shk_node *node = shk_view_node(&step->world.next->view, change->name);
+	struct shk_since_object stopped = *change;
 
-	if (!node || is_reshaped(change, node, step->env->now_ms)) {
+	if (!node || is_reshaped(change, node->base, step->env->now_ms)) {
 		shk_world_mark(&step->world, SHK_MARK_RECONFIGURING, change->name, NULL);
 		(void)shk_index_remove(&step->live->reshaping, change->name); /* it is in it */
-	} else if (!change->left && !is_settled(node->node.base->facts)) {
-		left.left = true;
-		shk_live_since(&step->live->reshaping, &left, change->name);
+	} else if (!change->offered_nothing && !node->base->offered) {
+		stopped.offered_nothing = true;
+		shk_live_since(&step->live->reshaping, &stopped, change->name);
 	}
 }
 
@@ -341,6 +368,8 @@ static void seen(struct shk_step *step, const struct shk_node_facts *facts,
 	if (before) {
 		note_reshape(step, &before->facts, facts);
 		note_sharing_change(step, &before->facts, facts);
+	} else if (is_applying(facts)) {
+		begin_reshape(step, facts);
 	}
 	now = shk_facts_object_new(facts);
 	if (before)

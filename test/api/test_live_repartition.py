@@ -29,6 +29,13 @@ def label_and_cordon(world):
     return node["metadata"]["labels"][LABEL], node["spec"].get("unschedulable", False)
 
 
+def await_nodes(world, daemon):
+    """Waits until shikirid has seen all changes of nodes so far."""
+    name = f"probe-{world.api.store.rv}"
+    world.api.create(shapes.cards(name, 1))
+    eventually(lambda: daemon.admin.get(f"{API}/nodes/{name}").status == 200, "the newest node")
+
+
 def stop_plugin(world, state):
     """MIG Manager reports its result while the old labels and capacity remain, and nothing is allocatable."""
     world.api.set_node("m", labels={LABEL + ".state": "pending"})
@@ -76,7 +83,9 @@ def test_a_failure_is_reverted_and_not_retried_until_the_pool_changes(world):
     reach(daemon, "verifying")
     stop_plugin(world, "failed")
     reach(daemon, "verifying-revert")
-    report(world, "small")
+    stop_plugin(world, "success")
+    await_nodes(world, daemon)
+    show_resources(world, "small")
     reach(daemon, "finished")
     assert [change["state"] for change in mig.changes(daemon)] == ["failed"] and label_and_cordon(world) == ("small", False)
     daemon.apply(mig.documents(minDwell="0s", applyTimeout="1h"))

@@ -39,6 +39,22 @@ func TestMIGReconfigurationPlayedByLabels(t *testing.T) {
 	}
 }
 
+// Under the strategy single, only the labels say what a device is, and so what it costs.
+func TestMIGReconfigurationWaitsForTheLabels(t *testing.T) {
+	b := bed.Make(t, bed.Setup{Tenants: strangers(), Nodes: nodes("n", 1, gpu.Single(1, "all-1g.10gb"))})
+	var pod *kube.Pod
+	b.Must(b.Fleet.Reconfigure("n-0", "all-3g.40gb", kubelet.ResourcesFirst, func(step string) {
+		switch step {
+		case "pending":
+			bed.Await(t, "the fence is seen", bed.Patience, func() bool { return fenced(b, "n-0") })
+		case "plugin started":
+			pod = b.Pod("red", "early", gpu.Card, 1)
+			b.WaitingFor(pod, "MigReconfiguring")
+		}
+	}))
+	b.Running(pod)
+}
+
 // fenced says whether shikiri keeps new pods off the node.
 func fenced(b *bed.Bed, name string) bool {
 	var node struct {

@@ -467,61 +467,6 @@ static void a_tenant_closes_a_node_to_others_once(void **state)
 	assert_string_equal(shk_edition_mark(l->f.boot.state->current, SHK_MARK_RESTING, "n1"), "");
 }
 
-static void put_mig(struct live *l, const char *config, const char *mig_state, int slices)
-{
-	char json[1024];
-
-	(void)snprintf(
-	    json, sizeof json,
-	    "{\"metadata\":{\"name\":\"m1\",\"labels\":{\"nvidia.com/mig.strategy\":\"mixed\","
-	    "\"nvidia.com/gpu.product\":\"NVIDIA-A100-SXM4-80GB\",\"nvidia.com/gpu.count\":\"1\","
-	    "\"nvidia.com/gpu.replicas\":\"1\",\"nvidia.com/mig-1g.10gb.count\":\"%d\","
-	    "\"nvidia.com/mig-1g.10gb.replicas\":\"1\",\"nvidia.com/mig.config\":\"%s\","
-	    "\"nvidia.com/mig.config.state\":\"%s\"}},\"status\":{\"capacity\":{\"" MIG1
-	    "\":\"%d\"},\"allocatable\":{\"" MIG1 "\":\"%d\"},\"conditions\":[{\"type\":\"Ready\","
-	    "\"status\":\"True\"}]}}",
-	    slices, config, mig_state, slices, slices);
-	live_raw(l, SHK_KUBE_NODES, SHK_FACT_PUT, json);
-	live_deliver(l);
-}
-
-static bool is_fenced(const struct live *l)
-{
-	return shk_view_node(fixture_view(&l->f), "m1")->base->fence ==
-	       SHK_REASON_MIG_RECONFIGURING;
-}
-
-static void a_changed_layout_fences_until_it_is_seen_through(void **state)
-{
-	struct live *l = *state;
-
-	live_ready(l);
-	put_mig(l, "all-1g.10gb", "success", 7);
-	assert_false(is_fenced(l));
-	put_mig(l, "other", "success", 7); /* the label has changed, nothing else yet */
-	assert_true(is_fenced(l));
-	put_mig(l, "other", "pending", 7);
-	assert_true(is_fenced(l));
-	put_mig(l, "other", "success", 7);
-	assert_false(is_fenced(l));
-
-	put_mig(l, "third", "success", 7);
-	assert_true(is_fenced(l));
-	put_mig(l, "third", "success", 4); /* the new layout shows */
-	assert_false(is_fenced(l));
-
-	put_mig(l, "fourth", "success", 4);
-	live_tick(l, 119999);
-	assert_true(is_fenced(l));
-	live_tick(l, 1);
-	assert_false(is_fenced(l));
-
-	put_mig(l, "fifth", "", 4); /* nobody is there to cut the cards */
-	assert_true(is_fenced(l));
-	live_tick(l, 120000);
-	assert_false(is_fenced(l));
-}
-
 /* --- namespaces ------------------------------------------------------------------------------ */
 
 /* What it says last counts, also when that is what was known before; others come with it. */
@@ -734,7 +679,6 @@ int main(void)
 	    TEST(it_takes_two_tenants_to_rank_a_node_last_for_all),
 	    TEST(other_refusals_rest_no_node),
 	    TEST(a_tenant_closes_a_node_to_others_once),
-	    TEST(a_changed_layout_fences_until_it_is_seen_through),
 	    TEST(a_node_may_change_and_change_back_in_one_delivery),
 	    TEST(budgets_come_change_and_go),
 	    TEST(a_nodes_memory_is_news),

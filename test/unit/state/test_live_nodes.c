@@ -1,4 +1,4 @@
-/* What kubelet does behind the API server's back: force deletions and sharing changes. */
+/* What kubelet does behind the API server's back: force deletions, sharing and MIG changes. */
 #include "live.h"
 
 #include <stdio.h>
@@ -268,6 +268,161 @@ static void the_end_of_one_change_does_not_end_the_next(void **state)
 	assert_false(is_changing(l));
 }
 
+/* --- MIG layout changes ---------------------------------------------------------------------- */
+
+#define LABEL(key, value) "\"nvidia.com/" key "\":\"" value "\","
+#define GPUS(strategy, suffix, count, replicas)                                                    \
+	LABEL("mig.strategy", strategy)                                                            \
+	LABEL("gpu.product", "NVIDIA-H100-80GB-HBM3" suffix) LABEL("gpu.count", #count)            \
+	    LABEL("gpu.replicas", #replicas)
+#define SLICES(profile, count)                                                                     \
+	GPUS("mixed", "", 4, 0)                                                                    \
+	LABEL("mig-" profile ".count", #count) LABEL("mig-" profile ".replicas", "1")
+
+#define SUCCESS LABEL("mig.config.state", "success")
+#define PENDING LABEL("mig.config.state", "pending")
+#define FAILURE LABEL("mig.config.state", "failed")
+#define STALLED SUCCESS LABEL("gpu.deploy.device-plugin", "paused-for-mig-change")
+
+struct layout {
+	const char *labels;
+	const char *resource;
+	int count;
+};
+
+static const struct layout whole = {GPUS("single", "", 4, 1), GPU, 4};
+static const struct layout single_1g = {GPUS("single", "-MIG-1g.10gb", 28, 1), GPU, 28};
+static const struct layout single_3g = {GPUS("single", "-MIG-3g.40gb", 8, 1), GPU, 8};
+static const struct layout single_7g = {GPUS("single", "-MIG-7g.80gb", 4, 1), GPU, 4};
+static const struct layout mixed_1g = {SLICES("1g.10gb", 28), MIG1, 28};
+static const struct layout mixed_few = {SLICES("1g.10gb", 16), MIG1, 16};
+static const struct layout mixed_3g = {SLICES("3g.40gb", 8), "nvidia.com/mig-3g.40gb", 8};
+
+struct mig_node {
+	const char *config;
+	const char *state;
+	const struct layout *labeled;
+	const struct layout *reported;
+	bool is_stopped; /* Nothing is allocatable. */
+};
+
+static const char *mig_node_state(const struct live *l)
+{
+	return shk_node_state(shk_view_node(fixture_view(&l->f), "m1")->base);
+}
+
+/* Delivers the node m1, and returns its state. */
+static const char *put_mig(struct live *l, const struct mig_node *node)
+{
+	const struct layout *reported = node->reported;
+	char json[1024];
+
+	(void)snprintf(json, sizeof json,
+		       "{\"metadata\":{\"name\":\"m1\",\"labels\":{%s%s"
+		       "\"nvidia.com/mig.config\":\"%s\"}},\"status\":{"
+		       "\"capacity\":{\"%s\":\"%d\"},\"allocatable\":{\"%s\":\"%d\"},"
+		       "\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\"}]}}",
+		       node->state, node->labeled->labels, node->config, reported->resource,
+		       reported->count, reported->resource, node->is_stopped ? 0 : reported->count);
+	live_raw(l, SHK_KUBE_NODES, SHK_FACT_PUT, json);
+	live_deliver(l);
+	return mig_node_state(l);
+}
+
+#define FENCED "MigReconfiguring"
+#define ASSERT_MIG(l, expected, ...)                                                               \
+	assert_string_equal(put_mig(l, &(struct mig_node){__VA_ARGS__}), expected)
+
+/* MIG Manager reports success before kubelet has noticed anything. */
+static void change_layout(struct live *l, const struct layout *from)
+{
+	live_raw(l, SHK_KUBE_NODES, SHK_FACT_GONE, "{\"metadata\":{\"name\":\"m1\"}}");
+	live_deliver(l);
+	ASSERT_MIG(l, "Ready", "old", SUCCESS, from, from, false);
+	ASSERT_MIG(l, FENCED, "new", SUCCESS, from, from, false);
+	ASSERT_MIG(l, FENCED, "new", PENDING, from, from, false);
+	ASSERT_MIG(l, FENCED, "new", SUCCESS, from, from, false);
+}
+
+static void assert_fence_expires(struct live *l, const char *next_state)
+{
+	live_tick(l, 119999);
+	assert_string_equal(mig_node_state(l), FENCED);
+	live_tick(l, 1);
+	assert_string_equal(mig_node_state(l), next_state);
+}
+
+static void a_mig_change_ends_when_labels_and_resources_agree(void **state)
+{
+	static const struct layout *const changes[][2] = {
+	    {&single_1g, &single_3g}, {&single_3g, &single_1g}, {&single_1g, &whole},
+	    {&whole, &single_1g},     {&whole, &single_7g},     {&mixed_1g, &mixed_3g},
+	    {&mixed_1g, &mixed_few},
+	};
+
+	for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++) {
+		const struct layout *from = changes[i][0];
+		const struct layout *to = changes[i][1];
+		const struct mig_node halfway[] = {{"new", SUCCESS, from, to, false},
+						   {"new", SUCCESS, to, from, true}};
+
+		for (size_t k = 0; k < 2; k++) {
+			change_layout(*state, from);
+			ASSERT_MIG(*state, FENCED, "new", SUCCESS, from, from, true);
+			assert_string_equal(put_mig(*state, &halfway[k]), FENCED);
+			ASSERT_MIG(*state, "Ready", "new", SUCCESS, to, to, false);
+		}
+	}
+}
+
+static void a_mig_change_need_not_show_the_stopped_plugin(void **state)
+{
+	change_layout(*state, &mixed_1g);
+	ASSERT_MIG(*state, "Ready", "new", SUCCESS, &mixed_3g, &mixed_3g, false);
+}
+
+static void an_unchanged_mixed_layout_reopens_when_its_slices_return(void **state)
+{
+	change_layout(*state, &mixed_1g);
+	ASSERT_MIG(*state, FENCED, "new", SUCCESS, &mixed_1g, &mixed_1g, true);
+	ASSERT_MIG(*state, "Ready", "new", SUCCESS, &mixed_1g, &mixed_1g, false);
+}
+
+/* shikirid first sees the node during a change. Later, MIG Manager applies an edited layout. */
+static void a_mig_change_is_followed_without_its_relabeling(void **state)
+{
+	static const struct layout *const layouts[] = {&single_1g, &single_3g, &whole};
+
+	for (size_t i = 0; i < 2; i++) {
+		ASSERT_MIG(*state, FENCED, "new", PENDING, layouts[i], layouts[i], true);
+		ASSERT_MIG(*state, FENCED, "new", SUCCESS, layouts[i], layouts[i + 1], false);
+		ASSERT_MIG(*state, "Ready", "new", SUCCESS, layouts[i + 1], layouts[i + 1], false);
+	}
+}
+
+static void a_mig_change_ends_two_minutes_after_success(void **state)
+{
+	static const char *const delays[] = {PENDING, FAILURE, STALLED};
+
+	for (size_t i = 0; i < sizeof delays / sizeof delays[0]; i++) {
+		change_layout(*state, &mixed_1g);
+		(void)put_mig(*state,
+			      &(struct mig_node){"new", delays[i], &mixed_1g, &mixed_1g, true});
+		live_tick(*state, 600000);
+		ASSERT_MIG(*state, FENCED, "new", SUCCESS, &mixed_1g, &mixed_few, false);
+		assert_fence_expires(*state, "NodeInconsistent");
+	}
+}
+
+static void a_relabeling_that_changes_nothing_ends_by_itself(void **state)
+{
+	ASSERT_MIG(*state, "Ready", "old", SUCCESS, &mixed_1g, &mixed_1g, false);
+	ASSERT_MIG(*state, FENCED, "alias", SUCCESS, &mixed_1g, &mixed_1g, false);
+	assert_fence_expires(*state, "Ready");
+	ASSERT_MIG(*state, FENCED, "no-mig-manager", "", &mixed_1g, &mixed_1g, false);
+	assert_fence_expires(*state, "Ready");
+}
+
 #define TEST(test) cmocka_unit_test_setup_teardown(test, live_set_up, live_tear_down)
 
 int main(void)
@@ -286,6 +441,12 @@ int main(void)
 	    TEST(the_labels_can_be_the_first_signal),
 	    TEST(a_sharing_change_ends_by_itself),
 	    TEST(the_end_of_one_change_does_not_end_the_next),
+	    TEST(a_mig_change_ends_when_labels_and_resources_agree),
+	    TEST(a_mig_change_need_not_show_the_stopped_plugin),
+	    TEST(an_unchanged_mixed_layout_reopens_when_its_slices_return),
+	    TEST(a_mig_change_is_followed_without_its_relabeling),
+	    TEST(a_mig_change_ends_two_minutes_after_success),
+	    TEST(a_relabeling_that_changes_nothing_ends_by_itself),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
