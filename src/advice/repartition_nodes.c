@@ -5,6 +5,7 @@
 #include "shikiri/core/closure.h"
 #include "shikiri/core/layout.h"
 #include "shikiri/base/sort.h"
+#include "shikiri/core/node_health.h"
 #include "shikiri/core/request.h"
 
 #define CANCEL_BACKOFF_MS 60000
@@ -36,8 +37,8 @@ const struct shk_node *shk_mig_cluster_variant(struct mig_cluster *cluster, stru
 	struct shk_arena *arena = cluster->draft.arena;
 
 	if (!node->variants[layout]) {
-		const struct shk_node_facts *facts = shk_layout_apply(
-		    node->before->base->facts, &node->pool->layouts[layout], arena);
+		const struct shk_node_facts *facts =
+		    shk_layout_apply(node->start.before, &node->pool->layouts[layout], arena);
 		struct shk_node *variant = SHK_NEW(arena, struct shk_node);
 
 		*variant = *shk_view_imagine(&cluster->draft.view, facts, NULL, 0, arena);
@@ -224,10 +225,32 @@ static void assign_group(struct mig_cluster *cluster, struct mig_node *node)
 	assign_kind(cluster, node);
 }
 
-static bool is_changing_to(const struct shk_repartition *record, const char *layout)
+/* During shikiri's own change, only a third layout in the label is another client's. */
+static bool is_manual(const struct mig_node *node)
 {
+	const struct shk_node_base *base = node->before->base;
+	const struct shk_repartition *record = node->record;
+	const char *layout = shk_layout_name(base->facts);
+
+	if (base->fence != SHK_REASON_MIG_RECONFIGURING || shk_mig_is_stalled(&base->facts->labels))
+		return false;
+	return !record || record->step == SHK_STEP_FINISHED ||
+	       (!shk_str_equals(layout, record->from) && !shk_str_equals(layout, record->to));
+}
+
+static bool is_changing_to(struct mig_cluster *cluster, struct mig_node *node, size_t layout)
+{
+	const struct shk_repartition *record = node->record;
+	const char *name = node->pool->layouts[layout].name;
+
+	if (node->is_manual)
+		return strcmp(shk_layout_name(node->before->base->facts), name) == 0 &&
+		       cluster->input->now_s - node->start.since_s <
+			   node->pool->apply_timeout_ms / 1000 &&
+		       strcmp(shk_mig_cluster_variant(cluster, node, layout)->base->strategy,
+			      "mixed") == 0;
 	return record && record->step > SHK_STEP_DRAINING && record->step < SHK_STEP_FINISHED &&
-	       record->result <= SHK_RESULT_DONE && strcmp(record->to, layout) == 0;
+	       record->result <= SHK_RESULT_DONE && strcmp(record->to, name) == 0;
 }
 
 static void prepare(struct mig_cluster *cluster, struct mig_node *node)
@@ -249,11 +272,28 @@ static void prepare(struct mig_cluster *cluster, struct mig_node *node)
 	for (size_t i = 0; i < node->pool->n_layouts; i++) {
 		node->obstacles[i] =
 		    obstacle ? obstacle : judge_layout(node, i, &cluster->input->records);
-		if (is_changing_to(node->record, node->pool->layouts[i].name))
+		if (is_changing_to(cluster, node, i))
 			shk_mig_cluster_change(cluster, node, i);
 		else if (node->may_change && !node->obstacles[i])
 			node->layouts |= UINT64_C(1) << i;
 	}
+}
+
+/* During a manual change, the node may reboot or lose the labels that its MigPool selects. */
+static void add_node(struct mig_cluster *cluster, struct mig_node *node, size_t index)
+{
+	const struct shk_repartition_input *input = cluster->input;
+
+	node->index = index;
+	node->before = input->view->nodes[index];
+	node->is_manual = is_manual(node);
+	if (!node->is_manual || !node->start.before)
+		node->start = (struct shk_mig_start){node->before->base->facts, input->now_s};
+	node->pool = shk_layout_pool(input->view, node->start.before);
+	if (node->pool)
+		prepare(cluster, node);
+	if (node->before->base->offered)
+		cluster->nodes[cluster->n_nodes++] = node;
 }
 
 static int by_cost(const void *a, const void *b)
@@ -303,14 +343,11 @@ void shk_mig_cluster_init(struct mig_cluster *cluster, const struct shk_repartit
 		if (shk_map_find(view->node_index, input->records.items[i].node, &at))
 			nodes[at].record = &input->records.items[i];
 	}
-	for (size_t i = 0; i < view->n_nodes; i++) {
-		nodes[i].index = i;
-		nodes[i].before = view->nodes[i];
-		nodes[i].pool = shk_layout_pool(view, view->nodes[i]->base->facts);
-		if (nodes[i].pool)
-			prepare(cluster, &nodes[i]);
-		if (view->nodes[i]->base->offered)
-			cluster->nodes[cluster->n_nodes++] = &nodes[i];
+	for (size_t i = 0; i < input->n_starts; i++) {
+		if (shk_map_find(view->node_index, input->starts[i].before->name, &at))
+			nodes[at].start = input->starts[i];
 	}
+	for (size_t i = 0; i < view->n_nodes; i++)
+		add_node(cluster, &nodes[i], i);
 	shk_sort(cluster->nodes, cluster->n_nodes, cluster->n_nodes, sizeof(void *), by_cost);
 }

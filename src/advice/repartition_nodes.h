@@ -10,6 +10,8 @@ struct mig_node {
 	const struct shk_node *before;
 	const struct shk_mig_pool *pool;      /* or NULL */
 	const struct shk_repartition *record; /* or NULL */
+	struct shk_mig_start start; /* It is the present, except during a manual change. */
+	bool is_manual;             /* Another client is changing the layout. */
 	bool is_draining;
 	bool is_kept; /* by the queue, for a guaranteed pod */
 	bool may_change;

@@ -8,6 +8,7 @@
 #include "shikiri/base/lock.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/core/pod_group.h"
+#include "shikiri/mirror/mig_change.h"
 #include "shikiri/wire/repartition.h"
 
 #define LISTED_S   3600 /* after a change has finished */
@@ -39,6 +40,22 @@ struct shk_repartitions shk_repartitions_stored(const struct shk_edition *editio
 	append_marks(&list, finished, arena);
 	shk_sort(list.items, list.n, list.n, sizeof *list.items, shk_str_compare); /* by node */
 	return list;
+}
+
+static void list_starts(const struct shk_edition *edition, struct shk_arena *arena,
+			struct shk_repartition_input *input)
+{
+	const struct shk_index *marks = &edition->marks[SHK_MARK_RECONFIGURING];
+	struct shk_object **all = shk_index_all(marks, arena);
+	struct shk_mig_start *starts = SHK_NEW_ARRAY(arena, marks->n, struct shk_mig_start);
+
+	for (size_t i = 0; i < marks->n; i++) {
+		const struct shk_mig_change_object *change = (struct shk_mig_change_object *)all[i];
+
+		starts[i] = (struct shk_mig_start){&change->before->facts, change->since_s};
+	}
+	input->starts = starts;
+	input->n_starts = marks->n;
 }
 
 static const char *kept_node(const struct shk_member *member, struct shk_arena *arena)
@@ -107,6 +124,7 @@ shk_repartitions_planned(const struct shk_config *config, struct shk_schedulers 
 	    .may_evict = config->reclaim == SHK_RECLAIM_EVICT,
 	};
 
+	list_starts(edition, arena, &input);
 	input.n_pods = list_pending(schedulers, planner, edition, arena, pods);
 	for (size_t i = 0; i < edition->pods.n && input.n_pods > 0; i++) {
 		const struct shk_pod *pod = &((struct shk_pod_object *)all[i])->pod;

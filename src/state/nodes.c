@@ -6,6 +6,7 @@
 #include "shikiri/base/map.h"
 #include "shikiri/base/str.h"
 #include "shikiri/core/gpu_fault.h"
+#include "shikiri/mirror/mig_change.h"
 #include "shikiri/mirror/rejections.h"
 
 /* --- a changed mig.config -------------------------------------------------------------------- */
@@ -92,7 +93,7 @@ static void begin_reshape(struct shk_step *step, const struct shk_node_facts *be
 	    .ms = step->env->now_ms, .layout = layout_of(before), .product = product_of(before)};
 
 	shk_live_since(&step->live->reshaping, &change, before->name);
-	shk_world_mark(&step->world, SHK_MARK_RECONFIGURING, before->name, "");
+	shk_world_mig_change(&step->world, before);
 }
 
 /* SHK_RESHAPE_MS counts from MIG Manager's success. */

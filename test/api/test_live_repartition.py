@@ -206,6 +206,57 @@ def test_a_node_that_loses_its_labels_during_a_change_causes_no_second_change(wo
     assert [change["node"] for change in mig.changes(daemon)] == ["m"]
 
 
+def planned_nodes(world, daemon):
+    await_nodes(world, daemon)
+    return [change["node"] for change in mig.changes(daemon)]
+
+
+def follow_the_advice(world, **spec):
+    """Two nodes could serve a pod, and an administrator relabels the first."""
+    for name in ("m", "other"):
+        world.api.create(mig.node(name))
+    pod = world.pod("big", {LARGE: 1})
+    daemon = world.start(documents=mig.documents(**spec))
+    assert reach(daemon, "planned")["node"] == "m"
+    world.api.set_node("m", labels={LABEL: "large"})
+    return daemon, pod
+
+
+@pytest.mark.parametrize("order", [(show_resources, show_labels), (show_labels, show_resources)])
+def test_a_manual_change_causes_no_second_plan(world, order):
+    daemon, pod = follow_the_advice(world, nodeSelector={"matchLabels": {"nvidia.com/gpu.count": "2"}})
+    eventually(lambda: not planned_nodes(world, daemon), "the plan is gone")
+    assert "kubectl label" not in daemon.admin.get(API + "/pods/vision-train/big/explanation").text
+    world.api.change("nodes", "m", lambda node: node["metadata"].update(labels={LABEL: "large"}))
+    assert planned_nodes(world, daemon) == []
+    stop_plugin(world, "success")
+    for show in order:
+        assert planned_nodes(world, daemon) == [] and daemon.verdicts(pod, ["m"]) == {"m": "MigReconfiguring"}
+        show(world, "large")
+    assert planned_nodes(world, daemon) == [] and daemon.passes(pod, ["m"]) == ["m"]
+
+
+def test_a_manual_change_is_awaited_only_for_the_apply_timeout(world):
+    daemon, _ = follow_the_advice(world)
+    stop_plugin(world, "pending")
+    eventually(lambda: not planned_nodes(world, daemon), "the plan is gone")
+    daemon.apply(mig.documents(applyTimeout="1s"))
+    assert reach(daemon, "planned")["node"] == "other"
+
+
+def test_no_pod_is_evicted_unless_the_manual_change_fails(world):
+    world.api.create(mig.node("other"))
+    daemon = start(world, "--reclaim", "evict")
+    daemon.wait_state(world.running("cheap", "other", {SMALL: 1}, ns="nlp"), "foreign")
+    world.api.set_node("m", labels={LABEL: "large"})
+    await_nodes(world, daemon)
+    world.pod("big", {LARGE: 1}, priority=1)
+    world.seen(daemon)
+    assert mig.changes(daemon) == [] and not world.api.journal.all("POST", "/eviction")
+    stop_plugin(world, "failed")
+    assert reach(daemon, "verifying")["node"] == "other" and not world.api.get("pods", "cheap", "nlp")
+
+
 def test_a_demoted_leader_resumes_scraping_and_the_change_when_it_leads_again(world):
     scraped = 'shikiri_dcgm_exporters{state="up"}'
     world.api.create(mig.node("m"))

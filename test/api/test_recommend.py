@@ -48,6 +48,10 @@ def of_kueue(name, resources):
     return pod(name, resources, annotations={"kueue.x-k8s.io/pod-group-name": "k", "kueue.x-k8s.io/pod-group-total-count": "3"})
 
 
+def relabeled(layout, state="pending"):
+    return labelled(labelled(node("a"), mig.LABEL, layout), mig.LABEL + ".state", state)
+
+
 def zoned(name, zone, layout="small"):
     return labelled(node(name, layout), "zone", zone)
 
@@ -92,6 +96,13 @@ PLANS = {
     "mode change": ([A, WHOLE], {}, []),
     "allowed mode change": ([A, WHOLE], {"allowModeChange": True}, ["a whole 1"]),
     "priority first": ([A, WHOLE, pod("p", {LARGE: 1}, priority=1)], {"allowModeChange": True}, ["a large 1"]),
+    "manual change": ([relabeled("large"), B, BIG], {}, []),
+    "manual change for some": ([relabeled("large"), B, *(pod(f"p{i}", {LARGE: 1}) for i in range(5))], {}, ["b large 1"]),
+    "manual change to an unlisted layout": ([relabeled("custom"), B, BIG], {}, ["b large 1"]),
+    "manual change under single": ([labelled(relabeled("large"), N + "mig.strategy", "single"), B, BIG], {}, ["b large 1"]),
+    "manual change failed": ([relabeled("large", "failed"), B, BIG], {}, ["b large 1"]),
+    "manual change stalled": ([labelled(relabeled("large", "success"), N + "gpu.deploy.dcgm", "paused-for-mig-change"), B, BIG],
+                              {}, ["b large 1"]),
     "impossible layout": ([A, BIG], {"layouts": {"large": {LARGE: 5}}}, []),
 }
 

@@ -203,8 +203,11 @@ struct shk_repartition_input sim_input(struct sim *sim)
 	shk_draft_nodes(&sim->draft, nodes, sim->n_nodes);
 	for (size_t i = 0; i < sim->pending.n; i++)
 		pods[i].pod = &sim->pending.items[i]->pod;
-	return (struct shk_repartition_input){&sim->draft.view, sim->now_s,   pods,
-					      sim->pending.n,   sim->records, false};
+	return (struct shk_repartition_input){.view = &sim->draft.view,
+					      .now_s = sim->now_s,
+					      .pods = pods,
+					      .n_pods = sim->pending.n,
+					      .records = sim->records};
 }
 
 static bool bind_pod(struct sim *sim, struct sim_pod *pod)

@@ -14,12 +14,20 @@ struct shk_pending_pod {
 	const char *kept_node; /* set aside for it within its guarantee, and not to be changed */
 };
 
+/* The beginning of a layout change that a node still shows, whoever began it. */
+struct shk_mig_start {
+	const struct shk_node_facts *before;
+	int64_t since_s;
+};
+
 struct shk_repartition_input {
 	const struct shk_view *view;
 	int64_t now_s;
 	const struct shk_pending_pod *pods; /* and all assigned ones */
 	size_t n_pods;
-	struct shk_repartitions records; /* the last change of each node */
+	struct shk_repartitions records;    /* the last change of each node */
+	const struct shk_mig_start *starts; /* A snapshot has none. */
+	size_t n_starts;
 	bool may_evict;
 };
 

@@ -2,6 +2,7 @@
 #include "mig_sim.h"
 #include "town.h"
 #include "shikiri/core/gpu_fault.h"
+#include "shikiri/core/layout.h"
 
 enum condition {
 	UNCORDONED = 1 << 0,
@@ -179,6 +180,54 @@ static void a_node_with_a_faulty_gpu_keeps_its_layout(void **state)
 	sim_fini(&sim);
 }
 
+/* The first node has the label of the large layout, which MIG Manager has not applied yet. */
+static void a_manual_change_serves_a_pod_until_the_apply_timeout(void **state)
+{
+	static const struct sim_class large = {SIM_LARGE, .count = 1};
+	static const struct {
+		enum shk_repartition_step
+		    step; /* These three describe shikiri's own last change. */
+		int from;
+		int to;
+		int64_t left_s;
+		const char *planned;
+	} cases[] = {
+	    {SHK_STEP_FINISHED, SIM_LARGE, SIM_SMALL, 1, ""},
+	    {SHK_STEP_FINISHED, SIM_LARGE, SIM_SMALL, 0, "0001"},
+	    {SHK_STEP_VERIFYING, SIM_SMALL, SIM_WHOLE, 1, ""},
+	    {SHK_STEP_VERIFYING, SIM_SMALL, SIM_LARGE, 1, "0000"},
+	    {SHK_STEP_CORDONING, SIM_LARGE, SIM_SMALL, 1, "0001"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		struct sim sim;
+
+		sim_init(&sim, (size_t[SIM_LAYOUTS]){2}, 1);
+		(void)sim_create_pod(&sim, &large);
+		sim.records.items[sim.records.n++] =
+		    (struct shk_repartition){.node = "0000",
+					     .from = sim.layouts[cases[i].from].name,
+					     .to = sim.layouts[cases[i].to].name,
+					     .step = cases[i].step};
+		sim.now_s = sim.pool.apply_timeout_ms / 1000 - cases[i].left_s;
+		struct shk_repartition_input input = sim_input(&sim);
+		struct shk_node node = *sim.draft.nodes[0];
+		struct shk_node_base base = *node.base;
+
+		input.starts = &(struct shk_mig_start){.before = base.facts};
+		input.n_starts = 1;
+		base.facts = shk_layout_apply(base.facts, &sim.layouts[SIM_LARGE], &sim.tick);
+		base.fence = SHK_REASON_MIG_RECONFIGURING;
+		node.base = &base;
+		sim.draft.nodes[0] = &node;
+		const struct shk_repartitions plans = shk_repartition_plan(&input, &sim.tick);
+
+		assert_string_equal(plans.n > 0 ? plans.items[0].node : "", cases[i].planned);
+		sim_fini(&sim);
+	}
+}
+
 /* One node drains for a large pod, towards a layout with three small slices beside the large one.
  * Its pods are gone, and n of their replacements are Pending. */
 static void assert_drain_target(size_t n, const char *expected)
@@ -193,8 +242,12 @@ static void assert_drain_target(size_t n, const char *expected)
 	sim.layouts[SIM_WHOLE] = (struct shk_mig_layout){"both", {both, 2}};
 	const struct shk_pod_ref served = {.uid = sim_create_pod(&sim, &large)->pod.uid};
 
-	sim.records.items[sim.records.n++] = (struct shk_repartition){
-	    .node = "0000", .to = "both", .pods = {&served, 1}, .step = SHK_STEP_DRAINING};
+	sim.records.items[sim.records.n++] =
+	    (struct shk_repartition){.node = "0000",
+				     .from = sim.layouts[SIM_SMALL].name,
+				     .to = "both",
+				     .pods = {&served, 1},
+				     .step = SHK_STEP_DRAINING};
 	sim.now_s = SIM_TICK_S;
 	for (size_t i = 0; i < n; i++)
 		(void)sim_create_pod(&sim, &small);
@@ -220,6 +273,7 @@ int main(void)
 	    cmocka_unit_test(each_step_reacts_to_what_it_sees),
 	    cmocka_unit_test(a_layout_that_failed_twice_waits_for_an_edit),
 	    cmocka_unit_test(a_node_with_a_faulty_gpu_keeps_its_layout),
+	    cmocka_unit_test(a_manual_change_serves_a_pod_until_the_apply_timeout),
 	    cmocka_unit_test(a_drain_goes_on_while_its_target_holds_the_replacements),
 	};
 

@@ -233,6 +233,7 @@ static void a_lender_drains_a_node_that_it_can_clear_and_ends_the_other_drain(vo
 	served.uid = submit(&sim, "lab", &urgent_whole)->uid;
 	sim.records.items[sim.records.n++] =
 	    (struct shk_repartition){.node = sim.nodes[sim.running.items[0]->node].facts.name,
+				     .from = sim.layouts[SIM_SMALL].name,
 				     .to = sim.layouts[SIM_WHOLE].name,
 				     .pods = {&served, 1},
 				     .step = SHK_STEP_DRAINING};
