@@ -24,7 +24,7 @@ void shk_score_terms_encode(const struct shk_node_score *score, struct shk_json 
 	shk_json_array(json, "terms");
 	for (int term = 0; term < SHK_TERM_COUNT; term++) {
 		if ((term != SHK_TERM_NODE_POOL && term != SHK_TERM_REJECTED &&
-		     term != SHK_TERM_ALTERNATIVE) ||
+		     term != SHK_TERM_ALTERNATIVE && term != SHK_TERM_SERVICE_PEERS) ||
 		    score->terms[term] != 0)
 			put_term(score, (enum shk_term)term, json);
 	}

@@ -7,6 +7,7 @@ import shapes
 from harness import API
 from test_cli import ctl
 from test_decisions import ask, decisions, replay
+from test_dry_run_decisions import replica
 from test_node_pools import pool
 from town import labelled, listed
 
@@ -61,6 +62,29 @@ def test_pinned_pods_count_after_a_restart(world):
     assert scores(daemon, ["h100", "l40s"]) == {"h100": 10, "l40s": 9}
     daemon.restart()
     assert scores(daemon, ["h100", "l40s"]) == {"h100": 10, "l40s": 9}
+
+
+def test_services_count_after_a_bind_and_a_restart(world):
+    names, share = ["jobs", "services"], {GPU + ".shared": 1}
+    world.api.create_all([shapes.time_sliced(name) for name in names])
+    for name in "ab":
+        world.running(name, "jobs", share)
+    daemon = world.start(documents=TENANT)
+    daemon.bind(world.api.create(replica(shapes.pod("web", share))), "services")
+    for _ in range(2):
+        pod, = daemon.admin.post(API + "/dry-runs", shapes.pod("any", share)).json()["pods"]
+        assert (pod["node"], pod["decidedBy"]["term"]) == ("services", "servicePeers")
+        daemon.restart()
+
+
+def test_a_dry_run_counts_its_own_services_and_omits_the_term_without_any(make_daemon):
+    share = {GPU + ".shared": 1}
+    daemon = make_daemon([*map(shapes.time_sliced, "ab"), *(shapes.pod(name, share, nodeName=name) for name in "ab")], TENANT)
+    assert "servicePeers" not in daemon.admin.post(API + "/dry-runs", shapes.pod("any", share)).text
+    manifest = json.loads(listed(shapes.deployment("web", 6, share, "vision-train"), shapes.pod("notebook", share)))
+    *services, notebook = daemon.admin.post(API + "/dry-runs", manifest).json()["pods"]
+    assert {pod["node"] for pod in services} == {"a", "b"} - {notebook["node"]}
+    assert notebook["decidedBy"]["term"] == "servicePeers"
 
 
 def test_dra_nodes_are_scored_by_price_and_packed(make_daemon):

@@ -4,6 +4,7 @@
 
 #include "scorer.h"
 #include "shikiri/base/units.h"
+#include "shikiri/core/workload.h"
 
 #define KEY_MAX 4095 /* the range of the terms that a dry run also prints as its `key` */
 /* A trust domain opens a shared pool with room for at most this percentage of its replicas. */
@@ -211,6 +212,21 @@ static int64_t peers(const struct site *site)
 	return -sum;
 }
 
+/* A service can hold a shared pool for weeks. Pods gather around the services, so that the trust
+ * domain's other pools become empty. The last replica stays free for the next service. */
+static int64_t service_peers(const struct site *site)
+{
+	size_t at;
+	int64_t n;
+
+	if (!site->scorer->packs || !shk_pool_is_soft(site->pool->kind))
+		return 0;
+	at = (size_t)(site->pool - site->node->base->pools);
+	n = site->node->pools[at].n_services;
+	return shk_node_free(site->node, at) > site->count || shk_pod_is_service(site->pod) ? -n
+											    : n;
+}
+
 static int64_t by_objective(const struct site *site, int64_t left)
 {
 	left = clamp(left, 0, KEY_MAX);
@@ -281,6 +297,8 @@ static const struct {
     [SHK_TERM_EMPTY_NODE] = {empty_node, "emptyNode", "it already runs GPU pods"},
     [SHK_TERM_PEERS] = {peers, "priorityPeers",
 			"it runs more pods of the same or a higher priority and quota class"},
+    [SHK_TERM_SERVICE_PEERS] = {service_peers, "servicePeers",
+				"it keeps the trust domain's Deployments in fewer shared pools"},
     [SHK_TERM_FREE_SLICES] = {free_slices, "freeSlicesAfter",
 			      "its free GPU capacity suits the packing objective better"},
     [SHK_TERM_FREE_CPU] = {free_cpu, "freeQuarterCoresAfter",

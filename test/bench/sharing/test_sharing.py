@@ -23,6 +23,12 @@ def test_default_scoring_spreads_one_team_over_all_nodes():
     assert [replay(workload, setup).served_percent for setup in ("least", "most")] == [50, 100]
 
 
+def test_a_pool_empties_again_because_services_gather():
+    pods = [Pod(0, DAY, 0, SERVICE), *[Pod(1, 3, 0, JOB)] * 15, *[Pod(2, 9, 0, JOB)] * 5, Pod(4, DAY, 0, SERVICE),
+            *[Pod(10, DAY, 1, JOB)] * 2]
+    assert [replay(Workload(1, 2, 2, DAY, 10, pods), setup).served_percent for setup in ("most", "shikiri")] == [50, 100]
+
+
 def test_no_isolating_setup_beats_the_limit():
     workload = generate("8x4-90", 1, days=4, uncounted_days=1)
     served = {setup: replay(workload, setup).served_percent for setup in SETUPS}

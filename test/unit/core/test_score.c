@@ -201,6 +201,90 @@ static void pods_join_their_priority_and_quota_class(void **state)
 		expect_best(pods[i], nodes[i], "priorityPeers");
 }
 
+static struct shk_pod *owned_pod(const char *kind, const char *resource, int64_t count)
+{
+	struct shk_pod *pod = pod_of(resource, count);
+
+	pod->owner = (struct shk_owner){.kind = kind, .name = "owner"};
+	return pod;
+}
+
+static void add_pods(const char *kind, int n, const char *node)
+{
+	for (int i = 0; i < n; i++)
+		town_bind(&town, owned_pod(kind, SHARED, 1), node);
+}
+
+static void open_shared_pools(void)
+{
+	town_shared(&town, "empty", 2, 4);
+	town_shared(&town, "notebooks", 2, 4);
+	town_shared(&town, "services", 2, 4);
+	town_settle(&town);
+	add_pods("StatefulSet", 5, "notebooks");
+	add_pods("Deployment", 2, "services");
+}
+
+static void replicas_gather_where_the_most_services_run(void **state)
+{
+	(void)state;
+	open_shared_pools();
+	expect_best(owned_pod("Deployment", SHARED, 1), "services", "servicePeers");
+	add_pods("Deployment", 1, "notebooks");
+	expect_best(pod_of(SHARED, 1), "services", "servicePeers");
+	town_adopt(&town, owned_pod("Deployment", SHARED, 1), "notebooks");
+	expect_best(owned_pod("Deployment", SHARED, 1), "notebooks", "freeSlicesAfter");
+}
+
+static void the_last_replica_is_left_for_a_service_unless_that_opens_a_pool(void **state)
+{
+	struct shk_pod *two_containers = pod_of(SHARED, 1);
+
+	(void)state;
+	open_shared_pools();
+	add_pods("Job", 4, "services");
+	expect_best(pod_of(SHARED, 1), "services", "servicePeers");
+	two_containers->needs =
+	    &(struct shk_need){.resource = SHARED, .count = 2, .in_container = 1, .is_meant = true};
+	expect_best(two_containers, "notebooks", "servicePeers");
+	add_pods("Job", 1, "services");
+	expect_best(pod_of(SHARED, 1), "notebooks", "servicePeers");
+	expect_best(owned_pod("Deployment", SHARED, 1), "services", "servicePeers");
+	add_pods("Job", 3, "notebooks");
+	expect_best(pod_of(SHARED, 1), "services", "opensSoftPool");
+}
+
+static void services_do_not_gather_under_spread(void **state)
+{
+	(void)state;
+	open_shared_pools();
+	add_pods("Deployment", 4, "services");
+	town.policy.objective = SHK_OBJECTIVE_SPREAD;
+	expect_best(owned_pod("Deployment", SHARED, 1), "notebooks", "freeSlicesAfter");
+}
+
+static void services_of_the_infrastructure_attract_no_pod(void **state)
+{
+	(void)state;
+	open_shared_pools();
+	add_pods("Deployment", 1, "notebooks");
+	struct shk_pod *probe = owned_pod("Deployment", SHARED, 1);
+	probe->namespace_ = "kube-system";
+	assert_string_equal(town_adopt(&town, probe, "notebooks")->domain, "");
+	expect_best(owned_pod("Deployment", SHARED, 1), "services", "servicePeers");
+}
+
+static void services_on_hardware_partitions_attract_no_pod(void **state)
+{
+	(void)state;
+	town_mig(&town, "jobs", "1g.10gb", 7);
+	town_mig(&town, "services", "1g.10gb", 7);
+	town_settle(&town);
+	town_bind(&town, owned_pod("Job", MIG1, 2), "jobs");
+	town_bind(&town, owned_pod("Deployment", MIG1, 1), "services");
+	expect_best(owned_pod("Deployment", MIG1, 1), "jobs", "freeSlicesAfter");
+}
+
 static void selecting_the_best_agrees_with_sorting_all(void **state)
 {
 	static const struct shk_moment moment;
@@ -240,6 +324,11 @@ int main(void)
 	    TEST(an_unpriced_model_ties_with_the_most_expensive),
 	    TEST(gpus_are_not_left_without_cpu_or_memory),
 	    TEST(pods_join_their_priority_and_quota_class),
+	    TEST(replicas_gather_where_the_most_services_run),
+	    TEST(the_last_replica_is_left_for_a_service_unless_that_opens_a_pool),
+	    TEST(services_do_not_gather_under_spread),
+	    TEST(services_of_the_infrastructure_attract_no_pod),
+	    TEST(services_on_hardware_partitions_attract_no_pod),
 	    TEST(selecting_the_best_agrees_with_sorting_all),
 	};
 
