@@ -20,6 +20,7 @@
 #define MAX_DRA_RATIO 3
 #define SITE_NODES    63
 #define SITE_PODS     2000
+#define MIXED_TENANTS 20
 
 struct pair {
 	double small_ms;
@@ -38,18 +39,22 @@ static double least(double so_far_ms, int64_t from_us, int n_calls)
 	return so_far_ms > 0 && so_far_ms < ms ? so_far_ms : ms;
 }
 
+static void run_pod(struct qsim *sim, size_t tenant, int64_t devices, struct qsim_node *node)
+{
+	const struct qsim_request request = {
+	    .tenant = tenant, .kind = node->kind, .devices = devices, .n_pods = 1};
+	struct qsim_job *job = qsim_submit(sim, &request);
+
+	job->pods->node = node;
+	if (!qsim_bind(sim, job->pods, node))
+		abort();
+}
+
 /* With pods of 2 GPUs, of half of the tenants: these borrow, and the others are entitled. */
 static void fill(struct qsim *sim)
 {
-	for (size_t i = 0; i < sim->n_nodes * NODE_GPUS / 2; i++) {
-		const struct qsim_request request = {
-		    .tenant = i % (TENANTS / 2), .devices = 2, .n_pods = 1};
-		struct qsim_job *job = qsim_submit(sim, &request);
-
-		job->pods->node = &sim->nodes[i % sim->n_nodes];
-		if (!qsim_bind(sim, job->pods, job->pods->node))
-			abort();
-	}
+	for (size_t i = 0; i < sim->n_nodes * NODE_GPUS / 2; i++)
+		run_pod(sim, i % (TENANTS / 2), 2, &sim->nodes[i % sim->n_nodes]);
 }
 
 /* They come first, and no host is large enough for every second one. */
@@ -90,6 +95,42 @@ static void open_cluster(struct qsim *sim, size_t n_nodes, size_t n_pending, str
 
 		(void)qsim_submit(sim, &request);
 		n_pods += request.n_pods;
+		sim->now_ms += ARRIVAL_MS;
+	}
+	qsim_publish(sim);
+}
+
+#define MIXED_QUOTA(gpus)                                                                          \
+	"nvidia.com/gpu/H100/whole: {guaranteed: " #gpus ", lendable: " #gpus                      \
+	", ceiling: unlimited}, "                                                                  \
+	"nvidia.com/gpu/H100/1g.10gb: {guaranteed: 14, ceiling: unlimited}"
+
+/* The nodes with whole GPUs are full, and the MIG and shared nodes are half full. Each tenant is a
+ * trust domain, lends its whole GPUs, and keeps its slices. */
+static void open_mixed_site(struct qsim *sim, size_t n_tenants)
+{
+	static struct qsim_tenant tenants[10 * MIXED_TENANTS];
+	size_t n_running = 0;
+
+	for (size_t i = 0; i < n_tenants; i++)
+		tenants[i] = (struct qsim_tenant){
+		    .domain = (int)i, .quota = i % 4 == 0 ? MIXED_QUOTA(26) : MIXED_QUOTA(10)};
+	qsim_init(sim, NULL, tenants, n_tenants);
+	sim->has_one_resource = true;
+	qsim_add_nodes(sim, 2 * n_tenants, QSIM_WHOLE, NODE_GPUS);
+	qsim_add_nodes(sim, n_tenants / 2, QSIM_MIG, NODE_GPUS);
+	qsim_add_nodes(sim, n_tenants / 2, QSIM_SHARED, NODE_GPUS);
+	for (size_t i = 0; i < sim->n_nodes; i++) {
+		struct qsim_node *node = &sim->nodes[i];
+
+		for (int64_t k = 0; k < node->devices; k += node->kind == QSIM_WHOLE ? 1 : 2)
+			run_pod(sim, (node->kind == QSIM_SHARED ? i : n_running++) % n_tenants, 1,
+				node);
+	}
+	for (size_t i = 0; i < 5 * n_tenants; i++) {
+		(void)qsim_submit(sim, &(struct qsim_request){.tenant = i % n_tenants,
+							      .devices = 1 << i % 3,
+							      .n_pods = 1});
 		sim->now_ms += ARRIVAL_MS;
 	}
 	qsim_publish(sim);
@@ -215,6 +256,22 @@ static bool compare_dra(const char *name, bool is_full)
 	return median.large_ms <= MAX_DRA_RATIO * median.small_ms;
 }
 
+/* Each tenant's search reads all nodes and all guarantees, so this growth is not linear. */
+static void compare_mixed(void)
+{
+	struct pair median;
+	struct qsim sims[2];
+
+	open_mixed_site(&sims[0], MIXED_TENANTS);
+	open_mixed_site(&sims[1], (size_t)10 * MIXED_TENANTS);
+	median = time_pair(sims);
+	printf("| Site | Plan: 480 GPUs, 20 tenants | Ten times the size | Ratio |\n"
+	       "|---|---|---|---|\n| Mixed | %.1f ms | %.1f ms | %.1f |\n\n",
+	       median.small_ms, median.large_ms, median.large_ms / median.small_ms);
+	qsim_fini(&sims[0]);
+	qsim_fini(&sims[1]);
+}
+
 int main(void)
 {
 	bool is_dra_cheap;
@@ -225,6 +282,7 @@ int main(void)
 	(void)mallopt(M_MMAP_THRESHOLD, 32 << 20);
 	(void)mallopt(M_TRIM_THRESHOLD, 64 << 20);
 	/* NOLINTEND(concurrency-mt-unsafe) */
+	compare_mixed();
 	printf("| 2,000 pods, 63 nodes | Device plugin | DRA | Ratio |\n|---|---|---|---|\n");
 	is_dra_cheap = compare_dra("Empty", false);
 	is_dra_cheap &= compare_dra("Full", true);

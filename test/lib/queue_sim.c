@@ -1,6 +1,5 @@
 #include "queue_sim.h"
 
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,11 +8,18 @@
 #include "shikiri/core/given.h"
 
 #define DRIVER  "gpu.nvidia.com"
+#define H100    "NVIDIA-H100-80GB-HBM3"
 #define EPOCH_S INT64_C(1790000000)
 
 const int64_t qsim_devices_per_gpu[QSIM_KINDS] = {1, 7, 4};
 static const char *const resources[QSIM_KINDS] = {"nvidia.com/gpu", "nvidia.com/mig-1g.10gb",
 						  "nvidia.com/gpu.shared"};
+static const char *const products[QSIM_KINDS] = {H100, H100 "-MIG-1g.10gb", H100 "-SHARED"};
+
+static const char *resource_of(const struct qsim *sim, enum qsim_kind kind)
+{
+	return resources[sim->has_one_resource ? QSIM_WHOLE : kind];
+}
 
 int64_t qsim_pick(struct qsim *sim, int64_t n)
 {
@@ -100,7 +106,8 @@ static struct shk_documents_object *make_documents(struct qsim *sim)
 {
 	struct shk_cluster_object *cluster = shk_cluster_object_new(NULL, 0, NULL, 0);
 	struct shk_documents_object *none = shk_documents_object_new(cluster);
-	struct shk_ledger_document rows[QSIM_TENANTS_MAX] = {0};
+	struct shk_ledger_document *rows =
+	    SHK_NEW_ARRAY(&sim->arena, sim->n_tenants, struct shk_ledger_document);
 	struct shk_documents_object *documents;
 	struct shk_error err;
 
@@ -119,11 +126,11 @@ void qsim_init(struct qsim *sim, const struct shk_policy *policy, const struct q
 	struct shk_policy_object *rules = shk_policy_object_new(policy);
 	struct shk_documents_object *documents;
 
-	assert(n_tenants <= QSIM_TENANTS_MAX);
 	*sim = (struct qsim){.now_ms = 1000, .n_tenants = n_tenants};
 	shk_arena_init(&sim->arena, 0);
 	shk_arena_init(&sim->scratch, 0);
 	shk_arena_init(&sim->holds, 0);
+	sim->tenants = SHK_NEW_ARRAY(&sim->arena, n_tenants, struct qsim_tenant);
 	memcpy(sim->tenants, tenants, n_tenants * sizeof *tenants);
 	documents = make_documents(sim);
 	shk_world_begin_empty(&sim->world, rules, documents);
@@ -169,15 +176,17 @@ static struct shk_facts_object *describe_node(struct qsim *sim, const struct qsi
 					      int64_t gpus)
 {
 	static const char *const replicas[QSIM_KINDS] = {"1", "0", "4"};
+	bool is_single = node->kind == QSIM_MIG && sim->has_one_resource;
 	const struct shk_pair labels[] = {
 	    {"kubernetes.io/hostname", node->name},
-	    {"nvidia.com/gpu.count", shk_arena_printf(&sim->arena, "%d", (int)gpus)},
-	    {"nvidia.com/gpu.memory", "81559"},
-	    {"nvidia.com/gpu.product", "NVIDIA-H100-80GB-HBM3"},
-	    {"nvidia.com/gpu.replicas", replicas[node->kind]},
+	    {"nvidia.com/gpu.count",
+	     shk_arena_printf(&sim->arena, "%d", (int)(is_single ? node->devices : gpus))},
+	    {"nvidia.com/gpu.memory", is_single ? "9984" : "81559"},
+	    {"nvidia.com/gpu.product", sim->has_one_resource ? products[node->kind] : H100},
+	    {"nvidia.com/gpu.replicas", is_single ? "1" : replicas[node->kind]},
 	    {"nvidia.com/gpu.sharing-strategy",
 	     node->kind == QSIM_SHARED ? "time-slicing" : "none"},
-	    /* Only MIG nodes have the rest. */
+	    /* Only MIG nodes of the strategy mixed have the rest. */
 	    {"nvidia.com/mig-1g.10gb.count",
 	     shk_arena_printf(&sim->arena, "%d", (int)node->devices)},
 	    {"nvidia.com/mig-1g.10gb.replicas", "1"},
@@ -185,14 +194,15 @@ static struct shk_facts_object *describe_node(struct qsim *sim, const struct qsi
 	    {"nvidia.com/mig.config.state", "success"},
 	    {"nvidia.com/mig.strategy", "mixed"},
 	};
-	const struct shk_node_resource offer = {resources[node->kind], node->devices,
+	const struct shk_node_resource offer = {resource_of(sim, node->kind), node->devices,
 						node->devices};
 
 	return shk_facts_object_new(&(struct shk_node_facts){
 	    .name = node->name,
 	    .uid = node->name,
-	    .labels = with_topology(sim, node, labels,
-				    node->kind == QSIM_MIG ? sizeof labels / sizeof *labels : 6),
+	    .labels = with_topology(
+		sim, node, labels,
+		node->kind == QSIM_MIG && !is_single ? sizeof labels / sizeof *labels : 6),
 	    .resources = &offer,
 	    .n_resources = !sim->has_dra,
 	    .load.cpu_milli = 128000,
@@ -207,7 +217,7 @@ static struct shk_device describe_gpu(struct qsim *sim, const char *node, int in
 	struct shk_device gpu = {.driver = DRIVER,
 				 .pool = node,
 				 .name = shk_arena_printf(&sim->arena, "gpu-%d", index),
-				 .product = "NVIDIA-H100-80GB-HBM3",
+				 .product = H100,
 				 .profile = "",
 				 .type = "gpu",
 				 .memory_mib = 81559,
@@ -291,12 +301,23 @@ static void put_pod(struct qsim *sim, struct shk_pod_object *object)
 	shk_object_unref(&object->head);
 }
 
+static const struct shk_placement *select_product(struct qsim *sim, enum qsim_kind kind)
+{
+	struct shk_requirement *product = SHK_NEW(&sim->arena, struct shk_requirement);
+	struct shk_placement *placement = SHK_NEW(&sim->arena, struct shk_placement);
+
+	*product =
+	    (struct shk_requirement){"nvidia.com/gpu.product", SHK_SELECTOR_IN, &products[kind], 1};
+	placement->selector = (struct shk_selector){product, 1};
+	return placement;
+}
+
 static struct shk_pod describe_pods(struct qsim *sim, const struct qsim_request *request)
 {
 	struct shk_need *need = SHK_NEW(&sim->arena, struct shk_need);
 	struct shk_pod_group *group = NULL;
 
-	*need = (struct shk_need){.resource = resources[request->kind],
+	*need = (struct shk_need){.resource = resource_of(sim, request->kind),
 				  .count = request->devices,
 				  .in_container = request->devices,
 				  .is_meant = true};
@@ -318,6 +339,7 @@ static struct shk_pod describe_pods(struct qsim *sim, const struct qsim_request 
 	    .n_needs = 1,
 	    .load.cpu_milli = 1000,
 	    .group = group,
+	    .placement = sim->has_one_resource ? select_product(sim, request->kind) : NULL,
 	    .owner = {.kind = request->owner ? request->owner : "Job", .name = "job"},
 	    .phase = SHK_PHASE_PENDING,
 	    .scheduler_says = sim->step_ms > 0 ? "no node fits" : NULL,

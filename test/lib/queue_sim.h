@@ -9,7 +9,7 @@
 #include "shikiri/mirror/world.h"
 #include "shikiri/pending/plan.h"
 
-#define QSIM_TENANTS_MAX 16
+#define QSIM_TENANTS_MAX 16 /* A replay has at most so many. */
 #define QSIM_RACK_LABEL  "nvidia.com/gpu.clique"
 #define QSIM_GRACE_S     INT64_C(30)
 #define QSIM_MINUTE_MS   INT64_C(60000)
@@ -107,6 +107,9 @@ struct qsim {
 	bool may_evict;
 	bool has_dra; /* whole GPUs are in ResourceSlices, and pods claim them. Set before the nodes
 		       */
+	/* All devices are nvidia.com/gpu, as under the MIG strategy single and disguised sharing,
+	 * and pods select their kind by the product label. Set it before the nodes. */
+	bool has_one_resource;
 	bool retries_oldest_first; /* and not in random order */
 	int64_t refresh_ms;        /* time alone renews a plan without turns at most so often */
 	/* For long replays; 0: off. Jobs end on multiples of this, pods are Unschedulable from
@@ -122,7 +125,7 @@ struct qsim {
 	    struct qsim *sim); /* after each round; returns when it needs the next */
 	void *context;
 
-	struct qsim_tenant tenants[QSIM_TENANTS_MAX];
+	struct qsim_tenant *tenants;
 	size_t n_tenants;
 	struct qsim_node *nodes; /* in the order of the view */
 	size_t n_nodes;
