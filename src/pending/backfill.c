@@ -4,6 +4,7 @@
  */
 #include "planning.h"
 
+#include "shikiri/core/fit.h"
 #include "shikiri/core/leaving.h"
 
 /* A node that is open to backfill, with and without its reservation. */
@@ -72,14 +73,16 @@ static const struct shk_node *without_reservation(struct planning *p, uint32_t a
 	return node;
 }
 
-/* Decides as if these nodes were not reserved. A reservation charges no quota. */
+/* Decides as if these nodes were not reserved. A reservation charges no quota. A decision
+ * reads the guarantees of all tenants, so none is made if the nodes are full. */
 static struct shk_decision decide_on(struct planning *p, const struct shk_member *member,
 				     struct open_node *nodes, size_t n,
 				     struct shk_question *ret_question)
 {
 	const struct shk_books *reserved = p->draft.view.reserved;
-	struct shk_decision decision;
+	struct shk_decision decision = {0};
 	uint32_t window[WINDOW] = {0};
+	bool has_devices = false;
 
 	for (size_t i = 0; i < n; i++) {
 		struct open_node *node = &nodes[i];
@@ -89,9 +92,11 @@ static struct shk_decision decide_on(struct planning *p, const struct shk_member
 		node->reserved = p->draft.nodes[node->at];
 		p->draft.nodes[node->at] = node->unreserved;
 		window[i] = node->at;
+		has_devices |= shk_node_may_serve(node->unreserved, member->claim);
 	}
 	p->draft.view.reserved = NULL;
-	decision = shk_class_decide(p, &p->draft, member, window, n, ret_question);
+	if (has_devices)
+		decision = shk_class_decide(p, &p->draft, member, window, n, ret_question);
 	p->draft.view.reserved = reserved;
 	for (size_t i = 0; i < n; i++)
 		p->draft.nodes[nodes[i].at] = nodes[i].reserved;

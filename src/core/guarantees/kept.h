@@ -58,6 +58,7 @@ struct shk_kept {
 	/* The rest is private. */
 	const struct shk_view *view;
 	struct shk_map scope_by_unit;
+	struct shk_map closure_by_holder;
 	struct shk_guarantee *guarantees; /* by tenant */
 	size_t n_guarantees;
 	uint32_t *first_guarantee; /* by tenant, and one more */

@@ -39,6 +39,7 @@ struct shk_enclosure {
 	bool is_disguised;    /* only if a scope is unshared */
 	uint32_t group;
 	uint32_t next; /* in the same group, from 1; 0 ends the chain */
+	uint32_t next_in_bucket;
 	int64_t free;
 	int64_t firm; /* of that, what would stay closed if the borrowed pods ended */
 };
@@ -56,6 +57,8 @@ struct shk_vacancy {
 	size_t n_enclosures;
 	size_t cap_enclosures;
 	uint32_t *first_enclosure; /* by group, from 1 */
+	uint32_t *buckets; /* They chain the enclosures by a hash of their group and holder. */
+	size_t n_buckets;
 	const struct shk_kept *kept;
 	/* The rest is set by _link. */
 	struct shk_graph graph;    /* its sinks are the groups, and then the enclosures */
