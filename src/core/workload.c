@@ -64,9 +64,11 @@ int64_t shk_ended_pod_birth_s(const struct shk_ended_pod *pod)
 	return pod->created_s > 0 ? pod->created_s : pod->bound_s;
 }
 
+/* The Deployment controller sets this label. The owner would not tell: a manifest's pod has none,
+ * and a KServe pod's is the InferenceService. */
 bool shk_pod_is_service(const struct shk_pod *pod)
 {
-	return shk_str_equals(pod->owner.kind, "Deployment");
+	return shk_labels_get(&pod->labels, "pod-template-hash") != NULL;
 }
 
 bool shk_pod_stays_with_node(const struct shk_pod *pod)

@@ -246,6 +246,9 @@ static const struct {
 	const char *key;
 } controller_labels[] = {
     {"Deployment", "pod-template-hash"},
+    {"InferenceService", "pod-template-hash"}, /* KServe and Knative create Deployments. */
+    {"LLMInferenceService", "pod-template-hash"},
+    {"Service", "pod-template-hash"},
     {"StatefulSet", "controller-revision-hash"},
     {"DaemonSet", "controller-revision-hash"},
     {"Job", "job-name"},

@@ -64,24 +64,35 @@ def test_pinned_pods_count_after_a_restart(world):
     assert scores(daemon, ["h100", "l40s"]) == {"h100": 10, "l40s": 9}
 
 
-def test_services_count_after_a_bind_and_a_restart(world):
+@pytest.mark.parametrize("labels", [{}, {"serving.kserve.io/inferenceservice": "web"}])
+def test_services_count_after_a_bind_and_a_restart(world, labels):
     names, share = ["jobs", "services"], {GPU + ".shared": 1}
     world.api.create_all([shapes.time_sliced(name) for name in names])
     for name in "ab":
         world.running(name, "jobs", share)
     daemon = world.start(documents=TENANT)
-    daemon.bind(world.api.create(replica(shapes.pod("web", share))), "services")
+    daemon.bind(world.api.create(labelled(replica(shapes.pod("web", share)), **labels)), "services")
     for _ in range(2):
         pod, = daemon.admin.post(API + "/dry-runs", shapes.pod("any", share)).json()["pods"]
         assert (pod["node"], pod["decidedBy"]["term"]) == ("services", "servicePeers")
         daemon.restart()
 
 
-def test_a_dry_run_counts_its_own_services_and_omits_the_term_without_any(make_daemon):
+SERVER = {"containers": [{"name": "main", "image": "web", "resources": {"limits": {GPU + ".shared": 1}}}]}
+
+
+@pytest.mark.parametrize("service", [
+    {},
+    {"apiVersion": "serving.kserve.io/v1beta1", "kind": "InferenceService", "spec": {"predictor": {"minReplicas": 6, **SERVER}}},
+    {"apiVersion": "serving.kserve.io/v1alpha1", "kind": "LLMInferenceService", "spec": {"replicas": 6, "template": SERVER}},
+    {"apiVersion": "serving.knative.dev/v1", "kind": "Service",
+     "spec": {"template": {"metadata": {"annotations": {"autoscaling.knative.dev/min-scale": "6"}}, "spec": SERVER}}},
+])
+def test_a_dry_run_counts_its_own_services_and_omits_the_term_without_any(make_daemon, service):
     share = {GPU + ".shared": 1}
     daemon = make_daemon([*map(shapes.time_sliced, "ab"), *(shapes.pod(name, share, nodeName=name) for name in "ab")], TENANT)
     assert "servicePeers" not in daemon.admin.post(API + "/dry-runs", shapes.pod("any", share)).text
-    manifest = json.loads(listed(shapes.deployment("web", 6, share, "vision-train"), shapes.pod("notebook", share)))
+    manifest = json.loads(listed(shapes.deployment("web", 6, share, "vision-train") | service, shapes.pod("notebook", share)))
     *services, notebook = daemon.admin.post(API + "/dry-runs", manifest).json()["pods"]
     assert {pod["node"] for pod in services} == {"a", "b"} - {notebook["node"]}
     assert notebook["decidedBy"]["term"] == "servicePeers"

@@ -314,6 +314,7 @@ static const struct shk_placement *select_product(struct qsim *sim, enum qsim_ki
 
 static struct shk_pod describe_pods(struct qsim *sim, const struct qsim_request *request)
 {
+	static const struct shk_pair hash = {"pod-template-hash", "abc"};
 	struct shk_need *need = SHK_NEW(&sim->arena, struct shk_need);
 	struct shk_pod_group *group = NULL;
 
@@ -341,6 +342,7 @@ static struct shk_pod describe_pods(struct qsim *sim, const struct qsim_request 
 	    .group = group,
 	    .placement = sim->has_one_resource ? select_product(sim, request->kind) : NULL,
 	    .owner = {.kind = request->owner ? request->owner : "Job", .name = "job"},
+	    .labels = {&hash, shk_str_equals(request->owner, "Deployment")},
 	    .phase = SHK_PHASE_PENDING,
 	    .scheduler_says = sim->step_ms > 0 ? "no node fits" : NULL,
 	    .is_unschedulable = sim->step_ms > 0,

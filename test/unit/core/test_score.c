@@ -203,8 +203,10 @@ static void pods_join_their_priority_and_quota_class(void **state)
 
 static struct shk_pod *owned_pod(const char *kind, const char *resource, int64_t count)
 {
+	static const struct shk_pair hash = {"pod-template-hash", "abc"};
 	struct shk_pod *pod = pod_of(resource, count);
 
+	pod->labels = (struct shk_labels){&hash, shk_str_equals(kind, "Deployment")};
 	pod->owner = (struct shk_owner){.kind = kind, .name = "owner"};
 	return pod;
 }
