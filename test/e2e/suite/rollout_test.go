@@ -21,7 +21,7 @@ const (
 	separatePart = "Separate mixed shared pools"
 	quotasPart   = "Replace the ResourceQuotas"
 	reclaimPart  = "5. Reclaim"
-	taintPart    = "Optional: taint the GPU nodes"
+	taintPart    = "Taint the GPU nodes"
 )
 
 // doctor warns of the first notebook until the teams separate, when it is recreated without its scheduler.
