@@ -546,7 +546,8 @@ void shk_config_help(struct shk_buf *out)
 	shk_buf_puts(out,
 		     "\nExamples:\n"
 		     "  shikirid --snapshot cluster.json --apply tenants.yaml --ledger :memory:\n"
-		     "  shikirid --kubeconfig ~/.kube/config --ledger ledger.db --mode advise\n"
+		     "  shikirid --kubeconfig ~/.kube/config --ledger ledger.db --mode advise"
+		     " --auth none\n"
 		     "  shikirid copy-ledger ledger.db postgresql://db.example.com/shikiri\n"
 		     "  shikirid --config config.yaml --check\n");
 }

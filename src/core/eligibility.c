@@ -220,7 +220,8 @@ static void judge_group(const struct trial *trial, const struct shk_payee *payee
 		candidate->pays = is_group_eligible(trial, payee, candidate->eviction.group);
 }
 
-/* Those without devices are the scheduler's affair: any that it names, and all that are cheaper. */
+/* Decides whether one pod may be evicted. A pod without GPUs may be if kube-scheduler proposed it,
+ * or if its priority is lower. */
 void shk_victim_judge(const struct trial *trial, const struct shk_payee *payee,
 		      const struct shk_occupant *who, struct candidate *candidate)
 {

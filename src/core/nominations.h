@@ -15,7 +15,7 @@ void shk_holds_book(const struct shk_view *view, const struct shk_moment *moment
 		    const struct shk_asker *asker, struct shk_books *books,
 		    struct shk_arena *arena);
 
-/* As far as quota is concerned. */
+/* Converts a hold to an allocation. Only the fields that quota reads are set. */
 struct shk_alloc shk_hold_alloc(const struct shk_hold *hold);
 
 #endif

@@ -10,7 +10,7 @@
 #include "shikiri/core/pod_index.h"
 #include "shikiri/core/request.h"
 
-#define SHK_GANG_DOMAINS ((size_t)64) /* that are large enough, and are tried at most */
+#define SHK_GANG_DOMAINS ((size_t)64) /* A search tries up to this many that are large enough. */
 
 /* Indices of a view's nodes, best first. Those before `first` have been used up. */
 struct shk_node_list {
