@@ -41,7 +41,6 @@ spec:
     objective: pack               # pack | spread
     preferences: honor            # honor | ignore a pod's soft scheduling preferences
     narrow: false                 # true: filter may return only the best node
-    quantumMilli: 40              # deprecated, has no effect
     export: rank                  # rank | linear
     # Priority band to the share of the cards kept for it and the bands above, e.g. serving: "0.02".
     reserve: {}

@@ -115,7 +115,7 @@ def configuration(root: Path) -> list[str]:
 
 
 def policy_keys(root: Path) -> list[str]:
-    """Leaf keys of the shipped default policy, as dotted paths under spec."""
+    """Leaf keys of the shipped default policy, as dotted paths under spec. It omits the deprecated ones."""
     path = root / "policies/default.yaml"
     if not path.is_file():
         return []
@@ -137,7 +137,7 @@ def policy_keys(root: Path) -> list[str]:
         if dotted in maps:
             keys.add(dotted)
     table = page(root, "policy.md").partition("\n## Fields\n")[2].partition("\n## ")[0]
-    told = re.findall(r"^\| `([\w.]+)` \|", table, re.M)
+    told = re.findall(r"^\| `([\w.]+)` \| (?!Deprecated)", table, re.M)
     return compare("policy.md", "policy key", keys, told)
 
 
