@@ -83,7 +83,11 @@ static enum shk_status add_document(const struct spot *spot, const json_t *value
 {
 	struct spot metadata = spot_key(spot, "metadata");
 	struct spot name = spot_key(&metadata, "name");
+	struct spot kind = spot_key(spot, "kind");
 
+	if (collection->is_for_kubectl && member_text(value, "apiVersion") &&
+	    !member_text(value, "kind"))
+		return spot_fail(&kind, "missing");
 	if (collection->is_for_kubectl && is_of_other_group(value)) {
 		collection->n_skipped++;
 		return SHK_OK;

@@ -62,7 +62,7 @@ def test_a_directory_gets_one_note(cli, tmp_path):
 
 def test_mistakes_stay_errors(cli):
     cases = [(OTHERS, "no document of shikiri.dev/v1"), (TEAM.replace("ceiling", "celing"), "(line 15)"),
-             (TEAM.replace("apiVersion: v1\n", ""), "document 1"), (TEAM.replace("kind: Namespace\n", ""), "document 1")]
+             (TEAM.replace("apiVersion: v1\n", ""), "document 1"), (TEAM.replace("kind: Namespace\n", ""), "/kind: missing")]
     cases += [(TEAM.replace("shikiri.dev/v1", typo), "not shikiri.dev/v1") for typo in ("v1", "shikiri.io/v1", "shikri.dev/v1")]
     for text, error in cases:
         result = cli("diff", "--prune", "-f", "-", stdin=text)
