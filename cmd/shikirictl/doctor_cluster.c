@@ -457,6 +457,11 @@ static void check_blocked_guarantees(struct doctor *doctor)
 	find_each(doctor, "guaranteesBlocked", "");
 }
 
+static void check_sparse_pools(struct doctor *doctor)
+{
+	find_each(doctor, "sparsePools", "");
+}
+
 static void check_failing_starts(struct doctor *doctor)
 {
 	find_each(doctor, "failingStarts", "");
@@ -608,9 +613,11 @@ const struct doctor_rule doctor_cluster_rules[] = {
      "wait for those pods to end, or ask their owners to restart them. A node that is guaranteed "
      "to nobody makes this rarer"},
     {"GuaranteeUnmet", DOCTOR_WARNING, check_unmet,
-     "change the guarantees (`" CLI_NAME " get quotas` lists them), or return nodes to service"},
+     "change the guarantees (`" CLI_NAME
+     " get quotas` lists them) or the NodePools, or return nodes to service"},
     {"GuaranteeAtRisk", DOCTOR_NOTE, check_risks,
-     "change the guarantees (`" CLI_NAME " get quotas` lists them), or return nodes to service"},
+     "change the guarantees (`" CLI_NAME
+     " get quotas` lists them) or the NodePools, or return nodes to service"},
     {"PodsUncovered", DOCTOR_NOTE, check_uncovered,
      "to protect them, give their tenant a guarantee in a unit that they use"},
     {"NodePoolNeeded", DOCTOR_NOTE, doctor_check_unpooled,
@@ -629,6 +636,9 @@ const struct doctor_rule doctor_cluster_rules[] = {
      "these pools take no new pods, so rolling updates hang; `" CLI_NAME
      " map` shows their pods. To separate them without stopping a service, see "
      "docs/guide/rollout.md#separate-mixed-shared-pools"},
+    {"SharedPoolSparse", DOCTOR_NOTE, check_sparse_pools,
+     "cordon the node, restart its Deployments, wait for their old pods to end, and uncordon it; "
+     "see docs/guide/tasks.md#free-a-shared-node"},
     {"SharedDisguised", DOCTOR_WARNING, check_disguised,
      "set renameByDefault: true in the device plugin's sharing configuration, and "
      "NVIDIA_RESOURCE_NAMES=nvidia.com/gpu.shared in dcgm-exporter; or keep the name, as GKE's "

@@ -5,9 +5,8 @@
 #include "job.h"
 #include "shikiri/core/node_health.h"
 
-#define MOST_LOOKS   INT64_C(200000) /* at nodes, for one pod: some 50 ms */
-#define GROUP_LOOKS  8               /* a decision on one node costs about that many */
-#define MOST_VICTIMS ((size_t)128)   /* in one command */
+#define GROUP_LOOKS  8             /* a decision on one node costs about that many */
+#define MOST_VICTIMS ((size_t)128) /* in one command */
 
 const char *shk_help_name(enum shk_help help)
 {
@@ -318,11 +317,11 @@ size_t shk_unblock(const struct shk_plight *plight, struct shk_arena *arena,
 {
 	/* The least effort first. */
 	static void (*const ways[])(struct search * search) = {
-	    search_rollout,    search_repartitions, search_annotations, search_own_pods,
-	    search_stuck,      search_resources,    search_taints,      search_placement,
-	    search_priorities, search_grants,       search_budgets,     search_subtenant,
-	    search_victims,    search_own_services, search_cordons,     search_vanished,
-	    search_tenants,    search_blockers,     search_others_pods,
+	    search_rollout,     search_repartitions, search_annotations,  search_own_pods,
+	    search_stuck,       search_resources,    search_taints,       search_placement,
+	    search_priorities,  search_grants,       search_budgets,      search_subtenant,
+	    search_sparse_pool, search_victims,      search_own_services, search_cordons,
+	    search_vanished,    search_tenants,      search_blockers,     search_others_pods,
 	};
 	const struct shk_verdict nowhere = {.reason = plight->decision->furthest};
 	struct search search = {

@@ -5,6 +5,8 @@
 #include "shikiri/advice/unblock.h"
 #include "shikiri/core/victims.h"
 
+#define MOST_LOOKS INT64_C(200000) /* at nodes, for one pod: some 50 ms */
+
 struct search {
 	const struct shk_plight *plight;
 	const struct shk_verdict *refusal; /* the one that lacks least */
@@ -15,6 +17,7 @@ struct search {
 	int64_t looks; /* at nodes: so many are left */
 	bool
 	    stops_services; /* the pods that leave may include those that never end by themselves */
+	bool has_sparse_pool; /* One of the fixes frees a shared pool. */
 };
 
 /* Where a pod would pass. */
@@ -44,6 +47,11 @@ void search_own_pods(struct search *search);
 void search_own_services(struct search *search);
 void search_others_pods(struct search *search);
 void search_vanished(struct search *search);
+/* The drafts share the plight's peers, which must be told of each pod separately. */
+void shk_plight_assume(const struct shk_plight *plight, const struct shk_alloc *const *allocs,
+		       size_t n, int sign);
+/* unblock_pools.c */
+void search_sparse_pool(struct search *search);
 /* unblock_changes.c: changes of the pod, the smaller first. */
 void search_annotations(struct search *search);
 void search_resources(struct search *search);

@@ -147,11 +147,11 @@ static void collect_all(const struct search *search, struct own_pods *pods)
 	sort_pods(pods);
 }
 
-/* The drafts share the plight's peers, which must be told of each pod separately. */
-static void assume(const struct shk_plight *plight, const struct own_pods *pods, int sign)
+void shk_plight_assume(const struct shk_plight *plight, const struct shk_alloc *const *allocs,
+		       size_t n, int sign)
 {
-	for (size_t i = 0; i < pods->n; i++) {
-		const struct shk_pod *pod = shk_pod_index_find(plight->pods, pods->items[i]);
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_pod *pod = shk_pod_index_find(plight->pods, allocs[i]);
 
 		if (pod)
 			shk_peers_assume(plight->peers, pod,
@@ -180,9 +180,9 @@ static bool passes_without(struct search *search, const struct own_pods *gone,
 			shk_draft_release(&draft, gone->items[i]);
 	}
 	question.candidates = shk_candidates_in(&draft.view, nodes, n, &scratch);
-	assume(search->plight, gone, -1);
+	shk_plight_assume(search->plight, gone->items, gone->n, -1);
 	passes = search_passes(search, &draft.view, &question, NULL);
-	assume(search->plight, gone, +1);
+	shk_plight_assume(search->plight, gone->items, gone->n, +1);
 	shk_arena_fini(&scratch);
 	return passes;
 }
@@ -457,9 +457,11 @@ void search_own_services(struct search *search)
 /* For who may know others' pods, when nothing else would help. */
 void search_others_pods(struct search *search)
 {
+	/* To wait for a Job can be better than to free its pool, so that advice does not count. */
+	size_t n_ignored = search->has_sparse_pool ? 1 : 0;
 	struct own_pods leaver;
 
-	for (int pass = 0; pass < 2 && search->n == 0; pass++) {
+	for (int pass = 0; pass < 2 && search->n == n_ignored; pass++) {
 		search->stops_services = pass > 0;
 		if (find_leaver(search, SHK_KNOWN_THERE, true, &leaver))
 			advise_on_leavers(search, SHK_HELP_ADMIN, &leaver, "(it blocks this pod)");

@@ -35,6 +35,7 @@ struct shk_plight inquiry_plight(struct inquiry *q)
 	    .decision = &q->decision,
 	    .knows = knows,
 	    .context = q,
+	    .is_for_administrator = q->reader->sees(q->reader->context, NULL),
 	};
 }
 

@@ -228,6 +228,24 @@ void shk_explainer_explain(struct shk_explainer *explainer, struct shk_explanati
 	shk_arena_fini(&scratch);
 }
 
+struct shk_pool_advice shk_explainer_sparse_pool(struct shk_explainer *explainer,
+						 const struct shk_pod *pod, struct shk_arena *arena)
+{
+	struct inquiry q = explainer->shared;
+	struct shk_explanation unused = {0};
+
+	q.arena = arena;
+	q.pod = pod;
+	inquiry_open(&q);
+	if (inquiry_answer(&q, &unused))
+		return (struct shk_pool_advice){0};
+	share(&q, &explainer->classes);
+	inquiry_judge(&q, &unused);
+	if (q.decision.n_feasible > 0 || q.has_unknown_selector)
+		return (struct shk_pool_advice){0};
+	return shk_plight_sparse_pool(inquiry_plight_after_turns(&q), arena);
+}
+
 void shk_explainer_close(struct shk_explainer *explainer)
 {
 	if (!explainer)

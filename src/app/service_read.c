@@ -16,6 +16,7 @@
 #include "shikiri/state/trial.h"
 #include "shikiri/state/warnings.h"
 #include "shikiri/wire/json.h"
+#include "sparse_pools.h"
 
 #define MOST_PLACES ((size_t)2000000) /* in one dry run, each pod on each node: some 200 MB */
 
@@ -144,7 +145,7 @@ struct shk_map shk_service_blocked_tenants(const struct shk_service *service,
 	return tenants;
 }
 
-void shk_service_warnings(const struct shk_service *service, const struct shk_edition *edition,
+void shk_service_warnings(struct shk_service *service, const struct shk_edition *edition,
 			  struct shk_arena *arena, struct shk_json *json)
 {
 	static const char *const lists[] = {
@@ -159,6 +160,7 @@ void shk_service_warnings(const struct shk_service *service, const struct shk_ed
 	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++)
 		put_list(&found, lists[i], json);
 	put_stuck_lenders(plan, arena, json);
+	shk_sparse_pools_write(service, plan, arena, json);
 	put_blocked_guarantees(shk_blocked_lenders_find(service, plan, shk_clock_wall_s(), arena),
 			       json);
 	shk_pending_plan_unref(plan);

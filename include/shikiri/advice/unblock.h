@@ -34,6 +34,7 @@ struct shk_plight {
 	const struct shk_claim *const *members; /* that must start together, with the pod itself */
 	size_t n_members;                       /* 0: the pod starts alone */
 	const char *domain; /* the topology domain of the members that have started, or NULL */
+	bool is_for_administrator; /* The reader may see every tenant. */
 };
 
 /* "CPU", "memory" or both, if that alone keeps the job from starting now; otherwise NULL. */
@@ -49,6 +50,20 @@ bool shk_plight_awaits_rollout(const struct shk_plight *plight, struct shk_arena
 /* Whether the job does not fit now, but would without these allocations. */
 bool shk_plight_awaits_ends(const struct shk_plight *plight, const struct shk_alloc **allocs,
 			    size_t n);
+
+struct shk_pool_advice {
+	const char *node;    /* It is borrowed from the view, and NULL if there is no advice. */
+	const char *text;    /* It starts with the node's name, and says what runs there. */
+	const char *command; /* It moves a few pods of Deployments, and otherwise lists the pods. */
+};
+
+/* Finds the emptiest shared pool of another trust domain that is at most a quarter full, whose pods
+ * fit in that domain's other pools, and in which the job could then start. Only an administrator
+ * gets an answer. */
+struct shk_pool_advice shk_plight_sparse_pool(const struct shk_plight *plight,
+					      struct shk_arena *arena);
+/* This is a cheap test: if it fails, shk_plight_sparse_pool finds nothing. */
+bool shk_view_has_sparse_pool(const struct shk_view *view, const struct shk_claim *claim);
 
 /* Why the pod's scheduler wouldn't take it to the node, as half a sentence. */
 const char *shk_unblock_obstacle(const struct shk_claim *claim, const struct shk_node *node,

@@ -262,7 +262,7 @@ void shk_service_doors(const struct shk_edition *edition, struct shk_buf *out);
  * with --custom-resources. */
 void shk_service_resource_warnings(struct shk_service *service, struct shk_json *json);
 /* The lists of GET /warnings that every daemon has. */
-void shk_service_warnings(const struct shk_service *service, const struct shk_edition *edition,
+void shk_service_warnings(struct shk_service *service, const struct shk_edition *edition,
 			  struct shk_arena *arena, struct shk_json *json);
 
 /* true when verbs can be answered, or a standby could take over; appends one line per check

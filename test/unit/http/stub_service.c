@@ -671,7 +671,7 @@ void shk_service_resource_warnings(struct shk_service *service, struct shk_json 
 	(void)json;
 }
 
-void shk_service_warnings(const struct shk_service *service, const struct shk_edition *edition,
+void shk_service_warnings(struct shk_service *service, const struct shk_edition *edition,
 			  struct shk_arena *arena, struct shk_json *json)
 {
 	(void)service;
