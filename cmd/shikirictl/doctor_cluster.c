@@ -43,11 +43,16 @@ static void check_foreign(struct doctor *doctor)
 		doctor_unknown(doctor, "foreign allocations");
 	if (!doctor_sum(doctor, "shikiri_bypass_pods", "kind", "foreign", &counted))
 		counted = 0;
-	if ((counted > 0 || listed > 0) && !doctor_is_adviser(doctor))
-		doctor_find(doctor,
-			    "GPU pods that bypassed shikiri: %.0f; counted, but not checked for "
-			    "quota or isolation",
-			    counted > (double)listed ? counted : (double)listed);
+	if ((counted <= 0 && listed == 0) || doctor_is_adviser(doctor))
+		return;
+	doctor_find(doctor,
+		    "GPU pods that bypassed shikiri: %.0f; counted, but not checked for "
+		    "quota or isolation",
+		    counted > (double)listed ? counted : (double)listed);
+	if (count_excused(doctor, guarded) < shk_value_size(guarded))
+		doctor_fix(doctor, "list them with doctor --bypass; some are in guarded "
+				   "namespaces, so check their scheduler's extender and "
+				   "managedResources with doctor --scheduler-config FILE");
 	if (doctor_step(doctor) == DOCTOR_ADVISES ||
 	    count_excused(doctor, unguarded) == shk_value_size(unguarded))
 		doctor_expect_until_guarded(doctor);

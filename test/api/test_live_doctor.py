@@ -148,6 +148,9 @@ def test_older_pods_are_a_note_and_a_new_bypass_is_not(site, ns, scheduler):
     assert findings(daemon)["BoundByOthers"] == "note"
     site.running("bypass", "cards-b", ns=ns, schedulerName=scheduler)
     eventually(lambda: "BoundByOthers" in alarms(daemon), "the bypass is a warning")
+    report = ctl("doctor", "-o", "json", server=daemon.admin.url).json()
+    (fix,) = (f["fix"] for f in report["findings"] if f["id"] == "BoundByOthers")
+    assert ("guard their namespaces" if ns == "nobodys" else "doctor --scheduler-config") in fix
 
 
 def test_warn_mode_does_not_excuse_a_scheduler_without_the_extender(site):
