@@ -77,6 +77,7 @@ static enum cli_exit recommend_layout(struct cli *cli)
 		    &cli->out,
 		    "No layout change is planned. A change needs:\n"
 		    "  - a Pending pod that another layout would admit, within its quota\n"
+		    "  - no manual change under way that already serves the pod\n"
 		    "  - a healthy node in exactly one MigPool, with the MIG strategy mixed\n"
 		    "  - no Pending pod of equal or higher priority that needs the node\n"
 		    "  - allowModeChange, to turn MIG on or off for a GPU\n"
