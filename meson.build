@@ -40,14 +40,14 @@ endif
 python = find_program('python3')
 dep_nettle = dependency('nettle')
 dep_pcre = dependency('libpcre2-8', version: '>=10.32')
-dep_jansson = dependency('jansson')
+dep_jansson = dependency('jansson', version: '>=2.14')
 dep_yaml = dependency('yaml-0.1')
 dep_gnutls = dependency('gnutls')
-dep_curl = dependency('libcurl')
+dep_curl = dependency('libcurl', version: '>=7.87')
 dep_threads = dependency('threads')
 with_daemon = get_option('daemon')
 if with_daemon
-  dep_sqlite = dependency('sqlite3')
+  dep_sqlite = dependency('sqlite3', version: '>=3.38')
   dep_pq = dependency('libpq', version: '>=14')
   dep_mhd = dependency('libmicrohttpd', version: '>=0.9.75')
 endif

@@ -27,6 +27,12 @@ fail() {
 	exit 1
 }
 
+cannot_build() {
+	echo "demo: $*" >&2
+	"$here/suggest-container.sh"
+	exit 1
+}
+
 note() {
 	echo "demo: $*"
 }
@@ -48,17 +54,18 @@ build_programs() {
 	if [ ! -f "$build/build.ninja" ]; then
 		note "setting up $build (release, without the tests)"
 		meson setup "$build" "$top" --buildtype=release -Dtests=false >"$log" 2>&1 ||
-			{ tail -n 30 "$log" >&2; fail "meson setup failed"; }
+			{ tail -n 30 "$log" >&2; cannot_build "meson setup failed"; }
 	fi
 	note "building; the first time takes about two minutes"
 	ninja -C "$build" cmd/shikirid/shikirid cmd/shikirictl/shikirictl >"$log" 2>&1 ||
-		{ tail -n 30 "$log" >&2; fail "the build failed"; }
+		{ tail -n 30 "$log" >&2; cannot_build "the build failed"; }
 }
 
 # Sets shikirid, shikirictl and shown, the path of this directory in hints.
 find_programs() {
 	local search packages
 	if [ -f "$top/meson.build" ]; then
+		[ "$(uname)" = Linux ] || cannot_build "shikirid needs Linux"
 		cd "$top"
 		mapfile -t packages < <(grep -v '^#' deploy/packages.txt)
 		deploy/install-packages.sh "${packages[@]}" || fail "packages are missing"

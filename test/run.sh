@@ -24,6 +24,8 @@ scenes, and tests of the daemon and the CLI over HTTP.
 
 Prints its progress, one line per suite, the ten slowest tests, each suite's CPU time, and then
 "N passed, N failed, N skipped". Exits with 1 if a test failed.
+Known faults of the simulator's scenes count as skipped, and are listed above that line.
+Compiler warnings are errors with --quick, --ci and --full, and if the variable CI is set.
 Installs the packages that the selected suites need with apt-get (root or sudo).
 Builds are in build-*, logs in build-logs, and caches in ~/.cache.
 TEXT
@@ -53,6 +55,13 @@ while (($#)); do
 done
 
 # --- what the machine has to have ---------------------------------------------------------------
+
+# This comes before any syntax that the bash of macOS lacks.
+if [[ $(uname) != Linux ]]; then
+	echo "run.sh: the tests need Linux" >&2
+	deploy/suggest-container.sh
+	exit 1
+fi
 
 is_selected() { # PATTERN...: whether one of them matches a selected suite
 	local pattern suite
@@ -94,6 +103,7 @@ choose_python() {
 		fi
 	done
 	echo "run.sh: no python3 with pytest; run: apt-get install python3-pytest" >&2
+	deploy/suggest-container.sh
 	exit 1
 }
 
@@ -150,6 +160,7 @@ tell() {
 		echo "the suite ran no test" >>"$log"
 	fi
 	echo "$passed $failed $skipped" >>"$RUN/$SUITE/counts"
+	grep '^KNOWN ' "$log" >>"$RUN/$SUITE/known" || true
 	((skipped == 0)) || note=", $skipped skipped"
 	((passed != 1)) || word=test
 	if ((failed)); then
@@ -158,6 +169,14 @@ tell() {
 		echo "$name … ok ($passed $word$note, $(seconds_since "$started") s)"
 	fi
 	((skipped == 0)) || grep -hE '^skipped: |^SKIPPED |^ *--- SKIP' "$log" | sort -u | sed 's/^/    /' || true
+}
+
+tell_known_faults() {
+	local -a faults
+	mapfile -t faults < <(find "$RUN" -name known -exec cat {} + | sort -V)
+	((${#faults[@]})) || return 0
+	echo "known faults, which ran and failed, account for ${#faults[@]} of the skipped tests (test/sim/README.md#known-faults):"
+	printf '    %s\n' "${faults[@]#KNOWN }"
 }
 
 tell_cpu_time() {
@@ -223,28 +242,43 @@ setup_options() {
 	esac
 }
 
+# Sets WERROR for build-test. A newer compiler's or library's warning must not fail a user's plain run.
+# A change recompiles everything, so a plain run keeps the setting of the last run that could build.
+choose_werror() {
+	WERROR=true
+	[[ $MODE != plain || $IN_CI ]] || WERROR=$(cat build-test/werror 2>/dev/null) || WERROR=false
+}
+
 make_build() { # KIND TARGET...
-	local kind=$1 folder="build-$1" compiler=gcc
+	local kind=$1 folder="build-$1" compiler=gcc werror=true
 	local -a options
 	mapfile -t options < <(setup_options "$kind")
 	[[ $kind != clang ]] || compiler=clang
+	[[ $kind != test ]] || werror=$WERROR
 	# gcov's notes name the build directory, so they must not come from another checkout.
 	[[ $kind == coverage ]] || ! command -v ccache >/dev/null || compiler="ccache $compiler"
 	if [[ $(cat "$folder/options" 2>/dev/null) != "$compiler ${options[*]}" ]]; then
 		rm -rf "$folder"
-		CC=$compiler meson setup "$folder" --werror "${options[@]}" || return
+		CC=$compiler meson setup "$folder" -Dwerror="$werror" "${options[@]}" || return
 		echo "$compiler ${options[*]}" >"$folder/options"
+	elif [[ $(cat "$folder/werror" 2>/dev/null) != "$werror" ]]; then
+		meson configure "$folder" -Dwerror="$werror" || return
 	fi
+	echo "$werror" >"$folder/werror"
 	nice ninja -C "$folder" -k 0 -j "$(nproc)" "${@:2}"
 }
 
 build() { # KIND TARGET...: one process at a time builds in a folder
 	local log="$LOGS/build-$1.log"
-	(flock 9 && run_logged "build-$1" "$log" make_build "$@") 9>"$RUN/$1.lock" && return
-	echo "0 1 0" >>"$RUN/$SUITE/counts"
-	tell_failure "build $1" "$log" 5
-	grep -E 'error:|ERROR:|undefined reference|warning:' "$log" | head -n 20 | sed 's/^/    /' || true
-	return 1
+	# The report is under the lock too, because the next build overwrites the log.
+	(
+		flock 9 && run_logged "build-$1" "$log" make_build "$@" && exit
+		echo "0 1 0" >>"$RUN/$SUITE/counts"
+		touch "$RUN/build-$1.failed"
+		tell_failure "build $1" "$log" 5
+		grep -E 'error:|ERROR:|undefined reference|warning:' "$log" | head -n 20 | sed 's/^/    /' || true
+		exit 1
+	) 9>"$RUN/$1.lock"
 }
 
 # --- suites that aren't simply meson's ----------------------------------------------------------
@@ -475,7 +509,7 @@ records_folder() {
 resume_suite() {
 	local record=$RECORDS/$SUITE result=$RUN/$SUITE
 	if [[ -f $record/counts ]]; then
-		cp "$record/counts" "$result"
+		cp "$record/known" "$record/counts" "$result"
 		sed "s/ … ok / … reused from $(date -r "$record/counts" '+%F %R') /" "$record/report"
 		echo "$SUITE" >>"$RUN/reused"
 		return
@@ -484,7 +518,7 @@ resume_suite() {
 	# Sources that were edited meanwhile are not the ones that were tested.
 	if ! grep -qv '^[0-9]* 0 ' "$result/counts" && [[ $(records_folder) == "$RECORDS" ]]; then
 		mkdir -p "$record"
-		cp "$result/report" "$result/counts" "$record"
+		cp "$result/report" "$result/known" "$result/counts" "$record"
 	fi
 }
 
@@ -492,7 +526,7 @@ resume_suite() {
 worker() {
 	for SUITE in "${SUITES[@]}"; do
 		mkdir "$RUN/$SUITE" 2>/dev/null || continue
-		: >"$RUN/$SUITE/counts"
+		touch "$RUN/$SUITE"/{counts,known}
 		if [[ $RECORDS && $SUITE != bench ]]; then resume_suite; else run_suite "$SUITE"; fi
 	done >&3
 }
@@ -506,6 +540,7 @@ main() {
 	mkdir -p "$LOGS"
 	install_packages
 	choose_python
+	choose_werror
 	! is_selected 'e2e*' || test/e2e/go.sh >/dev/null
 	JOBS=$(nproc)
 	RUN=$(mktemp -d)
@@ -522,6 +557,11 @@ main() {
 	tell_cpu_time
 	[[ ! -f $RUN/reused ]] || echo "reused, because they passed for the same sources: $(xargs <"$RUN/reused")"
 	((${#ONLY[@]})) || tell_left_out
+	if [[ -f $RUN/build-test.failed ]]; then
+		rm -f build-test/werror
+		$WERROR || deploy/suggest-container.sh
+	fi
+	tell_known_faults
 	find "$RUN" -name counts -exec cat {} + |
 		awk '{p += $1; f += $2; s += $3} END {printf "%d passed, %d failed, %d skipped\n", p, f, s; exit f > 0}'
 }

@@ -1,26 +1,7 @@
 """test/run.sh --full reuses only what passed for the same sources. Two suites are scripts that log their runs."""
 import os
 import re
-import shutil
 import subprocess
-
-import lint
-import pytest
-
-
-@pytest.fixture
-def checkout(tmp_path):
-    for name in (".ci/run", ".gitignore", "deploy/packages.txt", "test/packages.txt", "test/run.sh", "test/tally.py",
-                 "test/durations.py"):
-        (tmp_path / name).parent.mkdir(exist_ok=True)
-        shutil.copy(lint.TOP / name, tmp_path / name)
-    for name, body in (("deploy/install-packages.sh", ""), ("test/arm64.sh", "echo arm64 >>build-logs/ran"),
-                       ("test/macos.sh", 'echo macos >>build-logs/ran; eval "$THEN"')):
-        (tmp_path / name).write_text(f"#!/bin/sh\n{body}\n")
-        (tmp_path / name).chmod(0o755)
-    (tmp_path / "build-logs").mkdir()
-    subprocess.run(["git", "init", "-q"], cwd=tmp_path, check=True)
-    return tmp_path
 
 
 def run(checkout, program="test/run.sh", mode="--full", **env):
@@ -61,3 +42,13 @@ def test_the_last_line_counts_skipped_tests(checkout):
     assert printed.endswith("4 passed, 0 failed, 2 skipped\n")
     ran, printed = run(checkout)
     assert ran == [] and printed.endswith("4 passed, 0 failed, 2 skipped\n")
+
+
+def test_known_faults_are_listed_above_the_last_line(checkout):
+    assert "known faults" not in run(checkout, mode="--ci")[1]
+    suite = "echo KNOWN seed 7, churn: One; echo KNOWN seed 10, churn: Two; echo 3 passed, 0 failed, 3 skipped"
+    for expected in (["arm64", "macos"], []):
+        ran, printed = run(checkout, THEN=suite)
+        heading, *rest = printed.splitlines()[-4:]
+        assert ran == expected and "2 of the skipped tests" in heading
+        assert rest == ["    seed 7, churn: One", "    seed 10, churn: Two", "4 passed, 0 failed, 3 skipped"]

@@ -1,0 +1,60 @@
+"""The README's two commands on systems other than Debian. They build a project of one file with the real meson."""
+import os
+import re
+import subprocess
+
+import lint
+import pytest
+
+DEMO = ["deploy/demo.sh"]
+TESTS = ["test/run.sh", "--suite", "sim-kept"]
+(CONTAINER,) = re.findall(r"`(docker run .*?)`", (lint.TOP / "README.md").read_text())
+
+
+def write_project(checkout, meson="", source=""):
+    (checkout / "meson.build").write_text(f"project('a', 'c')\n{meson}\nsubdir('test/sim')\n")
+    (checkout / "meson_options.txt").write_text((lint.TOP / "meson_options.txt").read_text())
+    (checkout / "test/sim").mkdir()
+    (checkout / "test/sim/meson.build").write_text("executable('sim', 'main.c')\n")
+    (checkout / "test/sim/main.c").write_text(source + "\nint main(void) { return 0; }\n")
+
+
+def run(checkout, *command, **env):
+    return subprocess.run(command, cwd=checkout, text=True, check=False, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                          env={"PATH": f"{checkout}:{os.environ['PATH']}", "CCACHE_DISABLE": "1", **env})
+
+
+@pytest.mark.parametrize("command", [DEMO, TESTS])
+def test_macos_is_pointed_to_a_container(checkout, command):
+    write_project(checkout)
+    (checkout / "uname").write_text("#!/bin/sh\necho Darwin\n")
+    (checkout / "uname").chmod(0o755)
+    (checkout / "old-bash").write_text("enable -n mapfile\n")
+    done = run(checkout, *command, BASH_ENV=checkout / "old-bash")
+    assert done.returncode == 1 and "Linux" in done.stdout and CONTAINER in done.stdout, done.stdout
+
+
+@pytest.mark.parametrize("command, library, version", [(DEMO, "libcurl", "7.81.0"), (DEMO, "sqlite3", "3.37.2"), (TESTS, "jansson", "2.13.1")])
+def test_an_old_library_is_named(checkout, command, library, version):
+    write_project(checkout, meson=re.search(rf"dependency\('{library}'.*", (lint.TOP / "meson.build").read_text())[0])
+    (checkout / f"{library}.pc").write_text(f"Name: {library}\nDescription: Ubuntu 22.04's\nVersion: {version}\n")
+    done = run(checkout, *command, PKG_CONFIG_PATH=checkout)
+    assert done.returncode == 1 and re.search(f"{library}.*{version}", done.stdout) and CONTAINER in done.stdout, done.stdout
+
+
+def test_a_warning_fails_every_run_but_the_plain_one(checkout):
+    write_project(checkout, source="#warning deprecated")
+    assert run(checkout, *TESTS).returncode == 0
+    for flags, env in (([], {"CI": "true"}), (["--quick"], {}), (["--ci"], {}), (["--full"], {})):
+        done = run(checkout, *TESTS, *flags, **env)
+        assert done.returncode == 1 and "error: #warning" in done.stdout and CONTAINER not in done.stdout, done.stdout
+    assert run(checkout, *TESTS).returncode == 0
+
+
+def test_the_tiers_share_a_build_without_warnings(checkout):
+    write_project(checkout)
+    built = set()
+    for flags in (["--quick"], [], ["--ci"]):
+        assert run(checkout, *TESTS, *flags).returncode == 0
+        built.add((checkout / "build-test/test/sim/sim").stat().st_mtime_ns)
+    assert len(built) == 1
