@@ -4,6 +4,7 @@
 #   deploy/demo.sh           Run the demo, then stop shikirid and clean up
 #   deploy/demo.sh --keep    Leave shikirid running afterwards, with simulated dcgm-exporters
 #   deploy/demo.sh --large   Leave it running on 60 nodes with 15 tenants and 150 Pending pods instead
+#   deploy/demo.sh --site    Leave it running on the guide's reference site instead, on ports 8443 and 8444
 #
 # Exit status 0 when every decision is as expected. An installed copy builds nothing.
 set -euo pipefail
@@ -14,12 +15,13 @@ build=${SHIKIRI_BUILD:-$top/build}
 example=$here/example
 keep=false
 large=false
+site=false
 tenants=$example/tenants.yaml
 daemon=
 work=
 
 usage() {
-	sed -n '2,8s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"
+	sed -n '2,9s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"
 }
 
 fail() {
@@ -68,6 +70,9 @@ find_programs() {
 		[ "$(uname)" = Linux ] || cannot_build "shikirid needs Linux"
 		cd "$top"
 		mapfile -t packages < <(grep -v '^#' deploy/packages.txt)
+		if $site; then
+			command -v curl >/dev/null || packages+=(curl) # The README's calls need it.
+		fi
 		deploy/install-packages.sh "${packages[@]}" || fail "packages are missing"
 		if $large; then
 			deploy/install-packages.sh libfaketime || true # only the history needs it
@@ -95,17 +100,29 @@ make_cluster() {
 	fi
 }
 
-# Sets daemon, extender and admin.
-start_daemon() {
-	local line= i telemetry=()
+start_example() {
+	local telemetry=()
 	: >"$work/ready"
 	if $keep; then
 		read -ra telemetry < <(exec nohup python3 "$example/exporters.py" "$work/cluster.json" \
 			"$work/ready" </dev/null 2>"$work/exporters.log") || fail "cannot start the simulated exporters"
 	fi
-	nohup "$shikirid" --snapshot "$work/cluster.json" \
-		--apply "$tenants" --ledger "$work/ledger.db" \
-		--listen 127.0.0.1:0 --admin-listen 127.0.0.1:0 --log-format json "${telemetry[@]}" \
+	start_daemon --snapshot "$work/cluster.json" --apply "$tenants" \
+		--listen 127.0.0.1:0 --admin-listen 127.0.0.1:0 "${telemetry[@]}"
+}
+
+start_site() {
+	local folder=$example/site
+	start_daemon --snapshot "$folder/nodes.yaml" --snapshot "$folder/rename-off/nodes.yaml" \
+		--snapshot "$folder/cluster.yaml" --snapshot "$folder/rename-off/pods.yaml" \
+		--apply "$folder/rename-off/tenants.yaml"
+}
+
+# Sets daemon, extender and admin.
+start_daemon() { # FLAG...
+	local line= i
+	: >"$work/ready"
+	nohup "$shikirid" "$@" --ledger "$work/ledger.db" --log-format json \
 		</dev/null >"$work/ready" 2>"$work/shikirid.log" &
 	daemon=$!
 	for ((i = 0; i < 200; i++)); do
@@ -129,11 +146,22 @@ start_daemon() {
 
 # --- afterwards --------------------------------------------------------------------------------
 
+leave_running() {
+	echo
+	echo "shikirid keeps running (ledger and log are in $work). To stop it:"
+	echo "  kill $daemon && rm -rf $work"
+	daemon=
+	work=
+}
+
 say_next() {
 	local ctl=${shikirictl#"$top/"}
 	echo
 	echo "Next, from $PWD:"
-	if $keep; then
+	if $site; then
+		echo "  $admin/ui/        # the dashboard"
+		echo "  $ctl dry-run -n team-b -f $shown/example/site/rename-off/notebook.yaml"
+	elif $keep; then
 		echo "  $admin/ui/        # the dashboard"
 		echo "  export SHIKIRI_SERVER=$admin"
 		if $large; then
@@ -147,13 +175,11 @@ say_next() {
 		echo "  $ctl top pods        # simulated exporters: all GPU activity is invented"
 		echo "  $ctl waste"
 		echo "  $ctl explain reason TrustBoundary"
-		echo
-		echo "shikirid keeps running (ledger and log are in $work). To stop it:"
-		echo "  kill $daemon && rm -r $work"
 	else
 		echo "  $ctl dry-run --snapshot $shown/example/cluster.json \\"
 		echo "      --apply $shown/example/tenants.yaml -f $shown/example/workloads/sweep-job.yaml"
 		echo "  $ctl explain reason TrustBoundary"
+		echo "  $shown/demo.sh --site        # start the cluster for the README's curl calls"
 		echo "  $shown/demo.sh --keep        # keep shikirid running to explore the dashboard"
 		echo "  $shown/demo.sh --large       # the dashboard on 60 nodes"
 	fi
@@ -165,6 +191,7 @@ main() {
 		case $argument in
 		--keep) keep=true ;;
 		--large) keep=true large=true ;;
+		--site) site=true ;;
 		-h | --help)
 			usage
 			exit 0
@@ -175,13 +202,23 @@ main() {
 			;;
 		esac
 	done
+	if $site && $large; then
+		echo "demo: choose either --site or --large" >&2
+		exit 64
+	fi
 	work=$(mktemp -d "${TMPDIR:-/tmp}/shikiri-demo.XXXXXX")
 	trap clean_up EXIT
 	trap 'exit 130' INT
 	trap 'exit 143' TERM
 	find_programs
+	if $site; then
+		start_site
+		say_next
+		leave_running
+		exit 0
+	fi
 	make_cluster
-	start_daemon
+	start_example
 	if $large; then
 		python3 -B "$example/large_demo.py" filter "$extender" "$work"
 		"$shikirictl" --server "$admin" top
@@ -195,8 +232,7 @@ main() {
 	fi
 	say_next
 	if $keep; then
-		daemon=
-		work=
+		leave_running
 	fi
 	exit "$status"
 }

@@ -12,29 +12,22 @@ import time
 import pytest
 
 import harness
+from printed import matches
 from test_cli import ctl
 
 DOCS = harness.ROOT / "docs"
 # Plans are made in the background, so these may not show the previous command's effect at once.
 READS_A_PLAN = re.compile(r"shikirictl (get (waiting|reclaims|workloads)|explain pod|top)\b")
 STARTS = re.compile(r"^shikirid ((?:.*\\\n)*.*) &$", re.M)
+RESTART = "\nkill $! && wait $!\n"
 PAGES = sorted(str(path.relative_to(DOCS)) for path in DOCS.rglob("*.md") if "\n```console\n" in path.read_text())
 
 
-@pytest.fixture
-def daemon(page, tmp_path, monkeypatch):
-    """shikirid as the page runs it, but on free ports."""
-    (tmp_path / "deploy").symlink_to(harness.ROOT / "deploy")
-    monkeypatch.chdir(tmp_path)
-    own = STARTS.findall((DOCS / page).read_text())
+def daemon_of(text, tmp_path):
+    """shikirid as the text runs it, but on free ports."""
+    own = STARTS.findall(text)
     flags = own[0] if own else STARTS.findall((DOCS / "guide/quickstart.md").read_text())[-1]
-    with harness.Daemon(tmp_path, snapshot=None, args=shlex.split(flags.replace("\\\n", ""))) as started:
-        yield started
-
-
-def matches(shown, printed):
-    pattern = ".*".join(re.escape(" ".join(part.split())) for part in shown.split("…"))
-    return re.fullmatch(pattern, " ".join(printed.split()))
+    return harness.Daemon(tmp_path, snapshot=None, args=shlex.split(flags.replace("\\\n", "")))
 
 
 def wait_for_usage(daemon):
@@ -62,9 +55,7 @@ def run(command, daemon):
     return result.out
 
 
-@pytest.mark.parametrize("page", ["../README.md", *PAGES])
-def test_commands_print_what_the_page_shows(page, daemon, tmp_path):
-    text = (DOCS / page).read_text()
+def check_examples(text, daemon, tmp_path):
     for name, content in re.findall(r"^```yaml (\S+)\n(.*?)^```", text, re.M | re.S):
         (tmp_path / name).write_text(content)
     consoles = "\n".join(re.findall(r"^```console\n.*?^```", text, re.M | re.S))
@@ -77,6 +68,16 @@ def test_commands_print_what_the_page_shows(page, daemon, tmp_path):
             time.sleep(0.05)
             printed = run(command, daemon)
         assert matches(shown, printed), f"$ {command}\n{printed}"
+
+
+@pytest.mark.parametrize("page", PAGES)
+def test_commands_print_what_the_page_shows(page, tmp_path, monkeypatch):
+    (tmp_path / "deploy").symlink_to(harness.ROOT / "deploy")
+    (tmp_path / "build").mkdir()
+    monkeypatch.chdir(tmp_path)
+    for text in (DOCS / page).read_text().split(RESTART):
+        with daemon_of(text, tmp_path) as daemon:
+            check_examples(text, daemon, tmp_path)
 
 
 def test_reference_of_commands_is_current():

@@ -1,0 +1,74 @@
+"""The README's calls work when they are pasted into a shell after the demo. Only their ports differ."""
+import os
+import re
+import shutil
+import subprocess
+
+import pytest
+
+import harness
+import ports
+from printed import matches
+
+SECTION = (harness.ROOT / "README.md").read_text().split("\n## Call the API\n")[1].split("\n## ")[0]
+START = re.search(r"`(.*?)`", SECTION)[1]
+
+
+def write_script(path, body):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(f"#!/bin/bash\n{body}\n")
+    path.chmod(0o755)
+
+
+@pytest.fixture
+def shell(tmp_path):
+    """Runs commands in a checkout that is already built, on a system that has curl only once it is asked to install it."""
+    shutil.copytree(harness.ROOT / "deploy", tmp_path / "deploy")
+    (tmp_path / "meson.build").touch()
+    (tmp_path / "bin").mkdir()
+    for name in os.listdir("/usr/bin"):
+        if name not in ("curl", "shikirictl"):
+            (tmp_path / "bin" / name).symlink_to(f"/usr/bin/{name}")
+    write_script(tmp_path / "deploy/install-packages.sh", f'[[ " $* " != *" curl "* ]] || ln -s {shutil.which("curl")} bin')
+    with ports.reserve() as first, ports.reserve() as second:
+        extender, admin = (f"127.0.0.1:{held.getsockname()[1]}" for held in (first, second))
+        # shikirid rejects a repeated flag, so this fails unless the demo leaves it on its default ports.
+        programs = {"cmd/shikirid/shikirid": f"--listen {extender} --admin-listen {admin}", "cmd/shikirictl/shikirictl": f"--server http://{admin}"}
+        for program, flags in programs.items():
+            write_script(tmp_path / "build" / program, f'exec {harness.BUILD.resolve() / program} {flags} "$@"')
+        (tmp_path / "build/build.ninja").write_text(f"build {' '.join(programs)}: phony\n")
+
+        def run(command, status=0):
+            done = subprocess.run(["bash", "-c", command.replace("127.0.0.1:8443", extender).replace("127.0.0.1:8444", admin)],
+                                  cwd=tmp_path, env={"PATH": f"{tmp_path}/bin", "TMPDIR": tmp_path, "HOME": tmp_path},
+                                  stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120, check=False)
+            assert done.returncode == status, done
+            return done
+
+        yield run
+
+
+@pytest.fixture
+def hints(shell):
+    """Starts the simulation, yields what that prints, and stops it with the command in the last line."""
+    printed = shell(START).stdout
+    yield printed
+    shell(printed.splitlines()[-1])
+
+
+def test_the_four_calls_print_what_the_readme_shows(shell, hints):
+    calls = re.findall(r"^(curl .*?\n# (.*?))$", SECTION, re.M | re.S)
+    assert len(calls) == 4
+    for command, shown in calls:
+        printed = shell(command).stdout
+        assert matches(shown, printed) and printed.endswith("\n"), f"{command}\n{printed}"
+    assert "l40s-3" in shell(re.search(r".* dry-run .*", hints)[0]).stdout
+
+
+@pytest.mark.usefixtures("hints")
+def test_a_second_simulation_says_that_the_port_is_taken(shell):
+    assert "already in use" in shell(START, status=1).stderr
+
+
+def test_the_demo_starts_only_one_cluster(shell):
+    assert "either --site or --large" in shell(START + " --large", status=64).stderr
