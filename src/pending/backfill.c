@@ -74,7 +74,8 @@ static const struct shk_node *without_reservation(struct planning *p, uint32_t a
 }
 
 /* Decides as if these nodes were not reserved. A reservation charges no quota. A decision
- * reads the guarantees of all tenants, so none is made if the nodes are full. */
+ * reads the guarantees of all tenants, so none is made if the nodes are full. An entry behind kept
+ * quota still needs one, because its explanation comes from there. */
 static struct shk_decision decide_on(struct planning *p, const struct shk_member *member,
 				     struct open_node *nodes, size_t n,
 				     struct shk_question *ret_question)
@@ -95,7 +96,7 @@ static struct shk_decision decide_on(struct planning *p, const struct shk_member
 		has_devices |= shk_node_may_serve(node->unreserved, member->claim);
 	}
 	p->draft.view.reserved = NULL;
-	if (has_devices)
+	if (has_devices || entry_of(member)->keeper)
 		decision = shk_class_decide(p, &p->draft, member, window, n, ret_question);
 	p->draft.view.reserved = reserved;
 	for (size_t i = 0; i < n; i++)
