@@ -128,6 +128,8 @@ static void put_metadata(struct shk_buf *out, const struct pod *pod)
 		put_group_labels(out, pod);
 	else if (is_grouped(spec) && (spec->grouping == BY_LABEL || spec->controller == BARE_PODS))
 		put(out, ",'shikiri.dev/pod-group':'w%d'", pod->workload);
+	if (spec->controller == DEPLOYMENT)
+		put(out, ",'pod-template-hash':'abc'");
 	if (spec->user)
 		put(out, ",'user':'u%d'", spec->user);
 	put(out, "},'annotations':{%s", pod->annotations);
