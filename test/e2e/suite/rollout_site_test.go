@@ -39,7 +39,7 @@ func newRunningSite(t *testing.T) *runningSite {
 	if !r.hasMutation() {
 		t.Skip("the page's commands need MutatingAdmissionPolicy, which Kubernetes serves from 1.36 on")
 	}
-	s := &runningSite{rolloutPage: newRolloutPage(t, r), watch: &podWatch{pods: map[string]kube.Pod{}}}
+	s := &runningSite{rolloutPage: newRolloutPage(t, r), watch: &podWatch{pods: map[string]kube.Pod{}, replicas: runningServices}}
 	s.duringUpgrade = s.submitShortJob
 	go kube.Follow(t.Context(), s.Admin, "/api/v1/pods", nil, s.watch.see)
 	s.startCluster()
@@ -200,9 +200,10 @@ func (s *runningSite) awaitPhase(workload, phase string) {
 
 // podWatch sees every change of a pod, and records those that users would notice.
 type podWatch struct {
-	mu    sync.Mutex
-	pods  map[string]kube.Pod // the running ones, by UID
-	harms []string
+	mu       sync.Mutex
+	pods     map[string]kube.Pod // the running ones, by UID
+	replicas map[string]int      // No service may have fewer running pods.
+	harms    []string
 }
 
 func workloadOfPod(pod kube.Pod) string {
@@ -227,15 +228,20 @@ func (w *podWatch) see(pod kube.Pod, gone bool) {
 	if pod.Condition("DisruptionTarget") != nil {
 		w.harms = append(w.harms, workload+" was evicted")
 	}
-	left := 0
-	for _, other := range w.pods {
-		if workloadOfPod(other) == workload {
-			left++
-		}
-	}
-	if left < runningServices[workload] {
+	if left := w.count(workload); left < w.replicas[workload] {
 		w.harms = append(w.harms, fmt.Sprintf("%s fell to %d replicas", workload, left))
 	}
+}
+
+// count returns how many pods of the workload run. The caller holds the lock.
+func (w *podWatch) count(workload string) int {
+	n := 0
+	for _, other := range w.pods {
+		if workloadOfPod(other) == workload {
+			n++
+		}
+	}
+	return n
 }
 
 // takeHarms returns what has happened since the last call.
