@@ -220,11 +220,15 @@ static enum cli_exit ask_daemon(struct cli *cli, struct offer *offer)
 	enum cli_exit exit = cli_get_list(cli, CLI_API "/nodes", &list);
 	const struct shk_value *nodes = shk_value_get(list, "items");
 
-	if (exit == CLI_OK)
-		exit = cli_get(cli, CLI_API "/policy", &policy);
+	if (exit != CLI_OK)
+		return exit;
+	exit = cli_get(cli, CLI_API "/policy", &policy);
 	if (exit == CLI_OK)
 		exit = cli_get_list(cli, CLI_API "/mig-pools", &mig_pools);
-	if (exit != CLI_OK)
+	if (exit == CLI_FORBIDDEN || exit == CLI_NOT_FOUND)
+		cli_say("warning: managedResources may lack names that only the policy or a "
+			"MigPool has; run this command as an administrator or auditor");
+	else if (exit != CLI_OK)
 		return exit;
 	for (size_t i = 0; i < shk_value_size(nodes); i++)
 		add_addresses(cli, offer,

@@ -194,10 +194,19 @@ def test_default_adds_the_names_of_nodes_mig_pools_and_the_policy(make_daemon, t
     assert managed(extender("--topology", "default", "--snapshot", tmp_path / "saved", "--policy", tmp_path / "rules")) == expected
 
 
-@pytest.mark.parametrize("path", ["/nodes", "/policy", "/mig-pools"])
-def test_default_prints_no_partial_list(path):
+@pytest.mark.parametrize("path, status", [("/policy", 403), ("/mig-pools", 404)])
+def test_default_warns_a_caller_that_can_read_only_nodes(path, status):
     with contextlib.closing(stub_daemon.StubDaemon()) as stub:
-        stub.facts.status[stub_daemon.API + path] = 403
+        stub.facts.status[stub_daemon.API + path] = status
+        result = ctl("scheduler-config", "--topology", "default", server=stub.url)
+    assert result.status == 0 and "managedResources may lack" in result.err
+    assert managed(yaml.safe_load(result.out)["extenders"][0]) == BUILT_IN
+
+
+@pytest.mark.parametrize("path, status", [("/nodes", 403), ("/policy", 500), ("/mig-pools", 500)])
+def test_default_prints_no_partial_list(path, status):
+    with contextlib.closing(stub_daemon.StubDaemon()) as stub:
+        stub.facts.status[stub_daemon.API + path] = status
         result = ctl("scheduler-config", "--topology", "default", server=stub.url)
     assert result.status != 0 and result.out == ""
 
