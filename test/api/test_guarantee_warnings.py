@@ -71,6 +71,16 @@ def test_node_pools_end_the_contest_for_pools_of_different_sizes(make_daemon, no
     assert ("GuaranteeAtRisk" in found) == ("different sizes, from 16 to 32" in str(found)) == is_at_risk, found
 
 
+@pytest.mark.parametrize("node_pools, is_at_risk", [
+    ({"01": "ab", "2": "c"}, False), ({"0": "ab", "1": "ab", "2": "c"}, False), ({"0": "ab", "2": "c"}, True),
+    ({"01": "a", "2": "c"}, True), ({"01": "ad", "2": "c"}, True), ({"01": "ac", "2": "c"}, True)])
+def test_spare_pools_may_differ_once_each_domain_has_enough_of_its_own(make_daemon, node_pools, is_at_risk):
+    documents = replica_tenants(a=16, b=16, c=16, d=0) + [node_pool(*pair) for pair in node_pools.items()]
+    for tenant in documents[:2]:
+        tenant["spec"]["trustDomain"] = "common"
+    assert ("different sizes" in str(findings(make_daemon(sized_pools(4, 4, 4, 2, 8), yaml.safe_dump_all(documents))))) == is_at_risk
+
+
 @pytest.mark.parametrize("node_pools", [[], [node_pool("01", "ab")]])
 def test_one_trust_domain_does_not_compete_with_itself(make_daemon, node_pools):
     documents = replica_tenants(a=32, b=16, c=16 * len(node_pools))
