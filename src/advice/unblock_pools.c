@@ -6,6 +6,7 @@
 #include "repartition_nodes.h"
 #include "shikiri/base/sort.h"
 #include "shikiri/core/draft.h"
+#include "shikiri/core/placement.h"
 #include "shikiri/core/workload.h"
 
 #define SPARSE_DIVISOR 4 /* A sparse pool is at most a quarter full. */
@@ -163,14 +164,41 @@ static size_t list_sparse_pools(const struct search *search, struct sparse_pool 
 
 /* --- the trial ------------------------------------------------------------------------------- */
 
-/* The view lacks a running pod's node selector and tolerations, so they are not checked. */
+static bool has_taint(const struct shk_node_facts *node, const struct shk_taint *taint)
+{
+	for (size_t i = 0; i < node->n_taints; i++) {
+		if (shk_str_equals(node->taints[i].key, taint->key) &&
+		    shk_str_equals(node->taints[i].value, taint->value) &&
+		    shk_str_equals(node->taints[i].effect, taint->effect))
+			return true;
+	}
+	return false;
+}
+
+static bool has_further_taint(const struct shk_node_facts *to, const struct shk_node_facts *from)
+{
+	const struct shk_placement intolerant = {0};
+
+	for (size_t i = 0; i < to->n_taints; i++) {
+		if (shk_taint_keeps_off(&to->taints[i], &intolerant) &&
+		    !has_taint(from, &to->taints[i]))
+			return true;
+	}
+	return false;
+}
+
+/* The view lacks a running pod's node selector and tolerations. The pod is assumed to select every
+ * node, and to tolerate only the taints of its own. */
 static const char *find_other_node(const struct shk_view *view, const struct family *family,
 				   const struct shk_alloc *alloc, const struct shk_pod *pod)
 {
+	const struct shk_node_facts *own = shk_view_node(view, alloc->node)->base->facts;
+
 	for (size_t i = 0; i < family->n; i++) {
 		const struct shk_node *node = view->nodes[family->nodes[i]];
 
 		if (strcmp(node->base->facts->name, alloc->node) != 0 &&
+		    !has_further_taint(node->base->facts, own) &&
 		    shk_node_pool_admits(node->base->node_pool, alloc->tenant) &&
 		    shk_node_has_free(node, &alloc->resources) &&
 		    shk_node_has_room(node, &pod->load))

@@ -108,6 +108,18 @@ def test_the_other_pool_must_take_the_pods(advise, cluster, documents):
     assert not advise(cluster, tenant("c"), *documents)
 
 
+@pytest.mark.parametrize("sparse, other, is_named", [
+    ("", "gpu=a:NoSchedule", False), ("gpu=a:NoSchedule", "gpu=a:NoSchedule", True), ("gpu=a:NoSchedule", "", True),
+    ("gpu=a:NoSchedule", "repair=a:NoSchedule", False), ("gpu=a:NoSchedule", "gpu=b:NoSchedule", False),
+    ("gpu=a:NoSchedule", "gpu=a:NoExecute", False), ("", "gpu=a:PreferNoSchedule", True)])
+def test_the_other_node_must_have_no_further_taint(advise, sparse, other, is_named):
+    cluster = pools(1, 5)
+    for node, taint in zip(cluster[:2], (sparse, other), strict=True):
+        if taint:
+            node["spec"] = {"taints": [dict(zip(("key", "value", "effect"), re.split("[=:]", taint), strict=True))]}
+    assert bool(advise(cluster, tolerations=[{"operator": "Exists"}])) == is_named
+
+
 def test_the_pod_must_be_able_to_use_the_pool(advise):
     assert advise(pools(1, 2), nodeSelector={"kubernetes.io/hostname": "n1"})["node"] == "n1"
     assert advise(pools(1, 2), node_pool("0", "a"))["node"] == "n1"
