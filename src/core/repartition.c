@@ -17,6 +17,7 @@ const char *shk_layout_obstacle_text(enum shk_layout_obstacle obstacle)
 	    [SHK_LAYOUT_KEPT] = "a guarantee keeps the devices of the present layout",
 	    [SHK_LAYOUT_USELESS] = ("quota, the pod's other requirements or its group would still "
 				    "keep it from starting"),
+	    [SHK_LAYOUT_MANUAL] = "an administrator is already changing a node to that layout",
 	};
 
 	return texts[obstacle];

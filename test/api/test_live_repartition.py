@@ -226,7 +226,8 @@ def follow_the_advice(world, **spec):
 def test_a_manual_change_causes_no_second_plan(world, order):
     daemon, pod = follow_the_advice(world, nodeSelector={"matchLabels": {"nvidia.com/gpu.count": "2"}})
     eventually(lambda: not planned_nodes(world, daemon), "the plan is gone")
-    assert "kubectl label" not in daemon.admin.get(API + "/pods/vision-train/big/explanation").text
+    explanation = daemon.admin.get(API + "/pods/vision-train/big/explanation")
+    assert "kubectl label" not in explanation.text and "is already changing a node" in explanation.json()["detail"]
     world.api.change("nodes", "m", lambda node: node["metadata"].update(labels={LABEL: "large"}))
     assert planned_nodes(world, daemon) == []
     stop_plugin(world, "success")

@@ -68,12 +68,13 @@ enum shk_layout_obstacle {
 	SHK_LAYOUT_NEEDED,
 	SHK_LAYOUT_KEPT,
 	SHK_LAYOUT_USELESS,
+	SHK_LAYOUT_MANUAL,
 };
 
 /* A clause that follows "because". It names no tenant and no pod. */
 const char *shk_layout_obstacle_text(enum shk_layout_obstacle obstacle);
 
-/* A Pending pod that needs another layout, and gets none. */
+/* A Pending pod that needs another layout, and gets none from shikiri. */
 struct shk_unserved_pod {
 	const char *uid;
 	enum shk_layout_obstacle obstacle; /* of the node that came closest */
