@@ -3,6 +3,7 @@ import pytest
 
 import shapes
 from harness import API
+from live import eventually
 from test_ceiling_evictions import nodes, preempts
 from test_dry_run import plan
 from test_emulate import bind
@@ -79,17 +80,25 @@ def test_a_shortage_of_kept_gpus(make_daemon, args, kept, waits):
 
 
 @both_modes
-@pytest.mark.parametrize("age, waits", [(500, True), (700, False)])
-def test_a_guaranteed_pod_of_the_same_tenant(make_daemon, args, age, waits):
-    job = pod("l", "job", 1, "n0", age=age)
-    job["status"]["startTime"] = ago(age)
-    documents = listed(owner("l", 4, 4))
-    assert (OWN_GUARANTEE in explain(make_daemon([*nodes(1), job, urgent(8, age=0)], documents, args=args)).text) == waits
-    daemon = make_daemon([*nodes(1), job], documents, args=args)
-    assert preempts(daemon, urgent(8, age=0), [job]) == (0 if waits else 1)
-    report = str(plan(daemon, urgent(8, age=0)))
-    assert ("preempting 1 pod" in report) != waits
-    assert (OWN_GUARANTEE in report) == (waits and args == EVICT)
+def test_a_young_guaranteed_pod_of_the_same_tenant_is_a_victim(make_daemon, args):
+    job = pod("l", "job", 1, "n0")
+    job["status"]["startTime"] = ago(60)
+    daemon = make_daemon([*nodes(1), job], listed(owner("l", 4, 4)), args=args)
+    assert preempts(daemon, urgent(8, age=0), [job]) == 1
+    assert "preempting 1 pod" in str(plan(daemon, urgent(8, age=0)))
+
+
+@pytest.mark.parametrize("borrowed, later_s, waits", [(8, 0, True), (8, 700, False), (0, 0, False)])
+def test_it_is_spared_if_it_started_through_reclaim(make_daemon, borrowed, later_s, waits):
+    job, large = pod("l", "job", 1), urgent(8, age=-later_s)
+    borrowers = [pod("b", "borrower", borrowed, "n0")] if borrowed else []
+    daemon = make_daemon([*nodes(1), *borrowers, job], listed(owner("l", 4, 4), tenant("b")), args=EVICT)
+    eventually(lambda: not bind(daemon, job, "n0"), "the job is bound")
+    assert preempts(daemon, large, [job]) == (0 if waits else 1)
+    if waits:
+        assert OWN_GUARANTEE in str(plan(daemon, large))
+        assert daemon.admin.post(API + "/emulate/pods", large).status in (200, 201)
+        assert OWN_GUARANTEE in explain(daemon).text
 
 
 @pytest.mark.parametrize("was_tried", [True, False])

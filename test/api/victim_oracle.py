@@ -139,9 +139,6 @@ def is_eligible(scene, pod, by_reclaim=True):
     is_lower, is_borrowed = pod.priority < scene.job[0].priority, pod.name in scene.borrowed
     if BANDS[pod.priority] == scene.unreclaimable or is_paused(scene, pod):
         return False
-    # A borrower spares its tenant's young guaranteed pods. In a group, the first member makes them borrowed.
-    if pod.tenant == OWN and not is_borrowed and len(scene.job) == 1 and not fits_guarantee(scene, scene.job[0]):
-        return False
     if pod.tenant == OWN and scene.preempts is not None and BANDS[pod.priority] not in scene.preempts:
         return False
     return (is_lower and (pod.tenant == OWN or is_borrowed)) or (by_reclaim and is_borrowed and is_entitled(scene))

@@ -7,12 +7,11 @@ import copy
 import time
 from functools import cached_property
 
-from model import Allocation, World, asking, moment
+from model import Allocation, World, asking
 from nodes import MUTANT, matches, native_of
 from room import EQUIVALENTS, Room, Unit
 
 SECONDS_OF_TEST = 300  # pods that got their places meanwhile count as equally old
-YOUNG_SECONDS = 600
 
 
 class Place:
@@ -40,8 +39,6 @@ class Place:
             if row.owner.tenant in self.world.paused and any(
                     other.owner.tenant == row.owner.tenant and other.quota_class == "borrowed" for other in self.world.allocations.values()):
                 return False
-            if self.is_young_and_guaranteed(row) and self.would_borrow:
-                return False
             preempts = self.tenancy.band(self.a.priority)[1].get("preempts")
             return preempts is None or self.tenancy.band(row.priority)[0] in preempts or "pay-same-tenant" in MUTANT
         return (row.quota_class == "borrowed" or not self.world.stated(row.owner, row.charge)
@@ -50,9 +47,6 @@ class Place:
     def is_own_guaranteed(self, row: Allocation) -> bool:
         return (row.owner.tenant == self.a.owner.tenant and row.quota_class == "guaranteed"
                 and bool(self.world.stated(row.owner, row.charge)))
-
-    def is_young_and_guaranteed(self, row: Allocation) -> bool:
-        return self.is_own_guaranteed(row) and moment(self.pod["metadata"]["creationTimestamp"]) - row.started < YOUNG_SECONDS
 
     @cached_property
     def charge(self) -> dict[str, int]:

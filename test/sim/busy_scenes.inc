@@ -71,15 +71,19 @@ BOTH(8, .nodes={NODE}, .tenants={{1, GUARANTEE(8, 0)}, {1}},
   .workloads={{PODS(0, 1, 8, 0, 0)}, {PODS(1, 1, 8, 100, 2), SPARED}, {PODS(0, 1, 4, 200, 30), .max_wait_s=5}},
 },
 
-/* A pod that would borrow spares its tenant's guaranteed pod that has run for under ten minutes, */
-{ .seed=9100013, .calm_s=700, .end_s=700, .evicts=1, .nodes={NODE}, .tenants={{1, GUARANTEE(7, 0)}},
-  .workloads={{PODS(0, 1, 6, 100, 0)}, {PODS(0, 1, 1, 0, 2), SPARED}, {PODS(0, 1, 2, 100, 580), .lifetime_s=10}},
+/* A pod that would borrow spares its tenant's guaranteed pod that started through reclaim under ten minutes ago, */
+{ .seed=9100013, .calm_s=700, .end_s=700, .evicts=1, .nodes={NODE}, .tenants={{1, GUARANTEE(7, 0)}, {1}},
+  .workloads={{PODS(0, 1, 6, 100, 0)}, {PODS(1, 1, 2, 0, 1)}, {PODS(0, 1, 1, 0, 5), SPARED}, {PODS(0, 1, 2, 100, 580), .lifetime_s=10}},
 },
 
-/* but not an older one. */
-{ .seed=9100014, .calm_s=700, .end_s=700, .evicts=1, .nodes={NODE}, .tenants={{1, GUARANTEE(7, 0)}},
-  .workloads={{PODS(0, 1, 6, 100, 0)}, {PODS(0, 1, 1, 0, 2)}, {PODS(0, 1, 2, 100, 620), .max_wait_s=5}},
+/* but not an older one, */
+{ .seed=9100014, .calm_s=700, .end_s=700, .evicts=1, .nodes={NODE}, .tenants={{1, GUARANTEE(7, 0)}, {1}},
+  .workloads={{PODS(0, 1, 6, 100, 0)}, {PODS(1, 1, 2, 0, 1)}, {PODS(0, 1, 1, 0, 5)}, {PODS(0, 1, 2, 100, 620), .max_wait_s=5}},
 },
+
+/* nor one that started on free GPUs. */
+BOTH(301, .nodes={NODE}, .tenants={{1, GUARANTEE(4, 0)}},
+  .workloads={{PODS(0, 1, 1, 0, 0)}, {PODS(0, 1, 8, 100, 60), .max_wait_s=5}}),
 
 /* A borrower does not evict to make up for the kept GPUs of a cordoned node, */
 BOTH(15, .nodes={NODE, NODE_B}, .tenants={{1}, {1, GUARANTEE(7, 7)}, {1}},
