@@ -1,12 +1,14 @@
 """An urgent pod is told what it waits for, and no slow, stuck or young pod keeps it waiting without need."""
 import pytest
 
+from harness import API
 from live import eventually
 from test_ceiling_evictions import nodes, preempts
 from test_explain_guarantees import EVICT, explain
 from test_patient_evictions import BORROWERS, LENDER, urgent
-from test_stuck_pods import deleted
-from test_usable_guarantees import pod
+from test_stuck_pods import deleted, fail
+from test_usable_guarantees import owner, pod, victims
+from town import listed
 
 
 def nominated(one: dict, node: str) -> dict:
@@ -35,3 +37,29 @@ def test_a_nominated_pod_is_told_when_enough_grace_periods_end(make_daemon, gpus
     awaited = ("a pod that is stuck in Terminating" if last is None else
                "terminating pods, whose grace period ends by " + old[last]["metadata"]["deletionTimestamp"])
     assert "The pod is nominated for n0 and waits for " + awaited in explain(daemon).text
+
+
+def restarted_job(make_daemon, due_s: int):
+    """b has deleted its job, and runs the replacement on the GPUs that l lends."""
+    cluster = [*nodes(2), deleted(pod("b", "old", 8, "n0", age=9000), due_s), pod("b", "new", 8, "n1"), pod("l", "p", 8)]
+    return make_daemon(cluster, listed(owner("l", 8, 8), owner("b", 8, 8)))
+
+
+def borrowers(daemon) -> list[str]:
+    return [one["name"] for one in daemon.admin.get(API + "/allocations").json()["items"] if one["quotaClass"] == "borrowed"]
+
+
+@pytest.mark.parametrize("due_s", [3000, 56], ids=["overdue", "by time alone"])
+def test_a_lender_reclaims_from_the_replacement_of_a_stuck_pod(make_daemon, due_s):
+    daemon = restarted_job(make_daemon, due_s)
+    eventually(lambda: borrowers(daemon) == ["new"], "the replacement borrows")
+    assert victims(daemon) == ["new"]
+
+
+def test_a_pod_that_is_leaving_or_whose_node_is_down_fills_the_guarantee_last(make_daemon):
+    assert borrowers(restarted_job(make_daemon, -600)) == ["old"]
+    daemon = restarted_job(make_daemon, 3000)
+    assert daemon.admin.put(API + "/emulate/nodes/n0", fail(nodes(1)[0], 0)).status == 200
+    eventually(lambda: borrowers(daemon) == ["old"], "the node is down")
+    assert daemon.admin.put(API + "/emulate/nodes/n0", nodes(1)[0]).status == 200
+    eventually(lambda: borrowers(daemon) == ["new"], "the node is back")

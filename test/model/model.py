@@ -403,7 +403,7 @@ class World:
 
     def rank(self, row: Allocation) -> tuple:
         by_band = self.tenancy.may_borrow(row.priority) and "class-bands" not in MUTANT
-        is_last = row.is_stuck and "class-terminating" not in MUTANT
+        is_last = row.is_stuck and (row.node not in self.nodes or "class-terminating" in MUTANT)
         return is_last, by_band or is_last, 0 if "class-priority" in MUTANT else -row.priority, row.place
 
     def is_overdue(self, row: Allocation) -> bool:

@@ -16,6 +16,7 @@ const (
 	RunFor   = "e2e.shikiri.dev/run-for"   // then it has Succeeded
 	StopTime = "e2e.shikiri.dev/stop-time" // from the deletion to the end of its containers
 	KillTime = "e2e.shikiri.dev/kill-time" // the same, but the pod has then Failed
+	HangTime = "e2e.shikiri.dev/hang-time" // Its containers need so much longer to stop, whatever its grace period is.
 	Age      = "e2e.shikiri.dev/age"       // how long it has run already when it comes to its node
 )
 
@@ -78,6 +79,15 @@ func (f *Fleet) see(ctx context.Context, pod *kube.Pod, gone bool) {
 		r.stopTime.Store(int64(max(duration(pod, StopTime), duration(pod, KillTime))))
 		r.isKilled.Store(duration(pod, KillTime) > 0 && !r.complete.hasHappened())
 		r.deletion.happen()
+	}
+}
+
+// StopContainers ends the pod's containers now, even if they are slow to stop or hang.
+func (f *Fleet) StopContainers(pod *kube.Pod) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if r := f.runs[pod.ID()]; r != nil {
+		r.complete.happen()
 	}
 }
 

@@ -107,9 +107,11 @@ func (r *run) work(ctx context.Context) bool {
 	case <-ctx.Done():
 		return false
 	}
-	r.stopsAt = time.Now().Add(min(time.Duration(r.stopTime.Load()), r.grace()))
+	r.stopsAt = time.Now().Add(min(time.Duration(r.stopTime.Load()), r.grace()) + duration(r.pod, HangTime))
 	select {
 	case <-time.After(time.Until(r.stopsAt)):
+		return true
+	case <-r.complete.ch:
 		return true
 	case <-r.gone.ch:
 		return false
