@@ -11,6 +11,7 @@ struct shk_preemption {
 	const struct shk_need_ask *ask; /* its view lacks the pods that leave soon */
 	const struct shk_map *proposed; /* the nodes that kube-scheduler has sent */
 	struct shk_map settled;         /* those on which reclaim would find no cheaper victims */
+	bool avoids_slow_pod; /* A node was dropped, because another has quicker victims. */
 };
 
 /* X(symbol, name in the log, whether the pod may wait instead). src/pending/evictions.md explains
@@ -20,6 +21,7 @@ struct shk_preemption {
 	X(COOLDOWN, "cooldown", true)                                                              \
 	X(NOMINATED, "nominated", true)                                                            \
 	X(NO_VICTIMS, "noVictims", true)                                                           \
+	X(SLOW_POD, "slowPod", true)                                                               \
 	X(NO_GPUS, "noGPUs", false)                                                                \
 	X(LAPSED, "lapsed", false)                                                                 \
 	X(CLOSED_NODE, "closedNode", true)                                                         \

@@ -1,13 +1,16 @@
 """An urgent pod is told what it waits for, and no slow, stuck or young pod keeps it waiting without need."""
 import pytest
 
+import shapes
 from harness import API
-from live import eventually
+from live import GPU, eventually
 from test_ceiling_evictions import nodes, preempts
+from test_dry_run import plan
 from test_explain_guarantees import EVICT, explain
-from test_patient_evictions import BORROWERS, LENDER, urgent
+from test_live_preempt import preempt
+from test_patient_evictions import BORROWERS, LENDER, both_modes, urgent
 from test_stuck_pods import deleted, fail
-from test_usable_guarantees import owner, pod, victims
+from test_usable_guarantees import owner, pod, tenant, victims
 from town import listed
 
 
@@ -63,3 +66,57 @@ def test_a_pod_that_is_leaving_or_whose_node_is_down_fills_the_guarantee_last(ma
     eventually(lambda: borrowers(daemon) == ["old"], "the node is down")
     assert daemon.admin.put(API + "/emulate/nodes/n0", nodes(1)[0]).status == 200
     eventually(lambda: borrowers(daemon) == ["new"], "the node is back")
+
+
+SPENT_PDB = {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": "all", "namespace": "b"},
+             "spec": {"selector": {}}, "status": {"disruptionsAllowed": 0}}
+
+
+def offered(daemon, preemptor: dict, *named: dict) -> list[str]:
+    asked = {one["spec"]["nodeName"]: {"Pods": [{"UID": one["metadata"]["uid"]}]} for one in named}
+    answer = daemon.extender.post("/scheduler/v1/preempt", {"Pod": preemptor, "NodeNameToMetaVictims": asked})
+    return sorted(answer.json()["NodeNameToMetaVictims"])
+
+
+@pytest.mark.parametrize("ns, spec, others, left_s, waits", [
+    ("b", {"terminationGracePeriodSeconds": 120}, [], 600, False),
+    ("b", {"terminationGracePeriodSeconds": 121}, [], 600, True),
+    ("b", {}, [], 100, True),
+    ("b", {}, [SPENT_PDB], 600, True),
+    ("b", {"group": ("g", 2)}, [shapes.cards("n2"), pod("b", "peer", 8, "n2", group=("g", 2))], 600, True),
+    ("l", {}, [], 600, True),
+], ids=["quick", "slow too", "leaves soon", "PDB", "group", "guaranteed"])
+def test_a_slow_pod_is_awaited_unless_another_victim_is_quick(make_daemon, ns, spec, others, left_s, waits):
+    job, old = pod(ns, "job", 8, "n0", **spec), deleted(pod("c", "old", 8, "n1"), -left_s)
+    daemon = make_daemon([*nodes(2), job, old, *others], listed(owner("l", 16, 16), tenant("b"), tenant("c")))
+    assert ("n1" in offered(daemon, urgent(8), job, old)) == waits
+
+
+def test_a_slow_pod_that_still_runs_is_offered(make_daemon):
+    jobs = [pod("b", "quick", 8, "n0"), pod("b", "slow", 8, "n1", terminationGracePeriodSeconds=600)]
+    assert offered(make_daemon([*nodes(2), *jobs], BORROWERS), urgent(8), *jobs) == ["n0", "n1"]
+
+
+@both_modes
+@pytest.mark.parametrize("grace_s, node", [(30, "n0"), (600, "n1")])
+def test_a_dry_run_avoids_the_slow_pod_too(make_daemon, args, grace_s, node):
+    pods = [pod("b", "job", 8, "n0", priority=1, terminationGracePeriodSeconds=grace_s), deleted(pod("b", "old", 8, "n1"), -600)]
+    assert f"fits on {node}" in str(plan(make_daemon([*nodes(2), *pods], BORROWERS, args=args), urgent(8)))
+
+
+@pytest.mark.parametrize("resource", [GPU, "cpu"])
+def test_a_pod_keeps_the_node_of_its_own_slow_victim(make_daemon, resource):
+    job, victim = pod("b", "job", 8, "n0"), deleted(pod("b", "victim", 8, "n1", resource), -600)
+    preemptor = nominated(urgent(8), "n1")
+    found = offered(make_daemon([*nodes(2), job, victim, preemptor], BORROWERS), preemptor, job, victim)
+    assert found == ["n1"] if resource == GPU else "n1" in found
+
+
+def test_replicas_behind_an_eviction_do_not_wait_for_a_slow_pod(world):
+    world.api.create_all([shapes.namespace("l"), shapes.namespace("b")])
+    world.api.kubelet.automatic = False
+    uids = {node: [world.running(node, node, {GPU: 8}, "b")["metadata"]["uid"]] for node in ("cards-a", "cards-b", "cards-c")}
+    world.api.delete_pod("cards-b", "b", grace=600)
+    daemon = world.start(documents=LENDER, args=EVICT)
+    for i in range(4):
+        assert sorted(preempt(daemon, pod("l", f"replica-{i}", 2, priority=100), uids)) == ["cards-a", "cards-c"]

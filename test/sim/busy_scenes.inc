@@ -507,3 +507,18 @@ BOTH(209, .nodes={NODE, NODE_B}, .tenants={{1}, {1}},
   .workloads={{PODS(1, 1, 8, 200, 0), .grace_s=20}, {PODS(0, 1, 8, 100, 20), .cpus=40, .max_wait_s=30},
               {PODS(1, 1, 0, 0, 25), .resource=NO_GPU, .cpus=40}},
 },
+
+/* Replicas do not wait for another pod's slow victim if they have quick ones. */
+#define SLOW_AND_QUICK(wait_s) .nodes={NODE, NODE_B}, .tenants={{1}, {1, GUARANTEE(8, 0)}, {1}}, \
+  .workloads={{PODS(0, 4, 2, 0, 0), ON_A, .grace_s=30}, {PODS(0, 1, 8, 0, 2), ON_B, .grace_s=300}, \
+              {PODS(2, 1, 1, 200, 20), ON_B}, {PODS(1, 3, 2, 200, 30), .max_wait_s=(wait_s)}}
+BOTH(303, SLOW_AND_QUICK(35)),
+
+/* With this timing, the plan still reserves the quick victims' node for the previous replica. */
+BOTH(323, SLOW_AND_QUICK(55)),
+
+/* If every job is slow, one victim serves them all. */
+{ .seed=9100305, .calm_s=400, .end_s=400, .evicts=1, .nodes={NODE, NODE_B}, .tenants={{1}, {1, GUARANTEE(8, 0)}},
+  .workloads={{PODS(0, 1, 8, 100, 0), ON_A, .grace_s=300, SPARED}, {PODS(0, 1, 8, 0, 5), ON_B, .grace_s=300},
+              {PODS(1, 4, 2, 200, 30), .max_wait_s=305}},
+},

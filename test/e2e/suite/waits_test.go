@@ -35,3 +35,27 @@ func TestWaitsNotForAnotherTenantsStuckPod(t *testing.T) {
 	t.Logf("the lender ran after %s", took.Round(time.Second))
 	expectEvictions(b, []*kube.Pod{replacement}, 1)
 }
+
+func stoppingSlowly(pod *kube.Pod) {
+	bed.WithGrace(600)(pod)
+	bed.StoppingFor(10 * time.Minute)(pod)
+}
+
+// With equal priorities, kube-scheduler itself prefers the node of the slow pod, which is the youngest.
+func TestWaitsNotForASlowPod(t *testing.T) {
+	for name, priority := range map[string]int{"of a higher priority": dear, "of the same priority": cheap} {
+		t.Run(name, func(t *testing.T) {
+			b := evictionBed(t, "evict", 2, lending("serve", 8))
+			jobs := runGuests(b, 4, gpus(2, pinnedTo("n-0"), bed.WithPriority(cheap), bed.Aged(time.Hour), bed.StoppingFor(2*time.Second)))
+			slow := resident(b, "guest", "slow", gpu.Card, 8, priority, stoppingSlowly)
+			defer b.Fleet.StopContainers(slow)
+			b.AskDelete(slow)
+			// The watch shows this pod after the deletion.
+			awaitExplanation(b, b.Pod("guest", "marker", gpu.Card, 9), "Pending")
+			service := submitPods(b, "serve", "replica", 4, gpus(2, bed.WithPriority(urgent)))
+			took := bed.Await(t, "all replicas are bound", 2*bed.Patience, func() bool { return len(service.bound()) == 4 })
+			t.Logf("they were bound after %s", took.Round(time.Millisecond))
+			expectEvictions(b, jobs, 4)
+		})
+	}
+}
