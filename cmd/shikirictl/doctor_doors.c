@@ -22,7 +22,7 @@ static const struct shipped {
 } shipped[] = {
     {SHK_PODS_POLICY, 4},
     {NAMESPACES, 1},
-    {"shikirid", 4},
+    {"shikirid", 5},
 };
 
 #define N_SHIPPED (sizeof shipped / sizeof shipped[0])

@@ -267,7 +267,7 @@ metadata:
   name: shikirid
   labels:
     app.kubernetes.io/part-of: shikiri
-    shikiri.dev/revision: "4"
+    shikiri.dev/revision: "5"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -329,11 +329,12 @@ spec:
   - expression: >-
       variables.node == variables.nodeBefore &&
       (variables.marked == variables.markedBefore || size(variables.marked) == 0) ||
-      variables.nodeBefore == '' && variables.marked == [variables.node] &&
+      (variables.nodeBefore == '' && variables.marked == [variables.node] ||
+      variables.node == '' && size(variables.marked) + size(variables.markedBefore) == 0) &&
       variables.statusBefore.?conditions.orValue([]).exists(c,
       c.type == 'PodScheduled' && c.status == 'False' && c.?reason.orValue('') == 'Unschedulable') ||
       variables.node == '' && size(variables.marked) == 0 && variables.markedBefore == [variables.nodeBefore]
-    message: "shikirid may only nominate an unschedulable pod that has no nomination, and withdraw its own nominations"
+    message: "shikirid may only nominate an unschedulable pod that has no nomination, and withdraw its own nominations or an unschedulable pod's"
   - expression: "!variables.isClaim || size(variables.status) == 0"
     message: "shikirid may only deallocate a ResourceClaim"
   - expression: >-

@@ -253,7 +253,7 @@ static const char *tell_terminating(struct inquiry *q)
 
 void inquiry_tell_cause(struct inquiry *q, struct shk_explanation *out)
 {
-	const char *nomination = q->decision.n_feasible == 0 ? inquiry_nomination(q) : NULL;
+	const char *nomination = inquiry_nomination(q);
 
 	q->cause = tell_unknown_selector(q);
 	if (!q->cause && !nomination && q->n > 0)

@@ -6,6 +6,7 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/draft.h"
+#include "shikiri/pending/stuck_nominations.h"
 
 #define NEVER_S INT64_MAX
 
@@ -120,9 +121,16 @@ static int64_t find_end_s(const struct inquiry *q, const char *node)
 const char *inquiry_nomination(const struct inquiry *q)
 {
 	const char *node = shk_edition_nomination(q->edition, q->pod->uid);
-	int64_t end_s = node ? find_end_s(q, node) : 0;
+	int64_t end_s = node && q->decision.n_feasible == 0 ? find_end_s(q, node) : 0;
 	char end[32];
 
+	if (node &&
+	    shk_pending_stuck_nomination(q->plan, q->pod->uid) == SHK_STUCK_NOMINATION_STAYS)
+		return shk_arena_printf(q->arena,
+					"The pod is nominated for %s and waits for a pod that is "
+					"stuck in Terminating. It has given up two such "
+					"nominations already, so it looks for no further victims",
+					node);
 	if (end_s == 0)
 		return NULL;
 	if (end_s == NEVER_S)

@@ -282,6 +282,7 @@ struct shk_pending_plan *shk_pending_plan_new(const struct shk_pending_input *in
 	shk_arena_init(&p.scratch, 0);
 	make(&p);
 	shk_lapses_charge_waste(&p);
+	shk_stuck_nominations_plan(&p);
 	shk_turn_nominations_plan(&p);
 	shk_classes_end(&p);
 	for (size_t i = 0; i < p.state->n_entries; i++)

@@ -29,6 +29,9 @@
 #define SCHEDULER_BACKOFF_MS INT64_C(11000) /* podMaxBackoffSeconds, and the next flush */
 #define SILENT_ATTEMPT_MS    INT64_C(5)     /* for each Pending pod, on top of QUIET_MS */
 
+/* The watch may show a nomination so long before its victims' deletions, plus slack_ms. */
+#define UNSEEN_VICTIMS_MS INT64_C(10000)
+
 /* A tenant's debt for lapsed turns. */
 #define FIRST_DEBT_MS INT64_C(30000) /* for an entry's first lapse, */
 #define LATER_DEBT_MS INT64_C(10000) /* and for each later one */

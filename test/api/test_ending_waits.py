@@ -120,3 +120,23 @@ def test_replicas_behind_an_eviction_do_not_wait_for_a_slow_pod(world):
     daemon = world.start(documents=LENDER, args=EVICT)
     for i in range(4):
         assert sorted(preempt(daemon, pod("l", f"replica-{i}", 2, priority=100), uids)) == ["cards-a", "cards-c"]
+
+
+def test_a_nomination_whose_victim_hangs_is_withdrawn_twice(world):
+    def preempt_in_vain(node: str) -> None:
+        world.api.change("pods", "p", lambda one: one["status"].update(
+            nominatedNodeName=node, conditions=[{"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}]), "l")
+        world.api.change("pods", node, lambda one: deleted(one, 3000), "b")
+
+    world.api.create_all([shapes.namespace("l"), shapes.namespace("b")])
+    world.api.kubelet.automatic = False
+    for node in ("cards-a", "cards-b", "cards-c"):
+        world.running(node, node, {GPU: 8}, "b")
+    daemon = world.start(documents=LENDER)
+    preemptor = world.pod("p", {GPU: 4}, "l", priority=100)
+    for node in ("cards-a", "cards-b"):
+        preempt_in_vain(node)
+        eventually(lambda: not world.now(preemptor)["status"].get("nominatedNodeName"), "the nomination is withdrawn")
+    preempt_in_vain("cards-c")
+    eventually(lambda: "has given up two such nominations" in explain(daemon).text, "the explanation")
+    assert world.now(preemptor)["status"]["nominatedNodeName"] == "cards-c"

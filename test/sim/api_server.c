@@ -10,6 +10,7 @@
 #include "client.h"
 #include "history.h"
 #include "request.h"
+#include "rules.h"
 #include "shikiri/base/clock.h"
 #include "shikiri/wire/cluster.h"
 #include "world.h"
@@ -301,6 +302,56 @@ static void patch_pod(struct pod *pod, const struct shk_kube_request *ask)
 	scheduler_pod_updated(pod);
 }
 
+/* shikirid may not have seen a deletion that has only just begun. */
+static bool awaits_only_overdue(const struct pod *pod)
+{
+	bool has_overdue = false;
+
+	FOR_PODS(other) {
+		if (other->node != pod->nominated || !other->deleted_ms)
+			continue;
+		if (!pod_is_overdue(other) && other->deleted_ms + SECOND < world.now_ms)
+			return false;
+		has_overdue |= pod_is_overdue(other);
+	}
+	return has_overdue && !world.nodes[pod->nominated].lost_ms;
+}
+
+/* One plan can withdraw several nominations for a node. */
+static bool is_rival(const struct pod *other, int node)
+{
+	return nominated_node(other) == node ||
+	       (other->n_withdrawals > 0 && other->lost_node == node &&
+		world.now_ms < other->lost_ms + SECOND);
+}
+
+static bool node_meets_nomination(const struct pod *pod)
+{
+	struct layout layout;
+
+	layout_now(&layout, false);
+	FOR_PODS(other) {
+		if (other != pod && is_waiting(other) && is_rival(other, pod->nominated))
+			layout_add(&layout, other, pod->nominated);
+	}
+	return !find_obstacle(&layout, pod, pod->nominated, 0) &&
+	       is_isolated(&layout, pod, pod->nominated) &&
+	       is_within_ceilings(&layout, pod, pod->nominated) &&
+	       surely_has_room(&layout, pod, pod->nominated, SURELY);
+}
+
+static void lose_nomination(struct pod *pod, bool is_replaced)
+{
+	if (pod->lost_ms < world.restarted_ms)
+		pod->n_withdrawals = 0;
+	if (is_replaced || ++pod->n_withdrawals > 2 || !awaits_only_overdue(pod) ||
+	    node_meets_nomination(pod))
+		violate("lost-nomination", pod, "loses the node that it has preempted on");
+	pod->lost_node = pod->nominated;
+	pod->lost_ms = world.now_ms;
+	pod->nominated = NO_NODE;
+}
+
 static enum shk_kube_outcome nominate_pod(struct pod *pod, const struct shk_kube_request *ask)
 {
 	bool is_set = ask->verb == SHK_KUBE_NOMINATE;
@@ -309,7 +360,7 @@ static enum shk_kube_outcome nominate_pod(struct pod *pod, const struct shk_kube
 		return SHK_KUBE_CONFLICT;
 	trace("%s %s: %s", is_set ? "nominate" : "withdraw", pod->name, ask->node ? ask->node : "");
 	if (ask->node && pod->nominated != NO_NODE)
-		violate("lost-nomination", pod, "loses the node that it has preempted on");
+		lose_nomination(pod, is_set);
 	if (!is_set && ask->node)
 		scheduler_nomination_ended(pod);
 	pod->turn_node = is_set ? node_by_name(ask->node) : NO_NODE;

@@ -522,3 +522,7 @@ BOTH(323, SLOW_AND_QUICK(55)),
   .workloads={{PODS(0, 1, 8, 100, 0), ON_A, .grace_s=300, SPARED}, {PODS(0, 1, 8, 0, 5), ON_B, .grace_s=300},
               {PODS(1, 4, 2, 200, 30), .max_wait_s=305}},
 },
+
+/* If a preempted pod hangs, the preemptor gets another victim. */
+BOTH(306, .nodes={NODE, NODE_B}, .tenants={{1}, {1, GUARANTEE(8, 0)}},
+  .workloads={{PODS(0, 1, 8, 0, 0), ON_A, .hangs=1}, {PODS(0, 1, 8, 100, 0), ON_B}, {PODS(1, 1, 4, 200, 30), .max_wait_s=90}}),

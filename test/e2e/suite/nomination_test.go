@@ -56,7 +56,7 @@ func TestTurnNominations(t *testing.T) {
 	})
 }
 
-func TestTheDaemonChangesOnlyItsOwnNominations(t *testing.T) {
+func TestTheDaemonReplacesNoNomination(t *testing.T) {
 	b := bed.Make(t, bed.Setup{Idle: true, Tenants: strangers()})
 	daemon := b.Admin.As("system:serviceaccount:shikiri-system:shikirid")
 	unschedulable := object{"status": object{"conditions": []object{{"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}}}}
@@ -81,7 +81,8 @@ func TestTheDaemonChangesOnlyItsOwnNominations(t *testing.T) {
 		{"a nomination of an untried pod", daemon, patch, untried, turnNomination("n"), "shikirid"},
 		{"another node for a preemptor", daemon, patch, preemptor, turnNomination("m"), "shikirid"},
 		{"the condition on a preemptor", daemon, patch, preemptor, turnNomination("n"), "shikirid"},
-		{"the withdrawal of a preemptor's nomination", daemon, patch, preemptor, withdrawal, "shikirid"},
+		{"the withdrawal of a preemptor's nomination", daemon, patch, preemptor, withdrawal, ""},
+		{"the same for a pod that is not unschedulable", daemon, patch, podAfter("binding", node("n")), withdrawal, "shikirid"},
 		{"the same beside an outdated condition", daemon, patch, moved, withdrawal, "shikirid"},
 	} {
 		a.try(t)

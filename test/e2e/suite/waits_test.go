@@ -59,3 +59,21 @@ func TestWaitsNotForASlowPod(t *testing.T) {
 		})
 	}
 }
+
+func TestWaitsNotForAVictimThatHangs(t *testing.T) {
+	bed.FullOnly(t)
+	for _, reclaim := range []string{"evict", "report"} {
+		t.Run(reclaim, func(t *testing.T) {
+			b := evictionBed(t, reclaim, 3, lending("serve", 4))
+			first := resident(b, "guest", "first", gpu.Card, 8, cheapest, hanging)
+			defer b.Fleet.StopContainers(first)
+			others := runGuests(b, 2, gpus(8, bed.WithPriority(cheap)))
+			pod := b.Pod("serve", "urgent", gpu.Card, 4, bed.WithPriority(urgent))
+			bed.Await(t, "the first victim is preempted", bed.Patience, anyEvicted(b, first))
+			awaitExplanation(b, pod, "whose grace period ends by")
+			_, took := b.RunningWithin(pod, time.Minute+2*bed.Patience)
+			t.Logf("the pod ran after %s", took.Round(time.Second))
+			expectEvictions(b, others, 1)
+		})
+	}
+}

@@ -1,0 +1,19 @@
+/* stuck_nominations.h - nominations of kube-scheduler's that an overdue pod blocks.
+ *
+ * kube-scheduler does not preempt again while a victim terminates on the nominated node, even if
+ * that never ends. So a plan withdraws such a nomination. */
+#ifndef SHIKIRI_PENDING_STUCK_NOMINATIONS_H
+#define SHIKIRI_PENDING_STUCK_NOMINATIONS_H
+
+#include "shikiri/pending/plan.h"
+
+enum shk_stuck_nomination {
+	SHK_STUCK_NOMINATION_NONE = 0,
+	SHK_STUCK_NOMINATION_ENDS,
+	SHK_STUCK_NOMINATION_STAYS, /* The pod has lost two nominations in this way already. */
+};
+
+enum shk_stuck_nomination shk_pending_stuck_nomination(const struct shk_pending_plan *plan,
+						       const char *uid);
+
+#endif

@@ -1,0 +1,120 @@
+/* These tests show when a nomination that waits for an overdue pod is withdrawn. */
+#include "fixture.h"
+
+#include "shikiri/pending/stuck_nominations.h"
+
+#define OVERDUE ",\"deletionTimestamp\":\"1971-01-01T00:00:00Z\""
+#define LEAVING ",\"deletionTimestamp\":\"2100-01-01T00:00:00Z\""
+#define WAIT_MS 10000
+
+static void nominate(const char *node)
+{
+	static int version;
+
+	long_backlog = 100;
+	put_failed("a1", shk_arena_printf(&texts, ",\"resourceVersion\":\"%d\"", ++version), node,
+		   UNSCHEDULABLE("full"));
+	replan(1);
+}
+
+static bool is_withdrawn_after(int64_t ms)
+{
+	replan(ms);
+	return plan->withdrawals.n > 0;
+}
+
+static void test_it_ends_twice_and_then_stays(void **state)
+{
+	(void)state;
+	put("a-first", 4, "n1", "Running", OVERDUE);
+	put("a-second", 4, "n2", "Running", OVERDUE);
+	nominate("n1");
+	assert_false(is_withdrawn_after(WAIT_MS - 1));
+	for (int i = 0; i < 3; i++) /* A request that is repeated counts once. */
+		assert_true(is_withdrawn_after(1));
+	nominate("");
+	nominate("n2");
+	assert_true(is_withdrawn_after(WAIT_MS));
+	nominate("n1");
+	assert_false(is_withdrawn_after(HOUR_MS));
+	assert_int_equal(shk_pending_stuck_nomination(plan, "a1"), SHK_STUCK_NOMINATION_STAYS);
+}
+
+static void test_a_new_nomination_beside_an_old_stuck_pod_stays(void **state)
+{
+	(void)state;
+	put("a-stuck", 2, "n1", "Running", OVERDUE);
+	run("a-victim", 2, "n1");
+	nominate("n1");
+	assert_true(is_withdrawn_after(WAIT_MS));
+	nominate("n1");
+	slack_ms = 1;
+	assert_false(is_withdrawn_after(WAIT_MS));
+	put("a-victim", 2, "n1", "Running", LEAVING);
+	assert_false(is_withdrawn_after(HOUR_MS));
+}
+
+static void test_it_stays_without_an_overdue_pod_in_its_way(void **state)
+{
+	(void)state;
+	put("a-stuck", 3, "n1", "Running", OVERDUE);
+	run("a-running", 4, "n2");
+	nominate("n1");
+	assert_false(is_withdrawn_after(HOUR_MS));
+	nominate("n2");
+	assert_false(is_withdrawn_after(HOUR_MS));
+	nominate("unknown");
+	assert_false(is_withdrawn_after(HOUR_MS));
+}
+
+static void test_an_overdue_pod_may_hold_only_its_quota(void **state)
+{
+	(void)state;
+	put("a-stuck", 1, "n1", "Running", OVERDUE);
+	run("a-running", 1, "n2");
+	fixture_apply(&live->f, AUDIO("{ceiling: \"1\"}"), false, false);
+	nominate("n1");
+	assert_false(is_withdrawn_after(HOUR_MS));
+	fixture_apply(&live->f, AUDIO("{ceiling: \"2\"}"), false, false);
+	replan(1);
+	assert_true(is_withdrawn_after(WAIT_MS));
+}
+
+static void test_it_stays_while_filter_is_paused_or_the_node_is_down(void **state)
+{
+	(void)state;
+	put("a-stuck", 4, "n1", "Running", OVERDUE);
+	nominate("n1");
+	is_paused = true;
+	assert_false(is_withdrawn_after(HOUR_MS));
+	is_paused = false;
+	live_raw(live, SHK_KUBE_NODES, SHK_FACT_PUT,
+		 "{\"metadata\":{\"name\":\"n1\"},\"status\":{"
+		 "\"conditions\":[{\"type\":\"Ready\",\"status\":\"Unknown\"}]}}");
+	live_deliver(live);
+	assert_false(is_withdrawn_after(HOUR_MS));
+}
+
+static void test_one_of_two_ends_if_each_fits_only_alone(void **state)
+{
+	(void)state;
+	put("a-stuck", 3, "n1", "Running", OVERDUE);
+	put_failed("a2", "", "n1", UNSCHEDULABLE("full"));
+	nominate("n1");
+	replan(WAIT_MS);
+	assert_int_equal(plan->withdrawals.n, 1);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    TEST(test_it_ends_twice_and_then_stays),
+	    TEST(test_a_new_nomination_beside_an_old_stuck_pod_stays),
+	    TEST(test_it_stays_without_an_overdue_pod_in_its_way),
+	    TEST(test_an_overdue_pod_may_hold_only_its_quota),
+	    TEST(test_it_stays_while_filter_is_paused_or_the_node_is_down),
+	    TEST(test_one_of_two_ends_if_each_fits_only_alone),
+	};
+
+	return cmocka_run_group_tests_name("pending stuck nominations", tests, NULL, NULL);
+}
