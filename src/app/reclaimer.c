@@ -82,6 +82,8 @@ static void evict(struct shk_reclaimer *reclaimer, const struct shk_reclaim_act 
 	    .name = act->victim->name,
 	    .uid = act->victim->uid,
 	    .is_dry_run = act->kind == SHK_ACT_TRY,
+	    /* Each attempt needs a new check of the victim's protections. */
+	    .caller_retries = act->kind == SHK_ACT_EVICT,
 	};
 
 	if (reclaimer->options.feed && act->kind == SHK_ACT_EVICT)

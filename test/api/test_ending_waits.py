@@ -8,10 +8,11 @@ from test_ceiling_evictions import nodes, preempts
 from test_dry_run import plan
 from test_explain_guarantees import EVICT, explain
 from test_live_preempt import preempt
+from test_live_reclaim import DOCUMENTS, fill, plans
 from test_patient_evictions import BORROWERS, LENDER, both_modes, urgent
 from test_stuck_pods import deleted, fail
 from test_usable_guarantees import owner, pod, tenant, victims
-from town import listed
+from town import band, listed
 
 
 def nominated(one: dict, node: str) -> dict:
@@ -140,3 +141,18 @@ def test_a_nomination_whose_victim_hangs_is_withdrawn_twice(world):
     preempt_in_vain("cards-c")
     eventually(lambda: "has given up two such nominations" in explain(daemon).text, "the explanation")
     assert world.now(preemptor)["status"]["nominatedNodeName"] == "cards-c"
+
+
+@pytest.mark.parametrize("n_accepted", [0, 1], ids=["dry run", "eviction"])
+@pytest.mark.parametrize("protection", [{"reclaimable": False}, {"minRuntime": "24h"}], ids=["band", "minRuntime"])
+def test_a_victim_that_becomes_protected_is_not_evicted_at_the_retry(world, n_accepted, protection):
+    daemon = world.start(documents=DOCUMENTS, args=EVICT)
+    lent = fill(world, daemon)
+    held = world.api.faults.arm("hold_before", path="/eviction$", let_pass=n_accepted)
+    refusal = world.api.faults.arm("status", path="/eviction$", let_pass=n_accepted, code=429)
+    world.pod("owed", {GPU: 4})
+    eventually(held.reached.is_set, "a request arrives")
+    daemon.apply(listed(band("safe", 50, 100, **protection)))
+    held.release()
+    eventually(lambda: plans(daemon)[0]["state"] == "failed" or not world.now(lent[5]), "the plan has an outcome")
+    assert refusal.hits == 1 and all(world.now(one) for one in lent)

@@ -203,6 +203,7 @@ struct shk_kube_request {
 	bool warning;        /* EVENT: of type Warning */
 	bool is_about_node;  /* EVENT: name and uid are a node's */
 	bool is_dry_run;     /* EVICT: only whether it would be done */
+	bool caller_retries; /* The client repeats it only to refresh its token. */
 	int64_t deadline_ms; /* boot clock; once sent, it gets shk_kube_slack_ms more */
 };
 

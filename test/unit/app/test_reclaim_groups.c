@@ -185,11 +185,132 @@ static void no_plan_is_made_before_reclaim_after(void **state)
 	assert_string_equal(tell(rig), "v1<-a1@n1 planned");
 }
 
+/* The plan's next step evicts g1, g2 and single. */
+static void boot_group_and_single(struct rig *rig)
+{
+	struct fixture *f = &rig->f;
+
+	fixture_cards(f, "n1", 2);
+	fixture_cards(f, "n2", 1);
+	add_member(rig, "a", "g1", 2, ON("n1"));
+	add_member(rig, "a", "g2", 2, ON("n2"));
+	fixture_pod(f, "a", "single", "single", GPU, 1, ON("n1") ",\"priority\":5", "Running");
+	fixture_pod(f, "v", "v1", "v1", GPU, 2, "", "");
+	fixture_apply_file(f, "d.yaml", TENANTS);
+	fixture_boot(f);
+	begin(rig);
+	go_on(rig, 1);
+}
+
+static void protect(struct rig *rig, int priority)
+{
+	fixture_apply(&rig->f,
+		      shk_arena_printf(
+			  &rig->arena,
+			  "apiVersion: shikiri.dev/v1\nkind: PriorityBand\nmetadata: {name: safe}\n"
+			  "spec: {minPriority: %d, maxPriority: %d, reclaimable: false}\n",
+			  priority, priority),
+		      false, false);
+}
+
+static bool is_running(const struct rig *rig, const char *uid)
+{
+	return shk_edition_holding(rig->f.boot.state->current, uid) != NULL;
+}
+
+static void a_new_band_stops_a_plan_except_for_a_broken_group(void **state)
+{
+	static const struct {
+		const char *stubborn;
+		int protected_priority;
+		bool spares_single;
+		const char *state;
+	} cases[] = {
+	    {"g2", 0, false, "carriedOut"},
+	    {"single", 0, false, "carriedOut"},
+	    {"single", 5, true, "failed"},
+	};
+
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		struct rig *rig = *state;
+
+		boot_group_and_single(rig);
+		rig->stubborn = cases[i].stubborn;
+		go_on(rig, 2);
+		assert_true(is_running(rig, cases[i].stubborn));
+		protect(rig, cases[i].protected_priority);
+		rig->stubborn = NULL;
+		go_on(rig, 10);
+		assert_false(is_running(rig, "g1") || is_running(rig, "g2"));
+		assert_int_equal(is_running(rig, "single"), cases[i].spares_single);
+		assert_non_null(strstr(tell(rig), cases[i].state));
+		(void)tear_down(state);
+		(void)set_up(state);
+	}
+}
+
+/* The answers come only after a band has protected the single pod. Only g1 is evicted at first, and
+ * that answer is lost. */
+static void a_plan_that_gives_up_finishes_its_broken_group(void **state)
+{
+	struct rig *rig = *state;
+	const struct shk_reclaim_act *acts;
+	size_t n;
+
+	boot_group_and_single(rig);
+	acts = shk_reclaims_step(rig->reclaims, rig->f.boot.state->current, rig->now_ms,
+				 rig->f.env.now_s, &rig->arena, &n);
+	assert_int_equal(n, 3);
+	protect(rig, 5);
+	go_on(rig, 2);
+	for (size_t i = 0; i < n; i++) {
+		rig->says =
+		    strcmp(acts[i].victim->name, "g1") == 0 ? SHK_KUBE_LOST : SHK_KUBE_PROTECTED;
+		perform(rig, &acts[i]);
+	}
+	delete_pod(rig, "a", "g1");
+	rig->says = SHK_KUBE_OK;
+	go_on(rig, 10);
+	assert_false(is_running(rig, "g2"));
+	assert_true(is_running(rig, "single"));
+	assert_non_null(strstr(tell(rig), "failed"));
+}
+
+static void a_victim_that_has_become_guaranteed_is_still_evicted(void **state)
+{
+	struct rig *rig = *state;
+	struct fixture *f = &rig->f;
+
+	fixture_cards(f, "n1", 3);
+	fixture_pod(f, "b", "large", "large", GPU, 2, ON("n1") ",\"priority\":5", "Running");
+	fixture_pod(f, "b", "small", "small", GPU, 1, ON("n1"), "Running");
+	fixture_pod(f, "v", "v1", "v1", GPU, 3, "", "");
+	fixture_apply_file(
+	    f, "d.yaml",
+	    "apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: vision}\n"
+	    "spec: {namespaces: [v], quota: {gpuEquivalents: {guaranteed: 3}}}\n---\n"
+	    "apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: bio}\n"
+	    "spec: {namespaces: [b], quota: {gpuEquivalents: {guaranteed: 1, lendable: 1}}}\n");
+	fixture_boot(f);
+	begin(rig);
+	go_on(rig, 1);
+	rig->stubborn = "small";
+	go_on(rig, 2);
+	assert_int_equal(shk_edition_holding(f->boot.state->current, "small")->quota_class,
+			 SHK_CLASS_GUARANTEED);
+	rig->stubborn = NULL;
+	go_on(rig, 10);
+	assert_false(is_running(rig, "small"));
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 	    T(a_group_is_evicted_last_and_whole),
+	    T(a_new_band_stops_a_plan_except_for_a_broken_group),
+	    T(a_plan_that_gives_up_finishes_its_broken_group),
+	    T(a_victim_that_has_become_guaranteed_is_still_evicted),
 	    T(a_guaranteed_member_shields_no_borrowed_member),
 	    T(a_pending_group_gets_all_plans_or_none),
 	    T(a_cancelled_group_is_one_failure),
