@@ -276,6 +276,81 @@ static void a_plan_that_gives_up_finishes_its_broken_group(void **state)
 	assert_non_null(strstr(tell(rig), "failed"));
 }
 
+/* The API server answers g1's eviction in that way, and throttles the others. */
+static void evict_under_load(struct rig *rig, enum shk_kube_outcome of_g1)
+{
+	const struct shk_reclaim_act *acts;
+	size_t n;
+
+	boot_group_and_single(rig);
+	acts = shk_reclaims_step(rig->reclaims, rig->f.boot.state->current, rig->now_ms,
+				 rig->f.env.now_s, &rig->arena, &n);
+	assert_int_equal(n, 3);
+	for (size_t i = 0; i < n; i++) {
+		rig->says = strcmp(acts[i].victim->name, "g1") == 0 ? of_g1 : SHK_KUBE_UNSENT;
+		perform(rig, &acts[i]);
+	}
+	rig->says = SHK_KUBE_OK;
+}
+
+static void an_eviction_whose_answer_is_lost_has_its_event(void **state)
+{
+	struct rig *rig = *state;
+
+	evict_under_load(rig, SHK_KUBE_LOST);
+	delete_pod(rig, "a", "g1");
+	go_on(rig, 10);
+	assert_int_equal(rig->n_told, 3);
+}
+
+static void a_lost_answer_leaves_no_half_group_if_the_pod_is_deleted(void **state)
+{
+	struct rig *rig = *state;
+
+	evict_under_load(rig, SHK_KUBE_LOST);
+	delete_pod(rig, "a", "g1");
+	delete_pod(rig, "v", "v1");
+	go_on(rig, 10);
+	assert_false(is_running(rig, "g2"));
+}
+
+static void a_lost_answer_leaves_no_half_group_if_the_watch_is_late(void **state)
+{
+	struct rig *rig = *state;
+
+	evict_under_load(rig, SHK_KUBE_LOST);
+	protect(rig, 5);
+	go_on(rig, 2);
+	delete_pod(rig, "a", "g1");
+	go_on(rig, 10);
+	assert_false(is_running(rig, "g2"));
+	assert_true(is_running(rig, "single"));
+}
+
+static void a_lost_request_that_evicted_nothing_is_forgotten(void **state)
+{
+	struct rig *rig = *state;
+
+	evict_under_load(rig, SHK_KUBE_LOST);
+	protect(rig, 0);
+	go_on(rig, 11);
+	assert_non_null(strstr(tell(rig), "failed"));
+	delete_pod(rig, "a", "g1");
+	go_on(rig, 1);
+	assert_int_equal(rig->n_told, 0);
+}
+
+static void a_member_that_ends_by_itself_leaves_its_group_protected(void **state)
+{
+	struct rig *rig = *state;
+
+	evict_under_load(rig, SHK_KUBE_UNSENT);
+	delete_pod(rig, "a", "g1");
+	protect(rig, 0);
+	go_on(rig, 10);
+	assert_true(is_running(rig, "g2"));
+}
+
 static void a_victim_that_has_become_guaranteed_is_still_evicted(void **state)
 {
 	struct rig *rig = *state;
@@ -310,6 +385,11 @@ int main(void)
 	    T(a_group_is_evicted_last_and_whole),
 	    T(a_new_band_stops_a_plan_except_for_a_broken_group),
 	    T(a_plan_that_gives_up_finishes_its_broken_group),
+	    T(an_eviction_whose_answer_is_lost_has_its_event),
+	    T(a_lost_answer_leaves_no_half_group_if_the_pod_is_deleted),
+	    T(a_lost_answer_leaves_no_half_group_if_the_watch_is_late),
+	    T(a_lost_request_that_evicted_nothing_is_forgotten),
+	    T(a_member_that_ends_by_itself_leaves_its_group_protected),
 	    T(a_victim_that_has_become_guaranteed_is_still_evicted),
 	    T(a_guaranteed_member_shields_no_borrowed_member),
 	    T(a_pending_group_gets_all_plans_or_none),
