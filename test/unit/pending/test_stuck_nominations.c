@@ -105,6 +105,16 @@ static void test_one_of_two_ends_if_each_fits_only_alone(void **state)
 	assert_int_equal(plan->withdrawals.n, 1);
 }
 
+static void test_a_force_deleted_victim_counts_as_leaving(void **state)
+{
+	(void)state;
+	put("a-stuck", 3, "n1", "Running", OVERDUE);
+	run("victim", 1, "n1");
+	live_pod(live, SHK_FACT_GONE, "victim", GPU, "n1", "Running");
+	nominate("n1");
+	assert_false(is_withdrawn_after(WAIT_MS));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -114,6 +124,7 @@ int main(void)
 	    TEST(test_an_overdue_pod_may_hold_only_its_quota),
 	    TEST(test_it_stays_while_filter_is_paused_or_the_node_is_down),
 	    TEST(test_one_of_two_ends_if_each_fits_only_alone),
+	    TEST(test_a_force_deleted_victim_counts_as_leaving),
 	};
 
 	return cmocka_run_group_tests_name("pending stuck nominations", tests, NULL, NULL);
