@@ -71,6 +71,7 @@ DROP = {
     "W1c": [Row(ALLOCATED, 1)],
     "W2a": [Row(ACCEPTED, 0.985), Row(LARGE, 0.94)],
     "W2b": [Row(ACCEPTED, 0.975), Row(LARGE, 0.93)],
+    "W2c": [Row(ACCEPTED, 0.985), Row(LARGE, 0.93)],
     "W3a": [Row(ACCEPTED, 0.975)],
     "W3b": [Row(ACCEPTED, 0.99), Row(EMPTY, 1.15)],
     "W4a": [Row(ACCEPTED, 1.08), Row(WORST)],
@@ -85,6 +86,7 @@ DROP = {
 QUEUE = {
     "W2a": [Row(WAIT), Row(WAIT_LARGE)],
     "W2b": [Row(WAIT), Row(WAIT_LARGE)],
+    "W2c": [Row(WAIT), Row(WAIT_LARGE)],
     "W4b": [Row(WAIT), Row(WAIT_P99)],
     "W6a": [Row(WAIT), Row(WAIT_P99)],
     "W6b": [Row(WAIT), Row(WAIT_P99)],

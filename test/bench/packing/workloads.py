@@ -125,8 +125,8 @@ def openb_fill(trace: str, rng: random.Random) -> Workload:
     return Workload(nodes, pods)
 
 
-def openb_churn(rng: random.Random) -> Workload:
-    nodes, shapes = openb_nodes(), openb("multigpu50")
+def openb_churn(trace: str, rng: random.Random) -> Workload:
+    nodes, shapes = openb_nodes(), openb(trace)
     scale = 0.9 * gpus_of(nodes) / sum(s.devices * n for s, n in shapes.items())
     return Workload(nodes, arrivals(rng, [Stream(s, s.devices * n * scale) for s, n in shapes.items()], 1200))
 
@@ -199,7 +199,8 @@ WORKLOADS: dict[str, Callable[[random.Random], Workload]] = {
     "W1b": partial(openb_fill, "multigpu50"),
     "W1c": partial(openb_fill, "gpuspec33"),
     "W2a": mixed_lifetimes,
-    "W2b": openb_churn,
+    "W2b": partial(openb_churn, "multigpu50"),
+    "W2c": partial(openb_churn, "default"),
     "W3a": partial(mig, 1.0),
     "W3b": partial(mig, 0.4),
     "W4a": partial(shared, 0.9),
