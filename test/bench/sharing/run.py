@@ -20,7 +20,7 @@ SETUPS = {
     "shikiri": "shikiri",
     "shikiri-pool": "shikiri, one guaranteed pool each",
     "shikiri-task": "shikiri, daily task",
-    "limit": "The limit",
+    "limit": "The limit: pods move freely",
 }
 
 
