@@ -526,3 +526,32 @@ BOTH(323, SLOW_AND_QUICK(55)),
 /* If a preempted pod hangs, the preemptor gets another victim. */
 BOTH(306, .nodes={NODE, NODE_B}, .tenants={{1}, {1, GUARANTEE(8, 0)}},
   .workloads={{PODS(0, 1, 8, 0, 0), ON_A, .hangs=1}, {PODS(0, 1, 8, 100, 0), ON_B}, {PODS(1, 1, 4, 200, 30), .max_wait_s=90}}),
+
+/* --- small sites, which run until nothing changes --- */
+
+#define SMALL(number) .seed=(number), .calm_s=40, .end_s=40, .runs_to_rest=1
+
+/* A lender's pods of two priorities and an urgent borrower do not evict each other in a circle. */
+{ SMALL(10000175), .evicts=1, .nodes={NODE, NODE}, .tenants={{1, GUARANTEE(12, 0)}, {1}},
+  .workloads={{PODS(0, 2, 4, 100, 0)}, {PODS(0, 1, 5, 100, 1)}, {PODS(1, 1, 5, 200, 3)}, {PODS(0, 2, 2, 0, 15)}},
+},
+
+/* The replacement of a stuck pod borrows, so the lender evicts it. */
+{ SMALL(10000415), .evicts=1, .nodes={NODE, NODE}, .tenants={{1, GUARANTEE(8, 0)}, {1, GUARANTEE(8, 0)}},
+  .workloads={{PODS(0, 1, 6, 0, 0), .hangs=1, .lifetime_s=10}, {PODS(0, 1, 6, 0, 15)}, {PODS(1, 1, 3, 0, 30), .max_wait_s=60}},
+},
+
+/* A lender whose victim hangs preempts another borrower on the same node. */
+{ SMALL(10000227), .nodes={NODE}, .tenants={{1, GUARANTEE(8, 0)}, {1}},
+  .workloads={{PODS(1, 1, 4, 0, 0)}, {PODS(1, 1, 4, 0, 2), .hangs=1}, {PODS(0, 1, 1, 200, 20), .max_wait_s=90}},
+},
+
+/* If every victim hangs, the lender stops after the third, and keeps the free GPU from a later pod. */
+{ SMALL(9100401), .nodes={{1, .gpus=11}}, .tenants={{1, GUARANTEE(8, 0)}, {1}},
+  .workloads={{PODS(1, 1, 4, 100, 0), SPARED}, {PODS(1, 3, 2, 0, 2), .hangs=1}, {PODS(0, 1, 2, 200, 20)}, {PODS(0, 1, 1, 0, 300)}},
+},
+
+/* Without eviction, a lender's reservation keeps the free GPUs from a lender of a lower priority. */
+{ SMALL(9100402), .nodes={NODE}, .tenants={{1, GUARANTEE(6, 0)}, {1, GUARANTEE(2, 0)}, {1}},
+  .workloads={{PODS(2, 1, 6, 200, 0), SPARED}, {PODS(0, 1, 6, 100, 10)}, {PODS(1, 1, 2, 0, 20)}},
+},

@@ -21,5 +21,6 @@ test('sim/dra', sim, args: ['--first', '3000001', '--seeds', '200'], suite: 'sim
 test('sim/mixed', sim, args: ['--first', '4000001', '--seeds', '60'], suite: 'sim', timeout: 0)
 test('sim/operators', sim, args: ['--first', '5000001', '--seeds', '150'], suite: 'sim', timeout: 0)
 test('sim/shares', sim, args: ['--first', '6000001', '--seeds', '45'], suite: 'sim', timeout: 0)
+test('sim/small', sim, args: ['--first', '10000001', '--seeds', '500'], suite: 'sim', timeout: 0)
 test('sim/kept', sim, args: '--kept', suite: 'sim')
 test('sim/predictions', sim, args: ['--first', '7000001', '--seeds', '100'], suite: 'sim', timeout: 0)

@@ -65,6 +65,12 @@ static bool is_eligible(const struct pod *victim, const struct pod *pod, int nod
 	       (world.scene->evicts || is_preemptible);
 }
 
+/* A pod whose victims hang looks for others only twice. Then it keeps its nomination. */
+static bool has_given_up(const struct pod *pod)
+{
+	return pod->nominated != NO_NODE && pod->n_withdrawals >= 2;
+}
+
 static bool could_start_on(const struct pod *pod, int node)
 {
 	static struct layout layout; /* It is too large for the stack. */
@@ -73,9 +79,11 @@ static bool could_start_on(const struct pod *pod, int node)
 	layout_now(&layout, false);
 	/* kube-scheduler preempts only on a node that lacks room. */
 	may_evict = world.scene->evicts || find_obstacle(&layout, pod, node, 0);
-	FOR_PODS(victim) {
-		if (may_evict && is_eligible(victim, pod, node))
-			layout_without(&layout, victim);
+	FOR_PODS(other) {
+		if (may_evict && is_eligible(other, pod, node))
+			layout_without(&layout, other);
+		if (has_given_up(other) && other->spec->priority >= pod->spec->priority)
+			layout_add(&layout, other, other->nominated);
 	}
 	return !find_obstacle(&layout, pod, node, 0) && find_deprived(&layout, pod, node) < 0;
 }
@@ -96,7 +104,7 @@ static bool is_reserved_against(const struct pod *pod, int node)
 static const struct pod *find_owed_pod(void)
 {
 	FOR_PODS(pod) {
-		if (!is_waiting(pod) || !is_within_guarantee(pod, false))
+		if (!is_waiting(pod) || has_given_up(pod) || !is_within_guarantee(pod, false))
 			continue;
 		for (int node = 0; node < world.n_nodes; node++) {
 			if (could_start_on(pod, node) && !is_reserved_against(pod, node))
