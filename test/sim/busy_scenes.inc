@@ -558,5 +558,5 @@ BOTH(306, .nodes={NODE, NODE_B}, .tenants={{1}, {1, GUARANTEE(8, 0)}},
 
 /* No circle begins if one pod reclaims, and its tenant's others start on the GPUs that are left over. */
 { SMALL(9100403), .evicts=1, .nodes={NODE}, .tenants={{1, GUARANTEE(5, 0)}, {1}},
-  .workloads={{PODS(0, 1, 2, 100, 0)}, {PODS(0, 3, 1, 0, 1)}, {PODS(1, 1, 5, 200, 3)}, {PODS(0, 1, 4, 100, 20)}},
+  .workloads={{PODS(0, 1, 2, 100, 0)}, {PODS(0, 3, 1, 0, 1), .grace_s=3}, {PODS(1, 1, 5, 200, 3), .grace_s=3}, {PODS(0, 1, 4, 100, 20), .grace_s=3}},
 },
