@@ -560,3 +560,11 @@ BOTH(306, .nodes={NODE, NODE_B}, .tenants={{1}, {1, GUARANTEE(8, 0)}},
 { SMALL(9100403), .evicts=1, .nodes={NODE}, .tenants={{1, GUARANTEE(5, 0)}, {1}},
   .workloads={{PODS(0, 1, 2, 100, 0)}, {PODS(0, 3, 1, 0, 1), .grace_s=3}, {PODS(1, 1, 5, 200, 3), .grace_s=3}, {PODS(0, 1, 4, 100, 20), .grace_s=3}},
 },
+
+/* But a pod is not spared for a reclaim that happened long before it started, or for another tenant's. */
+#define BESIDE_RECLAIM(number, lender, guarantee, start) { .seed=(number), .calm_s=800, .end_s=800, .evicts=1, .nodes={NODE}, \
+  .tenants={{1, GUARANTEE(guarantee, 0)}, {1}, {1, GUARANTEE(7 - (guarantee), 0)}}, \
+  .workloads={{PODS(0, 1, 4, 100, 0)}, {PODS(1, 1, 4, 100, 1)}, {PODS(lender, 1, 2, 100, 5)}, \
+              {PODS(0, 1, 1, 0, start)}, {PODS(0, 1, 2, 100, (start) + 30), .max_wait_s=5}}}
+BESIDE_RECLAIM(9100404, 0, 7, 650),
+BESIDE_RECLAIM(9100405, 2, 5, 60),
