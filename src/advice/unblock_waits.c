@@ -503,12 +503,27 @@ static void advise_on_stuck(struct search *search, const struct shk_alloc *alloc
 			     : "shikirictl doctor");
 }
 
+/* A pod that is nominated for a node without stuck pods only has to wait. */
+static bool may_await_stuck_pod(const struct search *search)
+{
+	const char *name = search->plight->claim->pod->nominated_node;
+	const struct shk_node *node = name ? shk_view_node(search->plight->view, name) : NULL;
+
+	for (size_t i = 0; node && i < node->n_residents; i++) {
+		if (search_knows(search, node->residents[i].alloc) == SHK_KNOWN_STUCK)
+			return true;
+	}
+	return !node;
+}
+
 /* Of several stuck pods that have to end together, the advice names the first. */
 void search_stuck(struct search *search)
 {
 	bool has_others = !is_quota(search->refusal->reason);
 	struct own_pods stuck;
 
+	if (has_others && !may_await_stuck_pod(search))
+		return;
 	if ((find_leaver(search, SHK_KNOWN_STUCK, has_others, &stuck) ||
 	     find_leavers(search, SHK_KNOWN_STUCK, has_others, &stuck)) &&
 	    is_plain(stuck.items[0]->node))

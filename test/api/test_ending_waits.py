@@ -43,6 +43,13 @@ def test_a_nominated_pod_is_told_when_enough_grace_periods_end(make_daemon, gpus
     assert "The pod is nominated for n0 and waits for " + awaited in explain(daemon).text
 
 
+@pytest.mark.parametrize("node, advises_reboot", [("n0", False), ("n1", True)])
+def test_a_nominated_pod_needs_no_reboot_of_another_node(make_daemon, node, advises_reboot):
+    leaving, stuck = deleted(pod("b", "leaving", 8, "n0"), -600), deleted(pod("b", "stuck", 8, "n1"), 3000)
+    daemon = make_daemon([*nodes(2), leaving, stuck, nominated(urgent(8), node)], BORROWERS)
+    assert ("reboot the node" in explain(daemon).text) == advises_reboot
+
+
 def restarted_job(make_daemon, due_s: int):
     """b has deleted its job, and runs the replacement on the GPUs that l lends."""
     cluster = [*nodes(2), deleted(pod("b", "old", 8, "n0", age=9000), due_s), pod("b", "new", 8, "n1"), pod("l", "p", 8)]
