@@ -654,6 +654,7 @@ const struct doctor_rule doctor_cluster_rules[] = {
      "ignore NICs and other non-GPU devices; add names of whole GPUs to the "
      "policy's " SHK_POLICY_SETTING("resources.cards")},
     {"NodeInconsistent", DOCTOR_ERROR, check_contradictions,
+     "if a NodeFacts document is named, correct or delete it; otherwise "
      "restart GPU Feature Discovery and the device plugin on the node; without GPU Feature "
      "Discovery, or with several GPU models, add a NodeFacts document"},
     {"DevicesUnhealthy", DOCTOR_WARNING, check_unhealthy_devices,

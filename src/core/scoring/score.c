@@ -298,7 +298,7 @@ static const struct {
     [SHK_TERM_PEERS] = {peers, "priorityPeers",
 			"it runs more pods of the same or a higher priority and quota class"},
     [SHK_TERM_SERVICE_PEERS] = {service_peers, "servicePeers",
-				"it keeps the trust domain's Deployments in fewer shared pools"},
+				"it helps the trust domain to hold fewer shared pools"},
     [SHK_TERM_FREE_SLICES] = {free_slices, "freeSlicesAfter",
 			      "its free GPU capacity suits the packing objective better"},
     [SHK_TERM_FREE_CPU] = {free_cpu, "freeQuarterCoresAfter",
