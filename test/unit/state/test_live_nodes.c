@@ -273,8 +273,8 @@ static void the_end_of_one_change_does_not_end_the_next(void **state)
 #define LABEL(key, value) "\"nvidia.com/" key "\":\"" value "\","
 #define GPUS(strategy, suffix, count, replicas)                                                    \
 	LABEL("mig.strategy", strategy)                                                            \
-	LABEL("gpu.product", "NVIDIA-H100-80GB-HBM3" suffix) LABEL("gpu.count", #count)            \
-	    LABEL("gpu.replicas", #replicas)
+	LABEL("gpu.product", "NVIDIA-H100-80GB-HBM3" suffix)                                       \
+	LABEL("gpu.count", #count) LABEL("gpu.replicas", #replicas)
 #define SLICES(profile, count)                                                                     \
 	GPUS("mixed", "", 4, 0)                                                                    \
 	LABEL("mig-" profile ".count", #count) LABEL("mig-" profile ".replicas", "1")
