@@ -323,15 +323,17 @@ static bool try_freeing(struct search *search, struct sparse_pool *sparse,
 			const struct family *family)
 {
 	const struct shk_plight *plight = search->plight;
-	struct shk_candidate freed = {.name = sparse->node->base->facts->name};
-	const struct shk_question question = {.claim = plight->claim, .candidates = &freed, .n = 1};
+	const char *name = sparse->node->base->facts->name;
 	struct shk_arena scratch = {0};
 	struct shk_draft draft;
 	bool passes = false;
 
 	shk_draft_begin(&draft, plight->view, &scratch);
 	if (move_pods(plight, sparse, family, &draft)) {
-		freed.node = shk_view_node(&draft.view, freed.name);
+		const struct shk_candidate freed = {name, shk_view_node(&draft.view, name)};
+		const struct shk_question question = {
+		    .claim = plight->claim, .candidates = &freed, .n = 1};
+
 		shk_plight_assume(plight, sparse->allocs, sparse->n_allocs, -1);
 		passes = search_passes(search, &draft.view, &question, NULL);
 		shk_plight_assume(plight, sparse->allocs, sparse->n_allocs, +1);

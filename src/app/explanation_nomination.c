@@ -79,8 +79,7 @@ static bool fits_without(const struct inquiry *q, const char *node, const struct
 			 size_t n)
 {
 	struct shk_candidate candidate = {.name = node};
-	const struct shk_question question = {
-	    .claim = &q->claim, .candidates = &candidate, .n = 1, .checks_fit = true};
+	struct shk_question question = {.claim = &q->claim, .n = 1, .checks_fit = true};
 	struct shk_arena scratch = {0};
 	struct shk_decision decision;
 	struct shk_draft draft;
@@ -93,6 +92,7 @@ static bool fits_without(const struct inquiry *q, const char *node, const struct
 			shk_draft_release(&draft, gone[i].alloc);
 	}
 	candidate.node = shk_view_node(&draft.view, node);
+	question.candidates = &candidate;
 	shk_decide(&draft.view, &q->moment, &question, &scratch, &decision);
 	shk_arena_fini(&scratch);
 	return decision.n_feasible > 0;
