@@ -4,7 +4,8 @@ foreach name : ['config', 'explanation', 'holds', 'preempt', 'recall', 'reclaim'
     executable('test_app' + '_' + name, 'test_' + name + '.c',
       include_directories: [test_inc, include_directories('../../../src/app')],
       link_with: state_fixture, dependencies: [app, dep_cmocka]),
-    suite: 'unit')
+    # Filling the table of holds takes minutes of CPU time under TSan.
+    suite: 'unit', timeout: name == 'holds' ? 90 : 30)
 endforeach
 test('unit/app/memberships',
   executable('test_app_memberships', 'test_memberships.c',
