@@ -220,7 +220,7 @@ run_meson() {
 		--print-errorlogs --logbase "$name" --num-processes "$JOBS" -t 30 "${tests[@]}" || status=$?
 	((status != 124 && status != 137)) || echo "stopped after $limit s" >>"$log"
 	local -a counts=(0 0 0)
-	[[ ! -f $json ]] || read -r -a counts < <(python3 test/tally.py "$json")
+	[[ ! -f $json ]] || read -r -a counts < <(python3 test/tally.py "$json" 2>>"$log")
 	record_durations "$name" "$json"
 	tell "$name" "${counts[@]}" "$status" "$log" "$started"
 }

@@ -5,7 +5,7 @@
     tally.py --text LOG STATUS
 
 A meson test is one program with many cases; each kind of program says how many in its own words.
-One that says nothing is one case.
+One that says nothing is one case. Each meson test that skipped something is named on standard error.
 """
 import json
 import re
@@ -78,13 +78,26 @@ def main(argv: list[str]) -> int:
     elif len(argv) == 2:
         runs = [json.loads(line) for line in
                 Path(argv[1]).read_text(encoding="utf-8", errors="replace").splitlines() if line]
-        counts = [count(run.get("stdout", "") + "\n" + run.get("stderr", ""),
-                        status_of(run)) for run in runs]
+        counts = [count(output_of(run), status_of(run)) for run in runs]
+        for run, (_, _, skipped) in zip(runs, counts, strict=True):
+            if skipped:
+                print(describe_skip(run), file=sys.stderr)
     else:
         print("usage: tally.py TESTLOG.JSON | --text LOG STATUS", file=sys.stderr)
         return 64
     print(*(sum(c[i] for c in counts) for i in range(3)))
     return 0
+
+
+def output_of(run: dict) -> str:
+    return f"{run.get('stdout', '')}\n{run.get('stderr', '')}"
+
+
+def describe_skip(run: dict) -> str:
+    """Returns the test's name, with its reason or with the cases that cmocka skipped."""
+    name = run["name"].split(" / ")[-1]
+    found = re.findall(r"(?:skipped: |^\[  SKIPPED \] (?=\w+$))(.+)", output_of(run), re.M)
+    return f"skipped: {name}: {', '.join(sorted(set(found)))}" if found else f"skipped: {name}"
 
 
 def status_of(run: dict) -> int:
