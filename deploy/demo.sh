@@ -135,6 +135,7 @@ start_daemon() { # FLAG...
 	ready\ extender=*\ admin=*) ;;
 	*)
 		tail -n 20 "$work/shikirid.log" >&2
+		! $site || note "if an earlier simulation uses the ports, find it with 'pidof shikirid' and stop it" >&2
 		fail "shikirid did not become ready"
 		;;
 	esac
@@ -149,7 +150,7 @@ start_daemon() { # FLAG...
 leave_running() {
 	echo
 	echo "shikirid keeps running (ledger and log are in $work). To stop it:"
-	echo "  kill $daemon && rm -rf $work"
+	printf '  kill %s && rm -rf %q\n' "$daemon" "$work"
 	daemon=
 	work=
 }

@@ -12,6 +12,7 @@ from printed import matches
 
 SECTION = (harness.ROOT / "README.md").read_text().split("\n## Call the API\n")[1].split("\n## ")[0]
 START = re.search(r"`(.*?)`", SECTION)[1]
+TEMPORARY = "temporary files"
 
 
 def write_script(path, body):
@@ -26,6 +27,7 @@ def shell(tmp_path):
     shutil.copytree(harness.ROOT / "deploy", tmp_path / "deploy")
     (tmp_path / "meson.build").touch()
     (tmp_path / "bin").mkdir()
+    (tmp_path / TEMPORARY).mkdir()
     for name in os.listdir("/usr/bin"):
         if name not in ("curl", "shikirictl"):
             (tmp_path / "bin" / name).symlink_to(f"/usr/bin/{name}")
@@ -40,7 +42,7 @@ def shell(tmp_path):
 
         def run(command, status=0):
             done = subprocess.run(["bash", "-c", command.replace("127.0.0.1:8443", extender).replace("127.0.0.1:8444", admin)],
-                                  cwd=tmp_path, env={"PATH": f"{tmp_path}/bin", "TMPDIR": tmp_path, "HOME": tmp_path},
+                                  cwd=tmp_path, env={"PATH": f"{tmp_path}/bin", "TMPDIR": tmp_path / TEMPORARY, "HOME": tmp_path},
                                   stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120, check=False)
             assert done.returncode == status, done
             return done
@@ -49,11 +51,12 @@ def shell(tmp_path):
 
 
 @pytest.fixture
-def hints(shell):
+def hints(shell, tmp_path):
     """Starts the simulation, yields what that prints, and stops it with the command in the last line."""
     printed = shell(START).stdout
     yield printed
     shell(printed.splitlines()[-1])
+    assert not list((tmp_path / TEMPORARY).iterdir())
 
 
 def test_the_four_calls_print_what_the_readme_shows(shell, hints):
@@ -67,7 +70,8 @@ def test_the_four_calls_print_what_the_readme_shows(shell, hints):
 
 @pytest.mark.usefixtures("hints")
 def test_a_second_simulation_says_that_the_port_is_taken(shell):
-    assert "already in use" in shell(START, status=1).stderr
+    said = shell(START, status=1).stderr
+    assert "already in use" in said and "earlier simulation" in said
 
 
 def test_the_demo_starts_only_one_cluster(shell):
