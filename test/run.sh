@@ -25,7 +25,8 @@ scenes, and tests of the daemon and the CLI over HTTP.
 Prints its progress, one line per suite, the ten slowest tests, each suite's CPU time, and then
 "N passed, N failed, N skipped". Exits with 1 if a test failed.
 Known faults of the simulator's scenes count as skipped, and are listed above that line.
-Compiler warnings are errors with --quick, --ci and --full, and if the variable CI is set.
+Compiler warnings are errors with --quick, --ci and --full, in a plain run that reuses their build,
+and if the variable CI is set.
 Installs the packages that the selected suites need with apt-get (root or sudo).
 Builds are in build-*, logs in build-logs, and caches in ~/.cache.
 TEXT
@@ -257,10 +258,11 @@ make_build() { # KIND TARGET...
 	[[ $kind != test ]] || werror=$WERROR
 	# gcov's notes name the build directory, so they must not come from another checkout.
 	[[ $kind == coverage ]] || ! command -v ccache >/dev/null || compiler="ccache $compiler"
-	if [[ $(cat "$folder/options" 2>/dev/null) != "$compiler ${options[*]}" ]]; then
+	# meson records absolute paths, and a container mounts the checkout elsewhere.
+	if [[ $(cat "$folder/options" 2>/dev/null) != "$TOP $compiler ${options[*]}" ]]; then
 		rm -rf "$folder"
 		CC=$compiler meson setup "$folder" -Dwerror="$werror" "${options[@]}" || return
-		echo "$compiler ${options[*]}" >"$folder/options"
+		echo "$TOP $compiler ${options[*]}" >"$folder/options"
 	elif [[ $(cat "$folder/werror" 2>/dev/null) != "$werror" ]]; then
 		meson configure "$folder" -Dwerror="$werror" || return
 	fi

@@ -42,6 +42,15 @@ def test_an_old_library_is_named(checkout, command, library, version):
     assert done.returncode == 1 and re.search(f"{library}.*{version}", done.stdout) and CONTAINER in done.stdout, done.stdout
 
 
+def test_the_container_builds_what_its_host_could_not(checkout, tmp_path_factory):
+    write_project(checkout, source='#include "newer.h"')
+    assert CONTAINER in run(checkout, *TESTS).stdout
+    mounted = checkout.rename(tmp_path_factory.mktemp("container") / "src")
+    (mounted / "test/sim/newer.h").touch()
+    done = run(mounted, *TESTS)
+    assert done.returncode == 0, done.stdout
+
+
 def test_a_warning_fails_every_run_but_the_plain_one(checkout):
     write_project(checkout, source="#warning deprecated")
     assert run(checkout, *TESTS).returncode == 0
