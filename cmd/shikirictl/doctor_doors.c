@@ -405,7 +405,8 @@ const struct doctor_rule doctor_doors_rules[] = {
      "and apply it"},
     {"PoliciesDiffer", DOCTOR_ERROR, check_values,
      "set the admission policies' variables to match shikirid's policy"},
-    {"NamespacesUnguarded", DOCTOR_WARNING, check_guarded, "guard them:"},
+    {"NamespacesUnguarded", DOCTOR_WARNING, check_guarded,
+     "guard them with this label, which needs the admission policies:"},
     {"SchedulerNotAdmitted", DOCTOR_WARNING, check_rejected_schedulers,
      "remove schedulerName from these workloads; in JupyterHub's chart, set "
      "scheduling.userScheduler.enabled=false. For default-scheduler, see "

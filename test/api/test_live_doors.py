@@ -59,6 +59,7 @@ def test_a_cluster_without_policies(world):
     assert all(f"{name} isn't installed" in missing["what"]
                for name in ("shikiri-pods", "shikiri-namespaces", "shikirid"))
     assert found["NamespacesUnguarded"]["fix"].endswith(GUARD % "nlp vision-serve vision-train")
+    assert "admission policies" in found["NamespacesUnguarded"]["fix"]
 
 
 def test_a_policy_that_is_not_bound(world, daemon):
