@@ -445,7 +445,7 @@ static void test_refusals(void **state)
 	    {QUOTA("gpuEquivalents: {ceiling: 0.5}"), "/spec/quota/gpuEquivalents/ceiling",
 	     "must be in quotes"},
 	    {QUOTA("gpuEquivalents: {ceiling: -1}"), "/spec/quota/gpuEquivalents/ceiling",
-	     "not a decimal"},
+	     "must not be negative"},
 	    {QUOTA("gpuEquivalents: {ceiling: true}"), "/spec/quota/gpuEquivalents/ceiling",
 	     "not a decimal"},
 	    {QUOTA("gpuEquivalents: {guaranteed: unlimited}"),
