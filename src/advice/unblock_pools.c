@@ -263,17 +263,6 @@ static bool move_pods(const struct shk_plight *plight, const struct sparse_pool 
 	return true;
 }
 
-static struct shk_verdict decide_on(const struct shk_draft *draft, const struct shk_moment *moment,
-				    const struct shk_claim *claim, const char *node)
-{
-	const struct shk_candidate candidate = {node, shk_view_node(&draft->view, node)};
-	const struct shk_question question = {.claim = claim, .candidates = &candidate, .n = 1};
-	struct shk_decision decision;
-
-	shk_decide(&draft->view, moment, &question, draft->arena, &decision);
-	return decision.verdicts[0];
-}
-
 static void cordon(struct shk_draft *draft, const struct shk_node *open)
 {
 	struct shk_node_base *base = SHK_NEW(draft->arena, struct shk_node_base);
@@ -293,8 +282,10 @@ static void cordon(struct shk_draft *draft, const struct shk_node *open)
 static bool may_lack_quota(const struct shk_plight *plight, const struct shk_node *node,
 			   const struct shk_draft *moved)
 {
+	const struct shk_question waiting = {.claim = plight->claim};
+	const char *name = node->base->facts->name;
 	bool is_entitled =
-	    decide_on(moved, plight->moment, plight->claim, node->base->facts->name).quota_class ==
+	    shk_decide_node(&moved->view, plight->moment, waiting, name).quota_class ==
 	    SHK_CLASS_GUARANTEED;
 	struct shk_draft cordoned;
 
@@ -310,7 +301,9 @@ static bool may_lack_quota(const struct shk_plight *plight, const struct shk_nod
 		surge.uid = "surge";
 		surge.node_name = NULL;
 		shk_claim_build(&cordoned.view, &surge, moved->arena, &claim);
-		verdict = decide_on(&cordoned, plight->moment, &claim, moved->changes[i].node);
+		verdict =
+		    shk_decide_node(&cordoned.view, plight->moment,
+				    (struct shk_question){.claim = &claim}, moved->changes[i].node);
 		if (shk_reason_row(verdict.reason)->outcome == SHK_OUTCOME_QUOTA_EXCEEDED ||
 		    (is_entitled && verdict.quota_class == SHK_CLASS_BORROWED))
 			return true;

@@ -78,10 +78,9 @@ static struct departures list_departures(const struct inquiry *q, const char *no
 static bool fits_without(const struct inquiry *q, const char *node, const struct departure *gone,
 			 size_t n)
 {
-	struct shk_candidate candidate = {.name = node};
-	struct shk_question question = {.claim = &q->claim, .n = 1, .checks_fit = true};
+	const struct shk_question question = {.claim = &q->claim, .checks_fit = true};
 	struct shk_arena scratch = {0};
-	struct shk_decision decision;
+	enum shk_reason reason;
 	struct shk_draft draft;
 
 	shk_draft_begin(&draft, &q->edition->view, &scratch);
@@ -91,11 +90,9 @@ static bool fits_without(const struct inquiry *q, const char *node, const struct
 		else
 			shk_draft_release(&draft, gone[i].alloc);
 	}
-	candidate.node = shk_view_node(&draft.view, node);
-	question.candidates = &candidate;
-	shk_decide(&draft.view, &q->moment, &question, &scratch, &decision);
+	reason = shk_decide_node(&draft.view, &q->moment, question, node).reason;
 	shk_arena_fini(&scratch);
-	return decision.n_feasible > 0;
+	return reason == SHK_FITS;
 }
 
 /* Returns when enough pods are due to have gone, or 0 if all of them would not be enough. */

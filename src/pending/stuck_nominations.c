@@ -54,20 +54,16 @@ static bool has_only_overdue(const struct planning *p, const struct shk_node *no
 static bool fits(const struct planning *p, const struct shk_draft *draft,
 		 const struct shk_member *member)
 {
-	const char *name = member->pod->nominated_node;
-	const struct shk_candidate candidate = {name, shk_view_node(&draft->view, name)};
 	struct shk_arena scratch = {0};
 	const struct shk_question question = {
 	    .claim = member->claim,
-	    .candidates = &candidate,
-	    .n = 1,
 	    .checks_fit = true,
 	    .peers = shk_peers_new(draft->pods, member->pod, &scratch)};
-	struct shk_decision decision;
+	const struct shk_verdict verdict =
+	    shk_decide_node(&draft->view, p->input->moment, question, member->pod->nominated_node);
 
-	shk_decide(&draft->view, p->input->moment, &question, &scratch, &decision);
 	shk_arena_fini(&scratch);
-	return decision.n_feasible > 0;
+	return verdict.reason == SHK_FITS;
 }
 
 /* kube-scheduler also counts the CPU and memory of the node's other nominated pods. */

@@ -78,6 +78,10 @@ struct shk_decision {
 void shk_decide(const struct shk_view *view, const struct shk_moment *moment,
 		const struct shk_question *question, struct shk_arena *arena,
 		struct shk_decision *ret_decision);
+/* Decides the question for the view's node of that name, instead of its candidates. The verdict has
+ * no subject and no score. */
+struct shk_verdict shk_decide_node(const struct shk_view *view, const struct shk_moment *moment,
+				   struct shk_question question, const char *node);
 
 /* The score that prioritize gives a candidate: 10 for the first down to 1 for the tenth, 0 beyond.
  * `export: linear` spreads them over all feasible nodes. A tiered decision has two scores. */
