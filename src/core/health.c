@@ -4,18 +4,9 @@
 #include <string.h>
 
 #include "shikiri/base/str.h"
+#include "shikiri/core/node_health.h"
 
 /* --- fences --------------------------------------------------------------------------------- */
-
-static bool any_component_is(const struct shk_labels *labels, const char *value)
-{
-	for (size_t i = 0; i < labels->n; i++) {
-		if (shk_str_starts(labels->items[i].key, "nvidia.com/gpu.deploy.") &&
-		    strcmp(labels->items[i].value, value) == 0)
-			return true;
-	}
-	return false;
-}
 
 /* upgrade-required only queues the node, pods still run and come. */
 static bool driver_is_settled(const struct shk_labels *labels)
@@ -38,9 +29,10 @@ enum shk_reason shk_health_fence(const struct shk_labels *labels,
 	if (shk_str_equals(mig, "failed"))
 		return SHK_REASON_MIG_FAILED;
 	if (context->reconfiguring || (mig && strcmp(mig, "success") != 0) ||
-	    any_component_is(labels, "paused-for-mig-change"))
+	    shk_operator_is_paused(labels, "paused-for-mig-change"))
 		return SHK_REASON_MIG_RECONFIGURING;
-	if (!driver_is_settled(labels) || any_component_is(labels, "paused-for-driver-upgrade"))
+	if (!driver_is_settled(labels) ||
+	    shk_operator_is_paused(labels, "paused-for-driver-upgrade"))
 		return SHK_REASON_DRIVER_UPGRADING;
 	return context->sharing_changes ? SHK_REASON_SHARING_CHANGING : SHK_FITS;
 }

@@ -6,6 +6,7 @@
 #include "shikiri/base/map.h"
 #include "shikiri/base/str.h"
 #include "shikiri/core/gpu_fault.h"
+#include "shikiri/core/node_health.h"
 #include "shikiri/mirror/mig_change.h"
 #include "shikiri/mirror/rejections.h"
 
@@ -47,19 +48,10 @@ static bool is_applying(const struct shk_node_facts *facts)
 	return !has_state(facts, "") && !has_state(facts, "success") && !has_state(facts, "failed");
 }
 
-static bool is_paused(const struct shk_node_facts *facts)
-{
-	for (size_t i = 0; i < facts->labels.n; i++) {
-		if (shk_str_starts(facts->labels.items[i].key, "nvidia.com/gpu.deploy.") &&
-		    shk_str_starts(facts->labels.items[i].value, "paused-for-"))
-			return true;
-	}
-	return false;
-}
-
 static bool is_settled(const struct shk_node_facts *facts)
 {
-	return !is_applying(facts) && !has_state(facts, "failed") && !is_paused(facts);
+	return !is_applying(facts) && !has_state(facts, "failed") &&
+	       !shk_operator_is_paused(&facts->labels, "paused-for-");
 }
 
 /* Under the strategy single, only the product tells two layouts of equal capacity apart. */

@@ -560,7 +560,7 @@ class Node:
         if "fences" in MUTANT:
             return ""
         state = self.label("mig.config.state")  # None, too, when empty
-        deploy = {v for k, v in self.labels.items() if k.startswith(PREFIX + "gpu.deploy.")}
+        deploy = {v for k, v in self.labels.items() if k.startswith(PREFIX + "gpu.deploy.") and k != PREFIX + "gpu.deploy.nvsm"}
         upgrade = self.label("gpu-driver-upgrade-state")
         if self.cordoned:
             return "GpuCordoned"

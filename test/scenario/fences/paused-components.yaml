@@ -6,6 +6,7 @@ nodes:
   - {is: a100, name: plugin-for-driver, labels: {nvidia.com/gpu.deploy.device-plugin: paused-for-driver-upgrade}}
   - {is: a100, name: validator-for-driver, labels: {nvidia.com/gpu.deploy.operator-validator: paused-for-driver-upgrade}}
   - {is: a100, name: off, labels: {nvidia.com/gpu.deploy.dcgm: false}}
+  - {is: a100, name: only-nvsm, labels: {nvidia.com/mig.config.state: success, nvidia.com/gpu.deploy.nvsm: paused-for-mig-change}}
 steps:
   - filter: {in: alpha, takes: {gpu: 1}}
     expect:
@@ -14,3 +15,4 @@ steps:
       plugin-for-driver: DriverUpgrading
       validator-for-driver: DriverUpgrading
       off: fits
+      only-nvsm: fits

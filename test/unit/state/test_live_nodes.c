@@ -414,6 +414,14 @@ static void a_mig_change_ends_two_minutes_after_success(void **state)
 	}
 }
 
+static void a_paused_nvsm_delays_no_mig_change(void **state)
+{
+	change_layout(*state, &mixed_1g);
+	ASSERT_MIG(*state, FENCED, "new", SUCCESS LABEL("gpu.deploy.nvsm", "paused-for-mig-change"),
+		   &mixed_1g, &mixed_1g, false);
+	assert_fence_expires(*state, "Ready");
+}
+
 static void a_relabeling_that_changes_nothing_ends_by_itself(void **state)
 {
 	ASSERT_MIG(*state, "Ready", "old", SUCCESS, &mixed_1g, &mixed_1g, false);
@@ -446,6 +454,7 @@ int main(void)
 	    TEST(an_unchanged_mixed_layout_reopens_when_its_slices_return),
 	    TEST(a_mig_change_is_followed_without_its_relabeling),
 	    TEST(a_mig_change_ends_two_minutes_after_success),
+	    TEST(a_paused_nvsm_delays_no_mig_change),
 	    TEST(a_relabeling_that_changes_nothing_ends_by_itself),
 	};
 
