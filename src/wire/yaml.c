@@ -14,7 +14,8 @@
 #include "yaml_input.h"
 #include "yaml_scalar.h"
 
-#define MAX_DEPTH 64
+#define MAX_DEPTH      64
+#define SEPARATOR_HINT "; is a --- missing between two objects?"
 
 /* In a stream, anchors outlive their object and aliases may refer to any earlier one. These bound
  * the memory of the former, and keep the cost of the latter linear in the length of the text. */
@@ -40,6 +41,7 @@ struct frame {
 	json_t *container; /* owned until it is closed */
 	const char *key;   /* of an object: waits for its value */
 	bool is_merge;     /* key is << */
+	bool has_kind;     /* The document has stated a kind, other than through a merge. */
 	const char *anchor;
 	struct extent start; /* the reader's total when it was opened */
 	unsigned depth;      /* of its deepest value */
@@ -321,6 +323,19 @@ static enum shk_status close_container(struct reader *r, size_t line)
 	return add(r, frame->container, extent.depth, line);
 }
 
+/* Without "---" between them, an object overwrites the one before it. That loses nothing of a List
+ * in a stream, whose items are handed over one by one. Joined kubeconfigs work in kubectl. */
+static enum shk_status take_kind(struct reader *r, struct frame *root, size_t line)
+{
+	const char *kind = json_string_value(json_object_get(root->container, "kind"));
+	bool is_streamed = r->stream && kind && shk_str_ends(kind, "List");
+
+	if (root->has_kind && !is_streamed && !shk_str_equals(kind, "Config"))
+		return fail(r, SHK_E_INPUT, line, "duplicate key \"kind\"" SEPARATOR_HINT);
+	root->has_kind = true;
+	return SHK_OK;
+}
+
 static enum shk_status take_key(struct reader *r, struct shk_sv text, bool is_plain, size_t line)
 {
 	char quoted[TEXT_QUOTED_SIZE];
@@ -334,8 +349,11 @@ static enum shk_status take_key(struct reader *r, struct shk_sv text, bool is_pl
 	if (is_plain && yaml_scalar_read(text, &integer, &real) == YAML_SCALAR_NULL)
 		return fail(r, SHK_E_INPUT, line, "a key is missing");
 	frame->key = shk_arena_strndup(&r->keys, text.data, text.len);
+	if (r->depth == 1 && shk_sv_is(text, "kind"))
+		return take_kind(r, frame, line);
 	if (r->is_strict && json_object_get(frame->container, frame->key))
-		return fail(r, SHK_E_INPUT, line, "duplicate key %s", text_quote(text, quoted));
+		return fail(r, SHK_E_INPUT, line, "duplicate key %s%s", text_quote(text, quoted),
+			    r->depth == 1 && shk_sv_is(text, "apiVersion") ? SEPARATOR_HINT : "");
 	return SHK_OK;
 }
 

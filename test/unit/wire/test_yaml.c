@@ -16,6 +16,9 @@ static void test_kubectl_dialect(void **state)
 	    {"{&k p: &v q, *v : *k}", "[{\"p\":\"q\",\"q\":\"p\"}]"},
 	    {"1\n---\n\uFEFFp: 1\nq: 2", "[1,{\"p\":1,\"q\":2}]"},
 	    {"{p: 1, p: 2}", "[{\"p\":2}]"},
+	    {"{<<: {kind: A}, kind: B}", "[{\"kind\":\"B\"}]"},
+	    {"p: {kind: A, kind: B}", "[{\"p\":{\"kind\":\"B\"}}]"},
+	    {"kind: Config\nkind: Config", "[{\"kind\":\"Config\"}]"},
 	    {"!!seq [!!str 1, !!int '2', !x 3, !!bool yes]", "[[\"1\",2,\"3\",true]]"},
 	    {"9223372036854776000", "[9.22337203685478e18]"},
 	    {"---\n# empty\n---\np: 1\n...\n---\n", "[{\"p\":1}]"},
@@ -54,6 +57,8 @@ static void test_invalid_text(void **state)
 	(void)state;
 	expect_refusal("p: 1\nq: *a", SHK_E_INPUT, "line 2", "*a has no anchor");
 	expect_refusal("&a [*a]", SHK_E_INPUT, "line 1", "contains itself");
+	expect_refusal("kind: A\np: 1\n'kind': A", SHK_E_INPUT, "line 3", "--- missing");
+	expect_refusal("kind: List\nitems: []\nkind: List", SHK_E_INPUT, "line 3", "--- missing");
 	expect_refusal("<<: 1", SHK_E_INPUT, "line 1", "needs an object");
 	expect_refusal("p: &a []\n*a : 1", SHK_E_INPUT, "line 2", "be a key");
 	expect_refusal("p: {{ .Values.p }}", SHK_E_INPUT, "line 1", "render it first");
