@@ -518,7 +518,8 @@ enum cli_exit cli_offline_dry_run(struct cli *cli, const struct shk_buf *manifes
 	struct shk_error err = {0};
 	enum cli_exit exit = CLI_OK;
 
-	if (shk_dry_run_decode(text_of(manifests), true, cli_value(cli, "namespace"), world.arena,
+	if (shk_dry_run_check_body(manifests, &err) != SHK_OK ||
+	    shk_dry_run_decode(text_of(manifests), true, cli_value(cli, "namespace"), world.arena,
 			       &request, &err) != SHK_OK)
 		exit = cli_fail(&err);
 	if (exit == CLI_OK)

@@ -1,5 +1,7 @@
 #include "shikiri/dryrun/workload.h"
 
+#include <string.h>
+
 #include "shikiri/base/names.h"
 
 #include "expansion.h"
@@ -160,6 +162,26 @@ static enum shk_status parse(struct shk_sv text, bool yaml_allowed, json_t **ret
 	if (yaml_allowed)
 		return tree_parse_manifests(text, ret_documents, err);
 	return tree_parse_json_list(text, &tree_manifest_limits, ret_documents, err);
+}
+
+enum shk_status shk_dry_run_check_body(const struct shk_buf *body, struct shk_error *err)
+{
+	static const char blanks[] = " \t\r\n";
+	size_t start = body->len > 0 ? strspn(body->data, blanks) : 0;
+
+	if (start == body->len)
+		return shk_error_set(err, SHK_E_INPUT,
+				     "the body is empty; with curl, check the file name after @");
+
+	const char *line = body->data + start;
+	const char *rest = line + strcspn(line, "\r\n");
+
+	if (*line == '#' && !rest[strspn(rest, blanks)] && strstr(line, "apiVersion:") &&
+	    strstr(line, "kind:"))
+		return shk_error_set(err, SHK_E_INPUT,
+				     "the manifest's lines were joined into one comment; "
+				     "with curl, use --data-binary instead of -d");
+	return SHK_OK;
 }
 
 enum shk_status shk_dry_run_decode(struct shk_sv text, bool yaml_allowed,

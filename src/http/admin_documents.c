@@ -109,7 +109,8 @@ void shk_handle_dry_runs(struct shk_exchange *x)
 	struct shk_dry_run_request *request = SHK_NEW(&x->arena, struct shk_dry_run_request);
 	struct shk_error err;
 
-	if (shk_dry_run_decode(shk_exchange_body(x), shk_exchange_is_yaml(x),
+	if (shk_dry_run_check_body(&x->body, &err) != SHK_OK ||
+	    shk_dry_run_decode(shk_exchange_body(x), shk_exchange_is_yaml(x),
 			       shk_exchange_query(x, "namespace"), &x->arena, request,
 			       &err) != SHK_OK) {
 		shk_reply_error(x, &err);

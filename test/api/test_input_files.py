@@ -249,3 +249,38 @@ def test_input_that_evaluates_no_gpu_is_not_passed_in_silence(daemon):
                "spec": {"predictor": {"model": {"modelFormat": {"name": "vLLM"}}}}}
     for text, warning in (("---\n# Source: chart\n", "the input has no objects"), (json.dumps(service), "may add GPUs")):
         assert warning in ctl("dry-run", "-f", "-", stdin=text, server=daemon.admin.url).out
+
+
+def test_a_missing_separator_hides_no_pod(dry_run):
+    result = dry_run("-f", "-", stdin=yaml.safe_dump(workload()) + "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {}\n")
+    assert result.status == 65 and "--- missing" in result.err
+
+
+def test_a_missing_separator_hides_no_node_of_a_snapshot():
+    result = ctl("assess", "-f", "-", stdin="".join(yaml.safe_dump(shapes.cards(name)) for name in "ab"))
+    assert result.status == 65 and "--- missing" in result.err
+
+
+JOINED = "# A notebook.apiVersion: v1kind: Podmetadata: {name: p}"
+
+
+def post_yaml(daemon, text):
+    return daemon.admin.request("POST", harness.API + "/dry-runs", text.encode(), {"Content-Type": "application/yaml"})
+
+
+def test_a_dry_run_that_lost_its_manifest_is_refused(daemon):
+    for text, cause in (("", "file name"), ("\ufeff \r\n", "file name"), (JOINED, "--data-binary"), (f"\ufeff\n {JOINED}\r\n", "--data-binary")):
+        reply = post_yaml(daemon, text)
+        assert reply.status == 400 and cause in reply.json()["detail"], text
+
+
+def test_other_input_without_objects_still_fits(daemon):
+    for text in ("# Nothing yet.", "# kind: Pod", "# apiVersion: v1", "# apiVersion: v1\n# kind: Pod\n", "---\n", f"{JOINED}\n---\n",
+                 "{apiVersion: v1, kind: List, items: []}"):
+        assert post_yaml(daemon, text).json()["verdict"] == "Fits", text
+
+
+def test_a_joined_comment_is_refused_only_as_the_whole_input(dry_run, tmp_path):
+    (path := tmp_path / "joined.yaml").write_text(JOINED)
+    assert dry_run("-f", path).status == 65
+    assert names(dry_run("-f", path, "-f", "-", stdin=json.dumps(workload()))) == ["web-0"]

@@ -28,6 +28,10 @@ struct shk_dry_run_request {
 	struct shk_rules rules;
 };
 
+/* Refuses a whole request that has lost its manifests on the way, and would therefore fit. */
+enum shk_status shk_dry_run_check_body(const struct shk_buf *body,
+				       struct shk_error *err) SHK_MUST_CHECK;
+
 /* default_namespace fills in what manifests leave open; NULL means "default". yaml_allowed:
  * the text may be YAML (a file, or Content-Type application/yaml). */
 enum shk_status shk_dry_run_decode(struct shk_sv text, bool yaml_allowed,
