@@ -4,6 +4,7 @@
 
 #include "shikiri/base/units.h"
 #include "shikiri/core/charge.h"
+#include "shikiri/core/decide.h"
 #include "shikiri/core/leaving.h"
 #include "shikiri/core/shared_claims.h"
 

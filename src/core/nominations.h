@@ -4,10 +4,6 @@
 
 #include "shikiri/core/quota.h"
 
-/* Two nominations never wait for each other. Those of reclaim go by age, and others by priority, as
- * kube-scheduler has it. It knows only its own, so those win a tie. */
-bool shk_nomination_precedes(const struct shk_hold *hold, const struct shk_hold *own);
-
 /* Adds up the holds that the asker must respect. An eviction in progress counts once: a device
  * belongs to the leaving pod or to its successor. The sums never fall below the view's, which is
  * all that bind sees. */

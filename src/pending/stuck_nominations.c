@@ -3,6 +3,7 @@
 #include "planning.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/leaving.h"
+#include "shikiri/mirror/nominations.h"
 
 /* In a storage outage every victim hangs, and one pod must not empty node after node. */
 #define MOST_WITHDRAWALS 2
@@ -14,6 +15,7 @@ struct stuck_record {
 	    blocked_ms;  /* The present nomination has been blocked since then; 0 if it is not. */
 	int n_withdrawn; /* This does not count the present nomination. */
 	bool was_listed; /* A plan has asked to withdraw the present nomination. */
+	bool is_dead;    /* No victim hangs, so its withdrawal does not count. */
 	enum shk_stuck_nomination verdict;
 };
 
@@ -66,25 +68,6 @@ static bool fits(const struct planning *p, const struct shk_draft *draft,
 	return verdict.reason == SHK_FITS;
 }
 
-/* kube-scheduler also counts the CPU and memory of the node's other nominated pods. */
-static bool lacks_resources(const struct planning *p, const struct shk_node *node,
-			    const struct shk_member *member)
-{
-	const struct shk_edition *edition = p->input->edition;
-	struct shk_load load = member->pod->load;
-
-	for (size_t i = 0; i < edition->n_claims; i++) {
-		const struct shk_member *other =
-		    shk_pending_member(p->plan, edition->claims[i].uid);
-
-		if (other && other != member && other->claim->priority >= member->claim->priority &&
-		    shk_str_equals(other->pod->nominated_node, member->pod->nominated_node))
-			shk_load_add(&load, &other->pod->load, +1);
-	}
-	return !shk_node_has_free(node, &member->claim->resources) ||
-	       !shk_node_has_room(node, &load);
-}
-
 /* Besides resources, the overdue pods may hold quota or a shared pool. The draft stays as it is.
  */
 static bool is_blocked(const struct planning *p, struct shk_draft *draft,
@@ -92,11 +75,13 @@ static bool is_blocked(const struct planning *p, struct shk_draft *draft,
 {
 	const char *name = member->pod->nominated_node;
 	int64_t at = shk_edition_node_index(p->input->edition, name);
+	struct shk_nomination_shortage shortage;
 	bool would_fit;
 
 	if (at < 0 || !has_only_overdue(p, p->view->nodes[at], &draft->pods->by_node[at]))
 		return false;
-	if (lacks_resources(p, p->view->nodes[at], member))
+	shortage = shk_nomination_shortage(p->input->edition, member->pod, p->view->nodes[at]);
+	if (shortage.lacks_gpus || shortage.lacks_load)
 		return true;
 	if (fits(p, draft, member))
 		return false;
@@ -149,6 +134,18 @@ static void record_blocked(struct planning *p)
 	}
 }
 
+static void record_dead(struct planning *p)
+{
+	for (size_t i = 0; i < p->state->n_members; i++) {
+		const struct shk_pod *pod = p->state->members[i].pod;
+
+		if (pod->nominated_node && pod->is_unschedulable &&
+		    shk_nomination_is_dead(p->input->edition, pod->uid))
+			*open_record(p, pod) =
+			    (struct stuck_record){pod, p->input->now_ms, .is_dead = true};
+	}
+}
+
 static void inherit(struct planning *p, const struct stuck_record *old)
 {
 	const struct shk_pod_object *pod = shk_edition_pod(p->input->edition, old->pod->uid);
@@ -160,7 +157,7 @@ static void inherit(struct planning *p, const struct stuck_record *old)
 	record->n_withdrawn = old->n_withdrawn;
 	if (record->blocked_ms == 0 || old->blocked_ms == 0 ||
 	    !shk_str_equals(old->pod->nominated_node, pod->pod.nominated_node)) {
-		record->n_withdrawn += old->was_listed;
+		record->n_withdrawn += old->was_listed && !old->is_dead;
 		return;
 	}
 	record->was_listed = old->was_listed;
@@ -181,7 +178,7 @@ static void judge(struct planning *p, struct stuck_record *record)
 		shk_plan_expire_at(p, due_ms);
 		return;
 	}
-	record->was_listed = record->n_withdrawn < MOST_WITHDRAWALS;
+	record->was_listed = record->is_dead || record->n_withdrawn < MOST_WITHDRAWALS;
 	record->verdict =
 	    record->was_listed ? SHK_STUCK_NOMINATION_ENDS : SHK_STUCK_NOMINATION_STAYS;
 }
@@ -191,8 +188,10 @@ void shk_stuck_nominations_plan(struct planning *p)
 	const struct shk_pending_plan *previous = p->input->previous;
 
 	shk_map_init(&p->state->stuck.by_uid, &p->state->arena, 0);
-	if (p->state->has_scheduler)
+	if (p->state->has_scheduler) {
 		record_blocked(p);
+		record_dead(p);
+	}
 	for (size_t i = 0; previous && i < previous->state->stuck.by_uid.n; i++)
 		inherit(p, &previous->state->stuck.items[i]);
 	for (size_t i = 0; i < p->state->stuck.by_uid.n; i++)

@@ -2,6 +2,7 @@
 
 #include "shikiri/core/peers.h"
 #include "shikiri/mirror/forecast.h"
+#include "shikiri/mirror/nominations.h"
 
 #define KEPT_MS         INT64_C(60000)   /* after the place is free */
 #define REVIEW_MS       INT64_C(1000)    /* a review looks at every pod */
@@ -54,7 +55,8 @@ void shk_nomination_follow(struct shk_step *step, const struct shk_pod *pod, con
 	    .uid = pod->uid, .node = node, .origin = SHK_NOMINATION_KEPT};
 
 	if (node && !shk_edition_nomination(step->world.next, pod->uid) && !pod->node_name &&
-	    !pod->deleting && look_at(step, pod, node) != PLACE_LOST)
+	    !pod->deleting && look_at(step, pod, node) != PLACE_LOST &&
+	    !shk_nomination_is_dead(step->state->current, pod->uid))
 		shk_world_nominate(&step->world, &kept);
 }
 

@@ -320,9 +320,8 @@ static bool awaits_only_overdue(const struct pod *pod)
 /* One plan can withdraw several nominations for a node. */
 static bool is_rival(const struct pod *other, int node)
 {
-	return nominated_node(other) == node ||
-	       (other->n_withdrawals > 0 && other->lost_node == node &&
-		world.now_ms < other->lost_ms + SECOND);
+	return nominated_node(other) == node || (other->lost_ms > 0 && other->lost_node == node &&
+						 world.now_ms < other->lost_ms + SECOND);
 }
 
 static bool node_meets_nomination(const struct pod *pod)
@@ -340,12 +339,35 @@ static bool node_meets_nomination(const struct pod *pod)
 	       surely_has_room(&layout, pod, pod->nominated, SURELY);
 }
 
+/* No GPU pod terminates there, and the GPUs are too few for the pods that kube-scheduler counts. */
+static bool is_dead_nomination(const struct pod *pod)
+{
+	int node = pod->nominated;
+	int left = node_capacity(node, pod->spec->resource);
+
+	FOR_PODS(other) {
+		bool is_there =
+		    other->node == node ? other->phase <= RUNNING : other->assumed == node;
+
+		if (is_there && other->spec->resource != NO_GPU && other->deleted_ms &&
+		    other->deleted_ms + SECOND < world.now_ms)
+			return false;
+		if (other->spec->resource == pod->spec->resource &&
+		    (is_there || (is_waiting(other) && is_rival(other, node) &&
+				  other->spec->priority >= pod->spec->priority)))
+			left -= other->amount;
+	}
+	return left < 0 && !world.nodes[node].lost_ms;
+}
+
 static void lose_nomination(struct pod *pod, bool is_replaced)
 {
 	if (pod->lost_ms < world.restarted_ms)
 		pod->n_withdrawals = 0;
-	if (is_replaced || ++pod->n_withdrawals > 2 || !awaits_only_overdue(pod) ||
-	    node_meets_nomination(pod))
+	if (!is_replaced && is_dead_nomination(pod))
+		trace("%s loses a dead nomination", pod->name);
+	else if (is_replaced || ++pod->n_withdrawals > 2 || !awaits_only_overdue(pod) ||
+		 node_meets_nomination(pod))
 		violate("lost-nomination", pod, "loses the node that it has preempted on");
 	pod->lost_node = pod->nominated;
 	pod->lost_ms = world.now_ms;

@@ -125,6 +125,16 @@ static bool has_earned(int at)
 	       fits_without(&entry, entry.reserved | sample.promised[at], NO_QUOTA);
 }
 
+/* A nomination keeps its node while a pod terminates there, and then only for a while. */
+static unsigned find_nominated(struct pod *pod)
+{
+	bool is_unmet = pod->nominated != NO_NODE;
+
+	FOR_PODS(other)
+		is_unmet = is_unmet && !(other->node == pod->nominated && other->deleted_ms);
+	return lasts(&pod->unmet_ms, is_unmet, SOON_MS) ? 0 : bit(pod->nominated);
+}
+
 static void note_reclaims(void)
 {
 	static struct reclaim reclaims[MAX_RECLAIMS];
@@ -135,7 +145,7 @@ static void note_reclaims(void)
 
 		sample.promised[i] = 0;
 		for (int k = 0; k < entry->n; k++) {
-			sample.promised[i] |= bit(entry->pods[k]->nominated);
+			sample.promised[i] |= find_nominated(entry->pods[k]);
 			if (world.now_ms < entry->pods[k]->withdrawn_ms + KEPT_MS)
 				sample.promised[i] |= entry->pods[k]->withdrawn;
 			if (world.now_ms < entry->pods[k]->awaited_ms + KEPT_MS)

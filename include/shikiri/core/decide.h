@@ -104,6 +104,10 @@ struct shk_hold shk_hold_make(const struct shk_claim *claim, const struct shk_id
 bool shk_hold_claim(const struct shk_view *view, const struct shk_pod *pod, const char *node,
 		    struct shk_arena *arena, struct shk_hold *ret_hold);
 
+/* Two nominations never wait for each other. Those of reclaim go by age, and others by priority, as
+ * kube-scheduler has it. It knows only its own, so those win a tie. */
+bool shk_nomination_precedes(const struct shk_hold *hold, const struct shk_hold *own);
+
 /* The allocation of a pod that somebody else put on its node, which we may not know; classed
  * against the books as they are. Never refuses. state is SHK_ALLOC_FOREIGN; strings and vector as
  * above. is_new: kubelet hasn't looked at it yet, and what the node doesn't offer it won't get. */

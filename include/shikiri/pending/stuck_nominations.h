@@ -1,7 +1,8 @@
-/* stuck_nominations.h - nominations of kube-scheduler's that an overdue pod blocks.
+/* stuck_nominations.h - nominations of kube-scheduler's that their nodes cannot meet.
  *
  * kube-scheduler does not preempt again while a victim terminates on the nominated node, even if
- * that never ends. So a plan withdraws such a nomination. */
+ * that never ends. It also keeps a nomination whose GPUs another pod has taken, for as long as it
+ * finds victims that preempt refuses. So a plan withdraws both kinds. */
 #ifndef SHIKIRI_PENDING_STUCK_NOMINATIONS_H
 #define SHIKIRI_PENDING_STUCK_NOMINATIONS_H
 

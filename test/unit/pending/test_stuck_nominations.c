@@ -1,4 +1,4 @@
-/* These tests show when a nomination that waits for an overdue pod is withdrawn. */
+/* These tests show when a nomination that its node cannot meet is withdrawn. */
 #include "fixture.h"
 
 #include "shikiri/pending/stuck_nominations.h"
@@ -58,7 +58,7 @@ static void test_it_stays_without_an_overdue_pod_in_its_way(void **state)
 {
 	(void)state;
 	put("a-stuck", 3, "n1", "Running", OVERDUE);
-	run("a-running", 4, "n2");
+	run("a-running", 3, "n2");
 	nominate("n1");
 	assert_false(is_withdrawn_after(HOUR_MS));
 	nominate("n2");
@@ -115,6 +115,59 @@ static void test_a_force_deleted_victim_counts_as_leaving(void **state)
 	assert_false(is_withdrawn_after(WAIT_MS));
 }
 
+static void test_a_dead_one_ends_and_does_not_count(void **state)
+{
+	(void)state;
+	put("a-stuck", 4, "n1", "Running", OVERDUE);
+	run("a-running", 4, "n2");
+	for (int i = 0; i < 4; i++) {
+		nominate("n2");
+		assert_false(is_withdrawn_after(WAIT_MS - 1));
+		assert_true(is_withdrawn_after(1));
+		nominate("n1");
+		assert_int_equal(is_withdrawn_after(WAIT_MS), i < 2);
+	}
+}
+
+static void test_it_is_not_dead_while_a_gpu_pod_terminates(void **state)
+{
+	(void)state;
+	put("a-victim", 4, "n1", "Running", LEAVING);
+	nominate("n1");
+	assert_false(is_withdrawn_after(HOUR_MS));
+	run("forced", 4, "n2");
+	live_pod(live, SHK_FACT_GONE, "forced", GPU, "n2", "Running");
+	nominate("n2");
+	assert_false(is_withdrawn_after(WAIT_MS));
+}
+
+static void test_it_is_not_dead_on_a_node_out_of_service(void **state)
+{
+	(void)state;
+	live_raw(live, SHK_KUBE_NODES, SHK_FACT_PUT,
+		 "{\"metadata\":{\"name\":\"n1\"},\"status\":{"
+		 "\"conditions\":[{\"type\":\"Ready\",\"status\":\"Unknown\"}]}}");
+	live_deliver(live);
+	nominate("n1");
+	assert_false(is_withdrawn_after(HOUR_MS));
+}
+
+static void test_the_second_of_two_is_dead_and_loses_its_hold(void **state)
+{
+	(void)state;
+	run("a-running", 3, "n1");
+	put_failed("a0", "", "n2", UNSCHEDULABLE("full"));
+	put_failed("a2", "", "n1", UNSCHEDULABLE("full"));
+	nominate("n1");
+	replan(WAIT_MS);
+	assert_int_equal(plan->withdrawals.n, 1);
+	assert_string_equal(plan->withdrawals.items[0]->uid, "a2");
+	put_failed("a2", "", "", UNSCHEDULABLE("full"));
+	nominate("");
+	assert_null(shk_edition_nomination(plan->edition, "a2"));
+	assert_non_null(shk_edition_nomination(plan->edition, "a1"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -125,6 +178,10 @@ int main(void)
 	    TEST(test_it_stays_while_filter_is_paused_or_the_node_is_down),
 	    TEST(test_one_of_two_ends_if_each_fits_only_alone),
 	    TEST(test_a_force_deleted_victim_counts_as_leaving),
+	    TEST(test_a_dead_one_ends_and_does_not_count),
+	    TEST(test_it_is_not_dead_while_a_gpu_pod_terminates),
+	    TEST(test_it_is_not_dead_on_a_node_out_of_service),
+	    TEST(test_the_second_of_two_is_dead_and_loses_its_hold),
 	};
 
 	return cmocka_run_group_tests_name("pending stuck nominations", tests, NULL, NULL);
