@@ -10,7 +10,7 @@ from test_emulate import bind
 from test_explain_guarantees import EVICT, explain
 from test_guarantees import policy
 from test_stuck_pods import ago, deleted
-from test_usable_guarantees import owner, pod, tenant
+from test_usable_guarantees import owned, owner, pod, tenant
 from town import listed
 
 BORROWERS = listed(tenant("l"), tenant("b"))
@@ -125,3 +125,13 @@ def test_a_burst_yields_only_as_far_as_the_rate_limit_reaches(make_daemon):
     daemon = make_daemon(cluster, listed(owner("l", 12, 12), tenant("b")), policy(reclaim={"perMinute": 1}), args=EVICT)
     answers = [preempts(daemon, pod("l", f"p{i}", 1, priority=100), [job]) for i in range(8)]
     assert answers[0] == 0 and 1 in answers
+
+
+@pytest.mark.parametrize("namespace, kind, node, waits", [
+    ("l", "ReplicaSet", "n0", True), ("b", "ReplicaSet", "n0", False), ("l", "Job", "n0", False), ("l", "ReplicaSet", "n1", False)])
+def test_a_slow_victim_of_the_same_workload(make_daemon, namespace, kind, node, waits):
+    slow, quick = deleted(pod("b", "slow", 8, "n0"), -600), pod("b", "quick", 8, "n1", priority=50)
+    first = owned(pod(namespace, "first", 1, priority=100), kind)
+    first["status"]["nominatedNodeName"] = node
+    daemon = make_daemon([*nodes(2), slow, quick, first], LENDER)
+    assert preempts(daemon, owned(urgent(1), "ReplicaSet"), [slow], [quick]) == (1 if waits else 0)

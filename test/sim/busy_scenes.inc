@@ -523,6 +523,14 @@ BOTH(323, SLOW_AND_QUICK(55)),
               {PODS(1, 4, 2, 200, 30), .max_wait_s=305}},
 },
 
+/* A second replica waits for the slow victim of the first, and spares a quick one. */
+#define TWO_REPLICAS(number, evicts_) { .seed=(number), .calm_s=400, .end_s=400, .evicts=(evicts_), .nodes={NODE, NODE_B}, \
+  .tenants={{1}, {1, GUARANTEE(8, 0)}}, \
+  .workloads={{PODS(0, 1, 8, 0, 0), ON_A, .grace_s=300}, {PODS(0, 1, 8, 50, 0), ON_B, .grace_s=30, SPARED}, \
+              {PODS(1, 2, 1, 100, 30), .pause_s=1, .max_wait_s=305}}}
+TWO_REPLICAS(9700301, 0),
+TWO_REPLICAS(9700302, 1),
+
 /* If a preempted pod hangs, the preemptor gets another victim. */
 BOTH(306, .nodes={NODE, NODE_B}, .tenants={{1}, {1, GUARANTEE(8, 0)}},
   .workloads={{PODS(0, 1, 8, 0, 0), ON_A, .hangs=1}, {PODS(0, 1, 8, 100, 0), ON_B}, {PODS(1, 1, 4, 200, 30), .max_wait_s=90}}),

@@ -17,6 +17,7 @@ type Meta struct {
 	DeletionGracePeriodSeconds *int64            `json:"deletionGracePeriodSeconds,omitempty"`
 	Labels                     map[string]string `json:"labels,omitempty"`
 	Annotations                map[string]string `json:"annotations,omitempty"`
+	OwnerReferences            []map[string]any  `json:"ownerReferences,omitempty"`
 }
 
 type Type struct {

@@ -77,3 +77,25 @@ func TestWaitsNotForAVictimThatHangs(t *testing.T) {
 		})
 	}
 }
+
+func TestWaitsForTheSlowVictimOfAnotherReplica(t *testing.T) {
+	for _, reclaim := range []string{"evict", "report"} {
+		t.Run(reclaim, func(t *testing.T) {
+			b := evictionBed(t, reclaim, 2, lending("serve", 8))
+			slow := resident(b, "guest", "slow", gpu.Card, 8, cheapest, stoppingSlowly, pinnedTo("n-0"))
+			quick := resident(b, "guest", "quick", gpu.Card, 8, cheap)
+			ofOneService := func(pod *kube.Pod) {
+				pod.Metadata.OwnerReferences = []object{{"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web", "uid": "web", "controller": true}}
+			}
+			first := b.Pod("serve", "web-0", gpu.Card, 1, bed.WithPriority(urgent), ofOneService)
+			awaitExplanation(b, first, "whose grace period ends by")
+			second := b.Pod("serve", "web-1", gpu.Card, 1, bed.WithPriority(urgent), ofOneService)
+			b.Waiting(second)
+			bed.Never(t, "a second job is evicted", oneReclaimRound, anyEvicted(b, quick))
+			b.Fleet.StopContainers(slow)
+			b.Running(first)
+			b.Running(second)
+			onlyEvicted(b, []*kube.Pod{slow, quick}, slow)
+		})
+	}
+}
