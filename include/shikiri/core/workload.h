@@ -5,6 +5,9 @@
 #include "shikiri/base/arena.h"
 #include "shikiri/core/model.h"
 
+/* A controller replaces an evicted pod within this time. A Job backs off for up to six minutes. */
+#define SHK_REPLACED_S INT64_C(600)
+
 /* "Kind/name" of the pod's group, or else of its controller, or else of the pod itself. It is
  * unique within the namespace. Only the kind can contain a slash. In arena. */
 const char *shk_pod_workload(const struct shk_pod *pod, struct shk_arena *arena);
@@ -29,6 +32,11 @@ struct shk_ended_pod {
 	int64_t ended_s;   /* when its GPUs were released */
 	enum shk_end_reason reason;
 	bool was_borrowed;
+};
+
+struct shk_ended_pods {
+	const struct shk_ended_pod *const *items;
+	size_t n;
 };
 
 /* Borrows from the allocation. */

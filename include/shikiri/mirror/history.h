@@ -26,14 +26,10 @@ struct shk_ended_workload {
 	} wave;
 };
 
-struct shk_ended_pods {
-	const struct shk_ended_pod *const *items;
-	size_t n;
-};
-
 /* The newest first, borrowed from the edition. Old ones stay until a later one replaces them. */
 struct shk_ended_pods shk_edition_evictions(const struct shk_edition *edition,
 					    const char *namespace_);
+struct shk_eviction_source shk_edition_eviction_source(const struct shk_edition *edition);
 /* These two cover all namespaces, in no order. The arrays are in arena. */
 struct shk_ended_pods shk_edition_all_evictions(const struct shk_edition *edition, int64_t now_s,
 						struct shk_arena *arena);
