@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "shikiri/advice/repartition.h"
+#include "shikiri/core/backoff.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/leaving.h"
 #include "shikiri/mirror/pod_groups.h"
@@ -118,6 +119,8 @@ struct shk_drain shk_drain_plan(const struct shk_edition *edition,
 	    view, now_s, shk_tenancy_tenant(view->tenancy, change->pods.items[0].tenant),
 	    shk_pod_priority(&first->pod, view), change->is_entitled);
 	listing.drain.hindrances = shk_pod_hindrances(edition, &first->pod, now_s);
+	if (!change->is_entitled && shk_backoff_end_s(view, &first->pod, now_s) > 0)
+		listing.drain.hindrances |= SHK_HINDRANCE_BACKOFF;
 	list_victims(&listing, change, groups);
 	if (is_protected(&listing, groups))
 		listing.drain.hindrances |= SHK_HINDRANCE_PDB;

@@ -2,6 +2,7 @@
 #include "explainer.h"
 #include "explanation_priv.h"
 #include "shikiri/advice/revision.h"
+#include "shikiri/core/backoff.h"
 #include "shikiri/core/pod_class.h"
 #include "shikiri/core/subtenants.h"
 
@@ -85,7 +86,9 @@ static const char *cause_key(const struct inquiry *q)
 	const struct shk_revision revision = shk_pod_revision(q->pod, q->arena);
 
 	return shk_arena_printf(
-	    q->arena, "%u %d %s %s %s", shk_pod_hindrances(q->edition, q->pod, q->moment.now_s),
+	    q->arena, "%u %lld %d %s %s %s",
+	    shk_pod_hindrances(q->edition, q->pod, q->moment.now_s),
+	    (long long)shk_backoff_end_s(&q->edition->view, q->pod, q->moment.now_s),
 	    (int)inquiry_layout_obstacle(q), change ? change->node : "",
 	    revision.id ? revision.workload.name : "", revision.id ? revision.id : "");
 }

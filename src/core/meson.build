@@ -1,5 +1,5 @@
 lib_core = static_library('core',
-  'activity.c', 'allocator.c', 'books.c', 'charge.c', 'checks.c', 'classes.c', 'cloud.c', 'cloud_table.c',
+  'activity.c', 'allocator.c', 'backoff.c', 'books.c', 'charge.c', 'checks.c', 'classes.c', 'cloud.c', 'cloud_table.c',
   'decide.c', 'disruptions.c', 'doors.c', 'draft.c', 'end_reason.c', 'evictions.c', 'excess.c', 'explain.c', 'extend.c', 'fair_share.c',
   'geometry.c', 'given.c', 'gpu_count.c', 'gpu_fault.c', 'gpu_health.c', 'gpu_labels.c', 'health.c',
   'labels.c', 'layout.c', 'leaving.c', 'matcher.c', 'model.c', 'node.c', 'node_facts.c', 'node_health.c',

@@ -18,6 +18,7 @@ struct shk_urgent {
 	struct shk_look look;
 	struct shk_own_pods own;
 	bool may_fit; /* false: whoever left, no node would take the pod */
+	bool has_backoff;
 	bool has_met_kept;
 	bool has_met_newcomer;
 	int64_t *spent; /* by budget, of one node */

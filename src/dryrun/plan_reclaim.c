@@ -5,7 +5,8 @@
 
 #define CAREFUL_WORK INT64_C(50000) /* for one job; see struct shk_reclaim_limits */
 #define TOLD_TO_BORROWERS                                                                          \
-	(SHK_HINDRANCE_CLOSED_NODE | SHK_HINDRANCE_SHORTAGE | SHK_HINDRANCE_OWN_GUARANTEE)
+	(SHK_HINDRANCE_CLOSED_NODE | SHK_HINDRANCE_SHORTAGE | SHK_HINDRANCE_OWN_GUARANTEE |        \
+	 SHK_HINDRANCE_BACKOFF)
 
 static bool may_reclaim(const struct planner *planner, const struct shk_reclaim_job *job)
 {

@@ -6,6 +6,7 @@
 
 #include "shikiri/base/news.h"
 #include "shikiri/core/leaving.h"
+#include "shikiri/mirror/history.h"
 #include "shikiri/mirror/pod_groups.h"
 #include "shikiri/mirror/rejections.h"
 #include "shikiri/mirror/storage.h"
@@ -273,6 +274,7 @@ void shk_edition_show(struct shk_edition *edition)
 	view->groups = shk_edition_groups_source(&edition->groups);
 	view->storage = shk_edition_storage_source(&edition->storage);
 	view->rejections = shk_edition_rejection_source(edition);
+	view->evictions = shk_edition_eviction_source(edition);
 }
 
 struct shk_pod_object *shk_edition_pod(const struct shk_edition *edition, const char *uid)

@@ -194,6 +194,16 @@ struct shk_ended_pods shk_edition_evictions(const struct shk_edition *edition,
 		    : (struct shk_ended_pods){.n = 0};
 }
 
+static struct shk_ended_pods find_evictions(const void *edition, const char *namespace_)
+{
+	return shk_edition_evictions(edition, namespace_);
+}
+
+struct shk_eviction_source shk_edition_eviction_source(const struct shk_edition *edition)
+{
+	return (struct shk_eviction_source){find_evictions, edition};
+}
+
 static const struct shk_ended_workload **list_all(const struct shk_index *index, int64_t since_s,
 						  struct shk_arena *arena, size_t *ret_n)
 {

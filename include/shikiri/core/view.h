@@ -63,6 +63,14 @@ struct shk_rejection_source {
 	const void *context;
 };
 
+struct shk_ended_pods; /* workload.h defines it. */
+
+/* Finds a namespace's evicted pods, the newest first. If it is zeroed, there are none. */
+struct shk_eviction_source {
+	struct shk_ended_pods (*find)(const void *context, const char *namespace_);
+	const void *context;
+};
+
 struct shk_closure_cache; /* closure.h */
 
 struct shk_view {
@@ -84,6 +92,7 @@ struct shk_view {
 	struct shk_group_source groups;
 	struct shk_storage_source storage;
 	struct shk_rejection_source rejections;
+	struct shk_eviction_source evictions;
 	/* These two only on the queue's drafts; otherwise NULL. */
 	const struct shk_books *reserved; /* the free GPUs that reservations hold, by tenant */
 	struct shk_closure_cache *closures;

@@ -5,7 +5,7 @@
 #define OF_BORROWERS                                                                               \
 	(SHK_HINDRANCE_BAND | SHK_HINDRANCE_MIN_RUNTIME | SHK_HINDRANCE_JUST_STARTED |             \
 	 SHK_HINDRANCE_PAUSE | SHK_HINDRANCE_PDB | SHK_HINDRANCE_EXCESS | SHK_HINDRANCE_SHORTAGE | \
-	 SHK_HINDRANCE_OWN_GUARANTEE | SHK_HINDRANCE_FAIR_SHARE_OFF)
+	 SHK_HINDRANCE_OWN_GUARANTEE | SHK_HINDRANCE_BACKOFF | SHK_HINDRANCE_FAIR_SHARE_OFF)
 
 struct diagnosis {
 	const struct shk_reclaim_cluster *cluster;

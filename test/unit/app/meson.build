@@ -1,4 +1,4 @@
-foreach name : ['config', 'explanation', 'holds', 'preempt', 'recall', 'reclaim', 'reviews',
+foreach name : ['backoff', 'config', 'explanation', 'holds', 'preempt', 'recall', 'reclaim', 'reviews',
   'reclaim_fit', 'reclaim_groups', 'reclaim_shares', 'reclaim_timing', 'publisher', 'service', 'waiting']
   test('unit/app/' + name,
     executable('test_app' + '_' + name, 'test_' + name + '.c',
