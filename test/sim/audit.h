@@ -32,6 +32,8 @@ enum measure {
 struct audit {
 	int counts[FINDING_COUNT];
 	double measures[MEASURE_COUNT];
+	int longest_wait_ms; /* This is of the urgent pods that start, also after the scene's end.
+			      */
 };
 
 bool audit_is_due(void);

@@ -234,6 +234,16 @@ static void make_small_site(struct maker *maker)
 		add_deletion(maker, &scene->faults[i - 1]);
 }
 
+static void add_checkpoints(struct maker *maker)
+{
+	for (int i = SMALL_WORKLOADS; i < maker->n_workloads; i++) {
+		struct workload_spec *spec = &maker->scene->workloads[i];
+		bool has_one = spec->controller == JOB && spec->amount > 1 && between(maker, 0, 1);
+
+		spec->grace_s = has_one ? settings.checkpoint_s : between(maker, 20, 30);
+	}
+}
+
 bool scene_make_busy(struct scene *scene)
 {
 	struct maker maker = {.scene = scene, .n_workloads = SMALL_WORKLOADS};
@@ -245,6 +255,8 @@ bool scene_make_busy(struct scene *scene)
 	if (scene->seed < FIRST_SEED || scene->seed > LAST_SEED)
 		return false;
 	maker.grace_s = PICK(&maker, 3, 9, 30);
+	if (settings.checkpoint_s)
+		maker.grace_s = 30;
 	maker.whole_gpus = 8 * between(&maker, 6, 8);
 	scene->evicts = 1;
 	scene->calm_s = PERIODS * maker.grace_s;
@@ -257,5 +269,7 @@ bool scene_make_busy(struct scene *scene)
 	add_workloads(&maker);
 	for (int i = between(&maker, 1, 4); i > 0; i--)
 		add_incident(&maker, &scene->faults[i - 1]);
+	if (settings.checkpoint_s)
+		add_checkpoints(&maker);
 	return true;
 }

@@ -53,6 +53,7 @@ void audit_measure(void)
 {
 	const struct scene *scene = world.scene;
 	double *sums = world.verdict.audit.measures;
+	int *longest_ms = &world.verdict.audit.longest_wait_ms;
 
 	for (int node = 0; node < world.n_nodes; node++)
 		sums[WHOLE_OFFERED] += node_capacity(node, GPU) * scene->calm_s;
@@ -64,6 +65,8 @@ void audit_measure(void)
 			      (double)PARTS;
 
 		check_expectations(life);
+		if (spec->priority == URGENT && life->bound_ms != NEVER)
+			*longest_ms = later(*longest_ms, life->bound_ms - life->created_ms);
 		if (life->created_ms >= scene->end_s * SECOND)
 			continue;
 		sums[GPU_TIME] += gpus * overlap_s(life->bound_ms, life->gone_ms, scene->end_s);
@@ -90,6 +93,7 @@ void audit_add(struct audit *sum, const struct audit *one)
 		sum->counts[i] += one->counts[i];
 	for (int i = 0; i < MEASURE_COUNT; i++)
 		sum->measures[i] += one->measures[i];
+	sum->longest_wait_ms = later(sum->longest_wait_ms, one->longest_wait_ms);
 }
 
 double audit_print(const struct audit *audit)
@@ -113,5 +117,7 @@ double audit_print(const struct audit *audit)
 	       sums[GPU_TIME] / 3600, 100 * sums[WHOLE_USED] / sums[WHOLE_OFFERED],
 	       sums[GUARANTEED_WAIT] / later((int)sums[GUARANTEED_PODS], 1),
 	       sums[URGENT_WAIT] / later((int)sums[URGENT_PODS], 1), sums[LOST_TIME] / 3600);
+	printf("longest wait before a start at a high priority: %d s\n",
+	       audit->longest_wait_ms / SECOND);
 	return 100.0 * n_faulty / later(n, 1);
 }

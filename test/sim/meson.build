@@ -8,7 +8,7 @@ foreach name : ['malloc_trim', 'prctl', 'pthread_create', 'pthread_join', 'sem_w
 endforeach
 
 sim = executable('sim',
-  'audit.c', 'busy.c', 'guide.c', 'history.c', 'measures.c', 'waits.c',
+  'audit.c', 'busy.c', 'circles.c', 'guide.c', 'history.c', 'measures.c', 'waits.c',
   'api_server.c', 'backfill.c', 'cluster.c', 'controllers.c', 'daemon.c', 'dra.c', 'fair_share.c', 'inferred.c', 'keeping.c',
   'liveness.c', 'main.c', 'mig_manager.c', 'mixed.c', 'moves.c', 'objects.c', 'predictions.c', 'probe.c', 'promise.c', 'rules.c', 'safety.c',
   'scene.c', 'scene_fields.c', 'scheduler.c', 'threads.c', 'world.c',

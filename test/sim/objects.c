@@ -347,6 +347,9 @@ static void put_mig_config(struct shk_buf *out, int node)
 		    is_pending ? "pending" : "success");
 	if (is_pending)
 		put(out, "'nvidia.com/gpu.deploy.device-plugin':'paused-for-mig-change',");
+	/* Before 0.13, MIG Manager leaves this label behind after a change has failed. */
+	if (node % 2 && world.scene->has_mig_pool)
+		put(out, "'nvidia.com/gpu.deploy.nvsm':'paused-for-mig-change',");
 }
 
 /* Those of GPU Feature Discovery. */

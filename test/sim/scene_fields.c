@@ -78,6 +78,7 @@ static const struct field scene_fields[] = {
     FIELD(scene, calm_s, KEPT, NULL),
     FIELD(scene, end_s, KEPT, NULL),
     FIELD(scene, runs_to_rest, KEPT, NULL),
+    FIELD(scene, max_evictions, KEPT, NULL),
     {0},
 };
 

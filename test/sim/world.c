@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "circles.h"
 #include "daemon.h"
 
 #define QUIET_MS   (25 * SECOND) /* a scene ends so long after its last change */
@@ -72,7 +73,7 @@ static bool is_over(void)
 	bool has_waiting = false;
 
 	if (is_busy())
-		return audit_is_due();
+		return !circles_may_resume() && audit_is_due();
 	FOR_PODS(pod)
 		has_waiting =
 		    has_waiting || (pod->node == NO_NODE && pod->spec->resource != NO_GPU);
@@ -128,7 +129,9 @@ struct verdict world_run(const struct scene *scene)
 		world.now_ms = later(world.now_ms, next_ms());
 	}
 	trace("end");
-	if (is_busy())
+	if (is_busy()) {
+		circles_judge();
 		audit_judge();
+	}
 	return world.verdict;
 }
