@@ -25,11 +25,16 @@ class Workload(NamedTuple):
     steps: int
     first_counted: int
     pods: list[Pod]
+    node_gpus: int = 4
+
+    def on_nodes_of(self, gpus: int) -> "Workload":
+        """Returns the same pods, teams and GPUs, in nodes of another size."""
+        return self._replace(nodes=self.nodes * self.node_gpus // gpus, node_gpus=gpus)
 
     def encode(self) -> bytes:
         """Returns the input of bench_sharing."""
         pods = sorted(self.pods, key=lambda pod: pod.start)
-        return array("i", itertools.chain(self[:-1], [len(pods)], *pods)).tobytes()
+        return array("i", itertools.chain(self[:-2], [self.node_gpus, len(pods)], *pods)).tobytes()
 
 
 class Stream(NamedTuple):
@@ -58,6 +63,8 @@ SITES = {
     "long-notebooks": Site(8, 0.7, (NOTEBOOKS._replace(part=0.45), SERVICES._replace(part=0.25), JOBS,
                                     Stream(NOTEBOOK, 0.2, 10 * DAY))),
 }
+# Each of these has the demand and the GPUs of another site, in nodes of so many GPUs.
+SMALL_NODES = {"16x2-70": ("8x4-70", 2), "32x1-70": ("8x4-70", 1), "16x2-90": ("8x4-90", 2), "32x1-90": ("8x4-90", 1)}
 
 
 def team_weights(rng: random.Random, teams: int, days: int) -> list[list[float]]:
@@ -88,6 +95,9 @@ def pods_of(start: float, end: float, team: int, kind: int, n: int) -> list[Pod]
 
 
 def generate(name: str, seed: int, days: int = 98, uncounted_days: int = 42) -> Workload:
+    if name in SMALL_NODES:
+        original, gpus = SMALL_NODES[name]
+        return generate(original, seed, days, uncounted_days).on_nodes_of(gpus)
     site, rng, pods = SITES[name], random.Random(f"{name} {seed}"), []
     teams = site.nodes // 2
     weights = team_weights(rng, teams, days)

@@ -17,6 +17,11 @@ static const struct setup setups[] = {
     {.name = "least", PLACER_LEAST_ALLOCATED},
     {.name = "most", PLACER_MOST_ALLOCATED},
     {.name = "most-task", PLACER_MOST_ALLOCATED, .has_daily_task = true},
+    {.name = "tuned", PLACER_MOST_ALLOCATED, .has_service_affinity = true},
+    {.name = "tuned-task",
+     PLACER_MOST_ALLOCATED,
+     .has_service_affinity = true,
+     .has_daily_task = true},
     {.name = "shikiri", PLACER_SHIKIRI},
     {.name = "shikiri-pool", PLACER_SHIKIRI, .has_guarantees = true},
     {.name = "shikiri-task", PLACER_SHIKIRI, .has_daily_task = true},
@@ -52,6 +57,8 @@ static struct workload read_workload(struct shk_arena *arena)
 	workload.n_nodes = read_int(workload.n_teams, INT_MAX);
 	workload.n_steps = read_int(1, INT_MAX);
 	workload.first_counted = read_int(0, workload.n_steps - 1);
+	workload.node_gpus = read_int(1, 8);
+	workload.node_replicas = workload.node_gpus * (int)qsim_devices_per_gpu[QSIM_SHARED];
 	workload.n_pods = read_int(1, INT_MAX);
 	workload.pods = pods = SHK_NEW_ARRAY(arena, (size_t)workload.n_pods, struct pod);
 	for (int i = 0; i < workload.n_pods; i++) {

@@ -8,8 +8,12 @@ from statistics import fmean
 from run import HEADLINE, SETUPS
 
 Runs = list[dict[str, str]]
-CHARTED = ["fixed", "most", "shikiri", "most-task", "shikiri-task", "limit"]
-LEFT, BAR, TOP, ROW = 280, 420, 44, 20
+CHARTED = [
+    ("Nodes of four GPUs, 20 runs", HEADLINE, ["fixed", "most", "tuned", "shikiri", "tuned-task", "shikiri-task"]),
+    ("Nodes of two GPUs, 3 runs", ["16x2-70"], ["fixed", "tuned", "shikiri"]),
+    ("Nodes of one GPU, 3 runs", ["32x1-70"], ["fixed", "tuned", "shikiri"]),
+]
+LEFT, BAR, TOP, ROW = 240, 560, 50, 20
 
 
 def values(runs: Runs, workloads: list[str], setup: str, measure: str) -> list[float]:
@@ -40,17 +44,23 @@ def tables(runs: Runs) -> str:
 
 def chart(runs: Runs) -> str:
     """The bars show what is not served, so that they can start at zero."""
-    unserved = {setup: 100 - fmean(values(runs, HEADLINE, setup, "served_percent")) for setup in CHARTED}
-    scale = BAR / (max(unserved.values()) or 1)
-    lines = [f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 900 {TOP + ROW * len(CHARTED)}" font-family="sans-serif" font-size="12">',
-             '<rect width="100%" height="100%" fill="#fff"/>',
-             '<text x="12" y="20" font-weight="bold">Demand left unserved on simulated time-sliced nodes at 70% load. Less is better.</text>']
-    for i, (setup, percent) in enumerate(unserved.items()):
-        y, width = TOP + i * ROW, percent * scale
-        lines += [f'<text x="12" y="{y}">{SETUPS[setup]}</text>',
-                  f'<path d="M{LEFT} {y - 11}h{width:.1f}v14H{LEFT}" fill="{"#5ae" if "shikiri" in setup else "#bbb"}"/>',
-                  f'<text x="{LEFT + width + 5:.0f}" y="{y}">{percent:.1f}%</text>']
-    return "\n".join([*lines, "</svg>"])
+    groups = {title: {setup: 100 - fmean(values(runs, workloads, setup, "served_percent")) for setup in setups}
+              for title, workloads, setups in CHARTED}
+    scale = BAR / (max(max(unserved.values()) for unserved in groups.values()) or 1)
+    lines, y = [], TOP
+    for title, unserved in groups.items():
+        lines.append(f'<text x="12" y="{y}" font-weight="bold">{title}</text>')
+        for setup, percent in unserved.items():
+            y, width = y + ROW, percent * scale
+            lines += [f'<text x="24" y="{y}">{SETUPS[setup]}</text>',
+                      f'<path d="M{LEFT} {y - 11}h{width:.1f}v14H{LEFT}" fill="{"#5ae" if "shikiri" in setup else "#bbb"}"/>',
+                      f'<text x="{LEFT + width + 5:.0f}" y="{y}">{percent:.1f}%</text>']
+        y += ROW * 3 // 2
+    return "\n".join([
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 900 {y - ROW}" font-family="sans-serif" font-size="12">',
+        '<rect width="100%" height="100%" fill="#fff"/>',
+        '<text x="12" y="20" font-size="14" font-weight="bold">Demand left unserved on simulated time-sliced nodes at 70% load. Less is better.</text>',
+        *lines, "</svg>"])
 
 
 def main() -> None:

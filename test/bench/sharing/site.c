@@ -2,6 +2,7 @@
 #include "site.h"
 
 #include <assert.h>
+#include <stdio.h>
 
 #define STEP_MS (QSIM_HOUR_MS / HOUR_STEPS)
 /* A pod that shikiri has not started after so long counts as Pending for the whole step. */
@@ -39,16 +40,19 @@ static void on_bind(struct qsim *sim, const struct qsim_pod *pod)
 
 void site_init(struct site *site, const struct workload *workload, const struct setup *setup)
 {
-	const char *one_pool = "nvidia.com/gpu.shared: {guaranteed: 16, ceiling: unlimited}";
+	char one_pool[80];
 	struct qsim_tenant teams[QSIM_TENANTS_MAX];
 	struct qsim *sim = &site->sim;
 
 	*site = (struct site){.workload = workload, .setup = setup};
+	(void)snprintf(one_pool, sizeof one_pool,
+		       "nvidia.com/gpu.shared: {guaranteed: %d, ceiling: unlimited}",
+		       workload->node_replicas);
 	for (int i = 0; i < QSIM_TENANTS_MAX; i++)
 		teams[i] = (struct qsim_tenant){.domain = i,
 						.quota = setup->has_guarantees ? one_pool : ""};
 	qsim_init(sim, NULL, teams, (size_t)workload->n_teams);
-	qsim_add_nodes(sim, (size_t)workload->n_nodes, QSIM_SHARED, NODE_GPUS);
+	qsim_add_nodes(sim, (size_t)workload->n_nodes, QSIM_SHARED, workload->node_gpus);
 	sim->seed = (unsigned)workload->seed;
 	sim->retries_oldest_first = true;
 	sim->max_retries = 4;
@@ -56,8 +60,8 @@ void site_init(struct site *site, const struct workload *workload, const struct 
 	sim->on_bind = on_bind;
 	sim->context = site;
 	site->nodes = SHK_NEW_ARRAY(&sim->arena, (size_t)workload->n_nodes, struct node);
-	site->pods =
-	    SHK_NEW_ARRAY(&sim->arena, (size_t)workload->n_pods + NODE_REPLICAS, struct pod *);
+	site->pods = SHK_NEW_ARRAY(
+	    &sim->arena, (size_t)workload->n_pods + (size_t)workload->node_replicas, struct pod *);
 	if (setup->placer == PLACER_FIXED_NODES)
 		model_divide_nodes(site);
 }
@@ -120,7 +124,7 @@ static void schedule_by_model(struct site *site)
 
 		if (pod->node || is_refused[pod->team])
 			continue;
-		node = model_choose_node(site, pod->team);
+		node = model_choose_node(site, pod);
 		is_refused[pod->team] = !node;
 		if (node)
 			start_pod(site, pod, node);
@@ -152,6 +156,7 @@ static bool has_another_team_waited(const struct site *site, int team)
 
 static struct node *find_sparse_pool(struct site *site, int team)
 {
+	int replicas = site->workload->node_replicas;
 	struct node *emptiest = NULL;
 	int n_free = 0;
 
@@ -159,12 +164,11 @@ static struct node *find_sparse_pool(struct site *site, int team)
 	     node++) {
 		if (node->used == 0 || node->team != team)
 			continue;
-		n_free += NODE_REPLICAS - node->used;
+		n_free += replicas - node->used;
 		if (!emptiest || node->used < emptiest->used)
 			emptiest = node;
 	}
-	return emptiest && n_free >= NODE_REPLICAS && 4 * emptiest->used <= NODE_REPLICAS ? emptiest
-											  : NULL;
+	return emptiest && n_free >= replicas && 4 * emptiest->used <= replicas ? emptiest : NULL;
 }
 
 static void cordon(struct site *site, struct node *node, bool is_cordoned)

@@ -5,10 +5,8 @@
 
 #include "queue_sim.h"
 
-#define NODE_GPUS     4
-#define NODE_REPLICAS 16
-#define HOUR_STEPS    6
-#define DAY_STEPS     (24 * HOUR_STEPS)
+#define HOUR_STEPS 6
+#define DAY_STEPS  (24 * HOUR_STEPS)
 
 enum kind { KIND_NOTEBOOK, KIND_SERVICE, KIND_JOB, KIND_COUNT };
 
@@ -32,6 +30,8 @@ struct node {
 struct workload {
 	int seed;
 	int n_nodes;
+	int node_gpus;
+	int node_replicas;
 	int n_teams;
 	int first_counted;
 	int n_steps;
@@ -54,6 +54,7 @@ struct setup {
 	enum placer placer;
 	bool has_guarantees;
 	bool has_daily_task;
+	bool has_service_affinity; /* A service prefers the nodes of its team's services. */
 };
 
 struct site {
@@ -84,8 +85,8 @@ int site_run_daily_task(struct site *site);
 
 /* Gives each team one node, and the rest in proportion to its true mean demand. */
 void model_divide_nodes(struct site *site);
-/* Returns the node on which kube-scheduler alone would start the team's pod, or NULL. */
-struct node *model_choose_node(struct site *site, int team);
+/* Returns the node on which kube-scheduler alone would start the pod, or NULL. */
+struct node *model_choose_node(struct site *site, const struct pod *pod);
 /* Sets what each team would run if pods could move freely, and each team got one node first. */
 void model_serve_limit(struct site *site);
 

@@ -13,7 +13,8 @@ def held_nodes(kind):
 @pytest.mark.parametrize("setup", sorted(SETUPS.keys() - {"least"}))
 def test_two_old_pods_lock_a_team_out(setup):
     all_day, until_noon, never = (50, 0, 24, 0), (75, 50, 12, 7), (100, 100, 0, 0)
-    expected = {"most": all_day, "shikiri": all_day, "most-task": until_noon, "shikiri-task": until_noon}
+    expected = {"most": all_day, "tuned": all_day, "shikiri": all_day,
+                "most-task": until_noon, "tuned-task": until_noon, "shikiri-task": until_noon}
     assert replay(held_nodes(NOTEBOOK), setup) == (all_day if setup in expected else never)
     assert replay(held_nodes(SERVICE), setup) == expected.get(setup, never)
 
@@ -26,7 +27,19 @@ def test_default_scoring_spreads_one_team_over_all_nodes():
 def test_a_pool_empties_again_because_services_gather():
     pods = [Pod(0, DAY, 0, SERVICE), *[Pod(1, 3, 0, JOB)] * 15, *[Pod(2, 9, 0, JOB)] * 5, Pod(4, DAY, 0, SERVICE),
             *[Pod(10, DAY, 1, JOB)] * 2]
-    assert [replay(Workload(1, 2, 2, DAY, 10, pods), setup).served_percent for setup in ("most", "shikiri")] == [50, 100]
+    assert [replay(Workload(1, 2, 2, DAY, 10, pods), setup).served_percent for setup in ("most", "tuned", "shikiri")] == [50, 100, 100]
+
+
+@pytest.mark.parametrize("setup", ["most", "tuned", "shikiri", "shikiri-pool", "limit"])
+def test_one_pod_closes_fewer_replicas_on_a_smaller_node(setup):
+    workload = Workload(1, 2, 2, DAY, 1, [Pod(0, DAY, 0, JOB), *[Pod(1, DAY, 1, JOB)] * 49])
+    running = [replay(workload.on_nodes_of(gpus), setup).served_percent / 2 for gpus in (4, 2, 1)]
+    assert running == [1 + 16, 1 + 24, 1 + 28]
+
+
+def test_smaller_nodes_get_the_same_demand():
+    large, small = (generate(name, 1, days=2, uncounted_days=1) for name in ("8x4-90", "32x1-90"))
+    assert small == large._replace(nodes=32, node_gpus=1)
 
 
 def test_no_isolating_setup_beats_the_limit():
