@@ -1,4 +1,4 @@
-"""The README's chart shows the published results."""
+"""The charts show the published results."""
 import subprocess
 
 import lint

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Print the README's chart of the results of TestAgainstQuotasAndKueue, as SVG."""
+"""Print the chart of the results of TestAgainstQuotasAndKueue, as SVG."""
 import argparse
 import csv
 import statistics

@@ -2,6 +2,7 @@ package suite
 
 import (
 	"encoding/json"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -33,7 +34,10 @@ func TestReadmeRegistersTheExtender(t *testing.T) {
 	readme := strings.ReplaceAll(contentOf(t, inSource("README.md")), "CLUSTER-IP", r.podIP)
 	words := func(pattern string) []string { return strings.Fields(regexp.MustCompile(pattern).FindString(readme)) }
 	r.allowLoopbackService()
-	r.deploy("install", append(words("--set topology[^`]*"), "--create-namespace")...)
+	_, section, _ := strings.Cut(readme, "\n## Register the extender\n")
+	values := r.Folder + "/values.yaml"
+	noError(t, os.WriteFile(values, []byte(fence.FindStringSubmatch(section)[3]), 0o600))
+	r.deploy("install", "-f", values, "--create-namespace")
 	r.runJob()
 	r.rollDaemon()
 
