@@ -642,7 +642,7 @@ const struct doctor_rule doctor_cluster_rules[] = {
      " map` shows their pods. To separate them without stopping a service, see "
      "docs/guide/rollout.md#separate-mixed-shared-pools"},
     {"SharedPoolSparse", DOCTOR_NOTE, check_sparse_pools,
-     "cordon the node, restart its Deployments, wait for their old pods to end, and uncordon it; "
+     "the pods' selectors, volumes and affinity were not checked; to move them, "
      "see docs/guide/tasks.md#free-a-shared-node"},
     {"SharedDisguised", DOCTOR_WARNING, check_disguised,
      "set renameByDefault: true in the device plugin's sharing configuration, and "

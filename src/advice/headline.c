@@ -206,6 +206,8 @@ static const char *say_not_offered(const struct scene *scene)
 {
 	const char *offers = list_offers(scene);
 	const char *broken = shk_plight_node_without_devices(scene->plight);
+	const struct shk_pool *pool =
+	    shk_node_pool(scene->candidate->node->base, subject_of(scene));
 
 	if (broken)
 		return shk_arena_printf(scene->arena,
@@ -216,7 +218,7 @@ static const char *say_not_offered(const struct scene *scene)
 		return "No eligible node has GPUs";
 	if (pod_of(scene)->n_claims > 0 && is_offered_by_dra(scene))
 		return "No eligible node has the devices that the pod's ResourceClaims select";
-	if (shk_node_pool(scene->candidate->node->base, subject_of(scene)))
+	if (pool && pool->capacity > 0)
 		return shk_arena_printf(scene->arena,
 					"No eligible node offers %s through DRA (ResourceClaim or "
 					"DeviceClass); offered: %s",

@@ -240,6 +240,7 @@ static size_t list_victims(const struct search *search,
 	return n;
 }
 
+/* A budget would refuse the evictions halfway, so the command then only lists the budgets. */
 static void evict(struct search *search, enum shk_help help, const char *how)
 {
 	const struct shk_alloc *victims[MOST_VICTIMS] = {NULL};
@@ -247,6 +248,7 @@ static void evict(struct search *search, enum shk_help help, const char *how)
 	const char *others = "";
 	const char *names = "";
 	const char *command = "";
+	const char *scope = "";
 
 	if (n == 0 || shk_fit_unevaluated(search->plight->view, search->plight->claim->pod))
 		return;
@@ -255,15 +257,22 @@ static void evict(struct search *search, enum shk_help help, const char *how)
 
 		names = shk_arena_printf(search->arena, "%s%s%s/%s", names, i > 0 ? ", " : "",
 					 alloc->namespace_, alloc->name);
-		command =
-		    shk_arena_printf(search->arena, "%s%skubectl -n %s delete pod %s", command,
-				     i > 0 ? " && " : "", alloc->namespace_, alloc->name);
+		command = shk_arena_printf(
+		    search->arena, "%s%s%s", command, i > 0 ? " && " : "",
+		    shk_unblock_eviction(alloc->namespace_, alloc->name, search->arena));
 		if (strcmp(alloc->node, victims[0]->node) != 0)
 			others = " and other nodes";
+		if (strcmp(alloc->namespace_, victims[0]->namespace_) != 0)
+			scope = " --all-namespaces";
 	}
+	if (search->plight->reclaim.hindrances & SHK_HINDRANCE_PDB)
+		command = shk_arena_printf(search->arena, "kubectl -n %s get pdb%s",
+					   victims[0]->namespace_, scope);
 	search_add(search, help,
-		   shk_arena_printf(search->arena, "free GPUs on %s%s by %s %s", victims[0]->node,
-				    others, how, names),
+		   shk_arena_printf(search->arena,
+				    "free GPUs on %s%s by %s %s (a Job can fail unless its "
+				    "podFailurePolicy ignores evictions)",
+				    victims[0]->node, others, how, names),
 		   command);
 }
 
@@ -278,7 +287,7 @@ static void search_victims(struct search *search)
 	if (protections_of(search) == 0)
 		evict(search, SHK_HELP_PREEMPT, "preempting");
 	else if (protections_of(search) == SHK_HINDRANCE_PDB)
-		evict(search, SHK_HELP_PREEMPT, "overriding a PodDisruptionBudget and deleting");
+		evict(search, SHK_HELP_PREEMPT, "relaxing a PodDisruptionBudget and evicting");
 }
 
 static void search_blockers(struct search *search)

@@ -130,15 +130,6 @@ static struct shk_claim asking_for(struct search *search, const char *resource, 
 	return claim;
 }
 
-/* kubectl writes amounts as strings, each on a line of its own. */
-static void replace(struct search *search, const char *text, const char *from, const char *to)
-{
-	const struct shk_pod_edit edit = {
-	    .text = text, .sed = shk_arena_printf(search->arena, "s#%s#%s#", from, to)};
-
-	search_edit(search, &edit);
-}
-
 static int64_t size_of(const struct shk_weight *weight)
 {
 	return weight->share_num * WHOLE_CARD / (weight->share_den * weight->replicas);
@@ -335,14 +326,17 @@ static void search_fewer(struct search *search)
 	fewer = asking_for(search, asked->resource, count);
 	if (!search_takes(search, &fewer, &way))
 		return;
-	replace(
-	    search,
-	    shk_arena_printf(search->arena,
-			     "request %lld of %s instead of %lld: the pod would fit on %s",
-			     (long long)count, asked->resource, (long long)asked->count, way.node),
-	    shk_arena_printf(search->arena, "\"%s\": \"%lld\"", asked->resource,
-			     (long long)asked->count),
-	    shk_arena_printf(search->arena, "\"%s\": \"%lld\"", asked->resource, (long long)count));
+	/* kubectl writes amounts as strings, each on a line of its own. */
+	const struct shk_pod_edit edit = {
+	    .text = shk_arena_printf(
+		search->arena, "request %lld of %s instead of %lld: the pod would fit on %s",
+		(long long)count, asked->resource, (long long)asked->count, way.node),
+	    .sed = shk_arena_printf(search->arena, "s#\"%s\": \"%lld\"#\"%s\": \"%lld\"#",
+				    asked->resource, (long long)asked->count, asked->resource,
+				    (long long)count),
+	};
+
+	search_edit(search, &edit);
 }
 
 void search_resources(struct search *search)
@@ -352,9 +346,11 @@ void search_resources(struct search *search)
 	size_t n_shown = 0;
 	size_t n;
 
-	/* What a ResourceClaim requests cannot be changed in the pod. */
+	/* What a ResourceClaim requests cannot be changed in the pod. Running replicas would
+	 * give up their GPUs for others that may not suffice. */
 	if (search->plight->claim->n_requests > 0 || asked->n != 1 ||
-	    !is_plain(asked->items[0].resource))
+	    !is_plain(asked->items[0].resource) ||
+	    shk_unblock_owner_runs(search->plight->pods, pod_of(search), asked->items[0].resource))
 		return;
 	search_fewer(search);
 	n = list_options(search, options);

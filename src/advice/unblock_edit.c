@@ -79,14 +79,45 @@ static const char *kubectl(const struct shk_pod *pod, const char *verb, struct s
 				owner->kind ? owner->name : pod->name);
 }
 
+bool shk_unblock_is_sibling(const struct shk_pod *a, const struct shk_pod *b)
+{
+	return a->owner.kind && shk_str_equals(a->owner.kind, b->owner.kind) &&
+	       shk_str_equals(a->owner.name, b->owner.name) &&
+	       shk_str_equals(a->namespace_, b->namespace_);
+}
+
+bool shk_unblock_owner_runs(const struct shk_pod_index *pods, const struct shk_pod *pod,
+			    const char *resource)
+{
+	for (size_t i = 0; i < pods->view->n_nodes; i++) {
+		for (size_t k = 0; k < pods->by_node[i].n; k++) {
+			const struct shk_pod *other = pods->by_node[i].items[k];
+
+			if (!other->deleting && shk_unblock_is_sibling(pod, other) &&
+			    (!resource || shk_pod_request(other, resource) > 0))
+				return true;
+		}
+	}
+	return false;
+}
+
+const char *shk_unblock_eviction(const char *namespace_, const char *name, struct shk_arena *arena)
+{
+	return shk_arena_printf(
+	    arena,
+	    "echo '{\"apiVersion\":\"policy/v1\",\"kind\":\"Eviction\",\"metadata\":{\"name\":"
+	    "\"%s\"}}' | kubectl create --raw /api/v1/namespaces/%s/pods/%s/eviction -f -",
+	    name, namespace_, name);
+}
+
 const char *shk_unblock_stop_command(const struct shk_pod *pod, struct shk_arena *arena)
 {
-	struct shk_pod target = {.namespace_ = pod->namespace_, .name = pod->name};
-	const struct shk_owner workload = shk_pod_revision(pod, arena).workload;
+	const struct shk_pod target = {.namespace_ = pod->namespace_,
+				       .owner = shk_pod_revision(pod, arena).workload};
 
-	if (workload.kind && is_plain_kind(workload.kind))
-		target.owner = workload;
-	return kubectl(&target, target.owner.kind ? "edit" : "delete", arena);
+	if (target.owner.kind && is_plain_kind(target.owner.kind))
+		return kubectl(&target, "edit", arena);
+	return shk_unblock_eviction(pod->namespace_, pod->name, arena);
 }
 
 /* The end of a pipeline that prints the changed object. */
@@ -143,25 +174,34 @@ static const char *change_command(const struct shk_pod *pod, const struct shk_po
 		  shk_arena_printf(arena, "[%s,%s]", edit->add_parent, edit->operations), arena));
 }
 
-bool shk_unblock_edit(const struct shk_pod *pod, const struct shk_pod_edit *edit,
-		      struct shk_arena *arena, struct shk_unblocker *ret_found)
+bool shk_unblock_edit(const struct shk_pod_index *pods, const struct shk_pod *pod,
+		      const struct shk_pod_edit *edit, struct shk_arena *arena,
+		      struct shk_unblocker *ret_found)
 {
 	const struct shk_owner *owner = &pod->owner;
 	enum method method = method_of(owner);
-	struct shk_unblocker found = {.help = SHK_HELP_CHANGE, .text = edit->text};
+	struct shk_unblocker found = {.help = SHK_HELP_CHANGE};
 
 	if (!is_plain(pod->namespace_) || !is_plain(pod->name) ||
 	    (owner->kind && !is_plain_kind(owner->kind)))
 		return false;
 	found.command = change_command(pod, edit, arena);
-	if (method == METHOD_DELETE_POD)
+	if (shk_unblock_owner_runs(pods, pod, NULL))
+		found.command =
+		    kubectl(pod, method == METHOD_RECREATE ? "describe" : "edit", arena);
+	else if (method == METHOD_DELETE_POD)
 		found.command = shk_arena_printf(arena, "%s && kubectl -n %s delete pod %s",
 						 found.command, pod->namespace_, pod->name);
 	if (owner->kind)
 		found.text = shk_arena_printf(
-		    arena, "in the pod template of %s %s, %s%s", owner->kind, owner->name,
-		    edit->text,
-		    method == METHOD_RECREATE ? " (this recreates the Job and all its pods)" : "");
+		    arena,
+		    "in the pod template of %s %s, %s. That %s all its pods, and only this pod or "
+		    "its group was checked. " SEE_ROLLOUTS,
+		    owner->kind, owner->name, edit->text,
+		    method == METHOD_RECREATE ? "recreates the Job and" : "can replace");
+	else
+		found.text =
+		    shk_arena_printf(arena, "%s (this deletes and recreates the pod)", edit->text);
 	*ret_found = found;
 	return true;
 }
@@ -193,6 +233,7 @@ void search_edit(struct search *search, const struct shk_pod_edit *edit)
 {
 	struct shk_unblocker found;
 
-	if (shk_unblock_edit(search->plight->claim->pod, edit, search->arena, &found))
+	if (shk_unblock_edit(search->plight->pods, search->plight->claim->pod, edit, search->arena,
+			     &found))
 		search_add(search, found.help, found.text, found.command);
 }

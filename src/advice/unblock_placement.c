@@ -245,8 +245,9 @@ void search_taints(struct search *search)
 
 #define REQUESTS "containers/0/resources/requests"
 
-size_t shk_unblock_load(const struct shk_pod *pod, const char *node, const struct shk_load *lacks,
-			struct shk_arena *arena, struct shk_unblocker *ret_found)
+size_t shk_unblock_load(const struct shk_pod_index *pods, const struct shk_pod *pod,
+			const char *node, const struct shk_load *lacks, struct shk_arena *arena,
+			struct shk_unblocker *ret_found)
 {
 	int64_t cpu_milli = pod->load.cpu_milli - lacks->cpu_milli;
 	int64_t memory_mib = (pod->load.memory_bytes - lacks->memory_bytes) >> 20;
@@ -277,5 +278,5 @@ size_t shk_unblock_load(const struct shk_pod *pod, const char *node, const struc
 	    .add_parent = add(pod, REQUESTS, "{}", arena),
 	};
 
-	return shk_unblock_edit(pod, &edit, arena, ret_found);
+	return shk_unblock_edit(pods, pod, &edit, arena, ret_found);
 }

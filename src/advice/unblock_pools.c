@@ -370,41 +370,6 @@ static const char *name_workloads(const struct shk_alloc *const *firsts, size_t 
 			     : names;
 }
 
-/* Tenants write their pods' owners, so those names must be checked before they enter a command.
- * The workload of a pod in a group names that group, and not its Deployment. */
-static bool may_print_restart(const struct sparse_pool *sparse, struct shk_arena *arena)
-{
-	for (size_t i = 0; i < sparse->n_allocs; i++) {
-		const struct shk_alloc *alloc = sparse->allocs[i];
-		const char *workload = shk_alloc_workload(alloc, arena);
-
-		if (!is_plain(alloc->namespace_) || !is_plain(alloc->name) || !is_plain(workload) ||
-		    !(is_terminating(alloc) || shk_str_starts(workload, "Deployment/")))
-			return false;
-	}
-	return !sparse->may_lack_quota && sparse->n_allocs <= MAX_NAMES;
-}
-
-static const char *print_restart(const struct sparse_pool *sparse,
-				 const struct shk_alloc *const *firsts, size_t n,
-				 struct shk_arena *arena)
-{
-	const char *node = sparse->node->base->facts->name;
-	const char *command = shk_arena_printf(arena, "kubectl cordon %s", node);
-
-	for (size_t i = 0; i < n; i++)
-		command = shk_arena_printf(
-		    arena,
-		    "%s && kubectl -n %s rollout restart %s && kubectl -n %s rollout status %s",
-		    command, firsts[i]->namespace_, firsts[i]->workload, firsts[i]->namespace_,
-		    firsts[i]->workload);
-	for (size_t i = 0; i < sparse->n_allocs; i++)
-		command = shk_arena_printf(
-		    arena, "%s && kubectl -n %s wait --for=delete --timeout=10m pod/%s", command,
-		    sparse->allocs[i]->namespace_, sparse->allocs[i]->name);
-	return shk_arena_printf(arena, "%s && kubectl uncordon %s", command, node);
-}
-
 static struct shk_pool_advice describe(const struct sparse_pool *sparse, struct shk_arena *arena)
 {
 	const struct shk_alloc **firsts =
@@ -424,12 +389,8 @@ static struct shk_pool_advice describe(const struct sparse_pool *sparse, struct 
 	if (sparse->may_lack_quota)
 		advice.text = shk_arena_printf(arena,
 					       "%s. Raise their quota first, or their new pods may "
-					       "wait while the node is cordoned",
+					       "wait or evict others while the node is cordoned",
 					       advice.text);
-	advice.command =
-	    may_print_restart(sparse, arena)
-		? print_restart(sparse, firsts, n, arena)
-		: shk_arena_printf(arena, "shikirictl get allocations --node %s", advice.node);
 	return advice;
 }
 
@@ -468,8 +429,11 @@ void search_sparse_pool(struct search *search)
 	search->has_sparse_pool = advice.node != NULL;
 	if (advice.node)
 		search_add(search, SHK_HELP_ADMIN,
-			   shk_arena_printf(search->arena,
-					    "free %s. See docs/guide/tasks.md#free-a-shared-node",
-					    advice.text),
-			   advice.command);
+			   shk_arena_printf(
+			       search->arena,
+			       "free %s. Their selectors, volumes and affinity were not checked. "
+			       "See docs/guide/tasks.md#free-a-shared-node",
+			       advice.text),
+			   shk_arena_printf(search->arena, "shikirictl get allocations --node %s",
+					    advice.node));
 }

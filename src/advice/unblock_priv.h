@@ -5,7 +5,8 @@
 #include "shikiri/advice/unblock.h"
 #include "shikiri/core/victims.h"
 
-#define MOST_LOOKS INT64_C(200000) /* at nodes, for one pod: some 50 ms */
+#define SEE_ROLLOUTS "See docs/guide/jobs.md#change-a-running-workload"
+#define MOST_LOOKS   INT64_C(200000) /* at nodes, for one pod: some 50 ms */
 
 struct search {
 	const struct shk_plight *plight;
@@ -58,7 +59,12 @@ void search_resources(struct search *search);
 void search_priorities(struct search *search);
 /* unblock_edit.c */
 void search_edit(struct search *search, const struct shk_pod_edit *edit);
-/* Deletes a bare pod. A controller would replace its pod, so the command edits that instead. */
+bool shk_unblock_is_sibling(const struct shk_pod *a, const struct shk_pod *b);
+/* Returns whether the pod's owner has a pod on a node, which requests the resource unless NULL. */
+bool shk_unblock_owner_runs(const struct shk_pod_index *pods, const struct shk_pod *pod,
+			    const char *resource);
+const char *shk_unblock_eviction(const char *namespace_, const char *name, struct shk_arena *arena);
+/* Evicts a bare pod. A controller would replace its pod, so the command edits that instead. */
 const char *shk_unblock_stop_command(const struct shk_pod *pod, struct shk_arena *arena);
 /* unblock_placement.c: nodes that are closed to it. */
 void search_placement(struct search *search);

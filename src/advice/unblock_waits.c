@@ -91,9 +91,7 @@ static bool may_leave(const struct search *search, const struct shk_alloc *alloc
 	if (!service)
 		return true;
 	return search->stops_services && !is_wait_bounded(search) &&
-	       !(pod->owner.kind && shk_str_equals(service->owner.kind, pod->owner.kind) &&
-		 shk_str_equals(service->owner.name, pod->owner.name) &&
-		 shk_str_equals(service->namespace_, pod->namespace_));
+	       !shk_unblock_is_sibling(pod, service);
 }
 
 static void collect(const struct search *search, const struct shk_node *node, struct own_pods *pods)
@@ -377,51 +375,27 @@ static void advise_on_leavers(struct search *search, enum shk_help help,
 		   append(arena, waits.command, " && ", stops.command));
 }
 
-static void change_strategy(struct search *search, const char *advice, const char *strategy)
-{
-	const struct shk_pod *pod = search->plight->claim->pod;
-
-	search_add(
-	    search, SHK_HELP_CHANGE,
-	    shk_arena_printf(
-		search->arena,
-		"the rollout of Deployment %s keeps its old pods until this one runs: %s",
-		pod->owner.name, advice),
-	    shk_arena_printf(
-		search->arena,
-		"kubectl -n %s patch deployment %s --type=merge -p '{\"spec\":{\"strategy\":%s}}'",
-		pod->namespace_, pod->owner.name, strategy));
-}
-
-/* Operators differ in how they can be told to end their old pods first. */
-static void stop_revision(struct search *search, const struct shk_owner *workload)
-{
-	search_add(search, SHK_HELP_CHANGE,
-		   shk_arena_printf(search->arena,
-				    "the rollout of %s %s keeps its old pods until this one runs: "
-				    "make it stop old pods first, which can interrupt the service",
-				    workload->kind, workload->name),
-		   shk_unblock_stop_command(search->plight->claim->pod, search->arena));
-}
-
 /* Waiting for an old pod would never end: its workload deletes it only after this one runs. */
 void search_rollout(struct search *search)
 {
 	const struct shk_revision revision =
 	    shk_pod_revision(search->plight->claim->pod, search->arena);
+	const char *how = "make it stop old pods first";
 	struct own_pods old;
 
 	if (!revision.id || !(find_leaver(search, SHK_KNOWN_PREDECESSOR, false, &old) ||
 			      find_leavers(search, SHK_KNOWN_PREDECESSOR, false, &old)))
 		return;
-	if (!shk_str_equals(revision.workload.kind, "Deployment"))
-		stop_revision(search, &revision.workload);
-	else if (old.n == 1)
-		change_strategy(search, "set maxUnavailable: 1, or use the Recreate strategy",
-				"{\"rollingUpdate\":{\"maxUnavailable\":1}}");
-	else
-		change_strategy(search, "use the Recreate strategy",
-				"{\"type\":\"Recreate\",\"rollingUpdate\":null}");
+	if (shk_str_equals(revision.workload.kind, "Deployment"))
+		how = old.n == 1 ? "set maxUnavailable: 1, or use the Recreate strategy"
+				 : "use the Recreate strategy";
+	search_add(search, SHK_HELP_CHANGE,
+		   shk_arena_printf(search->arena,
+				    "the rollout of %s %s keeps its old pods until this one runs: "
+				    "%s. That can interrupt the service, and pods that are ahead "
+				    "in the queue may take its GPUs. " SEE_ROLLOUTS,
+				    revision.workload.kind, revision.workload.name, how),
+		   shk_unblock_stop_command(search->plight->claim->pod, search->arena));
 }
 
 static bool find_own_leavers(struct search *search, struct own_pods *ret_leavers)
@@ -482,21 +456,21 @@ static void advise_on_stuck(struct search *search, const struct shk_alloc *alloc
 			   shk_arena_printf(
 			       arena,
 			       "%s cannot terminate while %s is NotReady. Repair the node, or "
-			       "shut it down and mark it out of service%s",
+			       "shut it down and mark it out of service%s. See "
+			       "docs/guide/troubleshooting.md#repair-or-remove-the-node",
 			       pod, alloc->node,
 			       is_quota(search->refusal->reason)
 				   ? ". The pod's quota is released once the node has been "
 				     "NotReady for 5 minutes and a minute has passed since its "
 				     "grace period"
 				   : ""),
-			   shk_arena_printf(arena, "kubectl taint node %s " SHK_OUT_OF_SERVICE,
-					    alloc->node));
+			   shk_arena_printf(arena, "kubectl describe node %s", alloc->node));
 	else
 		search_add(
 		    search, SHK_HELP_ADMIN,
 		    shk_arena_printf(arena,
 				     "%s is stuck in Terminating on %s. Stop its processes, or "
-				     "reboot the node",
+				     "drain and reboot the node",
 				     pod, alloc->node),
 		    may_name ? shk_arena_printf(arena, "kubectl -n %s describe pod %s",
 						alloc->namespace_, alloc->name)
@@ -519,7 +493,8 @@ static bool may_await_stuck_pod(const struct search *search)
 /* Of several stuck pods that have to end together, the advice names the first. */
 void search_stuck(struct search *search)
 {
-	bool has_others = !is_quota(search->refusal->reason);
+	bool has_others = !is_quota(search->refusal->reason) ||
+			  search->refusal->reason == SHK_REASON_QUOTA_BORROW_UNAVAILABLE;
 	struct own_pods stuck;
 
 	if (has_others && !may_await_stuck_pod(search))

@@ -81,8 +81,8 @@ static void refuse(struct eviction *eviction, enum shk_kube_outcome outcome, con
 	if (outcome == SHK_KUBE_REFUSED)
 		said->status = shk_error_set(&said->error, SHK_E_PERMISSION,
 					     "shikirid lacks the RBAC permission to evict pods; "
-					     "use `kubectl -n %s delete pod %s` instead (%s)",
-					     pod->namespace_, pod->name, words);
+					     "see docs/guide/tasks.md#evict-a-pod (%s)",
+					     words);
 	else
 		said->status =
 		    shk_error_set(&said->error, refusals[outcome].status, "%s/%s: %s: %s",

@@ -606,7 +606,8 @@ static void change_scheduler(const struct inquiry *q, struct shk_explanation *ou
 	};
 
 	out->unblockers = change;
-	out->n_unblockers = shk_unblock_edit(q->pod, &edit, q->arena, change);
+	out->n_unblockers = shk_unblock_edit(inquiry_index_pods(q->edition, q->arena), q->pod,
+					     &edit, q->arena, change);
 }
 
 /* --- the whole ---------------------------------------------------------------------------------

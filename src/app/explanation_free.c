@@ -134,7 +134,9 @@ static void tell_shortage(const struct inquiry *q, const char *node, const struc
 	struct shk_unblocker *change = SHK_NEW(q->arena, struct shk_unblocker);
 
 	out->headline = name_shortage(q, node, lacks);
-	out->n_unblockers = shk_unblock_load(q->pod, node, lacks, q->arena, change);
+	if (q->is_in_list)
+		return;
+	out->n_unblockers = shk_unblock_load(q->pods, q->pod, node, lacks, q->arena, change);
 	out->unblockers = change;
 }
 

@@ -85,5 +85,5 @@ def test_explain_names_the_budget_that_a_dry_run_respects(start, allowed):
     budget = BUDGET | {"status": {"disruptionsAllowed": allowed}}
     found = start([*PAIR, budget, pod()], LENDS, mode="report").admin.get(f"{API}/pods/{MINE}/p/explanation").json()
     assert ("PodDisruptionBudget" in str(found["elsewhere"])) == (allowed == 1)
-    deletions = [one for one in found["unblockers"] if "-n nlp delete pod" in one["command"]]
-    assert ["PodDisruptionBudget" in one["text"] for one in deletions] == [allowed == 1]
+    fix, = (one for one in found["unblockers"] if one["kind"] == "preempt")
+    assert ("PodDisruptionBudget" in fix["text"]) == (fix["command"] == "kubectl -n nlp get pdb") == (allowed == 1)

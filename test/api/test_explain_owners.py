@@ -47,12 +47,41 @@ def test_an_odd_kind_reaches_no_command(town, kind):
 
 
 @pytest.mark.parametrize("quota", [None, CEILING])
-@pytest.mark.parametrize("sizes, strategy", [([4], '"maxUnavailable":1'), ([2, 2], '"type":"Recreate"')])
+@pytest.mark.parametrize("sizes, strategy", [([4], "maxUnavailable: 1"), ([2, 2], ": use the Recreate")])
 def test_a_stalled_rollout_is_named(town, sizes, strategy, quota):
     old = [replica(running(f"old-{i}", {GPU: size}, "a")) for i, size in enumerate(sizes)]
     found = advice(town, [node()], [*old, replica(pod({GPU: 4}), revision="bbb")], quota)
-    assert "rollout of Deployment web" in found[0]["text"] and strategy in found[0]["command"]
+    assert "rollout of Deployment web" in found[0]["text"] and strategy in found[0]["text"]
+    assert "may take its GPUs" in found[0]["text"] and found[0]["command"] == KUBECTL + "edit deployment web"
     assert not any("old-" in one["command"] for one in found)
+
+
+@pytest.mark.parametrize("owner, command", [
+    (("ReplicaSet", "web-abc", {"pod-template-hash": "abc"}), "edit deployment web"),
+    (("StatefulSet", "db"), "edit statefulset db"), (("Job", "run", {}, "batch/v1"), "describe job run")])
+@pytest.mark.parametrize("requests, spec", [({GPU: 1}, {"nodeSelector": {"zone": "x"}}), ({GPU: 1, "cpu": 99}, {}),
+                                            ({GPU: 1}, {"schedulerName": "other"})])
+def test_no_command_replaces_running_pods(town, owner, command, requests, spec):
+    here = town([node()], documents(), [owned(running("twin", {GPU: 1}, "a"), *owner),
+                                        owned(pod(requests, **{"schedulerName": "gpus", **spec}), *owner),
+                                        shapes.pod("first", {GPU: 1}, schedulerName="gpus")])
+    here.schedule("first")
+    here.schedule("p")
+    only, = here.explain("p")["unblockers"]
+    assert only["command"] == KUBECTL + command and "all its pods, and only this pod" in only["text"]
+
+
+@pytest.mark.parametrize("ns, name, is_offered", [(MINE, "db", False), (MINE, "other", True), ("nlp", "db", True)])
+def test_running_replicas_keep_their_resource(town, ns, name, is_offered):
+    pods = [owned(running("twin", {GPU: 3}, "a", ns=ns), "StatefulSet", name), owned(pod({GPU: 3}), "StatefulSet", "db")]
+    assert ("instead" in str(advice(town, [node()], pods))) == is_offered
+
+
+def test_a_former_resource_name_is_not_taken_for_dra(town):
+    renamed = shapes.time_sliced("a")
+    for amounts in ("capacity", "allocatable"):
+        renamed["status"][amounts][GPU] = "0"
+    assert town([renamed], documents(), [pod()]).explain("p")["headline"] == f"No eligible node offers {GPU}; offered: {GPU}.shared"
 
 
 def test_scaling_up_is_no_rollout(town):
@@ -105,11 +134,11 @@ def terminating(a_pod):
 
 @pytest.mark.parametrize("holders, gpus, kind, text, command", [
     ([service("s", 2), running("job", {GPU: 2}, "a")], 2, "waitFor", f"wait until {MINE}/job ends (", "pod/job"),
-    ([service("s", 2), running("job", {GPU: 2}, "a")], 4, "preempt", f"wait until {MINE}/job ends, and stop", "delete pod s"),
+    ([service("s", 2), running("job", {GPU: 2}, "a")], 4, "preempt", f"wait until {MINE}/job ends, and stop", "pods/s/eviction"),
     ([replica(service("s", 2)), replica(service("t", 2))], 4, "preempt", "stop or scale down", "edit deployment web"),
     ([service("s", 4, activeDeadlineSeconds=3600)], 4, "waitFor", "wait until", "pod/s"),
     ([terminating(service("s", 4))], 4, "waitFor", "wait until", "pod/s"),
-    ([service("s", 4, ns="nlp")], 4, "admin", "stop or scale down nlp/s", "delete pod s"),
+    ([service("s", 4, ns="nlp")], 4, "admin", "stop or scale down nlp/s", "pods/s/eviction"),
     ([service("s", 2, ns="nlp"), running("job", {GPU: 2}, "a", ns="nlp")], 2, "admin", "wait until nlp/job", "pod/job"),
 ])
 def test_no_advice_waits_for_a_service(town, holders, gpus, kind, text, command):

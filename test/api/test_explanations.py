@@ -20,7 +20,7 @@ LATER = [(name, at) for name, one in SITUATIONS.items() for at in range(1, len(o
 @pytest.mark.parametrize("name, at", LATER)
 def test_the_rest_of_the_advice_helps_too(town, name, at):
     here, ns, answer = planted(town, SITUATIONS[name])
-    here.paste(answer["unblockers"][at]["command"])
+    here.follow(answer["unblockers"][at])
     assert here.schedule("p", ns) != []
 
 

@@ -76,7 +76,7 @@ def test_without_the_right_it_says_who_else_can(world):
     pod = bound(world, daemon)
     daemon.wait_state(pod, "bound")
     body = problem(evict(daemon, pod), 403, "Forbidden")
-    assert "`kubectl -n vision-train delete pod p`" in body["detail"] and "pods/eviction" in body["detail"]
+    assert "docs/guide/tasks.md#evict-a-pod" in body["detail"] and "pods/eviction" in body["detail"]
     assert world.now(pod) and evictions(daemon) == []
 
 

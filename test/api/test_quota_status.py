@@ -141,7 +141,7 @@ def test_explanation_when_guaranteed_pods_block_reclaim(make_daemon, tmp_path):
     big, small = (daemon.admin.get(f"{API}/pods/{MINE}/{pod}/explanation").json() for pod in ("big", "small"))
     assert "may not evict" in big["headline"] and "may not evict" not in small["headline"]
     [advice] = [one for one in big["unblockers"] if one["kind"] == "admin"]
-    assert set(re.findall(r"delete pod (\S+)", advice["command"])) == {"kept-n1", "lent-n1"}
+    assert set(re.findall(r"pods/(\S+)/eviction", advice["command"])) == {"kept-n1", "lent-n1"}
 
     write_tokens(tmp_path / "tokens", {"mia": []})
     daemon = make_daemon(items, text, None, ["--auth", "token", "--token-file", str(tmp_path / "tokens")])

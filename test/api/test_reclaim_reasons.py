@@ -66,8 +66,9 @@ def test_a_fix_that_overrides_a_guarantee_starts_the_pod(make_daemon):
                pod("b", "large", 3, "n0"), pod("b", "small", 1, "n1")]
     documents = listed(owner("l", 4, 4), owner("a", 4), tenant("b"))
     fix, = explain(make_daemon([*cluster, pod("l", "p", 4)], documents)).json()["unblockers"]
-    deleted = re.findall(r"delete pod (\S+)", fix["command"])
-    rest = [one for one in cluster if one["metadata"]["name"] not in deleted]
+    evicted = re.findall(r"pods/(\S+)/eviction", fix["command"])
+    assert evicted == re.findall(r"\w/([\w-]+)", fix["text"])
+    rest = [one for one in cluster if one["metadata"]["name"] not in evicted]
     assert plan(make_daemon(rest, documents), pod("l", "p", 4))["verdict"] == "Fits"
 
 

@@ -443,5 +443,5 @@ def test_what_is_said_and_the_first_thing_to_do(town, name):
     assert " ".join(way["kind"] for way in help_) == one.helps, help_
     assert all(way["checked"] for way in help_)
     if help_:
-        here.paste(help_[0]["command"])
+        here.follow(help_[0])
         assert here.schedule("p", ns) != [], help_[0]

@@ -48,8 +48,9 @@ def advise(make_daemon):
         assert bool(fix) == bool(note), (fixes, note)
         if not fix:
             return None
-        text, node = re.match(r"free ((\S+), .*)\. See ", fix["text"]).groups()
+        text, node = re.match(r"free ((\S+), .*)\. Their selectors, volumes and affinity were not checked\. See ", fix["text"]).groups()
         assert (fix["kind"], note["severity"], note["what"]) == ("admin", "note", f"b/p could use {text}")
+        assert fix["command"] == f"shikirictl get allocations --node {node}"
         return {**fix, "node": node, "all": str(fixes)}
     return ask
 
@@ -60,11 +61,9 @@ def test_the_emptiest_pool_is_named_if_it_is_sparse_and_its_pods_fit(advise, use
     assert (advise(pools(*used)) or {}).get("node") == node
 
 
-def test_the_command_restarts_each_deployment_once(advise):
+def test_each_deployment_is_named_once(advise):
     fix = advise([*pools(2, 5), *service("chat", "n0"), pod("b", "unlike", 2, resource=SHARED)])
-    assert "trust domain a uses 3 of 16 replicas" in fix["text"] and "Deployment/s0 in a, Deployment/chat in a. See" in fix["text"]
-    assert re.findall(r"rollout restart (\S+)", fix["command"]) == ["Deployment/s0", "Deployment/chat"]
-    assert fix["command"].count("--for=delete") == 3
+    assert "trust domain a uses 3 of 16 replicas" in fix["text"] and "Deployment/s0 in a, Deployment/chat in a. " in fix["text"]
 
 
 def test_a_job_is_pointed_out_and_not_stopped(advise):
@@ -149,7 +148,7 @@ def test_a_pool_that_a_guarantee_would_keep_is_omitted(advise, name, guaranteed,
 def test_the_advice_warns_if_a_surge_pod_would_wait(advise, world, holder, waiter, code):
     sparse, *rest = pools(1, 5)
     fix = advise([sparse, *rest], holder, waiter)
-    assert ("Raise their quota first" in fix["text"]) == ("restart" not in fix["command"]) == bool(code)
+    assert ("Raise their quota first" in fix["text"]) == bool(code)
     world.api.remove("nodes", "soft")
     world.api.create_all([*map(shapes.namespace, "ab"), cordoned(sparse), *rest])
     world.waiting("p", {SHARED: 1}, ns="b")

@@ -14,7 +14,6 @@ from town import MINE, documents, member, running, tainted
 
 FULL = {GPU: 8}
 EIGHT = {"gpuEquivalents": {"guaranteed": "8"}}
-TAINT = "kubectl taint node a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
 
 
 def ago(seconds):
@@ -51,7 +50,7 @@ def advice(daemon, name="new", headers=None):
 
 
 def waits(found):
-    return [one for one in found if " wait " in one["command"] or " delete pod " in one["command"]]
+    return [one for one in found if " wait " in one["command"] or "/eviction" in one["command"]]
 
 
 @pytest.mark.parametrize("down_s, due_s, is_lost", [
@@ -122,7 +121,7 @@ def test_the_gate_opens_for_the_replacement(world):
                                   [deleted(running(name, {GPU: 4}, "a"), 10) for name in ("old", "old-too")]])
 def test_advice_names_the_node_that_is_down(make_daemon, pods):
     found = advice(make_daemon([down(30), shapes.cards("b"), *pods, shapes.pod("new", FULL)], documents(EIGHT)))
-    assert f"{MINE}/old" in found[0]["text"] and found[0]["command"] == TAINT and not waits(found)
+    assert f"{MINE}/old" in found[0]["text"] and found[0]["command"] == "kubectl describe node a" and not waits(found)
     assert "quota is released once the node has been NotReady for 5 minutes" in found[0]["text"]
 
 
@@ -140,6 +139,15 @@ def test_another_tenant_learns_the_node_but_not_the_stuck_pod(make_daemon, tmp_p
         found = advice(daemon, headers=bearer(user))
         assert found[0]["text"].startswith(subject + " is stuck in Terminating on a.") and not waits(found)
         assert ("nlp" in str(found)) == (user == "root")
+
+
+@pytest.mark.parametrize("ceiling, is_named", [(8, True), (4, False)])
+def test_a_borrower_is_told_of_another_tenants_stuck_pod(make_daemon, ceiling, is_named):
+    quota = {"gpuEquivalents": {"guaranteed": 0, "ceiling": ceiling}}
+    lent = {"gpuEquivalents": {"guaranteed": 8, "lendable": 8}}
+    found = advice(make_daemon([shapes.cards("a"), old(900, ns="other"), shapes.pod("new", FULL)],
+                               documents(quota, shapes.tenant("other", ["other"], lent))))
+    assert ("other/old is stuck in Terminating on a." in str(found)) == is_named
 
 
 def test_advice_is_never_to_end_a_member_of_the_own_group(make_daemon):

@@ -1,6 +1,7 @@
 """A cluster that exists on paper, with what kube-scheduler and kubectl would do to it."""
 import json
 import os
+import re
 import subprocess
 
 import shapes
@@ -133,6 +134,16 @@ class Town:
         response = self.daemon.admin.get(f"{API}/pods/{ns}/{name}/explanation")
         assert response.status == 200, response
         return brief(response.json())
+
+    def follow(self, fix: dict[str, str]) -> None:
+        """Pastes a fix, which may stop only the pods that its text names."""
+        def placed() -> set[str]:
+            return {"{namespace}/{name}".format(**one) for one in self.daemon.admin.get(API + "/allocations").json()["items"]}
+
+        before = placed()
+        self.paste(fix["command"])
+        assert before - placed() <= set(re.split("[ ,]", fix["text"])), fix
+        assert "replace --force" not in fix["command"] or "recreates" in fix["text"], fix
 
     def paste(self, command):
         assert "\n" not in command

@@ -492,12 +492,12 @@ int daemon_available(struct workload_spec *spec)
 	return -1;
 }
 
-bool daemon_fix(const struct pod *pod, int choice, struct shk_buf *out)
+bool daemon_fix(const struct pod *pod, int choice, struct shk_buf *advice, struct shk_buf *command)
 {
 	struct shk_reader reader = {.sees = sees_all, .looks = INT_MAX};
 	const struct shk_edition *edition = shk_service_edition(service);
 	struct shk_explanation told = {.namespace_ = pod->namespace_, .name = pod->name};
-	const char *commands[SHK_UNBLOCKERS];
+	const struct shk_unblocker *fixes[SHK_UNBLOCKERS];
 	int n = 0;
 
 	(void)begin_call();
@@ -506,15 +506,14 @@ bool daemon_fix(const struct pod *pod, int choice, struct shk_buf *out)
 	for (size_t i = 0; i < told.n_unblockers; i++) {
 		const struct shk_unblocker *fix = &told.unblockers[i];
 
-		if (strstr(fix->text,
-			   "stop or scale down")) /* its command may name only an owner */
-			commands[n++] = fix->text;
-		else if (shk_str_starts(fix->text, "free GPUs") ||
-			 strstr(fix->command, "--for=delete"))
-			commands[n++] = fix->command;
+		if (strstr(fix->text, "stop or scale down") ||
+		    shk_str_starts(fix->text, "free GPUs") || strstr(fix->command, "--for=delete"))
+			fixes[n++] = fix;
 	}
-	if (n > 0)
-		shk_buf_printf(out, "%s", commands[choice % n]);
+	if (n > 0) {
+		shk_buf_puts(advice, fixes[choice % n]->text);
+		shk_buf_puts(command, fixes[choice % n]->command);
+	}
 	shk_service_edition_done(service, edition);
 	return n > 0;
 }

@@ -43,8 +43,8 @@ int daemon_dry_run(int workload);
 /* What a GPUQuota would show for the tenant and resource of the spec, on one GPU model, which the
  * spec then selects. -1: no node has that resource. */
 int daemon_available(struct workload_spec *spec);
-/* The command of one of the fixes that have pods end. false: explain offers none. */
-bool daemon_fix(const struct pod *pod, int choice, struct shk_buf *out);
+/* Writes one of the fixes that have pods end. false: explain offers none. */
+bool daemon_fix(const struct pod *pod, int choice, struct shk_buf *advice, struct shk_buf *command);
 /* A pod of the entry that reserves the node, or NULL. */
 const struct pod *daemon_reserver(int node);
 int daemon_reclaims(struct reclaim *reclaims, int most);

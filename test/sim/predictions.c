@@ -174,7 +174,7 @@ static bool is_named(const struct pod *pod, const char *command)
 	size_t len = strlen(pod->name);
 
 	for (const char *at = strstr(command, pod->name); at; at = strstr(at + 1, pod->name)) {
-		if (at[len] == '\0' || at[len] == ' ' || at[len] == ',')
+		if (at[len] == '\0' || at[len] == ' ' || at[len] == ',' || at[len] == '/')
 			return true;
 	}
 	return false;
@@ -182,19 +182,29 @@ static bool is_named(const struct pod *pod, const char *command)
 
 static void apply_fix(void)
 {
+	static struct shk_buf text;
 	static struct shk_buf command;
 	const struct pod *waiting = find_pod(state.workload);
 
+	shk_buf_clear(&text);
 	shk_buf_clear(&command);
 	if (!waiting || !is_waiting(waiting) ||
-	    !daemon_fix(waiting, draw(world.scene, state.workload, 10, 6), &command)) {
+	    !daemon_fix(waiting, draw(world.scene, state.workload, 10, 6), &text, &command)) {
 		give_up();
 		return;
 	}
-	trace("fix for %s: %s", waiting->name, command.data);
-	(void)snprintf(state.fix, sizeof state.fix, "%.199s", command.data);
+	trace("fix for %s: %s", waiting->name, text.data);
+	(void)snprintf(state.fix, sizeof state.fix, "%.199s", text.data);
 	FOR_PODS(pod) {
-		if (is_named(pod, command.data))
+		bool is_announced = is_named(pod, text.data);
+
+		/* A command that opens an editor or lists budgets leaves the pods to the user. */
+		if (is_named(pod, command.data) != is_announced &&
+		    (!is_announced ||
+		     !(strstr(command.data, " edit ") || strstr(command.data, " get pdb"))))
+			violate("false-fix", pod, "is in only the text or the command of: %s",
+				state.fix);
+		if (is_announced)
 			pod_delete(pod, NULL);
 	}
 	state.n_predicted = count_running(state.workload) + 1;

@@ -26,7 +26,7 @@ def test_what_would_help_can_be_copied(window, example, pod):
     for help in helps:
         item = page.get_by_role("listitem").filter(has_text=help["text"][1:])
         words = sight.copied(page, item.get_by_role("button"))
-        assert page.evaluate("navigator.clipboard.readText()") == help["command"] and words[0] == "kubectl"
+        assert page.evaluate("navigator.clipboard.readText()") == help["command"] and "kubectl" in words
 
 
 def test_a_placed_pod(window, example):

@@ -52,9 +52,8 @@ bool shk_plight_awaits_ends(const struct shk_plight *plight, const struct shk_al
 			    size_t n);
 
 struct shk_pool_advice {
-	const char *node;    /* It is borrowed from the view, and NULL if there is no advice. */
-	const char *text;    /* It starts with the node's name, and says what runs there. */
-	const char *command; /* It moves a few pods of Deployments, and otherwise lists the pods. */
+	const char *node; /* It is borrowed from the view, and NULL if there is no advice. */
+	const char *text; /* It starts with the node's name, and says what runs there. */
 };
 
 /* Finds the emptiest shared pool of another trust domain that is at most a quarter full, whose pods
@@ -71,8 +70,9 @@ const char *shk_unblock_obstacle(const struct shk_claim *claim, const struct shk
 
 /* To ask for no more CPU and memory than the node has left, which lacks so much. Returns how many
  * were found, at most one. */
-size_t shk_unblock_load(const struct shk_pod *pod, const char *node, const struct shk_load *lacks,
-			struct shk_arena *arena, struct shk_unblocker *ret_found);
+size_t shk_unblock_load(const struct shk_pod_index *pods, const struct shk_pod *pod,
+			const char *node, const struct shk_load *lacks, struct shk_arena *arena,
+			struct shk_unblocker *ret_found);
 
 /* A change of a pod, in exactly one of the forms merge, operations and sed. */
 struct shk_pod_edit {
@@ -85,9 +85,11 @@ struct shk_pod_edit {
 };
 
 /* Advice to recreate the pod with the change, or to change the template of its owner. Returns false
- * if a name is not safe in a command. */
-bool shk_unblock_edit(const struct shk_pod *pod, const struct shk_pod_edit *edit,
-		      struct shk_arena *arena, struct shk_unblocker *ret_found);
+ * if a name is not safe in a command. If the owner has running pods, the command changes nothing by
+ * itself. */
+bool shk_unblock_edit(const struct shk_pod_index *pods, const struct shk_pod *pod,
+		      const struct shk_pod_edit *edit, struct shk_arena *arena,
+		      struct shk_unblocker *ret_found);
 /* Advice to set the deadline with which the pod may backfill. Returns false likewise. */
 bool shk_unblock_deadline(const struct shk_pod *pod, int64_t deadline_s, struct shk_arena *arena,
 			  struct shk_unblocker *ret_found);

@@ -95,7 +95,7 @@ static void who_could_make_way_is_named_to_who_may_know(void **state)
 	assert_int_equal(rig->said.n_unblockers, 2);
 	help = &rig->said.unblockers[1];
 	assert_int_equal(help->help, SHK_HELP_PREEMPT);
-	assert_string_equal(help->command, "kubectl -n a delete pod theirs");
+	assert_non_null(strstr(help->command, "/namespaces/a/pods/theirs/eviction"));
 	assert_true(explain(rig, "vision", "v", "waits"));
 	for (size_t i = 0; i < rig->said.n_unblockers; i++) {
 		help = &rig->said.unblockers[i];
