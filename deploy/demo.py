@@ -222,8 +222,8 @@ class Control:
     def _run(self, *args, **options):
         # A pipe would cost shikirictl its colours, so it prints to our own stdout.
         sys.stdout.flush()
-        return subprocess.run([self.program, "--server", self.admin, *args], check=True, timeout=30,
-                              **options)
+        return subprocess.run([self.program, *args], check=True, timeout=30,
+                              env={**os.environ, "SHIKIRI_SERVER": self.admin}, **options)
 
     def show(self, *args):
         self._run("--color", "always" if paint.wanted else "never", *args)

@@ -1,6 +1,9 @@
+#include <string.h>
+
 #include "shikiri/base/map.h"
 #include "shikiri/wire/manifest_documents.h"
 
+#include "door.h"
 #include "objects.h"
 #include "files.h"
 #include "verbs.h"
@@ -32,9 +35,16 @@ static void print_changes(struct cli *cli, const struct shk_value *answer)
 void cli_tell_warnings(struct cli *cli, const struct shk_value *answer)
 {
 	const struct shk_value *warnings = shk_value_get(answer, "warnings");
+	bool has_command = false;
 
-	for (size_t i = 0; i < shk_value_size(warnings); i++)
-		cli_say("warning: %s", cli_scalar(cli, shk_value_at(warnings, i)));
+	for (size_t i = 0; i < shk_value_size(warnings); i++) {
+		const char *text = cli_scalar(cli, shk_value_at(warnings, i));
+
+		cli_say("warning: %s", text);
+		has_command |= strstr(text, "kubectl ") != NULL;
+	}
+	if (has_command)
+		cli_note_context(cli);
 }
 
 static enum cli_exit post(struct cli *cli, const struct shk_buf *text, bool dry_run,

@@ -121,6 +121,14 @@ const char *cli_context_flag(struct cli *cli)
 	return shk_arena_printf(&cli->arena, "--context=%s", context ? context : "");
 }
 
+void cli_note_context(const struct cli *cli)
+{
+	if (cli_has(cli, "context") || cli_has(cli, "server"))
+		cli_say("note: suggested commands use your current context, which may not be the "
+			"cluster of --%s",
+			cli_has(cli, "server") ? "server" : "context");
+}
+
 enum cli_exit cli_context_ca(struct cli *cli, const struct shk_kube_config *config,
 			     const char **ret_pem)
 {

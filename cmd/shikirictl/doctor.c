@@ -7,6 +7,7 @@
 #include "shikiri/base/units.h"
 #include "shikiri/wire/json.h"
 
+#include "door.h"
 #include "show.h"
 #include "style.h"
 #include "table.h"
@@ -423,6 +424,8 @@ static void print_report(struct doctor *doctor)
 		    "errors: %zu, warnings: %zu, unknown: %zu, notes: %zu, of %zu rules\n",
 		    count(doctor, DOCTOR_ERROR), count(doctor, DOCTOR_WARNING),
 		    count(doctor, DOCTOR_UNKNOWN), count(doctor, DOCTOR_NOTE), doctor->n_rules);
+	if (doctor->n_findings > count(doctor, DOCTOR_UNKNOWN))
+		cli_note_context(cli);
 	if (cli_has(cli, "bypass"))
 		print_bypass(doctor);
 }

@@ -9,6 +9,11 @@
 #include "cli.h"
 #include "shikiri/wire/prometheus.h"
 
+#define DOCTOR_RENAME_FIX                                                                          \
+	"drain the shared nodes and set renameByDefault: true in the plugin's sharing "            \
+	"configuration. All their workloads and quotas must then name nvidia.com/gpu.shared, and " \
+	"dcgm-exporter needs NVIDIA_RESOURCE_NAMES=nvidia.com/gpu.shared"
+
 enum doctor_severity {
 	DOCTOR_ERROR = 0, /* trust, quota or placement isn't what it should be */
 	DOCTOR_WARNING,   /* works, and will bite */

@@ -135,7 +135,8 @@ static void check_bypass(struct doctor *doctor)
 			    "isolation, pod groups and shikiri's cordons");
 	} else if (doctor_is_scaled_to_zero(daemon)) {
 		doctor_find(doctor, "the Deployment shikirid has no replicas");
-		doctor_fix(doctor, "run helm upgrade with replicas of 1 or more");
+		doctor_fix(doctor,
+			   "set replicas to 1 or more in your values, and run helm upgrade");
 	}
 }
 
@@ -210,7 +211,8 @@ static void check_tested(struct doctor *doctor)
 
 const struct doctor_rule doctor_chart_rules[] = {
     {"DaemonOff", DOCTOR_ERROR, check_bypass,
-     "run helm upgrade with bypass=false, then run doctor again to see what was breached"},
+     "set bypass: false in your values and run helm upgrade, then run doctor again to see what was "
+     "breached"},
     {"StandbyNotReady", DOCTOR_WARNING, check_standbys,
      "check that the standbys run and can reach the database with the Secret's password; `kubectl "
      "-n shikiri-system logs -l app.kubernetes.io/name=shikirid --prefix` shows the error. Do not "
@@ -219,7 +221,8 @@ const struct doctor_rule doctor_chart_rules[] = {
      "`kubectl -n shikiri-system describe pods -l app.kubernetes.io/name=" SHK_SECOND_SCHEDULER
      "` and its log show the cause; its pods stay Pending until it runs"},
     {"SchedulerVersionSkew", DOCTOR_WARNING, check_skew,
-     "run helm upgrade without scheduler.image.tag, or set that tag to the cluster's version"},
+     "remove scheduler.image.tag from your values or set it to the cluster's version, and run helm "
+     "upgrade"},
     {"KubernetesUntested", DOCTOR_WARNING, check_tested,
      "upgrade shikiri and shikirictl; see docs/reference/installation.md#kubernetes-versions"},
 };

@@ -582,6 +582,8 @@ static void check_stalled(struct doctor *doctor)
 			    error);
 }
 
+#define HOW_TO_EVICT "(docs/guide/tasks.md#evict-a-pod)"
+
 const struct doctor_rule doctor_cluster_rules[] = {
     {"ApplyConflict", DOCTOR_ERROR, check_apply,
      "change the file or the stored document (`" CLI_NAME
@@ -599,7 +601,8 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"DocumentWarning", DOCTOR_NOTE, check_documents,
      "correct the documents (`" CLI_NAME " export` prints them), unless they are meant so"},
     {"TenantDeleted", DOCTOR_NOTE, check_deleted_tenants,
-     "wait for the pods that `" CLI_NAME " get allocations --tenant NAME` lists, delete them, or "
+     "wait for the pods that `" CLI_NAME
+     " get allocations --tenant NAME` lists, evict them " HOW_TO_EVICT ", or "
      "create the Tenant again"},
     {"ExamplePrices", DOCTOR_NOTE, check_prices, "set the policy's " SHK_PRICES_SETTING},
     {"PriceMissing", DOCTOR_WARNING, check_missing_prices,
@@ -610,9 +613,9 @@ const struct doctor_rule doctor_cluster_rules[] = {
      "set the chart's reclaim value to evict, or lower lendable"},
     {"ReclaimBlocked", DOCTOR_WARNING, check_protected_borrowers,
      "find the pod with `" CLI_NAME " get waiting`, and the borrowers with `" CLI_NAME
-     " explain pod`; remove what protects them, or delete them"},
+     " explain pod`; remove what protects them, or evict them yourself " HOW_TO_EVICT},
     {"LenderStuck", DOCTOR_WARNING, check_stuck_lenders,
-     "delete enough of those pods, or let reclaim evict them: set the chart's reclaim: evict, and "
+     "evict enough of those pods " HOW_TO_EVICT ", or set the chart's reclaim: evict, and "
      "check that no PodDisruptionBudget or PriorityBand protects them"},
     {"GuaranteeBlocked", DOCTOR_WARNING, check_blocked_guarantees,
      "wait for those pods to end, or ask their owners to restart them. A node that is guaranteed "
@@ -634,7 +637,7 @@ const struct doctor_rule doctor_cluster_rules[] = {
     {"BoundByOthers", DOCTOR_WARNING, check_foreign,
      "list them with doctor --bypass; guard their namespaces to prevent more"},
     {"BypassBreach", DOCTOR_WARNING, check_breaches,
-     "these pods started without shikiri's checks; let them finish, or delete them"},
+     "these pods started without shikiri's checks; let them finish, or evict them " HOW_TO_EVICT},
     {"OtherScheduler", DOCTOR_WARNING, check_other_scheduler,
      "set their schedulerName to a scheduler that uses shikiri; guarded namespaces require it"},
     {"TrustConflict", DOCTOR_ERROR, check_conflicts,
@@ -645,9 +648,8 @@ const struct doctor_rule doctor_cluster_rules[] = {
      "the pods' selectors, volumes and affinity were not checked; to move them, "
      "see docs/guide/tasks.md#free-a-shared-node"},
     {"SharedDisguised", DOCTOR_WARNING, check_disguised,
-     "set renameByDefault: true in the device plugin's sharing configuration, and "
-     "NVIDIA_RESOURCE_NAMES=nvidia.com/gpu.shared in dcgm-exporter; or keep the name, as GKE's "
-     "plugin and the DRA driver must, and annotate pods with shikiri.dev/accept-shared=true"},
+     "annotate the pods that want a replica with shikiri.dev/accept-shared=true. With NVIDIA's "
+     "device plugin, you can instead " DOCTOR_RENAME_FIX},
     {"ObjectUnread", DOCTOR_WARNING, check_unread,
      "fix the object, or delete it if it is unused; other workloads are not affected"},
     {"ResourcesUnclassified", DOCTOR_NOTE, check_unclassified,
@@ -676,10 +678,10 @@ const struct doctor_rule doctor_cluster_rules[] = {
      "`kubectl describe pod` shows the cause; correct it or delete the workload, because shikirid "
      "evicts nothing for this"},
     {"PodsStuck", DOCTOR_WARNING, check_overdue,
-     "read the pod's events for the cause; stop its processes, or reboot the node"},
+     "read the pod's events for the cause; stop its processes, or drain and reboot the node"},
     {"NodeLost", DOCTOR_WARNING, check_down_nodes,
-     "repair the node, or shut it down and run `kubectl taint node NODE " SHK_OUT_OF_SERVICE "`; "
-     "delete a Node that will not return"},
+     "repair the node, or shut it down and run `kubectl taint node NODE " SHK_OUT_OF_SERVICE "`, "
+     "which force-deletes all its pods; delete a Node that will not return"},
     {"PodsVanished", DOCTOR_WARNING, check_vanished,
      "`" CLI_NAME " get allocations` shows when they expire; after checking that their processes "
      "have stopped, `" CLI_NAME " release` frees them"},

@@ -478,9 +478,10 @@ const struct doctor_rule doctor_daemon_rules[] = {
      "`" CLI_NAME " get waiting` shows why the other members are Pending; fix that, or delete the "
      "group to free its GPUs"},
     {"GpuUnhealthy", DOCTOR_WARNING, check_unhealthy,
-     "read the evidence in `" CLI_NAME " describe node`; repair, then reboot or uncordon"},
+     "read the evidence in `" CLI_NAME
+     " describe node`; repair, then drain and reboot, or uncordon"},
     {"GpuMissing", DOCTOR_WARNING, check_missing_gpus,
-     "run nvidia-smi on the node; if a GPU is gone, cordon and reboot it"},
+     "run nvidia-smi on the node; if a GPU is gone, drain and reboot it"},
     {"GpuSharedAcrossDomains", DOCTOR_ERROR, check_shared_gpus,
      "isolation is broken: cordon the node, and evict a pod that the shikirid log names for the "
      "device"},

@@ -398,8 +398,8 @@ static void check_network(struct doctor *doctor)
 
 const struct doctor_rule doctor_doors_rules[] = {
     {"PoliciesMissing", DOCTOR_ERROR, check_installed,
-     "run helm upgrade with admission.action=Deny, or without Helm: "
-     "kubectl apply --server-side -f deploy/manifests/12-admission.yaml"},
+     "set admission.action: Deny in your values and run helm upgrade; without Helm, apply your "
+     "copy of deploy/manifests/12-admission.yaml"},
     {"PoliciesOld", DOCTOR_WARNING, check_revision,
      "run helm upgrade, or copy your values into this release's deploy/manifests/12-admission.yaml "
      "and apply it"},
@@ -413,8 +413,8 @@ const struct doctor_rule doctor_doors_rules[] = {
      "docs/guide/install.md#scheduler-name. This warning ends with the running pods, "
      "whether or not you have changed their workloads"},
     {"NetworkPolicyWrong", DOCTOR_ERROR, check_network,
-     "for a second scheduler, run helm upgrade or apply deploy/manifests/31-scheduler.yaml; for "
-     "the default scheduler, "
+     "for a second scheduler, run helm upgrade or apply your copy of "
+     "deploy/manifests/31-scheduler.yaml; for the default scheduler, "
      "apply the NetworkPolicy that `" CLI_NAME " scheduler-config --topology default` prints"},
 };
 const size_t doctor_n_doors_rules = sizeof doctor_doors_rules / sizeof doctor_doors_rules[0];

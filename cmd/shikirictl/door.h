@@ -61,6 +61,8 @@ bool cli_context_is_there(struct cli *cli);
 const char *cli_kubectl(const char *const *argv, struct shk_buf *out);
 /* "--context=NAME" for kubectl, which takes an empty name for the current one. */
 const char *cli_context_flag(struct cli *cli);
+/* Call this beside suggested commands. If a flag named the cluster, it says that they lack it. */
+void cli_note_context(const struct cli *cli);
 /* Who the current context of the kubeconfig says we are. Nothing where there is no
  * kubeconfig. without_user: only which cluster it is. */
 enum cli_exit cli_context_read(struct cli *cli, bool without_user, struct shk_kube_config *config);

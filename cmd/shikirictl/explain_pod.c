@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "client.h"
+#include "door.h"
 #include "scoring.h"
 #include "show.h"
 #include "style.h"
@@ -12,6 +13,7 @@ static void print_help(struct cli *cli, const struct shk_value *help)
 {
 	if (shk_value_size(help) == 0)
 		return;
+	cli_note_context(cli);
 	shk_buf_puts(&cli->out,
 		     "\n" CLI_BOLD "What would help" CLI_PLAIN " (checked by simulation)\n");
 	for (size_t i = 0; i < shk_value_size(help); i++) {

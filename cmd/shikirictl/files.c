@@ -27,15 +27,17 @@ static const struct source {
     {"Chart.yaml", "Helm chart", "helm template"},
 };
 
+/* The command only reads, because it lacks the other inputs and the flags that name a cluster. */
 static void explain_rendering(struct cli *cli, const struct source *source, const char *directory)
 {
 	const char *argument =
 	    shk_arena_printf(&cli->arena, "%s%s", *directory == '-' ? "./" : "", directory);
 
-	cli_say("error: %s: a %s is not a manifest; render it: %s %s | " CLI_NAME " %s%s%s -f -",
+	cli_say("error: %s: a %s is not a manifest. Add your other flags and files when you "
+		"render it: %s %s | " CLI_NAME " %s%s%s -f -",
 		directory, source->noun, source->command,
 		shk_shell_word(&cli->arena, argument, "DIR"), cli->verb->name,
-		cli_has(cli, "dry-run") ? " --dry-run" : "",
+		shk_str_equals(cli->verb->name, "apply") ? " --dry-run" : "",
 		cli_has(cli, "prune") ? " --prune" : "");
 }
 

@@ -1,3 +1,5 @@
+#include <string.h>
+
 #include "client.h"
 #include "door.h"
 
@@ -89,6 +91,8 @@ static void tell_problem(struct cli *cli, const struct cli_reply *reply,
 		hint = next_step(cli, reply->status);
 	if (hint && hint[0] != '\0')
 		cli_say("next: %s", hint);
+	if (strstr(detail, "kubectl "))
+		cli_note_context(cli);
 	if (reply->status >= 500 && request[0] != '\0')
 		cli_say("request: %s (in the daemon's log)", request);
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "client.h"
+#include "door.h"
 #include "offline.h"
 #include "preset_bands.h"
 #include "shikiri/advice/sharing.h"
@@ -83,6 +84,8 @@ static enum cli_exit recommend_layout(struct cli *cli)
 		    "  - allowModeChange, to turn MIG on or off for a GPU\n"
 		    "  - minDwell since the node's last change\n"
 		    "  - --repartition (chart value repartition) other than off\n");
+	else
+		cli_note_context(cli);
 	for (size_t i = 0; i < shk_value_size(items); i++)
 		print_change(cli, shk_value_at(items, i));
 	return CLI_OK;

@@ -127,7 +127,9 @@ static enum cli_exit print(struct cli *cli, const struct shk_gpu_model *model,
 		shk_buf_printf(
 		    &cli->out,
 		    "\n# In the pod's container:\nresources:\n  limits:\n    %s: %d\n\n# GPU "
-		    "Operator values. Change only nodes without GPU pods.\n%s",
+		    "Operator values. They apply to all nodes, so merge them with your own.\n"
+		    "# Another default or MIG strategy changes what the other nodes offer.\n"
+		    "# Change only nodes without GPU pods.\n%s",
 		    advice->resource, advice->count, operator_values(cli, advice));
 		return CLI_OK;
 	}

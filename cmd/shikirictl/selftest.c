@@ -298,6 +298,8 @@ static enum cli_exit run(struct cli *cli)
 	}
 	selftest_skip_until(&test, SELFTEST_N_CHECKS, "shikirid does not work");
 	print_report(&test, shk_value_string_at(version, "version"));
+	if (count(&test, SELFTEST_FAILED) > 0 && !(cli->format & CLI_STRUCTURED))
+		cli_note_context(cli);
 	if (call != CLI_OK)
 		return call;
 	if (count(&test, SELFTEST_FAILED) > 0 || test.was_interrupted)

@@ -18,8 +18,8 @@
 #define SKIP(test, check, ...) selftest_note(test, check, SELFTEST_SKIPPED, __VA_ARGS__)
 
 #define SHARING_FIX                                                                                \
-	"set renameByDefault: true in the device plugin's sharing configuration, and check that "  \
-	"GPU Feature Discovery runs and that no NodeFacts overrides it"
+	"check that GPU Feature Discovery runs and that no NodeFacts overrides it. If the "        \
+	"labels still hide the device plugin's sharing, " DOCTOR_RENAME_FIX
 
 #define TOOLKIT_FIX                                                                                \
 	"NVIDIA's defaults allow this; follow only the recipe for your set-up under "              \
@@ -306,8 +306,8 @@ static bool check_admission(struct selftest *test)
 		why = try_bypass(test, &unnamed);
 	if (why)
 		(void)selftest_fail(test, SELFTEST_ADMISSION, why,
-				    "run helm upgrade to restore the admission policy shikiri-pods "
-				    "and its binding");
+				    "run helm upgrade with all your values to restore the "
+				    "admission policy shikiri-pods and its binding");
 	else
 		(void)PASS(test, SELFTEST_ADMISSION, "GPU pods cannot bypass shikiri by nodeName%s",
 			   has_second_scheduler(test) ? " or the default scheduler" : "");

@@ -180,6 +180,8 @@ static const char *say_unweighable(const struct scene *scene)
 	    scene->candidate->node->base->product, subject_of(scene));
 }
 
+#define ACCEPT_SHARED "; to accept that, annotate the pod with shikiri.dev/accept-shared=true"
+
 static const char *say_disguise(const struct scene *scene)
 {
 	const struct shk_pool *pool = pool_of(scene);
@@ -187,12 +189,13 @@ static const char *say_disguise(const struct scene *scene)
 
 	if (pool->weight.replicas == 1 &&
 	    shk_str_equals(shk_labels_get(labels, "nvidia.com/vgpu.present"), "true"))
-		return shk_arena_printf(scene->arena,
-					"%s here is a vGPU: other machines share the physical GPU",
-					subject_of(scene));
-	return shk_arena_printf(scene->arena, "%s here is shared (%s, %lld replicas of each)",
-				subject_of(scene), shk_sharing_name(pool->sharing),
-				(long long)pool->weight.replicas);
+		return shk_arena_printf(
+		    scene->arena,
+		    "%s here is a vGPU: other machines share the physical GPU" ACCEPT_SHARED,
+		    subject_of(scene));
+	return shk_arena_printf(
+	    scene->arena, "%s here is shared (%s, %lld replicas of each)" ACCEPT_SHARED,
+	    subject_of(scene), shk_sharing_name(pool->sharing), (long long)pool->weight.replicas);
 }
 
 static const char *say_shares(const struct scene *scene)

@@ -93,7 +93,8 @@ static void report_replacement(struct planner *planner, const struct shk_workloa
 		    planner,
 		    SHK_CAVEAT_WARNING
 		    "a rolling update of %s %s/%s may stall because no new pod fits beside the "
-		    "old ones: set maxUnavailable: 1 or use the Recreate strategy",
+		    "old ones: set maxUnavailable: 1 or use the Recreate strategy, which stops old "
+		    "pods first; see docs/guide/jobs.md#change-a-running-workload",
 		    workload->kind, workload->namespace_, workload->name);
 }
 

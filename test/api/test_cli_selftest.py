@@ -276,4 +276,4 @@ def test_disguised_sharing_fails_where_the_resource_can_be_renamed(cluster):
     cluster.add_node(shapes.disguised("disguised"))
     status, checks = cluster.selftest()
     assert status == 1 and list(checks) == ["Sharing"] and "disguised advertises shared GPUs" in checks["Sharing"]
-    assert "renameByDefault" in checks["Sharing"]
+    assert checks["Sharing"].index("accept-shared") < checks["Sharing"].index("drain") < checks["Sharing"].index("renameByDefault")

@@ -132,4 +132,6 @@ def test_only_changed_resources_need_kubectl(world):
     assert [text[-1] for text in warnings if "kubectl edit" in text] == ["a", "c"]
     result = ctl("delete", "tenant", "b", "--dry-run", server=daemon.admin.url)
     assert result.status == 0 and "kubectl delete tenants.shikiri.dev b" in result.err
+    for flags in (["--dry-run"], []):
+        assert "use your current context" in ctl("delete", "tenant", "b", *flags, "--server", daemon.admin.url).err
     assert spec_of(daemon, "b") == {}

@@ -83,3 +83,20 @@ def test_an_error_names_the_unit_as_it_was_typed(cli):
     for unit in ("nvidia.com/gpu/H100/1g.10GB", "nvidia.com/gpu/H~1"):
         assert f"/{unit}: " in cli("diff", "-f", "-", stdin=TENANT.replace("nvidia.com/gpu/H100", unit)).err
         assert f"/{unit}: " in cli("set", "quota", "lab", "--unit", unit, "--ceiling", "1").err
+
+
+@pytest.mark.parametrize("command", ["diff", "apply --dry-run", "apply"])
+def test_a_missing_separator_hides_no_tenant(cli, command):
+    result = cli(*command.split(), "-f", "-", stdin=TENANT + TENANT.replace("lab", "guest"))
+    assert (result.status, result.out) == (65, "") and "--- missing" in result.err
+    assert f"line {8 if command == 'apply' else 9}:" in result.err
+
+
+def test_the_hint_after_a_prune_deletes_no_tenant(cli, tmp_path):
+    (folder := tmp_path / "teams/guest").mkdir(parents=True)
+    (folder / "kustomization.yaml").write_text("resources: [guest.yaml]\n")
+    (folder.parent / "lab.yaml").write_text(TENANT)
+    before = cli("export").out
+    hint = cli("apply", "--prune", "-R", "-f", folder.parent).err
+    assert cli(*hint.split("| shikirictl ")[1].split(), stdin=TENANT.replace("lab", "guest")).status == 0
+    assert cli("export").out == before and "your other flags and files" in hint

@@ -170,6 +170,20 @@ def test_a_stalled_mig_manager_has_a_remedy(make_daemon, state):
         assert state == "pending" or "few minutes" not in out
 
 
+def test_a_paused_nvsm_is_no_stalled_mig_manager(make_daemon):
+    reverted = labelled(labelled(node("a"), mig.LABEL + ".state", "success"), N + "gpu.deploy.nvsm", "paused-for-mig-change")
+    server = make_daemon([reverted], mig.documents()).admin.url
+    assert "ready" in ctl("get", "nodes", server=server).out.split()
+    assert "MigManagerStalled" not in ctl("doctor", server=server).out
+
+
+def test_advice_says_that_it_ignores_the_named_cluster(make_daemon):
+    server = make_daemon([A, BIG], mig.documents()).admin.url
+    for args in (["explain", "pod", "vision-train/big"], ["doctor"], ["recommend", "layout"]):
+        assert ctl(*args, "--server", server).err.count("use your current context") == 1, args
+        assert "current context" not in ctl(*args, server=server).err
+
+
 def test_tenants_see_only_their_pods(make_daemon, tmp_path):
     write_tokens(tmp_path / "tokens", {"vera": [], "stranger": []})
     daemon = make_daemon([A, BIG, running("r", "a"), running("s", "a")], mig.documents(),
@@ -212,7 +226,7 @@ def test_sharing_modes(words, expected):
 def test_mps_is_not_for_the_mixed_strategy(flags, mode, warns):
     printed = ctl("recommend", "sharing", "--workload", "training", "--model", "L40S", "--memory", 10, *flags).out
     assert printed.startswith(f"Mode: {mode} ") and ("mps:" in printed) == (mode == "mps")
-    assert ("MPS stops the device plugin" in printed) == warns
+    assert ("MPS stops the device plugin" in printed) == warns and "apply to all nodes" in printed
     assert ("does not work under" in printed) == ("mixed" in flags)
 
 

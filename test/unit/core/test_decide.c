@@ -599,7 +599,8 @@ static void verdicts_are_told_with_their_numbers(void **state)
 	assert_string_equal(explain(&town, pod, "driver"),
 			    "nvidia.com/gpu-driver-upgrade-state is unset");
 	assert_string_equal(explain(&town, pod, "disguised"),
-			    "nvidia.com/gpu here is shared (time-slicing, 4 replicas of each)");
+			    "nvidia.com/gpu here is shared (time-slicing, 4 replicas of each); to "
+			    "accept that, annotate the pod with shikiri.dev/accept-shared=true");
 	assert_string_equal(explain(&town, pod, "elsewhere"), "the node is not known");
 	assert_string_equal(explain(&town, pod, "cards"), "");
 	assert_string_equal(explain(&town, town_pod(&town, "u", "a", GPU, 3), "cards"),
