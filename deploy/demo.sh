@@ -112,9 +112,14 @@ start_example() {
 }
 
 start_site() {
-	local folder=$example/site
+	local folder=$example/site hour edits=()
+	# The file has a pod for each hour of a fixed morning. Here, their ages count from now.
+	for hour in {1..8}; do
+		edits+=(-e "s/2026-01-01T0$hour:00:00Z/$(date -u -d "$((9 - hour))0 minutes ago" +%FT%TZ)/")
+	done
+	sed "${edits[@]}" "$folder/rename-off/pods.yaml" >"$work/pods.yaml"
 	start_daemon --snapshot "$folder/nodes.yaml" --snapshot "$folder/rename-off/nodes.yaml" \
-		--snapshot "$folder/cluster.yaml" --snapshot "$folder/rename-off/pods.yaml" \
+		--snapshot "$folder/cluster.yaml" --snapshot "$work/pods.yaml" \
 		--apply "$folder/rename-off/tenants.yaml"
 }
 

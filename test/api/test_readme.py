@@ -1,8 +1,11 @@
 """The README's calls work when they are pasted into a shell after the demo. Only their ports differ."""
+import json
 import os
 import re
 import shutil
 import subprocess
+import time
+from datetime import datetime
 
 import pytest
 
@@ -72,6 +75,22 @@ def test_the_four_calls_print_what_the_readme_shows(shell, hints):
 def test_a_second_simulation_says_that_the_port_is_taken(shell):
     said = shell(START, status=1).stderr
     assert "already in use" in said and "earlier simulation" in said
+
+
+@pytest.mark.usefixtures("hints")
+def test_the_ages_of_the_pods_count_from_now(shell):
+    waiting = json.loads(shell("curl 127.0.0.1:8444/apis/shikiri.dev/v1/waiting").stdout)["items"]
+    ages = [time.time() - datetime.fromisoformat(pod["since"]).timestamp() for pod in waiting]
+    assert ages and all(0 < age < 7200 for age in ages)
+
+
+@pytest.mark.usefixtures("hints")
+def test_the_pod_binds_once_it_is_created_as_the_quick_start_says(shell):
+    route = re.search(r"`POST (.*?)`", (harness.ROOT / "docs/guide/quickstart.md").read_text())[1]
+    pod = json.loads((harness.ROOT / "deploy/example/site/extender-args.json").read_text())["Pod"]
+    shell(f"curl --fail 127.0.0.1:8444{route} --json '{json.dumps(pod)}'")
+    bind = {f"Pod{key}": pod["metadata"][key.lower()] for key in ("Namespace", "Name", "UID")} | {"Node": "l40s-3"}
+    assert json.loads(shell(f"curl 127.0.0.1:8443/scheduler/v1/bind --json '{json.dumps(bind)}'").stdout) == {"Error": ""}
 
 
 def test_the_demo_starts_only_one_cluster(shell):
