@@ -1,5 +1,5 @@
 # The recommended values for a new installation: helm install -f values-recommended.yaml
-# If GPU pods already run, add --set reclaim=report at first (docs/guide/rollout.md).
+# If GPU pods already run, put reclaim: report in your own values.yaml at first (docs/guide/rollout.md).
 
 # Evict borrowers when a lender needs its GPUs, and a tenant's lower-priority pods when it is at its ceiling.
 reclaim: evict

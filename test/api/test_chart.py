@@ -237,6 +237,7 @@ def test_the_schema_has_every_tenant_field():
 
 @pytest.mark.parametrize("flag, message", [
     ("--set=image.repository=", "set image.repository"),
+    ("--set=image.repository=,bypass=false", "pass all your values"),
     ("--set=image.repository=a/b:1", "use image.tag"),
     ("--namespace=default", "--namespace shikiri-system"),
     ("--kube-version=1.33.0", "1.34"),

@@ -44,7 +44,7 @@
 {{- if ($live.spec).replicas }}
 {{- $hadDatabase := toJson $live.spec.template.spec.containers | contains "\"PGHOST\"" }}
 {{- if or $database.copy (eq $hadDatabase (empty $database.existingSecret)) }}
-{{- fail "stop shikirid before you change or copy its ledger: upgrade with only replicas=0 first (docs/reference/high-availability.md)" }}
+{{- fail "stop shikirid before you change or copy its ledger: upgrade with your current values and replicas=0 first (docs/reference/high-availability.md)" }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -25,7 +25,8 @@ func TestChart(t *testing.T) {
 	r := newHelmRelease(t)
 	r.runSteps(t, []releaseStep{
 		{"install", r.install}, {"kubectl", r.exampleResources}, {"mutation", r.mutation}, {"renewal", r.renewal},
-		{"upgrade", r.upgrade}, {"rollback", r.rollback}, {"typo", r.typo}, {"emergency", r.emergencyAfterTypo},
+		{"upgrade", r.upgrade}, {"next image", r.upgradeAsTheGuideSays},
+		{"rollback", r.rollback}, {"typo", r.typo}, {"emergency", r.emergencyAfterTypo},
 		{"CA replacement", r.replaceCA}, {"uninstall", r.uninstall},
 		{"reinstall", r.reinstall}, {"adoption", r.adopt},
 	})
@@ -192,6 +193,20 @@ func (r *helmRelease) upgrade() {
 	r.awaitAdmission("other", "other")
 	r.submit("second")
 	r.awaitPod("second", "QuotaCeiling")
+}
+
+// Every value of this release came from --set, which Helm forgets if an upgrade passes only files.
+func (r *helmRelease) upgradeAsTheGuideSays() {
+	command := regexp.MustCompile(`(?m)^helm (upgrade .*)`).FindStringSubmatch(contentOf(r.t, inSource("docs/guide/upgrade.md")))
+	if command == nil {
+		r.t.Fatal("the guide has no command for an upgrade")
+	}
+	wanted := strings.Replace(r.helm("get", "values", "shikiri"), "tag: next", "tag: TAG", 1)
+	// No controller reports the pods as ready.
+	r.helm(strings.Fields(strings.NewReplacer(" --wait", "", "deploy/chart", inSource("deploy/chart")).Replace(command[1]))...)
+	if got := r.helm("get", "values", "shikiri"); got != wanted {
+		r.t.Errorf("the values are\n%s\ninstead of\n%s", got, wanted)
+	}
 }
 
 func (r *helmRelease) rollback() {

@@ -211,8 +211,14 @@ func (s *runningSite) reclaim() {
 
 func (s *runningSite) taint() {
 	s.tolerations = []kube.Toleration{{Key: gpu.Card, Operator: "Exists"}}
+	s.kubectl("-n", "inference", "create", "deployment", "database", "--image=database")
+	s.awaitPhase("inference/database", "Running")
+	database := s.podsOf("inference/database")[0].ID()
 	s.follow(taintPart)
 	s.expectHealthy()
+	if pods := s.podsOf("inference/database"); len(pods) != 1 || pods[0].ID() != database {
+		s.t.Error("a Deployment without GPUs was restarted")
+	}
 	s.follow(taintPart + wayBack)
 	s.tolerations = nil
 }
