@@ -102,11 +102,9 @@ static void mutate_site(struct dice *dice, struct scene *scene)
 	second->guaranteed = earlier(second->guaranteed, gpus - first->guaranteed);
 }
 
-/* Returns the number of the scene's pods, or 1 if it has none. */
-static int mutate(struct dice *dice, struct scene *scene)
+static void mutate(struct dice *dice, struct scene *scene)
 {
 	struct workload_spec *jobs = &scene->workloads[SMALL_WORKLOADS];
-	int n_pods = 0;
 
 	for (int i = roll(dice, 3); i >= 0; i--) {
 		if (roll(dice, 4) == 0)
@@ -114,11 +112,18 @@ static int mutate(struct dice *dice, struct scene *scene)
 		else
 			mutate_job(dice, &jobs[roll(dice, N_JOBS)]);
 	}
-	for (int i = 0; i < N_JOBS; i++) {
-		n_pods += jobs[i].exists * jobs[i].replicas;
+	for (int i = 0; i < N_JOBS; i++)
 		scene->tenants[jobs[i].tenant].exists = 1;
-	}
-	return later(n_pods, 1);
+}
+
+/* Returns at least 1. */
+static int count_pods(const struct scene *scene)
+{
+	int n = 0;
+
+	for (int i = 0; i < MAX_WORKLOADS; i++)
+		n += scene->workloads[i].exists * scene->workloads[i].replicas;
+	return later(n, 1);
 }
 
 /* Each circle is also tried with fair share and surplus. */
@@ -129,7 +134,10 @@ static int list_parents(const struct circle_search *search, struct specimen *par
 	for (size_t i = 0; i < search->n_kept && n < MAX_PARENTS; i++) {
 		if (!search->kept[i].max_evictions || search->kept[i].workloads[0].exists)
 			continue;
-		parents[n].scene = parents[n + 1].scene = search->kept[i];
+		parents[n].scene = search->kept[i];
+		parents[n].per_pod =
+		    (double)search->kept[i].max_evictions / count_pods(&search->kept[i]);
+		parents[n + 1] = parents[n];
 		parents[n].scene.shares_fairly = parents[n].scene.reclaims_surplus = 1;
 		n += 2;
 	}
@@ -153,7 +161,8 @@ int circles_search(const struct circle_search *search)
 		int n_pods;
 
 		child = *parent;
-		n_pods = mutate(&dice, &child.scene);
+		mutate(&dice, &child.scene);
+		n_pods = count_pods(&child.scene);
 		child.scene.max_evictions = MOST_PER_POD * n_pods;
 		verdict = search->run(&child.scene);
 		child.per_pod = (double)verdict.n_evicted / n_pods;
