@@ -216,11 +216,11 @@ bool shk_unblock_deadline(const struct shk_pod *pod, int64_t deadline_s, struct 
 		return false;
 	*ret_found = (struct shk_unblocker){
 	    .help = SHK_HELP_CHANGE,
-	    .text =
-		shk_arena_printf(arena,
-				 "set activeDeadlineSeconds to at most %lld, so that the pod may "
-				 "start now on reserved GPUs. kubelet stops it after that time",
-				 (long long)deadline_s),
+	    .text = shk_arena_printf(
+		arena,
+		"set activeDeadlineSeconds to at most %lld, so that the pod may "
+		"start now on reserved GPUs. kubelet stops it after that time%s",
+		(long long)deadline_s, pod->owner.kind ? ", which can fail its whole job" : ""),
 	    .command = shk_arena_printf(
 		arena,
 		"kubectl -n %s patch pod %s -p '{\"spec\":{\"activeDeadlineSeconds\":%lld}}'",

@@ -5,6 +5,7 @@ import pytest
 
 import live
 import shapes
+from harness import API
 from live import GPU
 from test_cli import ctl
 from test_dry_run import plan
@@ -85,6 +86,7 @@ def test_a_service_is_offered_no_deadline(world: live.World) -> None:
         assert not daemon.passes(world.api.create(one), ["cards-a"])
     world.seen(daemon)
     live.eventually(lambda: "activeDeadlineSeconds" in ctl("explain", "pod", "nlp/job", server=daemon.admin.url).out, "the advice")
+    assert "can fail its whole job" in daemon.admin.get(API + "/pods/nlp/job/explanation").text
     out = ctl("explain", "pod", "nlp/notebook", server=daemon.admin.url).out
     assert "Queued" in out and "activeDeadlineSeconds" not in out
 
