@@ -176,8 +176,9 @@ enum shk_status shk_dry_run_check_body(const struct shk_buf *body, struct shk_er
 	const char *line = body->data + start;
 	const char *rest = line + strcspn(line, "\r\n");
 
-	if (*line == '#' && !rest[strspn(rest, blanks)] && strstr(line, "apiVersion:") &&
-	    strstr(line, "kind:"))
+	/* The comment may follow "--- " on its line. */
+	if (line[strspn(line, "- \t")] == '#' && !rest[strspn(rest, blanks)] &&
+	    strstr(line, "apiVersion:") && strstr(line, "kind:"))
 		return shk_error_set(err, SHK_E_INPUT,
 				     "the manifest's lines were joined into one comment; "
 				     "with curl, use --data-binary instead of -d");

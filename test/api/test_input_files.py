@@ -269,13 +269,14 @@ def post_yaml(daemon, text):
 
 
 def test_a_dry_run_that_lost_its_manifest_is_refused(daemon):
-    for text, cause in (("", "file name"), ("\ufeff \r\n", "file name"), (JOINED, "--data-binary"), (f"\ufeff\n {JOINED}\r\n", "--data-binary")):
+    for text, cause in (("", "file name"), ("\ufeff \r\n", "file name"), (JOINED, "--data-binary"),
+                        (f"--- {JOINED}", "--data-binary"), (f"---{JOINED}", "--data-binary"), (f"\ufeff\n {JOINED}\r\n", "--data-binary")):
         reply = post_yaml(daemon, text)
         assert reply.status == 400 and cause in reply.json()["detail"], text
 
 
 def test_other_input_without_objects_still_fits(daemon):
-    for text in ("# Nothing yet.", "# kind: Pod", "# apiVersion: v1", "# apiVersion: v1\n# kind: Pod\n", "---\n", f"{JOINED}\n---\n",
+    for text in ("# Nothing yet.", "# kind: Pod", "# apiVersion: v1", "# apiVersion: v1\n# kind: Pod\n", "---\n", "--- # Nothing yet.", f"{JOINED}\n---\n",
                  "{apiVersion: v1, kind: List, items: []}"):
         assert post_yaml(daemon, text).json()["verdict"] == "Fits", text
 
