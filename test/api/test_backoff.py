@@ -13,7 +13,7 @@ from test_dry_run import plan
 from test_emulate import bind
 from test_explain_guarantees import EVICT, explain
 from test_guarantees import policy
-from test_usable_guarantees import owner, pod, tenant
+from test_usable_guarantees import owner, pod, tenant, waiting
 from town import listed
 
 BACKOFF = "its workload was evicted three times in a row"
@@ -36,10 +36,10 @@ def service(gpus=8, name="p", **spec):
     return pod("l", name, gpus, priority=100, **spec)
 
 
-def evicted(make_daemon, times=3, own=None, fair_share=False, **spec):
+def evicted(make_daemon, times=3, own=None, fair_share=False, per_minute=60, **spec):
     """Returns a daemon with one empty node, on which a lender has evicted l/p so many times."""
     documents = listed(own or tenant("l"), owner("a", 4, 4), tenant("b"))
-    daemon = make_daemon(nodes(1), documents, policy(reclaim={"perMinute": 60, "fairShare": fair_share}), args=EVICT)
+    daemon = make_daemon(nodes(1), documents, policy(reclaim={"perMinute": per_minute, "fairShare": fair_share}), args=EVICT)
     for _ in range(times):
         start(daemon, service(6, **spec))
         start(daemon, pod("a", "lender", 4))
@@ -100,3 +100,29 @@ def test_it_stops_fair_share(make_daemon):
         start(daemon, pod("b", f"job-{i}", 2, priority=100))
     submit(daemon, service(2))
     assert BACKOFF in explain(daemon).text
+
+
+def test_it_is_named_if_the_victim_at_a_ceiling_is_on_another_node(make_daemon):
+    daemon = evicted(make_daemon, own=owner("l", 0, ceiling=6))
+    start(daemon, pod("l", "job", 6))
+    other = nodes(2)[1]
+    other["metadata"]["labels"]["disk"] = "fast"
+    assert daemon.admin.put(API + "/emulate/nodes/n1", other).status in (200, 201)
+    assert BACKOFF in str(plan(daemon, service(2, nodeSelector={"disk": "fast"})))
+
+
+def test_the_list_names_it_only_for_its_workload(make_daemon):
+    daemon = evicted(make_daemon, per_minute=3)  # No eviction is left, so the other pod stays Pending.
+    start(daemon, pod("b", "job", 8))
+    submit(daemon, service(age=90))
+    submit(daemon, service(name="other"))
+    assert [BACKOFF in row["headline"] for row in waiting(daemon, "p", "other")] == [True, False]
+
+
+def test_a_new_member_is_told_no_end(make_daemon):
+    daemon = evicted(make_daemon, group=("g", 1))
+    start(daemon, pod("b", "job", 8))
+    submit(daemon, service(4, group=("g", 2)))
+    submit(daemon, service(4, "new", group=("g", 2), age=-900))
+    text = explain(daemon, "new").text
+    assert BACKOFF in text and "The backoff ends" not in text

@@ -1,5 +1,5 @@
 foreach name : ['backfill', 'gate', 'guarantees', 'inferred_groups', 'limiter', 'plan', 'progress', 'refusals',
-                'started_groups', 'stuck_nominations', 'turn_nominations']
+                'started_groups', 'stuck_nominations', 'turn_nominations', 'young_pods']
   test('unit/pending/' + name,
     executable('test_pending' + '_' + name, 'test_' + name + '.c',
       include_directories: test_inc, link_with: state_fixture, dependencies: [app, dep_cmocka]),

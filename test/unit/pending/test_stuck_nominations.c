@@ -1,7 +1,10 @@
 /* These tests show when a nomination that its node cannot meet is withdrawn. */
 #include "fixture.h"
 
+#include "shikiri/mirror/nominations.h"
 #include "shikiri/pending/stuck_nominations.h"
+
+#define PRIORITY(n) "\"priority\":" n ","
 
 #define OVERDUE ",\"deletionTimestamp\":\"1971-01-01T00:00:00Z\""
 #define LEAVING ",\"deletionTimestamp\":\"2100-01-01T00:00:00Z\""
@@ -168,6 +171,93 @@ static void test_the_second_of_two_is_dead_and_loses_its_hold(void **state)
 	assert_non_null(shk_edition_nomination(plan->edition, "a1"));
 }
 
+/* kube-scheduler has nominated this pod for n1, and has not marked it as unschedulable. */
+static void put_nominated(const char *name, int gpus, const char *spec)
+{
+	put_with(name, gpus, "", "Pending\",\"nominatedNodeName\":\"n1", "", spec);
+}
+
+static struct shk_nomination_shortage shortage_of(const char *name)
+{
+	const struct shk_edition *edition = live->f.boot.state->current;
+
+	return shk_nomination_shortage(edition, &shk_edition_pod(edition, name)->pod,
+				       shk_view_node(&edition->view, "n1"));
+}
+
+static void test_priority_and_then_uid_decide_which_pod_lacks_gpus(void **state)
+{
+	(void)state;
+	put_nominated("a1", 3, PRIORITY("5"));
+	put_nominated("a2", 3, PRIORITY("5"));
+	assert_false(shortage_of("a1").lacks_gpus);
+	assert_true(shortage_of("a2").lacks_gpus);
+	put_nominated("a3", 3, PRIORITY("6"));
+	assert_true(shortage_of("a1").lacks_gpus);
+	assert_false(shortage_of("a3").lacks_gpus);
+}
+
+static void test_the_cpu_of_other_pods_of_at_least_its_priority_counts(void **state)
+{
+	(void)state;
+	put_nominated("a1", 1, CPUS("50") PRIORITY("5"));
+	put_nominated("a2", 1, CPUS("50") PRIORITY("4"));
+	assert_false(shortage_of("a1").lacks_load);
+	put_nominated("a3", 1, CPUS("50") PRIORITY("5"));
+	assert_true(shortage_of("a1").lacks_load);
+}
+
+static void test_a_hold_that_kube_scheduler_does_not_know_takes_nothing(void **state)
+{
+	(void)state;
+	put_nominated("a0", 4, "");
+	pend("a0", 4);
+	nominate("n1");
+	assert_non_null(shk_edition_nomination(plan->edition, "a0"));
+	assert_false(shortage_of("a1").lacks_gpus);
+}
+
+static void test_it_stays_unless_the_pod_is_unschedulable(void **state)
+{
+	(void)state;
+	run("a-running", 4, "n1");
+	put_nominated("a2", 1, "");
+	nominate("");
+	assert_false(is_withdrawn_after(HOUR_MS));
+}
+
+static void test_it_ends_if_even_the_overdue_pod_holds_too_little(void **state)
+{
+	(void)state;
+	put("a-stuck", 1, "n1", "Running", OVERDUE);
+	put_nominated("a0", 4, "");
+	nominate("n1");
+	assert_true(is_withdrawn_after(WAIT_MS));
+}
+
+static void test_a_resource_claim_in_use_needs_no_free_gpu(void **state)
+{
+	const char *claims = "\"resourceClaims\":[{\"name\":\"g\",\"resourceClaimName\":\"c\"}],";
+
+	(void)state;
+	live_raw(live, SHK_KUBE_DEVICE_CLASSES, SHK_FACT_PUT,
+		 "{\"metadata\":{\"name\":\"gpu.nvidia.com\"},\"spec\":{}}");
+	live_raw(live, SHK_KUBE_NODES, SHK_FACT_PUT, "{\"metadata\":{\"name\":\"n1\"}}");
+	live_raw(live, SHK_KUBE_SLICES, SHK_FACT_PUT,
+		 "{\"metadata\":{\"name\":\"s\"},\"spec\":{\"driver\":\"gpu.nvidia.com\","
+		 "\"nodeName\":\"n1\",\"pool\":{\"name\":\"n1\"},\"devices\":[{\"name\":\"d\"}]}}");
+	live_raw(live, SHK_KUBE_CLAIMS, SHK_FACT_PUT,
+		 "{\"metadata\":{\"name\":\"c\",\"namespace\":\"a\"},\"spec\":{\"devices\":{"
+		 "\"requests\":[{\"name\":\"g\",\"exactly\":{"
+		 "\"deviceClassName\":\"gpu.nvidia.com\"}}]}},\"status\":{"
+		 "\"reservedFor\":[{\"uid\":\"a0\"}],\"allocation\":{\"devices\":{\"results\":[{"
+		 "\"request\":\"g\",\"driver\":\"gpu.nvidia.com\",\"pool\":\"n1\","
+		 "\"device\":\"d\"}]}}}}");
+	put_with("a0", 0, "n1", "Running", "", claims);
+	put_nominated("a1", 0, claims);
+	assert_false(shortage_of("a1").lacks_gpus);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -182,6 +272,12 @@ int main(void)
 	    TEST(test_it_is_not_dead_while_a_gpu_pod_terminates),
 	    TEST(test_it_is_not_dead_on_a_node_out_of_service),
 	    TEST(test_the_second_of_two_is_dead_and_loses_its_hold),
+	    TEST(test_priority_and_then_uid_decide_which_pod_lacks_gpus),
+	    TEST(test_the_cpu_of_other_pods_of_at_least_its_priority_counts),
+	    TEST(test_a_hold_that_kube_scheduler_does_not_know_takes_nothing),
+	    TEST(test_it_stays_unless_the_pod_is_unschedulable),
+	    TEST(test_it_ends_if_even_the_overdue_pod_holds_too_little),
+	    TEST(test_a_resource_claim_in_use_needs_no_free_gpu),
 	};
 
 	return cmocka_run_group_tests_name("pending stuck nominations", tests, NULL, NULL);
