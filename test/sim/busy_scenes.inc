@@ -531,6 +531,11 @@ BOTH(323, SLOW_AND_QUICK(55)),
 TWO_REPLICAS(9700301, 0),
 TWO_REPLICAS(9700302, 1),
 
+/* It does not wait for a slow pod that was terminating before the first replica came. */
+BOTH(331, .nodes={NODE, NODE_B}, .tenants={{1}, {1, GUARANTEE(8, 0)}},
+  .workloads={{PODS(0, 1, 4, 10, 0), ON_A, .grace_s=900, .lifetime_s=20}, {PODS(0, 1, 4, 0, 0), ON_A, .grace_s=30},
+              {PODS(0, 2, 4, 50, 0), ON_B, .grace_s=30}, {PODS(1, 2, 4, 100, 30), .pause_s=1, .max_wait_s=60}}),
+
 /* If a preempted pod hangs, the preemptor gets another victim. */
 BOTH(306, .nodes={NODE, NODE_B}, .tenants={{1}, {1, GUARANTEE(8, 0)}},
   .workloads={{PODS(0, 1, 8, 0, 0), ON_A, .hangs=1}, {PODS(0, 1, 8, 100, 0), ON_B}, {PODS(1, 1, 4, 200, 30), .max_wait_s=90}}),
