@@ -65,6 +65,15 @@ def test_explain_says_when_it_ends(make_daemon):
     assert began <= calendar.timegm(time.strptime(end, "%Y-%m-%dT%H:%M:%SZ")) - 1200 <= time.time()
 
 
+def test_the_headline_names_it_before_a_shorter_wait(make_daemon):
+    daemon = evicted(make_daemon)
+    start(daemon, pod("b", "job", 8))
+    tried = service()
+    tried["status"]["conditions"] = [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}]
+    submit(daemon, tried)
+    assert BACKOFF in explain(daemon).json()["headline"]
+
+
 def test_a_like_pod_of_another_workload_still_evicts(make_daemon):
     daemon = evicted(make_daemon)
     job = start(daemon, pod("b", "job", 8))
