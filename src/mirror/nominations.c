@@ -43,9 +43,12 @@ struct shk_nomination_shortage shk_nomination_shortage(const struct shk_edition 
 	}
 	for (size_t i = 0; i < edition->n_claims; i++) {
 		const struct shk_hold *hold = &edition->claims[i];
-		const struct shk_pod *other = &shk_edition_pod(edition, hold->uid)->pod;
+		const struct shk_pod *other;
 
-		if (shk_str_equals(hold->uid, own.uid) || hold->priority < own.priority ||
+		if (hold->priority < own.priority || !shk_str_equals(hold->node, own.node))
+			continue;
+		other = &shk_edition_pod(edition, hold->uid)->pod;
+		if (shk_str_equals(hold->uid, own.uid) ||
 		    !shk_str_equals(other->nominated_node, own.node))
 			continue;
 		shk_load_add(&load, &other->load, +1);
