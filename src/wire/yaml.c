@@ -329,8 +329,9 @@ static enum shk_status take_kind(struct reader *r, struct frame *root, size_t li
 {
 	const char *kind = json_string_value(json_object_get(root->container, "kind"));
 	bool is_streamed = r->stream && kind && shk_str_ends(kind, "List");
+	bool may_repeat = !r->is_strict && (is_streamed || shk_str_equals(kind, "Config"));
 
-	if (root->has_kind && !is_streamed && !shk_str_equals(kind, "Config"))
+	if (root->has_kind && !may_repeat)
 		return fail(r, SHK_E_INPUT, line, "duplicate key \"kind\"" SEPARATOR_HINT);
 	root->has_kind = true;
 	return SHK_OK;

@@ -256,6 +256,7 @@ static void test_yaml_refuses(void **state)
 	    {"a: !x [1]", "line 1", "tags"},
 	    {"a: !x {b: 1}", "line 1", "tags"},
 	    {"a: 1\nb: 2\na: 3", "line 3", "duplicate key \"a\""},
+	    {"kind: Config\nkind: Tenant", "line 2", "duplicate key \"kind\""},
 	    {"a: 1\n\"\\u0061\": 3", "line 2", "duplicate key \"a\""},
 	    {"<<: {a: 1}", "line 1", "merge keys"},
 	    {"? [a]\n: 1", "line 1", "can't be a key"},
