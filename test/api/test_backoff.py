@@ -89,6 +89,20 @@ def test_a_pod_within_its_guarantee_is_not_held_back(make_daemon, gpus, waits):
     assert preempts(daemon, service(gpus), [job]) == (0 if waits else 1)
 
 
+def test_a_pod_may_displace_its_tenants_lower_priority_from_the_guarantee(make_daemon):
+    daemon = evicted(make_daemon, own=owner("l", 4, 4, ceiling=6))
+    job = start(daemon, pod("l", "job", 4))
+    submit(daemon, service(4))
+    assert BACKOFF not in explain(daemon).text
+    eventually(lambda: job["metadata"]["uid"] not in daemon.admin.get(API + "/allocations").text, "the job is evicted")
+
+
+def test_a_pod_without_gpus_is_not_held_back(make_daemon):
+    daemon = evicted(make_daemon)
+    job = start(daemon, pod("b", "job", 8))
+    assert preempts(daemon, service(0), [job]) == 1
+
+
 @pytest.mark.parametrize("gpus, waits", [(2, False), (4, True)])
 def test_a_group_borrows_as_a_whole(make_daemon, gpus, waits):
     daemon = evicted(make_daemon, own=owner("l", 4, 4), group=("g", 1))
