@@ -32,6 +32,10 @@ def start(daemon, one):
     return one
 
 
+def await_eviction(daemon, job):
+    eventually(lambda: job["metadata"]["uid"] not in daemon.admin.get(API + "/allocations").text, "the job is evicted")
+
+
 def service(gpus=8, name="p", **spec):
     return pod("l", name, gpus, priority=100, **spec)
 
@@ -79,7 +83,7 @@ def test_a_like_pod_of_another_workload_still_evicts(make_daemon):
     job = start(daemon, pod("b", "job", 8))
     submit(daemon, service(age=90))
     submit(daemon, service(name="other"))
-    eventually(lambda: job["metadata"]["uid"] not in daemon.admin.get(API + "/allocations").text, "the job is evicted")
+    await_eviction(daemon, job)
 
 
 @pytest.mark.parametrize("gpus, waits", [(4, False), (5, True)])
@@ -94,7 +98,7 @@ def test_a_pod_may_displace_its_tenants_lower_priority_from_the_guarantee(make_d
     job = start(daemon, pod("l", "job", 4))
     submit(daemon, service(4))
     assert BACKOFF not in explain(daemon).text
-    eventually(lambda: job["metadata"]["uid"] not in daemon.admin.get(API + "/allocations").text, "the job is evicted")
+    await_eviction(daemon, job)
 
 
 def test_a_pod_without_gpus_is_not_held_back(make_daemon):
