@@ -22,7 +22,7 @@ scenes, and tests of the daemon and the CLI over HTTP.
   --fuzz-seconds N  Time for each fuzz target. Default: 20
   --list            Print the selected suites and exit.
 
-Prints its progress, one line per suite, the ten slowest tests, each suite's CPU time, and then
+Prints its progress, one line per suite, the ten slowest tests, each suite's CPU time, the failures, and then
 "N passed, N failed, N skipped". Exits with 1 if a test failed.
 Known faults of the simulator's scenes count as skipped, and are listed above that line.
 Compiler warnings are errors with --quick, --ci and --full, in a plain run that reuses their build,
@@ -144,10 +144,21 @@ show_progress() {
 	done
 }
 
+# Prints the last messages of each Go test that failed.
+go_reasons() { # LOG
+	awk '/^=== (RUN|NAME|CONT) / {name = $3}
+		/^ +[a-z0-9_]+\.go:[0-9]+: / {said[name, ++n[name]] = $0}
+		/^ *--- FAIL: / {for (i = n[$3] - 3; i <= n[$3]; i++) if (i > 0) print said[$3, i]}' "$1"
+}
+
+# The end of the run repeats the names and reasons, because a CI service may keep only the end.
 tell_failure() { # NAME LOG
-	echo "$1 … FAILED, log: $2"
-	grep -hE '^ *(--- FAIL: |FAILED |not ok |\[  FAILED  \] |_+ test_)' "$2" | sort -u | head -n 20 | sed 's/^ */    /' || true
-	grep -m 20 '^E  ' "$2" | cut -c -200 | sed 's/^/    /' || true # pytest's reasons
+	{
+		echo "$1 … FAILED, log: $2"
+		grep -hE '^ *(--- FAIL: |FAILED |not ok |\[  FAILED  \] |_+ test_)' "$2" | sort -u | head -n 20 | sed 's/^ */    /' || true
+		grep -m 20 '^E  ' "$2" | cut -c -200 | sed 's/^/    /' || true # pytest's reasons
+		go_reasons "$2" | head -n 20 | cut -c -200 || true
+	} | tee -a "$RUN/$SUITE/failures"
 	grep -v '^[[:space:]]*$' "$2" | tail -n "${3:-12}" | sed 's/^/    /' || true
 }
 
@@ -567,6 +578,7 @@ main() {
 		$WERROR || deploy/suggest-container.sh
 	fi
 	tell_known_faults
+	find "$RUN" -name failures -exec cat {} +
 	find "$RUN" -name counts -exec cat {} + |
 		awk '{p += $1; f += $2; s += $3} END {printf "%d passed, %d failed, %d skipped\n", p, f, s; exit f > 0}'
 }
