@@ -29,7 +29,11 @@
  * was lost, it is unknown, and stays until the API server shows the pod assigned, or unassigned
  * after a write of ours that moved its resourceVersion: no late POST carries the new one. */
 
-#define MOST_POSTS   2            /* a stale resourceVersion is worth one more */
+/* kube-scheduler's status updates, nudges and nominations can each cause a conflict in one bind.
+ * After a lost response, further Bindings would only add to the load of a failing API server. */
+#define MOST_POSTS            5U
+#define MOST_POSTS_AFTER_LOSS 2U
+
 #define MOST_TIMES   64           /* as long as at first until an open row is asked about again */
 #define MOST_AT_ONCE ((size_t)16) /* rows that the API server is asked about */
 
@@ -388,9 +392,10 @@ static bool post_again(const struct turn *turn)
 {
 	const struct shk_pod_object *pod =
 	    shk_edition_pod(turn->step->world.next, turn->ask.args->uid);
+	unsigned most = turn->binding->may_land ? MOST_POSTS_AFTER_LOSS : MOST_POSTS;
 
-	if (!pod || pod->pod.node_name || !turn->binding->waiters ||
-	    turn->binding->posts >= MOST_POSTS || (!turn->row && !turn->binding->is_plain) ||
+	if (!pod || pod->pod.node_name || !turn->binding->waiters || turn->binding->posts >= most ||
+	    (!turn->row && !turn->binding->is_plain) ||
 	    (turn->row && turn->step->state->ledger_down))
 		return false;
 	post(turn->step, &turn->ask, pod, turn->row);

@@ -188,12 +188,20 @@ def test_what_changed_without_our_knowing(world, what, codes, posts):
         {change: "stale", take: "taken"}.get(what), "")
 
 
-def test_a_conflict_is_tried_once_more_and_not_for_ever(world):
+def test_a_bind_outlasts_several_updates_of_the_pod(world):
+    daemon = world.start()
+    pod = world.aside("p")
+    world.api.faults.arm("status", path="/binding$", code=409, times=4)
+    assert daemon.bind(pod, "cards-a") == ""
+    daemon.assert_settled()
+
+
+def test_a_conflict_is_tried_again_and_not_for_ever(world):
     daemon = world.start()
     pod = world.aside("p")
     world.api.faults.arm("status", path="/binding$", code=409, times=None)
     assert daemon.bind(pod, "cards-a") == "ApiRefused"
-    assert len(bindings(world)) == 2
+    assert len(bindings(world)) == 5
     world.api.faults.clear()
     daemon.wait_state(pod, "")
     assert daemon.used() == "0" and daemon.bind(pod, "cards-b") == ""

@@ -98,23 +98,26 @@ static void a_definite_no_takes_the_row_back(void **state)
 	}
 }
 
-/* The pod's version moved between our look and the POST: once more, with the new one. */
-static void a_stale_version_is_posted_again_once(void **state)
+/* A status update by kube-scheduler, a nudge and a nomination can all arrive during one bind. */
+static void a_stale_version_is_posted_again(void **state)
 {
+	static const char *const versions[] = {"9001", "9002", "9003", "9004"};
 	struct live *l = *state;
 	char pod[1024];
 
 	assert_null(live_bind(l, "p1", "n1"));
+	for (size_t i = 0; i < sizeof versions / sizeof *versions; i++) {
+		live_reply(l, SHK_KUBE_CONFLICT, NULL);
+		assert_int_equal(live_asked(l)->verb, SHK_KUBE_GET_POD);
+		live_reply(l, SHK_KUBE_OK, live_pod_json("p1", NULL, NULL, versions[i], pod));
+		assert_int_equal(live_asked(l)->verb, SHK_KUBE_BIND);
+		assert_string_equal(live_asked(l)->resource_version, versions[i]);
+	}
 	live_reply(l, SHK_KUBE_CONFLICT, NULL);
-	assert_int_equal(live_asked(l)->verb, SHK_KUBE_GET_POD);
-	live_reply(l, SHK_KUBE_OK, live_pod_json("p1", NULL, NULL, "9001", pod));
-	assert_int_equal(live_asked(l)->verb, SHK_KUBE_BIND);
-	assert_string_equal(live_asked(l)->resource_version, "9001");
-	live_reply(l, SHK_KUBE_CONFLICT, NULL);
-	live_reply(l, SHK_KUBE_OK, live_pod_json("p1", NULL, NULL, "9002", pod));
+	live_reply(l, SHK_KUBE_OK, live_pod_json("p1", NULL, NULL, "9005", pod));
 	assert_code(l->text, "ApiRefused");
 	assert_string_equal(live_row(l, "p1"), "");
-	assert_int_equal(l->n_asked, 4);
+	assert_int_equal(l->n_asked, 10);
 }
 
 static void a_conflict_tells_what_became_of_the_pod(void **state)
@@ -440,7 +443,7 @@ int main(void)
 	    TEST(reserves_posts_and_confirms),
 	    TEST(a_repeat_joins_and_another_node_waits),
 	    TEST(a_definite_no_takes_the_row_back),
-	    TEST(a_stale_version_is_posted_again_once),
+	    TEST(a_stale_version_is_posted_again),
 	    TEST(a_conflict_tells_what_became_of_the_pod),
 	    TEST(a_lost_answer_is_found_by_asking),
 	    TEST(a_lost_answer_is_found_by_the_watch),
