@@ -349,10 +349,12 @@ static void seen(struct shk_step *step, const struct shk_node_facts *facts,
 	struct shk_facts_object *now;
 	uint32_t at;
 
-	if (index >= 0)
+	/* The world does not have this delivery's earlier events yet. */
+	if (shk_map_find(&arrivals->by_name, facts->name, &at))
+		before = arrivals->items[at];
+	else if (index >= 0)
 		before = shk_edition_node(step->world.next, (size_t)index)->base->facts;
-	if (before && is_same(&before->facts, facts) &&
-	    !shk_map_find(&arrivals->by_name, facts->name, &at))
+	if (before && is_same(&before->facts, facts))
 		return;
 	step->live->next_look_ms = 0;
 	if (facts->fault && !shk_str_equals(facts->fault, before ? before->facts.fault : NULL))

@@ -187,7 +187,7 @@ static void a_deleted_node_stays_closed_until_kubelet_has_cleaned_up(void **stat
 /* --- sharing changes ------------------------------------------------------------------------- */
 
 /* n1 has four GPUs. */
-static void put_node(struct live *l, const char *config, int replicas, int capacity)
+static void queue_node(struct live *l, const char *config, int replicas, int capacity)
 {
 	char json[1024];
 
@@ -200,6 +200,11 @@ static void put_node(struct live *l, const char *config, int replicas, int capac
 		       "\":\"%d\"},\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\"}]}}",
 		       config, replicas, capacity, capacity);
 	live_raw(l, SHK_KUBE_NODES, SHK_FACT_PUT, json);
+}
+
+static void put_node(struct live *l, const char *config, int replicas, int capacity)
+{
+	queue_node(l, config, replicas, capacity);
 	live_deliver(l);
 }
 
@@ -268,6 +273,26 @@ static void the_end_of_one_change_does_not_end_the_next(void **state)
 	assert_false(is_changing(l));
 }
 
+static void a_sharing_change_in_one_delivery_counts_once(void **state)
+{
+	struct live *l = *state;
+
+	queue_node(l, "sliced", 1, 4);
+	queue_node(l, "sliced", 1, 16);
+	put_node(l, "sliced", 4, 16);
+	assert_false(is_changing(l));
+}
+
+static void a_sharing_change_and_its_reversal_in_one_delivery_overlap(void **state)
+{
+	struct live *l = *state;
+
+	queue_node(l, "sliced", 1, 4);
+	put_node(l, "", 1, 4);
+	put_node(l, "", 4, 16);
+	assert_true(is_changing(l));
+}
+
 /* --- MIG layout changes ---------------------------------------------------------------------- */
 
 #define LABEL(key, value) "\"nvidia.com/" key "\":\"" value "\","
@@ -311,8 +336,7 @@ static const char *mig_node_state(const struct live *l)
 	return shk_node_state(shk_view_node(fixture_view(&l->f), "m1")->base);
 }
 
-/* Delivers the node m1, and returns its state. */
-static const char *put_mig(struct live *l, const struct mig_node *node)
+static void queue_mig(struct live *l, const struct mig_node *node)
 {
 	const struct layout *reported = node->reported;
 	char json[1024];
@@ -325,6 +349,12 @@ static const char *put_mig(struct live *l, const struct mig_node *node)
 		       node->state, node->labeled->labels, node->config, reported->resource,
 		       reported->count, reported->resource, node->is_stopped ? 0 : reported->count);
 	live_raw(l, SHK_KUBE_NODES, SHK_FACT_PUT, json);
+}
+
+/* Delivers the node m1, and returns its state. */
+static const char *put_mig(struct live *l, const struct mig_node *node)
+{
+	queue_mig(l, node);
 	live_deliver(l);
 	return mig_node_state(l);
 }
@@ -431,6 +461,15 @@ static void a_relabeling_that_changes_nothing_ends_by_itself(void **state)
 	assert_fence_expires(*state, "Ready");
 }
 
+static void a_mig_change_does_not_end_the_next_one_in_its_delivery(void **state)
+{
+	struct live *l = *state;
+
+	ASSERT_MIG(l, "Ready", "old", SUCCESS, &mixed_1g, &mixed_1g, false);
+	queue_mig(l, &(struct mig_node){"new", SUCCESS, &mixed_3g, &mixed_3g, false});
+	ASSERT_MIG(l, FENCED, "next", SUCCESS, &mixed_3g, &mixed_3g, false);
+}
+
 #define TEST(test) cmocka_unit_test_setup_teardown(test, live_set_up, live_tear_down)
 
 int main(void)
@@ -449,6 +488,8 @@ int main(void)
 	    TEST(the_labels_can_be_the_first_signal),
 	    TEST(a_sharing_change_ends_by_itself),
 	    TEST(the_end_of_one_change_does_not_end_the_next),
+	    TEST(a_sharing_change_in_one_delivery_counts_once),
+	    TEST(a_sharing_change_and_its_reversal_in_one_delivery_overlap),
 	    TEST(a_mig_change_ends_when_labels_and_resources_agree),
 	    TEST(a_mig_change_need_not_show_the_stopped_plugin),
 	    TEST(an_unchanged_mixed_layout_reopens_when_its_slices_return),
@@ -456,6 +497,7 @@ int main(void)
 	    TEST(a_mig_change_ends_two_minutes_after_success),
 	    TEST(a_paused_nvsm_delays_no_mig_change),
 	    TEST(a_relabeling_that_changes_nothing_ends_by_itself),
+	    TEST(a_mig_change_does_not_end_the_next_one_in_its_delivery),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
