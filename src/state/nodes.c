@@ -301,61 +301,17 @@ static bool is_same(const struct shk_node_facts *a, const struct shk_node_facts 
 	       shk_gpu_faults_equal(a->gpu_conditions, b->gpu_conditions);
 }
 
-/* Nodes that came or changed in one delivery, to be put into the world together. */
-struct arrivals {
-	struct shk_arena *arena;
-	struct shk_facts_object **items;
-	size_t n;
-	size_t cap;
-	struct shk_map by_name;
-};
-
-static void begin_arrivals(struct arrivals *arrivals)
-{
-	arrivals->n = 0;
-	shk_map_init(&arrivals->by_name, arrivals->arena, arrivals->cap);
-}
-
-static void put_together(struct shk_step *step, struct arrivals *arrivals)
-{
-	if (arrivals->n == 0)
-		return;
-	shk_world_nodes(&step->world, arrivals->items, arrivals->n);
-	for (size_t i = 0; i < arrivals->n; i++)
-		shk_object_unref(&arrivals->items[i]->head);
-	begin_arrivals(arrivals);
-}
-
-/* The same name twice in one delivery: the later one counts. Takes the reference; name lives as
- * long as the delivery. */
-static void arrive(struct arrivals *arrivals, const char *name, struct shk_facts_object *facts)
-{
-	uint32_t at = (uint32_t)arrivals->n;
-
-	if (shk_map_add(&arrivals->by_name, name, at)) {
-		arrivals->items[arrivals->n++] = facts;
-		return;
-	}
-	(void)shk_map_find(&arrivals->by_name, name, &at); /* just found to be there */
-	shk_object_unref(&arrivals->items[at]->head);
-	arrivals->items[at] = facts;
-}
-
-static void seen(struct shk_step *step, const struct shk_node_facts *facts,
-		 struct arrivals *arrivals)
+/* Returns the node's new facts, or NULL if nothing has changed. */
+static struct shk_facts_object *seen(struct shk_step *step, const struct shk_node_facts *facts)
 {
 	int64_t index = shk_edition_node_index(step->world.next, facts->name);
 	const struct shk_facts_object *before = NULL;
 	struct shk_facts_object *now;
-	uint32_t at;
 
-	/* The world does not have this delivery's earlier events yet. */
-	if (shk_map_find(&arrivals->by_name, facts->name, &at))
-		before = arrivals->items[at];
-	else if (index >= 0)
+	if (index >= 0)
 		before = shk_edition_node(step->world.next, (size_t)index)->base->facts;
 	if (before && is_same(&before->facts, facts))
-		return;
+		return NULL;
 	step->live->next_look_ms = 0;
 	if (facts->fault && !shk_str_equals(facts->fault, before ? before->facts.fault : NULL))
 		shk_step_note(step, SHK_NOTE_FAULT, &(struct shk_alloc){.node = facts->name},
@@ -371,7 +327,23 @@ static void seen(struct shk_step *step, const struct shk_node_facts *facts,
 		now->facts.not_ready_since_s = not_ready_since_s(&before->facts, facts);
 	if (before && !shk_str_equals(before->facts.uid, facts->uid))
 		note_deletion(step, facts->name);
-	arrive(arrivals, facts->name, now);
+	return now;
+}
+
+static void put_together(struct shk_step *step, const struct shk_fact *facts, size_t n)
+{
+	struct shk_facts_object **changed =
+	    SHK_NEW_ARRAY(&step->arena, n, struct shk_facts_object *);
+	size_t n_changed = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		changed[n_changed] = seen(step, &facts[i].node);
+		n_changed += changed[n_changed] != NULL;
+	}
+	if (n_changed > 0)
+		shk_world_nodes(&step->world, changed, n_changed);
+	for (size_t i = 0; i < n_changed; i++)
+		shk_object_unref(&changed[i]->head);
 }
 
 static void gone(struct shk_step *step, const char *const *names, size_t n)
@@ -404,28 +376,32 @@ static void listed(struct shk_step *step, const struct shk_listed *names)
 	gone(step, missing, n);
 }
 
+/* Counts the leading updates that each concern a different node. */
+static size_t count_independent(const struct shk_fact *facts, size_t n, struct shk_arena *arena)
+{
+	struct shk_map names;
+	size_t i = 0;
+
+	shk_map_init(&names, arena, 0);
+	while (i < n && facts[i].op == SHK_FACT_PUT && shk_map_add(&names, facts[i].node.name, 0))
+		i++;
+	return i;
+}
+
+/* Each event of a node takes effect before its next one, because any of them can begin or end a
+ * change of its sharing or MIG layout. */
 void shk_nodes_take(struct shk_step *step, const struct shk_fact *facts, size_t n)
 {
-	struct arrivals arrivals = {
-	    .arena = &step->arena,
-	    .items = SHK_NEW_ARRAY(&step->arena, n, struct shk_facts_object *),
-	    .cap = n,
-	};
+	for (size_t i = 0; i < n;) {
+		size_t n_updates = count_independent(&facts[i], n - i, &step->arena);
 
-	begin_arrivals(&arrivals);
-	for (size_t i = 0; i < n; i++) {
-		const char *name = facts[i].node.name;
-
-		if (facts[i].op == SHK_FACT_PUT) {
-			seen(step, &facts[i].node, &arrivals);
-			continue;
-		}
-		put_together(step, &arrivals);
-		if (facts[i].op == SHK_FACT_LISTED)
+		if (n_updates > 0)
+			put_together(step, &facts[i], n_updates);
+		else if (facts[i].op == SHK_FACT_LISTED)
 			listed(step, &facts[i].listed);
 		else
-			gone(step, &name, 1);
+			gone(step, &facts[i].node.name, 1);
+		end_changes(step);
+		i += n_updates > 0 ? n_updates : 1;
 	}
-	put_together(step, &arrivals);
-	end_changes(step);
 }

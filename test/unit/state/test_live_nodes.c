@@ -281,6 +281,12 @@ static void a_sharing_change_in_one_delivery_counts_once(void **state)
 	queue_node(l, "sliced", 1, 16);
 	put_node(l, "sliced", 4, 16);
 	assert_false(is_changing(l));
+
+	queue_node(l, "two", 4, 16);
+	queue_node(l, "two", 2, 8);
+	queue_node(l, "whole", 2, 8);
+	put_node(l, "whole", 1, 4);
+	assert_false(is_changing(l));
 }
 
 static void a_sharing_change_and_its_reversal_in_one_delivery_overlap(void **state)
@@ -470,6 +476,17 @@ static void a_mig_change_does_not_end_the_next_one_in_its_delivery(void **state)
 	ASSERT_MIG(l, FENCED, "next", SUCCESS, &mixed_3g, &mixed_3g, false);
 }
 
+static void a_restart_of_the_plugin_is_seen_within_one_delivery(void **state)
+{
+	struct live *l = *state;
+
+	ASSERT_MIG(l, "Ready", "old", SUCCESS, &mixed_1g, &mixed_1g, false);
+	queue_mig(l, &(struct mig_node){"old", PENDING, &mixed_1g, &mixed_1g, false});
+	queue_mig(l, &(struct mig_node){"old", PENDING, &mixed_1g, &mixed_1g, true});
+	live_raw(l, SHK_KUBE_NODES, SHK_FACT_GONE, "{\"metadata\":{\"name\":\"n1\"}}");
+	ASSERT_MIG(l, "Ready", "old", SUCCESS, &mixed_1g, &mixed_1g, false);
+}
+
 #define TEST(test) cmocka_unit_test_setup_teardown(test, live_set_up, live_tear_down)
 
 int main(void)
@@ -498,6 +515,7 @@ int main(void)
 	    TEST(a_paused_nvsm_delays_no_mig_change),
 	    TEST(a_relabeling_that_changes_nothing_ends_by_itself),
 	    TEST(a_mig_change_does_not_end_the_next_one_in_its_delivery),
+	    TEST(a_restart_of_the_plugin_is_seen_within_one_delivery),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
