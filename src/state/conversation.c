@@ -16,7 +16,7 @@
  *            LOOKING ------ it is there ---> POSTING <------ asked again ----- RESTING <-----+
  *                                             |   ^                              |           |
  *                               conflict, or  |   | unassigned:                  | its time  |
- *                         the answer is lost  v   | once more                    v           |
+ *                         the answer is lost  v   | again                        v           |
  *                                            CHECKING <------ conflict ------ TOUCHING       |
  *                                                 |                              |           |
  *                                                 +-------- it can't be told ----+-----------+
@@ -31,8 +31,8 @@
 
 /* kube-scheduler's status updates, nudges and nominations can each cause a conflict in one bind.
  * After a lost response, further Bindings would only add to the load of a failing API server. */
-#define MOST_POSTS            5U
-#define MOST_POSTS_AFTER_LOSS 2U
+#define MOST_POSTS         5U
+#define MOST_POSTS_IF_LOST 2U
 
 #define MOST_TIMES   64           /* as long as at first until an open row is asked about again */
 #define MOST_AT_ONCE ((size_t)16) /* rows that the API server is asked about */
@@ -392,7 +392,7 @@ static bool post_again(const struct turn *turn)
 {
 	const struct shk_pod_object *pod =
 	    shk_edition_pod(turn->step->world.next, turn->ask.args->uid);
-	unsigned most = turn->binding->may_land ? MOST_POSTS_AFTER_LOSS : MOST_POSTS;
+	unsigned most = turn->binding->may_land ? MOST_POSTS_IF_LOST : MOST_POSTS;
 
 	if (!pod || pod->pod.node_name || !turn->binding->waiters || turn->binding->posts >= most ||
 	    (!turn->row && !turn->binding->is_plain) ||

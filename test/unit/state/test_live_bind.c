@@ -120,6 +120,22 @@ static void a_stale_version_is_posted_again(void **state)
 	assert_int_equal(l->n_asked, 10);
 }
 
+static void a_lost_binding_is_repeated_once(void **state)
+{
+	struct live *l = *state;
+	char pod[1024];
+
+	assert_null(live_bind(l, "p1", "n1"));
+	for (int i = 0; i < 2; i++) {
+		assert_int_equal(live_asked(l)->verb, SHK_KUBE_BIND);
+		live_reply(l, SHK_KUBE_LOST, NULL);
+		live_reply(l, SHK_KUBE_OK, live_pod_json("p1", NULL, NULL, "9001", pod));
+	}
+	assert_code(l->text, "ApiUncertain");
+	assert_string_equal(live_row(l, "p1"), "unknown");
+	assert_int_equal(l->n_asked, 4);
+}
+
 static void a_conflict_tells_what_became_of_the_pod(void **state)
 {
 	struct live *l = *state;
@@ -444,6 +460,7 @@ int main(void)
 	    TEST(a_repeat_joins_and_another_node_waits),
 	    TEST(a_definite_no_takes_the_row_back),
 	    TEST(a_stale_version_is_posted_again),
+	    TEST(a_lost_binding_is_repeated_once),
 	    TEST(a_conflict_tells_what_became_of_the_pod),
 	    TEST(a_lost_answer_is_found_by_asking),
 	    TEST(a_lost_answer_is_found_by_the_watch),
