@@ -144,11 +144,12 @@ show_progress() {
 	done
 }
 
-# Prints the last messages of each Go test that failed.
+# Prints the first and the last messages of each Go test that failed, and a panic with its test.
 go_reasons() { # LOG
 	awk '/^=== (RUN|NAME|CONT) / {name = $3}
 		/^ +[a-z0-9_]+\.go:[0-9]+: / {said[name, ++n[name]] = $0}
-		/^ *--- FAIL: / {for (i = n[$3] - 3; i <= n[$3]; i++) if (i > 0) print said[$3, i]}' "$1"
+		/^panic: / {print "    " name ": " $0}
+		/^ *--- FAIL: / {for (i = 1; i <= n[$3]; i++) if (i <= 2 || i > n[$3] - 4) print said[$3, i]}' "$1"
 }
 
 # The end of the run repeats the names and reasons, because a CI service may keep only the end.

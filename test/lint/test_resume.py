@@ -57,8 +57,8 @@ def test_known_faults_are_listed_above_the_last_line(checkout):
 def test_failures_and_their_reasons_stand_above_the_last_line(checkout):
     log = ("=== RUN   TestGood\n    a_test.go:1: fine\n--- PASS: TestGood (1s)\n"
            "=== RUN   TestBad\n=== RUN   TestBad/part\n    b_test.go:2: no pod\n=== NAME  TestBad\n    bed.go:3: logs\n"
-           "--- FAIL: TestBad (2s)\n    --- FAIL: TestBad/part (2s)\n" + "later\n" * 50)
-    heading, *rest, _ = run(checkout, LOG=log, THEN='echo "$LOG"; exit 1')[1].splitlines()[-6:]
+           "--- FAIL: TestBad (2s)\n    --- FAIL: TestBad/part (2s)\n=== RUN   TestSlow\npanic: timeout\n" + "later\n" * 50)
+    heading, *rest, _ = run(checkout, LOG=log, THEN='echo "$LOG"; exit 1')[1].splitlines()[-7:]
     assert heading.startswith("macos ") and "FAILED" in heading
-    assert sorted(map(str.strip, rest)) == ["--- FAIL: TestBad (2s)", "--- FAIL: TestBad/part (2s)", "b_test.go:2: no pod",
-                                            "bed.go:3: logs"]
+    assert sorted(map(str.strip, rest)) == ["--- FAIL: TestBad (2s)", "--- FAIL: TestBad/part (2s)", "TestSlow: panic: timeout",
+                                            "b_test.go:2: no pod", "bed.go:3: logs"]
