@@ -52,3 +52,7 @@ bench_trace = executable('bench_trace', 'bench_trace.c', 'trace/read.c', 'trace/
 test('prop/trace', python, suite: 'prop', depends: bench_trace,
   args: ['-B', '-m', 'pytest', '-q', '-p', 'no:cacheprovider', files('trace/test_trace.py')],
   env: {'SHIKIRI_BUILD': meson.project_build_root()}, timeout: 120)
+full_sites = declare_dependency(dependencies: [queue_sim, app, dep_m],
+  link_with: static_library('full_sites', 'full_sites/scenes.c', 'full_sites/site.c', 'trace/reclaimer.c',
+    dependencies: [queue_sim, app]))
+benchmark('full_sites', executable('bench_full_sites', 'full_sites/main.c', dependencies: full_sites), timeout: 3600)

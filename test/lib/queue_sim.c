@@ -95,11 +95,32 @@ static struct shk_ledger_document describe_tenant(struct qsim *sim, size_t i)
 	const char *body = shk_arena_printf(
 	    &sim->arena,
 	    "apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: %s}\n"
-	    "spec: {namespaces: [%s], trustDomain: d%d, weight: %d, quota: {%s}}\n",
+	    "spec: {namespaces: [%s], trustDomain: d%d, weight: %d, quota: {%s}%s}\n",
 	    name, name, tenant->domain, tenant->weight > 0 ? (int)tenant->weight : 1,
-	    tenant->quota ? tenant->quota : quota);
+	    tenant->quota ? tenant->quota : quota,
+	    tenant->has_subtenants ? ", subtenants: {byLabel: user}" : "");
 
 	return (struct shk_ledger_document){.kind = "Tenant", .name = name, .body = body};
+}
+
+/* Returns whether the cluster has a node pool. */
+static bool describe_pool(struct qsim *sim, struct shk_ledger_document *ret_pool)
+{
+	const char *owners = "";
+
+	for (size_t i = 0; i < sim->n_tenants; i++) {
+		if (sim->tenants[i].owns_first_rack)
+			owners = shk_arena_printf(&sim->arena, "%st%zu, ", owners, i);
+	}
+	*ret_pool = (struct shk_ledger_document){
+	    .kind = "NodePool",
+	    .name = "rack",
+	    .body = shk_arena_printf(
+		&sim->arena,
+		"apiVersion: shikiri.dev/v1\nkind: NodePool\nmetadata: {name: rack}\n"
+		"spec: {nodeSelector: {matchLabels: {%s: r0}}, tenants: [%s]}\n",
+		QSIM_RACK_LABEL, owners)};
+	return *owners;
 }
 
 static struct shk_documents_object *make_documents(struct qsim *sim)
@@ -107,13 +128,14 @@ static struct shk_documents_object *make_documents(struct qsim *sim)
 	struct shk_cluster_object *cluster = shk_cluster_object_new(NULL, 0, NULL, 0);
 	struct shk_documents_object *none = shk_documents_object_new(cluster);
 	struct shk_ledger_document *rows =
-	    SHK_NEW_ARRAY(&sim->arena, sim->n_tenants, struct shk_ledger_document);
+	    SHK_NEW_ARRAY(&sim->arena, sim->n_tenants + 1, struct shk_ledger_document);
+	size_t n = sim->n_tenants + describe_pool(sim, &rows[sim->n_tenants]);
 	struct shk_documents_object *documents;
 	struct shk_error err;
 
 	for (size_t i = 0; i < sim->n_tenants; i++)
 		rows[i] = describe_tenant(sim, i);
-	if (shk_documents_object_edit(none, rows, sim->n_tenants, &documents, &err))
+	if (shk_documents_object_edit(none, rows, n, &documents, &err))
 		abort();
 	shk_object_unref(&none->head);
 	shk_object_unref(&cluster->head);
@@ -182,7 +204,7 @@ static struct shk_facts_object *describe_node(struct qsim *sim, const struct qsi
 	    {"nvidia.com/gpu.count",
 	     shk_arena_printf(&sim->arena, "%d", (int)(is_single ? node->devices : gpus))},
 	    {"nvidia.com/gpu.memory", is_single ? "9984" : "81559"},
-	    {"nvidia.com/gpu.product", sim->has_one_resource ? products[node->kind] : H100},
+	    {"nvidia.com/gpu.product", node->product},
 	    {"nvidia.com/gpu.replicas", is_single ? "1" : replicas[node->kind]},
 	    {"nvidia.com/gpu.sharing-strategy",
 	     node->kind == QSIM_SHARED ? "time-slicing" : "none"},
@@ -259,12 +281,14 @@ static void publish_slices(struct qsim *sim)
 void qsim_add_nodes(struct qsim *sim, size_t n, enum qsim_kind kind, int64_t gpus)
 {
 	struct shk_facts_object **facts = SHK_NEW_ARRAY(&sim->arena, n, struct shk_facts_object *);
+	const char *h100 = products[sim->has_one_resource ? kind : QSIM_WHOLE];
 
 	for (size_t i = 0; i < n; i++) {
 		sim->nodes = shk_arena_grow(&sim->arena, sim->nodes, sim->n_nodes, &sim->cap_nodes,
 					    sizeof *sim->nodes);
 		sim->nodes[sim->n_nodes] = (struct qsim_node){
 		    .name = shk_arena_printf(&sim->arena, "n%05zu", sim->n_nodes),
+		    .product = sim->product ? sim->product : h100,
 		    .kind = kind,
 		    .devices = gpus * qsim_devices_per_gpu[kind]};
 		facts[i] = describe_node(sim, &sim->nodes[sim->n_nodes++], gpus);
@@ -301,20 +325,33 @@ static void put_pod(struct qsim *sim, struct shk_pod_object *object)
 	shk_object_unref(&object->head);
 }
 
-static const struct shk_placement *select_product(struct qsim *sim, enum qsim_kind kind)
+static const struct shk_placement *select_product(struct qsim *sim,
+						  const struct qsim_request *request)
 {
 	struct shk_requirement *product = SHK_NEW(&sim->arena, struct shk_requirement);
 	struct shk_placement *placement = SHK_NEW(&sim->arena, struct shk_placement);
+	const char **name = SHK_NEW(&sim->arena, const char *);
 
-	*product =
-	    (struct shk_requirement){"nvidia.com/gpu.product", SHK_SELECTOR_IN, &products[kind], 1};
+	*name = request->product ? request->product : products[request->kind];
+	*product = (struct shk_requirement){"nvidia.com/gpu.product", SHK_SELECTOR_IN, name, 1};
 	placement->selector = (struct shk_selector){product, 1};
 	return placement;
 }
 
+static struct shk_labels label_pods(struct qsim *sim, const struct qsim_request *request)
+{
+	struct shk_pair *labels = SHK_NEW_ARRAY(&sim->arena, 2, struct shk_pair);
+	size_t n = 0;
+
+	if (shk_str_equals(request->owner, "Deployment"))
+		labels[n++] = (struct shk_pair){"pod-template-hash", "abc"};
+	if (request->subtenant)
+		labels[n++] = (struct shk_pair){"user", request->subtenant};
+	return (struct shk_labels){labels, n};
+}
+
 static struct shk_pod describe_pods(struct qsim *sim, const struct qsim_request *request)
 {
-	static const struct shk_pair hash = {"pod-template-hash", "abc"};
 	struct shk_need *need = SHK_NEW(&sim->arena, struct shk_need);
 	struct shk_pod_group *group = NULL;
 
@@ -340,9 +377,10 @@ static struct shk_pod describe_pods(struct qsim *sim, const struct qsim_request 
 	    .n_needs = 1,
 	    .load.cpu_milli = 1000,
 	    .group = group,
-	    .placement = sim->has_one_resource ? select_product(sim, request->kind) : NULL,
+	    .placement =
+		sim->has_one_resource || request->product ? select_product(sim, request) : NULL,
 	    .owner = {.kind = request->owner ? request->owner : "Job", .name = "job"},
-	    .labels = {&hash, shk_str_equals(request->owner, "Deployment")},
+	    .labels = label_pods(sim, request),
 	    .phase = SHK_PHASE_PENDING,
 	    .scheduler_says = sim->step_ms > 0 ? "no node fits" : NULL,
 	    .is_unschedulable = sim->step_ms > 0,

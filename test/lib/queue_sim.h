@@ -37,10 +37,13 @@ struct qsim_tenant {
 	int64_t weight;  /* 0: not stated */
 	int domain;
 	const char *quota; /* If set, these entries in YAML replace the three amounts. */
+	bool has_subtenants;
+	bool owns_first_rack; /* That rack is a node pool, which admits only such tenants. */
 };
 
 struct qsim_node {
 	const char *name;
+	const char *product;
 	enum qsim_kind kind;
 	int64_t devices;
 	int64_t used; /* in kube-scheduler's cache, so with the binds in flight */
@@ -50,11 +53,13 @@ struct qsim_node {
 struct qsim_request {
 	size_t tenant;
 	enum qsim_kind kind;
-	int64_t devices;      /* for each pod */
-	size_t n_pods;        /* above 1: a pod group */
-	const char *topology; /* of that group; or NULL */
-	const char *selector; /* with has_dra: in CEL; or NULL */
-	const char *owner;    /* This is the controller's kind. NULL means Job. */
+	int64_t devices;       /* for each pod */
+	size_t n_pods;         /* above 1: a pod group */
+	const char *topology;  /* of that group; or NULL */
+	const char *selector;  /* with has_dra: in CEL; or NULL */
+	const char *owner;     /* This is the controller's kind. NULL means Job. */
+	const char *product;   /* If this is set, the pods select nodes of that product. */
+	const char *subtenant; /* This may be NULL. */
 	int64_t priority;
 	int64_t duration_ms;
 	int64_t deadline_s;  /* activeDeadlineSeconds; 0: none */
@@ -132,6 +137,7 @@ struct qsim {
 	size_t cap_nodes;
 	size_t
 	    rack_nodes; /* so many consecutive nodes form a rack; 0: new nodes get no such label */
+	const char *product;      /* New nodes have this product. NULL means H100. */
 	size_t zone_nodes;        /* likewise */
 	size_t shuffled_nodes;    /* so many get their racks and zones out of the order of names */
 	struct qsim_list pods;    /* all, by the number in their uid */

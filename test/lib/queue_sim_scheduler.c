@@ -128,6 +128,7 @@ static struct shk_question ask_about(struct qsim *sim, const struct qsim_request
 		const struct qsim_node *node = &sim->nodes[i];
 
 		if (node->kind == request->kind && !node->is_cordoned &&
+		    (!request->product || strcmp(request->product, node->product) == 0) &&
 		    node->used + request->devices <= node->devices)
 			candidates[n++] =
 			    (struct shk_candidate){node->name, sim->edition->view.nodes[i]};
