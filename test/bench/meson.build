@@ -56,3 +56,7 @@ full_sites = declare_dependency(dependencies: [queue_sim, app, dep_m],
   link_with: static_library('full_sites', 'full_sites/scenes.c', 'full_sites/site.c', 'trace/reclaimer.c',
     dependencies: [queue_sim, app]))
 benchmark('full_sites', executable('bench_full_sites', 'full_sites/main.c', dependencies: full_sites), timeout: 3600)
+if dep_cmocka.found()
+  test('prop/full_sites', executable('test_full_sites', 'full_sites/test_full_sites.c', dependencies: [full_sites, dep_cmocka]),
+    suite: 'prop', timeout: 300)
+endif

@@ -1,0 +1,44 @@
+/* test_full_sites.c - the scenes that each rule of a long reservation must help, or not harm. */
+#include "full_sites.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+static struct outcome play(const char *name, unsigned n_seeds)
+{
+	struct outcome all = {0};
+
+	for (unsigned seed = 1; seed <= n_seeds; seed++)
+		site_play(scene_find(name), seed, &all);
+	assert_int_equal(all.n_large, n_seeds);
+	assert_int_equal(all.n_unstarted, 0);
+	assert_true(all.others_h[TIER_KEPT] <= 0);
+	return all;
+}
+
+static void a_job_starts_beside_sweeps(void **state)
+{
+	(void)state;
+	assert_true(play("report", 1).longest_h <= 15);
+	assert_true(play("group", 1).longest_h <= 15);
+	assert_true(play("lost-node", 1).longest_h <= 15);
+}
+
+static void a_job_that_must_wait_for_days_lets_others_in(void **state)
+{
+	(void)state;
+	assert_true(play("hourly-lender", 1).others_h[TIER_GUARANTEED] <= 7);
+	assert_true(play("hourly-borrower", 1).others_h[TIER_BORROWING] <= 7);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_job_starts_beside_sweeps),
+	    cmocka_unit_test(a_job_that_must_wait_for_days_lets_others_in),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
