@@ -338,6 +338,11 @@ static const char *tell_state(const struct inquiry *q)
 	case SHK_ENTRY_INVALID:
 		return q->pod->group ? tell_disagreement(q) : NULL;
 	case SHK_ENTRY_BLOCKED:
+		if (entry->is_behind_yield)
+			return "The pod would borrow GPUs that are left free for guaranteed pods, "
+			       "so "
+			       "that those need not start on a node that is reserved for a larger "
+			       "one";
 		return entry->is_refused ? "Its turn lapsed, because the scheduler did not offer "
 					   "it the nodes that have room. It waits for other nodes"
 					 : causes[entry->behind].sentence;
@@ -386,10 +391,23 @@ static const char *tell_reservation(const struct inquiry *q)
 				shk_parts_print(reservation->parts, all, sizeof all));
 }
 
+static const char *tell_yielded(const struct inquiry *q)
+{
+	int64_t parts = q->member->entry->reservation.yielded_parts;
+	char text[32];
+
+	if (parts == 0)
+		return NULL;
+	return shk_arena_printf(
+	    q->arena, "Guaranteed pods have entered it, so borrowers leave %s free on other nodes",
+	    shk_parts_print(parts, text, sizeof text));
+}
+
 static const char *tell_queue(const struct inquiry *q, struct shk_arena *arena)
 {
 	const char *const sentences[] = {shk_group_fallback_text(q->member->entry->fallback),
-					 tell_stall(q), tell_state(q), tell_reservation(q)};
+					 tell_stall(q), tell_state(q), tell_reservation(q),
+					 tell_yielded(q)};
 	const char *text = "";
 
 	for (size_t i = 0; i < sizeof sentences / sizeof sentences[0]; i++) {

@@ -74,9 +74,11 @@ void shk_queue_gauges_render(const struct shk_pending_plan *plan, int64_t now_s,
 			     struct shk_arena *arena, struct shk_buf *out)
 {
 	static const char reserved[] = "shikiri_queue_reserved_gpus";
+	static const char yielded[] = "shikiri_queue_yielded_gpus";
 	static const char stalled[] = "shikiri_pod_groups_stalled";
 	int64_t parts = 0;
 	int64_t idle_parts = 0;
+	int64_t yielded_parts = 0;
 	int64_t n_stalled = 0;
 
 	for (size_t i = 0; i < plan->n_entries; i++) {
@@ -87,12 +89,16 @@ void shk_queue_gauges_render(const struct shk_pending_plan *plan, int64_t now_s,
 			continue;
 		parts += entry->reservation.parts;
 		idle_parts += entry->reservation.idle_parts;
+		yielded_parts += entry->reservation.yielded_parts;
 	}
 	render_cost(plan, out);
 	render_waits(plan, now_s, arena, out);
 	shk_metric_head(out, reserved, "gauge", "GPU-equivalents under reservations, by state.");
 	shk_metric_sample_parts(out, reserved, "state=\"idle\"", idle_parts);
 	shk_metric_sample_parts(out, reserved, "state=\"used\"", parts - idle_parts);
+	shk_metric_head(out, yielded, "gauge",
+			"GPU-equivalents that borrowers leave free outside the reserved nodes.");
+	shk_metric_sample_parts(out, yielded, NULL, yielded_parts);
 	shk_metric_head(out, stalled, "gauge",
 			"Pod groups that have been partly bound for queue.groupTimeout.");
 	shk_metric_sample(out, stalled, NULL, n_stalled);

@@ -22,7 +22,7 @@ lib_core = static_library('core',
   'scoring/demand.c', 'scoring/ranking.c', 'scoring/score.c', 'scoring/stakes.c',
   'warnings/document_check.c', 'warnings/guarantee_check.c', 'warnings/limit_check.c',
   'warnings/overlaps.c', 'warnings/warnings.c',
-  'guarantees/guarantee_total.c',
+  'guarantees/guarantee_total.c', 'guarantees/yielded.c',
   'warnings/cap_check.c', 'warnings/inventory.c', 'warnings/mixed_units.c', 'warnings/node_check.c',
   geometry_c,
   include_directories: inc)

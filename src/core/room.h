@@ -23,6 +23,9 @@ int64_t shk_room_of(const struct shk_limits *limits, const char *tenant,
 /* As shk_quota_check_kept. is_inside: as shk_quota_is_inside. */
 struct shk_quota_verdict shk_room_check(const struct shk_limits *limits,
 					const struct shk_alloc *alloc, bool is_inside);
+/* Refuses a borrower that would leave too little for the view's yields. */
+struct shk_quota_verdict shk_room_check_yielded(const struct shk_limits *limits,
+						const struct shk_alloc *alloc);
 /* For limits->unguaranteed. */
 struct shk_quota_verdict shk_room_check_unguaranteed(struct shk_room *room,
 						     const struct shk_alloc *alloc);

@@ -254,6 +254,7 @@ static void make(struct planning *p)
 	shk_reserve_begin(p);
 	shk_turns_give(p);
 	shk_lapses_schedule(p);
+	shk_yields_explain(p);
 	shk_order_number(p);
 }
 

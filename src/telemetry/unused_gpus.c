@@ -193,10 +193,11 @@ static void count_unusable(const struct survey *survey, size_t at)
 static void count_reservation(const struct survey *survey, const struct shk_entry *entry)
 {
 	const struct shk_reservation *reservation = &entry->reservation;
+	int64_t idle_parts = reservation->idle_parts + reservation->yielded_parts;
 
-	for (size_t i = 0; i < reservation->n && reservation->idle_parts > 0; i++) {
+	for (size_t i = 0; i < reservation->n && idle_parts > 0; i++) {
 		const struct shk_place *place = &reservation->places[i];
-		double idle = (double)reservation->idle_parts / (double)reservation->parts;
+		double idle = (double)idle_parts / (double)reservation->parts;
 		struct shk_activity row = {.kind = SHK_ACTIVITY_RESERVED,
 					   .tenant = entry->tenant,
 					   .namespace_ = place->pod->namespace_,

@@ -93,8 +93,10 @@ struct shk_view {
 	struct shk_storage_source storage;
 	struct shk_rejection_source rejections;
 	struct shk_eviction_source evictions;
-	/* These two only on the queue's drafts; otherwise NULL. */
+	/* Only the queue's drafts have the rest. */
 	const struct shk_books *reserved; /* the free GPUs that reservations hold, by tenant */
+	const struct shk_yield *yields;
+	size_t n_yields;
 	struct shk_closure_cache *closures;
 };
 

@@ -98,6 +98,8 @@ static inline int64_t asked_in(const struct unit *unit, const struct shk_alloc *
 /* A new unit knows of no shift. */
 uint32_t shk_room_unit(struct shk_room *room, const struct shk_limits *limits,
 		       const struct shk_measure *measure);
+/* Returns the unit of one of the view's yields. */
+uint32_t shk_room_yield_unit(struct shk_room *room, const struct shk_limits *limits, size_t at);
 /* Sets each unit's group to that of the allocation. */
 void shk_room_locate(struct shk_room *room, const struct shk_alloc *alloc);
 /* For a protection: the guarantees that the allocation is charged in. Valid until the next call. */

@@ -26,6 +26,12 @@ static void a_job_starts_beside_sweeps(void **state)
 	assert_true(play("lost-node", 1).longest_h <= 15);
 }
 
+static void a_job_starts_beside_teams_that_do_not_lend(void **state)
+{
+	(void)state;
+	assert_true(play("closed", 3).longest_h <= 15);
+}
+
 static void a_job_that_must_wait_for_days_lets_others_in(void **state)
 {
 	(void)state;
@@ -37,6 +43,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_job_starts_beside_sweeps),
+	    cmocka_unit_test(a_job_starts_beside_teams_that_do_not_lend),
 	    cmocka_unit_test(a_job_that_must_wait_for_days_lets_others_in),
 	};
 

@@ -220,10 +220,13 @@ static void on_rest(struct qsim *sim, int64_t for_ms)
 {
 	struct replay *replay = sim->context;
 
-	for (size_t i = 0; i < sim->plan->n_entries; i++)
+	for (size_t i = 0; i < sim->plan->n_entries; i++) {
+		const struct shk_reservation *one = &sim->plan->entries[i]->reservation;
+
 		replay->idle_gpu_h += hours(for_ms) *
-				      (double)sim->plan->entries[i]->reservation.idle_parts /
+				      (double)(one->idle_parts + one->yielded_parts) /
 				      (double)SHK_PARTS;
+	}
 }
 
 static int64_t on_round(struct qsim *sim)

@@ -14,7 +14,7 @@
 #define RANKED(who, n, value) POD(who, n, .n_pods = 1, .priority = (value))
 
 enum { OWNER, RIVAL, FILLER, GUEST, TENANT_COUNT };
-enum { RESERVED, ELSEWHERE, THIRD, IN_POOL, OTHER_MODEL, SLICED };
+enum { RESERVED, ELSEWHERE, THIRD };
 
 static struct qsim sim;
 static struct qsim_job *job;
@@ -39,8 +39,11 @@ static struct qsim_job *start(struct qsim_request request, size_t node)
 {
 	struct qsim_job *one = qsim_submit(&sim, &request);
 
+	one->request.duration_ms = HOURS(999);
+	one->pods->node = &sim.nodes[node];
+	one->pods->node->used += request.devices;
 	qsim_list_remove(&sim.pending, one->pods);
-	assert_true(qsim_bind(&sim, one->pods, &sim.nodes[node]));
+	assert_true(qsim_bind(&sim, one->pods, one->pods->node));
 	replan(0);
 	return one;
 }
@@ -140,6 +143,141 @@ static void its_tenants_other_entries_gain_nothing(void **state)
 	assert_int_equal(probe(RANKED(RIVAL, 1, 1)).position, 1);
 }
 
+/* --- yielded GPUs ----------------------------------------------------------------------------- */
+
+static int64_t count_yielded(void)
+{
+	return entry_of(job)->reservation.yielded_parts / SHK_PARTS;
+}
+
+static void enter(int64_t n)
+{
+	replan(2000);
+	(void)start(ONE(RIVAL, n), RESERVED);
+}
+
+static void borrowers_leave_as_many_gpus_as_have_entered(void **state)
+{
+	(void)state;
+	reserve(ONE(OWNER, 8), 3);
+	enter(1);
+	assert_int_equal(count_yielded(), 1);
+	assert_int_equal(entry_of(job)->reservation.idle_parts, 4 * SHK_PARTS);
+	assert_true(gets_turn(ONE(GUEST, 2)));
+	assert_true(probe(ONE(GUEST, 3)).is_behind_yield);
+	assert_true(probe(POD(GUEST, 1, .n_pods = 3)).is_behind_yield);
+	assert_true(probe(ONE(OWNER, 3)).is_behind_yield);
+	assert_int_equal(probe(ONE(OWNER, 3)).behind, SHK_BEHIND_RESERVATION);
+	assert_false(probe(ONE(GUEST, 4)).is_behind_yield);
+	assert_true(gets_turn(RANKED(GUEST, 3, 1)));
+	assert_true(gets_turn(RANKED(RIVAL, 3, -1)));
+}
+
+static void a_pod_counts_only_if_it_entered_late_and_not_for_long(void **state)
+{
+	(void)state;
+	reserve(ONE(OWNER, 8), 2);
+	(void)start(ONE(RIVAL, 1), RESERVED);
+	enter(1);
+	assert_int_equal(count_yielded(), 1);
+	end(residents[1], HOURS(1));
+	replan(HOURS(5) - 1000);
+	assert_int_equal(count_yielded(), 1);
+	replan(1000);
+	assert_true(gets_turn(ONE(GUEST, 2)));
+}
+
+static void only_other_tenants_guaranteed_pods_count(void **state)
+{
+	(void)state;
+	reserve(ONE(OWNER, 8), 2);
+	replan(2000);
+	(void)start(ONE(OWNER, 1), RESERVED);
+	(void)start(ONE(GUEST, 1), RESERVED);
+	assert_true(gets_turn(ONE(GUEST, 2)));
+}
+
+static void borrowers_leave_no_more_than_the_reservation_lacks(void **state)
+{
+	(void)state;
+	reserve(ONE(OWNER, 6), 2);
+	enter(2);
+	assert_int_equal(count_yielded(), 2);
+	end(residents[1], 0);
+	end(residents[2], 0);
+	assert_int_equal(count_yielded(), 1);
+}
+
+static void a_pod_counts_once_for_all_members_on_its_node(void **state)
+{
+	(void)state;
+	reserve(POD(OWNER, 2, .n_pods = 4, .topology = "kubernetes.io/hostname"), 3);
+	enter(1);
+	assert_int_equal(count_yielded(), 1);
+}
+
+static void borrowers_may_take_other_devices(void **state)
+{
+	const char *const other = "NVIDIA-A100-SXM4-80GB";
+
+	(void)state;
+	reserve(ONE(OWNER, 8), 1);
+	enter(1);
+	qsim_add_nodes(&sim, 1, QSIM_MIG, 4);
+	assert_true(gets_turn(POD(GUEST, 28, .n_pods = 1, .kind = QSIM_MIG)));
+	assert_false(gets_turn(ONE(GUEST, 1)));
+	sim.product = other;
+	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 1);
+	assert_true(gets_turn(POD(GUEST, 1, .n_pods = 1, .product = other)));
+	sim.product = NULL;
+	sim.rack_nodes = 99;
+	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 2);
+	assert_true(gets_turn(ONE(GUEST, 2)));
+	assert_int_equal(count_yielded(), 1);
+}
+
+static void filter_holds_a_borrower_back_too(void **state)
+{
+	const struct qsim_job *borrower;
+
+	(void)state;
+	reserve(ONE(OWNER, 8), 1);
+	enter(1);
+	borrower = submit(ONE(GUEST, 1));
+	qsim_run(&sim, sim.now_ms + 1000);
+	assert_true(borrower->pods->attempts.was_queued);
+	assert_int_equal(borrower->started_ms, 0);
+}
+
+static void a_borrower_evicts_only_for_itself(void **state)
+{
+	struct shk_reclaim_input reclaim = {.round = 1};
+	struct shk_map *maps[] = {&reclaim.served, &reclaim.victims, &reclaim.spared,
+				  &reclaim.resting, &reclaim.barred};
+	struct shk_pending_input input;
+	struct shk_pending_plan *plan;
+	struct shk_moment moment;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof maps / sizeof(void *); i++)
+		shk_map_init(maps[i], &sim.arena, 0);
+	for (int i = 0; i < 2; i++)
+		(void)start(RANKED(GUEST, 1, -1), ELSEWHERE);
+	reserve(ONE(OWNER, 8), 3);
+	enter(2);
+	replan(QSIM_MINUTE_MS);
+	(void)submit(ONE(GUEST, 1));
+	replan(QSIM_MINUTE_MS);
+	assert_int_equal(count_yielded(), 1);
+	moment = qsim_moment(&sim);
+	input = qsim_input(&sim, &moment);
+	input.reclaim = &reclaim;
+	plan = shk_pending_plan_new(&input);
+	assert_int_equal(plan->n_reclaims, 1);
+	assert_int_equal(plan->reclaims->n_victims, 1);
+	shk_pending_plan_unref(plan);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -147,6 +285,14 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    TEST(it_then_precedes_guaranteed_pods_of_its_priority),
 	    TEST(its_tenants_other_entries_gain_nothing),
+	    TEST(borrowers_leave_as_many_gpus_as_have_entered),
+	    TEST(a_pod_counts_only_if_it_entered_late_and_not_for_long),
+	    TEST(only_other_tenants_guaranteed_pods_count),
+	    TEST(borrowers_leave_no_more_than_the_reservation_lacks),
+	    TEST(a_pod_counts_once_for_all_members_on_its_node),
+	    TEST(borrowers_may_take_other_devices),
+	    TEST(filter_holds_a_borrower_back_too),
+	    TEST(a_borrower_evicts_only_for_itself),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
