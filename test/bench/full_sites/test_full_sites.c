@@ -32,6 +32,13 @@ static void a_job_starts_beside_teams_that_do_not_lend(void **state)
 	assert_true(play("closed", 3).longest_h <= 15);
 }
 
+static void a_job_starts_beside_long_pods(void **state)
+{
+	(void)state;
+	assert_true(play("12h-exponential", 2).longest_h <= 60);
+	assert_true(play("uneven-days", 2).longest_h <= 90);
+}
+
 static void a_job_that_must_wait_for_days_lets_others_in(void **state)
 {
 	(void)state;
@@ -44,6 +51,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_job_starts_beside_sweeps),
 	    cmocka_unit_test(a_job_starts_beside_teams_that_do_not_lend),
+	    cmocka_unit_test(a_job_starts_beside_long_pods),
 	    cmocka_unit_test(a_job_that_must_wait_for_days_lets_others_in),
 	};
 

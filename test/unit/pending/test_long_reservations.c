@@ -278,6 +278,50 @@ static void a_borrower_evicts_only_for_itself(void **state)
 	shk_pending_plan_unref(plan);
 }
 
+/* --- patience --------------------------------------------------------------------------------- */
+
+static void assert_moves_after(int64_t after_ms)
+{
+	const char *node = shk_arena_strdup(&sim.arena, entry_of(job)->reservation.nodes[0]);
+
+	replan(after_ms - 1);
+	assert_string_equal(entry_of(job)->reservation.nodes[0], node);
+	replan(1);
+	assert_string_not_equal(entry_of(job)->reservation.nodes[0], node);
+}
+
+static void it_waits_as_long_again_as_it_has_gained_since_its_move(void **state)
+{
+	(void)state;
+	reserve(ONE(OWNER, 8), 0);
+	end(residents[1], HOURS(4) + 1000);
+	assert_moves_after(HOURS(10));
+	assert_moves_after(HOURS(6));
+}
+
+static void it_does_not_wait_longer_for_a_pod_that_may_never_end(void **state)
+{
+	(void)state;
+	(void)start(POD(FILLER, 1, .n_pods = 1, .owner = "VirtualMachineInstance"), RESERVED);
+	reserve(ONE(OWNER, 8), 0);
+	end(residents[1], HOURS(4));
+	assert_moves_after(HOURS(6));
+}
+
+static void a_borrower_does_not_wait_longer(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 8; i++)
+		(void)start(ONE(FILLER, 1), ELSEWHERE);
+	qsim_cordon(&sim, &sim.nodes[THIRD], true);
+	job = submit(ONE(GUEST, 8));
+	replan(HOURS(6));
+	end(residents[0], HOURS(5));
+	end(residents[1], HOURS(5));
+	assert_string_equal(entry_of(job)->reservation.nodes[0], sim.nodes[RESERVED].name);
+	assert_moves_after(HOURS(6));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -293,6 +337,9 @@ int main(void)
 	    TEST(borrowers_may_take_other_devices),
 	    TEST(filter_holds_a_borrower_back_too),
 	    TEST(a_borrower_evicts_only_for_itself),
+	    TEST(it_waits_as_long_again_as_it_has_gained_since_its_move),
+	    TEST(it_does_not_wait_longer_for_a_pod_that_may_never_end),
+	    TEST(a_borrower_does_not_wait_longer),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
