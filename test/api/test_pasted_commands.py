@@ -1,4 +1,5 @@
-"""A failed step of the manual destroys nothing."""
+"""A step of the manual warns of the harm that it can do, and destroys nothing if it fails."""
+import os
 import re
 import subprocess
 
@@ -20,13 +21,77 @@ STEPS = [
 KUBECTL = 'kubectl() { echo "$*" >&2; [[ $* != *"$0"* ]]; }\n'
 
 
+def block_with(page, *texts):
+    blocks = re.findall(r"^```.*?\n(.*?)^```", (harness.ROOT / "docs" / page).read_text(), re.M | re.S)
+    block, = (one for one in blocks if all(text in one for text in texts))
+    return block
+
+
+def sections_with(pattern):
+    """A reader who follows a link sees only that section."""
+    pages = [harness.ROOT / "README.md", *harness.ROOT.glob("docs/**/*.md"), *harness.ROOT.glob("deploy/chart/templates/*")]
+    found = [section for page in pages for section in re.split(r"^(?=##+ )", page.read_text(), flags=re.M) if re.search(pattern, section)]
+    assert found
+    return found
+
+
 @pytest.mark.parametrize("page, failing, later", STEPS)
 def test_a_failed_step_stops_the_later_ones(tmp_path, page, failing, later):
-    blocks = re.findall(r"^```.*?\n(.*?)^```", (harness.ROOT / "docs" / page).read_text(), re.M | re.S)
-    block, = (one for one in blocks if failing in one and later in one)
+    block = block_with(page, failing, later)
 
     def calls(failure):
         return subprocess.run(["bash", "-c", KUBECTL + block, failure], cwd=tmp_path, capture_output=True, text=True,
                               timeout=60, check=False).stderr
 
     assert later in calls("no step") and later not in calls(failing)
+
+
+def test_a_warning_precedes_each_command_that_restarts_a_service():
+    restart = r"kubectl (?!-n shikiri-system).* (?:patch|rollout restart) deployment"
+    for section in sections_with(restart):
+        for before in re.split(restart, section)[:-1]:
+            assert "maxUnavailable: 0" in before and re.search(r"take\s+(the|their|its)\s+GPUs", before), before
+
+
+@pytest.mark.parametrize("step", ["update all templates", "add their tolerations", "`schedulerName` in your pod templates", "or remove `schedulerName`",
+                                  "owners to restart", "[Rr]ecreate (the|any) GPU pods", "To switch to it", "strategy.type: Recreate",
+                                  "Then use `kubectl drain`"])
+def test_a_step_in_words_that_restarts_a_service_links_to_the_warning(step):
+    for section in sections_with(step):
+        assert "jobs.md#change-a-running-workload" in section
+
+
+def test_advice_to_reuse_values_warns_of_a_failed_revision():
+    for section in sections_with("--reset-then-reuse-values"):
+        assert re.search("helm history.*failed.*roll it back", section)
+
+
+def test_no_wait_for_deletion_selects_pods_that_have_ended():
+    """A ReplicaSet deletes neither its Failed nor its Succeeded pods."""
+    wait = r"wait --for[ =]delete .* -l (?:.*\\\n)*.*"
+    for command in re.findall(wait, "".join(sections_with(wait))):
+        assert "status.phase!=Failed,status.phase!=Succeeded" in command
+
+
+# Like a terminal, this kubectl sends each Ctrl-C to its whole process group.
+INTERRUPTED_KUBECTL = """#!/bin/sh
+case $* in
+*maxSurge*) echo 1 ;;
+*maxUnavailable*) echo 0 ;;
+cordon*) echo cordoned ;;
+*"rollout status"*) kill -INT 0 ;;
+*" wait "*) echo continued ;;
+uncordon*) kill -INT 0; echo uncordoned ;;
+esac
+"""
+
+
+@pytest.mark.parametrize("shell", ["bash", "zsh"])
+def test_a_second_interrupt_leaves_no_cordon(tmp_path, shell):
+    (tmp_path / "kubectl").write_text(INTERRUPTED_KUBECTL)
+    (tmp_path / "kubectl").chmod(0o755)
+    # A test that runs in the background inherits an ignored SIGINT.
+    done = subprocess.run(["env", "--default-signal=INT", shell, "-c", block_with("guide/tasks.md", "trap ")],
+                          env={"PATH": f"{tmp_path}:{os.defpath}"}, start_new_session=True,
+                          capture_output=True, text=True, timeout=60, check=False)
+    assert done.stdout.split() == ["cordoned", "uncordoned"], done
