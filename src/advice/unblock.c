@@ -4,9 +4,11 @@
 
 #include "job.h"
 #include "shikiri/core/node_health.h"
+#include "shikiri/core/shared_claims.h"
 
 #define GROUP_LOOKS  8             /* a decision on one node costs about that many */
 #define MOST_VICTIMS ((size_t)128) /* in one command */
+#define SEE_CLAIMS   "See docs/guide/sharing.md#free-a-borrowed-claim"
 
 const char *shk_help_name(enum shk_help help)
 {
@@ -240,7 +242,40 @@ static size_t list_victims(const struct search *search,
 	return n;
 }
 
-/* A budget would refuse the evictions halfway, so the command then only lists the budgets. */
+/* The charge moves on as each victim leaves, so is_waived does not show that they share. */
+static bool has_shared_claim(const struct shk_alloc *const *victims, size_t n)
+{
+	struct shk_resident earlier[MOST_VICTIMS] = {{0}};
+
+	for (size_t i = 0; i < n; i++) {
+		for (size_t k = 0; k < victims[i]->claims.n; k++) {
+			if (shk_claims_user(earlier, i, victims[i]->claims.items[k].claim))
+				return true;
+		}
+		earlier[i].alloc = victims[i];
+	}
+	return false;
+}
+
+/* The view does not say whether a claim with one user came from a template. */
+static const char *warn_of_claims(const struct search *search,
+				  const struct shk_alloc *const *victims, size_t n)
+{
+	if (has_shared_claim(victims, n))
+		return ". Pods among them share a ResourceClaim, so cordon its node first, or new "
+		       "pods can join the claim and keep its GPUs. " SEE_CLAIMS;
+	for (size_t i = 0; i < n; i++) {
+		const struct shk_pod *pod = shk_pod_index_find(search->plight->pods, victims[i]);
+
+		if (pod && pod->n_claims > 0)
+			return ". If a replacement would name the same ResourceClaim, cordon its "
+			       "node first. " SEE_CLAIMS;
+	}
+	return "";
+}
+
+/* A budget would refuse the evictions halfway, so the command then only lists the budgets.
+ * Evictions alone may not free a shared claim, so it then describes the claims. */
 static void evict(struct search *search, enum shk_help help, const char *how)
 {
 	const struct shk_alloc *victims[MOST_VICTIMS] = {NULL};
@@ -268,11 +303,15 @@ static void evict(struct search *search, enum shk_help help, const char *how)
 	if (search->plight->reclaim.hindrances & SHK_HINDRANCE_PDB)
 		command = shk_arena_printf(search->arena, "kubectl -n %s get pdb%s",
 					   victims[0]->namespace_, scope);
+	else if (has_shared_claim(victims, n))
+		command = shk_arena_printf(search->arena, "kubectl -n %s describe resourceclaims%s",
+					   victims[0]->namespace_, scope);
 	search_add(search, help,
 		   shk_arena_printf(search->arena,
 				    "free GPUs on %s%s by %s %s (a Job can fail unless its "
-				    "podFailurePolicy ignores evictions)",
-				    victims[0]->node, others, how, names),
+				    "podFailurePolicy ignores evictions)%s",
+				    victims[0]->node, others, how, names,
+				    warn_of_claims(search, victims, n)),
 		   command);
 }
 

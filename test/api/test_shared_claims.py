@@ -12,6 +12,7 @@ from test_dry_run import plan
 from test_live_devices import give
 from town import member
 
+ONE_NODE = cluster(a=[shapes.device(0), shapes.device(1)])
 TWO_NODES = cluster(a=[shapes.device(0), shapes.device(1)], b=[shapes.device(0)])
 
 
@@ -130,6 +131,19 @@ def test_sharing_a_guaranteed_claim_does_not_protect_other_gpus(make_daemon):
 def test_evicting_only_the_paying_pod_frees_no_quota(make_daemon):
     daemon = make_daemon([*TWO_NODES, *group(0, 1), shapes.pod("urgent", {GPU: 1}, "red", priority=9)], limited(1))
     assert victims(daemon) == [["g0", "g1"]]
+
+
+@pytest.mark.parametrize("items, command, warning", [
+    (ONE_NODE + group(0, 0, 0), "kubectl -n red describe resourceclaims", "share a ResourceClaim, so cordon its node first"),
+    (ONE_NODE + running("g0", "a", "gpu-0") + running("g1", "a", "gpu-1"), "/eviction -f -",
+     "would name the same ResourceClaim, cordon its node first"),
+    ([shapes.cards("a", 2), shapes.pod("g0", {GPU: 1}, "red", nodeName="a")], "pods/g0/eviction -f -", ""),
+])
+def test_advice_to_evict_warns_that_new_pods_can_join_a_claim(make_daemon, items, command, warning):
+    daemon = make_daemon([*items, shapes.pod("owed", {GPU: 2}, "blue")], tenants(owed=2))
+    fix, = (one for one in daemon.admin.get(API + "/pods/blue/owed/explanation").json()["unblockers"] if one["kind"] == "preempt")
+    assert fix["command"].endswith(command) and "red/g0" in fix["text"] and warning in fix["text"]
+    assert fix["text"].endswith("sharing.md#free-a-borrowed-claim") == bool(warning)
 
 
 def test_a_new_pod_cannot_keep_a_borrowed_claim_from_being_reclaimed(make_daemon):
