@@ -180,13 +180,14 @@ bool shk_unblock_edit(const struct shk_pod_index *pods, const struct shk_pod *po
 {
 	const struct shk_owner *owner = &pod->owner;
 	enum method method = method_of(owner);
+	bool has_running_pods = shk_unblock_owner_runs(pods, pod, NULL);
 	struct shk_unblocker found = {.help = SHK_HELP_CHANGE};
 
 	if (!is_plain(pod->namespace_) || !is_plain(pod->name) ||
 	    (owner->kind && !is_plain_kind(owner->kind)))
 		return false;
 	found.command = change_command(pod, edit, arena);
-	if (shk_unblock_owner_runs(pods, pod, NULL))
+	if (has_running_pods)
 		found.command =
 		    kubectl(pod, method == METHOD_RECREATE ? "describe" : "edit", arena);
 	else if (method == METHOD_DELETE_POD)
@@ -196,9 +197,10 @@ bool shk_unblock_edit(const struct shk_pod_index *pods, const struct shk_pod *po
 		found.text = shk_arena_printf(
 		    arena,
 		    "in the pod template of %s %s, %s. That %s all its pods, and only this pod or "
-		    "its group was checked. " SEE_ROLLOUTS,
+		    "its group was checked. %s" SEE_ROLLOUTS,
 		    owner->kind, owner->name, edit->text,
-		    method == METHOD_RECREATE ? "recreates the Job and" : "can replace");
+		    method == METHOD_RECREATE ? "recreates the Job and" : "can replace",
+		    has_running_pods ? "Pending pods may take the GPUs of those that stop. " : "");
 	else
 		found.text =
 		    shk_arena_printf(arena, "%s (this deletes and recreates the pod)", edit->text);

@@ -198,6 +198,18 @@ static const char *tolerate(const struct search *search, const struct shk_node_f
 	return node->unschedulable ? NULL : operations;
 }
 
+static const char *name_untolerated(const struct shk_pod *pod, const struct shk_node_facts *node,
+				    struct shk_arena *arena)
+{
+	const char *names = "";
+
+	for (size_t i = find_taint(pod, node, 0); i < node->n_taints;
+	     i = find_taint(pod, node, i + 1))
+		names = shk_arena_printf(arena, "%s%s%s", names, *names ? " and " : "",
+					 name_taint(&node->taints[i], arena));
+	return names;
+}
+
 static bool is_only_cordoned(const struct shk_pod *pod, const struct shk_node_facts *node)
 {
 	size_t i = find_taint(pod, node, 0);
@@ -212,8 +224,8 @@ static void open_node(struct search *search, const struct shk_node_facts *node)
 	const struct shk_pod *pod = search->plight->claim->pod;
 	const struct shk_pod_edit edit = {
 	    .text = shk_arena_printf(search->arena,
-				     "tolerate the taints of %s: the pod would fit there now",
-				     node->name),
+				     "add tolerations for %s, so that the pod fits on %s now",
+				     name_untolerated(pod, node, search->arena), node->name),
 	    .operations = tolerate(search, node),
 	    .add_parent = placement_of(pod).n_tolerations > 0
 			      ? add(pod, "tolerations", "[]", search->arena)
@@ -259,13 +271,13 @@ size_t shk_unblock_load(const struct shk_pod_index *pods, const struct shk_pod *
 	    (lacks->memory_bytes > 0 && memory_mib <= 0))
 		return 0;
 	if (lacks->cpu_milli > 0) {
-		text = shk_arena_printf(arena, "%g cores", (double)cpu_milli / 1000);
+		text = shk_arena_printf(arena, "%lldm of CPU", (long long)cpu_milli);
 		operations = add(pod, REQUESTS "/cpu",
 				 shk_arena_printf(arena, "\"%lldm\"", (long long)cpu_milli), arena);
 	}
 	if (lacks->memory_bytes > 0) {
-		text = shk_arena_printf(arena, "%s%s%.4g GiB of memory", text, *text ? " and " : "",
-					(double)memory_mib / 1024);
+		text = shk_arena_printf(arena, "%s%s%lldMi of memory", text, *text ? " and " : "",
+					(long long)memory_mib);
 		operations = shk_arena_printf(
 		    arena, "%s%s%s", operations, *operations ? "," : "",
 		    add(pod, REQUESTS "/memory",

@@ -5,7 +5,7 @@ import shapes
 from harness import API
 from test_cli import ctl
 from test_dry_run_decisions import CEILING, GPU, node, owned, pod, replica
-from town import MINE, band, cordoned, documents, labelled, running, tainted
+from town import MINE, band, cordoned, documents, labelled, priority_class, running, tainted
 
 KUBECTL = f"kubectl -n {MINE} "
 REMOVE = """--type=json -p '[{"op":"remove","path":"/spec/template/spec/nodeSelector"}]'"""
@@ -27,6 +27,7 @@ def advice(town, nodes, pods, quota=None):
 def test_the_owner_is_changed(town, owner, named, command):
     first, = advice(town, [node()], [owned(pod(nodeSelector={"zone": "x"}), *owner)])
     assert named in first["text"] and first["command"].startswith(KUBECTL + command)
+    assert "may take the GPUs" not in first["text"]
 
 
 @pytest.mark.parametrize("a_node, a_pod, part", [
@@ -69,6 +70,26 @@ def test_no_command_replaces_running_pods(town, owner, command, requests, spec):
     here.schedule("p")
     only, = here.explain("p")["unblockers"]
     assert only["command"] == KUBECTL + command and "all its pods, and only this pod" in only["text"]
+    assert "Pending pods may take the GPUs" in only["text"]
+
+
+@pytest.mark.parametrize("items, a_pod, change", [
+    ([shapes.disguised("a")], pod(), 'annotation shikiri.dev/accept-shared: "true"'),
+    ([node()], pod(annotations={"shikiri.dev/isolation": "node"}), 'annotation shikiri.dev/isolation: "mig"'),
+    ([node()], pod(terminationGracePeriodSeconds=9999), "terminationGracePeriodSeconds to 3600"),
+    ([node(), priority_class("batch", 10)], pod(priority=1000), "priorityClassName to batch"),
+    ([node()], pod(priority=1000, priorityClassName="urgent"), "remove the pod's priorityClassName"),
+    ([tainted(tainted(tainted(node(), "team", value="red"), "old"), "sku", "NoExecute")],
+     pod(tolerations=[{"key": "old", "effect": "NoSchedule"}]), "tolerations for sku:NoExecute and team=red:NoSchedule,"),
+    ([node()], pod({GPU: 8}), f"request 4 of {GPU}"),
+    ([node()], pod({GPU: 1, "cpu": 99, "memory": "999Gi"}), "63999m of CPU and 524287Mi of memory"),
+])
+def test_advice_that_opens_an_editor_says_what_to_write(town, items, a_pod, change):
+    twin = running("twin", {"cpu": "1m", "memory": "1Mi"}, "a")
+    here = town(items, documents(maxPriority=100), [replica(twin), replica(a_pod)])
+    here.schedule("p")
+    first = here.explain("p")["unblockers"][0]
+    assert first["command"] == KUBECTL + "edit deployment web" and change in first["text"]
 
 
 @pytest.mark.parametrize("ns, name, is_offered", [(MINE, "db", False), (MINE, "other", True), ("nlp", "db", True)])

@@ -248,7 +248,7 @@ def test_under_the_single_strategy_explain_selects_the_profile(make_daemon):
     nodes = [shapes.single("small"), shapes.cards("whole", 1), shapes.single("large", "3g.40gb", 4)]
     server = make_daemon([*nodes, BIG], mig.documents()).admin.url
     first = ctl("explain", "pod", "vision-train/big", "-o", "json", server=server).json()["unblockers"][0]
-    assert f"on nodes with {N}gpu.product={shapes.H100}-MIG-3g.40gb: free now on large" in first["text"]
+    assert f"with a nodeSelector for {N}gpu.product={shapes.H100}-MIG-3g.40gb: free now on large" in first["text"]
     assert f'"nodeSelector":{{"{N}gpu.product":"{shapes.H100}-MIG-3g.40gb"}}' in first["command"]
 
 
