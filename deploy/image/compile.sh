@@ -19,6 +19,11 @@ triplet=$cpu-linux-gnu
 mkdir -p "${2:?usage: compile.sh ARCH DIR}"
 dir=$(realpath "$2")
 sysroot=$dir/sysroot
+if [[ $dir == *[,:\'\"\\]* ]]; then
+	echo "compile.sh: the build tools cannot use a path with a comma, colon, quote or backslash: $dir." \
+		"Move the checkout to another folder" >&2
+	exit 64
+fi
 
 install_tools() {
 	local -a packages
@@ -76,7 +81,8 @@ unpack() {
 	done
 }
 
-# -isystem and -B put the sysroot before the cross compiler's own C library.
+# -isystem and -B put the sysroot before the cross compiler's own C library. sys_root is relative to
+# the meson directory, because pkg-config garbles a space or an accent in it.
 write_cross_file() {
 	local lib=$sysroot/usr/lib/$triplet
 	cat >"$dir/cross.ini" <<-EOF
@@ -89,7 +95,7 @@ write_cross_file() {
 		pkg-config = 'pkg-config'
 		[properties]
 		needs_exe_wrapper = true
-		sys_root = '$sysroot'
+		sys_root = '../sysroot'
 		pkg_config_libdir = ['$lib/pkgconfig', '$sysroot/usr/share/pkgconfig']
 		[host_machine]
 		system = 'linux'

@@ -1,5 +1,6 @@
 """Verbs of shikirictl that change one document."""
 import json
+import shlex
 
 import pytest
 
@@ -54,7 +55,7 @@ def test_edit_overwrites_nobody(server, tmp_path):
     """Somebody else suspends the tenant while the editor is open."""
     other = tmp_path / "editor"
     other.write_text("#!/bin/sh\n"
-                     f"{CTL} suspend tenant vision > /dev/null\n"
+                     f"{shlex.quote(str(CTL))} suspend tenant vision > /dev/null\n"
                      "echo '# mine' >> \"$1\"\n")
     other.chmod(0o755)
     done = edit(server, str(other), tmp=tmp_path)

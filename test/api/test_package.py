@@ -1,6 +1,7 @@
 """`meson install`, the Debian package, the image's files and the workflows."""
 import json
 import os
+import shutil
 import subprocess
 
 import pytest
@@ -104,3 +105,36 @@ def test_the_image_script_checks_its_arguments_first(tmp_path, args, status, tex
     result = subprocess.run([IMAGE / "build.sh", "out.tar", *args], capture_output=True, text=True, check=False,
                             cwd=tmp_path)
     assert result.returncode == status and text in result.stderr
+
+
+def compile_below(top):
+    """Builds a project of one file with compile.sh. Its sysroot is this machine's, so apt has nothing to fetch."""
+    program = "executable('{}', '../../main.c', dependencies: dependency('libpq'))"
+    files = {"meson.build": "project('small', 'c')\nsubdir('cmd/shikirid')\nsubdir('cmd/shikirictl')",
+             "meson_options.txt": "option('tests', type: 'boolean')",
+             "main.c": "#include <libpq-fe.h>\nint main(void) { return !PQlibVersion(); }",
+             **{f"cmd/{name}/meson.build": program.format(name) for name in ("shikirid", "shikirictl")},
+             "deploy/packages.txt": "", "deploy/install-packages.sh": "#!/bin/sh", "bin/apt-get": "#!/bin/sh\necho file:/none"}
+    for name, text in files.items():
+        (top / name).parent.mkdir(parents=True, exist_ok=True)
+        (top / name).write_text(text + "\n")
+        (top / name).chmod(0o755)
+    shutil.copytree(IMAGE, top / "deploy/image")
+    (top / "out/sysroot").mkdir(parents=True)
+    for name in ("usr", "lib", "lib64"):
+        (top / "out/sysroot" / name).symlink_to(f"/{name}")
+    arch = subprocess.check_output(["dpkg", "--print-architecture"], text=True).strip()
+    return subprocess.run([top / "deploy/image/compile.sh", arch, "out"], cwd=top, env={"PATH": "bin:" + os.environ["PATH"]},
+                          capture_output=True, text=True, errors="replace", check=False)
+
+
+@pytest.mark.parametrize("folder", ["two words (1)", "Téléchargements"])
+def test_the_image_compiles_below_a_space_or_an_accent(tmp_path, folder):
+    result = compile_below(tmp_path / folder)
+    assert result.returncode == 0 and (tmp_path / folder / "out/meson/cmd/shikirid/shikirid").exists(), result
+
+
+@pytest.mark.parametrize("character", ",:'\"\\")
+def test_the_image_build_refuses_a_path_that_its_tools_would_split(tmp_path, character):
+    result = compile_below(tmp_path / f"a{character}b")
+    assert result.returncode == 64 and "Move the checkout" in result.stderr

@@ -2,6 +2,7 @@
 import json
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import time
@@ -40,7 +41,7 @@ def shell(tmp_path):
         # shikirid rejects a repeated flag, so this fails unless the demo leaves it on its default ports.
         programs = {"cmd/shikirid/shikirid": f"--listen {extender} --admin-listen {admin}", "cmd/shikirictl/shikirictl": f"--server http://{admin}"}
         for program, flags in programs.items():
-            write_script(tmp_path / "build" / program, f'exec {harness.BUILD.resolve() / program} {flags} "$@"')
+            write_script(tmp_path / "build" / program, f'exec {shlex.quote(str(harness.BUILD.resolve() / program))} {flags} "$@"')
         (tmp_path / "build/build.ninja").write_text(f"build {' '.join(programs)}: phony\n")
 
         def run(command, status=0):
