@@ -1,6 +1,7 @@
 /* assess.c - reports on GPU sharing and packing in a cluster that does not run shikiri. */
 #include "assess.h"
 
+#include "doctor.h"
 #include "files.h"
 #include "objects.h"
 #include "offline.h"
@@ -89,7 +90,7 @@ static const struct {
        {.title = "PODS", .path = "podCount", .right = true},
        {.title = "NAMESPACES", .path = "namespaces", .show = join}}},
      "remove schedulerName from these workloads. In JupyterHub's chart, set "
-     "scheduling.userScheduler.enabled=false"},
+     "scheduling.userScheduler.enabled=false" DOCTOR_RESTART_WARNING},
     {{"unspreadServices",
       "Services that packing may put on one node",
       {{.title = "NAMESPACE", .path = "namespace"},

@@ -14,6 +14,11 @@
 	"configuration. All their workloads and quotas must then name nvidia.com/gpu.shared, and " \
 	"dcgm-exporter needs NVIDIA_RESOURCE_NAMES=nvidia.com/gpu.shared"
 
+/* This ends each fix that changes the pod template of a running workload. */
+#define DOCTOR_RESTART_WARNING                                                                     \
+	". Changing a pod template restarts its pods, and Pending pods may take their GPUs: see "  \
+	"docs/guide/jobs.md#change-a-running-workload"
+
 enum doctor_severity {
 	DOCTOR_ERROR = 0, /* trust, quota or placement isn't what it should be */
 	DOCTOR_WARNING,   /* works, and will bite */

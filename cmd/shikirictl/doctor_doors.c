@@ -411,7 +411,7 @@ const struct doctor_rule doctor_doors_rules[] = {
      "remove schedulerName from these workloads; in JupyterHub's chart, set "
      "scheduling.userScheduler.enabled=false. For default-scheduler, see "
      "docs/guide/install.md#scheduler-name. This warning ends with the running pods, "
-     "whether or not you have changed their workloads"},
+     "whether or not you have changed their workloads" DOCTOR_RESTART_WARNING},
     {"NetworkPolicyWrong", DOCTOR_ERROR, check_network,
      "for a second scheduler, run helm upgrade or apply your copy of "
      "deploy/manifests/31-scheduler.yaml; for the default scheduler, "

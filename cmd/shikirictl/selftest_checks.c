@@ -19,7 +19,7 @@
 
 #define SHARING_FIX                                                                                \
 	"check that GPU Feature Discovery runs and that no NodeFacts overrides it. If the "        \
-	"labels still hide the device plugin's sharing, " DOCTOR_RENAME_FIX
+	"labels still hide the device plugin's sharing, " DOCTOR_RENAME_FIX DOCTOR_RESTART_WARNING
 
 #define TOOLKIT_FIX                                                                                \
 	"NVIDIA's defaults allow this; follow only the recipe for your set-up under "              \
@@ -114,7 +114,7 @@ static bool check_sharing(struct selftest *test)
 	if (unavoidable)
 		return SKIP(test, SELFTEST_SHARING,
 			    "%s. Its device plugin cannot rename them, so annotate its pods with "
-			    "shikiri.dev/accept-shared=true",
+			    "shikiri.dev/accept-shared=true" DOCTOR_RESTART_WARNING,
 			    unavoidable);
 	return PASS(test, SELFTEST_SHARING,
 		    "no node's labels show shared GPUs under a whole GPU's name");

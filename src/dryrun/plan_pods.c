@@ -94,7 +94,8 @@ static void report_replacement(struct planner *planner, const struct shk_workloa
 		    SHK_CAVEAT_WARNING
 		    "a rolling update of %s %s/%s may stall because no new pod fits beside the "
 		    "old ones: set maxUnavailable: 1 or use the Recreate strategy, which stops old "
-		    "pods first; see docs/guide/jobs.md#change-a-running-workload",
+		    "pods first, so Pending pods may take their GPUs; see "
+		    "docs/guide/jobs.md#change-a-running-workload",
 		    workload->kind, workload->namespace_, workload->name);
 }
 

@@ -109,6 +109,7 @@ def test_schedulers_that_admission_rejects_are_named():
     assert assess(*harmless, *others)["otherSchedulers"] == [
         {"scheduler": "hub", "podCount": 3, "namespaces": ["a", "b"]}, {"scheduler": "volcano", "podCount": 1, "namespaces": ["a"]}]
     assert "hub 3 a, b volcano 1 a fix: remove schedulerName" in printed(*harmless, *others)
+    assert "may take their GPUs" in printed(*harmless, *others)
 
 
 BY_HOST = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "web"}}}

@@ -219,6 +219,12 @@ def test_what_is_not_wrong(stub, facts, change):
     assert examine(stub)["findings"] == []
 
 
+def test_the_fix_for_another_scheduler_warns_of_the_restart(stub, facts):
+    metric("shikiri_bypass_pods", 'kind="other_scheduler"', 5)(facts)
+    (finding,) = examine(stub)["findings"]
+    assert "may take their GPUs" in finding["fix"]
+
+
 def test_many_names_are_cut_short(stub, facts):
     facts.nodes = [stub_daemon.node(f"gpu-{i}", stub_daemon.pool("nvidia.com/gpu", disguised=True))
                    for i in range(7)]

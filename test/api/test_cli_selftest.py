@@ -251,6 +251,7 @@ def test_what_a_pod_sees_is_wrong(cluster, pod, output, check, cause):
     cluster.smi[pod] = output
     status, checks = cluster.selftest()
     assert status == 1 and checks[check].startswith("failed") and cause in checks[check]
+    assert ("may take their GPUs" in checks[check]) == (check == "Isolation")
 
 
 def test_the_gpu_of_a_preempted_pod_is_not_shared(cluster):
@@ -273,6 +274,7 @@ def test_disguised_sharing_fails_where_the_resource_can_be_renamed(cluster):
     cluster.add_node(shapes.node("a-gke", {GPU: 4}, {f"cloud.google.com/gke-{key}": value for key, value in gke.items()}))
     status, checks = cluster.selftest()
     assert status == 0 and checks["Sharing"].startswith("skipped: a-gke") and "accept-shared" in checks["Sharing"]
+    assert "may take their GPUs" in checks["Sharing"]
     cluster.add_node(shapes.disguised("disguised"))
     status, checks = cluster.selftest()
     assert status == 1 and list(checks) == ["Sharing"] and "disguised advertises shared GPUs" in checks["Sharing"]

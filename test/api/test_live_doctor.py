@@ -190,6 +190,8 @@ def test_a_scheduler_that_admission_rejects_is_a_warning_in_every_step(world, st
         world.running(f"p{i}", "cards-a", ns=ns, schedulerName=scheduler)
     daemon = world.daemon(args=["--mode", "advise"] if step == "advise" else []).start()
     expect_text(daemon, "SchedulerNotAdmitted", text + " hub in nlp, hub in vision-serve, volcano in nlp")
+    fixes = {one["id"]: one["fix"] for one in ctl("doctor", "-o", "json", server=daemon.admin.url).json()["findings"]}
+    assert "may take their GPUs" in fixes["SchedulerNotAdmitted"]
     for i, (ns, _) in enumerate(pods):
         world.api.kubelet.set_phase(ns, f"p{i}", "Succeeded")
     expect_text(daemon, "SchedulerNotAdmitted", "")

@@ -118,6 +118,7 @@ def test_fix_for_disguised_sharing_suits_vgpus(make_daemon, replicas, fixes):
         for n in replicas])
     assert re.findall(r"(?<!policy\.)isolation\.vgpu|renameByDefault", findings(daemon)["SharedDisguised"]["fix"]) == fixes
     assert ("NVIDIA_RESOURCE_NAMES" in findings(daemon)["SharedDisguised"]["fix"]) == ("renameByDefault" in fixes)
+    assert findings(daemon)["SharedDisguised"]["fix"].count("may take their GPUs") == 1
     assert "isolation.vgpu" in ctl("explain", "reason", "SharedDisguised").out
 
 
