@@ -372,6 +372,22 @@ static const struct shk_limit *limit_of(const struct scene *scene)
 	return NULL;
 }
 
+/* A limit also counts what is held for pods that have no node yet. */
+static const char *say_usage(const struct scene *scene, const struct shk_limit *limit)
+{
+	int64_t used =
+	    shk_books_get(scene->plight->view->books, limited_of(scene)->name, limit->unit).used;
+	const char *held = "";
+
+	if (limit->used > used)
+		held = shk_arena_printf(scene->arena, ", with %s more held for its Pending pods",
+					amount(scene, limit->used - used));
+	return shk_arena_printf(scene->arena, "%s uses %s of its %s%s, and the pod needs %s",
+				name_limited(scene), amount(scene, used),
+				quantity(scene, limit->ceiling), held,
+				amount(scene, scene->verdict->asked));
+}
+
 static const char *say_ceiling(const struct scene *scene)
 {
 	const struct shk_plight *plight = scene->plight;
@@ -395,10 +411,7 @@ static const char *say_ceiling(const struct scene *scene)
 		return shk_arena_printf(scene->arena, "%s may use %s at most, and the pod needs %s",
 					name_limited(scene), quantity(scene, limit->ceiling),
 					amount(scene, scene->verdict->asked));
-	return shk_arena_printf(scene->arena, "%s uses %s of its %s, and the pod needs %s",
-				name_limited(scene), amount(scene, limit->used),
-				quantity(scene, limit->ceiling),
-				amount(scene, scene->verdict->asked));
+	return say_usage(scene, limit);
 }
 
 const char *shk_headline_excess(const struct shk_excess *excess, struct shk_arena *arena)
@@ -626,8 +639,7 @@ static const char *say_busy(const struct scene *scene)
 static const char *say_held(const struct scene *scene)
 {
 	return shk_arena_printf(
-	    scene->arena, "The free GPUs on %s are held for another pod that is about to start",
-	    node_of(scene));
+	    scene->arena, "The free GPUs on %s are held for another Pending pod", node_of(scene));
 }
 
 static const char *say_kubelet(const struct scene *scene)

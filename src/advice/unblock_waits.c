@@ -301,6 +301,14 @@ bool search_needs_ends(struct search *search, const struct shk_alloc **allocs, s
 	       passes_without(search, &all, plight->candidates, plight->n);
 }
 
+const char *shk_plight_find_node(const struct shk_plight *plight)
+{
+	struct search search = {.plight = plight, .looks = MOST_LOOKS};
+	struct way way;
+
+	return search_takes(&search, plight->claim, &way) ? way.node : NULL;
+}
+
 /* --- what is said ------------------------------------------------------------------------------
  */
 

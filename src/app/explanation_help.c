@@ -6,6 +6,13 @@
 #include "shikiri/advice/revision.h"
 #include "shikiri/core/draft.h"
 
+/* Another tenant's guaranteed pod is not to blame for a hold. */
+static bool is_bystander(const struct inquiry *q, const struct shk_alloc *alloc)
+{
+	return q->held_node && alloc->quota_class != SHK_CLASS_BORROWED &&
+	       !shk_str_equals(alloc->tenant, q->decision.identity.tenant_name);
+}
+
 static enum shk_known knows(void *context, const struct shk_alloc *alloc)
 {
 	const struct inquiry *q = context;
@@ -19,7 +26,9 @@ static enum shk_known knows(void *context, const struct shk_alloc *alloc)
 	if (!reader_sees(q->reader, q->edition, alloc->tenant) ||
 	    shk_pending_member(q->plan, alloc->uid))
 		return SHK_KNOWN_NOT;
-	return holder ? SHK_KNOWN_THERE : SHK_KNOWN_VANISHED;
+	if (!holder)
+		return SHK_KNOWN_VANISHED;
+	return is_bystander(q, alloc) ? SHK_KNOWN_BYSTANDER : SHK_KNOWN_THERE;
 }
 
 struct shk_plight inquiry_plight(struct inquiry *q)
@@ -52,13 +61,22 @@ static void add_members(const struct inquiry *q, struct shk_plight *plight)
 	plight->domain = shk_entry_settled_domain(entry);
 }
 
+struct shk_plight inquiry_job_plight(struct inquiry *q)
+{
+	struct shk_plight plight = inquiry_plight(q);
+
+	if (q->member && q->member->entry->group && q->member->entry->n_members > 1)
+		add_members(q, &plight);
+	return plight;
+}
+
 const struct shk_plight *inquiry_plight_after_turns(struct inquiry *q)
 {
 	if (q->after_turns.view)
 		return &q->after_turns;
 
 	struct shk_decision *decision = SHK_NEW(q->arena, struct shk_decision);
-	struct shk_plight plight = inquiry_plight(q);
+	struct shk_plight plight = inquiry_job_plight(q);
 	struct shk_question question;
 
 	plight.view = inquiry_view_after_turns(q);
@@ -68,8 +86,6 @@ const struct shk_plight *inquiry_plight_after_turns(struct inquiry *q)
 	plight.decision = decision;
 	if (!q->is_in_list)
 		plight.reclaim = inquiry_reclaim(q)->result;
-	if (q->member && q->member->entry->group && q->member->entry->n_members > 1)
-		add_members(q, &plight);
 	q->after_turns = plight;
 	return &q->after_turns;
 }
@@ -151,6 +167,7 @@ void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 
 	out->unblockers = found;
 	out->n_unblockers = n_first + n < SHK_UNBLOCKERS ? n_first + n : SHK_UNBLOCKERS;
+	inquiry_tell_holds(q, out);
 	inquiry_tell_reclaim(q, out);
 	if (is_refused)
 		tell_unowned(q, out);

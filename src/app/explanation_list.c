@@ -183,7 +183,7 @@ static void judge(struct inquiry *q, struct classes *classes, struct shk_explana
 		classes->verdicts = shk_arena_grow(&classes->arena, classes->verdicts, number,
 						   &classes->cap, sizeof *classes->verdicts);
 		classes->verdicts[number] =
-		    (struct verdict){out, q->decision.furthest, q->cause != NULL};
+		    (struct verdict){out, q->decision.furthest, q->cause || q->held_node};
 	}
 }
 

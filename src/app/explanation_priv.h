@@ -54,6 +54,8 @@ struct inquiry {
 	const char *cause;      /* what inquiry_tell_cause added to the headline, or NULL */
 	const char **elsewhere; /* the explanation's */
 	size_t cap_elsewhere;
+
+	const char *held_node; /* The pod would fit there without the holds of other pods. */
 };
 
 /* Pods without a Tenant document are nobody's. */
@@ -78,6 +80,7 @@ void inquiry_note(struct inquiry *q, struct shk_explanation *out, const char *te
 /* explanation_help.c */
 
 struct shk_plight inquiry_plight(struct inquiry *q);
+struct shk_plight inquiry_job_plight(struct inquiry *q); /* It includes the pod's group. */
 /* With the pod's group, and without the capacity that is set aside for the pods ahead. */
 const struct shk_plight *inquiry_plight_after_turns(struct inquiry *q);
 void inquiry_find_help(struct inquiry *q, struct shk_explanation *out);
@@ -120,6 +123,14 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 /* explanation_nomination.c: returns the headline of a nominated pod that waits only for terminating
  * pods, or NULL. */
 const char *inquiry_nomination(const struct inquiry *q);
+
+/* explanation_hold.c */
+
+/* Returns a sentence and sets held_node if only other pods' holds refuse the job; otherwise NULL.
+ */
+const char *inquiry_find_hold(struct inquiry *q);
+/* Notes the pod's own nomination, and the pods that hold its node if the reader may see them. */
+void inquiry_tell_holds(struct inquiry *q, struct shk_explanation *out);
 
 /* explanation_reclaim.c */
 

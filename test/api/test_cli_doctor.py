@@ -191,7 +191,7 @@ def test_what_all_requests_meet_is_said_once(stub, facts):
     (metric("shikiri_vanished_pods", "", 1), "PodsVanished", "warning", "still hold allocations: 1"),
     (metric("shikiri_stranded_pods", "", 4), "PodsStranded", "warning", "changed while they ran: 4"),
     (attribute("quotas", [stub_daemon.quota("vision", over=True)]),
-     "QuotaOverCeiling", "warning", "tenant vision uses 12 gpuEquivalents"),
+     "QuotaOverCeiling", "warning", "tenant vision has 12 gpuEquivalents in use or held"),
 ])
 def test_one_thing_is_wrong(stub, facts, change, rule, severity, word):
     change(facts)

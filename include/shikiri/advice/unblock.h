@@ -17,6 +17,7 @@ enum shk_known {
 	SHK_KNOWN_VANISHED, /* the pod is gone, its place is kept */
 	SHK_KNOWN_STUCK,    /* it will not end by itself. The search finds this out, not knows() */
 	SHK_KNOWN_PREDECESSOR, /* of an older revision of the pod's workload */
+	SHK_KNOWN_BYSTANDER,   /* It may be named, but no advice waits for it or stops it. */
 };
 
 struct shk_plight {
@@ -37,6 +38,8 @@ struct shk_plight {
 	bool is_for_administrator; /* The reader may see every tenant. */
 };
 
+/* Returns a node for the pod if its whole job fits, or NULL. The decision is not read. */
+const char *shk_plight_find_node(const struct shk_plight *plight);
 /* "CPU", "memory" or both, if that alone keeps the job from starting now; otherwise NULL. */
 const char *shk_plight_shortage(const struct shk_plight *plight);
 /* Whether the job does not fit, and a member is refused a node only because its GPUs are kept. */

@@ -1,0 +1,79 @@
+/* explanation_hold.c - a pod that waits only for what is held for other Pending pods. No headline
+ * names another tenant or its pods. */
+#include "explanation_priv.h"
+
+#define TRIAL_LOOKS 4 /* Each node is tried at most so often. */
+
+enum hold_kind { HOLD_NOMINATION = 1 << 0, HOLD_RECLAIM = 1 << 1 };
+
+static const char *const holders[] = {
+    [HOLD_NOMINATION] = "a Pending pod that kube-scheduler has nominated for a node",
+    [HOLD_RECLAIM] = "a Pending pod for which shikirid makes room",
+    [HOLD_NOMINATION | HOLD_RECLAIM] = "nominated pods, and for pods for which shikirid makes room",
+};
+
+/* Returns 0 for a hold from filter, and for one of the pod's own job. */
+static unsigned kind_of(const struct inquiry *q, const struct shk_hold *hold)
+{
+	const struct shk_pod_object *holder =
+	    hold->is_claim ? shk_edition_pod(q->edition, hold->uid) : NULL;
+
+	if (!holder || &holder->pod == q->pod || shk_pods_share_group(&holder->pod, q->pod))
+		return 0;
+	return shk_edition_owed(q->edition, hold->uid) ? HOLD_RECLAIM : HOLD_NOMINATION;
+}
+
+static const char *find_node_without(struct inquiry *q, unsigned kinds)
+{
+	struct shk_hold *holds = SHK_NEW_ARRAY(q->arena, q->moment.n_holds, struct shk_hold);
+	struct shk_moment moment = {.now_s = q->moment.now_s, .holds = holds};
+	struct shk_plight plight = inquiry_job_plight(q);
+
+	for (size_t i = 0; i < q->moment.n_holds; i++) {
+		if (!(kind_of(q, &q->moment.holds[i]) & kinds))
+			holds[moment.n_holds++] = q->moment.holds[i];
+	}
+	plight.moment = &moment;
+	return shk_plight_find_node(&plight);
+}
+
+const char *inquiry_find_hold(struct inquiry *q)
+{
+	const unsigned all = HOLD_NOMINATION | HOLD_RECLAIM;
+	unsigned kinds = HOLD_NOMINATION;
+	const char *node;
+
+	if (q->edition->n_claims == 0 || (inquiry_is_withheld(q, q->decision.furthest) &&
+					  q->decision.furthest != SHK_REASON_GROUP_DOES_NOT_FIT))
+		return NULL;
+	q->reader->looks -= TRIAL_LOOKS * (int64_t)q->n;
+	node = find_node_without(q, all);
+	if (!node || find_node_without(q, 0))
+		return NULL;
+	while (kinds < all && !find_node_without(q, kinds))
+		kinds++;
+	q->held_node = node;
+	return shk_arena_printf(q->arena, "GPUs or quota that the pod needs are held for %s",
+				holders[kinds]);
+}
+
+void inquiry_tell_holds(struct inquiry *q, struct shk_explanation *out)
+{
+	const char *own = shk_edition_nomination(q->edition, q->pod->uid);
+
+	if (own && !inquiry_nomination(q))
+		inquiry_note(
+		    q, out,
+		    shk_arena_printf(
+			q->arena, "The pod is nominated for %s, but cannot start there now", own));
+	for (size_t i = 0; q->held_node && i < q->moment.n_holds; i++) {
+		const struct shk_hold *hold = &q->moment.holds[i];
+
+		if (kind_of(q, hold) && shk_str_equals(hold->node, q->held_node) &&
+		    reader_sees(q->reader, q->edition, hold->tenant))
+			inquiry_note(q, out,
+				     shk_arena_printf(q->arena, "GPUs on %s are held for %s",
+						      hold->node,
+						      shk_edition_pod(q->edition, hold->uid)->key));
+	}
+}
