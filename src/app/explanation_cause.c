@@ -159,6 +159,8 @@ static const char *find_lasting_cause(struct inquiry *q)
 		cause = inquiry_excess(q);
 	if (!cause)
 		cause = inquiry_restraint(q);
+	if (!cause)
+		cause = inquiry_find_sweep(q);
 	return cause;
 }
 

@@ -6,9 +6,11 @@
 #include "shikiri/advice/revision.h"
 #include "shikiri/core/draft.h"
 
-/* Another tenant's guaranteed pod is not to blame for a hold. */
+/* Another tenant's guaranteed pod is not to blame for a hold, and a sweep's pod is replaced. */
 static bool is_bystander(const struct inquiry *q, const struct shk_alloc *alloc)
 {
+	if (inquiry_is_in_sweep(q, alloc))
+		return true;
 	return q->held_node && alloc->quota_class != SHK_CLASS_BORROWED &&
 	       !shk_str_equals(alloc->tenant, q->decision.identity.tenant_name);
 }
@@ -159,14 +161,16 @@ void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 			     (q->member->entry->state == SHK_ENTRY_INCOMPLETE ||
 			      q->member->entry->state == SHK_ENTRY_INVALID);
 	struct shk_unblocker *found =
-	    SHK_NEW_ARRAY(q->arena, SHK_UNBLOCKERS + 1, struct shk_unblocker);
+	    SHK_NEW_ARRAY(q->arena, SHK_UNBLOCKERS + 2, struct shk_unblocker);
 	const char *caveat = inquiry_advice_caveat(q);
-	size_t n_first = inquiry_advise_backfill(q, found);
+	size_t n_backfill = inquiry_advise_backfill(q, found);
+	size_t n_first = n_backfill + inquiry_advise_ceiling(q, found + n_backfill);
 	size_t n =
 	    is_refused && !lacks_members ? shk_unblock(plight, q->arena, found + n_first) : 0;
 
 	out->unblockers = found;
 	out->n_unblockers = n_first + n < SHK_UNBLOCKERS ? n_first + n : SHK_UNBLOCKERS;
+	inquiry_tell_sweep(q, out);
 	inquiry_tell_holds(q, out);
 	inquiry_tell_reclaim(q, out);
 	if (is_refused)

@@ -55,7 +55,8 @@ struct inquiry {
 	const char **elsewhere; /* the explanation's */
 	size_t cap_elsewhere;
 
-	const char *held_node; /* The pod would fit there without the holds of other pods. */
+	const char *held_node;     /* The pod would fit there without the holds of other pods. */
+	const struct sweep *sweep; /* It is NULL unless smaller pods keep the job waiting. */
 };
 
 /* Pods without a Tenant document are nobody's. */
@@ -131,6 +132,18 @@ const char *inquiry_nomination(const struct inquiry *q);
 const char *inquiry_find_hold(struct inquiry *q);
 /* Notes the pod's own nomination, and the pods that hold its node if the reader may see them. */
 void inquiry_tell_holds(struct inquiry *q, struct shk_explanation *out);
+
+/* explanation_sweep.c */
+
+/* Sets sweep for a refused pod. Returns a sentence for the headline, or NULL. */
+const char *inquiry_find_sweep(struct inquiry *q);
+/* Returns whether another small pod would take this one's place. */
+bool inquiry_is_in_sweep(const struct inquiry *q, const struct shk_alloc *alloc);
+void inquiry_tell_sweep(struct inquiry *q, struct shk_explanation *out);
+/* Returns false unless a lower ceiling would make the smaller pods wait for the job. */
+bool inquiry_advise_ceiling(const struct inquiry *q, struct shk_unblocker *ret_found);
+/* Returns whether the pod's entry is as old as queue.reserveAfter. */
+bool inquiry_has_waited(const struct inquiry *q);
 
 /* explanation_reclaim.c */
 

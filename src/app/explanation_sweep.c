@@ -1,0 +1,284 @@
+/* explanation_sweep.c - a job whose tenant's smaller pods keep filling the guarantee.
+ *
+ * The job is not within the guarantee while those pods run. When one ends, the next small pod is,
+ * and so goes first. The queue keeps only the room under a ceiling for such a job. */
+#include "explanation_priv.h"
+
+#include "shikiri/base/units.h"
+#include "shikiri/core/allocator.h"
+#include "shikiri/core/draft.h"
+#include "shikiri/core/moves.h"
+#include "shikiri/core/quota.h"
+#include "shikiri/mirror/forecast.h"
+
+#define MOST_ENTRIES 64 /* So many of the tenant's Pending entries are measured. */
+#define SEARCH_LOOKS 4  /* The search costs about so many decisions on each node. */
+
+struct sweep {
+	const struct shk_limit *limit;
+	int64_t need;           /* The job needs so much of the limit's unit. */
+	struct shk_map running; /* These are the UIDs of the smaller pods that run. */
+	bool has_pending;
+	bool has_passed; /* A controller has created and started one while the job waited. */
+	bool outranks; /* Some have a higher priority, so no ceiling makes them wait for the job. */
+};
+
+/* --- sizes ------------------------------------------------------------------------------------ */
+
+/* The pod counts on the first node where it would use the unit. */
+static int64_t measure_pod(const struct inquiry *q, const struct shk_claim *claim,
+			   const struct shk_measure *measure)
+{
+	const struct shk_view *view = &q->edition->view;
+	struct shk_estimate estimate = shk_estimate_new(claim, q->arena);
+
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_node *node = view->nodes[i];
+
+		if (!shk_node_offers_to(node->base, claim, view->policy) ||
+		    !shk_fit_is_eligible(claim, node))
+			continue;
+		q->reader->looks--;
+		shk_estimate_on(&estimate, node);
+		if (shk_estimate_price(&estimate) && shk_measure_take(measure, &estimate.alloc) > 0)
+			return shk_measure_take(measure, &estimate.alloc);
+	}
+	return 0;
+}
+
+static int64_t measure_entry(const struct inquiry *q, const struct shk_entry *entry,
+			     const struct shk_measure *measure)
+{
+	int64_t sum = 0;
+
+	for (size_t i = 0; i < entry->n_members; i++)
+		sum = shk_add_saturated(sum, measure_pod(q, entry->members[i].claim, measure));
+	return sum;
+}
+
+/* --- the smaller pods ------------------------------------------------------------------------- */
+
+/* The sweep's latest pods are at the back of the queue. */
+static void find_pending(const struct inquiry *q, struct sweep *sweep)
+{
+	const struct shk_entry *job = q->member->entry;
+	int n_measured = 0;
+
+	for (size_t i = q->plan->n_entries; i-- > 0 && n_measured < MOST_ENTRIES;) {
+		const struct shk_entry *entry = q->plan->entries[i];
+		int64_t size;
+
+		if (entry->state < SHK_ENTRY_BLOCKED || !shk_str_equals(entry->tenant, job->tenant))
+			continue;
+		n_measured++;
+		size = measure_entry(q, entry, &sweep->limit->measure);
+		if (size > 0 && size < sweep->need) {
+			sweep->has_pending = true;
+			sweep->outranks |= entry->priority > job->priority;
+		}
+	}
+}
+
+/* Returns the tenant's pods that end by themselves. As in the queue, those that are leaving fill
+ * no guarantee, so they are released from the draft. */
+static struct shk_alloc_list list_running(const struct inquiry *q, struct shk_draft *draft)
+{
+	const struct shk_view *view = &q->edition->view;
+	struct shk_alloc_list found = {0};
+
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		for (size_t k = 0; k < view->nodes[i]->n_residents; k++) {
+			const struct shk_alloc *alloc = view->nodes[i]->residents[k].alloc;
+			const struct shk_pod_object *one;
+
+			if (!shk_str_equals(alloc->tenant, q->member->entry->tenant))
+				continue;
+			one = shk_edition_pod(q->edition, alloc->uid);
+			if (shk_edition_leaves_soon(q->edition, alloc, q->moment.now_s))
+				shk_draft_release(draft, alloc);
+			else if (one && !one->pod.restarts_always && !one->pod.deleting &&
+				 !shk_pods_share_group(&one->pod, q->pod))
+				shk_alloc_list_add(&found, alloc, q->arena);
+		}
+	}
+	return found;
+}
+
+static uint32_t number_job(const struct inquiry *q, const struct shk_alloc *alloc,
+			   struct shk_map *jobs)
+{
+	const struct shk_pod *pod = &shk_edition_pod(q->edition, alloc->uid)->pod;
+
+	if (!shk_pod_is_grouped(&q->edition->view, pod) || pod->group->fault)
+		return shk_map_number(jobs, pod->uid);
+	return shk_map_number(
+	    jobs, shk_arena_printf(q->arena, "%s/%s", pod->namespace_, pod->group->key));
+}
+
+/* A group's members end together, so they count as one job. */
+static void release_smaller(const struct inquiry *q, struct shk_alloc_list running,
+			    struct sweep *sweep, struct shk_draft *draft)
+{
+	int64_t *sizes = SHK_NEW_ARRAY(q->arena, running.n, int64_t);
+	struct shk_map jobs;
+
+	shk_map_init(&jobs, q->arena, running.n);
+	shk_map_init(&sweep->running, q->arena, running.n);
+	for (size_t i = 0; i < running.n; i++) {
+		int64_t *size = &sizes[number_job(q, running.items[i], &jobs)];
+
+		*size = shk_add_saturated(
+		    *size, shk_max(0, shk_measure_take(&sweep->limit->measure, running.items[i])));
+	}
+	for (size_t i = 0; i < running.n; i++) {
+		const struct shk_alloc *alloc = running.items[i];
+		const struct shk_pod *pod = &shk_edition_pod(q->edition, alloc->uid)->pod;
+		int64_t size = sizes[number_job(q, alloc, &jobs)];
+
+		if (size == 0 || size >= sweep->need)
+			continue;
+		shk_draft_release(draft, alloc);
+		(void)shk_map_add(&sweep->running, alloc->uid, 0);
+		if (pod->owner.kind && pod->created_s > q->member->entry->since_s) {
+			sweep->has_passed = true;
+			sweep->outranks |= alloc->priority > q->member->entry->priority;
+		}
+	}
+}
+
+static bool is_covered(const struct inquiry *q, const struct shk_view *view)
+{
+	const struct shk_entry *job = q->member->entry;
+	const struct shk_question question = {.candidates = q->candidates, .n = q->n};
+	struct shk_gang_member *members =
+	    SHK_NEW_ARRAY(q->arena, job->n_members, struct shk_gang_member);
+
+	for (size_t i = 0; i < job->n_members; i++)
+		members[i].claim = job->members[i].claim;
+	q->reader->looks -= (int64_t)(job->n_members * q->n);
+	return shk_job_coverage(view, q->moment.now_s, members, job->n_members, &question)
+		   .entitlement != SHK_ENTITLED_NOT;
+}
+
+static const struct sweep *find_in_limit(const struct inquiry *q, const struct shk_limit *limit)
+{
+	struct sweep *sweep = SHK_NEW(q->arena, struct sweep);
+	struct shk_alloc_list running;
+	struct shk_draft draft;
+
+	sweep->limit = limit;
+	sweep->need = measure_entry(q, q->member->entry, &limit->measure);
+	if (sweep->need > limit->guaranteed ||
+	    limit->used - limit->deferred <= limit->guaranteed - sweep->need)
+		return NULL;
+	find_pending(q, sweep);
+	if (q->is_in_list && !sweep->has_pending)
+		return NULL;
+	q->reader->looks -= SEARCH_LOOKS * (int64_t)q->edition->view.n_nodes;
+	shk_draft_begin(&draft, &q->edition->view, q->arena);
+	running = list_running(q, &draft);
+	if (is_covered(q, &draft.view))
+		return NULL;
+	release_smaller(q, running, sweep, &draft);
+	return (sweep->has_pending || sweep->has_passed) && is_covered(q, &draft.view) ? sweep
+										       : NULL;
+}
+
+/* --- whether they keep the job waiting -------------------------------------------------------- */
+
+static bool waits_to_borrow(const struct inquiry *q)
+{
+	return q->member && q->member->entry->state == SHK_ENTRY_BLOCKED &&
+	       !q->member->entry->is_entitled && !q->member->entry->obstacle &&
+	       q->decision.furthest != SHK_REASON_SUBTENANT_CEILING &&
+	       !q->edition->view.policy->queue.is_off &&
+	       !shk_edition_nomination(q->edition, q->pod->uid);
+}
+
+bool inquiry_has_waited(const struct inquiry *q)
+{
+	return (q->moment.now_s - q->member->entry->since_s) * 1000 >=
+	       q->edition->view.policy->queue.reserve_after_ms;
+}
+
+static bool is_capped(const struct sweep *sweep)
+{
+	return !sweep->outranks && !sweep->limit->unlimited &&
+	       sweep->limit->ceiling <= sweep->limit->guaranteed;
+}
+
+static bool will_evict(struct inquiry *q)
+{
+	return q->service->config->reclaim == SHK_RECLAIM_EVICT &&
+	       inquiry_reclaim(q)->result.n_steps > 0 &&
+	       !(inquiry_reclaim(q)->result.hindrances & ~(unsigned)SHK_HINDRANCE_DELAY);
+}
+
+static const struct sweep *find_sweep(struct inquiry *q)
+{
+	const struct sweep *sweep = NULL;
+	struct shk_limits limits;
+
+	if (!waits_to_borrow(q))
+		return NULL;
+	shk_limits_build_own(&q->edition->view, &(struct shk_moment){.now_s = q->moment.now_s},
+			     &(struct shk_asker){.tenant = q->decision.identity.tenant}, q->arena,
+			     &limits);
+	for (size_t i = 0; i < limits.n && !sweep; i++) {
+		if (limits.items[i].guaranteed > 0)
+			sweep = find_in_limit(q, &limits.items[i]);
+	}
+	if (!sweep || (is_capped(sweep) && inquiry_has_waited(q)) || will_evict(q))
+		return NULL;
+	return sweep;
+}
+
+/* --- what is said ----------------------------------------------------------------------------- */
+
+static const char *tell_filling(const struct inquiry *q)
+{
+	return is_capped(q->sweep)
+		   ? "The tenant's smaller pods can keep filling its guarantee until this job has "
+		     "waited for queue.reserveAfter"
+		   : "The tenant's smaller pods can keep filling its guarantee, and pass this job "
+		     "whatever its position";
+}
+
+/* Pods of different ages share a headline in a list, so has_passed only gets a note. */
+const char *inquiry_find_sweep(struct inquiry *q)
+{
+	const char *eviction;
+
+	q->sweep = find_sweep(q);
+	if (!q->sweep || !q->sweep->has_pending)
+		return NULL;
+	eviction = inquiry_eviction_off(q);
+	return eviction ? shk_arena_printf(q->arena, "%s. %s", tell_filling(q), eviction)
+			: tell_filling(q);
+}
+
+bool inquiry_is_in_sweep(const struct inquiry *q, const struct shk_alloc *alloc)
+{
+	return q->sweep && shk_map_find(&q->sweep->running, alloc->uid, NULL);
+}
+
+void inquiry_tell_sweep(struct inquiry *q, struct shk_explanation *out)
+{
+	if (!q->sweep)
+		return;
+	if (!q->sweep->has_pending)
+		inquiry_note(q, out, tell_filling(q));
+	inquiry_note(
+	    q, out,
+	    "The job gets the guarantee if the tenant holds back its smaller pods until enough "
+	    "have ended. A higher priority helps only by evicting them, and not with "
+	    "preemptionPolicy: Never. See docs/guide/queue.md#limits");
+}
+
+bool inquiry_advise_ceiling(const struct inquiry *q, struct shk_unblocker *ret_found)
+{
+	return q->sweep && !q->sweep->outranks && !is_capped(q->sweep) &&
+	       shk_unblock_lower_ceiling(&q->edition->view, q->decision.identity.tenant,
+					 q->sweep->limit->unit, q->moment.now_s, q->arena,
+					 ret_found);
+}
