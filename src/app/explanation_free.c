@@ -134,6 +134,10 @@ static void tell_shortage(const struct inquiry *q, const char *node, const struc
 	struct shk_unblocker *change = SHK_NEW(q->arena, struct shk_unblocker);
 
 	out->headline = name_shortage(q, node, lacks);
+	if (shk_node_has_room(shk_view_node(&q->edition->view, node), &q->pod->load))
+		out->headline = shk_arena_printf(
+		    q->arena, "%s. That counts the Pending pods that are nominated for the node",
+		    out->headline);
 	if (q->is_in_list)
 		return;
 	out->n_unblockers = shk_unblock_load(q->pods, q->pod, node, lacks, q->arena, change);

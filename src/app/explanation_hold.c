@@ -37,12 +37,50 @@ static const char *find_node_without(struct inquiry *q, unsigned kinds)
 	return shk_plight_find_node(&plight);
 }
 
+/* Returns the kinds of the holds whose pods leave too little CPU or memory on the node, or 0. */
+static unsigned find_held_load(const struct inquiry *q, const struct shk_candidate *candidate)
+{
+	struct shk_load load = q->pod->load;
+	unsigned kinds = 0;
+
+	for (size_t i = 0; i < q->edition->n_claims; i++) {
+		const struct shk_hold *hold = &q->edition->claims[i];
+
+		if (hold->against < q->claim.priority ||
+		    !shk_str_equals(hold->node, candidate->name) || !kind_of(q, hold))
+			continue;
+		kinds |= kind_of(q, hold);
+		shk_load_add(&load, &shk_edition_pod(q->edition, hold->uid)->pod.load, +1);
+	}
+	return shk_node_has_room(candidate->node, &load) ? 0 : kinds;
+}
+
+/* The queue withholds such a node, although the checks pass. */
+static const char *tell_held_load(struct inquiry *q)
+{
+	for (size_t i = 0; i < q->n; i++) {
+		const struct shk_candidate *candidate = &q->candidates[i];
+		unsigned kinds = q->decision.verdicts[i].reason == SHK_REASON_QUEUED
+				     ? find_held_load(q, candidate)
+				     : 0;
+
+		if (!kinds || !shk_node_has_room(candidate->node, &q->pod->load))
+			continue;
+		q->held_node = candidate->name;
+		return shk_arena_printf(
+		    q->arena, "Node resources that the pod needs are held for %s", holders[kinds]);
+	}
+	return NULL;
+}
+
 const char *inquiry_find_hold(struct inquiry *q)
 {
 	const unsigned all = HOLD_NOMINATION | HOLD_RECLAIM;
 	unsigned kinds = HOLD_NOMINATION;
 	const char *node;
 
+	if (q->decision.furthest == SHK_REASON_QUEUED)
+		return tell_held_load(q);
 	if (q->edition->n_claims == 0 || (inquiry_is_withheld(q, q->decision.furthest) &&
 					  q->decision.furthest != SHK_REASON_GROUP_DOES_NOT_FIT))
 		return NULL;

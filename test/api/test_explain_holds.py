@@ -9,11 +9,13 @@ from test_dry_run import plan
 from test_ending_waits import nominated
 from test_explain_guarantees import EVICT, explain
 from test_quota_status import findings
+from test_stuck_pods import deleted
 from test_usable_guarantees import owner, pod, waiting
 from town import brief, listed
 
 HELD = "GPUs or quota that the pod needs are held for a Pending pod "
 NOMINATED = HELD + "that kube-scheduler has nominated for a node"
+ON_A = {"schedulerName": "shikiri", "nodeSelector": {"kubernetes.io/hostname": "cards-a"}}
 
 
 def start(make_daemon, *pods, held=8, ceiling=4, guaranteed=8, args=EVICT):
@@ -33,6 +35,36 @@ def test_a_nomination_is_the_cause_and_no_guaranteed_pod_is_blamed(make_daemon, 
     assert "GPUs on n0 are held for rival/urgent" in answer.text
     assert "bystander" not in answer.text and "about to start" not in answer.text
     assert [row["headline"] for row in waiting(daemon, "p", "q")] == [NOMINATED] * 2
+
+
+def cpu_rivals(node, **spec):
+    pods = [nominated(pod("rival", "greedy", 2, priority=50, **spec), node), pod("l", "p", 1, **spec)]
+    for one in pods:
+        one["spec"]["containers"][0]["resources"]["requests"]["cpu"] = "40"
+    return pods
+
+
+def test_a_shortage_of_cpu_mentions_the_nomination(make_daemon):
+    text = explain(start(make_daemon, *cpu_rivals("n0"), held=2, ceiling=1)).text
+    assert "lacks 16 cores" in text and "That counts the Pending pods that are nominated for the node" in text
+
+
+def test_the_queue_holds_cpu_for_a_nomination(world):
+    """A victim is still stopping, so the nomination stays."""
+    world.api.create_all([shapes.namespace(name) for name in ("l", "rival")])
+    world.api.create_all([deleted(pod("l", "victim", 1, "cards-a"), -600), *cpu_rivals("cards-a", **ON_A)])
+    answer = explain(world.start(documents=listed(owner("rival", 0, ceiling=1), owner("l", 8))))
+    assert brief(answer.json())["headline"] == NOMINATED.replace("GPUs or quota", "Node resources")
+    assert "rival/greedy" in answer.text
+
+
+def test_a_group_that_does_not_fit_anyway_is_not_behind_the_nomination(make_daemon):
+    assert HELD not in explain(start(make_daemon, *(pod("l", name, 5, group=("g", 2)) for name in "pq"), held=1, ceiling=0)).text
+
+
+def test_a_group_behind_an_older_pod_is_not_behind_the_nomination(make_daemon):
+    pods = [pod("l", "older", 5, age=600), *(pod("l", name, 2, group=("g", 2)) for name in "pq")]
+    assert HELD not in explain(start(make_daemon, *pods, held=1, ceiling=0)).text
 
 
 def test_a_nomination_that_is_not_the_cause_is_not_blamed(make_daemon):
