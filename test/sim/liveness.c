@@ -339,6 +339,45 @@ static bool lacks_quota(int at, unsigned closed)
 	return !fits_outside(&layout, &sample.entries[at], closed, BORROWING);
 }
 
+/* --- what a reservation has yielded ------------------------------------------------------------
+ */
+
+static int count_entered(int reserver, int resource)
+{
+	const struct entry *entry = &sample.entries[reserver];
+	int charge = 0;
+
+	FOR_PODS(pod) {
+		if (pod->phase == RUNNING && sample.earned[reserver] & bit(pod->node) &&
+		    pod->spec->resource == resource && pod->spec->tenant != entry->spec->tenant &&
+		    !has_no_guarantee(pod, pod->node) && !is_surely_borrowed(pod) &&
+		    pod->bound_ms > entry->created_ms + RESERVE_AFTER &&
+		    world.now_ms < pod->bound_ms + RESERVE_AFTER)
+			charge += plain_charge(pod);
+	}
+	return earlier(charge, entry_charge(entry));
+}
+
+/* A borrower leaves as many GPUs free as guaranteed pods have lately taken on reserved nodes. */
+static bool gives_back(int at, unsigned closed)
+{
+	const struct entry *entry = &sample.entries[at];
+	struct layout layout;
+	int yielded = 0;
+
+	for (int i = 0; i < sample.n; i++) {
+		if (i != at && sample.entries[i].spec->priority >= entry->spec->priority)
+			yielded += count_entered(i, entry->spec->resource);
+	}
+	if (yielded == 0 || (!find_need(at).takes_guarantee &&
+			     fits_outside(&sample.layout, entry, closed, COVERED)))
+		return false;
+	layout_copy(&layout, &sample.layout);
+	layout.held += yielded;
+	world.has_open_timer = true; /* The scene has to show that this ends. */
+	return !fits_outside(&layout, entry, closed, BORROWING);
+}
+
 /* --- nothing waits that could start ----------------------------------------------------------- */
 
 /* The gate takes such a pod for one that is about to start. */
@@ -366,7 +405,8 @@ static void check_idle(int at)
 	const struct entry *entry = &sample.entries[at];
 	bool could_start = entry->is_complete && !(entry->n > 1 && sample.promised[at]) &&
 			   fits_outside(&sample.layout, entry, find_closed(at), 0) &&
-			   !lacks_quota(at, find_closed(at)) && !is_gated_behind_opaque(entry);
+			   !lacks_quota(at, find_closed(at)) && !gives_back(at, find_closed(at)) &&
+			   !is_gated_behind_opaque(entry);
 	const char *kind = entry->pods[0]->is_gated ? "needless-gate" : "needless-wait";
 
 	if (lasts(&entry->timers->is_behind_lapses,
@@ -715,9 +755,13 @@ void liveness_note_bind(const struct pod *pod, bool is_covered)
 			pod->spec->priority ||
 		    !(is_covered || is_own))
 			continue;
-		other->timers.could_outwait = other->timers.could_reclaim = 0;
-		world.workloads[other->workload].timers.could_outwait = 0;
+		other->timers.could_reclaim = 0;
 		world.workloads[other->workload].timers.could_reclaim = 0;
+		/* Other tenants' pods of its priority may not keep passing a guaranteed entry. */
+		if (!is_own && other->is_entitled && other->spec->priority == pod->spec->priority)
+			continue;
+		other->timers.could_outwait = 0;
+		world.workloads[other->workload].timers.could_outwait = 0;
 	}
 }
 
