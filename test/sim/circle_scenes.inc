@@ -1,4 +1,4 @@
-/* Kept scenes that limit the evictions of an hour. The search starts from those whose Jobs have the indices 15 to 21. */
+/* Kept scenes that limit the evictions of an hour or more. The search starts from those whose Jobs have the indices 15 to 21. */
 
 /* A team's large job counts on the room that reclaim is making for its small one. */
 { .seed=10511103, .evicts=1, .calm_s=120, .end_s=120, .runs_to_rest=1, .max_evictions=5,
@@ -128,4 +128,26 @@ HOURS(6, 4, 3, .nodes={TWELVE_NODES}, .tenants={{1, GUARANTEE(96, 0)}},
 { .seed=9700021, .calm_s=3600, .end_s=3600, .evicts=1, .max_evictions=7, .nodes={NODE, NODE_B}, .tenants={{1, GUARANTEE(8, 0)}, {1}},
   .workloads={{PODS(1, 1, 4, 200, 0), ON_A, .grace_s=3, .max_wait_s=1230}, BRIEFLY(60), BRIEFLY(160), BRIEFLY(260), BRIEFLY(360), BRIEFLY(460),
               {PODS(0, 1, 8, 0, 560), ON_A}, {PODS(0, 1, 8, 100, 600), ON_B}},
+},
+
+/* Nor is a lender's hourly job. Small pods take the GPUs as they come free, so the urgent Job must preempt each time. */
+#define HOURLY(hour) {PODS(0, 4, 2, 0, 3600 * (hour) + 3000), .duration_s=300, .skew_s=30}, \
+  {PODS(2, 9, 1, 0, 3600 * (hour) + 2900), .duration_s=1800, .skew_s=100, .lifetime_s=3600}
+{ .seed=9700022, .calm_s=9 * 3600, .end_s=9 * 3600, .evicts=1, .nodes={NODE}, .tenants={{1, GUARANTEE(8, 0)}, {1}, {1}},
+  .workloads={{PODS(1, 1, 4, 200, 0), .grace_s=3, .max_wait_s=480}, HOURLY(0), HOURLY(1), HOURLY(2), HOURLY(3), HOURLY(4), HOURLY(5), HOURLY(6), HOURLY(7)},
+},
+
+/* A band's minRuntime makes each round of a circle last over ten minutes. */
+#define SIX_HOURS(number, most) .seed=9700000 + (number), .evicts=1, .calm_s=6 * 3600, .end_s=6 * 3600, .max_evictions=(most), \
+  .nodes={NODE, {1, .gpus=4}}, .tenants={{1, GUARANTEE(7, 0)}, {1}}
+#define LATE(stop_s) .grace_s=(stop_s), .replaces_late=1
+{ SIX_HOURS(23, 30), .bands={{1, .min_runtime_s=600}, {1, .min_runtime_s=600}, {1, .min_runtime_s=600}},
+  .workloads={{PODS(1, 1, 7, 100, 36), LATE(3)}, {PODS(0, 2, 4, 50, 11), LATE(3), .grouping=BY_CONTROLLER}, {PODS(1, 1, 8, 200, 15), LATE(30)},
+              {PODS(0, 4, 2, 0, 7), LATE(30)}, {PODS(1, 1, 5, 0, 12), LATE(30)}, {PODS(0, 1, 4, 100, 5), .grace_s=30}},
+},
+
+/* So do long grace periods. */
+{ SIX_HOURS(24, 24),
+  .workloads={{PODS(1, 1, 8, 200, 279), .grace_s=600}, {PODS(0, 2, 2, 100, 10), LATE(600)}, {PODS(0, 2, 1, 0, 34), LATE(600)},
+              {PODS(0, 1, 2, 0, 25), LATE(600)}, {PODS(0, 1, 8, 100, 151), .grace_s=600}, {PODS(0, 2, 4, 100, 301), LATE(600)}},
 },

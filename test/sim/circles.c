@@ -31,13 +31,14 @@ bool circles_may_resume(void)
 
 void circles_judge(void)
 {
+	int until_ms = later(HOUR_MS, world.scene->calm_s * SECOND);
 	int n = 0;
 
 	for (int i = 0; i < history.n_lives; i++)
-		n += history.lives[i].evicted_in && history.lives[i].deleted_ms <= HOUR_MS;
+		n += history.lives[i].evicted_in && history.lives[i].deleted_ms <= until_ms;
 	world.verdict.n_evicted = n;
 	if (world.scene->max_evictions > 0 && n > world.scene->max_evictions)
-		violate("circle", NULL, "evicts %d pods in an hour", n);
+		violate("circle", NULL, "evicts %d pods in %d s", n, until_ms / SECOND);
 }
 
 /* --- the search ------------------------------------------------------------------------------- */

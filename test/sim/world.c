@@ -122,7 +122,8 @@ struct verdict world_run(const struct scene *scene)
 		has_settled = has_settled || (is_sampled && is_over());
 		if (has_settled && probes_are_over())
 			break;
-		if (world.now_ms > HORIZON_MS || ++n_steps > MAX_STEPS) {
+		if (world.now_ms > later(HORIZON_MS, 2 * scene->calm_s * SECOND) ||
+		    ++n_steps > MAX_STEPS) {
 			violate("unsettled", NULL, "is still changing");
 			break;
 		}
