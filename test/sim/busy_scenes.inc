@@ -531,6 +531,12 @@ BOTH(323, SLOW_AND_QUICK(55)),
 TWO_REPLICAS(9700301, 0),
 TWO_REPLICAS(9700302, 1),
 
+/* A replica that needs a victim of its own takes one on another node, where no slow pod keeps it waiting. */
+{ .seed=9700303, .calm_s=400, .end_s=400, .nodes={NODE, NODE_B}, .tenants={{1}, {1, GUARANTEE(8, 0)}},
+  .workloads={{PODS(0, 3, 2, 0, 0), ON_A, SPARED}, {PODS(0, 1, 2, 0, 5), ON_A, .grace_s=900}, {PODS(0, 4, 2, 50, 0), ON_B},
+              {PODS(1, 4, 2, 100, 30), .pause_s=1}},
+},
+
 /* It does not wait for a slow pod that was terminating before the first replica came. */
 BOTH(331, .nodes={NODE, NODE_B}, .tenants={{1}, {1, GUARANTEE(8, 0)}},
   .workloads={{PODS(0, 1, 4, 10, 0), ON_A, .grace_s=900, .lifetime_s=20}, {PODS(0, 1, 4, 0, 0), ON_A, .grace_s=30},
