@@ -115,6 +115,22 @@ static int64_t find_end_s(const struct inquiry *q, const char *node)
 	return all.items[enough - 1].due_s;
 }
 
+static const char *tell_last_nomination(const struct inquiry *q, const char *node,
+					bool awaits_stuck_pod)
+{
+	enum shk_reason refusal = shk_pending_nomination_refusal(q->plan, q->pod->uid);
+	char text[SHK_REASON_TEXT_SIZE];
+
+	return shk_arena_printf(
+	    q->arena,
+	    "The pod is nominated for %s%s. It has given up two such nominations already, so it "
+	    "looks for no further victims. Remove that cause, or create the pod again",
+	    node,
+	    awaits_stuck_pod ? " and waits for a pod that is stuck in Terminating"
+			     : shk_arena_printf(q->arena, ", which refuses it (%s)",
+						shk_reason_text(refusal, NULL, text)));
+}
+
 const char *inquiry_nomination(const struct inquiry *q)
 {
 	const char *node = shk_edition_nomination(q->edition, q->pod->uid);
@@ -123,11 +139,7 @@ const char *inquiry_nomination(const struct inquiry *q)
 
 	if (node &&
 	    shk_pending_stuck_nomination(q->plan, q->pod->uid) == SHK_STUCK_NOMINATION_STAYS)
-		return shk_arena_printf(q->arena,
-					"The pod is nominated for %s and waits for a pod that is "
-					"stuck in Terminating. It has given up two such "
-					"nominations already, so it looks for no further victims",
-					node);
+		return tell_last_nomination(q, node, end_s == NEVER_S);
 	if (end_s == 0)
 		return NULL;
 	if (end_s == NEVER_S)

@@ -31,6 +31,8 @@
 
 /* The watch may show a nomination so long before its victims' deletions, plus slack_ms. */
 #define UNSEEN_VICTIMS_MS INT64_C(10000)
+/* A nominated node's refusal may end by itself, and a withdrawal would then waste the evictions. */
+#define PASSING_REFUSAL_MS INT64_C(120000)
 
 /* A tenant's debt for lapsed turns. */
 #define FIRST_DEBT_MS INT64_C(30000) /* for an entry's first lapse, */

@@ -148,6 +148,11 @@ def test_a_nomination_whose_victim_hangs_is_withdrawn_twice(world):
     preempt_in_vain("cards-c")
     eventually(lambda: "has given up two such nominations" in explain(daemon).text, "the explanation")
     assert world.now(preemptor)["status"]["nominatedNodeName"] == "cards-c"
+    assert "stuck in Terminating" in explain(daemon).text
+    world.api.change("nodes", "cards-c", lambda one: one.setdefault("spec", {}).update(unschedulable=True))
+    eventually(lambda: "which refuses it (NodeUnschedulable" in explain(daemon).text, "the node's refusal")
+    headline = explain(daemon).json["headline"]
+    assert "stuck" not in headline and "create the pod again" in headline
 
 
 @pytest.mark.parametrize("n_accepted", [0, 1], ids=["dry run", "eviction"])

@@ -129,10 +129,15 @@ static bool has_earned(int at)
 static unsigned find_nominated(struct pod *pod)
 {
 	bool is_unmet = pod->nominated != NO_NODE;
+	bool may_pass = is_unmet && pod->refused_ms && !is_dead_nomination(pod);
 
+	if (may_pass && pod->n_withdrawals >= 2)
+		return bit(pod->nominated);
 	FOR_PODS(other)
 		is_unmet = is_unmet && !(other->node == pod->nominated && other->deleted_ms);
-	return lasts(&pod->unmet_ms, is_unmet, SOON_MS) ? 0 : bit(pod->nominated);
+	return lasts(&pod->unmet_ms, is_unmet, may_pass ? REFUSED_MS : SOON_MS)
+		   ? 0
+		   : bit(pod->nominated);
 }
 
 static void note_reclaims(void)
