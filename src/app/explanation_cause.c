@@ -211,6 +211,7 @@ static const char *tell_kept_from_group(struct inquiry *q)
 {
 	if (q->decision.n_feasible > 0 || !q->member ||
 	    q->decision.furthest != SHK_REASON_GROUP_DOES_NOT_FIT ||
+	    inquiry_plight_after_turns(q)->view->n_yields > 0 ||
 	    !shk_plight_meets_kept(inquiry_plight_after_turns(q)))
 		return NULL;
 	return "The group cannot borrow some of the free GPUs, because they are kept for "

@@ -62,6 +62,7 @@ const struct shk_view *inquiry_view_after_turns(const struct inquiry *q)
 	shk_draft_begin(draft, &q->edition->view, q->arena);
 	shk_pending_set_aside(q->plan, q->edition, &q->moment, q->member ? q->member->entry : NULL,
 			      &(struct shk_question){.claim = &q->claim}, draft);
+	shk_pending_expect_yields(q->plan, draft);
 	return &draft->view;
 }
 
@@ -340,9 +341,7 @@ static const char *tell_state(const struct inquiry *q)
 	case SHK_ENTRY_BLOCKED:
 		if (entry->is_behind_yield)
 			return "The pod would borrow GPUs that are left free for guaranteed pods, "
-			       "so "
-			       "that those need not start on a node that is reserved for a larger "
-			       "one";
+			       "so that those need not start on a reserved node";
 		return entry->is_refused ? "Its turn lapsed, because the scheduler did not offer "
 					   "it the nodes that have room. It waits for other nodes"
 					 : causes[entry->behind].sentence;

@@ -36,6 +36,7 @@ static void form_behind_queue(struct planner *planner, const struct shk_reclaim_
 			      coverage.entitlement == SHK_ENTITLED_NOT ? SHK_ENTITLED_NOT
 								       : SHK_ENTITLED_LENT,
 			      &question, cluster->draft);
+	cluster->draft->view.n_yields = 0; /* Reclaim evicts nothing for them. */
 	shk_reclaim_job_form(job, cluster, question.is_withheld, planner->arena);
 }
 

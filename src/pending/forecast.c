@@ -61,7 +61,6 @@ struct forecast *shk_forecast_update(struct planning *p)
 		begin(p);
 	while (p->forecast->n_asides < p->state->n_asides)
 		add_aside(p, &p->state->asides[p->forecast->n_asides++]);
-	shk_yields_apply(p->state, &p->forecast->draft);
 	return p->forecast;
 }
 

@@ -5,6 +5,8 @@
  */
 #include "planning.h"
 
+#include <string.h>
+
 #include "shikiri/core/shared_claims.h"
 #include "shikiri/core/yielded.h"
 
@@ -70,30 +72,36 @@ static void report(struct planning *p, const struct shk_yield *yield)
 void shk_yields_plan(struct planning *p)
 {
 	struct shk_plan_state *state = p->state;
-	size_t n = 0;
 
 	for (size_t i = 0; i < state->n_asides; i++) {
 		const struct entry *entry = state->asides[i].entry;
 		const struct shk_reservation *reservation = &entry->pub.reservation;
 
-		for (size_t k = 0; k < reservation->n_nodes; k++)
+		for (size_t k = 0; k < reservation->n_nodes && entry->pub.is_entitled; k++)
 			add_yields(p, entry, shk_view_node(&p->draft.view, reservation->nodes[k]));
 	}
-	if (state->n_yields > 0)
-		shk_yields_limit(&p->draft.view, &p->moment, state->yields, state->n_yields);
-	for (size_t i = 0; i < state->n_yields; i++) {
-		report(p, &state->yields[i]);
-		if (state->yields[i].parts > 0)
-			state->yields[n++] = state->yields[i];
-	}
-	state->n_yields = n;
-	shk_yields_apply(state, &p->draft);
+	if (state->n_yields == 0)
+		return;
+	state->free_yields = memcpy(SHK_NEW_ARRAY(&state->arena, state->n_yields, struct shk_yield),
+				    state->yields, state->n_yields * sizeof *state->yields);
+	shk_yields_limit(&p->draft.view, &p->moment, state->free_yields, state->n_yields);
+	for (size_t i = 0; i < state->n_yields; i++)
+		report(p, &state->free_yields[i]);
+	shk_yields_apply(state, NULL, &p->draft);
 }
 
-void shk_yields_apply(const struct shk_plan_state *state, struct shk_draft *draft)
+/* A started group is exempt, because its running members would be idle meanwhile. */
+void shk_yields_apply(const struct shk_plan_state *state, const struct entry *entry,
+		      struct shk_draft *draft)
 {
-	draft->view.yields = state->yields;
-	draft->view.n_yields = state->n_yields;
+	draft->view.yields = state->free_yields;
+	draft->view.n_yields =
+	    entry && (entry->is_first || entry->is_partial) ? 0 : state->n_yields;
+}
+
+void shk_pending_expect_yields(const struct shk_pending_plan *plan, struct shk_draft *draft)
+{
+	draft->view.yields = plan->state->yields;
 }
 
 /* One search serves a class's single pods, as long as the same entry keeps quota from them. */
@@ -110,7 +118,7 @@ static bool would_start(struct planning *p, struct entry *entry)
 
 void shk_yields_explain(struct planning *p)
 {
-	if (p->state->n_yields == 0)
+	if (p->state->n_yields == 0 || p->input->reclaim)
 		return;
 	p->draft.view.n_yields = 0;
 	for (size_t i = 0; i < p->state->n_members; i++) {

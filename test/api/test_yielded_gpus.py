@@ -12,15 +12,53 @@ DAY_S = 86400
 SPEC = {"schedulerName": "shikiri", "restartPolicy": "Never"}
 
 
-def test_filter_and_the_reports_agree_on_yielded_gpus(world):
-    """The reserved node is full, and a pod with two GPUs has just entered it. Three GPUs are free on cards-b."""
+def start(world, pods, args=()):
+    """The reserved node is full, and a pod with two GPUs has just entered it. Only cards-b has free GPUs."""
     world.api.create_all([
         *(shapes.namespace(name) for name in "lkb"),
         pod("l", "job", 8, age=DAY_S, nodeSelector={"kubernetes.io/hostname": "cards-a"}, **SPEC),
         pod("k", "early", 6, "cards-a", age=DAY_S, **SPEC), pod("k", "entered", 2, "cards-a", **SPEC),
-        pod("b", "five", 5, "cards-b", **SPEC), pod("b", "eight", 8, "cards-c", **SPEC)])
+        pod("b", "eight", 8, "cards-c", **SPEC), *pods])
+    return world.start(documents=listed(owner("l", 8, 8), owner("k", 10, 10), tenant("b")), args=list(args))
+
+
+def small(n, **more):
+    return [pod("b", f"small-{i}", 1, "cards-b", **more, **SPEC) for i in range(n)]
+
+
+def held_back(daemon):
+    eventually(lambda: "left free for guaranteed pods" in explain(daemon, "p", "b").text, "the pod is held back")
+    return explain(daemon, "p", "b")
+
+
+def test_a_started_group_gets_its_replacement(world):
+    replacement = pod("b", "p", 1, group=("g", 8), age=2, **SPEC)
+    daemon = start(world, [*small(7, group=("g", 8), age=4000), replacement])
+    eventually(lambda: "It is the group's turn" in explain(daemon, "p", "b").text, lambda: explain(daemon, "p", "b").text)
+
+
+def test_a_group_is_not_told_that_the_gpus_are_kept(world):
+    daemon = start(world, [*small(6), *(pod("b", name, 1, group=("g", 2), **SPEC) for name in "pq")])
+    assert "not lent" not in held_back(daemon).text
+
+
+def test_advice_frees_the_yielded_gpus_too(world):
+    daemon = start(world, [*small(7), pod("b", "p", 1, **SPEC)])
+    fixes = [fix["text"] for fix in held_back(daemon).json()["unblockers"]]
+    assert fixes and all(text.count("small-") != 1 for text in fixes)
+
+
+def test_a_dry_run_evicts_nothing_for_them(world):
+    daemon = start(world, small(6, priority=-1, age=4000), ["--reclaim", "evict"])
+    eventually(lambda: samples(daemon)["shikiri_queue_yielded_gpus"] == 2, "two GPUs are yielded")
+    held = dry_run(daemon, pod("b", "p", 2, **SPEC))
+    assert held["pods"][0]["code"] == "Queued" and "small-" not in str(held)
+
+
+def test_filter_and_the_reports_agree_on_yielded_gpus(world):
+    daemon = start(world, small(5), ["--dcgm-interval", "1s"])
     borrower = world.api.create(pod("b", "borrower", 2, **SPEC))
-    daemon = world.start(documents=listed(owner("l", 8, 8), owner("k", 10, 10), tenant("b")), args=["--dcgm-interval", "1s"])
+    world.seen(daemon)
 
     eventually(lambda: samples(daemon)["shikiri_queue_yielded_gpus"] == 2, "two GPUs are yielded")
     assert [samples(daemon)[f'shikiri_queue_reserved_gpus{{state="{state}"}}'] for state in ("idle", "used")] == [0, 8]

@@ -12,8 +12,7 @@ struct shk_yield {
 	int64_t priority;                 /* A borrower of a higher priority may take them. */
 };
 
-/* Lowers each amount to what borrowers could take now, after the earlier amounts. A borrower that
- * evicts then makes room only for itself. The view must have no yields yet. */
+/* Lowers each amount to what borrowers could take now, after the earlier amounts. */
 void shk_yields_limit(const struct shk_view *view, const struct shk_moment *moment,
 		      struct shk_yield *yields, size_t n);
 

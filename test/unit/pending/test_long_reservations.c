@@ -249,7 +249,7 @@ static void filter_holds_a_borrower_back_too(void **state)
 	assert_int_equal(borrower->started_ms, 0);
 }
 
-static void a_borrower_evicts_only_for_itself(void **state)
+static void no_pod_is_evicted_for_a_yielded_gpu(void **state)
 {
 	struct shk_reclaim_input reclaim = {.round = 1};
 	struct shk_map *maps[] = {&reclaim.served, &reclaim.victims, &reclaim.spared,
@@ -266,7 +266,7 @@ static void a_borrower_evicts_only_for_itself(void **state)
 	reserve(ONE(OWNER, 8), 3);
 	enter(2);
 	replan(QSIM_MINUTE_MS);
-	(void)submit(ONE(GUEST, 1));
+	(void)submit(ONE(GUEST, 2));
 	replan(QSIM_MINUTE_MS);
 	assert_int_equal(count_yielded(), 1);
 	moment = qsim_moment(&sim);
@@ -336,7 +336,7 @@ int main(void)
 	    TEST(a_pod_counts_once_for_all_members_on_its_node),
 	    TEST(borrowers_may_take_other_devices),
 	    TEST(filter_holds_a_borrower_back_too),
-	    TEST(a_borrower_evicts_only_for_itself),
+	    TEST(no_pod_is_evicted_for_a_yielded_gpu),
 	    TEST(it_waits_as_long_again_as_it_has_gained_since_its_move),
 	    TEST(it_does_not_wait_longer_for_a_pod_that_may_never_end),
 	    TEST(a_borrower_does_not_wait_longer),
