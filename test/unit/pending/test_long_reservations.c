@@ -295,6 +295,7 @@ static void it_waits_as_long_again_as_it_has_gained_since_its_move(void **state)
 	(void)state;
 	reserve(ONE(OWNER, 8), 0);
 	end(residents[1], HOURS(4) + 1000);
+	(void)start(ONE(RIVAL, 1), RESERVED);
 	assert_moves_after(HOURS(10));
 	assert_moves_after(HOURS(6));
 }
@@ -305,6 +306,25 @@ static void it_does_not_wait_longer_for_a_pod_that_may_never_end(void **state)
 	(void)start(POD(FILLER, 1, .n_pods = 1, .owner = "VirtualMachineInstance"), RESERVED);
 	reserve(ONE(OWNER, 8), 0);
 	end(residents[1], HOURS(4));
+	assert_moves_after(HOURS(6));
+}
+
+static void winning_a_gpu_back_adds_no_patience(void **state)
+{
+	(void)state;
+	reserve(ONE(OWNER, 8), 0);
+	for (int i = 0; i < 3; i++)
+		end(start(ONE(RIVAL, 1), RESERVED), HOURS(4));
+	assert_moves_after(HOURS(6));
+}
+
+static void its_patience_does_not_follow_it_to_a_fuller_node(void **state)
+{
+	(void)state;
+	reserve(ONE(OWNER, 8), 0);
+	end(residents[1], HOURS(4));
+	qsim_cordon(&sim, &sim.nodes[RESERVED], true);
+	replan(0);
 	assert_moves_after(HOURS(6));
 }
 
@@ -339,6 +359,8 @@ int main(void)
 	    TEST(no_pod_is_evicted_for_a_yielded_gpu),
 	    TEST(it_waits_as_long_again_as_it_has_gained_since_its_move),
 	    TEST(it_does_not_wait_longer_for_a_pod_that_may_never_end),
+	    TEST(winning_a_gpu_back_adds_no_patience),
+	    TEST(its_patience_does_not_follow_it_to_a_fuller_node),
 	    TEST(a_borrower_does_not_wait_longer),
 	};
 
