@@ -131,7 +131,7 @@ static unsigned find_nominated(struct pod *pod)
 	bool is_unmet = pod->nominated != NO_NODE;
 	bool may_pass = is_unmet && pod->refused_ms && !is_dead_nomination(pod);
 
-	if (may_pass && pod->n_withdrawals >= 2)
+	if (may_pass && pod->n_withdrawals >= 2 && pod->lost_ms >= world.restarted_ms)
 		return bit(pod->nominated);
 	FOR_PODS(other)
 		is_unmet = is_unmet && !(other->node == pod->nominated && other->deleted_ms);
@@ -706,7 +706,7 @@ static void check_starvation(int at)
 	bool is_owed = is_known && !sample.promised[at] && is_first_of_tenant(at) &&
 		       !fits_outside(&sample.layout, entry, 0, 0);
 	bool could_reclaim =
-	    is_owed && world.scene->evicts && !pod->was_served &&
+	    is_owed && world.scene->evicts && (!pod->was_served || pod->refused_ms) &&
 	    (fits_after(at, may_be_reclaimed, 0, COVERED) || could_free_ceiling(at));
 	bool could_preempt = is_owed && entry->n == 1 && entry->spec->priority > 0 &&
 			     !has_resource_claim(entry->spec) && !find_taken(at, true) &&
