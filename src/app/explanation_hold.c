@@ -2,6 +2,8 @@
  * names another tenant or its pods. */
 #include "explanation_priv.h"
 
+#include "shikiri/core/draft.h"
+
 #define TRIAL_LOOKS 4 /* Each node is tried at most so often. */
 
 enum hold_kind { HOLD_NOMINATION = 1 << 0, HOLD_RECLAIM = 1 << 1 };
@@ -23,7 +25,7 @@ static unsigned kind_of(const struct inquiry *q, const struct shk_hold *hold)
 	return shk_edition_owed(q->edition, hold->uid) ? HOLD_RECLAIM : HOLD_NOMINATION;
 }
 
-static const char *find_node_without(struct inquiry *q, unsigned kinds)
+static const char *find_node_without(struct inquiry *q, const struct shk_view *view, unsigned kinds)
 {
 	struct shk_hold *holds = SHK_NEW_ARRAY(q->arena, q->moment.n_holds, struct shk_hold);
 	struct shk_moment moment = {.now_s = q->moment.now_s, .holds = holds};
@@ -34,6 +36,8 @@ static const char *find_node_without(struct inquiry *q, unsigned kinds)
 			holds[moment.n_holds++] = q->moment.holds[i];
 	}
 	plight.moment = &moment;
+	plight.view = view;
+	plight.candidates = shk_candidates_in(view, plight.candidates, plight.n, q->arena);
 	return shk_plight_find_node(&plight);
 }
 
@@ -73,33 +77,60 @@ static const char *tell_held_load(struct inquiry *q)
 	return NULL;
 }
 
-const char *inquiry_find_hold(struct inquiry *q)
+static const char *tell_held_gpus(struct inquiry *q, const struct shk_view *view)
 {
 	const unsigned all = HOLD_NOMINATION | HOLD_RECLAIM;
+	const char *node = find_node_without(q, view, all);
 	unsigned kinds = HOLD_NOMINATION;
-	const char *node;
 
-	if (q->decision.furthest == SHK_REASON_QUEUED)
-		return tell_held_load(q);
-	if (q->edition->n_claims == 0 || (inquiry_is_withheld(q, q->decision.furthest) &&
-					  q->decision.furthest != SHK_REASON_GROUP_DOES_NOT_FIT))
-		return NULL;
 	q->reader->looks -= TRIAL_LOOKS * (int64_t)q->n;
-	node = find_node_without(q, all);
-	if (!node || find_node_without(q, 0))
+	if (!node || find_node_without(q, view, 0))
 		return NULL;
-	while (kinds < all && !find_node_without(q, kinds))
+	while (kinds < all && !find_node_without(q, view, kinds))
 		kinds++;
 	q->held_node = node;
 	return shk_arena_printf(q->arena, "GPUs or quota that the pod needs are held for %s",
 				holders[kinds]);
 }
 
+/* Usually the holders' victims are still stopping. */
+static const struct shk_view *without_victims(const struct inquiry *q)
+{
+	struct shk_draft *draft = SHK_NEW(q->arena, struct shk_draft);
+
+	shk_draft_begin(draft, &q->edition->view, q->arena);
+	for (size_t i = 0; i < q->edition->n_claims; i++) {
+		const struct shk_node *node =
+		    shk_view_node(&draft->view, q->edition->claims[i].node);
+
+		for (size_t k = 0; node && k < node->n_residents; k++) {
+			const struct shk_alloc *alloc = node->residents[k].alloc;
+
+			if (shk_edition_leaves_at_s(q->edition, alloc->uid, q->moment.now_s) > 0)
+				shk_draft_release(draft, alloc);
+		}
+	}
+	return &draft->view;
+}
+
+const char *inquiry_find_hold(struct inquiry *q)
+{
+	const char *headline;
+
+	if (q->decision.furthest == SHK_REASON_QUEUED)
+		return tell_held_load(q);
+	if (q->edition->n_claims == 0 || (inquiry_is_withheld(q, q->decision.furthest) &&
+					  q->decision.furthest != SHK_REASON_GROUP_DOES_NOT_FIT))
+		return NULL;
+	headline = tell_held_gpus(q, &q->edition->view);
+	return headline ? headline : tell_held_gpus(q, without_victims(q));
+}
+
 void inquiry_tell_holds(struct inquiry *q, struct shk_explanation *out)
 {
 	const char *own = shk_edition_nomination(q->edition, q->pod->uid);
 
-	if (own && !inquiry_nomination(q))
+	if (own && q->pod->nominated_node && !inquiry_nomination(q))
 		inquiry_note(
 		    q, out,
 		    shk_arena_printf(

@@ -119,7 +119,6 @@ static const char *tell_last_nomination(const struct inquiry *q, const char *nod
 					bool awaits_stuck_pod)
 {
 	enum shk_reason refusal = shk_pending_nomination_refusal(q->plan, q->pod->uid);
-	char text[SHK_REASON_TEXT_SIZE];
 
 	return shk_arena_printf(
 	    q->arena,
@@ -127,8 +126,8 @@ static const char *tell_last_nomination(const struct inquiry *q, const char *nod
 	    "looks for no further victims. Remove that cause, or create the pod again",
 	    node,
 	    awaits_stuck_pod ? " and waits for a pod that is stuck in Terminating"
-			     : shk_arena_printf(q->arena, ", which refuses it (%s)",
-						shk_reason_text(refusal, NULL, text)));
+			     : shk_arena_printf(q->arena, ", which refuses it with %s",
+						shk_reason_row(refusal)->code));
 }
 
 const char *inquiry_nomination(const struct inquiry *q)

@@ -150,8 +150,8 @@ def test_a_nomination_whose_victim_hangs_is_withdrawn_twice(world):
     assert world.now(preemptor)["status"]["nominatedNodeName"] == "cards-c"
     assert "stuck in Terminating" in explain(daemon).text
     world.api.change("nodes", "cards-c", lambda one: one.setdefault("spec", {}).update(unschedulable=True))
-    eventually(lambda: "which refuses it (NodeUnschedulable" in explain(daemon).text, "the node's refusal")
-    headline = explain(daemon).json["headline"]
+    eventually(lambda: "which refuses it with NodeUnschedulable" in explain(daemon).text, "the node's refusal")
+    headline = explain(daemon).json()["headline"]
     assert "stuck" not in headline and "create the pod again" in headline
 
 

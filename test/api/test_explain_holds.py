@@ -37,6 +37,11 @@ def test_a_nomination_is_the_cause_and_no_guaranteed_pod_is_blamed(make_daemon, 
     assert [row["headline"] for row in waiting(daemon, "p", "q")] == [NOMINATED] * 2
 
 
+def test_it_is_also_the_cause_while_its_victim_stops(make_daemon):
+    answer = explain(start(make_daemon, deleted(pod("third", "victim", 8, "n0"), -600), pod("l", "p", 2), ceiling=8))
+    assert brief(answer.json())["headline"] == NOMINATED and "bystander" not in answer.text
+
+
 def cpu_rivals(node, **spec):
     pods = [nominated(pod("rival", "greedy", 2, priority=50, **spec), node), pod("l", "p", 1, **spec)]
     for one in pods:
