@@ -82,7 +82,8 @@ static const char *action(const struct item *item, const struct shk_usage *usage
 		       "without GPUs";
 	if (*row->profile)
 		return "Change the MIG layout to the profiles that Pending pods request";
-	return "Restart small pods so that they are packed onto fewer nodes";
+	return "Restart small pods so that they are packed onto fewer nodes. Pending pods may "
+	       "take their GPUs";
 }
 
 static void write_amounts(const struct shk_activity *row, struct shk_json *json)

@@ -222,3 +222,9 @@ def without_devices(a_node):
 def test_the_selector_is_not_blamed_for_a_broken_node(town, selected, cause):
     here = town([labelled(selected, zone="x"), node("b")], documents(), [pod(nodeSelector={"zone": "x"})])
     assert cause in here.explain("p")["headline"]
+
+
+def test_advice_to_change_the_scheduler_names_the_field(town):
+    here = town([node()], documents(), [shapes.pod("ours", {GPU: 1}, schedulerName="gpus"), replica(pod(schedulerName="gpu"))])
+    here.schedule("ours")
+    assert "set schedulerName to gpus" in here.explain("p")["unblockers"][0]["text"]

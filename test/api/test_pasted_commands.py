@@ -63,7 +63,7 @@ def test_a_step_in_words_that_restarts_a_service_links_to_the_warning(step):
 
 def test_advice_to_reuse_values_warns_of_a_failed_revision():
     for section in sections_with("--reset-then-reuse-values"):
-        assert re.search("helm history.*failed.*roll it back", section)
+        assert re.search("helm history.*failed.*repeat that upgrade", section)
 
 
 def test_no_wait_for_deletion_selects_pods_that_have_ended():

@@ -111,6 +111,7 @@ def test_guaranteed_pods_on_every_node_are_the_cause(make_daemon, args):
     assert "guaranteed pods" in headline
     assert 'These pods would have to stop: b/alone"' in explain(daemon).text
     assert findings(daemon)["GuaranteeBlocked"]["what"].endswith("in the way: b/alone")
+    assert "Pending pods may then take their GPUs" in findings(daemon)["GuaranteeBlocked"]["fix"]
 
 
 def test_guaranteed_pods_are_no_finding_while_only_a_borrower_waits(make_daemon):

@@ -183,6 +183,7 @@ def test_waste_and_hours_are_private_and_survive_a_restart(make_daemon, tmp_path
     assert {item["kind"]: (item["tenant"], item["subject"]) for item in report["items"]} == {
         "idle": ("nlp", "Pod/lab"), "oversized": ("vision", "Pod/small"),
         "fragmented": ("", "CardsBusy"), "pending": ("vision", "CardsBusy"), "reserved": ("vision", "Queued")}
+    assert "Pending pods may take their GPUs" in json.dumps(report)
     assert "Request nvidia.com/mig-1g.10gb" in ctl(daemon, "waste") and "MEASURED" in ctl(daemon, "usage")
     for verb in ("waste", "usage"):
         assert {item["tenant"] for item in json.loads(ctl(daemon, verb, "-n", "nlp", "-o", "json"))["items"]} == {"nlp"}

@@ -40,7 +40,7 @@
 {{- end }}
 
 {{- define "shikiri.image" -}}
-{{- $repository := required "set image.repository; deploy/image/build.sh builds and pushes the image. On an upgrade, pass all your values or add --reset-then-reuse-values, because Helm drops the others. If helm history shows the last revision as failed, first repeat that upgrade or roll it back, because that flag skips its values" .Values.image.repository -}}
+{{- $repository := required "set image.repository; deploy/image/build.sh builds and pushes the image. On an upgrade, pass all your values or add --reset-then-reuse-values, because Helm drops the others. If helm history shows the last revision as failed, first repeat that upgrade, because that flag skips its values" .Values.image.repository -}}
 {{- if regexMatch "[:@][^/]*$" $repository }}
 {{- fail "image.repository must not include a tag or digest: use image.tag or image.digest" }}
 {{- end -}}
