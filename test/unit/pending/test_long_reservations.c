@@ -143,6 +143,17 @@ static void its_tenants_other_entries_gain_nothing(void **state)
 	assert_int_equal(probe(RANKED(RIVAL, 1, 1)).position, 1);
 }
 
+static void it_precedes_nobody_while_it_reserves_nothing(void **state)
+{
+	(void)state;
+	reserve(ONE(OWNER, 8), 0);
+	qsim_cordon(&sim, &sim.nodes[ELSEWHERE], true);
+	qsim_cordon(&sim, &sim.nodes[THIRD], true);
+	replan(HOURS(6));
+	assert_int_equal(entry_of(job)->reservation.n, 0);
+	assert_int_equal(probe(ONE(RIVAL, 1)).position, 1);
+}
+
 /* --- yielded GPUs ----------------------------------------------------------------------------- */
 
 static int64_t count_yielded(void)
@@ -225,6 +236,7 @@ static void borrowers_may_take_other_devices(void **state)
 	enter(1);
 	qsim_add_nodes(&sim, 1, QSIM_MIG, 4);
 	assert_true(gets_turn(POD(GUEST, 28, .n_pods = 1, .kind = QSIM_MIG)));
+	assert_true(gets_turn(POD(OWNER, 28, .n_pods = 1, .kind = QSIM_MIG)));
 	assert_false(gets_turn(ONE(GUEST, 1)));
 	sim.product = other;
 	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 1);
@@ -234,6 +246,16 @@ static void borrowers_may_take_other_devices(void **state)
 	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 2);
 	assert_true(gets_turn(ONE(GUEST, 2)));
 	assert_int_equal(count_yielded(), 1);
+}
+
+static void each_borrower_gets_its_own_cause(void **state)
+{
+	(void)state;
+	reserve(ONE(OWNER, 8), 1);
+	enter(1);
+	assert_true(entry_of(submit(ONE(GUEST, 1)))->is_behind_yield);
+	assert_true(probe(ONE(GUEST, 1)).is_behind_yield);
+	assert_false(probe(POD(GUEST, 1, .n_pods = 2)).is_behind_yield);
 }
 
 static void filter_holds_a_borrower_back_too(void **state)
@@ -328,6 +350,17 @@ static void its_patience_does_not_follow_it_to_a_fuller_node(void **state)
 	assert_moves_after(HOURS(6));
 }
 
+static void its_patience_follows_it_to_an_emptier_node(void **state)
+{
+	struct qsim_job *large = start(ONE(FILLER, 7), ELSEWHERE);
+
+	(void)state;
+	reserve(ONE(OWNER, 8), 7);
+	end(large, HOURS(4) + 1000);
+	assert_string_equal(entry_of(job)->reservation.nodes[0], sim.nodes[ELSEWHERE].name);
+	assert_moves_after(HOURS(10));
+}
+
 static void a_borrower_does_not_wait_longer(void **state)
 {
 	(void)state;
@@ -349,18 +382,21 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    TEST(it_then_precedes_guaranteed_pods_of_its_priority),
 	    TEST(its_tenants_other_entries_gain_nothing),
+	    TEST(it_precedes_nobody_while_it_reserves_nothing),
 	    TEST(borrowers_leave_as_many_gpus_as_have_entered),
 	    TEST(a_pod_counts_only_if_it_entered_late_and_not_for_long),
 	    TEST(only_other_tenants_guaranteed_pods_count),
 	    TEST(borrowers_leave_no_more_than_the_reservation_lacks),
 	    TEST(a_pod_counts_once_for_all_members_on_its_node),
 	    TEST(borrowers_may_take_other_devices),
+	    TEST(each_borrower_gets_its_own_cause),
 	    TEST(filter_holds_a_borrower_back_too),
 	    TEST(no_pod_is_evicted_for_a_yielded_gpu),
 	    TEST(it_waits_as_long_again_as_it_has_gained_since_its_move),
 	    TEST(it_does_not_wait_longer_for_a_pod_that_may_never_end),
 	    TEST(winning_a_gpu_back_adds_no_patience),
 	    TEST(its_patience_does_not_follow_it_to_a_fuller_node),
+	    TEST(its_patience_follows_it_to_an_emptier_node),
 	    TEST(a_borrower_does_not_wait_longer),
 	};
 
