@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -78,15 +79,16 @@ func TestWaitsNotForAVictimThatHangs(t *testing.T) {
 	}
 }
 
+func ofOneService(pod *kube.Pod) {
+	pod.Metadata.OwnerReferences = []object{{"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web", "uid": "web", "controller": true}}
+}
+
 func TestWaitsForTheSlowVictimOfAnotherReplica(t *testing.T) {
 	for _, reclaim := range []string{"evict", "report"} {
 		t.Run(reclaim, func(t *testing.T) {
 			b := evictionBed(t, reclaim, 2, lending("serve", 8))
 			slow := resident(b, "guest", "slow", gpu.Card, 8, cheapest, stoppingSlowly, pinnedTo("n-0"))
 			quick := resident(b, "guest", "quick", gpu.Card, 8, cheap)
-			ofOneService := func(pod *kube.Pod) {
-				pod.Metadata.OwnerReferences = []object{{"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web", "uid": "web", "controller": true}}
-			}
 			first := b.Pod("serve", "web-0", gpu.Card, 1, bed.WithPriority(urgent), ofOneService)
 			awaitExplanation(b, first, "whose grace period ends by")
 			second := b.Pod("serve", "web-1", gpu.Card, 1, bed.WithPriority(urgent), ofOneService)
@@ -96,6 +98,33 @@ func TestWaitsForTheSlowVictimOfAnotherReplica(t *testing.T) {
 			b.Running(first)
 			b.Running(second)
 			onlyEvicted(b, []*kube.Pod{slow, quick}, slow)
+		})
+	}
+}
+
+// The slow victim makes room for only one replica. kube-scheduler prefers its node for the others too, but would start
+// none of the nominated pods there until all fit.
+func TestWaitsNotForASlowVictimThatFreesTooLittle(t *testing.T) {
+	for _, reclaim := range []string{"evict", "report"} {
+		t.Run(reclaim, func(t *testing.T) {
+			b := evictionBed(t, reclaim, 2, lending("serve", 8))
+			jobs := runGuests(b, 3, gpus(2, pinnedTo("n-0"), bed.WithPriority(cheap)))
+			slow := resident(b, "guest", "slow", gpu.Card, 2, cheapest, stoppingSlowly, pinnedTo("n-0"))
+			defer b.Fleet.StopContainers(slow)
+			for i := range 4 {
+				jobs = append(jobs, resident(b, "guest", fmt.Sprint("dear-", i), gpu.Card, 2, dear))
+			}
+			replica := gpus(2, bed.WithPriority(urgent), ofOneService)
+			// The replicas come one by one, because a slow watch can cost a burst a spare victim.
+			awaitExplanation(b, b.Create(replica.pod("serve", "web-first")), "whose grace period ends by")
+			service := podSet{b, "serve", "web"}
+			for i := range 3 {
+				b.Create(replica.pod("serve", fmt.Sprint("web-", i)))
+				awaitBound(i+1, service)
+			}
+			b.Fleet.StopContainers(slow)
+			awaitBound(4, service)
+			expectEvictions(b, append(jobs, slow), 4)
 		})
 	}
 }
