@@ -67,6 +67,7 @@ type PodSpec struct {
 	NodeName                      string            `json:"nodeName,omitempty"`
 	SchedulerName                 string            `json:"schedulerName,omitempty"`
 	PriorityClassName             string            `json:"priorityClassName,omitempty"`
+	RestartPolicy                 string            `json:"restartPolicy,omitempty"`
 	TopologySpreadConstraints     []any             `json:"topologySpreadConstraints,omitempty"`
 	TerminationGracePeriodSeconds *int64            `json:"terminationGracePeriodSeconds,omitempty"`
 	NodeSelector                  map[string]string `json:"nodeSelector,omitempty"`

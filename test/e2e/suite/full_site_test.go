@@ -1,0 +1,114 @@
+package suite
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"shikiri.dev/e2e/bed"
+	"shikiri.dev/e2e/gpu"
+	"shikiri.dev/e2e/kube"
+)
+
+// ofItsOwnJob makes a pod that shikirid expects to end.
+func ofItsOwnJob(pod *kube.Pod) {
+	name := pod.Metadata.Name
+	pod.Spec.RestartPolicy = "Never"
+	pod.Metadata.OwnerReferences = []object{{"apiVersion": "batch/v1", "kind": "Job", "name": name, "uid": name, "controller": true}}
+}
+
+// sweeps are backlogs of one-GPU pods that never run out.
+type sweeps struct {
+	b       *bed.Bed
+	created int
+	pending []*kube.Pod
+	running []*kube.Pod // They end in this order.
+}
+
+func (s *sweeps) submit(team string, options ...bed.Option) *kube.Pod {
+	s.created++
+	return s.b.Pod(team, fmt.Sprint("sweep-", s.created), gpu.Card, 1, append(options, ofItsOwnJob)...)
+}
+
+// refill submits a pod for each that has started, and reports whether any has.
+func (s *sweeps) refill() (hasStarted bool) {
+	var waiting kube.List[kube.Pod]
+	s.b.Must(s.b.Admin.Get("/api/v1/pods?fieldSelector=spec.nodeName=", &waiting))
+	for i, pod := range s.pending {
+		if !slices.ContainsFunc(waiting.Items, func(other kube.Pod) bool { return other.Key() == pod.Key() }) {
+			s.running = append(s.running, pod)
+			s.pending[i], hasStarted = s.submit(pod.Metadata.Namespace), true
+		}
+	}
+	return hasStarted
+}
+
+// advance ends the next pod, and gives another time to take its GPU. None does if that GPU is reserved.
+func (s *sweeps) advance() {
+	if len(s.running) == 0 {
+		s.b.T.Fatal("the sweeps have stopped")
+	}
+	s.b.Delete(s.running[0])
+	s.running = s.running[1:]
+	for began := time.Now(); !s.refill() && time.Since(began) < 1500*time.Millisecond; {
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+
+// sweepingTeam is guaranteed 16 of the 64 GPUs, and lends eight.
+type sweepingTeam struct {
+	name             string
+	running, ceiling int
+}
+
+// The job's team uses half of its guarantee, with one pod on each node, so no eviction frees a node.
+func TestAGuaranteedJobStartsOnAFullSite(t *testing.T) {
+	bed.FullOnly(t)
+	for name, teams := range map[string][]sweepingTeam{
+		"all teams borrow": {{"lab", 8, 32}, {"red", 19, 32}, {"green", 19, 32}, {"blue", 18, 32}},
+		// Whenever a pod of red or green ends, its successor is within the guarantee and may enter the reserved node.
+		"two teams borrow": {{"lab", 8, 32}, {"red", 16, 16}, {"green", 16, 16}, {"blue", 24, 32}},
+	} {
+		t.Run(name, func(t *testing.T) { startBesideSweeps(t, teams) })
+	}
+}
+
+func startBesideSweeps(t *testing.T, teams []sweepingTeam) {
+	const capacity, backlog, mostEnded, reserveAfter = 64, 2, 192, 30 * time.Second
+	setup := bed.Setup{Direct: true, Args: []string{"--reclaim", "evict"}, Nodes: nodes("n", 8, gpu.Whole(8)),
+		Policy: map[string]map[string]any{"queue": {"reserveAfter": reserveAfter.String()}}}
+	for _, team := range teams {
+		setup.Tenants = append(setup.Tenants, bed.Tenant{Name: team.name,
+			Quota: map[string]bed.Limit{bed.Equivalents: {Guaranteed: "16", Lendable: "8", Ceiling: fmt.Sprint(team.ceiling)}}})
+	}
+	b := bed.Make(t, setup)
+	b.GrantAlso("deploy/manifests/reclaim")
+
+	s := sweeps{b: b}
+	for _, team := range teams {
+		for range team.running {
+			s.running = append(s.running, s.submit(team.name, pinnedTo(fmt.Sprint("n-", len(s.running)%8))))
+		}
+		awaitBound(team.running, podSet{b, team.name, "sweep"})
+	}
+	rand.New(rand.NewPCG(1, 1)).Shuffle(capacity, func(i, k int) { s.running[i], s.running[k] = s.running[k], s.running[i] })
+	job := b.Pod("lab", "job", gpu.Card, 8, ofItsOwnJob)
+	b.Waiting(job)
+	for _, team := range slices.Repeat(teams, backlog) {
+		s.pending = append(s.pending, s.submit(team.name))
+	}
+
+	// A pod runs for about as long as queue.reserveAfter, or longer on a busy machine.
+	pace := time.Tick(reserveAfter / capacity)
+	for ended := range mostEnded {
+		<-pace
+		if b.Now(job).Spec.NodeName != "" {
+			t.Logf("the job started after %d pods had ended", ended)
+			return
+		}
+		s.advance()
+	}
+	t.Errorf("the job is Pending after %d pods have ended:\n%s", mostEnded, b.Ctl("get", "waiting"))
+}
