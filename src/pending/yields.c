@@ -11,16 +11,19 @@
 #include "shikiri/core/yielded.h"
 
 /* A pod that runs for days has no successor soon, and GPUs that were left for one would be idle. So
- * a pod counts only if the entry had waited long when it entered, and only for that long again. */
+ * a pod counts only if the entry had waited long when it entered, and only for that long again. One
+ * that started before the entry first reserved has taken nothing from it. */
 static bool has_entered(const struct planning *p, const struct entry *entry,
 			const struct shk_alloc *alloc)
 {
 	int64_t after_s = p->view->policy->queue.reserve_after_ms / 1000;
+	int64_t reserved_s = after_s + (p->input->now_ms - entry->reserving.firm_ms) / 1000;
+	int64_t run_s = p->moment.now_s - alloc->started_s;
 
 	return alloc->quota_class == SHK_CLASS_GUARANTEED &&
 	       !shk_str_equals(alloc->tenant, entry->pub.tenant) &&
-	       alloc->started_s - entry->pub.since_s > after_s &&
-	       p->moment.now_s - alloc->started_s < after_s;
+	       alloc->started_s - entry->pub.since_s > after_s && run_s <= reserved_s &&
+	       run_s < after_s;
 }
 
 /* On the draft, the reservation overcommits the node by what it lacks there. */

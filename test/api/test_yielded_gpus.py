@@ -17,9 +17,15 @@ def start(world, pods, args=()):
     world.api.create_all([
         *(shapes.namespace(name) for name in "lkb"),
         pod("l", "job", 8, age=DAY_S, nodeSelector={"kubernetes.io/hostname": "cards-a"}, **SPEC),
-        pod("k", "early", 6, "cards-a", age=DAY_S, **SPEC), pod("k", "entered", 2, "cards-a", **SPEC),
-        pod("b", "eight", 8, "cards-c", **SPEC), *pods])
-    return world.start(documents=listed(owner("l", 8, 8), owner("k", 10, 10), tenant("b")), args=list(args))
+        pod("k", "early", 6, "cards-a", age=DAY_S, **SPEC), pod("b", "eight", 8, "cards-c", **SPEC),
+        *(one for one in pods if one["spec"].get("nodeName"))])
+    daemon = world.start(documents=listed(owner("l", 8, 8), owner("k", 10, 10), tenant("b")), args=list(args))
+    eventually(lambda: samples(daemon)['shikiri_queue_reserved_gpus{state="idle"}'] == 2, "the reservation")
+    world.api.create(pod("k", "entered", 2, "cards-a", age=-2, **SPEC))
+    eventually(lambda: samples(daemon)["shikiri_queue_yielded_gpus"], "the pod has entered")
+    world.api.create_all([one for one in pods if not one["spec"].get("nodeName")])
+    world.seen(daemon)
+    return daemon
 
 
 def small(n, **more):

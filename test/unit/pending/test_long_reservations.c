@@ -35,7 +35,7 @@ static struct qsim_job *submit(struct qsim_request request)
 	return one;
 }
 
-static struct qsim_job *start(struct qsim_request request, size_t node)
+static struct qsim_job *bind_new(struct qsim_request request, size_t node)
 {
 	struct qsim_job *one = qsim_submit(&sim, &request);
 
@@ -44,6 +44,13 @@ static struct qsim_job *start(struct qsim_request request, size_t node)
 	one->pods->node->used += request.devices;
 	qsim_list_remove(&sim.pending, one->pods);
 	assert_true(qsim_bind(&sim, one->pods, one->pods->node));
+	return one;
+}
+
+static struct qsim_job *start(struct qsim_request request, size_t node)
+{
+	struct qsim_job *one = bind_new(request, node);
+
 	replan(0);
 	return one;
 }
@@ -196,6 +203,23 @@ static void a_pod_counts_only_if_it_entered_late_and_not_for_long(void **state)
 	assert_int_equal(count_yielded(), 1);
 	replan(1000);
 	assert_true(gets_turn(ONE(GUEST, 2)));
+}
+
+static void a_pod_that_was_there_before_the_reservation_has_not_entered(void **state)
+{
+	(void)state;
+	(void)start(ONE(FILLER, 7), ELSEWHERE);
+	for (size_t i = 0; i < sim.n_nodes; i++)
+		qsim_cordon(&sim, &sim.nodes[i], true);
+	job = submit(ONE(OWNER, 8));
+	replan(HOURS(7));
+	qsim_cordon(&sim, &sim.nodes[RESERVED], false);
+	qsim_cordon(&sim, &sim.nodes[ELSEWHERE], false);
+	(void)bind_new(ONE(RIVAL, 1), RESERVED);
+	replan(1000);
+	assert_int_equal(count_yielded(), 0);
+	enter(1);
+	assert_int_equal(count_yielded(), 1);
 }
 
 static void only_other_tenants_guaranteed_pods_count(void **state)
@@ -385,6 +409,7 @@ int main(void)
 	    TEST(it_precedes_nobody_while_it_reserves_nothing),
 	    TEST(borrowers_leave_as_many_gpus_as_have_entered),
 	    TEST(a_pod_counts_only_if_it_entered_late_and_not_for_long),
+	    TEST(a_pod_that_was_there_before_the_reservation_has_not_entered),
 	    TEST(only_other_tenants_guaranteed_pods_count),
 	    TEST(borrowers_leave_no_more_than_the_reservation_lacks),
 	    TEST(a_pod_counts_once_for_all_members_on_its_node),
