@@ -236,6 +236,7 @@ bool shk_unblock_lower_ceiling(const struct shk_view *view, const struct shk_ten
 	struct shk_quota_entry lowered = *entry;
 	struct shk_limit limit;
 	char amount[32];
+	char after[32];
 
 	lowered.unlimited = false;
 	lowered.ceiling = entry->guaranteed;
@@ -246,10 +247,11 @@ bool shk_unblock_lower_ceiling(const struct shk_view *view, const struct shk_ten
 	ret_found->text = shk_arena_printf(
 	    arena,
 	    "lower the ceiling of tenant %s to its guarantee, and set it back to %s once the job "
-	    "runs. When the job has waited for queue.reserveAfter, the tenant's later pods then "
+	    "runs. When the job has waited for queue.reserveAfter (%s), the tenant's later pods "
 	    "wait behind it. This evicts nothing, but the tenant's new pods cannot borrow. "
 	    "Within its guarantee, the job may still have to wait for a node",
 	    tenant->name,
+	    shk_duration_print(view->policy->queue.reserve_after_ms, after, sizeof after),
 	    entry->unlimited ? "unlimited"
 			     : shk_parts_exact(entry->ceiling, amount, sizeof amount));
 	ret_found->command =

@@ -134,7 +134,12 @@ void inquiry_tell_holds(struct inquiry *q, struct shk_explanation *out)
 		inquiry_note(
 		    q, out,
 		    shk_arena_printf(
-			q->arena, "The pod is nominated for %s, but cannot start there now", own));
+			q->arena,
+			"The pod is nominated for %s, but cannot start there now. If that "
+			"lasts for two minutes after its victims have stopped, it loses the "
+			"nomination. See "
+			"docs/reference/queue.md#a-nomination-that-its-node-refuses",
+			own));
 	for (size_t i = 0; q->held_node && i < q->moment.n_holds; i++) {
 		const struct shk_hold *hold = &q->moment.holds[i];
 

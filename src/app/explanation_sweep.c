@@ -10,6 +10,7 @@
 #include "shikiri/core/moves.h"
 #include "shikiri/core/quota.h"
 #include "shikiri/mirror/forecast.h"
+#include "shikiri/state/owners.h"
 
 #define MOST_ENTRIES 64 /* So many of the tenant's Pending entries are measured. */
 #define SEARCH_LOOKS 4  /* The search costs about so many decisions on each node. */
@@ -275,10 +276,29 @@ void inquiry_tell_sweep(struct inquiry *q, struct shk_explanation *out)
 	    "preemptionPolicy: Never. See docs/guide/queue.md#limits");
 }
 
+/* The API refuses to edit a tenant that a custom resource owns. */
+static const char *patch_ceiling(const struct shk_tenant *tenant, const char *unit,
+				 struct shk_arena *arena)
+{
+	char amount[32];
+
+	return shk_arena_printf(
+	    arena,
+	    "kubectl patch tenants.shikiri.dev %s --type=merge -p "
+	    "'{\"spec\":{\"quota\":{\"%s\":{\"ceiling\":\"%s\"}}}}'",
+	    tenant->name, unit,
+	    shk_parts_exact(shk_tenant_quota(tenant, unit)->guaranteed, amount, sizeof amount));
+}
+
 bool inquiry_advise_ceiling(const struct inquiry *q, struct shk_unblocker *ret_found)
 {
-	return q->sweep && !q->sweep->outranks && !is_capped(q->sweep) &&
-	       shk_unblock_lower_ceiling(&q->edition->view, q->decision.identity.tenant,
-					 q->sweep->limit->unit, q->moment.now_s, q->arena,
-					 ret_found);
+	const struct shk_tenant *tenant = q->decision.identity.tenant;
+
+	if (!q->sweep || q->sweep->outranks || is_capped(q->sweep) ||
+	    !shk_unblock_lower_ceiling(&q->edition->view, tenant, q->sweep->limit->unit,
+				       q->moment.now_s, q->arena, ret_found))
+		return false;
+	if (shk_owners_find(&q->edition->owners, SHK_DOCUMENT_TENANT, tenant->name))
+		ret_found->command = patch_ceiling(tenant, q->sweep->limit->unit, q->arena);
+	return true;
 }

@@ -79,7 +79,7 @@ def test_a_nomination_that_is_not_the_cause_is_not_blamed(make_daemon):
 
 def test_the_nominated_pod_is_told_of_its_nomination(make_daemon):
     text = explain(start(make_daemon), "urgent", "rival").text
-    assert "The pod is nominated for n0" in text and HELD not in text
+    assert "The pod is nominated for n0" in text and "it loses the nomination" in text and HELD not in text
 
 
 def test_a_member_learns_no_name_of_another_tenant(make_daemon, tmp_path):

@@ -4,8 +4,10 @@ import shlex
 import pytest
 
 import shapes
+from fakeapi.store import CUSTOM_KINDS
 from live import eventually
 from test_explain_guarantees import EVICT, explain
+from test_live_resources import ON, create, install_crd
 from test_quota_status import cli
 from test_situations import policy
 from test_stuck_pods import deleted
@@ -192,3 +194,15 @@ def test_a_job_that_reserves_as_a_borrower_is_told_too(make_daemon):
     row, = waiting(daemon, "p")
     assert (row["reservedNodes"], row["headline"]) == (["n0"], ENDLESS)
     assert "small-" not in explain(daemon).text
+
+
+def test_the_ceiling_of_a_custom_resource_is_lowered_with_kubectl(world):
+    for plural in CUSTOM_KINDS:
+        install_crd(world, plural)
+    create(world, "l", **owner("l", 4, ceiling=6)["spec"])
+    world.api.create_all([shapes.namespace("l"), job(**Sweep.SPEC), queued(3, **Sweep.SPEC),
+                          *(pod("l", f"small-{i}", 1, "cards-a", **Sweep.SPEC) for i in range(4))])
+    daemon = world.start(documents=listed(owner("o", 4)), args=ON)
+    eventually(lambda: "queue.reserveAfter (6h)" in explain(daemon).text, lambda: explain(daemon).text)
+    assert commands(explain(daemon))[0] == (
+        """kubectl patch tenants.shikiri.dev l --type=merge -p '{"spec":{"quota":{"gpuEquivalents":{"ceiling":"4"}}}}'""")
