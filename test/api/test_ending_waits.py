@@ -151,8 +151,8 @@ def test_a_nomination_whose_victim_hangs_is_withdrawn_twice(world):
     assert "stuck in Terminating" in explain(daemon).text
     world.api.change("nodes", "cards-c", lambda one: one.setdefault("spec", {}).update(unschedulable=True))
     eventually(lambda: "which refuses it with NodeUnschedulable" in explain(daemon).text, "the node's refusal")
-    headline = explain(daemon).json()["headline"]
-    assert "stuck" not in headline and "create the pod again" in headline
+    answer = explain(daemon).json()
+    assert "stuck" not in answer["headline"] and "create the pod again" in answer["detail"]
 
 
 @pytest.mark.parametrize("n_accepted", [0, 1], ids=["dry run", "eviction"])

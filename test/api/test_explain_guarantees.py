@@ -223,4 +223,5 @@ def test_a_pod_whose_victims_have_gone_is_told_what_it_lacks(make_daemon, has_vi
     cluster = [shapes.cards("n1", 4), nominee, pod("l", "q", 2), *([victim] if has_victim else [])]
     daemon = make_daemon(cluster, listed(owner("a", kept), tenant("l"), tenant("c")))
     eventually(lambda: words in explain(daemon).text, "the explanation")
-    assert "nominated" not in waiting(daemon, "q")[0]["headline"]
+    other = waiting(daemon, "q")[0]["headline"]
+    assert "The pod is nominated" not in other and ("held for a Pending pod" in other) == (kept == 2)
