@@ -106,17 +106,20 @@ bool shk_kept_quota_withhold(const struct entry *keeper, const struct shk_view *
 			     const struct shk_question *question, struct shk_arena *arena,
 			     bool *is_withheld)
 {
-	const struct leftover left =
-	    count_leftover(keeper, view, now_s, question->is_deferred, arena);
 	struct shk_estimate estimate = shk_estimate_new(question->claim, arena);
 	bool has_withheld = false;
 
-	for (size_t i = 0; i < question->n; i++) {
-		if (!question->candidates[i].node)
-			continue;
-		shk_estimate_on(&estimate, question->candidates[i].node);
-		if (shk_estimate_price(&estimate) && takes_too_much(&left, &estimate.alloc))
-			has_withheld = is_withheld[i] = true;
+	for (; keeper; keeper = keeper->earlier_keeper) {
+		const struct leftover left =
+		    count_leftover(keeper, view, now_s, question->is_deferred, arena);
+
+		for (size_t i = 0; i < question->n; i++) {
+			if (!question->candidates[i].node)
+				continue;
+			shk_estimate_on(&estimate, question->candidates[i].node);
+			if (shk_estimate_price(&estimate) && takes_too_much(&left, &estimate.alloc))
+				has_withheld = is_withheld[i] = true;
+		}
 	}
 	return has_withheld;
 }
@@ -192,10 +195,19 @@ static bool note_charges(struct planning *p, struct entry *entry, const struct s
 	return true;
 }
 
+/* A turn is brief, but a guarantee that later pods fill meanwhile may never be free again. */
+static bool may_keep(const struct entry *entry)
+{
+	const struct entry *keeper = entry->tenant->keeper;
+
+	return !keeper || (keeper->pub.state == SHK_ENTRY_TURN && entry->pub.is_entitled &&
+			   entry->pub.state == SHK_ENTRY_BLOCKED);
+}
+
 void shk_kept_quota_claim(struct planning *p, struct entry *entry, const struct shk_place *places)
 {
-	if (!entry->tenant->keeper && !p->view->policy->queue.is_off &&
-	    note_charges(p, entry, places)) {
+	if (may_keep(entry) && !p->view->policy->queue.is_off && note_charges(p, entry, places)) {
+		entry->earlier_keeper = entry->tenant->keeper;
 		entry->tenant->keeper = entry;
 		note_leavers(p, entry);
 	}

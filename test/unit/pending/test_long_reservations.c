@@ -399,6 +399,66 @@ static void a_borrower_does_not_wait_longer(void **state)
 	assert_moves_after(HOURS(6));
 }
 
+/* --- kept quota ------------------------------------------------------------------------------- */
+
+/* The pod goes first, as it would once its victims have ended. */
+static struct qsim_job *submit_nominated(struct qsim_request request, size_t node)
+{
+	struct qsim_job *one = submit(request);
+	const struct shk_nomination_object nomination = {
+	    .uid = one->pods->pod.uid, .node = sim.nodes[node].name, .origin = SHK_NOMINATION_OWED};
+
+	shk_world_nominate(qsim_world(&sim), &nomination);
+	replan(0);
+	assert_int_equal(entry_of(one)->position, 1);
+	assert_int_equal(entry_of(one)->state, SHK_ENTRY_TURN);
+	return one;
+}
+
+static bool is_deferred(struct qsim_request request)
+{
+	const struct qsim_job *one = submit(request);
+
+	assert_int_equal(entry_of(one)->state, SHK_ENTRY_TURN);
+	return shk_pending_defers(sim.plan, one->pods->pod.uid);
+}
+
+static void it_keeps_its_guarantee_during_another_pods_turn(void **state)
+{
+	const struct qsim_request small = POD(OWNER, 1, .n_pods = 1, .duration_ms = HOURS(1));
+
+	(void)state;
+	reserve(ONE(OWNER, 8), 3);
+	(void)submit_nominated(small, ELSEWHERE);
+	assert_false(is_deferred(small));
+	assert_true(is_deferred(small));
+	qsim_run(&sim, sim.now_ms + 60000);
+	assert_int_equal(sim.nodes[ELSEWHERE].used, 8);
+	assert_true(entry_of(job)->is_entitled);
+}
+
+static void that_turn_still_keeps_its_guarantee_of_another_model(void **state)
+{
+	const struct qsim_tenant tenants[] = {
+	    [OWNER] = {.quota = "nvidia.com/gpu/H100: {guaranteed: 8, lendable: 8}, "
+				"nvidia.com/gpu/A100: {guaranteed: 1, ceiling: 8}"},
+	    [RIVAL] = {.guaranteed = 1}};
+	const struct qsim_request small =
+	    POD(OWNER, 1, .n_pods = 1, .product = "NVIDIA-A100-SXM4-80GB");
+
+	(void)state;
+	qsim_fini(&sim);
+	qsim_init(&sim, NULL, tenants, 2);
+	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 8);
+	sim.product = small.product;
+	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 4);
+	(void)start(ONE(RIVAL, 1), RESERVED);
+	job = submit(ONE(OWNER, 8));
+	(void)submit_nominated(small, ELSEWHERE);
+	assert_true(is_deferred(small));
+	assert_int_equal(entry_of(job)->reservation.n, 1);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -423,6 +483,8 @@ int main(void)
 	    TEST(its_patience_does_not_follow_it_to_a_fuller_node),
 	    TEST(its_patience_follows_it_to_an_emptier_node),
 	    TEST(a_borrower_does_not_wait_longer),
+	    TEST(it_keeps_its_guarantee_during_another_pods_turn),
+	    TEST(that_turn_still_keeps_its_guarantee_of_another_model),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
