@@ -23,6 +23,7 @@ func ofItsOwnJob(pod *kube.Pod) {
 type sweeps struct {
 	b       *bed.Bed
 	created int
+	ended   int
 	pending []*kube.Pod
 	running []*kube.Pod // They end in this order.
 }
@@ -32,28 +33,23 @@ func (s *sweeps) submit(team string, options ...bed.Option) *kube.Pod {
 	return s.b.Pod(team, fmt.Sprint("sweep-", s.created), gpu.Card, 1, append(options, ofItsOwnJob)...)
 }
 
-// refill submits a pod for each that has started, and reports whether any has.
-func (s *sweeps) refill() (hasStarted bool) {
+// refill submits a pod for each that has started.
+func (s *sweeps) refill() {
 	var waiting kube.List[kube.Pod]
 	s.b.Must(s.b.Admin.Get("/api/v1/pods?fieldSelector=spec.nodeName=", &waiting))
 	for i, pod := range s.pending {
 		if !slices.ContainsFunc(waiting.Items, func(other kube.Pod) bool { return other.Key() == pod.Key() }) {
 			s.running = append(s.running, pod)
-			s.pending[i], hasStarted = s.submit(pod.Metadata.Namespace), true
+			s.pending[i] = s.submit(pod.Metadata.Namespace)
 		}
 	}
-	return hasStarted
 }
 
-// advance ends the next pod, and gives another time to take its GPU. None does if that GPU is reserved.
-func (s *sweeps) advance() {
-	if len(s.running) == 0 {
-		s.b.T.Fatal("the sweeps have stopped")
-	}
-	s.b.Delete(s.running[0])
-	s.running = s.running[1:]
-	for began := time.Now(); !s.refill() && time.Since(began) < 1500*time.Millisecond; {
-		time.Sleep(100 * time.Millisecond)
+// endUpTo ends the oldest pods until so many have ended in all.
+func (s *sweeps) endUpTo(total int) {
+	for ; s.ended < total && len(s.running) > 0; s.ended++ {
+		s.b.AskDelete(s.running[0])
+		s.running = s.running[1:]
 	}
 }
 
@@ -76,7 +72,7 @@ func TestAGuaranteedJobStartsOnAFullSite(t *testing.T) {
 }
 
 func startBesideSweeps(t *testing.T, teams []sweepingTeam) {
-	const capacity, backlog, mostEnded, reserveAfter = 64, 2, 192, 30 * time.Second
+	const capacity, backlog, mostEnded, reserveAfter = 64, 2, 192, time.Minute
 	setup := bed.Setup{Direct: true, Args: []string{"--reclaim", "evict"}, Nodes: nodes("n", 8, gpu.Whole(8)),
 		Policy: map[string]map[string]any{"queue": {"reserveAfter": reserveAfter.String()}}}
 	for _, team := range teams {
@@ -100,15 +96,15 @@ func startBesideSweeps(t *testing.T, teams []sweepingTeam) {
 		s.pending = append(s.pending, s.submit(team.name))
 	}
 
-	// A pod runs for about as long as queue.reserveAfter, or longer on a busy machine.
-	pace := time.Tick(reserveAfter / capacity)
-	for ended := range mostEnded {
-		<-pace
-		if b.Now(job).Spec.NodeName != "" {
-			t.Logf("the job started after %d pods had ended", ended)
-			return
-		}
-		s.advance()
+	// Pods end by the clock, so each runs for about queue.reserveAfter on a slow machine too.
+	// A reservation need not fill beside pods that run several times as long.
+	const interval = reserveAfter / capacity
+	for began, due := time.Now(), 0; due < mostEnded && b.Now(job).Spec.NodeName == ""; {
+		time.Sleep(interval / 4)
+		due = min(int(time.Since(began)/interval), mostEnded)
+		s.refill()
+		s.endUpTo(due)
 	}
-	t.Errorf("the job is Pending after %d pods have ended:\n%s", mostEnded, b.Ctl("get", "waiting"))
+	t.Logf("%d pods have ended, and %d run:\n%s", s.ended, len(s.running), b.Ctl("get", "waiting"))
+	b.Running(job)
 }
