@@ -251,7 +251,6 @@ bool shk_unblock_lower_ceiling(const struct shk_view *view, const struct shk_ten
 	    "wait behind it. This evicts nothing, but the tenant's new pods cannot borrow. "
 	    "Within its guarantee, the job may still have to wait for a node",
 	    tenant->name,
-
 	    entry->unlimited ? "unlimited" : shk_parts_exact(entry->ceiling, amount, sizeof amount),
 	    shk_duration_print(view->policy->queue.reserve_after_ms, after, sizeof after));
 	ret_found->command =

@@ -318,10 +318,24 @@ static const char *append(struct shk_arena *arena, const char *list, const char 
 	return shk_arena_printf(arena, "%s%s%s", list, *list && *item ? separator : "", item);
 }
 
+/* A pod that ends may be deleted, or stay as Succeeded or Failed. kubectl wait takes no such
+ * alternatives. An error does not end the loop, because an eviction may follow it. */
+static const char *wait_command(const char *pods, struct shk_arena *arena)
+{
+	return shk_arena_printf(
+	    arena,
+	    "for pod in %s; do until live=$(kubectl -n \"${pod%%/*}\" get pod -o name "
+	    "--field-selector \"metadata.name=${pod#*/},status.phase!=Failed,"
+	    "status.phase!=Succeeded\") && [ -z \"$live\" ]; do sleep 5; done; done",
+	    pods);
+}
+
+/* A terminating pod's successor may have the same name. kubectl wait tells them apart. */
 static struct shk_unblocker list_waits(const struct search *search, const struct own_pods *leavers)
 {
 	struct shk_arena *arena = search->arena;
 	struct shk_unblocker waits = {.text = "", .command = ""};
+	const char *running = "";
 	size_t n = 0;
 
 	for (size_t i = 0; i < leavers->n; i++) {
@@ -335,11 +349,19 @@ static struct shk_unblocker list_waits(const struct search *search, const struct
 			   shk_arena_printf(arena, "%s%s/%s",
 					    alloc->deletion_due_s > 0 ? "the terminating pod " : "",
 					    alloc->namespace_, alloc->name));
+		if (alloc->deletion_due_s <= 0) {
+			running = append(
+			    arena, running, " ",
+			    shk_arena_printf(arena, "%s/%s", alloc->namespace_, alloc->name));
+			continue;
+		}
 		waits.command = append(
 		    arena, waits.command, " && ",
 		    shk_arena_printf(arena, "kubectl -n %s wait --for=delete --timeout=24h pod/%s",
 				     alloc->namespace_, alloc->name));
 	}
+	if (*running)
+		waits.command = append(arena, waits.command, " && ", wait_command(running, arena));
 	if (n > 0)
 		waits.text = shk_arena_printf(arena, "wait until %s %s", waits.text,
 					      n == 1 ? "ends" : "end");

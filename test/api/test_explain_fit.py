@@ -105,4 +105,4 @@ def test_a_lack_of_rdma_is_reported_after_a_lack_of_gpus(town, gpus, code):
                 [running("r", {GPU: gpus, "rdma/ib": 1}, "fast"), pod({GPU: 1, "rdma/ib": 1})])
     explanation = here.explain("p")
     assert explanation["code"] == code and explanation["nodes"] == {code: 1, "NotAllocatable": 1}
-    assert any(f"-n {MINE} " in one["command"] for one in explanation["unblockers"])
+    assert any(f"in {MINE}/r;" in one["command"] for one in explanation["unblockers"])

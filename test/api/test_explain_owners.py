@@ -154,13 +154,13 @@ def terminating(a_pod):
 
 
 @pytest.mark.parametrize("holders, gpus, kind, text, command", [
-    ([service("s", 2), running("job", {GPU: 2}, "a")], 2, "waitFor", f"wait until {MINE}/job ends (", "pod/job"),
+    ([service("s", 2), running("job", {GPU: 2}, "a")], 2, "waitFor", f"wait until {MINE}/job ends (", f"in {MINE}/job;"),
     ([service("s", 2), running("job", {GPU: 2}, "a")], 4, "preempt", f"wait until {MINE}/job ends, and stop", "pods/s/eviction"),
     ([replica(service("s", 2)), replica(service("t", 2))], 4, "preempt", "stop or scale down", "edit deployment web"),
-    ([service("s", 4, activeDeadlineSeconds=3600)], 4, "waitFor", "wait until", "pod/s"),
+    ([service("s", 4, activeDeadlineSeconds=3600)], 4, "waitFor", "wait until", f"in {MINE}/s;"),
     ([terminating(service("s", 4))], 4, "waitFor", "wait until", "pod/s"),
     ([service("s", 4, ns="nlp")], 4, "admin", "stop or scale down nlp/s", "pods/s/eviction"),
-    ([service("s", 2, ns="nlp"), running("job", {GPU: 2}, "a", ns="nlp")], 2, "admin", "wait until nlp/job", "pod/job"),
+    ([service("s", 2, ns="nlp"), running("job", {GPU: 2}, "a", ns="nlp")], 2, "admin", "wait until nlp/job", "in nlp/job;"),
 ])
 def test_no_advice_waits_for_a_service(town, holders, gpus, kind, text, command):
     only, = advice(town, [node()], [*holders, pod({GPU: gpus})])

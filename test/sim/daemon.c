@@ -507,7 +507,8 @@ bool daemon_fix(const struct pod *pod, int choice, struct shk_buf *advice, struc
 		const struct shk_unblocker *fix = &told.unblockers[i];
 
 		if (strstr(fix->text, "stop or scale down") ||
-		    shk_str_starts(fix->text, "free GPUs") || strstr(fix->command, "--for=delete"))
+		    shk_str_starts(fix->text, "free GPUs") ||
+		    strstr(fix->command, "--for=delete") || strstr(fix->command, "for pod in "))
 			fixes[n++] = fix;
 	}
 	if (n > 0) {

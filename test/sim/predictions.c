@@ -174,7 +174,7 @@ static bool is_named(const struct pod *pod, const char *command)
 	size_t len = strlen(pod->name);
 
 	for (const char *at = strstr(command, pod->name); at; at = strstr(at + 1, pod->name)) {
-		if (at[len] == '\0' || at[len] == ' ' || at[len] == ',' || at[len] == '/')
+		if (at[len] == '\0' || strchr(" ,/;", at[len]))
 			return true;
 	}
 	return false;

@@ -20,6 +20,7 @@ func init() {
 	siteCases = append(siteCases,
 		siteCase{name: "advice-preempt", run: (*referenceSite).preemptPartOfAJob},
 		siteCase{name: "advice-evict", run: (*referenceSite).evictByGuide},
+		siteCase{name: "advice-wait", run: (*referenceSite).waitForAJob},
 		siteCase{name: "advice-rollout", run: (*referenceSite).keepGPUsOfAWaitingRollout},
 		siteCase{name: "advice-template", run: (*referenceSite).keepReplicasOfAGrowingService})
 }
@@ -160,6 +161,28 @@ func (s *referenceSite) evictByGuide() {
 	s.awaitPods("team-b", "sweep", "Running", 1)
 	expectText(s.T, s.paste(s.task("Evict a pod")), pasteSucceeded)
 	s.awaitPods("team-b", "sweep", "Running", 0)
+}
+
+// One of the two pods is deleted. The other succeeds, and its Job keeps it.
+func (s *referenceSite) waitForAJob() {
+	s.removeGuarantees()
+	s.replaceQuota("team-a", "gpuEquivalents: {ceiling: 8}")
+	s.submit("team-a", "large", "large", "earlier", "gpu: 8", "gpu: 4", "\nspec:", "\nspec:\n  parallelism: 2")
+	earlier := s.awaitPods("team-a", "earlier", "Running", 2)
+	s.submit("team-a", "large")
+	fix := s.fix(s.pendingPod("team-a", "large"), "wait until team-a/earlier")
+	expectWait := func(setup string) {
+		expectText(s.T, s.paste(`timeout 3 sh "`+s.write("wait.sh", setup+fix.Command)+`"`), "status=124")
+	}
+
+	s.Fleet.Complete([]*kube.Pod{&earlier[0]})
+	s.kubectl("-n", "team-a", "wait", "job/earlier", "--for=jsonpath={.status.succeeded}=1")
+	expectWait("")
+	s.Delete(&earlier[1])
+	s.follow(fix)
+	expectWait("kubectl() { false; }; ") // An error does not mean that the pods have ended.
+	s.awaitPods("team-a", "earlier", "Succeeded", 1)
+	s.awaitPods("team-a", "large", "Running", 1)
 }
 
 // Another team's pod is ahead of the service's new one, and would take the old one's node.

@@ -103,8 +103,7 @@ static void who_could_make_way_is_named_to_who_may_know(void **state)
 		assert_null(strstr(help->command, "theirs"));
 		assert_null(strstr(help->text, "audio"));
 	}
-	assert_string_equal(rig->said.unblockers[0].command,
-			    "kubectl -n v wait --for=delete --timeout=24h pod/mine");
+	assert_non_null(strstr(rig->said.unblockers[0].command, "for pod in v/mine; do"));
 }
 
 static void lists_hold_what_the_reader_may_know(void **state)
