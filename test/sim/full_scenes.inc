@@ -17,3 +17,13 @@ BESIDE_KEEPER(3, .evicts=0),
 BESIDE_KEEPER(4, .evicts=1),
 BESIDE_KEEPER(5, .has_dra_gpus=1),
 BESIDE_KEEPER(6, .faults={{1, RESTART, .at_s=100, .for_s=5}}),
+
+/* The job's tenant preempts for a small pod. A later pod starts during that pod's turn, and must leave the job its guarantee. */
+#define BESIDE_NOMINEE(number, wait_s, ...) .seed=9800000 + (number), .nodes={NODE, {1, .gpus=2, .zone=1}}, \
+  .tenants={{1, GUARANTEE(9, 0)}, {1, GUARANTEE(3, 0)}, {1}}, \
+  .workloads={__VA_ARGS__, {PODS(2, 1, 2, 0, 0), ON_B, .grace_s=5}, {PODS(0, 1, 8, 0, 10), .max_wait_s=(wait_s)}, \
+    {PODS(0, 1, 1, 0, 15), ON_B}, {PODS(0, 1, 1, 100, 25), ON_B}}
+/* A borrower would take the job's node for good. */
+{BESIDE_NOMINEE(7, 90, {PODS(1, 1, 1, 0, 2), .duration_s=60}, {PODS(2, 1, 1, 0, 40), ON_A}), .calm_s=200, .end_s=200},
+/* With this seed, the preemptor is bound before the later pod is filtered. Only then does `starved` apply. */
+{BESIDE_NOMINEE(18, 0, SWEEP(1, 3, 41, 2))},

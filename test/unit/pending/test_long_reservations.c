@@ -401,15 +401,21 @@ static void a_borrower_does_not_wait_longer(void **state)
 
 /* --- kept quota ------------------------------------------------------------------------------- */
 
-/* The pod goes first, as it would once its victims have ended. */
-static struct qsim_job *submit_nominated(struct qsim_request request, size_t node)
+static void nominate(const struct qsim_job *one, size_t node)
 {
-	struct qsim_job *one = submit(request);
 	const struct shk_nomination_object nomination = {
 	    .uid = one->pods->pod.uid, .node = sim.nodes[node].name, .origin = SHK_NOMINATION_OWED};
 
 	shk_world_nominate(qsim_world(&sim), &nomination);
 	replan(0);
+}
+
+/* The pod goes first, as it would once its victims have ended. */
+static struct qsim_job *submit_nominated(struct qsim_request request, size_t node)
+{
+	struct qsim_job *one = submit(request);
+
+	nominate(one, node);
 	assert_int_equal(entry_of(one)->position, 1);
 	assert_int_equal(entry_of(one)->state, SHK_ENTRY_TURN);
 	return one;
@@ -437,16 +443,16 @@ static void it_keeps_its_guarantee_during_another_pods_turn(void **state)
 	assert_true(entry_of(job)->is_entitled);
 }
 
-static void that_turn_still_keeps_its_guarantee_of_another_model(void **state)
+#define ONE_A100 "nvidia.com/gpu/A100: {guaranteed: 1, ceiling: 8}"
+
+/* The job reserves H100s, and a nominated pod has a turn on its tenant's one guaranteed A100. */
+static void assert_turn_keeps_other_model(const char *quota)
 {
 	const struct qsim_tenant tenants[] = {
-	    [OWNER] = {.quota = "nvidia.com/gpu/H100: {guaranteed: 8, lendable: 8}, "
-				"nvidia.com/gpu/A100: {guaranteed: 1, ceiling: 8}"},
-	    [RIVAL] = {.guaranteed = 1}};
+	    [OWNER] = {.quota = quota}, [RIVAL] = {.guaranteed = 1}};
 	const struct qsim_request small =
 	    POD(OWNER, 1, .n_pods = 1, .product = "NVIDIA-A100-SXM4-80GB");
 
-	(void)state;
 	qsim_fini(&sim);
 	qsim_init(&sim, NULL, tenants, 2);
 	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 8);
@@ -454,9 +460,42 @@ static void that_turn_still_keeps_its_guarantee_of_another_model(void **state)
 	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 4);
 	(void)start(ONE(RIVAL, 1), RESERVED);
 	job = submit(ONE(OWNER, 8));
+	if (!entry_of(job)->is_entitled)
+		replan(HOURS(6));
 	(void)submit_nominated(small, ELSEWHERE);
 	assert_true(is_deferred(small));
 	assert_int_equal(entry_of(job)->reservation.n, 1);
+}
+
+static void that_turn_still_keeps_its_guarantee_of_another_model(void **state)
+{
+	(void)state;
+	assert_turn_keeps_other_model(
+	    "nvidia.com/gpu/H100: {guaranteed: 8, lendable: 8}, " ONE_A100);
+}
+
+static void later_pods_also_borrow_during_that_turn_if_the_job_borrows(void **state)
+{
+	(void)state;
+	assert_turn_keeps_other_model("nvidia.com/gpu/H100: {ceiling: 8}, " ONE_A100);
+}
+
+/* The later pod waits for its victims, and then another tenant takes the job's reservation. */
+static void a_later_waiting_pod_does_not_replace_it_as_the_keeper(void **state)
+{
+	struct qsim_job *later;
+
+	(void)state;
+	(void)start(ONE(FILLER, 4), RESERVED);
+	reserve(ONE(OWNER, 8), 0);
+	later = submit(ONE(OWNER, 2));
+	nominate(later, THIRD);
+	assert_int_equal(entry_of(later)->state, SHK_ENTRY_BLOCKED);
+	(void)submit(RANKED(RIVAL, 8, 1));
+	assert_int_equal(entry_of(job)->reservation.n, 0);
+	end(later, 0);
+	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 3);
+	assert_true(is_deferred(ONE(OWNER, 3)));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -485,6 +524,8 @@ int main(void)
 	    TEST(a_borrower_does_not_wait_longer),
 	    TEST(it_keeps_its_guarantee_during_another_pods_turn),
 	    TEST(that_turn_still_keeps_its_guarantee_of_another_model),
+	    TEST(later_pods_also_borrow_during_that_turn_if_the_job_borrows),
+	    TEST(a_later_waiting_pod_does_not_replace_it_as_the_keeper),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
