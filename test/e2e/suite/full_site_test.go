@@ -45,9 +45,15 @@ func (s *sweeps) refill() {
 	}
 }
 
-// endUpTo ends the oldest pods until so many have ended in all.
+// endUpTo ends the oldest pods until so many have ended in all. It waits for their successors
+// only if two nodes' GPUs are idle, because any job would start on a site that drains.
 func (s *sweeps) endUpTo(total int) {
-	for ; s.ended < total && len(s.running) > 0; s.ended++ {
+	const fewestRunning = 48
+	for ; s.ended < total; s.ended++ {
+		bed.Await(s.b.T, "the sweeps go on", bed.Patience, func() bool {
+			s.refill()
+			return len(s.running) > fewestRunning
+		})
 		s.b.AskDelete(s.running[0])
 		s.running = s.running[1:]
 	}
@@ -99,11 +105,10 @@ func startBesideSweeps(t *testing.T, teams []sweepingTeam) {
 	// Pods end by the clock, so each runs for about queue.reserveAfter on a slow machine too.
 	// A reservation need not fill beside pods that run several times as long.
 	const interval = reserveAfter / capacity
-	for began, due := time.Now(), 0; due < mostEnded && b.Now(job).Spec.NodeName == ""; {
+	for began := time.Now(); s.ended < mostEnded && b.Now(job).Spec.NodeName == ""; {
 		time.Sleep(interval / 4)
-		due = min(int(time.Since(began)/interval), mostEnded)
 		s.refill()
-		s.endUpTo(due)
+		s.endUpTo(min(int(time.Since(began)/interval), mostEnded))
 	}
 	t.Logf("%d pods have ended, and %d run:\n%s", s.ended, len(s.running), b.Ctl("get", "waiting"))
 	b.Running(job)
