@@ -50,7 +50,7 @@ def advice(daemon, name="new", headers=None):
 
 
 def waits(found):
-    return [one for one in found if " wait " in one["command"] or "/eviction" in one["command"]]
+    return [one for one in found if any(word in one["command"] for word in (" wait ", " until ", "/eviction"))]
 
 
 @pytest.mark.parametrize("down_s, due_s, is_lost", [
