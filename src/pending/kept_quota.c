@@ -195,7 +195,8 @@ static bool note_charges(struct planning *p, struct entry *entry, const struct s
 	return true;
 }
 
-/* A turn is brief, but a guarantee that later pods fill meanwhile may never be free again. */
+/* A turn is brief, but a guarantee that later pods fill meanwhile may never be free again.
+ * A second turn is on the draft, so it does not join, and a tenant has at most two keepers. */
 static bool may_keep(const struct entry *entry)
 {
 	const struct entry *keeper = entry->tenant->keeper;

@@ -27,3 +27,11 @@ BESIDE_KEEPER(6, .faults={{1, RESTART, .at_s=100, .for_s=5}}),
 {BESIDE_NOMINEE(7, 90, {PODS(1, 1, 1, 0, 2), .duration_s=60}, {PODS(2, 1, 1, 0, 40), ON_A}), .calm_s=200, .end_s=200},
 /* With this seed, the preemptor is bound before the later pod is filtered. Only then does `starved` apply. */
 {BESIDE_NOMINEE(18, 0, SWEEP(1, 3, 41, 2))},
+
+/* The job's tenant preempts for a small pod, whose victim stops slowly. A later pod arrives after that, or meanwhile. */
+#define BEHIND_PREEMPTOR(number, later_s) { .seed=9800000 + (number), .calm_s=300, .end_s=300, \
+  .nodes={NODE, {1, .gpus=2, .zone=1}, {1, .gpus=1}}, .tenants={{1, GUARANTEE(10, 0)}, {1, GUARANTEE(2, 0)}, {1}}, \
+  .workloads={{PODS(1, 1, 2, 0, 0), ON_A, .duration_s=80}, {PODS(2, 1, 2, 0, 0), ON_B, .grace_s=20}, {PODS(0, 1, 8, 0, 10), .max_wait_s=200}, \
+    {PODS(0, 1, 2, 100, 20), ON_B}, {PODS(0, 1, 1, 0, later_s)}, {PODS(2, 1, 1, 0, 60), ON_A}}}
+BEHIND_PREEMPTOR(8, 50),
+BEHIND_PREEMPTOR(9, 22),
