@@ -319,7 +319,7 @@ static const char *append(struct shk_arena *arena, const char *list, const char 
 }
 
 /* A pod that ends may be deleted, or stay as Succeeded or Failed. kubectl wait takes no such
- * alternatives. An error does not end the loop, because an eviction may follow it. */
+ * alternatives. An error does not end the loop, because the pod may still run. */
 static const char *wait_command(const char *pods, struct shk_arena *arena)
 {
 	return shk_arena_printf(
@@ -399,10 +399,14 @@ static void advise_on_leavers(struct search *search, enum shk_help help,
 	struct shk_arena *arena = search->arena;
 	const struct shk_unblocker waits = list_waits(search, leavers);
 	const struct shk_unblocker stops = list_stops(search, leavers);
+	const char *text =
+	    append(arena, append(arena, waits.text, ", and ", stops.text), " ", whose);
 
-	search_add(search, help,
-		   append(arena, append(arena, waits.text, ", and ", stops.text), " ", whose),
-		   append(arena, waits.command, " && ", stops.command));
+	if (*waits.text && *stops.text)
+		text = append(arena, text, ". ",
+			      "The command only waits. Then explain this pod again, because "
+			      "another may have taken the GPUs");
+	search_add(search, help, text, *waits.text ? waits.command : stops.command);
 }
 
 /* Waiting for an old pod would never end: its workload deletes it only after this one runs. */

@@ -155,7 +155,7 @@ def terminating(a_pod):
 
 @pytest.mark.parametrize("holders, gpus, kind, text, command", [
     ([service("s", 2), running("job", {GPU: 2}, "a")], 2, "waitFor", f"wait until {MINE}/job ends (", f"in {MINE}/job;"),
-    ([service("s", 2), running("job", {GPU: 2}, "a")], 4, "preempt", f"wait until {MINE}/job ends, and stop", "pods/s/eviction"),
+    ([service("s", 2), running("job", {GPU: 2}, "a")], 4, "preempt", f"wait until {MINE}/job ends, and stop", f"in {MINE}/job;"),
     ([replica(service("s", 2)), replica(service("t", 2))], 4, "preempt", "stop or scale down", "edit deployment web"),
     ([service("s", 4, activeDeadlineSeconds=3600)], 4, "waitFor", "wait until", f"in {MINE}/s;"),
     ([terminating(service("s", 4))], 4, "waitFor", "wait until", "pod/s"),
@@ -165,6 +165,11 @@ def terminating(a_pod):
 def test_no_advice_waits_for_a_service(town, holders, gpus, kind, text, command):
     only, = advice(town, [node()], [*holders, pod({GPU: gpus})])
     assert only["kind"] == kind and only["text"].startswith(text) and only["command"].count(command) == 1
+
+
+def test_no_command_evicts_after_a_wait(town):
+    only, = advice(town, [node()], [service("s", 2), running("job", {GPU: 2}, "a"), pod({GPU: 4})])
+    assert "/eviction" not in only["command"] and "explain this pod again" in only["text"]
 
 
 @pytest.mark.parametrize("namespaces", [["nlp"], ["nlp", MINE]])

@@ -198,10 +198,12 @@ static void apply_fix(void)
 	FOR_PODS(pod) {
 		bool is_announced = is_named(pod, text.data);
 
-		/* A command that opens an editor or lists budgets leaves the pods to the user. */
+		/* A command that opens an editor, lists budgets or says that it only waits leaves
+		 * the pods to the user. */
 		if (is_named(pod, command.data) != is_announced &&
 		    (!is_announced ||
-		     !(strstr(command.data, " edit ") || strstr(command.data, " get pdb"))))
+		     !(strstr(command.data, " edit ") || strstr(command.data, " get pdb") ||
+		       strstr(text.data, "only waits"))))
 			violate("false-fix", pod, "is in only the text or the command of: %s",
 				state.fix);
 		if (is_announced)
