@@ -180,6 +180,16 @@ static bool is_named(const struct pod *pod, const char *command)
 	return false;
 }
 
+/* A command that opens an editor or lists budgets leaves the pods to the user. One that says that
+ * it only waits leaves only the pods that must be stopped. */
+static bool is_left_to_user(const struct pod *pod, const char *text, const char *command)
+{
+	const char *stops = strstr(text, "stop or scale down");
+
+	return strstr(command, " edit ") || strstr(command, " get pdb") ||
+	       (stops && strstr(stops, "only waits") && is_named(pod, stops));
+}
+
 static void apply_fix(void)
 {
 	static struct shk_buf text;
@@ -198,12 +208,8 @@ static void apply_fix(void)
 	FOR_PODS(pod) {
 		bool is_announced = is_named(pod, text.data);
 
-		/* A command that opens an editor, lists budgets or says that it only waits leaves
-		 * the pods to the user. */
 		if (is_named(pod, command.data) != is_announced &&
-		    (!is_announced ||
-		     !(strstr(command.data, " edit ") || strstr(command.data, " get pdb") ||
-		       strstr(text.data, "only waits"))))
+		    (!is_announced || !is_left_to_user(pod, text.data, command.data)))
 			violate("false-fix", pod, "is in only the text or the command of: %s",
 				state.fix);
 		if (is_announced)

@@ -103,7 +103,11 @@ static void who_could_make_way_is_named_to_who_may_know(void **state)
 		assert_null(strstr(help->command, "theirs"));
 		assert_null(strstr(help->text, "audio"));
 	}
-	assert_non_null(strstr(rig->said.unblockers[0].command, "for pod in v/mine; do"));
+	assert_string_equal(
+	    rig->said.unblockers[0].command,
+	    "for pod in v/mine; do until live=$(kubectl -n \"${pod%/*}\" get pod -o name "
+	    "--field-selector \"metadata.name=${pod#*/},status.phase!=Failed,"
+	    "status.phase!=Succeeded\") && [ -z \"$live\" ]; do sleep 5; done; done");
 }
 
 static void lists_hold_what_the_reader_may_know(void **state)
