@@ -50,7 +50,13 @@ def test_a_warning_precedes_each_command_that_restarts_a_service():
     restart = r"kubectl (?!-n shikiri-system).* (?:patch|rollout restart) deployment"
     for section in sections_with(restart):
         for before in re.split(restart, section)[:-1]:
-            assert "maxUnavailable: 0" in before and re.search(r"take\s+(the|their|its)\s+GPUs", before), before
+            assert re.search(r"restart.*jobs.md#change-a-running-workload", before), before
+
+
+@pytest.mark.parametrize("fact", ["maxSurge: 1, maxUnavailable: 0", "may take its GPUs", "evict pods of a lower priority", "Recreate.*ReadWriteOnce"])
+def test_the_linked_warning_says_what_a_restart_costs(fact):
+    section, = sections_with("^## Change a running workload")
+    assert re.search(fact, section)
 
 
 @pytest.mark.parametrize("step", ["update all templates", "add their tolerations", "`schedulerName` in your pod templates", "or remove `schedulerName`",

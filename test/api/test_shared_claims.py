@@ -143,7 +143,7 @@ def test_advice_to_evict_warns_that_new_pods_can_join_a_claim(make_daemon, items
     daemon = make_daemon([*items, shapes.pod("owed", {GPU: 2}, "blue")], tenants(owed=2))
     fix, = (one for one in daemon.admin.get(API + "/pods/blue/owed/explanation").json()["unblockers"] if one["kind"] == "preempt")
     assert fix["command"].endswith(command) and "red/g0" in fix["text"] and warning in fix["text"]
-    assert fix["text"].endswith("sharing.md#free-a-borrowed-claim") == bool(warning)
+    assert fix["text"].endswith("dra.md#free-a-borrowed-claim") == bool(warning)
 
 
 def test_a_new_pod_cannot_keep_a_borrowed_claim_from_being_reclaimed(make_daemon):
