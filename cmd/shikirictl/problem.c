@@ -86,7 +86,7 @@ static void tell_problem(struct cli *cli, const struct cli_reply *reply,
 	if (shk_str_equals(cli_scalar_at(cli, problem, "code"), "NotReady"))
 		return; /* that was all there is to say */
 	tell_places(cli, problem);
-	if (hint[0] == '\0' &&
+	if (hint[0] == '\0' && !strstr(detail, "see docs/") &&
 	    !shk_str_equals(cli_scalar_at(cli, problem, "code"), "ReviewUnavailable"))
 		hint = next_step(cli, reply->status);
 	if (hint && hint[0] != '\0')
