@@ -179,5 +179,5 @@ void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 		inquiry_note(q, out, caveat);
 	shk_cooldown_explain(q->edition, q->pod, q->arena, out);
 	if (q->edition->view.tenancy->documents->n_mig_pools > 0)
-		shk_repartitions_explain(q->service, q->pod->uid, q->arena, out);
+		inquiry_tell_layout(q, out);
 }

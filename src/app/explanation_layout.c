@@ -1,10 +1,14 @@
 /* explanation_layout.c - what the MIG planner has decided about a Pending pod. */
 #include "explanation_priv.h"
 
+#include "blocked_layouts.h"
+#include "pod_names.h"
+
 struct layout_answers {
 	struct shk_repartitions changes;
 	struct shk_map
 	    by_uid; /* an index into the changes, or beyond them into the unserved pods */
+	struct shk_blocked_layouts blocked;
 	const struct shk_running_groups *groups;
 	struct shk_arena *arena;
 };
@@ -37,6 +41,7 @@ struct layout_answers *inquiry_open_layouts(const struct inquiry *q, struct shk_
 	for (size_t i = 0; i < changes->n_unserved; i++)
 		(void)shk_map_add(&answers->by_uid, changes->unserved[i].uid,
 				  (uint32_t)(changes->n + i));
+	answers->blocked = shk_blocked_layouts_find(q->edition, changes, q->moment.now_s, arena);
 	return answers;
 }
 
@@ -65,4 +70,41 @@ enum shk_layout_obstacle inquiry_layout_obstacle(const struct inquiry *q)
 	return shk_map_find(&q->layouts->by_uid, q->pod->uid, &at) && at >= changes->n
 		   ? changes->unserved[at - changes->n].obstacle
 		   : SHK_LAYOUT_NO_OBSTACLE;
+}
+
+static const struct shk_blocked_layout *find_blocked(const struct inquiry *q)
+{
+	const struct shk_blocked_layouts *all = &q->layouts->blocked;
+
+	for (size_t i = 0; i < all->n; i++) {
+		if (shk_str_equals(all->items[i].pod->uid, q->pod->uid))
+			return &all->items[i];
+	}
+	return NULL;
+}
+
+const char *inquiry_blocked_layout(const struct inquiry *q)
+{
+	const struct shk_blocked_layout *blocked = find_blocked(q);
+
+	if (!blocked)
+		return NULL;
+	return shk_arena_printf(
+	    q->arena,
+	    "The MIG layout of %s cannot change for the pod while guaranteed pods run there",
+	    blocked->node);
+}
+
+void inquiry_tell_layout(struct inquiry *q, struct shk_explanation *out)
+{
+	const struct shk_blocked_layout *blocked = find_blocked(q);
+
+	if (!blocked)
+		shk_repartitions_explain(q->service, q->pod->uid, q->arena, out);
+	else if (q->reader->sees(q->reader->context, NULL))
+		inquiry_note(q, out,
+			     shk_arena_printf(q->arena,
+					      "These guaranteed pods are in the way: %s. %s",
+					      shk_pod_names(&blocked->guaranteed, q->arena),
+					      SHK_SEE_LAYOUT_LIMITS));
 }

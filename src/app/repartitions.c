@@ -192,6 +192,9 @@ static struct shk_repartitions copy_list(const struct shk_repartitions *from,
 	for (size_t i = 0; i < from->n_unserved; i++) {
 		list.unserved[i] = from->unserved[i];
 		list.unserved[i].uid = shk_arena_strdup(arena, from->unserved[i].uid);
+		if (from->unserved[i].aborted_node)
+			list.unserved[i].aborted_node =
+			    shk_arena_strdup(arena, from->unserved[i].aborted_node);
 	}
 	return list;
 }

@@ -6,6 +6,7 @@ from test_usable_guarantees import owned, owner, pod, tenant, victims, waiting
 from town import band, listed
 
 LENT = "The guarantee of tenant l is lent out, and eviction is off"
+IN_LAB = {"gpuEquivalents@lab": {"guaranteed": 4, "ceiling": 4}}
 
 
 def group(ns, n, gpus):
@@ -100,3 +101,39 @@ def test_a_higher_priority_at_the_ceiling_is_told_that_eviction_is_off(make_daem
         assert answer["code"] == "QuotaCeiling"
         assert "eviction is off: shikirid runs without --reclaim evict (chart value reclaim: evict)" in answer["detail"]
     assert "eviction" not in str(equal)
+
+
+@pytest.mark.parametrize("holder, restarts, advice", [
+    (owner("a", 8, 8), "Always", []),
+    (owner("a", 8, 8), "Never", ["wait until a/x"]),
+    (owner("a", 4, 4), "Always", ["stop or scale down a/x"]),
+    (tenant("a"), "Always", ["stop or scale down a/x"]),
+], ids=["guaranteed service", "guaranteed job", "borrowing service", "no guarantee"])
+def test_no_guaranteed_service_of_another_tenant_is_stopped_for_a_borrower(make_daemon, holder, restarts, advice):
+    daemon = make_daemon([node("n1", 8), pod("a", "x", 8, "n1", restartPolicy=restarts), pod("l", "p", 1)], listed(holder, tenant("l")))
+    texts = [fix["text"] for fix in explain(daemon).json()["unblockers"]]
+    assert [text.split("a/x")[0] + "a/x" for text in texts if "a/x" in text] == advice
+
+
+@pytest.mark.parametrize("quota, running, code", [
+    (IN_LAB, [], "QuotaCeiling"),
+    ({"gpuEquivalents/L40S": {"ceiling": 0}}, [], "CardsBusy"),
+    (IN_LAB, [pod("a", "y", 4, "lab")], "CardsBusy"),
+    (IN_LAB | {"gpuEquivalents": {"guaranteed": 8}}, [], "CardsBusy"),
+], ids=["free GPUs", "an excluded model", "the node pool is busy too", "guaranteed elsewhere"])
+def test_a_node_pools_ceiling_comes_before_busy_gpus_elsewhere(make_daemon, quota, running, code):
+    lab = node("lab", 8)
+    lab["metadata"]["labels"] |= {"owner": "lab", "nvidia.com/gpu.product": "NVIDIA-L40S"}
+    pool = {"apiVersion": "shikiri.dev/v1", "kind": "NodePool", "metadata": {"name": "lab"}, "spec": {"nodeSelector": {"matchLabels": {"owner": "lab"}}}}
+    daemon = make_daemon([lab, node("n1", 8), pod("a", "x", 8, "n1"), *running, pod("l", "p", 6)], listed(pool, tenant("l", quota), owner("a", 8)))
+    answer = explain(daemon).json()
+    assert answer["code"] == waiting(daemon, "p")[0]["code"] == code
+    assert ("at most, and the pod needs 6" in answer["headline"]) == (code == "QuotaCeiling")
+
+
+@pytest.mark.parametrize("memory, running, words", [
+    ("1536Gi", [], "lacks 1024 GiB"), (str(2**39 + 1), [], "lacks 0.01 GiB"), ("16Ti", [pod("l", "x", 4, "n1")], "requests 16384 GiB")])
+def test_an_amount_of_memory_has_no_exponent(make_daemon, memory, running, words):
+    large = pod("l", "p", 1)
+    large["spec"]["containers"][0]["resources"]["requests"]["memory"] = memory
+    assert words in explain(make_daemon([node("n1", 4), *running, large], listed(tenant("l")))).text

@@ -78,6 +78,9 @@ const char *shk_layout_obstacle_text(enum shk_layout_obstacle obstacle);
 struct shk_unserved_pod {
 	const char *uid;
 	enum shk_layout_obstacle obstacle; /* of the node that came closest */
+	/* This node's last change was aborted, and would have served the pod within its guarantee.
+	 * It may be NULL. */
+	const char *aborted_node;
 };
 
 struct shk_repartitions {
