@@ -272,6 +272,48 @@ static void compare_mixed(void)
 	qsim_fini(&sims[1]);
 }
 
+/* Each tenant's sweep fills its guarantee, and every Pending pod has waited for queue.reserveAfter.
+ */
+static void open_old_backlog(struct qsim *sim, size_t n_tenants, size_t n_priorities)
+{
+	struct qsim_tenant tenants[MIXED_TENANTS] = {0};
+	size_t n_gpus = (size_t)SITE_NODES * NODE_GPUS;
+
+	for (size_t i = 0; i < n_tenants; i++) {
+		tenants[i].guaranteed = (int64_t)(n_gpus / n_tenants);
+		tenants[i].lendable = tenants[i].guaranteed / 2;
+	}
+	qsim_init(sim, NULL, tenants, n_tenants);
+	qsim_add_nodes(sim, SITE_NODES, QSIM_WHOLE, NODE_GPUS);
+	for (size_t i = 0; i < n_gpus; i++)
+		run_pod(sim, i % n_tenants, 1, &sim->nodes[i / NODE_GPUS]);
+	for (size_t i = 0; i < SITE_PODS; i++) {
+		size_t of_tenant = i / n_tenants;
+
+		(void)qsim_submit(sim, &(struct qsim_request){
+					   .tenant = i % n_tenants,
+					   .devices = 1 << of_tenant % 4,
+					   .n_pods = 1,
+					   .priority = (int64_t)(of_tenant / 4 % n_priorities)});
+	}
+	sim->now_ms += 7 * QSIM_HOUR_MS;
+	qsim_publish(sim);
+}
+
+static void compare_priorities(size_t n_tenants)
+{
+	struct pair median;
+	struct qsim sims[2];
+
+	open_old_backlog(&sims[0], n_tenants, 1);
+	open_old_backlog(&sims[1], n_tenants, 4);
+	median = time_pair(sims);
+	printf("| %zu tenants | %.1f ms | %.1f ms | %.1f |\n", n_tenants, median.small_ms,
+	       median.large_ms, median.large_ms / median.small_ms);
+	qsim_fini(&sims[0]);
+	qsim_fini(&sims[1]);
+}
+
 int main(void)
 {
 	bool is_dra_cheap;
@@ -282,6 +324,11 @@ int main(void)
 	(void)mallopt(M_MMAP_THRESHOLD, 32 << 20);
 	(void)mallopt(M_TRIM_THRESHOLD, 64 << 20);
 	/* NOLINTEND(concurrency-mt-unsafe) */
+	printf("| 2,000 old pods, 63 nodes | One priority | Four | Ratio |\n|---|---|---|---|\n");
+	compare_priorities(4);
+	compare_priorities(MIXED_TENANTS);
+	printf("\n");
+	(void)fflush(stdout);
 	compare_mixed();
 	printf("| 2,000 pods, 63 nodes | Device plugin | DRA | Ratio |\n|---|---|---|---|\n");
 	is_dra_cheap = compare_dra("Empty", false);

@@ -31,6 +31,8 @@ struct scene {
 	int pod_h;             /* This is the mean run time of a sweep's pods. */
 	int kept_percent;      /* The teams do not lend so much of their guarantees. */
 	size_t n_closed_teams; /* The last so many teams neither lend nor borrow. */
+	int priority;          /* The large job has this priority, and the sweeps have 0. */
+	int n_old_pods;        /* So many pods of the large job's team run for three days. */
 	enum qsim_kind kind;
 	bool only_reports;   /* Reclaim evicts nothing. */
 	bool is_exponential; /* Otherwise run times are 0.5 to 1.5 times their mean. */
@@ -42,6 +44,8 @@ struct scene {
 	bool has_node_pool;
 	bool has_subtenants;
 	bool has_restart;
+	bool never_preempts;  /* The large job has preemptionPolicy: Never. */
+	bool has_services;    /* Its team also runs a service and notebooks, which outrank it. */
 	bool fills_guarantee; /* The sweep of the large job's team does so when the job arrives. */
 };
 

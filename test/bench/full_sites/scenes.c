@@ -27,6 +27,26 @@ static int64_t open_eight_nodes(struct site *site)
 	return site->sim.nodes->devices;
 }
 
+/* By day, the service grows from one replica to four, and about four notebooks start. */
+static void submit_services(struct site *site, int hour)
+{
+	int of_day = (int)((site->seed + (unsigned)hour) % 24);
+	struct qsim_request replica =
+	    site_request(site, 0, 1, hour == 0 ? ENDLESS : 28 - 2 * of_day);
+	struct qsim_request notebook = site_request(site, 0, 1, 1 + 4 * site_draw(site, 0));
+
+	replica.owner = "Deployment";
+	replica.restarts_always = true;
+	replica.priority = 100;
+	notebook.owner = "Notebook";
+	notebook.restarts_always = true;
+	notebook.priority = 50;
+	if (hour == 0 || of_day == 7 || of_day == 9 || of_day == 11)
+		(void)qsim_submit(&site->sim, &replica);
+	if (of_day >= 8 && of_day < 18 && site_draw(site, 0) < 0.4)
+		(void)qsim_submit(&site->sim, &notebook);
+}
+
 /* Until its job arrives, a team leaves room for it in its guarantee. */
 static void play_sweeps(struct site *site)
 {
@@ -36,9 +56,13 @@ static void play_sweeps(struct site *site)
 
 	job.n_pods = scene->has_group ? 2 : 1;
 	job.product = site->sim.product;
+	job.priority = scene->priority;
+	job.never_preempts = scene->never_preempts;
 	site->first_other = scene->has_two_jobs ? 2 : 1;
 	for (int i = 0; i < 3 * devices && scene->has_borrowed; i++)
 		site_submit(site, 0, 1, 1);
+	for (int i = 0; i < scene->n_old_pods; i++)
+		site_submit(site, 0, 1, 72);
 	site_run(site, MOMENT_H);
 	for (size_t i = 0; i < TEAMS; i++)
 		site->sweeps[i] = i >= site->first_other || scene->fills_guarantee
@@ -56,6 +80,8 @@ static void play_sweeps(struct site *site)
 	for (int hour = 0; hour < scene->hours; hour++) {
 		if (hour == 5 && scene->has_restart)
 			qsim_restart(&site->sim);
+		if (scene->has_services)
+			submit_services(site, hour);
 		site_run(site, 1);
 	}
 }
@@ -188,6 +214,7 @@ static void play_mixed(struct site *site)
 
 #define SWEEPS(total_h, mean_h) play_sweeps, .hours = (total_h), .pod_h = (mean_h)
 #define USUAL                   SWEEPS(24, 2), .kept_percent = 50
+#define PRIORITY                USUAL, .fills_guarantee = true, .priority = 25
 
 const struct scene scenes[] = {
     {"sweeps", USUAL},
@@ -206,6 +233,14 @@ const struct scene scenes[] = {
     {"two-jobs", USUAL, .has_two_jobs = true},
     {"restart", USUAL, .has_restart = true},
     {"own-sweep", USUAL, .fills_guarantee = true},
+    {"priority", PRIORITY},
+    {"priority-report", PRIORITY, .only_reports = true},
+    {"priority-never", PRIORITY, .never_preempts = true},
+    {"priority-services", PRIORITY, .has_services = true},
+    {"priority-subtenants", PRIORITY, .has_subtenants = true},
+    {"priority-group", PRIORITY, .has_group = true},
+    {"priority-mig", PRIORITY, .kind = QSIM_MIG},
+    {"priority-old", PRIORITY, .never_preempts = true, .n_old_pods = 12},
     {"12h-exponential", SWEEPS(120, 12), .kept_percent = 50, .is_exponential = true},
     {"12h-closed", SWEEPS(120, 12), .kept_percent = 50, .n_closed_teams = 2},
     {"24h", SWEEPS(240, 24), .kept_percent = 50},
