@@ -344,9 +344,9 @@ void shk_entry_examine(struct planning *p, const struct entry *entry)
 	for (size_t i = 0; i < entry->pub.n_members; i++) {
 		struct pod_class *class_ = class_of(p, &entry->members[i]);
 
-		if (class_->is_examined && (!class_->lacks_kept_nodes || entry->keeper))
+		if (class_->is_examined && class_->lost_to <= entry->keepers.most)
 			continue;
-		class_->lacks_kept_nodes = false;
+		class_->lost_to = KEEPS_NOTHING;
 		shk_class_examine(p, &entry->members[i]);
 	}
 }

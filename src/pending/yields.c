@@ -107,12 +107,13 @@ void shk_pending_expect_yields(const struct shk_pending_plan *plan, struct shk_d
 	draft->view.yields = plan->state->yields;
 }
 
-/* One search serves a class's single pods, as long as the same entry keeps quota from them. */
+/* One search serves a class's single pods, as long as the same entries keep quota from them. */
 static bool would_start(struct planning *p, struct entry *entry)
 {
 	const struct entry **known = &class_of(p, entry->members)->tried_without_yields;
 
-	if (!entry->pub.group && *known && (*known)->keeper == entry->keeper)
+	if (!entry->pub.group && *known && (*known)->keepers.n == entry->keepers.n &&
+	    (*known)->keepers.most == entry->keepers.most)
 		return (*known)->pub.is_behind_yield;
 	if (!entry->pub.group)
 		*known = entry;
