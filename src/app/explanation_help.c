@@ -160,16 +160,18 @@ void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 	bool lacks_members = q->member && !q->member->entry->is_forming &&
 			     (q->member->entry->state == SHK_ENTRY_INCOMPLETE ||
 			      q->member->entry->state == SHK_ENTRY_INVALID);
+	/* The simulation of a fix does not know that the quota which it frees is kept. */
+	bool is_outranked = q->member && q->member->entry->is_outranked;
 	struct shk_unblocker *found =
-	    SHK_NEW_ARRAY(q->arena, SHK_UNBLOCKERS + 2, struct shk_unblocker);
+	    SHK_NEW_ARRAY(q->arena, SHK_UNBLOCKERS + 1, struct shk_unblocker);
 	const char *caveat = inquiry_advice_caveat(q);
 	size_t n_backfill = inquiry_advise_backfill(q, found);
-	size_t n_first = n_backfill + inquiry_advise_ceiling(q, found + n_backfill);
-	size_t n =
-	    is_refused && !lacks_members ? shk_unblock(plight, q->arena, found + n_first) : 0;
+	size_t n = is_refused && !lacks_members && !is_outranked
+		       ? shk_unblock(plight, q->arena, found + n_backfill)
+		       : 0;
 
 	out->unblockers = found;
-	out->n_unblockers = n_first + n < SHK_UNBLOCKERS ? n_first + n : SHK_UNBLOCKERS;
+	out->n_unblockers = n_backfill + n < SHK_UNBLOCKERS ? n_backfill + n : SHK_UNBLOCKERS;
 	inquiry_tell_sweep(q, out);
 	inquiry_tell_holds(q, out);
 	inquiry_tell_reclaim(q, out);

@@ -1,14 +1,10 @@
 """A job is told when its tenant's smaller pods keep filling the guarantee, and the advice starts it."""
-import shlex
-
 import pytest
 
 import shapes
-from fakeapi.store import CUSTOM_KINDS
+from harness import API
 from live import eventually
 from test_explain_guarantees import EVICT, explain
-from test_live_resources import ON, create, install_crd
-from test_quota_status import cli
 from test_situations import policy
 from test_stuck_pods import deleted
 from test_usable_guarantees import owned, owner, pod, victims, waiting
@@ -16,7 +12,10 @@ from town import brief, listed
 
 FILLING = "The tenant's smaller pods can keep filling its guarantee"
 ENDLESS = FILLING + ", and pass this job whatever its position"
-LOWER = "shikirictl set quota l --unit gpuEquivalents --ceiling 4"
+RAISE = "submit the job with a higher priority"
+KEEPS = "The job waits for its tenant's pods of a lower priority to end, and keeps the guarantee from new ones"
+HELD = "The tenant's guarantee is kept for its waiting job of a higher priority"
+PATIENT = {"priority": 9, "preemptionPolicy": "Never"}
 DAY_S = 86400
 
 
@@ -42,21 +41,18 @@ def start(make_daemon, pods, ceiling=8, more=(), **options):
                        listed(owner("l", 4, ceiling=ceiling), owner("o", 4), *more), **options)
 
 
-def commands(answer):
-    return [fix["command"] for fix in answer.json()["unblockers"]]
-
-
 @pytest.mark.parametrize("ceiling", [6, "unlimited"])
 @pytest.mark.parametrize("pods", [
     [job(), *small()], [job(), *small(3)], [job(age=100), *small()], [*group(), *small()], [*group(), *small(1)],
-    [job(priority=9, preemptionPolicy="Never"), *small()],
-], ids=["full", "one has ended", "young", "group", "one member fits", "never preempts"])
+], ids=["full", "one has ended", "young", "group", "one member fits"])
 def test_the_sweep_is_the_cause(make_daemon, pods, ceiling):
     daemon = start(make_daemon, [*pods, queued()], ceiling, args=EVICT)
     answer = explain(daemon)
     assert brief(answer.json())["headline"] == waiting(daemon, "p")[0]["headline"] == ENDLESS
-    assert commands(answer)[0] == LOWER and f"set it back to {ceiling} once" in answer.text
-    assert "small-" not in answer.text and "and not with preemptionPolicy: Never" in answer.text
+    assert RAISE in answer.text and "queue.reserveAfter (6h)" in answer.text
+    assert "may also evict them, unless its PriorityClass has preemptionPolicy: Never" in answer.text
+    assert "Suspending a Job stops its running pods" in answer.text
+    assert "small-" not in answer.text and "lower the ceiling" not in answer.text
     assert FILLING not in explain(daemon, "next").text
 
 
@@ -78,16 +74,18 @@ OTHER_WAITS = {
 @pytest.mark.parametrize("scene", OTHER_WAITS)
 def test_other_waits_are_not_blamed_on_a_sweep(make_daemon, scene):
     answer = explain(start(make_daemon, OTHER_WAITS[scene]))
-    assert FILLING not in answer.text and LOWER not in commands(answer)
+    assert FILLING not in answer.text and RAISE not in answer.text
 
 
-def test_without_the_queue_no_ceiling_is_advised(make_daemon):
-    assert LOWER not in commands(explain(start(make_daemon, [job(), *small(), queued()], policy=policy(queue={"mode": "off"}))))
+@pytest.mark.parametrize("spec", [{}, PATIENT])
+def test_without_the_queue_a_priority_keeps_nothing(make_daemon, spec):
+    daemon = start(make_daemon, [job(**spec), *small(), queued()], policy=policy(queue={"mode": "off"}))
+    assert RAISE not in explain(daemon).text and waiting(daemon, "next")[0]["behind"] != "reservation"
 
 
 def test_a_controller_that_replaces_its_pods_needs_no_backlog(make_daemon):
     answer = explain(start(make_daemon, [job(), *(owned(one, "Job") for one in small())]))
-    assert ENDLESS in answer.text and LOWER in commands(answer) and "small-" not in answer.text
+    assert ENDLESS in answer.text and RAISE in answer.text and "small-" not in answer.text
 
 
 def test_a_wait_for_a_large_pod_is_still_advised(make_daemon):
@@ -100,17 +98,32 @@ def test_a_ceiling_at_the_guarantee_bounds_the_wait(make_daemon):
     old, young = waiting(daemon, "p", "young")
     assert FILLING not in old["headline"] and "wait until l/small-" in explain(daemon).text
     assert young["headline"] == FILLING + " until this job has waited for queue.reserveAfter"
-    assert LOWER not in commands(explain(daemon, "young"))
 
 
-GRANT = {"apiVersion": "shikiri.dev/v1", "kind": "Grant", "metadata": {"name": "more"},
-         "spec": {"tenant": "l", "unit": "gpuEquivalents", "ceiling": "4", "until": "2099-01-01T00:00:00Z", "reason": "test"}}
+@pytest.mark.parametrize("ceiling", [4, 8])
+def test_no_ceiling_stops_a_sweep_of_a_higher_priority(make_daemon, ceiling):
+    answer = explain(start(make_daemon, [job(), *small(priority=9), queued(priority=9)], ceiling))
+    assert ENDLESS in answer.text and RAISE in answer.text
 
 
-@pytest.mark.parametrize("priority, ceiling, more", [(9, 8, []), (9, 4, []), (0, 8, [GRANT])])
-def test_a_ceiling_that_would_not_stop_the_sweep_is_not_advised(make_daemon, priority, ceiling, more):
-    answer = explain(start(make_daemon, [job(), *small(priority=priority), queued(priority=priority)], ceiling, more))
-    assert ENDLESS in answer.text and LOWER not in commands(answer)
+def test_the_job_and_the_pods_that_it_holds_back_get_their_causes(make_daemon):
+    service = pod("l", "service", 1, restartPolicy="Always")
+    daemon = start(make_daemon, [job(**PATIENT), *small(), queued(), service], args=EVICT)
+    first, held, free = waiting(daemon, "p", "next", "service")
+    assert first["headline"] == explain(daemon).json()["headline"] == KEEPS and RAISE not in explain(daemon).text
+    assert held["headline"].startswith(HELD) and HELD in explain(daemon, "next").text
+    assert "small-" not in explain(daemon, "next").text
+    assert HELD not in free["headline"]
+
+
+@pytest.mark.parametrize("pods, cause", [
+    ([job(age=100, **PATIENT), *small()], "once it has waited for queue.reserveAfter (6h)"),
+    ([job(**PATIENT), *small(3), pod("l", "peer", 1, "n0", priority=9)], "because that would not start it soon"),
+], ids=["young", "beside its own priority"])
+def test_a_priority_that_keeps_nothing_is_not_advised_again(make_daemon, pods, cause):
+    daemon = start(make_daemon, [*pods, queued()])
+    assert cause in explain(daemon).text and RAISE not in explain(daemon).text
+    assert HELD not in explain(daemon, "next").text
 
 
 def test_a_higher_priority_evicts_the_sweep(make_daemon):
@@ -118,7 +131,7 @@ def test_a_higher_priority_evicts_the_sweep(make_daemon):
     assert FILLING not in explain(start(make_daemon, pods, args=EVICT)).text
     daemon = start(make_daemon, pods)
     assert victims(daemon) == [f"small-{i}" for i in range(4)]
-    assert ENDLESS in explain(daemon).text and "but eviction is off" in explain(daemon).text
+    assert KEEPS in explain(daemon).text and "but eviction is off" in explain(daemon).text
 
 
 class Sweep:
@@ -160,20 +173,26 @@ class Sweep:
             assert not self.job_starts()
 
 
+def resubmit(one):
+    return {**one, "metadata": {**one["metadata"], "uid": one["metadata"]["uid"] + "-2"}, "spec": {**one["spec"], **PATIENT}}
+
+
 both_jobs = pytest.mark.parametrize("members", [[job(**Sweep.SPEC)], group(**Sweep.SPEC)], ids=["pod", "group"])
 
 
 @both_jobs
-def test_the_advised_ceiling_starts_the_job_while_the_sweep_goes_on(world, members):
+def test_the_advised_priority_starts_the_job_while_the_sweep_goes_on(world, members):
     sweep = Sweep(world, members)
     sweep.replace_all()
     waiting(sweep.daemon, sweep.next["metadata"]["name"])
     answer = explain(sweep.daemon)
     assert answer.json()["headline"] == ENDLESS
-    cli(sweep.daemon, *shlex.split(commands(answer)[0])[1:])
-    eventually(lambda: FILLING not in explain(sweep.daemon).text, "the ceiling applies")
+    for one in members:
+        world.api.remove("pods", one["metadata"]["name"], "l")
+    sweep.members = [world.api.create(resubmit(one)) for one in members]
+    eventually(lambda: HELD in explain(sweep.daemon, sweep.next["metadata"]["name"]).text, "the priority applies")
     for _ in range(4):
-        assert not sweep.starts(sweep.next)
+        assert not sweep.starts(sweep.next) and HELD in explain(sweep.daemon, sweep.next["metadata"]["name"]).text
         sweep.end_one()
     eventually(sweep.job_starts, "the job starts")
     assert not world.api.journal.all("POST", "/eviction")
@@ -196,13 +215,17 @@ def test_a_job_that_reserves_as_a_borrower_is_told_too(make_daemon):
     assert "small-" not in explain(daemon).text
 
 
-def test_the_ceiling_of_a_custom_resource_is_lowered_with_kubectl(world):
-    for plural in CUSTOM_KINDS:
-        install_crd(world, plural)
-    create(world, "l", **owner("l", 4, ceiling=6)["spec"])
-    world.api.create_all([shapes.namespace("l"), job(**Sweep.SPEC), queued(3, **Sweep.SPEC),
-                          *(pod("l", f"small-{i}", 1, "cards-a", **Sweep.SPEC) for i in range(4))])
-    daemon = world.start(documents=listed(owner("o", 4)), args=ON)
-    eventually(lambda: "queue.reserveAfter (6h)" in explain(daemon).text, lambda: explain(daemon).text)
-    assert commands(explain(daemon))[0] == (
-        """kubectl patch tenants.shikiri.dev l --type=merge -p '{"spec":{"quota":{"gpuEquivalents":{"ceiling":"4"}}}}'""")
+@pytest.mark.parametrize("kind, spec, quota_class", [
+    ("batch/v1 Job", {"restartPolicy": "Never"}, "borrowed"), ("batch/v1 Job", {}, "borrowed"),
+    ("batch/v1 Job", PATIENT, "guaranteed"), ("apps/v1 Deployment", {}, "guaranteed"),
+])
+def test_a_dry_run_knows_which_pods_are_held_back(world, kind, spec, quota_class):
+    sweep = Sweep(world, [job(**Sweep.SPEC, **PATIENT)])
+    world.api.remove("pods", sweep.next["metadata"]["name"], "l")
+    sweep.end_one()
+    eventually(lambda: KEEPS in explain(sweep.daemon).text, "the job keeps its guarantee")
+    version, kind = kind.split()
+    manifest = {"apiVersion": version, "kind": kind, "metadata": {"name": "new", "namespace": "l"},
+                "spec": {"template": {"spec": pod("l", "new", 1, **spec)["spec"]}}}
+    predicted, = sweep.daemon.admin.post(API + "/dry-runs", manifest).json()["pods"]
+    assert predicted["quotaClass"] == quota_class, predicted

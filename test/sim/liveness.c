@@ -557,6 +557,14 @@ static bool ends_by_itself(const struct entry *entry, const struct pod *pod)
 	return pod->due_ms != NEVER && pod->node != NO_NODE && !world.nodes[pod->node].lost_ms;
 }
 
+/* A higher priority waits for its tenant's jobs of a lower one, and for other tenants' jobs. */
+static bool makes_way(const struct entry *entry, const struct pod *pod)
+{
+	return ends_by_itself(entry, pod) && !restarts_always(pod->spec) &&
+	       (pod->spec->tenant != entry->spec->tenant ||
+		pod->spec->priority < entry->spec->priority);
+}
+
 static bool fits_after(int at, bool (*leaves)(const struct entry *entry, const struct pod *pod),
 		       unsigned closed, int how)
 {
@@ -712,10 +720,11 @@ static void check_starvation(int at)
 			     !has_resource_claim(entry->spec) && !find_taken(at, true) &&
 			     fits_after(at, may_be_preempted, 0, 0) &&
 			     fits_outside(&sample.layout, entry, 0, ONLY_QUOTA);
-	bool could_outwait = is_known && !exceeds_subtenant(entry) && is_first_of_tenant(at) &&
-			     fits_after(at, ends_by_itself, 0, COVERED) &&
-			     (fits_outside(&sample.layout, entry, 0, COVERED | ONLY_QUOTA) ||
-			      !entry_fits(&sample.layout, entry, ONLY_QUOTA));
+	bool is_next = is_known && !exceeds_subtenant(entry) && is_first_of_tenant(at);
+	bool has_quota = is_next && fits_after(at, ends_by_itself, 0, COVERED) &&
+			 (fits_outside(&sample.layout, entry, 0, COVERED | ONLY_QUOTA) ||
+			  !entry_fits(&sample.layout, entry, ONLY_QUOTA));
+	bool could_outwait = has_quota || (is_next && fits_after(at, makes_way, 0, COVERED));
 
 	if (lasts(&timers->could_reclaim, could_reclaim,
 		  could_reclaim ? reclaim_bound_ms(entry) : 0))
@@ -724,7 +733,7 @@ static void check_starvation(int at)
 	if (lasts(&timers->could_preempt, could_preempt, RETRIED_MS))
 		violate("not-preempted", pod, "could have preempted since %d s",
 			timers->could_preempt / SECOND);
-	if (lasts(&timers->could_reserve, is_owed && could_outwait && has_to_reserve(at), SOON_MS))
+	if (lasts(&timers->could_reserve, is_owed && has_quota && has_to_reserve(at), SOON_MS))
 		violate("not-reserved", pod, "could have reserved since %d s",
 			timers->could_reserve / SECOND);
 	if (lasts(&timers->could_outwait, could_outwait && !group_awaits_endless_pod(entry),

@@ -220,6 +220,7 @@ const struct scene scenes[] = {
     {"sweeps", USUAL},
     {"report", USUAL, .only_reports = true},
     {"all-lent", SWEEPS(24, 2)},
+    {"little-lent", SWEEPS(24, 2), .kept_percent = 75},
     {"none-lent", SWEEPS(24, 2), .kept_percent = 100},
     {"group", USUAL, .has_group = true},
     {"closed", USUAL, .n_closed_teams = 2},

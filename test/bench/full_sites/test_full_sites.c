@@ -32,6 +32,13 @@ static void a_job_starts_beside_teams_that_do_not_lend(void **state)
 	assert_true(play("closed", 3).longest_h <= 15);
 }
 
+static void a_higher_priority_starts_beside_its_own_sweep(void **state)
+{
+	(void)state;
+	assert_true(play("priority-never", 1).longest_h <= 15);
+	assert_true(play("priority-subtenants", 1).longest_h <= 15);
+}
+
 static void a_job_starts_beside_long_pods(void **state)
 {
 	(void)state;
@@ -51,6 +58,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_job_starts_beside_sweeps),
 	    cmocka_unit_test(a_job_starts_beside_teams_that_do_not_lend),
+	    cmocka_unit_test(a_higher_priority_starts_beside_its_own_sweep),
 	    cmocka_unit_test(a_job_starts_beside_long_pods),
 	    cmocka_unit_test(a_job_that_must_wait_for_days_lets_others_in),
 	};

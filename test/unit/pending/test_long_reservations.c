@@ -1,70 +1,17 @@
 /* test_long_reservations.c - a guaranteed entry that has reserved for queue.reserveAfter. */
-#include "queue_sim.h"
-
-#include <setjmp.h>
-#include <stdarg.h>
-
-#include <cmocka.h>
-
-#include "shikiri/base/units.h"
-
-#define HOURS(n)              ((n)*QSIM_HOUR_MS)
-#define POD(who, n, ...)      ((struct qsim_request){.tenant = (who), .devices = (n), __VA_ARGS__})
-#define ONE(who, n)           POD(who, n, .n_pods = 1)
-#define RANKED(who, n, value) POD(who, n, .n_pods = 1, .priority = (value))
+#include "scene.h"
 
 enum { OWNER, RIVAL, FILLER, GUEST, TENANT_COUNT };
 enum { RESERVED, ELSEWHERE, THIRD };
 
-static struct qsim sim;
 static struct qsim_job *job;
 static struct qsim_job *residents[4]; /* Each has one GPU on the reserved node. */
-
-static void replan(int64_t after_ms)
-{
-	sim.now_ms += after_ms;
-	qsim_publish(&sim);
-	qsim_plan(&sim);
-}
-
-static struct qsim_job *submit(struct qsim_request request)
-{
-	struct qsim_job *one = qsim_submit(&sim, &request);
-
-	replan(0);
-	return one;
-}
-
-static struct qsim_job *bind_new(struct qsim_request request, size_t node)
-{
-	struct qsim_job *one = qsim_submit(&sim, &request);
-
-	one->request.duration_ms = HOURS(999);
-	one->pods->node = &sim.nodes[node];
-	one->pods->node->used += request.devices;
-	qsim_list_remove(&sim.pending, one->pods);
-	assert_true(qsim_bind(&sim, one->pods, one->pods->node));
-	return one;
-}
-
-static struct qsim_job *start(struct qsim_request request, size_t node)
-{
-	struct qsim_job *one = bind_new(request, node);
-
-	replan(0);
-	return one;
-}
 
 static void end(struct qsim_job *one, int64_t after_ms)
 {
 	replan(after_ms);
 	qsim_end(&sim, one);
 	replan(0);
-}
-
-static const struct shk_entry *entry_of(const struct qsim_job *one)
-{
-	return shk_pending_member(sim.plan, one->pods->pod.uid)->entry;
 }
 
 /* The pod is deleted again, so the entry's pointers are not valid. */
@@ -100,13 +47,6 @@ static int set_up(void **state)
 	for (size_t i = 0; i < 4; i++)
 		residents[i] = start(ONE(FILLER, 1), RESERVED);
 	(void)start(ONE(FILLER, 8), THIRD);
-	return 0;
-}
-
-static int tear_down(void **state)
-{
-	(void)state;
-	qsim_fini(&sim);
 	return 0;
 }
 
