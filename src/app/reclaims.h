@@ -39,9 +39,12 @@ bool shk_reclaims_take_evictions(struct shk_reclaims *reclaims, int64_t n, int64
 void shk_reclaims_snapshot(struct shk_reclaims *reclaims, int64_t now_ms, struct shk_arena *arena,
 			   struct shk_reclaim_input *input);
 bool shk_reclaims_is_under_way(struct shk_reclaims *reclaims, const char *uid);
-/* Why the pod's plan cannot begin now, as a sentence; NULL if it can, or if there is none. */
-const char *shk_reclaims_explain_wait(struct shk_reclaims *reclaims, const char *uid,
-				      int64_t per_minute, int64_t now_ms);
+/* Returns when the tenant's wait after failed plans ends, or 0 if it does not wait. The result
+ * stays the same until another plan fails or is forgotten. */
+int64_t shk_reclaims_wait_end_s(struct shk_reclaims *reclaims, const char *tenant, int64_t now_ms);
+/* Returns whether the pod has a plan that the rate limit keeps from beginning. */
+bool shk_reclaims_is_rate_limited(struct shk_reclaims *reclaims, const char *uid,
+				  int64_t per_minute, int64_t now_ms);
 /* Whether a plan has just begun, and its evictions are about to be accepted. */
 bool shk_reclaims_are_starting(struct shk_reclaims *reclaims, int64_t now_ms);
 
@@ -66,7 +69,7 @@ const struct shk_reclaim_act *shk_reclaims_step(struct shk_reclaims *reclaims,
 						int64_t now_s, struct shk_arena *arena,
 						size_t *ret_n);
 /* Drops what is planned and fails what is under way. The next step yields their nominations. */
-void shk_reclaims_abandon(struct shk_reclaims *reclaims, int64_t now_ms);
+void shk_reclaims_abandon(struct shk_reclaims *reclaims, int64_t now_ms, int64_t now_s);
 /* How an eviction, tried or meant, ended. */
 void shk_reclaims_answered(struct shk_reclaims *reclaims, uint64_t id,
 			   enum shk_kube_outcome outcome, int64_t now_ms);
