@@ -20,7 +20,7 @@ def team(resource=GPU):
 
 
 def surge(amount=1, resource=GPU):
-    return pod("l", "surge", amount, None, resource, age=0, priority=100)
+    return pod("l", "surge", amount, None, resource, age=20, priority=100)
 
 
 def offered(daemon, cluster, preemptor, **proposed):
