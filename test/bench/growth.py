@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The CPU time of a plan, a round of reclaim and /warnings, on three simulated sites at several sizes.
+"""The CPU time of a plan, a round of reclaim and /warnings, on four simulated sites at several sizes.
 
 The daemon is from SHIKIRI_BUILD. README.md describes the sites.
 """
@@ -114,7 +114,11 @@ def kept_site(size: Size) -> Site:
     return shared_site(size, 80, 1, {})
 
 
-SITES = {"mixed": mixed_site, "used": used_site, "kept": kept_site}
+def contested_site(size: Size) -> Site:
+    return shared_site(size, 80, 0, {REPLICA: guarantee(16)})
+
+
+SITES = {"mixed": mixed_site, "used": used_site, "kept": kept_site, "contested": contested_site}
 
 
 def threads(daemon: Daemon, name: str) -> list[Path]:
