@@ -32,7 +32,7 @@ func TestAHigherPriorityStartsBesideItsTeamsSweep(t *testing.T) {
 		s.submit("lab")
 	}
 	bed.Await(t, "the job holds back the sweep", bed.Patience, func() bool {
-		return strings.Contains(b.Ctl("explain", "pod", next.Key()), "kept for its waiting job of a higher priority")
+		return strings.Contains(string(b.Ctl("explain", "pod", next.Key())), "kept for its waiting job of a higher priority")
 	})
 
 	// The sweep's backlog could refill every GPU that these pods leave.
