@@ -41,6 +41,14 @@ def cancel_job(world, daemon, job, n_pods):
     world.seen(daemon)
 
 
+def test_the_first_canceled_job_is_forgiven(world):
+    daemon = start_full(world)
+    cancel_job(world, daemon, "typo", 3)
+    world.waiting("p", {GPU: 4})
+    assert "Reclaim waits" not in explain(daemon, "p", MINE).text
+    eventually(lambda: count(daemon, "carriedOut"), "reclaim evicts for the next pod")
+
+
 def test_explain_says_when_the_wait_ends(world):
     daemon = start_full(world)
     cancel_job(world, daemon, "first", 1)

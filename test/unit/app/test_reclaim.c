@@ -273,6 +273,96 @@ static void who_took_back_in_vain_waits(void **state)
 	assert_int_equal(rig->n_evicted, 3);
 }
 
+static void boot_twelve_lenders(struct rig *rig)
+{
+	fixture_cards(&rig->f, "n1", 12);
+	for (int i = 0; i < 12; i++) {
+		const char *borrower = shk_arena_printf(&rig->arena, "a%d", i);
+		const char *lender = shk_arena_printf(&rig->arena, "v%d", i);
+
+		fixture_pod(&rig->f, "a", borrower, borrower, GPU, 1, ON("n1"), "Running");
+		fixture_pod(&rig->f, "v", lender, lender, GPU, 1, "", "");
+	}
+	fixture_apply_file(
+	    &rig->f, "d.yaml",
+	    "{apiVersion: shikiri.dev/v1, kind: Tenant, metadata: {name: vision}, spec: "
+	    "{namespaces: [v], quota: {gpuEquivalents: {guaranteed: 12}}}}\n---\n"
+	    "{apiVersion: shikiri.dev/v1, kind: Tenant, metadata: {name: audio}, spec: "
+	    "{namespaces: [a], quota: {gpuEquivalents: {guaranteed: 0}}}}\n");
+	fixture_boot(&rig->f);
+	rig->is_slow = true;
+}
+
+/* The rate limit decides how many plans begin. */
+static void evict_up_to(struct rig *rig, int64_t per_minute)
+{
+	plan(rig);
+	shk_reclaims_begin(rig->reclaims, per_minute, rig->now_ms);
+	go_on(rig, 3);
+}
+
+static void cancel_oldest_plan(struct rig *rig)
+{
+	size_t n;
+	const struct shk_reclaim_plan *plans = shk_reclaims_list(rig->reclaims, &rig->arena, &n);
+	size_t at = 0;
+
+	while (at < n && plans[at].state != SHK_RECLAIM_CARRIED_OUT)
+		at++;
+	assert_true(at < n);
+	delete_pod(rig, "v", plans[at].name);
+	go_on(rig, 0);
+}
+
+/* The end that an explanation shows must not move while the tenant waits. */
+static void assert_waits(struct rig *rig, int64_t wait_s)
+{
+	int64_t end_ms = rig->now_ms + wait_s * 1000;
+
+	for (int64_t ms = rig->now_ms; ms < end_ms; ms += 700) {
+		assert_false(shk_reclaims_may_begin(rig->reclaims, "vision", 0, 99, ms));
+		assert_int_equal(shk_reclaims_wait_end_s(rig->reclaims, "vision", ms),
+				 rig->f.env.now_s + wait_s);
+	}
+	assert_true(shk_reclaims_may_begin(rig->reclaims, "vision", 0, 99, end_ms));
+	assert_int_equal(shk_reclaims_wait_end_s(rig->reclaims, "vision", end_ms), 0);
+	assert_int_equal(shk_reclaims_wait_end_s(rig->reclaims, "audio", rig->now_ms), 0);
+}
+
+static void each_further_canceled_job_costs_a_minute_more(void **state)
+{
+	struct rig *rig = *state;
+
+	boot_twelve_lenders(rig);
+	for (int64_t job = 0; job < 4; job++) {
+		for (int64_t i = 1; i <= 3; i++)
+			evict_up_to(rig, i);
+		assert_int_equal(rig->n_evicted, 3 * (job + 1));
+		for (int i = 0; i < 3; i++) {
+			go_on(rig, 1);
+			cancel_oldest_plan(rig);
+		}
+		assert_waits(rig, job * 60);
+		go_on(rig, (job + 1) * 60);
+	}
+}
+
+/* The second plan overlaps both others, but the third begins after the first has failed. */
+static void a_chain_of_plans_is_not_one_failure(void **state)
+{
+	struct rig *rig = *state;
+
+	boot_twelve_lenders(rig);
+	evict_up_to(rig, 2);
+	cancel_oldest_plan(rig);
+	evict_up_to(rig, 3);
+	cancel_oldest_plan(rig);
+	cancel_oldest_plan(rig);
+	assert_waits(rig, 60);
+	shk_reclaims_abandon(rig->reclaims, rig->now_ms + 5000, rig->f.env.now_s + 5);
+	assert_waits(rig, 60);
+}
+
 /* --- bad days --- */
 
 static void an_outage_speaks_against_no_node(void **state)
@@ -760,6 +850,8 @@ int main(void)
 	    T(who_no_longer_waits_gives_the_place_back),
 	    T(few_are_evicted_in_a_minute),
 	    T(who_took_back_in_vain_waits),
+	    T(each_further_canceled_job_costs_a_minute_more),
+	    T(a_chain_of_plans_is_not_one_failure),
 	    T(the_last_node_is_searched_too),
 	    T(tenants_take_turns),
 	    T(a_flood_ends_a_round_but_hides_no_pod_for_ever),
