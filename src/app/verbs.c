@@ -71,6 +71,16 @@ static struct shk_instant decide_by_plan(struct shk_service *service, struct shk
 	return decide(service, call);
 }
 
+static void note_early_pod(struct shk_service *service, const struct shk_inquiry *call)
+{
+	const char *uid = call->args->pod.uid;
+	bool is_kept_out = call->decision.n_feasible == 0 &&
+			   call->decision.furthest == SHK_REASON_QUEUED &&
+			   shk_service_is_early(service, call->plan, uid);
+
+	atomic_store(&service->early_pod, is_kept_out ? shk_str_hash(uid) : 0);
+}
+
 /* Where the answer depends on the plan being current, a new one is made if that is cheap. */
 static struct shk_instant decide_in_turn(struct shk_service *service, struct shk_inquiry *call)
 {
@@ -88,6 +98,7 @@ static struct shk_instant decide_in_turn(struct shk_service *service, struct shk
 			instant = decide_by_plan(service, call);
 		shk_pending_plan_unref(old);
 	}
+	note_early_pod(service, call);
 	shk_pending_plan_unref(call->plan);
 	call->plan = NULL;
 	return instant;
