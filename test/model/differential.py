@@ -101,15 +101,18 @@ class Case(scheduler.Preempting, lending.Lending):
         self.failures.append((kind, "\n".join(lines)))
         return False
 
+    def steps(self) -> tuple:
+        return (self.compare_start, self.ask_all, self.preempt_some, self.ask_workload,
+                self.ask_full_nodes, self.lend_some, self.bind_some, self.preempt_some,
+                self.hold_some, self.change_nodes, self.move_namespaces,
+                self.change_guarantees, self.lower_limits)
+
     def run(self) -> None:
         with tempfile.TemporaryDirectory(prefix="shikiri-model-") as folder:
             with Daemon(folder, self.cluster["items"], stream(self.documents) or None,
                         json.dumps(self.policy) if self.policy else None, ["--log-level", "warn"]) as daemon:
                 self.daemon = Client(daemon)
-                for step in (self.compare_start, self.ask_all, self.preempt_some, self.ask_workload,
-                             self.ask_full_nodes, self.lend_some, self.bind_some, self.preempt_some,
-                             self.hold_some, self.change_nodes, self.move_namespaces,
-                             self.change_guarantees, self.lower_limits):
+                for step in self.steps():
                     self.phase = step.__name__
                     step()
                     self.compare_classes()
@@ -652,8 +655,40 @@ class Case(scheduler.Preempting, lending.Lending):
 # --- many seeds ---------------------------------------------------------------------------------
 
 
-def run(seed: int, questions: int) -> Case:
-    case = Case(seed, questions)
+class FullGuarantee(Case):
+    """One tenant's pods fill its guarantee, and the others borrow at the same priority. Its next pod displaces some.
+
+    The daemon starts with these quotas, because a later change would pause evictions.
+    """
+
+    def __init__(self, seed: int, questions: int):
+        super().__init__(seed, questions)
+        tenants = {d["metadata"]["name"]: d["spec"] for d in self.documents if d["kind"] == "Tenant"}
+        self.tenant = max(tenants, key=lambda name: self.world.used(name, "gpuEquivalents"))
+        for name, spec in tenants.items():
+            amount = self.world.used(name, "gpuEquivalents") + nodes.PARTS // 1000 if name == self.tenant else 0
+            spec["quota"] = {"gpuEquivalents": {"guaranteed": lending.text(amount), "ceiling": "unlimited"}}
+        for pod in self.world.items["Pod"]:
+            pod["spec"]["priority"] = 0
+        self.world = World(self.cluster, self.documents, self.policy, "2026-11-30T00:00:00Z")
+
+    def steps(self) -> tuple:
+        return self.compare_start, self.displace_some
+
+    def displace_some(self) -> None:
+        for row in [row for row in self.world.allocations.values() if row.owner.tenant == self.tenant][:4]:
+            pools = self.world.nodes[row.node].pools if row.node in self.world.nodes else {}
+            pod = self.generator.pod(row.namespace) | {"status": {"phase": "Pending"}}
+            pod["metadata"] |= {"annotations": {"shikiri.dev/accept-shared": "true"},
+                                "creationTimestamp": self.asked[0]["metadata"]["creationTimestamp"]}
+            pod["spec"]["priority"] = 20000
+            pod["spec"]["containers"][0]["resources"] = {"limits": {
+                r: str(max(pools[r].allocatable - self.world.taken(row.node, r), 0) + 1) for r in row.vector if r in pools}}
+            self.ask_preempt(pod, {node: preempt.Place(self.world, pod, node) for node in self.world.nodes})
+
+
+def run(seed: int, questions: int, kind: type[Case] = Case) -> Case:
+    case = kind(seed, questions)
     try:
         case.run()
     except Stop:
@@ -686,6 +721,7 @@ def self_test(names: list[str], first: int, questions: int) -> int:
     right: dict[tuple, list] = {}
     for name in names:
         answers = lending_verdicts if name in nodes.LENDING_MUTATIONS else verdicts
+        kind = FullGuarantee if name == "preempt-displaced" else Case
         noticed, tries, seed = False, 0, first
         while not noticed and tries < 100 and seed < first + 400:
             MUTANT.clear()
@@ -694,10 +730,10 @@ def self_test(names: list[str], first: int, questions: int) -> int:
             MUTANT.add(name)
             if name.startswith(("hold", "preempt")) or answers(seed, questions) != right[answers, seed]:
                 tries += 1
-                noticed = bool(run(seed, questions).failures)
+                noticed = bool(run(seed, questions, kind).failures)
             seed += 1
         MUTANT.clear()
-        is_proof = noticed and not run(seed - 1, questions).failures
+        is_proof = noticed and not run(seed - 1, questions, kind).failures
         print(f"{'ok' if is_proof else 'NOT NOTICED'}: mistake {name}, seed {seed - 1}")
         passed, failed = passed + is_proof, failed + (not is_proof)
     print(f"{passed} passed, {failed} failed")
@@ -721,10 +757,11 @@ def main() -> int:
     kinds: collections.Counter = collections.Counter()
     first: dict[str, int] = {}
     for seed in range(args.seed, args.seed + (1 if args.only else args.count)):
-        case = run(seed, args.questions)
-        compared += case.passed + len(case.failures)
-        passed, failed = passed + (not case.failures), failed + bool(case.failures)
-        for kind, text in case.failures:
+        cases = [run(seed, args.questions), run(seed, args.questions, FullGuarantee)]
+        failures = [failure for case in cases for failure in case.failures]
+        compared += sum(case.passed for case in cases) + len(failures)
+        passed, failed = passed + (not failures), failed + bool(failures)
+        for kind, text in failures:
             summary = kind + ": " + ", ".join(" ".join(line.split()) for line in text.splitlines()[:2])
             kinds[summary] += 1
             first.setdefault(summary, seed)

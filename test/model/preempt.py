@@ -6,12 +6,21 @@ judged by what must be true of it, and compared with the model's own only where 
 import copy
 import time
 from functools import cached_property
+from typing import NamedTuple
 
 from model import Allocation, World, asking
 from nodes import MUTANT, matches, native_of
 from room import EQUIVALENTS, Room, Unit
 
 SECONDS_OF_TEST = 300  # pods that got their places meanwhile count as equally old
+
+
+class Cost(NamedTuple):
+    """Nodes are compared in this order, before the victims' number and age."""
+    violations: int
+    has_guaranteed: bool
+    priority: int
+    displaces: bool
 
 
 class Place:
@@ -68,6 +77,12 @@ class Place:
         world.classify()
         return {uid for uid, row in world.allocations.items()
                 if uid in self.here and self.is_own_guaranteed(row) and "preempt-borrowers-first" not in MUTANT}
+
+    @cached_property
+    def displaced(self) -> set[str]:
+        """The tenant's pods here that the pod would push out of the guarantee."""
+        return {uid for uid, row in self.here.items()
+                if row.vector and self.is_own_guaranteed(row) and "preempt-displaced" not in MUTANT} - self.guaranteed
 
     def find_companies(self) -> dict[str, set[str]]:
         """By soft pool, all who hold it for other domains: none of them goes alone. Infrastructure shares."""
@@ -148,10 +163,15 @@ class Place:
         """Pods under a spent budget are spared first, then guaranteed ones. kube-scheduler knows only the former."""
         return 0 if self.is_spent(self.here[uid]) and "budget-first" not in MUTANT else 1 if uid in self.guaranteed else 2
 
+    def rank(self, uid: str) -> tuple:
+        """Within a priority, a displaced pod is spared before the ages are compared."""
+        *first, last = self.importance(uid)
+        return self.tier(uid), first, uid not in self.displaced, last
+
     def together(self, away: set[str]) -> list[set[str]]:
         """Who can be given back, most important first, with those who stay or go with him."""
         groups = []
-        for uid in sorted(away, key=lambda uid: (self.tier(uid), self.importance(uid))):
+        for uid in sorted(away, key=self.rank):
             if uid in self.named and not self.here[uid].vector:
                 continue  # may be there for a port or an affinity
             group = {uid}.union(*(c for c in self.companies.values() if uid in c))
@@ -192,7 +212,7 @@ class Place:
         if not self.named or not self.passes(self.named) or self.evicts_excess(self.named) or self.pays_shortage(self.named) or not all(
                 self.may_pay(self.here[uid]) for uid in self.named):
             return False
-        if any(self.tier(uid) == 1 for uid in self.named) and self.spares_guaranteed(self.own_set()):
+        if any(self.tier(uid) == 1 or uid in self.displaced for uid in self.named) and self.spares_guaranteed(self.own_set()):
             return False
         touched = {r: c for r, c in self.companies.items() if c & self.named}
         is_whole = all(company <= self.named for company in touched.values())
@@ -201,11 +221,25 @@ class Place:
         # For CPU alone, others may go out of a soft pool that the pod doesn't want.
         return False if is_whole and touched.keys() & self.a.request.vector.keys() else None
 
-    def fault(self, answer: list[str] | None, borrowers_suffice: bool) -> str:
-        """What is wrong with the answer for this node; None: the node was left out. borrowers_suffice: on some node of the call."""
+    def costs(self, away: set[str]) -> list[Cost]:
+        """Returns the least and the most that these victims may cost."""
+        return [Cost(n, bool(away & self.guaranteed), max(self.here[uid].priority for uid in away), bool(away & self.displaced))
+                for n in self.violations(away)]
+
+    def fault(self, answer: list[str] | None, borrowers_suffice: bool, offers: list[list[Cost]]) -> str:
+        """What is wrong with the answer for this node; None: the node was left out. borrowers_suffice: on some node of the call.
+
+        offers has the costs of all nodes in the answer.
+        """
         will_do = self.named_will_do()
-        if borrowers_suffice and self.guaranteed & set(answer or (self.named if will_do else self.own_set())):
+        away = set(answer or (self.named if will_do else self.own_set()))
+        if borrowers_suffice and self.guaranteed & away:
             return "a guaranteed pod, though borrowers make room on another node" if answer else ""
+        if self.displaced & away:
+            if answer and not min(least if least.displaces else most for least, most in offers).displaces:
+                return "a displaced pod, though the cheapest node has none"
+            if not answer and not min(most if most.displaces else least for least, most in [*offers, self.costs(away)]).displaces:
+                return ""
         if answer is not None and will_do is not False and set(answer) == self.named:
             return self.fault_of_order(answer)
         if will_do:

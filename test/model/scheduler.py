@@ -1,7 +1,7 @@
 """What kube-scheduler asks the preempt verb: victims by counts, CPU and memory, blind to tenants."""
 from model import ROWS, Verdict, World, among
 from nodes import Invalid, native_of
-from preempt import Place
+from preempt import Cost, Place
 
 
 def has_room(node, rows: list, pod: dict) -> bool:
@@ -120,8 +120,9 @@ class Preempting:
         asked = {name: Place(self.world, pod, name, uids) for name, uids in lists.items()}
         borrowers_suffice = any(not got[name]["NumPDBViolations"] and not any(p["UID"] in place.guaranteed for p in got[name]["Pods"])
                                 for name, place in asked.items() if name in got)
+        offers = [place.costs({p["UID"] for p in got[name]["Pods"]}) for name, place in asked.items() if name in got]
         for name, place in asked.items():
-            self.compare_victims(place, got.get(name), numbers[name], borrowers_suffice)
+            self.compare_victims(place, got.get(name), numbers[name], borrowers_suffice, offers)
 
     def some_victims(self, place: Place) -> list[str] | None:
         """Mostly the scheduler's own; or some of them, nobody, or somebody who has gone."""
@@ -134,9 +135,9 @@ class Preempting:
             return [*(uids or []), "00000000-0000-4000-8000-00000000dead"]
         return uids or None
 
-    def compare_victims(self, place: Place, entry: dict | None, number: int, borrowers_suffice: bool) -> None:
+    def compare_victims(self, place: Place, entry: dict | None, number: int, borrowers_suffice: bool, offers: list[list[Cost]]) -> None:
         answer = None if entry is None else [p["UID"] for p in entry["Pods"]]
-        fault, context = place.fault(answer, borrowers_suffice), {}
+        fault, context = place.fault(answer, borrowers_suffice, offers), {}
         if fault:
             context = self.context(place.pod, place.node) | {
                 "named": sorted(place.named), "answer": entry, "our own": sorted(place.own_set()),
