@@ -6,6 +6,7 @@ from test_disruption_budgets import budget
 from test_dry_run import plan
 from test_explain_guarantees import EVICT
 from test_guarantees import GPU
+from test_own_victims import with_cpus
 from test_usable_guarantees import SHARED, owner, pod, tenant, victims
 from town import listed
 
@@ -121,3 +122,17 @@ def test_a_group_returns_the_displaced_pod_if_it_can_spare_a_victim(make_daemon)
     cluster = [shapes.cards("n0", 2), shapes.cards("n1", 2), shapes.cards("n2", 4), pod("l", "job", 2, "n0"),
                pod("b", "small", 2, "n1", age=900), pod("b", "large", 4, "n2", priority=1), *members("l", *[(2, None)] * 3, priority=100)]
     assert victims(make_daemon(cluster, listed(owner("l", 2), tenant("b")))) == ["large", "small"]
+
+
+def test_preemption_does_not_yield_to_a_borrower_of_a_higher_priority(make_daemon):
+    """Reclaim cannot choose the job, because a pod without GPUs must go too."""
+    hog = with_cpus(shapes.pod("hog", {}, "l", nodeName="n0"), 64)
+    cluster = [*nodes(2), *team(), hog, pod("b", "borrower", 8, "n1", priority=1)]
+    daemon = make_daemon(cluster, TENANTS, args=EVICT)
+    assert "fits on n0 after preempting 2 pods" in str(plan(daemon, with_cpus(surge(), 1)))
+
+
+def test_a_group_with_a_member_that_stays_guaranteed_is_not_displaced(make_daemon):
+    cluster = [*nodes(2), shapes.cards("small", 1), pod("l", "first", 1, "small", group=("own", 2)),
+               pod("l", "second", 7, "n0", age=30, group=("own", 2)), *members("b", (4, "n1"), (4, "n1"), priority=1), surge(2)]
+    assert victims(make_daemon(cluster, TENANTS)) == ["member-0", "member-1"]
