@@ -12,7 +12,7 @@ import (
 
 // Another team has a guaranteed pod on each node, so no eviction frees one for the job.
 func TestAHigherPriorityStartsBesideItsTeamsSweep(t *testing.T) {
-	quota := map[string]bed.Limit{bed.Equivalents: {Guaranteed: "8", Lendable: "4", Ceiling: "16"}}
+	quota := map[string]bed.Limit{bed.Equivalents: {Guaranteed: "8", Lendable: "8", Ceiling: "16"}}
 	b := bed.Make(t, bed.Setup{Direct: true, Args: []string{"--reclaim", "evict"}, Nodes: nodes("n", 2, gpu.Whole(8)),
 		Policy:  map[string]map[string]any{"queue": {"reserveAfter": "5s"}},
 		Tenants: []bed.Tenant{{Name: "lab", Quota: quota}, {Name: "red", Quota: quota}}})
@@ -26,8 +26,8 @@ func TestAHigherPriorityStartsBesideItsTeamsSweep(t *testing.T) {
 	}
 	awaitBound(8, podSet{b, "lab", "sweep"})
 	awaitBound(8, podSet{b, "red", "sweep"})
-	job := b.Pod("lab", "job", gpu.Card, 8, ofItsOwnJob, bed.WithPriority(5))
-	next := s.submit("lab")
+	job := b.Pod("lab", "job", gpu.Card, 8, ofItsOwnJob, bed.WithPriority(5), pinnedTo("n-0"))
+	next := b.Pod("lab", "next", gpu.Card, 1, ofItsOwnJob)
 	for range 16 {
 		s.submit("lab")
 	}
@@ -39,9 +39,17 @@ func TestAHigherPriorityStartsBesideItsTeamsSweep(t *testing.T) {
 	for _, pod := range s.running {
 		b.AskDelete(pod)
 	}
+	b.Running(next)
+	if answer := string(b.Ctl("explain", "pod", next.Key())); !strings.Contains(answer, "borrowed") {
+		t.Fatalf("the sweep has taken the job's guarantee:\n%s", answer)
+	}
+	// Each of the other team's pods on the job's node has a successor on the other node.
 	for i := 0; i < len(others); i += 2 {
 		b.AskDelete(others[i])
-		b.Running(s.submit("red"))
+		others[i] = s.submit("red", pinnedTo("n-1"))
 	}
 	b.Running(job)
+	for _, pod := range others {
+		b.Running(pod)
+	}
 }

@@ -260,6 +260,40 @@ static void jobs_keep_no_more_than_the_guarantee(void **state)
 	assert_false(entry_of(submit_and_wait(JOB()))->keeps_by_priority);
 }
 
+static void a_group_beyond_the_guarantee_keeps_nothing(void **state)
+{
+	(void)state;
+	open_site(roomy, 2);
+	start(ONE(OTHER, 1), 0);
+	start(ONE(TEAM, 1), 2);
+	submit_and_wait(POD(TEAM, 4, .n_pods = 2, .priority = 10));
+	assert_true(is_within(SMALL()));
+}
+
+static void a_job_within_its_guarantee_counts_once(void **state)
+{
+	(void)state;
+	open_site(twice, 1);
+	start(ONE(OTHER, 1), 0);
+	assert_false(entry_of(submit_and_wait(JOB()))->keeps_by_priority);
+	assert_true(is_within(ONE(TEAM, 3)));
+}
+
+/* The job's node is empty, but the other tenant would lack the GPU that a guest has borrowed. */
+static void it_does_not_wait_for_a_borrowed_service_elsewhere(void **state)
+{
+	const struct qsim_tenant tenants[] = {tight[TEAM], {.guaranteed = 3}, {0}};
+
+	(void)state;
+	qsim_init(&sim, NULL, tenants, TENANT_COUNT + 1);
+	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 4);
+	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 3);
+	start(POD(TENANT_COUNT, 1, .n_pods = 1, .restarts_always = true), 1);
+	start(ONE(TEAM, 1), 1);
+	submit_and_wait(JOB());
+	assert_true(is_within(SMALL()));
+}
+
 static void it_still_keeps_the_ceiling_from_its_own_priority(void **state)
 {
 	(void)state;
@@ -353,6 +387,9 @@ int main(void)
 	    cmocka_unit_test_teardown(jobs_for_two_nodes_add_up, tear_down),
 	    cmocka_unit_test_teardown(jobs_for_one_node_count_once, tear_down),
 	    cmocka_unit_test_teardown(jobs_keep_no_more_than_the_guarantee, tear_down),
+	    cmocka_unit_test_teardown(a_group_beyond_the_guarantee_keeps_nothing, tear_down),
+	    cmocka_unit_test_teardown(a_job_within_its_guarantee_counts_once, tear_down),
+	    cmocka_unit_test_teardown(it_does_not_wait_for_a_borrowed_service_elsewhere, tear_down),
 	    cmocka_unit_test_teardown(it_still_keeps_the_ceiling_from_its_own_priority, tear_down),
 	    cmocka_unit_test_teardown(another_models_guarantee_stays_open, tear_down),
 	    cmocka_unit_test_teardown(a_ceiling_over_two_models_is_not_kept_sooner, tear_down),
