@@ -64,7 +64,7 @@ static void try_entry(struct pass *pass, struct entry *entry)
 	if ((class_->has_no_place_soon && !entry->pub.group) || shk_budget_skips(p, entry))
 		return;
 	shk_entry_examine(p, entry);
-	if (!shk_turns_fits_limits(p, entry))
+	if (!shk_turns_fits_limits(p, entry) || shk_entry_has_unknown_selector(p, entry))
 		return;
 	places = shk_sites_find_by_priority(p, entry, pass->is_taken);
 	if (!places) {
@@ -79,6 +79,20 @@ static void try_entry(struct pass *pass, struct entry *entry)
 		pass->is_taken = shk_sites_mark(p, &places[i].alloc->node, 1, pass->is_taken);
 }
 
+/* A node that a higher priority has reserved will not start the entry soon. */
+static void mark_reserved(struct pass *pass, int64_t priority)
+{
+	const struct shk_pending_plan *previous = pass->p->input->previous;
+
+	for (size_t i = 0; previous && i < previous->state->n_asides; i++) {
+		const struct shk_entry *one = &previous->state->asides[i].entry->pub;
+
+		if (one->is_entitled && one->priority > priority)
+			pass->is_taken = shk_sites_mark(pass->p, one->reservation.nodes,
+							one->reservation.n_nodes, pass->is_taken);
+	}
+}
+
 /* Tries the entries of one priority, as if the tenant's jobs of a lower one had ended. */
 static void try_priority(struct pass *pass, struct entry *first, const struct entry *end)
 {
@@ -89,6 +103,7 @@ static void try_priority(struct pass *pass, struct entry *first, const struct en
 
 	if (lower.n == 0 && end == tenant->entries + tenant->n)
 		return;
+	mark_reserved(pass, first->pub.priority);
 	n_changes = shk_forecast_update(p)->draft.n_changes;
 	shk_sites_end_own_pods(p, first, true);
 	for (size_t i = 0; i < lower.n; i++)

@@ -13,7 +13,7 @@ from town import brief, listed
 FILLING = "The tenant's smaller pods can keep filling its guarantee"
 ENDLESS = FILLING + ", and pass this job whatever its position"
 RAISE = "submit the job with a higher priority"
-KEEPS = "The job waits for its tenant's pods of a lower priority to end, and keeps the guarantee from new ones"
+KEEPS = "The job waits for room in its tenant's guarantee, and keeps it from new pods of a lower priority"
 HELD = "The tenant's guarantee is kept for its waiting job of a higher priority"
 PATIENT = {"priority": 9, "preemptionPolicy": "Never"}
 DAY_S = 86400
@@ -124,6 +124,12 @@ def test_a_priority_that_keeps_nothing_is_not_advised_again(make_daemon, pods, c
     daemon = start(make_daemon, [*pods, queued()])
     assert cause in explain(daemon).text and RAISE not in explain(daemon).text
     assert HELD not in explain(daemon, "next").text
+
+
+def test_a_second_job_is_not_passed_by_pods_that_are_held_back(make_daemon):
+    first = pod("l", "first", 4, age=2 * DAY_S, **PATIENT)
+    daemon = start(make_daemon, [job(**PATIENT), first, *(owned(one, "Job") for one in small()), queued()])
+    assert HELD in explain(daemon, "next").text and FILLING not in explain(daemon).text
 
 
 def test_a_higher_priority_evicts_the_sweep(make_daemon):

@@ -294,6 +294,49 @@ static void it_does_not_wait_for_a_borrowed_service_elsewhere(void **state)
 	assert_true(is_within(SMALL()));
 }
 
+static void it_stays_on_a_node_whose_last_pod_is_old(void **state)
+{
+	struct qsim_job *job;
+	struct qsim_job *second;
+
+	(void)state;
+	open_site(tight, 2);
+	start(ONE(OTHER, 1), 0);
+	second = start(ONE(OTHER, 2), 0);
+	replan(HOURS(17));
+	start(ONE(OTHER, 4), 1);
+	job = submit(JOB());
+	submit(SMALL());
+	qsim_end(&sim, second);
+	replan(HOURS(5));
+	replan(HOURS(2));
+	assert_true(entry_of(job)->keeps_by_priority);
+	assert_string_equal(entry_of(job)->reservation.nodes[0], sim.nodes[0].name);
+}
+
+static void it_keeps_nothing_while_a_higher_priority_reserves_its_node(void **state)
+{
+	const struct qsim_job *job = wait_behind(tight, ONE(OTHER, 4));
+
+	(void)state;
+	submit(RANKED(OTHER, 4, 10));
+	replan(0);
+	assert_true(entry_of(job)->keeps_by_priority);
+	submit(RANKED(OTHER, 4, 20));
+	assert_true(is_within(SMALL()));
+}
+
+static void it_keeps_nothing_for_an_unknown_selector(void **state)
+{
+	(void)state;
+	qsim_init(&sim, NULL, tight, TENANT_COUNT);
+	sim.has_dra = true;
+	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 4);
+	start(ONE(OTHER, 1), 0);
+	submit_and_wait(JOB(.selector = "[1].map(x, x).sum() == 1"));
+	assert_true(is_within(SMALL()));
+}
+
 static void it_still_keeps_the_ceiling_from_its_own_priority(void **state)
 {
 	(void)state;
@@ -390,6 +433,10 @@ int main(void)
 	    cmocka_unit_test_teardown(a_group_beyond_the_guarantee_keeps_nothing, tear_down),
 	    cmocka_unit_test_teardown(a_job_within_its_guarantee_counts_once, tear_down),
 	    cmocka_unit_test_teardown(it_does_not_wait_for_a_borrowed_service_elsewhere, tear_down),
+	    cmocka_unit_test_teardown(it_stays_on_a_node_whose_last_pod_is_old, tear_down),
+	    cmocka_unit_test_teardown(it_keeps_nothing_while_a_higher_priority_reserves_its_node,
+				      tear_down),
+	    cmocka_unit_test_teardown(it_keeps_nothing_for_an_unknown_selector, tear_down),
 	    cmocka_unit_test_teardown(it_still_keeps_the_ceiling_from_its_own_priority, tear_down),
 	    cmocka_unit_test_teardown(another_models_guarantee_stays_open, tear_down),
 	    cmocka_unit_test_teardown(a_ceiling_over_two_models_is_not_kept_sooner, tear_down),
