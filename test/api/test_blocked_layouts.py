@@ -51,6 +51,12 @@ def test_the_cause_is_named_during_and_between_drains(world, step, timeout, has_
     assert "in the way: canary/x. See docs/reference/elastic-mig.md#limits" in answer.text
     assert "wait for shikiri" not in answer.text and 'have to stop: "' not in answer.text
     assert "MIG layout of m from changing: canary/x. See" in findings(daemon)["GuaranteeBlocked"]["what"]
+    assert "only while the node is draining" in findings(daemon)["GuaranteeBlocked"]["fix"]
+
+
+@pytest.mark.parametrize("unit, is_wrong", [(LARGE, False), (LARGE + "/T4", True), ("nvidia.com/mig-2g.99gb", True)])
+def test_a_profile_of_another_layout_is_no_wrong_unit(world, unit, is_wrong):
+    assert ("LimitIneffective" in findings(start_lender(world, owner("l", 4, 4, unit)))) == is_wrong
 
 
 def test_the_node_changes_once_the_named_pod_has_gone(world):

@@ -50,7 +50,7 @@ def test_the_sweep_is_the_cause(make_daemon, pods, ceiling):
     answer = explain(daemon)
     assert brief(answer.json())["headline"] == waiting(daemon, "p")[0]["headline"] == ENDLESS
     assert RAISE in answer.text and "queue.reserveAfter (6h)" in answer.text
-    assert "may also evict them, unless its PriorityClass has preemptionPolicy: Never" in answer.text
+    assert "Unless its PriorityClass has preemptionPolicy: Never, it may also evict them at once" in answer.text
     assert "Suspending a Job stops its running pods" in answer.text
     assert "small-" not in answer.text and "lower the ceiling" not in answer.text
     assert FILLING not in explain(daemon, "next").text
