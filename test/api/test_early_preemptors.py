@@ -69,3 +69,14 @@ def test_a_pod_that_the_plan_puts_behind_the_reservation_preempts(world):
     waiting(daemon, "borrower")
     assert daemon.verdicts(borrower, ["cards-a"]) == {"cards-a": "Queued"}
     assert preempt(daemon, borrower, victims["cards-b"]) == victims["cards-b"]
+
+
+def test_a_pod_that_the_plan_still_lacks_at_its_retry_is_retried_later(world):
+    daemon, victims = start_reserved(world, 0)
+    late, prompt = unseen("late"), unseen("prompt")
+    for pod in late, prompt:
+        assert preempt(daemon, pod, victims["cards-a"]) == {}
+    world.api.create(prompt)
+    eventually(lambda: world.nudges(prompt), "both retries are due")
+    world.api.create(late)
+    eventually(lambda: world.nudges(late), "kube-scheduler is made to retry the pod")

@@ -208,8 +208,8 @@ static void a_pod_that_was_put_off_is_taken_once_it_is_due(void **state)
 	shk_waitlist_put_off(list, "again", 10);
 	shk_waitlist_put_off(list, "due", 20);
 	shk_waitlist_put_off(list, "again", 30);
-	assert_string_equal(shk_waitlist_take_put_off(list, 30, &arena), "due");
-	assert_null(shk_waitlist_take_put_off(list, 30, &arena));
+	assert_string_equal(shk_waitlist_take_put_off(list, 30, NULL, NULL, &arena), "due");
+	assert_null(shk_waitlist_take_put_off(list, 30, NULL, NULL, &arena));
 	assert_int_equal(shk_waitlist_count_put_off(list, 0), 1);
 	shk_arena_fini(&arena);
 	shk_waitlist_free(list);
