@@ -1,6 +1,7 @@
 #include "blocked_layouts.h"
 
 #include "shikiri/advice/repartition.h"
+#include "shikiri/core/decide.h"
 #include "shikiri/core/subtenants.h"
 
 struct search {
@@ -40,6 +41,24 @@ static struct shk_pod_list list_guaranteed(const struct search *search, const st
 	return pods;
 }
 
+/* Such a pod can get its slices back from borrowers, without a change of layout. */
+static bool needs_only_reclaim(const struct search *search, const struct shk_pod *pod)
+{
+	const struct shk_view *view = &search->edition->view;
+	struct shk_claim claim;
+	const struct shk_question question = {.claim = &claim,
+					      .candidates =
+						  shk_view_candidates(view, search->arena),
+					      .n = view->n_nodes,
+					      .checks_fit = true};
+	struct shk_decision decision;
+
+	shk_claim_build(view, pod, search->arena, &claim);
+	shk_decide(view, &(struct shk_moment){.now_s = search->now_s}, &question, search->arena,
+		   &decision);
+	return decision.furthest == SHK_REASON_RECLAIM_NEEDED;
+}
+
 /* The node's name may be NULL. A drain evicts with the rights of the first pod that it serves. */
 static void examine(struct search *search, const char *name, const struct shk_pod_refs *served)
 {
@@ -57,6 +76,8 @@ static void examine(struct search *search, const char *name, const struct shk_po
 			guaranteed = list_guaranteed(search, &object->pod, node);
 		if (guaranteed.n == 0)
 			return;
+		if (needs_only_reclaim(search, &object->pod))
+			continue;
 		found->items = shk_arena_grow(search->arena, found->items, found->n, &found->cap,
 					      sizeof *found->items);
 		found->items[found->n++] =

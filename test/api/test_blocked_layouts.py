@@ -6,12 +6,12 @@ from harness import API
 from live import eventually
 from mig import LARGE, SMALL
 from test_callers import bearer, write_tokens
-from test_explain_causes import headlines
+from test_explain_causes import LENT, headlines
 from test_explain_guarantees import EVICT, explain
 from test_live_repartition import reach, start
 from test_quota_status import findings
 from test_reclaim_reasons import stuck
-from test_usable_guarantees import owner, pod, tenant
+from test_usable_guarantees import owner, pod, tenant, victims
 from town import listed
 
 CAUSE = "The MIG layout of m cannot change for the pod while guaranteed pods run there"
@@ -96,3 +96,12 @@ def test_a_member_learns_the_cause_but_not_the_pods(make_daemon, tmp_path):
                          args=["--auth", "token", "--token-file", str(tmp_path / "tokens")])
     explanation, warnings = (daemon.admin.request("GET", API + path, None, bearer("member")).text for path in ("/pods/l/p/explanation", "/warnings"))
     assert CAUSE in explanation and "canary" not in explanation + warnings
+
+
+def test_a_layout_is_not_the_cause_if_borrowers_hold_the_slices_elsewhere(make_daemon):
+    cluster = [mig.node("m"), pod("canary", "x", 1, "m", SMALL), mig.node("full", "large"), pod("b", "y", 4, "full", LARGE),
+               pod("l", "p", 1, resource=LARGE)]
+    daemon = make_daemon(cluster, documents(owner("l", 4, 4, LARGE)))
+    assert victims(daemon) == ["y"]
+    assert headlines(daemon) == {LENT}
+    assert not blocked(daemon)

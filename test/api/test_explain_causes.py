@@ -137,3 +137,21 @@ def test_an_amount_of_memory_has_no_exponent(make_daemon, memory, running, words
     large = pod("l", "p", 1)
     large["spec"]["containers"][0]["resources"]["requests"]["memory"] = memory
     assert words in explain(make_daemon([node("n1", 4), *running, large], listed(tenant("l")))).text
+
+
+def test_a_nodes_memory_is_not_rounded_up_to_the_request(make_daemon):
+    small, large = node("n1", 4), pod("l", "p", 1)
+    small["status"]["allocatable"]["memory"] = "524283Mi"
+    large["spec"]["containers"][0]["resources"]["requests"]["memory"] = "512Gi"
+    daemon = make_daemon([small, pod("l", "x", 4, "n1"), large], listed(tenant("l")))
+    assert headlines(daemon) == {"The pod requests 512 GiB of memory, and the largest node with its GPUs has 511.99"}
+
+
+@pytest.mark.parametrize("cores, priority", [(1, 0), (16, 10)], ids=["the node pool lacks CPU", "the pod can preempt"])
+def test_a_node_pools_ceiling_is_not_the_cause_if_it_decides_nothing(make_daemon, cores, priority):
+    lab = node("lab", 8, cores)
+    lab["metadata"]["labels"]["owner"] = "lab"
+    pool = {"apiVersion": "shikiri.dev/v1", "kind": "NodePool", "metadata": {"name": "lab"}, "spec": {"nodeSelector": {"matchLabels": {"owner": "lab"}}}}
+    cluster = [lab, node("n1", 8), pod("l", "x", 8, "n1"), cpu(pod("l", "p", 6, priority=priority), 8)]
+    daemon = make_daemon(cluster, listed(pool, tenant("l", IN_LAB)))
+    assert explain(daemon).json()["code"] == waiting(daemon, "p")[0]["code"] == "CardsBusy"

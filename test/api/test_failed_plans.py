@@ -64,3 +64,12 @@ def test_explain_says_when_the_wait_ends(world):
     world.waiting("huge", {GPU: 9})
     for name in ("patient", "huge"):
         assert "Reclaim waits" not in explain(daemon, name, MINE).text
+
+
+def test_no_end_is_promised_while_evictions_are_paused(world):
+    daemon = start_full(world)
+    for job in "first", "second":
+        cancel_job(world, daemon, job, 1)
+    limit_evictions(daemon, 0)
+    world.waiting("p", {GPU: 4})
+    assert "Reclaim waits until" not in explain(daemon, "p", MINE).text
