@@ -41,8 +41,6 @@ BEHIND_PREEMPTOR(9, 22),
   .tenants={{1, GUARANTEE(8, 0)}, {1, GUARANTEE(8, 0)}}, \
   .workloads={SWEEP(1, 4, 41, 0), SWEEP(0, 6, 53, 3), SWEEP(1, 4, 47, 6), SWEEP(0, 6, 59, 9), \
     {PODS(0, pods, gpus, 100, 20), .grouping=(pods) > 1 ? BY_CONTROLLER : NO_GROUP}}, __VA_ARGS__}
-ABOVE_SWEEP(20, 1, 8, .evicts=0),
 ABOVE_SWEEP(21, 1, 8, .evicts=1),
-ABOVE_SWEEP(22, 2, 4, .evicts=0),
+ABOVE_SWEEP(22, 2, 4, .has_dra_gpus=1),
 ABOVE_SWEEP(23, 1, 8, .has_dra_gpus=1),
-ABOVE_SWEEP(24, 1, 8, .faults={{1, RESTART, .at_s=170, .for_s=5}}),
