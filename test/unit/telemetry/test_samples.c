@@ -401,7 +401,7 @@ static void an_abandoned_plan_evicts_nothing(void **state)
 	shk_reclaims_begin(rig->env.reclaims, 10, 1);
 	assert_true(round_is_told(rig->env.reclaims, rig->env.now_ms, "u2"));
 	for (int minute = 1; minute < 90; minute++)
-		shk_reclaims_abandon(rig->env.reclaims, minute * MINUTE_MS, minute * 60);
+		shk_reclaims_abandon(rig->env.reclaims, minute * MINUTE_MS, minute * INT64_C(60));
 	(void)shk_reclaims_list(rig->env.reclaims, &rig->arena, &n);
 	assert_int_equal(n, 1);
 	(void)shk_reclaims_step(rig->env.reclaims, rig->f.boot.state->current, 90 * MINUTE_MS,
