@@ -47,6 +47,17 @@ static void submit_services(struct site *site, int hour)
 		(void)qsim_submit(&site->sim, &notebook);
 }
 
+static void run_hours(struct site *site)
+{
+	for (int hour = 0; hour < site->scene->hours; hour++) {
+		if (hour == 5 && site->scene->has_restart)
+			qsim_restart(&site->sim);
+		if (site->scene->has_services)
+			submit_services(site, hour);
+		site_run(site, 1);
+	}
+}
+
 /* Until its job arrives, a team leaves room for it in its guarantee. */
 static void play_sweeps(struct site *site)
 {
@@ -77,13 +88,7 @@ static void play_sweeps(struct site *site)
 	site_run(site, MOMENT_H / 2);
 	for (size_t i = 0; i < TEAMS; i++)
 		site->sweeps[i] = ENDLESS;
-	for (int hour = 0; hour < scene->hours; hour++) {
-		if (hour == 5 && scene->has_restart)
-			qsim_restart(&site->sim);
-		if (scene->has_services)
-			submit_services(site, hour);
-		site_run(site, 1);
-	}
+	run_hours(site);
 }
 
 /* --- a large job beside pods that run for days ------------------------------------------------ */
