@@ -245,9 +245,6 @@ void shk_request_add_up(const struct shk_request *request, struct shk_arena *are
 	pod->n_needs = tallies.n;
 	pod->has_more_needs = tallies.has_more;
 	pod->load = load_of(request);
-	pod->is_single = request->n_containers == 1 && !request->has_cpu && !request->has_memory &&
-			 request->overhead_load.cpu_milli == 0 &&
-			 request->overhead_load.memory_bytes == 0;
 }
 
 /* --- under the rules in force --------------------------------------------------------------- */

@@ -32,7 +32,6 @@ def test_the_owner_is_changed(town, owner, named, command):
 
 @pytest.mark.parametrize("a_node, a_pod, part", [
     (node(), pod({GPU: 8}), "get deployment web -o json | sed"),
-    (node(), pod({GPU: 1, "cpu": 99}), "/spec/template/spec/containers/0/resources/requests/cpu"),
     (tainted(node(), "team"), pod(tolerations=[{"key": "other"}]), '"/spec/template/spec/tolerations","value":[]'),
     (shapes.disguised("a"), pod(), '{"template":{"metadata":{"annotations":{"shikiri.dev/accept-shared":"true"}}}}'),
 ])
@@ -60,8 +59,7 @@ def test_a_stalled_rollout_is_named(town, sizes, strategy, quota):
 @pytest.mark.parametrize("owner, command", [
     (("ReplicaSet", "web-abc", {"pod-template-hash": "abc"}), "edit deployment web"),
     (("StatefulSet", "db"), "edit statefulset db"), (("Job", "run", {}, "batch/v1"), "describe job run")])
-@pytest.mark.parametrize("requests, spec", [({GPU: 1}, {"nodeSelector": {"zone": "x"}}), ({GPU: 1, "cpu": 99}, {}),
-                                            ({GPU: 1}, {"schedulerName": "other"})])
+@pytest.mark.parametrize("requests, spec", [({GPU: 1}, {"nodeSelector": {"zone": "x"}}), ({GPU: 1}, {"schedulerName": "other"})])
 def test_no_command_replaces_running_pods(town, owner, command, requests, spec):
     here = town([node()], documents(), [owned(running("twin", {GPU: 1}, "a"), *owner),
                                         owned(pod(requests, **{"schedulerName": "gpus", **spec}), *owner),
@@ -82,7 +80,6 @@ def test_no_command_replaces_running_pods(town, owner, command, requests, spec):
     ([tainted(tainted(tainted(node(), "team", value="red"), "old"), "sku", "NoExecute")],
      pod(tolerations=[{"key": "old", "effect": "NoSchedule"}]), "tolerations for sku:NoExecute and team=red:NoSchedule,"),
     ([node()], pod({GPU: 8}), f"request 4 of {GPU}"),
-    ([node()], pod({GPU: 1, "cpu": 99, "memory": "999Gi"}), "63999m of CPU and 524287Mi of memory"),
 ])
 def test_advice_that_opens_an_editor_says_what_to_write(town, items, a_pod, change):
     twin = running("twin", {"cpu": "1m", "memory": "1Mi"}, "a")

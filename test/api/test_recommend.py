@@ -166,7 +166,7 @@ def test_a_stalled_mig_manager_has_a_remedy(make_daemon, state):
     remedy = "kubectl delete pod -A -l app=nvidia-mig-manager --field-selector spec.nodeName=a"
     for args in (["explain", "pod", "vision-train/p"], ["doctor"]):
         out = ctl(*args, server=server).out
-        assert (remedy in out) == (state != "pending")
+        assert (remedy in out) == (state != "pending" and args == ["doctor"])
         assert state == "pending" or "few minutes" not in out
 
 

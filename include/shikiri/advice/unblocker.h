@@ -8,7 +8,7 @@
 
 enum shk_help {
 	SHK_HELP_WAIT_FOR,    /* pods of the own tenant */
-	SHK_HELP_REPARTITION, /* which is under way */
+	SHK_HELP_REPARTITION, /* The MIG planner has a change for the pod. */
 	SHK_HELP_CHANGE,      /* of the pod */
 	SHK_HELP_GRANT,
 	SHK_HELP_PREEMPT,
