@@ -191,13 +191,35 @@ double doctor_sum_of_any(const struct doctor *doctor, const char *name)
 	return sum;
 }
 
+bool doctor_is_simulation(const struct doctor *doctor)
+{
+	return shk_value_bool(shk_value_get(doctor->facts.doors, "simulated"), false);
+}
+
+/* These rules check how shikirid is connected to a cluster. The note Simulation replaces them. */
+static bool needs_live_cluster(const struct doctor_rule *rule)
+{
+	static const char *const ids[] = {
+	    "BindNotCalled",   "BoundByOthers",  "ListenerPlain", "OtherScheduler",
+	    "PoliciesMissing", "WatchRelisting", "WatchStale",
+	};
+
+	for (size_t i = 0; i < sizeof ids / sizeof ids[0]; i++) {
+		if (shk_str_equals(rule->id, ids[i]))
+			return true;
+	}
+	return false;
+}
+
 static void ask(struct doctor *doctor, const struct doctor_rule *rules, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
+		if (doctor_is_simulation(doctor) && needs_live_cluster(&rules[i]))
+			continue;
 		doctor->rule = &rules[i];
 		rules[i].check(doctor);
+		doctor->n_rules++;
 	}
-	doctor->n_rules += n;
 }
 
 enum cli_exit doctor_examine(struct doctor *doctor, enum cli_exit *ret_call)

@@ -129,6 +129,9 @@ void doctor_command(struct doctor *doctor, const char *command);
 /* doctor_find with a list of names after the text: "text: a, b, c and 4 more". */
 void doctor_find_names(struct doctor *doctor, const char *text, const char *const *names, size_t n);
 
+/* Returns true only if shikirid says that it serves a snapshot. */
+bool doctor_is_simulation(const struct doctor *doctor);
+
 /* The time at a dotted path; 0 if there is none. */
 int64_t doctor_time_s(const struct shk_value *object, const char *dotted);
 

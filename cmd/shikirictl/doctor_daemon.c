@@ -95,10 +95,12 @@ static void check_ledger_space(struct doctor *doctor)
 
 /* --- does the scheduler call us? ------------------------------------------------------------- */
 
-/* Such a daemon has no watches, and no scheduler is expected to call it. */
-static bool serves_snapshot(const struct doctor *doctor)
+static void check_simulation(struct doctor *doctor)
 {
-	return !shk_scrape_has(doctor->facts.metrics, "shikiri_watch_age_seconds");
+	if (doctor_is_simulation(doctor))
+		doctor_find(doctor, "shikirid simulates a cluster from a snapshot, so doctor skips "
+				    "the checks of the scheduler's calls, bypassing pods, watches, "
+				    "admission policies and plain HTTP");
 }
 
 /* Pending pods for which a working scheduler would have called filter since last_s. */
@@ -109,8 +111,7 @@ static double count_overdue(struct doctor *doctor, double last_s)
 	double silent_s = (double)doctor->facts.now_s - (leads_s > last_s ? leads_s : last_s);
 	double n = 0;
 
-	if (serves_snapshot(doctor) ||
-	    (doctor_step(doctor) == DOCTOR_ADVISES && !doctor->facts.extender))
+	if (doctor_step(doctor) == DOCTOR_ADVISES && !doctor->facts.extender)
 		return 0;
 	if (!due) /* an older daemon knows only this much */
 		return doctor_sum(doctor, "shikiri_pods_pending_with_free_gpus", NULL, NULL, &n) &&
@@ -457,6 +458,8 @@ const struct doctor_rule doctor_daemon_rules[] = {
      "ledger.keep (chart value policy.ledger.keep) to no less than 744h; backups and migrations "
      "stop when the ledger fills half of the volume, and GPU scheduling stops when the volume is "
      "full"},
+    {"Simulation", DOCTOR_NOTE, check_simulation,
+     "to check a real cluster instead, pass --context or --server"},
     {"NeverCalled", DOCTOR_ERROR, check_called,
      "configure kube-scheduler with the output of `" CLI_NAME
      " scheduler-config`, restart it and submit a GPU pod; its log shows connection errors"},

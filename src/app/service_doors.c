@@ -127,7 +127,9 @@ static void write_workloads(const struct shk_edition *edition, const char *key,
 static void write_due_pods(const struct shk_edition *edition, struct shk_arena *arena,
 			   struct shk_json *json)
 {
-	const struct shk_pending_list due = shk_due_pods_find(edition, arena);
+	/* A simulation has no scheduler that could call. */
+	const struct shk_pending_list due =
+	    edition->is_live ? shk_due_pods_find(edition, arena) : (struct shk_pending_list){0};
 
 	shk_json_array(json, "duePods");
 	for (size_t i = 0; i < due.n; i++)
@@ -148,6 +150,7 @@ void shk_service_doors(const struct shk_edition *edition, struct shk_buf *out)
 	write_workloads(edition, "workloads", came_past_us, &arena, &json);
 	write_workloads(edition, "guardedWorkloads", is_adopted_in_guarded, &arena, &json);
 	write_due_pods(edition, &arena, &json);
+	shk_json_bool(&json, "simulated", !edition->is_live);
 	shk_json_object_end(&json);
 	shk_arena_fini(&arena);
 }

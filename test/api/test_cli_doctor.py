@@ -290,8 +290,7 @@ def test_managed_resources_without_nodes_are_not_known(stub, facts, config):
     assert found["ResourcesUnmanaged"] == "unknown"
 
 
-def test_a_snapshot_daemon_has_no_watches(tmp_path):
-    """The real daemon's metrics are read; what it can't know of a live cluster isn't fine."""
+def test_a_simulation_gets_one_note_for_the_checks_of_a_live_cluster(tmp_path):
     daemon = example_daemon(tmp_path)
     try:
         report = examine(type("Server", (), {"url": daemon.admin.url}))
@@ -299,8 +298,8 @@ def test_a_snapshot_daemon_has_no_watches(tmp_path):
         daemon.stop()
     found = {f["id"]: f["severity"] for f in report["findings"]}
     assert "NeverCalled" not in found and found["SharedDisguised"] == "warning"
-    assert found["WatchStale"] == "unknown"
-    assert not {"LedgerUnsound", "NotReady", "TrustConflict"} & set(found)
+    assert found["Simulation"] == "note" and "unknown" not in found.values()
+    assert not {"LedgerUnsound", "NotReady", "TrustConflict", "BoundByOthers", "ListenerPlain"} & set(found)
 
 
 def test_nobody_answers(config):

@@ -99,6 +99,21 @@ def test_after_a_restart_the_scheduler_gets_time_to_retry(site, reason, gpus, ea
     assert alarms(daemon, early_s) == set()
 
 
+def test_only_a_live_cluster_expects_a_scheduler_to_call_and_bind(site, make_daemon):
+    pod = old_pod(site, "p")
+    other = old_pod(site, "theirs", schedulerName="default-scheduler")
+    snapshot = [shapes.cards("cards-a"), *({"apiVersion": "v1", "kind": "Pod", **one} for one in (pod, other))]
+    real, simulated = site.daemon().start(), make_daemon(snapshot, shapes.DOCUMENTS)
+    expect_alarms(real, "NeverCalled", later_s=3600)
+    assert "NeverCalled" not in findings(simulated, 3600)
+    for daemon in (real, simulated):
+        assert daemon.extender.post("/scheduler/v1/filter", shapes.args(pod, ["cards-a"])).json()["NodeNames"]
+    missed = {"BindNotCalled", "NotCalledLately", "OtherScheduler"}
+    eventually(lambda: missed <= set(findings(real, 3600)), lambda: str(findings(real, 3600)))
+    assert not missed & set(findings(simulated, 3600))
+    assert [findings(daemon).get("Simulation") for daemon in (real, simulated)] == [None, "note"]
+
+
 def test_an_unreadable_request_is_no_call_in_1970(site):
     pod = old_pod(site, "p", "Unschedulable")
     daemon = site.daemon().start()
