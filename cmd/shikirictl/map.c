@@ -57,6 +57,24 @@ static bool is_taken(const struct map *map, char letter)
 	return false;
 }
 
+/* Skips the leading words that another tenant's name has too, such as "team-" in "team-a". */
+static const char *skip_common_words(const struct map *map, const char *name)
+{
+	size_t skipped = 0;
+
+	for (size_t i = 0; i < map->n_tenants; i++) {
+		const char *other = map->tenants[i].name;
+
+		if (shk_str_equals(other, name))
+			continue;
+		for (size_t k = 0; name[k] != '\0' && name[k] == other[k]; k++) {
+			if (name[k] == '-' && k >= skipped)
+				skipped = k + 1;
+		}
+	}
+	return name + skipped;
+}
+
 /* The first letter of the name that is still free, else any. */
 static char letter_for(const struct map *map, const char *name)
 {
@@ -116,7 +134,8 @@ static void name_tenants(struct map *map)
 		add_tenant(map, cli_scalar_at(map->cli, map->allocs[i], "tenant"),
 			   cli_scalar_at(map->cli, map->allocs[i], "trustDomain"));
 	for (size_t i = 0; i < map->n_tenants; i++) {
-		map->tenants[i].letter = letter_for(map, map->tenants[i].name);
+		map->tenants[i].letter =
+		    letter_for(map, skip_common_words(map, map->tenants[i].name));
 		map->tenants[i].style = style_for(map, map->tenants[i].domain);
 	}
 }

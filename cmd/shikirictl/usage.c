@@ -237,8 +237,12 @@ static void print(struct cli *cli, const char *by, const struct shk_value *answe
 	for (size_t i = 0; i < shk_value_size(items); i++)
 		cli_table_add(cli, &table, shk_value_at(items, i));
 	/* Programs add up by themselves. */
-	if (shk_value_size(items) > 1 && cli->format & (CLI_TABLE | CLI_WIDE))
-		cli_table_add(cli, &table, total);
+	if (shk_value_size(items) > 1 && cli->format & (CLI_TABLE | CLI_WIDE)) {
+		const char **cells = cli_table_cells(cli, &table, total);
+
+		cells[0] = "TOTAL";
+		cli_table_row(cli, &table, cells[0], cells);
+	}
 	cli_table_print(cli, &table);
 	warn(cli, answer);
 }

@@ -223,6 +223,14 @@ def test_map_counts_and_letters(server):
     assert "xxxx" in result.out  # of the node whose devices are gone
 
 
+def test_map_takes_letters_from_the_words_that_tell_tenants_apart(make_daemon):
+    letters = {"team": "T", "team-a": "A", "team-b": "B", "team-ml-prod": "P", "team-ml-dev": "D", "vision-lab": "V"}
+    pods = [shapes.pod("one", {shapes.N + "gpu": 1}, name, nodeName="n") for name in letters]
+    tenants = {"apiVersion": "v1", "kind": "List", "items": [shapes.tenant(name, [name]) for name in letters]}
+    daemon = make_daemon([shapes.cards("n"), *pods], json.dumps(tenants))
+    assert dict(re.findall(r"(\S+): (\w) ", ctl("map", server=daemon.admin.url).out)) == letters
+
+
 def test_map_shows_more_tenants_than_letters(make_daemon):
     names = [f"team-{i:02}" for i in range(40)]
     pods = [shapes.pod("one", {shapes.N + "gpu": 1}, name, nodeName=f"node-{i // 8}")
