@@ -172,14 +172,14 @@ say_next() {
 		echo "  export SHIKIRI_SERVER=$admin"
 		if $large; then
 			echo "  $ctl top"
-			echo "  $ctl usage"
+			echo "  $ctl usage --from \"\$(date -d '30 days ago' -Iseconds)\""
 		else
 			echo "  $ctl dry-run -f $shown/example/workloads/sweep-job.yaml"
 		fi
 		echo "  $ctl get waiting -o wide"
 		echo "  $ctl describe node gpu-l40s-01"
 		echo "  $ctl top pods        # simulated exporters: all GPU activity is invented"
-		echo "  $ctl waste"
+		echo "  $ctl waste           # its first rows take a few seconds"
 		echo "  $ctl explain reason TrustBoundary"
 	else
 		echo "  $ctl dry-run --snapshot $shown/example/cluster.json \\"

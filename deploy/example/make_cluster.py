@@ -4,7 +4,7 @@ resourcequotas -A -o json` prints it. Same output every time; needs Python 3.9 a
 
     python3 deploy/example/make_cluster.py > deploy/example/cluster.json
 
-With --now, the pods have the same ages today as the file's had when it was taken.
+With --now, the objects have the same ages today as the file's had when it was taken.
 """
 
 import hashlib
@@ -576,5 +576,6 @@ def main():
 
 if __name__ == "__main__":
     if sys.argv[1:] == ["--now"]:
-        NOW = datetime.now(timezone.utc)
+        elapsed = datetime.now(timezone.utc) - NOW
+        BORN, NOW = BORN + elapsed, NOW + elapsed
     main()

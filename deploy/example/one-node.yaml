@@ -19,7 +19,7 @@ metadata: {name: speech, labels: {shikiri.dev/guarded: "true"}}
 ---
 apiVersion: v1
 kind: Pod
-metadata: {namespace: vision, name: train, uid: "1", creationTimestamp: "2026-01-01T00:00:00Z"}
+metadata: {namespace: vision, name: train, uid: "1"}
 spec:
   schedulerName: shikiri-scheduler
   containers: [{name: main, image: train, resources: {limits: {nvidia.com/gpu: 4}}}]
@@ -27,7 +27,7 @@ status: {phase: Pending}
 ---
 apiVersion: v1
 kind: Pod
-metadata: {namespace: vision, name: tune, uid: "2", creationTimestamp: "2026-01-01T00:00:00Z"}
+metadata: {namespace: vision, name: tune, uid: "2"}
 spec:
   schedulerName: shikiri-scheduler
   containers: [{name: main, image: tune, resources: {limits: {nvidia.com/gpu: 2}}}]
@@ -35,7 +35,7 @@ status: {phase: Pending}
 ---
 apiVersion: v1
 kind: Pod
-metadata: {namespace: vision, name: sweep, uid: "3", creationTimestamp: "2026-01-01T00:00:00Z"}
+metadata: {namespace: vision, name: sweep, uid: "3"}
 spec:
   schedulerName: shikiri-scheduler
   containers: [{name: main, image: sweep, resources: {limits: {nvidia.com/gpu: 2}}}]

@@ -2,7 +2,7 @@
 
 A `yaml NAME` block is a file. A `console` block holds commands and their output, in which whitespace is
 flexible and an ellipsis matches any text.
-A page that does not start shikirid uses the reference site, which the quick start starts last.
+A page that does not start shikirid uses the reference site.
 """
 import re
 import shlex
@@ -12,6 +12,8 @@ import time
 import pytest
 
 import harness
+import reference_site
+from fake_clock import DATES, FakeClock, needs_fake_clock
 from printed import matches
 from test_cli import ctl
 
@@ -20,14 +22,16 @@ DOCS = harness.ROOT / "docs"
 READS_A_PLAN = re.compile(r"shikirictl (get (waiting|reclaims|workloads)|explain pod|top)\b")
 STARTS = re.compile(r"^shikirid ((?:.*\\\n)*.*) &$", re.M)
 RESTART = "\nkill $! && wait $!\n"
+QUICK_START = "guide/quickstart.md"
 PAGES = sorted(str(path.relative_to(DOCS)) for path in DOCS.rglob("*.md") if "\n```console\n" in path.read_text())
 
 
 def daemon_of(text, tmp_path):
     """shikirid as the text runs it, but on free ports."""
     own = STARTS.findall(text)
-    flags = own[0] if own else STARTS.findall((DOCS / "guide/quickstart.md").read_text())[-1]
-    return harness.Daemon(tmp_path, snapshot=None, args=shlex.split(flags.replace("\\\n", "")))
+    if not own:
+        return reference_site.daemon(tmp_path)
+    return harness.Daemon(tmp_path, snapshot=None, args=shlex.split(own[0].replace("\\\n", "")))
 
 
 def wait_for_usage(daemon):
@@ -41,7 +45,7 @@ def wait_for_usage(daemon):
         time.sleep(0.05)
 
 
-def run(command, daemon):
+def run(command, daemon, **options):
     command = command.replace("http://127.0.0.1:8443", daemon.extender.url)
     program, *args = shlex.split(command.replace("http://127.0.0.1:8444", daemon.admin.url))
     if program == "curl":
@@ -50,34 +54,57 @@ def run(command, daemon):
     assert program == "shikirictl"
     if args[0] == "usage":
         wait_for_usage(daemon)
-    result = ctl(*args, server=daemon.admin.url)
+    result = ctl(*args, server=daemon.admin.url, **options)
     assert result.status == (1 if args[0] in ("diff", "doctor") else 0), (command, result)
     return result.out
 
 
-def check_examples(text, daemon, tmp_path):
+def check_examples(text, daemon, tmp_path, execute=run):
     for name, content in re.findall(r"^```yaml (\S+)\n(.*?)^```", text, re.M | re.S):
         (tmp_path / name).write_text(content)
     consoles = "\n".join(re.findall(r"^```console\n.*?^```", text, re.M | re.S))
     examples = re.findall(r"^\$ (.*?)\n(.*?)(?=^\$ |^```)", consoles, re.M | re.S)
     assert examples
     for command, shown in examples:
-        printed = run(command, daemon)
+        printed = execute(command, daemon)
         deadline = time.monotonic() + 60
         while READS_A_PLAN.match(command) and not matches(shown, printed) and time.monotonic() < deadline:
             time.sleep(0.05)
-            printed = run(command, daemon)
+            printed = execute(command, daemon)
         assert matches(shown, printed), f"$ {command}\n{printed}"
 
 
-@pytest.mark.parametrize("page", PAGES)
-def test_commands_print_what_the_page_shows(page, tmp_path, monkeypatch):
+@pytest.fixture
+def checkout(tmp_path, monkeypatch):
     (tmp_path / "deploy").symlink_to(harness.ROOT / "deploy")
     (tmp_path / "build").mkdir()
     monkeypatch.chdir(tmp_path)
-    for text in (DOCS / page).read_text().split(RESTART):
-        with daemon_of(text, tmp_path) as daemon:
-            check_examples(text, daemon, tmp_path)
+    return tmp_path
+
+
+@pytest.mark.parametrize("page", [page for page in PAGES if page != QUICK_START])
+def test_commands_print_what_the_page_shows(page, checkout):
+    text = (DOCS / page).read_text()
+    with daemon_of(text, checkout) as daemon:
+        check_examples(text, daemon, checkout)
+
+
+@needs_fake_clock
+@pytest.mark.parametrize("year", DATES)
+def test_the_quick_start_prints_its_figures_and_no_log_on_any_date(year, checkout):
+    clock = FakeClock(checkout, DATES[year])
+
+    def run_in_terminal(command, daemon):
+        if command.startswith("shikirictl usage"):
+            clock.set(DATES[year] + 60)
+        return run(command, daemon, columns=120, env={**clock.env, "NO_COLOR": "1"})
+
+    for text in (DOCS / QUICK_START).read_text().split(RESTART):
+        daemon = daemon_of(text, checkout)
+        daemon.argv[:0] = clock.prefix
+        with daemon:
+            check_examples(text, daemon, checkout, run_in_terminal)
+        assert daemon.log() == ""
 
 
 def test_reference_of_commands_is_current():

@@ -8,7 +8,6 @@ import contextlib
 import dataclasses
 import json
 import os
-import pathlib
 import random
 import resource
 import time
@@ -16,6 +15,7 @@ import time
 import harness
 import pytest
 import shapes
+from fake_clock import FakeClock, needs_fake_clock
 from harness import API
 from live import GPU, eventually
 from postgres import Postgres
@@ -24,8 +24,7 @@ from test_cli import ctl
 from test_dra_devices import cluster, user
 from test_live_devices import give
 
-pytestmark = pytest.mark.skipif(b"__asan_init" in harness.PROGRAM.read_bytes(),
-                                reason="AddressSanitizer does not start after a preloaded libfaketime")
+pytestmark = needs_fake_clock
 
 HOUR, DAY = 3600, 86400
 BEGIN = calendar.timegm((2026, 3, 2, 8, 0, 0))
@@ -63,11 +62,9 @@ class Site:
         self.now, self.lives, self.gaps, self.incident = BEGIN, {}, [], None
         self.api.kubelet.automatic = False
         self.api.create_all([shapes.namespace("red"), *map(shapes.cards, NODES)])
-        self.wait(0)
+        self.clock = FakeClock(world.directory, self.now)
         self.daemon = world.daemon(documents=tenant("red"), args=["--ledger", self.new_ledger()])
-        library = next(pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"))
-        self.daemon.argv[:0] = ["env", f"LD_PRELOAD={library}", "TZ=UTC", "FAKETIME_NO_CACHE=1", "DONT_FAKE_MONOTONIC=1",
-                                "FAKETIME_FORCE_MONOTONIC_FIX=0", f"FAKETIME_TIMESTAMP_FILE={world.directory}/clock"]
+        self.daemon.argv[:0] = self.clock.prefix
         self.daemon.start()
         self.set_policy()
 
@@ -76,9 +73,7 @@ class Site:
 
     def wait(self, seconds):
         self.now += seconds
-        draft = self.world.directory / "clock.new"
-        draft.write_text(time.strftime("%Y-%m-%d %H:%M:%S\n", time.gmtime(self.now)))
-        draft.replace(self.world.directory / "clock")
+        self.clock.set(self.now)
 
     def get(self, path):
         response = self.daemon.admin.get(API + path)

@@ -1,9 +1,11 @@
 """The README's calls work when they are pasted into a shell after the demo. Only their ports differ."""
+import contextlib
 import json
 import os
 import re
 import shlex
 import shutil
+import socket
 import subprocess
 import time
 from datetime import datetime
@@ -12,10 +14,14 @@ import pytest
 
 import harness
 import ports
+from fake_clock import DATES, FakeClock, needs_fake_clock
+from live import eventually
 from printed import matches
 
 SECTION = (harness.ROOT / "README.md").read_text().split("\n## Call the API\n")[1].split("\n## ")[0]
 START = re.search(r"`(.*?)`", SECTION)[1]
+CALLS = re.findall(r"^(curl .*?\n# (.*?))$", SECTION, re.M | re.S)
+CTL = "build/cmd/shikirictl/shikirictl"
 TEMPORARY = "temporary files"
 
 
@@ -64,12 +70,60 @@ def hints(shell, tmp_path):
 
 
 def test_the_four_calls_print_what_the_readme_shows(shell, hints):
-    calls = re.findall(r"^(curl .*?\n# (.*?))$", SECTION, re.M | re.S)
-    assert len(calls) == 4
-    for command, shown in calls:
+    assert len(CALLS) == 4
+    for command, shown in CALLS:
         printed = shell(command).stdout
         assert matches(shown, printed) and printed.endswith("\n"), f"{command}\n{printed}"
     assert "l40s-3" in shell(re.search(r".* dry-run .*", hints)[0]).stdout
+
+
+@pytest.mark.usefixtures("hints")
+def test_nothing_looks_broken_after_the_calls(shell):
+    """The site disguises its shared GPUs on purpose, as NVIDIA's defaults do."""
+    for command, _ in CALLS:
+        shell(command)
+    findings = json.loads(shell(f"{CTL} doctor -o json", status=1).stdout)["findings"]
+    assert [one["id"] for one in findings if one["severity"] != "note"] == ["SharedDisguised"]
+    nodes = json.loads(shell(f"{CTL} get nodes -o json").stdout)["items"]
+    assert {(node["status"]["state"], node["status"]["ready"]) for node in nodes} == {("Ready", True)}
+
+
+def follow_demo(shell, clock, flag):
+    """Returns what the demo and the commands that it suggests print, without ports."""
+    def run(command):
+        return shell(shlex.join([*clock.prefix, "bash", "-ec", command])).stdout
+
+    # A demo that fails leaves shikirid running too.
+    story, hints = run(f"deploy/demo.sh {flag} 2>&1 || true").split("\nNext, ")
+    try:
+        assert "results differ" not in story
+        # What `top pods` and `waste` print depends on how many scrapes there have been.
+        commands = re.findall(rf"^  (?:export|{CTL}) (?!top pods|waste).*", hints.replace("\\\n", ""), re.M)
+        assert any(" dry-run " in command for command in commands)
+        printed = story + run("\n".join(commands))
+        if flag == "--site":
+            assert all(matches(shown, run(command)) for command, shown in CALLS)
+        return re.sub(r"127.0.0.1:\d+", "", printed)
+    finally:
+        if flag:
+            shell(hints.splitlines()[-1])
+            eventually(lambda: not is_listening(re.search(r"admin API at http://(.*):(\d+)", story).groups()), "shikirid stops")
+
+
+def is_listening(address):
+    with contextlib.suppress(ConnectionError), socket.create_connection(address):
+        return True
+    return False
+
+
+@needs_fake_clock
+@pytest.mark.parametrize("flag", ["", "--keep", "--site"])
+def test_the_demo_and_its_next_steps_print_the_same_on_any_date(shell, tmp_path, flag):
+    if flag != "--site":  # These demos choose free ports themselves.
+        shutil.rmtree(tmp_path / "build/cmd")
+        (tmp_path / "build/cmd").symlink_to(harness.BUILD.resolve() / "cmd")
+    early, late = (follow_demo(shell, FakeClock(tmp_path, now), flag) for now in DATES.values())
+    assert early == late
 
 
 @pytest.mark.usefixtures("hints")

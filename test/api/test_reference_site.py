@@ -4,16 +4,11 @@ import yaml
 
 import harness
 import shapes
+from reference_site import read
 from test_explain_guarantees import EVICT, explain
 from test_quota_status import cli
 from test_usable_guarantees import pod, tenant, victims, waiting
 from town import band, listed
-
-SITE = harness.ROOT / "deploy/example/site"
-
-
-def read(*names):
-    return [one for name in names for one in yaml.safe_load_all((SITE / name).read_text())]
 
 
 def start(make_daemon, more=(), documents=None):

@@ -19,6 +19,7 @@ metadata:
 status:
   capacity: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu: "2", nvidia.com/mig-1g.10gb: "7", nvidia.com/mig-3g.40gb: "2"}
   allocatable: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu: "2", nvidia.com/mig-1g.10gb: "7", nvidia.com/mig-3g.40gb: "2"}
+  conditions: [{type: Ready, status: "True"}]
 ---
 apiVersion: v1
 kind: Node
@@ -40,6 +41,7 @@ metadata:
 status:
   capacity: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu: "2", nvidia.com/mig-1g.10gb: "7", nvidia.com/mig-3g.40gb: "2"}
   allocatable: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu: "2", nvidia.com/mig-1g.10gb: "7", nvidia.com/mig-3g.40gb: "2"}
+  conditions: [{type: Ready, status: "True"}]
 ---
 apiVersion: v1
 kind: Node
@@ -61,6 +63,7 @@ metadata:
 status:
   capacity: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu: "2", nvidia.com/mig-1g.10gb: "7", nvidia.com/mig-3g.40gb: "2"}
   allocatable: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu: "2", nvidia.com/mig-1g.10gb: "7", nvidia.com/mig-3g.40gb: "2"}
+  conditions: [{type: Ready, status: "True"}]
 ---
 apiVersion: v1
 kind: Node
@@ -76,6 +79,7 @@ metadata:
 status:
   capacity: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu: "8"}
   allocatable: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu: "8"}
+  conditions: [{type: Ready, status: "True"}]
 ---
 apiVersion: v1
 kind: Node
@@ -91,3 +95,4 @@ metadata:
 status:
   capacity: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu: "8"}
   allocatable: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu: "8"}
+  conditions: [{type: Ready, status: "True"}]

@@ -13,6 +13,7 @@ metadata:
 status:
   capacity: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu.shared: "16"}
   allocatable: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu.shared: "16"}
+  conditions: [{type: Ready, status: "True"}]
 ---
 apiVersion: v1
 kind: Node
@@ -28,6 +29,7 @@ metadata:
 status:
   capacity: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu.shared: "16"}
   allocatable: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu.shared: "16"}
+  conditions: [{type: Ready, status: "True"}]
 ---
 apiVersion: v1
 kind: Node
@@ -43,6 +45,7 @@ metadata:
 status:
   capacity: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu.shared: "16"}
   allocatable: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu.shared: "16"}
+  conditions: [{type: Ready, status: "True"}]
 ---
 apiVersion: v1
 kind: Node
@@ -58,3 +61,4 @@ metadata:
 status:
   capacity: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu.shared: "16"}
   allocatable: {cpu: "128", memory: 1Ti, pods: "110", nvidia.com/gpu.shared: "16"}
+  conditions: [{type: Ready, status: "True"}]
