@@ -131,6 +131,11 @@ void shk_gpu_labels_read(struct shk_arena *arena, const struct shk_labels *label
 	*ret_gpu = gpu;
 }
 
+bool shk_gpu_labels_lack_profile(const struct shk_gpu_labels *gpu)
+{
+	return gpu->slices_gi > 0 && !*gpu->profile && strcmp(gpu->strategy, "mixed") != 0;
+}
+
 /* --- one profile ---------------------------------------------------------------------------- */
 
 /* nvidia.com/mig-<profile>.<what> */

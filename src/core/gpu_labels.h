@@ -49,6 +49,10 @@ void shk_gpu_labels_read(struct shk_arena *arena, const struct shk_labels *label
 void shk_mig_labels_read(const struct shk_gpu_labels *gpu, const char *profile, int64_t capacity,
 			 struct shk_mig_labels *ret_mig);
 
+/* Whether nvidia.com/gpu stands for MIG slices of no known profile. Only the product's label names
+ * the profile, and Kubernetes rejects a label of more than 63 characters. */
+bool shk_gpu_labels_lack_profile(const struct shk_gpu_labels *gpu);
+
 /* NULL when absent or empty. */
 const char *shk_label_text(const struct shk_labels *labels, const char *key);
 /* A label of 1..9 digits. */

@@ -151,6 +151,7 @@ static const char *disputed(const struct shk_gpu_labels *gpu, const struct shk_n
 {
 	struct shk_gpu_labels said = *gpu;
 	bool has_strategy = shk_label_text(gpu->labels, "nvidia.com/mig.strategy");
+	bool has_profile = gpu->has_product && !shk_gpu_labels_lack_profile(gpu);
 
 	stand_in(doc, &said);
 	const struct {
@@ -160,7 +161,7 @@ static const char *disputed(const struct shk_gpu_labels *gpu, const struct shk_n
 	    {gpu->has_product && (strcmp(gpu->product, said.product) != 0 ||
 				  gpu->product_invalid != said.product_invalid),
 	     "product"},
-	    {gpu->has_product && strcmp(gpu->profile, said.profile) != 0, "migProfile"},
+	    {has_profile && strcmp(gpu->profile, said.profile) != 0, "migProfile"},
 	    {has_strategy && strcmp(gpu->strategy, said.strategy) != 0, "the MIG strategy"},
 	    {gpu->has_count && gpu->count != said.count, "cards"},
 	    {gpu->has_replicas && gpu->replicas != said.replicas, "replicas"},

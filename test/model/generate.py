@@ -342,13 +342,15 @@ class Generator:
     def mixed(self) -> None:
         product = self.pick(self.mig_products)
         whole = self.pick((0, 0, 0, 1, 2))
-        self.describe(product, whole + 2, 1 if whole else 0, strategy="mixed")
+        cards = whole
         if whole:
             self.capacity["nvidia.com/gpu"] = whole
         for profile in self.profiles(product):
             number = self.random.randint(1, 4)
+            cards += -(-number // GEOMETRY[product].profiles[profile][2])
             self.describe_profile(product, profile, number)
             self.capacity[f"nvidia.com/mig-{profile}"] = number
+        self.describe(product, cards, 1 if whole else 0, strategy="mixed")
 
     def single(self, replicas=1, renamed=False, sharing="none") -> None:
         product = self.pick(self.mig_products)

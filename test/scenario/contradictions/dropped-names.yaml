@@ -3,13 +3,13 @@ documents: strangers
 nodes:
   - is: a100-mixed
     name: renamed
-    labels: {nvidia.com/mig-1g.10gb.count: 7, nvidia.com/mig-1g.10gb.replicas: 2, nvidia.com/mig-1g.10gb.sharing-strategy: time-slicing}
+    labels: {nvidia.com/gpu.count: 5, nvidia.com/mig-1g.10gb.count: 7, nvidia.com/mig-1g.10gb.replicas: 2, nvidia.com/mig-1g.10gb.sharing-strategy: time-slicing}
     capacity: {mig-1g.10gb: 7, mig-1g.10gb.shared: 14}
     allocatable: {mig-1g.10gb: 0, mig-1g.10gb.shared: 14}
     gives: {mig-1g.10gb.shared: {isolation: shared}, mig-1g.10gb: {code: DevicesGone, says: "node now offers"}}
   - is: a100-mixed
     name: renamed-back
-    labels: {nvidia.com/mig-1g.10gb.count: 7}
+    labels: {nvidia.com/gpu.count: 5, nvidia.com/mig-1g.10gb.count: 7}
     capacity: {mig-1g.10gb: 7, mig-1g.10gb.shared: 14}
     allocatable: {mig-1g.10gb: 7, mig-1g.10gb.shared: 0}
     gives: {mig-1g.10gb: {isolation: mig}}

@@ -13,8 +13,8 @@ steps:
       node:
         {is: a100-mixed, name: card, offers: {gpu: 0, gpu.shared: 8},
          labels: {nvidia.com/gpu.replicas: 4, nvidia.com/gpu.sharing-strategy: time-slicing}}
-  - {emulate: {node: {is: a100-mixed, name: slice, offers: {mig-3g.40gb: 0, gpu: 4}}}}
-  - {emulate: {node: {is: a100-mixed, name: validator, offers: {mig-3g.40gb: 0, gpu: 4}}}}
+  - {emulate: {node: {is: a100-mixed, name: slice, labels: {nvidia.com/mig-1g.10gb.count: 3}, offers: {mig-1g.10gb: 3, mig-3g.40gb: 0, gpu: 3}}}}
+  - {emulate: {node: {is: a100-mixed, name: validator, labels: {nvidia.com/mig-1g.10gb.count: 3}, offers: {mig-1g.10gb: 3, mig-3g.40gb: 0, gpu: 3}}}}
   - {filter: {in: beta, takes: {gpu.shared: 1}}, nodes: [card], expect: TrustBoundary}
   - {filter: {in: beta, takes: {gpu: 1}}, nodes: [slice, validator], expect: {slice: TrustBoundary, validator: fits}}
   - {filter: {in: beta, takes: {mig-1g.10gb: 1}}, expect: {card: fits, slice: TrustBoundary, validator: fits}}
