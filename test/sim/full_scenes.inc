@@ -44,3 +44,11 @@ BEHIND_PREEMPTOR(9, 22),
 ABOVE_SWEEP(21, 1, 8, .evicts=1),
 ABOVE_SWEEP(22, 2, 4, .has_dra_gpus=1),
 ABOVE_SWEEP(23, 1, 8, .has_dra_gpus=1),
+
+/* The node pool has all the GPUs that the job's tenant keeps, so its later pods may borrow outside the pool. */
+{ .seed=9800024, .calm_s=200, .end_s=200, .has_node_pool=1,
+  .nodes={NODE, {1, .gpus=4, .is_in_pool=1}, {1, .gpus=4, .is_in_pool=1}, {1, .gpus=4, .zone=1}},
+  .tenants={{1, GUARANTEE(8, 8)}, {1, GUARANTEE(8, 8), .is_barred_from_pool=1}},
+  .workloads={{PODS(1, 1, 8, 0, 0), .duration_s=100}, {PODS(0, 1, 8, 0, 10), .max_wait_s=110},
+    {PODS(0, 4, 1, 0, 20), ON_B, SPARED, .max_wait_s=10}},
+},

@@ -125,6 +125,23 @@ static void nor_may_a_pod_behind_a_guaranteed_entry(void **state)
 	assert_string_equal(turn_of(SMALL(.deadline_s = 60))->node, sim.nodes[0].name);
 }
 
+/* Neither the node pool nor the other nodes have more free GPUs than the team keeps. */
+static void what_its_tenant_keeps_counts_once_beside_a_node_pool(void **state)
+{
+	static const struct qsim_tenant tenants[] = {{.guaranteed = 4, .owns_first_rack = true},
+						     {.guaranteed = 4}};
+
+	(void)state;
+	qsim_init(&sim, NULL, tenants, TENANT_COUNT);
+	sim.rack_nodes = 2;
+	qsim_add_nodes(&sim, 3, QSIM_WHOLE, 2);
+	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 4);
+	start(ONE(OTHER, 4), 3);
+	assert_true(is_within(ONE(TEAM, 4)));
+	assert_true(turn_of(ONE(TEAM, 2))->is_deferred);
+	assert_null(entry_of(submit(SMALL()))->members->turn);
+}
+
 static void it_does_not_wait_for_another_tenants_service(void **state)
 {
 	(void)state;
@@ -418,6 +435,8 @@ int main(void)
 	    cmocka_unit_test_teardown(a_pod_that_is_held_back_may_borrow, tear_down),
 	    cmocka_unit_test_teardown(it_may_not_borrow_what_its_tenant_keeps, tear_down),
 	    cmocka_unit_test_teardown(nor_may_a_pod_behind_a_guaranteed_entry, tear_down),
+	    cmocka_unit_test_teardown(what_its_tenant_keeps_counts_once_beside_a_node_pool,
+				      tear_down),
 	    cmocka_unit_test_teardown(it_does_not_wait_for_another_tenants_service, tear_down),
 	    cmocka_unit_test_teardown(it_does_not_wait_for_its_own_service, tear_down),
 	    cmocka_unit_test_teardown(it_does_not_count_on_the_quota_of_a_service, tear_down),
