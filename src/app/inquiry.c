@@ -105,6 +105,7 @@ static void withhold_others(struct shk_inquiry *call)
 		candidates[i].node = call->candidates[i].node == node ? node : NULL;
 	}
 	call->question.candidates = candidates;
+	call->question.is_deferred = shk_pending_defers(call->plan, call->args->pod.uid);
 	call->withheld_for = SHK_REASON_QUEUED;
 	call->withheld = shk_node_set_copy(&call->nodes, call->arena);
 	if (node)
@@ -132,6 +133,7 @@ void shk_inquiry_decide(struct shk_inquiry *call)
 	    .live = shk_edition_holding(call->edition, call->args->pod.uid),
 	    .is_allocated = call->edition->is_live,
 	    .precedes_nominations = call->precedes_nominations,
+	    .is_deferred = call->was_deferred,
 	};
 	shk_edition_bars(call->edition, call->args->pod.uid, &call->question);
 	if (call->only_node)

@@ -21,6 +21,7 @@ struct shk_inquiry {
 	struct shk_node_set withheld; /* and what it withholds is given; otherwise filled in */
 	enum shk_reason withheld_for;
 	bool precedes_nominations;
+	bool was_deferred; /* Only a replay sets this. Otherwise the plan decides. */
 	const char
 	    *only_node; /* with a plan: withhold all nodes but this one; NULL: ask the queue */
 

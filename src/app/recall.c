@@ -49,6 +49,7 @@ static void keep_nodes(struct shk_recalled *recalled, const struct shk_inquiry *
 		recalled->withheld = shk_node_set_copy(&call->withheld, arena);
 	recalled->withheld_for = call->withheld_for;
 	recalled->precedes_nominations = call->precedes_nominations;
+	recalled->is_deferred = call->question.is_deferred;
 	recalled->others = others;
 	for (size_t i = 0; recalled->n_others < n_others; i++) {
 		if (!call->candidates[i].node)

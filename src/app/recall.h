@@ -27,6 +27,7 @@ struct shk_recalled {
 	struct shk_node_set withheld; /* by the queue */
 	enum shk_reason withheld_for;
 	bool precedes_nominations;
+	bool is_deferred;
 	const char *const *others; /* names that weren't known, sorted */
 	size_t n_others;
 	struct shk_recalled *older; /* while some are dropped together */

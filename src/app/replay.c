@@ -47,6 +47,7 @@ static void ask_again(struct shk_service *service, const struct shk_recalled *re
 	call->withheld = recalled->withheld;
 	call->withheld_for = recalled->withheld_for;
 	call->precedes_nominations = recalled->precedes_nominations;
+	call->was_deferred = recalled->is_deferred;
 	call->moment =
 	    shk_waitlist_moment_again(service->waitlist, edition, &recalled->instant, arena);
 	shk_inquiry_claim(call);

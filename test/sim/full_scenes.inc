@@ -52,3 +52,11 @@ ABOVE_SWEEP(23, 1, 8, .has_dra_gpus=1),
   .workloads={{PODS(1, 1, 8, 0, 0), .duration_s=100}, {PODS(0, 1, 8, 0, 10), .max_wait_s=110},
     {PODS(0, 4, 1, 0, 20), ON_B, SPARED, .max_wait_s=10}},
 },
+
+/* The second tenant reserves the GPUs that the third keeps. Bind knows no reservation, so it keeps the node pool for the second. */
+{ .seed=9800025, .calm_s=200, .end_s=200, .has_node_pool=1,
+  .nodes={NODE, {1, .gpus=8, .zone=1}, {1, .gpus=4, .is_in_pool=1}},
+  .tenants={{1, GUARANTEE(8, 0)}, {1, GUARANTEE(8, 4)}, {1, GUARANTEE(16, 16), .is_barred_from_pool=1}},
+  .workloads={{PODS(2, 1, 4, 0, 0), ON_A, .duration_s=100}, {PODS(2, 1, 8, 0, 0), ON_B, .duration_s=100},
+    {PODS(1, 1, 8, 100, 15), ON_A}, {PODS(0, 1, 8, 0, 10), ON_B, .max_wait_s=110}, {PODS(0, 1, 4, 0, 20)}},
+},

@@ -59,7 +59,7 @@ void note_change(void)
 {
 	world.changed_ms = world.now_ms;
 	FOR_PODS(pod)
-		pod->n_calls = 0;
+		pod->n_calls = pod->n_refused_binds = 0;
 }
 
 void disturb(int for_ms)
