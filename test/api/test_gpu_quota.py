@@ -1,4 +1,5 @@
 """The GPUQuota of each namespace, on the fake API server. test/e2e has kubectl, RBAC and the CRD's schema."""
+import itertools
 import json
 import time
 
@@ -9,7 +10,7 @@ import harness
 import shapes
 from fakeapi.store import CUSTOM_KINDS
 from harness import API
-from live import GPU, NODES, PROBE, SHARED, eventually
+from live import GPU, NODES, PROBE, SHARED, Live, World, eventually
 from test_dra_devices import MIG, cluster, mig, running
 from test_dry_run import plan
 from test_dry_run_decisions import replica
@@ -266,6 +267,51 @@ def test_writes_are_few_and_pending_pods_and_small_tenants_go_first(world):
     eventually(lambda: len(writes(world)) >= 12, "three rounds")
     assert len(writes(world)) <= 4 * (time.monotonic() - began + 1)
     assert {"student-299", "nlp"} <= {one.path.split("/")[5] for one in writes(world)[:8]}
+
+
+def open_course(world: World, n: int) -> tuple[Live, list[str]]:
+    """Returns the daemon and n namespaces with a Pending pod each, once all have a GPUQuota. Their tenant also owns `nlp`."""
+    names = [f"student-{i:02}" for i in range(n)]
+    world.api.create_all([shapes.namespace(name) for name in names])
+    for name in names:
+        world.pod("first", {GPU: 9}, ns=name)
+    daemon = world.start(args=ON, documents=tenant("course", namespaces=[*names, "nlp"]))
+    eventually(lambda: namespaces(world) == {*names, "nlp"}, "every GPUQuota")
+    return daemon, names
+
+
+def test_a_new_pending_pod_is_counted_before_other_changes(world: World) -> None:
+    """After a restart, shikirid sees both changes at once, and the last name is the last in the rotation."""
+    daemon, names = open_course(world, 16)
+    daemon.stop()
+    world.running("outdates-all", "cards-a", ns="nlp")
+    world.pod("second", {GPU: 9}, ns=names[-1])
+    mark = world.api.journal.last
+    daemon.start()
+    status(world, names[-1], pendingPods=2)
+    assert names[-1] in [one.path.split("/")[5] for one in writes(world, mark)[:8]]
+
+
+def test_no_gpu_quota_starves_behind_miscounted_ones(world: World) -> None:
+    _, (waiting, *busy) = open_course(world, 25)
+    serial = itertools.count()
+    mark = world.api.journal.last
+
+    def add_pods(names: list[str]) -> None:
+        for name in names:
+            world.pod(f"later-{next(serial)}", {GPU: 9}, ns=name)
+
+    def outdate_and_list() -> set[str]:
+        """Gives each busy namespace a new pod after each write, and returns all namespaces that have shown the running pod."""
+        nonlocal mark
+        for one in writes(world, mark):
+            mark = one.number
+            add_pods([name for name in busy if name in one.path])
+        return {one["metadata"]["namespace"] for one in world.api.objects("gpuquotas") if one["status"]["used"] == "1"}
+
+    add_pods(busy)
+    world.running("outdates-all", "cards-a", ns="nlp")
+    eventually(lambda: outdate_and_list() == {waiting, "nlp", *busy}, "the new usage in every GPUQuota")
 
 
 def test_without_the_crd_or_a_permission_pods_are_scheduled(world):
