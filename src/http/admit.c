@@ -41,6 +41,15 @@ static bool check_wire(struct shk_exchange *x)
 	return true;
 }
 
+static const char *describe_routes(enum shk_listener listener)
+{
+	if (listener == SHK_LISTENER_ADMIN)
+		return "this listener serves the API under " SHK_API
+		       "/, its description at /openapi.json and the dashboard at " SHK_PAGE;
+	return "this listener serves the extender verbs under /scheduler/v1/, and everything else "
+	       "is at the address of --admin-listen";
+}
+
 static bool find_route(struct shk_exchange *x)
 {
 	struct shk_found found;
@@ -62,7 +71,8 @@ static bool find_route(struct shk_exchange *x)
 		memcpy(x->path_params, found.params, sizeof found.params);
 		return true;
 	}
-	shk_reply_problem(x, SHK_PROBLEM_NOT_FOUND, "there is no such path");
+	shk_reply_problem(x, SHK_PROBLEM_NOT_FOUND, "there is no such path; %s",
+			  describe_routes(x->server->options.listener));
 	return false;
 }
 

@@ -68,4 +68,11 @@ def test_unknown_parameters(daemon, path):
 
 @pytest.mark.parametrize("path", ["/", "/healthz", "/ux", "/metrics/", "/Livez"])
 def test_nothing_else(daemon, path):
-    problem(daemon.admin.get(path), 404, "NotFound")
+    detail = problem(daemon.admin.get(path), 404, "NotFound")["detail"]
+    assert all(place in detail for place in ("/apis/shikiri.dev/v1/", "/openapi.json", "/ui/"))
+
+
+@pytest.mark.parametrize("path", ["/", "/filter", "/apis/shikiri.dev/v1/tenants"])
+def test_the_extender_listener_says_where_its_routes_are(daemon, path):
+    detail = problem(daemon.extender.get(path), 404, "NotFound")["detail"]
+    assert "/scheduler/v1/" in detail and "--admin-listen" in detail and "/ui/" not in detail
