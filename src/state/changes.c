@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "conflicts.h"
 #include "reassign.h"
 #include "shikiri/state/owners.h"
 
@@ -199,9 +200,9 @@ static enum shk_status check_deletions(const struct shk_changes *changes,
 }
 
 /* What would be in force: the changes, and the current ones that they don't name. */
-static void collect_after(const struct shk_changes *changes,
-			  const struct shk_documents_object *current, struct shk_arena *arena,
-			  struct shk_documents *ret_after)
+static const struct shk_document *collect_after(const struct shk_changes *changes,
+						const struct shk_documents_object *current,
+						struct shk_arena *arena, size_t *ret_n)
 {
 	struct shk_document *after =
 	    SHK_NEW_ARRAY(arena, changes->n + current->n, struct shk_document);
@@ -220,7 +221,8 @@ static void collect_after(const struct shk_changes *changes,
 		    !is_same(&changes->items[at], document->kind, document->name))
 			after[n++] = *document;
 	}
-	shk_documents_collect(after, n, arena, ret_after);
+	*ret_n = n;
+	return after;
 }
 
 static enum shk_status check_whole(const struct shk_changes *changes,
@@ -228,13 +230,13 @@ static enum shk_status check_whole(const struct shk_changes *changes,
 				   struct shk_arena *arena, struct shk_changes *ret_changes,
 				   struct shk_error *err)
 {
-	struct shk_documents *after = &ret_changes->after;
-	const char *object;
-	const char *detail;
+	size_t n;
+	const struct shk_document *after = collect_after(changes, current, arena, &n);
+	const struct shk_conflict *conflict = shk_conflict_after_edit(current, after, n, arena);
 
-	collect_after(changes, current, arena, after);
-	if (shk_documents_conflict(after, arena, &object, &detail))
-		return shk_error_at(err, SHK_E_INPUT, object, "%s", detail);
+	if (conflict)
+		return shk_error_at(err, SHK_E_INPUT, conflict->object, "%s", conflict->detail);
+	shk_documents_collect(after, n, arena, &ret_changes->after);
 	return SHK_OK;
 }
 

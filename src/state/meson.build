@@ -1,5 +1,5 @@
 lib_state = static_library('state',
-  'apply.c', 'audit.c', 'bind.c', 'bindings.c', 'budgets.c', 'changes.c', 'classes.c',
+  'apply.c', 'audit.c', 'bind.c', 'bindings.c', 'budgets.c', 'changes.c', 'conflicts.c', 'classes.c',
   'command.c', 'commands.c', 'conversation.c', 'devices.c', 'doors.c', 'emulate.c', 'facts.c', 'jobs.c', 'mig_offers.c',
   'live.c', 'loop.c', 'nodes.c', 'nominations.c', 'pods.c', 'policy.c', 'queue.c', 'raises.c',
   'reach.c', 'reassign.c', 'reconcile.c', 'release.c',

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "conflicts.h"
 #include "reassign.h"
 #include "shikiri/state/changes.h"
 #include "shikiri/state/owners.h"
@@ -257,26 +258,6 @@ struct pass {
 	size_t n_rejected;
 };
 
-static void keep_detail(void *context, const struct shk_conflict *conflict)
-{
-	const struct shk_conflict **first = context;
-
-	if (!*first)
-		*first = conflict;
-}
-
-/* What the second document would conflict with in the first, or NULL. */
-static const struct shk_conflict *find_conflict(const struct shk_document *first,
-						const struct shk_document *second,
-						struct shk_arena *arena)
-{
-	const struct shk_document pair[] = {*first, *second};
-	const struct shk_conflict *conflict = NULL;
-
-	shk_documents_conflicts(pair, 2, arena, keep_detail, &conflict);
-	return conflict;
-}
-
 static void reject(struct pass *pass, struct candidate *loser, const struct shk_conflict *conflict)
 {
 	const struct shk_resource_entry *entry = loser->entry;
@@ -307,8 +288,9 @@ static void decide_rivals(struct pass *pass, struct candidate *older, struct can
 			  const struct shk_conflict *conflict)
 {
 	const struct shk_conflict *held =
-	    younger->before ? find_conflict(younger->before, older->entry->document, &pass->arena)
-			    : NULL;
+	    younger->before
+		? shk_conflict_between(younger->before, older->entry->document, &pass->arena)
+		: NULL;
 
 	if (held)
 		reject(pass, older, held);

@@ -9,7 +9,7 @@ from live import eventually
 from test_cli import ctl
 from town import listed
 
-CONFLICT = "namespace nlp is also claimed by tenant nlp"
+CONFLICT = "namespace nlp is also claimed by tenant vision"
 
 
 @pytest.fixture
