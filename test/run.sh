@@ -81,7 +81,7 @@ needed_packages() {
 		! is_selected "${words[@]:2}" || echo "${words[0]}"
 	done
 	! is_selected nodes || grep -v '^#' test/nodes/packages.txt
-	command -v npm >/dev/null || ! is_selected linters || echo npm
+	command -v npm >/dev/null || ! is_selected 'api*' coverage linters || echo npm
 	# Without micromamba, the API tests build Helm with Go.
 	command -v go >/dev/null || ! is_selected 'api*' coverage 'e2e*' nodes || echo golang-go
 }

@@ -10,12 +10,19 @@ import sys
 WIDTH = 90
 
 
+def keep_open(schema: dict[str, object]) -> dict[str, object]:
+    """Generated Go clients reject a new field of an object that has required ones, unless it is declared open."""
+    if isinstance(schema.get("required"), list):
+        schema.setdefault("additionalProperties", {})
+    return schema
+
+
 def main(argv: list[str]) -> int:
     if len(argv) != 3:
         print("usage: schemas.py JSON C-FILE", file=sys.stderr)
         return 64
     with open(argv[1], encoding="utf-8") as source:
-        schemas = json.load(source)
+        schemas = json.load(source, object_hook=keep_open)
     text = json.dumps(schemas, separators=(",", ":"))
     missing = sorted(set(re.findall(r'"#/components/schemas/(\w+)"', text)) - set(schemas))
     if missing:

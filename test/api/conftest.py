@@ -12,6 +12,7 @@ import pki
 import shapes
 import town as towns
 from live import world  # a fixture of many files
+from declared_fields import check_declared_fields  # It applies to every test.
 
 
 def pytest_configure(config):

@@ -37,8 +37,11 @@ class Schemas:
 
     def _members(self, schema, value, place):
         found = [f"{place}/{key}: missing" for key in schema.get("required", []) if key not in value]
+        others = schema.get("additionalProperties")
+        if others == {} and "properties" in schema:
+            others = None  # The schema is open for later releases, but must declare all that this one sends.
         for key, member in value.items():
-            known = schema.get("properties", {}).get(key, schema.get("additionalProperties"))
+            known = schema.get("properties", {}).get(key, others)
             if known is None:
                 found.append(f"{place}/{key}: not in the schema")
             else:

@@ -7,8 +7,9 @@ from fnmatch import fnmatch
 import pytest
 
 import shapes
-from harness import API
+from harness import API, ROOT
 from schema import Schemas
+from test_callers import PEOPLE, write_tokens
 
 DOCUMENTS = shapes.DOCUMENTS + """\
 ---
@@ -70,6 +71,7 @@ def document(lab):
 def fits(document, path, method, response):
     answers = document["paths"][path][method]["responses"]
     answer = answers.get(str(response.status)) or answers["default"]
+    assert not response.header("ETag") or "ETag" in answer.get("headers", {}), (method, path)
     if "content" not in answer:
         assert response.body == b""
         return
@@ -85,6 +87,89 @@ def described(document, method):
             and re.match(API + "/(tenants|quotas|trust-domains|priority-bands|grants|node-facts|mig-pools|node-pools)", path)]
 
 
+def all_operations(document):
+    return [(path, method, operation) for path, ways in document["paths"].items() for method, operation in ways.items()]
+
+
+def send_required(daemon, operation, method, target, body=b""):
+    """Sends only the headers and query parameters that the operation requires, as a generated client does."""
+    required = [one for one in operation["parameters"] if one["required"]]
+    headers = {one["name"]: "*" for one in required if one["in"] == "header"}
+    query = "&".join(f"{one['name']}=test" for one in required if one["in"] == "query")
+    if body:
+        headers["Content-Type"] = next(iter(operation["requestBody"]["content"]))
+    else:
+        assert not operation.get("requestBody", {}).get("required"), target
+    return daemon.admin.request(method.upper(), target + "?" * bool(query) + query, body, headers)
+
+
+def test_operation_ids_are_unique_and_never_change(document):
+    lines = (ROOT / "test/api/operation_ids.txt").read_text().splitlines()
+    pinned = [line.split() for line in lines if not line.startswith("#")]
+    assert sorted(pinned) == sorted([one["operationId"], *one["tags"], method.upper(), path]
+                                    for path, method, one in all_operations(document))
+    assert len({row[0] for row in pinned}) == len(pinned)
+
+
+def test_tenants_quotas_and_dry_runs_come_first(document):
+    tags = [tag["name"] for tag in document["tags"]]
+    assert tags[:3] == ["tenants", "quotas", "dry-runs"]
+    assert list(dict.fromkeys(one["tags"][0] for _, _, one in all_operations(document))) == tags
+
+
+def test_security_is_declared_where_a_token_is_needed(make_daemon, document, tmp_path):
+    write_tokens(tmp_path / "tokens", PEOPLE)
+    daemon = make_daemon(args=["--auth", "token", "--token-file", str(tmp_path / "tokens")])
+    assert document["components"]["securitySchemes"]["bearerToken"]["scheme"] == "bearer"
+    for path, method, operation in all_operations(document):
+        status = daemon.admin.request(method.upper(), re.sub(r"{\w+}", "x", path), b"").status
+        assert operation["security"] == ([{"bearerToken": []}] if status == 401 else []), (method, path, status)
+
+
+def test_examples_work(make_daemon, document):
+    daemon = make_daemon([shapes.cards("gpu"), shapes.namespace("team-a")], json.dumps(shapes.tenant("a", ["team-a"])))
+    results = {}
+    for path, method, operation in all_operations(document):
+        for content in operation.get("requestBody", {}).get("content", {}).values():
+            if "example" in content:
+                response = send_required(daemon, operation, method, path.format(tenant="a"), content["example"])
+                assert response.status == 200, response
+                results[operation["operationId"]] = response.json()
+    assert results["patchQuota"]["spec"]["gpuEquivalents"]["ceiling"] == "16"
+    assert results["createDryRun"]["verdict"] == "Fits"
+
+
+@pytest.mark.parametrize("action", ["evict", "release"])
+def test_a_required_reason_is_declared(lab, document, action):
+    path = API + "/allocations/{uid}:" + action
+    assert lab.admin.post(path.format(uid="none")).status == 400
+    assert send_required(lab, document["paths"][path]["post"], "post", path.format(uid="none")).status == 404
+
+
+def objects_in(value):
+    if isinstance(value, dict):
+        yield value
+    for part in value.values() if isinstance(value, dict) else value if isinstance(value, list) else []:
+        yield from objects_in(part)
+
+
+def test_an_undeclared_field_is_found_at_any_depth(lab, document):
+    pod = shapes.pod("p", {"nvidia.com/gpu": 1}, "vision-train")
+    for name, response in (("DryRun", lab.admin.post(API + "/dry-runs", pod)), ("Usage", lab.admin.get(API + "/usage")),
+                           ("Node", lab.admin.get(API + "/nodes/gpu-cards"))):
+        schema, body = document["components"]["schemas"][name], response.json()
+        assert Schemas(document).faults(schema, body) == []
+        for part in objects_in(body):
+            part["surprise"] = None
+            assert Schemas(document).faults(schema, body), (name, part)
+            del part["surprise"]
+
+
+def test_schemas_with_required_fields_are_open(document):
+    strict = [one for one in objects_in(document["components"]["schemas"]) if "required" in one]
+    assert strict and all(one.get("additionalProperties") == {} for one in strict)
+
+
 def test_every_reference_resolves(document):
     names = re.findall(r'"#/components/schemas/([^"]*)"', json.dumps(document))
     assert set(names) <= set(document["components"]["schemas"])
@@ -98,8 +183,7 @@ def test_successful_responses_are_described(make_daemon, document, tmp_path):
               "uid": bound["metadata"]["uid"]}
 
     def call(method, path, body=b""):
-        response = daemon.admin.request(method.upper(), path.format(**values), body,
-                                        {"Content-Type": "application/json", "If-Match": "*"})
+        response = send_required(daemon, document["paths"][path][method], method, path.format(**values), body)
         assert response.status < 400, (path, response)
         fits(document, path, method, response)
         return response
@@ -120,6 +204,8 @@ def test_successful_responses_are_described(make_daemon, document, tmp_path):
     call("post", API + "/ledger:backup", {"path": str(tmp_path / "backup.db")})
     call("post", API + "/ledger:download")
     call("put", API + "/policy", read[API + "/policy"])
+    call("put", API + "/tenants/{tenant}/quota", read[API + "/tenants/{tenant}/quota"])
+    call("patch", API + "/tenants/{tenant}", CHANGES["tenant"])
     for path in ("/ui/session", API + "/grants/{grant}", API + "/emulate/pods/{namespace}/{name}"):
         call("delete", path)
 

@@ -60,24 +60,48 @@ static void expect_schema(const struct shk_value *document, const struct shk_rou
 		fail_msg("no schema %s for %s", route->schema, route->pattern);
 }
 
+static void expect_text(const struct shk_value *object, const char *path,
+			const struct shk_route *route)
+{
+	const char *text = shk_value_string(shk_value_path(object, path));
+
+	if (!text || !*text)
+		fail_msg("%s %s lacks a %s", route->method, route->pattern, path);
+}
+
+static void expect_parameters(const struct shk_value *parameters, const struct shk_route *route)
+{
+	size_t n_in_url = 0;
+
+	for (size_t i = 0; i < shk_value_size(parameters); i++) {
+		const struct shk_value *parameter = shk_value_at(parameters, i);
+
+		expect_text(parameter, "description", route);
+		n_in_url +=
+		    !shk_str_equals(shk_value_string(shk_value_get(parameter, "in")), "header");
+	}
+	assert_int_equal(n_in_url, count_names(route->pattern) + count_words(route->query));
+}
+
 static void expect_operation(const struct shk_value *document, const struct shk_route *route)
 {
 	const struct shk_value *path =
 	    shk_value_get(shk_value_get(document, "paths"), route->pattern);
 	const struct shk_value *operation;
-	bool has_version =
-	    route->schema && strchr("PD", route->method[0]) && strcmp(route->method, "POST") != 0;
 	char method[8] = "";
 
 	for (size_t i = 0; route->method[i]; i++)
 		method[i] = (char)tolower(route->method[i]);
 	operation = shk_value_get(path, method);
 	if (!operation)
-		fail_msg("%s %s is missing", route->method, route->pattern);
+		fail_msg("%s %s has no row in operations.c", route->method, route->pattern);
 	if (shk_value_size(shk_value_get(operation, "responses")) < 2)
-		fail_msg("%s %s has no row in responses.c", route->method, route->pattern);
-	assert_int_equal(shk_value_size(shk_value_get(operation, "parameters")),
-			 count_names(route->pattern) + count_words(route->query) + has_version);
+		fail_msg("%s %s has no status", route->method, route->pattern);
+	expect_text(operation, "operationId", route);
+	expect_text(operation, "summary", route);
+	expect_parameters(shk_value_get(operation, "parameters"), route);
+	if (route->body != SHK_BODY_NONE)
+		expect_text(operation, "requestBody.description", route);
 	assert_int_equal(shk_value_get(operation, "requestBody") != NULL,
 			 route->body != SHK_BODY_NONE);
 }
