@@ -231,11 +231,11 @@ bool shk_unblock_deadline(const struct shk_pod *pod, int64_t deadline_s, struct 
 	return true;
 }
 
-void search_edit(struct search *search, const struct shk_pod_edit *edit)
+void search_edit(struct search *search, struct shk_trial trial, const struct shk_pod_edit *edit)
 {
 	struct shk_unblocker found;
 
-	if (shk_unblock_edit(search->plight->pods, search->plight->claim->pod, edit, search->arena,
-			     &found))
-		search_add(search, found.help, found.text, found.command);
+	if (trial.has_passed && shk_unblock_edit(search->plight->pods, search->plight->claim->pod,
+						 edit, search->arena, &found))
+		shk_unblockers_add(search->found, trial, found);
 }

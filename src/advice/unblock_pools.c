@@ -312,14 +312,14 @@ static bool may_lack_quota(const struct shk_plight *plight, const struct shk_nod
 }
 
 /* The decision also refuses a pool that a guarantee would keep once it is empty. */
-static bool try_freeing(struct search *search, struct sparse_pool *sparse,
-			const struct family *family)
+static struct shk_trial try_freeing(struct search *search, struct sparse_pool *sparse,
+				    const struct family *family)
 {
 	const struct shk_plight *plight = search->plight;
 	const char *name = sparse->node->base->facts->name;
 	struct shk_arena scratch = {0};
 	struct shk_draft draft;
-	bool passes = false;
+	struct shk_trial trial = {0};
 
 	shk_draft_begin(&draft, plight->view, &scratch);
 	if (move_pods(plight, sparse, family, &draft)) {
@@ -328,12 +328,12 @@ static bool try_freeing(struct search *search, struct sparse_pool *sparse,
 		    .claim = plight->claim, .candidates = &freed, .n = 1};
 
 		shk_plight_assume(plight, sparse->allocs, sparse->n_allocs, -1);
-		passes = search_passes(search, &draft.view, &question, NULL);
+		trial = search_try(search, &draft.view, &question);
 		shk_plight_assume(plight, sparse->allocs, sparse->n_allocs, +1);
 	}
-	sparse->may_lack_quota = passes && may_lack_quota(plight, sparse->node, &draft);
+	sparse->may_lack_quota = trial.has_passed && may_lack_quota(plight, sparse->node, &draft);
 	shk_arena_fini(&scratch);
-	return passes;
+	return trial;
 }
 
 /* --- the advice ------------------------------------------------------------------------------ */
@@ -370,18 +370,19 @@ static const char *name_workloads(const struct shk_alloc *const *firsts, size_t 
 			     : names;
 }
 
-static struct shk_pool_advice describe(const struct sparse_pool *sparse, struct shk_arena *arena)
+static struct shk_pool_advice describe(const struct sparse_pool *sparse, struct shk_trial trial,
+				       struct shk_arena *arena)
 {
 	const struct shk_alloc **firsts =
 	    SHK_NEW_ARRAY(arena, sparse->n_allocs, const struct shk_alloc *);
 	size_t n = list_workloads(sparse, firsts, arena);
-	struct shk_pool_advice advice = {.node = sparse->node->base->facts->name};
+	struct shk_pool_advice advice = {.trial = trial};
 
 	advice.text = shk_arena_printf(
 	    arena,
 	    "%s, where trust domain %s uses %lld of %lld replicas. Its other shared pools have "
 	    "room for %s%s",
-	    advice.node, sparse->occupancy->owner, (long long)sparse->occupancy->owner_shares,
+	    advice.trial.node, sparse->occupancy->owner, (long long)sparse->occupancy->owner_shares,
 	    (long long)sparse->pool->allocatable, name_workloads(firsts, n, arena),
 	    sparse->has_other_kinds
 		? ", but the pods that belong to no Deployment would lose their state"
@@ -411,13 +412,15 @@ struct shk_pool_advice shk_plight_sparse_pool(const struct shk_plight *plight,
 		const struct shk_node *node = pools[i].node;
 		size_t at = (size_t)(pools[i].pool - node->base->pools);
 		const struct family *family = open_family(&families, node, at, arena);
+		struct shk_trial trial;
 
 		/* A domain's only pool is often sparse, and must not use up the trials. */
 		if (family->free == shk_node_free(node, at) || !is_plain(node->base->facts->name))
 			continue;
 		n_trials++;
-		if (try_freeing(&search, &pools[i], family))
-			return describe(&pools[i], arena);
+		trial = try_freeing(&search, &pools[i], family);
+		if (trial.has_passed)
+			return describe(&pools[i], trial, arena);
 	}
 	return (struct shk_pool_advice){0};
 }
@@ -426,14 +429,14 @@ void search_sparse_pool(struct search *search)
 {
 	const struct shk_pool_advice advice = shk_plight_sparse_pool(search->plight, search->arena);
 
-	search->has_sparse_pool = advice.node != NULL;
-	if (advice.node)
-		search_add(search, SHK_HELP_ADMIN,
+	search->has_sparse_pool = advice.trial.has_passed;
+	if (search->has_sparse_pool)
+		search_add(search, advice.trial, SHK_HELP_ADMIN,
 			   shk_arena_printf(
 			       search->arena,
 			       "free %s. Their selectors, volumes and affinity were not checked. "
 			       "See docs/guide/tasks.md#free-a-shared-node",
 			       advice.text),
 			   shk_arena_printf(search->arena, "shikirictl get allocations --node %s",
-					    advice.node));
+					    advice.trial.node));
 }

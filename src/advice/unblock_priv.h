@@ -13,28 +13,22 @@ struct search {
 	const struct shk_verdict *refusal; /* the one that lacks least */
 	size_t refusal_at;                 /* its candidate */
 	struct shk_arena *arena;
-	struct shk_unblocker *found;
-	size_t n;
-	int64_t looks; /* at nodes: so many are left */
+	struct shk_unblockers *found;
+	size_t n_earlier; /* So many of those were there before the search. */
+	int64_t looks;    /* at nodes: so many are left */
 	bool
 	    stops_services; /* the pods that leave may include those that never end by themselves */
 	bool has_sparse_pool; /* One of the fixes frees a shared pool. */
 };
 
-/* Where a pod would pass. */
-struct way {
-	const char *node; /* the best */
-	size_t n;         /* nodes */
-};
-
 /* Decides anew; question and view are the changed ones. Only nodes that also pass kube-scheduler's
- * resource and inter-pod filters count. false: it or its group is refused
- * still. ret_way may be NULL. */
-bool search_passes(struct search *search, const struct shk_view *view,
-		   const struct shk_question *question, struct way *ret_way);
+ * resource and inter-pod filters count. It fails if the pod's group is still refused. */
+struct shk_trial search_try(struct search *search, const struct shk_view *view,
+			    const struct shk_question *question);
 /* The claim in place of the pod's own, on the nodes that were asked about. */
-bool search_takes(struct search *search, const struct shk_claim *claim, struct way *ret_way);
-void search_add(struct search *search, enum shk_help help, const char *text, const char *command);
+struct shk_trial search_try_claim(struct search *search, const struct shk_claim *claim);
+void search_add(struct search *search, struct shk_trial trial, enum shk_help help, const char *text,
+		const char *command);
 /* Whether it can stand in a command: names of the cluster's, and nothing that a shell reads. */
 bool is_plain(const char *text);
 
@@ -43,7 +37,6 @@ bool is_plain(const char *text);
 enum shk_known search_knows(const struct search *search, const struct shk_alloc *alloc);
 void search_stuck(struct search *search);
 void search_rollout(struct search *search);
-bool search_needs_ends(struct search *search, const struct shk_alloc **allocs, size_t n);
 void search_own_pods(struct search *search);
 void search_own_services(struct search *search);
 void search_others_pods(struct search *search);
@@ -58,8 +51,7 @@ void search_annotations(struct search *search);
 void search_resources(struct search *search);
 void search_priorities(struct search *search);
 /* unblock_edit.c */
-void search_edit(struct search *search, const struct shk_pod_edit *edit);
-bool shk_unblock_is_sibling(const struct shk_pod *a, const struct shk_pod *b);
+void search_edit(struct search *search, struct shk_trial trial, const struct shk_pod_edit *edit);
 /* Returns whether the pod's owner has a pod on a node, which requests the resource unless NULL. */
 bool shk_unblock_owner_runs(const struct shk_pod_index *pods, const struct shk_pod *pod,
 			    const char *resource);
@@ -72,7 +64,7 @@ void search_taints(struct search *search);
 /* unblock_limits.c: what an administrator can grant. */
 void search_grants(struct search *search);
 /* With other documents in force. */
-bool search_passes_under(struct search *search, const struct shk_documents *documents);
+struct shk_trial search_try_under(struct search *search, const struct shk_documents *documents);
 /* The command that applies documents; items: JSON, with commas between them. */
 const char *shk_unblock_apply(const char *items, struct shk_arena *arena);
 /* unblock_tenants.c: what an administrator can change of its tenant. */

@@ -14,7 +14,7 @@ static const struct shk_pod *pod_of(const struct search *search)
 }
 
 /* With this document in place of the tenant's own, if there is one. */
-static bool passes_with(struct search *search, const struct shk_tenant *tenant)
+static struct shk_trial try_with(struct search *search, const struct shk_tenant *tenant)
 {
 	struct shk_documents documents = *search->plight->view->tenancy->documents;
 	size_t n = documents.n_tenants;
@@ -30,7 +30,7 @@ static bool passes_with(struct search *search, const struct shk_tenant *tenant)
 	tenants[at] = *tenant;
 	documents.tenants = tenants;
 	documents.n_tenants += !is_there;
-	return search_passes_under(search, &documents);
+	return search_try_under(search, &documents);
 }
 
 /* --- a budget that is used up ------------------------------------------------------------------
@@ -92,12 +92,10 @@ void search_budgets(struct search *search)
 		return;
 	tenant = *search->plight->decision->identity.tenant;
 	raise = raise_budget(search, &tenant);
-	if (passes_with(search, &tenant))
-		search_add(search, SHK_HELP_GRANT,
-			   shk_arena_printf(arena, "raise the budget of tenant %s to %s",
-					    tenant.name, raise.text),
-			   shk_arena_printf(arena, "shikirictl set budget %s%s", tenant.name,
-					    raise.options));
+	search_add(
+	    search, try_with(search, &tenant), SHK_HELP_GRANT,
+	    shk_arena_printf(arena, "raise the budget of tenant %s to %s", tenant.name, raise.text),
+	    shk_arena_printf(arena, "shikirictl set budget %s%s", tenant.name, raise.options));
 }
 
 /* --- a subtenant's limits --------------------------------------------------------------------- */
@@ -142,14 +140,12 @@ void search_subtenant(struct search *search)
 	tenant = *identity->tenant;
 	tenant.subtenants.overrides = &override;
 	tenant.subtenants.n_overrides = 1;
-	if (passes_with(search, &tenant))
-		search_add(search, SHK_HELP_GRANT,
-			   shk_arena_printf(search->arena, "raise the %s of subtenant %s to %s",
-					    is_budget ? "budget" : "ceiling",
-					    identity->subtenant->name, raise.text),
-			   shk_arena_printf(search->arena,
-					    "shikirictl set subtenants %s --override %s%s",
-					    tenant.name, override.limits.name, raise.options));
+	search_add(search, try_with(search, &tenant), SHK_HELP_GRANT,
+		   shk_arena_printf(search->arena, "raise the %s of subtenant %s to %s",
+				    is_budget ? "budget" : "ceiling", identity->subtenant->name,
+				    raise.text),
+		   shk_arena_printf(search->arena, "shikirictl set subtenants %s --override %s%s",
+				    tenant.name, override.limits.name, raise.options));
 }
 
 /* --- whose the namespace is --------------------------------------------------------------------
@@ -161,11 +157,10 @@ static void search_new(struct search *search)
 	const struct shk_tenant tenant = {
 	    .name = namespace_, .domain = namespace_, .namespaces = &namespace_, .n_namespaces = 1};
 
-	if (shk_tenancy_tenant(search->plight->view->tenancy, namespace_) ||
-	    !passes_with(search, &tenant))
+	if (shk_tenancy_tenant(search->plight->view->tenancy, namespace_))
 		return;
 	search_add(
-	    search, SHK_HELP_ADMIN,
+	    search, try_with(search, &tenant), SHK_HELP_ADMIN,
 	    shk_arena_printf(search->arena,
 			     "create a tenant for namespace %s, or add it to an existing one",
 			     namespace_),
@@ -197,13 +192,11 @@ static void search_claimants(struct search *search)
 			continue;
 		tenant.namespaces = &namespace_; /* no other one matters here */
 		tenant.n_namespaces = 1;
-		if (passes_with(search, &tenant))
-			search_add(
-			    search, SHK_HELP_ADMIN,
-			    shk_arena_printf(search->arena, "assign namespace %s to tenant %s",
-					     namespace_, tenant.name),
-			    shk_arena_printf(search->arena, "shikirictl move namespace %s --to %s",
-					     namespace_, tenant.name));
+		search_add(search, try_with(search, &tenant), SHK_HELP_ADMIN,
+			   shk_arena_printf(search->arena, "assign namespace %s to tenant %s",
+					    namespace_, tenant.name),
+			   shk_arena_printf(search->arena, "shikirictl move namespace %s --to %s",
+					    namespace_, tenant.name));
 	}
 }
 
@@ -212,11 +205,9 @@ static void search_suspended(struct search *search)
 	struct shk_tenant tenant = *search->plight->decision->identity.tenant;
 
 	tenant.suspended = false;
-	if (passes_with(search, &tenant))
-		search_add(
-		    search, SHK_HELP_ADMIN,
-		    shk_arena_printf(search->arena, "resume tenant %s", tenant.name),
-		    shk_arena_printf(search->arena, "shikirictl resume tenant %s", tenant.name));
+	search_add(search, try_with(search, &tenant), SHK_HELP_ADMIN,
+		   shk_arena_printf(search->arena, "resume tenant %s", tenant.name),
+		   shk_arena_printf(search->arena, "shikirictl resume tenant %s", tenant.name));
 }
 
 void search_tenants(struct search *search)

@@ -162,24 +162,21 @@ void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 			      q->member->entry->state == SHK_ENTRY_INVALID);
 	/* The simulation of a fix does not know that the quota which it frees is kept. */
 	bool is_outranked = q->member && q->member->entry->is_outranked;
-	struct shk_unblocker *found =
-	    SHK_NEW_ARRAY(q->arena, SHK_UNBLOCKERS + 1, struct shk_unblocker);
 	const char *caveat = inquiry_advice_caveat(q);
-	size_t n_backfill = inquiry_advise_backfill(q, found);
-	size_t n = is_refused && !lacks_members && !is_outranked
-		       ? shk_unblock(plight, q->arena, found + n_backfill)
-		       : 0;
+	size_t n_earlier;
 
-	out->unblockers = found;
-	out->n_unblockers = n_backfill + n < SHK_UNBLOCKERS ? n_backfill + n : SHK_UNBLOCKERS;
+	if (q->edition->view.tenancy->documents->n_mig_pools > 0)
+		inquiry_tell_layout(q, out);
+	inquiry_advise_backfill(q, out);
+	n_earlier = out->unblockers.n;
+	if (is_refused && !lacks_members && !is_outranked)
+		shk_unblock(plight, q->arena, &out->unblockers);
 	inquiry_tell_sweep(q, out);
 	inquiry_tell_holds(q, out);
 	inquiry_tell_reclaim(q, out);
 	if (is_refused)
 		tell_unowned(q, out);
-	if (caveat && n > 0)
+	if (caveat && out->unblockers.n > n_earlier)
 		inquiry_note(q, out, caveat);
 	shk_cooldown_explain(q->edition, q->pod, q->arena, out);
-	if (q->edition->view.tenancy->documents->n_mig_pools > 0)
-		inquiry_tell_layout(q, out);
 }

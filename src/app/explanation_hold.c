@@ -38,7 +38,7 @@ static const char *find_node_without(struct inquiry *q, const struct shk_view *v
 	plight.moment = &moment;
 	plight.view = view;
 	plight.candidates = shk_candidates_in(view, plight.candidates, plight.n, q->arena);
-	return shk_plight_find_node(&plight);
+	return shk_plight_try(&plight).node;
 }
 
 /* Returns the kinds of the holds whose pods leave too little CPU or memory on the node, or 0. */

@@ -40,6 +40,8 @@ static bool is_enforced(const struct inquiry *q)
 
 void inquiry_withhold(const struct inquiry *q, struct shk_question *question)
 {
+	if (q->is_foreign)
+		return;
 	shk_pending_withhold(q->plan, q->edition, &q->moment, q->arena, question);
 	if (q->member)
 		q->reader->looks -= q->member->entry->position;
@@ -462,12 +464,15 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 	return status;
 }
 
-bool inquiry_advise_backfill(const struct inquiry *q, struct shk_unblocker *ret_found)
+void inquiry_advise_backfill(const struct inquiry *q, struct shk_explanation *out)
 {
-	return q->decision.furthest == SHK_REASON_QUEUED && q->member &&
-	       q->member->entry->backfill_deadline_s > 0 &&
-	       shk_unblock_deadline(q->pod, q->member->entry->backfill_deadline_s, q->arena,
-				    ret_found);
+	int64_t deadline_s = q->member ? q->member->entry->backfill_deadline_s : 0;
+	struct shk_unblocker fix;
+
+	if (q->decision.furthest == SHK_REASON_QUEUED &&
+	    shk_unblock_deadline(q->pod, deadline_s, q->arena, &fix))
+		shk_unblockers_add(&out->unblockers,
+				   (struct shk_trial){.has_passed = deadline_s > 0}, fix);
 }
 
 const char *inquiry_advice_caveat(const struct inquiry *q)

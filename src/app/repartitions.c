@@ -292,13 +292,10 @@ void shk_repartitions_explain(struct shk_service *service, const char *uid, stru
 	const struct shk_repartitions list = shk_service_repartitions(service, arena);
 	const struct shk_repartition *change = find_serving(&list, uid);
 	bool is_automatic = service->config->repartition == SHK_REPARTITION_APPLY && service->feed;
-	struct shk_unblocker *all;
-	size_t n = 0;
 
 	if (!change)
 		return;
-	all = SHK_NEW_ARRAY(arena, SHK_UNBLOCKERS, struct shk_unblocker);
-	all[n++] = (struct shk_unblocker){
+	const struct shk_unblocker fix = {
 	    .help = SHK_HELP_REPARTITION,
 	    .text = shk_arena_printf(
 		arena, "%s to change the MIG layout of %s to %s%s",
@@ -309,8 +306,7 @@ void shk_repartitions_explain(struct shk_service *service, const char *uid, stru
 			   ? "shikirictl recommend layout"
 			   : shk_repartition_command(change, arena),
 	};
-	for (size_t i = 0; i < out->n_unblockers && n < SHK_UNBLOCKERS; i++)
-		all[n++] = out->unblockers[i];
-	out->unblockers = all;
-	out->n_unblockers = n;
+
+	shk_unblockers_add(&out->unblockers, (struct shk_trial){.has_passed = change->pods.n > 0},
+			   fix);
 }

@@ -39,7 +39,7 @@ void shk_repartitions_publish(struct shk_repartition_cache *cache,
 			      const struct shk_edition *edition,
 			      const struct shk_repartitions *plans, int64_t took_ms);
 
-/* If a change serves the pod, makes it the explanation's first unblocker. */
+/* If a change serves the pod, adds it to the explanation's unblockers. */
 void shk_repartitions_explain(struct shk_service *service, const char *uid, struct shk_arena *arena,
 			      struct shk_explanation *out);
 

@@ -63,7 +63,7 @@ void shk_sparse_pools_write(struct shk_service *service, const struct shk_pendin
 		const struct shk_pool_advice advice =
 		    shk_explainer_sparse_pool(explainer, pod, &scratch);
 
-		if (advice.node && shk_map_add(&nodes, advice.node, 0))
+		if (advice.trial.node && shk_map_add(&nodes, advice.trial.node, 0))
 			shk_json_string(json, NULL,
 					shk_arena_printf(&scratch, "%s/%s could use %s",
 							 pod->namespace_, pod->name, advice.text));

@@ -46,8 +46,8 @@ static void write_timeline(const struct shk_explanation *explanation, struct shk
 static void write_unblockers(const struct shk_explanation *explanation, struct shk_json *json)
 {
 	shk_json_array(json, "unblockers");
-	for (size_t i = 0; i < explanation->n_unblockers; i++) {
-		const struct shk_unblocker *unblocker = &explanation->unblockers[i];
+	for (size_t i = 0; i < explanation->unblockers.n; i++) {
+		const struct shk_unblocker *unblocker = &explanation->unblockers.items[i];
 
 		shk_json_object(json, NULL);
 		shk_json_string(json, "text", unblocker->text);

@@ -430,8 +430,8 @@ void daemon_explain_fully(const struct pod *pod, struct shk_buf *out)
 		       told.queue.message ? told.queue.message : "");
 	for (size_t i = 0; i < told.n_nodes; i++)
 		shk_buf_printf(out, " | %s", told.nodes[i].code);
-	for (size_t i = 0; i < told.n_unblockers; i++)
-		shk_buf_printf(out, " | %s", told.unblockers[i].text);
+	for (size_t i = 0; i < told.unblockers.n; i++)
+		shk_buf_printf(out, " | %s", told.unblockers.items[i].text);
 	for (size_t i = 0; i < told.n_elsewhere; i++)
 		shk_buf_printf(out, " | %s", told.elsewhere[i]);
 	shk_service_edition_done(service, edition);
@@ -503,8 +503,8 @@ bool daemon_fix(const struct pod *pod, int choice, struct shk_buf *advice, struc
 	(void)begin_call();
 	if (!shk_service_explain(service, edition, &reader, &arena, &told))
 		abort();
-	for (size_t i = 0; i < told.n_unblockers; i++) {
-		const struct shk_unblocker *fix = &told.unblockers[i];
+	for (size_t i = 0; i < told.unblockers.n; i++) {
+		const struct shk_unblocker *fix = &told.unblockers.items[i];
 
 		if (strstr(fix->text, "stop or scale down") ||
 		    shk_str_starts(fix->text, "free GPUs") ||

@@ -2,6 +2,7 @@
 #ifndef SHIKIRI_ADVICE_UNBLOCKER_H
 #define SHIKIRI_ADVICE_UNBLOCKER_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #define SHK_UNBLOCKERS ((size_t)5)
@@ -24,5 +25,21 @@ struct shk_unblocker {
 	const char *text;
 	const char *command; /* one line to paste */
 };
+
+/* This is the answer of a decision, reclaim, the queue or the MIG planner to one change. */
+struct shk_trial {
+	bool has_passed;
+	const char *node; /* Only a decision names the best node, and counts those that passed. */
+	size_t n_nodes;
+};
+
+struct shk_unblockers {
+	struct shk_unblocker items[SHK_UNBLOCKERS];
+	size_t n;
+};
+
+/* This is the only way to add a fix. It drops one whose trial failed, or that has no room. */
+void shk_unblockers_add(struct shk_unblockers *list, struct shk_trial trial,
+			struct shk_unblocker fix);
 
 #endif

@@ -48,9 +48,8 @@ struct shk_explanation {
 	size_t n_nodes;
 	const struct shk_verdict_then *timeline; /* the oldest first */
 	size_t n_timeline;
-	const struct shk_unblocker *unblockers; /* the least effort first */
-	size_t n_unblockers;
-	const char *const *elsewhere; /* what others say of it, or would */
+	struct shk_unblockers unblockers; /* the least effort first */
+	const char *const *elsewhere;     /* what others say of it, or would */
 	size_t n_elsewhere;
 	const struct shk_scoring *scoring; /* now, or of a bound pod's last filter; may be NULL */
 };

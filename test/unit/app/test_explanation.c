@@ -92,19 +92,19 @@ static void who_could_make_way_is_named_to_who_may_know(void **state)
 
 	assert_true(explain(rig, NULL, "v", "waits"));
 	assert_string_equal(rig->said.code, "CardsBusy");
-	assert_int_equal(rig->said.n_unblockers, 2);
-	help = &rig->said.unblockers[1];
+	assert_int_equal(rig->said.unblockers.n, 2);
+	help = &rig->said.unblockers.items[1];
 	assert_int_equal(help->help, SHK_HELP_PREEMPT);
 	assert_non_null(strstr(help->command, "/namespaces/a/pods/theirs/eviction"));
 	assert_true(explain(rig, "vision", "v", "waits"));
-	for (size_t i = 0; i < rig->said.n_unblockers; i++) {
-		help = &rig->said.unblockers[i];
+	for (size_t i = 0; i < rig->said.unblockers.n; i++) {
+		help = &rig->said.unblockers.items[i];
 		assert_null(strstr(help->text, "theirs"));
 		assert_null(strstr(help->command, "theirs"));
 		assert_null(strstr(help->text, "audio"));
 	}
 	assert_string_equal(
-	    rig->said.unblockers[0].command,
+	    rig->said.unblockers.items[0].command,
 	    "for pod in v/mine; do until live=$(kubectl -n \"${pod%/*}\" get pod -o name "
 	    "--field-selector \"metadata.name=${pod#*/},status.phase!=Failed,"
 	    "status.phase!=Succeeded\") && [ -z \"$live\" ]; do sleep 5; done; done");
