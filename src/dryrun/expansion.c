@@ -22,7 +22,7 @@ void expansion_init(struct expansion *x, const char *namespace_, struct shk_aren
 	    .namespace_ = shk_arena_strdup(arena, namespace_),
 	    .pods = SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS, const struct shk_pod *),
 	    .origins = SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS, struct shk_pod_origin),
-	    .caveats = SHK_NEW_ARRAY(arena, MAX_WARNINGS + SHK_DRY_RUN_MAX_PODS + 2, const char *),
+	    .caveats = SHK_NEW_ARRAY(arena, MAX_WARNINGS + SHK_DRY_RUN_MAX_PODS + 3, const char *),
 	    .notes = SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS, const char *),
 	};
 	shk_map_init(&x->index, arena, 0);
@@ -84,6 +84,9 @@ void expansion_finish(struct expansion *x, struct shk_dry_run_request *request)
 					 : SHK_CAVEAT_WARNING
 			  "no GPU pod was evaluated, but an operator may create "
 			  "some for these objects of unknown kind");
+	finish_labels(x, &x->templates,
+		      SHK_CAVEAT_WARNING "these templates request GPUs, but were not evaluated "
+					 "because they create no pods themselves");
 	finish_labels(x, &x->skipped, "skipped (not a GPU workload)");
 	if (!x->object.value)
 		x->caveats[x->n_caveats++] = SHK_CAVEAT_WARNING "the input has no objects";
@@ -339,6 +342,15 @@ static bool add_storage(struct expansion *x)
 	return true;
 }
 
+static bool is_gpu_template(const struct expansion *x)
+{
+	const char *kind = x->object.kind;
+
+	return (shk_str_ends(kind, "Template") || shk_str_ends(kind, "Runtime") ||
+		shk_str_equals(kind, "LLMInferenceServiceConfig")) &&
+	       gpu_request_find(x->object.value, GPU_SEARCH_AMOUNTS, x->arena);
+}
+
 static enum shk_status add_other(const struct spot *spot, struct expansion *x)
 {
 	const struct spot kind = spot_key(spot, "kind");
@@ -364,7 +376,11 @@ static enum shk_status add_other(const struct spot *spot, struct expansion *x)
 		return infer_pods(path, x);
 	if (path)
 		return expand_placeholder(spot, path, x);
-	add_label(x, !is_passive && is_custom_group(x->object.group) ? &x->unknown : &x->skipped);
+	if (is_gpu_template(x))
+		add_label(x, &x->templates);
+	else
+		add_label(x, !is_passive && is_custom_group(x->object.group) ? &x->unknown
+									     : &x->skipped);
 	return SHK_OK;
 }
 

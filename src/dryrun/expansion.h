@@ -79,7 +79,8 @@ struct expansion {
 	size_t n_notes;
 	struct shk_map runtimes; /* the labels of those that a workload names */
 	struct label_list skipped;
-	struct label_list unknown; /* skipped, although an operator may create pods for them */
+	struct label_list unknown;   /* skipped, although an operator may create pods for them */
+	struct label_list templates; /* They request GPUs, but create no pods themselves. */
 	struct shk_map field_types;
 };
 

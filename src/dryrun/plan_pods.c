@@ -93,7 +93,7 @@ static void report_replacement(struct planner *planner, const struct shk_workloa
 		    planner,
 		    SHK_CAVEAT_WARNING
 		    "a rolling update of %s %s/%s may stall because no new pod fits beside the "
-		    "old ones: set maxUnavailable: 1 or use the Recreate strategy, which stops old "
+		    "old ones: use the Recreate strategy, which stops all old "
 		    "pods first, so Pending pods may take their GPUs; see "
 		    "docs/guide/jobs.md#change-a-running-workload",
 		    workload->kind, workload->namespace_, workload->name);

@@ -190,7 +190,7 @@ def test_only_an_unused_runtime_is_skipped(tmp_path, step):
     train, runtime = train_job()["items"]
     unused = runtime | {"metadata": {"name": "unused"}}
     caveats = offline(tmp_path, BUSY, items(*[train, runtime, unused][::step]))["caveats"].splitlines()
-    assert [line for line in caveats if "skipped" in line] == ["skipped (not a GPU workload): TrainingRuntime/unused"]
+    assert [line.split(": ")[-1] for line in caveats if "skipped" in line or "these templates" in line] == ["TrainingRuntime/unused"]
 
 
 @pytest.mark.parametrize("manifest,words", [
