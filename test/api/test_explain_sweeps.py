@@ -116,6 +116,12 @@ def test_the_job_and_the_pods_that_it_holds_back_get_their_causes(make_daemon):
     assert HELD not in free["headline"]
 
 
+def test_a_ceiling_that_alone_stops_the_pod_comes_before_the_kept_guarantee(make_daemon):
+    answer = explain(start(make_daemon, [job(**PATIENT), *small(), queued()], 4), "next").json()
+    assert answer["code"] == "QuotaCeiling" and "uses 4 of its 4" in answer["headline"]
+    assert any(note.startswith(HELD) for note in answer["elsewhere"])
+
+
 @pytest.mark.parametrize("pods, cause", [
     ([job(age=100, **PATIENT), *small()], "once it has waited for queue.reserveAfter (6h)"),
     ([job(**PATIENT), *small(3), pod("l", "peer", 1, "n0", priority=9)], "because that would not start it soon"),
