@@ -107,26 +107,6 @@ static const char *say_annotation(const struct scene *scene)
 /* --- its nodes ---------------------------------------------------------------------------------
  */
 
-static const char *say_cordoned(const struct scene *scene)
-{
-	return shk_arena_printf(scene->arena,
-				"Node %s is cordoned for GPU pods, and no other node fits",
-				node_of(scene));
-}
-
-static const char *say_unhealthy(const struct scene *scene)
-{
-	return shk_arena_printf(
-	    scene->arena, "Node %s has an unhealthy GPU, and no other node fits", node_of(scene));
-}
-
-static const char *say_mig_failed(const struct scene *scene)
-{
-	return shk_arena_printf(
-	    scene->arena, "The last MIG reconfiguration of %s failed, so its layout is unknown",
-	    node_of(scene));
-}
-
 static const char *say_repartition(const struct scene *scene)
 {
 	if (shk_mig_is_stalled(&scene->candidate->node->base->facts->labels))
@@ -141,7 +121,13 @@ static const char *say_repartition(const struct scene *scene)
 
 static const char *say_upgrade(const struct scene *scene)
 {
-	return shk_arena_printf(scene->arena, "The GPU driver on %s is being upgraded",
+	const char *state =
+	    shk_node_label(scene->candidate->node, "nvidia.com/gpu-driver-upgrade-state");
+
+	return shk_arena_printf(scene->arena,
+				shk_str_equals(state, "upgrade-failed")
+				    ? "The upgrade of the GPU driver on %s has failed"
+				    : "The GPU driver on %s is being upgraded",
 				node_of(scene));
 }
 
@@ -165,8 +151,7 @@ static const char *list_offers(const struct scene *scene)
 			if (at < n || base->pools[p].allocatable <= 0)
 				continue;
 			names[n++] = name;
-			list =
-			    shk_arena_printf(scene->arena, "%s%s%s", list, n > 1 ? ", " : "", name);
+			list = shk_join(scene->arena, list, ", ", name);
 		}
 	}
 	return list;
@@ -249,15 +234,6 @@ static const char *say_contradiction(const struct scene *scene)
 	return shk_arena_printf(scene->arena,
 				"The GPU labels and resources of %s are inconsistent: %s",
 				node_of(scene), scene->candidate->node->base->contradiction);
-}
-
-static const char *say_overlap(const struct scene *scene)
-{
-	return shk_arena_printf(
-	    scene->arena,
-	    "Node %s is closed, because more than one NodePool selects it. Ask an "
-	    "administrator to change the pools' nodeSelectors or the node's labels",
-	    node_of(scene));
 }
 
 static const char *say_unweighable(const struct scene *scene)
@@ -397,6 +373,12 @@ static const char *say_ceiling(const struct scene *scene)
 
 	if (!limit)
 		return "The pod's request is too large to count against a quota";
+	if (scene->verdict->asked < 0 && limit->measure.unit == SHK_UNIT_MEMORY_GIB)
+		return shk_arena_printf(
+		    scene->arena,
+		    "%s has a limit on GPU memory, but the size of %s on %s is unknown. An "
+		    "administrator can set memoryGiB in a NodeFacts document",
+		    name_limited(scene), scene->candidate->node->base->product, node_of(scene));
 	if (scene->verdict->asked < 0)
 		return shk_arena_printf(scene->arena,
 					"%s has a cost limit, but the policy has no price for %s",
@@ -636,21 +618,22 @@ static const char *say_busy(const struct scene *scene)
 				(long long)n.all, subject_of(scene), asked);
 }
 
-static const char *say_held(const struct scene *scene)
-{
-	return shk_arena_printf(
-	    scene->arena, "The free GPUs on %s are held for another Pending pod", node_of(scene));
-}
+/* These sentences name only the node, between their two parts. */
+static const char *const around_node[SHK_REASON_COUNT][2] = {
+    [SHK_REASON_GPU_CORDONED] = {"Node ", " is cordoned for GPU pods, and no other node fits"},
+    [SHK_REASON_GPU_UNHEALTHY] = {"Node ", " has an unhealthy GPU, and no other node fits"},
+    [SHK_REASON_MIG_FAILED] = {"The last MIG reconfiguration of ",
+			       " failed, so its layout is unknown"},
+    [SHK_REASON_NODE_POOLS_OVERLAP] =
+	{"Node ", " is closed, because more than one NodePool selects it. Ask an "
+		  "administrator to change the pools' nodeSelectors or the node's labels"},
+    [SHK_REASON_HELD] = {"The free GPUs on ", " are held for another Pending pod"},
+    [SHK_REASON_REFUSED_BY_KUBELET] = {"The kubelet on ",
+				       " rejected a pod although GPUs are free; the node "
+				       "is retried in a few seconds"},
+};
 
-static const char *say_kubelet(const struct scene *scene)
-{
-	return shk_arena_printf(scene->arena,
-				"The kubelet on %s rejected a pod although GPUs are free; the node "
-				"is retried in a few seconds",
-				node_of(scene));
-}
-
-/* A reason without a function of its own is told by its row's sentence. */
+/* A reason that neither table has is told by its row's sentence. */
 static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_NOT_READY] = say_not_ready,
     [SHK_REASON_INVALID_REQUEST] = say_invalid,
@@ -660,16 +643,12 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_MISCONFIGURED] = say_contested,
     [SHK_REASON_PRIORITY_NOT_ALLOWED] = say_priority,
     [SHK_REASON_ISOLATION_NOT_ALLOWED] = say_annotation,
-    [SHK_REASON_GPU_CORDONED] = say_cordoned,
-    [SHK_REASON_GPU_UNHEALTHY] = say_unhealthy,
-    [SHK_REASON_MIG_FAILED] = say_mig_failed,
     [SHK_REASON_MIG_RECONFIGURING] = say_repartition,
     [SHK_REASON_DRIVER_UPGRADING] = say_upgrade,
     [SHK_REASON_RESOURCE_NOT_OFFERED] = say_not_offered,
     [SHK_REASON_NODE_POOL_NOT_ALLOWED] = say_node_pool,
     [SHK_REASON_DEVICES_GONE] = say_gone,
     [SHK_REASON_NODE_INCONSISTENT] = say_contradiction,
-    [SHK_REASON_NODE_POOLS_OVERLAP] = say_overlap,
     [SHK_REASON_PROFILE_UNKNOWN] = say_unweighable,
     [SHK_REASON_SHARED_DISGUISED] = say_disguise,
     [SHK_REASON_SHARES_PER_CONTAINER] = say_shares,
@@ -690,8 +669,6 @@ static const sentence_fn sentences[SHK_REASON_COUNT] = {
     [SHK_REASON_CARDS_BUSY] = say_busy,
     [SHK_REASON_RECLAIM_ELSEWHERE] = say_reclaim_elsewhere,
     [SHK_REASON_KEPT_FOR_OTHERS] = say_kept,
-    [SHK_REASON_HELD] = say_held,
-    [SHK_REASON_REFUSED_BY_KUBELET] = say_kubelet,
 };
 
 /* Of a node with no sentence of its own kind. */
@@ -699,7 +676,10 @@ static const char *say_any(const struct scene *scene)
 {
 	const struct shk_plight *plight = scene->plight;
 	const struct shk_question question = {.claim = plight->claim, .peers = plight->peers};
+	const char *const *parts = around_node[scene->verdict->reason];
 
+	if (parts[0])
+		return shk_arena_printf(scene->arena, "%s%s%s", parts[0], node_of(scene), parts[1]);
 	return shk_arena_printf(scene->arena, "The pod does not fit on %s: %s", node_of(scene),
 				shk_explain_verdict(plight->view, &question, scene->candidate,
 						    scene->verdict, scene->arena));

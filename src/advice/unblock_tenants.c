@@ -8,6 +8,8 @@
 #include "shikiri/base/units.h"
 #include "shikiri/core/subtenants.h"
 
+#define MAY_EVICT ". Reclaim can then evict the namespace's running pods"
+
 static const struct shk_pod *pod_of(const struct search *search)
 {
 	return search->plight->claim->pod;
@@ -159,18 +161,17 @@ static void search_new(struct search *search)
 
 	if (shk_tenancy_tenant(search->plight->view->tenancy, namespace_))
 		return;
-	search_add(
-	    search, try_with(search, &tenant), SHK_HELP_ADMIN,
-	    shk_arena_printf(search->arena,
-			     "create a tenant for namespace %s, or add it to an existing one",
-			     namespace_),
-	    shk_unblock_apply(
-		shk_arena_printf(search->arena,
-				 "{\"apiVersion\":\"shikiri.dev/v1\",\"kind\":\"Tenant\","
-				 "\"metadata\":{\"name\":\"%s\"},"
-				 "\"spec\":{\"namespaces\":[\"%s\"]}}",
-				 namespace_, namespace_),
-		search->arena));
+	search_add(search, try_with(search, &tenant), SHK_HELP_ADMIN,
+		   shk_arena_printf(search->arena,
+				    "create a tenant without limits for namespace %s" MAY_EVICT,
+				    namespace_),
+		   shk_unblock_apply(
+		       shk_arena_printf(search->arena,
+					"{\"apiVersion\":\"shikiri.dev/v1\",\"kind\":\"Tenant\","
+					"\"metadata\":{\"name\":\"%s\"},"
+					"\"spec\":{\"namespaces\":[\"%s\"]}}",
+					namespace_, namespace_),
+		       search->arena));
 }
 
 /* Who sees such a pod at all sees every tenant. */
@@ -193,7 +194,8 @@ static void search_claimants(struct search *search)
 		tenant.namespaces = &namespace_; /* no other one matters here */
 		tenant.n_namespaces = 1;
 		search_add(search, try_with(search, &tenant), SHK_HELP_ADMIN,
-			   shk_arena_printf(search->arena, "assign namespace %s to tenant %s",
+			   shk_arena_printf(search->arena,
+					    "assign namespace %s to tenant %s" MAY_EVICT,
 					    namespace_, tenant.name),
 			   shk_arena_printf(search->arena, "shikirictl move namespace %s --to %s",
 					    namespace_, tenant.name));

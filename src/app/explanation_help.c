@@ -151,6 +151,25 @@ static void tell_unowned(struct inquiry *q, struct shk_explanation *out)
 			 where));
 }
 
+/* No trial can tell what such a node will offer once it is back, so this is no fix. */
+static void tell_closed_node(struct inquiry *q, struct shk_explanation *out)
+{
+	for (size_t i = 0; i < q->n; i++) {
+		enum shk_reason reason = q->decision.verdicts[i].reason;
+
+		if (reason != SHK_REASON_MIG_FAILED && reason != SHK_REASON_MIG_RECONFIGURING &&
+		    reason != SHK_REASON_DRIVER_UPGRADING)
+			continue;
+		inquiry_note(
+		    q, out,
+		    shk_arena_printf(q->arena,
+				     "Node %s accepts no GPU pods now (%s). An administrator finds "
+				     "the next step with shikirictl doctor",
+				     q->candidates[i].name, shk_reason_row(reason)->code));
+		return;
+	}
+}
+
 void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 {
 	const struct shk_plight *plight = inquiry_plight_after_turns(q);
@@ -171,6 +190,7 @@ void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 	n_earlier = out->unblockers.n;
 	if (is_refused && !lacks_members && !is_outranked)
 		shk_unblock(plight, q->arena, &out->unblockers);
+	tell_closed_node(q, out);
 	inquiry_tell_sweep(q, out);
 	inquiry_tell_holds(q, out);
 	inquiry_tell_reclaim(q, out);

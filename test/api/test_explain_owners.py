@@ -47,7 +47,7 @@ def test_an_odd_kind_reaches_no_command(town, kind):
 
 
 @pytest.mark.parametrize("quota", [None, CEILING])
-@pytest.mark.parametrize("sizes, strategy", [([4], "maxUnavailable: 1"), ([2, 2], ": use the Recreate")])
+@pytest.mark.parametrize("sizes, strategy", [([4], "desired replicas minus the available ones, plus 1"), ([2, 2], ": use the Recreate")])
 def test_a_stalled_rollout_is_named(town, sizes, strategy, quota):
     old = [replica(running(f"old-{i}", {GPU: size}, "a")) for i, size in enumerate(sizes)]
     found = advice(town, [node()], [*old, replica(pod({GPU: 4}), revision="bbb")], quota)

@@ -66,6 +66,19 @@ def tolerates(pod, taint):
                item.get("value", "") == taint["value"] for item in pod["spec"].get("tolerations", []))
 
 
+def requiring(key, value):
+    """A node affinity."""
+    terms = [{"matchExpressions": [{"key": key, "operator": "In", "values": [value]}]}]
+    return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}}
+
+
+def selects(pod, labels):
+    """It knows only the node affinities that requiring makes."""
+    affinity = pod["spec"].get("affinity", {}).get("nodeAffinity")
+    return (pod["spec"].get("nodeSelector", {}).items() <= labels.items() and
+            affinity in [None, *(requiring(*label)["nodeAffinity"] for label in labels.items())])
+
+
 def read_load(amounts):
     """Cores and GiB."""
     cpu, memory = amounts.get("cpu", "0"), amounts.get("memory", "0Gi")
@@ -117,7 +130,7 @@ class Town:
         """As kube-scheduler finds before it asks anybody."""
         there = [one for one in self.read("pod_*")
                  if one["spec"].get("nodeName") == node["metadata"]["name"]]
-        return (pod["spec"].get("nodeSelector", {}).items() <= node["metadata"]["labels"].items() and
+        return (selects(pod, node["metadata"]["labels"]) and
                 all(tolerates(pod, taint) for taint in node["spec"].get("taints", [])) and has_room(node, [*there, pod]))
 
     def schedule(self, name, ns=MINE):
