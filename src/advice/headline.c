@@ -243,7 +243,8 @@ static const char *say_unweighable(const struct scene *scene)
 		    scene->arena, "Node %s has MIG compute instances: use a layout without them",
 		    node_of(scene));
 	return shk_arena_printf(
-	    scene->arena, "The size of %s on %s is unknown: add a NodeFacts document for %s",
+	    scene->arena,
+	    "The size of %s on %s is unknown: set memoryGiB in a NodeFacts document for %s",
 	    subject_of(scene), node_of(scene), scene->candidate->node->base->product);
 }
 
