@@ -5,8 +5,9 @@
 
 #include "shikiri/base/map.h"
 #include "shikiri/base/names.h"
-#include "shikiri/core/node.h"
+#include "shikiri/core/node_fault.h"
 
+#include "doctor_closed_nodes.h"
 #include "show.h"
 
 #define HOSTNAME "kubernetes.io/hostname"
@@ -30,8 +31,11 @@ static bool is_undescribed(const struct shk_value *node)
 	const struct shk_value *labels = shk_value_path(node, "metadata.labels");
 	const char *contradiction = shk_value_string_at(node, "status.contradiction");
 
-	return *contradiction && strcmp(contradiction, SHK_NODE_POOLS_OVERLAP) != 0 &&
-	       !shk_value_get(labels, "nvidia.com/gpu.count") && shk_value_size(labels) > 0;
+	if (!*contradiction || strcmp(contradiction, SHK_NODE_POOLS_OVERLAP) == 0 ||
+	    shk_value_size(labels) == 0 || doctor_is_changing(node))
+		return false;
+	return strstr(contradiction, SHK_FACTS_CAN_SUPPLY) ||
+	       !shk_value_get(labels, "nvidia.com/gpu.count");
 }
 
 /* As "key: \"value\"", or NULL if the node lacks the label. */
@@ -50,9 +54,12 @@ static const char *format_label(struct cli *cli, const struct shk_value *node, c
 static const char *describe_hardware(struct cli *cli, const struct shk_value *node)
 {
 	const struct shk_value *pools = shk_value_path(node, "status.pools");
+	const struct shk_value *labels = shk_value_path(node, "metadata.labels");
 	struct shk_buf text = {0};
 
-	shk_buf_printf(&text, "%s\n", cli_scalar_at(cli, node, "status.product"));
+	shk_buf_printf(&text, "%s\n%s\n%s\n", cli_scalar_at(cli, node, "status.product"),
+		       cli_scalar(cli, shk_value_get(labels, "nvidia.com/gpu.count")),
+		       cli_scalar(cli, shk_value_get(labels, "nvidia.com/gpu.memory")));
 	for (size_t i = 0; i < N_KEYS; i++) {
 		const char *label = format_label(cli, node, keys[i]);
 
@@ -112,6 +119,20 @@ static const char *choose_label(const struct survey *survey, const struct shk_va
 	return NULL;
 }
 
+static bool offers_named_slices(const struct shk_value *node)
+{
+	const struct shk_value *pools = shk_value_path(node, "status.pools");
+
+	for (size_t i = 0; i < shk_value_size(pools); i++) {
+		const struct shk_value *pool = shk_value_at(pools, i);
+
+		if (cli_show_has_pool(pool) &&
+		    shk_str_starts(shk_value_string_at(pool, "resource"), "nvidia.com/mig-"))
+			return true;
+	}
+	return false;
+}
+
 /* Apply refuses the placeholders. The GPU count is left open because capacity may count replicas.
  */
 static void write_document(struct cli *cli, const struct shk_value *node, const char *label,
@@ -129,10 +150,13 @@ static void write_document(struct cli *cli, const struct shk_value *node, const 
 		       "  product: %s\n"
 		       "  cards: <physical GPUs per node>\n"
 		       "  memoryGiB: <GiB per GPU>\n"
-		       "  sharing: <none, time-slicing or mps>",
+		       "  sharing: <none, time-slicing or mps>\n"
+		       "  replicas: <per GPU or MIG slice, or 1 without sharing>",
 		       number, label, *product ? product : "<as in NVIDIA-L4>");
-	if (strstr(cli_show_kinds(cli, node), "mig"))
+	if (offers_named_slices(node))
 		shk_buf_puts(out, "\n  migProfiles: {<profile>: <instances per node>}");
+	else
+		shk_buf_puts(out, "\n  migProfile: <as in 1g.10gb, or \"\" without MIG>");
 }
 
 void doctor_check_undescribed(struct doctor *doctor)

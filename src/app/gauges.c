@@ -14,6 +14,7 @@
 #include "shikiri/base/version.h"
 #include "shikiri/core/leaving.h"
 #include "shikiri/core/limit_check.h"
+#include "shikiri/core/node_fault.h"
 #include "shikiri/core/quota.h"
 #include "shikiri/pending/list.h"
 #include "shikiri/wire/repartition.h"
@@ -255,6 +256,21 @@ static void nodes_and_pools(const struct shk_view *view, struct shk_buf *out)
 	gauge(out, "shikiri_pool_units", "Devices of all pools of a kind, by state.");
 	for (int kind = 0; kind < N_KINDS; kind++)
 		pool_units(&sums.kinds[kind], shk_pool_kind_name((enum shk_pool_kind)kind), out);
+}
+
+static void node_faults(const struct shk_view *view, struct shk_buf *out)
+{
+	static const char name[] = "shikiri_node_fault";
+
+	gauge(out, name, "1 for each node that a fault keeps closed to GPU pods.");
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_node_base *base = view->nodes[i]->base;
+		const char *fault = shk_node_fault(base);
+
+		if (fault)
+			sample(out, name,
+			       (struct labels){{"node", "reason"}, {base->facts->name, fault}}, 1);
+	}
 }
 
 /* --- pods ----------------------------------------------------------------------------------- */
@@ -538,6 +554,7 @@ static void holdings(struct shk_service *service, const struct shk_edition *edit
 	const struct shk_pending_plan *plan = shk_service_plan(service, edition);
 
 	nodes_and_pools(view, out);
+	node_faults(view, out);
 	plain(out, "shikiri_trust_conflicts",
 	      "Shared pools and DRA GPUs with pods of more than one trust domain.",
 	      (int64_t)alarms.conflicts);

@@ -10,6 +10,7 @@
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/guarantee_total.h"
 #include "shikiri/core/gpu_fault.h"
+#include "shikiri/core/node_fault.h"
 #include "shikiri/core/quota.h"
 #include "shikiri/wire/documents.h"
 #include "shikiri/core/shared_claims.h"
@@ -230,6 +231,7 @@ static void put_taints(const struct shk_node_facts *facts, struct shk_json *json
 static void put_node_status(const struct shk_node *node, struct shk_json *json)
 {
 	const struct shk_node_base *base = node->base;
+	const char *fault = shk_node_fault(base);
 
 	shk_json_object(json, "status");
 	shk_json_string(json, "product", or_empty(base->product));
@@ -241,6 +243,8 @@ static void put_node_status(const struct shk_node *node, struct shk_json *json)
 		shk_json_string(json, "controlPlane", base->facts->control_plane);
 	shk_json_string(json, "fence", reason_code(base->fence));
 	shk_json_string(json, "contradiction", or_empty(base->contradiction));
+	if (fault)
+		shk_json_string(json, "fault", fault);
 	put_taints(base->facts, json);
 	if (base->rejecting)
 		shk_json_bool(json, "kubeletRejected", true);

@@ -197,6 +197,32 @@ tests:
         summary: A node has an unhealthy GPU
         description: Run shikirictl describe node gpu-01 for the evidence.
 
+# A node's time goes on when its fault changes.
+- interval: 1m
+  input_series:
+  - {series: 'shikiri_node_fault{node="gpu-01", reason="MigManagerStalled"}', values: '1x9 stale'}
+  - {series: 'shikiri_node_fault{node="gpu-01", reason="MigFailed"}', values: '_x10 1x30 stale'}
+  alert_rule_test:
+  - {alertname: ShikiriNodeFault, eval_time: 29m, exp_alerts: []}
+  - alertname: ShikiriNodeFault
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, node: gpu-01}
+      exp_annotations:
+        summary: A fault keeps a node closed to GPU pods
+        description: Run shikirictl doctor for the cause on gpu-01, and the next step.
+  - {alertname: ShikiriNodeFault, eval_time: 42m, exp_alerts: []}
+
+# Two nodes start one after the other, and a third is cordoned.
+- interval: 1m
+  input_series:
+  - {series: 'shikiri_node_fault{node="gpu-01", reason="DevicesGone"}', values: '1x20 stale'}
+  - {series: 'shikiri_node_fault{node="gpu-02", reason="DevicesGone"}', values: '_x20 1x20 stale'}
+  - {series: 'shikiri_nodes{state="fenced"}', values: '1x90'}
+  alert_rule_test:
+  - {alertname: ShikiriNodeFault, eval_time: 39m, exp_alerts: []}
+  - {alertname: ShikiriNodeFault, eval_time: 90m, exp_alerts: []}
+
 - interval: 1m
   input_series:
   - {series: 'shikiri_gpus_missing{node="gpu-01"}', values: '0x19 1x20'}

@@ -266,7 +266,8 @@ def test_a_missing_watch_is_not_known(stub, facts, name, rule, resource):
 @pytest.mark.parametrize("path,rules", [
     ("/readyz?verbose", {"NotReady"}), (f"{API}/quotas", {"QuotaOverCeiling"}),
     (f"{API}/nodes", {"SharedDisguised", "ResourcesUnclassified", "NodeInconsistent", "DevicesUnhealthy",
-                      "KubeletRejects", "ProfileUnknown", "MigManagerStalled"}),
+                      "KubeletRejects", "ProfileUnknown", "MigManagerStalled", "MigFailed", "DriverUpgradeFailed",
+                      "DevicesGone", "NodeClosed"}),
     (f"{API}/allocations?state=foreign", {"BoundByOthers"}),
     (f"{API}/ledger/verify", {"LedgerUnsound"})])
 def test_an_answer_refused_is_not_known(stub, facts, path, rules):

@@ -166,6 +166,7 @@ def start_scraped_daemon(world, directory, endpoint):
         world.running("notebook", "soft", {SHARED: 1}, namespace)
     faulty = shapes.cards("faulty")
     faulty["status"]["conditions"].append({"type": "GPUMissing", "status": "True"})
+    faulty["metadata"]["labels"]["nvidia.com/mig.config.state"] = "failed"
     world.api.create_all([faulty])
     pod = world.pod("over-quota", {GPU: 8})
     daemon = world.daemon(documents=TENANT, args=["--auth", "kube", *authority.server_flags("--admin-")])
@@ -197,5 +198,5 @@ def test_prometheus_has_data_for_every_query_and_rule(world, tmp_path):
             "shikiri_gpu_active_without_pod"]
         active = 'ALERTS{alertname!="ShikiriLedgerNearlyFull"}'  # that one depends on the machine
         eventually(lambda: {alert["metric"]["alertname"] for alert in query(active)} ==
-                   {"ShikiriTrustConflict", "ShikiriGPUUnhealthy", "ShikiriPodsPendingWithFreeGPUs"},
+                   {"ShikiriTrustConflict", "ShikiriGPUUnhealthy", "ShikiriNodeFault", "ShikiriPodsPendingWithFreeGPUs"},
                    "the expected alerts")

@@ -85,7 +85,7 @@ def test_doctor_prints_node_facts_for_an_unknown_instance_type(make_daemon):
     daemon = make_daemon(nodes)
     text = findings(daemon)["NodeFactsNeeded"]["fix"].split("\n", 1)[1]
     assert daemon.admin.post(f"{API}/apply", text, "application/yaml").status != 200
-    values = iter(["z9", "NVIDIA-Z9", "2", "64", "none"])
+    values = iter(["z9", "NVIDIA-Z9", "2", "64", "none", "1", '""'])
     text = re.sub("<.*?>", lambda _: next(values), text)
     assert daemon.admin.post(f"{API}/apply", text, "application/yaml").status == 200
     assert daemon.admin.get(f"{API}/nodes/n2").json()["status"]["state"] == "Ready"

@@ -125,6 +125,13 @@ groups:
     annotations:
       summary: Pods hold GPUs but fail to start
       description: Run shikirictl doctor for their names.
+  - alert: ShikiriNodeFault
+    expr: max by (node) (shikiri_node_fault) > 0
+    for: 30m
+    labels: {severity: warning}
+    annotations:
+      summary: A fault keeps a node closed to GPU pods
+      description: Run shikirictl doctor for the cause on {{ $labels.node }}, and the next step.
   - alert: ShikiriGPUUnhealthy
     expr: max by (node) (shikiri_gpu_unhealthy) > 0
     for: 1m
